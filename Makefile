@@ -197,25 +197,25 @@ compat: go ## test against the programs and data of earlier releases (part of e2
 .PHONY: page
 page: npm build ## check the page: types, unit tests, the simulator in WebAssembly, and the committed files
 	$(call say,the page)
-	cd rpc/web && npx tsc --noEmit && npm run unit --silent && npx vite build --logLevel warn --outDir '$(CURDIR)/bin/web'
+	cd web && npx tsc --noEmit && npm run unit --silent && npx vite build --logLevel warn --outDir '$(CURDIR)/bin/web'
 	@if ! diff -r rpc/web/dist bin/web; then echo 'rpc/web/dist does not match its sources: run make web, and commit the result' >&2; exit 1; fi
 
 .PHONY: web
-web: npm ## build the page's committed files from rpc/web/src
-	npm --prefix rpc/web run build
+web: npm ## build the page's committed files from web/src
+	npm --prefix web run build
 
 .PHONY: web-test
 web-test: build npm chromium ## test the page in Chromium, with three real nodes; SHOTS=DIRECTORY keeps screenshots
 	$(call say,the page in a browser)
-	cd rpc/web && CAIRN='$(CURDIR)/bin/cairn' CHROMIUM='$(CHROMIUM)' npm test --silent
+	cd web && CAIRN='$(CURDIR)/bin/cairn' CHROMIUM='$(CHROMIUM)' npm test --silent
 
 .PHONY: web-cost
 web-cost: npm chromium ## measure how much data and CPU time the page uses with 20 nodes and 5,000 blocks
-	cd rpc/web && CHROMIUM='$(CHROMIUM)' npm run cost --silent
+	cd web && CHROMIUM='$(CHROMIUM)' npm run cost --silent
 
 .PHONY: tab-cost
 tab-cost: build npm chromium ## measure the speed and memory of a simulated network in Chromium, with PAYMENTS=10 per block, for HOURS=6
-	cd rpc/web && CAIRN='$(CURDIR)/bin/cairn' CHROMIUM='$(CHROMIUM)' node test/tab.mjs
+	cd web && CAIRN='$(CURDIR)/bin/cairn' CHROMIUM='$(CHROMIUM)' node test/tab.mjs
 
 .PHONY: rpc-docs
 rpc-docs: go ## generate docs/rpc.md from the table of RPC methods
@@ -235,7 +235,7 @@ licences: npm ## generate THIRD-PARTY.txt, which cairn version --licences prints
 
 .PHONY: picture
 picture: build npm chromium ## generate docs/fork-tree.png: the page of a lab after a split has healed
-	cd rpc/web && CAIRN='$(CURDIR)/bin/cairn' CHROMIUM='$(CHROMIUM)' node test/picture.mjs '$(CURDIR)/docs/fork-tree.png'
+	cd web && CAIRN='$(CURDIR)/bin/cairn' CHROMIUM='$(CHROMIUM)' node test/picture.mjs '$(CURDIR)/docs/fork-tree.png'
 
 # The first run downloads the clients from the Go module proxy and the npm registry, so this target is not part of
 # make test. If npm or python3-bitcoinlib is missing, its client is skipped.
@@ -407,9 +407,9 @@ npm:
 		echo 'missing: npm with Node.js $(NODE) or newer, which are needed to build and test the page. Install it from https://nodejs.org (Debian 13: apt-get install npm).' >&2; \
 		exit 1; \
 	fi; \
-	if [ rpc/web/node_modules/.package-lock.json -nt rpc/web/package-lock.json ]; then exit 0; fi; \
-	if ! npm --prefix rpc/web ci --silent; then \
-		echo 'npm could not install the packages in rpc/web/package-lock.json: check that its registry can be reached' >&2; \
+	if [ web/node_modules/.package-lock.json -nt web/package-lock.json ]; then exit 0; fi; \
+	if ! npm --prefix web ci --silent; then \
+		echo 'npm could not install the packages in web/package-lock.json: check that its registry can be reached' >&2; \
 		exit 1; \
 	fi
 

@@ -58,7 +58,7 @@ func skip(root, folder string) error {
 		return nil
 	}
 	base := filepath.Base(folder)
-	if base == "testdata" || base == "vendor" || strings.HasPrefix(base, ".") || strings.HasPrefix(base, "_") {
+	if base == "testdata" || base == "vendor" || base == "node_modules" || strings.HasPrefix(base, ".") || strings.HasPrefix(base, "_") {
 		return fs.SkipDir
 	}
 	if _, err := os.Stat(filepath.Join(folder, "go.mod")); err == nil && inModules(root, folder) {

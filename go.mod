@@ -2,6 +2,9 @@ module cairn
 
 go 1.26.6
 
+// Some npm packages contain Go files.
+ignore node_modules
+
 require (
 	charm.land/bubbletea/v2 v2.1.1
 	charm.land/lipgloss/v2 v2.0.6

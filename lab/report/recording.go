@@ -18,7 +18,7 @@ const (
 )
 
 // recording is the data that the page in a report draws. On a node, the page gets its data from the node instead (see
-// src/recording.ts in rpc/web).
+// web/src/recording.ts).
 type recording struct {
 	Timeline rpc.Timeline   `json:"timeline"`
 	Txs      []payment      `json:"txs"`

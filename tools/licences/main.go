@@ -104,7 +104,7 @@ func goParts(root string, targets []string) ([]part, error) {
 
 // pageParts lists the npm packages that the web page contains.
 func pageParts(root string) (parts []part, err error) {
-	page := filepath.Join(root, "rpc", "web")
+	page := filepath.Join(root, "web")
 	text, err := os.ReadFile(filepath.Join(page, "package-lock.json"))
 	if err != nil {
 		return nil, err

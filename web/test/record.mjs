@@ -5,7 +5,7 @@ import { execFile } from 'node:child_process'
 import { promisify } from 'node:util'
 
 const run = promisify(execFile)
-const cairn = process.env.CAIRN ?? '../../bin/cairn'
+const cairn = process.env.CAIRN ?? '../bin/cairn'
 const dir = process.argv[2]
 
 async function ask(method, ...params) {

@@ -9,7 +9,7 @@ import { after, before, test } from 'node:test'
 import { promisify } from 'node:util'
 import { launch, noComplaints, open } from './browser.mjs'
 
-const cairn = async (...args) => (await promisify(execFile)(process.env.CAIRN ?? '../../bin/cairn', args, { timeout: 90_000 })).stdout
+const cairn = async (...args) => (await promisify(execFile)(process.env.CAIRN ?? '../bin/cairn', args, { timeout: 90_000 })).stdout
 const folder = await mkdtemp(join(tmpdir(), 'cairn-tour-'))
 const shots = process.env.SHOTS
 let browser, page, name

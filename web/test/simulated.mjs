@@ -8,7 +8,7 @@ import { join } from 'node:path'
 import { after, before, test } from 'node:test'
 import { launch, noComplaints, open } from './browser.mjs'
 
-const cairn = process.env.CAIRN ?? '../../bin/cairn'
+const cairn = process.env.CAIRN ?? '../bin/cairn'
 const folder = await mkdtemp(join(tmpdir(), 'cairn-simulated-'))
 let browser, page
 

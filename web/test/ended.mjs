@@ -19,7 +19,7 @@ expect   no honest node is banned
 test('everybody who watches a run sees how it ends', async () => {
   const folder = await mkdtemp(join(tmpdir(), 'cairn-ended-'))
   await writeFile(join(folder, 'one.scenario'), scenario)
-  const run = spawn(process.env.CAIRN ?? '../../bin/cairn', ['lab', 'run', join(folder, 'one.scenario'), '--dir', join(folder, 'run')], { stdio: ['ignore', 'ignore', 'pipe'] })
+  const run = spawn(process.env.CAIRN ?? '../bin/cairn', ['lab', 'run', join(folder, 'one.scenario'), '--dir', join(folder, 'run')], { stdio: ['ignore', 'ignore', 'pipe'] })
   const ended = new Promise((resolve) => run.once('exit', resolve))
   const browser = await launch()
   try {

@@ -11,7 +11,7 @@ import { promisify } from 'node:util'
 import { launch, noComplaints, open } from './browser.mjs'
 
 const short = (id) => '…' + id.slice(-8) // as the terminal shows it
-const cairn = process.env.CAIRN ?? '../../bin/cairn'
+const cairn = process.env.CAIRN ?? '../bin/cairn'
 const run = promisify(execFile)
 const folder = await mkdtemp(join(tmpdir(), 'cairn-page-'))
 const shots = process.env.SHOTS ?? (await mkdtemp(join(tmpdir(), 'cairn-shots-')))

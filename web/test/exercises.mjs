@@ -10,7 +10,7 @@ import { promisify } from 'node:util'
 import { gunzipSync, gzipSync } from 'node:zlib'
 import { launch, noComplaints, open } from './browser.mjs'
 
-const cairn = async (...args) => (await promisify(execFile)(process.env.CAIRN ?? '../../bin/cairn', args, { timeout: 90_000 })).stdout
+const cairn = async (...args) => (await promisify(execFile)(process.env.CAIRN ?? '../bin/cairn', args, { timeout: 90_000 })).stdout
 const folder = await mkdtemp(join(tmpdir(), 'cairn-exercises-'))
 const phone = { viewport: { width: 390, height: 844 }, hasTouch: true, isMobile: true }
 const links = {} // by the name of the file that will contain them

@@ -13,7 +13,7 @@ import { launch, noComplaints, open } from './browser.mjs'
 const folder = await mkdtemp(join(tmpdir(), 'cairn-lab-page-'))
 const dir = join(folder, 'lab')
 const shots = process.env.SHOTS ?? folder
-const cairn = async (...args) => (await promisify(execFile)(process.env.CAIRN ?? '../../bin/cairn', args, { timeout: 90_000 })).stdout
+const cairn = async (...args) => (await promisify(execFile)(process.env.CAIRN ?? '../bin/cairn', args, { timeout: 90_000 })).stdout
 
 let browser, page
 

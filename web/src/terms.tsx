@@ -1,6 +1,6 @@
 // Terms in sentences: a click shows the definition. The program and the manual use the same list.
 import { useId } from 'preact/hooks'
-import terms from '../../../lab/terms/terms.json'
+import terms from '../../lab/terms/terms.json'
 
 export { terms }
 

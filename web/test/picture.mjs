@@ -10,7 +10,7 @@ import { launch, open } from './browser.mjs'
 
 const folder = await mkdtemp(join(tmpdir(), 'cairn-picture-'))
 const dir = join(folder, 'lab')
-const cairn = async (...args) => (await promisify(execFile)(process.env.CAIRN ?? '../../bin/cairn', args, { timeout: 90_000 })).stdout
+const cairn = async (...args) => (await promisify(execFile)(process.env.CAIRN ?? '../bin/cairn', args, { timeout: 90_000 })).stdout
 const at = (node) => ['--data-dir', join(dir, node)]
 const lab = (...args) => cairn('lab', ...args, '--dir', dir)
 const height = async (node) => JSON.parse(await cairn('status', '--json', ...at(node))).height

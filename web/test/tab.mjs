@@ -13,7 +13,7 @@ const names = 'ann ben cat dan eve fay gus hal ida joe kim leo mia ned ola pia q
 const paid = Array.from({ length: payments }, (_, i) => `every 15s from ${60 + i}s until 12h ${names[(2 * i) % 20]} pays ${names[(2 * i + 1) % 20]} 1\n`)
 const folder = await mkdtemp(join(tmpdir(), 'cairn-tab-'))
 await writeFile(join(folder, 'tab.scenario'), `nodes ${names.join(' ')}\npurses 6\nblocks every 15s\nlinks 50ms\ntopology random 2\nuntil 12h\nexpect all agree\n${paid.join('')}`)
-execFileSync(process.env.CAIRN ?? '../../bin/cairn', ['lab', 'page', folder, join(folder, 'tab.scenario')], { stdio: 'ignore' })
+execFileSync(process.env.CAIRN ?? '../bin/cairn', ['lab', 'page', folder, join(folder, 'tab.scenario')], { stdio: 'ignore' })
 
 const median = (list) => list.sort((a, b) => a - b)[list.length >> 1]
 const browser = await launch()

@@ -30,7 +30,7 @@ let browser, page
 
 before(async () => {
   await writeFile(join(folder, 'my.scenario'), scenario)
-  const ended = promisify(execFile)(process.env.CAIRN ?? '../../bin/cairn', ['sim', 'run', join(folder, 'my.scenario'), '--seeds', '7', '--report', join(folder, 'run.html')])
+  const ended = promisify(execFile)(process.env.CAIRN ?? '../bin/cairn', ['sim', 'run', join(folder, 'my.scenario'), '--seeds', '7', '--report', join(folder, 'run.html')])
   await assert.rejects(ended, { code: 1 }) // one expectation does not come true
   browser = await launch()
   page = await open(browser)

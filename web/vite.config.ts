@@ -5,7 +5,7 @@ export default defineConfig({
   root: 'src',
   base: './', // any folder of a site may hold the page
   build: {
-    outDir: '../dist',
+    outDir: '../../rpc/web/dist',
     emptyOutDir: true,
     target: 'es2022',
     assetsInlineLimit: 0, // the page's policy allows nothing inline

@@ -4,7 +4,7 @@ import { createServer } from 'node:http'
 import { readFile } from 'node:fs/promises'
 import { extname } from 'node:path'
 
-const dist = new URL('../dist/', import.meta.url)
+const dist = new URL('../../rpc/web/dist/', import.meta.url)
 const types = { '.html': 'text/html', '.js': 'text/javascript', '.css': 'text/css', '.svg': 'image/svg+xml', '.json': 'application/json' }
 export const spacing = 2000 // ms between two blocks
 const id = (kind, n) => (kind + n.toString(16)).padEnd(12, '0') + ((n * 2654435761) % 2 ** 32).toString(16).padStart(52, '0')
