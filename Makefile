@@ -163,12 +163,12 @@ vuln: tools ## check for known vulnerabilities in code that the program calls
 .PHONY: floors
 floors: go ## check the imports of all packages, and the restrictions on pure packages
 	$(call say,floors)
-	go test -count=1 -run '^TestFloors' .
+	go test -count=1 ./test/layers
 
 .PHONY: unit
 unit: go ## run unit tests and fuzz seeds
 	$(call say,unit tests and fuzz seeds)
-	go test $$(go list ./... | grep -v '^cairn/cmd/')
+	go test $$(go list ./... | grep -vE '^cairn/(cmd|test)/')
 	go -C tools test ./...
 	@# checks that the committed assembly matches the generator's output
 	go -C miner/sha256d/gen test ./...
@@ -185,13 +185,13 @@ race: go compiler ## test packages that use goroutines with the race detector
 .PHONY: e2e
 e2e: go ## test the program end to end, with real processes on loopback
 	$(call say,end to end)
-	@packages=$$(go list ./... | grep '^cairn/cmd/') || true; \
+	@packages=$$(go list ./... | grep -E '^cairn/(cmd|test)/') || true; \
 	if [ -n "$$packages" ]; then go test -count=1 -timeout 20m $$packages; fi
 
 .PHONY: compat
 compat: go ## test against the programs and data of earlier releases (part of e2e)
 	$(call say,promises of earlier releases)
-	go test -count=1 ./cmd/cairn/compat/...
+	go test -count=1 ./test/compat/...
 
 # The page's built files are committed, so that building the program does not require npm.
 .PHONY: page
@@ -247,12 +247,12 @@ conformance: go ## test the RPC server with third-party clients: btcd's rpcclien
 	if [ -n "$$missing" ] && [ "$$(id -u)" -eq 0 ] && command -v apt-get >/dev/null; then \
 		apt-get update -q && DEBIAN_FRONTEND=noninteractive apt-get install -qy --no-install-recommends $$missing || true; \
 	fi
-	@if command -v npm >/dev/null; then npm --prefix conformance ci --silent --ignore-scripts; \
+	@if command -v npm >/dev/null; then npm --prefix test/conformance ci --silent --ignore-scripts; \
 	else echo 'missing: npm. The tests with bitcoin-core are skipped.' >&2; fi
 	@/usr/bin/python3 -c 'import bitcoin.rpc' 2>/dev/null || python3 -c 'import bitcoin.rpc' 2>/dev/null || \
 	echo 'missing: python3-bitcoinlib (Debian: apt-get install python3-bitcoinlib). The tests with it are skipped.' >&2
-	go -C conformance vet ./...
-	go -C conformance test -count=1 -v ./...
+	go -C test/conformance vet ./...
+	go -C test/conformance test -count=1 -v ./...
 
 .PHONY: foreign
 foreign: go
@@ -295,11 +295,11 @@ bench-sim: go ## compare the simulator with SimBlock, of which SIMBLOCK=DIR is a
 
 .PHONY: kill
 kill: go ## kill a node ROUNDS=200 times at selected disk operations; REPORTS=bin/reports is the directory of all these reports
-	go test -count=1 -timeout 0 -run '^TestKill' ./cmd/cairn/ordeal -rounds $(ROUNDS) -out '$(abspath $(REPORTS))'
+	go test -count=1 -timeout 0 -run '^TestKill' ./test/crash -rounds $(ROUNDS) -out '$(abspath $(REPORTS))'
 
 .PHONY: faults
 faults: go ## make each disk operation fail once, and damage every file; writes to REPORTS
-	go test -count=1 -timeout 0 -run '^(TestFailingCalls|TestBadDisk)$$' ./cmd/cairn/ordeal -faults 0 -out '$(abspath $(REPORTS))'
+	go test -count=1 -timeout 0 -run '^(TestFailingCalls|TestBadDisk)$$' ./test/crash -faults 0 -out '$(abspath $(REPORTS))'
 
 .PHONY: fulldisk
 fulldisk: go ## run a node until its disk of DISK=1200 megabytes is full
@@ -307,19 +307,19 @@ fulldisk: go ## run a node until its disk of DISK=1200 megabytes is full
 
 .PHONY: seeded
 seeded: go ## check that the tests find known bugs in copies of the source tree; writes to REPORTS
-	go test -count=1 -timeout 0 -run '^TestSeededBugs$$' ./cmd/cairn/ordeal -seeded -out '$(abspath $(REPORTS))'
+	go test -count=1 -timeout 0 -run '^TestSeededBugs$$' ./test/crash -seeded -out '$(abspath $(REPORTS))'
 
 .PHONY: planted
 planted: go ## check that known bugs in simulated nodes show up within 1,000 random networks
-	go test -count=1 -timeout 0 -v -run '^TestPlantedBugs$$' ./cmd/cairn/labtest -planted
+	go test -count=1 -timeout 0 -v -run '^TestPlantedBugs$$' ./test/mutation -planted
 
 .PHONY: broken
 broken: go ## check that the judge of cairn lab detects a broken node for each of its rules
-	go test -count=1 -timeout 0 -v -run '^TestBrokenNodes$$' ./cmd/cairn/labtest -broken
+	go test -count=1 -timeout 0 -v -run '^TestBrokenNodes$$' ./test/mutation -broken
 
 .PHONY: netns
 netns: go ## test in network namespaces: a partition with the link really down, and ten computers that join each other (root, iproute2)
-	go test -count=1 -timeout 10m -v -run '^(TestPartitionInNamespaces|TestNodesOnTenComputers)$$' ./cmd/cairn/labtest -netns
+	go test -count=1 -timeout 10m -v -run '^(TestPartitionInNamespaces|TestNodesOnTenComputers)$$' ./test/lab -netns
 
 .PHONY: slurm
 slurm: build ## run a sweep as ten tasks of a real Slurm, one of which is killed (root, slurm-wlm)
@@ -331,13 +331,13 @@ slurm: build ## run a sweep as ten tasks of a real Slurm, one of which is killed
 
 .PHONY: soak
 soak: go ## run five nodes under load for DURATION=3m, and plot what they use; writes to REPORTS
-	go test -count=1 -timeout 0 -v -run '^TestSoak$$' ./cmd/cairn/ordeal -soak $(DURATION) -out '$(abspath $(REPORTS))'
+	go test -count=1 -timeout 0 -v -run '^TestSoak$$' ./test/crash -soak $(DURATION) -out '$(abspath $(REPORTS))'
 	go -C tools run ./plot '$(abspath $(REPORTS))/soak.csv' '$(abspath $(REPORTS))/soak.png'
 
 .PHONY: growth
 growth: go ## measure commands and calls on data of one size and ten times that; PROGRAM=FILE measures an older cairn first
 	@for program in $(if $(PROGRAM),'$(abspath $(PROGRAM))') ''; do \
-		go test -count=1 -timeout 0 -v -run '^TestGrowth$$' ./cmd/cairn/ordeal -growth -program "$$program" || exit 1; \
+		go test -count=1 -timeout 0 -v -run '^TestGrowth$$' ./test/crash -growth -program "$$program" || exit 1; \
 	done
 
 .PHONY: experiments

@@ -1,6 +1,0 @@
-//go:build unix && !(linux && amd64)
-
-package ordeal_test
-
-// launched is about tracing, which this system has no code for.
-func launched() bool { return false }

@@ -1,0 +1,54 @@
+//go:build unix
+
+package compat_test
+
+import (
+	"os"
+	"os/exec"
+	"path/filepath"
+	"testing"
+)
+
+// A release is a version whose promises hold. testdata has a folder with data that it left.
+type release struct{ version, commit string }
+
+// The newest release comes last.
+var releases = []release{{"0.1.0", "ae89b7e"}, {"0.2.0", "196bbda"}}
+
+// each runs a test for every release, oldest first.
+func each(t *testing.T, test func(*testing.T, release)) {
+	for _, r := range releases {
+		t.Run(r.version, func(t *testing.T) { test(t, r) })
+	}
+}
+
+// file is a path in the release's folder of testdata.
+func (r release) file(name string) string { return filepath.Join("testdata", r.version, name) }
+
+// program builds the release from the git history, once for each clone.
+func (r release) program(t *testing.T) string {
+	t.Helper()
+	root := must(filepath.Abs("../.."))
+	program := filepath.Join(root, "bin", "compat", "cairn-"+r.commit)
+	if _, err := os.Stat(program); err == nil {
+		return program
+	}
+	if err := exec.Command("git", "-C", root, "cat-file", "-e", r.commit+"^{commit}").Run(); err != nil {
+		t.Skipf("no commit %s in this clone (shallow?): only the stored data of version %s is tested", r.commit, r.version)
+	}
+	source := t.TempDir()
+	tree := filepath.Join(source, "tree.tar")
+	for _, c := range []*exec.Cmd{
+		exec.Command("git", "-C", root, "archive", "-o", tree, r.commit),
+		exec.Command("tar", "-xf", tree, "-C", source),
+		exec.Command("go", "build", "-C", source, "-buildvcs=false", "-trimpath", "-o", program+".new", "./cmd/cairn"),
+	} {
+		if out, err := c.CombinedOutput(); err != nil {
+			t.Fatalf("%v: %v: %s", c.Args, err, out)
+		}
+	}
+	if err := os.Rename(program+".new", program); err != nil {
+		t.Fatal(err)
+	}
+	return program
+}

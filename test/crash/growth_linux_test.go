@@ -1,0 +1,213 @@
+package crash_test
+
+import (
+	"flag"
+	"fmt"
+	"slices"
+	"strings"
+	"syscall"
+	"testing"
+	"text/tabwriter"
+	"time"
+
+	"cairn/chain"
+	"cairn/chain/chaintest"
+	"cairn/wallet"
+)
+
+var growthFlag = flag.Bool("growth", false, "measure calls and commands at two sizes of the data")
+
+const (
+	quick        = 3 * time.Second // what takes less is measured several times
+	deep         = 200             // blocks on top of payments that were confirmed long ago
+	fullBlock    = 4_400           // payments of one input and two outputs
+	growthRounds = 3
+	timesTheSize = 10
+)
+
+// TestGrowth shows how calls and commands grow with the data: what they take at one size
+// and at ten times that size. It holds no time against a limit. With -program another cairn
+// is measured.
+func TestGrowth(t *testing.T) {
+	if !*growthFlag {
+		t.Skip("takes some minutes: make growth")
+	}
+	g := &growth{}
+	for _, c := range []struct {
+		name    string
+		size    int
+		measure func(g *growth, n *stockedNode, size int)
+	}{
+		{"strangers", 5_000, measureStrangers},
+		{"history", 500, measureHistory},
+		{"all", 100, measureSendAll},
+		{"coins", 1_000, measureBusyAddress},
+		{"readers", 16, measureSlowReaders},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			for _, size := range []int{c.size, timesTheSize * c.size} {
+				n := newStockedNode(t)
+				c.measure(g, n, size)
+				n.end(syscall.SIGTERM)
+			}
+		})
+	}
+	t.Logf("%s\n%s", program(t), g.table())
+}
+
+// growth collects what was measured.
+type growth struct {
+	rows  []*growthRow
+	notes []string
+}
+
+// A growthRow is one call or command at both sizes.
+type growthRow struct {
+	what  string
+	costs []cost
+}
+
+// A cost is what a call or command took.
+type cost struct {
+	size   int
+	time   time.Duration
+	memory float64 // bytes: the node's peak
+	failed bool
+}
+
+// add measures something and puts it into its row.
+func (g *growth) add(n *stockedNode, what string, size int, once func(round int) (cost, error)) {
+	n.t.Helper()
+	v, err := median(n, once)
+	v.size = size
+	if err != nil {
+		v.failed, g.notes = true, append(g.notes, fmt.Sprintf("%s, %d: %v", what, size, err))
+	}
+	n.t.Logf("%s, %d: %s, %s", what, size, v.seconds(), v.megabytes())
+	i := slices.IndexFunc(g.rows, func(r *growthRow) bool { return r.what == what })
+	if i < 0 {
+		i, g.rows = len(g.rows), append(g.rows, &growthRow{what: what})
+	}
+	g.rows[i].costs = append(g.rows[i].costs, v)
+}
+
+// median measures what is quick several times: the median of the times and the peak of the
+// memory count.
+func median(n *stockedNode, once func(round int) (cost, error)) (v cost, err error) {
+	n.t.Helper()
+	var times []time.Duration
+	for round := 0; round < growthRounds && err == nil && v.time < quick; round++ {
+		n.idle()
+		peak := v.memory
+		v, err = once(round)
+		v.memory = max(v.memory, peak)
+		times = append(times, v.time)
+	}
+	slices.Sort(times)
+	v.time = times[len(times)/2]
+	return v, err
+}
+
+func (v cost) seconds() string {
+	if v.failed {
+		return "refused"
+	}
+	return fmt.Sprintf("%.3f s", v.time.Seconds())
+}
+
+func (v cost) megabytes() string { return fmt.Sprintf("%.0f MB", v.memory/1e6) }
+
+// table shows each row at both sizes, and how much more ten times the data took.
+func (g *growth) table() string {
+	var out strings.Builder
+	w := tabwriter.NewWriter(&out, 0, 0, 2, ' ', 0)
+	fmt.Fprintln(w, "what\tsize 1\ttime\tmemory\tsize 10\ttime\tmemory\tfactor time\tfactor memory")
+	for _, r := range g.rows {
+		one, ten := r.costs[0], r.costs[1]
+		factor := "-"
+		if !one.failed && !ten.failed {
+			factor = fmt.Sprintf("%.1f", ten.time.Seconds()/one.time.Seconds())
+		}
+		fmt.Fprintf(w, "%s\t%d\t%s\t%s\t%d\t%s\t%s\t%s\t%.1f\n", r.what, one.size, one.seconds(), one.megabytes(),
+			ten.size, ten.seconds(), ten.megabytes(), factor, ten.memory/one.memory)
+	}
+	_ = w.Flush() // a strings.Builder takes everything
+	for _, note := range g.notes {
+		fmt.Fprintln(&out, note)
+	}
+	return out.String()
+}
+
+// measureStrangers lets payments wait that have nothing to do with a wallet. Then they are
+// confirmed, and the node starts on a chain that holds them. It keeps what was sent to it
+// apart; a node that has the same chain from a file shows what that costs.
+func measureStrangers(g *growth, n *stockedNode, size int) {
+	words := mnemonic(n.t, 1)
+	n.coins(walletAddress(n.t, words), 1)
+	n.offer(payEach(n.coins(chaintest.Address(0), size)))
+	n.restore("small.json", words)
+	g.add(n, "wallet balance, so many payments of strangers wait", size, func(int) (cost, error) {
+		return n.timeCommand("wallet", "balance", "--wallet", n.beside("small.json"))
+	})
+	n.bury(deep)
+	n.restart(0)
+	g.add(n, "node start, so many own payments confirmed long ago", size, n.restart)
+	n.end(syscall.SIGTERM)
+	other := n.twin()
+	g.add(other, "node start, the same payments by others", size, other.restart)
+	other.end(syscall.SIGTERM)
+}
+
+// measureHistory restores a wallet that made many payments, in full blocks. Then it makes
+// one more, and replaces it.
+func measureHistory(g *growth, n *stockedNode, size int) {
+	n.confirm(payments(size, walletAddress(n.t, mnemonic(n.t, 1)))...)
+	n.restore("busy.json", wallet.PrefundedMnemonic)
+	n.replaceOne("busy.json")
+	g.add(n, "wallet history, 20 lines, one replaced, so many payments before", size, func(int) (cost, error) {
+		return n.timeCommand("wallet", "history", "--wallet", n.beside("busy.json"))
+	})
+	g.add(n, "wallet history --limit 0, so many payments", size, func(int) (cost, error) {
+		return n.timeCommand("wallet", "history", "--limit", "0", "--wallet", n.beside("busy.json"))
+	})
+}
+
+// measureSendAll empties a wallet for each round.
+func measureSendAll(g *growth, n *stockedNode, size int) {
+	to := n.p.FormatAddress(chaintest.Address(1))
+	for round := range growthRounds {
+		words := mnemonic(n.t, round)
+		n.coins(walletAddress(n.t, words), size)
+		n.restore(fmt.Sprintf("full%d.json", round), words)
+	}
+	g.add(n, "send --all, so many coins", size, func(round int) (cost, error) {
+		return n.timeCommand("send", to, "--all", "--wallet", n.beside(fmt.Sprintf("full%d.json", round)))
+	})
+}
+
+// measureBusyAddress asks for an address that has many coins while a payment spends each
+// of them and pays the address again.
+func measureBusyAddress(g *growth, n *stockedNode, size int) {
+	a := chaintest.Address(0)
+	n.offer(payEach(n.coins(a, size)))
+	g.add(n, "getaddresscoins A 0, so many coins and payments that wait", size, func(int) (cost, error) {
+		return n.timed(func() error { return n.try("getaddresscoins", nil, n.p.FormatAddress(a), 0) })
+	})
+}
+
+// measureSlowReaders asks for a full block with all transactions, and leaves the answers
+// unread until the last one has come.
+func measureSlowReaders(g *growth, n *stockedNode, size int) {
+	n.confirm(payEach(n.coins(chaintest.Address(0), fullBlock))...)
+	tip := ask[chain.Hash](n.peer, "getbestblockhash")
+	later := 0
+	g.add(n, "getblock 2 of a full block, so many slow readers", size, func(int) (cost, error) {
+		return n.timed(func() (err error) {
+			later, err = n.readSlowly(size, "getblock", tip, 2)
+			return err
+		})
+	})
+	if later > 0 {
+		g.notes = append(g.notes, fmt.Sprintf("slow readers: %d of %d were told to ask again later", later, size))
+	}
+}

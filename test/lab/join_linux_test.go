@@ -1,0 +1,129 @@
+package lab_test
+
+import (
+	"context"
+	"fmt"
+	"os"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+	"time"
+)
+
+// computers are ten computers on one switch. Each runs a node with the default ports.
+type computers struct {
+	hosts
+	dir  string
+	stop [10]func()
+}
+
+// Some nodes join with a code, others know two names, like those of packaging/kubernetes.yaml. All follow one chain.
+// Then a named node moves to another address, and the others find it again.
+func TestNodesOnTenComputers(t *testing.T) {
+	needNamespaces(t)
+	c := &computers{hosts: hosts{t: t, prefix: namespacePrefix()}, dir: t.TempDir()}
+	middle := c.makeNamespace("switch")
+	c.ip("-n " + middle + " link add name bridge0 type bridge")
+	c.ip("-n " + middle + " link set bridge0 up")
+	for i := range c.stop {
+		c.plug(i, fmt.Sprint(i), middle, "bridge0")
+	}
+	c.name(address(0), address(5))
+
+	c.node(0, "--mine", "--invite")
+	code := c.code()
+	for i := 1; i < 5; i++ {
+		c.node(i, "--join", code)
+	}
+	named := []string{"--listen", "/ip4/0.0.0.0/tcp/29421", "--peer", "cairn-0.cairn:29421", "--peer", "cairn-1.cairn:29421"}
+	for i := 5; i < 10; i++ {
+		c.node(i, named...)
+	}
+	c.agree(3)
+
+	c.stop[5]()
+	c.ip("-n " + c.prefix + "5 addr flush dev eth0")
+	c.ip("-n " + c.prefix + "5 addr add " + address(50) + "/24 dev eth0")
+	c.name(address(0), address(50))
+	c.node(5, named...)
+	for i := 6; i < 10; i++ {
+		c.until("the moved node is found", func() bool {
+			return strings.Contains(c.ask(i, "getpeerinfo"), "/ip4/"+address(50)+"/tcp/29421/")
+		})
+	}
+	c.agree(6)
+}
+
+// name gives two addresses the names that a StatefulSet would give them. ip shows these files to programs as /etc/hosts.
+func (c *computers) name(first, second string) {
+	c.t.Helper()
+	text := fmt.Sprintf("127.0.0.1 localhost\n%s cairn-0.cairn\n%s cairn-1.cairn\n", first, second)
+	for i := range c.stop {
+		dir := fmt.Sprintf("/etc/netns/%s%d", c.prefix, i)
+		if err := os.MkdirAll(dir, 0o755); err != nil {
+			c.t.Fatal(err)
+		}
+		c.t.Cleanup(func() { _ = os.RemoveAll(dir) })
+		if err := os.WriteFile(filepath.Join(dir, "hosts"), []byte(text), 0o644); err != nil {
+			c.t.Fatal(err)
+		}
+	}
+}
+
+func (c *computers) home(i int) string { return filepath.Join(c.dir, fmt.Sprint(i)) }
+
+func (c *computers) node(i int, args ...string) {
+	c.t.Helper()
+	c.stop[i] = c.launch(fmt.Sprint(i), c.home(i)+".log", append([]string{"node", "--data-dir", c.home(i)}, args...))
+}
+
+// code returns the code that the first node prints.
+func (c *computers) code() (code string) {
+	c.t.Helper()
+	c.until("the first node prints a code", func() bool {
+		text, err := os.ReadFile(c.home(0) + ".log")
+		if found := regexp.MustCompile(`--join (\S+)`).FindSubmatch(text); err == nil && found != nil {
+			code = string(found[1])
+		}
+		return code != ""
+	})
+	return code
+}
+
+// ask returns a node's answer to an RPC call, or an empty string.
+func (c *computers) ask(i int, call ...string) string {
+	c.t.Helper()
+	ctx, cancel := context.WithTimeout(c.t.Context(), 20*time.Second)
+	defer cancel()
+	answer, err := c.in(ctx, fmt.Sprint(i), append([]string{"rpc", "--data-dir", c.home(i)}, call...)).Output()
+	if err != nil {
+		return ""
+	}
+	return string(answer)
+}
+
+// agree waits until all nodes have the same block at a height.
+func (c *computers) agree(height int) {
+	c.t.Helper()
+	for i := range c.stop {
+		c.until(fmt.Sprintf("node %d has the block at height %d", i, height), func() bool {
+			block := c.ask(i, "getblockhash", fmt.Sprint(height))
+			return block != "" && block == c.ask(0, "getblockhash", fmt.Sprint(height))
+		})
+	}
+}
+
+func (c *computers) until(what string, done func() bool) {
+	c.t.Helper()
+	for deadline := time.Now().Add(2 * time.Minute); !done(); time.Sleep(200 * time.Millisecond) {
+		if time.Now().After(deadline) {
+			logs, _ := filepath.Glob(filepath.Join(c.dir, "*.log"))
+			for _, log := range logs {
+				text, _ := os.ReadFile(log)
+				c.t.Logf("%s:\n%s", log, text[max(0, len(text)-1500):])
+			}
+			c.t.Fatalf("timeout while waiting until %s", what)
+		}
+	}
+}

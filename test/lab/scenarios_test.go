@@ -1,0 +1,60 @@
+package lab_test
+
+import (
+	"flag"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"cairn/cmd/cairn/cairntest"
+	"cairn/lab/judge"
+	"cairn/test/lab/labtest"
+)
+
+func TestMain(m *testing.M) {
+	flag.Parse()
+	if err := flag.Set("test.parallel", "3"); err != nil { // scenarios wait most of their time
+		panic(err)
+	}
+	code := m.Run()
+	cairntest.Clean()
+	os.Exit(code)
+}
+
+// TestScenariosOnRealNodes runs short scenarios with real processes, disks and connections. A rule
+// holds whatever the luck; what a scenario expects may need a second run.
+func TestScenariosOnRealNodes(t *testing.T) {
+	files, err := filepath.Glob("testdata/*.scenario")
+	if err != nil || len(files) == 0 {
+		t.Fatalf("no scenarios: %v", err)
+	}
+	for _, file := range files {
+		t.Run(strings.TrimSuffix(filepath.Base(file), ".scenario"), func(t *testing.T) {
+			t.Parallel()
+			if r := play(t, file); r.Verdict != judge.Pass {
+				t.Log("once more")
+				if r = play(t, file); r.Verdict != judge.Pass {
+					t.Errorf("%s twice", r.Verdict)
+				}
+			}
+		})
+	}
+}
+
+// play runs a scenario once. A breached rule ends the test.
+func play(t *testing.T, file string) *judge.Report {
+	t.Helper()
+	r := labtest.Report(t, cairntest.Program(t), "lab", "run", file, "--dir", filepath.Join(t.TempDir(), "lab"))
+	for _, c := range r.Checks {
+		if c.Verdict != judge.Pass {
+			t.Logf("%s: %s: %s", c.Verdict, c.Name, c.Detail)
+		}
+	}
+	for _, c := range r.Checks {
+		if c.Verdict == judge.Fail && strings.HasPrefix(c.Name, "rule: ") {
+			t.Fatal("a rule is broken")
+		}
+	}
+	return r
+}

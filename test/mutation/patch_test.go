@@ -1,0 +1,104 @@
+package mutation_test
+
+import (
+	"encoding/json"
+	"os"
+	"os/exec"
+	"path"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"cairn/cmd/cairn/cairntest"
+)
+
+func TestMain(m *testing.M) {
+	code := m.Run()
+	cairntest.Clean()
+	os.Exit(code)
+}
+
+// root is the folder of the whole module, seen from this package.
+const root = "../.."
+
+// edit replaces a text in a source file. The text must be there exactly once.
+type edit struct{ file, old, new string }
+
+// bug is a fault that is built into a copy of the program; the tree itself stays as it is.
+type bug struct {
+	name  string
+	edits []edit
+}
+
+// overlay writes the patched sources, and the file that tells `go build -overlay` where they are.
+func (b bug) overlay(t *testing.T) string {
+	t.Helper()
+	dir := t.TempDir()
+	patched := map[string]string{}
+	for _, e := range b.edits {
+		original, err := filepath.Abs(filepath.Join(root, e.file))
+		if err != nil {
+			t.Fatal(err)
+		}
+		from := original
+		if patched[original] != "" {
+			from = patched[original]
+		}
+		text, err := os.ReadFile(from)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if n := strings.Count(string(text), e.old); n != 1 {
+			t.Fatalf("bug %q: %s holds this text %d times, not once: put the bug into the code as it is now\n%s", b.name, e.file, n, e.old)
+		}
+		patched[original] = filepath.Join(dir, strings.ReplaceAll(e.file, "/", "_"))
+		if err := os.WriteFile(patched[original], []byte(strings.Replace(string(text), e.old, e.new, 1)), 0o600); err != nil {
+			t.Fatal(err)
+		}
+	}
+	list, err := json.Marshal(map[string]any{"Replace": patched})
+	if err != nil {
+		t.Fatal(err)
+	}
+	path := filepath.Join(dir, "overlay.json")
+	if err := os.WriteFile(path, list, 0o600); err != nil {
+		t.Fatal(err)
+	}
+	return path
+}
+
+// Packages that bugs are built into.
+const (
+	simulator = "cairn/test/mutation/testdata/simulate"
+	wholeNode = "cairn/cmd/cairn"
+)
+
+// build builds a program with the bug in it. The zero bug is none.
+func (b bug) build(t *testing.T, program string) string {
+	t.Helper()
+	path := filepath.Join(t.TempDir(), "program")
+	out, err := exec.CommandContext(t.Context(), "go", "build", "-trimpath", "-overlay", b.overlay(t), "-o", path, program).CombinedOutput()
+	if err != nil {
+		t.Fatalf("bug %q cannot be built: %v\n%s", b.name, err, out)
+	}
+	return path
+}
+
+// TestBugsFit builds the packages that bugs are put into, so that whoever changes the code changes the
+// bugs as well.
+func TestBugsFit(t *testing.T) {
+	all := slices.Clone(planted)
+	for _, b := range broken {
+		all = append(all, b.bug)
+	}
+	for _, b := range all {
+		args := []string{"build", "-trimpath", "-overlay", b.overlay(t)}
+		for _, e := range b.edits {
+			args = append(args, "cairn/"+path.Dir(e.file))
+		}
+		if out, err := exec.CommandContext(t.Context(), "go", args...).CombinedOutput(); err != nil {
+			t.Errorf("bug %q does not build: put it into the code as it is now: %v\n%s", b.name, err, out)
+		}
+	}
+}

@@ -1,0 +1,119 @@
+package mutation_test
+
+import (
+	"encoding/json"
+	"flag"
+	"fmt"
+	"os/exec"
+	"strconv"
+	"strings"
+	"testing"
+	"text/tabwriter"
+	"time"
+
+	"cairn/lab/sim"
+)
+
+var plantedFlag = flag.Bool("planted", false, "build known bugs into the simulator, and look for each in random networks")
+
+// plantedSeeds is within how many random networks each bug must show.
+const plantedSeeds = 1000
+
+var planted = []bug{
+	{"ties switch", []edit{{
+		"node/forkchoice.go",
+		"!e.valid() || !e.State.Beats(n.tip.State) })",
+		"!e.valid() || e == n.tip || n.tip.heavier(e) })",
+	}}},
+	{"height counts, not work", []edit{{
+		"node/tree.go",
+		"{ return e.State.Work.Cmp(o.State.Work) > 0 }",
+		"{ return e.State.Height > o.State.Height }",
+	}}},
+	{"maturity off by one", []edit{{
+		"chain/state.go",
+		"height >= c.Height+p.Maturity",
+		"height+1 >= c.Height+p.Maturity",
+	}}},
+	{"undo drops a coin", []edit{{
+		"node/forkchoice.go",
+		"\t\tv.Apply(d.Inverse())\n",
+		"\t\tback := d.Inverse()\n\t\tback.Created = back.Created[:max(0, len(back.Created)-1)]\n\t\tv.Apply(back)\n",
+	}}},
+	{"a branch forgets its own coins", []edit{{
+		"node/forkchoice.go",
+		"\tv.Apply(diff)\n",
+		"",
+	}}},
+	{"miners take a grain too much", tooMuch},
+	{"a conflict stays in the mempool", []edit{{
+		"mempool/reorg.go",
+		"p.drop(p.withDescendants(rivals...), f)",
+		"_ = f",
+	}}},
+	{"undone payments are forgotten", []edit{forgetful}},
+	{"an orphan's child is not retried", []edit{{
+		"node/acceptblock.go",
+		"\tif err := n.admitOrphans(now, e, out); err != nil {\n\t\treturn nil, err\n\t}\n",
+		"",
+	}}},
+	{"a torn reorganisation is not finished", []edit{{
+		"node/node.go",
+		"\tn.rebuildCandidates()\n\tvar out",
+		"\tvar out",
+	}}},
+	{"a failed request is never repeated", []edit{{
+		"node/fetch.go",
+		"\tcase WantTxs, WantBodies:\n\tdefault:\n\t\treturn out, nil\n\t}\n",
+		"\tdefault:\n\t\treturn out, nil\n\t}\n",
+	}}},
+}
+
+// Two places agree on the same wrong rule, so that no node refuses what another one mines.
+var tooMuch = []edit{
+	{"chain/connect.go", "if paid > allowed {", "if paid > allowed+1 {"},
+	{"node/template.go", "reward := n.p.Subsidy(height)", "reward := n.p.Subsidy(height) + 1"},
+}
+
+var forgetful = edit{"mempool/reorg.go", "for _, l := range a.list() {", "for _, l := range a.list()[:0] {"}
+
+// TestPlantedBugs lets `cairn sim check` look for each bug. Sound nodes must pass where it shows.
+func TestPlantedBugs(t *testing.T) {
+	if !*plantedFlag {
+		t.Skip("takes minutes: make planted")
+	}
+	var text strings.Builder
+	table := tabwriter.NewWriter(&text, 0, 0, 2, ' ', 0)
+	fmt.Fprintln(table, "bug\tseed\tseconds\tfound by")
+	for _, b := range planted {
+		t.Run(b.name, func(t *testing.T) {
+			program := b.build(t, simulator)
+			begun := time.Now()
+			found := search(t, program)
+			if len(found.Violations) == 0 {
+				t.Fatalf("it does not show in %d random networks", plantedSeeds)
+			}
+			sound, err := sim.Check(t.Context().Err, sim.CheckConfig{}, found.Seed)
+			if err != nil || len(sound.Violations) > 0 {
+				t.Fatalf("seed %d: sound nodes fail as well: %v %v", found.Seed, err, sound)
+			}
+			fmt.Fprintf(table, "%s\t%d\t%.1f\t%.150s\n", b.name, found.Seed, time.Since(begun).Seconds(), found.Violations[0])
+		})
+	}
+	_ = table.Flush()
+	t.Logf("\n%s", text.String())
+}
+
+// search finds the first random network in which a bug shows.
+func search(t *testing.T, program string) *sim.Checked {
+	t.Helper()
+	out, err := exec.CommandContext(t.Context(), program, "check", "1", strconv.Itoa(plantedSeeds)).Output()
+	if err != nil {
+		t.Fatal(err)
+	}
+	found := new(sim.Checked)
+	if err := json.Unmarshal(out, found); err != nil {
+		t.Fatal(err)
+	}
+	return found
+}
