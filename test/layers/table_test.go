@@ -367,6 +367,13 @@ var table = []row{
 		dir: "spelling", layer: 0, pure: true,
 	},
 	{
+		dir: "internal/sheet", layer: 0, pure: true, floats: "numbers in cells",
+		external: reasons{
+			"golang.org/x/text/encoding/unicode": "files in UTF-16",
+			"golang.org/x/text/transform":        "converts them to UTF-8",
+		},
+	},
+	{
 		dir: "chain", layer: 0, pure: true,
 		external: reasons{
 			"github.com/btcsuite/btcd/btcec/v2":         "the curve of BIP340",
