@@ -10,26 +10,83 @@ import (
 	"path"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 	"testing"
 )
 
 const (
-	module = "cairn"
-	// screen is how many lines a function may have, from its first word to its closing brace.
-	screen = 60
+	module    = "cairn"
+	tableFile = "test/layers/table_test.go"
+	// maxLines is the maximum length of a function, from the keyword func to the closing brace.
+	maxLines = 60
 )
 
-// walk reads every Go file below root, but no nested module, test data or hidden folder,
-// and returns the violations and how many files it read.
-func walk(t *testing.T, root string) (violations []string, files int) {
+func TestSourceObeysTable(t *testing.T) {
+	violations, used := walk(t, "../..")
+	for _, violation := range append(violations, unused(used)...) {
+		t.Error(violation)
+	}
+}
+
+func TestTableIsConsistent(t *testing.T) {
+	for i, r := range table {
+		if slices.ContainsFunc(table[:i], func(other row) bool { return other.dir == r.dir }) {
+			t.Errorf("%s has two rows", r.dir)
+		}
+		for name := range r.internal {
+			if below, known := rowOf(name); !known || below.dir != name || below.layer >= r.layer {
+				t.Errorf("%s (layer %d) may import %s, which is not a row of a lower layer", r.dir, r.layer, name)
+			}
+		}
+		for _, permitted := range []reasons{r.internal, r.external} {
+			for name, why := range permitted {
+				if strings.TrimSpace(why) == "" {
+					t.Errorf("%s may import %s without a reason", r.dir, name)
+				}
+			}
+		}
+	}
+}
+
+// An entry is a permission in the table: the row dir may import name. An empty name stands for the row itself, and an
+// empty dir for testTools.
+type entry struct{ dir, name string }
+
+// unused reports the entries of the table that no file needs.
+func unused(used map[entry]bool) (violations []string) {
+	for _, r := range table {
+		if !used[entry{dir: r.dir}] {
+			violations = append(violations, fmt.Sprintf("%s has no Go files: remove its row from %s", r.dir, tableFile))
+		}
+		for _, permitted := range []reasons{r.internal, r.external} {
+			for name := range permitted {
+				if !used[entry{r.dir, name}] {
+					violations = append(violations, fmt.Sprintf("%s does not import %s: remove the entry from %s", r.dir, name, tableFile))
+				}
+			}
+		}
+	}
+	for name := range testTools {
+		if !used[entry{name: name}] {
+			violations = append(violations, fmt.Sprintf("no test imports %s: remove the entry from %s", name, tableFile))
+		}
+	}
+	slices.Sort(violations)
+	return violations
+}
+
+// walk checks every Go file below root, except in nested modules, test data and hidden folders. It returns the
+// violations, and the entries of the table that the files need.
+func walk(t *testing.T, root string) (violations []string, used map[entry]bool) {
 	t.Helper()
-	err := filepath.WalkDir(root, func(name string, entry fs.DirEntry, err error) error {
+	used = map[entry]bool{}
+	err := filepath.WalkDir(root, func(name string, d fs.DirEntry, err error) error {
 		if err != nil {
 			return err
 		}
-		if entry.IsDir() {
+		if d.IsDir() {
 			return skip(root, name)
 		}
 		if !strings.HasSuffix(name, ".go") {
@@ -43,14 +100,13 @@ func walk(t *testing.T, root string) (violations []string, files int) {
 		if err != nil {
 			return err
 		}
-		files++
-		violations = append(violations, inspect(filepath.ToSlash(inside), string(source))...)
+		violations = append(violations, inspect(filepath.ToSlash(inside), string(source), used)...)
 		return nil
 	})
 	if err != nil {
 		t.Fatal(err)
 	}
-	return violations, files
+	return violations, used
 }
 
 func skip(root, folder string) error {
@@ -73,7 +129,7 @@ func inModules(root, folder string) bool {
 	return err == nil && known
 }
 
-// rowOf returns the row that a folder of ours belongs to: the one with the longest name.
+// rowOf returns the row of a folder: the longest one that contains it.
 func rowOf(folder string) (found row, known bool) {
 	for _, r := range table {
 		if under(folder, r.dir) && len(r.dir) >= len(found.dir) {
@@ -83,37 +139,40 @@ func rowOf(folder string) (found row, known bool) {
 	return found, known
 }
 
-// under tells whether name is folder or lies below it.
+// under reports whether name is folder or is inside it.
 func under(name, folder string) bool {
 	return name == folder || strings.HasPrefix(name, folder+"/")
 }
 
-// forTests tells whether a folder helps tests, as chain/chaintest helps those of chain: it may import
-// its parent, and only tests import it.
+// forTests reports whether a folder holds test helpers, as chain/chaintest does.
 func forTests(folder string) bool {
 	return path.Base(folder) == path.Base(path.Dir(folder))+"test"
 }
 
-func (rs reasons) allow(name string) bool {
-	for allowed := range rs {
-		if under(name, allowed) {
-			return true
+// match returns the key that permits the import of name, or "" if there is none.
+func (rs reasons) match(name string) string {
+	longest := ""
+	for permitted := range rs {
+		if under(name, permitted) && len(permitted) > len(longest) {
+			longest = permitted
 		}
 	}
-	return false
+	return longest
 }
 
-// A source is one file under the law.
+// A source is a file that is being checked.
 type source struct {
 	row        row
-	folder     string // of the file, from the root
+	folder     string // relative to the root
 	file       *ast.File
 	files      *token.FileSet
+	used       map[entry]bool
 	violations []string
 }
 
-// inspect returns what one file does against the law; name is its path from the root.
-func inspect(name, text string) []string {
+// inspect returns the violations of one file, whose name is relative to the root. It adds the entries of the table
+// that the file needs to used.
+func inspect(name, text string, used map[entry]bool) []string {
 	files := token.NewFileSet()
 	file, err := parser.ParseFile(files, name, text, parser.ParseComments|parser.SkipObjectResolution)
 	if err != nil {
@@ -122,16 +181,14 @@ func inspect(name, text string) []string {
 	folder := path.Dir(name)
 	test := strings.HasSuffix(name, "_test.go") || forTests(folder)
 	if folder == "." {
-		if test {
-			return nil
-		}
-		return []string{name + ": the root holds tests only"}
+		return []string{name + ": the root holds no Go files"}
 	}
 	r, known := rowOf(folder)
 	if !known {
-		return []string{fmt.Sprintf("%s: the package %s is in no layer: add it to the table in test/layers/table_test.go, with the question that it answers", name, folder)}
+		return []string{fmt.Sprintf("%s: the package %s is in no layer: add it to %s", name, folder, tableFile)}
 	}
-	s := &source{row: r, folder: folder, file: file, files: files}
+	used[entry{dir: r.dir}] = true
+	s := &source{row: r, folder: folder, file: file, files: files, used: used}
 	s.imports(test)
 	if !strings.HasSuffix(name, "_test.go") && !ast.IsGenerated(file) {
 		s.lengths()
@@ -139,7 +196,7 @@ func inspect(name, text string) []string {
 	if test {
 		return s.violations
 	}
-	s.memory()
+	s.trustedDecoding()
 	if r.pure && !generator(file) {
 		s.purity()
 	}
@@ -151,7 +208,7 @@ func (s *source) violation(at token.Pos, format string, args ...any) {
 	s.violations = append(s.violations, fmt.Sprintf("%s:%d: %s", where.Filename, where.Line, fmt.Sprintf(format, args...)))
 }
 
-// generator tells whether the file is a program that only `go generate` runs, no part of its package.
+// generator reports whether the file is a program for `go generate`, and so not part of its package.
 func generator(file *ast.File) bool {
 	for _, group := range file.Comments {
 		for _, comment := range group.List {
@@ -167,7 +224,7 @@ func generator(file *ast.File) bool {
 func imported(spec *ast.ImportSpec) string {
 	name, err := strconv.Unquote(spec.Path.Value)
 	if err != nil {
-		panic(err) // the parser let it through
+		panic(err) // the parser has accepted it
 	}
 	return name
 }
@@ -176,58 +233,59 @@ func (s *source) imports(test bool) {
 	upward := test && strings.HasSuffix(s.file.Name.Name, "_test")
 	for _, spec := range s.file.Imports {
 		name := imported(spec)
-		ours, isOurs := strings.CutPrefix(name, module+"/")
+		dir, isInternal := strings.CutPrefix(name, module+"/")
 		switch {
 		case name == "C":
 			s.violation(spec.Pos(), "%s imports C: cairn builds without a C compiler", s.folder)
 		case name == module:
-			s.violation(spec.Pos(), "the root holds tests only")
-		case isOurs && !upward:
-			s.own(spec, ours, test)
-		case !isOurs && strings.Contains(strings.Split(name, "/")[0], "."):
-			s.foreign(spec, name, test)
+			s.violation(spec.Pos(), "the root holds no Go files")
+		case isInternal && !upward:
+			s.internal(spec, dir, test)
+		case !isInternal && strings.Contains(strings.Split(name, "/")[0], "."):
+			s.external(spec, name, test)
 		}
 	}
 }
 
-// own judges an import of ours.
-func (s *source) own(spec *ast.ImportSpec, name string, test bool) {
+// internal checks an import from this module.
+func (s *source) internal(spec *ast.ImportSpec, name string, test bool) {
 	target, known := rowOf(name)
 	switch {
 	case !known:
-		s.violation(spec.Pos(), "%s is in no layer: add it to the table in test/layers/table_test.go", name)
+		s.violation(spec.Pos(), "%s is in no layer: add it to %s", name, tableFile)
 	case !test && forTests(name):
 		s.violation(spec.Pos(), "%s imports %s, which is for tests", s.folder, name)
 	case target.dir == s.row.dir && (under(name, s.folder) || forTests(s.folder)):
 	case target.dir == s.row.dir:
-		s.violation(spec.Pos(), "%s imports %s: a sub-folder never imports its parent or a sibling", s.folder, name)
+		s.violation(spec.Pos(), "%s imports %s: a subpackage never imports its parent or a sibling", s.folder, name)
 	case target.layer == s.row.layer:
 		s.violation(spec.Pos(), "%s imports %s: both are in layer %d", s.folder, name, target.layer)
 	case target.layer > s.row.layer:
 		s.violation(spec.Pos(), "%s (layer %d) imports %s (layer %d): imports go down", s.folder, s.row.layer, name, target.layer)
 	case !test && s.row.internal[target.dir] == "":
-		s.violation(spec.Pos(), "%s imports %s: below, but not allowed in test/layers/table_test.go: give the reason there", s.folder, name)
+		s.violation(spec.Pos(), "%s imports %s: below, but not allowed in %s: give the reason there", s.folder, name, tableFile)
+	case !test:
+		s.used[entry{s.row.dir, target.dir}] = true
 	}
 }
 
-// foreign judges an import of other people's code. External tests reach upward, so a test
-// may use what any row may.
-func (s *source) foreign(spec *ast.ImportSpec, name string, test bool) {
-	allowed := s.row.external.allow(name)
+// external checks an import of a third-party package. A test may import what any row may.
+func (s *source) external(spec *ast.ImportSpec, name string, test bool) {
+	needed := entry{s.row.dir, s.row.external.match(name)}
 	if test {
-		allowed = testTools.allow(name)
-		for _, r := range table {
-			allowed = allowed || r.external.allow(name)
-		}
+		needed = entry{name: testTools.match(name)}
 	}
-	if !allowed {
-		s.violation(spec.Pos(), "%s imports %s: not allowed in test/layers/table_test.go: give the reason there", s.folder, name)
+	switch {
+	case needed.name != "":
+		s.used[needed] = true
+	case !test || !slices.ContainsFunc(table, func(r row) bool { return r.external.match(name) != "" }):
+		s.violation(spec.Pos(), "%s imports %s: not allowed in %s: give the reason there", s.folder, name, tableFile)
 	}
 }
 
-// memory checks that only stores call chain.Remembered…, which returns a checked block without checking its signatures.
-// Stores may do so, because they read what they wrote after a check. The other store is that of the simulated nodes.
-func (s *source) memory() {
+// trustedDecoding checks that only stores call chain.Remembered…, which returns a checked block without verifying its
+// signatures. A store reads only blocks that were checked before it wrote them. lab/sim stores the simulated nodes' blocks.
+func (s *source) trustedDecoding() {
 	if s.row.dir == "store" || s.row.dir == "lab/sim" {
 		return
 	}
@@ -244,7 +302,7 @@ func (s *source) memory() {
 			}
 		case *ast.ImportSpec:
 			if n.Name != nil && n.Name.Name == "." && imported(n) == module+"/chain" {
-				s.violation(n.Pos(), "a dot import hides who calls chain.Remembered")
+				s.violation(n.Pos(), "a dot import hides calls of chain.Remembered")
 			}
 		}
 		return true
@@ -269,18 +327,18 @@ func (s *source) lengths() {
 
 func (s *source) length(n ast.Node, name string) {
 	lines := s.files.Position(n.End()).Line - s.files.Position(n.Pos()).Line + 1
-	if lines > screen {
-		s.violation(n.Pos(), "%s has %d lines, more than a screen of %d", name, lines, screen)
+	if lines > maxLines {
+		s.violation(n.Pos(), "%s has %d lines, more than the limit of %d", name, lines, maxLines)
 	}
 }
 
-// What a pure package does not import: each path with all that lies below it.
+// impure lists the packages, with their subpackages, that a pure package must not import.
 var impure = []string{
 	"context", "crypto/rand", "hash/maphash", "log", "net", "os", "plugin", "runtime", "sync",
 	"syscall", "testing", "unsafe",
 }
 
-// What a pure package does not take from packages that it may import.
+// impureNames matches the names that a pure package must not use, by package.
 var impureNames = map[string]*regexp.Regexp{
 	"fmt":          regexp.MustCompile(`^(Print|Scan)`),
 	"math/rand":    regexp.MustCompile(`^(ExpFloat64|Float32|Float64|Int|Int31|Int31n|Int63|Int63n|Intn|NormFloat64|Perm|Read|Seed|Shuffle|Uint32|Uint64)$`),
@@ -288,7 +346,7 @@ var impureNames = map[string]*regexp.Regexp{
 	"time":         regexp.MustCompile(`^(After|AfterFunc|LoadLocation|Local|NewTicker|NewTimer|Now|Since|Sleep|Tick|Until)$`),
 }
 
-// bounds are all that integer code takes from package math.
+// bounds matches the only names of package math that integer code may use.
 var bounds = regexp.MustCompile(`^(Max|Min)(Int|Uint)[0-9]*$`)
 
 func (s *source) purity() {
@@ -344,7 +402,7 @@ func (s *source) concurrency(n ast.Node) {
 	}
 }
 
-// selector judges from.name, where from is the path of an import, or "" for anything else.
+// selector checks from.name, where from is the path of an import, or "" for anything else.
 func (s *source) selector(n *ast.SelectorExpr, from string) {
 	if forbidden := impureNames[from]; forbidden != nil && forbidden.MatchString(n.Sel.Name) {
 		s.violation(n.Pos(), "pure %s uses %s.%s", s.folder, from, n.Sel.Name)
@@ -371,10 +429,10 @@ func (s *source) float(n ast.Node) {
 	}
 }
 
-// version ends the path of a module's later major versions, and is no part of the package's name.
+// version matches the major version at the end of an import path, which is not the package's name.
 var version = regexp.MustCompile(`^v[0-9]+$`)
 
-// names maps what an import is called in this file to its path.
+// names maps the local name of each import to its path.
 func (s *source) names() map[string]string {
 	names := map[string]string{}
 	for _, spec := range s.file.Imports {
@@ -391,7 +449,7 @@ func (s *source) names() map[string]string {
 	return names
 }
 
-// text returns the name that an expression is, or "" if it is more than a name.
+// text returns the name of an identifier, or "" for any other expression.
 func text(n ast.Expr) string {
 	if ident, ok := n.(*ast.Ident); ok {
 		return ident.Name

@@ -4,11 +4,12 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 )
 
-// A sample is one file as it might stand in the tree, and a word of the violation that it is; none if it is lawful.
+// A sample is a source file with part of the violation that it must cause, or with "" if it must cause none.
 type sample struct {
 	file string
 	text string
@@ -17,17 +18,17 @@ type sample struct {
 
 func (c sample) check(t *testing.T) {
 	t.Helper()
-	violations := inspect(c.file, c.text)
-	said := strings.Join(violations, "\n")
+	violations := inspect(c.file, c.text, map[entry]bool{})
+	got := strings.Join(violations, "\n")
 	switch {
 	case c.want == "" && len(violations) != 0:
-		t.Errorf("%s is lawful, but:\n%s\n%s", c.file, said, c.text)
-	case c.want != "" && !strings.Contains(said, c.want):
-		t.Errorf("%s: want a violation with %q, got %q\n%s", c.file, c.want, said, c.text)
+		t.Errorf("%s is valid, but:\n%s\n%s", c.file, got, c.text)
+	case c.want != "" && !strings.Contains(got, c.want):
+		t.Errorf("%s: want a violation with %q, got %q\n%s", c.file, c.want, got, c.text)
 	}
 }
 
-// importing is a file of the package named by its folder, with one import.
+// importing returns a file with one import. A name that ends in _x_test.go makes it an external test.
 func importing(file, imported, want string) sample {
 	name := filepath.Base(filepath.Dir(file))
 	if strings.HasSuffix(file, "_x_test.go") {
@@ -36,12 +37,12 @@ func importing(file, imported, want string) sample {
 	return sample{file, fmt.Sprintf("package %s\n\nimport _ %q\n", name, imported), want}
 }
 
-func TestLayersCatchImports(t *testing.T) {
+func TestInspectRejectsForbiddenImports(t *testing.T) {
 	for _, c := range []sample{
 		importing("drawer/util.go", "fmt", "is in no layer"),
 		importing("cmd/other/main.go", "fmt", "is in no layer"),
-		{"cairn.go", "package cairn\n", "the root holds tests only"},
-		importing("daemon/node.go", "cairn", "the root holds tests only"),
+		{"cairn.go", "package cairn\n", "the root holds no Go files"},
+		importing("daemon/node.go", "cairn", "the root holds no Go files"),
 		importing("daemon/node.go", "cairn/drawer", "is in no layer"),
 		importing("chain/block.go", "cairn/node", "imports go down"),
 		importing("chain/block.go", "cairn/chain/schnorr", ""),
@@ -53,7 +54,7 @@ func TestLayersCatchImports(t *testing.T) {
 		importing("p2p/gossip.go", "cairn/store", "both are in layer 3"),
 		importing("lab/judge/verdict.go", "cairn/lab/byzantine", "both are in layer 3"),
 		importing("lab/sim/world.go", "cairn/lab", "imports go down"),
-		importing("lab/scenario.go", "cairn/lab/sim", ""),
+		importing("lab/plan.go", "cairn/lab/scenario", ""),
 		importing("rpc/server.go", "cairn/wallet", "below, but not allowed"),
 		importing("chain/block.go", "github.com/libp2p/go-libp2p", "not allowed"),
 		importing("chain/address.go", "github.com/btcsuite/btcd/btcutil/bech32", ""),
@@ -64,14 +65,14 @@ func TestLayersCatchImports(t *testing.T) {
 		importing("store/disk.go", "pgregory.net/rapid", "not allowed"),
 		importing("daemon/fast.go", "C", "without a C compiler"),
 
-		// Tests reach lower freely, upward only from outside.
+		// Tests may import any lower layer. Only external tests may import a higher one.
 		importing("store/disk_test.go", "pgregory.net/rapid", ""),
 		importing("store/disk_test.go", "example.com/unheard-of", "not allowed"),
 		importing("rpc/server_test.go", "cairn/wallet", ""),
 		importing("node/tree_test.go", "cairn/store", "imports go down"),
 		importing("node/tree_x_test.go", "cairn/store", ""),
 
-		// A folder that helps tests imports its parent, and nothing but tests imports it.
+		// A package of test helpers may import its parent, and only tests may import it.
 		importing("store/storetest/suite.go", "cairn/store", ""),
 		importing("store/storetest/suite.go", "testing", ""),
 		importing("store/storetest/suite.go", "pgregory.net/rapid", ""),
@@ -85,7 +86,7 @@ func TestLayersCatchImports(t *testing.T) {
 	}
 }
 
-func TestLayersCatchImpureImports(t *testing.T) {
+func TestInspectRejectsImpureImports(t *testing.T) {
 	for _, path := range []string{
 		"sync", "sync/atomic", "net", "net/http", "os", "os/exec", "log", "log/slog", "context",
 		"crypto/rand", "syscall", "runtime", "unsafe",
@@ -104,7 +105,7 @@ func inside(imports, statements, want string) sample {
 	return sample{"node/tree.go", fmt.Sprintf("package node\n\n%s\n\nfunc f() {\n%s\n}\n", imports, statements), want}
 }
 
-func TestLayersCatchImpureCode(t *testing.T) {
+func TestInspectRejectsImpureCode(t *testing.T) {
 	for _, c := range []sample{
 		inside("", "go f()", "starts a goroutine"),
 		inside("", "func() { go f() }()", "starts a goroutine"),
@@ -139,7 +140,7 @@ func TestLayersCatchImpureCode(t *testing.T) {
 	}
 }
 
-func TestLayersCatchFloats(t *testing.T) {
+func TestInspectRejectsFloats(t *testing.T) {
 	for _, c := range []sample{
 		inside("", "var x float64; _ = x", "uses float64"),
 		inside("", "_ = float32(1)", "uses float32"),
@@ -159,14 +160,14 @@ func TestLayersCatchFloats(t *testing.T) {
 	}
 }
 
-func TestLayersCatchForgedChecks(t *testing.T) {
+func TestInspectRejectsTrustedDecodingOutsideStores(t *testing.T) {
 	calling := func(imports, call string) string {
 		return "package x\n\nimport " + imports + "\n\nvar b = " + call + "\n"
 	}
 	for _, c := range []sample{
 		{"node/tree.go", calling(`"cairn/chain"`, "chain.Remembered(id, raw)"), "for stores only"},
 		{"node/tree.go", calling(`"cairn/chain"`, "chain.RememberedTx"), "for stores only"},
-		{"daemon/node.go", calling(`law "cairn/chain"`, "law.RememberedBlock(raw)"), "for stores only"},
+		{"daemon/node.go", calling(`c "cairn/chain"`, "c.RememberedBlock(raw)"), "for stores only"},
 		{"daemon/node.go", calling(`. "cairn/chain"`, "RememberedBlock(raw)"), "a dot import hides"},
 		{"chain/block.go", "package chain\n\nvar b = RememberedBlock(raw)\n", "for stores only"},
 		{"chain/block.go", "package chain\n\nfunc RememberedBlock(raw []byte) {}\n", ""},
@@ -178,23 +179,22 @@ func TestLayersCatchForgedChecks(t *testing.T) {
 	}
 }
 
-func TestLayersCatchLongFunctions(t *testing.T) {
+func TestInspectRejectsLongFunctions(t *testing.T) {
 	body := func(lines int) string { return "{\n" + strings.Repeat("\t_ = 1\n", lines-2) + "}\n" }
 	for _, c := range []sample{
-		{"rpc/server.go", "package rpc\n\nfunc f() " + body(screen), ""},
-		{"rpc/server.go", "package rpc\n\nfunc f() " + body(screen+1), "more than a screen"},
-		{"rpc/server.go", "package rpc\n\nvar f = func() " + body(screen+1), "more than a screen"},
-		{"rpc/server.go", "// Code generated by avo. DO NOT EDIT.\n\npackage rpc\n\nfunc f() " + body(screen+1), ""},
-		{"rpc/server_test.go", "package rpc\n\nfunc f() " + body(screen+1), ""},
-		{"rpc/rpctest/client.go", "package rpctest\n\nfunc f() " + body(screen+1), "more than a screen"},
+		{"rpc/server.go", "package rpc\n\nfunc f() " + body(maxLines), ""},
+		{"rpc/server.go", "package rpc\n\nfunc f() " + body(maxLines+1), "more than the limit"},
+		{"rpc/server.go", "package rpc\n\nvar f = func() " + body(maxLines+1), "more than the limit"},
+		{"rpc/server.go", "// Code generated by avo. DO NOT EDIT.\n\npackage rpc\n\nfunc f() " + body(maxLines+1), ""},
+		{"rpc/server_test.go", "package rpc\n\nfunc f() " + body(maxLines+1), ""},
+		{"rpc/rpctest/client.go", "package rpctest\n\nfunc f() " + body(maxLines+1), "more than the limit"},
 		{"rpc/broken.go", "package rpc\n\nfunc f( {\n", "expected"},
 	} {
 		c.check(t)
 	}
 }
 
-// The walk finds what lies deep, and leaves alone what is not ours to judge.
-func TestLayersWalkReachesEveryFile(t *testing.T) {
+func TestWalkSkipsTestDataAndNestedModules(t *testing.T) {
 	root := t.TempDir()
 	for name, text := range map[string]string{
 		"chain/schnorr/verify.go": "package schnorr\n\nimport _ \"os\"\n",
@@ -212,8 +212,19 @@ func TestLayersWalkReachesEveryFile(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	violations, files := walk(t, root)
-	if files != 1 || len(violations) != 1 || !strings.Contains(violations[0], "chain/schnorr/verify.go:3") {
-		t.Errorf("read %d files and found %q, want the one import in chain/schnorr", files, violations)
+	violations, _ := walk(t, root)
+	if len(violations) != 1 || !strings.Contains(violations[0], "chain/schnorr/verify.go:3") {
+		t.Errorf("found %q, want the one import in chain/schnorr", violations)
+	}
+}
+
+func TestUnusedReportsEntriesThatOnlyTestsNeed(t *testing.T) {
+	for file, want := range map[string]bool{"node/tree.go": false, "node/tree_test.go": true} {
+		used := map[entry]bool{}
+		inspect(file, importing(file, "cairn/chain", "").text, used)
+		got := slices.ContainsFunc(unused(used), func(v string) bool { return strings.HasPrefix(v, "node does not import chain:") })
+		if got != want {
+			t.Errorf("with an import in %s: reported as unused: %v, want %v", file, got, want)
+		}
 	}
 }
