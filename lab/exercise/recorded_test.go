@@ -1,0 +1,125 @@
+package exercise
+
+import (
+	"bytes"
+	"compress/gzip"
+	"encoding/base64"
+	"encoding/json"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"cairn/lab/scenario"
+	"cairn/lab/sim"
+)
+
+// recorded returns the rows of the tables in testdata whose names match a pattern. The first cell of each row is its
+// name, with the name of the file in front.
+func recorded(t *testing.T, pattern string) (rows [][]string) {
+	t.Helper()
+	files, err := filepath.Glob(filepath.Join("testdata", pattern))
+	if err != nil || len(files) == 0 {
+		t.Fatalf("no file matches %s: %v", pattern, err)
+	}
+	for _, file := range files {
+		text, err := os.ReadFile(file)
+		if err != nil {
+			t.Fatal(err)
+		}
+		for line := range strings.Lines(string(text)) {
+			if !strings.HasPrefix(line, "#") {
+				rows = append(rows, strings.Split(filepath.Base(file)+"/"+strings.TrimSpace(line), "\t"))
+			}
+		}
+	}
+	return rows
+}
+
+// unpack decodes the run in a link.
+func unpack(t *testing.T, link string, run any) {
+	t.Helper()
+	_, packed, _ := strings.Cut(link, "?run=")
+	raw, err := base64.RawURLEncoding.DecodeString(packed)
+	if err != nil {
+		t.Fatal(err)
+	}
+	z, err := gzip.NewReader(bytes.NewReader(raw))
+	if err != nil {
+		t.Fatal(err)
+	}
+	if err := json.NewDecoder(z).Decode(run); err != nil {
+		t.Fatal(err)
+	}
+}
+
+// Links that students have handed in keep their marks in every later version. If this test fails, change the code, not
+// the links. With -v, it also lists the links whose history has changed without changing the mark.
+func TestRecordedLinksKeepTheirMarks(t *testing.T) {
+	for _, row := range recorded(t, "*.links") {
+		name, want, link := row[0], row[1], row[2]
+		if testing.Short() && want != "solved" {
+			continue // networks that stay cut take most of the time
+		}
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			var s Solution
+			unpack(t, link, &s)
+			r, err := Mark(&s)
+			if err != nil {
+				t.Fatalf("the mark would change from %q to an error: %v", want, err)
+			}
+			if got := map[bool]string{true: "solved", false: "not solved"}[r.Solved]; got != want {
+				t.Errorf("the mark of %q would change from %q to %q: %s", s.Ref, want, got, r.Why())
+			}
+			if r.Hash != s.Hash {
+				t.Log("the history has changed")
+			}
+		})
+	}
+}
+
+// A shared link opens in every later version, with all of its actions. Its history may change, like that of any seed.
+func TestRecordedSharesOpen(t *testing.T) {
+	for _, row := range recorded(t, "*.shares") {
+		t.Run(row[0], func(t *testing.T) {
+			var run struct {
+				Scenario string
+				Seed     uint64
+				Acts     []sim.Act
+				Until    int64
+			}
+			unpack(t, row[1], &run)
+			live := begin(t, run.Scenario, run.Seed)
+			for _, act := range run.Acts {
+				if err := live.Pass(act.At); err != nil {
+					t.Fatal(err)
+				}
+				if err := live.Do(act.Text); err != nil {
+					t.Errorf("%s: %v", act.Text, err)
+				}
+			}
+			if err := live.Pass(run.Until); err != nil || live.Now() != run.Until {
+				t.Errorf("the run stops at %d ms instead of %d ms: %v", live.Now(), run.Until, err)
+			}
+		})
+	}
+}
+
+// begin starts the scenario or exercise that a link contains.
+func begin(t *testing.T, text string, seed uint64) *sim.Live {
+	t.Helper()
+	if IsRef(text) {
+		i := open(t, text)
+		text, seed = i.Scenario.Text, i.Seed
+	}
+	s, err := scenario.Parse(text)
+	if err != nil {
+		t.Fatal(err)
+	}
+	live, err := sim.NewLive(s, seed)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return live
+}
