@@ -19,7 +19,7 @@ func workMethods() []method {
 	return []method{
 		blocking(define("getblocktemplate", "Returns a block for miners to work on (BIP22, BIP23). Its coinbase pays to the node's own address (--mine-to). With the longpollid of an earlier template, the call waits for a new tip. In mode \"proposal\" it validates the block in data except for its proof of work: the result is null, or the reason for a rejection in the words of BIP22.", getBlockTemplate,
 			param{name: "template_request", kind: templateOptions, optional: true, doc: "mode, capabilities, longpollid and data"})),
-		blocking(define("submitblock", "Submits a block that a miner found. The result is null, or the reason for a rejection in the words of BIP22. Data that cannot be decoded is an error.", submitBlock,
+		blocking(define("submitblock", "Submits a block that a miner found. The result is null, or the reason for a rejection in the words of BIP22. For data that is not a block, the reason is \"malformed\".", submitBlock,
 			param{name: "hexdata", kind: text, doc: "the block in hex"},
 			param{name: "dummy", kind: ignored, optional: true, doc: "ignored, as in Bitcoin Core"})),
 		blocking(define("submitheader", "Submits a header without its block. The result is null, or an error if the header is rejected.", submitHeader,
@@ -114,10 +114,10 @@ type BlockTemplate struct {
 type TemplateTx struct {
 	Data    Hex          `json:"data"`
 	ID      chain.Hash   `json:"txid"`
-	Hash    chain.Hash   `json:"hash"`          // the same as the transaction id, because the id covers the signatures
-	Depends []int        `json:"depends"`       // the other transactions whose outputs this one spends, by number; the first transaction in the template has number 1
-	Fee     chain.Amount `json:"fee,omitempty"` // fee in grains; absent for the coinbase
-	SigOps  int          `json:"sigops"`        // number of signatures
+	Hash    chain.Hash   `json:"hash"`    // the same as the transaction id, because the id covers the signatures
+	Depends []int        `json:"depends"` // the other transactions whose outputs this one spends, by number; the first transaction in the template has number 1
+	Fee     chain.Amount `json:"fee"`     // fee in grains; for the coinbase, the sum of the fees that it collects
+	SigOps  int          `json:"sigops"`  // number of signatures
 	Weight  int          `json:"weight"`
 }
 
@@ -168,15 +168,26 @@ func (c *call) parent(b *chain.Block) (chain.State, error) {
 
 func (d *workCache) template(p *chain.Params, s *workTemplate, since uint32) *BlockTemplate {
 	b := d.issue(s)
+	txs := templateTxs(b.Txs)
 	return &BlockTemplate{
 		Capabilities: []string{"coinbasetxn", "longpoll", "proposal"}, Rules: []string{}, Mutable: []string{"time"},
 		Version: b.Header.Version, Previous: b.Header.Prev, Time: b.Header.Time, Bits: b.Header.Bits,
 		Height: b.Coinbase.Height, Target: d.target(b).String(), MinTime: since,
 		Poll: fmt.Sprintf("%v%d", b.Header.Prev, s.number), Nonces: "00000000ffffffff",
 		MaxSigOps: p.MaxBlock, MaxSize: p.MaxBlock, MaxWeight: perByte * p.MaxBlock,
-		Coinbase: TemplateTx{Data: b.Coinbase.Bytes(), ID: b.Coinbase.ID(), Hash: b.Coinbase.ID(), Depends: []int{}, Weight: perByte * len(b.Coinbase.Bytes())},
-		Txs:      templateTxs(b.Txs),
+		Coinbase: templateCoinbase(b, txs), Txs: txs,
 	}
+}
+
+// templateCoinbase describes the coinbase of a block. BIP22 negates the sum of the fees, but Go clients decode the
+// field into an unsigned type.
+func templateCoinbase(b *chain.Block, txs []TemplateTx) TemplateTx {
+	data, id := b.Coinbase.Bytes(), b.Coinbase.ID()
+	row := TemplateTx{Data: data, ID: id, Hash: id, Depends: []int{}, Weight: perByte * len(data)}
+	for _, t := range txs {
+		row.Fee += t.Fee
+	}
+	return row
 }
 
 func templateTxs(txs []*chain.Tx) []TemplateTx {
@@ -201,7 +212,7 @@ func templateTxs(txs []*chain.Tx) []TemplateTx {
 func submitBlock(c *call) (any, error) {
 	b, err := readBlock(arg[string](c, 0))
 	if err != nil {
-		return nil, err
+		return string(chain.Malformed), nil
 	}
 	if why := c.verdict(b); why != "" {
 		return why, nil

@@ -142,15 +142,13 @@ func TestBlockTemplate(t *testing.T) {
 	equal(t, "transactions", len(got.Txs), 2)
 	equal(t, "first", got.Txs[0].ID, w.first.ID())
 	equal(t, "its fee", got.Txs[0].Fee, 1000)
+	equal(t, "fees that the coinbase collects", got.Coinbase.Fee, got.Txs[0].Fee+got.Txs[1].Fee)
 	equal(t, "depends", fmt.Sprint(got.Txs[0].Depends, got.Txs[1].Depends), "[] [1]")
 	equal(t, "size", got.MaxSize, w.p.MaxBlock)
 	if len(got.Coinbase.Data) < 60 || got.Coinbase.ID != chain.SumHash(got.Coinbase.Data) {
 		t.Errorf("coinbase %x", got.Coinbase.Data)
 	}
 	raw := string(get[json.RawMessage](t, s, "getblocktemplate", asMinerd))
-	if _, coinbase, _ := strings.Cut(raw, `"coinbasetxn":`); strings.Contains(coinbase[:strings.Index(coinbase, "}")], `"fee"`) {
-		t.Errorf("the coinbase has a fee, though the block collects some: %s", raw)
-	}
 	for _, word := range []string{"segwit", "coinbase/append", "workid"} {
 		if strings.Contains(raw, word) {
 			t.Errorf("%q would make minerd leave the coinbase: %s", word, raw)
@@ -230,9 +228,7 @@ func TestSubmitBlockWithoutWork(t *testing.T) {
 	without.Work = false
 	s.setBackend(without)
 	for what, bad := range map[string]string{"no hex": "xyz", "no block": "00", "a long block": raw + "00"} {
-		if a, _ := ask(t, s, "submitblock", bad); a.Error == nil || a.Error.Code != Decoding || !strings.HasPrefix(a.Error.Message, "Block decode failed") {
-			t.Errorf("%s: %s, %v", what, a.Result, a.Error)
-		}
+		equal(t, what, get[string](t, s, "submitblock", bad), "malformed")
 	}
 	equal(t, "submitted", get[any](t, s, "submitblock", raw), nil)
 	equal(t, "tip", get[chain.Hash](t, s, "getbestblockhash"), b.ID())

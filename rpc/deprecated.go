@@ -1,0 +1,18 @@
+package rpc
+
+import "cairn/node"
+
+// Deed is the former name of [node.HistoryItem].
+//
+// Deprecated: use node.HistoryItem.
+type Deed = node.HistoryItem
+
+// SetInfo has moved to package node.
+//
+// Deprecated: use node.SetInfo.
+type SetInfo = node.SetInfo
+
+// Newest has moved to package node.
+//
+// Deprecated: use node.Newest.
+var Newest = node.Newest
