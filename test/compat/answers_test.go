@@ -125,10 +125,14 @@ func (n *node) put(replies map[string]reply, when string, was recording) {
 	}
 }
 
-// corrected names a field whose recorded value was wrong or depends on the disk, by question.
-var corrected = map[string]string{
-	"rpc getblocktemplate":  ".coinbasetxn.fee", // 0, though the block collects fees
-	"rpc getblockchaininfo": ".size_on_disk",    // disk blocks are allocated ahead of writes
+// correctCoinbaseFee sets coinbasetxn.fee in a recorded block template to the sum of the fees. Releases up to 0.2.0
+// reported 0, and 0.3.0 omitted the field.
+func correctCoinbaseFee(template any) {
+	fields, sum := template.(map[string]any), 0.0
+	for _, tx := range list(fields["transactions"]) {
+		sum += tx["fee"].(float64)
+	}
+	fields["coinbasetxn"].(map[string]any)["fee"] = sum
 }
 
 // Data directories, wallets, archives, proofs, histories and config files of a release open here and say the same.
@@ -145,11 +149,11 @@ func saysTheSame(t *testing.T, r release) {
 		if promised.JSON == nil {
 			continue
 		}
-		_, asked, _ := strings.Cut(question, ": ")
+		if strings.HasSuffix(question, ": rpc getblocktemplate") {
+			correctCoinbaseFee(promised.JSON)
+		}
 		for _, lost := range missing("", loosen(promised.JSON), got.JSON) {
-			if field := corrected[asked]; field == "" || !strings.HasPrefix(lost, field+":") {
-				t.Errorf("%s: %s", question, lost)
-			}
+			t.Errorf("%s: %s", question, lost)
 		}
 	}
 }

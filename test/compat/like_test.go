@@ -110,7 +110,7 @@ func stable(a, b any) any {
 // a judge's checks, which may grow, and transport_protocol_type, whose word must be one of Bitcoin Core's.
 var unstable = strings.Fields(`
 	version subversion subver agent go platform genproclimit threads goroutines uptime seconds ping pingtime minping pingwait age score seen
-	timeoffset warnings flushes failures hashes rate verificationprogress done assumptions
+	timeoffset warnings flushes failures hashes rate verificationprogress size_on_disk done assumptions
 	risk odds enough probability nakamoto rosenfeld p2p rpc stratum checks power_permille transport_protocol_type`)
 
 // loosen keeps of unstable fields the type alone.

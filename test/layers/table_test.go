@@ -368,6 +368,7 @@ var modules = reasons{
 // testTools lists the third-party packages that only tests may import.
 var testTools = reasons{
 	"pgregory.net/rapid":                    "property-based tests",
+	"golang.org/x/exp/apidiff":              "compares the exported API with the last release",
 	"go.uber.org/goleak":                    "detects leaked goroutines",
 	"github.com/rogpeppe/go-internal":       "testscript, for tests of commands",
 	"github.com/marcopolo/simnet":           "real hosts in virtual time",

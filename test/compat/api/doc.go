@@ -1,7 +1,11 @@
-// Package api holds the exported Go API of the newest release as declarations that only compile while it is there,
-// with the same types. Each release has the API of those before it. When a declaration does not compile, restore
-// what it names: a renamed function, type or constant keeps a deprecated alias, and an interface grows only by an
-// optional one, asked for by type assertion.
+// Package api uses apidiff to compare the exported API of every importable package with that of the newest release,
+// which contains the API of all earlier ones. The package contains only tests.
 //
-// generate.go writes the files in the tree of a release. Between releases they stay as they are.
+// If the comparison fails, restore what it names. A renamed function, type or constant keeps a deprecated alias.
+// Fields and methods keep their names. An interface grows only through a separate, optional interface.
+//
+// testdata/declarations.txtar.gz contains the release's source without comments and function bodies, so the test needs
+// neither the git history nor the release's dependencies. To record a new release, check it out in DIR and run
+//
+//	go test ./test/compat/api -run '^TestRecord$' -record DIR
 package api
