@@ -197,7 +197,7 @@ func TestInvalidLines(t *testing.T) {
 		{"at 5s turn ann evil", `"evil" is not a behaviour`},
 		{"at 5s turn ann following", "no rows"},
 		{"at 5s turn ann following my.strategy", "write the rows here, as in `following 0 w m / 1 w o / 2 w m`"},
-		{"at 5s turn ann following 0 w / 1 publish", `unknown move "publish": write adopt, override, match or wait`},
+		{"at 5s turn ann following 0 w / 1 publish", `unknown move "publish" in the column for 0 honest blocks: write adopt, override, match or wait`},
 		{"at 5s lose 130%", "from 1% to 100%"},
 		{"every 0s from 1s until 2s kill ann", "never end"},
 		{"at 5s kill dora", `unknown node "dora"`},

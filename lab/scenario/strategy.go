@@ -7,7 +7,6 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"unicode"
 )
 
 // Move is an action of a miner with a private branch. The names are those of Sapirshtein, Sompolinsky and Zohar
@@ -42,6 +41,7 @@ type Strategy struct{ rows []leadRow }
 
 type leadRow struct {
 	lead  int
+	line  int      // line of the text that contains the row
 	cells []string // one letter, or one for each Moment
 }
 
@@ -93,20 +93,26 @@ func (s *Strategy) UnmarshalText(text []byte) error {
 }
 
 // ParseStrategy parses a strategy. Rows end with the line or with a slash. Cells are separated by spaces, tabs, commas
-// or semicolons, so that a spreadsheet's CSV file is valid too. A move is a word or its first letter. If there is an
-// error, it is an *Error with the number of the line.
+// or semicolons, so that a spreadsheet's CSV file is valid too. A move is a word or its first letter. A cell may be
+// empty if its state cannot occur. If there is an error, it is an *Error with the number of the line.
 func ParseStrategy(text string) (*Strategy, error) {
 	s := &Strategy{}
-	for i, line := range strings.Split(text, "\n") {
-		for row := range strings.SplitSeq(withoutComment(line), "/") {
-			cells := strings.FieldsFunc(strings.ToLower(row), func(r rune) bool { return unicode.IsSpace(r) || strings.ContainsRune(",;\"\ufeff", r) })
-			if problem := s.add(cells); problem != "" {
-				return nil, &Error{i + 1, problem}
-			}
+	var lines []int // line of each row of s
+	for _, row := range strategyRows(text) {
+		if problem := s.add(row.cells); problem != "" {
+			return nil, &Error{row.line, problem}
+		}
+		if len(lines) < len(s.rows) {
+			lines = append(lines, row.line)
 		}
 	}
 	if len(s.rows) == 0 {
 		return nil, &Error{1, "the strategy has no rows: write, for example, `1 wait override` for a lead of 1"}
+	}
+	for i, line := range lines {
+		if problem := s.fillEmptyCells(i); problem != "" {
+			return nil, &Error{line, problem}
+		}
 	}
 	return s, nil
 }
@@ -118,7 +124,7 @@ func (s *Strategy) add(cells []string) (problem string) {
 	}
 	if cells[0] == "lead" {
 		for i, honest := range cells[1:] {
-			if honest != strconv.Itoa(i) {
+			if strings.TrimPrefix(honest, "x") != strconv.Itoa(i) { // R turns the title 0 into X0
 				return fmt.Sprintf("the title of column %d is %q, but must be %d: the columns are for 0, 1, 2 and more honest blocks", i+1, honest, i)
 			}
 		}
@@ -134,17 +140,40 @@ func (s *Strategy) add(cells []string) (problem string) {
 		return fmt.Sprintf("the row for a lead of %d has no moves: write adopt, override, match or wait", lead)
 	}
 	row := leadRow{lead: lead}
-	for _, cell := range cells[1:] {
+	for honest, cell := range cells[1:] {
 		if m, known := moves[cell]; known {
 			cell = string(m)
 		}
-		if len(cell) != 1 && len(cell) != 3 || strings.Trim(cell, "aomw") != "" {
-			return fmt.Sprintf("unknown move %q: write adopt, override, match or wait, or one or three of their first letters", cell)
+		if len(cell) == 2 || len(cell) > 3 || strings.Trim(cell, "aomw") != "" {
+			return fmt.Sprintf("unknown move %q in the column for %s: write adopt, override, match or wait, or one or three of their first letters", cell, honestBlocks(honest))
 		}
 		row.cells = append(row.cells, cell)
 	}
 	s.rows = append(s.rows, row)
 	return ""
+}
+
+// fillEmptyCells puts a move into each empty cell of row i. It returns a description of the problem if the miner can
+// reach such a cell. A lead of −2, for example, is possible only with two or more honest blocks.
+func (s *Strategy) fillEmptyCells(i int) (problem string) {
+	row := s.rows[i]
+	for honest, cell := range row.cells {
+		if cell != "" {
+			continue
+		}
+		if lead := max(row.lead, -honest); i == len(s.rows)-1 || lead < s.rows[i+1].lead {
+			return fmt.Sprintf("the cell in the column for %s is empty, but the miner needs it with a lead of %d: write adopt, override, match or wait", honestBlocks(honest), lead)
+		}
+		row.cells[honest] = string(Adopt)
+	}
+	return ""
+}
+
+func honestBlocks(n int) string {
+	if n == 1 {
+		return "1 honest block"
+	}
+	return fmt.Sprintf("%d honest blocks", n)
 }
 
 // strategy parses the strategy at the end of a `turn` event.
