@@ -3,7 +3,6 @@ package sweep
 import (
 	"crypto/sha256"
 	"encoding/binary"
-	"encoding/hex"
 	"errors"
 	"fmt"
 	"slices"
@@ -19,13 +18,14 @@ type Sweep struct {
 	Axes   []Axis
 	Points []*Point // one for each combination of settings; the values of the last axis change fastest
 	Seeds  uint64   // number of seeds per point
+
+	version string // version of the program
 }
 
 // Point is one combination of settings in a sweep.
 type Point struct {
 	Values []string // the point's value on each axis
 	Text   string   // text of the experiment with these values
-	source string   // hash of Text and the program's version
 	first  uint64   // seed of the first run; the others follow consecutively
 	play   player
 }
@@ -45,7 +45,7 @@ const seedsApart = 1_000_000
 // parameter version is the program's version; Take never combines results of different versions, because the same run
 // can have a different result in each version.
 func New(version, text string, axes []Axis, from, to uint64) (*Sweep, error) {
-	s := &Sweep{Text: text, Axes: axes, Seeds: to - from + 1}
+	s := &Sweep{Text: text, Axes: axes, Seeds: to - from + 1, version: version}
 	runs := min(to-from, maxRuns) + 1
 	for _, a := range axes {
 		runs = min(runs*uint64(len(a.Values)), maxRuns+1)
@@ -62,8 +62,6 @@ func New(version, text string, axes []Axis, from, to uint64) (*Sweep, error) {
 			sum := sha256.Sum256([]byte(strings.Join(p.Values, "\n")))
 			p.first += binary.BigEndian.Uint64(sum[:]) % 1_000_000_000 * seedsApart
 		}
-		sum := sha256.Sum256([]byte(version + "\n" + p.Text))
-		p.source = hex.EncodeToString(sum[:6])
 	}
 	return s, nil
 }

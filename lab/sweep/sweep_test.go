@@ -112,8 +112,8 @@ func TestEachPointHasSeedsOfItsOwn(t *testing.T) {
 	}
 }
 
-// run finishes the rows for which the function mine returns true, in random order.
-func run(t *testing.T, s *Sweep, mine func(i int) bool) (*Table, string) {
+// play finishes the rows for which the function mine returns true, in random order.
+func play(t *testing.T, s *Sweep, mine func(i int) bool) (*Table, string) {
 	t.Helper()
 	table := s.Table()
 	for _, i := range rand.Perm(len(table.Rows)) {
@@ -135,7 +135,7 @@ func TestWipeIsNoReorganisation(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	table, text := run(t, s, func(int) bool { return true })
+	table, text := play(t, s, func(int) bool { return true })
 	if deepest := table.get(table.Rows[0], "deepest_undone"); deepest != "0" {
 		t.Errorf("%s blocks were undone:\n%s", deepest, text)
 	}
@@ -156,10 +156,10 @@ func TestPartsAreTheWhole(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	_, whole := run(t, s, func(int) bool { return true })
+	_, whole := play(t, s, func(int) bool { return true })
 	merged := s.Table()
 	for part := range 3 {
-		_, text := run(t, s, func(i int) bool { return i%3 == part })
+		_, text := play(t, s, func(i int) bool { return i%3 == part })
 		read, err := Read(strings.NewReader(text))
 		if err != nil {
 			t.Fatal(err)
@@ -256,7 +256,7 @@ func TestReport(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	table, _ := run(t, s, func(int) bool { return true })
+	table, _ := play(t, s, func(int) bool { return true })
 	points := table.Summarise()
 	f := table.Figure("undone", points)
 	svg := f.SVG()

@@ -2,8 +2,6 @@ package sweep
 
 import (
 	"encoding/csv"
-	"errors"
-	"fmt"
 	"io"
 	"slices"
 	"strconv"
@@ -14,35 +12,50 @@ import (
 type Table struct {
 	Names   []string // names of the axes
 	Rows    []*Row
-	columns map[string]int // maps the name of a column to its index in Row.cells
+	version string         // version of the program that made the runs
+	columns map[string]int // maps the name of a result to its index in Row.cells
+	titles  [][]string     // rows that the user has added above the header
+	added   []string       // titles of the columns that the user has added
+	inexact error          // names the first seed that a spreadsheet program has rounded; nil if all seeds are exact
 }
 
 // Row describes one run, and contains its results once it has finished.
 type Row struct {
 	Values []string // the run's value on each axis
-	seed   uint64
-	source string // hash of the experiment's text and the program's version
-	done   bool
-	cells  []string // results in the order of Table.columns; empty results at the end may be omitted
-	point  *Point
+	run
+	done  bool
+	cells []string // results in the order of Table.columns; empty results at the end may be omitted
+	notes []string // cells in the order of Table.added; empty cells at the end may be omitted
+	line  int      // line of the file from which the row was read
+	point *Point
 }
 
-// These two columns of a CSV file follow the settings and precede the results.
-const seedColumn, sourceColumn = "seed", "source"
+// run identifies a run. Its settings do not, because other programs change their notation, as from 0.10 to 0.1.
+type run struct {
+	text string // hash of the experiment's text with the run's settings
+	seed uint64
+}
 
 // Table returns a table with a row for each run of the sweep, and no results yet.
-func (s *Sweep) Table() *Table {
-	t := &Table{columns: map[string]int{}}
+func (s *Sweep) Table() *Table { return s.table(s.version, "") }
+
+// table is like Table, but for runs of the given version. See hash for the parameter salt.
+func (s *Sweep) table(version, salt string) *Table {
+	t := &Table{version: version, columns: map[string]int{}}
 	for _, a := range s.Axes {
 		t.Names = append(t.Names, a.Name)
 	}
 	for _, p := range s.Points {
+		text := hash(salt, p.Text)
 		for i := range s.Seeds {
-			t.Rows = append(t.Rows, &Row{Values: p.Values, seed: p.first + i, source: p.source, point: p})
+			t.Rows = append(t.Rows, &Row{Values: p.Values, run: run{text, p.first + i}, point: p})
 		}
 	}
 	return t
 }
+
+// Version returns the version of the program that made the table's runs.
+func (t *Table) Version() string { return t.version }
 
 // Run executes the run that the row describes, and returns the results. The caller then passes them to Table.Finish.
 func (r *Row) Run(ended func() error, reached func(part float64)) (Numbers, error) {
@@ -66,10 +79,13 @@ func (t *Table) put(r *Row, name, text string) {
 		i = len(t.columns)
 		t.columns[name] = i
 	}
-	for len(r.cells) <= i {
-		r.cells = append(r.cells, "")
-	}
+	r.cells = padded(r.cells, i+1)
 	r.cells[i] = text
+}
+
+// padded appends empty cells until there are at least n.
+func padded(cells []string, n int) []string {
+	return append(cells, make([]string, max(0, n-len(cells)))...)
 }
 
 func (t *Table) get(r *Row, name string) string {
@@ -98,19 +114,24 @@ func (t *Table) Numbers() []string {
 // Finished reports whether the row contains the results of its run.
 func (r *Row) Finished() bool { return r.done }
 
-// Write writes the table as CSV. The output does not depend on the order in which the runs finished.
+// Write writes the table as CSV. The output does not depend on the order in which the runs finished. The user's own
+// columns follow the results.
 func (t *Table) Write(to io.Writer) error {
+	if t.inexact != nil {
+		return t.inexact
+	}
 	w := csv.NewWriter(to)
 	names := t.Numbers()
-	if err := w.Write(slices.Concat(t.Names, []string{seedColumn, sourceColumn}, names)); err != nil {
+	header := slices.Concat(t.Names, []string{seedColumn, sourceColumn}, names, t.added)
+	if err := w.WriteAll(append(slices.Clip(t.titles), header)); err != nil {
 		return err
 	}
 	for _, r := range t.Rows {
-		line := slices.Concat(r.Values, []string{strconv.FormatUint(r.seed, 10), r.source})
+		line := slices.Concat(r.Values, []string{strconv.FormatUint(r.seed, 10), source(t.version, r.text)})
 		for _, name := range names {
 			line = append(line, t.get(r, name))
 		}
-		if err := w.Write(line); err != nil {
+		if err := w.Write(padded(append(line, r.notes...), len(header))); err != nil {
 			return err
 		}
 	}
@@ -119,68 +140,8 @@ func (t *Table) Write(to io.Writer) error {
 }
 
 // IsTable reports whether a file may contain the table of a sweep, judging by the beginning of its text.
+//
+// Deprecated: Use [Read], which also recognises tables that another program has saved.
 func IsTable(begin string) bool {
 	return strings.Contains(begin, seedColumn+","+sourceColumn+",") || strings.Contains(begin, seedColumn+","+sourceColumn+"\n")
-}
-
-// Read reads a table that was written by Write.
-func Read(from io.Reader) (*Table, error) {
-	r := csv.NewReader(from)
-	head, err := r.Read()
-	if err != nil {
-		return nil, fmt.Errorf("this is not the table of a sweep: %w", err)
-	}
-	axes := slices.Index(head, seedColumn)
-	if axes < 0 || len(head) < axes+2 || head[axes+1] != sourceColumn {
-		return nil, errors.New("this is not the table of a sweep: it has no columns seed and source")
-	}
-	t := &Table{Names: head[:axes], columns: map[string]int{}}
-	for i, name := range head[axes+2:] {
-		t.columns[name] = i
-	}
-	for {
-		line, err := r.Read()
-		if errors.Is(err, io.EOF) {
-			return t, nil
-		}
-		if err != nil {
-			return nil, err
-		}
-		row := &Row{Values: line[:axes], source: line[axes+1], cells: line[axes+2:]}
-		if row.seed, err = strconv.ParseUint(line[axes], 10, 64); err != nil {
-			return nil, fmt.Errorf("line %d: the seed is not a number: %w", len(t.Rows)+2, err)
-		}
-		row.done = slices.ContainsFunc(row.cells, func(cell string) bool { return cell != "" })
-		t.Rows = append(t.Rows, row)
-	}
-}
-
-// Take copies the results of finished runs from another table to t. It returns an error if t has no row for one of
-// these runs, or if one of them used a different text or a different version of the program.
-func (t *Table) Take(other *Table) error {
-	key := func(r *Row) string {
-		return strings.Join(append(r.Values[:len(r.Values):len(r.Values)], strconv.FormatUint(r.seed, 10)), "\n")
-	}
-	rows := make(map[string]*Row, len(t.Rows))
-	for _, r := range t.Rows {
-		rows[key(r)] = r
-	}
-	names := other.Numbers()
-	for _, from := range other.Rows {
-		if !from.done {
-			continue
-		}
-		r := rows[key(from)]
-		switch {
-		case r == nil || !slices.Equal(t.Names, other.Names):
-			return errors.New("it contains runs of another sweep, with other settings or seeds")
-		case r.source != from.source:
-			return errors.New("it contains runs of another text of the scenario, or of another version of the program")
-		}
-		r.done = true
-		for _, name := range names {
-			t.put(r, name, other.get(from, name))
-		}
-	}
-	return nil
 }

@@ -84,11 +84,12 @@ var table = []row{
 	{
 		dir: "lab/sweep", layer: 5, pure: true, floats: "statistics, and the coordinates of figures",
 		internal: reasons{
-			"lab/sim":      "runs each scenario and experiment",
-			"lab/scenario": "checks each combination of settings",
-			"lab/judge":    "the statistics of a run",
-			"converge":     "theoretical predictions",
-			"chain":        "networks with their difficulty rules, and ids of blocks",
+			"internal/sheet": "tables that other programs have saved",
+			"lab/sim":        "runs each scenario and experiment",
+			"lab/scenario":   "checks each combination of settings",
+			"lab/judge":      "the statistics of a run",
+			"converge":       "theoretical predictions",
+			"chain":          "networks with their difficulty rules, and ids of blocks",
 		},
 	},
 	{

@@ -1,0 +1,83 @@
+package sweep
+
+import (
+	"crypto/sha256"
+	"encoding/hex"
+	"regexp"
+	"slices"
+	"strings"
+)
+
+// This file defines the columns of a CSV file. Users keep these files, so later versions must recognise all columns
+// that it names, and must not require others.
+
+// These two columns follow the settings and precede the results.
+const seedColumn, sourceColumn = "seed", "source"
+
+// firstVersion is the first version with sweeps. Its column source contains only a hash, which covers the name of the
+// build. firstBuilds lists these names.
+const firstVersion = "0.3.0"
+
+var firstBuilds = []string{"0.2.0-c85e8a79", "0.2.0-c85e8a7", "0.2.0"}
+
+// hash returns the hash of an experiment's text. The salt is empty, or one of firstBuilds.
+func hash(salt, text string) string {
+	sum := sha256.Sum256([]byte(salt + "\n" + text))
+	return hex.EncodeToString(sum[:6])
+}
+
+// source returns a cell of the column source, such as "cairn 0.4.0 5c057290e00c". Its first word keeps spreadsheet
+// programs from converting it to a number or date.
+func source(version, hash string) string {
+	if version == firstVersion {
+		return hash
+	}
+	return "cairn " + version + " " + hash
+}
+
+var sourceForm = regexp.MustCompile(`^(?:cairn ([!-~]*) )?([0-9a-f]{12})$`)
+
+// parseSource is the inverse of source.
+func parseSource(cell string) (version, hash string, ok bool) {
+	switch part := sourceForm.FindStringSubmatch(cell); {
+	case part == nil:
+		return "", "", false
+	case part[2] == cell:
+		return firstVersion, cell, true
+	default:
+		return part[1], part[2], true
+	}
+}
+
+// required lists, for scenarios and for each experiment, the results that every finished run has.
+var required = [][]string{
+	{"verdict", "blocks", "stale_fraction", "payments_undone", "deepest_undone"},
+	{"undone", "undone.theory"},
+	{"stale_fraction", "stale_fraction.theory", "fork_probability", "fork_probability.theory"},
+	{"revenue", "revenue.theory", "gain", "gain.theory", "stale_fraction", "stale_fraction.theory"},
+}
+
+// isResult reports whether a column contains results of runs, rather than settings or the user's own cells.
+func isResult(name string) bool {
+	return slices.Contains([]string{"delay_ms", "slowest_delay_ms", "undone.Nakamoto"}, name) ||
+		slices.ContainsFunc(required, func(names []string) bool { return slices.Contains(names, name) }) ||
+		isVerdict(name) || strings.HasPrefix(name, "cuts.") || strings.HasPrefix(name, "nodes.")
+}
+
+func isVerdict(name string) bool { return name == "verdict" || strings.HasPrefix(name, "checks.") }
+
+// lacks returns the name of a required result that a finished run does not have, or "" if it has all of them. The run
+// is taken to be of the kind of which it has the most results.
+func (t *Table) lacks(r *Row) (name string) {
+	most := -1
+	for _, names := range required {
+		missing := slices.DeleteFunc(slices.Clone(names), func(name string) bool { return t.get(r, name) != "" })
+		if len(missing) == 0 {
+			return ""
+		}
+		if has := len(names) - len(missing); has > most {
+			most, name = has, missing[0]
+		}
+	}
+	return name
+}
