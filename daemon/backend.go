@@ -267,7 +267,7 @@ func (n networkBackend) Peers() []rpc.Peer {
 		r.LastTx, r.LastBlock = n.d.contributions.last(p.Peer)
 		if c, ok := claims[p.Peer]; ok {
 			r.Tip, r.Height, r.Work = new(c.Header.ID()), c.Height, c.Work
-			r.Age, r.Offset = seconds(now-c.Seen), seconds(c.Ahead)
+			r.Age, r.Offset = seconds(now-c.Made), seconds(c.Ahead)
 		}
 		list = append(list, r)
 	}

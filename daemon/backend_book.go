@@ -3,6 +3,7 @@ package daemon
 import (
 	"cmp"
 	"errors"
+	"slices"
 
 	"cairn/node"
 	"cairn/p2p"
@@ -17,8 +18,15 @@ func (b networkBackend) AddNode(address string) error {
 	return err
 }
 
+// ForgetNode also dismisses the peer if it has vanished.
 func (b networkBackend) ForgetNode(address string) error {
+	before := b.d.census()
 	err := b.d.net.RemovePersistent(address)
+	for _, m := range before {
+		if m.Missing() && len(m.addrs) > 0 && !slices.ContainsFunc(b.d.net.PersistentPeers(), func(w p2p.PersistentPeer) bool { return w.Peer == m.id }) {
+			b.d.roster.remove(m.id)
+		}
+	}
 	if errors.Is(err, p2p.ErrGone) {
 		err = rpc.Errorf(rpc.NotAdded, "Error: Node could not be removed. It has not been added previously.")
 	}

@@ -47,8 +47,8 @@ type chronicle struct {
 	agents  map[string]string         // user agents of peers, by name
 }
 
-// blockNote records when a block reached this node, more than half of the nodes, and all nodes. Only some nodes
-// count: this node, its persistent peers, and the connected peers that claim a tip.
+// blockNote records when a block reached this node, more than half of the nodes, and all nodes. The method
+// Daemon.census decides which nodes count.
 type blockNote struct {
 	ID, Prev chain.Hash
 	Height   uint64
@@ -172,7 +172,7 @@ func (c *chronicle) disconnected(now chain.Time, who node.Peer) {
 func recentTips(n *node.Node, now chain.Time) map[node.Peer]chain.Hash {
 	tips := map[node.Peer]chain.Hash{}
 	for _, c := range n.Claims() {
-		if isRecent(now, c.Seen) {
+		if isRecent(now, c.Made) {
 			tips[c.Peer] = c.Header.ID()
 		}
 	}

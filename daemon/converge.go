@@ -93,27 +93,16 @@ type view struct {
 	out  rpc.Agreement
 	rows []converge.Row
 	own  converge.Depth
-	who  map[node.Peer]rpc.Opinion // connected and persistent peers whose tips have not been added yet
-	lost []string                  // addresses of persistent peers that the node has never reached
+	who  map[node.Peer]rpc.Opinion // members of the census whose tips have not been added yet
 }
 
-// newView returns a view that contains this node, the connected peers and all persistent peers. Their tips and depths
-// must be added afterwards.
+// newView returns a view that contains this node and the members of the census. Their tips and depths must be added
+// afterwards.
 func (a nodeBackend) newView() view {
-	me := a.d.net.ID()
 	v := view{who: map[node.Peer]rpc.Opinion{}}
-	v.out.Self = rpc.Opinion{Peer: p2p.Name(me), Agent: a.d.cfg.Network.Agent, Connected: true, Counted: true}
-	for _, w := range a.d.net.PersistentPeers() {
-		switch w.Peer {
-		case me:
-		case "":
-			v.lost = append(v.lost, w.Addr)
-		default:
-			v.who[w.Peer] = rpc.Opinion{Peer: p2p.Name(w.Peer), Counted: true}
-		}
-	}
-	for _, p := range a.d.net.Peers() {
-		v.who[p.Peer] = rpc.Opinion{Peer: p2p.Name(p.Peer), Agent: p.Agent, Connected: true, Counted: v.who[p.Peer].Counted}
+	v.out.Self = rpc.Opinion{Peer: p2p.Name(a.d.net.ID()), Agent: a.d.cfg.Network.Agent, Connected: true, Counted: true}
+	for _, m := range a.d.census() {
+		v.who[m.id] = m.Opinion
 	}
 	return v
 }
@@ -125,37 +114,30 @@ func (v *view) addSelf(tip chain.State, d converge.Depth) {
 }
 
 func (v *view) addPeer(c node.Claim, now chain.Time, d converge.Depth) {
-	o, counts := v.who[c.Peer]
+	o := v.who[c.Peer]
 	delete(v.who, c.Peer)
-	o.Peer, o.Counted = p2p.Name(c.Peer), counts
-	o.Tip, o.Height, o.Depth, o.Age = new(c.Header.ID()), c.Height, number(d), seconds(now-c.Seen)
+	o.Peer = p2p.Name(c.Peer)
+	o.Tip, o.Height, o.Depth, o.Age = new(c.Header.ID()), c.Height, number(d), seconds(now-c.Made)
 	v.out.Peers = append(v.out.Peers, o)
-	if counts {
+	if o.Counted {
 		v.rows = append(v.rows, converge.Row{Name: o.Peer, Fresh: time.Duration(o.Age) < converge.Fresh, Depth: d})
 	}
 }
 
-// summary adds the peers that claim no tip, and returns a summary of the view. Persistent peers without a tip count as
-// nodes on which the depth is unknown. Other peers without a tip are observers, and do not count.
+// summary adds the peers without a current claim, and returns a summary of the view. The depth on these peers is
+// unknown.
 func (v *view) summary() rpc.Agreement {
-	for _, addr := range v.lost {
-		v.addSilent(rpc.Opinion{Peer: addr, Counted: true})
-	}
 	for _, o := range v.who {
-		v.addSilent(o)
+		v.out.Peers = append(v.out.Peers, o)
+		if o.Counted {
+			v.rows = append(v.rows, converge.Row{Name: o.Peer})
+		}
 	}
 	slices.SortFunc(v.out.Peers, func(a, b rpc.Opinion) int { return cmp.Compare(a.Peer, b.Peer) })
 	sum := converge.Summarize(v.rows)
 	v.out.Counted, v.out.All, v.out.Quorum = len(v.rows), number(sum.All), number(sum.Quorum)
 	v.out.Reason = cmp.Or(v.out.Reason, sum.Note)
 	return v.out
-}
-
-func (v *view) addSilent(o rpc.Opinion) {
-	v.out.Peers = append(v.out.Peers, o)
-	if o.Counted {
-		v.rows = append(v.rows, converge.Row{Name: o.Peer})
-	}
 }
 
 func number(d converge.Depth) *int64 {

@@ -102,6 +102,8 @@ type Daemon struct {
 	jumped     bool          // whether the last log message said that the machine's clock went back; owned by tick
 
 	contributions contributions
+	roster        roster
+	dismissed     dismissedPeers
 }
 
 const maxLoads = 4 // maximum number of answers that are read from disk at the same time, because each can use many megabytes of memory
@@ -128,7 +130,7 @@ func New(cfg Config) (*Daemon, error) {
 		told: rpc.NewFeed(), chronicle: newChronicle(cfg.Params), meter: newMeter(),
 		news:  make(chan struct{}, 1),
 		loads: make(chan struct{}, maxLoads), cores: make(chan struct{}, runtime.GOMAXPROCS(0)),
-		fees: make(chan struct{}, 1),
+		fees: make(chan struct{}, 1), roster: roster{peers: map[node.Peer]rosterEntry{}},
 	}
 	disk, _ := cfg.Store.(interface{ Stats() store.Stats })
 	d.meter.registry.MustRegister(gauges{d, disk})
@@ -204,6 +206,7 @@ func (d *Daemon) newLoop() (*loop, error) {
 	d.events = newEventPublisher(n)
 	d.events.record = d.cfg.Record
 	d.chronicle.begin(n)
+	d.loadRoster()
 	if err := d.reorgs.load(d.cfg.Store); err != nil {
 		return nil, err
 	}
@@ -235,6 +238,9 @@ func (d *Daemon) Close() {
 	}
 	d.cancel(ErrStopped)
 	d.all.Wait()
+	if d.net != nil {
+		d.saveRoster()
+	}
 }
 
 // Done returns a channel that is closed when the node stops. The cause is either an internal failure, which Err

@@ -105,11 +105,26 @@ func (d *Daemon) Settled(p node.Peer) {
 	d.run(func(m *netsync.Machine, now chain.Time) ([]netsync.Action, error) { return m.Settled(now, p) })
 }
 
-// Left is called when a peer has disconnected.
+// Left is called when a peer has closed its connection, or when we have dropped it. It then no longer counts towards
+// agreement, unless it is a persistent peer.
 func (d *Daemon) Left(p node.Peer) {
+	d.disconnected(p, func(chain.Time) { d.roster.remove(p) })
+}
+
+// Vanished is called when the connection to a peer was lost. The peer still counts towards agreement.
+func (d *Daemon) Vanished(p node.Peer) {
+	d.disconnected(p, func(now chain.Time) {
+		d.updateRoster(now)
+		d.roster.vanish(now, p)
+	})
+}
+
+// disconnected ends the session with a peer. It first calls the given function in the event loop.
+func (d *Daemon) disconnected(p node.Peer, first func(now chain.Time)) {
 	d.cfg.Record.Peer(p2p.Name(p), history.Left)
 	d.contributions.left(p)
 	d.run(func(m *netsync.Machine, now chain.Time) ([]netsync.Action, error) {
+		first(now)
 		d.chronicle.disconnected(now, p)
 		return m.Left(now, p)
 	})

@@ -291,7 +291,7 @@ func (g gauges) peers(tell teller) {
 		tell.gauge("peers", "Connected peers, by direction of the connection.", float64(way[direction]), "direction", direction)
 	}
 	counted := g.d.counted()
-	tell.gauge("nodes_counted", "Nodes counted for all and quorum: this one, the connected peers that claim a tip, and persistent peers.", float64(1+len(counted)))
+	tell.gauge("nodes_counted", "Nodes counted for all and quorum: this one, connected or vanished peers that have claimed a tip, and persistent peers.", float64(1+len(counted)))
 	stances, lowest := g.stances(counted)
 	for _, s := range []string{"same", "behind", "ahead", "fork", "unknown"} {
 		tell.gauge("peer_tips", "Tips of the counted peers, relative to ours.", float64(stances[s]), "stance", s)

@@ -109,40 +109,11 @@ func addMoves(t *rpc.Timeline, moves []moveNote, tips []int64) {
 	}
 }
 
-// nodes returns this node, the connected peers and the persistent peers. All of them count towards agreement, except
-// for connected peers that claim no tip, which are observers.
+// nodes returns this node and the members of the census.
 func (r nodeBackend) nodes() []rpc.TimelineNode {
 	list := []rpc.TimelineNode{{ID: p2p.Name(r.d.net.ID()), Agent: r.d.cfg.Network.Agent, Connected: true, Counted: true}}
-	counted := r.d.counted()
-	for _, p := range r.d.net.Peers() {
-		list = append(list, rpc.TimelineNode{ID: p2p.Name(p.Peer), Agent: p.Agent, Connected: true, Counted: slices.Contains(counted, p.Peer), Ping: rpc.Seconds(p.Latency)})
-	}
-	for _, w := range r.d.net.PersistentPeers() {
-		name := p2p.Name(w.Peer)
-		if w.Peer == "" {
-			name = w.Addr
-		}
-		if !slices.ContainsFunc(list, func(n rpc.TimelineNode) bool { return n.ID == name }) {
-			list = append(list, rpc.TimelineNode{ID: name, Counted: true})
-		}
-	}
-	return list
-}
-
-// counted returns the peers that count towards agreement: persistent peers, and connected peers that claim a tip.
-func (d *Daemon) counted() []node.Peer {
-	var list []node.Peer
-	for _, w := range d.net.PersistentPeers() {
-		who := cmp.Or(w.Peer, node.Peer(w.Addr)) // the id of a peer that was never reached is unknown, and the empty id is node.Self
-		if who != d.net.ID() && !slices.Contains(list, who) {
-			list = append(list, who)
-		}
-	}
-	claims, _ := networkBackend{d}.claims()
-	for _, p := range d.net.Peers() {
-		if _, speaks := claims[p.Peer]; speaks && !slices.Contains(list, p.Peer) {
-			list = append(list, p.Peer)
-		}
+	for _, m := range r.d.census() {
+		list = append(list, rpc.TimelineNode{ID: m.Peer, Agent: m.Agent, Connected: m.Connected, Counted: m.Counted, Ping: rpc.Seconds(m.ping)})
 	}
 	return list
 }

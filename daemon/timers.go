@@ -26,6 +26,7 @@ func (d *Daemon) tick() {
 		d.run((*netsync.Machine).Tick)
 		_ = d.loop.look(d.life, func(chain.Time) { d.joins.Store(d.loop.node.Joining()) })
 		d.watchClock()
+		d.saveRoster()
 		d.measure()
 	}
 }

@@ -9,6 +9,7 @@ import (
 	"os"
 	"slices"
 	"strconv"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -32,7 +33,9 @@ type virtual struct {
 	r     *rand.Rand
 	net   *simnet.Simnet
 	nodes []*player
-	names int // number of nodes ever started
+	names int          // number of nodes ever started
+	down  atomic.Bool  // whether all packets are lost
+	slow  atomic.Int64 // additional delay of all packets, as a time.Duration
 }
 
 const (
@@ -52,13 +55,18 @@ func virtualNodes(t *testing.T) int {
 }
 
 func newVirtual(t *testing.T, p *chain.Params) *virtual {
-	v := &virtual{
-		T: t, p: p, r: rand.New(rand.NewPCG(1, 5)),
-		net: &simnet.Simnet{LatencyFunc: simnet.StaticLatency(linkDelay), Logger: slog.New(slog.DiscardHandler)},
-	}
+	v := &virtual{T: t, p: p, r: rand.New(rand.NewPCG(1, 5))}
+	v.net = &simnet.Simnet{LatencyFunc: v.latency, Logger: slog.New(slog.DiscardHandler)}
 	v.net.Start()
 	t.Cleanup(v.close)
 	return v
+}
+
+func (v *virtual) latency(*simnet.Packet) time.Duration {
+	if v.down.Load() {
+		return 1000 * time.Hour
+	}
+	return linkDelay + time.Duration(v.slow.Load())
 }
 
 func (v *virtual) close() {

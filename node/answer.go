@@ -18,6 +18,7 @@ func (n *Node) Answer(now chain.Time, from Peer, q Request) (Answer, error) {
 		a.Hello = n.OurHello(now)
 		if p := n.peers[from]; p != nil && p.connected && q.Hello.Time != 0 {
 			n.hearClock(now, p, q.Hello.Time) // the peer may have adjusted its clock since the handshake
+			p.delay.hello(now, q.Hello)
 		}
 	case WantHeaders:
 		a.Way, a.Headers, err = n.headersAfter(q.Locator, q.Toward)

@@ -27,6 +27,7 @@ type peer struct {
 	claim          TipClaim
 	tip            chain.Hash   // id of the claimed header
 	seen           chain.Time   // when the claim arrived; 0 if there is none or it has expired
+	delay          claimDelay   // how long the peer's claims were delayed
 	connected      bool         // whether the peer is connected to us
 	outbound       bool         // whether we dialled the peer
 	clockOffset    chain.Time   // how far the peer's clock is ahead of ours, in milliseconds
@@ -45,7 +46,8 @@ type peer struct {
 // Claim is the latest claim by a peer about its tip.
 type Claim struct {
 	TipClaim
-	Seen   chain.Time
+	Seen   chain.Time // when the claim arrived
+	Made   chain.Time // when the peer made the claim, by our clock; earlier than Seen if the claim was delayed
 	Direct bool       // whether the peer is connected to us
 	Ahead  chain.Time // how far the peer's clock was ahead of ours when the peer last sent its time, in milliseconds
 }
@@ -55,7 +57,7 @@ func (n *Node) Claims() []Claim {
 	var list []Claim
 	for _, p := range n.peers {
 		if p.seen != 0 {
-			list = append(list, Claim{TipClaim: p.claim, Seen: p.seen, Direct: p.connected, Ahead: p.clockOffset})
+			list = append(list, Claim{TipClaim: p.claim, Seen: p.seen, Made: p.seen - p.delay.latest, Direct: p.connected, Ahead: p.clockOffset})
 		}
 	}
 	slices.SortFunc(list, func(a, b Claim) int {
@@ -82,6 +84,7 @@ func (n *Node) Hello(now chain.Time, from Peer, h Hello) (Outcome, error) {
 		n.listConnected(p)
 	}
 	n.hearClock(now, p, h.Time)
+	p.delay.hello(now, h)
 	p.branchEnds, n.parentsAskedAt, n.peersDue = h.Ends, 0, 0
 	h.Tip.Peer = from
 	out, err := n.Tip(now, from, h.Tip)
@@ -169,6 +172,7 @@ func (n *Node) Tip(now chain.Time, from Peer, t TipClaim) (Outcome, error) {
 		return Outcome{Verdict: Ignore, Why: ErrKnown}, nil
 	}
 	p.claim, p.tip, p.seen, n.claimsDue = t, n.HeaderID(&t.Header), now, 0
+	p.delay.claim(now, t.Counter, p.connected)
 	if n.isAhead(p) {
 		n.peersDue = 0
 	}

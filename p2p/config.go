@@ -30,7 +30,7 @@ type Handler interface {
 	// The handler should send the peer another hello, because the peer missed the messages published before. Settled
 	// is called at most once per connected peer.
 	Settled(p node.Peer)
-	// Left is called when the last connection to a joined peer has closed.
+	// Left is called when the last connection to a joined peer has closed. See also VanishWatcher.
 	Left(p node.Peer)
 	// Missed is called when transactions from a peer were dropped unread because too many arrived at once. Gossip
 	// does not send them again, so the handler should request them from the peer's mempool.

@@ -42,7 +42,9 @@ type connectedPeer struct {
 	waited  bool // whether the maximum time for joining the gossip meshes has passed
 	settled bool // whether a call of Handler.Settled was queued; this happens once the peer is in all gossip meshes or has waited long enough
 
-	hasSlot bool
+	hasSlot  bool
+	answered time.Time // when we sent the last ping that the peer answered, or when it opened its newest connection
+	unwanted bool      // whether we are disconnecting the peer because we or our user do not want it
 }
 
 // notification is a queued call to a method of the Handler.
@@ -58,6 +60,7 @@ const (
 	hasJoined notificationKind = iota
 	hasSettled
 	hasLeft
+	hasVanished
 	wasMissed
 )
 
@@ -116,14 +119,15 @@ func (r *connectedPeers) add(c network.Conn) *connectedPeer {
 		r.peers[c.RemotePeer()] = m
 	}
 	if !slices.Contains(m.conns, c) {
-		m.conns = append(m.conns, c)
+		m.conns, m.answered = append(m.conns, c), time.Now()
 	}
 	return m
 }
 
-// closed removes a closed connection. It reports whether this was the last connection to its peer. If so, it also
-// reports whether the peer had settled, and returns an error if the peer did not speak our protocol.
-func (r *connectedPeers) closed(c network.Conn) (last, settled bool, useless error) {
+// closed removes a connection that ended with the given error. It reports whether this was the last connection to its
+// peer. If so, it also reports whether the peer had settled, and returns an error if the peer did not speak our
+// protocol.
+func (r *connectedPeers) closed(c network.Conn, cause error) (last, settled bool, useless error) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	p := c.RemotePeer()
@@ -136,7 +140,10 @@ func (r *connectedPeers) closed(c network.Conn) (last, settled bool, useless err
 		return false, false, nil
 	}
 	delete(r.peers, p)
-	if m.joined {
+	switch {
+	case m.joined && m.vanished(cause):
+		r.notify(notification{p, hasVanished})
+	case m.joined:
 		r.notify(notification{p, hasLeft})
 	}
 	if m.identified && !m.speaks {
@@ -328,7 +335,7 @@ func (n *Network) watchConnections() error {
 
 func (n *Network) closed(_ network.Network, c network.Conn) {
 	p := c.RemotePeer()
-	last, settled, useless := n.connected.closed(c)
+	last, settled, useless := n.connected.closed(c, closeCause(n.ctx, c))
 	if useless != nil { // the peer left before we disconnected it for not speaking our protocol
 		n.logUseless(p, useless)
 	}
@@ -390,6 +397,8 @@ func (n *Network) notifyHandler(what notification) {
 		n.handler.Settled(p)
 	case hasLeft:
 		n.handler.Left(p)
+	case hasVanished:
+		n.notifyVanished(p)
 	case wasMissed:
 		n.handler.Missed(p)
 	}
@@ -398,7 +407,7 @@ func (n *Network) notifyHandler(what notification) {
 
 // logPersistent logs when a persistent peer connects or disconnects. Other peers do so too often to be logged.
 func (n *Network) logPersistent(what notification) {
-	said := map[notificationKind]string{hasJoined: "connected to a peer", hasLeft: "lost a peer"}[what.kind]
+	said := map[notificationKind]string{hasJoined: "connected to a peer", hasLeft: "lost a peer", hasVanished: "lost a peer"}[what.kind]
 	if said != "" && n.dialer.has(func(t *target) bool { return cmp.Or(t.id, t.claimedBy) == what.peer }) {
 		n.log.Info(said, "peer", what.peer, "agent", n.agent(what.peer))
 	}

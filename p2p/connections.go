@@ -113,6 +113,6 @@ func (n *Network) opened(_ network.Network, c network.Conn) {
 	}
 	if evicted != "" {
 		n.log.Debug("evicting a peer", "peer", evicted, "for", c.RemotePeer())
-		n.tasks.run(func() { n.disconnect(evicted) })
+		n.tasks.run(func() { n.closePeer(evicted) })
 	}
 }

@@ -26,7 +26,7 @@ const (
 type target struct {
 	addr      ma.Multiaddr // multiaddress without the peer's id
 	id        peer.ID      // id of the peer at this address; empty until known
-	claimedBy peer.ID      // peer that claims to listen at this address; shown to users, but not trusted
+	claimedBy peer.ID      // peer that last answered at this address, or that claims to listen there; shown to users, but not trusted
 	named     bool         // whether the id was given with the address; if so, no other peer is accepted there
 	bookEntry string       // key in the address book; empty for a persistent peer
 
@@ -289,6 +289,8 @@ func (d *dialer) dialTarget(t target) {
 		now.id = id
 		if err != nil {
 			now.due = time.Now().Add(d.nextBackoff(now))
+		} else {
+			now.claimedBy = id
 		}
 	}
 	wanted := d.isPersistent(id)

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"log/slog"
 	"net"
 	"path/filepath"
@@ -194,11 +195,11 @@ func TestWhoHasNoPlaceNeverJoins(t *testing.T) {
 	heard()
 	r.opened(welcome, true)
 	heard(hasJoined, hasSettled)
-	r.closed(refused)
+	r.closed(refused, io.EOF)
 	r.grafted("p", "again")
 	r.learned("p", true)
 	heard()
-	r.closed(welcome)
+	r.closed(welcome, io.EOF)
 	heard(hasLeft)
 	r.opened(welcome, true)
 	r.identified(welcome, true)

@@ -17,7 +17,6 @@ import (
 	"github.com/libp2p/go-libp2p/core/network"
 	"github.com/libp2p/go-libp2p/core/peer"
 	"github.com/libp2p/go-libp2p/core/protocol"
-	"github.com/libp2p/go-libp2p/p2p/protocol/ping"
 	"golang.org/x/time/rate"
 
 	"cairn/node"
@@ -322,8 +321,12 @@ func (n *Network) Disconnect(idOrAddr string) error {
 // for the user.
 func (n *Network) unname(p peer.ID, since time.Time) {
 	n.gater.setNamed(p, false)
-	for _, c := range n.host.Network().ConnsToPeer(p) {
+	conns := n.host.Network().ConnsToPeer(p)
+	for _, c := range conns {
 		if s := c.Stat(); s.Direction == network.DirOutbound && !s.Opened.Before(since) {
+			if len(conns) == 1 {
+				n.connected.unwant(p)
+			}
 			_ = c.Close()
 		}
 	}
@@ -357,7 +360,13 @@ func (n *Network) SetActive(on bool) {
 	}
 }
 
+// disconnect closes the connections to a peer that we or our user do not want.
 func (n *Network) disconnect(p peer.ID) {
+	n.connected.unwant(p)
+	n.closePeer(p)
+}
+
+func (n *Network) closePeer(p peer.ID) {
 	if err := n.host.Network().ClosePeer(p); err != nil {
 		n.log.Debug("closing a connection", "peer", p, "error", err)
 	}
@@ -425,21 +434,6 @@ func (n *Network) logUseless(p peer.ID, why error) {
 type loggedPeers struct {
 	sync.Mutex
 	of map[peer.ID]bool // peers that were logged; guarded by Mutex
-}
-
-// pingPeers pings every peer, so that libp2p can update the peer's average latency.
-func (n *Network) pingPeers() {
-	ctx, cancel := context.WithTimeout(n.ctx, n.cfg.Pace.First)
-	defer cancel()
-	var all sync.WaitGroup
-	for p := range n.connected.joined() {
-		all.Go(func() {
-			one, done := context.WithCancel(network.WithNoDial(ctx, "ping"))
-			defer done()
-			<-ping.Ping(one, n.host, p)
-		})
-	}
-	all.Wait()
 }
 
 // forgetGone deletes the rate limits, traffic counters and addresses of disconnected peers. libp2p would keep the

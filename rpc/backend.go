@@ -181,6 +181,13 @@ type Network interface {
 	ClearBans()
 }
 
+// Dismisser is an optional interface for a Network that counts peers towards agreement while they are not connected.
+// Dismiss stops counting the peer with the given id or address until it returns, or all such peers if the argument is
+// empty. It returns their names, as in Opinion.Peer.
+type Dismisser interface {
+	Dismiss(peer string) []string
+}
+
 // Disk is an optional interface for a Control that knows the size of the database.
 type Disk interface {
 	DiskBytes() int64 // returns the total size of the database's files

@@ -11,6 +11,8 @@ func convergenceMethods() []method {
 	return []method{
 		define("getconvergence", "Returns the confirmations of a transaction or block on every known node. This node computes them from the tips that the others announce.", getConvergence,
 			param{name: "id", kind: thing, optional: true, doc: "id of a transaction or block; default: the tip"}),
+		blocking(define("dismisspeer", "Stops counting a peer that is not connected, until it returns. Returns the dismissed peers. Use it only if the peer is switched off: otherwise its branch can still undo payments.", dismissPeer,
+			param{name: "peer", kind: text, optional: true, doc: "peer id or address, as returned by getconvergence; default: all counted peers that are not connected"})),
 	}
 }
 
@@ -57,4 +59,22 @@ func agreement(id chain.Hash, kind string, ask func(chain.Hash) (Agreement, erro
 	}
 	a.Reason = Clean(a.Reason)
 	return &ConvergenceInfo{ID: id, Kind: kind, Agreement: a}, nil
+}
+
+func dismissPeer(c *call) ([]string, error) {
+	peer := argOr(c, 0, "")
+	if c.args[0] != nil && peer == "" {
+		return nil, Errorf(InvalidParameter, "peer is empty: omit it to dismiss all peers that are not connected")
+	}
+	var names []string
+	if d, ok := c.Network.(Dismisser); ok {
+		names = d.Dismiss(peer)
+	}
+	if peer != "" && len(names) == 0 {
+		return nil, Errorf(NotAdded, "No missing peer has this id or address: getconvergence lists them as counted and not connected")
+	}
+	for i := range names {
+		names[i] = Clean(names[i])
+	}
+	return list(names), nil
 }

@@ -35,8 +35,8 @@ type Timeline struct {
 	Labels map[string]string `json:"labels,omitempty"`
 }
 
-// TimelineNode is this node, a connected peer, a peer added with --peer or addnode, or another node that has changed
-// its tip.
+// TimelineNode is this node, a connected or vanished peer, a peer added with --peer or addnode, or another node that
+// has changed its tip.
 type TimelineNode struct {
 	ID        string  `json:"id"` // libp2p peer id, or the node's address if it was never reached
 	Agent     string  `json:"agent,omitempty"`

@@ -204,14 +204,19 @@ type Opinion struct {
 	Tip       *chain.Hash `json:"tip"`     // last tip that the node announced; null if unknown
 	Height    uint64      `json:"height"`
 	Depth     *int64      `json:"depth"` // number of confirmations on that node; 0 if the transaction or block can still be confirmed there, −1 if it conflicts with the node's branch, null if unknown
-	Age       Seconds     `json:"age"`   // time since the node announced its tip, in seconds
+	Age       Seconds     `json:"age"`   // time since the node last announced a tip, in seconds; 0 if unknown
+
+	Expires Seconds `json:"expires,omitempty"` // for a vanished peer, the time in seconds until it no longer counts; absent for peers added with --peer or addnode
 }
+
+// Missing reports whether the node counts although it is not connected.
+func (o Opinion) Missing() bool { return o.Counted && !o.Connected }
 
 // Agreement is the state of a transaction or block on all known nodes.
 type Agreement struct {
 	Self     Opinion     `json:"self"`
 	Peers    []Opinion   `json:"peers"`
-	Counted  int         `json:"counted"`            // number of counted nodes: this node, the peers added with --peer or addnode, and the connected peers that have announced a tip
+	Counted  int         `json:"counted"`            // number of counted nodes: this node, the peers added with --peer or addnode, and the connected or vanished peers that have announced a tip
 	All      *int64      `json:"all"`                // number of confirmations on the counted node that has the fewest; null if the number is unknown for one of them
 	Quorum   *int64      `json:"quorum"`             // number of confirmations that more than half of the counted nodes have reached
 	Conflict *chain.Hash `json:"conflict,omitempty"` // conflicting transaction on the best chain

@@ -1,0 +1,119 @@
+package daemon
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+	"sync"
+	"time"
+
+	"cairn/chain"
+	"cairn/node"
+	"cairn/p2p"
+	"cairn/rpc"
+)
+
+// member is a connected peer, or a peer that counts towards agreement although it is not connected.
+type member struct {
+	rpc.Opinion               // lacks the tip and the depth
+	id          node.Peer     // equal to the field Peer if the peer's id is unknown
+	addrs       []string      // addresses under which the peer is persistent
+	ping        time.Duration // average round-trip time
+}
+
+// census returns the members, sorted by name. It is the only definition of which peers count towards agreement: those
+// in the roster, and the persistent peers. Other connected peers have never claimed a tip, and are observers.
+func (d *Daemon) census() []member {
+	now := d.now()
+	_ = d.loop.look(d.life, d.updateRoster)
+	connected := d.net.Peers()
+	d.roster.describe(connected)
+	all := map[node.Peer]member{}
+	for id, e := range d.roster.entries() {
+		m := member{id: id, Opinion: rpc.Opinion{Peer: e.Name, Agent: e.Agent, Counted: true, Age: seconds(max(now-e.Heard, 1))}}
+		if e.Lost != 0 {
+			m.Expires = seconds(max(e.Lost+vanishedLife-now, 1))
+		}
+		all[id] = m
+	}
+	for _, w := range d.dismissed.without(d.net.PersistentPeers()) {
+		m := memberOf(all, w.Peer)
+		if w.Peer == "" {
+			m = member{id: node.Peer(w.Addr), Opinion: rpc.Opinion{Peer: w.Addr}}
+		}
+		m.Counted, m.Expires, m.addrs = true, 0, append(m.addrs, w.Addr)
+		all[m.id] = m
+	}
+	for _, p := range connected {
+		m := memberOf(all, p.Peer)
+		m.Agent, m.Connected, m.ping = p.Agent, true, p.Latency
+		all[m.id] = m
+	}
+	return slices.SortedFunc(maps.Values(all), func(a, b member) int { return cmp.Compare(a.Peer, b.Peer) })
+}
+
+// memberOf returns the member with the given id, or a new one.
+func memberOf(all map[node.Peer]member, id node.Peer) member {
+	if m, known := all[id]; known {
+		return m
+	}
+	return member{id: id, Opinion: rpc.Opinion{Peer: p2p.Name(id)}}
+}
+
+// counted returns the peers that count towards agreement.
+func (d *Daemon) counted() (list []node.Peer) {
+	for _, m := range d.census() {
+		if m.Counted {
+			list = append(list, m.id)
+		}
+	}
+	return list
+}
+
+// updateRoster runs in the event loop.
+func (d *Daemon) updateRoster(now chain.Time) {
+	d.roster.update(now, d.loop.node.Claims(), d.loop.sync)
+}
+
+// Dismiss implements rpc.Dismisser.
+func (b networkBackend) Dismiss(peer string) (names []string) {
+	for _, m := range b.d.census() {
+		if m.Missing() && (peer == "" || peer == m.Peer || slices.Contains(m.addrs, peer)) {
+			b.d.roster.remove(m.id)
+			b.d.dismissed.add(m.addrs)
+			names = append(names, m.Peer)
+		}
+	}
+	signal(b.d.news)
+	return names
+}
+
+// dismissedPeers contains the addresses of the persistent peers that the user has dismissed. The node still dials
+// them, and they count again once they have returned, or after a restart. The zero value is ready to use.
+type dismissedPeers struct {
+	mu    sync.Mutex
+	addrs []string // guarded by mu
+}
+
+func (d *dismissedPeers) add(addrs []string) {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	d.addrs = append(d.addrs, addrs...)
+}
+
+// without takes all persistent peers, and returns those that are not dismissed. It ends the dismissal of peers that are
+// connected again, or no longer persistent.
+func (d *dismissedPeers) without(all []p2p.PersistentPeer) (counted []p2p.PersistentPeer) {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	var still []string
+	for _, w := range all {
+		if !w.Connected && slices.Contains(d.addrs, w.Addr) {
+			still = append(still, w.Addr)
+		} else {
+			counted = append(counted, w)
+		}
+	}
+	d.addrs = still
+	return counted
+}

@@ -1,0 +1,211 @@
+package daemon_test
+
+import (
+	"slices"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"cairn/chain"
+	"cairn/daemon"
+	"cairn/p2p"
+	"cairn/rpc"
+)
+
+// classroom is a teacher's node and a student's. Only the student has the other as a persistent peer. Both have
+// confirmed the block first.
+type classroom struct {
+	*virtual
+	teacher, student *player
+	teacherConfig    daemon.Config
+	first            chain.Hash
+}
+
+func inClassroom(t *testing.T, test func(*classroom)) {
+	synctest.Test(t, func(t *testing.T) {
+		c := &classroom{virtual: newVirtual(t, chain.Regtest())}
+		c.teacher = c.join(func(cfg daemon.Config) daemon.Config {
+			c.teacherConfig = cfg
+			return cfg
+		})
+		c.student = c.join(nil)
+		c.first = c.teacher.generate(1)[0]
+		c.awaitAgreement(c.first)
+		test(c)
+	})
+}
+
+func (c *classroom) agreement(on *player, block chain.Hash) rpc.Agreement {
+	c.Helper()
+	a, err := on.Node.BlockAgreement(block)
+	if err != nil {
+		c.Fatal(err)
+	}
+	return a
+}
+
+func (c *classroom) awaitAgreement(block chain.Hash) {
+	c.Helper()
+	c.within(3*time.Minute, "both nodes know that both have the block", all([]*player{c.teacher, c.student}, func(p *player) bool {
+		a, err := p.Node.BlockAgreement(block)
+		return err == nil && a.Counted == 2 && a.All != nil && *a.All > 0
+	}))
+}
+
+// disagreesFor checks once a second that the node counts its peer, and does not report the block as confirmed there.
+func (c *classroom) disagreesFor(d time.Duration, on *player, block chain.Hash) {
+	c.Helper()
+	for passed := time.Duration(0); passed < d; passed += time.Second {
+		if a := c.agreement(on, block); a.Counted != 2 || a.All != nil && *a.All > 0 || a.Quorum != nil && *a.Quorum > 0 {
+			c.Fatalf("after %v: %+v", passed, a)
+		}
+		time.Sleep(time.Second)
+	}
+}
+
+func (c *classroom) wantCounted(on *player, want int) {
+	c.Helper()
+	if a := c.agreement(on, c.first); a.Counted != want {
+		c.Errorf("%d nodes count, want %d: %+v", a.Counted, want, a)
+	}
+}
+
+func dismiss(on *player, peer string) []string {
+	return on.Backend.Network.(rpc.Dismisser).Dismiss(peer)
+}
+
+func TestVanishedPeerCountsUntilItReturns(t *testing.T) {
+	inClassroom(t, func(c *classroom) {
+		c.down.Store(true)
+		block := c.teacher.generate(6)[0]
+		c.disagreesFor(2*time.Minute, c.teacher, block)
+		o := c.agreement(c.teacher, block).Peers[0]
+		if !o.Missing() || o.Peer != p2p.Name(c.student.self) || o.Agent == "" || o.Expires == 0 || time.Duration(o.Age) < 2*time.Minute {
+			c.Errorf("the student is reported as %+v", o)
+		}
+		if nodes := c.teacher.timeline("").Nodes; len(nodes) != 2 || !nodes[1].Counted || nodes[1].Connected {
+			c.Errorf("the timeline has the nodes %+v", nodes)
+		}
+		c.down.Store(false)
+		c.awaitAgreement(block)
+		if o := c.agreement(c.teacher, block).Peers[0]; o.Missing() || o.Expires != 0 {
+			c.Errorf("after its return, the student is reported as %+v", o)
+		}
+	})
+}
+
+func TestVanishedPeerExpiresUnlessPersistent(t *testing.T) {
+	inClassroom(t, func(c *classroom) {
+		c.down.Store(true)
+		c.disagreesFor(30*time.Minute, c.teacher, c.teacher.generate(1)[0])
+		time.Sleep(time.Minute)
+		c.wantCounted(c.teacher, 1)
+		c.wantCounted(c.student, 2)
+	})
+}
+
+func TestVanishedPeerCanBeDismissed(t *testing.T) {
+	inClassroom(t, func(c *classroom) {
+		if names := dismiss(c.teacher, ""); len(names) != 0 {
+			c.Errorf("dismissed a connected peer: %v", names)
+		}
+		for range 2 { // a dismissal ends when the peer returns
+			c.down.Store(true)
+			time.Sleep(2 * time.Minute)
+			for on, peer := range map[*player]*player{c.teacher: c.student, c.student: c.teacher} {
+				c.wantCounted(on, 2)
+				if names := dismiss(on, p2p.Name(on.self)); len(names) != 0 {
+					c.Errorf("dismissed another peer than the given one: %v", names)
+				}
+				if name := p2p.Name(peer.self); !slices.Equal(dismiss(on, name), []string{name}) {
+					c.Errorf("%s was not dismissed", name)
+				}
+				c.wantCounted(on, 1)
+			}
+			c.down.Store(false)
+			c.awaitAgreement(c.first)
+		}
+	})
+}
+
+func TestVanishedPeerCanBeForgotten(t *testing.T) {
+	inClassroom(t, func(c *classroom) {
+		c.down.Store(true)
+		time.Sleep(time.Minute)
+		if err := c.student.Backend.Network.ForgetNode(c.teacher.addr()); err != nil {
+			c.Fatal(err)
+		}
+		c.wantCounted(c.student, 1)
+	})
+}
+
+func TestVanishedPeerCountsAfterARestart(t *testing.T) {
+	for name, after := range map[string]time.Duration{"before the timeout": time.Second, "after the timeout": time.Minute} {
+		t.Run(name, func(t *testing.T) {
+			inClassroom(t, func(c *classroom) {
+				c.down.Store(true)
+				block := c.teacher.generate(1)[0]
+				time.Sleep(after)
+				c.teacher.Close()
+				c.teacher = begin(c.T, c.teacherConfig)
+				c.nodes[0] = c.teacher
+				c.disagreesFor(time.Minute, c.teacher, block)
+
+				c.teacher.Close()
+				time.Sleep(30 * time.Minute)
+				c.nodes[0] = begin(c.T, c.teacherConfig)
+				c.wantCounted(c.nodes[0], 1)
+			})
+		})
+	}
+}
+
+func TestClosedPeerDoesNotCount(t *testing.T) {
+	for name, c := range map[string]struct {
+		leave   func(*classroom) error
+		counted int
+	}{
+		"the student stops": {func(c *classroom) error { c.student.Close(); return nil }, 1},
+		"the teacher bans the student": {func(c *classroom) error {
+			return c.teacher.Daemon.Network().Ban(p2p.Name(c.student.self), time.Now().Add(time.Hour))
+		}, 1},
+		"but the teacher goes offline": {func(c *classroom) error { c.teacher.online(false); return nil }, 2},
+	} {
+		t.Run(name, func(t *testing.T) {
+			inClassroom(t, func(room *classroom) {
+				time.Sleep(time.Minute)
+				if err := c.leave(room); err != nil {
+					room.Fatal(err)
+				}
+				time.Sleep(time.Second)
+				room.wantCounted(room.teacher, c.counted)
+			})
+		})
+	}
+}
+
+// The connection stays open, as in the lab, for longer than the student's last claim is remembered.
+func TestSilentPeerCountsWhileConnected(t *testing.T) {
+	inClassroom(t, func(c *classroom) {
+		c.teacher.Daemon.Network().Lose(c.student.self, 100)
+		c.disagreesFor(2*time.Minute, c.teacher, c.teacher.generate(1)[0])
+		if o := c.agreement(c.teacher, c.first).Peers[0]; !o.Connected || o.Tip != nil {
+			c.Errorf("the student is reported as %+v", o)
+		}
+	})
+}
+
+func TestDelayedClaimKeepsItsAge(t *testing.T) {
+	inClassroom(t, func(c *classroom) {
+		c.slow.Store(int64(4 * time.Second))
+		block := c.student.generate(1)[0]
+		var o rpc.Opinion
+		c.within(time.Minute, "the claim arrives", func() bool {
+			o = c.agreement(c.teacher, c.first).Peers[0]
+			return o.Tip != nil && *o.Tip == block
+		})
+		if age := time.Duration(o.Age); age < 3*time.Second {
+			c.Errorf("a claim that was delayed by 4 s is %v old", age)
+		}
+	})
+}

@@ -1,0 +1,191 @@
+package daemon
+
+import (
+	"cmp"
+	"encoding/json"
+	"maps"
+	"sync"
+
+	"cairn/chain"
+	"cairn/netsync"
+	"cairn/node"
+	"cairn/p2p"
+)
+
+const (
+	vanishedLife = 30 * 60_000 // time in milliseconds for which a vanished peer still counts
+	maxVanished  = 256         // maximum number of vanished peers that are remembered individually
+	rosterEvery  = 60_000      // interval in milliseconds at which an unchanged roster is saved, so that its times are recent after a crash
+	keyRoster    = "roster"
+
+	otherPeers node.Peer = "others" // key and name of the entry that stands for all vanished peers beyond maxVanished
+)
+
+// roster remembers the peers that have claimed a tip while they were connected. Such a peer counts towards agreement
+// even if it falls silent, because it may be extending another branch. It is removed when it closes its connection,
+// when the user dismisses it, or vanishedLife after it has vanished.
+//
+// The roster is saved in the store. After a restart, its peers count as vanished until they return: a restart does
+// not end a partition.
+type roster struct {
+	mu      sync.Mutex // guards the fields below
+	peers   map[node.Peer]rosterEntry
+	changed bool       // whether a peer was added, lost or removed since the last save
+	saved   chain.Time // time of the last save
+}
+
+type rosterEntry struct {
+	Name  string     `json:"peer"` // peer id in text form
+	Agent string     `json:"agent,omitempty"`
+	Heard chain.Time `json:"heard"` // time of the peer's latest claim
+	Lost  chain.Time `json:"lost"`  // when the peer vanished; 0 while it is connected
+}
+
+// update records the claims of connected peers, and removes the vanished peers whose time is over. It runs in the
+// event loop.
+func (r *roster) update(now chain.Time, claims []node.Claim, m *netsync.Machine) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	for _, c := range claims {
+		e, known := r.peers[c.Peer]
+		if session, _ := m.Session(c.Peer); session != 0 {
+			r.changed = r.changed || !known || e.Lost != 0
+			if !known {
+				e.Name = p2p.Name(c.Peer)
+			}
+			e.Lost, known = 0, true
+		}
+		if known {
+			e.Heard = c.Made
+			r.peers[c.Peer] = e
+		}
+	}
+	for p, e := range r.peers {
+		if e.Lost != 0 && now-e.Lost >= vanishedLife {
+			delete(r.peers, p)
+			r.changed = true
+		}
+	}
+}
+
+// describe records the user agents of connected peers, so that these peers can be named after they have vanished.
+func (r *roster) describe(peers []p2p.PeerInfo) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	for _, p := range peers {
+		if e, known := r.peers[p.Peer]; known {
+			e.Agent = p.Agent
+			r.peers[p.Peer] = e
+		}
+	}
+}
+
+// vanish records that a peer has vanished.
+func (r *roster) vanish(now chain.Time, p node.Peer) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if e, known := r.peers[p]; known {
+		e.Lost, r.changed = now, true
+		r.addVanished(p, e)
+	}
+}
+
+// addVanished stores the entry of a vanished peer. If there are too many, the peer is merged into the entry
+// otherPeers. Removing an entry instead would let an attacker with many identities end a wait. The caller must hold mu.
+func (r *roster) addVanished(p node.Peer, e rosterEntry) {
+	delete(r.peers, p)
+	vanished := 0
+	for _, other := range r.peers {
+		if other.Lost != 0 {
+			vanished++
+		}
+	}
+	if vanished >= maxVanished {
+		p, e = otherPeers, rosterEntry{Name: string(otherPeers), Heard: e.Heard, Lost: max(e.Lost, r.peers[otherPeers].Lost)}
+	}
+	r.peers[p] = e
+}
+
+func (r *roster) remove(p node.Peer) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if _, known := r.peers[p]; known {
+		delete(r.peers, p)
+		r.changed = true
+	}
+}
+
+func (r *roster) entries() map[node.Peer]rosterEntry {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return maps.Clone(r.peers)
+}
+
+// restore adds the peers of a saved roster.
+func (r *roster) restore(now chain.Time, raw []byte) error {
+	var saved []rosterEntry
+	if err := json.Unmarshal(raw, &saved); err != nil {
+		return err
+	}
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	for _, e := range saved {
+		e.Heard, e.Lost = min(e.Heard, now), min(max(e.Lost, 1), now) // the clock may have been set back
+		r.addVanished(peerOf(e.Name), e)
+	}
+	return nil
+}
+
+// toSave returns the roster as it must be after a restart: connected peers have vanished now. It returns nil if the
+// saved roster is recent enough.
+func (r *roster) toSave(now chain.Time) []rosterEntry {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if !r.changed && (len(r.peers) == 0 || now-r.saved < rosterEvery) {
+		return nil
+	}
+	r.changed, r.saved = false, now
+	saved := make([]rosterEntry, 0, len(r.peers))
+	for _, e := range r.peers {
+		e.Lost = cmp.Or(e.Lost, now)
+		saved = append(saved, e)
+	}
+	return saved
+}
+
+// peerOf returns the id of the peer with the given name. A name that is not a peer id stands for itself.
+func peerOf(name string) node.Peer {
+	if id, err := p2p.ParsePeer(name); err == nil {
+		return id
+	}
+	return node.Peer(name)
+}
+
+// loadRoster reads the roster from the store. A damaged roster does not prevent the node from starting.
+func (d *Daemon) loadRoster() {
+	raw, found, err := d.cfg.Store.Get(keyRoster)
+	if err == nil && found {
+		err = d.roster.restore(d.revived, raw)
+	}
+	if err != nil {
+		d.log.Warn("the peers from before the restart cannot be read, so they count only once they reconnect", "err", err)
+	}
+}
+
+// saveRoster writes the roster to the store if necessary. A crash loses the changes since the last call.
+func (d *Daemon) saveRoster() {
+	if d.noRoom() != nil {
+		return
+	}
+	saved := d.roster.toSave(d.now())
+	if saved == nil {
+		return
+	}
+	raw, err := json.Marshal(saved)
+	if err == nil {
+		err = d.cfg.Store.Put(keyRoster, raw)
+	}
+	if err != nil {
+		d.log.Warn("the list of counted peers was not written to disk", "err", err)
+	}
+}
