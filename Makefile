@@ -27,7 +27,7 @@ INTO     = $(DESTDIR)$(PREFIX)
 COMPLETIONS := $(addprefix share/,bash-completion/completions/cairn fish/vendor_completions.d/cairn.fish zsh/site-functions/_cairn)
 BUILD    := go build -trimpath -tags simulator -ldflags '-s -w -X main.version=$(VERSION)'
 # The simulator for browsers, as WebAssembly. It is embedded in the program, and never committed.
-SIMULATOR := cmd/cairn/simulator.bin
+SIMULATOR := cmd/internal/labcmd/simulator.bin
 TOOLS    := bin/tools
 FUZZTIME ?= 20s
 ROUNDS   ?= 200

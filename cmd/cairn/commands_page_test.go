@@ -10,6 +10,8 @@ import (
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
+
+	"cairn/cmd/internal/cmdutil"
 )
 
 const commandsFile = "../../docs/commands.md"
@@ -71,7 +73,7 @@ func commandsPage(root *cobra.Command) string {
 // contents writes table rows that link to the commands of a group.
 func (w *commandsPageWriter) contents(parent *cobra.Command, group string) {
 	for _, c := range parent.Commands() {
-		if c.IsAvailableCommand() && !builtIn(c) && c.GroupID == group {
+		if c.IsAvailableCommand() && !cmdutil.IsBuiltIn(c) && c.GroupID == group {
 			w.line("| [%s](#%s) | %s |", c.Name(), strings.ReplaceAll(c.CommandPath(), " ", "-"), cell(c.Short))
 		}
 	}
@@ -79,7 +81,7 @@ func (w *commandsPageWriter) contents(parent *cobra.Command, group string) {
 
 // command describes a command and its subcommands.
 func (w *commandsPageWriter) command(c *cobra.Command) {
-	if !c.IsAvailableCommand() || builtIn(c) {
+	if !c.IsAvailableCommand() || cmdutil.IsBuiltIn(c) {
 		return
 	}
 	level := strings.Repeat("#", 1+strings.Count(c.CommandPath(), " "))

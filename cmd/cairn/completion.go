@@ -9,6 +9,8 @@ import (
 	"github.com/spf13/pflag"
 
 	"cairn/chain"
+	"cairn/cmd/internal/cmdutil"
+	"cairn/cmd/internal/walletcmd"
 	"cairn/rpc"
 	"cairn/wallet"
 )
@@ -20,7 +22,7 @@ const completionPatience = time.Second
 // others, the shell completes file names.
 func addCompletion(root *cobra.Command) {
 	networks := oneOf(chain.Networks()...)
-	eachCommand(root, func(cmd *cobra.Command) {
+	cmdutil.EachCommand(root, func(cmd *cobra.Command) {
 		cmd.LocalNonPersistentFlags().VisitAll(func(f *pflag.Flag) {
 			if words := flagWords(f); words != nil {
 				_ = cmd.RegisterFlagCompletionFunc(f.Name, words) // this fails only if the flag already has completions
@@ -31,7 +33,7 @@ func addCompletion(root *cobra.Command) {
 		}
 	})
 	_ = root.RegisterFlagCompletionFunc("network", networks)
-	_ = root.RegisterFlagCompletionFunc("node", labNodes)
+	_ = root.RegisterFlagCompletionFunc("node", cmdutil.CompleteLabNodes)
 	_ = root.MarkPersistentFlagDirname("data-dir")
 	_ = root.MarkPersistentFlagDirname("dir")
 }
@@ -48,7 +50,7 @@ func flagWords(f *pflag.Flag) cobra.CompletionFunc {
 	case value == "NODES":
 		return oneOf("all", "quorum")
 	case value == "NODE":
-		return labNodes
+		return cmdutil.CompleteLabNodes
 	case value == "ADDRESS":
 		return walletAddresses
 	}
@@ -91,10 +93,10 @@ func argumentWords(cmd *cobra.Command) cobra.CompletionFunc {
 func fromNode(list func(context.Context, *rpc.Client) ([]string, error)) cobra.CompletionFunc {
 	return func(cmd *cobra.Command, _ []string, _ string) ([]cobra.Completion, cobra.ShellCompDirective) {
 		const none = cobra.ShellCompDirectiveNoFileComp
-		if configure(cmd) != nil {
+		if cmdutil.Configure(cmd) != nil {
 			return nil, none
 		}
-		node, err := dial(cmd)
+		node, err := cmdutil.NewEnv(cmd).Dial()
 		if err != nil {
 			return nil, none
 		}
@@ -109,7 +111,7 @@ func fromNode(list func(context.Context, *rpc.Client) ([]string, error)) cobra.C
 }
 
 func waitingTxs(ctx context.Context, node *rpc.Client) (list []string, err error) {
-	ids, err := ask[[]chain.Hash](ctx, node, "getrawmempool")
+	ids, err := cmdutil.Call[[]chain.Hash](ctx, node, "getrawmempool")
 	for _, id := range ids {
 		list = append(list, id.String())
 	}
@@ -117,33 +119,24 @@ func waitingTxs(ctx context.Context, node *rpc.Client) (list []string, err error
 }
 
 func peerIDs(ctx context.Context, node *rpc.Client) (list []string, err error) {
-	peers, err := ask[[]rpc.Peer](ctx, node, "getpeerinfo")
+	peers, err := cmdutil.Call[[]rpc.Peer](ctx, node, "getpeerinfo")
 	for _, p := range peers {
 		list = append(list, rpc.Clean(p.ID)+"\t"+rpc.Clean(p.Address))
 	}
 	return list, err
 }
 
-// labNodes completes a node's name with those of the running lab's nodes.
-func labNodes(cmd *cobra.Command, _ []string, _ string) (names []cobra.Completion, d cobra.ShellCompDirective) {
-	l, err := openLab(cmd)
-	if err != nil {
-		return nil, cobra.ShellCompDirectiveNoFileComp
-	}
-	return l.Names(), cobra.ShellCompDirectiveNoFileComp
-}
-
 // walletAddresses completes an address with the wallet's own receiving addresses, newest first.
 func walletAddresses(cmd *cobra.Command, _ []string, _ string) (list []cobra.Completion, d cobra.ShellCompDirective) {
 	const none = cobra.ShellCompDirectiveNoFileComp
-	if configure(cmd) != nil {
+	if cmdutil.Configure(cmd) != nil {
 		return nil, none
 	}
-	w, err := openWallet(cmd)
+	w, err := walletcmd.Open(cmdutil.NewEnv(cmd))
 	if err != nil {
 		return nil, none
 	}
-	p, err := walletParams(cmd, w)
+	p, err := walletcmd.Params(cmdutil.NewEnv(cmd), w)
 	if err != nil {
 		return nil, none
 	}

@@ -6,26 +6,27 @@ import (
 	"testing"
 
 	"cairn/chain"
+	"cairn/cmd/internal/cmdtest"
 	"cairn/rpc"
 	"cairn/wallet"
 )
 
 // Shells call __complete. Each line of its output is a word, followed by a tab and a description.
 func TestCompletion(t *testing.T) {
-	f, w := fakeNodeWithCoins(t)
+	f, w := cmdtest.NewFakeNodeWithCoins(t)
 	first, err := w.NextAddress(wallet.Receive)
 	if err != nil {
 		t.Fatal(err)
 	}
 	mine := chain.Dev().FormatAddress(first)
-	f.answer("getrawmempool", []chain.Hash{id("one"), id("two")})
-	f.answer("getpeerinfo", []rpc.Peer{{ID: "12D3KooWone", Address: "/ip4/127.0.0.1/tcp/1" + evil}})
+	f.Answer("getrawmempool", []chain.Hash{cmdtest.ID("one"), cmdtest.ID("two")})
+	f.Answer("getpeerinfo", []rpc.Peer{{ID: "12D3KooWone", Address: "/ip4/127.0.0.1/tcp/1" + cmdtest.Hostile}})
 	for typed, want := range map[string][]string{
 		"status --network |":                  {"main", "test", "dev", "regtest"},
 		"node --log-level |":                  {"debug", "info", "warn", "error"},
 		"wait --nodes |":                      {"all", "quorum"},
-		"wait |":                              {id("one").String(), id("two").String()},
-		"bump |":                              {id("one").String(), id("two").String()},
+		"wait |":                              {cmdtest.ID("one").String(), cmdtest.ID("two").String()},
+		"bump |":                              {cmdtest.ID("one").String(), cmdtest.ID("two").String()},
 		"peers drop |":                        {"12D3KooWone"},
 		"rpc help |":                          {},
 		"rpc getblockc|":                      {"getblockchaininfo", "getblockcount"},
@@ -42,9 +43,9 @@ func TestCompletion(t *testing.T) {
 		if strings.HasSuffix(typed, " |") {
 			words = append(words, "")
 		}
-		s := f.run(t, append([]string{"__complete"}, words...)...)
+		s := f.Run(t, append([]string{"__complete"}, words...)...)
 		var got []string
-		for line := range strings.Lines(s.out) {
+		for line := range strings.Lines(s.Out) {
 			if word, _, _ := strings.Cut(strings.TrimSpace(line), "\t"); !strings.HasPrefix(word, ":") && strings.HasPrefix(word, words[len(words)-1]) { // shells filter
 				got = append(got, word)
 			}
@@ -54,6 +55,6 @@ func TestCompletion(t *testing.T) {
 		if !slices.Equal(got, want) {
 			t.Errorf("%s: %q, want %q", typed, got, want)
 		}
-		s.printed(t)
+		s.ExpectEscaped(t)
 	}
 }

@@ -8,50 +8,39 @@ import (
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
-)
 
-// configured parses a command line and applies the environment and the config file.
-func configured(t *testing.T, args ...string) (*cobra.Command, error) {
-	t.Helper()
-	root := rootCommand()
-	cmd, rest, err := root.Find(args)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if err := cmd.ParseFlags(rest); err != nil {
-		t.Fatal(err)
-	}
-	return cmd, configure(cmd)
-}
+	"cairn/cmd/internal/cmdtest"
+	"cairn/cmd/internal/cmdutil"
+)
 
 func TestWhoSetsAFlag(t *testing.T) {
 	const both = "nodes = \"2\"\n[wait]\nnodes = \"3\"\n"
 	for _, c := range []struct {
 		name, file, env, own, typed, want, from string
 	}{
-		{"nobody", "", "", "", "", "all", fromDefault},
-		{"the file", "nodes = \"2\"\n", "", "", "", "2", fromFile},
-		{"a number in the file", "nodes = 2\n", "", "", "", "2", fromFile},
-		{"the command's part of the file", both, "", "", "", "3", fromFile},
-		{"another command's part", "[send]\nnodes = \"5\"\n", "", "", "", "all", fromDefault},
-		{"the environment", both, "4", "", "", "4", fromEnvironment},
-		{"the command's variable", both, "4", "5", "", "5", fromEnvironment},
-		{"the command line", both, "4", "5", "6", "6", fromCommandLine},
+		{"nobody", "", "", "", "", "all", cmdutil.FromDefault},
+		{"the file", "nodes = \"2\"\n", "", "", "", "2", cmdutil.FromFile},
+		{"a number in the file", "nodes = 2\n", "", "", "", "2", cmdutil.FromFile},
+		{"the command's part of the file", both, "", "", "", "3", cmdutil.FromFile},
+		{"another command's part", "[send]\nnodes = \"5\"\n", "", "", "", "all", cmdutil.FromDefault},
+		{"the environment", both, "4", "", "", "4", cmdutil.FromEnvironment},
+		{"the command's variable", both, "4", "5", "", "5", cmdutil.FromEnvironment},
+		{"the command line", both, "4", "5", "6", "6", cmdutil.FromCommandLine},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			dir := t.TempDir()
-			put(t, filepath.Join(dir, configFile), c.file)
+			cmdtest.WriteFile(t, filepath.Join(dir, cmdutil.ConfigFile), c.file)
 			t.Setenv("CAIRN_NODES", c.env)
 			t.Setenv("CAIRN_WAIT_NODES", c.own)
 			args := []string{"wait", "--data-dir", dir}
 			if c.typed != "" {
 				args = append(args, "--nodes", c.typed)
 			}
-			cmd, err := configured(t, args...)
+			cmd, err := cmdtest.Configure(t, args...)
 			if err != nil {
 				t.Fatal(err)
 			}
-			if got, from := stringFlag(cmd, "nodes"), origin(cmd, "nodes"); got != c.want || from != c.from {
+			if got, from := cmdutil.StringFlag(cmdutil.NewEnv(cmd), "nodes"), cmdutil.NewEnv(cmd).Origin("nodes"); got != c.want || from != c.from {
 				t.Errorf("%q from %q, want %q from %q", got, from, c.want, c.from)
 			}
 		})
@@ -60,15 +49,15 @@ func TestWhoSetsAFlag(t *testing.T) {
 
 func TestListsComeFromEverywhere(t *testing.T) {
 	dir := t.TempDir()
-	path := filepath.Join(dir, configFile)
+	path := filepath.Join(dir, cmdutil.ConfigFile)
 	peers := func() string {
-		cmd, err := configured(t, "node", "--data-dir", dir)
+		cmd, err := cmdtest.Configure(t, "node", "--data-dir", dir)
 		if err != nil {
 			t.Fatal(err)
 		}
 		return strings.Join(cmd.Flags().Lookup("peer").Value.(pflag.SliceValue).GetSlice(), " ")
 	}
-	put(t, path, `peer = ["/ip4/127.0.0.1/tcp/1", "/ip4/127.0.0.1/tcp/2"]`)
+	cmdtest.WriteFile(t, path, `peer = ["/ip4/127.0.0.1/tcp/1", "/ip4/127.0.0.1/tcp/2"]`)
 	if got := peers(); got != "/ip4/127.0.0.1/tcp/1 /ip4/127.0.0.1/tcp/2" {
 		t.Error(got)
 	}
@@ -86,19 +75,19 @@ func TestASlipInTheFileIsNamed(t *testing.T) {
 		{"config = \"other.toml\"\n", `"config"`},
 		{"timeout = \"soon\"\n", "timeout = soon"},
 		{"nodes = [\"all\"]\n", "not a list"},
-		{"nodes = \n", configFile + ", line 1, column"},
-		{"[wait]\n# [wait]\n[send]\n[wait]\nnodes = \"2\"\n", configFile + ", line 4: [wait] is already defined on line 1"},
-		{"[wait]\nnodes = \"2\"\n\nnodes = \"3\"\n", configFile + ", line 4: wait.nodes is already set on line 2"},
-		{"wait = 1\n[wait]\n", configFile + ", line 2: [wait] is already defined on line 1"},
+		{"nodes = \n", cmdutil.ConfigFile + ", line 1, column"},
+		{"[wait]\n# [wait]\n[send]\n[wait]\nnodes = \"2\"\n", cmdutil.ConfigFile + ", line 4: [wait] is already defined on line 1"},
+		{"[wait]\nnodes = \"2\"\n\nnodes = \"3\"\n", cmdutil.ConfigFile + ", line 4: wait.nodes is already set on line 2"},
+		{"wait = 1\n[wait]\n", cmdutil.ConfigFile + ", line 2: [wait] is already defined on line 1"},
 	} {
 		dir := t.TempDir()
-		put(t, filepath.Join(dir, configFile), c.file)
-		if _, err := configured(t, "wait", "--data-dir", dir); err == nil || !strings.Contains(err.Error(), c.says) {
+		cmdtest.WriteFile(t, filepath.Join(dir, cmdutil.ConfigFile), c.file)
+		if _, err := cmdtest.Configure(t, "wait", "--data-dir", dir); err == nil || !strings.Contains(err.Error(), c.says) {
 			t.Errorf("%q: %v", c.file, err)
 		}
 	}
 	t.Setenv("CAIRN_TIMEOUT", "soon")
-	if _, err := configured(t, "wait"); err == nil || !strings.Contains(err.Error(), "CAIRN_TIMEOUT = soon") {
+	if _, err := cmdtest.Configure(t, "wait"); err == nil || !strings.Contains(err.Error(), "CAIRN_TIMEOUT = soon") {
 		t.Error(err)
 	}
 }
@@ -106,17 +95,17 @@ func TestASlipInTheFileIsNamed(t *testing.T) {
 // The environment may name the config file. A file that is named must exist.
 func TestWhereTheFileIs(t *testing.T) {
 	dir := t.TempDir()
-	put(t, filepath.Join(dir, configFile), "nodes = \"7\"\n")
-	put(t, filepath.Join(dir, "other.toml"), "nodes = \"8\"\n")
+	cmdtest.WriteFile(t, filepath.Join(dir, cmdutil.ConfigFile), "nodes = \"7\"\n")
+	cmdtest.WriteFile(t, filepath.Join(dir, "other.toml"), "nodes = \"8\"\n")
 	t.Setenv("CAIRN_DATA_DIR", dir)
-	if cmd, err := configured(t, "wait"); err != nil || stringFlag(cmd, "nodes") != "7" {
+	if cmd, err := cmdtest.Configure(t, "wait"); err != nil || cmdutil.StringFlag(cmdutil.NewEnv(cmd), "nodes") != "7" {
 		t.Error(err)
 	}
 	t.Setenv("CAIRN_CONFIG", filepath.Join(dir, "other.toml"))
-	if cmd, err := configured(t, "wait"); err != nil || stringFlag(cmd, "nodes") != "8" {
+	if cmd, err := cmdtest.Configure(t, "wait"); err != nil || cmdutil.StringFlag(cmdutil.NewEnv(cmd), "nodes") != "8" {
 		t.Error(err)
 	}
-	if _, err := configured(t, "wait", "--config", filepath.Join(dir, "none.toml")); err == nil {
+	if _, err := cmdtest.Configure(t, "wait", "--config", filepath.Join(dir, "none.toml")); err == nil {
 		t.Error("a file that is missing was not missed")
 	}
 }
@@ -124,36 +113,36 @@ func TestWhereTheFileIs(t *testing.T) {
 // The file of config init changes nothing, even if all its keys are uncommented.
 func TestTheTemplateHoldsEveryKey(t *testing.T) {
 	dir := t.TempDir()
-	path := filepath.Join(dir, configFile)
-	content := string(template(rootCommand()))
-	put(t, path, content)
+	path := filepath.Join(dir, cmdutil.ConfigFile)
+	content := string(cmdutil.ConfigTemplate(rootCommand()))
+	cmdtest.WriteFile(t, path, content)
 	// A command's section may have the same name as a flag of another command.
-	eachCommand(rootCommand(), func(cmd *cobra.Command) {
+	cmdutil.EachCommand(rootCommand(), func(cmd *cobra.Command) {
 		args := strings.Fields(cmd.CommandPath())[1:]
-		if builtIn(cmd) || len(args) == 0 {
+		if cmdutil.IsBuiltIn(cmd) || len(args) == 0 {
 			return
 		}
-		if _, err := configured(t, append(args, "--config", path)...); err != nil {
+		if _, err := cmdtest.Configure(t, append(args, "--config", path)...); err != nil {
 			t.Errorf("%s: %v", cmd.CommandPath(), err)
 		}
 	})
 	bare := regexp.MustCompile(`(?m)^# ([a-z-]+ = )`).ReplaceAllString(content, "$1")
-	put(t, path, bare)
-	eachCommand(rootCommand(), func(cmd *cobra.Command) {
+	cmdtest.WriteFile(t, path, bare)
+	cmdutil.EachCommand(rootCommand(), func(cmd *cobra.Command) {
 		args := strings.Fields(cmd.CommandPath())[1:]
-		if builtIn(cmd) || len(args) == 0 {
+		if cmdutil.IsBuiltIn(cmd) || len(args) == 0 {
 			return
 		}
-		got, err := configured(t, append(args, "--config", path)...)
+		got, err := cmdtest.Configure(t, append(args, "--config", path)...)
 		if err != nil {
 			t.Errorf("%s: %v", cmd.CommandPath(), err)
 			return
 		}
-		for _, f := range configurable(got) {
+		for _, f := range cmdutil.Configurable(got) {
 			if f.Value.String() != f.DefValue {
 				t.Errorf("%s --%s is %q, by default %q", cmd.CommandPath(), f.Name, f.Value, f.DefValue)
 			}
-			if from := origin(got, f.Name); from != fromFile {
+			if from := cmdutil.NewEnv(got).Origin(f.Name); from != cmdutil.FromFile {
 				t.Errorf("%s --%s is not in the template: it comes from %q", cmd.CommandPath(), f.Name, from)
 			}
 		}
@@ -163,12 +152,12 @@ func TestTheTemplateHoldsEveryKey(t *testing.T) {
 func TestWhichNodeIsAsked(t *testing.T) {
 	t.Setenv("HOME", t.TempDir())
 	running, stopped := t.TempDir(), t.TempDir()
-	put(t, filepath.Join(running, rpcAddrFile), "127.0.0.1:1234\n")
+	cmdtest.WriteFile(t, filepath.Join(running, cmdutil.RPCAddrFile), "127.0.0.1:1234\n")
 	configures := t.TempDir()
-	put(t, filepath.Join(configures, configFile), "rpc = \"0.0.0.0:5678\"\n")
+	cmdtest.WriteFile(t, filepath.Join(configures, cmdutil.ConfigFile), "rpc = \"0.0.0.0:5678\"\n")
 	both := t.TempDir()
-	put(t, filepath.Join(both, rpcAddrFile), "[::]:4321\n")
-	put(t, filepath.Join(both, configFile), "rpc = \"127.0.0.1:0\"\n")
+	cmdtest.WriteFile(t, filepath.Join(both, cmdutil.RPCAddrFile), "[::]:4321\n")
+	cmdtest.WriteFile(t, filepath.Join(both, cmdutil.ConfigFile), "rpc = \"127.0.0.1:0\"\n")
 	for _, c := range []struct{ args, want string }{
 		{"", "127.0.0.1:29422"},
 		{"--network regtest", "127.0.0.1:32422"},
@@ -179,15 +168,15 @@ func TestWhichNodeIsAsked(t *testing.T) {
 		{"--data-dir " + stopped, ""},
 		{"--network nowhere", ""},
 	} {
-		cmd, err := configured(t, append([]string{"status"}, strings.Fields(c.args)...)...)
+		cmd, err := cmdtest.Configure(t, append([]string{"status"}, strings.Fields(c.args)...)...)
 		if err != nil {
 			t.Fatal(err)
 		}
-		dir, err := home(cmd)
+		dir, err := cmdutil.NewEnv(cmd).DataDir()
 		if err != nil {
 			t.Fatal(err)
 		}
-		if got, err := nodeAddress(cmd, dir); got != c.want || (err == nil) != (c.want != "") {
+		if got, err := cmdutil.NewEnv(cmd).NodeAddress(dir); got != c.want || (err == nil) != (c.want != "") {
 			t.Errorf("%q: %q, %v, want %q", c.args, got, err, c.want)
 		}
 	}

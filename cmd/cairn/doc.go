@@ -1,8 +1,16 @@
 // Command cairn runs nodes, wallets, labs and simulations of a Cairn network.
 //
-// Each subcommand is a thin layer over other packages. It reads its flags, which can also be set in the environment
-// and in cairn.toml (see config.go). Then it queries a node over JSON-RPC or opens a wallet file, and prints the
-// result as text or, with --json, as JSON.
+// This package assembles the command tree (root.go), and adds help texts and shell completion. The commands are in
+// the packages below cmd/internal:
+//
+//	nodecmd    node, regtest, mine, db
+//	labcmd     lab, sim
+//	walletcmd  wallet, send, bump, cancel
+//	query      status, tips, block, tx, explain, mempool, peers, proof, verify-proof, risk, rpc, wait
+//	tui        watch
+//	cmdutil    config, and what all commands share
+//
+// Flags can also be set in the environment and in cairn.toml. Results are printed as text or, with --json, as JSON.
 //
 // The exit code is 0 for success, 1 for failure, and 2 for a timeout or an unknown outcome. For some commands, 1 is a
 // regular result; these commands exit with 64 if their arguments are invalid.

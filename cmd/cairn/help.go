@@ -1,6 +1,10 @@
 package main
 
-import "github.com/spf13/cobra"
+import (
+	"github.com/spf13/cobra"
+
+	"cairn/cmd/internal/cmdutil"
+)
 
 // guide contains the long description and the examples in the help of a command.
 type guide struct{ long, example string }
@@ -72,7 +76,7 @@ var guides = map[string]guide{
 
 // addGuides sets the long description and the examples of each command in guides.
 func addGuides(root *cobra.Command) {
-	eachCommand(root, func(cmd *cobra.Command) {
+	cmdutil.EachCommand(root, func(cmd *cobra.Command) {
 		g := guides[cmd.CommandPath()]
 		if cmd.Long == "" {
 			cmd.Long = g.long

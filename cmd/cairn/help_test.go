@@ -1,19 +1,24 @@
 package main
 
 import (
+	"os"
+	"path/filepath"
 	"strings"
 	"testing"
 
 	"github.com/spf13/cobra"
 
+	"cairn/cmd/internal/cmdtest"
+	"cairn/cmd/internal/cmdutil"
+	"cairn/cmd/internal/labcmd"
 	"cairn/rpc"
 )
 
 // Every command's help has an example, and every example is a valid command line.
 func TestExamplesCanBeTyped(t *testing.T) {
 	paths := map[string]bool{}
-	eachCommand(rootCommand(), func(cmd *cobra.Command) {
-		if builtIn(cmd) {
+	cmdutil.EachCommand(rootCommand(), func(cmd *cobra.Command) {
+		if cmdutil.IsBuiltIn(cmd) {
 			return
 		}
 		paths[cmd.CommandPath()] = true
@@ -43,7 +48,7 @@ func typeable(t *testing.T, line string) {
 	if len(words) == 0 || words[0] != "cairn" || strings.ContainsAny(line, `"'`) {
 		return // another program, or a command that only a shell can parse
 	}
-	cmd, rest, err := rootCommand().Find(joinNegativeTime(words[1:]))
+	cmd, rest, err := rootCommand().Find(labcmd.JoinNegativeTime(words[1:]))
 	if err == nil {
 		err = cmd.ParseFlags(rest)
 	}
@@ -58,5 +63,25 @@ func typeable(t *testing.T, line string) {
 		if _, err := rpc.Arguments(args[0], args[1:]); err != nil {
 			t.Errorf("%s: %v", line, err)
 		}
+	}
+}
+
+func TestManualPages(t *testing.T) {
+	dir := filepath.Join(t.TempDir(), "man1")
+	cmdtest.Run(t, "man", dir).Expect(t, cmdutil.ExitOK)
+	page, err := os.ReadFile(filepath.Join(dir, "cairn-risk.1"))
+	if err != nil || !strings.Contains(string(page), `--adversary`) || !strings.Contains(string(page), ".SH EXAMPLE") {
+		t.Errorf("%v in %s", err, page)
+	}
+	cmdutil.EachCommand(rootCommand(), func(c *cobra.Command) {
+		if c.Hidden || !c.IsAvailableCommand() && c.HasParent() {
+			return
+		}
+		if _, err := os.Stat(filepath.Join(dir, strings.ReplaceAll(c.CommandPath(), " ", "-")+".1")); err != nil {
+			t.Error(err)
+		}
+	})
+	if _, err := os.Stat(filepath.Join(dir, "cairn-man.1")); err == nil {
+		t.Error("a hidden command has a page")
 	}
 }

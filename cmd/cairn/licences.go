@@ -8,6 +8,8 @@ import (
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
+
+	"cairn/cmd/internal/cmdutil"
 )
 
 // thirdParty is the file THIRD-PARTY.txt, compressed with gzip. `make licences` writes it.
@@ -28,7 +30,7 @@ func addLicences(cmd *cobra.Command) {
 	})
 }
 
-func showLicences(cmd *cobra.Command) error {
+func showLicences(env *cmdutil.Env) error {
 	unpacked, err := gzip.NewReader(bytes.NewReader(thirdParty))
 	if err != nil {
 		return err
@@ -37,5 +39,5 @@ func showLicences(cmd *cobra.Command) error {
 	if err != nil {
 		return err
 	}
-	return show(cmd, map[string]string{"licences": string(text)}, func(w io.Writer) { _, _ = w.Write(text) })
+	return env.Show(map[string]string{"licences": string(text)}, func(w io.Writer) { _, _ = w.Write(text) })
 }

@@ -4,6 +4,9 @@ import (
 	"os"
 	"runtime/debug"
 	"strings"
+
+	"cairn/cmd/internal/cmdutil"
+	"cairn/cmd/internal/labcmd"
 )
 
 // release is the version of this source code. If the code is not tagged yet, it is the version that will be released
@@ -37,4 +40,4 @@ func builtFrom(info *debug.BuildInfo) string {
 	return release + "-" + commit[:min(7, len(commit))] + modified
 }
 
-func main() { os.Exit(run(os.Args[1:])) }
+func main() { os.Exit(cmdutil.Execute(rootCommand(), labcmd.JoinNegativeTime(os.Args[1:]))) }

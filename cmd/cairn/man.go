@@ -6,13 +6,15 @@ import (
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/cobra/doc"
+
+	"cairn/cmd/internal/cmdutil"
 )
 
 func manCommand() *cobra.Command {
 	return &cobra.Command{
 		Use: "man DIRECTORY", Short: "Write a manual page for every command", Hidden: true,
 		Example: "  cairn man ./man1 && man ./man1/cairn-watch.1",
-		Args:    exactArgs("DIRECTORY"),
+		Args:    cmdutil.ExactArgs("DIRECTORY"),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if err := os.MkdirAll(args[0], 0o755); err != nil {
 				return err

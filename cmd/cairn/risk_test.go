@@ -1,219 +1,97 @@
 package main
 
 import (
-	"encoding/csv"
-	"encoding/json"
 	"fmt"
 	"math"
-	"os"
-	"path/filepath"
-	"strconv"
 	"strings"
 	"testing"
 
-	"github.com/spf13/cobra"
-
+	"cairn/chain"
+	"cairn/cmd/internal/cmdtest"
+	"cairn/cmd/internal/cmdutil"
+	"cairn/cmd/internal/query"
+	"cairn/converge"
 	"cairn/rpc"
 )
 
-// published reads a published table from the test data of package converge. Each row maps
-// column names to cells.
-func published(t *testing.T, name string) (rows []map[string]string) {
-	t.Helper()
-	f, err := os.Open(filepath.Join("..", "..", "converge", "testdata", name))
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer f.Close()
-	r := csv.NewReader(f)
-	r.Comment, r.LazyQuotes = '#', true
-	lines, err := r.ReadAll()
-	if err != nil || len(lines) < 2 {
-		t.Fatalf("%s: %d lines, %v", name, len(lines), err)
-	}
-	for _, line := range lines[1:] {
-		row := map[string]string{}
-		for i, cell := range line {
-			row[lines[0][i]] = cell
+// Every command that shows a depth also shows the remaining risk, as text and in JSON.
+func TestRiskStandsBesideEveryDepth(t *testing.T) {
+	f, _ := cmdtest.NewFakeNodeWithCoins(t)
+	tx := cmdtest.IncomingTx("")
+	for depth, word := range map[int64]string{0: "–", 1: "20 %", 3: "1.7 %", 30: "<0.001 %"} {
+		f.AnswerDepths(fmt.Sprintf("%d %d ?", depth, depth))
+		told := rpc.Tx{ID: tx.ID(), Hex: tx.Bytes(), Confirmations: &depth}
+		past := rpc.Account{Tx: tx.ID(), Received: 7}
+		if depth > 0 {
+			past.Height, past.Position, past.Confirmations = new(uint64(41)), new(uint32(1)), depth
 		}
-		rows = append(rows, row)
-	}
-	return rows
-}
-
-func float(t *testing.T, s string) float64 {
-	t.Helper()
-	f, err := strconv.ParseFloat(s, 64)
-	if err != nil {
-		t.Fatal(err)
-	}
-	return f
-}
-
-// nine reports whether two numbers agree in their first nine digits.
-func nine(a, b float64) bool { return math.Abs(a-b) <= 5e-10*math.Abs(b) }
-
-// nowhere returns a data directory without a node.
-func nowhere(t *testing.T) string {
-	t.Setenv("HOME", t.TempDir())
-	return t.TempDir()
-}
-
-func TestRiskPrintsThePublishedTables(t *testing.T) {
-	dir := nowhere(t)
-	ask := func(q, z string) risk {
-		return decode[risk](t, cairn(t, "risk", "--data-dir", dir, "--adversary", q, "--depth", z, "--json"))
-	}
-	for _, row := range published(t, "nakamoto2008_section11.csv") {
-		got := ask(row["q"], row["z"])
-		if !nine(got.Probability, float(t, row["P_exact_gpm"])) || !nine(got.Nakamoto, float(t, row["P_computed"])) || fmt.Sprintf("%.7f", got.Nakamoto) != row["P_printed"] {
-			t.Errorf("q = %s, z = %s: %+v, want %v", row["q"], row["z"], got.Odds, row)
-		}
-	}
-	for _, row := range published(t, "rosenfeld2014_table1.csv") {
-		for column, cell := range row {
-			z, isDepth := strings.CutPrefix(column, "n=")
-			if !isDepth {
-				continue
+		f.Answer("getrawtransaction", told)
+		cmdtest.AnswerHistory(t, f, []rpc.Account{past})
+		f.Answer("getblock", rpc.FullBlock{Header: rpc.Header{Hash: cmdtest.ID("block"), Height: 41, Confirmations: depth}, Body: []*rpc.Tx{{ID: tx.ID()}}})
+		name := tx.ID().String()
+		for _, c := range []struct{ typed, says string }{
+			{"tx " + name, fmt.Sprintf("this node  %-5d  %s", depth, word)},
+			{"block " + name, "risk    " + word + ", the probability that an attacker with 10 % of the work"},
+			{"wait " + name + " --nodes 1 --confirmations 0", fmt.Sprintf("at depth %d on this node, an attacker with 10 %% of the work ever undoes it with probability %s", depth, word)},
+			{"wallet history", "deep at height 41, risk " + word},
+		} {
+			s := f.Run(t, strings.Fields(c.typed)...)
+			if told := strings.Contains(s.Out, c.says); s.Code != cmdutil.ExitOK || told != (depth > 0 || strings.HasPrefix(c.typed, "tx")) {
+				t.Errorf("cairn %s at depth %d: exit %d, says %q: %v\n%s%s", c.typed, depth, s.Code, c.says, told, s.Out, s.Err)
 			}
-			if got := ask(row["q"], z); !nine(got.Rosenfeld, float(t, cell)) || got.Probability != got.Rosenfeld {
-				t.Errorf("q = %s, n = %s: %+v, want %s", row["q"], z, got.Odds, cell)
-			}
-		}
-	}
-	for _, row := range published(t, "depth_for_risk_0.1pct.csv") {
-		got := ask(row["q"], "1")
-		if z := got.Wait[0].Depth; z == nil || strconv.Itoa(*z) != row["z_exact_printed"] {
-			t.Errorf("q = %s: wait for %v, want %s", row["q"], z, row["z_exact_printed"])
+			sameRisk(t, f.Run(t, append(strings.Fields(c.typed), "--json")...), depth)
 		}
 	}
 }
 
-// The expected values are 1 − (p−q)·Σ C(2i, i)(pq)^i over i < z, computed with exact fractions.
-func TestSmallRisksHaveAllTheirDigits(t *testing.T) {
-	dir := nowhere(t)
-	for depth, want := range map[string]float64{"60": 2.16035189233e-28, "100": 2.99806564782e-46, "103": 1.37841586726e-47} {
-		s := cairn(t, "risk", "--data-dir", dir, "--adversary", "10%", "--depth", depth, "--json")
-		if got := decode[map[string]any](t, s)["probability"].(float64); !nine(got, want) {
-			t.Errorf("depth %s: %.12g, want %.12g", depth, got, want)
-		}
-	}
-}
-
-func TestRiskForPeople(t *testing.T) {
-	dir := nowhere(t)
-	s := cairn(t, "risk", "--data-dir", dir)
-	s.wants(t, done, "q = 10 %", "q = 25 %", "q = 40 %", "6      0.059141 %", "below 0.1 % from an attacker with 10 % of the work: wait for depth 6\n",
-		"with 25 % of the work: wait for depth 20\n", "with 40 % of the work: wait for depth 133\n",
-		"no node answers", "Assumptions:", "a branch of equal work is enough", "Grunspan")
-	s = cairn(t, "risk", "--data-dir", dir, "--adversary", "0.1", "--depth", "6")
-	s.wants(t, done, "with 10 % of the work ever undoes a payment 6 blocks deep", "exact      0.00059141216", "Nakamoto   0.000242802", "Assumptions:")
-	s = cairn(t, "risk", "--data-dir", dir, "--adversary", "0.6", "--depth", "1000")
-	s.wants(t, done, "exact      1", "no number of confirmations is enough")
-	if got := decode[risk](t, cairn(t, "risk", "--data-dir", dir, "--json")); got.Odds != nil || len(got.Rows) != 36 || len(got.Wait) != 3 || len(got.Assumes) == 0 {
-		t.Errorf("%+v", got)
-	}
-}
-
-// The effect of false block times depends on how fast the network's difficulty changes.
-func TestRiskWithFalseTimes(t *testing.T) {
-	dir := nowhere(t)
-	args := []string{"risk", "--data-dir", dir, "--adversary", "30%", "--depth", "45"}
-	last := 0.0
-	for _, network := range []string{"main", "dev"} {
-		typed := append(args, "--network", network)
-		cairn(t, typed...).wants(t, done, "With false block times", "of the work undoes depth 32 on "+network)
-		got := decode[risk](t, cairn(t, append(typed, "--json")...))
-		if got.FalseTimes == nil || *got.FalseTimes < 2*max(last, got.Probability) {
-			t.Errorf("%s: %+v", network, got.Odds)
-			continue
-		}
-		last = *got.FalseTimes
-	}
-	if s := cairn(t, append(args, "--network", "regtest")...); strings.Contains(s.out, "with false block times") {
-		t.Errorf("difficulty never moves on regtest: %s", s.out)
-	}
-}
-
-func TestRiskIsCalledWrongly(t *testing.T) {
-	dir := nowhere(t)
-	for _, args := range [][]string{
-		{"--adversary", "1.1"},
-		{"--adversary", "-0.1"},
-		{"--adversary", "NaN"},
-		{"--adversary", "much"},
-		{"--adversary", ""},
-		{"--depth", "-1"},
-		{"--depth", "1000000001"},
-		{"--depth", "deep"},
-		{"--risk", "0"},
-		{"--risk", "2"},
-		{"--risk", "little"},
-		{"6", "7"},
-		{"6", "--depth", "7"},
+// If only this node has confirmed a payment, no command shows a risk, and each explains why.
+func TestNoRiskWhileMostNodesAreSilentOrDisagree(t *testing.T) {
+	f, _ := cmdtest.NewFakeNodeWithCoins(t)
+	tx := cmdtest.IncomingTx("")
+	f.Answer("getrawtransaction", rpc.Tx{ID: tx.ID(), Hex: tx.Bytes()})
+	f.Answer("getblock", rpc.FullBlock{Header: rpc.Header{Hash: cmdtest.ID("block"), Height: 41, Confirmations: 30}, Body: []*rpc.Tx{{ID: tx.ID()}}})
+	cmdtest.AnswerHistory(t, f, []rpc.Account{{Tx: tx.ID(), Received: 7, Height: new(uint64(41)), Position: new(uint32(1)), Confirmations: 30}})
+	f.Answer("getrawmempool", []chain.Hash{})
+	f.Answer("getblockheader", rpc.Header{Confirmations: 1})
+	name := tx.ID().String()
+	for depths, why := range map[string]string{
+		"30 ? ?":    "no recent word from …ooWpeerB and …ooWpeerC",
+		"30 !9 !9":  "no recent word from …ooWpeerB and …ooWpeerC",
+		"30 -1 0":   "…ooWpeerB and …ooWpeerC did not confirm it",
+		"30 30 ? 0": "no recent word from …ooWpeerC, and …ooWpeerD did not confirm it",
+		"30 30 ?":   "",
+		"30":        "",
 	} {
-		cairn(t, append([]string{"risk", "--data-dir", dir}, args...)...).wants(t, failed, "Usage: cairn risk", "`cairn risk --help`")
-	}
-}
-
-func TestRiskCountsStaleBlocks(t *testing.T) {
-	// root ─ 1 ─ … ─ 9, with side branches 7 ─ a8 ─ a9 and a8 ─ b9; i8 is invalid
-	f := newFakeNode(t)
-	parents := map[string]string{"a9": "a8", "b9": "a8", "a8": "7"}
-	f.answer("getchaintips", []rpc.Tip{
-		{Height: 9, Hash: id("9"), Status: "active"},
-		{Height: 9, Hash: id("a9"), Branch: 2, Status: "valid-headers"},
-		{Height: 9, Hash: id("b9"), Branch: 2, Status: "headers-only"},
-		{Height: 8, Hash: id("i8"), Branch: 1, Status: "invalid"},
-	})
-	f.answers["getblockheader"] = headersOf(parents)
-	got := decode[risk](t, f.run(t, "risk", "--json"))
-	if got.Stale == nil || *got.Stale != (staleRate{Stale: 3, Window: 9, Rate: 0.25}) {
-		t.Errorf("%+v", got.Stale)
-	}
-	f.run(t, "risk").wants(t, done, "stale blocks: 3, for the last 9 blocks of the best chain (25 % of all)")
-	f.answer("getchaintips", rpc.Errorf(rpc.Misc, "the disk is full"))
-	f.run(t, "risk").wants(t, failed, "the disk is full")
-}
-
-// headersOf returns an answer to getblockheader with the given parents.
-func headersOf(parents map[string]string) func([]json.RawMessage) any {
-	return func(params []json.RawMessage) any {
-		for name, parent := range parents {
-			if string(params[0]) == `"`+id(name).String()+`"` {
-				return rpc.Header{Hash: id(name), Previous: pointerTo(id(parent))}
+		f.AnswerDepths(depths)
+		for _, typed := range []string{"tx " + name, "block " + name, "wait " + name + " --nodes 1", "wallet history"} {
+			args := strings.Fields(typed)
+			s := f.Run(t, args...)
+			text := strings.Join(strings.Fields(s.Out), " ")
+			if figure := strings.Contains(text, "<0.001 %"); figure != (why == "") || !strings.Contains(text, why) {
+				t.Errorf("cairn %s with depths %s says:\n%s%s", typed, depths, s.Out, s.Err)
+			}
+			if told := strings.Contains(f.Run(t, append(args, "--json")...).Out, `"doubt"`); told != (why != "") {
+				t.Errorf("cairn %s --json with depths %s: doubt is told: %v", typed, depths, told)
 			}
 		}
-		return rpc.Errorf(rpc.NotFound, "Block not found")
+		f.AnswerDepths(depths, depths, "30 30 30") // watch asks for the tip first, and ends when all agree
+		if s := f.Run(t, "watch", name, "--until", "1", "--lines"); !strings.Contains(s.Out, why) {
+			t.Errorf("cairn watch with depths %s says:\n%s%s", depths, s.Out, s.Err)
+		}
 	}
 }
 
-// The risk does not depend on the node, so a node that accepts calls but does not answer must not hide it.
-func TestRiskWithASilentNode(t *testing.T) {
-	f := newFakeNode(t)
-	gaveUp := make(chan struct{})
-	f.answers["getchaintips"] = func([]json.RawMessage) any { <-gaveUp; return hangUp }
-	s := f.run(t, "risk", "6", "--adversary", "0.1")
-	close(gaveUp)
-	s.wants(t, done, "0.00059141216", "stale blocks: unknown")
-}
-
-func TestManualPages(t *testing.T) {
-	dir := filepath.Join(t.TempDir(), "man1")
-	cairn(t, "man", dir).wants(t, done)
-	page, err := os.ReadFile(filepath.Join(dir, "cairn-risk.1"))
-	if err != nil || !strings.Contains(string(page), `--adversary`) || !strings.Contains(string(page), ".SH EXAMPLE") {
-		t.Errorf("%v in %s", err, page)
+// sameRisk fails the test unless JSON output has the risk of a depth, or null without
+// confirmations.
+func sameRisk(t *testing.T, s cmdtest.Result, depth int64) {
+	t.Helper()
+	text := strings.TrimSuffix(strings.TrimPrefix(strings.TrimSpace(s.Out), "["), "]")
+	got := cmdtest.Decode[map[string]any](t, cmdtest.Result{Out: text})
+	risk, is := got["risk"].(float64)
+	if want := converge.Reversal(query.UsualShare, int(depth)); is != (depth > 0) || is && math.Abs(risk-want) > 1e-12 {
+		t.Errorf("risk at depth %d: %v", depth, got["risk"])
 	}
-	eachCommand(rootCommand(), func(c *cobra.Command) {
-		if c.Hidden || !c.IsAvailableCommand() && c.HasParent() {
-			return
-		}
-		if _, err := os.Stat(filepath.Join(dir, strings.ReplaceAll(c.CommandPath(), " ", "-")+".1")); err != nil {
-			t.Error(err)
-		}
-	})
-	if _, err := os.Stat(filepath.Join(dir, "cairn-man.1")); err == nil {
-		t.Error("a hidden command has a page")
+	if _, told := got["risk"]; !told {
+		t.Errorf("no risk in %s", text)
 	}
 }

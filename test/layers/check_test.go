@@ -144,9 +144,9 @@ func under(name, folder string) bool {
 	return name == folder || strings.HasPrefix(name, folder+"/")
 }
 
-// forTests reports whether a folder holds test helpers, as chain/chaintest does.
+// forTests reports whether a folder holds test helpers, as chain/chaintest and cmd/internal/cmdtest do.
 func forTests(folder string) bool {
-	return path.Base(folder) == path.Base(path.Dir(folder))+"test"
+	return path.Base(folder) == path.Base(strings.TrimSuffix(path.Dir(folder), "/internal"))+"test"
 }
 
 // match returns the key that permits the import of name, or "" if there is none.

@@ -9,7 +9,7 @@ import { gzipSync } from 'node:zlib'
 import { load } from './load.mjs'
 
 const file = (name) => new URL(`../../../${name}`, import.meta.url).pathname
-const program = file('cmd/cairn/simulator.bin')
+const program = file('cmd/internal/labcmd/simulator.bin')
 const cairn = process.env.CAIRN ?? file('bin/cairn')
 const skip = existsSync(program) && existsSync(cairn) ? false : 'make build has not run'
 

@@ -1,0 +1,54 @@
+package main
+
+import (
+	"encoding/json"
+	"path/filepath"
+	"testing"
+
+	"cairn/chain"
+	"cairn/cmd/internal/cmdtest"
+	"cairn/cmd/internal/cmdutil"
+)
+
+// The data directory determines the network, and flags must not contradict it.
+func TestTheDirectoryDecidesTheNetwork(t *testing.T) {
+	run := cmdtest.InEmptyHome(t)
+	dir := t.TempDir()
+	p := chain.DevLike("classroom", chain.Dev().Genesis)
+	p.Genesis = chain.Regtest().Genesis
+	if err := cmdutil.RecordNetwork(dir, p); err != nil {
+		t.Fatal(err)
+	}
+	run("wallet", "create", "--no-passphrase", "--data-dir", dir).Expect(t, cmdutil.ExitOK, "A wallet for classroom: "+filepath.Join(dir, cmdutil.WalletFile))
+	run("wallet", "address", "--data-dir", dir).Expect(t, cmdutil.ExitOK, p.Prefix+"1")
+	for _, typed := range [][]string{{"wallet", "create", "--wallet", "other"}, {"status"}, {"db", "reindex"}, {"node"}} {
+		run(append(typed, "--data-dir", dir, "--network", "dev")...).Expect(t, cmdutil.ExitFailure, dir+` holds the chain of network "classroom"`)
+	}
+	t.Run("not the environment", func(t *testing.T) {
+		t.Setenv("CAIRN_NETWORK", "test")
+		run("wallet", "create", "--no-passphrase", "--data-dir", dir, "--wallet", "second.json").Expect(t, cmdutil.ExitOK, "A wallet for classroom: ")
+	})
+	edited := *p
+	edited.Ports.RPC++ // nodes may choose their ports
+	write := func() {
+		raw, err := json.Marshal(&edited)
+		if err != nil {
+			t.Fatal(err)
+		}
+		cmdtest.WriteFile(t, "network.json", string(raw))
+	}
+	write()
+	run("wallet", "address", "--data-dir", dir, "--network-file", "network.json").Expect(t, cmdutil.ExitOK, p.Prefix+"1")
+	t.Run("nor does it where a file is named", func(t *testing.T) {
+		t.Setenv("CAIRN_NETWORK", "test")
+		run("wallet", "create", "--no-passphrase", "--network-file", "network.json").Expect(t, cmdutil.ExitOK, "A wallet for classroom: ")
+		run("wallet", "create", "--no-passphrase", "--network-file", "network.json", "--network", "dev").Expect(t, cmdutil.ExitFailure, "omit --network")
+	})
+	t.Run("a name outranks the environment's file", func(t *testing.T) {
+		t.Setenv("CAIRN_NETWORK_FILE", "network.json")
+		run("wallet", "create", "--no-passphrase", "--network", "test").Expect(t, cmdutil.ExitOK, "A wallet for test: ")
+	})
+	edited.Maturity = 7
+	write()
+	run("node", "--data-dir", dir, "--network-file", "network.json").Expect(t, cmdutil.ExitFailure, "made under other rules: maturity was ", " and is now 7")
+}

@@ -1,6 +1,0 @@
-//go:build !simulator
-
-package main
-
-// simulator is empty, because the program was built with `go build`. Only `make` embeds the compiled cmd/cairntab.
-var simulator []byte

@@ -1,0 +1,186 @@
+package cmdtest
+
+import (
+	"bytes"
+	"encoding/json"
+	"net/http"
+	"net/http/httptest"
+	"os"
+	"path/filepath"
+	"strings"
+	"syscall"
+	"testing"
+	"time"
+
+	"cairn/chain"
+	"cairn/cmd/internal/cmdutil"
+	"cairn/converge"
+	"cairn/rpc"
+	"cairn/wallet"
+)
+
+// A FakeNode answers JSON-RPC calls with the results that a test sets for each method.
+// An *rpc.Error becomes an error response.
+type FakeNode struct {
+	Dir     string // its data directory
+	Answers map[string]func(params []json.RawMessage) any
+	Calls   map[string]int
+}
+
+// NewFakeNode starts a fake node that commands find by its data directory.
+func NewFakeNode(t *testing.T) *FakeNode {
+	f := &FakeNode{Dir: t.TempDir(), Answers: map[string]func([]json.RawMessage) any{}, Calls: map[string]int{}}
+	server := httptest.NewServer(f)
+	t.Cleanup(server.Close)
+	WriteFile(t, filepath.Join(f.Dir, cmdutil.RPCAddrFile), strings.TrimPrefix(server.URL, "http://")+"\n")
+	WriteFile(t, filepath.Join(f.Dir, cmdutil.CookieFile), "__cookie__:secret")
+	t.Setenv("HOME", t.TempDir())
+	return f
+}
+
+// Answer sets the result of a method.
+func (f *FakeNode) Answer(method string, result any) {
+	f.Answers[method] = func([]json.RawMessage) any { return result }
+}
+
+// Run runs the program against the fake node.
+func (f *FakeNode) Run(t *testing.T, args ...string) Result {
+	t.Helper()
+	return Run(t, append([]string{"--data-dir", f.Dir}, args...)...)
+}
+
+func (f *FakeNode) ServeHTTP(w http.ResponseWriter, r *http.Request) {
+	if user, password, _ := r.BasicAuth(); user != "__cookie__" || password != "secret" {
+		http.Error(w, "who?", http.StatusUnauthorized)
+		return
+	}
+	var call struct {
+		Method string
+		Params []json.RawMessage
+		ID     json.RawMessage
+	}
+	if err := json.NewDecoder(r.Body).Decode(&call); err != nil {
+		http.Error(w, err.Error(), http.StatusBadRequest)
+		return
+	}
+	f.Calls[call.Method]++
+	reply := map[string]any{"jsonrpc": "2.0", "id": call.ID}
+	answer, known := f.Answers[call.Method]
+	if !known {
+		reply["error"] = rpc.Errorf(rpc.UnknownMethod, "the test has no answer to %s", call.Method)
+	} else if result := answer(call.Params); result == HangUp {
+		panic(http.ErrAbortHandler)
+	} else if refusal, no := result.(*rpc.Error); no {
+		reply["error"] = refusal
+	} else {
+		reply["result"] = result
+	}
+	w.Header().Set("Content-Type", "application/json")
+	_ = json.NewEncoder(w).Encode(reply)
+}
+
+// HangUp closes the connection without an answer, like a node that exits during a call.
+const HangUp = "hang up"
+
+// Agreement parses the depths of nodes. "2 1 ? -1 !5 (4)" means this node and five peers, where
+// ? is unknown, ! is a node without recent messages, and (…) is not counted.
+func Agreement(words string) rpc.Agreement {
+	var list []rpc.Opinion
+	for i, w := range strings.Fields(words) {
+		o := rpc.Opinion{Peer: "12D3KooWpeer" + string(rune('A'+i)), Connected: true, Counted: true, Tip: new(ID("tip")), Height: 9}
+		if inner, out := strings.CutPrefix(w, "("); out {
+			o.Counted, w = false, strings.TrimSuffix(inner, ")")
+		}
+		if fresh, stale := strings.CutPrefix(w, "!"); stale {
+			o.Age, w = rpc.Seconds(time.Hour), fresh
+		}
+		var d converge.Depth
+		if err := d.UnmarshalJSON([]byte(strings.ReplaceAll(w, "?", "null"))); err != nil {
+			panic(err)
+		}
+		if d.Known {
+			o.Depth = &d.N
+		} else {
+			o.Tip = nil
+		}
+		list = append(list, o)
+	}
+	return rpc.Agreement{Self: list[0], Peers: list[1:]}
+}
+
+// AnswerDepths sets the answers to getconvergence, in order. The last one repeats.
+func (f *FakeNode) AnswerDepths(drawings ...string) {
+	f.Answers["getconvergence"] = func(params []json.RawMessage) any {
+		now := drawings[0]
+		if len(drawings) > 1 {
+			drawings = drawings[1:]
+		}
+		var of chain.Hash
+		if len(params) > 0 { // else it is about the tip
+			_ = json.Unmarshal(params[0], &of)
+		}
+		switch now {
+		case "never seen":
+			return rpc.Errorf(rpc.NotFound, "No such transaction or block")
+		case HangUp:
+			return HangUp
+		}
+		info := rpc.ConvergenceInfo{ID: of, Kind: rpc.KindTx, Agreement: Agreement(now)}
+		if strings.HasPrefix(now, "-1") {
+			info.Conflict, info.Reason = new(ID("rival")), "block b confirms rival\x1b[2J, which spends the same coin"
+		}
+		return info
+	}
+}
+
+// NewFakeNodeWithCoins starts a fake node of network dev, and a wallet whose first address has these
+// coins.
+func NewFakeNodeWithCoins(t *testing.T, coins ...rpc.Coin) (*FakeNode, *wallet.Wallet) {
+	t.Helper()
+	f := NewFakeNode(t)
+	p := chain.Dev()
+	w, err := wallet.Create(filepath.Join(f.Dir, cmdutil.WalletFile), "dev", wallet.PrefundedMnemonic, "", wallet.Options{NoPassphrase: true})
+	if err != nil {
+		t.Fatal(err)
+	}
+	first := QuotedJSON(t, p.FormatAddress(chain.Prefunded()[0]))
+	f.Answer("getnetworkparams", p)
+	f.Answer("getblockcount", 41)
+	f.Answer("getmempoolinfo", rpc.PoolInfo{MinFee: 1000})
+	f.Answer("getaddresshistory", []rpc.Account{})
+	f.Answer("getreorgs", []rpc.ReorgRecord{})
+	f.Answer("estimatesmartfee", rpc.Estimate{Rate: 2000, Blocks: 2})
+	f.Answers["getaddresscoins"] = func(params []json.RawMessage) any {
+		if string(params[0]) == first {
+			return coins
+		}
+		return []rpc.Coin{}
+	}
+	return f, w
+}
+
+func Coin(name string, crn chain.Amount) rpc.Coin {
+	return rpc.Coin{Tx: ID(name), Index: 1, Amount: rpc.Amount(crn * chain.CRN), Height: 7, Confirmations: 35, Mature: true}
+}
+
+func OtherAddress() string { return chain.Dev().FormatAddress(chain.Prefunded()[9]) }
+
+// fullDisk fails every write with "no space left".
+type fullDisk struct{}
+
+func (fullDisk) Write([]byte) (int, error) {
+	return 0, &os.PathError{Op: "write", Path: "/dev/stdout", Err: syscall.ENOSPC}
+}
+
+// RunOnFullDisk runs the program against the fake node while every write to standard output fails.
+func (f *FakeNode) RunOnFullDisk(t *testing.T, args ...string) Result {
+	t.Helper()
+	var errs bytes.Buffer
+	root := NewTree()
+	root.SetArgs(append([]string{"--data-dir", f.Dir}, args...))
+	root.SetIn(strings.NewReader(""))
+	root.SetOut(fullDisk{})
+	root.SetErr(&errs)
+	code := cmdutil.PrintError(root.ExecuteContextC(t.Context()))
+	return Result{Code: code, Err: errs.String()}
+}

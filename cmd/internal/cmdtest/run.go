@@ -1,0 +1,170 @@
+package cmdtest
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"os"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"cairn/chain"
+	"cairn/cmd/internal/cmdutil"
+)
+
+// Hostile contains an escape sequence that clears a terminal.
+const Hostile = "cairn/1.0\x1b[2J\u202e"
+
+// ExpectEscaped fails the test if text from peers is printed without escaping.
+func (s Result) ExpectEscaped(t *testing.T) {
+	t.Helper()
+	if strings.ContainsAny(s.Out+s.Err, "\x1b\u202e") {
+		t.Errorf("an escape sequence reaches the terminal: %q", s.Out+s.Err)
+	}
+}
+
+// Configure parses a command line and applies the environment and the config file.
+func Configure(t *testing.T, args ...string) (*cobra.Command, error) {
+	t.Helper()
+	root := NewTree()
+	cmd, rest, err := root.Find(args)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if err := cmd.ParseFlags(rest); err != nil {
+		t.Fatal(err)
+	}
+	return cmd, cmdutil.Configure(cmd)
+}
+
+// Version is the version of the program in trees from Tree.
+const Version = "0.0.0-test"
+
+// NewTree returns the command tree that the helpers run. Main sets it.
+var NewTree func() *cobra.Command
+
+// Main runs the tests of a package, whose helpers then use trees from newTree. Times are printed in UTC.
+func Main(m *testing.M, newTree func() *cobra.Command) {
+	NewTree, time.Local = newTree, time.UTC
+	m.Run()
+}
+
+// Tree returns a command tree that has only the given commands.
+func Tree(commands ...*cobra.Command) *cobra.Command {
+	root := cmdutil.NewRoot(Version)
+	cmdutil.AddCommands(root, commands...)
+	return root
+}
+
+// Result is the output and exit code of one run of the program.
+type Result struct {
+	Code     int
+	Out, Err string
+}
+
+// Run runs the program in this process.
+func Run(t *testing.T, args ...string) Result {
+	t.Helper()
+	return RunContext(t, t.Context(), args...)
+}
+
+// RunContext runs the program until it ends or ctx is cancelled.
+func RunContext(t *testing.T, ctx context.Context, args ...string) Result {
+	t.Helper()
+	var out, err bytes.Buffer
+	root := NewTree()
+	root.SetArgs(args)
+	root.SetIn(strings.NewReader(""))
+	root.SetOut(&out)
+	root.SetErr(&err)
+	code := cmdutil.PrintError(root.ExecuteContextC(ctx))
+	return Result{code, out.String(), err.String()}
+}
+
+// Expect fails the test unless the run has this exit code and printed all these texts.
+func (s Result) Expect(t *testing.T, code int, words ...string) {
+	t.Helper()
+	if s.Code != code {
+		t.Errorf("exit code %d, want %d", s.Code, code)
+	}
+	for _, w := range words {
+		if !strings.Contains(s.Out+s.Err, w) {
+			t.Errorf("nothing says %q", w)
+		}
+	}
+	if t.Failed() {
+		t.Fatalf("stdout:\n%s\nstderr:\n%s", s.Out, s.Err)
+	}
+}
+
+// Decode parses standard output as one JSON value.
+func Decode[T any](t *testing.T, s Result) (v T) {
+	t.Helper()
+	if err := json.Unmarshal([]byte(s.Out), &v); err != nil {
+		t.Fatalf("%v in %q, stderr %q", err, s.Out, s.Err)
+	}
+	return v
+}
+
+func WriteFile(t *testing.T, path, content string) {
+	t.Helper()
+	if err := os.WriteFile(path, []byte(content), 0o600); err != nil {
+		t.Fatal(err)
+	}
+}
+
+// ID returns the hash of a name, as the id of a test object.
+func ID(name string) chain.Hash { return chain.SumHash([]byte(name)) }
+
+// Failure is a command line that must fail, with its exit code and parts of its error message. It is an alias so that
+// tables in other packages can omit the field names.
+type Failure = struct {
+	Args     string
+	Code     int
+	Messages []string
+}
+
+// ExpectFailures runs commands and checks their exit codes and error messages. Standard output must be
+// empty.
+func ExpectFailures(t *testing.T, run func(args ...string) Result, list []Failure) {
+	t.Helper()
+	for _, r := range list {
+		s := run(strings.Fields(r.Args)...)
+		t.Logf("$ cairn %s\n%s[exit %d]", r.Args, s.Err, s.Code)
+		if s.Code != r.Code || s.Out != "" {
+			t.Errorf("cairn %s: exit %d, want %d; stdout %q", r.Args, s.Code, r.Code, s.Out)
+		}
+		for _, words := range r.Messages {
+			if !strings.Contains(s.Err, words) {
+				t.Errorf("cairn %s: nothing says %q", r.Args, words)
+			}
+		}
+		for _, raw := range []string{"strconv", "parsing \"", "invalid syntax", "arg(s)", "shorthand", "\x1b", "%!"} {
+			if strings.Contains(s.Err, raw) {
+				t.Errorf("cairn %s: %q is no word for people: %s", r.Args, raw, s.Err)
+			}
+		}
+	}
+}
+
+// InEmptyHome returns a function that runs commands in an empty home directory without a node.
+func InEmptyHome(t *testing.T) func(args ...string) Result {
+	t.Helper()
+	home := t.TempDir()
+	t.Setenv("HOME", home)
+	t.Setenv("USERPROFILE", home)
+	t.Chdir(home)
+	return func(args ...string) Result { return Run(t, args...) }
+}
+
+func QuotedJSON(t *testing.T, v any) string {
+	t.Helper()
+	b, err := json.Marshal(v)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return string(b)
+}

@@ -1,0 +1,130 @@
+package cmdutil
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"cairn/chain"
+)
+
+// NewRoot returns the root of a command tree. It has the flags that all commands share, and fills flags from the
+// environment and the config file before a command runs.
+func NewRoot(version string) *cobra.Command {
+	root := Group("cairn", "A proof-of-work blockchain whose nodes you can watch reach agreement")
+	root.Version, root.SilenceUsage, root.SilenceErrors = version, true, true
+	root.PersistentPreRunE = func(cmd *cobra.Command, _ []string) error {
+		err := Configure(cmd)
+		if err != nil && !errors.As(err, new(*usageError)) && answersByCode(cmd) {
+			err = BadInput(err)
+		}
+		return err
+	}
+	f := root.PersistentFlags()
+	f.Bool("json", false, "print JSON")
+	f.String("network", DefaultNetwork, "the network: "+strings.Join(chain.Networks(), ", "))
+	f.String("network-file", "", "read the network's rules and genesis from this `FILE`")
+	f.String("data-dir", "", "the node's data `DIRECTORY` (default ~/.cairn/NETWORK)")
+	f.String("config", "", "the config `FILE` (default cairn.toml in the data directory)")
+	f.String("node", "", "query this `NODE` of the running lab, like node3, instead of the one in --data-dir")
+	f.String("dir", "", "the `DIRECTORY` of the lab for --node (default ~/.cairn/lab)")
+	root.SetFlagErrorFunc(FlagError)
+	markUsageErrors(root)
+	return root
+}
+
+// AddCommands adds commands to a root from NewRoot. Their errors about invalid arguments become usage errors.
+func AddCommands(root *cobra.Command, commands ...*cobra.Command) {
+	for _, cmd := range commands {
+		EachCommand(cmd, markUsageErrors)
+		root.AddCommand(cmd)
+	}
+}
+
+// Execute runs the command that the arguments specify, with the streams and signals of the process. It returns the
+// exit code.
+func Execute(root *cobra.Command, args []string) int {
+	ctx, stop := endOnSignal()
+	defer stop()
+	brokenPipe := survivePipes()
+	out := newPrinter(ctx)
+	defer out.flush()
+	root.SetArgs(args)
+	root.SetOut(out.results(os.Stdout))
+	root.SetErr(out.messages(os.Stderr))
+	cmd, err := root.ExecuteContextC(ctx)
+	if ctx.Err() != nil && errors.Is(err, context.Canceled) && !isUnknown(err) { // keep an error that says that a payment may have been sent
+		err = Unknown(errors.New("interrupted before it was done"))
+	}
+	if errors.Is(err, errPipe) && !isUnknown(err) {
+		brokenPipe() // exit without an error message, because the reader of the output has exited, as in `cairn wallet history | head`
+	}
+	return PrintError(cmd, err)
+}
+
+// Group returns a command that has subcommands, and only prints its help when it is run itself.
+func Group(use, short string, cmds ...*cobra.Command) *cobra.Command {
+	cmd := &cobra.Command{
+		Use: use, Short: short, Args: NoArgs,
+		RunE: func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
+	}
+	cmd.AddCommand(cmds...)
+	return cmd
+}
+
+// EachCommand calls do for a command and all commands below it.
+func EachCommand(cmd *cobra.Command, do func(*cobra.Command)) {
+	do(cmd)
+	for _, c := range cmd.Commands() {
+		EachCommand(c, do)
+	}
+}
+
+// markUsageErrors wraps the errors that a command returns for invalid arguments in a usageError.
+func markUsageErrors(cmd *cobra.Command) {
+	check := cmd.Args
+	if check == nil {
+		return
+	}
+	cmd.Args = func(cmd *cobra.Command, args []string) error {
+		if err := check(cmd, args); err != nil {
+			return &usageError{err}
+		}
+		return nil
+	}
+}
+
+// ExactArgs returns a function that checks the number of arguments. It accepts exactly one argument for each of the
+// names.
+func ExactArgs(names ...string) cobra.PositionalArgs {
+	return func(_ *cobra.Command, args []string) error {
+		switch missing := names[min(len(args), len(names)):]; {
+		case len(missing) == 1:
+			return fmt.Errorf("%s is missing", missing[0])
+		case len(missing) > 1:
+			return fmt.Errorf("%s are missing", strings.Join(missing, " and "))
+		case len(args) == len(names):
+			return nil
+		case len(names) == 0:
+			return fmt.Errorf("unexpected argument %q: expected no argument", args[0])
+		}
+		return fmt.Errorf("unexpected argument %q: expected %s alone", args[len(names)], strings.Join(names, " "))
+	}
+}
+
+// RangeArgs is like ExactArgs, but only the first arguments are required. The caller passes their number.
+func RangeArgs(required int, names ...string) cobra.PositionalArgs {
+	return func(cmd *cobra.Command, args []string) error {
+		return ExactArgs(names[:max(required, min(len(args), len(names)))]...)(cmd, args)
+	}
+}
+
+// IsBuiltIn reports whether a command was added by the library cobra, like help.
+func IsBuiltIn(cmd *cobra.Command) bool {
+	name := strings.Split(section(cmd), "-")[0]
+	return name == "completion" || name == "help"
+}

@@ -1,0 +1,325 @@
+package cmdutil
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"io/fs"
+	"iter"
+	"maps"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/pelletier/go-toml/v2"
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+)
+
+// The value of a flag comes from the first of these sources in which it is set:
+//
+//	command line         cairn wait --nodes quorum
+//	environment          CAIRN_WAIT_NODES, then CAIRN_NODES
+//	cairn.toml           nodes in section [wait], then nodes at the top
+//	default
+//
+// The short names apply to all commands that have the flag. The long names contain the name of a command, and apply
+// only to that command. If this name consists of several words, they are joined with hyphens, or with underscores in
+// the environment.
+
+const (
+	EnvPrefix = "CAIRN_"
+	comesFrom = "comes-from" // key of a flag annotation, which contains the source of the flag's value; not set for values from the command line
+)
+
+// Possible sources of a flag's value.
+const (
+	FromDefault     = ""
+	FromCommandLine = "command line"
+	FromEnvironment = "environment"
+	FromFile        = "file"
+)
+
+// Configure sets those flags that are not set on the command line. It reads the environment before the config file,
+// because the environment may contain the path of that file.
+func Configure(cmd *cobra.Command) error {
+	if err := chooseNode(cmd); err != nil {
+		return err
+	}
+	if err := fillFromEnvironment(cmd); err != nil {
+		return err
+	}
+	path, err := NewEnv(cmd).configPath()
+	if err != nil || path == "" {
+		return err
+	}
+	text, err := ReadText(path, cmd.InOrStdin())
+	if err != nil {
+		return unreadable(path, err)
+	}
+	table, err := ParseTyped(text, func(text string) (table map[string]any, err error) {
+		err = toml.Unmarshal([]byte(text), &table)
+		return table, err
+	})
+	if err != nil {
+		return notTOML(path, text, err)
+	}
+	values := map[string]any{}
+	flatten(table, "", values)
+	at := func(key string) string { return fmt.Sprintf("%s, line %d", path, lineOf(text, key)) }
+	if key := unknownKey(cmd.Root(), values); key != "" {
+		return fmt.Errorf("%s: unknown key %q%s; `cairn config init --config FILE` writes a file with every key",
+			at(key), key, didYouMean(key, knownKeys(cmd.Root()), ""))
+	}
+	return fill(cmd, FromFile, func(key string) any { return values[key] }, func(key string) string { return at(key) + ": " + key })
+}
+
+// flatten adds all keys of a config file, with their values, to one map. If a key is in a section, the section's name
+// precedes it, as in wait.nodes. An empty section is added as if it were a value.
+func flatten(table map[string]any, section string, all map[string]any) {
+	for key, value := range table {
+		if inner, ok := value.(map[string]any); ok && len(inner) > 0 {
+			flatten(inner, section+key+".", all)
+		} else {
+			all[section+key] = value
+		}
+	}
+}
+
+// unreadable explains why a config file cannot be read.
+func unreadable(path string, err error) error {
+	if errors.Is(err, fs.ErrNotExist) {
+		return fmt.Errorf("there is no config file %s: `cairn config init --config %s` writes one", path, ShellQuote(path))
+	}
+	return fmt.Errorf("config file: %w", err)
+}
+
+// notTOML explains why a config file is not valid TOML, and on which line.
+func notTOML(path, text string, err error) error {
+	if where := (*toml.DecodeError)(nil); errors.As(err, &where) {
+		row, column := where.Position()
+		return fmt.Errorf("%s, line %d, column %d: %w: write KEY = VALUE, with strings in quotes", path, row, column, err)
+	}
+	// If a key or section is defined twice, the parser's error does not say where, so search for the line.
+	lines := map[string]int{}
+	for line, key := range definitions(text) {
+		name, section := strings.CutSuffix(key, ".")
+		first, twice := lines[name]
+		switch {
+		case twice && section:
+			return fmt.Errorf("%s, line %d: [%s] is already defined on line %d: merge the two sections", path, line, name, first)
+		case twice:
+			return fmt.Errorf("%s, line %d: %s is already set on line %d: remove one of the two", path, line, name, first)
+		}
+		lines[name] = line
+	}
+	return fmt.Errorf("%s: %w", path, err)
+}
+
+// lineOf returns the number of the line on which a config file defines a key or section. If the line is not found,
+// lineOf returns 1.
+func lineOf(text, key string) int {
+	for line, name := range definitions(text) {
+		if name == key || name == key+"." {
+			return line
+		}
+	}
+	return 1
+}
+
+// definitions yields all keys and sections that a config file defines, with their line numbers. A key has the form
+// "wait.nodes", and a section has the form "wait.". Dotted keys and multi-line values are not supported.
+func definitions(text string) iter.Seq2[int, string] {
+	return func(yield func(int, string) bool) {
+		section := ""
+		for i, line := range strings.Split(text, "\n") {
+			line = strings.TrimSpace(line)
+			name, _, isKey := strings.Cut(line, "=")
+			name = strings.Trim(strings.TrimSpace(name), `"'`)
+			if head, isSection := strings.CutPrefix(line, "["); isSection {
+				head, _, _ = strings.Cut(head, "]")
+				section = strings.TrimSpace(head) + "."
+				name, isKey = "", true
+			}
+			if isKey && line[0] != '#' && !yield(i+1, section+name) {
+				return
+			}
+		}
+	}
+}
+
+// fillFromEnvironment sets flags to the values of environment variables. It ignores empty variables.
+func fillFromEnvironment(cmd *cobra.Command) error {
+	return fill(cmd, FromEnvironment, func(key string) any {
+		if value := os.Getenv(EnvName(key)); value != "" {
+			return value
+		}
+		return nil
+	}, EnvName)
+}
+
+// keysOf returns the two keys that set a flag in the config file. The first one is in the command's own section, and
+// takes precedence.
+func keysOf(cmd *cobra.Command, f *pflag.Flag) []string {
+	return []string{section(cmd) + "." + f.Name, f.Name}
+}
+
+// section returns the name of a command's section in the config file, such as lab-up.
+func section(cmd *cobra.Command) string {
+	_, words, _ := strings.Cut(cmd.CommandPath(), " ")
+	return strings.ReplaceAll(words, " ", "-")
+}
+
+func EnvName(key string) string {
+	return EnvPrefix + strings.ToUpper(strings.NewReplacer("-", "_", ".", "_").Replace(key))
+}
+
+// fill sets the flags that have no value yet to the values from one source: the environment or the config file. The
+// call value(key) returns the source's value for a key, or nil if there is none. The call name(key) returns the key
+// as users write it in this source, for error messages. fill also replaces a leading ~ in paths.
+func fill(cmd *cobra.Command, from string, value func(key string) any, name func(key string) string) error {
+	var wrong error
+	cmd.Flags().VisitAll(func(f *pflag.Flag) {
+		if f.Changed || wrong != nil || !settable(f) {
+			return
+		}
+		for _, key := range keysOf(cmd, f) {
+			v := value(key)
+			if _, section := v.(map[string]any); section || v == nil {
+				continue // not a value for this flag, but possibly a section with the same name: `cairn send` has a flag named wait, and [wait] is the section of `cairn wait`
+			}
+			if err := set(f, v, from); err != nil {
+				wrong = fmt.Errorf("%s = %v: %w", name(key), v, err)
+			}
+			return
+		}
+	})
+	return cmp.Or(wrong, expandHome(cmd))
+}
+
+// expandHome replaces a leading ~ with the home directory in all flags that are paths. Shells do not do this in
+// --wallet=~/x, and the config file is not read by a shell.
+func expandHome(cmd *cobra.Command) (wrong error) {
+	cmd.Flags().VisitAll(func(f *pflag.Flag) {
+		kind, _ := pflag.UnquoteUsage(f)
+		rest, below := strings.CutPrefix(f.Value.String(), "~")
+		if kind != "FILE" && kind != "DIRECTORY" || !below || rest != "" && !os.IsPathSeparator(rest[0]) {
+			return
+		}
+		home, err := os.UserHomeDir()
+		if err != nil {
+			wrong = fmt.Errorf("--%s %s: %w", f.Name, f.Value, err)
+			return
+		}
+		wrong = cmp.Or(wrong, f.Value.Set(filepath.Join(home, rest)))
+	})
+	return wrong
+}
+
+// settable reports whether a flag can be set in the environment and the config file. That is impossible for --node,
+// because the section of `cairn node` is named [node].
+func settable(f *pflag.Flag) bool { return f.Name != "help" && f.Name != "version" && f.Name != "node" }
+
+// set sets a flag to a value from the environment or the config file. In the environment, the elements of a list are
+// separated by commas.
+func set(f *pflag.Flag, value any, from string) error {
+	list, isList := f.Value.(pflag.SliceValue)
+	values, given := value.([]any)
+	switch {
+	case given && !isList:
+		return errors.New("expected a single value, not a list")
+	case given:
+		texts := make([]string, len(values))
+		for i := range values {
+			texts[i] = fmt.Sprint(values[i])
+		}
+		if err := list.Replace(texts); err != nil {
+			return err
+		}
+	case isList:
+		if err := list.Replace(strings.Split(fmt.Sprint(value), ",")); err != nil {
+			return err
+		}
+	default:
+		if err := f.Value.Set(fmt.Sprint(value)); err != nil {
+			return fmt.Errorf("expected %s", flagFormat(f)) // this text is clearer than the error from strconv
+		}
+	}
+	f.Changed = true
+	if f.Annotations == nil {
+		f.Annotations = map[string][]string{}
+	}
+	f.Annotations[comesFrom] = []string{from}
+	return nil
+}
+
+// Origin returns the source of a flag's value, such as FromFile.
+func (env *Env) Origin(name string) string {
+	f := env.flags.Lookup(name)
+	if f == nil || !f.Changed {
+		return FromDefault
+	}
+	if from := f.Annotations[comesFrom]; len(from) > 0 {
+		return from[0]
+	}
+	return FromCommandLine
+}
+
+// configPath returns the path of the config file, or "" if there is none.
+func (env *Env) configPath() (string, error) {
+	if path := env.flag("config"); path != "" {
+		return path, nil
+	}
+	dir, err := env.DataDir()
+	if err != nil {
+		return "", nil // ignore this error, because commands that need the data directory report it
+	}
+	if at, err := os.Stat(dir); err == nil && !at.IsDir() {
+		return "", fmt.Errorf("%s is not a directory: name another one with --data-dir", dir)
+	}
+	path := filepath.Join(dir, ConfigFile)
+	if _, err := os.Stat(path); errors.Is(err, fs.ErrNotExist) {
+		return "", nil
+	}
+	return path, nil
+}
+
+// unknownKey returns a key in the config file that does not belong to any flag, or "" if there is none. Such a key is
+// probably a typo, so it must not be ignored.
+func unknownKey(root *cobra.Command, values map[string]any) string {
+	known, sections := knownKeys(root), map[string]bool{}
+	EachCommand(root, func(cmd *cobra.Command) { sections[section(cmd)] = true })
+	for _, key := range slices.Sorted(maps.Keys(values)) {
+		if _, empty := values[key].(map[string]any); !slices.Contains(known, key) && !(empty && sections[key]) {
+			return key
+		}
+	}
+	return ""
+}
+
+// knownKeys returns all keys that the config file may contain.
+func knownKeys(root *cobra.Command) (keys []string) {
+	EachCommand(root, func(cmd *cobra.Command) {
+		for _, f := range Configurable(cmd) {
+			for _, key := range keysOf(cmd, f) {
+				if !slices.Contains(keys, key) {
+					keys = append(keys, key)
+				}
+			}
+		}
+	})
+	return keys
+}
+
+// Configurable returns those flags of a command that can be set in the config file.
+func Configurable(cmd *cobra.Command) (list []*pflag.Flag) {
+	add := func(f *pflag.Flag) {
+		if settable(f) && f.Name != "config" {
+			list = append(list, f)
+		}
+	}
+	cmd.LocalFlags().VisitAll(add)
+	cmd.InheritedFlags().VisitAll(add)
+	return list
+}

@@ -1,0 +1,176 @@
+package cmdutil
+
+import (
+	"bytes"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io/fs"
+	"maps"
+	"os"
+	"path/filepath"
+	"reflect"
+	"slices"
+	"strings"
+
+	"cairn/atomicfile"
+	"cairn/chain"
+	"cairn/store"
+)
+
+// Each command works with one data directory, which contains a chain and possibly a wallet. A node records the
+// network of the chain in the directory's file network.json. If the user selects a different network with --network
+// or --network-file, the command fails. There is one exception: if --data-dir comes from a source with higher
+// precedence than the selected network, the recorded network applies.
+
+// Params returns the network that a command uses.
+func (env *Env) Params() (*chain.Params, error) {
+	asked, err := env.namedNetwork()
+	if err != nil {
+		return nil, err
+	}
+	dir, err := resolveDataDir(env.flag("data-dir"), asked.Name)
+	if err != nil {
+		return asked, nil //nolint:nilerr // ignore the error, because commands that need the data directory report it
+	}
+	held, err := recordedNetwork(dir)
+	switch {
+	case err != nil:
+		return nil, err
+	case held == nil:
+		return asked, nil
+	}
+	named := max(env.Precedence("network"), env.Precedence("network-file"))
+	if held.Name != asked.Name && (named == 0 || named < env.Precedence("data-dir")) {
+		return held, nil
+	}
+	return asked, sameRules(dir, held, asked)
+}
+
+// Precedence returns the precedence of the source that set a flag. The sources are, from lowest to highest precedence:
+// default, config file, environment, command line, --node.
+func (env *Env) Precedence(flag string) int {
+	return max(0, slices.Index([]string{FromDefault, FromFile, FromEnvironment, FromCommandLine, fromNodeFlag}, env.Origin(flag)))
+}
+
+// namedNetwork returns the network that --network or --network-file selects. Without these flags, it returns the
+// default network.
+func (env *Env) namedNetwork() (*chain.Params, error) {
+	path, name := env.flag("network-file"), env.flag("network")
+	byName, byFile := env.Precedence("network"), env.Precedence("network-file")
+	if path == "" || byName > byFile {
+		p, err := chain.Network(name)
+		if err != nil {
+			return nil, Usagef("%w; for a network of your own, name its node's directory with --data-dir, or give its --network-file", err)
+		}
+		return p, nil
+	}
+	text, err := ReadText(path, env.In)
+	if err != nil {
+		return nil, err
+	}
+	p, err := ParseTyped(text, func(text string) (*chain.Params, error) { return chain.ParseParams([]byte(text)) })
+	if err != nil {
+		return nil, fmt.Errorf("%s: %w; `cairn rpc getnetworkparams` prints a valid network file", path, err)
+	}
+	if byName == byFile && p.Name != name {
+		return nil, fmt.Errorf("%s describes network %q, not %q: omit --network", path, p.Name, name)
+	}
+	return p, nil
+}
+
+// recordedNetwork returns the network that is recorded in a data directory, or nil if none is recorded.
+func recordedNetwork(dir string) (*chain.Params, error) {
+	path := filepath.Join(dir, NetworkFile)
+	raw, err := os.ReadFile(path)
+	if errors.Is(err, fs.ErrNotExist) {
+		return nil, nil
+	}
+	if err != nil {
+		return nil, err
+	}
+	p, err := chain.ParseParams(raw)
+	if err != nil {
+		return nil, fmt.Errorf("%s, written by the node: %w", path, err)
+	}
+	return p, nil
+}
+
+// RecordNetwork records a network in a data directory.
+func RecordNetwork(dir string, p *chain.Params) error {
+	raw, err := json.MarshalIndent(p, "", "  ")
+	if err != nil {
+		return err
+	}
+	if held, err := recordedNetwork(dir); err == nil && held != nil {
+		if same, err := json.MarshalIndent(held, "", "  "); err == nil && bytes.Equal(same, raw) {
+			return nil // do not rewrite the file: it already describes this network, and the user may have written it
+		}
+	}
+	return atomicfile.Write(filepath.Join(dir, NetworkFile), append(raw, '\n'))
+}
+
+// sameRules returns an error if the rules of two networks differ. The first one is the network of the chain in the
+// given directory, and the second one is the network that the user has selected.
+func sameRules(dir string, held, asked *chain.Params) error {
+	if held.GenesisID() != asked.GenesisID() {
+		return &store.GenesisError{Dir: dir, Network: held.Name, Have: held.GenesisID(), Want: asked.GenesisID()}
+	}
+	before, now := RulesOf(held), RulesOf(asked)
+	for _, rule := range slices.Sorted(maps.Keys(now)) {
+		if !reflect.DeepEqual(before[rule], now[rule]) {
+			return fmt.Errorf("the chain in %s was made under other rules: %s was %v and is now %v; use the old rules, or another directory", dir, rule, before[rule], now[rule])
+		}
+	}
+	return nil
+}
+
+// RulesOf returns the rules of a network, with the keys of a network file. It omits settings that may differ between
+// nodes of the same network.
+func RulesOf(p *chain.Params) map[string]any {
+	raw, _ := json.Marshal(p) // cannot fail, because p was decoded from JSON
+	rules := map[string]any{}
+	_ = json.Unmarshal(raw, &rules)
+	delete(rules, "ports")
+	delete(rules, "ahead")
+	return rules
+}
+
+// DataDir returns the path of the data directory that the command's flags select.
+func (env *Env) DataDir() (string, error) {
+	network := env.flag("network")
+	if env.flag("data-dir") == "" && env.flag("network-file") != "" {
+		p, err := env.namedNetwork()
+		if err != nil {
+			return "", err
+		}
+		network = p.Name
+	}
+	return resolveDataDir(env.flag("data-dir"), network)
+}
+
+// resolveDataDir returns the path of a data directory: dir or, if dir is empty, the default directory of the network.
+func resolveDataDir(dir, network string) (string, error) {
+	if dir != "" {
+		return dir, nil
+	}
+	home, err := os.UserHomeDir()
+	if err != nil {
+		return "", fmt.Errorf("%w: name a directory with --data-dir", err)
+	}
+	if network == "" || network != filepath.Base(network) || strings.Trim(network, ".") == "" {
+		return "", fmt.Errorf("network %q cannot be a directory name: name a directory with --data-dir", network)
+	}
+	return filepath.Join(home, ".cairn", network), nil
+}
+
+// DataDirFlags returns the flags for a command that is suggested to the user, so that the command uses the given data
+// directory.
+func DataDirFlags(p *chain.Params, dir string) string {
+	if _, err := chain.Network(p.Name); err == nil {
+		if usual, err := resolveDataDir("", p.Name); err == nil && usual == dir {
+			return "--network " + p.Name
+		}
+	}
+	return "--data-dir " + ShellQuote(dir)
+}

@@ -1,0 +1,12 @@
+package cmdutil
+
+import "os"
+
+// hideAfterStop does nothing, because a program cannot be suspended with Ctrl-Z on Windows.
+func hideAfterStop(*os.File, func()) (end func()) { return func() {} }
+
+// TypedAhead is not implemented on Windows, and always returns false.
+func TypedAhead(*os.File) bool { return false }
+
+// ownsTerminal always returns true, because Windows has no background process groups.
+func ownsTerminal(*os.File) bool { return true }

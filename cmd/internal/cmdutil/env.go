@@ -1,0 +1,58 @@
+package cmdutil
+
+import (
+	"context"
+	"io"
+
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+)
+
+// Env is the environment in which a command runs: its context, its streams, and the flags that all commands share,
+// which select the network, the data directory and the node. A command's own flags are in its options struct.
+type Env struct {
+	In      io.Reader
+	Out     io.Writer // for results
+	Err     io.Writer // for progress, warnings and prompts
+	JSON    bool      // whether results are printed as JSON
+	Version string    // version of the program
+
+	ctx   context.Context
+	flags *pflag.FlagSet
+}
+
+// NewEnv returns the environment of a command whose flags have been parsed.
+func NewEnv(cmd *cobra.Command) *Env {
+	env := &Env{
+		In: cmd.InOrStdin(), Out: cmd.OutOrStdout(), Err: cmd.ErrOrStderr(),
+		Version: cmd.Root().Version, ctx: cmd.Context(), flags: cmd.Flags(),
+	}
+	env.JSON = env.flag("json") == "true"
+	return env
+}
+
+// RunE adapts a command's run function to the field RunE of cobra.Command.
+func RunE(run func(env *Env, args []string) error) func(*cobra.Command, []string) error {
+	return func(cmd *cobra.Command, args []string) error { return run(NewEnv(cmd), args) }
+}
+
+// Context returns the command's context, which is cancelled when the user interrupts the program.
+func (env *Env) Context() context.Context { return env.ctx }
+
+// WithContext returns a copy of env with another context.
+func (env *Env) WithContext(ctx context.Context) *Env {
+	derived := *env
+	derived.ctx = ctx
+	return &derived
+}
+
+// flag returns the value of a flag as text, or "" if the command has no such flag.
+func (env *Env) flag(name string) string {
+	if f := env.flags.Lookup(name); f != nil {
+		return f.Value.String()
+	}
+	return ""
+}
+
+// IsSet reports whether the user has set a flag, on the command line, in the environment or in the config file.
+func (env *Env) IsSet(flag string) bool { return env.Origin(flag) != FromDefault }

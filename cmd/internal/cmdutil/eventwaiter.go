@@ -1,0 +1,108 @@
+package cmdutil
+
+import (
+	"context"
+	"errors"
+	"sync/atomic"
+	"time"
+
+	"golang.org/x/sync/errgroup"
+
+	"cairn/rpc"
+)
+
+const (
+	followRetry = 3 * time.Second        // time between two attempts to subscribe to a node's events
+	eventGap    = 100 * time.Millisecond // time to wait after an event before the caller queries the nodes, so that a burst of events causes only one query
+)
+
+// EventWaiter waits until one of several nodes reports an event. With it, the caller need not poll the nodes so
+// often. A nil EventWaiter receives no events, and waits only for the polling interval.
+type EventWaiter struct {
+	news      chan struct{} // receives a value for each event; has a buffer of one, so that several events wake the caller only once
+	nodes     int32
+	following atomic.Int32 // number of nodes that are currently sending their events
+}
+
+// WaitForEvents subscribes to the events of the given nodes. To unsubscribe, call the returned function.
+func WaitForEvents(ctx context.Context, nodes ...func() (*rpc.Client, error)) (b *EventWaiter, down func()) {
+	ctx, stop := context.WithCancel(ctx)
+	b = &EventWaiter{news: make(chan struct{}, 1), nodes: int32(len(nodes))}
+	var all errgroup.Group
+	for _, dial := range nodes {
+		all.Go(func() error {
+			b.follow(ctx, dial)
+			return nil
+		})
+	}
+	return b, func() {
+		stop()
+		_ = all.Wait() // always nil: if a node's events cannot be received, the caller still polls the node
+	}
+}
+
+// follow subscribes to the events of one node. Whenever the connection is lost, it subscribes again.
+func (w *EventWaiter) follow(ctx context.Context, dial func() (*rpc.Client, error)) {
+	for ok := true; ok; ok = Sleep(ctx, followRetry) {
+		node, err := dial()
+		if err != nil {
+			continue
+		}
+		greeted := false
+		_ = node.Follow(ctx, "", func(rpc.Told) {
+			if !greeted {
+				greeted = true
+				w.following.Add(1)
+			}
+			w.notify()
+		})
+		if greeted {
+			w.following.Add(-1)
+			w.notify() // wake the caller, so that it notices if the node has stopped
+		}
+	}
+}
+
+func (w *EventWaiter) notify() {
+	select {
+	case w.news <- struct{}{}:
+	default:
+	}
+}
+
+// Wait waits for the next event, but no longer than the polling interval. There are two such intervals: the second,
+// longer one applies while all nodes are sending their events, and the first one at other times. If ctx ends first,
+// Wait returns false.
+func (w *EventWaiter) Wait(ctx context.Context, often, seldom time.Duration) bool {
+	if w == nil {
+		return Sleep(ctx, often)
+	}
+	if w.following.Load() == w.nodes {
+		often = seldom
+	}
+	t := time.NewTimer(often)
+	defer t.Stop()
+	select {
+	case <-ctx.Done():
+		return false
+	case <-t.C:
+		return true
+	case <-w.news:
+		return Sleep(ctx, eventGap)
+	}
+}
+
+// Sleep waits for the given duration. If ctx ends first, Sleep returns false immediately.
+func Sleep(ctx context.Context, d time.Duration) bool {
+	t := time.NewTimer(d)
+	defer t.Stop()
+	select {
+	case <-ctx.Done():
+		return false
+	case <-t.C:
+		return true
+	}
+}
+
+// Interrupted reports whether the user has interrupted the command. It returns false after a timeout.
+func Interrupted(ctx context.Context) bool { return errors.Is(ctx.Err(), context.Canceled) }

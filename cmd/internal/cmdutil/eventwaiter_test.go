@@ -1,0 +1,80 @@
+package cmdutil
+
+import (
+	"fmt"
+	"net/http"
+	"net/http/httptest"
+	"strings"
+	"testing"
+	"time"
+
+	"cairn/rpc"
+)
+
+// crier sends an event for each word that it receives, and closes the connection at "".
+func crier(t *testing.T, words <-chan string) func() (*rpc.Client, error) {
+	t.Helper()
+	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if r.URL.Path != "/events" {
+			http.NotFound(w, r)
+			return
+		}
+		w.Header().Set("Content-Type", "text/event-stream")
+		fmt.Fprint(w, "retry: 3000\nid: life--1\n\n")
+		for {
+			_ = http.NewResponseController(w).Flush()
+			select {
+			case <-r.Context().Done():
+				return
+			case name := <-words:
+				if name == "" {
+					return
+				}
+				fmt.Fprintf(w, "event: %s\ndata: {}\n\n", name)
+			}
+		}
+	}))
+	t.Cleanup(server.Close)
+	node := rpc.Dial(strings.TrimPrefix(server.URL, "http://"), rpc.Password("a", "b"))
+	return func() (*rpc.Client, error) { return node, nil }
+}
+
+const never = time.Hour
+
+func TestBellRingsAtEvents(t *testing.T) {
+	words := make(chan string)
+	b, down := WaitForEvents(t.Context(), crier(t, words))
+	defer down()
+	if !b.Wait(t.Context(), never, never) {
+		t.Fatal("the greeting does not ring")
+	}
+	for range 3 {
+		words <- rpc.EventTip
+		if !b.Wait(t.Context(), never, never) || b.following.Load() != 1 {
+			t.Fatal("an event does not ring")
+		}
+	}
+	words <- "" // gone
+	if !b.Wait(t.Context(), never, never) || b.following.Load() != 0 {
+		t.Error("an end does not ring")
+	}
+}
+
+// Nodes without an event stream are polled often.
+func TestBellOfNodesThatTellNothing(t *testing.T) {
+	server := httptest.NewServer(http.NotFoundHandler())
+	defer server.Close()
+	old := FixedNode(rpc.Dial(strings.TrimPrefix(server.URL, "http://"), rpc.Password("a", "b")))
+	words := make(chan string)
+	b, down := WaitForEvents(t.Context(), old, crier(t, words))
+	defer down()
+	if !b.Wait(t.Context(), never, 0) { // the other's greeting
+		t.Fatal("nobody is heard")
+	}
+	if !b.Wait(t.Context(), time.Millisecond, never) {
+		t.Error("no time is left")
+	}
+	if (*EventWaiter)(nil).Wait(t.Context(), time.Millisecond, never) != true {
+		t.Error("no events, and no time")
+	}
+}

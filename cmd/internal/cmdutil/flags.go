@@ -1,0 +1,143 @@
+package cmdutil
+
+import (
+	"errors"
+	"fmt"
+	"strings"
+
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+)
+
+// flagFormats contains, for each type of flag, a description of the valid values.
+var flagFormats = map[string]string{
+	"bool":     "true or false",
+	"int":      "a whole number",
+	"int64":    "a whole number",
+	"uint":     "a whole number, 0 or more",
+	"uint64":   "a whole number, 0 or more",
+	"float64":  "a number like 0.5",
+	"duration": "a duration like 90s or 5m",
+}
+
+// FlagError returns a usageError that explains an error from the library pflag.
+func FlagError(cmd *cobra.Command, err error) error {
+	var value *pflag.InvalidValueError
+	var missing *pflag.ValueRequiredError
+	var strange *pflag.NotExistError
+	var broken *pflag.InvalidSyntaxError
+	switch {
+	case errors.As(err, &value):
+		err = badValue("--"+value.GetFlag().Name, value.GetFlag(), value.GetValue())
+	case errors.As(err, &missing):
+		err = fmt.Errorf("--%s needs a value: %s", missing.GetFlag().Name, flagFormat(missing.GetFlag()))
+	case errors.As(err, &strange) && cmd.HasSubCommands() && cmd.Flags().NArg() > 0: // report the unknown subcommand instead, because the flag may belong to it
+		err = NoArgs(cmd, cmd.Flags().Args())
+	case errors.As(err, &strange):
+		err = noFlag(cmd, strange)
+	case errors.As(err, &broken):
+		err = fmt.Errorf("%q is not a valid flag: write --NAME VALUE or --NAME=VALUE", broken.GetSpecifiedFlag())
+	}
+	return &usageError{err}
+}
+
+// badValue returns the error for an invalid value of the flag or argument with the given name.
+func badValue(name string, f *pflag.Flag, value string) error {
+	return fmt.Errorf("%s %q: expected %s", name, value, flagFormat(f))
+}
+
+func flagFormat(f *pflag.Flag) string {
+	if words := flagFormats[f.Value.Type()]; words != "" {
+		return words
+	}
+	_, usage := pflag.UnquoteUsage(f)
+	return usage
+}
+
+// noFlag returns the error for an unknown flag, and suggests similar ones. A negative number such as -5 also looks
+// like an unknown flag to pflag. As no flag's name consists of digits, noFlag recognises negative numbers, and
+// returns a different error for them.
+func noFlag(cmd *cobra.Command, err *pflag.NotExistError) error {
+	letters := err.GetSpecifiedShortnames()
+	if letters == "" {
+		return fmt.Errorf("%s has no flag --%s%s", cmd.CommandPath(), err.GetSpecifiedName(), didYouMean(err.GetSpecifiedName(), flagNames(cmd), "--"))
+	}
+	if strings.Trim(letters, ".0123456789") != "" {
+		return fmt.Errorf("%s has no flag -%s; to pass it as an argument, put -- before it", cmd.CommandPath(), letters)
+	}
+	if words := cmd.Annotations[belowZero]; words != "" {
+		return fmt.Errorf(words, "-"+letters)
+	}
+	return fmt.Errorf("%q looks like a flag; to pass it as an argument, put -- before it", "-"+letters)
+}
+
+// ArgumentFor is for commands that accept a value either as a flag or as their first argument. It sets the flag to
+// the argument, if there is one. If the user has set both, argumentFor returns an error.
+func (env *Env) ArgumentFor(flag string, args []string) error {
+	if len(args) == 0 {
+		return nil
+	}
+	if env.Origin(flag) == FromCommandLine {
+		return Usagef("%q and --%s set the same value: give only one of them", args[0], flag)
+	}
+	if err := env.flags.Set(flag, args[0]); err != nil {
+		return Usagef("%w", badValue(strings.ToUpper(flag), env.flags.Lookup(flag), args[0]))
+	}
+	return nil
+}
+
+// belowZero is the key of the command annotation that contains the error for negative arguments (see RefuseNegative).
+const belowZero = "below zero"
+
+// RefuseNegative sets the format string of the error that a command returns if its argument is a negative number.
+func RefuseNegative(cmd *cobra.Command, words string) *cobra.Command {
+	if cmd.Annotations == nil {
+		cmd.Annotations = map[string]string{}
+	}
+	cmd.Annotations[belowZero] = words
+	return cmd
+}
+
+// NegativeAmount is the format string of the error for payments with a negative amount.
+const NegativeAmount = "amount %q is negative: give a number of CRN above 0"
+
+func flagNames(cmd *cobra.Command) (names []string) {
+	cmd.Flags().VisitAll(func(f *pflag.Flag) { names = append(names, f.Name) })
+	return names
+}
+
+// didYouMean returns a hint that lists all known words similar to the given one, or "" if there are none. Each word
+// in the hint gets the given prefix, such as "--".
+func didYouMean(word string, known []string, before string) string {
+	close := closest(word, known)
+	if len(close) == 0 {
+		return ""
+	}
+	for i := range close {
+		close[i] = before + close[i]
+	}
+	return fmt.Sprintf(" (did you mean %s?)", strings.Join(close, " or "))
+}
+
+// typoDistance is the maximum edit distance between an unknown word and the words suggested instead.
+const typoDistance = 2
+
+// closest returns the known words that are similar to the given one. To compare the words, it uses cobra's
+// suggestions for mistyped commands.
+func closest(word string, known []string) []string {
+	words := &cobra.Command{SuggestionsMinimumDistance: typoDistance}
+	for _, k := range known {
+		words.AddCommand(&cobra.Command{Use: k, Run: func(*cobra.Command, []string) {}})
+	}
+	return words.SuggestionsFor(word)
+}
+
+// ToSameNode adds flags to a suggested command line, so that it uses the same node as the current command.
+func (env *Env) ToSameNode(line string) string {
+	for _, flag := range []string{"network", "network-file", "data-dir", "rpc", "cookie", "node", "dir"} {
+		if env.Origin(flag) == FromCommandLine {
+			line += fmt.Sprintf(" --%s %s", flag, ShellQuote(StringFlag(env, flag)))
+		}
+	}
+	return line
+}

@@ -1,0 +1,138 @@
+package cmdutil
+
+import (
+	"fmt"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"cairn/lab"
+)
+
+// fromNodeFlag is recorded as the source of a flag's value if --node has determined the value (see comesFrom).
+const fromNodeFlag = "node"
+
+// chooseNode applies the flag --node, which selects a node of the running lab. It sets the flags for the data
+// directory, the network and the RPC address to the values of this node.
+func chooseNode(cmd *cobra.Command) error {
+	name := NewEnv(cmd).flag("node")
+	if name == "" {
+		if NewEnv(cmd).Origin("dir") == FromCommandLine && cmd.LocalNonPersistentFlags().Lookup("dir") == nil {
+			return Usagef("--dir selects a lab: select one of its nodes with --node")
+		}
+		return nil
+	}
+	if ofWholeLab(cmd) {
+		return Usagef("%s does not accept --node: only commands that query a node do, like `cairn status --node %s`", cmd.CommandPath(), name)
+	}
+	for _, other := range []string{"data-dir", "network", "network-file", "rpc", "cookie"} {
+		if NewEnv(cmd).Origin(other) == FromCommandLine {
+			return Usagef("--node %s and --%s conflict: use only one of them", name, other)
+		}
+	}
+	if err := expandHome(cmd); err != nil {
+		return err
+	}
+	l, err := NewEnv(cmd).OpenLab()
+	if err != nil {
+		return err
+	}
+	n, err := l.Find(name)
+	if err != nil {
+		return err
+	}
+	return pin(cmd, l, &n)
+}
+
+// ofWholeLab reports whether a command does not accept --node, because it concerns a whole lab or simulation, or runs
+// a node itself.
+func ofWholeLab(cmd *cobra.Command) bool {
+	path := cmd.CommandPath() + " "
+	return strings.HasPrefix(path, "cairn lab ") || strings.HasPrefix(path, "cairn sim ") || path == "cairn node "
+}
+
+// pin sets the flags that locate the node. These values take precedence over the environment and the config file.
+func pin(cmd *cobra.Command, l *lab.Lab, n *lab.Node) error {
+	values := map[string]string{"data-dir": n.Dir, "network-file": l.Network, "rpc": n.RPC, "cookie": filepath.Join(n.Dir, CookieFile)}
+	if p, err := l.Params(); err == nil {
+		values["network"] = p.Name
+	}
+	for flag, value := range values {
+		if f := cmd.Flags().Lookup(flag); f != nil {
+			if err := set(f, value, fromNodeFlag); err != nil {
+				return fmt.Errorf("--%s: %w", flag, err)
+			}
+		}
+	}
+	return nil
+}
+
+// adviceWithoutNode returns advice for a command that cannot reach its node: start the node, or query a node of the
+// running lab.
+func (env *Env) adviceWithoutNode() string {
+	if name := env.flag("node"); name != "" {
+		start := "cairn lab start " + name
+		if env.Origin("dir") == FromCommandLine {
+			start += LabFlag(env.flag("dir"))
+		}
+		return fmt.Sprintf("if %s is not running, start it with `%s`", name, start)
+	}
+	if name := env.FirstLabNode("data-dir", "network", "network-file", "rpc"); name != "" {
+		return fmt.Sprintf("a lab is running: add --node %s, or start a single node with `cairn node`", name)
+	}
+	return ""
+}
+
+// FirstLabNode returns the name of the first node in the running lab, or "" if no lab is running. It also returns "" if
+// one of the given flags is on the command line, because the user has then selected another node.
+func (env *Env) FirstLabNode(places ...string) string {
+	typed := func(flag string) bool { return env.Origin(flag) == FromCommandLine }
+	if slices.ContainsFunc(places, typed) {
+		return ""
+	}
+	l, err := env.OpenLab()
+	if err != nil {
+		return ""
+	}
+	return l.Nodes[0].Name
+}
+
+// CompleteLabNodes completes a node's name with those of the running lab's nodes.
+func CompleteLabNodes(cmd *cobra.Command, _ []string, _ string) (names []cobra.Completion, d cobra.ShellCompDirective) {
+	l, err := NewEnv(cmd).OpenLab()
+	if err != nil {
+		return nil, cobra.ShellCompDirectiveNoFileComp
+	}
+	return l.Names(), cobra.ShellCompDirectiveNoFileComp
+}
+
+// LabDir returns the lab's folder, which --dir sets. It also accepts --data-dir, because every command has that flag:
+// if `cairn lab up` ignored it, the command would replace the lab in the default folder.
+func (env *Env) LabDir() (string, error) {
+	if dir := StringFlag(env, "dir"); dir != "" {
+		return dir, nil
+	}
+	if env.Origin("data-dir") == FromCommandLine {
+		return StringFlag(env, "data-dir"), nil
+	}
+	return lab.DefaultDir()
+}
+
+// LabFlag returns the flag --dir for a command that is suggested to the user, so that the command finds the lab in
+// the given folder. For the default folder, LabFlag returns "", because no flag is needed.
+func LabFlag(dir string) string {
+	if usual, err := lab.DefaultDir(); err == nil && usual == filepath.Clean(dir) {
+		return ""
+	}
+	return " --dir " + ShellQuote(dir)
+}
+
+func (env *Env) OpenLab() (*lab.Lab, error) {
+	dir, err := env.LabDir()
+	if err != nil {
+		return nil, err
+	}
+	return lab.Open(dir)
+}

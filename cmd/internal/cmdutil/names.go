@@ -1,0 +1,107 @@
+package cmdutil
+
+import (
+	"cmp"
+	"context"
+	"regexp"
+	"slices"
+	"strings"
+
+	"cairn/rpc"
+)
+
+// Offline describes a peer to which the queried node has no connection.
+const Offline = "not connected"
+
+// PeerNames contains the names that peers chose for themselves, by peer id. These names are not verified, so a name
+// that several peers use is omitted.
+type PeerNames map[string]string
+
+// nameInAgent matches the name of a node in its user agent. As in BIP14, the name is in parentheses:
+// cairn/1.0(node1).
+var nameInAgent = regexp.MustCompile(`\(([^)]{1,24})\)`)
+
+func nameOf(agent string) string {
+	if m := nameInAgent.FindStringSubmatch(agent); m != nil {
+		return rpc.Clean(m[1])
+	}
+	return ""
+}
+
+func NamesOf(a *rpc.Agreement) PeerNames {
+	names, givers := PeerNames{}, map[string]int{}
+	for _, o := range append([]rpc.Opinion{a.Self}, a.Peers...) {
+		if name := nameOf(o.Agent); name != "" {
+			names[rpc.Clean(o.Peer)] = name
+			givers[name]++
+		}
+	}
+	for id, name := range names {
+		if givers[name] > 1 {
+			delete(names, id)
+		}
+	}
+	return names
+}
+
+// PeersByName returns the peers sorted by name. Numbers in names are sorted by value, so node2 comes before node10. Peers
+// without a name come last.
+func PeersByName(a *rpc.Agreement) []rpc.Opinion {
+	names := NamesOf(a)
+	parts := func(o rpc.Opinion) (name, word string) {
+		name = names[rpc.Clean(o.Peer)]
+		return name, strings.TrimRight(name, "0123456789")
+	}
+	return slices.SortedStableFunc(slices.Values(a.Peers), func(x, y rpc.Opinion) int {
+		a, word := parts(x)
+		b, other := parts(y)
+		switch {
+		case a == "" || b == "":
+			return cmp.Compare(len(b), len(a))
+		case word != other:
+			return cmp.Compare(word, other)
+		}
+		return cmp.Or(cmp.Compare(len(a), len(b)), cmp.Compare(a, b))
+	})
+}
+
+// FetchNames requests the names of a node and its peers. If that fails, the result is empty.
+func FetchNames(ctx context.Context, node *rpc.Client) PeerNames {
+	info, err := Call[rpc.ConvergenceInfo](ctx, node, "getconvergence")
+	if err != nil {
+		return nil
+	}
+	return NamesOf(&info.Agreement)
+}
+
+// Label returns the text that stands for a peer in tables: its name or, if it has none, the last characters of
+// its id.
+func (n PeerNames) Label(id string) string {
+	if name := n[rpc.Clean(id)]; name != "" {
+		return name
+	}
+	return ShortPeer(id)
+}
+
+// SelfLabel returns the text that stands for the queried node in tables.
+func (n PeerNames) SelfLabel(id string) string {
+	if name := n[rpc.Clean(id)]; name != "" {
+		return "this node, " + name
+	}
+	return "this node"
+}
+
+// AddressLabel returns a peer's address. If the peer has a name, the name precedes the address.
+func (n PeerNames) AddressLabel(address string) string {
+	_, id, _ := strings.Cut(address, "/p2p/")
+	return n.Prefixed(id, address)
+}
+
+// Prefixed puts the name of a peer in front of a text about this peer. If the peer has no name, only the text
+// is returned.
+func (n PeerNames) Prefixed(id, told string) string {
+	if name := n[rpc.Clean(id)]; name != "" {
+		return name + ", " + rpc.Clean(told)
+	}
+	return rpc.Clean(told)
+}

@@ -1,0 +1,183 @@
+package cmdutil
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net/netip"
+	"slices"
+	"strings"
+
+	"cairn/chain"
+	"cairn/rpc"
+)
+
+const (
+	IDDigits      = 64    // number of digits in a full id
+	fewestDigits  = 4     // minimum number of digits in an abbreviated id
+	searchedPage  = 200   // number of blocks that are requested at a time
+	searchedDepth = 20000 // maximum number of blocks to search for an abbreviated id
+	fewCandidates = 5     // maximum number of ids that the error for an ambiguous id lists
+)
+
+// shortID is an abbreviated id. "…12ab" matches ids that end with 12ab. "12ab" matches ids that either begin or end
+// with 12ab.
+type shortID struct {
+	first, last string
+	either      bool // whether the digits may also be at the end of the id, because the user has not written "…"
+}
+
+// readShort parses an abbreviated id. If s has another form, ok is false.
+func readShort(s string) (id shortID, ok bool) {
+	s = strings.ReplaceAll(s, "...", "…")
+	first, last, marked := strings.Cut(s, "…")
+	digits := first + last
+	ok = len(digits) >= fewestDigits && len(digits) < IDDigits && strings.Trim(digits, "0123456789abcdef") == ""
+	return shortID{first, last, !marked}, ok
+}
+
+func (s shortID) fits(id string) bool {
+	return strings.HasPrefix(id, s.first) && strings.HasSuffix(id, s.last) || s.either && strings.HasSuffix(id, s.first)
+}
+
+// ResolveID parses an argument that is the id of a transaction or block. The id may have been copied from a text. If
+// it is abbreviated, idArgument asks the node for the full id.
+func (env *Env) ResolveID(s string) (chain.Hash, error) {
+	word := strings.ToLower(Sanitize(s))
+	h, err := chain.ParseHash(word)
+	if err == nil {
+		return h, nil
+	}
+	short, ok := readShort(strings.TrimPrefix(word, "0x"))
+	if !ok {
+		return h, Usagef("%q is not an id: %w", s, err)
+	}
+	node, err := env.Dial()
+	if err != nil {
+		return h, Unknown(err)
+	}
+	found, err := findShort(env.Context(), node, short)
+	switch {
+	case err != nil:
+		return h, Unknown(fmt.Errorf("search for %s: %w", s, err))
+	case len(found) == 0:
+		return h, Unknown(fmt.Errorf("the node has no recent transaction or block with the id %s: give all %d digits", s, IDDigits))
+	case len(found) > 1:
+		return h, Usagef("%s is ambiguous, it may be %s: give more digits", s, someOf(found))
+	}
+	return chain.ParseHash(found[0])
+}
+
+// someOf lists up to fewCandidates ids, and says how many others there are.
+func someOf(found []string) string {
+	more := ""
+	if n := len(found) - fewCandidates; n > 0 {
+		found, more = found[:fewCandidates], fmt.Sprintf(" or %d more", n)
+	}
+	return strings.Join(found, " or ") + more
+}
+
+// findShort returns the full ids that match an abbreviated one. It first searches the transactions and blocks that
+// the node received recently. If none match, it searches the best chain, beginning with the newest blocks.
+func findShort(ctx context.Context, node *rpc.Client, short shortID) ([]string, error) {
+	recent, err := Call[rpc.Timeline](ctx, node, "gettimeline")
+	if err != nil {
+		return nil, err
+	}
+	waiting, err := Call[[]chain.Hash](ctx, node, "getrawmempool")
+	if err != nil {
+		return nil, err
+	}
+	var found []string
+	note := func(id chain.Hash) {
+		if text := id.String(); short.fits(text) && !slices.Contains(found, text) {
+			found = append(found, text)
+		}
+	}
+	for _, tx := range recent.Txs {
+		note(tx.ID)
+	}
+	for _, b := range recent.Blocks {
+		note(b.ID)
+	}
+	for _, id := range waiting {
+		note(id)
+	}
+	if len(found) > 0 {
+		return found, nil
+	}
+	height, err := Call[int](ctx, node, "getblockcount")
+	for lowest := max(0, height-searchedDepth); err == nil && height >= lowest && len(found) == 0; height -= searchedPage {
+		err = noteBlocks(ctx, node, max(lowest, height-searchedPage+1), height, note)
+	}
+	return found, err
+}
+
+// noteBlocks requests all blocks between two heights. It calls the given function with the id of each block, and of
+// each transaction in these blocks.
+func noteBlocks(ctx context.Context, node *rpc.Client, from, to int, note func(chain.Hash)) error {
+	ids, blocks := make([]chain.Hash, to-from+1), make([]struct {
+		Txs []chain.Hash `json:"tx"`
+	}, to-from+1)
+	calls := make([]rpc.BatchCall, len(ids))
+	for i := range ids {
+		calls[i] = rpc.BatchCall{Method: "getblockhash", Params: []any{from + i}, Out: &ids[i]}
+	}
+	if err := callAll(ctx, node, calls); err != nil {
+		return err
+	}
+	for i, id := range ids {
+		calls[i] = rpc.BatchCall{Method: "getblock", Params: []any{id, 1}, Out: &blocks[i]}
+	}
+	if err := callAll(ctx, node, calls); err != nil {
+		return err
+	}
+	for i, id := range ids {
+		note(id)
+		for _, tx := range blocks[i].Txs {
+			note(tx)
+		}
+	}
+	return nil
+}
+
+// callAll sends several calls to the node in one batch. If any call fails, callAll returns an error.
+func callAll(ctx context.Context, node *rpc.Client, calls []rpc.BatchCall) error {
+	err := node.CallBatch(ctx, calls)
+	for _, c := range calls {
+		err = errors.Join(err, c.Err)
+	}
+	return err
+}
+
+// ResolvePeer returns the id or address of the peer that an argument specifies. The argument may also be the name of
+// a peer, or the last characters of its id.
+func (env *Env) ResolvePeer(node *rpc.Client, s string) (string, error) {
+	if at, err := netip.ParseAddrPort(strings.TrimSpace(s)); err == nil { // pasted would remove the first bracket of [::1]:29421
+		return at.String(), nil
+	}
+	word := Sanitize(s)
+	_, notAddress := netip.ParseAddr(word)
+	_, notSubnet := netip.ParsePrefix(word)
+	if notAddress == nil || notSubnet == nil || strings.Contains(word, "/") || strings.HasPrefix(word, "12D3KooW") {
+		return word, nil
+	}
+	info, err := Call[rpc.ConvergenceInfo](env.Context(), node, "getconvergence")
+	if err != nil {
+		return word, nil //nolint:nilerr // ignore the error, because the command's own call to the node will report it
+	}
+	end := strings.TrimPrefix(strings.ReplaceAll(word, "...", "…"), "…")
+	var found []string
+	for _, o := range info.Peers {
+		if nameOf(o.Agent) == word || len(end) >= fewestDigits && strings.HasSuffix(o.Peer, end) {
+			found = append(found, rpc.Clean(o.Peer))
+		}
+	}
+	switch len(found) {
+	case 0:
+		return word, nil
+	case 1:
+		return found[0], nil
+	}
+	return "", Usagef("%s is ambiguous, it may be %s: give the id", s, someOf(found))
+}

@@ -1,0 +1,84 @@
+package cmdutil
+
+import (
+	"context"
+	"fmt"
+	"os"
+	"os/signal"
+	"sync"
+	"syscall"
+	"time"
+)
+
+// stopLimit is the maximum duration of a shutdown. If it takes longer, the program exits anyway. Committed data is
+// not lost in this case: the next start recovers it.
+const stopLimit = time.Minute
+
+// sameRequest is the time after a signal in which further signals belong to the same request. The program timeout, for
+// example, signals both the process and its process group, so that the process receives two.
+const sameRequest = 500 * time.Millisecond
+
+// endOnSignal returns a context that is cancelled when the program should shut down: on Ctrl-C, on SIGTERM, and on
+// SIGHUP, which the program receives when its terminal is closed. A second Ctrl-C or SIGTERM ends the program
+// immediately, unless it belongs to the same request (see sameRequest). A second SIGHUP does not, because terminals
+// often send two.
+func endOnSignal() (ctx context.Context, stop func()) {
+	ctx, cancel := context.WithCancel(context.Background())
+	ends, hangUp := make(chan os.Signal, 1), make(chan os.Signal, 1)
+	signal.Notify(ends, os.Interrupt, syscall.SIGTERM)
+	if !signal.Ignored(syscall.SIGHUP) { // nohup starts the program with SIGHUP ignored, so that it continues when the terminal is closed
+		signal.Notify(hangUp, syscall.SIGHUP)
+	}
+	go func() {
+		select {
+		case <-ends:
+		case <-hangUp:
+		case <-ctx.Done():
+			return
+		}
+		cancel()
+		first, second := time.Now(), <-ends
+		for time.Since(first) < sameRequest {
+			second = <-ends
+		}
+		// Exit explicitly. Restoring the signal's default action would not always end the program, because shells
+		// start background jobs with SIGINT ignored.
+		if s, ok := second.(syscall.Signal); ok {
+			os.Exit(128 + int(s))
+		}
+	}()
+	done := LimitStop(ctx)
+	return ctx, func() {
+		signal.Stop(ends)
+		signal.Stop(hangUp)
+		done()
+		cancel()
+	}
+}
+
+// LimitStop makes the program exit if the shutdown takes longer than stopLimit. The shutdown begins when ctx is
+// cancelled, and ends when the returned function is called.
+func LimitStop(ctx context.Context) (done func()) {
+	stopped := make(chan struct{})
+	context.AfterFunc(ctx, func() {
+		select {
+		case <-stopped:
+		case <-time.After(stopLimit):
+			fmt.Fprintf(os.Stderr, "cairn: exiting, because stopping took longer than %v; the next start recovers unwritten data\n", stopLimit)
+			os.Exit(ExitFailure)
+		}
+	})
+	return sync.OnceFunc(func() { close(stopped) })
+}
+
+// survivePipes makes writes to a broken pipe return an error. By default, Go ends the program in this case, and a
+// node would stop as soon as the program that reads its log exits. The returned function ends the program in the same
+// way as Go does by default.
+func survivePipes() (die func()) {
+	broken := make(chan os.Signal, 1)
+	signal.Notify(broken, syscall.SIGPIPE)
+	return func() {
+		signal.Stop(broken)
+		_, _ = os.Stdout.Write([]byte{'\n'})
+	}
+}

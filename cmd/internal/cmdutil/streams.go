@@ -1,0 +1,237 @@
+package cmdutil
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"sync"
+	"syscall"
+	"time"
+
+	"golang.org/x/term"
+)
+
+const (
+	maxQueued = 1 << 20         // maximum total size of the queued messages in bytes; further messages are dropped
+	LastWrite = 2 * time.Second // maximum time to wait for blocked output before the program exits
+)
+
+// printer writes all output of the program, in a single goroutine. Output can be blocked, for example because the
+// user has paused the terminal. Only this goroutine then has to wait.
+type printer struct {
+	ctx context.Context // cancelled when a signal stops the program
+
+	mu      sync.Mutex
+	queue   []chunk       // text that has not been written yet; guarded by mu
+	size    int           // total size of the queued messages in bytes; guarded by mu
+	dropped int           // number of lines that were dropped since the last report; guarded by mu
+	report  func(int)     // called with the number of dropped lines once the queue is empty; guarded by mu
+	brief   bool          // whether flush waits no longer than LastWrite even if no signal has stopped the program (see unblock); guarded by mu
+	idle    chan struct{} // closed when the queue becomes empty; nil if it is empty; guarded by mu
+}
+
+// chunk is a text in the printer's queue.
+type chunk struct {
+	to   io.Writer
+	text []byte
+	done chan error // receives the result once the text has been written; nil for messages, whose results are ignored
+}
+
+// stream is an io.Writer that passes the text to a printer, which then writes it.
+type stream struct {
+	io.Writer
+	by    *printer
+	waits bool // whether Write waits until the text has been written, which it does for results, but not for messages
+}
+
+func newPrinter(ctx context.Context) *printer {
+	p := &printer{ctx: ctx}
+	p.report = func(lines int) {
+		_, _ = fmt.Fprintf(p.messages(os.Stderr), "%s dropped, because output was blocked\n", Plural(lines, "line was", "lines were"))
+	}
+	return p
+}
+
+// messages returns a stream for messages to the user, such as log messages. Writing to it never blocks: if the queue
+// is full, the text is dropped, and the dropped lines are counted.
+func (p *printer) messages(w io.Writer) *stream { return &stream{Writer: w, by: p} }
+
+// results returns a stream for the results of commands. Writing to it blocks until the text has been written, and
+// returns any error.
+func (p *printer) results(w io.Writer) *stream { return &stream{Writer: w, by: p, waits: true} }
+
+// errPipe is returned if a result cannot be written because the program that reads it has exited, as head does.
+var errPipe = errors.New("the reader of the output has exited")
+
+// Write adds a text to the queue. If s.waits is set, Write returns only after the text has been written.
+func (s *stream) Write(text []byte) (int, error) {
+	c := chunk{to: s.Writer, text: bytes.Clone(text)}
+	if s.waits {
+		c.done = make(chan error, 1)
+	}
+	s.by.put(c)
+	if !s.waits {
+		return len(text), nil
+	}
+	err := s.by.await(c.done)
+	if errors.Is(err, syscall.EPIPE) {
+		err = errPipe
+	}
+	if err != nil {
+		return 0, err
+	}
+	return len(text), nil
+}
+
+// put adds a chunk to the queue, and starts the goroutine that writes it, unless that is already running.
+func (p *printer) put(c chunk) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if c.done == nil {
+		if p.size+len(c.text) > maxQueued {
+			p.dropped += bytes.Count(c.text, []byte{'\n'})
+			return
+		}
+		p.size += len(c.text)
+	}
+	p.queue = append(p.queue, c)
+	if p.idle == nil {
+		p.idle = make(chan struct{})
+		go p.write()
+	}
+}
+
+// write writes the queued chunks until the queue is empty.
+func (p *printer) write() {
+	for c, ok := p.next(); ok; c, ok = p.next() {
+		_, err := c.to.Write(c.text)
+		if c.done != nil {
+			c.done <- err // c.done is nil for messages, so errors from writing them are ignored
+		}
+	}
+}
+
+func (p *printer) next() (c chunk, ok bool) {
+	p.mu.Lock()
+	if len(p.queue) == 0 && p.dropped > 0 {
+		lines, report := p.dropped, p.report
+		p.dropped = 0
+		p.mu.Unlock()
+		report(lines) // mu must be unlocked here, because report queues a message
+		p.mu.Lock()
+	}
+	defer p.mu.Unlock()
+	if len(p.queue) == 0 {
+		close(p.idle)
+		p.idle, p.queue = nil, nil
+		return c, false
+	}
+	c = p.queue[0]
+	p.queue[0] = chunk{}
+	p.queue = p.queue[1:]
+	if c.done == nil {
+		p.size -= len(c.text)
+	}
+	return c, true
+}
+
+// await waits until a result has been written, and returns any error. After a signal has stopped the program, await
+// waits no longer than LastWrite.
+func (p *printer) await(done <-chan error) error {
+	select {
+	case err := <-done:
+		return err
+	case <-p.ctx.Done():
+	}
+	select {
+	case err := <-done:
+		return err
+	case <-time.After(LastWrite):
+		return errors.New("output is blocked")
+	}
+}
+
+// flush waits until all queued text has been written. After a signal has stopped the program, or after a call to
+// unblock, flush waits no longer than LastWrite.
+func (p *printer) flush() {
+	p.mu.Lock()
+	idle, brief := p.idle, p.brief
+	p.mu.Unlock()
+	if idle == nil {
+		return
+	}
+	if !brief {
+		select {
+		case <-idle:
+			return
+		case <-p.ctx.Done():
+		}
+	}
+	select {
+	case <-idle:
+	case <-time.After(LastWrite):
+	}
+}
+
+// Unblock ensures that blocked output does not stop a long-running command, such as a node. After the call, results
+// are queued like messages, and when the program exits, it waits for blocked output no longer than LastWrite.
+func (env *Env) Unblock() {
+	if s, ok := env.Out.(*stream); ok {
+		env.Out = s.by.messages(s.Writer)
+		s.by.mu.Lock()
+		defer s.by.mu.Unlock()
+		s.by.brief = true
+	}
+}
+
+// OnDropped sets the function that is called when lines have been dropped. The function receives their number.
+func (env *Env) OnDropped(report func(lines int)) {
+	if s, ok := env.Err.(*stream); ok {
+		s.by.mu.Lock()
+		defer s.by.mu.Unlock()
+		s.by.report = report
+	}
+}
+
+// flush waits until the queued output of a command has been written. Call it before the program exits.
+func (env *Env) flush() {
+	if s, ok := env.Err.(*stream); ok {
+		s.by.flush()
+	}
+}
+
+func IsTerminal(w io.Writer) bool {
+	_, is := terminalOf(w)
+	return is
+}
+
+// InBackground reports whether the program runs in the background of its terminal, for example after it was started
+// with `&`.
+func InBackground(w io.Writer) bool {
+	f, is := terminalOf(w)
+	return is && !ownsTerminal(f)
+}
+
+func terminalOf(w io.Writer) (f *os.File, is bool) {
+	if s, ok := w.(*stream); ok {
+		w = s.Writer
+	}
+	f, ok := w.(*os.File)
+	return f, ok && term.IsTerminal(int(f.Fd()))
+}
+
+// terminalWidth returns the width of a terminal in columns, or 0 if it is unknown.
+func terminalWidth(w io.Writer) int {
+	f, is := terminalOf(w)
+	if !is {
+		return 0
+	}
+	width, _, err := term.GetSize(int(f.Fd()))
+	if err != nil {
+		return 0
+	}
+	return width
+}

@@ -1,0 +1,379 @@
+package labcmd
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"runtime"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"cairn/chain"
+	"cairn/cmd/internal/cmdutil"
+	"cairn/cmd/internal/labview"
+	"cairn/cmd/internal/nodecmd"
+	"cairn/cmd/internal/query"
+	"cairn/cmd/internal/walletcmd"
+	"cairn/lab"
+	"cairn/rpc"
+)
+
+// LabCommand returns the command `cairn lab`. newRoot returns a new tree of all commands, in which the lab's payments
+// run as `cairn send`.
+func LabCommand(newRoot func() *cobra.Command) *cobra.Command {
+	send := sender(newRoot)
+	commands := []*cobra.Command{
+		labUpCommand(send), labDownCommand(), labStatusCommand(), labSendCommand(send), labNodeCommand(),
+		labRunCommand(), labListCommand(), labExplainCommand(), labCheckCommand(), labJudgeCommand(), labGeneralsCommand(),
+		labPlayCommand(), labPageCommand(), labMarkCommand(),
+	}
+	return cmdutil.Group("lab", "Run a network of real nodes on this machine, and inject faults", append(commands, eventCommands()...)...)
+}
+
+// inLab adds a flag to a command: --dir, which selects the lab to use.
+func inLab(cmd *cobra.Command) *cobra.Command {
+	cmd.Flags().String("dir", "", "the lab's `DIRECTORY` (default ~/.cairn/lab)")
+	return cmd
+}
+
+// occupied adds advice on how to shut down a lab if err says that one is already running. Any other error is returned
+// unchanged.
+func occupied(err error) error {
+	if up := (*lab.UpError)(nil); errors.As(err, &up) {
+		return fmt.Errorf("%w: shut it down with `%s`, or choose another folder with --dir", err, "cairn lab down"+cmdutil.LabFlag(up.Dir))
+	}
+	return err
+}
+
+func labUpCommand(send sender) *cobra.Command {
+	cmd := inLab(&cobra.Command{
+		Use: "up [NODES]", Short: "Start a network of mining nodes, and watch them reach agreement",
+		Long: "Starts real nodes on loopback, on a network with its own genesis. Each node mines\n" +
+			"and has a funded wallet. On a terminal, the command shows the nodes until you press\n" +
+			"q. Otherwise it makes one payment, waits until the payment is three blocks deep on\n" +
+			"every node, and shuts the lab down. With --no-watch, the nodes run until Ctrl-C;\n" +
+			"with --detach, they run in the background until `cairn lab down`.\n\n" +
+			"Each lab starts a new chain. The previous lab is kept if it had blocks, in a folder\n" +
+			"with .old appended to its name; `cairn lab up --continue --dir ~/.cairn/lab.old`\n" +
+			"continues it.",
+		Example: "  cairn lab up 5\n  cairn lab up --detach",
+		Args:    cmdutil.RangeArgs(0, "NODES"),
+		RunE:    cmdutil.RunE(func(env *cmdutil.Env, args []string) error { return runLabUp(env, send, args) }),
+	})
+	f := cmd.Flags()
+	f.Int("nodes", 3, "the number of nodes")
+	f.String("hashrate", "1M", "the total hashes per second of all nodes")
+	f.Bool("no-watch", false, "run the nodes until Ctrl-C, without showing them")
+	f.Bool("detach", false, "run the nodes in the background until `cairn lab down`")
+	f.Bool("continue", false, "continue the previous lab in this folder, with its chains, wallets and node names")
+	return cmd
+}
+
+func runLabUp(env *cmdutil.Env, send sender, args []string) error {
+	if err := env.ArgumentFor("nodes", args); err != nil {
+		return err
+	}
+	cfg, err := labConfig(env)
+	if err != nil {
+		return err
+	}
+	if cmdutil.BoolFlag(env, "detach") {
+		return detachLab(env, cfg.Dir)
+	}
+	env.Unblock()
+	say := env.Err
+	planned, err := planLab(env, cfg)
+	if err != nil {
+		return occupied(err)
+	}
+	running, err := planned.Up(cfg)
+	defer func() {
+		fmt.Fprintf(say, "stopping %s …\n", cmdutil.Plural(len(running.Nodes), "node", "nodes"))
+		if err := running.Down(); err != nil {
+			fmt.Fprintf(say, "cairn: %v\n", err)
+		}
+	}()
+	if err != nil {
+		return err
+	}
+	v := newView(running.Lab)
+	v.running, v.send = running, send
+	if err := untilNodeEnds(env.Context(), running, v.Ready); err != nil {
+		return err
+	}
+	if err := running.Announce(); err != nil {
+		return err
+	}
+	return useLab(env, running, v)
+}
+
+// planLab creates a new lab. With --continue, it resumes the previous one instead.
+func planLab(env *cmdutil.Env, cfg lab.Config) (*lab.Lab, error) {
+	if cmdutil.BoolFlag(env, "continue") {
+		l, err := lab.Resume(cfg.Dir)
+		if err == nil {
+			fmt.Fprintf(env.Err, "continuing the previous lab, which has %s …\n", cmdutil.Plural(len(l.Nodes), "node", "nodes"))
+		}
+		return l, err
+	}
+	fmt.Fprintf(env.Err, "creating a network with its own genesis …\n")
+	if cores := runtime.GOMAXPROCS(0); cfg.Nodes > 4*cores {
+		fmt.Fprintf(env.Err, "%d nodes share %s: expect slow responses\n", cfg.Nodes, cmdutil.Plural(cores, "core", "cores"))
+	}
+	return lab.Plan(env.Context(), cfg)
+}
+
+// useLab runs the rest of `cairn lab up` after the nodes have started. On a terminal, it shows the live screen.
+// Without one, it makes a demonstration payment. With --no-watch or in the background, it only keeps the lab running.
+// It returns early if another command shuts down the lab.
+func useLab(env *cmdutil.Env, r *lab.Running, v *labView) error {
+	ctx, cancel := context.WithCancel(env.Context())
+	defer cancel()
+	ended := make(chan struct{})
+	unwatched := cmdutil.BoolFlag(env, "no-watch") || cmdutil.InBackground(env.Out)
+	go func() {
+		defer close(ended)
+		reportEnds(ctx, env.Err, r, cancel, !cmdutil.IsTerminal(env.Out) || unwatched)
+	}()
+	defer func() { <-ended }()
+	defer cancel()
+	switch {
+	case unwatched:
+		return keepUp(ctx, env, v)
+	case cmdutil.IsTerminal(env.Out):
+		fmt.Fprintf(env.Err, "the whole lab  %s\n", v.Lab.PageLink())
+		return v.live(ctx)
+	}
+	return runDemo(ctx, env, v)
+}
+
+// reportEnds prints a message whenever a node exits unexpectedly, while the other nodes continue. If another command
+// asks to shut down the lab, reportEnds calls stop and returns.
+func reportEnds(ctx context.Context, say io.Writer, r *lab.Running, stop func(), tell bool) {
+	for {
+		select {
+		case <-ctx.Done():
+			return
+		case <-r.Asked():
+			stop()
+			return
+		case err := <-r.Ended():
+			if tell { // no message is needed if the live screen is open, because it shows the error in the node's row
+				fmt.Fprintf(say, "%v; restart it with `cairn lab start`\n", err)
+			}
+		}
+	}
+}
+
+func labConfig(env *cmdutil.Env) (lab.Config, error) {
+	hashrate, err := nodecmd.ParseHashrate(cmdutil.StringFlag(env, "hashrate"))
+	if err != nil {
+		return lab.Config{}, err
+	}
+	dir, err := env.LabDir()
+	if err != nil {
+		return lab.Config{}, err
+	}
+	program, err := os.Executable()
+	nodes := cmdutil.Must(env.Flags().GetInt("nodes"))
+	return lab.Config{Dir: dir, Nodes: nodes, HashRate: hashrate, Program: []string{program, "lab", "node"}}, err
+}
+
+// untilNodeEnds calls a function and returns its error. If a node exits unexpectedly, or if another command shuts
+// down the lab, untilNodeEnds cancels the function's context, and returns the reason instead.
+func untilNodeEnds(ctx context.Context, r *lab.Running, do func(context.Context) error) error {
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	ended := make(chan error, 1)
+	go func() {
+		defer close(ended)
+		select {
+		case err := <-r.Ended():
+			ended <- err
+			cancel()
+		case <-r.Asked():
+			ended <- errAsked
+			cancel()
+		case <-ctx.Done():
+		}
+	}()
+	err := do(ctx)
+	cancel()
+	if lost := <-ended; lost != nil {
+		return lost
+	}
+	return err
+}
+
+// keepUp prints the lab's status. It returns when the user presses Ctrl-C or another command shuts down the lab.
+func keepUp(ctx context.Context, env *cmdutil.Env, v *labView) error {
+	if err := v.showStatus(env); err != nil {
+		return err
+	}
+	fmt.Fprintf(env.Err, "the lab is running; stop it with Ctrl-C or `cairn lab down`\n")
+	<-ctx.Done()
+	return nil
+}
+
+func labStatusCommand() *cobra.Command {
+	return inLab(&cobra.Command{
+		Use: "status", Short: "Show the nodes of the running lab, and all active faults", Args: cmdutil.ExactArgs(),
+		RunE: cmdutil.RunE(func(env *cmdutil.Env, _ []string) error {
+			l, err := env.OpenLab()
+			if err != nil {
+				return err
+			}
+			v := newView(l)
+			return v.showStatus(env)
+		}),
+	})
+}
+
+func labSendCommand(send sender) *cobra.Command {
+	var p labPayment
+	cmd := inLab(&cobra.Command{
+		Use: "send [AMOUNT]", Short: "Send a payment from one node's wallet to another's",
+		Example: "  cairn lab send 2.5 --from node1 --to node3",
+		Args:    cmdutil.RangeArgs(0, "AMOUNT"),
+		RunE: cmdutil.RunE(func(env *cmdutil.Env, args []string) error {
+			l, err := env.OpenLab()
+			if err != nil {
+				return err
+			}
+			p.amount, p.json = "1", env.JSON
+			if len(args) > 0 {
+				p.amount = args[0]
+			}
+			if _, err := walletcmd.ParseAmount(p.amount); err != nil {
+				return err
+			}
+			return send.pay(env.Context(), l, p, env.Out, env.Err)
+		}),
+	})
+	cmdutil.RefuseNegative(cmd, cmdutil.NegativeAmount)
+	f := cmd.Flags()
+	f.StringVar(&p.from, "from", defaultPayer, "pay from the wallet of this `NODE`")
+	f.StringVar(&p.to, "to", defaultPayee, "pay to the wallet of this `NODE`")
+	f.StringVar(&p.via, "via", "", "look up coins and submit the payment at this `NODE` (default the one that pays)")
+	f.StringVar(&p.memo, "memo", "", "attach a `TEXT` of up to 80 bytes")
+	f.BoolVar(&p.quiet, "quiet", false, "print only the payment's id, for scripts")
+	return cmd
+}
+
+// Nodes between which a payment is made unless the user selects others.
+const (
+	defaultPayer = "node1"
+	defaultPayee = "node2"
+)
+
+// labPayment is a payment between the wallets of two nodes. It contains the options of `cairn lab send`.
+type labPayment struct {
+	from, to, via string // names of nodes; via is "" for the node that pays
+	amount, memo  string
+	json, quiet   bool
+}
+
+// sender returns a new tree of all commands. A lab's payments run in it as `cairn send`, so that the environment
+// variables and the config file of that command apply to them too.
+type sender func() *cobra.Command
+
+// pay makes a payment in a lab, and writes the output of `cairn send` to the given streams.
+func (s sender) pay(ctx context.Context, l *lab.Lab, p labPayment, stdout, stderr io.Writer) error {
+	from, err := l.Find(p.from)
+	if err != nil {
+		return err
+	}
+	to, err := l.Find(p.to)
+	if err != nil {
+		return err
+	}
+	via, err := l.Find(cmp.Or(p.via, from.Name))
+	if err != nil {
+		return err
+	}
+	args := []string{"send", to.Address, p.amount, "--yes", "--memo", p.memo, "--wallet", from.Wallet, "--node", via.Name}
+	if dir, err := lab.DefaultDir(); err != nil || dir != l.Dir {
+		args = append(args, "--dir", l.Dir)
+	}
+	if p.json {
+		args = append(args, "--json")
+	}
+	if p.quiet {
+		args = append(args, "--quiet")
+	}
+	root := s()
+	root.SetArgs(args)
+	root.SetOut(stdout)
+	root.SetErr(stderr)
+	return root.ExecuteContext(ctx)
+}
+
+// labDepth is the number of confirmations that runDemo waits for.
+const labDepth = 3
+
+// runDemo makes a payment in the lab, waits until it has labDepth confirmations on every node, and checks that all
+// nodes have it in the same block. It prints the progress.
+func runDemo(ctx context.Context, env *cmdutil.Env, v *labView) error {
+	out := env.Out
+	say := func(format string, args ...any) { fmt.Fprintf(out, format+"\n", args...) }
+	if err := v.showStatus(env); err != nil {
+		return err
+	}
+	say("waiting for height %d, at which the first coins can be spent …", labMaturity)
+	if err := v.WaitUntil(ctx, func(s []labview.Node) bool { return lowest(s) >= labMaturity }); err != nil {
+		return err
+	}
+	id, err := v.pay(ctx, "12.5")
+	if err != nil {
+		return err
+	}
+	say("node1 pays node2 12.5 CRN: %v", id)
+	for i, n := range v.Lab.Nodes {
+		w := query.Waiter{Dial: cmdutil.FixedNode(v.Clients[i]), ID: id, Depth: labDepth, Timeout: labPatience, Note: func(s string) { say("  %s: %s", n.Name, s) }}
+		result, err := w.Run(ctx)
+		if err != nil {
+			return err
+		}
+		fmt.Fprintf(out, "%s: ", n.Name)
+		result.Print(out)
+		if err := result.ExitError(); err != nil {
+			return err
+		}
+	}
+	return v.sameBlock(ctx, out, id)
+}
+
+const (
+	labMaturity = 2 // height of the chain at which the coins of the genesis block become spendable
+	labPatience = 45 * time.Second
+)
+
+// sameBlock returns an error unless every node has the payment in the same block of its best chain. It prints a table
+// of these blocks.
+func (v *labView) sameBlock(ctx context.Context, out io.Writer, id chain.Hash) error {
+	var t cmdutil.Table
+	t.Row("node", "payment's block", "at height", "tip", "height")
+	txs, errs := make([]rpc.Tx, len(v.Clients)), make([]error, len(v.Clients))
+	v.Each(ctx, func(ctx context.Context, i int) {
+		txs[i], errs[i] = cmdutil.Call[rpc.Tx](ctx, v.Clients[i], "getrawtransaction", id, 1)
+	})
+	for i, n := range v.Poll(ctx) {
+		tx := &txs[i]
+		if errs[i] != nil {
+			return fmt.Errorf("%s: %w", n.Name, errs[i])
+		}
+		if tx.Active == nil || !*tx.Active || *tx.Block != *txs[0].Block {
+			return fmt.Errorf("%s has the payment in %v, node1 in %v", n.Name, tx.Block, txs[0].Block)
+		}
+		t.Row(n.Name, cmdutil.Short(*tx.Block), *tx.Height, cmdutil.Short(n.Tip), n.Height)
+	}
+	t.Print(out, "")
+	if len(txs) > 1 {
+		fmt.Fprintf(out, "all %d nodes agree.\n", len(txs))
+	}
+	return nil
+}

@@ -1,0 +1,180 @@
+package labcmd
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"cairn/cmd/internal/cmdutil"
+	"cairn/cmd/internal/labview"
+	"cairn/lab"
+	"cairn/lab/scenario"
+)
+
+// eventCommands returns the commands that apply an event to the running lab. Their syntax is that of events in
+// scenario files.
+func eventCommands() []*cobra.Command {
+	return []*cobra.Command{
+		eventCommand("cut", "GROUP '|' GROUP", "Split the network, cut off a node, or cut one direction: 'node1 > node2' drops messages from node1 to node2", "  cairn lab cut node3\n  cairn lab cut node1 node2 '|' node3 node4\n  cairn lab cut 'node1 > node2'", true),
+		healCommand(),
+		eventCommand("lose", "PERCENT% [NODE > NODE]", "Drop a percentage of the messages", "  cairn lab lose 30%\n  cairn lab lose 50% 'node1 > node2'", true),
+		eventCommand("slow", "NODE > NODE by TIME", "Delay the messages from some nodes to others", "  cairn lab slow 'node1 > node2 by 3s'", true),
+		eventCommand("stop", "NODE ...", "Shut down nodes cleanly; `cairn lab down` shuts down the whole lab", "  cairn lab stop node2", true),
+		eventCommand("kill", "NODE ...", "Kill nodes without a clean shutdown (kill -9)", "  cairn lab kill node2", true),
+		eventCommand("start", "NODE ...", "Start stopped or killed nodes, and wait until they answer", "  cairn lab start node2", true),
+		eventCommand("pause", "NODE ...", "Suspend nodes", "  cairn lab pause node2", true),
+		eventCommand("resume", "NODE ...", "Resume paused nodes", "  cairn lab resume node2", true),
+		eventCommand("wipe", "NODE ...", "Delete the chains of nodes, restart them and wait until they answer; they keep their wallets", "  cairn lab wipe node2", true),
+		eventCommand("skew", "NODE by TIME", "Set a node's clock ahead (+40s) or back (-40s); 0s corrects it", "  cairn lab skew node2 by +40s\n  cairn lab skew node2 by -40s", true),
+		eventCommand("turn", "NODE BEHAVIOUR [VICTIM | FILE]", "Make a node Byzantine: "+behaviourWords()+"; `honest` ends it", "  cairn lab turn node3 selfish\n  cairn lab turn node3 censoring node1\n  cairn lab turn node3 following my.strategy", true),
+		eventCommand("power", "NODE SHARE", "Change a node's share of the hash rate", "  cairn lab power node2 3", true),
+	}
+}
+
+func behaviourWords() string {
+	var words []string
+	for _, m := range scenario.Misbehaviours {
+		word := string(m.Name)
+		if m.Victim {
+			word += " NODE"
+		}
+		if m.Strategy {
+			word += " FILE"
+		}
+		words = append(words, word)
+	}
+	return strings.Join(words, ", ")
+}
+
+func eventCommand(verb, args, short, example string, wants bool) *cobra.Command {
+	return inLab(&cobra.Command{
+		Use: strings.TrimSpace(verb + " " + args), Short: short, Example: example,
+		Args: func(_ *cobra.Command, given []string) error {
+			if wants && len(given) == 0 {
+				return fmt.Errorf("%s is missing", args)
+			}
+			return nil
+		},
+		RunE: cmdutil.RunE(func(env *cmdutil.Env, given []string) error {
+			l, err := env.OpenLab()
+			if err != nil {
+				return err
+			}
+			event, err := withStrategies(strings.Join(append([]string{verb}, given...), " "), ".")
+			if err != nil {
+				return cmdutil.BadInput(err)
+			}
+			if err := l.Ask(env.Context(), event); err != nil {
+				return err
+			}
+			return sayFaults(env, l)
+		}),
+		ValidArgsFunction: func(cmd *cobra.Command, args []string, begun string) ([]string, cobra.ShellCompDirective) {
+			names, directive := cmdutil.CompleteLabNodes(cmd, args, begun)
+			return append(names, "all"), directive
+		},
+	})
+}
+
+// JoinNegativeTime joins the last words of `cairn lab skew node2 by -40s` to a single argument, "by -40s", because pflag
+// would take -40s for a flag. The commands for events accept their words in any number of arguments.
+func JoinNegativeTime(args []string) []string {
+	for i, word := range args {
+		if word == "--" { // the other arguments may belong to another program
+			break
+		}
+		if i > 0 && args[i-1] == "by" && negativeTime.MatchString(word) {
+			return slices.Concat(args[:i-1], []string{"by " + word}, args[i+1:])
+		}
+	}
+	return args
+}
+
+var negativeTime = regexp.MustCompile(`^-[.0-9]`)
+
+func healCommand() *cobra.Command {
+	cmd := eventCommand("heal", "", "Remove all cuts, losses and delays", "  cairn lab heal\n  cairn lab heal --wait", false)
+	cmd.Flags().Bool("wait", false, "wait until all running nodes have the same best chain")
+	heal := cmd.RunE
+	cmd.RunE = func(cmd *cobra.Command, given []string) error {
+		env := cmdutil.NewEnv(cmd)
+		if err := heal(cmd, given); err != nil || !cmdutil.BoolFlag(env, "wait") {
+			return err
+		}
+		l, err := env.OpenLab()
+		if err != nil {
+			return err
+		}
+		return waitForOneChain(env, newView(l))
+	}
+	return cmd
+}
+
+func waitForOneChain(env *cmdutil.Env, v *labView) error {
+	ctx, cancel := context.WithTimeoutCause(env.Context(), labPatience, fmt.Errorf("the nodes still have different best chains after %v", labPatience))
+	defer cancel()
+	height := uint64(0)
+	if err := v.WaitUntil(ctx, func(s []labview.Node) bool {
+		s = slices.DeleteFunc(s, func(n labview.Node) bool { return n.Stopped() })
+		height = 0
+		for _, n := range s {
+			height = max(height, n.Height)
+		}
+		return !slices.ContainsFunc(s, func(n labview.Node) bool { return n.Trouble != "" || n.Tip != s[0].Tip })
+	}); err != nil {
+		return cmdutil.Unknown(err)
+	}
+	env.Notes()(fmt.Sprintf("all running nodes have the same best chain, at height %d", height))
+	return nil
+}
+
+// sayFaults prints all active faults. The command calls it after each event, because an event can have effects that
+// the user did not expect.
+func sayFaults(env *cmdutil.Env, l *lab.Lab) error {
+	s, err := l.Faults(env.Context())
+	if err != nil {
+		return err
+	}
+	return env.Show(s, func(w io.Writer) {
+		away, whole := labview.Unreachable(&s, l.Names()), true
+		for _, name := range l.Names() {
+			n := labview.Node{Faults: labview.ActiveFaults(&s, name, len(l.Nodes))}
+			if words := n.Notes(away[name]); words != "" {
+				whole = false
+				fmt.Fprintf(w, "%s: %s\n", name, words)
+			}
+		}
+		if whole {
+			fmt.Fprintln(w, "all nodes are running, and no fault is active")
+		}
+	})
+}
+
+func labDownCommand() *cobra.Command {
+	return inLab(&cobra.Command{
+		Use: "down", Short: "Shut down the running lab", Args: cmdutil.ExactArgs(),
+		RunE: cmdutil.RunE(func(env *cmdutil.Env, _ []string) error {
+			l, err := env.OpenLab()
+			if err != nil {
+				return err
+			}
+			if err := l.End(env.Context()); err != nil {
+				return err
+			}
+			if err := l.Gone(env.Context()); err != nil {
+				return err
+			}
+			next := env.ToSameNode("cairn lab up --continue")
+			if env.JSON {
+				return env.Show(map[string]string{"dir": l.Dir, "next": next}, nil)
+			}
+			fmt.Fprintf(env.Err, "the lab in %s was shut down; continue it with `%s`\n", l.Dir, next)
+			return nil
+		}),
+	})
+}

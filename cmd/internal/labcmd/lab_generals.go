@@ -1,0 +1,162 @@
+package labcmd
+
+import (
+	"fmt"
+	"io"
+
+	"github.com/spf13/cobra"
+
+	"cairn/cmd/internal/cmdutil"
+	"cairn/cmd/internal/query"
+	"cairn/converge"
+	"cairn/lab/generals"
+	"cairn/lab/sim"
+	"cairn/lab/sweep"
+)
+
+func labGeneralsCommand() *cobra.Command {
+	cmd := experiment(&cobra.Command{
+		Use: "generals", Short: "Compare proof of work with two algorithms for the Byzantine generals problem",
+		Long: "The commander orders an attack. All loyal lieutenants must do the same, and if the\n" +
+			"commander is loyal, they must follow his order. A traitor relays the opposite of the\n" +
+			"order he received; a traitorous commander gives two contradictory orders.\n\n" +
+			"Oral and signed messages are the algorithms of Lamport, Shostak and Pease (1982),\n" +
+			"with a known set of generals and reliable delivery. With proof of work, the order is\n" +
+			"a payment, and the traitors use their share of the hash rate to undo it. Simulated\n" +
+			"nodes decide the outcome, as in `cairn sim race`.",
+		Example: "  cairn lab generals --generals 3 --traitors 1\n  cairn lab generals --generals 7 --traitors 2 --json",
+	}, runGenerals)
+	f := cmd.Flags()
+	f.Int("generals", 4, "the number of generals, including the commander")
+	f.Int("traitors", 1, "the number of traitors among them")
+	f.Int("races", 500, "the number of times that the traitors try to undo the order")
+	return cmd
+}
+
+// generalsResult contains the outcome of the same battle with three different algorithms.
+type generalsResult struct {
+	Generals int           `json:"generals"`
+	Traitors int           `json:"traitors"`
+	Oral     messageResult `json:"oral_messages"`
+	Signed   messageResult `json:"signed_messages"`
+	Work     workResult    `json:"proof_of_work"`
+}
+
+// messageResult is the outcome of an algorithm in which the generals exchange messages. The algorithm runs twice:
+// first with a loyal commander, then with a traitorous one.
+type messageResult struct {
+	Holds    bool     `json:"holds"`
+	Loyal    []string `json:"loyal_commander"` // order that each loyal lieutenant carries out if the commander is loyal: "attack" or "retreat"
+	Traitor  []string `json:"traitorous_commander"`
+	Messages int      `json:"messages"` // total number of messages in both runs
+}
+
+// workResult is the outcome of the algorithm that uses proof of work. Here, the order to the generals is a payment in
+// a block. It can always be undone, but the risk decreases with the depth of the block.
+type workResult struct {
+	Share float64 `json:"traitors_share"`
+	Depth int     `json:"depth"`
+	Risk  float64 `json:"probability"` // probability that an order with Depth confirmations is ever undone
+	Safe  *int    `json:"safe_depth"`  // smallest number of confirmations with which the probability that an order is undone is below 0.1 %; null if there is none
+	sim.RaceResult
+}
+
+func runGenerals(env *cmdutil.Env) error {
+	b := generals.Battle{Generals: cmdutil.Must(env.Flags().GetInt("generals")), Traitors: cmdutil.Must(env.Flags().GetInt("traitors"))}
+	err := b.Check()
+	if err != nil {
+		return cmdutil.BadInput(err)
+	}
+	r := generalsResult{Generals: b.Generals, Traitors: b.Traitors}
+	if r.Oral, err = playBoth(b, func(b generals.Battle) (generals.Result, error) { return generals.Oral(b), nil }); err != nil {
+		return err
+	}
+	if r.Signed, err = playBoth(b, generals.Signed); err != nil {
+		return err
+	}
+	if r.Work, err = workOfTraitors(env, b); err != nil {
+		return err
+	}
+	return env.Show(r, r.say)
+}
+
+// playBoth runs an algorithm twice: first with a loyal commander, then with a traitorous one.
+func playBoth(b generals.Battle, play func(generals.Battle) (generals.Result, error)) (r messageResult, err error) {
+	words := func(list []generals.Order) (words []string) {
+		for _, o := range list {
+			words = append(words, o.String())
+		}
+		return words
+	}
+	loyal, err := play(b)
+	if err != nil {
+		return r, err
+	}
+	b.Treachery = true
+	traitor, err := play(b)
+	return messageResult{loyal.Holds && traitor.Holds, words(loyal.Orders), words(traitor.Orders), loyal.Messages + traitor.Messages}, err
+}
+
+// longRaces is the largest share of traitors, in millionths, for which the command simulates races. In a race, the
+// traitors try to build a branch that undoes the order. With a larger share, a race takes too long.
+const longRaces = 450_000
+
+func workOfTraitors(env *cmdutil.Env, b generals.Battle) (workResult, error) {
+	share := float64(b.Traitors) / float64(b.Generals)
+	r := workResult{Share: share, Depth: 6, Risk: converge.Reversal(share, 6)}
+	if z, ok := converge.DepthFor(share, query.WantedRisk); ok {
+		r.Safe = &z
+	}
+	races := cmdutil.Must(env.Flags().GetInt("races"))
+	if races < 0 || races > 1_000_000 {
+		return r, cmdutil.BadInput(fmt.Errorf("--races %d: give a number from 0 to 1000000", races))
+	}
+	c := sim.RaceConfig{Attacker: int64(b.Traitors) * sim.Whole / int64(b.Generals), Depth: r.Depth, TieWins: true, Races: races}
+	if c.Attacker > longRaces || races == 0 {
+		return r, nil
+	}
+	got, err := runTrial(env, sweep.Races(c), cmdutil.Must(env.Flags().GetUint64("seed")))
+	r.RaceResult = got.RaceResult
+	return r, err
+}
+
+func (r *generalsResult) say(w io.Writer) {
+	fmt.Fprintf(w, "%s, %s among them; the order is to attack\n\n", cmdutil.Plural(r.Generals, "general", "generals"), cmdutil.Plural(r.Traitors, "traitor", "traitors"))
+	t := cmdutil.Table{{"", "oral messages", "signed messages", "proof of work"}}
+	undone, safe := "undone eventually", "FAILS"
+	if r.Work.Safe != nil {
+		undone, safe = fmt.Sprintf("undone %d deep: %.2g %%", r.Work.Depth, 100*r.Work.Risk), fmt.Sprintf("below 0.1 %% from %d deep", *r.Work.Safe)
+	}
+	t.Row("loyal commander", countOrders(r.Oral.Loyal), countOrders(r.Signed.Loyal), undone)
+	t.Row("traitorous commander", countOrders(r.Oral.Traitor), countOrders(r.Signed.Traitor), undone)
+	t.Row("", holdsOrFails(r.Oral.Holds), holdsOrFails(r.Signed.Holds), safe)
+	t.Print(w, "")
+	if r.Work.Races > 0 {
+		fmt.Fprintf(w, "\nsimulated nodes undid the order in %d of %s\n", r.Work.Wins, cmdutil.Plural(r.Work.Races, "race", "races"))
+	}
+}
+
+func holdsOrFails(holds bool) string {
+	if holds {
+		return "holds"
+	}
+	return "FAILS"
+}
+
+// countOrders says how many of the loyal lieutenants attack, and how many retreat.
+func countOrders(orders []string) string {
+	attack := 0
+	for _, o := range orders {
+		if o == generals.Attack.String() {
+			attack++
+		}
+	}
+	switch retreat := len(orders) - attack; {
+	case retreat == 0:
+		return fmt.Sprintf("%d attack", attack)
+	case attack == 0:
+		return fmt.Sprintf("%d retreat", retreat)
+	default:
+		return fmt.Sprintf("%d attack, %d retreat", attack, retreat)
+	}
+}

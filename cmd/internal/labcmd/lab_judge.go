@@ -1,0 +1,180 @@
+package labcmd
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"cairn/cmd/internal/cmdutil"
+	"cairn/lab"
+	"cairn/lab/judge"
+	"cairn/lab/scenario"
+)
+
+func labJudgeCommand() *cobra.Command {
+	return withReport(&cobra.Command{
+		Use: "judge {DIRECTORY | FILE}", Short: "Judge recorded histories: did the network follow its rules?",
+		Long: "Reads lab.jsonl and NODE/history.jsonl in a lab's DIRECTORY, or a FILE that was\n" +
+			"recorded with `cairn node --record`. While a scenario is running, checks without a\n" +
+			"final result are open. Exit codes: 0 pass, 1 fail, 2 unknown or open, 64 no\n" +
+			"readable history.",
+		Example: "  cairn lab judge ~/.cairn/runs/partition-1\n  cairn lab judge ~/.cairn/lab --report lab.html", Args: cmdutil.ExactArgs("DIRECTORY or FILE"),
+		RunE: cmdutil.RunE(func(env *cmdutil.Env, args []string) error {
+			file, err := reportPath(env)
+			if err != nil {
+				return err
+			}
+			r, err := judgeFolder(args[0])
+			if err != nil {
+				return cmdutil.BadInput(err)
+			}
+			shown := showReport(env, r)
+			return cmp.Or(saveReport(env, r, file, false), shown)
+		}),
+	}, "write a report to `FILE.html`, which opens in a browser without a network")
+}
+
+// judgeFolder judges the histories of all nodes in a lab's folder. If path is a file, it judges the history in that
+// file.
+func judgeFolder(path string) (*judge.Report, error) {
+	j := new(judge.Judge)
+	info, err := os.Stat(path)
+	if err != nil {
+		return nil, err
+	}
+	if !info.IsDir() {
+		err := readHistory(path, func(r io.Reader) error { return j.Node(filepath.Base(path), r) })
+		if err != nil {
+			return nil, err
+		}
+		return j.Report()
+	}
+	if playing(path) {
+		j.Now = time.Now().UnixMilli()
+	}
+	err = readHistory(filepath.Join(path, lab.HistoryFile), j.Lab)
+	if err != nil && !errors.Is(err, fs.ErrNotExist) {
+		return nil, err
+	}
+	files, err := filepath.Glob(filepath.Join(path, "*", lab.NodeHistory))
+	if err != nil {
+		return nil, err
+	}
+	if len(files) == 0 {
+		return nil, fmt.Errorf("%s contains no histories of nodes: specify the folder of a lab", path)
+	}
+	for _, f := range files {
+		name := filepath.Base(filepath.Dir(f))
+		if err := readHistory(f, func(r io.Reader) error { return j.Node(name, r) }); err != nil {
+			return nil, err
+		}
+	}
+	return j.Report()
+}
+
+// playing reports whether the lab in dir is still running a scenario that has expectations.
+func playing(dir string) bool {
+	l, err := lab.Open(dir)
+	if err != nil {
+		return false
+	}
+	s, err := scenario.Parse(l.Scenario)
+	return err == nil && len(s.Claims) > 0
+}
+
+func readHistory(path string, take func(io.Reader) error) error {
+	f, err := os.Open(path)
+	if err != nil {
+		return err
+	}
+	defer f.Close()
+	if err := take(cmdutil.ToUTF8(f)); err != nil {
+		return fmt.Errorf("%s: %w", path, err)
+	}
+	return nil
+}
+
+// showReport prints a report. If the verdict is not a pass, showReport returns an error with the matching exit code.
+func showReport(env *cmdutil.Env, r *judge.Report) error { return showVerdict(env, r, r) }
+
+// showVerdict is like showReport, but with --json, it prints the given result, which contains the report and further
+// data.
+func showVerdict(env *cmdutil.Env, all any, r *judge.Report) error {
+	if err := env.Show(all, func(w io.Writer) { writeReport(w, r) }); err != nil {
+		return err
+	}
+	if code := r.Verdict.ExitCode(); code != cmdutil.ExitOK {
+		return cmdutil.Exit(code)
+	}
+	return nil
+}
+
+func writeReport(w io.Writer, r *judge.Report) {
+	brief := r.Brief()
+	for _, c := range brief.Checks {
+		line := ""
+		if c.Line > 0 {
+			line = fmt.Sprintf(" (line %d)", c.Line)
+		}
+		fmt.Fprintf(w, "%-8s %s%s\n         %s\n", c.Verdict, c.Name, line, c.Detail)
+	}
+	if len(r.ByHand) > 0 {
+		fmt.Fprintf(w, "\nEvents that were added by hand during the run: %s.\n", strings.Join(r.ByHand, "; "))
+	}
+	writeScores(w, &brief)
+	for _, cut := range brief.CAP.Cuts {
+		writePartition(w, &cut)
+	}
+	fmt.Fprintf(w, "\nverdict: %s\n", r.Verdict)
+}
+
+// writeScores prints each node's share of the hash rate, and its share of the blocks. For a large network, it prints
+// only the nodes that stand out, and adds a decimal place, because the shares are small.
+func writeScores(w io.Writer, r *judge.Brief) {
+	share := func(part, all int) string { return fmt.Sprintf("%d %%", (200*part+all)/max(1, 2*all)) }
+	if r.Others != "" {
+		share = func(part, all int) string { return fmt.Sprintf("%.1f %%", 100*float64(part)/float64(max(1, all))) }
+	}
+	var t cmdutil.Table
+	t.Row("node", "power", "blocks", "payments undone", "lost for good", "banned by")
+	for _, s := range r.Scores {
+		name := s.Name
+		if s.Turned != "" {
+			name += " (" + string(s.Turned) + ")"
+		}
+		t.Row(name, share(int(s.Power), 1000), share(s.Blocks, r.Blocks), s.EverUndone, s.Undone, s.Banned)
+	}
+	if len(r.Scores) > 0 {
+		fmt.Fprintln(w)
+		t.Print(w, "  ")
+	}
+	if r.Others != "" {
+		cmdutil.Wrap(w, "  ", r.Others)
+	}
+}
+
+// writePartition prints how many payments each side of a partition accepted, and how many of these were undone after
+// the partition healed.
+func writePartition(w io.Writer, p *judge.Partition) {
+	seconds := func(ms int64) string {
+		return (time.Duration(ms) * time.Millisecond).Round(100 * time.Millisecond).String()
+	}
+	fmt.Fprintf(w, "\n%s, from %s to %s\n", p.Text, seconds(p.From), seconds(p.To))
+	var t cmdutil.Table
+	t.Row("side", "payments served", "refused", "median answer", "slowest", "confirmed there", "undone later", "lost for good")
+	for _, s := range p.Sides {
+		t.Row(strings.Join(s.Nodes, " "), s.Served, s.Refused, fmt.Sprintf("%d ms", s.Median), fmt.Sprintf("%d ms", s.Slowest), s.Confirmed, s.EverUndone, s.Undone)
+	}
+	t.Print(w, "  ")
+	if p.Healed != nil {
+		fmt.Fprintf(w, "  all nodes agreed again %s after the heal; the deepest reorganisation undid %s\n", seconds(*p.Healed), cmdutil.Plural(p.Deepest, "block", "blocks"))
+	}
+}

@@ -1,0 +1,154 @@
+package labcmd
+
+import (
+	"bufio"
+	"encoding/json"
+	"fmt"
+	"io"
+	"log/slog"
+	"os"
+	"strconv"
+	"strings"
+	"sync/atomic"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"cairn/chain"
+	"cairn/cmd/internal/nodecmd"
+	"cairn/daemon"
+	"cairn/daemon/recorder"
+	"cairn/lab"
+	"cairn/lab/byzantine"
+	"cairn/lab/history"
+	"cairn/node"
+	"cairn/p2p"
+)
+
+// labNodeCommand returns the command `cairn lab node`, with which a lab starts its nodes. It works like `cairn node`,
+// but also reads orders from standard input, with which the lab injects faults.
+func labNodeCommand() *cobra.Command {
+	c := nodecmd.NodeCommand(new(faults))
+	c.Hidden = true
+	return c
+}
+
+// faults executes the lab's orders to inject faults into this node.
+type faults struct {
+	offset atomic.Int64 // how far the node's clock is ahead of the machine's clock, in nanoseconds
+	node   *daemon.Daemon
+	params *chain.Params
+	player *byzantine.Player
+	record *recorder.Recorder
+	log    *slog.Logger
+}
+
+// Wrap wraps the node, so that the lab can later order it to behave like a Byzantine node.
+func (f *faults) Wrap(n *node.Node) node.Player {
+	f.player = byzantine.New(n, func(line *history.Record) { f.record.Write(line) }) // Start sets f.record later, but before there is anything to record
+	return f.player
+}
+
+// Clock returns the time of the node's clock, which the lab can set ahead or back.
+func (f *faults) Clock() time.Time { return time.Now().Add(time.Duration(f.offset.Load())) }
+
+// Start starts to read the lab's orders. If the lab closes the pipe, or exits, the node shuts down.
+func (f *faults) Start(d *daemon.Daemon, cfg daemon.Config, stop func()) {
+	f.node, f.params, f.record, f.log = d, cfg.Params, cfg.Record, cfg.Logger
+	go func() {
+		f.obey(os.Stdin)
+		stop()
+	}()
+	go f.count(d.Done())
+}
+
+// count writes statistics about lossy links to the node's history every second: how many messages from these links
+// the node has processed, and how many it has dropped.
+func (f *faults) count(done <-chan struct{}) {
+	second := time.NewTicker(time.Second)
+	defer second.Stop()
+	for {
+		select {
+		case <-done:
+			return
+		case <-second.C:
+			if got, dropped := f.node.Network().Lost(); got+dropped > 0 {
+				f.record.Write(&history.Record{Kind: history.Link, Got: got, Dropped: dropped})
+			}
+		}
+	}
+}
+
+// obey executes the lab's orders. Each line of the input is one order.
+func (f *faults) obey(orders io.Reader) {
+	lines := bufio.NewScanner(orders)
+	lines.Buffer(nil, 2*lab.MaxEvent) // an order can contain a whole mining strategy
+	for lines.Scan() {
+		verb, rest, _ := strings.Cut(lines.Text(), " ")
+		if err := f.order(verb, strings.Fields(rest)); err != nil {
+			f.log.Warn("order of the lab failed", "order", lines.Text(), "err", err)
+		}
+	}
+}
+
+func (f *faults) order(verb string, words []string) error {
+	switch {
+	case verb == "skew" && len(words) == 1:
+		return f.skew(words[0])
+	case verb == "hashrate" && len(words) == 1:
+		rate, err := strconv.ParseFloat(words[0], 64)
+		if err != nil {
+			return err
+		}
+		f.node.SetHashRate(rate)
+		f.record.Write(&history.Record{Kind: history.Rate, Hashes: int64(rate)})
+		return nil
+	case verb == "lose" && len(words) > 1:
+		percent, err := strconv.Atoi(strings.TrimSuffix(words[0], "%"))
+		if err != nil {
+			return err
+		}
+		return f.lose(percent, words[1:])
+	case verb == "turn":
+		return f.turn(strings.Join(words, " "))
+	case verb == "hear":
+		f.node.Network().LoseNothing()
+		return nil
+	}
+	return fmt.Errorf("unknown order %q", verb)
+}
+
+func (f *faults) skew(by string) error {
+	offset, err := time.ParseDuration(by)
+	if err != nil {
+		return err
+	}
+	f.offset.Store(int64(offset))
+	f.record.Write(&history.Record{Kind: history.Clock, Offset: offset.Milliseconds()})
+	return nil
+}
+
+// lose makes the node drop a percentage of the messages from the given peers.
+func (f *faults) lose(percent int, peers []string) error {
+	for _, text := range peers {
+		from, err := p2p.ParsePeer(text)
+		if err != nil {
+			return err
+		}
+		f.node.Network().Lose(from, percent)
+	}
+	return nil
+}
+
+// turn makes the node Byzantine, or honest again. The argument is an order from the lab, in JSON.
+func (f *faults) turn(text string) error {
+	var order byzantine.Order
+	if err := json.Unmarshal([]byte(text), &order); err != nil {
+		return err
+	}
+	part, err := order.Part(f.params, p2p.ParsePeer)
+	if err != nil {
+		return err
+	}
+	return f.node.Act(func(now chain.Time) (node.Outcome, error) { return f.player.Turn(now, part) })
+}

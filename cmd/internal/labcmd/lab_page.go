@@ -1,0 +1,241 @@
+package labcmd
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"net"
+	"net/http"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"runtime"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"cairn/cmd/internal/cmdutil"
+	"cairn/lab/exercise"
+	"cairn/lab/scenario"
+	"cairn/lab/sim"
+	"cairn/rpc/web"
+)
+
+// defaultScenario is the scenario that the page simulates if the user specifies none.
+const defaultScenario = `title    "Twenty nodes"
+nodes    ann ben cat dan eve fay gus hal ida joe kim leo mia ned ola pia quy ray sue tom
+purses   6
+blocks   every 15s
+links    50ms
+topology random 2
+until    12h
+
+expect   always: nothing 6 deep is undone
+expect   no honest node is banned
+expect   within 5m of the heal: all agree
+`
+
+func labPageCommand() *cobra.Command {
+	cmd := &cobra.Command{
+		Use: "page DIRECTORY [SCENARIO]", Short: "Write a page with a simulated network that opens in a browser without a server",
+		Long: "The page runs the code of real nodes in the browser. Visitors can cut links, make\n" +
+			"payments, stop nodes and go back in time; `cairn sim run` reproduces the runs that\n" +
+			"they save. The command writes two versions to DIRECTORY: network.html, a single file\n" +
+			"to hand out, and site/, a folder for a web server, which loads faster. It also writes\n" +
+			"worksheet.html, to print for a class.",
+		Example: "  cairn lab page lesson\n  cairn lab page lesson partition --seed 7 --open",
+		Args:    cmdutil.RangeArgs(1, "DIRECTORY", "SCENARIO"), RunE: cmdutil.RunE(writePage), ValidArgsFunction: completeScenarios,
+	}
+	cmd.Flags().Bool("open", false, "open the page in the browser")
+	return seedFlag(cmd)
+}
+
+func labPlayCommand() *cobra.Command {
+	cmd := &cobra.Command{
+		Use: "play [SCENARIO]", Short: "Open an interactive simulated network in the browser",
+		Long: "Opens the page that `cairn lab page` writes: twenty nodes that mine, pay, split and\n" +
+			"heal in virtual time. The network runs in the browser; this command serves the\n" +
+			"page's files until Ctrl-C.",
+		Example: "  cairn lab play\n  cairn lab play partition",
+		Args:    cmdutil.RangeArgs(0, "SCENARIO"), RunE: cmdutil.RunE(servePage), ValidArgsFunction: completeScenarios,
+	}
+	cmd.Flags().String("listen", "127.0.0.1:0", "serve the page at `HOST:PORT`; port 0 selects a free port")
+	cmd.Flags().Bool("no-open", false, "print the address without opening a browser")
+	return seedFlag(cmd)
+}
+
+func seedFlag(cmd *cobra.Command) *cobra.Command {
+	cmd.Flags().Uint64("seed", 0, "the `SEED` of the random numbers (default the scenario's, or 7)")
+	return cmd
+}
+
+func writePage(env *cmdutil.Env, args []string) error {
+	s, err := simulation(env, args[1:])
+	if err != nil {
+		return err
+	}
+	page, err := s.File()
+	if err != nil {
+		return err
+	}
+	files, err := s.Site()
+	if err != nil {
+		return err
+	}
+	dir := args[0]
+	single := filepath.Join(dir, "network.html")
+	if err := writeFile(single, page); err != nil {
+		return err
+	}
+	if err := writeFile(filepath.Join(dir, "worksheet.html"), exercise.Worksheet); err != nil {
+		return err
+	}
+	site := filepath.Join(dir, "site")
+	for name, content := range files {
+		if err := writeFile(filepath.Join(site, filepath.FromSlash(name)), content); err != nil {
+			return err
+		}
+	}
+	err = env.Show(map[string]string{"file": single, "site": site}, func(w io.Writer) { fmt.Fprintln(w, tilde(single)) })
+	if err != nil {
+		return err
+	}
+	fmt.Fprintf(env.Err, "open that file in a browser, or upload the folder %s to a web server\n", tilde(site))
+	if !cmdutil.BoolFlag(env, "open") {
+		return nil
+	}
+	whole, err := filepath.Abs(single)
+	if err != nil {
+		return err
+	}
+	return openBrowser(env.Context(), whole)
+}
+
+func writeFile(name string, content []byte) error {
+	if err := os.MkdirAll(filepath.Dir(name), 0o755); err != nil {
+		return err
+	}
+	return os.WriteFile(name, content, 0o644)
+}
+
+func servePage(env *cmdutil.Env, args []string) error {
+	if err := cmdutil.CheckHostPort("listen", cmdutil.StringFlag(env, "listen")); err != nil {
+		return err
+	}
+	s, err := simulation(env, args)
+	if err != nil {
+		return err
+	}
+	files, err := s.Site()
+	if err != nil {
+		return err
+	}
+	l, err := net.Listen("tcp", cmdutil.StringFlag(env, "listen"))
+	if err != nil {
+		return cmdutil.AdviseOnListenError(err, "--listen")
+	}
+	server := &http.Server{Handler: web.Static(files), ReadHeaderTimeout: 10 * time.Second}
+	stop := context.AfterFunc(env.Context(), func() { _ = server.Close() })
+	defer stop()
+	address := "http://" + cmdutil.ConnectableAddress(l.Addr().String()) + "/"
+	if err := env.Show(map[string]string{"url": address}, func(w io.Writer) { fmt.Fprintln(w, address) }); err != nil {
+		return err
+	}
+	fmt.Fprintln(env.Err, "the network runs in the browser; press Ctrl-C to stop this server")
+	if !cmdutil.BoolFlag(env, "no-open") {
+		if err := openBrowser(env.Context(), address); err != nil {
+			fmt.Fprintf(env.Err, "%v: open the address manually\n", err)
+		}
+	}
+	if err := server.Serve(l); !errors.Is(err, http.ErrServerClosed) {
+		return err
+	}
+	return nil
+}
+
+// openBrowser opens a file or a URL in the user's default browser.
+func openBrowser(ctx context.Context, target string) error {
+	command := []string{"xdg-open"}
+	switch runtime.GOOS {
+	case "darwin":
+		command = []string{"open"}
+	case "windows":
+		command = []string{"rundll32", "url.dll,FileProtocolHandler"}
+	}
+	if err := exec.CommandContext(ctx, command[0], append(command[1:], target)...).Run(); err != nil { //nolint:gosec // a variable argument is safe here, because the user has asked to open this target
+		return fmt.Errorf("cannot open a browser: %w", err)
+	}
+	return nil
+}
+
+// simulation returns the page that simulates a scenario. If args is not empty, its first element is the name of the
+// scenario. Otherwise the page simulates defaultScenario.
+func simulation(env *cmdutil.Env, args []string) (web.Simulation, error) {
+	if len(simulator) == 0 {
+		return web.Simulation{}, errors.New("this build of cairn does not include the browser simulator: build it with `make build`")
+	}
+	s, err := scenario.Parse(defaultScenario)
+	if err == nil && len(args) > 0 {
+		s, err = openScenario(env, args[0])
+	}
+	if err != nil {
+		return web.Simulation{}, err
+	}
+	seed := cmdutil.Must(env.Flags().GetUint64("seed"))
+	if !env.Flags().Changed("seed") {
+		if seed = 7; s.Seeded {
+			seed = s.Seed
+		}
+	}
+	partition, err := recordPartition(s, seed)
+	if err != nil {
+		return web.Simulation{}, err
+	}
+	return web.Simulation{Title: s.Title, Version: env.Version, Program: simulator, Scenario: s.Text, Seed: seed, Until: begins(s), Partition: partition}, nil
+}
+
+// begins returns the time in the scenario at which the page starts to show the network, in milliseconds. At that
+// time, the network has some blocks, but no event has taken place.
+func begins(s *scenario.Scenario) int64 {
+	at := min(12*s.Interval, s.Until/4)
+	if len(s.Events) > 0 {
+		at = min(at, s.Events[0].At/2)
+	}
+	return at.Milliseconds()
+}
+
+// recordPartition returns a recording of a simulation in which the network of a scenario is partitioned. The page
+// shows this recording while it loads the simulator.
+func recordPartition(s *scenario.Scenario, seed uint64) (web.Partition, error) {
+	const before, long = 2, 12 // duration of the simulation before the partition, and duration of the partition, in average block intervals
+	p := web.Partition{Names: s.Names()}
+	calm := *s
+	calm.Events, calm.Until = nil, (before+long+1)*s.Interval
+	live, err := sim.NewLive(&calm, seed)
+	if err != nil {
+		return p, err
+	}
+	interval := s.Interval.Milliseconds()
+	if err := live.Pass(before * interval); err != nil {
+		return p, err
+	}
+	from := live.News().Now
+	if left, right := web.Halves(p.Names); len(left) > 0 && len(right) > 0 {
+		if err := live.Do("cut " + strings.Join(left, " ") + " | " + strings.Join(right, " ")); err != nil {
+			return p, err
+		}
+	}
+	if err := live.Pass((before + long) * interval); err != nil {
+		return p, err
+	}
+	news := live.News()
+	for _, l := range news.Links {
+		p.Links = append(p.Links, l.Ends)
+	}
+	for _, b := range news.Blocks {
+		p.Blocks = append(p.Blocks, web.Found{At: float64(b.Seen-from) / float64(long*interval), Node: b.Finder})
+	}
+	return p, nil
+}

@@ -1,0 +1,299 @@
+package labcmd
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"math/rand/v2"
+	"os"
+	"path/filepath"
+	"runtime"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/spf13/cobra"
+	"golang.org/x/sync/errgroup"
+
+	"cairn/cmd/internal/cmdutil"
+	"cairn/lab"
+	"cairn/lab/judge"
+	"cairn/lab/report"
+	"cairn/lab/scenario"
+)
+
+func labRunCommand() *cobra.Command {
+	cmd := &cobra.Command{
+		Use: "run [SCENARIO]", Short: "Run a scenario on real nodes, and judge the result",
+		Long: "SCENARIO is a file, or the name of a built-in scenario (see `cairn lab list`). Exit\n" +
+			"codes: 0 pass, 1 fail, 2 unknown (too few blocks, or a fault without effect), 64 the\n" +
+			"scenario cannot be read.",
+		Example: "  cairn lab run partition\n  cairn lab run my.scenario --json\n  cairn lab run --all --jobs 4",
+		Args:    cmdutil.RangeArgs(0, "SCENARIO"), RunE: cmdutil.RunE(runScenarios), ValidArgsFunction: completeScenarios,
+	}
+	f := cmd.Flags()
+	f.Bool("all", false, "run all built-in scenarios")
+	jobsFlag(cmd, "the number of concurrent runs with --all")
+	f.String("dir", "", "the `DIRECTORY` for nodes and histories (default a new one in ~/.cairn/runs)")
+	f.Uint64("seed", 0, "the `NUMBER` in the name of the run (default random); it does not make runs of real nodes reproducible")
+	return withReport(cmd, "write the report to `FILE.html` (default report.html in the run's folder)")
+}
+
+func runScenarios(env *cmdutil.Env, args []string) error {
+	all := cmdutil.BoolFlag(env, "all")
+	switch {
+	case all && len(args) > 0:
+		return cmdutil.Usagef("--all runs every scenario: leave out %q", args[0])
+	case !all && len(args) == 0:
+		return cmdutil.Usagef("SCENARIO is missing: specify a file, or one of %s", strings.Join(scenario.Builtin(), ", "))
+	case all && cmdutil.StringFlag(env, "report") != "":
+		return cmdutil.Usagef("--all writes a report to the folder of each run: leave out --report")
+	case all:
+		return runAll(env)
+	}
+	file, err := reportPath(env)
+	if err != nil {
+		return err
+	}
+	s, err := openScenario(env, args[0])
+	if err != nil {
+		return err
+	}
+	dir, seed, err := runFolder(env, strings.TrimSuffix(filepath.Base(args[0]), ".scenario"))
+	if err != nil {
+		return err
+	}
+	file = cmp.Or(file, filepath.Join(dir, lab.ReportFile))
+	if err := report.Free(file); err != nil {
+		return cmdutil.BadInput(err)
+	}
+	say := env.Err
+	if s.Links.Delays != scenario.Constant {
+		fmt.Fprintf(say, "real nodes do not support random delays of `links`: each message takes %v; `cairn sim run` supports them\n", s.Links.Delay)
+	}
+	run, err := runScenario(env.Context(), s, dir, seed, &narrator{out: say, until: s.Until})
+	if err != nil {
+		return err
+	}
+	defer run.lab.ClosePage()
+	fmt.Fprintf(say, "histories, logs and wallets: %s\n", tilde(dir))
+	shown := showReport(env, run.report)
+	return cmp.Or(run.save(env, file), shown)
+}
+
+// runFolder returns the folder and the seed for running a scenario. The scenario's name becomes part of the folder's
+// name.
+func runFolder(env *cmdutil.Env, name string) (dir string, seed uint64, err error) {
+	if seed = cmdutil.Must(env.Flags().GetUint64("seed")); seed == 0 {
+		seed = uint64(rand.Uint32())
+	}
+	if dir = cmdutil.StringFlag(env, "dir"); dir != "" {
+		return dir, seed, nil
+	}
+	home, err := os.UserHomeDir()
+	if err != nil {
+		return "", 0, fmt.Errorf("no home directory: choose a folder with --dir: %w", err)
+	}
+	return filepath.Join(home, ".cairn", "runs", fmt.Sprintf("%s-%d", name, seed)), seed, nil
+}
+
+// finishedRun is a run whose nodes have stopped. The lab's web page is still available.
+type finishedRun struct {
+	report *judge.Report
+	lab    *lab.Running
+}
+
+// save writes the report to a file. Then it waits until all browsers that show the lab's page have loaded the report.
+func (r *finishedRun) save(env *cmdutil.Env, file string) error {
+	if err := saveReport(env, r.report, file, false); err != nil {
+		return err
+	}
+	file = report.Base(file) + report.HTML
+	_ = r.lab.ShowReport(env.Context(), file, tilde(file)) // ignore the error: a browser has not loaded the report, but the file exists
+	return nil
+}
+
+// runScenario runs a scenario on real nodes, stops the nodes and judges their histories. The caller must close the
+// lab's web page.
+func runScenario(ctx context.Context, s *scenario.Scenario, dir string, seed uint64, show *narrator) (*finishedRun, error) {
+	program, err := os.Executable()
+	if err != nil {
+		return nil, err
+	}
+	cfg := lab.Config{Dir: dir, Scenario: s, Seed: seed, Program: []string{program, "lab", "node"}}
+	planned, err := lab.Plan(ctx, cfg)
+	if err != nil {
+		return nil, occupied(err)
+	}
+	running, err := planned.Up(cfg)
+	if err == nil {
+		show.Watch(running.PageLink())
+		err = playUntilAsked(ctx, running, s, show)
+	}
+	if err := errors.Join(err, running.Stop()); err != nil {
+		running.ClosePage()
+		return nil, err
+	}
+	r, err := judgeFolder(dir)
+	if err != nil {
+		running.ClosePage()
+		return nil, err
+	}
+	return &finishedRun{r, running}, nil
+}
+
+// errAsked is returned if `cairn lab down` shuts down the lab before the end of the scenario.
+var errAsked = cmdutil.Unknown(errors.New("`cairn lab down` shut down the lab before the run was complete"))
+
+// playUntilAsked applies the events of a scenario until the scenario ends. If another command shuts down the lab
+// first, playUntilAsked returns errAsked.
+func playUntilAsked(ctx context.Context, r *lab.Running, s *scenario.Scenario, show lab.Playing) error {
+	ctx, stop := context.WithCancelCause(ctx)
+	var listening sync.WaitGroup
+	defer listening.Wait()
+	defer stop(nil)
+	listening.Go(func() {
+		select {
+		case <-r.Asked():
+			stop(errAsked)
+		case <-ctx.Done():
+		}
+	})
+	return r.Play(ctx, s, show)
+}
+
+// narrator prints the events of a scenario while the scenario is running.
+type narrator struct {
+	out   io.Writer
+	name  string // name of the scenario, which precedes each line if several scenarios are running; "" if only one is
+	until time.Duration
+	mu    sync.Mutex
+}
+
+func (t *narrator) say(at time.Duration, format string, args ...any) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	fmt.Fprintf(t.out, "%s%7s of %v  %s\n", t.name, at.Round(time.Second), t.until, cmdutil.Printable(fmt.Sprintf(format, args...)))
+}
+
+// Watch prints the link to the lab's web page.
+func (t *narrator) Watch(link string) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	fmt.Fprintf(t.out, "%swatch in a browser: %s\n", t.name, link)
+}
+
+// Now prints an event that has just been applied.
+func (t *narrator) Now(at time.Duration, event string) { t.say(at, "%s", event) }
+
+// Trouble prints an event that could not be applied, and the reason.
+func (t *narrator) Trouble(at time.Duration, event string, err error) {
+	t.say(at, "failed: %s: %v", event, err)
+}
+
+// outcome is the result of one scenario in a run with --all.
+type outcome struct {
+	Name    string        `json:"name"`
+	Dir     string        `json:"dir"`
+	Verdict judge.Verdict `json:"verdict"`
+	Why     string        `json:"why,omitempty"`
+	Left    string        `json:"left_out,omitempty"` // why the scenario was skipped; "" if it was not
+}
+
+// runAll runs all built-in scenarios, except for those that take too long with real nodes.
+func runAll(env *cmdutil.Env) error {
+	names := scenario.Builtin()
+	results := make([]outcome, len(names))
+	g, ctx := errgroup.WithContext(env.Context())
+	g.SetLimit(cmp.Or(int(cmdutil.Must(env.Flags().GetUint("jobs"))), runtime.GOMAXPROCS(0)))
+	for i, name := range names {
+		g.Go(func() (err error) {
+			results[i], err = runBuiltin(ctx, env, name)
+			return err
+		})
+	}
+	if err := g.Wait(); err != nil {
+		return err
+	}
+	worst := cmdutil.ExitOK
+	for _, r := range results {
+		if code := r.Verdict.ExitCode(); r.Left == "" && (code == cmdutil.ExitFailure || worst == cmdutil.ExitOK) {
+			worst = code
+		}
+	}
+	if err := env.Show(results, func(w io.Writer) { writeOutcomes(w, results) }); err != nil {
+		return err
+	}
+	if worst != cmdutil.ExitOK {
+		return cmdutil.Exit(worst)
+	}
+	return nil
+}
+
+func runBuiltin(ctx context.Context, env *cmdutil.Env, name string) (outcome, error) {
+	o := outcome{Name: name}
+	_, s, err := builtinScenario(name)
+	if err != nil {
+		return o, err
+	}
+	if o.Left = onlySimulated(s); o.Left != "" {
+		return o, nil
+	}
+	dir, seed, err := runFolder(env, name)
+	if err != nil {
+		return o, err
+	}
+	if cmdutil.StringFlag(env, "dir") != "" {
+		dir = filepath.Join(dir, name)
+	}
+	o.Dir = dir
+	file := filepath.Join(dir, lab.ReportFile)
+	if err := report.Free(file); err != nil {
+		return o, err
+	}
+	run, err := runScenario(ctx, s, dir, seed, &narrator{out: env.Err, name: fmt.Sprintf("%-21s", name), until: s.Until})
+	if run != nil {
+		defer run.lab.ClosePage()
+	}
+	if ctx.Err() != nil {
+		return o, context.Cause(ctx)
+	}
+	if err != nil { // report the error in the result instead of returning it, so that the other scenarios still run
+		o.Verdict, o.Why = judge.Unknown, err.Error()
+		return o, nil
+	}
+	if err := run.save(env, file); err != nil {
+		return o, err
+	}
+	r := run.report
+	o.Verdict = r.Verdict
+	for _, c := range r.Checks {
+		if c.Verdict == r.Verdict && r.Verdict != judge.Pass {
+			o.Why = c.Name + ": " + c.Detail
+			break
+		}
+	}
+	return o, nil
+}
+
+// longest is the maximum duration of a scenario that --all runs.
+const longest = 10 * time.Minute
+
+// onlySimulated returns the reason why --all skips a scenario, or "" if it does not.
+func onlySimulated(s *scenario.Scenario) string {
+	if s.Until > longest {
+		return fmt.Sprintf("takes %v", s.Until)
+	}
+	return ""
+}
+
+func writeOutcomes(w io.Writer, results []outcome) {
+	var t cmdutil.Table
+	t.Row("scenario", "verdict", "")
+	for _, r := range results {
+		t.Row(r.Name, cmp.Or(string(r.Verdict), "skipped"), cmp.Or(r.Why, r.Left))
+	}
+	t.Print(w, "")
+}

@@ -1,0 +1,261 @@
+package labcmd
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"io"
+	"maps"
+	"os"
+	"runtime"
+	"runtime/debug"
+	"slices"
+	"strconv"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/spf13/cobra"
+	"golang.org/x/sync/errgroup"
+
+	"cairn/cmd/internal/cmdutil"
+	"cairn/lab/judge"
+	"cairn/lab/scenario"
+	"cairn/lab/sim"
+)
+
+func SimCommand() *cobra.Command {
+	return cmdutil.Group("sim", "Simulate large networks in virtual time, fast and reproducibly",
+		simRunCommand(), simSweepCommand(), simMergeCommand(), simCheckCommand(), simReplayCommand(),
+		simRaceCommand(), simStaleCommand(), simSelfishCommand())
+}
+
+func simRunCommand() *cobra.Command {
+	cmd := &cobra.Command{
+		Use: "run SCENARIO", Short: "Run a scenario on simulated nodes, once for each seed",
+		Long: "The nodes run the code of real nodes, with simulated links and clocks, and their\n" +
+			"histories are judged as by `cairn lab run`. A seed results in the same history on\n" +
+			"every machine. Exit codes: 0 all runs pass, 1 a run fails, 2 unknown, 64 the\n" +
+			"scenario cannot be read.",
+		Example: "  cairn sim run partition --seeds 1..100\n  cairn sim run my.scenario --seeds 7",
+		Args:    cmdutil.ExactArgs("SCENARIO"), RunE: cmdutil.RunE(runSim), ValidArgsFunction: completeScenarios,
+	}
+	cmd.Flags().String("seeds", "1..10", "the `SEEDS`, such as 7 or 1..1000")
+	cmd.Flags().StringArray("set", nil, "replace a statement of the scenario, such as `links=50ms`")
+	jobsFlag(cmd, "the number of concurrent runs")
+	return withReport(cmd, "write a report to `FILE.html`, which opens in a browser without a network; requires a single seed")
+}
+
+// jobsFlag adds the flag --jobs, which sets the number of concurrent runs. The caller passes the flag's description.
+func jobsFlag(cmd *cobra.Command, what string) {
+	cmd.Flags().Uint("jobs", 0, what+" (default one per core)")
+}
+
+// seedRange parses a single seed, such as 7, or a range of seeds, such as 1..100.
+func seedRange(s string) (from, to uint64, err error) {
+	first, last, isRange := strings.Cut(s, "..")
+	if from, err = strconv.ParseUint(first, 10, 64); err == nil {
+		if to = from; isRange {
+			to, err = strconv.ParseUint(last, 10, 64)
+		}
+	}
+	if err != nil || to < from {
+		return 0, 0, fmt.Errorf("--seeds %q: write one number, or a range such as 1..1000", s)
+	}
+	return from, to, nil
+}
+
+// simRun is the result of a simulation with one seed.
+type simRun struct {
+	Seed    uint64        `json:"seed"`
+	Verdict judge.Verdict `json:"verdict"`
+	Hash    string        `json:"history_hash"`
+	Why     string        `json:"why,omitempty"`
+	brief   string        // like Why, but with long lists of nodes abbreviated, for the text output
+}
+
+// simSummary is the result of simulating a scenario with several seeds.
+type simSummary struct {
+	Verdict     judge.Verdict         `json:"verdict"`
+	Interrupted bool                  `json:"interrupted"` // whether the user interrupted the command before it had run all seeds
+	Counts      map[judge.Verdict]int `json:"runs"`
+	Runs        []simRun              `json:"seeds"`
+}
+
+func runSim(env *cmdutil.Env, args []string) error {
+	s, err := openWith(env, args[0], cmdutil.Must(env.Flags().GetStringArray("set")))
+	if err != nil {
+		return err
+	}
+	if err := sim.Fits(s); err != nil {
+		return cmdutil.BadInput(err)
+	}
+	from, to, err := seedRange(cmdutil.StringFlag(env, "seeds"))
+	if err != nil {
+		return cmdutil.BadInput(err)
+	}
+	file, err := reportPath(env)
+	if err != nil {
+		return err
+	}
+	if file != "" && from != to {
+		return cmdutil.Usagef("--report covers a single run: specify its seed, such as --seeds %d", from)
+	}
+	if from == to {
+		return playOnce(env, s, from, file)
+	}
+	sum, stopped := runSeeds(env, s, from, to)
+	if err := env.Show(sum, func(w io.Writer) { writeRuns(w, sum) }); err != nil {
+		return err
+	}
+	if stopped != nil {
+		return stopped
+	}
+	if code := sum.Verdict.ExitCode(); code != cmdutil.ExitOK {
+		return cmdutil.Exit(code)
+	}
+	return nil
+}
+
+// onePlay is the result of `cairn sim run` for a single seed.
+type onePlay struct {
+	*judge.Report
+	Hash   string `json:"history_hash"`
+	Memory int64  `json:"bytes_per_node"`
+}
+
+func playOnce(env *cmdutil.Env, s *scenario.Scenario, seed uint64, file string) error {
+	collectLess()
+	shows := showSimulations(env, 1)
+	before, after := heapInUse(), int64(0)
+	r, err := sim.Play(env.Context().Err, s, sim.Run{
+		Seed: seed, Cores: runtime.GOMAXPROCS(0), Reached: partOf(s, shows.begin()), AtEnd: func() { after = heapInUse() },
+	})
+	shows.finish()
+	if err != nil {
+		return err
+	}
+	one := &onePlay{r.Report, r.Hash, (after - before) / int64(r.Nodes)}
+	fmt.Fprintf(env.Err, "%s, %s, history %s, %d kB of memory for each node and its history\n",
+		cmdutil.Plural(r.Nodes, "node", "nodes"), cmdutil.Plural(r.Blocks, "block", "blocks"), r.Hash[:16], one.Memory/1000)
+	shown := showVerdict(env, one, r.Report)
+	return cmp.Or(saveReport(env, r.Report, file, true), shown)
+}
+
+// partOf returns a function to which a simulation reports its progress, as the time that it has reached in the
+// scenario. The returned function converts this time to a number from 0 to wholeRun-1, and passes the number to the
+// given function. wholeRun itself is not reported until the result has been judged.
+func partOf(s *scenario.Scenario, reached func(int)) func(time.Duration) {
+	return func(at time.Duration) { reached(int((wholeRun - 1) * at.Seconds() / s.Until.Seconds())) }
+}
+
+// collectLess halves the frequency of garbage collections, unless the user has set GOGC. Simulations are then a tenth
+// faster. They need more memory, but that does not matter, because they need little.
+func collectLess() {
+	if os.Getenv("GOGC") == "" {
+		debug.SetGCPercent(200)
+	}
+}
+
+func heapInUse() int64 {
+	runtime.GC()
+	var m runtime.MemStats
+	runtime.ReadMemStats(&m)
+	return int64(m.HeapAlloc)
+}
+
+// runSeeds simulates a scenario once for each seed. If the user interrupts the command, runSeeds returns the results
+// of the completed runs, and an error.
+func runSeeds(env *cmdutil.Env, s *scenario.Scenario, from, to uint64) (*simSummary, error) {
+	runs, stopped := eachSeed(env, from, to, func(ctx context.Context, seed uint64, reached func(int)) (simRun, error) {
+		return playSeed(ctx, s, seed, reached)
+	})
+	sum := &simSummary{Verdict: judge.Pass, Interrupted: stopped != nil, Counts: map[judge.Verdict]int{}, Runs: runs}
+	if sum.Interrupted {
+		sum.Verdict = judge.Unknown // the verdict is unknown, because the remaining seeds could fail
+	}
+	for _, r := range runs {
+		sum.Counts[r.Verdict]++
+		sum.Verdict = judge.Worse(sum.Verdict, r.Verdict)
+	}
+	return sum, stopped
+}
+
+// eachSeed calls the given function for each seed, on several cores, and returns the results in the order of the
+// seeds. The function can report its progress through its last argument, as a number from 0 to wholeRun. After an
+// error or an interruption, eachSeed returns the results of the completed calls, and the error.
+func eachSeed[T any](env *cmdutil.Env, from, to uint64, do func(ctx context.Context, seed uint64, reached func(int)) (T, error)) ([]T, error) {
+	collectLess()
+	jobs := runtime.GOMAXPROCS(0)
+	if n, err := env.Flags().GetUint("jobs"); err == nil && n > 0 { // an error means that the command does not have this flag
+		jobs = int(min(n, uint(jobs))) // more jobs than cores would use more memory without saving time
+	}
+	shows := showSimulations(env, to-from+1)
+	defer shows.finish()
+	var mu sync.Mutex
+	results := map[uint64]T{}
+	g, ctx := errgroup.WithContext(env.Context())
+	g.SetLimit(jobs)
+	for i := uint64(0); i <= to-from && ctx.Err() == nil; i++ {
+		seed := from + i // counting up the seed itself would never end if to is the largest number
+		g.Go(func() error {
+			reached := shows.begin()
+			r, err := do(ctx, seed, reached)
+			if err != nil {
+				return err
+			}
+			mu.Lock()
+			defer mu.Unlock()
+			results[seed] = r
+			reached(wholeRun)
+			return nil
+		})
+	}
+	err := g.Wait()
+	if uint64(len(results)) < to-from+1 {
+		err = cmp.Or(err, env.Context().Err()) // if the user interrupts the command between two runs, no run returns an error, so use the error of the context
+	}
+	list := make([]T, 0, len(results))
+	for _, seed := range slices.Sorted(maps.Keys(results)) {
+		list = append(list, results[seed])
+	}
+	return list, err
+}
+
+func playSeed(ctx context.Context, s *scenario.Scenario, seed uint64, reached func(int)) (simRun, error) {
+	if err := ctx.Err(); err != nil {
+		return simRun{}, err
+	}
+	r, err := sim.Play(ctx.Err, s, sim.Run{Seed: seed, Reached: partOf(s, reached)})
+	if err != nil {
+		return simRun{}, fmt.Errorf("seed %d: %w", seed, err)
+	}
+	run := simRun{Seed: seed, Verdict: r.Report.Verdict, Hash: r.Hash}
+	for _, c := range r.Report.Checks {
+		if c.Verdict == r.Report.Verdict && run.Verdict != judge.Pass {
+			run.Why = c.Name + ": " + c.Detail
+			run.brief = r.Report.Short(run.Why)
+			break
+		}
+	}
+	return run, nil
+}
+
+// maxSeedsShown is the maximum number of failed or undecided seeds that the text output lists.
+const maxSeedsShown = 20
+
+func writeRuns(w io.Writer, sum *simSummary) {
+	var t cmdutil.Table
+	shown := 0
+	for _, r := range sum.Runs {
+		if r.Verdict != judge.Pass && shown < maxSeedsShown {
+			t.Row(fmt.Sprintf("seed %d", r.Seed), r.Verdict, r.brief)
+			shown++
+		}
+	}
+	t.Print(w, "")
+	fmt.Fprintf(w, "%s: %d pass, %d fail, %d unknown\n", cmdutil.Plural(len(sum.Runs), "run", "runs"), sum.Counts[judge.Pass], sum.Counts[judge.Fail], sum.Counts[judge.Unknown])
+	if shown > 0 {
+		fmt.Fprintf(w, "for all checks of one run: `cairn sim run SCENARIO --seeds NUMBER`\n")
+	}
+}

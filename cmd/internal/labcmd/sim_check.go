@@ -1,0 +1,229 @@
+package labcmd
+
+import (
+	"context"
+	"crypto/sha256"
+	"encoding/hex"
+	"fmt"
+	"io"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"cairn/cmd/internal/cmdutil"
+	"cairn/lab/history"
+	"cairn/lab/sim"
+)
+
+func simCheckCommand() *cobra.Command {
+	cmd := &cobra.Command{
+		Use: "check", Short: "Inject random faults into random networks, and check the consensus rules",
+		Long: "Each seed generates a network with random topology, payments, double spends, cuts,\n" +
+			"message loss, crashes during database commits, and wrong clocks. After the faults\n" +
+			"end, all nodes must agree, and no valid transaction may be lost. The first violation\n" +
+			"is reduced to the events that cause it. Exit codes: 0 no violation, 1 violations, 64\n" +
+			"invalid arguments.",
+		Example: "  cairn sim check --seeds 1..1000\n  cairn sim replay 17",
+		Args:    cmdutil.ExactArgs(), RunE: cmdutil.RunE(runSimCheck),
+	}
+	checkFlags(cmd)
+	cmd.Flags().String("seeds", "1..100", "the `SEEDS`, such as 7 or 1..1000")
+	jobsFlag(cmd, "the number of concurrent runs")
+	return cmd
+}
+
+func checkFlags(cmd *cobra.Command) {
+	cmd.Flags().Int("nodes", 20, "the maximum number of nodes in a network")
+	cmd.Flags().Int("blocks", 200, "the number of blocks with faults")
+}
+
+func checkConfig(env *cmdutil.Env) (sim.CheckConfig, error) {
+	cfg := sim.CheckConfig{Nodes: cmdutil.Must(env.Flags().GetInt("nodes")), Blocks: cmdutil.Must(env.Flags().GetInt("blocks"))}
+	if cfg.Nodes < 3 || cfg.Nodes > 1000 || cfg.Blocks < 1 || cfg.Blocks > sim.MaxBlocks {
+		return cfg, cmdutil.BadInput(fmt.Errorf("--nodes must be from 3 to 1000, --blocks from 1 to 100000"))
+	}
+	return cfg, nil
+}
+
+// checkSummary is the result of `cairn sim check`.
+type checkSummary struct {
+	Seeds       int            `json:"seeds"`
+	Interrupted bool           `json:"interrupted"` // whether the user interrupted the command before it had run all seeds
+	Violations  []*sim.Checked `json:"violations"`
+	Hash        string         `json:"log_hash"` // hash of the histories of all runs, which is the same on every machine
+	Coverage    sim.Coverage   `json:"coverage"`
+}
+
+func runSimCheck(env *cmdutil.Env, _ []string) error {
+	cfg, err := checkConfig(env)
+	if err != nil {
+		return err
+	}
+	from, to, err := seedRange(cmdutil.StringFlag(env, "seeds"))
+	if err != nil {
+		return cmdutil.BadInput(err)
+	}
+	runs, stopped := eachSeed(env, from, to, func(ctx context.Context, seed uint64, _ func(int)) (*sim.Checked, error) {
+		if err := ctx.Err(); err != nil {
+			return nil, err
+		}
+		return sim.Check(ctx.Err, cfg, seed)
+	})
+	sum := &checkSummary{Seeds: len(runs), Interrupted: stopped != nil, Violations: []*sim.Checked{}}
+	all := sha256.New()
+	for _, r := range runs {
+		fmt.Fprintln(all, r.Seed, r.Hash)
+		sum.Coverage.Add(r.Coverage)
+		if len(r.Violations) > 0 {
+			sum.Violations = append(sum.Violations, r)
+		}
+	}
+	sum.Hash = hex.EncodeToString(all.Sum(nil))
+	if len(sum.Violations) > 0 {
+		fmt.Fprintf(env.Err, "minimising the first of %s …\n", cmdutil.Plural(len(sum.Violations), "violation", "violations"))
+		sum.Violations[0] = sim.Shrink(env.Context().Err, sum.Violations[0])
+	}
+	if err := env.Show(sum, func(w io.Writer) { writeChecks(w, sum) }); err != nil {
+		return err
+	}
+	if stopped == nil && len(sum.Violations) > 0 {
+		return cmdutil.Exit(cmdutil.ExitFailure)
+	}
+	return stopped
+}
+
+func writeChecks(w io.Writer, sum *checkSummary) {
+	for i, v := range sum.Violations {
+		if i == maxSeedsShown {
+			fmt.Fprintf(w, "and %d more\n", len(sum.Violations)-i)
+			break
+		}
+		fmt.Fprintf(w, "seed %d: %s\n", v.Seed, strings.Join(v.Violations, "\n  "))
+		if i == 0 {
+			fmt.Fprintf(w, "\n%s\n", v.Scenario)
+		}
+	}
+	c := sum.Coverage
+	fmt.Fprintf(w, "%s, %s\n", cmdutil.Plural(sum.Seeds, "network", "networks"), cmdutil.Plural(len(sum.Violations), "violation", "violations"))
+	var t cmdutil.Table
+	t.Row("reorganisations at least 3 deep", c.Reorgs3)
+	t.Row("                 at least 10 deep", c.Reorgs10)
+	t.Row("crashes inside one", c.TornReorgs)
+	t.Row("chains of orphans", c.Orphans)
+	t.Row("coins spent on two branches", c.BothSides)
+	t.Row("payments undone", c.Undone)
+	t.Row("payments replaced", c.Replaced)
+	t.Row("payments evicted", c.Evictions)
+	t.Row("restarts", c.Restarts)
+	t.Print(w, "  ")
+	fmt.Fprintf(w, "history %s\n", sum.Hash[:16])
+}
+
+func simReplayCommand() *cobra.Command {
+	cmd := &cobra.Command{
+		Use: "replay SEED|FILE", Short: "Show the events in a network of `cairn sim check`, or replay a real node's history",
+		Long: "With a FILE that was recorded with `cairn node --record`, a simulated node receives\n" +
+			"the blocks of the real node in the same order, and must have the same tip after each\n" +
+			"change. The exit code is 1 if it does not.",
+		Example: "  cairn sim replay 17 --until 90s\n  cairn sim replay ~/.cairn/lab/node1/history.jsonl",
+		Args:    cmdutil.ExactArgs("SEED or FILE"), RunE: cmdutil.RunE(runSimReplay),
+	}
+	checkFlags(cmd)
+	cmd.Flags().Duration("until", 0, "show events up to this `TIME` (default all)")
+	return cmd
+}
+
+func runSimReplay(env *cmdutil.Env, args []string) error {
+	cfg, err := checkConfig(env)
+	if err != nil {
+		return err
+	}
+	seed, err := strconv.ParseUint(args[0], 10, 64)
+	if err != nil {
+		return followHistory(env, args[0])
+	}
+	until := cmdutil.Must(env.Flags().GetDuration("until"))
+	if until < 0 {
+		return cmdutil.BadInput(fmt.Errorf("--until %v: give a time of 0s or more", until))
+	}
+	c, err := sim.Check(env.Context().Err, cfg, seed)
+	if err != nil {
+		return err
+	}
+	lines, err := sim.Replay(env.Context().Err, c)
+	if err != nil {
+		return err
+	}
+	var first int64
+	kept := lines[:0]
+	for _, l := range lines {
+		if l.Kind == history.Zero {
+			first = l.Time
+		}
+		if !env.Flags().Changed("until") || first == 0 || l.Time-first <= until.Milliseconds() {
+			kept = append(kept, l)
+		}
+	}
+	return env.Show(kept, func(w io.Writer) {
+		for _, l := range kept {
+			if words := describe(l); words != "" {
+				fmt.Fprintf(w, "%8.3fs  %-7s %s\n", (time.Duration(l.Time-first) * time.Millisecond).Seconds(), l.Node, words)
+			}
+		}
+		for _, v := range c.Violations {
+			fmt.Fprintf(w, "violation: %s\n", v)
+		}
+	})
+}
+
+// describe returns a text that explains a line of a history to users, or "" if users do not need the line.
+func describe(l sim.Line) string {
+	switch l.Kind {
+	case history.Do:
+		return l.Text
+	case history.Pay:
+		if l.Why != "" {
+			return fmt.Sprintf("%s rejects %s: %s", l.Via, l.Name, l.Why)
+		}
+		return fmt.Sprintf("%s accepts %s: %s pays %s", l.Via, l.Name, l.From, l.To)
+	case history.Start:
+		return fmt.Sprintf("starts at height %d", l.Height)
+	case history.Tip:
+		if len(l.Undo) == 0 {
+			return "adds " + cmdutil.Short(l.Apply[len(l.Apply)-1])
+		}
+		return fmt.Sprintf("undoes %d, adds %d", len(l.Undo), len(l.Apply))
+	}
+	return ""
+}
+
+// followHistory reads the recorded history of a real node, and replays it on a simulated node. It prints the
+// differences between the two nodes.
+func followHistory(env *cmdutil.Env, path string) error {
+	var lines []*history.Record
+	err := readHistory(path, func(r io.Reader) error {
+		return history.Read(r, func(l *history.Record) error {
+			lines = append(lines, l)
+			return nil
+		})
+	})
+	if err != nil {
+		return cmdutil.BadInput(fmt.Errorf("%q is neither a seed nor a history: %w", path, err))
+	}
+	f, err := sim.Follow(lines)
+	if err != nil {
+		return cmdutil.BadInput(err)
+	}
+	err = env.Show(f, func(w io.Writer) {
+		for _, d := range f.Differs {
+			fmt.Fprintln(w, d)
+		}
+		fmt.Fprintf(w, "%s, %s: %d differences from the real node\n", cmdutil.Plural(f.Blocks, "block", "blocks"), cmdutil.Plural(f.Moves, "move", "moves"), len(f.Differs))
+	})
+	if err == nil && len(f.Differs) > 0 {
+		return cmdutil.Exit(cmdutil.ExitFailure)
+	}
+	return err
+}

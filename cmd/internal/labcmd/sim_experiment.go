@@ -1,0 +1,207 @@
+package labcmd
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"encoding/json"
+	"fmt"
+	"io"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"cairn/cmd/internal/cmdutil"
+	"cairn/lab/sweep"
+)
+
+func simRaceCommand() *cobra.Command {
+	cmd := experimentCommand(&sweep.Race, &cobra.Command{
+		Use: "race", Short: "Simulate attempts to undo a payment with a secret branch",
+		Long: "An attacker mines his own branch, starting at the parent of the block with the\n" +
+			"payment. Once the payment has the depth that the seller requires, he publishes the\n" +
+			"branch as soon as honest nodes would adopt it. The honest nodes use the real rules,\n" +
+			"and messages have no delay. With half of the hash rate or more, the attacker always\n" +
+			"succeeds eventually.\n\n" +
+			"--convention is the condition for his success: `tie-wins` is the one in most\n" +
+			"published tables, and is equivalent to a lead of one block; with `strictly-longer`\n" +
+			"he needs more blocks than the honest nodes.\n\n" +
+			"With a variable --difficulty, the attacker gives each block the timestamp of its\n" +
+			"parent, which makes each block heavier than the last. This helps him against deep\n" +
+			"payments.",
+		Example: "  cairn sim race --adversary 0.3 --depth 6\n  cairn sim race --adversary 10% --depth 2 --races 100000 --json",
+	})
+	jobsFlag(cmd, "the number of concurrent simulations")
+	return cmd
+}
+
+func simStaleCommand() *cobra.Command {
+	return experimentCommand(&sweep.Stale, &cobra.Command{
+		Use: "stale", Short: "Measure how many blocks become stale because of propagation delay",
+		Long: "Honest miners with equal hash rates find blocks at random, and every block reaches\n" +
+			"all other miners after the delay. A block is stale if its miner had not yet received\n" +
+			"the previous one; its height then has a fork. The difficulty is fixed. The measured\n" +
+			"values are compared with the theory for many miners, corrected for blocks of the\n" +
+			"same miner, which never compete.",
+		Example: "  cairn sim stale --interval 10m --delay 10s\n  cairn sim stale --miners 20 --interval 2s --delay 100ms --blocks 50000 --json",
+	})
+}
+
+func simSelfishCommand() *cobra.Command {
+	return experimentCommand(&sweep.Selfish, &cobra.Command{
+		Use: "selfish", Short: "Simulate selfish mining, and measure its revenue",
+		Long: "A selfish miner withholds his blocks, and publishes them when other miners find one,\n" +
+			"so that their work is wasted. He earns more than his share of the hash rate if it is\n" +
+			"large enough: above a third with gamma 0, above a quarter with gamma 0.5. Gamma is\n" +
+			"the share of the honest hash rate that receives his block first when two blocks\n" +
+			"compete.\n\n" +
+			"With a variable --difficulty, gamma is 0, and he withholds a branch for as long as\n" +
+			"honest nodes would still switch to it.",
+		Example: "  cairn sim selfish --alpha 0.4 --gamma 0.5\n  cairn sim selfish --alpha 30% --gamma 0 --blocks 100000 --json",
+	})
+}
+
+// experimentCommand makes the given command run an experiment, and adds a flag for each of the experiment's settings.
+func experimentCommand(e *sweep.Experiment, cmd *cobra.Command) *cobra.Command {
+	experiment(cmd, func(env *cmdutil.Env) error { return runExperiment(env, e) })
+	for _, s := range e.Settings {
+		switch value := s.Default.(type) {
+		case string:
+			cmd.Flags().String(s.Name, value, s.Usage)
+		case int:
+			cmd.Flags().Int(s.Name, value, s.Usage)
+		case time.Duration:
+			cmd.Flags().Duration(s.Name, value, s.Usage)
+		}
+	}
+	return cmd
+}
+
+// experiment sets up a command whose result depends on random numbers. It adds the flag --seed, and makes the command
+// exit with code 64 if its arguments are invalid.
+func experiment(cmd *cobra.Command, run func(env *cmdutil.Env) error) *cobra.Command {
+	cmd.Args = func(cmd *cobra.Command, args []string) error {
+		if err := cmdutil.ExactArgs()(cmd, args); err != nil {
+			return cmdutil.BadInput(err)
+		}
+		return nil
+	}
+	cmd.SetFlagErrorFunc(func(cmd *cobra.Command, err error) error { return cmdutil.BadInput(cmdutil.FlagError(cmd, err)) })
+	cmd.RunE = cmdutil.RunE(func(env *cmdutil.Env, _ []string) error { return run(env) })
+	cmd.Flags().Uint64("seed", 1, "the `NUMBER` that seeds the random generator: the same seed gives the same result")
+	return cmd
+}
+
+func runExperiment(env *cmdutil.Env, e *sweep.Experiment) error {
+	given := map[string]string{}
+	for _, s := range e.Settings {
+		if env.Flags().Changed(s.Name) {
+			given[s.Name] = env.Flags().Lookup(s.Name).Value.String()
+		}
+	}
+	trial, err := e.Open(given)
+	if err != nil {
+		return cmdutil.BadInput(fmt.Errorf("--%w", err))
+	}
+	seed := cmdutil.Must(env.Flags().GetUint64("seed"))
+	got, err := runTrial(env, trial, seed)
+	interrupted := got.Steps() < trial.Steps && env.Context().Err() != nil
+	if err != nil && (!interrupted || got.Steps() == 0) {
+		return err
+	}
+	r := trial.Result(got)
+	shown := env.Show(resultFields(r, trial.Parameters, seed, interrupted), func(w io.Writer) {
+		fmt.Fprintln(w, r.Text)
+		writeMeasured(w, r.Measured)
+		if r.Note != "" {
+			fmt.Fprintln(w, r.Note)
+		}
+	})
+	return cmp.Or(shown, err)
+}
+
+// runTrial runs an experiment. If the experiment consists of several batches, they run on several cores. If the user
+// interrupts the command, runTrial returns the total of the completed steps, and an error.
+func runTrial(env *cmdutil.Env, t sweep.Trial, seed uint64) (all sweep.Counts, err error) {
+	batches, err := eachSeed(env, 0, uint64(t.Batches-1), func(_ context.Context, batch uint64, reached func(int)) (sweep.Counts, error) {
+		did, steps := 0, max(1, t.Steps/t.Batches)
+		return t.Run(seed, int(batch), func() bool {
+			did++
+			reached(min(wholeRun-1, wholeRun*did/steps))
+			return env.Context().Err() == nil
+		})
+	})
+	for _, b := range batches {
+		all.Add(b)
+	}
+	if err == nil && all.Steps() < t.Steps {
+		err = env.Context().Err()
+	}
+	return all, err
+}
+
+// fields is a JSON object whose fields are printed in the given order.
+type fields []sweep.Fact
+
+// MarshalJSON implements json.Marshaler.
+func (f fields) MarshalJSON() ([]byte, error) {
+	b := bytes.NewBufferString("{")
+	for i, field := range f {
+		value, err := json.Marshal(field.Value)
+		if err != nil {
+			return nil, err
+		}
+		if i > 0 {
+			b.WriteByte(',')
+		}
+		fmt.Fprintf(b, "%q:%s", field.Name, value)
+	}
+	b.WriteByte('}')
+	return b.Bytes(), nil
+}
+
+// theory contains the value that published models predict for a result, and the range in which the measured value
+// should be.
+type theory struct {
+	Mean   float64 `json:"mean"`
+	Low    float64 `json:"low"` // four standard deviations below Mean, or the smallest possible value if that is higher
+	High   float64 `json:"high"`
+	Within bool    `json:"within"` // whether the measured value is between Low and High
+}
+
+func expected(m sweep.Measured) theory {
+	mean, band := m.Theory.Mean, 4*m.Theory.Deviation
+	return theory{mean, max(m.Least, mean-band), min(1, mean+band), m.Theory.Within(m.Value)}
+}
+
+// resultFields returns the result of an experiment for the JSON output. If the experiment was interrupted, the result
+// covers only the completed steps.
+func resultFields(r sweep.Result, parameters any, seed uint64, interrupted bool) fields {
+	f, predicted := fields(r.Facts), map[string]theory{}
+	for _, m := range r.Measured {
+		f = append(f, sweep.Fact{Name: m.Name, Value: m.Value})
+		predicted[m.Name] = expected(m)
+	}
+	return append(f,
+		sweep.Fact{Name: "parameters", Value: parameters},
+		sweep.Fact{Name: "seed", Value: seed},
+		sweep.Fact{Name: "interrupted", Value: interrupted},
+		sweep.Fact{Name: "theory", Value: predicted})
+}
+
+// percent formats a probability as a percentage.
+func percent(x float64) string { return fmt.Sprintf("%.4g %%", 100*x) }
+
+// writeMeasured prints a table of the measured values. For each of them, the table also contains the predicted value,
+// and the range in which the measured value should be.
+func writeMeasured(w io.Writer, list []sweep.Measured) {
+	t := cmdutil.Table{{"", "measured", "theory", "within four standard deviations"}}
+	for _, m := range list {
+		e, verdict := expected(m), ""
+		if !e.Within {
+			verdict = "outside: not explained by chance"
+		}
+		t.Row(m.What, percent(m.Value), percent(e.Mean), fmt.Sprintf("%s to %s", percent(e.Low), percent(e.High)), verdict)
+	}
+	t.Print(w, "")
+}

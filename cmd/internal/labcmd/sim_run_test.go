@@ -1,0 +1,91 @@
+package labcmd
+
+import (
+	"context"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"cairn/cmd/internal/cmdtest"
+	"cairn/cmd/internal/cmdutil"
+	"cairn/lab/judge"
+	"cairn/lab/sim"
+)
+
+// A seed always gives the same history, and the report contains the memory per node.
+func TestSimRunReports(t *testing.T) {
+	args := []string{"sim", "run", "partition", "--seeds", "7", "--json"}
+	one := cmdtest.Decode[onePlay](t, cmdtest.Run(t, args...))
+	again := cmdtest.Decode[onePlay](t, cmdtest.Run(t, args...))
+	if one.Report == nil || len(one.Checks) == 0 || len(one.Hash) != 64 || one.Hash != again.Hash {
+		t.Errorf("%+v, and once more %+v", one, again)
+	}
+	if one.Memory < 1000 || one.Memory > 100_000_000 {
+		t.Errorf("%d bytes a node", one.Memory)
+	}
+}
+
+// The progress bar moves from start to end within a run.
+func TestProgressOfRun(t *testing.T) {
+	_, s, err := builtinScenario("partition")
+	if err != nil {
+		t.Fatal(err)
+	}
+	for seed := range uint64(5) {
+		var parts []int
+		reached := partOf(s, func(part int) { parts = append(parts, part) })
+		if _, err := sim.Play(t.Context().Err, s, sim.Run{Seed: seed, Reached: reached}); err != nil {
+			t.Fatal(err)
+		}
+		if last := parts[len(parts)-1]; !slices.IsSorted(parts) || parts[0] > wholeRun/100 || last < wholeRun*19/20 || last >= wholeRun {
+			t.Errorf("seed %d: progress from %d to %d of %d", seed, parts[0], last, wholeRun)
+		}
+	}
+}
+
+// An interrupted sweep does not pass, because most seeds did not run.
+func TestInterruptedSweeps(t *testing.T) {
+	ctx, cancel := context.WithTimeout(t.Context(), time.Second)
+	defer cancel()
+	run := cmdtest.Decode[simSummary](t, cmdtest.RunContext(t, ctx, "sim", "run", "partition", "--seeds", "1..1000000", "--json"))
+	if !run.Interrupted || run.Verdict != judge.Unknown || len(run.Runs) == 1_000_000 {
+		t.Errorf("%+v", run)
+	}
+	check := cmdtest.Decode[checkSummary](t, cmdtest.RunContext(t, ctx, "sim", "check", "--seeds", "1..1000000", "--json"))
+	if !check.Interrupted || check.Seeds != 0 {
+		t.Errorf("%+v", check)
+	}
+	whole := cmdtest.Decode[simSummary](t, cmdtest.Run(t, "sim", "run", "partition", "--seeds", "1..2", "--json"))
+	if whole.Interrupted || whole.Verdict != judge.Pass || len(whole.Runs) != 2 {
+		t.Errorf("%+v", whole)
+	}
+}
+
+func TestLargestSeed(t *testing.T) {
+	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
+	defer cancel()
+	sum := cmdtest.Decode[checkSummary](t, cmdtest.RunContext(t, ctx, "sim", "check", "--seeds", "18446744073709551614..18446744073709551615", "--nodes", "3", "--blocks", "2", "--json"))
+	if sum.Interrupted || sum.Seeds != 2 {
+		t.Errorf("%+v", sum)
+	}
+}
+
+func TestInvalidNumbersOfSim(t *testing.T) {
+	for _, args := range [][]string{
+		{"run", "partition", "--seeds", "1", "--jobs", "-1"},
+		{"check", "--seeds", "1", "--jobs", "-1"},
+		{"race", "--races", "1", "--jobs", "-1"},
+		{"replay", "3", "--until", "-5s"},
+	} {
+		got := cmdtest.Run(t, append([]string{"sim"}, args...)...)
+		if got.Code != cmdutil.ExitUsage || got.Out != "" || !strings.Contains(got.Err, args[len(args)-1]) {
+			t.Errorf("cairn sim %v: exit code %d: %s%s", args, got.Code, got.Out, got.Err)
+		}
+	}
+}
+
+func TestSimRunWithFullDisk(t *testing.T) {
+	f := cmdtest.NewFakeNode(t)
+	f.RunOnFullDisk(t, "sim", "run", "partition", "--seeds", "1").Expect(t, cmdutil.ExitUnknown, "no space left") // 1 would mean that the run has failed
+}

@@ -1,0 +1,10 @@
+//go:build simulator
+
+package labcmd
+
+import _ "embed" // needed for go:embed
+
+// simulator is cmd/cairntab, compressed with gzip. `make` builds it before this program.
+//
+//go:embed simulator.bin
+var simulator []byte

@@ -1,0 +1,156 @@
+package labview
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"path/filepath"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"cairn/chain"
+	"cairn/cmd/internal/cmdutil"
+	"cairn/lab"
+	"cairn/rpc"
+)
+
+const (
+	PollInterval   = 300 * time.Millisecond // time between two polls of the nodes
+	startupTimeout = 30 * time.Second       // maximum time until all nodes of a new lab answer and have a peer
+)
+
+var errSilent = fmt.Errorf("no answer within %v", cmdutil.NodeTimeout)
+
+// Node contains the current state of one node in a lab.
+type Node struct {
+	Name    string     `json:"name"`
+	PID     int        `json:"pid"`
+	RPC     string     `json:"rpc"`
+	Page    string     `json:"page,omitempty"` // link to the node's web page
+	Dir     string     `json:"data_dir"`
+	Wallet  string     `json:"wallet"`
+	Address string     `json:"address"`
+	PeerID  string     `json:"peer_id"`
+	Height  uint64     `json:"height"`
+	Tip     chain.Hash `json:"tip"`
+	Peers   int        `json:"peers"`
+	Pool    int        `json:"mempool"`
+	Rate    uint64     `json:"hashrate"`
+	Found   uint64     `json:"found"`
+	Reorgs  rpc.Reorgs `json:"reorgs"`
+	Trouble string     `json:"error,omitempty"`  // why the node does not answer; "" if it does
+	Away    string     `json:"away,omitempty"`   // why some other nodes do not receive this node's messages; "" if they all do
+	Faults  []string   `json:"faults,omitempty"` // other active faults of the node
+}
+
+// Poller queries all nodes of a lab by RPC.
+type Poller struct {
+	Lab     *lab.Lab
+	Clients []*rpc.Client // a client for each of the lab's nodes
+}
+
+// NewPoller returns a poller for the nodes of a lab.
+func NewPoller(l *lab.Lab) *Poller {
+	v := &Poller{Lab: l}
+	for _, n := range l.Nodes {
+		v.Clients = append(v.Clients, rpc.Dial(n.RPC, rpc.Cookie(filepath.Join(n.Dir, cmdutil.CookieFile))))
+	}
+	return v
+}
+
+// Each calls the given function once for each node, with the node's index, and waits until all calls have returned.
+// The calls run concurrently, and each has its own time limit. A node that does not answer therefore does not delay
+// the calls to the others.
+func (v *Poller) Each(ctx context.Context, question func(ctx context.Context, i int)) {
+	var all sync.WaitGroup
+	for i := range v.Clients {
+		all.Go(func() {
+			ctx, cancel := context.WithTimeoutCause(ctx, cmdutil.NodeTimeout, errSilent)
+			defer cancel()
+			question(ctx, i)
+		})
+	}
+	all.Wait()
+}
+
+// Poll returns the current state of all nodes.
+func (v *Poller) Poll(ctx context.Context) []Node { return v.PollWithFaults(ctx, v.Faults(ctx)) }
+
+// PollWithFaults is like look, but does not request the active faults, because the caller passes them.
+func (v *Poller) PollWithFaults(ctx context.Context, s *lab.State) []Node {
+	views := make([]Node, len(v.Clients))
+	away := Unreachable(s, v.Lab.Names())
+	v.Each(ctx, func(ctx context.Context, i int) {
+		n := &v.Lab.Nodes[i]
+		views[i] = Node{Name: n.Name, PID: n.PID, RPC: n.RPC, Dir: n.Dir, Wallet: n.Wallet, Address: n.Address, PeerID: n.Peer, Away: away[n.Name], Faults: ActiveFaults(s, n.Name, len(views))}
+		views[i].Page, _ = rpc.PageLink(n.RPC, rpc.Cookie(filepath.Join(n.Dir, cmdutil.CookieFile))) // ignore the error: before a node's first start, there is no cookie file, and therefore no link to the node's page
+		views[i].update(ctx, v.Clients[i])
+	})
+	return views
+}
+
+// Faults returns the active faults of the lab. If the lab is shutting down, there are none.
+func (v *Poller) Faults(ctx context.Context) *lab.State {
+	ctx, cancel := context.WithTimeout(ctx, cmdutil.NodeTimeout)
+	defer cancel()
+	s, _ := v.Lab.Faults(ctx)
+	return &s
+}
+
+// update updates n with the status that the node returns. If the node does not answer, ask sets n.Trouble instead.
+func (n *Node) update(ctx context.Context, node *rpc.Client) {
+	if n.Away == paused { // do not call a paused node, because it would not answer
+		n.Trouble = "it is paused"
+		return
+	}
+	s, err := cmdutil.Call[rpc.Status](ctx, node, "getstatus")
+	if err != nil {
+		n.Trouble = cmp.Or(context.Cause(ctx), err).Error()
+		return
+	}
+	n.PeerID, n.Height, n.Tip, n.Peers = s.ID, s.Height, s.Tip, s.Peers
+	n.Pool, n.Rate, n.Found, n.Reorgs = s.Pool.Count, s.Mining.Hashrate, s.Mining.Found, s.Reorgs
+}
+
+// WaitUntil polls the nodes repeatedly, and returns once their states satisfy the given condition.
+func (v *Poller) WaitUntil(ctx context.Context, holds func([]Node) bool) error {
+	for !holds(v.Poll(ctx)) {
+		if !cmdutil.Sleep(ctx, PollInterval) {
+			return fmt.Errorf("stopped waiting: %w", context.Cause(ctx))
+		}
+	}
+	return nil
+}
+
+// Ready waits until every node answers and has a peer.
+func (v *Poller) Ready(ctx context.Context) error {
+	ctx, cancel := context.WithTimeoutCause(ctx, startupTimeout, fmt.Errorf("the nodes did not connect within %v: see their logs in %s", startupTimeout, v.Lab.Dir))
+	defer cancel()
+	return v.WaitUntil(ctx, func(s []Node) bool {
+		for _, n := range s {
+			if n.Trouble != "" || n.Peers == 0 && len(s) > 1 {
+				return false
+			}
+		}
+		return true
+	})
+}
+
+// Stopped reports whether the node is paused or not running.
+func (n *Node) Stopped() bool { return n.Away == notRunning || n.Away == paused }
+
+// Notes returns a comma-separated list of the node's active faults. The given word, such as "paused", comes first,
+// unless it is empty.
+func (n *Node) Notes(first string) string {
+	return strings.Join(slices.DeleteFunc(append([]string{first}, n.Faults...), func(s string) bool { return s == "" }), ", ")
+}
+
+// Problem says why a node does not answer.
+func (n *Node) Problem() string {
+	if n.Stopped() {
+		return n.Away
+	}
+	return "does not answer: " + rpc.Clean(n.Trouble)
+}

@@ -1,0 +1,80 @@
+package nodecmd
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+
+	"github.com/spf13/cobra"
+
+	"cairn/chain"
+	"cairn/cmd/internal/cmdutil"
+	"cairn/store"
+)
+
+func DBCommand() *cobra.Command {
+	c := cmdutil.Group("db", "Verify, rebuild, export and import a stopped node's chain",
+		dbVerifyCommand(), dbReindexCommand(), dbExportCommand(), dbImportCommand())
+	c.Long = "These commands work on the data directory of a stopped node, selected by --network and\n" +
+		"--data-dir. You can interrupt and restart them at any time. None of them deletes data."
+	c.Example = "  cairn db verify\n  cairn db reindex --data-dir second\n" +
+		"  cairn db export chain.cairn\n  cairn db import chain.cairn --data-dir third"
+	return c
+}
+
+// existingChain returns the network and the store's configuration for the data directory that the command's flags
+// select. If this directory contains no chain, existingChain returns an error.
+func existingChain(env *cmdutil.Env) (*chain.Params, store.Config, error) {
+	p, err := env.Params()
+	if err != nil {
+		return nil, store.Config{}, err
+	}
+	dir, err := env.DataDir()
+	if err != nil {
+		return nil, store.Config{}, err
+	}
+	if !store.Exists(dir) {
+		return nil, store.Config{}, fmt.Errorf("there is no chain in %s: select another directory with --data-dir or --network, or create a chain with `cairn node` or `cairn db import`", dir)
+	}
+	c, err := storeConfig(env, p, dir)
+	return p, c, err
+}
+
+func storeConfig(env *cmdutil.Env, p *chain.Params, dir string) (store.Config, error) {
+	log, err := newLogs("error", "text", env.Err)
+	if err != nil {
+		return store.Config{}, err
+	}
+	return storeIn(dir, p, log.logger(logDatabase)), nil
+}
+
+// withStore opens a store, passes it to the given function, and closes it.
+func withStore(c store.Config, do func(*store.Badger) error) error {
+	s, err := store.Open(c)
+	if err != nil {
+		return err
+	}
+	return errors.Join(do(s), s.Close())
+}
+
+// explainInterrupt replaces the error of a command that the user has interrupted. The new error contains the given
+// description of the state in which the command left the data.
+func explainInterrupt(ctx context.Context, err error, left string) error {
+	if err != nil && ctx.Err() != nil {
+		return fmt.Errorf("interrupted: %s", left)
+	}
+	return err
+}
+
+// printSome prints the first 20 entries of a list, and says how many others there are. The last argument is the
+// number of entries that the caller has already omitted from the list, which are counted as well.
+func printSome(out io.Writer, list []string, more int) {
+	const most = 20
+	for _, s := range list[:min(len(list), most)] {
+		fmt.Fprintf(out, "  %s\n", s)
+	}
+	if more += max(0, len(list)-most); more > 0 {
+		fmt.Fprintf(out, "  and %d more\n", more)
+	}
+}

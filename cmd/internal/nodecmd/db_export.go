@@ -1,0 +1,141 @@
+package nodecmd
+
+import (
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"iter"
+	"os"
+	"path/filepath"
+
+	"github.com/spf13/cobra"
+
+	"cairn/atomicfile"
+	"cairn/chain"
+	"cairn/cmd/internal/cmdutil"
+	"cairn/store"
+)
+
+func dbExportCommand() *cobra.Command {
+	cmd := &cobra.Command{
+		Use: "export {FILE | -}", Short: "Export the chain to a file, or to standard output",
+		Long: "Writes the blocks of the best chain, with checksums, to one file that `cairn db import`\n" +
+			"reads. Use it to seed a new node, or as a backup. FILE appears only when it is complete.",
+		Example: "  cairn db export chain.cairn\n  cairn db export --side-branches --force /mnt/copy/chain.cairn\n" +
+			"  cairn db export - | ssh backup 'cat > chain.cairn'",
+		Args: cmdutil.ExactArgs("FILE"),
+		RunE: cmdutil.RunE(dbExport),
+	}
+	cmd.Flags().Bool("side-branches", false, "also export the blocks of other branches")
+	cmd.Flags().Bool("force", false, "overwrite FILE if it exists")
+	return cmd
+}
+
+// exportResult is the result of `cairn db export`.
+type exportResult struct {
+	File   string     `json:"file"`
+	Blocks uint64     `json:"blocks"`
+	Bytes  int64      `json:"bytes"`
+	Height uint64     `json:"height"`
+	Tip    chain.Hash `json:"tip"`
+}
+
+// destination returns the name of the exported file for the text output.
+func (x *exportResult) destination() string {
+	if x.File == "-" {
+		return "standard output"
+	}
+	return x.File
+}
+
+func dbExport(env *cmdutil.Env, args []string) error {
+	p, c, err := existingChain(env)
+	if err != nil {
+		return err
+	}
+	x := exportResult{File: args[0]}
+	write, err := exportTo(env, x.File)
+	if err != nil {
+		return err
+	}
+	err = withStore(c, func(s *store.Badger) error {
+		tip, err := s.Tip()
+		if err != nil {
+			return err
+		}
+		x.Height, x.Tip = tip.State.Height, tip.State.ID
+		n, blocks, err := s.Chain(cmdutil.BoolFlag(env, "side-branches"))
+		if err != nil {
+			return err
+		}
+		x.Blocks = n
+		step, finish := env.Progress(int64(n), "writing", "blocks")
+		defer finish()
+		h := store.ArchiveHeader{Network: p.Name, Genesis: p.GenesisID(), Blocks: n}
+		x.Bytes, err = write(func(w io.Writer) error {
+			return store.WriteArchive(w, h, countBlocks(env, blocks, step))
+		})
+		return err
+	})
+	if err = explainInterrupt(env.Context(), err, "no file was written"); err != nil {
+		return err
+	}
+	return env.ShowDone(x, func(out io.Writer) {
+		fmt.Fprintf(out, "exported %s up to height %d, %d bytes, to %s\n", cmdutil.Plural(int(x.Blocks), "block", "blocks"), x.Height, x.Bytes, x.destination())
+	})
+}
+
+// exportTo returns a function that writes the exported chain to a file or, if path is "-", to standard output. The result
+// of the command then goes to standard error. If the file cannot be created, exportTo returns an error.
+func exportTo(env *cmdutil.Env, path string) (func(archive func(io.Writer) error) (size int64, err error), error) {
+	if path == "-" {
+		out := env.Out
+		if cmdutil.IsTerminal(out) {
+			return nil, errors.New("the chain is binary data: redirect the output to a file or another program")
+		}
+		env.Out = env.Err
+		return func(archive func(io.Writer) error) (int64, error) {
+			c := &countingWriter{Writer: out}
+			err := archive(c)
+			return c.written, err
+		}, nil
+	}
+	if _, err := os.Stat(path); err == nil && !cmdutil.BoolFlag(env, "force") {
+		return nil, fmt.Errorf("%s already exists: choose another name, or overwrite it with --force", path)
+	} else if err != nil && !errors.Is(err, fs.ErrNotExist) {
+		return nil, err
+	}
+	if _, err := os.Stat(filepath.Dir(path)); errors.Is(err, fs.ErrNotExist) {
+		return nil, fmt.Errorf("directory %s does not exist: create it, or choose another path for the file", filepath.Dir(path))
+	}
+	return func(archive func(io.Writer) error) (int64, error) { return atomicfile.WriteFrom(path, archive) }, nil
+}
+
+// countingWriter counts the bytes that are written to it.
+type countingWriter struct {
+	io.Writer
+	written int64
+}
+
+func (c *countingWriter) Write(b []byte) (int, error) {
+	n, err := c.Writer.Write(b)
+	c.written += int64(n)
+	return n, err
+}
+
+// countBlocks yields the given blocks, and advances the progress bar by one step for each of them. If the user
+// interrupts the command, countBlocks yields an error and ends.
+func countBlocks(env *cmdutil.Env, blocks iter.Seq2[store.Raw, error], step func(int)) iter.Seq2[store.Raw, error] {
+	return func(yield func(store.Raw, error) bool) {
+		for b, err := range blocks {
+			step(1)
+			if err == nil {
+				err = env.Context().Err()
+			}
+			if !yield(b, err) || err != nil {
+				return
+			}
+		}
+	}
+}

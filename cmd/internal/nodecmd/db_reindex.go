@@ -1,0 +1,111 @@
+package nodecmd
+
+import (
+	"errors"
+	"fmt"
+	"io"
+	"path/filepath"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"cairn/chain"
+	"cairn/cmd/internal/cmdutil"
+	"cairn/daemon"
+	"cairn/store"
+)
+
+func dbReindexCommand() *cobra.Command {
+	return &cobra.Command{
+		Use: "reindex", Short: "Rebuild the database from its blocks",
+		Long: "Reads the blocks directly from the database's files, even if the database no longer\n" +
+			"opens, validates them, and rebuilds the coins, undo data and indexes in a new database.\n" +
+			"Your own unconfirmed payments are copied too. The old database stays in place until the\n" +
+			"new one is complete, and is then renamed, so the disk must have room for both. If the\n" +
+			"command is interrupted, run it again to continue.",
+		Example: "  cairn db reindex\n  cairn db reindex --data-dir second",
+		Args:    cmdutil.ExactArgs(),
+		RunE: cmdutil.RunE(func(env *cmdutil.Env, _ []string) error {
+			p, c, err := existingChain(env)
+			if err != nil {
+				return err
+			}
+			r, err := store.StartRebuild(c)
+			if err != nil {
+				return err
+			}
+			x, err := reindex(env, p, c.Dir, r)
+			err = errors.Join(err, r.Close())
+			if err = explainInterrupt(env.Context(), err, "the old database is unchanged; run `cairn db reindex` again to continue"); err != nil {
+				return err
+			}
+			return env.ShowDone(x, x.say)
+		}),
+	}
+}
+
+// reindexResult is the result of `cairn db reindex`.
+type reindexResult struct {
+	Blocks  int        `json:"blocks"` // number of blocks in the new database, except for the genesis block
+	Added   int        `json:"added"`  // number of blocks added by this run; an interrupted run may have added others
+	Height  uint64     `json:"height"`
+	Tip     chain.Hash `json:"tip"`
+	SameTip bool       `json:"sametip"` // whether the new database has the same tip as the old one
+	Broken  []string   `json:"broken"`  // descriptions of unreadable data and invalid blocks
+	Lost    int        `json:"lost"`    // number of blocks in the old database that could not be copied to the new one
+	Aside   string     `json:"aside"`   // path to which the old database was moved
+}
+
+func reindex(env *cmdutil.Env, p *chain.Params, dir string, r *store.Rebuild) (x reindexResult, err error) {
+	b, err := daemon.NewBuilder(chain.Time(time.Now().UnixMilli()), p, r.Store())
+	if err != nil {
+		return x, err
+	}
+	step, finish := env.Progress(int64(r.Found), "building", "blocks")
+	defer finish()
+	x.Broken, x.Lost = append([]string{}, r.Broken...), r.Lost
+	err = daemon.Replay(env.Context(), p, r.Blocks(), func(raw store.Raw, block chain.CheckedBlock, broken error) error {
+		step(1)
+		if broken == nil && block.ID() != raw.ID {
+			broken = fmt.Errorf("its header hashes to %v", block.ID())
+		}
+		if broken == nil {
+			broken = b.Add(block)
+		}
+		if rule := (*chain.RuleError)(nil); errors.As(broken, &rule) || errors.Is(broken, daemon.ErrNoParent) {
+			x.Lost++
+			x.Broken = append(x.Broken, fmt.Sprintf("block %v: %v", raw.ID, broken))
+			return nil
+		}
+		return broken
+	})
+	if err != nil {
+		return x, errors.Join(err, b.Flush()) // write the blocks added so far, because the next run continues after them
+	}
+	tip, err := b.Settle()
+	if err != nil {
+		return x, err
+	}
+	old, known := r.Tip()
+	x.Blocks, x.Added, x.Height, x.Tip = r.Found+r.Lost-x.Lost, b.Added(), tip.Height, tip.ID
+	x.SameTip = known && old == tip.ID
+	aside, err := r.Finish(time.Now(), len(x.Broken) > 0 || x.Lost > 0)
+	x.Aside = filepath.Join(dir, aside)
+	return x, err
+}
+
+func (x *reindexResult) say(out io.Writer) {
+	fmt.Fprintf(out, "rebuilt %s up to height %d, tip %v\n", cmdutil.Plural(x.Blocks, "block", "blocks"), x.Height, x.Tip)
+	if len(x.Broken) > 0 {
+		fmt.Fprintln(out, "These parts could not be recovered:")
+		printSome(out, x.Broken, 0)
+	}
+	if x.Lost > 0 {
+		fmt.Fprintf(out, "%s lost: the node downloads them again from its peers, or `cairn db import` reads them from a file\n",
+			cmdutil.Plural(x.Lost, "block is", "blocks are"))
+	}
+	if !x.SameTip {
+		fmt.Fprintln(out, "The tip differs from that of the old database.")
+	}
+	fmt.Fprintf(out, "The old database is kept in %s; delete it once the node works.\n", x.Aside)
+}

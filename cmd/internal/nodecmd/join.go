@@ -1,0 +1,147 @@
+package nodecmd
+
+import (
+	"bytes"
+	"encoding/binary"
+	"errors"
+	"fmt"
+	"io"
+	"net/netip"
+	"path/filepath"
+	"reflect"
+	"slices"
+	"strings"
+
+	"cairn/chain"
+	"cairn/cmd/internal/cmdutil"
+)
+
+// joinCode contains the address at which a node accepts peers, and its network. `cairn node --invite` prints the
+// code, and users type it on other computers. The code contains no peer id, because any node of the same network may
+// answer at this address.
+type joinCode struct {
+	network byte // last byte of the genesis block's id in its usual notation
+	at      netip.AddrPort
+}
+
+const (
+	codeDigits = "0123456789ABCDEFGHJKMNPQRSTVWXYZ" // Crockford's base 32, which omits letters that are easily confused with digits
+	codePrime  = 1021                               // prime number that detects typing errors: it divides every valid code, but no code with one wrong digit or two swapped digits
+
+	shortCode = 10 // number of digits if the node uses the network's default port
+	longCode  = 14
+)
+
+func networkByte(p *chain.Params) byte {
+	id := p.GenesisID()
+	return id[0]
+}
+
+// networkOf returns the built-in network whose genesis id ends with the byte b, or nil if there is none.
+func networkOf(b byte) *chain.Params {
+	for _, name := range chain.Networks() {
+		if p, err := chain.Network(name); err == nil && networkByte(p) == b {
+			return p
+		}
+	}
+	return nil
+}
+
+func (c joinCode) String() string {
+	ip, port := c.at.Addr().As4(), c.at.Port()
+	n, digits := uint64(c.network)<<32|uint64(binary.BigEndian.Uint32(ip[:])), shortCode
+	if p := networkOf(c.network); p == nil || p.Ports.P2P != int(port) {
+		n, digits = n<<16|uint64(port), longCode
+	}
+	text := make([]byte, digits)
+	for i := digits - 3; i >= 0; i-- {
+		text[i] = codeDigits[n%32]
+		n /= 32
+	}
+	text[digits-2], text[digits-1] = codeDigits[0], codeDigits[0]
+	check := (codePrime - codeRemainder(string(text))) % codePrime
+	text[digits-2], text[digits-1] = codeDigits[check/32], codeDigits[check%32]
+	return string(bytes.Join(slices.Collect(slices.Chunk(text, 5)), []byte("-")))
+}
+
+// codeRemainder returns the remainder of dividing a code by codePrime.
+func codeRemainder(digits string) (r int) {
+	for _, d := range digits {
+		r = (r*32 + strings.IndexRune(codeDigits, d)) % codePrime
+	}
+	return r
+}
+
+func parseJoinCode(text string) (c joinCode, err error) {
+	digits := strings.NewReplacer("-", "", "O", "0", "I", "1", "L", "1").Replace(strings.ToUpper(cmdutil.Sanitize(text)))
+	if len(digits) != shortCode && len(digits) != longCode || strings.Trim(digits, codeDigits) != "" || codeRemainder(digits) != 0 {
+		return c, fmt.Errorf("%q is not a code of `cairn node --invite`: compare each character", text)
+	}
+	var n uint64
+	for _, d := range digits[:len(digits)-2] {
+		n = n<<5 | uint64(strings.IndexRune(codeDigits, d))
+	}
+	port := uint16(n)
+	if len(digits) == longCode {
+		n >>= 16
+	}
+	c.network = byte(n >> 32)
+	if p := networkOf(c.network); len(digits) == shortCode {
+		if p == nil {
+			return c, errors.New("this code is for a network that this version does not know: upgrade the program")
+		}
+		port = uint16(p.Ports.P2P)
+	}
+	var ip [4]byte
+	binary.BigEndian.PutUint32(ip[:], uint32(n))
+	c.at = netip.AddrPortFrom(netip.AddrFrom4(ip), port)
+	return c, nil
+}
+
+// selectJoined adds the node in the code of --join to the peers. It also selects the code's network, unless the user
+// has selected one.
+func (o *nodeOptions) selectJoined(env *cmdutil.Env) error {
+	if o.join == "" {
+		return nil
+	}
+	code, err := parseJoinCode(o.join)
+	if err != nil {
+		return cmdutil.Usagef("--join: %w", err)
+	}
+	o.peers = append(o.peers, code.at.String())
+	p, err := env.Params()
+	if err != nil || networkByte(p) == code.network {
+		return err
+	}
+	other := networkOf(code.network)
+	switch {
+	case other == nil:
+		return cmdutil.Usagef("--join: the code is for a network with its own rules, not for %s: add its --network-file", p.Name)
+	case max(env.Precedence("network"), env.Precedence("network-file")) > 0:
+		return cmdutil.Usagef("--join: the code is for network %s, not for %s", other.Name, p.Name)
+	}
+	return env.Flags().Set("network", other.Name)
+}
+
+// sayInvitation prints a join code for each address at which other computers can reach the node. The addresses are
+// multiaddresses. If the network is not built in, its file, which the other computers need too, has the given name.
+func sayInvitation(out io.Writer, p *chain.Params, file string, addrs []string) {
+	join := "cairn node --join"
+	if known, err := chain.Network(p.Name); err != nil || !reflect.DeepEqual(cmdutil.RulesOf(known), cmdutil.RulesOf(p)) {
+		join = fmt.Sprintf("cairn node --network-file %s --join", cmdutil.ShellQuote(filepath.Base(file)))
+	}
+	none := true
+	for _, addr := range addrs {
+		part := strings.Split(addr, "/")
+		if len(part) < 5 || part[1] != "ip4" || part[3] != "tcp" {
+			continue
+		}
+		if at, err := netip.ParseAddrPort(part[2] + ":" + part[4]); err == nil && !at.Addr().IsLoopback() {
+			none = false
+			fmt.Fprintf(out, "  join     %s %s   (on computers that can reach %s)\n", join, joinCode{networkByte(p), at}, at.Addr())
+		}
+	}
+	if none {
+		fmt.Fprintln(out, "  join     not possible: this computer has no IPv4 address that others can reach")
+	}
+}

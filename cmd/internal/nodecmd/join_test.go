@@ -1,0 +1,110 @@
+package nodecmd
+
+import (
+	"net/netip"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"cairn/chain"
+	"cairn/cmd/internal/cmdtest"
+	"cairn/cmd/internal/cmdutil"
+)
+
+func codeAt(t *testing.T, network, at string) joinCode {
+	t.Helper()
+	p, err := chain.Network(network)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return joinCode{networkByte(p), netip.MustParseAddrPort(at)}
+}
+
+func TestJoinCode(t *testing.T) {
+	for _, c := range []struct {
+		code joinCode
+		text string
+	}{
+		{codeAt(t, "dev", "192.168.1.20:29421"), "9Q0AG-08MQJ"},
+		{codeAt(t, "test", "10.0.0.7:19421"), "TW500-007GM"},
+		{codeAt(t, "dev", "172.16.255.1:4000"), "0KDC2-3ZG23-X08Y"},
+		{joinCode{0xff, netip.MustParseAddrPort("255.255.255.255:65535")}, "1ZZZZ-ZZZZZ-ZZ9S"},
+	} {
+		text := c.code.String()
+		if text != c.text {
+			t.Errorf("%v has the code %s, not %s", c.code, text, c.text)
+		}
+		typed := " " + strings.NewReplacer("0", "o", "1", "l", "-", " ").Replace(strings.ToLower(text))
+		if got, err := parseJoinCode(typed); err != nil || got != c.code {
+			t.Errorf("%q: %v, %v", typed, got, err)
+		}
+	}
+}
+
+// Other computers need the file of a network that is not built in.
+func TestInvitationNamesNetworkFile(t *testing.T) {
+	club := chain.Dev()
+	club.Name, club.Maturity = "club", club.Maturity+1
+	for want, p := range map[string]*chain.Params{
+		"cairn node --join 9Q0AG-08MQJ ":                         chain.Dev(),
+		"cairn node --network-file 'my club.json' --join 9Q0AG-": club,
+	} {
+		var out strings.Builder
+		sayInvitation(&out, p, filepath.Join("files", "my club.json"), []string{"/ip4/192.168.1.20/tcp/29421"})
+		if !strings.Contains(out.String(), want) {
+			t.Errorf("%q does not contain %q", out.String(), want)
+		}
+	}
+}
+
+// Every wrong character is detected, and so is every exchange of two characters.
+func TestJoinCodeDetectsTypos(t *testing.T) {
+	for _, code := range []joinCode{codeAt(t, "dev", "192.168.1.20:29421"), codeAt(t, "dev", "192.168.1.20:4000")} {
+		right := strings.ReplaceAll(code.String(), "-", "")
+		for i := range right {
+			for _, d := range codeDigits {
+				if wrong := right[:i] + string(d) + right[i+1:]; wrong != right {
+					refuseCode(t, wrong)
+				}
+			}
+			for j := range i {
+				typo := []byte(right)
+				typo[i], typo[j] = typo[j], typo[i]
+				if string(typo) != right {
+					refuseCode(t, string(typo))
+				}
+			}
+		}
+		refuseCode(t, right[1:])
+		refuseCode(t, right+"0")
+	}
+	refuseCode(t, "")
+	refuseCode(t, "ÄÖÜÄÖ-ÄÖÜÄÖ")
+}
+
+func refuseCode(t *testing.T, typo string) {
+	t.Helper()
+	if code, err := parseJoinCode(typo); err == nil {
+		t.Errorf("%s was read as %v", typo, code)
+	}
+}
+
+// A code selects its network, but never contradicts the user's choice.
+func TestJoinSelectsTheNetwork(t *testing.T) {
+	run := cmdtest.InEmptyHome(t)
+	code := codeAt(t, "test", "192.168.1.20:19421").String()
+	cmdtest.ExpectFailures(t, run, []cmdtest.Failure{
+		{"node --join " + code + " --network dev", cmdutil.ExitFailure, []string{"the code is for network test, not for dev"}},
+		{"node --join 12345-67890", cmdutil.ExitFailure, []string{"compare each character"}},
+		{"node --join " + joinCode{7, netip.MustParseAddrPort("192.168.1.20:9")}.String(), cmdutil.ExitFailure, []string{"with its own rules", "--network-file"}},
+	})
+	cmd, err := cmdtest.Configure(t, "node")
+	if err != nil {
+		t.Fatal(err)
+	}
+	o := &nodeOptions{join: code}
+	if err := o.selectJoined(cmdutil.NewEnv(cmd)); err != nil || cmdutil.StringFlag(cmdutil.NewEnv(cmd), "network") != "test" || !slices.Equal(o.peers, []string{"192.168.1.20:19421"}) {
+		t.Errorf("network %s, peers %q, %v", cmdutil.StringFlag(cmdutil.NewEnv(cmd), "network"), o.peers, err)
+	}
+}

@@ -1,0 +1,99 @@
+package nodecmd
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"log"
+	"log/slog"
+
+	"cairn/cmd/internal/cmdutil"
+)
+
+// Log categories. The log level of each can be set separately.
+const (
+	logNode     = "node"
+	logP2P      = "p2p"
+	logRPC      = "rpc"
+	logDatabase = "database"
+)
+
+// logs provides a logger for each log category. All loggers write to the same stream.
+type logs struct {
+	all   slog.Handler // writes records of any level; the loggers drop those below their own level
+	usual slog.Level   // level that --log-level sets for all categories
+	parts map[string]*slog.LevelVar
+}
+
+func newLogs(level, format string, w io.Writer) (*logs, error) {
+	l := &logs{parts: map[string]*slog.LevelVar{}}
+	if err := l.usual.UnmarshalText([]byte(level)); err != nil {
+		return nil, fmt.Errorf("--log-level %q: choose debug, info, warn or error", level)
+	}
+	w = cmdutil.PrintableWriter{Writer: w}
+	everything := &slog.HandlerOptions{Level: slog.LevelDebug}
+	switch format {
+	case "text":
+		l.all = slog.NewTextHandler(w, everything)
+	case "json":
+		l.all = slog.NewJSONHandler(w, everything)
+	default:
+		return nil, fmt.Errorf("--log-format %q: choose text or json", format)
+	}
+	for _, part := range []string{logNode, logP2P, logRPC, logDatabase} {
+		l.parts[part] = new(slog.LevelVar)
+		l.parts[part].Set(l.usual)
+	}
+	return l, nil
+}
+
+// logger returns the logger for a log category.
+func (l *logs) logger(part string) *slog.Logger {
+	return slog.New(leveled{l.all, l.parts[part]})
+}
+
+// redirectStandardLog makes Go's standard log write debug messages to the given logger. libp2p's libraries for QUIC and
+// mDNS use the standard log for warnings that rarely concern this node.
+func redirectStandardLog(to *slog.Logger) {
+	log.SetFlags(0)
+	log.SetOutput(slog.NewLogLogger(to.Handler(), slog.LevelDebug).Writer())
+}
+
+// Logged reports for each log category whether its debug messages are enabled.
+func (l *logs) Logged() map[string]bool {
+	on := map[string]bool{}
+	for part, level := range l.parts {
+		on[part] = level.Level() <= slog.LevelDebug
+	}
+	return on
+}
+
+// SetLogged enables or disables the debug messages of a log category.
+func (l *logs) SetLogged(part string, on bool) error {
+	level, ok := l.parts[part]
+	switch {
+	case !ok:
+		return fmt.Errorf("unknown log category %q", part)
+	case on:
+		level.Set(slog.LevelDebug)
+	default:
+		level.Set(max(l.usual, slog.LevelInfo))
+	}
+	return nil
+}
+
+// leveled is a slog.Handler that drops records below the level of a log category.
+type leveled struct {
+	slog.Handler
+	level *slog.LevelVar
+}
+
+func (h leveled) Enabled(_ context.Context, l slog.Level) bool { return l >= h.level.Level() }
+
+func (h leveled) WithAttrs(attrs []slog.Attr) slog.Handler {
+	return leveled{h.Handler.WithAttrs(attrs), h.level}
+}
+
+func (h leveled) WithGroup(name string) slog.Handler {
+	return leveled{h.Handler.WithGroup(name), h.level}
+}

@@ -1,0 +1,78 @@
+package nodecmd
+
+import (
+	"bytes"
+	"log"
+	"strings"
+	"testing"
+
+	"cairn/cmd/internal/cmdtest"
+)
+
+func TestPartsOfTheLog(t *testing.T) {
+	var out bytes.Buffer
+	l, err := newLogs("info", "text", &out)
+	if err != nil {
+		t.Fatal(err)
+	}
+	net := l.logger(logP2P).With("peer", "x").WithGroup("of")
+	net.Debug("unheard")
+	if err := l.SetLogged(logP2P, true); err != nil {
+		t.Fatal(err)
+	}
+	net.Debug("heard", "what", 1)
+	l.logger(logNode).Debug("unheard as well")
+	if err := l.SetLogged(logP2P, false); err != nil {
+		t.Fatal(err)
+	}
+	net.Debug("unheard again")
+	net.Info("said")
+	if got := out.String(); strings.Contains(got, "unheard") || !strings.Contains(got, "msg=heard peer=x of.what=1") || !strings.Contains(got, "said") {
+		t.Errorf("the log says %q", got)
+	}
+	if on := l.Logged(); on[logP2P] || len(on) != 4 {
+		t.Errorf("logged: %v", on)
+	}
+	if err := l.SetLogged("gossip", true); err == nil {
+		t.Error("a part that is none was set")
+	}
+	for _, bad := range [][2]string{{"loud", "text"}, {"info", "xml"}} {
+		if _, err := newLogs(bad[0], bad[1], &out); err == nil {
+			t.Errorf("%v was taken", bad)
+		}
+	}
+}
+
+// Warnings that libraries write to the standard log are debug messages.
+func TestStandardLog(t *testing.T) {
+	defer log.SetOutput(log.Writer())
+	defer log.SetFlags(log.Flags())
+	for level, want := range map[string]string{"info": "", "debug": "msg=\"a small buffer\""} {
+		var out bytes.Buffer
+		l, err := newLogs(level, "text", &out)
+		if err != nil {
+			t.Fatal(err)
+		}
+		redirectStandardLog(l.logger(logP2P))
+		log.Print("a small buffer")
+		if got := out.String(); !strings.Contains(got, want) || (got == "") != (want == "") {
+			t.Errorf("at level %s, the log says %q", level, got)
+		}
+	}
+}
+
+// Text from peers is also escaped in logs, in both formats.
+func TestRefusalsOfControlCharactersInLogs(t *testing.T) {
+	for _, format := range []string{"text", "json"} {
+		var out bytes.Buffer
+		l, err := newLogs("info", format, &out)
+		if err != nil {
+			t.Fatal(err)
+		}
+		l.logger(logP2P).Warn("a peer says "+cmdtest.Hostile+"\u009b1m", "agent", cmdtest.Hostile, cmdtest.Hostile, "x\r")
+		if s := out.String(); strings.ContainsAny(s, "\x1b\u202e\u009b\r") || strings.Count(s, "\n") != 1 {
+			t.Errorf("%q", s)
+		}
+		t.Log(out.String())
+	}
+}

@@ -1,0 +1,19 @@
+package nodecmd
+
+import (
+	"testing"
+
+	"github.com/spf13/cobra"
+
+	"cairn/cmd/internal/cmdtest"
+	"cairn/cmd/internal/query"
+)
+
+func TestMain(m *testing.M) {
+	cmdtest.Main(m, func() *cobra.Command {
+		return cmdtest.Tree(
+			NodeCommand(nil), DBCommand(), MineCommand(), RegtestCommand(),
+			query.StatusCommand(), query.ProofCommand(), query.WaitCommand(),
+		)
+	})
+}

@@ -1,0 +1,52 @@
+package nodecmd
+
+import (
+	"os"
+	"runtime/debug"
+	"runtime/metrics"
+	"time"
+
+	"cairn/daemon"
+)
+
+// The Go runtime returns freed memory to the operating system only slowly. After a burst of allocations, such as a
+// sync, the node would keep that memory for a long time. memoryReleaser therefore makes the runtime return it at
+// once.
+
+const releaseEvery = time.Minute
+
+// collectSooner makes garbage collections more frequent than by default, unless the user has set GOGC.
+func collectSooner() {
+	if os.Getenv("GOGC") == "" {
+		debug.SetGCPercent(daemon.GCPercent)
+	}
+}
+
+// memoryReleaser returns freed memory to the operating system after a burst of allocations. Its fields are values of
+// the total number of bytes that the program has allocated: at the last check, and when memory was last returned.
+type memoryReleaser struct{ lastAllocated, releasedAt uint64 }
+
+const (
+	minBurst      = 64 << 20 // minimum size of a burst in bytes; after a smaller one, returning memory is not worth a full garbage collection
+	burstFraction = 16       // a burst is over if the program has allocated at most 1/burstFraction of the burst's bytes since the last check
+)
+
+// due reports whether a burst of allocations is over, so that the program should return memory. Call it at intervals
+// of releaseEvery, with the total number of bytes allocated so far.
+func (r *memoryReleaser) due(allocated uint64) bool {
+	all, last := allocated-r.releasedAt, allocated-r.lastAllocated
+	r.lastAllocated = allocated
+	if all < minBurst || last > all/burstFraction {
+		return false
+	}
+	r.releasedAt = allocated
+	return true
+}
+
+func (r *memoryReleaser) check() {
+	s := []metrics.Sample{{Name: "/gc/heap/allocs:bytes"}}
+	metrics.Read(s)
+	if r.due(s[0].Value.Uint64()) {
+		debug.FreeOSMemory()
+	}
+}

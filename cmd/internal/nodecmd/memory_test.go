@@ -1,0 +1,40 @@
+package nodecmd
+
+import "testing"
+
+func TestMemoryGoesBackWhenABurstIsOver(t *testing.T) {
+	const mib = 1 << 20
+	var r memoryReleaser
+	for minute, step := range []struct {
+		took uint64 // MiB allocated in this minute
+		due  bool
+	}{
+		{10, false}, // less than minBurst
+		{2, false},
+		{500, false}, // catching up
+		{700, false},
+		{3, true}, // caught up
+		{3, false},
+		{80, false}, // another burst, a small one
+		{40, false},
+		{1, true},
+	} {
+		if got := r.due(r.lastAllocated + step.took*mib); got != step.due {
+			t.Fatalf("minute %d: due is %v, want %v", minute, got, step.due)
+		}
+	}
+}
+
+// Under a constant load, a node releases unused memory from time to time, not every minute.
+func TestMemoryGoesBackSeldomUnderLoad(t *testing.T) {
+	var r memoryReleaser
+	times := 0
+	for range 100 {
+		if r.due(r.lastAllocated + minBurst) {
+			times++
+		}
+	}
+	if times < 1 || times > 100/burstFraction {
+		t.Fatalf("gave back %d times in 100 minutes", times)
+	}
+}

@@ -1,0 +1,150 @@
+package nodecmd
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"io"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"cairn/chain"
+	"cairn/cmd/internal/cmdutil"
+	"cairn/cmd/internal/query"
+	"cairn/cmd/internal/walletcmd"
+	"cairn/rpc"
+	"cairn/wallet"
+)
+
+func MineCommand() *cobra.Command {
+	return cmdutil.Group("mine", "Mine on a running node", mineStartCommand(),
+		cmdutil.ClientCommand("stop", "Stop mining", cmdutil.ExactArgs(), func(env *cmdutil.Env, node *rpc.Client, _ []string) error {
+			if err := node.Call(env.Context(), "setgenerate", nil, false); err != nil {
+				return err
+			}
+			return env.PrintDone("mining is off")
+		}),
+		cmdutil.ClientCommand("status", "Show the hash rates of the node and the network", cmdutil.ExactArgs(), mineStatus),
+		mineGenerateCommand(), mineBenchCommand())
+}
+
+func mineStartCommand() *cobra.Command {
+	cmd := cmdutil.ClientCommand("start", "Start mining", cmdutil.ExactArgs(), func(env *cmdutil.Env, node *rpc.Client, _ []string) error {
+		n := cmdutil.Must(env.Flags().GetInt("threads"))
+		if err := checkThreads(n); err != nil {
+			return err
+		}
+		params := []any{true}
+		if n != 0 {
+			params = append(params, n)
+		}
+		if err := node.Call(env.Context(), "setgenerate", nil, params...); err != nil {
+			return err
+		}
+		return env.PrintDone("mining is on")
+	})
+	cmd.Flags().Int("threads", 0, "the number of mining `THREADS` (default unchanged)")
+	return cmd
+}
+
+func mineStatus(env *cmdutil.Env, node *rpc.Client, _ []string) error {
+	raw, m, err := cmdutil.CallRaw[rpc.MiningInfo](env.Context(), node, "getmininginfo")
+	if err != nil {
+		return err
+	}
+	return env.Show(raw, func(out io.Writer) {
+		var t cmdutil.Table
+		query.AddMiningRows(&t, &m.Mining, m.Stratum)
+		if len(m.Mining.Rates) > 1 {
+			t.Row("threads", threadWords(m.Mining.Rates))
+		}
+		t.Row("pays", cmp.Or(m.Pay, "no address: start the node with --mine-to ADDRESS"))
+		t.Row("network", fmt.Sprintf("%s in total, estimated from the latest blocks", cmdutil.FormatHashRate(uint64(m.NetworkRate))))
+		t.Row("next", fmt.Sprintf("height %d, bits %v, %s", m.Next.Height, m.Next.Bits, cmdutil.Plural(m.Pooled, "transaction in the mempool", "transactions in the mempool")))
+		t.Print(out, "")
+	})
+}
+
+// threadWords lists the hash rates of the mining threads.
+func threadWords(rates []uint64) string {
+	words := make([]string, len(rates))
+	for i, r := range rates {
+		words[i] = cmdutil.FormatHashRate(r)
+	}
+	return strings.Join(words, ", ")
+}
+
+func mineGenerateCommand() *cobra.Command {
+	cmd := walletcmd.WithWalletFlag(cmdutil.ClientCommand("generate N", "Mine N blocks now", cmdutil.ExactArgs("N"), mineGenerate))
+	cmdutil.RefuseNegative(cmd, "%q is not a valid number of blocks: give 1 or more")
+	cmd.Flags().String("to", "", "pay the rewards to this `ADDRESS` (default the wallet's; without a wallet, the first prefunded address if the network has one)")
+	return cmd
+}
+
+func mineGenerate(env *cmdutil.Env, node *rpc.Client, args []string) error {
+	n, err := strconv.Atoi(args[0])
+	if err != nil || n < 1 {
+		return cmdutil.Usagef("%q is not a valid number of blocks: give 1 or more", args[0])
+	}
+	to := cmdutil.Sanitize(cmdutil.StringFlag(env, "to"))
+	if to == "" {
+		if to, err = ownAddress(env, node); err != nil {
+			return err
+		}
+	}
+	ids, err := generate(env, node, n, to)
+	result := map[string]any{"blocks": ids, "to": to}
+	// If an error interrupts mining, print the blocks that were mined before it.
+	return errors.Join(env.ShowDone(result, func(out io.Writer) {
+		for _, id := range ids {
+			fmt.Fprintln(out, id)
+		}
+	}), err)
+}
+
+// barInterval is the approximate time between two updates of the progress bar.
+const barInterval = 250 * time.Millisecond
+
+// generate makes the node mine n blocks. To update the progress bar, it requests the blocks in batches, each of which
+// takes about barInterval.
+func generate(env *cmdutil.Env, node *rpc.Client, n int, to string) (ids []chain.Hash, err error) {
+	step, finish := env.Progress(int64(n), "finding blocks", "blocks")
+	defer finish()
+	began := time.Now()
+	for some := 1; len(ids) < n; {
+		more, err := cmdutil.Call[[]chain.Hash](env.Context(), node, "generatetoaddress", some, to)
+		ids = append(ids, more...)
+		if err != nil || len(more) == 0 {
+			return ids, err
+		}
+		step(len(more))
+		each := max(time.Since(began)/time.Duration(len(ids)), time.Microsecond)
+		some = min(max(1, int(barInterval/each)), 2*some, n-len(ids))
+	}
+	return ids, nil
+}
+
+// ownAddress returns the address that receives the rewards for generated blocks if the user specifies none.
+func ownAddress(env *cmdutil.Env, node *rpc.Client) (string, error) {
+	p, err := node.Network(env.Context())
+	if err != nil {
+		return "", err
+	}
+	w, err := walletcmd.Open(env)
+	switch {
+	case errors.Is(err, wallet.ErrMissing) && cmdutil.StringFlag(env, "wallet") == "" && hasPrefundedCoins(p):
+		return p.FormatAddress(chain.Prefunded()[0]), nil
+	case errors.Is(err, wallet.ErrMissing):
+		return "", fmt.Errorf("name an address for the rewards with --to: %w", err)
+	case err != nil:
+		return "", err
+	}
+	if err := w.For(p.Name); err != nil {
+		return "", err
+	}
+	a, err := walletcmd.ReceiveAddress(w, false)
+	return p.FormatAddress(a), err
+}

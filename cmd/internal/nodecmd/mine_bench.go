@@ -1,0 +1,131 @@
+package nodecmd
+
+import (
+	"cmp"
+	"fmt"
+	"io"
+	"runtime"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"cairn/cmd/internal/cmdutil"
+	"cairn/miner"
+	"cairn/miner/sha256d"
+)
+
+func mineBenchCommand() *cobra.Command {
+	cmd := &cobra.Command{
+		Use: "bench", Short: "Measure this machine's hash rate with each kernel",
+		Long: "Measures every hash kernel that this machine supports and that passed its self-test, on\n" +
+			"one thread and on one per core. A family is 16 headers that differ only in their rolled\n" +
+			"version bits (BIP320) and are searched together. A node uses the fastest kernel.",
+		Example: "  cairn mine bench --kernel \"avx512 family\" --threads 1 --seconds 10",
+		Args:    cmdutil.ExactArgs(),
+		RunE:    cmdutil.RunE(mineBench),
+	}
+	cmd.Flags().Float64("seconds", 1, "the duration of each measurement")
+	cmd.Flags().Int("threads", 0, "the number of `THREADS` (default one, and one per core)")
+	cmd.Flags().String("kernel", "", "measure only the kernel with this `NAME`")
+	return cmd
+}
+
+// kernelRate is the hash rate of a kernel, measured with a certain number of threads.
+type kernelRate struct {
+	Name    string  `json:"name"`
+	Threads int     `json:"threads"`
+	Rate    float64 `json:"mhs"` // millions of hashes per second
+}
+
+func mineBench(env *cmdutil.Env, _ []string) error {
+	seconds, threads, list, err := benchPlan(env)
+	if err != nil {
+		return err
+	}
+	for _, err := range sha256d.Rejected() {
+		fmt.Fprintf(env.Err, "cairn: skipped: %v\n", err)
+	}
+	var result struct {
+		Processor string       `json:"processor"`
+		Features  []string     `json:"features"` // processor features that the hash kernels use
+		Kernels   []kernelRate `json:"kernels"`
+	}
+	result.Processor, result.Features = sha256d.Processor()
+	note := env.Notes()
+	for _, way := range list {
+		for _, n := range threads {
+			note(fmt.Sprintf("%s on %s …", way.name, cmdutil.Plural(n, "thread", "threads")))
+			rate := miner.Rate(env.Context(), way.kernel, way.wide, n, time.Duration(seconds*float64(time.Second)))
+			if err := env.Context().Err(); err != nil {
+				return err
+			}
+			result.Kernels = append(result.Kernels, kernelRate{way.name, n, rate / 1e6})
+		}
+	}
+	return env.Show(result, func(out io.Writer) {
+		var t cmdutil.Table
+		t.Row("KERNEL", "THREADS", "MH/S")
+		for _, k := range result.Kernels {
+			t.Row(k.Name, k.Threads, fmt.Sprintf("%.2f", k.Rate))
+		}
+		t.Print(out, "")
+		fmt.Fprintf(out, "processor: %s (%s)\n", cmp.Or(result.Processor, runtime.GOARCH), cmp.Or(strings.Join(result.Features, ", "), "no CPU features that the kernels use"))
+	})
+}
+
+// benchPlan returns what to measure according to the flags: how long each measurement takes, with how many threads,
+// and which kernels.
+func benchPlan(env *cmdutil.Env) (seconds float64, threads []int, list []hashMethod, err error) {
+	if seconds = cmdutil.Must(env.Flags().GetFloat64("seconds")); !(seconds > 0 && seconds <= 3600) {
+		return 0, nil, nil, cmdutil.Usagef("--seconds %v: must be above 0 and at most 3600", seconds)
+	}
+	n := cmdutil.Must(env.Flags().GetInt("threads"))
+	if n < 0 || n > miner.MaxThreads {
+		return 0, nil, nil, cmdutil.Usagef("--threads %d: give a number from 1 to %d, or 0 for one thread and one per core", n, miner.MaxThreads)
+	}
+	if threads = []int{n}; n == 0 {
+		threads = slices.Compact([]int{1, runtime.GOMAXPROCS(0)})
+	}
+	list, err = chosenMethods(env, hashMethods(sha256d.Kernels()))
+	return seconds, threads, list, err
+}
+
+// chosenMethods returns the kernel that --kernel selects. Without this flag, it returns all kernels.
+func chosenMethods(env *cmdutil.Env, all []hashMethod) ([]hashMethod, error) {
+	name := cmdutil.StringFlag(env, "kernel")
+	if name == "" {
+		return all, nil
+	}
+	var names []string
+	for _, w := range all {
+		if w.name == name {
+			return []hashMethod{w}, nil
+		}
+		names = append(names, w.name)
+	}
+	return nil, cmdutil.Usagef("--kernel %q: this machine has %s", name, strings.Join(names, ", "))
+}
+
+// hashMethod is a hash kernel with the number of headers that it hashes at the same time.
+type hashMethod struct {
+	name   string
+	kernel sha256d.Kernel
+	wide   int
+}
+
+// headersTogether is the number of headers that Kernel.SearchFamily hashes at the same time during the measurement.
+const headersTogether = 16
+
+func hashMethods(kernels []sha256d.Kernel) (list []hashMethod) {
+	for _, k := range kernels {
+		list = append(list, hashMethod{k.Name, k, 1})
+	}
+	for _, k := range kernels {
+		if k.SearchFamily != nil {
+			list = append(list, hashMethod{k.Name + " family", k, headersTogether})
+		}
+	}
+	return list
+}

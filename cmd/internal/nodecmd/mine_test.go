@@ -1,0 +1,100 @@
+package nodecmd
+
+import (
+	"encoding/json"
+	"fmt"
+	"strings"
+	"testing"
+
+	"cairn/chain"
+	"cairn/cmd/internal/cmdtest"
+	"cairn/cmd/internal/cmdutil"
+	"cairn/rpc"
+)
+
+func TestMine(t *testing.T) {
+	f, _ := cmdtest.NewFakeNodeWithCoins(t)
+	var called []string
+	note := func(method string, result any) {
+		f.Answers[method] = func(params []json.RawMessage) any {
+			raw, _ := json.Marshal(params)
+			called = append(called, string(raw))
+			return result
+		}
+	}
+	note("setgenerate", nil)
+	found := 0
+	f.Answers["generatetoaddress"] = func(params []json.RawMessage) any {
+		raw, _ := json.Marshal(params)
+		called = append(called, string(raw))
+		found++
+		return []chain.Hash{cmdtest.ID(fmt.Sprint("block", found))}
+	}
+	f.Run(t, "mine", "start").Expect(t, cmdutil.ExitOK, "mining is on")
+	f.Run(t, "mine", "start", "--threads", "3").Expect(t, cmdutil.ExitOK)
+	f.Run(t, "mine", "stop").Expect(t, cmdutil.ExitOK, "mining is off")
+	f.Run(t, "mine", "generate", "2", "--to", cmdtest.OtherAddress()).Expect(t, cmdutil.ExitOK, cmdtest.ID("block1").String(), cmdtest.ID("block2").String())
+	f.Run(t, "mine", "generate", "1").Expect(t, cmdutil.ExitOK) // the wallet's
+	f.Run(t, "mine", "generate", "0").Expect(t, cmdutil.ExitFailure, "give 1 or more")
+	first := chain.Dev().FormatAddress(chain.Prefunded()[0])
+	want := `[true] [true,3] [false] [1,"` + cmdtest.OtherAddress() + `"] [1,"` + cmdtest.OtherAddress() + `"] [1,"` + first + `"]`
+	if got := strings.Join(called, " "); got != want {
+		t.Errorf("%s, want %s", got, want)
+	}
+	f.Answer("getmininginfo", rpc.MiningInfo{Mining: rpc.MiningStatus{}, NetworkRate: 2.5e6, Next: rpc.NextBlock{Height: 42}, Pooled: 1})
+	f.Run(t, "mine", "status").Expect(t, cmdutil.ExitOK, "off, 0 blocks found", "no address: start the node", "2.5 MH/s", "height 42", "1 transaction in the mempool")
+	f.Answer("getmininginfo", rpc.MiningInfo{Mining: rpc.MiningStatus{
+		On: true, Hashrate: 2_100_000, Threads: 2, Rates: []uint64{1_000_000, 1_100_000}, Found: 3, Stale: 1, Expected: 75,
+	}})
+	f.Run(t, "mine", "status").Expect(t, cmdutil.ExitOK, "on, 2.1 MH/s with 2 threads, 3 blocks found and 1 stale, one in 1 min 15 s expected", "threads", "1 MH/s, 1.1 MH/s")
+}
+
+// Blocks that were mined before an error are printed.
+func TestMineGenerateTellsWhatItFound(t *testing.T) {
+	f, _ := cmdtest.NewFakeNodeWithCoins(t)
+	calls := 0
+	f.Answers["generatetoaddress"] = func([]json.RawMessage) any {
+		if calls++; calls > 1 {
+			return &rpc.Error{Code: rpc.Misc, Message: "the node is stopping"}
+		}
+		return []chain.Hash{cmdtest.ID("one")}
+	}
+	f.Run(t, "mine", "generate", "3", "--to", cmdtest.OtherAddress()).Expect(t, cmdutil.ExitFailure, cmdtest.ID("one").String(), "the node is stopping")
+}
+
+// Without a wallet, generated blocks pay the first prefunded key. On networks without one, the
+// command fails.
+func TestWhoIsPaidWithoutAWallet(t *testing.T) {
+	f := cmdtest.NewFakeNode(t)
+	f.Answer("getnetworkparams", chain.Regtest())
+	f.Answers["generatetoaddress"] = func(params []json.RawMessage) any {
+		if want := cmdtest.QuotedJSON(t, chain.Regtest().FormatAddress(chain.Prefunded()[0])); string(params[1]) != want {
+			t.Errorf("pays %s", params[1])
+		}
+		return []chain.Hash{cmdtest.ID("one")}
+	}
+	f.Run(t, "mine", "generate", "1").Expect(t, cmdutil.ExitOK)
+	f.Run(t, "mine", "generate", "1", "--wallet", f.Dir+"/none.json").Expect(t, cmdutil.ExitFailure, "--to", "no wallet there")
+	f.Answer("getnetworkparams", chain.Test())
+	f.Run(t, "mine", "generate", "1").Expect(t, cmdutil.ExitFailure, "--to", "no wallet there")
+}
+
+func TestHashRatesAreParsed(t *testing.T) {
+	for typed, want := range map[string]float64{"0": 0, "250000": 250_000, "250k": 250_000, "500K": 500_000, "1m": 1e6, "1.5G": 1.5e9, "1e6": 1e6} {
+		if got, err := ParseHashrate(typed); got != want || err != nil {
+			t.Errorf("%s is %v, want %v; %v", typed, got, want, err)
+		}
+	}
+	for _, typed := range []string{"", "k", "-1", "1kk", "1T", "nan", "inf", "999999999G"} {
+		if got, err := ParseHashrate(typed); err == nil {
+			t.Errorf("%q is %v", typed, got)
+		}
+	}
+}
+
+// If the ids cannot be written to standard output, they are printed on standard error.
+func TestMineGenerateWithFullDisk(t *testing.T) {
+	f, _ := cmdtest.NewFakeNodeWithCoins(t)
+	f.Answer("generatetoaddress", []chain.Hash{cmdtest.ID("found")})
+	f.RunOnFullDisk(t, "mine", "generate", "1").Expect(t, cmdutil.ExitUnknown, cmdtest.ID("found").String())
+}

@@ -1,0 +1,509 @@
+package nodecmd
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"log/slog"
+	"net"
+	"net/netip"
+	"os"
+	"path/filepath"
+	"runtime"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"cairn/chain"
+	"cairn/cmd/internal/cmdutil"
+	"cairn/daemon"
+	"cairn/daemon/recorder"
+	"cairn/lab"
+	"cairn/miner"
+	"cairn/node"
+	"cairn/p2p"
+	"cairn/rpc"
+	"cairn/store"
+	"cairn/wallet"
+)
+
+// nodeOptions contains the values of the flags of `cairn node`.
+type nodeOptions struct {
+	listen, peers             []string
+	maxPeers, threads, nice   int
+	dbCache                   int // size of the database cache in MB
+	mine                      bool
+	mineTo, hashrate, name    string
+	labels                    []string // names for addresses, each in the form NAME=ADDRESS
+	rpc, rpcUser, rpcPassword string
+	stratum, metrics          string
+	discover                  []string
+	nat                       string
+	invite                    bool   // whether to accept peers from other computers, and to print a join code for them
+	join                      string // join code that another node printed
+	logLevel, logFormat       string
+	record                    string
+	version                   string
+	faults                    FaultInjector // nil if the node does not belong to a lab
+	logs                      *logs
+	bar                       *catchUp // shows the progress of a sync if standard error is a terminal
+}
+
+// FaultInjector lets a lab inject faults into one of its nodes.
+type FaultInjector interface {
+	// Clock returns the time of the node's clock.
+	Clock() time.Time
+	// Wrap returns the behaviour that the daemon runs in place of the honest node.
+	Wrap(*node.Node) node.Player
+	// Start is called once the daemon runs. Calling stop shuts the node down.
+	Start(d *daemon.Daemon, cfg daemon.Config, stop func())
+}
+
+// NodeCommand returns the command `cairn node`. faults is nil unless the node belongs to a lab.
+func NodeCommand(faults FaultInjector) *cobra.Command {
+	o := &nodeOptions{faults: faults}
+	c := &cobra.Command{
+		Use:   "node",
+		Short: "Run a node: follow the chain, serve peers, and optionally mine",
+		Example: `  cairn node --mine
+  cairn node --mine --invite
+  cairn node --network test --discover none --peer /ip4/192.0.2.1/tcp/19421
+  cairn node --listen /ip4/127.0.0.1/tcp/29431 --rpc 127.0.0.1:29432 --data-dir second --peer /ip4/127.0.0.1/tcp/29421`,
+		Args: cmdutil.ExactArgs(),
+		RunE: cmdutil.RunE(func(env *cmdutil.Env, _ []string) error {
+			if err := o.check(env); err != nil {
+				return err
+			}
+			return runNode(env, *o)
+		}),
+	}
+	f := c.Flags()
+	f.StringArrayVar(&o.listen, "listen", nil, "accept peers at this `MULTIADDR` (default TCP and QUIC on the network's port: on all interfaces on main and test, and with --invite or --join; otherwise on loopback)")
+	f.StringArrayVar(&o.peers, "peer", nil, "stay connected to the peer at this `MULTIADDR` or HOST:PORT")
+	f.BoolVar(&o.invite, "invite", false, "accept peers from other computers, and print a short code with which they can join")
+	f.StringVar(&o.join, "join", "", "join the network of the node that printed this `CODE` for --invite")
+	f.StringVar(&o.name, "name", "", "display name, sent to peers (not verified)")
+	f.IntVar(&o.maxPeers, "max-peers", p2p.DefaultMaxPeers, "the maximum number of peers")
+	f.StringSliceVar(&o.discover, "discover", nil, "`HOW` to find more peers: lan (mDNS), dht (ask known peers) or none (default lan,dht on main and test, dht with --invite or --join, otherwise none)")
+	f.StringVar(&o.nat, "nat", "auto", "map a port on the router, and ask peers whether they can reach this node: on, off, or auto (only on main)")
+	f.IntVar(&o.dbCache, "db-cache", store.DefaultCache>>20, "`MB` of index updates to cache in memory: more makes sync faster, 0 writes each update immediately")
+	f.BoolVar(&o.mine, "mine", false, "mine blocks")
+	f.StringArrayVar(&o.labels, "label", nil, "show an address under this name on the node's page: `NAME=ADDRESS`")
+	f.StringVar(&o.mineTo, "mine-to", "", "pay mining rewards to this `ADDRESS` (default a new address at each start, from the wallet in the data directory; without a wallet, on dev and regtest, the first prefunded address)")
+	f.IntVar(&o.threads, "threads", 0, "mining threads (default one per core)")
+	f.IntVar(&o.nice, "nice", 5, "priority of the mining threads: 0 is normal, 19 the lowest (Linux only)")
+	f.StringVar(&o.hashrate, "hashrate", "", "`LIMIT` mining to this many hashes per second, like 500k or 1M; 0 is unlimited (default 1M on dev, otherwise 0)")
+	f.StringVar(&o.rpc, "rpc", "", "serve RPC at `HOST:PORT` (default the network's port on loopback)")
+	f.StringVar(&o.rpcUser, "rpc-user", "", "accept this user name for RPC, in addition to the cookie")
+	f.StringVar(&o.rpcPassword, "rpc-password", "", "the password for --rpc-user; setting the environment variable CAIRN_RPC_PASSWORD is safer")
+	f.StringVar(&o.stratum, "stratum", "", "accept external miners (Stratum) at `HOST:PORT`, or at a port on loopback; default none")
+	f.StringVar(&o.metrics, "metrics", "", "serve Prometheus metrics without a password at `HOST:PORT`/metrics, on loopback only; default none. The RPC port always serves them, with its password")
+	f.StringVar(&o.record, "record", "", "append the node's history to this `FILE`, for `cairn lab judge` and `cairn sim replay`")
+	f.StringVar(&o.logLevel, "log-level", "info", "debug, info, warn or error")
+	f.StringVar(&o.logFormat, "log-format", "text", "text or json")
+	return c
+}
+
+// gentleRate is the default limit for the hash rate on network dev. It keeps the load on a laptop low, but is enough
+// to find a block every 2 seconds from the start.
+const gentleRate = "1M"
+
+// maxCache is the largest valid value of --db-cache, in megabytes. It exceeds the memory of most machines.
+const maxCache = 1 << 20
+
+// check returns an error if the value of a flag is invalid. It is called before the node opens any file.
+func (o *nodeOptions) check(env *cmdutil.Env) error {
+	if o.maxPeers < 1 {
+		return cmdutil.Usagef("--max-peers %d: must be at least 1", o.maxPeers)
+	}
+	if o.dbCache < 0 || o.dbCache > maxCache {
+		return cmdutil.Usagef("--db-cache %d: give a number of megabytes from 0 to %d", o.dbCache, maxCache)
+	}
+	if o.nice < 0 || o.nice > 19 {
+		return cmdutil.Usagef("--nice %d: give a number from 0 to 19", o.nice)
+	}
+	if (o.rpcUser == "") != (o.rpcPassword == "") {
+		return cmdutil.Usagef("--rpc-user and --rpc-password, or CAIRN_RPC_PASSWORD, belong together: set both, or neither to accept only the cookie")
+	}
+	if _, err := strconv.ParseUint(o.stratum, 10, 16); err != nil { // a port alone is valid, too
+		if err := cmdutil.CheckHostPort("stratum", cmdutil.StringFlag(env, "stratum")); err != nil {
+			return err
+		}
+	}
+	return cmp.Or(checkThreads(o.threads), cmdutil.CheckHostPort("rpc", cmdutil.StringFlag(env, "rpc")), cmdutil.CheckHostPort("metrics", cmdutil.StringFlag(env, "metrics")), o.selectJoined(env))
+}
+
+// checkThreads returns an error if n is not a valid number of mining threads.
+func checkThreads(n int) error {
+	if n < 0 || n > miner.MaxThreads {
+		return cmdutil.Usagef("--threads %d: give a number from 1 to %d, or 0 for one per core", n, miner.MaxThreads)
+	}
+	return nil
+}
+
+// runNode runs a node until it stops. It opens the database first, and closes it afterwards.
+func runNode(env *cmdutil.Env, o nodeOptions) error {
+	ctx, stop := context.WithCancel(env.Context())
+	defer stop()
+	defer cmdutil.LimitStop(ctx)()
+	collectSooner()
+	env.Unblock()
+	o.bar = &catchUp{out: env.Err}
+	logs, err := newLogs(o.logLevel, o.logFormat, o.bar)
+	if err != nil {
+		return err
+	}
+	o.logs, o.version = logs, env.Version
+	env.OnDropped(func(lines int) {
+		logs.logger(logNode).Warn("log lines were dropped, because they could not be written", "lines", lines)
+	})
+	p, err := env.Params()
+	if err != nil {
+		return err
+	}
+	dir, err := env.DataDir()
+	if err != nil {
+		return err
+	}
+	cfg, own, err := o.config(p, dir)
+	if err != nil {
+		return err
+	}
+	if _, err := makeDataDir(env); err != nil {
+		return err
+	}
+	db, err := o.openStore(dir, p)
+	if err != nil {
+		return err
+	}
+	defer func() { warn(o.logs.logger(logNode), "close the database", db.Close()) }()
+	if err := prepareDataDir(&cfg, dir, own); err != nil {
+		return err
+	}
+	cfg.Store, cfg.Room, cfg.Stop = db, db.Room, stop
+	if o.record != "" {
+		if cfg.Record, err = recorder.Open(o.record, o.name); err != nil {
+			return err
+		}
+		defer func() { warn(o.logs.logger(logNode), "close the history", cfg.Record.Close()) }()
+	}
+	if o.faults != nil {
+		cfg.Clock, cfg.Player = o.faults.Clock, o.faults.Wrap
+	}
+	d, err := daemon.New(cfg)
+	if err != nil {
+		return cmdutil.AdviseOnListenError(err, "--listen")
+	}
+	defer d.Close()
+	if o.faults != nil {
+		o.faults.Start(d, cfg, stop)
+	}
+	err = serveNode(ctx, env, o, dir, d, cfg)
+	stop() // start the time limit for the shutdown, even if the node has failed
+	return err
+}
+
+// serveNode runs the RPC, Stratum and metrics servers. It returns after a signal, a call to the RPC method stop, or a
+// failure of the node.
+func serveNode(ctx context.Context, env *cmdutil.Env, o nodeOptions, dir string, d *daemon.Daemon, cfg daemon.Config) error {
+	miners, err := startStratum(o.stratum, d, cfg)
+	if err != nil {
+		return cmdutil.AdviseOnListenError(err, "--stratum")
+	}
+	defer miners.close()
+	rpcConfig := o.server(cfg.Params, dir)
+	rpcConfig.Metrics = d.Metrics()
+	server, err := rpc.Start(rpcConfig, d.Backend())
+	if err != nil {
+		return cmdutil.AdviseOnListenError(err, "--rpc")
+	}
+	defer closeRPC(server, cfg.Logger)
+	warnIfRPCIsRemote(cfg.Logger, server.Addr())
+	removeAddr, err := announceRPC(dir, server.Addr())
+	if err != nil {
+		return err
+	}
+	defer removeAddr()
+	var others bytes.Buffer // join codes, and the addresses of the page and the other servers; printed after the node's own addresses
+	if o.invite {
+		sayInvitation(&others, cfg.Params, cmp.Or(cmdutil.StringFlag(env, "network-file"), cmdutil.NetworkFile), d.Network().Addrs())
+	}
+	if link, err := rpc.PageLink(cmdutil.ConnectableAddress(server.Addr()), rpc.Cookie(filepath.Join(dir, cmdutil.CookieFile))); err == nil {
+		fmt.Fprintf(&others, "  page     %s\n", link)
+	}
+	miners.printAddress(&others)
+	closeMetrics, err := showMetrics(&others, o.metrics, d, cfg.Logger)
+	if err != nil {
+		return cmdutil.AdviseOnListenError(err, "--metrics")
+	}
+	defer closeMetrics()
+	printStartup(env.Out, cfg.Params, cfg, dir, d.Network().Addrs(), server.Addr())
+	if _, err := others.WriteTo(env.Out); err != nil {
+		return err
+	}
+	return runUntilStopped(ctx, d, cfg.Logger, o.bar)
+}
+
+// runUntilStopped waits until the node stops. In the meantime, it shows the progress of a sync, and returns unused
+// memory to the operating system.
+func runUntilStopped(ctx context.Context, d *daemon.Daemon, log *slog.Logger, bar *catchUp) error {
+	var ticks <-chan time.Time // triggers updates of the progress bar; stays nil if standard error is not a terminal
+	if cmdutil.IsTerminal(bar.out) {
+		t := time.NewTicker(catchUpEvery)
+		defer t.Stop()
+		ticks = t.C
+	}
+	var releaser memoryReleaser
+	releases := time.NewTicker(releaseEvery)
+	defer releases.Stop()
+	for {
+		select {
+		case <-ctx.Done():
+			log.Info("stopping")
+			return nil
+		case <-d.Done():
+			return d.Err()
+		case <-ticks:
+			bar.look(d.Backend())
+		case <-releases.C:
+			releaser.check()
+		}
+	}
+}
+
+// showMetrics starts a server for Prometheus metrics at addr. If addr is empty, it does nothing.
+func showMetrics(w io.Writer, addr string, d *daemon.Daemon, log *slog.Logger) (closeMetrics func(), err error) {
+	if addr == "" {
+		return func() {}, nil
+	}
+	s, err := rpc.ServeMetrics(addr, d.Metrics(), log)
+	if err != nil {
+		return nil, err
+	}
+	fmt.Fprintf(w, "  metrics  http://%s/metrics\n", s.Addr())
+	return func() { _ = s.Close() }, nil
+}
+
+// warnIfRPCIsRemote logs a warning if other machines can reach the RPC server, because the cookie and the password
+// are sent unencrypted.
+func warnIfRPCIsRemote(log *slog.Logger, addr string) {
+	host, _, err := net.SplitHostPort(addr)
+	if ip, bad := netip.ParseAddr(host); err == nil && bad == nil && !ip.IsLoopback() {
+		log.Warn("RPC is reachable from other machines, and its password is sent unencrypted: use --rpc 127.0.0.1:PORT and a tunnel", "addr", addr)
+	}
+}
+
+// makeDataDir returns the path of the data directory, and creates the directory if necessary.
+func makeDataDir(env *cmdutil.Env) (string, error) {
+	dir, err := env.DataDir()
+	if err == nil {
+		err = os.MkdirAll(dir, 0o700)
+	}
+	if to, linked := os.Readlink(dir); err != nil && linked == nil {
+		return "", fmt.Errorf("data directory: %s is a link to %s, which does not exist: create that directory, or name another one with --data-dir", dir, to)
+	}
+	if err != nil {
+		return "", fmt.Errorf("data directory: %w", err)
+	}
+	return dir, nil
+}
+
+// openStore opens the database in the data directory.
+func (o nodeOptions) openStore(dir string, p *chain.Params) (*store.Badger, error) {
+	c := storeIn(dir, p, o.logs.logger(logDatabase))
+	if c.Cache = int64(o.dbCache) << 20; c.Cache == 0 {
+		c.Cache = -1
+	}
+	return store.Open(c)
+}
+
+// storeIn returns the configuration of the database in a data directory. The configuration lists other files that may
+// be in this directory. If there are any unknown files, the database cannot be created.
+func storeIn(dir string, p *chain.Params, log *slog.Logger) store.Config {
+	return store.Config{
+		Dir: dir, Params: p,
+		Beside: lab.DataFiles,
+		Log: func(level slog.Level, text string) {
+			log.Log(context.Background(), level, text, "of", "database")
+		},
+	}
+}
+
+// closeRPC stops the RPC server. It gives calls in progress up to a second to finish.
+func closeRPC(s *rpc.Server, log *slog.Logger) {
+	ctx, cancel := context.WithTimeout(context.Background(), time.Second)
+	defer cancel()
+	warn(log, "close RPC", s.Close(ctx))
+}
+
+func warn(log *slog.Logger, what string, err error) {
+	if err != nil {
+		log.Error(what, "err", err)
+	}
+}
+
+// config returns the configuration that the flags specify. It writes no files, so that a start that fails because of a
+// flag does not create a data directory. If the wallet in the data directory receives the block rewards, config also
+// returns this wallet. Call prepareDataDir to complete the configuration.
+func (o nodeOptions) config(p *chain.Params, dir string) (daemon.Config, *wallet.Wallet, error) {
+	if o.hashrate == "" {
+		o.hashrate = "0"
+		if p.Name == cmdutil.DefaultNetwork {
+			o.hashrate = gentleRate
+		}
+	}
+	rate, err := ParseHashrate(o.hashrate)
+	if err != nil {
+		return daemon.Config{}, nil, err
+	}
+	cfg := daemon.Config{
+		Params: p, Mine: o.mine, Threads: o.threads, Nice: o.nice, HashRate: rate, Version: o.version,
+		Logger: o.logs.logger(logNode), Logs: o.logs, Place: dir,
+	}
+	if cfg.Network, err = o.network(p, dir); err != nil {
+		return cfg, nil, err
+	}
+	cfg.Network.Logger = o.logs.logger(logP2P)
+	redirectStandardLog(cfg.Network.Logger)
+	if cfg.Labels, err = o.labelled(p); err != nil {
+		return cfg, nil, err
+	}
+	own, err := o.setMiningAddress(&cfg, dir)
+	return cfg, own, err
+}
+
+// prepareDataDir records the network in the data directory. It also adds the node's key to the configuration and, if a
+// wallet receives the block rewards, a new address of this wallet.
+func prepareDataDir(cfg *daemon.Config, dir string, w *wallet.Wallet) (err error) {
+	if err := cmdutil.RecordNetwork(dir, cfg.Params); err != nil {
+		return err
+	}
+	if cfg.Network.Key, err = p2p.LoadKey(filepath.Join(dir, cmdutil.HostKeyFile)); err != nil || w == nil {
+		return err
+	}
+	cfg.Pay, err = w.NextAddress(wallet.Receive)
+	return err
+}
+
+// labelled returns the names that --label assigns to addresses, by address.
+func (o nodeOptions) labelled(p *chain.Params) (map[string]string, error) {
+	names := map[string]string{}
+	for _, l := range o.labels {
+		name, text, _ := strings.Cut(l, "=")
+		address, err := p.ParseAddress(cmdutil.Sanitize(text))
+		if err == nil && name == "" {
+			err = errors.New("the name is missing")
+		}
+		if err != nil {
+			return nil, fmt.Errorf("--label %q is not NAME=ADDRESS: %w", l, err)
+		}
+		names[p.FormatAddress(address)] = name
+	}
+	return names, nil
+}
+
+// agent returns the user agent that the node sends to its peers. It consists of the program and its version, followed
+// by the node's name in parentheses, as in BIP14.
+func (o nodeOptions) agent() string {
+	if o.name == "" {
+		return "cairn/" + o.version
+	}
+	return "cairn/" + o.version + "(" + o.name + ")"
+}
+
+// setMiningAddress sets the address that receives the block rewards, if there is one. The node needs no keys for this
+// address. If it comes from the wallet in the data directory, setMiningAddress returns the wallet instead.
+func (o nodeOptions) setMiningAddress(cfg *daemon.Config, dir string) (w *wallet.Wallet, err error) {
+	p := cfg.Params
+	cfg.HasPay = true
+	if o.mineTo != "" {
+		cfg.Pay, err = p.ParseAddress(cmdutil.Sanitize(o.mineTo))
+		return nil, err
+	}
+	w, err = wallet.Open(filepath.Join(dir, cmdutil.WalletFile))
+	switch {
+	case err == nil:
+		return w, w.For(p.Name)
+	case !errors.Is(err, wallet.ErrMissing):
+		return nil, err
+	case hasPrefundedCoins(p):
+		cfg.Pay = chain.Prefunded()[0]
+		return nil, nil
+	case o.mine:
+		return nil, fmt.Errorf("--mine needs an address for the rewards: create a wallet with `cairn wallet create %s`, or name an address with --mine-to", cmdutil.DataDirFlags(p, dir))
+	default:
+		cfg.HasPay = false
+		return nil, nil
+	}
+}
+
+// hasPrefundedCoins reports whether a network has coins for testing, whose keys are publicly known. The genesis block
+// creates these coins.
+func hasPrefundedCoins(p *chain.Params) bool {
+	first := chain.Prefunded()[0]
+	return slices.ContainsFunc(p.Genesis.Coinbase.Outputs, func(o chain.Output) bool { return o.To == first })
+}
+
+// ParseHashrate parses a hash rate in hashes per second, such as 250000, 250k, 1M or 1.5G. The unit may be in upper or
+// lower case.
+func ParseHashrate(s string) (float64, error) {
+	units := map[string]float64{"": 1, "k": 1e3, "m": 1e6, "g": 1e9}
+	digits := strings.TrimRight(s, "kmgKMG")
+	unit, known := units[strings.ToLower(strings.TrimPrefix(s, digits))]
+	rate, err := strconv.ParseFloat(digits, 64)
+	if rate *= unit; err != nil || !known || !(rate >= 0 && rate < 1e15) {
+		return 0, fmt.Errorf("--hashrate %q: give hashes per second, like 250000, 250k or 1M; 0 is unlimited", s)
+	}
+	return rate, nil
+}
+
+func (o nodeOptions) server(p *chain.Params, dir string) rpc.Config {
+	listen, ifFree := o.rpc, []string(nil)
+	if listen == "" {
+		listen = fmt.Sprintf("127.0.0.1:%d", p.Ports.RPC)
+		ifFree = []string{fmt.Sprintf("[::1]:%d", p.Ports.RPC)} // also listen on ::1, because some programs that connect to localhost try only this address
+		if former, ok := p.FormerPorts(); ok {
+			ifFree = append(ifFree, fmt.Sprintf("127.0.0.1:%d", former.RPC))
+		}
+	}
+	return rpc.Config{
+		Listen: listen, IfFree: ifFree, Cookie: filepath.Join(dir, cmdutil.CookieFile),
+		User: o.rpcUser, Password: o.rpcPassword, Log: o.logs.logger(logRPC),
+	}
+}
+
+// announceRPC writes the node's RPC address to a file in the data directory, so that commands can find the node. Call
+// removeAddr to delete the file. If the node crashes, the file remains, and commands report that no node answers at
+// this address.
+func announceRPC(dir, addr string) (removeAddr func(), err error) {
+	path := filepath.Join(dir, cmdutil.RPCAddrFile)
+	if err := os.WriteFile(path, []byte(addr+"\n"), 0o600); err != nil {
+		return nil, err
+	}
+	return func() { _ = os.Remove(path) }, nil
+}
+
+// printStartup prints the node's addresses, its data directory and, if the network has any, the prefunded keys.
+func printStartup(w io.Writer, p *chain.Params, cfg daemon.Config, dir string, addrs []string, rpcAddr string) {
+	fmt.Fprintf(w, "cairn %s on %s (%s, %d cores)\n", cfg.Version, p.Name, runtime.Version(), runtime.NumCPU())
+	fmt.Fprintf(w, "  genesis  %v\n  data     %s\n  rpc      %s\n", p.GenesisID(), dir, rpcAddr)
+	for _, a := range addrs {
+		fmt.Fprintf(w, "  peer     %s\n", a)
+	}
+	if cfg.Mine {
+		fmt.Fprintf(w, "  mining   to %s%s\n", p.FormatAddress(cfg.Pay), cmdutil.Unless(cfg.HashRate == 0, fmt.Sprintf(", limited to %s: --hashrate 0 removes the limit", cmdutil.FormatHashRate(uint64(cfg.HashRate)))))
+	}
+	if hasPrefundedCoins(p) {
+		fmt.Fprintf(w, "\nPrefunded with 10000 CRN each, with publicly known keys:\n")
+		for i, a := range chain.Prefunded() {
+			fmt.Fprintf(w, "  %d  %s\n", i, p.FormatAddress(a))
+		}
+		fmt.Fprintf(w, "  mnemonic: %s\n  spend them: cairn wallet restore %s --wallet %s\n\n", wallet.PrefundedMnemonic, cmdutil.DataDirFlags(p, dir), cmdutil.ShellQuote(filepath.Join(dir, "prefunded.json")))
+	}
+}

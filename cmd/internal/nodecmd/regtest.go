@@ -1,0 +1,167 @@
+package nodecmd
+
+import (
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"log/slog"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"syscall"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"cairn/cmd/internal/cmdutil"
+	"cairn/regtest"
+	"cairn/rpc"
+	"cairn/wallet"
+)
+
+func RegtestCommand() *cobra.Command {
+	cmd := &cobra.Command{
+		Use: "regtest [-- COMMAND [ARGUMENT…]]", Short: "Run a temporary node for testing your program",
+		Long: "Starts a node of network regtest on free ports, with a temporary data directory and a\n" +
+			"wallet of 100,000 CRN, and then runs COMMAND. In COMMAND's environment, CAIRN_DATA_DIR\n" +
+			"selects the node for all cairn commands, and CAIRN_URL is the JSON-RPC address with its\n" +
+			"password. The exit code is COMMAND's. Without COMMAND, it prints the node's addresses,\n" +
+			"and the node runs until Ctrl-C or `cairn rpc stop`. With --json, it always prints the\n" +
+			"addresses, as one line of JSON.\n\n" +
+			"Tests can call the RPC methods generatetoaddress to mine blocks, savestate and\n" +
+			"revertstate to save and restore the node's state, and setmocktime to set its clock.",
+		Example: "  cairn regtest -- make test\n  cairn regtest --json",
+		Args:    cobra.ArbitraryArgs,
+		RunE:    cmdutil.RunE(runRegtest),
+	}
+	cmd.Flags().String("log", "", "write the node's log to this `FILE`")
+	cmd.Flags().SetInterspersed(false)
+	return cmd
+}
+
+// regtestLog is the beginning of a regtest node's log file. A file that begins differently is not such a log, so
+// CreateLog does not replace it.
+const regtestLog = "time="
+
+// testPatience is the time that `cairn regtest` gives the user's command to exit after an interrupt, before killing
+// it.
+const testPatience = 10 * time.Second
+
+// readyNode is the result of `cairn regtest`. It contains the addresses and files with which a test can use the node.
+type readyNode struct {
+	Network  string `json:"network"`
+	URL      string `json:"url"` // address of the JSON-RPC server, with user name and password
+	RPC      string `json:"rpc"`
+	Cookie   string `json:"cookie"` // path of the file that contains the user name and the password
+	Dir      string `json:"data_dir"`
+	Wallet   string `json:"wallet"`
+	Mnemonic string `json:"mnemonic"`
+	Peer     string `json:"peer"` // multiaddr to which other nodes can connect
+	PID      int    `json:"pid"`
+}
+
+func runRegtest(env *cmdutil.Env, args []string) error {
+	cfg := regtest.Config{Version: env.Version}
+	if env.Origin("data-dir") == cmdutil.FromCommandLine {
+		cfg.Dir = cmdutil.StringFlag(env, "data-dir")
+	}
+	if path := cmdutil.StringFlag(env, "log"); path != "" {
+		f, err := cmdutil.CreateLog(path, regtestLog)
+		if err != nil {
+			return err
+		}
+		defer f.Close()
+		cfg.Logger = slog.New(slog.NewTextHandler(f, nil))
+	}
+	n, err := regtest.Start(cfg)
+	if err != nil {
+		return err
+	}
+	err = useRegtest(env, n, args)
+	return errors.Join(err, n.Close())
+}
+
+func useRegtest(env *cmdutil.Env, n *regtest.Node, args []string) error {
+	cookie := filepath.Join(n.Dir(), cmdutil.CookieFile)
+	password, err := os.ReadFile(cookie)
+	if err != nil {
+		return err
+	}
+	ready := readyNode{
+		Network: "regtest", URL: fmt.Sprintf("http://%s@%s/", password, n.Addr()), RPC: n.Addr(), Cookie: cookie,
+		Dir: n.Dir(), Wallet: filepath.Join(n.Dir(), cmdutil.WalletFile), Mnemonic: wallet.PrefundedMnemonic, Peer: n.Peer(), PID: os.Getpid(),
+	}
+	if env.JSON {
+		err = json.NewEncoder(env.Out).Encode(ready)
+	} else if len(args) == 0 {
+		err = ready.say(env.Out)
+	}
+	if err != nil || len(args) > 0 {
+		return errors.Join(err, ready.run(env, args))
+	}
+	select {
+	case <-env.Context().Done():
+	case <-n.Ended():
+	}
+	return n.Err()
+}
+
+func (r *readyNode) say(out io.Writer) error {
+	page, err := rpc.PageLink(r.RPC, rpc.Cookie(r.Cookie))
+	if err != nil {
+		return err
+	}
+	_, err = fmt.Fprintf(out, "a regtest node is running\n  rpc    %s\n  peer   %s\n  page   %s\nto use it in another terminal:\n  export CAIRN_DATA_DIR=%s\nCtrl-C or `cairn rpc stop` stops it\n",
+		r.URL, r.Peer, page, cmdutil.ShellQuote(r.Dir))
+	return err
+}
+
+// run runs the user's command, with environment variables that select the node. It returns an error with the
+// command's exit code, so that cairn exits with the same code.
+func (r *readyNode) run(env *cmdutil.Env, args []string) error {
+	if len(args) == 0 {
+		return nil
+	}
+	test := exec.CommandContext(env.Context(), args[0], args[1:]...)
+	test.Cancel = func() error {
+		if err := test.Process.Signal(os.Interrupt); err != nil { // Windows does not support interrupts
+			return test.Process.Kill()
+		}
+		return nil
+	}
+	test.WaitDelay = testPatience
+	test.Stdin, test.Stdout, test.Stderr = env.In, env.Out, env.Err
+	test.Env = append(os.Environ(), cmdutil.EnvPrefix+"DATA_DIR="+r.Dir, cmdutil.EnvPrefix+"URL="+r.URL)
+	for _, place := range []string{"network", "network-file", "config", "wallet", "rpc", "rpc-user", "cookie"} {
+		test.Env = append(test.Env, cmdutil.EnvName(place)+"=") // clear the variable, because the user may have set it to select another node
+	}
+	err := test.Run()
+	if ended := (*exec.ExitError)(nil); errors.As(err, &ended) {
+		return cmdutil.Exit(exitCode(ended.ProcessState))
+	}
+	if err == nil || test.Process != nil || env.Context().Err() != nil {
+		return err
+	}
+	fmt.Fprintf(env.Err, "cairn: %v\n", err)
+	if errors.Is(err, exec.ErrNotFound) || errors.Is(err, fs.ErrNotExist) {
+		return cmdutil.Exit(notFound)
+	}
+	return cmdutil.Exit(notExecutable)
+}
+
+// Exit codes that shells use if a command cannot be run, or if a signal ends it.
+const (
+	notExecutable = 126
+	notFound      = 127
+	bySignal      = 128 // a process that was ended by a signal has this exit code plus the number of the signal
+)
+
+// exitCode returns the exit code that a shell would report for a process that has ended.
+func exitCode(p *os.ProcessState) int {
+	if status, ok := p.Sys().(syscall.WaitStatus); ok && status.Signaled() {
+		return bySignal + int(status.Signal())
+	}
+	return p.ExitCode()
+}

@@ -1,0 +1,81 @@
+//go:build unix
+
+package nodecmd
+
+import (
+	"bytes"
+	"errors"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"cairn/chain"
+	"cairn/cmd/internal/cmdtest"
+	"cairn/cmd/internal/cmdutil"
+)
+
+func TestRegtestEndsAsItsCommandDoes(t *testing.T) {
+	plain := filepath.Join(t.TempDir(), "plain")
+	if err := os.WriteFile(plain, nil, 0o600); err != nil {
+		t.Fatal(err)
+	}
+	cmd := RegtestCommand()
+	cmd.SetContext(t.Context())
+	cmd.SetErr(t.Output())
+	for _, c := range []struct {
+		command []string
+		code    int
+	}{
+		{[]string{"sh", "-c", "exit 3"}, 3},
+		{[]string{"sh", "-c", "kill -9 $$"}, 137},
+		{[]string{"sh", "-c", "kill $$"}, 143},
+		{[]string{plain}, 126},
+		{[]string{plain + ".sh"}, 127},
+		{[]string{"no-such-command"}, 127},
+	} {
+		if err := new(readyNode).run(cmdutil.NewEnv(cmd), c.command); cmdutil.PrintError(cmd, err) != c.code {
+			t.Errorf("%q: %v, want exit code %d", c.command, err, c.code)
+		}
+	}
+	if err := new(readyNode).run(cmdutil.NewEnv(cmd), []string{"true"}); err != nil {
+		t.Error(err)
+	}
+}
+
+// Printed commands can be copied into a shell, even if a path contains a space.
+func TestPrintedCommandsNameFoldersWithSpaces(t *testing.T) {
+	t.Setenv("HOME", t.TempDir())
+	dir := filepath.Join(t.TempDir(), "Network Lab")
+	wait, _, err := cmdtest.NewTree().Find([]string{"wait"})
+	if err := errors.Join(err, wait.ParseFlags([]string{"--data-dir", dir}), os.Mkdir(dir, 0o700)); err != nil {
+		t.Fatal(err)
+	}
+	var ready bytes.Buffer
+	cookie := filepath.Join(dir, cmdutil.CookieFile)
+	cmdtest.WriteFile(t, cookie, "name:word")
+	if err := (&readyNode{Dir: dir, Cookie: cookie}).say(&ready); err != nil {
+		t.Fatal(err)
+	}
+	for _, said := range []string{
+		cmdtest.Run(t, "status", "--data-dir", dir).Err,
+		cmdtest.Run(t, "status", "--config", filepath.Join(dir, "cairn.toml")).Err,
+		"`" + cmdutil.NewEnv(wait).ToSameNode("cairn wait") + "`",
+		"`cairn node " + cmdutil.DataDirFlags(chain.Dev(), dir) + "`",
+		"`cairn lab up" + cmdutil.LabFlag(dir) + "`",
+		ready.String(),
+	} {
+		command := regexp.MustCompile("`(cairn [^`]*Lab[^`]*)`|CAIRN_DATA_DIR=(.*)").FindStringSubmatch(said)
+		if command == nil {
+			t.Errorf("%s: no command names the folder", said)
+			continue
+		}
+		words, err := exec.CommandContext(t.Context(), "sh", "-c", `printf '%s\n' `+command[1]+command[2]).Output()
+		if err != nil || !slices.ContainsFunc(strings.Split(string(words), "\n"), func(word string) bool { return strings.HasPrefix(word, dir) }) {
+			t.Errorf("%s: the shell reads\n%s%v", command[0], words, err)
+		}
+	}
+}

@@ -1,0 +1,83 @@
+package nodecmd
+
+import (
+	"fmt"
+	"io"
+	"time"
+
+	"cairn/cmd/internal/cmdutil"
+	"cairn/daemon"
+	"cairn/miner/stratum"
+	"cairn/rpc"
+)
+
+// stratumServer is the node's Stratum server, which gives work to external miners. A nil stratumServer stands for a
+// node without one.
+type stratumServer struct {
+	server *stratum.Server
+	cfg    daemon.Config
+}
+
+// startStratum starts the Stratum server at the given address. If the address is empty, it starts none, and returns
+// nil.
+func startStratum(listen string, d *daemon.Daemon, cfg daemon.Config) (*stratumServer, error) {
+	if listen == "" {
+		return nil, nil
+	}
+	c := stratum.Config{Params: cfg.Params, Chain: d.Work(), Listen: listen, Log: cfg.Logger}
+	if cfg.HasPay {
+		c.Pay = &cfg.Pay
+	}
+	s, err := stratum.Start(c)
+	if err != nil {
+		return nil, err
+	}
+	open := &stratumServer{s, cfg}
+	d.SetStratum(open)
+	return open, nil
+}
+
+// printAddress prints the address to which external miners can connect.
+func (d *stratumServer) printAddress(out io.Writer) {
+	if d != nil {
+		fmt.Fprintf(out, "miners connect to stratum+tcp://%s\n", cmdutil.ConnectableAddress(d.server.Addr()))
+	}
+}
+
+// close stops the server and disconnects all miners.
+func (d *stratumServer) close() {
+	if d != nil {
+		warn(d.cfg.Logger, "close stratum", d.server.Close())
+	}
+}
+
+// Status returns the status of the Stratum server, in the form that the RPC interface uses.
+func (d *stratumServer) Status() rpc.StratumStatus {
+	s := d.server.Status()
+	sum := rpc.StratumStatus{Listen: s.Listen, Connections: s.Connections, Workers: make([]rpc.StratumWorker, len(s.Workers))}
+	for i := range s.Workers {
+		w := d.worker(&s.Workers[i])
+		sum.Workers[i] = w
+		sum.Hashrate += w.Hashrate
+		sum.Found += w.Found
+		sum.Lost += w.Lost
+		sum.Shares.Add(w.Shares)
+	}
+	return sum
+}
+
+func (d *stratumServer) worker(w *stratum.Worker) rpc.StratumWorker {
+	return rpc.StratumWorker{
+		Name: w.Name, Pay: d.cfg.Params.FormatAddress(w.Pay), Connections: w.Connections, Hashrate: uint64(w.HashRate),
+		Shares: rpc.Shares{Accepted: w.Accepted, Stale: w.Stale, Duplicate: w.Duplicate, Low: w.Low, Invalid: w.Invalid},
+		Found:  w.Blocks, Lost: w.Lost, Difficulty: w.Difficulty, Last: seconds(w.Last),
+	}
+}
+
+// seconds returns t in seconds since 1970, or 0 if t is the zero time.
+func seconds(t time.Time) int64 {
+	if t.IsZero() {
+		return 0
+	}
+	return t.Unix()
+}

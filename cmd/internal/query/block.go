@@ -1,0 +1,238 @@
+package query
+
+import (
+	"cmp"
+	"fmt"
+	"io"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"cairn/chain"
+	"cairn/cmd/internal/cmdutil"
+	"cairn/rpc"
+)
+
+func BlockCommand() *cobra.Command {
+	cmd := cmdutil.ClientCommand("block {ID | HEIGHT}", "Show a block and its transactions", cmdutil.ExactArgs("ID or HEIGHT"), func(env *cmdutil.Env, node *rpc.Client, args []string) error {
+		id, err := blockID(env, node, args[0])
+		if err != nil {
+			return err
+		}
+		raw, b, err := cmdutil.CallRaw[rpc.FullBlock](env.Context(), node, "getblock", id, 2)
+		if cmdutil.IsNotFound(err) {
+			return cmdutil.Unknown(fmt.Errorf("the node has no block %v: `cairn tips` lists its branches", id))
+		}
+		if err != nil {
+			return err
+		}
+		why, err := FetchDoubt(env.Context(), node, b.Hash)
+		if err != nil {
+			return err
+		}
+		if raw, err = withRisk(raw, &b.Confirmations, why); err != nil {
+			return err
+		}
+		return env.Show(raw, func(out io.Writer) { sayBlock(out, &b, why) })
+	})
+	return cmdutil.RefuseNegative(cmd, "height %q is negative: the first block has height 0")
+}
+
+// blockID returns the id of a block. The user specifies the block by its id, or by its height in the best chain.
+func blockID(env *cmdutil.Env, node *rpc.Client, s string) (chain.Hash, error) {
+	word := cmdutil.Sanitize(s)
+	if strings.Trim(word, "0123456789abcdefABCDEFxX.…") != "" {
+		return chain.Hash{}, cmdutil.Usagef("%q is neither an id of 64 hex digits nor a height", s)
+	}
+	height, err := strconv.ParseUint(word, 10, 63)
+	if err != nil || len(word) == cmdutil.IDDigits {
+		return env.ResolveID(s)
+	}
+	h, err := cmdutil.Call[chain.Hash](env.Context(), node, "getblockhash", height)
+	if cmdutil.IsRefusal(err) {
+		if id, wrong := env.ResolveID(s); wrong == nil { // s is not a height, but may be an abbreviated id that contains only decimal digits
+			return id, nil
+		}
+		err = cmdutil.Unknown(fmt.Errorf("the best chain has no block at height %d: `cairn status` shows its height", height))
+	}
+	return h, err
+}
+
+func sayBlock(out io.Writer, b *rpc.FullBlock, why string) {
+	var t cmdutil.Table
+	t.Row("block", b.Hash)
+	t.Row("height", fmt.Sprintf("%d, %s", b.Height, depthWords(b.Confirmations)))
+	if b.Confirmations > 0 && why == "" {
+		t.Row("risk", fmt.Sprintf("%s, the probability that an attacker with %s of the work ever undoes it", FormatRisk(DepthOf(&b.Confirmations), UsualShare, ""), FormatChance(UsualShare)))
+	}
+	t.Row("time", cmdutil.FormatTime(b.Time))
+	t.Row("parent", cmdutil.ShortOr(b.Previous, "none: the genesis"))
+	t.Row("next", cmdutil.ShortOr(b.Next, "none"))
+	t.Row("work", fmt.Sprintf("%s, bits %v, nonce %d", shortWork(b.Work), b.Bits, b.Nonce))
+	t.Row("size", fmt.Sprintf("%d bytes, %s", b.Size, cmdutil.Plural(len(b.Body), "transaction", "transactions")))
+	if b.Coinbase.Text != "" {
+		t.Row("tag", rpc.Clean(b.Coinbase.Text))
+	}
+	t.Print(out, "")
+	if why != "" {
+		cmdutil.Wrap(out, "", why)
+	}
+	var txs cmdutil.Table
+	txs.Row("TRANSACTION", "PAYS", "FEE", "MEMO")
+	for i, tx := range b.Body {
+		fee := "mined"
+		if i > 0 && tx.Fee != nil {
+			fee = tx.Fee.String()
+		}
+		txs.Row(tx.ID, paid(tx), fee, rpc.Clean(tx.MemoText))
+	}
+	fmt.Fprintln(out)
+	txs.Print(out, "")
+}
+
+func depthWords(confirmations int64) string {
+	switch {
+	case confirmations < 0:
+		return "not on the best chain"
+	case confirmations == 0:
+		return "not confirmed"
+	}
+	return cmdutil.Plural(int(confirmations), "confirmation", "confirmations")
+}
+
+func paid(tx *rpc.Tx) (sum rpc.Amount) {
+	for _, o := range tx.Outputs {
+		sum += o.Value
+	}
+	return sum
+}
+
+func TxCommand() *cobra.Command {
+	return cmdutil.ClientCommand("tx TXID", "Show a transaction and its confirmations on each node", cmdutil.ExactArgs("TXID"), func(env *cmdutil.Env, node *rpc.Client, args []string) error {
+		id, err := env.ResolveID(args[0])
+		if err != nil {
+			return err
+		}
+		s, err := findTx(env, node, id)
+		if err != nil {
+			return err
+		}
+		return env.Show(s, s.say)
+	})
+}
+
+// txView is the result of `cairn tx`.
+type txView struct {
+	ID          chain.Hash           `json:"txid"`
+	Depth       *int64               `json:"depth"`           // number of confirmations on the queried node
+	Risk        *float64             `json:"risk"`            // probability that an attacker with 10 % of all work (UsualShare) ever undoes the transaction; null if it is unconfirmed
+	Doubt       string               `json:"doubt,omitempty"` // why the risk is unknown; "" if it is known
+	Tx          *rpc.Tx              `json:"tx"`              // the transaction itself; null if neither a block nor the mempool contains it
+	Convergence *rpc.ConvergenceInfo `json:"convergence"`
+}
+
+// findTx requests a transaction and its confirmations from the node. If the transaction was never confirmed and has
+// left the mempool, the node may still know its id. In that case, the field Tx of the result is nil.
+func findTx(env *cmdutil.Env, node *rpc.Client, id chain.Hash) (*txView, error) {
+	tx, err := cmdutil.Call[*rpc.Tx](env.Context(), node, "getrawtransaction", id, 1)
+	if err != nil && !cmdutil.IsNotFound(err) {
+		return nil, err
+	}
+	info, err := cmdutil.Call[*rpc.ConvergenceInfo](env.Context(), node, "getconvergence", id)
+	if cmdutil.IsNotFound(err) && tx == nil {
+		return nil, cmdutil.Unknown(fmt.Errorf("the node has never seen %v: check the id and the network", id))
+	}
+	if err != nil && !cmdutil.IsNotFound(err) {
+		return nil, err
+	}
+	s := &txView{ID: id, Tx: tx, Convergence: info}
+	if info != nil {
+		if info.Kind == rpc.KindBlock {
+			return nil, cmdutil.Usagef("%v is a block: `cairn block %v` shows it", id, id)
+		}
+		s.Depth, s.Risk = info.Self.Depth, RiskAt(info.Self.Depth)
+		s.Doubt = Doubt(CountedRows(info.Agreement), cmdutil.NamesOf(&info.Agreement))
+	}
+	return s, nil
+}
+
+func (s *txView) say(out io.Writer) {
+	fmt.Fprintf(out, "transaction %v\n", s.ID)
+	if s.Tx != nil {
+		sayTx(out, s.Tx)
+	} else {
+		fmt.Fprintln(out, "  neither a block nor the mempool contains it")
+	}
+	if s.Convergence == nil {
+		return
+	}
+	if s.Convergence.Reason != "" {
+		cmdutil.Wrap(out, "  ", cmdutil.ShortIDs(rpc.Clean(s.Convergence.Reason)))
+	}
+	fmt.Fprintln(out)
+	sayAgreement(out, &s.Convergence.Agreement, s.Doubt)
+}
+
+func sayTx(out io.Writer, tx *rpc.Tx) {
+	var t cmdutil.Table
+	place := "none yet: it is in the mempool"
+	if tx.Block != nil && tx.Height != nil {
+		place = fmt.Sprintf("%v at height %d", tx.Block, *tx.Height)
+		if tx.Active != nil && !*tx.Active {
+			place += ", off the best chain"
+		}
+	}
+	t.Row("block", place)
+	for _, in := range tx.Inputs {
+		switch {
+		case in.Coinbase != nil:
+			t.Row("from", "newly mined")
+		case in.Tx != nil && in.Index != nil && in.Value != nil:
+			t.Row("from", fmt.Sprintf("%v CRN of %s (%s:%d)", in.Value, in.Address, cmdutil.Short(*in.Tx), *in.Index))
+		}
+	}
+	for _, o := range tx.Outputs {
+		t.Row("to", fmt.Sprintf("%v CRN to %s", o.Value, o.Script.Address))
+	}
+	if tx.Fee != nil {
+		t.Row("fee", fmt.Sprintf("%v CRN for %d bytes, %d grains per 1000", tx.Fee, tx.Size, PerKilobyte(*tx.Fee, tx.Size)))
+	}
+	if len(tx.Memo) > 0 {
+		t.Row("memo", cmp.Or(rpc.Clean(tx.MemoText), fmt.Sprintf("%x", []byte(tx.Memo))))
+	}
+	t.Print(out, "  ")
+}
+
+// sayAgreement prints a table that shows the transaction's depth and risk on each node. The last argument is the
+// reason why the risk is unknown, or "" if it is known.
+func sayAgreement(out io.Writer, a *rpc.Agreement, why string) {
+	var t cmdutil.Table
+	names := cmdutil.NamesOf(a)
+	t.Row("NODE", "DEPTH", "RISK", "HEIGHT", "TIP", "HEARD", "")
+	t.Row(names.SelfLabel(a.Self.Peer), cmdutil.FormatDepth(a.Self.Depth), FormatRisk(DepthOf(a.Self.Depth), UsualShare, why), a.Self.Height, cmdutil.ShortOr(a.Self.Tip, "?"), "now", "")
+	for _, o := range cmdutil.PeersByName(a) {
+		height, heard := "?", "never"
+		if o.Tip != nil {
+			height, heard = fmt.Sprint(o.Height), cmdutil.FormatDuration(time.Duration(o.Age))+" ago"
+		}
+		t.Row(names.Label(o.Peer), cmdutil.FormatDepth(o.Depth), FormatRisk(DepthOf(o.Depth), UsualShare, why), height, cmdutil.ShortOr(o.Tip, "?"), heard, standing(o))
+	}
+	t.Print(out, "")
+	fmt.Fprintf(out, "depth %s on all of %s, %s on more than half\n",
+		cmdutil.FormatDepth(a.All), cmdutil.Plural(a.Counted, "node", "nodes"), cmdutil.FormatDepth(a.Quorum))
+	cmdutil.Wrap(out, "", cmp.Or(why, RiskNote))
+}
+
+// standing returns a remark for a peer that is offline, or that does not count towards agreement. For any other peer,
+// it returns "".
+func standing(o rpc.Opinion) string {
+	switch {
+	case !o.Counted:
+		return "not counted"
+	case !o.Connected:
+		return cmdutil.Offline
+	}
+	return ""
+}

@@ -1,0 +1,287 @@
+package query
+
+import (
+	"context"
+	"encoding/hex"
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"os"
+	"slices"
+
+	"github.com/spf13/cobra"
+
+	"cairn/chain"
+	"cairn/cmd/internal/cmdutil"
+	"cairn/converge"
+	"cairn/rpc"
+)
+
+func ProofCommand() *cobra.Command {
+	cmd := cmdutil.ClientCommand("proof TXID", "Create a proof of a payment that can be checked with block headers only", cmdutil.ExactArgs("TXID"), runProof)
+	cmd.Long = "Prints a proof that a block of the best chain contains a transaction. The proof is a\n" +
+		"merkleblock message of Bitcoin (BIP37) in hex, a few hundred bytes long even for large\n" +
+		"blocks. `cairn verify-proof` checks it with block headers only, without trusting a node."
+	cmd.Example = "  cairn proof TXID > paid.proof\n  cairn proof TXID --headers chain.headers > paid.proof"
+	cmd.Flags().String("block", "", "the `ID` of the transaction's block, if that is not on the best chain")
+	cmd.Flags().String("headers", "", "also write the headers of the best chain to this `FILE`, 80 bytes each")
+	return cmd
+}
+
+// proofResult is the result of `cairn proof`.
+type proofResult struct {
+	TxID    chain.Hash `json:"txid"`
+	Block   chain.Hash `json:"block"`
+	Proof   rpc.Hex    `json:"proof"`
+	Headers int        `json:"headers,omitempty"` // number of headers that were written to the file
+}
+
+func runProof(env *cmdutil.Env, node *rpc.Client, args []string) error {
+	id, err := env.ResolveID(args[0])
+	if err != nil {
+		return err
+	}
+	file := cmdutil.StringFlag(env, "headers")
+	if err := cmdutil.CheckOverwrite(file, cmdutil.IsHeaders); err != nil {
+		return err
+	}
+	params := []any{[]chain.Hash{id}}
+	if block := cmdutil.StringFlag(env, "block"); block != "" {
+		at, err := env.ResolveID(block)
+		if err != nil {
+			return err
+		}
+		params = append(params, at)
+	}
+	raw, err := cmdutil.Call[rpc.Hex](env.Context(), node, "gettxoutproof", params...)
+	if cmdutil.IsNotFound(err) {
+		return cmdutil.Unknown(fmt.Errorf("no proof: %w (`cairn tx %v` shows the transaction's state)", err, id))
+	}
+	if err != nil {
+		return err
+	}
+	proof, err := chain.DecodeMerkleProof(raw)
+	if err != nil {
+		return fmt.Errorf("the node's proof: %w", err)
+	}
+	p := proofResult{TxID: id, Block: proof.Header.ID(), Proof: raw}
+	if file != "" {
+		if p.Headers, err = writeHeaders(env.Context(), node, file); err != nil {
+			return err
+		}
+	}
+	return env.Show(p, func(out io.Writer) { fmt.Fprintf(out, "%x\n", []byte(p.Proof)) })
+}
+
+func writeHeaders(ctx context.Context, node *rpc.Client, path string) (int, error) {
+	p, err := node.Network(ctx)
+	if err != nil {
+		return 0, err
+	}
+	headers, err := askHeaders(ctx, node, p)
+	if err != nil {
+		return 0, err
+	}
+	return len(headers) / chain.HeaderSize, os.WriteFile(path, headers, 0o644)
+}
+
+// askHeaders downloads all headers of the node's best chain, beginning with the genesis block. If a reorganisation
+// occurs during the download, the new headers do not connect to the earlier ones, and askHeaders starts again.
+func askHeaders(ctx context.Context, node *rpc.Client, p *chain.Params) ([]byte, error) {
+	genesis := p.Genesis.Header.Bytes()
+	all := genesis[:]
+	for {
+		last, err := chain.DecodeHeader(all[len(all)-chain.HeaderSize:])
+		if err != nil {
+			return nil, err
+		}
+		page, err := cmdutil.Call[[]rpc.Hex](ctx, node, "getheaders", []chain.Hash{last.ID()})
+		if err != nil {
+			return nil, err
+		}
+		next := slices.Concat(page...)
+		switch first, err := chain.DecodeHeader(next[:min(chain.HeaderSize, len(next))]); {
+		case len(next) == 0:
+			return all, nil
+		case err != nil:
+			return nil, fmt.Errorf("the node's headers: %w", err)
+		case first.Prev != last.ID():
+			all = genesis[:]
+		default:
+			all = append(all, next...)
+		}
+	}
+}
+
+func VerifyProofCommand() *cobra.Command {
+	cmd := cmdutil.WithNodeFlags(&cobra.Command{
+		Use: "verify-proof {FILE | HEX | -}", Short: "Check a proof with block headers only",
+		Long: "Checks a proof of `cairn proof` like a light client: every header from the genesis on\n" +
+			"must have valid proof of work and the required difficulty, and the proof must match the\n" +
+			"merkle root of one of them. The headers come from a file, which works offline, or from a\n" +
+			"node, which need not be trusted: at worst it can hide a chain with more work. The command\n" +
+			"prints the proven transactions, their confirmations, and the risk that they are undone.\n" +
+			"Exit codes: 0 proven, 1 invalid, 2 the headers do not contain the proof's block, 64 usage\n" +
+			"error.",
+		Example: "  cairn verify-proof paid.proof --headers chain.headers\n  cairn proof TXID | cairn verify-proof - --txid TXID",
+		Args:    cmdutil.ExactArgs("FILE or HEX"),
+		RunE:    cmdutil.RunE(runVerifyProof),
+	})
+	cmd.Flags().String("headers", "", "read the headers from this `FILE`, written by `cairn proof --headers` (default ask a node)")
+	cmd.Flags().String("txid", "", "fail unless the proof includes the transaction with this `ID`")
+	return cmd
+}
+
+func runVerifyProof(env *cmdutil.Env, args []string) error {
+	proof, err := readProof(env, args[0])
+	if err != nil {
+		return err
+	}
+	txs, err := proof.Txs()
+	if err != nil {
+		return cmdutil.NegativeResult(fmt.Errorf("invalid proof: %w", err))
+	}
+	if want := cmdutil.StringFlag(env, "txid"); want != "" {
+		id, err := env.ResolveID(want)
+		if err != nil {
+			return err
+		}
+		if !slices.Contains(txs, id) {
+			return cmdutil.NegativeResult(fmt.Errorf("the proof is valid, but it does not include transaction %v", id))
+		}
+	}
+	p, headers, err := headersFor(env)
+	if err != nil {
+		return err
+	}
+	v, err := checkProof(p, headers, proof, txs)
+	if err != nil {
+		return err
+	}
+	return env.Show(v, v.say)
+}
+
+// readProof reads a proof from the given file, or from standard input if the argument is "-". The argument may also
+// be the proof itself in hex.
+func readProof(env *cmdutil.Env, from string) (*chain.MerkleProof, error) {
+	said, err := cmdutil.ReadText(from, env.In)
+	if noFile := (*fs.PathError)(nil); errors.As(err, &noFile) {
+		said = from
+	} else if err != nil {
+		return nil, err
+	}
+	raw, err := hex.DecodeString(cmdutil.Sanitize(said))
+	if err != nil {
+		return nil, cmdutil.Usagef("%q is neither a file nor a proof in hex: `cairn proof TXID` makes one", fmt.Sprintf("%.60s", from))
+	}
+	proof, err := chain.DecodeMerkleProof(raw)
+	if err != nil {
+		return nil, cmdutil.NegativeResult(fmt.Errorf("not a valid proof: %w", err))
+	}
+	return proof, nil
+}
+
+// headersFor returns the headers against which the command checks the proof, and the network to which they belong.
+func headersFor(env *cmdutil.Env) (*chain.Params, []byte, error) {
+	if path := cmdutil.StringFlag(env, "headers"); path != "" {
+		p, err := env.Params()
+		if err != nil {
+			return nil, nil, err
+		}
+		raw, err := os.ReadFile(path)
+		return p, raw, err
+	}
+	node, err := env.Dial()
+	if err != nil {
+		return nil, nil, err
+	}
+	p, err := node.Network(env.Context())
+	if err != nil {
+		return nil, nil, err
+	}
+	raw, err := askHeaders(env.Context(), node, p)
+	return p, raw, err
+}
+
+// proofVerdict is the result of `cairn verify-proof`.
+type proofVerdict struct {
+	Txs     []chain.Hash `json:"txids"` // transactions that are proven to be in the block
+	Block   chain.Hash   `json:"block"`
+	Height  uint64       `json:"height"`
+	Depth   uint64       `json:"depth"` // number of confirmations according to the headers
+	Tip     chain.Hash   `json:"tip"`   // id of the last header
+	Work    chain.Work   `json:"chainwork"`
+	Genesis chain.Hash   `json:"genesis"`
+	Risk    []proofRisk  `json:"risk"`
+	Assumes []string     `json:"assumptions"`
+}
+
+type proofRisk struct {
+	Adversary   float64 `json:"adversary"` // attacker's share of all work
+	Probability float64 `json:"probability"`
+}
+
+// checkProof validates the headers, and checks that the proof's block is among them.
+func checkProof(p *chain.Params, raw []byte, proof *chain.MerkleProof, txs []chain.Hash) (*proofVerdict, error) {
+	block := proof.Header.ID()
+	tip, at, err := walkHeaders(p, raw, block)
+	if err != nil {
+		return nil, err
+	}
+	if at == nil {
+		return nil, cmdutil.Unknown(fmt.Errorf("the proof is valid, but its block %v is not among the %d headers: it is on another branch, or newer than they are", block, len(raw)/chain.HeaderSize))
+	}
+	v := &proofVerdict{
+		Txs: txs, Block: block, Height: *at, Depth: tip.Height - *at + 1, Tip: tip.ID, Work: tip.Work, Genesis: p.GenesisID(),
+		Assumes: []string{"no chain with more work exists than these headers", "the attacker has the given share of all work, and began when the block was found"},
+	}
+	for _, q := range Adversaries {
+		v.Risk = append(v.Risk, proofRisk{q, round(converge.Reversal(q, int(min(v.Depth, maxRisky))), exactDigits)})
+	}
+	return v, nil
+}
+
+// walkHeaders validates all headers, beginning with the genesis block. It returns the state of the chain after the
+// last header, and the height of the given block. The height is nil if the block is not among the headers.
+func walkHeaders(p *chain.Params, raw []byte, block chain.Hash) (tip chain.State, at *uint64, err error) {
+	if len(raw) == 0 || len(raw)%chain.HeaderSize != 0 {
+		return tip, nil, cmdutil.NegativeResult(fmt.Errorf("%d bytes of headers: expected a multiple of %d", len(raw), chain.HeaderSize))
+	}
+	for i := 0; i < len(raw); i += chain.HeaderSize {
+		h, err := chain.DecodeHeader(raw[i : i+chain.HeaderSize])
+		switch {
+		case err != nil:
+		case i == 0 && h.ID() != p.GenesisID():
+			err = errors.New("it is not the genesis of this network: select another network with --network or --network-file")
+		case i == 0:
+			tip = p.GenesisState()
+		default:
+			if err = chain.CheckHeader(p, h); err == nil {
+				tip, err = chain.ConnectHeader(p, tip, h)
+			}
+		}
+		if err != nil {
+			return tip, nil, cmdutil.NegativeResult(fmt.Errorf("header %d (%v): %w", i/chain.HeaderSize, h.ID(), err))
+		}
+		if tip.ID == block {
+			at = new(tip.Height)
+		}
+	}
+	return tip, at, nil
+}
+
+func (v *proofVerdict) say(out io.Writer) {
+	for _, id := range v.Txs {
+		fmt.Fprintf(out, "transaction %v\n", id)
+	}
+	if len(v.Txs) == 0 {
+		fmt.Fprintln(out, "the proof includes no transaction")
+	}
+	fmt.Fprintf(out, "  in block %v at height %d,\n  %s deep, counted from the tip %v\n", v.Block, v.Height, cmdutil.Plural(int(v.Depth), "block", "blocks"), v.Tip)
+	fmt.Fprintf(out, "  all headers from the genesis %s on are valid, with %s of work in total\n", cmdutil.Short(v.Genesis), shortWork(v.Work))
+	for _, r := range v.Risk {
+		fmt.Fprintf(out, "  an attacker with %s of all work ever undoes this with probability %s\n", FormatChance(r.Adversary), FormatChance(r.Probability))
+	}
+	fmt.Fprintf(out, "assuming that %s,\nand that %s\n", v.Assumes[0], v.Assumes[1])
+}

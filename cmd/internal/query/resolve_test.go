@@ -1,0 +1,75 @@
+package query
+
+import (
+	"encoding/json"
+	"fmt"
+	"strings"
+	"testing"
+
+	"cairn/chain"
+	"cairn/cmd/internal/cmdtest"
+	"cairn/cmd/internal/cmdutil"
+	"cairn/rpc"
+)
+
+// Commands accept shortened ids that are unique.
+func TestShortenedIDs(t *testing.T) {
+	f := cmdtest.NewFakeNode(t)
+	old, recent, waits := cmdtest.ID("old").String(), cmdtest.ID("recent").String(), cmdtest.ID("waits").String()
+	twin := cmdtest.ID("recent") // differs only in its first digits
+	twin[31] ^= 1
+	f.Answer("gettimeline", rpc.Timeline{Txs: []rpc.TimelineTx{{ID: cmdtest.ID("recent")}, {ID: twin}}, Blocks: []rpc.TimelineBlock{{ID: cmdtest.ID("side block")}}})
+	f.Answer("getrawmempool", []chain.Hash{cmdtest.ID("waits")})
+	f.Answer("getblockcount", 250)
+	f.Answers["getblockhash"] = func(params []json.RawMessage) any { return cmdtest.ID("block" + string(params[0])) }
+	f.Answers["getblock"] = func(params []json.RawMessage) any {
+		var hash chain.Hash
+		if err := json.Unmarshal(params[0], &hash); err != nil {
+			t.Error(err)
+		}
+		txs := []chain.Hash{cmdtest.ID(fmt.Sprint("coinbase", hash))}
+		if hash == cmdtest.ID("block7") {
+			txs = append(txs, cmdtest.ID("old"))
+		}
+		return map[string]any{"tx": txs}
+	}
+	for typed, want := range map[string]string{
+		waits: waits, "0x" + waits: waits, "0X" + strings.ToUpper(waits): waits, "0X" + strings.ToUpper(waits[:8]): waits, " " + waits[:20] + "\n" + waits[20:]: waits,
+		"…" + waits[56:]: waits, "..." + waits[56:]: waits, waits[56:]: waits, waits[:8]: waits, waits[:4] + "…" + waits[60:]: waits,
+		recent[:12]: recent, "…" + old[56:]: old, old[:8]: old, "…" + cmdtest.ID("side block").Short(): cmdtest.ID("side block").String(),
+	} {
+		cmd, err := cmdtest.Configure(t, "wait", "--data-dir", f.Dir)
+		if err != nil {
+			t.Fatal(err)
+		}
+		cmd.SetContext(t.Context())
+		if got, err := cmdutil.NewEnv(cmd).ResolveID(typed); err != nil || got.String() != want {
+			t.Errorf("%q means %v, %v; want %s", typed, got, err, want)
+		}
+		if strings.HasPrefix(typed, "0X") {
+			if got, err := blockID(cmdutil.NewEnv(cmd), nil, typed); err != nil || got.String() != want {
+				t.Errorf("block %q is %v, %v; want %s", typed, got, err, want)
+			}
+		}
+	}
+	f.Run(t, "wait", "…"+recent[56:]).Expect(t, cmdutil.ExitUsage, "may be "+recent+" or "+twin.String())
+	f.Run(t, "wait", "…0000").Expect(t, cmdutil.ExitUnknown, "no recent transaction or block with the id …0000")
+	f.Run(t, "wait", "12").Expect(t, cmdutil.ExitUsage, `"12" is not an id`)
+}
+
+func TestPeersByName(t *testing.T) {
+	f := cmdtest.NewFakeNode(t)
+	a := cmdtest.Agreement("2 2 0")
+	a.Peers[0].Agent, a.Peers[1].Agent = "cairn/1.0(node2)", "cairn/1.0(node3)"
+	f.Answer("getconvergence", rpc.ConvergenceInfo{Agreement: a})
+	var banned string
+	f.Answers["setban"] = func(params []json.RawMessage) any { banned = string(params[0]); return nil }
+	for typed, want := range map[string]string{
+		"node3": a.Peers[1].Peer, "…" + a.Peers[0].Peer[8:]: a.Peers[0].Peer, "192.0.2.0/24": "192.0.2.0/24", "192.0.2.7": "192.0.2.7", "node9": "node9",
+	} {
+		f.Run(t, "peers", "ban", typed).Expect(t, cmdutil.ExitOK, "banned "+typed+" for")
+		if banned != `"`+want+`"` {
+			t.Errorf("%s: %s was banned", typed, banned)
+		}
+	}
+}

@@ -1,0 +1,199 @@
+package query
+
+import (
+	"encoding/csv"
+	"encoding/json"
+	"fmt"
+	"math"
+	"os"
+	"path/filepath"
+	"strconv"
+	"strings"
+	"testing"
+
+	"cairn/cmd/internal/cmdtest"
+	"cairn/cmd/internal/cmdutil"
+	"cairn/rpc"
+)
+
+// published reads a published table from the test data of package converge. Each row maps
+// column names to cells.
+func published(t *testing.T, name string) (rows []map[string]string) {
+	t.Helper()
+	f, err := os.Open(filepath.Join("..", "..", "..", "converge", "testdata", name))
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer f.Close()
+	r := csv.NewReader(f)
+	r.Comment, r.LazyQuotes = '#', true
+	lines, err := r.ReadAll()
+	if err != nil || len(lines) < 2 {
+		t.Fatalf("%s: %d lines, %v", name, len(lines), err)
+	}
+	for _, line := range lines[1:] {
+		row := map[string]string{}
+		for i, cell := range line {
+			row[lines[0][i]] = cell
+		}
+		rows = append(rows, row)
+	}
+	return rows
+}
+
+func float(t *testing.T, s string) float64 {
+	t.Helper()
+	f, err := strconv.ParseFloat(s, 64)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return f
+}
+
+// nine reports whether two numbers agree in their first nine digits.
+func nine(a, b float64) bool { return math.Abs(a-b) <= 5e-10*math.Abs(b) }
+
+// nowhere returns a data directory without a node.
+func nowhere(t *testing.T) string {
+	t.Setenv("HOME", t.TempDir())
+	return t.TempDir()
+}
+
+func TestRiskPrintsThePublishedTables(t *testing.T) {
+	dir := nowhere(t)
+	ask := func(q, z string) risk {
+		return cmdtest.Decode[risk](t, cmdtest.Run(t, "risk", "--data-dir", dir, "--adversary", q, "--depth", z, "--json"))
+	}
+	for _, row := range published(t, "nakamoto2008_section11.csv") {
+		got := ask(row["q"], row["z"])
+		if !nine(got.Probability, float(t, row["P_exact_gpm"])) || !nine(got.Nakamoto, float(t, row["P_computed"])) || fmt.Sprintf("%.7f", got.Nakamoto) != row["P_printed"] {
+			t.Errorf("q = %s, z = %s: %+v, want %v", row["q"], row["z"], got.Odds, row)
+		}
+	}
+	for _, row := range published(t, "rosenfeld2014_table1.csv") {
+		for column, cell := range row {
+			z, isDepth := strings.CutPrefix(column, "n=")
+			if !isDepth {
+				continue
+			}
+			if got := ask(row["q"], z); !nine(got.Rosenfeld, float(t, cell)) || got.Probability != got.Rosenfeld {
+				t.Errorf("q = %s, n = %s: %+v, want %s", row["q"], z, got.Odds, cell)
+			}
+		}
+	}
+	for _, row := range published(t, "depth_for_risk_0.1pct.csv") {
+		got := ask(row["q"], "1")
+		if z := got.Wait[0].Depth; z == nil || strconv.Itoa(*z) != row["z_exact_printed"] {
+			t.Errorf("q = %s: wait for %v, want %s", row["q"], z, row["z_exact_printed"])
+		}
+	}
+}
+
+// The expected values are 1 − (p−q)·Σ C(2i, i)(pq)^i over i < z, computed with exact fractions.
+func TestSmallRisksHaveAllTheirDigits(t *testing.T) {
+	dir := nowhere(t)
+	for depth, want := range map[string]float64{"60": 2.16035189233e-28, "100": 2.99806564782e-46, "103": 1.37841586726e-47} {
+		s := cmdtest.Run(t, "risk", "--data-dir", dir, "--adversary", "10%", "--depth", depth, "--json")
+		if got := cmdtest.Decode[map[string]any](t, s)["probability"].(float64); !nine(got, want) {
+			t.Errorf("depth %s: %.12g, want %.12g", depth, got, want)
+		}
+	}
+}
+
+func TestRiskForPeople(t *testing.T) {
+	dir := nowhere(t)
+	s := cmdtest.Run(t, "risk", "--data-dir", dir)
+	s.Expect(t, cmdutil.ExitOK, "q = 10 %", "q = 25 %", "q = 40 %", "6      0.059141 %", "below 0.1 % from an attacker with 10 % of the work: wait for depth 6\n",
+		"with 25 % of the work: wait for depth 20\n", "with 40 % of the work: wait for depth 133\n",
+		"no node answers", "Assumptions:", "a branch of equal work is enough", "Grunspan")
+	s = cmdtest.Run(t, "risk", "--data-dir", dir, "--adversary", "0.1", "--depth", "6")
+	s.Expect(t, cmdutil.ExitOK, "with 10 % of the work ever undoes a payment 6 blocks deep", "exact      0.00059141216", "Nakamoto   0.000242802", "Assumptions:")
+	s = cmdtest.Run(t, "risk", "--data-dir", dir, "--adversary", "0.6", "--depth", "1000")
+	s.Expect(t, cmdutil.ExitOK, "exact      1", "no number of confirmations is enough")
+	if got := cmdtest.Decode[risk](t, cmdtest.Run(t, "risk", "--data-dir", dir, "--json")); got.Odds != nil || len(got.Rows) != 36 || len(got.Wait) != 3 || len(got.Assumes) == 0 {
+		t.Errorf("%+v", got)
+	}
+}
+
+// The effect of false block times depends on how fast the network's difficulty changes.
+func TestRiskWithFalseTimes(t *testing.T) {
+	dir := nowhere(t)
+	args := []string{"risk", "--data-dir", dir, "--adversary", "30%", "--depth", "45"}
+	last := 0.0
+	for _, network := range []string{"main", "dev"} {
+		typed := append(args, "--network", network)
+		cmdtest.Run(t, typed...).Expect(t, cmdutil.ExitOK, "With false block times", "of the work undoes depth 32 on "+network)
+		got := cmdtest.Decode[risk](t, cmdtest.Run(t, append(typed, "--json")...))
+		if got.FalseTimes == nil || *got.FalseTimes < 2*max(last, got.Probability) {
+			t.Errorf("%s: %+v", network, got.Odds)
+			continue
+		}
+		last = *got.FalseTimes
+	}
+	if s := cmdtest.Run(t, append(args, "--network", "regtest")...); strings.Contains(s.Out, "with false block times") {
+		t.Errorf("difficulty never moves on regtest: %s", s.Out)
+	}
+}
+
+func TestRiskIsCalledWrongly(t *testing.T) {
+	dir := nowhere(t)
+	for _, args := range [][]string{
+		{"--adversary", "1.1"},
+		{"--adversary", "-0.1"},
+		{"--adversary", "NaN"},
+		{"--adversary", "much"},
+		{"--adversary", ""},
+		{"--depth", "-1"},
+		{"--depth", "1000000001"},
+		{"--depth", "deep"},
+		{"--risk", "0"},
+		{"--risk", "2"},
+		{"--risk", "little"},
+		{"6", "7"},
+		{"6", "--depth", "7"},
+	} {
+		cmdtest.Run(t, append([]string{"risk", "--data-dir", dir}, args...)...).Expect(t, cmdutil.ExitFailure, "Usage: cairn risk", "`cairn risk --help`")
+	}
+}
+
+func TestRiskCountsStaleBlocks(t *testing.T) {
+	// root ─ 1 ─ … ─ 9, with side branches 7 ─ a8 ─ a9 and a8 ─ b9; i8 is invalid
+	f := cmdtest.NewFakeNode(t)
+	parents := map[string]string{"a9": "a8", "b9": "a8", "a8": "7"}
+	f.Answer("getchaintips", []rpc.Tip{
+		{Height: 9, Hash: cmdtest.ID("9"), Status: "active"},
+		{Height: 9, Hash: cmdtest.ID("a9"), Branch: 2, Status: "valid-headers"},
+		{Height: 9, Hash: cmdtest.ID("b9"), Branch: 2, Status: "headers-only"},
+		{Height: 8, Hash: cmdtest.ID("i8"), Branch: 1, Status: "invalid"},
+	})
+	f.Answers["getblockheader"] = headersOf(parents)
+	got := cmdtest.Decode[risk](t, f.Run(t, "risk", "--json"))
+	if got.Stale == nil || *got.Stale != (staleRate{Stale: 3, Window: 9, Rate: 0.25}) {
+		t.Errorf("%+v", got.Stale)
+	}
+	f.Run(t, "risk").Expect(t, cmdutil.ExitOK, "stale blocks: 3, for the last 9 blocks of the best chain (25 % of all)")
+	f.Answer("getchaintips", rpc.Errorf(rpc.Misc, "the disk is full"))
+	f.Run(t, "risk").Expect(t, cmdutil.ExitFailure, "the disk is full")
+}
+
+// headersOf returns an answer to getblockheader with the given parents.
+func headersOf(parents map[string]string) func([]json.RawMessage) any {
+	return func(params []json.RawMessage) any {
+		for name, parent := range parents {
+			if string(params[0]) == `"`+cmdtest.ID(name).String()+`"` {
+				return rpc.Header{Hash: cmdtest.ID(name), Previous: new(cmdtest.ID(parent))}
+			}
+		}
+		return rpc.Errorf(rpc.NotFound, "Block not found")
+	}
+}
+
+// The risk does not depend on the node, so a node that accepts calls but does not answer must not hide it.
+func TestRiskWithASilentNode(t *testing.T) {
+	f := cmdtest.NewFakeNode(t)
+	gaveUp := make(chan struct{})
+	f.Answers["getchaintips"] = func([]json.RawMessage) any { <-gaveUp; return cmdtest.HangUp }
+	s := f.Run(t, "risk", "6", "--adversary", "0.1")
+	close(gaveUp)
+	s.Expect(t, cmdutil.ExitOK, "0.00059141216", "stale blocks: unknown")
+}

@@ -1,0 +1,62 @@
+package query
+
+import (
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+
+	"github.com/spf13/cobra"
+
+	"cairn/cmd/internal/cmdutil"
+	"cairn/rpc"
+)
+
+func RPCCommand() *cobra.Command {
+	cmd := cmdutil.WithNodeFlags(&cobra.Command{
+		Use: "rpc METHOD [ARGUMENT…]", Short: "Call an RPC method of the node",
+		Long: "Calls a JSON-RPC method and prints its result. The names are those of Bitcoin Core where\n" +
+			"it has the same method. Write text arguments without quotes, and all others as JSON;\n" +
+			"name=value passes an argument by name. `cairn rpc help` lists the methods, and `cairn rpc\n" +
+			"help METHOD` describes one. Put -- before arguments that begin with -.\n\n" +
+			"Programs can subscribe to blocks, reorganisations, payments and tips with the\n" +
+			"server-sent events at /events, and resume with a Last-Event-ID. /healthz returns 200\n" +
+			"while the node accepts blocks and payments, and otherwise 503. It needs no password;\n" +
+			"with one, it also returns the reason.",
+		Example: "  cairn rpc getblockhash 0\n  cairn rpc getblock verbosity=2 blockhash=ID\n  cairn rpc getconvergence TXID\n" +
+			"  cairn rpc help getconvergence\n" +
+			"  curl -N -u \"$(cat ~/.cairn/dev/.cookie)\" http://127.0.0.1:29422/events",
+		Args: func(_ *cobra.Command, args []string) error {
+			if len(args) == 0 {
+				return errors.New("METHOD is missing: `cairn rpc help` lists the methods")
+			}
+			return nil
+		},
+		RunE: cmdutil.RunE(func(env *cmdutil.Env, args []string) error {
+			params, err := rpc.Arguments(args[0], args[1:])
+			if err != nil {
+				return cmdutil.Usagef("%w", err)
+			}
+			node, err := env.Dial()
+			if err != nil {
+				return err
+			}
+			var raw json.RawMessage
+			if err := node.CallRaw(env.Context(), args[0], &raw, params); err != nil {
+				return err
+			}
+			return env.Show(raw, func(out io.Writer) { sayRaw(out, raw) })
+		}),
+	})
+	return cmdutil.RefuseNegative(cmd, "%q looks like a flag: put -- before arguments that begin with -")
+}
+
+// sayRaw prints the result of an RPC method. It prints a string without quotes, and any other value as JSON.
+func sayRaw(out io.Writer, raw json.RawMessage) {
+	var s string
+	if json.Unmarshal(raw, &s) == nil && string(raw) != "null" {
+		fmt.Fprintln(out, s)
+		return
+	}
+	_ = cmdutil.WriteJSON(out, raw, "  ") // cannot fail, because out is a buffer and raw is valid JSON
+}

@@ -1,0 +1,243 @@
+package query
+
+import (
+	"cmp"
+	"fmt"
+	"io"
+	"slices"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"cairn/chain"
+	"cairn/cmd/internal/cmdutil"
+	"cairn/rpc"
+)
+
+func StatusCommand() *cobra.Command {
+	return cmdutil.ClientCommand("status", "Show the node's state", cmdutil.ExactArgs(), cmdutil.WithAnswerTimeout(func(env *cmdutil.Env, node *rpc.Client, _ []string) error {
+		raw, s, err := cmdutil.CallRaw[rpc.Status](env.Context(), node, "getstatus")
+		if err != nil {
+			return err
+		}
+		return env.Show(raw, func(out io.Writer) {
+			sayStatus(out, &s, env.ToSameNode("cairn peers on"))
+			sayDoors(env, out)
+		})
+	}))
+}
+
+// sayDoors prints the node's RPC address, and the link to its web page. The link contains a secret from the cookie
+// file, so it is omitted if that file cannot be read.
+func sayDoors(env *cmdutil.Env, out io.Writer) {
+	dir, err := env.DataDir()
+	if err != nil {
+		return
+	}
+	addr, err := env.NodeAddress(dir)
+	if err != nil {
+		return
+	}
+	var t cmdutil.Table
+	t.Row("rpc    ", addr)
+	if link, err := rpc.PageLink(addr, env.Auth(dir)); err == nil {
+		t.Row("page", link)
+	}
+	t.Print(out, "")
+}
+
+// sayStatus prints the node's status. If the node is disconnected from the network, sayStatus suggests the given
+// command, which reconnects it.
+func sayStatus(out io.Writer, s *rpc.Status, heal string) {
+	var t cmdutil.Table
+	t.Row("network", s.Network)
+	t.Row("height", fmt.Sprintf("%d%s", s.Height, behind(s)))
+	t.Row("tip", fmt.Sprintf("%v, of %s", s.Tip, cmdutil.FormatTime(s.Time)))
+	t.Row("work", shortWork(s.Work))
+	t.Row("peers", fmt.Sprintf("%d%s", s.Peers, cmdutil.Unless(s.Active, ", disconnected: `"+heal+"` reconnects it")))
+	t.Row("mempool", fmt.Sprintf("%s, %d bytes", cmdutil.Plural(s.Pool.Count, "transaction", "transactions"), s.Pool.Bytes))
+	sayDue(&t, s.Due)
+	AddMiningRows(&t, &s.Mining, s.Stratum)
+	t.Row("reorgs", reorgWords(&s.Reorgs))
+	t.Row("node", fmt.Sprintf("%s, version %s, up %s", rpc.Clean(s.ID), rpc.Clean(s.Version), cmdutil.FormatDuration(time.Duration(s.Uptime)*time.Second)))
+	for _, l := range s.Listen {
+		t.Row("listens", rpc.Clean(l))
+	}
+	for _, w := range s.Warnings {
+		t.Row("warning", rpc.Clean(w))
+	}
+	t.Print(out, "")
+}
+
+func behind(s *rpc.Status) string {
+	if !s.Syncing {
+		return ""
+	}
+	words := fmt.Sprintf(" of %d, catching up", s.Headers)
+	if s.Sync == nil || s.Sync.Left == nil {
+		return words
+	}
+	return words + fmt.Sprintf(": %.0f blocks/s, %.0f transactions/s, %s left",
+		s.Sync.Blocks, s.Sync.Txs, cmdutil.FormatDuration(time.Duration(*s.Sync.Left)*time.Second))
+}
+
+// sayDueFrom is the smallest number of blocks for which `cairn status` mentions that their indexes are not on disk
+// yet. Smaller numbers are normal, because indexes are written some time after the block.
+const sayDueFrom = 100
+
+func sayDue(t *cmdutil.Table, due *rpc.Due) {
+	if due != nil && due.Blocks >= sayDueFrom {
+		t.Row("indexes", fmt.Sprintf("those of the last %d blocks are not on disk yet, and use %.1f MB of memory", due.Blocks, float64(due.Bytes)/1e6))
+	}
+}
+
+// shortWork formats the total work of a chain in hex, without leading zeros.
+func shortWork(w chain.Work) string { return "0x" + w.Big().Text(16) }
+
+// AddMiningRows adds a row about the node's built-in miner to a table. If the node has a Stratum server, AddMiningRows also
+// adds rows about the external miners.
+func AddMiningRows(t *cmdutil.Table, m *rpc.MiningStatus, miners *rpc.StratumStatus) {
+	t.Row("mining", miningWords(m))
+	if miners == nil {
+		return
+	}
+	t.Row("stratum", fmt.Sprintf("%s, %s, %s%s; shares: %s", miners.Listen, cmdutil.Plural(miners.Connections, "connection", "connections"),
+		cmdutil.FormatHashRate(miners.Hashrate), foundWords(miners.Found, miners.Lost, miners.Expected), shareWords(miners.Shares)))
+	for _, w := range busiest(miners.Workers) {
+		t.Row("", fmt.Sprintf("%s, %s, %s%s; shares: %s", rpc.Clean(w.Name), cmdutil.Plural(w.Connections, "connection", "connections"),
+			cmdutil.FormatHashRate(w.Hashrate), foundWords(w.Found, w.Lost, 0), shareWords(w.Shares)))
+	}
+}
+
+// mostWorkers is the maximum number of Stratum workers in the text output. With --json, all workers are listed.
+const mostWorkers = 10
+
+func busiest(workers []rpc.StratumWorker) []rpc.StratumWorker {
+	list := slices.Clone(workers)
+	slices.SortStableFunc(list, func(a, b rpc.StratumWorker) int { return cmp.Compare(b.Hashrate, a.Hashrate) })
+	return list[:min(len(list), mostWorkers)]
+}
+
+func shareWords(s rpc.Shares) string {
+	words := fmt.Sprintf("%d good", s.Accepted)
+	for _, bad := range []struct {
+		n    uint64
+		word string
+	}{{s.Stale, "stale"}, {s.Duplicate, "duplicate"}, {s.Low, "above the target"}, {s.Invalid, "invalid"}} {
+		if bad.n > 0 {
+			words += fmt.Sprintf(", %d %s", bad.n, bad.word)
+		}
+	}
+	return words
+}
+
+// foundWords says how many blocks a miner has found, and how many of these are stale. The last argument is the
+// average time in seconds that the miner needs for a block. foundWords adds this time unless it is 0.
+func foundWords(found, lost uint64, expected float64) string {
+	words := fmt.Sprintf(", %s found", cmdutil.Plural(int(found), "block", "blocks"))
+	if lost > 0 {
+		words += fmt.Sprintf(" and %d stale", lost)
+	}
+	if expected > 0 {
+		words += fmt.Sprintf(", one in %s expected", cmdutil.FormatSeconds(expected))
+	}
+	return words
+}
+
+func miningWords(m *rpc.MiningStatus) string {
+	if !m.On {
+		return "off" + foundWords(m.Found, m.Stale, 0)
+	}
+	s := fmt.Sprintf("on, %s with %s%s", cmdutil.FormatHashRate(m.Hashrate), cmdutil.Plural(m.Threads, "thread", "threads"), foundWords(m.Found, m.Stale, m.Expected))
+	if m.Limit > 0 {
+		s += ", at most " + cmdutil.FormatHashRate(m.Limit)
+	}
+	if m.Why != "" {
+		s += "; paused: " + rpc.Clean(m.Why)
+	}
+	return s
+}
+
+func reorgWords(r *rpc.Reorgs) string {
+	if r.Count == 0 {
+		return "none since the start"
+	}
+	return fmt.Sprintf("%d since the start, the deepest undid %s", r.Count, cmdutil.Plural(r.Deepest, "block", "blocks"))
+}
+
+func TipsCommand() *cobra.Command {
+	return cmdutil.ClientCommand("tips", "List the tips of all branches", cmdutil.ExactArgs(), func(env *cmdutil.Env, node *rpc.Client, _ []string) error {
+		raw, tips, err := cmdutil.CallRaw[[]rpc.Tip](env.Context(), node, "getchaintips")
+		if err != nil {
+			return err
+		}
+		return env.Show(raw, func(out io.Writer) { sayTips(out, tips) })
+	})
+}
+
+func sayTips(out io.Writer, tips []rpc.Tip) {
+	var t cmdutil.Table
+	t.Row("HEIGHT", "STATUS", "BRANCH", "WORK", "TIME", "BLOCK")
+	for _, tip := range tips {
+		t.Row(tip.Height, tip.Status, tip.Branch, shortWork(tip.Work), cmdutil.FormatTime(tip.Time), tip.Hash)
+	}
+	t.Print(out, "")
+}
+
+func MempoolCommand() *cobra.Command {
+	return cmdutil.ClientCommand("mempool", "List the unconfirmed transactions", cmdutil.ExactArgs(), func(env *cmdutil.Env, node *rpc.Client, _ []string) error {
+		info, err := cmdutil.Call[rpc.PoolInfo](env.Context(), node, "getmempoolinfo")
+		if err != nil {
+			return err
+		}
+		ids, err := cmdutil.Call[[]chain.Hash](env.Context(), node, "getrawmempool")
+		if err != nil {
+			return err
+		}
+		entries, err := cmdutil.Call[map[chain.Hash]rpc.PoolEntry](env.Context(), node, "getrawmempool", true)
+		if err != nil {
+			return err
+		}
+		p := pool{PoolInfo: info, Txs: []poolTx{}}
+		for _, id := range ids { // getrawmempool returns the ids by fee rate, highest first
+			if e, here := entries[id]; here {
+				p.Txs = append(p.Txs, poolTx{id, e})
+			}
+		}
+		return env.Show(p, p.say)
+	})
+}
+
+// pool is the result of `cairn mempool`.
+type pool struct {
+	rpc.PoolInfo
+	Txs []poolTx `json:"transactions"` // transactions in the mempool by fee rate, highest first
+}
+
+type poolTx struct {
+	ID chain.Hash `json:"txid"`
+	rpc.PoolEntry
+}
+
+func (p *pool) say(out io.Writer) {
+	fmt.Fprintf(out, "%s, %d bytes, %v CRN of fees; minimum fee rate %v CRN per 1000 bytes\n",
+		cmdutil.Plural(p.Count, "transaction", "transactions"), p.Bytes, p.Fees, p.MinFee)
+	if len(p.Txs) == 0 {
+		return
+	}
+	var t cmdutil.Table
+	t.Row("TRANSACTION", "BYTES", "FEE", "RATE", "WAITS", "")
+	for _, e := range p.Txs {
+		waits := time.Since(time.Unix(e.Time, 0))
+		t.Row(e.ID, e.VSize, e.Fees.Base, PerKilobyte(e.Fees.Base, e.VSize), cmdutil.FormatDuration(max(waits, 0)), cmdutil.Unless(!e.Own, "sent here"))
+	}
+	t.Print(out, "")
+}
+
+// PerKilobyte returns a fee rate in grains per 1000 bytes.
+func PerKilobyte(fee rpc.Amount, size int) uint64 {
+	if size < 1 {
+		return 0
+	}
+	return uint64(fee) * 1000 / uint64(size)
+}

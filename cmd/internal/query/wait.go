@@ -1,0 +1,326 @@
+package query
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"cairn/chain"
+	"cairn/cmd/internal/cmdutil"
+	"cairn/converge"
+	"cairn/rpc"
+)
+
+const (
+	waitEvery    = 200 * time.Millisecond // time between two polls of a node that does not report events
+	waitSeldom   = 2 * time.Second        // time between two polls of a node that reports events
+	WaitTimeout  = 10 * time.Minute
+	SettledDepth = 6 // default of --confirmations
+)
+
+func WaitCommand() *cobra.Command {
+	cmd := cmdutil.WithNodeFlags(&cobra.Command{
+		Use: "wait TXID", Short: "Wait until a transaction is confirmed on several nodes",
+		Long: "Waits until a transaction or a block has a number of confirmations on all nodes, on more\n" +
+			"than half of them, or on a given number of them. The nodes are the queried one, its\n" +
+			"connected peers that report a tip, and the peers that it is configured to stay connected\n" +
+			"to. A node without recent messages counts as not confirmed.\n\n" +
+			"Exit codes: 0 the nodes agree, 1 a conflicting transaction is confirmed, 2 timed out or\n" +
+			"unknown, 64 usage error.",
+		Example: "  cairn wait TXID --confirmations 3 --nodes all --timeout 1m",
+		Args:    cmdutil.ExactArgs("TXID"),
+		RunE:    cmdutil.RunE(runWait),
+	})
+	f := cmd.Flags()
+	f.Int64("confirmations", SettledDepth, "the `NUMBER` of confirmations to wait for")
+	f.String("nodes", converge.All.String(), "the `NODES` that must agree: all, quorum or a number")
+	f.Duration("timeout", WaitTimeout, "the maximum time to wait; 0 is unlimited")
+	return cmd
+}
+
+func runWait(env *cmdutil.Env, args []string) error {
+	id, err := env.ResolveID(args[0])
+	if err != nil {
+		return err
+	}
+	w, err := NewWaiter(env, "confirmations")
+	if err != nil {
+		return err
+	}
+	w.ID, w.Dial = id, func() (*rpc.Client, error) { return env.Dial() }
+	var down func()
+	w.updates, down = cmdutil.WaitForEvents(env.Context(), w.Dial)
+	defer down()
+	result, err := w.Run(env.Context())
+	if err != nil {
+		return cmdutil.Unknown(err)
+	}
+	result.NextCommand = WaitCommandLine(env, id)
+	if err := env.Show(result, result.Print); err != nil {
+		return err
+	}
+	return result.ExitError()
+}
+
+// NewWaiter returns the settings that the command's flags specify for waiting. The flag with the given name contains
+// the requested number of confirmations.
+func NewWaiter(env *cmdutil.Env, name string) (*Waiter, error) {
+	w := &Waiter{Depth: cmdutil.Must(env.Flags().GetInt64(name)), Timeout: cmdutil.Must(env.Flags().GetDuration("timeout")), Note: env.Notes()}
+	if w.Depth < 0 {
+		return nil, cmdutil.Usagef("--%s %d: must not be negative", name, w.Depth)
+	}
+	if w.Timeout < 0 {
+		return nil, cmdutil.Usagef("--timeout %v: give a duration like 90s; 0 is unlimited", w.Timeout)
+	}
+	var err error
+	if w.who, err = converge.ParseWho(cmdutil.StringFlag(env, "nodes")); err != nil {
+		return nil, cmdutil.Usagef("--nodes: %w", err)
+	}
+	return w, nil
+}
+
+// Waiter contains the settings with which `cairn wait` and `cairn send --wait` wait for a transaction.
+type Waiter struct {
+	Dial    func() (*rpc.Client, error) // connects to the node; called before each query, because the node may have another address after a restart
+	ID      chain.Hash
+	Depth   int64
+	who     converge.Who
+	Timeout time.Duration        // maximum duration of the wait; 0 means unlimited
+	updates *cmdutil.EventWaiter // wakes the command when a node reports an event; may be nil
+	Note    func(string)
+}
+
+// Possible outcomes of waiting for a transaction.
+const (
+	Agreed   = "agreed"
+	ruledOut = "ruled out"
+	pending  = "pending" // the transaction was neither agreed nor ruled out when the wait ended
+	unseen   = "unknown" // the node has never seen the transaction
+)
+
+// WaitResult contains the state of a transaction at the last query. It is also the result of the wait.
+type WaitResult struct {
+	ID            chain.Hash `json:"txid"`
+	Result        string     `json:"result"`
+	Confirmations int64      `json:"confirmations"` // requested number of confirmations
+	converge.Verdict
+	Depths   []converge.Row `json:"depths"`          // depth on each node that counts towards agreement
+	Depth    *int64         `json:"depth"`           // depth on the queried node
+	Risk     *float64       `json:"risk"`            // probability that an attacker with 10 % of all work (UsualShare) ever undoes the transaction; null if it is unconfirmed
+	Doubt    string         `json:"doubt,omitempty"` // why the risk is unknown; "" if it is known
+	Conflict *chain.Hash    `json:"conflict,omitempty"`
+	Reason   string         `json:"reason,omitempty"`
+	Seconds  rpc.Seconds    `json:"seconds"`
+	Stopped  bool           `json:"interrupted,omitempty"` // whether the user interrupted the wait
+
+	names       cmdutil.PeerNames
+	NextCommand string // command line that continues to wait, which is suggested after a timeout
+}
+
+// Run queries the node until the transaction is agreed or ruled out, or until the time limit is reached. If the first
+// query fails, Run returns an error. If a later query fails, run tries again, unless the node answered with an error.
+func (w *Waiter) Run(ctx context.Context) (end WaitResult, err error) {
+	began, user := time.Now(), ctx
+	if w.Timeout > 0 {
+		var cancel context.CancelFunc
+		ctx, cancel = context.WithTimeout(ctx, w.Timeout)
+		defer cancel()
+	}
+	last, said := WaitResult{ID: w.ID, Result: unseen, Confirmations: w.Depth}, ""
+	defer func() {
+		end.Seconds = rpc.Seconds(time.Since(began))
+		end.Stopped = user.Err() != nil && (end.Result == pending || end.Result == unseen)
+	}()
+	for asked := false; ; {
+		now, err := w.look(ctx)
+		switch {
+		case err == nil:
+			last, asked = now, true
+		case cmdutil.IsRefusal(err), !asked && ctx.Err() == nil:
+			return last, err
+		}
+		if last.Result == Agreed || last.Result == ruledOut {
+			return last, nil
+		}
+		news := last.news(nil)
+		if err != nil {
+			news = "trouble" // do not compare the error's text: it contains a different port each time, so the message would be repeated constantly
+		}
+		if news != said && ctx.Err() == nil {
+			w.Note(last.news(err))
+			said = news
+		}
+		if !w.updates.Wait(ctx, waitEvery, waitSeldom) {
+			return last, nil
+		}
+	}
+}
+
+// RunEach waits for several transactions, one after another. It stops at the first one that does not reach the
+// requested depth. It returns the result for the last transaction that it waited for.
+func (w *Waiter) RunEach(ctx context.Context, txs []*chain.Tx) (end WaitResult, err error) {
+	one, began := *w, time.Now()
+	for _, tx := range txs {
+		one.ID = tx.ID()
+		if w.Timeout > 0 {
+			one.Timeout = max(w.Timeout-time.Since(began), 1) // at least 1, because 0 would mean unlimited
+		}
+		if end, err = one.Run(ctx); err != nil || end.Result != Agreed {
+			break
+		}
+	}
+	end.Seconds = rpc.Seconds(time.Since(began))
+	return end, err
+}
+
+func (w *Waiter) look(ctx context.Context) (WaitResult, error) {
+	node, err := w.Dial()
+	if err != nil {
+		return WaitResult{}, err
+	}
+	info, err := cmdutil.Call[rpc.ConvergenceInfo](ctx, node, "getconvergence", w.ID)
+	if cmdutil.IsNotFound(err) {
+		return WaitResult{ID: w.ID, Result: unseen, Confirmations: w.Depth}, nil
+	}
+	return judgeWait(info, w.Depth, w.who), err
+}
+
+// judgeWait decides, from the node's answer, whether a transaction is agreed, ruled out or still pending.
+func judgeWait(info rpc.ConvergenceInfo, depth int64, who converge.Who) WaitResult {
+	rows := CountedRows(info.Agreement)
+	w := WaitResult{
+		ID: info.ID, Result: pending, Confirmations: depth, Verdict: converge.Agreed(rows, depth, who),
+		Depths: rows, Depth: info.Self.Depth, Risk: RiskAt(info.Self.Depth), Conflict: info.Conflict, Reason: rpc.Clean(info.Reason), names: cmdutil.NamesOf(&info.Agreement),
+	}
+	w.Doubt = Doubt(rows, w.names)
+	if w.Reason == w.Note {
+		w.Reason = "" // omit the reason, because Note already contains it
+	}
+	switch {
+	case w.Depth != nil && *w.Depth == converge.Off:
+		w.Result, w.Yes = ruledOut, false
+	case w.Yes:
+		w.Result = Agreed
+	}
+	return w
+}
+
+// CountedRows returns the depth on each node that counts towards agreement. The queried node comes first.
+func CountedRows(a rpc.Agreement) []converge.Row {
+	rows := []converge.Row{DepthRow(a.Self, true)}
+	for _, o := range cmdutil.PeersByName(&a) {
+		if o.Counted {
+			rows = append(rows, DepthRow(o, o.Tip != nil && time.Duration(o.Age) < converge.Fresh))
+		}
+	}
+	return rows
+}
+
+func DepthRow(o rpc.Opinion, fresh bool) converge.Row {
+	return converge.Row{Name: rpc.Clean(o.Peer), Fresh: fresh, Depth: DepthOf(o.Depth)}
+}
+
+// progress describes the state of the wait in a few words. If the last query failed, it describes the given error
+// instead.
+func (w *WaitResult) progress(trouble error) string {
+	switch {
+	case trouble != nil:
+		return fmt.Sprintf("the node does not answer, retrying: %v", trouble)
+	case w.Result == unseen:
+		return "the node has not seen it yet"
+	}
+	return fmt.Sprintf("depth %d on %d of %s", w.Confirmations, w.Have, cmdutil.Plural(len(w.Nodes), "node", "nodes"))
+}
+
+// fewNodes is the maximum number of nodes that a progress message lists.
+const fewNodes = 8
+
+// news returns the progress message for the user: the text from progress and, unless there are too many nodes, the
+// transaction's depth on each of them.
+func (w *WaitResult) news(trouble error) string {
+	s := w.progress(trouble)
+	if trouble != nil || len(w.Depths) < 2 || len(w.Depths) > fewNodes {
+		return s
+	}
+	return s + ": " + strings.Join(DepthLabels(w.names, w.Depths), ", ")
+}
+
+func (w *WaitResult) ExitError() error {
+	switch w.Result {
+	case Agreed:
+		return nil
+	case ruledOut:
+		return cmdutil.Exit(cmdutil.ExitFailure)
+	}
+	return cmdutil.Exit(cmdutil.ExitUnknown)
+}
+
+// Print prints the outcome of the wait, and the depth on each node that counts towards agreement.
+func (w *WaitResult) Print(out io.Writer) {
+	after, over := "after "+cmdutil.FormatDuration(time.Duration(w.Seconds)), "timed out"
+	if w.Stopped {
+		over = "interrupted"
+	}
+	switch w.Result {
+	case unseen:
+		fmt.Fprintf(out, "%s %s: the node has never seen %v; check the id and the network\n", over, after, w.ID)
+		return
+	case ruledOut:
+		cmdutil.Wrap(out, "", fmt.Sprintf("ruled out %s: %s", after, cmdutil.ShortIDs(w.Reason)))
+	case Agreed:
+		fmt.Fprintf(out, "%s %s\n", w.progress(nil), after)
+	case pending:
+		fmt.Fprintf(out, "%s %s: %s, %d needed\n", over, after, w.progress(nil), w.Need)
+		if w.Reason != "" {
+			cmdutil.Wrap(out, "  ", cmdutil.ShortIDs(w.Reason))
+		}
+	}
+	fmt.Fprintf(out, "  counted: %s\n", strings.Join(DepthLabels(w.names, w.Depths), ", "))
+	switch {
+	case w.Doubt != "":
+		cmdutil.Wrap(out, "  ", w.Doubt)
+	case w.Risk != nil:
+		cmdutil.Wrap(out, "  ", fmt.Sprintf("at depth %d on this node, an attacker with %s of the work ever undoes it with probability %s",
+			*w.Depth, FormatChance(UsualShare), FormatRisk(DepthOf(w.Depth), UsualShare, "")))
+	}
+	if w.Note != "" {
+		fmt.Fprintf(out, "  %s\n", w.Note)
+	}
+	if w.Result == pending && w.NextCommand != "" {
+		fmt.Fprintf(out, "  to continue waiting: %s\n", w.NextCommand)
+	}
+}
+
+// DepthLabels returns a text for each node, which contains the node's name and the transaction's depth there.
+func DepthLabels(n cmdutil.PeerNames, rows []converge.Row) []string {
+	list := make([]string, len(rows))
+	for i, r := range rows {
+		list[i] = fmt.Sprintf("%s %v", n.Label(r.Name), r.Depth)
+		if i == 0 {
+			list[i] = fmt.Sprintf("this node (%s) %v", n.Label(r.Name), r.Depth)
+		}
+		if !r.Fresh {
+			list[i] += " (no recent message)"
+		}
+	}
+	return list
+}
+
+// WaitCommandLine returns a command line that waits for a payment. It queries the same node as the current command, and
+// waits for the confirmations that the flags of `cairn wait` or `cairn send` specify.
+func WaitCommandLine(env *cmdutil.Env, id chain.Hash) string {
+	line := fmt.Sprintf("cairn wait %v", id)
+	if depth := cmdutil.StringFlag(env, "wait"); depth != "" && depth != "0" {
+		line += " --confirmations " + depth
+	}
+	for _, flag := range []string{"confirmations", "nodes"} {
+		if env.Origin(flag) != cmdutil.FromDefault {
+			line += fmt.Sprintf(" --%s %s", flag, cmdutil.StringFlag(env, flag))
+		}
+	}
+	return env.ToSameNode(line)
+}

@@ -1,0 +1,118 @@
+package query
+
+import (
+	"testing"
+
+	"cairn/cmd/internal/cmdtest"
+	"cairn/cmd/internal/cmdutil"
+	"cairn/converge"
+	"cairn/rpc"
+)
+
+func TestVerdictOfAWait(t *testing.T) {
+	for _, c := range []struct {
+		depths string
+		depth  int64
+		who    string
+		want   string
+		have   int
+		of     int
+	}{
+		{"3 3 3", 3, "all", Agreed, 3, 3},
+		{"3 3 2", 3, "all", pending, 2, 3},
+		{"3 3 2", 3, "quorum", Agreed, 2, 3},
+		{"3 2 2", 3, "1", Agreed, 1, 3},
+		{"3 ? 3", 3, "all", pending, 2, 3},
+		{"3 !9 3", 3, "all", pending, 2, 3},
+		{"3 3 (0)", 3, "all", Agreed, 2, 2},
+		{"3", 3, "all", Agreed, 1, 1},
+		{"3 3", 3, "3", pending, 2, 2},
+		{"0 0", 0, "all", Agreed, 2, 2},
+		{"-1 5 5", 3, "quorum", ruledOut, 2, 3},
+		{"2 -1", 2, "all", pending, 1, 2},
+		{"? ?", 0, "all", pending, 0, 2},
+	} {
+		who, err := converge.ParseWho(c.who)
+		if err != nil {
+			t.Fatal(err)
+		}
+		got := judgeWait(rpc.ConvergenceInfo{ID: cmdtest.ID("tx"), Agreement: cmdtest.Agreement(c.depths)}, c.depth, who)
+		if got.Result != c.want || got.Have != c.have || len(got.Nodes) != c.of || got.Yes != (c.want == Agreed) {
+			t.Errorf("%+v: %+v", c, got)
+		}
+	}
+}
+
+func TestWaitEndsWhenAllAgree(t *testing.T) {
+	f := cmdtest.NewFakeNode(t)
+	f.AnswerDepths("never seen", "0 0 ?", cmdtest.HangUp, "1 1 0", "2 2 2", "3 3 2", "3 3 3")
+	s := f.Run(t, "wait", cmdtest.ID("tx").String(), "--confirmations", "3")
+	s.Expect(t, cmdutil.ExitOK, "depth 3 on 3 of 3 nodes after", "this node (…ooWpeerA) 3", "…ooWpeerC 3",
+		"has not seen it yet", "does not answer", "depth 3 on 2 of 3 nodes")
+	if f.Calls["getconvergence"] < 7 {
+		t.Errorf("asked %d times", f.Calls["getconvergence"])
+	}
+}
+
+func TestWaitForPrograms(t *testing.T) {
+	f := cmdtest.NewFakeNode(t)
+	f.AnswerDepths("3 3 1")
+	s := f.Run(t, "wait", cmdtest.ID("tx").String(), "--confirmations", "3", "--nodes", "quorum", "--json")
+	s.Expect(t, cmdutil.ExitOK)
+	got := cmdtest.Decode[map[string]any](t, s)
+	for key, want := range map[string]any{
+		"txid": cmdtest.ID("tx").String(), "result": "agreed", "agreed": true, "have": 2.0, "need": 2.0, "depth": 3.0, "confirmations": 3.0,
+	} {
+		if got[key] != want {
+			t.Errorf("%s is %v, want %v", key, got[key], want)
+		}
+	}
+	if n := len(got["nodes"].([]any)); n != 3 || s.Err != "" {
+		t.Errorf("%d nodes, stderr %q", n, s.Err)
+	}
+}
+
+func TestWaitForWhatCannotCome(t *testing.T) {
+	f := cmdtest.NewFakeNode(t)
+	f.AnswerDepths("0 0", "-1 0")
+	f.Run(t, "wait", cmdtest.ID("tx").String()).Expect(t, cmdutil.ExitFailure, "ruled out", `rival\x1b[2J, which spends`)
+	f.AnswerDepths("1 0")
+	f.Run(t, "wait", cmdtest.ID("tx").String(), "--timeout", "1ms").Expect(t, cmdutil.ExitUnknown)
+	f.AnswerDepths("never seen")
+	f.Run(t, "wait", cmdtest.ID("tx").String(), "--timeout", "1ms").Expect(t, cmdutil.ExitUnknown, "never seen "+cmdtest.ID("tx").String())
+}
+
+func TestWaitTimesOut(t *testing.T) {
+	f := cmdtest.NewFakeNode(t)
+	f.AnswerDepths("2 1 ?")
+	s := f.Run(t, "wait", cmdtest.ID("tx").String(), "--confirmations", "2", "--timeout", "300ms")
+	s.Expect(t, cmdutil.ExitUnknown, "timed out after", "depth 2 on 1 of 3 nodes, 3 needed", "…ooWpeerC ? (no recent message)",
+		"to continue waiting: cairn wait "+cmdtest.ID("tx").String()+" --confirmations 2 --data-dir "+f.Dir)
+}
+
+// If the node cannot be queried, the result is unknown.
+func TestWaitWithoutANode(t *testing.T) {
+	f := cmdtest.NewFakeNode(t)
+	f.Run(t, "--rpc", "127.0.0.1:1", "wait", cmdtest.ID("tx").String()).Expect(t, cmdutil.ExitUnknown, "no node answers at 127.0.0.1:1")
+	cmdtest.WriteFile(t, f.Dir+"/"+cmdutil.CookieFile, "__cookie__:stale")
+	f.Run(t, "wait", cmdtest.ID("tx").String()).Expect(t, cmdutil.ExitUnknown, "is not from the node")
+}
+
+func TestWaitIsCalledWrongly(t *testing.T) {
+	f := cmdtest.NewFakeNode(t)
+	for _, args := range [][]string{
+		{},
+		{"abc"},
+		{cmdtest.ID("a").String(), cmdtest.ID("b").String()},
+		{cmdtest.ID("a").String(), "--nodes", "most"},
+		{cmdtest.ID("a").String(), "--nodes", "0"},
+		{cmdtest.ID("a").String(), "--confirmations", "-2"},
+		{cmdtest.ID("a").String(), "--confirmations", "deep"},
+		{cmdtest.ID("a").String(), "--for", "3"},
+	} {
+		f.Run(t, append([]string{"wait"}, args...)...).Expect(t, cmdutil.ExitUsage, "Usage: cairn wait TXID", "`cairn wait --help`")
+	}
+	if len(f.Calls) != 0 {
+		t.Error(f.Calls)
+	}
+}

@@ -1,0 +1,150 @@
+package tui
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	tea "charm.land/bubbletea/v2"
+
+	"cairn/chain"
+	"cairn/cmd/internal/cmdutil"
+	"cairn/cmd/internal/labview"
+	"cairn/cmd/internal/query"
+	"cairn/converge"
+	"cairn/rpc"
+)
+
+// LabControls contains the title of a lab's live screen, and the functions that its keys call.
+type LabControls struct {
+	Title string
+	Apply func(event string) error   // applies an event of a scenario, such as "cut node3"
+	Pay   func() (chain.Hash, error) // makes a payment, and returns its id
+}
+
+// WatchLab shows the live screen for a lab until the user presses q.
+func WatchLab(ctx context.Context, v *labview.Poller, c LabControls) error {
+	nodes := make([]func() (*rpc.Client, error), len(v.Clients))
+	for i, client := range v.Clients {
+		nodes[i] = cmdutil.FixedNode(client)
+	}
+	events, down := cmdutil.WaitForEvents(ctx, nodes...)
+	defer down()
+	return live(ctx, &screen{
+		source: &labSource{v: v}, updates: events, title: c.Title, link: v.Lab.PageLink(),
+		do: func(event string) tea.Msg { return didMsg{c.Apply(event)} },
+		pay: func() tea.Msg {
+			id, err := c.Pay()
+			return paidMsg{id, err}
+		},
+	})
+}
+
+// labSource provides the live screen with the state of a lab. It queries all nodes of the lab. The counterpart for a
+// single node is nodeSource.
+type labSource struct {
+	v     *labview.Poller
+	rules *chain.Params
+	tree  treeReader
+	pool  txSelection
+}
+
+func (l *labSource) next(ctx context.Context, also []chain.Hash) (*scene, error) {
+	views := l.v.Poll(ctx)
+	first := slices.IndexFunc(views, func(n labview.Node) bool { return n.Trouble == "" })
+	if first < 0 {
+		return nil, errors.New(views[0].Trouble)
+	}
+	node := l.v.Clients[first]
+	if l.rules == nil {
+		rules, err := node.Network(ctx)
+		if err != nil {
+			return nil, err
+		}
+		l.rules = rules
+	}
+	s := &scene{Tip: views[first].Tip, Height: views[first].Height}
+	if err := s.loadStats(ctx, node, l.rules); err != nil {
+		return nil, err
+	}
+	hashes := s.Expected * float64(s.Hashrate) // average number of hashes that it takes to find a block
+	s.Hashrate, s.Found, s.Expected = 0, 0, 0
+	var tips []claim // request each branch from a node that follows it, because the other nodes may not have its blocks
+	for i, n := range views {
+		s.Nodes = append(s.Nodes, labNode(&n))
+		s.Hashrate += n.Rate
+		s.Found += n.Found
+		if n.Trouble == "" {
+			tips = append(tips, claim{n.Tip, l.v.Clients[i]})
+		}
+	}
+	if s.Hashrate > 0 {
+		s.Expected = hashes / float64(s.Hashrate)
+	}
+	var err error
+	if s.Tree, err = l.tree.read(ctx, node, tips); err != nil {
+		return nil, err
+	}
+	s.settle(first)
+	s.Txs = l.txs(ctx, views, also)
+	s.Told, _ = l.v.Lab.Told(ctx) // ignore the error, because if the lab has ended, the next poll reports it
+	s.At = time.Now()
+	return s, nil
+}
+
+func labNode(n *labview.Node) sceneNode {
+	s := sceneNode{Key: n.Name, Name: n.Name, Height: n.Height, Tip: &n.Tip, Away: n.Away}
+	if n.Trouble != "" {
+		s.Tip, s.Note = nil, n.Notes(n.Problem())
+		return s
+	}
+	notes := []string{cmdutil.FormatHashRate(n.Rate), fmt.Sprintf("%d found", n.Found), cmdutil.Plural(n.Peers, "peer", "peers")}
+	if faults := n.Notes(n.Away); faults != "" {
+		notes = append([]string{faults}, notes...)
+	}
+	if n.Reorgs.Count > 0 {
+		notes = append(notes, fmt.Sprintf("%s (deepest %d)", cmdutil.Plural(n.Reorgs.Count, "reorg", "reorgs"), n.Reorgs.Deepest))
+	}
+	s.Note = strings.Join(notes, ", ")
+	return s
+}
+
+// txs returns the transactions to show, each with its depth on every node. It selects them from the mempools of all
+// nodes, and adds those that the caller requests.
+func (l *labSource) txs(ctx context.Context, views []labview.Node, also []chain.Hash) (list []sceneTx) {
+	waiting := make([][]chain.Hash, len(views))
+	l.v.Each(ctx, func(ctx context.Context, i int) {
+		if views[i].Trouble == "" {
+			waiting[i], _ = cmdutil.Call[[]chain.Hash](ctx, l.v.Clients[i], "getrawmempool") // ignore the error, because if the node has stopped, the next poll reports it
+		}
+	})
+	for _, id := range l.pool.follow(slices.Concat(waiting...), also) {
+		list = append(list, labDepths(ctx, l.v, views, id))
+	}
+	return l.pool.update(list)
+}
+
+// labDepths asks each node how deep a payment is buried there. It skips nodes that did not answer the last poll.
+func labDepths(ctx context.Context, v *labview.Poller, views []labview.Node, id chain.Hash) sceneTx {
+	tx := sceneTx{ID: id, Depths: make([]converge.Row, len(views))}
+	known := make([]rpc.ConvergenceInfo, len(views))
+	v.Each(ctx, func(ctx context.Context, i int) {
+		if views[i].Trouble == "" {
+			info, err := cmdutil.Call[rpc.ConvergenceInfo](ctx, v.Clients[i], "getconvergence", id)
+			if err == nil {
+				known[i], tx.Depths[i] = info, query.DepthRow(info.Self, true)
+			}
+		}
+		tx.Depths[i].Name = views[i].Name
+	})
+	for i := range known {
+		if tx.Reason = ruledOutReason(&known[i]); tx.Reason != "" {
+			tx.Conflict = known[i].Conflict
+			break
+		}
+	}
+	return tx
+}

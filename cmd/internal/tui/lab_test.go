@@ -1,0 +1,102 @@
+package tui
+
+import (
+	"encoding/json"
+	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+
+	"cairn/chain"
+	"cairn/cmd/internal/cmdtest"
+	"cairn/cmd/internal/cmdutil"
+	"cairn/cmd/internal/labview"
+	"cairn/converge"
+	"cairn/lab"
+	"cairn/rpc"
+)
+
+// inALab creates a lab of fake nodes.
+func inALab(t *testing.T, tellers ...*cmdtest.FakeNode) *labview.Poller {
+	t.Helper()
+	l := &lab.Lab{Dir: t.TempDir()}
+	for i, f := range tellers {
+		addr, err := os.ReadFile(filepath.Join(f.Dir, cmdutil.RPCAddrFile))
+		if err != nil {
+			t.Fatal(err)
+		}
+		l.Nodes = append(l.Nodes, lab.Node{Name: "node" + string(rune('1'+i)), RPC: strings.TrimSpace(string(addr)), Dir: f.Dir})
+	}
+	return labview.NewPoller(l)
+}
+
+// The screen of a lab uses each node's data only about the node itself and its own branch.
+func TestLookAtALab(t *testing.T) {
+	tree, other := grow("r 1 2 a3 a4"), grow("r 1 2 b3")
+	var nodes []*cmdtest.FakeNode
+	for _, is := range []struct {
+		knows  forkTree
+		tip    string
+		height uint64
+		depth  *int64
+	}{{tree, "a4", 104, new(int64(3))}, {other, "b3", 103, new(int64(0))}, {tree, "a4", 104, new(int64(2))}} {
+		f := cmdtest.NewFakeNode(t)
+		teach(t, f, stage(0, is.knows, is.tip, "tx: 0"))
+		f.Answer("getstatus", rpc.Status{Tip: cmdtest.ID(is.tip), Height: is.height, Peers: 2, Mining: rpc.MiningStatus{Hashrate: 1000, Found: 7}})
+		f.Answers["getconvergence"] = func(params []json.RawMessage) any {
+			return rpc.ConvergenceInfo{ID: cmdtest.ID("tx"), Kind: rpc.KindTx, Agreement: rpc.Agreement{Self: rpc.Opinion{Depth: is.depth}}}
+		}
+		nodes = append(nodes, f)
+	}
+	nodes[1].Answer("getrawmempool", []chain.Hash{cmdtest.ID("theirs")}) // not received by node1
+	nodes[2].Answer("getstatus", cmdtest.HangUp)
+	nodes[2].Answer("getconvergence", cmdtest.HangUp)
+	l := &labSource{v: inALab(t, nodes...)}
+	s, err := l.next(t.Context(), []chain.Hash{cmdtest.ID("tx")})
+	if err != nil {
+		t.Fatal(err)
+	}
+	if s.Tip != cmdtest.ID("a4") || s.Height != 104 || s.Hashrate != 2000 || len(s.Nodes) != 3 || len(s.Txs) != 2 || s.Txs[0].ID != cmdtest.ID("theirs") {
+		t.Fatalf("%+v", s)
+	}
+	for i, want := range []tipPosition{{Word: same}, {forked, 1}, {Word: astray}} {
+		if got := s.Tree.stance(s.Nodes[i].Tip); got != want {
+			t.Errorf("node%d: %v, want %v", i+1, got, want)
+		}
+	}
+	if rows := s.Tree.branches(); len(rows) != 2 || rows[1].On != 0 || len(rows[1].Blocks) != 1 || rows[1].Blocks[0] != cmdtest.ID("b3") {
+		t.Errorf("%+v", rows)
+	}
+	if note := s.Nodes[2].Note; !strings.HasPrefix(note, "does not answer") || s.Nodes[0].Note != "1 kH/s, 7 found, 2 peers" {
+		t.Errorf("%q, %q", s.Nodes[0].Note, note)
+	}
+	for i, want := range []converge.Depth{{N: 3, Known: true}, {Known: true}, {}} {
+		if d, fresh := s.Txs[1].depthOn(s.Nodes[i].Key); d != want || fresh != (i < 2) {
+			t.Errorf("node%d: depth %v, want %v", i+1, d, want)
+		}
+	}
+	nodes[0].Answer("getstatus", cmdtest.HangUp)
+	nodes[1].Answer("getstatus", cmdtest.HangUp)
+	if _, err := l.next(t.Context(), nil); err == nil {
+		t.Error("no error although no node answers")
+	}
+	look := &screen{title: "lab", width: 80, height: 24}
+	look.show(s)
+	look.show(stage(time.Second, tree, "a4 b3"))
+	whole(t, look)
+}
+
+// A node that accepts calls but does not answer does not delay the others.
+func TestSilentNodeDoesNotDelayOthers(t *testing.T) {
+	silent, well := cmdtest.NewFakeNode(t), cmdtest.NewFakeNode(t)
+	gaveUp := make(chan struct{})
+	silent.Answers["getstatus"] = func([]json.RawMessage) any { <-gaveUp; return cmdtest.HangUp }
+	well.Answer("getstatus", rpc.Status{Height: 41})
+	s := inALab(t, silent, well).Poll(t.Context())
+	close(gaveUp)
+	if s[0].Trouble != fmt.Sprintf("no answer within %v", cmdutil.NodeTimeout) || s[1].Trouble != "" || s[1].Height != 41 {
+		t.Errorf("%+v", s)
+	}
+}

@@ -1,0 +1,137 @@
+package tui
+
+import (
+	"fmt"
+	"strings"
+
+	"cairn/cmd/internal/cmdutil"
+	"cairn/cmd/internal/query"
+	"cairn/converge"
+)
+
+// pageLines returns the lines of the current page. It must not be called for the main page, which consists of panels.
+func (s *screen) pageLines() []string {
+	if s.page == txPage {
+		return s.txLines()
+	}
+	help := strings.TrimSpace(helpText)
+	if s.link != "" {
+		help = "IN A BROWSER\n" + s.link + "\n\n" + help
+	}
+	return strings.Split(help, "\n")
+}
+
+const helpText = `
+KEYS
+  ↑ ↓ k j        scroll the panel marked ▸, or select a transaction
+  tab            move the mark ▸ to the next panel
+  ← → h l        scroll through the nodes' columns if they do not all fit
+  PgUp PgDn g G  scroll by ten rows, or to the start or end
+  enter          show the details of the selected transaction
+  p, space       pause and resume; in a lab, p makes a payment
+  1 to 9, c      in a lab: select a node; cut it off, or heal all cuts
+  esc            go back
+  q              quit
+
+THE MATRIX
+  A number is a transaction's depth on a node: 1 means in its latest block.
+  0   unconfirmed on that node        -1  ruled out by a conflicting payment
+  ?   unknown                         (3) no recent message from that node
+  ALL is the depth that all nodes have reached.
+  RISK is the probability that an attacker with 10 % of the hash rate ever
+  undoes it, by the formula of Grunspan and Pérez-Marco (see cairn risk).
+  Colours show it too: yellow 5 % or more, cyan less, green below 0.1 %, and
+  red if ruled out. RISK is unknown unless more than half of the nodes confirm
+  the transaction.
+
+THE NODES
+  same      its tip is our tip          behind 2  its tip is 2 blocks below ours
+  ahead 2   2 blocks on top of our tip  fork 3    3 blocks on another branch
+  AGE is the time since the node's last message about its tip.
+
+THE FORKS
+  One row per branch: ○ block, ● a node's tip, × invalid block. The label names
+  the last block and the nodes on the branch; −2 means two blocks below it.
+`
+
+// txLines returns the lines of the page that shows the details of the selected transaction.
+func (s *screen) txLines() []string {
+	tx := s.picked()
+	if tx == nil {
+		return []string{"no transaction is selected"}
+	}
+	lines := []string{strongStyle.paint("TRANSACTION ") + tx.ID.String()}
+	if tx.Reason != "" {
+		lines = append(lines, badStyle.paint("  ruled out here: "+cmdutil.ShortIDs(tx.Reason)))
+	}
+	if tx.Conflict != nil {
+		lines = append(lines, "  by "+tx.Conflict.String())
+	}
+	lines = append(append(lines, s.riskLines(tx)...), "")
+	lines = append(lines, s.whereLines(tx)...)
+	return append(append(lines, ""), s.whenLines(tx)...)
+}
+
+func (s *screen) riskLines(tx *sceneTx) []string {
+	d := tx.depthHere()
+	if !d.Reaches(1) {
+		return nil
+	}
+	if why := s.doubt(tx); why != "" {
+		p := &cmdutil.OutputBuffer{Width: s.width}
+		cmdutil.Wrap(p, "  ", why)
+		return strings.Split(strings.TrimRight(p.String(), "\n"), "\n")
+	}
+	lines := []string{fmt.Sprintf("  probability of a reversal, at depth %v on this node:", d)}
+	for _, q := range query.Adversaries {
+		enough := ""
+		if z, ok := converge.DepthFor(q, query.WantedRisk); ok {
+			enough = fmt.Sprintf("; below %s at %d", query.FormatChance(query.WantedRisk), z)
+		}
+		lines = append(lines, fmt.Sprintf("  %12s by an attacker with %s of the hash rate%s", query.FormatChance(converge.Reversal(q, int(d.N))), query.FormatChance(q), enough))
+	}
+	return lines
+}
+
+// whereLines lists, for each node, the transaction's depth and the block that contains the transaction.
+func (s *screen) whereLines(tx *sceneTx) []string {
+	const name, depth, at = 11, 7, 24
+	why := s.doubt(tx)
+	lines := []string{strongStyle.paint("  " + left("NODE", name) + right("DEPTH", depth) + "  " + left("IN BLOCK", at) + "NODE'S TIP")}
+	for i := range s.now.Nodes {
+		n := &s.now.Nodes[i]
+		d, fresh := tx.depthOn(n.Key)
+		block := "–"
+		if d.Reaches(1) && n.Tip != nil {
+			block = fmt.Sprint(int64(n.Height) - d.N + 1)
+			if id, ok := s.now.Tree.ancestor(*n.Tip, d.N-1); ok {
+				block += " " + cmdutil.Short(id)
+			}
+		}
+		line := "  " + left(n.Name, name) + depthTone(d, fresh, why).paint(right(depthCell(d, fresh), depth)) + "  " + left(block, at) + cmdutil.ShortOr(n.Tip, "?")
+		if n.Tip != nil {
+			line += fmt.Sprintf(" at %d, %s", n.Height, s.now.Tree.stance(n.Tip).words())
+		}
+		lines = append(lines, line)
+	}
+	return lines
+}
+
+// whenLines lists how long it took until the transaction had reached each depth on all nodes.
+func (s *screen) whenLines(tx *sceneTx) []string {
+	t := s.tracks[tx.ID]
+	if t == nil {
+		return nil
+	}
+	lines := []string{fmt.Sprintf("  shown for %s", cmdutil.FormatDuration(s.now.At.Sub(t.Since)))}
+	for d, m := range t.Reached {
+		switch {
+		case m == nil:
+		case m.Nodes == 0:
+			lines = append(lines, fmt.Sprintf("  depth %d on all nodes before it was shown", d))
+		default:
+			lines = append(lines, "  "+m.words(d))
+		}
+	}
+	return lines
+}

@@ -1,0 +1,301 @@
+package tui
+
+import (
+	"context"
+	"slices"
+	"time"
+
+	"cairn/chain"
+	"cairn/cmd/internal/cmdutil"
+	"cairn/cmd/internal/query"
+	"cairn/converge"
+	"cairn/rpc"
+)
+
+const maxShown = 24 // maximum number of transactions on the screen if the user specifies none
+
+// scene contains the data that the live screen shows, which is the result of one poll. Text from peers has already
+// been escaped.
+type scene struct {
+	At         time.Time
+	Network    string
+	Tip        chain.Hash
+	Height     uint64
+	Headers    uint64  // height of the heaviest known branch
+	Waiting    int     // number of transactions in the mempool
+	Hashrate   uint64  // total hash rate of the queried nodes, in hashes per second
+	Found      uint64  // number of blocks that the miners of the queried nodes have found
+	Expected   float64 // average time in seconds until one of the queried nodes finds a block; 0 if none is mining
+	NetRate    float64
+	Difficulty float64
+	Spacing    time.Duration // target block interval
+	Reorgs     rpc.Reorgs
+	Nodes      []sceneNode // the nodes on the screen, beginning with the queried node
+	Txs        []sceneTx
+	Tree       forkTree
+	Told       []string // sentences that describe the behaviour of Byzantine nodes
+}
+
+// depths returns, for each transaction, its depth on all nodes.
+func (s *scene) depths() (list [][]converge.Row) {
+	for _, tx := range s.Txs {
+		list = append(list, tx.Depths)
+	}
+	return list
+}
+
+// sceneNode contains the data that the screen shows about a node.
+type sceneNode struct {
+	Key    string // identifies the node in sceneTx.Depths
+	Name   string // display name
+	Height uint64
+	Tip    *chain.Hash
+	Age    time.Duration // time since the node's last message; 0 if the node was queried directly
+	Away   string        // why some other nodes do not receive this node's messages; "" if they all do
+	Note   string
+}
+
+// sceneTx contains the data that the screen shows about a transaction. Depths has an element for each node that
+// counts towards agreement.
+type sceneTx struct {
+	ID       chain.Hash
+	Depths   []converge.Row
+	Reason   string
+	Conflict *chain.Hash
+}
+
+// depthOn returns the transaction's depth on the node with the given key, and whether this depth is up to date.
+func (tx *sceneTx) depthOn(key string) (d converge.Depth, fresh bool) {
+	for _, r := range tx.Depths {
+		if r.Name == key {
+			return r.Depth, r.Fresh
+		}
+	}
+	return d, true
+}
+
+// depthHere returns the transaction's depth on the queried node.
+func (tx *sceneTx) depthHere() converge.Depth {
+	if len(tx.Depths) == 0 {
+		return converge.Depth{}
+	}
+	return tx.Depths[0].Depth
+}
+
+// settled reports whether the transaction's state will probably not change any more, because it has enough
+// confirmations on all nodes, or can no longer be confirmed.
+func (tx *sceneTx) settled() bool {
+	return converge.Agreed(tx.Depths, query.SettledDepth, converge.All).Yes || tx.depthHere() == converge.Depth{N: converge.Off, Known: true}
+}
+
+// sceneSource provides the data for the live screen. Each call of the method next polls the nodes once. next selects
+// the transactions to show, and adds those that the caller requests. It is never called concurrently.
+type sceneSource interface {
+	next(ctx context.Context, also []chain.Hash) (*scene, error)
+}
+
+// nodeSource provides the live screen with the state of the whole network, as far as one node knows it.
+type nodeSource struct {
+	dial  func() (*rpc.Client, error)
+	node  *rpc.Client // nil before the first poll and after a failed one; the next poll then connects again, because the node may use another port after a restart
+	rules *chain.Params
+	tree  treeReader
+	pool  txSelection
+}
+
+func (l *nodeSource) next(ctx context.Context, also []chain.Hash) (*scene, error) {
+	s, err := l.try(ctx, also)
+	if err != nil {
+		l.node = nil
+	}
+	return s, err
+}
+
+func (l *nodeSource) try(ctx context.Context, also []chain.Hash) (s *scene, err error) {
+	if l.node == nil {
+		if l.node, err = l.dial(); err != nil {
+			return nil, err
+		}
+		if l.rules, err = l.node.Network(ctx); err != nil {
+			return nil, err
+		}
+		if !l.pool.named && len(l.pool.ids) == 0 {
+			also = slices.Concat(recentTxs(ctx, l.node), also)
+		}
+	}
+	tips, err := cmdutil.Call[rpc.ConvergenceInfo](ctx, l.node, "getconvergence")
+	if err != nil {
+		return nil, err
+	}
+	s = &scene{Tip: tips.ID, Height: tips.Self.Height, Nodes: sceneNodes(&tips.Agreement)}
+	if err := s.loadStats(ctx, l.node, l.rules); err != nil {
+		return nil, err
+	}
+	var claimed []claim
+	for _, n := range s.Nodes {
+		if n.Tip != nil {
+			claimed = append(claimed, claim{*n.Tip, l.node})
+		}
+	}
+	if s.Tree, err = l.tree.read(ctx, l.node, claimed); err != nil {
+		return nil, err
+	}
+	s.settle(0)
+	s.Txs, err = l.txs(ctx, s, also)
+	s.At = time.Now()
+	return s, err
+}
+
+// maxRecent is the number of recent transactions on the screen when it opens.
+const maxRecent = 5
+
+// recentTxs returns the transactions that a node has received most recently, newest last. Nodes before version 0.2.0
+// do not support this, so for them, recentTxs returns none.
+func recentTxs(ctx context.Context, node *rpc.Client) (list []chain.Hash) {
+	t, err := cmdutil.Call[rpc.Timeline](ctx, node, "gettimeline", "")
+	if err != nil {
+		return nil
+	}
+	for _, tx := range t.Txs[max(0, len(t.Txs)-maxRecent):] {
+		list = append(list, tx.ID)
+	}
+	return list
+}
+
+// settle replaces the scene's tip with the tip of the fork tree. The two differ if a block has arrived between the
+// queries. settle also updates the tip of the queried node, whose index is given.
+func (s *scene) settle(node int) {
+	best, ok := s.Tree.Blocks[s.Tree.Best]
+	if !ok {
+		return
+	}
+	s.Tip, s.Height = s.Tree.Best, best.Height
+	s.Nodes[node].Tip, s.Nodes[node].Height = &s.Tree.Best, best.Height
+}
+
+// loadStats requests the statistics that the screen shows, such as the hash rate and the difficulty.
+func (s *scene) loadStats(ctx context.Context, node *rpc.Client, rules *chain.Params) error {
+	mining, err := cmdutil.Call[rpc.MiningInfo](ctx, node, "getmininginfo")
+	if err != nil {
+		return err
+	}
+	status, err := cmdutil.Call[rpc.Status](ctx, node, "getstatus")
+	if err != nil {
+		return err
+	}
+	s.Network, s.Spacing = rpc.Clean(rules.Name), time.Duration(rules.Spacing)*time.Second
+	s.Hashrate, s.NetRate, s.Difficulty = mining.Rate, mining.NetworkRate, mining.Difficulty
+	s.Found, s.Expected = mining.Mining.Found, mining.Mining.Expected
+	s.Headers, s.Waiting, s.Reorgs = status.Headers, status.Pool.Count, status.Reorgs
+	return nil
+}
+
+// sceneNodes returns the nodes that count towards agreement, beginning with the queried one.
+func sceneNodes(a *rpc.Agreement) []sceneNode {
+	names := cmdutil.NamesOf(a)
+	list := []sceneNode{sceneOf(a.Self, names)}
+	list[0].Name, list[0].Age, list[0].Away = "this node", 0, ""
+	for _, o := range cmdutil.PeersByName(a) {
+		if o.Counted {
+			list = append(list, sceneOf(o, names))
+		}
+	}
+	return list
+}
+
+func sceneOf(o rpc.Opinion, names cmdutil.PeerNames) sceneNode {
+	n := sceneNode{
+		Key: rpc.Clean(o.Peer), Name: names.Label(o.Peer), Height: o.Height, Tip: o.Tip,
+		Age: time.Duration(o.Age), Note: rpc.Clean(o.Agent),
+	}
+	if !o.Connected {
+		n.Away, n.Note = cmdutil.Offline, cmdutil.Offline
+	}
+	return n
+}
+
+// txs selects the transactions to show, and requests their depths.
+func (l *nodeSource) txs(ctx context.Context, s *scene, also []chain.Hash) (list []sceneTx, err error) {
+	waiting, err := cmdutil.Call[[]chain.Hash](ctx, l.node, "getrawmempool")
+	if err != nil {
+		return nil, err
+	}
+	for _, id := range l.pool.follow(waiting, also) {
+		tx, err := txThrough(ctx, l.node, id)
+		switch {
+		case err != nil && !cmdutil.IsNotFound(err):
+			return nil, err
+		case err != nil && l.pool.named:
+			list = append(list, sceneTx{ID: id, Depths: unknownRows(s.Nodes)})
+		case err == nil:
+			list = append(list, *tx)
+		}
+	}
+	return l.pool.update(list), nil
+}
+
+// unknownRows returns the depths of a transaction that the queried node does not know. They are unknown on all nodes.
+func unknownRows(nodes []sceneNode) []converge.Row {
+	rows := make([]converge.Row, len(nodes))
+	for i, n := range nodes {
+		rows[i] = converge.Row{Name: n.Key, Fresh: true}
+	}
+	return rows
+}
+
+func txThrough(ctx context.Context, node *rpc.Client, id chain.Hash) (*sceneTx, error) {
+	info, err := cmdutil.Call[rpc.ConvergenceInfo](ctx, node, "getconvergence", id)
+	if err != nil {
+		return nil, err
+	}
+	return &sceneTx{ID: id, Depths: query.CountedRows(info.Agreement), Reason: ruledOutReason(&info), Conflict: info.Conflict}, nil
+}
+
+// txSelection selects the transactions that the live screen shows.
+type txSelection struct {
+	named   bool // whether the user has specified the transactions, so that no others are added
+	ids     []chain.Hash
+	settled map[chain.Hash]bool
+}
+
+// follow adds transactions to the selection, and returns the whole selection. It first adds those that the caller
+// requests, and then the unconfirmed ones. If there are too many, the oldest settled transaction is removed.
+func (f *txSelection) follow(waiting, also []chain.Hash) []chain.Hash {
+	if f.named {
+		waiting = nil
+	}
+	for _, id := range slices.Concat(also, waiting) {
+		if slices.Contains(f.ids, id) {
+			continue
+		}
+		if len(f.ids) >= maxShown && !f.makeRoom() {
+			break
+		}
+		f.ids = append(f.ids, id)
+	}
+	return f.ids
+}
+
+func (f *txSelection) makeRoom() bool {
+	i := slices.IndexFunc(f.ids, func(id chain.Hash) bool { return f.settled[id] })
+	if i < 0 {
+		return false
+	}
+	f.ids = slices.Delete(f.ids, i, i+1)
+	return true
+}
+
+// update replaces the selection with txs, so that transactions that no node knows any more are removed. It returns
+// txs in the order in which the screen shows them: newest first, unless the user has specified the transactions.
+func (f *txSelection) update(txs []sceneTx) []sceneTx {
+	f.settled = map[chain.Hash]bool{}
+	f.ids = nil
+	for i := range txs {
+		f.ids = append(f.ids, txs[i].ID)
+		f.settled[txs[i].ID] = txs[i].settled()
+	}
+	if !f.named {
+		slices.Reverse(txs)
+	}
+	return txs
+}

@@ -1,0 +1,370 @@
+package tui
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"fmt"
+	"io"
+	"os"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"cairn/chain"
+	"cairn/cmd/internal/cmdutil"
+	"cairn/cmd/internal/query"
+	"cairn/converge"
+	"cairn/rpc"
+)
+
+const (
+	watchEvery  = 300 * time.Millisecond // time between two polls of a node that does not report events
+	watchSeldom = 5 * time.Second        // time between two polls of a node that reports events
+	maxWatched  = 8                      // maximum number of transactions to follow if the user specifies none
+)
+
+func WatchCommand() *cobra.Command {
+	cmd := cmdutil.WithNodeFlags(&cobra.Command{
+		Use: "watch [TXID…]", Short: "Follow the tips of all nodes, and the depth of transactions",
+		Long: "On a terminal, shows a live screen with the depth of each transaction on every node,\n" +
+			"the nodes' tips, the fork tree of recent blocks, events, and the chain's statistics.\n" +
+			"Press ? for help, q to quit. Otherwise, and with --lines, prints a line for each\n" +
+			"change of a tip, followed by the depths; with --json, an object for each change.\n\n" +
+			"A depth is ? if unknown, 0 if unconfirmed on that node, and -1 if ruled out there by\n" +
+			"a conflicting transaction. Without a TXID, the command follows the transactions in\n" +
+			"the mempool. It ends on Ctrl-C, or at the depth given by --until. Set NO_COLOR to\n" +
+			"turn off colours.",
+		Example: "  cairn watch\n  cairn watch TXID --until 6\n  cairn watch --json | jq .txs",
+		RunE:    cmdutil.RunE(runWatch),
+	})
+	cmd.Flags().Bool("lines", false, "print lines, also on a terminal")
+	cmd.Flags().Int64("until", 0, "exit when all transactions have this `DEPTH` on all nodes, or are ruled out")
+	return cmd
+}
+
+func runWatch(env *cmdutil.Env, args []string) error {
+	w := watcher{named: len(args) > 0, until: cmdutil.Must(env.Flags().GetInt64("until")), dial: func() (*rpc.Client, error) { return env.Dial() }}
+	for _, arg := range args {
+		id, err := env.ResolveID(arg)
+		if err != nil {
+			return err
+		}
+		w.ids = append(w.ids, id)
+	}
+	if w.until < 0 {
+		return cmdutil.Usagef("--until %d: give a depth of 0 or more; 0 never exits", w.until)
+	}
+	if onScreen(env) {
+		return watchLive(env, &w)
+	}
+	var down func()
+	w.updates, down = cmdutil.WaitForEvents(env.Context(), w.dial)
+	defer down()
+	return w.run(env.Context(), watchEvery, func(c *change) error {
+		if env.JSON {
+			return cmdutil.WriteJSON(env.Out, c, "")
+		}
+		var b bytes.Buffer
+		c.say(&b)
+		_, err := io.WriteString(env.Out, cmdutil.Printable(b.String()))
+		return err
+	})
+}
+
+// onScreen reports whether the command shows the live screen, which requires an interactive terminal.
+func onScreen(env *cmdutil.Env) bool {
+	_, keys := env.Terminal()
+	return keys && cmdutil.IsTerminal(env.Out) && !cmdutil.InBackground(env.Out) && os.Getenv("TERM") != "dumb" && !env.JSON && !cmdutil.BoolFlag(env, "lines")
+}
+
+// watchLive shows the live screen. If the node does not answer the first query, it returns an error instead.
+func watchLive(env *cmdutil.Env, w *watcher) error {
+	source := &nodeSource{dial: w.dial, pool: txSelection{named: w.named, ids: w.ids}}
+	s := &screen{source: source, until: w.until, title: "watch"}
+	var down func()
+	s.updates, down = cmdutil.WaitForEvents(env.Context(), source.dial)
+	defer down()
+	first, err := source.next(env.Context(), nil)
+	if err != nil {
+		return err
+	}
+	s.show(first)
+	return live(env.Context(), s)
+}
+
+// watcher polls a node, and reports each change as text or JSON.
+type watcher struct {
+	dial    func() (*rpc.Client, error)
+	node    *rpc.Client  // replaced before each poll, because a node may use another port after a restart
+	ids     []chain.Hash // transactions to follow, oldest first
+	named   bool         // whether the user has specified these transactions, so that no others are added
+	until   int64        // depth that all transactions must have before the command ends; 0 means that it never does
+	updates *cmdutil.EventWaiter
+
+	tip    chain.Hash // tip at the last poll
+	height uint64
+	said   []byte // last reported change as JSON, without its time, for comparison with the next one
+}
+
+// change contains the state of the network at one poll, and the difference from the previous poll.
+type change struct {
+	Time    time.Time  `json:"time,omitzero"`
+	Height  uint64     `json:"height"`
+	Tip     chain.Hash `json:"tip"`
+	Undone  int        `json:"undone"` // number of blocks that left the best chain since the previous poll
+	Came    int        `json:"came"`   // number of blocks that were added to the best chain since the previous poll
+	Waiting int        `json:"waiting"`
+	Nodes   []nodeTip  `json:"nodes"` // tips of the nodes, beginning with the queried node
+	Txs     []watched  `json:"txs"`
+	Trouble string     `json:"trouble,omitempty"`
+
+	names cmdutil.PeerNames
+}
+
+type nodeTip struct {
+	Node   string      `json:"node"` // peer id
+	Name   string      `json:"name,omitempty"`
+	Height uint64      `json:"height"`
+	Tip    *chain.Hash `json:"tip"`
+}
+
+// watched contains the depth of a transaction on each node.
+type watched struct {
+	ID     chain.Hash     `json:"txid"`
+	Depths []converge.Row `json:"depths"`
+	Risk   *float64       `json:"risk,omitempty"`  // probability that an attacker with 10 % of all work (UsualShare) ever undoes the transaction; nil if it is unconfirmed
+	Doubt  string         `json:"doubt,omitempty"` // why the risk is unknown; "" if it is known
+	Reason string         `json:"reason,omitempty"`
+}
+
+// run polls the node, and calls the given function for each change. It returns when ctx ends, or when all
+// transactions have the depth that --until sets.
+func (w *watcher) run(ctx context.Context, every time.Duration, tell func(*change) error) error {
+	for first := true; ; first = false {
+		c, err := w.look(ctx)
+		switch {
+		case cmdutil.Interrupted(ctx):
+			return nil
+		case err != nil && (first || cmdutil.IsRefusal(err)):
+			return err
+		case err != nil:
+			c = &change{Height: w.height, Tip: w.tip, Trouble: err.Error()}
+		}
+		if err := w.reportNew(c, tell); err != nil {
+			return err
+		}
+		if over, err := w.settled(c); over {
+			return err
+		}
+		if !w.updates.Wait(ctx, every, watchSeldom) {
+			return nil
+		}
+	}
+}
+
+// reportNew calls the given function if the state differs from the last reported one.
+func (w *watcher) reportNew(c *change, tell func(*change) error) error {
+	state := *c
+	if state.Trouble != "" {
+		state.Trouble = "trouble" // do not compare the error's text: it contains a different port each time, so the error would be reported constantly
+	}
+	now, err := json.Marshal(&state)
+	if err != nil || bytes.Equal(now, w.said) {
+		return err
+	}
+	c.Time, w.said = time.Now(), now
+	if c.Undone+c.Came > 0 { // remember the state as if these counts were 0: the next poll resets them, which must not count as a change
+		still := *c
+		still.Time, still.Undone, still.Came = time.Time{}, 0, 0
+		if w.said, err = json.Marshal(&still); err != nil {
+			return err
+		}
+	}
+	return tell(c)
+}
+
+// settled reports whether the command should end, because all followed transactions are settled (see
+// allSettled). The result is false until the depths of all of them are known.
+func (w *watcher) settled(c *change) (bool, error) {
+	if len(c.Txs) < len(w.ids) {
+		return false, nil
+	}
+	var depths [][]converge.Row
+	for _, tx := range c.Txs {
+		depths = append(depths, tx.Depths)
+	}
+	return allSettled(w.until, depths)
+}
+
+// allSettled reports whether all transactions are settled. A transaction is settled if it has the required number of
+// confirmations on all nodes, or if it can no longer be confirmed on the queried node. In the second case, allSettled
+// also returns an error with the exit code.
+func allSettled(until int64, txs [][]converge.Row) (is bool, ruled error) {
+	if until <= 0 || len(txs) == 0 {
+		return false, nil
+	}
+	for _, rows := range txs {
+		switch here := rows[0].Depth; {
+		case here.Known && here.N == converge.Off:
+			ruled = cmdutil.Exit(cmdutil.ExitFailure)
+		case !converge.Agreed(rows, until, converge.All).Yes:
+			return false, nil
+		}
+	}
+	return true, ruled
+}
+
+func (w *watcher) look(ctx context.Context) (c *change, err error) {
+	if w.node, err = w.dial(); err != nil {
+		return nil, err
+	}
+	tips, err := cmdutil.Call[rpc.ConvergenceInfo](ctx, w.node, "getconvergence")
+	if err != nil {
+		return nil, err
+	}
+	waiting, err := cmdutil.Call[[]chain.Hash](ctx, w.node, "getrawmempool")
+	if err != nil {
+		return nil, err
+	}
+	c = &change{Height: tips.Self.Height, Tip: tips.ID, Waiting: len(waiting), Nodes: nodeTips(&tips.Agreement), Txs: []watched{}, names: cmdutil.NamesOf(&tips.Agreement)}
+	if err := w.moved(ctx, c); err != nil {
+		return nil, err
+	}
+	w.follow(waiting)
+	if err := w.depths(ctx, c); err != nil {
+		return nil, err
+	}
+	w.tip, w.height = c.Tip, c.Height
+	return c, nil
+}
+
+func nodeTips(a *rpc.Agreement) []nodeTip {
+	names := cmdutil.NamesOf(a)
+	tip := func(o rpc.Opinion) nodeTip {
+		id := rpc.Clean(o.Peer)
+		return nodeTip{id, names[id], o.Height, o.Tip}
+	}
+	list := []nodeTip{tip(a.Self)}
+	for _, o := range cmdutil.PeersByName(a) {
+		if o.Counted {
+			list = append(list, tip(o))
+		}
+	}
+	return list
+}
+
+// moved counts the blocks that left the best chain since the previous poll, and those that were added to it. Both
+// counts stay 0 if the node no longer knows the previous tip, because its chain was deleted or restored.
+func (w *watcher) moved(ctx context.Context, c *change) error {
+	if w.tip == (chain.Hash{}) || w.tip == c.Tip {
+		return nil
+	}
+	for at := w.tip; ; c.Undone++ {
+		h, err := cmdutil.Call[rpc.Header](ctx, w.node, "getblockheader", at)
+		if cmdutil.IsNotFound(err) {
+			return nil
+		}
+		if err != nil {
+			return err
+		}
+		if h.Confirmations > 0 || h.Previous == nil {
+			break
+		}
+		at = *h.Previous
+	}
+	c.Came = int(c.Height) - int(w.height) + c.Undone
+	return nil
+}
+
+// follow adds unconfirmed transactions to those that the command follows, up to maxWatched. If the user has specified
+// the transactions, it does nothing.
+func (w *watcher) follow(waiting []chain.Hash) {
+	if w.named {
+		return
+	}
+	for _, id := range waiting {
+		if len(w.ids) < maxWatched && !slices.Contains(w.ids, id) {
+			w.ids = append(w.ids, id)
+		}
+	}
+}
+
+// depths adds the depths of all followed transactions to the change. When a transaction is settled on all nodes, the
+// command reports it one last time, and then stops following it, unless the user has specified it.
+func (w *watcher) depths(ctx context.Context, c *change) error {
+	var on []chain.Hash
+	for _, id := range w.ids {
+		info, err := cmdutil.Call[rpc.ConvergenceInfo](ctx, w.node, "getconvergence", id)
+		if cmdutil.IsNotFound(err) {
+			if w.named {
+				on = append(on, id)
+			}
+			continue
+		}
+		if err != nil {
+			return err
+		}
+		rows := query.CountedRows(info.Agreement)
+		c.Txs = append(c.Txs, watched{ID: id, Depths: rows, Risk: query.RiskOf(rows[0].Depth), Doubt: query.Doubt(rows, c.names), Reason: ruledOutReason(&info)})
+		if w.named || !converge.Agreed(rows, max(w.until, query.SettledDepth), converge.All).Yes {
+			on = append(on, id)
+		}
+	}
+	w.ids = on
+	return nil
+}
+
+// ruledOutReason explains why a transaction can no longer be confirmed on the queried node. If it still can, ruledOutReason returns "".
+func ruledOutReason(info *rpc.ConvergenceInfo) string {
+	if d := info.Self.Depth; d != nil && *d == converge.Off {
+		return rpc.Clean(info.Reason)
+	}
+	return ""
+}
+
+func (c *change) say(out io.Writer) {
+	at := c.Time.Format(time.TimeOnly)
+	indent := strings.Repeat(" ", len(at))
+	if c.Trouble != "" {
+		fmt.Fprintf(out, "%s  the node does not answer: %s\n", at, c.Trouble)
+		return
+	}
+	fmt.Fprintf(out, "%s  height %d %s  %s  %d waiting\n", at, c.Height, cmdutil.Short(c.Tip), peersWords(c), c.Waiting)
+	if c.Undone > 0 {
+		fmt.Fprintf(out, "%s  reorganisation: %s undone, %d applied\n", indent, cmdutil.Plural(c.Undone, "block", "blocks"), c.Came)
+	}
+	for _, tx := range c.Txs {
+		risk := ""
+		if tx.Risk != nil && tx.Doubt == "" {
+			risk = fmt.Sprintf("  risk %s with %s of the hash rate", query.FormatRisk(tx.Depths[0].Depth, query.UsualShare, ""), query.FormatChance(query.UsualShare))
+		}
+		fmt.Fprintf(out, "%s  tx %s  depth %s%s\n", indent, cmdutil.Short(tx.ID), strings.Join(query.DepthLabels(c.names, tx.Depths), ", "), risk)
+		for _, more := range []string{tx.Reason, tx.Doubt} {
+			if more != "" {
+				fmt.Fprintf(out, "%s    %s\n", indent, cmdutil.ShortIDs(more))
+			}
+		}
+	}
+}
+
+// peersWords summarises the tips of the node's peers.
+func peersWords(c *change) string {
+	if len(c.Nodes) < 2 {
+		return "no peers"
+	}
+	list := make([]string, len(c.Nodes)-1)
+	for i, n := range c.Nodes[1:] {
+		switch {
+		case n.Tip == nil:
+			list[i] = c.names.Label(n.Node) + " ?"
+		case *n.Tip == c.Tip:
+			list[i] = c.names.Label(n.Node) + " same"
+		default:
+			list[i] = fmt.Sprintf("%s %d %s", c.names.Label(n.Node), n.Height, cmdutil.Short(*n.Tip))
+		}
+	}
+	return "peers " + strings.Join(list, ", ")
+}

@@ -1,0 +1,90 @@
+package tui
+
+import (
+	"encoding/json"
+	"fmt"
+	"strings"
+	"testing"
+
+	"cairn/chain"
+	"cairn/cmd/internal/cmdtest"
+	"cairn/cmd/internal/cmdutil"
+	"cairn/rpc"
+)
+
+func TestWatchTellsOfEveryChange(t *testing.T) {
+	// root ┬ a1 ─ a2
+	//      └ b1 ─ b2 ─ b3
+	f := cmdtest.NewFakeNode(t)
+	heights := map[string]uint64{"root": 0, "a1": 1, "a2": 2, "b1": 1, "b2": 2, "b3": 3}
+	parents := map[string]string{"a1": "root", "a2": "a1", "b1": "root", "b2": "b1", "b3": "b2"}
+	scenes := []struct{ tip, depths string }{{"a1", "0 0"}, {"a2", "1 0"}, {"a2", "1 0"}, {"b3", "2 0"}, {"b3", "2 2"}}
+	at := -1
+	f.Answers["getconvergence"] = func(params []json.RawMessage) any {
+		if len(params) == 0 {
+			at = min(at+1, len(scenes)-1)
+			info := rpc.ConvergenceInfo{ID: cmdtest.ID(scenes[at].tip), Kind: rpc.KindBlock, Agreement: cmdtest.Agreement("1 0")}
+			info.Self.Tip, info.Self.Height = &info.ID, heights[scenes[at].tip]
+			return info
+		}
+		return rpc.ConvergenceInfo{ID: cmdtest.ID("tx"), Kind: rpc.KindTx, Agreement: cmdtest.Agreement(scenes[at].depths)}
+	}
+	f.Answer("getrawmempool", []chain.Hash{cmdtest.ID("tx")})
+	f.Answers["getblockheader"] = func(params []json.RawMessage) any {
+		for name, parent := range parents {
+			if want, _ := json.Marshal(cmdtest.ID(name)); string(params[0]) == string(want) {
+				h := rpc.Header{Hash: cmdtest.ID(name), Confirmations: -1, Previous: new(cmdtest.ID(parent))}
+				if name[0] == scenes[at].tip[0] {
+					h.Confirmations = 1
+				}
+				return h
+			}
+		}
+		return rpc.Header{Hash: cmdtest.ID("root"), Confirmations: 4}
+	}
+	s := f.Run(t, "watch", "--until", "2", "--json")
+	s.Expect(t, cmdutil.ExitOK)
+	var tips, undone []string
+	for line := range strings.Lines(s.Out) {
+		var c change
+		if err := json.Unmarshal([]byte(line), &c); err != nil {
+			t.Fatal(err)
+		}
+		tips = append(tips, c.Tip.Short())
+		undone = append(undone, string(rune('0'+c.Undone))+"/"+string(rune('0'+c.Came)))
+	}
+	if got := strings.Join(undone, " "); got != "0/0 0/1 2/3 0/0" {
+		t.Errorf("undone/came: %s in\n%s", got, s.Out)
+	}
+	if want := []string{cmdtest.ID("a1").Short(), cmdtest.ID("a2").Short(), cmdtest.ID("b3").Short(), cmdtest.ID("b3").Short()}; strings.Join(tips, " ") != strings.Join(want, " ") {
+		t.Errorf("tips %v, want %v", tips, want)
+	}
+
+	at = -1
+	f.Run(t, "watch", "--until", "2").Expect(t, cmdutil.ExitOK, "height 1 …"+cmdtest.ID("a1").Short(), "reorganisation: 2 blocks undone, 3 applied",
+		"tx …"+cmdtest.ID("tx").Short()+"  depth this node (…ooWpeerA) 2, …ooWpeerB 2  risk 5.6 % with 10 % of the hash rate\n")
+}
+
+func TestWatchOfADeletedChain(t *testing.T) {
+	f := cmdtest.NewFakeNode(t)
+	f.Answer("getrawmempool", []chain.Hash{})
+	f.Answer("getblockheader", rpc.Errorf(rpc.NotFound, "Block not found"))
+	polls := 0
+	f.Answers["getconvergence"] = func(params []json.RawMessage) any {
+		if len(params) == 0 {
+			polls++
+		}
+		return rpc.ConvergenceInfo{ID: cmdtest.ID(fmt.Sprint("tip", min(polls, 2))), Agreement: cmdtest.Agreement(fmt.Sprintf("%d 3", polls))}
+	}
+	f.Run(t, "watch", cmdtest.ID("tx").String(), "--until", "3").Expect(t, cmdutil.ExitOK, "…"+cmdtest.ID("tip1").Short(), "…"+cmdtest.ID("tip2").Short())
+}
+
+func TestWatchEndsWhenAllIsRuledOut(t *testing.T) {
+	f := cmdtest.NewFakeNode(t)
+	f.Answer("getrawmempool", []chain.Hash{})
+	f.AnswerDepths("-1 0")
+	f.Answers["getconvergence"] = func(params []json.RawMessage) any {
+		return rpc.ConvergenceInfo{ID: cmdtest.ID("tip"), Agreement: cmdtest.Agreement("-1 -1")}
+	}
+	f.Run(t, "watch", cmdtest.ID("tx").String(), "--until", "3").Expect(t, cmdutil.ExitFailure, "…ooWpeerA) -1")
+}

@@ -1,0 +1,193 @@
+package walletcmd
+
+import (
+	"encoding/json"
+	"slices"
+	"strings"
+	"testing"
+
+	"cairn/chain"
+	"cairn/cmd/internal/cmdtest"
+	"cairn/cmd/internal/cmdutil"
+	"cairn/rpc"
+	"cairn/wallet"
+)
+
+// pendingPayment sends a payment from the wallet of NewFakeNodeWithCoins, adds it to the fake node's mempool, and
+// marks the coins that it spends.
+func pendingPayment(t *testing.T, f *cmdtest.FakeNode) *chain.Tx {
+	t.Helper()
+	tx := acceptPayment(t, f)
+	f.Run(t, "send", cmdtest.OtherAddress(), "12.5", "--fee-rate", "2000").Expect(t, cmdutil.ExitOK)
+	sent := *tx
+	showInPool(t, f, &sent)
+	return &sent
+}
+
+// showInPool adds a transaction to the fake node's mempool.
+func showInPool(t *testing.T, f *cmdtest.FakeNode, tx *chain.Tx) {
+	f.Answer("getrawtransaction", rpc.Tx{ID: tx.ID(), Hex: tx.Bytes(), Confirmations: new(int64(0))})
+	fee := rpc.Amount(feeOf(tx))
+	f.Answer("getmempoolentry", rpc.PoolEntry{Fees: rpc.PoolFees{Base: fee, Descendant: fee}})
+	f.Answer("getmempoolinfo", rpc.PoolInfo{MinFee: 1000, Increment: 1000, RelayFee: 1000})
+}
+
+func TestBumpRaisesTheFee(t *testing.T) {
+	f, _ := cmdtest.NewFakeNodeWithCoins(t, cmdtest.Coin("large", 20))
+	old := pendingPayment(t, f)
+	tx := acceptPayment(t, f)
+	s := f.Run(t, "bump", old.ID().String(), "--json")
+	s.Expect(t, cmdutil.ExitOK)
+	got := cmdtest.Decode[replacementResult](t, s)
+	if *got.ID != tx.ID() || got.Replaces != old.ID() || got.Canceled || got.Amount != 1_250_000_000 {
+		t.Errorf("%+v", got)
+	}
+	if want := feeOf(old) + chain.Amount(tx.Size()); feeOf(tx) != want || got.Fee != rpc.Amount(want) {
+		t.Errorf("fee %d, want %d", feeOf(tx), want)
+	}
+	if tx.Inputs[0].Prev != old.Inputs[0].Prev || len(tx.Outputs) != 2 {
+		t.Errorf("%+v", tx)
+	}
+	for i, o := range tx.Outputs {
+		if o.To != old.Outputs[i].To {
+			t.Error("the outputs changed their places or owners")
+		}
+	}
+	dry := f.Run(t, "bump", old.ID().String(), "--fee-rate", "9000", "--dry-run")
+	dry.Expect(t, cmdutil.ExitOK, "would replace "+old.ID().String())
+	if f.Calls["sendrawtransaction"] != 2 {
+		t.Error("a dry run was sent")
+	}
+}
+
+func TestCancelTakesItBack(t *testing.T) {
+	f, w := cmdtest.NewFakeNodeWithCoins(t, cmdtest.Coin("large", 20))
+	old := pendingPayment(t, f)
+	tx := acceptPayment(t, f)
+	f.Run(t, "cancel", old.ID().String()).Expect(t, cmdutil.ExitOK, "canceled "+old.ID().String(), "0.00000000")
+	mine, err := w.Address(wallet.Change, 1)
+	if err != nil || len(tx.Outputs) != 1 || tx.Outputs[0].To != mine {
+		t.Errorf("%+v, %v", tx.Outputs, err)
+	}
+	if again, err := wallet.Open(w.Path()); err != nil || again.Next(wallet.Change) != 2 {
+		t.Errorf("the address would be used again: %v", err)
+	}
+}
+
+// bump resends a payment that the node has forgotten, as long as its coins are unspent.
+func TestBumpSendsWhatWasLost(t *testing.T) {
+	large := cmdtest.Coin("large", 20)
+	f, _ := cmdtest.NewFakeNodeWithCoins(t, large)
+	old := pendingPayment(t, f)
+	f.Answer("getrawtransaction", rpc.Errorf(rpc.NotFound, "No such mempool or blockchain transaction"))
+	tx := acceptPayment(t, f)
+	f.Run(t, "bump", old.ID().String()).Expect(t, cmdutil.ExitOK, "bumped ")
+	if tx.Inputs[0].Prev != old.Inputs[0].Prev || feeOf(tx) <= feeOf(old) {
+		t.Errorf("%+v", tx)
+	}
+	f.Answer("getaddresscoins", []rpc.Coin{})
+	f.Run(t, "bump", old.ID().String()).Expect(t, cmdutil.ExitFailure, "a coin that it spends is already spent", "cairn wallet history")
+}
+
+func TestBumpRefuses(t *testing.T) {
+	f, _ := cmdtest.NewFakeNodeWithCoins(t, cmdtest.Coin("large", 20))
+	old := pendingPayment(t, f)
+	bump := func(args ...string) cmdtest.Result { return f.Run(t, append([]string{"bump"}, args...)...) }
+	bump().Expect(t, cmdutil.ExitFailure, "TXID is missing")
+	bump("12").Expect(t, cmdutil.ExitFailure, "is not an id")
+	bump(old.ID().String(), "--fee-rate", "3000000000").Expect(t, cmdutil.ExitFailure, "above 10 %", "--allow-high-fee")
+	bump(old.ID().String(), "--fee-rate", "900000000000").Expect(t, cmdutil.ExitFailure, "give a lower one")
+	f.Answer("getrawtransaction", rpc.Tx{ID: old.ID(), Hex: old.Bytes(), Confirmations: new(int64(3))})
+	bump(old.ID().String()).Expect(t, cmdutil.ExitFailure, "already has 3 confirmations")
+
+	foreign := *old
+	foreign.Inputs = slices.Clone(old.Inputs)
+	foreign.Inputs[0].Owner = chain.Address(cmdtest.ID("somebody else"))
+	showInPool(t, f, &foreign)
+	bump(foreign.ID().String()).Expect(t, cmdutil.ExitFailure, "not an address of this wallet", "only the sender")
+
+	showInPool(t, f, old)
+	f.Answer("getmempoolentry", rpc.Errorf(rpc.NotFound, "Transaction not in mempool"))
+	f.Answer("getconvergence", rpc.Agreement{Conflict: new(cmdtest.ID("rival"))})
+	bump(old.ID().String()).Expect(t, cmdutil.ExitFailure, "can no longer be confirmed", cmdtest.ID("rival").String())
+
+	f.Answer("getrawtransaction", rpc.Errorf(rpc.NotFound, "No such mempool or blockchain transaction"))
+	bump(cmdtest.ID("nothing").String()).Expect(t, cmdutil.ExitFailure, "neither the node nor this wallet's journal")
+	if f.Calls["sendrawtransaction"] != 1 {
+		t.Error("a refused replacement was sent")
+	}
+	showInPool(t, f, old)
+	f.Answer("sendrawtransaction", rpc.Errorf(rpc.TxRejected, "insufficient fee"))
+	bump(old.ID().String()).Expect(t, cmdutil.ExitFailure, "rejected the payment", "insufficient fee")
+}
+
+// An address counts as used even if all its coins are spent.
+func TestSpentAddressesAreUsed(t *testing.T) {
+	f, w := cmdtest.NewFakeNodeWithCoins(t)
+	old, err := w.Address(wallet.Receive, 19)
+	if err != nil {
+		t.Fatal(err)
+	}
+	quoted := cmdtest.QuotedJSON(t, chain.Dev().FormatAddress(old))
+	f.Answers["getaddresshistory"] = func(params []json.RawMessage) any {
+		if string(params[0]) == quoted {
+			return []rpc.Account{{Tx: cmdtest.ID("long ago"), Received: 5, Spent: 0}}
+		}
+		return []rpc.Account{}
+	}
+	f.Run(t, "wallet", "balance").Expect(t, cmdutil.ExitOK)
+	if again, err := wallet.Open(w.Path()); err != nil || again.Next(wallet.Receive) != 20 {
+		t.Errorf("the address would be handed out again: %v", err)
+	}
+}
+
+// Incoming coins can be spent after a confirmation, our own change before.
+func TestSendTakesOurOwnChange(t *testing.T) {
+	f, _ := cmdtest.NewFakeNodeWithCoins(t, cmdtest.Coin("large", 20))
+	old := pendingPayment(t, f)
+	spent, gift, change := cmdtest.Coin("large", 20), cmdtest.Coin("gift", 50), cmdtest.Coin("change", 7)
+	spent.SpentBy = new(old.ID())
+	gift.Confirmations, gift.Height, change.Confirmations, change.Height = 0, 0, 0, 0
+	change.Tx, change.Index = old.ID(), 0
+	first := cmdtest.QuotedJSON(t, chain.Dev().FormatAddress(chain.Prefunded()[0]))
+	f.Answers["getaddresscoins"] = func(params []json.RawMessage) any {
+		if string(params[0]) == first {
+			return []rpc.Coin{spent, gift, change}
+		}
+		return []rpc.Coin{}
+	}
+	f.Run(t, "send", cmdtest.OtherAddress(), "9").Expect(t, cmdutil.ExitFailure, "7.00000000 CRN can be spent", "another 50.00000000 CRN can be spent once")
+	tx := acceptPayment(t, f)
+	f.Run(t, "send", cmdtest.OtherAddress(), "5").Expect(t, cmdutil.ExitOK)
+	if len(tx.Inputs) != 1 || tx.Inputs[0].Prev.Tx != old.ID() {
+		t.Errorf("%+v", tx.Inputs)
+	}
+}
+
+// A payment to ourselves spends all coins. They are available for a higher fee, and the error does not
+// also count them as pending.
+func TestBumpCountsItsCoinsOnce(t *testing.T) {
+	f, w := cmdtest.NewFakeNodeWithCoins(t, cmdtest.Coin("large", 20))
+	first, err := w.Address(wallet.Receive, 0)
+	if err != nil {
+		t.Fatal(err)
+	}
+	tx := acceptPayment(t, f)
+	f.Run(t, "send", chain.Dev().FormatAddress(first), "--all").Expect(t, cmdutil.ExitOK)
+	old := *tx
+	showInPool(t, f, &old)
+	spent, back := cmdtest.Coin("large", 20), cmdtest.Coin("back", 19)
+	spent.SpentBy = new(old.ID())
+	back.Tx, back.Index, back.Confirmations, back.Height = old.ID(), 0, 0, 0
+	f.Answers["getaddresscoins"] = func(params []json.RawMessage) any {
+		if string(params[0]) == cmdtest.QuotedJSON(t, chain.Dev().FormatAddress(first)) {
+			return []rpc.Coin{spent, back}
+		}
+		return []rpc.Coin{}
+	}
+	s := f.Run(t, "bump", old.ID().String())
+	s.Expect(t, cmdutil.ExitFailure, "not enough coins: 20.00000000 CRN can be spent")
+	if strings.Contains(s.Err, "payments spend another") || strings.Contains(s.Err, "once they are confirmed") {
+		t.Errorf("it counts coins twice: %s", s.Err)
+	}
+}

@@ -1,0 +1,15 @@
+package walletcmd
+
+import (
+	"testing"
+
+	"github.com/spf13/cobra"
+
+	"cairn/cmd/internal/cmdtest"
+)
+
+func TestMain(m *testing.M) {
+	cmdtest.Main(m, func() *cobra.Command {
+		return cmdtest.Tree(WalletCommand(), SendCommand(), BumpCommand(), CancelCommand())
+	})
+}

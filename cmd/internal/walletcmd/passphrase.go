@@ -1,0 +1,125 @@
+package walletcmd
+
+import (
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"cairn/cmd/internal/cmdutil"
+	"cairn/wallet"
+)
+
+const (
+	passphraseVariable = cmdutil.EnvPrefix + "PASSPHRASE"
+	maxSecret          = 4096 // maximum length of a passphrase or mnemonic, in bytes
+)
+
+func passphraseFlag(cmd *cobra.Command) {
+	cmd.Flags().String("passphrase-file", "", "read the passphrase from this `FILE` instead of asking (or set "+passphraseVariable+")")
+}
+
+// passphrase returns the passphrase of a wallet. It reads the passphrase from the file that --passphrase-file names,
+// or from the environment. If neither is set, it calls the given function, which prompts the user.
+func passphrase(env *cmdutil.Env, ask func() (string, error)) (string, error) {
+	if path := cmdutil.StringFlag(env, "passphrase-file"); path != "" {
+		return secretFile(env, path)
+	}
+	if p := os.Getenv(passphraseVariable); p != "" {
+		return p, nil
+	}
+	if _, ok := env.Terminal(); !ok {
+		return "", fmt.Errorf("the wallet needs a passphrase, but there is no terminal to prompt for it: give --passphrase-file, or set %s", passphraseVariable)
+	}
+	typed, err := ask()
+	if err == nil {
+		fmt.Fprintln(env.Err, "checking the passphrase, which is slow by design, to make guessing expensive …")
+	}
+	return typed, err
+}
+
+// oldPassphrase returns the passphrase of an existing wallet.
+func oldPassphrase(env *cmdutil.Env) (string, error) {
+	return passphrase(env, func() (string, error) { return env.ReadHidden("Passphrase: ") })
+}
+
+// newPassphrase returns the passphrase for a new wallet. If it has to prompt the user, it does so twice, to detect
+// typing errors.
+func newPassphrase(env *cmdutil.Env) (string, error) {
+	return passphrase(env, func() (string, error) {
+		first, err := env.ReadHidden("New passphrase: ")
+		if err == nil && first == "" {
+			err = errors.New("the passphrase is empty: choose one, or store the words unencrypted with --no-passphrase")
+		}
+		if err != nil {
+			return "", err
+		}
+		second, err := env.ReadHidden("Once more: ")
+		if err == nil && first != second {
+			err = errors.New("the two passphrases differ: try again")
+		}
+		return first, err
+	})
+}
+
+// formerPassphrase reads the passphrase from a file in the same way as versions up to 0.1.0. These versions did not
+// remove the byte-order mark and surrounding spaces, so these may be part of an old wallet's passphrase.
+func formerPassphrase(env *cmdutil.Env) (string, bool) {
+	path := cmdutil.StringFlag(env, "passphrase-file")
+	if path == "" || path == "-" {
+		return "", false
+	}
+	raw, err := os.ReadFile(path)
+	return strings.TrimRight(string(raw), "\r\n"), err == nil && len(raw) <= maxSecret
+}
+
+// secretFile reads a secret from a file. It removes the newline at the end, which editors add, and surrounding
+// spaces. If path is "-", it reads standard input, and keeps the spaces, because they may belong to the passphrase of
+// an old wallet. For a file, formerPassphrase reads such a passphrase again with its spaces, but standard input can
+// be read only once.
+func secretFile(env *cmdutil.Env, path string) (string, error) {
+	text, err := cmdutil.ReadText(path, env.In)
+	s := strings.TrimRight(text, "\r\n")
+	if path == "-" {
+		path = "standard input"
+	} else {
+		s = strings.TrimSpace(s)
+	}
+	switch {
+	case err != nil:
+		return "", err
+	case len(text) > maxSecret:
+		return "", fmt.Errorf("%s: more than %d bytes", path, maxSecret)
+	case s == "":
+		return "", fmt.Errorf("%s is empty", path)
+	}
+	return s, nil
+}
+
+// readWords prompts for the words of a wallet. As they may be on several lines, it continues until they are complete.
+// If the user has pasted a text, readWords reads all of it. Otherwise the shell would later execute the remaining
+// lines as commands.
+func readWords(env *cmdutil.Env) (string, error) {
+	f, _ := env.Terminal()
+	words, prompt := "", "The words, in order: "
+	for {
+		line, err := env.ReadLine(prompt)
+		words = strings.TrimSpace(words + " " + sanitizeWords(line))
+		if errors.Is(err, io.EOF) {
+			return words, nil
+		}
+		prompt = ""
+		if err == nil && cmdutil.TypedAhead(f) {
+			continue
+		}
+		_, wrong := wallet.Entropy(words)
+		n := len(strings.Fields(words))
+		if err != nil || line == "" || n >= 24 || wrong == nil {
+			return words, err
+		}
+		prompt = fmt.Sprintf("%s so far; enter the next words, or press Enter if these are all: ", cmdutil.Plural(n, "word", "words"))
+	}
+}

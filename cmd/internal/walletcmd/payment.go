@@ -1,0 +1,138 @@
+package walletcmd
+
+import (
+	"fmt"
+	"io"
+
+	"cairn/chain"
+	"cairn/cmd/internal/cmdutil"
+	"cairn/cmd/internal/query"
+	"cairn/rpc"
+	"cairn/wallet"
+)
+
+// payment is the result of `cairn send`. With --all, the payment may consist of several transactions. In that case,
+// the amounts are totals, and Parts contains the id and the hex of each transaction.
+type payment struct {
+	paymentTx
+	To      string            `json:"to"`
+	Label   string            `json:"label,omitempty"` // name of the recipient according to the payment request
+	Change  rpc.Amount        `json:"change"`
+	Left    rpc.Amount        `json:"left,omitempty"` // with --all, total value of the coins that were not spent, because they cost more to spend than they are worth
+	FeeRate uint64            `json:"fee_rate"`       // fee rate in grains per 1000 bytes
+	Memo    string            `json:"memo,omitempty"`
+	Network string            `json:"network"`
+	DryRun  bool              `json:"dry_run,omitempty"`
+	Parts   []paymentTx       `json:"payments,omitempty"`
+	Waited  *query.WaitResult `json:"waited,omitempty"`
+
+	txs   []*chain.Tx
+	sent  bool
+	dust  wallet.Dust // number and total value of the coins that were not spent, because they cost more to spend than they are worth
+	next  string      // command line that waits until the payment is confirmed
+	quiet bool        // whether to print nothing but the ids of the transactions
+}
+
+// paymentTx is one transaction of a payment.
+type paymentTx struct {
+	ID     *chain.Hash `json:"txid,omitempty"` // id of the transaction; nil if it was not sent
+	Amount rpc.Amount  `json:"amount"`
+	Fee    rpc.Amount  `json:"fee"`
+	Inputs int         `json:"inputs"`
+	Size   int         `json:"size"`          // size of the transaction in bytes
+	Hex    rpc.Hex     `json:"hex,omitempty"` // encoded transaction if it was signed, but not sent
+}
+
+func (p *payment) add(list []wallet.Payment) {
+	for _, one := range list {
+		part := paymentTx{Amount: rpc.Amount(one.Sent), Fee: rpc.Amount(one.Fee), Inputs: one.Inputs, Size: one.Size}
+		if len(list) > 1 {
+			p.Parts = append(p.Parts, part)
+		}
+		p.txs = append(p.txs, one.Tx)
+		p.Amount, p.Fee = p.Amount+part.Amount, p.Fee+part.Fee
+		p.Inputs, p.Size = p.Inputs+part.Inputs, p.Size+part.Size
+		p.Change += rpc.Amount(one.Change)
+		p.Left += rpc.Amount(one.Dust.Value)
+		p.dust.Coins, p.dust.Value = p.dust.Coins+one.Dust.Coins, p.dust.Value+one.Dust.Value
+	}
+}
+
+// tx returns the paymentTx of the transaction with the given index. If the payment has only one transaction, its
+// paymentTx is embedded in the payment; otherwise it is an element of Parts.
+func (p *payment) tx(i int) *paymentTx {
+	if len(p.txs) == 1 {
+		return &p.paymentTx
+	}
+	return &p.Parts[i]
+}
+
+func (p *payment) markSigned() {
+	for i, tx := range p.txs {
+		p.tx(i).Hex = tx.Bytes()
+	}
+}
+
+func (p *payment) markSent() {
+	p.sent = true
+	for i, tx := range p.txs {
+		p.tx(i).ID = new(tx.ID())
+	}
+}
+
+func (p *payment) lastID() chain.Hash { return p.txs[len(p.txs)-1].ID() }
+
+// stoppedAt returns the error for a payment of which not all transactions could be sent. i is the number of
+// transactions that were sent. Unless it is 0, the error contains this number.
+func (p *payment) stoppedAt(i int, err error) error {
+	if i == 0 {
+		return err
+	}
+	return fmt.Errorf("sent %d of %d payments, which `cairn wallet history` lists; run the same command again to send the rest: %w", i, len(p.txs), err)
+}
+
+func (p *payment) question() string {
+	to := p.To
+	if p.Label != "" {
+		to = fmt.Sprintf("%s (%s)", to, p.Label)
+	}
+	if n := len(p.txs); n > 1 {
+		to = fmt.Sprintf("%s in %d payments", to, n)
+	}
+	return fmt.Sprintf("Send %v CRN to %s, fee %v CRN?", p.Amount, to, p.Fee)
+}
+
+func (p *payment) say(out io.Writer) {
+	if p.quiet && p.sent {
+		for _, tx := range p.txs {
+			fmt.Fprintln(out, tx.ID())
+		}
+		return
+	}
+	switch {
+	case p.DryRun:
+		fmt.Fprintln(out, "would send (--dry-run)")
+	case !p.sent:
+		fmt.Fprintln(out, "signed, not sent")
+	default:
+		for _, tx := range p.txs {
+			fmt.Fprintf(out, "sent %v\n", tx.ID())
+		}
+	}
+	var t cmdutil.Table
+	t.Row("amount", p.Amount, "CRN to "+p.To)
+	t.Row("fee", p.Fee, fmt.Sprintf("CRN for %d bytes at %d grains per 1000", p.Size, p.FeeRate))
+	t.Row("change", p.Change, "CRN back to this wallet")
+	t.Print(out, "  ")
+	if n := len(p.txs); n > 1 {
+		fmt.Fprintf(out, "  %d payments, because one can spend at most %d coins\n", n, p.Parts[0].Inputs)
+	}
+	if p.dust.Coins > 0 {
+		fmt.Fprintf(out, "  not spent: %v\n", p.dust)
+	}
+	if p.Waited != nil {
+		p.Waited.Print(out)
+	} else if p.sent {
+		fmt.Fprintf(out, "To wait for confirmations: %s\n", p.next)
+	}
+}

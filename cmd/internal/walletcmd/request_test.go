@@ -1,0 +1,135 @@
+package walletcmd
+
+import (
+	"net/url"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"pgregory.net/rapid"
+
+	"cairn/chain"
+	"cairn/cmd/internal/cmdtest"
+	"cairn/cmd/internal/cmdutil"
+	"cairn/rpc"
+	"cairn/wallet"
+)
+
+// A request survives encoding and parsing, and other URI parsers can read it.
+func TestRequestsAreReadAsWritten(t *testing.T) {
+	rapid.Check(t, func(t *rapid.T) {
+		v := invoice{
+			Address: cmdtest.OtherAddress(),
+			Amount:  rpc.Amount(rapid.Uint64Range(0, uint64(chain.MaxAmount)).Draw(t, "amount")),
+			Label:   rapid.String().Draw(t, "label"), Message: rapid.String().Draw(t, "message"),
+		}
+		uri := v.uri()
+		got, err := parseURI(uri)
+		if err != nil || got != v {
+			t.Fatalf("%s reads %+v, %v; want %+v", uri, got, err, v)
+		}
+		if u, err := url.Parse(uri); err != nil || u.Scheme != "cairn" || strings.ContainsAny(uri, "+ ") {
+			t.Fatalf("%q: %v", uri, err)
+		}
+	})
+}
+
+func TestRequestsOfOthers(t *testing.T) {
+	a := cmdtest.OtherAddress()
+	for uri, want := range map[string]invoice{
+		"cairn:" + a:                             {Address: a},
+		"CAIRN:" + a + "?amount=50":              {Address: a, Amount: rpc.Amount(50 * chain.CRN)},
+		"cairn:" + a + "?label=a+b&somethingnew": {Address: a, Label: "a+b"},
+	} {
+		if got, err := parseURI(uri); err != nil || got != want {
+			t.Errorf("%s: %+v, %v", uri, got, err)
+		}
+	}
+	for uri, says := range map[string]string{
+		"cairn:":                             "invalid payment request",
+		"cairn://" + a:                       "invalid payment request",
+		"cairn:" + a + "?amount=-1":          "negative",
+		"cairn:" + a + "?amount=0":           "must be above 0",
+		"cairn:" + a + "?amount=0.123456789": "decimals",
+		"cairn:" + a + "?amount=1&amount=2":  "2 times",
+		"cairn:" + a + "?req-escrow=1":       "req-escrow",
+		"cairn:" + a + "?label=%zz":          "mistyped",
+	} {
+		if _, err := parseURI(uri); err == nil || !strings.Contains(err.Error(), says) {
+			t.Errorf("%s: %v, want it to say %q", uri, err, says)
+		}
+	}
+}
+
+func TestSendPaysARequest(t *testing.T) {
+	f, _ := cmdtest.NewFakeNodeWithCoins(t, cmdtest.Coin("a", 20))
+	tx := acceptPayment(t, f)
+	uri := invoice{Address: cmdtest.OtherAddress(), Amount: rpc.Amount(7 * chain.CRN), Label: "Rosa\x1b[2J"}.uri()
+	s := f.Run(t, "send", uri, "--json")
+	s.Expect(t, cmdutil.ExitOK)
+	if got := cmdtest.Decode[payment](t, s); got.Amount != rpc.Amount(7*chain.CRN) || got.To != cmdtest.OtherAddress() || got.Label != `Rosa\x1b[2J` {
+		t.Errorf("%+v of %+v", got, tx)
+	}
+	f.Run(t, "send", uri, "7", "--dry-run").Expect(t, cmdutil.ExitOK, "would send")
+	f.Run(t, "send", uri, "8").Expect(t, cmdutil.ExitFailure, "asks for 7.00000000 CRN, not for 8.00000000")
+	f.Run(t, "send", "cairn:"+cmdtest.OtherAddress()).Expect(t, cmdutil.ExitFailure, "AMOUNT is missing")
+	f.Run(t, "send", "cairn:"+cmdtest.OtherAddress(), "2", "--dry-run").Expect(t, cmdutil.ExitOK, "would send")
+	f.Run(t, "send", "cairn:"+chain.Main().FormatAddress(chain.Prefunded()[0])+"?amount=1").Expect(t, cmdutil.ExitFailure, "belongs to another network")
+}
+
+// Every request has a new address, and its QR code fits into 80 columns.
+func TestRequestDrawsACode(t *testing.T) {
+	dir := t.TempDir()
+	w, err := wallet.Create(filepath.Join(dir, cmdutil.WalletFile), "dev", wallet.PrefundedMnemonic, "", wallet.Options{NoPassphrase: true})
+	if err != nil {
+		t.Fatal(err)
+	}
+	ask := func(args ...string) cmdtest.Result {
+		return cmdtest.Run(t, append([]string{"wallet", "request", "--data-dir", dir}, args...)...)
+	}
+	first, second := ask("1.5", "--json"), ask("--label", "Rosa", "--json")
+	one, two := cmdtest.Decode[invoice](t, first), cmdtest.Decode[invoice](t, second)
+	if one.Address == two.Address || one.Amount != 150_000_000 || two.Amount != 0 || two.Label != "Rosa" {
+		t.Errorf("%+v, %+v", one, two)
+	}
+	ask("1.5").Expect(t, cmdutil.ExitOK, "cairn:dcrn1", "?amount=1.5")
+	long := ask("1", "--qr", "--message", strings.Repeat("x", 350))
+	long.Expect(t, cmdutil.ExitOK, "█▀")
+	for line := range strings.Lines(long.Out) {
+		if n := len([]rune(strings.TrimSpace(line))); n > 80 && !strings.HasPrefix(line, "cairn:") {
+			t.Errorf("%d columns", n)
+		}
+	}
+	before := w.Next(wallet.Receive)
+	ask("1", "--message", strings.Repeat("x", 400)).Expect(t, cmdutil.ExitFailure, "too long for a QR code")
+	ask("0").Expect(t, cmdutil.ExitFailure, "must be above 0")
+	ask("1", "2").Expect(t, cmdutil.ExitFailure, `unexpected argument "2"`)
+	if again, err := wallet.Open(w.Path()); err != nil || before != 0 || again.Next(wallet.Receive) != 4 {
+		t.Errorf("a refused request used up an address: %v", err)
+	}
+}
+
+func TestWalletList(t *testing.T) {
+	dir := t.TempDir()
+	bare := wallet.Options{NoPassphrase: true}
+	list := func() cmdtest.Result { return cmdtest.Run(t, "wallet", "list", "--data-dir", dir) }
+	list().Expect(t, cmdutil.ExitOK, "no wallet in")
+	for _, name := range []string{"wallet.json", "savings.json"} {
+		if _, err := wallet.Create(filepath.Join(dir, name), "dev", wallet.PrefundedMnemonic, "", bare); err != nil {
+			t.Fatal(err)
+		}
+	}
+	cmdtest.WriteFile(t, filepath.Join(dir, cmdutil.PeersFile), `{"peers": []}`)
+	text, err := os.ReadFile(filepath.Join(dir, cmdutil.WalletFile))
+	if err != nil {
+		t.Fatal(err)
+	}
+	cmdtest.WriteFile(t, filepath.Join(dir, "torn.json"), string(text[:len(text)/2]))
+	s := list()
+	s.Expect(t, cmdutil.ExitOK, "savings.json", "keys unencrypted", "torn.json", "wallet file damaged")
+	cmdtest.Run(t, "wallet", "address", "--wallet", "savings.json", "--data-dir", dir).Expect(t, cmdutil.ExitOK, "dcrn1")
+	if strings.Contains(s.Out, cmdutil.PeersFile) {
+		t.Error(s.Out)
+	}
+}

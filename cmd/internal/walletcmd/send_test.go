@@ -1,0 +1,345 @@
+package walletcmd
+
+import (
+	"encoding/hex"
+	"encoding/json"
+	"fmt"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"cairn/chain"
+	"cairn/cmd/internal/cmdtest"
+	"cairn/cmd/internal/cmdutil"
+	"cairn/cmd/internal/query"
+	"cairn/rpc"
+	"cairn/wallet"
+)
+
+// acceptPayment makes the fake node accept a payment, which is then stored in the returned transaction.
+func acceptPayment(t *testing.T, f *cmdtest.FakeNode) *chain.Tx {
+	tx := new(chain.Tx)
+	f.Answers["sendrawtransaction"] = func(params []json.RawMessage) any {
+		var text string
+		if err := json.Unmarshal(params[0], &text); err != nil {
+			t.Error(err)
+		}
+		raw, err := hex.DecodeString(text)
+		if err != nil {
+			t.Error(err)
+		}
+		got, err := chain.DecodeTx(raw)
+		if err != nil {
+			t.Error(err)
+			return rpc.Errorf(rpc.Decoding, "%v", err)
+		}
+		*tx = *got
+		return tx.ID()
+	}
+	return tx
+}
+
+func TestSendPaysWithWhatIsFree(t *testing.T) {
+	busy, young := cmdtest.Coin("busy", 1000), cmdtest.Coin("young", 1000)
+	busy.SpentBy = new(cmdtest.ID("earlier payment"))
+	young.Coinbase, young.Mature, young.Height = true, false, 40
+	f, w := cmdtest.NewFakeNodeWithCoins(t, cmdtest.Coin("small", 1), cmdtest.Coin("large", 20), busy, young)
+	tx := acceptPayment(t, f)
+	s := f.Run(t, "send", cmdtest.OtherAddress(), "12.5", "--memo", "for the stones", "--json")
+	s.Expect(t, cmdutil.ExitOK)
+	if _, err := chain.CheckTxs(chain.Dev(), []*chain.Tx{tx}); err != nil {
+		t.Fatalf("no node would take it: %v", err)
+	}
+	if len(tx.Inputs) != 1 || tx.Inputs[0].Prev.Tx != cmdtest.ID("large") || string(tx.Memo) != "for the stones" {
+		t.Errorf("%+v", tx)
+	}
+	paid := slices.IndexFunc(tx.Outputs, func(o chain.Output) bool { return o.To == chain.Prefunded()[9] })
+	if len(tx.Outputs) != 2 || paid < 0 || tx.Outputs[paid].Value != 1_250_000_000 {
+		t.Fatalf("pays %+v", tx.Outputs)
+	}
+	got := cmdtest.Decode[payment](t, s)
+	fee := (usualFeeRate*tx.Size() + 999) / 1000
+	if *got.ID != tx.ID() || int(got.Fee) != fee || got.Amount != 1_250_000_000 || got.Change != rpc.Amount(750_000_000-fee) {
+		t.Errorf("says %s for a fee of %d", s.Out, fee)
+	}
+	again, err := wallet.Open(w.Path())
+	if err != nil || again.Next(wallet.Change) != 1 {
+		t.Errorf("the change address would be used again: %v", err)
+	}
+	if change, err := w.Address(wallet.Change, 0); err != nil || tx.Outputs[1-paid].To != change {
+		t.Error("the change goes elsewhere")
+	}
+}
+
+func TestSendAll(t *testing.T) {
+	f, _ := cmdtest.NewFakeNodeWithCoins(t, cmdtest.Coin("a", 3), cmdtest.Coin("b", 4))
+	tx := acceptPayment(t, f)
+	f.Run(t, "send", cmdtest.OtherAddress(), "--all").Expect(t, cmdutil.ExitOK, "sent ", "0.00000000  CRN back")
+	if len(tx.Inputs) != 2 || len(tx.Outputs) != 1 || tx.Outputs[0].Value >= 7*chain.CRN || tx.Outputs[0].Value < 699_000_000 {
+		t.Errorf("%+v", tx)
+	}
+	f, _ = cmdtest.NewFakeNodeWithCoins(t)
+	if s := f.Run(t, "send", cmdtest.OtherAddress(), "--all"); strings.Contains(s.Err, "--all instead") {
+		t.Errorf("it names what was said: %s", s.Err)
+	}
+}
+
+// A miner with more coins than one payment can spend sends all of them at once.
+func TestSendAllInSeveralPayments(t *testing.T) {
+	coins := make([]rpc.Coin, 1500)
+	for i := range coins {
+		coins[i] = cmdtest.Coin("mined", 50)
+		coins[i].Index = uint32(i)
+	}
+	f, w := cmdtest.NewFakeNodeWithCoins(t, coins...)
+	tx := acceptPayment(t, f)
+	s := f.Run(t, "send", cmdtest.OtherAddress(), "--all", "--json")
+	s.Expect(t, cmdutil.ExitOK)
+	got := cmdtest.Decode[payment](t, s)
+	if len(got.Parts) != 3 || got.ID != nil || got.Inputs != 1500 || got.Amount+got.Fee != rpc.Amount(75_000*chain.CRN) || *got.Parts[2].ID != tx.ID() {
+		t.Errorf("%+v", got)
+	}
+	if list, err := w.Records(); err != nil || len(list) != 3 {
+		t.Errorf("the journal has %d payments, %v", len(list), err)
+	}
+	signed := f.Run(t, "send", cmdtest.OtherAddress(), "--all", "--sign-only")
+	if n := len(regexp.MustCompile(`(?m)^01[0-9a-f]+$`).FindAllString(signed.Out, -1)); n != 3 {
+		t.Errorf("%d payments in hex", n)
+	}
+	calls := 0
+	take := f.Answers["sendrawtransaction"]
+	f.Answers["sendrawtransaction"] = func(params []json.RawMessage) any {
+		if calls++; calls > 1 {
+			return rpc.Errorf(rpc.TxRejected, "mempool full")
+		}
+		return take(params)
+	}
+	f.Run(t, "send", cmdtest.OtherAddress(), "--all").Expect(t, cmdutil.ExitFailure, "sent 1 of 3 payments", "mempool full")
+}
+
+// send does not spend coins that are not worth their fee. Both balance and send report them.
+func TestDustIsNamed(t *testing.T) {
+	grain := func(name string) rpc.Coin {
+		c := cmdtest.Coin(name, 0)
+		c.Amount = 1
+		return c
+	}
+	f, _ := cmdtest.NewFakeNodeWithCoins(t, cmdtest.Coin("a", 1), grain("b"), grain("c"))
+	tx := acceptPayment(t, f)
+	f.Run(t, "wallet", "balance").Expect(t, cmdutil.ExitOK, "1.00000002", "`cairn send` does not spend 0.00000002 CRN in 2 coins that are not worth the fee")
+	if got := cmdtest.Decode[balance](t, f.Run(t, "wallet", "balance", "--json")); got.Dust != 2 || got.Confirmed != rpc.Amount(chain.CRN)+2 {
+		t.Errorf("%+v", got)
+	}
+	f.Run(t, "send", cmdtest.OtherAddress(), "--all").Expect(t, cmdutil.ExitOK, "not spent: 0.00000002 CRN in 2 coins")
+	if len(tx.Inputs) != 1 {
+		t.Errorf("it spends %d coins", len(tx.Inputs))
+	}
+	f, _ = cmdtest.NewFakeNodeWithCoins(t, grain("b"))
+	f.Run(t, "send", cmdtest.OtherAddress(), "1").Expect(t, cmdutil.ExitFailure, "0.00000000 CRN can be spent", "left out: 0.00000001 CRN in 1 coin that is not worth the fee")
+}
+
+func TestSendAsksForNothingTwice(t *testing.T) {
+	f, w := cmdtest.NewFakeNodeWithCoins(t, cmdtest.Coin("a", 3))
+	s := f.Run(t, "send", cmdtest.OtherAddress(), "1", "--dry-run")
+	s.Expect(t, cmdutil.ExitOK, "would send", "CRN to "+cmdtest.OtherAddress())
+	if f.Calls["sendrawtransaction"] != 0 {
+		t.Error("a dry run was sent")
+	}
+	if again, err := wallet.Open(w.Path()); err != nil || again.Next(wallet.Change) != 0 {
+		t.Error("a dry run used up an address")
+	}
+}
+
+func TestSendFollowsTheFeesOfAFullPool(t *testing.T) {
+	f, _ := cmdtest.NewFakeNodeWithCoins(t, cmdtest.Coin("a", 3))
+	f.Answer("getmempoolinfo", rpc.PoolInfo{MinFee: 9000})
+	rateOf := func(args ...string) uint64 {
+		s := f.Run(t, append([]string{"send", cmdtest.OtherAddress(), "1", "--dry-run", "--json"}, args...)...)
+		s.Expect(t, cmdutil.ExitOK)
+		return cmdtest.Decode[payment](t, s).FeeRate
+	}
+	if got := rateOf(); got != 9000 {
+		t.Errorf("%d grains per 1000 bytes", got)
+	}
+	f.Answer("estimatesmartfee", rpc.Estimate{Rate: 12000, Blocks: 2})
+	if got := rateOf(); got != 12000 {
+		t.Errorf("%d grains per 1000 bytes, the node estimates 12000", got)
+	}
+	if got := rateOf("--fee-rate", "9500"); got != 9500 {
+		t.Errorf("%d grains per 1000 bytes", got)
+	}
+	f.Run(t, "send", cmdtest.OtherAddress(), "1", "--dry-run", "--fee-rate", "1500").Expect(t, cmdutil.ExitFailure, "at least 9000 grains")
+	f.Answer("estimatesmartfee", rpc.Errorf(rpc.Misc, "it knows too little"))
+	f.Answer("getmempoolinfo", rpc.PoolInfo{MinFee: 1000})
+	if got := rateOf(); got != usualFeeRate {
+		t.Errorf("%d grains per 1000 bytes without an estimate", got)
+	}
+}
+
+func TestSendRefuses(t *testing.T) {
+	f, _ := cmdtest.NewFakeNodeWithCoins(t, cmdtest.Coin("a", 3))
+	acceptPayment(t, f)
+	pay := func(args ...string) cmdtest.Result { return f.Run(t, append([]string{"send"}, args...)...) }
+	pay(cmdtest.OtherAddress(), "0.00001").Expect(t, cmdutil.ExitFailure, "above 10 %", "--allow-high-fee")
+	pay(cmdtest.OtherAddress(), "4").Expect(t, cmdutil.ExitFailure, "not enough coins", "3.00000000 CRN can be spent")
+	pay(cmdtest.OtherAddress(), "0").Expect(t, cmdutil.ExitFailure, "must be above 0", "Usage: cairn send")
+	pay(cmdtest.OtherAddress(), "-1").Expect(t, cmdutil.ExitFailure, `amount "-1" is negative`, "Usage: cairn send")
+	pay(cmdtest.OtherAddress(), "-1.5").Expect(t, cmdutil.ExitFailure, `amount "-1.5" is negative`)
+	pay(cmdtest.OtherAddress(), "1", "-x").Expect(t, cmdutil.ExitFailure, "no flag -x")
+	pay(cmdtest.OtherAddress(), "92233720369").Expect(t, cmdutil.ExitFailure, "too large: the maximum is")
+	pay(cmdtest.OtherAddress(), "99999999999999999999999").Expect(t, cmdutil.ExitFailure, "too large")
+	pay(cmdtest.OtherAddress(), "1", "--fee-rate", "999999999999").Expect(t, cmdutil.ExitFailure, "give a lower one")
+	pay(cmdtest.OtherAddress(), "much").Expect(t, cmdutil.ExitFailure, "not a number of CRN")
+	pay(cmdtest.OtherAddress(), "1.123456789").Expect(t, cmdutil.ExitFailure, "decimals")
+	pay(cmdtest.OtherAddress()).Expect(t, cmdutil.ExitFailure, "AMOUNT is missing")
+	pay(cmdtest.OtherAddress(), "1", "--all").Expect(t, cmdutil.ExitFailure, "unexpected argument")
+	pay(chain.Main().FormatAddress(chain.Prefunded()[0]), "1").Expect(t, cmdutil.ExitFailure, "belongs to another network")
+	pay(cmdtest.OtherAddress()+"q", "1").Expect(t, cmdutil.ExitFailure, "mistyped", "checksum is wrong")
+	pay(cmdtest.OtherAddress()[:40], "1").Expect(t, cmdutil.ExitFailure, "mistyped or truncated")
+	pay(cmdtest.OtherAddress(), "1", "--memo", string(make([]byte, 81))).Expect(t, cmdutil.ExitFailure, "memo of 81 bytes")
+	if f.Calls["sendrawtransaction"] != 0 {
+		t.Error("a refused payment was sent")
+	}
+	pay(cmdtest.OtherAddress(), "0.00001", "--allow-high-fee").Expect(t, cmdutil.ExitOK, "sent ")
+}
+
+// The error reports immature coins, and when they can be spent.
+func TestSendNamesWhatIsImmature(t *testing.T) {
+	young := cmdtest.Coin("young", 50)
+	young.Coinbase, young.Mature, young.Height = true, false, 40
+	f, _ := cmdtest.NewFakeNodeWithCoins(t, cmdtest.Coin("a", 3), young)
+	f.Run(t, "send", cmdtest.OtherAddress(), "4").Expect(t, cmdutil.ExitFailure,
+		"3.00000000 CRN can be spent", "50.00000000 CRN more are immature, the first of them until height 43, for 1 more block:")
+}
+
+// The error reports the coins that our own unconfirmed payments spend.
+func TestSendNamesWhatIsHeld(t *testing.T) {
+	busy := cmdtest.Coin("busy", 50)
+	busy.SpentBy = new(cmdtest.ID("earlier payment"))
+	f, _ := cmdtest.NewFakeNodeWithCoins(t, cmdtest.Coin("a", 3), busy)
+	f.Run(t, "send", cmdtest.OtherAddress(), "4").Expect(t, cmdutil.ExitFailure, "unconfirmed payments spend another 50.00000000 CRN")
+}
+
+var hexLine = regexp.MustCompile(`^[0-9a-f]+\n$`)
+
+func TestSendTellsRefusalFromSilence(t *testing.T) {
+	f, w := cmdtest.NewFakeNodeWithCoins(t, cmdtest.Coin("a", 3))
+	f.Answer("sendrawtransaction", rpc.Errorf(rpc.TxRejected, "txn-mempool-conflict"))
+	f.Run(t, "send", cmdtest.OtherAddress(), "1").Expect(t, cmdutil.ExitFailure, "rejected the payment", "txn-mempool-conflict")
+	if left, err := w.Records(); err != nil || len(left) != 0 {
+		t.Errorf("the journal holds a refused payment: %v, %v", left, err)
+	}
+	if signed := f.Run(t, "send", cmdtest.OtherAddress(), "1", "--sign-only"); !hexLine.MatchString(signed.Out) {
+		t.Errorf("not hex alone: %q", signed.Out)
+	}
+	f.Run(t, "send", cmdtest.OtherAddress(), "3").Expect(t, cmdutil.ExitFailure, "give --all instead of an amount")
+	f.Answer("sendrawtransaction", cmdtest.HangUp)
+	f.Run(t, "send", cmdtest.OtherAddress(), "1").Expect(t, cmdutil.ExitUnknown, "may or may not have accepted", "cairn tx ")
+	f.Answer("sendrawtransaction", cmdtest.ID("another"))
+	f.Run(t, "send", cmdtest.OtherAddress(), "1").Expect(t, cmdutil.ExitFailure, "instead of the payment's id")
+}
+
+func TestSendAndWait(t *testing.T) {
+	f, _ := cmdtest.NewFakeNodeWithCoins(t, cmdtest.Coin("a", 3))
+	tx := acceptPayment(t, f)
+	f.AnswerDepths("0 0", "2 2")
+	s := f.Run(t, "send", cmdtest.OtherAddress(), "1", "--wait", "2", "--json")
+	s.Expect(t, cmdutil.ExitOK)
+	if got := cmdtest.Decode[payment](t, s); got.Waited == nil || got.Waited.Result != query.Agreed || got.Waited.ID != tx.ID() {
+		t.Error(s.Out)
+	}
+	f.AnswerDepths("0 0", "-1 0")
+	f.Run(t, "send", cmdtest.OtherAddress(), "1", "--wait", "2").Expect(t, cmdutil.ExitFailure, "sent ", "ruled out")
+	f.AnswerDepths("0 0")
+	f.Run(t, "send", cmdtest.OtherAddress(), "1", "--wait", "2", "--nodes", "quorum", "--timeout", "300ms").
+		Expect(t, cmdutil.ExitUnknown, "sent ", fmt.Sprintf("cairn wait %v --confirmations 2 --nodes quorum --data-dir", tx.ID()))
+}
+
+func TestSendWantsItsOwnNetwork(t *testing.T) {
+	f, _ := cmdtest.NewFakeNodeWithCoins(t, cmdtest.Coin("a", 3))
+	f.Answer("getnetworkparams", chain.Regtest())
+	f.Run(t, "send", cmdtest.OtherAddress(), "1").Expect(t, cmdutil.ExitFailure, `is for "dev", this is "regtest"`)
+}
+
+// Coins that an unconfirmed payment spends do not count, but its unspent change does.
+func TestBalanceAddsUp(t *testing.T) {
+	busy, young, back, gone := cmdtest.Coin("busy", 8), cmdtest.Coin("young", 4), cmdtest.Coin("back", 3), cmdtest.Coin("gone", 1)
+	busy.SpentBy, gone.SpentBy, young.Mature = new(cmdtest.ID("payment")), new(cmdtest.ID("next")), false
+	back.Confirmations, gone.Confirmations, back.Height, gone.Height = 0, 0, 0, 0
+	f, _ := cmdtest.NewFakeNodeWithCoins(t, cmdtest.Coin("a", 1), cmdtest.Coin("b", 2), busy, young, back, gone)
+	s := f.Run(t, "wallet", "balance", "--json")
+	s.Expect(t, cmdutil.ExitOK)
+	want := balance{
+		Confirmed: rpc.Amount(3 * chain.CRN), Immature: rpc.Amount(4 * chain.CRN), Unconfirmed: rpc.Amount(3 * chain.CRN),
+		Total: rpc.Amount(10 * chain.CRN), Coins: 4, Height: 41, Network: "dev",
+	}
+	if got := cmdtest.Decode[balance](t, s); got != want {
+		t.Errorf("%+v, want %+v", got, want)
+	}
+	f.Run(t, "wallet", "balance").Expect(t, cmdutil.ExitOK, "confirmed    3.00000000   CRN", "unconfirmed  3.00000000", "total        10.00000000")
+}
+
+// A restored wallet does not know which addresses were used.
+func TestBalanceFindsForgottenAddresses(t *testing.T) {
+	f, w := cmdtest.NewFakeNodeWithCoins(t)
+	far, err := w.Address(wallet.Receive, 25)
+	if err != nil {
+		t.Fatal(err)
+	}
+	near, err := w.Address(wallet.Receive, 12)
+	if err != nil {
+		t.Fatal(err)
+	}
+	p := chain.Dev()
+	f.Answers["getaddresscoins"] = func(params []json.RawMessage) any {
+		switch string(params[0]) {
+		case cmdtest.QuotedJSON(t, p.FormatAddress(near)):
+			return []rpc.Coin{cmdtest.Coin("near", 1)}
+		case cmdtest.QuotedJSON(t, p.FormatAddress(far)):
+			return []rpc.Coin{cmdtest.Coin("far", 2)}
+		}
+		return []rpc.Coin{}
+	}
+	s := f.Run(t, "wallet", "balance", "--json")
+	s.Expect(t, cmdutil.ExitOK)
+	if got := cmdtest.Decode[balance](t, s); got.Confirmed != rpc.Amount(3*chain.CRN) || got.Coins != 2 {
+		t.Errorf("%+v", got)
+	}
+	if again, err := wallet.Open(w.Path()); err != nil || again.Next(wallet.Receive) != 26 {
+		t.Error("the addresses would be handed out again")
+	}
+}
+
+func TestSendWantsTheRightPassphrase(t *testing.T) {
+	f, w := cmdtest.NewFakeNodeWithCoins(t, cmdtest.Coin("a", 3))
+	sealed := filepath.Join(f.Dir, "sealed.json")
+	quick := wallet.Options{WorkFactor: 4}
+	if _, err := wallet.Create(sealed, "dev", wallet.PrefundedMnemonic, "right", quick); err != nil {
+		t.Fatal(err)
+	}
+	tx := acceptPayment(t, f)
+	pay := func() cmdtest.Result { return f.Run(t, "send", cmdtest.OtherAddress(), "1", "--wallet", sealed) }
+	pay().Expect(t, cmdutil.ExitFailure, "no terminal to prompt for it")
+	t.Setenv(passphraseVariable, "wrong")
+	pay().Expect(t, cmdutil.ExitFailure, "wrong passphrase")
+	if f.Calls["sendrawtransaction"] != 0 {
+		t.Error("something was sent")
+	}
+	right := filepath.Join(f.Dir, "passphrase")
+	cmdtest.WriteFile(t, right, "right\r\n")
+	f.Run(t, "send", cmdtest.OtherAddress(), "1", "--wallet", sealed, "--passphrase-file", right).Expect(t, cmdutil.ExitOK, "sent ")
+	if tx.Inputs[0].Prev.Tx != cmdtest.ID("a") || w.Sealed() {
+		t.Errorf("%+v", tx)
+	}
+}
+
+// --quiet prints only the payment's id.
+func TestSendQuietPrintsTheIDAlone(t *testing.T) {
+	f, _ := cmdtest.NewFakeNodeWithCoins(t, cmdtest.Coin("large", 20))
+	tx := acceptPayment(t, f)
+	if s := f.Run(t, "send", cmdtest.OtherAddress(), "12.5", "--quiet"); s.Code != cmdutil.ExitOK || s.Out != tx.ID().String()+"\n" {
+		t.Errorf("exit %d, printed %q%s", s.Code, s.Out, s.Err)
+	}
+}
