@@ -97,15 +97,17 @@ func unreadable(path string, err error) error {
 
 // notTOML explains why a config file is not valid TOML, and on which line.
 func notTOML(path, text string, err error) error {
-	if where := (*toml.DecodeError)(nil); errors.As(err, &where) {
-		row, column := where.Position()
-		return fmt.Errorf("%s, line %d, column %d: %w: write KEY = VALUE, with strings in quotes", path, row, column, err)
+	var where *toml.DecodeError
+	if !errors.As(err, &where) {
+		return fmt.Errorf("%s: %w", path, err)
 	}
-	// If a key or section is defined twice, the parser's error does not say where, so search for the line.
+	row, column := where.Position()
+	// If a key or section is defined twice, the parser reports only the second line, so search for the first.
 	lines := map[string]int{}
 	for line, key := range definitions(text) {
 		name, section := strings.CutSuffix(key, ".")
 		first, twice := lines[name]
+		twice = twice && line == row
 		switch {
 		case twice && section:
 			return fmt.Errorf("%s, line %d: [%s] is already defined on line %d: merge the two sections", path, line, name, first)
@@ -114,7 +116,7 @@ func notTOML(path, text string, err error) error {
 		}
 		lines[name] = line
 	}
-	return fmt.Errorf("%s: %w", path, err)
+	return fmt.Errorf("%s, line %d, column %d: %w: write KEY = VALUE, with strings in quotes", path, row, column, err)
 }
 
 // lineOf returns the number of the line on which a config file defines a key or section. If the line is not found,
