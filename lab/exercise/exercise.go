@@ -1,8 +1,6 @@
 package exercise
 
 import (
-	"crypto/sha256"
-	"encoding/binary"
 	"errors"
 	"fmt"
 	"math/rand/v2"
@@ -13,10 +11,11 @@ import (
 	"cairn/lab/scenario"
 )
 
-// Exercise describes an exercise. Its texts and events contain placeholders: $1 to $6 for the names of nodes, and $%
+// Exercise is a revision of an exercise. Its texts and events contain placeholders: $1 to $6 for the names of nodes, and $%
 // for the attacker's share of the hash rate. Each instance replaces them with randomly chosen values.
 type Exercise struct {
-	Name     string  `json:"name"` // name in a Ref and in the output of `cairn lab mark`
+	Name     string  `json:"name"`     // name in a Ref and in the output of `cairn lab mark`
+	Revision int     `json:"revision"` // number of the revision, starting with 1
 	Title    string  `json:"title"`
 	Task     string  `json:"task"`
 	Hint     string  `json:"hint"`   // advice for students whose solution is not correct
@@ -28,6 +27,7 @@ type Exercise struct {
 	Secret   bool    `json:"-"`      // whether the page hides the events of the scenario and the behaviours of the nodes
 
 	scenarios []string               // variants of the scenario, without the statements in head, which all variants share
+	shares    []int64                // possible values of $%
 	rules     func(*attempt) []Check // returns the checks of the student's actions and answers; Mark also checks the claims in the scenario
 }
 
@@ -47,7 +47,7 @@ type Tool struct {
 	Events []string `json:"events"`
 }
 
-// Find returns the exercise with the given name.
+// Find returns the latest revision of the exercise with the given name.
 func Find(name string) (*Exercise, error) {
 	if i := slices.IndexFunc(All, func(e Exercise) bool { return e.Name == name }); i >= 0 {
 		return &All[i], nil
@@ -59,40 +59,19 @@ func Find(name string) (*Exercise, error) {
 	return nil, fmt.Errorf("unknown exercise %q: the exercises are %s", name, strings.Join(names, ", "))
 }
 
-// Ref identifies one student's instance of an exercise. Links and the page can contain the text of a Ref in place of
-// a scenario.
-type Ref struct {
-	Exercise string
-	Try      int // number of the attempt, starting with 1; each attempt is a different instance
-	Student  string
-}
+// errNewer is returned for a revision that is newer than all those that this version contains.
+var errNewer = errors.New("the exercise is newer than this version of cairn")
 
-// maxStudent is the maximum length of a student's name, in bytes.
-const maxStudent = 100
-
-// String returns the reference as text, such as "exercise heal 1 Ada Lovelace".
-func (r Ref) String() string {
-	return fmt.Sprintf("exercise %s %d %s", r.Exercise, r.Try, strings.Join(strings.Fields(r.Student), " "))
-}
-
-// IsRef reports whether a text is a reference to an exercise, as returned by Ref.String, rather than a scenario.
-func IsRef(text string) bool { return strings.HasPrefix(text, "exercise ") }
-
-// ParseRef parses a reference to an exercise, as returned by Ref.String.
-func ParseRef(text string) (Ref, error) {
-	words := strings.Fields(text)
-	if len(words) < 4 || words[0] != "exercise" {
-		return Ref{}, errors.New("a reference to an exercise has the form `exercise heal 1 Ada Lovelace`")
+// findRevision returns the revision of an exercise that a Ref names.
+func findRevision(r Ref) (*Exercise, error) {
+	known := slices.Concat(All, superseded)
+	if i := slices.IndexFunc(known, func(e Exercise) bool { return e.Name == r.Exercise && e.Revision == max(1, r.Revision) }); i >= 0 {
+		return &known[i], nil
 	}
-	try, err := strconv.Atoi(words[2])
-	if err != nil || try < 1 || try > 1_000_000 {
-		return Ref{}, fmt.Errorf("%q is not the number of an attempt", words[2])
+	if _, err := Find(r.Exercise); err != nil {
+		return nil, err
 	}
-	r := Ref{words[1], try, strings.Join(words[3:], " ")}
-	if len(r.Student) > maxStudent {
-		return Ref{}, fmt.Errorf("the student's name is longer than %d bytes", maxStudent)
-	}
-	return r, nil
+	return nil, errNewer
 }
 
 // Instance is an exercise for one attempt of one student, with node names in place of the placeholders.
@@ -112,12 +91,11 @@ func Open(ref string) (*Instance, error) {
 	if err != nil {
 		return nil, err
 	}
-	e, err := Find(r.Exercise)
+	e, err := findRevision(r)
 	if err != nil {
 		return nil, err
 	}
-	sum := sha256.Sum256([]byte(r.String()))
-	i := &Instance{Ref: r, Exercise: *e, Seed: binary.LittleEndian.Uint64(sum[:]) >> 12} // keep 52 bits, because JavaScript represents only integers up to 53 bits exactly
+	i := &Instance{Ref: r, Exercise: *e, Seed: r.seed()}
 	chance := rand.New(rand.NewPCG(i.Seed, 0))
 	named := i.cast(chance)
 	i.Task, i.Tools = named.Replace(e.Task), make([]Tool, len(e.Tools))
@@ -143,13 +121,13 @@ difficulty fixed
 links    50ms
 `
 
-// shares lists the possible values of the placeholder $%.
-var shares = []int64{10, 12, 15, 18, 20}
-
 // cast assigns random values to the placeholders $1 to $6 and $%. It returns a Replacer that inserts them into a
 // text.
 func (i *Instance) cast(chance *rand.Rand) *strings.Replacer {
-	i.share = shares[chance.IntN(len(shares))]
+	k := chance.IntN(max(1, len(i.shares))) // drawn in every exercise, because the later draws depend on it
+	if len(i.shares) > 0 {
+		i.share = i.shares[k]
+	}
 	pairs := []string{"$%", strconv.FormatInt(i.share, 10) + " %"}
 	order := chance.Perm(len(nodes))
 	next := slices.Index(order, (order[0]+1)%len(nodes))

@@ -39,7 +39,7 @@ func TestEachExerciseHasItsTexts(t *testing.T) {
 	for i := range All {
 		e := &All[i]
 		for try := range 8 { // the variants of a scenario are chosen at random
-			ref := Ref{e.Name, try + 1, "Ada  Lovelace"}.String()
+			ref := Ref{Exercise: e.Name, Revision: e.Revision, Try: try + 1, Student: "Ada  Lovelace"}.String()
 			in := open(t, ref)
 			if in.Ref.String() != ref || in.Ref.Student != "Ada Lovelace" {
 				t.Errorf("%q is read as %q", ref, in.Ref)
@@ -49,7 +49,7 @@ func TestEachExerciseHasItsTexts(t *testing.T) {
 			}
 		}
 	}
-	for _, wrong := range []string{"exercise", "exercise heal 1", "exercise heal x Ada", "exercise heel 1 Ada", "exercise heal 1 " + strings.Repeat("A", 101)} {
+	for _, wrong := range []string{"exercise", "exercise heal 1", "exercise heal x Ada", "exercise heel 1 Ada", "exercise heal@0 1 Ada", "exercise heal@ 1 Ada", "exercise heal 1 " + strings.Repeat("A", 101)} {
 		if _, err := Open(wrong); err == nil {
 			t.Errorf("%q is accepted", wrong)
 		}
@@ -157,7 +157,7 @@ func attack(t *testing.T, i *Instance, depth uint64) *Solution {
 func TestUndo(t *testing.T) {
 	won, lost := false, false
 	for try := 1; !won || !lost; try++ {
-		i := open(t, Ref{"undo-2", try, "Ada"}.String())
+		i := open(t, Ref{Exercise: "undo-2", Try: try, Student: "Ada"}.String())
 		s := attack(t, i, 2)
 		r, err := Mark(s)
 		switch {
@@ -174,11 +174,11 @@ func TestUndo(t *testing.T) {
 }
 
 func TestSafe(t *testing.T) {
+	i := open(t, "exercise safe 1 Ada")
 	right := map[int64]int{}
-	for _, share := range shares {
+	for _, share := range i.shares {
 		right[share], _ = converge.DepthFor(float64(share)/100, mostRisk)
 	}
-	i := open(t, "exercise safe 1 Ada")
 	s := &Solution{Ref: i.Ref.String(), Answer: Answer{Depth: right[i.share]}}
 	marks(t, s, true, "")
 	s.Answer.Depth++
@@ -195,7 +195,7 @@ func TestSafe(t *testing.T) {
 func TestTraitor(t *testing.T) {
 	paid, withheld := 0, 0
 	for try := 1; paid == 0 || withheld == 0; try++ {
-		i := open(t, Ref{"traitor", try, "Ada"}.String())
+		i := open(t, Ref{Exercise: "traitor", Try: try, Student: "Ada"}.String())
 		s := &Solution{Ref: i.Ref.String(), Answer: Answer{Node: " " + strings.ToUpper(i.first)}}
 		twice := strings.Contains(i.Scenario.Text, "with the coin of")
 		if twice {

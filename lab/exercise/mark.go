@@ -1,6 +1,7 @@
 package exercise
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"slices"
@@ -19,9 +20,10 @@ type Solution struct {
 	Until  int64     `json:"until"`    // time at which the student stopped, in milliseconds since the start of the scenario; the link opens the page at this time
 	Answer Answer    `json:"answer"`
 
-	Solved  bool   `json:"solved"` // whether the page marked the solution as correct
-	Hash    string `json:"hash"`   // Result.Hash as computed by the page; "" if the student did not have the solution checked
-	Version string `json:"version"`
+	Solved  bool   `json:"solved"`         // whether the page marked the solution as correct
+	Hash    string `json:"hash"`           // Result.Hash as computed by the page; "" if the student did not have the solution checked
+	Seal    string `json:"seal,omitempty"` // Result.Seal as computed by the page; "" in the links of 0.3.0
+	Version string `json:"version"`        // version of the program that wrote the page
 }
 
 // Answer contains the student's answers to the questions in Exercise.Asks.
@@ -37,6 +39,7 @@ type Result struct {
 	Solved bool    `json:"solved"`
 	Checks []Check `json:"checks"`
 	Hash   string  `json:"hash"` // hash of the run's history
+	Seal   string  `json:"seal"` // checksum of the solution with this result
 }
 
 // Check is one condition that a solution must meet.
@@ -49,17 +52,20 @@ type Check struct {
 
 const maxActs = 500
 
-// hashDigits is the number of hexadecimal digits in Result.Hash. It is small to keep links short.
+// hashDigits is the number of hexadecimal digits in Result.Hash and Result.Seal. It is small to keep links short.
 const hashDigits = 16
 
 // Mark repeats the run of a solution until the end of the scenario, and checks the result. It returns an error only
 // if the run cannot be repeated.
-func Mark(s *Solution) (*Result, error) {
+func Mark(s *Solution) (*Result, error) { return mark(s, func() error { return nil }) }
+
+// mark is like Mark, but stops as soon as ended returns an error.
+func mark(s *Solution, ended func() error) (*Result, error) {
 	i, err := Open(s.Ref)
 	if err != nil {
 		return nil, err
 	}
-	a := &attempt{Instance: i, acts: s.Acts, answer: s.Answer}
+	a := &attempt{Instance: i, acts: s.Acts, answer: s.Answer, ended: ended}
 	if err := a.repeat(); err != nil {
 		return nil, err
 	}
@@ -75,6 +81,7 @@ func Mark(s *Solution) (*Result, error) {
 	for _, c := range r.Checks {
 		r.Solved = r.Solved && c.Verdict == judge.Pass
 	}
+	r.Seal = s.seal(r.Solved, r.Hash)
 	return r, nil
 }
 
@@ -97,6 +104,7 @@ type attempt struct {
 	live   *sim.Live
 	acts   []sim.Act
 	answer Answer
+	ended  func() error
 }
 
 // repeat runs the scenario with the events that the student applied.
@@ -111,12 +119,22 @@ func (a *attempt) repeat() (err error) {
 		if act.At < a.live.Now() || act.At < a.Start {
 			return errors.New("the actions are not in order")
 		}
-		if err := a.live.Pass(act.At); err != nil {
+		if err := a.pass(act.At); err != nil {
 			return err
 		}
 		_ = a.live.Do(act.Text) // ignore the error: a node rejected the payment, as it did when the student made it
 	}
-	return a.live.Pass(a.Scenario.Until.Milliseconds())
+	return a.pass(a.Scenario.Until.Milliseconds())
+}
+
+// pass advances the run to the given time, or to the end of the scenario. It calls a.ended after each simulated second.
+func (a *attempt) pass(until int64) error {
+	for {
+		next := min(until, a.live.Now()+1000)
+		if err := cmp.Or(a.live.Pass(next), a.ended()); err != nil || next == until || a.live.Now() < next {
+			return err
+		}
+	}
 }
 
 // check returns a Check that passes if ok is true. Otherwise, the parameter detail explains the failure.
@@ -200,8 +218,8 @@ func (a *attempt) checkCulprit() Check {
 	return check(said+" is Byzantine", said == a.first, "%s follows the rules", said)
 }
 
-// Altered reports whether a student has changed the result in the link. It compares the result in the solution with
-// r, the result that Mark returned for the solution.
+// Altered reports whether the result in a solution differs from r, the result that Mark returned for it. The cause may
+// be a changed link or a changed simulator; Grade tells them apart.
 func (s *Solution) Altered(r *Result) bool {
 	checked := s.Hash != "" || s.Solved
 	return checked && (s.Hash != r.Hash || s.Solved != r.Solved)

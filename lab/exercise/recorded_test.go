@@ -2,11 +2,15 @@ package exercise
 
 import (
 	"bytes"
+	"cmp"
 	"compress/gzip"
+	"crypto/sha256"
 	"encoding/base64"
 	"encoding/json"
+	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
@@ -57,8 +61,8 @@ func unpack(t *testing.T, link string, run any) {
 // the links. With -v, it also lists the links whose history has changed without changing the mark.
 func TestRecordedLinksKeepTheirMarks(t *testing.T) {
 	for _, row := range recorded(t, "*.links") {
-		name, want, link := row[0], row[1], row[2]
-		if testing.Short() && want != "solved" {
+		name, want, link := row[0], Outcome(row[1]), row[2]
+		if testing.Short() && want != Solved {
 			continue // networks that stay cut take most of the time
 		}
 		t.Run(name, func(t *testing.T) {
@@ -69,13 +73,53 @@ func TestRecordedLinksKeepTheirMarks(t *testing.T) {
 			if err != nil {
 				t.Fatalf("the mark would change from %q to an error: %v", want, err)
 			}
-			if got := map[bool]string{true: "solved", false: "not solved"}[r.Solved]; got != want {
-				t.Errorf("the mark of %q would change from %q to %q: %s", s.Ref, want, got, r.Why())
+			if got, why := s.compare(r); got != want {
+				t.Errorf("the mark of %q would change from %q to %q: %s", s.Ref, want, got, cmp.Or(r.Why(), why))
 			}
 			if r.Hash != s.Hash {
 				t.Log("the history has changed")
 			}
 		})
+	}
+}
+
+func TestRecordedLinksCoverEveryRevision(t *testing.T) {
+	covered := map[string]bool{}
+	for _, row := range recorded(t, "*.links") {
+		var s Solution
+		unpack(t, row[2], &s)
+		e := open(t, s.Ref).Exercise
+		covered[fmt.Sprint(e.Name, e.Revision, row[1])] = true
+	}
+	for _, e := range slices.Concat(All, superseded) {
+		for _, outcome := range []string{"solved", "not solved"} {
+			if !covered[fmt.Sprint(e.Name, e.Revision, outcome)] {
+				t.Errorf("%s@%d: make a link in the page that is %s, and add it to testdata", e.Name, e.Revision, outcome)
+			}
+		}
+	}
+}
+
+// frozen contains a hash of the first 200 instances of each revision. Add new revisions, but never change a value.
+var frozen = map[string]string{
+	"heal@1":    "1a506757454b4b7a",
+	"undo-2@1":  "92686c4bd3a172dd",
+	"undo-6@1":  "7f41ed1a9e9b5e5e",
+	"safe@1":    "33e7452be5d53a64",
+	"traitor@1": "d1a6a0c21f89094b",
+}
+
+func TestRevisionsAreFrozen(t *testing.T) {
+	for _, e := range slices.Concat(All, superseded) {
+		name := fmt.Sprintf("%s@%d", e.Name, e.Revision)
+		var instances []byte
+		for try := range 200 {
+			i := open(t, fmt.Sprintf("exercise %s %d Ada", name, try+1))
+			instances = fmt.Appendln(instances, i.Seed, i.share, i.first, i.Start, i.Scenario.Text)
+		}
+		if got := fmt.Sprintf("%.8x", sha256.Sum256(instances)); got != frozen[name] {
+			t.Errorf("%s has the hash %s instead of %q: a changed exercise needs a new revision (see superseded)", name, got, frozen[name])
+		}
 	}
 }
 

@@ -10,10 +10,16 @@ import (
 //go:embed worksheet.html
 var Worksheet []byte
 
-// All lists the exercises in the order in which a lesson uses them.
+// superseded lists the earlier revisions of the exercises in All, because their links must keep their marks.
+//
+// Only the texts of a revision may change. To change its scenarios, shares, start or rules, copy it here, and give the
+// changed exercise in All the next number.
+var superseded []Exercise
+
+// All lists the latest revisions of the exercises, in the order in which a lesson uses them.
 var All = []Exercise{
 	{
-		Name: "heal", Title: "Heal the network",
+		Name: "heal", Revision: 1, Title: "Heal the network",
 		Task:     "The network is cut in two, $3 has crashed, and $4’s clock is wrong. In five minutes, $3 will send $1 the payment NEWS. Repair everything before that, with as few actions as possible. “Check” simulates what follows.",
 		Hint:     "Something is still broken, or you did more than necessary. Words next to the nodes say what is wrong with them, and a click on a node opens its menu.",
 		Lesson:   "Cut links, crashes and wrong clocks are faults, but no node lied. Once they are repaired, all nodes agree again without a leader: that is eventual consistency.",
@@ -33,7 +39,7 @@ expect   NEWS is 2 deep on all
 	undo("undo-2", "Undo a payment", "two", 2, 5),
 	undo("undo-6", "Undo it six deep", "six", 6, 12),
 	{
-		Name: "safe", Title: "How deep is safe?",
+		Name: "safe", Revision: 1, Title: "How deep is safe?",
 		Task:     "An attacker has $% of the hash power. You run a shop, and at most one payment in a hundred may be undone. How many blocks deep must a payment be before you hand over the goods? Place your bet first. Then a hundred attacks are simulated. Find the smallest depth that is safe enough.",
 		Hint:     "Chance decides how many of a hundred payments are undone, so look at the theory too. Which is the first depth with a risk of at most 1 %?",
 		Lesson:   "No depth is perfectly safe, but each further block makes an attack less likely to succeed. That is probabilistic finality: you choose the risk, and pay with time.",
@@ -42,10 +48,11 @@ expect   NEWS is 2 deep on all
 		scenarios: []string{`title    "How deep is safe?"
 until    60m
 `},
-		rules: func(a *attempt) []Check { return a.safeDepth() },
+		shares: []int64{10, 12, 15, 18, 20},
+		rules:  func(a *attempt) []Check { return a.safeDepth() },
 	},
 	{
-		Name: "traitor", Title: "Find the Byzantine node",
+		Name: "traitor", Revision: 1, Title: "Find the Byzantine node",
 		Task:     "One node is Byzantine: it withholds its blocks, or spends one coin twice. Which one, and which block or payment proves it? Look at the payments below, and drag the time line into the past: was one node’s block number ahead of the others for long?",
 		Hint:     "Do two payments come from one coin? Then only their payer can have signed both. If not, drag the time line into the past, and compare the block numbers. A crash is only a fault.",
 		Lesson:   "A Byzantine node may say different things to different nodes. Signatures and proof of work do not prevent that, but they leave evidence that anyone can check.",
@@ -76,7 +83,7 @@ at 210s  $3 pays $5 5 as ORDER5
 // of confirmations, in digits and as a word. odds is the average number of attempts until one succeeds.
 func undo(name, title, word string, depth, odds int) Exercise {
 	return Exercise{
-		Name: name, Title: title,
+		Name: name, Revision: 1, Title: title,
 		Task:     "Play the attacker: you are $1, with 30 % of the hash power. $2 hands you a coffee as soon as your payment is " + word + " blocks deep. Get your coin back after that: mine a secret branch in which you keep it, and publish it once it is longer than the others’.",
 		Hint:     fmt.Sprintf("The others’ branch won. Mine in secret before the next block is found, and publish only when your branch is longer. Luck decides: about one attempt in %d succeeds, so try again.", odds),
 		Lesson:   fmt.Sprintf("A payment is undone if a branch without it gets more proof of work. With 30 %% of the hash power, about one attack in %d succeeds when the payment is %s deep: each further block makes it harder.", odds, word),
