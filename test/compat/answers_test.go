@@ -62,13 +62,7 @@ var offline = []string{
 
 func recorded(t *testing.T, r release) (was recording) {
 	t.Helper()
-	text, err := os.ReadFile(r.file("answers.json"))
-	if err != nil {
-		t.Fatal(err)
-	}
-	if err := json.Unmarshal(text, &was); err != nil {
-		t.Fatal(err)
-	}
+	read(t, r.file("answers.json"), &was)
 	return was
 }
 
@@ -195,14 +189,19 @@ func shape(fields map[string]any, earlier any) any {
 	return stable(earlier, types)
 }
 
-// get asks for a route of the node's RPC port, as a stranger or with the cookie's password.
-func (n *node) get(route string, known bool) *http.Response {
+// get requests a route of the node's RPC port.
+func (n *node) get(route string, authenticated bool) *http.Response {
 	n.Helper()
-	request, err := http.NewRequest(http.MethodGet, "http://"+n.rpc+route, nil)
+	return n.request(http.MethodGet, route, "", authenticated)
+}
+
+func (n *node) request(method, route, body string, authenticated bool) *http.Response {
+	n.Helper()
+	request, err := http.NewRequest(method, "http://"+n.rpc+route, strings.NewReader(body))
 	if err != nil {
 		n.Fatal(err)
 	}
-	if known {
+	if authenticated {
 		cookie, err := os.ReadFile(filepath.Join(n.dir, ".cookie"))
 		if err != nil {
 			n.Fatal(err)

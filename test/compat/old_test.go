@@ -13,7 +13,7 @@ import (
 type release struct{ version, commit string }
 
 // The newest release comes last.
-var releases = []release{{"0.1.0", "ae89b7e"}, {"0.2.0", "196bbda"}}
+var releases = []release{{"0.1.0", "ae89b7e"}, {"0.2.0", "196bbda"}, {"0.3.0", "c85e8a79"}}
 
 // each runs a test for every release, oldest first.
 func each(t *testing.T, test func(*testing.T, release)) {

@@ -60,6 +60,13 @@ func TestRecord(t *testing.T) {
 	write(t, surfaceFile, names)
 }
 
+func read(t *testing.T, path string, v any) {
+	t.Helper()
+	if err := json.Unmarshal(must(os.ReadFile(path)), v); err != nil {
+		t.Fatalf("%s: %v", path, err)
+	}
+}
+
 func write(t *testing.T, path string, v any) {
 	t.Helper()
 	text, err := json.MarshalIndent(v, "", " ")

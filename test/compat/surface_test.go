@@ -3,7 +3,6 @@
 package compat_test
 
 import (
-	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
@@ -121,13 +120,7 @@ func TestNamesAreStillThere(t *testing.T) {
 
 func recordedSurface(t *testing.T) (was surface) {
 	t.Helper()
-	text, err := os.ReadFile(surfaceFile)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if err := json.Unmarshal(text, &was); err != nil {
-		t.Fatal(err)
-	}
+	read(t, surfaceFile, &was)
 	return was
 }
 
