@@ -1,0 +1,69 @@
+#!/usr/bin/env bash
+# Usage: require.sh go|compiler|npm|chromium|slurm|clients
+# Checks for a prerequisite of the Makefile. As root on a system with apt, it installs a missing one, except Go.
+set -euo pipefail
+
+# The oldest version of Node.js that vite and eslint support. Debian 12 has an older one.
+node_version=20.19
+
+has() { command -v "$1" >/dev/null; }
+
+fail() {
+	echo "$1" >&2
+	exit 1
+}
+
+# provide CHECK PACKAGE... installs the Debian packages if the function CHECK fails, and returns its final result.
+provide() {
+	local check=$1
+	shift
+	if ! $check && [ "$(id -u)" -eq 0 ] && has apt-get; then
+		apt-get update -q && DEBIAN_FRONTEND=noninteractive apt-get install -qy "$@"
+	fi
+	$check
+}
+
+has_compiler() { printf '#include <stdlib.h>\nint main(void) { return 0; }\n' | $(go env CC) -x c -o /dev/null - 2>/dev/null; }
+has_npm() { has npm; }
+has_node() { has npm && node -e "process.exit(process.versions.node.localeCompare('$node_version', 'en', {numeric: true}) < 0 ? 1 : 0)"; }
+has_chromium() { [ -x "$CHROMIUM" ]; }
+has_slurm() { has slurmctld; }
+has_bitcoinlib() { /usr/bin/python3 -c 'import bitcoin.rpc' 2>/dev/null || python3 -c 'import bitcoin.rpc' 2>/dev/null; }
+
+case $1 in
+go)
+	has go || fail 'missing: Go. Install the version that go.mod names, or a newer one, from https://go.dev/dl'
+	go list -m >/dev/null ||
+		fail "too old: $(cd / && GOTOOLCHAIN=local go version). go.mod names the oldest supported version: https://go.dev/dl"
+	has git || echo "missing: git. The version of this build is $(scripts/version.sh), without the commit." >&2
+	;;
+compiler)
+	provide has_compiler gcc libc6-dev ||
+		fail 'missing: a C compiler, which the race detector needs. Install gcc and the C headers (Debian: apt-get install gcc libc6-dev).'
+	;;
+npm)
+	provide has_node npm ||
+		fail "missing: npm with Node.js $node_version or newer, which are needed to build and test the page. Install it from https://nodejs.org (Debian 13: apt-get install npm)."
+	[ web/node_modules/.package-lock.json -nt web/package-lock.json ] || npm --prefix web ci --silent ||
+		fail 'npm could not install the packages in web/package-lock.json: check that its registry can be reached'
+	;;
+chromium)
+	provide has_chromium chromium ||
+		fail "missing: $CHROMIUM, in which the page is tested. Install Chromium (Debian: apt-get install chromium), or name another one: make CHROMIUM=/path/to/chrome"
+	;;
+slurm)
+	provide has_slurm --no-install-recommends slurm-wlm || fail 'missing: Slurm (Debian: apt-get install slurm-wlm)'
+	;;
+clients)
+	if provide has_npm --no-install-recommends npm; then
+		npm --prefix test/conformance ci --silent --ignore-scripts
+	else
+		echo 'missing: npm. The tests with bitcoin-core are skipped.' >&2
+	fi
+	provide has_bitcoinlib --no-install-recommends python3-bitcoinlib ||
+		echo 'missing: python3-bitcoinlib (Debian: apt-get install python3-bitcoinlib). The tests with it are skipped.' >&2
+	;;
+*)
+	fail "unknown prerequisite: $1"
+	;;
+esac

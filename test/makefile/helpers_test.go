@@ -1,0 +1,128 @@
+//go:build unix
+
+package makefile_test
+
+import (
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+)
+
+const (
+	root      = "../.."
+	simulator = "cmd/internal/labcmd/simulator.bin"
+	// oldProgram stands for bin/cairn. It is a script, because make install runs the program to write manual pages.
+	oldProgram = "#!/bin/sh\n: old\n"
+)
+
+// A tree is a temporary source tree with this repository's Makefile and scripts, and a PATH without a go command.
+type tree struct {
+	*testing.T
+	dir, path string
+}
+
+func newTree(t *testing.T) tree {
+	t.Helper()
+	w := tree{t, filepath.Join(t.TempDir(), "tree"), t.TempDir()}
+	for _, name := range []string{"bash", "dirname", "find", "git", "id", "install", "make", "rm", "rmdir", "sed", "sh"} {
+		tool, err := exec.LookPath(name)
+		if err != nil {
+			t.Skipf("%s is not installed", name)
+		}
+		if err := os.Symlink(tool, filepath.Join(w.path, name)); err != nil {
+			t.Fatal(err)
+		}
+	}
+	for _, name := range []string{
+		"Makefile", ".gitignore", "go.mod", "go.sum", "LICENSE", "THIRD-PARTY.txt", "docs/cairn.service",
+		"packaging/uninstall.sh", "rpc/metrics/grafana/cairn.json", "rpc/metrics/rules/cairn.yml",
+	} {
+		text, err := os.ReadFile(filepath.Join(root, name))
+		if err != nil {
+			t.Fatal(err)
+		}
+		w.write(filepath.Join(w.dir, name), string(text))
+	}
+	if err := os.CopyFS(filepath.Join(w.dir, "scripts"), os.DirFS(filepath.Join(root, "scripts"))); err != nil {
+		t.Fatal(err)
+	}
+	w.write(filepath.Join(w.dir, "cmd", "cairn", "main.go"), "const release = \"1.2.3\"\n")
+	w.write(filepath.Join(w.dir, "bin", "cairn"), oldProgram)
+	return w
+}
+
+func (w tree) write(path, text string) {
+	w.Helper()
+	if err := os.MkdirAll(filepath.Dir(path), 0o755); err != nil {
+		w.Fatal(err)
+	}
+	if err := os.WriteFile(path, []byte(text), 0o755); err != nil {
+		w.Fatal(err)
+	}
+}
+
+// installGo adds a fake go command. As the result of a build, it writes a script that contains its own arguments.
+func (w tree) installGo() {
+	w.Helper()
+	w.write(filepath.Join(w.path, "go"), `#!/bin/sh
+for word; do
+	if [ "$before" = -o ]; then printf '#!/bin/sh\n: %s\n' "$*" >"$word"; fi
+	before=$word
+done
+`)
+}
+
+// install runs `make install`, and returns the installed program and the output.
+func (w tree) install() (program, output string, err error) {
+	output, err = w.make("install")
+	installed, _ := os.ReadFile(filepath.Join(w.dir, "bin", "prefix", "bin", "cairn"))
+	return string(installed), output, err
+}
+
+func (w tree) make(target string) (output string, err error) {
+	return w.run("make", target, "PREFIX="+filepath.Join(w.dir, "bin", "prefix"))
+}
+
+func (w tree) run(program string, args ...string) (output string, err error) {
+	c := exec.CommandContext(w.Context(), program, args...)
+	c.Dir, c.Env = w.dir, []string{"PATH=" + w.path, "HOME=" + w.dir}
+	out, err := c.CombinedOutput()
+	return string(out), err
+}
+
+// git runs git with the words of line as its arguments, and returns its output.
+func (w tree) git(line string) string {
+	w.Helper()
+	out, err := w.run("git", strings.Fields("-c user.name=n -c user.email=e "+line)...)
+	if err != nil {
+		w.Fatalf("git %s: %v: %s", line, err, out)
+	}
+	return strings.TrimSpace(out)
+}
+
+// outdateProgram makes bin/cairn older than its sources.
+func (w tree) outdateProgram() {
+	w.Helper()
+	past := time.Now().Add(-time.Hour)
+	if err := os.Chtimes(filepath.Join(w.dir, "bin", "cairn"), past, past); err != nil {
+		w.Fatal(err)
+	}
+}
+
+// makeInRepository runs make in the real repository, without the options of the make that may be running this test.
+func makeInRepository(t *testing.T, args ...string) string {
+	t.Helper()
+	if _, err := exec.LookPath("make"); err != nil {
+		t.Skip("make is not installed")
+	}
+	c := exec.CommandContext(t.Context(), "make", args...)
+	c.Dir, c.Env = root, append(os.Environ(), "MAKEFLAGS=")
+	out, err := c.CombinedOutput()
+	if err != nil {
+		t.Fatalf("make %v: %v\n%s", args, err, out)
+	}
+	return string(out)
+}
