@@ -188,7 +188,7 @@ mutation-judge: go ## check that the judge detects a faulty node for each of its
 	$(UNTIMED) -v -run '^TestBrokenNodes$$' ./test/mutation -broken
 
 netns: go ## test in network namespaces: a link that is really down, and ten computers that join each other (root, iproute2)
-	$(TEST) -v -run '^(TestPartitionInNamespaces|TestNodesOnTenComputers)$$' ./test/lab -netns
+	$(TEST) -v -run '^(TestPartitionInNamespaces|TestNodesOnTenComputers|TestWaitInNamespaces)$$' ./test/lab -netns
 
 slurm: build ## run a sweep as ten tasks of a real Slurm, one of which is killed (root, slurm-wlm)
 	@scripts/require.sh slurm
