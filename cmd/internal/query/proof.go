@@ -18,14 +18,17 @@ import (
 	"cairn/rpc"
 )
 
+type proofOptions struct{ block, headers string }
+
 func ProofCommand() *cobra.Command {
-	cmd := cmdutil.ClientCommand("proof TXID", "Create a proof of a payment that can be checked with block headers only", cmdutil.ExactArgs("TXID"), runProof)
+	var o proofOptions
+	cmd := cmdutil.ClientCommand("proof TXID", "Create a proof of a payment that can be checked with block headers only", cmdutil.ExactArgs("TXID"), o.run)
 	cmd.Long = "Prints a proof that a block of the best chain contains a transaction. The proof is a\n" +
 		"merkleblock message of Bitcoin (BIP37) in hex, a few hundred bytes long even for large\n" +
 		"blocks. `cairn verify-proof` checks it with block headers only, without trusting a node."
 	cmd.Example = "  cairn proof TXID > paid.proof\n  cairn proof TXID --headers chain.headers > paid.proof"
-	cmd.Flags().String("block", "", "the `ID` of the transaction's block, if that is not on the best chain")
-	cmd.Flags().String("headers", "", "also write the headers of the best chain to this `FILE`, 80 bytes each")
+	cmd.Flags().StringVar(&o.block, "block", "", "the `ID` of the transaction's block, if that is not on the best chain")
+	cmd.Flags().StringVar(&o.headers, "headers", "", "also write the headers of the best chain to this `FILE`, 80 bytes each")
 	return cmd
 }
 
@@ -37,18 +40,17 @@ type proofResult struct {
 	Headers int        `json:"headers,omitempty"` // number of headers that were written to the file
 }
 
-func runProof(env *cmdutil.Env, node *rpc.Client, args []string) error {
+func (o *proofOptions) run(env *cmdutil.Env, node *rpc.Client, args []string) error {
 	id, err := env.ResolveID(args[0])
 	if err != nil {
 		return err
 	}
-	file := cmdutil.StringFlag(env, "headers")
-	if err := cmdutil.CheckOverwrite(file, cmdutil.IsHeaders); err != nil {
+	if err := cmdutil.CheckOverwrite(o.headers, cmdutil.IsHeaders); err != nil {
 		return err
 	}
 	params := []any{[]chain.Hash{id}}
-	if block := cmdutil.StringFlag(env, "block"); block != "" {
-		at, err := env.ResolveID(block)
+	if o.block != "" {
+		at, err := env.ResolveID(o.block)
 		if err != nil {
 			return err
 		}
@@ -66,8 +68,8 @@ func runProof(env *cmdutil.Env, node *rpc.Client, args []string) error {
 		return fmt.Errorf("the node's proof: %w", err)
 	}
 	p := proofResult{TxID: id, Block: proof.Header.ID(), Proof: raw}
-	if file != "" {
-		if p.Headers, err = writeHeaders(env.Context(), node, file); err != nil {
+	if o.headers != "" {
+		if p.Headers, err = writeHeaders(env.Context(), node, o.headers); err != nil {
 			return err
 		}
 	}
@@ -114,7 +116,10 @@ func askHeaders(ctx context.Context, node *rpc.Client, p *chain.Params) ([]byte,
 	}
 }
 
+type verifyProofOptions struct{ headers, txid string }
+
 func VerifyProofCommand() *cobra.Command {
+	var o verifyProofOptions
 	cmd := cmdutil.WithNodeFlags(&cobra.Command{
 		Use: "verify-proof {FILE | HEX | -}", Short: "Check a proof with block headers only",
 		Long: "Checks a proof of `cairn proof` like a light client: every header from the genesis on\n" +
@@ -126,14 +131,14 @@ func VerifyProofCommand() *cobra.Command {
 			"error.",
 		Example: "  cairn verify-proof paid.proof --headers chain.headers\n  cairn proof TXID | cairn verify-proof - --txid TXID",
 		Args:    cmdutil.ExactArgs("FILE or HEX"),
-		RunE:    cmdutil.RunE(runVerifyProof),
+		RunE:    cmdutil.RunE(o.run),
 	})
-	cmd.Flags().String("headers", "", "read the headers from this `FILE`, written by `cairn proof --headers` (default ask a node)")
-	cmd.Flags().String("txid", "", "fail unless the proof includes the transaction with this `ID`")
+	cmd.Flags().StringVar(&o.headers, "headers", "", "read the headers from this `FILE`, written by `cairn proof --headers` (default ask a node)")
+	cmd.Flags().StringVar(&o.txid, "txid", "", "fail unless the proof includes the transaction with this `ID`")
 	return cmd
 }
 
-func runVerifyProof(env *cmdutil.Env, args []string) error {
+func (o *verifyProofOptions) run(env *cmdutil.Env, args []string) error {
 	proof, err := readProof(env, args[0])
 	if err != nil {
 		return err
@@ -142,8 +147,8 @@ func runVerifyProof(env *cmdutil.Env, args []string) error {
 	if err != nil {
 		return cmdutil.NegativeResult(fmt.Errorf("invalid proof: %w", err))
 	}
-	if want := cmdutil.StringFlag(env, "txid"); want != "" {
-		id, err := env.ResolveID(want)
+	if o.txid != "" {
+		id, err := env.ResolveID(o.txid)
 		if err != nil {
 			return err
 		}
@@ -151,7 +156,7 @@ func runVerifyProof(env *cmdutil.Env, args []string) error {
 			return cmdutil.NegativeResult(fmt.Errorf("the proof is valid, but it does not include transaction %v", id))
 		}
 	}
-	p, headers, err := headersFor(env)
+	p, headers, err := headersFor(env, o.headers)
 	if err != nil {
 		return err
 	}
@@ -183,8 +188,9 @@ func readProof(env *cmdutil.Env, from string) (*chain.MerkleProof, error) {
 }
 
 // headersFor returns the headers against which the command checks the proof, and the network to which they belong.
-func headersFor(env *cmdutil.Env) (*chain.Params, []byte, error) {
-	if path := cmdutil.StringFlag(env, "headers"); path != "" {
+// It reads them from the file at path or, if path is empty, requests them from the node.
+func headersFor(env *cmdutil.Env, path string) (*chain.Params, []byte, error) {
+	if path != "" {
 		p, err := env.Params()
 		if err != nil {
 			return nil, nil, err

@@ -26,7 +26,10 @@ const (
 // and the live screen show the risk for each of them.
 var Adversaries = []float64{0.1, 0.25, 0.4}
 
+type riskOptions struct{ depth, adversary, risk string }
+
 func RiskCommand() *cobra.Command {
+	var o riskOptions
 	cmd := cmdutil.WithNodeFlags(&cobra.Command{
 		Use: "risk [DEPTH]", Short: "Show the risk that an attacker undoes a payment",
 		Long: "Prints the probability that an attacker with a given share of all work ever undoes a\n" +
@@ -36,30 +39,30 @@ func RiskCommand() *cobra.Command {
 			"shown too.",
 		Example: "  cairn risk\n  cairn risk 6 --adversary 0.1\n  cairn risk --adversary 30% --risk 1e-6 --json",
 		Args:    cmdutil.RangeArgs(0, "DEPTH"),
-		RunE:    cmdutil.RunE(runRisk),
+		RunE:    cmdutil.RunE(o.run),
 	})
 	f := cmd.Flags()
-	f.String("depth", "1,2,3,4,5,6,8,10,15,20,30,60", "the payment's number of `CONFIRMATIONS`; separate several with commas")
-	f.String("adversary", "0.1,0.25,0.4", "the attacker's `SHARE` of all work, like 0.1 or 10%; separate several with commas")
-	f.String("risk", "0.001", "the `PROBABILITY` that you accept, like 0.001 or 0.1%")
+	f.StringVar(&o.depth, "depth", "1,2,3,4,5,6,8,10,15,20,30,60", "the payment's number of `CONFIRMATIONS`; separate several with commas")
+	f.StringVar(&o.adversary, "adversary", "0.1,0.25,0.4", "the attacker's `SHARE` of all work, like 0.1 or 10%; separate several with commas")
+	f.StringVar(&o.risk, "risk", "0.001", "the `PROBABILITY` that you accept, like 0.001 or 0.1%")
 	return cmd
 }
 
-func runRisk(env *cmdutil.Env, args []string) error {
+func (o *riskOptions) run(env *cmdutil.Env, args []string) error {
 	if err := env.ArgumentFor("depth", args); err != nil {
 		return err
 	}
-	depths, err := riskDepths(env)
+	depths, err := o.depths()
 	if err != nil {
 		return err
 	}
-	shares, err := riskShares(env)
+	shares, err := o.shares()
 	if err != nil {
 		return err
 	}
-	bear, err := converge.ParseShare(cmdutil.StringFlag(env, "risk"))
+	bear, err := converge.ParseShare(o.risk)
 	if err != nil || bear <= 0 {
-		return cmdutil.Usagef("--risk %q: give a probability above 0 and up to 1", cmdutil.StringFlag(env, "risk"))
+		return cmdutil.Usagef("--risk %q: give a probability above 0 and up to 1", o.risk)
 	}
 	network, err := env.Params()
 	if err != nil {
@@ -73,8 +76,8 @@ func runRisk(env *cmdutil.Env, args []string) error {
 	return env.Show(r, r.say)
 }
 
-func riskDepths(env *cmdutil.Env) (list []int, err error) {
-	for s := range strings.SplitSeq(cmdutil.StringFlag(env, "depth"), ",") {
+func (o *riskOptions) depths() (list []int, err error) {
+	for s := range strings.SplitSeq(o.depth, ",") {
 		z, err := strconv.Atoi(strings.TrimSpace(s))
 		if err != nil || z < 0 || z > maxRisky {
 			return nil, cmdutil.Usagef("--depth %q: a depth is a number of blocks from 0 to %.0f", s, maxRisky)
@@ -84,8 +87,8 @@ func riskDepths(env *cmdutil.Env) (list []int, err error) {
 	return list, nil
 }
 
-func riskShares(env *cmdutil.Env) (list []float64, err error) {
-	for s := range strings.SplitSeq(cmdutil.StringFlag(env, "adversary"), ",") {
+func (o *riskOptions) shares() (list []float64, err error) {
+	for s := range strings.SplitSeq(o.adversary, ",") {
 		q, err := converge.ParseShare(s)
 		if err != nil {
 			return nil, cmdutil.Usagef("--adversary: %w", err)

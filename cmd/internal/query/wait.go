@@ -22,7 +22,15 @@ const (
 	SettledDepth = 6 // default of --confirmations
 )
 
+// WaitOptions are the flags with which `cairn wait` and `cairn send` wait for a transaction.
+type WaitOptions struct {
+	Depth   int64
+	Nodes   string
+	Timeout time.Duration
+}
+
 func WaitCommand() *cobra.Command {
+	var o WaitOptions
 	cmd := cmdutil.WithNodeFlags(&cobra.Command{
 		Use: "wait TXID", Short: "Wait until a transaction is confirmed on several nodes",
 		Long: "Waits until a transaction or a block has a number of confirmations on all nodes, on more\n" +
@@ -33,21 +41,21 @@ func WaitCommand() *cobra.Command {
 			"unknown, 64 usage error.",
 		Example: "  cairn wait TXID --confirmations 3 --nodes all --timeout 1m",
 		Args:    cmdutil.ExactArgs("TXID"),
-		RunE:    cmdutil.RunE(runWait),
+		RunE:    cmdutil.RunE(o.run),
 	})
 	f := cmd.Flags()
-	f.Int64("confirmations", SettledDepth, "the `NUMBER` of confirmations to wait for")
-	f.String("nodes", converge.All.String(), "the `NODES` that must agree: all, quorum or a number")
-	f.Duration("timeout", WaitTimeout, "the maximum time to wait; 0 is unlimited")
+	f.Int64Var(&o.Depth, "confirmations", SettledDepth, "the `NUMBER` of confirmations to wait for")
+	f.StringVar(&o.Nodes, "nodes", converge.All.String(), "the `NODES` that must agree: all, quorum or a number")
+	f.DurationVar(&o.Timeout, "timeout", WaitTimeout, "the maximum time to wait; 0 is unlimited")
 	return cmd
 }
 
-func runWait(env *cmdutil.Env, args []string) error {
+func (o *WaitOptions) run(env *cmdutil.Env, args []string) error {
 	id, err := env.ResolveID(args[0])
 	if err != nil {
 		return err
 	}
-	w, err := NewWaiter(env, "confirmations")
+	w, err := o.NewWaiter(env, "confirmations")
 	if err != nil {
 		return err
 	}
@@ -59,17 +67,16 @@ func runWait(env *cmdutil.Env, args []string) error {
 	if err != nil {
 		return cmdutil.Unknown(err)
 	}
-	result.NextCommand = WaitCommandLine(env, id)
+	result.NextCommand = o.CommandLine(env, id)
 	if err := env.Show(result, result.Print); err != nil {
 		return err
 	}
 	return result.ExitError()
 }
 
-// NewWaiter returns the settings that the command's flags specify for waiting. The flag with the given name contains
-// the requested number of confirmations.
-func NewWaiter(env *cmdutil.Env, name string) (*Waiter, error) {
-	w := &Waiter{Depth: cmdutil.Must(env.Flags().GetInt64(name)), Timeout: cmdutil.Must(env.Flags().GetDuration("timeout")), Note: env.Notes()}
+// NewWaiter checks the options, and returns a Waiter for them. name is the name of the flag that sets Depth.
+func (o *WaitOptions) NewWaiter(env *cmdutil.Env, name string) (*Waiter, error) {
+	w := &Waiter{Depth: o.Depth, Timeout: o.Timeout, Note: env.Notes()}
 	if w.Depth < 0 {
 		return nil, cmdutil.Usagef("--%s %d: must not be negative", name, w.Depth)
 	}
@@ -77,7 +84,7 @@ func NewWaiter(env *cmdutil.Env, name string) (*Waiter, error) {
 		return nil, cmdutil.Usagef("--timeout %v: give a duration like 90s; 0 is unlimited", w.Timeout)
 	}
 	var err error
-	if w.who, err = converge.ParseWho(cmdutil.StringFlag(env, "nodes")); err != nil {
+	if w.who, err = converge.ParseWho(o.Nodes); err != nil {
 		return nil, cmdutil.Usagef("--nodes: %w", err)
 	}
 	return w, nil
@@ -310,17 +317,15 @@ func DepthLabels(n cmdutil.PeerNames, rows []converge.Row) []string {
 	return list
 }
 
-// WaitCommandLine returns a command line that waits for a payment. It queries the same node as the current command, and
-// waits for the confirmations that the flags of `cairn wait` or `cairn send` specify.
-func WaitCommandLine(env *cmdutil.Env, id chain.Hash) string {
+// CommandLine returns a command line that waits for a payment with these options, on the same node as the current
+// command. With the zero WaitOptions, it uses the defaults of `cairn wait`.
+func (o *WaitOptions) CommandLine(env *cmdutil.Env, id chain.Hash) string {
 	line := fmt.Sprintf("cairn wait %v", id)
-	if depth := cmdutil.StringFlag(env, "wait"); depth != "" && depth != "0" {
-		line += " --confirmations " + depth
+	if env.IsSet("confirmations") || env.IsSet("wait") && o.Depth > 0 {
+		line += fmt.Sprintf(" --confirmations %d", o.Depth)
 	}
-	for _, flag := range []string{"confirmations", "nodes"} {
-		if env.Origin(flag) != cmdutil.FromDefault {
-			line += fmt.Sprintf(" --%s %s", flag, cmdutil.StringFlag(env, flag))
-		}
+	if env.IsSet("nodes") && o.Nodes != "" {
+		line += " --nodes " + o.Nodes
 	}
 	return env.ToSameNode(line)
 }

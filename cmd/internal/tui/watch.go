@@ -26,7 +26,13 @@ const (
 	maxWatched  = 8                      // maximum number of transactions to follow if the user specifies none
 )
 
+type watchOptions struct {
+	lines bool
+	until int64
+}
+
 func WatchCommand() *cobra.Command {
+	var o watchOptions
 	cmd := cmdutil.WithNodeFlags(&cobra.Command{
 		Use: "watch [TXID…]", Short: "Follow the tips of all nodes, and the depth of transactions",
 		Long: "On a terminal, shows a live screen with the depth of each transaction on every node,\n" +
@@ -38,15 +44,15 @@ func WatchCommand() *cobra.Command {
 			"the mempool. It ends on Ctrl-C, or at the depth given by --until. Set NO_COLOR to\n" +
 			"turn off colours.",
 		Example: "  cairn watch\n  cairn watch TXID --until 6\n  cairn watch --json | jq .txs",
-		RunE:    cmdutil.RunE(runWatch),
+		RunE:    cmdutil.RunE(o.run),
 	})
-	cmd.Flags().Bool("lines", false, "print lines, also on a terminal")
-	cmd.Flags().Int64("until", 0, "exit when all transactions have this `DEPTH` on all nodes, or are ruled out")
+	cmd.Flags().BoolVar(&o.lines, "lines", false, "print lines, also on a terminal")
+	cmd.Flags().Int64Var(&o.until, "until", 0, "exit when all transactions have this `DEPTH` on all nodes, or are ruled out")
 	return cmd
 }
 
-func runWatch(env *cmdutil.Env, args []string) error {
-	w := watcher{named: len(args) > 0, until: cmdutil.Must(env.Flags().GetInt64("until")), dial: func() (*rpc.Client, error) { return env.Dial() }}
+func (o *watchOptions) run(env *cmdutil.Env, args []string) error {
+	w := watcher{named: len(args) > 0, until: o.until, dial: env.Dial}
 	for _, arg := range args {
 		id, err := env.ResolveID(arg)
 		if err != nil {
@@ -57,7 +63,7 @@ func runWatch(env *cmdutil.Env, args []string) error {
 	if w.until < 0 {
 		return cmdutil.Usagef("--until %d: give a depth of 0 or more; 0 never exits", w.until)
 	}
-	if onScreen(env) {
+	if !o.lines && onScreen(env) {
 		return watchLive(env, &w)
 	}
 	var down func()
@@ -77,7 +83,7 @@ func runWatch(env *cmdutil.Env, args []string) error {
 // onScreen reports whether the command shows the live screen, which requires an interactive terminal.
 func onScreen(env *cmdutil.Env) bool {
 	_, keys := env.Terminal()
-	return keys && cmdutil.IsTerminal(env.Out) && !cmdutil.InBackground(env.Out) && os.Getenv("TERM") != "dumb" && !env.JSON && !cmdutil.BoolFlag(env, "lines")
+	return keys && cmdutil.IsTerminal(env.Out) && !cmdutil.InBackground(env.Out) && os.Getenv("TERM") != "dumb" && !env.JSON
 }
 
 // watchLive shows the live screen. If the node does not answer the first query, it returns an error instead.

@@ -105,7 +105,7 @@ func (v *walletView) replace(env *cmdutil.Env, id chain.Hash, cancel bool) (*rep
 		return s, nil
 	}
 	sent, err := v.signAndSend(env, tx, &id, s.question())
-	s.ID, s.next = &sent, query.WaitCommandLine(env, sent)
+	s.ID, s.next = &sent, new(query.WaitOptions).CommandLine(env, sent)
 	return s, err
 }
 

@@ -22,6 +22,7 @@ const (
 )
 
 func SendCommand() *cobra.Command {
+	var wait query.WaitOptions
 	cmd := cmdutil.WithNodeFlags(WithWalletFlag(&cobra.Command{
 		Use: "send ADDRESS {AMOUNT | --all}", Short: "Send a payment",
 		Long: "Asks the node for the wallet's coins, builds and signs the payment, and sends it to the\n" +
@@ -36,7 +37,7 @@ func SendCommand() *cobra.Command {
 			}
 			return cmdutil.ExactArgs("ADDRESS", "AMOUNT")(cmd, args)
 		},
-		RunE: cmdutil.RunE(runSend),
+		RunE: cmdutil.RunE(func(env *cmdutil.Env, args []string) error { return runSend(env, args, &wait) }),
 	}))
 	cmdutil.RefuseNegative(cmd, cmdutil.NegativeAmount)
 	passphraseFlag(cmd)
@@ -44,9 +45,9 @@ func SendCommand() *cobra.Command {
 	f := cmd.Flags()
 	f.Bool("all", false, "send all coins that can be spent, minus the fee")
 	f.String("memo", "", "a `TEXT` of up to 80 bytes, stored publicly and permanently in the chain")
-	f.Int64("wait", 0, "wait until the payment has this `NUMBER` of confirmations on all nodes")
-	f.String("nodes", converge.All.String(), "with --wait, the `NODES` that must agree: all, quorum or a number")
-	f.Duration("timeout", query.WaitTimeout, "with --wait, the maximum time to wait; 0 is unlimited")
+	f.Int64Var(&wait.Depth, "wait", 0, "wait until the payment has this `NUMBER` of confirmations on all nodes")
+	f.StringVar(&wait.Nodes, "nodes", converge.All.String(), "with --wait, the `NODES` that must agree: all, quorum or a number")
+	f.DurationVar(&wait.Timeout, "timeout", query.WaitTimeout, "with --wait, the maximum time to wait; 0 is unlimited")
 	f.Bool("dry-run", false, "show the payment without sending it")
 	f.Bool("sign-only", false, "print the signed payment in hex without sending it; to send it later, use a node's page or cairn rpc sendrawtransaction")
 	quietFlag(cmd)
@@ -58,8 +59,8 @@ func quietFlag(cmd *cobra.Command) {
 	cmd.Flags().Bool("quiet", false, "print only the payment's id, for scripts")
 }
 
-func runSend(env *cmdutil.Env, args []string) error {
-	wait, err := query.NewWaiter(env, "wait")
+func runSend(env *cmdutil.Env, args []string, o *query.WaitOptions) error {
+	wait, err := o.NewWaiter(env, "wait")
 	if err != nil {
 		return err
 	}
@@ -71,6 +72,9 @@ func runSend(env *cmdutil.Env, args []string) error {
 	})
 	if err != nil {
 		return err
+	}
+	if pay.sent {
+		pay.next = o.CommandLine(env, pay.lastID())
 	}
 	pay.quiet = cmdutil.BoolFlag(env, "quiet")
 	switch {
@@ -119,7 +123,6 @@ func (v *walletView) send(env *cmdutil.Env, args []string) (*payment, error) {
 		}
 	}
 	pay.markSent()
-	pay.next = query.WaitCommandLine(env, pay.lastID())
 	return pay, nil
 }
 
