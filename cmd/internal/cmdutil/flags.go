@@ -3,6 +3,7 @@ package cmdutil
 import (
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -140,4 +141,14 @@ func (env *Env) ToSameNode(line string) string {
 		}
 	}
 	return line
+}
+
+// CommandLineFlags returns the flags on the command line, other than the given ones, as arguments for another process.
+func (env *Env) CommandLineFlags(except ...string) (args []string) {
+	env.flags.Visit(func(f *pflag.Flag) {
+		if !slices.Contains(except, f.Name) {
+			args = append(args, "--"+f.Name+"="+f.Value.String())
+		}
+	})
+	return args
 }

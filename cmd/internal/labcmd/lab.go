@@ -49,7 +49,17 @@ func occupied(err error) error {
 	return err
 }
 
+// upOptions contains the flags of `cairn lab up`.
+type upOptions struct {
+	nodes                   int
+	hashrate                string
+	noWatch, detach, resume bool
+
+	send sender
+}
+
 func labUpCommand(send sender) *cobra.Command {
+	o := upOptions{send: send}
 	cmd := inLab(&cobra.Command{
 		Use: "up [NODES]", Short: "Start a network of mining nodes, and watch them reach agreement",
 		Long: "Starts real nodes on loopback, on a network with its own genesis. Each node mines\n" +
@@ -62,31 +72,31 @@ func labUpCommand(send sender) *cobra.Command {
 			"continues it.",
 		Example: "  cairn lab up 5\n  cairn lab up --detach",
 		Args:    cmdutil.RangeArgs(0, "NODES"),
-		RunE:    cmdutil.RunE(func(env *cmdutil.Env, args []string) error { return runLabUp(env, send, args) }),
+		RunE:    cmdutil.RunE(o.run),
 	})
 	f := cmd.Flags()
-	f.Int("nodes", 3, "the number of nodes")
-	f.String("hashrate", "1M", "the total hashes per second of all nodes")
-	f.Bool("no-watch", false, "run the nodes until Ctrl-C, without showing them")
-	f.Bool("detach", false, "run the nodes in the background until `cairn lab down`")
-	f.Bool("continue", false, "continue the previous lab in this folder, with its chains, wallets and node names")
+	f.IntVar(&o.nodes, "nodes", 3, "the number of nodes")
+	f.StringVar(&o.hashrate, "hashrate", "1M", "the total hashes per second of all nodes")
+	f.BoolVar(&o.noWatch, "no-watch", false, "run the nodes until Ctrl-C, without showing them")
+	f.BoolVar(&o.detach, "detach", false, "run the nodes in the background until `cairn lab down`")
+	f.BoolVar(&o.resume, "continue", false, "continue the previous lab in this folder, with its chains, wallets and node names")
 	return cmd
 }
 
-func runLabUp(env *cmdutil.Env, send sender, args []string) error {
+func (o *upOptions) run(env *cmdutil.Env, args []string) error {
 	if err := env.ArgumentFor("nodes", args); err != nil {
 		return err
 	}
-	cfg, err := labConfig(env)
+	cfg, err := o.config(env)
 	if err != nil {
 		return err
 	}
-	if cmdutil.BoolFlag(env, "detach") {
+	if o.detach {
 		return detachLab(env, cfg.Dir)
 	}
 	env.Unblock()
 	say := env.Err
-	planned, err := planLab(env, cfg)
+	planned, err := o.plan(env, cfg)
 	if err != nil {
 		return occupied(err)
 	}
@@ -101,19 +111,19 @@ func runLabUp(env *cmdutil.Env, send sender, args []string) error {
 		return err
 	}
 	v := newView(running.Lab)
-	v.running, v.send = running, send
+	v.running, v.send = running, o.send
 	if err := untilNodeEnds(env.Context(), running, v.Ready); err != nil {
 		return err
 	}
 	if err := running.Announce(); err != nil {
 		return err
 	}
-	return useLab(env, running, v)
+	return o.use(env, running, v)
 }
 
-// planLab creates a new lab. With --continue, it resumes the previous one instead.
-func planLab(env *cmdutil.Env, cfg lab.Config) (*lab.Lab, error) {
-	if cmdutil.BoolFlag(env, "continue") {
+// plan creates a new lab. With --continue, it resumes the previous one instead.
+func (o *upOptions) plan(env *cmdutil.Env, cfg lab.Config) (*lab.Lab, error) {
+	if o.resume {
 		l, err := lab.Resume(cfg.Dir)
 		if err == nil {
 			fmt.Fprintf(env.Err, "continuing the previous lab, which has %s …\n", cmdutil.Plural(len(l.Nodes), "node", "nodes"))
@@ -127,14 +137,14 @@ func planLab(env *cmdutil.Env, cfg lab.Config) (*lab.Lab, error) {
 	return lab.Plan(env.Context(), cfg)
 }
 
-// useLab runs the rest of `cairn lab up` after the nodes have started. On a terminal, it shows the live screen.
+// use runs the rest of `cairn lab up` after the nodes have started. On a terminal, it shows the live screen.
 // Without one, it makes a demonstration payment. With --no-watch or in the background, it only keeps the lab running.
 // It returns early if another command shuts down the lab.
-func useLab(env *cmdutil.Env, r *lab.Running, v *labView) error {
+func (o *upOptions) use(env *cmdutil.Env, r *lab.Running, v *labView) error {
 	ctx, cancel := context.WithCancel(env.Context())
 	defer cancel()
 	ended := make(chan struct{})
-	unwatched := cmdutil.BoolFlag(env, "no-watch") || cmdutil.InBackground(env.Out)
+	unwatched := o.noWatch || cmdutil.InBackground(env.Out)
 	go func() {
 		defer close(ended)
 		reportEnds(ctx, env.Err, r, cancel, !cmdutil.IsTerminal(env.Out) || unwatched)
@@ -169,8 +179,8 @@ func reportEnds(ctx context.Context, say io.Writer, r *lab.Running, stop func(),
 	}
 }
 
-func labConfig(env *cmdutil.Env) (lab.Config, error) {
-	hashrate, err := nodecmd.ParseHashrate(cmdutil.StringFlag(env, "hashrate"))
+func (o *upOptions) config(env *cmdutil.Env) (lab.Config, error) {
+	hashrate, err := nodecmd.ParseHashrate(o.hashrate)
 	if err != nil {
 		return lab.Config{}, err
 	}
@@ -179,8 +189,7 @@ func labConfig(env *cmdutil.Env) (lab.Config, error) {
 		return lab.Config{}, err
 	}
 	program, err := os.Executable()
-	nodes := cmdutil.Must(env.Flags().GetInt("nodes"))
-	return lab.Config{Dir: dir, Nodes: nodes, HashRate: hashrate, Program: []string{program, "lab", "node"}}, err
+	return lab.Config{Dir: dir, Nodes: o.nodes, HashRate: hashrate, Program: []string{program, "lab", "node"}}, err
 }
 
 // untilNodeEnds calls a function and returns its error. If a node exits unexpectedly, or if another command shuts

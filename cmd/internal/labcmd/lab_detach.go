@@ -9,8 +9,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/spf13/pflag"
-
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/labview"
 	"cairn/lab"
@@ -38,7 +36,7 @@ func detachLab(env *cmdutil.Env, dir string) error {
 		return err
 	}
 	defer log.Close()
-	args := keeperArguments(env)
+	args := append([]string{"lab", "up", "--no-watch"}, env.CommandLineFlags("detach", "no-watch", "json")...)
 	begun := "cairn"
 	for _, word := range args {
 		begun += " " + cmdutil.ShellQuote(word)
@@ -66,18 +64,6 @@ func detachLab(env *cmdutil.Env, dir string) error {
 		case <-time.After(labview.PollInterval):
 		}
 	}
-}
-
-// keeperArguments returns the arguments for the background process. It passes on this command's flags, and adds
-// --no-watch.
-func keeperArguments(env *cmdutil.Env) []string {
-	args := []string{"lab", "up", "--no-watch"}
-	env.Flags().Visit(func(f *pflag.Flag) {
-		if f.Name != "detach" && f.Name != "no-watch" && f.Name != "json" {
-			args = append(args, "--"+f.Name+"="+f.Value.String())
-		}
-	})
-	return args
 }
 
 func lastLine(path string) string {

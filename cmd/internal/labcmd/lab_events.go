@@ -60,20 +60,7 @@ func eventCommand(verb, args, short, example string, wants bool) *cobra.Command 
 			}
 			return nil
 		},
-		RunE: cmdutil.RunE(func(env *cmdutil.Env, given []string) error {
-			l, err := env.OpenLab()
-			if err != nil {
-				return err
-			}
-			event, err := withStrategies(strings.Join(append([]string{verb}, given...), " "), ".")
-			if err != nil {
-				return cmdutil.BadInput(err)
-			}
-			if err := l.Ask(env.Context(), event); err != nil {
-				return err
-			}
-			return sayFaults(env, l)
-		}),
+		RunE: cmdutil.RunE((&eventOptions{verb: verb}).run),
 		ValidArgsFunction: func(cmd *cobra.Command, args []string, begun string) ([]string, cobra.ShellCompDirective) {
 			names, directive := cmdutil.CompleteLabNodes(cmd, args, begun)
 			return append(names, "all"), directive
@@ -99,20 +86,34 @@ var negativeTime = regexp.MustCompile(`^-[.0-9]`)
 
 func healCommand() *cobra.Command {
 	cmd := eventCommand("heal", "", "Remove all cuts, losses and delays", "  cairn lab heal\n  cairn lab heal --wait", false)
-	cmd.Flags().Bool("wait", false, "wait until all running nodes have the same best chain")
-	heal := cmd.RunE
-	cmd.RunE = func(cmd *cobra.Command, given []string) error {
-		env := cmdutil.NewEnv(cmd)
-		if err := heal(cmd, given); err != nil || !cmdutil.BoolFlag(env, "wait") {
-			return err
-		}
-		l, err := env.OpenLab()
-		if err != nil {
-			return err
-		}
-		return waitForOneChain(env, newView(l))
-	}
+	o := eventOptions{verb: "heal"}
+	cmd.RunE = cmdutil.RunE(o.run)
+	cmd.Flags().BoolVar(&o.wait, "wait", false, "wait until all running nodes have the same best chain")
 	return cmd
+}
+
+// eventOptions contains the options of a command that applies an event to the running lab.
+type eventOptions struct {
+	verb string // first word of the event, as in a scenario
+	wait bool   // whether to wait until the nodes agree; only `cairn lab heal` has this flag
+}
+
+func (o *eventOptions) run(env *cmdutil.Env, args []string) error {
+	l, err := env.OpenLab()
+	if err != nil {
+		return err
+	}
+	event, err := withStrategies(strings.Join(append([]string{o.verb}, args...), " "), ".")
+	if err != nil {
+		return cmdutil.BadInput(err)
+	}
+	if err := l.Ask(env.Context(), event); err != nil {
+		return err
+	}
+	if err := sayFaults(env, l); err != nil || !o.wait {
+		return err
+	}
+	return waitForOneChain(env, newView(l))
 }
 
 func waitForOneChain(env *cmdutil.Env, v *labView) error {

@@ -14,7 +14,14 @@ import (
 	"cairn/lab/sweep"
 )
 
+// generalsOptions contains the flags of `cairn lab generals`.
+type generalsOptions struct {
+	generals, traitors, races int
+	seed                      uint64
+}
+
 func labGeneralsCommand() *cobra.Command {
+	var o generalsOptions
 	cmd := experiment(&cobra.Command{
 		Use: "generals", Short: "Compare proof of work with two algorithms for the Byzantine generals problem",
 		Long: "The commander orders an attack. All loyal lieutenants must do the same, and if the\n" +
@@ -25,11 +32,11 @@ func labGeneralsCommand() *cobra.Command {
 			"a payment, and the traitors use their share of the hash rate to undo it. Simulated\n" +
 			"nodes decide the outcome, as in `cairn sim race`.",
 		Example: "  cairn lab generals --generals 3 --traitors 1\n  cairn lab generals --generals 7 --traitors 2 --json",
-	}, runGenerals)
+	}, &o.seed, o.run)
 	f := cmd.Flags()
-	f.Int("generals", 4, "the number of generals, including the commander")
-	f.Int("traitors", 1, "the number of traitors among them")
-	f.Int("races", 500, "the number of times that the traitors try to undo the order")
+	f.IntVar(&o.generals, "generals", 4, "the number of generals, including the commander")
+	f.IntVar(&o.traitors, "traitors", 1, "the number of traitors among them")
+	f.IntVar(&o.races, "races", 500, "the number of times that the traitors try to undo the order")
 	return cmd
 }
 
@@ -61,8 +68,8 @@ type workResult struct {
 	sim.RaceResult
 }
 
-func runGenerals(env *cmdutil.Env) error {
-	b := generals.Battle{Generals: cmdutil.Must(env.Flags().GetInt("generals")), Traitors: cmdutil.Must(env.Flags().GetInt("traitors"))}
+func (o *generalsOptions) run(env *cmdutil.Env) error {
+	b := generals.Battle{Generals: o.generals, Traitors: o.traitors}
 	err := b.Check()
 	if err != nil {
 		return cmdutil.BadInput(err)
@@ -74,7 +81,7 @@ func runGenerals(env *cmdutil.Env) error {
 	if r.Signed, err = playBoth(b, generals.Signed); err != nil {
 		return err
 	}
-	if r.Work, err = workOfTraitors(env, b); err != nil {
+	if r.Work, err = o.workOfTraitors(env, b); err != nil {
 		return err
 	}
 	return env.Show(r, r.say)
@@ -101,21 +108,20 @@ func playBoth(b generals.Battle, play func(generals.Battle) (generals.Result, er
 // traitors try to build a branch that undoes the order. With a larger share, a race takes too long.
 const longRaces = 450_000
 
-func workOfTraitors(env *cmdutil.Env, b generals.Battle) (workResult, error) {
+func (o *generalsOptions) workOfTraitors(env *cmdutil.Env, b generals.Battle) (workResult, error) {
 	share := float64(b.Traitors) / float64(b.Generals)
 	r := workResult{Share: share, Depth: 6, Risk: converge.Reversal(share, 6)}
 	if z, ok := converge.DepthFor(share, query.WantedRisk); ok {
 		r.Safe = &z
 	}
-	races := cmdutil.Must(env.Flags().GetInt("races"))
-	if races < 0 || races > 1_000_000 {
-		return r, cmdutil.BadInput(fmt.Errorf("--races %d: give a number from 0 to 1000000", races))
+	if o.races < 0 || o.races > 1_000_000 {
+		return r, cmdutil.BadInput(fmt.Errorf("--races %d: give a number from 0 to 1000000", o.races))
 	}
-	c := sim.RaceConfig{Attacker: int64(b.Traitors) * sim.Whole / int64(b.Generals), Depth: r.Depth, TieWins: true, Races: races}
-	if c.Attacker > longRaces || races == 0 {
+	c := sim.RaceConfig{Attacker: int64(b.Traitors) * sim.Whole / int64(b.Generals), Depth: r.Depth, TieWins: true, Races: o.races}
+	if c.Attacker > longRaces || o.races == 0 {
 		return r, nil
 	}
-	got, err := runTrial(env, sweep.Races(c), cmdutil.Must(env.Flags().GetUint64("seed")))
+	got, err := runTrial(env, 0, sweep.Races(c), o.seed)
 	r.RaceResult = got.RaceResult
 	return r, err
 }

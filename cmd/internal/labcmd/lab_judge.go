@@ -19,27 +19,36 @@ import (
 	"cairn/lab/scenario"
 )
 
+// judgeOptions contains the flags of `cairn lab judge`.
+type judgeOptions struct {
+	report string
+}
+
 func labJudgeCommand() *cobra.Command {
-	return withReport(&cobra.Command{
+	var o judgeOptions
+	cmd := &cobra.Command{
 		Use: "judge {DIRECTORY | FILE}", Short: "Judge recorded histories: did the network follow its rules?",
 		Long: "Reads lab.jsonl and NODE/history.jsonl in a lab's DIRECTORY, or a FILE that was\n" +
 			"recorded with `cairn node --record`. While a scenario is running, checks without a\n" +
 			"final result are open. Exit codes: 0 pass, 1 fail, 2 unknown or open, 64 no\n" +
 			"readable history.",
 		Example: "  cairn lab judge ~/.cairn/runs/partition-1\n  cairn lab judge ~/.cairn/lab --report lab.html", Args: cmdutil.ExactArgs("DIRECTORY or FILE"),
-		RunE: cmdutil.RunE(func(env *cmdutil.Env, args []string) error {
-			file, err := reportPath(env)
-			if err != nil {
-				return err
-			}
-			r, err := judgeFolder(args[0])
-			if err != nil {
-				return cmdutil.BadInput(err)
-			}
-			shown := showReport(env, r)
-			return cmp.Or(saveReport(env, r, file, false), shown)
-		}),
-	}, "write a report to `FILE.html`, which opens in a browser without a network")
+		RunE: cmdutil.RunE(o.run),
+	}
+	cmd.Flags().StringVar(&o.report, "report", "", "write a report to `FILE.html`, which opens in a browser without a network")
+	return cmd
+}
+
+func (o *judgeOptions) run(env *cmdutil.Env, args []string) error {
+	if err := checkReportPath(o.report); err != nil {
+		return err
+	}
+	r, err := judgeFolder(args[0])
+	if err != nil {
+		return cmdutil.BadInput(err)
+	}
+	shown := showReport(env, r)
+	return cmp.Or(saveReport(env, r, o.report, false), shown)
 }
 
 // judgeFolder judges the histories of all nodes in a lab's folder. If path is a file, it judges the history in that

@@ -77,7 +77,7 @@ func markFolder(env *cmdutil.Env, args []string) error {
 		return err
 	}
 	if len(found) > 0 {
-		done, err := eachSeed(env, 0, uint64(len(found)-1), func(_ context.Context, i uint64, _ func(int)) (marked, error) {
+		done, err := eachSeed(env, 0, 0, uint64(len(found)-1), func(_ context.Context, i uint64, _ func(int)) (marked, error) {
 			return found[i].mark(env.Version), nil
 		})
 		if err != nil {

@@ -37,7 +37,14 @@ expect   no honest node is banned
 expect   within 5m of the heal: all agree
 `
 
+// pageOptions contains the flags of `cairn lab page`.
+type pageOptions struct {
+	seed uint64
+	open bool
+}
+
 func labPageCommand() *cobra.Command {
+	var o pageOptions
 	cmd := &cobra.Command{
 		Use: "page DIRECTORY [SCENARIO]", Short: "Write a page with a simulated network that opens in a browser without a server",
 		Long: "The page runs the code of real nodes in the browser. Visitors can cut links, make\n" +
@@ -46,33 +53,42 @@ func labPageCommand() *cobra.Command {
 			"to hand out, and site/, a folder for a web server, which loads faster. It also writes\n" +
 			"worksheet.html, to print for a class.",
 		Example: "  cairn lab page lesson\n  cairn lab page lesson partition --seed 7 --open",
-		Args:    cmdutil.RangeArgs(1, "DIRECTORY", "SCENARIO"), RunE: cmdutil.RunE(writePage), ValidArgsFunction: completeScenarios,
+		Args:    cmdutil.RangeArgs(1, "DIRECTORY", "SCENARIO"), RunE: cmdutil.RunE(o.run), ValidArgsFunction: completeScenarios,
 	}
-	cmd.Flags().Bool("open", false, "open the page in the browser")
-	return seedFlag(cmd)
+	cmd.Flags().BoolVar(&o.open, "open", false, "open the page in the browser")
+	seedFlag(cmd, &o.seed)
+	return cmd
+}
+
+// playOptions contains the flags of `cairn lab play`.
+type playOptions struct {
+	seed   uint64
+	listen string
+	noOpen bool
 }
 
 func labPlayCommand() *cobra.Command {
+	var o playOptions
 	cmd := &cobra.Command{
 		Use: "play [SCENARIO]", Short: "Open an interactive simulated network in the browser",
 		Long: "Opens the page that `cairn lab page` writes: twenty nodes that mine, pay, split and\n" +
 			"heal in virtual time. The network runs in the browser; this command serves the\n" +
 			"page's files until Ctrl-C.",
 		Example: "  cairn lab play\n  cairn lab play partition",
-		Args:    cmdutil.RangeArgs(0, "SCENARIO"), RunE: cmdutil.RunE(servePage), ValidArgsFunction: completeScenarios,
+		Args:    cmdutil.RangeArgs(0, "SCENARIO"), RunE: cmdutil.RunE(o.run), ValidArgsFunction: completeScenarios,
 	}
-	cmd.Flags().String("listen", "127.0.0.1:0", "serve the page at `HOST:PORT`; port 0 selects a free port")
-	cmd.Flags().Bool("no-open", false, "print the address without opening a browser")
-	return seedFlag(cmd)
-}
-
-func seedFlag(cmd *cobra.Command) *cobra.Command {
-	cmd.Flags().Uint64("seed", 0, "the `SEED` of the random numbers (default the scenario's, or 7)")
+	cmd.Flags().StringVar(&o.listen, "listen", "127.0.0.1:0", "serve the page at `HOST:PORT`; port 0 selects a free port")
+	cmd.Flags().BoolVar(&o.noOpen, "no-open", false, "print the address without opening a browser")
+	seedFlag(cmd, &o.seed)
 	return cmd
 }
 
-func writePage(env *cmdutil.Env, args []string) error {
-	s, err := simulation(env, args[1:])
+func seedFlag(cmd *cobra.Command, seed *uint64) {
+	cmd.Flags().Uint64Var(seed, "seed", 0, "the `SEED` of the random numbers (default the scenario's, or 7)")
+}
+
+func (o *pageOptions) run(env *cmdutil.Env, args []string) error {
+	s, err := simulation(env, o.seed, args[1:])
 	if err != nil {
 		return err
 	}
@@ -103,7 +119,7 @@ func writePage(env *cmdutil.Env, args []string) error {
 		return err
 	}
 	fmt.Fprintf(env.Err, "open that file in a browser, or upload the folder %s to a web server\n", tilde(site))
-	if !cmdutil.BoolFlag(env, "open") {
+	if !o.open {
 		return nil
 	}
 	whole, err := filepath.Abs(single)
@@ -120,11 +136,11 @@ func writeFile(name string, content []byte) error {
 	return os.WriteFile(name, content, 0o644)
 }
 
-func servePage(env *cmdutil.Env, args []string) error {
-	if err := cmdutil.CheckHostPort("listen", cmdutil.StringFlag(env, "listen")); err != nil {
+func (o *playOptions) run(env *cmdutil.Env, args []string) error {
+	if err := cmdutil.CheckHostPort("listen", o.listen); err != nil {
 		return err
 	}
-	s, err := simulation(env, args)
+	s, err := simulation(env, o.seed, args)
 	if err != nil {
 		return err
 	}
@@ -132,7 +148,7 @@ func servePage(env *cmdutil.Env, args []string) error {
 	if err != nil {
 		return err
 	}
-	l, err := net.Listen("tcp", cmdutil.StringFlag(env, "listen"))
+	l, err := net.Listen("tcp", o.listen)
 	if err != nil {
 		return cmdutil.AdviseOnListenError(err, "--listen")
 	}
@@ -144,7 +160,7 @@ func servePage(env *cmdutil.Env, args []string) error {
 		return err
 	}
 	fmt.Fprintln(env.Err, "the network runs in the browser; press Ctrl-C to stop this server")
-	if !cmdutil.BoolFlag(env, "no-open") {
+	if !o.noOpen {
 		if err := openBrowser(env.Context(), address); err != nil {
 			fmt.Fprintf(env.Err, "%v: open the address manually\n", err)
 		}
@@ -171,8 +187,8 @@ func openBrowser(ctx context.Context, target string) error {
 }
 
 // simulation returns the page that simulates a scenario. If args is not empty, its first element is the name of the
-// scenario. Otherwise the page simulates defaultScenario.
-func simulation(env *cmdutil.Env, args []string) (web.Simulation, error) {
+// scenario. Otherwise the page simulates defaultScenario. seed applies only if the user has set --seed.
+func simulation(env *cmdutil.Env, seed uint64, args []string) (web.Simulation, error) {
 	if len(simulator) == 0 {
 		return web.Simulation{}, errors.New("this build of cairn does not include the browser simulator: build it with `make build`")
 	}
@@ -183,8 +199,7 @@ func simulation(env *cmdutil.Env, args []string) (web.Simulation, error) {
 	if err != nil {
 		return web.Simulation{}, err
 	}
-	seed := cmdutil.Must(env.Flags().GetUint64("seed"))
-	if !env.Flags().Changed("seed") {
+	if !env.IsSet("seed") {
 		if seed = 7; s.Seeded {
 			seed = s.Seed
 		}

@@ -3,29 +3,20 @@ package labcmd
 import (
 	"fmt"
 
-	"github.com/spf13/cobra"
-
 	"cairn/cmd/internal/cmdutil"
 	"cairn/lab/judge"
 	"cairn/lab/report"
 )
 
-func withReport(cmd *cobra.Command, usage string) *cobra.Command {
-	cmd.Flags().String("report", "", usage)
-	return cmd
-}
-
-// reportPath returns the path that --report sets for the report, or "" if the flag is not set. If no report can be
-// written to that path, reportPath returns an error.
-func reportPath(env *cmdutil.Env) (string, error) {
-	path := cmdutil.StringFlag(env, "report")
+// checkReportPath returns an error if no report can be written to the path that --report sets. It accepts "".
+func checkReportPath(path string) error {
 	if path == "" {
-		return "", nil
+		return nil
 	}
 	if err := report.Possible(path); err != nil {
-		return "", cmdutil.BadInput(err)
+		return cmdutil.BadInput(err)
 	}
-	return path, nil
+	return nil
 }
 
 // saveReport writes the report to a file, and prints the file's path. If path is "", it does nothing. Print the verdict

@@ -24,48 +24,56 @@ import (
 	"cairn/lab/scenario"
 )
 
+// labRunOptions contains the flags of `cairn lab run`.
+type labRunOptions struct {
+	all         bool
+	jobs        uint
+	dir, report string
+	seed        uint64
+}
+
 func labRunCommand() *cobra.Command {
+	var o labRunOptions
 	cmd := &cobra.Command{
 		Use: "run [SCENARIO]", Short: "Run a scenario on real nodes, and judge the result",
 		Long: "SCENARIO is a file, or the name of a built-in scenario (see `cairn lab list`). Exit\n" +
 			"codes: 0 pass, 1 fail, 2 unknown (too few blocks, or a fault without effect), 64 the\n" +
 			"scenario cannot be read.",
 		Example: "  cairn lab run partition\n  cairn lab run my.scenario --json\n  cairn lab run --all --jobs 4",
-		Args:    cmdutil.RangeArgs(0, "SCENARIO"), RunE: cmdutil.RunE(runScenarios), ValidArgsFunction: completeScenarios,
+		Args:    cmdutil.RangeArgs(0, "SCENARIO"), RunE: cmdutil.RunE(o.run), ValidArgsFunction: completeScenarios,
 	}
 	f := cmd.Flags()
-	f.Bool("all", false, "run all built-in scenarios")
-	jobsFlag(cmd, "the number of concurrent runs with --all")
-	f.String("dir", "", "the `DIRECTORY` for nodes and histories (default a new one in ~/.cairn/runs)")
-	f.Uint64("seed", 0, "the `NUMBER` in the name of the run (default random); it does not make runs of real nodes reproducible")
-	return withReport(cmd, "write the report to `FILE.html` (default report.html in the run's folder)")
+	f.BoolVar(&o.all, "all", false, "run all built-in scenarios")
+	jobsFlag(cmd, &o.jobs, "the number of concurrent runs with --all")
+	f.StringVar(&o.dir, "dir", "", "the `DIRECTORY` for nodes and histories (default a new one in ~/.cairn/runs)")
+	f.Uint64Var(&o.seed, "seed", 0, "the `NUMBER` in the name of the run (default random); it does not make runs of real nodes reproducible")
+	f.StringVar(&o.report, "report", "", "write the report to `FILE.html` (default report.html in the run's folder)")
+	return cmd
 }
 
-func runScenarios(env *cmdutil.Env, args []string) error {
-	all := cmdutil.BoolFlag(env, "all")
+func (o *labRunOptions) run(env *cmdutil.Env, args []string) error {
 	switch {
-	case all && len(args) > 0:
+	case o.all && len(args) > 0:
 		return cmdutil.Usagef("--all runs every scenario: leave out %q", args[0])
-	case !all && len(args) == 0:
+	case !o.all && len(args) == 0:
 		return cmdutil.Usagef("SCENARIO is missing: specify a file, or one of %s", strings.Join(scenario.Builtin(), ", "))
-	case all && cmdutil.StringFlag(env, "report") != "":
+	case o.all && o.report != "":
 		return cmdutil.Usagef("--all writes a report to the folder of each run: leave out --report")
-	case all:
-		return runAll(env)
+	case o.all:
+		return o.runAll(env)
 	}
-	file, err := reportPath(env)
-	if err != nil {
+	if err := checkReportPath(o.report); err != nil {
 		return err
 	}
 	s, err := openScenario(env, args[0])
 	if err != nil {
 		return err
 	}
-	dir, seed, err := runFolder(env, strings.TrimSuffix(filepath.Base(args[0]), ".scenario"))
+	dir, seed, err := o.folder(strings.TrimSuffix(filepath.Base(args[0]), ".scenario"))
 	if err != nil {
 		return err
 	}
-	file = cmp.Or(file, filepath.Join(dir, lab.ReportFile))
+	file := cmp.Or(o.report, filepath.Join(dir, lab.ReportFile))
 	if err := report.Free(file); err != nil {
 		return cmdutil.BadInput(err)
 	}
@@ -83,13 +91,13 @@ func runScenarios(env *cmdutil.Env, args []string) error {
 	return cmp.Or(run.save(env, file), shown)
 }
 
-// runFolder returns the folder and the seed for running a scenario. The scenario's name becomes part of the folder's
+// folder returns the folder and the seed for running a scenario. The scenario's name becomes part of the folder's
 // name.
-func runFolder(env *cmdutil.Env, name string) (dir string, seed uint64, err error) {
-	if seed = cmdutil.Must(env.Flags().GetUint64("seed")); seed == 0 {
+func (o *labRunOptions) folder(name string) (dir string, seed uint64, err error) {
+	if seed = o.seed; seed == 0 {
 		seed = uint64(rand.Uint32())
 	}
-	if dir = cmdutil.StringFlag(env, "dir"); dir != "" {
+	if dir = o.dir; dir != "" {
 		return dir, seed, nil
 	}
 	home, err := os.UserHomeDir()
@@ -203,14 +211,14 @@ type outcome struct {
 }
 
 // runAll runs all built-in scenarios, except for those that take too long with real nodes.
-func runAll(env *cmdutil.Env) error {
+func (o *labRunOptions) runAll(env *cmdutil.Env) error {
 	names := scenario.Builtin()
 	results := make([]outcome, len(names))
 	g, ctx := errgroup.WithContext(env.Context())
-	g.SetLimit(cmp.Or(int(cmdutil.Must(env.Flags().GetUint("jobs"))), runtime.GOMAXPROCS(0)))
+	g.SetLimit(cmp.Or(int(o.jobs), runtime.GOMAXPROCS(0)))
 	for i, name := range names {
 		g.Go(func() (err error) {
-			results[i], err = runBuiltin(ctx, env, name)
+			results[i], err = o.runBuiltin(ctx, env, name)
 			return err
 		})
 	}
@@ -232,50 +240,50 @@ func runAll(env *cmdutil.Env) error {
 	return nil
 }
 
-func runBuiltin(ctx context.Context, env *cmdutil.Env, name string) (outcome, error) {
-	o := outcome{Name: name}
+func (o *labRunOptions) runBuiltin(ctx context.Context, env *cmdutil.Env, name string) (outcome, error) {
+	result := outcome{Name: name}
 	_, s, err := builtinScenario(name)
 	if err != nil {
-		return o, err
+		return result, err
 	}
-	if o.Left = onlySimulated(s); o.Left != "" {
-		return o, nil
+	if result.Left = onlySimulated(s); result.Left != "" {
+		return result, nil
 	}
-	dir, seed, err := runFolder(env, name)
+	dir, seed, err := o.folder(name)
 	if err != nil {
-		return o, err
+		return result, err
 	}
-	if cmdutil.StringFlag(env, "dir") != "" {
+	if o.dir != "" {
 		dir = filepath.Join(dir, name)
 	}
-	o.Dir = dir
+	result.Dir = dir
 	file := filepath.Join(dir, lab.ReportFile)
 	if err := report.Free(file); err != nil {
-		return o, err
+		return result, err
 	}
 	run, err := runScenario(ctx, s, dir, seed, &narrator{out: env.Err, name: fmt.Sprintf("%-21s", name), until: s.Until})
 	if run != nil {
 		defer run.lab.ClosePage()
 	}
 	if ctx.Err() != nil {
-		return o, context.Cause(ctx)
+		return result, context.Cause(ctx)
 	}
 	if err != nil { // report the error in the result instead of returning it, so that the other scenarios still run
-		o.Verdict, o.Why = judge.Unknown, err.Error()
-		return o, nil
+		result.Verdict, result.Why = judge.Unknown, err.Error()
+		return result, nil
 	}
 	if err := run.save(env, file); err != nil {
-		return o, err
+		return result, err
 	}
 	r := run.report
-	o.Verdict = r.Verdict
+	result.Verdict = r.Verdict
 	for _, c := range r.Checks {
 		if c.Verdict == r.Verdict && r.Verdict != judge.Pass {
-			o.Why = c.Name + ": " + c.Detail
+			result.Why = c.Name + ": " + c.Detail
 			break
 		}
 	}
-	return o, nil
+	return result, nil
 }
 
 // longest is the maximum duration of a scenario that --all runs.

@@ -24,13 +24,22 @@ import (
 	"cairn/lab/sim"
 )
 
+// SimCommand returns the command `cairn sim`.
 func SimCommand() *cobra.Command {
 	return cmdutil.Group("sim", "Simulate large networks in virtual time, fast and reproducibly",
 		simRunCommand(), simSweepCommand(), simMergeCommand(), simCheckCommand(), simReplayCommand(),
 		simRaceCommand(), simStaleCommand(), simSelfishCommand())
 }
 
+// simRunOptions contains the flags of `cairn sim run`.
+type simRunOptions struct {
+	seeds, report string
+	set           []string
+	jobs          uint
+}
+
 func simRunCommand() *cobra.Command {
+	var o simRunOptions
 	cmd := &cobra.Command{
 		Use: "run SCENARIO", Short: "Run a scenario on simulated nodes, once for each seed",
 		Long: "The nodes run the code of real nodes, with simulated links and clocks, and their\n" +
@@ -38,17 +47,18 @@ func simRunCommand() *cobra.Command {
 			"every machine. Exit codes: 0 all runs pass, 1 a run fails, 2 unknown, 64 the\n" +
 			"scenario cannot be read.",
 		Example: "  cairn sim run partition --seeds 1..100\n  cairn sim run my.scenario --seeds 7",
-		Args:    cmdutil.ExactArgs("SCENARIO"), RunE: cmdutil.RunE(runSim), ValidArgsFunction: completeScenarios,
+		Args:    cmdutil.ExactArgs("SCENARIO"), RunE: cmdutil.RunE(o.run), ValidArgsFunction: completeScenarios,
 	}
-	cmd.Flags().String("seeds", "1..10", "the `SEEDS`, such as 7 or 1..1000")
-	cmd.Flags().StringArray("set", nil, "replace a statement of the scenario, such as `links=50ms`")
-	jobsFlag(cmd, "the number of concurrent runs")
-	return withReport(cmd, "write a report to `FILE.html`, which opens in a browser without a network; requires a single seed")
+	cmd.Flags().StringVar(&o.seeds, "seeds", "1..10", "the `SEEDS`, such as 7 or 1..1000")
+	cmd.Flags().StringArrayVar(&o.set, "set", nil, "replace a statement of the scenario, such as `links=50ms`")
+	jobsFlag(cmd, &o.jobs, "the number of concurrent runs")
+	cmd.Flags().StringVar(&o.report, "report", "", "write a report to `FILE.html`, which opens in a browser without a network; requires a single seed")
+	return cmd
 }
 
 // jobsFlag adds the flag --jobs, which sets the number of concurrent runs. The caller passes the flag's description.
-func jobsFlag(cmd *cobra.Command, what string) {
-	cmd.Flags().Uint("jobs", 0, what+" (default one per core)")
+func jobsFlag(cmd *cobra.Command, jobs *uint, what string) {
+	cmd.Flags().UintVar(jobs, "jobs", 0, what+" (default one per core)")
 }
 
 // seedRange parses a single seed, such as 7, or a range of seeds, such as 1..100.
@@ -82,29 +92,28 @@ type simSummary struct {
 	Runs        []simRun              `json:"seeds"`
 }
 
-func runSim(env *cmdutil.Env, args []string) error {
-	s, err := openWith(env, args[0], cmdutil.Must(env.Flags().GetStringArray("set")))
+func (o *simRunOptions) run(env *cmdutil.Env, args []string) error {
+	s, err := openWith(env, args[0], o.set)
 	if err != nil {
 		return err
 	}
 	if err := sim.Fits(s); err != nil {
 		return cmdutil.BadInput(err)
 	}
-	from, to, err := seedRange(cmdutil.StringFlag(env, "seeds"))
+	from, to, err := seedRange(o.seeds)
 	if err != nil {
 		return cmdutil.BadInput(err)
 	}
-	file, err := reportPath(env)
-	if err != nil {
+	if err := checkReportPath(o.report); err != nil {
 		return err
 	}
-	if file != "" && from != to {
+	if o.report != "" && from != to {
 		return cmdutil.Usagef("--report covers a single run: specify its seed, such as --seeds %d", from)
 	}
 	if from == to {
-		return playOnce(env, s, from, file)
+		return playOnce(env, s, from, o.report)
 	}
-	sum, stopped := runSeeds(env, s, from, to)
+	sum, stopped := o.runSeeds(env, s, from, to)
 	if err := env.Show(sum, func(w io.Writer) { writeRuns(w, sum) }); err != nil {
 		return err
 	}
@@ -166,8 +175,8 @@ func heapInUse() int64 {
 
 // runSeeds simulates a scenario once for each seed. If the user interrupts the command, runSeeds returns the results
 // of the completed runs, and an error.
-func runSeeds(env *cmdutil.Env, s *scenario.Scenario, from, to uint64) (*simSummary, error) {
-	runs, stopped := eachSeed(env, from, to, func(ctx context.Context, seed uint64, reached func(int)) (simRun, error) {
+func (o *simRunOptions) runSeeds(env *cmdutil.Env, s *scenario.Scenario, from, to uint64) (*simSummary, error) {
+	runs, stopped := eachSeed(env, o.jobs, from, to, func(ctx context.Context, seed uint64, reached func(int)) (simRun, error) {
 		return playSeed(ctx, s, seed, reached)
 	})
 	sum := &simSummary{Verdict: judge.Pass, Interrupted: stopped != nil, Counts: map[judge.Verdict]int{}, Runs: runs}
@@ -181,21 +190,18 @@ func runSeeds(env *cmdutil.Env, s *scenario.Scenario, from, to uint64) (*simSumm
 	return sum, stopped
 }
 
-// eachSeed calls the given function for each seed, on several cores, and returns the results in the order of the
-// seeds. The function can report its progress through its last argument, as a number from 0 to wholeRun. After an
-// error or an interruption, eachSeed returns the results of the completed calls, and the error.
-func eachSeed[T any](env *cmdutil.Env, from, to uint64, do func(ctx context.Context, seed uint64, reached func(int)) (T, error)) ([]T, error) {
+// eachSeed calls do for each seed, and returns the results in the order of the seeds. Up to jobs calls run
+// concurrently; 0 means one per core. do can report its progress through its last argument, as a number from 0 to
+// wholeRun. After an error or an interruption, eachSeed returns the results of the completed calls, and the error.
+func eachSeed[T any](env *cmdutil.Env, jobs uint, from, to uint64, do func(ctx context.Context, seed uint64, reached func(int)) (T, error)) ([]T, error) {
 	collectLess()
-	jobs := runtime.GOMAXPROCS(0)
-	if n, err := env.Flags().GetUint("jobs"); err == nil && n > 0 { // an error means that the command does not have this flag
-		jobs = int(min(n, uint(jobs))) // more jobs than cores would use more memory without saving time
-	}
+	cores := uint(runtime.GOMAXPROCS(0))
 	shows := showSimulations(env, to-from+1)
 	defer shows.finish()
 	var mu sync.Mutex
 	results := map[uint64]T{}
 	g, ctx := errgroup.WithContext(env.Context())
-	g.SetLimit(jobs)
+	g.SetLimit(int(min(cmp.Or(jobs, cores), cores))) // more jobs than cores would use more memory without saving time
 	for i := uint64(0); i <= to-from && ctx.Err() == nil; i++ {
 		seed := from + i // counting up the seed itself would never end if to is the largest number
 		g.Go(func() error {

@@ -17,7 +17,15 @@ import (
 	"cairn/lab/sim"
 )
 
+// checkOptions contains the flags of `cairn sim check`.
+type checkOptions struct {
+	network sim.CheckConfig
+	seeds   string
+	jobs    uint
+}
+
 func simCheckCommand() *cobra.Command {
+	var o checkOptions
 	cmd := &cobra.Command{
 		Use: "check", Short: "Inject random faults into random networks, and check the consensus rules",
 		Long: "Each seed generates a network with random topology, payments, double spends, cuts,\n" +
@@ -26,25 +34,25 @@ func simCheckCommand() *cobra.Command {
 			"is reduced to the events that cause it. Exit codes: 0 no violation, 1 violations, 64\n" +
 			"invalid arguments.",
 		Example: "  cairn sim check --seeds 1..1000\n  cairn sim replay 17",
-		Args:    cmdutil.ExactArgs(), RunE: cmdutil.RunE(runSimCheck),
+		Args:    cmdutil.ExactArgs(), RunE: cmdutil.RunE(o.run),
 	}
-	checkFlags(cmd)
-	cmd.Flags().String("seeds", "1..100", "the `SEEDS`, such as 7 or 1..1000")
-	jobsFlag(cmd, "the number of concurrent runs")
+	networkSizeFlags(cmd, &o.network)
+	cmd.Flags().StringVar(&o.seeds, "seeds", "1..100", "the `SEEDS`, such as 7 or 1..1000")
+	jobsFlag(cmd, &o.jobs, "the number of concurrent runs")
 	return cmd
 }
 
-func checkFlags(cmd *cobra.Command) {
-	cmd.Flags().Int("nodes", 20, "the maximum number of nodes in a network")
-	cmd.Flags().Int("blocks", 200, "the number of blocks with faults")
+// networkSizeFlags adds the flags that limit the size of generated networks.
+func networkSizeFlags(cmd *cobra.Command, cfg *sim.CheckConfig) {
+	cmd.Flags().IntVar(&cfg.Nodes, "nodes", 20, "the maximum number of nodes in a network")
+	cmd.Flags().IntVar(&cfg.Blocks, "blocks", 200, "the number of blocks with faults")
 }
 
-func checkConfig(env *cmdutil.Env) (sim.CheckConfig, error) {
-	cfg := sim.CheckConfig{Nodes: cmdutil.Must(env.Flags().GetInt("nodes")), Blocks: cmdutil.Must(env.Flags().GetInt("blocks"))}
+func checkNetworkSize(cfg sim.CheckConfig) error {
 	if cfg.Nodes < 3 || cfg.Nodes > 1000 || cfg.Blocks < 1 || cfg.Blocks > sim.MaxBlocks {
-		return cfg, cmdutil.BadInput(fmt.Errorf("--nodes must be from 3 to 1000, --blocks from 1 to 100000"))
+		return cmdutil.BadInput(fmt.Errorf("--nodes must be from 3 to 1000, --blocks from 1 to 100000"))
 	}
-	return cfg, nil
+	return nil
 }
 
 // checkSummary is the result of `cairn sim check`.
@@ -56,20 +64,19 @@ type checkSummary struct {
 	Coverage    sim.Coverage   `json:"coverage"`
 }
 
-func runSimCheck(env *cmdutil.Env, _ []string) error {
-	cfg, err := checkConfig(env)
-	if err != nil {
+func (o *checkOptions) run(env *cmdutil.Env, _ []string) error {
+	if err := checkNetworkSize(o.network); err != nil {
 		return err
 	}
-	from, to, err := seedRange(cmdutil.StringFlag(env, "seeds"))
+	from, to, err := seedRange(o.seeds)
 	if err != nil {
 		return cmdutil.BadInput(err)
 	}
-	runs, stopped := eachSeed(env, from, to, func(ctx context.Context, seed uint64, _ func(int)) (*sim.Checked, error) {
+	runs, stopped := eachSeed(env, o.jobs, from, to, func(ctx context.Context, seed uint64, _ func(int)) (*sim.Checked, error) {
 		if err := ctx.Err(); err != nil {
 			return nil, err
 		}
-		return sim.Check(ctx.Err, cfg, seed)
+		return sim.Check(ctx.Err, o.network, seed)
 	})
 	sum := &checkSummary{Seeds: len(runs), Interrupted: stopped != nil, Violations: []*sim.Checked{}}
 	all := sha256.New()
@@ -121,34 +128,39 @@ func writeChecks(w io.Writer, sum *checkSummary) {
 	fmt.Fprintf(w, "history %s\n", sum.Hash[:16])
 }
 
+// replayOptions contains the flags of `cairn sim replay`.
+type replayOptions struct {
+	network sim.CheckConfig
+	until   time.Duration
+}
+
 func simReplayCommand() *cobra.Command {
+	var o replayOptions
 	cmd := &cobra.Command{
 		Use: "replay SEED|FILE", Short: "Show the events in a network of `cairn sim check`, or replay a real node's history",
 		Long: "With a FILE that was recorded with `cairn node --record`, a simulated node receives\n" +
 			"the blocks of the real node in the same order, and must have the same tip after each\n" +
 			"change. The exit code is 1 if it does not.",
 		Example: "  cairn sim replay 17 --until 90s\n  cairn sim replay ~/.cairn/lab/node1/history.jsonl",
-		Args:    cmdutil.ExactArgs("SEED or FILE"), RunE: cmdutil.RunE(runSimReplay),
+		Args:    cmdutil.ExactArgs("SEED or FILE"), RunE: cmdutil.RunE(o.run),
 	}
-	checkFlags(cmd)
-	cmd.Flags().Duration("until", 0, "show events up to this `TIME` (default all)")
+	networkSizeFlags(cmd, &o.network)
+	cmd.Flags().DurationVar(&o.until, "until", 0, "show events up to this `TIME` (default all)")
 	return cmd
 }
 
-func runSimReplay(env *cmdutil.Env, args []string) error {
-	cfg, err := checkConfig(env)
-	if err != nil {
+func (o *replayOptions) run(env *cmdutil.Env, args []string) error {
+	if err := checkNetworkSize(o.network); err != nil {
 		return err
 	}
 	seed, err := strconv.ParseUint(args[0], 10, 64)
 	if err != nil {
 		return followHistory(env, args[0])
 	}
-	until := cmdutil.Must(env.Flags().GetDuration("until"))
-	if until < 0 {
-		return cmdutil.BadInput(fmt.Errorf("--until %v: give a time of 0s or more", until))
+	if o.until < 0 {
+		return cmdutil.BadInput(fmt.Errorf("--until %v: give a time of 0s or more", o.until))
 	}
-	c, err := sim.Check(env.Context().Err, cfg, seed)
+	c, err := sim.Check(env.Context().Err, o.network, seed)
 	if err != nil {
 		return err
 	}
@@ -162,7 +174,7 @@ func runSimReplay(env *cmdutil.Env, args []string) error {
 		if l.Kind == history.Zero {
 			first = l.Time
 		}
-		if !env.Flags().Changed("until") || first == 0 || l.Time-first <= until.Milliseconds() {
+		if !env.IsSet("until") || first == 0 || l.Time-first <= o.until.Milliseconds() {
 			kept = append(kept, l)
 		}
 	}

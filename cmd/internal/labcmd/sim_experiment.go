@@ -16,7 +16,8 @@ import (
 )
 
 func simRaceCommand() *cobra.Command {
-	cmd := experimentCommand(&sweep.Race, &cobra.Command{
+	o := &experimentOptions{experiment: &sweep.Race}
+	cmd := o.command(&cobra.Command{
 		Use: "race", Short: "Simulate attempts to undo a payment with a secret branch",
 		Long: "An attacker mines his own branch, starting at the parent of the block with the\n" +
 			"payment. Once the payment has the depth that the seller requires, he publishes the\n" +
@@ -31,12 +32,13 @@ func simRaceCommand() *cobra.Command {
 			"payments.",
 		Example: "  cairn sim race --adversary 0.3 --depth 6\n  cairn sim race --adversary 10% --depth 2 --races 100000 --json",
 	})
-	jobsFlag(cmd, "the number of concurrent simulations")
+	jobsFlag(cmd, &o.jobs, "the number of concurrent simulations")
 	return cmd
 }
 
 func simStaleCommand() *cobra.Command {
-	return experimentCommand(&sweep.Stale, &cobra.Command{
+	o := &experimentOptions{experiment: &sweep.Stale}
+	return o.command(&cobra.Command{
 		Use: "stale", Short: "Measure how many blocks become stale because of propagation delay",
 		Long: "Honest miners with equal hash rates find blocks at random, and every block reaches\n" +
 			"all other miners after the delay. A block is stale if its miner had not yet received\n" +
@@ -48,7 +50,8 @@ func simStaleCommand() *cobra.Command {
 }
 
 func simSelfishCommand() *cobra.Command {
-	return experimentCommand(&sweep.Selfish, &cobra.Command{
+	o := &experimentOptions{experiment: &sweep.Selfish}
+	return o.command(&cobra.Command{
 		Use: "selfish", Short: "Simulate selfish mining, and measure its revenue",
 		Long: "A selfish miner withholds his blocks, and publishes them when other miners find one,\n" +
 			"so that their work is wasted. He earns more than his share of the hash rate if it is\n" +
@@ -61,10 +64,19 @@ func simSelfishCommand() *cobra.Command {
 	})
 }
 
-// experimentCommand makes the given command run an experiment, and adds a flag for each of the experiment's settings.
-func experimentCommand(e *sweep.Experiment, cmd *cobra.Command) *cobra.Command {
-	experiment(cmd, func(env *cmdutil.Env) error { return runExperiment(env, e) })
-	for _, s := range e.Settings {
+// experimentOptions contains an experiment, and the flags of the command that runs it.
+type experimentOptions struct {
+	experiment *sweep.Experiment
+	settings   map[string]fmt.Stringer // the value of each setting's flag, by name
+	seed       uint64
+	jobs       uint
+}
+
+// command makes cmd run the experiment, and adds a flag for each of the experiment's settings.
+func (o *experimentOptions) command(cmd *cobra.Command) *cobra.Command {
+	experiment(cmd, &o.seed, o.run)
+	o.settings = map[string]fmt.Stringer{}
+	for _, s := range o.experiment.Settings {
 		switch value := s.Default.(type) {
 		case string:
 			cmd.Flags().String(s.Name, value, s.Usage)
@@ -73,13 +85,14 @@ func experimentCommand(e *sweep.Experiment, cmd *cobra.Command) *cobra.Command {
 		case time.Duration:
 			cmd.Flags().Duration(s.Name, value, s.Usage)
 		}
+		o.settings[s.Name] = cmd.Flags().Lookup(s.Name).Value
 	}
 	return cmd
 }
 
 // experiment sets up a command whose result depends on random numbers. It adds the flag --seed, and makes the command
 // exit with code 64 if its arguments are invalid.
-func experiment(cmd *cobra.Command, run func(env *cmdutil.Env) error) *cobra.Command {
+func experiment(cmd *cobra.Command, seed *uint64, run func(env *cmdutil.Env) error) *cobra.Command {
 	cmd.Args = func(cmd *cobra.Command, args []string) error {
 		if err := cmdutil.ExactArgs()(cmd, args); err != nil {
 			return cmdutil.BadInput(err)
@@ -88,29 +101,28 @@ func experiment(cmd *cobra.Command, run func(env *cmdutil.Env) error) *cobra.Com
 	}
 	cmd.SetFlagErrorFunc(func(cmd *cobra.Command, err error) error { return cmdutil.BadInput(cmdutil.FlagError(cmd, err)) })
 	cmd.RunE = cmdutil.RunE(func(env *cmdutil.Env, _ []string) error { return run(env) })
-	cmd.Flags().Uint64("seed", 1, "the `NUMBER` that seeds the random generator: the same seed gives the same result")
+	cmd.Flags().Uint64Var(seed, "seed", 1, "the `NUMBER` that seeds the random generator: the same seed gives the same result")
 	return cmd
 }
 
-func runExperiment(env *cmdutil.Env, e *sweep.Experiment) error {
+func (o *experimentOptions) run(env *cmdutil.Env) error {
 	given := map[string]string{}
-	for _, s := range e.Settings {
-		if env.Flags().Changed(s.Name) {
-			given[s.Name] = env.Flags().Lookup(s.Name).Value.String()
+	for name, value := range o.settings {
+		if env.IsSet(name) {
+			given[name] = value.String()
 		}
 	}
-	trial, err := e.Open(given)
+	trial, err := o.experiment.Open(given)
 	if err != nil {
 		return cmdutil.BadInput(fmt.Errorf("--%w", err))
 	}
-	seed := cmdutil.Must(env.Flags().GetUint64("seed"))
-	got, err := runTrial(env, trial, seed)
+	got, err := runTrial(env, o.jobs, trial, o.seed)
 	interrupted := got.Steps() < trial.Steps && env.Context().Err() != nil
 	if err != nil && (!interrupted || got.Steps() == 0) {
 		return err
 	}
 	r := trial.Result(got)
-	shown := env.Show(resultFields(r, trial.Parameters, seed, interrupted), func(w io.Writer) {
+	shown := env.Show(resultFields(r, trial.Parameters, o.seed, interrupted), func(w io.Writer) {
 		fmt.Fprintln(w, r.Text)
 		writeMeasured(w, r.Measured)
 		if r.Note != "" {
@@ -122,8 +134,8 @@ func runExperiment(env *cmdutil.Env, e *sweep.Experiment) error {
 
 // runTrial runs an experiment. If the experiment consists of several batches, they run on several cores. If the user
 // interrupts the command, runTrial returns the total of the completed steps, and an error.
-func runTrial(env *cmdutil.Env, t sweep.Trial, seed uint64) (all sweep.Counts, err error) {
-	batches, err := eachSeed(env, 0, uint64(t.Batches-1), func(_ context.Context, batch uint64, reached func(int)) (sweep.Counts, error) {
+func runTrial(env *cmdutil.Env, jobs uint, t sweep.Trial, seed uint64) (all sweep.Counts, err error) {
+	batches, err := eachSeed(env, jobs, 0, uint64(t.Batches-1), func(_ context.Context, batch uint64, reached func(int)) (sweep.Counts, error) {
 		did, steps := 0, max(1, t.Steps/t.Batches)
 		return t.Run(seed, int(batch), func() bool {
 			did++

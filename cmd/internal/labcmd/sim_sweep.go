@@ -24,6 +24,7 @@ import (
 )
 
 func simSweepCommand() *cobra.Command {
+	var jobs uint
 	cmd := &cobra.Command{
 		Use: "sweep SCENARIO", Short: "Run a scenario with different settings, and show how the results depend on them",
 		Long: "Each --set varies one statement of the scenario; several --set result in all combinations.\n" +
@@ -37,7 +38,8 @@ func simSweepCommand() *cobra.Command {
 			"Kubernetes. `cairn sim merge` combines the parts.",
 		Example: "  cairn sim sweep my.scenario --set 'links=50ms,200ms,1s' --seeds 1..1000 --csv latency.csv\n" +
 			"  cairn sim sweep race --set adversary=0.1,0.3 --set depth=1,2,3,4 --seeds 1..10 --report race.html",
-		Args: cmdutil.ExactArgs("SCENARIO"), RunE: cmdutil.RunE(runSweep), ValidArgsFunction: completeExperiments,
+		Args: cmdutil.ExactArgs("SCENARIO"), ValidArgsFunction: completeExperiments,
+		RunE: cmdutil.RunE(func(env *cmdutil.Env, args []string) error { return runSweep(env, jobs, args) }),
 	}
 	f := cmd.Flags()
 	f.StringArray("set", nil, "a `STATEMENT=VALUE,VALUE` to vary; the first one is the horizontal axis of the figures")
@@ -45,8 +47,9 @@ func simSweepCommand() *cobra.Command {
 	f.String("csv", "", "save the numbers of each run in `FILE.csv`, and continue with the runs that are missing there")
 	f.String("part", "", "run only `PART` i/n of the sweep, such as 3/10")
 	f.String("show", "", "the `NUMBERS` to show, separated by commas: columns of the CSV file (default those of the whole network)")
-	jobsFlag(cmd, "the number of concurrent runs")
-	return withReport(cmd, "write tables and figures to `FILE.html`, and each figure to an SVG file")
+	jobsFlag(cmd, &jobs, "the number of concurrent runs")
+	f.String("report", "", "write tables and figures to `FILE.html`, and each figure to an SVG file")
+	return cmd
 }
 
 func completeExperiments(cmd *cobra.Command, args []string, start string) ([]string, cobra.ShellCompDirective) {
@@ -60,6 +63,7 @@ func completeExperiments(cmd *cobra.Command, args []string, start string) ([]str
 // sweepJob contains a sweep that is being run, and the files to which its results are written.
 type sweepJob struct {
 	env    *cmdutil.Env
+	jobs   uint
 	plan   *sweep.Sweep
 	file   string // path of the CSV file; empty if the results are not saved
 	part   part
@@ -70,8 +74,8 @@ type sweepJob struct {
 	next  time.Time    // earliest time at which to save the table again; guarded by mu
 }
 
-func runSweep(env *cmdutil.Env, args []string) error {
-	j := &sweepJob{env: env, file: cmdutil.StringFlag(env, "csv")}
+func runSweep(env *cmdutil.Env, jobs uint, args []string) error {
+	j := &sweepJob{env: env, jobs: jobs, file: cmdutil.StringFlag(env, "csv")}
 	if path := cmdutil.StringFlag(env, "report"); path != "" {
 		j.report = report.Base(path) + report.HTML
 	}
@@ -191,7 +195,7 @@ func (j *sweepJob) run() error {
 	if len(rows) == 0 {
 		return nil
 	}
-	_, err := eachSeed(j.env, 0, uint64(len(rows)-1), func(ctx context.Context, i uint64, reached func(int)) (none struct{}, err error) {
+	_, err := eachSeed(j.env, j.jobs, 0, uint64(len(rows)-1), func(ctx context.Context, i uint64, reached func(int)) (none struct{}, err error) {
 		if err := ctx.Err(); err != nil {
 			return none, err
 		}
