@@ -11,10 +11,10 @@ import (
 
 // release is the version of this source code. If the code is not tagged yet, it is the version that will be released
 // next.
-const release = "0.2.0"
+const release = "0.4.0"
 
 // version is the version of this program. It consists of the release and, unless the commit is tagged, the id of the
-// commit, as in 0.2.0-1a2b3c4. The Makefile sets version. In other builds, it is derived from the build information
+// commit, as in 0.4.0-1a2b3c4d. The Makefile sets version. In other builds, it is derived from the build information
 // that the go command adds.
 var version = release
 
@@ -24,7 +24,8 @@ func init() {
 	}
 }
 
-// builtFrom returns the version of a program that was built with the go command instead of make.
+// builtFrom returns the version of a program that was built with the go command instead of make. It must
+// agree with scripts/version.sh.
 func builtFrom(info *debug.BuildInfo) string {
 	settings := map[string]string{}
 	for _, s := range info.Settings {
@@ -37,7 +38,7 @@ func builtFrom(info *debug.BuildInfo) string {
 	if tag, _, _ := strings.Cut(info.Main.Version, "+"); commit == "" || tag == "v"+release {
 		return release + modified
 	}
-	return release + "-" + commit[:min(7, len(commit))] + modified
+	return release + "-" + commit[:min(8, len(commit))] + modified
 }
 
 func main() { os.Exit(cmdutil.Execute(rootCommand(), labcmd.JoinNegativeTime(os.Args[1:]))) }

@@ -54,7 +54,7 @@ func TestRefusalsOfFlags(t *testing.T) {
 		{"mine bench --kernel abacus", cmdutil.ExitFailure, []string{`--kernel "abacus": this machine has`, "portable"}},
 		{"mine bench --threads -1", cmdutil.ExitFailure, []string{"--threads -1: give a number from 1 to"}},
 		{"mine bench --seconds soon", cmdutil.ExitFailure, []string{`--seconds "soon": expected a number like 0.5`}},
-		{"peers ban 192.0.2.1 --for -5m", cmdutil.ExitFailure, []string{"--for -5m0s: give a duration of at least 1s"}},
+		{"peers ban 192.0.2.1 --for -5m", cmdutil.ExitFailure, []string{"--for -5m0s: give a positive duration"}},
 		{"rpc", cmdutil.ExitFailure, []string{"METHOD is missing: `cairn rpc help` lists the methods"}},
 		{"rpc getblokcount", cmdutil.ExitFailure, []string{`unknown method "getblokcount"`}},
 		{"rpc getblockhash -1", cmdutil.ExitFailure, []string{"put -- before arguments that begin with -"}},

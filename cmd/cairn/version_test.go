@@ -8,8 +8,8 @@ import (
 func TestVersionWithoutMake(t *testing.T) {
 	for _, c := range []struct{ module, commit, modified, want string }{
 		{"(devel)", "", "", release},
-		{"v0.0.0-20260102030405-196bbda0a1b2", "196bbda0a1b2c3d4", "false", release + "-196bbda"},
-		{"v0.0.0-20260102030405-196bbda0a1b2+dirty", "196bbda0a1b2c3d4", "true", release + "-196bbda-dirty"},
+		{"v0.0.0-20260102030405-196bbda0a1b2", "196bbda0a1b2c3d4", "false", release + "-196bbda0"},
+		{"v0.0.0-20260102030405-196bbda0a1b2+dirty", "196bbda0a1b2c3d4", "true", release + "-196bbda0-dirty"},
 		{"v" + release, "196bbda0a1b2c3d4", "false", release},
 		{"v" + release + "+dirty", "196bbda0a1b2c3d4", "true", release + "-dirty"},
 	} {

@@ -145,13 +145,14 @@ func banCommand() *cobra.Command {
 	var lasts time.Duration
 	cmd := changePeers("ban {PEER-ID | ADDRESS}", "Disconnect and ban a peer, an IP address or a subnet", cmdutil.ExactArgs("PEER-ID or ADDRESS"),
 		func(_ *cmdutil.Env, args []string) (string, []any, string) {
+			lasts = max(lasts, time.Second) // setban counts in seconds, and treats 0 as its default
 			return "setban", []any{args[0], "add", int64(lasts.Seconds())}, "banned " + args[0] + " for " + cmdutil.FormatDuration(lasts)
 		})
 	cmd.Example = "  cairn peers ban 12D3KooWD3eckifWpRn9wQpMG9R9hX3sD158z7EqHWmweQAJU5SA --for 10m\n  cairn peers ban 192.0.2.0/24"
 	cmd.Flags().DurationVar(&lasts, "for", 24*time.Hour, "the duration of the ban")
 	cmd.PreRunE = func(cmd *cobra.Command, _ []string) error {
-		if lasts < time.Second {
-			return cmdutil.Usagef("--for %v: give a duration of at least 1s", lasts)
+		if lasts <= 0 {
+			return cmdutil.Usagef("--for %v: give a positive duration, such as 10m", lasts)
 		}
 		return nil
 	}
