@@ -173,22 +173,22 @@ kill: go ## kill a node ROUNDS=200 times at selected disk operations; writes to 
 	$(UNTIMED) -run '^TestKill' ./test/crash -rounds $(ROUNDS) $(OUT)
 
 faults: go ## make each disk operation fail once, and damage every file; writes to REPORTS
-	$(UNTIMED) -run '^(TestFailingCalls|TestBadDisk)$$' ./test/crash -faults 0 $(OUT)
+	$(UNTIMED) -run '^(TestDiskErrors|TestVerify)' ./test/crash -faults 0 $(OUT)
 
 fulldisk: go ## run a node until its disk of DISK=1200 megabytes is full
 	$(UNTIMED) -v -run '^TestDiskRunsFull$$' ./cmd/cairn -disk $(DISK)
 
 mutation-store: go ## check that the crash tests find known bugs in the store; writes to REPORTS
-	$(UNTIMED) -run '^TestSeededBugs$$' ./test/crash -seeded $(OUT)
+	$(UNTIMED) -run '^TestCrashTestsDetect' ./test/crash -mutate $(OUT)
 
 mutation-sim: go ## check that known bugs in simulated nodes show up within 1,000 random networks
-	$(UNTIMED) -v -run '^TestPlantedBugs$$' ./test/mutation -planted
+	$(UNTIMED) -v -run '^TestSimCheck' ./test/mutation -sim
 
 mutation-judge: go ## check that the judge detects a faulty node for each of its rules
-	$(UNTIMED) -v -run '^TestBrokenNodes$$' ./test/mutation -broken
+	$(UNTIMED) -v -run '^TestJudge' ./test/mutation -judge
 
 netns: go ## test in network namespaces: a link that is really down, and ten computers that join each other (root, iproute2)
-	$(TEST) -v -run '^(TestPartitionInNamespaces|TestNodesOnTenComputers|TestWaitInNamespaces)$$' ./test/lab -netns
+	$(TEST) -v -run Namespaces ./test/lab -netns
 
 slurm: build ## run a sweep as ten tasks of a real Slurm, one of which is killed (root, slurm-wlm)
 	@scripts/require.sh slurm
@@ -219,12 +219,12 @@ bench-sim: go ## compare the simulator with SimBlock, of which SIMBLOCK=DIR is a
 	$(UNTIMED) -v -run '^TestBesideSimBlock$$' ./lab/sim -simblock '$(abspath $(SIMBLOCK))'
 
 soak: go ## run five nodes under load for DURATION=3m, and plot their use of resources; writes to REPORTS
-	$(UNTIMED) -v -run '^TestSoak$$' ./test/crash -soak $(DURATION) $(OUT)
+	$(UNTIMED) -v -run '^TestSoak' ./test/crash -soak $(DURATION) $(OUT)
 	go -C tools run ./plot '$(abspath $(REPORTS))/soak.csv' '$(abspath $(REPORTS))/soak.png'
 
 growth: go ## measure commands and calls on data of one size and ten times that; PROGRAM=FILE measures an older cairn first
-	$(if $(PROGRAM),$(UNTIMED) -v -run '^TestGrowth$$' ./test/crash -growth -program '$(abspath $(PROGRAM))')
-	$(UNTIMED) -v -run '^TestGrowth$$' ./test/crash -growth
+	$(if $(PROGRAM),$(UNTIMED) -v -run '^TestGrowth' ./test/crash -growth -program '$(abspath $(PROGRAM))')
+	$(UNTIMED) -v -run '^TestGrowth' ./test/crash -growth
 
 web-cost: npm chromium ## measure how much data and CPU time the page uses with 20 nodes and 5,000 blocks
 	$(NPM) cost

@@ -281,6 +281,9 @@ func up(s *stone, n int) *stone {
 // A crash in a flush of blocks that were taken off and others put on, when the tip has
 // gone elsewhere meanwhile.
 func TestCrashInFlushOfAReorganisation(t *testing.T) {
+	if testing.Short() {
+		t.Skip("tries every crash point")
+	}
 	points := 0
 	for seed, elsewhere := range []func(from, to *stone, move func(*stone), grow func(int)){
 		func(from, to *stone, move func(*stone), grow func(int)) { grow(2) },

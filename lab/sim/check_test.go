@@ -7,7 +7,11 @@ import (
 
 func TestRandomNetworks(t *testing.T) {
 	var all Coverage
-	for seed := range uint64(40) {
+	seeds := uint64(40)
+	if testing.Short() {
+		seeds = 5
+	}
+	for seed := range seeds {
 		r, err := Check(t.Context().Err, CheckConfig{Blocks: 100}, seed)
 		if err != nil {
 			t.Fatal(err)
@@ -18,7 +22,7 @@ func TestRandomNetworks(t *testing.T) {
 		all.Add(r.Coverage)
 	}
 	t.Logf("%+v", all)
-	if slices.Contains([]int{all.Reorgs3, all.Reorgs10, all.Orphans, all.BothSides, all.TornReorgs, all.Evictions, all.Replaced}, 0) {
+	if !testing.Short() && slices.Contains([]int{all.Reorgs3, all.Reorgs10, all.Orphans, all.BothSides, all.TornReorgs, all.Evictions, all.Replaced}, 0) {
 		t.Errorf("the faults did too little: %+v", all)
 	}
 }

@@ -10,6 +10,10 @@ import (
 // With these seeds, the built-in scenarios pass. A few others fail by chance: with about one seed in 150, a node of
 // lossy-messengers misses six blocks in a row.
 func TestScenarios(t *testing.T) {
+	seeds := []uint64{0, 1, 3, 4, 5}
+	if testing.Short() {
+		seeds = seeds[:1]
+	}
 	for _, name := range []string{"partition", "asymmetric-partition", "flapping-partition", "lossy-messengers", "clock-skew", "crash-storm", "churn", "late-joiner", "generals", "51-percent", "double-spend", "censorship", "eclipse", "equivocation", "selfish-mining", "spam", "withholding"} {
 		text, err := scenario.Text(name)
 		if err != nil {
@@ -19,7 +23,7 @@ func TestScenarios(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		for _, seed := range []uint64{0, 1, 3, 4, 5} {
+		for _, seed := range seeds {
 			r, err := Play(t.Context().Err, s, Run{Seed: seed})
 			if err != nil {
 				t.Errorf("%s, seed %d: %v", name, seed, err)

@@ -14,12 +14,12 @@ import (
 	"testing"
 )
 
-// The lists below are for the recording of the next release: answers.json holds the questions that a release
-// was asked, and later programs are asked the same.
+// The lists below are used to record the next release. answers.json contains each release's commands, and later
+// programs get the same ones.
 
-// What is asked of node a, which is linked to b by the peers.json that it kept. $name is an id or address of
-// the recording. The first ones only look.
-var questions = []string{
+// queries are read-only commands for node a, which reconnects to b through its stored peers.json. $name is an id or
+// address from the recording.
+var queries = []string{
 	"rpc getblockcount", "rpc getbestblockhash", "tips", "rpc getreorgs", "rpc listbanned", "peers banned",
 	"rpc getchaintips", "rpc gettxoutsetinfo", "rpc getaddresshistory $a", "rpc getaddresscoins $b",
 	"rpc getrawmempool", "rpc getrawmempool true", "rpc getnetworkparams", "rpc getblockstats 5",
@@ -36,22 +36,22 @@ var questions = []string{
 	"block $fork", "block $condemned", "tx $bumped", "tx $back",
 }
 
-// What fails, or prints results that later versions may correct: only the exit code counts.
-var refused = []string{
+// exitCodeOnly lists commands that fail, or whose results later versions may correct.
+var exitCodeOnly = []string{
 	"wait $waiting --confirmations 2 --timeout 10ms", "block 999", "tx $tip", "status now", "frobnicate",
 	"rpc getblockhash 999", "rpc getblock nonsense", "rpc nomethod", "send nonsense 1", "send $b 1e9 --yes",
 	"verify-proof 00", "lab judge $dir/history.jsonl", "sim run $dir/cut.scenario --seeds 7",
 }
 
-// What changes something, in this order.
-var orders = []string{
+// changes lists commands with side effects, in the order in which they run.
+var changes = []string{
 	"send $a 0.25 --yes --wallet $dir/b/wallet.json --passphrase-file $dir/passphrase", "send $b 0.5 --dry-run", "bump $waiting --fee-rate 9000 --yes", "send $b 3 --memo hello --yes",
 	"mine generate 1", "wallet balance", "mine start --threads 1", "mine stop", "peers ban 198.51.100.7 --for 1h",
 	"peers unban 198.51.100.7", "rpc savemempool", "rpc invalidateblock $tip", "rpc getblockcount",
 	"rpc reconsiderblock $tip", "rpc getblockcount", "peers off", "peers on",
 }
 
-// What is asked of a once it is stopped.
+// offline lists commands that run after a has stopped.
 var offline = []string{
 	"db verify", "db export $dir/again.cairn", "config init --config $dir/again.toml",
 	"db import $dir/chain.cairn --data-dir $dir/c", "db verify --data-dir $dir/c", "db reindex",
@@ -66,8 +66,8 @@ func recorded(t *testing.T, r release) (was recording) {
 	return was
 }
 
-// interview puts every question of a recording to a program that works on the release's data.
-func interview(t *testing.T, r release, program string, was recording) map[string]reply {
+// runRecording runs every command of a recording with the given program, on the release's data.
+func runRecording(t *testing.T, r release, program string, was recording) map[string]reply {
 	a, b := unpack(t, r, program, was)
 	b.start()
 	a.start()
@@ -79,18 +79,18 @@ func interview(t *testing.T, r release, program string, was recording) map[strin
 	})
 	events := a.listen()
 	replies := map[string]reply{}
-	a.put(replies, "asked", was)
-	a.put(replies, "refused", was)
-	a.put(replies, "told", was)
+	a.runPhase(replies, "asked", was)
+	a.runPhase(replies, "refused", was)
+	a.runPhase(replies, "told", was)
 	a.stop()
 	b.stop()
 	replies["events"] = reply{JSON: events()}
-	a.put(replies, "stopped", was)
+	a.runPhase(replies, "stopped", was)
 	return replies
 }
 
-// put asks the questions of one time, in their order.
-func (n *node) put(replies map[string]reply, when string, was recording) {
+// runPhase runs the commands of one phase, in order.
+func (n *node) runPhase(replies map[string]reply, when string, was recording) {
 	n.Helper()
 	for _, key := range slices.Sorted(maps.Keys(was.Answers)) {
 		_, question, _ := strings.Cut(key, ": ")
@@ -129,12 +129,12 @@ func correctCoinbaseFee(template any) {
 	fields["coinbasetxn"].(map[string]any)["fee"] = sum
 }
 
-// Data directories, wallets, archives, proofs, histories and config files of a release open here and say the same.
-func TestStoredDataSaysTheSame(t *testing.T) { each(t, saysTheSame) }
+// A release's data directories, wallets, archives, proofs, histories and config files must give the same answers.
+func TestStoredDataGivesSameAnswers(t *testing.T) { each(t, checkStoredData) }
 
-func saysTheSame(t *testing.T, r release) {
+func checkStoredData(t *testing.T, r release) {
 	was := recorded(t, r)
-	now := interview(t, r, newProgram(t), was)
+	now := runRecording(t, r, newProgram(t), was)
 	for question, promised := range was.Answers {
 		got := now[question]
 		if got.Code != promised.Code {
@@ -152,7 +152,7 @@ func saysTheSame(t *testing.T, r release) {
 	}
 }
 
-// listen collects the events of the node until it stops: the fields of each kind with their types.
+// listen collects the node's events until it stops, and returns the names and types of the fields of each kind.
 func (n *node) listen() (events func() map[string]any) {
 	n.Helper()
 	response := n.get("/events", true)
@@ -177,7 +177,7 @@ func (n *node) listen() (events func() map[string]any) {
 	}
 }
 
-// shape keeps names and types of fields, of those that earlier events of the kind had too.
+// shape returns the names and types of the fields that all events of a kind have in common.
 func shape(fields map[string]any, earlier any) any {
 	types := map[string]any{}
 	for name, value := range fields {

@@ -1,18 +1,21 @@
-// Package compat keeps the promises of every released version: programs that were written for it, and data that
-// it left, still work. Its tests compare this tree with the programs of the releases, which they build from the
-// git history, and with recordings of them.
+// Package compat checks that programs written for an earlier release, and data that it created, still work. It
+// compares this tree with recordings of the releases, and with their programs, which it builds from the git history.
+// The package contains only tests. Package api checks the Go API.
 //
-// A failure names what is missing. Restore it: a renamed Go name keeps a deprecated alias, a renamed flag,
-// method or field keeps its old name beside the new one.
+// A failure names what is missing. Restore it: a renamed flag, method or field keeps its old name beside the new one.
 //
-// testdata has a folder for each release. data.tar.gz holds what its program left: data directories, wallets,
-// an archive, a proof, histories and a lab's run. answers.json holds the questions that it was asked about them,
-// and what it answered three times alike, or else the type. cairn.toml sets every key. surface.json has the names
-// of commands, flags, metrics, routes and RPC methods of the newest release, which has those of all before it.
+// testdata has a folder for each release:
 //
-// To add a release, append it to releases in old_test.go and run
+//   - data.tar.gz: data directories, wallets, an exported chain, a proof, histories and a lab's run
+//   - answers.json: commands on this data, with their results; only the type if three runs disagreed
+//   - cairn.toml: a config file that sets every key
 //
-//	go test ./test/compat -run '^TestRecord$' -record
+// surface.json lists the commands, flags, metrics, routes and RPC methods of the newest release, which has those of
+// all earlier ones. failures.json lists the outcomes of invalid requests.
 //
-// Then run api/generate.go in the tree of that release. Recordings of earlier releases stay as they are.
+// To add a release, append it to releases in releases_test.go, record its Go API, and run
+//
+//	go test ./test/compat -run '^TestRecord' -record
+//
+// The folders of earlier releases never change.
 package compat

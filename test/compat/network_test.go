@@ -7,8 +7,13 @@ import (
 	"testing"
 )
 
-// Nodes of a release and of this tree are one network, whichever of them connects to the other.
-func TestOldAndNewNodesAgree(t *testing.T) { each(t, agrees) }
+// Old and new nodes must form one network, whichever of them opens the connection.
+func TestOldAndNewNodesAgree(t *testing.T) {
+	if testing.Short() {
+		t.Skip("builds the earlier releases")
+	}
+	each(t, agrees)
+}
 
 func agrees(t *testing.T, r release) {
 	before, now := r.program(t), newProgram(t)
@@ -31,7 +36,7 @@ func agrees(t *testing.T, r release) {
 			for _, side := range [][2]*node{{a, b}, {b, a}} {
 				pays(side[0], side[1], address[side[1]])
 			}
-			parts(a, b)
+			reorganises(a, b)
 		})
 	}
 }
@@ -42,7 +47,7 @@ func follows(n, other *node, what string) {
 	n.until("it follows the other version's "+what, func() bool { return n.tip() == tip })
 }
 
-// pays sends a payment from one to the other, who puts it into a block.
+// pays sends a payment to the other node, which mines it.
 func pays(from, to *node, address string) {
 	from.Helper()
 	id := field(from, from.ask("send", address, "1.5", "--yes"), "txid")
@@ -54,8 +59,8 @@ func pays(from, to *node, address string) {
 	}
 }
 
-// parts cuts the two apart, lets both mine, and heals: first one reorganises, then the other.
-func parts(a, b *node) {
+// reorganises splits and heals the network twice, so that each node loses once.
+func reorganises(a, b *node) {
 	a.Helper()
 	for _, side := range [][2]*node{{a, b}, {b, a}} {
 		a.ask("peers", "off")
@@ -67,8 +72,12 @@ func parts(a, b *node) {
 	}
 }
 
-// The data directory of a release's node that was killed opens here, and the tip is the same.
-func TestKilledOldNodeOpens(t *testing.T) { each(t, opensKilled) }
+func TestDataOfKilledOldNodeOpens(t *testing.T) {
+	if testing.Short() {
+		t.Skip("builds the earlier releases")
+	}
+	each(t, opensKilled)
+}
 
 func opensKilled(t *testing.T, r release) {
 	n := newNode(t, r.program(t), filepath.Join(t.TempDir(), "node"))

@@ -12,7 +12,7 @@ import (
 // A document is an OpenRPC document as JSON.
 type document map[string]any
 
-// methods holds the methods, parameters and result fields of one document against a later one.
+// methods checks that a later document has the methods, parameters and result fields of an earlier one.
 func methods(t *testing.T, promised, now any) {
 	t.Helper()
 	was, is := document(promised.(map[string]any)), document(now.(map[string]any))
@@ -36,7 +36,7 @@ func methods(t *testing.T, promised, now any) {
 	}
 }
 
-// params keep their order and names, and none becomes required.
+// params checks that parameters keep their order and names, and that none becomes required.
 func params(t *testing.T, method string, promised, now []map[string]any) {
 	t.Helper()
 	for i, p := range promised {
@@ -62,7 +62,7 @@ func list(v any) (objects []map[string]any) {
 	return objects
 }
 
-// schema follows a reference to where the schema stands.
+// schema resolves a reference to a schema.
 func (d document) schema(v any) (schema map[string]any, name string) {
 	schema, _ = v.(map[string]any)
 	reference, named := schema["$ref"].(string)
@@ -78,8 +78,8 @@ func (d document) schema(v any) (schema map[string]any, name string) {
 	return schema, reference
 }
 
-// narrowed returns the fields that vanished from a schema, or changed type. inside holds the named schemas
-// around this one: a schema may contain itself.
+// narrowed lists the fields of a schema that are gone or have another type. inside lists the enclosing named schemas,
+// because a schema may be recursive.
 func narrowed(at string, was, is document, promised, now any, inside []string) (lost []string) {
 	before, name := was.schema(promised)
 	after, _ := is.schema(now)
@@ -99,9 +99,9 @@ func narrowed(at string, was, is document, promised, now any, inside []string) (
 		}
 		lost = append(lost, narrowed(at+"."+field, was, is, schema, successors[field], inside)...)
 	}
-	for _, part := range []string{"items", "additionalProperties"} {
-		if _, schema := before[part].(map[string]any); schema {
-			lost = append(lost, narrowed(at+"."+part, was, is, before[part], after[part], inside)...)
+	for _, splitAndHeal := range []string{"items", "additionalProperties"} {
+		if _, schema := before[splitAndHeal].(map[string]any); schema {
+			lost = append(lost, narrowed(at+"."+splitAndHeal, was, is, before[splitAndHeal], after[splitAndHeal], inside)...)
 		}
 	}
 	choices, alternatives := list(before["oneOf"]), list(after["oneOf"])

@@ -19,8 +19,8 @@ import (
 	"cairn/cmd/cairn/cairntest"
 )
 
-// patience bounds how long a test waits for what must come.
-const patience = 60 * time.Second
+// waitLimit limits how long a test waits for an event that must happen.
+const waitLimit = 60 * time.Second
 
 var given = flag.String("program", "", "test this program instead of the one that the tree builds")
 
@@ -31,7 +31,7 @@ func TestMain(m *testing.M) {
 	os.Exit(code)
 }
 
-// newProgram is the program under test.
+// newProgram returns the program under test.
 func newProgram(t testing.TB) string {
 	if *given != "" {
 		return *given
@@ -39,7 +39,7 @@ func newProgram(t testing.TB) string {
 	return cairntest.Program(t)
 }
 
-// A node is a data directory of regtest, and the program that works on it.
+// A node is a regtest data directory, and the program that runs on it.
 type node struct {
 	testing.TB
 	program, dir string
@@ -53,7 +53,7 @@ func newNode(t testing.TB, program, dir string) *node {
 	return &node{TB: t, program: program, dir: dir, p2p: cairntest.FreePort(t), rpc: "127.0.0.1:" + cairntest.FreePort(t)}
 }
 
-// answer is what a command printed, and how it ended.
+// An answer is a command's output and exit code.
 type answer struct {
 	out, err string
 	code     int
@@ -61,7 +61,7 @@ type answer struct {
 
 func try(t testing.TB, home, program string, args ...string) answer {
 	t.Helper()
-	ctx, cancel := context.WithTimeout(context.Background(), patience)
+	ctx, cancel := context.WithTimeout(context.Background(), waitLimit)
 	defer cancel()
 	var out, errs bytes.Buffer
 	c := exec.CommandContext(ctx, program, args...)
@@ -81,7 +81,7 @@ func (n *node) try(args ...string) answer {
 	return try(n, filepath.Dir(n.dir), n.program, append(args, "--network", "regtest", "--data-dir", n.dir)...)
 }
 
-// ask is try for what must succeed, with JSON.
+// ask runs a command that must succeed, and returns its JSON output.
 func (n *node) ask(args ...string) any {
 	n.Helper()
 	got := n.try(append(args, "--json")...)
@@ -99,7 +99,7 @@ func parse(t testing.TB, text string) (v any) {
 	return v
 }
 
-// field is a text in a JSON object.
+// field returns a string field of a JSON object.
 func field(t testing.TB, object any, name string) string {
 	t.Helper()
 	fields, _ := object.(map[string]any)
@@ -110,7 +110,7 @@ func field(t testing.TB, object any, name string) string {
 	return text
 }
 
-// start runs the node until the test ends, and waits until it answers. Nothing but --peer links it to others.
+// start runs the node until the test ends, and waits until it answers. Peer discovery is off.
 func (n *node) start(more ...string) {
 	n.Helper()
 	args := append([]string{
@@ -131,14 +131,14 @@ func (n *node) start(more ...string) {
 	n.until("the node answers", func() bool { return n.try("rpc", "getblockcount").code == 0 })
 }
 
-// stop ends the node as a person would. A node that is down stays so.
+// stop shuts the node down with SIGTERM, if it is running.
 func (n *node) stop() {
 	n.Helper()
 	if n.process == nil {
 		return
 	}
 	_ = n.process.Process.Signal(syscall.SIGTERM)
-	late := time.AfterFunc(patience, func() { _ = n.process.Process.Kill() })
+	late := time.AfterFunc(waitLimit, func() { _ = n.process.Process.Kill() })
 	err := n.process.Wait()
 	late.Stop()
 	n.process = nil
@@ -147,18 +147,18 @@ func (n *node) stop() {
 	}
 	if n.Failed() {
 		text, _ := os.ReadFile(n.log.Name())
-		n.Logf("%s said:\n%s", filepath.Base(n.dir), text)
+		n.Logf("log of %s:\n%s", filepath.Base(n.dir), text)
 	}
 	_ = n.log.Close()
 }
 
-// until looks again and again until the condition holds.
+// until polls until the condition holds.
 func (n *node) until(what string, holds func() bool) {
 	n.Helper()
-	deadline := time.Now().Add(patience)
+	deadline := time.Now().Add(waitLimit)
 	for !holds() {
 		if time.Now().After(deadline) {
-			n.Fatalf("%s: waited %v in vain: %s", filepath.Base(n.dir), patience, what)
+			n.Fatalf("%s: timed out after %v: %s", filepath.Base(n.dir), waitLimit, what)
 		}
 		time.Sleep(50 * time.Millisecond)
 	}

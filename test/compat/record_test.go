@@ -13,37 +13,40 @@ import (
 	"testing"
 )
 
-var record = flag.Bool("record", false, "make the testdata of the newest release again, with its program")
+var record = flag.Bool("record", false, "record testdata with the releases' programs")
 
 const surfaceFile = "testdata/surface.json"
 
-// A recording is how a release's program answered on the data that it left.
+// A recording contains the answers of a release's program to commands on its own data.
 type recording struct {
-	Names   map[string]string `json:"names"`   // what questions call $name
-	Peer    string            `json:"peer"`    // port of b, which the peers.json of a names
-	Answers map[string]reply  `json:"answers"` // by question
+	Names   map[string]string `json:"names"`   // the values of $name in commands
+	Peer    string            `json:"peer"`    // b's port, as stored in the peers.json of a
+	Answers map[string]reply  `json:"answers"` // by command
 }
 
-// A reply is how a command ended, and the JSON that it printed.
+// A reply is a command's exit code and JSON output.
 type reply struct {
 	Code int `json:"code"`
 	JSON any `json:"json,omitempty"`
 }
 
-func TestRecord(t *testing.T) {
+func TestRecordRelease(t *testing.T) {
 	if !*record {
 		t.Skip("only with -record")
 	}
 	newest := releases[len(releases)-1]
+	if err := os.MkdirAll(newest.file(""), 0o755); err != nil {
+		t.Fatal(err)
+	}
 	program := newest.program(t)
-	was := live(t, newest)
-	for when, list := range map[string][]string{"asked": questions, "refused": refused, "told": orders, "stopped": offline} {
+	was := createData(t, newest)
+	for when, list := range map[string][]string{"asked": queries, "refused": exitCodeOnly, "told": changes, "stopped": offline} {
 		for i, question := range list {
 			was.Answers[fmt.Sprintf("%s %02d: %s", when, i, question)] = reply{}
 		}
 	}
 	for run := range 3 {
-		for question, r := range interview(t, newest, program, was) {
+		for question, r := range runRecording(t, newest, program, was) {
 			if before := was.Answers[question]; run > 0 {
 				if before.Code != r.Code {
 					t.Fatalf("%s: exit %d, then %d", question, before.Code, r.Code)
@@ -56,7 +59,7 @@ func TestRecord(t *testing.T) {
 	write(t, newest.file("answers.json"), was)
 	save(t, newest.file("cairn.toml"), configOf(t, program, t.TempDir()))
 	names := surfaceOf(t, program)
-	names.covers(t, recordedSurface(t)) // so that one file stands for all releases
+	names.covers(t, recordedSurface(t)) // so one file covers all releases
 	write(t, surfaceFile, names)
 }
 
@@ -81,7 +84,7 @@ func write(t *testing.T, path string, v any) {
 const (
 	passphrase = "mortar and stones"
 	feeRate    = "fee-rate = 3000" // in a's cairn.toml, and so in answers
-	// cut is a scenario that is over soon.
+	// cut is a short scenario.
 	cut = `title  "A short cut"
 nodes  ann ben
 blocks every 1s
@@ -97,10 +100,10 @@ expect RENT is confirmed
 `
 )
 
-// live makes the data that a release leaves: two nodes that part and meet again, with four branches, payments
-// that were undone, confirmed, replaced, cancelled and wait, a ban, settings, a wallet each, the history of two
-// lives, the chain with its branches as an archive, a proof with headers, the network as a file, and a lab's run.
-func live(t *testing.T, r release) recording {
+// createData records a release's data. Two nodes split and rejoin, which leaves four branches, and payments that were
+// undone, confirmed, replaced, cancelled or are still waiting. The data also includes a ban, settings, two wallets, a
+// history that spans a restart, an exported chain, a proof with headers, a network file and a lab's run.
+func createData(t *testing.T, r release) recording {
 	root, program := t.TempDir(), r.program(t)
 	file := func(name string) string { return filepath.Join(root, name) }
 	a, b := newNode(t, program, file("a")), newNode(t, program, file("b"))
@@ -110,13 +113,13 @@ func live(t *testing.T, r release) recording {
 	names["b"] = field(t, b.ask("wallet", "create", "--passphrase-file", file("passphrase")), "address")
 	a.start()
 	b.start("--record", file("history.jsonl"))
-	part(a, b, names)
+	splitAndHeal(a, b, names)
 	b.stop()
-	branch(a, names)
+	addBranches(a, names)
 	b.start("--record", file("history.jsonl"))
 	b.until("b follows again", func() bool { return b.tip() == a.tip() })
 	a.ask("rpc", "setban", "192.0.2.0/24", "add", "3000000000")
-	pay(a, b, names)
+	addPayments(a, b, names)
 	save(t, file("network.json"), a.try("rpc", "getnetworkparams").out)
 	save(t, file("proof.txt"), a.try("proof", names["undone"], "--headers", file("chain.headers")).out)
 	a.stop()
@@ -137,8 +140,8 @@ func live(t *testing.T, r release) recording {
 	return recording{Names: names, Peer: b.p2p, Answers: map[string]reply{}}
 }
 
-// part cuts a and b apart, and undoes two blocks of a with a payment.
-func part(a, b *node, names map[string]string) {
+// splitAndHeal disconnects a from b, so that a loses two blocks with a payment when they reconnect.
+func splitAndHeal(a, b *node, names map[string]string) {
 	a.Helper()
 	a.ask("mine", "generate", "8")
 	a.ask("peers", "add", "/ip4/127.0.0.1/tcp/"+b.p2p)
@@ -153,8 +156,8 @@ func part(a, b *node, names map[string]string) {
 	a.until("a reorganised", func() bool { return a.tip() == b.tip() })
 }
 
-// branch leaves two more branches of a: one that was taken back, and one that is ruled out.
-func branch(a *node, names map[string]string) {
+// addBranches gives a two more side branches: one that was invalidated and reconsidered, and one that stays invalid.
+func addBranches(a *node, names map[string]string) {
 	a.Helper()
 	for _, name := range []string{"fork", "condemned"} {
 		a.ask("mine", "generate", "1")
@@ -166,8 +169,8 @@ func branch(a *node, names map[string]string) {
 	names["tip"] = a.tip()
 }
 
-// pay leaves payments of a that wait, of which one replaced another, and one a payment that was cancelled.
-func pay(a, b *node, names map[string]string) {
+// addPayments leaves three payments in a's mempool: an ordinary one, a replacement and a cancellation.
+func addPayments(a, b *node, names map[string]string) {
 	a.Helper()
 	send := func(args ...string) string { return field(a, a.ask(append(args, "--yes")...), "txid") }
 	names["waiting"] = send("send", names["b"], "1.25")
@@ -197,7 +200,7 @@ func save(t *testing.T, path, text string) {
 	}
 }
 
-// unpack extracts a release's data into a folder of its own. What peers.json remembers is at b's new port.
+// unpack extracts a release's data into a temporary folder, and updates the port in peers.json.
 func unpack(t *testing.T, r release, program string, was recording) (a, b *node) {
 	t.Helper()
 	root := t.TempDir()

@@ -15,7 +15,7 @@ import (
 	"testing"
 )
 
-// A surface is what people and programs may name.
+// A surface lists the names that scripts and programs may use.
 type surface struct {
 	Flags   []string       `json:"flags"`   // of each command
 	Metrics []string       `json:"metrics"` // names, types and labels
@@ -49,8 +49,7 @@ func surfaceOf(t *testing.T, program string) surface {
 
 var option = regexp.MustCompile(`\\fB--([a-z0-9-]+)\\fP(\[?)`)
 
-// flagsOf reads the manual pages, of which each command has one. A flag that takes no value has its default in
-// brackets there.
+// flagsOf reads the flags from the commands' manual pages. There, a flag without a value has its default in brackets.
 func flagsOf(t *testing.T, program, dir string) (flags []string) {
 	man := filepath.Join(dir, "man")
 	if got := try(t, dir, program, "man", man); got.code != 0 {
@@ -80,7 +79,7 @@ func flagsOf(t *testing.T, program, dir string) (flags []string) {
 
 var commentedKey = regexp.MustCompile(`(?m)^# ([a-z0-9-]+ = )`)
 
-// configOf is the config file that the program writes, with every key set.
+// configOf returns the config file that the program writes, with every key set.
 func configOf(t *testing.T, program, dir string) string {
 	file := filepath.Join(dir, "cairn.toml")
 	if got := try(t, dir, program, "config", "init", "--config", file); got.code != 0 {
@@ -99,7 +98,7 @@ var (
 	label   = regexp.MustCompile(`(\w+)="(?:[^"\\]|\\.)*"`)
 )
 
-// metricsOf lists our metrics with their types, and their labels. Those of the Go runtime are Go's.
+// metricsOf lists Cairn's own metrics, with their types and labels.
 func metricsOf(text string) (names []string) {
 	for _, found := range counter.FindAllStringSubmatch(text, -1) {
 		names = append(names, found[1])
@@ -113,8 +112,8 @@ func metricsOf(text string) (names []string) {
 	return slices.DeleteFunc(slices.Compact(names), func(name string) bool { return !strings.HasPrefix(name, "cairn_") })
 }
 
-// Every release has the names of those before it, so the newest one's stand for all.
-func TestNamesAreStillThere(t *testing.T) {
+// Each release has all names of the earlier ones, so the newest release covers them all.
+func TestFlagsMetricsAndMethodsStillExist(t *testing.T) {
 	surfaceOf(t, newProgram(t)).covers(t, recordedSurface(t))
 }
 
@@ -124,7 +123,7 @@ func recordedSurface(t *testing.T) (was surface) {
 	return was
 }
 
-// covers fails the test for every earlier name that is gone.
+// covers reports every earlier name that is gone.
 func (now surface) covers(t *testing.T, was surface) {
 	t.Helper()
 	gone(t, "command or flag", was.Flags, now.Flags)
@@ -137,7 +136,6 @@ func (now surface) covers(t *testing.T, was surface) {
 	methods(t, was.RPC, now.RPC)
 }
 
-// A config file that sets every key of a release is still read.
 func TestConfigKeysAreStillRead(t *testing.T) {
 	each(t, func(t *testing.T, r release) {
 		if got := try(t, t.TempDir(), newProgram(t), "version", "--config", must(filepath.Abs(r.file("cairn.toml")))); got.code != 0 {

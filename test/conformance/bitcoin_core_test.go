@@ -10,13 +10,13 @@ import (
 	"testing"
 )
 
-// TestBitcoinCore calls every method with npm's bitcoin-core. If the client has no function for a method, the test
+// TestBitcoinCoreClientCallsEveryMethod calls every method with npm's bitcoin-core. If the client has no function for a method, the test
 // uses its generic function command.
-func TestBitcoinCore(t *testing.T) {
+func TestBitcoinCoreClientCallsEveryMethod(t *testing.T) {
 	if _, err := os.Stat("node_modules/bitcoin-core"); err != nil {
 		t.Skip("not installed: run `npm ci` in this folder, or `make conformance`")
 	}
-	s := set(t)
+	s := newFixture(t)
 	client, wait := s.talkTo("node", "bitcoin_core.js", "http://"+s.addr, user, password)
 	s.special(client)
 	known, byName := s.talk(client, "bitcoin-core")
@@ -26,7 +26,7 @@ func TestBitcoinCore(t *testing.T) {
 }
 
 // talkTo starts the process of a client. The function wait ends it.
-func (s *scene) talkTo(program string, args ...string) (c client, wait func()) {
+func (s *fixture) talkTo(program string, args ...string) (c client, wait func()) {
 	s.Helper()
 	process := exec.Command(program, args...)
 	in, err := process.StdinPipe()
@@ -63,7 +63,7 @@ type answer struct {
 	Error  string
 }
 
-func (s *scene) put(c client, method, args any) (a answer) {
+func (s *fixture) put(c client, method, args any) (a answer) {
 	s.Helper()
 	if err := c.in.Encode(map[string]any{"method": method, "args": args}); err != nil {
 		s.Fatal(err)
@@ -78,7 +78,7 @@ func (s *scene) put(c client, method, args any) (a answer) {
 }
 
 // special tests batches, named parameters and errors.
-func (s *scene) special(c client) {
+func (s *fixture) special(c client) {
 	batch := []map[string]any{{"method": "getblockcount"}, {"method": "getblockhash", "parameters": []any{99}}, {"method": "getblockhash", "parameters": []any{0}}}
 	for _, try := range []struct {
 		what         string
@@ -103,7 +103,7 @@ func (s *scene) special(c client) {
 
 // talk makes all calls, one after another. It returns how many of them the client has a function for, and the names
 // of the other methods.
-func (s *scene) talk(c client, name string) (known int, byName []string) {
+func (s *fixture) talk(c client, name string) (known int, byName []string) {
 	for _, q := range s.questions() {
 		if q.args == nil {
 			q.args = []any{}

@@ -19,11 +19,11 @@ func python(t *testing.T) string {
 	return ""
 }
 
-// TestBitcoinlib calls every method with Debian's python3-bitcoinlib. Most of its functions require Bitcoin's encodings,
+// TestBitcoinlibCallsEveryMethod calls every method with Debian's python3-bitcoinlib. Most of its functions require Bitcoin's encodings,
 // so the test calls most methods through its RawProxy.
-func TestBitcoinlib(t *testing.T) {
+func TestBitcoinlibCallsEveryMethod(t *testing.T) {
 	program := python(t)
-	s := set(t)
+	s := newFixture(t)
 	client, wait := s.talkTo(program, "bitcoinlib.py", fmt.Sprintf("http://%s:%s@%s", user, password, s.addr))
 	for _, try := range []struct {
 		method string

@@ -10,9 +10,9 @@ import (
 	"testing"
 )
 
-// TestBtcctl calls every method that btcd's btcctl supports.
-func TestBtcctl(t *testing.T) {
-	s := set(t)
+// TestBtcctlCallsEveryMethod calls every method that btcd's btcctl supports.
+func TestBtcctlCallsEveryMethod(t *testing.T) {
+	s := newFixture(t)
 	var known, strange []string
 	for _, q := range s.questions() {
 		answer, err := s.btcctl(q)
@@ -57,7 +57,7 @@ func words(q question) []string {
 }
 
 // config creates an empty configuration file. Without one, btcctl would write its own.
-func (s *scene) config() string {
+func (s *fixture) config() string {
 	path := filepath.Join(s.dir, "btcctl.conf")
 	if err := os.WriteFile(path, nil, 0o600); err != nil {
 		s.Fatal(err)
@@ -65,7 +65,7 @@ func (s *scene) config() string {
 	return path
 }
 
-func (s *scene) btcctl(q question) (string, error) {
+func (s *fixture) btcctl(q question) (string, error) {
 	s.Helper()
 	args := append([]string{"--configfile=" + s.config(), "--notls", "--rpcserver=" + s.addr, "--rpcuser=" + user, "--rpcpass=" + password}, words(q)...)
 	c := exec.Command(program(s.T, "btcctl"), args...)

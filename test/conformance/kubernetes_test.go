@@ -14,8 +14,8 @@ import (
 	"sigs.k8s.io/yaml"
 )
 
-// TestKubernetesJob checks that the sample Job in the docs is valid, and that each part of the sweep has a pod.
-func TestKubernetesJob(t *testing.T) {
+// TestKubernetesJobIsValid checks that the sample Job in the docs is valid, and that each part of the sweep has a pod.
+func TestKubernetesJobIsValid(t *testing.T) {
 	text, err := os.ReadFile("../../docs/examples/sweep.yaml")
 	if err != nil {
 		t.Fatal(err)
@@ -40,8 +40,8 @@ func TestKubernetesJob(t *testing.T) {
 	}
 }
 
-// TestKubernetesNodes checks that packaging/kubernetes.yaml is valid, and that its nodes name each other as peers.
-func TestKubernetesNodes(t *testing.T) {
+// TestKubernetesStatefulSetIsValid checks that packaging/kubernetes.yaml is valid, and that its nodes name each other as peers.
+func TestKubernetesStatefulSetIsValid(t *testing.T) {
 	text, err := os.ReadFile("../../packaging/kubernetes.yaml")
 	if err != nil {
 		t.Fatal(err)

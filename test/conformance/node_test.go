@@ -139,8 +139,8 @@ func ask[T any](n *node, method string, params ...any) (result T) {
 	return result
 }
 
-// scene contains two connected nodes, and the blocks and transactions that the calls refer to.
-type scene struct {
+// fixture contains two connected nodes, and the blocks and transactions that the calls refer to.
+type fixture struct {
 	*node
 	other          *node
 	blocks         []string
@@ -160,9 +160,9 @@ func pay(from int, fee chain.Amount, to int) *chain.Tx {
 	return chaintest.Pay(params, chaintest.Funds(params, from), chaintest.Key(from), fee, chain.Output{Value: chain.CRN, To: chaintest.Address(to)})
 }
 
-func set(t *testing.T) *scene {
+func newFixture(t *testing.T) *fixture {
 	t.Helper()
-	s := &scene{node: start(t), other: start(t)}
+	s := &fixture{node: start(t), other: start(t)}
 	s.paid, s.parent, s.fresh = pay(0, 1000, 1), pay(2, 1000, 3), pay(4, 1000, 5)
 	s.child = chaintest.Pay(params, chaintest.Outs(s.parent, 0)[0], chaintest.Key(3), 5000)
 	s.orphan = chaintest.Pay(params, chaintest.Outs(s.fresh, 0)[0], chaintest.Key(5), 5000)
@@ -178,7 +178,7 @@ func set(t *testing.T) *scene {
 }
 
 // link connects the two nodes.
-func (s *scene) link() {
+func (s *fixture) link() {
 	s.Helper()
 	ask[any](s.node, "addnode", s.otherMultiaddr, "onetry")
 	for deadline := time.Now().Add(patience); ask[int](s.node, "getconnectioncount") == 0; time.Sleep(20 * time.Millisecond) {

@@ -14,7 +14,7 @@ type question struct {
 
 // questions returns calls of every method that Bitcoin Core also has. Their order takes side effects into account, and
 // the last call stops the node.
-func (s *scene) questions() []question {
+func (s *fixture) questions() []question {
 	q := func(method, says string, args ...any) question { return question{method, args, says} }
 	b2, b4 := s.blocks[1], s.blocks[3]
 	paid, parent, child := s.paid.ID().String(), s.parent.ID().String(), s.child.ID().String()
@@ -111,8 +111,8 @@ var own = []string{
 	"getrisk", "getstatus", "getstory", "gettimeline", "revertstate", "savestate",
 }
 
-// TestEveryMethodIsAskedFor checks that questions contains every method of the node that Bitcoin Core also has.
-func TestEveryMethodIsAskedFor(t *testing.T) {
+// TestCallsCoverEveryMethod checks that questions contains every method of the node that Bitcoin Core also has.
+func TestCallsCoverEveryMethod(t *testing.T) {
 	asked := map[string]bool{
 		"submitblock": true, // tested by the node's own tests, because each block can be submitted only once
 		"setmocktime": true, // tested by package regtest, because only nodes started by `cairn regtest` have it
@@ -120,7 +120,7 @@ func TestEveryMethodIsAskedFor(t *testing.T) {
 	for _, name := range own {
 		asked[name] = true
 	}
-	s := set(t)
+	s := newFixture(t)
 	for _, q := range s.questions() {
 		asked[q.method] = true
 	}

@@ -14,14 +14,14 @@ import (
 	"github.com/btcsuite/btcd/wire/v2"
 )
 
-// ours passes one of Cairn's addresses to functions that expect a Bitcoin address.
-type ours struct {
+// cairnAddress passes one of Cairn's addresses to functions that expect a Bitcoin address.
+type cairnAddress struct {
 	btcaddress.Address
 	text string
 }
 
-func (o ours) EncodeAddress() string { return o.text }
-func (o ours) String() string        { return o.text }
+func (o cairnAddress) EncodeAddress() string { return o.text }
+func (o cairnAddress) String() string        { return o.text }
 
 // call is a call of one of the client's functions, and a text that its result must contain.
 type call struct {
@@ -30,10 +30,10 @@ type call struct {
 	do   func(*rpcclient.Client) (any, error)
 }
 
-// TestRPCClient calls the functions of btcd's rpcclient. If a function requires Bitcoin's encoding of transactions or
+// TestRPCClientCallsEveryMethod calls the functions of btcd's rpcclient. If a function requires Bitcoin's encoding of transactions or
 // blocks, which Cairn does not use, the test calls the same method with RawRequest.
-func TestRPCClient(t *testing.T) {
-	s := set(t)
+func TestRPCClientCallsEveryMethod(t *testing.T) {
+	s := newFixture(t)
 	c, err := rpcclient.New(&rpcclient.ConnConfig{
 		Host: s.addr, User: user, Pass: password, HTTPPostMode: true, DisableTLS: true,
 	}, nil)
@@ -73,7 +73,7 @@ func hashOf(t *testing.T, text string) *chainhash.Hash {
 // nothing adapts a function that returns only an error.
 func nothing(err error) (any, error) { return nil, err }
 
-func (s *scene) chainCalls() []call {
+func (s *fixture) chainCalls() []call {
 	b2 := hashOf(s.T, s.blocks[1])
 	return []call{
 		{"BackendVersion", "", func(c *rpcclient.Client) (any, error) {
@@ -101,18 +101,18 @@ func (s *scene) chainCalls() []call {
 	}
 }
 
-func (s *scene) txCalls() []call {
+func (s *fixture) txCalls() []call {
 	paid := hashOf(s.T, s.paid.ID().String())
 	return []call{
 		{"GetRawTransactionVerbose", s.blocks[1], func(c *rpcclient.Client) (any, error) { return c.GetRawTransactionVerbose(paid) }},
 		{"DecodeRawTransaction", paid.String(), func(c *rpcclient.Client) (any, error) { return c.DecodeRawTransaction(s.paid.Bytes()) }},
 		{"GetTxOut", address(1), func(c *rpcclient.Client) (any, error) { return c.GetTxOut(paid, 0, true) }},
 		{"GetTxOutProof", `"Transactions":2`, func(c *rpcclient.Client) (any, error) { return c.GetTxOutProof([]string{paid.String()}, nil) }},
-		{"ValidateAddress", "true", func(c *rpcclient.Client) (any, error) { return c.ValidateAddress(ours{text: address(1)}) }},
+		{"ValidateAddress", "true", func(c *rpcclient.Client) (any, error) { return c.ValidateAddress(cairnAddress{text: address(1)}) }},
 	}
 }
 
-func (s *scene) poolCalls() []call {
+func (s *fixture) poolCalls() []call {
 	economical := btcjson.EstimateModeEconomical
 	return []call{
 		{"GetRawMempool", "", func(c *rpcclient.Client) (any, error) { return c.GetRawMempool() }},
@@ -125,7 +125,7 @@ func (s *scene) poolCalls() []call {
 	}
 }
 
-func (s *scene) networkCalls() []call {
+func (s *fixture) networkCalls() []call {
 	return []call{
 		{"GetConnectionCount", "1", func(c *rpcclient.Client) (any, error) { return c.GetConnectionCount() }},
 		{"GetPeerInfo", "subver", func(c *rpcclient.Client) (any, error) { return c.GetPeerInfo() }},
@@ -145,7 +145,7 @@ func (s *scene) networkCalls() []call {
 	}
 }
 
-func (s *scene) miningCalls() []call {
+func (s *fixture) miningCalls() []call {
 	b3 := hashOf(s.T, s.blocks[2])
 	return []call{
 		{"GetMiningInfo", `"blocks":4`, func(c *rpcclient.Client) (any, error) { return c.GetMiningInfo() }},
@@ -165,13 +165,13 @@ func (s *scene) miningCalls() []call {
 		{"Generate", "", func(c *rpcclient.Client) (any, error) { return c.Generate(1) }},
 		{"GenerateToAddress", "", func(c *rpcclient.Client) (any, error) {
 			tries := int64(1_000_000)
-			return c.GenerateToAddress(1, ours{text: address(9)}, &tries)
+			return c.GenerateToAddress(1, cairnAddress{text: address(9)}, &tries)
 		}},
 	}
 }
 
 // rawCalls returns calls of methods for which the client has no function, or one that requires Bitcoin's encodings.
-func (s *scene) rawCalls() []call {
+func (s *fixture) rawCalls() []call {
 	ask := func(name, says string, args ...any) call {
 		return call{"RawRequest " + name, says, func(c *rpcclient.Client) (any, error) {
 			var list []json.RawMessage

@@ -20,17 +20,15 @@ import (
 	"cairn/store"
 )
 
-// found is what a data folder holds, after everything in it was held against its
-// bodies.
-type found struct {
+// contents is what a data directory holds, after it has been checked against its block bodies.
+type contents struct {
 	*replayed                           // the best chain
-	entries   map[chain.Hash]node.Entry // stored, on whatever branch
+	entries   map[chain.Hash]node.Entry // all stored blocks, on any branch
 }
 
-// audit reads a copy of a data folder, for opening it repairs it. The bodies are
-// connected again from the genesis on, and a second store is filled with nothing
-// else: both must then hold the same keys and values, index by index.
-func audit(t *testing.T, p *chain.Params, dir string) *found {
+// audit checks a copy of a data directory, because opening it may repair it. It connects the bodies again from the
+// genesis block, and fills a second store with only these blocks. Both stores must then have the same keys and values.
+func audit(t *testing.T, p *chain.Params, dir string) *contents {
 	t.Helper()
 	scratch := t.TempDir()
 	copied, again := filepath.Join(scratch, "copied"), filepath.Join(scratch, "again")
@@ -47,14 +45,14 @@ func audit(t *testing.T, p *chain.Params, dir string) *found {
 		}
 	}
 	have, want := dump(t, copied), dump(t, again)
-	f.forgetPast(have, want)
+	f.ignoreSideBranchDiffs(have, want)
 	sameKeys(t, have, want)
 	return f
 }
 
-// forgetPast lets go of what stored blocks did while they were on the best chain: the
-// rebuilt store never had them there.
-func (f *found) forgetPast(have, want map[string][]byte) {
+// ignoreSideBranchDiffs removes the undo data of blocks on side branches. In the rebuilt store, they were never on the
+// best chain.
+func (f *contents) ignoreSideBranchDiffs(have, want map[string][]byte) {
 	for key := range have {
 		if _, there := want[key]; there || key[0] != 'd' || len(key) != 1+32 {
 			continue
@@ -75,7 +73,7 @@ func openStore(t *testing.T, p *chain.Params, dir string) *store.Badger {
 	return s
 }
 
-// sizes lists what is in a folder.
+// sizes lists the files of a folder with their sizes.
 func sizes(dir string) string {
 	var list strings.Builder
 	for _, name := range filesOf(dir) {
@@ -86,9 +84,9 @@ func sizes(dir string) string {
 	return list.String()
 }
 
-func readStore(t *testing.T, p *chain.Params, s *store.Badger) *found {
+func readStore(t *testing.T, p *chain.Params, s *store.Badger) *contents {
 	t.Helper()
-	f := &found{replayed: openReplay(p), entries: map[chain.Hash]node.Entry{}}
+	f := &contents{replayed: openReplay(p), entries: map[chain.Hash]node.Entry{}}
 	list, err := s.Recent(1 << 30)
 	if err != nil {
 		t.Fatal(err)
@@ -122,8 +120,8 @@ func readStore(t *testing.T, p *chain.Params, s *store.Badger) *found {
 	return f
 }
 
-// body is checked as if it came from a peer.
-func (f *found) body(t *testing.T, s *store.Badger, id chain.Hash) chain.CheckedBlock {
+// body reads a block, and validates it as if it came from a peer.
+func (f *contents) body(t *testing.T, s *store.Badger, id chain.Hash) chain.CheckedBlock {
 	t.Helper()
 	raw, err := s.BodyBytes(id)
 	if err != nil {
@@ -132,7 +130,7 @@ func (f *found) body(t *testing.T, s *store.Badger, id chain.Hash) chain.Checked
 	if id == f.Params.GenesisID() {
 		return chain.CheckedBlock{}
 	}
-	b, err := decided.check(f.Params, raw)
+	b, err := checkedBlocks.check(f.Params, raw)
 	if err != nil || b.ID() != id {
 		t.Fatalf("body of %v is %v, %v", id, b.ID(), err)
 	}
@@ -140,8 +138,8 @@ func (f *found) body(t *testing.T, s *store.Badger, id chain.Hash) chain.Checked
 	return b
 }
 
-// refill commits the best chain and then everything beside it.
-func (f *found) refill(t *testing.T, s *store.Badger) {
+// refill commits the best chain, and then the side branches.
+func (f *contents) refill(t *testing.T, s *store.Badger) {
 	t.Helper()
 	l := chaintest.Open(f.Params)
 	best := map[chain.Hash]bool{l.State.ID: true}
@@ -158,17 +156,17 @@ func (f *found) refill(t *testing.T, s *store.Badger) {
 	}
 }
 
-func (f *found) commit(t *testing.T, s *store.Badger, step node.Step) {
+func (f *contents) commit(t *testing.T, s *store.Badger, step node.Step) {
 	t.Helper()
 	if err := s.Commit(step); err != nil {
 		t.Fatal(err)
 	}
 }
 
-// dump reads all keys and values but those that other packages keep under names.
+// dump reads all keys and values, except the named records of other packages.
 func dump(t *testing.T, dir string) map[string][]byte {
 	t.Helper()
-	// As large as the node's own: a log that was left is read into a table.
+	// The memtable is as large as the node's, because Badger replays a leftover log into it.
 	db, err := badger.Open(badger.DefaultOptions(filepath.Join(dir, "chain")).WithMemTableSize(64 << 20).WithLogger(nil).WithMetricsEnabled(false))
 	if err != nil {
 		t.Fatal(err)
@@ -211,7 +209,7 @@ func sameKeys(t *testing.T, got, want map[string][]byte) {
 		}
 	}
 	if wrong > 0 {
-		t.Fatalf("%d of %d keys are not what the bodies say", wrong, len(want))
+		t.Fatalf("%d of %d keys do not match the block bodies", wrong, len(want))
 	}
 }
 

@@ -1,8 +1,6 @@
-// Package crash asks what the program keeps when everything around it fails: it
-// holds only tests.
+// Package crash checks that a node loses nothing that it has acknowledged. The package contains only tests.
 //
-// They run the program as a user does, as real processes, and let it be killed,
-// cut off and lied to by its disk. Whatever it acknowledged is written down here,
-// and held against what it knows after the next start. Two more show what long use
-// and more data cost.
+// The tests run the program as real processes. They kill it, simulate power failures, make disk operations fail and
+// corrupt files. They record everything that the node acknowledges, and look for it after the next start. Two further
+// tests measure the cost of long use and of more data.
 package crash

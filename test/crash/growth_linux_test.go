@@ -18,17 +18,16 @@ import (
 var growthFlag = flag.Bool("growth", false, "measure calls and commands at two sizes of the data")
 
 const (
-	quick        = 3 * time.Second // what takes less is measured several times
+	quick        = 3 * time.Second // anything faster is measured several times
 	deep         = 200             // blocks on top of payments that were confirmed long ago
 	fullBlock    = 4_400           // payments of one input and two outputs
 	growthRounds = 3
 	timesTheSize = 10
 )
 
-// TestGrowth shows how calls and commands grow with the data: what they take at one size
-// and at ten times that size. It holds no time against a limit. With -program another cairn
-// is measured.
-func TestGrowth(t *testing.T) {
+// This test measures calls and commands with some data, and with ten times as much. It sets no limits. With -program,
+// it measures another build of cairn.
+func TestGrowthOfCostWithData(t *testing.T) {
 	if !*growthFlag {
 		t.Skip("takes some minutes: make growth")
 	}
@@ -36,9 +35,9 @@ func TestGrowth(t *testing.T) {
 	for _, c := range []struct {
 		name    string
 		size    int
-		measure func(g *growth, n *stockedNode, size int)
+		measure func(g *growth, n *preloadedNode, size int)
 	}{
-		{"strangers", 5_000, measureStrangers},
+		{"strangers", 5_000, measureUnrelatedPayments},
 		{"history", 500, measureHistory},
 		{"all", 100, measureSendAll},
 		{"coins", 1_000, measureBusyAddress},
@@ -46,7 +45,7 @@ func TestGrowth(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			for _, size := range []int{c.size, timesTheSize * c.size} {
-				n := newStockedNode(t)
+				n := newPreloadedNode(t)
 				c.measure(g, n, size)
 				n.end(syscall.SIGTERM)
 			}
@@ -55,7 +54,7 @@ func TestGrowth(t *testing.T) {
 	t.Logf("%s\n%s", program(t), g.table())
 }
 
-// growth collects what was measured.
+// growth collects the measurements.
 type growth struct {
 	rows  []*growthRow
 	notes []string
@@ -75,8 +74,8 @@ type cost struct {
 	failed bool
 }
 
-// add measures something and puts it into its row.
-func (g *growth) add(n *stockedNode, what string, size int, once func(round int) (cost, error)) {
+// add takes a measurement, and adds it to its row.
+func (g *growth) add(n *preloadedNode, what string, size int, once func(round int) (cost, error)) {
 	n.t.Helper()
 	v, err := median(n, once)
 	v.size = size
@@ -91,9 +90,8 @@ func (g *growth) add(n *stockedNode, what string, size int, once func(round int)
 	g.rows[i].costs = append(g.rows[i].costs, v)
 }
 
-// median measures what is quick several times: the median of the times and the peak of the
-// memory count.
-func median(n *stockedNode, once func(round int) (cost, error)) (v cost, err error) {
+// median repeats fast measurements, and returns the median time and the peak memory.
+func median(n *preloadedNode, once func(round int) (cost, error)) (v cost, err error) {
 	n.t.Helper()
 	var times []time.Duration
 	for round := 0; round < growthRounds && err == nil && v.time < quick; round++ {
@@ -117,7 +115,7 @@ func (v cost) seconds() string {
 
 func (v cost) megabytes() string { return fmt.Sprintf("%.0f MB", v.memory/1e6) }
 
-// table shows each row at both sizes, and how much more ten times the data took.
+// table formats each row with both sizes, and the factor between them.
 func (g *growth) table() string {
 	var out strings.Builder
 	w := tabwriter.NewWriter(&out, 0, 0, 2, ' ', 0)
@@ -131,17 +129,17 @@ func (g *growth) table() string {
 		fmt.Fprintf(w, "%s\t%d\t%s\t%s\t%d\t%s\t%s\t%s\t%.1f\n", r.what, one.size, one.seconds(), one.megabytes(),
 			ten.size, ten.seconds(), ten.megabytes(), factor, ten.memory/one.memory)
 	}
-	_ = w.Flush() // a strings.Builder takes everything
+	_ = w.Flush() // writing to a strings.Builder cannot fail
 	for _, note := range g.notes {
 		fmt.Fprintln(&out, note)
 	}
 	return out.String()
 }
 
-// measureStrangers lets payments wait that have nothing to do with a wallet. Then they are
-// confirmed, and the node starts on a chain that holds them. It keeps what was sent to it
-// apart; a node that has the same chain from a file shows what that costs.
-func measureStrangers(g *growth, n *stockedNode, size int) {
+// measureUnrelatedPayments fills the mempool with payments that do not concern a wallet. It then confirms them, and
+// restarts the node. The node also stores the payments that were submitted to it; a node that imported the same chain
+// shows what this costs.
+func measureUnrelatedPayments(g *growth, n *preloadedNode, size int) {
 	words := mnemonic(n.t, 1)
 	n.coins(walletAddress(n.t, words), 1)
 	n.offer(payEach(n.coins(chaintest.Address(0), size)))
@@ -153,14 +151,14 @@ func measureStrangers(g *growth, n *stockedNode, size int) {
 	n.restart(0)
 	g.add(n, "node start, so many own payments confirmed long ago", size, n.restart)
 	n.end(syscall.SIGTERM)
-	other := n.twin()
+	other := n.importedCopy()
 	g.add(other, "node start, the same payments by others", size, other.restart)
 	other.end(syscall.SIGTERM)
 }
 
-// measureHistory restores a wallet that made many payments, in full blocks. Then it makes
-// one more, and replaces it.
-func measureHistory(g *growth, n *stockedNode, size int) {
+// measureHistory restores a wallet that has made many payments, in full blocks. The wallet then makes one more payment,
+// and replaces it.
+func measureHistory(g *growth, n *preloadedNode, size int) {
 	n.confirm(payments(size, walletAddress(n.t, mnemonic(n.t, 1)))...)
 	n.restore("busy.json", wallet.PrefundedMnemonic)
 	n.replaceOne("busy.json")
@@ -173,7 +171,7 @@ func measureHistory(g *growth, n *stockedNode, size int) {
 }
 
 // measureSendAll empties a wallet for each round.
-func measureSendAll(g *growth, n *stockedNode, size int) {
+func measureSendAll(g *growth, n *preloadedNode, size int) {
 	to := n.p.FormatAddress(chaintest.Address(1))
 	for round := range growthRounds {
 		words := mnemonic(n.t, round)
@@ -185,9 +183,9 @@ func measureSendAll(g *growth, n *stockedNode, size int) {
 	})
 }
 
-// measureBusyAddress asks for an address that has many coins while a payment spends each
-// of them and pays the address again.
-func measureBusyAddress(g *growth, n *stockedNode, size int) {
+// measureBusyAddress queries an address with many coins, each of which an unconfirmed payment spends to the same
+// address.
+func measureBusyAddress(g *growth, n *preloadedNode, size int) {
 	a := chaintest.Address(0)
 	n.offer(payEach(n.coins(a, size)))
 	g.add(n, "getaddresscoins A 0, so many coins and payments that wait", size, func(int) (cost, error) {
@@ -195,9 +193,8 @@ func measureBusyAddress(g *growth, n *stockedNode, size int) {
 	})
 }
 
-// measureSlowReaders asks for a full block with all transactions, and leaves the answers
-// unread until the last one has come.
-func measureSlowReaders(g *growth, n *stockedNode, size int) {
+// measureSlowReaders requests a full block with all transactions, and reads no answer until the last one has arrived.
+func measureSlowReaders(g *growth, n *preloadedNode, size int) {
 	n.confirm(payEach(n.coins(chaintest.Address(0), fullBlock))...)
 	tip := ask[chain.Hash](n.peer, "getbestblockhash")
 	later := 0

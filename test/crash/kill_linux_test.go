@@ -24,31 +24,30 @@ import (
 
 var (
 	roundsFlag = flag.Int("rounds", 10, "how often a node is killed")
-	seedFlag   = flag.Uint64("seed", 1, "of what is done and where it is killed")
+	seedFlag   = flag.Uint64("seed", 1, "the seed for activities and kill points")
 )
 
-// killing is a node that is killed again and again, and another that is not.
-type killing struct {
-	t     *testing.T
-	p     *chain.Params
-	v     *victim
-	rival *peer
-	payer *payer
-	rnd   *rand.Rand
-	acked map[chain.Hash]bool // blocks that a call or an event told of
-	last  *replayed           // the victim's chain as of the last look
-	ruled *chain.Hash         // a block that the victim may rule out
-	side  chain.State         // where the branch ends that the next block makes win
-	tally map[string]*tally
+// A killTest has a node that is killed repeatedly, and a peer that keeps running.
+type killTest struct {
+	t       *testing.T
+	p       *chain.Params
+	v       *victim
+	rival   *peer
+	payer   *payer
+	rnd     *rand.Rand
+	acked   map[chain.Hash]bool // blocks that a call or an event has acknowledged
+	last    *replayed           // the victim's chain at the last check
+	invalid *chain.Hash         // a block that the victim may have invalidated
+	side    chain.State         // the tip of a side branch that wins with one more block
+	tally   map[string]*tally
 }
 
-// place is where a node is killed: while it does something, at one of the calls
-// by which that reaches the disk.
-type place struct {
+// A killPoint is an activity during which the node is killed, at one of the activity's disk operations.
+type killPoint struct {
 	name string
-	do   func(*killing) error
+	do   func(*killTest) error
 	on   func(op) bool
-	most int // calls of those that it makes
+	most int // maximum number of matching calls that the activity makes
 	kind kind
 }
 
@@ -57,45 +56,45 @@ type kind int
 const (
 	inCommit kind = iota
 	inReorganisation
-	inFlush // of what was left due
+	inFlush // of the write-back cache
 	elsewhere
 )
 
-// tally counts what came of one place.
+// A tally counts the outcomes at one kill point.
 type tally struct {
 	kind                             kind
 	killed, missed, power, old, next int
 }
 
-// log and table of the database
+// onSync matches syncs of the database's logs and tables.
 func onSync(o op) bool {
 	return o.syncs() && (strings.HasSuffix(o.path, ".mem") || strings.HasSuffix(o.path, ".vlog"))
 }
 
 func onAny(op) bool { return true }
 
-var places = []place{
-	{"mining", (*killing).mine, onSync, 5, inCommit},
-	{"a branch that wins", (*killing).branch, onSync, 2, inReorganisation},
-	{"a payment", (*killing).pay, onSync, 2, inCommit},
-	{"a block ruled out", (*killing).ruleOut, onSync, 4, inReorganisation},
-	{"fetching from a peer", (*killing).fetch, onSync, 3, inCommit},
-	{"writing behind the tip", (*killing).behind, onSync, 3, inFlush},
-	{"stopping", (*killing).stop, onAny, 30, elsewhere},
-	{"a peer's branch that wins", (*killing).fetchBranch, onSync, 5, inReorganisation},
-	{"anything", (*killing).anything, onAny, 60, elsewhere},
+var killPoints = []killPoint{
+	{"mining", (*killTest).mine, onSync, 5, inCommit},
+	{"a branch that wins", (*killTest).branch, onSync, 2, inReorganisation},
+	{"a payment", (*killTest).pay, onSync, 2, inCommit},
+	{"a block ruled out", (*killTest).invalidate, onSync, 4, inReorganisation},
+	{"fetching from a peer", (*killTest).fetch, onSync, 3, inCommit},
+	{"writing behind the tip", (*killTest).awaitFlush, onSync, 3, inFlush},
+	{"stopping", (*killTest).stop, onAny, 30, elsewhere},
+	{"a peer's branch that wins", (*killTest).fetchBranch, onSync, 5, inReorganisation},
+	{"anything", (*killTest).anything, onAny, 60, elsewhere},
 }
 
-// starting is the place that needs no deed: every other round begins with it.
-var starting = place{"starting", nil, onAny, 60, elsewhere}
+// starting is the kill point during start-up, which every other round includes.
+var starting = killPoint{"starting", nil, onAny, 60, elsewhere}
 
-// TestKill kills a node at chosen calls, and half of the times takes the power
-// away as well: what was not synced may then be lost or torn. After each start the
-// chain is valid, nothing that was acknowledged is missing, and life goes on.
-func TestKill(t *testing.T) {
-	k := newKilling(t)
+// This test kills a node at selected system calls. In half of the rounds the power fails too, so unsynced data may be
+// lost or torn. After each restart, the chain must be valid and contain everything that was acknowledged, and the node
+// must continue to work.
+func TestKillLosesNothingAcknowledged(t *testing.T) {
+	k := newKillTest(t)
 	for round := range *roundsFlag {
-		k.round(places[round%len(places)], round)
+		k.round(killPoints[round%len(killPoints)], round)
 		if t.Failed() {
 			t.Fatalf("round %d; seed %d", round, *seedFlag)
 		}
@@ -104,12 +103,12 @@ func TestKill(t *testing.T) {
 	k.table(io.MultiWriter(os.Stdout, report(t, "kill.txt")))
 }
 
-func newKilling(t *testing.T) *killing {
+func newKillTest(t *testing.T) *killTest {
 	t.Helper()
 	dir := t.TempDir()
 	p := chain.Regtest()
 	payer, cuts := newPayer(p, 5)
-	k := &killing{
+	k := &killTest{
 		t: t, p: p, payer: payer, rnd: rand.New(rand.NewPCG(*seedFlag, 7)),
 		acked: map[chain.Hash]bool{}, tally: map[string]*tally{},
 	}
@@ -128,11 +127,11 @@ func newKilling(t *testing.T) *killing {
 	return k
 }
 
-// begin starts the victim, whatever it takes: a trap may kill it on the way.
-func (k *killing) begin(tp *trap) {
+// begin starts the victim, and tries again if a trap kills it during start-up.
+func (k *killTest) begin(tp *trap) {
 	k.t.Helper()
 	for k.v.start(tp); !k.v.waitUp(); k.v.start(nil) {
-		if tp == nil || tp.sprung == nil {
+		if tp == nil || tp.hit == nil {
 			k.t.Fatalf("the node did not start: %v\n%s", k.v.tr.state, tail(k.v.log()))
 		}
 		k.note(starting, tp, k.after())
@@ -142,42 +141,42 @@ func (k *killing) begin(tp *trap) {
 	k.v.listen()
 }
 
-// round kills the victim once at a place, and perhaps once while it starts again.
-func (k *killing) round(at place, n int) {
+// round kills the victim at a kill point, and possibly again while it restarts.
+func (k *killTest) round(at killPoint, n int) {
 	k.t.Helper()
 	before := k.state()
-	tp := &trap{on: at.on, nth: 1 + k.rnd.IntN(at.most), fate: fate{kill: true}}
+	tp := &trap{on: at.on, nth: 1 + k.rnd.IntN(at.most), action: action{kill: true}}
 	k.prepare(at)
 	k.v.arm(tp)
-	if err := at.do(k); err != nil && tp.sprung == nil {
+	if err := at.do(k); err != nil && tp.hit == nil {
 		k.t.Fatalf("%s: %v\n%s", at.name, err, tail(k.v.log()))
 	}
-	k.v.slay() // where the trap was too far
+	k.v.killNow() // in case the trap was never reached
 	o := k.after()
 	o.before = before
 	k.note(at, tp, o)
 	var again *trap
 	if n%2 == 1 {
-		again = &trap{on: starting.on, nth: 1 + k.rnd.IntN(starting.most), fate: fate{kill: true}}
+		again = &trap{on: starting.on, nth: 1 + k.rnd.IntN(starting.most), action: action{kill: true}}
 	}
 	k.begin(again)
-	if k.ruled != nil { // a node that was told so goes on ruling it out
-		ask[any](k.v.peer, "reconsiderblock", *k.ruled)
-		k.ruled = nil
+	if k.invalid != nil { // an invalidation persists across restarts
+		ask[any](k.v.peer, "reconsiderblock", *k.invalid)
+		k.invalid = nil
 	}
 	k.check()
 }
 
-// outcome is what a killed node left.
+// An outcome describes what a killed node left on disk.
 type outcome struct {
 	power         bool
 	before, after chain.State
 }
 
-// after takes the power away in half of the cases, and audits what is left.
-func (k *killing) after() (o outcome) {
+// after simulates a power failure in half of the cases, and audits the data.
+func (k *killTest) after() (o outcome) {
 	k.t.Helper()
-	k.v.slay()
+	k.v.killNow()
 	if o.power = k.rnd.IntN(2) == 0; o.power {
 		if err := k.v.image.losePower(k.rnd); err != nil {
 			k.t.Fatal(err)
@@ -187,7 +186,7 @@ func (k *killing) after() (o outcome) {
 	}
 	left := audit(k.t, k.p, k.v.dir)
 	o.after = left.State
-	for id := range k.told() {
+	for id := range k.acknowledged() {
 		if _, ok := left.entries[id]; !ok {
 			k.t.Errorf("block %v was acknowledged and is lost", id)
 		}
@@ -195,17 +194,17 @@ func (k *killing) after() (o outcome) {
 	return o
 }
 
-// told are the blocks that calls or events told of.
-func (k *killing) told() map[chain.Hash]bool {
-	k.v.heard.mu.Lock()
-	defer k.v.heard.mu.Unlock()
-	maps.Copy(k.acked, k.v.heard.blocks)
+// acknowledged returns the blocks that calls or events have acknowledged.
+func (k *killTest) acknowledged() map[chain.Hash]bool {
+	k.v.eventLog.mu.Lock()
+	defer k.v.eventLog.mu.Unlock()
+	maps.Copy(k.acked, k.v.eventLog.blocks)
 	return k.acked
 }
 
-// check looks at a node that has started: its chain is valid, its coins are those
-// of its blocks, whatever was acknowledged is there, and it goes on.
-func (k *killing) check() {
+// check verifies a restarted node: its chain is valid, its UTXO set matches its blocks, all acknowledged data is there,
+// and it accepts new blocks.
+func (k *killTest) check() {
 	k.t.Helper()
 	k.last = replay(k.t, k.v.peer)
 	info := ask[struct {
@@ -215,7 +214,7 @@ func (k *killing) check() {
 	if info.Best == k.last.State.ID && *info.Hash != k.last.digest() {
 		k.t.Errorf("the node's coins are not those of its blocks: %v, replay %v", info.Hash, k.last.digest())
 	}
-	for id := range k.told() {
+	for id := range k.acknowledged() {
 		ask[string](k.v.peer, "getblock", id, 0)
 	}
 	k.checkPool()
@@ -225,7 +224,7 @@ func (k *killing) check() {
 }
 
 // agree waits until both nodes follow one chain.
-func (k *killing) agree() {
+func (k *killTest) agree() {
 	k.t.Helper()
 	defer func() {
 		if k.t.Failed() {
@@ -236,16 +235,16 @@ func (k *killing) agree() {
 	}()
 	looks := 0
 	until(k.t, "the nodes follow one chain", func() bool {
-		if looks++; looks%100 == 0 { // two branches of one weight: a block decides
+		if looks++; looks%100 == 0 { // a new block breaks a tie between two branches
 			ask[any](k.v.peer, "generate", 1)
 		}
 		return sameTip([]*peer{k.v.peer, k.rival})
 	})
 }
 
-// checkPool wants each acknowledged payment to wait or to be confirmed. Blocks may
-// come between the two looks: it looks again a few times.
-func (k *killing) checkPool() {
+// checkPool checks that each acknowledged payment is in the mempool or confirmed. It retries a few times, because a
+// block may arrive between the two queries.
+func (k *killTest) checkPool() {
 	k.t.Helper()
 	var lost []chain.Hash
 	for range 3 {
@@ -264,10 +263,10 @@ func (k *killing) checkPool() {
 	k.t.Errorf("payments were acknowledged and are lost: %v", lost)
 }
 
-func (k *killing) state() chain.State { return k.last.State }
+func (k *killTest) state() chain.State { return k.last.State }
 
-// prepare does beforehand what the place's deed is not about.
-func (k *killing) prepare(at place) {
+// prepare sets up the state that the kill point's activity needs.
+func (k *killTest) prepare(at killPoint) {
 	k.t.Helper()
 	for range 2 {
 		k.offer()
@@ -289,16 +288,16 @@ func (k *killing) prepare(at place) {
 	}
 }
 
-// offer pays from some lane; the parent may not be known any more.
-func (k *killing) offer() {
+// offer submits a payment from a random lane. The node may no longer know its parent.
+func (k *killTest) offer() {
 	k.t.Helper()
 	if err := k.payer.offer(k.rnd.IntN(len(k.payer.lanes)), k.v.peer); err != nil && !refused(err) {
 		k.t.Fatal(err)
 	}
 }
 
-// grow hands in a branch that is as heavy as the best one.
-func (k *killing) grow() {
+// grow submits a branch that has as much work as the best chain.
+func (k *killTest) grow() {
 	k.t.Helper()
 	back := 1 + k.rnd.IntN(min(3, len(k.last.blocks)))
 	at := k.last.states[len(k.last.blocks)-back]
@@ -308,16 +307,16 @@ func (k *killing) grow() {
 	k.side = at
 }
 
-// sprout is a new block on another.
-func (k *killing) sprout(at chain.State) *chain.Block {
+// blockOn returns a new block on top of the given state.
+func (k *killTest) blockOn(at chain.State) *chain.Block {
 	name := fmt.Sprint(k.rnd.Uint64())
 	return chaintest.Block(k.p, at, chaintest.Plan{Name: name, Gap: -1, Pay: chaintest.Address(9)})
 }
 
-// submit hands in a new block on another, beside the best chain.
-func (k *killing) submit(at chain.State) chain.State {
+// submit submits a new block on a side branch.
+func (k *killTest) submit(at chain.State) chain.State {
 	k.t.Helper()
-	b := k.sprout(at)
+	b := k.blockOn(at)
 	if why := ask[*string](k.v.peer, "submitblock", hexOf(b)); why != nil && *why != "inconclusive" {
 		k.t.Fatalf("a block was refused: %s", *why)
 	}
@@ -326,7 +325,7 @@ func (k *killing) submit(at chain.State) chain.State {
 }
 
 // mine mines three blocks, one after the other.
-func (k *killing) mine() error {
+func (k *killTest) mine() error {
 	var ids []chain.Hash
 	for range 3 {
 		if err := k.v.try("generate", &ids, 1); err != nil {
@@ -337,9 +336,9 @@ func (k *killing) mine() error {
 	return nil
 }
 
-// branch hands in the block that makes another branch win.
-func (k *killing) branch() error {
-	b := k.sprout(k.side)
+// branch submits the block that makes the side branch win.
+func (k *killTest) branch() error {
+	b := k.blockOn(k.side)
 	err := k.v.try("submitblock", nil, hexOf(b))
 	if err == nil {
 		k.acked[b.ID()] = true
@@ -347,7 +346,7 @@ func (k *killing) branch() error {
 	return err
 }
 
-func (k *killing) pay() error {
+func (k *killTest) pay() error {
 	err := k.payer.offer(k.rnd.IntN(len(k.payer.lanes)), k.v.peer)
 	if refused(err) {
 		err = nil
@@ -355,18 +354,18 @@ func (k *killing) pay() error {
 	return err
 }
 
-// ruleOut rules a block out that lies some way below the tip, and takes that back.
-func (k *killing) ruleOut() error {
+// invalidate invalidates a block below the tip, and reconsiders it.
+func (k *killTest) invalidate() error {
 	id := k.last.blocks[len(k.last.blocks)-1-k.rnd.IntN(min(3, len(k.last.blocks)))].ID()
-	k.ruled = &id
+	k.invalid = &id
 	if err := k.v.try("invalidateblock", nil, id); err != nil {
 		return err
 	}
 	return k.v.try("reconsiderblock", nil, id)
 }
 
-// fetch links the nodes again: the victim learns what the rival has found.
-func (k *killing) fetch() error {
+// fetch reconnects the nodes, so that the victim downloads its peer's blocks.
+func (k *killTest) fetch() error {
 	if err := k.v.try("setnetworkactive", nil, true); err != nil {
 		return err
 	}
@@ -377,23 +376,23 @@ func (k *killing) fetch() error {
 	return nil
 }
 
-func (k *killing) fetchBranch() error { return k.fetch() }
+func (k *killTest) fetchBranch() error { return k.fetch() }
 
-// behind waits for the write that follows once blocks have paused.
-func (k *killing) behind() error {
+// awaitFlush waits for the flush that follows when no more blocks arrive.
+func (k *killTest) awaitFlush() error {
 	k.v.pause()
 	return nil
 }
 
-// pause is so long that a node writes what is due, if it lives.
+// pause waits long enough for a running node to flush its cache.
 func (v *victim) pause() {
 	for end := time.Now().Add(5 * time.Second); v.alive() && time.Now().Before(end); {
-		time.Sleep(10 * time.Millisecond) // until the trap springs, or was set too late
+		time.Sleep(10 * time.Millisecond) // until the trap is hit, or turns out to be unreachable
 	}
 }
 
-// stop asks the node to end, as a service's owner does.
-func (k *killing) stop() error {
+// stop shuts the node down as a service manager would.
+func (k *killTest) stop() error {
 	if err := syscall.Kill(k.v.tr.pid, syscall.SIGTERM); err != nil {
 		return err
 	}
@@ -404,9 +403,9 @@ func (k *killing) stop() error {
 	return nil
 }
 
-// anything is some of each.
-func (k *killing) anything() error {
-	for _, do := range []func(*killing) error{(*killing).mine, (*killing).pay, (*killing).ruleOut, (*killing).pay, (*killing).mine, (*killing).stop} {
+// anything mixes the other activities.
+func (k *killTest) anything() error {
+	for _, do := range []func(*killTest) error{(*killTest).mine, (*killTest).pay, (*killTest).invalidate, (*killTest).pay, (*killTest).mine, (*killTest).stop} {
 		if err := do(k); err != nil {
 			return err
 		}
@@ -415,18 +414,18 @@ func (k *killing) anything() error {
 }
 
 // note counts a kill.
-func (k *killing) note(at place, tp *trap, o outcome) {
+func (k *killTest) note(at killPoint, tp *trap, o outcome) {
 	y := k.tally[at.name]
 	if y == nil {
 		y = &tally{kind: at.kind}
 		k.tally[at.name] = y
 	}
-	if tp.sprung == nil {
+	if tp.hit == nil {
 		y.missed++
 	} else {
 		y.killed++
 	}
-	k.t.Logf("killed while %s at %v, power lost: %v, height %d, then %d", at.name, tp.sprung, o.power, o.before.Height, o.after.Height)
+	k.t.Logf("killed while %s at %v, power lost: %v, height %d, then %d", at.name, tp.hit, o.power, o.before.Height, o.after.Height)
 	if o.power {
 		y.power++
 	}
@@ -438,8 +437,8 @@ func (k *killing) note(at place, tp *trap, o outcome) {
 	}
 }
 
-// table tells where the kills hit.
-func (k *killing) table(out io.Writer) {
+// table prints where the kills happened.
+func (k *killTest) table(out io.Writer) {
 	w := tabwriter.NewWriter(out, 0, 0, 2, ' ', 0)
 	fmt.Fprintln(w, "killed while\tat a call on the disk\tafter the last of them\tpower lost too\ttip as before\ttip moved")
 	sum := map[kind]int{}

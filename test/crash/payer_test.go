@@ -10,12 +10,11 @@ import (
 	"cairn/rpc"
 )
 
-// fee is more than any node asks for a payment of one coin, in grains.
+// fee exceeds any node's minimum for a payment with one input, in grains.
 const fee = 20_000
 
-// A payer spends the prefunded coins, each in a lane of its own: a lane's next
-// payment spends the one before, so no two of them ever conflict. A payment is
-// offered until it is acknowledged; from then on it may not get lost.
+// A payer spends the prefunded coins in separate lanes. Each payment spends the previous one of its lane, so payments
+// never conflict. A payment is submitted until it is acknowledged, and must not be lost afterwards.
 type payer struct {
 	p     *chain.Params
 	lanes []lane
@@ -23,13 +22,12 @@ type payer struct {
 }
 
 type lane struct {
-	owner int        // whose coin it is: a number of chaintest.Key
+	owner int        // the coin's owner, as a number for chaintest.Key
 	coin  chain.Coin // what the next payment spends
-	open  *chain.Tx  // offered, and not yet acknowledged
+	open  *chain.Tx  // submitted, but not acknowledged yet
 }
 
-// newPayer cuts each prefunded coin in so many; whoever uses it offers the cuts
-// first.
+// newPayer splits each prefunded coin into pieces. The caller must submit the returned transactions first.
 func newPayer(p *chain.Params, pieces int) (y *payer, cuts []*chain.Tx) {
 	y = &payer{p: p, acked: map[chain.Hash]*chain.Tx{}}
 	for i := range 10 {
@@ -47,7 +45,7 @@ func newPayer(p *chain.Params, pieces int) (y *payer, cuts []*chain.Tx) {
 	return y, cuts
 }
 
-// next is the lane's payment: the open one, or a new one.
+// next returns the lane's unacknowledged payment, or a new one.
 func (y *payer) next(i int) *chain.Tx {
 	l := &y.lanes[i]
 	if l.open == nil {
@@ -56,8 +54,8 @@ func (y *payer) next(i int) *chain.Tx {
 	return l.open
 }
 
-// offer hands the lane's payment to a node. What a node has on a block already it
-// does not take: then the lane goes on, and nothing was acknowledged.
+// offer submits the lane's payment. If the node refuses it as already confirmed, the lane continues without an
+// acknowledgement.
 func (y *payer) offer(i int, to *peer) error {
 	tx := y.next(i)
 	err := to.try("sendrawtransaction", nil, hexOf(tx))

@@ -18,15 +18,15 @@ import (
 	"cairn/rpc"
 )
 
-// patience bounds how long a test waits for what must come.
-const patience = 120 * time.Second
+// waitLimit limits how long a test waits for an event that must happen.
+const waitLimit = 120 * time.Second
 
 var (
-	programFlag = flag.String("program", "", "the `FILE` of a cairn to try; default: built from this tree")
+	programFlag = flag.String("program", "", "the `FILE` of the cairn program to test; default: built from this tree")
 	outFlag     = flag.String("out", "", "the `FOLDER` that reports are written to; default: none are kept")
 )
 
-// program is the one to try.
+// program returns the program under test.
 func program(t *testing.T) string {
 	t.Helper()
 	if *programFlag == "" {
@@ -48,7 +48,7 @@ func TestMain(m *testing.M) {
 	os.Exit(code)
 }
 
-// peer is one node: its folder and ports outlive its processes.
+// A peer is a node whose directory and ports outlive its processes.
 type peer struct {
 	t    *testing.T
 	name string
@@ -58,11 +58,11 @@ type peer struct {
 	*rpc.Client
 
 	cmd   *exec.Cmd
-	ended chan struct{} // closed when the process has
+	ended chan struct{} // closed when the process has exited
 	err   error         // set when ended is closed
 }
 
-// newPeer lays out a node; nothing runs yet.
+// newPeer prepares a node without starting it.
 func newPeer(t *testing.T, dir, network string, more ...string) *peer {
 	t.Helper()
 	p := &peer{t: t, name: filepath.Base(dir), dir: dir, p2p: cairntest.FreePort(t)}
@@ -79,7 +79,7 @@ func newPeer(t *testing.T, dir, network string, more ...string) *peer {
 
 func (p *peer) addr() string { return "/ip4/127.0.0.1/tcp/" + p.p2p }
 
-// logFile is beside the folder: what the node finds in it is its own.
+// logFile is outside the data directory, which contains only the node's own files.
 func (p *peer) logFile() string { return p.dir + ".log" }
 
 func (p *peer) log() string {
@@ -87,7 +87,6 @@ func (p *peer) log() string {
 	return string(raw)
 }
 
-// start starts the process.
 func (p *peer) start(more ...string) {
 	p.t.Helper()
 	log, err := os.OpenFile(p.logFile(), os.O_CREATE|os.O_APPEND|os.O_WRONLY, 0o600)
@@ -117,7 +116,7 @@ func (p *peer) up(more ...string) {
 	p.answers(p.ended)
 }
 
-// answers waits until the node does.
+// answers waits until the node answers calls.
 func (p *peer) answers(ended <-chan struct{}) {
 	p.t.Helper()
 	until(p.t, p.name+" answers", func() bool {
@@ -130,7 +129,7 @@ func (p *peer) answers(ended <-chan struct{}) {
 	})
 }
 
-// kill is kill -9.
+// kill sends SIGKILL.
 func (p *peer) kill() { p.end(syscall.SIGKILL) }
 
 func (p *peer) end(signal syscall.Signal) {
@@ -140,7 +139,7 @@ func (p *peer) end(signal syscall.Signal) {
 	_ = p.cmd.Process.Signal(signal)
 	select {
 	case <-p.ended:
-	case <-time.After(patience):
+	case <-time.After(waitLimit):
 		_ = p.cmd.Process.Kill()
 		<-p.ended
 		p.t.Errorf("%s did not end on %v\n%s", p.name, signal, tail(p.log()))
@@ -149,12 +148,12 @@ func (p *peer) end(signal syscall.Signal) {
 }
 
 func (p *peer) try(method string, out any, params ...any) error {
-	ctx, cancel := context.WithTimeout(context.Background(), patience)
+	ctx, cancel := context.WithTimeout(context.Background(), waitLimit)
 	defer cancel()
 	return p.Call(ctx, method, out, params...)
 }
 
-// ask asks for what must be answered.
+// ask makes a call that must succeed.
 func ask[T any](p *peer, method string, params ...any) (v T) {
 	p.t.Helper()
 	if err := p.try(method, &v, params...); err != nil {
@@ -163,25 +162,25 @@ func ask[T any](p *peer, method string, params ...any) (v T) {
 	return v
 }
 
-// refused tells whether the node answered, and not with what was wanted.
+// refused reports whether the node answered with an error.
 func refused(err error) bool {
 	var e *rpc.Error
 	return errors.As(err, &e)
 }
 
-// until looks again and again until the condition holds.
+// until polls until the condition holds.
 func until(t *testing.T, what string, holds func() bool) {
 	t.Helper()
-	deadline := time.Now().Add(patience)
+	deadline := time.Now().Add(waitLimit)
 	for !holds() {
 		if time.Now().After(deadline) {
-			t.Fatalf("waited %v in vain: %s", patience, what)
+			t.Fatalf("timed out after %v: %s", waitLimit, what)
 		}
 		time.Sleep(20 * time.Millisecond)
 	}
 }
 
-// tail is the end of a log.
+// tail returns the end of a log.
 func tail(log string) string {
 	lines := strings.Split(strings.TrimSpace(log), "\n")
 	return strings.Join(lines[max(0, len(lines)-25):], "\n")

@@ -16,8 +16,8 @@ import (
 
 func hexOf(v interface{ Bytes() []byte }) string { return hex.EncodeToString(v.Bytes()) }
 
-// replayed is a chain connected from the genesis on, block by block, by nothing
-// but the rules: the twin of what a node's disk claims.
+// replayed is a chain that was connected from the genesis block with package chain alone. It is the reference for a
+// node's stored state.
 type replayed struct {
 	*chaintest.Ledger
 	blocks []chain.CheckedBlock // from height 1 on
@@ -26,7 +26,7 @@ type replayed struct {
 	txs    map[chain.Hash]bool
 }
 
-// replay asks a node for its best chain and connects it.
+// replay downloads a node's best chain, and connects it.
 func replay(t *testing.T, p *peer) *replayed {
 	t.Helper()
 	params, err := p.Network(t.Context())
@@ -34,7 +34,7 @@ func replay(t *testing.T, p *peer) *replayed {
 		t.Fatal(err)
 	}
 	r := openReplay(params)
-	var bodies [][]byte // newest first: the chain may go on meanwhile
+	var bodies [][]byte // newest first, because the chain may grow meanwhile
 	for id := ask[chain.Hash](p, "getbestblockhash"); id != r.State.ID; {
 		raw, err := hex.DecodeString(ask[string](p, "getblock", id, 0))
 		if err != nil {
@@ -58,10 +58,10 @@ func openReplay(p *chain.Params) *replayed {
 	return r
 }
 
-// connect checks everything again: proof, signatures, coins.
+// connect validates a block completely: proof of work, signatures and coins.
 func (r *replayed) connect(t *testing.T, raw []byte) {
 	t.Helper()
-	b, err := decided.check(r.Params, raw)
+	b, err := checkedBlocks.check(r.Params, raw)
 	if err != nil {
 		t.Fatalf("height %d: %v", r.State.Height+1, err)
 	}
@@ -77,13 +77,12 @@ func (r *replayed) connect(t *testing.T, raw []byte) {
 	}
 }
 
-// decided keeps what was checked before: one chain is replayed again and again.
-// A body that differs in one byte is another key.
-var decided = verdicts{}
+// checkedBlocks caches validated blocks by the hash of their bytes, because the same chain is replayed many times.
+var checkedBlocks = blockCache{}
 
-type verdicts map[[32]byte]chain.CheckedBlock
+type blockCache map[[32]byte]chain.CheckedBlock
 
-func (v verdicts) check(p *chain.Params, raw []byte) (b chain.CheckedBlock, err error) {
+func (v blockCache) check(p *chain.Params, raw []byte) (b chain.CheckedBlock, err error) {
 	key := sha256.Sum256(raw)
 	if b, known := v[key]; known {
 		return b, nil
@@ -105,8 +104,7 @@ func (v verdicts) check(p *chain.Params, raw []byte) (b chain.CheckedBlock, err 
 	return b, err
 }
 
-// digest is what gettxoutsetinfo must say: the double SHA-256 over all coins in
-// order of their outpoints.
+// digest returns the hash that gettxoutsetinfo must report: the double SHA-256 of all coins, sorted by outpoint.
 func (r *replayed) digest() chain.Hash {
 	var all []chain.Coin
 	for _, c := range r.Coins {

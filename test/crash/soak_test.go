@@ -25,24 +25,24 @@ import (
 )
 
 var (
-	soakFlag   = flag.Duration("soak", 0, "how long nodes are used while their needs are measured; 0 leaves it out")
-	sampleFlag = flag.Duration("sample", 10*time.Second, "how often they are measured")
+	soakFlag   = flag.Duration("soak", 0, "how long the soak test runs; 0 skips it")
+	sampleFlag = flag.Duration("sample", 10*time.Second, "the interval between samples of the soak test")
 )
 
 const (
-	soakNodes = 5
-	restarted = 3       // of those, so many are restarted; the others show what one life needs
-	soakRate  = "40000" // hashes a second of each: the rest of the machine is for the others
-	downTime  = 5       // seconds that a restarted node is away
-	sleepTime = 20      // seconds that a node is stopped as by a machine that sleeps
-	splitTime = 15      // seconds that a node is cut off
-	mebi      = 1 << 20 // bytes
-	lapse     = 10      // seconds between two faults
-	lanesEach = 20      // pieces of each prefunded coin
-	soakSeed  = 0x50_41_4b
+	soakNodes     = 5
+	restarted     = 3       // this many nodes are restarted; the others show the resources of a long-running process
+	soakRate      = "40000" // hashes per second and node, which leaves CPU time for the rest
+	downTime      = 5       // seconds that a restarted node is down
+	sleepTime     = 20      // seconds that a node is suspended
+	splitTime     = 15      // seconds that a node is cut off
+	mebi          = 1 << 20 // bytes
+	faultInterval = 10      // seconds between two faults
+	lanesEach     = 20      // pieces of each prefunded coin
+	soakSeed      = 0x50_41_4b
 )
 
-// soak is some nodes in use.
+// A soak is a network of nodes under load.
 type soak struct {
 	t      *testing.T
 	peers  []*peer
@@ -53,20 +53,19 @@ type soak struct {
 	rows   []sample
 	table  *csv.Writer
 	faults map[string]int
-	later  []errand
+	later  []task
 	asleep *peer // nil if all are awake
 }
 
-// errand is what is to be done at a time.
-type errand struct {
+// A task is an action that is scheduled for a later time.
+type task struct {
 	at time.Time
 	do func()
 }
 
-// TestSoak uses five nodes for a while: payments, restarts and splits. What they
-// need must not grow once they are warm, and what they acknowledged must be there
-// on all of them at the end.
-func TestSoak(t *testing.T) {
+// This test runs five nodes with payments, restarts and splits. After a warm-up, their use of resources must not grow.
+// At the end, every node must have everything that any of them acknowledged.
+func TestSoakUsesBoundedResources(t *testing.T) {
 	if *soakFlag == 0 {
 		t.Skip("takes as long as -soak says: make soak DURATION=1h")
 	}
@@ -78,7 +77,7 @@ func TestSoak(t *testing.T) {
 	}
 	s.heal()
 	s.settle()
-	s.judge()
+	s.checkResources()
 }
 
 func newSoak(t *testing.T) *soak {
@@ -112,7 +111,7 @@ func newSoak(t *testing.T) *soak {
 	return s
 }
 
-// report opens a file in the folder of -out, or one that nobody keeps.
+// report creates a file in the folder of -out. Without that flag, the report is discarded.
 func report(t *testing.T, name string) io.Writer {
 	t.Helper()
 	if *outFlag == "" {
@@ -130,7 +129,7 @@ func report(t *testing.T, name string) io.Writer {
 	return f
 }
 
-// running are the nodes that are neither down for a restart nor asleep.
+// running returns the nodes that are neither stopped nor suspended.
 func (s *soak) running() (list []*peer) {
 	for _, p := range s.peers {
 		if s.awake(p) {
@@ -142,8 +141,7 @@ func (s *soak) running() (list []*peer) {
 
 func (s *soak) awake(p *peer) bool { return p.cmd != nil && p != s.asleep }
 
-// pay offers a payment to some node, which may refuse it: its parent may not have
-// reached that node yet.
+// pay submits a payment to a random node, which may refuse it if its parent has not arrived there yet.
 func (s *soak) pay() {
 	list := s.running()
 	to, i := list[s.rnd.IntN(len(list))], s.rnd.IntN(len(s.payer.lanes))
@@ -152,7 +150,7 @@ func (s *soak) pay() {
 	}
 }
 
-// disturb does the errands whose time has come, and now and then makes a fault.
+// disturb runs the tasks that are due, and periodically injects a fault.
 func (s *soak) disturb() {
 	now := time.Now()
 	for i := 0; i < len(s.later); i++ {
@@ -162,7 +160,7 @@ func (s *soak) disturb() {
 			i--
 		}
 	}
-	if len(s.later) > 1 || s.rnd.IntN(lapse) != 0 {
+	if len(s.later) > 1 || s.rnd.IntN(faultInterval) != 0 {
 		return
 	}
 	switch s.rnd.IntN(4) {
@@ -177,7 +175,7 @@ func (s *soak) disturb() {
 	}
 }
 
-// sleep stops a node where it is, as a laptop does that is shut.
+// sleep suspends a node, as closing a laptop would.
 func (s *soak) sleep(p *peer) {
 	if s.asleep != nil || !s.awake(p) {
 		return
@@ -185,7 +183,7 @@ func (s *soak) sleep(p *peer) {
 	s.faults["asleep"]++
 	s.asleep = p
 	_ = p.cmd.Process.Signal(syscall.SIGSTOP)
-	s.later = append(s.later, errand{time.Now().Add(sleepTime * time.Second), func() {
+	s.later = append(s.later, task{time.Now().Add(sleepTime * time.Second), func() {
 		_ = p.cmd.Process.Signal(syscall.SIGCONT)
 		s.asleep = nil
 	}})
@@ -201,7 +199,7 @@ func (s *soak) restart(how string, i int, signal syscall.Signal) {
 		s.t.Errorf("%s: SIGTERM ended it with %v", p.name, p.err)
 	}
 	s.lives[i]++
-	s.later = append(s.later, errand{time.Now().Add(downTime * time.Second), func() {
+	s.later = append(s.later, task{time.Now().Add(downTime * time.Second), func() {
 		p.start()
 		p.answers(p.ended)
 	}})
@@ -213,17 +211,17 @@ func (s *soak) split(p *peer) {
 	}
 	s.faults["split"]++
 	ask[any](p, "setnetworkactive", false)
-	s.later = append(s.later, errand{time.Now().Add(splitTime * time.Second), func() {
+	s.later = append(s.later, task{time.Now().Add(splitTime * time.Second), func() {
 		s.link(p)
 	}})
 }
 
-// link links a node again. One that was restarted meanwhile is linked already; one
-// that sleeps is linked when it wakes.
+// link reconnects a node. A node that has restarted meanwhile is already connected, and a suspended one is reconnected
+// when it resumes.
 func (s *soak) link(p *peer) {
 	switch {
 	case p == s.asleep:
-		s.later = append(s.later, errand{time.Now().Add(time.Second), func() { s.link(p) }})
+		s.later = append(s.later, task{time.Now().Add(time.Second), func() { s.link(p) }})
 	case p.cmd != nil:
 		ask[any](p, "setnetworkactive", true)
 	}
@@ -238,8 +236,8 @@ func (s *soak) heal() {
 	}
 }
 
-// settle waits until nothing waits any more, and then wants one chain on all
-// nodes with everything on it that any of them acknowledged.
+// settle waits until the mempools are empty. It then checks that all nodes have the same chain, with every acknowledged
+// payment.
 func (s *soak) settle() {
 	s.t.Helper()
 	until(s.t, "no payment waits", func() bool {
@@ -250,7 +248,7 @@ func (s *soak) settle() {
 	}
 	looks := 0
 	until(s.t, "all follow one chain", func() bool {
-		if looks++; looks%100 == 0 { // two branches of one weight: a block decides
+		if looks++; looks%100 == 0 { // a new block breaks a tie between two branches
 			ask[any](s.peers[0], "generate", 1)
 		}
 		return sameTip(s.peers)
@@ -277,12 +275,12 @@ func sameTip(peers []*peer) bool {
 	return !slices.ContainsFunc(peers, func(p *peer) bool { return ask[string](p, "getbestblockhash") != tip })
 }
 
-// sample is what one node needs at one moment.
+// A sample is the resources that one node uses at one moment.
 type sample struct {
 	second, node, life int
 	memory, disk, heap float64 // bytes; memory without mapped files
 	goroutines, files  float64
-	longest, locks     float64 // seconds: of one step, and waited for locks since the start
+	longest, locks     float64 // seconds: the longest step, and the total wait for locks
 	height, pool       float64
 }
 
@@ -296,7 +294,7 @@ func (s sample) row() []string {
 	return row
 }
 
-// measure takes a sample of every node when it is time.
+// measure samples every node if a sample is due.
 func (s *soak) measure() {
 	second := int(time.Since(s.began) / time.Second)
 	if n := len(s.rows); n > 0 && second-s.rows[n-1].second < int(*sampleFlag/time.Second) {
@@ -326,8 +324,8 @@ func (s *soak) write(row []string) {
 	}
 }
 
-// memory is what the system says of a node's memory, in bytes: RssAnon is what no file
-// stands for, VmHWM the peak with mapped files.
+// memory returns a figure from /proc/PID/status, in bytes. RssAnon excludes mapped files; VmHWM is the peak, including
+// them.
 func memory(t *testing.T, p *peer, kind string) float64 {
 	t.Helper()
 	raw, err := os.ReadFile(fmt.Sprintf("/proc/%d/status", p.cmd.Process.Pid))
@@ -347,12 +345,11 @@ func openFiles(p *peer) float64 {
 	return float64(len(files))
 }
 
-// allocated is what a folder takes of the disk, in bytes: its logs are mapped
-// larger than they are.
+// allocated returns the disk space that a folder uses, in bytes. Badger's logs are sparse, so their length is larger.
 func allocated(dir string) (sum float64) {
 	_ = filepath.WalkDir(dir, func(_ string, e fs.DirEntry, err error) error {
 		if err != nil {
-			return nil // it went while we looked
+			return nil // the file was removed meanwhile
 		}
 		info, err := e.Info()
 		if errors.Is(err, fs.ErrNotExist) {

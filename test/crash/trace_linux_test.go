@@ -19,30 +19,28 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// A traced process stops at each of its calls that could change what a disk keeps,
-// and asks its tracer what to do. A seccomp filter picks those calls, so that all
-// others run at full speed.
+// A traced process stops at each system call that could change the data on disk, and its tracer decides what happens. A
+// seccomp filter selects these calls, so that all others run at full speed.
 //
-// The kernel stands still for the thread that makes the call, not for the others:
-// what a call is about to make durable is already in the page cache.
+// Only the calling thread stops. The data that a sync is about to make durable is already in the page cache.
 
-// op is one call that changes a file, or asks for it to be kept.
+// An op is a system call that changes or syncs a file.
 type op struct {
 	name string // of the system call
-	path string // below the data folder; "." is the folder itself
-	to   string // of a rename
+	path string // relative to the data directory
+	to   string // the new name, for a rename
 
-	through bool // of a file that is made: each write to it is on disk when it returns
+	through bool // the file is created with O_DSYNC
 }
 
-// fate is what becomes of a call.
-type fate struct {
-	kill bool          // the process dies before it
-	fail syscall.Errno // it fails, if not 0
-	done bool          // and has happened all the same
+// An action is the tracer's decision about a call.
+type action struct {
+	kill bool          // kill the process before the call
+	fail syscall.Errno // make the call fail with this error, unless it is 0
+	done bool          // let the failing call take effect
 }
 
-// traced are the calls that stop, by their numbers.
+// traced maps the numbers of the traced calls to their names.
 var traced = map[uint32]string{
 	unix.SYS_FSYNC: "fsync", unix.SYS_FDATASYNC: "fdatasync", unix.SYS_MSYNC: "msync",
 	unix.SYS_WRITE: "write", unix.SYS_PWRITE64: "pwrite", unix.SYS_FTRUNCATE: "ftruncate",
@@ -50,10 +48,10 @@ var traced = map[uint32]string{
 	unix.SYS_UNLINKAT: "unlink", unix.SYS_UNLINK: "unlink",
 }
 
-const launchName = "CAIRN_ORDEAL_LAUNCH"
+const launchName = "CAIRN_CRASH_LAUNCH"
 
-// launched turns the test's own program into the traced one, if it was started for
-// that: it installs the filter, which outlives the exec.
+// launched replaces the test binary with the program to be traced, if it was started for that purpose. It first
+// installs the filter, which survives the exec.
 func launched() bool {
 	path := os.Getenv(launchName)
 	if path == "" {
@@ -70,8 +68,7 @@ func launched() bool {
 	return true
 }
 
-// filterCalls makes the thread stop at the traced calls; openat only if it may
-// make a file.
+// filterCalls makes the thread stop at the traced calls. For openat, this applies only if the call may create a file.
 func filterCalls() error {
 	const nr, flags = 0, 16 + 2*8 // offsets in struct seccomp_data
 	load := func(at uint32) unix.SockFilter {
@@ -99,27 +96,27 @@ func filterCalls() error {
 	return unix.Prctl(unix.PR_SET_SECCOMP, unix.SECCOMP_MODE_FILTER, uintptr(unsafe.Pointer(&f)), 0, 0)
 }
 
-// tracee is a process under trace.
+// A tracee is a traced process.
 type tracee struct {
 	pid   int
 	dir   string
-	watch func(op) fate // called by the tracer's thread, one call at a time
+	watch func(op) action // called by the tracer's thread, one call at a time
 	after map[int]syscall.Errno
 	ended chan struct{} // closed when the process has ended
 	state syscall.WaitStatus
 	err   error // why the tracer gave up
 }
 
-// canTrace skips a test where processes cannot be traced.
+// canTrace skips the test if processes cannot be traced.
 func canTrace(t *testing.T) {
 	t.Helper()
 	if raw, err := os.ReadFile("/proc/sys/kernel/yama/ptrace_scope"); err == nil && strings.TrimSpace(string(raw)) == "3" {
-		t.Skip("this system lets nobody trace processes (ptrace_scope is 3)")
+		t.Skip("tracing is disabled (ptrace_scope is 3)")
 	}
 }
 
-// traceProcess starts the program; watch hears of every traced call on a file below dir.
-func traceProcess(dir, program string, args []string, log *os.File, watch func(op) fate) (*tracee, error) {
+// traceProcess starts the program, and calls watch for every traced call on a file below dir.
+func traceProcess(dir, program string, args []string, log *os.File, watch func(op) action) (*tracee, error) {
 	self, err := os.Executable()
 	if err != nil {
 		return nil, err
@@ -127,7 +124,7 @@ func traceProcess(dir, program string, args []string, log *os.File, watch func(o
 	tr := &tracee{dir: dir, watch: watch, after: map[int]syscall.Errno{}, ended: make(chan struct{})}
 	begun := make(chan error)
 	go func() {
-		runtime.LockOSThread() // all of ptrace is between two threads; this one ends with the tracee
+		runtime.LockOSThread() // all ptrace requests must come from one thread, which ends with the tracee
 		defer close(tr.ended)
 		env := append(os.Environ(), launchName+"="+program, "HOME="+filepath.Dir(dir))
 		pid, err := syscall.ForkExec(self, append([]string{program}, args...), &syscall.ProcAttr{
@@ -158,7 +155,7 @@ func (tr *tracee) attach() error {
 	return syscall.PtraceCont(tr.pid, 0)
 }
 
-// run serves the tracee's stops until it has ended.
+// run handles the tracee's stops until it exits.
 func (tr *tracee) run() error {
 	for {
 		var st syscall.WaitStatus
@@ -182,7 +179,7 @@ func (tr *tracee) run() error {
 	}
 }
 
-// serve answers one stop and lets the thread go on.
+// serve handles one stop, and resumes the thread.
 func (tr *tracee) serve(tid int, st syscall.WaitStatus) error {
 	switch signal := st.StopSignal(); {
 	case signal == syscall.SIGTRAP|0x80:
@@ -196,7 +193,7 @@ func (tr *tracee) serve(tid int, st syscall.WaitStatus) error {
 	}
 }
 
-// enter decides what becomes of a call.
+// enter applies the tracer's decision at the start of a call.
 func (tr *tracee) enter(tid int) error {
 	var regs syscall.PtraceRegs
 	if err := syscall.PtraceGetRegs(tid, &regs); err != nil {
@@ -222,7 +219,7 @@ func (tr *tracee) enter(tid int) error {
 	return syscall.PtraceCont(tid, 0)
 }
 
-// leave makes a call that was done say that it failed.
+// leave makes a completed call return an error.
 func (tr *tracee) leave(tid int) error {
 	var regs syscall.PtraceRegs
 	if err := syscall.PtraceGetRegs(tid, &regs); err != nil {
@@ -238,7 +235,7 @@ func (tr *tracee) leave(tid int) error {
 
 func failure(e syscall.Errno) uint64 { return uint64(-int64(e)) }
 
-// read tells what a call is about, and whether that is in the data folder.
+// read decodes a call, and reports whether it concerns the data directory.
 func (tr *tracee) read(r *syscall.PtraceRegs) (o op, ours bool) {
 	o.name = traced[uint32(r.Orig_rax)]
 	switch r.Orig_rax {
@@ -268,7 +265,7 @@ func (tr *tracee) below(path string) (string, bool) {
 	return inside, err == nil && !strings.HasPrefix(inside, "..") && filepath.IsAbs(path)
 }
 
-// text reads a name from the tracee's memory.
+// text reads a string from the tracee's memory.
 func (tr *tracee) text(at uint64) string {
 	f, err := os.Open(fmt.Sprintf("/proc/%d/mem", tr.pid))
 	if err != nil {
@@ -277,14 +274,14 @@ func (tr *tracee) text(at uint64) string {
 	defer f.Close()
 	b := make([]byte, 4096)
 	n, _ := f.ReadAt(b, int64(at))
-	if n == 0 { // the page after it may be missing
+	if n == 0 { // the next page may be unmapped
 		n, _ = f.ReadAt(b[:256], int64(at))
 	}
 	name, _, _ := bytes.Cut(b[:n], []byte{0})
 	return string(name)
 }
 
-// mapped is the file behind an address.
+// mapped returns the file that is mapped at an address.
 func (tr *tracee) mapped(at uint64) string {
 	raw, err := os.ReadFile(fmt.Sprintf("/proc/%d/maps", tr.pid))
 	if err != nil {
@@ -302,5 +299,5 @@ func (tr *tracee) mapped(at uint64) string {
 	return ""
 }
 
-// syncs are the calls that make a file durable.
+// syncs reports whether the call makes a file durable.
 func (o op) syncs() bool { return slices.Contains([]string{"fsync", "fdatasync", "msync"}, o.name) }

@@ -2,5 +2,5 @@
 
 package crash_test
 
-// launched is about tracing, which this system has no code for.
+// launched returns false, because tracing is not implemented for this system.
 func launched() bool { return false }

@@ -18,39 +18,39 @@ import (
 	"cairn/rpc"
 )
 
-// A victim is a node that runs under trace, to be killed at a chosen call.
+// A victim is a traced node that can be killed at a chosen system call.
 type victim struct {
 	*peer
 	tr *tracee
 
-	mu    sync.Mutex
-	image *image // guarded by mu
-	trap  *trap  // guarded by mu
-	sick  error  // of the image; guarded by mu
-	heard heard
+	mu       sync.Mutex
+	image    *image // guarded by mu
+	trap     *trap  // guarded by mu
+	imageErr error  // guarded by mu
+	eventLog eventLog
 }
 
-// trap kills the process at its nth call of a kind, and says which it was.
+// A trap acts on the nth matching call, and records which call that was.
 type trap struct {
 	on  func(op) bool
 	nth int
-	fate
-	sprung *op // nil as long as it was not
+	action
+	hit *op // nil until the trap is hit
 }
 
 func newVictim(t *testing.T, dir, network string, more ...string) *victim {
 	t.Helper()
 	canTrace(t)
-	v := &victim{peer: newPeer(t, dir, network, more...), heard: newHeard()}
+	v := &victim{peer: newPeer(t, dir, network, more...), eventLog: newEventLog()}
 	v.image = newImage(dir, dir+".image")
 	if err := v.image.adopt(); err != nil {
 		t.Fatal(err)
 	}
-	t.Cleanup(v.slay)
+	t.Cleanup(v.killNow)
 	return v
 }
 
-// start starts the process with a trap, or without one.
+// start starts the process. The trap may be nil.
 func (v *victim) start(tp *trap) {
 	v.t.Helper()
 	v.arm(tp)
@@ -70,57 +70,57 @@ func (v *victim) arm(tp *trap) {
 	v.trap = tp
 }
 
-// watch hears of each call that is about to happen.
-func (v *victim) watch(o op) fate {
+// watch is called before each traced call.
+func (v *victim) watch(o op) action {
 	v.mu.Lock()
 	defer v.mu.Unlock()
-	if tp := v.trap; tp != nil && tp.sprung == nil && tp.on(o) {
+	if tp := v.trap; tp != nil && tp.hit == nil && tp.on(o) {
 		if tp.nth--; tp.nth <= 0 {
-			tp.sprung = &o
+			tp.hit = &o
 			if tp.kill || !tp.done {
-				return tp.fate // nothing became durable
+				return tp.action // the call has made nothing durable
 			}
-			v.sick = v.image.hear(o)
-			return tp.fate
+			v.imageErr = v.image.observe(o)
+			return tp.action
 		}
 	}
-	if err := v.image.hear(o); err != nil && v.sick == nil {
-		v.sick = err
+	if err := v.image.observe(o); err != nil && v.imageErr == nil {
+		v.imageErr = err
 	}
-	return fate{}
+	return action{}
 }
 
-// slay is kill -9; it waits until the process is gone.
-func (v *victim) slay() {
+// killNow sends SIGKILL, and waits until the process has exited.
+func (v *victim) killNow() {
 	if v.tr != nil {
 		_ = syscall.Kill(v.tr.pid, syscall.SIGKILL)
-		v.bury()
+		v.awaitExit()
 	}
 }
 
-// bury waits until the process has ended.
-func (v *victim) bury() syscall.WaitStatus {
+// awaitExit waits until the process has exited.
+func (v *victim) awaitExit() syscall.WaitStatus {
 	v.t.Helper()
 	select {
 	case <-v.tr.ended:
-	case <-time.After(patience):
+	case <-time.After(waitLimit):
 		_ = syscall.Kill(v.tr.pid, syscall.SIGKILL)
 		v.t.Errorf("the node did not end\n%s", tail(v.log()))
 		<-v.tr.ended
 	}
 	state, err := v.tr.state, v.tr.err
 	v.tr = nil
-	v.heard.wait()
+	v.eventLog.wait()
 	v.mu.Lock()
 	defer v.mu.Unlock()
-	if err != nil || v.sick != nil {
-		v.t.Fatalf("trace: %v, image: %v", err, v.sick)
+	if err != nil || v.imageErr != nil {
+		v.t.Fatalf("trace: %v, image: %v", err, v.imageErr)
 	}
 	v.trap = nil
 	return state
 }
 
-// alive tells whether the process has not ended.
+// alive reports whether the process is still running.
 func (v *victim) alive() bool {
 	select {
 	case <-v.tr.ended:
@@ -130,7 +130,7 @@ func (v *victim) alive() bool {
 	}
 }
 
-// waitUp waits until the node answers, and tells whether it lived so long.
+// waitUp waits until the node answers or exits, and reports whether it answered.
 func (v *victim) waitUp() (up bool) {
 	v.t.Helper()
 	until(v.t, "the node answers or is dead", func() bool {
@@ -140,18 +140,18 @@ func (v *victim) waitUp() (up bool) {
 	return up
 }
 
-// heard collects what a node's events say was done.
-type heard struct {
+// An eventLog collects what a node's events have acknowledged.
+type eventLog struct {
 	mu     *sync.Mutex
-	blocks map[chain.Hash]bool // came onto the best chain
+	blocks map[chain.Hash]bool // connected to the best chain
 	all    *sync.WaitGroup
 }
 
-func newHeard() heard {
-	return heard{mu: new(sync.Mutex), blocks: map[chain.Hash]bool{}, all: new(sync.WaitGroup)}
+func newEventLog() eventLog {
+	return eventLog{mu: new(sync.Mutex), blocks: map[chain.Hash]bool{}, all: new(sync.WaitGroup)}
 }
 
-// listen follows the node's events until it ends.
+// listen records the node's events until it exits.
 func (v *victim) listen() {
 	v.t.Helper()
 	raw, err := os.ReadFile(filepath.Join(v.dir, ".cookie"))
@@ -168,7 +168,7 @@ func (v *victim) listen() {
 	if err != nil {
 		v.t.Fatal(err)
 	}
-	v.heard.all.Go(func() {
+	v.eventLog.all.Go(func() {
 		defer answer.Body.Close()
 		name, lines := "", bufio.NewScanner(answer.Body)
 		lines.Buffer(nil, 1<<20)
@@ -177,13 +177,13 @@ func (v *victim) listen() {
 				name = is
 			}
 			if data, ok := strings.CutPrefix(lines.Text(), "data: "); ok {
-				v.heard.take(name, data)
+				v.eventLog.take(name, data)
 			}
 		}
 	})
 }
 
-func (h heard) take(name, data string) {
+func (h eventLog) take(name, data string) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	var e rpc.BlockEvent
@@ -192,5 +192,5 @@ func (h heard) take(name, data string) {
 	}
 }
 
-// wait waits until the events have ended: with the process.
-func (h heard) wait() { h.all.Wait() }
+// wait waits until the event stream has ended, which happens when the process exits.
+func (h eventLog) wait() { h.all.Wait() }

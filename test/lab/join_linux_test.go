@@ -18,9 +18,9 @@ type computers struct {
 	stop [10]func()
 }
 
-// Some nodes join with a code, others know two names, like those of packaging/kubernetes.yaml. All follow one chain.
-// Then a named node moves to another address, and the others find it again.
-func TestNodesOnTenComputers(t *testing.T) {
+// Some nodes join with a code, and the others through two host names, as in packaging/kubernetes.yaml. All must follow
+// one chain. A named node then moves to another address, and the others must find it again.
+func TestNamespacesTenNodesJoin(t *testing.T) {
 	needNamespaces(t)
 	c := &computers{hosts: hosts{t: t, prefix: namespacePrefix()}, dir: t.TempDir()}
 	middle := c.makeNamespace("switch")

@@ -30,8 +30,7 @@ import (
 
 var netnsFlag = flag.Bool("netns", false, "repeat the partition in network namespaces, with the link really down (root only)")
 
-// hosts are machines of the test's own: each node in a network namespace, and one namespace with two
-// switches and a cable between them.
+// hosts is a virtual network: a network namespace for each node, and one with two bridges and a link between them.
 type hosts struct {
 	t      *testing.T
 	lab    *lab.Lab
@@ -41,9 +40,9 @@ type hosts struct {
 	record *os.File
 }
 
-// TestPartitionInNamespaces shows that the judge says of a link that is really down what it says of the
-// lab's own links. The nodes are ordinary ones that write down what they do.
-func TestPartitionInNamespaces(t *testing.T) {
+// The judge must reach the same verdict for a link that is really down as for the lab's own links. The nodes are
+// ordinary ones that record their history.
+func TestNamespacesPartitionHeals(t *testing.T) {
 	needNamespaces(t)
 	h := newHosts(t, "partition")
 	h.wire()
@@ -74,7 +73,7 @@ func needNamespaces(t *testing.T) {
 	}
 }
 
-// newHosts lays out the nodes as a lab does, and begins its history.
+// newHosts creates the nodes' directories as a lab does, and starts the lab's history.
 func newHosts(t *testing.T, name string) *hosts {
 	t.Helper()
 	text, err := scenario.Text(name)
@@ -149,7 +148,7 @@ func (h *hosts) ip(args string) {
 	}
 }
 
-// makeNamespace makes a network namespace that goes with the test, with all that is in it.
+// makeNamespace creates a network namespace, which is deleted when the test ends.
 func (h *hosts) makeNamespace(name string) string {
 	h.t.Helper()
 	name = h.prefix + name
@@ -159,10 +158,10 @@ func (h *hosts) makeNamespace(name string) string {
 	return name
 }
 
-// address is a node's, in a network that exists in these namespaces alone.
+// address returns a node's IP address, which exists only in the test's namespaces.
 func address(node int) string { return fmt.Sprintf("10.99.0.%d", node+1) }
 
-// wire connects each node to the switch of its side of the scenario's cut.
+// wire connects each node to the bridge of its side of the partition.
 func (h *hosts) wire() {
 	h.t.Helper()
 	side := map[int]int{}
@@ -280,7 +279,7 @@ func (h *hosts) ready() {
 	h.note(&history.Record{Kind: history.Zero})
 }
 
-// play makes the scenario's events happen: the cable between the switches goes down and up.
+// play runs the scenario's events, taking the link between the bridges down and up.
 func (h *hosts) play() {
 	h.t.Helper()
 	zero := time.Now()

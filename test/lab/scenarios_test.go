@@ -14,7 +14,7 @@ import (
 
 func TestMain(m *testing.M) {
 	flag.Parse()
-	if err := flag.Set("test.parallel", "3"); err != nil { // scenarios wait most of their time
+	if err := flag.Set("test.parallel", "3"); err != nil { // scenarios mostly wait
 		panic(err)
 	}
 	code := m.Run()
@@ -22,9 +22,12 @@ func TestMain(m *testing.M) {
 	os.Exit(code)
 }
 
-// TestScenariosOnRealNodes runs short scenarios with real processes, disks and connections. A rule
-// holds whatever the luck; what a scenario expects may need a second run.
-func TestScenariosOnRealNodes(t *testing.T) {
+// This test runs short scenarios with real processes, disks and connections. The judge's rules must always hold. A
+// scenario's expectations depend on chance, so it may run twice.
+func TestScenariosPassOnRealNodes(t *testing.T) {
+	if testing.Short() {
+		t.Skip("runs in real time")
+	}
 	files, err := filepath.Glob("testdata/*.scenario")
 	if err != nil || len(files) == 0 {
 		t.Fatalf("no scenarios: %v", err)
@@ -33,7 +36,7 @@ func TestScenariosOnRealNodes(t *testing.T) {
 		t.Run(strings.TrimSuffix(filepath.Base(file), ".scenario"), func(t *testing.T) {
 			t.Parallel()
 			if r := play(t, file); r.Verdict != judge.Pass {
-				t.Log("once more")
+				t.Log("running it again")
 				if r = play(t, file); r.Verdict != judge.Pass {
 					t.Errorf("%s twice", r.Verdict)
 				}
@@ -42,7 +45,7 @@ func TestScenariosOnRealNodes(t *testing.T) {
 	}
 }
 
-// play runs a scenario once. A breached rule ends the test.
+// play runs a scenario once, and ends the test if a rule is violated.
 func play(t *testing.T, file string) *judge.Report {
 	t.Helper()
 	r := labtest.Report(t, cairntest.Program(t), "lab", "run", file, "--dir", filepath.Join(t.TempDir(), "lab"))
@@ -53,7 +56,7 @@ func play(t *testing.T, file string) *judge.Report {
 	}
 	for _, c := range r.Checks {
 		if c.Verdict == judge.Fail && strings.HasPrefix(c.Name, "rule: ") {
-			t.Fatal("a rule is broken")
+			t.Fatal("a rule is violated")
 		}
 	}
 	return r

@@ -19,13 +19,13 @@ func TestMain(m *testing.M) {
 	os.Exit(code)
 }
 
-// root is the folder of the whole module, seen from this package.
+// root is the root of the module.
 const root = "../.."
 
-// edit replaces a text in a source file. The text must be there exactly once.
+// edit replaces a text in a source file. The text must occur exactly once.
 type edit struct{ file, old, new string }
 
-// bug is a fault that is built into a copy of the program; the tree itself stays as it is.
+// A bug is compiled into a copy of the program. The source tree is not modified.
 type bug struct {
 	name  string
 	edits []edit
@@ -50,7 +50,7 @@ func (b bug) overlay(t *testing.T) string {
 			t.Fatal(err)
 		}
 		if n := strings.Count(string(text), e.old); n != 1 {
-			t.Fatalf("bug %q: %s holds this text %d times, not once: put the bug into the code as it is now\n%s", b.name, e.file, n, e.old)
+			t.Fatalf("bug %q: %s contains this text %d times, not once: adapt the bug to the current code\n%s", b.name, e.file, n, e.old)
 		}
 		patched[original] = filepath.Join(dir, strings.ReplaceAll(e.file, "/", "_"))
 		if err := os.WriteFile(patched[original], []byte(strings.Replace(string(text), e.old, e.new, 1)), 0o600); err != nil {
@@ -74,7 +74,7 @@ const (
 	wholeNode = "cairn/cmd/cairn"
 )
 
-// build builds a program with the bug in it. The zero bug is none.
+// build builds a program with the bug in it.
 func (b bug) build(t *testing.T, program string) string {
 	t.Helper()
 	path := filepath.Join(t.TempDir(), "program")
@@ -85,11 +85,10 @@ func (b bug) build(t *testing.T, program string) string {
 	return path
 }
 
-// TestBugsFit builds the packages that bugs are put into, so that whoever changes the code changes the
-// bugs as well.
-func TestBugsFit(t *testing.T) {
-	all := slices.Clone(planted)
-	for _, b := range broken {
+// The other tests run rarely, so this one keeps the bugs up to date with the code.
+func TestBugsStillCompile(t *testing.T) {
+	all := slices.Clone(simulatorBugs)
+	for _, b := range faultyNodes {
 		all = append(all, b.bug)
 	}
 	for _, b := range all {
@@ -98,7 +97,7 @@ func TestBugsFit(t *testing.T) {
 			args = append(args, "cairn/"+path.Dir(e.file))
 		}
 		if out, err := exec.CommandContext(t.Context(), "go", args...).CombinedOutput(); err != nil {
-			t.Errorf("bug %q does not build: put it into the code as it is now: %v\n%s", b.name, err, out)
+			t.Errorf("bug %q does not build: adapt it to the current code: %v\n%s", b.name, err, out)
 		}
 	}
 }

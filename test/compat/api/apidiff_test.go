@@ -44,7 +44,7 @@ func TestExportedAPIIsCompatible(t *testing.T) {
 	}
 }
 
-func TestIncompatibleChanges(t *testing.T) {
+func TestIncompatibleChangesAreReported(t *testing.T) {
 	current := currentPackages(t)
 	for _, c := range []struct{ name, old, want string }{
 		{"cairn/chain", "type Amount uint64", ""},
@@ -120,7 +120,7 @@ func readDeclarations() []txtar.File {
 	return txtar.Parse(must(io.ReadAll(must(gzip.NewReader(bytes.NewReader(packed)))))).Files
 }
 
-func TestRecord(t *testing.T) {
+func TestRecordDeclarations(t *testing.T) {
 	if *record == "" {
 		t.Skip("only with -record")
 	}

@@ -15,9 +15,9 @@ import (
 	"cairn/wallet"
 )
 
-// A program written for version 0.2.0: it makes a payment on a server of its own, and follows the server's chain
-// with a node in memory. It uses what that version added to the packages.
-func TestProgramOfVersion020(t *testing.T) {
+// This program was written for version 0.2.0, and uses what that version added. It makes a payment on its own regtest
+// server, and follows that chain with a node in memory.
+func TestProgramWrittenFor020StillWorks(t *testing.T) {
 	server, err := regtest.Start(regtest.Config{})
 	if err != nil {
 		t.Fatal(err)
@@ -28,7 +28,7 @@ func TestProgramOfVersion020(t *testing.T) {
 		t.Fatal(err)
 	}
 	params := chain.Regtest()
-	tx := everythingToTheSecond(t, params)
+	tx := payAllToSecond(t, params)
 	follower := followerInMemory(t, params)
 	if outcome, err := follower.Tx(now(), node.Self, tx); err != nil || outcome.Verdict != node.Accept {
 		t.Fatal(outcome.Why, err)
@@ -53,8 +53,8 @@ func TestProgramOfVersion020(t *testing.T) {
 
 func now() chain.Time { return chain.Time(time.Now().UnixMilli()) }
 
-// everythingToTheSecond spends all that the first prefunded address has.
-func everythingToTheSecond(t *testing.T, params *chain.Params) chain.CheckedTx {
+// payAllToSecond pays the whole balance of the first prefunded address to the second.
+func payAllToSecond(t *testing.T, params *chain.Params) chain.CheckedTx {
 	t.Helper()
 	coins := params.GenesisCoins().Created[:1]
 	payments, err := wallet.BuildAll(wallet.Request{
@@ -120,7 +120,7 @@ func confirm(t *testing.T, client *rpc.Client, params *chain.Params, tx chain.Ch
 	return blocks
 }
 
-// follow puts a block of the server on the follower's chain.
+// follow adds one of the server's blocks to the follower's chain.
 func follow(t *testing.T, follower *node.Node, params *chain.Params, text string) {
 	t.Helper()
 	raw, err := hex.DecodeString(text)

@@ -7,5 +7,5 @@
 // testdata/declarations.txtar.gz contains the release's source without comments and function bodies, so the test needs
 // neither the git history nor the release's dependencies. To record a new release, check it out in DIR and run
 //
-//	go test ./test/compat/api -run '^TestRecord$' -record DIR
+//	go test ./test/compat/api -run '^TestRecord' -record DIR
 package api

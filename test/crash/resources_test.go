@@ -10,18 +10,18 @@ import (
 	"time"
 )
 
-// A need is a figure that must not grow with time.
-type need struct {
+// A resource is a quantity that must not grow without bound.
+type resource struct {
 	name  string
-	unit  float64 // what it is shown in
+	unit  float64 // the unit in which it is shown
 	of    func(sample) float64
-	hour  float64 // how much it may grow in an hour, in that unit
-	level float64 // and beyond which level it never goes; 0: none
+	hour  float64 // permitted growth per hour, in that unit
+	level float64 // upper limit; 0 means none
 }
 
-// Growth that is meant: memory holds a window of the tree, and the table that is
-// filled until it is written; the disk holds the chain.
-var needs = []need{
+// Some growth is intended: memory holds the recent part of the header tree and Badger's memtable, and the disk holds
+// the chain.
+var resources = []resource{
 	{"memory, MiB", mebi, func(s sample) float64 { return s.memory }, 40, 400},
 	{"heap, MiB", mebi, func(s sample) float64 { return s.heap }, 40, 0},
 	{"goroutines", 1, func(s sample) float64 { return s.goroutines }, 30, 1000},
@@ -29,9 +29,9 @@ var needs = []need{
 	{"disk, MiB", mebi, func(s sample) float64 { return s.disk }, 100, 0},
 }
 
-// judge holds the lives that lasted against the needs, after the first third of
-// the time, ten minutes at most.
-func (s *soak) judge() {
+// checkResources checks the nodes that were never restarted. It ignores the first third of the time, but at most ten
+// minutes.
+func (s *soak) checkResources() {
 	s.t.Helper()
 	warm := min(int(*soakFlag/time.Second)/3, 600)
 	out := io.MultiWriter(os.Stdout, report(s.t, "soak.txt"))
@@ -40,8 +40,8 @@ func (s *soak) judge() {
 		*soakFlag, len(s.payer.acked), s.faults, s.rows[len(s.rows)-1].height, warm)
 	fmt.Fprintln(w, "need\tnode\tat first\tat last\tmost\tgrowth in an hour\tallowed")
 	for node := restarted + 1; node <= soakNodes; node++ {
-		for _, n := range needs {
-			s.hold(w, n, node, warm)
+		for _, n := range resources {
+			s.checkResource(w, n, node, warm)
 		}
 	}
 	fmt.Fprintf(w, "longest step, ms\tall\t\t\t%.0f\n", 1000*s.longest(0))
@@ -58,7 +58,7 @@ func (s *soak) longest(from int) (most float64) {
 	return most
 }
 
-func (s *soak) hold(w io.Writer, n need, node, warm int) {
+func (s *soak) checkResource(w io.Writer, n resource, node, warm int) {
 	s.t.Helper()
 	var at, values []float64
 	most := 0.0
@@ -73,8 +73,7 @@ func (s *soak) hold(w io.Writer, n need, node, warm int) {
 	}
 	grows := slope(at, values)
 	fmt.Fprintf(w, "%s\tnode%d\t%.0f\t%.0f\t%.0f\t%.1f\t%.0f\n", n.name, node, values[0], values[len(values)-1], most, grows, n.hour)
-	// Over a short time the growth in an hour is a guess: what counts is by how much
-	// it grew.
+	// After a short run, growth per hour is only an extrapolation, so the actual growth counts.
 	if span := at[len(at)-1] - at[0]; grows*span > n.hour*max(span, 1) {
 		s.t.Errorf("node%d: %s grows by %.1f in an hour, allowed %.0f", node, n.name, grows, n.hour)
 	}
@@ -83,8 +82,7 @@ func (s *soak) hold(w io.Writer, n need, node, warm int) {
 	}
 }
 
-// slope is that of the straight line through the points whose squared distances
-// sum up to least.
+// slope returns the slope of the least-squares line through the points.
 func slope(x, y []float64) float64 {
 	var mx, my, xy, xx float64
 	for i := range x {

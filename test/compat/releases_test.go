@@ -9,7 +9,7 @@ import (
 	"testing"
 )
 
-// A release is a version whose promises hold. testdata has a folder with data that it left.
+// A release is a version whose interfaces and data must keep working. Its data is in a folder of testdata.
 type release struct{ version, commit string }
 
 // The newest release comes last.
@@ -22,10 +22,10 @@ func each(t *testing.T, test func(*testing.T, release)) {
 	}
 }
 
-// file is a path in the release's folder of testdata.
+// file returns a path in the release's folder of testdata.
 func (r release) file(name string) string { return filepath.Join("testdata", r.version, name) }
 
-// program builds the release from the git history, once for each clone.
+// program builds the release from the git history, and keeps the program in bin/compat.
 func (r release) program(t *testing.T) string {
 	t.Helper()
 	root := must(filepath.Abs("../.."))

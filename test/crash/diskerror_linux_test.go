@@ -23,32 +23,31 @@ import (
 	"cairn/store"
 )
 
-var faultsFlag = flag.Int("faults", 8, "how many failing calls are tried; 0 is every call of the story, in both meanings")
+var faultsFlag = flag.Int("faults", 8, "how many calls are made to fail; 0 means every call, both with and without effect")
 
-// failing is a call of the story that fails.
-type failing struct {
-	nth  int // of all traced calls
-	op   op
-	fate fate
+// A failedCall is a system call of the workload that is made to fail.
+type failedCall struct {
+	nth    int // index among all traced calls
+	op     op
+	action action
 }
 
-// TestFailingCalls lets every call on the disk fail once, in pairs: not done, and
-// done although it says that it failed. The node goes on or stops; then the power
-// goes. After the next start nothing that it acknowledged is missing.
-func TestFailingCalls(t *testing.T) {
+// Each disk operation fails twice: once without effect, and once after it has taken effect. The node continues or
+// stops, and then the power fails. After the next start, everything that the node acknowledged must be there.
+func TestDiskErrorsLoseNothingAcknowledged(t *testing.T) {
 	base := faultBase(t)
-	all := everyCall(t, base)
-	t.Logf("%d calls in the story", len(all)/2)
+	all := listCalls(t, base)
+	t.Logf("%d calls in the workload", len(all)/2)
 	outcomes := map[string]int{}
-	for _, f := range some(all, *faultsFlag) {
+	for _, f := range spread(all, *faultsFlag) {
 		outcome := failOnce(t, base, f)
 		meaning := "not done"
-		if f.fate.done {
+		if f.action.done {
 			meaning = "but done"
 		}
-		outcomes[fmt.Sprintf("%s\t%s\t%v, %s\t%s", f.op.name, kindOf(f.op.path), f.fate.fail, meaning, outcome)]++
+		outcomes[fmt.Sprintf("%s\t%s\t%v, %s\t%s", f.op.name, kindOf(f.op.path), f.action.fail, meaning, outcome)]++
 		if t.Failed() {
-			t.Fatalf("%s %s (call %d), %v, %s: %s", f.op.name, f.op.path, f.nth, f.fate.fail, meaning, outcome)
+			t.Fatalf("%s %s (call %d), %v, %s: %s", f.op.name, f.op.path, f.nth, f.action.fail, meaning, outcome)
 		}
 	}
 	out := io.MultiWriter(os.Stdout, report(t, "faults.txt"))
@@ -61,8 +60,8 @@ func TestFailingCalls(t *testing.T) {
 	fmt.Fprintln(out, "after each: power lost, store audited, node started again, nothing acknowledged was missing")
 }
 
-// some are at most n of them, spread evenly; all if n is 0.
-func some(all []failing, n int) (list []failing) {
+// spread returns at most n evenly spaced calls, or all of them if n is 0.
+func spread(all []failedCall, n int) (list []failedCall) {
 	if n == 0 || n >= len(all) {
 		return all
 	}
@@ -72,28 +71,26 @@ func some(all []failing, n int) (list []failing) {
 	return list
 }
 
-// faultBase is the folder of a node that was killed: its next start has tables to
-// write and logs to read.
+// faultBase returns the directory of a killed node, whose next start must replay logs and write tables.
 func faultBase(t *testing.T) string {
 	t.Helper()
 	v := newVictim(t, filepath.Join(t.TempDir(), "base"), "regtest")
 	v.start(nil)
 	v.waitUp()
 	ask[any](v.peer, "generate", 3)
-	v.slay()
+	v.killNow()
 	return v.dir
 }
 
-// telling is what a node acknowledged.
-type telling struct {
+// A workload records what a node has acknowledged.
+type workload struct {
 	blocks []chain.Hash
 	payer  *payer
 	cuts   []*chain.Tx
 }
 
-// live is the story: blocks, payments, and an end in good order. It ends early
-// when the node does.
-func (l *telling) live(v *victim) {
+// run submits blocks and payments, and stops the node. It returns early if the node exits.
+func (l *workload) run(v *victim) {
 	for i := range 4 {
 		var ids []chain.Hash
 		if v.try("generate", &ids, 1) != nil {
@@ -108,30 +105,30 @@ func (l *telling) live(v *victim) {
 	<-v.tr.ended
 }
 
-func newTelling() *telling {
+func newWorkload() *workload {
 	y, cuts := newPayer(chain.Regtest(), 3)
-	return &telling{payer: y, cuts: cuts}
+	return &workload{payer: y, cuts: cuts}
 }
 
-// everyCall runs the story once without a fault, and lists its calls.
-func everyCall(t *testing.T, base string) (all []failing) {
+// listCalls runs the workload without faults, and returns its system calls.
+func listCalls(t *testing.T, base string) (all []failedCall) {
 	t.Helper()
 	v := victimOf(t, base)
 	n := 0
 	v.start(&trap{nth: 1 << 30, on: func(o op) bool {
 		n++
 		for _, done := range []bool{false, true} {
-			all = append(all, failing{n, o, fate{fail: errnoOf(o), done: done}})
+			all = append(all, failedCall{n, o, action{fail: errnoOf(o), done: done}})
 		}
 		return false
 	}})
 	v.waitUp()
-	newTelling().live(v)
-	v.bury()
+	newWorkload().run(v)
+	v.awaitExit()
 	return all
 }
 
-// errnoOf is what a disk says to such a call when it can no more.
+// errnoOf returns the error that a full or failing disk gives for the call.
 func errnoOf(o op) syscall.Errno {
 	if slices.Contains([]string{"create", "write", "pwrite", "ftruncate"}, o.name) {
 		return syscall.ENOSPC
@@ -151,21 +148,21 @@ func victimOf(t *testing.T, base string) *victim {
 	return v
 }
 
-// failOnce tells what a node does when the call fails, and holds what is left
-// against what it acknowledged.
-func failOnce(t *testing.T, base string, f failing) (outcome string) {
+// failOnce makes one call fail, checks the remaining data against what the node acknowledged, and describes the node's
+// reaction.
+func failOnce(t *testing.T, base string, f failedCall) (outcome string) {
 	t.Helper()
-	v, l := victimOf(t, base), newTelling()
-	v.start(&trap{on: onAny, nth: f.nth, fate: f.fate})
+	v, l := victimOf(t, base), newWorkload()
+	v.start(&trap{on: onAny, nth: f.nth, action: f.action})
 	if v.waitUp() {
-		l.live(v)
+		l.run(v)
 	}
-	state := v.bury()
+	state := v.awaitExit()
 	outcome = "goes on"
 	if code := state.ExitStatus(); code != 0 {
-		outcome = fmt.Sprintf("ends with %d: %s", code, lastWord(v.log()))
+		outcome = fmt.Sprintf("ends with %d: %s", code, lastLogLine(v.log()))
 	}
-	t.Logf("call %d, %s %s: %v (done: %v): %s", f.nth, f.op.name, f.op.path, f.fate.fail, f.fate.done, outcome)
+	t.Logf("call %d, %s %s: %v (done: %v): %s", f.nth, f.op.name, f.op.path, f.action.fail, f.action.done, outcome)
 	if err := v.image.losePower(rand.New(rand.NewPCG(uint64(f.nth), 3))); err != nil {
 		t.Fatal(err)
 	}
@@ -181,12 +178,12 @@ func failOnce(t *testing.T, base string, f failing) (outcome string) {
 			t.Errorf("block %v was acknowledged and is lost", id)
 		}
 	}
-	l.comeBack(t, v)
+	l.restart(t, v)
 	return outcome
 }
 
-// refusedAsDamaged tells whether the store says that it is damaged. It looks at a
-// copy: a look may repair.
+// refusedAsDamaged reports whether opening the store fails because it is damaged. It opens a copy, because opening may
+// repair it.
 func refusedAsDamaged(t *testing.T, dir string) bool {
 	t.Helper()
 	scratch := t.TempDir()
@@ -201,8 +198,8 @@ func refusedAsDamaged(t *testing.T, dir string) bool {
 	return errors.As(err, &damaged)
 }
 
-// comeBack starts the node again.
-func (l *telling) comeBack(t *testing.T, v *victim) {
+// restart starts the node again, and checks that it has the acknowledged payments.
+func (l *workload) restart(t *testing.T, v *victim) {
 	t.Helper()
 	if v.start(nil); !v.waitUp() {
 		t.Fatalf("it does not start again: %s", tail(v.log()))
@@ -215,13 +212,13 @@ func (l *telling) comeBack(t *testing.T, v *victim) {
 		}
 	}
 	ask[any](v.peer, "generate", 1)
-	v.slay()
+	v.killNow()
 }
 
 var numbers = regexp.MustCompile(`[0-9a-f]{16,}|/tmp/[^ :,)"]*|[0-9]+`)
 
-// lastWord is the end of what a node said, without what differs each time.
-func lastWord(log string) string {
+// lastLogLine returns the end of a node's log, without the parts that differ between runs.
+func lastLogLine(log string) string {
 	lines := strings.Split(strings.TrimSpace(log), "\n")
 	said := numbers.ReplaceAllString(lines[len(lines)-1], "#")
 	return said[:min(len(said), 160)]
@@ -229,5 +226,5 @@ func lastWord(log string) string {
 
 var digits = regexp.MustCompile(`[0-9]+`)
 
-// kindOf names a file by what it is.
+// kindOf returns a file's name without its digits.
 func kindOf(path string) string { return digits.ReplaceAllString(path, "#") }

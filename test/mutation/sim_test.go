@@ -14,12 +14,12 @@ import (
 	"cairn/lab/sim"
 )
 
-var plantedFlag = flag.Bool("planted", false, "build known bugs into the simulator, and look for each in random networks")
+var simFlag = flag.Bool("sim", false, "build known bugs into the simulator, and look for each in random networks")
 
-// plantedSeeds is within how many random networks each bug must show.
-const plantedSeeds = 1000
+// maxSeeds is the number of random networks within which each bug must show up.
+const maxSeeds = 1000
 
-var planted = []bug{
+var simulatorBugs = []bug{
 	{"ties switch", []edit{{
 		"node/forkchoice.go",
 		"!e.valid() || !e.State.Beats(n.tip.State) })",
@@ -45,13 +45,13 @@ var planted = []bug{
 		"\tv.Apply(diff)\n",
 		"",
 	}}},
-	{"miners take a grain too much", tooMuch},
+	{"miners take a grain too much", excessReward},
 	{"a conflict stays in the mempool", []edit{{
 		"mempool/reorg.go",
 		"p.drop(p.withDescendants(rivals...), f)",
 		"_ = f",
 	}}},
-	{"undone payments are forgotten", []edit{forgetful}},
+	{"undone payments are forgotten", []edit{dropUndonePayments}},
 	{"an orphan's child is not retried", []edit{{
 		"node/acceptblock.go",
 		"\tif err := n.admitOrphans(now, e, out); err != nil {\n\t\treturn nil, err\n\t}\n",
@@ -69,33 +69,33 @@ var planted = []bug{
 	}}},
 }
 
-// Two places agree on the same wrong rule, so that no node refuses what another one mines.
-var tooMuch = []edit{
+// excessReward changes both validation and mining, so that nodes accept each other's blocks.
+var excessReward = []edit{
 	{"chain/connect.go", "if paid > allowed {", "if paid > allowed+1 {"},
 	{"node/template.go", "reward := n.p.Subsidy(height)", "reward := n.p.Subsidy(height) + 1"},
 }
 
-var forgetful = edit{"mempool/reorg.go", "for _, l := range a.list() {", "for _, l := range a.list()[:0] {"}
+var dropUndonePayments = edit{"mempool/reorg.go", "for _, l := range a.list() {", "for _, l := range a.list()[:0] {"}
 
-// TestPlantedBugs lets `cairn sim check` look for each bug. Sound nodes must pass where it shows.
-func TestPlantedBugs(t *testing.T) {
-	if !*plantedFlag {
-		t.Skip("takes minutes: make planted")
+// Correct nodes must pass in the network in which a bug shows up.
+func TestSimCheckDetectsBugs(t *testing.T) {
+	if !*simFlag {
+		t.Skip("takes minutes: make mutation-sim")
 	}
 	var text strings.Builder
 	table := tabwriter.NewWriter(&text, 0, 0, 2, ' ', 0)
 	fmt.Fprintln(table, "bug\tseed\tseconds\tfound by")
-	for _, b := range planted {
+	for _, b := range simulatorBugs {
 		t.Run(b.name, func(t *testing.T) {
 			program := b.build(t, simulator)
 			begun := time.Now()
 			found := search(t, program)
 			if len(found.Violations) == 0 {
-				t.Fatalf("it does not show in %d random networks", plantedSeeds)
+				t.Fatalf("it does not show in %d random networks", maxSeeds)
 			}
-			sound, err := sim.Check(t.Context().Err, sim.CheckConfig{}, found.Seed)
-			if err != nil || len(sound.Violations) > 0 {
-				t.Fatalf("seed %d: sound nodes fail as well: %v %v", found.Seed, err, sound)
+			correct, err := sim.Check(t.Context().Err, sim.CheckConfig{}, found.Seed)
+			if err != nil || len(correct.Violations) > 0 {
+				t.Fatalf("seed %d: correct nodes fail as well: %v %v", found.Seed, err, correct)
 			}
 			fmt.Fprintf(table, "%s\t%d\t%.1f\t%.150s\n", b.name, found.Seed, time.Since(begun).Seconds(), found.Violations[0])
 		})
@@ -107,7 +107,7 @@ func TestPlantedBugs(t *testing.T) {
 // search finds the first random network in which a bug shows.
 func search(t *testing.T, program string) *sim.Checked {
 	t.Helper()
-	out, err := exec.CommandContext(t.Context(), program, "check", "1", strconv.Itoa(plantedSeeds)).Output()
+	out, err := exec.CommandContext(t.Context(), program, "check", "1", strconv.Itoa(maxSeeds)).Output()
 	if err != nil {
 		t.Fatal(err)
 	}

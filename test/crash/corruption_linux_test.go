@@ -21,29 +21,29 @@ import (
 	"cairn/node"
 )
 
-// rot is what a bad disk does to one file.
-type rot struct {
+// A corruption is a way in which a bad disk damages a file.
+type corruption struct {
 	name string
 	do   func(path string) error
 }
 
-var rots = []rot{
+var corruptions = []corruption{
 	{"missing", os.Remove},
 	{"empty", func(path string) error { return os.Truncate(path, 0) }},
 	{"cut in half", cutAt(func(n int64) int64 { return n / 2 })},
 	{"end torn off", cutAt(func(n int64) int64 { return max(0, n-7) })},
-	{"first page zero", bend(0, page, func(b []byte) { clear(b) })},
-	{"page in the middle zero", bend(0.5, page, func(b []byte) { clear(b) })},
-	{"last page zero", bend(1, page, func(b []byte) { clear(b) })},
-	{"bit flipped at 1 %", bend(0.01, 1, flip)},
-	{"bit flipped at 30 %", bend(0.3, 1, flip)},
-	{"bit flipped at 60 %", bend(0.6, 1, flip)},
-	{"bit flipped at 99 %", bend(0.99, 1, flip)},
+	{"first page zero", alter(0, page, func(b []byte) { clear(b) })},
+	{"page in the middle zero", alter(0.5, page, func(b []byte) { clear(b) })},
+	{"last page zero", alter(1, page, func(b []byte) { clear(b) })},
+	{"bit flipped at 1 %", alter(0.01, 1, flip)},
+	{"bit flipped at 30 %", alter(0.3, 1, flip)},
+	{"bit flipped at 60 %", alter(0.6, 1, flip)},
+	{"bit flipped at 99 %", alter(0.99, 1, flip)},
 }
 
 func flip(b []byte) { b[0] ^= 0x10 }
 
-// used is how many bytes of a file are written: Badger's logs are longer than that.
+// used returns how many bytes of a file were written. Badger's logs are longer than that.
 func used(path string) (n int64, err error) {
 	raw, err := os.Open(path)
 	if err != nil {
@@ -63,7 +63,7 @@ func used(path string) (n int64, err error) {
 	return n, err
 }
 
-// lastByte is where the last byte is that is not zero.
+// lastByte returns the position of the last non-zero byte.
 func lastByte(b []byte) int {
 	i := len(b) - 1
 	for i >= 0 && b[i] == 0 {
@@ -82,8 +82,8 @@ func cutAt(to func(int64) int64) func(string) error {
 	}
 }
 
-// bend changes n bytes at a part of what is written.
-func bend(part float64, n int, change func([]byte)) func(string) error {
+// alter changes n bytes, at the given fraction of the written data.
+func alter(part float64, n int, change func([]byte)) func(string) error {
 	return func(path string) error {
 		size, err := used(path)
 		if err != nil {
@@ -104,15 +104,14 @@ func bend(part float64, n int, change func([]byte)) func(string) error {
 	}
 }
 
-// TestBadDisk damages every file of a store that was killed, in every way, and asks
-// cairn db verify. Either all is there, or the end of the chain is missing and the
-// rest is true, or it is refused in words: never is anything wrong and silent.
-func TestBadDisk(t *testing.T) {
-	base, tip := keptStore(t)
+// This test damages each file of a killed node's store in each way, and runs cairn db verify. The store must be
+// complete, or lack only the end of the chain, or be refused with a message. It must never be silently wrong.
+func TestVerifyDetectsCorruptFiles(t *testing.T) {
+	base, tip := killedStore(t)
 	outcomes := map[string]int{}
 	for i, file := range filesOf(base) {
-		for j, r := range rots {
-			if *faultsFlag > 0 && (i*len(rots)+j)%9 != 0 {
+		for j, r := range corruptions {
+			if *faultsFlag > 0 && (i*len(corruptions)+j)%9 != 0 {
 				continue
 			}
 			dir := filepath.Join(t.TempDir(), "bad")
@@ -122,7 +121,7 @@ func TestBadDisk(t *testing.T) {
 			outcomes[fmt.Sprintf("%s\t%s\t%s", file, r.name, verify(t, dir, tip))]++
 		}
 	}
-	w := tabwriter.NewWriter(io.MultiWriter(os.Stdout, report(t, "rot.txt")), 0, 0, 2, ' ', 0)
+	w := tabwriter.NewWriter(io.MultiWriter(os.Stdout, report(t, "corruption.txt")), 0, 0, 2, ' ', 0)
 	fmt.Fprintln(w, "file\tdamage\tcairn db verify")
 	for _, line := range slices.Sorted(maps.Keys(outcomes)) {
 		fmt.Fprintln(w, line)
@@ -130,15 +129,15 @@ func TestBadDisk(t *testing.T) {
 	_ = w.Flush()
 }
 
-// keptStore is a store with tables, and logs that hold bodies, as kill -9 leaves it.
-func keptStore(t *testing.T) (dir string, tip chain.State) {
+// killedStore returns a store as kill -9 leaves it, with tables and with logs that contain block bodies.
+func killedStore(t *testing.T) (dir string, tip chain.State) {
 	t.Helper()
 	p := chain.Regtest()
-	live, dir := filepath.Join(t.TempDir(), "live"), filepath.Join(t.TempDir(), "killed")
+	run, dir := filepath.Join(t.TempDir(), "live"), filepath.Join(t.TempDir(), "killed")
 	l, coin := chaintest.Open(p), chaintest.Funds(p, 9)
 	outs := slices.Repeat([]chain.Output{{Value: 1000, To: chaintest.Address(3)}}, 2000)
 	for range 3 {
-		s := openStore(t, p, live)
+		s := openStore(t, p, run)
 		for range 3 {
 			tx := chaintest.Pay(p, coin, chaintest.Key(9), fee, outs...)
 			b := chaintest.Check(p, chaintest.Block(p, l.State, chaintest.Plan{Pay: chaintest.Address(3), Txs: []*chain.Tx{tx}}))
@@ -151,7 +150,7 @@ func keptStore(t *testing.T) (dir string, tip chain.State) {
 			coin = chaintest.Outs(tx, l.State.Height)[len(outs)]
 		}
 		if l.State.Height == 9 {
-			if err := copyFolder(dir, live); err != nil {
+			if err := copyFolder(dir, run); err != nil {
 				t.Fatal(err)
 			}
 		}
@@ -165,7 +164,7 @@ func keptStore(t *testing.T) (dir string, tip chain.State) {
 	return dir, l.State
 }
 
-// verify is what cairn db verify says of a folder.
+// verify describes the result of cairn db verify on a directory.
 func verify(t *testing.T, dir string, tip chain.State) string {
 	t.Helper()
 	c := exec.CommandContext(t.Context(), program(t), "db", "verify", "--json", "--network", "regtest", "--data-dir", dir)
@@ -175,9 +174,9 @@ func verify(t *testing.T, dir string, tip chain.State) string {
 	said := errs.String()
 	switch {
 	case strings.Contains(said, "goroutine "):
-		t.Fatalf("%s: it broke down: %s", dir, said)
+		t.Fatalf("%s: db verify crashed: %s", dir, said)
 	case err != nil:
-		return "refused: " + lastWord(said)
+		return "refused: " + lastLogLine(said)
 	}
 	var answer struct{ Height uint64 }
 	if err := json.Unmarshal(out, &answer); err != nil {

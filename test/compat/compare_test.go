@@ -8,7 +8,7 @@ import (
 	"testing"
 )
 
-// anyValue stands in a recorded answer for what changes from run to run: only its type is promised.
+// anyValue marks a recorded value that differs between runs. Only its type is compared.
 const anyValue = "any value of type"
 
 func typeOf(v any) string {
@@ -32,8 +32,7 @@ func typeOf(v any) string {
 	return fmt.Sprintf("%T", v)
 }
 
-// missing returns what was promised and is not there: old fields that vanished, changed type, or value.
-// New fields are welcome.
+// missing lists the promised fields that are gone, or have another type or value. New fields are allowed.
 func missing(at string, promised, now any) []string {
 	if typeOf(promised) == "anything" {
 		return nil
@@ -105,15 +104,15 @@ func stable(a, b any) any {
 	return a
 }
 
-// unstable names what depends on the machine, the build or the minute, prose, estimates that may be corrected,
-// the default ports (p2p, rpc, stratum), which may move while a node serves the former ones as well, the list of
-// a judge's checks, which may grow, and transport_protocol_type, whose word must be one of Bitcoin Core's.
+// unstable lists the fields of which only the type is compared: values that depend on the machine, the build or the
+// time; prose; estimates that may be corrected; default ports, which may change while a node also serves the old ones;
+// the judge's checks, which may grow; and transport_protocol_type, which must be one of Bitcoin Core's values.
 var unstable = strings.Fields(`
 	version subversion subver agent go platform genproclimit threads goroutines uptime seconds ping pingtime minping pingwait age score seen
 	timeoffset warnings flushes failures hashes rate verificationprogress size_on_disk done assumptions
 	risk odds enough probability nakamoto rosenfeld p2p rpc stratum checks power_permille transport_protocol_type`)
 
-// loosen keeps of unstable fields the type alone.
+// loosen replaces the values of unstable fields with their types.
 func loosen(v any) any {
 	switch v := v.(type) {
 	case map[string]any:
@@ -132,7 +131,7 @@ func loosen(v any) any {
 	return v
 }
 
-func TestMissing(t *testing.T) {
+func TestMissingReportsChangedFields(t *testing.T) {
 	promised := stable(
 		map[string]any{"height": 7.0, "at": 1.0, "tips": []any{"a"}, "once": true},
 		map[string]any{"height": 7.0, "at": 2.0, "tips": []any{"a"}},

@@ -16,20 +16,20 @@ import (
 	"text/tabwriter"
 )
 
-var seededFlag = flag.Bool("seeded", false, "put known bugs into copies of the tree, and see which tests find them")
+var mutateFlag = flag.Bool("mutate", false, "apply known bugs to copies of the source tree, and report which tests detect them")
 
-// tests that look for faults, by what they are called in the table.
-var seekers = []struct{ name, args string }{
-	{"kill", "./test/crash -run ^TestKill$ -rounds 64"},
-	{"failing calls", "./test/crash -run ^TestFailingCalls$ -faults 40"},
+// suites lists the tests that are run against each mutation.
+var suites = []struct{ name, args string }{
+	{"kill", "./test/crash -run ^TestKillLoses -rounds 64"},
+	{"failing calls", "./test/crash -run ^TestDiskErrors -faults 40"},
 	{"store", "./store"},
 	{"node", "./node"},
 }
 
-// TestSeededBugs puts each bug of testdata/seeded into a copy of the tree. The kill
-// loop must find every one of them; the table tells who else does.
-func TestSeededBugs(t *testing.T) {
-	bugs, err := filepath.Abs("testdata/seeded")
+// This test applies each patch of testdata/mutations to a copy of the source tree. The kill test must detect every one
+// of them. The report shows which other tests do.
+func TestCrashTestsDetectMutations(t *testing.T) {
+	bugs, err := filepath.Abs("testdata/mutations")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -45,24 +45,24 @@ func TestSeededBugs(t *testing.T) {
 		c := exec.CommandContext(t.Context(), "git", "apply", "--check", bug)
 		c.Dir = root
 		if out, err := c.CombinedOutput(); err != nil {
-			t.Fatalf("%s does not fit the tree any more: put its bug into the code again by hand, and write it with git diff\n%s", bug, out)
+			t.Fatalf("%s no longer applies: add its bug to the code by hand, and save it with git diff\n%s", bug, out)
 		}
 	}
-	if !*seededFlag {
-		t.Skip("they fit; trying them takes some minutes: make seeded")
+	if !*mutateFlag {
+		t.Skip("the patches apply; testing them takes minutes: make mutation-store")
 	}
 	canTrace(t)
-	seekAll(t, root, list)
+	runSuites(t, root, list)
 }
 
-func seekAll(t *testing.T, root string, bugs []string) {
+func runSuites(t *testing.T, root string, bugs []string) {
 	t.Helper()
-	out := io.MultiWriter(os.Stdout, report(t, "seeded.txt"))
+	out := io.MultiWriter(os.Stdout, report(t, "mutations.txt"))
 	w := tabwriter.NewWriter(out, 0, 0, 2, ' ', 0)
 	for _, bug := range bugs {
 		tree := copyTree(t, root, bug)
-		for _, s := range seekers {
-			what, found := seek(t, tree, s.args)
+		for _, s := range suites {
+			what, found := runSuite(t, tree, s.args)
 			fmt.Fprintf(w, "%s\t%s\t%s\n", strings.TrimSuffix(filepath.Base(bug), ".patch"), s.name, what)
 			if s.name == "kill" && !found {
 				t.Errorf("%s is not found by the kill loop", bug)
@@ -72,7 +72,7 @@ func seekAll(t *testing.T, root string, bugs []string) {
 	_ = w.Flush()
 }
 
-// copyTree is a copy of the tree with a bug in it.
+// copyTree returns a copy of the source tree with a patch applied.
 func copyTree(t *testing.T, root, bug string) string {
 	t.Helper()
 	tree := t.TempDir()
@@ -98,11 +98,11 @@ func command(t *testing.T, dir, name string, args ...string) string {
 	return strings.TrimSpace(string(out))
 }
 
-// progress is what tests say on their way.
-var progress = regexp.MustCompile("^(killed while|call #|# calls in the story|round #)")
+// progress matches the lines that tests log while they pass.
+var progress = regexp.MustCompile("^(killed while|call #|# calls in the workload|round #)")
 
-// seek runs tests in the tree, and tells in their words what they found.
-func seek(t *testing.T, tree, args string) (what string, found bool) {
+// runSuite runs tests in a source tree, and returns their first failure.
+func runSuite(t *testing.T, tree, args string) (what string, found bool) {
 	t.Helper()
 	c := exec.CommandContext(t.Context(), "go", append([]string{"test", "-count=1"}, strings.Fields(args)...)...)
 	c.Dir = tree

@@ -15,25 +15,24 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// A kill leaves what was written in the page cache; a loss of power does not. An
-// image is the data folder as a disk is sure to hold it: each file as it was when
-// it was last synced. After a loss of power every page that was written since is
-// the old one or the new one, as chance has it.
+// An image is the part of a data directory that is certain to be on disk: each file as it was when it was last synced.
+// Killing a process leaves its writes in the page cache, but after a power failure, each page that was written since
+// the last sync is randomly the old one or the new one.
 type image struct {
-	dir, kept string          // the data folder, and where the image is
-	gone      map[string]bool // unlinked, and the folder not synced since: may come back
-	through   map[string]bool // opened so that each write is on disk when it returns (O_DSYNC)
+	dir, kept string          // the data directory, and the image's directory
+	gone      map[string]bool // unlinked since the folder's last sync, so these files may reappear
+	through   map[string]bool // opened with O_DSYNC, so each write is on disk when it returns
 	syncs     int
 }
 
-const page = 4096 // bytes that a disk writes as one; a sector is an eighth
+const page = 4096 // bytes; a page has eight sectors
 
 func newImage(dir, kept string) *image {
 	return &image{dir: dir, kept: kept, gone: map[string]bool{}, through: map[string]bool{}}
 }
 
-// hear follows a call that is about to happen.
-func (m *image) hear(o op) error {
+// observe updates the image for a call that is about to happen.
+func (m *image) observe(o op) error {
 	switch {
 	case o.syncs():
 		m.syncs++
@@ -47,7 +46,7 @@ func (m *image) hear(o op) error {
 		}
 		delete(m.gone, o.to)
 		err := os.Rename(filepath.Join(m.kept, o.path), filepath.Join(m.kept, o.to))
-		if errors.Is(err, fs.ErrNotExist) { // never synced: nothing may be there under the new name
+		if errors.Is(err, fs.ErrNotExist) { // never synced, so the new name may have no data
 			return m.forget(o.to)
 		}
 		return err
@@ -70,7 +69,7 @@ func (m *image) forget(path string) error {
 	return nil
 }
 
-// sync takes a file, or what a folder no longer names.
+// sync copies a file to the image or, for a folder, removes the files that were unlinked.
 func (m *image) sync(path string) error {
 	info, err := os.Stat(filepath.Join(m.dir, path))
 	if err != nil { // deleted while it was open
@@ -90,7 +89,7 @@ func (m *image) sync(path string) error {
 	return nil
 }
 
-// adopt takes the whole folder: what stands there is on disk.
+// adopt treats the whole directory as synced.
 func (m *image) adopt() error {
 	clear(m.gone)
 	clear(m.through)
@@ -100,8 +99,7 @@ func (m *image) adopt() error {
 	return copyFolder(m.kept, m.dir)
 }
 
-// losePower makes the data folder what a disk may hold after a loss of power: each
-// change since a sync is lost, kept, or half of both.
+// losePower changes the data directory as a power failure might: each unsynced change is lost, kept or partly kept.
 func (m *image) losePower(rnd *rand.Rand) error {
 	lose := func(name string) error { return m.lose(name, rnd) }
 	for _, name := range sortedUnion(filesOf(m.dir), filesOf(m.kept)) {
@@ -117,21 +115,21 @@ func (m *image) lose(name string, rnd *rand.Rand) error {
 	_, missing := os.Stat(now)
 	_, fresh := os.Stat(old)
 	switch mode := rnd.IntN(3); {
-	case mode == 0, m.through[name]: // all is written
+	case mode == 0, m.through[name]: // all writes are kept
 		return nil
-	case missing != nil: // the unlinking is lost
+	case missing != nil: // the unlink is lost
 		return copySparse(now, old)
-	case fresh != nil && mode == 1: // the making is lost
+	case fresh != nil && mode == 1: // the file's creation is lost
 		return os.Remove(now)
-	case fresh != nil: // or only the contents
+	case fresh != nil: // only its contents are lost
 		return os.Truncate(now, 0)
-	case mode == 1: // nothing is written
+	case mode == 1: // all writes are lost
 		return copySparse(now, old)
 	}
 	return mix(now, old, rnd)
 }
 
-// mix puts old pages among the new ones; one of them may be torn in the middle.
+// mix replaces random pages with their old contents. A page may be torn between two sectors.
 func mix(now, old string, rnd *rand.Rand) error {
 	a, err := os.OpenFile(now, os.O_RDWR, 0)
 	if err != nil {
@@ -158,7 +156,7 @@ func mix(now, old string, rnd *rand.Rand) error {
 			}
 			cut := 0
 			if rnd.IntN(4) == 0 {
-				cut = min(n, page/8*rnd.IntN(8)) // the sectors before are new
+				cut = min(n, page/8*rnd.IntN(8)) // the sectors before the cut are new
 			}
 			if _, err := a.WriteAt(was[cut:n], at+int64(cut)); err != nil {
 				return err
@@ -168,7 +166,7 @@ func mix(now, old string, rnd *rand.Rand) error {
 	})
 }
 
-// extents calls f for each stretch of a file that is not a hole.
+// extents calls do for each range of a file that is not a hole.
 func extents(f *os.File, do func(from, to int64) error) error {
 	for at := int64(0); ; {
 		from, err := f.Seek(at, unix.SEEK_DATA)
@@ -229,7 +227,7 @@ func copyFolder(to, from string) error {
 	return nil
 }
 
-// filesOf are the files below a folder.
+// filesOf lists the files below a folder.
 func filesOf(dir string) (names []string) {
 	_ = filepath.WalkDir(dir, func(name string, e fs.DirEntry, err error) error {
 		if err == nil && e.Type().IsRegular() {

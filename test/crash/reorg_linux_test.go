@@ -14,42 +14,43 @@ import (
 	"cairn/chain/chaintest"
 )
 
-// A transaction of the database holds what follows from about two blocks as full of
-// outputs as these.
+// One database transaction holds the changes of about two blocks with this many outputs.
 const outputsEach = 24_000
 
-// long is a node that moves between two branches of full blocks: what follows from each
-// way takes many transactions of the database.
-type long struct {
-	t      *testing.T
-	p      *chain.Params
-	v      *victim
-	rnd    *rand.Rand
-	light  []chain.State // the branch of two blocks
-	heavy  []chain.State // the branch of three
-	power  int
-	sprung int
-	left   map[string]int
+// A longReorg is a node that switches between two branches of full blocks. Each switch takes many database
+// transactions.
+type longReorg struct {
+	t     *testing.T
+	p     *chain.Params
+	v     *victim
+	rnd   *rand.Rand
+	light []chain.State // the branch of two blocks
+	heavy []chain.State // the branch of three
+	power int
+	hit   int
+	left  map[string]int
 }
 
-// TestKillInsideALongReorganisation kills a node at a sync of one reorganisation or of
-// the flush that follows it. What is left is a true chain, and the next start finishes
-// the way.
-func TestKillInsideALongReorganisation(t *testing.T) {
-	l := newLong(t)
+// The node is killed at a sync during a reorganisation, or during the flush that follows. A valid chain must remain,
+// and the next start must complete the reorganisation.
+func TestKillDuringLongReorganisationRecovers(t *testing.T) {
+	if testing.Short() {
+		t.Skip("builds five full blocks")
+	}
+	l := newLongReorg(t)
 	rounds := max(1, *roundsFlag/10)
 	for n := range rounds {
 		l.round(n)
 	}
-	out := io.MultiWriter(os.Stdout, report(t, "long.txt"))
+	out := io.MultiWriter(os.Stdout, report(t, "reorganisation.txt"))
 	fmt.Fprintf(out, "%d kills at a sync of one reorganisation over %d full blocks, or of what follows, %d of them on time; power lost too: %d; tip where it was: %d, between the branches: %d, at the other one's end: %d\n",
-		rounds, len(l.light)+len(l.heavy), l.sprung, l.power, l.left["before"], l.left["between"], l.left["after"])
+		rounds, len(l.light)+len(l.heavy), l.hit, l.power, l.left["before"], l.left["between"], l.left["after"])
 }
 
-func newLong(t *testing.T) *long {
+func newLongReorg(t *testing.T) *longReorg {
 	t.Helper()
 	p := chain.Regtest()
-	l := &long{t: t, p: p, rnd: rand.New(rand.NewPCG(*seedFlag, 11)), left: map[string]int{}}
+	l := &longReorg{t: t, p: p, rnd: rand.New(rand.NewPCG(*seedFlag, 11)), left: map[string]int{}}
 	l.v = newVictim(t, filepath.Join(t.TempDir(), "victim"), "regtest")
 	l.up()
 	l.light = l.branch(2, 1)
@@ -60,16 +61,16 @@ func newLong(t *testing.T) *long {
 	return l
 }
 
-func (l *long) up() {
+func (l *longReorg) up() {
 	l.t.Helper()
 	if l.v.start(nil); !l.v.waitUp() {
 		l.t.Fatalf("the node did not start: %s", tail(l.v.log()))
 	}
 }
 
-// branch hands in full blocks, one on the other from the genesis on. They pay an
-// owner of their own: nothing that one branch makes is on the other.
-func (l *long) branch(n, owner int) (states []chain.State) {
+// branch submits a chain of full blocks on top of the genesis block. Each branch pays its own owner, so the branches
+// share no coins.
+func (l *longReorg) branch(n, owner int) (states []chain.State) {
 	l.t.Helper()
 	at, coin := l.p.GenesisState(), chaintest.Funds(l.p, 9)
 	outs := make([]chain.Output, outputsEach)
@@ -88,20 +89,20 @@ func (l *long) branch(n, owner int) (states []chain.State) {
 	return states
 }
 
-// round sends the node to the light branch and kills it on the way there or back.
-func (l *long) round(n int) {
+// round moves the node to the light branch, and kills it during that switch or during the switch back.
+func (l *longReorg) round(n int) {
 	l.t.Helper()
 	way, from, to := "invalidateblock", l.heavy[2], l.light[1]
 	if n%2 == 1 {
 		ask[any](l.v.peer, way, l.heavy[0].ID)
 		way, from, to = "reconsiderblock", to, from
 	}
-	tp := &trap{on: onSync, nth: 1 + l.rnd.IntN(40), fate: fate{kill: true}}
+	tp := &trap{on: onSync, nth: 1 + l.rnd.IntN(40), action: action{kill: true}}
 	l.v.arm(tp)
-	_ = l.v.try(way, nil, l.heavy[0].ID) // it may die
+	_ = l.v.try(way, nil, l.heavy[0].ID) // the node may be killed during the call
 	l.v.pause()
-	if l.v.slay(); tp.sprung != nil {
-		l.sprung++
+	if l.v.killNow(); tp.hit != nil {
+		l.hit++
 	}
 	if l.rnd.IntN(2) == 0 {
 		l.power++
@@ -120,6 +121,6 @@ func (l *long) round(n int) {
 	l.up()
 	ask[any](l.v.peer, "reconsiderblock", l.heavy[0].ID)
 	if now := replay(l.t, l.v.peer); now.State != l.heavy[2] {
-		l.t.Errorf("round %d: the node did not finish the way: it is at %v", n, now.State)
+		l.t.Errorf("round %d: the node did not complete the reorganisation: it is at %v", n, now.State)
 	}
 }

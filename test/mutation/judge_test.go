@@ -21,27 +21,27 @@ import (
 	"cairn/test/lab/labtest"
 )
 
-var brokenFlag = flag.Bool("broken", false, "build a broken node for each rule of the judge, and see whether the judge finds it")
+var judgeFlag = flag.Bool("judge", false, "build a faulty node for each rule of the judge, and check that the judge detects it")
 
-// brokenRuns is how many runs a broken node gets to break its rule.
-const brokenRuns = 5
+// maxRuns is the number of runs within which a faulty node must violate its rule.
+const maxRuns = 5
 
-// brokenNode breaks one rule of the judge.
-type brokenNode struct {
+// A faultyNode violates one rule of the judge.
+type faultyNode struct {
 	bug
-	rule     string // how the judge's check begins
-	scenario string // one that comes with the program, or a file
-	judged   func(t *testing.T, b brokenNode, program string, seed uint64) *judge.Report
+	rule     string // prefix of the name of the judge's check
+	scenario string // a built-in scenario, or a file
+	judged   func(t *testing.T, b faultyNode, program string, seed uint64) *judge.Report
 }
 
-var broken = []brokenNode{
+var faultyNodes = []faultyNode{
 	{
-		bug{"miners take a grain too much", tooMuch},
-		"rule: every adopted block", "partition", judgedByOthers,
+		bug{"miners take a grain too much", excessReward},
+		"rule: every adopted block", "partition", judgedByOriginal,
 	},
-	{ // the rules themselves are wrong, and the judge's replay uses them too: only the sum can tell
-		bug{"the rules let miners take too much", tooMuch},
-		"rule: coins sum", "partition", judgedByItself,
+	{ // the judge's replay uses the same wrong rules, so only the sum of the coins reveals the bug
+		bug{"the rules let miners take too much", excessReward},
+		"rule: coins sum", "partition", judgedByMutant,
 	},
 	{
 		bug{"never leaves its branch", []edit{{
@@ -49,7 +49,7 @@ var broken = []brokenNode{
 			"\tslices.Reverse(p.undone)\n",
 			"\tslices.Reverse(p.undone)\n\tif len(p.undone) > 0 {\n\t\tn.candidates = slices.DeleteFunc(n.candidates, func(e *entry) bool { return e == target })\n\t\treturn p, false, nil\n\t}\n",
 		}}},
-		"rule: each node follows the heaviest", "partition", judgedByOthers,
+		"rule: each node follows the heaviest", "partition", judgedByOriginal,
 	},
 	{
 		bug{"acknowledges payments that are not on disk", []edit{{
@@ -60,8 +60,8 @@ var broken = []brokenNode{
 		"rule: what was acknowledged", "../lab/testdata/killed.scenario", judgedOnRealNodes,
 	},
 	{
-		bug{"undone payments are forgotten", []edit{forgetful}},
-		"rule: each undone payment", "partition", judgedByOthers,
+		bug{"undone payments are forgotten", []edit{dropUndonePayments}},
+		"rule: each undone payment", "partition", judgedByOriginal,
 	},
 	{
 		bug{"never asks for missing parents", []edit{{
@@ -69,32 +69,31 @@ var broken = []brokenNode{
 			"if p == nil || p.busy(now) || p.pausedUntil > now {\n\t\treturn nil\n\t}\n\tids, err",
 			"if p == nil || now > 0 {\n\t\treturn nil\n\t}\n\tids, err",
 		}}},
-		"rule: after the last heal", "partition", judgedByOthers,
+		"rule: after the last heal", "partition", judgedByOriginal,
 	},
 }
 
-// TestBrokenNodes shows for each rule of the judge that it finds nodes that break it.
-func TestBrokenNodes(t *testing.T) {
-	if !*brokenFlag {
-		t.Skip("takes minutes: make broken")
+func TestJudgeDetectsFaultyNodes(t *testing.T) {
+	if !*judgeFlag {
+		t.Skip("takes minutes: make mutation-judge")
 	}
 	var text strings.Builder
 	table := tabwriter.NewWriter(&text, 0, 0, 2, ' ', 0)
-	fmt.Fprintln(table, "rule\tbroken node\trun\twhat the judge says")
-	for _, b := range broken {
+	fmt.Fprintln(table, "rule\tmutation\trun\tverdict")
+	for _, b := range faultyNodes {
 		t.Run(b.name, func(t *testing.T) {
 			pkg := simulator
 			if strings.HasSuffix(b.scenario, ".scenario") {
 				pkg = wholeNode
 			}
 			program := b.build(t, pkg)
-			for seed := uint64(1); seed <= brokenRuns; seed++ {
+			for seed := uint64(1); seed <= maxRuns; seed++ {
 				if c := b.check(t, b.judged(t, b, program, seed)); c.Verdict == judge.Fail {
 					fmt.Fprintf(table, "%s\t%s\t%d\t%.150s\n", strings.TrimPrefix(c.Name, "rule: "), b.name, seed, c.Detail)
 					return
 				}
 			}
-			t.Errorf("the judge does not notice it: %s", b.rule)
+			t.Errorf("the judge does not detect it: %s", b.rule)
 		})
 	}
 	_ = table.Flush()
@@ -102,7 +101,7 @@ func TestBrokenNodes(t *testing.T) {
 }
 
 // check finds the rule in a report.
-func (b brokenNode) check(t *testing.T, r *judge.Report) judge.Check {
+func (b faultyNode) check(t *testing.T, r *judge.Report) judge.Check {
 	t.Helper()
 	i := slices.IndexFunc(r.Checks, func(c judge.Check) bool { return strings.HasPrefix(c.Name, b.rule) })
 	if i < 0 {
@@ -111,16 +110,16 @@ func (b brokenNode) check(t *testing.T, r *judge.Report) judge.Check {
 	return r.Checks[i]
 }
 
-// simulated is one run with broken nodes, beside the same run with sound ones.
+// simulated is a run with faulty nodes, and the same run with correct ones.
 type simulated struct {
-	plan  *scenario.Scenario
-	dir   string        // of the broken nodes' histories
-	own   *judge.Report // by a judge that was built with the same bug
-	sound *sim.Result
+	plan    *scenario.Scenario
+	dir     string        // contains the faulty nodes' histories
+	own     *judge.Report // by a judge that was built with the same bug
+	correct *sim.Result
 }
 
-// simulate plays the scenario with broken nodes and with sound ones. The sound ones must keep the rule.
-func (b brokenNode) simulate(t *testing.T, program string, seed uint64) *simulated {
+// simulate plays the scenario with faulty nodes and with correct ones, which must obey the rule.
+func (b faultyNode) simulate(t *testing.T, program string, seed uint64) *simulated {
 	t.Helper()
 	text, err := scenario.Text(b.scenario)
 	if err != nil {
@@ -130,11 +129,11 @@ func (b brokenNode) simulate(t *testing.T, program string, seed uint64) *simulat
 	if s.plan, err = scenario.Parse(text); err != nil {
 		t.Fatal(err)
 	}
-	if s.sound, err = sim.Play(t.Context().Err, s.plan, sim.Run{Seed: seed}); err != nil {
+	if s.correct, err = sim.Play(t.Context().Err, s.plan, sim.Run{Seed: seed}); err != nil {
 		t.Fatal(err)
 	}
-	if c := b.check(t, s.sound.Report); c.Verdict != judge.Pass {
-		t.Fatalf("seed %d: sound nodes do not pass: %+v", seed, c)
+	if c := b.check(t, s.correct.Report); c.Verdict != judge.Pass {
+		t.Fatalf("seed %d: correct nodes fail: %+v", seed, c)
 	}
 	file := filepath.Join(s.dir, "plan")
 	if err := os.WriteFile(file, []byte(text), 0o600); err != nil {
@@ -150,17 +149,17 @@ func (b brokenNode) simulate(t *testing.T, program string, seed uint64) *simulat
 	return s
 }
 
-// judgedByItself is for wrong rules that the judge shares with the nodes.
-func judgedByItself(t *testing.T, b brokenNode, program string, seed uint64) *judge.Report {
+// judgedByMutant uses a judge that was built with the same wrong rules as the nodes.
+func judgedByMutant(t *testing.T, b faultyNode, program string, seed uint64) *judge.Report {
 	t.Helper()
 	return b.simulate(t, program, seed).own
 }
 
-// judgedByOthers has a sound judge read what the broken nodes wrote.
-func judgedByOthers(t *testing.T, b brokenNode, program string, seed uint64) *judge.Report {
+// judgedByOriginal passes the faulty nodes' histories to an unmodified judge.
+func judgedByOriginal(t *testing.T, b faultyNode, program string, seed uint64) *judge.Report {
 	t.Helper()
 	s := b.simulate(t, program, seed)
-	j := &judge.Judge{Params: s.sound.Params}
+	j := &judge.Judge{Params: s.correct.Params}
 	read(t, filepath.Join(s.dir, "lab.jsonl"), j.Lab)
 	for _, n := range s.plan.Nodes {
 		read(t, filepath.Join(s.dir, n.Name, "history.jsonl"), func(r io.Reader) error { return j.Node(n.Name, r) })
@@ -184,8 +183,8 @@ func read(t *testing.T, path string, into func(io.Reader) error) {
 	}
 }
 
-// judgedOnRealNodes runs the broken program itself, and the sound one judges.
-func judgedOnRealNodes(t *testing.T, b brokenNode, program string, _ uint64) *judge.Report {
+// judgedOnRealNodes runs a lab with the faulty program, and judges it with the unmodified one.
+func judgedOnRealNodes(t *testing.T, b faultyNode, program string, _ uint64) *judge.Report {
 	t.Helper()
 	dir := filepath.Join(t.TempDir(), "lab")
 	labtest.Run(t, program, "lab", "run", b.scenario, "--dir", dir)

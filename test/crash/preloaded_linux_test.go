@@ -26,24 +26,24 @@ import (
 
 const (
 	coinValue  = chain.CRN / 10
-	coinsOfOne = 20_000                 // outputs of one transaction: a block has room for them
-	senders    = 50                     // who offer payments at the same time
-	restTime   = 300 * time.Millisecond // a node that rests uses no processor time meanwhile
+	coinsOfOne = 20_000                 // outputs of one transaction that still fits into a block
+	senders    = 50                     // goroutines that submit payments concurrently
+	restTime   = 300 * time.Millisecond // a node is idle if it uses no CPU time for this long
 )
 
-// stockedNode is a node of network regtest with data that was made for it. Blocks are made
-// here and handed over, so any version of the program takes them.
-type stockedNode struct {
+// A preloadedNode is a regtest node with generated data. The test builds the blocks and submits them, so it works with
+// any version of the program.
+type preloadedNode struct {
 	*peer
 	p      *chain.Params
-	ledger *chaintest.Ledger // the node's chain, until the node makes blocks of its own
-	funds  chain.Coin        // of chaintest.Key(9): what new coins are made from
+	ledger *chaintest.Ledger // the node's chain, until the node mines blocks itself
+	funds  chain.Coin        // the source of new coins, owned by chaintest.Key(9)
 }
 
-func newStockedNode(t *testing.T) *stockedNode {
+func newPreloadedNode(t *testing.T) *preloadedNode {
 	t.Helper()
 	p := chain.Regtest()
-	n := &stockedNode{
+	n := &preloadedNode{
 		peer: newPeer(t, filepath.Join(t.TempDir(), "node"), "regtest"),
 		p:    p, ledger: chaintest.Open(p), funds: chaintest.Funds(p, 9),
 	}
@@ -51,11 +51,11 @@ func newStockedNode(t *testing.T) *stockedNode {
 	return n
 }
 
-// confirm puts transactions on the chain, in as few blocks as hold them.
-func (n *stockedNode) confirm(txs ...*chain.Tx) {
+// confirm puts transactions on the chain, in as few blocks as possible.
+func (n *preloadedNode) confirm(txs ...*chain.Tx) {
 	n.t.Helper()
 	for len(txs) > 0 {
-		room, i := n.p.MaxBlock-1000, 0 // the header and coinbase take less
+		room, i := n.p.MaxBlock-1000, 0 // leaves room for the header and the coinbase
 		for ; i < len(txs) && txs[i].Size() <= room; i++ {
 			room -= txs[i].Size()
 		}
@@ -65,8 +65,8 @@ func (n *stockedNode) confirm(txs ...*chain.Tx) {
 	}
 }
 
-// coins gives an address so many coins.
-func (n *stockedNode) coins(to chain.Address, count int) (made []chain.Coin) {
+// coins pays count coins to an address.
+func (n *preloadedNode) coins(to chain.Address, count int) (made []chain.Coin) {
 	n.t.Helper()
 	for len(made) < count {
 		outs := slices.Repeat([]chain.Output{{Value: coinValue, To: to}}, min(count-len(made), coinsOfOne))
@@ -78,7 +78,7 @@ func (n *stockedNode) coins(to chain.Address, count int) (made []chain.Coin) {
 	return made
 }
 
-// payEach spends each coin of chaintest.Key(0) for itself, and pays the same address.
+// payEach returns one payment for each coin of chaintest.Key(0), to the same address.
 func payEach(coins []chain.Coin) (txs []*chain.Tx) {
 	p, key := chain.Regtest(), chaintest.Key(0)
 	for _, c := range coins {
@@ -87,8 +87,7 @@ func payEach(coins []chain.Coin) (txs []*chain.Tx) {
 	return txs
 }
 
-// payments are so many of the wallet with the prefunded coins. Each spends the change of
-// an earlier one.
+// payments returns count payments from the prefunded wallet. Each spends the change of an earlier one.
 func payments(count int, to chain.Address) (txs []*chain.Tx) {
 	p, lanes := chain.Regtest(), make([]chain.Coin, 9)
 	for i := range lanes {
@@ -102,9 +101,9 @@ func payments(count int, to chain.Address) (txs []*chain.Tx) {
 	return txs
 }
 
-// offer sends transactions to the node, which keeps them as its user's: on disk at once,
-// those together that come at the same time.
-func (n *stockedNode) offer(txs []*chain.Tx) {
+// offer submits transactions concurrently. The node writes each one to disk before it answers, and batches concurrent
+// ones.
+func (n *preloadedNode) offer(txs []*chain.Tx) {
 	n.t.Helper()
 	errs := make([]error, senders)
 	var all sync.WaitGroup
@@ -122,7 +121,7 @@ func (n *stockedNode) offer(txs []*chain.Tx) {
 }
 
 // submit sends transactions in one request.
-func (n *stockedNode) submit(txs []*chain.Tx) error {
+func (n *preloadedNode) submit(txs []*chain.Tx) error {
 	calls := make([]rpc.BatchCall, len(txs))
 	for i, tx := range txs {
 		calls[i] = rpc.BatchCall{Method: "sendrawtransaction", Params: []any{hexOf(tx)}}
@@ -134,7 +133,7 @@ func (n *stockedNode) submit(txs []*chain.Tx) error {
 	return err
 }
 
-// mnemonic are the words of a wallet for tests.
+// mnemonic returns the words of a test wallet.
 func mnemonic(t *testing.T, number int) string {
 	t.Helper()
 	words, err := wallet.Mnemonic(bytes.Repeat([]byte{byte(number)}, 16))
@@ -144,7 +143,7 @@ func mnemonic(t *testing.T, number int) string {
 	return words
 }
 
-// walletAddress is the first address of a wallet.
+// walletAddress returns the first address of a wallet.
 func walletAddress(t *testing.T, words string) chain.Address {
 	t.Helper()
 	keys, err := wallet.Derive(words, "regtest")
@@ -158,11 +157,11 @@ func walletAddress(t *testing.T, words string) chain.Address {
 	return a
 }
 
-// beside is the path of a file that does not belong to the node.
-func (n *stockedNode) beside(name string) string { return filepath.Join(filepath.Dir(n.dir), name) }
+// beside returns a path next to the node's data directory.
+func (n *preloadedNode) beside(name string) string { return filepath.Join(filepath.Dir(n.dir), name) }
 
-// restore makes a wallet file from its words.
-func (n *stockedNode) restore(name, words string) {
+// restore creates a wallet file from its words.
+func (n *preloadedNode) restore(name, words string) {
 	n.t.Helper()
 	file := n.beside("words.txt")
 	if err := os.WriteFile(file, []byte(words), 0o600); err != nil {
@@ -171,8 +170,8 @@ func (n *stockedNode) restore(name, words string) {
 	n.run("wallet", "restore", "--no-passphrase", "--mnemonic-file", file, "--wallet", n.beside(name))
 }
 
-// replaceOne makes a payment and puts another in its place.
-func (n *stockedNode) replaceOne(name string) {
+// replaceOne makes a payment, and replaces it.
+func (n *preloadedNode) replaceOne(name string) {
 	n.t.Helper()
 	var sent struct {
 		ID chain.Hash `json:"txid"`
@@ -185,7 +184,7 @@ func (n *stockedNode) replaceOne(name string) {
 }
 
 // command runs a command of the program.
-func (n *stockedNode) command(args ...string) ([]byte, error) {
+func (n *preloadedNode) command(args ...string) ([]byte, error) {
 	cmd := exec.CommandContext(n.t.Context(), program(n.t), append(args, "--network", "regtest", "--data-dir", n.dir)...)
 	cmd.Env = append(os.Environ(), "HOME="+filepath.Dir(n.dir))
 	var out, errs bytes.Buffer
@@ -196,8 +195,8 @@ func (n *stockedNode) command(args ...string) ([]byte, error) {
 	return out.Bytes(), nil
 }
 
-// run is command for what must succeed.
-func (n *stockedNode) run(args ...string) []byte {
+// run runs a command that must succeed.
+func (n *preloadedNode) run(args ...string) []byte {
 	n.t.Helper()
 	out, err := n.command(args...)
 	if err != nil {
@@ -206,18 +205,18 @@ func (n *stockedNode) run(args ...string) []byte {
 	return out
 }
 
-// timeCommand measures a command, and the node meanwhile.
-func (n *stockedNode) timeCommand(args ...string) (cost, error) {
+// timeCommand measures a command's time and the node's peak memory.
+func (n *preloadedNode) timeCommand(args ...string) (cost, error) {
 	return n.timed(func() error {
 		_, err := n.command(args...)
 		return err
 	})
 }
 
-// timed measures what is done, and the node meanwhile.
-func (n *stockedNode) timed(do func() error) (cost, error) {
+// timed measures a function's time and the node's peak memory.
+func (n *preloadedNode) timed(do func() error) (cost, error) {
 	n.t.Helper()
-	// The system then counts the peak from now on: proc(5), clear_refs.
+	// This resets the peak: see clear_refs in proc(5).
 	if err := os.WriteFile(fmt.Sprintf("/proc/%d/clear_refs", n.cmd.Process.Pid), []byte("5"), 0); err != nil {
 		n.t.Fatal(err)
 	}
@@ -226,8 +225,8 @@ func (n *stockedNode) timed(do func() error) (cost, error) {
 	return cost{time: time.Since(began), memory: memory(n.t, n.peer, "VmHWM")}, err
 }
 
-// idle waits until the node has done what it does between calls.
-func (n *stockedNode) idle() {
+// idle waits until the node has finished its background work.
+func (n *preloadedNode) idle() {
 	n.t.Helper()
 	used := n.processorTime()
 	until(n.t, "the node rests", func() bool {
@@ -238,14 +237,14 @@ func (n *stockedNode) idle() {
 	})
 }
 
-// processorTime is what the node has used of the processor, in hundredths of a second.
-func (n *stockedNode) processorTime() int {
+// processorTime returns the node's CPU time, in hundredths of a second.
+func (n *preloadedNode) processorTime() int {
 	n.t.Helper()
 	raw, err := os.ReadFile(fmt.Sprintf("/proc/%d/stat", n.cmd.Process.Pid))
 	if err != nil {
 		n.t.Fatal(err)
 	}
-	fields := strings.Fields(string(raw[bytes.LastIndexByte(raw, ')')+1:])) // from the third on: proc(5)
+	fields := strings.Fields(string(raw[bytes.LastIndexByte(raw, ')')+1:])) // from the third field on: see proc(5)
 	user, err := strconv.Atoi(fields[11])
 	system, err2 := strconv.Atoi(fields[12])
 	if err = errors.Join(err, err2); err != nil {
@@ -255,13 +254,13 @@ func (n *stockedNode) processorTime() int {
 }
 
 // restart measures the time until a node answers.
-func (n *stockedNode) restart(int) (cost, error) {
+func (n *preloadedNode) restart(int) (cost, error) {
 	n.t.Helper()
 	n.end(syscall.SIGTERM)
 	began := time.Now()
 	n.start()
 	for n.try("uptime", nil) != nil {
-		if time.Since(began) > patience {
+		if time.Since(began) > waitLimit {
 			n.t.Fatalf("the node does not answer\n%s", tail(n.log()))
 		}
 		time.Sleep(time.Millisecond)
@@ -269,19 +268,19 @@ func (n *stockedNode) restart(int) (cost, error) {
 	return cost{time: time.Since(began), memory: memory(n.t, n.peer, "VmHWM")}, nil
 }
 
-// twin is a node that read the chain of this one from a file.
-func (n *stockedNode) twin() *stockedNode {
+// importedCopy returns a node that has imported this node's chain from a file.
+func (n *preloadedNode) importedCopy() *preloadedNode {
 	n.t.Helper()
 	file := n.beside("chain.cairn")
 	n.run("db", "export", file)
-	other := &stockedNode{peer: newPeer(n.t, n.dir+"-twin", "regtest"), p: n.p}
+	other := &preloadedNode{peer: newPeer(n.t, n.dir+"-twin", "regtest"), p: n.p}
 	other.run("db", "import", file)
 	other.up()
 	return other
 }
 
-// bury makes blocks until no payment waits, and so many on top.
-func (n *stockedNode) bury(deep int) {
+// bury mines until the mempool is empty, and then the given number of further blocks.
+func (n *preloadedNode) bury(deep int) {
 	n.t.Helper()
 	pay := n.p.FormatAddress(chaintest.Address(8))
 	for ask[rpc.Status](n.peer, "getstatus").Pool.Count > 0 {
@@ -290,9 +289,9 @@ func (n *stockedNode) bury(deep int) {
 	ask[any](n.peer, "generatetoaddress", deep, pay)
 }
 
-// readSlowly makes a call so many times at once and reads of each answer the beginning alone
-// until all have one. It returns how many were told to ask again later.
-func (n *stockedNode) readSlowly(readers int, method string, params ...any) (later int, err error) {
+// readSlowly makes the same call on many connections, and reads only the beginning of each answer until all have
+// arrived. It returns how many calls were told to try again later.
+func (n *preloadedNode) readSlowly(readers int, method string, params ...any) (later int, err error) {
 	n.t.Helper()
 	body, err := json.Marshal(map[string]any{"id": 1, "method": method, "params": params})
 	if err != nil {
@@ -317,7 +316,7 @@ func (n *stockedNode) readSlowly(readers int, method string, params ...any) (lat
 }
 
 // post sends a call on a connection of its own, and leaves the answer unread.
-func (n *stockedNode) post(body []byte) (*http.Response, error) {
+func (n *preloadedNode) post(body []byte) (*http.Response, error) {
 	cookie, err := os.ReadFile(filepath.Join(n.dir, ".cookie"))
 	if err != nil {
 		return nil, err
