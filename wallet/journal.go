@@ -2,6 +2,7 @@ package wallet
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/hex"
 	"encoding/json"
 	"errors"
@@ -11,6 +12,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strconv"
 
 	"cairn/atomicfile"
 	"cairn/chain"
@@ -26,6 +28,17 @@ type Record struct {
 	Made     bool        // whether this wallet made the payment
 	Replaces *chain.Hash // earlier payment by this wallet that this one was meant to replace; may be nil
 	Refused  bool        // whether the node rejected the payment; if so, Records omits it
+
+	// Reward is set instead of Tx if the record is about a block reward that a reorg undid. Records omits it.
+	Reward *chain.Coinbase
+}
+
+// ID returns the id of the payment or reward.
+func (r *Record) ID() chain.Hash {
+	if r.Reward != nil {
+		return r.Reward.ID()
+	}
+	return r.Tx.ID()
 }
 
 // journalEntry is the JSON encoding of a Record in the journal.
@@ -34,7 +47,8 @@ type journalEntry struct {
 	Made     bool        `json:"made,omitempty"`
 	Replaces *chain.Hash `json:"replaces,omitempty"`
 	Refused  bool        `json:"refused,omitempty"`
-	Tx       string      `json:"tx"`
+	Tx       string      `json:"tx,omitempty"`
+	Reward   string      `json:"reward,omitempty"`
 }
 
 // Record appends payments to the journal. The journal is a file next to the wallet file, with one line of JSON for
@@ -47,7 +61,13 @@ func (w *Wallet) Record(list ...Record) (err error) {
 	}
 	var text []byte
 	for _, r := range list {
-		line, err := json.Marshal(journalEntry{r.Time, r.Made, r.Replaces, r.Refused, hex.EncodeToString(r.Tx.Bytes())})
+		e := journalEntry{Time: r.Time, Made: r.Made, Replaces: r.Replaces, Refused: r.Refused}
+		if r.Reward != nil {
+			e.Reward = hex.EncodeToString(r.Reward.Bytes())
+		} else {
+			e.Tx = hex.EncodeToString(r.Tx.Bytes())
+		}
+		line, err := json.Marshal(e)
 		if err != nil {
 			return fmt.Errorf("record a payment: %w", err)
 		}
@@ -86,17 +106,14 @@ func appendTo(path string, text []byte) error {
 // Records returns the payments in the journal, oldest first. If a payment was recorded several times, it is returned
 // once, with the time of its first record. Made is then set if it is set in any of the records.
 func (w *Wallet) Records() (list []Record, err error) {
-	text, err := os.ReadFile(w.path + journalTail)
-	if errors.Is(err, fs.ErrNotExist) {
-		return nil, nil
-	}
+	text, err := w.readJournal()
 	if err != nil {
-		return nil, fmt.Errorf("read the journal of payments: %w", err)
+		return nil, err
 	}
 	at := map[chain.Hash]int{}
 	for line := range bytes.Lines(text) {
 		r, ok := readRecord(line)
-		if !ok {
+		if !ok || r.Reward != nil {
 			continue
 		}
 		if i, twice := at[r.Tx.ID()]; twice {
@@ -107,6 +124,73 @@ func (w *Wallet) Records() (list []Record, err error) {
 		list = append(list, r)
 	}
 	return slices.DeleteFunc(list, func(r Record) bool { return r.Refused }), nil
+}
+
+func (w *Wallet) readJournal() ([]byte, error) {
+	text, err := os.ReadFile(w.path + journalTail)
+	if err != nil && !errors.Is(err, fs.ErrNotExist) {
+		return nil, fmt.Errorf("read the journal of payments: %w", err)
+	}
+	return text, nil
+}
+
+// Journal gives access to the newest records of a journal. It decodes only as many records as its callers need.
+type Journal struct {
+	lines   []journalLine // lines that have not been decoded, oldest first
+	records []Record      // decoded records, newest first
+	byID    map[chain.Hash]Record
+}
+
+type journalLine struct {
+	time int64
+	text []byte
+}
+
+// Journal reads the wallet's journal.
+func (w *Wallet) Journal() (*Journal, error) {
+	text, err := w.readJournal()
+	j := &Journal{byID: map[chain.Hash]Record{}}
+	for line := range bytes.Lines(text) {
+		digits, _, _ := bytes.Cut(bytes.TrimPrefix(line, []byte(`{"time":`)), []byte(","))
+		time, _ := strconv.ParseInt(string(digits), 10, 64) // a line that starts differently counts as the oldest
+		j.lines = append(j.lines, journalLine{time, line})
+	}
+	slices.SortStableFunc(j.lines, func(a, b journalLine) int { return cmp.Compare(a.time, b.time) })
+	return j, err
+}
+
+// Newest returns the n newest payments and rewards, newest first; all of them if n is 0. For a payment with several
+// records, it returns the newest. It omits payments that the node rejected.
+func (j *Journal) Newest(n int) []Record {
+	for (n == 0 || len(j.records) < n) && len(j.lines) > 0 {
+		j.decodeNext()
+	}
+	return j.records[:min(len(j.records), cmp.Or(n, len(j.records)))]
+}
+
+// Find returns the newest record of a payment or reward, unless the node rejected the payment.
+func (j *Journal) Find(id chain.Hash) (Record, bool) {
+	for {
+		if r, ok := j.byID[id]; ok || len(j.lines) == 0 {
+			return r, ok && !r.Refused
+		}
+		j.decodeNext()
+	}
+}
+
+func (j *Journal) decodeNext() {
+	r, ok := readRecord(j.lines[len(j.lines)-1].text)
+	j.lines = j.lines[:len(j.lines)-1]
+	if !ok {
+		return
+	}
+	id := r.ID()
+	if _, newer := j.byID[id]; newer {
+		return
+	}
+	if j.byID[id] = r; !r.Refused {
+		j.records = append(j.records, r)
+	}
 }
 
 func (r *Record) merge(later Record) {
@@ -122,10 +206,14 @@ func readRecord(line []byte) (Record, bool) {
 	if json.Unmarshal(line, &e) != nil {
 		return Record{}, false
 	}
-	raw, err := hex.DecodeString(e.Tx)
-	if err != nil {
-		return Record{}, false
+	r := Record{Time: e.Time, Made: e.Made, Replaces: e.Replaces, Refused: e.Refused}
+	raw, err := hex.DecodeString(cmp.Or(e.Tx, e.Reward))
+	switch {
+	case err != nil:
+	case e.Tx != "":
+		r.Tx, err = chain.DecodeTx(raw)
+	default:
+		r.Reward, err = chain.DecodeCoinbase(raw)
 	}
-	tx, err := chain.DecodeTx(raw)
-	return Record{tx, e.Time, e.Made, e.Replaces, e.Refused}, err == nil
+	return r, err == nil
 }

@@ -2,6 +2,7 @@ package wallet_test
 
 import (
 	"os"
+	"path/filepath"
 	"reflect"
 	"runtime"
 	"testing"
@@ -56,5 +57,37 @@ func TestJournalHoldsLargePayments(t *testing.T) {
 	}
 	if got := records(t, w); len(got) != 1 || got[0].Tx.ID() != tx.ID() {
 		t.Errorf("%d records", len(got))
+	}
+}
+
+func TestJournalReturnsTheNewestFirst(t *testing.T) {
+	w, err := wallet.Create(filepath.Join(t.TempDir(), "w.json"), "dev", wallet.PrefundedMnemonic, "", wallet.Options{NoPassphrase: true})
+	if err != nil {
+		t.Fatal(err)
+	}
+	tx := func(n chain.Amount) *chain.Tx {
+		return &chain.Tx{Inputs: []chain.Input{{Value: n}}, Outputs: []chain.Output{{Value: n}}}
+	}
+	reward := &chain.Coinbase{Height: 3, Outputs: []chain.Output{{Value: 50}}}
+	err = w.Record(
+		wallet.Record{Tx: tx(1), Time: 20}, wallet.Record{Reward: reward, Time: 30}, wallet.Record{Tx: tx(2), Time: 10},
+		wallet.Record{Tx: tx(3), Time: 40}, wallet.Record{Tx: tx(3), Time: 40, Refused: true}, wallet.Record{Tx: tx(1), Time: 20},
+	)
+	if err != nil {
+		t.Fatal(err)
+	}
+	j, err := w.Journal()
+	if err != nil {
+		t.Fatal(err)
+	}
+	if got := j.Newest(2); len(got) != 2 || got[0].ID() != reward.ID() || got[1].ID() != tx(1).ID() {
+		t.Errorf("the newest two are %+v", got)
+	}
+	_, refused := j.Find(tx(3).ID())
+	if r, ok := j.Find(tx(2).ID()); !ok || r.Time != 10 || refused || len(j.Newest(0)) != 3 {
+		t.Errorf("found %+v and the refused payment (%v) among %d", r, refused, len(j.Newest(0)))
+	}
+	if list, err := w.Records(); err != nil || len(list) != 2 {
+		t.Errorf("Records returns %+v, %v", list, err)
 	}
 }

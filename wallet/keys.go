@@ -138,6 +138,33 @@ func (k *Keys) Sign(tx *chain.Tx, genesis chain.Hash) error {
 	return tx.Sign(genesis, ring)
 }
 
+// Position is the place of an address in an account.
+type Position struct {
+	Branch Branch
+	Index  uint32
+}
+
+// SignAt is like Sign, but does not search for the keys: locate must return the position of each input's owner. Its
+// cost therefore does not depend on the number of used addresses.
+func (k *Keys) SignAt(tx *chain.Tx, genesis chain.Hash, locate func(chain.Address) (Position, bool)) error {
+	ring := map[chain.Address]schnorr.PrivateKey{}
+	for _, in := range tx.Inputs {
+		if _, done := ring[in.Owner]; done {
+			continue
+		}
+		at, ok := locate(in.Owner)
+		key, err := k.Key(at.Branch, at.Index)
+		if err != nil {
+			return err
+		}
+		if !ok || key.Public() != in.Owner {
+			return fmt.Errorf("%v, which owns one of the coins, is not an address of this wallet", in.Owner)
+		}
+		ring[in.Owner] = key
+	}
+	return tx.Sign(genesis, ring)
+}
+
 // signingKeys returns the private keys for all inputs of tx. It searches both branches alternately, because used
 // addresses are near the start of each.
 func (k *Keys) signingKeys(tx *chain.Tx) (map[chain.Address]schnorr.PrivateKey, error) {

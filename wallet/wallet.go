@@ -1,6 +1,7 @@
 package wallet
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"path/filepath"
@@ -13,10 +14,15 @@ import (
 // gap limit").
 const Gap = 20
 
+// RestoreGap is the number of consecutive unused addresses that a restored wallet searches. It is larger than Gap,
+// because receiving addresses are handed out before anyone pays to them.
+const RestoreGap = 1000
+
 // Options contains options for creating a wallet. The zero value is suitable for normal use.
 type Options struct {
-	NoPassphrase bool // allow an empty passphrase, so that the mnemonic is stored unencrypted
-	WorkFactor   int  // binary logarithm of the scrypt cost, 1 to 22; 0 means age's default, which takes about a second
+	NoPassphrase bool   // allow an empty passphrase, so that the mnemonic is stored unencrypted
+	WorkFactor   int    // binary logarithm of the scrypt cost, 1 to 22; 0 means age's default, which takes about a second
+	Gap          uint32 // value of Wallet.Gap, at most RestoreGap; 0 means Gap
 }
 
 // maxWorkFactor is the maximum work factor that age accepts for decryption.
@@ -44,7 +50,7 @@ func Create(path, network, mnemonic, passphrase string, o Options) (*Wallet, err
 	if err != nil {
 		return nil, err
 	}
-	f := file{Format: format, Version: version, Network: network, Account: keys.Account().String()}
+	f := file{Format: format, Version: version, Network: network, Account: keys.Account().String(), Gap: min(o.Gap, RestoreGap)}
 	if err := f.setMnemonic(mnemonic, passphrase, o); err != nil {
 		return nil, err
 	}
@@ -92,6 +98,20 @@ func Open(path string) (*Wallet, error) {
 
 // Path returns the path of the wallet file, with symbolic links resolved.
 func (w *Wallet) Path() string { return w.path }
+
+// Files returns the paths of all files that may belong to the wallet file with the given path, including that path.
+func Files(path string) []string {
+	return []string{path, path + journalTail, path + lockTail, path + cacheTail}
+}
+
+const cacheTail = ".cache"
+
+// CachePath returns the path of the file in which the cairn program caches the wallet's addresses and coins.
+func (w *Wallet) CachePath() string { return w.path + cacheTail }
+
+// Gap returns the number of addresses after the last known one at which the wallet expects payments. It is large for
+// a restored wallet, which does not know how many addresses were handed out.
+func (w *Wallet) Gap() uint32 { return min(cmp.Or(w.file.Gap, Gap), RestoreGap) }
 
 // Network returns the name of the wallet's network.
 func (w *Wallet) Network() string { return w.file.Network }
@@ -156,7 +176,8 @@ func (w *Wallet) Address(b Branch, index uint32) (chain.Address, error) {
 }
 
 // NextAddress returns the next unused address on a branch and marks it as used. The mark is on disk when NextAddress
-// returns, so no address is returned twice.
+// returns, so no address is returned twice. A restored wallet may not find the address if too many of the earlier ones
+// stay unused; see ReceiveLimit.
 func (w *Wallet) NextAddress(b Branch) (a chain.Address, err error) {
 	err = w.withLock(func() error {
 		next := w.file.Next.counter(b)
@@ -167,6 +188,33 @@ func (w *Wallet) NextAddress(b Branch) (a chain.Address, err error) {
 		return w.file.replace(w.path)
 	})
 	return a, err
+}
+
+// ReceiveLimit returns the index of the first receiving address that a restored wallet is not certain to find.
+func (w *Wallet) ReceiveLimit() uint32 { return w.file.Buried + RestoreGap }
+
+// Usage contains what a search has found out about a wallet's addresses. Each field is the index after that of the
+// last address of its kind.
+type Usage struct {
+	Receive, Change uint32 // addresses that have been paid
+	Buried          uint32 // receiving addresses that a restored wallet finds, and that were paid too long ago for a reorg
+}
+
+// Advance raises the wallet's counters to the given values. It never lowers them.
+func (w *Wallet) Advance(u Usage) error {
+	f := &w.file
+	if u.Receive <= f.Next.Receive && u.Change <= f.Next.Change && u.Buried <= f.Buried {
+		return nil
+	}
+	return w.withLock(func() error {
+		f.raise(u)
+		return f.replace(w.path)
+	})
+}
+
+func (f *file) raise(u Usage) {
+	f.Next = counters{max(f.Next.Receive, u.Receive), max(f.Next.Change, u.Change)}
+	f.Buried = max(f.Buried, u.Buried)
 }
 
 // Addresses returns all addresses that may own coins: on each branch, the used addresses and the next unused ones.
@@ -250,8 +298,7 @@ func (w *Wallet) reload() error {
 	if f.Account != w.file.Account || f.Network != w.file.Network {
 		return fmt.Errorf("%w: %s has been replaced by another wallet; run the command again", ErrForeign, w.path)
 	}
-	f.Next.Receive = max(f.Next.Receive, w.file.Next.Receive)
-	f.Next.Change = max(f.Next.Change, w.file.Next.Change)
+	f.raise(Usage{w.file.Next.Receive, w.file.Next.Change, w.file.Buried})
 	w.file = f
 	return nil
 }
