@@ -104,6 +104,33 @@ func TestSaveAndRevert(t *testing.T) {
 	}
 }
 
+// Revert neither removes nor restores the user's own files in the data directory.
+func TestRevertLeavesOtherFiles(t *testing.T) {
+	n := start(t)
+	write := func(name, text string) {
+		t.Helper()
+		if err := errors.Join(os.MkdirAll(filepath.Dir(n.path(name)), 0o700), os.WriteFile(n.path(name), []byte(text), 0o600)); err != nil {
+			t.Fatal(err)
+		}
+	}
+	write("notes.txt", "before")
+	write("more/notes.txt", "before")
+	state := call[int64](t, n.Client(), "savestate")
+	theirs := []string{"notes.txt", "more/notes.txt", "alice.json", "alice.json.journal", "wallet.json.bak"}
+	for _, name := range append(theirs, "wallet.json.journal") {
+		write(name, "after")
+	}
+	call[any](t, n.Client(), "revertstate", state)
+	for _, name := range theirs {
+		if text, err := os.ReadFile(n.path(name)); string(text) != "after" {
+			t.Errorf("%s contains %q (%v)", name, text, err)
+		}
+	}
+	if _, err := os.Stat(n.path("wallet.json.journal")); err == nil {
+		t.Error("the journal of the node's wallet was not reverted")
+	}
+}
+
 // Sending a payment again returns its id while it is unconfirmed, and an error once it is confirmed.
 func TestSendAgain(t *testing.T) {
 	n := start(t)

@@ -7,7 +7,12 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"slices"
+	"strings"
 	"time"
+
+	"cairn/store"
+	"cairn/wallet"
 )
 
 // SetClock sets the node's clock to t, from where it continues to run. If t is zero, the node uses the machine's
@@ -27,7 +32,7 @@ func (n *Node) SetClock(t time.Time) error {
 	})
 }
 
-// Save saves the node's data directory and its clock. To return to this state, call Revert with the returned number.
+// Save saves the node's chain, mempool, wallet and clock. To return to this state, call Revert with the returned number.
 func (n *Node) Save() (id int64, err error) {
 	err = n.restart(func() error {
 		id = int64(len(n.states)) + 1
@@ -42,7 +47,7 @@ func (n *Node) Save() (id int64, err error) {
 }
 
 // Revert returns the node to a saved state. id is the number that Save returned for this state, which can be used
-// several times.
+// several times. Files in the data directory that the node did not create stay as they are.
 func (n *Node) Revert(id int64) error {
 	return n.restart(func() error {
 		if id < 1 || id > int64(len(n.states)) {
@@ -59,26 +64,31 @@ func (n *Node) Revert(id int64) error {
 // stateDir returns the path of the directory that contains the saved state with the given number.
 func (n *Node) stateDir(id int64) string { return filepath.Join(n.temporary, fmt.Sprint("state-", id)) }
 
-// isServerFile reports whether the named file belongs to the RPC server. Such files are neither saved nor reverted,
-// because the server keeps running.
-func isServerFile(name string) bool { return name == cookieFile || name == addressFile }
+// isState reports whether a file or folder in the data directory is part of the node's state. The files of the RPC
+// server are not, because it keeps running. Neither are the user's files, such as other wallets.
+func isState(name string) bool {
+	return store.Owns(name) || name == networkFile || name == keyFile || slices.Contains(wallet.Files(walletFile), name)
+}
 
-// clearDir removes everything from the data directory except the files of the RPC server.
+// clearDir removes the node's state from the data directory.
 func clearDir(dir string) error {
 	files, err := os.ReadDir(dir)
 	for _, f := range files {
-		if !isServerFile(f.Name()) {
+		if isState(f.Name()) {
 			err = errors.Join(err, os.RemoveAll(filepath.Join(dir, f.Name())))
 		}
 	}
 	return err
 }
 
-// copyDir copies a data directory, except for the files of the RPC server. Unlike os.CopyFS, it keeps the permissions
-// of the files, because the wallet must stay private.
+// copyDir copies the node's state from a data directory. Unlike os.CopyFS, it keeps the permissions of the
+// files, because the wallet must stay private.
 func copyDir(to, from string) error {
 	return fs.WalkDir(os.DirFS(from), ".", func(name string, entry fs.DirEntry, err error) error {
-		if err != nil || isServerFile(name) {
+		if top, _, _ := strings.Cut(name, "/"); err != nil || name != "." && !isState(top) {
+			if err == nil && entry.IsDir() {
+				return fs.SkipDir
+			}
 			return err
 		}
 		source, target := filepath.Join(from, name), filepath.Join(to, name)

@@ -130,14 +130,22 @@ func foreignFile(dir string, patterns []string) (string, error) {
 	return "", err
 }
 
+// Owns reports whether a file or folder with this name in a data folder is part of the store.
+func Owns(name string) bool {
+	return name == markFile || name == databaseFolder || isSideFile(name)
+}
+
+// isSideFile reports whether a name is that of a store's lock, its saved mempool, or a temporary file.
+func isSideFile(name string) bool {
+	return name == dirlock.File || name == MempoolFile || atomicfile.IsLeftover(name, markFile) || atomicfile.IsLeftover(name, MempoolFile)
+}
+
 func isExpected(patterns []string, name string) bool {
 	switch name {
-	case dirlock.File, MempoolFile:
-		return true
 	case "lost+found", ".DS_Store", "desktop.ini", "Thumbs.db", ".Trashes", ".Spotlight-V100", ".fseventsd", "System Volume Information", "$RECYCLE.BIN":
 		return true // the operating system creates these files
 	}
-	if atomicfile.IsLeftover(name, markFile) || atomicfile.IsLeftover(name, MempoolFile) {
+	if isSideFile(name) {
 		return true
 	}
 	for _, p := range patterns {
