@@ -81,7 +81,7 @@ var (
 func init() {
 	methods = slices.Concat(
 		group("Chain", chainMethods()),
-		group("Chain", slices.Concat(coinMethods(), scanMethods())),
+		group("Chain", slices.Concat(coinMethods(), changeMethods(), scanMethods())),
 		group("Chain", slices.Concat(branchMethods(), historyMethods(), verifyMethods(), proofMethods(), stateMethods())),
 		group("Transactions", txMethods()),
 		group("Pool", poolMethods()),

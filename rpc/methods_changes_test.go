@@ -1,0 +1,49 @@
+package rpc
+
+import (
+	"slices"
+	"testing"
+
+	"cairn/chain"
+)
+
+func TestChangedAddresses(t *testing.T) {
+	w := newWorld(t)
+	s := serve(t, w)
+	for since, between := range map[string][]string{
+		"a5": {},
+		"a2": {"a3", "a4", "a5"},
+		"b3": {"b1", "b2", "b3", "a1", "a2", "a3", "a4", "a5"},
+	} {
+		var txs []*Tx
+		for _, e := range w.PoolTxs() {
+			txs = append(txs, Describe(w.p, e.Tx.Tx()))
+		}
+		for _, name := range between {
+			txs = append(txs, describeAll(w.p, w.names[name])...)
+		}
+		var want []string
+		for _, tx := range txs {
+			for _, in := range tx.Inputs {
+				if in.Coinbase == nil {
+					want = append(want, in.Address)
+				}
+			}
+			for _, o := range tx.Outputs {
+				want = append(want, o.Script.Address)
+			}
+		}
+		size := len(want)
+		slices.Sort(want)
+		want = slices.Compact(want)
+		if got := get[[]string](t, s, "getchangedaddresses", w.names[since].ID(), size); !slices.Equal(got, want) {
+			t.Errorf("since %s: %v, want %v", since, got, want)
+		}
+		if got := get[[]string](t, s, "getchangedaddresses", w.names[since].ID(), size-1); got != nil {
+			t.Errorf("since %s, with a limit that is too low: %v", since, got)
+		}
+	}
+	if a, _ := ask(t, s, "getchangedaddresses", chain.Hash{1}); a.Error == nil || a.Error.Code != NotFound {
+		t.Errorf("since an unknown block: %v", a.Error)
+	}
+}
