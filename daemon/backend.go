@@ -173,9 +173,13 @@ func (p nodeBackend) SubmitTx(ctx context.Context, tx *chain.Tx) error {
 	return nil
 }
 
-// promised reports whether the node has already accepted the payment with the given id, and must therefore keep it.
+// promised reports whether the node has already accepted the payment with the given id, and will send it when it can.
 func (p nodeBackend) promised(id chain.Hash) bool {
-	return read(p.d, func(n *node.Node) bool { return n.Mempool().Has(id) || n.Awaits(id) })
+	if read(p.d, func(n *node.Node) bool { return n.Mempool().Has(id) }) {
+		return true
+	}
+	_, held := p.OwnTx(id)
+	return held
 }
 
 func (p nodeBackend) TryTxs(ctx context.Context, txs []*chain.Tx) []error {
@@ -205,16 +209,19 @@ func (p nodeBackend) PoolTx(id chain.Hash) (e mempool.Entry, ok bool) {
 	return e, ok
 }
 
-// OwnTx returns a payment by the node's own user that is not in the mempool, but may return to it. It ignores
-// payments that spend a coin lost in a reorganisation, because they may never return.
+// OwnTx returns a payment by the node's own user that is held: it is not in the mempool, but nothing conflicts with it.
 func (p nodeBackend) OwnTx(id chain.Hash) (tx chain.CheckedTx, ok bool) {
-	_ = p.d.loop.look(p.d.life, func(chain.Time) {
-		if f, left := p.d.loop.node.Mempool().Fate(id); left && chain.KindOf(f.Why) == chain.MissingCoin {
-			return
-		}
-		tx, ok = p.d.loop.node.OwnTx(id)
-	})
-	return tx, ok
+	_ = p.d.loop.look(p.d.life, func(chain.Time) { tx, ok = p.d.loop.node.OwnTx(id) })
+	if !ok {
+		return tx, false
+	}
+	now, err := p.d.cfg.Store.Reader()
+	if err != nil {
+		return tx, false
+	}
+	defer now.Close()
+	state, err := p.d.txState(now, id)
+	return tx, err == nil && state.By == nil
 }
 
 func (p nodeBackend) PoolTxs() []mempool.Entry {

@@ -39,12 +39,11 @@ type relatedTx struct {
 	blocks []chain.Hash // the blocks that contain the transaction
 	tx     *chain.Tx    // the transaction itself; nil if it is a coinbase or has not been read from disk
 	held   bool         // whether every branch in conflictSearch.ends contains the transaction
-	kept   bool         // whether the transaction is in the mempool, or left it recently
 }
 
 // find finds the blocks that contain a transaction, and the blocks that contain a conflicting one. It searches the
 // branches that end in our tip, in the tip of a peer, or in one of the tips that the caller adds. If the transaction
-// is neither in a block nor known to the mempool, find returns node.ErrUnknown.
+// is neither in a block nor in the node's memory, find returns node.ErrUnknown.
 func (d *Daemon) find(now *store.Reader, id chain.Hash, also ...chain.Hash) (*conflictSearch, error) {
 	s := &conflictSearch{d: d, now: now, seen: map[chain.Hash]bool{id: true}, tips: map[chain.Hash]bool{}}
 	own, err := now.Tip()
@@ -58,7 +57,7 @@ func (d *Daemon) find(now *store.Reader, id chain.Hash, also ...chain.Hash) (*co
 	if err != nil {
 		return nil, err
 	}
-	if len(first[0].blocks) == 0 && !first[0].kept {
+	if len(first[0].blocks) == 0 && first[0].tx == nil {
 		return nil, node.ErrUnknown
 	}
 	s.w.Blocks = first[0].blocks
@@ -130,7 +129,7 @@ func (s *conflictSearch) survey(ids []chain.Hash) ([]relatedTx, error) {
 }
 
 // place determines whether a transaction is on every branch. If no block contains the transaction, place looks for it
-// in the mempool instead. It stores the results in k, and runs in the event loop.
+// in the node's memory instead. It stores the results in k, and runs in the event loop.
 func (s *conflictSearch) place(k *relatedTx) {
 	n := s.d.loop.node
 	if len(k.blocks) > 0 {
@@ -139,11 +138,7 @@ func (s *conflictSearch) place(k *relatedTx) {
 		})
 		return
 	}
-	if e, ok := n.Mempool().Get(k.id); ok {
-		k.tx, k.kept = e.Tx.Tx(), true
-	} else if f, ok := n.Mempool().Fate(k.id); ok {
-		k.tx, k.kept = f.Tx.Tx(), true
-	}
+	k.tx = recall(n, k.id)
 }
 
 // read loads those transactions from disk that are missing from some branch. It reads each block at most once.

@@ -2,13 +2,12 @@ package daemon
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
 	"time"
 
 	"cairn/chain"
 	"cairn/converge"
-	"cairn/mempool"
+	"cairn/internal/txstate"
 	"cairn/node"
 	"cairn/p2p"
 	"cairn/rpc"
@@ -31,9 +30,14 @@ func (a nodeBackend) TxAgreement(id chain.Hash) (rpc.Agreement, error) {
 		return rpc.Agreement{}, err
 	}
 	v := a.newView()
-	if err := a.look(now, &v, s.depth, func(n *node.Node) { v.explain(n, id) }); err != nil {
+	if err := a.look(now, &v, s.depth, func(*node.Node) {}); err != nil {
 		return rpc.Agreement{}, err
 	}
+	state, err := a.d.txState(now, id)
+	if err != nil {
+		return rpc.Agreement{}, err
+	}
+	v.explain(state)
 	err = a.milestones(s, id, &v)
 	return a.named(v.summary()), err
 }
@@ -147,35 +151,13 @@ func number(d converge.Depth) *int64 {
 	return &d.N
 }
 
-// explain adds to the view why the transaction is not confirmed, for example because a confirmed transaction
-// conflicts with it.
-func (v *view) explain(n *node.Node, id chain.Hash) {
-	if !v.own.Known {
-		return
-	}
-	if v.own.N == converge.Off {
+// explain adds the transaction's state to the view.
+func (v *view) explain(s txstate.State) {
+	v.out.State, v.out.By = s.Name, s.By
+	if v.own.Known && v.own.N == converge.Off {
 		v.out.Conflict = &v.own.By
-		v.out.Reason = fmt.Sprintf("block %v confirms %v, which spends the same coin", v.own.Block, v.own.By)
-		return
 	}
-	if f, ok := n.Mempool().Fate(id); ok && v.own.N == 0 {
-		v.out.Reason = describe(f)
+	if !s.Live() {
+		v.out.Reason = s.String()
 	}
-}
-
-// describe explains why a transaction left the mempool.
-func describe(f mempool.Fate) string {
-	switch f.Reason {
-	case mempool.Replaced:
-		return fmt.Sprintf("replaced by %v, which pays more for the same coin", f.By)
-	case mempool.Conflicted:
-		return fmt.Sprintf("block %v confirms %v, which spends the same coin", f.Block, f.By)
-	case mempool.Evicted:
-		return "evicted from the full mempool by transactions that pay more"
-	case mempool.Expired:
-		return "it expired"
-	case mempool.Dropped:
-		return fmt.Sprintf("it can no longer be confirmed: %v", f.Why)
-	}
-	return string(f.Reason)
 }

@@ -34,8 +34,9 @@ var errDamaged = errors.New("its checksum or format is wrong")
 
 // savedTx is a transaction that was read from disk.
 type savedTx struct {
-	tx  *chain.Tx
-	own bool
+	tx     *chain.Tx
+	own    bool
+	yields bool // whether the transaction must not replace another one in the mempool
 }
 
 // mempoolSaver writes the mempool to disk. Only its own goroutine accesses its fields, except for the channels ownTxs
@@ -76,7 +77,7 @@ func (d *Daemon) saveMempools() {
 			<-d.loop.ended // once the event loop has ended, this goroutine may access the node
 			if d.Err() == nil {
 				if p := d.loop.node.Mempool(); p.Seq() != d.saver.seq {
-					_ = d.writeMempool(p.All(), p.Seq())
+					_ = d.writeMempool(entriesToSave(d.loop.node), p.Seq())
 				}
 			}
 			return
@@ -98,13 +99,25 @@ func (d *Daemon) saveMempool() error {
 	var seq uint64
 	err := d.loop.do(d.life, func(chain.Time) {
 		if seq = d.loop.node.Mempool().Seq(); seq != d.saver.seq {
-			all = d.loop.node.Mempool().All()
+			all = entriesToSave(d.loop.node)
 		}
 	})
 	if err == nil && seq != d.saver.seq {
 		err = d.writeMempool(all, seq)
 	}
 	return err
+}
+
+// entriesToSave returns the content of the mempool's file: the mempool, followed by the user's payments that are kept
+// out of it by other transactions. Without this order, such a payment could replace its rival at the next start.
+func entriesToSave(n *node.Node) []mempool.Entry {
+	all := n.Mempool().All()
+	for _, tx := range n.OwnTxs() {
+		if !n.Awaits(tx.ID()) {
+			all = append(all, mempool.Entry{Tx: tx, Own: true})
+		}
+	}
+	return all
 }
 
 // writeMempool replaces the mempool's file. It also deletes the database values in which an older version saved the
@@ -159,7 +172,7 @@ func decodeSaved(b []byte) (list []savedTx, err error) {
 		if err != nil {
 			return nil, fmt.Errorf("%w: %w", errDamaged, err)
 		}
-		list = append(list, savedTx{tx, b[0] == 1})
+		list = append(list, savedTx{tx: tx, own: b[0] == 1})
 		b = b[end:]
 	}
 	return list, nil
@@ -192,7 +205,13 @@ func (d *Daemon) loadMempool(n *node.Node, self node.Peer) error {
 		d.saver.fillSlot(i, ids)
 		all = append(all, list...)
 	}
-	if all, err = d.unconfirmed(all); err != nil || len(all) == 0 {
+	all, confirmed, err := d.splitConfirmed(all)
+	for _, k := range confirmed {
+		if k.own {
+			n.Adopt(k.tx.ID())
+		}
+	}
+	if err != nil || len(all) == 0 {
 		return err
 	}
 	err = d.readmit(n, self, all)
@@ -209,7 +228,11 @@ func (d *Daemon) savedFile() ([]savedTx, error) {
 	if err != nil {
 		return nil, fmt.Errorf("read the mempool of the last run: %w", err)
 	}
-	return d.decodeOrWarn(store.MempoolFile, raw), nil
+	list := d.decodeOrWarn(store.MempoolFile, raw)
+	for i := range list {
+		list[i].yields = true
+	}
+	return list, nil
 }
 
 // decodeOrWarn is like decodeSaved, but if the data is damaged, it logs a warning and returns nil.
@@ -235,26 +258,27 @@ func (d *Daemon) savedValues(key string) (values [][]savedTx, err error) {
 	return values, nil
 }
 
-// unconfirmed returns those transactions that are not in the best chain. Only these can return to the mempool.
-func (d *Daemon) unconfirmed(all []savedTx) (left []savedTx, err error) {
+// splitConfirmed separates the transactions that can return to the mempool from those that are in the best chain.
+func (d *Daemon) splitConfirmed(all []savedTx) (left, confirmed []savedTx, err error) {
 	if len(all) == 0 {
-		return nil, nil
+		return nil, nil, nil
 	}
 	s, err := d.cfg.Store.Reader()
 	if err != nil {
-		return nil, err
+		return nil, nil, err
 	}
 	defer s.Close()
 	for _, k := range all {
-		_, confirmed, err := confirmedAt(s, k.tx.ID())
-		if err != nil {
-			return nil, fmt.Errorf("look up the saved payments in the chain: %w", err)
-		}
-		if !confirmed {
+		switch _, in, err := confirmedAt(s, k.tx.ID()); {
+		case err != nil:
+			return nil, nil, fmt.Errorf("look up the saved payments in the chain: %w", err)
+		case in:
+			confirmed = append(confirmed, k)
+		default:
 			left = append(left, k)
 		}
 	}
-	return left, nil
+	return left, confirmed, nil
 }
 
 // readmit submits saved transactions to the node. A transaction may come before its parent, so those with a missing
@@ -266,6 +290,9 @@ func (d *Daemon) readmit(n *node.Node, self node.Peer, all []savedTx) error {
 		came = false
 		var again []recheckedTx
 		for _, k := range checked {
+			if k.own && k.yields {
+				n.Keep(k.tx) // Resubmit does not let a kept payment replace another one
+			}
 			take := func() (node.Outcome, error) { return n.Tx(now, self, k.tx) }
 			if k.own {
 				take = func() (node.Outcome, error) { return n.Resubmit(now, k.tx) }
@@ -286,8 +313,8 @@ func (d *Daemon) readmit(n *node.Node, self node.Peer, all []savedTx) error {
 
 // recheckedTx is a saved transaction that turned out to be valid.
 type recheckedTx struct {
-	tx  chain.CheckedTx
-	own bool
+	tx          chain.CheckedTx
+	own, yields bool // as in savedTx
 }
 
 // recheck returns the valid transactions among the saved ones. It verifies signatures in batches. If a batch fails,
@@ -303,9 +330,9 @@ func (d *Daemon) recheck(all []savedTx) (sound []recheckedTx) {
 		checked, err := chain.CheckTxs(d.p, txs)
 		for i := range part {
 			if err == nil {
-				sound = append(sound, recheckedTx{checked[i], part[i].own})
+				sound = append(sound, recheckedTx{checked[i], part[i].own, part[i].yields})
 			} else if one, err := chain.CheckTx(d.p, txs[i]); err == nil {
-				sound = append(sound, recheckedTx{one, part[i].own})
+				sound = append(sound, recheckedTx{one, part[i].own, part[i].yields})
 			}
 		}
 	}

@@ -4,9 +4,9 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 
 	"cairn/chain"
-	"cairn/mempool"
 	"cairn/netsync"
 	"cairn/node"
 	"cairn/store"
@@ -143,30 +143,19 @@ func (d *Daemon) forgetSettled() {
 type slotState int
 
 const (
-	slotSettled slotState = iota // no payment needs to stay on disk: each is deeply buried in the chain, has expired, or was replaced by another one
+	slotSettled slotState = iota // no payment needs to stay on disk: each is deeply buried in the chain, or conflicts with a transaction that is
 	slotAbsent                   // some payments are neither in the chain nor in the mempool, but the node may accept them if they are submitted again
 	slotNeeded                   // some payments are unconfirmed, or have so few confirmations that a reorganisation could undo them
 )
 
-func (d *Daemon) lookAtSlot(i int) (s slotState, err error) {
-	if stopped := d.loop.do(d.life, func(chain.Time) { s, err = d.stateOf(d.saver.slots[i]) }); stopped != nil {
-		return slotNeeded, stopped
-	}
-	return s, err
-}
-
-// stateOf returns the state of a slot that contains the given payments. It also looks for the payments in the store,
-// because after a restart, the mempool no longer knows which of them were confirmed. It runs in the event loop, so no
-// block can be connected in the meantime.
-func (d *Daemon) stateOf(ids []chain.Hash) (slotState, error) {
-	s, err := d.cfg.Store.Reader()
-	if err != nil {
-		return slotNeeded, err
-	}
-	defer s.Close()
+// lookAtSlot returns the state of a slot, and makes the node forget the settled payments in it.
+func (d *Daemon) lookAtSlot(i int) (slotState, error) {
 	state := slotSettled
-	for _, id := range ids {
-		one, err := d.stateOfPayment(s, id)
+	for _, id := range slices.Backward(d.saver.slots[i]) { // children first
+		one, err := d.stateOfPayment(id)
+		if err == nil && one == slotSettled {
+			err = d.loop.do(d.life, func(chain.Time) { d.loop.node.Forget(id) })
+		}
 		if err != nil || one == slotNeeded {
 			return slotNeeded, err
 		}
@@ -175,49 +164,59 @@ func (d *Daemon) stateOf(ids []chain.Hash) (slotState, error) {
 	return state, nil
 }
 
-func (d *Daemon) stateOfPayment(s *store.Reader, id chain.Hash) (slotState, error) {
-	n := d.loop.node
-	if n.Mempool().Has(id) {
-		return slotNeeded, nil
-	}
-	if tx, waits := n.OwnTx(id); waits {
-		beaten, err := d.outspent(s, tx.Tx())
-		if err != nil || !beaten {
-			return slotNeeded, err
+// stateOfPayment returns the state of a slot that contains only the given payment. A payment stays on disk as long as
+// the node keeps one of its children, because the state of the child depends on it.
+func (d *Daemon) stateOfPayment(id chain.Hash) (slotState, error) {
+	var pooled, kept, parent bool
+	var best uint64
+	err := d.loop.do(d.life, func(chain.Time) {
+		n := d.loop.node
+		pooled, best = n.Mempool().Has(id), n.Best().Height
+		if _, kept = n.OwnTx(id); kept {
+			parent = slices.ContainsFunc(n.OwnTxs(), func(tx chain.CheckedTx) bool {
+				return slices.ContainsFunc(tx.Tx().Inputs, func(in chain.Input) bool { return in.Prev.Tx == id })
+			})
 		}
-		n.Forget(id)
-		return slotSettled, nil
-	}
-	height, confirmed, err := confirmedAt(s, id)
-	switch {
-	case err != nil, confirmed && !d.buried(height):
+	})
+	if err != nil || pooled || parent {
 		return slotNeeded, err
-	case confirmed:
-		return slotSettled, nil
 	}
-	if f, told := n.Mempool().Fate(id); told && f.Reason != mempool.Dropped && f.Reason != mempool.Evicted {
+	height, decided, err := d.decidedAt(id, kept)
+	switch {
+	case err != nil:
+		return slotNeeded, err
+	case decided && best >= height+reuseDepth:
 		return slotSettled, nil
+	case decided, kept:
+		return slotNeeded, nil
 	}
 	return slotAbsent, nil
 }
 
-func (d *Daemon) buried(height uint64) bool { return d.loop.node.Best().Height >= height+reuseDepth }
-
-// outspent reports whether a deeply buried transaction spends one of the coins that tx spends.
-func (d *Daemon) outspent(s *store.Reader, tx *chain.Tx) (bool, error) {
-	for i := range tx.Inputs {
-		spenders, err := s.Spenders(tx.Inputs[i].Prev)
-		if err != nil {
-			return false, err
-		}
-		for _, by := range spenders {
-			height, confirmed, err := confirmedAt(s, by)
-			if err != nil || confirmed && d.buried(height) {
-				return err == nil, err
-			}
+// decidedAt returns the height at which the best chain contains a payment. If the node keeps the payment outside the
+// mempool, it returns the height of a transaction that rules it out instead. If there is neither, ok is false.
+func (d *Daemon) decidedAt(id chain.Hash, kept bool) (height uint64, ok bool, err error) {
+	now, err := d.cfg.Store.Reader()
+	if err != nil {
+		return 0, false, err
+	}
+	defer now.Close()
+	if !kept {
+		return confirmedAt(now, id)
+	}
+	s, err := d.find(now, id)
+	if errors.Is(err, node.ErrUnknown) {
+		return 0, false, nil
+	}
+	if err != nil {
+		return 0, false, err
+	}
+	for _, c := range s.w.Conflicts {
+		if height, ok, err = confirmedAt(now, c.By); ok || err != nil {
+			break
 		}
 	}
-	return false, nil
+	return height, ok, err
 }
 
 // resubmitSlot submits the payments in a slot to the node again, in the same way as after a restart.
@@ -226,7 +225,7 @@ func (d *Daemon) resubmitSlot(i int) error {
 	if err != nil {
 		return err
 	}
-	list, err := d.unconfirmed(d.decodeOrWarn(fmt.Sprintf(keyOwn, i), raw))
+	list, _, err := d.splitConfirmed(d.decodeOrWarn(fmt.Sprintf(keyOwn, i), raw))
 	if err != nil {
 		return err
 	}

@@ -75,8 +75,8 @@ func (p *Pool) replaceFate(tx chain.CheckedTx, own bool, f Fate) {
 // that were in the pool.
 func (p *Pool) addFate(tx chain.CheckedTx, own bool, f Fate) {
 	f.Tx, f.Own, f.Time = tx, own, p.now
-	if own && (f.Reason == Dropped || f.Reason == Evicted) {
-		p.droppedOwn = append(p.droppedOwn, tx)
+	if own && f.Reason != Confirmed {
+		p.removedOwn = append(p.removedOwn, f)
 	}
 	if f.Reason == Confirmed {
 		p.confirmedFates.put(f)
@@ -86,11 +86,23 @@ func (p *Pool) addFate(tx chain.CheckedTx, own bool, f Fate) {
 	p.journal.add(p.change(tx, f))
 }
 
-// TakeDropped returns the node's own transactions that were dropped or evicted since the last call. No other
-// transaction replaced them, so callers can add them again when there is room or when the chain has changed.
-func (p *Pool) TakeDropped() []chain.CheckedTx {
-	list := p.droppedOwn
-	p.droppedOwn = nil
+// TakeRemoved returns the fates of the node's own transactions that left the pool unconfirmed since the last call.
+// Callers can add them again when there is room, or when the transaction that displaced them is gone.
+func (p *Pool) TakeRemoved() []Fate {
+	list := p.removedOwn
+	p.removedOwn = nil
+	return list
+}
+
+// TakeDropped is like TakeRemoved, but returns only the transactions that were dropped or evicted.
+//
+// Deprecated: use TakeRemoved, because a reorg can also undo a conflict.
+func (p *Pool) TakeDropped() (list []chain.CheckedTx) {
+	for _, f := range p.TakeRemoved() {
+		if f.Reason == Dropped || f.Reason == Evicted {
+			list = append(list, f.Tx)
+		}
+	}
 	return list
 }
 

@@ -93,11 +93,11 @@ type Pool struct {
 	oldest         chain.Time // no entry that can expire was added before this time
 	republishQueue queue      // the node's own transactions, in the order in which they will be rebroadcast
 
-	disconnected   disconnectedTxs   // transactions that the current reorg has set aside; empty at other times
-	journal        journal           // latest additions and removals
-	confirmedFates fateCache         // fates of confirmed transactions
-	removedFates   fateCache         // fates of all other transactions that left the pool
-	droppedOwn     []chain.CheckedTx // the node's own transactions that the next call to TakeDropped returns
+	disconnected   disconnectedTxs // transactions that the current reorg has set aside; empty at other times
+	journal        journal         // latest additions and removals
+	confirmedFates fateCache       // fates of confirmed transactions
+	removedFates   fateCache       // fates of all other transactions that left the pool
+	removedOwn     []Fate          // result of the next call to TakeRemoved
 }
 
 // New returns an empty pool. It panics if cfg.Check returns an error.

@@ -35,15 +35,19 @@ func (n *Node) addToMempool(now chain.Time, from Peer, tx chain.CheckedTx, out *
 	if err != nil {
 		return err
 	}
-	_, err = n.pool.Add(now, tx, from == Self)
-	n.keepDropped()
+	_, kept := n.OwnTx(tx.ID()) // a peer may return a user's payment
+	replaced, err := n.pool.Add(now, tx, from == Self || kept)
+	n.keepRemoved()
 	if err != nil {
 		return err
 	}
 	n.pool.Learn(tx, found)
 	n.firstSeen.note(tx.ID(), now, from, n.cfg.Sights)
 	out.Fees = true
-	return nil
+	if kept {
+		n.release(tx.ID())
+	}
+	return n.admitFreed(now, replaced, out)
 }
 
 func (n *Node) confirmed(id chain.Hash) bool {
@@ -108,18 +112,46 @@ func (n *Node) findCoins(want []chain.OutPoint, known func(chain.OutPoint) (chai
 
 // Pool accepts the ids of the transactions in a peer's mempool, and requests the transactions that this node lacks.
 // Gossip does not deliver transactions that were published before the peers connected.
-func (n *Node) Pool(_ chain.Time, from Peer, ids []chain.Hash) (Outcome, error) {
+func (n *Node) Pool(now chain.Time, from Peer, ids []chain.Hash) (Outcome, error) {
 	var missing []chain.Hash
+	var removed []chain.CheckedTx
 	for _, id := range ids {
-		if _, known := n.pool.RecallTx(id); !known {
+		if n.pool.Has(id) {
+			continue
+		}
+		switch f, known := n.pool.Fate(id); {
+		case !known:
 			missing = append(missing, id)
+		case f.Reason != mempool.Confirmed && f.Reason != mempool.Expired && len(removed) < maxOwnTries && !n.replaced(f.Tx):
+			removed = append(removed, f.Tx)
 		}
 	}
 	var out Outcome
+	if err := n.readmit(now, from, removed, &out); err != nil {
+		return out, err
+	}
 	for part := range slices.Chunk(missing, MaxPoolTxs/4) {
 		out.Ask = append(out.Ask, Ask{From: from, Request: Request{Want: WantPoolTxs, IDs: part}})
 	}
 	return out, nil
+}
+
+// readmit tries to add transactions that left the mempool and that a peer still has. The reason for their removal,
+// such as a conflicting block or a full mempool, may be gone. The mempool remembers them, so they need no download.
+func (n *Node) readmit(now chain.Time, from Peer, txs []chain.CheckedTx, out *Outcome) error {
+	if len(txs) == 0 || n.Joining() {
+		return nil
+	}
+	arrived := map[chain.Hash]bool{}
+	for _, tx := range txs {
+		switch err := n.addToMempool(now, from, tx, out); {
+		case err == nil:
+			out.Relay, arrived[tx.ID()] = append(out.Relay, tx), true
+		case isInternal(err):
+			return err
+		}
+	}
+	return n.admitOrphanTxs(now, arrived, out)
 }
 
 // updateMempool updates the mempool after the tip has moved. It removes confirmed transactions, and adds the
@@ -135,7 +167,8 @@ func (n *Node) updateMempool(now chain.Time, p *reorgPlan, from *entry, out *Out
 	if err := n.recheckMempool(now, len(p.undone) > 0, n.tip.State.Height < from.State.Height); err != nil {
 		return nil, err
 	}
-	n.keepDropped()
+	n.keepRemoved()
+	n.keepAdopted(now, p)
 	if err := n.retryOwnTxs(now, p, out); err != nil {
 		return nil, err
 	}

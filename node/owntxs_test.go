@@ -135,3 +135,47 @@ func TestPaymentsAreKeptUntilTheirCoinsArrive(t *testing.T) {
 		t.Error("Forget removed a payment from the mempool")
 	}
 }
+
+// A peer's payment left the mempool because of a conflicting block. After that block and the rival's coin are gone,
+// a comparison of the mempools brings the payment back.
+func TestPoolReadmitsWhatIsNoLongerConflicted(t *testing.T) {
+	s := tell(t, chaintest.Easy())
+	s.Fork("0", "r1", "r2", "r3")
+	s.give("r1", "r2", "r3")
+	payment := chaintest.CheckTx(s.p, s.pay(0, 1, 500))
+	s.tx("peer", payment)
+	s.Block("r3", chaintest.Plan{Name: "a4", Txs: []*chain.Tx{s.pay(0, 2, 0)}}) // without a fee, the rival cannot return to the mempool
+	s.give("a4")
+	list := func() bool {
+		out := s.done(s.n.Pool(s.now, "peer", []chain.Hash{payment.ID()}))
+		if len(out.Ask) > 0 {
+			t.Error("the node requests a transaction that it remembers")
+		}
+		return s.n.Mempool().Has(payment.ID())
+	}
+	if list() {
+		t.Fatal("the payment is in the mempool although a block conflicts with it")
+	}
+	s.Fork("r3", "b4", "b5")
+	s.give("b4", "b5")
+	if !list() {
+		t.Error("the payment has not returned")
+	}
+}
+
+// A payment and its cancellation both wait for their coin. Only the cancellation may be relayed.
+func TestRetryPrefersTheReplacement(t *testing.T) {
+	s := tell(t, chaintest.Easy())
+	s.Fork("0", "r1", "r2", "r3")
+	s.give("r1", "r2", "r3")
+	parent := s.pay(0, 1, 500)
+	coin := chaintest.Outs(parent, 4)[0]
+	cancel := chaintest.CheckTx(s.p, chaintest.Pay(s.p, coin, chaintest.Key(1), 5000))
+	s.done(s.n.Resubmit(s.now, chaintest.CheckTx(s.p, chaintest.Pay(s.p, coin, chaintest.Key(1), 500))))
+	s.done(s.n.Resubmit(s.now, cancel))
+	s.Block("r3", chaintest.Plan{Name: "a4", Txs: []*chain.Tx{parent}})
+	s.give("a4")
+	if len(s.out.Relay) != 1 || s.out.Relay[0].ID() != cancel.ID() {
+		t.Errorf("the node relays %v", s.out.Relay)
+	}
+}

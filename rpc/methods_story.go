@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"cairn/chain"
+	"cairn/internal/txstate"
 	"cairn/node"
 )
 
@@ -23,16 +24,18 @@ const KindFork = "fork"
 // earlier events only if they were reorganisations or are evident from the chain.
 type Story struct {
 	ID       *chain.Hash  `json:"id,omitempty"`
-	Kind     string       `json:"kind"`            // tx, block or fork
-	Tip      BlockName    `json:"tip"`             // tip of the best chain
-	Seen     *Sighting    `json:"seen"`            // when this node first received the transaction or block; null if the node does not remember it
-	Waits    bool         `json:"waits"`           // whether the transaction is in the mempool
-	Depth    *int64       `json:"depth"`           // number of confirmations on this node; −1 if the transaction or block conflicts with the best chain; null if unknown, or if kind is fork
-	Blocks   []StoryBlock `json:"blocks"`          // for a transaction, the blocks that contain it, by height; for a block, the block itself; for a fork, the tips of the side branches
-	Conflict *StoryRival  `json:"conflict"`        // conflicting transaction on the best chain; null if there is none
-	Left     *StoryFate   `json:"left"`            // why and when the transaction last left the mempool; null if the node does not remember it
-	Reorgs   []StoryReorg `json:"reorganisations"` // reorganisations, oldest first: for a block, those that connected or disconnected it; for a transaction, those that connected or disconnected a block containing it; for a fork, only the latest reorganisation
-	Nodes    *StoryNodes  `json:"nodes,omitempty"` // number of nodes on which the transaction or block is confirmed, and of nodes whose branch conflicts with it
+	Kind     string       `json:"kind"`             // tx, block or fork
+	Tip      BlockName    `json:"tip"`              // tip of the best chain
+	Seen     *Sighting    `json:"seen"`             // when this node first received the transaction or block; null if the node does not remember it
+	Waits    bool         `json:"waits"`            // whether the transaction is in the mempool
+	Depth    *int64       `json:"depth"`            // number of confirmations on this node; −1 if the transaction or block conflicts with the best chain; null if unknown, or if kind is fork
+	Blocks   []StoryBlock `json:"blocks"`           // for a transaction, the blocks that contain it, by height; for a block, the block itself; for a fork, the tips of the side branches
+	Conflict *StoryRival  `json:"conflict"`         // conflicting transaction on the best chain; null if there is none
+	Left     *StoryFate   `json:"left"`             // why and when the transaction last left the mempool; null if the node does not remember it
+	Reorgs   []StoryReorg `json:"reorganisations"`  // reorganisations, oldest first: for a block, those that connected or disconnected it; for a transaction, those that connected or disconnected a block containing it; for a fork, only the latest reorganisation
+	Nodes    *StoryNodes  `json:"nodes,omitempty"`  // number of nodes on which the transaction or block is confirmed, and of nodes whose branch conflicts with it
+	State    string       `json:"state,omitempty"`  // current state of a transaction on this node, as in getconvergence
+	Reason   string       `json:"reason,omitempty"` // description of the state if the transaction is neither confirmed nor in the mempool
 }
 
 // Sighting says when this node first received a transaction or block, and from which peer.
@@ -130,13 +133,14 @@ type storyBuilder struct {
 func nameOf(e node.Entry) BlockName { return BlockName{ID: e.State.ID, Height: e.State.Height} }
 
 func (t *storyBuilder) tx(id chain.Hash) error {
-	_, waits := t.unconfirmedTx(id) // read the mempool before taking the snapshot: a transaction that is confirmed in between is then in the snapshot
+	_, waits := t.Node.PoolTx(id) // read the mempool before taking the snapshot: a transaction that is confirmed in between is then in the snapshot
 	blocks, err := t.v.TxBlocks(id)
 	if err != nil {
 		return err
 	}
 	past := t.Node.Past(id)
-	if len(blocks) == 0 && !waits && past.Left == nil {
+	a, failed := t.Node.TxAgreement(id)
+	if len(blocks) == 0 && !waits && past.Left == nil && errors.Is(failed, node.ErrUnknown) {
 		return node.ErrUnknown
 	}
 	t.Kind, t.Waits, t.Seen, t.Left = KindTx, waits, past.Seen, past.Left
@@ -151,7 +155,10 @@ func (t *storyBuilder) tx(id chain.Hash) error {
 	}
 	slices.SortFunc(t.Blocks, func(a, b StoryBlock) int { return int(int64(a.Height) - int64(b.Height)) })
 	t.reorgs(id, blocks)
-	return t.agreement(t.Node.TxAgreement(id))
+	if t.State = a.State; a.State != "" && !(txstate.State{Name: a.State}).Live() {
+		t.Reason = Clean(a.Reason)
+	}
+	return t.agreement(a, failed)
 }
 
 func (t *storyBuilder) block(id chain.Hash) error {

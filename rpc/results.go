@@ -220,7 +220,9 @@ type Agreement struct {
 	All      *int64      `json:"all"`                // number of confirmations on the counted node that has the fewest; null if the number is unknown for one of them
 	Quorum   *int64      `json:"quorum"`             // number of confirmations that more than half of the counted nodes have reached
 	Conflict *chain.Hash `json:"conflict,omitempty"` // conflicting transaction on the best chain
-	Reason   string      `json:"reason,omitempty"`   // why the transaction left the mempool, or what conflicts with it
+	Reason   string      `json:"reason,omitempty"`   // description of the state if the transaction is neither confirmed nor in the mempool; otherwise a remark about the counted nodes, if there is one
+	State    string      `json:"state,omitempty"`    // state of a transaction on this node: confirmed, waiting, returned, replaced, conflicted, undone, held, lost or unknown
+	By       *chain.Hash `json:"by,omitempty"`       // transaction on the best chain or in the mempool that spends the same coin as this one or one of its ancestors
 
 	Seen      *int64      `json:"seen,omitempty"`       // when this node received the transaction, milliseconds since 1970
 	SinceSeen Seconds     `json:"since_seen,omitempty"` // time since this node received the transaction, in seconds

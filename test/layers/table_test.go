@@ -239,16 +239,17 @@ var table = []row{
 	{
 		dir: "daemon", layer: 4,
 		internal: reasons{
-			"netsync":     "the protocol that it drives in real time",
-			"store":       "the node's database",
-			"p2p":         "its network",
-			"miner":       "its miner",
-			"rpc":         "the interfaces that the RPC server calls",
-			"lab/history": "records what the node does",
-			"node":        "the state machine that it drives",
-			"converge":    "confirmation depth on every peer",
-			"mempool":     "mempool entries for RPC clients",
-			"chain":       "validates blocks and payments before the node sees them",
+			"netsync":          "the protocol that it drives in real time",
+			"store":            "the node's database",
+			"p2p":              "its network",
+			"miner":            "its miner",
+			"rpc":              "the interfaces that the RPC server calls",
+			"lab/history":      "records what the node does",
+			"node":             "the state machine that it drives",
+			"converge":         "confirmation depth on every peer",
+			"mempool":          "mempool entries for RPC clients",
+			"internal/txstate": "the state of a payment",
+			"chain":            "validates blocks and payments before the node sees them",
 		},
 		external: reasons{
 			"github.com/libp2p/go-libp2p/core":    "the host, which the caller provides",
@@ -329,13 +330,14 @@ var table = []row{
 	{
 		dir: "rpc", layer: 3,
 		internal: reasons{
-			"atomicfile": "the cookie",
-			"node":       "changes of the tip, and reasons for rejection",
-			"converge":   "confirmation depth on every peer",
-			"mempool":    "unconfirmed payments",
-			"chain":      "blocks, payments and addresses",
-			"connlimit":  "limits client connections",
-			"spelling":   "suggests a method for a misspelt one",
+			"internal/txstate": "the states of a payment",
+			"atomicfile":       "the cookie",
+			"node":             "changes of the tip, and reasons for rejection",
+			"converge":         "confirmation depth on every peer",
+			"mempool":          "unconfirmed payments",
+			"chain":            "blocks, payments and addresses",
+			"connlimit":        "limits client connections",
+			"spelling":         "suggests a method for a misspelt one",
 		},
 		external: reasons{
 			"github.com/prometheus/client_golang": "/metrics",
@@ -412,6 +414,10 @@ var table = []row{
 		internal: reasons{
 			"chain": "ids, heights and work",
 		},
+	},
+	{
+		dir: "internal/txstate", layer: 1, pure: true,
+		internal: reasons{"chain": "the transactions whose state it derives"},
 	},
 	{
 		dir: "mempool", layer: 1, pure: true,

@@ -1,0 +1,128 @@
+package daemon_test
+
+import (
+	"strings"
+	"testing"
+
+	"cairn/chain"
+	"cairn/chain/chaintest"
+	"cairn/daemon"
+	"cairn/internal/txstate"
+)
+
+// restarting is a node whose test checks each state both before and after a restart.
+type restarting struct {
+	*player
+	cfg daemon.Config
+}
+
+func newRestarting(t *testing.T) *restarting {
+	cfg := config(t, chain.Regtest())
+	return &restarting{begin(t, cfg), cfg}
+}
+
+// wants checks the state of a payment, and that its description contains a text.
+func (r *restarting) wants(tx *chain.Tx, state, text string) {
+	r.t.Helper()
+	for _, when := range []string{"before", "after"} {
+		got, err := r.Node.TxAgreement(tx.ID())
+		if err != nil || got.State != state || !strings.Contains(got.Reason, text) {
+			r.t.Fatalf("%s a restart, the payment is %s (%q, %v), want %s (%q)", when, got.State, got.Reason, err, state, text)
+		}
+		if when == "before" {
+			r.Close()
+			r.player = begin(r.t, r.cfg)
+		}
+	}
+}
+
+// add submits a block on top of the tip. It returns the block's id and its reward, which belongs to key 7.
+func (r *restarting) add(name string, txs ...*chain.Tx) (chain.Hash, chain.Coin) {
+	r.t.Helper()
+	b := chaintest.Block(r.cfg.Params, r.tip(), chaintest.Plan{Name: name, Pay: chaintest.Address(7), Txs: txs})
+	r.must(r.Node.SubmitBlock(r.t.Context(), b))
+	return b.ID(), b.Coinbase.Out(b.Coinbase.ID(), 0)
+}
+
+func (r *restarting) must(err error) {
+	r.t.Helper()
+	if err != nil {
+		r.t.Fatal(err)
+	}
+}
+
+// A payment spends a reward whose block is abandoned, and later returns.
+func TestStateHeldOnAbandonedBranch(t *testing.T) {
+	for _, confirmed := range []bool{false, true} {
+		r := newRestarting(t)
+		b, reward := r.add("B")
+		payment := payAll(r.cfg.Params, reward, 7, 1000, 1)
+		child := payAll(r.cfg.Params, chaintest.Outs(payment, 0)[0], 1, 1000, 2)
+		r.submit(payment)
+		r.submit(child)
+		var c chain.Hash
+		if confirmed {
+			c, _ = r.add("C", payment)
+			r.wants(payment, txstate.Confirmed, "")
+		}
+		r.must(r.Node.Invalidate(t.Context(), b))
+		r.wants(payment, txstate.Held, "its coin is on an abandoned branch")
+		r.wants(child, txstate.Held, "may pay twice")
+		r.must(r.Node.Reconsider(t.Context(), b))
+		if confirmed {
+			r.must(r.Node.Invalidate(t.Context(), c))
+		}
+		if !owns(r.player, payment) || !owns(r.player, child) {
+			t.Errorf("confirmed %v: the payments have not returned to the mempool as the node's own", confirmed)
+		}
+	}
+}
+
+// Block C confirms a rival that also spends the reward of block B. Without B, only the payment can be confirmed.
+func TestStateEndsWithTheConflictingBlock(t *testing.T) {
+	for _, restart := range []bool{false, true} {
+		r := newRestarting(t)
+		p := r.cfg.Params
+		payment, funds := pay(p, 0, 1000, 1), chaintest.Funds(p, 0)
+		r.submit(payment)
+		b, reward := r.add("B")
+		r.add("C", chaintest.Sign(p, &chain.Tx{
+			Inputs:  []chain.Input{{Prev: funds.OutPoint, Value: funds.Value, Owner: funds.Owner}, {Prev: reward.OutPoint, Value: reward.Value, Owner: reward.Owner}},
+			Outputs: []chain.Output{{Value: funds.Value, To: chaintest.Address(3)}},
+		}, chaintest.Key(0), chaintest.Key(7)))
+		if restart {
+			r.wants(payment, txstate.Conflicted, "spends the same coin")
+		}
+		if err := r.Node.SubmitTx(t.Context(), payment); err == nil {
+			t.Error("the node accepts a payment that is ruled out")
+		}
+		r.must(r.Node.Invalidate(t.Context(), b))
+		r.wants(payment, txstate.Waiting, "")
+	}
+}
+
+// A rival returns to the mempool from an abandoned block. The payment pays more, but the user did not ask for a
+// replacement.
+func TestStateReplacedByReturnedRival(t *testing.T) {
+	r := newRestarting(t)
+	payment, rival := pay(r.cfg.Params, 0, 9000, 1), pay(r.cfg.Params, 0, 1000, 2)
+	r.submit(payment)
+	b, _ := r.add("B", rival)
+	r.must(r.Node.Invalidate(t.Context(), b))
+	r.wants(payment, txstate.Replaced, "the unconfirmed payment "+rival.ID().String())
+	r.wants(rival, txstate.Returned, "")
+}
+
+func TestStateOfBumpedPaymentAndItsChild(t *testing.T) {
+	r := newRestarting(t)
+	p := r.cfg.Params
+	payment, bumped := pay(p, 0, 1000, 1), pay(p, 0, 9000, 1)
+	child := payAll(p, chaintest.Outs(payment, 0)[0], 1, 500, 5)
+	for _, tx := range []*chain.Tx{payment, child, bumped} {
+		r.submit(tx)
+	}
+	r.wants(payment, txstate.Replaced, "either may still be confirmed")
+	r.add("B", bumped)
+	r.wants(payment, txstate.Replaced, "differs only in its fee")
+	r.wants(child, txstate.Undone, "the confirmed payment "+bumped.ID().String())
+}

@@ -1,0 +1,207 @@
+package txstate
+
+import (
+	"slices"
+
+	"cairn/chain"
+)
+
+// Ledger provides the facts from which a state is derived.
+type Ledger interface {
+	Place(id chain.Hash) (Place, error)
+	Tx(id chain.Hash) (*chain.Tx, error) // returns nil for a coinbase, and for an unknown transaction
+	Coin(in chain.Input) (Coin, error)   // describes the coin that an input spends
+	Behind() bool                        // reports whether the node knows a branch with more work than its best chain
+	Owns(chain.Address) bool             // reports whether an address is known to belong to the user's wallet
+}
+
+// Place says where a node has a transaction.
+type Place struct {
+	Confirmed bool // whether a block on the best chain contains it
+	Pooled    bool // whether the mempool contains it
+	Abandoned bool // whether a block that is not on the best chain contains it
+	Kept      bool // whether the node keeps it outside the mempool, to send it again
+}
+
+// Coin says what prevents a coin from being spent.
+type Coin struct {
+	Spender   *chain.Hash // transaction that spends the coin on the best chain or in the mempool; nil if there is none
+	Confirmed bool        // whether Spender is on the best chain
+	Immature  bool        // whether the coin is a reward that the next block may not spend
+}
+
+// maxAncestors is the maximum number of transactions outside the best chain and the mempool that Of examines.
+const maxAncestors = 1000
+
+// Of returns the state of a payment or a block reward.
+func Of(l Ledger, id chain.Hash) (State, error) {
+	s := search{Ledger: l, states: map[chain.Hash]State{}}
+	state, err := s.of(id)
+	if state.Name == Lost && l.Behind() {
+		state.Name = Unknown
+	}
+	return state, err
+}
+
+// search derives the states of a transaction and its ancestors, each only once.
+type search struct {
+	Ledger
+	states   map[chain.Hash]State
+	examined int
+}
+
+func (s *search) of(id chain.Hash) (State, error) {
+	if state, ok := s.states[id]; ok {
+		return state, nil
+	}
+	state, err := s.derive(id)
+	s.states[id] = state
+	return state, err
+}
+
+func (s *search) derive(id chain.Hash) (State, error) {
+	place, err := s.Place(id)
+	if err != nil || place.Confirmed || place.Pooled {
+		return place.state(), err
+	}
+	if s.examined++; s.examined > maxAncestors {
+		return State{Name: Unknown, Obstacle: TooDeep}, nil
+	}
+	tx, err := s.Tx(id)
+	switch {
+	case err != nil:
+		return State{}, err
+	case tx == nil && place.Abandoned:
+		return State{Name: Undone, Obstacle: Abandoned}, nil
+	case tx == nil:
+		return State{Name: Lost, Obstacle: Missing}, nil
+	}
+	var worst State
+	for _, in := range tx.Inputs {
+		state, err := s.input(id, tx, in)
+		if err != nil || state.Live() {
+			return state, err
+		}
+		if state.severity() > worst.severity() {
+			worst = state
+		}
+	}
+	return worst.named(place), nil
+}
+
+// state returns the state of a transaction that is on the best chain or in the mempool.
+func (p Place) state() State {
+	switch {
+	case p.Confirmed:
+		return State{Name: Confirmed}
+	case p.Abandoned:
+		return State{Name: Returned}
+	}
+	return State{Name: Waiting}
+}
+
+// input returns the state that one input gives its transaction. If the input has no rival, the state has no name yet.
+func (s *search) input(id chain.Hash, tx *chain.Tx, in chain.Input) (State, error) {
+	coin, err := s.Coin(in)
+	switch {
+	case err != nil:
+		return State{}, err
+	case coin.Spender != nil && *coin.Spender == id: // the transaction has arrived since the call to Place
+		return Place{Confirmed: coin.Confirmed}.state(), nil
+	case coin.Spender != nil:
+		return s.displaced(tx, coin)
+	case coin.Immature:
+		return State{Obstacle: Immature}, nil
+	}
+	parent, err := s.of(in.Prev.Tx)
+	switch {
+	case err != nil, parent.Live():
+		return State{}, err
+	case parent.By != nil:
+		return State{Name: Undone, By: parent.By, RuledOut: parent.RuledOut}, nil
+	}
+	place, err := s.Place(in.Prev.Tx)
+	if place.Abandoned {
+		return State{Obstacle: max(parent.Obstacle, Abandoned)}, err
+	}
+	return State{Obstacle: max(parent.Obstacle, Missing)}, err
+}
+
+// displaced returns the state of a transaction whose coin another transaction spends.
+func (s *search) displaced(tx *chain.Tx, coin Coin) (State, error) {
+	state := State{Name: Replaced, By: coin.Spender, RuledOut: coin.Confirmed}
+	rival, err := s.Tx(*coin.Spender)
+	switch {
+	case rival != nil && differInFee(tx, rival):
+	case rival != nil && s.Owns(tx.Inputs[0].Owner) && !slices.ContainsFunc(rival.Outputs, func(o chain.Output) bool { return !s.Owns(o.To) }):
+		state.Name = Canceled
+	case coin.Confirmed:
+		state.Name = Conflicted
+	}
+	return state, err
+}
+
+// differInFee reports whether two transactions are the same payment with different fees. The one with the higher fee
+// has the outputs of the other, except that one of them, the change, may lack up to the difference of the fees.
+func differInFee(a, b *chain.Tx) bool {
+	if fee(a) > fee(b) {
+		a, b = b, a
+	}
+	paid := map[chain.Address]chain.Amount{}
+	for _, o := range b.Outputs {
+		paid[o.To] += o.Value
+	}
+	short, shared := 0, false
+	for _, o := range a.Outputs {
+		covered := min(o.Value, paid[o.To])
+		paid[o.To] -= covered
+		shared = shared || covered > 0
+		if o.Value-covered > fee(b)-fee(a) {
+			return false
+		}
+		if covered < o.Value {
+			short++
+		}
+	}
+	return shared && short <= 1
+}
+
+func fee(tx *chain.Tx) (fee chain.Amount) {
+	for _, in := range tx.Inputs {
+		fee += in.Value
+	}
+	for _, o := range tx.Outputs {
+		fee -= o.Value
+	}
+	return fee
+}
+
+// severity orders the states that the inputs of a transaction give it. A confirmed rival outranks an unconfirmed one,
+// the transaction's own rival outranks that of an ancestor, and every rival outranks an obstacle.
+func (s State) severity() int {
+	if s.By == nil {
+		return int(s.Obstacle)
+	}
+	n := int(TooDeep) + 1
+	if s.RuledOut {
+		n += 2
+	}
+	if s.Name != Undone {
+		n++
+	}
+	return n
+}
+
+// named gives a name to the state of a transaction that has no rival.
+func (s State) named(p Place) State {
+	switch {
+	case s.By != nil:
+	case s.Obstacle == TooDeep:
+		s.Name = Unknown
+	case s.Obstacle == Abandoned, p.Kept:
+		s.Name = Held
+	default:
+		s.Name = Lost
+	}
+	return s
+}

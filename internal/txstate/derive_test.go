@@ -1,0 +1,96 @@
+package txstate
+
+import (
+	"testing"
+
+	"cairn/chain"
+)
+
+// facts is a Ledger in memory.
+type facts struct {
+	places map[chain.Hash]Place
+	txs    map[chain.Hash]*chain.Tx
+	behind bool
+}
+
+var mine, change, shop = chain.Address{1}, chain.Address{2}, chain.Address{3}
+
+func newFacts() *facts {
+	return &facts{places: map[chain.Hash]Place{{1}: {Confirmed: true}, {2}: {Abandoned: true}}, txs: map[chain.Hash]*chain.Tx{}}
+}
+
+// add adds a transaction that spends the first output, worth 100, of each parent.
+func (f *facts) add(p Place, parents []chain.Hash, outputs ...chain.Output) chain.Hash {
+	tx := &chain.Tx{Outputs: outputs}
+	for _, id := range parents {
+		tx.Inputs = append(tx.Inputs, chain.Input{Prev: chain.OutPoint{Tx: id}, Value: 100, Owner: mine})
+	}
+	f.places[tx.ID()], f.txs[tx.ID()] = p, tx
+	return tx.ID()
+}
+
+func (f *facts) Place(id chain.Hash) (Place, error)  { return f.places[id], nil }
+func (f *facts) Tx(id chain.Hash) (*chain.Tx, error) { return f.txs[id], nil }
+func (f *facts) Behind() bool                        { return f.behind }
+func (f *facts) Owns(a chain.Address) bool           { return a != shop }
+
+func (f *facts) Coin(in chain.Input) (Coin, error) {
+	for id, tx := range f.txs {
+		for _, other := range tx.Inputs {
+			if p := f.places[id]; other.Prev == in.Prev && (p.Confirmed || p.Pooled) {
+				return Coin{Spender: &id, Confirmed: p.Confirmed}, nil
+			}
+		}
+	}
+	return Coin{}, nil
+}
+
+func (f *facts) wants(t *testing.T, what string, id chain.Hash, name Name, o Obstacle) {
+	t.Helper()
+	if got, err := Of(f, id); err != nil || got.Name != name || got.Obstacle != o {
+		t.Errorf("%s: %v (obstacle %d, %v), want %s (obstacle %d)", what, got, got.Obstacle, err, name, o)
+	}
+}
+
+func TestOfRivals(t *testing.T) {
+	coin := []chain.Hash{{1}}
+	for what, c := range map[string]struct {
+		outputs           []chain.Output
+		pooled, confirmed Name
+	}{
+		"a higher fee":        {[]chain.Output{{Value: 60, To: shop}, {Value: 30, To: change}}, Replaced, Replaced},
+		"a lower fee":         {[]chain.Output{{Value: 60, To: shop}, {Value: 39, To: change}}, Replaced, Replaced},
+		"no change":           {[]chain.Output{{Value: 60, To: shop}}, Replaced, Replaced},
+		"a cancellation":      {[]chain.Output{{Value: 90, To: change}}, Canceled, Canceled},
+		"another amount":      {[]chain.Output{{Value: 10, To: shop}, {Value: 85, To: change}}, Replaced, Conflicted},
+		"both outputs shrink": {[]chain.Output{{Value: 59, To: shop}, {Value: 37, To: change}}, Replaced, Conflicted},
+	} {
+		f := newFacts()
+		payment := f.add(Place{}, coin, chain.Output{Value: 60, To: shop}, chain.Output{Value: 38, To: change})
+		child := f.add(Place{}, []chain.Hash{payment, {2}})
+		rival := f.add(Place{Pooled: true}, coin, c.outputs...)
+		f.wants(t, what+" in the mempool", payment, c.pooled, None)
+		f.places[rival] = Place{Confirmed: true}
+		f.wants(t, what+" in a block", payment, c.confirmed, None)
+		f.wants(t, what+", child", child, Undone, None)
+	}
+}
+
+func TestOfObstacles(t *testing.T) {
+	f := newFacts()
+	lost := f.add(Place{}, []chain.Hash{{1}})
+	held := f.add(Place{}, []chain.Hash{{2}})
+	f.wants(t, "reward", chain.Hash{2}, Undone, Abandoned)
+	f.wants(t, "spends the reward", held, Held, Abandoned)
+	f.wants(t, "its child", f.add(Place{}, []chain.Hash{lost, held}), Held, Abandoned)
+	f.wants(t, "forgotten", lost, Lost, None)
+	f.wants(t, "its child", f.add(Place{}, []chain.Hash{lost}), Lost, Missing)
+	f.wants(t, "kept without its parent", f.add(Place{Kept: true}, []chain.Hash{{9}}), Held, Missing)
+	last := lost
+	for range maxAncestors {
+		last = f.add(Place{}, []chain.Hash{last})
+	}
+	f.wants(t, "a long ancestry", last, Unknown, TooDeep)
+	f.behind = true
+	f.wants(t, "on a node that is behind", lost, Unknown, None)
+}
