@@ -3,225 +3,139 @@ package labcmd
 import (
 	"cmp"
 	"context"
-	"encoding/csv"
 	"errors"
 	"fmt"
 	"io"
 	"io/fs"
 	"os"
 	"path/filepath"
-	"slices"
-	"strings"
+	"strconv"
+	"time"
 
 	"github.com/spf13/cobra"
 
 	"cairn/atomicfile"
 	"cairn/cmd/internal/cmdutil"
+	"cairn/cmd/internal/marks"
+	"cairn/cmd/internal/submission"
 	"cairn/lab/exercise"
 )
 
-// Limits of `cairn lab mark`.
-const (
-	maxMarkedFiles = 10_000
-	maxMarkedFile  = 50 << 20 // maximum size of a file in bytes
-	maxMarked      = 5_000    // maximum number of solutions
-)
+type markOptions struct {
+	csv string
+}
 
 func labMarkCommand() *cobra.Command {
+	var o markOptions
 	cmd := &cobra.Command{
 		Use: "mark FOLDER", Short: "Mark the exercises that students hand in",
 		Long: "Searches the folder for links from the exercises of `cairn lab page`, repeats each\n" +
-			"run, and lists who solved what. A result is \"tampered with\" if the link claims\n" +
-			"another one than its actions lead to. The links may be in text files, tables, office\n" +
-			"documents, web pages, saved e-mails, scenario files, reports and ZIP archives. The\n" +
-			"command also writes the list to a CSV file.\n\n" +
-			fmt.Sprintf("Limits: %d files of up to %d MB each, and %d solutions.", maxMarkedFiles, maxMarkedFile>>20, maxMarked),
+			"run, and lists who solved what. The links may be in text files, tables, office\n" +
+			"documents, web pages, saved e-mails, scenario files, reports and ZIP archives. Each\n" +
+			"file in an archive gets its own row.\n\n" +
+			"A link is \"tampered with\" if it was edited, and \"cannot be checked\" if it needs\n" +
+			"another version of cairn.\n\n" +
+			"The command also writes the list to a CSV file. If that file exists, your changes\n" +
+			"to it are kept, and new results are added at its end.\n\n" +
+			fmt.Sprintf("Limits: %d files of up to %d MB each, and %d links. ZIP archives may be larger.", submission.MaxFiles, submission.MaxFileSize>>20, submission.MaxLinks),
 		Example: "  cairn lab mark submissions\n  cairn lab mark submissions --csv marks-monday.csv",
-		Args:    cmdutil.ExactArgs("FOLDER"), RunE: cmdutil.RunE(markFolder),
+		Args:    cmdutil.ExactArgs("FOLDER"), RunE: cmdutil.RunE(o.run),
 	}
-	cmd.Flags().String("csv", "", "write the list to `FILE.csv` (default marks.csv in the folder)")
+	cmd.Flags().StringVar(&o.csv, "csv", "", "write the list to `FILE.csv` (default marks.csv in the folder)")
 	return cmd
 }
 
-// Possible results of marking a solution.
-const (
-	solved    = "solved"
-	notSolved = "not solved"
-	tampered  = "tampered with"
-	unusable  = "unreadable"
-)
-
-// marked is a row in the list of results. It describes a solution, or a file in which no solution could be read.
-type marked struct {
-	Student  string `json:"student"`
-	Exercise string `json:"exercise"`
-	Try      int    `json:"try"`
-	Result   string `json:"result"`
-	Why      string `json:"why"`
-	File     string `json:"file"`
-}
-
-func markFolder(env *cmdutil.Env, args []string) error {
-	if info, err := os.Stat(args[0]); err == nil && !info.IsDir() {
-		return cmdutil.BadInput(fmt.Errorf("%s is a file: specify the folder that contains it", args[0]))
+func (o *markOptions) run(env *cmdutil.Env, args []string) error {
+	folder := args[0]
+	if info, err := os.Stat(folder); err == nil && !info.IsDir() {
+		return cmdutil.BadInput(fmt.Errorf("%s is a file: specify the folder that contains it", folder))
 	}
-	target := cmp.Or(cmdutil.StringFlag(env, "csv"), filepath.Join(args[0], "marks.csv"))
+	target := cmp.Or(o.csv, filepath.Join(folder, "marks.csv"))
 	if filepath.Ext(target) != ".csv" {
 		return cmdutil.BadInput(fmt.Errorf("--csv %s: the name must end with .csv", target))
 	}
-	if err := cmdutil.CheckOverwrite(target, isMarks); err != nil {
-		return cmdutil.BadInput(err)
+	if _, err := readMarks(target); err != nil {
+		return err
 	}
-	found, rows, err := submissions(env.Context(), args[0], target)
+	rows, err := markFolder(env, folder)
 	if err != nil {
 		return err
 	}
-	if len(found) > 0 {
-		done, err := eachSeed(env, 0, 0, uint64(len(found)-1), func(_ context.Context, i uint64, _ func(int)) (marked, error) {
-			return found[i].mark(env.Version), nil
-		})
-		if err != nil {
-			return err
-		}
-		rows = append(done, rows...)
+	list, err := readMarks(target) // again, because the teacher may have saved the file in the meantime
+	if err != nil {
+		return err
 	}
-	slices.SortStableFunc(rows, func(a, b marked) int {
-		return cmp.Or(strings.Compare(strings.ToLower(a.Student), strings.ToLower(b.Student)), strings.Compare(a.Exercise, b.Exercise), cmp.Compare(a.Try, b.Try))
-	})
-	if err := atomicfile.Write(target, marksCSV(rows)); err != nil {
+	kept := list.Merge(rows)
+	if err := atomicfile.Write(target, list.CSV()); err != nil {
 		return err
 	}
 	fmt.Fprintf(env.Err, "the list is also in %s\n", tilde(target))
+	if kept > 0 {
+		fmt.Fprintf(env.Err, "that file keeps your changes and earlier marks, so it differs from these results in %s\n", cmdutil.Plural(kept, "row", "rows"))
+	}
 	return env.Show(rows, func(w io.Writer) { writeMarks(w, rows) })
 }
 
-// submissions searches a folder for solutions. It also returns a row for each file that contains no link, and for
-// each link that cannot be read. It skips the file to which the results are written.
-func submissions(ctx context.Context, folder, target string) (found []submission, rows []marked, err error) {
-	seen, files := map[string]bool{}, 0
-	err = filepath.WalkDir(folder, func(path string, d fs.DirEntry, err error) error {
-		switch {
-		case err != nil:
-			return err
-		case ctx.Err() != nil:
-			return ctx.Err()
-		case !d.Type().IsRegular() || strings.HasPrefix(d.Name(), ".") || filepath.Clean(path) == filepath.Clean(target):
-			return nil
-		}
-		if files++; files > maxMarkedFiles {
-			return cmdutil.BadInput(fmt.Errorf("%s has more than %d files: mark its subfolders one by one", folder, maxMarkedFiles))
-		}
-		name, err := filepath.Rel(folder, path)
-		if err != nil {
-			return err
-		}
-		list, err := linksIn(path)
-		if err == nil && len(list) == 0 {
-			err = errors.New("no link from an exercise: ask for the link that the page copies")
-		}
-		if err != nil {
-			rows = append(rows, marked{Result: unusable, Why: err.Error(), File: name})
-		}
-		for _, packed := range list {
-			s, err := unpackSolution(packed)
-			if err != nil {
-				rows = append(rows, marked{Result: unusable, Why: err.Error(), File: name})
-				continue
-			}
-			if key := fmt.Sprint(*s); !seen[key] { // skip duplicates, because an e-mail can contain the same link several times
-				seen[key] = true
-				found = append(found, submission{s, name})
-			}
-		}
-		if len(found) > maxMarked {
-			return cmdutil.BadInput(fmt.Errorf("%s has more than %d solutions: mark its subfolders one by one", folder, maxMarked))
-		}
-		return nil
-	})
-	if err == nil && files == 0 {
-		err = cmdutil.BadInput(fmt.Errorf("%s contains no files", folder))
+// readMarks reads a list of marks. If the file does not exist, the list is empty.
+func readMarks(path string) (*marks.List, error) {
+	data, err := os.ReadFile(path)
+	if err != nil && !errors.Is(err, fs.ErrNotExist) {
+		return nil, err
 	}
-	return found, rows, err
-}
-
-// submission is a solution that a student has handed in, with the file that contains it.
-type submission struct {
-	*exercise.Solution
-	file string
-}
-
-// mark repeats the student's run, and returns the result.
-func (s submission) mark(version string) marked {
-	row := marked{Result: unusable, File: s.file}
-	ref, err := exercise.ParseRef(s.Ref)
-	if err != nil {
-		row.Why = "the link shows a run, but no exercise"
-		return row
-	}
-	row.Student, row.Exercise, row.Try = ref.Student, ref.Exercise, ref.Try
-	r, err := exercise.Mark(s.Solution)
-	if err != nil {
-		row.Why = err.Error()
-		return row
-	}
-	row.Result, row.Why = solved, r.Why()
-	if !r.Solved {
-		row.Result = notSolved
-	}
+	list, err := marks.Parse(data)
 	switch {
-	case !s.Altered(r):
-	case s.Version != version:
-		row.Why = strings.TrimPrefix(row.Why+fmt.Sprintf("; the page is from cairn %s, whose result may differ", s.Version), "; ")
-	default:
-		row.Result, row.Why = tampered, "the link claims another result than its actions lead to"
+	case errors.Is(err, marks.ErrNoList):
+		return nil, cmdutil.BadInput(fmt.Errorf("%s holds other data and was not changed (%w): choose another name with --csv", path, err))
+	case err != nil:
+		return nil, cmdutil.BadInput(fmt.Errorf("%s was not changed: %w", path, err))
 	}
-	return row
+	return list, nil
 }
 
-func writeMarks(w io.Writer, rows []marked) {
+// markTimeout limits the time for one solution, because a link can contain actions that flood the simulated network.
+const markTimeout = 2 * time.Minute
+
+// markFolder returns the marks of all submissions in a folder.
+func markFolder(env *cmdutil.Env, folder string) ([]marks.Row, error) {
+	entries, err := submission.Read(env.Context(), folder, marks.IsList)
+	switch {
+	case errors.Is(err, submission.ErrLimit):
+		return nil, cmdutil.BadInput(err)
+	case err != nil:
+		return nil, err
+	case len(entries) == 0:
+		return nil, cmdutil.BadInput(fmt.Errorf("%s contains no files to mark", folder))
+	}
+	rows, err := eachSeed(env, 0, 0, uint64(len(entries)-1), func(ctx context.Context, i uint64, _ func(int)) (marks.Row, error) {
+		limited, cancel := context.WithTimeoutCause(ctx, markTimeout, fmt.Errorf("repeating the run takes more than %.0f minutes", markTimeout.Minutes()))
+		defer cancel()
+		return marks.Mark(entries[i], env.Version, func() error { return context.Cause(limited) }), ctx.Err()
+	})
+	marks.Arrange(rows)
+	return rows, err
+}
+
+func writeMarks(w io.Writer, rows []marks.Row) {
 	t := cmdutil.Table{{"STUDENT", "EXERCISE", "TRY", "RESULT", "FILE", "WHY"}}
-	count := map[string]int{}
+	count, copies := map[exercise.Outcome]int{}, 0
 	for _, r := range rows {
-		try := ""
+		r, try := r.Plain(), ""
 		if r.Try > 0 {
-			try = fmt.Sprint(r.Try)
+			try = strconv.Itoa(r.Try)
 		}
-		t.Row(cmp.Or(r.Student, "?"), cmp.Or(r.Exercise, "?"), try, r.Result, r.File, r.Why)
+		t.Row(cmp.Or(r.Student, "?"), cmp.Or(r.Exercise, "?"), try, string(r.Result), r.File, r.Why)
 		count[r.Result]++
+		if r.SameAs != "" {
+			copies++
+		}
 	}
 	t.Print(w, "")
-	fmt.Fprintf(w, "%d solved, %d not solved, %d tampered with, %d unreadable\n", count[solved], count[notSolved], count[tampered], count[unusable])
-}
-
-// marksHeader is the first line of the CSV file.
-var marksHeader = []string{"student", "exercise", "try", "result", "why", "file"}
-
-// byteOrderMark is written at the beginning of the CSV file, so that spreadsheet programs read the file as UTF-8.
-const byteOrderMark = "\ufeff"
-
-// isMarks reports whether a file begins like one that `cairn lab mark` has written. If a teacher has added columns, the
-// first line is longer.
-func isMarks(begin string) bool {
-	return strings.HasPrefix(begin, byteOrderMark+strings.Join(marksHeader, ",")+"\n")
-}
-
-func marksCSV(rows []marked) []byte {
-	var b strings.Builder
-	b.WriteString(byteOrderMark)
-	w := csv.NewWriter(&b)
-	lines := [][]string{marksHeader}
-	for _, r := range rows {
-		lines = append(lines, []string{noFormula(r.Student), r.Exercise, fmt.Sprint(r.Try), r.Result, noFormula(r.Why), noFormula(r.File)})
+	fmt.Fprintf(w, "%d solved, %d not solved, %d tampered with, %d unreadable", count[exercise.Solved], count[exercise.NotSolved], count[exercise.Tampered], count[exercise.Unreadable])
+	if n := count[exercise.Uncheckable]; n > 0 {
+		fmt.Fprintf(w, ", %d cannot be checked", n)
 	}
-	_ = w.WriteAll(lines) // writing to a strings.Builder cannot fail
-	return []byte(b.String())
-}
-
-// noFormula prevents spreadsheet programs from executing a cell of the CSV file as a formula. If the text begins like
-// a formula, noFormula puts an apostrophe in front of it, so that the program shows the text instead.
-func noFormula(text string) string {
-	if text != "" && strings.ContainsAny(text[:1], "=+-@\t\r\n") || strings.HasPrefix(text, "＝") || strings.HasPrefix(text, "＋") || strings.HasPrefix(text, "－") || strings.HasPrefix(text, "＠") {
-		return "'" + text
+	if copies > 0 {
+		fmt.Fprintf(w, "; %d rows share their solution with another file", copies)
 	}
-	return text
+	fmt.Fprintln(w)
 }

@@ -7,144 +7,191 @@ import (
 	"encoding/base64"
 	"encoding/json"
 	"errors"
-	"net/url"
+	"fmt"
+	"io"
 	"os"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
-	"unicode/utf16"
 
 	"cairn/cmd/internal/cmdtest"
 	"cairn/cmd/internal/cmdutil"
+	"cairn/cmd/internal/marks"
+	"cairn/cmd/internal/submission"
 	"cairn/lab/exercise"
 )
 
-// linkTo packs a solution into a link, as the page does. change edits the solution after it was checked.
+// linkTo checks a solution and packs it into a link, as the page does. change edits the solution after the check.
 func linkTo(t *testing.T, s *exercise.Solution, change func(*exercise.Solution)) string {
 	t.Helper()
 	r, err := exercise.Mark(s)
 	if err != nil {
 		t.Fatal(err)
 	}
-	s.Solved, s.Hash, s.Version = r.Solved, r.Hash, cmdtest.Version
+	s.Solved, s.Hash, s.Seal, s.Version = r.Solved, r.Hash, r.Seal, cmdtest.Version
 	if change != nil {
 		change(s)
 	}
 	var b bytes.Buffer
 	z := gzip.NewWriter(&b)
-	if err := json.NewEncoder(z).Encode(s); err != nil {
-		t.Fatal(err)
-	}
-	if err := z.Close(); err != nil {
+	if err := errors.Join(json.NewEncoder(z).Encode(s), z.Close()); err != nil {
 		t.Fatal(err)
 	}
 	return "https://school.example/network.html?run=" + base64.RawURLEncoding.EncodeToString(b.Bytes())
 }
 
-// safe returns a solution of the exercise `safe` by a student.
-func safe(student string, depth int) *exercise.Solution {
-	return &exercise.Solution{Ref: exercise.Ref{Exercise: "safe", Try: 1, Student: student}.String(), Answer: exercise.Answer{Depth: depth}}
-}
-
-// Students hand in the same link in many ways. Each file contains Ada's solution and nothing else.
-func TestMarkFindsLinks(t *testing.T) {
-	link := linkTo(t, safe("Ada Lovelace", 1), nil)
-	wrapped := func(end string) string {
-		var lines []string
-		for rest := link; rest != ""; {
-			n := min(70, len(rest))
-			lines, rest = append(lines, rest[:n]), rest[n:]
-		}
-		return strings.Join(lines, end)
-	}
-	text := "My solution:\n" + link + "\nBest regards\n"
-	body := base64.StdEncoding.EncodeToString([]byte(strings.Repeat(text, 2)))
-	body = strings.Join(regexp.MustCompile(`.{1,76}`).FindAllString(body, -1), "\r\n")
-	files := map[string]string{
-		"note.txt":      text,
-		"wrapped.txt":   "Hi,\n" + wrapped("\n") + "\nbye",
-		"quoted.txt":    "> " + wrapped("\r\n> ") + "\r\n",
-		"word.txt":      strings.ReplaceAll(strings.ReplaceAll(text, "--", "—"), "-", "–"),
-		"old-mac.eml":   "Content-Transfer-Encoding: quoted-printable\r\r" + strings.ReplaceAll(wrapped("=\r"), "run=H", "run=3DH") + "\r",
-		"table.csv":     "\ufeffname;link\r\nAda;\"" + link + "\"\r\n",
-		"page.html":     `<p><a href="` + strings.ReplaceAll(link, "=", "&#61;") + `">mine</a>`,
-		"printable.eml": "Content-Transfer-Encoding: quoted-printable\r\n\r\n" + strings.ReplaceAll(wrapped("=\r\n"), "run=H", "run=3DH") + "\r\n",
-		"base64.eml":    "Content-Transfer-Encoding: base64\r\n\r\n" + body + "\r\n",
-		"safe.eml":      "https://links.example/?url=" + url.QueryEscape(link) + "&data=05",
-		"report.html":   `<script type="application/json">{"scenario":"nodes ann\n# ` + link + `\n"}</script>`,
-		"utf16.txt":     utf16Text(text),
-		"letter.docx":   zipped(t, "word/document.xml", text),
-	}
-	for name, content := range files {
-		path := filepath.Join(t.TempDir(), name)
-		if err := os.WriteFile(path, []byte(content), 0o600); err != nil {
+// traitor returns a student's solution of the exercise `traitor`. It is correct if the proof is ORDER3.
+func traitor(t *testing.T, student, proof string) *exercise.Solution {
+	t.Helper()
+	for try := 1; ; try++ {
+		i, err := exercise.Open(exercise.Ref{Exercise: "traitor", Revision: 1, Try: try, Student: student}.String())
+		if err != nil {
 			t.Fatal(err)
 		}
-		found, rows, err := submissions(t.Context(), filepath.Dir(path), "")
-		if err != nil || len(found) != 1 || len(rows) != 0 {
-			t.Errorf("%s: %d solutions, %v, %v", name, len(found), rows, err)
-			continue
-		}
-		if got := found[0].mark(cmdtest.Version); got.Student != "Ada Lovelace" || got.Result != notSolved {
-			t.Errorf("%s: %+v", name, got)
+		if turn := regexp.MustCompile(`turn (\w+) equivocating`).FindStringSubmatch(i.Scenario.Text); turn != nil {
+			return &exercise.Solution{Ref: i.Ref.String(), Answer: exercise.Answer{Node: turn[1], Proof: proof}}
 		}
 	}
 }
 
-func utf16Text(text string) string {
-	var b strings.Builder
-	b.WriteString("\xff\xfe")
-	for _, c := range utf16.Encode([]rune(text)) {
-		b.WriteString(string([]byte{byte(c), byte(c >> 8)}))
+func saveIn(t *testing.T, folder, name, content string) {
+	t.Helper()
+	if err := os.WriteFile(filepath.Join(folder, name), []byte(content), 0o600); err != nil {
+		t.Fatal(err)
 	}
-	return b.String()
 }
 
-func zipped(t *testing.T, name, text string) string {
+func savedMarks(t *testing.T, folder string) string {
+	t.Helper()
+	list, err := os.ReadFile(filepath.Join(folder, "marks.csv"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	return string(list)
+}
+
+// zipOf returns an archive. Its arguments are pairs of a name and a content.
+func zipOf(t *testing.T, members ...string) string {
 	t.Helper()
 	var b bytes.Buffer
 	z := zip.NewWriter(&b)
-	w, err := z.Create(name)
-	if err == nil {
-		_, err = w.Write([]byte(text))
+	for member := range slices.Chunk(members, 2) {
+		w, err := z.CreateHeader(&zip.FileHeader{Name: member[0]})
+		if err == nil {
+			_, err = io.WriteString(w, member[1])
+		}
+		if err != nil {
+			t.Fatal(err)
+		}
 	}
-	if err = errors.Join(err, z.Close()); err != nil {
+	if err := z.Close(); err != nil {
 		t.Fatal(err)
 	}
 	return b.String()
 }
 
-func TestMarkDetectsChanges(t *testing.T) {
+// classZip returns the archive of 30 students, laid out as Moodle exports it, and the row that each must get. Why
+// contains only the beginning of the reason.
+func classZip(t *testing.T) (archive string, want []marks.Row) {
+	t.Helper()
+	var members []string
+	var link string
+	for n := range 30 {
+		student := fmt.Sprintf("Student %02d", n)
+		row, proof := marks.Row{Student: student, Result: exercise.Solved}, "ORDER3"
+		if n%4 == 0 {
+			row.Result, row.Why, proof = exercise.NotSolved, "ORDER1 proves it", "ORDER1"
+		}
+		if n != 10 {
+			link = linkTo(t, traitor(t, student, proof), nil)
+		}
+		name, content := "onlinetext/onlinetext.html", `<p><a href="`+link+`">`+link+`</a></p>`
+		if n%2 == 1 {
+			name, content = "file/Lösung.docx", zipOf(t, "word/document.xml", "<w:t>"+link[:90]+"</w:t><w:t>"+link[90:]+"</w:t>")
+		}
+		switch n {
+		case 3:
+			content, row = content[:200], marks.Row{Result: exercise.Unreadable, Why: "damaged archive"}
+		case 6:
+			name, content, row = "file/film.mp4", strings.Repeat("\x00", submission.MaxFileSize+1), marks.Row{Result: exercise.Unreadable, Why: "larger than"}
+		case 9, 10:
+			row.Student, row.Why = "Student 09", "copy: the same solution is in all.zip/Student"
+		case 14:
+			content, row = "<p>Sorry, I was ill.</p>", marks.Row{Result: exercise.Unreadable, Why: "no link"}
+		}
+		name = fmt.Sprintf("%s_%d_assignsubmission_%s", student, 4100+n, name)
+		row.File = "all.zip/" + name
+		members, want = append(members, name, content), append(want, row)
+	}
+	return zipOf(t, members...), want
+}
+
+func TestMarkGivesEachStudentARowAndKeepsEdits(t *testing.T) {
 	dir := t.TempDir()
-	put := func(name, text string) {
-		if err := os.WriteFile(filepath.Join(dir, name), []byte(text), 0o600); err != nil {
-			t.Fatal(err)
+	archive, want := classZip(t)
+	saveIn(t, dir, "all.zip", archive)
+	var got []marks.Row
+	if err := json.Unmarshal([]byte(cmdtest.Run(t, "lab", "mark", dir, "--json").Out), &got); err != nil || len(got) != len(want) {
+		t.Fatalf("%d rows, %v", len(got), err)
+	}
+	slices.SortFunc(got, func(a, b marks.Row) int { return strings.Compare(a.File, b.File) })
+	for i, w := range want {
+		if g := got[i]; g.File != w.File || g.Student != w.Student || g.Result != w.Result || !strings.HasPrefix(g.Why, w.Why) || (g.Why == "") != (w.Why == "") {
+			t.Errorf("%+v, want %+v", g, w)
 		}
 	}
-	put("claimed.txt", linkTo(t, safe("Eve", 1), func(s *exercise.Solution) { s.Solved = true }))
-	put("renamed.txt", linkTo(t, safe("Ada", 1), func(s *exercise.Solution) { s.Ref = safe("=1+1", 1).Ref }))
-	put("older.txt", linkTo(t, safe("Old", 1), func(s *exercise.Solution) { s.Hash, s.Version = "0123", "0.0.1" }))
-	put("cut.txt", linkTo(t, safe("Cut", 1), nil)[:150])
-	put("empty.txt", "I forgot the link.")
+
+	edited := strings.Replace(savedMarks(t, dir), ",not solved,", ",solved,", 1)
+	edited = strings.Replace(edited, ",,0,unreadable,larger than 50 MB,", "Student 06,traitor,1,solved,shown in the video,", 1)
+	edited += "Cy,safe,1,solved,shown in class,,\n"
+	saveIn(t, dir, "marks.csv", edited)
+	saveIn(t, dir, "marks-monday.csv", edited)
+	saveIn(t, dir, "late.txt", linkTo(t, traitor(t, "Late", "ORDER3"), nil))
+	again := cmdtest.Run(t, "lab", "mark", dir)
+	again.Expect(t, cmdutil.ExitOK, "20 solved, 8 not solved, 0 tampered with, 3 unreadable; 2 rows share")
+	added, found := strings.CutPrefix(savedMarks(t, dir), edited)
+	if !found || !strings.HasPrefix(added, "Late,traitor,") || strings.Count(added, "\n") != 1 || !strings.Contains(again.Err, "in 3 rows") {
+		t.Errorf("%s\n%s", again.Err, added)
+	}
+}
+
+func TestMarkTellsEditedLinksFromNewerOnes(t *testing.T) {
+	dir := t.TempDir()
+	saveIn(t, dir, "claimed.txt", linkTo(t, traitor(t, "Eve", "ORDER1"), func(s *exercise.Solution) { s.Solved = true }))
+	saveIn(t, dir, "renamed.txt", linkTo(t, traitor(t, "Ada", "ORDER3"), func(s *exercise.Solution) { s.Ref += "m" }))
+	saveIn(t, dir, "newer.txt", linkTo(t, traitor(t, "New", "ORDER1"), func(s *exercise.Solution) { s.Version = "99.0.0" }))
+	cmdtest.Run(t, "lab", "mark", dir).Expect(t, cmdutil.ExitOK, "0 solved, 0 not solved, 2 tampered with, 0 unreadable, 1 cannot be checked")
+}
+
+func TestMarkKeepsStudentsTextInItsCell(t *testing.T) {
+	dir := t.TempDir()
+	saveIn(t, dir, "a.txt", linkTo(t, traitor(t, "x;=2+2;\x1b[2J\u202e", "a\nforged\tcell"), nil))
+	saveIn(t, dir, "b.txt", linkTo(t, traitor(t, "Eve", ""), func(s *exercise.Solution) { s.Ref = "exercise =3+3 1 Eve" }))
 	got := cmdtest.Run(t, "lab", "mark", dir)
-	for _, want := range []string{"1 not solved, 2 tampered with, 2 unreadable", "the page is from cairn 0.0.1", "the link is incomplete or damaged", "no link from an exercise"} {
-		if !strings.Contains(strings.Join(strings.Fields(got.Out), " "), want) {
-			t.Errorf("%q is missing in\n%s%s", want, got.Out, got.Err)
+	got.ExpectEscaped(t)
+	if strings.Count(got.Out, "\n") != 4 || !strings.Contains(got.Out, "A FORGED CELL proves it") {
+		t.Errorf("an answer changes the table:\n%s", got.Out)
+	}
+	if list := savedMarks(t, dir); regexp.MustCompile(`[,;]=`).MatchString(list) {
+		t.Errorf("the list contains a formula:\n%s", list)
+	}
+}
+
+func TestMarkLeavesOtherFilesAlone(t *testing.T) {
+	dir := t.TempDir()
+	cmdtest.Run(t, "lab", "mark", dir).Expect(t, cmdutil.ExitUsage, "contains no files")
+	saveIn(t, dir, "a.txt", "I forgot the link.")
+	cmdtest.Run(t, "lab", "mark", filepath.Join(dir, "a.txt")).Expect(t, cmdutil.ExitUsage, "specify the folder")
+	for own, want := range map[string]string{
+		"my own notes": "choose another name with --csv",
+		"student,exercise,try,result,why,file\nZo\xeb,safe,1,solved,,\n": "line 2 is not in UTF-8",
+	} {
+		saveIn(t, dir, "marks.csv", own)
+		cmdtest.Run(t, "lab", "mark", dir).Expect(t, cmdutil.ExitUsage, want)
+		if list := savedMarks(t, dir); list != own {
+			t.Errorf("%q was replaced with %q", own, list)
 		}
 	}
-	list, err := os.ReadFile(filepath.Join(dir, "marks.csv"))
-	if err != nil || !strings.Contains(string(list), "\n'=1+1,safe,1,tampered with,") {
-		t.Errorf("marks.csv: %v\n%s", err, list)
-	}
-	if again := cmdtest.Run(t, "lab", "mark", dir); again.Out != got.Out {
-		t.Errorf("the second time, the list differs:\n%s", again.Out)
-	}
-	for _, own := range []string{"my own notes", strings.Replace(string(list), "file\n", "file,grade\n", 1)} {
-		put("marks.csv", own)
-		if got := cmdtest.Run(t, "lab", "mark", dir); got.Code != cmdutil.ExitUsage || !strings.Contains(got.Err, "marks.csv holds other data") {
-			t.Errorf("a file of the teacher is replaced: exit code %d, %s", got.Code, got.Err)
-		}
-	}
-	cmdtest.Run(t, "lab", "mark", filepath.Join(dir, "older.txt")).Expect(t, cmdutil.ExitUsage, "specify the folder")
 }

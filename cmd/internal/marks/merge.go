@@ -1,0 +1,143 @@
+package marks
+
+import (
+	"slices"
+	"strings"
+
+	"cairn/lab/exercise"
+)
+
+// Merge adds new results to the list. It updates the rows that the program has written, appends the other results, and
+// removes the rows of errors that no longer occur. It never changes a row that the teacher has edited or added, or a
+// cell in another column. It keeps the marks of solutions that are no longer in the folder, or can no longer be checked.
+//
+// Merge returns the number of rows that it has kept, although they are not among the results.
+func (l *List) Merge(results []Row) (kept int) {
+	saved := make([]savedRow, len(l.rows))
+	for i, row := range l.rows {
+		saved[i] = l.read(row)
+	}
+	var fresh []cells
+	for _, r := range results {
+		fresh = append(fresh, r.cells())
+	}
+	fresh = pair(saved, fresh)
+
+	l.rows = nil
+	for i := range saved {
+		s := &saved[i]
+		switch {
+		case s.now != nil:
+			if l.update(s) {
+				kept++
+			}
+		case s.intact && !s.annotated && s.was[result] == string(exercise.Unreadable):
+			continue
+		default:
+			kept++
+		}
+		l.rows = append(l.rows, s.row)
+	}
+	for i := range fresh {
+		s := &savedRow{row: make([]string, len(l.header)), intact: true, now: &fresh[i]}
+		l.update(s)
+		l.rows = append(l.rows, s.row)
+	}
+	return kept
+}
+
+// savedRow is a row that was in the list before Merge.
+type savedRow struct {
+	row       []string
+	was       cells  // the program's columns of row, guarded, because a spreadsheet program may have removed the guards
+	now       *cells // the result that belongs to the row, if any
+	intact    bool   // whether the fingerprint shows that the teacher has changed none of these cells
+	annotated bool   // whether the row has a value in another column
+}
+
+func (l *List) read(row []string) savedRow {
+	s := savedRow{row: row}
+	for column, cell := range row {
+		if i := slices.Index(l.columns[:], column); i >= 0 {
+			s.was[i] = cell
+		} else if cell != "" {
+			s.annotated = true
+		}
+	}
+	s.was = s.was.guarded()
+	s.intact = strings.HasSuffix(s.was[fingerprint], "-"+s.was.checksum())
+	return s
+}
+
+// update writes a result into its row, unless the row must be kept. It reports whether the row still differs from the
+// result.
+func (l *List) update(s *savedRow) (differs bool) {
+	// Without a fingerprint, a row counts as unedited if the result repeats all that the row says.
+	replace := s.intact || s.was[fingerprint] == "" && s.was[result] == s.now[result] && strings.Contains(s.now[why], s.was[why])
+	if s.now[result] == string(exercise.Uncheckable) && slices.Contains([]exercise.Outcome{exercise.Solved, exercise.NotSolved}, exercise.Outcome(s.was[result])) {
+		replace = false
+	}
+	for i, column := range l.columns {
+		if replace || i == fingerprint || s.was[i] == s.now[i] {
+			s.row[column] = s.now[i]
+		} else {
+			differs = true
+		}
+	}
+	return differs
+}
+
+// pair finds the result that belongs to each saved row, and returns the results that belong to none. Intact rows choose
+// first, because a teacher may have added a row by copying one.
+func pair(saved []savedRow, fresh []cells) (rest []cells) {
+	taken := make([]bool, len(fresh))
+	for _, belongs := range matches {
+		for _, intact := range []bool{true, false} {
+			for i := range saved {
+				s := &saved[i]
+				for k := 0; k < len(fresh) && s.now == nil && s.intact == intact; k++ {
+					if !taken[k] && belongs(&s.was, &fresh[k]) {
+						s.now, taken[k] = &fresh[k], true
+					}
+				}
+			}
+		}
+	}
+	for k := range fresh {
+		if !taken[k] {
+			rest = append(rest, fresh[k])
+		}
+	}
+	return rest
+}
+
+// matches lists the ways in which a saved row can belong to a result, from the most to the least certain.
+var matches = []func(was, now *cells) bool{
+	func(was, now *cells) bool { return was[file] == now[file] && was[fingerprint] == now[fingerprint] },
+	func(was, now *cells) bool { return was[file] == now[file] && sameID(was, now) },
+	sameID, // the file was renamed, or the archive was downloaded again
+	func(was, now *cells) bool {
+		return sameAttempt(was, now) && was[result] == now[result] && was[why] == now[why]
+	},
+	func(was, now *cells) bool { return sameAttempt(was, now) && was[result] == now[result] },
+	func(was, now *cells) bool {
+		// If the row still has the form of a failed check, the teacher has not changed the mark: the student has
+		// replaced the file with a better solution, which must not be hidden.
+		improved := was[result] == string(exercise.NotSolved) && strings.Contains(was[why], ": ") && now[result] == string(exercise.Solved)
+		return sameAttempt(was, now) && !improved
+	},
+}
+
+func sameID(was, now *cells) bool {
+	return strings.HasPrefix(was[fingerprint], now[fingerprint][:strings.Index(now[fingerprint], "-")])
+}
+
+// sameAttempt reports whether a row without a fingerprint describes the same attempt in the same file as a result. For
+// a solution in an archive, 0.3.0 named only the archive.
+func sameAttempt(was, now *cells) bool {
+	if was[fingerprint] != "" || [try + 1]string(was[:]) != [try + 1]string(now[:]) {
+		return false
+	}
+	saved := strings.ReplaceAll(was[file], `\`, "/")
+	return saved == now[file] || now[student] != "" && strings.HasPrefix(now[file], saved+"/")
+}

@@ -1,0 +1,177 @@
+package submission
+
+import (
+	"context"
+	"crypto/sha256"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"cairn/lab/exercise"
+)
+
+// Limits on a whole folder. Read fails if a folder exceeds one of them.
+const (
+	MaxFiles    = 10_000 // includes subfolders and the members of archives
+	MaxLinks    = 5_000
+	maxUnpacked = 8 << 30 // bytes
+)
+
+// Limits on one submission. A submission that exceeds one of them gets an error, and Read continues with the next.
+const (
+	MaxFileSize = 50 << 20        // bytes; ZIP archives in the folder may be larger
+	maxContents = 4 * MaxFileSize // bytes in the submission, including all files that it contains
+	maxNesting  = 8               // containers around a file; each level of an e-mail's structure counts
+	maxMembers  = 1_000           // files in an archive that is inside another file
+)
+
+// ErrLimit is wrapped by the error that Read returns if a folder contains too much.
+var ErrLimit = errors.New("remove that file, or mark the subfolders one by one")
+
+var (
+	errNoLink     = errors.New("no link from an exercise: ask for the link that the page copies")
+	errIncomplete = errors.New("the link is incomplete or damaged: ask for it again")
+	errLarge      = fmt.Errorf("larger than %d MB", MaxFileSize>>20)
+	errContents   = errors.New("the content is too large")
+)
+
+// Entry is a solution in a submission, or the reason why a submission or a part of it cannot be read.
+type Entry struct {
+	Path     string             // relative to the folder, with slashes; an archive counts as a folder
+	Solution *exercise.Solution // nil if Err is not
+	Err      error
+}
+
+// Read searches a folder and its subfolders, and follows symbolic links. It returns an entry for each distinct solution
+// and error in each submission, and an error entry for each submission without a link. It leaves out the CSV files
+// whose content ignore accepts, and hidden files without a link.
+func Read(ctx context.Context, folder string, ignore func(csv []byte) bool) ([]Entry, error) {
+	info, err := os.Stat(folder)
+	if err != nil {
+		return nil, err
+	}
+	ctx, stop := context.WithCancelCause(ctx)
+	defer stop(nil)
+	r := &reader{ctx: ctx, stop: stop, root: folder, ignore: ignore}
+	if err := r.readFolder(".", []fs.FileInfo{info}); err != nil {
+		return nil, err
+	}
+	if ctx.Err() != nil {
+		return nil, context.Cause(ctx)
+	}
+	return r.entries, nil
+}
+
+// reader is the state of one call of Read.
+type reader struct {
+	ctx     context.Context //nolint:containedctx // a reader lives only as long as the call
+	stop    context.CancelCauseFunc
+	root    string
+	ignore  func(csv []byte) bool
+	entries []Entry
+
+	files, solutions, unpacked int64 // amounts that count towards the limits on the folder
+}
+
+// count adds n to one of the reader's amounts, and stops the reader if the amount exceeds its limit.
+func (r *reader) count(amount *int64, n, limit int64, unit, at string) {
+	if *amount += n; *amount > limit {
+		r.stop(fmt.Errorf("%s reaches the limit of %d %s at %q: %w", r.root, limit, unit, at, ErrLimit))
+	}
+}
+
+// readFolder reads all submissions in a folder. parents contains this folder and all those around it.
+func (r *reader) readFolder(folder string, parents []fs.FileInfo) error {
+	files, err := os.ReadDir(filepath.Join(r.root, folder))
+	for _, f := range files {
+		if r.ctx.Err() != nil {
+			break
+		}
+		name := path.Join(folder, f.Name())
+		r.read(name, new(int64(maxContents)), func(s *submission) error { return s.readPath(parents) })
+	}
+	return err
+}
+
+// submission collects what is found in one submission.
+type submission struct {
+	*reader
+	path    string
+	left    *int64 // bytes that may still be searched; shared with the submissions inside this one
+	wrapper bool   // whether the submission needs no link of its own, because it contains other submissions
+	links   links
+	errs    []error
+}
+
+// read calls search for a new submission, and adds the entries that result.
+func (r *reader) read(name string, left *int64, search func(*submission) error) {
+	r.count(&r.files, 1, MaxFiles, "files", name)
+	s := &submission{reader: r, path: name, left: left, links: links{seen: map[[sha256.Size]byte]bool{}}}
+	s.fail(search(s))
+	for _, solution := range s.links.solutions {
+		r.entries = append(r.entries, Entry{Path: name, Solution: solution})
+	}
+	if s.links.anyDamaged() {
+		s.fail(errIncomplete)
+	}
+	if len(s.links.solutions)+len(s.errs) == 0 && !s.wrapper {
+		s.fail(errNoLink)
+	}
+	if len(s.errs) > 0 && !isHidden(name) {
+		r.entries = append(r.entries, Entry{Path: name, Err: s.errs[0]})
+	}
+}
+
+// fail records an error of the submission, unless err is nil.
+func (s *submission) fail(err error) {
+	if failed, ok := errors.AsType[*fs.PathError](err); ok {
+		err = failed.Err // the entry contains the path
+	}
+	if err != nil {
+		s.errs = append(s.errs, err)
+	}
+}
+
+// spend counts bytes that are about to be searched. It returns an error if the search must end.
+func (s *submission) spend(bytes int) error {
+	s.count(&s.unpacked, int64(bytes), maxUnpacked, "unpacked bytes", s.path)
+	if *s.left -= int64(bytes); *s.left < 0 {
+		return errContents
+	}
+	return s.ctx.Err()
+}
+
+// readPath reads the file or folder on disk that has the submission's path.
+func (s *submission) readPath(parents []fs.FileInfo) error {
+	name := filepath.Join(s.root, s.path)
+	info, err := os.Stat(name)
+	switch {
+	case err != nil:
+		return err
+	case info.IsDir():
+		s.wrapper = true
+		if slices.ContainsFunc(parents, func(parent fs.FileInfo) bool { return os.SameFile(parent, info) }) {
+			return nil // a symbolic link to a folder that is being read
+		}
+		return s.readFolder(s.path, append(parents, info))
+	case !info.Mode().IsRegular():
+		return errors.New("not a regular file")
+	}
+	f, err := os.Open(name)
+	if err != nil {
+		return err
+	}
+	defer f.Close()
+	return s.readFile(f, info.Size())
+}
+
+// isHidden reports whether a file is one that operating systems and office programs create unasked.
+func isHidden(name string) bool {
+	base := strings.ToLower(path.Base(name))
+	return strings.HasPrefix(base, ".") || strings.HasPrefix(base, "~$") || base == "thumbs.db" || base == "desktop.ini"
+}
