@@ -15,6 +15,8 @@ import (
 	"strings"
 	"syscall"
 	"time"
+
+	"cairn/internal/filelock"
 )
 
 // File is the name of the lock file. It contains the id of the process that holds the lock.
@@ -46,8 +48,8 @@ func Acquire(dir string) (*Lock, error) {
 		return nil, fmt.Errorf("make the data folder: %w", err)
 	}
 	name := filepath.Join(dir, File)
-	f, taken, err := open(name, exclusive)
-	for ; taken; f, taken, err = open(name, exclusive) {
+	f, err := filelock.TryLock(name, 0o600)
+	for ; errors.Is(err, filelock.ErrLocked); f, err = filelock.TryLock(name, 0o600) {
 		if pid, held := Holder(dir); held {
 			return nil, &LockedError{PID: pid, Dir: dir}
 		}
@@ -75,11 +77,7 @@ func (l *Lock) writePID(text string) error {
 // Holder reports whether a process has locked the directory. pid is the id of that process, or 0 if it is unknown.
 func Holder(dir string) (pid int, held bool) {
 	name := filepath.Join(dir, File)
-	f, taken, err := open(name, shared)
-	if err == nil {
-		_ = f.Close()
-	}
-	if !taken {
+	if !filelock.Held(name) {
 		return 0, false
 	}
 	return readPID(name), true

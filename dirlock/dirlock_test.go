@@ -7,7 +7,7 @@ import (
 	"testing"
 )
 
-func TestOneHolder(t *testing.T) {
+func TestAcquireExcludesOthers(t *testing.T) {
 	dir := t.TempDir()
 	if _, held := Holder(dir); held {
 		t.Error("a directory without a lock file has a holder")
@@ -31,8 +31,8 @@ func TestOneHolder(t *testing.T) {
 	}
 }
 
-// Commands look for a holder at any time, also while a process is about to become one.
-func TestLookingHindersNobody(t *testing.T) {
+// Commands may call Holder at any time, even while another process is acquiring the lock.
+func TestHolderDoesNotBlockAcquire(t *testing.T) {
 	dir := t.TempDir()
 	var looking sync.WaitGroup
 	defer looking.Wait()

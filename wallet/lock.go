@@ -4,18 +4,16 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"sync"
 	"time"
 
-	"github.com/gofrs/flock"
+	"cairn/internal/filelock"
 )
 
 // ErrInUse is returned if another program is using the wallet.
 var ErrInUse = errors.New("wallet in use")
 
-const (
-	lockRetry = 20 * time.Millisecond
-	lockTail  = ".lock"
-)
+const lockTail = ".lock"
 
 var lockWait = 10 * time.Second // how long Lock waits; enough for another program to advance a counter or to make a payment
 
@@ -27,10 +25,9 @@ func (w *Wallet) Lock(ctx context.Context) (release func() error, err error) {
 	if w.locked {
 		return func() error { return nil }, nil
 	}
-	l := flock.New(w.path+lockTail, flock.SetPermissions(0o600))
 	limited, cancel := context.WithTimeout(ctx, lockWait)
 	defer cancel()
-	_, err = l.TryLockContext(limited, lockRetry)
+	l, err := filelock.Lock(limited, w.path+lockTail, 0o600)
 	if errors.Is(err, context.DeadlineExceeded) && ctx.Err() == nil {
 		return nil, fmt.Errorf("%w: another program has been using %s for %v; wait until it ends, then run the command again", ErrInUse, w.path, lockWait)
 	}
@@ -41,7 +38,7 @@ func (w *Wallet) Lock(ctx context.Context) (release func() error, err error) {
 		return nil, errors.Join(err, l.Close())
 	}
 	w.locked = true
-	return func() error { w.locked = false; return l.Close() }, nil
+	return sync.OnceValue(func() error { w.locked = false; return l.Close() }), nil
 }
 
 // withLock holds the wallet's lock while it calls the given function.

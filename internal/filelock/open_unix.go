@@ -1,6 +1,6 @@
 //go:build !windows
 
-package dirlock
+package filelock
 
 import (
 	"errors"
@@ -8,7 +8,7 @@ import (
 	"syscall"
 )
 
-// mode contains the flags for opening and locking a lock file. Acquire uses an exclusive lock. Holder tries a shared
+// mode contains the flags for opening and locking a lock file. TryLock uses an exclusive lock. Held tries a shared
 // lock, to find out whether another process holds the exclusive one.
 type mode struct{ flags, lock int }
 
@@ -17,17 +17,20 @@ var (
 	shared    = mode{os.O_RDONLY, syscall.LOCK_SH}
 )
 
-// open opens a lock file and locks it. If the file is already locked, open returns an error, and taken is true.
-func open(name string, m mode) (f *os.File, taken bool, err error) {
-	f, err = os.OpenFile(name, m.flags, 0o600)
+// open opens a lock file and locks it. If the file is already locked, the error wraps ErrLocked.
+func open(name string, m mode, perm os.FileMode) (*os.File, error) {
+	f, err := os.OpenFile(name, m.flags, perm)
 	if err != nil {
-		return nil, false, err
+		return nil, err
 	}
 	if err := flock(f, m.lock); err != nil {
 		_ = f.Close()
-		return nil, errors.Is(err, syscall.EWOULDBLOCK), &os.PathError{Op: "flock", Path: name, Err: err}
+		if errors.Is(err, syscall.EWOULDBLOCK) {
+			err = ErrLocked
+		}
+		return nil, &os.PathError{Op: "flock", Path: name, Err: err}
 	}
-	return f, false, nil
+	return f, nil
 }
 
 func flock(f *os.File, how int) error {
