@@ -7,7 +7,6 @@ import (
 	"strconv"
 	"sync"
 	"time"
-	_ "unsafe" // for go:linkname
 
 	"github.com/dgraph-io/badger/v4"
 	"golang.org/x/sys/unix"
@@ -26,7 +25,8 @@ import (
 //   - The blocks that a transaction needs in the logs are allocated before it begins. If there is
 //     not enough space, the transaction is refused.
 //
-// File systems that cannot allocate blocks ahead of a write have no such protection.
+// There is no such protection in programs that do not call PrepareMapping, or on file systems that need new blocks for
+// each write, such as btrfs and ZFS.
 type diskBlocks struct {
 	folder string // path of the database folder, as it appears in /proc
 
@@ -199,25 +199,10 @@ func allocateWhenFree(f *os.File, from, size int64) {
 
 func isFullDisk(err error) bool { return errors.Is(err, unix.ENOSPC) || errors.Is(err, unix.EDQUOT) }
 
-// mapper contains the system calls with which unix.Mmap maps Badger's files. diskBlocks replaces one of them, because
-// Badger has no hook between the creation of a table and the first write to it.
-//
-//go:linkname mapper golang.org/x/sys/unix.mapper
-var mapper *struct {
-	sync.Mutex
-	active map[*byte][]byte
-	mmap   func(addr, length uintptr, prot, flags, fd int, offset int64) (uintptr, error)
-}
-
-func init() {
-	mmap := mapper.mmap
-	mapper.mmap = func(addr, length uintptr, prot, flags, fd int, offset int64) (uintptr, error) {
-		if prot&unix.PROT_WRITE != 0 {
-			name := pathOf(fd)
-			if d, ok := databases.Load(filepath.Dir(name)); ok {
-				d.(*diskBlocks).prepareFile(name)
-			}
-		}
-		return mmap(addr, length, prot, flags, fd, offset)
+// prepareMapping implements PrepareMapping.
+func prepareMapping(fd int) {
+	name := pathOf(fd)
+	if d, ok := databases.Load(filepath.Dir(name)); ok {
+		d.(*diskBlocks).prepareFile(name)
 	}
 }

@@ -3,7 +3,6 @@ package store
 import (
 	"bytes"
 	"encoding/binary"
-	"errors"
 	"fmt"
 	"io"
 	"math/rand/v2"
@@ -15,33 +14,6 @@ import (
 
 	"cairn/chain/chaintest"
 )
-
-// A new table has all its blocks before Badger writes to it. This fails if golang.org/x/sys does
-// not map files as diskBlocks expects any more.
-func TestMappedTableHasItsBlocks(t *testing.T) {
-	dir := t.TempDir()
-	openBadger(t, chaintest.Easy(), dir)
-	f, err := os.Create(filepath.Join(dir, databaseFolder, "999999.sst"))
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer f.Close()
-	const size = 1 << 20
-	if err := allocate(f, size, 1); err != nil {
-		t.Skipf("the file system does not allocate blocks: %v", err)
-	}
-	do(t, f.Truncate(0)) // releases that block
-	do(t, f.Truncate(size))
-	m, err := unix.Mmap(int(f.Fd()), 0, size, unix.PROT_READ|unix.PROT_WRITE, unix.MAP_SHARED)
-	if err != nil {
-		t.Fatal(err)
-	}
-	var s unix.Stat_t
-	if err := errors.Join(unix.Munmap(m), unix.Fstat(int(f.Fd()), &s)); err != nil || s.Blocks*512 < size {
-		t.Errorf("a map of %d bytes has %d blocks of 512 bytes: %v", size, s.Blocks, err)
-	}
-	do(t, os.Remove(f.Name()))
-}
 
 // The logs never grow beyond the blocks that were allocated for them.
 func TestLogsStayWithinTheirBlocks(t *testing.T) {

@@ -12,3 +12,5 @@ func newDiskBlocks(*os.File) *diskBlocks { return nil }
 func (*diskBlocks) allocateLogs(*batch) (done func(), err error) { return func() {}, nil }
 
 func (*diskBlocks) close() {}
+
+func prepareMapping(int) {}

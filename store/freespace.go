@@ -19,6 +19,14 @@ const (
 	reserveBytes = 1 << 20
 )
 
+// PrepareMapping allocates disk blocks for a file that Badger is about to map for writing. It ignores files outside an
+// open database, and does nothing on systems other than Linux.
+//
+// The program cairn calls it before each mapping, so that its node survives if another program fills the disk
+// completely. Without these calls, the store still refuses writes if the disk is nearly full, but a completely full
+// disk may end the process with SIGBUS. No committed data is lost in either case.
+func PrepareMapping(fd int) { prepareMapping(fd) }
+
 // FullError is returned if the disk that contains a data folder is nearly full. Nothing was written.
 type FullError struct {
 	Dir         string

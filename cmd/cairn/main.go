@@ -7,6 +7,8 @@ import (
 
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/labcmd"
+	"cairn/cmd/internal/mmaphook"
+	"cairn/store"
 )
 
 // release is the version of this source code. If the code is not tagged yet, it is the version that will be released
@@ -19,6 +21,7 @@ const release = "0.4.0"
 var version = release
 
 func init() {
+	mmaphook.Install(store.PrepareMapping)
 	if info, ok := debug.ReadBuildInfo(); ok && version == release {
 		version = builtFrom(info)
 	}

@@ -24,6 +24,8 @@ var table = []row{
 		internal: reasons{
 			"cmd/internal/cmdutil":   "flags, output and exit codes",
 			"cmd/internal/labcmd":    "cairn lab and cairn sim",
+			"cmd/internal/mmaphook":  "lets the store allocate disk blocks before Badger maps a file",
+			"store":                  "the function that this hook calls",
 			"cmd/internal/nodecmd":   "cairn node, regtest, mine and db",
 			"cmd/internal/query":     "the commands that query a node",
 			"cmd/internal/tui":       "cairn watch",
@@ -70,7 +72,6 @@ var table = []row{
 		},
 		external: reasons{
 			"github.com/spf13/cobra":            "commands",
-			"github.com/spf13/pflag":            "passes flags to a detached lab",
 			"github.com/schollz/progressbar/v3": "progress of simulations",
 			"golang.org/x/sync":                 "concurrent runs",
 		},
@@ -148,6 +149,12 @@ var table = []row{
 			"lab":                  "the nodes and faults of a lab",
 			"rpc":                  "polls the nodes",
 			"chain":                "ids of blocks",
+		},
+	},
+	{
+		dir: "cmd/internal/mmaphook", layer: 6,
+		external: reasons{
+			"golang.org/x/sys/unix": "the function Mmap, which Badger calls",
 		},
 	},
 	{dir: "cmd/internal/cmdtest", layer: 7},
@@ -449,15 +456,15 @@ var table = []row{
 	{
 		dir: "wallet", layer: 1,
 		internal: reasons{
-			"atomicfile": "wallet files",
-			"chain":      "builds and signs transactions",
+			"internal/filelock": "one program at a time uses a wallet file",
+			"atomicfile":        "wallet files",
+			"chain":             "builds and signs transactions",
 		},
 		external: reasons{
 			"filippo.io/age":                              "the encrypted key file",
 			"github.com/btcsuite/btcd/btcec/v2":           "BIP340 keys",
 			"github.com/btcsuite/btcd/btcutil/hdkeychain": "BIP32 keys",
 			"github.com/btcsuite/btcd/chaincfg":           "hdkeychain requires network parameters",
-			"github.com/gofrs/flock":                      "one program at a time uses a wallet file, on every system",
 			"golang.org/x/text/unicode/norm":              "BIP39 normalises words and passphrase",
 		},
 	},
@@ -471,7 +478,13 @@ var table = []row{
 		dir: "connlimit", layer: 0,
 	},
 	{
-		dir: "dirlock", layer: 0,
+		dir: "dirlock", layer: 1,
+		internal: reasons{
+			"internal/filelock": "locks a file in the directory",
+		},
+	},
+	{
+		dir: "internal/filelock", layer: 0,
 	},
 	{
 		dir: "lab/ahead", layer: 0,

@@ -10,6 +10,7 @@ import (
 	"sync"
 	"testing"
 
+	"cairn/cmd/internal/mmaphook"
 	"cairn/lab"
 )
 
@@ -64,3 +65,6 @@ func FreePort(t testing.TB) string {
 		}
 	}
 }
+
+// InstallMmapHook calls mmaphook.Install, which packages outside cmd cannot import.
+func InstallMmapHook(before func(fd int)) { mmaphook.Install(before) }
