@@ -17,7 +17,7 @@ override PREFIX := $(PREFIX:~%=$(HOME)%)
 TARGETS := linux/amd64 linux/arm64 darwin/amd64 darwin/arm64 windows/amd64 windows/arm64
 TOOLS   := bin/tools
 # The simulator for browsers, as WebAssembly. It is embedded in the program, and never committed.
-WASM      := ./cmd/cairntab
+WASM      := ./cmd/cairnwasm
 SIMULATOR := cmd/internal/labcmd/simulator.bin
 
 FUZZTIME ?= 20s

@@ -16,7 +16,7 @@ import (
 type Simulation struct {
 	Title    string `json:"-"`
 	Version  string `json:"version"` // version of the program that created the page
-	Program  []byte `json:"-"`       // the program cmd/cairntab, compiled to WebAssembly and compressed with gzip
+	Program  []byte `json:"-"`       // the program cmd/cairnwasm, compiled to WebAssembly and compressed with gzip
 	Scenario string `json:"scenario"`
 	Seed     uint64 `json:"seed"`
 	Until    int64  `json:"until"` // simulated time from which the page shows the network, in milliseconds

@@ -202,7 +202,7 @@ var table = []row{
 	{dir: "packaging"},
 	{dir: "test", layer: 100},
 	{
-		dir: "cmd/cairntab", layer: 6,
+		dir: "cmd/cairnwasm", layer: 6,
 		internal: reasons{
 			"lab/exercise": "the exercises that the page offers",
 			"lab/sim":      "the network that browsers simulate",

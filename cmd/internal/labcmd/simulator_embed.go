@@ -4,7 +4,7 @@ package labcmd
 
 import _ "embed" // needed for go:embed
 
-// simulator is cmd/cairntab, compressed with gzip. `make` builds it before this program.
+// simulator is cmd/cairnwasm, compressed with gzip. `make` builds it before this program.
 //
 //go:embed simulator.bin
 var simulator []byte

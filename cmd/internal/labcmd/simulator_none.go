@@ -2,5 +2,5 @@
 
 package labcmd
 
-// simulator is empty, because the program was built with `go build`. Only `make` embeds the compiled cmd/cairntab.
+// simulator is empty, because the program was built with `go build`. Only `make` embeds the compiled cmd/cairnwasm.
 var simulator []byte

@@ -1,6 +1,6 @@
 // Command build compiles the simulator to WebAssembly, and writes it to a file, compressed with gzip:
 //
-//	go run ./cmd/cairntab/build FILE
+//	go run ./cmd/cairnwasm/build FILE
 //
 // The build is reproducible: the same sources give the same bytes on every machine.
 package main
@@ -18,7 +18,7 @@ import (
 
 func main() {
 	if len(os.Args) != 2 {
-		fmt.Fprintln(os.Stderr, "usage: go run ./cmd/cairntab/build FILE")
+		fmt.Fprintln(os.Stderr, "usage: go run ./cmd/cairnwasm/build FILE")
 		os.Exit(2)
 	}
 	if err := build(os.Args[1]); err != nil {
@@ -52,11 +52,11 @@ func build(file string) error {
 	for _, p := range small {
 		args = append(args, "-gcflags="+p+"=-l")
 	}
-	compile := exec.Command("go", append(args, "./cmd/cairntab")...)
+	compile := exec.Command("go", append(args, "./cmd/cairnwasm")...)
 	compile.Env = append(os.Environ(), "GOOS=wasip1", "GOARCH=wasm", "GOFLAGS=", "CGO_ENABLED=0")
 	compile.Stderr = os.Stderr
 	if err := compile.Run(); err != nil {
-		return fmt.Errorf("compile ./cmd/cairntab for WebAssembly: %w", err)
+		return fmt.Errorf("compile ./cmd/cairnwasm for WebAssembly: %w", err)
 	}
 	program, err := os.ReadFile(raw)
 	if err != nil {

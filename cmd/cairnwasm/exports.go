@@ -26,14 +26,19 @@ var (
 // the browser copies it repeatedly, including garbage, so that users can return to an earlier moment.
 func init() { debug.SetGCPercent(35) }
 
-// room allocates the buffer for the input of the next call, and returns its address. The host must write size bytes
+// alloc allocates the buffer for the input of the next call, and returns its address. The host must write size bytes
 // there before that call.
 //
-//go:wasmexport room
-func room(size int32) unsafe.Pointer {
+//go:wasmexport alloc
+func alloc(size int32) unsafe.Pointer {
 	input = make([]byte, size, size+1) // with one byte more, because even an empty slice needs an address
 	return unsafe.Pointer(unsafe.SliceData(input))
 }
+
+// room is the former name of alloc, which the page still calls.
+//
+//go:wasmexport room
+func room(size int32) unsafe.Pointer { return alloc(size) }
 
 // result encodes v as JSON. If err is not nil, it encodes {"error": text} instead. It returns the address of the JSON
 // in the upper 32 bits, and its length in the lower 32 bits.
