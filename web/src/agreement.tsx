@@ -27,26 +27,50 @@ export function Agreement() {
   const risk = useAnswer<Curve[]>(0, 'getrisk', 60).value
   store.fit(width, 0.03 * width)
   useEffect(() => {
-    void store.record.fetch().then((more) => more && store.tell(), () => {}) // the next pull tells what is wrong
+    void store.record.fetch().then(
+      (more) => more && store.tell(),
+      () => {},
+    ) // the next pull tells what is wrong
   })
   return (
     <>
       {store.source.run && <Opening run={store.source.run} />}
       <Headline />
-      <section class={peers.length > 12 ? 'score crowded' : 'score'} aria-label="Agreement over time" tabIndex={0} onKeyDown={(e) => keys(e, store)} style={{ '--nodes': peers.length, '--cell': peers.length > 12 ? '20px' : peers.length > 6 ? '26px' : undefined }}>
+      <section
+        class={peers.length > 12 ? 'score crowded' : 'score'}
+        aria-label="Agreement over time"
+        tabIndex={0}
+        onKeyDown={(e) => keys(e, store)}
+        style={{
+          '--nodes': peers.length,
+          '--cell': peers.length > 12 ? '20px' : peers.length > 6 ? '26px' : undefined,
+        }}
+      >
         <div class="stage">
-          <div class="lane-label" aria-hidden="true"><span>blocks</span></div>
-          <div class="wide" ref={box}>{width > 0 && <Tree width={width} unit={1} />}</div>
+          <div class="lane-label" aria-hidden="true">
+            <span>blocks</span>
+          </div>
+          <div class="wide" ref={box}>
+            {width > 0 && <Tree width={width} unit={1} />}
+          </div>
           <Legend peers={peers} />
         </div>
-        {store.source.run && <SpaceTime run={store.source.run} ways={store.source.ways ?? []} peers={peers} width={width} />}
+        {store.source.run && (
+          <SpaceTime run={store.source.run} ways={store.source.ways ?? []} peers={peers} width={width} />
+        )}
         <Ruler width={width} />
         <Controls />
         <Matrix payments={payments} peers={peers} width={width} risk={risk} />
         {store.record.payments.filter((p) => p.seen <= store.moment()).length > payments.length && (
-          <button class="quiet more" onClick={() => setRows(rows + 20)}>older payments</button>
+          <button class="quiet more" onClick={() => setRows(rows + 20)}>
+            older payments
+          </button>
         )}
-        <p class="hint">Drag the tree, or use <kbd>←</kbd> <kbd>→</kbd>, to go through time; <kbd>+</kbd> <kbd>−</kbd> show less and more of it, <kbd>p</kbd> holds the picture and plays, <kbd>l</kbd> is now, <kbd>/</kbd> searches. Hatched: nothing was heard of the node then.</p>
+        <p class="hint">
+          Drag the tree, or use <kbd>←</kbd> <kbd>→</kbd>, to go through time; <kbd>+</kbd> <kbd>−</kbd> show less and
+          more of it, <kbd>p</kbd> holds the picture and plays, <kbd>l</kbd> is now, <kbd>/</kbd> searches. Hatched:
+          nothing was heard of the node then.
+        </p>
       </section>
       {store.source.run && <Report run={store.source.run} />}
     </>
@@ -65,14 +89,28 @@ export function AllPayments() {
   store.fit(width, 0)
   useTitle('Payments')
   useEffect(() => {
-    void store.record.fetch().then((more) => more && store.tell(), () => {})
+    void store.record.fetch().then(
+      (more) => more && store.tell(),
+      () => {},
+    )
   })
   return (
-    <section class={peers.length > 12 ? 'score crowded' : 'score'} aria-labelledby="payments" style={{ '--nodes': peers.length, '--cell': peers.length > 12 ? '20px' : peers.length > 6 ? '26px' : undefined }}>
+    <section
+      class={peers.length > 12 ? 'score crowded' : 'score'}
+      aria-labelledby="payments"
+      style={{ '--nodes': peers.length, '--cell': peers.length > 12 ? '20px' : peers.length > 6 ? '26px' : undefined }}
+    >
       <h1 id="payments">Payments</h1>
-      <div class="stage" aria-hidden="true"><div /><div ref={box} /></div>
+      <div class="stage" aria-hidden="true">
+        <div />
+        <div ref={box} />
+      </div>
       <Matrix payments={payments} peers={peers} width={width} risk={risk} />
-      {all.length > payments.length && <button class="quiet more" onClick={() => setRows(rows + 20)}>older payments</button>}
+      {all.length > payments.length && (
+        <button class="quiet more" onClick={() => setRows(rows + 20)}>
+          older payments
+        </button>
+      )}
     </section>
   )
 }
@@ -84,18 +122,29 @@ function Legend({ peers }: { peers: Peer[] }) {
   const from = store.viewpoint()
   const ours = from && store.record.tip(from, at)
   return (
-    <ul class={`legend${peers.length > 6 ? ' many' : ''}`} aria-label="Nodes and the tips that they follow; choose one to see its chain as the main line">
+    <ul
+      class={`legend${peers.length > 6 ? ' many' : ''}`}
+      aria-label="Nodes and the tips that they follow; choose one to see its chain as the main line"
+    >
       {peers.map((p, i) => {
         const { heard, tip, last, since } = store.record.stand(p, at)
         const stood = tip ?? last
         return (
           <li key={p.id} class={heard ? '' : 'unheard'}>
-            <button aria-pressed={p === from} onClick={() => store.lookFrom(p.id)} title={`${p.id}\n${p.agent}${p.ping ? `\nround trip ${span(p.ping * 1000)}` : ''}`}>
-              <span class={`dot n${i % 8}`} aria-hidden="true">{i + 1}</span>
+            <button
+              aria-pressed={p === from}
+              onClick={() => store.lookFrom(p.id)}
+              title={`${p.id}\n${p.agent}${p.ping ? `\nround trip ${span(p.ping * 1000)}` : ''}`}
+            >
+              <span class={`dot n${i % 8}`} aria-hidden="true">
+                {i + 1}
+              </span>
               <span class="who">{p.name}</span>
               <span class="where">{stood ? group(stood.height) : 'not heard of'}</span>
             </button>
-            <span class="stance">{heard ? stance(tip!.height, ours?.height) : stood && `silent ${span(at - since)}`}</span>
+            <span class="stance">
+              {heard ? stance(tip!.height, ours?.height) : stood && `silent ${span(at - since)}`}
+            </span>
           </li>
         )
       })}
@@ -118,7 +167,18 @@ function Ruler({ width }: { width: number }) {
   const marks: ComponentChildren[] = []
   for (let t = zero + Math.ceil((left - zero) / step) * step; t < left + view.width; t += step) {
     const x = ((t - left) / view.width) * width
-    if (x >= half && x <= width - half) marks.push(<span key={t} style={{ left: `${x}px` }}>{clock(t)}</span>)
+    if (x >= half && x <= width - half)
+      marks.push(
+        <span key={t} style={{ left: `${x}px` }}>
+          {clock(t)}
+        </span>,
+      )
   }
-  return <div class="stage ruler" aria-hidden="true"><div class="lane-label" /><div class="wide">{marks}</div><div /></div>
+  return (
+    <div class="stage ruler" aria-hidden="true">
+      <div class="lane-label" />
+      <div class="wide">{marks}</div>
+      <div />
+    </div>
+  )
 }

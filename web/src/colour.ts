@@ -14,7 +14,13 @@ export const depthColour = (d: Depth): string => colour('d-' + depthName(d))
 export function colour(name: string): string {
   scale ??= new Map()
   let found = scale.get(name)
-  if (found === undefined) scale.set(name, (found = getComputedStyle(document.documentElement).getPropertyValue('--' + name).trim()))
+  if (found === undefined)
+    scale.set(
+      name,
+      (found = getComputedStyle(document.documentElement)
+        .getPropertyValue('--' + name)
+        .trim()),
+    )
   return found
 }
 

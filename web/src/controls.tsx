@@ -12,21 +12,43 @@ export function Controls() {
   const end = store.source.run ? 'the end' : 'now'
   return (
     <div class="controls" role="group" aria-label="Time">
-      <button class="hold" onClick={() => store.play(view.playing ? 0 : 1)} aria-pressed={view.playing > 0}>{live ? 'hold' : view.playing ? 'pause' : 'play'}</button>
+      <button class="hold" onClick={() => store.play(view.playing ? 0 : 1)} aria-pressed={view.playing > 0}>
+        {live ? 'hold' : view.playing ? 'pause' : 'play'}
+      </button>
       <label class="speed">
         <span class="hidden">speed</span>
         <select value={view.playing || 1} disabled={live} onChange={(e) => store.play(Number(e.currentTarget.value))}>
-          {speeds.map((s) => <option key={s} value={s}>{s}×</option>)}
+          {speeds.map((s) => (
+            <option key={s} value={s}>
+              {s}×
+            </option>
+          ))}
         </select>
       </label>
-      <input type="range" min={Math.floor(first / 1000)} max={Math.ceil(now / 1000)} step={1} value={live ? Math.ceil(now / 1000) : Math.floor(store.moment() / 1000)}
-        aria-label="The moment looked at" aria-valuetext={live ? end : `${clock(store.moment())}, ${span(now - store.moment())} before ${end}`}
-        onInput={(e) => store.go(Number(e.currentTarget.value) * 1000)} />
-      {record.lost ? <span class="live">no answer</span>
-        : <button class={live ? 'live on' : 'live'} aria-pressed={live} onClick={() => store.live()}>{live ? (store.source.run ? end : 'live') : `back to ${end}`}</button>}
+      <input
+        type="range"
+        min={Math.floor(first / 1000)}
+        max={Math.ceil(now / 1000)}
+        step={1}
+        value={live ? Math.ceil(now / 1000) : Math.floor(store.moment() / 1000)}
+        aria-label="The moment looked at"
+        aria-valuetext={live ? end : `${clock(store.moment())}, ${span(now - store.moment())} before ${end}`}
+        onInput={(e) => store.go(Number(e.currentTarget.value) * 1000)}
+      />
+      {record.lost ? (
+        <span class="live">no answer</span>
+      ) : (
+        <button class={live ? 'live on' : 'live'} aria-pressed={live} onClick={() => store.live()}>
+          {live ? (store.source.run ? end : 'live') : `back to ${end}`}
+        </button>
+      )}
       <span class="zoom">
-        <button aria-label="Show less time" onClick={() => store.zoom(1 / 1.6)}>+</button>
-        <button aria-label="Show more time" onClick={() => store.zoom(1.6)}>−</button>
+        <button aria-label="Show less time" onClick={() => store.zoom(1 / 1.6)}>
+          +
+        </button>
+        <button aria-label="Show more time" onClick={() => store.zoom(1.6)}>
+          −
+        </button>
       </span>
     </div>
   )

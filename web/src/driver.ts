@@ -26,14 +26,35 @@ export interface News {
   holds: [string, string][]
   done: Act[]
   nodes: NodeNews[]
-  links: { ends: [number, number]; on: boolean; ways?: { from: number; cut?: boolean; slow_ms?: number; lost_percent?: number }[] }[]
+  links: {
+    ends: [number, number]
+    on: boolean
+    ways?: { from: number; cut?: boolean; slow_ms?: number; lost_percent?: number }[]
+  }[]
 }
 
-export interface Coin { txid?: string; n: number; value: number; owner: number }
-export interface Act { at: number; text: string }
+export interface Coin {
+  txid?: string
+  n: number
+  value: number
+  owner: number
+}
+export interface Act {
+  at: number
+  text: string
+}
 export interface NodeNews {
-  up: boolean; paused?: boolean; behaviour?: string; skew_ms?: number; power: number
-  tip: number; height: number; waiting: number; peers: number; reorgs: number; deepest: number
+  up: boolean
+  paused?: boolean
+  behaviour?: string
+  skew_ms?: number
+  power: number
+  tip: number
+  height: number
+  waiting: number
+  peers: number
+  reorgs: number
+  deepest: number
 }
 
 /** How much of each list the page was told. */
@@ -53,7 +74,11 @@ export interface Orders {
   run: { speed: number }
   act: { event: string }
   back: { at: number }
-  ask: { name: 'trips' | 'view' | 'file' | 'check' | 'acts' | 'builtins' | 'exercises' | 'mark'; text?: string; node?: number }
+  ask: {
+    name: 'trips' | 'view' | 'file' | 'check' | 'acts' | 'builtins' | 'exercises' | 'mark'
+    text?: string
+    node?: number
+  }
 }
 
 export type Order = { [kind in keyof Orders]: { kind: kind; id: number } & Orders[kind] }[keyof Orders]
@@ -87,12 +112,19 @@ export class Driver {
   private scenario = ''
   private seed = 0
 
-  constructor(private readonly say: (said: Said) => void, private readonly clock: () => number = () => performance.now()) {}
+  constructor(
+    private readonly say: (said: Said) => void,
+    private readonly clock: () => number = () => performance.now(),
+  ) {}
 
   /** Carries out an order after those before it. The result is its answer. */
   obey(order: Order): Promise<unknown> {
     this.waiting++
-    const done = this.orders.then(() => this.carryOut(order)).finally(() => { this.waiting-- })
+    const done = this.orders
+      .then(() => this.carryOut(order))
+      .finally(() => {
+        this.waiting--
+      })
     this.orders = done.catch(() => {})
     return done
   }
@@ -100,7 +132,8 @@ export class Driver {
   private async carryOut(order: Order): Promise<unknown> {
     if (!this.engine && order.kind !== 'begin') throw new Error('the simulator did not start')
     switch (order.kind) {
-      case 'begin': return this.begin(order)
+      case 'begin':
+        return this.begin(order)
       case 'run':
         this.speed = order.speed
         this.last = this.clock()
@@ -108,14 +141,17 @@ export class Driver {
       case 'act':
         this.engine!.ask('act', order.event)
         return this.report()
-      case 'back': return this.back(order.at)
-      case 'ask': return this.ask(order)
+      case 'back':
+        return this.back(order.at)
+      case 'ask':
+        return this.ask(order)
     }
   }
 
   private ask({ name, text, node }: Orders['ask']): unknown {
     const answer = node === undefined ? this.engine!.ask(name, text) : this.engine!.ask(name, text, node)
-    if (name === 'file') { // time may have passed
+    if (name === 'file') {
+      // time may have passed
       this.at = Math.max(this.at, (answer as { now: number }).now)
       this.report()
     }
@@ -143,7 +179,9 @@ export class Driver {
       this.pass(act.at)
       try {
         this.engine!.ask('act', act.text)
-      } catch { /* a node refused it the first time too */ }
+      } catch {
+        /* a node refused it the first time too */
+      }
     }
     this.pass(until)
     this.report()
@@ -176,7 +214,7 @@ export class Driver {
     this.reached = 0.9 * this.reached + (0.1 * (this.at - from)) / Math.max(1, began - this.last)
     this.last = began
     this.worked += now - began
-    if (!this.packing && this.worked > apart * this.engine.size() / 2 ** 20) this.keep()
+    if (!this.packing && this.worked > (apart * this.engine.size()) / 2 ** 20) this.keep()
     if (now - this.judged > Math.max(1000, 15 * this.cost)) this.judge()
     return this.at < goal ? 0 : rest
   }
@@ -212,7 +250,9 @@ export class Driver {
     moments.push({ at, told: { ...this.told }, moment })
     this.worked = 0
     this.packing = true
-    void pack(moment).then(() => { this.packing = false })
+    void pack(moment).then(() => {
+      this.packing = false
+    })
   }
 
   /** Returns to a time: to the last moment before it, or else to the beginning, and on from there. */
@@ -227,7 +267,10 @@ export class Driver {
       await this.start(this.scenario, this.seed)
     }
     this.say({ kind: 'back', told: this.told })
-    this.repeat(acts.slice(this.engine!.ask<Act[]>('acts').length).filter((a) => a.at <= to), to)
+    this.repeat(
+      acts.slice(this.engine!.ask<Act[]>('acts').length).filter((a) => a.at <= to),
+      to,
+    )
     this.last = this.clock()
   }
 }

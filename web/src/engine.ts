@@ -45,7 +45,10 @@ export class Engine {
     const none = () => 0
     const noFile = () => failed
     return {
-      clock_time_get: (_clock, _precision, at) => (view().setBigInt64(at, BigInt(Math.round(performance.now() * 1e6)), true), 0),
+      clock_time_get: (_clock, _precision, at) => (
+        view().setBigInt64(at, BigInt(Math.round(performance.now() * 1e6)), true),
+        0
+      ),
       random_get: (at, size) => (this.bytes(at, size).fill(7), 0), // seeds of hash tables
       args_sizes_get: (count, size) => (view().setUint32(count, 0, true), view().setUint32(size, 0, true), 0),
       environ_sizes_get: (count, size) => (view().setUint32(count, 0, true), view().setUint32(size, 0, true), 0),
@@ -60,9 +63,18 @@ export class Engine {
         view().setUint32(written, all, true)
         return 0
       },
-      proc_exit: (code) => { throw new Error(`the simulator ended with code ${code}: ${this.printed}`) },
-      args_get: none, environ_get: none, sched_yield: none, fd_close: none, fd_fdstat_get: none, fd_fdstat_set_flags: none,
-      fd_prestat_get: noFile, fd_prestat_dir_name: noFile, fd_read: noFile,
+      proc_exit: (code) => {
+        throw new Error(`the simulator ended with code ${code}: ${this.printed}`)
+      },
+      args_get: none,
+      environ_get: none,
+      sched_yield: none,
+      fd_close: none,
+      fd_fdstat_get: none,
+      fd_fdstat_set_flags: none,
+      fd_prestat_get: noFile,
+      fd_prestat_dir_name: noFile,
+      fd_read: noFile,
     }
   }
 
@@ -77,7 +89,9 @@ export class Engine {
       this.bytes((this.call('room', raw.length) as number) >>> 0, raw.length).set(raw)
     }
     const packed = BigInt.asUintN(64, this.call(name, ...args) as bigint)
-    const result = JSON.parse(new TextDecoder().decode(this.bytes(Number(packed >> 32n), Number(packed & 0xffffffffn)))) as T & { error?: string }
+    const result = JSON.parse(
+      new TextDecoder().decode(this.bytes(Number(packed >> 32n), Number(packed & 0xffffffffn))),
+    ) as T & { error?: string }
     if (result?.error) throw new Error(result.error)
     return result
   }
@@ -104,11 +118,16 @@ export class Engine {
     if (moment.memory) all.set(moment.memory)
     else {
       let at = 0
-      const write = (part: Uint8Array): void => { all.set(part, at); at += part.length }
+      const write = (part: Uint8Array): void => {
+        all.set(part, at)
+        at += part.length
+      }
       await through(moment.packed, new DecompressionStream('deflate-raw')).pipeTo(new WritableStream({ write }))
     }
     this.instance = instance
-    this.registers().forEach((r, i) => { r.value = moment.registers[i] })
+    this.registers().forEach((r, i) => {
+      r.value = moment.registers[i]
+    })
   }
 
   /** The size of the memory in bytes. */
@@ -121,7 +140,13 @@ export class Engine {
 export async function pack(moment: Moment): Promise<void> {
   const stream = new CompressionStream('deflate-raw')
   const packed: Moment['packed'] = []
-  const done = stream.readable.pipeTo(new WritableStream({ write: (part) => { packed.push(part) } }))
+  const done = stream.readable.pipeTo(
+    new WritableStream({
+      write: (part) => {
+        packed.push(part)
+      },
+    }),
+  )
   const writer = stream.writable.getWriter()
   const memory = moment.memory!
   for (let at = 0; at < memory.length; at += chunk) {
@@ -137,7 +162,10 @@ export async function pack(moment: Moment): Promise<void> {
 /** Frees memory at once. Browsers before 2024 wait for their garbage collector. */
 export const free = (list: Uint8Array<ArrayBuffer>[]): void => list.forEach(({ buffer }) => buffer.transfer?.(0))
 
-export const through = (data: BlobPart[], stream: CompressionStream | DecompressionStream): ReadableStream<Uint8Array<ArrayBuffer>> => new Blob(data).stream().pipeThrough(stream)
+export const through = (
+  data: BlobPart[],
+  stream: CompressionStream | DecompressionStream,
+): ReadableStream<Uint8Array<ArrayBuffer>> => new Blob(data).stream().pipeThrough(stream)
 
 export function bytes(base64: string): Uint8Array<ArrayBuffer> {
   const text = atob(base64)

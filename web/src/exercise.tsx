@@ -13,7 +13,15 @@ export function Exercises({ network, act }: { network: Network; act: Act }) {
   const now = exercises?.current()
   if (!exercises) return null
   if (!now) return <Offer exercises={exercises} />
-  return <Card key={`${now.exercise.name} ${now.attempt} ${now.student}`} exercises={exercises} {...now} network={network} act={act} />
+  return (
+    <Card
+      key={`${now.exercise.name} ${now.attempt} ${now.student}`}
+      exercises={exercises}
+      {...now}
+      network={network}
+      act={act}
+    />
+  )
 }
 
 /** The student's name decides which instance of an exercise comes. */
@@ -32,14 +40,41 @@ function Offer({ exercises }: { exercises: Source }) {
     localStorage.setItem('student', known)
     exercises.start(name, known, 1).catch((e: Error) => setTrouble(e.message))
   }
-  if (!list) return <p class="exercise-offer"><button onClick={() => void exercises.list().then(setList)}>Exercises</button> <span class="soft">marked at once, for you or your teacher</span></p>
+  if (!list)
+    return (
+      <p class="exercise-offer">
+        <button onClick={() => void exercises.list().then(setList)}>Exercises</button>{' '}
+        <span class="soft">marked at once, for you or your teacher</span>
+      </p>
+    )
   return (
     <section class="tour exercise" aria-label="Exercises">
       <h2>Exercises</h2>
-      <label>Your name <input ref={field} value={student} maxLength={60} autocomplete="name" onInput={(e) => setStudent(e.currentTarget.value)} /></label>
-      <ol class="choices">{list.map((e) => <li key={e.name}><button onClick={() => start(e.name)}>{e.title}</button></li>)}</ol>
-      <p class="refused" role="alert">{trouble}</p>
-      <footer><button class="bare" onClick={() => setList(undefined)}>Close</button></footer>
+      <label>
+        Your name{' '}
+        <input
+          ref={field}
+          value={student}
+          maxLength={60}
+          autocomplete="name"
+          onInput={(e) => setStudent(e.currentTarget.value)}
+        />
+      </label>
+      <ol class="choices">
+        {list.map((e) => (
+          <li key={e.name}>
+            <button onClick={() => start(e.name)}>{e.title}</button>
+          </li>
+        ))}
+      </ol>
+      <p class="refused" role="alert">
+        {trouble}
+      </p>
+      <footer>
+        <button class="bare" onClick={() => setList(undefined)}>
+          Close
+        </button>
+      </footer>
     </section>
   )
 }
@@ -53,7 +88,14 @@ interface CardProps {
   act: Act
 }
 
-function Card({ exercises, exercise: { name, title, task, hint, lesson, asks, tools }, student, attempt, network, act }: CardProps) {
+function Card({
+  exercises,
+  exercise: { name, title, task, hint, lesson, asks, tools },
+  student,
+  attempt,
+  network,
+  act,
+}: CardProps) {
   const store = useStore()
   const [answer, setAnswer] = useState<Answer>({})
   const [mark, setMark] = useState<Mark>()
@@ -63,19 +105,23 @@ function Card({ exercises, exercise: { name, title, task, hint, lesson, asks, to
   const card = useRef<HTMLElement>(null)
   useEffect(() => card.current?.focus({ preventScroll: true }), [])
   const fail = (e: Error) => setTrouble(e.message)
-  const use = (events: string[], i: number) => void act(...events).then((refused) => {
-    setTrouble(refused)
-    if (refused) return
-    setUsed(i + 1)
-    void store.source.time?.run(pace)
-  })
+  const use = (events: string[], i: number) =>
+    void act(...events).then((refused) => {
+      setTrouble(refused)
+      if (refused) return
+      setUsed(i + 1)
+      void store.source.time?.run(pace)
+    })
   const check = (e: Event) => {
     e.preventDefault()
     const full = { ...answer, bet: answer.bet ?? answer.depth }
     setAnswer(full)
     setBusy(true)
     setMark(undefined)
-    exercises.mark(full).then(setMark, fail).finally(() => setBusy(false))
+    exercises
+      .mark(full)
+      .then(setMark, fail)
+      .finally(() => setBusy(false))
   }
   const another = () => void exercises.start(name, student, attempt + 1).catch(fail)
   const write = (change: Answer) => {
@@ -84,19 +130,72 @@ function Card({ exercises, exercise: { name, title, task, hint, lesson, asks, to
   }
   return (
     <section ref={card} class="tour exercise" tabIndex={-1} aria-label={`Exercise: ${title}`}>
-      <h2>{title} <small>{student}{attempt > 1 && `, attempt ${attempt}`}</small></h2>
-      <p><Defined text={task} /></p>
+      <h2>
+        {title}{' '}
+        <small>
+          {student}
+          {attempt > 1 && `, attempt ${attempt}`}
+        </small>
+      </h2>
+      <p>
+        <Defined text={task} />
+      </p>
       <form onSubmit={check}>
-        {tools?.map((t, i) => <button key={t.name} type="button" class={i + used === 0 ? 'strong' : ''} onClick={() => use(t.events, i)}>{t.name}</button>)}
-        {asks?.includes('node') && <label>Node <select required value={answer.node ?? ''} onChange={(e) => write({ node: e.currentTarget.value })}><option value="" />{network.nodes.map((n) => <option key={n.name}>{n.name}</option>)}</select></label>}
-        {asks?.includes('proof') && <label>Proof <input required size={12} value={answer.proof ?? ''} placeholder="17 or ORDER1" onInput={(e) => write({ proof: e.currentTarget.value })} /></label>}
-        {asks?.includes('depth') && <label>{answer.bet ? 'Blocks deep' : 'Your bet: blocks deep'} <input required type="number" min="1" max="100" value={answer.depth ?? ''} onInput={(e) => write({ depth: Number(e.currentTarget.value) })} /></label>}
+        {tools?.map((t, i) => (
+          <button key={t.name} type="button" class={i + used === 0 ? 'strong' : ''} onClick={() => use(t.events, i)}>
+            {t.name}
+          </button>
+        ))}
+        {asks?.includes('node') && (
+          <label>
+            Node{' '}
+            <select required value={answer.node ?? ''} onChange={(e) => write({ node: e.currentTarget.value })}>
+              <option value="" />
+              {network.nodes.map((n) => (
+                <option key={n.name}>{n.name}</option>
+              ))}
+            </select>
+          </label>
+        )}
+        {asks?.includes('proof') && (
+          <label>
+            Proof{' '}
+            <input
+              required
+              size={12}
+              value={answer.proof ?? ''}
+              placeholder="17 or ORDER1"
+              onInput={(e) => write({ proof: e.currentTarget.value })}
+            />
+          </label>
+        )}
+        {asks?.includes('depth') && (
+          <label>
+            {answer.bet ? 'Blocks deep' : 'Your bet: blocks deep'}{' '}
+            <input
+              required
+              type="number"
+              min="1"
+              max="100"
+              value={answer.depth ?? ''}
+              onInput={(e) => write({ depth: Number(e.currentTarget.value) })}
+            />
+          </label>
+        )}
         <div role="status">{mark && <Result mark={mark} more={mark.solved ? lesson : hint} />}</div>
-        <p class="refused" role="alert">{trouble}</p>
+        <p class="refused" role="alert">
+          {trouble}
+        </p>
         <footer>
-          <button type="button" class="bare" onClick={() => void exercises.leave().catch(fail)}>Leave</button>
-          <button type="button" onClick={another}>{mark?.solved ? 'Once more' : 'Try again'}</button>
-          <button type="submit" class={mark?.solved || used < (tools?.length ?? 0) ? '' : 'strong'} disabled={busy}>{busy ? 'Checking …' : asks?.includes('depth') ? 'Simulate attacks' : 'Check'}</button>
+          <button type="button" class="bare" onClick={() => void exercises.leave().catch(fail)}>
+            Leave
+          </button>
+          <button type="button" onClick={another}>
+            {mark?.solved ? 'Once more' : 'Try again'}
+          </button>
+          <button type="submit" class={mark?.solved || used < (tools?.length ?? 0) ? '' : 'strong'} disabled={busy}>
+            {busy ? 'Checking …' : asks?.includes('depth') ? 'Simulate attacks' : 'Check'}
+          </button>
         </footer>
       </form>
     </section>
@@ -109,14 +208,34 @@ function Result({ mark: { solved, checks, link }, more }: { mark: Mark; more: st
   useEffect(() => field.current?.closest('.hand-in')?.scrollIntoView({ block: 'nearest' }), []) // on a phone, it begins below the screen
   const copy = () => {
     field.current?.select()
-    navigator.clipboard.writeText(link).then(() => setCopied('Copied.'), () => setCopied('Copy the selected text.'))
+    navigator.clipboard.writeText(link).then(
+      () => setCopied('Copied.'),
+      () => setCopied('Copy the selected text.'),
+    )
   }
   return (
     <>
       <h3>{solved ? 'Solved' : 'Not solved yet'}</h3>
-      <ul class="checks">{checks.map((c) => <li key={c.text} class={c.verdict}><b>{c.verdict === 'pass' ? '✓' : '✕'}</b> {c.text.replace(/^by \w+: /, '')}{c.detail && !c.claim && <small>: {c.detail}</small>}</li>)}</ul>
-      <p><Defined text={more} /></p>
-      <p class="hand-in"><label>Hand in this link <input ref={field} readOnly value={link} onFocus={(e) => e.currentTarget.select()} /></label> <button type="button" class={solved ? 'strong' : ''} onClick={copy}>Copy</button> <span role="status">{copied}</span></p>
+      <ul class="checks">
+        {checks.map((c) => (
+          <li key={c.text} class={c.verdict}>
+            <b>{c.verdict === 'pass' ? '✓' : '✕'}</b> {c.text.replace(/^by \w+: /, '')}
+            {c.detail && !c.claim && <small>: {c.detail}</small>}
+          </li>
+        ))}
+      </ul>
+      <p>
+        <Defined text={more} />
+      </p>
+      <p class="hand-in">
+        <label>
+          Hand in this link <input ref={field} readOnly value={link} onFocus={(e) => e.currentTarget.select()} />
+        </label>{' '}
+        <button type="button" class={solved ? 'strong' : ''} onClick={copy}>
+          Copy
+        </button>{' '}
+        <span role="status">{copied}</span>
+      </p>
     </>
   )
 }

@@ -22,23 +22,42 @@ export function Headline() {
   useTitle(run ? `${run.title}: ${run.verdict}` : text)
   return (
     <header class={`headline ${record.lost ? 'quiet' : mood}`}>
-      <Title>{record.lost && 'Last known: '}{text}</Title>
-      <p class="hidden" role="status">{spoken}</p>
+      <Title>
+        {record.lost && 'Last known: '}
+        {text}
+      </Title>
+      <p class="hidden" role="status">
+        {spoken}
+      </p>
       <p class="aside">
-        {(!live || record.lost) && <strong class="past">{run ? `At ${clock(at)}.` : `${clock(at)}, ${span(record.source.now() + record.ahead - at)} ago.`} </strong>}
+        {(!live || record.lost) && (
+          <strong class="past">
+            {run ? `At ${clock(at)}.` : `${clock(at)}, ${span(record.source.now() + record.ahead - at)} ago.`}{' '}
+          </strong>
+        )}
         {more}
       </p>
-      {worthTelling(store, at).map((c) => <Told key={c.at + c.from.id} store={store} c={c} />)}
+      {worthTelling(store, at).map((c) => (
+        <Told key={c.at + c.from.id} store={store} c={c} />
+      ))}
       {live && !run && status && mining && (
         <p class="facts">
           <span>{pace(store)}</span>
           <span>{rate(mining.networkhashps)}</span>
           <span>difficulty {mining.difficulty.toPrecision(3)}</span>
           <a href="#/waiting">{count(status.mempool.count, 'payment waits', 'payments wait')}</a>
-          <a href="#/reorganisations">{count(status.reorgs.count, 'reorganisation', 'reorganisations')} here{status.reorgs.count > 0 && `, deepest ${status.reorgs.deepest}`}</a>
+          <a href="#/reorganisations">
+            {count(status.reorgs.count, 'reorganisation', 'reorganisations')} here
+            {status.reorgs.count > 0 && `, deepest ${status.reorgs.deepest}`}
+          </a>
         </p>
       )}
-      {live && status?.warnings.map((w) => <p class="warning" key={w}>{w}</p>)}
+      {live &&
+        status?.warnings.map((w) => (
+          <p class="warning" key={w}>
+            {w}
+          </p>
+        ))}
     </header>
   )
 }
@@ -60,9 +79,21 @@ function Told({ store, c }: { store: Store; c: Change }) {
       {lost.map((id) => {
         const face = store.record.face(id)
         const said = face && tell(face, store.record.labels)
-        return <span key={id}>{said ? `${said.amounts.map(amount).join(' + ')} ${said.from} → ${list(said.to)}` : 'Payment'} (<a class="id" href={'#/payment/' + id}>{short(id)}</a>) is ruled out. </span>
+        return (
+          <span key={id}>
+            {said ? `${said.amounts.map(amount).join(' + ')} ${said.from} → ${list(said.to)}` : 'Payment'} (
+            <a class="id" href={'#/payment/' + id}>
+              {short(id)}
+            </a>
+            ) is ruled out.{' '}
+          </span>
+        )
       })}
-      {store.view.at === 'live' && <button class="quiet" onClick={() => store.visit(c.at - 1)}>see it happen</button>}
+      {store.view.at === 'live' && (
+        <button class="quiet" onClick={() => store.visit(c.at - 1)}>
+          see it happen
+        </button>
+      )}
     </p>
   )
 }

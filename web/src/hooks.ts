@@ -48,8 +48,13 @@ export function useKeptFocus(box: { current: HTMLElement | null }): void {
   const last = useRef<Element | null>(null)
   useLayoutEffect(() => {
     const element = box.current
-    const into = (e: FocusEvent) => { last.current = e.target as Element }
-    const out = (e: FocusEvent) => queueMicrotask(() => { if ((e.target as Element).isConnected) last.current = null })
+    const into = (e: FocusEvent) => {
+      last.current = e.target as Element
+    }
+    const out = (e: FocusEvent) =>
+      queueMicrotask(() => {
+        if ((e.target as Element).isConnected) last.current = null
+      })
     element?.addEventListener('focusin', into)
     element?.addEventListener('focusout', out)
     return () => {
@@ -60,7 +65,12 @@ export function useKeptFocus(box: { current: HTMLElement | null }): void {
   useLayoutEffect(() => {
     if (!last.current || last.current.isConnected) return
     last.current = null
-    if (document.activeElement === document.body) (box.current?.querySelector<HTMLElement>('button.strong:enabled') ?? box.current?.querySelector<HTMLElement>('button:enabled') ?? box.current)?.focus()
+    if (document.activeElement === document.body)
+      (
+        box.current?.querySelector<HTMLElement>('button.strong:enabled') ??
+        box.current?.querySelector<HTMLElement>('button:enabled') ??
+        box.current
+      )?.focus()
   })
 }
 
@@ -99,9 +109,17 @@ export function useAnswer<T>(again: number, ...call: [string, ...unknown[]]): An
       set((before) => ({ key, ...(before.key === key && { value: before.value }), ...a }))
       turn((n) => n + 1)
     }
-    ask<T>(source, ...call).then((value) => done({ value, error: undefined }), (e: Error) => done({ error: e.message }))
+    ask<T>(source, ...call).then(
+      (value) => done({ value, error: undefined }),
+      (e: Error) => done({ error: e.message }),
+    )
   })
-  useEffect(() => () => { question.current.over = true }, [])
+  useEffect(
+    () => () => {
+      question.current.over = true
+    },
+    [],
+  )
   return state.key === key ? state : {}
 }
 

@@ -12,19 +12,27 @@ const keptChanges = 400 // of the faults
 const each = 500 // ms between two looks
 
 /** Marks each row of a list with the node that tells it. */
-const named = (lists: unknown[], names: string[]): unknown[] => lists.flatMap((rows, i) => (rows instanceof Refusal ? [] : (rows as object[]).map((row) => ({ ...row, node: names[i] }))))
+const named = (lists: unknown[], names: string[]): unknown[] =>
+  lists.flatMap((rows, i) =>
+    rows instanceof Refusal ? [] : (rows as object[]).map((row) => ({ ...row, node: names[i] })),
+  )
 
 /** What every node is asked, and how their answers become one; the rest is asked of the node that is looked from. */
 const everybody: { [method: string]: (answers: unknown[], names: string[]) => unknown } = {
-  getreorgs: named, getchaintips: named,
+  getreorgs: named,
+  getchaintips: named,
   getrawmempool: (a) => Object.assign({}, ...a.filter((x) => !(x instanceof Refusal)).reverse()) as unknown,
   getdepths: (a) => mergeDepths(a.filter((x) => !(x instanceof Refusal)) as TxDepths[][]),
-  getconvergence: (a) => (known(a) instanceof Refusal ? a[0] : mergeConvergence(a.filter((x) => !(x instanceof Refusal)) as Convergence[])),
-  getrawtransaction: known, getblock: known, getblockheader: known,
+  getconvergence: (a) =>
+    known(a) instanceof Refusal ? a[0] : mergeConvergence(a.filter((x) => !(x instanceof Refusal)) as Convergence[]),
+  getrawtransaction: known,
+  getblock: known,
+  getblockheader: known,
 }
 
 /** Whom it is no use to ask. */
-const stopped = ({ down, paused }: Network['faults'], name: string): boolean => down.includes(name) || paused.includes(name)
+const stopped = ({ down, paused }: Network['faults'], name: string): boolean =>
+  down.includes(name) || paused.includes(name)
 
 export class Lab implements Source {
   from = ''
@@ -41,13 +49,23 @@ export class Lab implements Source {
     if (!this.network || timeline) this.network = await this.look()
     if (timeline && !timeline[1]) [this.merger, this.cursors] = [new Merger(), new Map()]
     const { nodes, faults } = this.network
-    const up = nodes.filter((n) => !stopped(faults, n.name)).sort((a, b) => Number(b.peer === this.from) - Number(a.peer === this.from))
-    const answers = await this.send(up.map((n, i) => [n.name, calls.map((c) => (i === 0 || c[0] === 'gettimeline' || everybody[c[0]] ? this.forNode(n.name, c) : undefined))]))
+    const up = nodes
+      .filter((n) => !stopped(faults, n.name))
+      .sort((a, b) => Number(b.peer === this.from) - Number(a.peer === this.from))
+    const answers = await this.send(
+      up.map((n, i) => [
+        n.name,
+        calls.map((c) => (i === 0 || c[0] === 'gettimeline' || everybody[c[0]] ? this.forNode(n.name, c) : undefined)),
+      ]),
+    )
     if (answers.size === 0) throw new Error('no node of the lab answers')
     return calls.map(([method], i) => {
       const told = [...answers].filter(([, a]) => a[i] !== undefined)
       if (method === 'gettimeline') return this.merge(new Map([...answers].map(([name, a]) => [name, a[i]])))
-      return (everybody[method] ?? known)(told.map(([, a]) => a[i]), told.map(([name]) => name))
+      return (everybody[method] ?? known)(
+        told.map(([, a]) => a[i]),
+        told.map(([name]) => name),
+      )
     })
   }
 
@@ -69,7 +87,9 @@ export class Lab implements Source {
     return [...times].flatMap(([to, arrives]) => {
       const peers = linked.flatMap(([a, b]) => (a.peer === to ? [b] : b.peer === to ? [a] : []))
       const name = nodes.find((n) => n.peer === to)?.name ?? ''
-      const senders = peers.filter((p) => (times.get(p.peer) ?? Infinity) < arrives && !faultOf(faults, p.name, name).cut)
+      const senders = peers.filter(
+        (p) => (times.get(p.peer) ?? Infinity) < arrives && !faultOf(faults, p.name, name).cut,
+      )
       const [first] = senders.sort((a, b) => times.get(a.peer)! - times.get(b.peer)!)
       return first ? [{ from: first.peer, to, sent: times.get(first.peer)!, arrives }] : []
     })
@@ -104,19 +124,36 @@ export class Lab implements Source {
 
   /** Sends each node its calls, and gives the answers of those that answer; a call may be left out. */
   private async send(questions: [string, (Call | undefined)[]][]): Promise<Map<string, unknown[]>> {
-    const body = questions.map(([name, calls]) => [name, calls.flatMap((c) => (c ? [{ jsonrpc: '2.0', id: ++this.last, method: c[0], params: c.slice(1) }] : []))])
-    const said = (await (await this.fetch('ask', JSON.stringify(Object.fromEntries(body)))).json()) as { [name: string]: { result?: unknown; error?: { message: string; code: number } }[] }
-    return new Map(questions.filter(([name]) => Array.isArray(said[name])).map(([name, calls]) => {
-      const replies = said[name].values()
-      return [name, calls.map((c) => {
-        const r = c && replies.next().value
-        return r?.error ? new Refusal(r.error.message, r.error.code) : r?.result
-      })]
-    }))
+    const body = questions.map(([name, calls]) => [
+      name,
+      calls.flatMap((c) => (c ? [{ jsonrpc: '2.0', id: ++this.last, method: c[0], params: c.slice(1) }] : [])),
+    ])
+    const said = (await (await this.fetch('ask', JSON.stringify(Object.fromEntries(body)))).json()) as {
+      [name: string]: { result?: unknown; error?: { message: string; code: number } }[]
+    }
+    return new Map(
+      questions
+        .filter(([name]) => Array.isArray(said[name]))
+        .map(([name, calls]) => {
+          const replies = said[name].values()
+          return [
+            name,
+            calls.map((c) => {
+              const r = c && replies.next().value
+              return r?.error ? new Refusal(r.error.message, r.error.code) : r?.result
+            }),
+          ]
+        }),
+    )
   }
 
   private async fetch(path: string, body?: string): Promise<Response> {
-    const answer = await fetch(path, { method: body === undefined ? 'GET' : 'POST', credentials: 'same-origin', headers, body })
+    const answer = await fetch(path, {
+      method: body === undefined ? 'GET' : 'POST',
+      credentials: 'same-origin',
+      headers,
+      body,
+    })
     if (answer.status === 401) throw new Locked('the session is over')
     if (!answer.ok) throw new Error(await answer.text())
     return answer

@@ -40,12 +40,20 @@ export function layOut(record: Record, f: Frame): Picture {
       const p = block.parent
       const on = p ? lane.get(p.number) : undefined
       if (p && on && !grown.has(p.number)) l = on
-      else for (l = 1; ends[l] !== undefined && ends[l] > (p?.at ?? block.at) - 1; ) l++
+      else for (l = 1; ends[l] !== undefined && ends[l] > (p?.at ?? block.at) - 1;) l++
       if (p) grown.add(p.number)
       ends[l] = block.at
     }
     lane.set(block.number, l)
-    return { block, lane: l, main: onMain, live: onMain || others.has(block.number), deep: main.get(block.number) ?? others.get(block.number) ?? 0, future: block.at > f.at, x: f.x(block.at) }
+    return {
+      block,
+      lane: l,
+      main: onMain,
+      live: onMain || others.has(block.number),
+      deep: main.get(block.number) ?? others.get(block.number) ?? 0,
+      future: block.at > f.at,
+      x: f.x(block.at),
+    }
   })
   spread(stones, f)
   return { stones, lanes: ends.length - 1 }
@@ -63,7 +71,8 @@ function chain(record: Record, { from, to, at, viewpoint }: Frame): Map<number, 
     if (end && ancestor(s.tip, end.height) !== end) break // it went over to another branch
     end = s.tip
   }
-  for (let b: Block | undefined = end; b && b.at >= from - 60_000; b = b.parent) main.set(b.number, tip ? Math.max(0, tip.height - b.height + 1) : 0)
+  for (let b: Block | undefined = end; b && b.at >= from - 60_000; b = b.parent)
+    main.set(b.number, tip ? Math.max(0, tip.height - b.height + 1) : 0)
   return main
 }
 
@@ -72,7 +81,12 @@ function followed(record: Record, { from, at }: Frame, main: Map<number, number>
   const deep = new Map<number, number>()
   const tips = record.counted().flatMap((p) => record.stand(p, at).tip ?? [])
   for (const tip of tips.sort((a, b) => b.height - a.height)) {
-    for (let b: Block | undefined = tip; b && b.at >= from - 60_000 && !main.has(b.number) && !deep.has(b.number); b = b.parent) deep.set(b.number, tip.height - b.height + 1)
+    for (
+      let b: Block | undefined = tip;
+      b && b.at >= from - 60_000 && !main.has(b.number) && !deep.has(b.number);
+      b = b.parent
+    )
+      deep.set(b.number, tip.height - b.height + 1)
   }
   return deep
 }

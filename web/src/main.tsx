@@ -41,7 +41,8 @@ let again = false
 
 async function pull(): Promise<void> {
   const { network, time } = store.source
-  if (pulling || (document.hidden && (time || !network?.scenario))) { // a run on real nodes is followed to its end, because its report is available only for a short time; other data is fetched when the page is visible again
+  if (pulling || (document.hidden && (time || !network?.scenario))) {
+    // a run on real nodes is followed to its end, because its report is available only for a short time; other data is fetched when the page is visible again
     again = true
     return
   }
@@ -89,7 +90,10 @@ function useRoute(): string[] {
     addEventListener('hashchange', change)
     return () => removeEventListener('hashchange', change)
   }, [])
-  return hash.replace(/^#\/?|\?.*/g, '').split('/').map(decodeURIComponent)
+  return hash
+    .replace(/^#\/?|\?.*/g, '')
+    .split('/')
+    .map(decodeURIComponent)
 }
 
 /** The first page's address follows what is looked at, and the other way round. */
@@ -110,8 +114,12 @@ function linked(): void {
 
 /** The pages under Details: where each leads, its name, and the method that the source must answer for it. */
 const details = [
-  ['nodes', 'Nodes', 'getpeerinfo'], ['reorganisations', 'Reorganisations', 'getreorgs'], ['payments', 'Payments', 'getdepths'], ['waiting', 'Waiting', 'getrawmempool'],
-  ['risk', 'Risk', 'getrisk'], ['send', 'Send', 'sendrawtransaction'],
+  ['nodes', 'Nodes', 'getpeerinfo'],
+  ['reorganisations', 'Reorganisations', 'getreorgs'],
+  ['payments', 'Payments', 'getdepths'],
+  ['waiting', 'Waiting', 'getrawmempool'],
+  ['risk', 'Risk', 'getrisk'],
+  ['send', 'Send', 'sendrawtransaction'],
 ].filter(([to, , method]) => (store.source.can?.(method) ?? true) && !(to === 'send' && store.source.act))
 
 function Page() {
@@ -134,17 +142,47 @@ function Page() {
   }, [])
   return (
     <>
-      <a class="skip" href="#content" onClick={(e) => { e.preventDefault(); document.getElementById('content')?.focus() }}>skip to the content</a>
+      <a
+        class="skip"
+        href="#content"
+        onClick={(e) => {
+          e.preventDefault()
+          document.getElementById('content')?.focus()
+        }}
+      >
+        skip to the content
+      </a>
       <header class="bar">
-        <a class="brand" href="#/"><Mark />Cairn <small>{kind}</small></a>
-        <nav aria-label="Pages"><a href="#/" aria-current={where === '' ? 'page' : undefined}>{home}</a><a href={`#/${details[0]?.[0]}`} aria-current={where !== '' ? 'page' : undefined}>Details</a></nav>
+        <a class="brand" href="#/">
+          <Mark />
+          Cairn <small>{kind}</small>
+        </a>
+        <nav aria-label="Pages">
+          <a href="#/" aria-current={where === '' ? 'page' : undefined}>
+            {home}
+          </a>
+          <a href={`#/${details[0]?.[0]}`} aria-current={where !== '' ? 'page' : undefined}>
+            Details
+          </a>
+        </nav>
         <Sharing />
         <Help />
         <Theme />
       </header>
       {record.lost && <Lost />}
       <main id="content" tabIndex={-1}>
-        {where !== '' && <div class="details"><nav aria-label="Details">{details.map(([to, name]) => <a key={to} href={'#/' + to} aria-current={where === to ? 'page' : undefined}>{name}</a>)}</nav><Search /></div>}
+        {where !== '' && (
+          <div class="details">
+            <nav aria-label="Details">
+              {details.map(([to, name]) => (
+                <a key={to} href={'#/' + to} aria-current={where === to ? 'page' : undefined}>
+                  {name}
+                </a>
+              ))}
+            </nav>
+            <Search />
+          </div>
+        )}
         {route(where, what)}
       </main>
     </>
@@ -155,34 +193,75 @@ function Page() {
 function Lost() {
   const { locked, source } = useStore()
   const plot = source.network?.scenario
-  if (source.act && plot?.ended && !locked) return <p class="trouble" role="status">The run has ended, and its nodes have stopped. Its report will appear here in a moment.</p>
-  if (source.act && plot && source.now() >= plot.until) return <p class="trouble" role="status">The run has ended. The terminal shows the verdict; <code>report.html</code> in the run’s folder contains the details.</p>
-  if (source.act) return <p class="trouble" role="status">{locked ? <>This lab has ended, or has a new link: <code>cairn lab status</code> prints it.</> : <>No node of the lab answers. This is what was last known.</>}</p>
+  if (source.act && plot?.ended && !locked)
+    return (
+      <p class="trouble" role="status">
+        The run has ended, and its nodes have stopped. Its report will appear here in a moment.
+      </p>
+    )
+  if (source.act && plot && source.now() >= plot.until)
+    return (
+      <p class="trouble" role="status">
+        The run has ended. The terminal shows the verdict; <code>report.html</code> in the run’s folder contains the
+        details.
+      </p>
+    )
+  if (source.act)
+    return (
+      <p class="trouble" role="status">
+        {locked ? (
+          <>
+            This lab has ended, or has a new link: <code>cairn lab status</code> prints it.
+          </>
+        ) : (
+          <>No node of the lab answers. This is what was last known.</>
+        )}
+      </p>
+    )
   return (
     <p class="trouble" role="status">
-      {locked ? <>The node started again, and has a new link. <code>cairn lab status</code> prints those of a lab, a single node prints its own at its start. Opened in any window, it brings this page back too.</>
-        : <>The node does not answer. It is asked again all the time; until then this is what was last known.</>}
+      {locked ? (
+        <>
+          The node started again, and has a new link. <code>cairn lab status</code> prints those of a lab, a single node
+          prints its own at its start. Opened in any window, it brings this page back too.
+        </>
+      ) : (
+        <>The node does not answer. It is asked again all the time; until then this is what was last known.</>
+      )}
     </p>
   )
 }
 
 function route(where: string, what: string) {
   switch (where) {
-    case 'payment': return <Payment key={what} id={what} />
-    case 'block': return <BlockPage key={what} id={what} />
-    case 'address': return <Address key={what} id={what} />
-    case 'waiting': return <Waiting />
-    case 'reorganisations': return <Reorganisations />
-    case 'nodes': return <Nodes />
-    case 'risk': return <Risk />
-    case 'send': return <Send />
-    case 'payments': return <AllPayments />
+    case 'payment':
+      return <Payment key={what} id={what} />
+    case 'block':
+      return <BlockPage key={what} id={what} />
+    case 'address':
+      return <Address key={what} id={what} />
+    case 'waiting':
+      return <Waiting />
+    case 'reorganisations':
+      return <Reorganisations />
+    case 'nodes':
+      return <Nodes />
+    case 'risk':
+      return <Risk />
+    case 'send':
+      return <Send />
+    case 'payments':
+      return <AllPayments />
   }
   return store.source.network ? <Play network={store.source.network} /> : <Agreement />
 }
 
 const Mark = () => (
-  <svg class="mark" viewBox="0 0 32 32" width="26" height="26" aria-hidden="true"><ellipse cx="16" cy="25.5" rx="12" ry="4.6" /><ellipse cx="15.4" cy="16.6" rx="8.6" ry="3.9" /><ellipse cx="16.4" cy="9.2" rx="5.4" ry="3.1" /></svg>
+  <svg class="mark" viewBox="0 0 32 32" width="26" height="26" aria-hidden="true">
+    <ellipse cx="16" cy="25.5" rx="12" ry="4.6" />
+    <ellipse cx="15.4" cy="16.6" rx="8.6" ry="3.9" />
+    <ellipse cx="16.4" cy="9.2" rx="5.4" ry="3.1" />
+  </svg>
 )
 
 let searching = false // the search field gets the focus once it is drawn
@@ -204,7 +283,8 @@ function Search() {
         store.lookFrom(node.id)
         location.hash = '#/'
       } else if (known) location.hash = `#/${known.kind}/${known.id}`
-      else if (/^\d+$/.test(text)) location.hash = '#/block/' + (await ask<string>(store.source, 'getblockhash', Number(text)))
+      else if (/^\d+$/.test(text))
+        location.hash = '#/block/' + (await ask<string>(store.source, 'getblockhash', Number(text)))
       else if (/^[0-9a-f]{64}$/i.test(text)) {
         const { kind } = await ask<{ kind: string }>(store.source, 'getconvergence', text.toLowerCase())
         location.hash = (kind === 'tx' ? '#/payment/' : '#/block/') + text.toLowerCase()
@@ -218,9 +298,26 @@ function Search() {
     }
   }
   return (
-    <form role="search" class="search" onSubmit={(e) => { e.preventDefault(); void look(pasted(field.current?.value ?? '')) }}>
-      <input ref={field} type="search" aria-label="Find a payment, block, height or address" placeholder="id, height or address" spellcheck={false} autocomplete="off" onInput={() => setWrong('')} />
-      <span role="status" class={wrong ? 'wrong' : 'hidden'}>{wrong}</span>
+    <form
+      role="search"
+      class="search"
+      onSubmit={(e) => {
+        e.preventDefault()
+        void look(pasted(field.current?.value ?? ''))
+      }}
+    >
+      <input
+        ref={field}
+        type="search"
+        aria-label="Find a payment, block, height or address"
+        placeholder="id, height or address"
+        spellcheck={false}
+        autocomplete="off"
+        onInput={() => setWrong('')}
+      />
+      <span role="status" class={wrong ? 'wrong' : 'hidden'}>
+        {wrong}
+      </span>
     </form>
   )
 }
@@ -239,7 +336,11 @@ function Theme() {
     localStorage.setItem('look', to)
     set(to)
   }
-  return <button class="theme" onClick={turn} aria-label={dark ? 'Use light colours' : 'Use dark colours'}>{dark ? '☀' : '☾'}</button>
+  return (
+    <button class="theme" onClick={turn} aria-label={dark ? 'Use light colours' : 'Use dark colours'}>
+      {dark ? '☀' : '☾'}
+    </button>
+  )
 }
 
 matchMedia('(prefers-color-scheme: dark)').addEventListener('change', () => {
@@ -248,10 +349,18 @@ matchMedia('(prefers-color-scheme: dark)').addEventListener('change', () => {
 })
 
 document.addEventListener('visibilitychange', () => void pull())
-store.source.listen(() => void pull(), (connected) => connected || void pull())
+store.source.listen(
+  () => void pull(),
+  (connected) => connected || void pull(),
+)
 void pull()
 window.setInterval(() => void pull(), 5000) // who falls silent sends no event
 beat()
 const page = document.getElementById('page') as HTMLElement
 page.replaceChildren() // what was shown until now
-render(<StoreContext.Provider value={store}><Page /></StoreContext.Provider>, page)
+render(
+  <StoreContext.Provider value={store}>
+    <Page />
+  </StoreContext.Provider>,
+  page,
+)

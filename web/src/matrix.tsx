@@ -12,7 +12,10 @@ import { amount, depthSentence, depthWord, list, roughly, short, span } from './
 export function chosen(store: Store, peers: Peer[], most: number): Payment[] {
   const { record } = store
   const at = store.moment()
-  const past = record.payments.filter((p) => p.seen <= at).slice(-Math.max(80, most)).reverse()
+  const past = record.payments
+    .filter((p) => p.seen <= at)
+    .slice(-Math.max(80, most))
+    .reverse()
   const ruled = past.filter((p) => peers.some((n) => (record.depth(p.id, record.tip(n, at)) ?? 0) < 0)).slice(0, 4)
   const list = [...ruled, ...past.filter((p) => !ruled.includes(p))].slice(0, most)
   const picked = store.picked && past.find((p) => p.id === store.picked)
@@ -20,26 +23,57 @@ export function chosen(store: Store, peers: Peer[], most: number): Payment[] {
   return list.sort((a, b) => b.seen - a.seen)
 }
 
-export function Matrix({ payments, peers, width, risk }: { payments: Payment[]; peers: Peer[]; width: number; risk?: Curve[] }) {
+export function Matrix({
+  payments,
+  peers,
+  width,
+  risk,
+}: {
+  payments: Payment[]
+  peers: Peer[]
+  width: number
+  risk?: Curve[]
+}) {
   const store = useStore()
-  if (payments.length === 0) return <p class="empty">{store.source.run ? 'No payment was made until then.' : 'No payment was seen yet. Each that comes gets a row here: its depth on every node, as it grows.'}</p>
+  if (payments.length === 0)
+    return (
+      <p class="empty">
+        {store.source.run
+          ? 'No payment was made until then.'
+          : 'No payment was seen yet. Each that comes gets a row here: its depth on every node, as it grows.'}
+      </p>
+    )
   return (
     <table class="matrix">
       <caption class="hidden">Depth of each payment on every node at the moment looked at</caption>
       <thead>
         <tr>
           <th scope="col">payment</th>
-          <th scope="col" class="time"><span class="hidden">depth over time</span><Scale /></th>
+          <th scope="col" class="time">
+            <span class="hidden">depth over time</span>
+            <Scale />
+          </th>
           {peers.map((p, i) => (
             <th scope="col" key={p.id} class="cell">
-              <span class={`dot n${i % 8}`} title={p.name}><span aria-hidden="true">{i + 1}</span><span class="hidden">{p.name}</span></span>
+              <span class={`dot n${i % 8}`} title={p.name}>
+                <span aria-hidden="true">{i + 1}</span>
+                <span class="hidden">{p.name}</span>
+              </span>
             </th>
           ))}
-          <th scope="col" class="sum">all</th>
-          <th scope="col" class="sum risk" title="How likely an attacker with a tenth of all work ever undoes it">risk</th>
+          <th scope="col" class="sum">
+            all
+          </th>
+          <th scope="col" class="sum risk" title="How likely an attacker with a tenth of all work ever undoes it">
+            risk
+          </th>
         </tr>
       </thead>
-      <tbody>{payments.map((p) => <Row key={p.id} store={store} payment={p} peers={peers} width={width} risk={risk} />)}</tbody>
+      <tbody>
+        {payments.map((p) => (
+          <Row key={p.id} store={store} payment={p} peers={peers} width={width} risk={risk} />
+        ))}
+      </tbody>
     </table>
   )
 }
@@ -50,7 +84,12 @@ function Scale() {
     <span class="scale" aria-hidden="true">
       <i class="doff">−1</i> ruled out
       <i class="d0">0</i> not yet
-      {[1, 2, 3, 4, 5, 6].map((d) => <i key={d} class={'d' + d}>{d === 6 ? '6+' : d}</i>)} blocks deep
+      {[1, 2, 3, 4, 5, 6].map((d) => (
+        <i key={d} class={'d' + d}>
+          {d === 6 ? '6+' : d}
+        </i>
+      ))}{' '}
+      blocks deep
     </span>
   )
 }
@@ -63,19 +102,54 @@ function What({ store, payment: { id }, age }: { store: Store; payment: Payment;
   const picked = store.picked === id
   return (
     <>
-      <a href={'#/payment/' + id} class="what">{said ? <><b>{said.amounts.map(amount).join(' + ')}</b> {said.from} → {list(said.to)}</> : 'a payment'}</a>
+      <a href={'#/payment/' + id} class="what">
+        {said ? (
+          <>
+            <b>{said.amounts.map(amount).join(' + ')}</b> {said.from} → {list(said.to)}
+          </>
+        ) : (
+          'a payment'
+        )}
+      </a>
       <span class="more">
         <span class="id">{short(id)}</span>
-        <button class="find" aria-pressed={picked} aria-label={`Show the blocks of payment ${short(id)} in the tree`} title="show its blocks" onClick={() => store.pick(id)}>◎</button>
+        <button
+          class="find"
+          aria-pressed={picked}
+          aria-label={`Show the blocks of payment ${short(id)} in the tree`}
+          title="show its blocks"
+          onClick={() => store.pick(id)}
+        >
+          ◎
+        </button>
         <span class="age">{age}</span>
         {face?.memo && <q title={face.memo}>{face.memo}</q>}
       </span>
-      {record.rivals(id).map((r) => <span class="rival" key={r}>same coin as <a class="id" href={'#/payment/' + r}>{short(r)}</a></span>)}
+      {record.rivals(id).map((r) => (
+        <span class="rival" key={r}>
+          same coin as{' '}
+          <a class="id" href={'#/payment/' + r}>
+            {short(r)}
+          </a>
+        </span>
+      ))}
     </>
   )
 }
 
-function Row({ store, payment, peers, width, risk }: { store: Store; payment: Payment; peers: Peer[]; width: number; risk?: Curve[] }) {
+function Row({
+  store,
+  payment,
+  peers,
+  width,
+  risk,
+}: {
+  store: Store
+  payment: Payment
+  peers: Peer[]
+  width: number
+  risk?: Curve[]
+}) {
   const { record } = store
   const at = store.moment()
   const stands = peers.map((n) => record.stand(n, at))
@@ -88,12 +162,22 @@ function Row({ store, payment, peers, width, risk }: { store: Store; payment: Pa
   const picked = store.picked === payment.id
   return (
     <tr class={picked ? 'picked' : ''}>
-      <th scope="row"><What store={store} payment={payment} age={span(at - payment.seen)} /></th>
-      <td class="time"><Strip store={store} tx={payment.id} seen={payment.seen} peers={peers} width={width} /></td>
+      <th scope="row">
+        <What store={store} payment={payment} age={span(at - payment.seen)} />
+      </th>
+      <td class="time">
+        <Strip store={store} tx={payment.id} seen={payment.seen} peers={peers} width={width} />
+      </td>
       {depths.map((d, i) => {
         const { heard } = stands[i]
         const said = `${peers[i].name}: ${depthSentence(d)}${heard ? '' : ', nothing is heard of it'}`
-        return <td key={peers[i].id} class="cell"><span class={`depth d${depthName(d)}${heard ? '' : ' unheard'}`} title={said}>{depthWord(d)}</span></td>
+        return (
+          <td key={peers[i].id} class="cell">
+            <span class={`depth d${depthName(d)}${heard ? '' : ' unheard'}`} title={said}>
+              {depthWord(d)}
+            </span>
+          </td>
+        )
       })}
       <td class="sum">{depthWord(all)}</td>
       <td class="sum risk">{odds === undefined ? '' : roughly(odds)}</td>

@@ -44,13 +44,30 @@ export class Merger {
   }
 
   take(parts: Part[], now: number): Timeline {
-    const t: Timeline = { cursor: 'all', whole: !this.told, now, first: this.count, nodes: [], blocks: [], moves: [], txs: [], labels: {} }
+    const t: Timeline = {
+      cursor: 'all',
+      whole: !this.told,
+      now,
+      first: this.count,
+      nodes: [],
+      blocks: [],
+      moves: [],
+      txs: [],
+      labels: {},
+    }
     this.told = true
     this.blocks(t, parts)
     this.payments(t, parts)
     parts.forEach((p, i) => {
       const agent = p.timeline?.nodes[0].agent
-      t.nodes.push({ id: p.id, agent: agent?.includes('(') ? agent : `cairn(${p.name})`, connected: !p.silent, counted: true, ping: 0, own: true })
+      t.nodes.push({
+        id: p.id,
+        agent: agent?.includes('(') ? agent : `cairn(${p.name})`,
+        connected: !p.silent,
+        counted: true,
+        ping: 0,
+        own: true,
+      })
       Object.assign(t.labels!, p.timeline?.labels)
       this.moves(t, p, i)
     })
@@ -72,7 +89,9 @@ export class Merger {
       }
     }
     // A header contains the time at which its miner began to search. The miner's node receives the block when it is found.
-    t.blocks = [...found.values()].map((b) => (b.seen ? { ...b, time: b.seen / 1000 } : b)).sort((a, b) => a.height - b.height)
+    t.blocks = [...found.values()]
+      .map((b) => (b.seen ? { ...b, time: b.seen / 1000 } : b))
+      .sort((a, b) => a.height - b.height)
     for (const b of t.blocks) this.numbers.set(b.hash, this.count++)
     for (const { id, timeline } of parts) {
       if (!timeline) continue
@@ -102,7 +121,8 @@ export class Merger {
       t.moves.push([at, index, tip])
       Object.assign(s, { at, tip, last: tip < 0 ? s.last : tip })
     }
-    for (const [at, node, tip] of p.timeline?.moves ?? []) if (node === 0) move(at - p.ahead, this.local.get(p.id)?.get(tip) ?? -1)
+    for (const [at, node, tip] of p.timeline?.moves ?? [])
+      if (node === 0) move(at - p.ahead, this.local.get(p.id)?.get(tip) ?? -1)
     if (p.silent) move(t.now, -1)
     else if (p.timeline && s.tip < 0) move(t.now, s.last) // it was silent, and stands where it stood
     this.stood.set(p.id, s)
@@ -141,9 +161,17 @@ export function mergeDepths(answers: TxDepths[][]): TxDepths[] {
   const found = new Map<string, TxDepths>()
   for (const tx of answers.flat()) {
     const known = found.get(tx.txid)
-    found.set(tx.txid, known ? {
-      ...known, conflict: known.conflict ?? tx.conflict, blocks: [...new Set([...known.blocks, ...tx.blocks])], depths: known.depths.map((d, i) => d ?? tx.depths[i]),
-    } : tx)
+    found.set(
+      tx.txid,
+      known
+        ? {
+            ...known,
+            conflict: known.conflict ?? tx.conflict,
+            blocks: [...new Set([...known.blocks, ...tx.blocks])],
+            depths: known.depths.map((d, i) => d ?? tx.depths[i]),
+          }
+        : tx,
+    )
   }
   return [...found.values()]
 }
@@ -152,7 +180,15 @@ export function mergeDepths(answers: TxDepths[][]): TxDepths[] {
 export function mergeConvergence(answers: Convergence[]): Convergence {
   const [one, ...others] = answers
   const all = answers.map((a) => ({ ...a.self, counted: true }))
-  return { ...one, ...agreed(all.map((o) => o.depth)), self: all[0], peers: all.slice(1), counted: all.length, reason: one.reason ?? others.find((o) => o.reason)?.reason, conflict: one.conflict ?? others.find((o) => o.conflict)?.conflict }
+  return {
+    ...one,
+    ...agreed(all.map((o) => o.depth)),
+    self: all[0],
+    peers: all.slice(1),
+    counted: all.length,
+    reason: one.reason ?? others.find((o) => o.reason)?.reason,
+    conflict: one.conflict ?? others.find((o) => o.conflict)?.conflict,
+  }
 }
 
 /** The first answer that is none of "I do not know that". */

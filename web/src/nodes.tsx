@@ -28,7 +28,11 @@ interface Tip {
 }
 
 const statuses: { [s: string]: string } = {
-  active: 'the best chain', 'valid-fork': 'was the best chain before', 'valid-headers': 'never was the best chain', 'headers-only': 'only its headers are here', invalid: 'breaks a rule',
+  active: 'the best chain',
+  'valid-fork': 'was the best chain before',
+  'valid-headers': 'never was the best chain',
+  'headers-only': 'only its headers are here',
+  invalid: 'breaks a rule',
 }
 
 export function Nodes() {
@@ -51,7 +55,11 @@ function LabNodes({ network }: { network: Network }) {
     const now = nodes.filter((p) => block && record.tip(p, record.now()) === block)
     if (now.length) return `followed by ${list(now.map((p) => p.name))}`
     const before = nodes.filter((p) => block && p.moves.some((m) => m.tip === block.number))
-    return before.length ? `given up by ${list(before.map((p) => p.name))}` : t.status === 'invalid' ? 'breaks a rule' : 'followed by no node'
+    return before.length
+      ? `given up by ${list(before.map((p) => p.name))}`
+      : t.status === 'invalid'
+        ? 'breaks a rule'
+        : 'followed by no node'
   }
   useTitle('Nodes')
   return (
@@ -59,17 +67,48 @@ function LabNodes({ network }: { network: Network }) {
       <h1>{count(network.nodes.length, 'node', 'nodes')}</h1>
       <table class="plain">
         <caption class="hidden">The nodes of the lab</caption>
-        <thead><tr><th scope="col">node</th><th scope="col">follows</th><th scope="col">hash power</th><th scope="col">connected to</th><th scope="col">state</th></tr></thead>
+        <thead>
+          <tr>
+            <th scope="col">node</th>
+            <th scope="col">follows</th>
+            <th scope="col">hash power</th>
+            <th scope="col">connected to</th>
+            <th scope="col">state</th>
+          </tr>
+        </thead>
         <tbody>
           {network.nodes.map((n, i) => {
             const peer = nodes.find((p) => p.id === n.peer)
             const tip = peer && record.tip(peer, record.now())
-            const state = faults.down.includes(n.name) ? 'does not run' : faults.paused.includes(n.name) ? 'stands still' : (faults.behaviours[n.name] ?? 'honest')
+            const state = faults.down.includes(n.name)
+              ? 'does not run'
+              : faults.paused.includes(n.name)
+                ? 'stands still'
+                : (faults.behaviours[n.name] ?? 'honest')
             return (
               <tr key={n.peer}>
-                <th scope="row" title={n.peer}>{n.name}</th><td>{tip && <><a class="id" href={'#/block/' + tip.id}>{short(tip.id)}</a> {group(tip.height)}</>}</td>
+                <th scope="row" title={n.peer}>
+                  {n.name}
+                </th>
+                <td>
+                  {tip && (
+                    <>
+                      <a class="id" href={'#/block/' + tip.id}>
+                        {short(tip.id)}
+                      </a>{' '}
+                      {group(tip.height)}
+                    </>
+                  )}
+                </td>
                 <td>{n.power === undefined || !all ? '' : `${Math.round((100 * n.power) / all)} %`}</td>
-                <td>{list(network.connected?.flatMap(([a, b]) => (a === i ? network.nodes[b].name : b === i ? network.nodes[a].name : [])).sort() ?? []) || 'nobody'}</td><td>{state}</td>
+                <td>
+                  {list(
+                    network.connected
+                      ?.flatMap(([a, b]) => (a === i ? network.nodes[b].name : b === i ? network.nodes[a].name : []))
+                      .sort() ?? [],
+                  ) || 'nobody'}
+                </td>
+                <td>{state}</td>
               </tr>
             )
           })}
@@ -78,8 +117,26 @@ function LabNodes({ network }: { network: Network }) {
       {ends.length > 0 && (
         <table class="plain">
           <caption>Ends of branches</caption>
-          <thead><tr><th scope="col">block</th><th scope="col">height</th><th scope="col">what became of it</th></tr></thead>
-          <tbody>{ends.slice(0, 100).map((t) => <tr key={t.hash}><th scope="row"><a class="id" href={'#/block/' + t.hash}>{short(t.hash)}</a></th><td>{group(t.height)}</td><td>{fate(t)}</td></tr>)}</tbody>
+          <thead>
+            <tr>
+              <th scope="col">block</th>
+              <th scope="col">height</th>
+              <th scope="col">what became of it</th>
+            </tr>
+          </thead>
+          <tbody>
+            {ends.slice(0, 100).map((t) => (
+              <tr key={t.hash}>
+                <th scope="row">
+                  <a class="id" href={'#/block/' + t.hash}>
+                    {short(t.hash)}
+                  </a>
+                </th>
+                <td>{group(t.height)}</td>
+                <td>{fate(t)}</td>
+              </tr>
+            ))}
+          </tbody>
         </table>
       )}
     </section>
@@ -96,19 +153,48 @@ function Peers() {
   return (
     <section class="panel">
       <h1>{rows.length ? `${count(rows.length, 'peer', 'peers')} of this node` : 'No peers'}</h1>
-      <p class="aside">{lost.length ? `There is no connection to ${lost.map((p) => p.name).join(', ')}.` : 'All nodes that count are connected.'}</p>
+      <p class="aside">
+        {lost.length
+          ? `There is no connection to ${lost.map((p) => p.name).join(', ')}.`
+          : 'All nodes that count are connected.'}
+      </p>
       <table class="plain">
         <caption class="hidden">Peers and the tips that they claim</caption>
-        <thead><tr><th scope="col">node</th><th scope="col">follows</th><th scope="col">heard</th><th scope="col">round trip</th><th scope="col">since</th><th scope="col">in / out</th><th scope="col">opened by</th></tr></thead>
+        <thead>
+          <tr>
+            <th scope="col">node</th>
+            <th scope="col">follows</th>
+            <th scope="col">heard</th>
+            <th scope="col">round trip</th>
+            <th scope="col">since</th>
+            <th scope="col">in / out</th>
+            <th scope="col">opened by</th>
+          </tr>
+        </thead>
         <tbody>
           {rows.map((p) => (
             <tr key={p.peer_id}>
-              <th scope="row" title={`${p.peer_id}\n${p.addr}\n${p.subver}`}>{name(p.peer_id)}</th>
-              <td>{p.tip ? <><a class="id" href={'#/block/' + p.tip}>{short(p.tip)}</a> {group(p.height)}</> : 'not said yet'}</td>
+              <th scope="row" title={`${p.peer_id}\n${p.addr}\n${p.subver}`}>
+                {name(p.peer_id)}
+              </th>
+              <td>
+                {p.tip ? (
+                  <>
+                    <a class="id" href={'#/block/' + p.tip}>
+                      {short(p.tip)}
+                    </a>{' '}
+                    {group(p.height)}
+                  </>
+                ) : (
+                  'not said yet'
+                )}
+              </td>
               <td>{p.tip && `${span(p.age * 1000)} ago`}</td>
               <td>{p.pingtime ? span(p.pingtime * 1000) : ''}</td>
               <td>{span(store.record.now() - p.conntime * 1000)}</td>
-              <td>{bytes(p.bytesrecv)} / {bytes(p.bytessent)}</td>
+              <td>
+                {bytes(p.bytesrecv)} / {bytes(p.bytessent)}
+              </td>
               <td>{p.inbound ? 'the other' : 'this node'}</td>
             </tr>
           ))}
@@ -116,10 +202,26 @@ function Peers() {
       </table>
       <table class="plain">
         <caption>Ends of branches</caption>
-        <thead><tr><th scope="col">block</th><th scope="col">height</th><th scope="col">length</th><th scope="col">what it is</th></tr></thead>
+        <thead>
+          <tr>
+            <th scope="col">block</th>
+            <th scope="col">height</th>
+            <th scope="col">length</th>
+            <th scope="col">what it is</th>
+          </tr>
+        </thead>
         <tbody>
           {(tips.value ?? []).slice(0, 100).map((t) => (
-            <tr key={t.hash}><th scope="row"><a class="id" href={'#/block/' + t.hash}>{short(t.hash)}</a></th><td>{group(t.height)}</td><td>{t.branchlen || ''}</td><td>{statuses[t.status] ?? t.status}</td></tr>
+            <tr key={t.hash}>
+              <th scope="row">
+                <a class="id" href={'#/block/' + t.hash}>
+                  {short(t.hash)}
+                </a>
+              </th>
+              <td>{group(t.height)}</td>
+              <td>{t.branchlen || ''}</td>
+              <td>{statuses[t.status] ?? t.status}</td>
+            </tr>
           ))}
         </tbody>
       </table>

@@ -40,7 +40,11 @@ export function tell(face: Face, labels: Map<string, string>): Told {
   const from = face.from.length ? name(face.from[0]) : 'newly made'
   const paid = face.to.filter((o) => !face.from.includes(o.address) && name(o.address) !== from)
   const amounts = paid.length ? paid.map((o) => o.value) : [face.to.reduce((sum, o) => sum + o.value, 0)] // all of it goes back to the payer
-  return { amounts: amounts.sort((a, b) => a - b), from, to: [...new Set((paid.length ? paid : face.to).map((o) => name(o.address)))] }
+  return {
+    amounts: amounts.sort((a, b) => a - b),
+    from,
+    to: [...new Set((paid.length ? paid : face.to).map((o) => name(o.address)))],
+  }
 }
 
 /**

@@ -24,7 +24,8 @@ export function made(store: Store): Payment[] {
 }
 
 /** The name that a payment has in the words of events, by which its coin can be spent again. */
-export const nameOf = (record: Record, id: string): string => /^[A-Z][A-Z0-9]*$/.exec(record.face(id)?.memo ?? '')?.[0] ?? ''
+export const nameOf = (record: Record, id: string): string =>
+  /^[A-Z][A-Z0-9]*$/.exec(record.face(id)?.memo ?? '')?.[0] ?? ''
 
 let given = 0 // the last number of a name. A payment that was refused has one too, and no record
 

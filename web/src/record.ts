@@ -169,8 +169,10 @@ export class Record {
       this.payments.push({ id: txid, seen })
       this.seen.set(txid, seen)
     }
-    for (const [address, name] of Object.entries({ ...t.labels, ...this.source.network?.labels })) this.labels.set(address, name)
-    if (this.labels.size > 0 && (t.whole || t.txs.length < crowd)) for (const { txid } of t.txs.slice(-keptFaces)) this.face(txid) // each tells whose the next one's coin is
+    for (const [address, name] of Object.entries({ ...t.labels, ...this.source.network?.labels }))
+      this.labels.set(address, name)
+    if (this.labels.size > 0 && (t.whole || t.txs.length < crowd))
+      for (const { txid } of t.txs.slice(-keptFaces)) this.face(txid) // each tells whose the next one's coin is
     if (!this.began) this.began = Math.min(t.now, ...this.peers.flatMap((p) => p.moves.slice(0, 1).map((m) => m.at)))
     this.prune()
     this.version++
@@ -292,7 +294,13 @@ export class Record {
     while (i > 0 && !this.blocks.has(p.moves[i].tip)) i--
     const last = this.blocks.get(p.moves[i].tip)
     const way = this.way(p, i + 1, last)
-    return { heard: false, lost: !said, tip: way.length ? (way[lastBefore(way, at)] ?? last) : p.own ? last : undefined, last, since }
+    return {
+      heard: false,
+      lost: !said,
+      tip: way.length ? (way[lastBefore(way, at)] ?? last) : p.own ? last : undefined,
+      last,
+      since,
+    }
   }
 
   /** When the last word of a node is doubted: we are some blocks ahead, and it said nothing for as long as they take. */
@@ -315,9 +323,11 @@ export class Record {
     for (let i = Math.max(0, lastBefore(p.moves, from)); i < p.moves.length && p.moves[i].at < to; i++) {
       const stale = this.staleFrom(p, i)
       times.push(p.moves[i].at, stale)
-      if (stale < Infinity || !this.blocks.has(p.moves[i].tip)) for (const b of this.way(p, i + 1, this.stand(p, p.moves[i].at).last)) times.push(b.at)
+      if (stale < Infinity || !this.blocks.has(p.moves[i].tip))
+        for (const b of this.way(p, i + 1, this.stand(p, p.moves[i].at).last)) times.push(b.at)
     }
-    for (const at of times.sort((a, b) => a - b)) if (at > from && at < to && at > list[list.length - 1].at) list.push({ at, ...this.stand(p, at) })
+    for (const at of times.sort((a, b) => a - b))
+      if (at > from && at < to && at > list[list.length - 1].at) list.push({ at, ...this.stand(p, at) })
     return list
   }
 
@@ -409,7 +419,8 @@ export class Record {
     const { finder, tx } = answer instanceof Refusal ? {} : (answer as { finder?: string; tx?: Tx[] })
     const paid = tx?.find((t) => t.vin[0]?.coinbase !== undefined)?.vout[0]?.scriptPubKey.address
     this.finders.set(id, this.peers.find((p) => p.id === finder)?.name ?? this.labels.get(paid ?? ''))
-    for (const old of [...this.finders.keys()].slice(0, Math.max(0, this.finders.size - keptFinders))) this.finders.delete(old)
+    for (const old of [...this.finders.keys()].slice(0, Math.max(0, this.finders.size - keptFinders)))
+      this.finders.delete(old)
   }
 
   private meet(tx: string, face: Face): void {
@@ -420,7 +431,10 @@ export class Record {
 
   /** Other payments that spend a coin of this one: at most one of them can be confirmed. */
   rivals(tx: string): string[] {
-    const all = [this.about(tx).conflict ?? [], (this.face(tx)?.coins ?? []).map((c) => this.spenders.get(c) ?? [])].flat(2)
+    const all = [
+      this.about(tx).conflict ?? [],
+      (this.face(tx)?.coins ?? []).map((c) => this.spenders.get(c) ?? []),
+    ].flat(2)
     return [...new Set(all)].filter((id) => id !== tx)
   }
 
@@ -451,15 +465,21 @@ export class Record {
       this.finders.set(id, undefined)
     }
     const depths = queries.map((q): Call => ['getdepths', [q.tx], q.list.map((b) => b.id)])
-    const answers = await this.source.ask([...depths, ...faces.map((id): Call => ['getrawtransaction', id, 1]), ...found.map((id): Call => ['getblock', id, 2])])
+    const answers = await this.source.ask([
+      ...depths,
+      ...faces.map((id): Call => ['getrawtransaction', id, 1]),
+      ...found.map((id): Call => ['getblock', id, 2]),
+    ])
     queries.forEach((q, i) => this.learn(q.tx, q.list, answers[i]))
     faces.forEach((id, i) => {
       const body = answers[queries.length + i]
-      if (body instanceof Refusal) setTimeout(() => this.faces.delete(id), 4000) // it may come yet
+      if (body instanceof Refusal)
+        setTimeout(() => this.faces.delete(id), 4000) // it may come yet
       else this.meet(id, faceOf(body as Tx))
     })
     found.forEach((id, i) => this.learnFinder(id, answers[queries.length + faces.length + i]))
-    for (const tx of [...this.depths.keys()].slice(0, Math.max(0, this.depths.size - keptDepths))) this.depths.delete(tx)
+    for (const tx of [...this.depths.keys()].slice(0, Math.max(0, this.depths.size - keptDepths)))
+      this.depths.delete(tx)
     this.version++
     return true
   }

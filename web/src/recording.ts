@@ -23,10 +23,14 @@ export function recorded(file: Recording, at: number = file.timeline.now): Sourc
     const id = params[0] as string
     switch (method) {
       case 'gettimeline':
-        return id ? { ...timeline, whole: false, first: timeline.blocks.length, blocks: [], moves: [], txs: [] } : timeline
+        return id
+          ? { ...timeline, whole: false, first: timeline.blocks.length, blocks: [], moves: [], txs: [] }
+          : timeline
       case 'getdepths': {
         const [ids, tips] = params as [string[], string[]]
-        return ids.flatMap((id) => txs.get(id) ?? []).map((t) => ({ ...t, depths: tips.map((tip) => depth(t.txid, tip)) }))
+        return ids
+          .flatMap((id) => txs.get(id) ?? [])
+          .map((t) => ({ ...t, depths: tips.map((tip) => depth(t.txid, tip)) }))
       }
       case 'getrawtransaction':
         return txs.get(id)?.tx ?? missing
@@ -35,7 +39,14 @@ export function recorded(file: Recording, at: number = file.timeline.now): Sourc
       case 'getblock': {
         const b = blocks.get(id)
         const held = file.txs.flatMap((t) => (t.tx && t.blocks.includes(id) ? [t.tx] : []))
-        return b ? { ...b, previousblockhash: blocks.get(b.prev)?.hash, tx: held, finder: timeline.nodes[file.run?.finders[b.number] ?? -1]?.id } : missing
+        return b
+          ? {
+              ...b,
+              previousblockhash: blocks.get(b.prev)?.hash,
+              tx: held,
+              finder: timeline.nodes[file.run?.finders[b.number] ?? -1]?.id,
+            }
+          : missing
       }
       case 'getblockhash':
         return timeline.blocks.findLast((b) => b.height === params[0])?.hash ?? missing
@@ -61,7 +72,14 @@ const missing = new Refusal('The recording does not hold that.', -1)
 /** What a timeline said at an earlier time. Of a whole run every node tells itself. */
 function until({ timeline: t, run }: Recording, at: number): Timeline {
   const nodes = run ? t.nodes.map((n) => ({ ...n, own: true })) : t.nodes
-  return { ...t, nodes, now: at, blocks: t.blocks.filter((b) => b.seen <= at), moves: t.moves.filter(([when]) => when <= at), txs: t.txs.filter((x) => x.seen <= at) }
+  return {
+    ...t,
+    nodes,
+    now: at,
+    blocks: t.blocks.filter((b) => b.seen <= at),
+    moves: t.moves.filter(([when]) => when <= at),
+    txs: t.txs.filter((x) => x.seen <= at),
+  }
 }
 
 /**
@@ -74,7 +92,12 @@ function depths(file: Recording): (id: string, tip: string) => number | null {
   const coins = (t: Recording['txs'][0] | undefined): string[] => t?.tx?.vin.map((i) => `${i.txid}:${i.vout}`) ?? []
   const rivals = (id: string): string[] => {
     const [own, spent] = [txs.get(id), coins(txs.get(id))]
-    return file.txs.filter((t) => t.txid !== id && (t.txid === own?.conflict || t.conflict === id || coins(t).some((c) => spent.includes(c)))).flatMap((t) => t.blocks)
+    return file.txs
+      .filter(
+        (t) =>
+          t.txid !== id && (t.txid === own?.conflict || t.conflict === id || coins(t).some((c) => spent.includes(c))),
+      )
+      .flatMap((t) => t.blocks)
   }
   return (id, tip) => {
     const [own, rival, top] = [txs.get(id)?.blocks ?? [id], rivals(id), blocks.get(tip)]
@@ -94,8 +117,24 @@ function depths(file: Recording): (id: string, tip: string) => number | null {
 function convergence(t: Timeline, tx: TxDepths | undefined, depth: (tip: string) => number | null): Convergence {
   const opinions = t.nodes.map((n, i): Opinion => {
     const tip = t.blocks[t.moves.findLast(([, node, block]) => node === i && block >= 0)?.[2] ?? -1]
-    return { peer: n.id, agent: n.agent, height: tip?.height ?? 0, tip: tip?.hash ?? null, depth: tip ? depth(tip.hash) : null, counted: n.counted, age: 0 }
+    return {
+      peer: n.id,
+      agent: n.agent,
+      height: tip?.height ?? 0,
+      tip: tip?.hash ?? null,
+      depth: tip ? depth(tip.hash) : null,
+      counted: n.counted,
+      age: 0,
+    }
   })
   const [self, ...peers] = opinions
-  return { kind: tx ? 'tx' : 'block', self, peers, counted: opinions.length, ...agreed(opinions.map((o) => o.depth)), seen: tx?.seen, since_seen: tx && (t.now - tx.seen) / 1000 }
+  return {
+    kind: tx ? 'tx' : 'block',
+    self,
+    peers,
+    counted: opinions.length,
+    ...agreed(opinions.map((o) => o.depth)),
+    seen: tx?.seen,
+    since_seen: tx && (t.now - tx.seen) / 1000,
+  }
 }

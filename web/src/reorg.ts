@@ -39,5 +39,7 @@ function add(list: Change[], peer: Peer, at: number, from: Block, to: Block): vo
 export function ruledOut(store: Store, c: Change): string[] {
   const { record } = store
   const to = record.tip(c.peers[0], store.moment()) ?? c.to // what took its coin may have come a block later
-  return made(store).map((p) => p.id).filter((id) => (record.depth(id, c.from) ?? 0) > 0 && (record.depth(id, to) ?? 0) < 0)
+  return made(store)
+    .map((p) => p.id)
+    .filter((id) => (record.depth(id, c.from) ?? 0) > 0 && (record.depth(id, to) ?? 0) < 0)
 }

@@ -51,13 +51,17 @@ export function faultsAt(network: Network, at: number | 'live'): Faults | undefi
 /** What a Byzantine node does, and its victim. Simulated nodes do not report the victim, but the event names it. */
 export function conduct({ past = [] }: Network, name: string, is: string): [kind: string, victim: string] {
   const [kind, victim] = is.split(' ')
-  return [kind, victim ?? past.findLast((c) => c.text.startsWith(`turn ${name} ${kind} `))?.text.split(' ')[3] ?? 'its victim']
+  return [
+    kind,
+    victim ?? past.findLast((c) => c.text.startsWith(`turn ${name} ${kind} `))?.text.split(' ')[3] ?? 'its victim',
+  ]
 }
 
 /** The links that there should be, and those that nodes made on their own: each once, the smaller index first. */
 export function pairs({ links, connected = [] }: Network): [number, number][] {
   const found = new Map<string, [number, number]>()
-  for (const [a, b] of [...links, ...connected]) found.set([Math.min(a, b), Math.max(a, b)].join(), [Math.min(a, b), Math.max(a, b)])
+  for (const [a, b] of [...links, ...connected])
+    found.set([Math.min(a, b), Math.max(a, b)].join(), [Math.min(a, b), Math.max(a, b)])
   return [...found.values()]
 }
 
@@ -69,7 +73,8 @@ export interface Link {
 
 const none = (from: string, to: string): LinkFault => ({ from, to, cut: false, slow_ms: 0, lost_percent: 0 })
 
-export const faultOf = (faults: Faults, from: string, to: string): LinkFault => faults.links.find((l) => l.from === from && l.to === to) ?? none(from, to)
+export const faultOf = (faults: Faults, from: string, to: string): LinkFault =>
+  faults.links.find((l) => l.from === from && l.to === to) ?? none(from, to)
 
 export function linksOf(network: Network, faults: Faults, live: boolean): Link[] {
   const on = new Set(network.connected?.map((l) => l.join()))
@@ -78,7 +83,16 @@ export function linksOf(network: Network, faults: Faults, live: boolean): Link[]
     const [a, b] = ends.map((i) => network.nodes[i].name)
     const ways: [LinkFault, LinkFault] = [faultOf(faults, a, b), faultOf(faults, b, a)]
     const disturbed = ways.some((w) => w.slow_ms > 0 || w.lost_percent > 0)
-    const state = stopped(a) || stopped(b) ? 'off' : ways.some((w) => w.cut) ? 'cut' : live && network.connected && !on.has(ends.join()) ? 'off' : disturbed ? 'slow' : 'whole'
+    const state =
+      stopped(a) || stopped(b)
+        ? 'off'
+        : ways.some((w) => w.cut)
+          ? 'cut'
+          : live && network.connected && !on.has(ends.join())
+            ? 'off'
+            : disturbed
+              ? 'slow'
+              : 'whole'
     return { ends, state, ways }
   })
 }
@@ -140,10 +154,14 @@ export function distance(p: Point, a: Point, b: Point): number {
 
 /** The distance between two convex hulls; 0 or less if they overlap. Some line through two corners, or one along an edge, shows it. */
 export function gap(a: Point[], b: Point[]): number {
-  const edges = [a, b].flatMap((hull) => hull.map((p, i) => ({ x: hull.at(i - 1)!.y - p.y, y: p.x - hull.at(i - 1)!.x })))
+  const edges = [a, b].flatMap((hull) =>
+    hull.map((p, i) => ({ x: hull.at(i - 1)!.y - p.y, y: p.x - hull.at(i - 1)!.x })),
+  )
   const corners = a.flatMap((p) => b.map((q) => ({ x: q.x - p.x, y: q.y - p.y })))
-  return Math.max(...[...edges, ...corners].map(({ x, y }) => {
-    const [one, other] = [a, b].map((hull) => hull.map((p) => (p.x * x + p.y * y) / (Math.hypot(x, y) || 1)))
-    return Math.max(Math.min(...other) - Math.max(...one), Math.min(...one) - Math.max(...other))
-  }))
+  return Math.max(
+    ...[...edges, ...corners].map(({ x, y }) => {
+      const [one, other] = [a, b].map((hull) => hull.map((p) => (p.x * x + p.y * y) / (Math.hypot(x, y) || 1)))
+      return Math.max(Math.min(...other) - Math.max(...one), Math.min(...one) - Math.max(...other))
+    }),
+  )
 }

@@ -9,10 +9,15 @@ export interface Found {
 const least = 6 // digits of an id that are taken for one
 
 /** A node by its name. */
-export const named = (record: Record, text: string): Peer | undefined => record.peers.find((p) => p.name.toLowerCase() === text.toLowerCase())
+export const named = (record: Record, text: string): Peer | undefined =>
+  record.peers.find((p) => p.name.toLowerCase() === text.toLowerCase())
 
 /** What was pasted, without spaces and marks that people and programs put around it. */
-export const pasted = (text: string): string => text.replace(/\s/g, '').replace(/^["'`(<]+|["'`)>,;.]+$/g, '').replace(/^0x(?=[0-9a-f]+$)/i, '')
+export const pasted = (text: string): string =>
+  text
+    .replace(/\s/g, '')
+    .replace(/^["'`(<]+|["'`)>,;.]+$/g, '')
+    .replace(/^0x(?=[0-9a-f]+$)/i, '')
 
 /** What the record holds by the beginning or the end of its id; a short number is a height. */
 export function find(record: Record, text: string): Found | undefined {

@@ -2,7 +2,24 @@
 // reports, and answers the RPC calls of the page from that.
 import { agreed, type Timeline } from './record'
 import type { Check } from './run'
-import { Refusal, type Answer, type Call, type Change, type Claim, type Edit, type Exercise, type Exercises, type Faults, type Mark, type Network, type Problem, type Share, type Source, type TimeControl, type Trip } from './source'
+import {
+  Refusal,
+  type Answer,
+  type Call,
+  type Change,
+  type Claim,
+  type Edit,
+  type Exercise,
+  type Exercises,
+  type Faults,
+  type Mark,
+  type Network,
+  type Problem,
+  type Share,
+  type Source,
+  type TimeControl,
+  type Trip,
+} from './source'
 import type { About, Act, Coin, News, Order, Orders, Said, Told } from './driver'
 import { bytes, through, type Program } from './engine'
 
@@ -81,7 +98,8 @@ export class Sim implements Source {
   /** The worker has failed: no order will be answered. */
   private broken(why: string): void {
     for (const { fail } of this.asked.values()) fail(new Error(why))
-    if (this.network) this.network = { ...this.network, told: [{ at: this.at, text: `The simulation has stopped: ${why}`, nodes: [] }] }
+    if (this.network)
+      this.network = { ...this.network, told: [{ at: this.at, text: `The simulation has stopped: ${why}`, nodes: [] }] }
     this.wake()
   }
 
@@ -126,7 +144,11 @@ export class Sim implements Source {
     this.moves.length = told.moves
     for (const p of this.paid.splice(told.txs)) {
       this.payments.delete(p.txid)
-      for (const { txid } of p.vin) this.spenders.set(txid!, this.spenders.get(txid!)!.filter((other) => other !== p))
+      for (const { txid } of p.vin)
+        this.spenders.set(
+          txid!,
+          this.spenders.get(txid!)!.filter((other) => other !== p),
+        )
     }
     for (const p of this.paid) p.blocks = p.blocks.filter((b) => this.byHash.has(b.hash))
     this.past.length = told.done
@@ -161,34 +183,54 @@ export class Sim implements Source {
       nodes: names.map((n, i) => ({ name: n, peer: n, power: news.nodes[i].power })),
       links: news.links.map((l) => l.ends),
       connected: news.links.filter((l) => l.on).map(({ ends: [a, b] }) => (a < b ? [a, b] : [b, a])),
-      faults, past: this.past, behaviours: misbehaviours ?? undefined, scenario: this.plot(),
+      faults,
+      past: this.past,
+      behaviours: misbehaviours ?? undefined,
+      scenario: this.plot(),
       labels: Object.fromEntries(addresses.map((a, i) => [a, names[i]])),
     }
   }
 
   private faults({ nodes, links }: News): Faults {
     const { names } = this.about!
-    const named = <T>(f: (n: News['nodes'][0]) => T | undefined): { [node: string]: T } => Object.fromEntries(nodes.flatMap((n, i) => (f(n) ? [[names[i], f(n)!]] : [])))
+    const named = <T>(f: (n: News['nodes'][0]) => T | undefined): { [node: string]: T } =>
+      Object.fromEntries(nodes.flatMap((n, i) => (f(n) ? [[names[i], f(n)!]] : [])))
     return {
-      links: links.flatMap(({ ends, ways = [] }) => ways.map((w) => ({
-        from: names[w.from], to: names[ends[0] === w.from ? ends[1] : ends[0]], cut: !!w.cut, slow_ms: w.slow_ms ?? 0, lost_percent: w.lost_percent ?? 0,
-      }))),
-      down: names.filter((_, i) => !nodes[i].up), paused: names.filter((_, i) => nodes[i].paused),
-      skew_ms: named((n) => n.skew_ms), behaviours: named((n) => n.behaviour),
+      links: links.flatMap(({ ends, ways = [] }) =>
+        ways.map((w) => ({
+          from: names[w.from],
+          to: names[ends[0] === w.from ? ends[1] : ends[0]],
+          cut: !!w.cut,
+          slow_ms: w.slow_ms ?? 0,
+          lost_percent: w.lost_percent ?? 0,
+        })),
+      ),
+      down: names.filter((_, i) => !nodes[i].up),
+      paused: names.filter((_, i) => nodes[i].paused),
+      skew_ms: named((n) => n.skew_ms),
+      behaviours: named((n) => n.behaviour),
     }
   }
 
   private plot(): Network['scenario'] {
     const { title, zero, until, plan } = this.about!
     const next = plan.find((e) => zero + e.at > this.at)
-    return { title, zero, until: zero + until, next: next && { at: zero + next.at, text: next.text }, claims: this.checks.map(claim) }
+    return {
+      title,
+      zero,
+      until: zero + until,
+      next: next && { at: zero + next.at, text: next.text },
+      claims: this.checks.map(claim),
+    }
   }
 
   listen(wake: () => void, state: (connected: boolean) => void): () => void {
     this.wake = wake
     state(true)
     if (this.news) wake()
-    return () => { this.wake = () => {} }
+    return () => {
+      this.wake = () => {}
+    }
   }
 
   /** Between two reports the virtual clock goes on at its last pace. */
@@ -217,12 +259,17 @@ export class Sim implements Source {
   trips(id: string): Trip[] {
     const known = this.travelled.get(id)
     const since = this.at - (this.byHash.get(id) ?? this.payments.get(id) ?? { seen: this.at }).seen
-    const over = known && since > 60_000 && known.trips.length >= (this.byHash.has(id) ? 1 : this.about!.names.length - 1) // a payment waits for the end of a cut
+    const over =
+      known && since > 60_000 && known.trips.length >= (this.byHash.has(id) ? 1 : this.about!.names.length - 1) // a payment waits for the end of a cut
     if (!over && (!known || performance.now() - known.got > fresh)) {
       this.travelled.set(id, { trips: known?.trips ?? [], got: performance.now() })
       void this.order('ask', { name: 'trips', text: id }).then((list) => {
         const { names } = this.about!
-        const trips = (list as { from: number; to: number; sent: number; arrives: number }[]).map((t) => ({ ...t, from: names[t.from], to: names[t.to] }))
+        const trips = (list as { from: number; to: number; sent: number; arrives: number }[]).map((t) => ({
+          ...t,
+          from: names[t.from],
+          to: names[t.to],
+        }))
         this.travelled.set(id, { trips, got: performance.now() })
         if (!known) this.wake()
       })
@@ -232,7 +279,10 @@ export class Sim implements Source {
 
   arrivals(id: string): Map<string, number> {
     const trips = this.trips(id)
-    return new Map([...trips.map((t): [string, number] => [t.from, t.sent]), ...trips.map((t): [string, number] => [t.to, t.arrives])])
+    return new Map([
+      ...trips.map((t): [string, number] => [t.from, t.sent]),
+      ...trips.map((t): [string, number] => [t.to, t.arrives]),
+    ])
   }
 
   readonly share: Share = {
@@ -241,8 +291,17 @@ export class Sim implements Source {
     },
     scenario: async () => {
       const { text, hash } = (await this.order('ask', { name: 'file' })) as { text: string; hash: string }
-      const title = this.about!.title.toLowerCase().replace(/[^a-z0-9]+/g, '-').replace(/^-|-$/g, '') || 'my'
-      return new File([`${text}\n# cairn sim run ${title}.scenario --seeds ${this.seed}\n# has the history ${hash}\n${this.about!.exercise ? `# ${await addressOf(await this.soFar())}\n` : ''}`], `${title}.scenario`, { type: 'text/plain' })
+      const title =
+        this.about!.title.toLowerCase()
+          .replace(/[^a-z0-9]+/g, '-')
+          .replace(/^-|-$/g, '') || 'my'
+      return new File(
+        [
+          `${text}\n# cairn sim run ${title}.scenario --seeds ${this.seed}\n# has the history ${hash}\n${this.about!.exercise ? `# ${await addressOf(await this.soFar())}\n` : ''}`,
+        ],
+        `${title}.scenario`,
+        { type: 'text/plain' },
+      )
     },
   }
 
@@ -257,7 +316,9 @@ export class Sim implements Source {
   readonly exercises: Exercises = {
     current: () => {
       const [, , attempt, ...student] = this.about?.scenario.split(' ') ?? []
-      return this.about?.exercise && { exercise: this.about.exercise, student: student.join(' '), attempt: Number(attempt) }
+      return (
+        this.about?.exercise && { exercise: this.about.exercise, student: student.join(' '), attempt: Number(attempt) }
+      )
     },
     list: async () => (await this.order('ask', { name: 'exercises' })) as Exercise[],
     start: async (name, student, attempt) => {
@@ -269,17 +330,24 @@ export class Sim implements Source {
     leave: () => this.begin(this.before ?? this.written!),
     mark: async (answer: Answer) => {
       const run = { ...(await this.soFar()), answer }
-      const result = (await this.order('ask', { name: 'mark', text: JSON.stringify(run) })) as Omit<Mark, 'link'> & { hash: string }
-      return { ...result, link: await addressOf({ ...run, solved: result.solved, hash: result.hash, version: this.version }) }
+      const result = (await this.order('ask', { name: 'mark', text: JSON.stringify(run) })) as Omit<Mark, 'link'> & {
+        hash: string
+      }
+      return {
+        ...result,
+        link: await addressOf({ ...run, solved: result.solved, hash: result.hash, version: this.version }),
+      }
     },
   }
 
   readonly edit: Edit = {
     text: () => this.about?.scenario ?? '',
     seed: () => this.seed,
-    check: async (text) => (await this.order('ask', { name: 'check', text })) as { errors: Problem[]; warnings: Problem[] },
+    check: async (text) =>
+      (await this.order('ask', { name: 'check', text })) as { errors: Problem[]; warnings: Problem[] },
     start: (scenario, seed) => this.begin({ scenario, seed }),
-    builtins: async () => (await this.order('ask', { name: 'builtins' })) as { name: string; title: string; text: string }[],
+    builtins: async () =>
+      (await this.order('ask', { name: 'builtins' })) as { name: string; title: string; text: string }[],
   }
 
   can(method: string): boolean {
@@ -299,51 +367,102 @@ export class Sim implements Source {
     getstatus: () => {
       const [n, { names }] = [this.news!.nodes[this.viewed()], this.about!]
       return {
-        network: 'simulated', version: '', height: n.height, headers: n.height, peers: n.peers, syncing: false, warnings: [],
-        mempool: { count: n.waiting, bytes: 0 }, mining: { on: n.up && n.power > 0, hashrate: 0 }, reorgs: { count: n.reorgs, deepest: n.deepest }, name: names[this.viewed()],
+        network: 'simulated',
+        version: '',
+        height: n.height,
+        headers: n.height,
+        peers: n.peers,
+        syncing: false,
+        warnings: [],
+        mempool: { count: n.waiting, bytes: 0 },
+        mining: { on: n.up && n.power > 0, hashrate: 0 },
+        reorgs: { count: n.reorgs, deepest: n.deepest },
+        name: names[this.viewed()],
       }
     },
     getmininginfo: () => ({ difficulty: 1, networkhashps: 2 ** 21 / this.about!.spacing }),
     getblockchaininfo: () => ({ spacing: this.about!.spacing }),
-    getdepths: (ids: string[], tips: string[]) => ids.flatMap((id) => {
-      const p = this.payments.get(id)
-      return p ? [{ txid: id, seen: p.seen, blocks: p.blocks.map((b) => b.hash), depths: tips.map((t) => this.depth(id, this.byHash.get(t))), conflict: this.rivals(p)[0]?.txid }] : []
-    }),
+    getdepths: (ids: string[], tips: string[]) =>
+      ids.flatMap((id) => {
+        const p = this.payments.get(id)
+        return p
+          ? [
+              {
+                txid: id,
+                seen: p.seen,
+                blocks: p.blocks.map((b) => b.hash),
+                depths: tips.map((t) => this.depth(id, this.byHash.get(t))),
+                conflict: this.rivals(p)[0]?.txid,
+              },
+            ]
+          : []
+      }),
     getrawtransaction: (id: string) => {
       const p = this.payments.get(id)
       return p && this.transaction(p)
     },
     getblock: (id: string) => {
       const b = this.byHash.get(id)
-      return b && {
-        hash: b.hash, height: b.height, time: b.time, previousblockhash: b.parent?.hash, finder: this.about!.names[b.finder],
-        tx: this.paid.filter((p) => p.blocks.includes(b)).map((p) => this.transaction(p)),
-      }
+      return (
+        b && {
+          hash: b.hash,
+          height: b.height,
+          time: b.time,
+          previousblockhash: b.parent?.hash,
+          finder: this.about!.names[b.finder],
+          tx: this.paid.filter((p) => p.blocks.includes(b)).map((p) => this.transaction(p)),
+        }
+      )
     },
     getblockhash: (height: number) => ancestor(this.tip(this.viewed()), height)?.hash,
     getconvergence: (id: string) => this.convergence(id),
     getrawmempool: async () => {
-      const view = (await this.order('ask', { name: 'view', node: this.viewed() })) as { waiting: { txid: string; since: number; own: boolean; ancestors: number }[] }
-      return Object.fromEntries(view.waiting.flatMap((w) => {
-        const p = this.payments.get(w.txid)
-        return p ? [[w.txid, { vsize: p.size, fee: p.fee, time: w.since / 1000, ancestorcount: w.ancestors, own: w.own }]] : []
-      }))
+      const view = (await this.order('ask', { name: 'view', node: this.viewed() })) as {
+        waiting: { txid: string; since: number; own: boolean; ancestors: number }[]
+      }
+      return Object.fromEntries(
+        view.waiting.flatMap((w) => {
+          const p = this.payments.get(w.txid)
+          return p
+            ? [[w.txid, { vsize: p.size, fee: p.fee, time: w.since / 1000, ancestorcount: w.ancestors, own: w.own }]]
+            : []
+        }),
+      )
     },
     getpeerinfo: async () => {
-      const view = (await this.order('ask', { name: 'view', node: this.viewed() })) as { peers: { peer: number; tip: string; height: number; heard: number; on: boolean }[] }
+      const view = (await this.order('ask', { name: 'view', node: this.viewed() })) as {
+        peers: { peer: number; tip: string; height: number; heard: number; on: boolean }[]
+      }
       const { names, zero } = this.about!
-      return view.peers.filter((p) => p.on).map((p) => ({
-        peer_id: names[p.peer], addr: '', subver: `cairn(${names[p.peer]})`, inbound: p.peer > this.viewed(), conntime: zero / 1000, pingtime: 0, bytessent: 0, bytesrecv: 0,
-        clock_offset: 0, tip: p.tip, height: p.height, age: Math.max(0, this.at - p.heard) / 1000,
-      }))
+      return view.peers
+        .filter((p) => p.on)
+        .map((p) => ({
+          peer_id: names[p.peer],
+          addr: '',
+          subver: `cairn(${names[p.peer]})`,
+          inbound: p.peer > this.viewed(),
+          conntime: zero / 1000,
+          pingtime: 0,
+          bytessent: 0,
+          bytesrecv: 0,
+          clock_offset: 0,
+          tip: p.tip,
+          height: p.height,
+          age: Math.max(0, this.at - p.heard) / 1000,
+        }))
     },
   }
 
   private transaction(p: Payment): object {
     const { addresses } = this.about!
     return {
-      txid: p.txid, size: p.size, fee: p.fee, memo_text: p.memo_text, vin: p.vin.map((c) => ({ txid: c.txid, vout: c.n, value: c.value, address: addresses[c.owner] })),
-      vout: p.vout.map((c) => ({ value: c.value, n: c.n, scriptPubKey: { address: addresses[c.owner] } })), blocks: p.blocks.map((b) => b.hash),
+      txid: p.txid,
+      size: p.size,
+      fee: p.fee,
+      memo_text: p.memo_text,
+      vin: p.vin.map((c) => ({ txid: c.txid, vout: c.n, value: c.value, address: addresses[c.owner] })),
+      vout: p.vout.map((c) => ({ value: c.value, n: c.n, scriptPubKey: { address: addresses[c.owner] } })),
+      blocks: p.blocks.map((b) => b.hash),
     }
   }
 
@@ -353,10 +472,22 @@ export class Sim implements Source {
     const whole = epoch !== this.epoch
     const { names } = this.about!
     return {
-      cursor: [this.epoch, this.blocks.length, this.moves.length, this.paid.length].join(' '), whole, now: this.now(), first: whole ? 0 : blocks,
-      nodes: names.map((n, i) => ({ id: n, agent: `cairn(${n})`, connected: this.news!.nodes[i].up, counted: true, ping: 0, own: true })),
-      blocks: this.blocks.slice(whole ? 0 : blocks), moves: this.moves.slice(whole ? 0 : moves),
-      txs: this.paid.slice(whole ? 0 : txs).map(({ txid, seen }) => ({ txid, seen })), labels: this.network!.labels,
+      cursor: [this.epoch, this.blocks.length, this.moves.length, this.paid.length].join(' '),
+      whole,
+      now: this.now(),
+      first: whole ? 0 : blocks,
+      nodes: names.map((n, i) => ({
+        id: n,
+        agent: `cairn(${n})`,
+        connected: this.news!.nodes[i].up,
+        counted: true,
+        ping: 0,
+        own: true,
+      })),
+      blocks: this.blocks.slice(whole ? 0 : blocks),
+      moves: this.moves.slice(whole ? 0 : moves),
+      txs: this.paid.slice(whole ? 0 : txs).map(({ txid, seen }) => ({ txid, seen })),
+      labels: this.network!.labels,
     }
   }
 
@@ -367,7 +498,11 @@ export class Sim implements Source {
 
   /** Payments that spend a coin of this one too. */
   private rivals(p: Payment): Payment[] {
-    return p.vin.flatMap((coin) => this.spenders.get(coin.txid!)!.filter((other) => other !== p && other.vin.some((c) => c.txid === coin.txid && c.n === coin.n)))
+    return p.vin.flatMap((coin) =>
+      this.spenders
+        .get(coin.txid!)!
+        .filter((other) => other !== p && other.vin.some((c) => c.txid === coin.txid && c.n === coin.n)),
+    )
   }
 
   /** The depth of a payment or block under a tip; −1 if the branch rules it out. */
@@ -382,11 +517,14 @@ export class Sim implements Source {
   }
 
   private ruledOut(p: Payment, tip: Block): boolean {
-    return this.rivals(p).some((r) => r.blocks.some((b) => holds(tip, b))) ||
-      p.vin.some((c) => { // a payment whose coin it spends
+    return (
+      this.rivals(p).some((r) => r.blocks.some((b) => holds(tip, b))) ||
+      p.vin.some((c) => {
+        // a payment whose coin it spends
         const source = this.payments.get(c.txid!)
         return source !== undefined && !source.blocks.some((b) => holds(tip, b)) && this.ruledOut(source, tip)
       })
+    )
   }
 
   private convergence(id: string): object | undefined {
@@ -394,11 +532,27 @@ export class Sim implements Source {
     if (!p && !this.byHash.has(id)) return undefined
     const opinions = this.about!.names.map((n, i) => {
       const tip = this.tip(i)
-      return { peer: n, agent: `cairn(${n})`, height: tip?.height ?? 0, tip: tip?.hash ?? null, depth: this.depth(id, tip), counted: true, age: 0 }
+      return {
+        peer: n,
+        agent: `cairn(${n})`,
+        height: tip?.height ?? 0,
+        tip: tip?.hash ?? null,
+        depth: this.depth(id, tip),
+        counted: true,
+        age: 0,
+      }
     })
     const [self] = opinions.splice(this.viewed(), 1)
     const all = [self, ...opinions]
-    return { kind: p ? 'tx' : 'block', self, peers: opinions, counted: all.length, ...agreed(all.map((o) => o.depth)), seen: p?.seen, since_seen: p && (this.at - p.seen) / 1000 }
+    return {
+      kind: p ? 'tx' : 'block',
+      self,
+      peers: opinions,
+      counted: all.length,
+      ...agreed(all.map((o) => o.depth)),
+      seen: p?.seen,
+      since_seen: p && (this.at - p.seen) / 1000,
+    }
   }
 }
 
@@ -424,7 +578,12 @@ function ancestor(b: Block | undefined, height: number): Block | undefined {
 const holds = (tip: Block, b: Block): boolean => ancestor(tip, b.height) === b
 
 /** A run: a scenario, its seed, and what was done by hand up to a time (ms since the scenario's time 0). */
-export interface Shared { scenario: string; seed: number; acts?: Act[]; until?: number }
+export interface Shared {
+  scenario: string
+  seed: number
+  acts?: Act[]
+  until?: number
+}
 
 /** The address of this page, with a run. */
 async function addressOf(run: object): Promise<string> {
@@ -436,12 +595,19 @@ async function addressOf(run: object): Promise<string> {
 
 /** Packs a run into the address of a page. */
 export async function pack(run: object): Promise<string> {
-  const packed = new Uint8Array(await new Response(through([JSON.stringify(run)], new CompressionStream('gzip'))).arrayBuffer())
-  return btoa(String.fromCharCode(...packed)).replace(/\+/g, '-').replace(/\//g, '_').replace(/=+$/, '')
+  const packed = new Uint8Array(
+    await new Response(through([JSON.stringify(run)], new CompressionStream('gzip'))).arrayBuffer(),
+  )
+  return btoa(String.fromCharCode(...packed))
+    .replace(/\+/g, '-')
+    .replace(/\//g, '_')
+    .replace(/=+$/, '')
 }
 
 export async function unpack<T>(text: string): Promise<T> {
-  return (await new Response(through([bytes(text.replace(/-/g, '+').replace(/_/g, '/'))], new DecompressionStream('gzip'))).json()) as T
+  return (await new Response(
+    through([bytes(text.replace(/-/g, '+').replace(/_/g, '/'))], new DecompressionStream('gzip')),
+  ).json()) as T
 }
 
 /** What `cairn lab page` writes into the page. */
@@ -477,6 +643,7 @@ function worker(): Worker {
 
 async function program({ program }: Start): Promise<Program> {
   if (program) return (await fetch(program)).arrayBuffer()
-  if (document.readyState === 'loading') await new Promise((done) => document.addEventListener('DOMContentLoaded', done)) // it comes last
+  if (document.readyState === 'loading')
+    await new Promise((done) => document.addEventListener('DOMContentLoaded', done)) // it comes last
   return document.getElementById('program')!.textContent!
 }

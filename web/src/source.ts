@@ -72,7 +72,12 @@ export interface Exercise {
   start: number
 }
 
-export interface Answer { bet?: number; depth?: number; node?: string; proof?: string }
+export interface Answer {
+  bet?: number
+  depth?: number
+  node?: string
+  proof?: string
+}
 
 export interface Mark {
   solved: boolean
@@ -206,7 +211,10 @@ export interface Claim {
 
 /** An answer that says no, in the words of the node. */
 export class Refusal extends Error {
-  constructor(message: string, readonly code: number) {
+  constructor(
+    message: string,
+    readonly code: number,
+  ) {
     super(message)
   }
 }

@@ -35,17 +35,40 @@ export function SpaceTime({ run, ways, peers, width }: { run: Run; ways: Way[]; 
     paint.clearRect(0, 0, width, high)
     const rows = new Map(peers.map((p, i) => [p, top + (i + 0.5) * between(peers.length)]))
     const left = store.left()
-    draw({
-      paint, store, run, ways, peers, width, x: (t) => ((t - left) * width) / store.view.width,
-      y: (node) => rows.get(store.record.peers[node]) ?? NaN,
-    }, high)
+    draw(
+      {
+        paint,
+        store,
+        run,
+        ways,
+        peers,
+        width,
+        x: (t) => ((t - left) * width) / store.view.width,
+        y: (node) => rows.get(store.record.peers[node]) ?? NaN,
+      },
+      high,
+    )
   })
   const cuts = run.cuts.map((c) => c.text).join('; ')
   return (
     <div class="stage spacetime">
-      <div class="lane-label" aria-hidden="true"><span>messages</span></div>
-      <div class="wide"><canvas ref={canvas} role="img" style={{ width: `${width}px`, height: `${high}px` }} aria-label={`Space-time diagram: a line for each node, and from who found a block a line to each node that took it. ${cuts ? `Shaded: ${cuts}.` : 'Nothing was cut.'}`} /></div>
-      <ul class="ways" aria-hidden="true"><li>a block</li><li class="lost">one that did not last</li><li class="payment">a payment</li>{cuts && <li class="cut">a cut</li>}</ul>
+      <div class="lane-label" aria-hidden="true">
+        <span>messages</span>
+      </div>
+      <div class="wide">
+        <canvas
+          ref={canvas}
+          role="img"
+          style={{ width: `${width}px`, height: `${high}px` }}
+          aria-label={`Space-time diagram: a line for each node, and from who found a block a line to each node that took it. ${cuts ? `Shaded: ${cuts}.` : 'Nothing was cut.'}`}
+        />
+      </div>
+      <ul class="ways" aria-hidden="true">
+        <li>a block</li>
+        <li class="lost">one that did not last</li>
+        <li class="payment">a payment</li>
+        {cuts && <li class="cut">a cut</li>}
+      </ul>
     </div>
   )
 }

@@ -14,7 +14,11 @@ export interface Story {
   more: string
   mood: 'calm' | 'fork' | 'split' | 'quiet' | 'watch'
   /** What there is to see of it. */
-  see?: { what: 'travel'; block: string } | { what: 'again'; at: number } | { what: 'from'; peer: Peer } | { what: 'do' } & Chance
+  see?:
+    | { what: 'travel'; block: string }
+    | { what: 'again'; at: number }
+    | { what: 'from'; peer: Peer }
+    | ({ what: 'do' } & Chance)
 }
 
 const fresh = 30_000 // ms for which a sentence of the source is news
@@ -26,9 +30,13 @@ export function secret(store: Store, node: Peer): Block[] {
   const { record } = store
   const at = store.moment()
   const own = record.tip(node, at)
-  const others = record.counted().filter((p) => p !== node).flatMap((p) => record.tip(p, at) ?? [])
+  const others = record
+    .counted()
+    .filter((p) => p !== node)
+    .flatMap((p) => record.tip(p, at) ?? [])
   const blocks: Block[] = []
-  for (let b = own; b && !others.some((o) => ancestor(o, b!.height) === b) && blocks.length < 50; b = b.parent) blocks.unshift(b)
+  for (let b = own; b && !others.some((o) => ancestor(o, b!.height) === b) && blocks.length < 50; b = b.parent)
+    blocks.unshift(b)
   return others.length ? blocks : []
 }
 
@@ -48,7 +56,10 @@ export function story(store: Store, network: Network): Story {
   const faults = faultsAt(network, store.view.at)
   const base = saying(store)
   const traitor = byzantine(store, network, faults)
-  const now = faults && sidesOf(network, faults).length > 1 ? parted(store, network, faults) : traitor ?? undone(store, network, at) ?? behind(store, base) ?? calm(store, base)
+  const now =
+    faults && sidesOf(network, faults).length > 1
+      ? parted(store, network, faults)
+      : (traitor ?? undone(store, network, at) ?? behind(store, base) ?? calm(store, base))
   const told = network.told?.findLast((t) => t.at <= at && t.at > at - fresh)
   if (!told || (now === traitor && faults?.behaviours[told.nodes[0]])) return now
   if (told.text === now.text) return now
@@ -59,20 +70,38 @@ export function story(store: Store, network: Network): Story {
 function parted(store: Store, network: Network, faults: Faults): Story {
   const { record } = store
   const at = store.moment()
-  const groups = sidesOf(network, faults).map((side) => side.flatMap((i) => record.peers.find((p) => p.id === network.nodes[i].peer) ?? []))
-  const tips = groups.map((peers) => peers.flatMap((p) => record.tip(p, at) ?? []).sort((a, b) => b.height - a.height)[0])
+  const groups = sidesOf(network, faults).map((side) =>
+    side.flatMap((i) => record.peers.find((p) => p.id === network.nodes[i].peer) ?? []),
+  )
+  const tips = groups.map(
+    (peers) => peers.flatMap((p) => record.tip(p, at) ?? []).sort((a, b) => b.height - a.height)[0],
+  )
   const root = tips.reduce((a: Block | undefined, b) => fork(a, b), tips[0])
   const built = store.branches(groups)
   const rivals = duel(store, made(store))
   const held = rivals?.map((id) => tips.some((t) => (record.depth(id, t) ?? 0) > 0))
   if (rivals && held?.every(Boolean)) {
-    return { text: `The network is split, and ${words(record, rivals[0]).from}’s coin is spent on both sides.`, more: 'Neither side hears the other, so each believes its own payment.', mood: 'split' }
+    return {
+      text: `The network is split, and ${words(record, rivals[0]).from}’s coin is spent on both sides.`,
+      more: 'Neither side hears the other, so each believes its own payment.',
+      mood: 'split',
+    }
   }
   const where = root ? `They share the blocks up to ${group(root.height)}.` : ''
-  if (groups.length > 2) return { text: `The network is in ${groups.length} parts.`, more: `None hears the others. ${where}`, mood: 'split' }
-  if (Math.max(...built) === 0) return { text: 'The network is cut in two.', more: 'Neither side hears the other. Each goes on alone with its next block.', mood: 'split' }
+  if (groups.length > 2)
+    return { text: `The network is in ${groups.length} parts.`, more: `None hears the others. ${where}`, mood: 'split' }
+  if (Math.max(...built) === 0)
+    return {
+      text: 'The network is cut in two.',
+      more: 'Neither side hears the other. Each goes on alone with its next block.',
+      mood: 'split',
+    }
   const [one, other] = built
-  return { text: `The network is split: ${one === 0 ? 'no block' : count(one, 'block', 'blocks')} on one side, ${other || 'none'} on the other.`, more: `${where} Payments on one side are unknown on the other.`.trim(), mood: 'split' }
+  return {
+    text: `The network is split: ${one === 0 ? 'no block' : count(one, 'block', 'blocks')} on one side, ${other || 'none'} on the other.`,
+    more: `${where} Payments on one side are unknown on the other.`.trim(),
+    mood: 'split',
+  }
 }
 
 /** What follows from each behaviour. */
@@ -91,7 +120,8 @@ const effects: { [kind: string]: (victim: string) => string } = {
 function byzantine(store: Store, network: Network, faults?: Faults): Story | undefined {
   const at = store.moment()
   const said = (name: string) => network.told?.findLast((t) => t.at <= at && t.nodes[0] === name)
-  const [name, is] = Object.entries(faults?.behaviours ?? {}).sort(([a], [b]) => (said(b)?.at ?? 0) - (said(a)?.at ?? 0))[0] ?? []
+  const [name, is] =
+    Object.entries(faults?.behaviours ?? {}).sort(([a], [b]) => (said(b)?.at ?? 0) - (said(a)?.at ?? 0))[0] ?? []
   const node = store.record.counted().find((p) => p.name === name)
   if (!node || !is) return undefined
   const [kind, victim] = conduct(network, name, is)
@@ -101,16 +131,31 @@ function byzantine(store: Store, network: Network, faults?: Faults): Story | und
   const last = said(name)?.text
   const pair = kind === 'equivocating' && duel(store, made(store))
   const twice = pair && words(store.record, pair[0]).from === name // real nodes do not record it, because other nodes were given the payments
-  const text = last && !last.endsWith('honest again.') && !twice ? named(last) : away > 0 ? `${name} is ${kind === 'withholding' ? '' : `${kind}: it is `}withholding ${count(away, 'block', 'blocks')}.` : `${name} is ${kind}: it ${does}.`
+  const text =
+    last && !last.endsWith('honest again.') && !twice
+      ? named(last)
+      : away > 0
+        ? `${name} is ${kind === 'withholding' ? '' : `${kind}: it is `}withholding ${count(away, 'block', 'blocks')}.`
+        : `${name} is ${kind}: it ${does}.`
   const other = store.record.counted().find((p) => p !== node)
   if (kind === 'selfish' && away > 0) {
     const seen = Math.max(0, ...store.record.counted().map((p) => (p !== node && store.record.tip(p, at)?.height) || 0))
-    return { text, more: `The others see only block ${group(seen)}. Once they catch up, ${name} publishes, and their work is lost.`, mood: 'watch', see: other && { what: 'from', peer: other } }
+    return {
+      text,
+      more: `The others see only block ${group(seen)}. Once they catch up, ${name} publishes, and their work is lost.`,
+      mood: 'watch',
+      see: other && { what: 'from', peer: other },
+    }
   }
   const [honest, needs] = text.split(' so far: it ')
   if (needs) {
     const give = store.view.at === 'live' && store.source.act && chance(store, network, name, is)
-    return { text: `${honest} so far.`, more: `It ${needs}`, mood: 'watch', see: give ? { what: 'do', ...give } : undefined }
+    return {
+      text: `${honest} so far.`,
+      more: `It ${needs}`,
+      mood: 'watch',
+      see: give ? { what: 'do', ...give } : undefined,
+    }
   }
   const more = text.includes(' banned ') ? `${name} is ${kind}: it ${does}.` : (effects[kind]?.(victim) ?? '')
   return { text, more, mood: 'watch', see: away > 0 && other ? { what: 'from', peer: other } : undefined }
@@ -123,16 +168,25 @@ function undone(store: Store, network: Network, at: number): Story | undefined {
   const deepest = [...all].sort((a, b) => b.undone - a.undone)[0] as Change | undefined
   if (!deepest) return undefined
   const { undone, applied } = deepest
-  const peers = [...new Set(all.filter((c) => c.undone >= Math.min(2, undone) && Math.abs(c.at - deepest.at) < together).flatMap((c) => c.peers))]
+  const peers = [
+    ...new Set(
+      all
+        .filter((c) => c.undone >= Math.min(2, undone) && Math.abs(c.at - deepest.at) < together)
+        .flatMap((c) => c.peers),
+    ),
+  ]
   const [lost] = ruledOut(store, deepest).map((id) => words(record, id))
   if (undone < 2 && !lost) return undefined // two blocks were found at once, as happens all the time
   const who = peers.length > 3 ? count(peers.length, 'node', 'nodes') : list(peers.map((p) => p.name))
-  const healed = partings(network).findLast((p) => p.until && p.until <= deepest.at && p.until > deepest.at - recent)?.until
+  const healed = partings(network).findLast(
+    (p) => p.until && p.until <= deepest.at && p.until > deepest.at - recent,
+  )?.until
   const harder = applied <= undone ? ', which were harder to find' : ''
   return {
     text: `The branch with more work won, ${applied} blocks to ${undone}${lost ? `: ${lost.from}’s payment to ${lost.to} is undone` : ''}.`,
     more: `${who} gave up ${count(undone, 'block', 'blocks')} and took over the other ${applied}${harder}. ${saying(store).text}`,
-    mood: 'calm', see: { what: 'again', at: Math.min(deepest.at, healed ?? Infinity) - 1 },
+    mood: 'calm',
+    see: { what: 'again', at: Math.min(deepest.at, healed ?? Infinity) - 1 },
   }
 }
 
@@ -146,7 +200,11 @@ function behind(store: Store, base: Story): Story | undefined {
   if (!top || lower.length === 0) return undefined
   const few = lower.length * 2 > nodes.length ? nodes.filter((p) => !lower.includes(p)) : lower
   const who = few.length > 4 ? count(few.length, 'node', 'nodes') : list(few.map((p) => p.name))
-  return { text: `${who} ${few.length === 1 ? 'follows' : 'follow'} another branch than the others.`, more: `The links are whole, so all will follow the branch with more work, now at block ${group(top.height)}.`, mood: 'fork' }
+  return {
+    text: `${who} ${few.length === 1 ? 'follows' : 'follow'} another branch than the others.`,
+    more: `The links are whole, so all will follow the branch with more work, now at block ${group(top.height)}.`,
+    mood: 'fork',
+  }
 }
 
 /** All is well: who found the last block, and how far it has come. */
@@ -158,8 +216,20 @@ function calm(store: Store, base: Story): Story {
   const newest = tips.filter((t) => t !== undefined).sort((a, b) => b.height - a.height)[0]
   const finder = newest && record.finder(newest)
   if (base.mood !== 'calm' || !newest || !finder) return base
-  const reached = nodes.filter((_, i) => tips[i] && ancestor(tips[i], newest.height) === newest && nodes[i].name !== finder)
+  const reached = nodes.filter(
+    (_, i) => tips[i] && ancestor(tips[i], newest.height) === newest && nodes[i].name !== finder,
+  )
   const all = reached.length >= nodes.length - 1
-  const where = all ? 'all others' : reached.length === 0 ? 'nobody else yet' : reached.length > 4 ? `${reached.length} others` : list(reached.map((p) => p.name))
-  return { ...base, more: `${finder} has found block ${group(newest.height)}. It has reached ${where}.`, see: { what: 'travel', block: newest.id } }
+  const where = all
+    ? 'all others'
+    : reached.length === 0
+      ? 'nobody else yet'
+      : reached.length > 4
+        ? `${reached.length} others`
+        : list(reached.map((p) => p.name))
+  return {
+    ...base,
+    more: `${finder} has found block ${group(newest.height)}. It has reached ${where}.`,
+    see: { what: 'travel', block: newest.id },
+  }
 }

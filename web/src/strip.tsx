@@ -5,9 +5,22 @@ import type { Depth, Peer } from './record'
 import type { Store } from './view'
 
 /** The thickness of a stripe and the gap below it, in pixels. */
-const stripe = (nodes: number): [number, number] => (nodes > 12 ? [2, 0] : nodes > 6 ? [3, 1] : nodes > 3 ? [6, 1] : [8, 1])
+const stripe = (nodes: number): [number, number] =>
+  nodes > 12 ? [2, 0] : nodes > 6 ? [3, 1] : nodes > 3 ? [6, 1] : [8, 1]
 
-export function Strip({ store, tx, seen, peers, width }: { store: Store; tx: string; seen: number; peers: Peer[]; width: number }) {
+export function Strip({
+  store,
+  tx,
+  seen,
+  peers,
+  width,
+}: {
+  store: Store
+  tx: string
+  seen: number
+  peers: Peer[]
+  width: number
+}) {
   const canvas = useRef<HTMLCanvasElement>(null)
   const [thick, gap] = stripe(peers.length)
   const high = (thick + gap) * peers.length - gap
@@ -25,7 +38,14 @@ export function Strip({ store, tx, seen, peers, width }: { store: Store; tx: str
   return <canvas ref={canvas} class="strip" style={{ width: `${width}px`, height: `${high}px` }} aria-hidden="true" />
 }
 
-function draw(paint: CanvasRenderingContext2D, store: Store, tx: string, seen: number, peers: Peer[], width: number): void {
+function draw(
+  paint: CanvasRenderingContext2D,
+  store: Store,
+  tx: string,
+  seen: number,
+  peers: Peer[],
+  width: number,
+): void {
   const { record, view } = store
   const left = store.left()
   const x = (t: number) => (t - left) * (width / view.width)

@@ -4,10 +4,15 @@ import terms from '../../lab/terms/terms.json'
 
 export { terms }
 
-const defined = new Map(terms.flatMap((t) => [t.term, ...(t.also ?? [])].map((name) => [name.toLowerCase(), t] as const)))
+const defined = new Map(
+  terms.flatMap((t) => [t.term, ...(t.also ?? [])].map((name) => [name.toLowerCase(), t] as const)),
+)
 
 /** Matches every name, the longest first, so that "Byzantine generals" does not match as "Byzantine". */
-const names = new RegExp(`\\b(${[...defined.keys()].sort((a, b) => b.length - a.length).join('|')})s?\\b([.,:;?!)]*)`, 'gi')
+const names = new RegExp(
+  `\\b(${[...defined.keys()].sort((a, b) => b.length - a.length).join('|')})s?\\b([.,:;?!)]*)`,
+  'gi',
+)
 
 /** A text in which the first occurrence of each term can be clicked. */
 export function Defined({ text }: { text: string }) {
@@ -21,7 +26,13 @@ export function Defined({ text }: { text: string }) {
     parts.push(text.slice(end, found.index), [found[0].slice(0, found[0].length - found[2].length), term, found[2]])
     end = found.index + found[0].length
   }
-  return <>{[...parts, text.slice(end)].map((p) => (typeof p === 'string' ? p : <Term key={p[1]} word={p[0]} term={p[1]} mark={p[2]} />))}</>
+  return (
+    <>
+      {[...parts, text.slice(end)].map((p) =>
+        typeof p === 'string' ? p : <Term key={p[1]} word={p[0]} term={p[1]} mark={p[2]} />,
+      )}
+    </>
+  )
 }
 
 /**
@@ -37,5 +48,17 @@ function Term({ word, term, mark }: { word: string; term: string; mark: string }
     note.style.left = `${Math.max(8, Math.min(at.left, innerWidth - note.offsetWidth - 8))}px`
     note.style.top = `${at.bottom + note.offsetHeight + 12 > innerHeight ? at.top - note.offsetHeight - 6 : at.bottom + 6}px`
   }
-  return <><span class="unbroken"><button class="term" popovertarget={id}>{word}</button>{mark}</span><span id={id} class="meaning" popover="auto" role="note" onToggle={place}>{is}</span></>
+  return (
+    <>
+      <span class="unbroken">
+        <button class="term" popovertarget={id}>
+          {word}
+        </button>
+        {mark}
+      </span>
+      <span id={id} class="meaning" popover="auto" role="note" onToggle={place}>
+        {is}
+      </span>
+    </>
+  )
 }

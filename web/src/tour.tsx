@@ -35,25 +35,48 @@ const bet = (s: Seen) => s.pair && bets.get(s.pair.join(''))
 const told = (store: Store, id: string) => `${words(store.record, id).from} → ${words(store.record, id).to}`
 
 /** Two payments of one coin. Each is handed to a node that accepts it: one without the other payment, or a traitor. */
-function twice(store: Store, from: string, [one, other]: [string, string], [near, far]: [string, string], [first, second] = [freeName(store.record), freeName(store.record)]): string[] {
-  return [`${from} pays ${one} 5 as ${first} via ${near}`, `${from} pays ${other} 5 as ${second} with the coin of ${first} via ${far}`]
+function twice(
+  store: Store,
+  from: string,
+  [one, other]: [string, string],
+  [near, far]: [string, string],
+  [first, second] = [freeName(store.record), freeName(store.record)],
+): string[] {
+  return [
+    `${from} pays ${one} 5 as ${first} via ${near}`,
+    `${from} pays ${other} 5 as ${second} with the coin of ${first} via ${far}`,
+  ]
 }
 
 const orders: [string, string] = ['ATTACK', 'RETREAT']
 
 const steps: Step[] = [
   {
-    title: 'Send a payment', next: 's', button: 'Pay', over: (s) => s.paid,
-    text: () => 'Every node keeps the same list of payments: that is state machine replication. Send one, and all will hear of it.',
+    title: 'Send a payment',
+    next: 's',
+    button: 'Pay',
+    over: (s) => s.paid,
+    text: () =>
+      'Every node keeps the same list of payments: that is state machine replication. Send one, and all will hear of it.',
     events: (s, store) => [`${s.names[1]} pays ${s.names[0]} 5 as ${freeName(store.record)}`],
   },
   {
-    title: 'Cut the network in two', next: 'x', button: 'Cut it', over: (s) => s.sides.length > 1,
-    text: () => 'Nodes learn of payments only by messages. Cut the links between two halves: that is a network partition.',
-    events: (s) => [`cut ${halves(s.names).map((h) => h.join(' ')).join(' | ')}`],
+    title: 'Cut the network in two',
+    next: 'x',
+    button: 'Cut it',
+    over: (s) => s.sides.length > 1,
+    text: () =>
+      'Nodes learn of payments only by messages. Cut the links between two halves: that is a network partition.',
+    events: (s) => [
+      `cut ${halves(s.names)
+        .map((h) => h.join(' '))
+        .join(' | ')}`,
+    ],
   },
   {
-    title: 'Spend one coin twice', button: 'Spend it twice', over: (s) => s.pair !== undefined,
+    title: 'Spend one coin twice',
+    button: 'Spend it twice',
+    over: (s) => s.pair !== undefined,
     text: () => 'Neither side hears the other. So one coin can be spent on both sides: a double spend.',
     events: (s, store) => {
       const [[payer, ...near], far] = s.sides
@@ -61,29 +84,52 @@ const steps: Step[] = [
     },
   },
   {
-    title: 'Which payment will survive?', over: (s) => bet(s) !== undefined || s.sides.length < 2,
-    text: (s) => (s.spread ? 'Both sides answered: that is availability. But they contradict each other: consistency is lost. The CAP theorem says that a network that is cut must give up one of the two. Place your bet.' : 'Nodes add payments to their list in blocks. Wait until a block on each side contains its payment.'),
+    title: 'Which payment will survive?',
+    over: (s) => bet(s) !== undefined || s.sides.length < 2,
+    text: (s) =>
+      s.spread
+        ? 'Both sides answered: that is availability. But they contradict each other: consistency is lost. The CAP theorem says that a network that is cut must give up one of the two. Place your bet.'
+        : 'Nodes add payments to their list in blocks. Wait until a block on each side contains its payment.',
   },
   {
-    title: 'Heal the network', next: 'h', button: 'Heal it', under: (s) => s.sides.length < 2, over: (s) => s.sides.length < 2 && (!s.pair || s.lost !== undefined),
-    text: (s) => (s.sides.length > 1 ? 'Messages arrive again once the links are healed. Then every node follows the branch with more proof of work.' : 'The nodes compare their branches. All will follow the one with more proof of work.'),
+    title: 'Heal the network',
+    next: 'h',
+    button: 'Heal it',
+    under: (s) => s.sides.length < 2,
+    over: (s) => s.sides.length < 2 && (!s.pair || s.lost !== undefined),
+    text: (s) =>
+      s.sides.length > 1
+        ? 'Messages arrive again once the links are healed. Then every node follows the branch with more proof of work.'
+        : 'The nodes compare their branches. All will follow the one with more proof of work.',
     events: () => ['heal'],
   },
   {
-    title: 'One history again', button: 'Continue',
+    title: 'One history again',
+    button: 'Continue',
     text: (s, store) => {
-      const lost = s.lost && `${bet(s) ? `You ${bet(s) === s.lost ? 'lost' : 'won'} your bet: ` : ''}${told(store, s.lost)} is undone. That was the price of availability. `
+      const lost =
+        s.lost &&
+        `${bet(s) ? `You ${bet(s) === s.lost ? 'lost' : 'won'} your bet: ` : ''}${told(store, s.lost)} is undone. That was the price of availability. `
       return `${lost ?? ''}All nodes agree again: that is eventual consistency. Each further block on top of a payment is a confirmation. But a long cut can undo even deep payments: finality is never certain.`
     },
   },
   {
-    title: 'Make a node Byzantine', button: 'Make it Byzantine', over: (s) => s.traitor !== undefined,
-    text: (s) => `A cut link is only a fault, but spending one coin twice is a lie. A Byzantine node may do anything, even tell different nodes different things. Let ${s.names.at(-1)} be one.`,
+    title: 'Make a node Byzantine',
+    button: 'Make it Byzantine',
+    over: (s) => s.traitor !== undefined,
+    text: (s) =>
+      `A cut link is only a fault, but spending one coin twice is a lie. A Byzantine node may do anything, even tell different nodes different things. Let ${s.names.at(-1)} be one.`,
     events: (s) => [`turn ${s.names.at(-1)} equivocating`],
   },
   {
-    title: 'The Byzantine generals', button: 'Give two orders', under: (s) => s.pair !== undefined, over: (s) => s.lost !== undefined || !s.traitor,
-    text: (s) => (s.pair ? 'Some nodes received one order first, and the others the other one. The next block decides between them.' : `${s.traitor} is a traitor among generals: it orders some to attack and others to retreat, with payments of one coin. Will the honest nodes agree?`),
+    title: 'The Byzantine generals',
+    button: 'Give two orders',
+    under: (s) => s.pair !== undefined,
+    over: (s) => s.lost !== undefined || !s.traitor,
+    text: (s) =>
+      s.pair
+        ? 'Some nodes received one order first, and the others the other one. The next block decides between them.'
+        : `${s.traitor} is a traitor among generals: it orders some to attack and others to retreat, with payments of one coin. Will the honest nodes agree?`,
     events: (s, store) => {
       const others = s.names.filter((n) => n !== s.traitor)
       const free = made(store).every((p) => !orders.includes(nameOf(store.record, p.id)))
@@ -94,8 +140,10 @@ const steps: Step[] = [
     },
   },
   {
-    title: 'All honest nodes obey one order', button: 'Play on',
-    text: () => 'Proof of work solves the problem of the Byzantine generals, as long as honest nodes do most of the mining. Now try what you like, or solve an exercise.',
+    title: 'All honest nodes obey one order',
+    button: 'Play on',
+    text: () =>
+      'Proof of work solves the problem of the Byzantine generals, as long as honest nodes do most of the mining. Now try what you like, or solve an exercise.',
     events: (s) => (s.traitor ? [`turn ${s.traitor} honest`] : []),
   },
 ]
@@ -107,11 +155,19 @@ function look(store: Store, network: Network, since: number): Seen {
   const up = network.nodes.filter((n) => !down.includes(n.name) && !paused.includes(n.name))
   const recent = made(store).filter((p) => p.seen >= since)
   const pair = duel(store, recent)
-  const tips = record.counted().filter((p) => !behaviours[p.name]).map((p) => record.tip(p, store.moment()))
+  const tips = record
+    .counted()
+    .filter((p) => !behaviours[p.name])
+    .map((p) => record.tip(p, store.moment()))
   const depths = pair?.map((id) => tips.map((t) => record.depth(id, t)))
   return {
-    names: up.map((n) => n.name), sides: sidesOf(network, network.faults).map((s) => s.map((i) => network.nodes[i].name)), paid: recent.length > 0, pair,
-    spread: depths?.every((d) => d.some((n) => (n ?? 0) > 0)) ?? false, lost: pair?.find((_, i) => depths![i].every((n) => n === -1)), traitor: Object.keys(behaviours).find((n) => behaviours[n] === 'equivocating'),
+    names: up.map((n) => n.name),
+    sides: sidesOf(network, network.faults).map((s) => s.map((i) => network.nodes[i].name)),
+    paid: recent.length > 0,
+    pair,
+    spread: depths?.every((d) => d.some((n) => (n ?? 0) > 0)) ?? false,
+    lost: pair?.find((_, i) => depths![i].every((n) => n === -1)),
+    traitor: Object.keys(behaviours).find((n) => behaviours[n] === 'equivocating'),
   }
 }
 
@@ -170,18 +226,62 @@ export function Tour({ network, act }: { network: Network; act: Act }) {
   }, [at])
   useAnyKey(at >= 0 && !waits ? press : undefined)
   if (!step && network.scenario?.next) return null // the scenario's events would interfere
-  if (!step) return <p class="tour-offer"><button onClick={() => enter(0)}>Take the tour</button> <span class="soft">{steps.length} steps, from a payment to the Byzantine generals</span></p>
+  if (!step)
+    return (
+      <p class="tour-offer">
+        <button onClick={() => enter(0)}>Take the tour</button>{' '}
+        <span class="soft">{steps.length} steps, from a payment to the Byzantine generals</span>
+      </p>
+    )
   return (
-    <section ref={card} class="tour" tabIndex={-1} aria-label={`Tour, step ${at + 1} of ${steps.length}`} data-next={waits ? undefined : step.next}>
-      <p class="progress"><span aria-hidden="true">{steps.map((s, i) => <i key={s.title} class={i < at ? 'past' : i === at ? 'here' : ''} />)}</span> {at + 1} of {steps.length}</p>
+    <section
+      ref={card}
+      class="tour"
+      tabIndex={-1}
+      aria-label={`Tour, step ${at + 1} of ${steps.length}`}
+      data-next={waits ? undefined : step.next}
+    >
+      <p class="progress">
+        <span aria-hidden="true">
+          {steps.map((s, i) => (
+            <i key={s.title} class={i < at ? 'past' : i === at ? 'here' : ''} />
+          ))}
+        </span>{' '}
+        {at + 1} of {steps.length}
+      </p>
       <h2>{step.title}</h2>
-      <p aria-live="polite"><Defined text={step.text(seen, store)} /></p>
+      <p aria-live="polite">
+        <Defined text={step.text(seen, store)} />
+      </p>
       <footer>
-        {step !== steps.at(-1) && <button class="bare" onClick={stop}>Stop and play</button>}
-        {step.button && <button class="strong" disabled={waits || busy} onClick={press}>{step.button}</button>}
-        {!step.button && seen.spread && seen.pair?.map((id) => <button key={id} class="choice" onClick={() => { bets.set(seen.pair!.join(''), id); store.tell() }}>{told(store, id)}</button>)}
+        {step !== steps.at(-1) && (
+          <button class="bare" onClick={stop}>
+            Stop and play
+          </button>
+        )}
+        {step.button && (
+          <button class="strong" disabled={waits || busy} onClick={press}>
+            {step.button}
+          </button>
+        )}
+        {!step.button &&
+          seen.spread &&
+          seen.pair?.map((id) => (
+            <button
+              key={id}
+              class="choice"
+              onClick={() => {
+                bets.set(seen.pair!.join(''), id)
+                store.tell()
+              }}
+            >
+              {told(store, id)}
+            </button>
+          ))}
       </footer>
-      <p class="refused" role="alert">{trouble}</p>
+      <p class="refused" role="alert">
+        {trouble}
+      </p>
     </section>
   )
 }
@@ -193,7 +293,17 @@ function useAnyKey(press?: () => void): void {
   useEffect(() => {
     const key = (e: KeyboardEvent) => {
       const own = /^(Tab|Escape|Shift|Control|Alt|Meta|Arrow.*|Page.*|Home|End|F\d+|[sxhwpl/?+-])$/.test(e.key)
-      if (own || e.repeat || e.ctrlKey || e.metaKey || e.altKey || (e.target as Element).closest('input, select, textarea, button, a, summary, dialog, [role=dialog], [data-at], .tree')) return
+      if (
+        own ||
+        e.repeat ||
+        e.ctrlKey ||
+        e.metaKey ||
+        e.altKey ||
+        (e.target as Element).closest(
+          'input, select, textarea, button, a, summary, dialog, [role=dialog], [data-at], .tree',
+        )
+      )
+        return
       e.preventDefault()
       latest.current?.()
     }

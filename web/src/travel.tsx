@@ -12,7 +12,10 @@ export interface Journey {
 
 const whole = 3000 // ms that the slowest way takes
 
-const bounds = ({ trips }: Journey): [number, number] => [Math.min(...trips.map((t) => t.sent)), Math.max(...trips.map((t) => t.arrives))]
+const bounds = ({ trips }: Journey): [number, number] => [
+  Math.min(...trips.map((t) => t.sent)),
+  Math.max(...trips.map((t) => t.arrives)),
+]
 
 /** The same in words. */
 export function steps({ trips }: Journey, name: (peer: string) => string): string {
@@ -22,7 +25,17 @@ export function steps({ trips }: Journey, name: (peer: string) => string): strin
   return `${shown.join(', ')}${order.length > 6 ? ` and ${order.length - 6} more` : ''}.`
 }
 
-export function Travel({ journey, spots, box, done }: { journey: Journey; spots: (Point & { peer?: { id: string } })[]; box: Box; done: () => void }) {
+export function Travel({
+  journey,
+  spots,
+  box,
+  done,
+}: {
+  journey: Journey
+  spots: (Point & { peer?: { id: string } })[]
+  box: Box
+  done: () => void
+}) {
   const [now, tick] = useState(0)
   useEffect(() => {
     let frame = 0
@@ -48,7 +61,14 @@ export function Travel({ journey, spots, box, done }: { journey: Journey; spots:
         return (
           <g key={`${t.from} ${t.to}`}>
             <line class="went" x1={a.x} y1={a.y} x2={x} y2={y} />
-            {part < 1 && <><ellipse class="stone d1 new" cx={x} cy={y} rx={box.node * 0.58} ry={box.node * 0.33} /><text x={x} y={y + 0.5} font-size={box.node * 0.41}>{group(journey.height)}</text></>}
+            {part < 1 && (
+              <>
+                <ellipse class="stone d1 new" cx={x} cy={y} rx={box.node * 0.58} ry={box.node * 0.33} />
+                <text x={x} y={y + 0.5} font-size={box.node * 0.41}>
+                  {group(journey.height)}
+                </text>
+              </>
+            )}
           </g>
         )
       })}

@@ -54,7 +54,10 @@ export class Store {
   /** How many blocks each group of nodes has built since their branches parted. */
   branches(groups: Peer[][]): number[] {
     const at = this.moment()
-    const tips = groups.map((peers) => peers.flatMap((p) => this.record.tip(p, at) ?? []).sort((a, b) => b.height - a.height)[0] as Block | undefined)
+    const tips = groups.map(
+      (peers) =>
+        peers.flatMap((p) => this.record.tip(p, at) ?? []).sort((a, b) => b.height - a.height)[0] as Block | undefined,
+    )
     const root = tips.reduce((a, b) => fork(a, b), tips[0])
     return tips.map((t) => (t && root ? t.height - root.height : 0))
   }
@@ -88,7 +91,8 @@ export class Store {
     if (this.zoomed || this.view.at !== 'live' || pixels <= 0 || !this.record.status) return
     const whole = (pixels / perBlock.desk) * this.record.spacing * 1000
     const age = this.record.now() - this.record.began
-    if (this.source.run) return this.show(Math.min((1.06 * age) / this.before, (pixels / perBlock.report) * this.record.spacing * 1000))
+    if (this.source.run)
+      return this.show(Math.min((1.06 * age) / this.before, (pixels / perBlock.report) * this.record.spacing * 1000))
     this.show(whole * (age < 0.24 * whole ? 0.25 : age < 0.48 * whole ? 0.5 : 1))
   }
 

@@ -28,7 +28,10 @@ export function tellFrom(time: number): void {
 function sinceStart(ms: number): string {
   const s = Math.abs(Math.round((ms - zero) / 1000))
   const parts = [Math.floor(s / 3600), Math.floor(s / 60) % 60, s % 60]
-  return (ms - zero < -500 ? '−' : '') + (s < 3600 ? parts.slice(1) : parts).map((n, i) => (i ? String(n).padStart(2, '0') : n)).join(':')
+  return (
+    (ms - zero < -500 ? '−' : '') +
+    (s < 3600 ? parts.slice(1) : parts).map((n, i) => (i ? String(n).padStart(2, '0') : n)).join(':')
+  )
 }
 
 export const clock = (ms: number): string => (zero ? sinceStart(ms) : new Date(ms).toLocaleTimeString('en-GB'))
@@ -41,7 +44,11 @@ export const coins = (n: number): string => `${n.toFixed(8).replace(/\.?0+$/, ''
 export const amount = (n: number): string => `${n < 100 ? Number(n.toFixed(4)) : group(Math.round(n * 100) / 100)} CRN`
 
 export function rate(n: number): string {
-  for (const [unit, size] of [['GH/s', 1e9], ['MH/s', 1e6], ['kH/s', 1e3]] as const) {
+  for (const [unit, size] of [
+    ['GH/s', 1e9],
+    ['MH/s', 1e6],
+    ['kH/s', 1e3],
+  ] as const) {
     if (n >= size) return `${(n / size).toPrecision(3)} ${unit}`
   }
   return `${Math.round(n)} H/s`

@@ -12,5 +12,7 @@ onmessage = async ({ data }: MessageEvent<Order>) => {
   }
 }
 
-const next = (): void => { setTimeout(next, driver.work()) }
+const next = (): void => {
+  setTimeout(next, driver.work())
+}
 next()

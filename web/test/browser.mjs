@@ -3,21 +3,34 @@ import { chromium } from 'playwright-core'
 import assert from 'node:assert/strict'
 
 const flags = [
-  '--no-sandbox', '--disable-gpu', '--disable-quic', '--no-first-run',
-  '--disable-background-networking', '--disable-component-update', '--disable-sync',
+  '--no-sandbox',
+  '--disable-gpu',
+  '--disable-quic',
+  '--no-first-run',
+  '--disable-background-networking',
+  '--disable-component-update',
+  '--disable-sync',
 ]
 
-export const launch = () => chromium.launch({ executablePath: process.env.CHROMIUM ?? '/usr/bin/chromium', args: flags })
+export const launch = () =>
+  chromium.launch({ executablePath: process.env.CHROMIUM ?? '/usr/bin/chromium', args: flags })
 
 /** A page that remembers every complaint of the browser's, those about the policy among them. */
 export async function open(browser, options = {}) {
-  const context = await browser.newContext({ viewport: { width: 1440, height: 900 }, reducedMotion: 'reduce', ...options })
+  const context = await browser.newContext({
+    viewport: { width: 1440, height: 900 },
+    reducedMotion: 'reduce',
+    ...options,
+  })
   const page = await context.newPage()
   page.complaints = []
   page.outside = []
   page.on('console', (m) => ['error', 'warning'].includes(m.type()) && page.complaints.push(m.text()))
   page.on('pageerror', (e) => page.complaints.push(e.stack))
-  page.on('request', (r) => /^(http|ws)s?:/.test(r.url()) && new URL(r.url()).hostname !== '127.0.0.1' && page.outside.push(r.url()))
+  page.on(
+    'request',
+    (r) => /^(http|ws)s?:/.test(r.url()) && new URL(r.url()).hostname !== '127.0.0.1' && page.outside.push(r.url()),
+  )
   page.setDefaultTimeout(40_000)
   return page
 }

@@ -19,15 +19,20 @@ expect   no honest node is banned
 test('everybody who watches a run sees how it ends', async () => {
   const folder = await mkdtemp(join(tmpdir(), 'cairn-ended-'))
   await writeFile(join(folder, 'one.scenario'), scenario)
-  const run = spawn(process.env.CAIRN ?? '../bin/cairn', ['lab', 'run', join(folder, 'one.scenario'), '--dir', join(folder, 'run')], { stdio: ['ignore', 'ignore', 'pipe'] })
+  const run = spawn(
+    process.env.CAIRN ?? '../bin/cairn',
+    ['lab', 'run', join(folder, 'one.scenario'), '--dir', join(folder, 'run')],
+    { stdio: ['ignore', 'ignore', 'pipe'] },
+  )
   const ended = new Promise((resolve) => run.once('exit', resolve))
   const browser = await launch()
   try {
     let said = ''
-    const hear = (pattern) => new Promise((resolve, reject) => {
-      run.stderr.on('data', (text) => pattern.test((said += text)) && resolve(pattern.exec(said)[1]))
-      run.once('exit', () => reject(new Error(said)))
-    })
+    const hear = (pattern) =>
+      new Promise((resolve, reject) => {
+        run.stderr.on('data', (text) => pattern.test((said += text)) && resolve(pattern.exec(said)[1]))
+        run.once('exit', () => reject(new Error(said)))
+      })
     const link = await hear(/(http:\S+token=\S+)/)
     const page = await open(browser)
     await page.goto(link)

@@ -10,7 +10,8 @@ import { promisify } from 'node:util'
 import { gunzipSync, gzipSync } from 'node:zlib'
 import { launch, noComplaints, open } from './browser.mjs'
 
-const cairn = async (...args) => (await promisify(execFile)(process.env.CAIRN ?? '../bin/cairn', args, { timeout: 90_000 })).stdout
+const cairn = async (...args) =>
+  (await promisify(execFile)(process.env.CAIRN ?? '../bin/cairn', args, { timeout: 90_000 })).stdout
 const folder = await mkdtemp(join(tmpdir(), 'cairn-exercises-'))
 const phone = { viewport: { width: 390, height: 844 }, hasTouch: true, isMobile: true }
 const links = {} // by the name of the file that will contain them
@@ -39,9 +40,12 @@ async function begin(title, options) {
 /** Checks the solution, and keeps the link. */
 async function check(file, heading) {
   await page.locator('.exercise [type=submit]').click()
-  await page.locator('.exercise h3', { hasText: new RegExp(`^${heading}$`) }).waitFor().catch(async (e) => {
-    throw new Error(`${file}: ${await page.locator('.exercise').innerText()}`, { cause: e })
-  })
+  await page
+    .locator('.exercise h3', { hasText: new RegExp(`^${heading}$`) })
+    .waitFor()
+    .catch(async (e) => {
+      throw new Error(`${file}: ${await page.locator('.exercise').innerText()}`, { cause: e })
+    })
   links[file] = await page.locator('.hand-in input').inputValue()
   if (process.env.SHOTS) await page.screenshot({ path: join(process.env.SHOTS, `exercise-${file}.png`) })
 }
@@ -75,7 +79,10 @@ test('heal the network, by keyboard', async () => {
   const [, crashed, skewed] = /(\w+) has crashed, and (\w+)’s clock/.exec(await page.locator('.exercise').textContent())
   await press('.axis', 'Home') // before the exercise begins
   await page.keyboard.press('h')
-  for (const [node, button] of [[crashed, `[aria-label="start ${crashed}"]`], [skewed, `[aria-label="skew ${skewed} by 0s"]`]]) {
+  for (const [node, button] of [
+    [crashed, `[aria-label="start ${crashed}"]`],
+    [skewed, `[aria-label="skew ${skewed} by 0s"]`],
+  ]) {
     await page.locator(`.node[data-at="${node}"]`).focus()
     await page.keyboard.press('Enter')
     await press(button)
@@ -129,7 +136,10 @@ test('how deep is safe, on a phone', async () => {
   await begin('How deep is safe?', phone)
   await page.getByLabel('Your bet').fill('1')
   await check('safe-failed', 'Not solved yet')
-  assert.match(await page.locator('.exercise .checks').textContent(), /\d+ of 100 payments were undone; in theory, \d+ %/)
+  assert.match(
+    await page.locator('.exercise .checks').textContent(),
+    /\d+ of 100 payments were undone; in theory, \d+ %/,
+  )
   const [, share] = /has (\d+) % of the hash power/.exec(await page.locator('.exercise').textContent())
   await page.getByLabel('Blocks deep').fill({ 10: '4', 12: '5', 15: '6', 18: '7', 20: '8' }[share])
   await page.locator('.exercise h3').waitFor({ state: 'detached' })
@@ -163,6 +173,9 @@ test('the links alone are enough to mark them', async () => {
   for (const [name, link] of Object.entries(links)) await writeFile(join(submissions, name), link)
   const marks = JSON.parse(await cairn('lab', 'mark', submissions, '--json'))
   const results = { failed: 'not solved', solved: 'solved', tampered: 'tampered with' }
-  assert.deepEqual(Object.fromEntries(marks.map((m) => [m.file, m.result])), Object.fromEntries(Object.keys(links).map((f) => [f, results[f.split('-').at(-1)]])))
+  assert.deepEqual(
+    Object.fromEntries(marks.map((m) => [m.file, m.result])),
+    Object.fromEntries(Object.keys(links).map((f) => [f, results[f.split('-').at(-1)]])),
+  )
   assert.ok(marks.every((m) => m.student === 'Ada Lovelace'))
 })

@@ -25,10 +25,16 @@ test('the page does not grow while it is open', async () => {
     const blocks = (minutes * 60_000) / spacing
     for (let n = 1; n <= blocks; n++) {
       node.grow()
-      await page.waitForFunction((tip) => document.querySelector('.tree .height.tip')?.textContent.replace(/\D/g, '') === tip, String(node.world.height - 1), { polling: 20 })
+      await page.waitForFunction(
+        (tip) => document.querySelector('.tree .height.tip')?.textContent.replace(/\D/g, '') === tip,
+        String(node.world.height - 1),
+        { polling: 20 },
+      )
       if (n % Math.ceil(blocks / 6) === 0 || n === blocks) {
         marks.push(await heap())
-        console.log(`${((n * spacing) / 60_000).toFixed(0).padStart(3)} min  heap ${marks.at(-1).mb.toFixed(1)} MB  ${marks.at(-1).nodes} DOM nodes`)
+        console.log(
+          `${((n * spacing) / 60_000).toFixed(0).padStart(3)} min  heap ${marks.at(-1).mb.toFixed(1)} MB  ${marks.at(-1).nodes} DOM nodes`,
+        )
       }
     }
     const half = marks[Math.floor(marks.length / 2) - 1]

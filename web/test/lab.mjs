@@ -13,7 +13,8 @@ import { launch, noComplaints, open } from './browser.mjs'
 const folder = await mkdtemp(join(tmpdir(), 'cairn-lab-page-'))
 const dir = join(folder, 'lab')
 const shots = process.env.SHOTS ?? folder
-const cairn = async (...args) => (await promisify(execFile)(process.env.CAIRN ?? '../bin/cairn', args, { timeout: 90_000 })).stdout
+const cairn = async (...args) =>
+  (await promisify(execFile)(process.env.CAIRN ?? '../bin/cairn', args, { timeout: 90_000 })).stdout
 
 let browser, page
 
@@ -34,13 +35,27 @@ const heading = (name) => page.getByRole('heading', { level: 1, name }).waitFor(
 const button = (name) => page.getByRole('button', { name, exact: true })
 const node = (name) => page.locator(`.node[data-at="${name}"] .disc`)
 const drawn = (lines) => lines.waitFor({ state: 'attached' }) // one that stands upright has no width, and would count as hidden
-const lines = (state) => page.locator(`.net-drawing .link.${state}`).evaluateAll((all) => all.map((e) => e.dataset.link))
-const places = () => page.locator('.disc').evaluateAll((all) => all.map((e) => [e.getAttribute('cx'), e.getAttribute('cy'), e.parentElement.getAttribute('class').split(' ')[1]]))
-const focused = () => page.evaluate(() => document.activeElement?.getAttribute('aria-label') ?? document.activeElement?.textContent)
+const lines = (state) =>
+  page.locator(`.net-drawing .link.${state}`).evaluateAll((all) => all.map((e) => e.dataset.link))
+const places = () =>
+  page
+    .locator('.disc')
+    .evaluateAll((all) =>
+      all.map((e) => [e.getAttribute('cx'), e.getAttribute('cy'), e.parentElement.getAttribute('class').split(' ')[1]]),
+    )
+const focused = () =>
+  page.evaluate(() => document.activeElement?.getAttribute('aria-label') ?? document.activeElement?.textContent)
 const generate = (name, blocks) => cairn('mine', 'generate', String(blocks), '--data-dir', join(dir, name))
-const refused = () => page.locator('.refused').allTextContents().then((all) => all.join(''))
+const refused = () =>
+  page
+    .locator('.refused')
+    .allTextContents()
+    .then((all) => all.join(''))
 /** Both sides of the cut between node2 and the others find blocks; the heavier one is that of node1 and node3. */
-const bothGrow = async () => { await generate('node2', 1); await generate('node1', 4) }
+const bothGrow = async () => {
+  await generate('node2', 1)
+  await generate('node1', 4)
+}
 
 test('a payment takes two clicks, and one more spends its coin again on the other side of a cut', async () => {
   await heading(/^All 3 nodes agree/)
@@ -60,11 +75,21 @@ test('a payment takes two clicks, and one more spends its coin again on the othe
   assert.equal(await refused(), '')
   await bothGrow()
   await heading('The network is split, and node1’s coin is spent on both sides.')
-  await page.waitForFunction(() => document.querySelectorAll('.duel .pull').length === 3 && document.querySelectorAll('.duel .out').length === 3)
-  for (const [name, width, height] of [['projector', 1920, 1080], ['desktop', 1440, 900], ['small', 1280, 720], ['phone', 390, 844]]) {
+  await page.waitForFunction(
+    () => document.querySelectorAll('.duel .pull').length === 3 && document.querySelectorAll('.duel .out').length === 3,
+  )
+  for (const [name, width, height] of [
+    ['projector', 1920, 1080],
+    ['desktop', 1440, 900],
+    ['small', 1280, 720],
+    ['phone', 390, 844],
+  ]) {
     await page.setViewportSize({ width, height })
     await page.screenshot({ path: join(shots, `lab-split-${name}.png`) })
-    const [wide, high] = await page.evaluate(() => [document.documentElement.scrollWidth, document.documentElement.scrollHeight])
+    const [wide, high] = await page.evaluate(() => [
+      document.documentElement.scrollWidth,
+      document.documentElement.scrollHeight,
+    ])
     assert.ok(wide <= width && (name === 'phone' || high <= height), `${name}: the page has ${wide} × ${high} pixels`)
   }
   await page.setViewportSize({ width: 1440, height: 900 })
@@ -91,7 +116,8 @@ test('the same with the keyboard alone; the focus is never lost', async () => {
   }
   const toNode = async (name) => {
     await page.locator('.skip').focus()
-    for (let i = 0; i < 30 && !(await page.evaluate(() => document.activeElement?.matches('.node, .node *'))); i++) await page.keyboard.press('Tab')
+    for (let i = 0; i < 30 && !(await page.evaluate(() => document.activeElement?.matches('.node, .node *'))); i++)
+      await page.keyboard.press('Tab')
     for (let i = 0; i < 3 && !(await focused()).startsWith(name); i++) await page.keyboard.press('ArrowRight')
     assert.ok((await focused()).startsWith(name))
   }
@@ -138,7 +164,9 @@ test('a link can be slow or lossy, in one direction too', async () => {
   await page.locator('.net-drawing .link.slow').waitFor({ state: 'detached' })
   await menu.getByRole('button', { name: /^Direction/ }).click()
   await menu.getByRole('button', { name: 'Cut' }).click()
-  await page.getByRole('button', { name: 'node1 – node2: cut in one direction: node2 does not hear the other' }).waitFor({ state: 'attached' })
+  await page
+    .getByRole('button', { name: 'node1 – node2: cut in one direction: node2 does not hear the other' })
+    .waitFor({ state: 'attached' })
   await menu.getByRole('button', { name: 'Heal' }).click()
   await page.keyboard.press('Escape')
   assert.equal(await refused(), '')
@@ -168,7 +196,10 @@ test('each way of being Byzantine has its sentence, and none is called a split',
     await page.getByRole('radio', { name: new RegExp(`^${name}`) }).click()
     if (victim) await page.locator('.victims').getByRole('button', { name: 'node1' }).click()
     await heading(new RegExp(`^node3 is ${name}|banned node3`))
-    await page.locator('[data-on=node3]').getByText(new RegExp(`^${name}|withheld`)).waitFor()
+    await page
+      .locator('[data-on=node3]')
+      .getByText(new RegExp(`^${name}|withheld`))
+      .waitFor()
     await page.keyboard.press('Escape')
   }
   await button('Make node3 honest').click()
@@ -190,16 +221,32 @@ test('everybody can use it, and the browser has nothing to complain of', async (
   const states = {
     calm: () => page.keyboard.press('Escape'),
     node: () => node('node2').click(),
-    link: async () => { await page.keyboard.press('Escape'); await page.locator('[data-link="node1 node2"]').click() },
+    link: async () => {
+      await page.keyboard.press('Escape')
+      await page.locator('[data-link="node1 node2"]').click()
+    },
   }
-  for (const [width, colorScheme] of [[1440, 'light'], [1440, 'dark'], [390, 'light']]) {
+  for (const [width, colorScheme] of [
+    [1440, 'light'],
+    [1440, 'dark'],
+    [390, 'light'],
+  ]) {
     await page.setViewportSize({ width, height: 900 })
     await page.emulateMedia({ colorScheme, reducedMotion: 'reduce' })
     for (const [state, go] of Object.entries(states)) {
       await go()
       await page.evaluate(`${axe}; 0`) // evaluated by the debugger, which the policy does not bind
       const { violations } = await page.evaluate(() => window.axe.run())
-      assert.deepEqual(violations.map((v) => `${width} ${colorScheme} ${state} ${v.id}: ${v.nodes.slice(0, 3).map((n) => n.html.slice(0, 160)).join('\n')}`), [])
+      assert.deepEqual(
+        violations.map(
+          (v) =>
+            `${width} ${colorScheme} ${state} ${v.id}: ${v.nodes
+              .slice(0, 3)
+              .map((n) => n.html.slice(0, 160))
+              .join('\n')}`,
+        ),
+        [],
+      )
     }
     await page.keyboard.press('Escape')
   }

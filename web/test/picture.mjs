@@ -10,7 +10,8 @@ import { launch, open } from './browser.mjs'
 
 const folder = await mkdtemp(join(tmpdir(), 'cairn-picture-'))
 const dir = join(folder, 'lab')
-const cairn = async (...args) => (await promisify(execFile)(process.env.CAIRN ?? '../bin/cairn', args, { timeout: 90_000 })).stdout
+const cairn = async (...args) =>
+  (await promisify(execFile)(process.env.CAIRN ?? '../bin/cairn', args, { timeout: 90_000 })).stdout
 const at = (node) => ['--data-dir', join(dir, node)]
 const lab = (...args) => cairn('lab', ...args, '--dir', dir)
 const height = async (node) => JSON.parse(await cairn('status', '--json', ...at(node))).height
@@ -19,7 +20,11 @@ const reach = (node, height) => cairn('rpc', 'waitforblockheight', String(height
 const said = await lab('up', '--detach', '--nodes', '5')
 const browser = await launch()
 try {
-  const page = await open(browser, { viewport: { width: 1280, height: 800 }, deviceScaleFactor: 1.5, colorScheme: 'light' })
+  const page = await open(browser, {
+    viewport: { width: 1280, height: 800 },
+    deviceScaleFactor: 1.5,
+    colorScheme: 'light',
+  })
   await page.goto(/^the whole lab +(http:\S+token=\S+)$/m.exec(said)[1])
   await reach('node1', 3)
   await lab('send', '12.5', '--from', 'node2', '--to', 'node3')

@@ -23,6 +23,7 @@ for (const { txid } of timeline.txs) {
   if (depths) txs.push({ ...depths, tx })
 }
 const answers = {}
-for (const method of ['getstatus', 'getmininginfo', 'getblockchaininfo', 'getreorgs', 'getchaintips', 'getpeerinfo']) answers[method] = await ask(method)
+for (const method of ['getstatus', 'getmininginfo', 'getblockchaininfo', 'getreorgs', 'getchaintips', 'getpeerinfo'])
+  answers[method] = await ask(method)
 answers.getrisk = await ask('getrisk', 60)
 console.log(JSON.stringify({ timeline, txs, answers }))

@@ -16,7 +16,11 @@ test('a recorded split is drawn without a node', async () => {
     await page.getByRole('button', { name: 'see it happen' }).click()
     await page.getByRole('heading', { name: 'node3 is cut off. It has built 3 blocks alone since block 10.' }).waitFor()
     await page.getByRole('link', { name: 'Details', exact: true }).click()
-    assert.deepEqual(await page.getByRole('navigation', { name: 'Details' }).getByRole('link').allTextContents(), ['Nodes', 'Reorganisations', 'Risk'])
+    assert.deepEqual(await page.getByRole('navigation', { name: 'Details' }).getByRole('link').allTextContents(), [
+      'Nodes',
+      'Reorganisations',
+      'Risk',
+    ])
     assert.deepEqual(calls, [])
     noComplaints(page)
   } finally {

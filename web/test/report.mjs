@@ -30,7 +30,15 @@ let browser, page
 
 before(async () => {
   await writeFile(join(folder, 'my.scenario'), scenario)
-  const ended = promisify(execFile)(process.env.CAIRN ?? '../bin/cairn', ['sim', 'run', join(folder, 'my.scenario'), '--seeds', '7', '--report', join(folder, 'run.html')])
+  const ended = promisify(execFile)(process.env.CAIRN ?? '../bin/cairn', [
+    'sim',
+    'run',
+    join(folder, 'my.scenario'),
+    '--seeds',
+    '7',
+    '--report',
+    join(folder, 'run.html'),
+  ])
   await assert.rejects(ended, { code: 1 }) // one expectation does not come true
   browser = await launch()
   page = await open(browser)
@@ -51,7 +59,10 @@ test('it says what happened, whether it was right, and how to repeat it', async 
   await page.getByText('<b>Bold</b> words stay words.', { exact: true }).waitFor()
   await page.getByText('failed 1 check of 11 did not hold: expect ann is banned.').waitFor()
   await page.getByText('cairn sim run report.scenario --seeds 7').waitFor()
-  const [download] = await Promise.all([page.waitForEvent('download'), page.getByRole('link', { name: 'scenario', exact: true }).click()])
+  const [download] = await Promise.all([
+    page.waitForEvent('download'),
+    page.getByRole('link', { name: 'scenario', exact: true }).click(),
+  ])
   assert.equal(await readFile(await download.path(), 'utf8'), scenario)
   assert.equal(download.suggestedFilename(), 'report.scenario')
   const { checks } = JSON.parse(await readFile(join(folder, 'run.json'), 'utf8'))
@@ -66,9 +77,20 @@ test('its slider goes back into the cut, where each side believes in its own pay
   await page.getByRole('button', { name: 'see it happen' }).first().click()
   await page.getByRole('heading', { name: /^The network is split: / }).waitFor()
   // At the end, too, four cells are ruled out: all of one payment.
-  await page.waitForFunction(() => [...document.querySelectorAll('.matrix tbody tr')].filter((row) => row.querySelectorAll('.cell .doff').length === 2).length === 2)
-  assert.deepEqual((await depths('LEFT')).map((d) => d === '−1'), [false, false, true, true])
-  assert.deepEqual((await depths('RIGHT')).map((d) => d === '−1'), [true, true, false, false])
+  await page.waitForFunction(
+    () =>
+      [...document.querySelectorAll('.matrix tbody tr')].filter(
+        (row) => row.querySelectorAll('.cell .doff').length === 2,
+      ).length === 2,
+  )
+  assert.deepEqual(
+    (await depths('LEFT')).map((d) => d === '−1'),
+    [false, false, true, true],
+  )
+  assert.deepEqual(
+    (await depths('RIGHT')).map((d) => d === '−1'),
+    [true, true, false, false],
+  )
   await page.getByRole('button', { name: 'back to the end' }).click()
 })
 
@@ -99,17 +121,32 @@ test('payments and blocks have pages of their own', async () => {
 
 test('everybody can read it, on any screen, and it asks nobody', async () => {
   const axe = await readFile(new URL('../node_modules/axe-core/axe.min.js', import.meta.url), 'utf8')
-  for (const [name, width, height] of [['desktop', 1440, 900], ['phone', 390, 844]]) {
+  for (const [name, width, height] of [
+    ['desktop', 1440, 900],
+    ['phone', 390, 844],
+  ]) {
     await page.setViewportSize({ width, height })
     for (const colorScheme of ['light', 'dark']) {
       await page.emulateMedia({ colorScheme, reducedMotion: 'reduce' })
       await page.evaluate(`${axe}; 0`) // evaluated by the debugger, which the policy does not bind
       const { violations } = await page.evaluate(() => window.axe.run())
-      assert.deepEqual(violations.map((v) => `${name} ${colorScheme} ${v.id}: ${v.nodes.slice(0, 3).map((n) => n.html.slice(0, 160)).join('\n')}`), [])
+      assert.deepEqual(
+        violations.map(
+          (v) =>
+            `${name} ${colorScheme} ${v.id}: ${v.nodes
+              .slice(0, 3)
+              .map((n) => n.html.slice(0, 160))
+              .join('\n')}`,
+        ),
+        [],
+      )
       await page.screenshot({ path: join(shots, `report-${name}-${colorScheme}.png`), fullPage: true })
     }
     assert.ok((await page.evaluate(() => document.documentElement.scrollWidth)) <= width, name)
   }
   assert.deepEqual(page.complaints, [])
-  assert.deepEqual(page.outside.filter((url) => !url.startsWith('data:') && !url.endsWith('/run.html')), [])
+  assert.deepEqual(
+    page.outside.filter((url) => !url.startsWith('data:') && !url.endsWith('/run.html')),
+    [],
+  )
 })

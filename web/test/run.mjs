@@ -27,7 +27,8 @@ async function tell(...args) {
   return JSON.parse(stdout)
 }
 
-const pay = async (amount, from, to, via = from) => (await tell('lab', 'send', amount, '--dir', lab, '--from', from, '--to', to, '--via', via)).txid
+const pay = async (amount, from, to, via = from) =>
+  (await tell('lab', 'send', amount, '--dir', lab, '--from', from, '--to', to, '--via', via)).txid
 
 /** Three nodes; their links are in what the lab prints. */
 async function startLab() {
@@ -79,13 +80,19 @@ async function cells(id, fits, what) {
 /** Waits for a headline with one of some texts, and returns it whole. */
 async function headline(...texts) {
   try {
-    const found = await page.waitForFunction((texts) => {
-      const said = document.querySelector('h1')?.textContent
-      return texts.some((t) => said?.includes(t)) && said
-    }, texts, { polling: 100 })
+    const found = await page.waitForFunction(
+      (texts) => {
+        const said = document.querySelector('h1')?.textContent
+        return texts.some((t) => said?.includes(t)) && said
+      },
+      texts,
+      { polling: 100 },
+    )
     return await found.jsonValue()
   } catch (e) {
-    throw new Error(`the headline is "${await page.locator('h1').textContent()}", not "${texts.join('" or "')}"`, { cause: e })
+    throw new Error(`the headline is "${await page.locator('h1').textContent()}", not "${texts.join('" or "')}"`, {
+      cause: e,
+    })
   }
 }
 
@@ -114,11 +121,16 @@ test('on both sides of a split one coin is spent, and both grow', async () => {
   second = await pay('9000', 'node1', 'node3', 'node3')
   await run(cairn, ['mine', 'stop', ...dir('node3')])
   await run(cairn, ['mine', 'generate', '1', ...dir('node3')])
-  await cells(second, (d) => d[2] >= 1 && Number.isNaN(d[0]), 'the loser, on its own side; of the other nothing is known')
+  await cells(
+    second,
+    (d) => d[2] >= 1 && Number.isNaN(d[0]),
+    'the loser, on its own side; of the other nothing is known',
+  )
   await headline('node3 is cut off. It has built')
   await page.screenshot({ path: join(shots, 'split.png') })
   const { height } = await tell('status', ...dir('node3'))
-  while ((await tell('status', ...dir('node1'))).height < height + 2) await run(cairn, ['mine', 'generate', '1', ...dir('node1')])
+  while ((await tell('status', ...dir('node1'))).height < height + 2)
+    await run(cairn, ['mine', 'generate', '1', ...dir('node1')])
   await run(cairn, ['wait', first, '--confirmations', '1', '--nodes', '1', ...dir('node1')])
 })
 
@@ -128,7 +140,11 @@ test('healed, every node rules the loser out and agrees again', async () => {
   await cells(first, (d) => d.every((n) => n >= 2), 'the winner')
   await headline('All 3 nodes agree')
   assert.match(await row(second).locator('.sum').first().textContent(), /−1/)
-  for (const [name, width, height, colorScheme] of [['desktop', 1440, 900, 'light'], ['dark', 1440, 900, 'dark'], ['phone', 390, 844, 'light']]) {
+  for (const [name, width, height, colorScheme] of [
+    ['desktop', 1440, 900, 'light'],
+    ['dark', 1440, 900, 'dark'],
+    ['phone', 390, 844, 'light'],
+  ]) {
     await page.setViewportSize({ width, height })
     await page.emulateMedia({ colorScheme, reducedMotion: 'reduce' })
     await cells(second, (d) => d.every((n) => n === -1), 'the loser')
@@ -145,12 +161,18 @@ test('the reorganisation is in the log, with the fate of the payment', async () 
   await page.getByRole('link', { name: 'Reorganisations', exact: true }).click()
   const change = page.locator('.reorg', { hasText: short(second) })
   await change.getByText('ruled out').waitFor()
-  await change.getByRole('link', { name: short(first) }).first().waitFor()
+  await change
+    .getByRole('link', { name: short(first) })
+    .first()
+    .waitFor()
   await page.screenshot({ path: join(shots, 'reorganisations.png') })
 })
 
 test('the past can be seen again', async () => {
-  await page.locator('.reorg', { hasText: short(second) }).getByRole('button', { name: 'see it happen' }).click()
+  await page
+    .locator('.reorg', { hasText: short(second) })
+    .getByRole('button', { name: 'see it happen' })
+    .click()
   await cells(second, (d) => d[2] >= 1, 'the loser, before it was undone')
   // The last moment before the reorganisation: node3 may be connected to one or both of the others by then.
   split = await headline('is cut off. It has built', 'The network is split')
@@ -173,8 +195,12 @@ test('a link leads to a moment and a payment', async () => {
 })
 
 test('payments say who pays whom, and which two spend one coin', async () => {
-  await row(second).getByText(/^9.000 CRN node1 → node3/).waitFor()
-  await row(second).locator('.rival', { hasText: short(first) }).waitFor()
+  await row(second)
+    .getByText(/^9.000 CRN node1 → node3/)
+    .waitFor()
+  await row(second)
+    .locator('.rival', { hasText: short(first) })
+    .waitFor()
 })
 
 test('the tree is one stop for the Tab key, and arrows go from block to block', async () => {
@@ -184,7 +210,10 @@ test('the tree is one stop for the Tab key, and arrows go from block to block', 
   await page.locator('.tree [tabindex="0"]').focus()
   const [, tip] = /^Block (\d+), /.exec(await block())
   await page.keyboard.press('ArrowLeft')
-  await page.waitForFunction((b) => document.activeElement?.getAttribute('aria-label')?.startsWith(`Block ${b}, `), tip - 1)
+  await page.waitForFunction(
+    (b) => document.activeElement?.getAttribute('aria-label')?.startsWith(`Block ${b}, `),
+    tip - 1,
+  )
   await page.keyboard.press('Tab')
   assert.ok(await page.evaluate(() => !document.activeElement.closest('.tree')))
   await page.getByRole('button', { name: 'back to now' }).click()
@@ -232,7 +261,17 @@ test('only signed transactions are sent', async () => {
   await page.getByRole('button', { name: 'check' }).click()
   await page.getByText('The node would refuse it').waitFor()
   const { nodes } = JSON.parse(await readFile(join(lab, 'lab.json'), 'utf8'))
-  const signed = await tell('send', nodes[1].address, '0.75', '--sign-only', '--wallet', nodes[0].wallet, '--network-file', join(lab, 'network.json'), ...dir('node1'))
+  const signed = await tell(
+    'send',
+    nodes[1].address,
+    '0.75',
+    '--sign-only',
+    '--wallet',
+    nodes[0].wallet,
+    '--network-file',
+    join(lab, 'network.json'),
+    ...dir('node1'),
+  )
   await page.getByLabel('transaction in hex').fill(signed.hex)
   await page.getByRole('button', { name: 'check' }).click()
   await page.getByText('The node would take it').waitFor()
@@ -240,7 +279,13 @@ test('only signed transactions are sent', async () => {
   await page.getByRole('button', { name: 'send' }).click()
   await page.getByRole('status').getByRole('link').click()
   await page.getByText('on more than half').waitFor()
-  const refused = await page.evaluate(() => fetch('/', { method: 'POST', headers: { 'X-Cairn-Page': '1' }, body: '{"jsonrpc":"2.0","id":1,"method":"stop"}' }).then((r) => r.text()))
+  const refused = await page.evaluate(() =>
+    fetch('/', {
+      method: 'POST',
+      headers: { 'X-Cairn-Page': '1' },
+      body: '{"jsonrpc":"2.0","id":1,"method":"stop"}',
+    }).then((r) => r.text()),
+  )
   assert.match(refused, /must not call stop/)
 })
 
@@ -249,13 +294,34 @@ test('everybody can use it', async () => {
   const axe = await readFile(new URL('../node_modules/axe-core/axe.min.js', import.meta.url), 'utf8')
   for (const colorScheme of ['light', 'dark']) {
     await page.emulateMedia({ colorScheme, reducedMotion: 'reduce' })
-    const views = ['#/', `#/?at=${moment}&pick=${first}`, '#/payments', '#/waiting', '#/nodes', '#/reorganisations', '#/risk', '#/send', '#/payment/' + first, '#/block/2', '#/address/' + nodes[0].address]
+    const views = [
+      '#/',
+      `#/?at=${moment}&pick=${first}`,
+      '#/payments',
+      '#/waiting',
+      '#/nodes',
+      '#/reorganisations',
+      '#/risk',
+      '#/send',
+      '#/payment/' + first,
+      '#/block/2',
+      '#/address/' + nodes[0].address,
+    ]
     for (const hash of views) {
       await page.goto(new URL('/' + hash, links.node3).href)
       await page.locator('h1').waitFor()
       await page.evaluate(`${axe}; 0`) // evaluated by the debugger, which the policy does not bind
       const { violations } = await page.evaluate(() => window.axe.run())
-      assert.deepEqual(violations.map((v) => `${colorScheme} ${hash} ${v.id}: ${v.nodes.slice(0, 3).map((n) => n.html.slice(0, 160)).join('\n')}`), [])
+      assert.deepEqual(
+        violations.map(
+          (v) =>
+            `${colorScheme} ${hash} ${v.id}: ${v.nodes
+              .slice(0, 3)
+              .map((n) => n.html.slice(0, 160))
+              .join('\n')}`,
+        ),
+        [],
+      )
     }
   }
 })

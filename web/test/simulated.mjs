@@ -24,11 +24,16 @@ after(async () => {
 
 /** The hash of the history: `cairn sim run` must compute the one that the saved scenario names. */
 async function history() {
-  const text = await page.evaluate(async () => (await window.sim.time.run(0), (await window.sim.share.scenario()).text()))
+  const text = await page.evaluate(
+    async () => (await window.sim.time.run(0), (await window.sim.share.scenario()).text()),
+  )
   await writeFile(join(folder, 'saved.scenario'), text)
   let out
   try {
-    out = execFileSync(cairn, ['sim', 'run', join(folder, 'saved.scenario'), '--seeds', '7', '--json'], { encoding: 'utf8', stdio: ['ignore', 'pipe', 'ignore'] })
+    out = execFileSync(cairn, ['sim', 'run', join(folder, 'saved.scenario'), '--seeds', '7', '--json'], {
+      encoding: 'utf8',
+      stdio: ['ignore', 'pipe', 'ignore'],
+    })
   } catch (e) {
     out = e.stdout // a verdict other than pass
   }
@@ -61,15 +66,28 @@ async function lesson(press, goBack) {
 
 test('a network is cut, healed, saved and changed by keyboard', async () => {
   page = await open(browser)
-  await lesson((key) => page.keyboard.press(key), async () => {
-    await page.locator('.axis').focus()
-    for (let i = 0; i < 100 && (await page.evaluate(() => document.querySelector('.axis').getAttribute('aria-valuenow'))) > 150; i++) await page.keyboard.press('ArrowLeft')
+  await lesson(
+    (key) => page.keyboard.press(key),
+    async () => {
+      await page.locator('.axis').focus()
+      for (
+        let i = 0;
+        i < 100 && (await page.evaluate(() => document.querySelector('.axis').getAttribute('aria-valuenow'))) > 150;
+        i++
+      )
+        await page.keyboard.press('ArrowLeft')
+    },
+  )
+  await page.evaluate(() => {
+    location.hash = '#/nodes'
   })
-  await page.evaluate(() => { location.hash = '#/nodes' })
   await page.getByRole('row', { name: /^ann .* and .* honest$/ }).waitFor()
 })
 
 test('the same by touch on a phone', async () => {
   page = await open(browser, { viewport: { width: 390, height: 844 }, hasTouch: true, isMobile: true })
-  await lesson((key) => page.locator(`[aria-keyshortcuts=${key}]`).tap(), () => page.locator('.axis').tap({ position: { x: 30, y: 8 } }))
+  await lesson(
+    (key) => page.locator(`[aria-keyshortcuts=${key}]`).tap(),
+    () => page.locator('.axis').tap({ position: { x: 30, y: 8 } }),
+  )
 })

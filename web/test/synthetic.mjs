@@ -5,13 +5,29 @@ import { readFile } from 'node:fs/promises'
 import { extname } from 'node:path'
 
 const dist = new URL('../../rpc/web/dist/', import.meta.url)
-const types = { '.html': 'text/html', '.js': 'text/javascript', '.css': 'text/css', '.svg': 'image/svg+xml', '.json': 'application/json' }
+const types = {
+  '.html': 'text/html',
+  '.js': 'text/javascript',
+  '.css': 'text/css',
+  '.svg': 'image/svg+xml',
+  '.json': 'application/json',
+}
 export const spacing = 2000 // ms between two blocks
-const id = (kind, n) => (kind + n.toString(16)).padEnd(12, '0') + ((n * 2654435761) % 2 ** 32).toString(16).padStart(52, '0')
+const id = (kind, n) =>
+  (kind + n.toString(16)).padEnd(12, '0') + ((n * 2654435761) % 2 ** 32).toString(16).padStart(52, '0')
 
 /** Every fortieth height has a stale block beside it; a payment comes every so many blocks. */
 function world(nodes, blocks, payments) {
-  const w = { began: Date.now() - blocks * spacing, height: 0, blocks: [], moves: [], txs: [], tip: '0'.repeat(64), heights: new Map(), held: new Map() }
+  const w = {
+    began: Date.now() - blocks * spacing,
+    height: 0,
+    blocks: [],
+    moves: [],
+    txs: [],
+    tip: '0'.repeat(64),
+    heights: new Map(),
+    held: new Map(),
+  }
   w.now = () => w.began + w.height * spacing
   w.grow = () => {
     const { height } = w
@@ -37,23 +53,60 @@ const methodsOf = (w, nodes) => ({
   gettimeline: (cursor) => {
     const [b, m, x] = cursor ? cursor.split('.').map(Number) : [0, 0, 0]
     return {
-      cursor: [w.blocks.length, w.moves.length, w.txs.length].join('.'), whole: !cursor, now: w.now(), first: b,
-      nodes: Array.from({ length: nodes }, (_, i) => ({ id: 'node' + i, agent: `cairn/1(node${i + 1})`, connected: true, counted: true, ping: 0.001 })),
-      blocks: w.blocks.slice(b), moves: w.moves.slice(m), txs: w.txs.slice(x),
+      cursor: [w.blocks.length, w.moves.length, w.txs.length].join('.'),
+      whole: !cursor,
+      now: w.now(),
+      first: b,
+      nodes: Array.from({ length: nodes }, (_, i) => ({
+        id: 'node' + i,
+        agent: `cairn/1(node${i + 1})`,
+        connected: true,
+        counted: true,
+        ping: 0.001,
+      })),
+      blocks: w.blocks.slice(b),
+      moves: w.moves.slice(m),
+      txs: w.txs.slice(x),
     }
   },
-  getdepths: (txs, tips) => txs.map((txid) => ({
-    txid, seen: 0, blocks: [id('b', w.held.get(txid))], depths: tips.map((t) => Math.max(0, w.heights.get(t) - w.held.get(txid) + 1)),
-  })),
+  getdepths: (txs, tips) =>
+    txs.map((txid) => ({
+      txid,
+      seen: 0,
+      blocks: [id('b', w.held.get(txid))],
+      depths: tips.map((t) => Math.max(0, w.heights.get(t) - w.held.get(txid) + 1)),
+    })),
   getrawtransaction: (txid) => ({
-    txid, size: 224, fee: 0.00000224, hex: '00'.repeat(224),
+    txid,
+    size: 224,
+    fee: 0.00000224,
+    hex: '00'.repeat(224),
     vin: [{ txid: id('f', 0), vout: w.held.get(txid), value: 50, address: 'dcrn1' + 'a'.repeat(56) }],
-    vout: [{ value: 7, n: 0, scriptPubKey: { address: 'dcrn1' + 'b'.repeat(56) } }, { value: 43, n: 1, scriptPubKey: { address: 'dcrn1' + 'a'.repeat(56) } }],
+    vout: [
+      { value: 7, n: 0, scriptPubKey: { address: 'dcrn1' + 'b'.repeat(56) } },
+      { value: 43, n: 1, scriptPubKey: { address: 'dcrn1' + 'a'.repeat(56) } },
+    ],
   }),
-  getstatus: () => ({ network: 'synthetic', version: '1', height: w.height, peers: nodes - 1, syncing: false, headers: w.height, mempool: { count: 3, bytes: 900 }, mining: { on: true, hashrate: 1e6 }, reorgs: { count: 0, deepest: 0 }, warnings: [] }),
+  getstatus: () => ({
+    network: 'synthetic',
+    version: '1',
+    height: w.height,
+    peers: nodes - 1,
+    syncing: false,
+    headers: w.height,
+    mempool: { count: 3, bytes: 900 },
+    mining: { on: true, hashrate: 1e6 },
+    reorgs: { count: 0, deepest: 0 },
+    warnings: [],
+  }),
   getmininginfo: () => ({ difficulty: 0.0005, networkhashps: 1e6 }),
   getblockchaininfo: () => ({ spacing: spacing / 1000 }),
-  getrisk: () => [0.1, 0.25, 0.4].map((adversary) => ({ adversary, odds: Array.from({ length: 61 }, (_, z) => 0.3 ** z), enough: 6 })),
+  getrisk: () =>
+    [0.1, 0.25, 0.4].map((adversary) => ({
+      adversary,
+      odds: Array.from({ length: 61 }, (_, z) => 0.3 ** z),
+      enough: 6,
+    })),
 })
 
 /** Starts the node; grow adds a block on all nodes, and wakes the page. */
@@ -70,7 +123,11 @@ export async function start({ nodes = 3, blocks = 1, payments = 2 }) {
     } else if (q.method === 'POST') {
       let body = ''
       for await (const part of q) body += part
-      const answers = JSON.parse(body).map((c) => ({ jsonrpc: '2.0', id: c.id, result: methods[c.method](...c.params) }))
+      const answers = JSON.parse(body).map((c) => ({
+        jsonrpc: '2.0',
+        id: c.id,
+        result: methods[c.method](...c.params),
+      }))
       a.writeHead(200, { 'Content-Type': 'application/json' }).end(JSON.stringify(answers))
     } else {
       const name = q.url.replace(/\?.*/, '').slice(1) || 'index.html'

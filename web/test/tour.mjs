@@ -9,14 +9,18 @@ import { after, before, test } from 'node:test'
 import { promisify } from 'node:util'
 import { launch, noComplaints, open } from './browser.mjs'
 
-const cairn = async (...args) => (await promisify(execFile)(process.env.CAIRN ?? '../bin/cairn', args, { timeout: 90_000 })).stdout
+const cairn = async (...args) =>
+  (await promisify(execFile)(process.env.CAIRN ?? '../bin/cairn', args, { timeout: 90_000 })).stdout
 const folder = await mkdtemp(join(tmpdir(), 'cairn-tour-'))
 const shots = process.env.SHOTS
 let browser, page, name
 
 before(async () => {
   const scenario = join(folder, 'five.scenario')
-  await writeFile(scenario, 'title "Five nodes"\nnodes ann ben cat dan eve\npurses 6\nblocks every 15s\nlinks 50ms\nuntil 12h\n')
+  await writeFile(
+    scenario,
+    'title "Five nodes"\nnodes ann ben cat dan eve\npurses 6\nblocks every 15s\nlinks 50ms\nuntil 12h\n',
+  )
   await cairn('lab', 'page', join(folder, 'five'), scenario)
   await cairn('lab', 'page', join(folder, 'twenty'))
   browser = await launch()
@@ -27,13 +31,20 @@ after(async () => {
   await rm(folder, { recursive: true, force: true })
 })
 
-const shoot = async (what) => shots && page.screenshot({ path: join(shots, `tour-${name}-${what.toLowerCase().replace(/\W+/g, '-')}.png`) })
+const shoot = async (what) =>
+  shots && page.screenshot({ path: join(shots, `tour-${name}-${what.toLowerCase().replace(/\W+/g, '-')}.png`) })
 
 /** Waits for a step of the tour. */
 async function step(title) {
-  await page.locator('.tour h2', { hasText: title }).waitFor().catch(async (e) => {
-    throw new Error(`the tour does not reach "${title}": ${await page.locator('.tour, .acts .refused').allTextContents()}`, { cause: e })
-  })
+  await page
+    .locator('.tour h2', { hasText: title })
+    .waitFor()
+    .catch(async (e) => {
+      throw new Error(
+        `the tour does not reach "${title}": ${await page.locator('.tour, .acts .refused').allTextContents()}`,
+        { cause: e },
+      )
+    })
   await shoot(title)
 }
 
@@ -47,7 +58,10 @@ async function tabTo(selector) {
 }
 
 /** Ways to press a button. */
-const byKeyboard = async (selector) => { await tabTo(selector); await page.keyboard.press('Enter') }
+const byKeyboard = async (selector) => {
+  await tabTo(selector)
+  await page.keyboard.press('Enter')
+}
 const byTouch = (selector) => page.locator(selector).first().tap()
 const byMouse = (selector) => page.locator(selector).first().click()
 
@@ -56,7 +70,9 @@ async function define(press) {
   await press('.tour .term')
   await page.locator('.meaning:popover-open').waitFor()
   await shoot('term')
-  const [left, right] = await page.locator('.meaning:popover-open').evaluate((e) => [e.getBoundingClientRect().left, e.getBoundingClientRect().right])
+  const [left, right] = await page
+    .locator('.meaning:popover-open')
+    .evaluate((e) => [e.getBoundingClientRect().left, e.getBoundingClientRect().right])
   assert.ok(left >= 0 && right <= page.viewportSize().width, 'the definition is on the screen')
   await page.keyboard.press('Escape')
   assert.equal(await page.locator('.meaning:popover-open').count(), 0)
@@ -66,7 +82,16 @@ async function accessible() {
   const axe = await readFile(new URL('../node_modules/axe-core/axe.min.js', import.meta.url), 'utf8')
   await page.evaluate(`${axe}; 0`) // evaluated by the debugger, which the policy does not bind
   const { violations } = await page.evaluate(() => window.axe.run())
-  assert.deepEqual(violations.map((v) => `${v.id}: ${v.nodes.slice(0, 3).map((n) => n.html.slice(0, 160)).join('\n')}`), [])
+  assert.deepEqual(
+    violations.map(
+      (v) =>
+        `${v.id}: ${v.nodes
+          .slice(0, 3)
+          .map((n) => n.html.slice(0, 160))
+          .join('\n')}`,
+    ),
+    [],
+  )
 }
 
 /** Takes the tour from the first step to the last. next performs a step, and spend the double spend. */
@@ -88,7 +113,10 @@ async function complete(press, { next = () => press('.tour .strong'), spend = ne
   await step('Heal the network')
   await next()
   await step('One history again')
-  assert.match(await page.locator('.tour').textContent(), /You (won|lost) your bet: .* is undone\. .* a long cut can undo even deep payments/)
+  assert.match(
+    await page.locator('.tour').textContent(),
+    /You (won|lost) your bet: .* is undone\. .* a long cut can undo even deep payments/,
+  )
   await next()
   await step('Make a node Byzantine')
   await next()
@@ -121,16 +149,18 @@ test('the twenty nodes of the default scenario, with a double spend by hand', as
   page = await open(browser)
   await page.goto(`file://${folder}/twenty/network.html`)
   const node = (name) => page.locator(`.node[data-at="${name}"] .disc`).click()
-  await complete(byMouse, { spend: async () => {
-    await page.keyboard.press('h') // too early
-    await step('Cut the network in two')
-    await page.keyboard.press('x')
-    await step('Spend one coin twice')
-    await page.getByRole('button', { name: 'Send a payment', exact: true }).click()
-    await node('cat')
-    await page.locator('.row', { hasText: 'ann → cat' }).getByRole('button', { name: 'spend the coin again' }).click()
-    await node('kim')
-  } })
+  await complete(byMouse, {
+    spend: async () => {
+      await page.keyboard.press('h') // too early
+      await step('Cut the network in two')
+      await page.keyboard.press('x')
+      await step('Spend one coin twice')
+      await page.getByRole('button', { name: 'Send a payment', exact: true }).click()
+      await node('cat')
+      await page.locator('.row', { hasText: 'ann → cat' }).getByRole('button', { name: 'spend the coin again' }).click()
+      await node('kim')
+    },
+  })
 })
 
 test('a lab of real nodes, by mouse', async (t) => {

@@ -4,8 +4,12 @@ import { after } from 'node:test'
 import { createServer } from 'vite'
 
 const server = await createServer({
-  configFile: false, root: new URL('../../src/', import.meta.url).pathname, appType: 'custom', logLevel: 'error',
-  server: { middlewareMode: true, watch: null, ws: false }, optimizeDeps: { noDiscovery: true },
+  configFile: false,
+  root: new URL('../../src/', import.meta.url).pathname,
+  appType: 'custom',
+  logLevel: 'error',
+  server: { middlewareMode: true, watch: null, ws: false },
+  optimizeDeps: { noDiscovery: true },
 })
 after(() => server.close())
 
@@ -15,7 +19,8 @@ const { recorded } = await load('recording')
 const { Store } = await load('view')
 
 /** A recording of test/testdata. */
-export const recording = async (name) => JSON.parse(await readFile(new URL(`../testdata/${name}.json`, import.meta.url), 'utf8'))
+export const recording = async (name) =>
+  JSON.parse(await readFile(new URL(`../testdata/${name}.json`, import.meta.url), 'utf8'))
 
 /** The page's store, fed with what was known at a time; everything it asks for is answered. */
 export async function watch(file, at) {

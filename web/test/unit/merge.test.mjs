@@ -7,21 +7,43 @@ const { connections, merge, Merger, mergeDepths } = await load('merge')
 const { saying } = await load('sentence')
 const { layOut } = await load('layout')
 const files = { node1: await recording('split-node1'), node3: await recording('split-node3') }
-const parts = Object.entries(files).map(([name, { timeline }]) => ({ id: timeline.nodes[0].id, name, timeline, ahead: 0, silent: false }))
+const parts = Object.entries(files).map(([name, { timeline }]) => ({
+  id: timeline.nodes[0].id,
+  name,
+  timeline,
+  ahead: 0,
+  silent: false,
+}))
 const began = files.node1.timeline.blocks[1].seen
 const now = Math.max(...parts.map((p) => p.timeline.now))
-const answered = (timeline) => ({ timeline, txs: mergeDepths(Object.values(files).map((f) => f.txs)), answers: files.node1.answers })
+const answered = (timeline) => ({
+  timeline,
+  txs: mergeDepths(Object.values(files).map((f) => f.txs)),
+  answers: files.node1.answers,
+})
 
 test('both branches of a split are known at once, and no node is doubted', async () => {
   const store = await watch(answered(merge(parts, now)), began + 30_000)
   const { record } = store
-  assert.equal(saying(store).text, 'The network is split: node1 follows a branch of 3 blocks and node3 follows a branch of 3 blocks.')
+  assert.equal(
+    saying(store).text,
+    'The network is split: node1 follows a branch of 3 blocks and node3 follows a branch of 3 blocks.',
+  )
   assert.equal(saying(store).more, 'They share the blocks up to 10.')
   assert.ok(record.peers.every((p) => record.stand(p, store.moment()).heard))
-  const picture = layOut(record, { from: 0, to: Infinity, at: store.moment(), viewpoint: record.peers[0], x: (t) => t / 100, apart: 10 })
+  const picture = layOut(record, {
+    from: 0,
+    to: Infinity,
+    at: store.moment(),
+    viewpoint: record.peers[0],
+    x: (t) => t / 100,
+    apart: 10,
+  })
   assert.equal(picture.lanes, 1)
   const [lost] = files.node3.txs.filter((t) => t.conflict)
-  const depths = await settled(store, () => record.peers.map((p) => record.depth(lost.txid, record.tip(p, store.moment()))))
+  const depths = await settled(store, () =>
+    record.peers.map((p) => record.depth(lost.txid, record.tip(p, store.moment()))),
+  )
   assert.deepEqual(depths, [-1, 3])
 })
 
@@ -33,7 +55,12 @@ test('a payment is ruled out on the other branch as soon as a block there holds 
   const store = await watch(split, began + 30_000)
   const { record } = store
   const ask = record.source.ask
-  record.source.ask = async (calls) => (await ask(calls)).map((answer, i) => (calls[i][0] === 'getdepths' ? answer.map((t) => ({ ...t, conflict: undefined, depths: t.depths.map((d) => (d === -1 ? null : d)) })) : answer))
+  record.source.ask = async (calls) =>
+    (await ask(calls)).map((answer, i) =>
+      calls[i][0] === 'getdepths'
+        ? answer.map((t) => ({ ...t, conflict: undefined, depths: t.depths.map((d) => (d === -1 ? null : d)) }))
+        : answer,
+    )
   const depths = (id) => settled(store, () => record.peers.map((p) => record.depth(id, record.tip(p, store.moment()))))
   for (const { txid } of spends) await depths(txid)
   for (const { txid } of spends) assert.ok((await depths(txid)).includes(-1), txid)
@@ -50,22 +77,58 @@ test('each block and payment is told once, and every move leads to a block', () 
 test('a part at a time gives the same as all at once', () => {
   const whole = merge(parts, now)
   const merger = new Merger()
-  const some = (from, to, timeline) => ({ ...timeline, whole: from === 0, first: from, blocks: timeline.blocks.slice(from, to), moves: timeline.moves.filter(([, , tip]) => tip >= from && tip < to), txs: from ? timeline.txs : [] })
-  const answers = [[0, 12], [12, Infinity]].map(([from, to]) => merger.take(parts.map((p) => ({ ...p, timeline: some(from, to, p.timeline) })), now))
-  assert.deepEqual(answers.map((t) => t.whole), [true, false])
+  const some = (from, to, timeline) => ({
+    ...timeline,
+    whole: from === 0,
+    first: from,
+    blocks: timeline.blocks.slice(from, to),
+    moves: timeline.moves.filter(([, , tip]) => tip >= from && tip < to),
+    txs: from ? timeline.txs : [],
+  })
+  const answers = [
+    [0, 12],
+    [12, Infinity],
+  ].map(([from, to]) =>
+    merger.take(
+      parts.map((p) => ({ ...p, timeline: some(from, to, p.timeline) })),
+      now,
+    ),
+  )
+  assert.deepEqual(
+    answers.map((t) => t.whole),
+    [true, false],
+  )
   const blocks = answers.flatMap((t) => t.blocks)
   assert.deepEqual(new Set(blocks.map((b) => b.hash)), new Set(whole.blocks.map((b) => b.hash)))
   const walk = (moves, list) => moves.map(([at, node, tip]) => `${at} ${node} ${list[tip].hash}`).sort()
-  assert.deepEqual(walk(answers.flatMap((t) => t.moves), blocks), walk(whole.moves, whole.blocks))
+  assert.deepEqual(
+    walk(
+      answers.flatMap((t) => t.moves),
+      blocks,
+    ),
+    walk(whole.moves, whole.blocks),
+  )
 })
 
 test('a node that is killed falls silent, keeps its place, and goes on when it is started again', () => {
   const merger = new Merger()
   merger.take(parts, now)
   const [one, three] = parts
-  const killed = merger.take([{ ...one, timeline: undefined }, { ...three, timeline: undefined, silent: true }], now + 1000)
+  const killed = merger.take(
+    [
+      { ...one, timeline: undefined },
+      { ...three, timeline: undefined, silent: true },
+    ],
+    now + 1000,
+  )
   assert.deepEqual(killed.moves, [[now + 1000, 1, -1]])
-  assert.deepEqual(killed.nodes.map((n) => [n.agent, n.connected, n.own]), [['cairn(node1)', true, true], ['cairn(node3)', false, true]])
+  assert.deepEqual(
+    killed.nodes.map((n) => [n.agent, n.connected, n.own]),
+    [
+      ['cairn(node1)', true, true],
+      ['cairn(node3)', false, true],
+    ],
+  )
   const again = merger.take([{ ...one, timeline: undefined }, three], now + 2000) // it tells again what it told
   assert.equal(again.blocks.length + again.txs.length, 0)
   assert.equal(again.moves.length, 1)
@@ -83,7 +146,10 @@ test('clocks that are wrong are put right', () => {
 
 test('two nodes are connected as long as one of them says so', () => {
   assert.deepEqual(connections(parts), [[0, 1]])
-  const apart = parts.map((p) => ({ ...p, timeline: { ...p.timeline, nodes: p.timeline.nodes.map((n) => ({ ...n, connected: false })) } }))
+  const apart = parts.map((p) => ({
+    ...p,
+    timeline: { ...p.timeline, nodes: p.timeline.nodes.map((n) => ({ ...n, connected: false })) },
+  }))
   assert.deepEqual(connections([parts[0], apart[1]]), [[0, 1]])
   assert.deepEqual(connections(apart), [])
 })

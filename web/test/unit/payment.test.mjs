@@ -4,11 +4,22 @@ import { test } from 'node:test'
 import { load, recording, settled, watch } from './load.mjs'
 
 const { labelChange, tell } = await load('payment')
-const pay = (from, ...to) => ({ coins: [], from: [from], to: to.map(([address, value]) => ({ address, value })), memo: '' })
+const pay = (from, ...to) => ({
+  coins: [],
+  from: [from],
+  to: to.map(([address, value]) => ({ address, value })),
+  memo: '',
+})
 
 test('change is not told as a payment, also where it goes to a new address', () => {
-  const labels = new Map([['a', 'node1'], ['b', 'node2']])
-  for (const [from, change] of [['a', 'fresh'], ['fresh', 'fresher']]) {
+  const labels = new Map([
+    ['a', 'node1'],
+    ['b', 'node2'],
+  ])
+  for (const [from, change] of [
+    ['a', 'fresh'],
+    ['fresh', 'fresher'],
+  ]) {
     const face = pay(from, [change, 9000], ['b', 7])
     labelChange(face, labels)
     assert.deepEqual(tell(face, labels), { amounts: [7], from: 'node1', to: ['node2'] })
@@ -16,11 +27,19 @@ test('change is not told as a payment, also where it goes to a new address', () 
 })
 
 test('without names both amounts are told: nobody can know which is change', () => {
-  assert.deepEqual(tell(pay('dcrn1payer', ['dcrn1other', 9000], ['dcrn1third', 7]), new Map()), { amounts: [7, 9000], from: '…payer', to: ['…other', '…third'] })
+  assert.deepEqual(tell(pay('dcrn1payer', ['dcrn1other', 9000], ['dcrn1third', 7]), new Map()), {
+    amounts: [7, 9000],
+    from: '…payer',
+    to: ['…other', '…third'],
+  })
 })
 
 test('a payment to the payer has one amount', () => {
-  assert.deepEqual(tell(pay('a', ['a', 5], ['a', 994]), new Map([['a', 'cat']])), { amounts: [999], from: 'cat', to: ['cat'] })
+  assert.deepEqual(tell(pay('a', ['a', 5], ['a', 994]), new Map([['a', 'cat']])), {
+    amounts: [999],
+    from: 'cat',
+    to: ['cat'],
+  })
 })
 
 test('two payments that spend one coin know each other', async () => {

@@ -8,7 +8,15 @@ const { find, named, pasted } = await load('search')
 test('an id is found as it is copied, whole or shortened', async () => {
   const { record } = await watch(await recording('split-node1'))
   const { id } = record.payments[0]
-  for (const text of [id, ` 0x${id}\n`, `"${id}",`, `${id.slice(0, 30)} ${id.slice(30)}`, id.slice(0, 8), `…${id.slice(-8)}`, id.toUpperCase()]) {
+  for (const text of [
+    id,
+    ` 0x${id}\n`,
+    `"${id}",`,
+    `${id.slice(0, 30)} ${id.slice(30)}`,
+    id.slice(0, 8),
+    `…${id.slice(-8)}`,
+    id.toUpperCase(),
+  ]) {
     assert.deepEqual(find(record, pasted(text)), { kind: 'payment', id }, text)
   }
 })

@@ -26,12 +26,26 @@ expect within 2m of the heal: all agree
 async function start() {
   const [{ Sim }, { Driver }] = [await load('sim'), await load('driver')]
   let now = 0
-  const worker = { onmessage: null, postMessage: (order) => void driver.obey(order).then((value) => ({ value }), (e) => ({ error: e.message })).then((answer) => worker.onmessage({ data: { kind: 'answer', id: order.id, ...answer } })) }
-  const driver = new Driver((data) => worker.onmessage({ data }), () => now)
+  const worker = {
+    onmessage: null,
+    postMessage: (order) =>
+      void driver
+        .obey(order)
+        .then(
+          (value) => ({ value }),
+          (e) => ({ error: e.message }),
+        )
+        .then((answer) => worker.onmessage({ data: { kind: 'answer', id: order.id, ...answer } })),
+  }
+  const driver = new Driver(
+    (data) => worker.onmessage({ data }),
+    () => now,
+  )
   const sim = new Sim(worker)
   await sim.begin({ scenario, seed: 7 }, readFileSync(program))
   await sim.time.run(100)
-  const pass = async (ms) => { // of virtual time
+  const pass = async (ms) => {
+    // of virtual time
     const until = driver.at + ms
     while (driver.at < until) {
       await new Promise(setImmediate) // orders come first
@@ -48,7 +62,11 @@ async function histories(sim) {
   const dir = mkdtempSync(join(tmpdir(), 'cairn-sim-'))
   try {
     writeFileSync(join(dir, 'saved.scenario'), text)
-    const out = execFileSync(cairn, ['sim', 'run', join(dir, 'saved.scenario'), '--seeds', String(sim.seed), '--json'], { encoding: 'utf8', stdio: ['ignore', 'pipe', 'ignore'] })
+    const out = execFileSync(
+      cairn,
+      ['sim', 'run', join(dir, 'saved.scenario'), '--seeds', String(sim.seed), '--json'],
+      { encoding: 'utf8', stdio: ['ignore', 'pipe', 'ignore'] },
+    )
     return [JSON.parse(out).history_hash, /history ([0-9a-f]{64})/.exec(text)[1]]
   } catch (e) {
     if (!e.stdout) throw e
@@ -70,7 +88,10 @@ test('a run by hand has the history that cairn sim run gives its file, also afte
   assert.ok(sim.network.faults.links.some((l) => l.cut))
   const [left] = cut[0].txs
   const depths = await sim.ask([['getdepths', [left.txid], sim.news.nodes.map((n) => cut[0].blocks[n.tip].hash)]])
-  assert.ok(depths[0][0].depths.some((d) => d > 0) && depths[0][0].depths.includes(-1), `one side confirms it, the other its rival: ${depths[0][0].depths}`)
+  assert.ok(
+    depths[0][0].depths.some((d) => d > 0) && depths[0][0].depths.includes(-1),
+    `one side confirms it, the other its rival: ${depths[0][0].depths}`,
+  )
   await sim.act('heal')
   await pass(60_000)
   const [computed, claimed] = await histories(sim)
@@ -95,7 +116,9 @@ test('a link repeats a run', { skip }, async () => {
 
 test('a browser downloads at most 2.2 MB', { skip }, () => {
   const dist = file('rpc/web/dist')
-  const page = readdirSync(dist, { recursive: true, withFileTypes: true }).filter((f) => f.isFile()).map((f) => gzipSync(readFileSync(join(f.parentPath, f.name))).length)
+  const page = readdirSync(dist, { recursive: true, withFileTypes: true })
+    .filter((f) => f.isFile())
+    .map((f) => gzipSync(readFileSync(join(f.parentPath, f.name))).length)
   const all = page.reduce((sum, size) => sum + size, readFileSync(program).length)
   assert.ok(all <= 2_200_000, `${all} bytes`)
 })

@@ -37,7 +37,10 @@ test('node1 says who is cut off, and later what it built', async () => {
 })
 
 test('a node that only stays behind seems cut off: links may swallow words and stay up', async () => {
-  for (const [name, text] of [['node1', 'It was last heard at block 10.'], ['node3', 'It has built 3 blocks alone since block 10.']]) {
+  for (const [name, text] of [
+    ['node1', 'It was last heard at block 10.'],
+    ['node3', 'It has built 3 blocks alone since block 10.'],
+  ]) {
     const moves = files[name].timeline.moves.filter(([, , tip]) => tip >= 0)
     const file = { ...files[name], timeline: { ...files[name].timeline, moves } }
     assert.equal(saying(await watch(file, began(file) + 30_000)).text, 'node3 seems cut off. ' + text)
@@ -49,7 +52,8 @@ test('a node that only stays behind seems cut off: links may swallow words and s
 
 test('before and after the split all agree', async () => {
   for (const name of ['node1', 'node3']) {
-    for (const seconds of [13, 34]) assert.match(saying(await later(name, seconds)).text, /^All 3 nodes agree up to block \d+\.$/)
+    for (const seconds of [13, 34])
+      assert.match(saying(await later(name, seconds)).text, /^All 3 nodes agree up to block \d+\.$/)
   }
 })
 
@@ -57,7 +61,8 @@ test('a node that is not heard of is told so, with the depth that its branch sho
   const [lost] = files.node3.txs.filter((t) => t.conflict)
   const now = await live('node1', 30)
   const then = await later('node1', 30)
-  const depth = (store) => settled(store, () => store.record.depth(lost.txid, store.record.tip(peer(store, 'node3'), store.moment())))
+  const depth = (store) =>
+    settled(store, () => store.record.depth(lost.txid, store.record.tip(peer(store, 'node3'), store.moment())))
   assert.equal(now.record.stand(peer(now, 'node3'), now.moment()).heard, false)
   assert.equal(await depth(now), null)
   assert.equal(then.record.stand(peer(then, 'node3'), then.moment()).heard, false)
@@ -95,7 +100,10 @@ test('a reorganisation is told on both sides, with the payment that it ruled out
     const [lost] = files[name].txs.filter((t) => t.conflict)
     const found = changes(store, store.moment() - 60_000, store.moment())
     const change = found.find((c) => c.undone > 1)
-    assert.deepEqual(change.peers.map((p) => p.name), ['node3'])
+    assert.deepEqual(
+      change.peers.map((p) => p.name),
+      ['node3'],
+    )
     assert.equal(change.undone, 3)
     assert.ok(change.applied >= 4)
     assert.deepEqual(await settled(store, () => ruledOut(store, change)), [lost.txid])
