@@ -18,7 +18,7 @@ const (
 )
 
 // recording is the data that the page in a report draws. On a node, the page gets its data from the node instead (see
-// web/src/recording.ts).
+// web/src/sources/replaySource.ts).
 type recording struct {
 	Timeline rpc.Timeline   `json:"timeline"`
 	Txs      []payment      `json:"txs"`

@@ -21,7 +21,8 @@ var (
 )
 
 // File returns the web page as a single HTML file, which needs no server and makes no requests. The page shows the
-// given recording: JSON in the format of web/src/recording.ts, with each < escaped as \u003c, as json.Marshal does.
+// given recording: JSON in the format of web/src/sources/replaySource.ts, with each < escaped as \u003c, as
+// json.Marshal does.
 func File(title string, recording []byte) ([]byte, error) {
 	held, err := data("recording", recording)
 	if err != nil {

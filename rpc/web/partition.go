@@ -22,7 +22,7 @@ type Found struct {
 	Node int     // index in Partition.Names
 }
 
-// Size of the drawing in SVG units. It must match boxFor in src/scene.ts.
+// Size of the drawing in SVG units. It must match diagramSize in web/src/model/topology.ts.
 const (
 	wide = 900.0
 	high = 500.0
@@ -30,8 +30,9 @@ const (
 
 type point struct{ x, y float64 }
 
-// places returns the position and the radius of the nodes in the drawing. They must match boxFor and places in
-// src/scene.ts, so that the nodes do not move when the simulation replaces the animation.
+// places returns the position and the radius of the nodes in the drawing. They must match diagramSize and
+// nodePositions in web/src/model/topology.ts, so that the nodes do not move when the simulation replaces the
+// animation.
 func places(nodes int) (list []point, radius float64) {
 	gap := 2 * math.Pi * (high/2 - 66) / float64(max(1, nodes))
 	radius = min(33, max(15, gap*0.42))
@@ -81,10 +82,10 @@ func during(from, to float64, attribute, off, on string) string {
 		attribute, off, on, off, from, to, cycle)
 }
 
-// html returns the HTML of the animation. Its elements have the same CSS classes as those in src/play.tsx.
+// html returns the HTML of the animation. Its elements have the same CSS classes as those of the play page.
 func (p *Partition) html(title string) string {
 	var b strings.Builder
-	fmt.Fprintf(&b, `<header class="bar"><span class="brand">Cairn</span></header><main class="play"><header class="said quiet"><h1>%s</h1>`+
+	fmt.Fprintf(&b, `<header class="bar"><span class="brand">Cairn</span></header><main class="play"><header class="narration quiet"><h1>%s</h1>`+
 		`<p role="status">This is a recording of a partition. The network starts in a moment.</p></header>`+
 		`<section class="net"><svg class="net-drawing" viewBox="0 0 %g %g" aria-hidden="true">`, html.EscapeString(title), wide, high)
 	at, radius := places(len(p.Names))

@@ -12,7 +12,7 @@ import (
 	"path"
 )
 
-// Simulation describes a simulated network that the page runs and shows. src/sim.ts reads this description as JSON.
+// Simulation describes a simulated network that the page runs and shows. web/src/sim/start.ts reads it as JSON.
 type Simulation struct {
 	Title    string `json:"-"`
 	Version  string `json:"version"` // version of the program that created the page

@@ -1,0 +1,133 @@
+// The root component: the top bar, and the page that the URL's fragment selects.
+import { useState } from 'preact/hooks'
+import { ConnectionBanner } from './components/ConnectionBanner'
+import { HelpDialog } from './components/HelpDialog'
+import { SearchBox, useSearchShortcut } from './components/SearchBox'
+import { ShareMenu } from './components/ShareMenu'
+import { ThemeToggle } from './components/ThemeToggle'
+import { useStore, useWindowEvent } from './hooks/common'
+import { AddressPage } from './pages/AddressPage'
+import { AgreementPage } from './pages/AgreementPage'
+import { BlockPage } from './pages/BlockPage'
+import { MempoolPage } from './pages/MempoolPage'
+import { NodesPage } from './pages/NodesPage'
+import { PaymentPage } from './pages/PaymentPage'
+import { PaymentsPage } from './pages/PaymentsPage'
+import { PlayPage } from './pages/PlayPage'
+import { ReorgsPage } from './pages/ReorgsPage'
+import { RiskPage } from './pages/RiskPage'
+import { SendPage } from './pages/SendPage'
+import type { Source } from './sources/source'
+
+function useRoute(): string[] {
+  const [hash, set] = useState(location.hash)
+  useWindowEvent('hashchange', () => {
+    set(location.hash)
+    window.scrollTo(0, 0)
+    document.getElementById('content')?.focus() // makes screen readers announce the new page
+  })
+  return hash
+    .replace(/^#\/?|\?.*/g, '')
+    .split('/')
+    .map(decodeURIComponent)
+}
+
+/** The detail pages: route, title, and the RPC method that the source must support for the page to be listed. */
+const detailPages = [
+  ['nodes', 'Nodes', 'getpeerinfo'],
+  ['reorganisations', 'Reorganisations', 'getreorgs'],
+  ['payments', 'Payments', 'getdepths'],
+  ['waiting', 'Waiting', 'getrawmempool'],
+  ['risk', 'Risk', 'getrisk'],
+  ['send', 'Send', 'sendrawtransaction'],
+]
+
+export function App() {
+  const [page, id] = useRoute()
+  const { source, timeline } = useStore()
+  const details = detailPages.filter(
+    ([to, , method]) => (source.supports?.(method) ?? true) && !(to === 'send' && source.applyEvent),
+  )
+  const home = source.applyEvent ? 'Play' : source.run ? 'Report' : 'Agreement'
+  const kind = source.run ? 'report' : source.time ? 'in this tab' : source.network ? 'lab' : timeline.status?.network
+  useSearchShortcut()
+  return (
+    <>
+      <a
+        class="skip"
+        href="#content"
+        onClick={(e) => {
+          e.preventDefault()
+          document.getElementById('content')?.focus()
+        }}
+      >
+        skip to the content
+      </a>
+      <header class="bar">
+        <a class="brand" href="#/">
+          <Logo />
+          Cairn <small>{kind}</small>
+        </a>
+        <nav aria-label="Pages">
+          <a href="#/" aria-current={page === '' ? 'page' : undefined}>
+            {home}
+          </a>
+          <a href={`#/${details[0]?.[0]}`} aria-current={page !== '' ? 'page' : undefined}>
+            Details
+          </a>
+        </nav>
+        <ShareMenu />
+        <HelpDialog />
+        <ThemeToggle />
+      </header>
+      {timeline.lost && <ConnectionBanner />}
+      <main id="content" tabIndex={-1}>
+        {page !== '' && (
+          <div class="details">
+            <nav aria-label="Details">
+              {details.map(([to, name]) => (
+                <a key={to} href={'#/' + to} aria-current={page === to ? 'page' : undefined}>
+                  {name}
+                </a>
+              ))}
+            </nav>
+            <SearchBox />
+          </div>
+        )}
+        {route(source, page, id)}
+      </main>
+    </>
+  )
+}
+
+function route(source: Source, page: string, id: string) {
+  switch (page) {
+    case 'payment':
+      return <PaymentPage key={id} id={id} />
+    case 'block':
+      return <BlockPage key={id} id={id} />
+    case 'address':
+      return <AddressPage key={id} id={id} />
+    case 'waiting':
+      return <MempoolPage />
+    case 'reorganisations':
+      return <ReorgsPage />
+    case 'nodes':
+      return <NodesPage />
+    case 'risk':
+      return <RiskPage />
+    case 'send':
+      return <SendPage />
+    case 'payments':
+      return <PaymentsPage />
+  }
+  return source.network ? <PlayPage network={source.network} /> : <AgreementPage />
+}
+
+const Logo = () => (
+  <svg class="mark" viewBox="0 0 32 32" width="26" height="26" aria-hidden="true">
+    <ellipse cx="16" cy="25.5" rx="12" ry="4.6" />
+    <ellipse cx="15.4" cy="16.6" rx="8.6" ry="3.9" />
+    <ellipse cx="16.4" cy="9.2" rx="5.4" ry="3.1" />
+  </svg>
+)

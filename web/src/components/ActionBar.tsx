@@ -1,0 +1,96 @@
+// The buttons below the network diagram.
+import { useRef } from 'preact/hooks'
+import { useFocusRecovery } from '../hooks/common'
+import { type Controls, type PendingPayment } from '../hooks/useControls'
+import { sidesOf, splitInHalves } from '../model/topology'
+import type { Network } from '../sources/source'
+import { ErrorMessage } from './ErrorMessage'
+
+export const cutInTwo = (network: Network): string =>
+  `cut ${splitInHalves(network.nodes.map((n) => n.name))
+    .map((h) => h.join(' '))
+    .join(' | ')}`
+
+interface Props {
+  network: Network
+  controls: Controls
+}
+
+/** The buttons keep a fixed order. The class `strong` highlights the suggested next action. */
+export function ActionBar(props: Props) {
+  const { paying, error } = props.controls
+  const row = useRef<HTMLDivElement>(null)
+  useFocusRecovery(row)
+  return (
+    <div class="actions" ref={row}>
+      {paying ? <PaymentOptions {...props} paying={paying} /> : <Actions {...props} />}
+      <ErrorMessage text={error} />
+    </div>
+  )
+}
+
+function PaymentOptions({ network, controls, paying }: Props & { paying: PendingPayment }) {
+  const { amount, setAmount, startPayment, cancelPayment } = controls
+  return (
+    <>
+      {!paying.again && (
+        <label>
+          <span class="hidden">Who pays</span>
+          <select value={paying.from} onChange={(e) => startPayment(e.currentTarget.value)}>
+            {network.nodes.map((n) => (
+              <option key={n.name}>{n.name}</option>
+            ))}
+          </select>
+        </label>
+      )}
+      <label>
+        <span class="hidden">Amount in CRN</span>
+        <select value={amount} onChange={(e) => setAmount(e.currentTarget.value)}>
+          {['1', '2', '5', '9'].map((a) => (
+            <option key={a} value={a}>
+              {a} CRN
+            </option>
+          ))}
+        </select>
+      </label>
+      <button key="cancel" onClick={cancelPayment}>
+        Cancel
+      </button>
+    </>
+  )
+}
+
+function Actions({ network, controls: { faults, startPayment, run, error } }: Props) {
+  const partitioned = faults ? sidesOf(network, faults).length > 1 : false
+  const broken = (faults?.links.length ?? 0) > 0
+  const byzantineNodes = Object.keys(faults?.behaviours ?? {})
+  return (
+    <>
+      <button
+        key="pay"
+        class={!broken && byzantineNodes.length === 0 ? 'strong' : ''}
+        aria-keyshortcuts="s"
+        onClick={() => startPayment()}
+      >
+        <span class="desk">Send a payment</span>
+        <span class="phone">Pay</span>
+      </button>
+      {!partitioned && network.nodes.length > 1 && (
+        <button key="cut" aria-keyshortcuts="x" onClick={() => run(cutInTwo(network))}>
+          Cut <span class="desk">the network</span> in two
+        </button>
+      )}
+      {broken && (
+        <button key="heal" class="strong" aria-keyshortcuts="h" onClick={() => run('heal')}>
+          Heal all
+        </button>
+      )}
+      {!broken && byzantineNodes.length > 0 && (
+        <button key="honest" class="strong" onClick={() => run(...byzantineNodes.map((t) => `turn ${t} honest`))}>
+          Make {byzantineNodes.length === 1 ? byzantineNodes[0] : 'all'} honest
+        </button>
+      )}
+      {!error && <span class="soft desk">or click any node or link</span>}
+    </>
+  )
+}

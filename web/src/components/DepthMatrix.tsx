@@ -1,0 +1,196 @@
+// A table with one row per payment, which shows the payment's confirmation depth on each node.
+import { useStore } from '../hooks/common'
+import type { Store } from '../model/store'
+import { agreedDepths, type Depth, type Payment, type Peer } from '../model/timeline'
+import { transferOf } from '../model/transaction'
+import type { RiskCurve } from '../sources/rpcTypes'
+import {
+  describeDepth,
+  formatAmount,
+  formatDepth,
+  formatDuration,
+  formatList,
+  formatRisk,
+  shortId,
+} from '../text/format'
+import { DepthStrip } from './DepthStrip'
+import { depthClass } from './colour'
+
+/** Returns the payments to list: the latest ones at the selected time, conflicted ones, and the picked one. */
+export function visiblePayments(store: Store, peers: Peer[], limit: number): Payment[] {
+  const { timeline } = store
+  const at = store.time()
+  const past = timeline.payments
+    .filter((p) => p.seen <= at)
+    .slice(-Math.max(80, limit))
+    .reverse()
+  const conflicted = past
+    .filter((p) => peers.some((n) => (timeline.depth(p.id, timeline.tip(n, at)) ?? 0) < 0))
+    .slice(0, 4)
+  const list = [...conflicted, ...past.filter((p) => !conflicted.includes(p))].slice(0, limit)
+  const picked = store.picked && past.find((p) => p.id === store.picked)
+  if (picked && !list.includes(picked)) list.push(picked)
+  return list.sort((a, b) => b.seen - a.seen)
+}
+
+interface Props {
+  payments: Payment[]
+  peers: Peer[]
+  width: number
+  risk?: RiskCurve[]
+}
+
+export function DepthMatrix({ payments, peers, width, risk }: Props) {
+  const store = useStore()
+  if (payments.length === 0)
+    return (
+      <p class="empty">
+        {store.source.run
+          ? 'No payment was made until then.'
+          : 'No payment was seen yet. Each that comes gets a row here: its depth on every node, as it grows.'}
+      </p>
+    )
+  return (
+    <table class="matrix">
+      <caption class="hidden">Depth of each payment on every node at the moment looked at</caption>
+      <thead>
+        <tr>
+          <th scope="col">payment</th>
+          <th scope="col" class="time">
+            <span class="hidden">depth over time</span>
+            <Scale />
+          </th>
+          {peers.map((p, i) => (
+            <th scope="col" key={p.id} class="cell">
+              <span class={`dot n${i % 8}`} title={p.name}>
+                <span aria-hidden="true">{i + 1}</span>
+                <span class="hidden">{p.name}</span>
+              </span>
+            </th>
+          ))}
+          <th scope="col" class="sum">
+            all
+          </th>
+          <th scope="col" class="sum risk" title="How likely an attacker with a tenth of all work ever undoes it">
+            risk
+          </th>
+        </tr>
+      </thead>
+      <tbody>
+        {payments.map((p) => (
+          <Row key={p.id} store={store} payment={p} peers={peers} width={width} risk={risk} />
+        ))}
+      </tbody>
+    </table>
+  )
+}
+
+/** Returns the attributes of the element that aligns the matrix with the time axis. Cells shrink with more nodes. */
+export const gridAttributes = (nodes: number) => ({
+  class: nodes > 12 ? 'time-grid crowded' : 'time-grid',
+  style: { '--nodes': nodes, '--cell': nodes > 12 ? '20px' : nodes > 6 ? '26px' : undefined },
+})
+
+/** The legend of the depth colours. */
+function Scale() {
+  return (
+    <span class="scale" aria-hidden="true">
+      <i class="doff">−1</i> ruled out
+      <i class="d0">0</i> not yet
+      {[1, 2, 3, 4, 5, 6].map((d) => (
+        <i key={d} class={'d' + d}>
+          {d === 6 ? '6+' : d}
+        </i>
+      ))}{' '}
+      blocks deep
+    </span>
+  )
+}
+
+/** Shows a payment's amount, payer and recipient, and links to payments that conflict with it. */
+function PaymentCell({ store, payment: { id }, age }: { store: Store; payment: Payment; age: string }) {
+  const { timeline } = store
+  const summary = timeline.summary(id)
+  const transfer = summary && transferOf(summary, timeline.labels)
+  const picked = store.picked === id
+  return (
+    <>
+      <a href={'#/payment/' + id} class="what">
+        {transfer ? (
+          <>
+            <b>{transfer.amounts.map(formatAmount).join(' + ')}</b> {transfer.from} → {formatList(transfer.to)}
+          </>
+        ) : (
+          'a payment'
+        )}
+      </a>
+      <span class="more">
+        <span class="id">{shortId(id)}</span>
+        <button
+          class="find"
+          aria-pressed={picked}
+          aria-label={`Show the blocks of payment ${shortId(id)} in the tree`}
+          title="show its blocks"
+          onClick={() => store.pick(id)}
+        >
+          ◎
+        </button>
+        <span class="age">{age}</span>
+        {summary?.memo && <q title={summary.memo}>{summary.memo}</q>}
+      </span>
+      {timeline.conflicts(id).map((r) => (
+        <span class="rival" key={r}>
+          same coin as{' '}
+          <a class="id" href={'#/payment/' + r}>
+            {shortId(r)}
+          </a>
+        </span>
+      ))}
+    </>
+  )
+}
+
+interface RowProps {
+  store: Store
+  payment: Payment
+  peers: Peer[]
+  width: number
+  risk?: RiskCurve[]
+}
+
+function Row({ store, payment, peers, width, risk }: RowProps) {
+  const { timeline } = store
+  const at = store.time()
+  const states = peers.map((n) => timeline.stateAt(n, at))
+  const depths = states.map(({ tip }): Depth => {
+    const d = timeline.depth(payment.id, tip)
+    // While the depth at the new tip is loading, show the depth at its parent.
+    return d === undefined ? timeline.depth(payment.id, tip?.parent) : d
+  })
+  const { all } = agreedDepths(depths)
+  const odds = all != null && all > 0 ? risk?.[0]?.odds[Math.min(all, 60)] : undefined
+  const picked = store.picked === payment.id
+  return (
+    <tr class={picked ? 'picked' : ''}>
+      <th scope="row">
+        <PaymentCell store={store} payment={payment} age={formatDuration(at - payment.seen)} />
+      </th>
+      <td class="time">
+        <DepthStrip store={store} tx={payment.id} seen={payment.seen} peers={peers} width={width} />
+      </td>
+      {depths.map((d, i) => {
+        const { known } = states[i]
+        const title = `${peers[i].name}: ${describeDepth(d)}${known ? '' : ', nothing is heard of it'}`
+        return (
+          <td key={peers[i].id} class="cell">
+            <span class={`depth d${depthClass(d)}${known ? '' : ' unheard'}`} title={title}>
+              {formatDepth(d)}
+            </span>
+          </td>
+        )
+      })}
+      <td class="sum">{formatDepth(all)}</td>
+      <td class="sum risk">{odds === undefined ? '' : formatRisk(odds)}</td>
+    </tr>
+  )
+}

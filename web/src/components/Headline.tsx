@@ -1,0 +1,121 @@
+// The heading of the agreement page: whether the nodes agree, recent reorganisations, and network statistics.
+import { useMemo } from 'preact/hooks'
+import { useStore, useTitle } from '../hooks/common'
+import { conflictedBy, findReorgs, type Reorg } from '../model/reorg'
+import type { Store } from '../model/store'
+import { transferOf } from '../model/transaction'
+import { formatAmount, formatDuration, formatHashRate, formatList, formatTime, plural, shortId } from '../text/format'
+import { chainStatus } from '../text/status'
+
+const reorgLifetime = 60_000 // how long a reorganisation stays listed, in ms
+
+export function Headline() {
+  const store = useStore()
+  const { timeline } = store
+  const { status, mining } = timeline
+  const { text, detail, severity } = chainStatus(store)
+  const live = store.view.at === 'live'
+  // Screen readers announce only changes of severity, not every new block.
+  // eslint-disable-next-line react-hooks/exhaustive-deps
+  const spoken = useMemo(() => text.replace(/( up to block|[.:]).*/, '.'), [severity])
+  const at = store.time()
+  const { run } = timeline.source
+  const Title = run ? 'h2' : 'h1' // a report has its own h1
+  useTitle(run ? `${run.title}: ${run.verdict}` : text)
+  return (
+    <header class={`headline ${timeline.lost ? 'quiet' : severity}`}>
+      <Title>
+        {timeline.lost && 'Last known: '}
+        {text}
+      </Title>
+      <p class="hidden" role="status">
+        {spoken}
+      </p>
+      <p class="aside">
+        {(!live || timeline.lost) && (
+          <strong class="past">
+            {run
+              ? `At ${formatTime(at)}.`
+              : `${formatTime(at)}, ${formatDuration(timeline.source.now() + timeline.ahead - at)} ago.`}{' '}
+          </strong>
+        )}
+        {detail}
+      </p>
+      {notableReorgs(store, at).map((reorg) => (
+        <ReorgNotice key={reorg.at + reorg.from.id} store={store} reorg={reorg} />
+      ))}
+      {live && !run && status && mining && (
+        <p class="facts">
+          <span>{blockInterval(store)}</span>
+          <span>{formatHashRate(mining.networkhashps)}</span>
+          <span>difficulty {mining.difficulty.toPrecision(3)}</span>
+          <a href="#/waiting">{plural(status.mempool.count, 'payment waits', 'payments wait')}</a>
+          <a href="#/reorganisations">
+            {plural(status.reorgs.count, 'reorganisation', 'reorganisations')} here
+            {status.reorgs.count > 0 && `, deepest ${status.reorgs.deepest}`}
+          </a>
+        </p>
+      )}
+      {live &&
+        status?.warnings.map((w) => (
+          <p class="warning" key={w}>
+            {w}
+          </p>
+        ))}
+    </header>
+  )
+}
+
+/** Returns the two latest reorganisations, or the two deepest when the end of a finished run is selected. */
+function notableReorgs(store: Store, at: number): Reorg[] {
+  const { run } = store.source
+  const whole = run && store.view.at === 'live'
+  const list = findReorgs(store, whole ? run.zero : at - reorgLifetime, at)
+  return (whole ? list.sort((a, b) => b.undone - a.undone) : list).slice(0, 2)
+}
+
+/** Describes a reorganisation and the payments that it undid. */
+function ReorgNotice({ store, reorg }: { store: Store; reorg: Reorg }) {
+  const lost = conflictedBy(store, reorg)
+  return (
+    <p class="change">
+      {formatList(reorg.peers.map((p) => p.name))} gave up {plural(reorg.undone, 'block', 'blocks')} for {reorg.applied}{' '}
+      with more work.{' '}
+      {lost.map((id) => {
+        const summary = store.timeline.summary(id)
+        const transfer = summary && transferOf(summary, store.timeline.labels)
+        return (
+          <span key={id}>
+            {transfer
+              ? `${transfer.amounts.map(formatAmount).join(' + ')} ${transfer.from} → ${formatList(transfer.to)}`
+              : 'Payment'}{' '}
+            (
+            <a class="id" href={'#/payment/' + id}>
+              {shortId(id)}
+            </a>
+            ) is ruled out.{' '}
+          </span>
+        )
+      })}
+      {store.view.at === 'live' && (
+        <button class="quiet" onClick={() => store.seekExact(reorg.at - 1)}>
+          see it happen
+        </button>
+      )}
+    </p>
+  )
+}
+
+/** Describes the average time between the last 20 blocks. */
+function blockInterval(store: Store): string {
+  const from = store.viewpoint()
+  let b = from && store.timeline.tip(from, store.time())
+  const last = b
+  let n = 0
+  while (b?.parent && n < 20 && b.parent.height > 0) {
+    b = b.parent
+    n++
+  }
+  if (!last || !b || n === 0) return ''
+  return `a block every ${formatDuration((last.at - b.at) / n)}`
+}

@@ -1,0 +1,68 @@
+// Compares a selfish miner's share of the hash power with its share of the blocks on the best chain.
+import { useStore } from '../hooks/common'
+import type { Block } from '../model/timeline'
+import type { Faults, Network } from '../sources/source'
+import { plural } from '../text/format'
+
+const maxCountedBlocks = 100 // only the latest blocks are counted
+
+export function MiningRevenue({ network, faults }: { network: Network; faults?: Faults }) {
+  const store = useStore()
+  const { timeline } = store
+  const [name] = Object.entries(faults?.behaviours ?? {}).find(([, behaviour]) => minesSelfishly(behaviour)) ?? []
+  if (!faults || !name) return null
+  const at = store.time()
+  const honest = timeline.nodes().filter((p) => !faults.behaviours[p.name])
+  const tip = honest.flatMap((p) => timeline.tip(p, at) ?? []).sort((a, b) => b.height - a.height)[0] as
+    Block | undefined
+  const finders: string[] = []
+  for (let b = tip; b && b.at > withholdingSince(network, name, at) && finders.length < maxCountedBlocks; b = b.parent)
+    finders.push(timeline.finder(b) ?? '')
+  const known = finders.filter(Boolean)
+  const power = network.nodes.map((n) => ({ name: n.name, power: faults.down.includes(n.name) ? 0 : (n.power ?? 1) }))
+  const share = (part: number, whole: number): number => Math.round((100 * part) / Math.max(1, whole))
+  const rows: [string, number][] = [
+    [
+      'hash power',
+      share(
+        power.find((n) => n.name === name)?.power ?? 0,
+        power.reduce((sum, n) => sum + n.power, 0),
+      ),
+    ],
+    ['blocks', share(known.filter((f) => f === name).length, known.length)],
+  ]
+  return (
+    <div class="gain">
+      <h2>Does it pay?</h2>
+      {rows.map(([what, percent]) => (
+        <p key={what}>
+          <span>
+            {name}’s {what}
+          </span>
+          <span class="track">
+            <i style={{ width: `${percent}%` }} />
+          </span>
+          <b>{known.length || what !== 'blocks' ? `${percent} %` : '–'}</b>
+        </p>
+      ))}
+      <p class="key">
+        {known.length
+          ? `Of ${plural(known.length, 'block', 'blocks')} that lasted since it began to withhold blocks.`
+          : 'No block has lasted yet since it began to withhold blocks.'}
+      </p>
+    </div>
+  )
+}
+
+const minesSelfishly = (behaviour: string): boolean => behaviour === 'selfish' || behaviour === 'following'
+
+/** Returns the time at which a node began to withhold blocks, or 0 if it is not withholding at `at`. */
+function withholdingSince(network: Network, name: string, at: number): number {
+  let from = 0
+  for (const change of network.past ?? []) {
+    if (change.at > at) break
+    if (!minesSelfishly(change.faults.behaviours[name] ?? '')) from = 0
+    else if (!from) from = change.at
+  }
+  return from
+}

@@ -1,0 +1,374 @@
+// The payments panel of the play page: each payment's depth on each node, and the two sides of a double spend.
+import type { ComponentChildren } from 'preact'
+import { useLayoutEffect, useRef, useState } from 'preact/hooks'
+import { pageScale, useNarrow, useStore } from '../hooks/common'
+import { latestDoubleSpend, paymentName, paymentText, userPayments } from '../model/payments'
+import type { Store } from '../model/store'
+import type { Depth, Payment, Peer } from '../model/timeline'
+import { describeDepth, formatDepth, formatList } from '../text/format'
+import { depthClass } from './colour'
+
+interface Props {
+  peers: Peer[]
+  sides: Peer[][] // has several entries while the network is partitioned
+  respend?: (payment: string) => void // spends the payment's coin again; undefined if the network is read-only
+  children?: ComponentChildren
+}
+
+const maxColumns = 8 // with more nodes, nodes with equal depth share a cell
+
+/**
+ * Returns how many payment rows fit into the panel, or -1 if even the double spend must be drawn compactly. It adds or
+ * removes one row per layout pass, before the browser paints.
+ */
+function useRowCount(box: { current: HTMLElement | null }, payments: number, nodes: number): number {
+  const narrow = useNarrow()
+  const [rows, set] = useState(3)
+  const full = useRef(0) // time of the last overflow, by performance.now()
+  // eslint-disable-next-line react-hooks/exhaustive-deps -- it measures after every render, and the row count converges
+  useLayoutEffect(() => {
+    const last = box.current?.lastElementChild
+    if (narrow || !box.current || !last) return
+    const free = (box.current.getBoundingClientRect().bottom - last.getBoundingClientRect().bottom) / pageScale()
+    const next = rows < 0 ? nodes * 30 : 62 // approximate height of one more row
+    if (free < 0 && rows >= 0) {
+      full.current = performance.now()
+      set(rows - 1)
+    } else if (free > next && rows < payments && performance.now() - full.current > 3000) set(rows + 1)
+  })
+  return narrow ? 8 : rows
+}
+
+export function PaymentList({ peers, sides, respend, children }: Props) {
+  const store = useStore()
+  const box = useRef<HTMLElement>(null)
+  const payments = userPayments(store)
+  const pair = shownDoubleSpend(store, payments, peers)
+  const others = payments.filter((p) => !pair?.includes(p.id))
+  const rows = useRowCount(box, others.length, peers.length)
+  const room = Math.max(pair ? 0 : 1, rows)
+  const newest = payments.find((p) => paymentName(store.timeline, p.id))
+  return (
+    <section ref={box} class="pay" aria-label="Payments">
+      {children}
+      {pair ? (
+        <DoubleSpend pair={pair} peers={peers} sides={sides} tight={rows < 0} respend={respend} />
+      ) : (
+        <h2>Payments</h2>
+      )}
+      {others.length === 0 && !pair && (
+        <p class="soft">None yet.{respend && ' Send one, and see how many blocks deep it lies on each node.'}</p>
+      )}
+      {others.length > 0 && room > 0 && (
+        <div
+          class={peers.length > maxColumns ? 'rows many' : 'rows'}
+          role="table"
+          aria-label="Blocks deep on each node"
+          style={{ '--nodes': Math.min(peers.length, maxColumns) }}
+        >
+          {peers.length <= maxColumns && (
+            <div class="row" role="row">
+              <span class="soft" role="columnheader">
+                blocks deep on
+              </span>
+              {peers.map((p, i) => (
+                <span key={p.id} role="columnheader" class={`who n${i % 8}`} title={p.name}>
+                  <Name name={p.name} peers={peers} />
+                </span>
+              ))}
+            </div>
+          )}
+          {others.slice(0, room).map((p) => (
+            <Row key={p.id} payment={p} peers={peers} respend={p === newest ? respend : undefined} />
+          ))}
+        </div>
+      )}
+      {others.length > 0 && room > 0 && (
+        <p class="key">
+          The deeper a payment lies, the harder it is to undo.
+          {others.length > room && (
+            <>
+              {' '}
+              <a href="#/payments">All {payments.length} payments</a>
+            </>
+          )}
+        </p>
+      )}
+    </section>
+  )
+}
+
+/**
+ * Returns the latest double spend. It is hidden once it is decided on all nodes and a newer payment exists, except
+ * during an exercise, where it may be the evidence that the student needs.
+ */
+function shownDoubleSpend(store: Store, payments: Payment[], peers: Peer[]): [string, string] | undefined {
+  const pair = latestDoubleSpend(store, payments)
+  if (store.source.exercises?.current()) return pair
+  const lost = pair?.some((id) =>
+    peers.every((p) => store.timeline.depth(id, store.timeline.tip(p, store.time())) === -1),
+  )
+  return lost && !pair!.includes(payments[0].id) ? undefined : pair
+}
+
+/** Shows a node's name as a column header. With more than three columns, "node12" is shortened to "12". */
+function Name({ name, peers }: { name: string; peers: Peer[] }) {
+  const number = /^\D+(\d+)$/.exec(name)?.[1]
+  return (
+    <>
+      {peers.length > 3 && number ? (
+        <>
+          <span aria-hidden="true">{number}</span>
+          <span class="hidden">{name}</span>
+        </>
+      ) : (
+        name
+      )}
+    </>
+  )
+}
+
+/** Returns a payment's depth on each node. While the depth at a tip is loading, it uses the tip's parent. */
+function useDepths(id: string, peers: Peer[]): Depth[] {
+  const store = useStore()
+  const { timeline, source } = store
+  const moment = store.time()
+  const depths = peers.map((n) => {
+    const tip = timeline.tip(n, moment)
+    const d = timeline.depth(id, tip)
+    return d === undefined ? timeline.depth(id, tip?.parent) : d
+  })
+  const arrivals = depths.includes(0) ? source.arrivals?.(id) : undefined
+  // Depth 0 only means that the branch lacks the payment. If the node has not received it, report null instead.
+  return depths.map((d, i) =>
+    d === 0 && arrivals?.size && !((arrivals.get(peers[i].id) ?? Infinity) <= moment) ? null : d,
+  )
+}
+
+/** Shows whether a payment is waiting or conflicted, or links to the block that contains it. */
+function PaymentStatus({ id, depths }: { id: string; depths: Depth[] }) {
+  const { timeline } = useStore()
+  const blocks = timeline.placement(id).blocks.flatMap((b) => timeline.byID.get(b) ?? [])
+  if (depths.length > 0 && depths.every((d) => (d ?? -1) < 0))
+    return <>{depths.every((d) => d != null) ? 'ruled out' : 'on its way'}</>
+  const block = depths.some((d) => (d ?? 0) > 0) ? blocks[blocks.length - 1] : undefined
+  if (!block) return <>waiting</>
+  const finder = timeline.finder(block)
+  return (
+    <>
+      {finder ? `found by ${finder} in` : 'in'} <a href={`#/block/${block.id}`}>block {block.height}</a>
+    </>
+  )
+}
+
+interface RowProps {
+  payment: Payment
+  peers: Peer[]
+  respend?: (payment: string) => void
+}
+
+function Row({ payment: { id }, peers, respend }: RowProps) {
+  const store = useStore()
+  const depths = useDepths(id, peers)
+  const text = paymentText(store.timeline, id)
+  return (
+    <div class="row" role="row">
+      <div role="rowheader">
+        <a class="what" href={`#/payment/${id}`}>
+          {text.memo && <>{text.memo} </>}
+          {text.from} → {text.to}
+          {!text.memo && <> {text.sum}</>}
+        </a>
+        <small>
+          {text.memo && <>{text.sum} · </>}
+          <PaymentStatus id={id} depths={depths} />
+          {respend && (
+            <>
+              {' '}
+              ·{' '}
+              <button class="link-like" onClick={() => respend(id)}>
+                spend the coin again
+              </button>
+            </>
+          )}
+        </small>
+      </div>
+      {peers.length > maxColumns ? (
+        <GroupedDepths depths={depths} />
+      ) : (
+        depths.map((d, i) => (
+          <span
+            key={peers[i].id}
+            role="cell"
+            class={`deep d${depthClass(d)}`}
+            title={`${peers[i].name}: ${d == null ? 'has not heard of it' : describeDepth(d)}`}
+          >
+            {d === undefined ? '' : d === null ? '–' : formatDepth(d)}
+          </span>
+        ))
+      )}
+    </div>
+  )
+}
+
+/** Shows one cell per distinct depth, with the number of nodes. Clicking a cell shows their names. */
+function GroupedDepths({ depths }: { depths: Depth[] }) {
+  const peers = useStore().timeline.nodes()
+  const [open, setOpen] = useState(false)
+  const groups = new Map<Depth, string[]>()
+  depths.forEach((d, i) => groups.set(d, [...(groups.get(d) ?? []), peers[i]?.name ?? '']))
+  return (
+    <div class="shares" role="cell">
+      {[...groups]
+        .sort(([a], [b]) => (b ?? -9) - (a ?? -9))
+        .slice(0, 4)
+        .map(([d, names]) => (
+          <button key={String(d)} class={`deep d${depthClass(d)}`} onClick={() => setOpen(!open)}>
+            {open
+              ? formatList(names)
+              : `${d == null ? 'not heard of' : d < 0 ? 'ruled out' : d === 0 ? 'waiting' : `${d} deep`} on ${names.length}`}
+          </button>
+        ))}
+    </div>
+  )
+}
+
+interface DoubleSpendProps {
+  pair: [string, string]
+  peers: Peer[]
+  sides: Peer[][]
+  tight: boolean
+  respend?: (payment: string) => void
+}
+
+function DoubleSpend({ pair, peers, sides, tight, respend }: DoubleSpendProps) {
+  const [a, b] = pair
+  const store = useStore()
+  const depths = [useDepths(a, peers), useDepths(b, peers)]
+  const lost = depths.map((d) => d.every((n) => n === -1))
+  const both = depths.every((d) => d.some((n) => (n ?? 0) > 0))
+  const bet = store.betOn(pair)
+  const result = bet && lost.some(Boolean) ? (lost[bet === a ? 0 : 1] ? '✕ your bet lost' : '✓ your bet won') : ''
+  const groups = rowsOf(peers, sides, depths, tight || peers.length > maxColumns)
+  return (
+    <>
+      <header>
+        <h2>One coin, two payments</h2>
+        {result && (
+          <span class="soft" role="status">
+            {result}
+          </span>
+        )}
+      </header>
+      <div class={peers.length > maxColumns ? 'double-spend many' : 'double-spend'}>
+        <Contender id={a} side="l" lost={lost[0]} />
+        <span class="soft or">or</span>
+        <Contender id={b} side="r" lost={lost[1]} />
+        {groups.map((g, n) => (
+          <>
+            {n > 0 && groups[n - 1].side !== g.side && <div key={`gap ${g.names}`} class="gap" />}
+            <DepthBar depth={g.depths[0]} side="l" key={`l ${g.names}`} />
+            <RowNames row={g} peers={peers} key={`n ${g.names}`} />
+            <DepthBar depth={g.depths[1]} side="r" key={`r ${g.names}`} />
+          </>
+        ))}
+      </div>
+      {both && sides.length > 1 && !tight && <Bet pair={pair} />}
+      {respend && !tight && lost.some(Boolean) && paymentName(store.timeline, lost[0] ? b : a) && (
+        <p class="key">
+          At most one payment of a coin can last: the one on the branch with more work.{' '}
+          <button class="link-like" onClick={() => respend(lost[0] ? b : a)}>
+            Spend it once more
+          </button>
+        </p>
+      )}
+    </>
+  )
+}
+
+/** The column heading for one payment of a double spend. It is struck through once the payment has lost. */
+function Contender({ id, side, lost }: { id: string; side: 'l' | 'r'; lost: boolean }) {
+  const { from, to, memo, sum } = paymentText(useStore().timeline, id)
+  const parties = `${from} → ${to}`
+  return (
+    <div class={`${side} head`}>
+      <a class="what" href={`#/payment/${id}`}>
+        {lost ? <s>{parties}</s> : parties}
+      </a>
+      <span class="soft">
+        {memo} {sum}
+      </span>
+    </div>
+  )
+}
+
+function RowNames({ row, peers }: { row: DoubleSpendRow; peers: Peer[] }) {
+  return (
+    <span class="node-names" title={row.names}>
+      {row.peers.length > 3 ? (
+        <span class="who crowd">{row.peers.length} nodes</span>
+      ) : (
+        row.peers.map((p) => (
+          <span key={p.id} class={`who n${peers.indexOf(p) % 8}`}>
+            {p.name}
+          </span>
+        ))
+      )}
+    </span>
+  )
+}
+
+/** Lets the user bet on the payment that will survive the heal. */
+function Bet({ pair }: { pair: [string, string] }) {
+  const store = useStore()
+  const button = (id: string) => {
+    const { from, to } = paymentText(store.timeline, id)
+    return (
+      <button aria-pressed={store.betOn(pair) === id} onClick={() => store.placeBet(pair, id)}>
+        {from} → {to}
+      </button>
+    )
+  }
+  return (
+    <div class="bet" role="group" aria-labelledby="bet">
+      <p id="bet">Which one will last?</p>
+      {button(pair[0])}
+      <span class="soft">or</span>
+      {button(pair[1])}
+    </div>
+  )
+}
+
+interface DoubleSpendRow {
+  side: number
+  names: string
+  peers: Peer[]
+  depths: Depth[]
+}
+
+/** Returns one row per node, ordered by side. If `grouped`, nodes on one side with equal depths share a row. */
+function rowsOf(peers: Peer[], sides: Peer[][], depths: Depth[][], grouped: boolean): DoubleSpendRow[] {
+  const groups = new Map<string, DoubleSpendRow>()
+  for (const [side, nodes] of (sides.length > 1 ? sides : [peers]).entries()) {
+    for (const peer of nodes) {
+      const own = depths.map((d) => d[peers.indexOf(peer)])
+      const key = grouped ? `${side} ${own}` : peer.id
+      const group = groups.get(key) ?? { side, names: '', peers: [], depths: own }
+      group.peers.push(peer)
+      group.names = formatList(group.peers.map((p) => p.name))
+      groups.set(key, group)
+    }
+  }
+  return [...groups.values()]
+}
+
+function DepthBar({ depth: d, side }: { depth: Depth; side: 'l' | 'r' }) {
+  if (d != null && d < 0) return <span class={`${side} out`}>✕ ruled out</span>
+  if (d == null) return <span class={`${side} soft`}>not heard of</span>
+  if (d === 0) return <span class={`${side} soft`}>waiting</span>
+  return (
+    <span class={`${side} depth-bar d${depthClass(d)}`} style={{ '--n': d }}>
+      {d} deep
+    </span>
+  )
+}

@@ -1,0 +1,219 @@
+// The text sections of a run's report: the verdict above the fork tree, and the checks and statistics below it.
+import type { Check, Partition, RunReport, Verdict } from '../sources/runReport'
+import { formatDuration, formatList, plural } from '../text/format'
+import { Table } from './Table'
+
+const verdicts: { [v in Verdict]: string } = { pass: 'passed', fail: 'failed', unknown: 'unknown', open: 'open' }
+
+/** Shows the run's title and verdict, and the command that repeats the run. */
+export function ReportHeader({ run }: { run: RunReport }) {
+  const off = run.checks.filter((c) => c.verdict === run.verdict)
+  const summary =
+    run.verdict === 'pass'
+      ? `All ${run.checks.length} checks hold.`
+      : `${plural(off.length, 'check', 'checks')} of ${run.checks.length} ${run.verdict === 'fail' ? 'did not hold' : 'could not be decided'}: ${off[0]?.name}.`
+  const claims = run.checks.filter((c) => c.name.startsWith('expect '))
+  const saved = new URLSearchParams(location.search).get('report') // set when the lab's page turned into this report
+  return (
+    <header class="report-header">
+      <h1>{run.title}</h1>
+      {saved && (
+        <p>
+          The run has ended, and its nodes have stopped. This report is saved in <code>{saved}</code>.
+        </p>
+      )}
+      {run.about && <p>{run.about}</p>}
+      <p>
+        <VerdictBadge verdict={run.verdict} /> {summary}{' '}
+        {run.verdict !== 'pass' && (
+          <a href="#checks" onClick={jump}>
+            See why
+          </a>
+        )}
+      </p>
+      {claims.length > 0 && (
+        <ul class="claims" aria-label="Claims">
+          {claims.map((c) => (
+            <li key={`${c.line} ${c.name}`}>
+              <VerdictBadge verdict={c.verdict} /> <span>{c.name.slice('expect '.length)}</span>
+            </li>
+          ))}
+        </ul>
+      )}
+      <p class="facts">
+        {run.command && <span>seed {run.seed}</span>}
+        <span>cairn {run.version}</span>
+        <span>{run.same ? 'simulated nodes' : 'real nodes'}</span>
+        {run.left_out > 0 && <span>{plural(run.left_out, 'more node is', 'more nodes are')} not drawn</span>}
+      </p>
+      {run.command && <RerunCommand run={run} />}
+    </header>
+  )
+}
+
+/** Scrolls to the checks without changing the URL's fragment, which the router uses. */
+function jump(e: MouseEvent): void {
+  e.preventDefault()
+  document.getElementById('checks')?.scrollIntoView()
+}
+
+function RerunCommand({ run }: { run: RunReport }) {
+  return (
+    <p class="again">
+      Again: <code>{run.command}</code>{' '}
+      {run.save_as && (
+        <>
+          with the{' '}
+          <a download={run.save_as} href={'data:text/plain;charset=utf-8,' + encodeURIComponent(run.scenario)}>
+            scenario
+          </a>{' '}
+          saved as {run.save_as}.{' '}
+        </>
+      )}
+      {run.same
+        ? 'It gives the same run on every machine.'
+        : 'Real nodes find their blocks by chance, so it will be another run.'}
+    </p>
+  )
+}
+
+const VerdictBadge = ({ verdict }: { verdict: Verdict }) => <b class={`verdict ${verdict}`}>{verdicts[verdict]}</b>
+
+export function ReportDetails({ run }: { run: RunReport }) {
+  const kinds = [
+    ['expect ', 'What the scenario expects'],
+    ['fault: ', 'What had to go wrong'],
+    ['rule: ', 'What must hold whatever happens'],
+  ]
+  return (
+    <section class="panel report" id="checks">
+      <h2>Checks</h2>
+      {kinds.map(([kind, title]) => (
+        <Checks key={kind} title={title} checks={run.checks.filter((c) => c.name.startsWith(kind))} kind={kind} />
+      ))}
+      <Scores run={run} />
+      {run.cap.cuts.length > 0 && <h2>What each cut cost</h2>}
+      {run.cap.cuts.map((c) => (
+        <PartitionCost key={`${c.from_ms} ${c.cut}`} cut={c} />
+      ))}
+      {run.scenario && (
+        <>
+          <h2>The scenario</h2>
+          <pre tabIndex={0}>{run.scenario}</pre>
+        </>
+      )}
+    </section>
+  )
+}
+
+function Checks({ title, checks, kind }: { title: string; checks: Check[]; kind: string }) {
+  if (checks.length === 0) return null
+  return (
+    <Table class="checks" caption={<>{title}</>} columns={['verdict', 'check', 'what was found']} hide="columns">
+      {checks.map((c) => (
+        <tr key={`${c.line} ${c.name}`}>
+          <td>
+            <VerdictBadge verdict={c.verdict} />
+          </td>
+          <th scope="row">
+            {c.name.slice(kind.length)}
+            <small>{c.meaning}</small>
+          </th>
+          <td>{c.detail}</td>
+        </tr>
+      ))}
+    </Table>
+  )
+}
+
+const percent = (part: number, whole: number): string => `${whole ? ((100 * part) / whole).toFixed(1) : 0} %`
+
+/** Compares each node's share of the hash power with its share of the blocks. */
+function Scores({ run }: { run: RunReport }) {
+  const all = run.blocks
+  return (
+    <>
+      <h2>Who got what</h2>
+      {run.nodes.length > 0 && (
+        <Table
+          class="scores"
+          tabIndex={0}
+          caption="Where all are honest, a node's share of the blocks follows its share of the hash power, give or take luck. A reorganisation undoes payments; most are confirmed again, the others are lost for good."
+          columns={[
+            'node',
+            'share of power',
+            'share of blocks',
+            'found',
+            'lasted',
+            'payments undone',
+            'lost for good',
+            'banned by',
+          ]}
+        >
+          {run.nodes.map((n) => (
+            <tr key={n.name}>
+              <th scope="row">
+                {n.name}
+                {n.behaviour && <small>{n.behaviour}</small>}
+              </th>
+              <td class="bar">
+                <span style={{ width: `${n.power_permille / 10}%` }} />
+                <b>{percent(n.power_permille, 1000)}</b>
+              </td>
+              <td class="bar">
+                <span style={{ width: percent(n.blocks, all).replace(' ', '') }} />
+                <b>{percent(n.blocks, all)}</b>
+              </td>
+              <td>{n.found}</td>
+              <td>{n.blocks}</td>
+              <td>{n.payments_ever_undone}</td>
+              <td>{n.payments_undone}</td>
+              <td>{n.banned_by ? plural(n.banned_by, 'node', 'nodes') : 'nobody'}</td>
+            </tr>
+          ))}
+        </Table>
+      )}
+      {run.others && <p>{run.others}.</p>}
+    </>
+  )
+}
+
+/** Shows how available each side of a partition was, and how long the nodes took to agree after the heal. */
+function PartitionCost({ cut }: { cut: Partition }) {
+  return (
+    <Table
+      tabIndex={0}
+      caption={
+        <>
+          {cut.cut}, from {formatDuration(cut.from_ms)} to {formatDuration(cut.to_ms)}.{' '}
+          {cut.one_history_after_ms === null
+            ? 'The nodes did not come back to one history.'
+            : `One history again ${formatDuration(cut.one_history_after_ms)} after the heal; the deepest reorganisation undid ${plural(cut.deepest_undone, 'block', 'blocks')}.`}
+        </>
+      }
+      columns={[
+        'side',
+        'payments served',
+        'refused',
+        'median answer',
+        'slowest',
+        'confirmed there',
+        'undone later',
+        'lost for good',
+      ]}
+    >
+      {cut.sides.map((s) => (
+        <tr key={s.nodes.join()}>
+          <th scope="row">{formatList(s.nodes)}</th>
+          <td>{s.served}</td>
+          <td>{s.refused}</td>
+          <td>{s.median_answer_ms} ms</td>
+          <td>{s.slowest_answer_ms} ms</td>
+          <td>{s.confirmed}</td>
+          <td>{s.ever_undone}</td>
+          <td>{s.undone}</td>
+        </tr>
+      ))}
+    </Table>
+  )
+}

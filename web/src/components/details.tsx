@@ -1,0 +1,137 @@
+// Components that the detail pages share.
+import type { ComponentChildren } from 'preact'
+import { useStore, useTitle } from '../hooks/common'
+import type { Convergence, Tx } from '../sources/rpcTypes'
+import { describeDepth, formatCoins, formatDepth, formatDuration, shortId } from '../text/format'
+import { depthClass } from './colour'
+
+export function Panel({ title, children, note }: { title: string; note?: string; children: ComponentChildren }) {
+  useTitle(title)
+  return (
+    <section class="panel">
+      <h1>{title}</h1>
+      {note && <p class="aside">{note}</p>}
+      {children}
+    </section>
+  )
+}
+
+export function Loading({ error, what }: { error?: string; what: string }) {
+  return (
+    <Panel title={error ? 'Not found' : what}>
+      {error ? <p class="aside">{error}</p> : <p class="aside">asking …</p>}
+    </Panel>
+  )
+}
+
+export const IdLink = ({ to, id, all }: { to: 'block' | 'payment' | 'address'; id: string; all?: boolean }) => (
+  <a class={all ? 'id whole' : 'id'} href={`#/${to}/${id}`} title={id}>
+    {all ? id : to === 'address' ? id.slice(0, 16) + '…' : shortId(id)}
+  </a>
+)
+
+/** Shows the depth of a payment or block on each node, and how long the nodes took to reach each depth. */
+export function NodeDepths({ c }: { c: Convergence }) {
+  const store = useStore()
+  const name = (id: string) => store.timeline.peers.find((p) => p.id === id)?.name ?? '…' + id.slice(-5)
+  const order = store.timeline.nodes().map((p) => p.id)
+  const peers = [c.self, ...c.peers]
+    .filter((o) => o.counted)
+    .sort((a, b) => order.indexOf(a.peer) - order.indexOf(b.peer))
+  return (
+    <>
+      <ul class="depths" aria-label="Depth on every node">
+        {peers.map((o) => (
+          <li key={o.peer}>
+            <span class={'depth d' + depthClass(o.depth)}>{formatDepth(o.depth)}</span>
+            <span>{name(o.peer)}</span>
+            <small>{describeDepth(o.depth)}</small>
+          </li>
+        ))}
+      </ul>
+      {c.reason && (
+        <p class="reason">
+          {c.reason}
+          {c.conflict && (
+            <>
+              {' '}
+              See <IdLink to="payment" id={c.conflict} />.
+            </>
+          )}
+        </p>
+      )}
+      {c.reached && c.reached.length > 0 && (
+        <table class="plain">
+          <caption>When the nodes came to agree, in time since this node saw it</caption>
+          <thead>
+            <tr>
+              <th scope="col">depth</th>
+              <th scope="col">on more than half</th>
+              <th scope="col">on all {c.counted}</th>
+            </tr>
+          </thead>
+          <tbody>
+            {c.reached.map((m) => (
+              <tr key={m.depth}>
+                <th scope="row">{m.depth}</th>
+                <td>{m.quorum == null ? 'not yet' : formatDuration(m.quorum * 1000)}</td>
+                <td>{m.all == null ? 'not yet' : formatDuration(m.all * 1000)}</td>
+              </tr>
+            ))}
+          </tbody>
+        </table>
+      )}
+    </>
+  )
+}
+
+/** Shows a transaction's inputs and outputs. */
+export function TxFlow({ tx }: { tx: Tx }) {
+  const { labels } = useStore().timeline
+  return (
+    <div class="flow">
+      <div>
+        <h2>from</h2>
+        <ul>
+          {tx.vin.map((i, n) => (
+            <li key={n}>
+              {i.coinbase !== undefined ? (
+                <span>newly mined</span>
+              ) : (
+                <>
+                  <span>{formatCoins(i.value ?? 0)}</span>
+                  {i.address && (
+                    <>
+                      {labels.get(i.address)} <IdLink to="address" id={i.address} />
+                    </>
+                  )}
+                  {i.txid && (
+                    <small>
+                      of <IdLink to="payment" id={i.txid} />
+                    </small>
+                  )}
+                </>
+              )}
+            </li>
+          ))}
+        </ul>
+      </div>
+      <div class="arrow" aria-hidden="true">
+        →
+      </div>
+      <div>
+        <h2>to</h2>
+        <ul>
+          {tx.vout.map((o) => (
+            <li key={o.n}>
+              <span>{formatCoins(o.value)}</span>
+              {labels.get(o.scriptPubKey.address)} <IdLink to="address" id={o.scriptPubKey.address} />
+            </li>
+          ))}
+        </ul>
+      </div>
+    </div>
+  )
+}
+
+export const refreshInterval = 5000 // in ms; limits calls with large results, such as the whole mempool

@@ -1,0 +1,404 @@
+// The popup menus of nodes and links. Their buttons emit events in the syntax of scenario files.
+import type { ComponentChildren } from 'preact'
+import { useEffect, useRef, useState } from 'preact/hooks'
+import { useFocusRecovery, useStore, useWindowEvent } from '../hooks/common'
+import type { ApplyEvents } from '../hooks/useControls'
+import { behaviourOf, faultOf } from '../model/topology'
+import type { Behaviour, Faults, LinkFault, Network, NetworkNode } from '../sources/source'
+import { formatDuration, formatNumber } from '../text/format'
+import { ErrorMessage } from './ErrorMessage'
+import type { DrawnNode } from './NetworkDiagram'
+
+interface MenuProps {
+  label: string
+  class: string
+  style?: { [name: string]: string | number }
+  close: () => void
+  children: ComponentChildren
+}
+
+/** A popup that takes the focus when it opens. Escape or a click outside closes it. */
+function Menu({ label, class: kind, style, close, children }: MenuProps) {
+  const box = useRef<HTMLDivElement>(null)
+  useEffect(() => box.current?.focus(), [label])
+  useWindowEvent('pointerdown', (e) => {
+    if (!box.current?.contains(e.target as Node) && !(e.target as Element).closest('.net-drawing')) close()
+  })
+  return (
+    <div
+      ref={box}
+      class={`menu ${kind}`}
+      style={style}
+      role="dialog"
+      aria-label={label}
+      tabIndex={-1}
+      onKeyDown={(e) => e.key === 'Escape' && (e.stopPropagation(), close())}
+    >
+      <button class="bare close" aria-label="Close" onClick={close}>
+        ×
+      </button>
+      {children}
+    </div>
+  )
+}
+
+const NodeName = ({ node }: { node: DrawnNode }) => <span class={`who n${node.number % 8}`}>{node.name}</span>
+
+interface NodeMenuProps {
+  node: DrawnNode
+  network: Network
+  faults?: Faults
+  applyEvents?: ApplyEvents // undefined if the network is read-only
+  pay: () => void
+  close: () => void
+}
+
+export function NodeMenu({ node, network, faults, applyEvents, pay, close }: NodeMenuProps) {
+  const store = useStore()
+  const [error, setError] = useState('')
+  const { name } = node
+  const all = network.nodes.reduce((sum, n) => sum + (n.power ?? 0), 0)
+  const power = network.nodes.find((n) => n.name === name)?.power
+  const share = power === undefined || all === 0 ? '' : `${Math.round((100 * power) / all)} %`
+  const behaviour = faults?.behaviours[name] ?? 'honest'
+  const skew = faults?.skew_ms[name] ?? 0
+  const state = { stopped: 'It does not run.', paused: 'It stands still.', '': describeRunning(behaviour, share) }
+  const run = (...events: string[]) => void applyEvents?.(...events).then(setError)
+  const from = () => {
+    store.setViewpoint(store.view.from === node.peer?.id ? '' : (node.peer?.id ?? ''))
+    close()
+  }
+  return (
+    <Menu label={name} class="node-menu" close={close}>
+      <h2>
+        <NodeName node={node} /> {node.tip ? `at block ${formatNumber(node.tip.height)}` : ''}
+      </h2>
+      <p>{state[node.stopped]}</p>
+      <div class="pair">
+        {applyEvents && (
+          <button class={skew ? '' : 'strong'} disabled={node.stopped !== ''} onClick={pay}>
+            Pay from {name}
+          </button>
+        )}
+        <button aria-pressed={store.view.from !== '' && store.view.from === node.peer?.id} onClick={from}>
+          View the chain from {name}
+        </button>
+        {applyEvents && share && (
+          <PowerStepper
+            share={share}
+            atZero={power === 0}
+            step={(direction) => run(...powerEvents(network, name, direction))}
+          />
+        )}
+        {applyEvents && (
+          <div>
+            <h3>{node.stopped ? 'Continue' : 'Interrupt'}</h3>
+            <LifecycleButtons node={node} run={run} />
+          </div>
+        )}
+        {applyEvents && skew !== 0 && (
+          <button class="strong clock" aria-label={`skew ${name} by 0s`} onClick={() => run(`skew ${name} by 0s`)}>
+            Correct its clock, {formatDuration(Math.abs(skew))} {skew > 0 ? 'ahead' : 'behind'}
+          </button>
+        )}
+      </div>
+      {applyEvents && network.behaviours && !node.stopped && (
+        <BehaviourPicker network={network} name={name} behaviour={behaviour} run={run} />
+      )}
+      <ErrorMessage text={error} />
+    </Menu>
+  )
+}
+
+const describeRunning = (behaviour: string, share: string): string =>
+  `${behaviour === 'honest' ? 'honest' : `Byzantine: ${behaviour}`}${share && `, with ${share} of the hash power`}`
+
+function PowerStepper({ share, atZero, step }: { share: string; atZero: boolean; step: (direction: number) => void }) {
+  return (
+    <div>
+      <h3>Hash power</h3>
+      <div class="step">
+        <button aria-label="Less hash power" disabled={atZero} onClick={() => step(-1)}>
+          −
+        </button>
+        <b role="status">{share}</b>
+        <button aria-label="More hash power" onClick={() => step(1)}>
+          +
+        </button>
+      </div>
+    </div>
+  )
+}
+
+/**
+ * Returns the events that raise (`direction` 1) or lower (-1) a node's hash power by a tenth of the total. Powers are
+ * relative integers, so a small total is first scaled to 100.
+ */
+function powerEvents(network: Network, name: string, direction: number): string[] {
+  const all = network.nodes.reduce((sum, n) => sum + (n.power ?? 0), 0) || 1
+  const fine = network.nodes.map((n) => ({
+    name: n.name,
+    power: all < 50 ? Math.round(((n.power ?? 0) * 100) / all) : (n.power ?? 0),
+  }))
+  const whole = fine.reduce((sum, n) => sum + n.power, 0)
+  const spread = all < 50 ? fine.filter((n) => n.name !== name).map((n) => `power ${n.name} ${n.power}`) : []
+  const own = fine.find((n) => n.name === name)!.power
+  const step = Math.max(1, Math.round(whole / 10))
+  return [...spread, `power ${name} ${Math.max(0, own + direction * step)}`]
+}
+
+/**
+ * A button that emits one event. It must stay a top-level component: a nested one would be remounted on every render,
+ * and would lose the focus and slow clicks.
+ */
+const EventButton = ({
+  event,
+  run,
+  title,
+  children,
+}: {
+  event: string
+  run: (event: string) => void
+  title?: string
+  children: string
+}) => (
+  <button onClick={() => run(event)} title={title} aria-label={event}>
+    {children}
+  </button>
+)
+
+function LifecycleButtons({ node: { name, stopped }, run }: { node: DrawnNode; run: (event: string) => void }) {
+  const row = useRef<HTMLDivElement>(null)
+  useFocusRecovery(row)
+  return (
+    <div class="three" ref={row}>
+      {stopped === 'paused' ? (
+        <EventButton key="resume" event={`resume ${name}`} run={run}>
+          Resume
+        </EventButton>
+      ) : stopped ? (
+        <EventButton key="start" event={`start ${name}`} run={run}>
+          Start
+        </EventButton>
+      ) : (
+        <>
+          <EventButton key="pause" event={`pause ${name}`} run={run} title="It stands still, and continues later">
+            Pause
+          </EventButton>
+          <EventButton key="stop" event={`stop ${name}`} run={run} title="It says goodbye and ends">
+            Stop
+          </EventButton>
+          <EventButton key="kill" event={`kill ${name}`} run={run} title="As in a power failure">
+            Kill
+          </EventButton>
+        </>
+      )}
+    </div>
+  )
+}
+
+const honest: Behaviour = { name: 'honest', victim: false, does: 'follows the rules', needs: '' }
+
+interface BehaviourPickerProps {
+  network: Network
+  name: string
+  behaviour: string
+  run: (event: string) => void
+}
+
+function BehaviourPicker({ network, name, behaviour, run }: BehaviourPickerProps) {
+  const [victimOf, setVictimOf] = useState('') // the chosen behaviour, while the user picks a victim
+  const [open, setOpen] = useState(false) // the list is collapsible on narrow screens
+  const group = useRef<HTMLDivElement>(null)
+  const [kind, victim] = behaviourOf(network, name, behaviour)
+  // Mining strategies cannot be entered in a menu, so that behaviour is listed only while it is active.
+  const list = [honest, ...(network.behaviours ?? []).filter((b) => !b.strategy || b.name === kind)]
+  const others = network.nodes.filter((n) => n.name !== name)
+  const choose = (b: Behaviour) => {
+    if (b.strategy) return
+    if (b.victim) return setVictimOf(b.name)
+    setVictimOf('')
+    run(`turn ${name} ${b.name}`)
+  }
+  const pick = (whom: string) => {
+    run(`turn ${name} ${victimOf} ${whom}`)
+    // Move the focus, because the victim buttons are about to be removed.
+    group.current?.querySelector<HTMLElement>(`[data-is='${victimOf}']`)?.focus()
+    setVictimOf('')
+  }
+  return (
+    <>
+      <button class="fold" aria-expanded={open} onClick={() => setOpen(!open)}>
+        Behaviour <span>{behaviour} ›</span>
+      </button>
+      <h3 id="behaviour">Behaviour</h3>
+      <div
+        ref={group}
+        class={open ? 'behaviours open' : 'behaviours'}
+        role="radiogroup"
+        aria-labelledby="behaviour"
+        onKeyDown={onArrowKey}
+      >
+        {list.map((b) => (
+          <button
+            key={b.name}
+            data-is={b.name}
+            role="radio"
+            aria-checked={b.name === kind}
+            tabIndex={b.name === kind ? 0 : -1}
+            title={b.needs && `It needs ${b.needs}.`}
+            onClick={() => choose(b)}
+          >
+            <i aria-hidden="true" />
+            <span>
+              {b.name}
+              {b.victim && (b.name === kind ? ` ${victim}` : ' …')}
+            </span>
+            <small>{b.does}</small>
+          </button>
+        ))}
+      </div>
+      {victimOf && <VictimPicker behaviour={victimOf} nodes={others} pick={pick} />}
+    </>
+  )
+}
+
+function VictimPicker({
+  behaviour,
+  nodes,
+  pick,
+}: {
+  behaviour: string
+  nodes: NetworkNode[]
+  pick: (name: string) => void
+}) {
+  return (
+    <p class="victims">
+      <span>{behaviour[0].toUpperCase() + behaviour.slice(1)} whom?</span>{' '}
+      {nodes.map((o) => (
+        <button key={o.name} onClick={() => pick(o.name)}>
+          {o.name}
+        </button>
+      ))}
+    </p>
+  )
+}
+
+/** Moves the focus between the buttons of a radio group. */
+function onArrowKey(e: KeyboardEvent): void {
+  const step = { ArrowDown: 1, ArrowRight: 1, ArrowUp: -1, ArrowLeft: -1 }[e.key]
+  if (!step) return
+  e.preventDefault()
+  const radios = [...(e.currentTarget as Element).querySelectorAll<HTMLElement>('[role=radio]')]
+  radios[(radios.indexOf(e.target as HTMLElement) + step + radios.length) % radios.length]?.focus()
+}
+
+interface LinkMenuProps {
+  ends: [DrawnNode, DrawnNode]
+  faults: Faults
+  applyEvents: ApplyEvents
+  close: () => void
+}
+
+type Direction = 'both' | 'there' | 'back'
+
+const delays = [100, 500, 2000] // in ms
+const lossRates = [10, 30, 60] // in percent
+
+export function LinkMenu({ ends: [a, b], faults, applyEvents, close }: LinkMenuProps) {
+  const [direction, setDirection] = useState<Direction>('both')
+  const [error, setError] = useState('')
+  const there = faultOf(faults, a.name, b.name)
+  const back = faultOf(faults, b.name, a.name)
+  const chosen = direction === 'both' ? [there, back] : direction === 'there' ? [there] : [back]
+  const change = (to: Partial<LinkFault>) => {
+    const next = [there, back].map((f) => (chosen.includes(f) ? { ...f, cut: false, ...to } : f))
+    void applyEvents(...linkEvents(a.name, b.name, next)).then(setError)
+  }
+  const labels: { [w in Direction]: string } = {
+    both: 'both directions',
+    there: `only from ${a.name} to ${b.name}`,
+    back: `only from ${b.name} to ${a.name}`,
+  }
+  return (
+    <Menu
+      label={`Link between ${a.name} and ${b.name}`}
+      class="link-menu at"
+      style={{ '--x': (a.x + b.x) / 2, '--y': (a.y + b.y) / 2 }}
+      close={close}
+    >
+      <h2>
+        <NodeName node={a} />
+        <button
+          class="bare way"
+          aria-label={`Direction: ${labels[direction]}`}
+          title={`Now: ${labels[direction]}. A click changes it.`}
+          onClick={() => setDirection(direction === 'both' ? 'there' : direction === 'there' ? 'back' : 'both')}
+        >
+          {{ both: '⇄', there: '→', back: '←' }[direction]}
+        </button>
+        <NodeName node={b} />
+      </h2>
+      <FaultButtons chosen={chosen} change={change} />
+      <ErrorMessage text={error} />
+    </Menu>
+  )
+}
+
+/** The buttons that cut, heal or degrade the chosen directions of a link. */
+function FaultButtons({ chosen, change }: { chosen: LinkFault[]; change: (to: Partial<LinkFault>) => void }) {
+  const all = (fits: (f: LinkFault) => boolean) => chosen.every(fits)
+  const healthy = all((f) => !f.cut && !f.slow_ms && !f.lost_percent)
+  return (
+    <div class="lines">
+      <span />
+      <button
+        class={healthy || !all((f) => f.cut) ? 'half strong' : 'half'}
+        aria-pressed={all((f) => f.cut)}
+        onClick={() => change({ cut: true })}
+      >
+        Cut
+      </button>
+      <button
+        class={all((f) => f.cut) ? 'half strong' : 'half'}
+        disabled={healthy}
+        onClick={() => change({ cut: false, slow_ms: 0, lost_percent: 0 })}
+      >
+        Heal
+      </button>
+      <span>Slow</span>
+      {delays.map((ms) => (
+        <button
+          key={ms}
+          aria-pressed={all((f) => !f.cut && f.slow_ms === ms)}
+          aria-label={`${ms / 1000} s slower`}
+          onClick={() => change({ slow_ms: ms })}
+        >
+          {ms / 1000} s
+        </button>
+      ))}
+      <span>Lossy</span>
+      {lossRates.map((p) => (
+        <button
+          key={p}
+          aria-pressed={all((f) => !f.cut && f.lost_percent === p)}
+          aria-label={`${p} % of the messages lost`}
+          onClick={() => change({ lost_percent: p })}
+        >
+          {p} %
+        </button>
+      ))}
+    </div>
+  )
+}
+
+/** Returns the events that set a link's faults to `faults`. It heals the link first, because delays would add up. */
+function linkEvents(a: string, b: string, faults: LinkFault[]): string[] {
+  if (faults.every((f) => f.cut)) return [`cut ${a} | ${b}`]
+  const each = faults.flatMap((f) => [
+    f.cut && `cut ${f.from} > ${f.to}`,
+    !f.cut && f.slow_ms > 0 && `slow ${f.from} > ${f.to} by ${f.slow_ms}ms`,
+    !f.cut && f.lost_percent > 0 && `lose ${f.lost_percent}% ${f.from} > ${f.to}`,
+  ])
+  return [`heal ${a} | ${b}`, ...each.filter((e) => e !== false)]
+}

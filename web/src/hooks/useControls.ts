@@ -1,0 +1,126 @@
+// The state behind the play page's controls: the open menu, the payment being made, and the last error.
+import { useRef, useState } from 'preact/hooks'
+import { newPaymentName, paymentName } from '../model/payments'
+import type { Store } from '../model/store'
+import { faultsAt, sidesOf } from '../model/topology'
+import type { Faults, Network } from '../sources/source'
+
+/** Applies scenario events. Resolves to an error message, or to '' on success. */
+export type ApplyEvents = (...events: string[]) => Promise<string>
+
+/** A node or a link that the user has clicked, identified by node names. */
+export type Target = { node: string } | { link: [string, string] }
+
+/** A payment whose payer has been chosen. The next click on a node chooses the recipient. */
+export interface PendingPayment {
+  from: string
+  again: string // ID of the payment whose coin is spent again, or '' for an ordinary payment
+}
+
+export type Controls = ReturnType<typeof useControls>
+
+export function useControls(store: Store, network: Network) {
+  const [selected, setSelected] = useState<Target>()
+  const [paying, setPaying] = useState<PendingPayment>()
+  const [amount, setAmount] = useState('5')
+  const [error, setError] = useState('')
+  const opener = useRef<Element | null>(null) // gets the focus back when the menu closes
+  const faults = faultsAt(network, store.view.at)
+  const { asks, tools, start = 0 } = store.source.exercises?.current()?.exercise ?? {}
+  const applyUnrestricted = store.source.applyEvent && eventApplier(store, network, start)
+  // Exercises with questions or tools forbid all other actions.
+  const applyEvents = asks?.length || tools?.length ? undefined : applyUnrestricted
+  const run = (...events: string[]) => void applyEvents?.(...events).then(setError)
+  return {
+    faults,
+    selected,
+    paying,
+    amount,
+    setAmount,
+    error,
+    applyUnrestricted,
+    applyEvents,
+    run,
+    /** Handles a click on a node or link: completes the pending payment, or else opens a menu. */
+    select: (target: Target, by: Element) => {
+      opener.current = by
+      if (!paying) return setSelected(target)
+      if (!('node' in target) || target.node === paying.from) return
+      run(paymentEvent(store, network, faults, paying, target.node, amount))
+      setPaying(undefined)
+    },
+    closeMenu: () => {
+      setSelected(undefined)
+      ;(opener.current as SVGElement | null)?.focus()
+    },
+    startPayment: (from = defaultPayer(store, network), again = '') => {
+      setSelected(undefined)
+      setError('')
+      setPaying({ from, again })
+    },
+    cancelPayment: () => setPaying(undefined),
+  }
+}
+
+/** Returns a function that applies events, but not before `start`: earlier actions in an exercise are not marked. */
+function eventApplier(store: Store, network: Network, start: number): ApplyEvents {
+  return async (...events) => {
+    try {
+      if (start && store.view.at !== 'live') store.seekExact(Math.max(store.view.at, network.scenario!.zero + start))
+      await store.applyEvents(...events)
+      return ''
+    } catch (e) {
+      return explainRejection((e as Error).message)
+    }
+  }
+}
+
+/** Plain explanations for the reject codes that users run into. */
+const reasons: [RegExp, string][] = [
+  [
+    /missingorspent|txn-mempool-conflict/,
+    'it knows that the coin is spent. A node on the other side of a cut does not.',
+  ],
+  [/premature-spend-of-coinbase/, 'the coin is too new. Try again after the next blocks.'],
+]
+
+/** Replaces a known reject code in an error message with its explanation. */
+function explainRejection(message: string): string {
+  const reason = reasons.find(([code]) => code.test(message))
+  return reason ? message.replace(/ the payment: .*/s, ` the payment: ${reason[1]}`) : message
+}
+
+/** Returns the viewpoint node if it is running, and otherwise the first running node. */
+function defaultPayer(store: Store, network: Network): string {
+  const up = network.nodes.filter(
+    (n) => !network.faults.down.includes(n.name) && !network.faults.paused.includes(n.name),
+  )
+  return (up.find((n) => n.peer === store.view.from) ?? up[0] ?? network.nodes[0]).name
+}
+
+/**
+ * Returns the scenario event for a payment. A double spend is submitted to a node that will accept it: one on the other
+ * side of a partition, or a Byzantine node.
+ */
+function paymentEvent(
+  store: Store,
+  network: Network,
+  faults: Faults | undefined,
+  { from, again }: PendingPayment,
+  to: string,
+  amount: string,
+): string {
+  const { timeline } = store
+  const event = `${from} pays ${to} ${amount} as ${newPaymentName(timeline)}`
+  const first = again && paymentName(timeline, again)
+  if (!first) return event
+  const name = (i: number) => network.nodes[i].name
+  const other = (faults ? sidesOf(network, faults) : [])
+    .filter((side) => !side.some((i) => name(i) === from))
+    .flat()
+    .map(name)
+  const helper = Object.entries(faults?.behaviours ?? {}).find(
+    ([, is]) => is === 'equivocating' || is === 'double-spending',
+  )?.[0]
+  return `${event} with the coin of ${first} via ${other.includes(to) ? to : (other[0] ?? helper ?? to)}`
+}

@@ -1,0 +1,69 @@
+// Selects and describes the payments that the page lists, and finds double spends among them.
+import { formatAmount, formatList } from '../text/format'
+import type { Store } from './store'
+import type { Payment, Timeline } from './timeline'
+import { transferOf, type TxSummary } from './transaction'
+
+const maxScanned = 2000 // limits the search, because a spamming node makes hundreds of payments
+const maxListed = 80
+
+/** Reports whether a payment has no memo and pays only its sender. The lab's probes and spam look like this. */
+const isSelfTransfer = (summary: TxSummary): boolean =>
+  !summary.memo && summary.to.every((o) => summary.from.includes(o.address))
+
+/** Returns the latest payments up to the selected time, newest first, without probes and spam. */
+export function userPayments(store: Store): Payment[] {
+  const { timeline } = store
+  const at = store.time()
+  const found: Payment[] = []
+  const all = timeline.payments
+  for (let i = all.length - 1; i >= Math.max(0, all.length - maxScanned) && found.length < maxListed; i--) {
+    const summary = all[i].seen <= at && timeline.summary(all[i].id)
+    if (summary && !isSelfTransfer(summary)) found.push(all[i])
+  }
+  return found
+}
+
+/** Returns the name by which scenario events refer to a payment, such as "P1", or '' if it has none. */
+export const paymentName = (timeline: Timeline, id: string): string =>
+  /^[A-Z][A-Z0-9]*$/.exec(timeline.summary(id)?.memo ?? '')?.[0] ?? ''
+
+let lastNumber = 0 // kept here because rejected payments use up names without appearing in the timeline
+
+/** Returns an unused payment name of the form "P1". */
+export function newPaymentName(timeline: Timeline): string {
+  const used = timeline.payments
+    .slice(-400)
+    .map((p) => Number(/^P(\d+)$/.exec(timeline.summary(p.id)?.memo ?? '')?.[1] ?? 0))
+  lastNumber = Math.max(lastNumber, ...used) + 1
+  return `P${lastNumber}`
+}
+
+export interface PaymentText {
+  from: string
+  to: string
+  sum: string
+  memo: string // '' if the memo is a generated name such as "P1"
+}
+
+export function paymentText(timeline: Timeline, id: string): PaymentText {
+  const summary = timeline.summary(id)
+  if (!summary) return { from: '?', to: '?', sum: '', memo: '' }
+  const { from, to, amounts } = transferOf(summary, timeline.labels)
+  return {
+    from,
+    to: formatList(to),
+    sum: amounts.map(formatAmount).join(' + '),
+    memo: /^P\d+$/.test(summary.memo) ? '' : summary.memo,
+  }
+}
+
+/** Returns the IDs of the latest two payments that spend the same coin, in the order in which they were seen. */
+export function latestDoubleSpend(store: Store, payments: Payment[]): [string, string] | undefined {
+  const { timeline } = store
+  for (const { id } of payments) {
+    const other = timeline.conflicts(id).filter((r) => payments.some((p) => p.id === r))[0]
+    if (other) return (timeline.seen.get(id) ?? 0) < (timeline.seen.get(other) ?? 0) ? [id, other] : [other, id]
+  }
+  return undefined
+}

@@ -1,0 +1,167 @@
+// The page's state: the timeline, and the part of it that the user has selected. All components render from it.
+import type { Source } from '../sources/source'
+import { forkPoint, Timeline, type Block, type Peer } from './timeline'
+
+export type Live = 'live'
+
+export interface View {
+  at: number | Live // the selected time in ms since 1970, or 'live' to follow the present
+  width: number // length of the visible time range, in ms
+  playing: number // replay speed; 0 if paused
+  from: string // peer ID of the viewpoint node; '' selects the default
+}
+
+export const replaySpeeds = [1, 5, 20, 60]
+
+// Possible distances between two ticks of the time axis, in ms.
+const tickIntervals = [5, 10, 15, 30, 60, 120, 300, 600, 900, 1800, 3600, 7200, 14_400, 28_800].map((s) => s * 1000)
+
+const pastShare = 0.75 // fraction of the visible range that is before the selected time, when not live
+
+const perBlock = { desk: 18, report: 4 } // initial width per block, in SVG units
+
+export class Store {
+  readonly timeline: Timeline
+  view: View = { at: 'live', width: 90_000, playing: 0, from: '' }
+  sessionExpired = false
+  picked = '' // ID of the highlighted payment, or ''
+  private livePastShare = 0.97 // fraction of the visible range that is before the present, when live
+  private zoomed = false
+  lastNotified = 0 // time of the last call to notify, by performance.now()
+  private bets = new Map<string, string>()
+  private listeners = new Set<() => void>()
+
+  constructor(readonly source: Source) {
+    this.timeline = new Timeline(source)
+  }
+
+  /** Returns the viewpoint node, whose chain is drawn as the main chain. */
+  viewpoint(): Peer | undefined {
+    const { peers } = this.timeline
+    return peers.find((p) => p.id === this.view.from) ?? peers.find((p) => p.own && p.connected) ?? peers[0]
+  }
+
+  setViewpoint(peer: string): void {
+    this.view = { ...this.view, from: peer }
+    this.source.viewpoint = peer
+    this.notify()
+  }
+
+  /** Returns the selected time in ms since 1970, by the node's clock. */
+  time(): number {
+    return this.view.at === 'live' ? this.timeline.now() : this.view.at
+  }
+
+  /** Returns the number of blocks that each group of nodes has above the groups' common ancestor. */
+  branchLengths(groups: Peer[][]): number[] {
+    const at = this.time()
+    const tips = groups.map(
+      (peers) =>
+        peers.flatMap((p) => this.timeline.tip(p, at) ?? []).sort((a, b) => b.height - a.height)[0] as
+          Block | undefined,
+    )
+    const root = tips.reduce((a, b) => forkPoint(a, b), tips[0])
+    return tips.map((t) => (t && root ? t.height - root.height : 0))
+  }
+
+  /** Returns the time at the left edge of the visible range. */
+  leftEdge(): number {
+    return this.time() - this.view.width * (this.view.at === 'live' ? this.livePastShare : pastShare)
+  }
+
+  /** Returns the distance in ms between two ticks on a time axis that is `pixels` wide. */
+  tickInterval(pixels: number): number {
+    return tickIntervals.find((s) => (s / this.view.width) * pixels > 90) ?? tickIntervals.at(-1)!
+  }
+
+  subscribe(f: () => void): () => void {
+    this.listeners.add(f)
+    return () => this.listeners.delete(f)
+  }
+
+  notify(): void {
+    this.lastNotified = performance.now()
+    for (const f of this.listeners) f()
+  }
+
+  /**
+   * Chooses the visible range for a drawing that is `pixels` wide, unless the user has zoomed. A short timeline is
+   * magnified. `free` pixels to the right of the present are reserved for badges.
+   */
+  fit(pixels: number, free: number): void {
+    this.livePastShare = Math.max(0.5, 1 - free / Math.max(1, pixels))
+    if (this.zoomed || this.view.at !== 'live' || pixels <= 0 || !this.timeline.status) return
+    const whole = (pixels / perBlock.desk) * this.timeline.spacing * 1000
+    const age = this.timeline.now() - this.timeline.startTime
+    if (this.source.run)
+      return this.setWidth(
+        Math.min((1.06 * age) / this.livePastShare, (pixels / perBlock.report) * this.timeline.spacing * 1000),
+      )
+    this.setWidth(whole * (age < 0.24 * whole ? 0.25 : age < 0.48 * whole ? 0.5 : 1))
+  }
+
+  private setWidth(width: number): void {
+    if (width !== this.view.width) this.view = { ...this.view, width }
+  }
+
+  /** Selects a time. Seeking to the present or beyond switches to live. */
+  seek(at: number): void {
+    if (at >= this.timeline.now()) this.goLive()
+    else this.seekExact(at)
+  }
+
+  /** Selects a time without switching to live, even if it is the present. */
+  seekExact(at: number): void {
+    const now = this.timeline.now()
+    this.view = { ...this.view, at: Math.max(Math.min(this.timeline.startTime || now, now), at) }
+    this.notify()
+  }
+
+  goLive(): void {
+    this.view = { ...this.view, at: 'live', playing: 0 }
+    this.notify()
+  }
+
+  /** Multiplies the length of the visible range by `factor`, within limits. */
+  zoom(factor: number): void {
+    this.zoomed = true
+    const least = this.timeline.spacing * 5000
+    const most = Math.max(60 * least, (this.timeline.now() - this.timeline.startTime) * 1.4)
+    this.view = { ...this.view, width: Math.min(most, Math.max(least, this.view.width * factor)) }
+    this.notify()
+  }
+
+  /** Replays from the selected time at the given speed. If the view is live, it freezes at the present instead. */
+  play(times: number): void {
+    this.view = { ...this.view, at: this.time(), playing: this.view.at === 'live' ? 0 : times }
+    this.notify()
+  }
+
+  /**
+   * Applies scenario events and switches to live. If a past time is selected, a simulation is first rewound to it. A
+   * lab cannot rewind, so it applies them in the present.
+   */
+  async applyEvents(...events: string[]): Promise<void> {
+    const { source, view } = this
+    if (view.at !== 'live') {
+      await source.time?.rewind(view.at)
+      this.goLive()
+    }
+    for (const event of events) await source.applyEvent?.(event)
+  }
+
+  /** Returns the payment of a double spend that the user has bet on, if any. */
+  betOn(pair: [string, string]): string | undefined {
+    return this.bets.get(pair.join())
+  }
+
+  placeBet(pair: [string, string], winner: string): void {
+    this.bets.set(pair.join(), winner)
+    this.notify()
+  }
+
+  pick(tx: string): void {
+    this.picked = this.picked === tx ? '' : tx
+    this.notify()
+  }
+}

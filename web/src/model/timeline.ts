@@ -1,0 +1,517 @@
+// The page's copy of the network's history: blocks, payments, and every change of each node's tip. A payment's depth
+// depends only on the tip, so the tip changes are enough to reconstruct the state at any past time.
+import type { MiningInfo, Status, TimelineUpdate, Tx, TxDepths } from '../sources/rpcTypes'
+import { RpcError, type RpcCall, type Source } from '../sources/source'
+import { labelChange, summarizeTx, type TxSummary } from './transaction'
+
+export interface Block {
+  number: number
+  id: string
+  prev: string
+  height: number
+  seen: number // when the node received the block, in ms; 0 if that was before the node started
+  at: number // position on the time axis, in ms
+  parent?: Block
+}
+
+export interface Peer {
+  id: string
+  name: string
+  agent: string
+  connected: boolean
+  counted: boolean
+  ping: number // round-trip time in seconds
+  own: boolean // true if the source gets this node's tip from the node itself, so it is never stale
+  tipChanges: TipChange[] // oldest first
+}
+
+interface TipChange {
+  at: number // in ms since 1970
+  tip: number // block number of the new tip, or -1 if the node disconnected or timed out
+}
+
+/** What is known about a node's tip at a given time. */
+export interface NodeState {
+  known: boolean // true if the node's last report was current at that time
+  lost?: boolean // true if the node had disconnected or timed out, rather than just lagging
+  tip?: Block // the reported tip; if not `known`, the tip inferred from later reports
+  lastReported?: Block // the last tip that the node had reported
+  since: number // time of the last report, or of the disconnection, in ms
+}
+
+export interface Payment {
+  id: string
+  seen: number
+}
+
+/** Confirmation depth: 0 if unconfirmed, -1 if conflicted, null if the source does not know, undefined if loading. */
+export type Depth = number | null | undefined
+
+// A block that arrives later than this (ms) plus one block interval after its timestamp is drawn at its timestamp.
+const maxLiveDelay = 3000
+const maxBlocks = 20_000
+const maxPayments = 16_384
+const maxInitialSummaries = 400 // how many payments of one update have their summaries fetched in advance
+const maxFinders = 2000
+const maxLag = 3 // a silent peer's tip counts as stale once it is this many blocks behind
+const maxEagerSummaries = 50 // if an update has this many payments, summaries are fetched only on demand
+const maxCachedDepths = 160 // number of payments in the LRU cache of depths
+const minBlockGap = 60 // minimum distance between a block and its parent on the time axis, in ms
+
+const collator = new Intl.Collator(undefined, { numeric: true })
+
+/** Returns a node's display name. The user agent contains it in parentheses, as in BIP 14: "cairn/1.0(node1)". */
+function displayName(id: string, agent: string | undefined, self: boolean): string {
+  const given = agent?.match(/\(([^)]{1,24})\)/)?.[1]
+  if (given) return given
+  return self ? 'this node' : id.startsWith('/') ? id : '…' + id.slice(-5)
+}
+
+export class Timeline {
+  blocks = new Map<number, Block>()
+  byID = new Map<string, Block>()
+  peers: Peer[] = [] // the source's own node is first
+  payments: Payment[] = [] // oldest first
+  seen = new Map<string, number>()
+  labels = new Map<string, string>() // display names by address
+  status?: Status
+  mining?: MiningInfo
+  spacing = 2 // target block interval in seconds
+  ahead = 0 // how far the node's clock is ahead of the source's, in ms
+  startTime = 0 // earliest time in the timeline, in ms
+  version = 0 // incremented on every change, for cache invalidation
+
+  private cursor = ''
+  private depths = new Map<string, Map<number, number | null>>()
+  private pendingDepths = new Map<string, Set<number>>()
+  private orphans: Block[] = []
+  private known = new Map<string, TxDepths>()
+  private summaries = new Map<string, TxSummary | undefined>()
+  private pendingSummaries = new Set<string>()
+  private spenders = new Map<string, string[]>() // maps an outpoint to the IDs of the payments that spend it
+  private inferredBranches = new WeakMap<TipChange, { version: number; branch: Block[] }>()
+  private finders = new Map<string, string | undefined>() // maps a block ID to the name of its miner
+  private pendingFinders = new Set<string>()
+  private sortedNodes?: { version: number; peers: Peer[] } // cached result of nodes()
+  private lastResponse = 0 // when the source last responded, in ms
+  lost = false // true while the source does not respond
+
+  constructor(readonly source: Source) {}
+
+  /** Returns the current time by the node's clock. It is frozen while the source does not respond. */
+  now(): number {
+    return (this.lost && this.lastResponse ? this.lastResponse : this.source.now()) + this.ahead
+  }
+
+  /** Fetches and applies the changes since the last update. */
+  async update(): Promise<void> {
+    const calls: RpcCall[] = [['gettimeline', this.cursor], ['getstatus'], ['getmininginfo']]
+    if (!this.cursor) calls.push(['getblockchaininfo'])
+    const answers = await this.source.call(calls).catch((e: unknown) => {
+      this.lost = true
+      throw e
+    })
+    for (const answer of answers) if (answer instanceof RpcError) throw answer
+    const [t, status, mining, info] = answers
+    this.lost = false
+    this.lastResponse = this.source.now()
+    this.status = status as Status
+    this.mining = mining as MiningInfo
+    if (info) this.spacing = (info as { spacing: number }).spacing || 2
+    this.apply(t as TimelineUpdate)
+  }
+
+  apply(update: TimelineUpdate): void {
+    if (update.whole) this.reset()
+    this.cursor = update.cursor
+    this.ahead = update.now - this.source.now()
+    update.blocks.forEach((b, i) => this.addBlock(update.first + i, b))
+    const index = update.nodes.map((n, i) => this.updatePeer(n, i === 0))
+    for (const p of this.peers) if (!index.includes(p)) p.counted = p.connected = false
+    for (const [at, node, tip] of update.moves) index[node].tipChanges.push({ at, tip })
+    for (const { txid, seen } of update.txs) {
+      this.payments.push({ id: txid, seen })
+      this.seen.set(txid, seen)
+    }
+    for (const [address, name] of Object.entries({ ...update.labels, ...this.source.network?.labels }))
+      this.labels.set(address, name)
+    if (this.labels.size > 0 && (update.whole || update.txs.length < maxEagerSummaries))
+      // Request summaries in order, because each one labels the change address that the next payment spends from.
+      for (const { txid } of update.txs.slice(-maxInitialSummaries)) this.summary(txid)
+    if (!this.startTime)
+      this.startTime = Math.min(update.now, ...this.peers.flatMap((p) => p.tipChanges.slice(0, 1).map((m) => m.at)))
+    this.prune()
+    this.version++
+  }
+
+  /** Removes the `n` oldest payments. */
+  private dropPayments(n: number): void {
+    for (const p of this.payments.splice(0, n)) {
+      this.seen.delete(p.id)
+      this.depths.delete(p.id)
+      this.known.delete(p.id)
+      for (const coin of this.summaries.get(p.id)?.coins ?? []) this.spenders.delete(coin)
+      this.summaries.delete(p.id)
+    }
+  }
+
+  /** Drops the oldest blocks and payments, so that memory stays bounded if the page is open for days. */
+  private prune(): void {
+    if (this.payments.length > maxPayments) this.dropPayments(maxPayments / 4)
+    if (this.blocks.size < maxBlocks) return
+    const old = [...this.blocks.keys()].slice(0, maxBlocks / 4)
+    const until = this.blocks.get(old[old.length - 1])!.at
+    for (const number of old) {
+      this.byID.delete(this.blocks.get(number)!.id)
+      this.blocks.delete(number)
+      for (const known of this.depths.values()) known.delete(number)
+    }
+    for (const b of this.blocks.values()) if (b.parent && !this.blocks.has(b.parent.number)) b.parent = undefined
+    for (const p of this.peers) p.tipChanges = p.tipChanges.slice(Math.max(0, lastBefore(p.tipChanges, until)))
+    this.dropPayments(this.payments.findIndex((p) => p.seen > until))
+    this.startTime = Math.max(this.startTime, until)
+  }
+
+  private reset(): void {
+    this.blocks.clear()
+    this.byID.clear()
+    this.peers = []
+    this.payments = []
+    this.orphans = []
+    this.seen.clear()
+    this.depths.clear()
+    this.known.clear()
+    this.pendingDepths.clear()
+    this.summaries.clear()
+    this.pendingSummaries.clear()
+    this.finders.clear()
+    this.pendingFinders.clear()
+    this.spenders.clear()
+    this.labels.clear()
+    this.startTime = 0
+  }
+
+  private updatePeer(n: TimelineUpdate['nodes'][0], self: boolean): Peer {
+    let p = this.peers.find((p) => p.id === n.id)
+    if (!p) {
+      p = { id: n.id, name: '', agent: '', connected: false, counted: false, ping: 0, own: false, tipChanges: [] }
+      this.peers.push(p)
+    }
+    Object.assign(p, { connected: n.connected, counted: n.counted, ping: n.ping, own: n.own ?? self })
+    if (n.agent || !p.name) Object.assign(p, { agent: n.agent ?? '', name: displayName(n.id, n.agent, self) })
+    return p
+  }
+
+  private addBlock(number: number, b: TimelineUpdate['blocks'][0]): void {
+    const block: Block = { number, id: b.hash, prev: b.prev, height: b.height, seen: b.seen, at: b.time * 1000 }
+    if (b.seen && b.seen - block.at < maxLiveDelay + this.spacing * 1000) block.at = b.seen
+    this.blocks.set(number, block)
+    this.byID.set(block.id, block)
+    this.orphans.push(block)
+    this.orphans = this.orphans.filter((w) => !this.linkToParent(w)) // a block may arrive before its parent
+  }
+
+  private linkToParent(b: Block): boolean {
+    b.parent = this.byID.get(b.prev)
+    if (b.parent) b.at = Math.max(b.at, b.parent.at + minBlockGap)
+    return !!b.parent || b.height === 0 || this.orphans.length > 2000
+  }
+
+  /** Returns the blocks between two times, oldest first. */
+  blocksBetween(from: number, to: number): Block[] {
+    const list: Block[] = []
+    for (const b of this.blocks.values()) if (b.at >= from && b.at <= to) list.push(b)
+    return list.sort((a, b) => a.at - b.at)
+  }
+
+  /** Returns the number of blocks up to a time. */
+  countUntil(at: number): number {
+    let n = 0
+    for (const b of this.blocks.values()) if (b.at <= at) n++
+    return n
+  }
+
+  /**
+   * Returns the nodes that count towards agreement, sorted by name, with an unnamed local node first. The result is
+   * cached, because most components call this on every render.
+   */
+  nodes(): Peer[] {
+    if (this.sortedNodes?.version !== this.version)
+      this.sortedNodes = { version: this.version, peers: this.sortNodes() }
+    return this.sortedNodes.peers
+  }
+
+  private sortNodes(): Peer[] {
+    const [self, ...others] = this.peers
+    if (!self) return []
+    const byName = (a: Peer, b: Peer) => collator.compare(a.name, b.name)
+    const list = others.filter((p) => p.counted).sort(byName)
+    return self.name === 'this node' ? [self, ...list] : [self, ...list].sort(byName)
+  }
+
+  /** Returns a node's reported or inferred tip at a time. */
+  tip(p: Peer, at: number): Block | undefined {
+    return this.stateAt(p, at).tip
+  }
+
+  /** Returns what is known about a node's tip at a time. */
+  stateAt(p: Peer, at: number): NodeState {
+    let i = lastBefore(p.tipChanges, at)
+    if (i < 0) return { known: false, since: 0 }
+    const reported = this.blocks.get(p.tipChanges[i].tip)
+    if (reported && at < this.staleFrom(p, i))
+      return { known: true, tip: reported, lastReported: reported, since: p.tipChanges[i].at }
+    const since = p.tipChanges[i].at
+    while (i > 0 && !this.blocks.has(p.tipChanges[i].tip)) i--
+    const last = this.blocks.get(p.tipChanges[i].tip)
+    const branch = this.inferredBranch(p, i + 1, last)
+    return {
+      known: false,
+      lost: !reported,
+      tip: branch.length ? (branch[lastBefore(branch, at)] ?? last) : p.own ? last : undefined,
+      lastReported: last,
+      since,
+    }
+  }
+
+  /**
+   * Returns the time from which a peer's `i`th tip counts as stale, or Infinity. It is stale once the local node is
+   * `maxLag` blocks ahead and the peer has been silent for `maxLag` block intervals.
+   */
+  private staleFrom(p: Peer, i: number): number {
+    const tip = this.blocks.get(p.tipChanges[i].tip)
+    if (!tip || p.own) return Infinity
+    const { tipChanges } = this.peers[0]
+    const next = p.tipChanges[i + 1]?.at ?? Infinity
+    for (
+      let k = Math.max(0, lastBefore(tipChanges, p.tipChanges[i].at));
+      k < tipChanges.length && tipChanges[k].at < next;
+      k++
+    ) {
+      const ahead = (this.blocks.get(tipChanges[k].tip)?.height ?? 0) - tip.height
+      if (ahead >= maxLag) return Math.max(tipChanges[k].at, p.tipChanges[i].at + maxLag * this.spacing * 1000)
+    }
+    return Infinity
+  }
+
+  /** Returns a node's state at `from`, followed by each change of its state before `to`. */
+  statesBetween(p: Peer, from: number, to: number): (NodeState & { at: number })[] {
+    const list = [{ at: from, ...this.stateAt(p, from) }]
+    const times: number[] = []
+    for (let i = Math.max(0, lastBefore(p.tipChanges, from)); i < p.tipChanges.length && p.tipChanges[i].at < to; i++) {
+      const stale = this.staleFrom(p, i)
+      times.push(p.tipChanges[i].at, stale)
+      if (stale < Infinity || !this.blocks.has(p.tipChanges[i].tip))
+        for (const b of this.inferredBranch(p, i + 1, this.stateAt(p, p.tipChanges[i].at).lastReported))
+          times.push(b.at)
+    }
+    for (const at of times.sort((a, b) => a - b))
+      if (at > from && at < to && at > list[list.length - 1].at) list.push({ at, ...this.stateAt(p, at) })
+    return list
+  }
+
+  /**
+   * Infers the blocks that a peer followed while it was silent, oldest first, from the tip that it reported afterwards.
+   * Blocks of the local node's branch are excluded, because the peer may have received them only after reconnecting.
+   */
+  private inferredBranch(p: Peer, next: number, last: Block | undefined): Block[] {
+    const move = p.tipChanges[next]
+    if (!move || p.own) return []
+    const kept = this.inferredBranches.get(move)
+    if (kept?.version === this.version) return kept.branch
+    const back = p.tipChanges.slice(next).find((m) => this.blocks.has(m.tip))
+    const tip = back && this.blocks.get(back.tip)
+    const root = tip && forkPoint(tip, this.tip(this.peers[0], back!.at - 1))
+    const branch: Block[] = []
+    for (let b = tip; b && root && b !== root && b !== last; b = b.parent) branch.unshift(b)
+    this.inferredBranches.set(move, { version: this.version, branch })
+    return branch
+  }
+
+  /** Returns a payment's depth on the branch that ends at `tip`. */
+  depth(tx: string, tip: Block | undefined): Depth {
+    const depth = this.reportedDepth(tx, tip)
+    if (depth || !tip) return depth
+    // The nodes on this branch may not know the payment. It is still conflicted if the branch has a conflicting one.
+    return this.conflicts(tx).some((rival) => (this.reportedDepth(rival, tip) ?? 0) > 0) ? -1 : depth
+  }
+
+  /**
+   * Returns a payment's depth as reported by the source. On a cache miss, it queues a request and returns undefined.
+   */
+  private reportedDepth(tx: string, tip: Block | undefined): Depth {
+    if (!tip) return null
+    const known = this.depths.get(tx) ?? new Map<number, number | null>()
+    this.depths.delete(tx) // reinserting moves the entry to the end of the LRU order
+    this.depths.set(tx, known)
+    const own = known.get(tip.number)
+    if (own !== undefined) return own
+    if (known.size === 0) {
+      this.requestDepth(tx, tip)
+      return undefined
+    }
+    // A payment that is confirmed or conflicted at a block stays so in all descendants. Try to derive the depth from a
+    // cached ancestor before requesting it.
+    let below = tip.parent
+    const inferredBranch = [tip]
+    const pendingDepths = this.pendingDepths.get(tx)
+    const earliest = (this.seen.get(tx) ?? 0) - 60_000 // blocks older than the payment cannot contain it
+    while (below && below.at > earliest && !pendingDepths?.has(below.number)) {
+      const d = known.get(below.number)
+      if (d === undefined) {
+        inferredBranch.push(below)
+        below = below.parent
+        continue
+      }
+      if (d === null || d === 0) break
+      let deep = d
+      for (const b of inferredBranch.reverse()) known.set(b.number, (deep = deep > 0 ? deep + 1 : deep))
+      return deep
+    }
+    this.requestDepth(tx, tip)
+    return undefined
+  }
+
+  /** Returns the IDs of the blocks that contain a payment, and of a conflicting payment if the source knows one. */
+  placement(tx: string): { conflict?: string; blocks: string[] } {
+    return this.known.get(tx) ?? { blocks: [] }
+  }
+
+  /** Returns a payment's summary. If it is not cached, it queues a request and returns undefined. */
+  summary(tx: string): TxSummary | undefined {
+    if (!this.summaries.has(tx)) this.pendingSummaries.add(tx)
+    return this.summaries.get(tx)
+  }
+
+  /** Returns the name of the node that mined a block. If it is not cached, it queues a request. */
+  finder(b: Block): string | undefined {
+    if (!this.finders.has(b.id) && b.height > 0) this.pendingFinders.add(b.id)
+    return this.finders.get(b.id) ?? this.origin(b.id)
+  }
+
+  /** Returns the name of the node that relayed a block without having received it, which must be its miner. */
+  private origin(id: string): string | undefined {
+    const hops = this.source.hops?.(id) ?? []
+    const first = hops.find((t) => !hops.some((o) => o.to === t.from))?.from
+    return this.peers.find((p) => p.id === first)?.name
+  }
+
+  private storeFinder(id: string, answer: unknown): void {
+    const { finder, tx } = answer instanceof RpcError ? {} : (answer as { finder?: string; tx?: Tx[] })
+    const paid = tx?.find((t) => t.vin[0]?.coinbase !== undefined)?.vout[0]?.scriptPubKey.address
+    this.finders.set(id, this.peers.find((p) => p.id === finder)?.name ?? this.labels.get(paid ?? ''))
+    for (const old of [...this.finders.keys()].slice(0, Math.max(0, this.finders.size - maxFinders)))
+      this.finders.delete(old)
+  }
+
+  private storeSummary(tx: string, summary: TxSummary): void {
+    this.summaries.set(tx, summary)
+    labelChange(summary, this.labels)
+    for (const coin of summary.coins) this.spenders.set(coin, [...(this.spenders.get(coin) ?? []), tx])
+  }
+
+  /** Returns the IDs of the other payments that spend one of this payment's coins. */
+  conflicts(tx: string): string[] {
+    const all = [
+      this.placement(tx).conflict ?? [],
+      (this.summary(tx)?.coins ?? []).map((c) => this.spenders.get(c) ?? []),
+    ].flat(2)
+    return [...new Set(all)].filter((id) => id !== tx)
+  }
+
+  private requestDepth(tx: string, tip: Block): void {
+    let tips = this.pendingDepths.get(tx)
+    if (!tips) this.pendingDepths.set(tx, (tips = new Set()))
+    tips.add(tip.number)
+  }
+
+  /** Sends the queued requests for depths, summaries and miners in one batch. Returns false if none were queued. */
+  async fetchPending(): Promise<boolean> {
+    const wanted = [...this.pendingDepths].filter(([, tips]) => tips.size > 0).slice(0, 48)
+    const summaries = [...this.pendingSummaries].slice(0, 48)
+    const found = [...this.pendingFinders].slice(0, 24)
+    if (wanted.length + summaries.length + found.length === 0) return false
+    const queries = wanted.map(([tx, tips]) => {
+      // Request the lowest blocks first, because the depths at their descendants can be derived from them.
+      const list = [...tips].map((n) => this.blocks.get(n)).filter((b): b is Block => !!b)
+      return { tx, list: list.sort((a, b) => a.height - b.height).slice(0, 256) }
+    })
+    this.pendingDepths.clear()
+    for (const id of summaries) {
+      this.pendingSummaries.delete(id)
+      this.summaries.set(id, undefined)
+    }
+    for (const id of found) {
+      this.pendingFinders.delete(id)
+      this.finders.set(id, undefined)
+    }
+    const depths = queries.map((q): RpcCall => ['getdepths', [q.tx], q.list.map((b) => b.id)])
+    const answers = await this.source.call([
+      ...depths,
+      ...summaries.map((id): RpcCall => ['getrawtransaction', id, 1]),
+      ...found.map((id): RpcCall => ['getblock', id, 2]),
+    ])
+    queries.forEach((q, i) => this.storeDepths(q.tx, q.list, answers[i]))
+    summaries.forEach((id, i) => {
+      const body = answers[queries.length + i]
+      if (body instanceof RpcError)
+        setTimeout(() => this.summaries.delete(id), 4000) // retry later: the node may not have it yet
+      else this.storeSummary(id, summarizeTx(body as Tx))
+    })
+    found.forEach((id, i) => this.storeFinder(id, answers[queries.length + summaries.length + i]))
+    for (const tx of [...this.depths.keys()].slice(0, Math.max(0, this.depths.size - maxCachedDepths)))
+      this.depths.delete(tx)
+    this.version++
+    return true
+  }
+
+  private storeDepths(tx: string, tips: Block[], answer: unknown): void {
+    if (answer instanceof RpcError) return
+    const found = (answer as TxDepths[])[0]
+    const known = this.depths.get(tx) ?? new Map<number, number | null>()
+    tips.forEach((b, i) => known.set(b.number, found?.depths[i] ?? null))
+    this.depths.set(tx, known)
+    if (found) this.known.set(tx, found)
+    if (tips.some((_, i) => found?.depths[i] == null)) setTimeout(() => this.dropUnknownDepths(tx), 4000)
+  }
+
+  /** Removes a payment's unknown depths from the cache, so that they are requested again. */
+  private dropUnknownDepths(tx: string): void {
+    const known = this.depths.get(tx)
+    if (known) for (const [tip, depth] of known) if (depth === null) known.delete(tip)
+  }
+}
+
+/** Returns the index of the last entry at or before `at` in a sorted list, or -1. */
+export function lastBefore(list: { at: number }[], at: number): number {
+  let low = 0
+  let high = list.length
+  while (low < high) {
+    const mid = (low + high) >> 1
+    if (list[mid].at <= at) low = mid + 1
+    else high = mid
+  }
+  return low - 1
+}
+
+/** Returns the ancestor of `tip` at the given height. */
+export function ancestor(tip: Block | undefined, height: number): Block | undefined {
+  while (tip && tip.height > height) tip = tip.parent
+  return tip
+}
+
+/** Returns the latest common ancestor of two blocks. */
+export function forkPoint(a: Block | undefined, b: Block | undefined): Block | undefined {
+  while (a && b && a !== b) {
+    if (a.height >= b.height) a = a.parent
+    else b = b.parent
+  }
+  return a && b ? a : undefined
+}
+
+/** Returns the depth that all nodes have reached, and the depth that a majority has reached; null if unknown. */
+export function agreedDepths(depths: Depth[]): { all: number | null; quorum: number | null } {
+  const rank = depths.map((d) => (d == null ? -2 : d)).sort((a, b) => b - a)
+  const shown = (d: number | undefined) => (d === undefined || d === -2 ? null : d)
+  return { all: shown(rank[rank.length - 1]), quorum: shown(rank[rank.length >> 1]) }
+}

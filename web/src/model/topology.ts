@@ -1,0 +1,182 @@
+// The geometry and connectivity of the network diagram: node positions, link states and the sides of partitions.
+import type { Faults, LinkFault, Network } from '../sources/source'
+
+export interface Point {
+  x: number
+  y: number
+}
+
+export interface DiagramSize {
+  width: number
+  height: number
+  nodeRadius: number
+  blockHeight: number // height of the block drawn below each node; 0 if there is no room for it
+}
+
+/** Returns the diagram's dimensions in SVG units, for a desktop or a phone. */
+export function diagramSize(nodes: number, narrow: boolean): DiagramSize {
+  const box = narrow ? { width: 358, height: 286, nodeRadius: 24 } : { width: 900, height: 500, nodeRadius: 33 }
+  // Approximate distance between neighbouring nodes where the ellipse is tightest.
+  const gap = (Math.PI * 2 * (box.height / 2 - box.nodeRadius * 2)) / Math.max(1, nodes)
+  const nodeRadius = Math.min(box.nodeRadius, Math.max(narrow ? 11 : 15, gap * 0.42))
+  return { ...box, nodeRadius, blockHeight: nodes > 10 ? 0 : box.nodeRadius * 0.7 }
+}
+
+/** Places the nodes on an ellipse, clockwise from the upper left, so that a vertical line splits them into halves. */
+export function nodePositions(nodes: number, { width, height, nodeRadius, blockHeight }: DiagramSize): Point[] {
+  const [rx, ry] = [
+    Math.min(width * (blockHeight ? 0.37 : 0.44), width / 2 - nodeRadius - 8),
+    (height - blockHeight) / 2 - nodeRadius * 1.75,
+  ]
+  const first = nodes === 2 ? Math.PI : Math.PI * (1 + 1 / nodes)
+  const middle = { x: width / 2, y: (height - blockHeight) / 2 }
+  return Array.from({ length: nodes }, (_, i) => {
+    const angle = first + (2 * Math.PI * i) / nodes
+    return nodes === 1 ? middle : { x: middle.x + rx * Math.cos(angle), y: middle.y + ry * Math.sin(angle) }
+  })
+}
+
+/** Splits the nodes into those drawn on the left and those drawn on the right. */
+export function splitInHalves(names: string[]): [string[], string[]] {
+  const at = nodePositions(names.length, diagramSize(names.length, false))
+  const left = (_: string, i: number) => at[i].x < 449
+  return [names.filter(left), names.filter((n, i) => !left(n, i))]
+}
+
+export const noFaults: Faults = { links: [], down: [], paused: [], skew_ms: {}, behaviours: {} }
+
+/** Returns the faults in effect at a time, or undefined if the source keeps no fault history. */
+export function faultsAt(network: Network, at: number | 'live'): Faults | undefined {
+  if (at === 'live') return network.faults
+  if (!network.past) return undefined
+  return network.past.findLast((c) => c.at <= at)?.faults ?? noFaults
+}
+
+/**
+ * Returns a Byzantine node's behaviour and victim. Simulated nodes do not report the victim, so it is taken from the
+ * `turn` event.
+ */
+export function behaviourOf({ past = [] }: Network, name: string, is: string): [kind: string, victim: string] {
+  const [kind, victim] = is.split(' ')
+  return [
+    kind,
+    victim ?? past.findLast((c) => c.text.startsWith(`turn ${name} ${kind} `))?.text.split(' ')[3] ?? 'its victim',
+  ]
+}
+
+/** Returns the configured links and the actual connections without duplicates, as pairs of ascending node indexes. */
+export function linkPairs({ links, connected = [] }: Network): [number, number][] {
+  const found = new Map<string, [number, number]>()
+  for (const [a, b] of [...links, ...connected])
+    found.set([Math.min(a, b), Math.max(a, b)].join(), [Math.min(a, b), Math.max(a, b)])
+  return [...found.values()]
+}
+
+export interface Link {
+  ends: [number, number]
+  state: 'whole' | 'cut' | 'slow' | 'off'
+  directions: [LinkFault, LinkFault] // faults from ends[0] to ends[1], and the reverse
+}
+
+const noFault = (from: string, to: string): LinkFault => ({ from, to, cut: false, slow_ms: 0, lost_percent: 0 })
+
+export const faultOf = (faults: Faults, from: string, to: string): LinkFault =>
+  faults.links.find((l) => l.from === from && l.to === to) ?? noFault(from, to)
+
+export function linksOf(network: Network, faults: Faults, live: boolean): Link[] {
+  const on = new Set(network.connected?.map((l) => l.join()))
+  const stopped = (name: string) => faults.down.includes(name) || faults.paused.includes(name)
+  return linkPairs(network).map((ends) => {
+    const [a, b] = ends.map((i) => network.nodes[i].name)
+    const directions: [LinkFault, LinkFault] = [faultOf(faults, a, b), faultOf(faults, b, a)]
+    const disturbed = directions.some((w) => w.slow_ms > 0 || w.lost_percent > 0)
+    const state =
+      stopped(a) || stopped(b)
+        ? 'off'
+        : directions.some((w) => w.cut)
+          ? 'cut'
+          : live && network.connected && !on.has(ends.join())
+            ? 'off'
+            : disturbed
+              ? 'slow'
+              : 'whole'
+    return { ends, state, directions }
+  })
+}
+
+/**
+ * Returns the groups of nodes that can still reach each other, as node indexes. There is one group unless the network
+ * is partitioned.
+ */
+export function sidesOf(network: Network, faults: Faults): number[][] {
+  const side = network.nodes.map((_, i) => i)
+  const top = (i: number): number => (side[i] === i ? i : (side[i] = top(side[i])))
+  const cut = new Set(faults.links.flatMap((l) => (l.cut ? [`${l.from} ${l.to}`, `${l.to} ${l.from}`] : [])))
+  for (const [a, b] of linkPairs(network)) {
+    if (!cut.has(`${network.nodes[a].name} ${network.nodes[b].name}`)) side[top(a)] = top(b)
+  }
+  const groups = new Map<number, number[]>()
+  network.nodes.forEach((_, i) => groups.set(top(i), [...(groups.get(top(i)) ?? []), i]))
+  return [...groups.values()]
+}
+
+export interface PartitionPeriod {
+  from: number
+  until?: number // undefined if the partition has not healed
+}
+
+/** Returns the periods in which the network was partitioned. */
+export function partitionPeriods(network: Network): PartitionPeriod[] {
+  const list: PartitionPeriod[] = []
+  let open: PartitionPeriod | undefined
+  for (const { at, faults } of network.past ?? []) {
+    const parted = sidesOf(network, faults).length > 1
+    if (parted && !open) list.push((open = { from: at }))
+    if (!parted && open) {
+      open.until = at
+      open = undefined
+    }
+  }
+  return list
+}
+
+/** Returns the convex hull of the points, using the monotone chain algorithm. */
+export function convexHull(points: Point[]): Point[] {
+  const sorted = [...points].sort((a, b) => a.x - b.x || a.y - b.y)
+  const turn = (o: Point, a: Point, b: Point) => (a.x - o.x) * (b.y - o.y) - (a.y - o.y) * (b.x - o.x)
+  const half = (list: Point[]) => {
+    const line: Point[] = []
+    for (const p of list) {
+      while (line.length > 1 && turn(line[line.length - 2], line[line.length - 1], p) <= 0) line.pop()
+      line.push(p)
+    }
+    return line.slice(0, -1)
+  }
+  return sorted.length < 3 ? sorted : [...half(sorted), ...half(sorted.reverse())]
+}
+
+/** Returns the distance from `p` to the line segment between `a` and `b`. */
+export function segmentDistance(p: Point, a: Point, b: Point): number {
+  const [dx, dy] = [b.x - a.x, b.y - a.y]
+  const along = Math.max(0, Math.min(1, ((p.x - a.x) * dx + (p.y - a.y) * dy) / (dx * dx + dy * dy || 1)))
+  return Math.hypot(p.x - a.x - along * dx, p.y - a.y - along * dy)
+}
+
+/**
+ * Returns the distance between two convex hulls, or at most 0 if they overlap. It projects both onto every edge normal
+ * and every line through two corners, and takes the largest separation.
+ */
+export function hullDistance(a: Point[], b: Point[]): number {
+  const edges = [a, b].flatMap((convexHull) =>
+    convexHull.map((p, i) => ({ x: convexHull.at(i - 1)!.y - p.y, y: p.x - convexHull.at(i - 1)!.x })),
+  )
+  const corners = a.flatMap((p) => b.map((q) => ({ x: q.x - p.x, y: q.y - p.y })))
+  return Math.max(
+    ...[...edges, ...corners].map(({ x, y }) => {
+      const [one, other] = [a, b].map((convexHull) =>
+        convexHull.map((p) => (p.x * x + p.y * y) / (Math.hypot(x, y) || 1)),
+      )
+      return Math.max(Math.min(...other) - Math.max(...one), Math.min(...one) - Math.max(...other))
+    }),
+  )
+}

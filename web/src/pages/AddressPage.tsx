@@ -1,0 +1,51 @@
+// The balance and the history of an address.
+import { Table } from '../components/Table'
+import { depthClass } from '../components/colour'
+import { IdLink, Loading, Panel } from '../components/details'
+import { useRpc, useStore } from '../hooks/common'
+import { formatCoins, formatDateTime, formatDepth, plural } from '../text/format'
+
+interface HistoryEntry {
+  txid: string
+  received: number
+  spent: number
+  confirmations: number
+  time: number
+}
+
+export function AddressPage({ id }: { id: string }) {
+  const store = useStore()
+  const height = store.timeline.status?.height ?? 0
+  const history = useRpc<HistoryEntry[]>(height, 'getaddresshistory', id, 200)
+  const held = useRpc<{ value?: number; amount?: number }[] | { coins: { value: number }[] }>(
+    height,
+    'getaddresscoins',
+    id,
+  )
+  if (!history.value) return <Loading error={history.error} what="Address" />
+  const unspent = Array.isArray(held.value) ? held.value : (held.value?.coins ?? [])
+  const sum = (unspent as { value?: number; amount?: number }[]).reduce((s, c) => s + (c.value ?? c.amount ?? 0), 0)
+  return (
+    <Panel
+      title={formatCoins(sum)}
+      note={`${plural(unspent.length, 'unspent coin', 'unspent coins')} under the tip of ${store.viewpoint()?.name ?? 'this node'}.`}
+    >
+      <p class="full id whole">{id}</p>
+      <Table caption="History, newest first" columns={['payment', 'time', 'received', 'spent', 'depth']}>
+        {history.value.map((d) => (
+          <tr key={d.txid}>
+            <th scope="row">
+              <IdLink to="payment" id={d.txid} />
+            </th>
+            <td>{formatDateTime(d.time * 1000)}</td>
+            <td>{d.received ? formatCoins(d.received) : ''}</td>
+            <td>{d.spent ? formatCoins(d.spent) : ''}</td>
+            <td>
+              <span class={'depth d' + depthClass(d.confirmations)}>{formatDepth(d.confirmations)}</span>
+            </td>
+          </tr>
+        ))}
+      </Table>
+    </Panel>
+  )
+}

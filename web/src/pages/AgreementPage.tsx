@@ -1,0 +1,136 @@
+// The home page of a single node or a report: the fork tree and the payments' depths, on a shared time axis.
+import type { ComponentChildren } from 'preact'
+import { useState } from 'preact/hooks'
+import { DepthMatrix, gridAttributes, visiblePayments } from '../components/DepthMatrix'
+import { ForkTree } from '../components/ForkTree'
+import { Headline } from '../components/Headline'
+import { ReportDetails, ReportHeader } from '../components/Report'
+import { SpaceTimeDiagram } from '../components/SpaceTimeDiagram'
+import { handleTimeKey, TimeControls } from '../components/TimeControls'
+import { usePendingRequests, useRpc, useStore, useWidth } from '../hooks/common'
+import type { Peer } from '../model/timeline'
+import type { RiskCurve } from '../sources/rpcTypes'
+import { formatDuration, formatNumber, formatTime, timeOrigin } from '../text/format'
+
+export function AgreementPage() {
+  const store = useStore()
+  const [box, width] = useWidth<HTMLDivElement>()
+  const [rows, setRows] = useState(8)
+  const peers = store.timeline.nodes()
+  const payments = visiblePayments(store, peers, rows)
+  const risk = useRpc<RiskCurve[]>(0, 'getrisk', 60).value
+  store.fit(width, 0.03 * width)
+  usePendingRequests(store)
+  return (
+    <>
+      {store.source.run && <ReportHeader run={store.source.run} />}
+      <Headline />
+      <section
+        {...gridAttributes(peers.length)}
+        aria-label="Agreement over time"
+        tabIndex={0}
+        onKeyDown={(e) => handleTimeKey(e, store)}
+      >
+        <div class="stage">
+          <div class="lane-label" aria-hidden="true">
+            <span>blocks</span>
+          </div>
+          <div class="wide" ref={box}>
+            {width > 0 && <ForkTree width={width} unit={1} />}
+          </div>
+          <Legend peers={peers} />
+        </div>
+        {store.source.run && (
+          <SpaceTimeDiagram
+            run={store.source.run}
+            paymentRelays={store.source.paymentRelays ?? []}
+            peers={peers}
+            width={width}
+          />
+        )}
+        <Ruler width={width} />
+        <TimeControls />
+        <DepthMatrix payments={payments} peers={peers} width={width} risk={risk} />
+        {store.timeline.payments.filter((p) => p.seen <= store.time()).length > payments.length && (
+          <button class="quiet more" onClick={() => setRows(rows + 20)}>
+            older payments
+          </button>
+        )}
+        <p class="hint">
+          Drag the tree, or use <kbd>←</kbd> <kbd>→</kbd>, to go through time; <kbd>+</kbd> <kbd>−</kbd> show less and
+          more of it, <kbd>p</kbd> holds the picture and plays, <kbd>l</kbd> is now, <kbd>/</kbd> searches. Hatched:
+          nothing was heard of the node then.
+        </p>
+      </section>
+      {store.source.run && <ReportDetails run={store.source.run} />}
+    </>
+  )
+}
+
+/** Lists the nodes with their heights. Clicking one makes it the viewpoint node. */
+function Legend({ peers }: { peers: Peer[] }) {
+  const store = useStore()
+  const at = store.time()
+  const from = store.viewpoint()
+  const ours = from && store.timeline.tip(from, at)
+  return (
+    <ul
+      class={`legend${peers.length > 6 ? ' many' : ''}`}
+      aria-label="Nodes and the tips that they follow; choose one to see its chain as the main line"
+    >
+      {peers.map((p, i) => {
+        const { known, tip, lastReported, since } = store.timeline.stateAt(p, at)
+        const block = tip ?? lastReported
+        return (
+          <li key={p.id} class={known ? '' : 'unheard'}>
+            <button
+              aria-pressed={p === from}
+              onClick={() => store.setViewpoint(p.id)}
+              title={`${p.id}\n${p.agent}${p.ping ? `\nround trip ${formatDuration(p.ping * 1000)}` : ''}`}
+            >
+              <span class={`dot n${i % 8}`} aria-hidden="true">
+                {i + 1}
+              </span>
+              <span class="who">{p.name}</span>
+              <span class="where">{block ? formatNumber(block.height) : 'not heard of'}</span>
+            </button>
+            <span class="stance">
+              {known ? heightDifference(tip!.height, ours?.height) : block && `silent ${formatDuration(at - since)}`}
+            </span>
+          </li>
+        )
+      })}
+    </ul>
+  )
+}
+
+/** Describes how far a tip is ahead of or behind the viewpoint node's tip. */
+function heightDifference(height: number, ours: number | undefined): string {
+  if (ours === undefined || height === ours) return ''
+  return height < ours ? `${ours - height} behind` : `${height - ours} ahead`
+}
+
+function Ruler({ width }: { width: number }) {
+  const store = useStore()
+  const { view } = store
+  const left = store.leftEdge()
+  const step = store.tickInterval(width)
+  const half = 24 // half the width of a label, in pixels; labels closer to an edge are omitted
+  const marks: ComponentChildren[] = []
+  for (let t = timeOrigin + Math.ceil((left - timeOrigin) / step) * step; t < left + view.width; t += step) {
+    const x = ((t - left) / view.width) * width
+    if (x >= half && x <= width - half)
+      marks.push(
+        <span key={t} style={{ left: `${x}px` }}>
+          {formatTime(t)}
+        </span>,
+      )
+  }
+  return (
+    <div class="stage ruler" aria-hidden="true">
+      <div class="lane-label" />
+      <div class="wide">{marks}</div>
+      <div />
+    </div>
+  )
+}

@@ -1,0 +1,130 @@
+// One block: its depth on each node, its header and its transactions.
+import { Table } from '../components/Table'
+import { IdLink, Loading, NodeDepths, Panel } from '../components/details'
+import { useRpc, useStore } from '../hooks/common'
+import { summarizeTx, transferOf } from '../model/transaction'
+import type { Convergence, Tx } from '../sources/rpcTypes'
+import { formatBytes, formatCoins, formatDateTime, formatNumber, plural, shortId } from '../text/format'
+
+interface BlockDetails {
+  hash: string
+  height: number
+  confirmations: number
+  time: number
+  size?: number
+  finder?: string
+  previousblockhash?: string
+  nextblockhash?: string
+  coinbase?: { text?: string }
+  version?: number
+  merkleroot?: string
+  bits?: string
+  nonce?: number
+  target?: string
+  tx: Tx[]
+}
+
+export function BlockPage({ id }: { id: string }) {
+  const store = useStore()
+  const b = useRpc<BlockDetails>(0, 'getblock', id, 2)
+  const convergence = useRpc<Convergence>(store.timeline.version, 'getconvergence', id).value
+  if (!b.value) return <Loading error={b.error} what={'Block ' + shortId(id)} />
+  const block = b.value
+  const known = store.timeline.byID.get(block.hash)
+  const finder = (known && store.timeline.finder(known)) ?? block.finder
+  return (
+    <Panel
+      title={`Block ${formatNumber(block.height)}`}
+      note={[
+        formatDateTime(block.time * 1000),
+        plural(block.tx.length, 'transaction', 'transactions'),
+        block.size && formatBytes(block.size),
+        finder && `found by ${finder}`,
+        block.coinbase?.text && `“${block.coinbase.text}”`,
+      ]
+        .filter(Boolean)
+        .join(' · ')}
+    >
+      <p class="full id whole">{block.hash}</p>
+      {convergence && <NodeDepths c={convergence} />}
+      {block.merkleroot && <HeaderFields block={block} />}
+      <p>
+        {block.previousblockhash && (
+          <>
+            before: <IdLink to="block" id={block.previousblockhash} />
+          </>
+        )}{' '}
+        {block.nextblockhash && (
+          <>
+            after: <IdLink to="block" id={block.nextblockhash} />
+          </>
+        )}
+      </p>
+      <Table caption="Transactions" columns={['id', 'pays', 'fee', 'size']}>
+        {block.tx.slice(0, 500).map((t) => (
+          <tr key={t.txid}>
+            <th scope="row">
+              <IdLink to="payment" id={t.txid} />
+            </th>
+            <td>{transferOf(summarizeTx(t), store.timeline.labels).amounts.map(formatCoins).join(' + ')}</td>
+            <td>{t.vin[0]?.coinbase !== undefined ? 'newly mined' : formatCoins(t.fee ?? 0)}</td>
+            <td>{formatBytes(t.size)}</td>
+          </tr>
+        ))}
+      </Table>
+    </Panel>
+  )
+}
+
+/** Shows the six header fields, and compares the block's hash with the target. */
+function HeaderFields({ block: b }: { block: BlockDetails }) {
+  const zeros = (hex: string): number => /^0*/.exec(hex)![0].length
+  const digits = (hex: string) => (
+    <code class="hash">
+      <span class="zeros">{hex.slice(0, zeros(hex))}</span>
+      {hex.slice(zeros(hex))}
+    </code>
+  )
+  return (
+    <section class="header-fields" aria-labelledby="header">
+      <h2 id="header">What was hashed</h2>
+      <dl class="facts-list">
+        <dt>version</dt>
+        <dd>{b.version}</dd>
+        <dt>block before</dt>
+        <dd>{b.previousblockhash ? <IdLink to="block" id={b.previousblockhash} all /> : 'none: it is the first'}</dd>
+        <dt>merkle root</dt>
+        <dd class="id">
+          {b.merkleroot} <small>of all its transactions</small>
+        </dd>
+        <dt>time</dt>
+        <dd>
+          {b.time} <small>{formatDateTime(b.time * 1000)}</small>
+        </dd>
+        <dt>bits</dt>
+        <dd>
+          {b.bits} <small>the target, in short</small>
+        </dd>
+        <dt>nonce</dt>
+        <dd>
+          {b.nonce} <small>tried until the hash was small enough</small>
+        </dd>
+      </dl>
+      {b.target && (
+        <dl class="facts-list below">
+          <dt>hash</dt>
+          <dd>{digits(b.hash)}</dd>
+          <dt>target</dt>
+          <dd>{digits(b.target)}</dd>
+        </dl>
+      )}
+      {b.target && (
+        <p class="aside">
+          {b.hash <= b.target
+            ? 'The hash is below the target, so the block counts.'
+            : 'The hash is above the target. Only the first block may be so.'}
+        </p>
+      )}
+    </section>
+  )
+}

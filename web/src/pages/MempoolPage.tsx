@@ -1,0 +1,60 @@
+// The unconfirmed payments, sorted by fee rate.
+import { Table } from '../components/Table'
+import { IdLink, Panel, refreshInterval } from '../components/details'
+import { useRpc, useStore, useThrottled } from '../hooks/common'
+import { formatBytes, formatDuration, plural } from '../text/format'
+
+interface MempoolEntry {
+  vsize: number
+  fee: number
+  time: number
+  ancestorcount: number
+  own: boolean
+}
+
+export function MempoolPage() {
+  const store = useStore()
+  const pool = useRpc<{ [id: string]: MempoolEntry }>(
+    useThrottled(store.timeline.version, refreshInterval),
+    'getrawmempool',
+    true,
+  )
+  const entries = Object.entries(pool.value ?? {})
+    .map(([id, e]) => ({ id, ...e, rate: (e.fee * 1e8) / e.vsize }))
+    .sort((a, b) => b.rate - a.rate)
+  const most = Math.max(1, ...entries.map((e) => e.rate))
+  const total = entries.reduce((s, e) => s + e.vsize, 0)
+  return (
+    <Panel
+      title={entries.length ? `${plural(entries.length, 'payment waits', 'payments wait')}` : 'Nothing waits'}
+      note={
+        entries.length
+          ? `${formatBytes(total)}, the best payer first: miners take them in this order.${store.source.network ? ' One that waits on a single node is listed too.' : ''}`
+          : 'What comes is confirmed by the next block, or the one after.'
+      }
+    >
+      {entries.length > 0 && (
+        <Table
+          caption="What waits, by fee rate"
+          columns={['payment', 'grains a byte', 'size', 'waits', 'from']}
+          hide="caption"
+        >
+          {entries.slice(0, 300).map((e) => (
+            <tr key={e.id}>
+              <th scope="row">
+                <IdLink to="payment" id={e.id} />
+              </th>
+              <td class="bar">
+                <span style={{ width: `${(e.rate / most) * 100}%` }} />
+                <b>{e.rate.toFixed(1)}</b>
+              </td>
+              <td>{formatBytes(e.vsize)}</td>
+              <td>{formatDuration(store.timeline.now() - e.time * 1000)}</td>
+              {!store.source.network && <td>{e.own ? 'this node' : 'others'}</td>}
+            </tr>
+          ))}
+        </Table>
+      )}
+    </Panel>
+  )
+}

@@ -1,0 +1,34 @@
+// All recent payments, with their depth over time on each node.
+import { useState } from 'preact/hooks'
+import { DepthMatrix, gridAttributes } from '../components/DepthMatrix'
+import { usePendingRequests, useRpc, useStore, useTitle, useWidth } from '../hooks/common'
+import { userPayments } from '../model/payments'
+import type { RiskCurve } from '../sources/rpcTypes'
+
+export function PaymentsPage() {
+  const store = useStore()
+  const [box, width] = useWidth<HTMLDivElement>()
+  const [rows, setRows] = useState(20)
+  const peers = store.timeline.nodes()
+  const all = userPayments(store)
+  const payments = all.slice(0, rows)
+  const risk = useRpc<RiskCurve[]>(0, 'getrisk', 60).value
+  store.fit(width, 0)
+  useTitle('Payments')
+  usePendingRequests(store)
+  return (
+    <section {...gridAttributes(peers.length)} aria-labelledby="payments">
+      <h1 id="payments">Payments</h1>
+      <div class="stage" aria-hidden="true">
+        <div />
+        <div ref={box} />
+      </div>
+      <DepthMatrix payments={payments} peers={peers} width={width} risk={risk} />
+      {all.length > payments.length && (
+        <button class="quiet more" onClick={() => setRows(rows + 20)}>
+          older payments
+        </button>
+      )}
+    </section>
+  )
+}

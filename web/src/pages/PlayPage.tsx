@@ -1,0 +1,151 @@
+// The home page of a lab or simulation: the latest event, the network diagram, the payments and the fork tree.
+import { useState } from 'preact/hooks'
+import { ActionBar, cutInTwo } from '../components/ActionBar'
+import { LinkMenu, NodeMenu } from '../components/menus'
+import { MiningRevenue } from '../components/MiningRevenue'
+import { NarrationHeader } from '../components/NarrationHeader'
+import { drawnNodes, NetworkDiagram, type DrawnNode } from '../components/NetworkDiagram'
+import { PaymentList } from '../components/PaymentList'
+import type { Replay } from '../components/Propagation'
+import { ScenarioProgress } from '../components/ScenarioProgress'
+import { TimePanel } from '../components/TimePanel'
+import { useNarrow, usePendingRequests, useStore, useWindowEvent } from '../hooks/common'
+import { useControls, type Controls, type PendingPayment } from '../hooks/useControls'
+import { ExercisePanel } from '../lesson/Exercises'
+import { Tour } from '../lesson/Tour'
+import { latestDoubleSpend, paymentText, userPayments } from '../model/payments'
+import type { Store } from '../model/store'
+import { diagramSize, partitionPeriods, sidesOf } from '../model/topology'
+import type { Network } from '../sources/source'
+import { narrate, type Narration } from '../text/narration'
+
+export function PlayPage({ network }: { network: Network }) {
+  const store = useStore()
+  const controls = useControls(store, network)
+  const { faults, applyEvents, selected, paying } = controls
+  const [replay, setReplay] = useState<Replay>()
+  const { timeline, source } = store
+  usePendingRequests(store)
+  const replayBlock = (block: string) => {
+    const hops = source.hops?.(block) ?? []
+    if (hops.length) setReplay({ height: timeline.byID.get(block)?.height ?? 0, hops, began: performance.now() })
+  }
+  const narration = narrate(store, network)
+  useShortcuts({
+    s: () => applyEvents && controls.startPayment(),
+    x: () => applyEvents && !(faults && sidesOf(network, faults).length > 1) && controls.run(cutInTwo(network)),
+    h: () => applyEvents && controls.run('heal'),
+    w: () => narration.action?.kind === 'travel' && replayBlock(narration.action.block),
+    Escape: () => (selected ? controls.closeMenu() : controls.cancelPayment()),
+  })
+  return (
+    <div class="play">
+      <NarrationHeader
+        narration={paying ? paymentPrompt(paying) : narration}
+        run={controls.run}
+        replay={replay}
+        replayBlock={source.hops ? replayBlock : undefined}
+      />
+      <NetworkPanel network={network} controls={controls} replay={replay} endReplay={() => setReplay(undefined)} />
+      <SidePanel network={network} controls={controls} />
+      <TimePanel partitions={partitionPeriods(network)} markedPayments={markedPayments(store)} />
+    </div>
+  )
+}
+
+interface PanelProps {
+  network: Network
+  controls: Controls
+}
+
+/** The network diagram with its buttons, and the menu of the selected node or link. */
+function NetworkPanel({
+  network,
+  controls,
+  replay,
+  endReplay,
+}: PanelProps & { replay?: Replay; endReplay: () => void }) {
+  const store = useStore()
+  const narrow = useNarrow()
+  const { faults, applyEvents, selected, paying, closeMenu } = controls
+  const node = (name: string): DrawnNode =>
+    drawnNodes(store, network, faults, diagramSize(network.nodes.length, false)).find((n) => n.name === name)!
+  return (
+    <>
+      <section class="net" aria-label="Network">
+        <NetworkDiagram
+          network={network}
+          faults={faults}
+          narrow={narrow}
+          picked={selected}
+          payer={paying?.from}
+          replay={replay}
+          done={endReplay}
+          choose={controls.select}
+        />
+        {applyEvents && <ActionBar network={network} controls={controls} />}
+        {selected && 'link' in selected && applyEvents && faults && (
+          <LinkMenu
+            key={selected.link.join()}
+            ends={selected.link.map(node) as [DrawnNode, DrawnNode]}
+            faults={faults}
+            applyEvents={applyEvents}
+            close={closeMenu}
+          />
+        )}
+      </section>
+      {selected && 'node' in selected && (
+        <NodeMenu
+          key={selected.node}
+          node={node(selected.node)}
+          network={network}
+          faults={faults}
+          applyEvents={applyEvents}
+          pay={() => controls.startPayment(selected.node)}
+          close={closeMenu}
+        />
+      )}
+    </>
+  )
+}
+
+/** The tour, the exercises and the scenario, above the list of payments. */
+function SidePanel({ network, controls: { faults, applyEvents, applyUnrestricted, startPayment } }: PanelProps) {
+  const { timeline, source } = useStore()
+  const peers = timeline.nodes()
+  const sides = faults ? sidesOf(network, faults) : []
+  const tourFits = network.nodes.length > 2 && (!network.scenario || source.time) && !source.exercises?.current()
+  return (
+    <PaymentList
+      peers={peers}
+      sides={sides.map((s) => s.flatMap((i) => peers.find((p) => p.id === network.nodes[i].peer) ?? []))}
+      respend={applyEvents && ((id) => startPayment(paymentText(timeline, id).from, id))}
+    >
+      {applyEvents && tourFits && <Tour network={network} applyEvents={applyEvents} />}
+      {applyUnrestricted && <ExercisePanel network={network} applyEvents={applyUnrestricted} />}
+      {network.scenario && <ScenarioProgress scenario={network.scenario} />}
+      {!network.scenario && <MiningRevenue network={network} faults={faults} />}
+    </PaymentList>
+  )
+}
+
+const paymentPrompt = ({ from, again }: PendingPayment): Narration => ({
+  text: `Whom does ${from} pay${again ? ' with the same coin' : ''}? Click a node.`,
+  detail: again ? 'Only one of the two payments can last.' : 'A payment takes two clicks: who pays, and who is paid.',
+  severity: 'calm',
+})
+
+/** Returns the payments to mark in the fork tree: the latest double spend, and up to four recent ones with a memo. */
+function markedPayments(store: Store): string[] {
+  const pair: string[] = latestDoubleSpend(store, userPayments(store)) ?? []
+  const recent = store.timeline.payments.slice(-40).map((p) => p.id)
+  return [...pair, ...recent.filter((id) => paymentText(store.timeline, id).memo && !pair.includes(id)).slice(-4)]
+}
+
+/** Registers single-key shortcuts. They are ignored in form fields and dialogs, and if the user has disabled them. */
+function useShortcuts(keys: { [key: string]: () => unknown }): void {
+  useWindowEvent('keydown', (e) => {
+    if (e.ctrlKey || e.metaKey || e.altKey || localStorage.getItem('keys') === 'off') return
+    if (!(e.target as Element).closest('input, select, textarea, [role=dialog]')) keys[e.key]?.()
+  })
+}

@@ -1,0 +1,143 @@
+// The log of reorganisations, and what each one did to payments.
+import { Table } from '../components/Table'
+import { IdLink, Loading, Panel, refreshInterval } from '../components/details'
+import { useRpc, useStore, useThrottled } from '../hooks/common'
+import { formatList, formatNumber, formatTime, plural } from '../text/format'
+
+interface ReorgLogEntry {
+  at: number
+  depth: number
+  ancestor: { hash: string; height: number }
+  from: { hash: string; height: number }
+  to: { hash: string; height: number }
+  undone: string[]
+  applied: string[]
+  lostwork: string
+  wonwork: string
+  transactions: { txid: string; fate: string; by?: string; block?: string; why?: string }[]
+  more?: number
+  node?: string // name of the node that reorganised; only set in a lab
+}
+
+const fates: { [fate: string]: string } = {
+  confirmed: 'confirmed again',
+  returned: 'waits again',
+  conflicted: 'ruled out',
+  replaced: 'replaced',
+  dropped: 'dropped',
+  evicted: 'pushed out',
+  expired: 'waited too long',
+}
+
+/** Merges the log entries of nodes that switched from the same old tip to the same new tip. */
+function groupReorgs(log: ReorgLogEntry[]): (ReorgLogEntry & { nodes: string[] })[] {
+  const found = new Map<string, ReorgLogEntry & { nodes: string[] }>()
+  for (const r of log) {
+    const key = r.from.hash + r.to.hash
+    const same = found.get(key)
+    if (same) same.nodes.push(r.node ?? '')
+    else found.set(key, { ...r, nodes: r.node ? [r.node] : [] })
+  }
+  return [...found.values()].sort((a, b) => b.at - a.at)
+}
+
+export function ReorgsPage() {
+  const store = useStore()
+  const lab = !!store.source.network
+  const log = useRpc<ReorgLogEntry[]>(
+    useThrottled(lab ? store.timeline.version : (store.timeline.status?.reorgs.count ?? 0), refreshInterval / 2),
+    'getreorgs',
+  )
+  if (!log.value) return <Loading error={log.error} what="Reorganisations" />
+  const list = groupReorgs(log.value)
+  return (
+    <Panel
+      title={
+        list.length
+          ? plural(list.length, 'reorganisation', 'reorganisations')
+          : `No reorganisation yet${lab ? ' on any node' : ''}`
+      }
+      note="When a branch with more work appears, blocks are undone and others take their place."
+    >
+      {list.slice(0, 60).map((r) => (
+        <ReorgDetails key={r.at + r.to.hash} r={r} />
+      ))}
+    </Panel>
+  )
+}
+
+const work = (hex: string): number => Number(BigInt('0x' + hex.replace(/^0x/, '')))
+
+function ReorgDetails({ r }: { r: ReorgLogEntry & { nodes: string[] } }) {
+  const store = useStore()
+  const [won, lost] = [work(r.wonwork), work(r.lostwork)]
+  return (
+    <article class="reorg">
+      <h2>
+        {r.nodes.length > 0 && `On ${formatList(r.nodes.sort())}: `}
+        {plural(r.depth, 'block', 'blocks')} undone, {formatNumber(r.applied.length)} came{' '}
+        <small>{formatTime(r.at)}</small>
+        <button
+          class="quiet"
+          onClick={() => {
+            store.seekExact(r.at - 1)
+            location.hash = '#/'
+          }}
+        >
+          see it happen
+        </button>
+      </h2>
+      <p class="aside">
+        The branches part above block <IdLink to="block" id={r.ancestor.hash} /> at height{' '}
+        {formatNumber(r.ancestor.height)}.{' '}
+        {won > lost && lost > 0 && `The winning one carries ${(won / lost).toPrecision(3)} times the work.`}
+      </p>
+      <div class="diff">
+        <BlockList class="undone" label="Undone" ids={r.undone.toReversed()} />
+        <BlockList class="applied" label="Applied" ids={r.applied} />{' '}
+      </div>
+      {r.transactions.length > 0 && <Fates transactions={r.transactions} />}
+    </article>
+  )
+}
+
+function BlockList({ class: kind, label, ids }: { class: string; label: string; ids: string[] }) {
+  return (
+    <ol class={kind} aria-label={label}>
+      {ids.slice(0, 12).map((id) => (
+        <li key={id}>
+          <IdLink to="block" id={id} />
+        </li>
+      ))}
+      {ids.length > 12 && <li>and {ids.length - 12} more</li>}
+    </ol>
+  )
+}
+
+function Fates({ transactions }: Pick<ReorgLogEntry, 'transactions'>) {
+  return (
+    <Table class="fates" caption="What became of the payments" columns={['payment', 'fate', 'why']} hide="columns">
+      {transactions.map((t) => (
+        <tr key={t.txid} class={t.fate}>
+          <th scope="row">
+            <IdLink to="payment" id={t.txid} />
+          </th>
+          <td>{fates[t.fate] ?? t.fate}</td>
+          <td>
+            {t.by && (
+              <>
+                by <IdLink to="payment" id={t.by} />{' '}
+              </>
+            )}
+            {t.block && (
+              <>
+                in block <IdLink to="block" id={t.block} />
+              </>
+            )}
+            {t.why}
+          </td>
+        </tr>
+      ))}
+    </Table>
+  )
+}

@@ -1,0 +1,105 @@
+// The probability that an attacker undoes a payment, as a chart and a table.
+import { useEffect, useRef } from 'preact/hooks'
+import uPlot from 'uplot'
+import 'uplot/dist/uPlot.min.css'
+import { Panel } from '../components/details'
+import { useRpc, useWidth } from '../hooks/common'
+import type { RiskCurve } from '../sources/rpcTypes'
+import { formatProbability } from '../text/format'
+
+export function RiskPage() {
+  const curves = useRpc<RiskCurve[]>(0, 'getrisk', 40)
+  const [box, width] = useWidth<HTMLDivElement>()
+  return (
+    <Panel
+      title="How safe is a depth?"
+      note="How likely an attacker with a share of all work ever undoes a payment that lies so deep (Grunspan and Pérez-Marco, 2018). He mines on a branch of his own from the start and never gives up."
+    >
+      <div ref={box} class="plot">
+        {curves.value && width > 0 && <RiskChart curves={curves.value} width={width} />}
+      </div>
+      {curves.value && <RiskTable curves={curves.value} />}
+    </Panel>
+  )
+}
+
+function RiskTable({ curves }: { curves: RiskCurve[] }) {
+  return (
+    <table class="plain odds">
+      <caption>The same in numbers; the row where the risk falls below 0.1 % is marked</caption>
+      <thead>
+        <tr>
+          <th scope="col">depth</th>
+          {curves.map((c) => (
+            <th scope="col" key={c.adversary}>
+              {c.adversary * 100} % of the work
+            </th>
+          ))}
+        </tr>
+      </thead>
+      <tbody>
+        {[1, 2, 3, 4, 5, 6, 8, 10, 12, 15, 20, 30, 40].map((d) => (
+          <tr key={d}>
+            <th scope="row">{d}</th>
+            {curves.map((c) => (
+              <td key={c.adversary} class={c.enough !== undefined && d >= c.enough ? 'enough' : ''}>
+                {formatProbability(c.odds[d])}
+              </td>
+            ))}
+          </tr>
+        ))}
+      </tbody>
+    </table>
+  )
+}
+
+function RiskChart({ curves, width }: { curves: RiskCurve[]; width: number }) {
+  const ref = useRef<HTMLDivElement>(null)
+  useEffect(() => {
+    const style = getComputedStyle(document.documentElement)
+    const ink = style.getPropertyValue('--soft')
+    const tens = (_: uPlot, ticks: number[]) =>
+      ticks.map((t) => (Math.abs(Math.log10(t) - Math.round(Math.log10(t))) < 1e-9 ? t : null))
+    const axis = {
+      stroke: ink,
+      grid: { stroke: style.getPropertyValue('--line'), width: 1 },
+      ticks: { show: false },
+      font: '12px system-ui',
+    }
+    const plot = new uPlot(
+      {
+        width,
+        height: Math.min(380, width * 0.55),
+        legend: { show: true },
+        scales: { x: { time: false }, y: { distr: 3, range: [1e-9, 1] } },
+        axes: [
+          { ...axis, incrs: [1, 2, 5, 10] },
+          {
+            ...axis,
+            size: 64,
+            filter: tens,
+            grid: { ...axis.grid, filter: tens },
+            values: (_, ticks) => ticks.map((t) => (t == null ? '' : formatProbability(t))),
+          },
+        ],
+        series: [
+          { label: 'depth' },
+          ...curves.map((c, i) => ({
+            label: `${c.adversary * 100} %`,
+            stroke: style.getPropertyValue(['--d-5', '--n1', '--d-off'][i]).trim(),
+            width: 2.5,
+            points: { show: false },
+            value: (_: uPlot, v: number | null) => (v == null ? '' : formatProbability(v)),
+          })),
+        ],
+      },
+      [
+        curves[0].odds.map((_, i) => i),
+        ...curves.map((c) => c.odds.map((p) => Math.max(p, 1e-12))),
+      ] as uPlot.AlignedData,
+      ref.current as HTMLElement,
+    )
+    return () => plot.destroy()
+  }, [curves, width])
+  return <div ref={ref} role="img" aria-label="Risk by depth for three attackers; the table below holds the numbers" />
+}

@@ -1,0 +1,591 @@
+// The Source for a simulated network. A worker runs the node code in virtual time. This class stores the worker's
+// updates, and answers the page's RPC calls from them.
+import { agreedDepths } from '../model/timeline'
+import type { TimelineUpdate } from '../sources/rpcTypes'
+import type { Check } from '../sources/runReport'
+import {
+  RpcError,
+  type Answer,
+  type Diagnostics,
+  type Exercise,
+  type ExerciseSource,
+  type Expectation,
+  type Exports,
+  type FaultChange,
+  type Faults,
+  type Hop,
+  type MarkResult,
+  type Network,
+  type RpcCall,
+  type ScenarioEditing,
+  type Source,
+  type TimeControl,
+} from '../sources/source'
+import type { Coin, Command, Commands, ScenarioInfo, SentCounts, SimUpdate, TimedEvent, WorkerMessage } from './driver'
+import type { Program } from './engine'
+import { linkTo, type SharedRun } from './runLink'
+
+interface Block {
+  index: number
+  hash: string
+  prev: string
+  height: number
+  time: number // header timestamp, in seconds
+  seen: number // in ms since 1970
+  finder: number
+  parent?: Block
+  skip?: Block // skip-list pointer to an earlier ancestor, for fast ancestor lookups
+}
+
+interface Payment {
+  txid: string
+  seen: number
+  memo_text?: string
+  size: number
+  fee: number
+  vin: Coin[]
+  vout: Coin[]
+  blocks: Block[]
+}
+
+/** Minimum real time in ms between two requests for the hops of a block or payment that is still propagating. */
+const hopRefreshInterval = 100
+
+/** The part of Worker that SimSource uses, so that tests can replace it. */
+type WorkerLike = Pick<Worker, 'postMessage' | 'onmessage' | 'onerror'>
+
+export class SimSource implements Source {
+  viewpoint = ''
+  network?: Network
+  info?: ScenarioInfo
+  seed = 0
+  version = ''
+  initialRun?: SharedRun // the run that `cairn lab page` embedded in the page
+  private update?: SimUpdate // the latest update from the worker
+  private blocks: Block[] = []
+  private byHash = new Map<string, Block>()
+  private moves: [number, number, number][] = []
+  private payments = new Map<string, Payment>()
+  private paymentList: Payment[] = [] // the values of `payments`, in the order of arrival
+  private spenders = new Map<string, Payment[]>() // maps a payment's ID to the payments that spend its outputs
+  private past: FaultChange[] = []
+  private checks: Check[] = []
+  private epoch = 0 // incremented on every restart or rewind, which invalidates cursors
+  private onChange = () => {}
+  private at = 0 // virtual time of the latest update, in ms since 1970
+  private receivedAt = 0 // real time at which `at` was set, by performance.now()
+  private pace = 0 // virtual ms per real ms
+  private pending = new Map<number, { resolve: (value: unknown) => void; reject: (e: Error) => void }>()
+  private lastId = 0
+  private hopCache = new Map<string, { hops: Hop[]; receivedAt: number }>()
+
+  constructor(private readonly worker: WorkerLike) {
+    worker.onmessage = ({ data }) => this.onMessage(data)
+    worker.onerror = (e) => this.onWorkerError(e.message || 'this browser starts no worker for it')
+  }
+
+  private async send<K extends keyof Commands>(kind: K, args: Commands[K]): Promise<unknown> {
+    const id = ++this.lastId
+    this.worker.postMessage({ kind, id, ...args } as unknown as Command)
+    return new Promise((resolve, reject) => this.pending.set(id, { resolve, reject }))
+  }
+
+  /** Starts a scenario and replays the user's events. If the scenario is invalid, the previous run continues. */
+  async begin({ scenario, seed, acts = [], until = 0 }: SharedRun, program?: Program): Promise<void> {
+    await this.send('begin', { scenario, seed, acts, until, program })
+    this.seed = seed
+    await this.time.setSpeed(this.time.speed)
+  }
+
+  /** Rejects all pending commands, and shows the worker's error in the page's heading. */
+  private onWorkerError(why: string): void {
+    for (const { reject } of this.pending.values()) reject(new Error(why))
+    if (this.network)
+      this.network = { ...this.network, told: [{ at: this.at, text: `The simulation has stopped: ${why}`, nodes: [] }] }
+    this.onChange()
+  }
+
+  private onMessage(message: WorkerMessage): void {
+    switch (message.kind) {
+      case 'begun':
+        this.info = message.info
+        this.truncate({ blocks: 0, moves: 0, txs: 0, holds: 0, done: 0 })
+        return
+      case 'news':
+        this.applyUpdate(message.update)
+        this.setClock(message.update.now - Math.floor(message.at) + message.at, message.actualSpeed)
+        if (this.blocks.length) this.hops(this.blocks.at(-1)!.hash) // prefetch for "Watch it travel"
+        break
+      case 'judged':
+        this.checks = message.checks
+        if (this.network) this.network = { ...this.network, scenario: this.scenarioState() }
+        break
+      case 'back':
+        this.truncate(message.sent)
+        return
+      case 'answer': {
+        const request = this.pending.get(message.id)
+        this.pending.delete(message.id)
+        if (message.error === undefined) request?.resolve(message.value)
+        else request?.reject(new Error(message.error))
+        return
+      }
+    }
+    this.onChange()
+  }
+
+  private setClock(at: number, reached: number): void {
+    this.at = at
+    this.receivedAt = performance.now()
+    this.pace = Math.min(this.time.speed, Math.max(reached, this.time.speed <= 1 ? this.time.speed : 0))
+  }
+
+  /** Removes the entries that a rewind or restart has undone. */
+  private truncate(sent: SentCounts): void {
+    for (const b of this.blocks.splice(sent.blocks)) this.byHash.delete(b.hash)
+    this.moves.length = sent.moves
+    for (const p of this.paymentList.splice(sent.txs)) {
+      this.payments.delete(p.txid)
+      for (const { txid } of p.vin)
+        this.spenders.set(
+          txid!,
+          this.spenders.get(txid!)!.filter((other) => other !== p),
+        )
+    }
+    for (const p of this.paymentList) p.blocks = p.blocks.filter((b) => this.byHash.has(b.hash))
+    this.past.length = sent.done
+    this.hopCache.clear()
+    this.epoch++
+  }
+
+  private applyUpdate(update: SimUpdate): void {
+    this.update = update
+    for (const b of update.blocks) {
+      const block: Block = { ...b, index: this.blocks.length, parent: this.byHash.get(b.prev) }
+      if (block.parent) block.skip = ancestor(block.parent, skipHeight(block.height))
+      this.blocks.push(block)
+      this.byHash.set(block.hash, block)
+    }
+    this.moves.push(...update.moves)
+    for (const t of update.txs) {
+      const p = { ...t, blocks: [] }
+      this.payments.set(t.txid, p)
+      this.paymentList.push(p)
+      for (const coin of t.vin) {
+        const source = this.payments.get(coin.txid!)
+        if (source) coin.txid = source.txid // share the string to save memory
+        this.spenders.set(coin.txid!, [...(this.spenders.get(coin.txid!) ?? []), p])
+      }
+    }
+    for (const [tx, block] of update.holds) this.payments.get(tx)?.blocks.push(this.byHash.get(block)!)
+    const faults = this.faults(update)
+    for (const { at, text } of update.done) this.past.push({ at, text, faults })
+    const { names, misbehaviours, addresses } = this.info!
+    this.network = {
+      nodes: names.map((n, i) => ({ name: n, peer: n, power: update.nodes[i].power })),
+      links: update.links.map((l) => l.ends),
+      connected: update.links.filter((l) => l.on).map(({ ends: [a, b] }) => (a < b ? [a, b] : [b, a])),
+      faults,
+      past: this.past,
+      behaviours: misbehaviours ?? undefined,
+      scenario: this.scenarioState(),
+      labels: Object.fromEntries(addresses.map((a, i) => [a, names[i]])),
+    }
+  }
+
+  private faults({ nodes, links }: SimUpdate): Faults {
+    const { names } = this.info!
+    const named = <T>(f: (n: SimUpdate['nodes'][0]) => T | undefined): { [node: string]: T } =>
+      Object.fromEntries(nodes.flatMap((n, i) => (f(n) ? [[names[i], f(n)!]] : [])))
+    return {
+      links: links.flatMap(({ ends, ways = [] }) =>
+        ways.map((w) => ({
+          from: names[w.from],
+          to: names[ends[0] === w.from ? ends[1] : ends[0]],
+          cut: !!w.cut,
+          slow_ms: w.slow_ms ?? 0,
+          lost_percent: w.lost_percent ?? 0,
+        })),
+      ),
+      down: names.filter((_, i) => !nodes[i].up),
+      paused: names.filter((_, i) => nodes[i].paused),
+      skew_ms: named((n) => n.skew_ms),
+      behaviours: named((n) => n.behaviour),
+    }
+  }
+
+  private scenarioState(): Network['scenario'] {
+    const { title, zero, until, plan } = this.info!
+    const next = plan.find((e) => zero + e.at > this.at)
+    return {
+      title,
+      zero,
+      until: zero + until,
+      next: next && { at: zero + next.at, text: next.text },
+      claims: this.checks.map(toExpectation),
+    }
+  }
+
+  subscribe(onChange: () => void, state: (connected: boolean) => void): () => void {
+    this.onChange = onChange
+    state(true)
+    if (this.update) onChange()
+    return () => {
+      this.onChange = () => {}
+    }
+  }
+
+  /** Returns the virtual time, extrapolated from the latest update. */
+  now(): number {
+    return this.at + Math.min(performance.now() - this.receivedAt, 250) * this.pace
+  }
+
+  async applyEvent(event: string): Promise<void> {
+    await this.send('act', { event })
+  }
+
+  readonly time: TimeControl = {
+    speed: 1,
+    speeds: [0.02, 0.1, 1, 10, 60, 300],
+    setSpeed: async (speed) => {
+      this.time.speed = speed
+      this.setClock(this.now(), speed)
+      await this.send('run', { speed })
+      this.onChange()
+    },
+    rewind: async (at) => {
+      await this.send('back', { at: Math.max(0, at - this.info!.zero) })
+    },
+  }
+
+  hops(id: string): Hop[] {
+    const known = this.hopCache.get(id)
+    const age = this.at - (this.byHash.get(id) ?? this.payments.get(id) ?? { seen: this.at }).seen
+    const over =
+      // The hops are final after a minute, except that a partition can hold up a payment for longer.
+      known && age > 60_000 && known.hops.length >= (this.byHash.has(id) ? 1 : this.info!.names.length - 1)
+    if (!over && (!known || performance.now() - known.receivedAt > hopRefreshInterval)) {
+      this.hopCache.set(id, { hops: known?.hops ?? [], receivedAt: performance.now() })
+      void this.send('ask', { name: 'trips', text: id }).then((list) => {
+        const { names } = this.info!
+        const hops = (list as { from: number; to: number; sent: number; arrives: number }[]).map((t) => ({
+          ...t,
+          from: names[t.from],
+          to: names[t.to],
+        }))
+        this.hopCache.set(id, { hops, receivedAt: performance.now() })
+        if (!known) this.onChange()
+      })
+    }
+    return known?.hops ?? []
+  }
+
+  arrivals(id: string): Map<string, number> {
+    const hops = this.hops(id)
+    return new Map([
+      ...hops.map((t): [string, number] => [t.from, t.sent]),
+      ...hops.map((t): [string, number] => [t.to, t.arrives]),
+    ])
+  }
+
+  readonly share: Exports = {
+    link: async () => {
+      return linkTo(await this.currentRun())
+    },
+    scenario: async () => {
+      const { text, hash } = (await this.send('ask', { name: 'file' })) as { text: string; hash: string }
+      const title =
+        this.info!.title.toLowerCase()
+          .replace(/[^a-z0-9]+/g, '-')
+          .replace(/^-|-$/g, '') || 'my'
+      return new File(
+        [
+          `${text}\n# cairn sim run ${title}.scenario --seeds ${this.seed}\n# has the history ${hash}\n${this.info!.exercise ? `# ${await linkTo(await this.currentRun())}\n` : ''}`,
+        ],
+        `${title}.scenario`,
+        { type: 'text/plain' },
+      )
+    },
+  }
+
+  /** Returns the run up to the current virtual time. */
+  private async currentRun(): Promise<SharedRun> {
+    const acts = (await this.send('ask', { name: 'acts' })) as TimedEvent[]
+    return { scenario: this.info!.scenario, seed: this.seed, acts, until: Math.floor(this.at - this.info!.zero) }
+  }
+
+  private runBeforeExercises?: SharedRun // restored when the student leaves the exercises
+
+  readonly exercises: ExerciseSource = {
+    current: () => {
+      const [, , attempt, ...student] = this.info?.scenario.split(' ') ?? []
+      return (
+        this.info?.exercise && { exercise: this.info.exercise, student: student.join(' '), attempt: Number(attempt) }
+      )
+    },
+    list: async () => (await this.send('ask', { name: 'exercises' })) as Exercise[],
+    start: async (name, student, attempt) => {
+      const { start, tools } = (await this.exercises.list()).find((e) => e.name === name)!
+      if (!this.info!.exercise) this.runBeforeExercises = await this.currentRun()
+      // Exercises with tools start paused, so that the student can read the task before attacking.
+      this.time.speed = tools?.length ? 0 : 1
+      await this.begin({ scenario: `exercise ${name} ${attempt} ${student}`, seed: 0, until: start })
+    },
+    leave: () => this.begin(this.runBeforeExercises ?? this.initialRun!),
+    mark: async (answer: Answer) => {
+      const run = { ...(await this.currentRun()), answer }
+      const result = (await this.send('ask', { name: 'mark', text: JSON.stringify(run) })) as Omit<
+        MarkResult,
+        'link'
+      > & {
+        hash: string
+      }
+      return {
+        ...result,
+        link: await linkTo({ ...run, solved: result.solved, hash: result.hash, version: this.version }),
+      }
+    },
+  }
+
+  readonly editing: ScenarioEditing = {
+    text: () => this.info?.scenario ?? '',
+    seed: () => this.seed,
+    check: async (text) => (await this.send('ask', { name: 'check', text })) as Diagnostics,
+    start: (scenario, seed) => this.begin({ scenario, seed }),
+    builtins: async () =>
+      (await this.send('ask', { name: 'builtins' })) as { name: string; title: string; text: string }[],
+  }
+
+  supports(method: string): boolean {
+    return method in this.handlers
+  }
+
+  async call(calls: RpcCall[]): Promise<unknown[]> {
+    return Promise.all(calls.map(([method, ...params]) => this.handlers[method]?.(...(params as never[])) ?? notFound))
+  }
+
+  private viewpointIndex(): number {
+    return Math.max(0, this.info!.names.indexOf(this.viewpoint))
+  }
+
+  private readonly handlers: { [method: string]: (...params: never[]) => unknown } = {
+    gettimeline: (cursor: string) => this.timelineSince(cursor),
+    getstatus: () => {
+      const [n, { names }] = [this.update!.nodes[this.viewpointIndex()], this.info!]
+      return {
+        network: 'simulated',
+        version: '',
+        height: n.height,
+        headers: n.height,
+        peers: n.peers,
+        syncing: false,
+        warnings: [],
+        mempool: { count: n.waiting, bytes: 0 },
+        mining: { on: n.up && n.power > 0, hashrate: 0 },
+        reorgs: { count: n.reorgs, deepest: n.deepest },
+        name: names[this.viewpointIndex()],
+      }
+    },
+    getmininginfo: () => ({ difficulty: 1, networkhashps: 2 ** 21 / this.info!.spacing }),
+    getblockchaininfo: () => ({ spacing: this.info!.spacing }),
+    getdepths: (ids: string[], tips: string[]) =>
+      ids.flatMap((id) => {
+        const p = this.payments.get(id)
+        return p
+          ? [
+              {
+                txid: id,
+                seen: p.seen,
+                blocks: p.blocks.map((b) => b.hash),
+                depths: tips.map((t) => this.depth(id, this.byHash.get(t))),
+                conflict: this.conflicts(p)[0]?.txid,
+              },
+            ]
+          : []
+      }),
+    getrawtransaction: (id: string) => {
+      const p = this.payments.get(id)
+      return p && this.transaction(p)
+    },
+    getblock: (id: string) => {
+      const b = this.byHash.get(id)
+      return (
+        b && {
+          hash: b.hash,
+          height: b.height,
+          time: b.time,
+          previousblockhash: b.parent?.hash,
+          finder: this.info!.names[b.finder],
+          tx: this.paymentList.filter((p) => p.blocks.includes(b)).map((p) => this.transaction(p)),
+        }
+      )
+    },
+    getblockhash: (height: number) => ancestor(this.tip(this.viewpointIndex()), height)?.hash,
+    getconvergence: (id: string) => this.convergence(id),
+    getrawmempool: async () => {
+      const view = (await this.send('ask', { name: 'view', node: this.viewpointIndex() })) as {
+        waiting: { txid: string; timelineSince: number; own: boolean; ancestors: number }[]
+      }
+      return Object.fromEntries(
+        view.waiting.flatMap((w) => {
+          const p = this.payments.get(w.txid)
+          return p
+            ? [
+                [
+                  w.txid,
+                  { vsize: p.size, fee: p.fee, time: w.timelineSince / 1000, ancestorcount: w.ancestors, own: w.own },
+                ],
+              ]
+            : []
+        }),
+      )
+    },
+    getpeerinfo: async () => {
+      const view = (await this.send('ask', { name: 'view', node: this.viewpointIndex() })) as {
+        peers: { peer: number; tip: string; height: number; heard: number; on: boolean }[]
+      }
+      const { names, zero } = this.info!
+      return view.peers
+        .filter((p) => p.on)
+        .map((p) => ({
+          peer_id: names[p.peer],
+          addr: '',
+          subver: `cairn(${names[p.peer]})`,
+          inbound: p.peer > this.viewpointIndex(),
+          conntime: zero / 1000,
+          pingtime: 0,
+          bytessent: 0,
+          bytesrecv: 0,
+          clock_offset: 0,
+          tip: p.tip,
+          height: p.height,
+          age: Math.max(0, this.at - p.heard) / 1000,
+        }))
+    },
+  }
+
+  private transaction(p: Payment): object {
+    const { addresses } = this.info!
+    return {
+      txid: p.txid,
+      size: p.size,
+      fee: p.fee,
+      memo_text: p.memo_text,
+      vin: p.vin.map((c) => ({ txid: c.txid, vout: c.n, value: c.value, address: addresses[c.owner] })),
+      vout: p.vout.map((c) => ({ value: c.value, n: c.n, scriptPubKey: { address: addresses[c.owner] } })),
+      blocks: p.blocks.map((b) => b.hash),
+    }
+  }
+
+  /** Implements gettimeline. The cursor contains the epoch and the number of entries already returned. */
+  private timelineSince(cursor: string): TimelineUpdate {
+    const [epoch, blocks, moves, txs] = cursor ? cursor.split(' ').map(Number) : []
+    const whole = epoch !== this.epoch
+    const { names } = this.info!
+    return {
+      cursor: [this.epoch, this.blocks.length, this.moves.length, this.paymentList.length].join(' '),
+      whole,
+      now: this.now(),
+      first: whole ? 0 : blocks,
+      nodes: names.map((n, i) => ({
+        id: n,
+        agent: `cairn(${n})`,
+        connected: this.update!.nodes[i].up,
+        counted: true,
+        ping: 0,
+        own: true,
+      })),
+      blocks: this.blocks.slice(whole ? 0 : blocks),
+      moves: this.moves.slice(whole ? 0 : moves),
+      txs: this.paymentList.slice(whole ? 0 : txs).map(({ txid, seen }) => ({ txid, seen })),
+      labels: this.network!.labels,
+    }
+  }
+
+  private tip(node: number): Block | undefined {
+    const n = this.update!.nodes[node]
+    return n.up ? this.blocks[n.tip] : undefined
+  }
+
+  /** Returns the other payments that spend one of this payment's coins. */
+  private conflicts(p: Payment): Payment[] {
+    return p.vin.flatMap((coin) =>
+      this.spenders
+        .get(coin.txid!)!
+        .filter((other) => other !== p && other.vin.some((c) => c.txid === coin.txid && c.n === coin.n)),
+    )
+  }
+
+  /**
+   * Returns the depth of a payment or block on the branch that ends at `tip`, or -1 if it conflicts with the branch.
+   */
+  private depth(id: string, tip: Block | undefined): number | null {
+    if (!tip) return null
+    const [p, b] = [this.payments.get(id), this.byHash.get(id)]
+    if (b) return onBranch(tip, b) ? tip.height - b.height + 1 : b.height <= tip.height ? -1 : 0
+    if (!p) return null
+    const own = p.blocks.find((x) => onBranch(tip, x))
+    if (own) return tip.height - own.height + 1
+    return this.isConflicted(p, tip) ? -1 : 0
+  }
+
+  private isConflicted(p: Payment, tip: Block): boolean {
+    return (
+      this.conflicts(p).some((r) => r.blocks.some((b) => onBranch(tip, b))) ||
+      p.vin.some((c) => {
+        // A payment is also conflicted if one of its unconfirmed parents is.
+        const source = this.payments.get(c.txid!)
+        return source !== undefined && !source.blocks.some((b) => onBranch(tip, b)) && this.isConflicted(source, tip)
+      })
+    )
+  }
+
+  private convergence(id: string): object | undefined {
+    const p = this.payments.get(id)
+    if (!p && !this.byHash.has(id)) return undefined
+    const nodeDepths = this.info!.names.map((n, i) => {
+      const tip = this.tip(i)
+      return {
+        peer: n,
+        agent: `cairn(${n})`,
+        height: tip?.height ?? 0,
+        tip: tip?.hash ?? null,
+        depth: this.depth(id, tip),
+        counted: true,
+        age: 0,
+      }
+    })
+    const [self] = nodeDepths.splice(this.viewpointIndex(), 1)
+    const all = [self, ...nodeDepths]
+    return {
+      kind: p ? 'tx' : 'block',
+      self,
+      peers: nodeDepths,
+      counted: all.length,
+      ...agreedDepths(all.map((o) => o.depth)),
+      seen: p?.seen,
+      since_seen: p && (this.at - p.seen) / 1000,
+    }
+  }
+}
+
+const notFound = new RpcError('The simulated nodes do not know that.', -1)
+
+/** Parses the name of a check, such as "expect within 40s of the heal: all agree", into its time and its condition. */
+function toExpectation({ name, verdict, detail }: Check): Expectation {
+  const [, when = '', text] = /^expect (?:(.*?): )?(.*)$/.exec(name)!
+  return { when, text, verdict, detail }
+}
+
+/** Returns the height that a block's skip pointer leads to, as in Bitcoin Core's block index. */
+function skipHeight(height: number): number {
+  const low = (n: number): number => n & (n - 1)
+  return height < 2 ? 0 : height & 1 ? low(low(height - 1)) + 1 : low(height)
+}
+
+function ancestor(b: Block | undefined, height: number): Block | undefined {
+  while (b && b.height > height) b = b.skip && b.skip.height >= height ? b.skip : b.parent
+  return b
+}
+
+const onBranch = (tip: Block, b: Block): boolean => ancestor(tip, b.height) === b

@@ -1,0 +1,197 @@
+// The Source for a lab of real nodes. The lab's server forwards calls to the nodes, and this class merges the results.
+import { faultOf, linkPairs } from '../model/topology'
+import { connections, firstSuccess, mergeConvergence, mergeDepths, TimelineMerger, type NodeTimeline } from './merge'
+import type { Convergence, TimelineUpdate, TxDepths } from './rpcTypes'
+import {
+  RpcError,
+  SessionExpiredError,
+  type FaultChange,
+  type Hop,
+  type Network,
+  type RpcCall,
+  type Source,
+} from './source'
+
+const headers = { 'Content-Type': 'application/json', 'X-Cairn-Page': '1' }
+const silenceTimeout = 5000 // a node counts as silent after this many ms without a response
+const clockTolerance = 500 // smaller clock differences (in ms) are ignored
+const maxFaultChanges = 400
+const pollInterval = 500 // in ms
+
+/** Concatenates the nodes' result lists, and adds the reporting node's name to each row. */
+const tagWithNode = (lists: unknown[], names: string[]): unknown[] =>
+  lists.flatMap((rows, i) =>
+    rows instanceof RpcError ? [] : (rows as object[]).map((row) => ({ ...row, node: names[i] })),
+  )
+
+/**
+ * The methods that are sent to every node, each with the function that merges the results. Other methods, except
+ * gettimeline, are sent only to the viewpoint node.
+ */
+const broadcastMerges: { [method: string]: (answers: unknown[], names: string[]) => unknown } = {
+  getreorgs: tagWithNode,
+  getchaintips: tagWithNode,
+  getrawmempool: (a) => Object.assign({}, ...a.filter((x) => !(x instanceof RpcError)).reverse()) as unknown,
+  getdepths: (a) => mergeDepths(a.filter((x) => !(x instanceof RpcError)) as TxDepths[][]),
+  getconvergence: (a) =>
+    firstSuccess(a) instanceof RpcError
+      ? a[0]
+      : mergeConvergence(a.filter((x) => !(x instanceof RpcError)) as Convergence[]),
+  getrawtransaction: firstSuccess,
+  getblock: firstSuccess,
+  getblockheader: firstSuccess,
+}
+
+/** Reports whether a node is stopped or paused, and therefore cannot respond. */
+const stopped = ({ down, paused }: Network['faults'], name: string): boolean =>
+  down.includes(name) || paused.includes(name)
+
+export class LabSource implements Source {
+  viewpoint = ''
+  network?: Network
+  private merger = new TimelineMerger()
+  private cursors = new Map<string, string>()
+  private lastResponse = new Map<string, number>() // time of each node's last response, by name
+  private onChange = () => {}
+  private lastId = 0
+  private past: FaultChange[] = []
+
+  async call(calls: RpcCall[]): Promise<unknown[]> {
+    const timeline = calls.find(([method]) => method === 'gettimeline')
+    if (!this.network || timeline) this.network = await this.fetchNetwork()
+    if (timeline && !timeline[1]) [this.merger, this.cursors] = [new TimelineMerger(), new Map()]
+    const { nodes, faults } = this.network
+    const up = nodes
+      .filter((n) => !stopped(faults, n.name))
+      .sort((a, b) => Number(b.peer === this.viewpoint) - Number(a.peer === this.viewpoint))
+    const answers = await this.send(
+      up.map((n, i) => [
+        n.name,
+        calls.map((c) =>
+          i === 0 || c[0] === 'gettimeline' || broadcastMerges[c[0]] ? this.forNode(n.name, c) : undefined,
+        ),
+      ]),
+    )
+    if (answers.size === 0) throw new Error('no node of the lab answers')
+    return calls.map(([method], i) => {
+      const replied = [...answers].filter(([, a]) => a[i] !== undefined)
+      if (method === 'gettimeline') return this.merge(new Map([...answers].map(([name, a]) => [name, a[i]])))
+      return (broadcastMerges[method] ?? firstSuccess)(
+        replied.map(([, a]) => a[i]),
+        replied.map(([name]) => name),
+      )
+    })
+  }
+
+  /** Fetches the network's state, and appends new fault changes to the stored history. */
+  private async fetchNetwork(): Promise<Network> {
+    const since = this.past.at(-1)?.at ?? 0
+    const network = (await (await this.fetch(`network?since=${since}`)).json()) as Network
+    if (network.scenario?.report) location.reload() // the run has ended, and the same URL now serves its report
+    if (network.past?.length) this.past = [...this.past, ...network.past].slice(-maxFaultChanges)
+    return { ...network, past: this.past, connected: this.network?.connected }
+  }
+
+  /**
+   * Estimates how a block or payment propagated. Nodes record only the time of arrival, so the sender is assumed to be
+   * the connected neighbour that had it first.
+   */
+  hops(id: string): Hop[] {
+    if (!this.network) return []
+    const { nodes, faults } = this.network
+    const times = this.merger.arrivals(id)
+    const linked = linkPairs(this.network).map((l) => l.map((i) => nodes[i]))
+    return [...times].flatMap(([to, arrives]) => {
+      const peers = linked.flatMap(([a, b]) => (a.peer === to ? [b] : b.peer === to ? [a] : []))
+      const name = nodes.find((n) => n.peer === to)?.name ?? ''
+      const senders = peers.filter(
+        (p) => (times.get(p.peer) ?? Infinity) < arrives && !faultOf(faults, p.name, name).cut,
+      )
+      const [first] = senders.sort((a, b) => times.get(a.peer)! - times.get(b.peer)!)
+      return first ? [{ from: first.peer, to, sent: times.get(first.peer)!, arrives }] : []
+    })
+  }
+
+  arrivals(id: string): Map<string, number> {
+    return this.merger.arrivals(id)
+  }
+
+  /** Replaces the cursor of a gettimeline call with the given node's own cursor. */
+  private forNode(name: string, call: RpcCall): RpcCall {
+    return call[0] === 'gettimeline' ? ['gettimeline', this.cursors.get(name) ?? ''] : call
+  }
+
+  private merge(answers: Map<string, unknown>): TimelineUpdate {
+    const now = this.now()
+    const { nodes, faults } = this.network!
+    const parts = nodes.map(({ name, peer }): NodeTimeline => {
+      const answer = answers.get(name)
+      const timeline = answer instanceof RpcError ? undefined : (answer as TimelineUpdate | undefined)
+      if (timeline) {
+        this.cursors.set(name, timeline.cursor)
+        this.lastResponse.set(name, now)
+      }
+      const ahead = timeline ? timeline.now - now : 0
+      const silent = stopped(faults, name) || now - (this.lastResponse.get(name) ?? now) > silenceTimeout
+      return { id: peer, name, timeline, silent, ahead: Math.abs(ahead) < clockTolerance ? 0 : ahead }
+    })
+    this.network = { ...this.network!, connected: connections(parts) }
+    return this.merger.merge(parts, now)
+  }
+
+  /**
+   * Sends a batch of calls to each node, and returns the results by node name. Undefined calls are skipped, and nodes
+   * that do not respond are omitted.
+   */
+  private async send(batches: [string, (RpcCall | undefined)[]][]): Promise<Map<string, unknown[]>> {
+    const body = batches.map(([name, calls]) => [
+      name,
+      calls.flatMap((c) => (c ? [{ jsonrpc: '2.0', id: ++this.lastId, method: c[0], params: c.slice(1) }] : [])),
+    ])
+    const responses = (await (await this.fetch('ask', JSON.stringify(Object.fromEntries(body)))).json()) as {
+      [name: string]: { result?: unknown; error?: { message: string; code: number } }[]
+    }
+    return new Map(
+      batches
+        .filter(([name]) => Array.isArray(responses[name]))
+        .map(([name, calls]) => {
+          const replies = responses[name].values()
+          return [
+            name,
+            calls.map((c) => {
+              const r = c && replies.next().value
+              return r?.error ? new RpcError(r.error.message, r.error.code) : r?.result
+            }),
+          ]
+        }),
+    )
+  }
+
+  private async fetch(path: string, body?: string): Promise<Response> {
+    const answer = await fetch(path, {
+      method: body === undefined ? 'GET' : 'POST',
+      credentials: 'same-origin',
+      headers,
+      body,
+    })
+    if (answer.status === 401) throw new SessionExpiredError('the session is over')
+    if (!answer.ok) throw new Error(await answer.text())
+    return answer
+  }
+
+  async applyEvent(event: string): Promise<void> {
+    await this.fetch('do', event)
+    this.onChange()
+  }
+
+  /** Polls instead of using events, because one event stream per node would exhaust the browser's connection limit. */
+  subscribe(onChange: () => void): () => void {
+    this.onChange = onChange
+    const timer = window.setInterval(onChange, pollInterval)
+    return () => window.clearInterval(timer)
+  }
+
+  now(): number {
+    return Date.now()
+  }
+}

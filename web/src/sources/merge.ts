@@ -1,0 +1,197 @@
+// Merges the RPC results of a lab's nodes into one view of the whole network.
+import { agreedDepths } from '../model/timeline'
+import type { Convergence, TimelineUpdate, TxDepths } from './rpcTypes'
+import { RpcError } from './source'
+
+/** One node's response to gettimeline, with the node's identity and status. */
+export interface NodeTimeline {
+  id: string // peer ID
+  name: string
+  timeline?: TimelineUpdate // undefined if the node did not respond
+  ahead: number // how far the node's clock is ahead of the browser's, in ms
+  silent: boolean // true if the node is stopped or has timed out
+}
+
+interface LastTip {
+  at: number // time of the node's latest tip change, in ms
+  tip: number // block number, or -1 while the node is silent
+  last: number // the last tip other than -1
+}
+
+const maxArrivals = 2000 // number of blocks and payments whose arrival times are kept
+const maxKnownIds = 40_000 // number of block and payment IDs kept for deduplication
+
+/** Merges the nodes' incremental timeline updates into one stream of updates. */
+export class TimelineMerger {
+  private started = false
+  private count = 0
+  private numbers = new Map<string, number>() // maps a block ID to its number in the merged timeline
+  private txs = new Set<string>()
+  private lastTips = new Map<string, LastTip>() // by peer ID
+  private local = new Map<string, Map<number, number>>() // per node: maps its block numbers to the merged ones
+  // Maps a block or payment ID to its arrival time (ms) at each node.
+  private arrivalTimes = new Map<string, Map<string, number>>()
+
+  /** Returns the time at which each node received a block or payment, by peer ID. */
+  arrivals(id: string): Map<string, number> {
+    return this.arrivalTimes.get(id) ?? new Map<string, number>()
+  }
+
+  private noteArrival(id: string, { id: node, ahead }: NodeTimeline, seen: number): void {
+    if (!seen) return // the node loaded it from disk, so the arrival time is unknown
+    const times = this.arrivalTimes.get(id) ?? new Map<string, number>()
+    if (!times.has(node)) times.set(node, seen - ahead)
+    this.arrivalTimes.set(id, times)
+  }
+
+  merge(parts: NodeTimeline[], now: number): TimelineUpdate {
+    const t: TimelineUpdate = {
+      cursor: 'all',
+      whole: !this.started,
+      now,
+      first: this.count,
+      nodes: [],
+      blocks: [],
+      moves: [],
+      txs: [],
+      labels: {},
+    }
+    this.started = true
+    this.blocks(t, parts)
+    this.payments(t, parts)
+    parts.forEach((p, i) => {
+      const agent = p.timeline?.nodes[0].agent
+      t.nodes.push({
+        id: p.id,
+        agent: agent?.includes('(') ? agent : `cairn(${p.name})`,
+        connected: !p.silent,
+        counted: true,
+        ping: 0,
+        own: true,
+      })
+      Object.assign(t.labels!, p.timeline?.labels)
+      this.moves(t, p, i)
+    })
+    trim(this.numbers)
+    trim(this.arrivalTimes, maxArrivals)
+    trim(this.txs)
+    return t
+  }
+
+  /** Adds each new block once, with its earliest arrival time, parents before children. */
+  private blocks(t: TimelineUpdate, parts: NodeTimeline[]): void {
+    const found = new Map<string, TimelineUpdate['blocks'][0]>()
+    for (const part of parts) {
+      const { timeline, ahead } = part
+      for (const b of timeline?.blocks ?? []) {
+        this.noteArrival(b.hash, part, b.seen)
+        if (this.numbers.has(b.hash)) continue
+        found.set(b.hash, { ...b, seen: earliest(found.get(b.hash)?.seen, b.seen && b.seen - ahead) })
+      }
+    }
+    // Replace the header's timestamp, which is when mining began, with the first arrival, which is when it ended.
+    t.blocks = [...found.values()]
+      .map((b) => (b.seen ? { ...b, time: b.seen / 1000 } : b))
+      .sort((a, b) => a.height - b.height)
+    for (const b of t.blocks) this.numbers.set(b.hash, this.count++)
+    for (const { id, timeline } of parts) {
+      if (!timeline) continue
+      const local = timeline.whole ? new Map<number, number>() : (this.local.get(id) ?? new Map<number, number>())
+      timeline.blocks.forEach((b, i) => local.set(timeline.first + i, this.numbers.get(b.hash)!))
+      this.local.set(id, trim(local))
+    }
+  }
+
+  private payments(t: TimelineUpdate, parts: NodeTimeline[]): void {
+    const found = new Map<string, number>()
+    for (const part of parts) {
+      for (const { txid, seen } of part.timeline?.txs ?? []) {
+        this.noteArrival(txid, part, seen)
+        if (!this.txs.has(txid)) found.set(txid, earliest(found.get(txid), seen - part.ahead))
+      }
+    }
+    t.txs = [...found].map(([txid, seen]) => ({ txid, seen })).sort((a, b) => a.seen - b.seen)
+    for (const { txid } of t.txs) this.txs.add(txid)
+  }
+
+  /** Adds the tip changes that a node reports about itself. It skips those that a restarted node reports again. */
+  private moves(t: TimelineUpdate, p: NodeTimeline, index: number): void {
+    const s = this.lastTips.get(p.id) ?? { at: 0, tip: -1, last: -1 }
+    const move = (at: number, tip: number) => {
+      if (at <= s.at || tip === s.tip) return
+      t.moves.push([at, index, tip])
+      Object.assign(s, { at, tip, last: tip < 0 ? s.last : tip })
+    }
+    for (const [at, node, tip] of p.timeline?.moves ?? [])
+      if (node === 0) move(at - p.ahead, this.local.get(p.id)?.get(tip) ?? -1)
+    if (p.silent) move(t.now, -1)
+    else if (p.timeline && s.tip < 0) move(t.now, s.last) // the node is back, with its previous tip
+    this.lastTips.set(p.id, s)
+  }
+}
+
+/** Returns the earlier of two times, ignoring 0 and undefined. */
+const earliest = (a: number | undefined, b: number): number => (a && b ? Math.min(a, b) : a || b)
+
+/** If a map or set has more than `most` entries, removes the oldest `most / 2`. */
+function trim<T extends Map<unknown, unknown> | Set<unknown>>(list: T, most = maxKnownIds): T {
+  if (list.size > most) for (const key of [...list.keys()].slice(0, most / 2)) list.delete(key)
+  return list
+}
+
+/** Returns the pairs of connected nodes as indexes into `parts`. A connection counts if either end reports it. */
+export function connections(parts: NodeTimeline[]): [number, number][] {
+  const place = new Map(parts.map((p, i) => [p.id, i]))
+  const pairs = new Map<string, [number, number]>()
+  parts.forEach((p, i) => {
+    for (const n of p.timeline?.nodes ?? []) {
+      const j = place.get(n.id)
+      if (!n.connected || j === undefined || j === i) continue
+      const pair: [number, number] = [Math.min(i, j), Math.max(i, j)]
+      pairs.set(pair.join(), pair)
+    }
+  })
+  return [...pairs.values()]
+}
+
+/** Merges complete timelines in one step. */
+export const mergeTimelines = (parts: NodeTimeline[], now: number): TimelineUpdate =>
+  new TimelineMerger().merge(parts, now)
+
+/** Merges getdepths results, using any node that knows a tip. During a partition, no single node knows all tips. */
+export function mergeDepths(answers: TxDepths[][]): TxDepths[] {
+  const found = new Map<string, TxDepths>()
+  for (const tx of answers.flat()) {
+    const known = found.get(tx.txid)
+    found.set(
+      tx.txid,
+      known
+        ? {
+            ...known,
+            conflict: known.conflict ?? tx.conflict,
+            blocks: [...new Set([...known.blocks, ...tx.blocks])],
+            depths: known.depths.map((d, i) => d ?? tx.depths[i]),
+          }
+        : tx,
+    )
+  }
+  return [...found.values()]
+}
+
+/** Merges getconvergence results, using each node's own depth rather than its peers' view of it. */
+export function mergeConvergence(answers: Convergence[]): Convergence {
+  const [one, ...others] = answers
+  const all = answers.map((a) => ({ ...a.self, counted: true }))
+  return {
+    ...one,
+    ...agreedDepths(all.map((o) => o.depth)),
+    self: all[0],
+    peers: all.slice(1),
+    counted: all.length,
+    reason: one.reason ?? others.find((o) => o.reason)?.reason,
+    conflict: one.conflict ?? others.find((o) => o.conflict)?.conflict,
+  }
+}
+
+/** Returns the first result that is not an error, or the first error if all calls failed. */
+export const firstSuccess = (answers: unknown[]): unknown => answers.find((a) => !(a instanceof RpcError)) ?? answers[0]

@@ -1,0 +1,229 @@
+// Source is the interface between the page and its data. It is implemented for a single node, a lab of real nodes, a
+// recording and a simulated network. Components do not check which one they have: they show a control if the source has
+// the optional member that the control needs.
+import type { PaymentRelay, RunReport } from './runReport'
+
+export type RpcCall = [method: string, ...params: unknown[]]
+
+export interface Source {
+  /** Makes a batch of RPC calls. Each result is a value or an RpcError. Rejects if the source is unreachable. */
+  call(calls: RpcCall[]): Promise<unknown[]>
+  /**
+   * Calls `onChange` after each change, and `onConnection` on connect and disconnect. Returns an unsubscribe function.
+   */
+  subscribe(onChange: () => void, onConnection: (connected: boolean) => void): () => void
+  /** Returns the current time in ms since 1970. For a simulation, this is virtual time. */
+  now(): number
+  /** Reports whether the source implements an RPC method. If this member is absent, it implements all of them. */
+  supports?(method: string): boolean
+  /** Peer ID of the node that answers calls whose result differs between nodes. The store sets it. */
+  viewpoint?: string
+  /** The nodes, links and faults. The source replaces the object on every change. */
+  network?: Network
+  /** The verdicts and statistics of a finished run. Only reports have this member and the next. */
+  run?: RunReport
+  paymentRelays?: PaymentRelay[]
+
+  /**
+   * Applies an event in the syntax of scenario files, such as "cut ann | ben cat" or "ann pays ben 5 as P1". Rejects
+   * with a message for the user if the event is invalid. If this member is absent, the network is read-only.
+   */
+  applyEvent?(event: string): Promise<void>
+  /** Controls virtual time. Only a simulation has this member. */
+  time?: TimeControl
+  /** Returns the messages that carried a block or payment between nodes, or an empty list if they are unknown. */
+  hops?(id: string): Hop[]
+  /** Returns when each node received a payment, in ms by peer ID. The map is empty if the times are unknown. */
+  arrivals?(id: string): Map<string, number>
+  /** Exports the run as a link or a file. */
+  share?: Exports
+  /** Edits and restarts the scenario. */
+  editing?: ScenarioEditing
+  /** Starts and marks exercises. */
+  exercises?: ExerciseSource
+}
+
+export interface ExerciseSource {
+  /** Returns the running exercise, if any. */
+  current(): { exercise: Exercise; student: string; attempt: number } | undefined
+  list(): Promise<Exercise[]>
+  /** Starts an exercise. The student's name and the attempt number determine its variant. */
+  start(name: string, student: string, attempt: number): Promise<void>
+  /** Returns to the run that was shown before the first exercise. */
+  leave(): Promise<void>
+  /** Marks the student's actions and answer. The result includes the link to hand in. */
+  mark(answer: Answer): Promise<MarkResult>
+}
+
+/** Package lab/exercise documents the fields. */
+export interface Exercise {
+  name: string
+  title: string
+  task: string
+  hint: string
+  lesson: string
+  asks: ('depth' | 'node' | 'proof')[] | null
+  tools: { name: string; events: string[] }[] | null
+  start: number
+}
+
+export interface Answer {
+  bet?: number
+  depth?: number
+  node?: string
+  proof?: string
+}
+
+export interface MarkResult {
+  solved: boolean
+  checks: { text: string; verdict: 'open' | 'pass' | 'fail' | 'unknown'; detail: string; claim: boolean }[]
+  link: string
+}
+
+export interface ScenarioEditing {
+  text(): string
+  seed(): number
+  /** Validates a scenario, like `cairn lab check`. */
+  check(text: string): Promise<Diagnostics>
+  /** Starts a scenario from the beginning. If it is invalid, the previous run continues. */
+  start(text: string, seed: number): Promise<void>
+  /** Returns the built-in scenarios. */
+  builtins(): Promise<{ name: string; title: string; text: string }[]>
+}
+
+export interface Diagnostics {
+  errors: Diagnostic[]
+  warnings: Diagnostic[]
+}
+
+export interface Diagnostic {
+  line: number
+  text: string
+}
+
+export interface TimeControl {
+  /** Virtual seconds per real second, or 0 while paused. */
+  speed: number
+  /** The speeds that the user can choose, in ascending order, excluding 0. */
+  speeds: number[]
+  setSpeed(speed: number): Promise<void>
+  /**
+   * Rewinds to a time (ms since 1970) and discards everything after it. The store calls this when the user applies an
+   * event while a past time is selected.
+   */
+  rewind(at: number): Promise<void>
+}
+
+/** A message from one node to another. */
+export interface Hop {
+  from: string // peer id
+  to: string
+  sent: number // in ms since 1970
+  arrives: number
+}
+
+/** The ways to export a run. The share menu offers those that are present. */
+export interface Exports {
+  /** Returns a URL that reproduces the run in another browser. */
+  link?(): Promise<string>
+  /** Returns a scenario file that reproduces the run. */
+  scenario?(): Promise<File>
+  /** Returns a self-contained report of the run. */
+  recording?(): Promise<File>
+}
+
+export interface Network {
+  nodes: NetworkNode[]
+  links: [number, number][] // configured links, as indexes into `nodes`
+  connected?: [number, number][] // actual connections, with the smaller index first
+  faults: Faults
+  /** The history of the faults, oldest first. It is needed to draw the links at a past time. */
+  past?: FaultChange[]
+  /** The Byzantine behaviours that a node's menu offers. */
+  behaviours?: Behaviour[]
+  /** A log of notable events, oldest first. A recent entry replaces the heading that the page derives itself. */
+  told?: LogEntry[]
+  /** The running scenario, if any. */
+  scenario?: ScenarioState
+  /** Display names for addresses that the nodes have no label for, such as those of the lab's wallets. */
+  labels?: { [address: string]: string }
+}
+
+export interface NetworkNode {
+  name: string
+  peer: string
+  power?: number // hash power, relative to the other nodes
+}
+
+export interface Faults {
+  links: LinkFault[] // one entry per faulty direction of a link
+  down: string[] // names of the stopped nodes
+  paused: string[]
+  skew_ms: { [node: string]: number } // how far each skewed clock is ahead
+  behaviours: { [node: string]: string } // by name of the Byzantine node, such as "censoring ann"
+}
+
+export interface LinkFault {
+  from: string
+  to: string
+  cut: boolean
+  slow_ms: number
+  lost_percent: number
+}
+
+export interface FaultChange {
+  at: number // in ms since 1970
+  text: string // the event that caused the change, in the syntax of scenario files
+  faults: Faults // the faults in effect after the change
+}
+
+/** A Byzantine behaviour, as defined in package lab/scenario. */
+export interface Behaviour {
+  name: string // such as "selfish"
+  victim: boolean // true if the event names a victim, as in `turn eve censoring ann`
+  strategy?: boolean // true if the event includes a mining strategy, as in `turn eve following …`
+  does: string // description; completes the phrase "a node that …"
+  needs: string // what triggers the behaviour; completes the phrase "it needs …"
+}
+
+export interface LogEntry {
+  at: number // in ms since 1970
+  text: string // one sentence
+  nodes: string[] // names of the nodes that the sentence mentions
+}
+
+export interface ScenarioState {
+  title: string
+  zero: number // the scenario's time 0, in ms since 1970
+  until: number // the scenario's end, in ms since 1970
+  next?: { at: number; text: string } // the next scheduled event
+  claims: Expectation[]
+  ended?: boolean // true once the nodes have stopped and the expectations are being evaluated
+  report?: string // path of the run's report, once it is written
+}
+
+export interface Expectation {
+  text: string // the condition, such as "all agree"
+  when: string // the deadline, such as "within 40s of the heal"; may be empty
+  verdict: 'open' | 'pass' | 'fail' | 'unknown'
+  detail?: string // the reason for the verdict
+}
+
+/** An error that a node returned for an RPC call. */
+export class RpcError extends Error {
+  constructor(
+    message: string,
+    readonly code: number,
+  ) {
+    super(message)
+  }
+}
+
+/** The server rejected the session cookie, because it has restarted or the link with the token was never opened. */
+export class SessionExpiredError extends Error {}
+
+export async function rpc<T>(source: Source, ...call: RpcCall): Promise<T> {
+  const [answer] = await source.call([call])
+  if (answer instanceof RpcError) throw answer
+  return answer as T
+}

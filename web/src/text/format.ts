@@ -1,0 +1,86 @@
+// Formats numbers, amounts, times and IDs for display.
+
+/** Shortens an ID as the CLI does. It keeps the end, because block IDs begin with zeros. */
+export const shortId = (id: string): string => '…' + id.slice(-8)
+
+export const formatNumber = (n: number): string => n.toLocaleString('en').replaceAll(',', '\u2009')
+
+export const plural = (n: number, one: string, many: string): string => `${formatNumber(n)} ${n === 1 ? one : many}`
+
+export function formatDuration(ms: number): string {
+  const s = Math.max(0, ms) / 1000
+  if (s > 0 && s < 0.1) return `${(s * 1000).toPrecision(2)} ms`
+  if (s < 10) return `${s.toFixed(1)} s`
+  if (s < 100) return `${Math.round(s)} s`
+  if (s < 6000) return `${Math.round(s / 60)} min`
+  if (s < 172_800) return `${(s / 3600).toFixed(1)} h`
+  return `${Math.round(s / 86_400)} days`
+}
+
+/** Times are formatted relative to this time (ms since 1970). If it is 0, they are formatted as time of day. */
+export let timeOrigin = 0
+
+export function setTimeOrigin(time: number): void {
+  timeOrigin = time
+}
+
+function sinceStart(ms: number): string {
+  const s = Math.abs(Math.round((ms - timeOrigin) / 1000))
+  const parts = [Math.floor(s / 3600), Math.floor(s / 60) % 60, s % 60]
+  return (
+    (ms - timeOrigin < -500 ? '−' : '') +
+    (s < 3600 ? parts.slice(1) : parts).map((n, i) => (i ? String(n).padStart(2, '0') : n)).join(':')
+  )
+}
+
+export const formatTime = (ms: number): string =>
+  timeOrigin ? sinceStart(ms) : new Date(ms).toLocaleTimeString('en-GB')
+
+export const formatDateTime = (ms: number): string =>
+  timeOrigin ? sinceStart(ms) : new Date(ms).toLocaleString('en-GB')
+
+export const formatCoins = (n: number): string => `${n.toFixed(8).replace(/\.?0+$/, '')} CRN`
+
+/** Formats an amount rounded to four decimals, or to two from 100 CRN upwards. */
+export const formatAmount = (n: number): string =>
+  `${n < 100 ? Number(n.toFixed(4)) : formatNumber(Math.round(n * 100) / 100)} CRN`
+
+export function formatHashRate(n: number): string {
+  for (const [unit, size] of [
+    ['GH/s', 1e9],
+    ['MH/s', 1e6],
+    ['kH/s', 1e3],
+  ] as const) {
+    if (n >= size) return `${(n / size).toPrecision(3)} ${unit}`
+  }
+  return `${Math.round(n)} H/s`
+}
+
+export function formatBytes(n: number): string {
+  if (n < 1000) return `${n} B`
+  return n < 1e6 ? `${(n / 1e3).toFixed(1)} kB` : `${(n / 1e6).toFixed(1)} MB`
+}
+
+/** Formats a probability as a percentage, using powers of ten for tiny values. */
+export function formatProbability(p: number): string {
+  if (p >= 1) return '100 %'
+  if (p >= 0.00001 || p === 0) return `${Number((p * 100).toPrecision(2))} %`
+  const [digit, power] = (p * 100).toExponential(0).split('e-')
+  return `${digit === '1' ? '' : digit + ' · '}10⁻${[...power].map((c) => '⁰¹²³⁴⁵⁶⁷⁸⁹'[+c]).join('')} %`
+}
+
+/** Formats a probability as a percentage, showing tiny values as "<0.001 %". */
+export const formatRisk = (p: number): string => (p < 0.00001 ? '<0.001 %' : formatProbability(p))
+
+export function formatList(words: string[]): string {
+  if (words.length < 2) return words.join('')
+  return `${words.slice(0, -1).join(', ')} and ${words[words.length - 1]}`
+}
+
+export const formatDepth = (d: number | null | undefined): string => (d == null ? '?' : d < 0 ? '−1' : String(d))
+
+export function describeDepth(d: number | null | undefined): string {
+  if (d == null) return 'unknown'
+  if (d < 0) return 'ruled out'
+  return d === 0 ? 'not confirmed' : `depth ${d}`
+}

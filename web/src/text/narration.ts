@@ -1,0 +1,224 @@
+// Generates the play page's heading: one sentence about the latest event in the network, and one of explanation.
+import { latestDoubleSpend, paymentText, userPayments } from '../model/payments'
+import { conflictedBy, findReorgs, type Reorg } from '../model/reorg'
+import type { Store } from '../model/store'
+import { ancestor, forkPoint, type Block, type Peer } from '../model/timeline'
+import { behaviourOf, faultsAt, partitionPeriods, sidesOf } from '../model/topology'
+import { triggerFor, type Trigger } from '../model/triggers'
+import { withheldBy, withholdsBlocks } from '../model/withholding'
+import type { Faults, Network } from '../sources/source'
+import { formatList, formatNumber, plural } from './format'
+import { chainStatus } from './status'
+
+export interface Narration {
+  text: string
+  detail: string
+  severity: 'calm' | 'fork' | 'split' | 'quiet' | 'watch'
+  /** A button to show after the explanation. */
+  action?:
+    | { kind: 'travel'; block: string }
+    | { kind: 'again'; at: number }
+    | { kind: 'from'; peer: Peer }
+    | ({ kind: 'do' } & Trigger)
+}
+
+const logEntryLifetime = 30_000 // how long an entry of the source's log stays in the heading, in ms
+const reorgWindow = 5000 // reorganisations within this many ms are described as one
+const reorgLifetime = 45_000 // how long a reorganisation stays in the heading, in ms
+
+export function narrate(store: Store, network: Network): Narration {
+  const at = store.time()
+  const faults = faultsAt(network, store.view.at)
+  const base = chainStatus(store)
+  const byzantineNode = narrateByzantine(store, network, faults)
+  const now =
+    faults && sidesOf(network, faults).length > 1
+      ? narratePartition(store, network, faults)
+      : (byzantineNode ?? narrateReorg(store, network, at) ?? narrateLag(store, base) ?? narrateAgreement(store, base))
+  const entry = network.told?.findLast((t) => t.at <= at && t.at > at - logEntryLifetime)
+  if (!entry || (now === byzantineNode && faults?.behaviours[entry.nodes[0]])) return now
+  if (entry.text === now.text) return now
+  return { ...now, text: entry.text, detail: now.text, severity: now.severity === 'calm' ? 'watch' : now.severity }
+}
+
+/** Describes a partition: the length of each side's branch, or a coin that is spent on both sides. */
+function narratePartition(store: Store, network: Network, faults: Faults): Narration {
+  const { timeline } = store
+  const at = store.time()
+  const groups = sidesOf(network, faults).map((side) =>
+    side.flatMap((i) => timeline.peers.find((p) => p.id === network.nodes[i].peer) ?? []),
+  )
+  const tips = groups.map(
+    (peers) => peers.flatMap((p) => timeline.tip(p, at) ?? []).sort((a, b) => b.height - a.height)[0],
+  )
+  const root = tips.reduce((a: Block | undefined, b) => forkPoint(a, b), tips[0])
+  const built = store.branchLengths(groups)
+  const rivals = latestDoubleSpend(store, userPayments(store))
+  const held = rivals?.map((id) => tips.some((t) => (timeline.depth(id, t) ?? 0) > 0))
+  if (rivals && held?.every(Boolean)) {
+    return {
+      text: `The network is split, and ${paymentText(timeline, rivals[0]).from}’s coin is spent on both sides.`,
+      detail: 'Neither side hears the other, so each believes its own payment.',
+      severity: 'split',
+    }
+  }
+  const where = root ? `They share the blocks up to ${formatNumber(root.height)}.` : ''
+  if (groups.length > 2)
+    return {
+      text: `The network is in ${groups.length} parts.`,
+      detail: `None hears the others. ${where}`,
+      severity: 'split',
+    }
+  if (Math.max(...built) === 0)
+    return {
+      text: 'The network is cut in two.',
+      detail: 'Neither side hears the other. Each goes on alone with its next block.',
+      severity: 'split',
+    }
+  const [one, other] = built
+  return {
+    text: `The network is split: ${one === 0 ? 'no block' : plural(one, 'block', 'blocks')} on one side, ${other || 'none'} on the other.`,
+    detail: `${where} Payments on one side are unknown on the other.`.trim(),
+    severity: 'split',
+  }
+}
+
+/** The consequence of each Byzantine behaviour, as a sentence. */
+const effects: { [kind: string]: (victim: string) => string } = {
+  selfish: () => 'As soon as the others catch up, it publishes its branch, and their work is lost.',
+  withholding: () => 'Without that payment, the others cannot check the block, so they do not build on it.',
+  equivocating: () => 'Only one payment of a coin can last: the one on the branch with more work.',
+  lying: () => 'The others count only work that they have checked.',
+  spamming: () => 'Its peers ban it as soon as they receive an invalid payment.',
+  censoring: (victim) => `Other miners still include them, so ${victim} only waits longer.`,
+  eclipsing: (victim) => `${victim} follows its own branch until it hears of one with more work.`,
+  'double-spending': () => 'If its branch gets more work than that of the others, the purchase is undone.',
+}
+
+/** Describes the most recently active Byzantine node. This takes precedence over describing its branch as a fork. */
+function narrateByzantine(store: Store, network: Network, faults?: Faults): Narration | undefined {
+  const at = store.time()
+  const lastEntry = (name: string) => network.told?.findLast((t) => t.at <= at && t.nodes[0] === name)
+  const [name, behaviour] =
+    Object.entries(faults?.behaviours ?? {}).sort(([a], [b]) => (lastEntry(b)?.at ?? 0) - (lastEntry(a)?.at ?? 0))[0] ??
+    []
+  const node = store.timeline.nodes().find((p) => p.name === name)
+  if (!node || !behaviour) return undefined
+  const [kind, victim] = behaviourOf(network, name, behaviour)
+  const named = (text: string) => text.replace(/its victim(’s|'s)?/, (_, s: string) => victim + (s ? '’s' : ''))
+  const does = named(network.behaviours?.find((b) => b.name === kind)?.does ?? `is ${behaviour}`)
+  const withheldCount = withholdsBlocks(kind) ? withheldBy(store, node).length : 0
+  const last = lastEntry(name)?.text
+  const pair = kind === 'equivocating' && latestDoubleSpend(store, userPayments(store))
+  // Real nodes do not log their own equivocation, because the payments were submitted to other nodes.
+  const twice = pair && paymentText(store.timeline, pair[0]).from === name
+  const text =
+    last && !last.endsWith('honest again.') && !twice
+      ? named(last)
+      : withheldCount > 0
+        ? `${name} is ${kind === 'withholding' ? '' : `${kind}: it is `}withholding ${plural(withheldCount, 'block', 'blocks')}.`
+        : `${name} is ${kind}: it ${does}.`
+  const other = store.timeline.nodes().find((p) => p !== node)
+  if (kind === 'selfish' && withheldCount > 0) {
+    const seen = Math.max(
+      0,
+      ...store.timeline.nodes().map((p) => (p !== node && store.timeline.tip(p, at)?.height) || 0),
+    )
+    return {
+      text,
+      detail: `The others see only block ${formatNumber(seen)}. Once they catch up, ${name} publishes, and their work is lost.`,
+      severity: 'watch',
+      action: other && { kind: 'from', peer: other },
+    }
+  }
+  const [honest, needs] = text.split(' so far: it ')
+  if (needs) {
+    const trigger = store.view.at === 'live' && store.source.applyEvent && triggerFor(store, network, name, behaviour)
+    return {
+      text: `${honest} so far.`,
+      detail: `It ${needs}`,
+      severity: 'watch',
+      action: trigger ? { kind: 'do', ...trigger } : undefined,
+    }
+  }
+  const detail = text.includes(' banned ') ? `${name} is ${kind}: it ${does}.` : (effects[kind]?.(victim) ?? '')
+  return {
+    text,
+    detail,
+    severity: 'watch',
+    action: withheldCount > 0 && other ? { kind: 'from', peer: other } : undefined,
+  }
+}
+
+/** Describes the deepest recent reorganisation. */
+function narrateReorg(store: Store, network: Network, at: number): Narration | undefined {
+  const { timeline } = store
+  const all = findReorgs(store, at - reorgLifetime, at)
+  const deepest = [...all].sort((a, b) => b.undone - a.undone)[0] as Reorg | undefined
+  if (!deepest) return undefined
+  const { undone, applied } = deepest
+  const peers = [
+    ...new Set(
+      all
+        .filter((c) => c.undone >= Math.min(2, undone) && Math.abs(c.at - deepest.at) < reorgWindow)
+        .flatMap((c) => c.peers),
+    ),
+  ]
+  const [lost] = conflictedBy(store, deepest).map((id) => paymentText(timeline, id))
+  if (undone < 2 && !lost) return undefined // one-block forks are routine
+  const who = peers.length > 3 ? plural(peers.length, 'node', 'nodes') : formatList(peers.map((p) => p.name))
+  const healed = partitionPeriods(network).findLast(
+    (p) => p.until && p.until <= deepest.at && p.until > deepest.at - reorgLifetime,
+  )?.until
+  const harder = applied <= undone ? ', which were harder to find' : ''
+  return {
+    text: `The branch with more work won, ${applied} blocks to ${undone}${lost ? `: ${lost.from}’s payment to ${lost.to} is undone` : ''}.`,
+    detail: `${who} gave up ${plural(undone, 'block', 'blocks')} and took over the other ${applied}${harder}. ${chainStatus(store).text}`,
+    severity: 'calm',
+    action: { kind: 'again', at: Math.min(deepest.at, healed ?? Infinity) - 1 },
+  }
+}
+
+/** Describes nodes that are on different branches without a partition, which resolves as soon as blocks propagate. */
+function narrateLag(store: Store, base: Narration): Narration | undefined {
+  if (base.severity !== 'split') return undefined
+  const nodes = store.timeline.nodes()
+  const at = store.time()
+  const top = nodes.flatMap((p) => store.timeline.tip(p, at) ?? []).sort((a, b) => b.height - a.height)[0]
+  const lower = nodes.filter((p) => ancestor(top, store.timeline.tip(p, at)?.height ?? 0) !== store.timeline.tip(p, at))
+  if (!top || lower.length === 0) return undefined
+  const few = lower.length * 2 > nodes.length ? nodes.filter((p) => !lower.includes(p)) : lower
+  const who = few.length > 4 ? plural(few.length, 'node', 'nodes') : formatList(few.map((p) => p.name))
+  return {
+    text: `${who} ${few.length === 1 ? 'follows' : 'follow'} another branch than the others.`,
+    detail: `The links are whole, so all will follow the branch with more work, now at block ${formatNumber(top.height)}.`,
+    severity: 'fork',
+  }
+}
+
+/** Describes nodes that agree: which node mined the latest block, and how far that block has propagated. */
+function narrateAgreement(store: Store, base: Narration): Narration {
+  const { timeline } = store
+  const at = store.time()
+  const nodes = timeline.nodes()
+  const tips = nodes.map((p) => timeline.tip(p, at))
+  const newest = tips.filter((t) => t !== undefined).sort((a, b) => b.height - a.height)[0]
+  const finder = newest && timeline.finder(newest)
+  if (base.severity !== 'calm' || !newest || !finder) return base
+  const reached = nodes.filter(
+    (_, i) => tips[i] && ancestor(tips[i], newest.height) === newest && nodes[i].name !== finder,
+  )
+  const all = reached.length >= nodes.length - 1
+  const where = all
+    ? 'all others'
+    : reached.length === 0
+      ? 'nobody else yet'
+      : reached.length > 4
+        ? `${reached.length} others`
+        : formatList(reached.map((p) => p.name))
+  return {
+    ...base,
+    detail: `${finder} has found block ${formatNumber(newest.height)}. It has reached ${where}.`,
+    action: { kind: 'travel', block: newest.id },
+  }
+}

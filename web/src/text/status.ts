@@ -1,0 +1,127 @@
+// Generates a sentence that says whether the nodes agree at the selected time.
+import type { Store } from '../model/store'
+import { ancestor, forkPoint, type Block, type NodeState, type Peer } from '../model/timeline'
+import { formatList, formatNumber, plural } from './format'
+
+export interface ChainStatus {
+  text: string
+  detail: string
+  severity: 'calm' | 'fork' | 'split' | 'quiet'
+}
+
+type PeerState = NodeState & { peer: Peer }
+
+interface Side {
+  tip: Block
+  peers: Peer[]
+}
+
+/** Groups nodes whose tips are on the same branch. Each group is represented by its highest tip. */
+function groupByBranch(states: Side[]): Side[] {
+  const list: Side[] = []
+  for (const s of states.sort((a, b) => b.tip.height - a.tip.height)) {
+    const same = list.find((o) => ancestor(o.tip, s.tip.height) === s.tip)
+    if (same) same.peers.push(...s.peers)
+    else list.push({ tip: s.tip, peers: [...s.peers] })
+  }
+  return list.sort((a, b) => b.peers.length - a.peers.length || b.tip.height - a.tip.height)
+}
+
+const names = (peers: Peer[]): string =>
+  peers.length > 4 ? plural(peers.length, 'node', 'nodes') : formatList(peers.map((p) => p.name))
+const verb = (peers: Peer[], one: string, many: string): string => (peers.length === 1 ? one : many)
+const peersOf = (states: PeerState[]): Peer[] => states.map((s) => s.peer)
+
+export function chainStatus(store: Store): ChainStatus {
+  const { timeline } = store
+  const at = store.time()
+  const all = timeline.nodes().map((peer): PeerState => ({ peer, ...timeline.stateAt(peer, at) }))
+  const reporting = all.filter((s) => s.known)
+  const down = all.filter((s) => !s.known && s.peer.own) // these nodes report directly, so silence means they are down
+  const silent = all.filter((s) => !s.known && !s.peer.own && s.lastReported)
+  const unknown = all.filter((s) => !s.lastReported && !s.peer.own)
+  const note = unknown.length
+    ? `Nothing was heard of ${names(peersOf(unknown))} yet.`
+    : down.length
+      ? `${names(peersOf(down))} ${verb(peersOf(down), 'does', 'do')} not answer.`
+      : ''
+  if (reporting.length === 0) return { text: 'Nothing is known of that time.', detail: '', severity: 'quiet' }
+  const first = reporting[0]
+  if (all.length === 1)
+    return {
+      text: `This node stands at block ${formatNumber(first.tip!.height)}, alone.`,
+      detail: 'With no peer there is nobody to agree with.',
+      severity: 'quiet',
+    }
+  if (silent.length > 0) return isolationStatus(reporting, silent, note)
+  if (reporting.length === 1)
+    return {
+      text: `Only ${first.peer.name} is heard of, at block ${formatNumber(first.tip!.height)}.`,
+      detail: note,
+      severity: 'quiet',
+    }
+  const parts = groupByBranch(reporting.map((s) => ({ tip: s.tip!, peers: [s.peer] })))
+  if (parts.length > 1) return forkStatus(parts, note)
+  return agreementStatus(reporting, all.length, note, timeline.source.run?.left_out ? 'drawn nodes' : 'nodes')
+}
+
+function agreementStatus(reporting: PeerState[], all: number, note: string, nodes: string): ChainStatus {
+  const heights = reporting.map((s) => s.tip!.height)
+  const [low, top] = [Math.min(...heights), Math.max(...heights)]
+  const reach = heights.filter((h) => h === top).length
+  const who =
+    reporting.length < all
+      ? `${plural(reporting.length, 'node', 'nodes')} of ${all} agree`
+      : `All ${all} ${nodes} agree`
+  return {
+    text: `${who} up to block ${formatNumber(low)}.`,
+    detail: note || (top > low ? `Block ${formatNumber(top)} has reached ${reach} of ${all}.` : ''),
+    severity: note ? 'quiet' : 'calm',
+  }
+}
+
+function forkStatus(parts: Side[], note: string): ChainStatus {
+  const root = parts.map((s) => s.tip).reduce((a: Block | undefined, b) => forkPoint(a, b), parts[0].tip)
+  const over = parts.map((s) => s.tip.height - (root?.height ?? 0))
+  const where = root ? `They share the blocks up to ${formatNumber(root.height)}.` : ''
+  if (Math.max(...over) <= 1) {
+    return {
+      text: `Two blocks stand at height ${formatNumber(parts[0].tip.height)}. The next block decides.`,
+      detail: note || where,
+      severity: 'fork',
+    }
+  }
+  const branches = parts
+    .slice(0, 3)
+    .map(
+      (s, i) =>
+        `${names(s.peers)} ${verb(s.peers, 'follows', 'follow')} a branch of ${plural(over[i], 'block', 'blocks')}`,
+    )
+  return {
+    text: `The network is split: ${formatList(branches)}.`,
+    detail: [where, note].filter(Boolean).join(' '),
+    severity: 'split',
+  }
+}
+
+/** Describes a network in which some peers are silent. The smaller group is described as cut off. */
+function isolationStatus(reporting: PeerState[], silent: PeerState[], note: string): ChainStatus {
+  const [few, many] = reporting.length < silent.length ? [reporting, silent] : [silent, reporting]
+  const top = (side: PeerState[]) => side.map((s) => s.tip ?? s.lastReported!).sort((a, b) => b.height - a.height)[0]
+  const root = forkPoint(top(few), top(many))
+  const built = (side: PeerState[], it: string): string => {
+    const tip = side.some((s) => s.tip) && top(side)
+    if (!tip || !root)
+      return `${it} ${verb(peersOf(side), 'was', 'were')} last heard at block ${formatNumber(top(side).height)}.`
+    const over = tip.height - root.height
+    const alone = side === few ? ' alone' : ''
+    return `${it} ${verb(peersOf(side), 'has', 'have')} built ${over === 0 ? 'no block' : plural(over, 'block', 'blocks')}${alone} since block ${formatNumber(root.height)}.`
+  }
+  const who = names(peersOf(few))
+  const sure = silent.some((s) => s.lost)
+  return {
+    text: `${who} ${sure ? verb(peersOf(few), 'is', 'are') : verb(peersOf(few), 'seems', 'seem')} cut off. ${built(few, few.length === 1 ? 'It' : 'They')}`,
+    detail: [built(many, names(peersOf(many))), note].filter(Boolean).join(' '),
+    severity: 'split',
+  }
+}

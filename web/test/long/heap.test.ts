@@ -1,0 +1,46 @@
+// What the page keeps in memory while it is open: a block every 2 s by the node's clock, which goes faster than ours.
+// MINUTES is how long it is watched, by that clock; a table tells the heap after garbage collection.
+import assert from 'node:assert/strict'
+import { test } from 'node:test'
+import { launch, open } from '../helpers/browser'
+import { spacing, start } from '../helpers/fakeNode'
+
+const minutes = Number(process.env.MINUTES ?? 4)
+const allowed = 6 // MB more in the second half than after the first; each picture that is kept would cost half a MB
+
+test('the page does not grow while it is open', async () => {
+  const node = await start({ payments: 6 })
+  const browser = await launch()
+  try {
+    const page = await open(browser, { reducedMotion: 'no-preference' })
+    const cdp = await page.context().newCDPSession(page)
+    const heap = async () => {
+      await cdp.send('HeapProfiler.collectGarbage')
+      const { usedSize } = await cdp.send('Runtime.getHeapUsage')
+      const { nodes } = await cdp.send('Memory.getDOMCounters')
+      return { mb: usedSize / 1e6, nodes }
+    }
+    await page.goto(node.url)
+    const marks = []
+    const blocks = (minutes * 60_000) / spacing
+    for (let n = 1; n <= blocks; n++) {
+      node.grow()
+      await page.waitForFunction(
+        (tip) => document.querySelector('.tree .height.tip')?.textContent.replace(/\D/g, '') === tip,
+        String(node.world.height - 1),
+        { polling: 20 },
+      )
+      if (n % Math.ceil(blocks / 6) === 0 || n === blocks) {
+        marks.push(await heap())
+        console.log(
+          `${((n * spacing) / 60_000).toFixed(0).padStart(3)} min  heap ${marks.at(-1).mb.toFixed(1)} MB  ${marks.at(-1).nodes} DOM nodes`,
+        )
+      }
+    }
+    const half = marks[Math.floor(marks.length / 2) - 1]
+    assert.ok(marks.at(-1).mb - half.mb < allowed, `${half.mb.toFixed(1)} MB became ${marks.at(-1).mb.toFixed(1)} MB`)
+  } finally {
+    await browser.close()
+    node.close()
+  }
+})

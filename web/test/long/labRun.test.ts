@@ -1,0 +1,57 @@
+// The page of a run on real nodes: its claims turn green, and when the run ends, its report replaces the page, also
+// if the page was opened while the run ended. CAIRN names the program.
+import assert from 'node:assert/strict'
+import { spawn } from 'node:child_process'
+import { mkdtemp, rm, writeFile } from 'node:fs/promises'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { test } from 'node:test'
+import { launch, open } from '../helpers/browser'
+
+const scenario = `title    "One payment"
+nodes    ann ben
+until    20s
+at 1s    ann pays ben 5 as EARLY
+expect   by 15s: EARLY is 1 deep on all
+expect   no honest node is banned
+`
+
+test('everybody who watches a run sees how it ends', async () => {
+  const folder = await mkdtemp(join(tmpdir(), 'cairn-ended-'))
+  await writeFile(join(folder, 'one.scenario'), scenario)
+  const run = spawn(
+    process.env.CAIRN ?? '../bin/cairn',
+    ['lab', 'run', join(folder, 'one.scenario'), '--dir', join(folder, 'run')],
+    { stdio: ['ignore', 'ignore', 'pipe'] },
+  )
+  const ended = new Promise((resolve) => run.once('exit', resolve))
+  const browser = await launch()
+  try {
+    let said = ''
+    const hear = (pattern) =>
+      new Promise((resolve, reject) => {
+        run.stderr.on('data', (text) => pattern.test((said += text)) && resolve(pattern.exec(said)[1]))
+        run.once('exit', () => reject(new Error(said)))
+      })
+    const link = await hear(/(http:\S+token=\S+)/)
+    const page = await open(browser)
+    await page.goto(link)
+    await page.locator('.claims .verdict', { hasText: '✓ passed' }).waitFor()
+    await hear(/(histories, logs)/)
+    const late = await open(browser)
+    await late.goto(link)
+    assert.equal(await ended, 0, said)
+    for (const p of [page, late]) {
+      await p.getByRole('heading', { level: 1, name: 'One payment' }).waitFor()
+      assert.deepEqual(await p.locator('.report-header .claims .verdict').allTextContents(), ['passed', 'passed'])
+      await p.getByText(join(folder, 'run', 'report.html')).waitFor()
+      await p.locator('a.what', { hasText: 'ann → ben' }).click() // nothing of it needs the server
+      await p.getByRole('heading', { name: /^Payment/ }).waitFor()
+    }
+  } finally {
+    await browser.close()
+    run.kill()
+    await ended
+    await rm(folder, { recursive: true, force: true })
+  }
+})

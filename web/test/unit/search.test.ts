@@ -1,0 +1,30 @@
+// What people type and paste into the field of the page.
+import assert from 'node:assert/strict'
+import { test } from 'node:test'
+import { readRecording, storeOf } from '../helpers/recordings'
+
+import { findById, findNode, cleanInput } from '../../src/model/search'
+
+test('an id is found as it is copied, whole or shortened', async () => {
+  const { timeline } = await storeOf(await readRecording('split-node1'))
+  const { id } = timeline.payments[0]
+  for (const text of [
+    id,
+    ` 0x${id}\n`,
+    `"${id}",`,
+    `${id.slice(0, 30)} ${id.slice(30)}`,
+    id.slice(0, 8),
+    `…${id.slice(-8)}`,
+    id.toUpperCase(),
+  ]) {
+    assert.deepEqual(findById(timeline, cleanInput(text)), { kind: 'payment', id }, text)
+  }
+})
+
+test('a node is found by its name', async () => {
+  const { timeline } = await storeOf(await readRecording('split-node1'))
+  const peer = timeline.peers.find((p) => p.name === 'node2')
+  assert.ok(peer)
+  assert.equal(findNode(timeline, cleanInput(' Node2 ')), peer)
+  assert.equal(findNode(timeline, 'nobody'), undefined)
+})
