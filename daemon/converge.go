@@ -3,7 +3,6 @@ package daemon
 import (
 	"cmp"
 	"slices"
-	"time"
 
 	"cairn/chain"
 	"cairn/converge"
@@ -124,7 +123,7 @@ func (v *view) addPeer(c node.Claim, now chain.Time, d converge.Depth) {
 	o.Tip, o.Height, o.Depth, o.Age = new(c.Header.ID()), c.Height, number(d), seconds(now-c.Made)
 	v.out.Peers = append(v.out.Peers, o)
 	if o.Counted {
-		v.rows = append(v.rows, converge.Row{Name: o.Peer, Fresh: time.Duration(o.Age) < converge.Fresh, Depth: d})
+		v.rows = append(v.rows, converge.Row{Name: o.Peer, Fresh: o.Recent(), Depth: d})
 	}
 }
 

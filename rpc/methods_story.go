@@ -209,7 +209,7 @@ func (t *storyBuilder) agreement(a Agreement, err error) error {
 	t.Depth, t.Nodes = a.Self.Depth, &StoryNodes{Counted: a.Counted}
 	for _, o := range append(a.Peers, a.Self) {
 		switch {
-		case !o.Counted || o.Depth == nil:
+		case !o.Counted || o.Depth == nil || o.Peer != a.Self.Peer && !o.Recent():
 		case *o.Depth > 0:
 			t.Nodes.Have++
 		case *o.Depth < 0:

@@ -1,7 +1,10 @@
 package rpc
 
 import (
+	"time"
+
 	"cairn/chain"
+	"cairn/converge"
 	"cairn/node"
 )
 
@@ -208,6 +211,9 @@ type Opinion struct {
 
 	Expires Seconds `json:"expires,omitempty"` // for a vanished peer, the time in seconds until it no longer counts; absent for peers added with --peer or addnode
 }
+
+// Recent reports whether the peer's tip is recent enough to count. Otherwise, the peer counts as not confirmed.
+func (o Opinion) Recent() bool { return o.Tip != nil && time.Duration(o.Age) < converge.Fresh }
 
 // Missing reports whether the node counts although it is not connected.
 func (o Opinion) Missing() bool { return o.Counted && !o.Connected }

@@ -84,12 +84,16 @@ const HangUp = "hang up"
 
 // Agreement parses the depths of nodes. "2 1 ? -1 !5 (4)" means this node and five peers, where
 // ? is unknown, ! is a node without recent messages, and (…) is not counted.
+// The word "vanished" stands for a peer whose connection was lost.
 func Agreement(words string) rpc.Agreement {
 	var list []rpc.Opinion
 	for i, w := range strings.Fields(words) {
 		o := rpc.Opinion{Peer: "12D3KooWpeer" + string(rune('A'+i)), Connected: true, Counted: true, Tip: new(ID("tip")), Height: 9}
 		if inner, out := strings.CutPrefix(w, "("); out {
 			o.Counted, w = false, strings.TrimSuffix(inner, ")")
+		}
+		if w == "vanished" {
+			o.Connected, o.Age, o.Expires, w = false, rpc.Seconds(2*time.Minute), rpc.Seconds(28*time.Minute+time.Second), "?"
 		}
 		if fresh, stale := strings.CutPrefix(w, "!"); stale {
 			o.Age, w = rpc.Seconds(time.Hour), fresh

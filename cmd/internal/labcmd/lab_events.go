@@ -88,7 +88,7 @@ func healCommand() *cobra.Command {
 	cmd := eventCommand("heal", "", "Remove all cuts, losses and delays", "  cairn lab heal\n  cairn lab heal --wait", false)
 	o := eventOptions{verb: "heal"}
 	cmd.RunE = cmdutil.RunE(o.run)
-	cmd.Flags().BoolVar(&o.wait, "wait", false, "wait until all running nodes have the same best chain")
+	cmd.Flags().BoolVar(&o.wait, "wait", false, "wait until all running nodes have the same best chain, and know that of each other")
 	return cmd
 }
 
@@ -117,20 +117,13 @@ func (o *eventOptions) run(env *cmdutil.Env, args []string) error {
 }
 
 func waitForOneChain(env *cmdutil.Env, v *labView) error {
-	ctx, cancel := context.WithTimeoutCause(env.Context(), labPatience, fmt.Errorf("the nodes still have different best chains after %v", labPatience))
+	ctx, cancel := context.WithTimeoutCause(env.Context(), labPatience, fmt.Errorf("after %v, the nodes still have different best chains, or have not heard each other's tips", labPatience))
 	defer cancel()
-	height := uint64(0)
-	if err := v.WaitUntil(ctx, func(s []labview.Node) bool {
-		s = slices.DeleteFunc(s, func(n labview.Node) bool { return n.Stopped() })
-		height = 0
-		for _, n := range s {
-			height = max(height, n.Height)
-		}
-		return !slices.ContainsFunc(s, func(n labview.Node) bool { return n.Trouble != "" || n.Tip != s[0].Tip })
-	}); err != nil {
+	height, err := v.WaitForOneChain(ctx)
+	if err != nil {
 		return cmdutil.Unknown(err)
 	}
-	env.Notes()(fmt.Sprintf("all running nodes have the same best chain, at height %d", height))
+	env.Notes()(fmt.Sprintf("all running nodes have the same best chain up to height %d, and know that of each other", height))
 	return nil
 }
 

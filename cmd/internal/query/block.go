@@ -6,7 +6,6 @@ import (
 	"io"
 	"strconv"
 	"strings"
-	"time"
 
 	"github.com/spf13/cobra"
 
@@ -35,7 +34,10 @@ func BlockCommand() *cobra.Command {
 		if raw, err = withRisk(raw, &b.Confirmations, why); err != nil {
 			return err
 		}
-		return env.Show(raw, func(out io.Writer) { sayBlock(out, &b, why) })
+		return env.Show(raw, func(out io.Writer) {
+			sayBlock(out, &b, why)
+			PrintMissing(env, node, out)
+		})
 	})
 	return cmdutil.RefuseNegative(cmd, "height %q is negative: the first block has height 0")
 }
@@ -131,6 +133,8 @@ type txView struct {
 	Doubt       string               `json:"doubt,omitempty"` // why the risk is unknown; "" if it is known
 	Tx          *rpc.Tx              `json:"tx"`              // the transaction itself; null if neither a block nor the mempool contains it
 	Convergence *rpc.ConvergenceInfo `json:"convergence"`
+
+	missing string // see MissingNote
 }
 
 // findTx requests a transaction and its confirmations from the node. If the transaction was never confirmed and has
@@ -154,6 +158,7 @@ func findTx(env *cmdutil.Env, node *rpc.Client, id chain.Hash) (*txView, error) 
 		}
 		s.Depth, s.Risk = info.Self.Depth, RiskAt(info.Self.Depth)
 		s.Doubt = Doubt(CountedRows(info.Agreement), cmdutil.NamesOf(&info.Agreement))
+		s.missing = MissingNote(&info.Agreement, DismissCommandLine(env))
 	}
 	return s, nil
 }
@@ -173,6 +178,7 @@ func (s *txView) say(out io.Writer) {
 	}
 	fmt.Fprintln(out)
 	sayAgreement(out, &s.Convergence.Agreement, s.Doubt)
+	printNote(out, "", s.missing)
 }
 
 func sayTx(out io.Writer, tx *rpc.Tx) {
@@ -203,36 +209,4 @@ func sayTx(out io.Writer, tx *rpc.Tx) {
 		t.Row("memo", cmp.Or(rpc.Clean(tx.MemoText), fmt.Sprintf("%x", []byte(tx.Memo))))
 	}
 	t.Print(out, "  ")
-}
-
-// sayAgreement prints a table that shows the transaction's depth and risk on each node. The last argument is the
-// reason why the risk is unknown, or "" if it is known.
-func sayAgreement(out io.Writer, a *rpc.Agreement, why string) {
-	var t cmdutil.Table
-	names := cmdutil.NamesOf(a)
-	t.Row("NODE", "DEPTH", "RISK", "HEIGHT", "TIP", "HEARD", "")
-	t.Row(names.SelfLabel(a.Self.Peer), cmdutil.FormatDepth(a.Self.Depth), FormatRisk(DepthOf(a.Self.Depth), UsualShare, why), a.Self.Height, cmdutil.ShortOr(a.Self.Tip, "?"), "now", "")
-	for _, o := range cmdutil.PeersByName(a) {
-		height, heard := "?", "never"
-		if o.Tip != nil {
-			height, heard = fmt.Sprint(o.Height), cmdutil.FormatDuration(time.Duration(o.Age))+" ago"
-		}
-		t.Row(names.Label(o.Peer), cmdutil.FormatDepth(o.Depth), FormatRisk(DepthOf(o.Depth), UsualShare, why), height, cmdutil.ShortOr(o.Tip, "?"), heard, standing(o))
-	}
-	t.Print(out, "")
-	fmt.Fprintf(out, "depth %s on all of %s, %s on more than half\n",
-		cmdutil.FormatDepth(a.All), cmdutil.Plural(a.Counted, "node", "nodes"), cmdutil.FormatDepth(a.Quorum))
-	cmdutil.Wrap(out, "", cmp.Or(why, RiskNote))
-}
-
-// standing returns a remark for a peer that is offline, or that does not count towards agreement. For any other peer,
-// it returns "".
-func standing(o rpc.Opinion) string {
-	switch {
-	case !o.Counted:
-		return "not counted"
-	case !o.Connected:
-		return cmdutil.Offline
-	}
-	return ""
 }

@@ -30,6 +30,7 @@ func PeersCommand() *cobra.Command {
 			func(_ *cmdutil.Env, args []string) (string, []any, string) {
 				return "disconnectnode", []any{args[0]}, "dropped " + args[0]
 			}),
+		dismissCommand(),
 		banCommand(),
 		changePeers("unban {PEER-ID | ADDRESS}", "Lift a ban", cmdutil.ExactArgs("PEER-ID or ADDRESS"),
 			func(_ *cmdutil.Env, args []string) (string, []any, string) {
@@ -73,12 +74,13 @@ func listPeers(env *cmdutil.Env, node *rpc.Client, _ []string) error {
 		default:
 			fmt.Fprintf(out, "no peers, because the node is disconnected: `%s` reconnects it\n", env.ToSameNode("cairn peers on"))
 		}
-		sayMissing(out, added, names)
+		sayUnreached(out, added, names)
+		PrintMissing(env, node, out)
 	})
 }
 
-// sayMissing lists those peers that the user has added, but that are not connected.
-func sayMissing(out io.Writer, added []rpc.AddedNode, names cmdutil.PeerNames) {
+// sayUnreached lists those peers that the user has added, but that are not connected.
+func sayUnreached(out io.Writer, added []rpc.AddedNode, names cmdutil.PeerNames) {
 	for _, a := range added {
 		switch {
 		case a.Connected:

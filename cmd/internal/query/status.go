@@ -23,6 +23,7 @@ func StatusCommand() *cobra.Command {
 		return env.Show(raw, func(out io.Writer) {
 			sayStatus(out, &s, env.ToSameNode("cairn peers on"))
 			sayDoors(env, out)
+			PrintMissing(env, node, out)
 		})
 	}))
 }

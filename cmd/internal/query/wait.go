@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 	"time"
 
@@ -36,7 +37,8 @@ func WaitCommand() *cobra.Command {
 		Long: "Waits until a transaction or a block has a number of confirmations on all nodes, on more\n" +
 			"than half of them, or on a given number of them. The nodes are the queried one, its\n" +
 			"connected peers that report a tip, and the peers that it is configured to stay connected\n" +
-			"to. A node without recent messages counts as not confirmed.\n\n" +
+			"to. A node without recent messages counts as not confirmed. A peer whose connection was\n" +
+			"lost still counts for 30 minutes, unless `cairn peers dismiss` removes it.\n\n" +
 			"Exit codes: 0 the nodes agree, 1 a conflicting transaction is confirmed, 2 timed out or\n" +
 			"unknown, 64 usage error.",
 		Example: "  cairn wait TXID --confirmations 3 --nodes all --timeout 1m",
@@ -76,7 +78,7 @@ func (o *WaitOptions) run(env *cmdutil.Env, args []string) error {
 
 // NewWaiter checks the options, and returns a Waiter for them. name is the name of the flag that sets Depth.
 func (o *WaitOptions) NewWaiter(env *cmdutil.Env, name string) (*Waiter, error) {
-	w := &Waiter{Depth: o.Depth, Timeout: o.Timeout, Note: env.Notes()}
+	w := &Waiter{Depth: o.Depth, Timeout: o.Timeout, Note: env.Notes(), dismiss: DismissCommandLine(env)}
 	if w.Depth < 0 {
 		return nil, cmdutil.Usagef("--%s %d: must not be negative", name, w.Depth)
 	}
@@ -99,6 +101,7 @@ type Waiter struct {
 	Timeout time.Duration        // maximum duration of the wait; 0 means unlimited
 	updates *cmdutil.EventWaiter // wakes the command when a node reports an event; may be nil
 	Note    func(string)
+	dismiss string // command line that dismisses missing peers
 }
 
 // Possible outcomes of waiting for a transaction.
@@ -115,17 +118,19 @@ type WaitResult struct {
 	Result        string     `json:"result"`
 	Confirmations int64      `json:"confirmations"` // requested number of confirmations
 	converge.Verdict
-	Depths   []converge.Row `json:"depths"`          // depth on each node that counts towards agreement
-	Depth    *int64         `json:"depth"`           // depth on the queried node
-	Risk     *float64       `json:"risk"`            // probability that an attacker with 10 % of all work (UsualShare) ever undoes the transaction; null if it is unconfirmed
-	Doubt    string         `json:"doubt,omitempty"` // why the risk is unknown; "" if it is known
+	Depths   []converge.Row `json:"depths"`            // depth on each node that counts towards agreement
+	Depth    *int64         `json:"depth"`             // depth on the queried node
+	Risk     *float64       `json:"risk"`              // probability that an attacker with 10 % of all work (UsualShare) ever undoes the transaction; null if it is unconfirmed
+	Doubt    string         `json:"doubt,omitempty"`   // why the risk is unknown; "" if it is known
+	Missing  []string       `json:"missing,omitempty"` // peers that count although they are not connected
 	Conflict *chain.Hash    `json:"conflict,omitempty"`
 	Reason   string         `json:"reason,omitempty"`
 	Seconds  rpc.Seconds    `json:"seconds"`
 	Stopped  bool           `json:"interrupted,omitempty"` // whether the user interrupted the wait
 
 	names       cmdutil.PeerNames
-	NextCommand string // command line that continues to wait, which is suggested after a timeout
+	missingNote string
+	NextCommand string `json:"-"` // command line that continues to wait, which is suggested after a timeout
 }
 
 // Run queries the node until the transaction is agreed or ruled out, or until the time limit is reached. If the first
@@ -146,6 +151,9 @@ func (w *Waiter) Run(ctx context.Context) (end WaitResult, err error) {
 		now, err := w.look(ctx)
 		switch {
 		case err == nil:
+			if now.Result == pending && len(now.Missing) > 0 && !slices.Equal(now.Missing, last.Missing) {
+				w.Note(now.missingNote)
+			}
 			last, asked = now, true
 		case cmdutil.IsRefusal(err), !asked && ctx.Err() == nil:
 			return last, err
@@ -193,7 +201,9 @@ func (w *Waiter) look(ctx context.Context) (WaitResult, error) {
 	if cmdutil.IsNotFound(err) {
 		return WaitResult{ID: w.ID, Result: unseen, Confirmations: w.Depth}, nil
 	}
-	return judgeWait(info, w.Depth, w.who), err
+	result := judgeWait(info, w.Depth, w.who)
+	result.Missing, result.missingNote = MissingPeers(&info.Agreement), MissingNote(&info.Agreement, w.dismiss)
+	return result, err
 }
 
 // judgeWait decides, from the node's answer, whether a transaction is agreed, ruled out or still pending.
@@ -221,7 +231,7 @@ func CountedRows(a rpc.Agreement) []converge.Row {
 	rows := []converge.Row{DepthRow(a.Self, true)}
 	for _, o := range cmdutil.PeersByName(&a) {
 		if o.Counted {
-			rows = append(rows, DepthRow(o, o.Tip != nil && time.Duration(o.Age) < converge.Fresh))
+			rows = append(rows, DepthRow(o, o.Recent()))
 		}
 	}
 	return rows
@@ -294,6 +304,7 @@ func (w *WaitResult) Print(out io.Writer) {
 		cmdutil.Wrap(out, "  ", fmt.Sprintf("at depth %d on this node, an attacker with %s of the work ever undoes it with probability %s",
 			*w.Depth, FormatChance(UsualShare), FormatRisk(DepthOf(w.Depth), UsualShare, "")))
 	}
+	printNote(out, "  ", w.missingNote)
 	if w.Note != "" {
 		fmt.Fprintf(out, "  %s\n", w.Note)
 	}

@@ -125,7 +125,20 @@ func (s *screen) heading() []string {
 	for _, sentence := range n.Told[:min(len(n.Told), maxTold)] {
 		lines = append(lines, warnStyle.paint(sentence))
 	}
+	for _, line := range s.wrap("", n.Missing) {
+		lines = append(lines, warnStyle.paint(line))
+	}
 	return lines
+}
+
+// wrap breaks a text into indented lines that fit the screen. An empty text has no lines.
+func (s *screen) wrap(indent, text string) []string {
+	if text == "" {
+		return nil
+	}
+	p := &cmdutil.OutputBuffer{Width: s.width}
+	cmdutil.Wrap(p, indent, text)
+	return strings.Split(strings.TrimRight(p.String(), "\n"), "\n")
 }
 
 // spread joins texts into one line, and omits those for which there is not enough space.

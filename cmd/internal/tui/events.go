@@ -80,7 +80,7 @@ func eventsBetween(before, after *scene) (list []event) {
 	}
 	for i := range before.Txs {
 		if was := &before.Txs[i]; find(after.Txs, was.ID) == nil && !was.settled() {
-			add(badStyle, "tx %s: dropped by all known nodes", cmdutil.Short(was.ID))
+			add(badStyle, "tx %s: this node no longer knows it", cmdutil.Short(was.ID))
 		}
 	}
 	return list

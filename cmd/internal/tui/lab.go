@@ -127,15 +127,19 @@ func (l *labSource) txs(ctx context.Context, views []labview.Node, also []chain.
 	return l.pool.update(list)
 }
 
-// labDepths asks each node how deep a payment is buried there. It skips nodes that did not answer the last poll.
+// labDepths asks each node how deep a payment is buried there. It skips nodes that did not answer the last poll. On a
+// node that has never seen the payment, it is unconfirmed.
 func labDepths(ctx context.Context, v *labview.Poller, views []labview.Node, id chain.Hash) sceneTx {
 	tx := sceneTx{ID: id, Depths: make([]converge.Row, len(views))}
 	known := make([]rpc.ConvergenceInfo, len(views))
 	v.Each(ctx, func(ctx context.Context, i int) {
 		if views[i].Trouble == "" {
 			info, err := cmdutil.Call[rpc.ConvergenceInfo](ctx, v.Clients[i], "getconvergence", id)
-			if err == nil {
+			switch {
+			case err == nil:
 				known[i], tx.Depths[i] = info, query.DepthRow(info.Self, true)
+			case cmdutil.IsNotFound(err):
+				tx.Depths[i] = converge.Row{Fresh: true, Depth: converge.Depth{Known: true}}
 			}
 		}
 		tx.Depths[i].Name = views[i].Name

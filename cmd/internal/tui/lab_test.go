@@ -100,3 +100,13 @@ func TestSilentNodeDoesNotDelayOthers(t *testing.T) {
 		t.Errorf("%+v", s)
 	}
 }
+
+func TestLabDepthsOnANodeThatNeverSawThePayment(t *testing.T) {
+	sender, cutOff := cmdtest.NewFakeNode(t), cmdtest.NewFakeNode(t)
+	sender.AnswerDepths("3")
+	cutOff.AnswerDepths("never seen")
+	tx := labDepths(t.Context(), inALab(t, sender, cutOff), []labview.Node{{Name: "node1"}, {Name: "node2"}}, cmdtest.ID("tx"))
+	if d, fresh := tx.depthOn("node2"); d != (converge.Depth{Known: true}) || !fresh {
+		t.Errorf("depth %v, fresh %v; want 0", d, fresh)
+	}
+}

@@ -37,7 +37,7 @@ THE MATRIX
   A number is a transaction's depth on a node: 1 means in its latest block.
   0   unconfirmed on that node        -1  ruled out by a conflicting payment
   ?   unknown                         (3) no recent message from that node
-  ALL is the depth that all nodes have reached.
+  MIN is the lowest depth on any node.
   RISK is the probability that an attacker with 10 % of the hash rate ever
   undoes it, by the formula of Grunspan and Pérez-Marco (see cairn risk).
   Colours show it too: yellow 5 % or more, cyan less, green below 0.1 %, and
@@ -78,9 +78,7 @@ func (s *screen) riskLines(tx *sceneTx) []string {
 		return nil
 	}
 	if why := s.doubt(tx); why != "" {
-		p := &cmdutil.OutputBuffer{Width: s.width}
-		cmdutil.Wrap(p, "  ", why)
-		return strings.Split(strings.TrimRight(p.String(), "\n"), "\n")
+		return s.wrap("  ", why)
 	}
 	lines := []string{fmt.Sprintf("  probability of a reversal, at depth %v on this node:", d)}
 	for _, q := range query.Adversaries {

@@ -48,7 +48,7 @@ const (
 	gutter     = 2 // space for the mark of the selected row
 	idWidth    = 10
 	depthWidth = 7
-	allWidth   = 5
+	minWidth   = 5
 	riskWidth  = 10
 )
 
@@ -61,10 +61,10 @@ type grid struct {
 
 func (s *screen) grid(width int) grid {
 	n := len(s.now.Nodes)
-	room := max(1, (width-gutter-idWidth-allWidth-riskWidth)/depthWidth)
+	room := max(1, (width-gutter-idWidth-minWidth-riskWidth)/depthWidth)
 	if n <= room {
 		g := grid{to: n, shares: query.Adversaries}
-		if width < gutter+idWidth+allWidth+len(query.Adversaries)*riskWidth+n*depthWidth {
+		if width < gutter+idWidth+minWidth+len(query.Adversaries)*riskWidth+n*depthWidth {
 			g.shares = query.Adversaries[:1]
 		}
 		return g
@@ -97,7 +97,7 @@ func (s *screen) matrix(width int) panel {
 	if g.others {
 		head.WriteString(right(fmt.Sprintf("‹+%d›", len(s.now.Nodes)-(g.to-g.from)), depthWidth))
 	}
-	head.WriteString(right("ALL", allWidth))
+	head.WriteString(right("MIN", minWidth))
 	for _, q := range g.shares {
 		head.WriteString(right(fmt.Sprintf("RISK %.0f%%", 100*q), riskWidth))
 	}
@@ -130,7 +130,7 @@ func (s *screen) matrixRow(row int, g grid) string {
 	if g.others {
 		cell(s.leastElsewhere(tx, g), true, depthWidth)
 	}
-	cell(converge.Summarize(tx.Depths).All, true, allWidth)
+	cell(converge.Summarize(tx.Depths).All, true, minWidth)
 	for _, q := range g.shares {
 		b.WriteString(right(query.FormatRisk(tx.depthHere(), q, why), riskWidth))
 	}

@@ -33,6 +33,7 @@ type scene struct {
 	Nodes      []sceneNode // the nodes on the screen, beginning with the queried node
 	Txs        []sceneTx
 	Tree       forkTree
+	Missing    string   // names the peers that count although they are not connected; may be empty
 	Told       []string // sentences that describe the behaviour of Byzantine nodes
 }
 
@@ -101,6 +102,8 @@ type nodeSource struct {
 	rules *chain.Params
 	tree  treeReader
 	pool  txSelection
+
+	dismiss string // command line that dismisses missing peers
 }
 
 func (l *nodeSource) next(ctx context.Context, also []chain.Hash) (*scene, error) {
@@ -128,6 +131,7 @@ func (l *nodeSource) try(ctx context.Context, also []chain.Hash) (s *scene, err 
 		return nil, err
 	}
 	s = &scene{Tip: tips.ID, Height: tips.Self.Height, Nodes: sceneNodes(&tips.Agreement)}
+	s.Missing = query.MissingNote(&tips.Agreement, l.dismiss)
 	if err := s.loadStats(ctx, l.node, l.rules); err != nil {
 		return nil, err
 	}

@@ -52,7 +52,7 @@ func WatchCommand() *cobra.Command {
 }
 
 func (o *watchOptions) run(env *cmdutil.Env, args []string) error {
-	w := watcher{named: len(args) > 0, until: o.until, dial: env.Dial}
+	w := watcher{named: len(args) > 0, until: o.until, dial: env.Dial, dismiss: query.DismissCommandLine(env)}
 	for _, arg := range args {
 		id, err := env.ResolveID(arg)
 		if err != nil {
@@ -88,7 +88,7 @@ func onScreen(env *cmdutil.Env) bool {
 
 // watchLive shows the live screen. If the node does not answer the first query, it returns an error instead.
 func watchLive(env *cmdutil.Env, w *watcher) error {
-	source := &nodeSource{dial: w.dial, pool: txSelection{named: w.named, ids: w.ids}}
+	source := &nodeSource{dial: w.dial, dismiss: w.dismiss, pool: txSelection{named: w.named, ids: w.ids}}
 	s := &screen{source: source, until: w.until, title: "watch"}
 	var down func()
 	s.updates, down = cmdutil.WaitForEvents(env.Context(), source.dial)
@@ -109,10 +109,12 @@ type watcher struct {
 	named   bool         // whether the user has specified these transactions, so that no others are added
 	until   int64        // depth that all transactions must have before the command ends; 0 means that it never does
 	updates *cmdutil.EventWaiter
+	dismiss string // command line that dismisses missing peers
 
-	tip    chain.Hash // tip at the last poll
-	height uint64
-	said   []byte // last reported change as JSON, without its time, for comparison with the next one
+	tip     chain.Hash // tip at the last poll
+	height  uint64
+	missing []string // missing peers at the last poll
+	said    []byte   // last reported change as JSON, without its time, for comparison with the next one
 }
 
 // change contains the state of the network at one poll, and the difference from the previous poll.
@@ -125,9 +127,11 @@ type change struct {
 	Waiting int        `json:"waiting"`
 	Nodes   []nodeTip  `json:"nodes"` // tips of the nodes, beginning with the queried node
 	Txs     []watched  `json:"txs"`
+	Missing []string   `json:"missing,omitempty"` // peers that count although they are not connected
 	Trouble string     `json:"trouble,omitempty"`
 
-	names cmdutil.PeerNames
+	names       cmdutil.PeerNames
+	missingNote string // set only if Missing differs from the previous poll
 }
 
 type nodeTip struct {
@@ -243,7 +247,10 @@ func (w *watcher) look(ctx context.Context) (c *change, err error) {
 	if err := w.depths(ctx, c); err != nil {
 		return nil, err
 	}
-	w.tip, w.height = c.Tip, c.Height
+	if c.Missing = query.MissingPeers(&tips.Agreement); !slices.Equal(c.Missing, w.missing) {
+		c.missingNote = query.MissingNote(&tips.Agreement, w.dismiss)
+	}
+	w.tip, w.height, w.missing = c.Tip, c.Height, c.Missing
 	return c, nil
 }
 
@@ -339,6 +346,9 @@ func (c *change) say(out io.Writer) {
 		return
 	}
 	fmt.Fprintf(out, "%s  height %d %s  %s  %d waiting\n", at, c.Height, cmdutil.Short(c.Tip), peersWords(c), c.Waiting)
+	if c.missingNote != "" {
+		fmt.Fprintf(out, "%s  %s\n", indent, c.missingNote)
+	}
 	if c.Undone > 0 {
 		fmt.Fprintf(out, "%s  reorganisation: %s undone, %d applied\n", indent, cmdutil.Plural(c.Undone, "block", "blocks"), c.Came)
 	}

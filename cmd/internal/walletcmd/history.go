@@ -111,7 +111,10 @@ func runHistory(env *cmdutil.Env, _ []string) error {
 	if err != nil {
 		return err
 	}
-	return env.Show(list, func(out io.Writer) { sayHistory(out, list) })
+	return env.Show(list, func(out io.Writer) {
+		sayHistory(out, list)
+		query.PrintMissing(env, h.node, out)
+	})
 }
 
 // list returns the newest entries, with all of their fields set. The last argument is their maximum number; 0 means

@@ -1,0 +1,46 @@
+package query
+
+import (
+	"strings"
+	"testing"
+
+	"cairn/cmd/internal/cmdtest"
+	"cairn/cmd/internal/cmdutil"
+	"cairn/rpc"
+)
+
+// The vanished peer is named even if enough other nodes have confirmed the payment.
+func TestMissingPeerIsNamed(t *testing.T) {
+	f := cmdtest.NewFakeNode(t)
+	f.AnswerDepths("6 6 vanished")
+	f.Answer("getrawtransaction", rpc.Tx{})
+	f.Answer("getstatus", rpc.Status{})
+	f.Answer("getpeerinfo", []rpc.Peer{{}})
+	f.Answer("getaddednodeinfo", []rpc.AddedNode{})
+	id := cmdtest.ID("tx").String()
+	named := []string{"…ooWpeerC is not connected, but still counts for up to 29 min", "`cairn peers dismiss --data-dir " + f.Dir + "`"}
+	for _, args := range [][]string{{"status"}, {"peers"}, {"tx", id}, {"wait", id, "--nodes", "quorum"}} {
+		f.Run(t, args...).Expect(t, cmdutil.ExitOK, named...)
+	}
+}
+
+func TestWaitNamesAMissingPeerOnce(t *testing.T) {
+	f := cmdtest.NewFakeNode(t)
+	f.AnswerDepths("5 0", "6 vanished", "7 vanished", "8 8")
+	s := f.Run(t, "wait", cmdtest.ID("tx").String())
+	s.Expect(t, cmdutil.ExitOK, "depth 6 on 2 of 2 nodes")
+	if strings.Count(s.Err, "is not connected") != 1 || strings.Contains(s.Out, "is not connected") {
+		t.Errorf("stderr:\n%s\nstdout:\n%s", s.Err, s.Out)
+	}
+}
+
+func TestDismiss(t *testing.T) {
+	f := cmdtest.NewFakeNode(t)
+	f.AnswerDepths("6 vanished")
+	f.Answer("dismisspeer", []string{"12D3KooWpeerB", "/ip4/127.0.0.1/tcp/1"})
+	f.Run(t, "peers", "dismiss").Expect(t, cmdutil.ExitOK, "dismissed …ooWpeerB and /ip4/127.0.0.1/tcp/1")
+	f.Answer("dismisspeer", []string{})
+	f.Run(t, "peers", "dismiss").Expect(t, cmdutil.ExitOK, "no peer is missing")
+	f.Answer("dismisspeer", rpc.Errorf(rpc.NotAdded, "No missing peer"))
+	f.Run(t, "peers", "dismiss", "bob").Expect(t, cmdutil.ExitFailure, `"bob" is not a missing peer`)
+}
