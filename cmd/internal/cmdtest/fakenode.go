@@ -83,8 +83,8 @@ func (f *FakeNode) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 const HangUp = "hang up"
 
 // Agreement parses the depths of nodes. "2 1 ? -1 !5 (4)" means this node and five peers, where
-// ? is unknown, ! is a node without recent messages, and (…) is not counted.
-// The word "vanished" stands for a peer whose connection was lost.
+// ? is unknown, ! is a node without recent messages, and (…) is not counted. The word "vanished" stands
+// for a peer whose connection was lost.
 func Agreement(words string) rpc.Agreement {
 	var list []rpc.Opinion
 	for i, w := range strings.Fields(words) {
