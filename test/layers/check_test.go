@@ -50,6 +50,23 @@ func TestTableIsConsistent(t *testing.T) {
 	}
 }
 
+func TestArchitecturePageListsEveryRow(t *testing.T) {
+	page, err := os.ReadFile("../../ARCHITECTURE.md")
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, r := range table {
+		want := fmt.Sprintf("| %d | `%s` |", r.layer, r.dir)
+		if r.pure {
+			want = fmt.Sprintf("| %d | `%s` ◦ |", r.layer, r.dir)
+		}
+		inProgram := r.dir != "packaging" && !strings.HasSuffix(r.dir, "test")
+		if inProgram && !strings.Contains(string(page), "\n"+want) {
+			t.Errorf("ARCHITECTURE.md has no row that starts with %s", want)
+		}
+	}
+}
+
 // An entry is a permission in the table: the row dir may import name. An empty name stands for the row itself, and an
 // empty dir for testTools.
 type entry struct{ dir, name string }

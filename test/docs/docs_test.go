@@ -1,0 +1,88 @@
+package docs_test
+
+import (
+	"io/fs"
+	"os"
+	"path"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+)
+
+var root = os.DirFS("../..")
+
+var (
+	code        = regexp.MustCompile("(?s)```.*?```|`[^`]+`")
+	makeCommand = regexp.MustCompile("(?m)(?:^|`|sudo )make ([a-z][a-z0-9-]*)")
+	rule        = regexp.MustCompile(`(?m)^([a-z][a-z0-9 -]*):(?: |$)`)
+	// sourcePath matches a path with a slash at the start of a word, such as chain/check.go or ./lab/sim.
+	sourcePath = regexp.MustCompile("[\\s`](?:\\./)?([a-z0-9]+(?:/[\\w.…*-]+)+)")
+)
+
+// documents returns the text of each Markdown file for users and contributors, by name.
+func documents(t *testing.T) map[string]string {
+	t.Helper()
+	texts := map[string]string{}
+	for _, pattern := range []string{"*.md", "*/*.md"} {
+		names, err := fs.Glob(root, pattern)
+		if err != nil || len(names) == 0 {
+			t.Fatalf("no files match %s: %v", pattern, err)
+		}
+		for _, name := range names {
+			texts[name] = read(t, name)
+		}
+	}
+	return texts
+}
+
+func read(t *testing.T, name string) string {
+	t.Helper()
+	text, err := fs.ReadFile(root, name)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return string(text)
+}
+
+// inCode returns the first group of each match in the code spans and code blocks of a text.
+func inCode(pattern *regexp.Regexp, text string) (found []string) {
+	for _, span := range code.FindAllString(text, -1) {
+		for _, match := range pattern.FindAllStringSubmatch(span, -1) {
+			found = append(found, match[1])
+		}
+	}
+	return found
+}
+
+func exists(pattern string) bool {
+	names, _ := fs.Glob(root, strings.ReplaceAll(pattern, "…", "*"))
+	return len(names) > 0
+}
+
+func TestNamedMakeTargetsExist(t *testing.T) {
+	var targets []string
+	for _, match := range rule.FindAllStringSubmatch(read(t, "Makefile"), -1) {
+		targets = append(targets, strings.Fields(match[1])...)
+	}
+	for name, text := range documents(t) {
+		for _, target := range inCode(makeCommand, text) {
+			if !slices.Contains(targets, target) {
+				t.Errorf("%s: the Makefile has no target %s", name, target)
+			}
+		}
+	}
+}
+
+// A path counts as a source path if it starts with one of the repository's folders, other than bin.
+func TestNamedSourcePathsExist(t *testing.T) {
+	for name, text := range documents(t) {
+		for _, file := range inCode(sourcePath, text) {
+			file = strings.TrimSuffix(file, "/...")
+			folder, _, _ := strings.Cut(file, "/")
+			if folder != "bin" && exists(folder) && !exists(file) && !exists(path.Join(path.Dir(name), file)) {
+				t.Errorf("%s: there is no file %s", name, file)
+			}
+		}
+	}
+}
