@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/btcsuite/btcd/btcutil/bech32"
+	"github.com/btcsuite/btcd/address/v2/bech32"
 )
 
 // addressVersion precedes the key in every address, like the witness version in Bitcoin's addresses.

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/btcsuite/btcd/btcutil/hdkeychain"
+	"github.com/btcsuite/btcd/btcutil/v2/hdkeychain"
 )
 
 // indexes parses a path in the notation of BIP32, such as m/0H/1.

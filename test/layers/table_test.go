@@ -461,11 +461,11 @@ var table = []row{
 			"chain":             "builds and signs transactions",
 		},
 		external: reasons{
-			"filippo.io/age":                              "the encrypted key file",
-			"github.com/btcsuite/btcd/btcec/v2":           "BIP340 keys",
-			"github.com/btcsuite/btcd/btcutil/hdkeychain": "BIP32 keys",
-			"github.com/btcsuite/btcd/chaincfg":           "hdkeychain requires network parameters",
-			"golang.org/x/text/unicode/norm":              "BIP39 normalises words and passphrase",
+			"filippo.io/age":                                 "the encrypted key file",
+			"github.com/btcsuite/btcd/btcec/v2":              "BIP340 keys",
+			"github.com/btcsuite/btcd/btcutil/v2/hdkeychain": "BIP32 keys",
+			"github.com/btcsuite/btcd/chaincfg/v2":           "hdkeychain requires network parameters",
+			"golang.org/x/text/unicode/norm":                 "BIP39 normalises words and passphrase",
 		},
 	},
 	{
@@ -502,9 +502,9 @@ var table = []row{
 	{
 		dir: "chain", layer: 0, pure: true,
 		external: reasons{
-			"github.com/btcsuite/btcd/btcec/v2":       "the curve of BIP340",
-			"github.com/btcsuite/btcd/btcutil/bech32": "addresses (BIP350)",
-			"github.com/holiman/uint256":              "targets and work",
+			"github.com/btcsuite/btcd/btcec/v2":          "the curve of BIP340",
+			"github.com/btcsuite/btcd/address/v2/bech32": "addresses (BIP350)",
+			"github.com/holiman/uint256":                 "targets and work",
 		},
 	},
 }
