@@ -134,6 +134,9 @@ func TestCompactBlockAfterItsBlock(t *testing.T) {
 // neither read nor followed by requests, and no peer is blamed. A header that is invalid at its place, or whose
 // announcement is known, causes no request at all.
 func TestUselessCompactBlocksAreCharged(t *testing.T) {
+	if testing.Short() {
+		t.Skip("slow")
+	}
 	p := chain.Regtest()
 	crook, honest := &liar{}, &liar{}
 	a := begin(t, crook.between(config(t, p)))

@@ -25,6 +25,9 @@ func (v *virtual) surprise(at *player, txs []*chain.Tx) chain.Hash {
 // Nodes that lack all transactions of a block download them from each other. No node requests the whole block, and
 // the miner does not send all of it to each peer.
 func TestBlockIsDownloadedFromSeveralPeers(t *testing.T) {
+	if testing.Short() {
+		t.Skip("slow")
+	}
 	synctest.Test(t, func(t *testing.T) {
 		v := newVirtual(t, chain.Regtest())
 		var all []*liar

@@ -80,6 +80,9 @@ func owns(p *player, tx *chain.Tx) bool {
 // Every acknowledged payment survives kill -9, including a child with its parent and payments submitted at the
 // same time.
 func TestAcknowledgedPaymentsSurviveKill(t *testing.T) {
+	if testing.Short() {
+		t.Skip("slow")
+	}
 	p := chain.Regtest()
 	dir := t.TempDir()
 	cfg := config(t, p)
@@ -341,6 +344,9 @@ func TestMempoolOfOlderVersion(t *testing.T) {
 
 // An idle node saves its mempool 144 times a day, which must not make its folder grow.
 func TestSavingMempoolDoesNotGrowFolder(t *testing.T) {
+	if testing.Short() {
+		t.Skip("slow")
+	}
 	p, dir := chain.Regtest(), t.TempDir()
 	grown := map[int]int64{}
 	for _, saves := range []int{1, 300} {

@@ -120,6 +120,9 @@ func TestLargestBlockFitsOneTransaction(t *testing.T) {
 
 // A network file may allow larger blocks than any network of ours.
 func TestLargestBlockOfAnyNetworkFits(t *testing.T) {
+	if testing.Short() {
+		t.Skip("slow")
+	}
 	p := chain.Regtest()
 	p.MaxBlock = 1 << 22
 	if _, err := chain.NewParams(p); err != nil {

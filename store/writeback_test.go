@@ -84,6 +84,9 @@ var errFull = &FullError{Dir: "somewhere"}
 // whatever was flushed, whole or in part, and so do the moments that were kept. A
 // crash at any time leaves the same too.
 func TestBehindTellsTheSame(t *testing.T) {
+	if testing.Short() {
+		t.Skip("slow")
+	}
 	for seed := range uint64(6) {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) { tellTheSame(t, seed) })
 	}

@@ -33,6 +33,9 @@ func races(t *testing.T, c RaceConfig) (wins int) {
 
 // The share of undone payments is the one computed by Rosenfeld and by Grunspan and Pérez-Marco.
 func TestExperimentRace(t *testing.T) {
+	if testing.Short() {
+		t.Skip("simulates many blocks")
+	}
 	type point struct {
 		attacker int64
 		depth    int
@@ -66,6 +69,9 @@ func TestExperimentRace(t *testing.T) {
 
 // If difficulty adjusts, false timestamps help an attacker as much as theory predicts.
 func TestExperimentFalseTimes(t *testing.T) {
+	if testing.Short() {
+		t.Skip("simulates many blocks")
+	}
 	count := 500
 	if *grid {
 		count = 5000
@@ -85,6 +91,9 @@ func TestExperimentFalseTimes(t *testing.T) {
 
 // Withholding blocks earns no more with adjusting difficulty than with fixed difficulty.
 func TestExperimentWithhold(t *testing.T) {
+	if testing.Short() {
+		t.Skip("simulates many blocks")
+	}
 	blocks := 5000
 	if *grid {
 		blocks = 50_000

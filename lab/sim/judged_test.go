@@ -86,6 +86,9 @@ func TestNoNodeRunsAtTheEnd(t *testing.T) {
 
 // A selfish miner's share of a few blocks is not significant.
 func TestShortSelfishMiningNeverFails(t *testing.T) {
+	if testing.Short() {
+		t.Skip("simulates many blocks")
+	}
 	s := *builtin(t, "selfish-mining")
 	s.Text = strings.Replace(s.Text, "30m", "2m", 1)
 	s.Until = 2 * time.Minute

@@ -187,6 +187,9 @@ func TestDoubleSpendAfterLongPartition(t *testing.T) {
 
 // The verdicts on the claims do not change because the records of other payments are deleted.
 func TestClaimsNeedNoOtherPayments(t *testing.T) {
+	if testing.Short() {
+		t.Skip("simulates many blocks")
+	}
 	for _, name := range scenario.Builtin() {
 		s := builtin(t, name)
 		whole := played(t, s, 5)

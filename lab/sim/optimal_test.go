@@ -172,6 +172,9 @@ func TestOptimalFile(t *testing.T) {
 // gamma of 0 are revenues that Sapirshtein, Sompolinsky and Zohar report, as later publications quote them. For a gamma of
 // 1, the revenue is alpha/(1-alpha).
 func TestExperimentOptimal(t *testing.T) {
+	if testing.Short() {
+		t.Skip("simulates many blocks")
+	}
 	batches, blocks, longest := 10, 1000, 40
 	if *grid {
 		batches, blocks, longest = 10, 8000, 95

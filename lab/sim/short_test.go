@@ -12,6 +12,9 @@ import (
 
 // A scenario that passes must not fail if it ends earlier, at any time after its last event.
 func TestScenariosThatEndEarly(t *testing.T) {
+	if testing.Short() {
+		t.Skip("simulates many blocks")
+	}
 	for _, name := range scenario.Builtin() {
 		p := played(t, builtin(t, name), 5)
 		last := p.s.Events[len(p.s.Events)-1].At
@@ -28,6 +31,9 @@ func TestScenariosThatEndEarly(t *testing.T) {
 
 // During a run, the judge returns no verdict that changes later.
 func TestVerdictsWhileARunGoesOn(t *testing.T) {
+	if testing.Short() {
+		t.Skip("simulates many blocks")
+	}
 	for _, name := range scenario.Builtin() {
 		p := played(t, builtin(t, name), 5)
 		end := p.judgeAt(t, p.s.Until, true)
