@@ -18,6 +18,10 @@ spec:
   template:
     spec:
       restartPolicy: Never
+      securityContext:
+        runAsNonRoot: true
+        runAsUser: 65532
+        fsGroup: 65532 # lets the image's user write the volume
       containers:
         - name: cairn
           image: cairn

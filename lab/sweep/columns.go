@@ -35,7 +35,7 @@ func source(version, hash string) string {
 	return "cairn " + version + " " + hash
 }
 
-var sourceForm = regexp.MustCompile(`^(?:cairn ([!-~]*) )?([0-9a-f]{12})$`)
+var sourceForm = regexp.MustCompile(`^(?:cairn (\PC*) )?([0-9a-f]{12})$`)
 
 // parseSource is the inverse of source.
 func parseSource(cell string) (version, hash string, ok bool) {

@@ -14,7 +14,7 @@ import (
 type Page struct {
 	Title    string
 	About    string
-	Command  string // command that repeats the sweep
+	Command  string // command that repeats the sweep; empty if it is unknown
 	Version  string // version of the program that ran the sweep
 	Text     string // text of the experiment
 	Figures  []*Figure
@@ -66,6 +66,10 @@ func (p *Page) HTML() string {
 			put(`</tr>`)
 		}
 		put(`</table>`)
+	}
+	if p.Command == "" {
+		put(`<p>The runs are from version %s of the program.</p></html>`, p.Version)
+		return b.String()
 	}
 	put(`<h2>How to repeat it</h2><p>With version %s of the program, this command gives the same numbers:</p><pre>%s</pre>
 <p>The experiment, before the command changes its settings:</p><pre>%s</pre></html>`, p.Version, p.Command, p.Text)

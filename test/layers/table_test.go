@@ -71,6 +71,7 @@ var table = []row{
 			"chain":                   "ids and networks",
 		},
 		external: reasons{
+			"github.com/gofrs/flock":            "one command at a time writes the table of a sweep",
 			"github.com/spf13/cobra":            "commands",
 			"github.com/schollz/progressbar/v3": "progress of simulations",
 			"golang.org/x/sync":                 "concurrent runs",

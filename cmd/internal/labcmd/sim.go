@@ -27,7 +27,7 @@ import (
 // SimCommand returns the command `cairn sim`.
 func SimCommand() *cobra.Command {
 	return cmdutil.Group("sim", "Simulate large networks in virtual time, fast and reproducibly",
-		simRunCommand(), simSweepCommand(), simMergeCommand(), simCheckCommand(), simReplayCommand(),
+		simRunCommand(), simSweepCommand(), simMergeCommand(), simShowCommand(), simCheckCommand(), simReplayCommand(),
 		simRaceCommand(), simStaleCommand(), simSelfishCommand())
 }
 

@@ -1,15 +1,16 @@
 package labcmd
 
 import (
+	"cmp"
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"strings"
 
 	"github.com/spf13/cobra"
 
-	"cairn/atomicfile"
 	"cairn/cmd/internal/cmdutil"
 	"cairn/lab/sweep"
 )
@@ -61,12 +62,25 @@ func (p part) rows(t *sweep.Table) (rows []*sweep.Row) {
 	return rows
 }
 
+// ranIn reports whether the finished runs of a table are at the positions of this part. They are not if the user has
+// sorted the table's points.
+func (p part) ranIn(t *sweep.Table) bool {
+	mine := p.rows(t)
+	return len(mine)-len(unfinished(mine)) == len(t.Rows)-len(unfinished(t.Rows))
+}
+
 // file returns the name of the CSV file for this part, given the name of the file for the whole sweep.
 func (p part) file(whole string) string {
+	if p.of == 0 {
+		return whole
+	}
 	return fmt.Sprintf("%s.part-%d-of-%d.csv", strings.TrimSuffix(whole, ".csv"), p.number, p.of)
 }
 
+type mergeOptions struct{ sweepView }
+
 func simMergeCommand() *cobra.Command {
+	var o mergeOptions
 	cmd := &cobra.Command{
 		Use: "merge FILE.csv", Short: "Combine the parts of a sweep that ran on a cluster",
 		Long: "FILE.csv is the file that the tasks were given with `cairn sim sweep --csv`. The result is\n" +
@@ -74,46 +88,38 @@ func simMergeCommand() *cobra.Command {
 			"missing, their parts are listed, and the exit code is 2. Run these parts again, and then\n" +
 			"this command.",
 		Example: "  cairn sim merge latency.csv",
-		Args:    cmdutil.ExactArgs("FILE.csv"), RunE: cmdutil.RunE(runMerge),
+		Args:    cmdutil.ExactArgs("FILE.csv"), RunE: cmdutil.RunE(o.run),
 	}
-	cmd.Flags().String("show", "", "the `NUMBERS` to show, separated by commas (default those of the whole network)")
+	o.addFlags(cmd)
 	return cmd
 }
 
-func runMerge(env *cmdutil.Env, args []string) error {
+func (o *mergeOptions) run(env *cmdutil.Env, args []string) error {
 	whole := args[0]
-	parts, of, err := partFiles(whole)
+	parts, err := findParts(whole)
+	if err = cmp.Or(err, o.checkReport()); err != nil {
+		return cmdutil.BadInput(err)
+	}
+	release, err := lockTable(whole)
 	if err != nil {
 		return cmdutil.BadInput(err)
 	}
-	var all *sweep.Table
-	for _, path := range parts {
-		t, err := readSweep(path)
-		if err != nil {
-			return cmdutil.BadInput(err)
-		}
-		if all == nil {
-			all = t
-			continue
-		}
-		if len(t.Rows) > len(all.Rows) { // the sweep was extended after some parts had run, so use the longer table
-			all, t = t, all
-		}
-		if err := all.Take(t); err != nil {
-			return cmdutil.BadInput(fmt.Errorf("%s does not belong to %s: %w", path, parts[0], err))
-		}
+	defer release()
+	all, err := merge(whole, parts)
+	if err != nil {
+		return cmdutil.BadInput(err)
 	}
-	if _, err := atomicfile.WriteFrom(whole, all.Write); err != nil {
+	if err := saveTable(whole, all); err != nil {
 		return err
 	}
-	if err := showSweep(env, all, shownNumbers(env, all), false); err != nil {
+	if err := o.show(env, all, pageOfFile(whole), false); err != nil {
 		return err
 	}
 	var missing []string
-	for number := range of {
-		p := part{number + 1, of}
+	for number := range parts[0].of {
+		p := part{number + 1, parts[0].of}
 		if n := len(unfinished(p.rows(all))); n > 0 {
-			missing = append(missing, fmt.Sprintf("%d/%d (%s)", p.number, of, cmdutil.Plural(n, "run", "runs")))
+			missing = append(missing, fmt.Sprintf("%d/%d (%s)", p.number, p.of, cmdutil.Plural(n, "run", "runs")))
 		}
 	}
 	if len(missing) > 0 {
@@ -122,30 +128,63 @@ func runMerge(env *cmdutil.Env, args []string) error {
 	return nil
 }
 
-// partFiles returns the existing files of all parts, and the number of parts into which the sweep was divided.
-func partFiles(whole string) (paths []string, of int, err error) {
-	base := strings.TrimSuffix(whole, ".csv")
+// findParts returns the parts whose files exist. It ignores files with similar names, such as copies, and temporary
+// files that a crash has left.
+func findParts(whole string) (parts []part, err error) {
 	entries, err := os.ReadDir(filepath.Dir(whole))
 	if err != nil {
-		return nil, 0, err
+		return nil, err
 	}
+	base := filepath.Base(whole)
 	for _, e := range entries {
-		p := part{}
-		rest, found := strings.CutPrefix(e.Name(), filepath.Base(base)+".part-")
-		if _, err := fmt.Sscanf(rest, "%d-of-%d.csv", &p.number, &p.of); !found || err != nil {
+		var p part
+		rest := strings.TrimPrefix(e.Name(), strings.TrimSuffix(base, ".csv"))
+		if _, err := fmt.Sscanf(rest, ".part-%d-of-%d", &p.number, &p.of); err != nil || p.number < 1 || p.number > p.of || e.Name() != p.file(base) {
 			continue
 		}
-		if of > 0 && p.of != of {
-			return nil, 0, fmt.Errorf("there are parts of %d and of %d: delete those of the earlier division", min(of, p.of), max(of, p.of))
+		if len(parts) > 0 && p.of != parts[0].of {
+			return nil, fmt.Errorf("there are parts of %d and of %d: delete those of the earlier division", min(parts[0].of, p.of), max(parts[0].of, p.of))
 		}
-		of = p.of
-		paths = append(paths, filepath.Join(filepath.Dir(whole), e.Name()))
+		parts = append(parts, p)
 	}
-	if len(paths) == 0 {
-		return nil, 0, fmt.Errorf("there is no file %s: run the parts first, with `cairn sim sweep --part`", part{1, 10}.file(whole))
+	if len(parts) > 0 {
+		return parts, nil
 	}
-	if _, err := os.Stat(whole); err == nil { // include the file for the whole sweep, which may contain runs from an earlier merge or from this machine
-		paths = append(paths, whole)
+	if _, err := os.Stat(whole); err == nil {
+		return nil, fmt.Errorf("%s has no parts to merge: `cairn sim show %s` shows and draws its runs", whole, cmdutil.ShellQuote(whole))
 	}
-	return paths, of, nil
+	return nil, fmt.Errorf("there is no file %s: run the parts first, with `cairn sim sweep --part`", part{1, 10}.file(whole))
+}
+
+// merge combines the files of the parts. It begins with the file for the whole sweep, which may contain runs from an
+// earlier merge or from this machine, and whose notes take precedence.
+func merge(whole string, parts []part) (all *sweep.Table, err error) {
+	var first string // file that all other files must agree with
+	ordered := false // whether the rows of all are known to be in the sweep's order
+	for _, p := range slices.Insert(slices.Clone(parts), 0, part{}) {
+		path := p.file(whole)
+		t, err := readTable(path)
+		if isAbsent(err) {
+			continue
+		}
+		if err != nil {
+			return nil, err
+		}
+		if all == nil {
+			all, first = t.Blank(), path
+		}
+		inOrder := p.of > 0 && p.ranIn(t)
+		if more := len(t.Rows) - len(all.Rows); more > 0 || more == 0 && inOrder && !ordered { // a table is longer if the sweep was extended
+			if next := t.Blank(); next.Take(all) == nil {
+				all, ordered = next, inOrder
+			}
+		}
+		if err := all.Take(t); err != nil {
+			return nil, cannotAdd(path, err, "move this file or "+first+" to another folder")
+		}
+	}
+	if all == nil {
+		return nil, fmt.Errorf("%s is empty: run the parts again", parts[0].file(whole))
+	}
+	return all, nil
 }

@@ -1,0 +1,158 @@
+package labcmd
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"cairn/atomicfile"
+	"cairn/cmd/internal/cmdutil"
+	"cairn/lab/report"
+	"cairn/lab/sweep"
+)
+
+func simShowCommand() *cobra.Command {
+	var v sweepView
+	cmd := &cobra.Command{
+		Use: "show FILE.csv", Short: "Show and draw the results of a sweep from its CSV file",
+		Long: "FILE.csv is a file that `cairn sim sweep` or `cairn sim merge` has written, in this or an\n" +
+			"earlier version of cairn. A spreadsheet program, R or pandas may have saved it since. The\n" +
+			"command does not change the file, and does not need the scenario. If runs are missing, the\n" +
+			"exit code is 2.",
+		Example: "  cairn sim show latency.csv --report latency.html",
+		Args:    cmdutil.ExactArgs("FILE.csv"), RunE: cmdutil.RunE(v.showFile),
+	}
+	v.addFlags(cmd)
+	return cmd
+}
+
+// sweepView contains the flags that select how the results of a sweep are shown.
+type sweepView struct{ numbers, report string }
+
+func (v *sweepView) addFlags(cmd *cobra.Command) {
+	cmd.Flags().StringVar(&v.numbers, "show", "", "the `NUMBERS` to show, separated by commas: columns of the CSV file (default those of the whole network)")
+	cmd.Flags().StringVar(&v.report, "report", "", "write tables and figures to `FILE.html`, and each figure to an SVG file")
+}
+
+func (v *sweepView) showFile(env *cmdutil.Env, args []string) error {
+	t, err := readTable(args[0])
+	if err = cmp.Or(err, v.checkReport()); err != nil {
+		return cmdutil.BadInput(err)
+	}
+	if err := v.show(env, t, pageOfFile(args[0]), false); err != nil {
+		return err
+	}
+	if len(unfinished(t.Rows)) > 0 {
+		return cmdutil.Unknown(errors.New("runs are missing: the command of the sweep continues with them"))
+	}
+	return nil
+}
+
+// pageOfFile returns an empty report for a sweep of which only the CSV file is known.
+func pageOfFile(path string) *sweep.Page { return &sweep.Page{Title: filepath.Base(path)} }
+
+func (v *sweepView) reportFile() string { return report.Base(v.report) + report.HTML }
+
+// checkReport returns an error if the report cannot be written.
+func (v *sweepView) checkReport() error {
+	if v.report == "" {
+		return nil
+	}
+	if info, err := os.Stat(filepath.Dir(v.report)); err != nil || !info.IsDir() {
+		return fmt.Errorf("the report cannot be written to %s: create the folder first", filepath.Dir(v.report))
+	}
+	return cmdutil.CheckOverwrite(v.reportFile(), func(begin string) bool { return strings.HasPrefix(begin, sweep.Mark) })
+}
+
+// sweepResult is the result of a sweep for the JSON output.
+type sweepResult struct {
+	Runs        int                  `json:"runs"`
+	Finished    int                  `json:"finished"`
+	Interrupted bool                 `json:"interrupted"`
+	Version     string               `json:"version"` // version of the program that made the runs
+	Points      []sweep.PointSummary `json:"points"`
+}
+
+// show prints the results. If the user has asked for a report, show adds them to the page, and writes it.
+func (v *sweepView) show(env *cmdutil.Env, t *sweep.Table, page *sweep.Page, interrupted bool) error {
+	names, missing := v.selected(env, t), len(unfinished(t.Rows))
+	r := sweepResult{len(t.Rows), len(t.Rows) - missing, interrupted, t.Version(), t.Summarise()}
+	page.Version, page.Tables = r.Version, t.Sections(r.Points, names)
+	err := env.Show(r, func(w io.Writer) {
+		for _, s := range page.Tables {
+			fmt.Fprintln(w, s.Label)
+			cmdutil.Table(s.Rows).Print(w, "  ")
+			fmt.Fprintln(w)
+		}
+		fmt.Fprintf(w, "%s finished, by cairn %s\n", finishedOf(t.Rows), r.Version)
+	})
+	if err != nil || v.report == "" {
+		return err
+	}
+	if missing > 0 {
+		page.Progress = fmt.Sprintf("%d of %s are missing", missing, cmdutil.Plural(r.Runs, "run", "runs"))
+	}
+	for _, name := range names {
+		page.Figures = append(page.Figures, t.Figure(name, r.Points))
+	}
+	return v.writeReport(env, page)
+}
+
+// selected returns the names of the results that --show selects, which are columns of the table. For an unknown
+// name, it prints a message instead of returning an error, so that the results of a long sweep are still shown.
+func (v *sweepView) selected(env *cmdutil.Env, t *sweep.Table) (names []string) {
+	for name := range strings.SplitSeq(v.numbers, ",") {
+		if name = strings.TrimSpace(name); slices.Contains(t.Numbers(), name) {
+			names = append(names, name)
+		} else if name != "" {
+			fmt.Fprintf(env.Err, "--show: there is no number %q, only %s\n", name, strings.Join(t.Numbers(), ", "))
+		}
+	}
+	if len(names) == 0 {
+		return t.Shown()
+	}
+	return names
+}
+
+// writeReport writes an HTML file with all tables and figures. It also writes each figure to an SVG file.
+func (v *sweepView) writeReport(env *cmdutil.Env, p *sweep.Page) error {
+	if err := atomicfile.WriteShared(v.reportFile(), []byte(p.HTML())); err != nil {
+		return err
+	}
+	files := []string{tilde(v.reportFile())}
+	for _, f := range p.Figures {
+		if f == nil {
+			continue
+		}
+		path := report.Base(v.report) + "-" + strings.Trim(notInFile.ReplaceAllString(f.Name, "-"), "-") + ".svg"
+		err := cmdutil.CheckOverwrite(path, func(begin string) bool { return strings.HasPrefix(begin, sweep.FigureMark) })
+		if err == nil {
+			err = atomicfile.WriteShared(path, []byte(f.SVG()))
+		}
+		if err != nil {
+			return err
+		}
+		files = append(files, filepath.Base(path))
+	}
+	fmt.Fprintf(env.Err, "report: %s\n", strings.Join(files, ", "))
+	return nil
+}
+
+var notInFile = regexp.MustCompile(`[^A-Za-z0-9_]+`)
+
+func unfinished(rows []*sweep.Row) []*sweep.Row {
+	return slices.DeleteFunc(slices.Clone(rows), (*sweep.Row).Finished)
+}
+
+// finishedOf returns how many of the runs have finished, such as "3 of 6 runs".
+func finishedOf(rows []*sweep.Row) string {
+	return fmt.Sprintf("%d of %s", len(rows)-len(unfinished(rows)), cmdutil.Plural(len(rows), "run", "runs"))
+}
