@@ -50,7 +50,7 @@ func TestTextFilesOfAnyEditor(t *testing.T) {
 		run("wallet", "restore", "--mnemonic-file", "words", "--no-passphrase", "--wallet", "again-"+how).Expect(t, cmdutil.ExitOK, chain.Dev().FormatAddress(chain.Prefunded()[0]))
 	}
 	cmdtest.WriteFile(t, "words", "p\xe4ssword")
-	run("wallet", "create", "--passphrase-file", "words").Expect(t, cmdutil.ExitFailure, "words: the file is not in UTF-8: save it as UTF-8")
+	run("wallet", "create", "--passphrase-file", "words").Expect(t, cmdutil.ExitFailure, "words: line 1 is not in UTF-8: save the file as UTF-8")
 }
 
 // Histories are streamed, so they may be larger than other text files.

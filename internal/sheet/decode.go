@@ -1,9 +1,11 @@
 package sheet
 
 import (
+	"bufio"
 	"bytes"
 	"errors"
 	"fmt"
+	"io"
 	"strings"
 	"unicode/utf8"
 
@@ -11,24 +13,28 @@ import (
 	"golang.org/x/text/transform"
 )
 
-// Decode returns the text of a file in UTF-8 or UTF-16. The result is in UTF-8 without a byte-order mark, and its lines
-// end with \n. Decode recognises UTF-16 by this mark or, without one, by a zero byte in the first character. It does not
-// guess any other encoding, because a wrong guess would change names unnoticed.
-func Decode(data []byte) (string, error) {
+// ToUTF8 returns a reader that converts a text in UTF-8 or UTF-16 to UTF-8, and removes the byte-order mark. It
+// recognises UTF-16 by this mark or, without one, by a zero byte in the first character.
+func ToUTF8(r io.Reader) io.Reader {
+	ahead := bufio.NewReader(r)
+	first, _ := ahead.Peek(2) // an error means that the text has fewer than two bytes, and is therefore not in UTF-16
 	as := transform.Transformer(transform.Nop)
-	switch {
-	case bytes.HasPrefix(data, []byte("PK\x03\x04")), bytes.HasPrefix(data, []byte("\xd0\xcf\x11\xe0")):
-		return "", errors.New("this is an office document or an archive, not text: save it as CSV or plain text in UTF-8")
-	case len(data) < 2:
-	case data[0] != 0 && data[1] == 0:
+	if len(first) == 2 && first[0] != 0 && first[1] == 0 {
 		as = unicode.UTF16(unicode.LittleEndian, unicode.IgnoreBOM).NewDecoder()
-	case data[0] == 0 && data[1] != 0:
+	}
+	if len(first) == 2 && first[0] == 0 && first[1] != 0 {
 		as = unicode.UTF16(unicode.BigEndian, unicode.IgnoreBOM).NewDecoder()
 	}
-	if rest, found := bytes.CutPrefix(data, []byte("\ufeff")); found {
-		data = rest // BOMOverride would replace invalid bytes after this mark
+	return transform.NewReader(ahead, unicode.BOMOverride(as))
+}
+
+// Decode returns the text of a file in UTF-8 or UTF-16, as ToUTF8 converts it, and with \n at the end of its lines. It
+// does not guess any other encoding, because a wrong guess would change names unnoticed.
+func Decode(data []byte) (string, error) {
+	if bytes.HasPrefix(data, []byte("PK\x03\x04")) || bytes.HasPrefix(data, []byte("\xd0\xcf\x11\xe0")) {
+		return "", errors.New("this is an office document or an archive, not text: save it as CSV or plain text in UTF-8")
 	}
-	data, _, err := transform.Bytes(unicode.BOMOverride(as), data)
+	data, err := io.ReadAll(ToUTF8(bytes.NewReader(data)))
 	if err != nil {
 		return "", err
 	}

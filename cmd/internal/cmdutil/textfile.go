@@ -1,16 +1,13 @@
 package cmdutil
 
 import (
-	"bufio"
 	"errors"
 	"fmt"
 	"io"
 	"os"
 	"strings"
-	"unicode/utf8"
 
-	"golang.org/x/text/encoding/unicode"
-	"golang.org/x/text/transform"
+	"cairn/internal/sheet"
 )
 
 // maxTextFile is the maximum size of a text file in bytes.
@@ -28,32 +25,18 @@ func ReadText(path string, stdin io.Reader) (string, error) {
 		defer f.Close()
 		from = f
 	}
-	raw, err := io.ReadAll(io.LimitReader(ToUTF8(from), maxTextFile+1))
+	raw, err := io.ReadAll(io.LimitReader(from, maxTextFile+1))
 	if err != nil {
 		return "", err
 	}
 	if len(raw) > maxTextFile {
 		return "", fmt.Errorf("%s is larger than %d MB: check that it is the right file", path, maxTextFile>>20)
 	}
-	if !utf8.Valid(raw) {
-		return "", fmt.Errorf("%s: the file is not in UTF-8: save it as UTF-8 in your editor", path)
+	text, err := sheet.Decode(raw)
+	if err != nil {
+		return "", fmt.Errorf("%s: %w", path, err)
 	}
-	return strings.NewReplacer("\r\n", "\n", "\r", "\n").Replace(string(raw)), nil
-}
-
-// ToUTF8 returns a reader that converts a text in UTF-8 or UTF-16 to UTF-8, and removes the byte-order mark. It
-// recognises UTF-16 by this mark or, without one, by a zero byte in the first character.
-func ToUTF8(r io.Reader) io.Reader {
-	ahead := bufio.NewReader(r)
-	first, _ := ahead.Peek(2) // an error means that the text has fewer than two bytes, and is therefore not in UTF-16
-	as := transform.Transformer(transform.Nop)
-	if len(first) == 2 && first[0] != 0 && first[1] == 0 {
-		as = unicode.UTF16(unicode.LittleEndian, unicode.IgnoreBOM).NewDecoder()
-	}
-	if len(first) == 2 && first[0] == 0 && first[1] != 0 {
-		as = unicode.UTF16(unicode.BigEndian, unicode.IgnoreBOM).NewDecoder()
-	}
-	return transform.NewReader(ahead, unicode.BOMOverride(as))
+	return text, nil
 }
 
 // ParseTyped parses a text. If that fails, the text may contain typographic quotes, dashes and spaces, which word

@@ -14,6 +14,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"cairn/cmd/internal/cmdutil"
+	"cairn/internal/sheet"
 	"cairn/lab"
 	"cairn/lab/judge"
 	"cairn/lab/scenario"
@@ -105,7 +106,7 @@ func readHistory(path string, take func(io.Reader) error) error {
 		return err
 	}
 	defer f.Close()
-	if err := take(cmdutil.ToUTF8(f)); err != nil {
+	if err := take(sheet.ToUTF8(f)); err != nil {
 		return fmt.Errorf("%s: %w", path, err)
 	}
 	return nil

@@ -9,10 +9,9 @@ import (
 	"os"
 	"path/filepath"
 
-	"github.com/gofrs/flock"
-
 	"cairn/atomicfile"
 	"cairn/cmd/internal/cmdutil"
+	"cairn/internal/filelock"
 	"cairn/lab/sweep"
 )
 
@@ -52,11 +51,15 @@ func lockTable(path string) (release func(), err error) {
 	if resolved, err := filepath.EvalSymlinks(path); err == nil {
 		target = resolved
 	}
-	lock := flock.New(filepath.Join(filepath.Dir(target), "."+filepath.Base(target)+".lock"), flock.SetPermissions(0o666))
-	if locked, err := lock.TryLock(); !locked && err == nil {
+	name := filepath.Join(filepath.Dir(target), "."+filepath.Base(target)+".lock")
+	lock, err := filelock.TryLock(name, 0o666)
+	switch {
+	case err == nil:
+		return func() { _ = lock.Close() }, nil
+	case errors.Is(err, filelock.ErrLocked), filelock.Held(name): // Held also works if the file belongs to another user
 		return nil, fmt.Errorf("another cairn command is writing %s: wait until it ends, or choose another file", path)
 	}
-	return func() { _ = lock.Close() }, nil
+	return func() {}, nil
 }
 
 // cannotAdd returns the error for a CSV file whose runs cannot be combined with others, and adds the next steps.
