@@ -92,7 +92,7 @@ export class Engine {
   callJson<T>(name: string, text?: string, ...args: (number | bigint)[]): T {
     if (text !== undefined) {
       const raw = new TextEncoder().encode(text)
-      this.bytes((this.call('room', raw.length) as number) >>> 0, raw.length).set(raw)
+      this.bytes((this.call('alloc', raw.length) as number) >>> 0, raw.length).set(raw)
     }
     const pointerAndSize = BigInt.asUintN(64, this.call(name, ...args) as bigint)
     const result = JSON.parse(

@@ -76,7 +76,7 @@ test('the tree never draws a merge, whenever and from whichever node it is looke
     const { timeline } = store
     const x = (t) => t / 100
     for (let at = timeline.startTime; at <= timeline.now(); at += 250) {
-      for (const viewpoint of record.peers) {
+      for (const viewpoint of timeline.peers) {
         const { blocks, lanes } = layOutTree(timeline, { from: 0, to: Infinity, at, viewpoint, x, minGap: 10 })
         const place = new Map(blocks.map((s) => [s.block, s]))
         branches = Math.max(branches, lanes)
