@@ -8,6 +8,7 @@ export interface SharedRun {
   seed: number
   acts?: TimedEvent[]
   until?: number
+  version?: string // version of the program that wrote the page; the shared links of 0.3.0 have none
 }
 
 /** Returns a URL of this page that reproduces the run. */

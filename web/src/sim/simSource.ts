@@ -311,7 +311,13 @@ export class SimSource implements Source {
   /** Returns the run up to the current virtual time. */
   private async currentRun(): Promise<SharedRun> {
     const acts = (await this.send('ask', { name: 'acts' })) as TimedEvent[]
-    return { scenario: this.info!.scenario, seed: this.seed, acts, until: Math.floor(this.at - this.info!.zero) }
+    return {
+      scenario: this.info!.scenario,
+      seed: this.seed,
+      acts,
+      until: Math.floor(this.at - this.info!.zero),
+      version: this.version,
+    }
   }
 
   private runBeforeExercises?: SharedRun // restored when the student leaves the exercises
@@ -325,11 +331,11 @@ export class SimSource implements Source {
     },
     list: async () => (await this.send('ask', { name: 'exercises' })) as Exercise[],
     start: async (name, student, attempt) => {
-      const { start, tools } = (await this.exercises.list()).find((e) => e.name === name)!
+      const { revision, start, tools } = (await this.exercises.list()).find((e) => e.name === name)!
       if (!this.info!.exercise) this.runBeforeExercises = await this.currentRun()
       // Exercises with tools start paused, so that the student can read the task before attacking.
       this.time.speed = tools?.length ? 0 : 1
-      await this.begin({ scenario: `exercise ${name} ${attempt} ${student}`, seed: 0, until: start })
+      await this.begin({ scenario: `exercise ${name}@${revision} ${attempt} ${student}`, seed: 0, until: start })
     },
     leave: () => this.begin(this.runBeforeExercises ?? this.initialRun!),
     mark: async (answer: Answer) => {
@@ -339,10 +345,11 @@ export class SimSource implements Source {
         'link'
       > & {
         hash: string
+        seal: string
       }
       return {
         ...result,
-        link: await linkTo({ ...run, solved: result.solved, hash: result.hash, version: this.version }),
+        link: await linkTo({ ...run, solved: result.solved, hash: result.hash, seal: result.seal }),
       }
     },
   }

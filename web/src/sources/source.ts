@@ -58,6 +58,7 @@ export interface ExerciseSource {
 /** Package lab/exercise documents the fields. */
 export interface Exercise {
   name: string
+  revision: number
   title: string
   task: string
   hint: string
