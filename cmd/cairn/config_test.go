@@ -40,7 +40,7 @@ func TestWhoSetsAFlag(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			if got, from := cmdutil.StringFlag(cmdutil.NewEnv(cmd), "nodes"), cmdutil.NewEnv(cmd).Origin("nodes"); got != c.want || from != c.from {
+			if got, from := cmd.Flag("nodes").Value.String(), cmdutil.NewEnv(cmd).Origin("nodes"); got != c.want || from != c.from {
 				t.Errorf("%q from %q, want %q from %q", got, from, c.want, c.from)
 			}
 		})
@@ -98,11 +98,11 @@ func TestWhereTheFileIs(t *testing.T) {
 	cmdtest.WriteFile(t, filepath.Join(dir, cmdutil.ConfigFile), "nodes = \"7\"\n")
 	cmdtest.WriteFile(t, filepath.Join(dir, "other.toml"), "nodes = \"8\"\n")
 	t.Setenv("CAIRN_DATA_DIR", dir)
-	if cmd, err := cmdtest.Configure(t, "wait"); err != nil || cmdutil.StringFlag(cmdutil.NewEnv(cmd), "nodes") != "7" {
+	if cmd, err := cmdtest.Configure(t, "wait"); err != nil || cmd.Flag("nodes").Value.String() != "7" {
 		t.Error(err)
 	}
 	t.Setenv("CAIRN_CONFIG", filepath.Join(dir, "other.toml"))
-	if cmd, err := cmdtest.Configure(t, "wait"); err != nil || cmdutil.StringFlag(cmdutil.NewEnv(cmd), "nodes") != "8" {
+	if cmd, err := cmdtest.Configure(t, "wait"); err != nil || cmd.Flag("nodes").Value.String() != "8" {
 		t.Error(err)
 	}
 	if _, err := cmdtest.Configure(t, "wait", "--config", filepath.Join(dir, "none.toml")); err == nil {

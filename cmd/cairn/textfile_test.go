@@ -113,7 +113,7 @@ func TestHomeIsWrittenOut(t *testing.T) {
 		"config": filepath.Join(home, "cairn.toml"), "data-dir": home, "cookie": filepath.Join(home, "cookie"),
 		"wallet": filepath.Join(home, "file.json"), "passphrase-file": "~other/secret",
 	} {
-		if got := cmdutil.StringFlag(cmdutil.NewEnv(cmd), flag); got != want {
+		if got := cmd.Flag(flag).Value.String(); got != want {
 			t.Errorf("--%s is %s, want %s", flag, got, want)
 		}
 	}

@@ -183,6 +183,7 @@ var table = []row{
 		dir: "cmd/internal/cmdutil", layer: 6,
 		internal: reasons{
 			"internal/sheet": "decodes text files",
+			"spelling":       "suggestions for mistyped flags and config keys",
 			"atomicfile":     "records the network of a data directory",
 			"lab":            "--node selects a node of a lab",
 			"store":          "the error for a chain of another network",

@@ -55,13 +55,13 @@ func (env *Env) Dial() (*rpc.Client, error) {
 }
 
 // FixedNode returns a function that always returns the given client. Use it to pass an existing client to code that
-// expects a function like dial.
+// expects a function like Env.Dial.
 func FixedNode(node *rpc.Client) func() (*rpc.Client, error) {
 	return func() (*rpc.Client, error) { return node, nil }
 }
 
 // NodeAddress returns the RPC address of the node that the command's flags select. The address comes from --rpc, or
-// from the file that a running node keeps in its data directory. If there is neither, nodeAddress returns the
+// from the file that a running node keeps in its data directory. If there is neither, NodeAddress returns the
 // network's default port on this machine.
 func (env *Env) NodeAddress(dir string) (string, error) {
 	given := env.flag("rpc")
@@ -103,6 +103,7 @@ func ConnectableAddress(addr string) string {
 	return addr
 }
 
+// Auth returns the credentials that the flags select. The default is the cookie in the given data directory.
 func (env *Env) Auth(dir string) rpc.Auth {
 	if user := env.flag("rpc-user"); user != "" {
 		return rpc.Password(user, env.flag("rpc-password"))

@@ -173,6 +173,7 @@ func section(cmd *cobra.Command) string {
 	return strings.ReplaceAll(words, " ", "-")
 }
 
+// EnvName returns the environment variable for a key of the config file, such as CAIRN_WAIT_NODES for wait.nodes.
 func EnvName(key string) string {
 	return EnvPrefix + strings.ToUpper(strings.NewReplacer("-", "_", ".", "_").Replace(key))
 }

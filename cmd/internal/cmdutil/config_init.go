@@ -15,6 +15,7 @@ import (
 	"github.com/spf13/pflag"
 )
 
+// ConfigCommand returns the command `cairn config`.
 func ConfigCommand() *cobra.Command {
 	cmd := Group("config", "The config file, "+ConfigFile, &cobra.Command{
 		Use: "init", Short: "Write a config file with every key and its default", Args: ExactArgs(),
@@ -47,7 +48,7 @@ func runInit(cmd *cobra.Command, _ []string) error {
 }
 
 func initPath(env *Env) (string, error) {
-	if path := StringFlag(env, "config"); path != "" {
+	if path := env.flag("config"); path != "" {
 		return path, nil
 	}
 	dir, err := env.DataDir()

@@ -40,24 +40,30 @@ func (env *Env) Params() (*chain.Params, error) {
 	case held == nil:
 		return asked, nil
 	}
-	named := max(env.Precedence("network"), env.Precedence("network-file"))
-	if held.Name != asked.Name && (named == 0 || named < env.Precedence("data-dir")) {
+	named := max(env.precedence("network"), env.precedence("network-file"))
+	if held.Name != asked.Name && (named == 0 || named < env.precedence("data-dir")) {
 		return held, nil
 	}
 	return asked, sameRules(dir, held, asked)
 }
 
-// Precedence returns the precedence of the source that set a flag. The sources are, from lowest to highest precedence:
+// precedence returns the precedence of the source that set a flag. The sources are, from lowest to highest precedence:
 // default, config file, environment, command line, --node.
-func (env *Env) Precedence(flag string) int {
+func (env *Env) precedence(flag string) int {
 	return max(0, slices.Index([]string{FromDefault, FromFile, FromEnvironment, FromCommandLine, fromNodeFlag}, env.Origin(flag)))
 }
+
+// NetworkFile returns the value of --network-file.
+func (env *Env) NetworkFile() string { return env.flag("network-file") }
+
+// SelectNetwork selects a built-in network, as if the user had typed --network.
+func (env *Env) SelectNetwork(name string) error { return env.flags.Set("network", name) }
 
 // namedNetwork returns the network that --network or --network-file selects. Without these flags, it returns the
 // default network.
 func (env *Env) namedNetwork() (*chain.Params, error) {
 	path, name := env.flag("network-file"), env.flag("network")
-	byName, byFile := env.Precedence("network"), env.Precedence("network-file")
+	byName, byFile := env.precedence("network"), env.precedence("network-file")
 	if path == "" || byName > byFile {
 		p, err := chain.Network(name)
 		if err != nil {
@@ -147,6 +153,14 @@ func (env *Env) DataDir() (string, error) {
 		network = p.Name
 	}
 	return resolveDataDir(env.flag("data-dir"), network)
+}
+
+// DataDirOnCommandLine returns the value of --data-dir if that flag is on the command line, and otherwise "".
+func (env *Env) DataDirOnCommandLine() string {
+	if env.Origin("data-dir") != FromCommandLine {
+		return ""
+	}
+	return env.flag("data-dir")
 }
 
 // resolveDataDir returns the path of a data directory: dir or, if dir is empty, the default directory of the network.

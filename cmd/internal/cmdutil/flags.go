@@ -8,6 +8,8 @@ import (
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
+
+	"cairn/spelling"
 )
 
 // flagFormats contains, for each type of flag, a description of the valid values.
@@ -73,7 +75,7 @@ func noFlag(cmd *cobra.Command, err *pflag.NotExistError) error {
 }
 
 // ArgumentFor is for commands that accept a value either as a flag or as their first argument. It sets the flag to
-// the argument, if there is one. If the user has set both, argumentFor returns an error.
+// the argument, if there is one. If the user has set both, ArgumentFor returns an error.
 func (env *Env) ArgumentFor(flag string, args []string) error {
 	if len(args) == 0 {
 		return nil
@@ -107,37 +109,30 @@ func flagNames(cmd *cobra.Command) (names []string) {
 	return names
 }
 
-// didYouMean returns a hint that lists all known words similar to the given one, or "" if there are none. Each word
-// in the hint gets the given prefix, such as "--".
+// didYouMean returns a hint that lists all known words that begin with the given one or are spelt similarly, or ""
+// if there are none. Each word in the hint gets the given prefix, such as "--".
 func didYouMean(word string, known []string, before string) string {
-	close := closest(word, known)
-	if len(close) == 0 {
+	var similar []string
+	word = strings.ToLower(word)
+	for _, k := range known {
+		if strings.HasPrefix(k, word) || spelling.Distance(word, k) <= typoDistance {
+			similar = append(similar, before+k)
+		}
+	}
+	if len(similar) == 0 {
 		return ""
 	}
-	for i := range close {
-		close[i] = before + close[i]
-	}
-	return fmt.Sprintf(" (did you mean %s?)", strings.Join(close, " or "))
+	return fmt.Sprintf(" (did you mean %s?)", strings.Join(similar, " or "))
 }
 
 // typoDistance is the maximum edit distance between an unknown word and the words suggested instead.
 const typoDistance = 2
 
-// closest returns the known words that are similar to the given one. To compare the words, it uses cobra's
-// suggestions for mistyped commands.
-func closest(word string, known []string) []string {
-	words := &cobra.Command{SuggestionsMinimumDistance: typoDistance}
-	for _, k := range known {
-		words.AddCommand(&cobra.Command{Use: k, Run: func(*cobra.Command, []string) {}})
-	}
-	return words.SuggestionsFor(word)
-}
-
 // ToSameNode adds flags to a suggested command line, so that it uses the same node as the current command.
 func (env *Env) ToSameNode(line string) string {
 	for _, flag := range []string{"network", "network-file", "data-dir", "rpc", "cookie", "node", "dir"} {
 		if env.Origin(flag) == FromCommandLine {
-			line += fmt.Sprintf(" --%s %s", flag, ShellQuote(StringFlag(env, flag)))
+			line += fmt.Sprintf(" --%s %s", flag, ShellQuote(env.flag(flag)))
 		}
 	}
 	return line

@@ -111,11 +111,11 @@ func CompleteLabNodes(cmd *cobra.Command, _ []string, _ string) (names []cobra.C
 // LabDir returns the lab's folder, which --dir sets. It also accepts --data-dir, because every command has that flag:
 // if `cairn lab up` ignored it, the command would replace the lab in the default folder.
 func (env *Env) LabDir() (string, error) {
-	if dir := StringFlag(env, "dir"); dir != "" {
+	if dir := env.flag("dir"); dir != "" {
 		return dir, nil
 	}
 	if env.Origin("data-dir") == FromCommandLine {
-		return StringFlag(env, "data-dir"), nil
+		return env.flag("data-dir"), nil
 	}
 	return lab.DefaultDir()
 }
@@ -129,6 +129,7 @@ func LabFlag(dir string) string {
 	return " --dir " + ShellQuote(dir)
 }
 
+// OpenLab opens the running lab that the flags select.
 func (env *Env) OpenLab() (*lab.Lab, error) {
 	dir, err := env.LabDir()
 	if err != nil {

@@ -28,6 +28,7 @@ func nameOf(agent string) string {
 	return ""
 }
 
+// NamesOf returns the names of the queried node and its peers.
 func NamesOf(a *rpc.Agreement) PeerNames {
 	names, givers := PeerNames{}, map[string]int{}
 	for _, o := range append([]rpc.Opinion{a.Self}, a.Peers...) {

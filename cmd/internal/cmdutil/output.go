@@ -25,8 +25,8 @@ func (env *Env) Show(result any, say func(io.Writer)) error {
 	return err
 }
 
-// ShowDone is like show, but for results that the user cannot request again, such as the id of a payment or the words
-// of a new wallet. If the result cannot be written to standard output, showDone returns it as part of the error,
+// ShowDone is like Show, but for results that the user cannot request again, such as the id of a payment or the words
+// of a new wallet. If the result cannot be written to standard output, ShowDone returns it as part of the error,
 // which is printed to standard error.
 func (env *Env) ShowDone(result any, say func(io.Writer)) error {
 	if text, err := env.printResult(result, say); err != nil {
@@ -35,7 +35,7 @@ func (env *Env) ShowDone(result any, say func(io.Writer)) error {
 	return nil
 }
 
-// printResult prints the result of a command in the same way as show, and returns the printed text.
+// printResult prints the result of a command in the same way as Show, and returns the printed text.
 func (env *Env) printResult(result any, say func(io.Writer)) (text string, err error) {
 	b := OutputBuffer{Width: terminalWidth(env.Out)}
 	if env.JSON {
@@ -125,6 +125,7 @@ func WriteJSON(w io.Writer, v any, indent string) error {
 // Table contains the rows of a table, which is printed with aligned columns.
 type Table [][]string
 
+// Row adds a row. Its cells are formatted with fmt.Sprint.
 func (t *Table) Row(words ...any) {
 	line := make([]string, len(words))
 	for i, w := range words {
@@ -167,6 +168,7 @@ func ShortIDs(text string) string {
 
 var wholeID = regexp.MustCompile(`\b[0-9a-f]{64}\b`)
 
+// ShortOr is like Short, but returns otherwise if h is nil.
 func ShortOr(h *chain.Hash, otherwise string) string {
 	if h == nil {
 		return otherwise
@@ -193,6 +195,7 @@ func FormatDepth(d *int64) string {
 	return fmt.Sprint(*d)
 }
 
+// Plural formats a number with the matching form of a noun, such as "1 block" or "2 blocks".
 func Plural(n int, one, many string) string {
 	if n == 1 {
 		return "1 " + one
@@ -244,6 +247,7 @@ func (env *Env) PrintDone(words string) error {
 	return env.ShowDone(map[string]string{"done": words}, func(out io.Writer) { fmt.Fprintln(out, words) })
 }
 
+// Unless returns words if the condition is false, and otherwise "".
 func Unless(is bool, words string) string {
 	if is {
 		return ""

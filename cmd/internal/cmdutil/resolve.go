@@ -41,7 +41,7 @@ func (s shortID) fits(id string) bool {
 }
 
 // ResolveID parses an argument that is the id of a transaction or block. The id may have been copied from a text. If
-// it is abbreviated, idArgument asks the node for the full id.
+// it is abbreviated, ResolveID asks the node for the full id.
 func (env *Env) ResolveID(s string) (chain.Hash, error) {
 	word := strings.ToLower(Sanitize(s))
 	h, err := chain.ParseHash(word)

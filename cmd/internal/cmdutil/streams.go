@@ -29,7 +29,7 @@ type printer struct {
 	size    int           // total size of the queued messages in bytes; guarded by mu
 	dropped int           // number of lines that were dropped since the last report; guarded by mu
 	report  func(int)     // called with the number of dropped lines once the queue is empty; guarded by mu
-	brief   bool          // whether flush waits no longer than LastWrite even if no signal has stopped the program (see unblock); guarded by mu
+	brief   bool          // whether flush waits no longer than LastWrite even if no signal has stopped the program (see Env.Unblock); guarded by mu
 	idle    chan struct{} // closed when the queue becomes empty; nil if it is empty; guarded by mu
 }
 
@@ -155,7 +155,7 @@ func (p *printer) await(done <-chan error) error {
 }
 
 // flush waits until all queued text has been written. After a signal has stopped the program, or after a call to
-// unblock, flush waits no longer than LastWrite.
+// Unblock, flush waits no longer than LastWrite.
 func (p *printer) flush() {
 	p.mu.Lock()
 	idle, brief := p.idle, p.brief
@@ -203,6 +203,7 @@ func (env *Env) flush() {
 	}
 }
 
+// IsTerminal reports whether w writes to a terminal.
 func IsTerminal(w io.Writer) bool {
 	_, is := terminalOf(w)
 	return is

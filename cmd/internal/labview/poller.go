@@ -78,7 +78,7 @@ func (v *Poller) Each(ctx context.Context, question func(ctx context.Context, i 
 // Poll returns the current state of all nodes.
 func (v *Poller) Poll(ctx context.Context) []Node { return v.PollWithFaults(ctx, v.Faults(ctx)) }
 
-// PollWithFaults is like look, but does not request the active faults, because the caller passes them.
+// PollWithFaults is like Poll, but does not request the active faults, because the caller passes them.
 func (v *Poller) PollWithFaults(ctx context.Context, s *lab.State) []Node {
 	views := make([]Node, len(v.Clients))
 	away := Unreachable(s, v.Lab.Names())
@@ -99,7 +99,7 @@ func (v *Poller) Faults(ctx context.Context) *lab.State {
 	return &s
 }
 
-// update updates n with the status that the node returns. If the node does not answer, ask sets n.Trouble instead.
+// update sets n to the status that the node returns. If the node does not answer, it sets n.Trouble instead.
 func (n *Node) update(ctx context.Context, node *rpc.Client) {
 	if n.Away == paused { // do not call a paused node, because it would not answer
 		n.Trouble = "it is paused"

@@ -13,6 +13,7 @@ import (
 	"cairn/store"
 )
 
+// DBCommand returns the command `cairn db`.
 func DBCommand() *cobra.Command {
 	c := cmdutil.Group("db", "Verify, rebuild, export and import a stopped node's chain",
 		dbVerifyCommand(), dbReindexCommand(), dbExportCommand(), dbImportCommand())

@@ -17,7 +17,13 @@ import (
 	"cairn/store"
 )
 
+// exportOptions contains the flags of `cairn db export`.
+type exportOptions struct {
+	sideBranches, force bool
+}
+
 func dbExportCommand() *cobra.Command {
+	var o exportOptions
 	cmd := &cobra.Command{
 		Use: "export {FILE | -}", Short: "Export the chain to a file, or to standard output",
 		Long: "Writes the blocks of the best chain, with checksums, to one file that `cairn db import`\n" +
@@ -25,10 +31,10 @@ func dbExportCommand() *cobra.Command {
 		Example: "  cairn db export chain.cairn\n  cairn db export --side-branches --force /mnt/copy/chain.cairn\n" +
 			"  cairn db export - | ssh backup 'cat > chain.cairn'",
 		Args: cmdutil.ExactArgs("FILE"),
-		RunE: cmdutil.RunE(dbExport),
+		RunE: cmdutil.RunE(o.run),
 	}
-	cmd.Flags().Bool("side-branches", false, "also export the blocks of other branches")
-	cmd.Flags().Bool("force", false, "overwrite FILE if it exists")
+	cmd.Flags().BoolVar(&o.sideBranches, "side-branches", false, "also export the blocks of other branches")
+	cmd.Flags().BoolVar(&o.force, "force", false, "overwrite FILE if it exists")
 	return cmd
 }
 
@@ -49,13 +55,13 @@ func (x *exportResult) destination() string {
 	return x.File
 }
 
-func dbExport(env *cmdutil.Env, args []string) error {
+func (o *exportOptions) run(env *cmdutil.Env, args []string) error {
 	p, c, err := existingChain(env)
 	if err != nil {
 		return err
 	}
 	x := exportResult{File: args[0]}
-	write, err := exportTo(env, x.File)
+	write, err := o.exportTo(env, x.File)
 	if err != nil {
 		return err
 	}
@@ -65,7 +71,7 @@ func dbExport(env *cmdutil.Env, args []string) error {
 			return err
 		}
 		x.Height, x.Tip = tip.State.Height, tip.State.ID
-		n, blocks, err := s.Chain(cmdutil.BoolFlag(env, "side-branches"))
+		n, blocks, err := s.Chain(o.sideBranches)
 		if err != nil {
 			return err
 		}
@@ -88,7 +94,7 @@ func dbExport(env *cmdutil.Env, args []string) error {
 
 // exportTo returns a function that writes the exported chain to a file or, if path is "-", to standard output. The result
 // of the command then goes to standard error. If the file cannot be created, exportTo returns an error.
-func exportTo(env *cmdutil.Env, path string) (func(archive func(io.Writer) error) (size int64, err error), error) {
+func (o *exportOptions) exportTo(env *cmdutil.Env, path string) (func(archive func(io.Writer) error) (size int64, err error), error) {
 	if path == "-" {
 		out := env.Out
 		if cmdutil.IsTerminal(out) {
@@ -101,7 +107,7 @@ func exportTo(env *cmdutil.Env, path string) (func(archive func(io.Writer) error
 			return c.written, err
 		}, nil
 	}
-	if _, err := os.Stat(path); err == nil && !cmdutil.BoolFlag(env, "force") {
+	if _, err := os.Stat(path); err == nil && !o.force {
 		return nil, fmt.Errorf("%s already exists: choose another name, or overwrite it with --force", path)
 	} else if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return nil, err

@@ -117,10 +117,10 @@ func (o *nodeOptions) selectJoined(env *cmdutil.Env) error {
 	switch {
 	case other == nil:
 		return cmdutil.Usagef("--join: the code is for a network with its own rules, not for %s: add its --network-file", p.Name)
-	case max(env.Precedence("network"), env.Precedence("network-file")) > 0:
+	case env.IsSet("network") || env.IsSet("network-file"):
 		return cmdutil.Usagef("--join: the code is for network %s, not for %s", other.Name, p.Name)
 	}
-	return env.Flags().Set("network", other.Name)
+	return env.SelectNetwork(other.Name)
 }
 
 // sayInvitation prints a join code for each address at which other computers can reach the node. The addresses are

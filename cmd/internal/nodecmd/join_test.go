@@ -104,7 +104,7 @@ func TestJoinSelectsTheNetwork(t *testing.T) {
 		t.Fatal(err)
 	}
 	o := &nodeOptions{join: code}
-	if err := o.selectJoined(cmdutil.NewEnv(cmd)); err != nil || cmdutil.StringFlag(cmdutil.NewEnv(cmd), "network") != "test" || !slices.Equal(o.peers, []string{"192.168.1.20:19421"}) {
-		t.Errorf("network %s, peers %q, %v", cmdutil.StringFlag(cmdutil.NewEnv(cmd), "network"), o.peers, err)
+	if err := o.selectJoined(cmdutil.NewEnv(cmd)); err != nil || cmd.Flag("network").Value.String() != "test" || !slices.Equal(o.peers, []string{"192.168.1.20:19421"}) {
+		t.Errorf("network %s, peers %q, %v", cmd.Flag("network").Value.String(), o.peers, err)
 	}
 }

@@ -19,6 +19,7 @@ import (
 	"cairn/wallet"
 )
 
+// MineCommand returns the command `cairn mine`.
 func MineCommand() *cobra.Command {
 	return cmdutil.Group("mine", "Mine on a running node", mineStartCommand(),
 		cmdutil.ClientCommand("stop", "Stop mining", cmdutil.ExactArgs(), func(env *cmdutil.Env, node *rpc.Client, _ []string) error {
@@ -31,23 +32,30 @@ func MineCommand() *cobra.Command {
 		mineGenerateCommand(), mineBenchCommand())
 }
 
+// mineStartOptions contains the flags of `cairn mine start`.
+type mineStartOptions struct {
+	threads int
+}
+
 func mineStartCommand() *cobra.Command {
-	cmd := cmdutil.ClientCommand("start", "Start mining", cmdutil.ExactArgs(), func(env *cmdutil.Env, node *rpc.Client, _ []string) error {
-		n := cmdutil.Must(env.Flags().GetInt("threads"))
-		if err := checkThreads(n); err != nil {
-			return err
-		}
-		params := []any{true}
-		if n != 0 {
-			params = append(params, n)
-		}
-		if err := node.Call(env.Context(), "setgenerate", nil, params...); err != nil {
-			return err
-		}
-		return env.PrintDone("mining is on")
-	})
-	cmd.Flags().Int("threads", 0, "the number of mining `THREADS` (default unchanged)")
+	var o mineStartOptions
+	cmd := cmdutil.ClientCommand("start", "Start mining", cmdutil.ExactArgs(), o.run)
+	cmd.Flags().IntVar(&o.threads, "threads", 0, "the number of mining `THREADS` (default unchanged)")
 	return cmd
+}
+
+func (o *mineStartOptions) run(env *cmdutil.Env, node *rpc.Client, _ []string) error {
+	if err := checkThreads(o.threads); err != nil {
+		return err
+	}
+	params := []any{true}
+	if o.threads != 0 {
+		params = append(params, o.threads)
+	}
+	if err := node.Call(env.Context(), "setgenerate", nil, params...); err != nil {
+		return err
+	}
+	return env.PrintDone("mining is on")
 }
 
 func mineStatus(env *cmdutil.Env, node *rpc.Client, _ []string) error {
@@ -77,19 +85,25 @@ func threadWords(rates []uint64) string {
 	return strings.Join(words, ", ")
 }
 
+// generateOptions contains the flags of `cairn mine generate`.
+type generateOptions struct {
+	to string
+}
+
 func mineGenerateCommand() *cobra.Command {
-	cmd := walletcmd.WithWalletFlag(cmdutil.ClientCommand("generate N", "Mine N blocks now", cmdutil.ExactArgs("N"), mineGenerate))
+	var o generateOptions
+	cmd := walletcmd.WithWalletFlag(cmdutil.ClientCommand("generate N", "Mine N blocks now", cmdutil.ExactArgs("N"), o.run))
 	cmdutil.RefuseNegative(cmd, "%q is not a valid number of blocks: give 1 or more")
-	cmd.Flags().String("to", "", "pay the rewards to this `ADDRESS` (default the wallet's; without a wallet, the first prefunded address if the network has one)")
+	cmd.Flags().StringVar(&o.to, "to", "", "pay the rewards to this `ADDRESS` (default the wallet's; without a wallet, the first prefunded address if the network has one)")
 	return cmd
 }
 
-func mineGenerate(env *cmdutil.Env, node *rpc.Client, args []string) error {
+func (o *generateOptions) run(env *cmdutil.Env, node *rpc.Client, args []string) error {
 	n, err := strconv.Atoi(args[0])
 	if err != nil || n < 1 {
 		return cmdutil.Usagef("%q is not a valid number of blocks: give 1 or more", args[0])
 	}
-	to := cmdutil.Sanitize(cmdutil.StringFlag(env, "to"))
+	to := cmdutil.Sanitize(o.to)
 	if to == "" {
 		if to, err = ownAddress(env, node); err != nil {
 			return err

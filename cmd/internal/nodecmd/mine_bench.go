@@ -16,7 +16,15 @@ import (
 	"cairn/miner/sha256d"
 )
 
+// benchOptions contains the flags of `cairn mine bench`.
+type benchOptions struct {
+	seconds float64
+	threads int
+	kernel  string
+}
+
 func mineBenchCommand() *cobra.Command {
+	var o benchOptions
 	cmd := &cobra.Command{
 		Use: "bench", Short: "Measure this machine's hash rate with each kernel",
 		Long: "Measures every hash kernel that this machine supports and that passed its self-test, on\n" +
@@ -24,11 +32,11 @@ func mineBenchCommand() *cobra.Command {
 			"version bits (BIP320) and are searched together. A node uses the fastest kernel.",
 		Example: "  cairn mine bench --kernel \"avx512 family\" --threads 1 --seconds 10",
 		Args:    cmdutil.ExactArgs(),
-		RunE:    cmdutil.RunE(mineBench),
+		RunE:    cmdutil.RunE(o.run),
 	}
-	cmd.Flags().Float64("seconds", 1, "the duration of each measurement")
-	cmd.Flags().Int("threads", 0, "the number of `THREADS` (default one, and one per core)")
-	cmd.Flags().String("kernel", "", "measure only the kernel with this `NAME`")
+	cmd.Flags().Float64Var(&o.seconds, "seconds", 1, "the duration of each measurement")
+	cmd.Flags().IntVar(&o.threads, "threads", 0, "the number of `THREADS` (default one, and one per core)")
+	cmd.Flags().StringVar(&o.kernel, "kernel", "", "measure only the kernel with this `NAME`")
 	return cmd
 }
 
@@ -39,8 +47,8 @@ type kernelRate struct {
 	Rate    float64 `json:"mhs"` // millions of hashes per second
 }
 
-func mineBench(env *cmdutil.Env, _ []string) error {
-	seconds, threads, list, err := benchPlan(env)
+func (o *benchOptions) run(env *cmdutil.Env, _ []string) error {
+	threads, list, err := o.plan()
 	if err != nil {
 		return err
 	}
@@ -57,7 +65,7 @@ func mineBench(env *cmdutil.Env, _ []string) error {
 	for _, way := range list {
 		for _, n := range threads {
 			note(fmt.Sprintf("%s on %s …", way.name, cmdutil.Plural(n, "thread", "threads")))
-			rate := miner.Rate(env.Context(), way.kernel, way.wide, n, time.Duration(seconds*float64(time.Second)))
+			rate := miner.Rate(env.Context(), way.kernel, way.wide, n, time.Duration(o.seconds*float64(time.Second)))
 			if err := env.Context().Err(); err != nil {
 				return err
 			}
@@ -75,26 +83,23 @@ func mineBench(env *cmdutil.Env, _ []string) error {
 	})
 }
 
-// benchPlan returns what to measure according to the flags: how long each measurement takes, with how many threads,
-// and which kernels.
-func benchPlan(env *cmdutil.Env) (seconds float64, threads []int, list []hashMethod, err error) {
-	if seconds = cmdutil.Must(env.Flags().GetFloat64("seconds")); !(seconds > 0 && seconds <= 3600) {
-		return 0, nil, nil, cmdutil.Usagef("--seconds %v: must be above 0 and at most 3600", seconds)
+// plan returns the numbers of threads and the kernels to measure, or an error if a flag is invalid.
+func (o *benchOptions) plan() (threads []int, list []hashMethod, err error) {
+	if !(o.seconds > 0 && o.seconds <= 3600) {
+		return nil, nil, cmdutil.Usagef("--seconds %v: must be above 0 and at most 3600", o.seconds)
 	}
-	n := cmdutil.Must(env.Flags().GetInt("threads"))
-	if n < 0 || n > miner.MaxThreads {
-		return 0, nil, nil, cmdutil.Usagef("--threads %d: give a number from 1 to %d, or 0 for one thread and one per core", n, miner.MaxThreads)
+	if o.threads < 0 || o.threads > miner.MaxThreads {
+		return nil, nil, cmdutil.Usagef("--threads %d: give a number from 1 to %d, or 0 for one thread and one per core", o.threads, miner.MaxThreads)
 	}
-	if threads = []int{n}; n == 0 {
+	if threads = []int{o.threads}; o.threads == 0 {
 		threads = slices.Compact([]int{1, runtime.GOMAXPROCS(0)})
 	}
-	list, err = chosenMethods(env, hashMethods(sha256d.Kernels()))
-	return seconds, threads, list, err
+	list, err = chosenMethods(o.kernel, hashMethods(sha256d.Kernels()))
+	return threads, list, err
 }
 
-// chosenMethods returns the kernel that --kernel selects. Without this flag, it returns all kernels.
-func chosenMethods(env *cmdutil.Env, all []hashMethod) ([]hashMethod, error) {
-	name := cmdutil.StringFlag(env, "kernel")
+// chosenMethods returns the kernel with the given name, or all kernels if the name is empty.
+func chosenMethods(name string, all []hashMethod) ([]hashMethod, error) {
 	if name == "" {
 		return all, nil
 	}

@@ -76,12 +76,7 @@ func NodeCommand(faults FaultInjector) *cobra.Command {
   cairn node --network test --discover none --peer /ip4/192.0.2.1/tcp/19421
   cairn node --listen /ip4/127.0.0.1/tcp/29431 --rpc 127.0.0.1:29432 --data-dir second --peer /ip4/127.0.0.1/tcp/29421`,
 		Args: cmdutil.ExactArgs(),
-		RunE: cmdutil.RunE(func(env *cmdutil.Env, _ []string) error {
-			if err := o.check(env); err != nil {
-				return err
-			}
-			return runNode(env, *o)
-		}),
+		RunE: cmdutil.RunE(o.run),
 	}
 	f := c.Flags()
 	f.StringArrayVar(&o.listen, "listen", nil, "accept peers at this `MULTIADDR` (default TCP and QUIC on the network's port: on all interfaces on main and test, and with --invite or --join; otherwise on loopback)")
@@ -132,11 +127,11 @@ func (o *nodeOptions) check(env *cmdutil.Env) error {
 		return cmdutil.Usagef("--rpc-user and --rpc-password, or CAIRN_RPC_PASSWORD, belong together: set both, or neither to accept only the cookie")
 	}
 	if _, err := strconv.ParseUint(o.stratum, 10, 16); err != nil { // a port alone is valid, too
-		if err := cmdutil.CheckHostPort("stratum", cmdutil.StringFlag(env, "stratum")); err != nil {
+		if err := cmdutil.CheckHostPort("stratum", o.stratum); err != nil {
 			return err
 		}
 	}
-	return cmp.Or(checkThreads(o.threads), cmdutil.CheckHostPort("rpc", cmdutil.StringFlag(env, "rpc")), cmdutil.CheckHostPort("metrics", cmdutil.StringFlag(env, "metrics")), o.selectJoined(env))
+	return cmp.Or(checkThreads(o.threads), cmdutil.CheckHostPort("rpc", o.rpc), cmdutil.CheckHostPort("metrics", o.metrics), o.selectJoined(env))
 }
 
 // checkThreads returns an error if n is not a valid number of mining threads.
@@ -145,6 +140,13 @@ func checkThreads(n int) error {
 		return cmdutil.Usagef("--threads %d: give a number from 1 to %d, or 0 for one per core", n, miner.MaxThreads)
 	}
 	return nil
+}
+
+func (o *nodeOptions) run(env *cmdutil.Env, _ []string) error {
+	if err := o.check(env); err != nil {
+		return err
+	}
+	return runNode(env, *o)
 }
 
 // runNode runs a node until it stops. It opens the database first, and closes it afterwards.
@@ -232,7 +234,7 @@ func serveNode(ctx context.Context, env *cmdutil.Env, o nodeOptions, dir string,
 	defer removeAddr()
 	var others bytes.Buffer // join codes, and the addresses of the page and the other servers; printed after the node's own addresses
 	if o.invite {
-		sayInvitation(&others, cfg.Params, cmp.Or(cmdutil.StringFlag(env, "network-file"), cmdutil.NetworkFile), d.Network().Addrs())
+		sayInvitation(&others, cfg.Params, cmp.Or(env.NetworkFile(), cmdutil.NetworkFile), d.Network().Addrs())
 	}
 	if link, err := rpc.PageLink(cmdutil.ConnectableAddress(server.Addr()), rpc.Cookie(filepath.Join(dir, cmdutil.CookieFile))); err == nil {
 		fmt.Fprintf(&others, "  page     %s\n", link)

@@ -21,7 +21,14 @@ import (
 	"cairn/wallet"
 )
 
+// regtestOptions contains the flags of `cairn regtest`.
+type regtestOptions struct {
+	log string
+}
+
+// RegtestCommand returns the command `cairn regtest`.
 func RegtestCommand() *cobra.Command {
+	var o regtestOptions
 	cmd := &cobra.Command{
 		Use: "regtest [-- COMMAND [ARGUMENT…]]", Short: "Run a temporary node for testing your program",
 		Long: "Starts a node of network regtest on free ports, with a temporary data directory and a\n" +
@@ -34,9 +41,9 @@ func RegtestCommand() *cobra.Command {
 			"revertstate to save and restore the node's state, and setmocktime to set its clock.",
 		Example: "  cairn regtest -- make test\n  cairn regtest --json",
 		Args:    cobra.ArbitraryArgs,
-		RunE:    cmdutil.RunE(runRegtest),
+		RunE:    cmdutil.RunE(o.run),
 	}
-	cmd.Flags().String("log", "", "write the node's log to this `FILE`")
+	cmd.Flags().StringVar(&o.log, "log", "", "write the node's log to this `FILE`")
 	cmd.Flags().SetInterspersed(false)
 	return cmd
 }
@@ -62,13 +69,10 @@ type readyNode struct {
 	PID      int    `json:"pid"`
 }
 
-func runRegtest(env *cmdutil.Env, args []string) error {
-	cfg := regtest.Config{Version: env.Version}
-	if env.Origin("data-dir") == cmdutil.FromCommandLine {
-		cfg.Dir = cmdutil.StringFlag(env, "data-dir")
-	}
-	if path := cmdutil.StringFlag(env, "log"); path != "" {
-		f, err := cmdutil.CreateLog(path, regtestLog)
+func (o *regtestOptions) run(env *cmdutil.Env, args []string) error {
+	cfg := regtest.Config{Version: env.Version, Dir: env.DataDirOnCommandLine()}
+	if o.log != "" {
+		f, err := cmdutil.CreateLog(o.log, regtestLog)
 		if err != nil {
 			return err
 		}
