@@ -11,7 +11,7 @@ import (
 )
 
 // The data directory determines the network, and flags must not contradict it.
-func TestTheDirectoryDecidesTheNetwork(t *testing.T) {
+func TestDataDirDeterminesNetwork(t *testing.T) {
 	run := cmdtest.InEmptyHome(t)
 	dir := t.TempDir()
 	p := chain.DevLike("classroom", chain.Dev().Genesis)

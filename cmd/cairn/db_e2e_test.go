@@ -43,7 +43,8 @@ func (p *process) stop(u *user) {
 }
 
 // The db commands verify, export, import and rebuild a chain. Their errors say what to do.
-func TestDatabaseCommands(t *testing.T) {
+func TestDBCommands(t *testing.T) {
+	t.Parallel()
 	u := newUser(t)
 	dir, other := t.TempDir(), filepath.Join(t.TempDir(), "other")
 	n := u.node(dir, cairntest.FreePort(t))
@@ -52,7 +53,7 @@ func TestDatabaseCommands(t *testing.T) {
 	file := filepath.Join(t.TempDir(), "chain.cairn")
 	for _, command := range [][]string{{"verify"}, {"reindex"}, {"export", file}, {"import", file}} {
 		code := 1
-		if command[0] == "verify" { // 1 would mean that the database is damaged
+		if command[0] == "verify" { // exit code 1 would mean that the database is damaged
 			code = 2
 		}
 		if command[0] != "import" { // its file does not exist yet
@@ -103,7 +104,8 @@ func refuseBadFiles(t *testing.T, u *user, file string) {
 }
 
 // A flipped bit in the database is found, and repaired from the other blocks and a file.
-func TestDamagedDatabaseIsMended(t *testing.T) {
+func TestDBRepairsDamagedDatabase(t *testing.T) {
+	t.Parallel()
 	u := newUser(t)
 	dir := t.TempDir()
 	tip, file := u.damaged(dir)
@@ -148,7 +150,8 @@ func (u *user) damaged(dir string) (tip, file string) {
 
 // If reindex or import is killed, the old chain is unchanged or the new one incomplete, and
 // running the command again completes it.
-func TestKilledDatabaseCommandsGoOn(t *testing.T) {
+func TestDBCommandsResumeAfterKill(t *testing.T) {
+	t.Parallel()
 	u := newUser(t)
 	dir := t.TempDir()
 	n := u.node(dir, cairntest.FreePort(t))

@@ -26,6 +26,7 @@ var diskFlag = flag.Int("disk", 600, "megabytes of the disk that TestDiskRunsFul
 // programs fill the disk, and the node is killed. It starts on the full disk and answers. Once space
 // is freed, it continues automatically, and no acknowledged data is lost.
 func TestDiskRunsFull(t *testing.T) {
+	t.Parallel()
 	u := newUser(t)
 	dir := smallDisk(t, fmt.Sprintf("size=%dm", *diskFlag))
 	data, ballast := filepath.Join(dir, "data"), filepath.Join(dir, "ballast")
@@ -95,6 +96,7 @@ func TestDiskRunsFull(t *testing.T) {
 
 // If the disk is full, a report is not written, an earlier one is kept, and the next one succeeds.
 func TestReportOnFullDisk(t *testing.T) {
+	t.Parallel()
 	u, dir := newUser(t), smallDisk(t, "size=8m")
 	ballast, page := filepath.Join(dir, "ballast"), filepath.Join(dir, "run.html")
 	report := func(code int) {

@@ -112,7 +112,7 @@ func (u *user) start(p *process) {
 			u.Errorf("%v did not stop", p.Args)
 		}
 		if u.Failed() {
-			u.Logf("%v said:\n%s", p.Args, p.log.String())
+			u.Logf("output of %v:\n%s", p.Args, p.log.String())
 		}
 	})
 }
@@ -148,7 +148,7 @@ func (u *user) until(what string, holds func() bool) {
 	deadline := time.Now().Add(patience)
 	for !holds() {
 		if time.Now().After(deadline) {
-			u.Fatalf("waited %v in vain: %s", patience, what)
+			u.Fatalf("timed out after %v waiting until %s", patience, what)
 		}
 		time.Sleep(100 * time.Millisecond)
 	}
@@ -190,7 +190,8 @@ func (u *user) lab(nodes int) (dir string, up *process) {
 
 // The log of a lab in the background is named after the lab's directory. Another program's log may have the
 // same name.
-func TestALabLeavesAnotherLogAlone(t *testing.T) {
+func TestLabDetachKeepsForeignLog(t *testing.T) {
+	t.Parallel()
 	u := newUser(t)
 	course := filepath.Join(u.home, "course")
 	const latex = "This is pdfTeX, Version 3.141592653"
@@ -206,7 +207,8 @@ func TestALabLeavesAnotherLogAlone(t *testing.T) {
 	}
 }
 
-func TestLabDownEndsAScenario(t *testing.T) {
+func TestLabDownStopsScenario(t *testing.T) {
+	t.Parallel()
 	u := newUser(t)
 	plan, dir := filepath.Join(u.home, "long.scenario"), filepath.Join(u.home, "lab")
 	if err := os.WriteFile(plan, []byte("nodes 1\nuntil 1h\nexpect all agree\n"), 0o600); err != nil {
@@ -234,7 +236,8 @@ func (u *user) nodes(dir string) []labNode {
 // sent is the output of `send --json`.
 type sent struct{ TxID string }
 
-func TestOnePaymentOnThreeNodes(t *testing.T) {
+func TestLabConfirmsPaymentOnAllNodes(t *testing.T) {
+	t.Parallel()
 	u := newUser(t)
 	dir, up := u.lab(3)
 	paid := ask[sent](u, "lab", "send", "2.5", "--from", "node1", "--to", "node3", "--memo", "for the stones", "--dir", dir)
@@ -272,7 +275,8 @@ func TestOnePaymentOnThreeNodes(t *testing.T) {
 	}
 }
 
-func TestSplitLabHealsAndNamesTheLoser(t *testing.T) {
+func TestLabResolvesDoubleSpendAfterHeal(t *testing.T) {
+	t.Parallel()
 	u := newUser(t)
 	dir, _ := u.lab(3)
 	nodes := u.nodes(dir)
@@ -356,7 +360,8 @@ func (u *user) node(dir, port string, more ...string) *process {
 	return p
 }
 
-func TestKilledNodeKeepsWhatItAcknowledged(t *testing.T) {
+func TestNodeKeepsAcknowledgedDataAfterKill(t *testing.T) {
+	t.Parallel()
 	u := newUser(t)
 	dir := filepath.Join(u.home, "one")
 	at := func(args ...string) []string { return append(args, "--data-dir", dir, "--network", "regtest") }
@@ -385,7 +390,8 @@ func TestKilledNodeKeepsWhatItAcknowledged(t *testing.T) {
 	}
 }
 
-func TestTwoBranchesMeet(t *testing.T) {
+func TestNodesConvergeAfterConnecting(t *testing.T) {
+	t.Parallel()
 	u := newUser(t)
 	a, b := filepath.Join(u.home, "a"), filepath.Join(u.home, "b")
 	portA := cairntest.FreePort(t)

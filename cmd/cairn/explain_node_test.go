@@ -59,7 +59,8 @@ func named(text string, names map[string]string) string {
 
 // A coin is spent on both sides of a split. After the heal, both nodes explain what happened, each
 // from its own point of view.
-func TestHealedSplitExplainedOnBothSides(t *testing.T) {
+func TestExplainDoubleSpendOnBothSides(t *testing.T) {
+	t.Parallel()
 	u := newUser(t)
 	a, b := side{u, filepath.Join(u.home, "a")}, side{u, filepath.Join(u.home, "b")}
 	port := cairntest.FreePort(t)

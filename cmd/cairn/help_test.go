@@ -15,7 +15,7 @@ import (
 )
 
 // Every command's help has an example, and every example is a valid command line.
-func TestExamplesCanBeTyped(t *testing.T) {
+func TestHelpExamplesAreValid(t *testing.T) {
 	paths := map[string]bool{}
 	cmdutil.EachCommand(rootCommand(), func(cmd *cobra.Command) {
 		if cmdutil.IsBuiltIn(cmd) {
@@ -66,7 +66,7 @@ func typeable(t *testing.T, line string) {
 	}
 }
 
-func TestManualPages(t *testing.T) {
+func TestManWritesPages(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), "man1")
 	cmdtest.Run(t, "man", dir).Expect(t, cmdutil.ExitOK)
 	page, err := os.ReadFile(filepath.Join(dir, "cairn-risk.1"))

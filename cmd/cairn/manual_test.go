@@ -40,8 +40,8 @@ var (
 	unslug  = regexp.MustCompile(`[^\p{L}\p{N} _-]`)
 )
 
-// TestManualLinksLeadSomewhere follows each link between pages to its file and heading.
-func TestManualLinksLeadSomewhere(t *testing.T) {
+// TestManualLinksResolve follows each link between pages to its file and heading.
+func TestManualLinksResolve(t *testing.T) {
 	root := filepath.Join("..", "..")
 	pages, err := filepath.Glob(filepath.Join(root, "docs", "*.md"))
 	if err != nil || len(pages) == 0 {
@@ -129,6 +129,7 @@ func (u *user) runBlocks(t *testing.T, env []string, blocks ...string) string {
 
 // TestReadmeWalkRuns splits and heals a lab with the commands in README. Either side may win.
 func TestReadmeWalkRuns(t *testing.T) {
+	t.Parallel()
 	_, walk, found := strings.Cut(readFile(t, filepath.Join("..", "..", "README.md")), "\n## Watch a split heal\n")
 	walk, _, more := strings.Cut(walk, "\n## ")
 	if !found || !more {
@@ -151,9 +152,10 @@ func TestReadmeWalkRuns(t *testing.T) {
 	}
 }
 
-// TestTermsRunInALab runs the commands in the page's table in order. It skips scenarios, which start their own
+// TestTermsPageCommandsRun runs the commands in the page's table in order. It skips scenarios, which start their own
 // nodes and have their own tests, and watch, which runs until Ctrl-C.
-func TestTermsRunInALab(t *testing.T) {
+func TestTermsPageCommandsRun(t *testing.T) {
+	t.Parallel()
 	u := newUser(t)
 	script := []string{"trap 'cairn lab down || true' EXIT", "cairn lab up --detach", "cairn rpc waitforblockheight 2 --node node1"}
 	elsewhere := regexp.MustCompile(`^cairn (lab run|sim|watch) `)
@@ -178,6 +180,7 @@ func TestTermsRunInALab(t *testing.T) {
 // TestProgramPageRuns runs the page's shell blocks as one script, and its Go program against the
 // node that they started.
 func TestProgramPageRuns(t *testing.T) {
+	t.Parallel()
 	u := newUser(t)
 	text, dir := page(t, "program.md"), t.TempDir()
 	for _, block := range codeBlocks(t, text, "go") {

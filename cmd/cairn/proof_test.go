@@ -12,7 +12,8 @@ import (
 )
 
 // A proof of a payment can be checked with block headers only.
-func TestProofForALightClient(t *testing.T) {
+func TestProofVerifiesWithHeadersOnly(t *testing.T) {
+	t.Parallel()
 	u := newUser(t)
 	dir := filepath.Join(u.home, "one")
 	p := u.node(dir, cairntest.FreePort(t))

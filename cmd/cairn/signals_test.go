@@ -15,7 +15,8 @@ import (
 
 // A node whose data directory is moved or deleted exits with an error that says so. The moved
 // directory is complete.
-func TestNodeEndsWithoutItsFolder(t *testing.T) {
+func TestNodeExitsIfDataDirIsRemoved(t *testing.T) {
+	t.Parallel()
 	u := newUser(t)
 	dir, aside := filepath.Join(u.home, "one"), filepath.Join(u.home, "aside")
 	ended := func(p *process) {
@@ -44,7 +45,8 @@ func TestNodeEndsWithoutItsFolder(t *testing.T) {
 }
 
 // A command under `cairn regtest` may remove the data directory. The exit code is still the command's.
-func TestRegtestWithoutItsFolder(t *testing.T) {
+func TestRegtestCommandMayRemoveDataDir(t *testing.T) {
+	t.Parallel()
 	u := newUser(t)
 	if r := u.try("regtest", "--", "sh", "-c", `rm -r "$CAIRN_DATA_DIR"`); r.code != 0 {
 		t.Errorf("it ended with %d: %s", r.code, r.err)
@@ -53,7 +55,8 @@ func TestRegtestWithoutItsFolder(t *testing.T) {
 
 // The first Ctrl-C stops the program gracefully, which here waits for a command that ignores the
 // signal. The second one exits immediately.
-func TestSecondInterruptEndsAtOnce(t *testing.T) {
+func TestSecondInterruptExitsImmediately(t *testing.T) {
+	t.Parallel()
 	u := newUser(t)
 	p := u.background("regtest", "--", "sh", "-c", `trap "echo stays" INT; echo $$ "$CAIRN_DATA_DIR" ready; while :; do sleep 0.1; done`)
 	var pid int
@@ -84,6 +87,7 @@ func TestSecondInterruptEndsAtOnce(t *testing.T) {
 
 // Signals in quick succession, such as those of timeout, are one request to stop gracefully.
 func TestRepeatedSignalStopsGracefully(t *testing.T) {
+	t.Parallel()
 	u := newUser(t)
 	p := u.background("regtest", "--", "sh", "-c", `echo "$CAIRN_DATA_DIR" ready; exec sleep 60`)
 	var data string

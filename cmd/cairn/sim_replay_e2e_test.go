@@ -8,12 +8,14 @@ import (
 	"testing"
 )
 
-// A simulated node obeys the orders that the recorded one got.
-func TestReplayOfARuledOutBlock(t *testing.T) {
+// A simulated node repeats the calls of invalidateblock, reconsiderblock and preciousblock that the real node recorded.
+func TestSimReplayOfInvalidatedBlock(t *testing.T) {
+	t.Parallel()
 	u := newUser(t)
 	history := filepath.Join(u.home, "n.jsonl")
-	node := u.background("node", "--network", "regtest", "--record", history)
-	u.until("the node answers", func() bool { return u.try("status", "--network", "regtest").code == 0 })
+	node := u.background("node", "--network", "regtest", "--record", history, "--listen", "/ip4/127.0.0.1/tcp/0", "--rpc", "127.0.0.1:0")
+	dir := filepath.Join(u.home, ".cairn", "regtest") // with --data-dir, status does not try the default port
+	u.until("the node answers", func() bool { return u.try("status", "--data-dir", dir).code == 0 })
 	u.run("mine", "generate", "3", "--network", "regtest")
 	best := strings.Trim(u.run("rpc", "getbestblockhash", "--network", "regtest"), "\"\n")
 	for _, order := range []string{"invalidateblock", "reconsiderblock", "invalidateblock"} {

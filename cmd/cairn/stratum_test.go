@@ -29,7 +29,8 @@ type minersSeen struct {
 
 // A miner connects to the printed address, mines for the address that it logs in with, and is
 // disconnected when the node stops.
-func TestMinersConnect(t *testing.T) {
+func TestStratumAcceptsMiners(t *testing.T) {
+	t.Parallel()
 	u := newUser(t)
 	p := u.background("node", "--network", "regtest", "--listen", "/ip4/127.0.0.1/tcp/0", "--rpc", "127.0.0.1:0", "--stratum", "0")
 	u.until("the node opens its stratumAddr", func() bool { return stratumAddr.MatchString(p.log.String()) })
@@ -65,6 +66,7 @@ func TestMinersConnect(t *testing.T) {
 
 // If the node accepts miners on all interfaces, it still prints an address to which miners can connect.
 func TestStratumOnAllInterfaces(t *testing.T) {
+	t.Parallel()
 	u := newUser(t)
 	p := u.background("node", "--network", "regtest", "--listen", "/ip4/127.0.0.1/tcp/0", "--rpc", "127.0.0.1:0", "--stratum", "0.0.0.0:0")
 	u.until("the node prints an address", func() bool { return strings.Contains(p.log.String(), "stratum+tcp://") })
@@ -73,7 +75,8 @@ func TestStratumOnAllInterfaces(t *testing.T) {
 	}
 }
 
-func TestNoDoorWhereNoneCanBe(t *testing.T) {
+func TestStratumRejectsUnusableAddress(t *testing.T) {
+	t.Parallel()
 	u := newUser(t)
 	r := u.try("node", "--network", "regtest", "--listen", "/ip4/127.0.0.1/tcp/0", "--rpc", "127.0.0.1:0", "--stratum", "nonsense")
 	if r.code != 1 || !strings.Contains(r.err, "HOST:PORT") {

@@ -36,9 +36,8 @@ const (
 // terminal starts a command in a new terminal.
 func (u *user) terminal(c *exec.Cmd) (*terminal, *process) {
 	u.Helper()
-	if signal.Ignored(syscall.SIGHUP) { // under nohup, child processes would ignore SIGHUP too
+	if signal.Ignored(syscall.SIGHUP) { // under nohup, catch SIGHUP instead, because child processes would ignore it too
 		signal.Notify(make(chan os.Signal, 1), syscall.SIGHUP)
-		u.Cleanup(func() { signal.Ignore(syscall.SIGHUP) })
 	}
 	keys, own, err := openPTY()
 	if err != nil {
@@ -125,7 +124,8 @@ func (u *user) stopped(p *process, dir string) {
 	}
 }
 
-func TestPausedTerminalHoldsUpNoNode(t *testing.T) {
+func TestNodeRunsWhileTerminalIsPaused(t *testing.T) {
+	t.Parallel()
 	u := newUser(t)
 	c, dir := u.miner()
 	term, p := u.terminal(c)
@@ -138,7 +138,8 @@ func TestPausedTerminalHoldsUpNoNode(t *testing.T) {
 	u.stopped(p, dir)
 }
 
-func TestClosedTerminalEndsANode(t *testing.T) {
+func TestNodeStopsWhenTerminalCloses(t *testing.T) {
+	t.Parallel()
 	u := newUser(t)
 	c, dir := u.miner()
 	term, p := u.terminal(c)
@@ -149,7 +150,8 @@ func TestClosedTerminalEndsANode(t *testing.T) {
 	u.stopped(p, dir)
 }
 
-func TestNodeUnderNohupGoesOn(t *testing.T) {
+func TestNodeUnderNohupIgnoresHangup(t *testing.T) {
+	t.Parallel()
 	u := newUser(t)
 	c, dir := u.miner()
 	c.Args = append([]string{"nohup"}, c.Args...)
@@ -168,7 +170,8 @@ func TestNodeUnderNohupGoesOn(t *testing.T) {
 	u.stopped(p, dir)
 }
 
-func TestNodeOutlivesTheReaderOfItsLog(t *testing.T) {
+func TestNodeSurvivesClosedLogPipe(t *testing.T) {
+	t.Parallel()
 	u := newUser(t)
 	c, dir := u.miner()
 	read, write, err := os.Pipe()
@@ -192,7 +195,8 @@ func TestNodeOutlivesTheReaderOfItsLog(t *testing.T) {
 }
 
 // A command exits with SIGPIPE when the reader of its output exits, as in `yes | head`.
-func TestBrokenPipeEndsAQuestion(t *testing.T) {
+func TestBrokenPipeEndsCommand(t *testing.T) {
+	t.Parallel()
 	u := newUser(t)
 	read, write, err := os.Pipe()
 	if err != nil {
@@ -215,7 +219,8 @@ func (u *user) shell(line string) *exec.Cmd {
 	return c
 }
 
-func TestPassphraseStaysHiddenAfterStop(t *testing.T) {
+func TestPassphraseStaysHiddenAfterSuspend(t *testing.T) {
+	t.Parallel()
 	u := newUser(t)
 	term, p := u.terminal(u.shell(`"$cairn" wallet create; stty echo; fg`))
 	term.sees("New passphrase:", 1)
@@ -231,7 +236,8 @@ func TestPassphraseStaysHiddenAfterStop(t *testing.T) {
 	}
 }
 
-func TestWatchStopsAndGoesOn(t *testing.T) {
+func TestWatchSuspendsAndResumes(t *testing.T) {
+	t.Parallel()
 	u := newUser(t)
 	c, dir := u.miner()
 	p := &process{Cmd: c, ended: make(chan struct{})}
@@ -257,7 +263,8 @@ func must[T any](v T, err error) T {
 }
 
 // The shell must not receive the rest of a multi-line paste.
-func TestWordsInSeveralLines(t *testing.T) {
+func TestRestoreReadsMultilinePaste(t *testing.T) {
+	t.Parallel()
 	u := newUser(t)
 	term, p := u.terminal(u.command(context.Background(), "wallet", "restore", "--no-passphrase", "--network", "regtest"))
 	term.sees("The words, in order:", 1)
@@ -271,7 +278,8 @@ func TestWordsInSeveralLines(t *testing.T) {
 	}
 }
 
-func TestPromptsWithoutAnAnswer(t *testing.T) {
+func TestPromptsHandleMissingAnswer(t *testing.T) {
+	t.Parallel()
 	u := newUser(t)
 	term, p := u.terminal(u.command(context.Background(), "wallet", "restore", "--no-passphrase"))
 	term.sees("The words, in order:", 1)
@@ -286,7 +294,8 @@ func TestPromptsWithoutAnAnswer(t *testing.T) {
 }
 
 // Background jobs that read from the terminal are stopped, so a lab in the background shows no screen.
-func TestLabInTheBackgroundOfAShell(t *testing.T) {
+func TestLabUpAsBackgroundJob(t *testing.T) {
+	t.Parallel()
 	u := newUser(t)
 	c := u.command(t.Context())
 	program := c.Path

@@ -67,7 +67,8 @@ func (p *walletUser) stranger(name string) string {
 
 func (p *walletUser) mine(blocks string) { p.Helper(); p.run(p.on("mine", "generate", blocks)...) }
 
-func TestPaymentIsBumped(t *testing.T) {
+func TestBumpReplacesPayment(t *testing.T) {
+	t.Parallel()
 	u := newUser(t)
 	dir := filepath.Join(u.home, "one")
 	u.node(dir, cairntest.FreePort(t))
@@ -102,7 +103,8 @@ func TestPaymentIsBumped(t *testing.T) {
 }
 
 // A higher fee does not cancel a payment between two addresses of the same wallet, or a cancellation.
-func TestOwnPaymentIsReplaced(t *testing.T) {
+func TestBumpOfPaymentToSelf(t *testing.T) {
+	t.Parallel()
 	u := newUser(t)
 	dir := filepath.Join(u.home, "one")
 	u.node(dir, cairntest.FreePort(t))
@@ -122,7 +124,8 @@ func TestOwnPaymentIsReplaced(t *testing.T) {
 	}
 }
 
-func TestPaymentIsCanceled(t *testing.T) {
+func TestCancelReplacesPayment(t *testing.T) {
+	t.Parallel()
 	u := newUser(t)
 	dir := filepath.Join(u.home, "one")
 	node := u.node(dir, cairntest.FreePort(t))
@@ -168,8 +171,8 @@ func TestPaymentIsCanceled(t *testing.T) {
 }
 
 // The wallet's history shows payments that were replaced, canceled, or undone by a reorganisation.
-// go test -v -run TestHistoryTellsWhatBecameOfPayments prints every command.
-func TestHistoryTellsWhatBecameOfPayments(t *testing.T) {
+// go test -v -run TestHistoryShowsOutcomeOfPayments prints every command.
+func TestHistoryShowsOutcomeOfPayments(t *testing.T) {
 	u := newUser(t)
 	t.Chdir(u.home)
 	u.node("one", cairntest.FreePort(t))
@@ -210,7 +213,8 @@ func TestHistoryTellsWhatBecameOfPayments(t *testing.T) {
 
 // During a split, the wallet pays on one side, and a copy of it spends the same coin on the
 // other side, whose branch becomes the longer one.
-func TestPaymentsAreUndoneByAReorganisation(t *testing.T) {
+func TestHistoryAfterConflictingReorg(t *testing.T) {
+	t.Parallel()
 	u := newUser(t)
 	portA := cairntest.FreePort(t)
 	a, b := filepath.Join(u.home, "a"), filepath.Join(u.home, "b")
@@ -252,7 +256,8 @@ func TestPaymentsAreUndoneByAReorganisation(t *testing.T) {
 }
 
 // A payment whose block is undone returns to the mempool and is confirmed again.
-func TestPaymentComesBackAfterAReorganisation(t *testing.T) {
+func TestPaymentIsConfirmedAgainAfterReorg(t *testing.T) {
+	t.Parallel()
 	u := newUser(t)
 	portA := cairntest.FreePort(t)
 	a, b := filepath.Join(u.home, "a"), filepath.Join(u.home, "b")
@@ -283,7 +288,8 @@ func sameTip(u *user, a, b string) bool {
 }
 
 // A payment request is one URI that includes the amount and the label.
-func TestRequestIsPaid(t *testing.T) {
+func TestSendPaysRequestOnRealNode(t *testing.T) {
+	t.Parallel()
 	u := newUser(t)
 	dir := filepath.Join(u.home, "one")
 	u.node(dir, cairntest.FreePort(t))
@@ -323,7 +329,8 @@ func stop(u *user, p *process) {
 
 // Programs that pay from one wallet at the same time take turns, so that every payment
 // succeeds.
-func TestProgramsPayAtOnce(t *testing.T) {
+func TestSendConcurrentlyFromOneWallet(t *testing.T) {
+	t.Parallel()
 	u := newUser(t)
 	dir := filepath.Join(u.home, "one")
 	u.node(dir, cairntest.FreePort(t))

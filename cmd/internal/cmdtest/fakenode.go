@@ -49,9 +49,10 @@ func (f *FakeNode) Run(t *testing.T, args ...string) Result {
 	return Run(t, append([]string{"--data-dir", f.Dir}, args...)...)
 }
 
+// ServeHTTP answers one JSON-RPC call.
 func (f *FakeNode) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	if user, password, _ := r.BasicAuth(); user != "__cookie__" || password != "secret" {
-		http.Error(w, "who?", http.StatusUnauthorized)
+		http.Error(w, "wrong password", http.StatusUnauthorized)
 		return
 	}
 	var call struct {
@@ -112,15 +113,16 @@ func Agreement(words string) rpc.Agreement {
 	return rpc.Agreement{Self: list[0], Peers: list[1:]}
 }
 
-// AnswerDepths sets the answers to getconvergence, in order. The last one repeats.
-func (f *FakeNode) AnswerDepths(drawings ...string) {
+// AnswerDepths sets the answers to getconvergence, in order. The last one repeats. Each is in the notation of
+// Agreement, or "never seen", or HangUp.
+func (f *FakeNode) AnswerDepths(answers ...string) {
 	f.Answers["getconvergence"] = func(params []json.RawMessage) any {
-		now := drawings[0]
-		if len(drawings) > 1 {
-			drawings = drawings[1:]
+		now := answers[0]
+		if len(answers) > 1 {
+			answers = answers[1:]
 		}
 		var of chain.Hash
-		if len(params) > 0 { // else it is about the tip
+		if len(params) > 0 { // a call without parameters asks about the tip
 			_ = json.Unmarshal(params[0], &of)
 		}
 		switch now {
@@ -163,10 +165,12 @@ func NewFakeNodeWithCoins(t *testing.T, coins ...rpc.Coin) (*FakeNode, *wallet.W
 	return f, w
 }
 
+// Coin returns a confirmed coin. Its value is given in whole CRN.
 func Coin(name string, crn chain.Amount) rpc.Coin {
 	return rpc.Coin{Tx: ID(name), Index: 1, Amount: rpc.Amount(crn * chain.CRN), Height: 7, Confirmations: 35, Mature: true}
 }
 
+// OtherAddress returns an address of network dev to which tests send payments.
 func OtherAddress() string { return chain.Dev().FormatAddress(chain.Prefunded()[9]) }
 
 // fullDisk fails every write with "no space left".

@@ -92,7 +92,7 @@ func (s Result) Expect(t *testing.T, code int, words ...string) {
 	}
 	for _, w := range words {
 		if !strings.Contains(s.Out+s.Err, w) {
-			t.Errorf("nothing says %q", w)
+			t.Errorf("the output lacks %q", w)
 		}
 	}
 	if t.Failed() {
@@ -109,6 +109,7 @@ func Decode[T any](t *testing.T, s Result) (v T) {
 	return v
 }
 
+// WriteFile writes a file, and fails the test if it cannot.
 func WriteFile(t *testing.T, path, content string) {
 	t.Helper()
 	if err := os.WriteFile(path, []byte(content), 0o600); err != nil {
@@ -139,12 +140,12 @@ func ExpectFailures(t *testing.T, run func(args ...string) Result, list []Failur
 		}
 		for _, words := range r.Messages {
 			if !strings.Contains(s.Err, words) {
-				t.Errorf("cairn %s: nothing says %q", r.Args, words)
+				t.Errorf("cairn %s: the error lacks %q", r.Args, words)
 			}
 		}
 		for _, raw := range []string{"strconv", "parsing \"", "invalid syntax", "arg(s)", "shorthand", "\x1b", "%!"} {
 			if strings.Contains(s.Err, raw) {
-				t.Errorf("cairn %s: %q is no word for people: %s", r.Args, raw, s.Err)
+				t.Errorf("cairn %s: the error contains the raw text %q: %s", r.Args, raw, s.Err)
 			}
 		}
 	}
@@ -160,6 +161,7 @@ func InEmptyHome(t *testing.T) func(args ...string) Result {
 	return func(args ...string) Result { return Run(t, args...) }
 }
 
+// QuotedJSON returns a value as JSON, for comparison with the parameters of a call.
 func QuotedJSON(t *testing.T, v any) string {
 	t.Helper()
 	b, err := json.Marshal(v)

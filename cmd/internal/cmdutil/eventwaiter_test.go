@@ -11,8 +11,8 @@ import (
 	"cairn/rpc"
 )
 
-// crier sends an event for each word that it receives, and closes the connection at "".
-func crier(t *testing.T, words <-chan string) func() (*rpc.Client, error) {
+// eventServer sends an event for each word that it receives, and closes the connection at "".
+func eventServer(t *testing.T, words <-chan string) func() (*rpc.Client, error) {
 	t.Helper()
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if r.URL.Path != "/events" {
@@ -41,40 +41,40 @@ func crier(t *testing.T, words <-chan string) func() (*rpc.Client, error) {
 
 const never = time.Hour
 
-func TestBellRingsAtEvents(t *testing.T) {
+func TestEventWaiterWakesOnEvents(t *testing.T) {
 	words := make(chan string)
-	b, down := WaitForEvents(t.Context(), crier(t, words))
+	b, down := WaitForEvents(t.Context(), eventServer(t, words))
 	defer down()
 	if !b.Wait(t.Context(), never, never) {
-		t.Fatal("the greeting does not ring")
+		t.Fatal("no wake-up after the subscription")
 	}
 	for range 3 {
 		words <- rpc.EventTip
 		if !b.Wait(t.Context(), never, never) || b.following.Load() != 1 {
-			t.Fatal("an event does not ring")
+			t.Fatal("no wake-up after an event")
 		}
 	}
-	words <- "" // gone
+	words <- "" // closes the connection
 	if !b.Wait(t.Context(), never, never) || b.following.Load() != 0 {
-		t.Error("an end does not ring")
+		t.Error("no wake-up after the connection closed")
 	}
 }
 
 // Nodes without an event stream are polled often.
-func TestBellOfNodesThatTellNothing(t *testing.T) {
+func TestEventWaiterPolls(t *testing.T) {
 	server := httptest.NewServer(http.NotFoundHandler())
 	defer server.Close()
 	old := FixedNode(rpc.Dial(strings.TrimPrefix(server.URL, "http://"), rpc.Password("a", "b")))
 	words := make(chan string)
-	b, down := WaitForEvents(t.Context(), old, crier(t, words))
+	b, down := WaitForEvents(t.Context(), old, eventServer(t, words))
 	defer down()
-	if !b.Wait(t.Context(), never, 0) { // the other's greeting
-		t.Fatal("nobody is heard")
+	if !b.Wait(t.Context(), never, 0) { // the second node confirms the subscription
+		t.Fatal("no wake-up after the subscription")
 	}
 	if !b.Wait(t.Context(), time.Millisecond, never) {
-		t.Error("no time is left")
+		t.Error("no wake-up after the short interval")
 	}
 	if (*EventWaiter)(nil).Wait(t.Context(), time.Millisecond, never) != true {
-		t.Error("no events, and no time")
+		t.Error("a nil waiter does not wake up after the short interval")
 	}
 }

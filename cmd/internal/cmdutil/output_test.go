@@ -4,7 +4,7 @@ import (
 	"testing"
 )
 
-func TestHashRatesHaveThreeDigits(t *testing.T) {
+func TestFormatHashRate(t *testing.T) {
 	for hashes, want := range map[uint64]string{
 		0: "0 H/s", 999: "999 H/s", 1000: "1 kH/s", 12_345: "12.3 kH/s", 999_499: "999 kH/s", 999_500: "1 MH/s", 999_999_999: "1 GH/s", 1e18: "1e+06 TH/s",
 	} {
@@ -14,7 +14,7 @@ func TestHashRatesHaveThreeDigits(t *testing.T) {
 	}
 }
 
-func TestPrintableIsShownAndNotObeyed(t *testing.T) {
+func TestPrintableEscapesControlCharacters(t *testing.T) {
 	for s, want := range map[string]string{
 		"plain — ⅓ 漢字\nnext": "plain — ⅓ 漢字\nnext", "cairn/1.0\x1b[2J\u202e": `cairn/1.0\u001b[2J\u202e`, "a\rb\tc\x00": `a\u000db\u0009c\u0000`,
 		"\u009b31m": `\u009b31m`, "\U000e0041": `\udb40\udc41`, "\xff": "\ufffd",
@@ -26,7 +26,7 @@ func TestPrintableIsShownAndNotObeyed(t *testing.T) {
 }
 
 // At a terminal, sentences are wrapped between words, and commands in backticks are not broken.
-func TestSentencesFitTheTerminal(t *testing.T) {
+func TestWrapFitsWidth(t *testing.T) {
 	const text = "The branch with more work has won: `cairn explain fork` tells why."
 	for width, want := range map[int]string{
 		0:  "  " + text + "\n",
@@ -43,7 +43,7 @@ func TestSentencesFitTheTerminal(t *testing.T) {
 	}
 }
 
-func TestTableFoldsItsLastColumn(t *testing.T) {
+func TestTableWrapsLastColumn(t *testing.T) {
 	var rows Table
 	rows.Row("to", "9000 CRN to dcrn1qqq")
 	rows.Row("from", "a", "b")
@@ -55,7 +55,7 @@ func TestTableFoldsItsLastColumn(t *testing.T) {
 	}
 }
 
-func TestLongTimes(t *testing.T) {
+func TestFormatSeconds(t *testing.T) {
 	for seconds, want := range map[float64]string{0.25: "0.2 s", 75: "1 min 15 s", 3e9: "34722 days", 1e12: "3.17e+04 years"} {
 		if got := FormatSeconds(seconds); got != want {
 			t.Errorf("%v s are %s, want %s", seconds, got, want)

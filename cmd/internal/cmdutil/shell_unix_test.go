@@ -7,7 +7,7 @@ import (
 	"testing"
 )
 
-func TestAShellReadsAQuotedWordAsItIs(t *testing.T) {
+func TestShellQuoteRoundTrip(t *testing.T) {
 	for _, word := range []string{"/home/rosa/dev", "Network Lab", "it's", `a"b`, "$HOME", "~/x", "a`b`", "*", "", "-x", "a\\b", "Übung", "x;y|z&", "a\nb"} {
 		out, err := exec.CommandContext(t.Context(), "sh", "-c", "printf %s "+ShellQuote(word)).Output()
 		if err != nil || string(out) != word {

@@ -13,17 +13,17 @@ import (
 // paused is a paused terminal: writes block until it is resumed.
 type paused struct {
 	bytes.Buffer
-	goesOn chan struct{}
+	resumed chan struct{}
 }
 
 func (p *paused) Write(text []byte) (int, error) {
-	<-p.goesOn
+	<-p.resumed
 	return p.Buffer.Write(text)
 }
 
-func TestMessagesNeverWait(t *testing.T) {
+func TestPrinterDropsMessagesWhenBlocked(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		out := &paused{goesOn: make(chan struct{})}
+		out := &paused{resumed: make(chan struct{})}
 		by := newPrinter(t.Context())
 		log := slog.New(slog.NewTextHandler(by.messages(out), nil))
 		by.report = func(lines int) { log.Warn("dropped", "lines", lines) }
@@ -31,7 +31,7 @@ func TestMessagesNeverWait(t *testing.T) {
 		for i := range all {
 			log.Info(strings.Repeat("x", 100), "n", i)
 		}
-		close(out.goesOn)
+		close(out.resumed)
 		by.flush()
 		lines := strings.Split(strings.TrimSpace(out.String()), "\n")
 		kept := len(lines) - 1
@@ -46,18 +46,18 @@ func TestMessagesNeverWait(t *testing.T) {
 	})
 }
 
-func TestPausedTerminalHoldsUpNoEnd(t *testing.T) {
+func TestPrinterFlushTimesOutAfterSignal(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		ctx, signal := context.WithCancel(t.Context())
-		out := &paused{goesOn: make(chan struct{})}
+		out := &paused{resumed: make(chan struct{})}
 		by := newPrinter(ctx)
 		fmt.Fprintln(by.messages(out), "stopping")
 		signal()
 		if _, err := fmt.Fprintln(by.results(out), "a result"); err == nil {
-			t.Error("a result that nobody took counts as written")
+			t.Error("no error for a result that was not written")
 		}
 		by.flush()
-		close(out.goesOn)
+		close(out.resumed)
 		by.flush()
 		if got := out.String(); got != "stopping\na result\n" {
 			t.Errorf("printed %q", got)

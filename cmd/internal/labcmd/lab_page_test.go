@@ -29,7 +29,7 @@ func TestLabPageWritesFileAndSite(t *testing.T) {
 }
 
 // While the page loads, it shows a partition in which both halves find blocks.
-func TestRecordedPartition(t *testing.T) {
+func TestRecordPartition(t *testing.T) {
 	s, err := scenario.Parse(defaultScenario)
 	if err != nil {
 		t.Fatal(err)

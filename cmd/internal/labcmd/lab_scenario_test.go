@@ -19,7 +19,7 @@ func TestLabExplain(t *testing.T) {
 }
 
 // A scenario names a strategy file relative to its own folder, and the command copies the strategy into the scenario.
-func TestStrategyFile(t *testing.T) {
+func TestScenarioIncludesStrategyFile(t *testing.T) {
 	dir := t.TempDir()
 	plan, strategy := filepath.Join(dir, "my.scenario"), filepath.Join(dir, "my.csv")
 	cmdtest.WriteFile(t, plan, "nodes ann eve\nuntil 60s\nat 0s turn eve following my.csv\n")

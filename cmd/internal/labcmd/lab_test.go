@@ -7,7 +7,7 @@ import (
 	"cairn/cmd/internal/cmdutil"
 )
 
-func TestDataDirNamesTheLab(t *testing.T) {
+func TestLabAcceptsDataDirFlag(t *testing.T) {
 	t.Setenv("HOME", t.TempDir())
 	one, other := t.TempDir(), t.TempDir()
 	cmdtest.Run(t, "lab", "status", "--data-dir", one).Expect(t, cmdutil.ExitFailure, one)

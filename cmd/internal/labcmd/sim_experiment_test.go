@@ -21,7 +21,7 @@ type experimentJSON struct {
 	Revenue, Gain float64
 }
 
-func TestInvalidArgumentsOfExperiments(t *testing.T) {
+func TestExperimentsRejectInvalidArguments(t *testing.T) {
 	for _, args := range [][]string{
 		{"race", "--adversary", "half"},
 		{"race", "--adversary", "0.5"},
@@ -75,7 +75,7 @@ func TestSimSelfish(t *testing.T) {
 }
 
 // With a variable difficulty, other formulas apply.
-func TestExperimentsWithMovingDifficulty(t *testing.T) {
+func TestExperimentsWithVariableDifficulty(t *testing.T) {
 	cmdtest.Run(t, "sim", "race", "--adversary", "0.4", "--depth", "3", "--races", "20", "--difficulty", "dev").Expect(t, cmdutil.ExitOK, "20 races", "theory")
 	cmdtest.Run(t, "sim", "selfish", "--alpha", "0.4", "--blocks", "200", "--difficulty", "main").Expect(t, cmdutil.ExitOK, "40 % of the hash rate", "revenue")
 	cmdtest.Run(t, "sim", "selfish", "--gamma", "0.3", "--difficulty", "dev").Expect(t, cmdutil.ExitUsage, "must be 0")
@@ -83,7 +83,7 @@ func TestExperimentsWithMovingDifficulty(t *testing.T) {
 }
 
 // The JSON contains the parameters, and the expected value of each result.
-func TestJSONOfExperiments(t *testing.T) {
+func TestExperimentsPrintJSON(t *testing.T) {
 	for args, want := range map[string]string{
 		"race --adversary 10% --depth 2 --races 300 --seed 4":                 `{"adversary":0.1,"convention":"tie-wins","depth":2,"difficulty":"fixed","races":300}`,
 		"stale --miners 20 --interval 2s --delay 100ms --blocks 300 --seed 4": `{"blocks":300,"delay_ms":100,"interval_ms":2000,"miners":20}`,
@@ -125,7 +125,7 @@ func (i *impatient) Err() error {
 }
 
 // An interrupted experiment returns the result so far, compared with the theory for that many trials.
-func TestInterruptedExperiments(t *testing.T) {
+func TestExperimentsReportPartialResults(t *testing.T) {
 	for _, c := range []struct {
 		args []string
 		says string

@@ -27,7 +27,7 @@ func TestSimRunReports(t *testing.T) {
 }
 
 // The progress bar moves from start to end within a run.
-func TestProgressOfRun(t *testing.T) {
+func TestSimRunReportsProgress(t *testing.T) {
 	_, s, err := builtinScenario("partition")
 	if err != nil {
 		t.Fatal(err)
@@ -45,7 +45,7 @@ func TestProgressOfRun(t *testing.T) {
 }
 
 // An interrupted sweep does not pass, because most seeds did not run.
-func TestInterruptedSweeps(t *testing.T) {
+func TestSimInterruptedIsNotPass(t *testing.T) {
 	ctx, cancel := context.WithTimeout(t.Context(), time.Second)
 	defer cancel()
 	run := cmdtest.Decode[simSummary](t, cmdtest.RunContext(t, ctx, "sim", "run", "partition", "--seeds", "1..1000000", "--json"))
@@ -62,7 +62,7 @@ func TestInterruptedSweeps(t *testing.T) {
 	}
 }
 
-func TestLargestSeed(t *testing.T) {
+func TestSimRunWithLargestSeed(t *testing.T) {
 	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 	defer cancel()
 	sum := cmdtest.Decode[checkSummary](t, cmdtest.RunContext(t, ctx, "sim", "check", "--seeds", "18446744073709551614..18446744073709551615", "--nodes", "3", "--blocks", "2", "--json"))
@@ -71,7 +71,7 @@ func TestLargestSeed(t *testing.T) {
 	}
 }
 
-func TestInvalidNumbersOfSim(t *testing.T) {
+func TestSimRejectsInvalidNumbers(t *testing.T) {
 	for _, args := range [][]string{
 		{"run", "partition", "--seeds", "1", "--jobs", "-1"},
 		{"check", "--seeds", "1", "--jobs", "-1"},
@@ -87,5 +87,5 @@ func TestInvalidNumbersOfSim(t *testing.T) {
 
 func TestSimRunWithFullDisk(t *testing.T) {
 	f := cmdtest.NewFakeNode(t)
-	f.RunOnFullDisk(t, "sim", "run", "partition", "--seeds", "1").Expect(t, cmdutil.ExitUnknown, "no space left") // 1 would mean that the run has failed
+	f.RunOnFullDisk(t, "sim", "run", "partition", "--seeds", "1").Expect(t, cmdutil.ExitUnknown, "no space left") // exit code 1 would mean that the run has failed
 }

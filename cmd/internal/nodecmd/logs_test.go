@@ -9,7 +9,7 @@ import (
 	"cairn/cmd/internal/cmdtest"
 )
 
-func TestPartsOfTheLog(t *testing.T) {
+func TestLogLevelsPerComponent(t *testing.T) {
 	var out bytes.Buffer
 	l, err := newLogs("info", "text", &out)
 	if err != nil {
@@ -44,7 +44,7 @@ func TestPartsOfTheLog(t *testing.T) {
 }
 
 // Warnings that libraries write to the standard log are debug messages.
-func TestStandardLog(t *testing.T) {
+func TestRedirectStandardLog(t *testing.T) {
 	defer log.SetOutput(log.Writer())
 	defer log.SetFlags(log.Flags())
 	for level, want := range map[string]string{"info": "", "debug": "msg=\"a small buffer\""} {
@@ -62,7 +62,7 @@ func TestStandardLog(t *testing.T) {
 }
 
 // Text from peers is also escaped in logs, in both formats.
-func TestRefusalsOfControlCharactersInLogs(t *testing.T) {
+func TestLogsEscapeControlCharacters(t *testing.T) {
 	for _, format := range []string{"text", "json"} {
 		var out bytes.Buffer
 		l, err := newLogs("info", format, &out)

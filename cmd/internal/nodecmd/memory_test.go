@@ -2,7 +2,7 @@ package nodecmd
 
 import "testing"
 
-func TestMemoryGoesBackWhenABurstIsOver(t *testing.T) {
+func TestMemoryReleaserAfterBurst(t *testing.T) {
 	const mib = 1 << 20
 	var r memoryReleaser
 	for minute, step := range []struct {
@@ -26,7 +26,7 @@ func TestMemoryGoesBackWhenABurstIsOver(t *testing.T) {
 }
 
 // Under a constant load, a node releases unused memory from time to time, not every minute.
-func TestMemoryGoesBackSeldomUnderLoad(t *testing.T) {
+func TestMemoryReleaserUnderConstantLoad(t *testing.T) {
 	var r memoryReleaser
 	times := 0
 	for range 100 {

@@ -34,7 +34,7 @@ func TestMine(t *testing.T) {
 	f.Run(t, "mine", "start", "--threads", "3").Expect(t, cmdutil.ExitOK)
 	f.Run(t, "mine", "stop").Expect(t, cmdutil.ExitOK, "mining is off")
 	f.Run(t, "mine", "generate", "2", "--to", cmdtest.OtherAddress()).Expect(t, cmdutil.ExitOK, cmdtest.ID("block1").String(), cmdtest.ID("block2").String())
-	f.Run(t, "mine", "generate", "1").Expect(t, cmdutil.ExitOK) // the wallet's
+	f.Run(t, "mine", "generate", "1").Expect(t, cmdutil.ExitOK) // pays the wallet's address
 	f.Run(t, "mine", "generate", "0").Expect(t, cmdutil.ExitFailure, "give 1 or more")
 	first := chain.Dev().FormatAddress(chain.Prefunded()[0])
 	want := `[true] [true,3] [false] [1,"` + cmdtest.OtherAddress() + `"] [1,"` + cmdtest.OtherAddress() + `"] [1,"` + first + `"]`
@@ -50,7 +50,7 @@ func TestMine(t *testing.T) {
 }
 
 // Blocks that were mined before an error are printed.
-func TestMineGenerateTellsWhatItFound(t *testing.T) {
+func TestMineGeneratePrintsBlocksBeforeError(t *testing.T) {
 	f, _ := cmdtest.NewFakeNodeWithCoins(t)
 	calls := 0
 	f.Answers["generatetoaddress"] = func([]json.RawMessage) any {
@@ -64,7 +64,7 @@ func TestMineGenerateTellsWhatItFound(t *testing.T) {
 
 // Without a wallet, generated blocks pay the first prefunded key. On networks without one, the
 // command fails.
-func TestWhoIsPaidWithoutAWallet(t *testing.T) {
+func TestMineGenerateWithoutWallet(t *testing.T) {
 	f := cmdtest.NewFakeNode(t)
 	f.Answer("getnetworkparams", chain.Regtest())
 	f.Answers["generatetoaddress"] = func(params []json.RawMessage) any {
@@ -79,7 +79,7 @@ func TestWhoIsPaidWithoutAWallet(t *testing.T) {
 	f.Run(t, "mine", "generate", "1").Expect(t, cmdutil.ExitFailure, "--to", "no wallet there")
 }
 
-func TestHashRatesAreParsed(t *testing.T) {
+func TestParseHashrate(t *testing.T) {
 	for typed, want := range map[string]float64{"0": 0, "250000": 250_000, "250k": 250_000, "500K": 500_000, "1m": 1e6, "1.5G": 1.5e9, "1e6": 1e6} {
 		if got, err := ParseHashrate(typed); got != want || err != nil {
 			t.Errorf("%s is %v, want %v; %v", typed, got, want, err)

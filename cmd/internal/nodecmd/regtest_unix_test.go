@@ -18,7 +18,7 @@ import (
 	"cairn/cmd/internal/cmdutil"
 )
 
-func TestRegtestEndsAsItsCommandDoes(t *testing.T) {
+func TestRegtestReturnsCommandExitCode(t *testing.T) {
 	plain := filepath.Join(t.TempDir(), "plain")
 	if err := os.WriteFile(plain, nil, 0o600); err != nil {
 		t.Fatal(err)
@@ -47,7 +47,7 @@ func TestRegtestEndsAsItsCommandDoes(t *testing.T) {
 }
 
 // Printed commands can be copied into a shell, even if a path contains a space.
-func TestPrintedCommandsNameFoldersWithSpaces(t *testing.T) {
+func TestSuggestedCommandsQuotePaths(t *testing.T) {
 	t.Setenv("HOME", t.TempDir())
 	dir := filepath.Join(t.TempDir(), "Network Lab")
 	wait, _, err := cmdtest.NewTree().Find([]string{"wait"})

@@ -27,7 +27,7 @@ func (u *user) refused(code int, typed string, says ...string) {
 	}
 }
 
-func TestRefusalsOfRealNodes(t *testing.T) {
+func TestErrorsWithRealNodes(t *testing.T) {
 	u := newUser(t)
 	t.Chdir(u.home)
 	port, closed := cairntest.FreePort(t), "/ip4/127.0.0.1/tcp/"+cairntest.FreePort(t)
@@ -70,7 +70,8 @@ func TestRefusalsOfRealNodes(t *testing.T) {
 }
 
 // A peer of another network is logged only once, however often it connects.
-func TestRefusalsOfAnotherGenesis(t *testing.T) {
+func TestNodeLogsForeignGenesisOnce(t *testing.T) {
+	t.Parallel()
 	u := newUser(t)
 	port, dir := cairntest.FreePort(t), filepath.Join(u.home, "one")
 	u.node(dir, port)
@@ -97,7 +98,8 @@ func TestRefusalsOfAnotherGenesis(t *testing.T) {
 
 // watch and wait report that the node has stopped, and continue when it restarts, even on
 // another port.
-func TestRefusalsOfANodeThatGoesAway(t *testing.T) {
+func TestWatchAndWaitSurviveNodeRestart(t *testing.T) {
+	t.Parallel()
 	u := newUser(t)
 	dir := filepath.Join(u.home, "one")
 	node := u.node(dir, cairntest.FreePort(t))
@@ -128,7 +130,8 @@ func TestRefusalsOfANodeThatGoesAway(t *testing.T) {
 }
 
 // Ctrl-C ends wait, which reports the interruption.
-func TestRefusalsOfPatience(t *testing.T) {
+func TestWaitReportsInterrupt(t *testing.T) {
+	t.Parallel()
 	u := newUser(t)
 	dir := filepath.Join(u.home, "one")
 	u.node(dir, cairntest.FreePort(t))

@@ -48,7 +48,7 @@ func aLab(t *testing.T, f *cmdtest.FakeNode) *lab.Lab {
 	return l
 }
 
-func TestNodeOfALabIsNamed(t *testing.T) {
+func TestNodeFlagSelectsLabNode(t *testing.T) {
 	f := cmdtest.NewFakeNode(t)
 	cmdtest.Run(t, "status", "--node", "node2").Expect(t, cmdutil.ExitFailure, "no lab is running in", "cairn lab up")
 	l := aLab(t, f)
@@ -74,7 +74,7 @@ func TestNodeOfALabIsNamed(t *testing.T) {
 }
 
 // A command without --node suggests it while a lab is running, unless the user chose another node.
-func TestHintToUseNodeOfLab(t *testing.T) {
+func TestNodeFlagIsSuggestedWhileLabRuns(t *testing.T) {
 	l := aLab(t, cmdtest.NewFakeNode(t))
 	gone := httptest.NewServer(nil)
 	gone.Close()

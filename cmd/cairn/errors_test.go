@@ -15,7 +15,7 @@ import (
 	"cairn/wallet"
 )
 
-func TestRefusalsOfFlags(t *testing.T) {
+func TestErrorsForInvalidFlags(t *testing.T) {
 	cmdtest.ExpectFailures(t, cmdtest.InEmptyHome(t), []cmdtest.Failure{
 		{"frobnicate", cmdutil.ExitFailure, []string{`cairn has no command "frobnicate"`, "Usage: cairn COMMAND"}},
 		{"frobnicate --rpc 127.0.0.1:1", cmdutil.ExitFailure, []string{`cairn has no command "frobnicate"`}},
@@ -88,7 +88,7 @@ func TestRefusalsOfFlags(t *testing.T) {
 	})
 }
 
-func TestRefusalsOfTheConfigFile(t *testing.T) {
+func TestErrorsForInvalidConfig(t *testing.T) {
 	run := cmdtest.InEmptyHome(t)
 	cmdtest.WriteFile(t, "name.toml", "json = true\n\n[wait]\nnode = 3\n")
 	cmdtest.WriteFile(t, "section.toml", "[wiat]\nnodes = \"all\"\n")
@@ -109,7 +109,7 @@ func TestRefusalsOfTheConfigFile(t *testing.T) {
 	cmdtest.ExpectFailures(t, run, []cmdtest.Failure{{"mine start", cmdutil.ExitFailure, []string{"CAIRN_THREADS = x: expected a whole number"}}})
 }
 
-func TestRefusalsWithoutANode(t *testing.T) {
+func TestErrorsWithoutNode(t *testing.T) {
 	run := cmdtest.InEmptyHome(t)
 	cmdtest.WriteFile(t, "peers.json", "{}")
 	cmdtest.WriteFile(t, "file", "")
@@ -122,7 +122,7 @@ func TestRefusalsWithoutANode(t *testing.T) {
 	})
 }
 
-func TestRefusalsOfWalletFiles(t *testing.T) {
+func TestErrorsForInvalidWalletFiles(t *testing.T) {
 	run := cmdtest.InEmptyHome(t)
 	t.Setenv("CAIRN_PASSPHRASE", "a guess")
 	const torn = "{\n  \"format\": \"cairn-wallet\",\n  \"version\": 1,\n  \"network\": \"de"
@@ -154,7 +154,7 @@ func TestRefusalsOfWalletFiles(t *testing.T) {
 }
 
 // A node that does not start because of a flag creates no data directory, which would record its network.
-func TestRefusedNodesLeaveNoDirectory(t *testing.T) {
+func TestNodeWithInvalidFlagCreatesNoDirectory(t *testing.T) {
 	cmdtest.ExpectFailures(t, cmdtest.InEmptyHome(t), []cmdtest.Failure{
 		{"node --hashrate fast", cmdutil.ExitFailure, []string{`--hashrate "fast"`}},
 		{"node --mine-to nonsense", cmdutil.ExitFailure, []string{`"nonsense" is not an address`}},
@@ -171,7 +171,7 @@ func TestRefusedNodesLeaveNoDirectory(t *testing.T) {
 	}
 }
 
-func TestRefusalsOfPayments(t *testing.T) {
+func TestErrorsForInvalidPayments(t *testing.T) {
 	young, busy := cmdtest.Coin("young", 1000), cmdtest.Coin("busy", 100)
 	young.Coinbase, young.Mature, young.Height = true, false, 41
 	busy.SpentBy = new(cmdtest.ID("earlier payment"))
@@ -215,7 +215,7 @@ func TestRefusalsOfPayments(t *testing.T) {
 	})
 }
 
-func TestRefusalsOfAPassphrase(t *testing.T) {
+func TestErrorsForPassphrase(t *testing.T) {
 	f, _ := cmdtest.NewFakeNodeWithCoins(t, cmdtest.Coin("a", 20))
 	sealed := filepath.Join(f.Dir, "sealed.json")
 	if _, err := wallet.Create(sealed, "dev", wallet.PrefundedMnemonic, "correct horse", wallet.Options{WorkFactor: 10}); err != nil {
@@ -239,7 +239,7 @@ func TestRefusalsOfAPassphrase(t *testing.T) {
 }
 
 // All status commands show that a node's clock is wrong.
-func TestRefusalsOfAClockThatIsOff(t *testing.T) {
+func TestStatusWarnsAboutWrongClock(t *testing.T) {
 	f := cmdtest.NewFakeNode(t)
 	const late = "your clock is 90 s behind your peers': set it"
 	f.Answer("getstatus", rpc.Status{Network: "dev", Mining: rpc.MiningStatus{On: true, Why: late}, Warnings: []string{late}})
@@ -253,7 +253,7 @@ func TestRefusalsOfAClockThatIsOff(t *testing.T) {
 
 // Text from peers, memos, coinbase tags and invalid ids are escaped in the output of every
 // command.
-func TestRefusalsOfControlCharacters(t *testing.T) {
+func TestOutputEscapesControlCharacters(t *testing.T) {
 	f := cmdtest.NewFakeNode(t)
 	ruledOut := rpc.ConvergenceInfo{ID: cmdtest.ID("old"), Kind: rpc.KindTx, Agreement: cmdtest.Agreement("-1 -1")}
 	ruledOut.Reason, ruledOut.Conflict = cmdtest.Hostile, new(cmdtest.ID("rival"))
