@@ -29,7 +29,7 @@ func TestWaitInNamespaces(t *testing.T) {
 	waits := []*waitCommand{c.startWait(0, c.payOneself(0), "before"), c.startWait(1, c.payOneself(1), "before")}
 	c.ip("-n " + middle + " link set port1 down")
 	apart := []string{c.payOneself(0), c.payOneself(1)} // pay now: later, a payment could spend the reward for a block that will be undone
-	time.Sleep(time.Minute) // the connection times out after 40 s
+	time.Sleep(time.Minute)                             // the connection times out after 40 s
 	waits = append(waits, c.startWait(0, apart[0], "during"), c.startWait(1, apart[1], "during"))
 	time.Sleep(time.Minute)
 	for _, w := range waits {
