@@ -67,8 +67,9 @@ func (t *Table) Figure(name string, points []PointSummary) *Figure {
 	xs, sources := f.horizontal(t.Names[0], points), t.sources(name)
 	f.keys = max(2, 1+len(sources))
 	var groups []string // each combination of values of the other axes
-	for i := range points {
-		if group := t.group(&points[i]); !slices.Contains(groups, group) {
+	groupOf := t.groups(points)
+	for _, group := range groupOf {
+		if !slices.Contains(groups, group) {
 			groups = append(groups, group)
 		}
 	}
@@ -76,7 +77,7 @@ func (t *Table) Figure(name string, points []PointSummary) *Figure {
 		for _, source := range append([]string{""}, sources...) {
 			l := line{name: strings.Trim(group+", "+source, ", "), colour: colours[i%len(colours)], source: source, joined: source != "" || len(sources) == 0}
 			for k := range points {
-				if n, has := points[k].Numbers[strings.TrimSuffix(name+"."+source, ".")]; has && t.group(&points[k]) == group {
+				if n, has := points[k].Numbers[strings.TrimSuffix(name+"."+source, ".")]; has && groupOf[k] == group {
 					l.dots = append(l.dots, dot{xs[k], n.Mean, n.Low, n.High})
 				}
 			}
@@ -93,13 +94,19 @@ func (t *Table) Figure(name string, points []PointSummary) *Figure {
 	return f
 }
 
-// group describes a point's values on all axes except the first, for the legend.
-func (t *Table) group(p *PointSummary) string {
-	var words []string
-	for i, value := range p.Values[1:] {
-		words = append(words, strings.ReplaceAll(t.Names[i+1], " _", "")+" "+value)
+// groups describes each point for the legend, by its values on all axes except the first. It omits axes that have the
+// same value at all points.
+func (t *Table) groups(points []PointSummary) []string {
+	names := make([]string, len(points))
+	for i := 1; i < len(t.Names); i++ {
+		if !slices.ContainsFunc(points, func(p PointSummary) bool { return p.Values[i] != points[0].Values[i] }) {
+			continue
+		}
+		for k, p := range points {
+			names[k] = strings.TrimPrefix(names[k]+", "+strings.ReplaceAll(t.Names[i], " _", "")+" "+p.Values[i], ", ")
+		}
 	}
-	return strings.Join(words, ", ")
+	return names
 }
 
 // sources returns the names of the predictions for a number. For example, the column undone.theory contains the

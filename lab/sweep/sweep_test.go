@@ -252,7 +252,7 @@ func TestNumbersOfSettings(t *testing.T) {
 
 // The report contains a figure for each number, and no text can become markup.
 func TestReport(t *testing.T) {
-	s, err := New("1", "# <b>\nexperiment race\nraces 50\n", axes(t, "depth=1,2", "adversary=0.1,0.4"), 1, 2)
+	s, err := New("1", "# <b>\nexperiment race\n", axes(t, "depth=1,2", "adversary=0.1,0.4", "races=50"), 1, 2)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -260,7 +260,7 @@ func TestReport(t *testing.T) {
 	points := table.Summarise()
 	f := table.Figure("undone", points)
 	svg := f.SVG()
-	if strings.Count(svg, "<circle") != 4+2 || strings.Count(svg, "stroke-dasharray") != 2*4 {
+	if strings.Count(svg, "<circle") != 4+2 || strings.Count(svg, "stroke-dasharray") != 2*4 || !strings.Contains(svg, ">adversary 0.1, theory<") {
 		t.Errorf("the figure has %d circles:\n%s", strings.Count(svg, "<circle"), svg)
 	}
 	p := s.Page()
