@@ -42,6 +42,22 @@ func TestJoinCode(t *testing.T) {
 	}
 }
 
+// Teachers print codes on handouts, so those of release 0.3.0 keep their meaning. Never edit them.
+func TestJoinCodesOfEarlierVersions(t *testing.T) {
+	for text, want := range map[string]joinCode{
+		"YK0AG-08MQQ":      codeAt(t, "main", "192.168.1.20:9421"),
+		"TZ0AG-08MY6":      codeAt(t, "test", "192.168.1.20:19421"),
+		"9Q0AG-08MQJ":      codeAt(t, "dev", "192.168.1.20:29421"),
+		"6F0AG-08MZJ":      codeAt(t, "regtest", "192.168.1.20:32421"),
+		"0KDC2-3ZG23-X08Y": codeAt(t, "dev", "172.16.255.1:4000"),
+		"1ZZZZ-ZZZZZ-ZZ9S": {0xff, netip.MustParseAddrPort("255.255.255.255:65535")},
+	} {
+		if got, err := parseJoinCode(text); err != nil || got != want {
+			t.Errorf("%s: network %x at %v, %v", text, got.network, got.at, err)
+		}
+	}
+}
+
 // Other computers need the file of a network that is not built in.
 func TestInvitationNamesNetworkFile(t *testing.T) {
 	club := chain.Dev()
