@@ -122,14 +122,13 @@ func (s *Sheet) dropEmptyColumns() {
 	}
 }
 
+// keep moves the cells of the given columns, which are in ascending order, to the front, and drops the others.
 func (r *Row) keep(columns []int) {
-	cells := make([]string, len(columns))
-	for i, from := range columns {
-		if from < len(r.Cells) {
-			cells[i] = r.Cells[from]
-		}
+	n := 0
+	for ; n < len(columns) && columns[n] < len(r.Cells); n++ {
+		r.Cells[n] = r.Cells[columns[n]]
 	}
-	r.Cells = cells
+	r.Cells = append(r.Cells[:n], make([]string, len(columns)-n)...)
 }
 
 // Column returns the index of the first column with the given title, in either case, or -1 if there is none.

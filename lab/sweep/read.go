@@ -14,13 +14,13 @@ import (
 	"cairn/lab/judge"
 )
 
-// ErrRoundedSeed is part of the error that is returned if a table with rounded seeds is written or combined with
-// another. Such a table can still be summarised.
+// ErrRoundedSeed is wrapped by the errors of Write, Take and Restore if a table has rounded seeds. Such a table can
+// still be summarised.
 var ErrRoundedSeed = errors.New("a spreadsheet program has rounded this seed")
 
 // Read reads a table that Write of this or any earlier version has written. Another program may have saved it since:
 // see package sheet. Its user may have sorted the rows, and added columns and titles. Read checks each cell; an error
-// names its line and column. If the text is empty, the error is io.EOF.
+// names its line and column. If the text is empty, the error wraps io.EOF.
 func Read(from io.Reader) (*Table, error) {
 	data, err := io.ReadAll(from)
 	if err != nil {
@@ -31,7 +31,7 @@ func Read(from io.Reader) (*Table, error) {
 		return nil, err
 	}
 	if strings.TrimSpace(text) == "" {
-		return nil, fmt.Errorf("this is not the table of a sweep: %w", io.EOF)
+		return nil, fmt.Errorf("the file is empty (%w)", io.EOF)
 	}
 	s, err := sheet.Parse(text, seedColumn, sourceColumn)
 	if errors.Is(err, sheet.ErrNoHeader) {
@@ -98,14 +98,20 @@ func (f *file) isSetting(column int) bool {
 	if column > f.seed || slices.Contains(rowNumbers, title) || isResult(title) && title != "blocks" { // blocks is also a statement
 		return false
 	}
-	values := map[string]string{}
+	firsts := map[string]sheet.Row{} // first row of each point
 	for _, row := range f.Rows {
-		point, value := row.Cells[f.source], row.Cells[column]
-		if first, known := values[point]; value == "" || known && value != first {
-			f.uneven = f.Errorf(row, column, "the setting %q is empty, or differs from that of other runs with the same source: correct it", value)
+		first, known := firsts[row.Cells[f.source]]
+		if !known {
+			first, firsts[row.Cells[f.source]] = row, row
+		}
+		switch value := row.Cells[column]; {
+		case value == "":
+			f.uneven = f.Errorf(row, column, "the setting is missing: fill it in")
+			return false
+		case value != first.Cells[column]:
+			f.uneven = f.Errorf(row, column, "the setting is %q, but %q in line %d, which has the same source: correct one of them", value, first.Cells[column], first.Line)
 			return false
 		}
-		values[point] = value
 	}
 	return true
 }

@@ -55,7 +55,7 @@ func edit(text string, pairs ...string) string {
 	return text
 }
 
-// Each folder in testdata contains tables that one release has written. Never edit them.
+// Each folder in testdata contains tables in the format of one release. Never edit them.
 func TestRestoreTablesOfEarlierVersions(t *testing.T) {
 	cut, err := New("9.0.0", saved(t, "0.3.0/cut.scenario"), axes(t, "at _ heal=20s,39s"), 1, 2)
 	if err != nil {
@@ -66,6 +66,7 @@ func TestRestoreTablesOfEarlierVersions(t *testing.T) {
 		sweep               *Sweep
 	}{
 		{"0.3.0/cut.csv", "stale_fraction", "0.1083 0.2071", cut},
+		{"0.4.0/race.csv", "undone", "0.1 0.4667", raceSweep(t)},
 		{"0.3.0/race.csv", "undone", "0.1 0.4667", raceSweep(t)},
 	} {
 		text := saved(t, c.file)
@@ -160,7 +161,7 @@ func TestReadNamesLineColumnAndCause(t *testing.T) {
 		`line 2, column D (seed): "1,000" is not a seed`:              edit(race, `\d+000001`, `"1,000"`),
 		`line 2, column E (source): "1.2E+11" is not what cairn`:      edit(race, `(000001),\w+`, "$1,1.2E+11"),
 		`line 3, column E (source): this run is from cairn 1.0, but`:  edit(race, `000002,`, "000002,cairn 1.0 "),
-		`line 3, column A (adversary): the setting "0.2"`:             edit(race, `^0.10(.*000002)`, "0.2$1"),
+		`line 3, column A (adversary): the setting is "0.2"`:          edit(race, `^0.10(.*000002)`, "0.2$1"),
 		`lines 2 and 5 have the same settings`:                        edit(race, `^[^,\n]*,`, ""),
 		`line 8, column E (source): this line is not a run`:           race + "mean,,,,,0.2\n",
 		`line 8, column D (seed): line 2 contains the same run`:       race + strings.SplitAfter(race, "\n")[1],

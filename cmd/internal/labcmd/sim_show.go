@@ -44,6 +44,9 @@ func (v *sweepView) addFlags(cmd *cobra.Command) {
 
 func (v *sweepView) showFile(env *cmdutil.Env, args []string) error {
 	t, err := readTable(args[0])
+	if err == nil && len(t.Rows) == 0 {
+		err = fmt.Errorf("%s has a header, but no runs", args[0])
+	}
 	if err = cmp.Or(err, v.checkReport()); err != nil {
 		return cmdutil.BadInput(err)
 	}
