@@ -2,6 +2,7 @@
 import { useState } from 'preact/hooks'
 import { ConnectionBanner } from './components/ConnectionBanner'
 import { HelpDialog } from './components/HelpDialog'
+import { MissingPeersBanner } from './components/MissingPeersBanner'
 import { SearchBox, useSearchShortcut } from './components/SearchBox'
 import { ShareMenu } from './components/ShareMenu'
 import { ThemeToggle } from './components/ThemeToggle'
@@ -80,7 +81,7 @@ export function App() {
         <HelpDialog />
         <ThemeToggle />
       </header>
-      {timeline.lost && <ConnectionBanner />}
+      {timeline.lost ? <ConnectionBanner /> : <MissingPeersBanner />}
       <main id="content" tabIndex={-1}>
         {page !== '' && (
           <div class="details">

@@ -68,8 +68,8 @@ export function DepthMatrix({ payments, peers, width, risk }: Props) {
               </span>
             </th>
           ))}
-          <th scope="col" class="sum">
-            all
+          <th scope="col" class="sum" title="The lowest depth on any node">
+            min
           </th>
           <th scope="col" class="sum risk" title="How likely an attacker with a tenth of all work ever undoes it">
             risk

@@ -30,6 +30,8 @@ export const IdLink = ({ to, id, all }: { to: 'block' | 'payment' | 'address'; i
   </a>
 )
 
+const maxClaimAge = 30 // seconds after which a peer's tip no longer counts; see converge.Fresh
+
 /** Shows the depth of a payment or block on each node, and how long the nodes took to reach each depth. */
 export function NodeDepths({ c }: { c: Convergence }) {
   const store = useStore()
@@ -43,9 +45,14 @@ export function NodeDepths({ c }: { c: Convergence }) {
       <ul class="depths" aria-label="Depth on every node">
         {peers.map((o) => (
           <li key={o.peer}>
-            <span class={'depth d' + depthClass(o.depth)}>{formatDepth(o.depth)}</span>
+            <span class={`depth d${depthClass(o.depth)}${o.age < maxClaimAge ? '' : ' unheard'}`}>
+              {formatDepth(o.depth)}
+            </span>
             <span>{name(o.peer)}</span>
-            <small>{describeDepth(o.depth)}</small>
+            <small>
+              {describeDepth(o.depth)}
+              {o.age >= maxClaimAge && `; last heard ${formatDuration(o.age * 1000)} ago`}
+            </small>
           </li>
         ))}
       </ul>

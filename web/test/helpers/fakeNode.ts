@@ -27,6 +27,7 @@ function world(nodes, blocks, payments) {
     tip: '0'.repeat(64),
     heights: new Map(),
     held: new Map(),
+    vanished: new Set<number>(), // indexes of the peers that are not connected
   }
   w.now = () => w.began + w.height * spacing
   w.grow = () => {
@@ -60,7 +61,7 @@ const methodsOf = (w, nodes) => ({
       nodes: Array.from({ length: nodes }, (_, i) => ({
         id: 'node' + i,
         agent: `cairn/1(node${i + 1})`,
-        connected: true,
+        connected: !w.vanished.has(i),
         counted: true,
         ping: 0.001,
       })),
