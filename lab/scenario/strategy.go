@@ -41,7 +41,6 @@ type Strategy struct{ rows []leadRow }
 
 type leadRow struct {
 	lead  int
-	line  int      // line of the text that contains the row
 	cells []string // one letter, or one for each Moment
 }
 
