@@ -10,6 +10,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -80,6 +81,26 @@ func TestRecordedLinksKeepTheirMarks(t *testing.T) {
 				t.Log("the history has changed")
 			}
 		})
+	}
+}
+
+func TestWhyDescribesAFailedAttack(t *testing.T) {
+	want := map[string]string{
+		"c85e8a79.links/undo-2-behind-1":            `COFFEE is ruled out: COFFEE was \d+ deep on \w+ at 30m0s$`,
+		"c85e8a79.links/undo-2-published-too-early": `COFFEE is 2 deep on \w+: COFFEE was ruled out on \w+ at 30m0s$`,
+	}
+	for _, row := range recorded(t, "c85e8a79.links") {
+		if pattern, found := want[row[0]]; found {
+			var s Solution
+			unpack(t, row[2], &s)
+			if why := marks(t, &s, false, "").Why(); !regexp.MustCompile(pattern).MatchString(why) {
+				t.Errorf("%s: %s", row[0], why)
+			}
+			delete(want, row[0])
+		}
+	}
+	if len(want) > 0 {
+		t.Errorf("links are missing: %v", want)
 	}
 }
 

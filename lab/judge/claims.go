@@ -2,7 +2,6 @@ package judge
 
 import (
 	"fmt"
-	"math"
 	"slices"
 
 	"cairn/chain"
@@ -227,7 +226,7 @@ func (j *Judge) deep(name string, depth int64, nodes []*node, s span) (Verdict, 
 			return Pass, "true at " + j.seconds(t)
 		}
 	}
-	return j.shallow(p, name, max(1, depth), remaining(nodes, s.to-1), s)
+	return j.shallow(p, name, depth, remaining(nodes, s.to-1), s)
 }
 
 // depthAt returns the number of confirmations that a payment had on a node at the given time. It returns 0 if the
@@ -248,11 +247,11 @@ func (j *Judge) shallow(p *payment, name string, depth int64, nodes []*node, s s
 		return Unknown, "none of these nodes was running"
 	}
 	from := j.since(p.record.Time, s.to)
-	least, at := int64(math.MaxInt64), (*node)(nil)
-	var after []*block // blocks since the payment, newest first, on the best chain that has the fewest of them
+	worst, at := int64(0), (*node)(nil) // the depth that is farthest from the required one, and its node
+	var after []*block                  // blocks since the payment, newest first, on the best chain that has the fewest of them
 	for i, n := range nodes {
-		if d := j.tree.depthAt(n, s.to, p.id); d < least {
-			least, at = d, n
+		if d := j.tree.depthAt(n, s.to, p.id); i == 0 || depth > 0 && d < worst || depth < 0 && d > worst {
+			worst, at = d, n
 		}
 		var blocks []*block
 		for b := n.tipAt(s.to); b != nil && b.found >= from && b != j.tree.genesis; b = b.parent {
@@ -262,7 +261,11 @@ func (j *Judge) shallow(p *payment, name string, depth int64, nodes []*node, s s
 			after = blocks
 		}
 	}
-	why, side := fmt.Sprintf("%s was %d deep on %s at %s", name, least, at.name, j.seconds(s.to)), j.reach(nodes, s)
+	why, side := fmt.Sprintf("%s was %d deep on %s at %s", name, worst, at.name, j.seconds(s.to)), j.reach(nodes, s)
+	if worst < 0 {
+		why = fmt.Sprintf("%s was ruled out on %s at %s", name, at.name, j.seconds(s.to))
+	}
+	depth = max(1, depth)
 	if found := int64(len(after)); found <= depth {
 		power, all := j.power(side, s)
 		v, text := j.luck(found, depth+1, power, all, span{from, max(from+1, s.to)}, why)
@@ -271,7 +274,9 @@ func (j *Judge) shallow(p *payment, name string, depth int64, nodes []*node, s s
 		}
 		return v, text
 	}
-	why = fmt.Sprintf("%s, although %d blocks were found after it", why, len(after))
+	if 0 <= worst && worst < depth {
+		why = fmt.Sprintf("%s, although %d blocks were found after it", why, len(after))
+	}
 	if odds := min(j.oddsOmitted(p.id, after[depth:], side), j.oddsBehind(span{p.record.Time, s.to})); odds <= certain {
 		return Unknown, fmt.Sprintf("%s. By chance, that happens in 1 of %d runs", why, odds)
 	}
