@@ -48,10 +48,7 @@ func Grade(s *Solution, version string, ended func() error) (outcome Outcome, wh
 
 // compare returns the outcome of a solution for which Mark has returned r.
 func (s *Solution) compare(r *Result) (outcome Outcome, why string) {
-	outcome, remark := NotSolved, ""
-	if r.Solved {
-		outcome = Solved
-	}
+	var remark string
 	switch {
 	case s.Seal != "" && s.Seal != s.seal(s.Solved, s.Hash):
 		return Tampered, "the name, actions, answer or result in the link were changed"
@@ -65,7 +62,10 @@ func (s *Solution) compare(r *Result) (outcome Outcome, why string) {
 	default:
 		return Uncheckable, "this version does not repeat the page's result: mark the link with " + s.maker()
 	}
-	return outcome, strings.Trim(r.Why()+"; "+remark, "; ")
+	if r.Solved {
+		return Solved, remark
+	}
+	return NotSolved, strings.TrimSuffix("not met: "+r.Why()+"; "+remark, "; ")
 }
 
 // maker names the program that wrote the page from which a solution comes.

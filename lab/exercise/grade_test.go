@@ -36,7 +36,7 @@ func TestGrade(t *testing.T) {
 		why    string
 	}{
 		{"right", right, func(*Solution) {}, Solved, ""},
-		{"wrong", wrong, func(*Solution) {}, NotSolved, "1 deep is safe enough"},
+		{"wrong", wrong, func(*Solution) {}, NotSolved, "not met: 1 deep is safe enough"},
 		{"other name", right, func(s *Solution) { s.Ref += "m" }, Tampered, "were changed"},
 		{"other answer", wrong, func(s *Solution) { s.Answer = right.Answer }, Tampered, "were changed"},
 		{"other actions", right, func(s *Solution) { s.Acts = []sim.Act{{At: 1, Text: "heal"}} }, Tampered, "were changed"},

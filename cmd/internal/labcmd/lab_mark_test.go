@@ -102,7 +102,7 @@ func classZip(t *testing.T) (archive string, want []marks.Row) {
 		student := fmt.Sprintf("Student %02d", n)
 		row, proof := marks.Row{Student: student, Result: exercise.Solved}, "ORDER3"
 		if n%4 == 0 {
-			row.Result, row.Why, proof = exercise.NotSolved, "ORDER1 proves it", "ORDER1"
+			row.Result, row.Why, proof = exercise.NotSolved, "not met: ORDER1 proves it", "ORDER1"
 		}
 		if n != 10 {
 			link = linkTo(t, traitor(t, student, proof), nil)

@@ -72,8 +72,7 @@ func (l *List) read(row []string) savedRow {
 // update writes a result into its row, unless the row must be kept. It reports whether the row still differs from the
 // result.
 func (l *List) update(s *savedRow) (differs bool) {
-	// Without a fingerprint, a row counts as unedited if the result repeats all that the row says.
-	replace := s.intact || s.was[fingerprint] == "" && s.was[result] == s.now[result] && strings.Contains(s.now[why], s.was[why])
+	replace := s.intact || s.was[fingerprint] == "" && repeats(&s.was, s.now)
 	if s.now[result] == string(exercise.Uncheckable) && slices.Contains([]exercise.Outcome{exercise.Solved, exercise.NotSolved}, exercise.Outcome(s.was[result])) {
 		replace = false
 	}
@@ -116,9 +115,7 @@ var matches = []func(was, now *cells) bool{
 	func(was, now *cells) bool { return was[file] == now[file] && was[fingerprint] == now[fingerprint] },
 	func(was, now *cells) bool { return was[file] == now[file] && sameID(was, now) },
 	sameID, // the file was renamed, or the archive was downloaded again
-	func(was, now *cells) bool {
-		return sameAttempt(was, now) && was[result] == now[result] && was[why] == now[why]
-	},
+	func(was, now *cells) bool { return sameAttempt(was, now) && repeats(was, now) },
 	func(was, now *cells) bool { return sameAttempt(was, now) && was[result] == now[result] },
 	func(was, now *cells) bool {
 		// If the row still has the form of a failed check, the teacher has not changed the mark: the student has
@@ -126,6 +123,12 @@ var matches = []func(was, now *cells) bool{
 		improved := was[result] == string(exercise.NotSolved) && strings.Contains(was[why], ": ") && now[result] == string(exercise.Solved)
 		return sameAttempt(was, now) && !improved
 	},
+}
+
+// repeats reports whether a result contains the mark and the reason of a saved row, so that replacing the row loses
+// nothing.
+func repeats(was, now *cells) bool {
+	return was[result] == now[result] && strings.Contains(now[why], was[why])
 }
 
 func sameID(was, now *cells) bool {
