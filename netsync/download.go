@@ -103,7 +103,7 @@ func (m *Machine) download(now chain.Time, r *request) bool {
 	d.end = func(now chain.Time, err error) {
 		d.over = true
 		for _, a := range d.asks {
-			m.add(Cancel{a})
+			m.cancel(a)
 		}
 		d.asks, d.idle = nil, nil
 		if err != nil {
@@ -127,7 +127,7 @@ func (m *Machine) download(now chain.Time, r *request) bool {
 	sources := append(m.sources(r.From), r.From) // list the peer that announced the block twice, so that it gets two requests at a time: it has most of the block
 	d.sources = len(sources)
 	for _, p := range sources {
-		m.requestPart(r, d, &source{peer: p})
+		m.requestPart(now, r, d, &source{peer: p})
 	}
 	return true
 }
@@ -146,7 +146,7 @@ func (m *Machine) sources(first node.Peer) []node.Peer {
 
 // requestPart requests the next part of the block from a source. If enough requests for all missing transactions are
 // in flight, the source becomes idle until one of them is answered.
-func (m *Machine) requestPart(r *request, d *download, s *source) {
+func (m *Machine) requestPart(now chain.Time, r *request, d *download, s *source) {
 	if d.over {
 		return
 	}
@@ -168,7 +168,7 @@ func (m *Machine) requestPart(r *request, d *download, s *source) {
 		}}
 	}
 	d.asks = append(d.asks, ask)
-	m.add(ask)
+	m.send(now, ask)
 }
 
 // partReceived continues the download after a source has answered a request or failed to do so.
@@ -181,7 +181,7 @@ func (m *Machine) partReceived(now chain.Time, r *request, d *download, s *sourc
 	idle := d.idle
 	d.idle = nil
 	for _, other := range idle {
-		m.requestPart(r, d, other)
+		m.requestPart(now, r, d, other)
 	}
 	if s.empty++; some {
 		s.empty = 0
@@ -196,9 +196,9 @@ func (m *Machine) partReceived(now chain.Time, r *request, d *download, s *sourc
 			d.end(now, errShort)
 		}
 	case some:
-		m.requestPart(r, d, s)
+		m.requestPart(now, r, d, s)
 	default:
-		m.wait(emptyPause, func(chain.Time) { m.requestPart(r, d, s) })
+		m.wait(emptyPause, func(now chain.Time) { m.requestPart(now, r, d, s) })
 	}
 }
 

@@ -9,14 +9,21 @@ import (
 )
 
 // tipClaims schedules our claims about our tip: one shortly after the tip changes, and then one every ten seconds.
+// While messages get lost, the first claim is repeated a few times.
 type tipClaims struct {
 	soon bool       // whether a claim is scheduled
 	rest chain.Time // earliest time at which the next claim may be published
+	made int        // number of claims since the tip changed
 }
 
 // tipMoved schedules a claim about our new tip. The claim must arrive after the block's announcement. Otherwise,
 // peers would request the headers up to the new tip.
 func (m *Machine) tipMoved(now chain.Time) {
+	m.tip.made = 0
+	m.claimSoon(now)
+}
+
+func (m *Machine) claimSoon(now chain.Time) {
 	if !m.tip.soon {
 		m.tip.soon = true
 		m.wait(max(m.tip.rest-now, 0)+claimDelay, m.claim)
@@ -34,8 +41,11 @@ func (m *Machine) claimAgain(chain.Time) {
 }
 
 func (m *Machine) claim(now chain.Time) {
-	m.tip = tipClaims{rest: now + claimPause}
+	m.tip = tipClaims{rest: now + claimPause, made: m.tip.made + 1}
 	m.add(PublishTip{m.speaker.OurTip(now)})
+	if m.lossy(now) && m.tip.made <= claimRepeats {
+		m.claimSoon(now)
+	}
 }
 
 // heldClaim is a peer's tip claim whose compact block has not arrived or is still being validated.
@@ -52,6 +62,10 @@ func (m *Machine) GossipTip(now chain.Time, msg *Message, t node.TipClaim) ([]Ac
 		c, id := &heldClaim{msg, t}, m.node.HeaderID(&t.Header)
 		if m.node.Holds(id) || m.waits >= maxClaims || m.stored(id) {
 			m.judgeClaim(now, c)
+			return
+		}
+		if m.lossy(now) && t.Peer == msg.From && m.hearings[id] == 0 {
+			m.followClaim(now, c, id)
 			return
 		}
 		if m.claims == nil {
@@ -71,6 +85,24 @@ func (m *Machine) GossipTip(now chain.Time, msg *Message, t node.TipClaim) ([]Ac
 			m.wait(hearingLimit, func(now chain.Time) { m.releaseClaim(now, id, c) })
 		})
 	}})
+}
+
+// followClaim processes a peer's own claim about a block whose compact block was probably lost. If the block's parent
+// is known, the header in the claim saves a request for headers.
+func (m *Machine) followClaim(now chain.Time, c *heldClaim, id chain.Hash) {
+	if !m.stored(c.claim.Header.Prev) {
+		m.judgeClaim(now, c)
+		return
+	}
+	m.work(func(ck Checker) Step {
+		err := ck.Header(c.claim.Header)
+		return Step{func(now chain.Time) {
+			if err == nil {
+				m.headers(now, c.From, []chain.Header{c.claim.Header}, id)
+			}
+			m.judgeClaim(now, c)
+		}}
+	})
 }
 
 // stored reports whether the header of a block is known, either in memory or in the store.

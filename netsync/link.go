@@ -1,0 +1,88 @@
+package netsync
+
+import "cairn/chain"
+
+// link is what a node has observed about its connection to one peer: how long replies take, and how many repeats the
+// peer has drawn. It decides when an unanswered request is repeated.
+type link struct {
+	roundTrip chain.Time // smoothed time from a request to the first byte of the reply, in eighths of a millisecond; 0 until it is measured
+	deviation chain.Time // smoothed deviation from roundTrip, in the same unit
+	perKB     chain.Time // time in milliseconds that 1,000 bytes of the last large answer took to arrive
+
+	spent    int        // number of repeats since the last one that helped, less the refills
+	refilled chain.Time // when spent was last reduced
+
+	copies    int        // number of copies of requests in flight
+	unreplied int        // total size in bytes of the requests that have no reply yet
+	receiving int        // number of answers that have begun to arrive, but are not complete
+	idleSince chain.Time // when the last of those answers ended
+}
+
+// measure records the time from a request to the first byte of its reply, as RFC 6298 does. It ignores a reply that
+// was queued behind another answer.
+func (l *link) measure(now, sent chain.Time) {
+	if l.receiving > 0 || l.idleSince > sent {
+		return
+	}
+	took := 8 * min(max(now-sent, 1), longestRoundTrip)
+	if l.roundTrip == 0 {
+		l.roundTrip, l.deviation = took, took/4
+		return
+	}
+	l.deviation += (max(took-l.roundTrip, l.roundTrip-took) - l.deviation) / 4
+	l.roundTrip += (took - l.roundTrip) / 8
+}
+
+// received records that an answer of the given size began to arrive at the time began, and has now ended.
+func (l *link) received(now, began chain.Time, size int) {
+	l.receiving--
+	l.idleSince = now
+	if size > packetSize {
+		l.perKB = min((now-began)*1000/chain.Time(size), slowestPerKB)
+	}
+}
+
+// timeout returns the time after which a reply is overdue.
+func (l *link) timeout() chain.Time { return l.replyTime() + l.sendTime() }
+
+func (l *link) replyTime() chain.Time {
+	if l.roundTrip == 0 {
+		return firstTimeout
+	}
+	return max(l.roundTrip/8+min(max(l.deviation/2, leastMargin), mostMargin), shortestTimeout)
+}
+
+// sendTime returns the time needed to send all requests that have no reply, because they may be queued together.
+func (l *link) sendTime() chain.Time {
+	return chain.Time(max(l.unreplied-packetSize, 0)) * l.perKB / 1000
+}
+
+// interval returns the time between the latest copy of a request and the next one. If messages are known to get lost,
+// continued silence means heavy loss, so the interval shrinks with the number of repeats. Otherwise it grows, because
+// the link is more likely to be slow or cut.
+func (l *link) interval(repeats int, lossy bool) chain.Time {
+	wait := l.replyTime()
+	if lossy {
+		return wait/chain.Time(min(1+repeats/2, maxOverlap)) + l.sendTime()
+	}
+	for range min(repeats, probeBudget) {
+		wait += wait / 4
+	}
+	return wait + l.sendTime()
+}
+
+// spend charges one repeat against the budget, and returns false if the budget is used up. The budget is small unless
+// messages are known to get lost, so a peer that is dead, cut off or slow receives few repeats.
+func (l *link) spend(now chain.Time, lossy bool) bool {
+	budget := probeBudget
+	if lossy {
+		budget = repeatBudget
+	}
+	refills := (now - l.refilled) / refillEvery
+	l.refilled += refills * refillEvery
+	if l.spent = int(max(chain.Time(min(l.spent, budget))-refills, 0)); l.spent == budget {
+		return false
+	}
+	l.spent++
+	return true
+}

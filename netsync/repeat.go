@@ -1,0 +1,197 @@
+package netsync
+
+import (
+	"errors"
+	"slices"
+
+	"cairn/chain"
+	"cairn/node"
+)
+
+// exchange is a request that is repeated until the peer replies to one of its copies. A reply is a receipt or the
+// first byte of the answer. The node itself sees only the result of the whole exchange, so its penalties apply to
+// peers that withhold data, and not to links that lose messages.
+type exchange struct {
+	ask     *Ask
+	session *session
+	started chain.Time
+	size    int
+
+	// copies holds the copies in flight: the oldest one, which a slow link will still answer, and those whose
+	// reply is not overdue. Once the peer has replied, it holds only the copy that the reply belongs to.
+	copies   []*requestCopy
+	first    *requestCopy
+	repeats  int
+	lastSent chain.Time
+
+	pending   bool       // whether the exchange is waiting for a reply
+	receiving bool       // whether the answer has begun to arrive
+	began     chain.Time // when it began
+}
+
+// requestCopy is one transmission of a request.
+type requestCopy struct {
+	Ask
+	sent chain.Time
+}
+
+// send sends a request. If the driver supports it, the request is repeated until the peer replies.
+func (m *Machine) send(now chain.Time, a *Ask) {
+	s := m.sessions[a.To]
+	if !m.cfg.Repeat || s == nil {
+		m.add(a)
+		return
+	}
+	x := &exchange{ask: a, session: s, started: now, size: a.Request.Size(), pending: true}
+	a.exchange = x
+	s.link.unreplied += x.size
+	x.first = m.transmit(now, x, *a)
+	m.repeatAfter(s.link.timeout(), x)
+}
+
+// cancel aborts a request that was passed to send. Its function read is still called.
+func (m *Machine) cancel(a *Ask) {
+	x := a.exchange
+	if x == nil {
+		m.add(Cancel{a})
+		return
+	}
+	x.stopRepeating()
+	for _, c := range x.copies {
+		m.add(Cancel{&c.Ask})
+	}
+}
+
+// transmit sends a copy of a request.
+func (m *Machine) transmit(now chain.Time, x *exchange, a Ask) *requestCopy {
+	c := &requestCopy{a, now}
+	c.replied = func(now chain.Time, answer bool) {
+		if m.replied(now, x, c) && answer && !x.receiving {
+			x.receiving, x.began = true, now
+			x.session.link.receiving++
+		}
+	}
+	c.read = func(ck Checker, got node.Answer, err error) Step {
+		then, size := x.ask.read(ck, got, err), got.Size()
+		return Step{func(now chain.Time) {
+			if m.ends(now, x, c, err) {
+				m.closeExchange(now, x, size)
+				then.do(now)
+			}
+		}}
+	}
+	x.copies, x.lastSent = append(x.copies, c), now
+	x.session.link.copies++
+	m.add(&c.Ask)
+	return c
+}
+
+func (m *Machine) repeatAfter(ms chain.Time, x *exchange) {
+	m.wait(ms, func(now chain.Time) { m.repeat(now, x) })
+}
+
+// repeat sends another copy of a request whose timeout has passed. While other answers from the peer are arriving, the
+// reply may be queued behind them, so the timeout starts again when they have ended.
+func (m *Machine) repeat(now chain.Time, x *exchange) {
+	if !x.pending || m.sessions[x.ask.To] != x.session || now-x.started >= repeatFor {
+		return
+	}
+	l, lossy := &x.session.link, m.lossy(now)
+	interval := l.interval(x.repeats, lossy)
+	if left := max(x.lastSent, l.idleSince) + interval - now; left > 0 {
+		m.repeatAfter(left, x)
+		return
+	}
+	oldest := x.copies[0]
+	m.cancelCopies(x, func(c *requestCopy) bool {
+		return c != oldest && l.receiving == 0 && now-c.sent >= max(l.timeout(), interval)
+	})
+	if l.receiving > 0 || l.copies >= maxActive || !l.spend(now, lossy) {
+		m.repeatAfter(interval, x)
+		return
+	}
+	again := *x.ask
+	again.Original = &x.first.Ask
+	if again.Request.Want == node.WantHello {
+		again.Request.Hello = m.speaker.OurHello(now) // the peer compares its clock with the time in the hello
+	}
+	x.repeats++
+	m.transmit(now, x, again)
+	m.repeatAfter(l.interval(x.repeats, lossy), x)
+}
+
+// replied handles a reply to a copy. It returns false if that copy was cancelled, and the reply must be ignored.
+func (m *Machine) replied(now chain.Time, x *exchange, c *requestCopy) bool {
+	if !slices.Contains(x.copies, c) {
+		return false
+	}
+	if x.pending {
+		x.stopRepeating()
+		m.cancelCopies(x, func(other *requestCopy) bool { return other != c })
+		x.session.link.measure(now, c.sent)
+		if c != x.first {
+			m.lost(now, x)
+		}
+	}
+	return true
+}
+
+// lossy reports whether a link has recently lost a message. The node then suspects all of its links, because the cause
+// is often on its own side.
+func (m *Machine) lossy(now chain.Time) bool { return now < m.lossyUntil }
+
+// lost records proof that a link has lost a message: the peer replied to a repeat, but not to the original request.
+// Such a link also loses payments, which gossip does not send again, so the node compares its mempool with the peer's
+// earlier than planned.
+func (m *Machine) lost(now chain.Time, x *exchange) {
+	m.lossyUntil, x.session.link.spent = now+lossyFor, 0
+	if now >= m.nextMissed {
+		m.nextMissed = now + missedEvery
+		m.node.Missed(now, x.ask.To)
+	}
+}
+
+// ends reports whether the result of a copy is the result of the exchange. A failure is not if another copy may still
+// succeed. But if the original fails and no messages are known to get lost, the peer is probably unreachable.
+func (m *Machine) ends(now chain.Time, x *exchange, c *requestCopy, err error) bool {
+	if err == nil {
+		m.replied(now, x, c)
+	}
+	i, l := slices.Index(x.copies, c), &x.session.link
+	if i < 0 {
+		return false
+	}
+	var breach *BreachError
+	final := err == nil || len(x.copies) == 1 || errors.As(err, &breach) || c == x.first && !m.lossy(now)
+	x.copies = slices.Delete(x.copies, i, i+1)
+	l.copies--
+	return final
+}
+
+// closeExchange releases everything that an exchange occupies. The parameter size is that of the answer.
+func (m *Machine) closeExchange(now chain.Time, x *exchange, size int) {
+	x.stopRepeating()
+	l := &x.session.link
+	if x.receiving {
+		l.received(now, x.began, size)
+	}
+	m.cancelCopies(x, func(*requestCopy) bool { return true })
+}
+
+func (x *exchange) stopRepeating() {
+	if x.pending {
+		x.pending = false
+		x.session.link.unreplied -= x.size
+	}
+}
+
+func (m *Machine) cancelCopies(x *exchange, selected func(*requestCopy) bool) {
+	x.copies = slices.DeleteFunc(x.copies, func(c *requestCopy) bool {
+		if !selected(c) {
+			return false
+		}
+		x.session.link.copies--
+		m.add(Cancel{&c.Ask})
+		return true
+	})
+}

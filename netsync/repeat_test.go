@@ -1,0 +1,157 @@
+package netsync_test
+
+import (
+	"errors"
+	"slices"
+	"testing"
+
+	"cairn/chain"
+	"cairn/netsync"
+	"cairn/node"
+)
+
+// repeating returns a Machine that repeats requests. It has greeted the peer "a" over a link with a round trip of
+// 100 ms, and has no request in flight.
+func repeating(t *testing.T) *table {
+	b := lay(t, func(c *netsync.Config) { c.Repeat = true })
+	b.do(b.m.Met(b.now, "a"))
+	for asks := take[*netsync.Ask](b); len(asks) > 0; asks = take[*netsync.Ask](b) {
+		b.pass(100)
+		b.answer(asks[0], b.hello(), nil)
+	}
+	return b
+}
+
+// poll makes the node send one request to "a", and returns its first copy.
+func (b *table) poll() *netsync.Ask {
+	b.request(node.Ask{From: "a", Request: node.Request{Want: node.WantPool}})
+	return take[*netsync.Ask](b)[0]
+}
+
+// repeatsWithin lets time pass without any reply, and returns the requests that the node sends in the meantime.
+func (b *table) repeatsWithin(ms chain.Time) []*netsync.Ask {
+	for range ms / 10 {
+		b.pass(10)
+	}
+	return take[*netsync.Ask](b)
+}
+
+// loseOne makes the node observe a lost request.
+func (b *table) loseOne() {
+	b.poll()
+	b.answer(b.repeatsWithin(200)[0], node.Answer{}, nil)
+	take[netsync.Cancel](b)
+}
+
+func TestRepeatAnswersRequest(t *testing.T) {
+	b := repeating(t)
+	first := b.poll()
+	if n := len(b.repeatsWithin(140)); n != 0 {
+		t.Fatalf("%d repeats before the reply is overdue", n)
+	}
+	again := b.repeatsWithin(60)
+	if len(again) != 1 || again[0].Original != first {
+		t.Fatalf("repeats of an overdue request: %+v", again)
+	}
+	missing := node.Answer{IDs: []chain.Hash{{1}}}
+	b.answer(again[0], missing, nil)
+	if cancelled := take[netsync.Cancel](b); len(cancelled) != 1 || cancelled[0].Ask != first {
+		t.Errorf("cancelled %+v, want the original", cancelled)
+	}
+	b.answer(first, missing, nil)
+	if asks := take[*netsync.Ask](b); len(asks) != 1 || asks[0].Request.Want != node.WantPoolTxs {
+		t.Errorf("two answers to one request led to %+v, want one request for the transaction", asks)
+	}
+}
+
+func TestRepeatStopsAtFirstReply(t *testing.T) {
+	for name, reply := range map[string]func(*netsync.Ask) netsync.Step{
+		"receipt": (*netsync.Ask).Acknowledged, "first byte": (*netsync.Ask).Began,
+	} {
+		b := repeating(t)
+		b.loseOne()
+		a := b.poll()
+		b.do(b.m.Run(b.now, reply(a)))
+		if n := len(b.repeatsWithin(5000)); n != 0 {
+			t.Errorf("%d repeats after a %s", n, name)
+		}
+		if b.answer(a, node.Answer{}, netsync.ErrGone); len(take[netsync.Note](b)) != 1 {
+			t.Errorf("silence after a %s is not a failure", name)
+		}
+	}
+}
+
+func TestRepeatWaitsForOtherAnswers(t *testing.T) {
+	b := repeating(t)
+	large := b.poll()
+	b.poll()
+	b.do(b.m.Run(b.now, large.Began()))
+	if n := len(b.repeatsWithin(3000)); n != 0 {
+		t.Errorf("%d repeats while another answer is arriving", n)
+	}
+	b.answer(large, node.Answer{}, nil)
+	if early, late := len(b.repeatsWithin(90)), len(b.repeatsWithin(400)); early != 0 || late == 0 {
+		t.Errorf("%d repeats right after the other answer, and %d later", early, late)
+	}
+}
+
+// A peer that never replies draws a limited number of repeats: few, unless the node has seen messages get lost.
+func TestRepeatBudget(t *testing.T) {
+	for lossy, most := range map[bool]int{false: 24 + 50, true: 256 + 50} {
+		b := repeating(t)
+		if lossy {
+			b.loseOne()
+		}
+		repeats := 0
+		for range 20 {
+			copies := append([]*netsync.Ask{b.poll()}, b.repeatsWithin(5000)...)
+			repeats += len(copies) - 1
+			if open := len(copies) - len(take[netsync.Cancel](b)); open > 5 {
+				t.Errorf("%d copies of a request are in flight", open)
+			}
+			for _, a := range copies {
+				b.answer(a, node.Answer{}, netsync.ErrGone)
+			}
+			take[netsync.Cancel](b)
+		}
+		if failed := len(take[netsync.Note](b)); repeats > most || repeats < most-10 || failed != 20 {
+			t.Errorf("lossy %t: %d repeats in 100 s and %d failures, want almost %d and 20", lossy, repeats, failed, most)
+		}
+	}
+}
+
+func TestRepeatOutlivesOriginalOnlyOnLossyLinks(t *testing.T) {
+	for _, lossy := range []bool{false, true} {
+		b := repeating(t)
+		if lossy {
+			b.loseOne()
+		}
+		first := b.poll()
+		b.repeatsWithin(400)
+		b.answer(first, node.Answer{}, errors.New("the stream was reset"))
+		if failed, goesOn := len(take[netsync.Note](b)) > 0, len(b.repeatsWithin(1000)) > 0; failed == lossy || goesOn != lossy {
+			t.Errorf("lossy %t: failed %t, repeated further %t", lossy, failed, goesOn)
+		}
+	}
+}
+
+func TestRepeatEndsWithSession(t *testing.T) {
+	b := repeating(t)
+	b.poll()
+	b.do(b.m.Left(b.now, "a"))
+	if n := len(b.repeatsWithin(1000)); n != 0 {
+		t.Errorf("%d repeats to a peer that has left", n)
+	}
+}
+
+func TestRepeatedHelloHasCurrentTime(t *testing.T) {
+	b := lay(t, func(c *netsync.Config) { c.Repeat = true })
+	b.do(b.m.Met(b.now, "a"))
+	var times []chain.Time
+	for _, a := range b.repeatsWithin(1000) {
+		times = append(times, a.Request.Hello.Time)
+	}
+	if len(times) < 2 || len(slices.Compact(slices.Clone(times))) != len(times) {
+		t.Errorf("times in the hellos: %v", times)
+	}
+}
