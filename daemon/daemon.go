@@ -215,7 +215,8 @@ func (d *Daemon) newLoop() (*loop, error) {
 		l.player = d.cfg.Player(n)
 	}
 	l.sync = netsync.New(netsync.Config{
-		Node: n, Player: l.player, Budget: budget{d}, Seed: rand.Uint64(), Full: d.noRoom,
+		Repeat: true,
+		Node:   n, Player: l.player, Budget: budget{d}, Seed: rand.Uint64(), Full: d.noRoom,
 		Outbound: func(p node.Peer) bool { return d.networkReady() && d.net.Chose(p) },
 	})
 	return l, nil

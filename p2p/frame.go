@@ -51,9 +51,12 @@ var errGarbage = errors.New("breaks the protocol")
 // wire sends and receives one frame over a stream. A frame is the length of its payload, as an unsigned varint
 // (multiformats), followed by the payload.
 type wire struct {
-	stream network.Stream
-	pace   Pace
-	end    time.Time // deadline for the whole exchange of request and answer
+	stream   network.Stream
+	in       *bufio.Reader // reads from stream
+	pace     Pace
+	end      time.Time   // deadline for the whole exchange of request and answer
+	receipts bool        // whether the stream uses version 2 of the protocol
+	lost     func() bool // decides whether a message that has arrived is dropped; see Network.Lose
 }
 
 // allow returns the deadline for sending or receiving n more bytes.
@@ -65,7 +68,8 @@ func (w wire) allow(n int) time.Time {
 	return t
 }
 
-// frame is a payload with free space in front for its length, so that a large payload does not have to be copied.
+// frame is a payload with free space in front for its length, so that a large payload does not have to be copied. No
+// length needs all of that space, so a Progress fits in front of it.
 type frame []byte
 
 // newFrame returns an empty frame, to which the caller appends a payload.
@@ -82,13 +86,15 @@ func (f frame) bytes(behind int) []byte {
 	return f[from:]
 }
 
-// send sends one frame. Its payload is that of f, followed by the blocks.
-func (w wire) send(f frame, blocks ...chain.RawBlock) error {
-	behind := bytesOf(blocks)
-	if err := w.stream.SetWriteDeadline(w.allow(len(f.payload()) + behind)); err != nil {
+// send sends one frame.
+func (w wire) send(f frame) error { return w.write(f.bytes(0), nil) }
+
+// write sends the beginning of a frame, and then the blocks with which it ends.
+func (w wire) write(head []byte, blocks []chain.RawBlock) error {
+	if err := w.stream.SetWriteDeadline(w.allow(len(head) + bytesOf(blocks))); err != nil {
 		return err
 	}
-	if _, err := w.stream.Write(f.bytes(behind)); err != nil {
+	if _, err := w.stream.Write(head); err != nil {
 		return timeoutError(err)
 	}
 	for _, b := range blocks {
@@ -96,7 +102,7 @@ func (w wire) send(f frame, blocks ...chain.RawBlock) error {
 			return timeoutError(err)
 		}
 	}
-	return w.stream.CloseWrite()
+	return nil
 }
 
 func bytesOf(blocks []chain.RawBlock) (sum int) {
@@ -113,8 +119,7 @@ func (w wire) receive(limit int, room func(size int) error) ([]byte, error) {
 	if err := w.stream.SetReadDeadline(w.allow(0)); err != nil {
 		return nil, err
 	}
-	r := bufio.NewReader(w.stream)
-	size, err := readSize(r)
+	size, err := readSize(w.in)
 	if err != nil {
 		return nil, err
 	}
@@ -133,7 +138,7 @@ func (w wire) receive(limit int, room func(size int) error) ([]byte, error) {
 		return nil, err
 	}
 	payload := make([]byte, size)
-	_, err = io.ReadFull(r, payload)
+	_, err = io.ReadFull(w.in, payload)
 	return payload, frameError(err)
 }
 

@@ -147,11 +147,12 @@ func resources(cfg Config) (network.ResourceManager, error) {
 	one := streams(maxServedEach, maxAsksEach, each)
 	all := streams(requests, requests, every)
 	none := rcmgr.BaseLimitIncrease{}
-	sync := protocol.ID(syncProtocol(cfg.Genesis))
 	scaling.AddServiceLimit(service, all, none)
 	scaling.AddServicePeerLimit(service, one, none)
-	scaling.AddProtocolLimit(sync, all, none)
-	scaling.AddProtocolPeerLimit(sync, one, none)
+	for _, sync := range []protocol.ID{protocol.ID(syncProtocol(cfg.Genesis)), receiptProtocol(cfg.Genesis)} {
+		scaling.AddProtocolLimit(sync, all, none)
+		scaling.AddProtocolPeerLimit(sync, one, none)
+	}
 	table := dhtProtocol(cfg.Genesis)
 	scaling.AddProtocolLimit(table, streams(maxServed, maxServed, maxFlight), none)
 	scaling.AddProtocolPeerLimit(table, streams(maxServedEach, maxAsksEach, maxFlightEach), none)

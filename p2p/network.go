@@ -24,14 +24,15 @@ import (
 
 // Network is a node's connection to the peer-to-peer network. It is safe for concurrent use.
 type Network struct {
-	cfg       Config
-	protocol  protocol.ID
-	host      host.Host
-	key       crypto.PrivKey
-	handler   Handler
-	log       *slog.Logger
-	libp2pLog *slog.Logger
-	traffic   *bandwidthReporter // counts the traffic of each peer and protocol; nil if NewOn was used
+	cfg          Config
+	protocol     protocol.ID
+	withReceipts protocol.ID // version 2 of the protocol
+	host         host.Host
+	key          crypto.PrivKey
+	handler      Handler
+	log          *slog.Logger
+	libp2pLog    *slog.Logger
+	traffic      *bandwidthReporter // counts the traffic of each peer and protocol; nil if NewOn was used
 
 	gater        *connGater
 	connected    *connectedPeers
@@ -132,6 +133,7 @@ func assemble(cfg Config, h Handler, on host.Host, g *connGater, libp2pLog *slog
 	n := &Network{
 		cfg: cfg, host: on, handler: h, log: cfg.Logger, libp2pLog: libp2pLog, gater: g, bans: g.bans,
 		protocol:     protocol.ID(syncProtocol(cfg.Genesis)),
+		withReceipts: receiptProtocol(cfg.Genesis),
 		key:          on.Peerstore().PrivKey(on.ID()),
 		tipClaims:    &tipClaimLimits{every: cfg.Pace.Claim, claimers: map[peer.ID]*claimer{}},
 		misbehaviour: newMisbehaviourScores(),
@@ -166,6 +168,7 @@ func (n *Network) openProtocols() error {
 	if err := n.openDHT(); err != nil {
 		return err
 	}
+	n.host.SetStreamHandler(n.withReceipts, n.serve)
 	n.host.SetStreamHandler(n.protocol, n.serve)
 	return n.watchConnections()
 }
@@ -194,6 +197,7 @@ func (n *Network) Close() {
 	n.refreshBans()
 	n.cancel()
 	n.host.RemoveStreamHandler(n.protocol)
+	n.host.RemoveStreamHandler(n.withReceipts)
 	n.closeDHT()
 	if err := n.host.Close(); err != nil {
 		n.log.Debug("closing the host", "error", err)

@@ -98,7 +98,7 @@ func (n *Network) Refund(p node.Peer, signatures int) {
 func (n *Network) chargeRead(of protocol.ID, from peer.ID, bytes int) {
 	cost := costRead
 	switch {
-	case of == n.protocol:
+	case of == n.protocol, of == n.withReceipts:
 		return
 	case of == dhtProtocol(n.cfg.Genesis):
 		cost = costLookup

@@ -1,0 +1,95 @@
+package p2p
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"testing"
+
+	"github.com/libp2p/go-libp2p/core/network"
+
+	"cairn/node"
+)
+
+var poolRequest = node.Request{Want: node.WantPool}
+
+func TestReceiptPrecedesLateAnswer(t *testing.T) {
+	for _, listen := range []string{loopback, "/ip4/127.0.0.1/udp/0/quic-v1"} {
+		cfg := dev()
+		cfg.Listen = []string{listen}
+		a, b := begin(t, cfg), begin(t, cfg)
+		link(t, a, b)
+		acknowledged := make(chan struct{})
+		b.answers(func(ctx context.Context, _ node.Peer, _ node.Request) (node.Answer, error) {
+			select {
+			case <-acknowledged:
+			case <-ctx.Done():
+			}
+			return node.Answer{}, ctx.Err()
+		})
+		var reported []Progress
+		_, err := a.AskWithProgress(t.Context(), b.ID(), poolRequest, func(p Progress) {
+			if reported = append(reported, p); p == Received {
+				close(acknowledged)
+			}
+		})
+		if err != nil || !slices.Equal(reported, []Progress{Received, Answering}) {
+			t.Errorf("%s: reported %v: %v", listen, reported, err)
+		}
+	}
+}
+
+func TestCancelledRequestStopsItsAnswer(t *testing.T) {
+	a, b := begin(t, dev()), begin(t, dev())
+	link(t, a, b)
+	asking, cancel := context.WithCancel(t.Context())
+	stopped := make(chan error)
+	b.answers(func(ctx context.Context, _ node.Peer, _ node.Request) (node.Answer, error) {
+		cancel()
+		<-ctx.Done()
+		stopped <- ctx.Err()
+		return node.Answer{}, ctx.Err()
+	})
+	if _, err := a.Ask(asking, b.ID(), poolRequest); !errors.Is(err, context.Canceled) {
+		t.Errorf("Ask returned %v", err)
+	}
+	if err := <-stopped; !errors.Is(err, context.Canceled) {
+		t.Errorf("the answer was stopped by %v", err)
+	}
+}
+
+// Whichever side drops a message, the sender of the request learns nothing until its usual timeout.
+func TestLoseIsSilent(t *testing.T) {
+	cfg := dev()
+	cfg.Pace.First = hasty().Pace.First
+	a, b := begin(t, cfg), begin(t, cfg)
+	link(t, a, b)
+	a.Lose(b.ID(), 100)
+	for lost, ends := range map[string][2]player{"answer": {a, b}, "request": {b, a}} {
+		_, err := ends[0].AskWithProgress(t.Context(), ends[1].ID(), poolRequest, func(p Progress) {
+			t.Errorf("progress %d although the %s was lost", p, lost)
+		})
+		if !errors.Is(err, ErrSlow) || errors.Is(err, network.ErrReset) {
+			t.Errorf("a lost %s: %v, want a timeout", lost, err)
+		}
+	}
+}
+
+func TestMalformedProgressIsAFault(t *testing.T) {
+	for name, reply := range map[string][]byte{"two receipts": {0, 0, 1, 1, 0}, "unknown byte": {2, 1, 0}, "only a receipt": {0}} {
+		a, h := begin(t, hasty()), bare(t)
+		h.SetStreamHandler(a.protocol, say(nil, true))
+		h.SetStreamHandler(a.withReceipts, func(s network.Stream) {
+			_, _ = s.Write(reply)
+			_ = s.CloseWrite()
+		})
+		if err := a.Connect(t.Context(), fullAddr(h.Addrs()[0], h.ID())); err != nil {
+			t.Fatal(err)
+		}
+		expect(t, a.joined, node.Peer(h.ID()))
+		var bad *BadPeerError
+		if _, err := a.Ask(t.Context(), node.Peer(h.ID()), poolRequest); !errors.As(err, &bad) {
+			t.Errorf("%s: %v", name, err)
+		}
+	}
+}
