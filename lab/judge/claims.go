@@ -116,18 +116,8 @@ func (j *Judge) during(c *scenario.Claim, s span) (Verdict, string) {
 // j.agree(s) checks that the best chains of all honest nodes at the end of a period have a block in common that was
 // found during this period.
 func (j *Judge) agree(s span) (Verdict, string) {
-	var common *block
-	var running []*node
-	for _, n := range j.honest(nil) {
-		at := n.tipAt(s.to)
-		if at == nil || !n.runs(s.to) {
-			continue
-		}
-		if running = append(running, n); common == nil {
-			common = at
-		}
-		common = fork(common, at)
-	}
+	running := slices.DeleteFunc(j.honest(nil), func(n *node) bool { return n.tipAt(s.to) == nil || !n.runs(s.to) })
+	common, _ := sharedBlock(running, s.to)
 	switch {
 	case common == nil:
 		return Unknown, "no node was running at the end of that time"
@@ -140,6 +130,9 @@ func (j *Judge) agree(s span) (Verdict, string) {
 	found, needed := j.blocks(calm, nil), j.enough(agreeBlocks)
 	if j.disturbed(s.to) != "" {
 		needed = max(needed, settleBlocks)
+	}
+	if c := j.conditionsAt(s.to); c.lossy() && j.excuse(c) == "" {
+		needed = stallBlocks + 1
 	}
 	if found < needed {
 		return j.luck(found, needed, 1, 1, calm, fmt.Sprintf("the last common block, at height %d, is older", common.height))

@@ -12,6 +12,7 @@ var ruleMeanings = map[string]string{
 	ruleAck:      "A payment that a node accepted from its user is still there after a crash.",
 	ruleUndone:   "When a node undoes blocks, their payments do not disappear.",
 	ruleConverge: "Once all nodes can reach each other, they agree on one chain.",
+	ruleLive:     "Lost messages delay agreement, but do not prevent it: the chain that all honest nodes share keeps growing.",
 }
 
 const faultMeaning = "The histories must show that the fault had an effect. Otherwise the expectations would prove nothing."

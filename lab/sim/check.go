@@ -58,6 +58,7 @@ type Checked struct {
 
 // Check simulates a random network, which it generates from a seed, and injects faults of every kind. After the last
 // fault has ended, it checks whether the nodes followed the consensus rules, and whether they agree with each other.
+// With every fourth seed, the links keep losing messages until the end.
 func Check(ended func() error, cfg CheckConfig, seed uint64) (*Checked, error) {
 	if cfg.Nodes == 0 {
 		cfg.Nodes = 20
@@ -65,7 +66,7 @@ func Check(ended func() error, cfg CheckConfig, seed uint64) (*Checked, error) {
 	if cfg.Blocks == 0 {
 		cfg.Blocks = 200
 	}
-	return checkText(ended, invent(cfg, stream(seed, "invent", 0)), seed)
+	return checkText(ended, invent(cfg, stream(seed, "invent", 0), seed%4 == 3), seed)
 }
 
 // playText runs a scenario with the configuration that Check uses. If a node fails because of an internal error, the
@@ -120,10 +121,14 @@ func checkText(ended func() error, text string, seed uint64) (*Checked, error) {
 }
 
 // invent returns the text of a scenario with random faults of every kind. After the last fault ends, the scenario
-// continues for calmFor.
-func invent(cfg CheckConfig, r *rand.Rand) string {
+// continues for calmFor or, if lossy is set, for lossyFor with lost messages.
+func invent(cfg CheckConfig, r *rand.Rand, lossy bool) string {
 	nodes := 3 + r.IntN(max(1, cfg.Nodes-2))
-	lines := []string{fmt.Sprintf("nodes %d", nodes), "links 50ms jitter 40ms", fmt.Sprintf("topology random %d", 2+r.IntN(3))}
+	topology, mostLoss := fmt.Sprintf("topology random %d", 2+r.IntN(3)), 30
+	if lossy && nodes <= 8 {
+		topology, mostLoss = "topology full", 55 // the most at which the judge still requires the shared chain to grow
+	}
+	lines := []string{fmt.Sprintf("nodes %d", nodes), "links 50ms jitter 40ms", topology}
 	faults := time.Duration(cfg.Blocks) * 2 * time.Second
 	i := inventor{r: r, nodes: nodes, down: map[int]bool{}, still: map[int]bool{}}
 	for at := time.Duration(0); at < faults; at += time.Duration(200+r.IntN(3000)) * time.Millisecond {
@@ -134,12 +139,18 @@ func invent(cfg CheckConfig, r *rand.Rand) string {
 	for _, event := range i.calm() {
 		lines = append(lines, fmt.Sprintf("at %v %s", faults, event))
 	}
-	lines = append(lines, fmt.Sprintf("until %v", faults+calmFor), "expect all agree")
+	end := faults + calmFor
+	if lossy {
+		lines, end = append(lines, fmt.Sprintf("at %v lose %d%%", faults, mostLoss-r.IntN(26))), faults+lossyFor
+	}
+	lines = append(lines, fmt.Sprintf("until %v", end), "expect all agree")
 	return strings.Join(lines, "\n") + "\n"
 }
 
-// calmFor is the time without faults at the end of a random scenario.
-const calmFor = 90 * time.Second
+const (
+	calmFor  = 90 * time.Second // time without faults at the end of a random scenario
+	lossyFor = 4 * time.Minute  // the same if messages are still lost; long enough for the judge to notice a stalled network
+)
 
 // inventor generates the random events of a scenario. It remembers the active faults, so that it can end them.
 type inventor struct {
@@ -248,9 +259,10 @@ func (p *play) audit() (violations []string) {
 		}
 	}
 	best := p.heaviest()
+	lossy := slices.ContainsFunc(p.n.edges, func(l *link) bool { return l.ways[0].lose > 0 }) // if so, a node may lag behind for a while
 	for i, h := range p.n.hosts {
 		violations = append(violations, p.wavered(i)...)
-		if h.up && h.disk.tip.height()+2 < best.height() && p.weights.of(h.disk.tip).Cmp(p.weights.of(best)) < 0 {
+		if h.up && !lossy && h.disk.tip.height()+2 < best.height() && p.weights.of(h.disk.tip).Cmp(p.weights.of(best)) < 0 {
 			violations = append(violations, fmt.Sprintf("%s stands at height %d, and %d is known", h.Name, h.disk.tip.height(), best.height()))
 		}
 		violations = append(violations, p.lost(h)...)

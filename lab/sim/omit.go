@@ -37,7 +37,7 @@ type silentClaim struct {
 // usual, because a fault may prevent its arrival, or because an earlier silent claim is still in transit.
 func (n *Network) silence(w *way, at chain.Time, t *node.TipClaim) bool {
 	last := &w.silent[1]
-	if !n.omits || w.cut || n.asleep > 0 || at >= n.now+halfTurn || last.claim != nil && !n.queue.passed(last.at, last.place) {
+	if !n.omits || n.repeats || w.cut || n.asleep > 0 || at >= n.now+halfTurn || last.claim != nil && !n.queue.passed(last.at, last.place) {
 		return false
 	}
 	w.silent[0], *last = *last, silentClaim{t, at, n.queue.place(at)}
@@ -89,10 +89,10 @@ func (h *host) catchUp() {
 	}
 }
 
-// look requests the ids of the transactions in a peer's mempool. It implements node.Config.Look. Lost messages and
-// empty answers have no effect on the node, so look does not need an exchange to track them.
+// look requests the ids of the transactions in a peer's mempool. It implements node.Config.Look. If requests are not
+// repeated, failures and empty answers have no effect on the node, so look does not need an exchange to track them.
 func (h *host) look(p node.Peer) bool {
-	if !h.n.omits {
+	if !h.n.omits || h.n.repeats {
 		return false
 	}
 	to := h.n.names[p]
@@ -101,12 +101,8 @@ func (h *host) look(p node.Peer) bool {
 		return true
 	}
 	at, arrives := h.n.travel(&h.ways[i], h.id, 0, polled, uint64(h.n.now))
-	switch {
-	case !arrives:
-	case h.n.world.paid || !h.n.certain(at):
+	if arrives && (h.n.world.paid || !h.n.certain(at)) {
 		h.n.deliver(&h.ways[i], h.id, at, event{kind: evLook, what: h})
-	case h.links[i].from(to).lose > 0: // all mempools are empty, but the answer must still be counted as received or lost
-		h.n.travel(h.links[i].from(to), to, 0, reported, uint64(at))
 	}
 	return true
 }

@@ -7,8 +7,6 @@ import (
 	"cairn/lab/scenario"
 )
 
-// With these seeds, the built-in scenarios pass. A few others fail by chance: with about one seed in 150, a node of
-// lossy-messengers misses six blocks in a row.
 func TestScenarios(t *testing.T) {
 	seeds := []uint64{0, 1, 3, 4, 5}
 	if testing.Short() {

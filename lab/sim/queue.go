@@ -19,15 +19,16 @@ type event struct {
 type eventKind uint8
 
 const (
-	evGossip  eventKind = iota // a gossip message arrives
-	evRequest                  // a request arrives
-	evAnswer                   // an answer arrives, which may be an error
-	evLook                     // a request for the ids of the transactions in a mempool arrives (see host.look)
-	evShown                    // the answer to such a request arrives
-	evFailed                   // a request has failed or timed out
-	evStep                     // a delay that the sync protocol requested has passed
-	evTick                     // a tick of the node is due
-	evCall                     // a function that the simulator scheduled is called
+	evGossip   eventKind = iota // a gossip message arrives
+	evRequest                   // a request arrives
+	evAnswer                    // an answer arrives, which may be an error
+	evProgress                  // a receipt for a request arrives, or the first byte of an answer
+	evLook                      // a request for the ids of the transactions in a mempool arrives (see host.look)
+	evShown                     // the answer to such a request arrives
+	evFailed                    // a request has failed or timed out
+	evStep                      // a delay that the sync protocol requested has passed
+	evTick                      // a tick of the node is due
+	evCall                      // a function that the simulator scheduled is called
 )
 
 // queue is a timing wheel: it has a list of events for each of the next wheelSize milliseconds. If there are many

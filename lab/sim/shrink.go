@@ -52,13 +52,16 @@ func fails(ended func() error, lines []string, as *Checked) *Checked {
 	return got
 }
 
-// calmAtEnd reports whether all faults of a scenario end at least calmFor before the scenario ends.
+// calmAtEnd reports whether all faults of a scenario end at least calmFor before the scenario ends. The loss of some
+// messages need not end, if it begins early enough for the judge to decide.
 func calmAtEnd(s *scenario.Scenario) bool {
 	wrong := map[string]bool{}
 	for _, e := range s.Events {
 		late := e.At > s.Until-calmFor
 		switch e.Action {
-		case scenario.Cut, scenario.Mute, scenario.Lose, scenario.Slow:
+		case scenario.Lose:
+			wrong["links"] = wrong["links"] || e.At > s.Until-lossyFor
+		case scenario.Cut, scenario.Mute, scenario.Slow:
 			wrong["links"] = true
 		case scenario.Heal:
 			wrong["links"] = late

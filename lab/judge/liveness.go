@@ -1,0 +1,190 @@
+package judge
+
+import (
+	"fmt"
+	"math/bits"
+	"slices"
+	"time"
+
+	"cairn/lab/scenario"
+)
+
+// While messages are lost, nodes rarely have the same tip, but the chain that they share must keep growing. The limit
+// is a number of blocks, not a time, so that luck in mining does not matter.
+const (
+	ruleLive     = "rule: the shared chain grows although messages are lost"
+	stallBlocks  = 60  // maximum number of blocks that honest nodes may find while their shared chain does not grow
+	backlogShare = 100 // one more block is allowed for each of this many blocks that a node lacks when a period begins
+)
+
+// conditions describes the faults during a period in which none of them changes.
+type conditions struct {
+	span
+	loss   int64         // highest percentage of lost messages on a link; partial heals are ignored
+	slowed time.Duration // upper bound of the delay that was added to a link
+	skewed bool          // whether the clock of a node is wrong
+	cut    bool          // whether a partition is in effect
+}
+
+// lossy reports whether some messages are lost, but all nodes can still reach each other.
+func (c *conditions) lossy() bool { return c.loss > 0 && c.loss < 100 && !c.cut }
+
+// periods divides the run at each event that begins or ends a fault.
+func (j *Judge) periods() []conditions {
+	list := []conditions{{span: span{j.zero, j.end}}}
+	wrong := map[int]bool{} // nodes whose clock is wrong
+	for _, e := range j.done {
+		if !e.begins() && !e.ends() {
+			continue
+		}
+		c := list[len(list)-1]
+		list[len(list)-1].to, c.from = e.time, e.time
+		switch {
+		case e.Action == scenario.Lose && len(e.Nodes) == len(j.nodes) && len(e.Others) == len(j.nodes):
+			c.loss = e.Percent
+		case e.Action == scenario.Lose:
+			c.loss = max(c.loss, e.Percent)
+		case e.Action == scenario.Slow:
+			c.slowed += e.By
+		case e.Action == scenario.Heal && len(e.Groups) == 0:
+			c.loss, c.slowed = 0, 0
+		case e.Action == scenario.Skew:
+			if wrong[e.Nodes[0]] = true; e.By == 0 {
+				delete(wrong, e.Nodes[0])
+			}
+		}
+		c.skewed = len(wrong) > 0
+		c.cut = slices.ContainsFunc(j.cuts, func(cut *cut) bool { return cut.has(e.time) })
+		list = append(list, c)
+	}
+	return list
+}
+
+// conditionsAt returns the faults that were in effect just before the given time.
+func (j *Judge) conditionsAt(time int64) *conditions {
+	list := j.periods()
+	for len(list) > 1 && list[len(list)-1].from >= time {
+		list = list[:len(list)-1]
+	}
+	return &list[len(list)-1]
+}
+
+// live checks that the chain that honest nodes share kept growing while messages were lost. It returns false if the
+// run has no such period.
+func (j *Judge) live() (Check, bool) {
+	var checks []Check
+	var longest int64
+	applies := false
+	for _, c := range j.periods() {
+		if !c.lossy() {
+			continue
+		}
+		blocks, check := j.liveDuring(&c)
+		applies, longest, checks = true, max(longest, blocks), append(checks, check)
+	}
+	worst := result(ruleLive, 0, Pass, "at most %s found while it did not grow", plural(longest, "block was", "blocks were"))
+	for _, c := range checks {
+		if Worse(worst.Verdict, c.Verdict) != worst.Verdict {
+			worst = c
+		}
+	}
+	return worst, applies
+}
+
+// liveDuring checks one period, and also returns the number of blocks in its longest stall.
+func (j *Judge) liveDuring(c *conditions) (int64, Check) {
+	s := j.longestStall(c.span)
+	if s.blocks <= s.allowed {
+		return s.blocks, result(ruleLive, 0, Pass, "the shared chain kept growing")
+	}
+	what := fmt.Sprintf("honest nodes found %d blocks from %s to %s, but the last block that they share stayed at height %d",
+		s.blocks, j.seconds(s.from), j.seconds(s.to), s.shared.height)
+	if why := j.excuse(c); why != "" {
+		return s.blocks, result(ruleLive, 0, Unknown, "%s. Correct nodes may do that, because %s", what, why)
+	}
+	return s.blocks, result(ruleLive, 0, Fail, "%s", what)
+}
+
+// stall is a period in which the chain that honest nodes share did not grow.
+type stall struct {
+	span
+	shared          *block // last block of that chain
+	blocks, allowed int64  // how many blocks honest nodes found in the meantime, and how many they may find
+}
+
+func (j *Judge) longestStall(s span) (longest stall) {
+	nodes := slices.DeleteFunc(j.honest(nil), func(n *node) bool { return n.ordered < s.to })
+	var now stall
+	for _, b := range j.tree.foundIn(s) {
+		shared, best := sharedBlock(nodes, b.found)
+		if maker := j.maker(b); shared == nil || maker != nil && !maker.honest {
+			continue
+		}
+		switch {
+		case now.shared == nil:
+			now = stall{span{s.from, 0}, shared, 0, stallBlocks + int64(best-shared.height)/backlogShare}
+		case shared.state.Work.Cmp(now.shared.state.Work) > 0:
+			now = stall{span{b.found, 0}, shared, 0, now.allowed}
+		}
+		if now.to, now.blocks = b.found, now.blocks+1; now.blocks > longest.blocks {
+			longest = now
+		}
+	}
+	return longest
+}
+
+// sharedBlock returns the last block that all running nodes had on their best chains at the given time, or nil if no
+// node was running. It also returns the height of the longest of these chains.
+func sharedBlock(nodes []*node, time int64) (shared *block, best uint64) {
+	for _, n := range nodes {
+		at := n.tipAt(time)
+		if at == nil || !n.runs(time) {
+			continue
+		}
+		if shared == nil {
+			shared = at
+		}
+		shared, best = fork(shared, at), max(best, at.height)
+	}
+	return shared, best
+}
+
+// excuse returns why the shared chain of correct nodes may stall under the given conditions, or "" if it must not. It
+// uses only the scenario's figures: with measured delays, nodes that synchronise badly would extend their own deadline.
+func (j *Judge) excuse(c *conditions) string {
+	var links scenario.Links
+	var shape scenario.Topology
+	if j.plan != nil {
+		links, shape = j.plan.Links, j.plan.Topology
+	}
+	roundTrip := max(2*(max(links.Delay+links.Jitter, links.Most)+c.slowed).Milliseconds(), 100)
+	kept := 100 - c.loss
+	crossing := diameter(shape, len(j.nodes)) * roundTrip * 100 * 100 / max(kept*kept, 1) // both a request and its answer must get through
+	switch {
+	case c.skewed:
+		return "a clock is wrong"
+	case len(j.honest(nil)) < len(j.nodes):
+		return "a node is Byzantine"
+	case shape.Shape != scenario.Full && slices.ContainsFunc(j.nodes, func(n *node) bool { return !n.runs(c.to - 1) }):
+		return "a node that is not running may separate the others"
+	case links.Rate > 0 || links.Delays != scenario.Constant && links.Delays != scenario.Uniform:
+		return "the delay of these links has no upper bound"
+	case 2*crossing > j.interval():
+		return fmt.Sprintf("with %d%% loss, a block needs about %s to reach all nodes, which is more than half the block interval", c.loss, j.seconds(j.zero+crossing))
+	}
+	return ""
+}
+
+// diameter returns the number of links between the two most distant nodes. For a random topology, it is an estimate.
+func diameter(t scenario.Topology, nodes int) int64 {
+	ring := max(int64(nodes)/2, 1)
+	switch {
+	case t.Shape == scenario.Full:
+		return 1
+	case t.Shape == scenario.Star:
+		return 2
+	case t.Shape == scenario.Random && t.Links > 1:
+		return min(ring, int64(bits.Len(uint(nodes))))
+	}
+	return ring
+}
