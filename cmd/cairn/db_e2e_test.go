@@ -151,6 +151,9 @@ func (u *user) damaged(dir string) (tip, file string) {
 // If reindex or import is killed, the old chain is unchanged or the new one incomplete, and
 // running the command again completes it.
 func TestDBCommandsResumeAfterKill(t *testing.T) {
+	if testing.Short() {
+		t.Skip("kills and repeats many commands")
+	}
 	t.Parallel()
 	u := newUser(t)
 	dir := t.TempDir()

@@ -26,6 +26,9 @@ var diskFlag = flag.Int("disk", 600, "megabytes of the disk that TestDiskRunsFul
 // programs fill the disk, and the node is killed. It starts on the full disk and answers. Once space
 // is freed, it continues automatically, and no acknowledged data is lost.
 func TestDiskRunsFull(t *testing.T) {
+	if testing.Short() {
+		t.Skip("fills a disk")
+	}
 	t.Parallel()
 	u := newUser(t)
 	dir := smallDisk(t, fmt.Sprintf("size=%dm", *diskFlag))

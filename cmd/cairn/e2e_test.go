@@ -237,6 +237,9 @@ func (u *user) nodes(dir string) []labNode {
 type sent struct{ TxID string }
 
 func TestLabConfirmsPaymentOnAllNodes(t *testing.T) {
+	if testing.Short() {
+		t.Skip("waits for the blocks of a real lab")
+	}
 	t.Parallel()
 	u := newUser(t)
 	dir, up := u.lab(3)
@@ -276,6 +279,9 @@ func TestLabConfirmsPaymentOnAllNodes(t *testing.T) {
 }
 
 func TestLabResolvesDoubleSpendAfterHeal(t *testing.T) {
+	if testing.Short() {
+		t.Skip("waits for the blocks of a real lab")
+	}
 	t.Parallel()
 	u := newUser(t)
 	dir, _ := u.lab(3)

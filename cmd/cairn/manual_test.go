@@ -155,6 +155,9 @@ func TestReadmeWalkRuns(t *testing.T) {
 // TestTermsPageCommandsRun runs the commands in the page's table in order. It skips scenarios, which start their own
 // nodes and have their own tests, and watch, which runs until Ctrl-C.
 func TestTermsPageCommandsRun(t *testing.T) {
+	if testing.Short() {
+		t.Skip("waits for the blocks of a real lab")
+	}
 	t.Parallel()
 	u := newUser(t)
 	script := []string{"trap 'cairn lab down || true' EXIT", "cairn lab up --detach", "cairn rpc waitforblockheight 2 --node node1"}
@@ -180,6 +183,9 @@ func TestTermsPageCommandsRun(t *testing.T) {
 // TestProgramPageRuns runs the page's shell blocks as one script, and its Go program against the
 // node that they started.
 func TestProgramPageRuns(t *testing.T) {
+	if testing.Short() {
+		t.Skip("compiles the Go program on the page")
+	}
 	t.Parallel()
 	u := newUser(t)
 	text, dir := page(t, "program.md"), t.TempDir()
