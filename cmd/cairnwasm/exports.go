@@ -35,11 +35,6 @@ func alloc(size int32) unsafe.Pointer {
 	return unsafe.Pointer(unsafe.SliceData(input))
 }
 
-// room is the former name of alloc, which the page still calls.
-//
-//go:wasmexport room
-func room(size int32) unsafe.Pointer { return alloc(size) }
-
 // result encodes v as JSON. If err is not nil, it encodes {"error": text} instead. It returns the address of the JSON
 // in the upper 32 bits, and its length in the lower 32 bits.
 func result(v any, err error) int64 {
