@@ -80,7 +80,11 @@ func RunContext(t *testing.T, ctx context.Context, args ...string) Result {
 	root.SetIn(strings.NewReader(""))
 	root.SetOut(&out)
 	root.SetErr(&err)
-	code := cmdutil.PrintError(root.ExecuteContextC(ctx))
+	cmd, failure := root.ExecuteContextC(ctx)
+	if failure != nil && cmd == root && root.Version == Version { // the test must not mistake this for the error that it expects
+		t.Fatalf("%v: add the command to the tree in TestMain", failure)
+	}
+	code := cmdutil.PrintError(cmd, failure)
 	return Result{code, out.String(), err.String()}
 }
 
