@@ -31,7 +31,7 @@ func TestCommandsPage(t *testing.T) {
 		t.Fatal(err)
 	}
 	if string(committed) != text {
-		t.Errorf("%s is not what the commands' help says: run `make command-docs`", commandsFile)
+		t.Errorf("%s differs from the commands' help: run `make command-docs`", commandsFile)
 	}
 }
 

@@ -59,7 +59,7 @@ func TestDiskRunsFull(t *testing.T) {
 		t.Fatal(err)
 	}
 	if len(w.blocks) == 0 {
-		t.Fatal("it takes in nothing from the beginning")
+		t.Fatal("the node accepted no block")
 	}
 	t.Logf("%d blocks and %d payments of %d MB before the disk was full", len(w.blocks), len(w.paid), w.bytes>>20)
 	u.until("the status warns", func() bool { return strings.Contains(status(), "MB are free on the disk") })

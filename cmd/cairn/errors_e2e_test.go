@@ -22,7 +22,7 @@ func (u *user) refused(code int, typed string, says ...string) {
 	}
 	for _, words := range says {
 		if !strings.Contains(r.out+r.err, words) {
-			u.Errorf("cairn %s: nothing says %q", typed, words)
+			u.Errorf("cairn %s: the output lacks %q", typed, words)
 		}
 	}
 }
@@ -78,11 +78,11 @@ func TestNodeLogsForeignGenesisOnce(t *testing.T) {
 	dev, stranger := filepath.Join(u.home, "dev"), "/ip4/127.0.0.1/tcp/"+port
 	p := u.background("node", "--network", "dev", "--data-dir", dev, "--rpc", "127.0.0.1:0", "--listen", "/ip4/127.0.0.1/tcp/0", "--peer", stranger)
 	said := func() int { return strings.Count(p.log.String(), "another network") }
-	u.until("the stranger is told apart", func() bool { return said() > 0 })
+	u.until("the foreign node is recognised", func() bool { return said() > 0 })
 	for range 3 {
 		u.try("peers", "add", stranger, "--data-dir", dev)
 	}
-	u.until("the stranger is gone", func() bool {
+	u.until("the foreign node has stopped", func() bool {
 		return ask[int](u, "rpc", "getconnectioncount", "--data-dir", dev) == 0
 	})
 	if n := said(); n != 1 {
@@ -92,7 +92,7 @@ func TestNodeLogsForeignGenesisOnce(t *testing.T) {
 		t.Errorf("the status does not warn: %s", out)
 	}
 	if out := u.run("peers", "--data-dir", dev); !strings.Contains(out, "not connected, because it belongs to another network") {
-		t.Errorf("the peers do not tell: %s", out)
+		t.Errorf("the list of peers lacks the reason: %s", out)
 	}
 }
 

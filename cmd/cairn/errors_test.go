@@ -282,7 +282,7 @@ func TestOutputEscapesControlCharacters(t *testing.T) {
 			s := f.Run(t, strings.Fields(typed+more)...)
 			s.ExpectEscaped(t)
 			if !strings.Contains(s.Out+s.Err, `\x1b`) && !strings.Contains(s.Out+s.Err, `\u001b`) {
-				t.Errorf("cairn %s says nothing of what a stranger says: %s%s", typed+more, s.Out, s.Err)
+				t.Errorf("cairn %s does not print the peer's text: %s%s", typed+more, s.Out, s.Err)
 			}
 			if more == "" {
 				t.Logf("$ cairn %s\n%s", typed, s.Out)

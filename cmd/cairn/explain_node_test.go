@@ -88,7 +88,7 @@ func TestExplainDoubleSpendOnBothSides(t *testing.T) {
 		return a.height() == 5 && len(ask[[]any](u, b.at("rpc", "getchaintips")...)) == 2 &&
 			u.try(b.at("explain", left.ID().String())...).code == 0 && u.try(b.at("rpc", "getmempoolentry", both.ID().String())...).code == 0
 	})
-	u.until("each knows what the other follows", func() bool {
+	u.until("each node knows the other's tip", func() bool {
 		for _, s := range []side{a, b} {
 			if !strings.Contains(s.explain(left.ID().String()), "on 2 it can no longer be confirmed") {
 				return false
@@ -157,7 +157,7 @@ func TestExplainDoubleSpendOnBothSides(t *testing.T) {
 		}
 	}
 	if r := u.try(a.at("explain", strings.Repeat("0", 64))...); r.code != 2 || !strings.Contains(r.err, "never seen") {
-		t.Errorf("a stranger: exit %d, %s%s", r.code, r.out, r.err)
+		t.Errorf("unknown id: exit %d, %s%s", r.code, r.out, r.err)
 	}
 	if r := u.try(a.at("explain", "forks")...); r.code != 1 || !strings.Contains(r.err, "neither an id") {
 		t.Errorf("a slip: exit %d, %s%s", r.code, r.out, r.err)

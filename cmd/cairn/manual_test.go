@@ -147,7 +147,7 @@ func TestReadmeWalkRuns(t *testing.T) {
 	out := u.runBlocks(t, single, blocks...)
 	for _, want := range []string{"depth 3 on", "depth 2 on 1 of 3 nodes"} {
 		if !strings.Contains(out, want) {
-			t.Errorf("nothing says %q:\n%s", want, out)
+			t.Errorf("the output lacks %q:\n%s", want, out)
 		}
 	}
 }
@@ -175,7 +175,7 @@ func TestTermsPageCommandsRun(t *testing.T) {
 	out := u.runBlocks(t, nil, script...)
 	for _, want := range []string{"of 3 nodes after", "node2: clock 40s ahead\nnode3: spamming\n", "of work in total"} {
 		if !strings.Contains(out, want) {
-			t.Errorf("nothing says %q:\n%s", want, out)
+			t.Errorf("the output lacks %q:\n%s", want, out)
 		}
 	}
 }
@@ -215,7 +215,7 @@ func TestProgramPageRuns(t *testing.T) {
 	out := u.runBlocks(t, env, blocks...)
 	for _, want := range []string{"block_connected", "paid ", "height ", `"result":1`, "PASS: TestShop"} {
 		if !strings.Contains(out, want) {
-			t.Errorf("nothing says %q:\n%s", want, out)
+			t.Errorf("the output lacks %q:\n%s", want, out)
 		}
 	}
 }

@@ -32,7 +32,7 @@ func TestQuotedCommandsExist(t *testing.T) {
 		for _, quoted := range quotedCommand.FindAllStringSubmatch(string(text), -1) {
 			seen++
 			if unknown := unknownWord(root, strings.Fields(quoted[1])); unknown != "" {
-				t.Errorf("%s: %s: nothing is called %s", path, quoted[0], unknown)
+				t.Errorf("%s: %s: there is no %s", path, quoted[0], unknown)
 			}
 		}
 		return err

@@ -71,7 +71,7 @@ func TestRiskIsHiddenWithoutMajority(t *testing.T) {
 				t.Errorf("cairn %s with depths %s says:\n%s%s", typed, depths, s.Out, s.Err)
 			}
 			if told := strings.Contains(f.Run(t, append(args, "--json")...).Out, `"doubt"`); told != (why != "") {
-				t.Errorf("cairn %s --json with depths %s: doubt is told: %v", typed, depths, told)
+				t.Errorf("cairn %s --json with depths %s: has the field doubt: %v", typed, depths, told)
 			}
 		}
 		f.AnswerDepths(depths, depths, "30 30 30") // watch asks for the tip first, and ends when all agree

@@ -51,7 +51,7 @@ func TestStratumAcceptsMiners(t *testing.T) {
 	seen := ask[minersSeen](u, "status", "--network", "regtest", "--rpc", rpc)
 	if s := seen.Stratum; s.Connections != 1 || s.Listen != conn.RemoteAddr().String() || len(s.Workers) != 1 ||
 		s.Workers[0].Name != "rig" || s.Workers[0].Connections != 1 || !strings.HasPrefix(s.Workers[0].Pay, "rcrn1") {
-		t.Errorf("status says of the miner: %+v", s)
+		t.Errorf("status of the miner: %+v", s)
 	}
 	if err := p.Process.Signal(os.Interrupt); err != nil {
 		t.Fatal(err)

@@ -48,7 +48,7 @@ func (p *walletUser) fate(id string) past {
 	list := ask[[]past](p.user, p.on("wallet", "history", "--limit", "0")...)
 	i := slices.IndexFunc(list, func(d past) bool { return d.TxID == id })
 	if i < 0 {
-		p.Fatalf("history does not tell of %s: %+v", id, list)
+		p.Fatalf("the history lacks %s: %+v", id, list)
 	}
 	return list[i]
 }
@@ -85,7 +85,7 @@ func TestBumpReplacesPayment(t *testing.T) {
 			t.Errorf("before a block: %+v", got)
 		}
 		if r := u.try(p.on("bump", old)...); r.code != 1 || !strings.Contains(r.err, third) {
-			t.Errorf("bumps what is replaced: exit %d, %s", r.code, r.err)
+			t.Errorf("bump of a replaced payment: exit %d, %s", r.code, r.err)
 		}
 	}
 	p.mine("2")
@@ -97,7 +97,7 @@ func TestBumpReplacesPayment(t *testing.T) {
 	}
 	r := u.try(p.on("bump", third)...)
 	if r.code != 1 || !strings.Contains(r.err, "already has 2 confirmations") {
-		t.Errorf("bumps what is confirmed: exit %d, %s", r.code, r.err)
+		t.Errorf("bump of a confirmed payment: exit %d, %s", r.code, r.err)
 	}
 	t.Log(p.run(p.on("wallet", "history")...))
 }
@@ -206,7 +206,7 @@ func TestHistoryShowsOutcomeOfPayments(t *testing.T) {
 		{history, "-1.00000230 CRN  replaced, final\n  " + bumped + "\n  by " + heir},
 	} {
 		if !strings.Contains(c.told, c.says) {
-			t.Errorf("nothing says %q", c.says)
+			t.Errorf("the output lacks %q", c.says)
 		}
 	}
 }
@@ -250,7 +250,7 @@ func TestHistoryAfterConflictingReorg(t *testing.T) {
 	}
 	r := u.try(mine.on("bump", doomed)...)
 	if r.code != 1 || !strings.Contains(r.err, "can no longer be confirmed") {
-		t.Errorf("bumps what is ruled out: exit %d, %s", r.code, r.err)
+		t.Errorf("bump of a conflicted payment: exit %d, %s", r.code, r.err)
 	}
 	t.Log(mine.run(mine.on("wallet", "history", "--limit", "3")...))
 }

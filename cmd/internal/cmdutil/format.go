@@ -1,0 +1,111 @@
+package cmdutil
+
+import (
+	"fmt"
+	"regexp"
+	"time"
+
+	"cairn/chain"
+	"cairn/rpc"
+)
+
+// Short returns the last digits of an id, for use in tables. The first digits of a block's id are always zeros.
+func Short(h chain.Hash) string { return "…" + h.Short() }
+
+// ShortIDs abbreviates all ids in a text.
+func ShortIDs(text string) string {
+	return wholeID.ReplaceAllStringFunc(text, func(id string) string { return "…" + id[len(id)-8:] })
+}
+
+var wholeID = regexp.MustCompile(`\b[0-9a-f]{64}\b`)
+
+// ShortOr is like Short, but returns otherwise if h is nil.
+func ShortOr(h *chain.Hash, otherwise string) string {
+	if h == nil {
+		return otherwise
+	}
+	return Short(*h)
+}
+
+// ShortPeer returns the last characters of a peer's id, for use in tables. The first characters are the same for all
+// peers.
+func ShortPeer(id string) string {
+	const tail = 8
+	id = rpc.Clean(id)
+	if len(id) <= tail+1 {
+		return id
+	}
+	return "…" + id[len(id)-tail:]
+}
+
+// FormatDepth formats a number of confirmations. For an unknown number, it returns "?".
+func FormatDepth(d *int64) string {
+	if d == nil {
+		return "?"
+	}
+	return fmt.Sprint(*d)
+}
+
+// Plural formats a number with the matching form of a noun, such as "1 block" or "2 blocks".
+func Plural(n int, one, many string) string {
+	if n == 1 {
+		return "1 " + one
+	}
+	return fmt.Sprintf("%d %s", n, many)
+}
+
+// FormatHashRate formats a hash rate, which is given in hashes per second.
+func FormatHashRate(hashes uint64) string {
+	f, unit := float64(hashes), ""
+	for _, next := range []string{"k", "M", "G", "T"} {
+		if f < 999.5 { // %.3g would format 999.5 and more as 1e+03
+			break
+		}
+		f, unit = f/1000, next
+	}
+	return fmt.Sprintf("%.3g %sH/s", f, unit)
+}
+
+// FormatDuration formats a duration, for example as 3 min 20 s.
+func FormatDuration(d time.Duration) string {
+	switch {
+	case d < time.Minute:
+		return fmt.Sprintf("%.1f s", d.Seconds())
+	case d < time.Hour:
+		return fmt.Sprintf("%d min %d s", int(d.Minutes()), int(d.Seconds())%60)
+	case d < 48*time.Hour:
+		return fmt.Sprintf("%d h %d min", int(d.Hours()), int(d.Minutes())%60)
+	}
+	return fmt.Sprintf("%d days", int(d.Hours()/24))
+}
+
+// FormatTime formats the timestamp of a block, which is given in seconds since 1970.
+func FormatTime(unix uint32) string {
+	return LocalTime("2006-01-02 15:04:05", time.Unix(int64(unix), 0))
+}
+
+// LocalTime formats a time in the local time zone, followed by the zone's offset from UTC.
+func LocalTime(layout string, t time.Time) string {
+	t = t.Local()
+	if _, offset := t.Zone(); offset == 0 {
+		return t.Format(layout) + " UTC"
+	}
+	return t.Format(layout + " -07:00")
+}
+
+// Unless returns words if the condition is false, and otherwise "".
+func Unless(is bool, words string) string {
+	if is {
+		return ""
+	}
+	return words
+}
+
+// FormatSeconds formats a duration in seconds, even if it is too long for a time.Duration.
+func FormatSeconds(seconds float64) string {
+	const year = 365.25 * 24 * 3600
+	if seconds > 100*year {
+		return fmt.Sprintf("%.3g years", seconds/year)
+	}
+	return FormatDuration(time.Duration(seconds * float64(time.Second)))
+}
