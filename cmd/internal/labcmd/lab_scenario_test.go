@@ -25,7 +25,7 @@ func TestScenarioIncludesStrategyFile(t *testing.T) {
 	cmdtest.WriteFile(t, plan, "nodes ann eve\nuntil 60s\nat 0s turn eve following my.csv\n")
 	cmdtest.Run(t, "lab", "explain", plan).Expect(t, cmdutil.ExitUsage, "my.csv")
 	cmdtest.WriteFile(t, strategy, "lead;0;1\r\n0;wait;match\r\n1;publish\r\n")
-	cmdtest.Run(t, "lab", "explain", plan).Expect(t, cmdutil.ExitUsage, `my.csv: line 3: unknown move "publish": write adopt, override, match or wait`)
+	cmdtest.Run(t, "lab", "explain", plan).Expect(t, cmdutil.ExitUsage, `my.csv: line 3: unknown move "publish" in the column for 0 honest blocks: write adopt, override, match or wait`)
 	cmdtest.WriteFile(t, strategy, "lead;0;1\r\n0;wait;match\r\n1;wait;override\r\n")
 	cmdtest.Run(t, "lab", "explain", plan).Expect(t, cmdutil.ExitOK, "at 0s turn eve following 0 w m / 1 w o\n")
 	cmdtest.Run(t, "sim", "run", plan, "--seeds", "1").Expect(t, cmdutil.ExitOK, "eve was following: it withheld a block")
