@@ -101,8 +101,8 @@ func (d *dismissedPeers) add(addrs []string) {
 	d.addrs = append(d.addrs, addrs...)
 }
 
-// without takes all persistent peers, and returns those that are not dismissed. It ends the dismissal of peers that are
-// connected again, or no longer persistent.
+// without returns those persistent peers that are not dismissed. Its argument must list all persistent peers: it ends
+// the dismissal of those that are connected again, or no longer listed.
 func (d *dismissedPeers) without(all []p2p.PersistentPeer) (counted []p2p.PersistentPeer) {
 	d.mu.Lock()
 	defer d.mu.Unlock()

@@ -85,8 +85,8 @@ func dismissCommand() *cobra.Command {
 	cmd.Long = "A peer whose connection was lost still counts in `cairn wait` and in every risk, because\n" +
 		"its branch may undo payments. It counts for 30 minutes, or without a limit if it was added\n" +
 		"with --peer, --join or `cairn peers add`. This command stops counting it until it returns.\n" +
-		"Use it only if the peer is switched off. PEER is a name, an id or an address; without\n" +
-		"PEER, all such peers are dismissed."
+		"Use it only if the peer is switched off. PEER is a name, an id or a multiaddress, as\n" +
+		"`cairn peers` prints it. Without PEER, all such peers are dismissed."
 	cmd.Example = "  cairn peers dismiss\n  cairn peers dismiss node3"
 	return cmd
 }
