@@ -92,13 +92,13 @@ func zipOf(t *testing.T, members ...string) string {
 	return b.String()
 }
 
-// classZip returns the archive of 30 students, laid out as Moodle exports it, and the row that each must get. Why
+// classZip returns the archive of a class, laid out as Moodle exports it, and the row that each student must get. Why
 // contains only the beginning of the reason.
-func classZip(t *testing.T) (archive string, want []marks.Row) {
+func classZip(t *testing.T, students int) (archive string, want []marks.Row) {
 	t.Helper()
 	var members []string
 	var link string
-	for n := range 30 {
+	for n := range students {
 		student := fmt.Sprintf("Student %02d", n)
 		row, proof := marks.Row{Student: student, Result: exercise.Solved}, "ORDER3"
 		if n%4 == 0 {
@@ -130,7 +130,11 @@ func classZip(t *testing.T) (archive string, want []marks.Row) {
 
 func TestMarkGivesEachStudentARowAndKeepsEdits(t *testing.T) {
 	dir := t.TempDir()
-	archive, want := classZip(t)
+	students, summary := 30, "20 solved, 8 not solved"
+	if testing.Short() {
+		students, summary = 15, "9 solved, 4 not solved"
+	}
+	archive, want := classZip(t, students)
 	saveIn(t, dir, "all.zip", archive)
 	var got []marks.Row
 	if err := json.Unmarshal([]byte(cmdtest.Run(t, "lab", "mark", dir, "--json").Out), &got); err != nil || len(got) != len(want) {
@@ -150,7 +154,7 @@ func TestMarkGivesEachStudentARowAndKeepsEdits(t *testing.T) {
 	saveIn(t, dir, "marks-monday.csv", edited)
 	saveIn(t, dir, "late.txt", linkTo(t, traitor(t, "Late", "ORDER3"), nil))
 	again := cmdtest.Run(t, "lab", "mark", dir)
-	again.Expect(t, cmdutil.ExitOK, "20 solved, 8 not solved, 0 tampered with, 3 unreadable; 2 rows share")
+	again.Expect(t, cmdutil.ExitOK, summary+", 0 tampered with, 3 unreadable; 2 rows share")
 	added, found := strings.CutPrefix(savedMarks(t, dir), edited)
 	if !found || !strings.HasPrefix(added, "Late,traitor,") || strings.Count(added, "\n") != 1 || !strings.Contains(again.Err, "in 3 rows") {
 		t.Errorf("%s\n%s", again.Err, added)
