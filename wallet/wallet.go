@@ -1,7 +1,6 @@
 package wallet
 
 import (
-	"cmp"
 	"errors"
 	"fmt"
 	"path/filepath"
@@ -22,7 +21,7 @@ const RestoreGap = 1000
 type Options struct {
 	NoPassphrase bool   // allow an empty passphrase, so that the mnemonic is stored unencrypted
 	WorkFactor   int    // binary logarithm of the scrypt cost, 1 to 22; 0 means age's default, which takes about a second
-	Gap          uint32 // value of Wallet.Gap, at most RestoreGap; 0 means Gap
+	Gap          uint32 // result of Wallet.Gap, which is limited to the range from Gap to RestoreGap
 }
 
 // maxWorkFactor is the maximum work factor that age accepts for decryption.
@@ -111,7 +110,7 @@ func (w *Wallet) CachePath() string { return w.path + cacheTail }
 
 // Gap returns the number of addresses after the last known one at which the wallet expects payments. It is large for
 // a restored wallet, which does not know how many addresses were handed out.
-func (w *Wallet) Gap() uint32 { return min(cmp.Or(w.file.Gap, Gap), RestoreGap) }
+func (w *Wallet) Gap() uint32 { return min(max(w.file.Gap, Gap), RestoreGap) }
 
 // Network returns the name of the wallet's network.
 func (w *Wallet) Network() string { return w.file.Network }

@@ -132,7 +132,8 @@ func walletAddresses(cmd *cobra.Command, _ []string, _ string) (list []cobra.Com
 	if cmdutil.Configure(cmd) != nil {
 		return nil, none
 	}
-	w, err := walletcmd.Open(cmdutil.NewEnv(cmd))
+	path, _ := cmd.Flags().GetString("wallet") // "" if the command has no such flag
+	w, err := (&walletcmd.Selection{Path: path}).Open(cmdutil.NewEnv(cmd))
 	if err != nil {
 		return nil, none
 	}

@@ -90,7 +90,7 @@ func TestExplainDoubleSpendOnBothSides(t *testing.T) {
 	})
 	u.until("each node knows the other's tip", func() bool {
 		for _, s := range []side{a, b} {
-			if !strings.Contains(s.explain(left.ID().String()), "on 2 it can no longer be confirmed") {
+			if !strings.Contains(s.explain(left.ID().String()), "2 have a chain that rules it out") {
 				return false
 			}
 		}
@@ -107,16 +107,18 @@ func TestExplainDoubleSpendOnBothSides(t *testing.T) {
 			"This node's own user submitted it at TIME.",
 			"Block A3 at height 3 contains it; that block is on a side branch, which was this node's best chain before: after block BASE2 at height 2, where the two diverge, the best chain has 3 blocks with 6 hashes of work, and the side branch 2 blocks with 4 hashes. The branch with more work wins.",
 			"At TIME a reorganisation undid 2 blocks after block BASE2 at height 2: 3 blocks with 6 hashes of work replaced 2 blocks with 4 hashes, because the branch with more work wins.",
-			"That removed its block from the best chain. It can no longer be confirmed: block B3 confirms RIGHT, which conflicts with it or with a transaction that it depends on.",
-			"It cannot be confirmed on this branch: block B3 at height 3 confirms RIGHT, which conflicts with it or with a transaction that it depends on.",
-			"Of 2 nodes counted, 0 have it on their best chain, and on 2 it can no longer be confirmed.",
+			"That removed its block from the best chain. Block B3 then confirmed RIGHT, which conflicts with it or with a transaction that it depends on.",
+			"Block B3 at height 3 confirms RIGHT, which conflicts with it or with a transaction that it depends on.",
+			"It is now conflicted: the confirmed payment RIGHT spends the same coin.",
+			"Of 2 nodes counted, 0 have it on their best chain, and 2 have a chain that rules it out.",
 		}},
 		{b, left.ID().String(), []string{
 			"Transaction LEFT.",
 			"This node first received it in a block, at TIME.",
 			"Block A3 at height 3 contains it; that block is on a side branch, which was never this node's best chain: after block BASE2 at height 2, where the two diverge, the best chain has 3 blocks with 6 hashes of work, and the side branch 2 blocks with 4 hashes. The branch with more work wins.",
-			"It cannot be confirmed on this branch: block B3 at height 3 confirms RIGHT, which conflicts with it or with a transaction that it depends on.",
-			"Of 2 nodes counted, 0 have it on their best chain, and on 2 it can no longer be confirmed.",
+			"Block B3 at height 3 confirms RIGHT, which conflicts with it or with a transaction that it depends on.",
+			"It is now conflicted: the confirmed payment RIGHT spends the same coin.",
+			"Of 2 nodes counted, 0 have it on their best chain, and 2 have a chain that rules it out.",
 		}},
 		{a, both.ID().String(), []string{
 			"Transaction BYSTANDER.",
@@ -125,13 +127,13 @@ func TestExplainDoubleSpendOnBothSides(t *testing.T) {
 			"At TIME a reorganisation undid 2 blocks after block BASE2 at height 2: 3 blocks with 6 hashes of work replaced 2 blocks with 4 hashes, because the branch with more work wins.",
 			"That removed its block from the best chain. The transaction returned to the mempool.",
 			"It is now in the mempool, unconfirmed.",
-			"Of 2 nodes counted, 0 have it on their best chain, and on 0 it can no longer be confirmed.",
+			"Of 2 nodes counted, 0 have it on their best chain, and 0 have a chain that rules it out.",
 		}},
 		{b, "3", []string{
 			"Block B3 at height 3.",
 			"This node, or a miner connected to it, found it at TIME.",
 			"It is on the best chain, 3 blocks deep.",
-			"Of 2 nodes counted, 2 have it on their best chain, and on 0 it can no longer be confirmed.",
+			"Of 2 nodes counted, 2 have it on their best chain, and 0 have a chain that rules it out.",
 		}},
 		{a, "3", []string{
 			"Block B3 at height 3.",
@@ -139,7 +141,7 @@ func TestExplainDoubleSpendOnBothSides(t *testing.T) {
 			"It is on the best chain, 3 blocks deep.",
 			"At TIME a reorganisation undid 2 blocks after block BASE2 at height 2: 3 blocks with 6 hashes of work replaced 2 blocks with 4 hashes, because the branch with more work wins.",
 			"This block was among those that replaced them.",
-			"Of 2 nodes counted, 2 have it on their best chain, and on 0 it can no longer be confirmed.",
+			"Of 2 nodes counted, 2 have it on their best chain, and 0 have a chain that rules it out.",
 		}},
 		{a, "fork", []string{
 			"At TIME a reorganisation undid 2 blocks after block BASE2 at height 2: 3 blocks with 6 hashes of work replaced 2 blocks with 4 hashes, because the branch with more work wins.",

@@ -200,10 +200,12 @@ func TestHistoryShowsOutcomeOfPayments(t *testing.T) {
 	say("mine generate 3")
 	history := say("wallet history --limit 0")
 	for _, c := range []struct{ told, says string }{
-		{back, "-3.00000230 CRN  unconfirmed again: a reorganisation removed its block from the best chain\n  " + undone},
+		{back, "-3.00000230 CRN  unconfirmed again: its block is not on the best chain\n  " + undone},
 		{history, "-3.00000230 CRN  confirmed, 3 deep at height 3, risk 1.7 %, reconfirmed after a reorganisation\n  " + undone},
-		{history, "-2.00000232 CRN  canceled, final\n  " + canceled + "\n  by "},
-		{history, "-1.00000230 CRN  replaced, final\n  " + bumped + "\n  by " + heir},
+		{history, "-2.00000232 CRN  canceled: the confirmed payment …"},
+		{history, "\n  " + canceled + "\n  by "},
+		{history, "-1.00000230 CRN  replaced: the confirmed payment …"},
+		{history, "\n  " + bumped + "\n  by " + heir},
 	} {
 		if !strings.Contains(c.told, c.says) {
 			t.Errorf("the output lacks %q", c.says)
@@ -249,7 +251,7 @@ func TestHistoryAfterConflictingReorg(t *testing.T) {
 		t.Errorf("the other payment: %+v", got)
 	}
 	r := u.try(mine.on("bump", doomed)...)
-	if r.code != 1 || !strings.Contains(r.err, "can no longer be confirmed") {
+	if r.code != 1 || !strings.Contains(r.err, "conflicted: the confirmed payment "+winner) {
 		t.Errorf("bump of a conflicted payment: exit %d, %s", r.code, r.err)
 	}
 	t.Log(mine.run(mine.on("wallet", "history", "--limit", "3")...))

@@ -62,7 +62,7 @@ func (s *search) of(id chain.Hash) (State, error) {
 func (s *search) derive(id chain.Hash) (State, error) {
 	place, err := s.Place(id)
 	if err != nil || place.Confirmed || place.Pooled {
-		return place.state(), err
+		return place.State(), err
 	}
 	if s.examined++; s.examined > maxAncestors {
 		return State{Name: Unknown, Obstacle: TooDeep}, nil
@@ -89,8 +89,8 @@ func (s *search) derive(id chain.Hash) (State, error) {
 	return worst.named(place), nil
 }
 
-// state returns the state of a transaction that is on the best chain or in the mempool.
-func (p Place) state() State {
+// State returns the state of a transaction that is on the best chain or in the mempool.
+func (p Place) State() State {
 	switch {
 	case p.Confirmed:
 		return State{Name: Confirmed}
@@ -107,7 +107,7 @@ func (s *search) input(id chain.Hash, tx *chain.Tx, in chain.Input) (State, erro
 	case err != nil:
 		return State{}, err
 	case coin.Spender != nil && *coin.Spender == id: // the transaction has arrived since the call to Place
-		return Place{Confirmed: coin.Confirmed}.state(), nil
+		return Place{Confirmed: coin.Confirmed}.State(), nil
 	case coin.Spender != nil:
 		return s.displaced(tx, coin)
 	case coin.Immature:

@@ -104,16 +104,29 @@ var table = []row{
 	{
 		dir: "cmd/internal/walletcmd", layer: 9,
 		internal: reasons{
-			"cmd/internal/cmdutil": "flags, output and exit codes",
-			"cmd/internal/query":   "waits for payments, and describes their risk",
-			"wallet":               "keys, coin selection and the journal",
-			"rpc":                  "looks up coins, and submits payments",
-			"converge":             "the depth of payments",
-			"chain":                "amounts, addresses and transactions",
+			"cmd/internal/cmdutil":    "flags, output and exit codes",
+			"cmd/internal/query":      "waits for payments, and describes their risk",
+			"cmd/internal/walletview": "the wallet's coins and history",
+			"internal/txstate":        "the states of payments",
+			"wallet":                  "keys, coin selection and the journal",
+			"rpc":                     "looks up coins, and submits payments",
+			"converge":                "the depth of payments",
+			"chain":                   "amounts, addresses and transactions",
 		},
 		external: reasons{
 			"github.com/spf13/cobra":       "commands",
 			"github.com/mdp/qrterminal/v3": "payment requests as QR codes",
+		},
+	},
+	{
+		dir: "cmd/internal/walletview", layer: 8,
+		internal: reasons{
+			"cmd/internal/cmdutil": "RPC calls and their errors",
+			"rpc":                  "looks up coins and transactions",
+			"wallet":               "addresses and the journal",
+			"internal/txstate":     "the states of payments",
+			"atomicfile":           "the cache",
+			"chain":                "coins, addresses and transactions",
 		},
 	},
 	{
@@ -135,6 +148,7 @@ var table = []row{
 	{
 		dir: "cmd/internal/query", layer: 8,
 		internal: reasons{
+			"internal/txstate":     "describes the state of a payment",
 			"cmd/internal/cmdutil": "flags, output and exit codes",
 			"rpc":                  "queries the node",
 			"converge":             "agreement and risk",

@@ -151,7 +151,7 @@ func NewFakeNodeWithCoins(t *testing.T, coins ...rpc.Coin) (*FakeNode, *wallet.W
 	}
 	first := QuotedJSON(t, p.FormatAddress(chain.Prefunded()[0]))
 	f.Answer("getnetworkparams", p)
-	f.Answer("getblockcount", 41)
+	f.Answer("getstatus", rpc.Status{Height: 41, Tip: ID("tip")})
 	f.Answer("getmempoolinfo", rpc.PoolInfo{MinFee: 1000})
 	f.Answer("getaddresshistory", []rpc.Account{})
 	f.Answer("getreorgs", []rpc.ReorgRecord{})

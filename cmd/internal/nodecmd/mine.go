@@ -87,12 +87,14 @@ func threadWords(rates []uint64) string {
 
 // generateOptions contains the flags of `cairn mine generate`.
 type generateOptions struct {
-	to string
+	wallet walletcmd.Selection
+	to     string
 }
 
 func mineGenerateCommand() *cobra.Command {
 	var o generateOptions
-	cmd := walletcmd.WithWalletFlag(cmdutil.ClientCommand("generate N", "Mine N blocks now", cmdutil.ExactArgs("N"), o.run))
+	cmd := cmdutil.ClientCommand("generate N", "Mine N blocks now", cmdutil.ExactArgs("N"), o.run)
+	o.wallet.AddFlag(cmd)
 	cmdutil.RefuseNegative(cmd, "%q is not a valid number of blocks: give 1 or more")
 	cmd.Flags().StringVar(&o.to, "to", "", "pay the rewards to this `ADDRESS` (default the wallet's; without a wallet, the first prefunded address if the network has one)")
 	return cmd
@@ -105,7 +107,7 @@ func (o *generateOptions) run(env *cmdutil.Env, node *rpc.Client, args []string)
 	}
 	to := cmdutil.Sanitize(o.to)
 	if to == "" {
-		if to, err = ownAddress(env, node); err != nil {
+		if to, err = o.ownAddress(env, node); err != nil {
 			return err
 		}
 	}
@@ -142,14 +144,14 @@ func generate(env *cmdutil.Env, node *rpc.Client, n int, to string) (ids []chain
 }
 
 // ownAddress returns the address that receives the rewards for generated blocks if the user specifies none.
-func ownAddress(env *cmdutil.Env, node *rpc.Client) (string, error) {
+func (o *generateOptions) ownAddress(env *cmdutil.Env, node *rpc.Client) (string, error) {
 	p, err := node.Network(env.Context())
 	if err != nil {
 		return "", err
 	}
-	w, err := walletcmd.Open(env)
+	w, err := o.wallet.Open(env)
 	switch {
-	case errors.Is(err, wallet.ErrMissing) && cmdutil.StringFlag(env, "wallet") == "" && hasPrefundedCoins(p):
+	case errors.Is(err, wallet.ErrMissing) && o.wallet.Path == "" && hasPrefundedCoins(p):
 		return p.FormatAddress(chain.Prefunded()[0]), nil
 	case errors.Is(err, wallet.ErrMissing):
 		return "", fmt.Errorf("name an address for the rewards with --to: %w", err)
@@ -159,6 +161,6 @@ func ownAddress(env *cmdutil.Env, node *rpc.Client) (string, error) {
 	if err := w.For(p.Name); err != nil {
 		return "", err
 	}
-	a, err := walletcmd.ReceiveAddress(w, false)
+	a, err := walletcmd.ReceiveAddress(env, w, false)
 	return p.FormatAddress(a), err
 }

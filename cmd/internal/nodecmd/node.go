@@ -22,6 +22,7 @@ import (
 
 	"cairn/chain"
 	"cairn/cmd/internal/cmdutil"
+	"cairn/cmd/internal/walletcmd"
 	"cairn/daemon"
 	"cairn/daemon/recorder"
 	"cairn/lab"
@@ -90,7 +91,7 @@ func NodeCommand(faults FaultInjector) *cobra.Command {
 	f.IntVar(&o.dbCache, "db-cache", store.DefaultCache>>20, "`MB` of index updates to cache in memory: more makes sync faster, 0 writes each update immediately")
 	f.BoolVar(&o.mine, "mine", false, "mine blocks")
 	f.StringArrayVar(&o.labels, "label", nil, "show an address under this name on the node's page: `NAME=ADDRESS`")
-	f.StringVar(&o.mineTo, "mine-to", "", "pay mining rewards to this `ADDRESS` (default a new address at each start, from the wallet in the data directory; without a wallet, on dev and regtest, the first prefunded address)")
+	f.StringVar(&o.mineTo, "mine-to", "", "pay mining rewards to this `ADDRESS` (default the first address of the wallet in the data directory; without a wallet, on dev and regtest, the first prefunded address)")
 	f.IntVar(&o.threads, "threads", 0, "mining threads (default one per core)")
 	f.IntVar(&o.nice, "nice", 5, "priority of the mining threads: 0 is normal, 19 the lowest (Linux only)")
 	f.StringVar(&o.hashrate, "hashrate", "", "`LIMIT` mining to this many hashes per second, like 500k or 1M; 0 is unlimited (default 1M on dev, otherwise 0)")
@@ -381,7 +382,7 @@ func (o nodeOptions) config(p *chain.Params, dir string) (daemon.Config, *wallet
 }
 
 // prepareDataDir records the network in the data directory. It also adds the node's key to the configuration and, if a
-// wallet receives the block rewards, a new address of this wallet.
+// wallet receives the block rewards, an address of this wallet.
 func prepareDataDir(cfg *daemon.Config, dir string, w *wallet.Wallet) (err error) {
 	if err := cmdutil.RecordNetwork(dir, cfg.Params); err != nil {
 		return err
@@ -389,7 +390,7 @@ func prepareDataDir(cfg *daemon.Config, dir string, w *wallet.Wallet) (err error
 	if cfg.Network.Key, err = p2p.LoadKey(filepath.Join(dir, cmdutil.HostKeyFile)); err != nil || w == nil {
 		return err
 	}
-	cfg.Pay, err = w.NextAddress(wallet.Receive)
+	cfg.Pay, err = walletcmd.MiningAddress(w)
 	return err
 }
 

@@ -11,6 +11,7 @@ import (
 
 	"cairn/chain"
 	"cairn/cmd/internal/cmdutil"
+	"cairn/internal/txstate"
 	"cairn/rpc"
 )
 
@@ -173,6 +174,9 @@ func (s *txView) say(out io.Writer) {
 	if s.Convergence == nil {
 		return
 	}
+	if state := (txstate.State{Name: s.Convergence.State}); state.Live() && state.Name != txstate.Confirmed {
+		cmdutil.Wrap(out, "  ", state.String())
+	}
 	if s.Convergence.Reason != "" {
 		cmdutil.Wrap(out, "  ", cmdutil.ShortIDs(rpc.Clean(s.Convergence.Reason)))
 	}
@@ -183,7 +187,7 @@ func (s *txView) say(out io.Writer) {
 
 func sayTx(out io.Writer, tx *rpc.Tx) {
 	var t cmdutil.Table
-	place := "none yet: it is in the mempool"
+	place := "none on the best chain"
 	if tx.Block != nil && tx.Height != nil {
 		place = fmt.Sprintf("%v at height %d", tx.Block, *tx.Height)
 		if tx.Active != nil && !*tx.Active {

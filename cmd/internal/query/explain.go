@@ -195,7 +195,7 @@ func tellFate(f *rpc.TxFate) string {
 	case f.Fate == "confirmed":
 		return "The new branch confirmed it again."
 	case f.Fate == "conflicted" && f.By != nil && f.Block != nil:
-		return fmt.Sprintf("It can no longer be confirmed: block %s confirms %s, which conflicts with it or with a transaction that it depends on.", cmdutil.Short(*f.Block), cmdutil.Short(*f.By))
+		return fmt.Sprintf("Block %s then confirmed %s, which conflicts with it or with a transaction that it depends on.", cmdutil.Short(*f.Block), cmdutil.Short(*f.By))
 	case f.Fate == "replaced" && f.By != nil:
 		return fmt.Sprintf("It was replaced by %s, which spends the same coin with a higher fee.", cmdutil.Short(*f.By))
 	case f.Fate == "evicted":
@@ -203,22 +203,25 @@ func tellFate(f *rpc.TxFate) string {
 	case f.Fate == "expired":
 		return "It expired, because it was unconfirmed for too long."
 	}
-	return strings.TrimSuffix(fmt.Sprintf("It can no longer be confirmed: %s", rpc.Clean(f.Why)), ": ") + "."
+	return strings.TrimSuffix(fmt.Sprintf("The mempool then rejected it: %s", rpc.Clean(f.Why)), ": ") + "."
 }
 
 // tellNow describes the current state of the block or transaction in question.
 func tellNow(s *rpc.Story) (said []string) {
 	switch {
 	case s.Kind == rpc.KindTx && s.Conflict != nil && s.Conflict.Block != nil:
-		said = append(said, fmt.Sprintf("It cannot be confirmed on this branch: block %s at height %d confirms %s, which conflicts with it or with a transaction that it depends on.",
+		said = append(said, fmt.Sprintf("Block %s at height %d confirms %s, which conflicts with it or with a transaction that it depends on.",
 			cmdutil.Short(s.Conflict.Block.ID), s.Conflict.Block.Height, cmdutil.Short(s.Conflict.Tx)))
 	case s.Waits:
 		said = append(said, "It is now in the mempool, unconfirmed.")
 	case s.Kind == rpc.KindTx && s.Depth != nil && *s.Depth == 0 && s.Left != nil && len(s.Reorgs) == 0:
 		said = append(said, fmt.Sprintf("It left the mempool at %s. %s", instant(s.Left.At), tellFate(&s.Left.TxFate)))
 	}
+	if s.Reason != "" {
+		said = append(said, fmt.Sprintf("It is now %s.", cmdutil.ShortIDs(rpc.Clean(s.Reason))))
+	}
 	if n := s.Nodes; n != nil {
-		said = append(said, fmt.Sprintf("Of %s counted, %d have it on their best chain, and on %d it can no longer be confirmed.",
+		said = append(said, fmt.Sprintf("Of %s counted, %d have it on their best chain, and %d have a chain that rules it out.",
 			cmdutil.Plural(n.Counted, "node", "nodes"), n.Have, n.Against))
 	}
 	return said

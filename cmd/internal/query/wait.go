@@ -124,6 +124,7 @@ type WaitResult struct {
 	Doubt    string         `json:"doubt,omitempty"`   // why the risk is unknown; "" if it is known
 	Missing  []string       `json:"missing,omitempty"` // peers that count although they are not connected
 	Conflict *chain.Hash    `json:"conflict,omitempty"`
+	State    string         `json:"state,omitempty"` // state of a transaction on the queried node
 	Reason   string         `json:"reason,omitempty"`
 	Seconds  rpc.Seconds    `json:"seconds"`
 	Stopped  bool           `json:"interrupted,omitempty"` // whether the user interrupted the wait
@@ -211,7 +212,8 @@ func judgeWait(info rpc.ConvergenceInfo, depth int64, who converge.Who) WaitResu
 	rows := CountedRows(info.Agreement)
 	w := WaitResult{
 		ID: info.ID, Result: pending, Confirmations: depth, Verdict: converge.Agreed(rows, depth, who),
-		Depths: rows, Depth: info.Self.Depth, Risk: RiskAt(info.Self.Depth), Conflict: info.Conflict, Reason: rpc.Clean(info.Reason), names: cmdutil.NamesOf(&info.Agreement),
+		Depths: rows, Depth: info.Self.Depth, Risk: RiskAt(info.Self.Depth), Conflict: info.Conflict,
+		State: rpc.Clean(info.State), Reason: rpc.Clean(info.Reason), names: cmdutil.NamesOf(&info.Agreement),
 	}
 	w.Doubt = Doubt(rows, w.names)
 	if w.Reason == w.Note {
@@ -257,13 +259,19 @@ func (w *WaitResult) progress(trouble error) string {
 const fewNodes = 8
 
 // news returns the progress message for the user: the text from progress and, unless there are too many nodes, the
-// transaction's depth on each of them.
+// transaction's depth on each of them. A second line describes a state in which it cannot be confirmed at present.
 func (w *WaitResult) news(trouble error) string {
 	s := w.progress(trouble)
-	if trouble != nil || len(w.Depths) < 2 || len(w.Depths) > fewNodes {
+	if trouble != nil {
 		return s
 	}
-	return s + ": " + strings.Join(DepthLabels(w.names, w.Depths), ", ")
+	if len(w.Depths) >= 2 && len(w.Depths) <= fewNodes {
+		s += ": " + strings.Join(DepthLabels(w.names, w.Depths), ", ")
+	}
+	if w.Reason != "" {
+		s += "\n  " + cmdutil.ShortIDs(w.Reason)
+	}
+	return s
 }
 
 func (w *WaitResult) ExitError() error {

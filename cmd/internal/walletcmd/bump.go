@@ -1,38 +1,43 @@
 package walletcmd
 
 import (
-	"context"
+	"cmp"
 	"fmt"
 	"io"
+	"slices"
 
 	"github.com/spf13/cobra"
 
 	"cairn/chain"
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/query"
+	"cairn/cmd/internal/walletview"
+	"cairn/internal/txstate"
 	"cairn/rpc"
 	"cairn/wallet"
 )
 
 func BumpCommand() *cobra.Command {
-	return replacementCommand(&cobra.Command{
+	return new(replaceOptions).command(&cobra.Command{
 		Use: "bump TXID", Short: "Raise the fee of an unconfirmed payment",
 		Long: "Replaces an unconfirmed payment with one that pays a higher fee, taken from its change.\n" +
 			"Only one of the two can ever be confirmed. Only the sender's wallet can do this, not\n" +
-			"the recipient's.",
+			"the recipient's. The command also sends a lost payment again: unchanged, if the wallet\n" +
+			"cannot raise its fee.",
 		Example: "  cairn bump 3f2a… --fee-rate 20000",
-		RunE:    cmdutil.RunE(func(env *cmdutil.Env, args []string) error { return runReplacement(env, args[0], false) }),
 	})
 }
 
-// replacementCommand adds the arguments and flags that `cairn bump` and `cairn cancel` have in common.
-func replacementCommand(cmd *cobra.Command) *cobra.Command {
-	cmd.Args = cmdutil.ExactArgs("TXID")
-	cmdutil.WithNodeFlags(WithWalletFlag(cmd))
-	passphraseFlag(cmd)
-	feeRateFlags(cmd)
-	cmd.Flags().Bool("dry-run", false, "show the payment without sending it")
-	cmd.Flags().Bool("yes", false, "send without asking for confirmation")
+// replaceOptions contains the flags of `cairn bump` and `cairn cancel`.
+type replaceOptions struct {
+	spendOptions
+	cancel bool
+}
+
+// command adds the arguments, the flags and the run function to a command.
+func (o *replaceOptions) command(cmd *cobra.Command) *cobra.Command {
+	cmd.Args, cmd.RunE = cmdutil.ExactArgs("TXID"), cmdutil.RunE(o.run)
+	o.addFlags(cmd, "send without asking for confirmation")
 	return cmd
 }
 
@@ -54,14 +59,14 @@ type replacementResult struct {
 	next string // command line that waits until the new payment is confirmed
 }
 
-func runReplacement(env *cmdutil.Env, word string, cancel bool) error {
-	id, err := env.ResolveID(word)
+func (o *replaceOptions) run(env *cmdutil.Env, args []string) error {
+	id, err := env.ResolveID(args[0])
 	if err != nil {
 		return err
 	}
 	var result *replacementResult
-	err = withWalletLocked(env, func(h *walletView) (err error) {
-		result, err = h.replace(env, id, cancel)
+	err = o.withSpender(env, func(s *spender) (err error) {
+		result, err = o.replace(s, id)
 		return err
 	})
 	if err != nil {
@@ -70,174 +75,131 @@ func runReplacement(env *cmdutil.Env, word string, cancel bool) error {
 	if result.ID == nil {
 		return env.Show(result, result.say)
 	}
+	result.next = new(query.WaitOptions).CommandLine(env, *result.ID)
 	return env.ShowDone(result, result.say)
 }
 
-func (v *walletView) replace(env *cmdutil.Env, id chain.Hash, cancel bool) (*replacementResult, error) {
-	ctx := env.Context()
-	old, leaving, err := v.replaceable(ctx, id)
+func (o *replaceOptions) replace(s *spender, id chain.Hash) (*replacementResult, error) {
+	old, state, err := s.replaceable(id)
 	if err != nil {
 		return nil, err
 	}
-	r, err := v.replacement(env, old, leaving)
+	r, err := s.replacement(old, state)
 	if err != nil {
 		return nil, err
 	}
-	r.Cancel = cancel
-	tx, sum, err := wallet.Replace(r)
-	if err != nil {
-		return nil, v.shortfall(err, nil, &id)
+	r.Cancel = o.cancel
+	tx, result, err := s.buildReplacement(r)
+	if err != nil && state.Name == txstate.Lost && !o.cancel {
+		tx, result, err = old, s.unchanged(r), nil
 	}
-	s := &replacementResult{
-		Replaces: id, Canceled: cancel, Amount: rpc.Amount(sum.Sent), Fee: rpc.Amount(sum.Fee), Before: rpc.Amount(feeOf(old)),
-		Change: rpc.Amount(sum.Change), Inputs: sum.Inputs, Size: sum.Size, Network: v.params.Name,
-		FeeRate: query.PerKilobyte(rpc.Amount(sum.Fee), sum.Size),
+	if err != nil || o.dryRun {
+		return result, err
 	}
-	moved := s.Amount
-	if moved == 0 {
-		moved = s.Change // a cancellation returns the payment's value to this wallet as change, so compare the fee with the change
-	}
-	if err := checkFee(s.Fee, moved, cmdutil.BoolFlag(env, "allow-high-fee")); err != nil {
+	if err := s.confirm(result.question()); err != nil {
 		return nil, err
 	}
-	if cmdutil.BoolFlag(env, "dry-run") {
-		s.DryRun = true
-		return s, nil
+	if result.unchanged() {
+		result.ID = &id
+		return result, s.broadcast(tx)
 	}
-	sent, err := v.signAndSend(env, tx, &id, s.question())
-	s.ID, s.next = &sent, new(query.WaitOptions).CommandLine(env, sent)
-	return s, err
+	if err := s.sign(tx); err != nil {
+		return nil, err
+	}
+	result.ID = new(tx.ID())
+	return result, s.submit(tx, &id)
 }
 
-// replaceable returns the payment with the given id, and the total fee of the transactions that a replacement would
-// remove from the mempool. If the payment can no longer be replaced, replaceable returns an error.
-func (v *walletView) replaceable(ctx context.Context, id chain.Hash) (tx *chain.Tx, leaving chain.Amount, err error) {
-	told, err := cmdutil.Call[rpc.Tx](ctx, v.node, "getrawtransaction", id, 1)
-	if cmdutil.IsNotFound(err) {
-		return v.forgotten(id)
-	}
+// replaceable returns the payment with the given id and its state, or an error if this wallet cannot replace it.
+func (s *spender) replaceable(id chain.Hash) (tx *chain.Tx, state txstate.State, err error) {
+	ledger, err := s.Ledger(s.env.Context())
 	if err != nil {
-		return nil, 0, err
+		return nil, state, err
 	}
-	if c := told.Confirmations; c != nil && *c > 0 {
-		return nil, 0, fmt.Errorf("%v already has %d confirmations and cannot be replaced", id, *c)
+	if state, err = txstate.Of(ledger, id); err != nil {
+		return nil, state, err
 	}
-	if tx, err = chain.DecodeTx(told.Hex); err != nil {
-		return nil, 0, fmt.Errorf("%v is not a payment: %w", id, err)
-	}
-	if err := v.checkOwner(tx); err != nil {
-		return nil, 0, err
-	}
-	entry, err := cmdutil.Call[rpc.PoolEntry](ctx, v.node, "getmempoolentry", id)
-	if cmdutil.IsNotFound(err) {
-		return nil, 0, v.whyNotWaiting(ctx, id)
-	}
-	return tx, chain.Amount(entry.Fees.Descendant), err
-}
-
-// forgotten returns a payment that the node no longer knows, but that is in the wallet's journal. The returned fees
-// are 0, because the replacement removes no transaction from the mempool.
-func (v *walletView) forgotten(id chain.Hash) (*chain.Tx, chain.Amount, error) {
-	list, err := v.wallet.Records()
-	if err != nil {
-		return nil, 0, err
-	}
-	for _, r := range list {
-		if r.Tx.ID() == id && r.Made {
-			return r.Tx, 0, v.checkSpendable(r.Tx)
-		}
-	}
-	return nil, 0, fmt.Errorf("neither the node nor this wallet's journal has transaction %v: `cairn wallet history` lists the known payments", id)
-}
-
-// checkSpendable returns an error if another payment has already spent one of the coins that tx spends.
-func (v *walletView) checkSpendable(tx *chain.Tx) error {
-	there := map[chain.OutPoint]*chain.Hash{}
-	for _, c := range v.coins {
-		there[chain.OutPoint{Tx: c.Tx, Index: c.Index}] = c.SpentBy
-	}
-	for _, in := range tx.Inputs {
-		by, known := there[in.Prev]
-		if !known {
-			return fmt.Errorf("%v can no longer be confirmed, because a coin that it spends is already spent: `cairn wallet history` shows the payment that replaced it", tx.ID())
-		}
-		if by != nil {
-			return fmt.Errorf("%v was already replaced by %v, which is unconfirmed: use that id", tx.ID(), by)
-		}
-	}
-	return nil
-}
-
-// checkOwner returns an error if a transaction spends coins that do not belong to this wallet.
-func (v *walletView) checkOwner(tx *chain.Tx) error {
-	for _, in := range tx.Inputs {
-		if !v.addresses[in.Owner] {
-			return fmt.Errorf("%v spends coins of %s, which is not an address of this wallet: only the sender can replace a payment", tx.ID(), v.params.FormatAddress(in.Owner))
-		}
-	}
-	return nil
-}
-
-// whyNotWaiting explains why a transaction is not in the mempool, although the node knows it and it is unconfirmed.
-func (v *walletView) whyNotWaiting(ctx context.Context, id chain.Hash) error {
-	a, err := cmdutil.Call[rpc.Agreement](ctx, v.node, "getconvergence", id)
+	tx, err = ledger.Tx(id)
 	switch {
 	case err != nil:
-		return err
-	case a.Conflict != nil:
-		return fmt.Errorf("%v can no longer be confirmed, because the confirmed transaction %v spends the same coin", id, a.Conflict)
+	case state.Name == txstate.Confirmed:
+		err = fmt.Errorf("%v already has %d confirmations and cannot be replaced", id, ledger.Confirmations(id))
+	case tx == nil && state.Name != txstate.Undone:
+		err = fmt.Errorf("neither the node nor this wallet's journal has transaction %v: `%s` lists the known payments", id, s.suggest(s.env, "cairn wallet history"))
+	case state.By != nil, state.Obstacle != txstate.None:
+		err = fmt.Errorf("%v cannot be replaced, because it is %v", id, state)
+	default:
+		if i := slices.IndexFunc(tx.Inputs, func(in chain.Input) bool { return !s.Owns(in.Owner) }); i >= 0 {
+			err = fmt.Errorf("%v spends coins of %s, which is not an address of this wallet: only the sender can replace a payment", id, s.Params.FormatAddress(tx.Inputs[i].Owner))
+		}
 	}
-	return fmt.Errorf("%v is not in the node's mempool: %s", id, rpc.Clean(a.Reason))
+	return tx, state, err
 }
 
 // replacement returns the parameters with which wallet.Replace replaces a payment.
-func (v *walletView) replacement(env *cmdutil.Env, old *chain.Tx, leaving chain.Amount) (wallet.Replacement, error) {
-	rate, err := v.feeRate(env)
+func (s *spender) replacement(old *chain.Tx, state txstate.State) (wallet.Replacement, error) {
+	var entry rpc.PoolEntry // its fees stay 0 if the replacement removes no transaction from the mempool
+	if state.Live() {
+		if err := s.Node.Call(s.env.Context(), "getmempoolentry", &entry, old.ID()); err != nil {
+			return wallet.Replacement{}, err
+		}
+	}
+	info, err := cmdutil.Call[rpc.PoolInfo](s.env.Context(), s.Node, "getmempoolinfo")
 	if err != nil {
 		return wallet.Replacement{}, err
 	}
-	info, err := cmdutil.Call[rpc.PoolInfo](env.Context(), v.node, "getmempoolinfo")
-	if err != nil {
-		return wallet.Replacement{}, err
-	}
-	request, err := v.request(env.Context(), rate)
-	if err != nil {
-		return wallet.Replacement{}, err
-	}
-	back, err := v.changeIndex(old)
+	r, err := s.request()
+	back, _ := s.changeOf(old)
 	return wallet.Replacement{
-		Tx: old, Back: back, Leaving: leaving, Step: chain.Amount(max(info.Increment, info.RelayFee)), FeeRate: rate,
-		Coins: request.Coins, Height: request.Height, Params: request.Params, Change: request.Change, Draw: request.Draw,
+		Tx: old, Back: back, Leaving: chain.Amount(entry.Fees.Descendant), Step: chain.Amount(max(info.Increment, info.RelayFee)),
+		FeeRate: r.FeeRate, Coins: r.Coins, Height: r.Height, Params: r.Params, Change: r.Change, Draw: r.Draw,
 	}, err
 }
 
-// changeIndex returns the index of the output that pays the change to this wallet, or −1 if there is none.
-func (v *walletView) changeIndex(tx *chain.Tx) (int, error) {
-	for index := range v.wallet.Next(wallet.Change) + wallet.Gap {
-		a, err := v.wallet.Address(wallet.Change, index)
-		if err != nil {
-			return -1, err
-		}
-		for i, o := range tx.Outputs {
-			if o.To == a {
-				return i, nil
-			}
+// buildReplacement returns the unsigned replacement and its description. It returns an error if the wallet has too few
+// coins, or if the fee would be too high.
+func (s *spender) buildReplacement(r wallet.Replacement) (*chain.Tx, *replacementResult, error) {
+	tx, sum, err := wallet.Replace(r)
+	if id := r.Tx.ID(); err != nil {
+		return nil, nil, s.shortfall(err, func(c walletview.Coin) bool { return c.Tx == id || c.SpentBy != nil && *c.SpentBy == id })
+	}
+	if r.Cancel || r.Back < 0 {
+		if err := s.placeChange(tx, r.Change, sum.Change); err != nil {
+			return nil, nil, err
 		}
 	}
-	return -1, nil
+	result := s.describe(r, sum)
+	return tx, result, s.checkFee(result.Fee, cmp.Or(result.Amount, result.Change)) // a cancellation pays only change
 }
 
-func feeOf(tx *chain.Tx) (fee chain.Amount) {
-	for _, in := range tx.Inputs {
-		fee += in.Value
+// unchanged describes the payment that r would replace, as a replacement of itself.
+func (s *spender) unchanged(r wallet.Replacement) *replacementResult {
+	sum := wallet.Summary{Fee: feeOf(r.Tx), Inputs: len(r.Tx.Inputs), Size: r.Tx.Size()}
+	for i, o := range r.Tx.Outputs {
+		if i == r.Back {
+			sum.Change = o.Value
+		} else {
+			sum.Sent += o.Value
+		}
 	}
-	for _, o := range tx.Outputs {
-		fee -= o.Value
-	}
-	return fee
+	return s.describe(r, sum)
 }
+
+func (s *spender) describe(r wallet.Replacement, sum wallet.Summary) *replacementResult {
+	return &replacementResult{
+		Replaces: r.Tx.ID(), Canceled: r.Cancel, Amount: rpc.Amount(sum.Sent), Fee: rpc.Amount(sum.Fee), Before: rpc.Amount(feeOf(r.Tx)),
+		Change: rpc.Amount(sum.Change), Inputs: sum.Inputs, Size: sum.Size, Network: s.Params.Name,
+		FeeRate: query.PerKilobyte(rpc.Amount(sum.Fee), sum.Size), DryRun: s.dryRun,
+	}
+}
+
+// unchanged reports whether the result is the old payment itself.
+func (s *replacementResult) unchanged() bool { return !s.Canceled && s.Fee == s.Before }
 
 func (s *replacementResult) question() string {
+	if s.unchanged() {
+		return fmt.Sprintf("Send %v again?", s.Replaces)
+	}
 	if s.Canceled {
 		return fmt.Sprintf("Cancel %v for a fee of %v CRN?", s.Replaces, s.Fee)
 	}
@@ -249,9 +211,14 @@ func (s *replacementResult) say(out io.Writer) {
 	if s.Canceled {
 		action = "canceled"
 	}
-	if s.DryRun {
+	switch {
+	case s.unchanged() && s.DryRun:
+		fmt.Fprintf(out, "would send %v again, unchanged (--dry-run)\n", s.Replaces)
+	case s.unchanged():
+		fmt.Fprintf(out, "sent %v again, unchanged\n", s.Replaces)
+	case s.DryRun:
 		fmt.Fprintf(out, "would replace %v (--dry-run)\n", s.Replaces)
-	} else {
+	default:
 		fmt.Fprintf(out, "%s %v\n  by %v\n", action, s.Replaces, s.ID)
 	}
 	var t cmdutil.Table
@@ -265,12 +232,11 @@ func (s *replacementResult) say(out io.Writer) {
 }
 
 func CancelCommand() *cobra.Command {
-	return replacementCommand(&cobra.Command{
+	return (&replaceOptions{cancel: true}).command(&cobra.Command{
 		Use: "cancel TXID", Short: "Cancel an unconfirmed payment",
 		Long: "Replaces an unconfirmed payment with one that returns the coins to this wallet, at a\n" +
 			"higher fee. Until the replacement is confirmed, a miner that has only received the\n" +
 			"original may still confirm it; `cairn wait` shows which of the two was confirmed.",
 		Example: "  cairn cancel 3f2a…",
-		RunE:    cmdutil.RunE(func(env *cmdutil.Env, args []string) error { return runReplacement(env, args[0], true) }),
 	})
 }

@@ -74,21 +74,6 @@ func TestCancelTakesItBack(t *testing.T) {
 	}
 }
 
-// bump resends a payment that the node has forgotten, as long as its coins are unspent.
-func TestBumpSendsWhatWasLost(t *testing.T) {
-	large := cmdtest.Coin("large", 20)
-	f, _ := cmdtest.NewFakeNodeWithCoins(t, large)
-	old := pendingPayment(t, f)
-	f.Answer("getrawtransaction", rpc.Errorf(rpc.NotFound, "No such mempool or blockchain transaction"))
-	tx := acceptPayment(t, f)
-	f.Run(t, "bump", old.ID().String()).Expect(t, cmdutil.ExitOK, "bumped ")
-	if tx.Inputs[0].Prev != old.Inputs[0].Prev || feeOf(tx) <= feeOf(old) {
-		t.Errorf("%+v", tx)
-	}
-	f.Answer("getaddresscoins", []rpc.Coin{})
-	f.Run(t, "bump", old.ID().String()).Expect(t, cmdutil.ExitFailure, "a coin that it spends is already spent", "cairn wallet history")
-}
-
 func TestBumpRefuses(t *testing.T) {
 	f, _ := cmdtest.NewFakeNodeWithCoins(t, cmdtest.Coin("large", 20))
 	old := pendingPayment(t, f)
@@ -105,11 +90,6 @@ func TestBumpRefuses(t *testing.T) {
 	foreign.Inputs[0].Owner = chain.Address(cmdtest.ID("somebody else"))
 	showInPool(t, f, &foreign)
 	bump(foreign.ID().String()).Expect(t, cmdutil.ExitFailure, "not an address of this wallet", "only the sender")
-
-	showInPool(t, f, old)
-	f.Answer("getmempoolentry", rpc.Errorf(rpc.NotFound, "Transaction not in mempool"))
-	f.Answer("getconvergence", rpc.Agreement{Conflict: new(cmdtest.ID("rival"))})
-	bump(old.ID().String()).Expect(t, cmdutil.ExitFailure, "can no longer be confirmed", cmdtest.ID("rival").String())
 
 	f.Answer("getrawtransaction", rpc.Errorf(rpc.NotFound, "No such mempool or blockchain transaction"))
 	bump(cmdtest.ID("nothing").String()).Expect(t, cmdutil.ExitFailure, "neither the node nor this wallet's journal")
@@ -155,6 +135,12 @@ func TestSendTakesOurOwnChange(t *testing.T) {
 			return []rpc.Coin{spent, gift, change}
 		}
 		return []rpc.Coin{}
+	}
+	f.Answers["getrawtransaction"] = func(params []json.RawMessage) any {
+		if string(params[0]) == cmdtest.QuotedJSON(t, old.ID()) {
+			return rpc.Tx{Hex: old.Bytes()}
+		}
+		return rpc.Tx{Hex: cmdtest.IncomingTx("").Bytes()}
 	}
 	f.Run(t, "send", cmdtest.OtherAddress(), "9").Expect(t, cmdutil.ExitFailure, "7.00000000 CRN can be spent", "another 50.00000000 CRN can be spent once")
 	tx := acceptPayment(t, f)

@@ -18,15 +18,19 @@ const (
 	maxSecret          = 4096 // maximum length of a passphrase or mnemonic, in bytes
 )
 
-func passphraseFlag(cmd *cobra.Command) {
-	cmd.Flags().String("passphrase-file", "", "read the passphrase from this `FILE` instead of asking (or set "+passphraseVariable+")")
+type passphraseOptions struct {
+	passphraseFile string
+}
+
+func (o *passphraseOptions) addFlags(cmd *cobra.Command) {
+	cmd.Flags().StringVar(&o.passphraseFile, "passphrase-file", "", "read the passphrase from this `FILE` instead of asking (or set "+passphraseVariable+")")
 }
 
 // passphrase returns the passphrase of a wallet. It reads the passphrase from the file that --passphrase-file names,
 // or from the environment. If neither is set, it calls the given function, which prompts the user.
-func passphrase(env *cmdutil.Env, ask func() (string, error)) (string, error) {
-	if path := cmdutil.StringFlag(env, "passphrase-file"); path != "" {
-		return secretFile(env, path)
+func (o *passphraseOptions) passphrase(env *cmdutil.Env, ask func() (string, error)) (string, error) {
+	if o.passphraseFile != "" {
+		return secretFile(env, o.passphraseFile)
 	}
 	if p := os.Getenv(passphraseVariable); p != "" {
 		return p, nil
@@ -41,15 +45,29 @@ func passphrase(env *cmdutil.Env, ask func() (string, error)) (string, error) {
 	return typed, err
 }
 
-// oldPassphrase returns the passphrase of an existing wallet.
-func oldPassphrase(env *cmdutil.Env) (string, error) {
-	return passphrase(env, func() (string, error) { return env.ReadHidden("Passphrase: ") })
+// unlock decrypts the keys of a wallet. If they are encrypted with a passphrase, unlock reads it from a file or from
+// the environment, or prompts the user.
+func (o *passphraseOptions) unlock(env *cmdutil.Env, w *wallet.Wallet) (*wallet.Keys, error) {
+	if !w.Sealed() {
+		return w.Unlock("")
+	}
+	pass, err := o.passphrase(env, func() (string, error) { return env.ReadHidden("Passphrase: ") })
+	var keys *wallet.Keys
+	if err == nil {
+		keys, err = w.Unlock(pass)
+	}
+	if former, is := o.formerPassphrase(); is && err != nil && former != pass {
+		if keys, wrong := w.Unlock(former); wrong == nil {
+			return keys, nil
+		}
+	}
+	return keys, err
 }
 
 // newPassphrase returns the passphrase for a new wallet. If it has to prompt the user, it does so twice, to detect
 // typing errors.
-func newPassphrase(env *cmdutil.Env) (string, error) {
-	return passphrase(env, func() (string, error) {
+func (o *passphraseOptions) newPassphrase(env *cmdutil.Env) (string, error) {
+	return o.passphrase(env, func() (string, error) {
 		first, err := env.ReadHidden("New passphrase: ")
 		if err == nil && first == "" {
 			err = errors.New("the passphrase is empty: choose one, or store the words unencrypted with --no-passphrase")
@@ -67,8 +85,8 @@ func newPassphrase(env *cmdutil.Env) (string, error) {
 
 // formerPassphrase reads the passphrase from a file in the same way as versions up to 0.1.0. These versions did not
 // remove the byte-order mark and surrounding spaces, so these may be part of an old wallet's passphrase.
-func formerPassphrase(env *cmdutil.Env) (string, bool) {
-	path := cmdutil.StringFlag(env, "passphrase-file")
+func (o *passphraseOptions) formerPassphrase() (string, bool) {
+	path := o.passphraseFile
 	if path == "" || path == "-" {
 		return "", false
 	}

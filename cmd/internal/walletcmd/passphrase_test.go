@@ -29,7 +29,7 @@ func TestPassphrasesOfFilesAsEditorsSaveThem(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if _, err := unlock(cmdutil.NewEnv(cmd), w); err != nil {
+		if _, err := (&passphraseOptions{file}).unlock(cmdutil.NewEnv(cmd), w); err != nil {
 			t.Errorf("sealed by %q, the file holds %q: %v", c.sealed, c.file, err)
 		}
 	}

@@ -83,12 +83,12 @@ func (p *payment) markSent() {
 func (p *payment) lastID() chain.Hash { return p.txs[len(p.txs)-1].ID() }
 
 // stoppedAt returns the error for a payment of which not all transactions could be sent. i is the number of
-// transactions that were sent. Unless it is 0, the error contains this number.
-func (p *payment) stoppedAt(i int, err error) error {
+// transactions that were sent. Unless it is 0, the error contains this number, and the command line that lists them.
+func (p *payment) stoppedAt(i int, history string, err error) error {
 	if i == 0 {
 		return err
 	}
-	return fmt.Errorf("sent %d of %d payments, which `cairn wallet history` lists; run the same command again to send the rest: %w", i, len(p.txs), err)
+	return fmt.Errorf("sent %d of %d payments, which `%s` lists; run the same command again to send the rest: %w", i, len(p.txs), history, err)
 }
 
 func (p *payment) question() string {

@@ -14,7 +14,6 @@ import (
 	"cairn/chain"
 	"cairn/cmd/internal/cmdutil"
 	"cairn/rpc"
-	"cairn/wallet"
 )
 
 const (
@@ -98,24 +97,32 @@ func (v *invoice) set(key string, values []string) error {
 	return nil
 }
 
+type requestOptions struct {
+	Selection
+	label, message string
+	qr             bool
+}
+
 func walletRequestCommand() *cobra.Command {
-	cmd := WithWalletFlag(&cobra.Command{
+	var o requestOptions
+	cmd := cmdutil.WithNodeFlags(&cobra.Command{
 		Use: "request [AMOUNT]", Short: "Make a payment request, as text and as a QR code",
 		Long: "Prints a URI with a new address, the amount and a label, which `cairn send` accepts as\n" +
 			"its ADDRESS. At a terminal it is also shown as a QR code.",
 		Example: "  cairn wallet request 12.5 --label \"Rosa's stones\" --message \"ten of the flat ones\"",
 		Args:    cmdutil.RangeArgs(0, "AMOUNT"),
-		RunE:    cmdutil.RunE(runRequest),
+		RunE:    cmdutil.RunE(o.run),
 	})
+	o.AddFlag(cmd)
 	cmdutil.RefuseNegative(cmd, cmdutil.NegativeAmount)
-	cmd.Flags().String("label", "", "the `NAME` of the recipient")
-	cmd.Flags().String("message", "", "a `TEXT` that says what the payment is for; it is part of the request, but not stored in the chain")
-	cmd.Flags().Bool("qr", false, "print the QR code even if standard output is not a terminal")
+	cmd.Flags().StringVar(&o.label, "label", "", "the `NAME` of the recipient")
+	cmd.Flags().StringVar(&o.message, "message", "", "a `TEXT` that says what the payment is for; it is part of the request, but not stored in the chain")
+	cmd.Flags().BoolVar(&o.qr, "qr", false, "print the QR code even if standard output is not a terminal")
 	return cmd
 }
 
-func runRequest(env *cmdutil.Env, args []string) error {
-	v := invoice{Label: cmdutil.StringFlag(env, "label"), Message: cmdutil.StringFlag(env, "message")}
+func (o *requestOptions) run(env *cmdutil.Env, args []string) (err error) {
+	v := invoice{Label: o.label, Message: o.message}
 	if len(args) > 0 {
 		amount, err := ParseAmount(args[0])
 		if err != nil {
@@ -126,29 +133,14 @@ func runRequest(env *cmdutil.Env, args []string) error {
 	if n := len(v.uri()); n > maxText {
 		return cmdutil.Usagef("the label and the message are too long for a QR code: the request has %d bytes, at most %d are allowed", n, maxText)
 	}
-	if err := v.payAt(env); err != nil {
+	if v.Address, err = o.receiveAddress(env, true); err != nil {
 		return err
 	}
 	result := struct {
 		URI string `json:"uri"`
 		invoice
 	}{v.uri(), v}
-	return env.ShowDone(result, func(out io.Writer) { v.say(out, cmdutil.BoolFlag(env, "qr") || cmdutil.IsTerminal(env.Out)) })
-}
-
-// payAt sets the address of the payment request to a new receiving address of the wallet.
-func (v *invoice) payAt(env *cmdutil.Env) error {
-	w, err := Open(env)
-	if err != nil {
-		return err
-	}
-	p, err := Params(env, w)
-	if err != nil {
-		return err
-	}
-	a, err := w.NextAddress(wallet.Receive)
-	v.Address = p.FormatAddress(a)
-	return err
+	return env.ShowDone(result, func(out io.Writer) { v.say(out, o.qr || cmdutil.IsTerminal(env.Out)) })
 }
 
 // ParseAmount parses an amount, and returns an error if it is 0.

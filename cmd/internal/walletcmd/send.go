@@ -3,27 +3,28 @@ package walletcmd
 import (
 	"errors"
 	"fmt"
-	"strings"
 
 	"github.com/spf13/cobra"
 
 	"cairn/chain"
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/query"
+	"cairn/cmd/internal/walletview"
 	"cairn/converge"
 	"cairn/rpc"
 	"cairn/wallet"
 )
 
-const (
-	usualFeeRate = 2000 // fee rate used if the node has no estimate, in grains per 1000 bytes; twice the minimum relay fee
-	usualWithin  = 2    // default of --within, in blocks
-	highFee      = 10   // a fee of more than 1/highFee of the amount is refused without --allow-high-fee
-)
+type sendOptions struct {
+	spendOptions
+	wait                 query.WaitOptions
+	memo                 string
+	all, signOnly, quiet bool
+}
 
 func SendCommand() *cobra.Command {
-	var wait query.WaitOptions
-	cmd := cmdutil.WithNodeFlags(WithWalletFlag(&cobra.Command{
+	var o sendOptions
+	cmd := &cobra.Command{
 		Use: "send ADDRESS {AMOUNT | --all}", Short: "Send a payment",
 		Long: "Asks the node for the wallet's coins, builds and signs the payment, and sends it to the\n" +
 			"node. The node never sees the keys. ADDRESS may be a payment request (cairn:…), which\n" +
@@ -32,51 +33,44 @@ func SendCommand() *cobra.Command {
 		Example: "  cairn send dcrn1… 12.5 --memo \"for the stones\" --wait 3\n" +
 			"  cairn send 'cairn:dcrn1…?amount=12.5&label=Rosa'",
 		Args: func(cmd *cobra.Command, args []string) error {
-			if cmdutil.BoolFlag(cmdutil.NewEnv(cmd), "all") || len(args) == 1 && isURI(args[0]) {
+			if o.all || len(args) == 1 && isURI(args[0]) {
 				return cmdutil.ExactArgs("ADDRESS")(cmd, args)
 			}
 			return cmdutil.ExactArgs("ADDRESS", "AMOUNT")(cmd, args)
 		},
-		RunE: cmdutil.RunE(func(env *cmdutil.Env, args []string) error { return runSend(env, args, &wait) }),
-	}))
+		RunE: cmdutil.RunE(o.run),
+	}
 	cmdutil.RefuseNegative(cmd, cmdutil.NegativeAmount)
-	passphraseFlag(cmd)
-	feeRateFlags(cmd)
+	o.addFlags(cmd, "send without asking for confirmation; without a terminal this is the default")
 	f := cmd.Flags()
-	f.Bool("all", false, "send all coins that can be spent, minus the fee")
-	f.String("memo", "", "a `TEXT` of up to 80 bytes, stored publicly and permanently in the chain")
-	f.Int64Var(&wait.Depth, "wait", 0, "wait until the payment has this `NUMBER` of confirmations on all nodes")
-	f.StringVar(&wait.Nodes, "nodes", converge.All.String(), "with --wait, the `NODES` that must agree: all, quorum or a number")
-	f.DurationVar(&wait.Timeout, "timeout", query.WaitTimeout, "with --wait, the maximum time to wait; 0 is unlimited")
-	f.Bool("dry-run", false, "show the payment without sending it")
-	f.Bool("sign-only", false, "print the signed payment in hex without sending it; to send it later, use a node's page or cairn rpc sendrawtransaction")
-	quietFlag(cmd)
-	f.Bool("yes", false, "send without asking for confirmation; without a terminal this is the default")
+	f.BoolVar(&o.all, "all", false, "send all coins that can be spent, minus the fee")
+	f.StringVar(&o.memo, "memo", "", "a `TEXT` of up to 80 bytes, stored publicly and permanently in the chain")
+	f.Int64Var(&o.wait.Depth, "wait", 0, "wait until the payment has this `NUMBER` of confirmations on all nodes")
+	f.StringVar(&o.wait.Nodes, "nodes", converge.All.String(), "with --wait, the `NODES` that must agree: all, quorum or a number")
+	f.DurationVar(&o.wait.Timeout, "timeout", query.WaitTimeout, "with --wait, the maximum time to wait; 0 is unlimited")
+	f.BoolVar(&o.signOnly, "sign-only", false, "print the signed payment in hex without sending it; to send it later, use a node's page or cairn rpc sendrawtransaction")
+	f.BoolVar(&o.quiet, "quiet", false, "print only the payment's id, for scripts")
 	return cmd
 }
 
-func quietFlag(cmd *cobra.Command) {
-	cmd.Flags().Bool("quiet", false, "print only the payment's id, for scripts")
-}
-
-func runSend(env *cmdutil.Env, args []string, o *query.WaitOptions) error {
-	wait, err := o.NewWaiter(env, "wait")
+func (o *sendOptions) run(env *cmdutil.Env, args []string) error {
+	wait, err := o.wait.NewWaiter(env, "wait")
 	if err != nil {
 		return err
 	}
 	var pay *payment
-	err = withWalletLocked(env, func(h *walletView) (err error) {
-		wait.Dial = cmdutil.FixedNode(h.node)
-		pay, err = h.send(env, args)
+	err = o.withSpender(env, func(s *spender) (err error) {
+		wait.Dial = cmdutil.FixedNode(s.Node)
+		pay, err = o.send(s, args)
 		return err
 	})
 	if err != nil {
 		return err
 	}
 	if pay.sent {
-		pay.next = o.CommandLine(env, pay.lastID())
+		pay.next = o.wait.CommandLine(env, pay.lastID())
 	}
-	pay.quiet = cmdutil.BoolFlag(env, "quiet")
+	pay.quiet = o.quiet
 	switch {
 	case pay.sent && wait.Depth > 0:
 		return waitForDepth(env, wait, pay)
@@ -94,32 +88,32 @@ func runSend(env *cmdutil.Env, args []string, o *query.WaitOptions) error {
 	return env.Show(pay, pay.say)
 }
 
-func (v *walletView) send(env *cmdutil.Env, args []string) (*payment, error) {
-	pay, err := v.pay(env, args)
+func (o *sendOptions) send(s *spender, args []string) (*payment, error) {
+	pay, err := o.pay(s, args)
 	if err != nil {
 		return nil, err
 	}
-	if err := checkFee(pay.Fee, pay.Amount, cmdutil.BoolFlag(env, "allow-high-fee")); err != nil {
+	if err := o.checkFee(pay.Fee, pay.Amount); err != nil {
 		return nil, err
 	}
-	if cmdutil.BoolFlag(env, "dry-run") {
+	if o.dryRun {
 		pay.DryRun = true
 		return pay, nil
 	}
-	if cmdutil.BoolFlag(env, "sign-only") {
-		err := v.sign(env, pay.txs...)
+	if o.signOnly {
+		err := s.sign(pay.txs...)
 		pay.markSigned()
 		return pay, err
 	}
-	if err := confirm(env, pay.question()); err != nil {
+	if err := s.confirm(pay.question()); err != nil {
 		return nil, err
 	}
-	if err := v.sign(env, pay.txs...); err != nil {
+	if err := s.sign(pay.txs...); err != nil {
 		return nil, err
 	}
 	for i, tx := range pay.txs {
-		if err := v.submit(env.Context(), tx, nil); err != nil {
-			return nil, pay.stoppedAt(i, err)
+		if err := s.submit(tx, nil); err != nil {
+			return nil, pay.stoppedAt(i, o.suggest(s.env, "cairn wallet history"), err)
 		}
 	}
 	pay.markSent()
@@ -135,19 +129,19 @@ type paymentOrder struct {
 
 // readOrder parses the arguments ADDRESS and AMOUNT. The first argument may also be a payment request, which may
 // include the amount.
-func (v *walletView) readOrder(env *cmdutil.Env, args []string) (o paymentOrder, err error) {
+func readOrder(p *chain.Params, args []string, all bool) (o paymentOrder, err error) {
 	o.invoice = invoice{Address: cmdutil.Sanitize(args[0])}
 	if request := sanitizeRequest(args[0]); isURI(request) {
 		if o.invoice, err = parseURI(request); err != nil {
 			return o, cmdutil.Usagef("%w", err)
 		}
 	}
-	if o.to, err = v.params.ParseAddress(o.Address); err != nil {
+	if o.to, err = p.ParseAddress(o.Address); err != nil {
 		return o, cmdutil.Usagef("%w", err)
 	}
 	asked := chain.Amount(o.Amount)
 	switch {
-	case cmdutil.BoolFlag(env, "all"):
+	case all:
 		return o, nil
 	case len(args) == 1 && asked == 0:
 		return o, cmdutil.Usagef("AMOUNT is missing: the payment request does not include one")
@@ -165,43 +159,65 @@ func (v *walletView) readOrder(env *cmdutil.Env, args []string) (o paymentOrder,
 }
 
 // pay builds the payment without signing it.
-func (v *walletView) pay(env *cmdutil.Env, args []string) (*payment, error) {
-	o, err := v.readOrder(env, args)
+func (o *sendOptions) pay(s *spender, args []string) (*payment, error) {
+	order, err := readOrder(s.Params, args, o.all)
 	if err != nil {
 		return nil, err
 	}
-	rate, err := v.feeRate(env)
+	request, err := s.request()
 	if err != nil {
 		return nil, err
 	}
-	request, err := v.request(env.Context(), rate)
-	if err != nil {
-		return nil, err
-	}
-	request.To = []chain.Output{{Value: o.amount, To: o.to}}
-	request.All, request.Memo = cmdutil.BoolFlag(env, "all"), []byte(cmdutil.StringFlag(env, "memo"))
-	list, err := v.build(request)
-	if short := (*wallet.NotEnough)(nil); !request.All && errors.As(err, &short) && short.Have >= o.amount {
+	request.To, request.All, request.Memo = []chain.Output{{Value: order.amount, To: order.to}}, o.all, []byte(o.memo)
+	list, err := s.build(request)
+	if short := (*wallet.NotEnough)(nil); !o.all && errors.As(err, &short) && short.Have >= order.amount {
 		err = fmt.Errorf("%w; to send everything minus the fee, give --all instead of an amount", err)
 	}
 	if err != nil {
 		return nil, err
 	}
-	pay := &payment{
-		To: o.Address, Label: rpc.Clean(o.Label), FeeRate: uint64(rate), Memo: cmdutil.StringFlag(env, "memo"), Network: v.params.Name,
-	}
+	pay := &payment{To: order.Address, Label: rpc.Clean(order.Label), FeeRate: uint64(request.FeeRate), Memo: o.memo, Network: s.Params.Name}
 	pay.add(list)
-	return pay, nil
+	return pay, s.placeChange(list[0].Tx, request.Change, list[0].Change) // several payments have no change
 }
 
-// checkFee returns an error if the fee is too high in relation to the amount. If the last argument is true, any fee
-// is allowed.
-func checkFee(fee, amount rpc.Amount, allowed bool) error {
-	if allowed || fee <= amount/highFee {
-		return nil
+// build returns an unsigned payment. With --all, it returns several payments if there are more coins than one
+// transaction can spend. If the confirmed coins do not suffice, build also spends the change of this wallet's own
+// unconfirmed payments. That is safe, because only this wallet can replace these payments.
+func (s *spender) build(r wallet.Request) ([]wallet.Payment, error) {
+	list, err := buildPayments(r)
+	if !errors.Is(err, wallet.ErrNotEnough) {
+		return list, err
 	}
-	return fmt.Errorf("the fee of %v CRN is above %d %% of the %v CRN to be paid: lower --fee-rate, pay more at once, or add --allow-high-fee",
-		fee, 100/highFee, amount)
+	ledger, err := s.Ledger(s.env.Context())
+	if err != nil {
+		return nil, err
+	}
+	made := map[chain.Hash]bool{}
+	for _, c := range s.Coins {
+		if c.Confirmed || c.SpentBy != nil {
+			continue
+		}
+		parent, err := ledger.Tx(c.Tx)
+		if err != nil {
+			return nil, err
+		}
+		if made[c.Tx] = s.Made(parent); made[c.Tx] {
+			c.Height = r.Height
+			r.Coins = append(r.Coins, c.Coin)
+		}
+	}
+	list, err = buildPayments(r)
+	return list, s.shortfall(err, func(c walletview.Coin) bool { return made[c.Tx] })
+}
+
+// buildPayments returns the requested payments. It spends only the coins in the request.
+func buildPayments(r wallet.Request) ([]wallet.Payment, error) {
+	if r.All {
+		return wallet.BuildAll(r)
+	}
+	tx, sum, err := wallet.Build(r)
+	return []wallet.Payment{{Tx: tx, Summary: sum}}, err
 }
 
 // waitForDepth waits until the payment has the requested depth. Then it prints the payment and the outcome of the
@@ -217,17 +233,4 @@ func waitForDepth(env *cmdutil.Env, w *query.Waiter, pay *payment) error {
 		return err
 	}
 	return result.ExitError()
-}
-
-// confirm asks the user a yes-or-no question. If the answer is not yes, confirm returns an error. With --yes or
-// without a terminal, it returns nil without asking.
-func confirm(env *cmdutil.Env, question string) error {
-	if _, ok := env.Terminal(); !ok || cmdutil.BoolFlag(env, "yes") {
-		return nil
-	}
-	typed, err := env.ReadLine(question + " [y/N] ")
-	if t := strings.ToLower(typed); err == nil && (t == "y" || t == "yes") {
-		return nil
-	}
-	return errors.New("nothing was sent")
 }

@@ -236,7 +236,7 @@ func TestSendTellsRefusalFromSilence(t *testing.T) {
 	}
 	f.Run(t, "send", cmdtest.OtherAddress(), "3").Expect(t, cmdutil.ExitFailure, "give --all instead of an amount")
 	f.Answer("sendrawtransaction", cmdtest.HangUp)
-	f.Run(t, "send", cmdtest.OtherAddress(), "1").Expect(t, cmdutil.ExitUnknown, "may or may not have accepted", "cairn tx ")
+	f.Run(t, "send", cmdtest.OtherAddress(), "1").Expect(t, cmdutil.ExitUnknown, "may or may not have accepted", "cairn wallet history --data-dir")
 	f.Answer("sendrawtransaction", cmdtest.ID("another"))
 	f.Run(t, "send", cmdtest.OtherAddress(), "1").Expect(t, cmdutil.ExitFailure, "instead of the payment's id")
 }
@@ -266,7 +266,7 @@ func TestSendWantsItsOwnNetwork(t *testing.T) {
 // Coins that an unconfirmed payment spends do not count, but its unspent change does.
 func TestBalanceAddsUp(t *testing.T) {
 	busy, young, back, gone := cmdtest.Coin("busy", 8), cmdtest.Coin("young", 4), cmdtest.Coin("back", 3), cmdtest.Coin("gone", 1)
-	busy.SpentBy, gone.SpentBy, young.Mature = new(cmdtest.ID("payment")), new(cmdtest.ID("next")), false
+	busy.SpentBy, gone.SpentBy, young.Coinbase, young.Height = new(cmdtest.ID("payment")), new(cmdtest.ID("next")), true, 41
 	back.Confirmations, gone.Confirmations, back.Height, gone.Height = 0, 0, 0, 0
 	f, _ := cmdtest.NewFakeNodeWithCoins(t, cmdtest.Coin("a", 1), cmdtest.Coin("b", 2), busy, young, back, gone)
 	s := f.Run(t, "wallet", "balance", "--json")

@@ -1,0 +1,109 @@
+package walletcmd
+
+import (
+	"fmt"
+	"io"
+
+	"github.com/spf13/cobra"
+
+	"cairn/chain"
+	"cairn/cmd/internal/cmdutil"
+	"cairn/cmd/internal/walletview"
+	"cairn/rpc"
+	"cairn/wallet"
+)
+
+type balanceOptions struct {
+	Selection
+	gap gapOption
+}
+
+func walletBalanceCommand() *cobra.Command {
+	var o balanceOptions
+	cmd := cmdutil.WithNodeFlags(&cobra.Command{
+		Use: "balance", Short: "Show the wallet's balance", Args: cmdutil.ExactArgs(),
+		RunE: cmdutil.RunE(o.run),
+	})
+	o.AddFlag(cmd)
+	o.gap.addFlag(cmd, wallet.Gap)
+	return cmd
+}
+
+// balance contains the total value of a wallet's coins. Coins that cannot be spent yet are listed separately.
+type balance struct {
+	Confirmed   rpc.Amount `json:"confirmed"`   // value of the coins that can be spent now
+	Dust        rpc.Amount `json:"dust"`        // value of those confirmed coins that cost more to spend than they are worth
+	Immature    rpc.Amount `json:"immature"`    // value of mined coins that need more confirmations before they can be spent
+	Unconfirmed rpc.Amount `json:"unconfirmed"` // value of the coins from payments that are not in a block yet
+	Total       rpc.Amount `json:"total"`
+	Coins       int        `json:"coins"` // number of coins that no unconfirmed payment spends
+	Height      uint64     `json:"height"`
+	Network     string     `json:"network"`
+	Syncing     bool       `json:"syncing,omitempty"` // whether the node is behind, so that the amounts may be out of date
+
+	dust wallet.Dust
+}
+
+func (o *balanceOptions) run(env *cmdutil.Env, _ []string) error {
+	gap, err := o.gap.value()
+	if err != nil {
+		return err
+	}
+	if !env.IsSet("gap") {
+		gap = 0
+	}
+	v, err := o.openView(env, gap)
+	if err != nil {
+		return err
+	}
+	rate, err := estimateFeeRate(env.Context(), v.Node, usualWithin)
+	if err != nil {
+		return err
+	}
+	if needed := v.NeededGap(); needed > wallet.RestoreGap {
+		fmt.Fprintf(env.Err, "warning: some coins follow %d unused addresses, so the words restore them only with --gap %d: write that down with the words\n", needed-1, needed)
+	}
+	b := balanceOf(v, rate)
+	return env.Show(b, b.say)
+}
+
+// balanceOf adds up the wallet's coins. It ignores coins that an unconfirmed payment spends. The change from that
+// payment is a separate coin, which counts as unconfirmed. The fee rate determines which coins are dust.
+func balanceOf(v *walletview.View, rate chain.Amount) *balance {
+	b := &balance{Network: v.Params.Name, Height: v.Height, Syncing: v.Behind}
+	var spendable []chain.Coin
+	for _, c := range v.Coins {
+		switch {
+		case c.SpentBy != nil:
+			continue
+		case !c.Confirmed:
+			b.Unconfirmed += rpc.Amount(c.Value)
+		case !v.Mature(c):
+			b.Immature += rpc.Amount(c.Value)
+		default:
+			b.Confirmed += rpc.Amount(c.Value)
+			spendable = append(spendable, c.Coin)
+		}
+		b.Coins++
+	}
+	b.Total = b.Confirmed + b.Immature + b.Unconfirmed
+	b.dust = wallet.DustIn(spendable, rate)
+	b.Dust = rpc.Amount(b.dust.Value)
+	return b
+}
+
+func (b *balance) say(out io.Writer) {
+	var t cmdutil.Table
+	spendable := "can be spent now"
+	if b.Syncing {
+		spendable = "may be out of date: the node is behind"
+	}
+	t.Row("confirmed", b.Confirmed, "CRN", spendable)
+	t.Row("immature", b.Immature, "CRN", "mined, can be spent after some more blocks")
+	t.Row("unconfirmed", b.Unconfirmed, "CRN", "not in a block yet")
+	t.Row("total", b.Total, "CRN", fmt.Sprintf("on %s at height %d", b.Network, b.Height))
+	t.Print(out, "")
+	if b.dust.Coins > 0 {
+		fmt.Fprintf(out, "of the confirmed coins, `cairn send` does not spend %v\n", b.dust)
+	}
+}

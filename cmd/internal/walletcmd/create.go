@@ -1,0 +1,194 @@
+package walletcmd
+
+import (
+	"crypto/rand"
+	"fmt"
+	"io"
+	"path/filepath"
+
+	"github.com/spf13/cobra"
+
+	"cairn/cmd/internal/cmdutil"
+	"cairn/rpc"
+	"cairn/wallet"
+)
+
+// createOptions contains the flags of `cairn wallet create` and `cairn wallet restore`.
+type createOptions struct {
+	Selection
+	passphraseOptions
+	noPassphrase bool
+	mnemonicFile string
+	gap          uint32 // gap of the search for used addresses; 0 for a wallet with new words
+}
+
+func (o *createOptions) addFlags(cmd *cobra.Command) {
+	o.AddFlag(cmd)
+	o.passphraseOptions.addFlags(cmd)
+	cmd.Flags().BoolVar(&o.noPassphrase, "no-passphrase", false, "store the words unencrypted: anyone who can read the file can spend the coins")
+}
+
+func walletCreateCommand() *cobra.Command {
+	var o createOptions
+	cmd := &cobra.Command{
+		Use: "create", Short: "Create a wallet with new keys", Args: cmdutil.ExactArgs(),
+		Long: "Generates twelve random words, from which all keys are derived, and stores them in a\n" +
+			"file, encrypted with a passphrase. The words are shown only once: write them down.",
+		RunE: cmdutil.RunE(func(env *cmdutil.Env, _ []string) error {
+			return o.run(env, func(*cmdutil.Env) (string, error) { return wallet.NewMnemonic(rand.Reader) })
+		}),
+	}
+	o.addFlags(cmd)
+	return cmd
+}
+
+func walletRestoreCommand() *cobra.Command {
+	var o createOptions
+	var gap gapOption
+	cmd := cmdutil.WithNodeFlags(&cobra.Command{
+		Use: "restore", Short: "Restore a wallet from its words", Args: cmdutil.ExactArgs(),
+		Long: "Creates a wallet file from the words of an existing wallet. The command prompts for the\n" +
+			"words, or reads them from standard input or a file; on a command line, other users of\n" +
+			"the machine could see them. Then it asks the node which addresses were used, and stops\n" +
+			"after 1000 unused addresses in a row. If no node answers, the next command that queries\n" +
+			"a node does this. Existing files are not overwritten: name a new file with --wallet.",
+		Example: "  cairn wallet restore --mnemonic-file words.txt --wallet mine.json",
+		RunE: cmdutil.RunE(func(env *cmdutil.Env, _ []string) (err error) {
+			if o.gap, err = gap.value(); err != nil {
+				return err
+			}
+			return o.run(env, o.mnemonic)
+		}),
+	})
+	o.addFlags(cmd)
+	gap.addFlag(cmd, wallet.RestoreGap)
+	cmd.Flags().StringVar(&o.mnemonicFile, "mnemonic-file", "", "read the words from this `FILE`")
+	return cmd
+}
+
+// mnemonic reads the words from which the user restores a wallet. It checks them immediately, so that the user learns
+// of a mistake before the prompt for a passphrase.
+func (o *createOptions) mnemonic(env *cmdutil.Env) (words string, err error) {
+	if o.mnemonicFile != "" {
+		words, err = secretFile(env, o.mnemonicFile)
+	} else if _, ok := env.Terminal(); ok {
+		words, err = readWords(env)
+	} else if words, err = secretFile(env, "-"); err != nil {
+		err = fmt.Errorf("reading the words: %w", err)
+	}
+	words = sanitizeWords(words)
+	if err == nil {
+		_, err = wallet.Entropy(words)
+	}
+	return words, err
+}
+
+// createdWallet is the result of `cairn wallet create` and `cairn wallet restore`.
+type createdWallet struct {
+	Mnemonic string      `json:"mnemonic"`
+	Address  string      `json:"address"`
+	Network  string      `json:"network"`
+	Wallet   string      `json:"wallet"` // path of the wallet file
+	Found    *foundCoins `json:"found,omitempty"`
+}
+
+// foundCoins summarises the coins of a restored wallet.
+type foundCoins struct {
+	Addresses int        `json:"addresses"` // number of addresses that were in use before the wallet was restored
+	Coins     int        `json:"coins"`
+	Total     rpc.Amount `json:"total"`
+
+	gap  uint32 // number of consecutive unused addresses after which the search for used ones ended
+	more string // command line that searches further
+}
+
+func (o *createOptions) run(env *cmdutil.Env, words func(*cmdutil.Env) (string, error)) error {
+	path, fresh := o.Path, o.gap == 0
+	if path == "" {
+		dir, err := env.DataDir()
+		if err != nil {
+			return err
+		}
+		path = filepath.Join(dir, cmdutil.WalletFile)
+	}
+	// Check the path before prompting the user. wallet.Create checks it again.
+	if exists(path) {
+		return fmt.Errorf("%w: %s; it was not changed: name another file with --wallet", wallet.ErrExists, path)
+	}
+	p, err := env.Params()
+	if err != nil {
+		return err
+	}
+	phrase, err := words(env)
+	if err != nil {
+		return err
+	}
+	w, err := o.create(env, path, p.Name, phrase)
+	if err != nil {
+		return err
+	}
+	first, err := w.NextAddress(wallet.Receive)
+	if err != nil && fresh {
+		return cmdutil.Unknown(fmt.Errorf("the wallet %s was created with these words: %s; but then: %w", path, phrase, err))
+	}
+	if err != nil {
+		return err
+	}
+	m := createdWallet{Mnemonic: phrase, Address: p.FormatAddress(first), Network: p.Name, Wallet: path}
+	if !fresh {
+		m.Found = o.findUsedAddresses(env, w)
+	}
+	return env.ShowDone(m, func(out io.Writer) { m.say(out, fresh) })
+}
+
+func (o *createOptions) create(env *cmdutil.Env, path, network, phrase string) (w *wallet.Wallet, err error) {
+	var pass string
+	if o.noPassphrase && o.passphraseFile != "" {
+		return nil, cmdutil.Usagef("--no-passphrase and --passphrase-file exclude each other: omit one")
+	}
+	if !o.noPassphrase {
+		if pass, err = o.newPassphrase(env); err != nil {
+			return nil, err
+		}
+	}
+	return wallet.Create(path, network, phrase, pass, wallet.Options{NoPassphrase: o.noPassphrase, Gap: o.gap})
+}
+
+// findUsedAddresses asks the node which addresses of a restored wallet were used, and what coins they have. If that
+// fails, it prints a warning and returns nil. The wallet works nevertheless, because later commands search again.
+func (o *createOptions) findUsedAddresses(env *cmdutil.Env, w *wallet.Wallet) *foundCoins {
+	v, err := loadView(env, w, o.gap)
+	if err != nil {
+		again := "cairn wallet balance"
+		if o.gap > wallet.RestoreGap {
+			again += fmt.Sprint(" --gap ", o.gap)
+		}
+		fmt.Fprintf(env.Err, "could not search for used addresses; `%s` searches again: %v\n", o.suggest(env, again), err)
+		return nil
+	}
+	f := &foundCoins{
+		Addresses: int(w.Next(wallet.Receive) + w.Next(wallet.Change)),
+		gap:       o.gap, more: o.suggest(env, fmt.Sprint("cairn wallet balance --gap ", min(10*o.gap, maxGap))),
+	}
+	for _, c := range v.Coins {
+		if c.SpentBy == nil {
+			f.Coins, f.Total = f.Coins+1, f.Total+rpc.Amount(c.Value)
+		}
+	}
+	return f
+}
+
+func (m *createdWallet) say(out io.Writer, fresh bool) {
+	fmt.Fprintf(out, "A wallet for %s: %s\n\n", m.Network, m.Wallet)
+	if fresh {
+		fmt.Fprintf(out, "  words    %s\n", m.Mnemonic)
+	}
+	fmt.Fprintf(out, "  address  %s\n", m.Address)
+	if f := m.Found; f != nil {
+		fmt.Fprintf(out, "  found    %v CRN in %s; %s used\n", f.Total, cmdutil.Plural(f.Coins, "coin", "coins"), cmdutil.Plural(f.Addresses, "address", "addresses"))
+		fmt.Fprintf(out, "           searched %d addresses after the last used one; to search more: %s\n", f.gap, f.more)
+	}
+	if fresh {
+		fmt.Fprint(out, "\nWrite the words down and keep them in a safe place. Anyone who has them can spend\nall your coins. If you lose the file or the passphrase, only the words can restore\nthe wallet.\n")
+	}
+}

@@ -1,0 +1,84 @@
+package walletcmd
+
+import (
+	"context"
+	"fmt"
+
+	"github.com/spf13/cobra"
+
+	"cairn/chain"
+	"cairn/cmd/internal/cmdutil"
+	"cairn/rpc"
+)
+
+const (
+	usualFeeRate = 2000 // fee rate used if the node has no estimate, in grains per 1000 bytes; twice the minimum relay fee
+	usualWithin  = 2    // default of --within, in blocks
+	highFee      = 10   // a fee of more than 1/highFee of the amount is refused without --allow-high-fee
+)
+
+// feeOptions contains the flags that determine the fee of a payment.
+type feeOptions struct {
+	rate      uint64
+	within    uint
+	allowHigh bool
+}
+
+func (o *feeOptions) addFlags(cmd *cobra.Command) {
+	f := cmd.Flags()
+	f.Uint64Var(&o.rate, "fee-rate", usualFeeRate, "the fee in `GRAINS` per 1000 bytes; if not set, the node's estimate is used if it has one")
+	f.UintVar(&o.within, "within", usualWithin, "estimate the fee for a confirmation within this many `BLOCKS`")
+	f.BoolVar(&o.allowHigh, "allow-high-fee", false, "allow a fee above 10 % of the amount")
+}
+
+// feeRate returns the fee rate that --fee-rate sets. If the flag is not set, feeRate returns the node's estimate. The
+// result is never below the current minimum of the node's mempool.
+func (o *feeOptions) feeRate(env *cmdutil.Env, node *rpc.Client) (chain.Amount, error) {
+	if !env.IsSet("fee-rate") {
+		return estimateFeeRate(env.Context(), node, o.within)
+	}
+	info, err := cmdutil.Call[rpc.PoolInfo](env.Context(), node, "getmempoolinfo")
+	if err == nil && o.rate < uint64(info.MinFee) {
+		err = cmdutil.Usagef("--fee-rate %d: the node's mempool currently requires at least %d grains per 1000 bytes", o.rate, info.MinFee)
+	}
+	return chain.Amount(o.rate), err
+}
+
+// estimateFeeRate returns the fee rate at which the node expects a payment to be confirmed within the given number of
+// blocks.
+func estimateFeeRate(ctx context.Context, node *rpc.Client, within uint) (chain.Amount, error) {
+	info, err := cmdutil.Call[rpc.PoolInfo](ctx, node, "getmempoolinfo")
+	if err != nil {
+		return 0, err
+	}
+	guess, err := cmdutil.Call[struct {
+		FeeRate rpc.Amount // estimated fee rate in CRN per 1000 bytes; 0 if the node has no estimate
+	}](ctx, node, "estimatesmartfee", max(1, within))
+	if err != nil && !cmdutil.IsRefusal(err) {
+		return 0, err
+	}
+	rate := chain.Amount(usualFeeRate)
+	if guess.FeeRate > 0 {
+		rate = chain.Amount(guess.FeeRate)
+	}
+	return max(rate, chain.Amount(info.MinFee)), nil
+}
+
+// checkFee returns an error if the fee is too high in relation to the amount, unless the user has allowed that.
+func (o *feeOptions) checkFee(fee, amount rpc.Amount) error {
+	if o.allowHigh || fee <= amount/highFee {
+		return nil
+	}
+	return fmt.Errorf("the fee of %v CRN is above %d %% of the %v CRN to be paid: lower --fee-rate, pay more at once, or add --allow-high-fee",
+		fee, 100/highFee, amount)
+}
+
+func feeOf(tx *chain.Tx) (fee chain.Amount) {
+	for _, in := range tx.Inputs {
+		fee += in.Value
+	}
+	for _, o := range tx.Outputs {
+		fee -= o.Value
+	}
+	return fee
+}

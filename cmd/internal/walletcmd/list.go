@@ -1,0 +1,76 @@
+package walletcmd
+
+import (
+	"errors"
+	"fmt"
+	"io"
+	"path/filepath"
+
+	"github.com/spf13/cobra"
+
+	"cairn/cmd/internal/cmdutil"
+	"cairn/wallet"
+)
+
+// walletEntry describes a wallet in the result of `cairn wallet list`.
+type walletEntry struct {
+	Wallet    string `json:"wallet"` // path of the wallet file
+	Network   string `json:"network,omitempty"`
+	Sealed    bool   `json:"sealed"`    // whether the wallet is encrypted with a passphrase
+	Addresses uint32 `json:"addresses"` // number of receiving addresses that the wallet has created
+	Error     string `json:"error,omitempty"`
+}
+
+func walletListCommand() *cobra.Command {
+	return &cobra.Command{
+		Use: "list", Short: "List the wallets in the data directory", Args: cmdutil.ExactArgs(),
+		Long: "Lists the wallet files in the data directory. To use one of them, or a file in another\n" +
+			"directory, pass --wallet FILE. The default is wallet.json.",
+		RunE: cmdutil.RunE(func(env *cmdutil.Env, _ []string) error {
+			dir, err := env.DataDir()
+			if err != nil {
+				return err
+			}
+			list, err := listWallets(dir)
+			if err != nil {
+				return err
+			}
+			return env.Show(list, func(out io.Writer) { sayWallets(out, dir, list) })
+		}),
+	}
+}
+
+// listWallets lists the wallets in a directory. For a damaged wallet, the entry contains the error.
+func listWallets(dir string) ([]walletEntry, error) {
+	paths, err := filepath.Glob(filepath.Join(dir, "*.json"))
+	list := []walletEntry{}
+	for _, path := range paths {
+		w, err := wallet.Open(path)
+		switch {
+		case errors.Is(err, wallet.ErrForeign):
+		case err != nil:
+			list = append(list, walletEntry{Wallet: path, Error: err.Error()})
+		default:
+			list = append(list, walletEntry{path, w.Network(), w.Sealed(), w.Next(wallet.Receive), ""})
+		}
+	}
+	return list, err
+}
+
+func sayWallets(out io.Writer, dir string, list []walletEntry) {
+	if len(list) == 0 {
+		fmt.Fprintf(out, "no wallet in %s: create one with `cairn wallet create`\n", dir)
+	}
+	var t cmdutil.Table
+	for _, w := range list {
+		keys := "keys unencrypted"
+		if w.Sealed {
+			keys = "needs a passphrase"
+		}
+		if w.Error != "" {
+			keys = w.Error
+		}
+		t.Row(w.Wallet, w.Network, cmdutil.Plural(int(w.Addresses), "address", "addresses"), keys)
+	}
+	t.Print(out, "")
+}

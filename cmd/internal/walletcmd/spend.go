@@ -1,0 +1,200 @@
+package walletcmd
+
+import (
+	"crypto/rand"
+	"encoding/binary"
+	"encoding/hex"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"cairn/chain"
+	"cairn/cmd/internal/cmdutil"
+	"cairn/cmd/internal/walletview"
+	"cairn/rpc"
+	"cairn/wallet"
+)
+
+// spendOptions contains the flags that `cairn send`, `cairn bump` and `cairn cancel` have in common.
+type spendOptions struct {
+	Selection
+	passphraseOptions
+	feeOptions
+	dryRun, yes bool
+}
+
+// addFlags adds the flags to a command. The last argument is the description of --yes.
+func (o *spendOptions) addFlags(cmd *cobra.Command, yes string) {
+	cmdutil.WithNodeFlags(cmd)
+	o.AddFlag(cmd)
+	o.passphraseOptions.addFlags(cmd)
+	o.feeOptions.addFlags(cmd)
+	cmd.Flags().BoolVar(&o.dryRun, "dry-run", false, "show the payment without sending it")
+	cmd.Flags().BoolVar(&o.yes, "yes", false, yes)
+}
+
+// spender builds, signs and sends the payments of one command.
+type spender struct {
+	*spendOptions
+	*walletview.View
+	env *cmdutil.Env
+}
+
+// withSpender opens the wallet, locks it and calls the given function. The lock prevents other programs from spending
+// the same coins at the same time. With --dry-run, the wallet is not locked.
+func (o *spendOptions) withSpender(env *cmdutil.Env, do func(*spender) error) error {
+	w, err := o.Open(env)
+	if err != nil {
+		return err
+	}
+	if !o.dryRun {
+		release, err := w.Lock(env.Context())
+		if err != nil {
+			return err
+		}
+		defer func() {
+			if failed := release(); failed != nil { // print only a warning, because the payment may have been sent
+				fmt.Fprintf(env.Err, "could not release the wallet's lock: %v\n", failed)
+			}
+		}()
+	}
+	v, err := loadView(env, w, 0)
+	if err != nil {
+		return err
+	}
+	return do(&spender{o, v, env})
+}
+
+// request returns a wallet.Request with the fee rate, and all confirmed coins that no unconfirmed payment spends. Its
+// change address is provisional; see placeChange.
+func (s *spender) request() (wallet.Request, error) {
+	rate, err := s.feeRate(s.env, s.Node)
+	if err != nil {
+		return wallet.Request{}, err
+	}
+	change, err := s.Wallet.Address(wallet.Change, s.Wallet.Next(wallet.Change))
+	r := wallet.Request{Height: s.Height + 1, Params: s.Params, Change: change, FeeRate: rate, Draw: randomDraw()}
+	for _, c := range s.Coins {
+		if c.SpentBy == nil && c.Confirmed {
+			r.Coins = append(r.Coins, c.Coin)
+		}
+	}
+	return r, err
+}
+
+// randomDraw returns an unpredictable number.
+func randomDraw() uint64 {
+	var b [8]byte
+	_, _ = rand.Read(b[:]) // rand.Read never returns an error
+	return binary.LittleEndian.Uint64(b[:])
+}
+
+// placeChange replaces the provisional address of a payment's change. The final one depends on the inputs, so it is
+// known only after the coins have been selected.
+func (s *spender) placeChange(tx *chain.Tx, provisional chain.Address, change chain.Amount) (err error) {
+	if i := slices.Index(tx.Outputs, chain.Output{Value: change, To: provisional}); i >= 0 {
+		tx.Outputs[i].To, err = s.ChangeAddress(tx.Inputs)
+	}
+	return err
+}
+
+// shortfall completes the error that is returned if the wallet does not have enough coins for a payment. It adds how
+// much the wallet can spend later, without the coins for which counted returns true.
+func (s *spender) shortfall(err error, counted func(walletview.Coin) bool) error {
+	if !errors.Is(err, wallet.ErrNotEnough) {
+		return err
+	}
+	var busy, coming rpc.Amount
+	for _, c := range s.Coins {
+		switch {
+		case counted(c):
+		case !c.Confirmed && c.SpentBy == nil:
+			coming += rpc.Amount(c.Value)
+		case c.Confirmed && c.SpentBy != nil:
+			busy += rpc.Amount(c.Value)
+		}
+	}
+	if busy > 0 {
+		err = fmt.Errorf("%w; unconfirmed payments spend another %v CRN: `%s` shows them", err, busy, s.suggest(s.env, "cairn wallet history"))
+	}
+	if coming > 0 {
+		err = fmt.Errorf("%w; another %v CRN can be spent once they are confirmed", err, coming)
+	}
+	return err
+}
+
+// confirm asks the user a yes-or-no question. If the answer is not yes, confirm returns an error. With --yes or
+// without a terminal, it returns nil without asking.
+func (s *spender) confirm(question string) error {
+	if _, ok := s.env.Terminal(); !ok || s.yes {
+		return nil
+	}
+	typed, err := s.env.ReadLine(question + " [y/N] ")
+	if t := strings.ToLower(typed); err == nil && (t == "y" || t == "yes") {
+		return nil
+	}
+	return errors.New("nothing was sent")
+}
+
+// sign unlocks the wallet's keys and signs transactions. It marks their change addresses as used, so that the next
+// payment takes another one even if the program crashes before it has sent them.
+func (s *spender) sign(txs ...*chain.Tx) error {
+	keys, err := s.unlock(s.env, s.Wallet)
+	if err != nil {
+		return err
+	}
+	var used wallet.Usage
+	for _, tx := range txs {
+		if err := keys.SignAt(tx, s.Params.GenesisID(), s.Locate); err != nil {
+			return err
+		}
+		if i, at := s.changeOf(tx); i >= 0 {
+			used.Change = max(used.Change, at+1)
+		}
+	}
+	return s.Wallet.Advance(used)
+}
+
+// changeOf returns the index of the output that pays the change to this wallet, or −1 if there is none. It also
+// returns the index of the change address.
+func (s *spender) changeOf(tx *chain.Tx) (output int, address uint32) {
+	for i, o := range tx.Outputs {
+		if at, ok := s.Locate(o.To); ok && at.Branch == wallet.Change {
+			return i, at.Index
+		}
+	}
+	return -1, 0
+}
+
+// submit records a payment in the wallet's journal, and then sends it to the node. If the program crashes in between,
+// the history shows the payment as lost, which is correct.
+func (s *spender) submit(tx *chain.Tx, replaces *chain.Hash) error {
+	note := wallet.Record{Tx: tx, Time: time.Now().Unix(), Made: true, Replaces: replaces}
+	if err := s.Wallet.Record(note); err != nil {
+		return err
+	}
+	err := s.broadcast(tx)
+	if note.Refused = cmdutil.IsRefusal(err); note.Refused {
+		return errors.Join(err, s.Wallet.Record(note))
+	}
+	return err
+}
+
+// broadcast sends a payment to the node. The last argument of sendrawtransaction is 0, which turns off the node's own
+// limit on fees, because checkFee has already checked the fee.
+func (s *spender) broadcast(tx *chain.Tx) error {
+	id, err := cmdutil.Call[chain.Hash](s.env.Context(), s.Node, "sendrawtransaction", hex.EncodeToString(tx.Bytes()), 0)
+	switch {
+	case cmdutil.IsRefusal(err):
+		return fmt.Errorf("the node rejected the payment: %w", err)
+	case err != nil:
+		return cmdutil.Unknown(fmt.Errorf("the node may or may not have accepted the payment %v; check with `%s`: %w", tx.ID(), s.suggest(s.env, "cairn wallet history"), err))
+	case id != tx.ID():
+		return fmt.Errorf("the node returned id %v instead of the payment's id %v: do not trust this node", id, tx.ID())
+	}
+	return nil
+}

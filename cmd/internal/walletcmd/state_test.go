@@ -1,0 +1,127 @@
+package walletcmd
+
+import (
+	"encoding/hex"
+	"slices"
+	"strings"
+	"testing"
+
+	"cairn/chain"
+	"cairn/chain/chaintest"
+	"cairn/cmd/internal/cmdtest"
+	"cairn/cmd/internal/cmdutil"
+)
+
+var other = chaintest.Address(stranger)
+
+// pay sends a payment to the stranger, and returns it.
+func (n *network) pay(f fault, amount string) *chain.Tx {
+	n.Helper()
+	r, tx := n.spend(f, "send", n.p.FormatAddress(other), amount)
+	if tx == nil {
+		n.Fatal(r.Err)
+	}
+	return tx
+}
+
+// entry returns the entry of a transaction in the history.
+func (n *network) entry(id chain.Hash) historyEntry {
+	n.Helper()
+	list := result[[]historyEntry](n, "wallet", "history")
+	i := slices.IndexFunc(list, func(e historyEntry) bool { return e.ID == id })
+	if i < 0 {
+		n.Fatalf("the history lacks %v: %+v", id, list)
+	}
+	return list[i]
+}
+
+// unwrapped returns a result in which each run of white space is one space.
+func unwrapped(r cmdtest.Result) cmdtest.Result {
+	r.Out = strings.Join(strings.Fields(r.Out), " ")
+	return r
+}
+
+// A miner spends a reward, and then its branch is abandoned.
+func TestHeldPaymentReadsTheSameEverywhere(t *testing.T) {
+	const held = "held: its coin is on an abandoned branch; it may still be confirmed, so paying again may pay twice"
+	n := newNetwork(t)
+	b := n.mine(n.address())
+	id := n.pay(deliver, "10").ID().String()
+	call[any](n, "invalidateblock", b.ID())
+	for range 2 {
+		history := unwrapped(n.use("wallet", "history"))
+		history.Expect(t, cmdutil.ExitOK, held, "mined +50.00000000 CRN undone: it is the reward of a block on an abandoned branch")
+		explain := unwrapped(n.run("explain", id))
+		explain.Expect(t, cmdutil.ExitOK, held)
+		if strings.Contains(history.Out, "cairn bump") || strings.Contains(explain.Out, "no longer be") || strings.Contains(explain.Out, "now in the mempool") {
+			t.Errorf("false statements:\n%s\n%s", history.Out, explain.Out)
+		}
+		unwrapped(n.run("tx", id)).Expect(t, cmdutil.ExitOK, held)
+		n.run("wait", id, "--confirmations", "0", "--json").Expect(t, cmdutil.ExitOK, held)
+		n.use("bump", id).Expect(t, cmdutil.ExitFailure, held)
+		n.restart()
+	}
+	call[any](n, "reconsiderblock", b.ID())
+	n.use("bump", id).Expect(t, cmdutil.ExitOK, "bumped")
+}
+
+// The node has the headers of the blocks that confirm a payment, but not the blocks.
+func TestCommandsSayThatTheNodeIsBehind(t *testing.T) {
+	n := newNetwork(t)
+	n.mine(n.address())
+	state := call[int64](n, "savestate")
+	tx := n.pay(deliver, "10")
+	blocks := []*chain.Block{n.mine(other, tx), n.mine(other)}
+	n.entry(tx.ID())
+	call[any](n, "revertstate", state)
+	for _, b := range blocks {
+		header := b.Header.Bytes()
+		call[any](n, "submitheader", hex.EncodeToString(header[:]))
+	}
+	const warning = "the node is behind, at height 1 of 3"
+	unwrapped(n.use("wallet", "history")).Expect(t, cmdutil.ExitOK, warning, "unknown: the node is catching up")
+	n.use("wallet", "balance").Expect(t, cmdutil.ExitOK, warning, "may be out of date")
+	n.use("send", n.p.FormatAddress(other), "1", "--dry-run").Expect(t, cmdutil.ExitOK, warning)
+	if !result[balance](n, "wallet", "balance").Syncing {
+		t.Error("the JSON of the balance does not say so")
+	}
+}
+
+// The command that the history suggests for a lost payment works, even if no coin is left for a higher fee.
+func TestHistorySuggestsACommandThatWorks(t *testing.T) {
+	n := newNetwork(t)
+	for _, c := range []struct{ amount, says, fate string }{{"--all", "again, unchanged", "waiting"}, {"10", "bumped", "replaced"}} {
+		n.mine(n.address())
+		tx := n.pay(swallow, c.amount)
+		_, line, _ := strings.Cut(n.use("wallet", "history").Out, "to send it again: cairn ")
+		line, _, _ = strings.Cut(line, "\n")
+		n.runExactly(strings.Fields(line)...).Expect(t, cmdutil.ExitOK, c.says)
+		if got := n.entry(tx.ID()); got.Fate != c.fate {
+			t.Errorf("%s: %+v", c.amount, got)
+		}
+	}
+}
+
+// An incoming payment is confirmed and undone before the wallet looks. Its rival is buried in its sender's history.
+func TestHistoryFindsWhatAReorganisationUndid(t *testing.T) {
+	n := newNetwork(t)
+	coin, key := chaintest.Funds(n.p, stranger), chaintest.Key(stranger)
+	gift := chaintest.Pay(n.p, coin, key, 1000, chain.Output{Value: 7 * chain.CRN, To: n.address()})
+	gift.Memo = []byte(cmdtest.Hostile)
+	call[any](n, "invalidateblock", n.mine(other, chaintest.Sign(n.p, gift, key)).ID())
+	if got := n.entry(gift.ID()); got.Kind != kindReceived || got.Fate != "returned" || got.Undone != 1 || got.Fee != nil {
+		t.Errorf("%+v", got)
+	}
+	rival := chaintest.Pay(n.p, coin, key, 2000)
+	n.mine(other, rival)
+	for range 30 {
+		n.mine(other)
+	}
+	for range 2 {
+		if got := n.entry(gift.ID()); got.Fate != "conflicted" || *got.By != rival.ID() || got.Confirmations != -1 {
+			t.Errorf("%+v", got)
+		}
+		n.use("wallet", "history").ExpectEscaped(t)
+		n.restore("--gap", "20")
+	}
+}

@@ -1,0 +1,169 @@
+package walletview
+
+import (
+	"bytes"
+	"encoding/binary"
+	"hash/crc32"
+	"os"
+	"slices"
+
+	"cairn/atomicfile"
+	"cairn/chain"
+	"cairn/rpc"
+	"cairn/wallet"
+)
+
+// cache is what a View stores on disk, apart from its confirmed coins.
+type cache struct {
+	tip       chain.Hash   // block up to which the addresses that are not stale are described
+	addresses [2][]address // by branch and index
+	examined  []chain.Hash // disconnected blocks whose transactions have been copied to the journal
+}
+
+type address struct {
+	key       chain.Address
+	newest    rpc.Place // position of its last confirmed transaction
+	confirmed bool      // whether it has a confirmed transaction
+	stale     bool      // whether it must be queried again
+	pooled    bool      // whether it has a transaction in the mempool; not stored
+}
+
+func (a *address) used() bool { return a.confirmed || a.pooled }
+
+// note records that a transaction pays to the address or spends from it.
+func (a *address) note(confirmed bool, at rpc.Place) {
+	if !confirmed {
+		a.pooled = true
+		return
+	}
+	if a.confirmed = true; comparePlaces(at, a.newest) > 0 {
+		a.newest = at
+	}
+}
+
+func (c *cache) count() int {
+	return len(c.addresses[wallet.Receive]) + len(c.addresses[wallet.Change])
+}
+
+// all returns the addresses of both branches.
+func (c *cache) all() []*address {
+	list := make([]*address, 0, c.count())
+	for _, row := range &c.addresses {
+		for i := range row {
+			list = append(list, &row[i])
+		}
+	}
+	return list
+}
+
+// The file consists of a header, the tip, and four lists: the receiving addresses, the change addresses, the coins and
+// the examined blocks. Each list starts with its size in bytes, and has elements of a fixed size. A CRC-32 follows.
+const (
+	hashSize    = len(chain.Hash{})
+	addressSize = hashSize + 8 + 4 + 2
+	coinSize    = 2*hashSize + 4 + 8 + 8 + 1
+)
+
+var order = binary.LittleEndian
+
+// header returns the start of a wallet's cache. A file with another version or account counts as missing.
+func header(w *wallet.Wallet) []byte {
+	return []byte("cairn-wallet-cache 1 " + w.Account().String() + "\n")
+}
+
+// save writes the cache, without the addresses that only a wider search than usual has derived. It ignores errors,
+// because they only make the next command slower.
+func (v *View) save() {
+	if !v.savable {
+		return
+	}
+	var lists [4][]byte
+	for _, b := range branches {
+		row := v.addresses[b][:min(len(v.addresses[b]), int(v.Wallet.Next(b)+v.Wallet.Gap()))]
+		lists[b] = make([]byte, 0, len(row)*addressSize)
+		for i := range row {
+			lists[b] = row[i].append(lists[b])
+		}
+	}
+	for _, c := range v.Coins {
+		if c.Confirmed {
+			lists[2] = appendCoin(lists[2], c.Coin)
+		}
+	}
+	for _, id := range v.examined {
+		lists[3] = append(lists[3], id[:]...)
+	}
+	raw := append(header(v.Wallet), v.tip[:]...)
+	for _, list := range lists {
+		raw = append(order.AppendUint32(raw, uint32(len(list))), list...)
+	}
+	_ = atomicfile.WriteSecret(v.Wallet.CachePath(), order.AppendUint32(raw, crc32.ChecksumIEEE(raw)))
+}
+
+// readCache returns the cache of a wallet. It is empty if the file is missing or damaged.
+func readCache(w *wallet.Wallet) (c cache, coins []Coin) {
+	raw, _ := os.ReadFile(w.CachePath())
+	end := len(raw) - crc32.Size
+	if end < 0 || order.Uint32(raw[end:]) != crc32.ChecksumIEEE(raw[:end]) {
+		return cache{}, nil
+	}
+	raw, ok := bytes.CutPrefix(raw[:end], header(w))
+	if !ok || len(raw) < hashSize {
+		return cache{}, nil
+	}
+	c.tip, raw = chain.Hash(raw), raw[hashSize:]
+	c.addresses[wallet.Receive] = readList(&raw, &ok, addressSize, readAddress)
+	c.addresses[wallet.Change] = readList(&raw, &ok, addressSize, readAddress)
+	coins = readList(&raw, &ok, coinSize, readCoin)
+	c.examined = readList(&raw, &ok, hashSize, func(b []byte) chain.Hash { return chain.Hash(b) })
+	if !ok {
+		return cache{}, nil
+	}
+	return c, coins
+}
+
+// readList removes a list from the start of raw, and decodes it. If the list is malformed, it sets ok to false.
+func readList[T any](raw *[]byte, ok *bool, size int, read func([]byte) T) []T {
+	b := *raw
+	if len(b) < 4 || uint64(order.Uint32(b)) > uint64(len(b)-4) || order.Uint32(b)%uint32(size) != 0 {
+		*ok = false
+		return nil
+	}
+	n := int(order.Uint32(b))
+	list := make([]T, 0, n/size)
+	for element := range slices.Chunk(b[4:4+n], size) {
+		list = append(list, read(element))
+	}
+	*raw = b[4+n:]
+	return list
+}
+
+func (a *address) append(b []byte) []byte {
+	b = order.AppendUint32(order.AppendUint64(append(b, a.key[:]...), a.newest.Height), a.newest.Position)
+	return append(b, flag(a.confirmed), flag(a.stale))
+}
+
+func readAddress(b []byte) address {
+	key, b := chain.Address(b), b[hashSize:]
+	return address{key: key, newest: rpc.Place{Height: order.Uint64(b), Position: order.Uint32(b[8:])}, confirmed: b[12] == 1, stale: b[13] == 1}
+}
+
+func appendCoin(b []byte, c chain.Coin) []byte {
+	b = order.AppendUint32(append(append(b, c.Owner[:]...), c.Tx[:]...), c.Index)
+	return append(order.AppendUint64(order.AppendUint64(b, uint64(c.Value)), c.Height), flag(c.Coinbase))
+}
+
+func readCoin(b []byte) Coin {
+	owner, tx, b := chain.Address(b), chain.Hash(b[hashSize:]), b[2*hashSize:]
+	return Coin{Confirmed: true, Coin: chain.Coin{
+		OutPoint: chain.OutPoint{Tx: tx, Index: order.Uint32(b)}, Owner: owner,
+		Value: chain.Amount(order.Uint64(b[4:])), Height: order.Uint64(b[12:]), Coinbase: b[20] == 1,
+	}}
+}
+
+func flag(set bool) byte {
+	if set {
+		return 1
+	}
+	return 0
+}

@@ -1,0 +1,7 @@
+// Package walletview combines a wallet with what a node knows about it: its coins, its used addresses, and its
+// payments with their states.
+//
+// A wallet gains an address with every payment, so its commands must not query all addresses each time. A cache next
+// to the wallet file holds the addresses and their confirmed coins at some block, and the node reports which addresses
+// have changed since. The cache may be deleted at any time.
+package walletview

@@ -1,0 +1,84 @@
+package walletview
+
+import (
+	"cairn/chain"
+	"cairn/wallet"
+)
+
+// A restored wallet stops searching after a gap of unused addresses. Any payment may be rejected, cancelled or undone,
+// so an address is safe only if it is close to an anchor: an address that is certain to be used if this one is.
+
+// buriedDepth is the number of confirmations from which no reorganisation is expected to undo a transaction.
+const buriedDepth = 100
+
+// usedEnd returns the index after the last used address on a branch.
+func (v *View) usedEnd(b wallet.Branch) uint32 {
+	end := len(v.addresses[b])
+	for end > 0 && !v.addresses[b][end-1].used() {
+		end--
+	}
+	return uint32(end)
+}
+
+// reach simulates the search of a restored wallet. It returns the index after the last used address that it finds, and
+// the index after the last of these whose transactions are buried.
+func (v *View) reach(b wallet.Branch, gap uint32) (found, buried uint32) {
+	for i := uint32(0); i < found+gap && int(i) < len(v.addresses[b]); i++ {
+		a := &v.addresses[b][i]
+		if a.used() {
+			found = i + 1
+		}
+		if a.confirmed && a.newest.Height+buriedDepth <= v.Height+1 {
+			buried = i + 1
+		}
+	}
+	return found, buried
+}
+
+// usage returns the values to which the wallet's counters must be raised. It omits Buried while the wallet has many
+// receiving addresses left, so that commands that only read rarely need the wallet's lock.
+func (v *View) usage() wallet.Usage {
+	u := wallet.Usage{Receive: v.usedEnd(wallet.Receive), Change: v.usedEnd(wallet.Change)}
+	if max(u.Receive, v.Wallet.Next(wallet.Receive))+wallet.RestoreGap/2 > v.Wallet.ReceiveLimit() {
+		_, u.Buried = v.reach(wallet.Receive, wallet.RestoreGap)
+	}
+	return u
+}
+
+// ChangeAddress returns the address for the change of a payment with the given inputs. Its anchor is a buried address
+// or the owner of an input. If all addresses within wallet.Gap of the anchor were handed out, it reuses one of them,
+// preferably one that nothing has paid.
+func (v *View) ChangeAddress(inputs []chain.Input) (chain.Address, error) {
+	found, anchor := v.reach(wallet.Change, wallet.Gap)
+	for _, in := range inputs {
+		if at, ok := v.positions[in.Owner]; ok && at.Branch == wallet.Change && at.Index < found {
+			anchor = max(anchor, at.Index+1)
+		}
+	}
+	index, last := v.Wallet.Next(wallet.Change), anchor+wallet.Gap-1
+	if index > last {
+		for index = anchor; index < last && v.addresses[wallet.Change][index].used(); {
+			index++
+		}
+	}
+	return v.Wallet.Address(wallet.Change, index) // not from the cache, which anyone who can write files could forge
+}
+
+// NeededGap returns the smallest gap with which a restored wallet finds all current coins.
+func (v *View) NeededGap() uint32 {
+	var ends [2]uint32 // for each branch, the index after the last address with a coin
+	for _, c := range v.Coins {
+		at := v.positions[c.Owner]
+		ends[at.Branch] = max(ends[at.Branch], at.Index+1)
+	}
+	needed := uint32(1)
+	for _, b := range branches {
+		found := uint32(0)
+		for i := range ends[b] {
+			if v.addresses[b][i].used() {
+				needed, found = max(needed, i+1-found), i+1
+			}
+		}
+	}
+	return needed
+}
