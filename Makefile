@@ -107,7 +107,7 @@ race: go compiler ## test the packages that use goroutines with the race detecto
 	$(call say,race detector)
 	CGO_ENABLED=1 $(TEST) -race $$(go list ./... | grep -E '$(CONCURRENT)' | grep -vE '$(SEQUENTIAL)')
 	@# lab/ahead runs functions of the simulator on several cores
-	CGO_ENABLED=1 $(TEST) -race -run '^TestMoreCoresSameHistory$$' ./lab/sim
+	CGO_ENABLED=1 $(TEST) -race -run '^TestHistoryIsIndependentOfCoreCount$$' ./lab/sim
 
 web-check: npm build ## run the page's unit tests, and check that its committed files are up to date
 	$(call say,the page)
@@ -238,13 +238,13 @@ web-build: npm ## rpc/web/dist, from web/src
 	$(NPM) build
 
 rpc-docs: go ## docs/rpc.md, from the table of RPC methods
-	go test ./rpc -run '^TestManual$$' -write
+	go test ./rpc -run '^TestManualIsUpToDate$$' -write
 
 command-docs: go ## docs/commands.md, from the help of all commands
 	go test ./cmd/cairn -run '^TestCommandsPage$$' -write
 
 term-docs: go ## the definitions in docs/terms.md, from lab/terms/terms.json
-	go test ./lab/terms -run '^TestManual$$' -write
+	go test ./lab/terms -run '^TestManualMatchesDefinitions$$' -write
 
 licences: go npm ## THIRD-PARTY.txt, which cairn version --licences prints
 	go -C tools run ./licences '$(CURDIR)' $(TARGETS)

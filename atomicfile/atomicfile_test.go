@@ -17,7 +17,7 @@ func holds(t *testing.T, path, want string) {
 	}
 }
 
-func TestAFileIsReplacedWhole(t *testing.T) {
+func TestWriteReplacesWholeFile(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "file")
 	if err := errors.Join(Write(path, []byte("old")), Write(path, []byte("new"))); err != nil {
 		t.Fatal(err)
@@ -41,7 +41,7 @@ func TestAFileIsReplacedWhole(t *testing.T) {
 	}
 }
 
-func TestPermissionsAndLinksStay(t *testing.T) {
+func TestWriteKeepsPermissionsAndSymlinks(t *testing.T) {
 	if runtime.GOOS == "windows" {
 		t.Skip("Windows has neither")
 	}
@@ -74,7 +74,7 @@ func TestPermissionsAndLinksStay(t *testing.T) {
 }
 
 // Not every file system has hard links.
-func TestCreateWithoutLinks(t *testing.T) {
+func TestCreateWithoutHardLinks(t *testing.T) {
 	dir := t.TempDir()
 	from, to := filepath.Join(dir, "from"), filepath.Join(dir, "to")
 	if err := errors.Join(Write(from, []byte("a")), claim(from, to), Write(from, []byte("b"))); err != nil {

@@ -43,7 +43,7 @@ func TestBIP350Vectors(t *testing.T) {
 	}
 }
 
-func TestAddressesComeBack(t *testing.T) {
+func TestAddressRoundTrip(t *testing.T) {
 	for _, name := range chain.Networks() {
 		p, err := chain.Network(name)
 		if err != nil {
@@ -156,7 +156,7 @@ func b2i(b bool) int {
 }
 
 // BIP350 guarantees that the checksum detects any single changed character.
-func TestEveryDamagedCharacterIsSeen(t *testing.T) {
+func TestParseAddressDetectsEveryChangedCharacter(t *testing.T) {
 	p := chain.Dev()
 	good := p.FormatAddress(chain.Prefunded()[1])
 	const letters = "qpzry9x8gf2tvdw0s3jn54khce6mua7l1b"

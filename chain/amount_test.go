@@ -82,7 +82,7 @@ func TestAmountRoundTrip(t *testing.T) {
 	}
 }
 
-func TestPlusStopsAtTheMaximum(t *testing.T) {
+func TestAmountPlusRejectsOverflow(t *testing.T) {
 	const most = chain.MaxAmount
 	for _, c := range []struct {
 		a, b, sum chain.Amount

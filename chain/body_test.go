@@ -72,7 +72,7 @@ func TestCheckFilledReturnsTheAnnouncedBlock(t *testing.T) {
 
 // A body that was changed on the way must not make the block
 // id invalid, because the header may belong to a valid block.
-func TestChangedBodiesDoNotCondemnTheBlock(t *testing.T) {
+func TestTamperedBodyDoesNotInvalidateBlockID(t *testing.T) {
 	raw := block(t).Bytes()
 	for at := chain.HeaderSize; at < len(raw); at++ {
 		bent := bytes.Clone(raw)
@@ -94,7 +94,7 @@ func TestChangedBodiesDoNotCondemnTheBlock(t *testing.T) {
 }
 
 // A body that matches the merkle root but breaks another rule makes the block id invalid.
-func TestInvalidBodiesCondemnTheBlock(t *testing.T) {
+func TestInvalidBodyInvalidatesBlockID(t *testing.T) {
 	p := chaintest.Easy()
 	short := block(t)
 	short.Coinbase.Extra, short.Coinbase.Outputs = nil, nil

@@ -10,7 +10,7 @@ import (
 
 // A coinbase at height h can be spent from height h + maturity on, and a transaction can spend outputs of
 // earlier transactions in its block. So with maturity 0, a block can spend its own coinbase, but only once.
-func TestMaturityZeroSpendsTheBlocksOwnCoinbase(t *testing.T) {
+func TestMaturityZeroAllowsSpendingCoinbaseInSameBlock(t *testing.T) {
 	for _, c := range []struct {
 		maturity uint64
 		spends   int

@@ -122,7 +122,7 @@ func TestShortIDsAreUnique(t *testing.T) {
 }
 
 // The size limit for gossip admits the compact block of any valid block, and little more.
-func TestLargestBrief(t *testing.T) {
+func TestLargestCompactBlockFitsGossipLimit(t *testing.T) {
 	p := chain.Main()
 	tx, _ := samples()
 	tx.Inputs, tx.Outputs, tx.Memo = tx.Inputs[:1], tx.Outputs[:1], nil
@@ -133,7 +133,7 @@ func TestLargestBrief(t *testing.T) {
 }
 
 // A compact block with more transactions than a block can hold is rejected, so that it cannot keep nodes busy.
-func TestBriefOfTooMany(t *testing.T) {
+func TestCompactBlockWithTooManyTransactions(t *testing.T) {
 	p := chaintest.Easy()
 	_, b := samples()
 	brief := b.Announce().Brief(2)

@@ -82,7 +82,7 @@ func allocated(f func()) uint64 {
 
 // Memory is only allocated for items whose bytes are there: a hostile count at
 // any position must not allocate much more memory than the message is long.
-func TestHostileCountsTakeNoMemory(t *testing.T) {
+func TestDecodeLimitsAllocationForFalseCounts(t *testing.T) {
 	hostile := [][]byte{
 		bytes.Repeat([]byte{0xff}, 9),
 		{0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0x7f},
@@ -114,7 +114,7 @@ func TestHostileCountsTakeNoMemory(t *testing.T) {
 
 // Decoded items must not be much larger than their encoding, because
 // messages can contain the maximum number of the smallest items.
-func TestDecodedMessagesAreAsLargeAsTheirEncoding(t *testing.T) {
+func TestDecodedSizeIsProportionalToEncoding(t *testing.T) {
 	const n = 5000
 	tx := &chain.Tx{Inputs: make([]chain.Input, n), Outputs: make([]chain.Output, n)}
 	a := &chain.Announcement{Coinbase: &chain.Coinbase{}, IDs: make([]chain.Hash, n)}
@@ -172,7 +172,7 @@ func TestCompactSize(t *testing.T) {
 	}
 }
 
-func TestOnlyTheShortestFormIsRead(t *testing.T) {
+func TestCompactSizeRejectsNonMinimalEncoding(t *testing.T) {
 	longer := func(n uint64) [][]byte {
 		return [][]byte{
 			binary.LittleEndian.AppendUint16([]byte{0xfd}, uint16(n)),

@@ -120,7 +120,7 @@ func TestGoldenSamplesAreValid(t *testing.T) {
 	}
 }
 
-func TestGeneses(t *testing.T) {
+func TestGenesisBlocks(t *testing.T) {
 	var got []string
 	for _, name := range chain.Networks() {
 		p, err := chain.Network(name)

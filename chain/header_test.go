@@ -93,7 +93,7 @@ func bitcoin(t *testing.T) mainChain {
 	return m
 }
 
-func TestBitcoinsHeadersHashAndMeetTheirTargets(t *testing.T) {
+func TestBitcoinHeaderHashesAndTargets(t *testing.T) {
 	data := bitcoin(t)
 	if len(data.headers) != 14 {
 		t.Fatalf("%d headers, want 14", len(data.headers))
@@ -147,7 +147,7 @@ func TestWorkMatchesBitcoinsChainwork(t *testing.T) {
 
 // The table is from Bitcoin Core's src/test/arith_uint256_tests.cpp, bignum_SetCompact.
 // Numbers that are zero, negative or over 256 bits are not valid targets.
-func TestCompactForms(t *testing.T) {
+func TestCompactTargetEncoding(t *testing.T) {
 	for _, c := range []struct {
 		bits   chain.Bits
 		target string // "" if the target is invalid
@@ -217,7 +217,7 @@ func TestWorkIsTheExpectedNumberOfHashes(t *testing.T) {
 	}
 }
 
-func TestMetIsAtMost(t *testing.T) {
+func TestTargetIsMetByEqualOrSmallerHash(t *testing.T) {
 	target, _ := chain.Bits(0x03123456).Target()
 	for id, want := range map[chain.Hash]bool{
 		{0x56, 0x34, 0x12}:              true,
@@ -238,7 +238,7 @@ func TestMetIsAtMost(t *testing.T) {
 }
 
 // LittleEndian has the byte order of block ids, so the target itself is the largest id that meets it.
-func TestLittleEndianMeetsItsTarget(t *testing.T) {
+func TestTargetLittleEndianByteOrder(t *testing.T) {
 	target, _ := chain.Bits(0x1b04864c).Target()
 	id := chain.Hash(target.LittleEndian())
 	if id.String() != target.String() || !target.Met(id) {
@@ -254,7 +254,7 @@ func TestLittleEndianMeetsItsTarget(t *testing.T) {
 	}
 }
 
-func TestWorkNeverWraps(t *testing.T) {
+func TestWorkDoesNotOverflow(t *testing.T) {
 	most := chain.WorkFromBytes([32]byte(unhex(t, strings.Repeat("ff", 32))))
 	one, two := chain.NewWork(1), chain.NewWork(2)
 	for name, c := range map[string]struct{ got, want chain.Work }{
@@ -275,7 +275,7 @@ func TestWorkNeverWraps(t *testing.T) {
 	}
 }
 
-func TestTextForms(t *testing.T) {
+func TestBitsAndWorkTextEncoding(t *testing.T) {
 	var bits chain.Bits
 	var work chain.Work
 	for _, bad := range []string{"", "1e00fff", "1e00ffff0", "0x1e00ff", "1e00fffg"} {

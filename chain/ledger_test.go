@@ -11,11 +11,11 @@ import (
 	"cairn/chain/schnorr"
 )
 
-// naive is a straightforward UTXO set: a map of coins to which transactions are applied one by one.
-type naive map[chain.OutPoint]chain.Coin
+// naiveLedger is a straightforward UTXO set: a map of coins to which transactions are applied one by one.
+type naiveLedger map[chain.OutPoint]chain.Coin
 
 // apply applies a block at a height, and returns the kind of the first broken rule.
-func (n naive) apply(p *chain.Params, height uint64, b *chain.Block) chain.Kind {
+func (n naiveLedger) apply(p *chain.Params, height uint64, b *chain.Block) chain.Kind {
 	if b.Coinbase.Height != height {
 		return chain.BadHeight
 	}
@@ -49,23 +49,23 @@ func (n naive) apply(p *chain.Params, height uint64, b *chain.Block) chain.Kind 
 	return ""
 }
 
-func (n naive) create(id chain.Hash, outs []chain.Output, height uint64, coinbase bool) {
+func (n naiveLedger) create(id chain.Hash, outs []chain.Output, height uint64, coinbase bool) {
 	for i, o := range outs {
 		at := chain.OutPoint{Tx: id, Index: uint32(i)}
 		n[at] = chain.Coin{OutPoint: at, Value: o.Value, Owner: o.To, Height: height, Coinbase: coinbase}
 	}
 }
 
-// gambler makes random blocks, most of them valid.
-type gambler struct {
+// randomBlocks makes random blocks, most of them valid.
+type randomBlocks struct {
 	r    *rand.Rand
 	p    *chain.Params
 	keys map[chain.Address]int
 	seen []chain.Coin // every coin that ever existed
 }
 
-func newGambler(p *chain.Params, seed uint64) *gambler {
-	g := &gambler{r: rand.New(rand.NewPCG(seed, 1)), p: p, keys: map[chain.Address]int{}}
+func newGambler(p *chain.Params, seed uint64) *randomBlocks {
+	g := &randomBlocks{r: rand.New(rand.NewPCG(seed, 1)), p: p, keys: map[chain.Address]int{}}
 	for i, a := range chain.Prefunded() {
 		g.keys[a] = i
 	}
@@ -73,12 +73,12 @@ func newGambler(p *chain.Params, seed uint64) *gambler {
 	return g
 }
 
-func (g *gambler) one(n int) bool { return g.r.IntN(n) == 0 }
+func (g *randomBlocks) one(n int) bool { return g.r.IntN(n) == 0 }
 
-func (g *gambler) address() chain.Address { return chaintest.Address(g.r.IntN(10)) }
+func (g *randomBlocks) address() chain.Address { return chaintest.Address(g.r.IntN(10)) }
 
 // pick chooses a coin: a spendable one if honest, else any that ever existed.
-func (g *gambler) pick(honest bool, have naive, height uint64) (chain.Coin, bool) {
+func (g *randomBlocks) pick(honest bool, have naiveLedger, height uint64) (chain.Coin, bool) {
 	for range 30 {
 		c := g.seen[g.r.IntN(len(g.seen))]
 		if _, ok := have[c.OutPoint]; !honest || ok && g.p.Mature(c, height) {
@@ -89,7 +89,7 @@ func (g *gambler) pick(honest bool, have naive, height uint64) (chain.Coin, bool
 }
 
 // tx spends one to three coins. Unless honest, it may claim wrong values and owners. It passes CheckTx.
-func (g *gambler) tx(honest bool, have naive, height uint64) *chain.Tx {
+func (g *randomBlocks) tx(honest bool, have naiveLedger, height uint64) *chain.Tx {
 	tx := &chain.Tx{}
 	var in chain.Amount
 	for range 1 + g.r.IntN(3) {
@@ -126,9 +126,9 @@ func (g *gambler) tx(honest bool, have naive, height uint64) *chain.Tx {
 }
 
 // block returns a block with up to six transactions, which may spend each other's outputs.
-func (g *gambler) block(parent chain.State, coins chain.Coins) *chain.Block {
+func (g *randomBlocks) block(parent chain.State, coins chain.Coins) *chain.Block {
 	honest, height := !g.one(3), parent.Height+1
-	have := naive(maps.Clone(coins))
+	have := naiveLedger(maps.Clone(coins))
 	known := len(g.seen)
 	var txs []*chain.Tx
 	for range g.r.IntN(7) {
@@ -155,7 +155,7 @@ func (g *gambler) block(parent chain.State, coins chain.Coins) *chain.Block {
 }
 
 // reward sometimes splits the reward, claims less of it or claims too much.
-func (g *gambler) reward(honest bool, b *chain.Block) {
+func (g *randomBlocks) reward(honest bool, b *chain.Block) {
 	out := &b.Coinbase.Outputs[0]
 	if g.one(3) {
 		out.Value--
@@ -172,8 +172,8 @@ func (g *gambler) reward(honest bool, b *chain.Block) {
 	}
 }
 
-// past is the state before a block, and the effect of the block.
-type past struct {
+// undoEntry is the state before a block, and the effect of the block.
+type undoEntry struct {
 	state chain.State
 	coins chain.Coins
 	diff  chain.Diff
@@ -182,10 +182,10 @@ type past struct {
 // walk connects and disconnects blocks of a random tree, and compares Connect with naive.
 type walk struct {
 	t     *testing.T
-	g     *gambler
+	g     *randomBlocks
 	state chain.State
 	coins chain.Coins
-	under []past
+	under []undoEntry
 	net   chain.Diff // of all blocks connected and disconnected since the genesis
 	told  map[chain.Kind]int
 }
@@ -218,7 +218,7 @@ func TestConnectMatchesNaiveModel(t *testing.T) {
 
 func (w *walk) up() {
 	b := chaintest.Check(w.g.p, w.g.block(w.state, w.coins))
-	twin := naive(maps.Clone(w.coins))
+	twin := naiveLedger(maps.Clone(w.coins))
 	want := twin.apply(w.g.p, w.state.Height+1, b.Block())
 	next, diff, err := chain.Connect(w.g.p, w.state, b, w.coins.Find(b.Needs()))
 	if chain.KindOf(err) != want || (err == nil) != (want == "") {
@@ -235,7 +235,7 @@ func (w *walk) up() {
 	}
 	w.tidy(diff, before)
 	w.again(b, diff)
-	w.under = append(w.under, past{w.state, before, diff})
+	w.under = append(w.under, undoEntry{w.state, before, diff})
 	w.state, w.net = next, w.net.Then(diff)
 	for i := range b.Block().Coinbase.Outputs {
 		w.g.seen = append(w.g.seen, b.Block().Coinbase.Out(b.CoinbaseID(), i))
@@ -327,7 +327,7 @@ func (w *walk) same() {
 }
 
 // A transaction at different heights of two branches creates two different coins with the same outpoint.
-func TestThenAcrossBranches(t *testing.T) {
+func TestDiffThenAcrossBranches(t *testing.T) {
 	at := chain.OutPoint{Tx: chain.Hash{1}}
 	five, six := chain.Coin{OutPoint: at, Height: 5}, chain.Coin{OutPoint: at, Height: 6}
 	here := chain.Coins{at: five}
@@ -347,7 +347,7 @@ func TestThenAcrossBranches(t *testing.T) {
 	}
 }
 
-func TestStateFollowsTheHeaders(t *testing.T) {
+func TestStateIsDerivedFromHeaders(t *testing.T) {
 	p := chaintest.Easy()
 	s := p.GenesisState()
 	work := s.Work

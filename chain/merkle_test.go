@@ -32,7 +32,7 @@ func naiveRoot(level []chain.Hash) chain.Hash {
 	return naiveRoot(up)
 }
 
-func TestBitcoinsBlocksHaveTheirRoots(t *testing.T) {
+func TestMerkleRootsOfBitcoinBlocks(t *testing.T) {
 	data := bitcoin(t)
 	for height, want := range map[int]int{170: 2, 100_000: 4} {
 		ids := data.txs[height]
@@ -46,7 +46,7 @@ func TestBitcoinsBlocksHaveTheirRoots(t *testing.T) {
 	}
 }
 
-func TestEveryBranchLeadsToTheRoot(t *testing.T) {
+func TestMerkleBranchesLeadToRoot(t *testing.T) {
 	for n := 1; n <= 70; n++ {
 		ids := leaves(n)
 		before := fmt.Sprint(ids)
@@ -82,7 +82,7 @@ func twin(ids []chain.Hash) []chain.Hash {
 	return nil
 }
 
-func TestRepeatedLeavesAreDetected(t *testing.T) {
+func TestMerkleRootDetectsDuplicateLeaves(t *testing.T) {
 	found := 0
 	for n := 1; n <= 70; n++ {
 		ids := leaves(n)
@@ -112,7 +112,7 @@ func TestRepeatedLeavesAreDetected(t *testing.T) {
 }
 
 // CVE-2012-2459: a mutated copy of a valid block must not make the block's id invalid.
-func TestAMutatedBlockDoesNotCondemnTheHonestOne(t *testing.T) {
+func TestMutatedBlockDoesNotInvalidateOriginal(t *testing.T) {
 	p := chaintest.Easy()
 	l := chaintest.Open(p)
 	l.Grow(3, "", chaintest.Address(0))
@@ -157,7 +157,7 @@ func TestNoTransactionLooksLikeAMerkleNode(t *testing.T) {
 
 // A block with two leaves, L and R, and a block with one coinbase of the 64 bytes L‖R have the same header.
 // If the second body made the id invalid, some nodes would permanently reject a block that others accept.
-func TestCoinbaseOf64BytesDoesNotCondemnTheBlock(t *testing.T) {
+func TestCoinbaseOf64BytesDoesNotInvalidateBlockID(t *testing.T) {
 	p := chaintest.Easy()
 	b := chaintest.Next(p, p.GenesisState(), chaintest.Address(0))
 	b.Coinbase = nodeCoinbase()

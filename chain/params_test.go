@@ -42,7 +42,7 @@ func TestNetworkFileRoundTrip(t *testing.T) {
 const firstEphemeral = 32768
 
 // Existing programs use regtest's former ports. A network file that sets other ports has no former ones.
-func TestFormerPorts(t *testing.T) {
+func TestRegtestLegacyPorts(t *testing.T) {
 	p := chain.Regtest()
 	if former, ok := p.FormerPorts(); !ok || former != (chain.Ports{P2P: 39421, RPC: 39422, Stratum: 39423}) {
 		t.Errorf("regtest: %+v, %v", former, ok)
@@ -177,7 +177,7 @@ func TestNetworkFileJSONErrors(t *testing.T) {
 }
 
 // DevLike has dev's rules under another name.
-func TestDevLike(t *testing.T) {
+func TestDevLikeCopiesDevRules(t *testing.T) {
 	p := chain.DevLike("lab-1", chain.Dev().Genesis)
 	q, err := chain.NewParams(p)
 	if err != nil {

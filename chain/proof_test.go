@@ -46,7 +46,7 @@ func TestBitcoinsMerkleBlock(t *testing.T) {
 
 // The test proves every subset of the transactions of every small block.
 // A proof with a changed bit must not prove any other transaction.
-func TestProofsOfEverySubset(t *testing.T) {
+func TestMerkleProofOfEverySubset(t *testing.T) {
 	r := rand.New(rand.NewPCG(1, 2))
 	for n := 1; n <= 9; n++ {
 		leaves := make([]Hash, n)
@@ -95,7 +95,7 @@ func bend(t *testing.T, r *rand.Rand, p *MerkleProof, want []Hash) {
 	}
 }
 
-func TestBadProofs(t *testing.T) {
+func TestInvalidMerkleProofs(t *testing.T) {
 	leaves := []Hash{{1}, {2}, {3}}
 	root, _ := MerkleRoot(leaves)
 	good := func() *MerkleProof {

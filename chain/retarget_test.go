@@ -124,7 +124,7 @@ func TestNextBitsMatchesFloatingPoint(t *testing.T) {
 	}
 }
 
-func TestOnDemandIsAlwaysEasiest(t *testing.T) {
+func TestOnDemandNetworkKeepsMinimumDifficulty(t *testing.T) {
 	p := chain.Regtest()
 	for _, parent := range []chain.State{{}, {Height: 1, Gap: 9}, {Height: 99, Bits: 0x1d00ffff}, {Height: 5, Bits: p.Easiest, Gap: 1 << 31}} {
 		if got := chain.NextBits(p, parent); got != p.Easiest {
@@ -133,27 +133,27 @@ func TestOnDemandIsAlwaysEasiest(t *testing.T) {
 	}
 }
 
-// world is a chain of headers that miners with a given hash rate find at random
+// simulatedChain is a chain of headers that miners with a given hash rate find at random
 // times. Its clock has fractions of seconds, headers have whole seconds.
-type world struct {
+type simulatedChain struct {
 	p     *chain.Params
 	r     *rand.Rand
 	tip   chain.State
 	clock float64 // seconds
 	rate  float64 // hashes a second
-	stamp func(w *world) uint32
+	stamp func(w *simulatedChain) uint32
 }
 
-func newWorld(p *chain.Params, rate float64, seed uint64) *world {
+func newSimulatedChain(p *chain.Params, rate float64, seed uint64) *simulatedChain {
 	tip := p.GenesisState()
-	return &world{p: p, r: rand.New(rand.NewPCG(seed, 7)), tip: tip, clock: float64(tip.Time), rate: rate}
+	return &simulatedChain{p: p, r: rand.New(rand.NewPCG(seed, 7)), tip: tip, clock: float64(tip.Time), rate: rate}
 }
 
 // honest returns the time of a normal block template: the clock's, but never earlier than the parent's.
-func honest(w *world) uint32 { return max(uint32(w.clock), w.tip.Time) }
+func honest(w *simulatedChain) uint32 { return max(uint32(w.clock), w.tip.Time) }
 
 // mine finds one block and returns how many seconds it took.
-func (w *world) mine(t *testing.T) (took float64) {
+func (w *simulatedChain) mine(t *testing.T) (took float64) {
 	t.Helper()
 	bits := chain.NextBits(w.p, w.tip)
 	work, _ := new(big.Float).SetInt(bits.Work().Big()).Float64()
@@ -174,7 +174,7 @@ func (w *world) mine(t *testing.T) (took float64) {
 
 // run mines n blocks. It returns the mean interval in units of the spacing, and the mean
 // and standard deviation of ln(hash rate expected by the difficulty / actual hash rate).
-func (w *world) run(t *testing.T, n int) (mean, level, spread float64) {
+func (w *simulatedChain) run(t *testing.T, n int) (mean, level, spread float64) {
 	t.Helper()
 	var time, sum, squares float64
 	for range n {
@@ -201,7 +201,7 @@ func TestDifficultyFollowsTheHashRate(t *testing.T) {
 			settle := int(lives*math.Log2(100) + 8/a)
 			const n = 20_000
 			bound := 4*math.Sqrt2*noise/(a*n) + 0.004 // 0.4 %: the cubic's and the compact form's bias
-			w := newWorld(p, 0, 42)
+			w := newSimulatedChain(p, 0, 42)
 			for _, rate := range []float64{100e6, 10e9, 100e6, 1e6 * 50, 5e9, 100e6} {
 				w.rate = rate
 				w.run(t, settle)
@@ -221,7 +221,7 @@ func TestDifficultyFollowsTheHashRate(t *testing.T) {
 // After a rise of the hash rate by a factor f, there are half-life/spacing · log2
 // f more blocks than the time allows. After a fall, the difficulty follows within
 // a few blocks, by at most a factor of two each, and no burst of blocks follows.
-func TestHashRateJumps(t *testing.T) {
+func TestRetargetAfterHashRateJump(t *testing.T) {
 	for _, p := range []*chain.Params{chain.Main(), chain.Dev()} {
 		t.Run(p.Name, func(t *testing.T) {
 			lives := float64(p.HalfLife) / float64(p.Spacing)
@@ -230,7 +230,7 @@ func TestHashRateJumps(t *testing.T) {
 			const runs = 40
 			var up, slow, after float64
 			for seed := range uint64(runs) {
-				w := newWorld(p, 50e6, seed)
+				w := newSimulatedChain(p, 50e6, seed)
 				w.run(t, 2*settle)
 				w.rate *= 100
 				mean, _, _ := w.run(t, settle)
@@ -258,14 +258,14 @@ func TestHashRateJumps(t *testing.T) {
 
 // After a night without blocks, the first block at most doubles the
 // target, and no burst of blocks follows to catch up with a schedule.
-func TestRecoveryAfterANightWithoutBlocks(t *testing.T) {
+func TestRetargetAfterLongPause(t *testing.T) {
 	p := chain.Dev()
 	lives := float64(p.HalfLife) / float64(p.Spacing)
 	settle := int(16 * lives)
 	var burst float64
 	const runs = 40
 	for seed := range uint64(runs) {
-		w := newWorld(p, 1e6, seed)
+		w := newSimulatedChain(p, 1e6, seed)
 		w.run(t, settle)
 		before := w.tip.Bits
 		w.clock += 9 * 3600
@@ -285,7 +285,7 @@ func TestRecoveryAfterANightWithoutBlocks(t *testing.T) {
 // Whatever the timestamps, after n blocks a branch is no easier than the schedule allows
 // for its last timestamp: start · 2^((passed − n·spacing)/half-life). Caps and clamps
 // only make it harder, so miners gain nothing by distributing the time differently.
-func TestNoTimestampsMakeABranchEasierThanItsSchedule(t *testing.T) {
+func TestRetargetBoundsEffectOfFalseTimestamps(t *testing.T) {
 	var r *rand.Rand
 	styles := map[string]func(p *chain.Params) uint32{
 		"equal times":     func(*chain.Params) uint32 { return 0 },
@@ -323,12 +323,12 @@ func TestNoTimestampsMakeABranchEasierThanItsSchedule(t *testing.T) {
 
 // A miner with a tenth of the hash rate, alone on a branch, gets
 // at most about a tenth of the work, whatever timestamps it sets.
-func TestATenthOfTheRateGetsATenthOfTheWork(t *testing.T) {
-	styles := map[string]func(w *world) uint32{
+func TestBranchWorkIsProportionalToHashRate(t *testing.T) {
+	styles := map[string]func(w *simulatedChain) uint32{
 		"honest":                honest,
-		"the parent's always":   func(w *world) uint32 { return w.tip.Time },
-		"as far as peers allow": func(w *world) uint32 { return max(uint32(w.clock)+uint32(w.p.Ahead), w.tip.Time) },
-		"now and then a leap": func(w *world) uint32 {
+		"the parent's always":   func(w *simulatedChain) uint32 { return w.tip.Time },
+		"as far as peers allow": func(w *simulatedChain) uint32 { return max(uint32(w.clock)+uint32(w.p.Ahead), w.tip.Time) },
+		"now and then a leap": func(w *simulatedChain) uint32 {
 			if w.tip.Height%50 == 0 {
 				return max(uint32(w.clock)+uint32(w.p.Ahead), w.tip.Time)
 			}
@@ -337,7 +337,7 @@ func TestATenthOfTheRateGetsATenthOfTheWork(t *testing.T) {
 	}
 	for _, p := range []*chain.Params{chain.Main(), chain.Dev()} {
 		for name, stamp := range styles {
-			w := newWorld(p, 100e6, 11)
+			w := newSimulatedChain(p, 100e6, 11)
 			w.run(t, int(16*p.HalfLife/p.Spacing))
 			fork, began := w.tip, w.clock
 			w.rate /= 10

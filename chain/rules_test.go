@@ -13,18 +13,18 @@ import (
 	"cairn/chain/chaintest"
 )
 
-// scene is a short chain on the network "easy", with a valid
+// ruleFixture is a short chain on the network "easy", with a valid
 // payment and a valid block for its tip. Tests modify these.
-type scene struct {
+type ruleFixture struct {
 	*chaintest.Ledger
 	p  *chain.Params
 	tx *chain.Tx    // spends Funds(0)
 	b  *chain.Block // holds tx
 }
 
-func newScene() *scene {
+func newScene() *ruleFixture {
 	p := chaintest.Easy()
-	s := &scene{Ledger: chaintest.Open(p), p: p}
+	s := &ruleFixture{Ledger: chaintest.Open(p), p: p}
 	s.Grow(5, "", chaintest.Address(7))
 	s.tx = chaintest.Pay(p, chaintest.Funds(p, 0), chaintest.Key(0), 1000, chain.Output{Value: chain.CRN, To: chaintest.Address(1)})
 	s.b = chaintest.Next(p, s.State, chaintest.Address(2), s.tx)
@@ -32,30 +32,30 @@ func newScene() *scene {
 }
 
 // bend changes the payment, signs it again and checks it.
-func (s *scene) bend(change func(*chain.Tx)) error {
+func (s *ruleFixture) bend(change func(*chain.Tx)) error {
 	change(s.tx)
 	_, err := chain.CheckTx(s.p, s.signed())
 	return err
 }
 
-func (s *scene) signed() *chain.Tx {
+func (s *ruleFixture) signed() *chain.Tx {
 	return chaintest.Sign(s.p, s.tx, chaintest.Key(0), chaintest.Key(1))
 }
 
 // admit changes the payment, signs it again and calls Admit. connect puts it into a block and connects that.
-func (s *scene) admit(change func(*chain.Tx)) error {
+func (s *ruleFixture) admit(change func(*chain.Tx)) error {
 	change(s.tx)
 	_, err := s.Admit(chaintest.CheckTx(s.p, s.signed()))
 	return err
 }
 
-func (s *scene) connect(change func(*chain.Tx)) error {
+func (s *ruleFixture) connect(change func(*chain.Tx)) error {
 	change(s.tx)
 	return s.block(chaintest.Next(s.p, s.State, chaintest.Address(2), s.signed()))
 }
 
 // block checks and connects a block.
-func (s *scene) block(b *chain.Block) error {
+func (s *ruleFixture) block(b *chain.Block) error {
 	txs, err := chain.CheckTxs(s.p, b.Txs)
 	if err != nil {
 		return err
@@ -69,7 +69,7 @@ func (s *scene) block(b *chain.Block) error {
 }
 
 // header changes the header, mines it and checks it.
-func (s *scene) header(change func(*chain.Header)) error {
+func (s *ruleFixture) header(change func(*chain.Header)) error {
 	change(&s.b.Header)
 	if target, ok := s.b.Header.Bits.Target(); ok && target.Cmp(easiest(s.p)) <= 0 {
 		chaintest.Mine(s.p, s.b)
@@ -87,13 +87,13 @@ func easiest(p *chain.Params) chain.Target {
 }
 
 // coinbase changes the coinbase, seals the block and connects it.
-func (s *scene) coinbase(change func(*chain.Coinbase)) error {
+func (s *ruleFixture) coinbase(change func(*chain.Coinbase)) error {
 	change(s.b.Coinbase)
 	return s.block(chaintest.Seal(s.p, s.b))
 }
 
 // announce changes the announcement and checks it.
-func (s *scene) announce(change func(*chain.Announcement)) error {
+func (s *ruleFixture) announce(change func(*chain.Announcement)) error {
 	a := s.b.Announce()
 	change(a)
 	_, err := chain.CheckAnnouncement(s.p, a)
@@ -101,49 +101,49 @@ func (s *scene) announce(change func(*chain.Announcement)) error {
 }
 
 // huge adds a coin of any value to the ledger.
-func (s *scene) huge(i int, value chain.Amount) chain.Coin {
+func (s *ruleFixture) huge(i int, value chain.Amount) chain.Coin {
 	c := chain.Coin{OutPoint: chain.OutPoint{Tx: chain.Hash{byte(i)}}, Value: value, Owner: chaintest.Address(0)}
 	s.Coins[c.OutPoint] = c
 	return c
 }
 
 // broken holds, for every kind, functions that break the rule with a concrete transaction or block.
-var broken = map[chain.Kind]map[string]func(*scene) error{
+var broken = map[chain.Kind]map[string]func(*ruleFixture) error{
 	chain.Malformed: {
-		"bytes behind": func(s *scene) error { _, err := chain.DecodeTx(append(s.tx.Bytes(), 0)); return err },
-		"tx version":   func(s *scene) error { _, err := chain.DecodeTx([]byte{3}); return err },
-		"no coinbase":  func(s *scene) error { _, err := chain.DecodeBlock(make([]byte, 81)); return err },
-		"long memo":    func(s *scene) error { return s.bend(func(t *chain.Tx) { t.Memo = make([]byte, 81) }) },
-		"long extra": func(s *scene) error {
+		"bytes behind": func(s *ruleFixture) error { _, err := chain.DecodeTx(append(s.tx.Bytes(), 0)); return err },
+		"tx version":   func(s *ruleFixture) error { _, err := chain.DecodeTx([]byte{3}); return err },
+		"no coinbase":  func(s *ruleFixture) error { _, err := chain.DecodeBlock(make([]byte, 81)); return err },
+		"long memo":    func(s *ruleFixture) error { return s.bend(func(t *chain.Tx) { t.Memo = make([]byte, 81) }) },
+		"long extra": func(s *ruleFixture) error {
 			return s.coinbase(func(c *chain.Coinbase) { c.Extra = make([]byte, 101) })
 		},
-		"long coinbase memo": func(s *scene) error {
+		"long coinbase memo": func(s *ruleFixture) error {
 			return s.coinbase(func(c *chain.Coinbase) { c.Memo = make([]byte, 81) })
 		},
 	},
 	chain.BadVersion: {
-		"2":   func(s *scene) error { return s.header(func(h *chain.Header) { h.Version = 2 }) },
-		"0":   func(s *scene) error { return s.header(func(h *chain.Header) { h.Version = 0 }) },
-		"bit": func(s *scene) error { return s.header(func(h *chain.Header) { h.Version |= 1 << 29 }) },
-		"low": func(s *scene) error { return s.header(func(h *chain.Header) { h.Version |= 1 << 12 }) },
+		"2":   func(s *ruleFixture) error { return s.header(func(h *chain.Header) { h.Version = 2 }) },
+		"0":   func(s *ruleFixture) error { return s.header(func(h *chain.Header) { h.Version = 0 }) },
+		"bit": func(s *ruleFixture) error { return s.header(func(h *chain.Header) { h.Version |= 1 << 29 }) },
+		"low": func(s *ruleFixture) error { return s.header(func(h *chain.Header) { h.Version |= 1 << 12 }) },
 	},
 	chain.HighHash: {
-		"no work": func(s *scene) error {
+		"no work": func(s *ruleFixture) error {
 			for s.b.Header.Nonce = 0; easiest(s.p).Met(s.b.ID()); s.b.Header.Nonce++ {
 			}
 			return s.block(s.b)
 		},
-		"too little": func(s *scene) error { s.b.Header.Bits = 0x1d00ffff; return chain.CheckHeader(s.p, s.b.Header) },
-		"announced": func(s *scene) error {
+		"too little": func(s *ruleFixture) error { s.b.Header.Bits = 0x1d00ffff; return chain.CheckHeader(s.p, s.b.Header) },
+		"announced": func(s *ruleFixture) error {
 			return s.announce(func(a *chain.Announcement) { a.Header.Bits = 0x1d00ffff })
 		},
 	},
 	chain.BadBits: {
-		"negative": func(s *scene) error { return s.header(func(h *chain.Header) { h.Bits = 0x04923456 }) },
-		"zero":     func(s *scene) error { return s.header(func(h *chain.Header) { h.Bits = 0 }) },
-		"too easy": func(s *scene) error { return s.header(func(h *chain.Header) { h.Bits = 0x2100ffff }) },
-		"too hard": func(s *scene) error { return s.header(func(h *chain.Header) { h.Bits = 0x2000ffff }) },
-		"a smaller form of the same target": func(s *scene) error {
+		"negative": func(s *ruleFixture) error { return s.header(func(h *chain.Header) { h.Bits = 0x04923456 }) },
+		"zero":     func(s *ruleFixture) error { return s.header(func(h *chain.Header) { h.Bits = 0 }) },
+		"too easy": func(s *ruleFixture) error { return s.header(func(h *chain.Header) { h.Bits = 0x2100ffff }) },
+		"too hard": func(s *ruleFixture) error { return s.header(func(h *chain.Header) { h.Bits = 0x2000ffff }) },
+		"a smaller form of the same target": func(s *ruleFixture) error {
 			p := chain.DevLike("lab", s.p.Genesis)
 			p.Easiest = 0x220000ff
 			parent := chain.State{Height: 9, Bits: 0x2100ff00, Gap: 2}
@@ -152,54 +152,56 @@ var broken = map[chain.Kind]map[string]func(*scene) error{
 		},
 	},
 	chain.TooOld: {
-		"a second": func(s *scene) error { return s.header(func(h *chain.Header) { h.Time = s.State.Time - 1 }) },
-		"1970":     func(s *scene) error { return s.header(func(h *chain.Header) { h.Time = 0 }) },
+		"a second": func(s *ruleFixture) error { return s.header(func(h *chain.Header) { h.Time = s.State.Time - 1 }) },
+		"1970":     func(s *ruleFixture) error { return s.header(func(h *chain.Header) { h.Time = 0 }) },
 	},
 	chain.BadRoot: {
-		"another coinbase": func(s *scene) error { s.b.Coinbase.Extra[0]++; return s.block(s.b) },
-		"one missing":      func(s *scene) error { s.b.Txs = nil; return s.block(s.b) },
-		"announced":        func(s *scene) error { return s.announce(func(a *chain.Announcement) { a.IDs[0][0]++ }) },
+		"another coinbase": func(s *ruleFixture) error { s.b.Coinbase.Extra[0]++; return s.block(s.b) },
+		"one missing":      func(s *ruleFixture) error { s.b.Txs = nil; return s.block(s.b) },
+		"announced":        func(s *ruleFixture) error { return s.announce(func(a *chain.Announcement) { a.IDs[0][0]++ }) },
 	},
 	chain.Mutated: {
-		"twice": func(s *scene) error { s.b.Txs = append(s.b.Txs, s.tx); return s.block(chaintest.Seal(s.p, s.b)) },
-		"announced": func(s *scene) error {
+		"twice": func(s *ruleFixture) error { s.b.Txs = append(s.b.Txs, s.tx); return s.block(chaintest.Seal(s.p, s.b)) },
+		"announced": func(s *ruleFixture) error {
 			return s.announce(func(a *chain.Announcement) { a.IDs = append(a.IDs, a.IDs[0]) })
 		},
-		"64 bytes": func(s *scene) error { s.b.Coinbase = nodeCoinbase(); return s.block(chaintest.Seal(s.p, s.b)) },
+		"64 bytes": func(s *ruleFixture) error { s.b.Coinbase = nodeCoinbase(); return s.block(chaintest.Seal(s.p, s.b)) },
 	},
 	chain.BadLength: {
-		"too large": func(s *scene) error {
+		"too large": func(s *ruleFixture) error {
 			s.p.MaxBlock = len(s.b.Bytes()) - 1
 			return s.block(s.b)
 		},
 	},
 	chain.BadCoinbase: {
-		"short": func(s *scene) error { return s.coinbase(func(c *chain.Coinbase) { c.Extra, c.Outputs = nil, nil }) },
-		"63 bytes": func(s *scene) error {
+		"short": func(s *ruleFixture) error {
+			return s.coinbase(func(c *chain.Coinbase) { c.Extra, c.Outputs = nil, nil })
+		},
+		"63 bytes": func(s *ruleFixture) error {
 			return s.coinbase(func(c *chain.Coinbase) { c.Extra, c.Outputs = make([]byte, 58), nil })
 		},
-		"long": func(s *scene) error {
+		"long": func(s *ruleFixture) error {
 			return s.coinbase(func(c *chain.Coinbase) { c.Outputs = make([]chain.Output, 250) })
 		},
-		"announced": func(s *scene) error {
+		"announced": func(s *ruleFixture) error {
 			s.b.Coinbase.Extra, s.b.Coinbase.Outputs = nil, nil
 			chaintest.Seal(s.p, s.b)
 			return s.announce(func(*chain.Announcement) {})
 		},
 	},
 	chain.BadHeight: {
-		"the parent's": func(s *scene) error { return s.coinbase(func(c *chain.Coinbase) { c.Height-- }) },
-		"one more":     func(s *scene) error { return s.coinbase(func(c *chain.Coinbase) { c.Height++ }) },
+		"the parent's": func(s *ruleFixture) error { return s.coinbase(func(c *chain.Coinbase) { c.Height-- }) },
+		"one more":     func(s *ruleFixture) error { return s.coinbase(func(c *chain.Coinbase) { c.Height++ }) },
 	},
 	chain.BadReward: {
-		"a grain": func(s *scene) error { return s.coinbase(func(c *chain.Coinbase) { c.Outputs[0].Value++ }) },
-		"two outputs": func(s *scene) error {
+		"a grain": func(s *ruleFixture) error { return s.coinbase(func(c *chain.Coinbase) { c.Outputs[0].Value++ }) },
+		"two outputs": func(s *ruleFixture) error {
 			return s.coinbase(func(c *chain.Coinbase) { c.Outputs = append(c.Outputs, chain.Output{Value: 1}) })
 		},
 	},
 	chain.LooseCoinbase: {
-		"loose": func(s *scene) error { _, err := chain.DecodeTx(s.b.Coinbase.Bytes()); return err },
-		"second in a block": func(s *scene) error {
+		"loose": func(s *ruleFixture) error { _, err := chain.DecodeTx(s.b.Coinbase.Bytes()); return err },
+		"second in a block": func(s *ruleFixture) error {
 			raw := chain.AppendVarint(s.b.Header.Append(nil), 2)
 			raw = s.b.Coinbase.Append(s.b.Coinbase.Append(raw))
 			_, err := chain.DecodeBlock(append(raw, make([]byte, 200)...))
@@ -207,35 +209,39 @@ var broken = map[chain.Kind]map[string]func(*scene) error{
 		},
 	},
 	chain.NoInputs: {
-		"none": func(s *scene) error { return s.bend(func(t *chain.Tx) { t.Inputs = nil }) },
+		"none": func(s *ruleFixture) error { return s.bend(func(t *chain.Tx) { t.Inputs = nil }) },
 	},
 	chain.NoOutputs: {
-		"none": func(s *scene) error { return s.bend(func(t *chain.Tx) { t.Outputs = nil }) },
+		"none": func(s *ruleFixture) error { return s.bend(func(t *chain.Tx) { t.Outputs = nil }) },
 	},
 	chain.ZeroOutput: {
-		"first":    func(s *scene) error { return s.bend(func(t *chain.Tx) { t.Outputs[0].Value = 0 }) },
-		"coinbase": func(s *scene) error { return s.coinbase(func(c *chain.Coinbase) { c.Outputs[0].Value = 0 }) },
+		"first":    func(s *ruleFixture) error { return s.bend(func(t *chain.Tx) { t.Outputs[0].Value = 0 }) },
+		"coinbase": func(s *ruleFixture) error { return s.coinbase(func(c *chain.Coinbase) { c.Outputs[0].Value = 0 }) },
 	},
 	chain.TooLarge: {
-		"an output": func(s *scene) error { return s.bend(func(t *chain.Tx) { t.Outputs[0].Value = chain.MaxAmount + 1 }) },
-		"outputs": func(s *scene) error {
+		"an output": func(s *ruleFixture) error {
+			return s.bend(func(t *chain.Tx) { t.Outputs[0].Value = chain.MaxAmount + 1 })
+		},
+		"outputs": func(s *ruleFixture) error {
 			return s.bend(func(t *chain.Tx) { t.Outputs[0].Value, t.Outputs[1].Value = chain.MaxAmount, 1 })
 		},
-		"wrapping": func(s *scene) error {
+		"wrapping": func(s *ruleFixture) error {
 			return s.bend(func(t *chain.Tx) { t.Outputs[0].Value, t.Outputs[1].Value = 1<<64-1, 2 })
 		},
-		"an input": func(s *scene) error { return s.bend(func(t *chain.Tx) { t.Inputs[0].Value = chain.MaxAmount + 1 }) },
-		"inputs": func(s *scene) error {
+		"an input": func(s *ruleFixture) error {
+			return s.bend(func(t *chain.Tx) { t.Inputs[0].Value = chain.MaxAmount + 1 })
+		},
+		"inputs": func(s *ruleFixture) error {
 			return s.bend(func(t *chain.Tx) {
 				in := t.Inputs[0]
 				in.Prev.Index, in.Value = 99, chain.MaxAmount
 				t.Inputs = append(t.Inputs, in)
 			})
 		},
-		"coinbase": func(s *scene) error {
+		"coinbase": func(s *ruleFixture) error {
 			return s.coinbase(func(c *chain.Coinbase) { c.Outputs[0].Value = chain.MaxAmount + 1 })
 		},
-		"fees": func(s *scene) error {
+		"fees": func(s *ruleFixture) error {
 			var txs []*chain.Tx
 			for i := range 2 {
 				coin := s.huge(i, chain.MaxAmount)
@@ -247,11 +253,13 @@ var broken = map[chain.Kind]map[string]func(*scene) error{
 		},
 	},
 	chain.BelowOut: {
-		"a grain": func(s *scene) error { return s.bend(func(t *chain.Tx) { t.Outputs[0].Value += 1001 }) },
+		"a grain": func(s *ruleFixture) error { return s.bend(func(t *chain.Tx) { t.Outputs[0].Value += 1001 }) },
 	},
 	chain.RepeatedInput: {
-		"twice": func(s *scene) error { return s.bend(func(t *chain.Tx) { t.Inputs = append(t.Inputs, t.Inputs[0]) }) },
-		"twice, claimed differently": func(s *scene) error {
+		"twice": func(s *ruleFixture) error {
+			return s.bend(func(t *chain.Tx) { t.Inputs = append(t.Inputs, t.Inputs[0]) })
+		},
+		"twice, claimed differently": func(s *ruleFixture) error {
 			return s.bend(func(t *chain.Tx) {
 				in := t.Inputs[0]
 				in.Value, in.Owner = 1, chaintest.Address(1)
@@ -260,64 +268,66 @@ var broken = map[chain.Kind]map[string]func(*scene) error{
 		},
 	},
 	chain.BadSignature: {
-		"a bit":     func(s *scene) error { s.tx.Inputs[0].Sig[63] ^= 1; return s.block(chaintest.Seal(s.p, s.b)) },
-		"none":      func(s *scene) error { s.tx.Inputs[0].Sig = [64]byte{}; return s.block(chaintest.Seal(s.p, s.b)) },
-		"a value":   func(s *scene) error { s.tx.Inputs[0].Value++; return checkTx(s) },
-		"an output": func(s *scene) error { s.tx.Outputs[0].Value--; return checkTx(s) },
-		"memo":      func(s *scene) error { s.tx.Memo = []byte{1}; return checkTx(s) },
-		"owner":     func(s *scene) error { s.tx.Inputs[0].Owner = chaintest.Address(1); return checkTx(s) },
-		"no key":    func(s *scene) error { s.tx.Inputs[0].Owner = chain.Address{31: 5}; return checkTx(s) },
-		"of another network": func(s *scene) error {
+		"a bit":     func(s *ruleFixture) error { s.tx.Inputs[0].Sig[63] ^= 1; return s.block(chaintest.Seal(s.p, s.b)) },
+		"none":      func(s *ruleFixture) error { s.tx.Inputs[0].Sig = [64]byte{}; return s.block(chaintest.Seal(s.p, s.b)) },
+		"a value":   func(s *ruleFixture) error { s.tx.Inputs[0].Value++; return checkTx(s) },
+		"an output": func(s *ruleFixture) error { s.tx.Outputs[0].Value--; return checkTx(s) },
+		"memo":      func(s *ruleFixture) error { s.tx.Memo = []byte{1}; return checkTx(s) },
+		"owner":     func(s *ruleFixture) error { s.tx.Inputs[0].Owner = chaintest.Address(1); return checkTx(s) },
+		"no key":    func(s *ruleFixture) error { s.tx.Inputs[0].Owner = chain.Address{31: 5}; return checkTx(s) },
+		"of another network": func(s *ruleFixture) error {
 			s.tx = chaintest.Sign(chain.Dev(), s.tx, chaintest.Key(0))
 			return checkTx(s)
 		},
 	},
 	chain.Mismatch: {
-		"value loose": func(s *scene) error { return s.admit(func(t *chain.Tx) { t.Inputs[0].Value++ }) },
-		"value":       func(s *scene) error { return s.connect(func(t *chain.Tx) { t.Inputs[0].Value++ }) },
-		"less":        func(s *scene) error { return s.connect(func(t *chain.Tx) { t.Inputs[0].Value-- }) },
-		"owner":       func(s *scene) error { return s.connect(func(t *chain.Tx) { t.Inputs[0].Owner = chaintest.Address(1) }) },
+		"value loose": func(s *ruleFixture) error { return s.admit(func(t *chain.Tx) { t.Inputs[0].Value++ }) },
+		"value":       func(s *ruleFixture) error { return s.connect(func(t *chain.Tx) { t.Inputs[0].Value++ }) },
+		"less":        func(s *ruleFixture) error { return s.connect(func(t *chain.Tx) { t.Inputs[0].Value-- }) },
+		"owner": func(s *ruleFixture) error {
+			return s.connect(func(t *chain.Tx) { t.Inputs[0].Owner = chaintest.Address(1) })
+		},
 	},
 	chain.BadParent: {
-		"none":        func(s *scene) error { return s.header(func(h *chain.Header) { h.Prev = chain.Hash{} }) },
-		"the genesis": func(s *scene) error { return s.header(func(h *chain.Header) { h.Prev = s.p.GenesisID() }) },
+		"none":        func(s *ruleFixture) error { return s.header(func(h *chain.Header) { h.Prev = chain.Hash{} }) },
+		"the genesis": func(s *ruleFixture) error { return s.header(func(h *chain.Header) { h.Prev = s.p.GenesisID() }) },
 	},
 	chain.MissingCoin: {
-		"unknown": func(s *scene) error { return s.connect(func(t *chain.Tx) { t.Inputs[0].Prev.Tx[0]++ }) },
-		"index":   func(s *scene) error { return s.connect(func(t *chain.Tx) { t.Inputs[0].Prev.Index = 10 }) },
-		"loose":   func(s *scene) error { return s.admit(func(t *chain.Tx) { t.Inputs[0].Prev.Index = 10 }) },
-		"spent":   func(s *scene) error { delete(s.Coins, s.tx.Inputs[0].Prev); return s.block(s.b) },
-		"spent twice in a block": func(s *scene) error {
+		"unknown": func(s *ruleFixture) error { return s.connect(func(t *chain.Tx) { t.Inputs[0].Prev.Tx[0]++ }) },
+		"index":   func(s *ruleFixture) error { return s.connect(func(t *chain.Tx) { t.Inputs[0].Prev.Index = 10 }) },
+		"loose":   func(s *ruleFixture) error { return s.admit(func(t *chain.Tx) { t.Inputs[0].Prev.Index = 10 }) },
+		"spent":   func(s *ruleFixture) error { delete(s.Coins, s.tx.Inputs[0].Prev); return s.block(s.b) },
+		"spent twice in a block": func(s *ruleFixture) error {
 			other := chaintest.Pay(s.p, chaintest.Funds(s.p, 0), chaintest.Key(0), 2)
 			return s.block(chaintest.Next(s.p, s.State, chaintest.Address(2), s.tx, other))
 		},
-		"spent twice behind it in a block": func(s *scene) error {
+		"spent twice behind it in a block": func(s *ruleFixture) error {
 			coin := chaintest.Outs(s.tx, 6)[0]
 			a := chaintest.Pay(s.p, coin, chaintest.Key(1), 2)
 			b := chaintest.Pay(s.p, coin, chaintest.Key(1), 3)
 			return s.block(chaintest.Next(s.p, s.State, chaintest.Address(2), s.tx, a, b))
 		},
-		"made later in the block": func(s *scene) error {
+		"made later in the block": func(s *ruleFixture) error {
 			then := chaintest.Pay(s.p, chaintest.Outs(s.tx, 6)[0], chaintest.Key(1), 2)
 			return s.block(chaintest.Next(s.p, s.State, chaintest.Address(2), then, s.tx))
 		},
-		"never made by the one before it in the block": func(s *scene) error {
+		"never made by the one before it in the block": func(s *ruleFixture) error {
 			coin := chaintest.Outs(s.tx, 6)[0]
 			coin.Index = uint32(len(s.tx.Outputs))
 			return s.block(chaintest.Next(s.p, s.State, chaintest.Address(2), s.tx, chaintest.Pay(s.p, coin, chaintest.Key(1), 2)))
 		},
-		"the block's own reward": func(s *scene) error {
+		"the block's own reward": func(s *ruleFixture) error {
 			b := chaintest.Next(s.p, s.State, chaintest.Address(7))
 			b.Txs = []*chain.Tx{chaintest.Pay(s.p, b.Coinbase.Out(b.Coinbase.ID(), 0), chaintest.Key(7), 0)}
 			return s.block(chaintest.Seal(s.p, b))
 		},
 	},
 	chain.ImmatureCoin: {
-		"in a block": func(s *scene) error {
+		"in a block": func(s *ruleFixture) error {
 			young := s.young()
 			return s.block(chaintest.Next(s.p, s.State, chaintest.Address(2), chaintest.Pay(s.p, young, chaintest.Key(7), 1)))
 		},
-		"loose": func(s *scene) error {
+		"loose": func(s *ruleFixture) error {
 			tx := chaintest.Pay(s.p, s.young(), chaintest.Key(7), 1)
 			_, err := s.Admit(chaintest.CheckTx(s.p, tx))
 			return err
@@ -325,16 +335,16 @@ var broken = map[chain.Kind]map[string]func(*scene) error{
 	},
 }
 
-func checkTx(s *scene) error {
+func checkTx(s *ruleFixture) error {
 	_, err := chain.CheckTx(s.p, s.tx)
 	return err
 }
 
 // young returns the oldest reward that the next block cannot spend yet.
-func (s *scene) young() chain.Coin { return s.reward(s.State.Height + 2 - s.p.Maturity) }
+func (s *ruleFixture) young() chain.Coin { return s.reward(s.State.Height + 2 - s.p.Maturity) }
 
 // reward returns the coin that the block at a height paid to its miner.
-func (s *scene) reward(height uint64) chain.Coin {
+func (s *ruleFixture) reward(height uint64) chain.Coin {
 	for _, c := range s.Coins {
 		if c.Height == height {
 			return c
@@ -344,7 +354,7 @@ func (s *scene) reward(height uint64) chain.Coin {
 }
 
 // For every kind, there is a transaction or block that breaks this rule and none that is checked earlier.
-func TestEveryRule(t *testing.T) {
+func TestEveryConsensusRuleIsEnforced(t *testing.T) {
 	for _, k := range chain.Kinds() {
 		if len(broken[k]) == 0 {
 			t.Errorf("nothing breaks %s", k)
@@ -365,8 +375,7 @@ func TestEveryRule(t *testing.T) {
 	}
 }
 
-// The unmodified scene is valid.
-func TestUnmodifiedSceneIsValid(t *testing.T) {
+func TestRuleFixtureIsValid(t *testing.T) {
 	s := newScene()
 	if err := s.block(s.b); err != nil {
 		t.Error(err)
@@ -421,7 +430,7 @@ func TestUnmodifiedSceneIsValid(t *testing.T) {
 }
 
 // Kinds must list every kind that errors.go declares: a missing one would never condemn a block.
-func TestKindsAreComplete(t *testing.T) {
+func TestKindsListsEveryRuleErrorKind(t *testing.T) {
 	file, err := parser.ParseFile(token.NewFileSet(), "errors.go", nil, 0)
 	if err != nil {
 		t.Fatal(err)
@@ -446,7 +455,7 @@ func TestKindsAreComplete(t *testing.T) {
 	}
 }
 
-func TestEverywhereAndCondemns(t *testing.T) {
+func TestRuleErrorKindClassification(t *testing.T) {
 	local := []chain.Kind{chain.MissingCoin, chain.ImmatureCoin}
 	innocent := []chain.Kind{chain.Malformed, chain.LooseCoinbase, chain.BadRoot, chain.Mutated, chain.NoInputs}
 	for _, k := range chain.Kinds() {

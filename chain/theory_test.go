@@ -56,7 +56,7 @@ func TestASERTMatchesTheory(t *testing.T) {
 		const runs = 12
 		var excess, spread float64
 		for seed := range uint64(runs) {
-			w := newWorld(p, 1e6, seed)
+			w := newSimulatedChain(p, 1e6, seed)
 			w.run(t, 2*settle) // from an easy genesis, 28 doublings are needed
 			_, _, sd := w.run(t, int(100*lives))
 			spread += sd / runs
@@ -75,7 +75,7 @@ func TestASERTMatchesTheory(t *testing.T) {
 }
 
 // A block with a false time gains what theory predicts, but at most a doubling of the target because of the cap.
-func TestFalseTimesGainWhatTheoryPredicts(t *testing.T) {
+func TestFalseTimestampGainMatchesTheory(t *testing.T) {
 	for _, row := range theory(t) {
 		p := network(t, row["halflife_T"])
 		parent := chain.State{Height: 9, Bits: 0x1b7fff00}

@@ -113,7 +113,7 @@ func TestRemembered(t *testing.T) {
 }
 
 // A block and its checked form return the same announcement.
-func TestAnnouncementsAgree(t *testing.T) {
+func TestBlockAndCheckedBlockHaveSameAnnouncement(t *testing.T) {
 	_, b := samples()
 	p := chaintest.Easy()
 	checked := chaintest.Check(p, b)
@@ -136,7 +136,7 @@ func TestNeedsExcludesOwnOutputs(t *testing.T) {
 	}
 }
 
-func TestBlocksReadAsText(t *testing.T) {
+func TestBlockTextEncoding(t *testing.T) {
 	_, b := samples()
 	text, err := json.Marshal(b)
 	if err != nil {

@@ -12,7 +12,7 @@ import (
 )
 
 // Each server may use a quarter of the files for its connections.
-func TestAllowed(t *testing.T) {
+func TestAllowedIsQuarterOfFileLimit(t *testing.T) {
 	for _, c := range []struct{ most, files, want int }{
 		{2048, math.MaxInt, 2048}, {2048, 1024, 256}, {256, 1024, 256}, {2048, 40, 10}, {2048, 3, 1},
 	} {
@@ -22,17 +22,17 @@ func TestAllowed(t *testing.T) {
 	}
 }
 
-// exhausted is a listener of a process without free file descriptors.
-type exhausted struct{ net.Listener }
+// exhaustedListener is a listener of a process without free file descriptors.
+type exhaustedListener struct{ net.Listener }
 
-func (exhausted) Accept() (net.Conn, error) {
+func (exhaustedListener) Accept() (net.Conn, error) {
 	return nil, &net.OpError{Op: "accept", Net: "tcp", Err: os.NewSyscallError("accept4", syscall.EMFILE)}
 }
 
 // Although the server keeps retrying, there is only one warning, with the cause and the advice.
 func TestOutOfFilesIsLoggedOnce(t *testing.T) {
 	var log bytes.Buffer
-	l := New("RPC", 0, slog.New(slog.NewTextHandler(&log, nil))).Listener(exhausted{})
+	l := New("RPC", 0, slog.New(slog.NewTextHandler(&log, nil))).Listener(exhaustedListener{})
 	for range 3 {
 		if _, err := l.Accept(); err == nil {
 			t.Fatal("Accept succeeded without a file descriptor")
@@ -45,7 +45,7 @@ func TestOutOfFilesIsLoggedOnce(t *testing.T) {
 }
 
 // Two listeners share one limit. A client beyond the limit is logged, and served once another disconnects.
-func TestFull(t *testing.T) {
+func TestListenersShareConnectionLimit(t *testing.T) {
 	reader, writer := net.Pipe()
 	defer reader.Close()
 	limit := New("RPC", 1, slog.New(slog.NewTextHandler(writer, nil)))

@@ -80,7 +80,7 @@ func TestAgreement(t *testing.T) {
 	}
 }
 
-func TestOneNodesWordSaysSo(t *testing.T) {
+func TestAgreementNotesMissingPeers(t *testing.T) {
 	if v := Agreed(rows("9"), 3, All); !v.Yes || !strings.Contains(v.Note, "no peer") {
 		t.Errorf("%+v", v)
 	}
@@ -95,7 +95,7 @@ func TestOneNodesWordSaysSo(t *testing.T) {
 	}
 }
 
-func TestSetsOfNodesHaveNames(t *testing.T) {
+func TestParseWho(t *testing.T) {
 	for _, s := range []string{"all", "quorum", "1", "12"} {
 		if w, err := ParseWho(s); err != nil || w.String() != s {
 			t.Errorf("%q became %v, %v", s, w, err)

@@ -11,8 +11,8 @@ import (
 	"cairn/chain"
 )
 
-// grove is a drawn tree: blocks by name, each with its parent.
-type grove struct {
+// testTree is a drawn tree: blocks by name, each with its parent.
+type testTree struct {
 	parent map[string]string
 	no     map[string]bool // bodies that are not here
 }
@@ -20,9 +20,9 @@ type grove struct {
 // id is a block's id; any text will do.
 func id(name string) chain.Hash { return chain.SumHash([]byte(name)) }
 
-// plant draws branches: "a1 a2 a3" grows from the root, "a1 < b2 b3" from a1.
-func plant(branches ...string) *grove {
-	g := &grove{parent: map[string]string{"root": ""}, no: map[string]bool{}}
+// newTestTree draws branches: "a1 a2 a3" grows from the root, "a1 < b2 b3" from a1.
+func newTestTree(branches ...string) *testTree {
+	g := &testTree{parent: map[string]string{"root": ""}, no: map[string]bool{}}
 	for _, branch := range branches {
 		at, names, forked := strings.Cut(branch, " < ")
 		if !forked {
@@ -35,7 +35,7 @@ func plant(branches ...string) *grove {
 	return g
 }
 
-func (g *grove) without(bodies ...string) *grove {
+func (g *testTree) without(bodies ...string) *testTree {
 	for _, b := range bodies {
 		g.no[b] = true
 	}
@@ -43,7 +43,7 @@ func (g *grove) without(bodies ...string) *grove {
 }
 
 // branch lists the names from the root to tip.
-func (g *grove) branch(tip string) (names []string) {
+func (g *testTree) branch(tip string) (names []string) {
 	for n := tip; n != ""; n = g.parent[n] {
 		names = append(names, n)
 	}
@@ -51,7 +51,7 @@ func (g *grove) branch(tip string) (names []string) {
 	return names
 }
 
-func (g *grove) name(h chain.Hash) (string, bool) {
+func (g *testTree) name(h chain.Hash) (string, bool) {
 	for n := range g.parent {
 		if id(n) == h {
 			return n, true
@@ -60,7 +60,7 @@ func (g *grove) name(h chain.Hash) (string, bool) {
 	return "", false
 }
 
-func (g *grove) Header(h chain.Hash) (parent chain.Hash, height uint64, complete, ok bool) {
+func (g *testTree) Header(h chain.Hash) (parent chain.Hash, height uint64, complete, ok bool) {
 	n, ok := g.name(h)
 	if !ok {
 		return chain.Hash{}, 0, false, false
@@ -70,7 +70,7 @@ func (g *grove) Header(h chain.Hash) (parent chain.Hash, height uint64, complete
 	return id(g.parent[n]), uint64(len(branch) - 1), complete, true
 }
 
-func (g *grove) Ancestor(tip chain.Hash, height uint64) (chain.Hash, bool) {
+func (g *testTree) Ancestor(tip chain.Hash, height uint64) (chain.Hash, bool) {
 	n, ok := g.name(tip)
 	if branch := g.branch(n); ok && height < uint64(len(branch)) {
 		return id(branch[height]), true
@@ -103,7 +103,7 @@ func TestDepthOfAPaymentAcrossAFork(t *testing.T) {
 	//           ┌ a2 ─ a3 ─ a4
 	// root ─ a1 ┤
 	//           └ b2 ─ b3
-	g := plant("a1 a2 a3 a4", "a1 < b2 b3")
+	g := newTestTree("a1 a2 a3 a4", "a1 < b2 b3")
 	ofTx := func(w Where) func(chain.Hash) Depth {
 		return func(tip chain.Hash) Depth { return OfTx(g, tip, w) }
 	}
@@ -124,7 +124,7 @@ func TestDepthOfAPaymentAcrossAFork(t *testing.T) {
 }
 
 func TestDepthOfABlock(t *testing.T) {
-	g := plant("a1 a2 a3", "a1 < b2 b3 b4").without("a2", "b3")
+	g := newTestTree("a1 a2 a3", "a1 < b2 b3 b4").without("a2", "b3")
 	of := func(block string) func(chain.Hash) Depth {
 		return func(tip chain.Hash) Depth { return OfBlock(g, tip, id(block)) }
 	}
@@ -134,8 +134,8 @@ func TestDepthOfABlock(t *testing.T) {
 	depths(t, "a1:? b4:?", of("x"))
 }
 
-func TestAMissingBodyMayHoldIt(t *testing.T) {
-	g := plant("a1 a2 a3 a4", "a1 < b2 b3").without("a3")
+func TestDepthIsUnknownIfBodyIsMissing(t *testing.T) {
+	g := newTestTree("a1 a2 a3 a4", "a1 < b2 b3").without("a3")
 	ofTx := func(w Where) func(chain.Hash) Depth {
 		return func(tip chain.Hash) Depth { return OfTx(g, tip, w) }
 	}
@@ -147,7 +147,7 @@ func TestAMissingBodyMayHoldIt(t *testing.T) {
 }
 
 // walk is the depth as one reads it off a drawing.
-func (g *grove) walk(tip string, in, against map[string]bool) string {
+func (g *testTree) walk(tip string, in, against map[string]bool) string {
 	if _, ok := g.parent[tip]; !ok {
 		return "?"
 	}
@@ -169,9 +169,9 @@ func (g *grove) walk(tip string, in, against map[string]bool) string {
 	return "0"
 }
 
-func TestDepthAgreesWithAWalk(t *testing.T) {
+func TestDepthMatchesNaiveWalk(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
-		g := plant()
+		g := newTestTree()
 		names := []string{"root"}
 		in, against := map[string]bool{}, map[string]bool{}
 		var w Where

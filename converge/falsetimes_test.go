@@ -5,8 +5,8 @@ import (
 	"testing"
 )
 
-// Where difficulty does not move, false times are worth nothing.
-func TestFalseTimesUnderFixedDifficulty(t *testing.T) {
+// False timestamps gain nothing if the difficulty is fixed.
+func TestFalseTimestampsUnderFixedDifficulty(t *testing.T) {
 	for _, q := range []float64{0.05, 0.1, 0.25, 0.3, 0.4, 0.45} {
 		for _, z := range []int{1, 2, 3, 6, 12, 30, 60} {
 			want, got := Reversal(q, z), ReversalByFalseTimes(q, z, Difficulty{Spacing: 1, HalfLife: 1e12})
@@ -17,9 +17,8 @@ func TestFalseTimesUnderFixedDifficulty(t *testing.T) {
 	}
 }
 
-// The faster difficulty follows the times of blocks, the more a lie is worth, and the deeper the payment the
-// more.
-func TestFalseTimesMoveDifficulty(t *testing.T) {
+// False timestamps gain more with faster retargeting and with deeper payments.
+func TestFalseTimestampsUnderRetargeting(t *testing.T) {
 	slow, fast := Difficulty{Spacing: 15, HalfLife: 1200}, Difficulty{Spacing: 2, HalfLife: 60}
 	for _, q := range []float64{0.25, 0.3, 0.4} {
 		last := 0.0

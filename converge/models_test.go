@@ -5,9 +5,9 @@ import (
 	"testing"
 )
 
-// The attacker who must get ahead is as successful as the textbook's sum says, which loses digits only where
-// the result is small.
-func TestReversalAhead(t *testing.T) {
+// The probability that the attacker gets ahead matches the direct sum, which loses precision only for small
+// results.
+func TestReversalAheadMatchesDirectSum(t *testing.T) {
 	choose := func(n, k int) float64 {
 		c := 1.0
 		for i := 1; i <= k; i++ {

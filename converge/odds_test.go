@@ -2,8 +2,8 @@ package converge
 
 import "testing"
 
-// Against tables of the Poisson and the binomial distribution.
-func TestOdds(t *testing.T) {
+// The expected values come from tables of the Poisson and binomial distributions.
+func TestOddsMatchStatisticalTables(t *testing.T) {
 	for _, c := range []struct{ got, least, most int64 }{
 		{OddsOfFewer(1, 20_000, 2_000), 22_026, 22_027},    // e^10
 		{OddsOfFewer(2, 10, 2), 24, 25},                    // P(X<2 | 5) = 0.0404

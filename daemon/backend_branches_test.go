@@ -93,7 +93,7 @@ func TestSubmittedHeaders(t *testing.T) {
 func TestPreferSurvivesRestart(t *testing.T) {
 	p := chain.Regtest()
 	cfg := config(t, p)
-	a := begin(t, cfg)
+	a := startWith(t, cfg)
 	first := a.generate(1)[0]
 	if err := a.Node.Invalidate(t.Context(), first); err != nil {
 		t.Fatal(err)
@@ -111,7 +111,7 @@ func TestPreferSurvivesRestart(t *testing.T) {
 		}
 	}
 	a.Close()
-	if tip := begin(t, cfg).tip(); tip.ID != second {
+	if tip := startWith(t, cfg).tip(); tip.ID != second {
 		t.Errorf("after a restart the tip is %v", tip.ID)
 	}
 }
@@ -169,13 +169,13 @@ func TestTryTxsInOrder(t *testing.T) {
 func TestInvalidateSurvivesRestart(t *testing.T) {
 	p := chain.Regtest()
 	cfg := config(t, p)
-	a := begin(t, cfg)
+	a := startWith(t, cfg)
 	ids := a.generate(3)
 	if err := a.Node.Invalidate(t.Context(), ids[1]); err != nil {
 		t.Fatal(err)
 	}
 	a.Close()
-	b := begin(t, cfg)
+	b := startWith(t, cfg)
 	if tip := b.tip(); tip.ID != ids[0] {
 		t.Errorf("the tip is %v at %d", tip.ID, tip.Height)
 	}
@@ -188,7 +188,7 @@ func TestInvalidateSurvivesRestart(t *testing.T) {
 		t.Fatal(err)
 	}
 	b.Close()
-	if tip := begin(t, cfg).tip(); tip.ID != ids[2] {
+	if tip := startWith(t, cfg).tip(); tip.ID != ids[2] {
 		t.Errorf("reconsidered, the tip is %v at %d", tip.ID, tip.Height)
 	}
 }

@@ -144,12 +144,12 @@ func TestConnectAndAddNode(t *testing.T) {
 }
 
 // A user agent that is too long for a hello is cut off, and the peers do not ban the node.
-func TestLongAgent(t *testing.T) {
+func TestLongUserAgentIsTruncated(t *testing.T) {
 	p := chain.Regtest()
 	a := start(t, p)
 	cfg := config(t, p, a)
 	cfg.Network.Agent = "cairn/test(" + strings.Repeat("é", node.MaxAgent) + ")"
-	begin(t, cfg)
+	startWith(t, cfg)
 	until(t, "a has the peer's hello", func() bool { return a.faults.Load() > 0 || len(a.peers()) == 1 && a.peers()[0].Tip != nil })
 	if n := a.faults.Load(); n > 0 {
 		t.Errorf("the peer is blamed %d times", n)
@@ -245,7 +245,7 @@ func TestSnapshotsAreConsistent(t *testing.T) {
 func TestWarningAboutPeerOfOtherNetwork(t *testing.T) {
 	other := start(t, chain.Dev())
 	a := start(t, chain.Regtest(), other)
-	until(t, "it is told", func() bool { return len(a.Control.Warnings()) == 1 })
+	until(t, "a warning appears", func() bool { return len(a.Control.Warnings()) == 1 })
 	if w := a.Control.Warnings()[0]; !strings.Contains(w, other.addr()) || !strings.Contains(w, "regtest") || !strings.Contains(w, "--network") {
 		t.Errorf("warnings: %q", w)
 	}

@@ -49,9 +49,9 @@ func (w *withholder) Answer(now chain.Time, from node.Peer, q node.Request) (nod
 	return a, err
 }
 
-// A Byzantine player withholds a block. Once it claims its tip, other nodes fetch the block as soon as it answers,
+// A Byzantine node withholds a block. Once it claims its tip, other nodes fetch the block as soon as it answers,
 // and its own node continues to work meanwhile.
-func TestPlayerWithholdsBlock(t *testing.T) {
+func TestByzantineNodeWithholdsBlock(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		const late = 3 * time.Second
 		v := newVirtual(t, chain.Regtest())

@@ -16,7 +16,7 @@ import (
 // confirmed the block first.
 type classroom struct {
 	*virtual
-	teacher, student *player
+	teacher, student *testNode
 	teacherConfig    daemon.Config
 	first            chain.Hash
 }
@@ -35,7 +35,7 @@ func inClassroom(t *testing.T, test func(*classroom)) {
 	})
 }
 
-func (c *classroom) agreement(on *player, block chain.Hash) rpc.Agreement {
+func (c *classroom) agreement(on *testNode, block chain.Hash) rpc.Agreement {
 	c.Helper()
 	a, err := on.Node.BlockAgreement(block)
 	if err != nil {
@@ -46,14 +46,14 @@ func (c *classroom) agreement(on *player, block chain.Hash) rpc.Agreement {
 
 func (c *classroom) awaitAgreement(block chain.Hash) {
 	c.Helper()
-	c.within(3*time.Minute, "both nodes know that both have the block", all([]*player{c.teacher, c.student}, func(p *player) bool {
+	c.within(3*time.Minute, "both nodes know that both have the block", all([]*testNode{c.teacher, c.student}, func(p *testNode) bool {
 		a, err := p.Node.BlockAgreement(block)
 		return err == nil && a.Counted == 2 && a.All != nil && *a.All > 0
 	}))
 }
 
 // disagreesFor checks once a second that the node counts its peer, and does not report the block as confirmed there.
-func (c *classroom) disagreesFor(d time.Duration, on *player, block chain.Hash) {
+func (c *classroom) disagreesFor(d time.Duration, on *testNode, block chain.Hash) {
 	c.Helper()
 	for passed := time.Duration(0); passed < d; passed += time.Second {
 		if a := c.agreement(on, block); a.Counted != 2 || a.All != nil && *a.All > 0 || a.Quorum != nil && *a.Quorum > 0 {
@@ -63,14 +63,14 @@ func (c *classroom) disagreesFor(d time.Duration, on *player, block chain.Hash) 
 	}
 }
 
-func (c *classroom) wantCounted(on *player, want int) {
+func (c *classroom) wantCounted(on *testNode, want int) {
 	c.Helper()
 	if a := c.agreement(on, c.first); a.Counted != want {
 		c.Errorf("%d nodes count, want %d: %+v", a.Counted, want, a)
 	}
 }
 
-func dismiss(on *player, peer string) []string {
+func dismiss(on *testNode, peer string) []string {
 	return on.Backend.Network.(rpc.Dismisser).Dismiss(peer)
 }
 
@@ -112,7 +112,7 @@ func TestVanishedPeerCanBeDismissed(t *testing.T) {
 		for range 2 { // a dismissal ends when the peer returns
 			c.down.Store(true)
 			time.Sleep(2 * time.Minute)
-			for on, peer := range map[*player]*player{c.teacher: c.student, c.student: c.teacher} {
+			for on, peer := range map[*testNode]*testNode{c.teacher: c.student, c.student: c.teacher} {
 				c.wantCounted(on, 2)
 				if names := dismiss(on, p2p.Name(on.self)); len(names) != 0 {
 					c.Errorf("dismissed another peer than the given one: %v", names)
@@ -147,13 +147,13 @@ func TestVanishedPeerCountsAfterARestart(t *testing.T) {
 				block := c.teacher.generate(1)[0]
 				time.Sleep(after)
 				c.teacher.Close()
-				c.teacher = begin(c.T, c.teacherConfig)
+				c.teacher = startWith(c.T, c.teacherConfig)
 				c.nodes[0] = c.teacher
 				c.disagreesFor(time.Minute, c.teacher, block)
 
 				c.teacher.Close()
 				time.Sleep(30 * time.Minute)
-				c.nodes[0] = begin(c.T, c.teacherConfig)
+				c.nodes[0] = startWith(c.T, c.teacherConfig)
 				c.wantCounted(c.nodes[0], 1)
 			})
 		})

@@ -44,7 +44,7 @@ func TestSignaturesAreVerifiedOnce(t *testing.T) {
 func TestInvalidSignatureAmongManyBlocks(t *testing.T) {
 	p := chain.Regtest()
 	crook := &liar{}
-	a := begin(t, crook.between(config(t, p)))
+	a := startWith(t, crook.between(config(t, p)))
 	a.generate(1)
 	good := chaintest.Open(p)
 	var blocks []*chain.Block

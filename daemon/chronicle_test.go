@@ -40,23 +40,23 @@ func TestInventedTipsAreNotRecorded(t *testing.T) {
 	}
 }
 
-// counting counts the look-ups of ancestors of the best chain.
-type counting struct {
+// countingTree counts the look-ups of ancestors of the best chain.
+type countingTree struct {
 	*store.Memory
 	asked int
 }
 
-func (c *counting) At(height uint64) (chain.Hash, error) {
+func (c *countingTree) At(height uint64) (chain.Hash, error) {
 	c.asked++
 	return c.Memory.At(height)
 }
 
 // Peers that follow a long side branch cost no more look-ups than a single one, whatever their number and their
 // tips.
-func TestFollowersOfOneBranchShareLookups(t *testing.T) {
+func TestPeersOnOneBranchShareLookups(t *testing.T) {
 	p := chain.Regtest()
 	const now, long, peers = 1_900_000_000_000, 60, 40
-	s := &counting{Memory: store.NewMemory(p)}
+	s := &countingTree{Memory: store.NewMemory(p)}
 	n, err := node.New(now, node.Config{Params: p, Store: s, Peer: "me"})
 	if err != nil {
 		t.Fatal(err)

@@ -42,7 +42,7 @@ func TestCompactBlocksWithMissingTransaction(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			sender := &liar{}
-			a := begin(t, sender.between(config(t, p)))
+			a := startWith(t, sender.between(config(t, p)))
 			sender.bend(func(_ context.Context, q node.Request, answer node.Answer) (node.Answer, error) {
 				switch q.Want {
 				case node.WantAnnouncement:
@@ -75,7 +75,7 @@ func TestCompactBlocksWithMissingTransaction(t *testing.T) {
 func TestCompactBlocksThatNeedNoRequest(t *testing.T) {
 	p := chain.Regtest()
 	sender := &liar{}
-	a := begin(t, sender.between(config(t, p)))
+	a := startWith(t, sender.between(config(t, p)))
 	b := start(t, p, a)
 	linked(t, 1, a, b)
 	a.submit(pay(p, 0, 1000, 1))
@@ -100,7 +100,7 @@ func TestCompactBlocksThatNeedNoRequest(t *testing.T) {
 func TestCompactBlockAfterItsBlock(t *testing.T) {
 	p := chain.Regtest()
 	sender := &liar{}
-	a := begin(t, sender.between(config(t, p)))
+	a := startWith(t, sender.between(config(t, p)))
 	a.submit(pay(p, 0, 1000, 1))
 	id := a.generate(1)[0]
 	b := start(t, p, a)
@@ -120,7 +120,7 @@ func TestCompactBlockAfterItsBlock(t *testing.T) {
 		name  string
 		brief *chain.CompactBlock
 		want  node.Verdict
-	}{{"forged", forged, node.Reject}, {"true", found.Announce().Brief(1), node.Accept}, {"told again", found.Announce().Brief(1), node.Ignore}} {
+	}{{"forged", forged, node.Reject}, {"true", found.Announce().Brief(1), node.Accept}, {"repeated", found.Announce().Brief(1), node.Ignore}} {
 		if v := b.GossipBlock(t.Context(), a.self, c.brief); v != c.want {
 			t.Errorf("%s: verdict %v, want %v", c.name, v, c.want)
 		}
@@ -139,8 +139,8 @@ func TestUselessCompactBlocksAreCharged(t *testing.T) {
 	}
 	p := chain.Regtest()
 	crook, honest := &liar{}, &liar{}
-	a := begin(t, crook.between(config(t, p)))
-	c := begin(t, honest.between(config(t, p)))
+	a := startWith(t, crook.between(config(t, p)))
+	c := startWith(t, honest.between(config(t, p)))
 	block := chaintest.Block(p, p.GenesisState(), chaintest.Plan{Pay: chaintest.Address(1), Txs: []*chain.Tx{pay(p, 0, 1000, 1)}})
 	crook.bend(silentOn(node.WantAnnouncement, node.WantBodies, node.WantTxs))
 	honest.bend(func(_ context.Context, q node.Request, answer node.Answer) (node.Answer, error) {
@@ -204,7 +204,7 @@ func bend(p *chain.Params, of *chain.Block) *chain.Block {
 
 // A peer claims 300 nonexistent blocks. Only a limited number of the claims wait for their compact blocks; the
 // others are processed immediately.
-func TestWaitingClaimsAreLimited(t *testing.T) {
+func TestPendingTipClaimsAreLimited(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		v := newVirtual(t, chain.Regtest())
 		crook, b, _ := v.join(nil), v.join(nil), v.join(nil)

@@ -14,7 +14,7 @@ import (
 )
 
 // opinion returns what n knows about one peer's view of a transaction.
-func opinion(t *testing.T, n *player, tx chain.Hash, peer string) (rpc.Agreement, rpc.Opinion) {
+func opinion(t *testing.T, n *testNode, tx chain.Hash, peer string) (rpc.Agreement, rpc.Opinion) {
 	t.Helper()
 	a, err := n.Node.TxAgreement(tx)
 	if err != nil {
@@ -37,7 +37,7 @@ func TestUnknownTipHasNoDepth(t *testing.T) {
 	secret := l.Grow(3, "secret", chaintest.Address(1))[2]
 	crook := &liar{}
 	cfg := crook.between(config(t, p))
-	b := begin(t, cfg)
+	b := startWith(t, cfg)
 	crook.bend(func(_ context.Context, q node.Request, a node.Answer) (node.Answer, error) {
 		if q.Want == node.WantHello {
 			a.Hello.Tip.Header, a.Hello.Tip.Height, a.Hello.Tip.Work = secret.Header(), 3, l.State.Work
@@ -68,7 +68,7 @@ func TestPersistentPeersCountWhileDown(t *testing.T) {
 	b, c := start(t, p), start(t, p)
 	cfg := config(t, p, b, c)
 	cfg.Network.Peers = append(cfg.Network.Peers, nobody)
-	a := begin(t, cfg)
+	a := startWith(t, cfg)
 	linked(t, 2, a)
 	tx := pay(p, 0, 1000, 1)
 	a.submit(tx)
@@ -132,12 +132,12 @@ func TestDepthsOfBlocksAndUnknownIDs(t *testing.T) {
 // The ancestors of an unconfirmed payment go back to the genesis block, through more blocks than one search may
 // read. A peer that claims to be at the genesis block does not cause a search through them, since there is no
 // branch that could rule out the payment.
-func TestLongAncestryCostsNothingWithoutABranch(t *testing.T) {
+func TestDepthSkipsAncestorSearchWithoutFork(t *testing.T) {
 	p := chain.Regtest()
 	var once sync.Once
 	var first node.TipClaim
 	sleeper := &liar{}
-	b := begin(t, sleeper.between(config(t, p)))
+	b := startWith(t, sleeper.between(config(t, p)))
 	sleeper.bend(func(_ context.Context, q node.Request, a node.Answer) (node.Answer, error) {
 		if q.Want == node.WantHello { // it repeats its first claim, and later claims by gossip are older
 			once.Do(func() { first = a.Hello.Tip; first.Counter += 1 << 40 })
@@ -193,7 +193,7 @@ func (observer) Answer(context.Context, node.Peer, node.Request) (node.Answer, e
 
 // A peer that never claims a tip is listed. It counts for the agreement of all nodes only if it is a persistent
 // peer.
-func TestObserversDoNotCount(t *testing.T) {
+func TestAgreementIgnoresPeersWithoutTip(t *testing.T) {
 	p := chain.Regtest()
 	cfg := config(t, p).Network
 	cfg.Genesis, cfg.MaxBlock = p.GenesisID(), p.MaxBlock

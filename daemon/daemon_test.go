@@ -18,7 +18,7 @@ func TestOneBlockReachesEveryNode(t *testing.T) {
 	tx := pay(p, 0, 1000, 1)
 	a.submit(tx)
 	until(t, "the payment is in every mempool", func() bool {
-		return !slices.ContainsFunc([]*player{a, b, c}, func(p *player) bool { _, ok := p.Node.PoolTx(tx.ID()); return !ok })
+		return !slices.ContainsFunc([]*testNode{a, b, c}, func(p *testNode) bool { _, ok := p.Node.PoolTx(tx.ID()); return !ok })
 	})
 	ids := c.generate(1)
 	until(t, "the block is the tip of both nodes", func() bool { return a.tip().ID == ids[0] && b.tip().ID == ids[0] })
@@ -49,7 +49,7 @@ func TestLateNodeCatchesUpFromAnyPeer(t *testing.T) {
 	until(t, "all have the chain", sameTip(a, b, c))
 	end := c.tip()
 	late := start(t, p, a, b, c)
-	for i, leaver := range []*player{a, b} {
+	for i, leaver := range []*testNode{a, b} {
 		until(t, "the late node has come so far", func() bool { return late.tip().Height >= uint64(1+100*i) })
 		leaver.Close()
 	}
@@ -83,7 +83,7 @@ func TestNodesAgreeAfterSplit(t *testing.T) {
 
 	until(t, "both follow the heavier branch", func() bool { return a.tip().ID == won[2] && sameTip(a, b)() })
 	until(t, "both report the payment on the lighter branch and its child as ruled out, with the conflicting payment", func() bool {
-		return !slices.ContainsFunc([]*player{a, b}, func(p *player) bool {
+		return !slices.ContainsFunc([]*testNode{a, b}, func(p *testNode) bool {
 			return !ruledOut(p, left.ID(), right.ID()) || !ruledOut(p, child.ID(), right.ID())
 		})
 	})
@@ -103,7 +103,7 @@ func TestNodesAgreeAfterSplit(t *testing.T) {
 }
 
 // ruledOut reports whether p lists winner as the conflict that rules out a transaction on every node.
-func ruledOut(p *player, loser, winner chain.Hash) bool {
+func ruledOut(p *testNode, loser, winner chain.Hash) bool {
 	a, err := p.Node.TxAgreement(loser)
 	return err == nil && a.Self.Depth != nil && *a.Self.Depth == -1 && a.Conflict != nil && *a.Conflict == winner &&
 		a.All != nil && *a.All == -1
@@ -113,13 +113,13 @@ func TestMinersOnTwoNodesAgree(t *testing.T) {
 	p := quick(t)
 	a := start(t, p)
 	b := start(t, p, a)
-	for _, m := range []*player{a, b} {
+	for _, m := range []*testNode{a, b} {
 		if err := m.Node.StartMining(context.Background(), 1); err != nil {
 			t.Fatal(err)
 		}
 	}
 	until(t, "ten blocks are found", func() bool { return a.tip().Height >= 10 && b.tip().Height >= 10 })
-	for _, m := range []*player{a, b} {
+	for _, m := range []*testNode{a, b} {
 		if err := m.Node.StopMining(context.Background()); err != nil {
 			t.Fatal(err)
 		}

@@ -37,7 +37,7 @@ func TestNodeWaitsForDiskSpace(t *testing.T) {
 	var d disk
 	cfg := config(t, p)
 	cfg.Room = d.room
-	a := begin(t, cfg)
+	a := startWith(t, cfg)
 	b := start(t, p, a)
 	linked(t, 1, a, b)
 	kept := pay(p, 0, 1000, 1)
@@ -75,7 +75,7 @@ func TestNodeWaitsForDiskSpace(t *testing.T) {
 	}
 }
 
-func refusedWithoutRoom(t *testing.T, a *player) {
+func refusedWithoutRoom(t *testing.T, a *testNode) {
 	t.Helper()
 	ctx := context.Background()
 	if err := a.Node.SubmitTx(ctx, pay(a.Params, 1, 1000, 1)); !errors.Is(err, errFull) {
@@ -96,14 +96,14 @@ func refusedWithoutRoom(t *testing.T, a *player) {
 	}
 }
 
-// slow is a store whose next commit blocks until the test releases it, either before or after the write.
-type slow struct {
+// slowStore is a store whose next commit blocks until the test releases it, either before or after the write.
+type slowStore struct {
 	daemon.Store
 	begun, let   chan struct{}
 	armed, after atomic.Bool
 }
 
-func (s *slow) Commit(steps ...node.Step) error {
+func (s *slowStore) Commit(steps ...node.Step) error {
 	wait := func() {
 		close(s.begun)
 		<-s.let
@@ -119,14 +119,14 @@ func (s *slow) Commit(steps ...node.Step) error {
 	return s.Store.Commit(steps...)
 }
 
-// crowded is a store whose disk can be full during a commit.
-type crowded struct {
+// fullStore is a store whose disk can be full during a commit.
+type fullStore struct {
 	daemon.Store
 	full  atomic.Bool
 	tried chan struct{} // has a buffer of one
 }
 
-func (s *crowded) Commit(steps ...node.Step) error {
+func (s *fullStore) Commit(steps ...node.Step) error {
 	if !s.full.Load() {
 		return s.Store.Commit(steps...)
 	}
@@ -141,10 +141,10 @@ func (s *crowded) Commit(steps ...node.Step) error {
 // loses the block, and it can be closed meanwhile.
 func TestCommitWaitsForDiskSpace(t *testing.T) {
 	p := chain.Regtest()
-	s := &crowded{Store: store.NewMemory(p), tried: make(chan struct{}, 1)}
+	s := &fullStore{Store: store.NewMemory(p), tried: make(chan struct{}, 1)}
 	cfg := config(t, p)
 	cfg.Store = s
-	a := begin(t, cfg)
+	a := startWith(t, cfg)
 	find := func() <-chan error {
 		found := make(chan error, 1)
 		go func() {
@@ -180,11 +180,11 @@ func TestCommitWaitsForDiskSpace(t *testing.T) {
 // before it, so a payment can still spend a coin that the new block spends.
 func TestQueriesDuringCommitSeeConsistentState(t *testing.T) {
 	p := chain.Regtest()
-	s := &slow{Store: store.NewMemory(p), begun: make(chan struct{}), let: make(chan struct{})}
+	s := &slowStore{Store: store.NewMemory(p), begun: make(chan struct{}), let: make(chan struct{})}
 	s.after.Store(true)
 	cfg := config(t, p)
 	cfg.Store = s
-	a := begin(t, cfg)
+	a := startWith(t, cfg)
 	a.submit(pay(p, 0, 1000, 1))
 	dearer := pay(p, 0, 100_000, 2)
 	try := func() error { return a.Node.TryTxs(context.Background(), []*chain.Tx{dearer})[0] }
@@ -216,10 +216,10 @@ func TestQueriesDuringCommitSeeConsistentState(t *testing.T) {
 // Queries are answered while a commit waits for the disk.
 func TestQueriesAreAnsweredDuringCommit(t *testing.T) {
 	p := chain.Regtest()
-	s := &slow{Store: store.NewMemory(p), begun: make(chan struct{}), let: make(chan struct{})}
+	s := &slowStore{Store: store.NewMemory(p), begun: make(chan struct{}), let: make(chan struct{})}
 	cfg := config(t, p)
 	cfg.Store = s
-	a := begin(t, cfg)
+	a := startWith(t, cfg)
 	tx := pay(p, 0, 1000, 1)
 	a.submit(tx)
 	ask := asking(t, a)
@@ -264,7 +264,7 @@ func TestQueriesAreAnsweredDuringCommit(t *testing.T) {
 }
 
 // asking returns a function that calls a node's RPC methods.
-func asking(t *testing.T, a *player) func(out any, method string, params ...any) {
+func asking(t *testing.T, a *testNode) func(out any, method string, params ...any) {
 	t.Helper()
 	cookie := filepath.Join(t.TempDir(), "cookie")
 	server, err := rpc.Start(rpc.Config{Listen: "127.0.0.1:0", Cookie: cookie}, a.Backend)
@@ -285,20 +285,20 @@ func asking(t *testing.T, a *player) func(out any, method string, params ...any)
 	}
 }
 
-// frail is a store that fails in the background.
-type frail struct {
+// asyncFailingStore is a store that fails in the background.
+type asyncFailingStore struct {
 	daemon.Store
 	broken chan struct{}
 }
 
-func (f frail) Broken() <-chan struct{} { return f.broken }
+func (f asyncFailingStore) Broken() <-chan struct{} { return f.broken }
 
-func (f frail) Why() error { return errFull }
+func (f asyncFailingStore) Why() error { return errFull }
 
 // A node whose store fails in the background stops immediately, since the next commit may be hours later.
-func TestNodeStopsWithItsStore(t *testing.T) {
+func TestBackgroundStoreFailureStopsNode(t *testing.T) {
 	cfg := config(t, chain.Regtest())
-	s := frail{cfg.Store, make(chan struct{})}
+	s := asyncFailingStore{cfg.Store, make(chan struct{})}
 	cfg.Store = s
 	d, err := daemon.New(cfg)
 	if err != nil {

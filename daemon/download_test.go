@@ -13,7 +13,7 @@ import (
 )
 
 // surprise mines a block of payments that no other node has, and announces it.
-func (v *virtual) surprise(at *player, txs []*chain.Tx) chain.Hash {
+func (v *virtual) surprise(at *testNode, txs []*chain.Tx) chain.Hash {
 	v.Helper()
 	b := chaintest.Block(v.p, at.tip(), chaintest.Plan{Gap: -1, Pay: chaintest.Address(0), Txs: txs})
 	if err := at.Node.SubmitBlock(v.Context(), b); err != nil {
@@ -65,7 +65,7 @@ func TestBlockIsDownloadedFromSeveralPeers(t *testing.T) {
 
 // A node can download a block from several peers even if some of them do not answer, have nothing, or serve wrong
 // transactions.
-func TestBlockDownloadWithLiars(t *testing.T) {
+func TestBlockDownloadWithDishonestPeers(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		v := newVirtual(t, chain.Regtest())
 		a := v.join(nil)

@@ -26,7 +26,7 @@ type stream struct {
 	heard []event
 }
 
-func (p *player) serve() *rpc.Server {
+func (p *testNode) serve() *rpc.Server {
 	p.t.Helper()
 	s, err := rpc.Start(rpc.Config{Listen: "127.0.0.1:0", User: "me", Password: "secret"}, p.Backend)
 	if err != nil {

@@ -12,10 +12,10 @@ import (
 func TestOldHeadersComeFromTheDisk(t *testing.T) {
 	p := chain.Regtest()
 	cfg := config(t, p)
-	a := begin(t, cfg)
+	a := startWith(t, cfg)
 	ids := a.generate(2016 + 50)
 	a.Close()
-	a = begin(t, cfg)
+	a = startWith(t, cfg)
 	var got []chain.Header
 	q := node.Request{Want: node.WantHeaders}
 	for range 2 {

@@ -162,7 +162,7 @@ func lies(p *chain.Params) map[string]lie {
 // A node first knows one peer, which lies in one kind of answer, and then an honest one. It blames the liar only
 // for answers that no honest peer gives, and it ends on the honest chain. The test uses virtual time, because the
 // node waits longer after each failed request.
-func TestLiars(t *testing.T) {
+func TestSyncWithDishonestPeer(t *testing.T) {
 	p := chain.Regtest()
 	for name, l := range lies(p) {
 		t.Run(name, func(t *testing.T) {
@@ -204,10 +204,10 @@ func hearLies(v *virtual, l lie) {
 	}
 }
 
-func TestLiarIsBanned(t *testing.T) {
+func TestDishonestPeerIsBanned(t *testing.T) {
 	p := chain.Regtest()
 	crook := &liar{}
-	bent := begin(t, crook.between(config(t, p)))
+	bent := startWith(t, crook.between(config(t, p)))
 	bent.generate(200)
 	crook.bend(lies(p)["other blocks"].only())
 	victim := start(t, p)
@@ -248,7 +248,7 @@ func (l lie) only() func(ctx context.Context, q node.Request, a node.Answer) (no
 func TestHelloIsRepeated(t *testing.T) {
 	p := chain.Regtest()
 	crook := &liar{}
-	a := begin(t, crook.between(config(t, p)))
+	a := startWith(t, crook.between(config(t, p)))
 	a.generate(3)
 	crook.bend(func(_ context.Context, q node.Request, answer node.Answer) (node.Answer, error) {
 		if q.Want == node.WantHello && crook.count(node.WantHello) == 1 {
@@ -263,36 +263,38 @@ func TestHelloIsRepeated(t *testing.T) {
 	}
 }
 
-// lateEar receives no gossip, and no Settled calls, until it is released.
-type lateEar struct {
+// delayedHandler receives no gossip, and no Settled calls, until it is released.
+type delayedHandler struct {
 	p2p.Handler
 	settled chan node.Peer
 }
 
-func (lateEar) GossipTx(context.Context, node.Peer, *chain.Tx) node.Verdict { return node.Ignore }
-
-func (lateEar) GossipBlock(context.Context, node.Peer, *chain.CompactBlock) node.Verdict {
+func (delayedHandler) GossipTx(context.Context, node.Peer, *chain.Tx) node.Verdict {
 	return node.Ignore
 }
 
-func (lateEar) GossipTip(context.Context, node.Peer, node.TipClaim) node.Verdict {
+func (delayedHandler) GossipBlock(context.Context, node.Peer, *chain.CompactBlock) node.Verdict {
 	return node.Ignore
 }
 
-func (l lateEar) Settled(p node.Peer) { l.settled <- p }
+func (delayedHandler) GossipTip(context.Context, node.Peer, node.TipClaim) node.Verdict {
+	return node.Ignore
+}
+
+func (l delayedHandler) Settled(p node.Peer) { l.settled <- p }
 
 // A new node catches up before it receives gossip, and then gets what was published in between.
 func TestSyncStartsBeforeGossip(t *testing.T) {
 	p := chain.Regtest()
 	a := start(t, p)
 	a.generate(3)
-	l := lateEar{settled: make(chan node.Peer, 1)}
+	l := delayedHandler{settled: make(chan node.Peer, 1)}
 	cfg := config(t, p, a)
 	cfg.Open = func(ctx context.Context, c p2p.Config, h p2p.Handler) (*p2p.Network, error) {
 		l.Handler = h
 		return p2p.New(ctx, c, l)
 	}
-	b := begin(t, cfg)
+	b := startWith(t, cfg)
 	until(t, "b has a's chain", sameTip(a, b))
 	if b.Gossiping() != 0 {
 		t.Error("the node waited for gossip, so the test proves nothing")
@@ -307,7 +309,7 @@ func TestSyncStartsBeforeGossip(t *testing.T) {
 func TestMissingTransactionIsRequested(t *testing.T) {
 	p := chain.Regtest()
 	miser := &liar{}
-	a := begin(t, miser.between(config(t, p)))
+	a := startWith(t, miser.between(config(t, p)))
 	miser.bend(func(_ context.Context, q node.Request, answer node.Answer) (node.Answer, error) {
 		if q.Want == node.WantPool {
 			answer.IDs = nil
@@ -315,7 +317,7 @@ func TestMissingTransactionIsRequested(t *testing.T) {
 		return answer, nil
 	})
 	deaf := &liar{deafTx: true, deafTip: true}
-	b := begin(t, deaf.between(config(t, p, a)))
+	b := startWith(t, deaf.between(config(t, p, a)))
 	linked(t, 1, a, b)
 	until(t, "both said hello", func() bool { return miser.count(node.WantPool) > 0 && deaf.count(node.WantPool) > 0 })
 	both := []*chain.Tx{pay(p, 0, 1000, 1), pay(p, 1, 1000, 2)}
@@ -333,13 +335,13 @@ func TestMissingTransactionIsRequested(t *testing.T) {
 
 // A miner announces a block that contains a payment with an invalid signature. The block is condemned, but the
 // peers that announced and served it are not blamed, because the merkle root matches.
-func TestInvalidBodyIsCondemnedWithoutBlame(t *testing.T) {
+func TestInvalidBodyDoesNotPenaliseRelayingPeers(t *testing.T) {
 	p := chain.Regtest()
 	forged := pay(p, 0, 1000, 1)
 	forged.Inputs[0].Sig[3] ^= 1
 	bad := chaintest.Block(p, p.GenesisState(), chaintest.Plan{Name: "bad", Pay: chaintest.Address(1), Txs: []*chain.Tx{forged}})
 	crook := &liar{}
-	a := begin(t, crook.between(config(t, p)))
+	a := startWith(t, crook.between(config(t, p)))
 	crook.bend(func(_ context.Context, q node.Request, answer node.Answer) (node.Answer, error) {
 		switch {
 		case q.Want == node.WantTxs && q.IDs[0] == bad.ID():
@@ -363,7 +365,7 @@ func TestInvalidBodyIsCondemnedWithoutBlame(t *testing.T) {
 }
 
 // status returns a node's status of a block, or Headed if the block is unknown.
-func status(n *player, id chain.Hash) node.Status {
+func status(n *testNode, id chain.Hash) node.Status {
 	s, err := n.Open()
 	if err != nil {
 		n.t.Fatal(err)

@@ -10,7 +10,7 @@ import (
 )
 
 // counts gathers one metric family, and returns the value of one of its metrics.
-func (p *player) counts(name string, labels ...string) (v float64, found bool) {
+func (p *testNode) counts(name string, labels ...string) (v float64, found bool) {
 	p.t.Helper()
 	families, err := p.Metrics().Gather()
 	if err != nil {
@@ -51,7 +51,7 @@ func TestMetrics(t *testing.T) {
 	b.generate(2)
 	b.online(true)
 	until(t, "both hold the longer one", sameTip(a, b))
-	expect := func(p *player, name string, want float64, labels ...string) {
+	expect := func(p *testNode, name string, want float64, labels ...string) {
 		t.Helper()
 		until(t, name, func() bool { got, ok := p.counts(name, labels...); return ok && got == want })
 	}
@@ -84,7 +84,7 @@ func (otherMiners) Status() rpc.StratumStatus {
 	return rpc.StratumStatus{Connections: 2, Found: 3, Shares: rpc.Shares{Accepted: 4, Stale: 5}}
 }
 
-func lintMetrics(t *testing.T, p *player) {
+func lintMetrics(t *testing.T, p *testNode) {
 	t.Helper()
 	families, err := p.Metrics().Gather()
 	if err != nil {

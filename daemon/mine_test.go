@@ -17,15 +17,15 @@ import (
 	"cairn/node"
 )
 
-// watcher is a player that records every template.
-type watcher struct {
+// templateRecorder is a Behaviour that records every template.
+type templateRecorder struct {
 	node.Player
 	mu  sync.Mutex
 	txs map[chain.Hash]bool // payments in the templates; guarded by mu
 	all int                 // guarded by mu
 }
 
-func (w *watcher) Template(now chain.Time, pay chain.Address) (*chain.Block, error) {
+func (w *templateRecorder) Template(now chain.Time, pay chain.Address) (*chain.Block, error) {
 	b, err := w.Player.Template(now, pay)
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -36,15 +36,15 @@ func (w *watcher) Template(now chain.Time, pay chain.Address) (*chain.Block, err
 	return b, err
 }
 
-func (w *watcher) templates() int {
+func (w *templateRecorder) templates() int {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	return w.all
 }
 
-// watched makes a node's player record its templates.
-func watched(cfg daemon.Config) (*watcher, daemon.Config) {
-	w := &watcher{txs: map[chain.Hash]bool{}}
+// watched makes a node's Behaviour record its templates.
+func watched(cfg daemon.Config) (*templateRecorder, daemon.Config) {
+	w := &templateRecorder{txs: map[chain.Hash]bool{}}
 	cfg.Player = func(n *node.Node) node.Player {
 		w.Player = n
 		return w
@@ -52,7 +52,7 @@ func watched(cfg daemon.Config) (*watcher, daemon.Config) {
 	return w, cfg
 }
 
-func (w *watcher) saw(id chain.Hash) bool {
+func (w *templateRecorder) saw(id chain.Hash) bool {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	return w.txs[id]
@@ -64,7 +64,7 @@ func TestFeesRenewTheTemplate(t *testing.T) {
 	p := hard(t)
 	w, cfg := watched(config(t, p))
 	cfg.HashRate, cfg.Mine = 1, true
-	a := begin(t, cfg)
+	a := startWith(t, cfg)
 	whole, end := context.WithTimeout(t.Context(), patience)
 	defer end()
 	for i := range 10 {
@@ -84,7 +84,7 @@ func TestFeesRenewTheTemplate(t *testing.T) {
 // Act causes a new template immediately, before any time passes.
 func TestActRenewsTheTemplate(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		var w *watcher
+		var w *templateRecorder
 		a := newVirtual(t, hard(t)).join(func(cfg daemon.Config) daemon.Config {
 			w, cfg = watched(cfg)
 			cfg.HashRate, cfg.Mine = 1, true
@@ -103,7 +103,7 @@ func TestActRenewsTheTemplate(t *testing.T) {
 	})
 }
 
-func TestGenerateStopsAfterItsTries(t *testing.T) {
+func TestGenerateStopsAtMaxTries(t *testing.T) {
 	p := hard(t)
 	a := start(t, p)
 	ids, err := a.Node.Generate(t.Context(), 1, chaintest.Address(1), 10_000)
@@ -121,12 +121,12 @@ func TestGenerateStopsAfterItsTries(t *testing.T) {
 	}
 }
 
-func TestGenerateStopsWithCallerAndNode(t *testing.T) {
+func TestGenerateStopsOnCancelAndClose(t *testing.T) {
 	p := hard(t)
 	for name, tries := range map[string]uint64{"without end": 0, "with many tries": 1 << 60} {
 		t.Run(name, func(t *testing.T) {
 			w, cfg := watched(config(t, p))
-			a := begin(t, cfg)
+			a := startWith(t, cfg)
 			impatient, leave := context.WithCancel(t.Context())
 			leave()
 			if _, err := a.Node.Generate(impatient, 1, chaintest.Address(1), tries); !errors.Is(err, context.Canceled) {
@@ -146,10 +146,10 @@ func TestGenerateStopsWithCallerAndNode(t *testing.T) {
 	}
 }
 
-// refuser is a player that rejects our own blocks.
-type refuser struct{ node.Player }
+// rejectingBehaviour is a Behaviour that rejects our own blocks.
+type rejectingBehaviour struct{ node.Player }
 
-func (r refuser) Block(now chain.Time, from node.Peer, bs ...chain.CheckedBlock) (node.Outcome, error) {
+func (r rejectingBehaviour) Block(now chain.Time, from node.Peer, bs ...chain.CheckedBlock) (node.Outcome, error) {
 	if from == node.Self {
 		return node.Outcome{Verdict: node.Ignore, Why: node.ErrFull}, nil
 	}
@@ -159,8 +159,8 @@ func (r refuser) Block(now chain.Time, from node.Peer, bs ...chain.CheckedBlock)
 func TestRejectedOwnBlockIsReported(t *testing.T) {
 	p := quick(t)
 	cfg := config(t, p)
-	cfg.Player = func(n *node.Node) node.Player { return refuser{n} }
-	a := begin(t, cfg)
+	cfg.Player = func(n *node.Node) node.Player { return rejectingBehaviour{n} }
+	a := startWith(t, cfg)
 	if _, err := a.Node.Generate(t.Context(), 1, chaintest.Address(1), 0); !errors.Is(err, node.ErrFull) {
 		t.Errorf("got error %v, want %v", err, node.ErrFull)
 	}
@@ -180,14 +180,14 @@ func TestMinerContinuesAfterEachBlock(t *testing.T) {
 	p := chain.Regtest()
 	cfg := config(t, p)
 	cfg.Mine = true
-	a := begin(t, cfg)
+	a := startWith(t, cfg)
 	until(t, "a hundred blocks", func() bool { return a.tip().Height >= 100 })
 }
 
 func TestMiningNeedsAddress(t *testing.T) {
 	cfg := config(t, chain.Regtest())
 	cfg.HasPay = false
-	a := begin(t, cfg)
+	a := startWith(t, cfg)
 	if err := a.Node.StartMining(t.Context(), 1); err == nil || !strings.Contains(err.Error(), "--mine-to") {
 		t.Errorf("got error %v", err)
 	}
@@ -197,12 +197,12 @@ func TestMiningNeedsAddress(t *testing.T) {
 }
 
 // A node whose clock is far behind its peers' clocks does not mine, and reports why.
-func TestClockBehindItsPeers(t *testing.T) {
+func TestMiningPausesIfClockIsBehindPeers(t *testing.T) {
 	p := chain.Regtest()
 	a, b := start(t, p), start(t, p)
 	cfg := config(t, p, a, b)
 	cfg.Clock = func() time.Time { return time.Now().Add(-time.Duration(p.Ahead)*time.Second - time.Minute) }
-	late := begin(t, cfg)
+	late := startWith(t, cfg)
 	until(t, "it warns of its clock", func() bool {
 		return slices.ContainsFunc(late.Control.Warnings(), func(w string) bool { return strings.Contains(w, "clock") })
 	})

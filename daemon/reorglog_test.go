@@ -14,7 +14,7 @@ import (
 )
 
 // branch returns the branch that ends at a block, from the tips that a node reports.
-func (p *player) branch(id chain.Hash) (b rpc.Branch) {
+func (p *testNode) branch(id chain.Hash) (b rpc.Branch) {
 	p.t.Helper()
 	s, err := p.Open()
 	if err != nil {
@@ -34,11 +34,11 @@ func (p *player) branch(id chain.Hash) (b rpc.Branch) {
 
 // A branch that was once our best chain is reported as connected; one that never was is not. This holds on both
 // sides of a split, and after a restart.
-func TestConnectedBranches(t *testing.T) {
+func TestFormerBestBranchIsReportedAsConnected(t *testing.T) {
 	p := chain.Regtest()
 	cfg := config(t, p)
 	disk := cfg.Store
-	a := begin(t, cfg)
+	a := startWith(t, cfg)
 	b := start(t, p, a)
 	linked(t, 1, a, b)
 	b.online(false)
@@ -61,7 +61,7 @@ func TestConnectedBranches(t *testing.T) {
 	w.until(func(e event) bool { return e.name == rpc.EventConnected }) // earlier events are published and saved
 	a.Close()
 	cfg.Store = disk
-	again := begin(t, cfg)
+	again := startWith(t, cfg)
 	if !again.branch(lost[1]).Connected {
 		t.Error("not reported as connected after a restart")
 	}
@@ -79,7 +79,7 @@ func TestSavedPool(t *testing.T) {
 	p := chain.Regtest()
 	cfg := config(t, p)
 	cfg.Place = "/somewhere"
-	a := begin(t, cfg)
+	a := startWith(t, cfg)
 	a.submit(pay(p, 0, 1000, 1))
 	if _, err := cfg.Store.ReadFile(store.MempoolFile); !errors.Is(err, fs.ErrNotExist) {
 		t.Fatalf("the file exists already: %v", err)
@@ -104,7 +104,7 @@ func TestIncompleteRecordOnAFullDisk(t *testing.T) {
 		t.Fatal(err)
 	}
 	cfg.Store = readOnly{cfg.Store}
-	if list := begin(t, cfg).Node.ReorgRecords(); len(list) != 0 {
+	if list := startWith(t, cfg).Node.ReorgRecords(); len(list) != 0 {
 		t.Errorf("the records are %+v", list)
 	}
 }

@@ -72,7 +72,7 @@ func copyFile(from, to string) error {
 	return out.Close()
 }
 
-func owns(p *player, tx *chain.Tx) bool {
+func owns(p *testNode, tx *chain.Tx) bool {
 	e, ok := p.Node.PoolTx(tx.ID())
 	return ok && e.Own
 }
@@ -87,7 +87,7 @@ func TestAcknowledgedPaymentsSurviveKill(t *testing.T) {
 	dir := t.TempDir()
 	cfg := config(t, p)
 	cfg.Store = badger(t, p, dir)
-	a := begin(t, cfg)
+	a := startWith(t, cfg)
 	parent := pay(p, 0, 1000, 1)
 	txs := []*chain.Tx{parent, payAll(p, chaintest.Outs(parent, 0)[0], 1, 500, 5)}
 	for i := 1; i < 8; i++ {
@@ -106,7 +106,7 @@ func TestAcknowledgedPaymentsSurviveKill(t *testing.T) {
 	users.Wait()
 
 	cfg.Store = badger(t, p, asKilled(t, dir))
-	b := begin(t, cfg)
+	b := startWith(t, cfg)
 	for i, tx := range txs {
 		if !owns(b, tx) {
 			t.Errorf("payment %d is lost, or no longer our own", i)
@@ -123,7 +123,7 @@ func TestPoolSurvivesStop(t *testing.T) {
 	p := chain.Regtest()
 	cfg := config(t, p)
 	disk := cfg.Store
-	a := begin(t, cfg)
+	a := startWith(t, cfg)
 	b := start(t, p, a)
 	linked(t, 1, a, b)
 	gone, mine, theirs := pay(p, 0, 1000, 1), pay(p, 1, 1000, 1), pay(p, 2, 1000, 1)
@@ -135,7 +135,7 @@ func TestPoolSurvivesStop(t *testing.T) {
 	a.Close()
 
 	cfg.Store = disk
-	again := begin(t, cfg)
+	again := startWith(t, cfg)
 	e, ok := again.Node.PoolTx(theirs.ID())
 	if !ok || e.Own {
 		t.Errorf("another user's payment: present %v, own %v", ok, e.Own)
@@ -145,16 +145,16 @@ func TestPoolSurvivesStop(t *testing.T) {
 	}
 	again.generate(1)
 	again.Close()
-	if empty := begin(t, cfg); empty.Node.PoolInfo().Count != 0 {
+	if empty := startWith(t, cfg); empty.Node.PoolInfo().Count != 0 {
 		t.Error("the payments of an emptied mempool returned")
 	}
 }
 
 // The slots of settled payments are reused, so that the store does not grow.
-func TestSlotsAreReused(t *testing.T) {
+func TestSavedPaymentSlotsAreReused(t *testing.T) {
 	p := chain.Regtest()
 	cfg := config(t, p)
-	a := begin(t, cfg)
+	a := startWith(t, cfg)
 	for i := range 4 {
 		a.submit(pay(p, i, 1000, 1))
 		a.generate(101)
@@ -171,7 +171,7 @@ func TestSlotsAreReused(t *testing.T) {
 func TestSettledPaymentsAreDeleted(t *testing.T) {
 	p := chain.Regtest()
 	cfg := config(t, p)
-	a := begin(t, cfg)
+	a := startWith(t, cfg)
 	a.submit(pay(p, 0, 1000, 1))
 	a.generate(1)
 	a.submit(pay(p, 1, 1000, 1))
@@ -179,14 +179,14 @@ func TestSettledPaymentsAreDeleted(t *testing.T) {
 	a.submit(pay(p, 2, 1000, 1)) // goes into the slot of the second payment
 	a.Close()
 
-	b := begin(t, cfg)
+	b := startWith(t, cfg)
 	if first, second := b.kept(cfg.Store, 0, 5), b.kept(cfg.Store, 1, 5); first > 5 || second < 100 {
 		t.Errorf("a settled payment takes %d bytes, one that waits %d", first, second)
 	}
 	b.generate(101)
 	b.Close()
 
-	c := begin(t, cfg)
+	c := startWith(t, cfg)
 	if first, second := c.kept(cfg.Store, 0, 0), c.kept(cfg.Store, 1, 0); first != 0 || second != 0 {
 		t.Errorf("%d and %d bytes are left", first, second)
 	}
@@ -196,20 +196,20 @@ func TestSettledPaymentsAreDeleted(t *testing.T) {
 func TestReplacedPaymentsAreDeleted(t *testing.T) {
 	p := chain.Regtest()
 	cfg := config(t, p)
-	a := begin(t, cfg)
+	a := startWith(t, cfg)
 	a.submit(pay(p, 0, 1000, 1))
 	a.submit(pay(p, 0, 5000, 1))
 	a.generate(1)
 	a.Close()
 
-	b := begin(t, cfg)
+	b := startWith(t, cfg)
 	if first := b.kept(cfg.Store, 0, 5); first <= 5 {
 		t.Error("deleted a payment that a reorganisation could restore")
 	}
 	b.generate(101)
 	b.Close()
 
-	c := begin(t, cfg)
+	c := startWith(t, cfg)
 	if first, second := c.kept(cfg.Store, 0, 0), c.kept(cfg.Store, 1, 0); first != 0 || second != 0 {
 		t.Errorf("%d and %d bytes are left", first, second)
 	}
@@ -217,10 +217,10 @@ func TestReplacedPaymentsAreDeleted(t *testing.T) {
 
 // A node starts without the block that created a payment's coin. The payment can be looked up and submitted again,
 // and returns to the mempool once the chain is complete.
-func TestPaymentWaitsForItsCoin(t *testing.T) {
+func TestSavedPaymentWithMissingInputIsKept(t *testing.T) {
 	p := chain.Regtest()
 	cfg := config(t, p)
-	a := begin(t, cfg)
+	a := startWith(t, cfg)
 	parent := pay(p, 0, 1000, 1)
 	a.submit(parent)
 	a.generate(1)
@@ -235,7 +235,7 @@ func TestPaymentWaitsForItsCoin(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	b := begin(t, behind)
+	b := startWith(t, behind)
 	if tx, ok := b.Node.OwnTx(child.ID()); !ok || tx.ID() != child.ID() || owns(b, child) {
 		t.Error("the payment cannot be found")
 	}
@@ -251,7 +251,7 @@ func TestPaymentWaitsForItsCoin(t *testing.T) {
 
 // kept returns the size of a slot for own payments, once it is at most the given size or the node has had enough
 // time to check its slots.
-func (p *player) kept(s daemon.Store, place, most int) int {
+func (p *testNode) kept(s daemon.Store, place, most int) int {
 	p.t.Helper()
 	size := 0
 	for range 100 {
@@ -273,7 +273,7 @@ func (p *player) kept(s daemon.Store, place, most int) int {
 func TestDamagedMempoolIsIgnored(t *testing.T) {
 	p := chain.Regtest()
 	cfg := config(t, p)
-	a := begin(t, cfg)
+	a := startWith(t, cfg)
 	lost, left := pay(p, 0, 1000, 1), pay(p, 1, 1000, 1)
 	a.submit(lost)
 	a.submit(left)
@@ -287,7 +287,7 @@ func TestDamagedMempoolIsIgnored(t *testing.T) {
 		if err := cfg.Store.Put("daemon/own/0", bad); err != nil {
 			t.Fatal(err)
 		}
-		b := begin(t, cfg)
+		b := startWith(t, cfg)
 		if owns(b, lost) || !owns(b, left) {
 			t.Errorf("case %d: the damaged one waits: %v, the sound one: %v", i, owns(b, lost), owns(b, left))
 		}
@@ -309,7 +309,7 @@ func forget(t *testing.T, s daemon.Store) {
 func TestMempoolOfOlderVersion(t *testing.T) {
 	p := chain.Regtest()
 	cfg := config(t, p)
-	a := begin(t, cfg)
+	a := startWith(t, cfg)
 	a.submit(pay(p, 0, 1000, 1))
 	a.submit(pay(p, 1, 1000, 1))
 	a.Close()
@@ -324,7 +324,7 @@ func TestMempoolOfOlderVersion(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	b := begin(t, cfg)
+	b := startWith(t, cfg)
 	if n := b.Node.PoolInfo().Count; n != 2 {
 		t.Errorf("%d wait, want 2", n)
 	}
@@ -337,7 +337,7 @@ func TestMempoolOfOlderVersion(t *testing.T) {
 		}
 	}
 	b.Close()
-	if n := begin(t, cfg).Node.PoolInfo().Count; n != 2 {
+	if n := startWith(t, cfg).Node.PoolInfo().Count; n != 2 {
 		t.Errorf("after the save %d wait, want 2", n)
 	}
 }
@@ -356,7 +356,7 @@ func TestSavingMempoolDoesNotGrowFolder(t *testing.T) {
 		}
 		cfg := config(t, p)
 		cfg.Store = s
-		a := begin(t, cfg)
+		a := startWith(t, cfg)
 		if saves == 1 {
 			large := make([]chain.Output, 2000)
 			for i := range large {
@@ -403,18 +403,18 @@ func folderSize(t *testing.T, dir string) (sum int64) {
 func TestConfirmedPaymentKeepsItsSlotAfterRestart(t *testing.T) {
 	p := chain.Regtest()
 	cfg := config(t, p)
-	a := begin(t, cfg)
+	a := startWith(t, cfg)
 	first, second := pay(p, 0, 1000, 1), pay(p, 1, 1000, 1)
 	a.submit(first)
 	block := a.generate(1)[0]
 
-	b := begin(t, cfg) // as if a had been killed
+	b := startWith(t, cfg) // as if a had been killed
 	b.submit(second)
 	if err := b.Node.Invalidate(t.Context(), block); err != nil {
 		t.Fatal(err)
 	}
 
-	c := begin(t, cfg)
+	c := startWith(t, cfg)
 	for name, tx := range map[string]*chain.Tx{"first": first, "second": second} {
 		if !owns(c, tx) {
 			t.Errorf("the %s payment is lost", name)
@@ -427,7 +427,7 @@ func TestConfirmedPaymentKeepsItsSlotAfterRestart(t *testing.T) {
 func TestConfirmedPaymentsAreNotFetchedAgain(t *testing.T) {
 	p := chain.Regtest()
 	cfg := config(t, p)
-	a := begin(t, cfg)
+	a := startWith(t, cfg)
 	var old []chain.Hash
 	for i := range 5 {
 		tx := pay(p, i, 1000, 1)
@@ -438,7 +438,7 @@ func TestConfirmedPaymentsAreNotFetchedAgain(t *testing.T) {
 	a.Close()
 
 	l := &liar{}
-	b := begin(t, l.between(config(t, p)))
+	b := startWith(t, l.between(config(t, p)))
 	wanted := pay(p, 5, 1000, 1)
 	b.submit(wanted)
 	var asked atomic.Int64
@@ -452,7 +452,7 @@ func TestConfirmedPaymentsAreNotFetchedAgain(t *testing.T) {
 		return a, nil
 	})
 	cfg.Network.Peers = []string{b.addr()}
-	again := begin(t, cfg)
+	again := startWith(t, cfg)
 	until(t, "the payment comes", func() bool { return again.Node.PoolInfo().Count == 1 })
 	if n := asked.Load(); n != 1 {
 		t.Errorf("asked for %d payments, where 1 is new", n)
@@ -463,7 +463,7 @@ func TestConfirmedPaymentsAreNotFetchedAgain(t *testing.T) {
 func TestConfirmedPaymentsAreNotCheckedAgain(t *testing.T) {
 	p := chain.Regtest()
 	cfg := config(t, p)
-	a := begin(t, cfg)
+	a := startWith(t, cfg)
 	for i := range 5 {
 		a.submit(pay(p, i, 1000, 1))
 	}

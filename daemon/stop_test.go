@@ -21,14 +21,14 @@ import (
 
 var errDisk = errors.New("the disk is gone")
 
-// failing is a store whose commits fail once the test wants them to.
-type failing struct {
+// failingStore is a store whose commits fail once the test wants them to.
+type failingStore struct {
 	*store.Memory
 	fail  atomic.Bool
 	tries atomic.Int64 // number of commits since then
 }
 
-func (f *failing) Commit(steps ...node.Step) error {
+func (f *failingStore) Commit(steps ...node.Step) error {
 	if f.fail.Load() {
 		f.tries.Add(1)
 		return errDisk
@@ -41,9 +41,9 @@ func TestStoreFailureStopsNode(t *testing.T) {
 	p := chain.Regtest()
 	a := start(t, p)
 	cfg := config(t, p, a)
-	disk := &failing{Memory: store.NewMemory(p)}
+	disk := &failingStore{Memory: store.NewMemory(p)}
 	cfg.Store = disk
-	b := begin(t, cfg)
+	b := startWith(t, cfg)
 	linked(t, 1, a, b)
 	a.generate(2)
 	until(t, "b follows", sameTip(a, b))
@@ -74,29 +74,29 @@ func TestStoreFailureStopsNode(t *testing.T) {
 
 var errLogic = errors.New("the logic is broken")
 
-// broken is a player whose Answer or Tick returns an error.
-type broken struct {
+// failingBehaviour is a Behaviour whose Answer or Tick returns an error.
+type failingBehaviour struct {
 	node.Player
 	answer, tick bool
 }
 
-func (b broken) Answer(now chain.Time, from node.Peer, q node.Request) (node.Answer, error) {
+func (b failingBehaviour) Answer(now chain.Time, from node.Peer, q node.Request) (node.Answer, error) {
 	if b.answer {
 		return node.Answer{}, errLogic
 	}
 	return b.Player.Answer(now, from, q)
 }
 
-func (b broken) Tick(now chain.Time) (node.Outcome, error) {
+func (b failingBehaviour) Tick(now chain.Time) (node.Outcome, error) {
 	if b.tick {
 		return node.Outcome{}, errLogic
 	}
 	return b.Player.Tick(now)
 }
 
-func TestPlayerThatFailsStopsTheNode(t *testing.T) {
+func TestFailingByzantineBehaviourStopsNode(t *testing.T) {
 	p := chain.Regtest()
-	for name, flaw := range map[string]broken{"in an answer": {answer: true}, "in time": {tick: true}} {
+	for name, flaw := range map[string]failingBehaviour{"in an answer": {answer: true}, "in time": {tick: true}} {
 		t.Run(name, func(t *testing.T) {
 			a := start(t, p)
 			cfg := config(t, p, a)
@@ -104,7 +104,7 @@ func TestPlayerThatFailsStopsTheNode(t *testing.T) {
 				flaw.Player = n
 				return flaw
 			}
-			b := begin(t, cfg)
+			b := startWith(t, cfg)
 			finish(t, "b stops", func() { <-b.Done() })
 			if err := b.Err(); !errors.Is(err, errLogic) || !strings.Contains(err.Error(), "the node stopped") {
 				t.Errorf("b stopped with %v", err)
@@ -125,7 +125,7 @@ func TestCloseUnderLoad(t *testing.T) {
 	linked(t, 1, a, b)
 	var users sync.WaitGroup
 	end := make(chan struct{})
-	for i, n := range []*player{a, b, a, b} {
+	for i, n := range []*testNode{a, b, a, b} {
 		if err := n.Node.StartMining(t.Context(), 2); err != nil {
 			t.Fatal(err)
 		}
@@ -143,7 +143,7 @@ func TestCloseUnderLoad(t *testing.T) {
 	}
 	until(t, "blocks flow", func() bool { return a.tip().Height > 5 && b.tip().Height > 5 })
 	var closing sync.WaitGroup
-	for _, n := range []*player{a, b, a} {
+	for _, n := range []*testNode{a, b, a} {
 		closing.Go(n.Close)
 	}
 	finish(t, "both close", closing.Wait)
@@ -156,7 +156,7 @@ func TestCloseUnderLoad(t *testing.T) {
 }
 
 // bother sends all kinds of queries to a node and ignores the answers.
-func bother(n *player, tx *chain.Tx) {
+func bother(n *testNode, tx *chain.Tx) {
 	_ = n.Node.SubmitTx(context.Background(), tx)
 	_ = n.Node.TryTxs(context.Background(), []*chain.Tx{tx})
 	_, _ = n.Node.TxAgreement(tx.ID())
@@ -181,7 +181,7 @@ func TestNewCleansUpAfterErrors(t *testing.T) {
 	}
 	defer taken.Close()
 	_, port, _ := net.SplitHostPort(taken.Addr().String())
-	disk := &failing{Memory: store.NewMemory(p)}
+	disk := &failingStore{Memory: store.NewMemory(p)}
 	if err := disk.Close(); err != nil {
 		t.Fatal(err)
 	}
@@ -245,7 +245,7 @@ func TestRestartContinuesChain(t *testing.T) {
 	disk := open()
 	cfg := config(t, p)
 	cfg.Store = disk
-	a := begin(t, cfg)
+	a := startWith(t, cfg)
 	tx := pay(p, 0, 1000, 1)
 	a.submit(tx)
 	a.generate(5)
@@ -262,7 +262,7 @@ func TestRestartContinuesChain(t *testing.T) {
 		}
 	})
 	cfg.Store = disk
-	a = begin(t, cfg)
+	a = startWith(t, cfg)
 	if got := a.tip(); got != was {
 		t.Fatalf("it comes back at %+v, was at %+v", got, was)
 	}

@@ -59,8 +59,8 @@ const (
 	benchPurses    = 2000
 )
 
-// A long is a chain on disk that other nodes download.
-type long struct {
+// A benchChain is a chain on disk that other nodes download.
+type benchChain struct {
 	p      *chain.Params
 	dir    string
 	store  *store.Badger
@@ -68,7 +68,7 @@ type long struct {
 }
 
 // longChain opens the chain of the given length. It is created once for all runs.
-func longChain(b *testing.B, blocks, payments int) *long {
+func longChain(b *testing.B, blocks, payments int) *benchChain {
 	b.Helper()
 	p := chain.Regtest()
 	dir := filepath.Join(os.TempDir(), "cairn-bench", fmt.Sprintf("sync-%d-%d", blocks, payments))
@@ -90,7 +90,7 @@ func longChain(b *testing.B, blocks, payments int) *long {
 	if e, err := s.Tip(); err != nil || e.State.Height != uint64(blocks) {
 		b.Fatalf("the chain in %s ends at %d: %v", dir, e.State.Height, err)
 	}
-	return &long{p, dir, s, blocks}
+	return &benchChain{p, dir, s, blocks}
 }
 
 func makeChain(b *testing.B, dir string, p *chain.Params, blocks, payments int) {
@@ -120,23 +120,23 @@ func makeChain(b *testing.B, dir string, p *chain.Params, blocks, payments int) 
 	}
 }
 
-// A till splits coins in two, the oldest first, and pays them to one of many keys.
-type till struct {
+// A coinSplitter splits coins in two, the oldest first, and pays them to one of many keys.
+type coinSplitter struct {
 	p     *chain.Params
 	keys  []schnorr.PrivateKey
-	coins []purse // oldest first
+	coins []spendableCoin // oldest first
 	next  int
 }
 
-type purse struct {
+type spendableCoin struct {
 	coin chain.Coin
 	key  schnorr.PrivateKey
 }
 
-func newTill(p *chain.Params) *till {
-	t := &till{p: p}
+func newTill(p *chain.Params) *coinSplitter {
+	t := &coinSplitter{p: p}
 	for i, c := range p.GenesisCoins().Created {
-		t.coins = append(t.coins, purse{c, chaintest.Key(i)})
+		t.coins = append(t.coins, spendableCoin{c, chaintest.Key(i)})
 	}
 	for i := range benchPurses {
 		key, err := schnorr.NewPrivateKey(sha256.Sum256(binary.BigEndian.AppendUint64(nil, uint64(i))))
@@ -149,7 +149,7 @@ func newTill(p *chain.Params) *till {
 }
 
 // payments signs independent payments on all cores.
-func (t *till) payments(n int) (txs []*chain.Tx) {
+func (t *coinSplitter) payments(n int) (txs []*chain.Tx) {
 	for len(txs) < n {
 		spent := t.coins[:min(n-len(txs), len(t.coins))]
 		t.coins = t.coins[len(spent):]
@@ -167,7 +167,7 @@ func (t *till) payments(n int) (txs []*chain.Tx) {
 		_ = g.Wait()
 		for i, tx := range round {
 			for j, c := range chaintest.Outs(tx, 1) {
-				t.coins = append(t.coins, purse{c, t.key(first + 2*i + j)})
+				t.coins = append(t.coins, spendableCoin{c, t.key(first + 2*i + j)})
 			}
 		}
 		txs = append(txs, round...)
@@ -175,9 +175,9 @@ func (t *till) payments(n int) (txs []*chain.Tx) {
 	return txs
 }
 
-func (t *till) key(i int) schnorr.PrivateKey { return t.keys[i%len(t.keys)] }
+func (t *coinSplitter) key(i int) schnorr.PrivateKey { return t.keys[i%len(t.keys)] }
 
-func (t *till) pay(from purse, to int) *chain.Tx {
+func (t *coinSplitter) pay(from spendableCoin, to int) *chain.Tx {
 	c := from.coin
 	left := c.Value - 1000
 	return chaintest.Sign(t.p, &chain.Tx{
@@ -190,7 +190,7 @@ func (t *till) pay(from purse, to int) *chain.Tx {
 }
 
 // txs returns all transactions of the chain.
-func (l *long) txs(b *testing.B) (all []*chain.Tx) {
+func (l *benchChain) txs(b *testing.B) (all []*chain.Tx) {
 	b.Helper()
 	tip, err := l.store.Tip()
 	if err != nil {
@@ -222,7 +222,7 @@ func verify(b *testing.B, p *chain.Params, txs []*chain.Tx) time.Duration {
 	return time.Since(start)
 }
 
-func (l *long) daemon(b *testing.B, s daemon.Store, peers ...string) *daemon.Daemon {
+func (l *benchChain) daemon(b *testing.B, s daemon.Store, peers ...string) *daemon.Daemon {
 	b.Helper()
 	d, err := daemon.New(l.config(b, s, peers...))
 	if err != nil {
@@ -231,7 +231,7 @@ func (l *long) daemon(b *testing.B, s daemon.Store, peers ...string) *daemon.Dae
 	return d
 }
 
-func (l *long) config(b *testing.B, s daemon.Store, peers ...string) daemon.Config {
+func (l *benchChain) config(b *testing.B, s daemon.Store, peers ...string) daemon.Config {
 	b.Helper()
 	key, err := p2p.NewKey()
 	if err != nil {
@@ -253,7 +253,7 @@ type effort struct {
 type effortOf struct{ time, work time.Duration }
 
 // catchUp runs a new node with an empty store until it reaches the end of the chain.
-func (l *long) catchUp(b *testing.B, peers []string) (e effort) {
+func (l *benchChain) catchUp(b *testing.B, peers []string) (e effort) {
 	b.Helper()
 	dir, err := os.MkdirTemp("", "cairn-bench-")
 	if err != nil {
@@ -628,7 +628,7 @@ func gossip(b *testing.B, d *daemon.Daemon, txs []*chain.Tx) {
 
 // shy is a daemon that does not list its mempool, because a peer without the payments would fetch and verify them
 // during the measurement.
-func (l *long) shy(b *testing.B, s daemon.Store) *daemon.Daemon {
+func (l *benchChain) shy(b *testing.B, s daemon.Store) *daemon.Daemon {
 	b.Helper()
 	me := &liar{}
 	me.bend(func(_ context.Context, q node.Request, a node.Answer) (node.Answer, error) {
@@ -647,7 +647,7 @@ func (l *long) shy(b *testing.B, s daemon.Store) *daemon.Daemon {
 }
 
 // first serves the first blocks of the chain. met receives the time of the first hello.
-func (l *long) first(b *testing.B, blocks uint64) (d *daemon.Daemon, met <-chan time.Time, end func()) {
+func (l *benchChain) first(b *testing.B, blocks uint64) (d *daemon.Daemon, met <-chan time.Time, end func()) {
 	b.Helper()
 	s, err := store.Open(store.Config{Dir: b.TempDir(), Params: l.p})
 	if err != nil {
@@ -695,7 +695,7 @@ func arrive(b *testing.B, d *daemon.Daemon, s daemon.Store, end chain.Hash) {
 	}
 }
 
-func (l *long) at(b *testing.B, height uint64) chain.Hash {
+func (l *benchChain) at(b *testing.B, height uint64) chain.Hash {
 	b.Helper()
 	id, err := l.store.At(height)
 	if err != nil {
@@ -704,7 +704,7 @@ func (l *long) at(b *testing.B, height uint64) chain.Hash {
 	return id
 }
 
-func (l *long) body(b *testing.B, height uint64) chain.CheckedBlock {
+func (l *benchChain) body(b *testing.B, height uint64) chain.CheckedBlock {
 	b.Helper()
 	block, err := l.store.Body(l.at(b, height))
 	if err != nil {
@@ -714,7 +714,7 @@ func (l *long) body(b *testing.B, height uint64) chain.CheckedBlock {
 }
 
 // copyTo adds the first blocks to another store, and writes all index entries to disk.
-func (l *long) copyTo(b *testing.B, s *store.Badger, blocks uint64) uint64 {
+func (l *benchChain) copyTo(b *testing.B, s *store.Badger, blocks uint64) uint64 {
 	b.Helper()
 	ledger := chaintest.Open(l.p)
 	for h := uint64(1); h <= blocks; h++ {

@@ -8,7 +8,7 @@ import (
 	"cairn/rpc"
 )
 
-func (p *player) timeline(cursor string) rpc.Timeline {
+func (p *testNode) timeline(cursor string) rpc.Timeline {
 	p.t.Helper()
 	t, err := p.Node.Timeline(cursor)
 	if err != nil {
@@ -18,7 +18,7 @@ func (p *player) timeline(cursor string) rpc.Timeline {
 }
 
 // depths returns the depths of a transaction, with −2 for unknown.
-func (p *player) depths(id chain.Hash, tips ...chain.Hash) (list []int64) {
+func (p *testNode) depths(id chain.Hash, tips ...chain.Hash) (list []int64) {
 	p.t.Helper()
 	d, err := p.Node.Depths(id, tips)
 	if err != nil {
@@ -36,7 +36,7 @@ func (p *player) depths(id chain.Hash, tips ...chain.Hash) (list []int64) {
 
 // follows returns the number of the block that a node follows according to the timeline: −1 if it is unknown, and
 // −2 if the timeline does not mention the node.
-func (p *player) follows(name string) int64 {
+func (p *testNode) follows(name string) int64 {
 	t, last := p.timeline(""), int64(-2)
 	for _, m := range t.Moves {
 		if t.Nodes[m[1]].ID == name {
@@ -73,7 +73,7 @@ func TestLostConnectionIsRecorded(t *testing.T) {
 //	 └── b1 (other) ── b2 ── b3
 //
 // After the heal, the past is still available, and the depths under old tips are unchanged.
-func TestTimelineKeepsThePast(t *testing.T) {
+func TestTimelineKeepsHistoryAfterReorg(t *testing.T) {
 	p := chain.Regtest()
 	a := start(t, p)
 	b := start(t, p, a)
@@ -134,7 +134,7 @@ func TestTimelineKeepsThePast(t *testing.T) {
 }
 
 // reached reports whether every counted node has a transaction at the given depth.
-func reached(t *testing.T, p *player, id chain.Hash, depth int) bool {
+func reached(t *testing.T, p *testNode, id chain.Hash, depth int) bool {
 	t.Helper()
 	a, err := p.Node.TxAgreement(id)
 	if err != nil {

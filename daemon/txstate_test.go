@@ -12,13 +12,13 @@ import (
 
 // restarting is a node whose test checks each state both before and after a restart.
 type restarting struct {
-	*player
+	*testNode
 	cfg daemon.Config
 }
 
 func newRestarting(t *testing.T) *restarting {
 	cfg := config(t, chain.Regtest())
-	return &restarting{begin(t, cfg), cfg}
+	return &restarting{startWith(t, cfg), cfg}
 }
 
 // wants checks the state of a payment, and that its description contains a text.
@@ -31,7 +31,7 @@ func (r *restarting) wants(tx *chain.Tx, state, text string) {
 		}
 		if when == "before" {
 			r.Close()
-			r.player = begin(r.t, r.cfg)
+			r.testNode = startWith(r.t, r.cfg)
 		}
 	}
 }
@@ -72,7 +72,7 @@ func TestStateHeldOnAbandonedBranch(t *testing.T) {
 		if confirmed {
 			r.must(r.Node.Invalidate(t.Context(), c))
 		}
-		if !owns(r.player, payment) || !owns(r.player, child) {
+		if !owns(r.testNode, payment) || !owns(r.testNode, child) {
 			t.Errorf("confirmed %v: the payments have not returned to the mempool as the node's own", confirmed)
 		}
 	}

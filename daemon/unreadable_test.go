@@ -12,14 +12,14 @@ import (
 
 var errRot = errors.New("the checksum is wrong")
 
-// rotten is a store that cannot read some bodies.
-type rotten struct {
+// unreadableStore is a store that cannot read some bodies.
+type unreadableStore struct {
 	*store.Memory
 	mu   sync.Mutex
 	lost map[chain.Hash]bool // guarded by mu
 }
 
-func (r *rotten) BodyBytes(id chain.Hash) ([]byte, error) {
+func (r *unreadableStore) BodyBytes(id chain.Hash) ([]byte, error) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if r.lost[id] {
@@ -28,7 +28,7 @@ func (r *rotten) BodyBytes(id chain.Hash) ([]byte, error) {
 	return r.Memory.BodyBytes(id)
 }
 
-func (r *rotten) rot(ids ...chain.Hash) {
+func (r *unreadableStore) rot(ids ...chain.Hash) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	clear(r.lost)
@@ -42,9 +42,9 @@ func (r *rotten) rot(ids ...chain.Hash) {
 func TestUnreadableBody(t *testing.T) {
 	p := chain.Regtest()
 	cfg := config(t, p)
-	disk := &rotten{Memory: store.NewMemory(p), lost: map[chain.Hash]bool{}}
+	disk := &unreadableStore{Memory: store.NewMemory(p), lost: map[chain.Hash]bool{}}
 	cfg.Store = disk
-	a := begin(t, cfg)
+	a := startWith(t, cfg)
 	ids := a.generate(40)
 	whole := start(t, p, a)
 	until(t, "a second node has it all", sameTip(a, whole))

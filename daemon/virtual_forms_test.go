@@ -18,10 +18,10 @@ import (
 	"cairn/p2p"
 )
 
-// TestVirtualForms compares the encodings in which a block of 2,000 payments can be announced, by the time that
+// TestVirtualNetworkAnnouncementEncodings compares the encodings in which a block of 2,000 payments can be announced, by the time that
 // gossip takes to spread them from any node in five simulated networks. It assumes that nodes check blocks in no
 // time and have everything that the encoding omits. It only measures, and runs only with CAIRN_VIRTUAL_NODES=100.
-func TestVirtualForms(t *testing.T) {
+func TestVirtualNetworkAnnouncementEncodings(t *testing.T) {
 	if os.Getenv("CAIRN_VIRTUAL_NODES") == "" {
 		t.Skip("needs CAIRN_VIRTUAL_NODES=100")
 	}
@@ -98,7 +98,7 @@ func median[T cmp.Ordered](all []T) T {
 }
 
 // ears starts networks without nodes, each of which dials some of the others.
-func (v *virtual) ears() (nodes []*p2p.Network, ears []bystander) {
+func (v *virtual) ears() (nodes []*p2p.Network, ears []gossipRelay) {
 	v.Helper()
 	for i := range virtualNodes(v.T) {
 		cfg := config(v.T, v.p).Network
@@ -107,7 +107,7 @@ func (v *virtual) ears() (nodes []*p2p.Network, ears []bystander) {
 		for _, other := range v.r.Perm(len(nodes))[:min(dials, len(nodes))] {
 			cfg.Peers = append(cfg.Peers, nodes[other].Addrs()[0])
 		}
-		e := bystander{make(chan time.Time, 16)}
+		e := gossipRelay{make(chan time.Time, 16)}
 		n, err := v.open(v.Context(), cfg, e)
 		if err != nil {
 			v.Fatal(err)
@@ -119,16 +119,16 @@ func (v *virtual) ears() (nodes []*p2p.Network, ears []bystander) {
 	return nodes, ears
 }
 
-// bystander relays all gossip, and reports when it receives a block.
-type bystander struct{ heard chan time.Time }
+// gossipRelay relays all gossip, and reports when it receives a block.
+type gossipRelay struct{ heard chan time.Time }
 
-func (b bystander) GossipBlock(context.Context, node.Peer, *chain.CompactBlock) node.Verdict {
+func (b gossipRelay) GossipBlock(context.Context, node.Peer, *chain.CompactBlock) node.Verdict {
 	b.heard <- time.Now()
 	return node.Accept
 }
 
 // wait returns when the next block was received.
-func (b bystander) wait(t *testing.T) time.Time {
+func (b gossipRelay) wait(t *testing.T) time.Time {
 	t.Helper()
 	select {
 	case at := <-b.heard:
@@ -139,21 +139,21 @@ func (b bystander) wait(t *testing.T) time.Time {
 	}
 }
 
-func (bystander) GossipTx(context.Context, node.Peer, *chain.Tx) node.Verdict {
+func (gossipRelay) GossipTx(context.Context, node.Peer, *chain.Tx) node.Verdict {
 	return node.Accept
 }
 
-func (bystander) GossipTip(context.Context, node.Peer, node.TipClaim) node.Verdict {
+func (gossipRelay) GossipTip(context.Context, node.Peer, node.TipClaim) node.Verdict {
 	return node.Accept
 }
 
-func (bystander) Answer(context.Context, node.Peer, node.Request) (node.Answer, error) {
+func (gossipRelay) Answer(context.Context, node.Peer, node.Request) (node.Answer, error) {
 	return node.Answer{}, nil
 }
-func (bystander) Joined(node.Peer)  {}
-func (bystander) Settled(node.Peer) {}
-func (bystander) Left(node.Peer)    {}
-func (bystander) Missed(node.Peer)  {}
+func (gossipRelay) Joined(node.Peer)  {}
+func (gossipRelay) Settled(node.Peer) {}
+func (gossipRelay) Left(node.Peer)    {}
+func (gossipRelay) Missed(node.Peer)  {}
 
 // bound returns the minimum time until half and nearly all of the nodes can have the given number of bytes from
 // one of them, if each node relays them only once complete, and its links carry nothing else.

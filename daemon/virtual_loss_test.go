@@ -9,7 +9,7 @@ import (
 )
 
 // lose makes a node drop half of the messages from all other nodes, and all other nodes half of its messages.
-func (v *virtual) lose(p *player) {
+func (v *virtual) lose(p *testNode) {
 	for _, other := range v.nodes {
 		p.Daemon.Network().Lose(other.self, 50)
 		other.Daemon.Network().Lose(p.self, 50)
@@ -44,6 +44,6 @@ func TestVirtualNetworkLosesHalfOfItsMessages(t *testing.T) {
 			v.nodes[0].submit(pay(v.p, i, 1000, i+1))
 		}
 		t.Log("8 payments spread after", v.within(2*time.Minute, "all nodes have the payments",
-			all(v.nodes, func(p *player) bool { return p.Node.PoolInfo().Count == 8 })))
+			all(v.nodes, func(p *testNode) bool { return p.Node.PoolInfo().Count == 8 })))
 	})
 }

@@ -32,7 +32,7 @@ type virtual struct {
 	p     *chain.Params
 	r     *rand.Rand
 	net   *simnet.Simnet
-	nodes []*player
+	nodes []*testNode
 	names int          // number of nodes ever started
 	down  atomic.Bool  // whether all packets are lost
 	slow  atomic.Int64 // additional delay of all packets, as a time.Duration
@@ -77,7 +77,7 @@ func (v *virtual) close() {
 }
 
 // join starts a node that dials some of the existing ones.
-func (v *virtual) join(between func(daemon.Config) daemon.Config) *player {
+func (v *virtual) join(between func(daemon.Config) daemon.Config) *testNode {
 	v.Helper()
 	cfg := config(v.T, v.p)
 	cfg.Network.Listen = []string{fmt.Sprintf("/ip4/%s/udp/8000/quic-v1", simnet.IntToPublicIPv4(v.names))}
@@ -89,7 +89,7 @@ func (v *virtual) join(between func(daemon.Config) daemon.Config) *player {
 	if between != nil {
 		cfg = between(cfg)
 	}
-	p := begin(v.T, cfg)
+	p := startWith(v.T, cfg)
 	v.nodes = append(v.nodes, p)
 	return p
 }
@@ -130,21 +130,21 @@ func (v *virtual) within(most time.Duration, what string, holds func() bool) tim
 	return time.Since(start)
 }
 
-func all(nodes []*player, holds func(*player) bool) func() bool {
+func all(nodes []*testNode, holds func(*testNode) bool) func() bool {
 	return func() bool {
-		return !slices.ContainsFunc(nodes, func(p *player) bool { return !holds(p) })
+		return !slices.ContainsFunc(nodes, func(p *testNode) bool { return !holds(p) })
 	}
 }
 
 // meet waits until all nodes have peers and the gossip mesh exists.
 func (v *virtual) meet() {
 	v.Helper()
-	v.within(time.Minute, "all nodes have peers", all(v.nodes, func(p *player) bool { return p.Gossiping() >= 2 }))
+	v.within(time.Minute, "all nodes have peers", all(v.nodes, func(p *testNode) bool { return p.Gossiping() >= 2 }))
 	time.Sleep(5 * time.Second)
 }
 
 // spread mines a block at one node, and returns the times until half and nearly all nodes have connected it.
-func (v *virtual) spread(at *player) (half, most time.Duration) {
+func (v *virtual) spread(at *testNode) (half, most time.Duration) {
 	v.Helper()
 	return v.reach(at.generate(1)[0])
 }
@@ -169,7 +169,7 @@ func (v *virtual) reach(id chain.Hash) (half, most time.Duration) {
 func (v *virtual) part(i int, apart bool) {
 	for _, a := range v.nodes[:i] {
 		for _, b := range v.nodes[i:] {
-			for _, pair := range [][2]*player{{a, b}, {b, a}} {
+			for _, pair := range [][2]*testNode{{a, b}, {b, a}} {
 				net, peer := pair[0].Daemon.Network(), p2p.Name(pair[1].self)
 				var err error
 				if apart {
@@ -206,13 +206,13 @@ func (v *virtual) payAndSpread() {
 	for i := range 8 {
 		v.nodes[i].submit(pay(v.p, i, 1000, i+1))
 	}
-	took := v.within(time.Minute, "all nodes have the payments", all(v.nodes, func(p *player) bool { return p.Node.PoolInfo().Count == 8 }))
+	took := v.within(time.Minute, "all nodes have the payments", all(v.nodes, func(p *testNode) bool { return p.Node.PoolInfo().Count == 8 }))
 	half, most := v.spread(first)
 	v.Logf("8 payments reached all nodes in %v, and their block reached half of the nodes in %v and 99 %% in %v", took, half, most)
 	if most > 60*linkDelay { // gossip repairs missing messages once a second
 		v.Errorf("a block takes %v over links of %v", most, linkDelay)
 	}
-	v.within(time.Minute, "no payment waits", all(v.nodes, func(p *player) bool { return p.Node.PoolInfo().Count == 0 }))
+	v.within(time.Minute, "no payment waits", all(v.nodes, func(p *testNode) bool { return p.Node.PoolInfo().Count == 0 }))
 }
 
 func (v *virtual) partAndHeal() {
@@ -228,7 +228,7 @@ func (v *virtual) partAndHeal() {
 	}
 	heavier := many[0].tip()
 	v.part(border, false)
-	took := v.within(5*time.Minute, "all agree after the heal", all(v.nodes, func(p *player) bool { return p.tip() == heavier }))
+	took := v.within(5*time.Minute, "all agree after the heal", all(v.nodes, func(p *testNode) bool { return p.tip() == heavier }))
 	v.Logf("%v after the heal all agree", took)
 }
 
@@ -247,7 +247,7 @@ func (v *virtual) comeAndGo() {
 		}
 		return h
 	}
-	took := v.within(5*time.Minute, "all are equally high while nodes come and go", all(v.nodes, func(p *player) bool { return p.tip().Height == high() }))
+	took := v.within(5*time.Minute, "all are equally high while nodes come and go", all(v.nodes, func(p *testNode) bool { return p.tip().Height == high() }))
 	v.nodes[0].generate(1) // there may be two blocks at the same height
 	took += v.within(time.Minute, "all agree", sameTip(v.nodes...))
 	v.Logf("%v after the last came all agree", took)
@@ -287,7 +287,7 @@ func TestVirtualAnnouncement(t *testing.T) {
 		for _, tx := range warm {
 			v.nodes[0].submit(tx)
 		}
-		took := v.within(time.Hour, "all nodes have the payments", all(v.nodes, func(p *player) bool { return p.Node.PoolInfo().Count == len(warm) }))
+		took := v.within(time.Hour, "all nodes have the payments", all(v.nodes, func(p *testNode) bool { return p.Node.PoolInfo().Count == len(warm) }))
 		v.Logf("%d payments reach %d nodes in %v", len(warm), len(v.nodes), took)
 		v.announce("warm", warm)
 		v.announce("cold", cold)

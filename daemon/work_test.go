@@ -51,7 +51,7 @@ func TestExternalMinersBlock(t *testing.T) {
 func TestWorkWithoutAnAddress(t *testing.T) {
 	cfg := config(t, chain.Regtest())
 	cfg.HasPay = false
-	a := begin(t, cfg)
+	a := startWith(t, cfg)
 	if a.Backend.Work {
 		t.Error("RPC provided a template")
 	}

@@ -197,7 +197,7 @@ func TestHistoryOfContinuedLab(t *testing.T) {
 
 // A node without a share of the hash rate gets a limit of 1 hash per second, because 0 means no limit. The other nodes
 // get new limits even if one of them has crashed.
-func TestPowerZero(t *testing.T) {
+func TestZeroHashRateShare(t *testing.T) {
 	l := plan(t, t.TempDir(), 3)
 	l.HashRate = 1000
 	r, err := l.Up(Config{Program: []string{"sh", "-c", "cat"}})

@@ -53,7 +53,7 @@ func refused(t *testing.T, dir, why string) {
 	}
 }
 
-func TestOnlyALabIsReplaced(t *testing.T) {
+func TestOnlyLabFoldersAreReplaced(t *testing.T) {
 	for holds, files := range map[string][]string{
 		"a letter":                      {"letter.txt"},
 		"a wallet":                      {walletFile},
@@ -86,7 +86,7 @@ func TestOnlyALabIsReplaced(t *testing.T) {
 }
 
 // Other programs may also have a file plan.json with a list of nodes.
-func TestPlanOfAnotherProgram(t *testing.T) {
+func TestForeignPlanFileIsNotALab(t *testing.T) {
 	for _, text := range []string{
 		`{"nodes": [{"id": 1}, {"id": 2}]}`,
 		`{"nodes": [{"name": "src"}], "network_file": "network.json"}`,
@@ -123,7 +123,7 @@ func TestLabWithUserWalletIsNotReplaced(t *testing.T) {
 }
 
 // Files of the user in a lab's folder stay there, whatever happens to the lab.
-func TestUserFilesStay(t *testing.T) {
+func TestUserFilesInLabFolderAreKept(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), "lab")
 	played(t, dir, 1)
 	notes := put(t, filepath.Join(dir, "notes.txt"))

@@ -19,8 +19,8 @@ var small = mempool.Config{
 	Expiry: 60, Republish: 10, RepublishMax: 40, Journal: 40, Memory: 1 << 20,
 }
 
-// world is a chain, a pool, a naive model of the pool (twin) and a reader of its journal.
-type world struct {
+// harness is a chain, a pool, a naive model of the pool (twin) and a reader of its journal.
+type harness struct {
 	p      *mempool.Pool
 	twin   *twin
 	now    chain.Time
@@ -32,12 +32,12 @@ type world struct {
 	seen map[chain.Hash]bool // transactions in the pool, according to the journal
 }
 
-func newWorld() *world {
-	return &world{p: mempool.New(small), twin: newTwin(small), seen: map[chain.Hash]bool{}}
+func newHarness() *harness {
+	return &harness{p: mempool.New(small), twin: newTwin(small), seen: map[chain.Hash]bool{}}
 }
 
 // coins returns the unspent coins of the chain.
-func (w *world) coins() (free []chain.OutPoint) {
+func (w *harness) coins() (free []chain.OutPoint) {
 	for i := range uint32(6) {
 		free = append(free, coin(i))
 	}
@@ -64,7 +64,7 @@ func spends(tx chain.CheckedTx, o chain.OutPoint) bool {
 var errNoCoin = chain.MissingCoin.Err()
 
 // admit replaces chain.Admit, with the coins of the chain and the pool.
-func (w *world) admit(tx chain.CheckedTx) error {
+func (w *harness) admit(tx chain.CheckedTx) error {
 	free := w.coins()
 	for _, in := range tx.Tx().Inputs {
 		if _, ok := w.p.Coin(in.Prev); !ok && !slices.Contains(free, in.Prev) {
@@ -78,7 +78,7 @@ func (w *world) admit(tx chain.CheckedTx) error {
 var payees = []chain.Address{chaintest.Address(1), owner, chaintest.Address(2)}
 
 // draw returns a random transaction that spends some of these coins.
-func (w *world) draw(t *rapid.T, from []chain.OutPoint) chain.CheckedTx {
+func (w *harness) draw(t *rapid.T, from []chain.OutPoint) chain.CheckedTx {
 	coins := rapid.SliceOfNDistinct(rapid.SampledFrom(from), 1, min(3, len(from)), rapid.ID).Draw(t, "coins")
 	outs, memo := rapid.IntRange(1, 3).Draw(t, "outputs"), rapid.SampledFrom([]int{0, 0, 80}).Draw(t, "memo")
 	size := chain.TxSize(len(coins), outs, memo)
@@ -89,7 +89,7 @@ func (w *world) draw(t *rapid.T, from []chain.OutPoint) chain.CheckedTx {
 	return tx
 }
 
-func (w *world) add(t *rapid.T) {
+func (w *harness) add(t *rapid.T) {
 	from := w.coins()
 	for _, g := range w.twin.list {
 		for i := range g.tx.Tx().Outputs {
@@ -114,7 +114,7 @@ func (w *world) add(t *rapid.T) {
 	sameTxs(t, "replaced", replaced, want)
 }
 
-func (w *world) remove(t *rapid.T) {
+func (w *harness) remove(t *rapid.T) {
 	if len(w.twin.list) == 0 {
 		return
 	}
@@ -123,7 +123,7 @@ func (w *world) remove(t *rapid.T) {
 	sameTxs(t, "removed", got, w.twin.leave(w.twin.withDescendants(g), mempool.Fate{Reason: mempool.Dropped}))
 }
 
-func (w *world) expire(t *rapid.T) {
+func (w *harness) expire(t *rapid.T) {
 	w.now += chain.Time(rapid.IntRange(1, 30).Draw(t, "later"))
 	got := w.p.Expire(w.now)
 	w.twin.decay(w.now)
@@ -140,7 +140,7 @@ func (w *world) expire(t *rapid.T) {
 
 // mine adds a block to the chain. It contains some of the candidates, which must
 // be sorted parents first, and possibly a transaction that was never in the pool.
-func (w *world) mine(t *rapid.T, candidates []chain.CheckedTx) {
+func (w *harness) mine(t *rapid.T, candidates []chain.CheckedTx) {
 	free := w.coins()
 	var chosen []chain.CheckedTx
 	take := func(tx chain.CheckedTx) {
@@ -170,9 +170,9 @@ func (w *world) mine(t *rapid.T, candidates []chain.CheckedTx) {
 	w.twin.confirm(b)
 }
 
-func (w *world) grow(t *rapid.T) { w.mine(t, w.p.Select(1_000_000)) }
+func (w *harness) grow(t *rapid.T) { w.mine(t, w.p.Select(1_000_000)) }
 
-func (w *world) reorganise(t *rapid.T) {
+func (w *harness) reorganise(t *rapid.T) {
 	n := rapid.IntRange(1, 3).Draw(t, "undone")
 	if n > len(w.blocks) {
 		return
@@ -195,7 +195,7 @@ func (w *world) reorganise(t *rapid.T) {
 	sameTxs(t, "back", got, w.twin.settle(w.now, func(tx chain.CheckedTx) error { return w.twinAdmits(tx) }))
 }
 
-func (w *world) twinAdmits(tx chain.CheckedTx) error {
+func (w *harness) twinAdmits(tx chain.CheckedTx) error {
 	free := w.coins()
 	for _, in := range tx.Tx().Inputs {
 		if _, ok := w.twin.find(in.Prev.Tx); !ok && !slices.Contains(free, in.Prev) {
@@ -207,7 +207,7 @@ func (w *world) twinAdmits(tx chain.CheckedTx) error {
 
 func TestPoolMatchesNaiveModel(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
-		w := newWorld()
+		w := newHarness()
 		ops := []func(*rapid.T){w.add, w.add, w.add, w.add, w.add, w.add, w.grow, w.reorganise, w.remove, w.expire}
 		for range rapid.IntRange(30, 60).Draw(t, "steps") {
 			ops[rapid.IntRange(0, len(ops)-1).Draw(t, "step")](t)
@@ -219,7 +219,7 @@ func TestPoolMatchesNaiveModel(t *testing.T) {
 }
 
 // compare compares the results of all methods with those of the naive model.
-func (w *world) compare(t *rapid.T) {
+func (w *harness) compare(t *rapid.T) {
 	sum := total(w.twin.list)
 	if floor := max(w.twin.floor, uint64(small.MinFeeRate)); uint64(w.p.MinRate()) != floor {
 		t.Fatalf("the minimum rate is %d, the naive model says %d", w.p.MinRate(), floor)
@@ -252,7 +252,7 @@ func (w *world) compare(t *rapid.T) {
 }
 
 // compareByAddress compares the index by address with a search through all transactions.
-func (w *world) compareByAddress(t *rapid.T) {
+func (w *harness) compareByAddress(t *rapid.T) {
 	for _, a := range payees {
 		var want []chain.CheckedTx
 		for _, e := range w.p.All() {
@@ -271,7 +271,7 @@ func (w *world) compareByAddress(t *rapid.T) {
 }
 
 // invariants checks conditions that must hold after every step.
-func (w *world) invariants(t *rapid.T) {
+func (w *harness) invariants(t *rapid.T) {
 	if w.p.Bytes() > small.MaxBytes {
 		t.Fatalf("%d bytes", w.p.Bytes())
 	}
@@ -308,7 +308,7 @@ func (w *world) invariants(t *rapid.T) {
 }
 
 // read reads the journal, sometimes too slowly to get every change.
-func (w *world) read(t *rapid.T) {
+func (w *harness) read(t *rapid.T) {
 	for rapid.IntRange(0, 3).Draw(t, "read") > 0 {
 		changes, next, gap := w.p.Since(w.seq, rapid.IntRange(0, 5).Draw(t, "most"))
 		if late := w.p.Seq()-w.seq > uint64(small.Journal); gap != late {
@@ -346,8 +346,8 @@ func TestPackagesEarnMoreThanSingleTransactions(t *testing.T) {
 	var packages, simply chain.Amount
 	worse := 0
 	for seed := range 60 {
-		w := rapid.Custom(func(t *rapid.T) *world {
-			w := newWorld()
+		w := rapid.Custom(func(t *rapid.T) *harness {
+			w := newHarness()
 			for range 25 {
 				w.add(t)
 			}

@@ -14,7 +14,7 @@ import (
 // These tests run in synctest bubbles, where time advances only while every goroutine sleeps. Hashing takes no
 // time there, so the number of hashes that the cap allows is exact, and a thread that spins instead of sleeping
 // hangs the test.
-func TestCapHolds(t *testing.T) {
+func TestHashRateCapIsRespected(t *testing.T) {
 	for _, c := range []struct {
 		rate    float64
 		threads int
@@ -29,7 +29,7 @@ func TestCapHolds(t *testing.T) {
 		for _, width := range []int{1, 16} {
 			t.Run(fmt.Sprintf("%v with %d, %d together", c.rate, c.threads, width), func(t *testing.T) {
 				synctest.Test(t, func(t *testing.T) {
-					m := newWorld(never).miner(t, c.threads, c.rate)
+					m := newFakeNode(never).miner(t, c.threads, c.rate)
 					m.width = width
 					m.Start()
 					time.Sleep(time.Duration(c.seconds) * time.Second)
@@ -81,9 +81,9 @@ func TestCapLimitsBatches(t *testing.T) {
 }
 
 // A thread that sleeps for a quarter of an hour reacts to a new cap immediately.
-func TestCapChangesWhileAsleep(t *testing.T) {
+func TestCapChangeWakesSleepingThread(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		m := newWorld(never).miner(t, 2, 0.001)
+		m := newFakeNode(never).miner(t, 2, 0.001)
 		m.Start()
 		time.Sleep(time.Minute)
 		if n := m.Status().Hashes; n > 1 {
@@ -107,7 +107,7 @@ func TestCapChangesWhileAsleep(t *testing.T) {
 
 func TestStatusMeasuresTheLastTenSeconds(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		m := newWorld(never).miner(t, 2, 20_000)
+		m := newFakeNode(never).miner(t, 2, 20_000)
 		near := func(want float64) {
 			t.Helper()
 			st := m.Status()
@@ -199,7 +199,7 @@ func TestBatchSizeIsBounded(t *testing.T) {
 func TestTimeToABlockIsExponential(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		const enough, rate = 400, 8192
-		w := newWorld(some)
+		w := newFakeNode(some)
 		m := w.miner(t, 2, rate)
 		done := w.grow(m, enough)
 		var took []float64 // seconds
@@ -231,7 +231,7 @@ func distance(samples []float64, mean float64) (most float64) {
 }
 
 // The distance detects blocks at regular intervals, so the test above would fail on them.
-func TestDistanceDetectsRegularIntervals(t *testing.T) {
+func TestKolmogorovSmirnovDetectsRegularIntervals(t *testing.T) {
 	beat := slices.Repeat([]float64{0.5}, 400)
 	if d := distance(beat, 0.5); d < 0.5 {
 		t.Errorf("the distance of regular intervals is %v", d)

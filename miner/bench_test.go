@@ -35,7 +35,7 @@ func benchKernel(b *testing.B, threads int) {
 }
 
 func benchMiner(b *testing.B, threads int) {
-	m := newWorld(never).miner(b, threads, 0)
+	m := newFakeNode(never).miner(b, threads, 0)
 	m.Start()
 	defer m.Stop()
 	for b.Loop() {
@@ -48,7 +48,7 @@ func benchMiner(b *testing.B, threads int) {
 // Found, while all cores search at full speed. It includes fetching a template and finishing the current batch;
 // nearly every hash meets the target.
 func BenchmarkNewTip(b *testing.B) {
-	w := newWorld(never)
+	w := newFakeNode(never)
 	m := w.miner(b, runtime.GOMAXPROCS(0), 0)
 	found := make(chan time.Time, 1)
 	w.onFound = func(*chain.Block) { found <- time.Now() }
@@ -58,7 +58,7 @@ func BenchmarkNewTip(b *testing.B) {
 		w.set(func() { w.bits = never })
 		m.Renew()
 		time.Sleep(5 * time.Millisecond) // at full speed again
-		w.set(func() { w.tip, w.bits = stone(strconv.Itoa(len(took))), easy })
+		w.set(func() { w.tip, w.bits = parentID(strconv.Itoa(len(took))), easy })
 		began := time.Now()
 		m.Renew()
 		took = append(took, (<-found).Sub(began))
@@ -72,8 +72,8 @@ func BenchmarkNewTip(b *testing.B) {
 
 // BenchmarkTurn measures what each thread does for a new template before its first hash.
 func BenchmarkTurn(b *testing.B) {
-	m := newWorld(never).miner(b, 1, 0)
-	job, d := mustJob(b, template(stone("a"), never, "")), newSearcher(m, m.width)
+	m := newFakeNode(never).miner(b, 1, 0)
+	job, d := mustJob(b, template(parentID("a"), never, "")), newSearcher(m, m.width)
 	for b.Loop() {
 		d.nextExtraNonce(job)
 	}

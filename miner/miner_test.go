@@ -15,7 +15,7 @@ import (
 )
 
 func TestNewRejectsInvalidConfig(t *testing.T) {
-	w := newWorld(easy)
+	w := newFakeNode(easy)
 	good := Config{Params: regtest, Source: w, Found: w.take}
 	for name, spoil := range map[string]func(*Config){
 		"no params":         func(c *Config) { c.Params = nil },
@@ -39,13 +39,13 @@ func TestNewRejectsInvalidConfig(t *testing.T) {
 // The miner extends a chain block by block, each with valid proof of work.
 func TestMinesAChain(t *testing.T) {
 	const enough = 40
-	w := newWorld(some)
+	w := newFakeNode(some)
 	m := w.miner(t, 4, 0)
 	done := w.grow(m, enough)
 	m.Start()
 	<-done
 	m.Close()
-	tip, extras := stone("genesis"), map[uint64]bool{}
+	tip, extras := parentID("genesis"), map[uint64]bool{}
 	for _, b := range w.blocks() {
 		if b.Header.Prev != tip {
 			t.Fatalf("block on %v, tip is %v", b.Header.Prev, tip)
@@ -64,11 +64,11 @@ func TestMinesAChain(t *testing.T) {
 // If the tip moves during a hopeless search, the next block is on the new tip.
 func TestRenewReachesEveryThread(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		w := newWorld(never)
+		w := newFakeNode(never)
 		m := w.miner(t, 3, 10_000)
 		m.Start()
 		time.Sleep(time.Second)
-		w.set(func() { w.tip, w.bits = stone("theirs"), easy })
+		w.set(func() { w.tip, w.bits = parentID("theirs"), easy })
 		before := time.Now()
 		w.onFound = func(*chain.Block) {
 			if took := time.Since(before); took > 100*time.Millisecond {
@@ -77,7 +77,7 @@ func TestRenewReachesEveryThread(t *testing.T) {
 		}
 		m.Renew()
 		time.Sleep(500 * time.Millisecond)
-		if got := w.blocks(); len(got) != 1 || got[0].Header.Prev != stone("theirs") {
+		if got := w.blocks(); len(got) != 1 || got[0].Header.Prev != parentID("theirs") {
 			t.Fatalf("found %v", got)
 		}
 	})
@@ -86,7 +86,7 @@ func TestRenewReachesEveryThread(t *testing.T) {
 // Blocks that the threads find on the old tip are dropped while the new template is being fetched.
 func TestBlocksOnOldTipAreDropped(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		w := newWorld(easy)
+		w := newFakeNode(easy)
 		w.gate = make(chan struct{})
 		m := w.miner(t, 3, 1e6)
 		m.Start()
@@ -98,10 +98,10 @@ func TestBlocksOnOldTipAreDropped(t *testing.T) {
 		if n := len(w.blocks()); n != 0 {
 			t.Fatalf("Found received %d blocks while a renewal was pending", n)
 		}
-		w.set(func() { w.tip = stone("theirs") })
+		w.set(func() { w.tip = parentID("theirs") })
 		w.gate <- struct{}{}
 		synctest.Wait()
-		if got := w.blocks(); len(got) != 1 || got[0].Header.Prev != stone("theirs") {
+		if got := w.blocks(); len(got) != 1 || got[0].Header.Prev != parentID("theirs") {
 			t.Fatalf("found %v", got)
 		}
 		if st := m.Status(); st.Stale < 3 || st.Blocks != 1 {
@@ -112,13 +112,13 @@ func TestBlocksOnOldTipAreDropped(t *testing.T) {
 
 // If a block and a renewal reach the keeper at the same time, the renewal is handled first.
 func TestRenewalIsHandledBeforeBlock(t *testing.T) {
-	w := newWorld(easy)
+	w := newFakeNode(easy)
 	s := newSession(w.miner(t, 1, 0))
 	defer s.end()
 	s.again = time.NewTimer(retry)
 	s.fetch()
 	old, _ := w.Template(t.Context())
-	w.set(func() { w.tip = stone("theirs") })
+	w.set(func() { w.tip = parentID("theirs") })
 	s.renew <- struct{}{}
 	s.submit(old)
 	if n, st := len(w.blocks()), s.m.Status(); n != 0 || st.Stale != 1 {
@@ -129,7 +129,7 @@ func TestRenewalIsHandledBeforeBlock(t *testing.T) {
 // If only the fees grew, a block found on the old template is still valid.
 func TestBlockIsKeptWhenOnlyFeesGrow(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		w := newWorld(easy)
+		w := newFakeNode(easy)
 		w.gate = make(chan struct{})
 		m := w.miner(t, 1, 1e6)
 		m.Start()
@@ -153,7 +153,7 @@ func TestBlockIsKeptWhenOnlyFeesGrow(t *testing.T) {
 // The miner does not search for a sibling of the block that it just found.
 func TestPausesUntilRenew(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		w := newWorld(easy)
+		w := newFakeNode(easy)
 		m := w.miner(t, 4, 0)
 		m.Start()
 		time.Sleep(retry - time.Millisecond)
@@ -175,7 +175,7 @@ func TestPausesUntilRenew(t *testing.T) {
 
 func TestContinuesAfterRejectedBlock(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		w := newWorld(easy)
+		w := newFakeNode(easy)
 		m := w.miner(t, 1, 0)
 		w.refuse = errors.New("disk is full")
 		m.Start()
@@ -196,7 +196,7 @@ func TestContinuesAfterRejectedBlock(t *testing.T) {
 // and the miner retries every second.
 func TestSourceErrorIsShownAndRetried(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		w := newWorld(easy)
+		w := newFakeNode(easy)
 		w.trouble = errors.New("your clock is 40 s behind")
 		var log strings.Builder
 		m, err := New(Config{
@@ -233,7 +233,7 @@ func TestBadTemplatesAreShown(t *testing.T) {
 		string(chain.BadBits):    func(b *chain.Block) { b.Header.Bits = 0 },
 		string(chain.BadVersion): func(b *chain.Block) { b.Header.Version = 2 },
 	} {
-		b := template(stone("a"), easy, "")
+		b := template(parentID("a"), easy, "")
 		spoil(b)
 		if _, err := newJob(regtest, b); err == nil || !strings.Contains(err.Error(), part) {
 			t.Errorf("%s: %v", part, err)
@@ -243,7 +243,7 @@ func TestBadTemplatesAreShown(t *testing.T) {
 
 func TestTemplatesAreRefreshed(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		w := newWorld(never)
+		w := newFakeNode(never)
 		m := w.miner(t, 2, 1000)
 		m.Start()
 		time.Sleep(6*fresh + time.Millisecond)
@@ -253,9 +253,9 @@ func TestTemplatesAreRefreshed(t *testing.T) {
 	})
 }
 
-func TestOnAndOff(t *testing.T) {
+func TestStartAndStop(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		w := newWorld(never)
+		w := newFakeNode(never)
 		m := w.miner(t, 2, 1000)
 		m.Renew() // has no effect while off
 		m.Stop()
@@ -297,9 +297,9 @@ func searching() int {
 	return processors.more
 }
 
-func TestThreadsWhileRunning(t *testing.T) {
+func TestThreadCountChangesWhileMining(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		w := newWorld(never)
+		w := newFakeNode(never)
 		m := w.miner(t, 1, 10_000)
 		m.Start()
 		synctest.Wait()
@@ -324,10 +324,10 @@ func TestThreadsWhileRunning(t *testing.T) {
 }
 
 // Close ends Found's context and waits until Found has returned.
-func TestCloseWaits(t *testing.T) {
+func TestCloseWaitsForFoundCallback(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		release, cancelled, closed := make(chan struct{}), false, make(chan struct{})
-		w := newWorld(easy)
+		w := newFakeNode(easy)
 		m, err := New(Config{Params: regtest, Source: w, Found: func(ctx context.Context, _ *chain.Block) error {
 			<-ctx.Done()
 			cancelled = true
@@ -362,7 +362,7 @@ func TestCloseWaits(t *testing.T) {
 
 // TestConcurrentCalls calls all methods concurrently, for the race detector.
 func TestConcurrentCalls(t *testing.T) {
-	w := newWorld(some)
+	w := newFakeNode(some)
 	m := w.miner(t, 2, 0)
 	more := make(chan struct{}, 1)
 	w.onFound = func(b *chain.Block) {
@@ -391,7 +391,7 @@ func TestConcurrentCalls(t *testing.T) {
 	g.Go(func() {
 		for range turns / 10 {
 			m.Stop()
-			tmpl := template(stone("side"), easy, "")
+			tmpl := template(parentID("side"), easy, "")
 			if b, err := m.Solve(t.Context(), tmpl); err != nil {
 				t.Error(err)
 			} else {

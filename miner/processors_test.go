@@ -8,12 +8,12 @@ import (
 // Each search thread adds a processor while it runs, and another miner does not count those as cores.
 func TestSearchThreadsAddProcessors(t *testing.T) {
 	before := runtime.GOMAXPROCS(0)
-	m := newWorld(never).miner(t, 3, 0)
+	m := newFakeNode(never).miner(t, 3, 0)
 	m.Start()
 	for m.Status().Hashes == 0 {
 		runtime.Gosched()
 	}
-	other := newWorld(never).miner(t, 0, 0)
+	other := newFakeNode(never).miner(t, 0, 0)
 	if got := other.Status().Threads; got != before {
 		t.Errorf("a second miner has %d threads, want %d", got, before)
 	}

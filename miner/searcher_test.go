@@ -20,7 +20,7 @@ func mustJob(t testing.TB, b *chain.Block) *job {
 // An extra nonce changes eight bytes of the coinbase, and the merkle root matches.
 func TestExtraNonceChangesRoot(t *testing.T) {
 	for txs := range 5 {
-		b := template(stone("a"), easy, "tag")
+		b := template(parentID("a"), easy, "tag")
 		b.Txs = b.Txs[:txs]
 		before := b.Bytes()
 		job := mustJob(t, b)
@@ -40,8 +40,8 @@ func TestExtraNonceChangesRoot(t *testing.T) {
 
 // The whole nonce space of a header is claimed once, in order, before the next extra nonce is used.
 func TestNonceSpaceIsSearchedCompletely(t *testing.T) {
-	m := newWorld(never).miner(t, 1, 0)
-	job, d := mustJob(t, template(stone("a"), never, "")), newSearcher(m, 2)
+	m := newFakeNode(never).miner(t, 1, 0)
+	job, d := mustJob(t, template(parentID("a"), never, "")), newSearcher(m, 2)
 	const n = 1<<22 - 1 // not a divisor of the nonce space
 	for range 2 {
 		begin, _ := d.claimNonces(job, 0)
@@ -66,12 +66,12 @@ func TestNonceSpaceIsSearchedCompletely(t *testing.T) {
 // No header and nonce is claimed twice, although many threads switch between jobs.
 func TestNoNonceIsClaimedTwice(t *testing.T) {
 	const threads, steps, space = 6, 400, 1000
-	m := newWorld(never).miner(t, 1, 0)
+	m := newFakeNode(never).miner(t, 1, 0)
 	m.space = space
 	jobs := []*job{
-		mustJob(t, template(stone("a"), never, "one")),
-		mustJob(t, template(stone("a"), never, "one")), // a template that was fetched twice
-		mustJob(t, template(stone("b"), never, "two")),
+		mustJob(t, template(parentID("a"), never, "one")),
+		mustJob(t, template(parentID("a"), never, "one")), // a template that was fetched twice
+		mustJob(t, template(parentID("b"), never, "two")),
 	}
 	type try struct {
 		root    chain.Hash
@@ -112,10 +112,10 @@ func TestNoNonceIsClaimedTwice(t *testing.T) {
 
 // The search continues after the end of the nonce space, with further extra nonces.
 func TestSearchContinuesWithNextExtraNonce(t *testing.T) {
-	m := newWorld(never).miner(t, 2, 0)
+	m := newFakeNode(never).miner(t, 2, 0)
 	m.space = 2 // a block takes thousands of these nonce spaces on average
 	begin := m.extra.Load()
-	tmpl := template(stone("a"), some, "tag")
+	tmpl := template(parentID("a"), some, "tag")
 	var furthest uint64
 	for range 5 { // the chance that all five blocks are in the first nonce spaces is below 1e-12
 		b, err := m.Solve(t.Context(), tmpl)
@@ -132,7 +132,7 @@ func TestSearchContinuesWithNextExtraNonce(t *testing.T) {
 
 // Two miners with the same address get the same templates, but must not search the same blocks.
 func TestMinersStartAtDifferentExtraNonces(t *testing.T) {
-	a, b := newWorld(never).miner(t, 1, 0), newWorld(never).miner(t, 1, 0)
+	a, b := newFakeNode(never).miner(t, 1, 0), newFakeNode(never).miner(t, 1, 0)
 	// The chance of a smaller distance is one in 2³¹.
 	if d := int64(a.extra.Load() - b.extra.Load()); -1<<32 < d && d < 1<<32 {
 		t.Errorf("the extra nonces start only %d apart", d)
@@ -141,9 +141,9 @@ func TestMinersStartAtDifferentExtraNonces(t *testing.T) {
 
 // All headers of a family are searched, and a found block has the version of its header.
 func TestBlocksHaveVersionOfTheirHeader(t *testing.T) {
-	m := newWorld(never).miner(t, 1, 0)
+	m := newFakeNode(never).miner(t, 1, 0)
 	m.width = 16
-	tmpl := template(stone("a"), some, "tag")
+	tmpl := template(parentID("a"), some, "tag")
 	d, job, versions := newSearcher(m, m.width), mustJob(t, tmpl), map[uint32]int{}
 	// The chance that one of 16 versions is missing among 640 blocks is below 1e-16.
 	for found := 0; found < 640; {
@@ -162,9 +162,9 @@ func TestBlocksHaveVersionOfTheirHeader(t *testing.T) {
 
 // If a template already sets rolling bits, the headers are still valid and distinct.
 func TestTemplateWithRollingBits(t *testing.T) {
-	tmpl := template(stone("a"), easy, "")
+	tmpl := template(parentID("a"), easy, "")
 	tmpl.Header.Version |= chain.RollingBits
-	d := newSearcher(newWorld(never).miner(t, 1, 0), 16)
+	d := newSearcher(newFakeNode(never).miner(t, 1, 0), 16)
 	d.claimNonces(mustJob(t, tmpl), 1)
 	versions := map[uint32]bool{}
 	for _, h := range d.headers {
@@ -180,8 +180,8 @@ func TestTemplateWithRollingBits(t *testing.T) {
 
 // The counter includes the hashes of every header.
 func TestHashesAreCountedOnEveryHeader(t *testing.T) {
-	m := newWorld(never).miner(t, 1, 0)
-	job := mustJob(t, template(stone("a"), never, ""))
+	m := newFakeNode(never).miner(t, 1, 0)
+	job := mustJob(t, template(parentID("a"), never, ""))
 	for _, c := range []struct {
 		wide    int
 		n, want uint64

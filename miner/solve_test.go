@@ -13,8 +13,8 @@ import (
 
 // Solve works without Start and ignores the cap.
 func TestSolveOnDemand(t *testing.T) {
-	m := newWorld(never).miner(t, 3, 0.001)
-	tip := stone("genesis")
+	m := newFakeNode(never).miner(t, 3, 0.001)
+	tip := parentID("genesis")
 	for range 50 {
 		tmpl := template(tip, easy, "demand")
 		b, err := m.Solve(t.Context(), tmpl)
@@ -30,8 +30,8 @@ func TestSolveOnDemand(t *testing.T) {
 }
 
 func TestSolveRejectsInvalidTemplate(t *testing.T) {
-	m := newWorld(never).miner(t, 1, 0)
-	b := template(stone("a"), easy, "")
+	m := newFakeNode(never).miner(t, 1, 0)
+	b := template(parentID("a"), easy, "")
 	b.Header.Bits = 0
 	if _, err := m.Solve(t.Context(), b); chain.KindOf(err) != chain.BadBits {
 		t.Errorf("error %v", err)
@@ -39,17 +39,17 @@ func TestSolveRejectsInvalidTemplate(t *testing.T) {
 }
 
 // Solve returns the cause of its end, and no thread continues to search.
-func TestSolveEnds(t *testing.T) {
+func TestSolveStopsAndReturnsCause(t *testing.T) {
 	reason := errors.New("the caller hung up")
 	for name, end := range map[error]func(*Miner, context.CancelCauseFunc){
 		reason:    func(_ *Miner, cancel context.CancelCauseFunc) { cancel(reason) },
 		ErrClosed: func(m *Miner, _ context.CancelCauseFunc) { m.Close() },
 	} {
-		m := newWorld(never).miner(t, 2, 0)
+		m := newFakeNode(never).miner(t, 2, 0)
 		ctx, cancel := context.WithCancelCause(t.Context())
 		result := make(chan error, 1)
 		go func() {
-			_, err := m.Solve(ctx, template(stone("a"), never, ""))
+			_, err := m.Solve(ctx, template(parentID("a"), never, ""))
 			result <- err
 		}()
 		for m.Status().Hashes == 0 {
@@ -65,9 +65,9 @@ func TestSolveEnds(t *testing.T) {
 
 func TestSolveAfterClose(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		m := newWorld(never).miner(t, 1, 0)
+		m := newFakeNode(never).miner(t, 1, 0)
 		m.Close()
-		if _, err := m.Solve(t.Context(), template(stone("a"), easy, "")); !errors.Is(err, ErrClosed) {
+		if _, err := m.Solve(t.Context(), template(parentID("a"), easy, "")); !errors.Is(err, ErrClosed) {
 			t.Errorf("error %v", err)
 		}
 	})
@@ -76,10 +76,10 @@ func TestSolveAfterClose(t *testing.T) {
 // Solve does not count towards the measured hash rate.
 func TestSolveDoesNotCountTowardsRate(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		m := newWorld(never).miner(t, 1, 1000)
+		m := newFakeNode(never).miner(t, 1, 1000)
 		m.Start()
 		time.Sleep(5 * time.Second)
-		if _, err := m.Solve(t.Context(), template(stone("a"), some, "")); err != nil {
+		if _, err := m.Solve(t.Context(), template(parentID("a"), some, "")); err != nil {
 			t.Fatal(err)
 		}
 		if st := m.Status(); st.HashRate > 1020 {

@@ -11,8 +11,8 @@ import (
 )
 
 // The search threads have a name, and only they have a reduced priority.
-func TestThreadsAreNice(t *testing.T) {
-	w := newWorld(never)
+func TestSearchThreadsHaveLowPriority(t *testing.T) {
+	w := newFakeNode(never)
 	m, err := New(Config{Params: regtest, Source: w, Found: w.take, Threads: 2, Nice: 7})
 	if err != nil {
 		t.Fatal(err)

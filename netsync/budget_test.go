@@ -9,10 +9,10 @@ import (
 	"cairn/node"
 )
 
-// purse is a work budget shared by all peers, in signatures.
-type purse struct{ left, refunded int }
+// sharedBudget is a work budget shared by all peers, in signatures.
+type sharedBudget struct{ left, refunded int }
 
-func (p *purse) Charge(_ node.Peer, signatures int) bool {
+func (p *sharedBudget) Charge(_ node.Peer, signatures int) bool {
 	if p.left <= 0 {
 		return false
 	}
@@ -20,15 +20,15 @@ func (p *purse) Charge(_ node.Peer, signatures int) bool {
 	return true
 }
 
-func (p *purse) Refund(_ node.Peer, signatures int) { p.refunded += signatures }
+func (p *sharedBudget) Refund(_ node.Peer, signatures int) { p.refunded += signatures }
 
 // Verifying payments that spend nonexistent coins is work in vain. It stops when the peer's budget is used up, and
 // the peer is not blamed, since honest nodes can have different chains. Work on payments that the pool accepts is
 // refunded.
 func TestUselessPoolExhaustsBudget(t *testing.T) {
 	const inputs, budget = 200, 1000
-	paid := &purse{left: budget}
-	b := lay(t, func(cfg *netsync.Config) { cfg.Budget = paid })
+	paid := &sharedBudget{left: budget}
+	b := newHarness(t, func(cfg *netsync.Config) { cfg.Budget = paid })
 	answer := node.Answer{}
 	look := node.Request{Want: node.WantPoolTxs}
 	for mark := range byte(10) {

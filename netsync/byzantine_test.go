@@ -38,9 +38,9 @@ func (t *traitor) OurHello(now chain.Time) node.Hello {
 
 func (*traitor) Share(chain.Time, node.Peer, node.Request, []*chain.Tx) []*chain.Tx { return nil }
 
-func TestByzantinePlayer(t *testing.T) {
+func TestByzantineBehaviour(t *testing.T) {
 	crook := &traitor{}
-	b := lay(t, func(c *netsync.Config) {
+	b := newHarness(t, func(c *netsync.Config) {
 		crook.Node = c.Node
 		c.Player = crook
 	})

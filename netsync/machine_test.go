@@ -13,8 +13,8 @@ import (
 
 const start = chain.Time(4_000_000_000_000)
 
-// table is a Machine driven by the test: actions are queued until the test carries them out.
-type table struct {
+// harness is a Machine driven by the test: actions are queued until the test carries them out.
+type harness struct {
 	*testing.T
 	m       *netsync.Machine
 	n       *node.Node
@@ -23,7 +23,7 @@ type table struct {
 	actions []netsync.Action
 }
 
-func lay(t *testing.T, change func(*netsync.Config)) *table {
+func newHarness(t *testing.T, change func(*netsync.Config)) *harness {
 	t.Helper()
 	p := chaintest.Easy()
 	n, err := node.New(start, node.Config{Params: p, Store: store.NewMemory(p), Peer: "me"})
@@ -34,11 +34,11 @@ func lay(t *testing.T, change func(*netsync.Config)) *table {
 	if change != nil {
 		change(&cfg)
 	}
-	return &table{T: t, m: netsync.New(cfg), n: n, p: p, now: start}
+	return &harness{T: t, m: netsync.New(cfg), n: n, p: p, now: start}
 }
 
 // do queues the actions of a call.
-func (b *table) do(actions []netsync.Action, err error) {
+func (b *harness) do(actions []netsync.Action, err error) {
 	b.Helper()
 	if err != nil {
 		b.Fatal(err)
@@ -47,14 +47,14 @@ func (b *table) do(actions []netsync.Action, err error) {
 }
 
 // request makes the node send requests.
-func (b *table) request(asks ...node.Ask) {
+func (b *harness) request(asks ...node.Ask) {
 	b.Helper()
 	_, actions, err := b.m.Do(b.now, func(node.Player, chain.Time) (node.Outcome, error) { return node.Outcome{Ask: asks}, nil })
 	b.do(actions, err)
 }
 
 // take removes the actions of one type from the queue and returns them.
-func take[A netsync.Action](b *table) (list []A) {
+func take[A netsync.Action](b *harness) (list []A) {
 	b.actions = slices.DeleteFunc(b.actions, func(a netsync.Action) bool {
 		one, ok := a.(A)
 		if ok {
@@ -66,7 +66,7 @@ func take[A netsync.Action](b *table) (list []A) {
 }
 
 // work runs all queued checks.
-func (b *table) work() {
+func (b *harness) work() {
 	b.Helper()
 	for list := take[netsync.Work](b); len(list) > 0; list = take[netsync.Work](b) {
 		for _, w := range list {
@@ -76,14 +76,14 @@ func (b *table) work() {
 }
 
 // answer answers a request.
-func (b *table) answer(a *netsync.Ask, got node.Answer, err error) {
+func (b *harness) answer(a *netsync.Ask, got node.Answer, err error) {
 	b.Helper()
 	b.do(b.m.Run(b.now, a.Answered(netsync.Checks{Params: b.p}, got, err)))
 	b.work()
 }
 
 // pass advances the clock and runs the steps whose wait has ended.
-func (b *table) pass(ms chain.Time) {
+func (b *harness) pass(ms chain.Time) {
 	b.Helper()
 	b.now += ms
 	for _, w := range take[netsync.Wait](b) {
@@ -96,12 +96,12 @@ func (b *table) pass(ms chain.Time) {
 	}
 }
 
-func (b *table) hello() node.Answer { return node.Answer{Hello: b.n.OurHello(b.now)} }
+func (b *harness) hello() node.Answer { return node.Answer{Hello: b.n.OurHello(b.now)} }
 
 // A peer gets a hello when it connects, and another when it starts to receive our gossip. A failed hello is
 // repeated with increasing delays, unless the peer has left.
 func TestHandshake(t *testing.T) {
-	b := lay(t, nil)
+	b := newHarness(t, nil)
 	hellos := func() []*netsync.Ask {
 		return slices.DeleteFunc(take[*netsync.Ask](b), func(a *netsync.Ask) bool { return a.Request.Want != node.WantHello })
 	}
@@ -140,8 +140,8 @@ func TestHandshake(t *testing.T) {
 }
 
 // Our tip is claimed shortly after it changed, at most once a second, and otherwise every ten seconds.
-func TestOwnTipIsClaimed(t *testing.T) {
-	b := lay(t, nil)
+func TestOwnTipIsAnnouncedPeriodically(t *testing.T) {
+	b := newHarness(t, nil)
 	b.do(b.m.Start(b.now))
 	b.pass(10_000)
 	if n := len(take[netsync.PublishTip](b)); n != 1 {

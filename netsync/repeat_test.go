@@ -12,8 +12,8 @@ import (
 
 // repeating returns a Machine that repeats requests. It has greeted the peer "a" over a link with a round trip of
 // 100 ms, and has no request in flight.
-func repeating(t *testing.T) *table {
-	b := lay(t, func(c *netsync.Config) { c.Repeat = true })
+func repeating(t *testing.T) *harness {
+	b := newHarness(t, func(c *netsync.Config) { c.Repeat = true })
 	b.do(b.m.Met(b.now, "a"))
 	for asks := take[*netsync.Ask](b); len(asks) > 0; asks = take[*netsync.Ask](b) {
 		b.pass(100)
@@ -23,13 +23,13 @@ func repeating(t *testing.T) *table {
 }
 
 // poll makes the node send one request to "a", and returns its first copy.
-func (b *table) poll() *netsync.Ask {
+func (b *harness) poll() *netsync.Ask {
 	b.request(node.Ask{From: "a", Request: node.Request{Want: node.WantPool}})
 	return take[*netsync.Ask](b)[0]
 }
 
 // repeatsWithin lets time pass without any reply, and returns the requests that the node sends in the meantime.
-func (b *table) repeatsWithin(ms chain.Time) []*netsync.Ask {
+func (b *harness) repeatsWithin(ms chain.Time) []*netsync.Ask {
 	for range ms / 10 {
 		b.pass(10)
 	}
@@ -37,7 +37,7 @@ func (b *table) repeatsWithin(ms chain.Time) []*netsync.Ask {
 }
 
 // loseOne makes the node observe a lost request.
-func (b *table) loseOne() {
+func (b *harness) loseOne() {
 	b.poll()
 	b.answer(b.repeatsWithin(200)[0], node.Answer{}, nil)
 	take[netsync.Cancel](b)
@@ -145,7 +145,7 @@ func TestRepeatEndsWithSession(t *testing.T) {
 }
 
 func TestRepeatedHelloHasCurrentTime(t *testing.T) {
-	b := lay(t, func(c *netsync.Config) { c.Repeat = true })
+	b := newHarness(t, func(c *netsync.Config) { c.Repeat = true })
 	b.do(b.m.Met(b.now, "a"))
 	var times []chain.Time
 	for _, a := range b.repeatsWithin(1000) {

@@ -11,7 +11,7 @@ import (
 
 // serve answers every request with an empty answer. It returns the number of requests by peer, and the highest
 // number in flight.
-func (b *table) serve() (asked map[node.Peer]int, most int) {
+func (b *harness) serve() (asked map[node.Peer]int, most int) {
 	b.Helper()
 	asked = map[node.Peer]int{}
 	b.work()
@@ -28,7 +28,7 @@ func (b *table) serve() (asked map[node.Peer]int, most int) {
 // At most 12 requests to one peer are in flight, and at most 1024 are queued. Another peer's queue is not
 // affected.
 func TestRequestsToOnePeerAreBounded(t *testing.T) {
-	b := lay(t, nil)
+	b := newHarness(t, nil)
 	headers := func(p node.Peer) node.Ask {
 		return node.Ask{From: p, Request: node.Request{Want: node.WantHeaders}}
 	}
@@ -50,7 +50,7 @@ func TestRequestsToOnePeerAreBounded(t *testing.T) {
 // While a peer does not deliver the transactions that it listed, its pool is not requested again. Once it has
 // answered, it is.
 func TestPoolIsRequestedAgainOnlyAfterAnswers(t *testing.T) {
-	b := lay(t, nil)
+	b := newHarness(t, nil)
 	look := node.Ask{From: "slow", Request: node.Request{Want: node.WantPool}}
 	rest := node.Ask{From: "slow", Request: node.Request{Want: node.WantPoolTxs, IDs: []chain.Hash{{1}}}}
 	for range 100 {

@@ -11,7 +11,7 @@ import (
 // A peer that requests transactions still in flight gets the first that arrives, or an empty answer if none
 // arrives within half a second.
 func TestTransactionsInFlightAreShared(t *testing.T) {
-	b := lay(t, nil)
+	b := newHarness(t, nil)
 	block := chain.Hash{1}
 	var txs []*chain.Tx
 	ask := node.Ask{From: "miner", Request: node.Request{Want: node.WantTxs, IDs: []chain.Hash{block}}}
@@ -26,7 +26,7 @@ func TestTransactionsInFlightAreShared(t *testing.T) {
 	look := func() {
 		actions, shared := b.m.Share(b.now, "peer", q, func(txs []*chain.Tx) { given, replies = len(txs), replies+1 })
 		if b.do(actions, nil); !shared {
-			t.Fatal("the request for transactions in flight was left to the player")
+			t.Fatal("the request for transactions in flight was left to the node")
 		}
 	}
 	send := func() {

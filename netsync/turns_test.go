@@ -9,7 +9,7 @@ import (
 
 // Only maxReads compact blocks are compared with the pool at a time. The others wait, and one that was dropped
 // meanwhile is skipped.
-func TestTurns(t *testing.T) {
+func TestConcurrentCompactBlockReadsAreLimited(t *testing.T) {
 	s := turns{most: maxReads}
 	var begun []int
 	const many = 10 * maxReads

@@ -11,7 +11,7 @@ import (
 
 // 0 - a1 - a2 - a3 - a4 - a5
 func TestBodiesOfOneAnswerAreStoredTogether(t *testing.T) {
-	s := tell(t, chaintest.Easy())
+	s := newHarness(t, chaintest.Easy())
 	s.Fork("0", numbered("a", 1, 5)...)
 	s.meet("peer", "a5")
 	s.done(s.n.Headers(s.now, "peer", s.headers(numbered("a", 1, 5)...)))
@@ -27,8 +27,8 @@ func TestBodiesOfOneAnswerAreStoredTogether(t *testing.T) {
 // 0 - a1 - a2 - (a3) - a4
 //
 //	\- b2 - b3
-func TestOneFalseBodyOfAnAnswer(t *testing.T) {
-	s := tell(t, chaintest.Easy())
+func TestAnswerWithOneInvalidBody(t *testing.T) {
+	s := newHarness(t, chaintest.Easy())
 	s.Fork("0", "a1", "a2")
 	s.Greedy("a2", "a3")
 	s.Fork("a3", "a4")
@@ -51,8 +51,8 @@ func TestOneFalseBodyOfAnAnswer(t *testing.T) {
 // 0 - a1 - a2 - a3
 //
 //	\- b1 - b2
-func TestAnAnswerMayHoldWhatNobodyAskedFor(t *testing.T) {
-	s := tell(t, chaintest.Easy())
+func TestAnswerWithUnrequestedBodies(t *testing.T) {
+	s := newHarness(t, chaintest.Easy())
 	s.Fork("0", "a1", "a2", "a3")
 	s.Fork("0", "b1", "b2")
 	s.meet("peer", "a2")
@@ -66,8 +66,8 @@ func TestAnAnswerMayHoldWhatNobodyAskedFor(t *testing.T) {
 }
 
 // If a crash interrupts the commit of an answer's blocks, the result is a shorter chain.
-func TestADiskThatFailsInTheMiddleOfAnAnswer(t *testing.T) {
-	s := tell(t, chaintest.Easy())
+func TestCrashWhileCommittingAnswer(t *testing.T) {
+	s := newHarness(t, chaintest.Easy())
 	s.Fork("0", numbered("a", 1, 4)...)
 	s.meet("peer", "a4")
 	s.done(s.n.Headers(s.now, "peer", s.headers(numbered("a", 1, 4)...)))

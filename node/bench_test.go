@@ -80,13 +80,13 @@ func BenchmarkMemory(b *testing.B) {
 	}
 }
 
-// TestNoiseDoesNoHarm calls all methods in random order with arbitrary
+// TestRandomPeerInputStaysWithinLimits calls all methods in random order with arbitrary
 // data from peers, and checks that the node stays within its limits.
-func TestNoiseDoesNoHarm(t *testing.T) {
+func TestRandomPeerInputStaysWithinLimits(t *testing.T) {
 	for seed := range uint64(20) {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
 			r := rand.New(rand.NewPCG(seed, 4))
-			s := tell(t, []*chain.Params{chaintest.Easy(), chaintest.Retargeting()}[seed%2])
+			s := newHarness(t, []*chain.Params{chaintest.Easy(), chaintest.Retargeting()}[seed%2])
 			s.slack = true
 			names := append(s.grow(r, 60), "0")
 			s.given = ids(s, names...)
@@ -100,7 +100,7 @@ func TestNoiseDoesNoHarm(t *testing.T) {
 	}
 }
 
-func (s *story) noise(r *rand.Rand, names []string) {
+func (s *harness) noise(r *rand.Rand, names []string) {
 	s.Helper()
 	name := names[r.IntN(len(names)-1)]
 	b := s.blocks[name]
@@ -138,7 +138,7 @@ func (s *story) noise(r *rand.Rand, names []string) {
 }
 
 // falsehood returns the id of an invalid or unknown block, as an argument for Broken.
-func (s *story) falsehood(r *rand.Rand) chain.Hash {
+func (s *harness) falsehood(r *rand.Rand) chain.Hash {
 	list := slices.SortedFunc(maps.Keys(s.wrong), chain.Hash.Compare)
 	list = append(list, chain.SumHash(nil))
 	return list[r.IntN(len(list))]

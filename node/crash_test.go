@@ -11,7 +11,7 @@ import (
 // After a crash during a reorg, the store has a shorter but valid chain, and the next start completes the reorg.
 func TestCrashDuringReorg(t *testing.T) {
 	for most := 1; most <= 6; most++ { // the reorg disconnects three blocks and connects four
-		s := tell(t, chaintest.Easy())
+		s := newHarness(t, chaintest.Easy())
 		s.Fork("0", "a1", "a2", "a3")
 		s.Fork("0", "b1", "b2", "b3", "b4")
 		s.give("a1", "a2", "a3", "b1", "b2", "b3")
@@ -41,7 +41,7 @@ func TestFailedCommits(t *testing.T) {
 		{"but persisted", func(d *disk, err error) { d.afterCommit = err }, "b3"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			s := tell(t, chaintest.Easy())
+			s := newHarness(t, chaintest.Easy())
 			s.Fork("0", "a1", "a2")
 			s.Fork("0", "b1", "b2", "b3")
 			s.give("a1", "a2", "b1", "b2")
@@ -62,7 +62,7 @@ func TestFailedCommits(t *testing.T) {
 // A crash after the store marked a block as invalid, but before it
 // marked the block's descendants, leaves a store like this one.
 func TestStoreWithInvalidBlockBelowValidOnes(t *testing.T) {
-	s := tell(t, chaintest.Easy())
+	s := newHarness(t, chaintest.Easy())
 	s.Fork("0", "a1", "a2", "a3")
 	s.Greedy("0", "x1")
 	s.Fork("x1", "x2", "x3", "x4")
@@ -83,10 +83,10 @@ func TestStoreWithInvalidBlockBelowValidOnes(t *testing.T) {
 }
 
 // Blocks that are no longer in memory are read from the store.
-func TestADeepReorganisationFromTheStore(t *testing.T) {
+func TestDeepReorgReadsBlocksFromStore(t *testing.T) {
 	for _, bad := range []bool{false, true} {
 		p := chaintest.Easy()
-		s := tell(t, p)
+		s := newHarness(t, p)
 		s.cfg.Window = 10
 		s.start()
 		s.Fork("0", numbered("a", 1, 60)...)
@@ -122,7 +122,7 @@ func TestADeepReorganisationFromTheStore(t *testing.T) {
 // Headers of a heavier branch stay in memory until their bodies arrive, even
 // if the branch forks from ours below the part of the tree that is in memory.
 func TestForgetKeepsABranchThatIsSyncing(t *testing.T) {
-	s := tell(t, chaintest.Easy())
+	s := newHarness(t, chaintest.Easy())
 	s.cfg.Window = 10
 	s.start()
 	s.Fork("0", numbered("a", 1, 60)...)
@@ -136,8 +136,8 @@ func TestForgetKeepsABranchThatIsSyncing(t *testing.T) {
 	s.tip("b80")
 }
 
-func TestForgetDropsLightHeaders(t *testing.T) {
-	s := tell(t, chaintest.Easy())
+func TestForgetDropsLowWorkHeaders(t *testing.T) {
+	s := newHarness(t, chaintest.Easy())
 	s.cfg.Window = 10
 	s.start()
 	s.Fork("0", numbered("a", 1, 60)...)

@@ -14,26 +14,26 @@ import (
 	"cairn/store"
 )
 
-// meaning is what a failed call of the store has done.
-type meaning int
+// failureMode is what a failed call of the store has done.
+type failureMode int
 
 const (
-	notDone  meaning = iota
-	butDone          // everything was stored, although the call returned an error
-	halfDone         // half of the steps of a commit were stored
+	notDone  failureMode = iota
+	butDone              // everything was stored, although the call returned an error
+	halfDone             // half of the steps of a commit were stored
 )
 
-// frail is a store whose calls fail at given positions.
-type frail struct {
+// faultyStore is a store whose calls fail at given positions.
+type faultyStore struct {
 	*store.Memory
 	calls int
-	fails map[int]meaning
+	fails map[int]failureMode
 	hit   map[string]int // number of failed calls by method
 	quiet bool           // the test is reading: calls neither fail nor count
 }
 
 // call counts a call, and reports whether it fails.
-func (f *frail) call(name string) (m meaning, fails bool) {
+func (f *faultyStore) call(name string) (m failureMode, fails bool) {
 	if f.quiet {
 		return 0, false
 	}
@@ -46,41 +46,41 @@ func (f *frail) call(name string) (m meaning, fails bool) {
 }
 
 // read fails or calls ask.
-func read[T any](f *frail, name string, ask func() (T, error)) (v T, err error) {
+func read[T any](f *faultyStore, name string, ask func() (T, error)) (v T, err error) {
 	if _, fails := f.call(name); fails {
 		return v, errDisk
 	}
 	return ask()
 }
 
-func (f *frail) Tip() (node.Entry, error) { return read(f, "Tip", f.Memory.Tip) }
+func (f *faultyStore) Tip() (node.Entry, error) { return read(f, "Tip", f.Memory.Tip) }
 
-func (f *frail) Entry(id chain.Hash) (node.Entry, error) {
+func (f *faultyStore) Entry(id chain.Hash) (node.Entry, error) {
 	return read(f, "Entry", func() (node.Entry, error) { return f.Memory.Entry(id) })
 }
 
-func (f *frail) At(height uint64) (chain.Hash, error) {
+func (f *faultyStore) At(height uint64) (chain.Hash, error) {
 	return read(f, "At", func() (chain.Hash, error) { return f.Memory.At(height) })
 }
 
-func (f *frail) Recent(n int) ([]node.Entry, error) {
+func (f *faultyStore) Recent(n int) ([]node.Entry, error) {
 	return read(f, "Recent", func() ([]node.Entry, error) { return f.Memory.Recent(n) })
 }
 
-func (f *frail) Body(id chain.Hash) (chain.CheckedBlock, error) {
+func (f *faultyStore) Body(id chain.Hash) (chain.CheckedBlock, error) {
 	return read(f, "Body", func() (chain.CheckedBlock, error) { return f.Memory.Body(id) })
 }
 
-func (f *frail) Diff(of chain.CheckedBlock) (chain.Diff, error) {
+func (f *faultyStore) Diff(of chain.CheckedBlock) (chain.Diff, error) {
 	return read(f, "Diff", func() (chain.Diff, error) { return f.Memory.Diff(of) })
 }
 
-func (f *frail) Coins(want []chain.OutPoint) ([]*chain.Coin, error) {
+func (f *faultyStore) Coins(want []chain.OutPoint) ([]*chain.Coin, error) {
 	return read(f, "Coins", func() ([]*chain.Coin, error) { return f.Memory.Coins(want) })
 }
 
 // Commit fails before, after or in the middle of writing.
-func (f *frail) Commit(steps ...node.Step) error {
+func (f *faultyStore) Commit(steps ...node.Step) error {
 	m, fails := f.call("Commit")
 	switch {
 	case !fails:
@@ -96,22 +96,22 @@ func (f *frail) Commit(steps ...node.Step) error {
 	return errDisk
 }
 
-// ordeal is a node on a frail store, with a tree of test blocks.
-type ordeal struct {
+// faultTest is a node on a faultyStore, with a tree of test blocks.
+type faultTest struct {
 	rapid.TB
 	*graph
-	disk *frail
+	disk *faultyStore
 	n    *node.Node
 	now  chain.Time
 	all  []string // names of all blocks, parents first
 	tall map[string]uint64
 }
 
-func newOrdeal(t rapid.TB) *ordeal {
+func newOrdeal(t rapid.TB) *faultTest {
 	p := chaintest.Easy()
-	o := &ordeal{
+	o := &faultTest{
 		TB: t, graph: draw(p), tall: map[string]uint64{"0": 0},
-		disk: &frail{Memory: store.NewMemory(p), fails: map[int]meaning{}, hit: map[string]int{}},
+		disk: &faultyStore{Memory: store.NewMemory(p), fails: map[int]failureMode{}, hit: map[string]int{}},
 	}
 	o.now = chain.Time(p.Genesis.Header.Time+1_000_000) * 1000
 	return o
@@ -126,7 +126,7 @@ func TestEachStoreCallFails(t *testing.T) {
 		for nth := 1; ; nth++ {
 			o := newOrdeal(t)
 			o.disk.fails[nth], o.disk.hit = m, hit
-			o.told()
+			o.sendTree()
 			if len(o.disk.fails) > 0 { // the run has fewer calls
 				break
 			}
@@ -134,14 +134,14 @@ func TestEachStoreCallFails(t *testing.T) {
 	}
 	for _, name := range []string{"Tip 0", "Entry 0", "Recent 0", "Body 0", "Diff 0", "Coins 0", "Commit 0", "Commit 1", "Commit 2"} {
 		if hit[name] == 0 {
-			t.Errorf("no call of %s failed: the story is too short", name)
+			t.Errorf("no call of %s failed: the run is too short", name)
 		}
 	}
 	t.Logf("calls that failed, and their meaning: %v", hit)
 }
 
-// told sends the node a tree with a reorg, an invalid branch, and blocks that arrive before their parents.
-func (o *ordeal) told() {
+// sendTree sends the node a tree with a reorg, an invalid branch, and blocks that arrive before their parents.
+func (o *faultTest) sendTree() {
 	for _, b := range []struct{ parent, name string }{
 		{"0", "a1"},
 		{"a1", "a2"},
@@ -166,12 +166,12 @@ func (o *ordeal) told() {
 	o.finish()
 }
 
-// TestStoreCallsFailInRandomStories does the same with random trees and several failures.
-func TestStoreCallsFailInRandomStories(t *testing.T) {
+// TestStoreCallsFailInRandomTrees does the same with random trees and several failures.
+func TestStoreCallsFailInRandomTrees(t *testing.T) {
 	rapid.Check(t, func(r *rapid.T) {
 		o := newOrdeal(r)
 		for range rapid.IntRange(1, 4).Draw(r, "faults") {
-			o.disk.fails[rapid.IntRange(1, 120).Draw(r, "call")] = meaning(rapid.IntRange(0, int(halfDone)).Draw(r, "meaning"))
+			o.disk.fails[rapid.IntRange(1, 120).Draw(r, "call")] = failureMode(rapid.IntRange(0, int(halfDone)).Draw(r, "meaning"))
 		}
 		o.plant(r)
 		o.start()
@@ -185,7 +185,7 @@ func TestStoreCallsFailInRandomStories(t *testing.T) {
 
 // finish sends all blocks again, because failures may have lost
 // some, until no call fails any more. Then it checks the result.
-func (o *ordeal) finish() {
+func (o *faultTest) finish() {
 	for before := -1; before != len(o.disk.fails); {
 		before = len(o.disk.fails)
 		for _, name := range o.all {
@@ -197,7 +197,7 @@ func (o *ordeal) finish() {
 }
 
 // plant creates a random tree with some invalid blocks.
-func (o *ordeal) plant(r *rapid.T) {
+func (o *faultTest) plant(r *rapid.T) {
 	places := []string{"0"}
 	for i := range rapid.IntRange(4, 14).Draw(r, "blocks") {
 		parent := places[max(0, len(places)-1-rapid.IntRange(0, 4).Draw(r, "back"))]
@@ -213,7 +213,7 @@ func (o *ordeal) plant(r *rapid.T) {
 }
 
 // grow adds a block to parent that spends the genesis coin for its height, so that no branch spends a coin twice.
-func (o *ordeal) grow(parent, name string) {
+func (o *faultTest) grow(parent, name string) {
 	h := o.tall[parent] + 1
 	plan := chaintest.Plan{Name: name, Pay: chaintest.Address(9)}
 	if i := int(h - o.p.Maturity); h >= o.p.Maturity && i < 10 {
@@ -224,7 +224,7 @@ func (o *ordeal) grow(parent, name string) {
 }
 
 // start starts the node, again and again until no store call fails.
-func (o *ordeal) start() {
+func (o *faultTest) start() {
 	for {
 		n, err := node.New(o.now, node.Config{Params: o.p, Store: o.disk, Peer: "me", Agent: "ordeal"})
 		if err == nil {
@@ -236,14 +236,14 @@ func (o *ordeal) start() {
 }
 
 // must fails the test if err is not the error of the store.
-func (o *ordeal) must(err error) {
+func (o *faultTest) must(err error) {
 	if !errors.Is(err, errDisk) {
 		o.Fatalf("the store failed, but the node returns %v", err)
 	}
 }
 
 // give sends the node a block. If the store fails, it restarts the node, as a driver would.
-func (o *ordeal) give(name string) {
+func (o *faultTest) give(name string) {
 	before := len(o.disk.fails)
 	_, err := o.n.Block(o.now, "peer", o.blocks[name])
 	failed := len(o.disk.fails) < before
@@ -256,7 +256,7 @@ func (o *ordeal) give(name string) {
 }
 
 // replay connects the stored chain from the genesis on, and compares the coins.
-func (o *ordeal) replay() {
+func (o *faultTest) replay() {
 	o.disk.quiet = true
 	defer func() { o.disk.quiet = false }()
 	tip, err := o.disk.Memory.Tip()
@@ -290,7 +290,7 @@ func (o *ordeal) replay() {
 }
 
 // judge compares the tip with a brute-force fork choice, and checks that no valid block is marked as invalid.
-func (o *ordeal) judge() {
+func (o *faultTest) judge() {
 	o.disk.quiet = true
 	most := uint64(0)
 	for _, name := range o.all {
@@ -307,7 +307,7 @@ func (o *ordeal) judge() {
 	}
 }
 
-func (o *ordeal) sound(id chain.Hash) bool {
+func (o *faultTest) sound(id chain.Hash) bool {
 	for ; id != o.p.GenesisID(); id = o.blocks[o.names[id]].Header().Prev {
 		if o.wrong[id] {
 			return false

@@ -12,9 +12,9 @@ import (
 	"cairn/node"
 )
 
-// filling returns a story with a block a1 that contains five payments.
-func filling(t *testing.T) (*story, []chain.CheckedTx) {
-	s := tell(t, chaintest.Easy())
+// filling returns a harness with a block a1 that contains five payments.
+func filling(t *testing.T) (*harness, []chain.CheckedTx) {
+	s := newHarness(t, chaintest.Easy())
 	s.Fork("0", "r1", "r2", "r3")
 	s.give("r1", "r2", "r3") // the prefunded coins are mature
 	var txs []*chain.Tx
@@ -29,19 +29,19 @@ func filling(t *testing.T) (*story, []chain.CheckedTx) {
 	return s, checked
 }
 
-func (s *story) tx(from node.Peer, txs ...chain.CheckedTx) {
+func (s *harness) tx(from node.Peer, txs ...chain.CheckedTx) {
 	s.Helper()
 	for _, tx := range txs {
 		s.done(s.n.Tx(s.now, from, tx))
 	}
 }
 
-func (s *story) fill(from node.Peer, name string, txs ...chain.CheckedTx) {
+func (s *harness) fill(from node.Peer, name string, txs ...chain.CheckedTx) {
 	s.Helper()
 	s.done(s.n.Filled(s.now, from, s.blocks[name].ID(), txs))
 }
 
-func (s *story) fail(from node.Peer, w node.Want, names ...string) {
+func (s *harness) fail(from node.Peer, w node.Want, names ...string) {
 	s.Helper()
 	q := node.Request{Want: w}
 	for _, name := range names {
@@ -51,7 +51,7 @@ func (s *story) fail(from node.Peer, w node.Want, names ...string) {
 }
 
 // bodies checks which bodies the last step requested from which peers.
-func (s *story) bodies(want map[node.Peer][]string) {
+func (s *harness) bodies(want map[node.Peer][]string) {
 	s.Helper()
 	if got := s.asked(node.WantBodies); !maps.EqualFunc(got, want, slices.Equal) {
 		s.Fatalf("bodies asked: %v, want %v", got, want)
@@ -105,7 +105,7 @@ func TestMissingTransactionsAreRequested(t *testing.T) {
 
 // Foresee returns the same error as Announced for a header, and for
 // announcements that were already accepted. It changes nothing.
-func TestForesee(t *testing.T) {
+func TestForeseeMatchesAnnounced(t *testing.T) {
 	s, _ := filling(t)
 	foresee := func(name string, change func(*chain.Header)) error {
 		h := s.blocks[name].Header()
@@ -209,7 +209,7 @@ func TestRequestsTimeOut(t *testing.T) {
 	}
 }
 
-func TestInvalidBodyIsCondemnedWithoutBlame(t *testing.T) {
+func TestInvalidBodyDoesNotPenaliseSender(t *testing.T) {
 	s, _ := filling(t)
 	s.Fork("r3", "b1", "b2")
 	s.meet("peer", "a3")
@@ -233,7 +233,7 @@ func TestInvalidBodyIsCondemnedWithoutBlame(t *testing.T) {
 }
 
 func TestValidPartOfAnInvalidBranchIsRequested(t *testing.T) {
-	s := tell(t, chaintest.Easy())
+	s := newHarness(t, chaintest.Easy())
 	s.Fork("0", "a1", "a2", "a3")
 	s.meet("peer", "a3")
 	s.done(s.n.Headers(s.now, "peer", s.headers("a1", "a2", "a3")))
@@ -246,7 +246,7 @@ func TestValidPartOfAnInvalidBranchIsRequested(t *testing.T) {
 }
 
 func TestBodyWithTheSameRootMayBeValid(t *testing.T) {
-	s := tell(t, chaintest.Easy())
+	s := newHarness(t, chaintest.Easy())
 	s.Fork("0", "a1")
 	s.meet("a", "a1")
 	s.meet("b", "a1")
@@ -263,10 +263,10 @@ func TestBodyWithTheSameRootMayBeValid(t *testing.T) {
 	s.tip("a1")
 }
 
-func TestOversizedBlockIsCondemned(t *testing.T) {
+func TestOversizedBlockIsMarkedInvalid(t *testing.T) {
 	p := chaintest.Easy()
 	p.MaxBlock = chain.HeaderSize + 1 + chain.MaxCoinbase
-	s := tell(t, p)
+	s := newHarness(t, p)
 	coin, key := chaintest.Funds(p, 0), chaintest.Key(0)
 	var txs []*chain.Tx
 	for range 60 {
@@ -292,7 +292,7 @@ func TestOversizedBlockIsCondemned(t *testing.T) {
 }
 
 func TestBodiesComeFromSeveralPeers(t *testing.T) {
-	s := tell(t, chaintest.Easy())
+	s := newHarness(t, chaintest.Easy())
 	names := numbered("a", 1, 300)
 	s.Fork("0", names...)
 	for _, p := range []node.Peer{"a", "b", "c"} {
@@ -329,7 +329,7 @@ func TestBodiesComeFromSeveralPeers(t *testing.T) {
 // A single peer has several requests at a time, so that one answer is on its way
 // while another is checked. A second peer gets its share of the requests immediately.
 func TestSinglePeerGetsSeveralRequests(t *testing.T) {
-	s := tell(t, chaintest.Easy())
+	s := newHarness(t, chaintest.Easy())
 	names := numbered("a", 1, 300)
 	s.Fork("0", names...)
 	s.meet("a", "a300")
@@ -345,7 +345,7 @@ func TestSinglePeerGetsSeveralRequests(t *testing.T) {
 }
 
 func TestHeavierBranchIsAcceptedIfSideStorageIsFull(t *testing.T) {
-	s := tell(t, chaintest.Easy())
+	s := newHarness(t, chaintest.Easy())
 	s.Fork("0", "a1", "a2", "a3")
 	s.Fork("0", "b1", "b2", "b3", "b4")
 	s.give("a1", "a2", "a3")
@@ -399,7 +399,7 @@ func TestStoreErrorDuringReorgIsReturned(t *testing.T) {
 }
 
 func TestDisconnectedPeersGetNoRequests(t *testing.T) {
-	s := tell(t, chaintest.Easy())
+	s := newHarness(t, chaintest.Easy())
 	s.Fork("0", "a1")
 	s.meet("a", "a1")
 	s.meet("b", "a1")
@@ -411,7 +411,7 @@ func TestDisconnectedPeersGetNoRequests(t *testing.T) {
 // If there is no room for bodies whose parent is missing, the node drops them
 // and requests them again later, but it always accepts the first missing body.
 func TestLimitOfHeldBodies(t *testing.T) {
-	s := tell(t, chaintest.Easy())
+	s := newHarness(t, chaintest.Easy())
 	names := numbered("a", 1, 30)
 	s.Fork("0", names...)
 	s.n.Hold(5 * s.blocks["a1"].Size())
@@ -442,7 +442,7 @@ func TestLimitOfHeldBodies(t *testing.T) {
 
 // After many failures, a body is rarely requested. A connected peer that claims the tip of the branch must
 // have the body, so the node requests it from this peer immediately, before other peers with as much work.
-func TestFollowersOfABranchGetRequestsFirst(t *testing.T) {
+func TestBodyRequestsPreferPeersOnThatBranch(t *testing.T) {
 	s, _ := filling(t)
 	s.Fork("r3", "b1", "b2", "b3", "b4")
 	s.meet("follower", "a3")

@@ -10,8 +10,8 @@ import (
 
 // The first peer that sends a block or transaction counts.
 // Blocks and payments of our own users have the source Self.
-func TestSight(t *testing.T) {
-	s := tell(t, chaintest.Easy())
+func TestFirstSeenRecordsSource(t *testing.T) {
+	s := newHarness(t, chaintest.Easy())
 	s.Fork("0", "r1", "r2", "r3", "r4")
 	s.give("r1", "r2", "r3", "r4")
 	s.Fork("r4", "a1", "a2")

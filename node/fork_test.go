@@ -13,7 +13,7 @@ import (
 )
 
 func TestHeavierSideBranchBecomesTheBestChain(t *testing.T) {
-	s := tell(t, chaintest.Easy())
+	s := newHarness(t, chaintest.Easy())
 	s.Fork("0", "a1", "a2", "a3")
 	s.Fork("a1", "b2", "b3", "b4")
 	s.give("a1", "a2", "a3")
@@ -48,7 +48,7 @@ func TestHeavierSideBranchBecomesTheBestChain(t *testing.T) {
 
 func TestReorganisationsOneAndAHundredDeep(t *testing.T) {
 	for _, depth := range []int{1, 100} {
-		s := tell(t, chaintest.Easy())
+		s := newHarness(t, chaintest.Easy())
 		s.Fork("0", "r1")
 		s.Fork("r1", numbered("a", 1, depth)...)
 		s.Fork("r1", numbered("b", 1, depth+1)...)
@@ -67,8 +67,8 @@ func TestReorganisationsOneAndAHundredDeep(t *testing.T) {
 	}
 }
 
-func TestDescendantsOfInvalidBlocksAreCondemned(t *testing.T) {
-	s := tell(t, chaintest.Easy())
+func TestDescendantsOfInvalidBlocksAreInvalid(t *testing.T) {
+	s := newHarness(t, chaintest.Easy())
 	s.Fork("0", "a1", "a2")
 	s.Fork("0", "b1", "b2", "b3")
 	s.Greedy("b3", "x4")
@@ -109,7 +109,7 @@ func TestDescendantsOfInvalidBlocksAreCondemned(t *testing.T) {
 }
 
 func TestNextHeaviestBranchWinsIfTheHeaviestIsInvalid(t *testing.T) {
-	s := tell(t, chaintest.Easy())
+	s := newHarness(t, chaintest.Easy())
 	s.Fork("0", "a1")
 	s.Fork("0", "b1", "b2")
 	s.Greedy("b2", "x3")
@@ -126,7 +126,7 @@ func TestNextHeaviestBranchWinsIfTheHeaviestIsInvalid(t *testing.T) {
 }
 
 func TestStoredSideBranchTurnsOutInvalid(t *testing.T) {
-	s := tell(t, chaintest.Easy())
+	s := newHarness(t, chaintest.Easy())
 	s.Fork("0", "a1", "a2", "a3", "a4")
 	s.Greedy("0", "x1")
 	s.Fork("x1", "x2", "x3", "x4", "x5")
@@ -146,8 +146,8 @@ func TestStoredSideBranchTurnsOutInvalid(t *testing.T) {
 	s.tip("a4")
 }
 
-func TestOrphansArriveBackwards(t *testing.T) {
-	s := tell(t, chaintest.Easy())
+func TestOrphanBlocksInReverseOrder(t *testing.T) {
+	s := newHarness(t, chaintest.Easy())
 	names := numbered("a", 1, 50)
 	s.Fork("0", names...)
 	for _, name := range slices.Backward(names[1:]) {
@@ -165,7 +165,7 @@ func TestOrphansArriveBackwards(t *testing.T) {
 }
 
 func TestEqualWorkKeepsTheTip(t *testing.T) {
-	s := tell(t, chaintest.Easy())
+	s := newHarness(t, chaintest.Easy())
 	s.Fork("0", "a1", "a2")
 	s.Fork("0", "b1", "b2")
 	s.Fork("0", "c1", "c2")
@@ -180,7 +180,7 @@ func TestEqualWorkKeepsTheTip(t *testing.T) {
 // A miner that withholds blocks started them earlier than the others.
 // Such a branch has slightly more work, which must not be enough to win.
 func TestSlightlyMoreWorkDoesNotWin(t *testing.T) {
-	s := tell(t, chaintest.Retargeting())
+	s := newHarness(t, chaintest.Retargeting())
 	s.Fork("0", numbered("r", 1, 5)...)
 	s.paced("r5", 8, numbered("a", 6, 9)...)
 	s.paced("r5", -1, numbered("b", 6, 9)...)
@@ -205,7 +205,7 @@ func TestSlightlyMoreWorkDoesNotWin(t *testing.T) {
 
 // The third of three branches beats the second, but not the first. So Prefer must not switch to the second.
 func TestPreferIgnoresBeatenBranches(t *testing.T) {
-	s := tell(t, chaintest.Retargeting())
+	s := newHarness(t, chaintest.Retargeting())
 	s.Fork("0", numbered("r", 1, 5)...)
 	for letter, gap := range map[string]int64{"a": 8, "b": 10, "c": -1} {
 		s.paced("r5", gap, numbered(letter, 6, 9)...)
@@ -226,7 +226,7 @@ func TestPreferIgnoresBeatenBranches(t *testing.T) {
 
 // The same applies to blocks that are reconsidered, in any order.
 func TestReconsiderIgnoresBeatenBranches(t *testing.T) {
-	s := tell(t, chaintest.Retargeting())
+	s := newHarness(t, chaintest.Retargeting())
 	s.Fork("0", numbered("r", 1, 5)...)
 	for letter, gap := range map[string]int64{"a": 8, "b": 10, "c": -1} {
 		s.paced("r5", gap, numbered(letter, 6, 9)...)
@@ -247,7 +247,7 @@ func TestReconsiderIgnoresBeatenBranches(t *testing.T) {
 
 // Syncing ignores branches that the node would not switch to.
 func TestSyncingIgnoresBranchesThatDoNotBeatTheTip(t *testing.T) {
-	s := tell(t, chaintest.Retargeting())
+	s := newHarness(t, chaintest.Retargeting())
 	s.Fork("0", numbered("r", 1, 5)...)
 	s.paced("r5", 8, numbered("a", 6, 7)...)
 	s.paced("r5", -1, numbered("b", 6, 8)...)
@@ -266,7 +266,7 @@ func TestSyncingIgnoresBranchesThatDoNotBeatTheTip(t *testing.T) {
 
 func TestFirstReceivedWinsAmongBlocksThatConnectTogether(t *testing.T) {
 	for _, order := range [][]string{{"a2", "b2", "c2"}, {"c2", "b2", "a2"}, {"b2", "a2", "c2"}} {
-		s := tell(t, chaintest.Easy())
+		s := newHarness(t, chaintest.Easy())
 		s.Fork("0", "r1")
 		s.Fork("r1", "a2")
 		s.Fork("r1", "b2")
@@ -279,7 +279,7 @@ func TestFirstReceivedWinsAmongBlocksThatConnectTogether(t *testing.T) {
 }
 
 func TestBlocksFromTheFutureAreRetried(t *testing.T) {
-	s := tell(t, chaintest.Retargeting())
+	s := newHarness(t, chaintest.Retargeting())
 	ahead := (int64(s.now)/1000 - int64(s.p.Genesis.Header.Time)) + s.p.Ahead
 	s.Block("0", chaintest.Plan{Name: "a1", Gap: ahead + 3})
 	s.Fork("a1", "a2")
@@ -309,7 +309,7 @@ func TestBlocksFromTheFutureAreRetried(t *testing.T) {
 }
 
 func TestBlocksFarInTheFutureAreEvictedFirst(t *testing.T) {
-	s := tell(t, chaintest.Retargeting())
+	s := newHarness(t, chaintest.Retargeting())
 	s.slack = true
 	now := int64(s.now)/1000 - int64(s.p.Genesis.Header.Time)
 	s.Block("0", chaintest.Plan{Name: "near", Gap: now + s.p.Ahead + 1})
@@ -330,7 +330,7 @@ func TestBlocksFarInTheFutureAreEvictedFirst(t *testing.T) {
 }
 
 func TestOrphanFloodEvictsItsOwnBlocks(t *testing.T) {
-	s := tell(t, chaintest.Easy())
+	s := newHarness(t, chaintest.Easy())
 	s.Fork("0", "a1", "a2")
 	s.hear("friend", "a2")
 	lost := s.blocks["a2"].Block() // the flood consists of copies with unknown parents
@@ -350,12 +350,12 @@ func TestOrphanFloodEvictsItsOwnBlocks(t *testing.T) {
 }
 
 // pay returns a payment of prefunded coin i to address to.
-func (s *story) pay(i, to int, fee chain.Amount) *chain.Tx {
+func (s *harness) pay(i, to int, fee chain.Amount) *chain.Tx {
 	return chaintest.Pay(s.p, chaintest.Funds(s.p, i), chaintest.Key(i), fee, chain.Output{Value: chain.CRN, To: chaintest.Address(to)})
 }
 
-func TestADoubleSpendAcrossBranches(t *testing.T) {
-	s := tell(t, chaintest.Easy())
+func TestDoubleSpendAcrossBranches(t *testing.T) {
+	s := newHarness(t, chaintest.Easy())
 	s.Fork("0", "r1", "r2", "r3", "r4")
 	mine, yours := s.pay(0, 1, 500), s.pay(0, 2, 600)
 	heir := chaintest.Pay(s.p, chaintest.Outs(mine, 0)[0], chaintest.Key(1), 700)
@@ -406,7 +406,7 @@ func TestADoubleSpendAcrossBranches(t *testing.T) {
 func TestShorterBranchMakesCoinbasesImmature(t *testing.T) {
 	p := chaintest.Retargeting()
 	p.Maturity = 10
-	s := tell(t, p)
+	s := newHarness(t, p)
 	s.Fork("0", numbered("r", 1, 5)...)
 	s.paced("r5", 30, numbered("a", 6, 14)...) // slow, so its blocks get lighter
 	s.paced("r5", -1, numbered("b", 6, 10)...)
@@ -435,7 +435,7 @@ func (g *graph) paced(parent string, gap int64, names ...string) {
 }
 
 func TestCheapBranchNearTheGenesisIsIgnored(t *testing.T) {
-	s := tell(t, chaintest.Retargeting())
+	s := newHarness(t, chaintest.Retargeting())
 	prev := "0"
 	for i := 1; i <= 700; i++ { // the difficulty of the honest chain increases
 		name := "a" + itoa(i)
@@ -474,8 +474,8 @@ func TestCheapBranchNearTheGenesisIsIgnored(t *testing.T) {
 
 // A new header can complete the branch of an orphan, and that branch can
 // turn out to be invalid before the body of the new block is stored.
-func TestBranchIsCondemnedByItsOrphan(t *testing.T) {
-	s := tell(t, chaintest.Easy())
+func TestOrphanCompletesInvalidBranch(t *testing.T) {
+	s := newHarness(t, chaintest.Easy())
 	s.Greedy("0", "x1")
 	s.Fork("x1", "x2", "x3")
 	s.meet("peer", "0")
@@ -488,8 +488,8 @@ func TestBranchIsCondemnedByItsOrphan(t *testing.T) {
 
 // The blocks before x2 in an answer are connected when its orphan x3 is
 // admitted. The x branch is then so far behind that the node forgets it.
-func TestBranchIsForgottenWithItsOrphan(t *testing.T) {
-	s := tell(t, chaintest.Easy())
+func TestOrphanCompletesPrunedBranch(t *testing.T) {
+	s := newHarness(t, chaintest.Easy())
 	s.cfg.Window = 2
 	s.start()
 	s.Fork("0", numbered("a", 1, 6)...)
@@ -504,13 +504,13 @@ func TestBranchIsForgottenWithItsOrphan(t *testing.T) {
 }
 
 // TestRandomTreesAgainstBruteForce sends the blocks of random trees in random order, as headers,
-// announcements or bodies. Some are invalid. story.check compares the result with a brute-force fork choice.
+// announcements or bodies. Some are invalid. harness.check compares the result with a brute-force fork choice.
 func TestRandomTreesAgainstBruteForce(t *testing.T) {
 	for seed := range uint64(150) {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
 			r := rand.New(rand.NewPCG(seed, 1))
 			p := []*chain.Params{chaintest.Easy(), chaintest.Retargeting()}[(seed+1)%2]
-			s := tell(t, p)
+			s := newHarness(t, p)
 			s.meet("peer", "0")
 			names := s.grow(r, 3+r.IntN(25))
 			r.Shuffle(len(names), func(i, j int) { names[i], names[j] = names[j], names[i] })
@@ -528,7 +528,7 @@ func TestRandomTreesInAnswers(t *testing.T) {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
 			r := rand.New(rand.NewPCG(seed, 2))
 			p := []*chain.Params{chaintest.Easy(), chaintest.Retargeting()}[(seed+1)%2]
-			s := tell(t, p)
+			s := newHarness(t, p)
 			s.meet("peer", "0")
 			names := s.grow(r, 3+r.IntN(25))
 			r.Shuffle(len(names), func(i, j int) { names[i], names[j] = names[j], names[i] })
@@ -546,7 +546,7 @@ func TestRandomTreesInAnswers(t *testing.T) {
 	}
 }
 
-func (s *story) randomly(r *rand.Rand, name string) {
+func (s *harness) randomly(r *rand.Rand, name string) {
 	s.Helper()
 	switch r.IntN(4) {
 	case 0:
@@ -562,7 +562,7 @@ func (s *story) randomly(r *rand.Rand, name string) {
 }
 
 // grow adds n random blocks to the tree.
-func (s *story) grow(r *rand.Rand, n int) (names []string) {
+func (s *harness) grow(r *rand.Rand, n int) (names []string) {
 	all := []string{"0"}
 	for i := range n {
 		parent := all[max(0, len(all)-1-r.IntN(5))]

@@ -16,7 +16,7 @@ import (
 
 // minutes advances the time, second by second. It answers no requests,
 // or reports them as failed, and returns their number by type.
-func (s *story) minutes(n int, fails bool) (asked map[node.Want]int) {
+func (s *harness) minutes(n int, fails bool) (asked map[node.Want]int) {
 	s.Helper()
 	asked = map[node.Want]int{}
 	for range 60 * n {
@@ -35,7 +35,7 @@ func (s *story) minutes(n int, fails bool) (asked map[node.Want]int) {
 // If the bodies of a heavy chain of headers are never served, the node requests them less and
 // less often and stays within its limits. It can still follow a chain whose bodies are served.
 func TestHeavyHeadersWithoutBodies(t *testing.T) {
-	s := tell(t, chaintest.Easy())
+	s := newHarness(t, chaintest.Easy())
 	names := numbered("h", 1, 1500)
 	s.Fork("0", names...)
 	s.Fork("0", "a1", "a2")
@@ -63,9 +63,9 @@ func TestHeavyHeadersWithoutBodies(t *testing.T) {
 	s.verdict(node.Accept, nil)
 }
 
-// The enemy announces valid headers whose transactions no peer has.
-func TestAnnouncementsThatNobodyCanFill(t *testing.T) {
-	s := tell(t, chaintest.Easy())
+// The attacker announces valid headers whose transactions no peer has.
+func TestAnnouncementsWithUnavailableTransactions(t *testing.T) {
+	s := newHarness(t, chaintest.Easy())
 	s.slack = true
 	s.meet("enemy", "0")
 	const many = 4 * node.MaxInFlight
@@ -99,7 +99,7 @@ func TestAnnouncementsThatNobodyCanFill(t *testing.T) {
 
 // Orphan blocks are also limited by their total size.
 func TestOrphansAreBoundedInBytes(t *testing.T) {
-	s := tell(t, chaintest.Easy())
+	s := newHarness(t, chaintest.Easy())
 	first := s.p.GenesisState()
 	ids := make([]chain.Hash, 12_000)
 	for i := range ids {
@@ -125,8 +125,8 @@ func TestOrphansAreBoundedInBytes(t *testing.T) {
 }
 
 // If a hundred peers send the same invalid block, the node requests and checks it once and blames no peer.
-func TestOneInvalidBlockOfAHundredPeers(t *testing.T) {
-	s := tell(t, chaintest.Easy())
+func TestInvalidBlockFromManyPeersIsCheckedOnce(t *testing.T) {
+	s := newHarness(t, chaintest.Easy())
 	s.slack = true
 	greedy := s.pay(0, 9, 500)
 	s.Block("0", chaintest.Plan{Name: "bad", Txs: []*chain.Tx{greedy}})
@@ -159,8 +159,8 @@ func TestOneInvalidBlockOfAHundredPeers(t *testing.T) {
 }
 
 // Of a thousand conflicting transactions, the first stays in the mempool, and the others leave no trace.
-func TestConflictsByTheThousand(t *testing.T) {
-	s := tell(t, chaintest.Easy())
+func TestConflictingTransactionFlood(t *testing.T) {
+	s := newHarness(t, chaintest.Easy())
 	s.Fork("0", "r1", "r2", "r3") // makes the prefunded coins mature
 	s.give("r1", "r2", "r3")
 	first := chaintest.CheckTx(s.p, s.pay(0, 9, 5000))
@@ -184,8 +184,8 @@ func TestConflictsByTheThousand(t *testing.T) {
 }
 
 // A peer that claims a new unknown tip every millisecond causes few requests, and only its latest claim is stored.
-func TestClaimsEveryMillisecond(t *testing.T) {
-	s := tell(t, chaintest.Easy())
+func TestTipClaimFloodCausesFewRequests(t *testing.T) {
+	s := newHarness(t, chaintest.Easy())
 	s.meet("enemy", "0")
 	asks := 0
 	for i := range 60_000 {
@@ -217,7 +217,7 @@ func TestClaimsEveryMillisecond(t *testing.T) {
 // A body that no peer has sent for a long time is requested from a new peer immediately. A
 // peer that reconnects again and again under new identities must not cause many such requests.
 func TestNewPeersGetRequestsForWithheldBodies(t *testing.T) {
-	s := tell(t, chaintest.Easy())
+	s := newHarness(t, chaintest.Easy())
 	s.Fork("0", "a1", "a2")
 	for _, p := range []node.Peer{"enemy", "foe", "zero"} {
 		s.meet(p, "a2")
@@ -268,7 +268,7 @@ func TestNewPeersGetRequestsForWithheldBodies(t *testing.T) {
 
 // A miner that causes endless reorgs, each with the same payments,
 // must not fill the memory with stored reorgs and fates.
-func TestReorganisationsWithoutEnd(t *testing.T) {
+func TestEndlessReorgsUseBoundedMemory(t *testing.T) {
 	p := chain.Regtest()
 	coin := chaintest.Funds(p, 0)
 	txs := []*chain.Tx{chaintest.Pay(p, coin, chaintest.Key(0), 0, slices.Repeat([]chain.Output{{Value: 1000, To: chaintest.Address(0)}}, 99)...)}

@@ -12,7 +12,7 @@ import (
 // During initial sync, a node neither accepts nor requests
 // transactions of other nodes. Once it has caught up, it always does.
 func TestInitialSyncIgnoresTransactions(t *testing.T) {
-	s := tell(t, chaintest.Easy())
+	s := newHarness(t, chaintest.Easy())
 	names := numbered("a", 1, 400)
 	s.Fork("0", names...)
 	s.meet("a", "a400")
@@ -47,7 +47,7 @@ func TestInitialSyncIgnoresTransactions(t *testing.T) {
 
 // A long branch whose bodies no peer serves delays the end of initial sync only once, by a minute.
 func TestInitialSyncEndsWithoutProgress(t *testing.T) {
-	s := tell(t, chaintest.Easy())
+	s := newHarness(t, chaintest.Easy())
 	names := numbered("a", 1, 400)
 	s.Fork("0", names...)
 	s.meet("liar", "a400")
@@ -68,14 +68,14 @@ func TestInitialSyncEndsWithoutProgress(t *testing.T) {
 
 // The clock of a single peer must not stop our miner, not even if the peer sends a block from the future,
 // because it is unknown which clock is right. Two peers with a different time stop it, in either direction.
-func TestOneClockDoesNotStopMining(t *testing.T) {
+func TestSinglePeerClockDoesNotStopMining(t *testing.T) {
 	for _, sign := range []chain.Time{1, -1} {
 		oneClock(t, sign)
 	}
 }
 
 func oneClock(t *testing.T, sign chain.Time) {
-	s := tell(t, chaintest.Easy())
+	s := newHarness(t, chaintest.Easy())
 	ahead := sign * chain.Time(s.p.Ahead*1000+60_000)
 	hello := func(p node.Peer) {
 		h := s.helloOf("0")
@@ -115,7 +115,7 @@ func oneClock(t *testing.T, sign chain.Time) {
 // If our clock or a peer's clock is set, the difference is computed again. The node's own
 // time does not go back with our clock. Peers also send their time when they request ours.
 func TestClockChanges(t *testing.T) {
-	s := tell(t, chaintest.Easy())
+	s := newHarness(t, chaintest.Easy())
 	const hour = 3_600_000
 	h := s.helloOf("0")
 	h.Time = s.now - hour
@@ -137,7 +137,7 @@ func TestClockChanges(t *testing.T) {
 // Inbound peers with many identities cannot stop our miner if we have an outbound
 // peer. Without one, the clocks of inbound peers are the only ones to compare with.
 func TestInboundPeersDoNotStopMining(t *testing.T) {
-	s := tell(t, chaintest.Easy())
+	s := newHarness(t, chaintest.Easy())
 	ahead := chain.Time(s.p.Ahead*1000 + 60_000)
 	hello := func(p node.Peer, time chain.Time) {
 		h := s.helloOf("0")
@@ -165,7 +165,7 @@ func TestInboundPeersDoNotStopMining(t *testing.T) {
 // An answer may end early because it reached its maximum size. The rest is then requested from the same
 // peer immediately. If an answer omits a block but contains a later one, this counts as a failure.
 func TestShortAnswerIsNotAFailure(t *testing.T) {
-	s := tell(t, chaintest.Easy())
+	s := newHarness(t, chaintest.Easy())
 	names := numbered("a", 1, 8)
 	s.Fork("0", names...)
 	s.meet("a", "a8")

@@ -10,7 +10,7 @@ import (
 )
 
 // ruleOut invalidates blocks like a user. The tip may move to a branch with less work.
-func (s *story) ruleOut(names ...string) {
+func (s *harness) ruleOut(names ...string) {
 	s.Helper()
 	s.slack = true // the heaviest branch may be ruled out
 	for _, name := range names {
@@ -20,7 +20,7 @@ func (s *story) ruleOut(names ...string) {
 	}
 }
 
-func (s *story) reconsider(name string) {
+func (s *harness) reconsider(name string) {
 	s.Helper()
 	out, err := s.n.Reconsider(s.now, s.blocks[name].ID())
 	if now := s.n.Best(); now.Work == s.best.Work {
@@ -32,14 +32,14 @@ func (s *story) reconsider(name string) {
 }
 
 // again restarts the node with the invalidated blocks, which the driver stores.
-func (s *story) again() {
+func (s *harness) again() {
 	s.Helper()
 	s.cfg.RuledOut = s.n.RuledOut()
 	s.start()
 }
 
 func TestInvalidateDisconnectsTheBlock(t *testing.T) {
-	s := tell(t, chaintest.Easy())
+	s := newHarness(t, chaintest.Easy())
 	s.Fork("0", "a1", "a2", "a3", "a4", "a5")
 	s.Fork("a1", "b2", "b3")
 	s.give("a1", "a2", "a3", "a4", "a5", "b2", "b3")
@@ -73,7 +73,7 @@ func TestInvalidateDisconnectsTheBlock(t *testing.T) {
 }
 
 func TestInvalidatedBlocksCannotBeExtended(t *testing.T) {
-	s := tell(t, chaintest.Easy())
+	s := newHarness(t, chaintest.Easy())
 	s.Fork("0", "a1", "a2", "a3", "a4", "a5")
 	s.give("a1", "a2", "a3")
 	s.ruleOut("a2")
@@ -97,7 +97,7 @@ func TestInvalidatedBlocksCannotBeExtended(t *testing.T) {
 // Payments of an invalidated block return to the mempool.
 func TestInvalidateReturnsPayments(t *testing.T) {
 	p := chaintest.Easy()
-	s := tell(t, p)
+	s := newHarness(t, p)
 	s.Fork("0", "a1", "a2", "a3")
 	tx := chaintest.Pay(p, chaintest.Funds(p, 0), chaintest.Key(0), 1000)
 	s.Block("a3", chaintest.Plan{Name: "a4", Pay: chaintest.Address(9), Txs: []*chain.Tx{tx}})
@@ -115,7 +115,7 @@ func TestInvalidateReturnsPayments(t *testing.T) {
 }
 
 func TestInvalidateErrors(t *testing.T) {
-	s := tell(t, chaintest.Easy())
+	s := newHarness(t, chaintest.Easy())
 	s.Fork("0", "a1", "a2")
 	s.Greedy("a1", "x2")
 	s.Fork("x2", "x3")
@@ -147,7 +147,7 @@ func TestInvalidateErrors(t *testing.T) {
 // Two branches with a common invalidated ancestor are still in memory after
 // a restart, but the block at which they fork is not.
 func TestInvalidateBesideForkedBranch(t *testing.T) {
-	s := tell(t, chaintest.Easy())
+	s := newHarness(t, chaintest.Easy())
 	s.cfg.Window = 4
 	s.Fork("0", numbered("a", 1, 7)...)
 	s.Fork("0", numbered("b", 1, 7)...)
@@ -166,7 +166,7 @@ func TestInvalidateBesideForkedBranch(t *testing.T) {
 func TestInvalidateAndReconsiderAtRandom(t *testing.T) {
 	for seed := range uint64(60) {
 		r := rand.New(rand.NewPCG(seed, 5))
-		s := tell(t, chaintest.Easy())
+		s := newHarness(t, chaintest.Easy())
 		s.cfg.Window = 4 // most entries are read from the store again
 		s.start()
 		names := []string{"0"}
@@ -197,7 +197,7 @@ func TestInvalidateAndReconsiderAtRandom(t *testing.T) {
 
 // soundlyRuledOut checks that the best chain has no invalidated
 // block, and that no complete branch without one is heavier.
-func (s *story) soundlyRuledOut(seed uint64) {
+func (s *harness) soundlyRuledOut(seed uint64) {
 	s.Helper()
 	ruled := map[string]bool{}
 	for _, id := range s.n.RuledOut() {
@@ -222,8 +222,8 @@ func (s *story) soundlyRuledOut(seed uint64) {
 }
 
 // Users can prefer one of two branches with the same work, but a heavier one still wins.
-func TestPreferABranch(t *testing.T) {
-	s := tell(t, chaintest.Easy())
+func TestPreferBreaksTie(t *testing.T) {
+	s := newHarness(t, chaintest.Easy())
 	s.Fork("0", "a1", "a2")
 	s.Fork("0", "b1", "b2", "b3")
 	s.give("a1", "a2", "b1", "b2")
@@ -255,7 +255,7 @@ func TestPreferABranch(t *testing.T) {
 // Among branches with equal work, the node follows the one that was
 // connected first, even after a user invalidated and reconsidered it.
 func TestReconsiderRestoresTheFirstOfEqualBranches(t *testing.T) {
-	s := tell(t, chaintest.Easy())
+	s := newHarness(t, chaintest.Easy())
 	s.Fork("0", "a1", "a2")
 	s.Fork("0", "b1", "b2")
 	s.give("a1", "a2", "b1", "b2")

@@ -14,14 +14,14 @@ import (
 // node does not have that transaction. It must keep our payment until the other transaction
 // arrives by gossip or in a block. Orphan transactions from peers must not evict it.
 func TestPaymentIsKeptUntilItsParentArrives(t *testing.T) {
-	for name, comes := range map[string]func(*story, *chain.Tx){
-		"gossip": func(s *story, first *chain.Tx) { s.tx("peer", chaintest.CheckTx(s.p, first)) },
-		"block": func(s *story, first *chain.Tx) {
+	for name, comes := range map[string]func(*harness, *chain.Tx){
+		"gossip": func(s *harness, first *chain.Tx) { s.tx("peer", chaintest.CheckTx(s.p, first)) },
+		"block": func(s *harness, first *chain.Tx) {
 			s.Block("r3", chaintest.Plan{Name: "a4", Txs: []*chain.Tx{first}})
 			s.give("a4")
 		},
 	} {
-		s := tell(t, chaintest.Easy())
+		s := newHarness(t, chaintest.Easy())
 		s.Fork("0", "r1", "r2", "r3")
 		s.give("r1", "r2", "r3")
 		first := s.pay(0, 1, 500)
@@ -50,7 +50,7 @@ func TestPaymentIsKeptUntilItsParentArrives(t *testing.T) {
 // A payment was cancelled before the restart. The driver
 // resubmits both transactions from disk, the newer one first.
 func TestCancelledPaymentIsNotRestored(t *testing.T) {
-	s := tell(t, chaintest.Easy())
+	s := newHarness(t, chaintest.Easy())
 	s.Fork("0", "r1", "r2", "r3", "r4")
 	s.give("r1", "r2", "r3")
 	old, cancel := chaintest.CheckTx(s.p, s.pay(0, 1, 500)), chaintest.CheckTx(s.p, s.pay(0, 0, 5000))
@@ -66,7 +66,7 @@ func TestCancelledPaymentIsNotRestored(t *testing.T) {
 // A transaction with 100 outputs was confirmed and all outputs were spent. Then a branch without it
 // wins. The mempool admits only 25 related transactions at a time, and the node must keep the others.
 func TestReorgKeepsAllOwnPayments(t *testing.T) {
-	s := tell(t, chaintest.Easy())
+	s := newHarness(t, chaintest.Easy())
 	s.Fork("0", "r1", "r2", "r3")
 	s.give("r1", "r2", "r3")
 	const many = 100
@@ -107,7 +107,7 @@ func TestReorgKeepsAllOwnPayments(t *testing.T) {
 
 // A node that restarts with an older chain does not know the coins yet. Some payments may be resubmitted twice.
 func TestPaymentsAreKeptUntilTheirCoinsArrive(t *testing.T) {
-	s := tell(t, chaintest.Easy())
+	s := newHarness(t, chaintest.Easy())
 	s.Fork("0", "r1", "r2", "r3")
 	s.give("r1", "r2", "r3")
 	known := chaintest.CheckTx(s.p, s.pay(0, 1, 500))
@@ -138,8 +138,8 @@ func TestPaymentsAreKeptUntilTheirCoinsArrive(t *testing.T) {
 
 // A peer's payment left the mempool because of a conflicting block. After that block and the rival's coin are gone,
 // a comparison of the mempools brings the payment back.
-func TestPoolReadmitsWhatIsNoLongerConflicted(t *testing.T) {
-	s := tell(t, chaintest.Easy())
+func TestPoolReadmitsPaymentAfterConflictEnds(t *testing.T) {
+	s := newHarness(t, chaintest.Easy())
 	s.Fork("0", "r1", "r2", "r3")
 	s.give("r1", "r2", "r3")
 	payment := chaintest.CheckTx(s.p, s.pay(0, 1, 500))
@@ -165,7 +165,7 @@ func TestPoolReadmitsWhatIsNoLongerConflicted(t *testing.T) {
 
 // A payment and its cancellation both wait for their coin. Only the cancellation may be relayed.
 func TestRetryPrefersTheReplacement(t *testing.T) {
-	s := tell(t, chaintest.Easy())
+	s := newHarness(t, chaintest.Easy())
 	s.Fork("0", "r1", "r2", "r3")
 	s.give("r1", "r2", "r3")
 	parent := s.pay(0, 1, 500)

@@ -11,12 +11,12 @@ import (
 	"cairn/node"
 )
 
-func (s *story) claims(from, of node.Peer, tip string, counter uint64) {
+func (s *harness) claims(from, of node.Peer, tip string, counter uint64) {
 	s.Helper()
 	s.done(s.n.Tip(s.now, from, s.claim(of, tip, counter)))
 }
 
-func (s *story) claimers() (names []node.Peer) {
+func (s *harness) claimers() (names []node.Peer) {
 	for _, c := range s.n.Claims() {
 		names = append(names, c.Peer)
 	}
@@ -24,7 +24,7 @@ func (s *story) claimers() (names []node.Peer) {
 }
 
 func TestClaimsCountOnceAndExpire(t *testing.T) {
-	s := tell(t, chaintest.Easy())
+	s := newHarness(t, chaintest.Easy())
 	s.Fork("0", "a1", "a2")
 	s.meet("direct", "0")
 	s.claims("direct", "far", "a1", 5)
@@ -56,7 +56,7 @@ func TestClaimsCountOnceAndExpire(t *testing.T) {
 }
 
 func TestConnectedPeersEvictOtherClaims(t *testing.T) {
-	s := tell(t, chaintest.Easy())
+	s := newHarness(t, chaintest.Easy())
 	for i := range node.MaxClaims {
 		s.claims("x", node.Peer("far"+itoa(i)), "0", 1)
 	}
@@ -80,7 +80,7 @@ func TestConnectedPeersEvictOtherClaims(t *testing.T) {
 }
 
 func TestPeersOfOtherNetworksAreRejected(t *testing.T) {
-	s := tell(t, chaintest.Easy())
+	s := newHarness(t, chaintest.Easy())
 	h := s.helloOf("0")
 	h.Genesis = chain.Regtest().GenesisID()
 	s.done(s.n.Hello(s.now, "stranger", h))
@@ -90,7 +90,7 @@ func TestPeersOfOtherNetworksAreRejected(t *testing.T) {
 }
 
 func TestHelloRequestsHeadersAndMempool(t *testing.T) {
-	s := tell(t, chaintest.Easy())
+	s := newHarness(t, chaintest.Easy())
 	s.Fork("0", "a1", "a2")
 	s.meet("peer", "a2")
 	if len(s.asked(node.WantHeaders)) != 1 || len(s.asked(node.WantPool)) != 1 || s.out.Verdict != node.Accept {
@@ -109,7 +109,7 @@ func TestHelloRequestsHeadersAndMempool(t *testing.T) {
 // A second hello brings what was new between the first one and the moment when
 // gossip reached the peer. It must not repeat requests or revert newer data.
 func TestSecondHello(t *testing.T) {
-	s := tell(t, chaintest.Easy())
+	s := newHarness(t, chaintest.Easy())
 	s.Fork("0", "a1", "a2")
 	s.Fork("a2", "a3")
 	s.Fork("0", "b1")
@@ -143,8 +143,8 @@ func TestSecondHello(t *testing.T) {
 	}
 }
 
-func TestLostHeadersAreAskedForAgain(t *testing.T) {
-	s := tell(t, chaintest.Easy())
+func TestLostHeadersAreRequestedAgain(t *testing.T) {
+	s := newHarness(t, chaintest.Easy())
 	s.Fork("0", "a1")
 	s.meet("peer", "a1")
 	s.done(s.n.Failed(s.now, "peer", node.Request{Want: node.WantHeaders}))
@@ -167,7 +167,7 @@ func TestLostHeadersAreAskedForAgain(t *testing.T) {
 func TestRequestsToUselessPeersBackOff(t *testing.T) {
 	for name, lie := range map[string][]string{"nothing": nil, "old headers": numbered("a", 1, 2000), "hello repeated": nil} {
 		t.Run(name, func(t *testing.T) {
-			s := tell(t, chaintest.Easy())
+			s := newHarness(t, chaintest.Easy())
 			s.Fork("0", numbered("a", 1, 2000)...)
 			for _, b := range numbered("a", 1, 2000) {
 				if _, err := s.n.Block(s.now, "peer", s.blocks[b]); err != nil {
@@ -214,7 +214,7 @@ func TestRequestsToUselessPeersBackOff(t *testing.T) {
 
 // A flood of light headers must not evict those of the honest chain.
 func TestCheapHeadersDoNotFillMemory(t *testing.T) {
-	s := tell(t, chaintest.Retargeting())
+	s := newHarness(t, chaintest.Retargeting())
 	s.n.Most(3000)
 	commits := s.disk.commits
 	s.meet("enemy", "0")
@@ -257,7 +257,7 @@ func TestAnswerHeadersAndBodies(t *testing.T) {
 }
 
 func answersSayWhatIsKnown(t *testing.T, window uint64) {
-	s := tell(t, chaintest.Easy())
+	s := newHarness(t, chaintest.Easy())
 	s.cfg.Window = window
 	s.start()
 	s.Fork("0", numbered("a", 1, 30)...)
@@ -314,7 +314,7 @@ func answersSayWhatIsKnown(t *testing.T, window uint64) {
 	}
 }
 
-func TestAnswersFromAPoolAndABlock(t *testing.T) {
+func TestAnswerTransactionsFromPoolAndBlock(t *testing.T) {
 	s, txs := filling(t)
 	s.tx("peer", txs...)
 	a, err := s.n.Answer(s.now, "peer", node.Request{Want: node.WantPool})
@@ -325,7 +325,7 @@ func TestAnswersFromAPoolAndABlock(t *testing.T) {
 	if a, err = s.n.Answer(s.now, "peer", q); err != nil || len(a.Txs) != 5 {
 		t.Errorf("%d transactions for repeated ids, %v", len(a.Txs), err)
 	}
-	other := tell(t, s.p)
+	other := newHarness(t, s.p)
 	out, err := other.n.Pool(s.now, "peer", q.IDs[:5])
 	if err != nil || len(out.Ask) != 1 || len(out.Ask[0].Request.IDs) != 5 {
 		t.Errorf("asks %+v", out.Ask)
@@ -380,7 +380,7 @@ func TestHeadersAreLimitedAheadOfBodies(t *testing.T) {
 // After a flood of transactions from a peer, the node requests the peer's
 // mempool once the flood is over, but not after each of many floods.
 func TestMempoolIsRequestedAfterAFlood(t *testing.T) {
-	s := tell(t, chaintest.Easy())
+	s := newHarness(t, chaintest.Easy())
 	s.meet("peer", "0")
 	looks := func(seconds int, missed bool) (n int) {
 		for range seconds {
@@ -418,7 +418,7 @@ func TestMempoolIsRequestedAfterAFlood(t *testing.T) {
 // The list of transactions in a large mempool is cached for a
 // while, whatever the number of requests. Then it is renewed.
 func TestMempoolListIsCached(t *testing.T) {
-	s := tell(t, chain.Regtest())
+	s := newHarness(t, chain.Regtest())
 	var txs []chain.CheckedTx
 	pay := func(c chain.Coin, from int, fee chain.Amount, outs ...chain.Output) chain.CheckedTx {
 		return chaintest.CheckTx(s.p, chaintest.Pay(s.p, c, chaintest.Key(from), fee, outs...))

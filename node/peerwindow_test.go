@@ -46,7 +46,7 @@ func catchUp(t *testing.T, blocks int, paces ...chain.Time) (took chain.Time, gi
 	return took, given
 }
 
-func TestFasterPeersSendMore(t *testing.T) {
+func TestFasterPeersGetMoreRequests(t *testing.T) {
 	took, given := catchUp(t, 2000, 10, 20, 40)
 	t.Logf("%d ms, bodies %v", took, given)
 	if ideal := chain.Time(2000 * 40 / 7); took > ideal*3/2 {
@@ -80,7 +80,7 @@ func TestSinglePeerIsFullyUsed(t *testing.T) {
 
 // A lost message can contain many bodies, but counts as one failure.
 func TestLostRequestShrinksTheWindowOnce(t *testing.T) {
-	s := tell(t, chaintest.Easy())
+	s := newHarness(t, chaintest.Easy())
 	names := numbered("a", 1, 100)
 	s.Fork("0", names...)
 	s.meet("one", "a100")

@@ -14,27 +14,27 @@ import (
 	"cairn/node"
 )
 
-// bazaar is a random tree whose blocks contain payments, some of them invalid on their branch. The
+// paymentTree is a random tree whose blocks contain payments, some of them invalid on their branch. The
 // node also gets the payments as unconfirmed transactions, so that it connects blocks with coins that
-// its mempool recalls. story.check replays the chain to find the valid branches and their coins.
-type bazaar struct {
-	*story
+// its mempool recalls. harness.check replays the chain to find the valid branches and their coins.
+type paymentTree struct {
+	*harness
 	r    *rand.Rand
 	at   map[string]chain.Coins // UTXO set after each valid block
 	all  []chain.CheckedTx      // all payments, parents first
 	know []string               // names of all blocks, parents first
 }
 
-func open(t *testing.T, seed uint64) *bazaar {
+func open(t *testing.T, seed uint64) *paymentTree {
 	p := chaintest.Easy()
 	p.Maturity = 1 + seed%4
-	b := &bazaar{story: tell(t, p), r: rand.New(rand.NewPCG(seed, 7)), at: map[string]chain.Coins{}}
+	b := &paymentTree{harness: newHarness(t, p), r: rand.New(rand.NewPCG(seed, 7)), at: map[string]chain.Coins{}}
 	b.at["0"], b.know = chaintest.Open(p).Coins, []string{"0"}
 	return b
 }
 
 // pay returns a payment that spends some coins of a branch or outputs of recent payments.
-func (b *bazaar) pay() chain.CheckedTx {
+func (b *paymentTree) pay() chain.CheckedTx {
 	var coins []chain.Coin
 	for _, c := range b.at[b.know[len(b.know)-1-b.r.IntN(min(len(b.know), 4))]] {
 		coins = append(coins, c)
@@ -78,7 +78,7 @@ func spends(tx *chain.Tx, o chain.OutPoint) bool {
 
 // mine adds a block to a branch. One in eight contains an additional payment
 // that may be invalid there, because its coin is missing, spent or immature.
-func (b *bazaar) mine() {
+func (b *paymentTree) mine() {
 	parent := b.know[max(0, len(b.know)-1-b.r.IntN(4))]
 	name := "n" + itoa(len(b.know))
 	var txs []chain.CheckedTx
@@ -105,13 +105,13 @@ func (b *bazaar) mine() {
 }
 
 // stands reports whether a block on top of parent can contain these payments.
-func (b *bazaar) stands(parent string, txs []chain.CheckedTx) bool {
+func (b *paymentTree) stands(parent string, txs []chain.CheckedTx) bool {
 	block := b.block(parent, chaintest.Plan{}, txs)
 	_, _, err := chain.Connect(b.p, b.states[parent], block, b.at[parent].Find(block.Needs()))
 	return err == nil
 }
 
-func (b *bazaar) block(parent string, plan chaintest.Plan, txs []chain.CheckedTx) chain.CheckedBlock {
+func (b *paymentTree) block(parent string, plan chaintest.Plan, txs []chain.CheckedTx) chain.CheckedBlock {
 	for _, tx := range txs {
 		plan.Txs = append(plan.Txs, tx.Tx())
 	}
@@ -124,7 +124,7 @@ func (b *bazaar) block(parent string, plan chaintest.Plan, txs []chain.CheckedTx
 }
 
 // live does one random operation with the node.
-func (b *bazaar) live(next *int) {
+func (b *paymentTree) live(next *int) {
 	switch k := b.r.IntN(10); {
 	case k < 4:
 		tx := b.pay()
@@ -167,7 +167,7 @@ func TestRecalledCoins(t *testing.T) {
 // A transaction stays in the mempool while its parent moves to a block
 // at another height. The parent's output is then a different coin.
 func TestRecallAfterParentMovesToAnotherHeight(t *testing.T) {
-	s := tell(t, chaintest.Easy())
+	s := newHarness(t, chaintest.Easy())
 	parent := s.pay(0, 1, 500)
 	heir := chaintest.Pay(s.p, chaintest.Outs(parent, 0)[0], chaintest.Key(1), 700)
 	s.Fork("0", "r1", "r2", "r3")

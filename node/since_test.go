@@ -10,7 +10,7 @@ import (
 	"cairn/node"
 )
 
-func ids(s *story, names ...string) (list []chain.Hash) {
+func ids(s *harness, names ...string) (list []chain.Hash) {
 	for _, name := range names {
 		list = append(list, s.states[name].ID)
 	}
@@ -18,7 +18,7 @@ func ids(s *story, names ...string) (list []chain.Hash) {
 }
 
 func TestSince(t *testing.T) {
-	s := tell(t, chaintest.Easy())
+	s := newHarness(t, chaintest.Easy())
 	s.Fork("0", "r1", "a2", "a3")
 	s.Fork("r1", "b2", "b3", "b4")
 	s.Fork("r1", "c2", "c3")
@@ -54,8 +54,8 @@ func TestSince(t *testing.T) {
 	}
 }
 
-func TestSinceInPieces(t *testing.T) {
-	s := tell(t, chaintest.Easy())
+func TestSincePagination(t *testing.T) {
+	s := newHarness(t, chaintest.Easy())
 	s.Fork("0", numbered("a", 1, 20)...)
 	s.Fork("a5", numbered("b", 6, 21)...)
 	s.give(numbered("a", 1, 20)...)
@@ -81,7 +81,7 @@ func TestSinceInPieces(t *testing.T) {
 }
 
 func TestTreeQueries(t *testing.T) {
-	s := tell(t, chaintest.Easy())
+	s := newHarness(t, chaintest.Easy())
 	s.Fork("0", "a1", "a2", "a3")
 	s.Fork("a1", "b2")
 	s.Fork("a3", "h4", "h5")

@@ -14,7 +14,7 @@ import (
 )
 
 // mined returns a template with its proof of work.
-func (s *story) mined(pay chain.Address) chain.CheckedBlock {
+func (s *harness) mined(pay chain.Address) chain.CheckedBlock {
 	s.Helper()
 	b, err := s.n.Template(s.now, pay)
 	if err != nil {
@@ -25,7 +25,7 @@ func (s *story) mined(pay chain.Address) chain.CheckedBlock {
 }
 
 // take sends a mined block to the node and adds it to the graph.
-func (s *story) take(b chain.CheckedBlock) {
+func (s *harness) take(b chain.CheckedBlock) {
 	s.Helper()
 	name := "t" + b.ID().Short()
 	s.blocks[name], s.names[b.ID()] = b, name
@@ -42,7 +42,7 @@ func TestTemplatesAreValid(t *testing.T) {
 		r := rand.New(rand.NewPCG(seed, 2))
 		p := []*chain.Params{chaintest.Easy(), chaintest.Retargeting()}[seed%2]
 		p.MaxBlock = chain.HeaderSize + 1 + chain.MaxCoinbase
-		s := tell(t, p)
+		s := newHarness(t, p)
 		coins := s.p.GenesisCoins().Created
 		for round := range 40 {
 			n := r.IntN(12)
@@ -70,13 +70,13 @@ func TestTemplatesAreValid(t *testing.T) {
 	}
 }
 
-func (s *story) confirmed() int {
+func (s *harness) confirmed() int {
 	_, txs := s.replay()
 	return len(txs)
 }
 
 // spend pays with coin i, and returns the coins that are available afterwards.
-func (s *story) spend(r *rand.Rand, coins []chain.Coin, i int) []chain.Coin {
+func (s *harness) spend(r *rand.Rand, coins []chain.Coin, i int) []chain.Coin {
 	c := coins[i]
 	for k := range 10 {
 		if chaintest.Address(k) == c.Owner && c.Value > 10*chain.CRN {
@@ -94,7 +94,7 @@ func (s *story) spend(r *rand.Rand, coins []chain.Coin, i int) []chain.Coin {
 // A template uses the maximum block size, but never exceeds it.
 func TestTemplateSize(t *testing.T) {
 	p := chaintest.Easy()
-	s := tell(t, p)
+	s := newHarness(t, p)
 	s.Fork("0", "r1", "r2", "r3")
 	s.give("r1", "r2", "r3")
 	for i := range 10 {
@@ -118,7 +118,7 @@ func TestTemplateSize(t *testing.T) {
 }
 
 func TestTemplatesOfNodesDiffer(t *testing.T) {
-	s := tell(t, chaintest.Easy())
+	s := newHarness(t, chaintest.Easy())
 	a := s.mined(chaintest.Address(0))
 	s.cfg.Salt = 7
 	s.start()
@@ -129,7 +129,7 @@ func TestTemplatesOfNodesDiffer(t *testing.T) {
 
 // Header times have 32 bits, which are exhausted in 2106.
 func TestNoTemplateAfter2106(t *testing.T) {
-	s := tell(t, chaintest.Easy())
+	s := newHarness(t, chaintest.Easy())
 	last := chain.Time(math.MaxUint32) * 1000
 	if b, err := s.n.Template(last, chain.Address{}); err != nil || b.Header.Time != math.MaxUint32 {
 		t.Errorf("at the last second: %v, %v", b, err)
@@ -140,7 +140,7 @@ func TestNoTemplateAfter2106(t *testing.T) {
 }
 
 func TestNoTemplateIfTheClockIsWrong(t *testing.T) {
-	s := tell(t, chaintest.Easy())
+	s := newHarness(t, chaintest.Easy())
 	s.Block("0", chaintest.Plan{Name: "a1", Gap: int64(s.now)/1000 - int64(s.p.Genesis.Header.Time) + s.p.Ahead})
 	s.give("a1")
 	b, err := s.n.Template(s.now, chain.Address{})

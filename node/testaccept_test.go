@@ -11,7 +11,7 @@ import (
 )
 
 func TestTryInOrderWithDependentTransactions(t *testing.T) {
-	s := tell(t, chaintest.Easy())
+	s := newHarness(t, chaintest.Easy())
 	s.Fork("0", "r1", "r2", "r3")
 	s.give("r1", "r2", "r3")
 	parent := s.pay(0, 1, 700) // enough to replace rival
@@ -50,7 +50,7 @@ func is(err, want error) bool {
 func TestTryInOrderMatchesTx(t *testing.T) {
 	for seed := range uint64(150) {
 		r := rand.New(rand.NewPCG(seed, 11))
-		s := tell(t, chaintest.Easy())
+		s := newHarness(t, chaintest.Easy())
 		s.cfg.Pool = mempool.Config{MaxBytes: 600 + r.IntN(3000), MaxTxSize: 500, MaxAncestors: 4, MaxDescendants: 5}
 		s.start()
 		s.Fork("0", "r1", "r2", "r3")

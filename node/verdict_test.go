@@ -57,7 +57,7 @@ var rules = map[chain.Kind]rule{
 	mempool.Full:            {node.Ignore, true},
 }
 
-func TestVerdictOfEveryKind(t *testing.T) {
+func TestVerdictForEveryErrorKind(t *testing.T) {
 	kinds := slices.Concat(chain.Kinds(), mempool.Kinds())
 	if len(kinds) != len(rules) {
 		t.Errorf("%d kinds, %d rules", len(kinds), len(rules))
@@ -87,9 +87,9 @@ func TestVerdictOfEveryKind(t *testing.T) {
 
 // Each kind of error in a body either makes the block id invalid or leads to
 // a request to another peer. It never blames the peer that relayed the block.
-func TestEveryKindInABody(t *testing.T) {
+func TestVerdictForEveryBodyError(t *testing.T) {
 	for _, k := range chain.Kinds() {
-		s := tell(t, chaintest.Easy())
+		s := newHarness(t, chaintest.Easy())
 		s.Fork("0", "a1")
 		s.meet("peer", "a1")
 		s.done(s.n.Headers(s.now, "peer", s.headers("a1")))
@@ -104,9 +104,9 @@ func TestEveryKindInABody(t *testing.T) {
 	}
 }
 
-// TestLooseTransactions sends a transaction for each reason to reject it that the node itself checks.
-func TestLooseTransactions(t *testing.T) {
-	s := tell(t, chaintest.Easy())
+// TestRejectedUnconfirmedTransactions sends a transaction for each reason to reject it that the node itself checks.
+func TestRejectedUnconfirmedTransactions(t *testing.T) {
+	s := newHarness(t, chaintest.Easy())
 	s.Fork("0", "r1", "r2", "r3")
 	s.give("r1", "r2", "r3")
 	good := chaintest.CheckTx(s.p, s.pay(0, 1, 500))
@@ -154,7 +154,7 @@ func TestLooseTransactions(t *testing.T) {
 }
 
 func TestInvalidHeadersAreRejected(t *testing.T) {
-	s := tell(t, chaintest.Retargeting())
+	s := newHarness(t, chaintest.Retargeting())
 	s.Fork("0", "a1", "a2")
 	s.give("a1", "a2")
 	for name, change := range map[chain.Kind]func(*chain.Header){
@@ -175,29 +175,29 @@ func TestInvalidHeadersAreRejected(t *testing.T) {
 }
 
 // Bodies that are invalid on their branch make the block id invalid, without blame for the sender.
-func TestBodiesThatBreakARuleOfTheirBranch(t *testing.T) {
+func TestContextuallyInvalidBodies(t *testing.T) {
 	p := chaintest.Easy()
-	for k, plan := range map[chain.Kind]func(*story) *chain.Block{
-		chain.MissingCoin: func(s *story) *chain.Block {
+	for k, plan := range map[chain.Kind]func(*harness) *chain.Block{
+		chain.MissingCoin: func(s *harness) *chain.Block {
 			return s.bent(chaintest.Plan{Txs: []*chain.Tx{s.pay(0, 1, 500), s.pay(0, 2, 500)}}, nil)
 		},
-		chain.ImmatureCoin: func(s *story) *chain.Block {
+		chain.ImmatureCoin: func(s *harness) *chain.Block {
 			c := s.blocks["r3"].Block().Coinbase.Out(s.blocks["r3"].CoinbaseID(), 0)
 			return s.bent(chaintest.Plan{Txs: []*chain.Tx{chaintest.Pay(p, c, chaintest.Key(9), 500)}}, nil)
 		},
-		chain.Mismatch: func(s *story) *chain.Block {
+		chain.Mismatch: func(s *harness) *chain.Block {
 			c := chaintest.Funds(p, 0)
 			c.Value++
 			return s.bent(chaintest.Plan{Txs: []*chain.Tx{chaintest.Pay(p, c, chaintest.Key(0), 500)}}, nil)
 		},
-		chain.BadReward: func(s *story) *chain.Block {
+		chain.BadReward: func(s *harness) *chain.Block {
 			return s.bent(chaintest.Plan{}, func(b *chain.Block) { b.Coinbase.Outputs[0].Value++ })
 		},
-		chain.BadHeight: func(s *story) *chain.Block {
+		chain.BadHeight: func(s *harness) *chain.Block {
 			return s.bent(chaintest.Plan{}, func(b *chain.Block) { b.Coinbase.Height++ })
 		},
 	} {
-		s := tell(t, p)
+		s := newHarness(t, p)
 		s.Fork("0", "r1", "r2", "r3")
 		s.give("r1", "r2", "r3")
 		b := chaintest.Check(p, plan(s))
@@ -213,7 +213,7 @@ func TestBodiesThatBreakARuleOfTheirBranch(t *testing.T) {
 }
 
 // bent returns a block on top of r3, after change modified it.
-func (s *story) bent(plan chaintest.Plan, change func(*chain.Block)) *chain.Block {
+func (s *harness) bent(plan chaintest.Plan, change func(*chain.Block)) *chain.Block {
 	plan.Pay = chaintest.Address(9)
 	b := chaintest.Block(s.p, s.states["r3"], plan)
 	if change != nil {
@@ -223,7 +223,7 @@ func (s *story) bent(plan chaintest.Plan, change func(*chain.Block)) *chain.Bloc
 }
 
 func TestOrphanTransactionsFollowTheirParents(t *testing.T) {
-	s := tell(t, chaintest.Easy())
+	s := newHarness(t, chaintest.Easy())
 	s.Fork("0", "r1", "r2", "r3")
 	s.give("r1", "r2", "r3")
 	first := chaintest.CheckTx(s.p, s.pay(0, 1, 500))
@@ -246,7 +246,7 @@ func TestOrphanTransactionsFollowTheirParents(t *testing.T) {
 }
 
 func TestOrphanTransactionFollowsABlock(t *testing.T) {
-	s := tell(t, chaintest.Easy())
+	s := newHarness(t, chaintest.Easy())
 	s.Fork("0", "r1", "r2", "r3")
 	s.give("r1", "r2", "r3")
 	first := s.pay(0, 1, 500)
@@ -260,7 +260,7 @@ func TestOrphanTransactionFollowsABlock(t *testing.T) {
 }
 
 func TestOrphanTransactionsAreLimited(t *testing.T) {
-	s := tell(t, chaintest.Easy())
+	s := newHarness(t, chaintest.Easy())
 	for i := range 2 * node.MaxLoose {
 		c := chaintest.Funds(s.p, 0)
 		c.Tx = chain.SumHash([]byte{byte(i), byte(i >> 8)})

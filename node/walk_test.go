@@ -9,8 +9,8 @@ import (
 	"cairn/chain"
 )
 
-// land is a store that only has entries, and counts its reads.
-type land struct {
+// countingStore is a store that only has entries, and counts its reads.
+type countingStore struct {
 	Store
 	p     *chain.Params
 	all   map[chain.Hash]Entry
@@ -18,7 +18,7 @@ type land struct {
 	reads int
 }
 
-func (l *land) Entry(id chain.Hash) (Entry, error) {
+func (l *countingStore) Entry(id chain.Hash) (Entry, error) {
 	l.reads++
 	if e, ok := l.all[id]; ok {
 		return e, nil
@@ -26,7 +26,7 @@ func (l *land) Entry(id chain.Hash) (Entry, error) {
 	return Entry{}, ErrUnknown
 }
 
-func (l *land) At(height uint64) (chain.Hash, error) {
+func (l *countingStore) At(height uint64) (chain.Hash, error) {
 	l.reads++
 	if height < uint64(len(l.best)) {
 		return l.best[height], nil
@@ -34,14 +34,14 @@ func (l *land) At(height uint64) (chain.Hash, error) {
 	return chain.Hash{}, ErrUnknown
 }
 
-func settle(p *chain.Params) *land {
+func settle(p *chain.Params) *countingStore {
 	s := p.GenesisState()
 	first := Entry{Header: p.Genesis.Header, State: s, Status: Complete}
-	return &land{p: p, all: map[chain.Hash]Entry{s.ID: first}, best: []chain.Hash{s.ID}}
+	return &countingStore{p: p, all: map[chain.Hash]Entry{s.ID: first}, best: []chain.Hash{s.ID}}
 }
 
 // grow adds blocks on top of on. It returns their ids, starting with on.
-func (l *land) grow(on chain.Hash, blocks int) []chain.Hash {
+func (l *countingStore) grow(on chain.Hash, blocks int) []chain.Hash {
 	ids := []chain.Hash{on}
 	for range blocks {
 		parent := l.all[ids[len(ids)-1]]
@@ -55,13 +55,13 @@ func (l *land) grow(on chain.Hash, blocks int) []chain.Hash {
 	return ids
 }
 
-func (l *land) node() *Node {
+func (l *countingStore) node() *Node {
 	return &Node{p: l.p, tree: newTree(l, nil, maxSkips), tip: storedEntry(l.all[l.best[len(l.best)-1]], false)}
 }
 
 // A long side branch is stored on disk. Requests for its blocks may read only a
 // limited number of entries each, and after a few requests, each gets an answer.
-func TestRequestsForFarBranchesReadLittle(t *testing.T) {
+func TestSideBranchRequestsHaveBoundedReads(t *testing.T) {
 	l := settle(chain.Regtest())
 	l.best = l.grow(l.best[0], 60_000)
 	side := l.grow(l.best[10], 50_000)
@@ -115,7 +115,7 @@ func TestRequestsForFarBranchesReadLittle(t *testing.T) {
 }
 
 // A locator of the maximum length whose ids are all on another branch must not cost more.
-func TestLocatorsOnOtherBranchesReadLittle(t *testing.T) {
+func TestSideBranchLocatorsHaveBoundedReads(t *testing.T) {
 	l := settle(chain.Regtest())
 	l.best = l.grow(l.best[0], 40_000)
 	a, b := l.grow(l.best[1], 39_000), l.grow(l.best[1], 39_000)
@@ -137,7 +137,7 @@ func TestLocatorsOnOtherBranchesReadLittle(t *testing.T) {
 
 // Walks with cached skips must find the same blocks as walks from
 // parent to parent, even if the skips are deleted again and again.
-func TestWalksAtRandom(t *testing.T) {
+func TestAncestorSkipsMatchNaiveWalk(t *testing.T) {
 	seed := rand.Uint64()
 	r := rand.New(rand.NewPCG(seed, 1))
 	l := settle(chain.Regtest())

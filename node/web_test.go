@@ -356,7 +356,7 @@ func (w *web) check() {
 		if err := h.n.Sound(); err != nil {
 			w.Fatalf("%s: %v", h.name, err)
 		}
-		s := &story{T: w.T, graph: draw(w.p), disk: &disk{Memory: h.store}, n: h.n}
+		s := &harness{T: w.T, graph: draw(w.p), disk: &disk{Memory: h.store}, n: h.n}
 		l, txs := s.replay()
 		s.checkCoins(l)
 		s.checkPool(l, txs)

@@ -12,7 +12,7 @@ const somebody = "12D3KooWD3eckifWpRn9wQpMG9R9hX3sD158z7EqHWmweQAJU5SA"
 
 func at(format string, args ...any) string { return fmt.Sprintf(format, args...) + "/p2p/" + somebody }
 
-func TestBookIsBoundedAndForgivesDamage(t *testing.T) {
+func TestAddressBookIsBoundedAndToleratesCorruption(t *testing.T) {
 	m := newAddrBook(Pace{}.orDefaults())
 	const most = maxRemembered - maxHearsay
 	for i := range most + 5 {
@@ -44,7 +44,7 @@ func TestBookIsBoundedAndForgivesDamage(t *testing.T) {
 
 // However many addresses a peer reports, they only fill the share for hearsay, and replace no peer
 // that we reached.
-func TestManyAddresses(t *testing.T) {
+func TestAddressFloodDoesNotEvictVerifiedPeers(t *testing.T) {
 	m := newAddrBook(Pace{}.orDefaults())
 	friend := at("/ip4/192.0.2.1/tcp/9421")
 	m.addReached([]string{friend})
@@ -61,7 +61,7 @@ func TestManyAddresses(t *testing.T) {
 
 // DNS names are not accepted as hearsay: the owner of one has any number of them, and each would
 // count as an address range of its own.
-func TestHearsayNamesNoHosts(t *testing.T) {
+func TestAddressBookRejectsRelayedDNSNames(t *testing.T) {
 	m := newAddrBook(Pace{}.orDefaults())
 	for i, form := range []string{"/dns/n%d.example/tcp/9421", "/dns4/n%d.example/tcp/9421", "/dns6/n%d.example/udp/9421/quic-v1", "/dnsaddr/n%d.example"} {
 		if m.addHearsay(at(form, i), nil) {
@@ -75,7 +75,7 @@ func TestHearsayNamesNoHosts(t *testing.T) {
 
 // Addresses with the fewest failures are dialled first, the delay grows with each failure, and hearsay
 // that never worked is deleted.
-func TestBookTriesTheBestFirst(t *testing.T) {
+func TestAddressBookDialOrder(t *testing.T) {
 	m := newAddrBook(Pace{Retry: time.Second, Far: 8 * time.Second})
 	good, heard := at("/ip4/192.0.2.1/tcp/1"), at("/ip4/192.0.2.2/tcp/1")
 	m.addHearsay(heard, nil)
@@ -109,7 +109,7 @@ func TestBookTriesTheBestFirst(t *testing.T) {
 	}
 }
 
-func TestRangesOfAddresses(t *testing.T) {
+func TestAddressRanges(t *testing.T) {
 	for addr, want := range map[string]string{
 		"/ip4/203.0.113.9/tcp/1":        "203.0.0.0/16",
 		"/ip4/127.0.0.1/tcp/1":          "",
@@ -132,7 +132,7 @@ func TestRangesOfAddresses(t *testing.T) {
 }
 
 // An address that was tried while the clock was ahead is tried again after a restart.
-func TestAddressBookAndTheClock(t *testing.T) {
+func TestAddressBookAfterClockChange(t *testing.T) {
 	m := newAddrBook(Pace{Retry: time.Second, Far: time.Minute})
 	ahead := time.Now().Add(365 * 24 * time.Hour)
 	raw, err := json.Marshal([]addrEntry{{Addr: at("/ip4/192.0.2.1/tcp/1"), Seen: ahead, Tried: ahead, Fails: 3}})

@@ -20,7 +20,7 @@ import (
 
 func until(d time.Duration) Ban { return Ban{Since: time.Now(), Until: time.Now().Add(d)} }
 
-func TestBansByNameAndByAddress(t *testing.T) {
+func TestBansByPeerIDAndByAddress(t *testing.T) {
 	b := newBanList()
 	for _, who := range []string{somebody, "203.0.113.0/24", "2001:db8::7", "198.51.100.9"} {
 		ban := until(time.Hour)
@@ -66,7 +66,7 @@ func TestBansByNameAndByAddress(t *testing.T) {
 	}
 }
 
-func TestBansEndAndAreBounded(t *testing.T) {
+func TestBansExpireAndAreBounded(t *testing.T) {
 	b := newBanList()
 	over := until(-time.Second)
 	over.Who = somebody
@@ -120,11 +120,11 @@ func TestDamagedBanIsSkipped(t *testing.T) {
 }
 
 // A ban survives a restart, and so does its removal.
-func TestBansOutliveARestart(t *testing.T) {
+func TestBansSurviveRestart(t *testing.T) {
 	cfg := eager()
 	cfg.Key = newKey(t)
 	cfg.Bans = FileStorage(filepath.Join(t.TempDir(), "bans.json"))
-	a, b := begin(t, cfg), begin(t, eager())
+	a, b := startPeer(t, cfg), startPeer(t, eager())
 	link(t, b, a)
 	if err := a.Ban(Name(b.ID()), time.Now().Add(time.Hour)); err != nil {
 		t.Fatal(err)
@@ -135,14 +135,14 @@ func TestBansOutliveARestart(t *testing.T) {
 		t.Errorf("a dials a peer that it banned: %v", err)
 	}
 	a.Close()
-	again := begin(t, cfg)
+	again := startPeer(t, cfg)
 	if list := again.Bans(); len(list) != 1 || list[0].Who != Name(b.ID()) || time.Until(list[0].Until) < 50*time.Minute {
 		t.Fatalf("after a restart: %+v", list)
 	}
 	if err := b.Connect(t.Context(), again.Addrs()[0]); err == nil {
 		eventually(t, "the banned peer is disconnected", func() bool { return !b.connected.connected(again.host.ID()) })
 	}
-	silent(t, again.joined)
+	expectNone(t, again.joined)
 	if err := again.Unban(Name(b.ID())); err != nil {
 		t.Fatal(err)
 	}
@@ -157,44 +157,44 @@ func TestBansOutliveARestart(t *testing.T) {
 	}
 }
 
-func connect(t *testing.T, h host.Host, to player) {
+func connect(t *testing.T, h host.Host, to testPeer) {
 	t.Helper()
 	if err := h.Connect(t.Context(), infoOf(to.host)); err != nil {
 		t.Fatal(err)
 	}
 }
 
-// shelf is a Storage in memory.
-type shelf struct {
+// memoryStorage is a Storage in memory.
+type memoryStorage struct {
 	mu    sync.Mutex
 	raw   []byte // guarded by mu
 	saved int    // guarded by mu; number of saves
 }
 
-func (s *shelf) Load() ([]byte, error) {
+func (s *memoryStorage) Load() ([]byte, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return s.raw, nil
 }
 
-func (s *shelf) Save(raw []byte) error {
+func (s *memoryStorage) Save(raw []byte) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.raw, s.saved = raw, s.saved+1
 	return nil
 }
 
-func (s *shelf) text() string {
+func (s *memoryStorage) text() string {
 	raw, _ := s.Load()
 	return string(raw)
 }
 
 // An automatic ban is saved at once, or a crash would lift it.
-func TestBansAreWrittenAtOnce(t *testing.T) {
+func TestBansAreSavedImmediately(t *testing.T) {
 	cfg := eager()
-	book := &shelf{}
+	book := &memoryStorage{}
 	cfg.Bans = book
-	a := begin(t, cfg)
+	a := startPeer(t, cfg)
 	one, err := peer.Decode(somebody)
 	if err != nil {
 		t.Fatal(err)
@@ -216,7 +216,7 @@ func readBefore(at time.Time, d time.Duration) time.Time {
 }
 
 // A ban keeps its duration if the clock is set while it is in force, or before the next start.
-func TestBansAndTheClock(t *testing.T) {
+func TestBanDurationSurvivesClockChange(t *testing.T) {
 	const year = 365 * 24 * time.Hour
 	id, _ := peer.Decode(somebody)
 	holds := func(b *banList, what string) {

@@ -27,7 +27,7 @@ func (w *oneWay) RemoteMultiaddr() ma.Multiaddr { return multiaddr(w.from) }
 func (w *oneWay) Stat() (s network.ConnStats)   { s.Direction = w.dir; return s }
 
 // A peer that dialled us counts as outbound once we have dialled it too.
-func TestBothDialled(t *testing.T) {
+func TestMutualDialCountsAsOutbound(t *testing.T) {
 	r, nobody := newConnectedPeers(0), func(peer.ID) bool { return false }
 	r.opened(&oneWay{dir: network.DirInbound, from: "203.0.113.7"}, true)
 	if got := r.counts(nobody); got.inbound != 1 {
@@ -45,9 +45,9 @@ func TestFullNodeAdmitsNewPeer(t *testing.T) {
 	for _, grace := range []time.Duration{time.Nanosecond, time.Hour} {
 		cfg := eager()
 		cfg.MaxPeers, cfg.Pace.Grace, cfg.Pace.Return = 8, grace, time.Hour
-		a := begin(t, cfg)
+		a := startPeer(t, cfg)
 		for range a.slots.all - a.slots.reserved {
-			link(t, begin(t, eager()), a)
+			link(t, startPeer(t, eager()), a)
 		}
 		if grace == time.Hour {
 			if !a.full("new") {
@@ -55,7 +55,7 @@ func TestFullNodeAdmitsNewPeer(t *testing.T) {
 			}
 			continue
 		}
-		late := begin(t, to(eager(), a))
+		late := startPeer(t, to(eager(), a))
 		expect(t, late.joined, a.ID())
 		evicted := next(t, a.left)
 		expect(t, a.joined, late.ID())
@@ -85,11 +85,11 @@ func TestChooseEvicted(t *testing.T) {
 }
 
 // The connections of one peer are limited, however often it dials, and no other peer loses its slot.
-func TestConnectionsOfOnePeer(t *testing.T) {
+func TestConnectionsPerPeerAreLimited(t *testing.T) {
 	cfg := eager()
 	cfg.MaxPeers = 4
 	cfg.Pace.Stranger = time.Hour
-	a, friend := begin(t, cfg), begin(t, eager())
+	a, friend := startPeer(t, cfg), startPeer(t, eager())
 	link(t, friend, a)
 	key := newKey(t)
 	var who peer.ID
@@ -105,7 +105,7 @@ func TestConnectionsOfOnePeer(t *testing.T) {
 	if !a.connected.connected(friend.host.ID()) {
 		t.Error("another peer lost its slot")
 	}
-	silent(t, a.left)
+	expectNone(t, a.left)
 }
 
 // named is a bare host with a given key, which other hosts may share.
@@ -128,8 +128,8 @@ func TestInboundFloodDoesNotEclipse(t *testing.T) {
 	cfg.MaxPeers = 16
 	cfg.Pace.Stranger = time.Hour // real attackers would speak our protocol
 	cfg.Pace.Grace = time.Nanosecond
-	honest := []player{begin(t, eager()), begin(t, eager())}
-	victim := begin(t, cfg)
+	honest := []testPeer{startPeer(t, eager()), startPeer(t, eager())}
+	victim := startPeer(t, cfg)
 	for _, h := range honest {
 		victim.addrBook.addReached([]string{h.Addrs()[0]})
 	}
@@ -167,12 +167,12 @@ func TestInboundFloodDoesNotEclipse(t *testing.T) {
 	if n := victim.connected.counts(victim.gater.isNamed).all; n > cfg.MaxPeers {
 		t.Errorf("%d peers where %d are allowed", n, cfg.MaxPeers)
 	}
-	silent(t, victim.left)
+	expectNone(t, victim.left)
 }
 
 // No two outbound peers from the address book are in one address range, and no more are dialled than
 // there are slots.
-func TestChoicesLieApart(t *testing.T) {
+func TestOutboundPeersAreInDistinctRanges(t *testing.T) {
 	d := &dialer{
 		gater: newConnGater(), connected: newConnectedPeers(0), addrBook: newAddrBook(Pace{}.orDefaults()),
 		slots: newSlots(64), targets: map[string]*target{},
@@ -195,7 +195,7 @@ func TestChoicesLieApart(t *testing.T) {
 	}
 }
 
-func TestSlotsAreShared(t *testing.T) {
+func TestInboundAndOutboundSlotSplit(t *testing.T) {
 	for _, c := range []struct{ most, outbound, reserved int }{{64, 8, 8}, {16, 8, 4}, {3, 3, 0}, {1, 1, 0}} {
 		s := newSlots(c.most)
 		if s.outbound != c.outbound || s.reserved != c.reserved {

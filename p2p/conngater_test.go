@@ -12,32 +12,32 @@ import (
 	ma "github.com/multiformats/go-multiaddr"
 )
 
-// nowhere is a connection without addresses.
-type nowhere struct{}
+// addresslessConn is a connection without addresses.
+type addresslessConn struct{}
 
-func (nowhere) LocalMultiaddr() ma.Multiaddr  { return nil }
-func (nowhere) RemoteMultiaddr() ma.Multiaddr { return nil }
+func (addresslessConn) LocalMultiaddr() ma.Multiaddr  { return nil }
+func (addresslessConn) RemoteMultiaddr() ma.Multiaddr { return nil }
 
-func TestGateKeepsRoomForThoseWeWant(t *testing.T) {
+func TestGaterAdmitsOutboundPeersWhenFull(t *testing.T) {
 	g := newConnGater()
 	g.full = func(p peer.ID) bool { return !g.isNamed(p) }
-	if g.InterceptSecured(network.DirInbound, "a", nowhere{}) {
+	if g.InterceptSecured(network.DirInbound, "a", addresslessConn{}) {
 		t.Error("an inbound peer is accepted without a slot")
 	}
-	if !g.InterceptSecured(network.DirOutbound, "a", nowhere{}) {
+	if !g.InterceptSecured(network.DirOutbound, "a", addresslessConn{}) {
 		t.Error("an outbound peer is refused without a slot")
 	}
 	g.setNamed("a", true)
-	if !g.InterceptSecured(network.DirInbound, "a", nowhere{}) {
+	if !g.InterceptSecured(network.DirInbound, "a", addresslessConn{}) {
 		t.Error("a named peer is refused")
 	}
 	g.setNamed("a", false)
-	if g.InterceptSecured(network.DirInbound, "a", nowhere{}) {
+	if g.InterceptSecured(network.DirInbound, "a", addresslessConn{}) {
 		t.Error("a peer that is no longer named is accepted")
 	}
 }
 
-func TestWaitsBetweenRedialsDouble(t *testing.T) {
+func TestRedialBackoffDoubles(t *testing.T) {
 	d := &dialer{pace: Pace{Near: 4 * time.Second, Far: 9 * time.Second}}
 	for addr, waits := range map[string][]time.Duration{
 		"/ip4/127.0.0.1/tcp/1": {1, 2, 4, 4, 4},
@@ -53,7 +53,7 @@ func TestWaitsBetweenRedialsDouble(t *testing.T) {
 	}
 }
 
-func TestLedgerForgives(t *testing.T) {
+func TestFaultScoresDecay(t *testing.T) {
 	l := newMisbehaviourScores()
 	for i := range maxFaults - 1 {
 		if l.addFault("a") {
@@ -91,11 +91,11 @@ func TestMessageIDCoversTheTopic(t *testing.T) {
 
 // AutoNAT, which has its own host, may dial a connected peer back at any address. No other peer may be
 // dialled that way.
-func TestDialBack(t *testing.T) {
+func TestAutoNATDialBack(t *testing.T) {
 	for _, nat := range []bool{true, false} {
 		cfg := dev()
 		cfg.NAT = nat
-		a, asker, other := begin(t, cfg), begin(t, dev()), begin(t, dev())
+		a, asker, other := startPeer(t, cfg), startPeer(t, dev()), startPeer(t, dev())
 		link(t, asker, a)
 		dialer, err := libp2p.New(libp2p.NoListenAddrs, libp2p.ConnectionGater(a.gater), libp2p.DisableRelay(), libp2p.DisableMetrics())
 		if err != nil {

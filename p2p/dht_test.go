@@ -13,15 +13,15 @@ import (
 
 // Three nodes know only b. Each learns the addresses of the others from b, and dials them. A node of
 // another genesis with the same peer learns nothing.
-func TestPeersHearOfEachOther(t *testing.T) {
+func TestDHTDiscoversPeers(t *testing.T) {
 	cfg := eager()
 	cfg.DHT = true
 	cfg.Pace.DHTSearch = 400 * time.Millisecond
-	b := begin(t, cfg)
-	others := []player{begin(t, to(cfg, b)), begin(t, to(cfg, b)), begin(t, to(cfg, b))}
+	b := startPeer(t, cfg)
+	others := []testPeer{startPeer(t, to(cfg, b)), startPeer(t, to(cfg, b)), startPeer(t, to(cfg, b))}
 	elsewhere := to(cfg, b)
 	elsewhere.Genesis = chain.Regtest().GenesisID()
-	stranger := begin(t, elsewhere)
+	stranger := startPeer(t, elsewhere)
 	for i, one := range others {
 		for _, other := range others[i+1:] {
 			eventually(t, "they have met", func() bool { return meets(one, other) && meets(other, one) })
@@ -32,11 +32,11 @@ func TestPeersHearOfEachOther(t *testing.T) {
 	}
 }
 
-func meets(a, b player) bool {
+func meets(a, b testPeer) bool {
 	return slices.ContainsFunc(a.Peers(), func(p PeerInfo) bool { return p.Peer == node.Peer(b.host.ID()) })
 }
 
-func TestAddressesWorthHearing(t *testing.T) {
+func TestDHTAddressFilter(t *testing.T) {
 	near, far := ma.StringCast("/ip4/127.0.0.1/tcp/1"), ma.StringCast("/ip4/203.0.113.7/tcp/1")
 	if got := usefulAddrs([]ma.Multiaddr{near, far}); len(got) != 1 || !got[0].Equal(far) {
 		t.Errorf("of both: %v", got)

@@ -6,9 +6,9 @@ import (
 )
 
 func TestForgottenPeerStaysButIsNotDialledAgain(t *testing.T) {
-	b := begin(t, dev())
-	a := begin(t, to(eager(), b))
-	acquainted(t, a, b)
+	b := startPeer(t, dev())
+	a := startPeer(t, to(eager(), b))
+	awaitGossip(t, a, b)
 	if err := a.RemovePersistent(b.Addrs()[0]); err != nil {
 		t.Fatal(err)
 	}

@@ -17,9 +17,9 @@ import (
 )
 
 // a — b — c: messages of a reach c through b.
-func line(t *testing.T) (a, b, c player) {
+func line(t *testing.T) (a, b, c testPeer) {
 	t.Helper()
-	a, b, c = begin(t, dev()), begin(t, dev()), begin(t, dev())
+	a, b, c = startPeer(t, dev()), startPeer(t, dev()), startPeer(t, dev())
 	link(t, a, b)
 	link(t, b, c)
 	return a, b, c
@@ -30,7 +30,7 @@ func claim(counter uint64) node.TipClaim {
 	return node.TipClaim{Header: g, Height: 7, Work: g.Bits.Work(), Counter: counter}
 }
 
-func TestGossipPassesThroughTheMiddle(t *testing.T) {
+func TestGossipIsRelayed(t *testing.T) {
 	a, b, c := line(t)
 
 	said := tx("hello")
@@ -38,8 +38,8 @@ func TestGossipPassesThroughTheMiddle(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, hop := range []struct {
-		at   player
-		from player
+		at   testPeer
+		from testPeer
 	}{{b, a}, {c, b}} {
 		got := next(t, hop.at.txs)
 		if got.from != hop.from.ID() || got.what.ID() != said.ID() {
@@ -65,12 +65,12 @@ func TestGossipPassesThroughTheMiddle(t *testing.T) {
 	if got := next(t, c.tips); got.from != b.ID() || got.what != want {
 		t.Errorf("heard %+v from %s, want %+v", got.what, Name(got.from), want)
 	}
-	silent(t, a.txs) // our own message is not validated again
-	silent(t, a.blocks)
-	silent(t, a.tips)
+	expectNone(t, a.txs) // our own message is not validated again
+	expectNone(t, a.blocks)
+	expectNone(t, a.tips)
 }
 
-func TestIgnoredGoesNoFurtherUntilPublished(t *testing.T) {
+func TestIgnoredGossipIsNotRelayedUntilPublished(t *testing.T) {
 	a, b, c := line(t)
 	b.judge(func(_ node.Peer, memo string) node.Verdict {
 		if memo == "orphan" {
@@ -78,7 +78,7 @@ func TestIgnoredGoesNoFurtherUntilPublished(t *testing.T) {
 		}
 		return node.Accept
 	})
-	publish := func(from player, memo string) {
+	publish := func(from testPeer, memo string) {
 		t.Helper()
 		if err := from.PublishTx(tx(memo)); err != nil {
 			t.Fatal(err)
@@ -101,7 +101,7 @@ func TestIgnoredGoesNoFurtherUntilPublished(t *testing.T) {
 	}
 }
 
-func TestWhoSendsWhatIsRejectedIsCutOff(t *testing.T) {
+func TestRejectedGossipBansSender(t *testing.T) {
 	a, b, c := line(t)
 	b.judge(func(node.Peer, string) node.Verdict { return node.Reject })
 	for i := range maxFaults {
@@ -113,8 +113,8 @@ func TestWhoSendsWhatIsRejectedIsCutOff(t *testing.T) {
 	if why := b.gater.check(peer.ID(a.ID()), nil); why != ErrBanned {
 		t.Errorf("a is not banned: %v", why)
 	}
-	silent(t, b.left)
-	silent(t, c.txs)
+	expectNone(t, b.left)
+	expectNone(t, c.txs)
 
 	// After Unban its gossip is accepted again, although its faults lowered its gossip score.
 	b.judge(nil)
@@ -128,10 +128,10 @@ func TestWhoSendsWhatIsRejectedIsCutOff(t *testing.T) {
 	}
 }
 
-func TestWhoSendsGarbageIsCutOff(t *testing.T) {
+func TestMalformedGossipBansSender(t *testing.T) {
 	for _, of := range []string{"tx", "block", "tip"} {
 		t.Run(of, func(t *testing.T) {
-			a, b := begin(t, dev()), begin(t, dev())
+			a, b := startPeer(t, dev()), startPeer(t, dev())
 			link(t, a, b)
 			topics := map[string]*pubsub.Topic{"tx": a.gossip.tx, "block": a.gossip.block, "tip": a.gossip.tip}
 			for i := range maxFaults {
@@ -140,19 +140,19 @@ func TestWhoSendsGarbageIsCutOff(t *testing.T) {
 				}
 			}
 			expect(t, b.left, a.ID())
-			silent(t, b.txs)
-			silent(t, b.blocks)
-			silent(t, b.tips)
+			expectNone(t, b.txs)
+			expectNone(t, b.blocks)
+			expectNone(t, b.tips)
 		})
 	}
 }
 
-func TestTooLongForGossip(t *testing.T) {
-	a := begin(t, dev())
+func TestOversizedGossipIsRejected(t *testing.T) {
+	a := startPeer(t, dev())
 	mustFail(t, a.PublishBlock(&chain.CompactBlock{Coinbase: &chain.Coinbase{}, Width: 6, Short: make([]uint64, maxGossip/6+1)}), "too long")
 }
 
-func TestTipNeedsItsSpeakersSignature(t *testing.T) {
+func TestTipClaimNeedsValidSignature(t *testing.T) {
 	key := newKey(t)
 	id, err := peer.IDFromPrivateKey(key)
 	if err != nil {
@@ -194,7 +194,7 @@ func claimOf(p string, counter uint64) node.TipClaim {
 	return node.TipClaim{Peer: node.Peer(p), Counter: counter}
 }
 
-func TestClaimsAreRationed(t *testing.T) {
+func TestTipClaimsAreRateLimited(t *testing.T) {
 	c := &tipClaimLimits{every: time.Hour, claimers: map[peer.ID]*claimer{}}
 	nobody := func(peer.ID) bool { return false }
 	for i, want := range []struct {
@@ -220,7 +220,7 @@ func TestClaimsAreRationed(t *testing.T) {
 	}
 }
 
-func TestClaimersAreBoundedAndConnectedOnesGoFirst(t *testing.T) {
+func TestTipClaimLimitPrefersConnectedPeers(t *testing.T) {
 	c := &tipClaimLimits{every: time.Hour, claimers: map[peer.ID]*claimer{}}
 	friends := func(p peer.ID) bool { return p == "friend" || p == "old friend" }
 	c.allow(claimOf("old friend", 1), friends)
@@ -245,8 +245,8 @@ func TestClaimersAreBoundedAndConnectedOnesGoFirst(t *testing.T) {
 
 // Claims that name ever new peers are dropped before their signatures are verified: a forged one is only
 // rejected while there is room for another claimer.
-func TestClaimsWithoutRoomAreNotVerified(t *testing.T) {
-	a := begin(t, dev())
+func TestExcessTipClaimsAreDroppedUnverified(t *testing.T) {
+	a := startPeer(t, dev())
 	forged := func(name peer.ID) []byte {
 		c := claimOf(string(name), 1)
 		data, err := signTip(newKey(t), a.cfg.Genesis, c)
@@ -276,8 +276,8 @@ func TestClaimsWithoutRoomAreNotVerified(t *testing.T) {
 }
 
 // A message longer than any compact block is rejected before it is decoded.
-func TestOverlongBriefsGoUnread(t *testing.T) {
-	a := begin(t, dev())
+func TestOversizedCompactBlockIsNotDecoded(t *testing.T) {
+	a := startPeer(t, dev())
 	b := &chain.CompactBlock{Coinbase: &chain.Coinbase{}, Width: 3, Short: make([]uint64, 1000)}
 	if v := a.validate(t.Context(), a.validateBlock, "peer", b.Bytes()); v != pubsub.ValidationAccept {
 		t.Errorf("a short one: %v", v)
@@ -287,15 +287,15 @@ func TestOverlongBriefsGoUnread(t *testing.T) {
 	if v := a.validate(t.Context(), a.validateBlock, "peer", b.Bytes()); v != pubsub.ValidationReject {
 		t.Errorf("%d names: %v", len(b.Short), v)
 	}
-	silent(t, a.blocks)
+	expectNone(t, a.blocks)
 }
 
 // Two thousand transactions that are published at once all arrive, over a link that needs seconds for
 // them. Without the limit of PublishTx, gossip would silently drop most.
-func TestManyAtOnceArrive(t *testing.T) {
+func TestPublishTxDeliversBurst(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		const many = 2000
-		a, b := imagined(t, 50*time.Millisecond)
+		a, b := simulatedPair(t, 50*time.Millisecond)
 		go func() {
 			for i := range many {
 				if err := a.PublishTx(tx(fmt.Sprint("one of many, and of some length: ", i))); err != nil {
@@ -312,9 +312,9 @@ func TestManyAtOnceArrive(t *testing.T) {
 
 // A message that is published again after RepublishAfter arrives again, whenever gossipsub last
 // deleted expired ids: it does that once a minute.
-func TestPublishedAgain(t *testing.T) {
+func TestRepublishedMessageArrives(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		a, b := imagined(t, 50*time.Millisecond)
+		a, b := simulatedPair(t, 50*time.Millisecond)
 		const times, pause = 6, 10 * time.Second
 		for range 2 {
 			for i := range times {
@@ -333,12 +333,12 @@ func TestPublishedAgain(t *testing.T) {
 
 // If a peer sends more than is read at once, the handler is notified once, so that it requests the
 // peer's pool.
-func TestWhatIsDroppedUnreadIsTold(t *testing.T) {
-	a, b := begin(t, dev()), begin(t, dev())
-	s := &stuck{ear: b.ear, hold: make(chan struct{})}
+func TestDroppedGossipNotifiesHandler(t *testing.T) {
+	a, b := startPeer(t, dev()), startPeer(t, dev())
+	s := &blockedHandler{testHandler: b.testHandler, hold: make(chan struct{})}
 	b.Network.handler = s
 	link(t, a, b)
-	silent(t, b.missed)
+	expectNone(t, b.missed)
 	for i := range txsAtOnce + gossipQueue + 100 {
 		if err := a.PublishTx(tx(fmt.Sprint("flood ", i))); err != nil {
 			t.Fatal(err)

@@ -68,7 +68,7 @@ func TestPeersBehindOneAddress(t *testing.T) {
 }
 
 // However many peers there are, all can send requests at the same time.
-func TestEveryPeerIsServed(t *testing.T) {
+func TestAllPeersCanRequestConcurrently(t *testing.T) {
 	cfg, err := Config{MaxBlock: chain.Dev().MaxBlock, MaxPeers: 200}.orDefaults()
 	if err != nil {
 		t.Fatal(err)
@@ -91,15 +91,15 @@ func TestEveryPeerIsServed(t *testing.T) {
 }
 
 // The standard log belongs to the program, which may be a test that runs a node.
-func TestStandardLogIsLeftAlone(t *testing.T) {
-	begin(t, dev())
+func TestStandardLoggerIsUnchanged(t *testing.T) {
+	startPeer(t, dev())
 	if log.Writer() != os.Stderr {
 		t.Error("the standard log no longer writes to stderr")
 	}
 }
 
-// leaving is a host whose peer disconnects after the first check.
-type leaving struct {
+// disconnectingHost is a host whose peer disconnects after the first check.
+type disconnectingHost struct {
 	host.Host
 	links links
 }
@@ -109,7 +109,7 @@ type links struct {
 	looks int
 }
 
-func (l *leaving) Network() network.Network { return &l.links }
+func (l *disconnectingHost) Network() network.Network { return &l.links }
 
 func (l *links) Connectedness(peer.ID) network.Connectedness {
 	if l.looks++; l.looks == 1 {
@@ -119,19 +119,19 @@ func (l *links) Connectedness(peer.ID) network.Connectedness {
 }
 
 // If a peer disconnects during a request, the error is ErrGone, whatever libp2p returns.
-func TestAskingWhoLeaves(t *testing.T) {
-	a := begin(t, dev())
-	n := &Network{cfg: a.cfg, host: &leaving{Host: a.host}, protocol: a.protocol}
+func TestAskReturnsErrGoneOnDisconnect(t *testing.T) {
+	a := startPeer(t, dev())
+	n := &Network{cfg: a.cfg, host: &disconnectingHost{Host: a.host}, protocol: a.protocol}
 	if _, err := n.open(t.Context(), bare(t).ID()); !errors.Is(err, ErrGone) {
 		t.Errorf("got %v, want ErrGone", err)
 	}
 }
 
 // A peer chooses its user agent, which is stored and displayed.
-func TestLongAgentIsCut(t *testing.T) {
+func TestLongUserAgentIsTruncated(t *testing.T) {
 	cfg := dev()
 	cfg.Agent = strings.Repeat("ß", 2000)
-	a, b := begin(t, dev()), begin(t, cfg)
+	a, b := startPeer(t, dev()), startPeer(t, cfg)
 	link(t, a, b)
 	if agent := a.Peers()[0].Agent; agent != strings.Repeat("ß", node.MaxAgent/2) {
 		t.Errorf("an agent of %d bytes is kept", len(agent))

@@ -21,34 +21,34 @@ import (
 	"cairn/node"
 )
 
-// diary is a log that can be read while it is written.
-type diary struct {
+// syncLog is a log that can be read while it is written.
+type syncLog struct {
 	mu   sync.Mutex
 	text bytes.Buffer // guarded by mu
 }
 
-func (d *diary) Write(b []byte) (int, error) {
+func (d *syncLog) Write(b []byte) (int, error) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	return d.text.Write(b)
 }
 
-func (d *diary) count(words string) int {
+func (d *syncLog) count(words string) int {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	return strings.Count(d.text.String(), words)
 }
 
 // A peer of another genesis is disconnected every time, and logged once.
-func TestAnotherGenesisIsToldOnce(t *testing.T) {
+func TestGenesisMismatchIsLoggedOnce(t *testing.T) {
 	other := dev()
 	other.Genesis = chain.Regtest().GenesisID()
-	b := begin(t, other)
-	log := &diary{}
+	b := startPeer(t, other)
+	log := &syncLog{}
 	cfg := dev()
 	cfg.Pace.Stranger = time.Millisecond
 	cfg.Logger = slog.New(slog.NewTextHandler(log, nil))
-	a := begin(t, cfg)
+	a := startPeer(t, cfg)
 	for range 3 {
 		if err := b.Connect(t.Context(), a.Addrs()[0]); err != nil {
 			t.Fatal(err)
@@ -56,7 +56,7 @@ func TestAnotherGenesisIsToldOnce(t *testing.T) {
 		eventually(t, "a disconnects b", func() bool { return !a.connected.connected(b.host.ID()) })
 		_ = b.Disconnect(Name(a.ID()))
 	}
-	silent(t, a.joined)
+	expectNone(t, a.joined)
 	if n := log.count("another network"); n != 1 {
 		t.Errorf("logged %d times", n)
 	}
@@ -68,7 +68,7 @@ func TestAnotherGenesisIsToldOnce(t *testing.T) {
 // A peer that opens gossip streams and never completes a message keeps one stream, and other peers are
 // still heard.
 func TestSlowLorisOnGossip(t *testing.T) {
-	a, b := begin(t, dev()), begin(t, dev())
+	a, b := startPeer(t, dev()), startPeer(t, dev())
 	link(t, b, a)
 	h := bare(t)
 	connect(t, h, a)
@@ -97,7 +97,7 @@ func TestSlowLorisOnGossip(t *testing.T) {
 func TestConnectionFlood(t *testing.T) {
 	cfg := dev()
 	cfg.MaxPeers = 12
-	a, friend := begin(t, cfg), begin(t, dev())
+	a, friend := startPeer(t, cfg), startPeer(t, dev())
 	link(t, friend, a)
 	var flood sync.WaitGroup
 	for range 8 {
@@ -117,14 +117,14 @@ func TestConnectionFlood(t *testing.T) {
 	}
 }
 
-// stuck is a driver that does not finish validating transactions.
-type stuck struct {
-	*ear
+// blockedHandler is a driver that does not finish validating transactions.
+type blockedHandler struct {
+	*testHandler
 	now, most atomic.Int64
 	hold      chan struct{}
 }
 
-func (s *stuck) GossipTx(context.Context, node.Peer, *chain.Tx) node.Verdict {
+func (s *blockedHandler) GossipTx(context.Context, node.Peer, *chain.Tx) node.Verdict {
 	if n := s.now.Add(1); n > s.most.Load() {
 		s.most.Store(n)
 	}
@@ -136,8 +136,8 @@ func (s *stuck) GossipTx(context.Context, node.Peer, *chain.Tx) node.Verdict {
 // Of a flood of gossip on one topic, a limited number of messages is validated at once and the rest is
 // dropped. Other topics are not affected.
 func TestGossipQueuesAreBounded(t *testing.T) {
-	a, b := begin(t, dev()), begin(t, dev())
-	s := &stuck{ear: b.ear, hold: make(chan struct{})}
+	a, b := startPeer(t, dev()), startPeer(t, dev())
+	s := &blockedHandler{testHandler: b.testHandler, hold: make(chan struct{})}
 	b.Network.handler = s
 	link(t, a, b)
 	sent := 0
@@ -163,10 +163,10 @@ func TestGossipQueuesAreBounded(t *testing.T) {
 
 // A peer that opens streams of the hash table and never completes a request keeps as many as one peer may
 // have, and other peers are still answered.
-func TestSlowLorisOnTheTable(t *testing.T) {
+func TestSlowLorisOnDHT(t *testing.T) {
 	cfg := dev()
 	cfg.DHT = true
-	a, b := begin(t, cfg), begin(t, cfg)
+	a, b := startPeer(t, cfg), startPeer(t, cfg)
 	link(t, b, a)
 	h := bare(t)
 	connect(t, h, a)
@@ -186,7 +186,7 @@ func TestSlowLorisOnTheTable(t *testing.T) {
 }
 
 // inbound counts the streams of a protocol that a peer has opened.
-func inbound(at player, from peer.ID, of protocol.ID) (streams int) {
+func inbound(at testPeer, from peer.ID, of protocol.ID) (streams int) {
 	for _, c := range at.host.Network().ConnsToPeer(from) {
 		for _, s := range c.GetStreams() {
 			if s.Stat().Direction == network.DirInbound && s.Protocol() == of {

@@ -23,7 +23,7 @@ func TestListenIfFree(t *testing.T) {
 	cfg := dev()
 	cfg.IfFree = []string{"/ip4/127.0.0.1/tcp/" + port, loopback}
 	cfg.Logger = slog.New(slog.NewTextHandler(&log, nil))
-	a := begin(t, cfg)
+	a := startPeer(t, cfg)
 	if n := len(a.Addrs()); n != 2 {
 		t.Errorf("it listens on %v", a.Addrs())
 	}

@@ -13,7 +13,7 @@ import (
 	"github.com/libp2p/go-libp2p/core/crypto"
 )
 
-func TestKeyIsMadeOnce(t *testing.T) {
+func TestIdentityKeyIsCreatedOnce(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "host.key")
 	first, err := LoadKey(path)
 	if err != nil {
@@ -66,18 +66,18 @@ func TestDamagedKeyIsNotReplaced(t *testing.T) {
 	mustFail(t, err, "host key")
 }
 
-// brokenBook is a Storage that fails.
-type brokenBook struct{}
+// failingStorage is a Storage that fails.
+type failingStorage struct{}
 
-func (brokenBook) Load() ([]byte, error) { return nil, errors.New("worm-eaten") }
-func (brokenBook) Save([]byte) error     { return errors.New("out of ink") }
+func (failingStorage) Load() ([]byte, error) { return nil, errors.New("worm-eaten") }
+func (failingStorage) Save([]byte) error     { return errors.New("out of ink") }
 
-func TestBrokenBookStopsNobody(t *testing.T) {
+func TestCorruptAddressBookDoesNotPreventStart(t *testing.T) {
 	var log bytes.Buffer
 	cfg := dev()
-	cfg.AddrBook = brokenBook{}
+	cfg.AddrBook = failingStorage{}
 	cfg.Logger = slog.New(slog.NewTextHandler(&log, nil))
-	a := begin(t, cfg)
+	a := startPeer(t, cfg)
 	a.Close()
 	for _, word := range []string{"worm-eaten", "out of ink"} {
 		if !bytes.Contains(log.Bytes(), []byte(word)) {

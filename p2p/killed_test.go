@@ -22,9 +22,9 @@ const (
 	childListen = "CAIRN_P2P_TEST_LISTEN"
 )
 
-// TestChild is not a test but the child process of the one below: it listens until its input ends or it
+// TestHelperProcess is not a test but the child process of the one below: it listens until its input ends or it
 // is killed.
-func TestChild(t *testing.T) {
+func TestHelperProcess(t *testing.T) {
 	if os.Getenv(childKey) == "" {
 		t.Skip("only a child process runs this")
 	}
@@ -34,7 +34,7 @@ func TestChild(t *testing.T) {
 	}
 	cfg := dev()
 	cfg.Key, cfg.Listen = key, []string{os.Getenv(childListen)}
-	fmt.Println("at", begin(t, cfg).Addrs()[0])
+	fmt.Println("at", startPeer(t, cfg).Addrs()[0])
 	_, _ = io.Copy(io.Discard, os.Stdin)
 }
 
@@ -45,7 +45,7 @@ func spawn(t *testing.T, keyFile, listen string) (addr string, kill func()) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	cmd := exec.CommandContext(t.Context(), self, "-test.run=^TestChild$", "-test.v")
+	cmd := exec.CommandContext(t.Context(), self, "-test.run=^TestHelperProcess$", "-test.v")
 	cmd.Env = append(os.Environ(), childKey+"="+keyFile, childListen+"="+listen)
 	in, err := cmd.StdinPipe()
 	if err != nil {
@@ -82,7 +82,7 @@ func TestRedialAfterTheOtherSideIsKilled(t *testing.T) {
 			addr, kill := spawn(t, keyFile, listen)
 			cfg := eager()
 			cfg.Peers = []string{addr}
-			a := begin(t, cfg)
+			a := startPeer(t, cfg)
 			info, err := peer.AddrInfoFromString(addr)
 			if err != nil {
 				t.Fatal(err)

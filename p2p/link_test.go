@@ -30,7 +30,7 @@ func eager() Config {
 	return cfg
 }
 
-func to(cfg Config, others ...player) Config {
+func to(cfg Config, others ...testPeer) Config {
 	for _, o := range others {
 		cfg.Peers = append(cfg.Peers, o.Addrs()[0])
 	}
@@ -38,9 +38,9 @@ func to(cfg Config, others ...player) Config {
 }
 
 func TestPeersJoinAndAreDescribed(t *testing.T) {
-	b := begin(t, dev())
-	a := begin(t, to(dev(), b))
-	acquainted(t, a, b)
+	b := startPeer(t, dev())
+	a := startPeer(t, to(dev(), b))
+	awaitGossip(t, a, b)
 	out, in := a.Peers(), b.Peers()
 	if len(out) != 1 || len(in) != 1 {
 		t.Fatalf("a sees %d peers, b %d", len(out), len(in))
@@ -55,35 +55,35 @@ func TestPeersJoinAndAreDescribed(t *testing.T) {
 		p := a.Peers()[0]
 		return p.Latency > 0 && p.In > 0 && p.Out > 0
 	})
-	silent(t, a.joined) // once, however many connections there are
+	expectNone(t, a.joined) // once, however many connections there are
 }
 
-func TestPeerWithoutItsID(t *testing.T) {
-	b := begin(t, dev())
+func TestDialAddressWithoutPeerID(t *testing.T) {
+	b := startPeer(t, dev())
 	where, _, _ := strings.Cut(b.Addrs()[0], "/p2p/")
 	cfg := dev()
 	cfg.Peers = []string{where}
-	a := begin(t, cfg)
+	a := startPeer(t, cfg)
 	expect(t, a.joined, b.ID())
 
 	cfg.Peers = []string{"/ip4/127.0.0.1/udp/1/quic-v1"}
 	cfg.Key = newKey(t)
-	_, err := New(t.Context(), cfg, newEar())
+	_, err := New(t.Context(), cfg, newTestHandler())
 	mustFail(t, err, "udp/1", "add /p2p/ID")
 	mustFail(t, a.Connect(t.Context(), "127.0.0.1"), "write it like 192.0.2.1:29421")
 	mustFail(t, a.Connect(t.Context(), "/p2p/"+Name(b.ID())), "no address")
 }
 
-func TestOurOwnAddress(t *testing.T) {
-	a := begin(t, dev())
+func TestDialOwnAddress(t *testing.T) {
+	a := startPeer(t, dev())
 	for _, addr := range []string{a.Addrs()[0], strings.Split(a.Addrs()[0], "/p2p/")[0]} {
 		mustFail(t, a.Connect(t.Context(), addr), "this node itself")
 	}
 }
 
 // A name that leads to this node is dialled again, because it may lead to another node later.
-func TestOurOwnName(t *testing.T) {
-	a := begin(t, dev())
+func TestOwnDNSNameIsRedialled(t *testing.T) {
+	a := startPeer(t, dev())
 	port := strings.Split(a.Addrs()[0], "/")[4]
 	if err := a.AddPersistent("localhost:" + port); err != nil {
 		t.Fatal(err)
@@ -95,14 +95,14 @@ func TestOurOwnName(t *testing.T) {
 }
 
 // A copied data folder includes the identity. The log says why such a node finds no peer.
-func TestCopiedIdentity(t *testing.T) {
+func TestDuplicateIdentityIsLogged(t *testing.T) {
 	cfg := dev()
 	cfg.Key = newKey(t)
-	first := begin(t, cfg)
-	log := &diary{}
+	first := startPeer(t, cfg)
+	log := &syncLog{}
 	cfg.Logger = slog.New(slog.NewTextHandler(log, nil))
 	cfg.Peers = []string{strings.Split(first.Addrs()[0], "/p2p/")[0]}
-	begin(t, cfg)
+	startPeer(t, cfg)
 	for log.count("delete node.key") == 0 {
 		if t.Context().Err() != nil {
 			t.Fatal("the copy is not logged")
@@ -111,26 +111,26 @@ func TestCopiedIdentity(t *testing.T) {
 	}
 }
 
-func TestAnotherGenesisNeverJoins(t *testing.T) {
+func TestPeerWithOtherGenesisNeverJoins(t *testing.T) {
 	other := dev()
 	other.Genesis = chain.Regtest().GenesisID()
 	other.Pace.Stranger = time.Millisecond
-	b := begin(t, other)
+	b := startPeer(t, other)
 	cfg := dev()
 	cfg.Pace.Stranger = time.Millisecond
-	a := begin(t, to(cfg, b))
+	a := startPeer(t, to(cfg, b))
 	eventually(t, "a has met b", func() bool { return a.connected.connected(peer.ID(b.ID())) })
 	eventually(t, "a disconnects b", func() bool { return !a.connected.connected(peer.ID(b.ID())) })
-	silent(t, a.joined)
-	silent(t, b.joined)
-	silent(t, a.left)
+	expectNone(t, a.joined)
+	expectNone(t, b.joined)
+	expectNone(t, a.left)
 }
 
 // A peer may start to speak our protocol after it was identified.
-func TestLateSpeakerJoins(t *testing.T) {
+func TestPeerJoinsAfterLateProtocolSupport(t *testing.T) {
 	cfg := dev()
 	cfg.Pace.Settle = time.Millisecond
-	a, h := begin(t, cfg), bare(t)
+	a, h := startPeer(t, cfg), bare(t)
 	if err := a.Connect(t.Context(), fullAddr(h.Addrs()[0], h.ID())); err != nil {
 		t.Fatal(err)
 	}
@@ -144,7 +144,7 @@ func TestLateSpeakerJoins(t *testing.T) {
 func TestPeersNeedNoGossipToJoin(t *testing.T) {
 	cfg := eager()
 	cfg.Pace.Settle = time.Hour
-	a, h := begin(t, cfg), bare(t)
+	a, h := startPeer(t, cfg), bare(t)
 	h.SetStreamHandler(a.protocol, say(framed((&node.Answer{}).Append(nil, node.WantPool)), true))
 	addr, him := fullAddr(h.Addrs()[0], h.ID()), node.Peer(h.ID())
 	wait := func() (wait time.Duration) {
@@ -166,14 +166,14 @@ func TestPeersNeedNoGossipToJoin(t *testing.T) {
 		expect(t, a.left, him)
 		eventually(t, "the backoff grows", func() bool { return wait() > before })
 	}
-	silent(t, a.settled)
+	expectNone(t, a.settled)
 	if all := a.addrBook.list(); len(all) != 0 {
 		t.Errorf("in the address book: %+v", all)
 	}
 }
 
 // A refused peer never joins, whatever it speaks and however soon it is identified.
-func TestWhoHasNoPlaceNeverJoins(t *testing.T) {
+func TestRefusedPeerNeverJoins(t *testing.T) {
 	r := newConnectedPeers(time.Hour)
 	heard := func(want ...notificationKind) {
 		t.Helper()
@@ -211,7 +211,7 @@ func TestWhoHasNoPlaceNeverJoins(t *testing.T) {
 	heard(hasSettled)
 }
 
-func TestCutAndHeal(t *testing.T) {
+func TestPeersReconnectAfterPartition(t *testing.T) {
 	for name, listen := range map[string]string{"tcp": loopback, "quic": "/ip4/127.0.0.1/udp/0/quic-v1"} {
 		t.Run(name, func(t *testing.T) { cutAndHeal(t, listen) })
 	}
@@ -220,9 +220,9 @@ func TestCutAndHeal(t *testing.T) {
 func cutAndHeal(t *testing.T, listen string) {
 	cfg := eager()
 	cfg.Listen = []string{listen}
-	b := begin(t, cfg)
-	a := begin(t, to(cfg, b))
-	acquainted(t, a, b)
+	b := startPeer(t, cfg)
+	a := startPeer(t, to(cfg, b))
+	awaitGossip(t, a, b)
 	for range 2 {
 		a.SetActive(false)
 		expect(t, a.left, b.ID())
@@ -234,16 +234,16 @@ func cutAndHeal(t *testing.T, listen string) {
 			// The connection may open here before the other side closes it.
 			eventually(t, "a closes the connection", func() bool { return !b.connected.connected(peer.ID(a.ID())) })
 		}
-		silent(t, a.joined)
+		expectNone(t, a.joined)
 		a.SetActive(true)
-		acquainted(t, a, b)
+		awaitGossip(t, a, b)
 	}
 }
 
-func TestBannedPeersStayOut(t *testing.T) {
-	b := begin(t, eager())
-	a := begin(t, to(eager(), b))
-	acquainted(t, a, b)
+func TestBannedPeersCannotConnect(t *testing.T) {
+	b := startPeer(t, eager())
+	a := startPeer(t, to(eager(), b))
+	awaitGossip(t, a, b)
 	ban(t, b, a)
 	expect(t, a.left, b.ID())
 	expect(t, b.left, a.ID())
@@ -251,19 +251,19 @@ func TestBannedPeersStayOut(t *testing.T) {
 		t.Errorf("got %v, want ErrBanned", err)
 	}
 	// a keeps dialling in vain. Other peers are accepted.
-	c := begin(t, to(eager(), b))
-	acquainted(t, b, c)
-	silent(t, b.joined)
+	c := startPeer(t, to(eager(), b))
+	awaitGossip(t, b, c)
+	expectNone(t, b.joined)
 	if err := b.Unban(Name(a.ID())); err != nil {
 		t.Fatal(err)
 	}
-	acquainted(t, b, a)
+	awaitGossip(t, b, a)
 }
 
 func TestDisconnectForgetsTheAddress(t *testing.T) {
-	b := begin(t, eager())
-	a := begin(t, to(eager(), b))
-	acquainted(t, a, b)
+	b := startPeer(t, eager())
+	a := startPeer(t, to(eager(), b))
+	awaitGossip(t, a, b)
 	where, _, _ := strings.Cut(b.Addrs()[0], "/p2p/")
 	for _, who := range []string{b.Addrs()[0], Name(b.ID()), where} {
 		if err := a.Disconnect(who); err != nil {
@@ -280,7 +280,7 @@ func TestDisconnectForgetsTheAddress(t *testing.T) {
 	mustFail(t, a.Disconnect("nobody"), "nobody", "neither")
 }
 
-func TestTakenPort(t *testing.T) {
+func TestListenPortInUse(t *testing.T) {
 	for _, of := range []string{"tcp", "udp"} {
 		t.Run(of, func(t *testing.T) {
 			held := "/ip4/127.0.0.1/tcp/0"
@@ -289,11 +289,11 @@ func TestTakenPort(t *testing.T) {
 			}
 			cfg := dev()
 			cfg.Listen = []string{held}
-			a := begin(t, cfg)
+			a := startPeer(t, cfg)
 			taken, _, _ := strings.Cut(a.Addrs()[0], "/p2p/")
 			cfg.Key = newKey(t)
 			cfg.Listen = []string{taken}
-			_, err := New(t.Context(), cfg, newEar())
+			_, err := New(t.Context(), cfg, newTestHandler())
 			mustFail(t, err, taken, "in use")
 		})
 	}
@@ -315,8 +315,8 @@ func TestRedialAfterTheOtherSideRestarts(t *testing.T) {
 	cfg := eager()
 	cfg.Key = key
 	cfg.Listen = []string{freePort(t)}
-	b := begin(t, cfg)
-	a := begin(t, to(eager(), b))
+	b := startPeer(t, cfg)
+	a := startPeer(t, to(eager(), b))
 	expect(t, a.joined, b.ID())
 	b.Close()
 	expect(t, a.left, b.ID())
@@ -324,13 +324,13 @@ func TestRedialAfterTheOtherSideRestarts(t *testing.T) {
 		a.dialer.each(func(only *target) { failed = only.failed })
 		return failed
 	})
-	again := begin(t, cfg)
-	acquainted(t, a, again)
+	again := startPeer(t, cfg)
+	awaitGossip(t, a, again)
 }
 
 // Without a forced dial, libp2p would refuse to dial again for five seconds, and longer each time.
 func TestRedialDoesNotWaitForLibp2p(t *testing.T) {
-	a := begin(t, dev())
+	a := startPeer(t, dev())
 	dead := freePort(t) + "/p2p/" + bare(t).ID().String()
 	for range 3 {
 		err := a.Connect(t.Context(), dead)
@@ -341,9 +341,9 @@ func TestRedialDoesNotWaitForLibp2p(t *testing.T) {
 }
 
 // A host passed to NewOn does not have our connection gater.
-func TestHandedInHostRefusesToo(t *testing.T) {
+func TestNewOnRefusesPeersWithoutGater(t *testing.T) {
 	h := bare(t)
-	e := newEar()
+	e := newTestHandler()
 	cfg := dev()
 	cfg.Listen = nil
 	n, err := NewOn(t.Context(), cfg, h, e)
@@ -351,40 +351,40 @@ func TestHandedInHostRefusesToo(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer n.Close()
-	b := begin(t, dev())
-	ban(t, player{n, e}, b)
+	b := startPeer(t, dev())
+	ban(t, testPeer{n, e}, b)
 	_ = b.Connect(t.Context(), n.Addrs()[0]) // it may open for a moment
 	eventually(t, "it is closed", func() bool { return !b.connected.connected(h.ID()) && !n.connected.connected(b.host.ID()) })
-	silent(t, e.joined)
+	expectNone(t, e.joined)
 }
 
 // An address without an id stands for any peer that answers there, even if it is another one than
 // before.
-func TestRedialFindsAnotherPeerAtThePlace(t *testing.T) {
+func TestRedialAcceptsNewPeerAtSameAddress(t *testing.T) {
 	cfg := eager()
 	cfg.Listen = []string{freePort(t)}
-	b := begin(t, cfg)
+	b := startPeer(t, cfg)
 	mine := eager()
 	mine.Peers = cfg.Listen
-	a := begin(t, mine)
+	a := startPeer(t, mine)
 	expect(t, a.joined, b.ID())
 	b.Close()
 	expect(t, a.left, b.ID())
-	c := begin(t, cfg)
+	c := startPeer(t, cfg)
 	expect(t, a.joined, c.ID())
 }
 
-func TestNoMorePeersThanAllowed(t *testing.T) {
+func TestMaxPeersIsEnforced(t *testing.T) {
 	cfg := dev()
 	cfg.MaxPeers = 2
-	hub := begin(t, cfg)
-	first, second, third := begin(t, dev()), begin(t, dev()), begin(t, dev())
+	hub := startPeer(t, cfg)
+	first, second, third := startPeer(t, dev()), startPeer(t, dev()), startPeer(t, dev())
 	link(t, first, hub)
 	link(t, second, hub)
 	if err := third.Connect(t.Context(), hub.Addrs()[0]); err == nil {
 		eventually(t, "the hub closes the connection", func() bool { return !third.connected.connected(peer.ID(hub.ID())) })
 	}
-	silent(t, hub.joined)
+	expectNone(t, hub.joined)
 	if n := len(hub.Peers()); n != 2 {
 		t.Errorf("the hub has %d peers", n)
 	}
@@ -395,16 +395,16 @@ func TestNoMorePeersThanAllowed(t *testing.T) {
 }
 
 func TestPeersAreRemembered(t *testing.T) {
-	b := begin(t, eager())
+	b := startPeer(t, eager())
 	cfg := eager()
 	cfg.Key = newKey(t)
 	cfg.AddrBook = FileStorage(filepath.Join(t.TempDir(), "peers.json"))
-	a := begin(t, cfg)
+	a := startPeer(t, cfg)
 	link(t, a, b)
 	a.Close()
 	expect(t, b.left, a.ID())
-	again := begin(t, cfg) // no address is configured
-	acquainted(t, again, b)
+	again := startPeer(t, cfg) // no address is configured
+	awaitGossip(t, again, b)
 	if err := again.Disconnect(Name(b.ID())); err != nil {
 		t.Fatal(err)
 	}
@@ -418,7 +418,7 @@ func TestPeersAreRemembered(t *testing.T) {
 // In virtual time, because there the test can wait until all goroutines are blocked.
 func TestCloseWaitsForTheHandler(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		a, b := imagined(t, time.Millisecond)
+		a, b := simulatedPair(t, time.Millisecond)
 		asked, hold := make(chan struct{}), make(chan struct{})
 		b.answers(func(ctx context.Context, _ node.Peer, _ node.Request) (node.Answer, error) {
 			close(asked)
@@ -439,7 +439,7 @@ func TestCloseWaitsForTheHandler(t *testing.T) {
 		}
 		mustFail(t, next(t, done))
 		synctest.Wait()
-		silent(t, closed)
+		expectNone(t, closed)
 		close(hold)
 		next(t, closed)
 		next(t, closed)
@@ -457,7 +457,7 @@ func TestConfigIsChecked(t *testing.T) {
 		cfg := dev()
 		cfg.Key = newKey(t)
 		bend(&cfg)
-		_, err := New(t.Context(), cfg, newEar())
+		_, err := New(t.Context(), cfg, newTestHandler())
 		mustFail(t, err, name)
 	}
 }
@@ -467,7 +467,7 @@ func TestVirtualTime(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		const latency = 250 * time.Millisecond
 		began := time.Now()
-		a, b := imagined(t, latency)
+		a, b := simulatedPair(t, latency)
 		if err := a.PublishTx(tx("far")); err != nil {
 			t.Fatal(err)
 		}
@@ -481,26 +481,26 @@ func TestVirtualTime(t *testing.T) {
 		if took := time.Since(asked); took < 2*latency {
 			t.Errorf("an answer took %v, but the latency is %v", took, 2*latency)
 		}
-		t.Logf("%v of imagined time", time.Since(began))
+		t.Logf("%v of virtual time", time.Since(began))
 	})
 }
 
 // A node that is restarted ten times in a row is accepted by its peer each time. The peer's gossip mesh
 // is full, so it tells new peers to wait a minute before they ask again. A new process does not know
 // that, and it is not a fault.
-func TestRestartedPeerIsWelcome(t *testing.T) {
+func TestRestartedPeerIsNotPenalised(t *testing.T) {
 	eagerly := eager()
 	eagerly.Pace.Settle = 10 * time.Millisecond
-	hub := begin(t, eagerly)
+	hub := startPeer(t, eagerly)
 	for range 12 {
-		begin(t, to(eagerly, hub))
+		startPeer(t, to(eagerly, hub))
 	}
 	hub.judge(func(node.Peer, string) node.Verdict { return node.Ignore }) // so the node gains no score
 	eventually(t, "the mesh is full", func() bool { return hub.connected.meshed("tx") == 12 })
 	cfg := to(eagerly, hub)
 	cfg.Key = newKey(t)
 	for i := range 10 {
-		a := begin(t, cfg)
+		a := startPeer(t, cfg)
 		eventually(t, "it asked to join the mesh", func() bool { return a.connected.meshed("tx") == 1 })
 		memo := fmt.Sprint("after restart ", i)
 		if err := a.PublishTx(tx(memo)); err != nil {

@@ -24,7 +24,7 @@ func TestPeersOnTheLocalNetworkFindEachOther(t *testing.T) {
 		elsewhere(t)
 		return
 	}
-	log := &diary{}
+	log := &syncLog{}
 	loopbackOn(t, 0) // multicast comes up later, as on a wireless network
 	cfg := eager()
 	cfg.LAN = true
@@ -32,11 +32,11 @@ func TestPeersOnTheLocalNetworkFindEachOther(t *testing.T) {
 	cfg.Logger = slog.New(slog.NewTextHandler(log, nil))
 	other := cfg
 	other.Genesis = chain.Regtest().GenesisID()
-	stranger := begin(t, other)
-	a, b := begin(t, cfg), begin(t, cfg)
+	stranger := startPeer(t, other)
+	a, b := startPeer(t, cfg), startPeer(t, cfg)
 	eventually(t, "the search failed", func() bool { return log.count("cannot look for peers") == 3 })
 	loopbackOn(t, syscall.IFF_MULTICAST)
-	acquainted(t, a, b)
+	awaitGossip(t, a, b)
 	if log.count("cannot look for peers") != 3 {
 		t.Error("the failure was logged more than once")
 	}
@@ -96,7 +96,7 @@ func loopbackOn(t *testing.T, more uint16) {
 }
 
 // Without a router that answers, a node with Config.NAT runs and ends like any other.
-func TestNoRouterAnswers(t *testing.T) {
+func TestNATWithoutRouter(t *testing.T) {
 	if os.Getenv(alone) == "" {
 		elsewhere(t)
 		return
@@ -104,7 +104,7 @@ func TestNoRouterAnswers(t *testing.T) {
 	loopbackOn(t, syscall.IFF_MULTICAST)
 	cfg := eager()
 	cfg.NAT = true
-	a, b := begin(t, cfg), begin(t, cfg)
+	a, b := startPeer(t, cfg), startPeer(t, cfg)
 	link(t, a, b)
 	if err := a.PublishTx(tx("hello")); err != nil {
 		t.Fatal(err)

@@ -21,14 +21,14 @@ import (
 // refused is the cause that PersistentPeers names if nothing listens at an address.
 var refused = dialCause(netip.MustParseAddr("127.0.0.1"), nil, syscall.ECONNREFUSED)
 
-func TestWantedPeersAreListedUpOrDown(t *testing.T) {
-	b := begin(t, dev())
+func TestPersistentPeersAreListedWhileDown(t *testing.T) {
+	b := startPeer(t, dev())
 	bare, _, _ := strings.Cut(b.Addrs()[0], "/p2p/")
 	const nobody = "/ip4/127.0.0.1/tcp/1"
-	log := &diary{}
+	log := &syncLog{}
 	cfg := dev()
 	cfg.Peers, cfg.Logger = []string{bare, nobody}, slog.New(slog.NewTextHandler(log, nil))
-	a := begin(t, cfg)
+	a := startPeer(t, cfg)
 
 	expect(t, a.joined, b.ID())
 	eventually(t, "a knows who answered", func() bool {
@@ -51,14 +51,14 @@ func TestWantedPeersAreListedUpOrDown(t *testing.T) {
 	}
 }
 
-func TestRememberedPeersAreNotWanted(t *testing.T) {
-	b := begin(t, dev())
+func TestAddressBookPeersAreNotPersistent(t *testing.T) {
+	b := startPeer(t, dev())
 	cfg := dev()
 	cfg.AddrBook = FileStorage(t.TempDir() + "/peers")
-	first := begin(t, cfg)
+	first := startPeer(t, cfg)
 	link(t, first, b)
 	first.Close()
-	second := begin(t, cfg)
+	second := startPeer(t, cfg)
 	expect(t, second.joined, b.ID())
 	if list := second.PersistentPeers(); len(list) != 0 {
 		t.Errorf("a peer from the address book became persistent: %v", list)
@@ -67,20 +67,20 @@ func TestRememberedPeersAreNotWanted(t *testing.T) {
 
 // A persistent peer given without an id may dial us before we reach it. PersistentPeers still reports its
 // id, also after it has disconnected.
-func TestWhoComesByItselfIsKnownByItsAddress(t *testing.T) {
-	b := begin(t, dev())
+func TestInboundPersistentPeerIsMatchedByAddress(t *testing.T) {
+	b := startPeer(t, dev())
 	bare, _, _ := strings.Cut(b.Addrs()[0], "/p2p/")
 	b.Close()
 	cfg := dev()
 	cfg.Peers, cfg.Pace.Retry, cfg.Pace.Near = []string{bare}, time.Hour, time.Hour
-	a := begin(t, cfg)
+	a := startPeer(t, cfg)
 	eventually(t, "a fails to reach it", func() (failed bool) {
 		a.dialer.each(func(t *target) { failed = t.failed })
 		return failed
 	})
 	again := dev()
 	again.Listen, again.Peers = []string{bare}, []string{a.Addrs()[0]}
-	b = begin(t, again)
+	b = startPeer(t, again)
 	expect(t, a.joined, b.ID())
 	eventually(t, "a knows who it is", func() bool {
 		return slices.Equal(a.PersistentPeers(), []PersistentPeer{{Addr: bare, Peer: b.ID(), Connected: true}})
@@ -92,12 +92,12 @@ func TestWhoComesByItselfIsKnownByItsAddress(t *testing.T) {
 }
 
 // A peer that joins our gossip but does not answer requests is not reported as one of another network.
-func TestPeerWithoutRequests(t *testing.T) {
+func TestGossipOnlyPeerIsNotWrongNetwork(t *testing.T) {
 	h := bare(t)
 	cfg := eager()
 	cfg.Peers = []string{fullAddr(h.Addrs()[0], h.ID())}
 	cfg.Pace.Stranger = time.Hour
-	a := begin(t, cfg)
+	a := startPeer(t, cfg)
 	gossips(t, h, a, pubsub.WithMessageSignaturePolicy(pubsub.StrictNoSign))
 	eventually(t, "its gossip is heard", func() bool { return errors.Is(a.connected.strangers(0)[h.ID()], ErrNoSync) })
 	a.connected.mu.Lock()
@@ -107,7 +107,7 @@ func TestPeerWithoutRequests(t *testing.T) {
 }
 
 // gossips makes a host join the gossip topic of transactions.
-func gossips(t *testing.T, h host.Host, with player, options ...pubsub.Option) *pubsub.Topic {
+func gossips(t *testing.T, h host.Host, with testPeer, options ...pubsub.Option) *pubsub.Topic {
 	t.Helper()
 	ps, err := pubsub.NewGossipSub(t.Context(), h, options...)
 	if err != nil {
@@ -125,11 +125,11 @@ func gossips(t *testing.T, h host.Host, with player, options ...pubsub.Option) *
 
 // A peer that signs its messages, which is gossipsub's default, is not banned. The log names the settings
 // that it must change.
-func TestPeerThatSigns(t *testing.T) {
-	log := &diary{}
+func TestSignedGossipDoesNotBanPeer(t *testing.T) {
+	log := &syncLog{}
 	cfg := eager()
 	cfg.Logger = slog.New(slog.NewTextHandler(log, nil))
-	a, h := begin(t, cfg), bare(t)
+	a, h := startPeer(t, cfg), bare(t)
 	h.SetStreamHandler(a.protocol, func(s network.Stream) { _ = s.Close() })
 	topic := gossips(t, h, a)
 	connect(t, h, a)
@@ -157,7 +157,7 @@ func TestPeerThatSigns(t *testing.T) {
 
 // A peer with two addresses remains persistent when the user removes one of them.
 func TestOneOfTwoAddressesIsRemoved(t *testing.T) {
-	a, b := begin(t, eager()), begin(t, eager())
+	a, b := startPeer(t, eager()), startPeer(t, eager())
 	full := b.Addrs()[0]
 	bare, _, _ := strings.Cut(full, "/p2p/")
 	port := bare[strings.LastIndex(bare, "/")+1:]

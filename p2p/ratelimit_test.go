@@ -19,23 +19,23 @@ import (
 	"cairn/node"
 )
 
-// useless is a driver that counts transactions and ignores them.
-type useless struct {
-	*ear
+// ignoringHandler is a driver that counts transactions and ignores them.
+type ignoringHandler struct {
+	*testHandler
 	checked atomic.Int32
 }
 
-func (u *useless) GossipTx(context.Context, node.Peer, *chain.Tx) node.Verdict {
+func (u *ignoringHandler) GossipTx(context.Context, node.Peer, *chain.Tx) node.Verdict {
 	u.checked.Add(1)
 	return node.Ignore
 }
 
 // The rate limit bounds how many useless transactions are verified, such as conflicting ones. The sender
 // is not blamed, because honest nodes differ.
-func TestUselessTransactionsGoUnread(t *testing.T) {
+func TestUselessTransactionsAreRateLimited(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		a, _ := imagined(t, 0)
-		u := &useless{ear: a.ear}
+		a, _ := simulatedPair(t, 0)
+		u := &ignoringHandler{testHandler: a.testHandler}
 		a.Network.handler = u
 		raw := tx("in vain").Bytes()
 		const most = costBurst / (2 * costSignature) // one for the message, one for its signature
@@ -54,7 +54,7 @@ func TestUselessTransactionsGoUnread(t *testing.T) {
 }
 
 // Useful work costs nothing, however much it is, and credit does not accumulate beyond the burst.
-func TestRefund(t *testing.T) {
+func TestRateLimitRefundsUsefulWork(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		l := newRateLimits().get("p")
 		for range 10 {
@@ -79,10 +79,10 @@ func TestRefund(t *testing.T) {
 
 // For a peer that sends many requests and reads no answers, few answers are prepared, and other peers are
 // still served.
-func TestSlowReaderStopsNobody(t *testing.T) {
+func TestSlowReaderDoesNotBlockOtherPeers(t *testing.T) {
 	cfg := dev()
 	cfg.MaxBlock = chain.Main().MaxBlock
-	b := begin(t, cfg)
+	b := startPeer(t, cfg)
 	block := &chain.Block{Coinbase: &chain.Coinbase{}, Txs: []*chain.Tx{tx("large")}}
 	block.Txs[0].Outputs = make([]chain.Output, cfg.MaxBlock/40-50)
 	full := node.Answer{Blocks: slices.Repeat([]chain.RawBlock{block.Bytes()}, 4)}
@@ -97,7 +97,7 @@ func TestSlowReaderStopsNobody(t *testing.T) {
 		_, _ = rawStream(t, h, b).Write(framed(q.Append(nil)))
 	}
 	eventually(t, "answers wait to be read", func() bool { return built.Load() > 0 })
-	a := begin(t, cfg)
+	a := startPeer(t, cfg)
 	link(t, a, b)
 	for range 5 {
 		if got, err := a.Ask(t.Context(), b.ID(), q); err != nil || len(got.Blocks) != 4 {
@@ -111,7 +111,7 @@ func TestSlowReaderStopsNobody(t *testing.T) {
 
 // A flood of pings is answered no faster than the rate limit allows, and neither is a flood of streams of
 // unknown protocols.
-func TestFloodsOfOtherProtocolsAreRead(t *testing.T) {
+func TestOtherProtocolsAreRateLimited(t *testing.T) {
 	const pings, streams = 4000, 500
 	for name, flood := range map[string]struct {
 		cost  int
@@ -135,7 +135,7 @@ func TestFloodsOfOtherProtocolsAreRead(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
-				a, b := imagined(t, 0)
+				a, b := simulatedPair(t, 0)
 				b.limits.get(a.host.ID()).bucket.ReserveN(time.Now(), costBurst)
 				began := time.Now()
 				flood.begin(t, a.Network, b.host.ID())

@@ -17,7 +17,7 @@ func TestReceiptPrecedesLateAnswer(t *testing.T) {
 	for _, listen := range []string{loopback, "/ip4/127.0.0.1/udp/0/quic-v1"} {
 		cfg := dev()
 		cfg.Listen = []string{listen}
-		a, b := begin(t, cfg), begin(t, cfg)
+		a, b := startPeer(t, cfg), startPeer(t, cfg)
 		link(t, a, b)
 		acknowledged := make(chan struct{})
 		b.answers(func(ctx context.Context, _ node.Peer, _ node.Request) (node.Answer, error) {
@@ -40,7 +40,7 @@ func TestReceiptPrecedesLateAnswer(t *testing.T) {
 }
 
 func TestCancelledRequestStopsItsAnswer(t *testing.T) {
-	a, b := begin(t, dev()), begin(t, dev())
+	a, b := startPeer(t, dev()), startPeer(t, dev())
 	link(t, a, b)
 	asking, cancel := context.WithCancel(t.Context())
 	stopped := make(chan error)
@@ -62,10 +62,10 @@ func TestCancelledRequestStopsItsAnswer(t *testing.T) {
 func TestLoseIsSilent(t *testing.T) {
 	cfg := dev()
 	cfg.Pace.First = hasty().Pace.First
-	a, b := begin(t, cfg), begin(t, cfg)
+	a, b := startPeer(t, cfg), startPeer(t, cfg)
 	link(t, a, b)
 	a.Lose(b.ID(), 100)
-	for lost, ends := range map[string][2]player{"answer": {a, b}, "request": {b, a}} {
+	for lost, ends := range map[string][2]testPeer{"answer": {a, b}, "request": {b, a}} {
 		_, err := ends[0].AskWithProgress(t.Context(), ends[1].ID(), poolRequest, func(p Progress) {
 			t.Errorf("progress %d although the %s was lost", p, lost)
 		})
@@ -77,7 +77,7 @@ func TestLoseIsSilent(t *testing.T) {
 
 func TestMalformedProgressIsAFault(t *testing.T) {
 	for name, reply := range map[string][]byte{"two receipts": {0, 0, 1, 1, 0}, "unknown byte": {2, 1, 0}, "only a receipt": {0}} {
-		a, h := begin(t, hasty()), bare(t)
+		a, h := startPeer(t, hasty()), bare(t)
 		h.SetStreamHandler(a.protocol, say(nil, true))
 		h.SetStreamHandler(a.withReceipts, func(s network.Stream) {
 			_, _ = s.Write(reply)

@@ -18,7 +18,7 @@ import (
 // TLS is our last choice, because it fails if the clocks differ much. Hosts with libp2p's defaults, which
 // offer it first, can still connect to us, and we to them.
 func TestSecurityIsNegotiated(t *testing.T) {
-	a, h := begin(t, dev()), bare(t)
+	a, h := startPeer(t, dev()), bare(t)
 	if err := a.Connect(t.Context(), fullAddr(h.Addrs()[0], h.ID())); err != nil {
 		t.Fatal(err)
 	}
@@ -59,7 +59,7 @@ func TestClockMoreThanAnHourOff(t *testing.T) {
 	}
 	cfg := eager()
 	cfg.Peers = []string{fullAddr(addr, id)}
-	a := begin(t, cfg)
+	a := startPeer(t, cfg)
 	eventually(t, "the clocks are reported", func() bool { return errors.Is(a.PersistentPeers()[0].Trouble, ErrClock) })
 }
 

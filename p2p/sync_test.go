@@ -43,8 +43,8 @@ func exchanges() map[string]struct {
 	}
 }
 
-func TestEveryQuestionIsAnswered(t *testing.T) {
-	a, b := begin(t, dev()), begin(t, dev())
+func TestEveryRequestTypeIsAnswered(t *testing.T) {
+	a, b := startPeer(t, dev()), startPeer(t, dev())
 	link(t, a, b)
 	for name, e := range exchanges() {
 		t.Run(name, func(t *testing.T) {
@@ -69,7 +69,7 @@ func TestEveryQuestionIsAnswered(t *testing.T) {
 func TestLargestAnswer(t *testing.T) {
 	cfg := dev()
 	cfg.MaxBlock = chain.Main().MaxBlock
-	a, b := begin(t, cfg), begin(t, cfg)
+	a, b := startPeer(t, cfg), startPeer(t, cfg)
 	link(t, a, b)
 	block := &chain.Block{Coinbase: &chain.Coinbase{}, Txs: []*chain.Tx{tx("large")}}
 	outs := &block.Txs[0].Outputs
@@ -91,8 +91,8 @@ func TestLargestAnswer(t *testing.T) {
 	}
 }
 
-func TestAskingNobody(t *testing.T) {
-	a := begin(t, dev())
+func TestAskWithoutConnection(t *testing.T) {
+	a := startPeer(t, dev())
 	_, err := a.Ask(t.Context(), node.Peer(bare(t).ID()), node.Request{Want: node.WantPool})
 	if !errors.Is(err, ErrGone) {
 		t.Errorf("got %v, want ErrGone", err)
@@ -120,7 +120,7 @@ func framed(payload []byte) []byte {
 }
 
 // A peer that speaks our protocol answers with these bytes.
-func TestWhatLiarsAnswer(t *testing.T) {
+func TestMalformedAnswers(t *testing.T) {
 	pool := node.Request{Want: node.WantPool}
 	long := framed(chain.AppendHashes(nil, make([]chain.Hash, node.MaxPoolIDs)))
 	for name, liar := range map[string]struct {
@@ -140,7 +140,7 @@ func TestWhatLiarsAnswer(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			cfg := hasty()
-			a, h := begin(t, cfg), bare(t)
+			a, h := startPeer(t, cfg), bare(t)
 			h.SetStreamHandler(protocol.ID(syncProtocol(cfg.Genesis)), liar.say)
 			if err := a.Connect(t.Context(), fullAddr(h.Addrs()[0], h.ID())); err != nil {
 				t.Fatal(err)
@@ -169,7 +169,7 @@ func say(bytes []byte, end bool) func(network.Stream) {
 }
 
 // A peer opens a stream, sends these bytes and waits.
-func TestWhatRudeAskersGet(t *testing.T) {
+func TestMalformedRequests(t *testing.T) {
 	pool := (&node.Request{Want: node.WantPool}).Append(nil)
 	for name, rude := range map[string]struct {
 		bytes []byte
@@ -186,7 +186,7 @@ func TestWhatRudeAskersGet(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			cfg := hasty()
-			b, h := begin(t, cfg), bare(t)
+			b, h := startPeer(t, cfg), bare(t)
 			b.answers(func(context.Context, node.Peer, node.Request) (node.Answer, error) {
 				t.Error("the handler was called")
 				return node.Answer{}, nil
@@ -209,7 +209,7 @@ func TestWhatRudeAskersGet(t *testing.T) {
 func rawStream(t *testing.T, from interface {
 	Connect(context.Context, peer.AddrInfo) error
 	NewStream(context.Context, peer.ID, ...protocol.ID) (network.Stream, error)
-}, to player,
+}, to testPeer,
 ) network.Stream {
 	t.Helper()
 	if err := from.Connect(t.Context(), infoOf(to.host)); err != nil {
@@ -235,8 +235,8 @@ func wantReset(t *testing.T, s network.Stream, fault bool) {
 	}
 }
 
-func TestFailingAnswersAreNobodysFault(t *testing.T) {
-	a, b := begin(t, dev()), begin(t, dev())
+func TestHandlerErrorsDoNotPenalisePeer(t *testing.T) {
+	a, b := startPeer(t, dev()), startPeer(t, dev())
 	link(t, a, b)
 	for name, answer := range map[string]func(context.Context, node.Peer, node.Request) (node.Answer, error){
 		"refused": func(context.Context, node.Peer, node.Request) (node.Answer, error) {
@@ -259,8 +259,8 @@ func TestFailingAnswersAreNobodysFault(t *testing.T) {
 }
 
 // Requests of a peer beyond the limit that we serve at once are refused. Our own requests wait instead.
-func TestTooManyQuestionsAtATime(t *testing.T) {
-	a, b := begin(t, dev()), begin(t, dev())
+func TestConcurrentRequestLimit(t *testing.T) {
+	a, b := startPeer(t, dev()), startPeer(t, dev())
 	link(t, a, b)
 	hold := make(chan struct{})
 	var now, most atomic.Int32
@@ -309,8 +309,8 @@ func TestTooManyQuestionsAtATime(t *testing.T) {
 	}
 }
 
-func TestAskEndsWithItsContextAndWithTheNetwork(t *testing.T) {
-	a, b := begin(t, dev()), begin(t, dev())
+func TestAskStopsOnCancelAndClose(t *testing.T) {
+	a, b := startPeer(t, dev()), startPeer(t, dev())
 	link(t, a, b)
 	asked := make(chan struct{}, 8)
 	b.answers(func(ctx context.Context, _ node.Peer, _ node.Request) (node.Answer, error) {
@@ -339,8 +339,8 @@ func TestAskEndsWithItsContextAndWithTheNetwork(t *testing.T) {
 	}
 }
 
-func TestManyFaultsAndAPeerIsBanned(t *testing.T) {
-	a, b := begin(t, dev()), begin(t, dev())
+func TestRepeatedFaultsBanPeer(t *testing.T) {
+	a, b := startPeer(t, dev()), startPeer(t, dev())
 	link(t, a, b)
 	for range maxFaults - 1 {
 		b.Blame(a.ID(), errFault)
@@ -356,11 +356,11 @@ func TestManyFaultsAndAPeerIsBanned(t *testing.T) {
 }
 
 // A connection that closes in the middle of a frame is not a fault.
-func TestBrokenConnectionsAreNobodysFault(t *testing.T) {
+func TestBrokenConnectionDoesNotPenalisePeer(t *testing.T) {
 	for _, listen := range []string{loopback, "/ip4/127.0.0.1/udp/0/quic-v1"} {
 		cfg := hasty()
 		cfg.Listen = []string{listen}
-		a, h := begin(t, cfg), bare(t, listen)
+		a, h := startPeer(t, cfg), bare(t, listen)
 		h.SetStreamHandler(protocol.ID(syncProtocol(cfg.Genesis)), func(s network.Stream) {
 			_, _ = s.Write(framed(make([]byte, 3000))[:100])
 			_ = s.Conn().Close()
@@ -378,7 +378,7 @@ func TestBrokenConnectionsAreNobodysFault(t *testing.T) {
 			expect(t, a.left, node.Peer(h.ID()))
 
 		}
-		b := begin(t, cfg)
+		b := startPeer(t, cfg)
 		for range 8 {
 			s := rawStream(t, h, b)
 			_, _ = s.Write(framed(make([]byte, 300))[:100])

@@ -9,8 +9,8 @@ import (
 )
 
 // Identities are free, so no counters are kept for disconnected peers.
-func TestNothingIsKeptOfWhoIsGone(t *testing.T) {
-	a, b := begin(t, eager()), begin(t, eager())
+func TestTrafficCountersAreDeletedOnDisconnect(t *testing.T) {
+	a, b := startPeer(t, eager()), startPeer(t, eager())
 	link(t, a, b)
 	var gone []peer.ID
 	var went Traffic

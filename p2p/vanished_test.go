@@ -39,7 +39,7 @@ func TestVanishedDependsOnCauseAndSilence(t *testing.T) {
 
 // departures is a Handler that reports for each disconnected peer whether it has vanished.
 type departures struct {
-	*ear
+	*testHandler
 	vanished chan bool
 }
 
@@ -49,7 +49,7 @@ func (d departures) Vanished(node.Peer) { d.vanished <- true }
 // watchDeparture connects a new network to the peer at addr, and returns the network's Handler.
 func watchDeparture(t *testing.T, addr string) departures {
 	t.Helper()
-	cfg, d := dev(), departures{newEar(), make(chan bool, 1)}
+	cfg, d := dev(), departures{newTestHandler(), make(chan bool, 1)}
 	cfg.Key = newKey(t)
 	n, err := New(t.Context(), cfg, d)
 	if err != nil {
@@ -68,7 +68,7 @@ func TestVanishedIsNotCalledForAClose(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			cfg := dev()
 			cfg.Listen = []string{listen}
-			other := begin(t, cfg)
+			other := startPeer(t, cfg)
 			d := watchDeparture(t, other.Addrs()[0])
 			other.Close()
 			expect(t, d.vanished, false)

@@ -132,7 +132,7 @@ func TestRevertLeavesOtherFiles(t *testing.T) {
 }
 
 // Sending a payment again returns its id while it is unconfirmed, and an error once it is confirmed.
-func TestSendAgain(t *testing.T) {
+func TestResendPayment(t *testing.T) {
 	n := start(t)
 	node := n.Client()
 	id := pay(t, n, node)
@@ -147,7 +147,7 @@ func TestSendAgain(t *testing.T) {
 	}
 }
 
-func TestClock(t *testing.T) {
+func TestMockClock(t *testing.T) {
 	n := start(t)
 	node := n.Client()
 	generated := func() time.Time {

@@ -12,7 +12,7 @@ import (
 )
 
 func TestCallBatch(t *testing.T) {
-	w := newWorld(t)
+	w := newFakeNode(t)
 	s := serve(t, w)
 	c := Dial(s.Addr(), Cookie(s.cfg.Cookie))
 	calls := make([]BatchCall, MaxBatch+2) // more than the node accepts in one request
@@ -42,7 +42,7 @@ func TestCallBatch(t *testing.T) {
 
 // The node skips calls after too long responses. The client repeats those calls, and no
 // others.
-func TestCallBatchGoesOnBehindLongAnswers(t *testing.T) {
+func TestCallBatchRetriesSkippedCalls(t *testing.T) {
 	long := `{"result":"` + strings.Repeat("x", maxReply) + `"}`
 	var asked []int
 	node := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
@@ -70,7 +70,7 @@ func TestCallBatchGoesOnBehindLongAnswers(t *testing.T) {
 	}
 }
 
-func TestFitting(t *testing.T) {
+func TestBatchFitsRequestLimit(t *testing.T) {
 	call := func(size int) *pendingCall { return &pendingCall{request: make(json.RawMessage, size)} }
 	for _, c := range []struct {
 		calls []*pendingCall
@@ -89,7 +89,7 @@ func TestFitting(t *testing.T) {
 
 // If a server does not support batches, the client sends the calls one by one, unless
 // some have side effects.
-func TestCallBatchWithoutBatches(t *testing.T) {
+func TestCallBatchFallsBackToSingleCalls(t *testing.T) {
 	node := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		var call struct{ Method string }
 		if err := json.NewDecoder(r.Body).Decode(&call); err != nil {

@@ -18,7 +18,7 @@ import (
 )
 
 func TestClient(t *testing.T) {
-	w := newWorld(t)
+	w := newFakeNode(t)
 	s := serve(t, w)
 	for _, c := range []*Client{Dial(s.Addr(), Cookie(s.cfg.Cookie)), Dial(s.Addr(), Password(testUser, testPassword))} {
 		var h Header
@@ -44,7 +44,7 @@ func TestClient(t *testing.T) {
 }
 
 // A response may contain the greeting of libp2p, for instance in a memo.
-func TestClientReadsWhatStrangersWrote(t *testing.T) {
+func TestClientAcceptsLibp2pGreetingInResponse(t *testing.T) {
 	const memo = "\x13/multistream/1.0.0\n"
 	s := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
 		w.Header().Set("Content-Type", "application/json")
@@ -59,8 +59,8 @@ func TestClientReadsWhatStrangersWrote(t *testing.T) {
 }
 
 // The client reads the cookie again after the node has restarted with a new one.
-func TestClientOutlivesNode(t *testing.T) {
-	w := newWorld(t)
+func TestClientRereadsCookieAfterRestart(t *testing.T) {
+	w := newFakeNode(t)
 	s := serve(t, w)
 	c := Dial(s.Addr(), Cookie(s.cfg.Cookie))
 	if err := c.Call(context.Background(), "uptime", nil); err != nil {
@@ -82,7 +82,7 @@ func TestClientOutlivesNode(t *testing.T) {
 // Read-only calls share a connection, because each closed one occupies a local port for a
 // minute. If the node has restarted, the next call opens a new connection.
 func TestClientReusesConnections(t *testing.T) {
-	w := newWorld(t)
+	w := newFakeNode(t)
 	s := serve(t, w)
 	c := Dial(s.Addr(), Password(testUser, testPassword))
 	conns := 0
@@ -109,7 +109,7 @@ func TestClientReusesConnections(t *testing.T) {
 }
 
 // Calls with side effects are never repeated.
-func TestRepeatable(t *testing.T) {
+func TestOnlyReadOnlyCallsAreRetried(t *testing.T) {
 	for name, want := range map[string]bool{
 		"getblock": true, "getaddresscoins": true, "testmempoolaccept": true,
 		"sendrawtransaction": false, "submitblock": false, "generate": false, "setban": false, "stop": false, "logging": false,
@@ -121,8 +121,8 @@ func TestRepeatable(t *testing.T) {
 	}
 }
 
-func TestClientDenied(t *testing.T) {
-	s := serve(t, newWorld(t))
+func TestClientAuthenticationErrors(t *testing.T) {
+	s := serve(t, newFakeNode(t))
 	foreign := filepath.Join(t.TempDir(), "foreign")
 	broken := filepath.Join(t.TempDir(), "broken")
 	if err := errors.Join(os.WriteFile(foreign, []byte("__cookie__:00"), 0o600), os.WriteFile(broken, []byte("crumbs"), 0o600)); err != nil {
@@ -142,7 +142,7 @@ func TestClientDenied(t *testing.T) {
 }
 
 // The client reports servers that are not nodes.
-func TestClientMeetsStranger(t *testing.T) {
+func TestClientDetectsForeignServer(t *testing.T) {
 	answer := func(kind, body string) string {
 		server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
 			w.Header().Set("Content-Type", kind)
@@ -186,7 +186,7 @@ func TestClientMeetsStranger(t *testing.T) {
 }
 
 func TestClientLearnsNetwork(t *testing.T) {
-	w := newWorld(t)
+	w := newFakeNode(t)
 	s := serve(t, w)
 	p, err := Dial(s.Addr(), Cookie(s.cfg.Cookie)).Network(context.Background())
 	if err != nil || p.Name != "easy" || p.GenesisID() != w.p.GenesisID() || p.Maturity != w.p.Maturity {
@@ -202,7 +202,7 @@ func TestClientLearnsNetwork(t *testing.T) {
 	}
 }
 
-func TestArguments(t *testing.T) {
+func TestArgumentParsing(t *testing.T) {
 	for _, c := range []struct {
 		method string
 		words  []string
@@ -231,7 +231,7 @@ func TestArguments(t *testing.T) {
 	}
 }
 
-func TestAmounts(t *testing.T) {
+func TestAmountParsing(t *testing.T) {
 	for text, want := range map[string]chain.Amount{
 		"0": 0, "1": chain.CRN, "0.00000001": 1, `"0.5"`: chain.CRN / 2, "1e-8": 1, "2.5E+1": 25 * chain.CRN, "12e-1": 120_000_000,
 		"92233720368.54775807": chain.MaxAmount,
@@ -249,7 +249,7 @@ func TestAmounts(t *testing.T) {
 	}
 }
 
-func TestClean(t *testing.T) {
+func TestCleanEscapesControlCharacters(t *testing.T) {
 	for dirty, want := range map[string]string{
 		"cairn/1.0 (ä, 世界)":  "cairn/1.0 (ä, 世界)",
 		`back\slash "quote"`: `back\slash "quote"`,

@@ -55,9 +55,9 @@ var coreFields = map[string]string{
 
 // The fields that typed clients of Bitcoin Core read are present and have the expected
 // types.
-func TestAnswersHoldWhatBitcoinCoreDocuments(t *testing.T) {
-	w := newWorld(t)
-	w.work = newShop(t)
+func TestResultsHaveBitcoinCoreFields(t *testing.T) {
+	w := newFakeNode(t)
+	w.work = newMiningNode(t)
 	s := serve(t, w)
 	params := map[string][]any{
 		"getblockheader": {w.names["a3"].ID()}, "getblock": {w.names["a3"].ID(), 3}, "getblockstats": {3},
@@ -107,8 +107,8 @@ func kindAt(v any, path []string) string {
 }
 
 // Parameters have the same names as in Bitcoin Core.
-func TestArgumentsOfBitcoinCore(t *testing.T) {
-	w := newWorld(t)
+func TestParameterNamesMatchBitcoinCore(t *testing.T) {
+	w := newFakeNode(t)
 	s := serve(t, w)
 	block, paid := w.names["a3"].ID(), Hex(w.paid.Bytes())
 	for _, c := range []struct {
@@ -132,7 +132,7 @@ func TestArgumentsOfBitcoinCore(t *testing.T) {
 	}
 }
 
-func askByName(t *testing.T, s *Server, method string, params map[string]any) (a said) {
+func askByName(t *testing.T, s *Server, method string, params map[string]any) (a testResponse) {
 	t.Helper()
 	_, answer := s.answer(t.Context(), must(json.Marshal(map[string]any{"id": 1, "method": method, "params": params})))
 	if err := json.Unmarshal(answer, &a); err != nil {
@@ -143,8 +143,8 @@ func askByName(t *testing.T, s *Server, method string, params map[string]any) (a
 
 // getmempoolentry returns the height at which a transaction was received, however old it
 // is.
-func TestHeightOfAWaitingPayment(t *testing.T) {
-	w := newWorld(t)
+func TestMempoolEntryHeight(t *testing.T) {
+	w := newFakeNode(t)
 	v := must(openView(w.open))
 	defer v.Close()
 	for h, id := range w.best {

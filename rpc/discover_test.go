@@ -47,11 +47,11 @@ func readAny(t *testing.T, raw []byte) any {
 }
 
 func TestDiscoveryIsAnOpenRPCDocument(t *testing.T) {
-	w := newWorld(t)
-	w.work = newShop(t)
+	w := newFakeNode(t)
+	w.work = newMiningNode(t)
 	s := serve(t, w)
 	_, answer, _ := post(t, s, `{"method":"rpc.discover"}`)
-	var called said
+	var called testResponse
 	if err := json.Unmarshal([]byte(answer), &called); err != nil {
 		t.Fatal(err)
 	}
@@ -85,8 +85,8 @@ func TestDiscoveryIsAnOpenRPCDocument(t *testing.T) {
 }
 
 // Results match the schemas in the OpenRPC document.
-func TestAnswersAreAsDiscovered(t *testing.T) {
-	w := newWorld(t)
+func TestResultsMatchOpenRPCSchemas(t *testing.T) {
+	w := newFakeNode(t)
 	s := serve(t, w)
 	get[any](t, s, "addnode", "/ip4/127.0.0.1/tcp/5", "add")
 	raw := get[json.RawMessage](t, s, "rpc.discover")
@@ -109,7 +109,7 @@ func TestAnswersAreAsDiscovered(t *testing.T) {
 			continue
 		}
 		a, _ := ask(t, s, m.name, given...)
-		if a.Error != nil { // not available in this world
+		if a.Error != nil { // not available on the fake node
 			continue
 		}
 		shown++

@@ -21,7 +21,7 @@ import (
 // serveEvents starts a server with an event feed.
 func serveEvents(t *testing.T, f *Feed) *Server {
 	t.Helper()
-	b := newWorld(t).backend()
+	b := newFakeNode(t).backend()
 	b.Events = f
 	return serveBackend(t, b)
 }
@@ -47,7 +47,7 @@ type watcher struct {
 	body io.ReadCloser
 }
 
-type heard struct{ id, name, data string }
+type receivedEvent struct{ id, name, data string }
 
 // watch opens a stream and waits for the greeting, after which no event is missed.
 func watch(t *testing.T, s *Server, last string) *watcher {
@@ -85,11 +85,11 @@ func follow(t *testing.T, s *Server, change func(*http.Request)) *http.Response 
 }
 
 // block reads up to an empty line. Comments are returned as events named ":".
-func (w *watcher) block() (e heard) {
+func (w *watcher) block() (e receivedEvent) {
 	for {
 		line, err := w.r.ReadString('\n')
 		if err != nil {
-			return heard{name: "end", data: err.Error()}
+			return receivedEvent{name: "end", data: err.Error()}
 		}
 		line = strings.TrimSuffix(line, "\n")
 		key, value, _ := strings.Cut(line, ": ")
@@ -108,7 +108,7 @@ func (w *watcher) block() (e heard) {
 	}
 }
 
-func (w *watcher) next() heard {
+func (w *watcher) next() receivedEvent {
 	for {
 		if e := w.block(); e.name != ":" && e.name != "" {
 			return e
@@ -116,7 +116,7 @@ func (w *watcher) next() heard {
 	}
 }
 
-func numberOf(t *testing.T, e heard) (n int) {
+func numberOf(t *testing.T, e receivedEvent) (n int) {
 	t.Helper()
 	var tip TipEvent
 	if err := json.Unmarshal([]byte(e.data), &tip); err != nil || e.name != EventTip {
@@ -125,13 +125,13 @@ func numberOf(t *testing.T, e heard) (n int) {
 	return int(tip.Height)
 }
 
-func tell(f *Feed, from, to int) {
+func publishEvents(f *Feed, from, to int) {
 	for i := from; i < to; i++ {
 		f.Tell(Event{EventTip, TipEvent{Peer: "alice", Height: uint64(i)}})
 	}
 }
 
-func TestEventsAreGuarded(t *testing.T) {
+func TestEventsAccessControl(t *testing.T) {
 	s := serveEvents(t, NewFeed())
 	for what, c := range map[string]struct {
 		status int
@@ -153,10 +153,10 @@ func TestEventsAreGuarded(t *testing.T) {
 func TestEventsResume(t *testing.T) {
 	f := NewFeed()
 	s := serveEvents(t, f)
-	tell(f, 0, 5)
+	publishEvents(f, 0, 5)
 	first := watch(t, s, "")
-	tell(f, 5, 10)
-	var last heard
+	publishEvents(f, 5, 10)
+	var last receivedEvent
 	for i := 5; i < 8; i++ {
 		if last = first.next(); numberOf(t, last) != i {
 			t.Fatalf("heard %+v, want %d", last, i)
@@ -169,7 +169,7 @@ func TestEventsResume(t *testing.T) {
 			t.Fatalf("heard %+v, want %d", e, i)
 		}
 	}
-	tell(f, 10, 11)
+	publishEvents(f, 10, 11)
 	if e := again.next(); numberOf(t, e) != 10 {
 		t.Fatalf("heard %+v, want 10", e)
 	}
@@ -184,7 +184,7 @@ func TestEventsResume(t *testing.T) {
 func TestEventsGap(t *testing.T) {
 	f := NewFeed()
 	s := serveEvents(t, f)
-	tell(f, 0, maxTold+1)
+	publishEvents(f, 0, maxTold+1)
 	for what, id := range map[string]string{
 		"forgotten": f.life + "--1", "another life": "other-7", "future": fmt.Sprintf("%s-%d", f.life, 10*maxTold),
 		"nonsense": "x", "no number": f.life + "-x", "below": f.life + "--2", "too large": f.life + "-99999999999999999999",
@@ -195,7 +195,7 @@ func TestEventsGap(t *testing.T) {
 			t.Errorf("%s: heard %+v", what, gap)
 		}
 		n := int(f.next)
-		tell(f, n, n+1)
+		publishEvents(f, n, n+1)
 		if e := w.next(); numberOf(t, e) != n {
 			t.Errorf("%s: heard %+v after the gap, want %d", what, e, n)
 		}
@@ -203,8 +203,8 @@ func TestEventsGap(t *testing.T) {
 }
 
 // When the backend is replaced, event streams and waiting calls end: the former node reports nothing any more.
-func TestReplacedBackend(t *testing.T) {
-	w := newWorld(t)
+func TestReplacingBackendEndsStreams(t *testing.T) {
+	w := newFakeNode(t)
 	b := w.backend()
 	b.Events = NewFeed()
 	s := serveBackend(t, b)
@@ -235,10 +235,10 @@ func TestFeedIsBoundedInBytes(t *testing.T) {
 	}
 }
 
-// countsItself counts how often it is encoded.
-type countsItself struct{ encoded *atomic.Int64 }
+// encodeCounter counts how often it is encoded.
+type encodeCounter struct{ encoded *atomic.Int64 }
 
-func (c countsItself) MarshalJSON() ([]byte, error) {
+func (c encodeCounter) MarshalJSON() ([]byte, error) {
 	c.encoded.Add(1)
 	return []byte(`{"height":1}`), nil
 }
@@ -249,7 +249,7 @@ func TestEventsAreEncodedOnce(t *testing.T) {
 	s := serveEvents(t, f)
 	var encoded atomic.Int64
 	for range 100 {
-		f.Tell(Event{EventTip, countsItself{&encoded}})
+		f.Tell(Event{EventTip, encodeCounter{&encoded}})
 	}
 	if n := encoded.Load(); n != 0 {
 		t.Fatalf("nobody listens, and %d were encoded", n)
@@ -270,7 +270,7 @@ func TestEventsAreEncodedOnce(t *testing.T) {
 }
 
 // The estimated sizes of events, which limit the feed, are close to the encoded sizes.
-func TestEventsTakeWhatTheyCount(t *testing.T) {
+func TestEventSizeEstimates(t *testing.T) {
 	id, why := chain.Hash{255}, strings.Repeat("y", 90)
 	many := ReorgEvent{Undone: make([]chain.Hash, 500), Applied: make([]chain.Hash, 500)}
 	for range MaxFates {
@@ -330,7 +330,7 @@ func TestWatchersAreBounded(t *testing.T) {
 	watch(t, s, "")
 }
 
-func TestQuietFeedShowsThatItLives(t *testing.T) {
+func TestIdleEventStreamSendsKeepalives(t *testing.T) {
 	f := NewFeed()
 	f.beat = time.Millisecond
 	w := watch(t, serveEvents(t, f), "")
@@ -361,7 +361,7 @@ func TestTwoHundredWatchers(t *testing.T) {
 			}
 		})
 	}
-	tell(f, 0, events)
+	publishEvents(f, 0, events)
 	done.Wait()
 	if err := errors.Join(errs...); err != nil {
 		t.Fatal(err)

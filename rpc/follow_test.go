@@ -8,7 +8,7 @@ import (
 	"testing"
 )
 
-func TestFollowHearsWhatIsTold(t *testing.T) {
+func TestFollowReceivesEvents(t *testing.T) {
 	f := NewFeed()
 	s := serveEvents(t, f)
 	c := Dial(s.Addr(), Password(testUser, testPassword))
@@ -17,7 +17,7 @@ func TestFollowHearsWhatIsTold(t *testing.T) {
 	var heard []Told
 	err := c.Follow(ctx, "", func(e Told) {
 		if heard = append(heard, e); len(heard) == 1 {
-			tell(f, 7, 10)
+			publishEvents(f, 7, 10)
 		}
 		if len(heard) == 3 {
 			stop()
@@ -44,7 +44,7 @@ func TestFollowHearsWhatIsTold(t *testing.T) {
 	}
 }
 
-func TestFollowSaysWhyItEnds(t *testing.T) {
+func TestFollowErrors(t *testing.T) {
 	f := NewFeed()
 	s := serveEvents(t, f)
 	c := Dial(s.Addr(), Password(testUser, testPassword))

@@ -12,7 +12,7 @@ import (
 
 // For any input the response is valid JSON or empty, and no handler panics.
 func FuzzAnswer(f *testing.F) {
-	w := newWorld(f)
+	w := newFakeNode(f)
 	s := serve(f, w)
 	id := w.names["a3"].ID().String()
 	for _, m := range methods {

@@ -22,8 +22,8 @@ import (
 	"cairn/chain/chaintest"
 )
 
-func TestWhoMayCall(t *testing.T) {
-	s := serve(t, newWorld(t))
+func TestAccessControl(t *testing.T) {
+	s := serve(t, newFakeNode(t))
 	const count = `{"method":"getblockcount"}`
 	user, password, err := Cookie(s.cfg.Cookie).read()
 	if err != nil || user != "__cookie__" || len(password) != 64 {
@@ -66,7 +66,7 @@ func TestWhoMayCall(t *testing.T) {
 }
 
 // The accepted Host headers depend on the address that the server listens on.
-func TestHosts(t *testing.T) {
+func TestAllowedHostHeaders(t *testing.T) {
 	for _, c := range []struct {
 		listen, host string
 		allow        bool
@@ -90,7 +90,7 @@ func TestHosts(t *testing.T) {
 }
 
 func TestHealth(t *testing.T) {
-	s := serve(t, newWorld(t))
+	s := serve(t, newFakeNode(t))
 	resp, err := http.Get("http://" + s.Addr() + "/healthz")
 	if err != nil {
 		t.Fatal(err)
@@ -105,8 +105,8 @@ func TestHealth(t *testing.T) {
 
 // /healthz fails if the node accepts no blocks, and returns the reasons only to callers
 // with a password.
-func TestHealthTellsWhatIsWrong(t *testing.T) {
-	w := newWorld(t)
+func TestHealthReportsFailureReasons(t *testing.T) {
+	w := newFakeNode(t)
 	s := serve(t, w)
 	for _, c := range []struct {
 		refuses  error
@@ -139,8 +139,8 @@ func TestHealthTellsWhatIsWrong(t *testing.T) {
 }
 
 // Additional handlers have the same checks of Host and Origin as calls.
-func TestHandle(t *testing.T) {
-	s := serve(t, newWorld(t), func(c *Config) {
+func TestHandleChecksHostAndOrigin(t *testing.T) {
+	s := serve(t, newFakeNode(t), func(c *Config) {
 		c.Handle = map[string]http.Handler{"/metrics": http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { io.WriteString(w, "cairn_height 4") })}
 	})
 	path := func(r *http.Request) { r.URL.Path = "/metrics"; r.Header.Del("Authorization") }
@@ -154,7 +154,7 @@ func TestHandle(t *testing.T) {
 
 // Clients that specify a wallet get the usual responses.
 func TestWalletPath(t *testing.T) {
-	s := serve(t, newWorld(t))
+	s := serve(t, newFakeNode(t))
 	at := func(path string) func(*http.Request) { return func(r *http.Request) { r.URL.Path = path } }
 	for path, want := range map[string]int{"/wallet/": 200, "/wallet/savings": 200, "/wallets": 404} {
 		if status, answer, _ := post(t, s, `{"method":"getblockcount"}`, at(path)); status != want {
@@ -167,8 +167,8 @@ func TestWalletPath(t *testing.T) {
 }
 
 // Responses have the format of the request's JSON-RPC version.
-func TestShapes(t *testing.T) {
-	s := serve(t, newWorld(t))
+func TestResponseMatchesJSONRPCVersion(t *testing.T) {
+	s := serve(t, newFakeNode(t))
 	for _, c := range []struct {
 		call   string
 		status int
@@ -220,7 +220,7 @@ func TestShapes(t *testing.T) {
 const zeros = "0000000000000000000000000000000000000000000000000000000000000000"
 
 func TestNamedParameters(t *testing.T) {
-	w := newWorld(t)
+	w := newFakeNode(t)
 	s := serve(t, w)
 	id := w.names["a3"].ID().String()
 	for _, c := range []struct {
@@ -238,7 +238,7 @@ func TestNamedParameters(t *testing.T) {
 		{`{"args":5}`, InvalidRequest},
 	} {
 		_, answer, _ := post(t, s, `{"method":"getblock","params":`+c.params+`}`)
-		var a said
+		var a testResponse
 		if err := json.Unmarshal([]byte(answer), &a); err != nil {
 			t.Fatal(err)
 		}
@@ -248,8 +248,8 @@ func TestNamedParameters(t *testing.T) {
 	}
 }
 
-func TestTooMuch(t *testing.T) {
-	s := serve(t, newWorld(t))
+func TestRequestSizeLimits(t *testing.T) {
+	s := serve(t, newFakeNode(t))
 	const largest = 1 << 22 // maximum size of a block in a network file, in bytes
 	if status, answer, _ := post(t, s, `{"method":"submitblock","params":["`+strings.Repeat("00", largest)+`"]}`); status == http.StatusRequestEntityTooLarge {
 		t.Errorf("the largest block is not heard: %d, %s", status, answer)
@@ -284,8 +284,8 @@ func TestTooMuch(t *testing.T) {
 }
 
 // The total size of a batch's responses is limited.
-func TestTooLongAnswers(t *testing.T) {
-	s := serve(t, newWorld(t))
+func TestBatchResponseSizeLimit(t *testing.T) {
+	s := serve(t, newFakeNode(t))
 	call := json.RawMessage(`{"method":"uptime","id":3}`)
 	if answer := string(s.batchItem(context.Background(), call, maxReply)); !strings.Contains(answer, `"result":90`) {
 		t.Errorf("at the limit: %s", answer)
@@ -300,8 +300,8 @@ func TestTooLongAnswers(t *testing.T) {
 
 // Slowly transferred requests do not count as calls in progress: even with a limit of one
 // call, other callers are served immediately.
-func TestSlowCallers(t *testing.T) {
-	s := serve(t, newWorld(t), func(c *Config) { c.MaxCalls = 1 })
+func TestSlowUploadsDoNotBlockOtherCalls(t *testing.T) {
+	s := serve(t, newFakeNode(t), func(c *Config) { c.MaxCalls = 1 })
 	auth := base64.StdEncoding.EncodeToString([]byte(testUser + ":" + testPassword))
 	for range 50 {
 		c, err := net.Dial("tcp", s.Addr())
@@ -319,8 +319,8 @@ func TestSlowCallers(t *testing.T) {
 
 // A call that waits for a block does not delay others, and ends when the server is
 // closed.
-func TestWaitingCall(t *testing.T) {
-	w := newWorld(t)
+func TestWaitingCallDoesNotBlockOthers(t *testing.T) {
+	w := newFakeNode(t)
 	w.hold, w.held = make(chan struct{}), make(chan struct{})
 	s := serve(t, w, func(c *Config) { c.MaxCalls = 1 })
 	type end struct {
@@ -345,8 +345,8 @@ func TestWaitingCall(t *testing.T) {
 }
 
 // Close aborts calls that are not finished in time, and returns an error.
-func TestCloseCutsOff(t *testing.T) {
-	w := newWorld(t)
+func TestCloseAbortsUnfinishedCalls(t *testing.T) {
+	w := newFakeNode(t)
 	w.hold, w.held, w.deaf = make(chan struct{}), make(chan struct{}), true
 	s := serve(t, w)
 	ended := make(chan error)
@@ -370,8 +370,8 @@ func TestCloseCutsOff(t *testing.T) {
 }
 
 // A waiting call ends when its caller disconnects.
-func TestCallerHangsUp(t *testing.T) {
-	w := newWorld(t)
+func TestWaitingCallEndsOnDisconnect(t *testing.T) {
+	w := newFakeNode(t)
 	w.hold, w.held = make(chan struct{}), make(chan struct{})
 	s := serve(t, w)
 	c := Dial(s.Addr(), Password(testUser, testPassword))
@@ -388,7 +388,7 @@ func TestCallerHangsUp(t *testing.T) {
 
 // Connections without a request do not delay Close.
 func TestCloseWithSilentConnection(t *testing.T) {
-	s := serve(t, newWorld(t))
+	s := serve(t, newFakeNode(t))
 	c, err := net.Dial("tcp", s.Addr())
 	if err != nil {
 		t.Fatal(err)
@@ -407,8 +407,8 @@ func TestCloseWithSilentConnection(t *testing.T) {
 }
 
 // Connections beyond the limit wait until others are closed.
-func TestFullHouse(t *testing.T) {
-	s := serve(t, newWorld(t), func(c *Config) { c.MaxConns = 2 })
+func TestConnectionLimit(t *testing.T) {
+	s := serve(t, newFakeNode(t), func(c *Config) { c.MaxConns = 2 })
 	var wg sync.WaitGroup
 	for range 20 {
 		wg.Go(func() {
@@ -421,8 +421,8 @@ func TestFullHouse(t *testing.T) {
 }
 
 // A panic in a handler fails only that call, and its snapshot is closed.
-func TestPanic(t *testing.T) {
-	w := newWorld(t)
+func TestHandlerPanicFailsOnlyItsCall(t *testing.T) {
+	w := newFakeNode(t)
 	s := serve(t, w)
 	s.backend.Load().Node = nil
 	a, status := ask(t, s, "getmempoolinfo")
@@ -438,7 +438,7 @@ func TestPanic(t *testing.T) {
 
 // Each response is consistent, even if the chain grows during the call.
 func TestConcurrentCalls(t *testing.T) {
-	w := newWorld(t)
+	w := newFakeNode(t)
 	s := serve(t, w)
 	address := w.p.FormatAddress(chaintest.Address(7))
 	tx := w.paid.ID().String()
@@ -506,8 +506,8 @@ func TestCookieFile(t *testing.T) {
 	}
 }
 
-func TestStartRefusals(t *testing.T) {
-	w := newWorld(t)
+func TestStartErrors(t *testing.T) {
+	w := newFakeNode(t)
 	s := serve(t, w)
 	cookie := filepath.Join(t.TempDir(), "missing", ".cookie")
 	for want, cfg := range map[string]Config{
@@ -529,7 +529,7 @@ func TestStartRefusals(t *testing.T) {
 
 // A server also listens on its additional addresses, except those in use.
 func TestListenIfFree(t *testing.T) {
-	w := newWorld(t)
+	w := newFakeNode(t)
 	one, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)
@@ -554,7 +554,7 @@ func TestListenIfFree(t *testing.T) {
 
 // The total size of unread responses is limited, but small responses are always sent.
 func TestUnreadAnswersAreBounded(t *testing.T) {
-	w := newWorld(t)
+	w := newFakeNode(t)
 	s := serve(t, w)
 	header := `{"method":"getblockheader","params":["` + w.names["a3"].ID().String() + `"]}`
 	large := "[" + strings.Repeat(header+",", MaxBatch-1) + header + "]"

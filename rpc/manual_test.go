@@ -21,7 +21,7 @@ const manualFile = "../docs/rpc.md"
 var writeManual = flag.Bool("write", false, "write "+manualFile+" anew from the table of methods")
 
 // The manual is generated from the method table and the comments of result fields.
-func TestManual(t *testing.T) {
+func TestManualIsUpToDate(t *testing.T) {
 	m := manual{comments: fieldComments(t), codes: errorCodes(t)}
 	text := m.write()
 	if *writeManual {

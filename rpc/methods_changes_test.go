@@ -8,7 +8,7 @@ import (
 )
 
 func TestChangedAddresses(t *testing.T) {
-	w := newWorld(t)
+	w := newFakeNode(t)
 	s := serve(t, w)
 	for since, between := range map[string][]string{
 		"a5": {},

@@ -19,8 +19,8 @@ import (
 	"cairn/node"
 )
 
-func TestChainAsTold(t *testing.T) {
-	w := newWorld(t)
+func TestChainInfo(t *testing.T) {
+	w := newFakeNode(t)
 	s := serve(t, w)
 	tip := w.names["a5"].ID()
 
@@ -50,7 +50,7 @@ func TestChainAsTold(t *testing.T) {
 
 // A node is syncing if bodies of a heavier branch are missing.
 func TestSyncing(t *testing.T) {
-	w := newWorld(t)
+	w := newFakeNode(t)
 	side := chaintest.Open(w.p)
 	for range 8 {
 		w.keep(side.Add(chaintest.Plan{Name: "far"}), node.Headed)
@@ -66,7 +66,7 @@ func TestSyncing(t *testing.T) {
 }
 
 func TestHeaders(t *testing.T) {
-	w := newWorld(t)
+	w := newFakeNode(t)
 	s := serve(t, w)
 	a3 := w.names["a3"]
 	h := get[Header](t, s, "getblockheader", a3.ID())
@@ -102,7 +102,7 @@ func TestHeaders(t *testing.T) {
 }
 
 func TestBlocks(t *testing.T) {
-	w := newWorld(t)
+	w := newFakeNode(t)
 	s := serve(t, w)
 	a3 := w.names["a3"]
 	for _, level := range []any{0, false} {
@@ -131,7 +131,7 @@ func TestBlocks(t *testing.T) {
 }
 
 func TestTips(t *testing.T) {
-	w := newWorld(t)
+	w := newFakeNode(t)
 	s := serve(t, w)
 	var got []string
 	for _, tip := range get[[]Tip](t, s, "getchaintips") {
@@ -148,7 +148,7 @@ func TestTips(t *testing.T) {
 }
 
 func TestTransactionOnTheBestChain(t *testing.T) {
-	w := newWorld(t)
+	w := newFakeNode(t)
 	s := serve(t, w)
 	raw := hex.EncodeToString(w.paid.Bytes())
 	for _, level := range [][]any{{}, {0}, {false}} {
@@ -178,8 +178,8 @@ func TestTransactionOnTheBestChain(t *testing.T) {
 
 // Confirmations are 0 for unconfirmed transactions, and −1 for those that conflict with
 // the best chain.
-func TestTransactionElsewhere(t *testing.T) {
-	w := newWorld(t)
+func TestTransactionOutsideBestChain(t *testing.T) {
+	w := newFakeNode(t)
 	s := serve(t, w)
 	pooled := get[Tx](t, s, "getrawtransaction", w.first.ID(), 1)
 	if pooled.Block != nil || *pooled.Confirmations != 0 {
@@ -199,7 +199,7 @@ func TestTransactionElsewhere(t *testing.T) {
 
 // If both branches contain a transaction, the block on the best chain is returned.
 func TestTransactionOnBothBranches(t *testing.T) {
-	w := newWorld(t)
+	w := newFakeNode(t)
 	side := chaintest.Open(w.p)
 	for _, name := range []string{"x", "y", "z"} { // to cover all orders of the index
 		w.keep(side.Add(chaintest.Plan{Name: name, Txs: map[string][]*chain.Tx{"z": {w.paid}}[name]}), node.Complete)
@@ -213,22 +213,24 @@ func TestTransactionOnBothBranches(t *testing.T) {
 }
 
 // A transaction is found even if it is confirmed during the call.
-func TestConfirmedMeanwhile(t *testing.T) {
-	for _, ask := range []func(*Server, *world) int64{
-		func(s *Server, w *world) int64 {
+func TestTransactionConfirmedDuringCall(t *testing.T) {
+	for _, ask := range []func(*Server, *fakeNode) int64{
+		func(s *Server, w *fakeNode) int64 {
 			return *get[Tx](t, s, "getrawtransaction", w.first.ID(), 1).Confirmations
 		},
-		func(s *Server, w *world) int64 { return get[*TxOut](t, s, "gettxout", w.second.ID(), 0).Confirmations },
+		func(s *Server, w *fakeNode) int64 {
+			return get[*TxOut](t, s, "gettxout", w.second.ID(), 0).Confirmations
+		},
 	} {
-		w := newWorld(t)
+		w := newFakeNode(t)
 		s := serve(t, w)
 		w.opening = func() { w.pool.Confirm(w.grow("a6", w.first, w.second)) }
 		equal(t, "confirmations", ask(s, w), 1)
 	}
 }
 
-func TestDecode(t *testing.T) {
-	w := newWorld(t)
+func TestDecodeRawTransaction(t *testing.T) {
+	w := newFakeNode(t)
 	s := serve(t, w)
 	tx := get[Tx](t, s, "decoderawtransaction", hex.EncodeToString(w.rival.Bytes()))
 	equal(t, "txid", tx.ID, w.rival.ID())
@@ -238,8 +240,8 @@ func TestDecode(t *testing.T) {
 	}
 }
 
-func TestSend(t *testing.T) {
-	w := newWorld(t)
+func TestSendRawTransaction(t *testing.T) {
+	w := newFakeNode(t)
 	s := serve(t, w)
 	tx := chaintest.Pay(w.p, chaintest.Funds(w.p, 2), chaintest.Key(2), 2000)
 	raw := hex.EncodeToString(tx.Bytes())
@@ -264,8 +266,8 @@ func TestSend(t *testing.T) {
 	equal(t, "no limit", get[chain.Hash](t, s, "sendrawtransaction", raw, 0), dear.ID())
 }
 
-func TestTrialsRefused(t *testing.T) {
-	w := newWorld(t)
+func TestTestMempoolAcceptRejections(t *testing.T) {
+	w := newFakeNode(t)
 	s := serve(t, w)
 	cheap := chaintest.Pay(w.p, chaintest.Funds(w.p, 4), chaintest.Key(4), 1)
 	got := get[[]Tried](t, s, "testmempoolaccept", []string{hex.EncodeToString(w.rival.Bytes()), hex.EncodeToString(cheap.Bytes())})
@@ -282,7 +284,7 @@ func TestTrialsRefused(t *testing.T) {
 }
 
 func TestAddresses(t *testing.T) {
-	w := newWorld(t)
+	w := newFakeNode(t)
 	s := serve(t, w)
 	own := w.p.FormatAddress(chaintest.Address(5))
 	good := get[AddressInfo](t, s, "validateaddress", own)
@@ -296,7 +298,7 @@ func TestAddresses(t *testing.T) {
 }
 
 func TestCoins(t *testing.T) {
-	w := newWorld(t)
+	w := newFakeNode(t)
 	s := serve(t, w)
 	got := get[[]Coin](t, s, "getaddresscoins", w.p.FormatAddress(chaintest.Address(9)))
 	var shown []string
@@ -320,7 +322,7 @@ func TestCoins(t *testing.T) {
 }
 
 func TestTxOut(t *testing.T) {
-	w := newWorld(t)
+	w := newFakeNode(t)
 	s := serve(t, w)
 	out := get[*TxOut](t, s, "gettxout", w.paid.ID(), 0)
 	equal(t, "confirmations", out.Confirmations, 3)
@@ -344,8 +346,8 @@ func TestTxOut(t *testing.T) {
 	}
 }
 
-func TestPool(t *testing.T) {
-	w := newWorld(t)
+func TestMempoolMethods(t *testing.T) {
+	w := newFakeNode(t)
 	s := serve(t, w)
 	ids := get[[]chain.Hash](t, s, "getrawmempool")
 	if want := []chain.Hash{w.second.ID(), w.first.ID()}; !slices.Equal(ids, want) {
@@ -371,8 +373,8 @@ func TestPool(t *testing.T) {
 	}
 }
 
-func TestNetwork(t *testing.T) {
-	w := newWorld(t)
+func TestNetworkMethods(t *testing.T) {
+	w := newFakeNode(t)
 	s := serve(t, w)
 	peers := get[[]Peer](t, s, "getpeerinfo")
 	equal(t, "peers", len(peers), 2)
@@ -393,7 +395,7 @@ func TestNetwork(t *testing.T) {
 }
 
 func TestBans(t *testing.T) {
-	s := serve(t, newWorld(t))
+	s := serve(t, newFakeNode(t))
 	if list := get[[]Ban](t, s, "listbanned"); list == nil || len(list) != 0 {
 		t.Errorf("bans at first: %v", list)
 	}
@@ -417,7 +419,7 @@ func TestBans(t *testing.T) {
 }
 
 func TestAddAndDisconnect(t *testing.T) {
-	w := newWorld(t)
+	w := newFakeNode(t)
 	s := serve(t, w)
 	get[any](t, s, "addnode", "/ip4/127.0.0.1/tcp/5", "add")
 	get[any](t, s, "addnode", "/ip4/127.0.0.1/tcp/6", "onetry")
@@ -436,8 +438,8 @@ func TestAddAndDisconnect(t *testing.T) {
 
 // The expected time to a block follows from the respective hash rate and the next block's
 // difficulty.
-func TestTimeToABlockIsExpected(t *testing.T) {
-	w := newWorld(t)
+func TestExpectedTimeToBlock(t *testing.T) {
+	w := newFakeNode(t)
 	w.stratum = &StratumStatus{Listen: "127.0.0.1:1", Hashrate: 1_000_000, Workers: []StratumWorker{{Name: "a"}, {Name: "b"}}}
 	s := serve(t, w)
 	hashes, _ := new(big.Float).SetInt(w.p.Easiest.Work().Big()).Float64() // constant on this network
@@ -452,7 +454,7 @@ func TestTimeToABlockIsExpected(t *testing.T) {
 }
 
 func TestMining(t *testing.T) {
-	w := newWorld(t)
+	w := newFakeNode(t)
 	s := serve(t, w)
 	get[any](t, s, "setgenerate", true, 3)
 	info := get[MiningInfo](t, s, "getmininginfo")
@@ -475,7 +477,7 @@ func TestMining(t *testing.T) {
 }
 
 func TestConvergence(t *testing.T) {
-	w := newWorld(t)
+	w := newFakeNode(t)
 	s := serve(t, w)
 	info := get[ConvergenceInfo](t, s, "getconvergence", w.paid.ID())
 	equal(t, "kind", info.Kind, KindTx)
@@ -493,8 +495,8 @@ func TestConvergence(t *testing.T) {
 }
 
 // The comparison with the best chain ignores invalid blocks on a side branch.
-func TestStoryOfInvalidBlocks(t *testing.T) {
-	w := newWorld(t)
+func TestGetStoryIgnoresInvalidBlocks(t *testing.T) {
+	w := newFakeNode(t)
 	s := serve(t, w)
 	b2, b3, h4 := w.names["b2"].ID(), w.names["b3"].ID(), w.names["h4"].ID()
 	told := func(id chain.Hash) StoryBlock { return get[Story](t, s, "getstory", id).Blocks[0] }
@@ -507,8 +509,8 @@ func TestStoryOfInvalidBlocks(t *testing.T) {
 	equal(t, "a block that the operator invalidated", told(b2).Status, "invalid")
 }
 
-func TestControl(t *testing.T) {
-	w := newWorld(t)
+func TestControlMethods(t *testing.T) {
+	w := newFakeNode(t)
 	s := serve(t, w)
 	st := get[Status](t, s, "getstatus")
 	equal(t, "network", st.Network, "easy")
@@ -532,7 +534,7 @@ func TestControl(t *testing.T) {
 }
 
 func TestHelp(t *testing.T) {
-	s := serve(t, newWorld(t))
+	s := serve(t, newFakeNode(t))
 	all := get[string](t, s, "help")
 	for _, m := range methods {
 		if !strings.Contains(all, "\n"+m.usage()) {
@@ -571,8 +573,8 @@ func TestUnsupportedMethods(t *testing.T) {
 }
 
 // Errors have Bitcoin Core's codes.
-func TestRefusals(t *testing.T) {
-	w := newWorld(t)
+func TestErrorCodesMatchBitcoinCore(t *testing.T) {
+	w := newFakeNode(t)
 	none := chain.Hash{1}
 	a3, key := w.names["a3"].ID(), w.p.FormatAddress(chaintest.Address(3))
 	spent := hex.EncodeToString(w.rival.Bytes())
@@ -667,8 +669,8 @@ func TestRefusals(t *testing.T) {
 }
 
 // If the database fails, calls return internal errors rather than blaming the arguments.
-func TestBrokenDisk(t *testing.T) {
-	w := newWorld(t)
+func TestStoreFailureIsInternalError(t *testing.T) {
+	w := newFakeNode(t)
 	w.broken = errors.New("disk on fire\x1b[5m")
 	s := serve(t, w)
 	raw := hex.EncodeToString(w.rival.Bytes())
@@ -686,8 +688,8 @@ func TestBrokenDisk(t *testing.T) {
 }
 
 // Each result type is defined, and all parameters can be passed by name.
-func TestTableIsSound(t *testing.T) {
-	w := newWorld(t)
+func TestMethodTableIsConsistent(t *testing.T) {
+	w := newFakeNode(t)
 	seen := map[string]bool{}
 	for _, m := range methods {
 		if seen[m.name] || m.doc == "" || m.group == "" || m.result == nil {

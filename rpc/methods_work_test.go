@@ -19,22 +19,22 @@ import (
 	"cairn/node"
 )
 
-// shop is a world that provides block templates with the transactions of the mempool.
-type shop struct {
-	*world
-	moved chan struct{} // guarded by world.mu
+// miningNode is a fakeNode that provides block templates with the transactions of the mempool.
+type miningNode struct {
+	*fakeNode
+	moved chan struct{} // guarded by fakeNode.mu
 	asked int
 	never error // returned by Template, if not nil
 	apart bool  // blocks are accepted, but stay on a side branch
 }
 
-func newShop(t testing.TB) *shop {
-	s := &shop{world: newWorld(t), moved: make(chan struct{})}
-	s.world.work = s
+func newMiningNode(t testing.TB) *miningNode {
+	s := &miningNode{fakeNode: newFakeNode(t), moved: make(chan struct{})}
+	s.fakeNode.work = s
 	return s
 }
 
-func (s *shop) Template(context.Context) (*chain.Block, error) {
+func (s *miningNode) Template(context.Context) (*chain.Block, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.asked++; s.never != nil {
@@ -49,7 +49,7 @@ func (s *shop) Template(context.Context) (*chain.Block, error) {
 	return b, nil
 }
 
-func (s *shop) SubmitBlock(_ context.Context, b *chain.Block) error {
+func (s *miningNode) SubmitBlock(_ context.Context, b *chain.Block) error {
 	txs, err := chain.CheckTxs(s.p, b.Txs)
 	if err != nil {
 		return err
@@ -80,19 +80,19 @@ func (s *shop) SubmitBlock(_ context.Context, b *chain.Block) error {
 	return nil
 }
 
-func (s *shop) move() {
+func (s *miningNode) move() {
 	close(s.moved)
 	s.moved = make(chan struct{})
 }
 
-func (s *shop) Moved() <-chan struct{} {
+func (s *miningNode) Moved() <-chan struct{} {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return s.moved
 }
 
 // rival adds another miner's block to the best chain.
-func (s *shop) rival() chain.Hash {
+func (s *miningNode) rival() chain.Hash {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	b := s.grow("rival")
@@ -128,8 +128,8 @@ func solve(t testing.TB, b *BlockTemplate) (*chain.Block, string) {
 var asMinerd = map[string]any{"capabilities": []string{"coinbasetxn", "coinbasevalue", "longpoll", "workid"}, "rules": []string{"segwit"}}
 
 func TestBlockTemplate(t *testing.T) {
-	w := newShop(t)
-	s := serve(t, w.world)
+	w := newMiningNode(t)
+	s := serve(t, w.fakeNode)
 	tip := w.names["a5"]
 	got := get[BlockTemplate](t, s, "getblocktemplate", asMinerd)
 	equal(t, "previous", got.Previous, tip.ID())
@@ -166,7 +166,7 @@ func TestBlockTemplate(t *testing.T) {
 }
 
 // The target for miners is harder than that of a block only where blocks come on demand.
-func TestTargetsOfNetworks(t *testing.T) {
+func TestMiningTargetPerNetwork(t *testing.T) {
 	for name, want := range map[string]string{
 		"main": "000000ffff", "test": "000000ffff", "dev": "7fffff0000", "regtest": "000003fffc",
 	} {
@@ -183,8 +183,8 @@ func TestTargetsOfNetworks(t *testing.T) {
 }
 
 func TestSubmitBlock(t *testing.T) {
-	w := newShop(t)
-	s := serve(t, w.world)
+	w := newMiningNode(t)
+	s := serve(t, w.fakeNode)
 	b, raw := solve(t, new(get[BlockTemplate](t, s, "getblocktemplate")))
 	if a, _ := ask(t, s, "submitblock", raw, map[string]string{"workid": "x"}); a.Error != nil || string(a.Result) != "null" {
 		t.Fatalf("a good block: %s, %v", a.Result, a.Error)
@@ -221,8 +221,8 @@ func TestSubmitBlock(t *testing.T) {
 // A node that provides no work accepts blocks, because pools submit each block to several
 // nodes.
 func TestSubmitBlockWithoutWork(t *testing.T) {
-	w := newShop(t)
-	s := serve(t, w.world)
+	w := newMiningNode(t)
+	s := serve(t, w.fakeNode)
 	b, raw := solve(t, new(get[BlockTemplate](t, s, "getblocktemplate")))
 	without := w.backend()
 	without.Work = false
@@ -235,8 +235,8 @@ func TestSubmitBlockWithoutWork(t *testing.T) {
 }
 
 func TestGetWork(t *testing.T) {
-	w := newShop(t)
-	s := serve(t, w.world)
+	w := newMiningNode(t)
+	s := serve(t, w.fakeNode)
 	one := get[GetWork](t, s, "getwork")
 	two := get[GetWork](t, s, "getwork")
 	if slices.Equal(one.Data, two.Data) {
@@ -267,7 +267,7 @@ func TestGetWork(t *testing.T) {
 func (h Hex) text() string { return hex.EncodeToString(h) }
 
 // Bitcoin's block 1 in getwork's format.
-func TestPadding(t *testing.T) {
+func TestGetWorkPadding(t *testing.T) {
 	prev, _ := chain.ParseHash("000000000019d6689c085ae165831e934ff763ae46a2a6c172b3f1b60a8ce26f")
 	root, _ := chain.ParseHash("0e3e2357e806b6cdb1f70b54c3a3a17b6714ee1f0e68bebb44a74b1efd512098")
 	h := chain.Header{Version: 1, Prev: prev, Root: root, Time: 0x4966bc61, Bits: 0x1d00ffff, Nonce: 0x9962e301}
@@ -284,8 +284,8 @@ func TestPadding(t *testing.T) {
 }
 
 // The number of blocks remembered by getwork is limited, and a new tip clears them.
-func TestHandedWork(t *testing.T) {
-	w := newShop(t)
+func TestGetWorkCacheIsBounded(t *testing.T) {
+	w := newMiningNode(t)
 	d := newWorkCache(w.p, w)
 	sheet, err := d.current(t.Context())
 	if err != nil {
@@ -324,8 +324,8 @@ func TestHandedWork(t *testing.T) {
 // Long polls end when the tip changes, or immediately if it already has. Other calls
 // never wait.
 func TestLongPolls(t *testing.T) {
-	w := newShop(t)
-	s := serve(t, w.world)
+	w := newMiningNode(t)
+	s := serve(t, w.fakeNode)
 	first := get[BlockTemplate](t, s, "getblocktemplate")
 	poll := `{"id":0,"method":"getblocktemplate","params":[{"longpollid":"` + first.Poll + `"}]}`
 	_, _, header := post(t, s, `{"id":0,"method":"getwork","params":[]}`)
@@ -380,9 +380,9 @@ func TestLongPolls(t *testing.T) {
 
 // A long poll returns a newer template after a minute, and ends when the caller
 // disconnects.
-func TestPollsEnd(t *testing.T) {
+func TestLongPollEndsOnTimeoutAndDisconnect(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		w := newShop(t)
+		w := newMiningNode(t)
 		d := newWorkCache(w.p, w)
 		begun := time.Now()
 		s, err := d.current(t.Context())
@@ -404,8 +404,8 @@ func TestPollsEnd(t *testing.T) {
 	})
 }
 
-func TestNoWork(t *testing.T) {
-	s := serve(t, newWorld(t))
+func TestMiningMethodsWithoutTemplate(t *testing.T) {
+	s := serve(t, newFakeNode(t))
 	for method, params := range map[string][]any{"getblocktemplate": nil, "getwork": nil} {
 		a, _ := ask(t, s, method, params...)
 		if a.Error == nil || a.Error.Code != Misc || !strings.Contains(a.Error.Message, "no work") {
@@ -415,9 +415,9 @@ func TestNoWork(t *testing.T) {
 	if status, _, _ := post(t, s, `{"method":"getwork"}`, func(r *http.Request) { r.URL.Path = longPath }); status != http.StatusNotFound {
 		t.Errorf("long polls answer %d", status)
 	}
-	w := newShop(t)
+	w := newMiningNode(t)
 	w.never = errors.New("nobody is paid")
-	s = serve(t, w.world)
+	s = serve(t, w.fakeNode)
 	for _, method := range []string{"getblocktemplate", "getwork"} {
 		if a, _ := ask(t, s, method); a.Error == nil || a.Error.Message != "nobody is paid" {
 			t.Errorf("%s answers %s, %v", method, a.Result, a.Error)
@@ -432,9 +432,9 @@ func TestNoWork(t *testing.T) {
 
 // A proposal is validated like a submitted block except for its proof of work, without
 // side effects.
-func TestProposals(t *testing.T) {
-	w := newShop(t)
-	s := serve(t, w.world)
+func TestBlockProposals(t *testing.T) {
+	w := newMiningNode(t)
+	s := serve(t, w.fakeNode)
 	tip := get[chain.Hash](t, s, "getbestblockhash")
 	fresh := func(change func(b *chain.Block)) *chain.Block {
 		b, err := w.Template(t.Context())

@@ -10,7 +10,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 )
 
-func TestNobodyFromOutsideReads(t *testing.T) {
+func TestMetricsServerListensOnlyOnLoopback(t *testing.T) {
 	for _, addr := range []string{"0.0.0.0:0", ":0", "192.0.2.1:0", "example.org:0", "nonsense"} {
 		if s, err := ServeMetrics(addr, prometheus.NewRegistry(), slog.New(slog.DiscardHandler)); err == nil {
 			s.Close()
@@ -20,7 +20,7 @@ func TestNobodyFromOutsideReads(t *testing.T) {
 }
 
 // Web pages can read no metrics, neither by DNS rebinding nor by cross-site requests.
-func TestMetricsDoorAnswersToItsOwnName(t *testing.T) {
+func TestMetricsServerChecksHostAndOrigin(t *testing.T) {
 	height := prometheus.NewGauge(prometheus.GaugeOpts{Name: "cairn_height", Help: "A test."})
 	g := prometheus.NewRegistry()
 	g.MustRegister(height)

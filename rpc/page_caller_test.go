@@ -6,7 +6,7 @@ import (
 	"testing"
 )
 
-func TestACallerInThePagesPlaceMayAskWhatThePageMay(t *testing.T) {
+func TestPageCallerIsLimitedToPageMethods(t *testing.T) {
 	s, _ := servePage(t)
 	client := &http.Client{Transport: &http.Transport{DisableKeepAlives: true}}
 	ask := func(auth Auth, method string) (string, error) {

@@ -15,14 +15,14 @@ import (
 	"cairn/rpc/web"
 )
 
-// visitor is a browser with the node's cookies. It does not follow redirects.
-type visitor struct {
+// browser is a browser with the node's cookies. It does not follow redirects.
+type browser struct {
 	t       *testing.T
 	base    string
 	cookies []*http.Cookie
 }
 
-func (v *visitor) fetch(method, path, body string, change ...func(*http.Request)) (*http.Response, string) {
+func (v *browser) fetch(method, path, body string, change ...func(*http.Request)) (*http.Response, string) {
 	v.t.Helper()
 	r, err := http.NewRequestWithContext(v.t.Context(), method, v.base+path, strings.NewReader(body))
 	if err != nil {
@@ -50,7 +50,7 @@ func (v *visitor) fetch(method, path, body string, change ...func(*http.Request)
 func servePage(t *testing.T) (s *Server, link string) {
 	t.Helper()
 	path := filepath.Join(t.TempDir(), ".cookie")
-	b := newWorld(t).backend()
+	b := newFakeNode(t).backend()
 	b.Events = NewFeed()
 	s, err := Start(Config{Listen: "127.0.0.1:0", Cookie: path}, b)
 	if err != nil {
@@ -68,9 +68,9 @@ func servePage(t *testing.T) (s *Server, link string) {
 }
 
 // enter opens the link.
-func enter(t *testing.T, s *Server, link string) *visitor {
+func enter(t *testing.T, s *Server, link string) *browser {
 	t.Helper()
-	v := &visitor{t: t, base: "http://" + s.Addr()}
+	v := &browser{t: t, base: "http://" + s.Addr()}
 	answer, _ := v.fetch(http.MethodGet, strings.TrimPrefix(link, v.base), "")
 	if answer.StatusCode != http.StatusSeeOther || answer.Header.Get("Location") != "/" {
 		t.Fatalf("the link: status %d to %q", answer.StatusCode, answer.Header.Get("Location"))
@@ -89,9 +89,9 @@ func fromItself(r *http.Request) {
 
 const countCall = `{"jsonrpc":"2.0","id":1,"method":"getstatus"}`
 
-func TestPageNeedsTheLink(t *testing.T) {
+func TestPageRequiresLinkToken(t *testing.T) {
 	s, link := servePage(t)
-	stranger := &visitor{t: t, base: "http://" + s.Addr()}
+	stranger := &browser{t: t, base: "http://" + s.Addr()}
 	for _, path := range []string{"/", "/?token=", "/?token=guess", "/assets/x.js", "/events", "/index.html"} {
 		if answer, text := stranger.fetch(http.MethodGet, path, ""); answer.StatusCode/100 == 2 || strings.Contains(text, "<html") {
 			t.Errorf("a stranger's GET %s: status %d", path, answer.StatusCode)
@@ -105,7 +105,7 @@ func TestPageNeedsTheLink(t *testing.T) {
 	}
 	other, _ := servePage(t)
 	u, _ := url.Parse(link)
-	elsewhere := &visitor{t: t, base: "http://" + other.Addr()}
+	elsewhere := &browser{t: t, base: "http://" + other.Addr()}
 	if answer, _ := elsewhere.fetch(http.MethodGet, "/?"+u.RawQuery, ""); answer.StatusCode != http.StatusUnauthorized {
 		t.Errorf("another node takes the link: status %d", answer.StatusCode)
 	}
@@ -116,9 +116,9 @@ func TestPageNeedsTheLink(t *testing.T) {
 
 // If a page stays open after the node has restarted, the browser does not ask for a
 // password. Programs and directly opened pages such as /metrics get a password challenge.
-func TestNoPasswordIsAskedForThePage(t *testing.T) {
+func TestPageGetsNoPasswordChallenge(t *testing.T) {
 	s, _ := servePage(t)
-	v := &visitor{t: t, base: "http://" + s.Addr()}
+	v := &browser{t: t, base: "http://" + s.Addr()}
 	mode := func(mode string) func(*http.Request) {
 		return func(r *http.Request) { r.Header.Set("Sec-Fetch-Mode", mode) }
 	}
@@ -141,7 +141,7 @@ func TestNoPasswordIsAskedForThePage(t *testing.T) {
 	}
 }
 
-func TestPageIsServedWhole(t *testing.T) {
+func TestPageAssetsAreServed(t *testing.T) {
 	s, link := servePage(t)
 	v := enter(t, s, link)
 	answer, text := v.fetch(http.MethodGet, "/", "")
@@ -174,7 +174,7 @@ func TestPageIsServedWhole(t *testing.T) {
 	}
 }
 
-func TestPageCallsAreItsOwn(t *testing.T) {
+func TestPageCallsRequireSameOrigin(t *testing.T) {
 	s, link := servePage(t)
 	v := enter(t, s, link)
 	for what, c := range map[string]struct {
@@ -209,12 +209,12 @@ func TestMetricsNeedThePassword(t *testing.T) {
 	things := prometheus.NewCounter(prometheus.CounterOpts{Name: "things_total", Help: "Things."})
 	counted.MustRegister(things)
 	things.Add(3)
-	s, err := Start(Config{Listen: "127.0.0.1:0", User: testUser, Password: testPassword, Metrics: counted}, newWorld(t).backend())
+	s, err := Start(Config{Listen: "127.0.0.1:0", User: testUser, Password: testPassword, Metrics: counted}, newFakeNode(t).backend())
 	if err != nil {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { _ = s.Close(t.Context()) })
-	v := &visitor{t: t, base: "http://" + s.Addr()}
+	v := &browser{t: t, base: "http://" + s.Addr()}
 	if answer, text := v.fetch(http.MethodGet, "/metrics", ""); answer.StatusCode != http.StatusUnauthorized || strings.Contains(text, "things") {
 		t.Errorf("a stranger: status %d", answer.StatusCode)
 	}

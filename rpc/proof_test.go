@@ -10,7 +10,7 @@ import (
 )
 
 func TestTxOutProof(t *testing.T) {
-	w := newWorld(t)
+	w := newFakeNode(t)
 	s := serve(t, w)
 	a3 := w.names["a3"]
 	proof := get[string](t, s, "gettxoutproof", []chain.Hash{w.paid.ID()})
@@ -72,8 +72,8 @@ func TestTxOutProof(t *testing.T) {
 	}
 }
 
-func TestHeadersInARow(t *testing.T) {
-	w := newWorld(t)
+func TestConsecutiveHeaders(t *testing.T) {
+	w := newFakeNode(t)
 	s := serve(t, w)
 	all := get[[]Hex](t, s, "getheaders", []chain.Hash{})
 	equal(t, "all behind the genesis", len(all), 5)

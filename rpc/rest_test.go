@@ -14,7 +14,7 @@ import (
 
 // The requests of fork observers work without a password, as in Bitcoin Core.
 func TestREST(t *testing.T) {
-	w := newWorld(t)
+	w := newFakeNode(t)
 	s := serve(t, w)
 	at := func(name string) chain.Hash { return w.names[name].ID() }
 	a1, a2 := headerOf(w, "a1"), headerOf(w, "a2")
@@ -59,8 +59,8 @@ func TestREST(t *testing.T) {
 }
 
 // Many requests without a password do not delay callers with one.
-func TestStrangersKeepNobodyWaiting(t *testing.T) {
-	w := newWorld(t)
+func TestRESTDoesNotDelayAuthenticatedCalls(t *testing.T) {
+	w := newFakeNode(t)
 	s := serve(t, w, func(c *Config) { c.MaxCalls = 1 })
 	slow, begun, read := w.backend(), make(chan struct{}), make(chan struct{})
 	slow.Open = func() (Snapshot, error) {
@@ -90,7 +90,7 @@ func TestStrangersKeepNobodyWaiting(t *testing.T) {
 	equal(t, "the stranger's answer", <-answered, http.StatusOK)
 }
 
-func headerOf(w *world, name string) Hex {
+func headerOf(w *fakeNode, name string) Hex {
 	h := w.names[name].Header()
 	return h.Append(nil)
 }
@@ -101,7 +101,7 @@ func (h Hex) string() string {
 }
 
 func TestRESTInJSON(t *testing.T) {
-	w := newWorld(t)
+	w := newFakeNode(t)
 	s := serve(t, w)
 	a3 := w.names["a3"].ID().String()
 	for path, says := range map[string]string{
@@ -121,7 +121,7 @@ func TestRESTInJSON(t *testing.T) {
 }
 
 func TestScanTxOutSet(t *testing.T) {
-	w := newWorld(t)
+	w := newFakeNode(t)
 	s := serve(t, w)
 	owner := chaintest.Address(9)
 	text := w.p.FormatAddress(owner)
@@ -148,7 +148,7 @@ func TestScanTxOutSet(t *testing.T) {
 }
 
 func TestSubmitHeader(t *testing.T) {
-	w := newWorld(t)
+	w := newFakeNode(t)
 	s := serve(t, w)
 	if a, _ := ask(t, s, "submitheader", headerOf(w, "h4")); a.Error != nil || string(a.Result) != "null" {
 		t.Errorf("%s %v", a.Result, a.Error)

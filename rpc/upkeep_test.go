@@ -19,7 +19,7 @@ import (
 )
 
 func TestAddedAndKnownNodes(t *testing.T) {
-	w := newWorld(t)
+	w := newFakeNode(t)
 	s := serve(t, w)
 	get[any](t, s, "addnode", "/ip4/127.0.0.1/tcp/5", "add")
 	get[any](t, s, "addnode", "/ip4/127.0.0.1/tcp/6", "add")
@@ -48,8 +48,8 @@ func TestAddedAndKnownNodes(t *testing.T) {
 	equal(t, "another network", a.Error.Message, "Network not recognized: i2p")
 }
 
-func TestUpkeep(t *testing.T) {
-	w := newWorld(t)
+func TestAdminMethods(t *testing.T) {
+	w := newFakeNode(t)
 	s := serve(t, w)
 	equal(t, "saved", get[SavedPool](t, s, "savemempool").Path, "/somewhere")
 	w.saved = errors.New("disk full")
@@ -67,8 +67,8 @@ func TestUpkeep(t *testing.T) {
 }
 
 // getrpcinfo lists the calls in progress, including itself.
-func TestCallsUnderWay(t *testing.T) {
-	w := newWorld(t)
+func TestGetRPCInfoListsActiveCalls(t *testing.T) {
+	w := newFakeNode(t)
 	w.hold, w.held = make(chan struct{}), make(chan struct{})
 	s := serve(t, w)
 	ended := make(chan error)
@@ -91,8 +91,8 @@ func TestCallsUnderWay(t *testing.T) {
 
 // A side branch that was once the best chain is a valid fork. For others only the headers
 // are known to be valid.
-func TestBranchesThatConnected(t *testing.T) {
-	w := newWorld(t)
+func TestFormerBestBranchIsValidFork(t *testing.T) {
+	w := newFakeNode(t)
 	b4 := chaintest.Check(w.p, chaintest.Block(w.p, w.entries[w.names["b3"].ID()].State, chaintest.Plan{Name: "b4", Pay: chaintest.Address(8)}))
 	w.keep(b4, node.Complete)
 	s := serve(t, w)
@@ -112,7 +112,7 @@ func TestBranchesThatConnected(t *testing.T) {
 }
 
 func TestChainTxStats(t *testing.T) {
-	w := newWorld(t)
+	w := newFakeNode(t)
 	s := serve(t, w)
 	all := get[ChainTxStats](t, s, "getchaintxstats")
 	equal(t, "final", all.Final, w.names["a5"].ID())
@@ -136,8 +136,8 @@ func TestChainTxStats(t *testing.T) {
 }
 
 // Cached transaction counts from before a reorganisation are not used.
-func TestCountsOfAnotherBranch(t *testing.T) {
-	w := newWorld(t)
+func TestTxCountCacheAfterReorg(t *testing.T) {
+	w := newFakeNode(t)
 	v := must(openView(w.open))
 	defer v.Close()
 	counts := new(txCounts)
@@ -156,7 +156,7 @@ func TestCountsOfAnotherBranch(t *testing.T) {
 }
 
 func TestVerifyChain(t *testing.T) {
-	w := newWorld(t)
+	w := newFakeNode(t)
 	s := serve(t, w)
 	verify := func(params ...any) bool { t.Helper(); return get[bool](t, s, "verifychain", params...) }
 	for level := range 5 {
@@ -217,7 +217,7 @@ func testAuth() string {
 }
 
 // A misspelt name leads to the right method, and unrelated text to none.
-func TestSuggestions(t *testing.T) {
+func TestMethodNameSuggestions(t *testing.T) {
 	for slip, want := range map[string]string{
 		"getblokhash": "getblockhash", "getBlockCount": "getblockcount", "getmempolinfo": "getmempoolinfo",
 		"getblock ": "getblock", "hlep": "help", "x": "", "": "", "sendtoaddress": "",
@@ -231,8 +231,8 @@ func TestSuggestions(t *testing.T) {
 }
 
 // Errors of rejected requests explain how to fix the request.
-func TestRefusedRequestsSayWhatToDo(t *testing.T) {
-	s := serve(t, newWorld(t))
+func TestRequestErrorsSuggestFix(t *testing.T) {
+	s := serve(t, newFakeNode(t))
 	const fine = `{"method":"uptime"}`
 	for what, c := range map[string]struct {
 		body   string
@@ -259,8 +259,8 @@ func TestRefusedRequestsSayWhatToDo(t *testing.T) {
 }
 
 // Connections without a complete request are closed after a timeout.
-func TestSlowRequests(t *testing.T) {
-	s := serve(t, newWorld(t), func(c *Config) { c.HeaderTimeout, c.BodyTimeout = 50*time.Millisecond, 50*time.Millisecond })
+func TestIncompleteRequestsTimeOut(t *testing.T) {
+	s := serve(t, newFakeNode(t), func(c *Config) { c.HeaderTimeout, c.BodyTimeout = 50*time.Millisecond, 50*time.Millisecond })
 	for what, c := range map[string]struct{ sent, answer string }{
 		"half a header": {"POST / HTTP/1.1\r\nHost: local", ""},
 		"half a body":   {"POST / HTTP/1.1\r\nHost: localhost\r\nAuthorization: Basic " + testAuth() + "\r\nContent-Length: 100\r\n\r\n{", "408 Request Timeout"},

@@ -63,9 +63,9 @@ func wantAccessError(t *testing.T, err error, words ...string) {
 	t.Log(err)
 }
 
-// A file that belongs to somebody else is no damage, and no reason to put a shorter chain
-// in place of the one that is there.
-func TestForbiddenFileIsNotDamage(t *testing.T) {
+// A file that belongs to another user is not corrupt, and must not cause the chain to be replaced with a
+// shorter one.
+func TestPermissionErrorIsNotCorruption(t *testing.T) {
 	p := chaintest.Easy()
 	for _, file := range []string{"chain/*.sst", "chain/*.vlog"} {
 		dir, _ := stopped(t, p)
@@ -85,8 +85,8 @@ func TestForbiddenFileIsNotDamage(t *testing.T) {
 	}
 }
 
-// Badger ends the process, or speaks of damage, where it may not open another file.
-func TestFewDescriptorsAreNotDamage(t *testing.T) {
+// Badger exits or reports corruption if it cannot open another file.
+func TestDescriptorLimitIsNotCorruption(t *testing.T) {
 	p := chaintest.Easy()
 	dir, w := stopped(t, p)
 	open, err := os.ReadDir("/proc/self/fd")
@@ -114,8 +114,8 @@ func TestFewDescriptorsAreNotDamage(t *testing.T) {
 	w.compare(t, openBadger(t, p, dir))
 }
 
-// What Badger says of a full or read-only disk is text only.
-func TestRefusalsAreNamed(t *testing.T) {
+// Badger reports a full or read-only disk only as text.
+func TestFullAndReadOnlyDiskErrorsAreRecognised(t *testing.T) {
 	for text, advice := range map[string]string{
 		"While opening file: 000001.vlog err: write x: no space left on device": "make room",
 		"cannot create memtable err: open 00002.mem: read-only file system":     "read-only",

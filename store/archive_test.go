@@ -49,7 +49,7 @@ func readArchive(r io.Reader) (h ArchiveHeader, blocks []Raw, err error) {
 	return a.ArchiveHeader, blocks, nil
 }
 
-func TestArchiveReadsAsWritten(t *testing.T) {
+func TestArchiveRoundTrip(t *testing.T) {
 	p := chaintest.Easy()
 	s := NewMemory(p)
 	w := lived(t, s, p)
@@ -76,9 +76,8 @@ func TestArchiveReadsAsWritten(t *testing.T) {
 	}
 }
 
-// Wherever a file is cut or bent, it is refused, and not later than after the
-// chunk in which that is.
-func TestDamagedArchiveIsRefused(t *testing.T) {
+// A truncated or corrupt archive is rejected, at the latest after the affected chunk.
+func TestCorruptArchiveIsRejected(t *testing.T) {
 	p := chaintest.Easy()
 	s := NewMemory(p)
 	lived(t, s, p)
@@ -100,7 +99,7 @@ func TestDamagedArchiveIsRefused(t *testing.T) {
 	}
 }
 
-func TestArchiveOfADamagedStoreIsNotWritten(t *testing.T) {
+func TestArchiveFailsOnCorruptStore(t *testing.T) {
 	p := chaintest.Easy()
 	s := NewMemory(p)
 	w := lived(t, s, p)

@@ -13,9 +13,9 @@ import (
 )
 
 // lived is a store with a past: side branches and a reorganisation.
-func lived(t *testing.T, s rememberer, p *chain.Params) *world {
+func lived(t *testing.T, s testStore, p *chain.Params) *model {
 	t.Helper()
-	w := newWorld(p, 5)
+	w := newModel(p, 5)
 	for range 6 {
 		commit(t, s, w.extend(w.grow(w.tip)))
 	}
@@ -54,7 +54,7 @@ func audit(t testing.TB, b *chainDB) []string {
 	return list
 }
 
-// Whatever key is missing, differs, or is there without a reason: it is found.
+// The audit finds every missing, changed or extra key.
 func TestAuditFindsEveryFault(t *testing.T) {
 	p := chaintest.Easy()
 	s := NewMemory(p)
@@ -63,7 +63,7 @@ func TestAuditFindsEveryFault(t *testing.T) {
 	if list := audit(t, s.chainDB); len(list) > 0 {
 		t.Fatalf("a sound store: %v", list)
 	}
-	sound := whole(t, s.chainDB)
+	sound := flushedKeys(t, s.chainDB)
 	spoil := func(what, key string, value []byte) {
 		t.Helper()
 		change := newBatch()
@@ -105,11 +105,11 @@ func TestAuditFindsEveryFault(t *testing.T) {
 	if list := audit(t, s.chainDB); len(list) > 0 {
 		t.Errorf("mended again: %v", list)
 	}
-	sameDisks(t, whole(t, s.chainDB), sound)
+	sameDisks(t, flushedKeys(t, s.chainDB), sound)
 }
 
 // onBest tells whether a key of a block is of one on the best chain.
-func onBest(t *testing.T, s rememberer, key string) bool {
+func onBest(t *testing.T, s testStore, key string) bool {
 	t.Helper()
 	id := chain.Hash([]byte(key[1:]))
 	e, err := s.Entry(id)
@@ -122,9 +122,9 @@ func onBest(t *testing.T, s rememberer, key string) bool {
 
 func change0(value []byte) change { return change{value: value} }
 
-// What only Badger's own reading would pass over is found as well: a bit in a body
-// in the value log, and in a table that is too large to be read whole at an open.
-func TestFlippedBitIsFound(t *testing.T) {
+// The audit finds flipped bits that Badger's reads would miss: in a body in the value log, and in a table
+// that is too large to be read completely by Open.
+func TestAuditFindsFlippedBit(t *testing.T) {
 	p, dir := chaintest.Easy(), t.TempDir()
 	large, small := flippedIn(t, p, dir)
 	t.Run("value log", func(t *testing.T) {
@@ -153,9 +153,9 @@ func TestFlippedBitIsFound(t *testing.T) {
 	}
 }
 
-// A table that the disk bends while a node runs makes keys seem missing. No block
-// is condemned for that: the store says what is wrong instead.
-func TestNothingIsCondemnedOnABentDisk(t *testing.T) {
+// If a table is corrupted while the node runs, keys seem to be missing. The store reports the corruption, and
+// no block is marked invalid.
+func TestCorruptTableDoesNotInvalidateBlocks(t *testing.T) {
 	p, dir := chaintest.Easy(), t.TempDir()
 	_, small := flippedIn(t, p, dir)
 	s := openBadger(t, p, dir)

@@ -92,19 +92,19 @@ func BenchmarkFlush(b *testing.B) {
 		s := openBadger(b, p, b.TempDir())
 		s.flusher.stop()
 		s.flusher = nil
-		before, begin := work(), time.Now()
+		before, begin := cpuTime(), time.Now()
 		for len(steps) > 0 {
 			commit(b, s, steps[:16]...)
 			steps = steps[16:]
 		}
-		commits, wait = commits+work()-before, wait+time.Since(begin)
-		before = work()
+		commits, wait = commits+cpuTime()-before, wait+time.Since(begin)
+		before = cpuTime()
 		b.StartTimer()
 		if err := s.Settle(); err != nil {
 			b.Fatal(err)
 		}
 		b.StopTimer()
-		flush += work() - before
+		flush += cpuTime() - before
 		b.StartTimer()
 	}
 	all := float64(b.N * blocks * payments)
@@ -142,7 +142,7 @@ func stepsOf(b *testing.B, p *chain.Params, blocks, payments int) (steps []node.
 		}
 		coins.Apply(diff)
 		state = next
-		s := &stone{entry: node.Entry{Header: body.Header(), State: state, Status: node.Complete}, body: body}
+		s := &modelBlock{entry: node.Entry{Header: body.Header(), State: state, Status: node.Complete}, body: body}
 		step := node.Step{Tip: s.id(), Diff: diff}
 		step.Entries, step.Bodies = arrival(s)
 		steps = append(steps, step)

@@ -8,9 +8,8 @@ import (
 	"cairn/chain"
 )
 
-// A list of fates and its clones are what maps would be, also where somebody makes ids
-// that go by one mark.
-func TestFatesAsMaps(t *testing.T) {
+// A list of coin changes and its clones behave like maps, even for ids that were chosen to collide.
+func TestCoinChangesMatchMap(t *testing.T) {
 	const seed = 5
 	t.Logf("seed %d", seed)
 	r := rand.New(rand.NewPCG(seed, 0))
@@ -57,7 +56,7 @@ func TestFatesAsMaps(t *testing.T) {
 	}
 	sameCoinChanges(t, &f, twin)
 	if f.find(chain.OutPoint{Tx: number('n', 1)}) != nil {
-		t.Error("knows what nobody told")
+		t.Error("found a change that was never added")
 	}
 }
 

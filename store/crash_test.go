@@ -39,9 +39,9 @@ func (d *failingDisk) write(b *batch) error {
 	return err
 }
 
-// A reorganisation that takes several transactions is interrupted at each of
-// them, before it was written and after. What is left is always what some of the
-// steps lead to, and exactly what the transactions before the failure hold.
+// A reorganisation that needs several database transactions is interrupted before and after each of them. The
+// store must then hold the result of a prefix of the steps: exactly those in the transactions before the
+// failure.
 func TestInterruptedReorganisation(t *testing.T) {
 	p := chaintest.Easy()
 	prelude, steps := longReorganisation(p)
@@ -93,7 +93,7 @@ func TestInterruptedReorganisation(t *testing.T) {
 // longReorganisation is a chain of 12 blocks, and steps that lead to another of
 // 14 from the same genesis.
 func longReorganisation(p *chain.Params) (prelude, steps []node.Step) {
-	w := newWorld(p, 3)
+	w := newModel(p, 3)
 	genesis := w.tip
 	for range 12 {
 		prelude = append(prelude, w.extend(w.grow(w.tip)))
@@ -117,9 +117,8 @@ func stepsDone(t *testing.T, left map[string]string, states []map[string]string)
 	return 0
 }
 
-// A fault in the last step of many leaves nothing of the first, although they
-// would have been written one by one.
-func TestFaultLeavesNothing(t *testing.T) {
+// If the last of many steps is faulty, none is written, although they would need separate transactions.
+func TestInvalidLastStepWritesNothing(t *testing.T) {
 	p := chaintest.Easy()
 	d := &narrowDisk{kvStore: &tree{}, most: batchSize{150, 1 << 30}}
 	b, err := newChainDB(p, d, flushLimits{})
@@ -135,9 +134,9 @@ func TestFaultLeavesNothing(t *testing.T) {
 	sameDisks(t, dump(t, d), before)
 }
 
-// load rebuilds a world from what is stored, connecting every body again.
-func load(t testing.TB, p *chain.Params, s rememberer, seed uint64) *world {
-	w := newWorld(p, seed)
+// load rebuilds a model from the store, connecting every body again.
+func load(t testing.TB, p *chain.Params, s testStore, seed uint64) *model {
+	w := newModel(p, seed)
 	entries, err := s.Recent(1 << 30)
 	if err != nil {
 		t.Fatal(err)
@@ -187,7 +186,7 @@ func live(s *Badger, p *chain.Params, task string) error {
 }
 
 // liveOn acts, but condemns nothing: load does not know what was condemned.
-func (w *world) liveOn() []node.Step {
+func (w *model) liveOn() []node.Step {
 	if w.rnd.IntN(4) == 0 {
 		if s := w.some(true); s != nil {
 			return w.reorganise(s)
@@ -214,10 +213,9 @@ func (panicking) Fatal(args ...any)                 { panic(fmt.Sprint(args...))
 func (panicking) Fatalf(format string, args ...any) { panic(fmt.Sprintf(format, args...)) }
 func (panicking) Helper()                           {}
 
-// A process is killed again and again while it commits. What it said it had done
-// is there, what it was about to do is there whole or not at all, and everything
-// follows from the stored bodies.
-func TestKilledProcessLosesNothing(t *testing.T) {
+// A process is killed repeatedly while it commits. Acknowledged commits survive, the pending one is atomic,
+// and all indexes match the stored bodies.
+func TestKilledProcessLosesNoCommit(t *testing.T) {
 	p, dir := chaintest.Easy(), t.TempDir()
 	rnd := rand.New(rand.NewPCG(5, 5))
 	for round := range 5 {
@@ -266,18 +264,18 @@ func listen(lines *bufio.Scanner, n int, stop func()) (done, try string) {
 	return done, try
 }
 
-// Readers ask while one writer commits: each answer is of one snapshot.
-func TestReadersSeeOneMoment(t *testing.T) {
-	for name, open := range map[string]func(*chain.Params) rememberer{
-		"memory": func(p *chain.Params) rememberer { return NewMemory(p) },
-		"badger": func(p *chain.Params) rememberer { return openBadger(t, p, t.TempDir()) },
-		"badger, restless": func(p *chain.Params) rememberer {
+// Readers query the store during commits. Each result comes from a single snapshot.
+func TestReadersSeeConsistentSnapshots(t *testing.T) {
+	for name, open := range map[string]func(*chain.Params) testStore{
+		"memory": func(p *chain.Params) testStore { return NewMemory(p) },
+		"badger": func(p *chain.Params) testStore { return openBadger(t, p, t.TempDir()) },
+		"badger, restless": func(p *chain.Params) testStore {
 			return openWith(t, Config{Dir: t.TempDir(), Params: p, Cache: 1})
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			p := chaintest.Easy()
-			s, w := open(p), newWorld(p, 11)
+			s, w := open(p), newModel(p, 11)
 			over := make(chan struct{})
 			var wg sync.WaitGroup
 			for range 4 {
@@ -296,7 +294,7 @@ func TestReadersSeeOneMoment(t *testing.T) {
 }
 
 // watch asks until the writer is through, and once more.
-func watch(t *testing.T, p *chain.Params, s rememberer, over <-chan struct{}) {
+func watch(t *testing.T, p *chain.Params, s testStore, over <-chan struct{}) {
 	for last := false; !last; {
 		select {
 		case <-over:
@@ -335,7 +333,7 @@ func supply(p *chain.Params, height uint64) (sum chain.Amount) {
 	return sum
 }
 
-func TestSetInfoEndsWithItsContext(t *testing.T) {
+func TestSetInfoStopsOnCancel(t *testing.T) {
 	ctx, cancel := context.WithCancel(context.Background())
 	cancel()
 	if _, err := NewMemory(chaintest.Easy()).SetInfo(ctx); !errors.Is(err, context.Canceled) {

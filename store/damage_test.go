@@ -18,10 +18,10 @@ import (
 	"cairn/dirlock"
 )
 
-// stopped is a folder with the chain of a world that was closed in good order.
-func stopped(t *testing.T, p *chain.Params) (string, *world) {
+// stopped returns a cleanly closed folder with a model's chain.
+func stopped(t *testing.T, p *chain.Params) (string, *model) {
 	t.Helper()
-	dir, w := t.TempDir(), newWorld(p, 21)
+	dir, w := t.TempDir(), newModel(p, 21)
 	s := openBadger(t, p, dir)
 	live := func() {
 		for range 6 {
@@ -101,9 +101,8 @@ func bent(at int) func([]byte) []byte {
 
 func text(s string) func([]byte) []byte { return func([]byte) []byte { return []byte(s) } }
 
-// Whatever is broken, the open says so and what to do, and touches nothing: what
-// is left may be all there is.
-func TestDamageIsRefusedUntouched(t *testing.T) {
+// Open reports each kind of corruption with advice. It changes no file, because there may be no other copy.
+func TestOpenLeavesCorruptStoreUnchanged(t *testing.T) {
 	p := chaintest.Easy()
 	whole, _ := stopped(t, p)
 	const manifest, table = "chain/MANIFEST", "chain/*.sst"
@@ -174,8 +173,8 @@ func refused(t *testing.T, p *chain.Params, dir string) {
 	}
 }
 
-// What only Badger sees is told with the same advice.
-func TestDamageThatBadgerSees(t *testing.T) {
+// Corruption that only Badger detects is reported with the same advice.
+func TestOpenReportsCorruptionFoundByBadger(t *testing.T) {
 	dir := t.TempDir()
 	if err := os.MkdirAll(filepath.Join(dir, databaseFolder), 0o700); err != nil {
 		t.Fatal(err)
@@ -190,8 +189,8 @@ func TestDamageThatBadgerSees(t *testing.T) {
 	}
 }
 
-// What a crash leaves of a first open is thrown away: nothing was acknowledged.
-func TestBrokenBeginningBeginsAgain(t *testing.T) {
+// Files left by a crash during the first Open are discarded, since nothing was acknowledged.
+func TestOpenDiscardsIncompleteNewDatabase(t *testing.T) {
 	p, dir := chaintest.Easy(), t.TempDir()
 	if _, err := mark(Config{Dir: dir, Params: p}); err != nil {
 		t.Fatal(err)
@@ -201,12 +200,12 @@ func TestBrokenBeginningBeginsAgain(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	newWorld(p, 1).compare(t, openBadger(t, p, dir))
+	newModel(p, 1).compare(t, openBadger(t, p, dir))
 }
 
-// A crash leaves logs empty, at their beginning and at their end. If one of them
-// was full of blocks, somebody else emptied it, and that is told each time.
-func TestEmptyLogs(t *testing.T) {
+// A crash can leave a log empty while it is created or deleted. An empty log that once held blocks was
+// truncated by another program, which every Open reports.
+func TestOpenWithEmptyLogs(t *testing.T) {
 	p := chaintest.Easy()
 	whole, w := stopped(t, p)
 	for _, name := range []string{"00001.mem", "00009.mem", "000009.vlog"} {
@@ -227,8 +226,8 @@ func TestEmptyLogs(t *testing.T) {
 	}
 }
 
-// A database without a chain, where there was one, is not given a genesis.
-func TestLostGenesisIsNotWritten(t *testing.T) {
+// Open does not write a new genesis block to a database that has lost its chain.
+func TestOpenDoesNotRecreateLostGenesis(t *testing.T) {
 	p, dir := chaintest.Easy(), t.TempDir()
 	c := Config{Dir: dir, Params: p}
 	m, err := mark(c)
@@ -253,7 +252,7 @@ func TestLostGenesisIsNotWritten(t *testing.T) {
 			t.Fatal(err)
 		}
 		s := openBadger(t, p, dir)
-		newWorld(p, 1).compare(t, s)
+		newModel(p, 1).compare(t, s)
 		if err := s.Close(); err != nil {
 			t.Fatal(err)
 		}
@@ -263,7 +262,7 @@ func TestLostGenesisIsNotWritten(t *testing.T) {
 	}
 }
 
-func TestNewerMarkMayHoldSomethingElse(t *testing.T) {
+func TestNewerFormatMarkerWithUnknownContent(t *testing.T) {
 	dir := t.TempDir()
 	if err := os.WriteFile(filepath.Join(dir, markFile), fmt.Appendf(nil, `{"format":%d}`, format+1), 0o600); err != nil {
 		t.Fatal(err)
@@ -275,9 +274,8 @@ func TestNewerMarkMayHoldSomethingElse(t *testing.T) {
 	}
 }
 
-// A crash leaves tables that the manifest does not name: half written ones, and
-// copies of what others hold.
-func TestTablesLeftByACrash(t *testing.T) {
+// A crash leaves tables that the manifest does not list: incomplete ones, and copies of data in other tables.
+func TestUnlistedTablesAfterCrash(t *testing.T) {
 	p := chaintest.Easy()
 	dir, w := stopped(t, p)
 	raw, err := os.ReadFile(first(t, dir, "chain/*.sst"))
@@ -292,10 +290,9 @@ func TestTablesLeftByACrash(t *testing.T) {
 	w.compare(t, openBadger(t, p, dir))
 }
 
-// A crash may leave a table that was just written from a memory table, whose log is
-// still there; two crashes leave it twice. A table that no log holds was cut from
-// the manifest.
-func TestTableLeftBesideItsMemory(t *testing.T) {
+// A crash may leave a table that was just written from a memtable whose log still exists; two crashes leave
+// two. An unlisted table whose data is in no log means that the manifest was truncated.
+func TestUnlistedTableWithMemtableLog(t *testing.T) {
 	p, dir := chaintest.Easy(), t.TempDir()
 	c, lines := spawn(t, "7", dir)
 	listen(lines, 41, func() { kill(t, c) })
@@ -326,8 +323,8 @@ func TestTableLeftBesideItsMemory(t *testing.T) {
 	load(t, p, s, 0).compare(t, s)
 }
 
-// Nobody should throw a chain away because the system is out of something.
-func TestSystemIsNotDamage(t *testing.T) {
+// Users must not be advised to discard a chain because the system has run out of a resource.
+func TestResourceErrorsAreNotCorruption(t *testing.T) {
 	for _, system := range []error{syscall.EACCES, syscall.ENOSPC, syscall.EMFILE} {
 		err := damage("here", "it", &fs.PathError{Op: "open", Path: "x", Err: system})
 		var damage *DamageError
@@ -346,9 +343,9 @@ func TestSystemIsNotDamage(t *testing.T) {
 // endOfTxn is the key with which Badger ends each transaction in a log.
 var endOfTxn = []byte("!badger!txn")
 
-// The log of a memory table that breaks in its middle is no torn one: what follows
-// was acknowledged.
-func TestLogBrokenInItsMiddle(t *testing.T) {
+// Corruption in the middle of a memtable's log is not a torn write, because the entries after it were
+// acknowledged.
+func TestCorruptionInsideLogIsNotATornWrite(t *testing.T) {
 	p, dir := chaintest.Easy(), t.TempDir()
 	c, lines := spawn(t, "7", dir)
 	listen(lines, 41, func() { kill(t, c) })

@@ -24,7 +24,7 @@ func encodeWhole(d chain.Diff) (b []byte) {
 }
 
 // ofFormat3 are the changes that make a store's diffs what a program of format 3 writes.
-func ofFormat3(t *testing.T, s rememberer, all map[string]string) *batch {
+func ofFormat3(t *testing.T, s testStore, all map[string]string) *batch {
 	t.Helper()
 	change := newBatch()
 	for key, raw := range all {
@@ -44,8 +44,8 @@ func ofFormat3(t *testing.T, s rememberer, all map[string]string) *batch {
 	return change
 }
 
-// What a program of format 3 wrote is read byte by byte: the golden file is its own.
-func TestFormat3(t *testing.T) {
+// The golden file was written by a version that used format 3, and must be read exactly.
+func TestReadFormat3(t *testing.T) {
 	text, err := os.ReadFile("testdata/format3.golden")
 	if err != nil {
 		t.Fatal(err)
@@ -92,13 +92,12 @@ func unhex(t *testing.T, text string) string {
 	return string(raw)
 }
 
-// A store whose past is in format 3 goes on: its blocks are taken off and put on again,
-// audited, and derived again.
-func TestWholeDiffsAreTakenOver(t *testing.T) {
+// In a store with blocks in format 3, they can still be disconnected, reconnected, audited and reindexed.
+func TestFormat3UndoDataStaysUsable(t *testing.T) {
 	p, dir := chaintest.Easy(), t.TempDir()
 	s := openBadger(t, p, dir)
 	w := lived(t, s, p)
-	change := ofFormat3(t, s, whole(t, s.chainDB))
+	change := ofFormat3(t, s, flushedKeys(t, s.chainDB))
 	tamper(t, s.chainDB, change)
 	if err := s.Close(); err != nil {
 		t.Fatal(err)
@@ -117,7 +116,7 @@ func TestWholeDiffsAreTakenOver(t *testing.T) {
 		t.Errorf("a sound store: %v", list)
 	}
 	left := map[bool]int{}
-	for key, raw := range whole(t, s.chainDB) {
+	for key, raw := range flushedKeys(t, s.chainDB) {
 		if key[0] == kindDiff {
 			left[hasCurrentFormat([]byte(raw))]++
 		}
@@ -127,11 +126,11 @@ func TestWholeDiffsAreTakenOver(t *testing.T) {
 	}
 }
 
-// Whatever a disk changes in a diff is found, with its block and without.
-func TestBentDiffIsFound(t *testing.T) {
+// Any corruption of a diff is detected, with or without its block.
+func TestCorruptUndoData(t *testing.T) {
 	s := NewMemory(chaintest.Easy())
 	w := lived(t, s, s.params)
-	all := whole(t, s.chainDB)
+	all := flushedKeys(t, s.chainDB)
 	spends := 0
 	for _, o := range w.best() {
 		raw := []byte(all[string(keyDiff(o.id()))])

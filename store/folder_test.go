@@ -77,7 +77,7 @@ func kill(t *testing.T, c *exec.Cmd) {
 	}
 }
 
-func TestOneProcessHoldsAFolder(t *testing.T) {
+func TestFolderIsLockedAgainstOtherProcesses(t *testing.T) {
 	p, dir := chaintest.Easy(), t.TempDir()
 	c, lines := spawn(t, "hold", dir)
 	if !lines.Scan() {
@@ -98,7 +98,7 @@ func TestOneProcessHoldsAFolder(t *testing.T) {
 	openBadger(t, p, dir)
 }
 
-func TestOneStoreHoldsAFolder(t *testing.T) {
+func TestFolderIsLockedWithinProcess(t *testing.T) {
 	p, dir := chaintest.Easy(), t.TempDir()
 	first := openBadger(t, p, dir)
 	_, err := Open(Config{Dir: dir, Params: p})
@@ -112,7 +112,7 @@ func TestOneStoreHoldsAFolder(t *testing.T) {
 	openBadger(t, p, dir)
 }
 
-func TestFilesOfSystemsAreNoContent(t *testing.T) {
+func TestOpenIgnoresOperatingSystemFiles(t *testing.T) {
 	dir := t.TempDir()
 	for _, name := range []string{".DS_Store", "lost+found"} {
 		if err := os.Mkdir(filepath.Join(dir, name), 0o700); err != nil {
@@ -123,7 +123,7 @@ func TestFilesOfSystemsAreNoContent(t *testing.T) {
 }
 
 // The user has moved a damaged chain away. A Rebuild has left its folders.
-func TestFoldersOfARebuildAreNoContent(t *testing.T) {
+func TestOpenIgnoresRebuildFolders(t *testing.T) {
 	dir := t.TempDir()
 	for _, name := range []string{newFolder, databaseFolder + ".old-20260102-030405", databaseFolder + ".damaged-20260102-030405-2"} {
 		if err := os.Mkdir(filepath.Join(dir, name), 0o700); err != nil {
@@ -136,7 +136,7 @@ func TestFoldersOfARebuildAreNoContent(t *testing.T) {
 	openBadger(t, chaintest.Easy(), dir)
 }
 
-func TestForeignFolderIsLeftAlone(t *testing.T) {
+func TestOpenLeavesForeignFolderUnchanged(t *testing.T) {
 	dir := t.TempDir()
 	if err := os.WriteFile(filepath.Join(dir, "thesis.tex"), []byte("dear"), 0o600); err != nil {
 		t.Fatal(err)
@@ -158,7 +158,7 @@ func TestForeignFolderIsLeftAlone(t *testing.T) {
 	}
 }
 
-func TestAnotherNetworkIsRefused(t *testing.T) {
+func TestOpenRejectsOtherNetwork(t *testing.T) {
 	p, other, dir := chaintest.Easy(), chain.Dev(), t.TempDir()
 	if err := openBadger(t, p, dir).Close(); err != nil {
 		t.Fatal(err)
@@ -177,7 +177,7 @@ func TestAnotherNetworkIsRefused(t *testing.T) {
 		t.Errorf("by its database: %v", err)
 	}
 	rewrite(t, dir, marker{Format: format, Network: p.Name, Genesis: p.GenesisID()})
-	newWorld(p, 1).compare(t, openBadger(t, p, dir))
+	newModel(p, 1).compare(t, openBadger(t, p, dir))
 }
 
 func rewrite(t *testing.T, dir string, m marker) {
@@ -188,7 +188,7 @@ func rewrite(t *testing.T, dir string, m marker) {
 	}
 }
 
-func TestNewerFormatIsRefused(t *testing.T) {
+func TestOpenRejectsNewerFormat(t *testing.T) {
 	p, dir := chaintest.Easy(), t.TempDir()
 	if err := openBadger(t, p, dir).Close(); err != nil {
 		t.Fatal(err)
@@ -201,8 +201,8 @@ func TestNewerFormatIsRefused(t *testing.T) {
 	}
 }
 
-// A crash may fall between any two steps of the first open.
-func TestFirstOpenBeginsAgain(t *testing.T) {
+// A crash may happen between any two steps of the first Open.
+func TestCrashDuringFirstOpen(t *testing.T) {
 	p := chaintest.Easy()
 	for name, leave := range map[string]func(dir string) error{
 		"lock alone":     func(dir string) error { return os.WriteFile(filepath.Join(dir, dirlock.File), []byte("1\n"), 0o600) },
@@ -214,12 +214,12 @@ func TestFirstOpenBeginsAgain(t *testing.T) {
 			if err := leave(dir); err != nil {
 				t.Fatal(err)
 			}
-			newWorld(p, 1).compare(t, openBadger(t, p, dir))
+			newModel(p, 1).compare(t, openBadger(t, p, dir))
 		})
 	}
 }
 
-func TestFolderMustBeNamed(t *testing.T) {
+func TestOpenRequiresFolder(t *testing.T) {
 	for _, c := range []Config{{}, {Dir: t.TempDir()}, {Params: chaintest.Easy()}} {
 		if s, err := Open(c); err == nil {
 			t.Errorf("opened %v", s)
@@ -227,7 +227,7 @@ func TestFolderMustBeNamed(t *testing.T) {
 	}
 }
 
-func TestLogIsHandedOut(t *testing.T) {
+func TestOpenUsesGivenLogger(t *testing.T) {
 	var mu sync.Mutex
 	var heard []string
 	s, err := Open(Config{Dir: t.TempDir(), Params: chaintest.Easy(), Log: func(_ slog.Level, text string) {
@@ -248,9 +248,9 @@ func TestLogIsHandedOut(t *testing.T) {
 	}
 }
 
-// What cannot be read is our fault: it must not look like a broken rule, for
-// which a peer would be blamed.
-func TestDamageIsNobodysRule(t *testing.T) {
+// Unreadable data is a local failure. It must not look like a broken rule, for which a peer would be
+// penalised.
+func TestCorruptionIsNotARuleError(t *testing.T) {
 	m := NewMemory(chaintest.Easy())
 	id, bent := m.params.GenesisID(), newBatch()
 	genesis, err := m.Body(id)

@@ -15,9 +15,9 @@ import (
 
 var update = flag.Bool("update", false, "write the golden file anew; then raise format")
 
-// What a small chain looks like on disk, byte by byte. A change here needs a new
-// number of format, or old stores are misread.
-func TestFormatIsGolden(t *testing.T) {
+// The golden file has the exact bytes of a small chain on disk. A change needs a new format number, or old
+// stores would be misread.
+func TestDiskFormatMatchesGoldenFile(t *testing.T) {
 	m := smallChain(t)
 	var text strings.Builder
 	fmt.Fprintf(&text, "format %d\n", format)
@@ -102,7 +102,7 @@ func heldBack(t *testing.T, m *Memory) *Memory {
 	return h
 }
 
-func childOf(t *testing.T, p *chain.Params, tx *chain.Tx, coin chain.Coin) *stone {
+func childOf(t *testing.T, p *chain.Params, tx *chain.Tx, coin chain.Coin) *modelBlock {
 	t.Helper()
 	parent := p.GenesisState()
 	parent.Height += p.Maturity // so that the genesis may be spent at once
@@ -121,5 +121,5 @@ func childOf(t *testing.T, p *chain.Params, tx *chain.Tx, coin chain.Coin) *ston
 		t.Fatal(err)
 	}
 	state.Height = 1
-	return &stone{entry: node.Entry{Header: body.Header(), State: state, Status: node.Complete}, body: body, diff: diff}
+	return &modelBlock{entry: node.Entry{Header: body.Header(), State: state, Status: node.Complete}, body: body, diff: diff}
 }

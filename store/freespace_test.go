@@ -12,8 +12,8 @@ import (
 	"cairn/chain/chaintest"
 )
 
-// A disk that runs full: the store writes nothing below what the database needs for itself,
-// opens for reading only below what a node needs, and goes on when there is room again.
+// The store stops writing below the free space that the database needs, opens read-only below the space that
+// a node needs, and continues once space is available.
 func TestDiskRunsFull(t *testing.T) {
 	p, dir := chaintest.Easy(), t.TempDir()
 	var left atomic.Int64
@@ -32,7 +32,7 @@ func TestDiskRunsFull(t *testing.T) {
 		}
 		return s
 	}
-	s, w := open(), newWorld(p, 3)
+	s, w := open(), newModel(p, 3)
 	commit(t, s, w.extend(w.grow(w.tip)))
 	if left.Add(-1); !isFull(t, s.Room()) {
 		t.Error("it sees room")
@@ -40,7 +40,7 @@ func TestDiskRunsFull(t *testing.T) {
 	left.Store(keptRoom)
 	commit(t, s, w.extend(w.grow(w.tip)))
 	w.compare(t, s)
-	held := told(t, s.chainDB)
+	held := visibleKeys(t, s.chainDB)
 	left.Add(-1)
 	next := w.extend(w.grow(w.tip))
 	if err := s.Commit(next); !isFull(t, err) {
@@ -49,7 +49,7 @@ func TestDiskRunsFull(t *testing.T) {
 	if err := s.Put("name", []byte("value")); !isFull(t, err) {
 		t.Errorf("a value is written: %v", err)
 	}
-	sameDisks(t, told(t, s.chainDB), held)
+	sameDisks(t, visibleKeys(t, s.chainDB), held)
 
 	left.Store(LeastRoom)
 	if err := s.Close(); err != nil {
@@ -57,7 +57,7 @@ func TestDiskRunsFull(t *testing.T) {
 	}
 	left.Add(-1)
 	s = open()
-	sameDisks(t, told(t, s.chainDB), held)
+	sameDisks(t, visibleKeys(t, s.chainDB), held)
 	before, err := s.Reader()
 	if err != nil {
 		t.Fatal(err)
@@ -83,8 +83,8 @@ func TestDiskRunsFull(t *testing.T) {
 	}
 }
 
-// A node that was killed on a full disk starts there: all that was acknowledged can be read,
-// and is written to the indexes once there is room.
+// A node that was killed on a full disk can start there. All acknowledged data is readable, and is indexed
+// once space is available.
 func TestFullDiskAfterACrash(t *testing.T) {
 	p, dir := chaintest.Easy(), t.TempDir()
 	c, lines := spawn(t, "7", dir)
@@ -114,9 +114,9 @@ func TestFullDiskAfterACrash(t *testing.T) {
 	w.compare(t, openBadger(t, p, dir))
 }
 
-// A second database is begun only where it has room, and gone on with where what it
-// does not hold yet has: nobody waits for an hour to hear that the disk is full.
-func TestRebuildNeedsRoom(t *testing.T) {
+// Rebuild starts or resumes only if there is space for the remaining data, so that it does not fail after an
+// hour with a full disk.
+func TestRebuildChecksFreeSpace(t *testing.T) {
 	p, dir := chaintest.Easy(), t.TempDir()
 	s := openBadger(t, p, dir)
 	w := lived(t, s, p)
@@ -165,7 +165,7 @@ func isFull(t *testing.T, err error) bool {
 	return errors.As(err, &full) && strings.Contains(err.Error(), full.Dir) && strings.Contains(err.Error(), "make room")
 }
 
-func TestSystemTellsRoom(t *testing.T) {
+func TestFreeSpace(t *testing.T) {
 	n, err := free(t.TempDir())
 	if err != nil || n == 0 {
 		t.Errorf("%d bytes, %v", n, err)
@@ -175,8 +175,8 @@ func TestSystemTellsRoom(t *testing.T) {
 	}
 }
 
-// What the database takes on disk is what a person sees grow.
-func TestStatsTellTheSize(t *testing.T) {
+// The reported size is the disk usage that a user sees.
+func TestStatsReportDiskUsage(t *testing.T) {
 	p := chaintest.Easy()
 	s := openBadger(t, p, t.TempDir())
 	before := s.Stats()

@@ -13,7 +13,7 @@ import (
 
 // A store whose folder was moved, or moved and replaced, reports it while it is idle, refuses to
 // write, and closes at once.
-func TestFolderIsGone(t *testing.T) {
+func TestMovedFolderIsDetected(t *testing.T) {
 	for _, replaced := range []bool{false, true} {
 		p, dir, aside := chaintest.Easy(), filepath.Join(t.TempDir(), "data"), filepath.Join(t.TempDir(), "aside")
 		s := openBadger(t, p, dir)

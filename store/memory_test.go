@@ -8,9 +8,8 @@ import (
 	"testing"
 )
 
-// The tree beside a map and a sort: random writes, and every way to read. A
-// snapshot that was taken before stays as it was.
-func TestTreeIsAnOrderedMap(t *testing.T) {
+// After random writes, every kind of read matches a sorted map. Earlier snapshots do not change.
+func TestTreeMatchesSortedMap(t *testing.T) {
 	const seed = 9
 	t.Logf("seed %d", seed)
 	rnd := rand.New(rand.NewPCG(seed, seed))

@@ -14,7 +14,7 @@ import (
 
 // answers is all that can be asked about blocks, transactions and addresses, as
 // text.
-func answers(t *testing.T, s asked, blocks []*stone, txs []*chain.Tx) string {
+func answers(t *testing.T, s querier, blocks []*modelBlock, txs []*chain.Tx) string {
 	t.Helper()
 	var all strings.Builder
 	note := func(answer any, err error) { fmt.Fprintf(&all, "%v %v\n", answer, err) }
@@ -45,15 +45,15 @@ func answers(t *testing.T, s asked, blocks []*stone, txs []*chain.Tx) string {
 
 // A reader is held from each of some moments while commits go on, among them
 // reorganisations and condemnations. It gives the answers of its snapshot.
-func readsOneMoment(t *testing.T, _ *world, s rememberer) {
+func readsOneMoment(t *testing.T, _ *model, s testStore) {
 	const seed = 11
 	t.Logf("seed %d", seed)
-	w := newWorld(chaintest.Easy(), seed)
+	w := newModel(chaintest.Easy(), seed)
 	for range 4 {
 		for range 6 {
 			commit(t, s, w.act()...)
 		}
-		blocks, txs := append([]*stone(nil), w.order...), append([]*chain.Tx(nil), w.txs...)
+		blocks, txs := append([]*modelBlock(nil), w.order...), append([]*chain.Tx(nil), w.txs...)
 		want := answers(t, s, blocks, txs)
 		r, err := s.Reader()
 		if err != nil {
@@ -84,7 +84,7 @@ func readsOneMoment(t *testing.T, _ *world, s rememberer) {
 	w.compare(t, s)
 }
 
-func outlivesReaders(t *testing.T, w *world, s rememberer) {
+func outlivesReaders(t *testing.T, w *model, s testStore) {
 	r, err := s.Reader()
 	if err != nil {
 		t.Fatal(err)
@@ -99,7 +99,7 @@ func outlivesReaders(t *testing.T, w *world, s rememberer) {
 	w.compare(t, s)
 }
 
-func closesUnderReader(t *testing.T, _ *world, s rememberer) {
+func closesUnderReader(t *testing.T, _ *model, s testStore) {
 	r, err := s.Reader()
 	if err != nil {
 		t.Fatal(err)
@@ -117,7 +117,7 @@ func closesUnderReader(t *testing.T, _ *world, s rememberer) {
 }
 
 // A look that began before Close reads on until it is done.
-func waitsForReader(t *testing.T, w *world, s rememberer) {
+func waitsForReader(t *testing.T, w *model, s testStore) {
 	r, err := s.Reader()
 	if err != nil {
 		t.Fatal(err)
@@ -147,24 +147,24 @@ func waitsForReader(t *testing.T, w *world, s rememberer) {
 	all.Wait()
 }
 
-// bodiless counts the bodies that are read.
-type bodiless struct {
+// bodyCounter counts the bodies that are read.
+type bodyCounter struct {
 	snapshot
 	bodies int
 }
 
-func (b *bodiless) get(key []byte) ([]byte, error) {
+func (b *bodyCounter) get(key []byte) ([]byte, error) {
 	if key[0] == kindBody {
 		b.bodies++
 	}
 	return b.snapshot.get(key)
 }
 
-// Peers name transactions by the thousand. To find those of blocks that are unflushed, no
-// body is read and hashed again, be they there, unknown or only spent from.
-func TestTransactionsOfDueBlocksAreFoundWithoutBodies(t *testing.T) {
+// Peers list thousands of transactions. Looking them up in unflushed blocks must not read and hash bodies,
+// whether they are present, unknown or only spent from.
+func TestUnflushedTransactionLookupReadsNoBodies(t *testing.T) {
 	s := openWithWriteBack(t, chaintest.Easy(), newGated(130), idle)
-	w := newWorld(chaintest.Easy(), 5)
+	w := newModel(chaintest.Easy(), 5)
 	for range 60 {
 		commit(t, s, w.act()...)
 	}
@@ -173,7 +173,7 @@ func TestTransactionsOfDueBlocksAreFoundWithoutBodies(t *testing.T) {
 	}
 	r := reader(t, s)
 	defer r.Close()
-	under := &bodiless{snapshot: r.hold.(*overlaySnapshot).snapshot}
+	under := &bodyCounter{snapshot: r.hold.(*overlaySnapshot).snapshot}
 	r.hold.(*overlaySnapshot).snapshot = under
 	found := 0
 	for _, o := range w.order {

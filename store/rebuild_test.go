@@ -64,16 +64,16 @@ func startRebuild(t *testing.T, p *chain.Params, dir string) *Rebuild {
 
 var noon = time.Date(2030, 1, 2, 12, 0, 0, 0, time.UTC)
 
-// A rebuilt database is the old one, key by key, however often the work was
-// interrupted, and the old one is kept as it was.
-func TestRebuildGivesTheSame(t *testing.T) {
+// A rebuilt database has the same keys and values as the old one, however often Rebuild was interrupted. The
+// old one is kept unchanged.
+func TestRebuildReproducesDatabase(t *testing.T) {
 	p, dir := chaintest.Easy(), t.TempDir()
 	s, err := Open(Config{Dir: dir, Params: p})
 	if err != nil {
 		t.Fatal(err)
 	}
 	w := lived(t, s, p)
-	want := whole(t, s.chainDB)
+	want := flushedKeys(t, s.chainDB)
 	if err := s.Close(); err != nil {
 		t.Fatal(err)
 	}
@@ -107,11 +107,11 @@ func TestRebuildGivesTheSame(t *testing.T) {
 		t.Error("the old database is not what it was")
 	}
 	rebuilt := openBadger(t, p, dir)
-	sameDisks(t, whole(t, rebuilt.chainDB), withoutPast(t, rebuilt, want))
+	sameDisks(t, flushedKeys(t, rebuilt.chainDB), withoutPast(t, rebuilt, want))
 	w.compare(t, rebuilt)
 }
 
-// Two in one second put two databases aside, and the second is in use.
+// Two rebuilds within one second keep both old databases, and the result of the second is used.
 func TestRebuildTwiceInASecond(t *testing.T) {
 	p, dir := chaintest.Easy(), t.TempDir()
 	s := openBadger(t, p, dir)
@@ -138,12 +138,12 @@ func TestRebuildTwiceInASecond(t *testing.T) {
 	}
 }
 
-// A crash between any two moves of the swap is finished by the next open.
-func TestSwapIsFinished(t *testing.T) {
+// After a crash between any two renames of the swap, the next Open completes it.
+func TestOpenCompletesInterruptedRebuildSwap(t *testing.T) {
 	p, from := chaintest.Easy(), t.TempDir()
 	s := openBadger(t, p, from)
 	lived(t, s, p)
-	want := whole(t, s.chainDB)
+	want := flushedKeys(t, s.chainDB)
 	if err := s.Close(); err != nil {
 		t.Fatal(err)
 	}
@@ -169,7 +169,7 @@ func TestSwapIsFinished(t *testing.T) {
 			}
 		}
 		again := openBadger(t, p, dir)
-		sameDisks(t, whole(t, again.chainDB), withoutPast(t, again, want))
+		sameDisks(t, flushedKeys(t, again.chainDB), withoutPast(t, again, want))
 		if _, err := os.Stat(at(newFolder)); !errors.Is(err, fs.ErrNotExist) {
 			t.Errorf("after %d moves the new folder is still there: %v", moves, err)
 		}
@@ -179,9 +179,8 @@ func TestSwapIsFinished(t *testing.T) {
 	}
 }
 
-// Whatever is damaged so that the database does not open, its bodies are saved as
-// far as they can be read.
-func TestRebuildSavesFromDamage(t *testing.T) {
+// If the database is too corrupt to open, Rebuild recovers all readable bodies.
+func TestRebuildRecoversCorruptDatabase(t *testing.T) {
 	p, whole := chaintest.Easy(), t.TempDir()
 	large, _ := flippedIn(t, p, whole)
 	sound := openBadger(t, p, whole)
@@ -228,7 +227,7 @@ func TestRebuildSavesFromDamage(t *testing.T) {
 	}
 }
 
-func TestRebuildIsRefused(t *testing.T) {
+func TestRebuildErrors(t *testing.T) {
 	p, dir := chaintest.Easy(), t.TempDir()
 	s := openBadger(t, p, dir)
 	var locked *LockedError
@@ -254,7 +253,7 @@ func TestRebuildIsRefused(t *testing.T) {
 
 // withoutPast is a dump without what blocks did that are no more on the best chain: a
 // chain that is built anew never had them there.
-func withoutPast(t *testing.T, s rememberer, all map[string]string) map[string]string {
+func withoutPast(t *testing.T, s testStore, all map[string]string) map[string]string {
 	t.Helper()
 	all = maps.Clone(all)
 	maps.DeleteFunc(all, func(key, _ string) bool { return key[0] == kindDiff && !onBest(t, s, key) })

@@ -22,7 +22,7 @@ func flippedIn(t *testing.T, p *chain.Params, dir string) (large, small []byte) 
 	if err != nil {
 		t.Fatal(err)
 	}
-	w := newWorld(p, 9)
+	w := newModel(p, 9)
 	for range p.Maturity {
 		commit(t, s, w.extend(w.grow(w.tip)))
 	}
@@ -130,9 +130,8 @@ func newestRelics(t *testing.T, dir string) (all map[string]string, broken []str
 	return all, broken
 }
 
-// What the files hold is what the database holds: after a close in good order, and
-// as a crash leaves them.
-func TestRelicsAreWhatTheDatabaseHolds(t *testing.T) {
+// Reading the files directly gives the contents of the database, after a clean close and after a crash.
+func TestSalvageMatchesDatabase(t *testing.T) {
 	p, dir := chaintest.Easy(), t.TempDir()
 	flippedIn(t, p, dir)
 	s, err := Open(Config{Dir: dir, Params: p})
@@ -142,7 +141,7 @@ func TestRelicsAreWhatTheDatabaseHolds(t *testing.T) {
 	if err := s.Put("name", nil); err != nil {
 		t.Fatal(err)
 	}
-	want := whole(t, s.chainDB)
+	want := flushedKeys(t, s.chainDB)
 	got, broken := newestRelics(t, dir) // as a crash leaves it
 	if len(broken) > 0 {
 		t.Errorf("broken: %v", broken)
@@ -158,8 +157,8 @@ func TestRelicsAreWhatTheDatabaseHolds(t *testing.T) {
 	sameDisks(t, got, want)
 }
 
-// Around what is damaged everything else is read.
-func TestRelicsAroundDamage(t *testing.T) {
+// All data outside the damaged part is read.
+func TestSalvageSkipsDamage(t *testing.T) {
 	p, dir := chaintest.Easy(), t.TempDir()
 	large, _ := flippedIn(t, p, dir)
 	whole, _ := newestRelics(t, dir)

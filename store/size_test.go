@@ -19,7 +19,7 @@ const (
 
 // unsigned makes a block of the first height of p that holds txs, connected to
 // coins that fit them. Nobody signed: a signature is 64 bytes whatever it says.
-func unsigned(t testing.TB, p *chain.Params, txs []*chain.Tx, coins chain.Coins) *stone {
+func unsigned(t testing.TB, p *chain.Params, txs []*chain.Tx, coins chain.Coins) *modelBlock {
 	t.Helper()
 	block := chaintest.Block(p, p.GenesisState(), chaintest.Plan{Pay: chaintest.Address(0), Txs: txs})
 	body, err := chain.Remembered(block.ID(), block.Bytes())
@@ -30,7 +30,7 @@ func unsigned(t testing.TB, p *chain.Params, txs []*chain.Tx, coins chain.Coins)
 	if err != nil {
 		t.Fatal(err)
 	}
-	return &stone{entry: node.Entry{Header: body.Header(), State: state, Status: node.Complete}, body: body, diff: diff}
+	return &modelBlock{entry: node.Entry{Header: body.Header(), State: state, Status: node.Complete}, body: body, diff: diff}
 }
 
 // number makes different hashes and keys.
@@ -85,7 +85,7 @@ func manyInputs(room int) ([]*chain.Tx, chain.Coins) {
 }
 
 // largest is a block as large as p allows, filled in one way.
-func largest(t *testing.T, p *chain.Params, fill func(int) ([]*chain.Tx, chain.Coins)) *stone {
+func largest(t *testing.T, p *chain.Params, fill func(int) ([]*chain.Tx, chain.Coins)) *modelBlock {
 	t.Helper()
 	txs, coins := fill(p.MaxBlock - chain.HeaderSize - 5 - 150) // a count, a coinbase
 	s := unsigned(t, p, txs, coins)
@@ -95,9 +95,8 @@ func largest(t *testing.T, p *chain.Params, fill func(int) ([]*chain.Tx, chain.C
 	return s
 }
 
-// The largest legal blocks fit one transaction of the database as we open it,
-// with all that is derived from them: put on as they arrive, taken off, put on
-// again, and condemned.
+// The largest valid blocks fit into one database transaction with all derived data, when they are connected,
+// disconnected, reconnected and marked invalid.
 func TestLargestBlockFitsOneTransaction(t *testing.T) {
 	p := chain.Regtest()
 	b := openBadger(t, p, t.TempDir())
@@ -150,9 +149,9 @@ func fits(t *testing.T, b *Badger, step node.Step) {
 	commit(t, b, step)
 }
 
-// weigh counts as Badger does: what we call full, Badger still takes, and not
-// much more. Otherwise steps would be fused into what cannot be written.
-func TestWeightIsBadgers(t *testing.T) {
+// weigh counts as Badger does: Badger accepts a batch that we consider full, but not much more. Otherwise
+// steps would be merged into transactions that cannot be written.
+func TestBatchWeightMatchesBadgerLimit(t *testing.T) {
 	b := openBadger(t, chaintest.Easy(), t.TempDir())
 	room := b.kv.batchLimit()
 	for name, length := range map[string]int{"many keys": 0, "many bytes": 3000, "almost in the value log": valueThreshold - 1} {
@@ -176,9 +175,9 @@ func TestWeightIsBadgers(t *testing.T) {
 	}
 }
 
-// Bodies lie in the value log: many of them are fused, although their bytes
-// would never fit a transaction.
-func TestBodiesWeighLittle(t *testing.T) {
+// Bodies are in the value log, so many of them share a transaction although their bytes would not fit into
+// one.
+func TestBodiesAddLittleBatchWeight(t *testing.T) {
 	b := openBadger(t, chaintest.Easy(), t.TempDir())
 	room := b.kv.batchLimit()
 	many := newBatch()
@@ -194,7 +193,7 @@ func TestBodiesWeighLittle(t *testing.T) {
 	}
 }
 
-// No test without a power cut can see these go wrong.
+// Only a power failure would reveal a mistake in these options.
 func TestWritesAreSynced(t *testing.T) {
 	b := openBadger(t, chaintest.Easy(), t.TempDir())
 	o := b.kv.(*badgerKV).db.Opts()
@@ -203,9 +202,8 @@ func TestWritesAreSynced(t *testing.T) {
 	}
 }
 
-// What is written and deleted again in one batch leaves no trace; what was there
-// before is deleted.
-func TestNetEffect(t *testing.T) {
+// A key that is written and deleted in one batch leaves no trace, and its earlier value is deleted.
+func TestBatchWritesOnlyNetChanges(t *testing.T) {
 	key, other := []byte("k"), []byte("o")
 	a := newBatch()
 	a.add(key, []byte("v"))

@@ -44,7 +44,7 @@ func openWith(t testing.TB, c Config) *Badger {
 }
 
 func TestMemoryConforms(t *testing.T) {
-	conform(t, func(_ *testing.T, p *chain.Params) rememberer { return NewMemory(p) })
+	conform(t, func(_ *testing.T, p *chain.Params) testStore { return NewMemory(p) })
 }
 
 // idle never has a write-back cache unless it is told to, brisk does so every other block.
@@ -63,19 +63,19 @@ func openWithWriteBack(t testing.TB, p *chain.Params, d kvStore, g flushLimits) 
 	return &Memory{b, &memoryFiles{}}
 }
 
-func TestMemoryBehindConforms(t *testing.T) {
+func TestMemoryWithWriteBackConforms(t *testing.T) {
 	for name, g := range map[string]flushLimits{"held back": idle, "brisk": brisk} {
 		t.Run(name, func(t *testing.T) {
-			conform(t, func(t *testing.T, p *chain.Params) rememberer { return openWithWriteBack(t, p, &tree{}, g) })
+			conform(t, func(t *testing.T, p *chain.Params) testStore { return openWithWriteBack(t, p, &tree{}, g) })
 		})
 	}
 }
 
-// Badger writes at once, some time later, and without a pause beside the commits.
+// The suite runs with immediate writes, delayed flushes and continuous flushes.
 func TestBadgerConforms(t *testing.T) {
 	for name, cache := range map[string]int64{"at once": -1, "behind": 0, "restless": 1} {
 		t.Run(name, func(t *testing.T) {
-			conform(t, func(t *testing.T, p *chain.Params) rememberer {
+			conform(t, func(t *testing.T, p *chain.Params) testStore {
 				return openWith(t, Config{Dir: t.TempDir(), Params: p, Cache: cache})
 			})
 		})
@@ -83,12 +83,12 @@ func TestBadgerConforms(t *testing.T) {
 }
 
 // conform is what every store must do.
-func conform(t *testing.T, open func(*testing.T, *chain.Params) rememberer) {
+func conform(t *testing.T, open func(*testing.T, *chain.Params) testStore) {
 	for _, story := range []struct {
 		name string
-		tell func(*testing.T, *world, rememberer)
+		tell func(*testing.T, *model, testStore)
 	}{
-		{"begins with the genesis", func(t *testing.T, w *world, s rememberer) { w.compare(t, s) }},
+		{"begins with the genesis", func(t *testing.T, w *model, s testStore) { w.compare(t, s) }},
 		{"knows nothing else", knowsNothingElse},
 		{"side branch, reorganisation and back", reorganises},
 		{"random life", livesAtRandom},
@@ -103,12 +103,12 @@ func conform(t *testing.T, open func(*testing.T, *chain.Params) rememberer) {
 		t.Run(story.name, func(t *testing.T) {
 			p := chaintest.Easy()
 			s := open(t, p)
-			story.tell(t, newWorld(p, 1), s)
+			story.tell(t, newModel(p, 1), s)
 		})
 	}
 }
 
-func knowsNothingElse(t *testing.T, _ *world, s rememberer) {
+func knowsNothingElse(t *testing.T, _ *model, s testStore) {
 	nobody := chain.Hash{1}
 	_, err := s.Entry(nobody)
 	unknown(t, "entry", err)
@@ -135,7 +135,7 @@ func knowsNothingElse(t *testing.T, _ *world, s rememberer) {
 // genesis ─ a1 ─ a2
 //
 //	└ b1 ─ b2 ─ b3
-func reorganises(t *testing.T, w *world, s rememberer) {
+func reorganises(t *testing.T, w *model, s testStore) {
 	genesis := w.tip
 	a1 := w.grow(genesis)
 	commit(t, s, w.extend(a1))
@@ -163,17 +163,17 @@ func reorganises(t *testing.T, w *world, s rememberer) {
 	w.compare(t, s)
 }
 
-func livesAtRandom(t *testing.T, _ *world, s rememberer) {
+func livesAtRandom(t *testing.T, _ *model, s testStore) {
 	const seed = 7
 	t.Logf("seed %d", seed)
-	w := newWorld(chaintest.Easy(), seed)
+	w := newModel(chaintest.Easy(), seed)
 	for range 40 {
 		commit(t, s, w.act()...)
 		w.compare(t, s)
 	}
 }
 
-func refusesFaults(t *testing.T, w *world, s rememberer) {
+func refusesFaults(t *testing.T, w *model, s testStore) {
 	genesis := w.tip
 	a1 := w.grow(genesis)
 	commit(t, s, w.extend(a1))
@@ -223,7 +223,7 @@ func refusesFaults(t *testing.T, w *world, s rememberer) {
 	w.compare(t, s)
 }
 
-func keepsNamedValues(t *testing.T, w *world, s rememberer) {
+func keepsNamedValues(t *testing.T, w *model, s testStore) {
 	if _, ok, err := s.Get("peers/1"); ok || err != nil {
 		t.Errorf("a value from nowhere (%v)", err)
 	}
@@ -247,7 +247,7 @@ func keepsNamedValues(t *testing.T, w *world, s rememberer) {
 	w.compare(t, s)
 }
 
-func ends(t *testing.T, w *world, s rememberer) {
+func ends(t *testing.T, w *model, s testStore) {
 	for range 2 {
 		if err := s.Close(); err != nil {
 			t.Fatal(err)
@@ -265,13 +265,13 @@ func ends(t *testing.T, w *world, s rememberer) {
 	}
 }
 
-// The same life in four ways: every step alone, in groups, in groups of which
-// each transaction holds little, and on disk with a restart now and then.
-func TestOneLifeInFourWays(t *testing.T) {
+// The same steps are committed one by one, in groups, in groups with small transactions, and on disk with
+// occasional restarts.
+func TestCommitGroupingDoesNotChangeResult(t *testing.T) {
 	for seed := range uint64(3) {
 		t.Logf("seed %d", seed)
 		p := chaintest.Easy()
-		w, rnd := newWorld(p, seed), rand.New(rand.NewPCG(seed, 2))
+		w, rnd := newModel(p, seed), rand.New(rand.NewPCG(seed, 2))
 		alone, fused := NewMemory(p), NewMemory(p)
 		narrow, err := newChainDB(p, &narrowDisk{kvStore: &tree{}, most: batchSize{120, 1 << 30}}, flushLimits{})
 		if err != nil {
@@ -297,9 +297,9 @@ func TestOneLifeInFourWays(t *testing.T) {
 				durable = openBadger(t, p, dir)
 			}
 			w.compare(t, durable)
-			want := whole(t, alone.chainDB)
+			want := flushedKeys(t, alone.chainDB)
 			for _, b := range []*chainDB{fused.chainDB, narrow, durable.chainDB} {
-				sameDisks(t, whole(t, b), want)
+				sameDisks(t, flushedKeys(t, b), want)
 			}
 		}
 	}

@@ -53,21 +53,21 @@ func sameSpan(t *testing.T, b *chainDB, s span, keys []string, want map[string]s
 	}); err != nil {
 		t.Fatal(err)
 	}
-	got = slices.DeleteFunc(got, tellsOfDue)
-	if keys = slices.DeleteFunc(keys, tellsOfDue); !slices.Equal(got, keys) {
+	got = slices.DeleteFunc(got, isWriteBackKey)
+	if keys = slices.DeleteFunc(keys, isWriteBackKey); !slices.Equal(got, keys) {
 		t.Fatalf("prefix %q from %q, backward %v:\n got %q\nwant %q", s.prefix, s.from, s.backward, got, keys)
 	}
 }
 
-// A question reads those of the unflushed blocks that its answer comes from, and no more: who
-// asks for a page again and again makes nobody read all of them each time.
-func TestQuestionsReadWhatTheyAnswer(t *testing.T) {
+// A query reads only the unflushed blocks that contribute to its result, so repeated requests for a page do
+// not read all of them.
+func TestQueriesReadOnlyNeededUnflushedBlocks(t *testing.T) {
 	const blocks = 60
 	s := openWithWriteBack(t, chaintest.Easy(), newGated(130), idle)
 	w, _ := growing(t, s, blocks)
 	r := reader(t, s)
 	defer r.Close()
-	under := &bodiless{snapshot: r.hold.(*overlaySnapshot).snapshot}
+	under := &bodyCounter{snapshot: r.hold.(*overlaySnapshot).snapshot}
 	r.hold.(*overlaySnapshot).snapshot = under
 	reads := func(what string, most int, ask func() error) {
 		t.Helper()
@@ -100,9 +100,8 @@ func TestQuestionsReadWhatTheyAnswer(t *testing.T) {
 	}
 }
 
-// Whoever reads all coins of a snapshot finds those of that snapshot, while blocks are put on
-// and taken off.
-func TestCoinsAreReadWhileBlocksCome(t *testing.T) {
+// A scan of a snapshot returns exactly its coins while blocks are connected and disconnected.
+func TestCoinScanIsConsistentDuringCommits(t *testing.T) {
 	s := openWithWriteBack(t, chaintest.Easy(), newGated(130), idle)
 	w, _ := growing(t, s, 30)
 	r := reader(t, s)

@@ -16,24 +16,24 @@ import (
 	"cairn/node"
 )
 
-// gated is a disk whose writes of what is unflushed can fail, and be held up but for the first.
-type gated struct {
+// gatedDisk is a disk whose writes of what is unflushed can fail, and be held up but for the first.
+type gatedDisk struct {
 	kvStore
 	most   batchSize
 	mu     sync.Mutex
 	flushs int             // transactions of a flush so far; guarded by mu
 	fails  func(int) error // asked before each; guarded by mu
 	gate   chan struct{}   // if not nil, each waits for one; guarded by mu
-	waits  chan struct{}   // told of each that waits; has room
+	waits  chan struct{}   // signalled for each blocked write; buffered
 }
 
-func newGated(most int64) *gated {
-	return &gated{kvStore: &tree{}, most: batchSize{most, 1 << 30}, waits: make(chan struct{}, 1<<10)}
+func newGated(most int64) *gatedDisk {
+	return &gatedDisk{kvStore: &tree{}, most: batchSize{most, 1 << 30}, waits: make(chan struct{}, 1<<10)}
 }
 
-func (g *gated) batchLimit() batchSize { return g.most }
+func (g *gatedDisk) batchLimit() batchSize { return g.most }
 
-func (g *gated) write(b *batch) error {
+func (g *gatedDisk) write(b *batch) error {
 	if !b.weight.fits(g.most) {
 		return errors.New("too much at a time")
 	}
@@ -43,7 +43,7 @@ func (g *gated) write(b *batch) error {
 	return g.kvStore.write(b)
 }
 
-func (g *gated) pass(b *batch) error {
+func (g *gatedDisk) pass(b *batch) error {
 	_, begins := b.changes[string(keyFlushTarget)]
 	if _, ends := b.changes[string(keyFlushed)]; len(b.run) == 0 && !ends && !begins {
 		return nil
@@ -65,25 +65,24 @@ func (g *gated) pass(b *batch) error {
 	return nil
 }
 
-func (g *gated) set(gate chan struct{}, fails func(int) error) {
+func (g *gatedDisk) set(gate chan struct{}, fails func(int) error) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	g.gate, g.fails, g.flushs = gate, fails, 0
 }
 
 // crashed is a disk as a crash at this moment leaves it.
-func crashed(d kvStore) *gated {
-	g, again := d.(*gated), newGated(d.batchLimit().entries)
+func crashed(d kvStore) *gatedDisk {
+	g, again := d.(*gatedDisk), newGated(d.batchLimit().entries)
 	again.kvStore.(*tree).latest.Store(g.kvStore.(*tree).snapshot())
 	return again
 }
 
 var errFull = &FullError{Dir: "somewhere"}
 
-// A random life, with a write-back cache and without: the two tell the same, key by key,
-// whatever was flushed, whole or in part, and so do the moments that were kept. A
-// crash at any time leaves the same too.
-func TestBehindTellsTheSame(t *testing.T) {
+// Random steps give the same keys, values and retained snapshots with and without the write-back cache, after
+// any complete or partial flush, and after a crash at any time.
+func TestWriteBackMatchesWriteThrough(t *testing.T) {
 	if testing.Short() {
 		t.Skip("slow")
 	}
@@ -94,7 +93,7 @@ func TestBehindTellsTheSame(t *testing.T) {
 
 func tellTheSame(t *testing.T, seed uint64) {
 	p, rnd := chaintest.Easy(), rand.New(rand.NewPCG(seed, 3))
-	w, twin := newWorld(p, seed), NewMemory(p)
+	w, twin := newModel(p, seed), NewMemory(p)
 	d := newGated(130)
 	s := openWithWriteBack(t, p, d, []flushLimits{idle, {bytes: 1 << 40, blocks: 12}, {bytes: 30_000, blocks: 1000}}[seed%3])
 	kept := map[*Reader]map[string]string{}
@@ -119,20 +118,20 @@ func tellTheSame(t *testing.T, seed uint64) {
 				t.Fatal(err)
 			}
 		case 2:
-			kept[reader(t, s)] = told(t, twin.chainDB)
+			kept[reader(t, s)] = visibleKeys(t, twin.chainDB)
 		}
-		want := told(t, twin.chainDB)
-		sameDisks(t, told(t, s.chainDB), want)
+		want := visibleKeys(t, twin.chainDB)
+		sameDisks(t, visibleKeys(t, s.chainDB), want)
 		sameValues(t, s.chainDB, want)
 		sameSpans(t, rnd, s.chainDB, want)
 		w.compareHistory(t, s)
 		w.compareIndexes(t, s)
 		again := crashed(d)
-		sameDisks(t, whole(t, openWithWriteBack(t, p, again, flushLimits{}).chainDB), want)
+		sameDisks(t, flushedKeys(t, openWithWriteBack(t, p, again, flushLimits{}).chainDB), want)
 	}
 	w.compare(t, s)
 	for r, want := range kept {
-		sameDisks(t, toldBy(t, r.look), want)
+		sameDisks(t, visibleKeysOf(t, r.look), want)
 		r.Close()
 	}
 }
@@ -142,7 +141,7 @@ func sameValues(t *testing.T, b *chainDB, want map[string]string) {
 	t.Helper()
 	keys := dump(t, b.kv)
 	maps.Copy(keys, want)
-	maps.DeleteFunc(keys, func(key, _ string) bool { return tellsOfDue(key) })
+	maps.DeleteFunc(keys, func(key, _ string) bool { return isWriteBackKey(key) })
 	if err := b.viewLatest(func(s snapshot) error {
 		for key := range keys {
 			value, err := s.get([]byte(key))
@@ -159,7 +158,7 @@ func sameValues(t *testing.T, b *chainDB, want map[string]string) {
 	}
 }
 
-func reader(t *testing.T, s rememberer) *Reader {
+func reader(t *testing.T, s testStore) *Reader {
 	t.Helper()
 	r, err := s.Reader()
 	if err != nil {
@@ -179,14 +178,14 @@ func after(n int) func(int) error {
 }
 
 // growing is a chain of so many blocks in a store and in a twin that writes at once.
-func growing(t *testing.T, s *Memory, blocks int) (*world, *Memory) {
+func growing(t *testing.T, s *Memory, blocks int) (*model, *Memory) {
 	t.Helper()
-	w, twin := newWorld(s.params, 21), NewMemory(s.params)
+	w, twin := newModel(s.params, 21), NewMemory(s.params)
 	grow(t, w, blocks, s, twin)
 	return w, twin
 }
 
-func grow(t *testing.T, w *world, blocks int, stores ...node.Store) {
+func grow(t *testing.T, w *model, blocks int, stores ...node.Store) {
 	t.Helper()
 	for range blocks {
 		step := w.extend(w.grow(w.tip))
@@ -196,8 +195,8 @@ func grow(t *testing.T, w *world, blocks int, stores ...node.Store) {
 	}
 }
 
-// A crash before any transaction of a flush, in the midst of more blocks, and before
-// any transaction of the way forward after it, leaves what the next open completes.
+// The process crashes before each transaction of a flush while more blocks arrive, and before each
+// transaction of the recovery. The next Open completes the work.
 func TestCrashInFlush(t *testing.T) {
 	p, points := chaintest.Easy(), 0
 	for first, done := 0, false; !done; first++ {
@@ -208,8 +207,8 @@ func TestCrashInFlush(t *testing.T) {
 		done = s.flushAside() == nil
 		grow(t, w, 6, s, twin) // they spend what may be on disk by now
 		d.set(nil, nil)
-		want := whole(t, twin.chainDB)
-		sameDisks(t, told(t, s.chainDB), want)
+		want := flushedKeys(t, twin.chainDB)
+		sameDisks(t, visibleKeys(t, s.chainDB), want)
 		points += crashAgain(t, p, d, want)
 		older := crashed(d) // as the format before has it
 		change := newBatch()
@@ -226,7 +225,7 @@ func TestCrashInFlush(t *testing.T) {
 
 // crashAgain opens what a crash left, which is cut short by a crash before each of its
 // transactions, and opens what that leaves.
-func crashAgain(t *testing.T, p *chain.Params, d *gated, want map[string]string) (points int) {
+func crashAgain(t *testing.T, p *chain.Params, d *gatedDisk, want map[string]string) (points int) {
 	t.Helper()
 	for over := false; !over; points++ {
 		once := crashed(d)
@@ -240,20 +239,20 @@ func crashAgain(t *testing.T, p *chain.Params, d *gated, want map[string]string)
 		if _, err := newChainDB(p, twice, flushLimits{bytes: 1 << 40, blocks: 7}); err != nil && !errors.Is(err, errFull) {
 			t.Fatal(err)
 		}
-		sameDisks(t, whole(t, openWithWriteBack(t, p, crashed(twice), idle).chainDB), want)
+		sameDisks(t, flushedKeys(t, openWithWriteBack(t, p, crashed(twice), idle).chainDB), want)
 	}
 	return points
 }
 
 // Two branches from one fork, both stored, the first one the best chain. What follows
 // from all of them is written.
-func twoBranches(t *testing.T, d *gated, seed uint64) (w *world, s, twin *Memory, ends [2]*stone) {
+func twoBranches(t *testing.T, d *gatedDisk, seed uint64) (w *model, s, twin *Memory, ends [2]*modelBlock) {
 	t.Helper()
 	p := chaintest.Easy()
-	w, twin = newWorld(p, seed), NewMemory(p)
+	w, twin = newModel(p, seed), NewMemory(p)
 	s = openWithWriteBack(t, p, d, idle)
 	grow(t, w, 3, s, twin)
-	ends = [2]*stone{w.tip, w.tip}
+	ends = [2]*modelBlock{w.tip, w.tip}
 	for range 8 {
 		for i := range ends {
 			next := w.grow(ends[i])
@@ -270,35 +269,34 @@ func twoBranches(t *testing.T, d *gated, seed uint64) (w *world, s, twin *Memory
 	steps := w.reorganise(ends[0])
 	commit(t, s, steps...)
 	commit(t, twin, steps...)
-	sameDisks(t, whole(t, s.chainDB), whole(t, twin.chainDB))
+	sameDisks(t, flushedKeys(t, s.chainDB), flushedKeys(t, twin.chainDB))
 	return w, s, twin, ends
 }
 
-func up(s *stone, n int) *stone {
+func up(s *modelBlock, n int) *modelBlock {
 	for range n {
 		s = s.parent
 	}
 	return s
 }
 
-// A crash in a flush of blocks that were taken off and others put on, when the tip has
-// gone elsewhere meanwhile.
+// The process crashes while it flushes a reorganisation, after the tip has moved again.
 func TestCrashInFlushOfAReorganisation(t *testing.T) {
 	if testing.Short() {
 		t.Skip("tries every crash point")
 	}
 	points := 0
-	for seed, elsewhere := range []func(from, to *stone, move func(*stone), grow func(int)){
-		func(from, to *stone, move func(*stone), grow func(int)) { grow(2) },
-		func(from, to *stone, move func(*stone), grow func(int)) { move(up(to, 5)); grow(2) },
-		func(from, to *stone, move func(*stone), grow func(int)) { move(up(to, 1)); move(from) },
-		func(from, to *stone, move func(*stone), grow func(int)) { move(from); grow(1); move(from) },
-		func(from, to *stone, move func(*stone), grow func(int)) { move(up(from, 6)) },
+	for seed, elsewhere := range []func(from, to *modelBlock, move func(*modelBlock), grow func(int)){
+		func(from, to *modelBlock, move func(*modelBlock), grow func(int)) { grow(2) },
+		func(from, to *modelBlock, move func(*modelBlock), grow func(int)) { move(up(to, 5)); grow(2) },
+		func(from, to *modelBlock, move func(*modelBlock), grow func(int)) { move(up(to, 1)); move(from) },
+		func(from, to *modelBlock, move func(*modelBlock), grow func(int)) { move(from); grow(1); move(from) },
+		func(from, to *modelBlock, move func(*modelBlock), grow func(int)) { move(up(from, 6)) },
 	} {
 		for first, done := 0, false; !done; first++ {
 			d := newGated(60)
 			w, s, twin, ends := twoBranches(t, d, uint64(seed))
-			move := func(to *stone) {
+			move := func(to *modelBlock) {
 				steps := w.reorganise(to)
 				commit(t, s, steps...)
 				commit(t, twin, steps...)
@@ -310,11 +308,11 @@ func TestCrashInFlushOfAReorganisation(t *testing.T) {
 			elsewhere(ends[0], ends[1], move, func(n int) { grow(t, w, n, s, twin) })
 			d.set(nil, nil)
 			d.most.entries = 60
-			want := told(t, twin.chainDB)
-			sameDisks(t, told(t, s.chainDB), want)
+			want := visibleKeys(t, twin.chainDB)
+			sameDisks(t, visibleKeys(t, s.chainDB), want)
 			sameValues(t, s.chainDB, want)
 			points += crashAgain(t, s.params, d, want)
-			sameDisks(t, whole(t, s.chainDB), want)
+			sameDisks(t, flushedKeys(t, s.chainDB), want)
 			w.compare(t, s)
 		}
 	}
@@ -323,13 +321,13 @@ func TestCrashInFlushOfAReorganisation(t *testing.T) {
 	}
 }
 
-// To take off blocks whose keys are on disk writes none of them, and what is written
-// later is what differs between the branches.
-func TestReorganisationWritesWhatDiffers(t *testing.T) {
+// Disconnecting flushed blocks writes none of their keys. The next flush writes only the differences between
+// the branches.
+func TestReorganisationWritesOnlyDifferences(t *testing.T) {
 	d := newGated(1 << 20)
 	w, s, twin, ends := twoBranches(t, d, 5)
-	before := whole(t, s.chainDB)
-	log := &written{kvStore: d, keys: map[string]int{}}
+	before := flushedKeys(t, s.chainDB)
+	log := &writeCounter{kvStore: d, keys: map[string]int{}}
 	s.kv = log
 	steps := w.reorganise(ends[1])
 	commit(t, s, steps...)
@@ -339,8 +337,8 @@ func TestReorganisationWritesWhatDiffers(t *testing.T) {
 			t.Errorf("key %q is there at once", key)
 		}
 	}
-	after := whole(t, s.chainDB)
-	sameDisks(t, after, whole(t, twin.chainDB))
+	after := flushedKeys(t, s.chainDB)
+	sameDisks(t, after, flushedKeys(t, twin.chainDB))
 	for key, n := range log.keys {
 		if was, there := before[key]; n > 1 || was == after[key] && there == has(after, key) {
 			t.Errorf("key %q was written %d times, and is as it was", key, n)
@@ -351,9 +349,8 @@ func TestReorganisationWritesWhatDiffers(t *testing.T) {
 	}
 }
 
-// While a flush waits for the disk, blocks are committed and every question is
-// answered, until as much is unflushed as may be.
-func TestNobodyWaitsForAFlush(t *testing.T) {
+// While a flush waits for the disk, commits and queries continue until the cache is full.
+func TestFlushDoesNotBlockCommitsOrQueries(t *testing.T) {
 	p := chaintest.Easy()
 	d := newGated(100)
 	s := openWithWriteBack(t, p, d, flushLimits{bytes: 1 << 40, blocks: 20})
@@ -364,7 +361,7 @@ func TestNobodyWaitsForAFlush(t *testing.T) {
 	go func() { flushed <- s.flushAside() }()
 	<-d.waits
 	grow(t, w, 10, s, twin)
-	sameDisks(t, told(t, s.chainDB), told(t, twin.chainDB))
+	sameDisks(t, visibleKeys(t, s.chainDB), visibleKeys(t, twin.chainDB))
 	w.compare(t, s)
 
 	last, done := w.extend(w.grow(w.tip)), make(chan error, 1)
@@ -385,18 +382,18 @@ func TestNobodyWaitsForAFlush(t *testing.T) {
 		t.Fatal(err)
 	}
 	w.compare(t, s)
-	sameDisks(t, whole(t, s.chainDB), whole(t, twin.chainDB))
+	sameDisks(t, flushedKeys(t, s.chainDB), flushedKeys(t, twin.chainDB))
 }
 
-// Without room for what is unflushed blocks are taken until the bound; then the commit says
-// so, and it goes on when there is room.
-func TestFlushWithoutRoom(t *testing.T) {
+// Without disk space for a flush, blocks are accepted until the cache is full. Then commits fail until space
+// is available.
+func TestFlushOnFullDisk(t *testing.T) {
 	p := chaintest.Easy()
 	d := newGated(130)
 	s := openWithWriteBack(t, p, d, flushLimits{bytes: 1 << 40, blocks: 8})
 	d.most.entries = 40
 	d.set(nil, after(1))
-	w, twin := newWorld(p, 4), NewMemory(p)
+	w, twin := newModel(p, 4), NewMemory(p)
 	var step node.Step
 	var err error
 	for n := 0; err == nil; n++ {
@@ -411,23 +408,23 @@ func TestFlushWithoutRoom(t *testing.T) {
 	if full := (*FullError)(nil); !errors.As(err, &full) {
 		t.Fatal(err)
 	}
-	sameDisks(t, told(t, s.chainDB), told(t, twin.chainDB))
+	sameDisks(t, visibleKeys(t, s.chainDB), visibleKeys(t, twin.chainDB))
 	d.set(nil, nil)
 	commit(t, s, step)
 	commit(t, twin, step)
 	w.compare(t, s)
-	sameDisks(t, whole(t, s.chainDB), whole(t, twin.chainDB))
+	sameDisks(t, flushedKeys(t, s.chainDB), flushedKeys(t, twin.chainDB))
 	d.set(nil, after(0))
 	grow(t, w, 1, s, twin)
 	if err := s.Close(); err != nil {
 		t.Errorf("without room it is closed as a crash would: %v", err)
 	}
-	sameDisks(t, whole(t, openWithWriteBack(t, p, crashed(d), idle).chainDB), whole(t, twin.chainDB))
+	sameDisks(t, flushedKeys(t, openWithWriteBack(t, p, crashed(d), idle).chainDB), flushedKeys(t, twin.chainDB))
 }
 
-// A flush that fails for another reason is the end of what this store takes: what the
-// disk holds is for the next open to tell.
-func TestFailedFlushIsTold(t *testing.T) {
+// After a flush fails for another reason, the store accepts no more commits. The next Open determines the
+// state on disk.
+func TestFailedFlushStopsCommits(t *testing.T) {
 	p := chaintest.Easy()
 	d := newGated(100)
 	s := openWithWriteBack(t, p, d, idle)
@@ -437,18 +434,18 @@ func TestFailedFlushIsTold(t *testing.T) {
 		t.Errorf("got %v", err)
 	}
 	d.set(nil, nil)
-	want := told(t, twin.chainDB)
+	want := visibleKeys(t, twin.chainDB)
 	if err := s.Commit(w.extend(w.grow(w.tip))); !errors.Is(err, errPower) {
 		t.Errorf("the next commit: %v", err)
 	}
-	sameDisks(t, told(t, s.chainDB), want)
-	sameDisks(t, whole(t, openWithWriteBack(t, p, crashed(d), idle).chainDB), want)
+	sameDisks(t, visibleKeys(t, s.chainDB), want)
+	sameDisks(t, flushedKeys(t, openWithWriteBack(t, p, crashed(d), idle).chainDB), want)
 	if err := s.Close(); err != nil {
-		t.Errorf("it is told twice: %v", err)
+		t.Errorf("the error is reported twice: %v", err)
 	}
 }
 
-// Where nobody commits after a flush that failed, the log and Close tell of it.
+// If no commit follows a failed flush, the log and Close report the error.
 func TestFlushFailsInTheBackground(t *testing.T) {
 	d := newGated(100)
 	s := openWithWriteBack(t, chaintest.Easy(), d, idle)
@@ -469,31 +466,30 @@ func TestFlushFailsInTheBackground(t *testing.T) {
 	}
 }
 
-func TestDueIsTallied(t *testing.T) {
+func TestFlushStats(t *testing.T) {
 	d := newGated(100)
 	s := openWithWriteBack(t, chaintest.Easy(), d, idle)
 	growing(t, s, 6)
 	if due := s.Due(); due.Blocks != s.unflushedBlocks() || due.Blocks == 0 || due.Bytes != s.layers[0].weight {
-		t.Errorf("%d blocks are due, told %+v", s.unflushedBlocks(), due)
+		t.Errorf("%d blocks are unflushed, but the stats are %+v", s.unflushedBlocks(), due)
 	}
 	full := &FullError{}
 	d.set(nil, func(int) error { return full })
 	_ = s.flushAside()
 	d.set(nil, nil)
 	if due := s.Due(); due.Failures != 1 || due.Blocks == 0 {
-		t.Errorf("a flush failed, told %+v", due)
+		t.Errorf("after a failed flush, the stats are %+v", due)
 	}
 	if err := s.Settle(); err != nil {
 		t.Fatal(err)
 	}
 	if due := s.Due(); due.Blocks != 0 || due.Bytes != 0 || due.Flushes != 1 || due.Took <= 0 {
-		t.Errorf("all is written, told %+v", due)
+		t.Errorf("after a flush, the stats are %+v", due)
 	}
 }
 
-// Whoever waits for it hears at once that a flush failed, and so of a database that
-// fails in its own upkeep.
-func TestABrokenStoreIsHeard(t *testing.T) {
+// Waiting goroutines are notified immediately if a flush or the database's own maintenance fails.
+func TestBackgroundFailureIsSignalled(t *testing.T) {
 	d := newGated(100)
 	s := openWithWriteBack(t, chaintest.Easy(), d, idle)
 	growing(t, s, 6)
@@ -507,7 +503,7 @@ func TestABrokenStoreIsHeard(t *testing.T) {
 		t.Errorf("got %v", err)
 	}
 	if err := s.Close(); err != nil {
-		t.Errorf("it is told twice: %v", err)
+		t.Errorf("the error is reported twice: %v", err)
 	}
 	b := openBadger(t, chaintest.Easy(), t.TempDir())
 	b.kv.(*badgerKV).log.Errorf("while compacting: %v", errPower)
@@ -518,11 +514,11 @@ func TestABrokenStoreIsHeard(t *testing.T) {
 }
 
 // While a full layer is being written, the next one grows until it is full as well.
-func TestLayersGrowWhileOneIsWritten(t *testing.T) {
+func TestCacheGrowsDuringFlush(t *testing.T) {
 	d := newGated(100)
 	s := openWithWriteBack(t, chaintest.Easy(), d, flushLimits{bytes: 1 << 40, blocks: 20})
 	s.flusher = startFlusher(s.chainDB)
-	w := newWorld(s.params, 4)
+	w := newModel(s.params, 4)
 	gate := make(chan struct{})
 	d.set(gate, nil)
 	grow(t, w, 10, s) // a full layer
@@ -541,11 +537,11 @@ func TestLayersGrowWhileOneIsWritten(t *testing.T) {
 	}
 }
 
-// Whoever writes while the store closes comes to an end.
+// Writes that run concurrently with Close return.
 func TestCloseWhileWriting(t *testing.T) {
 	for range 50 {
 		s := openWithWriteBack(t, chaintest.Easy(), newGated(1000), idle)
-		w := newWorld(s.params, 5)
+		w := newModel(s.params, 5)
 		var all sync.WaitGroup
 		begun := make(chan struct{}, 64)
 		until := func(write func() error) {
@@ -569,14 +565,14 @@ func TestCloseWhileWriting(t *testing.T) {
 	}
 }
 
-// A commit that fails, whether or not it reached the disk, leaves unflushed what did.
-func TestFailedCommitBehind(t *testing.T) {
+// After a failed commit, exactly the blocks that reached the disk are unflushed.
+func TestFailedCommitWithWriteBack(t *testing.T) {
 	p := chaintest.Easy()
 	for fail := 2; fail < 5; fail++ {
 		for _, after := range []bool{false, true} {
 			d := &failingDisk{narrowDisk: narrowDisk{kvStore: &tree{}, most: batchSize{130, 1 << 30}}, fail: fail, after: after}
 			s := openWithWriteBack(t, p, d, idle)
-			w, twin := newWorld(p, 6), NewMemory(p)
+			w, twin := newModel(p, 6), NewMemory(p)
 			var steps []node.Step
 			for range 60 {
 				steps = append(steps, w.extend(w.grow(w.tip)))
@@ -592,26 +588,26 @@ func TestFailedCommitBehind(t *testing.T) {
 			if len(done) > 0 {
 				commit(t, twin, done...)
 			}
-			sameDisks(t, told(t, s.chainDB), told(t, twin.chainDB))
+			sameDisks(t, visibleKeys(t, s.chainDB), visibleKeys(t, twin.chainDB))
 			commit(t, s, steps[len(done):]...)
 			commit(t, twin, steps[len(done):]...)
-			sameDisks(t, whole(t, s.chainDB), whole(t, twin.chainDB))
+			sameDisks(t, flushedKeys(t, s.chainDB), flushedKeys(t, twin.chainDB))
 		}
 	}
 }
 
-// A reorganisation of blocks that are still unflushed writes nothing that it takes back. It
-// may fail at any of its transactions, before it was written and after.
-func TestReorganisationBehind(t *testing.T) {
+// A reorganisation of unflushed blocks does not write the changes that it undoes. It may fail before or after
+// any of its transactions.
+func TestReorganisationOfUnflushedBlocks(t *testing.T) {
 	p := chaintest.Easy()
 	prelude, steps := longReorganisation(p)
 	states := []map[string]string{}
 	alone := NewMemory(p)
 	commit(t, alone, prelude...)
-	states = append(states, whole(t, alone.chainDB))
+	states = append(states, flushedKeys(t, alone.chainDB))
 	for _, s := range steps {
 		commit(t, alone, s)
-		states = append(states, whole(t, alone.chainDB))
+		states = append(states, flushedKeys(t, alone.chainDB))
 	}
 	for fail, done := 1, false; !done; fail++ {
 		for _, after := range []bool{false, true} {
@@ -626,17 +622,17 @@ func TestReorganisationBehind(t *testing.T) {
 			if done = err == nil; !done && !errors.Is(err, errPower) {
 				t.Fatal(err)
 			}
-			n := stepsDone(t, told(t, s.chainDB), states)
+			n := stepsDone(t, visibleKeys(t, s.chainDB), states)
 			t.Logf("write %d fails (after: %v): %d of %d steps are there", fail, after, n, len(steps))
 			if len(s.layers) > 0 && s.layers[0].frozen {
 				t.Error("something was written")
 			}
 			again := &tree{}
 			again.latest.Store(d.kvStore.(*tree).snapshot())
-			sameDisks(t, whole(t, openWithWriteBack(t, p, again, flushLimits{}).chainDB), states[n])
+			sameDisks(t, flushedKeys(t, openWithWriteBack(t, p, again, flushLimits{}).chainDB), states[n])
 			commit(t, s, steps[n:]...)
-			sameDisks(t, whole(t, s.chainDB), states[len(steps)])
-			sameDisks(t, toldBy(t, old.look), states[0])
+			sameDisks(t, flushedKeys(t, s.chainDB), states[len(steps)])
+			sameDisks(t, visibleKeysOf(t, old.look), states[0])
 			old.Close()
 		}
 		if done && fail < 3 {
@@ -645,16 +641,16 @@ func TestReorganisationBehind(t *testing.T) {
 	}
 }
 
-// What is made and spent before it is written never reaches the disk.
-func TestNetEffectIsWritten(t *testing.T) {
+// A coin that is created and spent between two flushes never reaches the disk.
+func TestFlushWritesOnlyNetChanges(t *testing.T) {
 	p := chaintest.Easy()
 	d := newGated(1 << 20)
 	s := openWithWriteBack(t, p, d, idle)
 	_, twin := growing(t, s, 30)
 	before := dump(t, d)
-	log := &written{kvStore: d, keys: map[string]int{}}
+	log := &writeCounter{kvStore: d, keys: map[string]int{}}
 	s.kv = log
-	want := whole(t, twin.chainDB)
+	want := flushedKeys(t, twin.chainDB)
 	if err := s.Settle(); err != nil {
 		t.Fatal(err)
 	}
@@ -670,15 +666,15 @@ func TestNetEffectIsWritten(t *testing.T) {
 	}
 }
 
-// written counts what is written, and how often a key is below the one before it in a
+// writeCounter counts what is written, and how often a key is below the one before it in a
 // transaction.
-type written struct {
+type writeCounter struct {
 	kvStore
 	keys     map[string]int
 	unsorted int
 }
 
-func (l *written) write(b *batch) error {
+func (l *writeCounter) write(b *batch) error {
 	last := ""
 	for _, p := range b.run {
 		l.keys[string(p.key)]++
@@ -691,8 +687,8 @@ func (l *written) write(b *batch) error {
 	return l.kvStore.write(b)
 }
 
-// What is unflushed takes about as much memory as is counted.
-func TestWeightOfALayer(t *testing.T) {
+// Unflushed data uses about as much memory as estimated.
+func TestCacheLayerMemoryEstimate(t *testing.T) {
 	before, l := heap(), newDirtyLayer(chain.Hash{})
 	for h := range uint64(40) {
 		txs, coins := manyTxs(90_000)
@@ -721,12 +717,12 @@ func heap() int64 {
 	return int64(m.HeapAlloc)
 }
 
-// A folder of an old format is taken over as it is, and then is of ours.
-func TestOldFormatIsTakenOver(t *testing.T) {
+// A folder in an old format is opened as it is, and then has the current format.
+func TestOpenUpgradesOldFormat(t *testing.T) {
 	p, dir := chaintest.Easy(), t.TempDir()
 	s := openWith(t, Config{Dir: dir, Params: p, Cache: -1})
 	w := lived(t, s, p)
-	want := whole(t, s.chainDB)
+	want := flushedKeys(t, s.chainDB)
 	if err := s.Close(); err != nil {
 		t.Fatal(err)
 	}
@@ -741,8 +737,8 @@ func TestOldFormatIsTakenOver(t *testing.T) {
 	}
 }
 
-// A process that ends while blocks are unflushed: the next open derives what is missing,
-// and says so. So it does where a program of the format before has left blocks unflushed.
+// If a process exits with unflushed blocks, the next Open derives the missing data and reports it. This
+// includes blocks left unflushed in the previous format.
 func TestOpenRollsForward(t *testing.T) {
 	for _, f := range []int{2, format} {
 		t.Run(fmt.Sprint("format ", f), func(t *testing.T) { rollForward(t, f) })
@@ -754,7 +750,7 @@ func rollForward(t *testing.T, f int) {
 	s := openBadger(t, p, dir)
 	s.flusher.stop()
 	s.flusher = nil
-	w, twin := newWorld(p, 9), NewMemory(p)
+	w, twin := newModel(p, 9), NewMemory(p)
 	grow(t, w, 40, s, twin)
 	s.failure = errPower // so that it is closed as it is
 	if err := s.Close(); !errors.Is(err, errPower) {
@@ -767,16 +763,16 @@ func rollForward(t *testing.T, f int) {
 			said = append(said, text)
 		}
 	}})
-	sameDisks(t, dump(t, again.kv), whole(t, twin.chainDB))
+	sameDisks(t, dump(t, again.kv), flushedKeys(t, twin.chainDB))
 	w.compare(t, again)
 	if len(said) != 2 || !strings.Contains(said[0], "40 blocks") {
 		t.Errorf("said %q", said)
 	}
 }
 
-// A tip that is taken off and put on again before a crash leaves nothing to derive, and no
-// mark either: neither then, nor when the block goes off again.
-func TestCrashAfterTheTipCameBack(t *testing.T) {
+// A tip that is disconnected and reconnected before a crash leaves nothing to derive and no marker, even when
+// it is disconnected again.
+func TestCrashAfterTipIsReconnected(t *testing.T) {
 	d := newGated(1 << 20)
 	s := openWithWriteBack(t, chaintest.Easy(), d, idle)
 	w, twin := growing(t, s, 5)
@@ -791,13 +787,13 @@ func TestCrashAfterTheTipCameBack(t *testing.T) {
 	tip := w.tip
 	both(s, w.reorganise(tip.parent)...)
 	both(s, w.reorganise(tip)...)
-	sound := func(left *gated) {
+	sound := func(left *gatedDisk) {
 		t.Helper()
 		again := openWithWriteBack(t, s.params, left, idle)
 		if list := audit(t, again.chainDB); len(list) > 0 {
 			t.Errorf("a sound store: %v", list)
 		}
-		sameDisks(t, dump(t, left), whole(t, twin.chainDB))
+		sameDisks(t, dump(t, left), flushedKeys(t, twin.chainDB))
 	}
 	d.set(nil, after(1)) // where the flush leads is written, and no more
 	left := crashed(d)
@@ -822,11 +818,11 @@ func TestCrashAfterTheTipCameBack(t *testing.T) {
 	steps := []node.Step{w.aside(z), w.condemn(z), w.extend(w.grow(tip))}
 	both(again, steps...) // at once: it condemns what it brings
 	both(again, w.reorganise(tip)...)
-	sameDisks(t, whole(t, openWithWriteBack(t, s.params, crashed(left), idle).chainDB), whole(t, twin.chainDB))
+	sameDisks(t, flushedKeys(t, openWithWriteBack(t, s.params, crashed(left), idle).chainDB), flushedKeys(t, twin.chainDB))
 }
 
-// A block may be taken off and condemned at once, whatever of it was on disk before.
-func TestABlockIsCondemnedAsItGoesOff(t *testing.T) {
+// A block can be disconnected and marked invalid at once, however much of it was flushed.
+func TestDisconnectAndInvalidateInOneCommit(t *testing.T) {
 	d := newGated(1 << 20)
 	s := openWithWriteBack(t, chaintest.Easy(), d, idle)
 	w, twin := growing(t, s, 5)
@@ -838,23 +834,23 @@ func TestABlockIsCondemnedAsItGoesOff(t *testing.T) {
 	commit(t, s, steps...)
 	commit(t, twin, steps...)
 	w.compare(t, s)
-	sameDisks(t, whole(t, openWithWriteBack(t, s.params, crashed(d), idle).chainDB), whole(t, twin.chainDB))
+	sameDisks(t, flushedKeys(t, openWithWriteBack(t, s.params, crashed(d), idle).chainDB), flushedKeys(t, twin.chainDB))
 }
 
-// blind is a disk of which nothing can be read any more.
-type blind struct{ kvStore }
+// unreadableDisk is a disk of which nothing can be read any more.
+type unreadableDisk struct{ kvStore }
 
-func (blind) hold() (snapshot, func()) { return unreadable{}, func() {} }
+func (unreadableDisk) hold() (snapshot, func()) { return unreadable{}, func() {} }
 
 type unreadable struct{ empty }
 
 func (unreadable) get([]byte) ([]byte, error) { return nil, errPower }
 
-// What was written and cannot be read breaks the store as a flush that fails does.
-func TestAnUnreadableStoreIsHeard(t *testing.T) {
+// Unreadable data fails the store in the same way as a failed flush.
+func TestReadFailureIsSignalled(t *testing.T) {
 	s := openWithWriteBack(t, chaintest.Easy(), newGated(100), idle)
 	growing(t, s, 3)
-	s.kv = blind{s.kv}
+	s.kv = unreadableDisk{s.kv}
 	if err := s.Put("name", []byte{1}); !errors.Is(err, errPower) {
 		t.Fatalf("got %v", err)
 	}

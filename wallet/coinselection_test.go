@@ -11,7 +11,7 @@ import (
 )
 
 // Two coins cover the payment exactly, while one larger coin would need change.
-func TestChoiceWithoutChange(t *testing.T) {
+func TestSelectionAvoidsChange(t *testing.T) {
 	exact := fee(1000, chain.TxSize(2, 1, 0))
 	list := coins(9*chain.CRN, 2*chain.CRN, 3*chain.CRN+exact, 4*chain.CRN)
 	tx, s := build(t, wallet.Request{Coins: list, To: pay(5 * chain.CRN), FeeRate: 1000})
@@ -165,7 +165,7 @@ func drawTight(t *rapid.T) wallet.Request {
 
 // The search stops after a number of steps. Build still returns a
 // payment, even for coins that are chosen to make the search slow.
-func TestSearchStops(t *testing.T) {
+func TestCoinSelectionSearchIsBounded(t *testing.T) {
 	var many []chain.Coin
 	for i := range 400 {
 		many = append(many, coin(i, chain.Amount(2*(1_000_000+i*i)))) // even values, so that no selection matches an odd payment without fee

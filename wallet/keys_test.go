@@ -45,7 +45,7 @@ func TestBIP86Vectors(t *testing.T) {
 	}
 }
 
-func TestPrefundedAreTheKnownKeys(t *testing.T) {
+func TestPrefundedKeysMatchKnownValues(t *testing.T) {
 	want := lines(t, "prefunded.txt")
 	got := wallet.Prefunded()
 	if len(got) != len(want) {
@@ -76,7 +76,7 @@ func TestGenesisPaysPrefunded(t *testing.T) {
 
 // The private keys can sign for the addresses that the public key
 // derives. The network main has its own coin type; all others share one.
-func TestAccountDerivesWhatKeysSign(t *testing.T) {
+func TestAccountAddressesMatchPrivateKeys(t *testing.T) {
 	seen := map[chain.Address]string{}
 	for _, network := range []string{"main", "test"} {
 		keys := derive(t, zoo, network)

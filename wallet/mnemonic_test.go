@@ -46,7 +46,7 @@ func unhex(t *testing.T, s string) []byte {
 	return b
 }
 
-func TestWordListIsBIP39s(t *testing.T) {
+func TestWordListMatchesBIP39(t *testing.T) {
 	text, err := os.ReadFile("english.txt")
 	if err != nil {
 		t.Fatal(err)

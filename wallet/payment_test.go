@@ -104,7 +104,7 @@ func TestBuildWithoutFee(t *testing.T) {
 	}
 }
 
-func TestImmatureCoinsWait(t *testing.T) {
+func TestBuildSkipsImmatureCoins(t *testing.T) {
 	p := chain.Main()
 	mined := coin(0, 50*chain.CRN)
 	mined.Coinbase, mined.Height = true, 200
@@ -123,7 +123,7 @@ func TestImmatureCoinsWait(t *testing.T) {
 	}
 }
 
-func TestNotEnoughMessage(t *testing.T) {
+func TestInsufficientFundsMessage(t *testing.T) {
 	later := coin(9, 7*chain.CRN)
 	later.Coinbase, later.Height = true, 98
 	r := wallet.Request{
@@ -209,7 +209,7 @@ func TestTooManyCoinsForOnePayment(t *testing.T) {
 }
 
 // Build must not panic or overflow, even if a node reports impossible coins.
-func TestAbsurdCoins(t *testing.T) {
+func TestBuildWithImpossibleAmounts(t *testing.T) {
 	for _, list := range [][]chain.Coin{
 		coins(math.MaxUint64, math.MaxUint64), coins(chain.MaxAmount, chain.MaxAmount), coins(0, 0),
 	} {
@@ -279,7 +279,7 @@ func TestSignWithoutTheKey(t *testing.T) {
 	}
 }
 
-func TestBuildBalances(t *testing.T) {
+func TestBuildInputsEqualOutputsPlusFee(t *testing.T) {
 	dev := derive(t, wallet.PrefundedMnemonic, "dev")
 	rapid.Check(t, func(t *rapid.T) {
 		r := drawRequest(t)

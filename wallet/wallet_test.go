@@ -82,7 +82,7 @@ func TestWalletRoundTrip(t *testing.T) {
 }
 
 // The file must not contain the words, the passphrase or private keys in clear.
-func TestFileKeepsItsSecret(t *testing.T) {
+func TestFileContainsNoPlaintextSecrets(t *testing.T) {
 	w := create(t, "dev", zoo)
 	text := string(read(t, w.Path()))
 	for _, secret := range []string{"zoo", "wrong", passphrase, "prv"} {
@@ -145,7 +145,7 @@ func TestCreateRefuses(t *testing.T) {
 }
 
 // Create must not change an existing file.
-func TestNothingIsOverwritten(t *testing.T) {
+func TestCreateDoesNotOverwrite(t *testing.T) {
 	for name, text := range map[string]string{
 		"a wallet": string(read(t, create(t, "dev", zoo).Path())), "a letter": "Dear Ann,", "nothing": "",
 	} {
@@ -352,7 +352,7 @@ func TestNextAddress(t *testing.T) {
 }
 
 // If two programs have opened the same wallet, each continues from the counters of the other.
-func TestCountersOfAnotherProgram(t *testing.T) {
+func TestCountersAreSharedBetweenProcesses(t *testing.T) {
 	one := create(t, "dev", about)
 	two, err := wallet.Open(one.Path())
 	if err != nil {

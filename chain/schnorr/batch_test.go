@@ -155,7 +155,7 @@ func private(i int) *btcec.ModNScalar {
 	return &d
 }
 
-func TestTestSignerIsValid(t *testing.T) {
+func TestSignerHelperMakesValidSignatures(t *testing.T) {
 	s := signed(t, 1)[0]
 	sign(&s, private(0), false)
 	if !s.verify() {
@@ -163,7 +163,7 @@ func TestTestSignerIsValid(t *testing.T) {
 	}
 }
 
-func TestOneBadSignatureIsNamed(t *testing.T) {
+func TestBatchIdentifiesInvalidSignature(t *testing.T) {
 	good := signed(t, 130)
 	for name, bend := range bends {
 		for _, at := range []int{0, 64, 129} {
@@ -182,7 +182,7 @@ func TestOneBadSignatureIsNamed(t *testing.T) {
 	}
 }
 
-func TestOneBadAmongThousands(t *testing.T) {
+func TestLargeBatchIdentifiesInvalidSignature(t *testing.T) {
 	all := signed(t, 3000)
 	if i := FirstFalse(all); i != -1 {
 		t.Fatalf("%d is false", i)
@@ -194,7 +194,7 @@ func TestOneBadAmongThousands(t *testing.T) {
 }
 
 // If the coefficients were predictable, errors could be chosen to cancel each other.
-func TestErrorsDoNotCancel(t *testing.T) {
+func TestBatchRejectsErrorsThatCancelOut(t *testing.T) {
 	good := signed(t, 40)
 	for i := range 39 {
 		pair := slices.Clone(good)
@@ -233,7 +233,7 @@ func scaled(s Signed, by *btcec.ModNScalar, minus bool) Signed {
 }
 
 // Equal points end up in the same bucket and are doubled there; opposite points cancel.
-func TestRepeatedSignatures(t *testing.T) {
+func TestBatchWithRepeatedSignatures(t *testing.T) {
 	some := signed(t, 3)
 	for _, n := range []int{4, 50, 700} {
 		var all []Signed
@@ -253,7 +253,7 @@ func TestRepeatedSignatures(t *testing.T) {
 	}
 }
 
-func TestCoefficientsFollowFromTheBatch(t *testing.T) {
+func TestBatchCoefficientsDependOnContents(t *testing.T) {
 	all := signed(t, 5)
 	a, again := coefficients(all), coefficients(slices.Clone(all))
 	if !slices.Equal(a, again) {
@@ -310,7 +310,7 @@ func FuzzFirstFalse(f *testing.F) {
 	})
 }
 
-func TestRandomlyBentBatches(t *testing.T) {
+func TestRandomlyCorruptedBatches(t *testing.T) {
 	seed := rand.Uint64()
 	r := rand.New(rand.NewPCG(seed, 0))
 	good := signed(t, 64)

@@ -90,7 +90,7 @@ func TestBIP340Vectors(t *testing.T) {
 
 // The library reduces numbers that are too large. Then a number plus its modulus
 // would be a second encoding of the signature, and so a second id of its transaction.
-func TestNumbersBeyondTheirModulusFail(t *testing.T) {
+func TestVerifyRejectsUnreducedNumbers(t *testing.T) {
 	key, err := NewPrivateKey([32]byte{31: 7})
 	if err != nil {
 		t.Fatal(err)
@@ -121,7 +121,7 @@ func TestNumbersBeyondTheirModulusFail(t *testing.T) {
 
 // A valid signature whose s plus the group order is below 2^256
 // cannot be made at will, so this test calls canonical directly.
-func TestCanonicalEndsAtTheModulus(t *testing.T) {
+func TestCanonicalRejectsModulus(t *testing.T) {
 	p, n := btcec.S256().P, btcec.S256().N
 	for _, c := range []struct {
 		name string

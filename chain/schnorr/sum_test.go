@@ -44,7 +44,7 @@ func (h half) scalar() *btcec.ModNScalar {
 	return &k
 }
 
-func TestSplitScalarsAreShortAndWhole(t *testing.T) {
+func TestScalarSplitRecombines(t *testing.T) {
 	seed := rand.Uint64()
 	r := rand.New(rand.NewPCG(seed, 0))
 	all := corners()
@@ -60,7 +60,7 @@ func TestSplitScalarsAreShortAndWhole(t *testing.T) {
 	}
 }
 
-func TestLambdaTimesAPointIsBetaTimesItsX(t *testing.T) {
+func TestEndomorphismConstants(t *testing.T) {
 	r := rand.New(rand.NewPCG(1, 2))
 	for range 20 {
 		k := randomScalar(r)
@@ -72,7 +72,7 @@ func TestLambdaTimesAPointIsBetaTimesItsX(t *testing.T) {
 	}
 }
 
-func TestDigitsAddUp(t *testing.T) {
+func TestScalarDigitsRecombine(t *testing.T) {
 	r := rand.New(rand.NewPCG(3, 4))
 	halves := []half{{}, {lo: 1}, {lo: 1, negative: true}, {lo: 1 << 63, hi: 1 << 63}, {lo: 1<<64 - 1, hi: 1<<64 - 1}, {hi: 1 << 63}}
 	for range 500 {
@@ -97,7 +97,7 @@ func TestDigitsAddUp(t *testing.T) {
 }
 
 // The reference result multiplies the points one by one.
-func TestSumIsTheSumOfProducts(t *testing.T) {
+func TestSumMatchesNaiveMultiplication(t *testing.T) {
 	seed := rand.Uint64()
 	r := rand.New(rand.NewPCG(seed, 0))
 	edges := corners()
@@ -130,7 +130,7 @@ func TestSumIsTheSumOfProducts(t *testing.T) {
 	}
 }
 
-func TestSumsOfZero(t *testing.T) {
+func TestSumOfOppositePointsIsZero(t *testing.T) {
 	r := rand.New(rand.NewPCG(5, 6))
 	for _, n := range []int{1, 2, 10, 300} {
 		s := newSum(4 * n)

@@ -61,7 +61,7 @@ const manual = "../../docs/teaching.md"
 var write = flag.Bool("write", false, "write the exercises into "+manual)
 
 // The manual for teachers lists the exercises and their solutions, and the worksheet has a row for each.
-func TestManual(t *testing.T) {
+func TestManualListsExercises(t *testing.T) {
 	text, err := os.ReadFile(manual)
 	if err != nil {
 		t.Fatal(err)
@@ -86,11 +86,11 @@ func TestManual(t *testing.T) {
 		return
 	}
 	if string(text) != want {
-		t.Errorf("%s lists other exercises: run `go test ./lab/exercise -run '^TestManual$' -write`", manual)
+		t.Errorf("%s lists other exercises: run `go test ./lab/exercise -run '^TestManualListsExercises$' -write`", manual)
 	}
 }
 
-func TestHeal(t *testing.T) {
+func TestHealExercise(t *testing.T) {
 	i := open(t, "exercise heal 1 Ada")
 	node := func(a scenario.Action) string {
 		k := slices.IndexFunc(i.Scenario.Events, func(e scenario.Event) bool { return e.Action == a })
@@ -154,7 +154,7 @@ func attack(t *testing.T, i *Instance, depth uint64) *Solution {
 	return &Solution{Ref: i.Ref.String(), Acts: l.Acts()}
 }
 
-func TestUndo(t *testing.T) {
+func TestUndoExercise(t *testing.T) {
 	won, lost := false, false
 	for try := 1; !won || !lost; try++ {
 		i := open(t, Ref{Exercise: "undo-2", Try: try, Student: "Ada"}.String())
@@ -173,7 +173,7 @@ func TestUndo(t *testing.T) {
 	}
 }
 
-func TestSafe(t *testing.T) {
+func TestSafeExercise(t *testing.T) {
 	i := open(t, "exercise safe 1 Ada")
 	right := map[int64]int{}
 	for _, share := range i.shares {
@@ -192,7 +192,7 @@ func TestSafe(t *testing.T) {
 	}
 }
 
-func TestTraitor(t *testing.T) {
+func TestTraitorExercise(t *testing.T) {
 	paid, withheld := 0, 0
 	for try := 1; paid == 0 || withheld == 0; try++ {
 		i := open(t, Ref{Exercise: "traitor", Try: try, Student: "Ada"}.String())

@@ -26,7 +26,7 @@ func play(t *testing.T, generals, traitors int) (oral, bySignature bool) {
 
 // With oral messages, more than two thirds of the generals must be loyal. With signed messages, the algorithm
 // tolerates any number of traitors.
-func TestTwoThirds(t *testing.T) {
+func TestToleratedNumberOfTraitors(t *testing.T) {
 	for traitors := 1; traitors <= 3; traitors++ {
 		for generals := traitors + 2; generals <= 10; generals++ {
 			if generals < 3 {
@@ -55,13 +55,13 @@ func TestThreeGenerals(t *testing.T) {
 }
 
 // OM(m) needs (n−1)(n−2)…(n−m−1) messages in its last round.
-func TestMessages(t *testing.T) {
+func TestOralMessageCount(t *testing.T) {
 	if r := Oral(Battle{7, 2, false}); r.Messages != 6+6*5+6*5*4 {
 		t.Errorf("%d messages", r.Messages)
 	}
 }
 
-func TestCheck(t *testing.T) {
+func TestCheckRejectsInvalidSetups(t *testing.T) {
 	for _, b := range []Battle{{2, 1, false}, {4, 0, false}, {4, 3, false}, {101, 1, false}, {60, 4, false}} {
 		if b.Check() == nil {
 			t.Errorf("%+v was accepted", b)

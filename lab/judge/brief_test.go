@@ -19,7 +19,7 @@ func crowded(nodes int, change func([]Score)) *Report {
 	return r
 }
 
-func TestWhoStandsOut(t *testing.T) {
+func TestSummaryListsOutlierNodes(t *testing.T) {
 	for name, c := range map[string]struct {
 		change func([]Score)
 		few    string
@@ -51,7 +51,7 @@ func scored(scores []Score) (names []string) {
 	return names
 }
 
-func TestLongListsOfNodes(t *testing.T) {
+func TestLongNodeListsAreShortened(t *testing.T) {
 	many := strings.Join(scored(crowded(100, func([]Score) {}).Scores), " ")
 	for text, want := range map[string]string{
 		"cut " + many + " | eve": "cut node1 node2 node3 and 97 more | eve",
@@ -67,6 +67,6 @@ func TestLongListsOfNodes(t *testing.T) {
 	}
 	small := crowded(fewNodes, func([]Score) {})
 	if b := small.Brief(); b.Report != small || b.Others != "" || b.Blocks != fewNodes {
-		t.Errorf("a small network is not told whole: %+v", b)
+		t.Errorf("the report of a small network is shortened: %+v", b)
 	}
 }

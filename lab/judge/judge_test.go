@@ -11,8 +11,8 @@ import (
 	"cairn/lab/history"
 )
 
-func TestAPeacefulRunPasses(t *testing.T) {
-	w := newWorld(t, "until 60s\nat 5s ann pays ben 5 as LETTER\nexpect LETTER is confirmed\nexpect all agree\nexpect nothing 6 deep is undone\nexpect no honest node is banned")
+func TestRunWithoutFaultsPasses(t *testing.T) {
+	w := newTestRun(t, "until 60s\nat 5s ann pays ben 5 as LETTER\nexpect LETTER is confirmed\nexpect all agree\nexpect nothing 6 deep is undone\nexpect no honest node is banned")
 	w.run(1000, 5)
 	tx := w.pay(6000, "LETTER", 0, 5, "ann")
 	w.mine(7000, w.tip("ann"), w.names, tx)
@@ -28,7 +28,7 @@ func TestAPeacefulRunPasses(t *testing.T) {
 const split = "until 60s\nat 10s cut ann ben | cat\nat 40s heal\nexpect during the cut: each side grows\nexpect within 15s of the heal: all agree"
 
 // parted plays a split: ann and ben find ten blocks, cat five, then all follow the longer branch.
-func (w *world) parted(leak bool) (lost chain.Hash) {
+func (w *testRun) parted(leak bool) (lost chain.Hash) {
 	w.run(1000, 5)
 	fork := w.tip("ann")
 	w.do(10_000, "cut ann ben | cat")
@@ -51,8 +51,8 @@ func (w *world) parted(leak bool) (lost chain.Hash) {
 	return lost
 }
 
-func TestASplitThatHeals(t *testing.T) {
-	w := newWorld(t, split)
+func TestHealedPartitionPasses(t *testing.T) {
+	w := newTestRun(t, split)
 	w.parted(false)
 	r, checks := w.judge(60_000)
 	if r.Verdict != Pass {
@@ -69,16 +69,16 @@ func TestASplitThatHeals(t *testing.T) {
 }
 
 // The lab heals some milliseconds late, so the 15 s after the heal can outlast the run.
-func TestAPeriodEndsWithTheRun(t *testing.T) {
-	w := newWorld(t, split)
+func TestCheckPeriodEndsWithRun(t *testing.T) {
+	w := newTestRun(t, split)
 	w.parted(false)
 	_, checks := w.judge(54_990)
 	w.want(checks["expect within 15s of the heal: all agree"], Pass, "all nodes share block")
 }
 
 // Payments that a reorganisation undoes are counted, whether or not they are confirmed again.
-func TestWhatACutCosts(t *testing.T) {
-	w := newWorld(t, split)
+func TestUndonePaymentsAreCounted(t *testing.T) {
+	w := newTestRun(t, split)
 	w.run(1000, 5)
 	fork := w.tip("ann")
 	w.do(10_000, "cut ann ben | cat")
@@ -101,9 +101,10 @@ func TestWhatACutCosts(t *testing.T) {
 	}
 }
 
-// Who ran half of the time offered half of the power, and a payment that lost its block is undone.
-func TestScores(t *testing.T) {
-	w := newWorld(t, "until 40s\nat 20s kill cat\nat 22s power ben 3")
+// A node that ran half of the time contributed half of its hash rate. A payment whose block was disconnected
+// counts as undone.
+func TestNodeScores(t *testing.T) {
+	w := newTestRun(t, "until 40s\nat 20s kill cat\nat 22s power ben 3")
 	w.run(1000, 3)
 	parent := w.tip("ann")
 	tx := w.pay(6000, "LETTER", 0, 5, "ann")
@@ -121,9 +122,9 @@ func TestScores(t *testing.T) {
 	}
 }
 
-// A cut that cuts nothing proves nothing.
-func TestACutThatLeaks(t *testing.T) {
-	w := newWorld(t, split)
+// A partition that lets blocks through does not test anything.
+func TestLeakingPartitionIsDetected(t *testing.T) {
+	w := newTestRun(t, split)
 	w.parted(true)
 	r, checks := w.judge(60_000)
 	w.want(checks["fault: cut ann ben | cat"], Unknown, "was known to cat")
@@ -133,8 +134,8 @@ func TestACutThatLeaks(t *testing.T) {
 }
 
 // A block that was found in the millisecond of the cut may have reached the other side.
-func TestABlockAsTheCutBegins(t *testing.T) {
-	w := newWorld(t, split)
+func TestBlockAtStartOfPartitionIsNotALeak(t *testing.T) {
+	w := newTestRun(t, split)
 	w.run(1000, 9)
 	w.do(10_000, "cut ann ben | cat")
 	w.mine(10_000, w.tip("ann"), w.names)
@@ -144,7 +145,7 @@ func TestABlockAsTheCutBegins(t *testing.T) {
 	w.want(checks["fault: cut ann ben | cat"], Pass, "one block was found during the cut, and none")
 }
 
-func TestFaultsThatDidNothing(t *testing.T) {
+func TestIneffectiveFaultsDoNotPass(t *testing.T) {
 	for plan, says := range map[string]string{
 		"at 10s kill cat\nat 20s start cat":   "kept running",
 		"at 10s stop cat\nat 20s start cat":   "kept running",
@@ -157,7 +158,7 @@ func TestFaultsThatDidNothing(t *testing.T) {
 		"at 10s skew cat by 0s":               "was already right",
 		"at 10s turn cat selfish":             "stayed honest",
 	} {
-		w := newWorld(t, "until 60s\n"+plan+"\nexpect all agree")
+		w := newTestRun(t, "until 60s\n"+plan+"\nexpect all agree")
 		w.run(1000, 40)
 		for i, line := range strings.Split(plan, "\n") {
 			w.do(10_000+int64(i)*10_000, line[len("at 10s "):])
@@ -170,8 +171,8 @@ func TestFaultsThatDidNothing(t *testing.T) {
 	}
 }
 
-// A Byzantine node proves itself by what it did while it was one.
-func TestATraitorProvesItself(t *testing.T) {
+// The check of a Byzantine node counts only its actions while it was Byzantine.
+func TestByzantineCheckNeedsMisbehaviour(t *testing.T) {
 	for name, c := range map[string]struct {
 		deeds map[int64]string // by time
 		want  Verdict
@@ -181,7 +182,7 @@ func TestATraitorProvesItself(t *testing.T) {
 		"no deed":           {nil, Unknown, "acted like an honest node: it needs a block of its own"},
 		"a deed of another": {map[int64]string{35_000: "kept a block back"}, Unknown, "like an honest node"},
 	} {
-		w := newWorld(t, "until 60s\nat 10s turn cat selfish\nat 30s turn cat honest\nexpect all agree")
+		w := newTestRun(t, "until 60s\nat 10s turn cat selfish\nat 30s turn cat honest\nexpect all agree")
 		w.run(1000, 40)
 		w.do(10_000, "turn cat selfish")
 		w.write("cat", 10_010, history.Record{Kind: history.Turn, Why: "selfish"})
@@ -198,8 +199,8 @@ func TestATraitorProvesItself(t *testing.T) {
 	}
 }
 
-func TestAnInvalidBlockIsFound(t *testing.T) {
-	w := newWorld(t, "until 60s\nexpect all agree")
+func TestInvalidBlockIsDetected(t *testing.T) {
+	w := newTestRun(t, "until 60s\nexpect all agree")
 	w.run(1000, 3)
 	tx := chaintest.Pay(w.p, chaintest.Funds(w.p, 1), chaintest.Key(1), 9)
 	w.mine(5000, w.tip("ann"), w.names, tx)
@@ -209,8 +210,8 @@ func TestAnInvalidBlockIsFound(t *testing.T) {
 	w.want(checks[ruleValid], Fail, string(chain.MissingCoin))
 }
 
-func TestALighterTipIsFound(t *testing.T) {
-	w := newWorld(t, "until 60s\nexpect all agree")
+func TestTipWithLessWorkIsDetected(t *testing.T) {
+	w := newTestRun(t, "until 60s\nexpect all agree")
 	w.run(1000, 3)
 	best := w.mine(5000, w.tip("ann"), []string{"ann", "ben"})
 	w.store("cat", 5000, best) // and does not follow it
@@ -219,9 +220,9 @@ func TestALighterTipIsFound(t *testing.T) {
 	w.want(checks[ruleHeaviest], Fail, "cat stayed at height 3")
 }
 
-// A person may rule the best chain out. The node breaks no rule if it obeys, over a restart too.
-func TestANodeThatObeys(t *testing.T) {
-	w := newWorld(t, "until 60s\nat 30s kill cat\nat 31s start cat")
+// A node breaks no rule by leaving a best chain that its user invalidated, even after a restart.
+func TestInvalidatedBestChainIsNotAViolation(t *testing.T) {
+	w := newTestRun(t, "until 60s\nat 30s kill cat\nat 31s start cat")
 	w.run(1000, 5)
 	best := w.tip("cat")
 	w.write("cat", 7000, history.Record{Kind: history.Order, ID: &best, Why: history.Invalidate})
@@ -238,9 +239,9 @@ func TestANodeThatObeys(t *testing.T) {
 	}
 }
 
-// The record of a single node does not say who found the blocks.
-func TestOneNodesRecord(t *testing.T) {
-	w := newWorld(t, "until 60s")
+// The history of a single node does not identify the miners.
+func TestHistoryOfSingleNode(t *testing.T) {
+	w := newTestRun(t, "until 60s")
 	w.run(1000, 5)
 	j := &Judge{Params: w.p}
 	if err := j.Node("ann", text(t, w.nodes["ann"])); err != nil {
@@ -255,7 +256,7 @@ func TestOneNodesRecord(t *testing.T) {
 	}
 }
 
-func TestRestarts(t *testing.T) {
+func TestNodeRestarts(t *testing.T) {
 	letter := chaintest.Pay(chaintest.Retargeting(), chaintest.Funds(chaintest.Retargeting(), 0), chaintest.Key(0), 9)
 	for name, c := range map[string]struct {
 		height int
@@ -267,7 +268,7 @@ func TestRestarts(t *testing.T) {
 		"a payment":    {5, nil, Fail, "acknowledged payment"},
 		"a block":      {4, []chain.Hash{letter.ID()}, Fail, "at height 5 before"},
 	} {
-		w := newWorld(t, "until 60s\nat 7s kill cat\nat 9s start cat\nexpect all agree")
+		w := newTestRun(t, "until 60s\nat 7s kill cat\nat 9s start cat\nexpect all agree")
 		w.run(1000, 5)
 		w.write("cat", 6000, history.Record{Kind: history.Ack, ID: ref(letter.ID())})
 		w.do(7000, "kill cat")
@@ -281,9 +282,9 @@ func TestRestarts(t *testing.T) {
 	}
 }
 
-func TestAnUndonePaymentThatVanished(t *testing.T) {
+func TestLostUndonePaymentIsDetected(t *testing.T) {
 	for returned, want := range map[bool]Verdict{true: Pass, false: Fail} {
-		w := newWorld(t, "until 60s\nexpect all agree")
+		w := newTestRun(t, "until 60s\nexpect all agree")
 		w.run(1000, 3)
 		fork := w.tip("ann")
 		tx := chaintest.Pay(w.p, chaintest.Funds(w.p, 1), chaintest.Key(1), 9)
@@ -305,7 +306,7 @@ func TestAnUndonePaymentThatVanished(t *testing.T) {
 }
 
 func TestNodesThatNeverAgree(t *testing.T) {
-	w := newWorld(t, "until 90s\nexpect all agree")
+	w := newTestRun(t, "until 90s\nexpect all agree")
 	w.run(1000, 2)
 	fork := w.tip("ann")
 	other := fork
@@ -318,8 +319,8 @@ func TestNodesThatNeverAgree(t *testing.T) {
 	w.want(checks["expect all agree"], Fail, "the last common block, at height 2, is older")
 }
 
-func TestLuckIsNoFailure(t *testing.T) {
-	w := newWorld(t, "until 60s\nat 5s ann pays ben 5 as LETTER\nexpect by 20s: LETTER is 3 deep on all")
+func TestRandomDeviationIsNotAFailure(t *testing.T) {
+	w := newTestRun(t, "until 60s\nat 5s ann pays ben 5 as LETTER\nexpect by 20s: LETTER is 3 deep on all")
 	w.run(1000, 5)
 	tx := w.pay(6000, "LETTER", 0, 5, "ann")
 	w.mine(19_000, w.tip("ann"), w.names, tx)
@@ -337,9 +338,9 @@ func TestEmptyHistories(t *testing.T) {
 	}
 }
 
-// A run that was interrupted did not test what it did not come to.
-func TestAnInterruptedRun(t *testing.T) {
-	w := newWorld(t, split+"\nexpect all agree")
+// An interrupted run has not tested the events that it did not reach.
+func TestInterruptedRun(t *testing.T) {
+	w := newTestRun(t, split+"\nexpect all agree")
 	w.run(1000, 5)
 	w.do(10_000, "cut ann ben | cat")
 	fork := w.tip("ann")

@@ -7,8 +7,8 @@ import (
 	"cairn/lab/history"
 )
 
-// The records of a time are found quickly, and also where the machine's clock was set back.
-func TestRecordsOfATime(t *testing.T) {
+// Records are found by time quickly, even if the machine's clock was set back.
+func TestRecordLookupByTime(t *testing.T) {
 	for _, times := range [][]int64{{}, {1, 2, 2, 3, 5, 8}, {1, 2, 9, 3, 2, 5}} {
 		var list []history.Entry
 		for _, at := range times {

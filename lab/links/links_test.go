@@ -133,7 +133,7 @@ func TestDelaysAreMeasured(t *testing.T) {
 }
 
 // The end of a stream is delivered, and Close ends connections that are held by a cut.
-func TestEnds(t *testing.T) {
+func TestEndOfStreamAndClose(t *testing.T) {
 	f := New(2, 0, 0, 0)
 	c, r := dial(t, f, 0, 1, echo(t))
 	say(t, c, "last")
@@ -151,7 +151,7 @@ func TestEnds(t *testing.T) {
 }
 
 // A short message that waits for the end of a cut does not occupy the memory of a whole piece.
-func TestHeldMessagesAreSmall(t *testing.T) {
+func TestHeldMessagesUseLittleMemory(t *testing.T) {
 	near, far := net.Pipe()
 	go func() {
 		_, _ = near.Write([]byte("ping"))

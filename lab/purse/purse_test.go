@@ -56,7 +56,7 @@ func TestScenarioPaymentsAreValid(t *testing.T) {
 	}
 }
 
-func TestCoinPaysHighFee(t *testing.T) {
+func TestCoinCoversHighFee(t *testing.T) {
 	_, s, purses := open(t, "nodes ann ben\nuntil 60s\nat 5s ann pays ben 1 fee 20", 0)
 	if _, err := purses.Pay(s.Events[0].Payment); err != nil {
 		t.Error(err)
@@ -64,7 +64,7 @@ func TestCoinPaysHighFee(t *testing.T) {
 }
 
 // Once all coins are used, probes spend the change of earlier ones.
-func TestProbes(t *testing.T) {
+func TestProbePaymentsReuseChange(t *testing.T) {
 	p, _, purses := open(t, "nodes ann ben\nuntil 60s", 2)
 	l := chaintest.Open(p)
 	l.Grow(3, "a", chaintest.Address(9))

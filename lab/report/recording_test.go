@@ -15,7 +15,7 @@ import (
 
 const hostile = `</script><script>alert(1)</script><!--`
 
-func TestNamesAndMemosOfStrangers(t *testing.T) {
+func TestUntrustedNamesAndMemosAreEscaped(t *testing.T) {
 	tx := &chain.Tx{Inputs: make([]chain.Input, 1), Memo: []byte(hostile)}
 	trace := &judge.Trace{
 		Params: chaintest.Retargeting(), End: 5000, Nodes: []judge.TracedNode{{Name: "=1+1"}, {Name: hostile}},

@@ -116,7 +116,7 @@ func TestTextIsEscaped(t *testing.T) {
 	}
 }
 
-func TestPossible(t *testing.T) {
+func TestPossibleRequiresExistingFolder(t *testing.T) {
 	folder := t.TempDir()
 	for path, says := range map[string]string{
 		filepath.Join(folder, "run.html"):       "",

@@ -49,7 +49,7 @@ func TestBuiltInScenarios(t *testing.T) {
 	}
 }
 
-func TestPartition(t *testing.T) {
+func TestParsePartitionScenario(t *testing.T) {
 	text, err := Text("partition")
 	if err != nil {
 		t.Fatal(err)
@@ -103,7 +103,7 @@ func TestRepeatedEventsAndLateNodes(t *testing.T) {
 	}
 }
 
-func TestEveryHeader(t *testing.T) {
+func TestParseEveryHeaderStatement(t *testing.T) {
 	s := parse(t, "nodes ann ben\npower 30 70\nblocks every 4s\ndifficulty fixed\nlinks lognormal 60ms 0.5 rate 20Mbit/s\ntopology random 3\nconfirmed 3 deep\nuntil 15 blocks\nseed 7")
 	if s.Nodes[1].Power != 70 || !s.FixedDifficulty || s.Confirmed != 3 || s.Until != time.Minute || s.Seed != 7 || !s.Seeded {
 		t.Errorf("%+v", s)
@@ -137,7 +137,7 @@ func TestCommentsAndQuotes(t *testing.T) {
 }
 
 // Long generated files are parsed or rejected quickly.
-func TestVeryManyWords(t *testing.T) {
+func TestParseVeryLongInput(t *testing.T) {
 	begun, many := time.Now(), new(strings.Builder)
 	for i := range 50_000 {
 		fmt.Fprintf(many, "at 1s n1 pays n2 1 as P%d\n", i)
@@ -154,7 +154,7 @@ func TestVeryManyWords(t *testing.T) {
 	}
 }
 
-func TestCommands(t *testing.T) {
+func TestParseCommands(t *testing.T) {
 	names := []string{"ann", "ben", "cat"}
 	for text, want := range map[string]Event{
 		"cut ben":                {Action: Cut, Groups: [][]int{{1}, {0, 2}}},
@@ -242,7 +242,7 @@ func TestAllInvalidLinesAreReported(t *testing.T) {
 	}
 }
 
-func TestWarnings(t *testing.T) {
+func TestParseWarnings(t *testing.T) {
 	for text, want := range map[string]string{
 		"at 5s cut ann | ben\nat 9s heal":                                         "cat still joins ann and ben",
 		"at 5s cut ann":                                                           "nothing heals",
@@ -283,7 +283,7 @@ func TestWarnings(t *testing.T) {
 }
 
 // A file that repeats a run keeps the original text, except for the end and the seed.
-func TestFileOfARun(t *testing.T) {
+func TestReplayFileKeepsOriginalText(t *testing.T) {
 	s := parse(t, "title \"x\" # a comment\nnodes ann ben\nuntil 60s\npurses 2\nseed 3\nat 9s ann pays ben 1 as ONE\n\nexpect ONE is confirmed\n")
 	e, err := s.Event("ann  pays ben 2 as OTHER with the coin of ONE via ben", nil)
 	if err != nil {

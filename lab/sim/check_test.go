@@ -29,7 +29,7 @@ func TestRandomNetworks(t *testing.T) {
 
 // A payment was replaced by a conflicting one in a block. The node then restarted, and a reorganisation removed that
 // block.
-func TestAReasonThatAMempoolForgot(t *testing.T) {
+func TestReplacedPaymentAfterRestartAndReorg(t *testing.T) {
 	r, err := Check(t.Context().Err, CheckConfig{}, 18)
 	if err != nil {
 		t.Fatal(err)

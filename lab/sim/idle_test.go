@@ -33,7 +33,7 @@ func TestNoScenarioPassesWithoutItsFaults(t *testing.T) {
 }
 
 // A node that was present from the beginning is not a late joiner, even if the scenario says so.
-func TestALateJoinerIsAbsentBefore(t *testing.T) {
+func TestLateJoinCheckNeedsAbsentNode(t *testing.T) {
 	s := builtin(t, "late-joiner")
 	s.Nodes = slices.Clone(s.Nodes)
 	for i := range s.Nodes {

@@ -13,7 +13,7 @@ import (
 
 // Short scenarios such as users write, each with the expected verdict of one check. Honest nodes must keep the rules
 // under every fault, and no check may pass for a fault that did not happen.
-func TestWhatTheJudgeSays(t *testing.T) {
+func TestJudgeVerdicts(t *testing.T) {
 	const (
 		four     = "nodes ann ben cat dan\n"
 		converge = "rule: after the last heal honest nodes reach one tip"
@@ -50,7 +50,7 @@ func TestWhatTheJudgeSays(t *testing.T) {
 }
 
 // A run proves nothing about a claim if it was too short for the claim to fail, or to come true.
-func TestRunsThatWereTooShort(t *testing.T) {
+func TestShortRunsAreUndecided(t *testing.T) {
 	const (
 		three  = "nodes ann ben eve\n"
 		double = "at 1s ann pays ben 5 as A\nat 1s ann pays eve 5 as B with the coin of A"
@@ -75,7 +75,7 @@ func TestRunsThatWereTooShort(t *testing.T) {
 }
 
 // Nodes that are not running cannot disagree.
-func TestNoNodeRunsAtTheEnd(t *testing.T) {
+func TestVerdictWithAllNodesStopped(t *testing.T) {
 	for _, event := range []string{"kill", "stop", "pause"} {
 		got := playCheck(t, "nodes ann ben cat\nuntil 120s\nat 60s "+event+" all", "rule: after the last heal honest nodes reach one tip")
 		if got.Verdict != judge.Pass || !strings.Contains(got.Detail, "does not apply: no honest node was running") {
@@ -105,7 +105,7 @@ func TestShortSelfishMiningNeverFails(t *testing.T) {
 
 // The check of each Byzantine behaviour passes if the node showed that behaviour, and is undecided if the node had no
 // opportunity.
-func TestTraitorsWithAndWithoutOccasion(t *testing.T) {
+func TestByzantineChecksPassOrAreUndecided(t *testing.T) {
 	const twice = "\nat 10s dan pays ben 5 as ONE via ben\nat 10s dan pays dan 5 as OTHER with the coin of ONE"
 	for behaviour, c := range map[string]struct{ occasion, without string }{
 		"selfish":         {"", "\nat 4s power dan 0"},
@@ -147,7 +147,7 @@ func playCheck(t *testing.T, text, name string) (got judge.Check) {
 }
 
 // A deviation that chance explains is not a failure, in either direction.
-func TestSharesByChance(t *testing.T) {
+func TestRandomShareDeviationIsNotAFailure(t *testing.T) {
 	s, err := scenario.Parse("nodes ann ben cat dan\nuntil 4m\nexpect ann earns at most 35%")
 	if err != nil {
 		t.Fatal(err)
@@ -165,7 +165,7 @@ func TestSharesByChance(t *testing.T) {
 	}
 }
 
-func TestALongRunCanBeInterrupted(t *testing.T) {
+func TestLongRunCanBeInterrupted(t *testing.T) {
 	s, err := scenario.Parse("nodes ann ben\nuntil 10000h")
 	if err != nil {
 		t.Fatal(err)

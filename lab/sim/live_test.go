@@ -57,7 +57,7 @@ func repeat(t *testing.T, l *Live, seed uint64) {
 }
 
 // An event that is added by hand has the same effect as one that the scenario plans for that moment.
-func TestByHandAsPlanned(t *testing.T) {
+func TestManualEventMatchesPlannedEvent(t *testing.T) {
 	const head = "nodes ann ben cat dan\nlinks 50ms jitter 10ms\nuntil 130s\nat 5s ann pays ben 5 as EARLY\n"
 	s, err := scenario.Parse(head + "at 30s cut ann ben | cat dan\nat 85s heal\n")
 	if err != nil {
@@ -85,7 +85,7 @@ func TestByHandAsPlanned(t *testing.T) {
 }
 
 // The scenario file of a run reproduces its history, including events that were added by hand.
-func TestFileRepeatsARun(t *testing.T) {
+func TestScenarioFileReproducesRun(t *testing.T) {
 	for seed := range uint64(2) {
 		l := open(t, `nodes 12
 blocks every 5s
@@ -144,7 +144,7 @@ func TestEventsWithoutEffectAreRefused(t *testing.T) {
 }
 
 // News returned in many small steps adds up to the news returned by a single call at the end.
-func TestNewsAddUp(t *testing.T) {
+func TestIncrementalUpdatesMatchSingleUpdate(t *testing.T) {
 	const text = "nodes 6\npurses 2\nuntil 5m\nevery 3s from 1s until 4m node1 pays node2 1\nat 1m cut node1 | node2 node3 node4 node5 node6\nat 2m heal\nat 3m kill node4"
 	whole, pieces := open(t, text, 3), open(t, text, 3)
 	count := func(n *News, sum []int) {
@@ -186,7 +186,7 @@ func TestDoubleSpendAfterLongPartition(t *testing.T) {
 }
 
 // The verdicts on the claims do not change because the records of other payments are deleted.
-func TestClaimsNeedNoOtherPayments(t *testing.T) {
+func TestVerdictsIgnoreUnrelatedPayments(t *testing.T) {
 	if testing.Short() {
 		t.Skip("simulates many blocks")
 	}

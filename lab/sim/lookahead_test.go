@@ -11,7 +11,7 @@ import (
 )
 
 // The history does not depend on the number of cores, even with partitions, reorganisations and pending payments.
-func TestMoreCoresSameHistory(t *testing.T) {
+func TestHistoryIsIndependentOfCoreCount(t *testing.T) {
 	for name, links := range map[string]scenario.Links{
 		"constant":    {Delay: 50 * time.Millisecond},
 		"jitter":      {Delay: 50 * time.Millisecond, Jitter: 40 * time.Millisecond},
@@ -55,7 +55,7 @@ func TestMoreCoresSameHistory(t *testing.T) {
 }
 
 // No message may arrive sooner than leastDelay, on which the lookahead relies.
-func TestLeastDelay(t *testing.T) {
+func TestNoMessageArrivesBeforeLeastDelay(t *testing.T) {
 	n := plain(t, 50, func(c *Config) {
 		c.Links = scenario.Links{Delays: scenario.SimBlock}
 		c.Shape = scenario.Topology{Shape: scenario.Random, Links: 3}

@@ -253,7 +253,7 @@ func TestJudgeSeesNetworkSplitByLoss(t *testing.T) {
 }
 
 // Repeats must not congest a link that is slow, whether or not it also loses messages. The joiner fetches about 130 kB.
-func TestRepeatsSpareSlowLinks(t *testing.T) {
+func TestRepeatedRequestsDoNotCongestSlowLinks(t *testing.T) {
 	for links, limits := range map[string]map[int]float64{ // for each loss, by which factor the joiner may be slower
 		"50ms rate 50kbit/s": {0: 1.05, 10: 1.5, 50: 2},
 		"500ms":              {0: 1.05, 50: 10},

@@ -75,7 +75,7 @@ func TestNodesAgree(t *testing.T) {
 }
 
 // The same seed gives the same history, and a different seed a different one.
-func TestRepetition(t *testing.T) {
+func TestSameSeedGivesSameHistory(t *testing.T) {
 	life := func(seed uint64) string {
 		n := plain(t, 12, func(c *Config) { c.Seed, c.Shape = seed, scenario.Topology{Shape: scenario.Random, Links: 3} })
 		n.Mine(megahash)
@@ -107,7 +107,7 @@ func TestPaymentsAreConfirmed(t *testing.T) {
 }
 
 // After its clock was set forward, a node does what is due by that clock within a second, like a real node.
-func TestANodeWhoseClockWasSetWakesUp(t *testing.T) {
+func TestTimersFireAfterClockJump(t *testing.T) {
 	n := plain(t, 4, func(*Config) {})
 	h := n.hosts[0]
 	for h.due <= n.now+2000 {

@@ -35,7 +35,7 @@ func TestDistributions(t *testing.T) {
 	}
 }
 
-func TestTables(t *testing.T) {
+func TestLogAndExpTables(t *testing.T) {
 	for x := uint64(0); x < one; x += one / 9973 {
 		f := float64(x) / one
 		if got := float64(log1p(x)) / one; math.Abs(got-math.Log1p(f)) > 1e-6 {
@@ -48,7 +48,7 @@ func TestTables(t *testing.T) {
 }
 
 // The mean latencies between regions are those of SimBlock.
-func TestRegions(t *testing.T) {
+func TestRegionLatenciesMatchSimBlock(t *testing.T) {
 	r := stream(1, "regions", 0)
 	for from, row := range regionLatency {
 		for to, want := range row {

@@ -30,7 +30,7 @@ func TestScenariosThatEndEarly(t *testing.T) {
 }
 
 // During a run, the judge returns no verdict that changes later.
-func TestVerdictsWhileARunGoesOn(t *testing.T) {
+func TestEarlyVerdictsAreFinal(t *testing.T) {
 	if testing.Short() {
 		t.Skip("simulates many blocks")
 	}

@@ -8,8 +8,8 @@ import (
 	"cairn/lab/history"
 )
 
-// ann and ben are honest. eve turns, misbehaves and is banned.
-func TestWhatEveDoes(t *testing.T) {
+// ann and ben are honest. eve becomes Byzantine, misbehaves and is banned.
+func TestSummaryOfByzantineNode(t *testing.T) {
 	s := New([]history.Participant{{Name: "ann", Peer: "A"}, {Name: "ben", Peer: "B"}, {Name: "eve", Peer: "E"}})
 	const ann, ben, eve = 0, 1, 2
 	block := func(n byte) *chain.Hash { return &chain.Hash{n} }

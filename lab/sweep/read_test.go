@@ -123,7 +123,7 @@ func TestRestoreTablesThatOtherProgramsSaved(t *testing.T) {
 }
 
 // The user's columns are neither results nor lost, wherever they are, and their cells stay with their runs.
-func TestRestoreKeepsWhatTheUserAdded(t *testing.T) {
+func TestRestoreKeepsUserColumns(t *testing.T) {
 	text := saved(t, "0.3.0/race.part-1-of-2.csv")
 	changed := "My title\n" + edit(text, `^(0.*0000(\d\d),.*)$`, "$2,laptop,$1,\"a,b\",$2", "^(adversary.*)$", ",machine,$1,note,note")
 	table := restore(t, raceSweep(t), changed)

@@ -95,7 +95,7 @@ func TestInvalidSettings(t *testing.T) {
 }
 
 // Runs of different points never share a seed. Without axes, the seeds are the user's.
-func TestEachPointHasSeedsOfItsOwn(t *testing.T) {
+func TestPointsHaveDistinctSeeds(t *testing.T) {
 	s, err := New("", small, axes(t, "links=1ms,2ms,3ms", "until=30s,40s"), 5, 104)
 	if err != nil {
 		t.Fatal(err)
@@ -130,7 +130,7 @@ func play(t *testing.T, s *Sweep, mine func(i int) bool) (*Table, string) {
 }
 
 // A node that lost its chain in a crash did not reorganise it.
-func TestWipeIsNoReorganisation(t *testing.T) {
+func TestWipeDoesNotCountAsReorg(t *testing.T) {
 	s, err := New("", "nodes ann ben cat\nuntil 60s\ndifficulty fixed\nat 50s wipe ann", nil, 1, 1)
 	if err != nil {
 		t.Fatal(err)
@@ -151,7 +151,7 @@ func written(t *testing.T, table *Table) string {
 }
 
 // The parts of a sweep result in the same bytes as the whole, even if their columns differ.
-func TestPartsAreTheWhole(t *testing.T) {
+func TestMergedPartsEqualWholeSweep(t *testing.T) {
 	s, err := New("1.0", small, axes(t, "nodes=ann ben cat,ann ben cat dan", "expect something _ deep is undone=1,2"), 1, 4)
 	if err != nil {
 		t.Fatal(err)
@@ -230,7 +230,7 @@ func TestSummaries(t *testing.T) {
 	}
 }
 
-func TestNumbersOfSettings(t *testing.T) {
+func TestSettingsAsNumericAxes(t *testing.T) {
 	for text, want := range map[string]string{
 		"50ms,200ms,1s":                        "[0.05 0.2 1], s",
 		"exponential 50ms,exponential 1m":      "[0.05 60], s",

@@ -13,7 +13,7 @@ const manual = "../../docs/terms.md"
 var write = flag.Bool("write", false, "write the definitions into "+manual)
 
 // The manual has the same definitions as the program, and its first table has every command, which another test runs.
-func TestManual(t *testing.T) {
+func TestManualMatchesDefinitions(t *testing.T) {
 	text, err := os.ReadFile(manual)
 	if err != nil {
 		t.Fatal(err)

@@ -48,7 +48,7 @@ func mustFamily(t testing.TB, headers []Header, target *Target) *Family {
 	return f
 }
 
-func TestFamilyFindsWhatNaiveSearchFinds(t *testing.T) {
+func TestFamilyMatchesNaiveSearch(t *testing.T) {
 	tops := []uint32{0, 0x00ffffff, 0x0fffffff, 0x7fffff00, 0x80000000, math.MaxUint32}
 	eachKernel(t, func(t *testing.T, k Kernel) {
 		r := chance(t)
@@ -100,7 +100,7 @@ func TestFamilyFindsEveryNonceUnderTheGreatestTarget(t *testing.T) {
 
 // Each kernel finds the same hits in a family as separate searches of its headers, over several portions, for
 // families whose size does not divide a portion evenly, and for the largest family.
-func TestFamilyFindsWhatItsMembersFind(t *testing.T) {
+func TestFamilyMatchesSeparateSearches(t *testing.T) {
 	target := compact(0x207fffff)
 	eachKernel(t, func(t *testing.T, k Kernel) {
 		r := chance(t)
@@ -137,7 +137,7 @@ func TestFamilyFindsGenesis(t *testing.T) {
 	})
 }
 
-func TestFamilyBelievesNoLie(t *testing.T) {
+func TestFamilyVerifiesHits(t *testing.T) {
 	target := compact(0x1d00ffff)
 	f := mustFamily(t, slices.Repeat([]Header{*header(t, genesis)}, 2), &target)
 	liar := Kernel{SearchFamily: func(_ *Family, first uint32, n uint64, hits []Hit) []Hit {
@@ -151,7 +151,7 @@ func TestFamilyBelievesNoLie(t *testing.T) {
 	}
 }
 
-func TestStrangersAreNoFamily(t *testing.T) {
+func TestFamilyRejectsUnrelatedHeaders(t *testing.T) {
 	var target Target
 	h := *header(t, genesis)
 	for at := range h {
@@ -208,7 +208,7 @@ func fuzzFamily(t *testing.T, h Header, target Target, first uint32, n uint64) {
 	}
 }
 
-func TestManySearchOneFamily(t *testing.T) {
+func TestFamilyConcurrentSearch(t *testing.T) {
 	target := compact(0x1f00ffff)
 	headers := relatives(chance(t), 4)
 	f := mustFamily(t, headers, &target)

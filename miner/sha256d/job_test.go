@@ -75,7 +75,7 @@ func eachKernel(t *testing.T, test func(t *testing.T, k Kernel)) {
 	}
 }
 
-func TestSearchFindsWhatNaiveSearchFinds(t *testing.T) {
+func TestSearchMatchesNaiveSearch(t *testing.T) {
 	tops := []uint32{0, 1, 0x00ffffff, 0x0fffffff, 0x7fffff00, 0x80000000, 0xc0000001, math.MaxUint32}
 	eachKernel(t, func(t *testing.T, k Kernel) {
 		r := chance(t)
@@ -186,7 +186,7 @@ func TestSearchFindsBitcoinsFirstBlocks(t *testing.T) {
 	})
 }
 
-func TestHashIsBitcoins(t *testing.T) {
+func TestHashMatchesBitcoin(t *testing.T) {
 	for text, id := range map[string]string{
 		genesis: "000000000019d6689c085ae165831e934ff763ae46a2a6c172b3f1b60a8ce26f",
 		second:  "00000000839a8e6886ab5951d76f411475428afc90947ee320161bbf18eb6048",
@@ -199,7 +199,7 @@ func TestHashIsBitcoins(t *testing.T) {
 	}
 }
 
-func TestJobDoesNotKnowTheHeadersNonce(t *testing.T) {
+func TestJobIgnoresHeaderNonce(t *testing.T) {
 	var target Target
 	h := header(t, genesis)
 	one := NewJob(h, &target)
@@ -229,7 +229,7 @@ func TestSearchKeepsWithinTheNonceSpace(t *testing.T) {
 	}
 }
 
-func TestSearchBelievesNoLie(t *testing.T) {
+func TestSearchVerifiesHits(t *testing.T) {
 	target := compact(0x1d00ffff)
 	liar := Kernel{Search: func(_ *Job, first uint32, n uint64, hits []uint32) []uint32 {
 		for i := range n {
@@ -243,7 +243,7 @@ func TestSearchBelievesNoLie(t *testing.T) {
 	}
 }
 
-func TestManySearchOneJob(t *testing.T) {
+func TestJobConcurrentSearch(t *testing.T) {
 	target := compact(0x1f00ffff)
 	job := NewJob(header(t, genesis), &target)
 	const parts, n = 4, 5000

@@ -14,7 +14,7 @@ func names(kernels []Kernel) (out []string) {
 	return out
 }
 
-func TestKernelsOfThisMachineAreRight(t *testing.T) {
+func TestAvailableKernelsPassSelfTest(t *testing.T) {
 	if wrong := Rejected(); len(wrong) != 0 {
 		t.Errorf("rejected: %v", wrong)
 	}

@@ -41,13 +41,13 @@ func BenchmarkRatios(b *testing.B) {
 			const all = "all cores to one"
 			ratios[all] = append(ratios[all], best.rate(runtime.NumCPU(), turn)/mine)
 		}
-		tell(b, ratios, rates)
+		logMedians(b, ratios, rates)
 	}
 	b.ReportMetric(0, "ns/op")
 }
 
-// tell logs the medians.
-func tell(b *testing.B, ratios, rates map[string][]float64) {
+// logMedians logs the medians.
+func logMedians(b *testing.B, ratios, rates map[string][]float64) {
 	var table strings.Builder
 	for _, name := range sortedKeys(rates) {
 		fmt.Fprintf(&table, "\n%-16s %8.2f MH/s", name, middle(rates[name])/1e6)

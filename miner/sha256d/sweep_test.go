@@ -9,7 +9,7 @@ import (
 
 // If every bit of every mask is set, including those beyond the end, a sweep must find exactly the nonces of the
 // range. No portion may need more masks than there are.
-func TestSweepNamesTheRangeAndNothingElse(t *testing.T) {
+func TestSweepReportsOnlyNoncesInRange(t *testing.T) {
 	const most = portion * batch
 	for _, first := range []uint32{0, 12345, math.MaxUint32 - 5, math.MaxUint32 - most} {
 		for _, n := range []uint64{0, 1, 15, 16, 17, 31, most - 1, most, most + 1, 2*most + 7} {
@@ -44,7 +44,7 @@ func TestSweepReadsEveryBit(t *testing.T) {
 
 // Each kernel finds the same nonces as plain Go, in ranges of several portions that wrap around, with hits in half of
 // all lanes.
-func TestSearchCrossesPortions(t *testing.T) {
+func TestSearchAcrossPortionBoundaries(t *testing.T) {
 	target := compact(0x207fffff)
 	eachKernel(t, func(t *testing.T, k Kernel) {
 		r := chance(t)

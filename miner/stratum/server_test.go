@@ -31,7 +31,7 @@ func jsonParams(t testing.TB, v any) (params []any) {
 // A miner logs in with an address, finds a block that contains a payment, and continues
 // on top of that block.
 func TestMinerFindsBlocks(t *testing.T) {
-	w := newWorld()
+	w := newFakeNode()
 	p := w.ledger.Params
 	busy(w)
 	s := open(t, w)
@@ -108,8 +108,8 @@ func TestNoBlockIsLostAfterSlowMiners(t *testing.T) {
 }
 
 // Each rejection has the code and text that miners recognise.
-func TestRefusals(t *testing.T) {
-	w := newWorld()
+func TestRejectionCodes(t *testing.T) {
+	w := newFakeNode()
 	s := open(t, w)
 	early := dial(t, s)
 	if _, why := early.ask(`{"id":9,"method":"mining.submit","params":["rig","1","00000000","00000000","00000000"]}`); why != `[25,"Not subscribed",null]` {
@@ -170,8 +170,8 @@ func TestRefusals(t *testing.T) {
 }
 
 // A duplicate share is distinguished from a stale one while its job is still valid.
-func TestDuplicates(t *testing.T) {
-	w := newWorld()
+func TestDuplicateShares(t *testing.T) {
+	w := newFakeNode()
 	s := open(t, w)
 	c := dial(t, s)
 	extra1 := c.login("rig")
@@ -217,8 +217,8 @@ func mainJob(t testing.TB, s *Server, id string) *job {
 
 // A share for the previous tip is accepted until the miner has been notified of the new
 // one, but the block that it makes is not submitted.
-func TestNewTipBeforeAnybodyWasTold(t *testing.T) {
-	w := newWorld()
+func TestOldTipShareIsAcceptedBeforeNotify(t *testing.T) {
+	w := newFakeNode()
 	s := open(t, w)
 	c := dial(t, s)
 	extra1 := c.login("rig")
@@ -237,8 +237,8 @@ func TestNewTipBeforeAnybodyWasTold(t *testing.T) {
 
 // Jobs on the same tip stay valid until maxJobs newer ones replace them, and only in
 // their own session.
-func TestJobs(t *testing.T) {
-	s := open(t, newWorld())
+func TestJobLifetime(t *testing.T) {
+	s := open(t, newFakeNode())
 	c, other := dial(t, s), dial(t, s)
 	c.login("rig")
 	other.login("rig")
@@ -273,7 +273,7 @@ func TestJobs(t *testing.T) {
 
 // Version bits within the negotiated mask may be rolled.
 func TestVersionRolling(t *testing.T) {
-	w := newWorld()
+	w := newFakeNode()
 	s := open(t, w)
 	c := dial(t, s)
 	got, _ := c.ask(`{"id":1,"method":"mining.configure","params":[["version-rolling","minimum-difficulty","subscribe-extranonce"],{"version-rolling.mask":"ffffffff","version-rolling.min-bit-count":2}]}`)
@@ -300,7 +300,7 @@ func TestVersionRolling(t *testing.T) {
 }
 
 func TestLogins(t *testing.T) {
-	w := newWorld()
+	w := newFakeNode()
 	p := w.ledger.Params
 	s := open(t, w)
 	mine := p.FormatAddress(chaintest.Address(1))
@@ -358,8 +358,8 @@ func TestLogins(t *testing.T) {
 
 // Blank lines are skipped. An unparsable line gets an error response after all earlier
 // responses, and ends the connection.
-func TestUnreadableLines(t *testing.T) {
-	s := open(t, newWorld())
+func TestMalformedLines(t *testing.T) {
+	s := open(t, newFakeNode())
 	for bad, id := range map[string]string{
 		`{"id":7,"method":"login","params":{"login":"rig"}}`: "7",
 		"GET / HTTP/1.1": "null",
@@ -379,7 +379,7 @@ func TestUnreadableLines(t *testing.T) {
 
 // The number of remembered workers is bounded, and connected ones are never evicted.
 func TestWorkersAreBounded(t *testing.T) {
-	s := newServer(Config{Params: chaintest.Easy(), Chain: newWorld()}, nil)
+	s := newServer(Config{Params: chaintest.Easy(), Chain: newFakeNode()}, nil)
 	at := &s.workers
 	_ = at.login("stays", node, start)
 	for i := range 3 * maxWorkers {
@@ -402,8 +402,8 @@ func TestWorkersAreBounded(t *testing.T) {
 }
 
 // When a miner sends too many shares, its difficulty rises with a new job.
-func TestDifficultyFollows(t *testing.T) {
-	w := newWorld()
+func TestDifficultyRisesWithShareRate(t *testing.T) {
+	w := newFakeNode()
 	s := open(t, w, func(s *Server) { s.rules = shareRules{every: 5, onDemand: true} })
 	c := dial(t, s)
 	c.login("rig")
@@ -436,8 +436,8 @@ func TestDifficultyFollows(t *testing.T) {
 
 // A session that logged in before the first template gets its first job when there is
 // one.
-func TestNoTemplateYet(t *testing.T) {
-	w := newWorld()
+func TestLoginBeforeFirstTemplate(t *testing.T) {
+	w := newFakeNode()
 	w.broken = errors.New("the clock is wrong")
 	s := open(t, w)
 	c := dial(t, s)
@@ -453,8 +453,8 @@ func TestNoTemplateYet(t *testing.T) {
 }
 
 // A block that the node rejects counts as lost, and its share as accepted.
-func TestLostBlock(t *testing.T) {
-	w := newWorld()
+func TestRejectedBlockCountsAsLost(t *testing.T) {
+	w := newFakeNode()
 	s := open(t, w)
 	c := dial(t, s)
 	extra1 := c.login("rig")
@@ -488,7 +488,7 @@ func TestListen(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer taken.Close()
-	w := newWorld()
+	w := newFakeNode()
 	if _, err := Start(Config{Params: w.ledger.Params, Chain: w, Listen: taken.Addr().String()}); err == nil || !strings.Contains(err.Error(), "listen for miners on "+taken.Addr().String()) {
 		t.Errorf("on a port in use: %v", err)
 	}
@@ -506,8 +506,8 @@ func TestListen(t *testing.T) {
 
 // Of two hundred connections, half misbehave in every known way. The others continue to
 // find blocks, and the server's state stays bounded.
-func TestHalfHostile(t *testing.T) {
-	w := newWorld()
+func TestServerSurvivesMisbehavingClients(t *testing.T) {
+	w := newFakeNode()
 	s := open(t, w)
 	const each, goal = 100, 40
 	hostile := []string{
@@ -552,7 +552,7 @@ func TestHalfHostile(t *testing.T) {
 // Connections beyond the limit are closed immediately. A closed connection makes room for
 // a new one.
 func TestConnectionsAreBounded(t *testing.T) {
-	s := open(t, newWorld(), func(s *Server) { s.cfg.MaxConns = 1 })
+	s := open(t, newFakeNode(), func(s *Server) { s.cfg.MaxConns = 1 })
 	c := dial(t, s)
 	c.login("rig")
 	full := dial(t, s)

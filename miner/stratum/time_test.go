@@ -51,11 +51,11 @@ func (p *pipes) dial() net.Conn {
 	return ours
 }
 
-// imagine runs f in a synctest bubble with a server for a world that prepare has set up.
-func imagine(t *testing.T, prepare func(*world), f func(t *testing.T, w *world, s *Server, p *pipes)) {
+// withVirtualServer runs f in a synctest bubble with a server for a node that prepare has set up.
+func withVirtualServer(t *testing.T, prepare func(*fakeNode), f func(t *testing.T, w *fakeNode, s *Server, p *pipes)) {
 	t.Helper()
 	synctest.Test(t, func(t *testing.T) {
-		w, p := newWorld(), newPipes()
+		w, p := newFakeNode(), newPipes()
 		prepare(w)
 		s := newServer(Config{Params: w.ledger.Params, Chain: w, Pay: &node}, p)
 		s.run()
@@ -66,17 +66,17 @@ func imagine(t *testing.T, prepare func(*world), f func(t *testing.T, w *world, 
 	})
 }
 
-func empty(*world) {}
+func empty(*fakeNode) {}
 
 // busy adds a pending payment.
-func busy(w *world) {
+func busy(w *fakeNode) {
 	w.ledger.Grow(5, "old", chaintest.Address(1)) // so that the genesis outputs are mature
 	w.txs = []*chain.Tx{chaintest.Pay(w.ledger.Params, chaintest.Funds(w.ledger.Params, 0), chaintest.Key(0), 5000)}
 }
 
 // A complete session, compared byte by byte.
-func TestTranscript(t *testing.T) {
-	imagine(t, busy, func(t *testing.T, w *world, _ *Server, p *pipes) {
+func TestSessionTranscript(t *testing.T) {
+	withVirtualServer(t, busy, func(t *testing.T, w *fakeNode, _ *Server, p *pipes) {
 		var mu sync.Mutex
 		var script []byte
 		note := func(text string) {
@@ -175,8 +175,8 @@ const hello = `{"id":1,"method":"mining.subscribe"}` + "\n" + `{"id":2,"method":
 
 // A miner that finds no shares gets a job every 30 seconds. Its connection stays open
 // until it has sent nothing for ten minutes.
-func TestQuietMiner(t *testing.T) {
-	imagine(t, empty, func(t *testing.T, _ *world, s *Server, p *pipes) {
+func TestIdleMinerGetsJobsUntilTimeout(t *testing.T) {
+	withVirtualServer(t, empty, func(t *testing.T, _ *fakeNode, s *Server, p *pipes) {
 		c := p.dial()
 		lines := collect(c)
 		_, _ = c.Write([]byte(hello))
@@ -206,7 +206,7 @@ func TestQuietMiner(t *testing.T) {
 
 // Connections are closed if the miner does not log in, sends no complete line, or does
 // not read.
-func TestHangUps(t *testing.T) {
+func TestStalledConnectionsAreClosed(t *testing.T) {
 	for name, x := range map[string]struct {
 		says  string
 		reads bool
@@ -222,7 +222,7 @@ func TestHangUps(t *testing.T) {
 		"floods, deaf":  {hello + strings.Repeat(`{"id":1,"method":"mining.nothing"}`+"\n", 2*maxQueue), false, writeTime},
 	} {
 		t.Run(name, func(t *testing.T) {
-			imagine(t, empty, func(t *testing.T, _ *world, s *Server, p *pipes) {
+			withVirtualServer(t, empty, func(t *testing.T, _ *fakeNode, s *Server, p *pipes) {
 				c := p.dial()
 				if x.reads {
 					collect(c)
@@ -247,8 +247,8 @@ func TestHangUps(t *testing.T) {
 }
 
 // After a burst, 100 lines a second are handled.
-func TestFloodIsSlowedDown(t *testing.T) {
-	imagine(t, empty, func(t *testing.T, _ *world, _ *Server, p *pipes) {
+func TestRequestsAreRateLimited(t *testing.T) {
+	withVirtualServer(t, empty, func(t *testing.T, _ *fakeNode, _ *Server, p *pipes) {
 		c := p.dial()
 		answers := collect(c)
 		go func() {
@@ -270,8 +270,8 @@ func TestFloodIsSlowedDown(t *testing.T) {
 
 // Miners are notified of each new tip immediately, and failed template requests are
 // repeated.
-func TestTroubleWithTemplates(t *testing.T) {
-	imagine(t, empty, func(t *testing.T, w *world, s *Server, p *pipes) {
+func TestFailedTemplateRequestsAreRetried(t *testing.T) {
+	withVirtualServer(t, empty, func(t *testing.T, w *fakeNode, s *Server, p *pipes) {
 		c := p.dial()
 		lines := collect(c)
 		_, _ = c.Write([]byte(hello))
@@ -307,8 +307,8 @@ func TestTroubleWithTemplates(t *testing.T) {
 
 // After a session has found a block, valid shares for its earlier jobs are accepted for
 // one second. After another miner's block they are not.
-func TestGraceBehindOnesOwnBlock(t *testing.T) {
-	imagine(t, empty, func(t *testing.T, w *world, s *Server, _ *pipes) {
+func TestGracePeriodAfterOwnBlock(t *testing.T) {
+	withVirtualServer(t, empty, func(t *testing.T, w *fakeNode, s *Server, _ *pipes) {
 		c := newSession(s, nil, s.extra1())
 		c.names, c.subscribed = map[string]bool{"rig": true}, true
 		give := func(tip chain.Hash, number uint64) *job {

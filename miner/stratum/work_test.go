@@ -97,7 +97,7 @@ func TestBitcoinsFirstBlock(t *testing.T) {
 }
 
 // Miner and server derive the same header from a job, whatever the block contains.
-func TestMinersAndServerMeanOneHeader(t *testing.T) {
+func TestMinerAndServerDeriveSameHeader(t *testing.T) {
 	p := chaintest.Easy()
 	ledger := chaintest.Open(p)
 	ledger.Grow(300, "x", chaintest.Address(1)) // to test heights of one and of three bytes
@@ -136,7 +136,7 @@ func TestMinersAndServerMeanOneHeader(t *testing.T) {
 	}
 }
 
-func TestTemplatesThatCannotBeWorkedOn(t *testing.T) {
+func TestInvalidTemplatesAreRejected(t *testing.T) {
 	b := chaintest.Next(chaintest.Easy(), chaintest.Easy().GenesisState(), node)
 	short := *b
 	cb := *b.Coinbase
@@ -151,7 +151,7 @@ func TestTemplatesThatCannotBeWorkedOn(t *testing.T) {
 	}
 }
 
-func TestLevels(t *testing.T) {
+func TestDifficultyLevels(t *testing.T) {
 	for _, c := range []struct {
 		bits chain.Bits
 		want Level
@@ -171,7 +171,7 @@ func TestLevels(t *testing.T) {
 
 // Each block meets the target of the level chosen for its difficulty, and the next harder
 // level would exclude some blocks.
-func TestEveryBlockIsAShare(t *testing.T) {
+func TestEveryBlockMeetsShareTarget(t *testing.T) {
 	r := rand.New(rand.NewPCG(1, 2))
 	for range 2000 {
 		bits := chain.Bits(uint32(20+r.IntN(13))<<24 | 1 + r.Uint32N(0x7fffff))
@@ -197,7 +197,7 @@ func TestEveryBlockIsAShare(t *testing.T) {
 
 // Shares of miners that take difficulty 1 for 2²²⁴ are slightly above the target, and are
 // accepted.
-func TestTolerance(t *testing.T) {
+func TestShareTargetTolerance(t *testing.T) {
 	for l := easiest; l <= hardest; l++ {
 		j := &job{limit: l.limit()}
 		var theirs, over [32]byte
@@ -212,7 +212,7 @@ func TestTolerance(t *testing.T) {
 }
 
 // Shares are harder than blocks only where blocks come on demand.
-func TestRules(t *testing.T) {
+func TestShareTargetPerNetwork(t *testing.T) {
 	for name, start := range map[string]Level{"main": first, "test": first, "dev": easiest, "regtest": first} {
 		p, err := chain.Network(name)
 		if err != nil {

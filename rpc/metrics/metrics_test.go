@@ -56,8 +56,8 @@ var eventful = map[string]bool{
 
 var named = regexp.MustCompile(`\b(?:cairn|go|process|libp2p)_[a-z0-9_]+`)
 
-// Dashboard and alerts ask for nothing that is not there.
-func TestEveryNameExists(t *testing.T) {
+// The dashboard and the alerts refer only to metrics that exist.
+func TestDashboardAndAlertsUseExistingMetrics(t *testing.T) {
 	families, err := node(t).Gather()
 	if err != nil {
 		t.Fatal(err)
@@ -115,7 +115,7 @@ func rules(t *testing.T) string {
 	return string(raw)
 }
 
-func TestPromtoolAgrees(t *testing.T) {
+func TestAlertRulesPassPromtool(t *testing.T) {
 	tool, err := exec.LookPath("promtool")
 	if err != nil {
 		t.Skip("promtool is not here: apt-get install prometheus")
@@ -124,7 +124,7 @@ func TestPromtoolAgrees(t *testing.T) {
 		t.Errorf("rules: %v\n%s", err, out)
 	}
 	if out, err := exec.Command(tool, "test", "rules", "rules/cairn_test.yml").CombinedOutput(); err != nil {
-		t.Errorf("stories of the rules: %v\n%s", err, out)
+		t.Errorf("unit tests of the rules: %v\n%s", err, out)
 	}
 	s, err := rpc.ServeMetrics("127.0.0.1:0", node(t), slog.New(slog.DiscardHandler))
 	if err != nil {

@@ -20,7 +20,7 @@ var (
 )
 
 // The committed file names every linked module and npm package, with all texts of the modules, and nothing else.
-func TestEveryPartHasItsLicence(t *testing.T) {
+func TestLicenceFileListsEveryDependency(t *testing.T) {
 	const advice = "run make licences"
 	text := read(t, plain)
 	targets := targetList.FindSubmatch(read(t, "Makefile"))

@@ -9,7 +9,7 @@ import (
 
 const head = "second,node,life,memory,disk,heap,goroutines,files,longest,locks,height,pool\n"
 
-func TestSamplesBecomeAPicture(t *testing.T) {
+func TestPlotDrawsSamples(t *testing.T) {
 	tab, err := read(strings.NewReader(head + "0,1,0,1048576,0,0,10,5,0.02,0,1,0\n60,1,0,2097152,0,0,12,5,0.02,0,2,0\n60,2,0,1048576,0,0,9,5,0.02,0,2,0\n"))
 	if err != nil {
 		t.Fatal(err)

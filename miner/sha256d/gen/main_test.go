@@ -8,7 +8,7 @@ import (
 )
 
 // The committed assembly must be the generator's current output.
-func TestCommittedAssemblyIsWhatWeWrite(t *testing.T) {
+func TestCommittedAssemblyIsUpToDate(t *testing.T) {
 	for name, make := range files {
 		want, err := make()
 		if err != nil {

@@ -13,8 +13,8 @@ import (
 	"cairn/mempool"
 )
 
-func TestLooseCoins(t *testing.T) {
-	w := newWorld(t)
+func TestUnconfirmedCoins(t *testing.T) {
+	w := newFakeNode(t)
 	s := serve(t, w)
 	who := w.p.FormatAddress(chaintest.Address(2)) // first pays to it, and second spends that output
 	equal(t, "confirmed", len(get[[]Coin](t, s, "getaddresscoins", who)), 1)
@@ -31,7 +31,7 @@ func TestLooseCoins(t *testing.T) {
 }
 
 func TestAddressHistory(t *testing.T) {
-	w := newWorld(t)
+	w := newFakeNode(t)
 	s := serve(t, w)
 	tell := func(params ...any) (rows []string) {
 		for _, a := range get[[]Account](t, s, "getaddresshistory", params...) {
@@ -67,8 +67,8 @@ func TestAddressHistory(t *testing.T) {
 	}
 }
 
-func TestSetInfo(t *testing.T) {
-	w := newWorld(t)
+func TestTxOutSetInfo(t *testing.T) {
+	w := newFakeNode(t)
 	s := serve(t, w)
 	info := get[TxOutSet](t, s, "gettxoutsetinfo")
 	equal(t, "height", info.Height, 5)
@@ -82,8 +82,8 @@ func TestSetInfo(t *testing.T) {
 	}
 }
 
-func TestBranchesRuledOut(t *testing.T) {
-	w := newWorld(t)
+func TestInvalidateAndReconsiderBlock(t *testing.T) {
+	w := newFakeNode(t)
 	s := serve(t, w)
 	get[any](t, s, "invalidateblock", w.names["a4"].ID())
 	equal(t, "tip", get[chain.Hash](t, s, "getbestblockhash"), w.names["a3"].ID())
@@ -93,8 +93,8 @@ func TestBranchesRuledOut(t *testing.T) {
 
 // Waiting calls notice blocks that arrive after they have checked the tip. They end with
 // the server, after their timeout, or when the caller disconnects.
-func TestWaiting(t *testing.T) {
-	w := newWorld(t)
+func TestWaitMethods(t *testing.T) {
+	w := newFakeNode(t)
 	s := serve(t, w)
 	who := w.p.FormatAddress(chaintest.Address(7))
 	equal(t, "already so high", get[Awaited](t, s, "waitforblockheight", 4).Height, 5)
@@ -134,8 +134,8 @@ func TestWaiting(t *testing.T) {
 	equal(t, "the caller left", wait(ctx, "waitforblockheight", "[1000]", cancel).Height, 7)
 }
 
-func TestEstimates(t *testing.T) {
-	w := newWorld(t)
+func TestFeeEstimates(t *testing.T) {
+	w := newFakeNode(t)
 	s := serve(t, w)
 	got := get[Estimate](t, s, "estimatesmartfee", 6)
 	equal(t, "for", got.Blocks, 6)
@@ -162,7 +162,7 @@ func TestEstimates(t *testing.T) {
 }
 
 func TestBlockStats(t *testing.T) {
-	w := newWorld(t)
+	w := newFakeNode(t)
 	s := serve(t, w)
 	a3 := w.names["a3"]
 	stats := get[BlockStats](t, s, "getblockstats", 3)
@@ -184,8 +184,8 @@ func TestBlockStats(t *testing.T) {
 	equal(t, "spread", [3]int{least, middle, most}, [3]int{1, 2, 4})
 }
 
-func TestSmallOnes(t *testing.T) {
-	w := newWorld(t)
+func TestSimpleQueryMethods(t *testing.T) {
+	w := newFakeNode(t)
 	s := serve(t, w)
 	if d := get[float64](t, s, "getdifficulty"); d != 4.6565423739069247e-10 {
 		t.Errorf("difficulty %g", d)
@@ -215,8 +215,8 @@ func TestSmallOnes(t *testing.T) {
 	equal(t, "ping", get[any](t, s, "ping"), nil)
 }
 
-func TestMoreRefusals(t *testing.T) {
-	w := newWorld(t)
+func TestInvalidArgumentErrors(t *testing.T) {
+	w := newFakeNode(t)
 	none, who := chain.Hash{1}, w.p.FormatAddress(chaintest.Address(3))
 	for _, c := range []struct {
 		code   Code

@@ -15,7 +15,7 @@ import (
 func TestUselessPoolDoesNotBlockPayments(t *testing.T) {
 	p := chain.Regtest()
 	crook := &liar{}
-	bent := begin(t, crook.between(config(t, p)))
+	bent := startWith(t, crook.between(config(t, p)))
 	var void []*chain.Tx
 	for i := range 40 {
 		void = append(void, fromNothing(p, 200, byte(i)))
@@ -34,8 +34,8 @@ func TestUselessPoolDoesNotBlockPayments(t *testing.T) {
 	})
 	var seen atomic.Int64
 	cfg := config(t, p, bent)
-	cfg.Player = func(n *node.Node) node.Player { return &tally{Node: n, signatures: &seen} }
-	victim := begin(t, cfg)
+	cfg.Player = func(n *node.Node) node.Player { return &signatureCounter{Node: n, signatures: &seen} }
+	victim := startWith(t, cfg)
 	until(t, "it looked at the pool", func() bool { return crook.count(node.WantPoolTxs) > 0 && seen.Load() > 1000 })
 	honest := start(t, p, victim)
 	honest.submit(pay(p, 0, 1000, 1))
@@ -45,13 +45,13 @@ func TestUselessPoolDoesNotBlockPayments(t *testing.T) {
 	}
 }
 
-// tally counts the signatures of the payments that reach a player.
-type tally struct {
+// signatureCounter counts the signatures of the payments that reach a node.
+type signatureCounter struct {
 	*node.Node
 	signatures *atomic.Int64
 }
 
-func (c *tally) Tx(now chain.Time, from node.Peer, tx chain.CheckedTx) (node.Outcome, error) {
+func (c *signatureCounter) Tx(now chain.Time, from node.Peer, tx chain.CheckedTx) (node.Outcome, error) {
 	c.signatures.Add(int64(len(tx.Tx().Inputs)))
 	return c.Node.Tx(now, from, tx)
 }

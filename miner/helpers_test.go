@@ -34,8 +34,8 @@ func TestMain(m *testing.M) {
 
 var regtest = chain.Regtest()
 
-// stone returns the id of an imaginary parent block.
-func stone(name string) chain.Hash { return chain.SumHash([]byte(name)) }
+// parentID returns the id of an imaginary parent block.
+func parentID(name string) chain.Hash { return chain.SumHash([]byte(name)) }
 
 // template returns a block without proof of work and with some transactions. The tag follows the extra nonce in
 // the coinbase's Extra.
@@ -49,7 +49,7 @@ func template(prev chain.Hash, bits chain.Bits, tag string) *chain.Block {
 	}
 	for i := range 4 {
 		b.Txs = append(b.Txs, &chain.Tx{
-			Inputs:  []chain.Input{{Prev: chain.OutPoint{Tx: stone("coin"), Index: uint32(i)}, Value: 2}},
+			Inputs:  []chain.Input{{Prev: chain.OutPoint{Tx: parentID("coin"), Index: uint32(i)}, Value: 2}},
 			Outputs: []chain.Output{{Value: 1}},
 		})
 	}
@@ -78,8 +78,8 @@ func mustProve(t *testing.T, tmpl, b *chain.Block) {
 	}
 }
 
-// world simulates the rest of a node: it returns templates on its tip and accepts blocks.
-type world struct {
+// fakeNode simulates the rest of a node: it returns templates on its tip and accepts blocks.
+type fakeNode struct {
 	mu        sync.Mutex
 	tip       chain.Hash
 	bits      chain.Bits
@@ -92,11 +92,11 @@ type world struct {
 	found     []*chain.Block
 }
 
-func newWorld(bits chain.Bits) *world {
-	return &world{tip: stone("genesis"), bits: bits, templates: map[chain.Hash]*chain.Block{}}
+func newFakeNode(bits chain.Bits) *fakeNode {
+	return &fakeNode{tip: parentID("genesis"), bits: bits, templates: map[chain.Hash]*chain.Block{}}
 }
 
-func (w *world) Template(ctx context.Context) (*chain.Block, error) {
+func (w *fakeNode) Template(ctx context.Context) (*chain.Block, error) {
 	w.mu.Lock()
 	w.asked++
 	w.mu.Unlock()
@@ -117,7 +117,7 @@ func (w *world) Template(ctx context.Context) (*chain.Block, error) {
 	return b, nil
 }
 
-func (w *world) take(_ context.Context, b *chain.Block) error {
+func (w *fakeNode) take(_ context.Context, b *chain.Block) error {
 	w.mu.Lock()
 	w.found = append(w.found, b)
 	err := w.refuse
@@ -128,26 +128,26 @@ func (w *world) take(_ context.Context, b *chain.Block) error {
 	return err
 }
 
-func (w *world) set(change func()) {
+func (w *fakeNode) set(change func()) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	change()
 }
 
-func (w *world) blocks() []*chain.Block {
+func (w *fakeNode) blocks() []*chain.Block {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	return append([]*chain.Block(nil), w.found...)
 }
 
-func (w *world) times() int {
+func (w *fakeNode) times() int {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	return w.asked
 }
 
-// miner returns a miner in this world. It is closed at the end of the test.
-func (w *world) miner(t testing.TB, threads int, cap float64) *Miner {
+// miner returns a miner for this node. It is closed at the end of the test.
+func (w *fakeNode) miner(t testing.TB, threads int, cap float64) *Miner {
 	t.Helper()
 	m, err := New(Config{Params: regtest, Source: w, Found: w.take, Threads: threads, HashRate: cap})
 	if err != nil {
@@ -158,7 +158,7 @@ func (w *world) miner(t testing.TB, threads int, cap float64) *Miner {
 }
 
 // grow makes every found block the new tip until there are enough, and then closes done.
-func (w *world) grow(m *Miner, enough int) (done chan struct{}) {
+func (w *fakeNode) grow(m *Miner, enough int) (done chan struct{}) {
 	done = make(chan struct{})
 	w.onFound = func(b *chain.Block) {
 		w.set(func() { w.tip = b.ID() })

@@ -19,7 +19,7 @@ import (
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 
-// world is a fake node with a fixed block tree and a real mempool, but without network,
+// fakeNode is a fake node with a fixed block tree and a real mempool, but without network,
 // disk and goroutines:
 //
 //	genesis ── a1 ── a2 ── a3 ── a4 ── a5   best; a3 contains paid
@@ -27,7 +27,7 @@ func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 //	     └── b1 ── b2 ── b3 ── h4           b3 contains rival, which spends the same coin; h4 is only a header
 //
 // The mempool contains first and its child second.
-type world struct {
+type fakeNode struct {
 	p *chain.Params
 
 	mu      sync.Mutex
@@ -66,10 +66,10 @@ type world struct {
 	fromGenesis                chain.Coin
 }
 
-func newWorld(t testing.TB) *world {
+func newFakeNode(t testing.TB) *fakeNode {
 	t.Helper()
 	p := chaintest.Easy()
-	w := &world{
+	w := &fakeNode{
 		p: p, entries: map[chain.Hash]node.Entry{}, bodies: map[chain.Hash]chain.CheckedBlock{},
 		names: map[string]chain.CheckedBlock{}, diffs: map[chain.Hash]chain.Diff{}, left: map[chain.Hash]bool{},
 		logged: map[string]bool{"daemon": false, "p2p": true}, pool: mempool.New(mempool.Config{}), active: true, moved: make(chan struct{}),
@@ -89,7 +89,7 @@ func newWorld(t testing.TB) *world {
 	return w
 }
 
-func (w *world) draw() {
+func (w *fakeNode) draw() {
 	genesis := w.p.GenesisState()
 	w.entries[genesis.ID] = node.Entry{Header: w.p.Genesis.Header, State: genesis, Status: node.Complete}
 	w.bodies[genesis.ID] = must(chain.CheckBlock(w.p, w.p.Genesis.Header, w.p.Genesis.Coinbase, nil))
@@ -114,7 +114,7 @@ func (w *world) draw() {
 }
 
 // grow adds a block to the best chain.
-func (w *world) grow(name string, txs ...*chain.Tx) chain.CheckedBlock {
+func (w *fakeNode) grow(name string, txs ...*chain.Tx) chain.CheckedBlock {
 	b := chaintest.Check(w.p, chaintest.Block(w.p, w.ledger.State, chaintest.Plan{Name: name, Pay: chaintest.Address(9), Txs: txs}))
 	w.diffs[b.ID()] = w.ledger.Connect(b)
 	w.keep(b, node.Complete)
@@ -123,7 +123,7 @@ func (w *world) grow(name string, txs ...*chain.Tx) chain.CheckedBlock {
 	return b
 }
 
-func (w *world) keep(b chain.CheckedBlock, s node.Status) {
+func (w *fakeNode) keep(b chain.CheckedBlock, s node.Status) {
 	parent := w.entries[b.Header().Prev]
 	w.entries[b.ID()] = node.Entry{Header: b.Header(), State: chaintest.After(w.p, parent.State, b.Block()), Status: s}
 	if s == node.Complete {
@@ -131,7 +131,7 @@ func (w *world) keep(b chain.CheckedBlock, s node.Status) {
 	}
 }
 
-func (w *world) fill() {
+func (w *fakeNode) fill() {
 	coin := chaintest.Funds(w.p, 1)
 	w.first = chaintest.Pay(w.p, coin, chaintest.Key(1), 1000, chain.Output{Value: chain.CRN, To: chaintest.Address(2)})
 	w.second = chaintest.Pay(w.p, chaintest.Outs(w.first, 0)[0], chaintest.Key(2), 9000)
@@ -149,7 +149,7 @@ func must[T any](v T, err error) T {
 	return v
 }
 
-func (w *world) backend() Backend {
+func (w *fakeNode) backend() Backend {
 	n := Node(w)
 	if w.work != nil {
 		n = w.work
@@ -157,14 +157,14 @@ func (w *world) backend() Backend {
 	return Backend{Params: w.p, Open: w.open, Node: n, Network: w, Control: w, Work: w.work != nil}
 }
 
-// moment is a snapshot of a world.
-type moment struct {
-	*world
+// fakeSnapshot is a snapshot of a fakeNode.
+type fakeSnapshot struct {
+	*fakeNode
 	best  []chain.Hash
 	coins chain.Coins
 }
 
-func (w *world) open() (Snapshot, error) {
+func (w *fakeNode) open() (Snapshot, error) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	if w.broken != nil {
@@ -179,18 +179,18 @@ func (w *world) open() (Snapshot, error) {
 	for o, c := range w.ledger.Coins {
 		coins[o] = c
 	}
-	return &moment{world: w, best: slices.Clone(w.best), coins: coins}, nil
+	return &fakeSnapshot{fakeNode: w, best: slices.Clone(w.best), coins: coins}, nil
 }
 
-func (m *moment) Close() {
+func (m *fakeSnapshot) Close() {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	m.opened--
 }
 
-func (m *moment) Tip() (node.Entry, error) { return m.Entry(m.best[len(m.best)-1]) }
+func (m *fakeSnapshot) Tip() (node.Entry, error) { return m.Entry(m.best[len(m.best)-1]) }
 
-func (m *moment) Entry(id chain.Hash) (node.Entry, error) {
+func (m *fakeSnapshot) Entry(id chain.Hash) (node.Entry, error) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	e, ok := m.entries[id]
@@ -200,14 +200,14 @@ func (m *moment) Entry(id chain.Hash) (node.Entry, error) {
 	return e, nil
 }
 
-func (m *moment) At(height uint64) (chain.Hash, error) {
+func (m *fakeSnapshot) At(height uint64) (chain.Hash, error) {
 	if height >= uint64(len(m.best)) {
 		return chain.Hash{}, node.ErrUnknown
 	}
 	return m.best[height], nil
 }
 
-func (m *moment) Body(id chain.Hash) (chain.CheckedBlock, error) {
+func (m *fakeSnapshot) Body(id chain.Hash) (chain.CheckedBlock, error) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	b, ok := m.bodies[id]
@@ -217,7 +217,7 @@ func (m *moment) Body(id chain.Hash) (chain.CheckedBlock, error) {
 	return b, nil
 }
 
-func (m *moment) Tips() (tips []Branch, err error) {
+func (m *fakeSnapshot) Tips() (tips []Branch, err error) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	parents := map[chain.Hash]bool{}
@@ -232,7 +232,7 @@ func (m *moment) Tips() (tips []Branch, err error) {
 	return tips, nil
 }
 
-func (m *moment) TxBlocks(id chain.Hash) (blocks []chain.Hash, err error) {
+func (m *fakeSnapshot) TxBlocks(id chain.Hash) (blocks []chain.Hash, err error) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	for at, b := range m.bodies {
@@ -243,11 +243,11 @@ func (m *moment) TxBlocks(id chain.Hash) (blocks []chain.Hash, err error) {
 	return blocks, nil
 }
 
-func (m *moment) Coins(want []chain.OutPoint) ([]*chain.Coin, error) {
+func (m *fakeSnapshot) Coins(want []chain.OutPoint) ([]*chain.Coin, error) {
 	return m.coins.Find(want), nil
 }
 
-func (m *moment) Owned(a chain.Address) (coins []chain.Coin, err error) {
+func (m *fakeSnapshot) Owned(a chain.Address) (coins []chain.Coin, err error) {
 	for _, c := range m.coins {
 		if c.Owner == a {
 			coins = append(coins, c)
@@ -256,7 +256,7 @@ func (m *moment) Owned(a chain.Address) (coins []chain.Coin, err error) {
 	return coins, nil
 }
 
-func (m *moment) History(a chain.Address, below Place, most int) (deeds []node.HistoryItem, err error) {
+func (m *fakeSnapshot) History(a chain.Address, below Place, most int) (deeds []node.HistoryItem, err error) {
 	for h := len(m.best) - 1; h >= 0; h-- {
 		b, err := m.Body(m.best[h])
 		if err != nil {
@@ -275,7 +275,7 @@ func (m *moment) History(a chain.Address, below Place, most int) (deeds []node.H
 	return deeds, nil
 }
 
-func (m *moment) deed(a chain.Address, at Place, tx *Tx) (d node.HistoryItem, touched bool) {
+func (m *fakeSnapshot) deed(a chain.Address, at Place, tx *Tx) (d node.HistoryItem, touched bool) {
 	d = node.HistoryItem{Place: at, Tx: tx.ID}
 	name := m.p.FormatAddress(a)
 	for _, in := range tx.Inputs {
@@ -291,7 +291,7 @@ func (m *moment) deed(a chain.Address, at Place, tx *Tx) (d node.HistoryItem, to
 	return d, touched
 }
 
-func (m *moment) SetInfo(ctx context.Context) (info node.SetInfo, err error) {
+func (m *fakeSnapshot) SetInfo(ctx context.Context) (info node.SetInfo, err error) {
 	tip, err := m.Tip()
 	txs := map[chain.Hash]bool{}
 	for o, c := range m.coins {
@@ -302,7 +302,7 @@ func (m *moment) SetInfo(ctx context.Context) (info node.SetInfo, err error) {
 	return info, errors.Join(err, ctx.Err())
 }
 
-func (b *world) Moved() <-chan struct{} {
+func (b *fakeNode) Moved() <-chan struct{} {
 	b.mu.Lock()
 	moved, asked := b.moved, b.asked
 	b.mu.Unlock()
@@ -312,18 +312,18 @@ func (b *world) Moved() <-chan struct{} {
 	return moved
 }
 
-func (w *world) listen(asked chan struct{}) {
+func (w *fakeNode) listen(asked chan struct{}) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	w.asked = asked
 }
 
-func (w *world) move() {
+func (w *fakeNode) move() {
 	close(w.moved)
 	w.moved = make(chan struct{})
 }
 
-func (b *world) Invalidate(_ context.Context, id chain.Hash) error {
+func (b *fakeNode) Invalidate(_ context.Context, id chain.Hash) error {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	i := slices.Index(b.best, id)
@@ -335,7 +335,7 @@ func (b *world) Invalidate(_ context.Context, id chain.Hash) error {
 	return nil
 }
 
-func (b *world) Reconsider(_ context.Context, id chain.Hash) error {
+func (b *fakeNode) Reconsider(_ context.Context, id chain.Hash) error {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	if !slices.Contains(b.whole, id) {
@@ -348,7 +348,7 @@ func (b *world) Reconsider(_ context.Context, id chain.Hash) error {
 
 // Mempool.
 
-func (w *world) admit(tx *chain.Tx) (chain.CheckedTx, error) {
+func (w *fakeNode) admit(tx *chain.Tx) (chain.CheckedTx, error) {
 	checked, err := chain.CheckTx(w.p, tx)
 	if err != nil || w.pool.Has(checked.ID()) {
 		return checked, err
@@ -366,7 +366,7 @@ func (w *world) admit(tx *chain.Tx) (chain.CheckedTx, error) {
 	return checked, err
 }
 
-func (w *world) SubmitTx(_ context.Context, tx *chain.Tx) error {
+func (w *fakeNode) SubmitTx(_ context.Context, tx *chain.Tx) error {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	if w.broken != nil {
@@ -380,7 +380,7 @@ func (w *world) SubmitTx(_ context.Context, tx *chain.Tx) error {
 	return err
 }
 
-func (w *world) TryTxs(_ context.Context, txs []*chain.Tx) []error {
+func (w *fakeNode) TryTxs(_ context.Context, txs []*chain.Tx) []error {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	errs := make([]error, len(txs))
@@ -397,27 +397,27 @@ func (w *world) TryTxs(_ context.Context, txs []*chain.Tx) []error {
 	return errs
 }
 
-func (w *world) PoolTx(id chain.Hash) (mempool.Entry, bool) {
+func (w *fakeNode) PoolTx(id chain.Hash) (mempool.Entry, bool) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	return w.pool.Get(id)
 }
 
-func (w *world) OwnTx(chain.Hash) (tx chain.CheckedTx, ok bool) { return tx, false }
+func (w *fakeNode) OwnTx(chain.Hash) (tx chain.CheckedTx, ok bool) { return tx, false }
 
-func (w *world) PoolTxs() []mempool.Entry {
+func (w *fakeNode) PoolTxs() []mempool.Entry {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	return w.pool.All()
 }
 
-func (w *world) PoolTxsOf(a chain.Address) []mempool.Entry {
+func (w *fakeNode) PoolTxsOf(a chain.Address) []mempool.Entry {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	return w.pool.ByAddress(a)
 }
 
-func (w *world) PoolInfo() PoolInfo {
+func (w *fakeNode) PoolInfo() PoolInfo {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	return PoolInfo{
@@ -426,33 +426,33 @@ func (w *world) PoolInfo() PoolInfo {
 	}
 }
 
-func (w *world) PoolSpender(o chain.OutPoint) (chain.Hash, bool) {
+func (w *fakeNode) PoolSpender(o chain.OutPoint) (chain.Hash, bool) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	return w.pool.Spender(o)
 }
 
 // Network.
-func (w *world) Peers() []Peer {
+func (w *fakeNode) Peers() []Peer {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	return slices.Clone(w.peers)
 }
 
-func (w *world) Local() Local {
+func (w *fakeNode) Local() Local {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	return Local{ID: "12D3KooWself", Agent: "cairn/1.2.3", Listen: []string{"/ip4/127.0.0.1/tcp/29421", "/dns4/example.org/tcp/1"}, Active: w.active, Offset: Seconds(2 * time.Second), Sent: 7, Received: 5}
 }
 
-func (w *world) Connect(_ context.Context, address string) error {
+func (w *fakeNode) Connect(_ context.Context, address string) error {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	w.peers = append(w.peers, Peer{Number: 9, ID: "12D3KooWnew", Address: address})
 	return nil
 }
 
-func (w *world) AddNode(address string) error {
+func (w *fakeNode) AddNode(address string) error {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	if address == "nonsense" {
@@ -465,7 +465,7 @@ func (w *world) AddNode(address string) error {
 	return nil
 }
 
-func (w *world) AddedNodes() (list []AddedNode) {
+func (w *fakeNode) AddedNodes() (list []AddedNode) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	for i, address := range w.kept {
@@ -478,9 +478,9 @@ func (w *world) AddedNodes() (list []AddedNode) {
 	return list
 }
 
-func (w *world) KnownNodes() []KnownNode { return slices.Clone(w.known) }
+func (w *fakeNode) KnownNodes() []KnownNode { return slices.Clone(w.known) }
 
-func (w *world) ForgetNode(address string) error {
+func (w *fakeNode) ForgetNode(address string) error {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	if !slices.Contains(w.kept, address) {
@@ -490,21 +490,21 @@ func (w *world) ForgetNode(address string) error {
 	return nil
 }
 
-func (w *world) Disconnect(id string) error {
+func (w *fakeNode) Disconnect(id string) error {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	w.peers = slices.DeleteFunc(w.peers, func(p Peer) bool { return p.ID == id })
 	return nil
 }
 
-func (w *world) SetActive(_ context.Context, on bool) error {
+func (w *fakeNode) SetActive(_ context.Context, on bool) error {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	w.active = on
 	return nil
 }
 
-func (m *world) MiningStatus() MiningStatus {
+func (m *fakeNode) MiningStatus() MiningStatus {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	s, pay := m.mining, chaintest.Address(9)
@@ -512,7 +512,7 @@ func (m *world) MiningStatus() MiningStatus {
 	return s
 }
 
-func (m *world) StartMining(_ context.Context, threads int) error {
+func (m *fakeNode) StartMining(_ context.Context, threads int) error {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	m.mining.On = true
@@ -522,14 +522,14 @@ func (m *world) StartMining(_ context.Context, threads int) error {
 	return nil
 }
 
-func (m *world) StopMining(context.Context) error {
+func (m *fakeNode) StopMining(context.Context) error {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	m.mining.On = false
 	return nil
 }
 
-func (m *world) Generate(ctx context.Context, n int, pay chain.Address, tries uint64) ([]chain.Hash, error) {
+func (m *fakeNode) Generate(ctx context.Context, n int, pay chain.Address, tries uint64) ([]chain.Hash, error) {
 	m.mu.Lock()
 	hold := m.hold
 	if hold != nil {
@@ -562,7 +562,7 @@ func (m *world) Generate(ctx context.Context, n int, pay chain.Address, tries ui
 	return ids, nil
 }
 
-func (v *world) TxAgreement(id chain.Hash) (Agreement, error) {
+func (v *fakeNode) TxAgreement(id chain.Hash) (Agreement, error) {
 	var self, other int64
 	switch id {
 	case v.paid.ID():
@@ -582,7 +582,7 @@ func (v *world) TxAgreement(id chain.Hash) (Agreement, error) {
 	}, nil
 }
 
-func (v *world) BlockAgreement(id chain.Hash) (Agreement, error) {
+func (v *fakeNode) BlockAgreement(id chain.Hash) (Agreement, error) {
 	v.mu.Lock()
 	defer v.mu.Unlock()
 	if _, ok := v.entries[id]; !ok {
@@ -594,36 +594,38 @@ func (v *world) BlockAgreement(id chain.Hash) (Agreement, error) {
 
 // Control.
 
-func (w *world) Stop() {
+func (w *fakeNode) Stop() {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	w.stopped = true
 }
 
-func (w *world) Uptime() time.Duration { return 90 * time.Second }
-func (w *world) Version() string       { return "v1.2.3-4-gabcdef" }
-func (w *world) Warnings() []string    { return []string{"peer \x1b[31mX says no"} }
-func (w *world) Reorgs() Reorgs        { return Reorgs{Count: 1, Deepest: 2} }
-func (w *world) Load() Load            { return Load{Goroutines: 7, Heap: 1 << 20, LockWait: 0.5, Longest: 0.025} }
+func (w *fakeNode) Uptime() time.Duration { return 90 * time.Second }
+func (w *fakeNode) Version() string       { return "v1.2.3-4-gabcdef" }
+func (w *fakeNode) Warnings() []string    { return []string{"peer \x1b[31mX says no"} }
+func (w *fakeNode) Reorgs() Reorgs        { return Reorgs{Count: 1, Deepest: 2} }
+func (w *fakeNode) Load() Load {
+	return Load{Goroutines: 7, Heap: 1 << 20, LockWait: 0.5, Longest: 0.025}
+}
 
-func (w *world) Sync() *Sync {
+func (w *fakeNode) Sync() *Sync {
 	left := int64(20)
 	return &Sync{Height: 5, Target: 105, Blocks: 5, Txs: 12.5, Left: &left}
 }
 
-func (w *world) SavePool(context.Context) (string, error) { return "/somewhere", w.saved }
+func (w *fakeNode) SavePool(context.Context) (string, error) { return "/somewhere", w.saved }
 
-func (w *world) Refuses() error { return w.refuses }
-func (w *world) Due() *Due      { return &Due{Blocks: 3, Bytes: 4096} }
+func (w *fakeNode) Refuses() error { return w.refuses }
+func (w *fakeNode) Due() *Due      { return &Due{Blocks: 3, Bytes: 4096} }
 
-func (w *world) Logged() map[string]bool { return maps.Clone(w.logged) }
+func (w *fakeNode) Logged() map[string]bool { return maps.Clone(w.logged) }
 
-func (w *world) SetLogged(part string, on bool) error {
+func (w *fakeNode) SetLogged(part string, on bool) error {
 	w.logged[part] = on
 	return nil
 }
 
-func (m *moment) Diff(of chain.CheckedBlock) (chain.Diff, error) {
+func (m *fakeSnapshot) Diff(of chain.CheckedBlock) (chain.Diff, error) {
 	d, ok := m.diffs[of.ID()]
 	if !ok {
 		return d, node.ErrUnknown
@@ -631,20 +633,20 @@ func (m *moment) Diff(of chain.CheckedBlock) (chain.Diff, error) {
 	return d, nil
 }
 
-func (m *moment) TxCount(id chain.Hash) (int, error) {
+func (m *fakeSnapshot) TxCount(id chain.Hash) (int, error) {
 	b, err := m.Body(id)
 	return 1 + len(b.Txs()), err
 }
 
 // Bans.
 
-func (b *world) Bans() []Ban {
+func (b *fakeNode) Bans() []Ban {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	return slices.Clone(b.bans)
 }
 
-func (b *world) Ban(whom string, until time.Time) error {
+func (b *fakeNode) Ban(whom string, until time.Time) error {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	switch {
@@ -657,7 +659,7 @@ func (b *world) Ban(whom string, until time.Time) error {
 	return nil
 }
 
-func (b *world) Unban(whom string) error {
+func (b *fakeNode) Unban(whom string) error {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	before := len(b.bans)
@@ -668,7 +670,7 @@ func (b *world) Unban(whom string) error {
 	return nil
 }
 
-func (b *world) ClearBans() {
+func (b *fakeNode) ClearBans() {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	b.bans = nil
@@ -676,23 +678,27 @@ func (b *world) ClearBans() {
 
 // Memory of past events: always empty.
 
-func (w *world) Template(context.Context) (*chain.Block, error)          { return nil, node.ErrUnknown }
-func (w *world) SubmitBlock(context.Context, *chain.Block) error         { return node.ErrUnknown }
-func (w *world) StratumStatus() *StratumStatus                           { return w.stratum }
-func (w *world) Timeline(string) (Timeline, error)                       { return Timeline{}, nil }
-func (w *world) Depths(chain.Hash, []chain.Hash) (d TxDepths, err error) { return d, node.ErrUnknown }
-func (w *world) ReorgRecords() []ReorgRecord                             { return nil }
-func (w *world) Past(id chain.Hash) Past                                 { return Past{Invalid: id == w.invalid} }
+func (w *fakeNode) Template(context.Context) (*chain.Block, error) { return nil, node.ErrUnknown }
+
+func (w *fakeNode) SubmitBlock(context.Context, *chain.Block) error { return node.ErrUnknown }
+func (w *fakeNode) StratumStatus() *StratumStatus                   { return w.stratum }
+func (w *fakeNode) Timeline(string) (Timeline, error) { return Timeline{}, nil }
+
+func (w *fakeNode) Depths(chain.Hash, []chain.Hash) (d TxDepths, err error) {
+	return d, node.ErrUnknown
+}
+func (w *fakeNode) ReorgRecords() []ReorgRecord { return nil }
+func (w *fakeNode) Past(id chain.Hash) Past     { return Past{Invalid: id == w.invalid} }
 
 // Prefer only checks that the block exists. The fork choice is tested in package node.
-func (w *world) Prefer(_ context.Context, id chain.Hash) error {
+func (w *fakeNode) Prefer(_ context.Context, id chain.Hash) error {
 	if _, ok := w.entries[id]; !ok {
 		return node.ErrUnknown
 	}
 	return nil
 }
 
-func (w *world) SubmitHeader(_ context.Context, h chain.Header) error {
+func (w *fakeNode) SubmitHeader(_ context.Context, h chain.Header) error {
 	if _, ok := w.entries[h.ID()]; ok {
 		return node.ErrKnown
 	}

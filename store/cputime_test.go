@@ -7,8 +7,8 @@ import (
 	"time"
 )
 
-// work is the time that all cores spent on this process; 0 where it cannot be known.
-func work() time.Duration {
+// cpuTime is the time that all cores spent on this process; 0 where it cannot be known.
+func cpuTime() time.Duration {
 	stat, err := os.ReadFile("/proc/self/stat")
 	if err != nil {
 		return 0

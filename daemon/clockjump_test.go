@@ -12,19 +12,19 @@ import (
 	"cairn/node"
 )
 
-// jumpy is a clock that the test can set.
-type jumpy struct{ off atomic.Int64 }
+// settableClock is a clock that the test can set.
+type settableClock struct{ off atomic.Int64 }
 
-func (j *jumpy) now() time.Time { return time.Now().Add(time.Duration(j.off.Load())) }
+func (j *settableClock) now() time.Time { return time.Now().Add(time.Duration(j.off.Load())) }
 
 // The clock is set forward, back and far back, and then jumps like after an hour of sleep. The node keeps its
 // peer, mines valid blocks, and accepts the peer's blocks. It warns when its clock went back.
 func TestClockJumps(t *testing.T) {
 	p := chain.Regtest()
-	clock := &jumpy{}
+	clock := &settableClock{}
 	cfg := config(t, p)
 	cfg.Clock = clock.now
-	a := begin(t, cfg)
+	a := startWith(t, cfg)
 	b := start(t, p, a)
 	linked(t, 1, a, b)
 	warned := func() bool {
@@ -62,10 +62,10 @@ func TestClockJumps(t *testing.T) {
 // time has come, unless the others found more work meanwhile.
 func TestClockFarAhead(t *testing.T) {
 	p := chain.Regtest()
-	clock := &jumpy{}
+	clock := &settableClock{}
 	cfg := config(t, p)
 	cfg.Clock = clock.now
-	a := begin(t, cfg)
+	a := startWith(t, cfg)
 	b := start(t, p, a)
 	linked(t, 1, a, b)
 	a.generate(1)
@@ -80,7 +80,7 @@ func TestClockFarAhead(t *testing.T) {
 }
 
 // warns reports whether one of the node's warnings starts with text.
-func (p *player) warns(text string) bool {
+func (p *testNode) warns(text string) bool {
 	return slices.ContainsFunc(p.Control.Warnings(), func(w string) bool { return strings.HasPrefix(w, text) })
 }
 
@@ -89,21 +89,21 @@ func (p *player) warns(text string) bool {
 func TestTwoClocksThatDiffer(t *testing.T) {
 	for _, off := range []time.Duration{time.Minute, -time.Minute} {
 		p := chain.Dev()
-		clock := &jumpy{}
+		clock := &settableClock{}
 		clock.off.Store(int64(off))
 		cfg := config(t, p)
 		cfg.Clock = clock.now
-		a := begin(t, cfg)
+		a := startWith(t, cfg)
 		b := start(t, p, a)
 		linked(t, 1, a, b)
-		for name, one := range map[string]*player{"the wrong one": a, "the right one": b} {
+		for name, one := range map[string]*testNode{"the wrong one": a, "the right one": b} {
 			until(t, name+" warns", func() bool { return one.warns("your clock and your peer's differ by 60 s") })
 			if _, err := one.Daemon.Work().Template(t.Context()); err != nil {
 				t.Errorf("off by %v, %s does not mine: %v", off, name, err)
 			}
 		}
 		clock.off.Store(0)
-		for name, one := range map[string]*player{"the one that was set": a, "its peer": b} {
+		for name, one := range map[string]*testNode{"the one that was set": a, "its peer": b} {
 			until(t, name+" warns no more", func() bool { return !one.warns("your clock and") })
 		}
 	}
@@ -114,12 +114,12 @@ func TestTwoClocksThatDiffer(t *testing.T) {
 func TestClockThatDiffersFromSeveralPeers(t *testing.T) {
 	for text, off := range map[string]time.Duration{"your clock is 1800 s ahead of your peers': set it": 30 * time.Minute, "your clock is 1800 s behind your peers': set it": -30 * time.Minute} {
 		p := chain.Dev()
-		clock := &jumpy{}
+		clock := &settableClock{}
 		clock.off.Store(int64(off))
 		b, c := start(t, p), start(t, p)
 		cfg := config(t, p, b, c)
 		cfg.Clock = clock.now
-		a := begin(t, cfg)
+		a := startWith(t, cfg)
 		linked(t, 2, a)
 		until(t, "it warns: "+text, func() bool { return a.warns(text) })
 		why := map[bool]error{true: node.ErrEarly, false: node.ErrClock}[off > 0]
@@ -141,11 +141,11 @@ func TestClockThatDiffersFromSeveralPeers(t *testing.T) {
 // mine.
 func TestBestBlockFromTheFuture(t *testing.T) {
 	p := chain.Regtest()
-	clock := &jumpy{}
+	clock := &settableClock{}
 	clock.off.Store(int64(5 * time.Hour))
 	cfg := config(t, p)
 	cfg.Clock = clock.now
-	a := begin(t, cfg)
+	a := startWith(t, cfg)
 	a.generate(1)
 	if a.warns("the best block is") {
 		t.Errorf("it warns of a block of its own time: %q", a.Control.Warnings())
@@ -162,11 +162,11 @@ func TestBestBlockFromTheFuture(t *testing.T) {
 // The recorded times are in order, even if the clock went back.
 func TestTimelineIsOrderedAfterClockWentBack(t *testing.T) {
 	p := chain.Regtest()
-	clock := &jumpy{}
+	clock := &settableClock{}
 	clock.off.Store(int64(time.Hour))
 	cfg := config(t, p)
 	cfg.Clock = clock.now
-	a := begin(t, cfg)
+	a := startWith(t, cfg)
 	a.generate(1)
 	until(t, "the block was noted", func() bool { return len(a.timeline("").Moves) > 0 })
 	clock.off.Store(0)

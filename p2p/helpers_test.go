@@ -46,9 +46,9 @@ type heard[T any] struct {
 	what T
 }
 
-// ear is a Handler that passes all calls to the test. By default it accepts transactions, and its answers
+// testHandler is a Handler that passes all calls to the test. By default it accepts transactions, and its answers
 // are empty.
-type ear struct {
+type testHandler struct {
 	txs          chan heard[*chain.Tx]
 	blocks       chan heard[*chain.CompactBlock]
 	tips         chan heard[node.TipClaim]
@@ -61,8 +61,8 @@ type ear struct {
 	answer  func(context.Context, node.Peer, node.Request) (node.Answer, error)
 }
 
-func newEar() *ear {
-	return &ear{
+func newTestHandler() *testHandler {
+	return &testHandler{
 		txs:     make(chan heard[*chain.Tx], 256),
 		blocks:  make(chan heard[*chain.CompactBlock], 256),
 		tips:    make(chan heard[node.TipClaim], 256),
@@ -73,19 +73,19 @@ func newEar() *ear {
 	}
 }
 
-func (e *ear) judge(f func(from node.Peer, memo string) node.Verdict) {
+func (e *testHandler) judge(f func(from node.Peer, memo string) node.Verdict) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	e.verdict = f
 }
 
-func (e *ear) answers(f func(context.Context, node.Peer, node.Request) (node.Answer, error)) {
+func (e *testHandler) answers(f func(context.Context, node.Peer, node.Request) (node.Answer, error)) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	e.answer = f
 }
 
-func (e *ear) GossipTx(_ context.Context, from node.Peer, tx *chain.Tx) node.Verdict {
+func (e *testHandler) GossipTx(_ context.Context, from node.Peer, tx *chain.Tx) node.Verdict {
 	e.mu.Lock()
 	verdict := e.verdict
 	e.mu.Unlock()
@@ -96,17 +96,17 @@ func (e *ear) GossipTx(_ context.Context, from node.Peer, tx *chain.Tx) node.Ver
 	return verdict(from, string(tx.Memo))
 }
 
-func (e *ear) GossipBlock(_ context.Context, from node.Peer, b *chain.CompactBlock) node.Verdict {
+func (e *testHandler) GossipBlock(_ context.Context, from node.Peer, b *chain.CompactBlock) node.Verdict {
 	e.blocks <- heard[*chain.CompactBlock]{from, b}
 	return node.Accept
 }
 
-func (e *ear) GossipTip(_ context.Context, from node.Peer, t node.TipClaim) node.Verdict {
+func (e *testHandler) GossipTip(_ context.Context, from node.Peer, t node.TipClaim) node.Verdict {
 	e.tips <- heard[node.TipClaim]{from, t}
 	return node.Accept
 }
 
-func (e *ear) Answer(ctx context.Context, from node.Peer, q node.Request) (node.Answer, error) {
+func (e *testHandler) Answer(ctx context.Context, from node.Peer, q node.Request) (node.Answer, error) {
 	e.mu.Lock()
 	answer := e.answer
 	e.mu.Unlock()
@@ -116,15 +116,15 @@ func (e *ear) Answer(ctx context.Context, from node.Peer, q node.Request) (node.
 	return answer(ctx, from, q)
 }
 
-func (e *ear) Joined(p node.Peer)  { e.joined <- p }
-func (e *ear) Settled(p node.Peer) { e.settled <- p }
-func (e *ear) Left(p node.Peer)    { e.left <- p }
-func (e *ear) Missed(p node.Peer)  { e.missed <- p }
+func (e *testHandler) Joined(p node.Peer)  { e.joined <- p }
+func (e *testHandler) Settled(p node.Peer) { e.settled <- p }
+func (e *testHandler) Left(p node.Peer)    { e.left <- p }
+func (e *testHandler) Missed(p node.Peer)  { e.missed <- p }
 
-// player is a Network with its Handler.
-type player struct {
+// testPeer is a Network with its Handler.
+type testPeer struct {
 	*Network
-	*ear
+	*testHandler
 }
 
 func dev() Config {
@@ -132,19 +132,19 @@ func dev() Config {
 	return Config{Genesis: p.GenesisID(), MaxBlock: p.MaxBlock, Listen: []string{loopback}, Agent: "cairn/test"}
 }
 
-// begin starts a player, with a new key unless cfg has one.
-func begin(t *testing.T, cfg Config) player {
+// startPeer starts a peer, with a new key unless cfg has one.
+func startPeer(t *testing.T, cfg Config) testPeer {
 	t.Helper()
 	if cfg.Key == nil {
 		cfg.Key = newKey(t)
 	}
-	e := newEar()
+	e := newTestHandler()
 	n, err := New(t.Context(), cfg, e)
 	if err != nil {
 		t.Fatal(err)
 	}
 	t.Cleanup(n.Close)
-	return player{n, e}
+	return testPeer{n, e}
 }
 
 func newKey(t *testing.T) crypto.PrivKey {
@@ -157,25 +157,25 @@ func newKey(t *testing.T) crypto.PrivKey {
 }
 
 // link makes b a persistent peer of a and waits until each receives the other's gossip.
-func link(t *testing.T, a, b player) {
+func link(t *testing.T, a, b testPeer) {
 	t.Helper()
 	if err := a.AddPersistent(b.Addrs()[0]); err != nil && !errors.Is(err, ErrPersistent) {
 		t.Fatal(err)
 	}
 	a.dialer.retryNow()
-	acquainted(t, a, b)
+	awaitGossip(t, a, b)
 }
 
 // ban makes a refuse connections of b.
-func ban(t *testing.T, a, b player) {
+func ban(t *testing.T, a, b testPeer) {
 	t.Helper()
 	if err := a.Ban(Name(b.ID()), time.Now().Add(time.Hour)); err != nil {
 		t.Fatal(err)
 	}
 }
 
-// acquainted waits until two connecting players receive each other's gossip.
-func acquainted(t *testing.T, a, b player) {
+// awaitGossip waits until two connecting peers receive each other's gossip.
+func awaitGossip(t *testing.T, a, b testPeer) {
 	t.Helper()
 	expect(t, a.joined, b.ID())
 	expect(t, b.joined, a.ID())
@@ -217,8 +217,8 @@ func eventually(t *testing.T, what string, holds func() bool) {
 	}
 }
 
-// silent fails if there is a value.
-func silent[T any](t *testing.T, from <-chan T) {
+// expectNone fails if there is a value.
+func expectNone[T any](t *testing.T, from <-chan T) {
 	t.Helper()
 	select {
 	case v := <-from:
@@ -246,12 +246,12 @@ func bare(t *testing.T, listen ...string) host.Host {
 	return h
 }
 
-// imagined returns two connected players in a simulated network with this latency and in virtual time.
-func imagined(t *testing.T, latency time.Duration) (a, b player) {
+// simulatedPair returns two connected peers in a simulated network with this latency and in virtual time.
+func simulatedPair(t *testing.T, latency time.Duration) (a, b testPeer) {
 	t.Helper()
 	space := &simnet.Simnet{LatencyFunc: simnet.StaticLatency(latency)}
-	a = imagine(t, space, "/ip4/1.0.0.1/udp/8000/quic-v1", dev())
-	b = imagine(t, space, "/ip4/1.0.0.2/udp/8000/quic-v1", dev())
+	a = startSimulatedPeer(t, space, "/ip4/1.0.0.1/udp/8000/quic-v1", dev())
+	b = startSimulatedPeer(t, space, "/ip4/1.0.0.2/udp/8000/quic-v1", dev())
 	space.Start()
 	t.Cleanup(func() {
 		a.Close()
@@ -262,8 +262,8 @@ func imagined(t *testing.T, latency time.Duration) (a, b player) {
 	return a, b
 }
 
-// imagine starts a player in a simulated network.
-func imagine(t *testing.T, space *simnet.Simnet, addr string, cfg Config) player {
+// startSimulatedPeer starts a peer in a simulated network.
+func startSimulatedPeer(t *testing.T, space *simnet.Simnet, addr string, cfg Config) testPeer {
 	t.Helper()
 	link := simnet.LinkSettings{BitsPerSecond: 20 * simlibp2p.OneMbps}
 	reads := &readCharger{}
@@ -279,14 +279,14 @@ func imagine(t *testing.T, space *simnet.Simnet, addr string, cfg Config) player
 		t.Fatal(err)
 	}
 	cfg.Listen = nil
-	e := newEar()
+	e := newTestHandler()
 	n, err := NewOn(t.Context(), cfg, h, e)
 	if err != nil {
 		t.Fatal(err)
 	}
 	charge := n.chargeRead
 	reads.charge.Store(&charge)
-	return player{n, e}
+	return testPeer{n, e}
 }
 
 // readCharger charges for received data like bandwidthReporter, but counts nothing: libp2p's counter

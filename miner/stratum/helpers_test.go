@@ -21,8 +21,8 @@ import (
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 
-// world is a fake node where a block takes two hashes on average.
-type world struct {
+// fakeNode is a fake node where a block takes two hashes on average.
+type fakeNode struct {
 	mu     sync.Mutex
 	ledger *chaintest.Ledger
 	moved  chan struct{}
@@ -32,15 +32,15 @@ type world struct {
 	asked  int
 }
 
-func newWorld() *world {
-	return &world{ledger: chaintest.Open(chaintest.Easy()), moved: make(chan struct{})}
+func newFakeNode() *fakeNode {
+	return &fakeNode{ledger: chaintest.Open(chaintest.Easy()), moved: make(chan struct{})}
 }
 
-// minedSlowly returns a world with adjusting difficulty whose blocks came from a slow
+// minedSlowly returns a node with adjusting difficulty whose blocks came from a slow
 // miner: a block takes about a thousand hashes, a share at vardiff's first level four
 // million.
-func minedSlowly() *world {
-	w := newWorld()
+func minedSlowly() *fakeNode {
+	w := newFakeNode()
 	p := chaintest.Retargeting() // headers need no proof of work until the chain is ready
 	w.ledger = chaintest.Open(p)
 	for range 13 {
@@ -50,7 +50,7 @@ func minedSlowly() *world {
 	return w
 }
 
-func (w *world) Template(context.Context) (*chain.Block, error) {
+func (w *fakeNode) Template(context.Context) (*chain.Block, error) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	if w.asked++; w.broken != nil {
@@ -61,7 +61,7 @@ func (w *world) Template(context.Context) (*chain.Block, error) {
 	return b, nil
 }
 
-func (w *world) Submit(_ context.Context, b *chain.Block) error {
+func (w *fakeNode) Submit(_ context.Context, b *chain.Block) error {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	if b.Header.Prev != w.ledger.State.ID {
@@ -74,26 +74,26 @@ func (w *world) Submit(_ context.Context, b *chain.Block) error {
 	return nil
 }
 
-func (w *world) move() {
+func (w *fakeNode) move() {
 	close(w.moved)
 	w.moved = make(chan struct{})
 }
 
-func (w *world) Moved() <-chan struct{} {
+func (w *fakeNode) Moved() <-chan struct{} {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	return w.moved
 }
 
 // rival adds another miner's block to the best chain.
-func (w *world) rival() {
+func (w *fakeNode) rival() {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	w.ledger.Add(chaintest.Plan{Name: "rival", Gap: 1})
 	w.move()
 }
 
-func (w *world) found() []*chain.Block {
+func (w *fakeNode) found() []*chain.Block {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	return slices.Clone(w.blocks)
@@ -104,7 +104,7 @@ var node = chaintest.Address(9)
 var start = time.Unix(1_800_000_000, 0)
 
 // open starts a server whose shares are all blocks.
-func open(t testing.TB, w *world, change ...func(*Server)) *Server {
+func open(t testing.TB, w *fakeNode, change ...func(*Server)) *Server {
 	t.Helper()
 	listener, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
@@ -129,7 +129,7 @@ type client struct {
 	t     testing.TB
 	conn  net.Conn
 	lines *bufio.Scanner
-	aside []heard // received lines that want has skipped
+	aside []serverMessage // received lines that want has skipped
 }
 
 func dial(t testing.TB, s *Server) *client {
@@ -153,8 +153,8 @@ func (c *client) send(format string, args ...any) {
 	}
 }
 
-// heard is a line from the server.
-type heard struct {
+// serverMessage is a line from the server.
+type serverMessage struct {
 	ID     json.RawMessage `json:"id"`
 	Method string          `json:"method"`
 	Params []any           `json:"params"`
@@ -164,7 +164,7 @@ type heard struct {
 }
 
 // next returns the next line from the server.
-func (c *client) next() (h heard) {
+func (c *client) next() (h serverMessage) {
 	c.t.Helper()
 	if !c.lines.Scan() {
 		c.t.Fatalf("the server hung up: %v", c.lines.Err())
@@ -178,7 +178,7 @@ func (c *client) next() (h heard) {
 
 // want returns the next line with the given method, or the next response if it is "".
 // Skipped lines are kept for later calls.
-func (c *client) want(method string) heard {
+func (c *client) want(method string) serverMessage {
 	c.t.Helper()
 	for i, h := range c.aside {
 		if h.Method == method {

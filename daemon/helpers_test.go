@@ -30,8 +30,8 @@ func TestMain(m *testing.M) { goleak.VerifyTestMain(m, sweepers...) }
 // patience limits how long a test waits for a condition. Only a failing test waits for the whole time.
 const patience = 60 * time.Second
 
-// player is a real node on loopback with a store in memory.
-type player struct {
+// testNode is a real node on loopback with a store in memory.
+type testNode struct {
 	*daemon.Daemon
 	rpc.Backend
 	t      *testing.T
@@ -40,7 +40,7 @@ type player struct {
 	self   node.Peer
 }
 
-func config(t *testing.T, p *chain.Params, peers ...*player) daemon.Config {
+func config(t *testing.T, p *chain.Params, peers ...*testNode) daemon.Config {
 	t.Helper()
 	key, err := p2p.NewKey()
 	if err != nil {
@@ -56,30 +56,30 @@ func config(t *testing.T, p *chain.Params, peers ...*player) daemon.Config {
 	return cfg
 }
 
-func begin(t *testing.T, cfg daemon.Config) *player {
+func startWith(t *testing.T, cfg daemon.Config) *testNode {
 	t.Helper()
-	e := ear{faults: new(atomic.Int64), moves: new(atomic.Int64)}
+	e := logCounter{faults: new(atomic.Int64), moves: new(atomic.Int64)}
 	cfg.Logger = slog.New(e)
 	d, err := daemon.New(cfg)
 	if err != nil {
 		t.Fatal(err)
 	}
 	t.Cleanup(d.Close)
-	return &player{d, d.Backend(), t, e.faults, e.moves, d.Network().ID()}
+	return &testNode{d, d.Backend(), t, e.faults, e.moves, d.Network().ID()}
 }
 
-func start(t *testing.T, p *chain.Params, peers ...*player) *player {
+func start(t *testing.T, p *chain.Params, peers ...*testNode) *testNode {
 	t.Helper()
-	return begin(t, config(t, p, peers...))
+	return startWith(t, config(t, p, peers...))
 }
 
-// ear counts log messages about faults of peers and about switches to another branch.
-type ear struct{ faults, moves *atomic.Int64 }
+// logCounter counts log messages about faults of peers and about switches to another branch.
+type logCounter struct{ faults, moves *atomic.Int64 }
 
-func (e ear) Enabled(context.Context, slog.Level) bool { return true }
-func (e ear) WithAttrs([]slog.Attr) slog.Handler       { return e }
-func (e ear) WithGroup(string) slog.Handler            { return e }
-func (e ear) Handle(_ context.Context, r slog.Record) error {
+func (e logCounter) Enabled(context.Context, slog.Level) bool { return true }
+func (e logCounter) WithAttrs([]slog.Attr) slog.Handler       { return e }
+func (e logCounter) WithGroup(string) slog.Handler            { return e }
+func (e logCounter) Handle(_ context.Context, r slog.Record) error {
 	switch r.Message {
 	case "a peer breaks the rules":
 		e.faults.Add(1)
@@ -119,11 +119,11 @@ func finish(t *testing.T, what string, work func()) {
 	}
 }
 
-func (p *player) addr() string { return p.Daemon.Network().Addrs()[0] }
+func (p *testNode) addr() string { return p.Daemon.Network().Addrs()[0] }
 
-func (p *player) peers() []rpc.Peer { return p.Backend.Network.Peers() }
+func (p *testNode) peers() []rpc.Peer { return p.Backend.Network.Peers() }
 
-func (p *player) tip() chain.State {
+func (p *testNode) tip() chain.State {
 	p.t.Helper()
 	s, err := p.Open()
 	if err != nil {
@@ -137,7 +137,7 @@ func (p *player) tip() chain.State {
 	return e.State
 }
 
-func (p *player) generate(n int) []chain.Hash {
+func (p *testNode) generate(n int) []chain.Hash {
 	p.t.Helper()
 	ids, err := p.Node.Generate(context.Background(), n, chaintest.Address(9), 0)
 	if err != nil {
@@ -146,14 +146,14 @@ func (p *player) generate(n int) []chain.Hash {
 	return ids
 }
 
-func (p *player) submit(tx *chain.Tx) {
+func (p *testNode) submit(tx *chain.Tx) {
 	p.t.Helper()
 	if err := p.Node.SubmitTx(context.Background(), tx); err != nil {
 		p.t.Fatal(err)
 	}
 }
 
-func (p *player) online(on bool) {
+func (p *testNode) online(on bool) {
 	p.t.Helper()
 	if err := p.Backend.Network.SetActive(context.Background(), on); err != nil {
 		p.t.Fatal(err)
@@ -161,10 +161,10 @@ func (p *player) online(on bool) {
 }
 
 // linked waits until each node is connected to the given number of peers and receives their gossip.
-func linked(t *testing.T, n int, players ...*player) {
+func linked(t *testing.T, n int, players ...*testNode) {
 	t.Helper()
 	until(t, "the nodes are linked", func() bool {
-		return !slices.ContainsFunc(players, func(p *player) bool { return len(p.peers()) != n || p.Gossiping() != n })
+		return !slices.ContainsFunc(players, func(p *testNode) bool { return len(p.peers()) != n || p.Gossiping() != n })
 	})
 }
 
@@ -176,9 +176,9 @@ func payAll(p *chain.Params, coin chain.Coin, from int, fee chain.Amount, to int
 	return chaintest.Pay(p, coin, chaintest.Key(from), fee, chain.Output{Value: coin.Value - fee, To: chaintest.Address(to)})
 }
 
-func sameTip(players ...*player) func() bool {
+func sameTip(players ...*testNode) func() bool {
 	return func() bool {
-		return !slices.ContainsFunc(players, func(p *player) bool { return p.tip() != players[0].tip() })
+		return !slices.ContainsFunc(players, func(p *testNode) bool { return p.tip() != players[0].tip() })
 	}
 }
 

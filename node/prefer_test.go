@@ -10,13 +10,13 @@ import (
 	"cairn/node"
 )
 
-// TestRandomChoicesByHand prefers, invalidates and reconsiders random blocks of
+// TestRandomPreferInvalidateReconsider prefers, invalidates and reconsiders random blocks of
 // random trees. Some blocks are invalid, and branches of equal length differ in work.
-func TestRandomChoicesByHand(t *testing.T) {
+func TestRandomPreferInvalidateReconsider(t *testing.T) {
 	for seed := range uint64(100) {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
 			r := rand.New(rand.NewPCG(seed, 77))
-			s := tell(t, chaintest.Retargeting())
+			s := newHarness(t, chaintest.Retargeting())
 			names := s.grow(r, 3+r.IntN(25))
 			for range 3 * len(names) {
 				if r.IntN(2) == 0 && len(s.given) < len(names) {
@@ -33,7 +33,7 @@ func TestRandomChoicesByHand(t *testing.T) {
 }
 
 // chosen checks that no branch beats the tip, and that a restart changes nothing.
-func (s *story) chosen(_ node.Outcome, err error) {
+func (s *harness) chosen(_ node.Outcome, err error) {
 	s.Helper()
 	if err == nil {
 		err = s.n.Sound()

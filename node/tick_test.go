@@ -9,8 +9,8 @@ import (
 )
 
 // Calling Tick only when Due says so must have the same effect as calling it every second, with few calls.
-func TestTickDoesNothingBeforeDue(t *testing.T) {
-	s := tell(t, chaintest.Easy())
+func TestTickHasNoEffectBeforeDeadline(t *testing.T) {
+	s := newHarness(t, chaintest.Easy())
 	s.cfg.PoolEvery = 45_000
 	s.start()
 	s.Fork("0", "a1", "a2")
@@ -41,7 +41,7 @@ func TestTickDoesNothingBeforeDue(t *testing.T) {
 
 // Config limits the stored reorgs and first sights, for processes with many nodes.
 func TestConfigLimitsStoredHistory(t *testing.T) {
-	s := tell(t, chaintest.Easy())
+	s := newHarness(t, chaintest.Easy())
 	s.cfg.Reorgs, s.cfg.Sights = 1, 2
 	s.start()
 	s.Fork("0", "a1")
@@ -60,8 +60,8 @@ func TestConfigLimitsStoredHistory(t *testing.T) {
 }
 
 // A claim of a connected peer makes the next Tick due earlier only if the peer is ahead of us.
-func TestOnlyClaimsAheadOfUsChangeDue(t *testing.T) {
-	s := tell(t, chaintest.Easy())
+func TestOnlyBetterTipClaimsAdvanceDeadline(t *testing.T) {
+	s := newHarness(t, chaintest.Easy())
 	s.cfg.PoolEvery = 45_000
 	s.start()
 	s.Fork("0", "a1", "a2")

@@ -155,8 +155,8 @@ func (d *disk) Body(id chain.Hash) (chain.CheckedBlock, error) {
 	return d.Memory.Body(id)
 }
 
-// story is a node that receives the blocks of a graph, with checks after every step.
-type story struct {
+// harness is a node that receives the blocks of a graph, with checks after every step.
+type harness struct {
 	*testing.T
 	*graph
 	disk  *disk
@@ -172,8 +172,8 @@ type story struct {
 	recalled int // number of coins of the chain that the mempool recalled in all checks
 }
 
-func tell(t *testing.T, p *chain.Params) *story {
-	s := &story{T: t, graph: draw(p), disk: &disk{Memory: store.NewMemory(p)}}
+func newHarness(t *testing.T, p *chain.Params) *harness {
+	s := &harness{T: t, graph: draw(p), disk: &disk{Memory: store.NewMemory(p)}}
 	s.now = chain.Time(p.Genesis.Header.Time+1_000_000) * 1000
 	s.cfg = node.Config{Params: p, Store: s.disk, Peer: "me", Agent: "story"}
 	s.start()
@@ -181,7 +181,7 @@ func tell(t *testing.T, p *chain.Params) *story {
 }
 
 // start restarts the node with the state of the store.
-func (s *story) start() {
+func (s *harness) start() {
 	s.Helper()
 	s.aside = s.offBest()
 	n, err := node.New(s.now, s.cfg)
@@ -198,7 +198,7 @@ func (s *story) start() {
 }
 
 // done records the outcome of a step and checks all invariants.
-func (s *story) done(out node.Outcome, err error) node.Outcome {
+func (s *harness) done(out node.Outcome, err error) node.Outcome {
 	s.Helper()
 	if err != nil {
 		s.Fatal(err)
@@ -210,7 +210,7 @@ func (s *story) done(out node.Outcome, err error) node.Outcome {
 }
 
 // give sends complete blocks, each in an answer of its own.
-func (s *story) give(names ...string) {
+func (s *harness) give(names ...string) {
 	s.Helper()
 	for _, name := range names {
 		s.given = append(s.given, s.blocks[name].ID())
@@ -219,7 +219,7 @@ func (s *story) give(names ...string) {
 }
 
 // giveTogether sends complete blocks in one answer.
-func (s *story) giveTogether(names ...string) {
+func (s *harness) giveTogether(names ...string) {
 	s.Helper()
 	var all []chain.CheckedBlock
 	for _, name := range names {
@@ -230,7 +230,7 @@ func (s *story) giveTogether(names ...string) {
 }
 
 // hear sends an announcement. Without payments, it is a complete block.
-func (s *story) hear(from node.Peer, name string) node.Outcome {
+func (s *harness) hear(from node.Peer, name string) node.Outcome {
 	s.Helper()
 	if len(s.blocks[name].Txs()) == 0 {
 		s.given = append(s.given, s.blocks[name].ID())
@@ -243,7 +243,7 @@ func (s *story) hear(from node.Peer, name string) node.Outcome {
 }
 
 // cameAs compares the result of Foresee with the outcome of Announced.
-func (s *story) cameAs(foreseen error, out node.Outcome) {
+func (s *harness) cameAs(foreseen error, out node.Outcome) {
 	s.Helper()
 	same := errors.Is(out.Why, foreseen) || chain.KindOf(foreseen) != "" && chain.KindOf(out.Why) == chain.KindOf(foreseen)
 	if foreseen != nil && (out.Verdict == node.Accept || !same) {
@@ -257,16 +257,16 @@ func (s *story) cameAs(foreseen error, out node.Outcome) {
 }
 
 // meet connects a peer that claims the named tip.
-func (s *story) meet(peer node.Peer, tip string) node.Outcome {
+func (s *harness) meet(peer node.Peer, tip string) node.Outcome {
 	s.Helper()
 	return s.done(s.n.Hello(s.now, peer, s.helloOf(tip)))
 }
 
-func (s *story) helloOf(tip string) node.Hello {
+func (s *harness) helloOf(tip string) node.Hello {
 	return node.Hello{Genesis: s.p.GenesisID(), Tip: s.claim("", tip, uint64(s.now)), Time: s.now}
 }
 
-func (s *story) claim(peer node.Peer, tip string, counter uint64) node.TipClaim {
+func (s *harness) claim(peer node.Peer, tip string, counter uint64) node.TipClaim {
 	st := s.states[tip]
 	h := s.p.Genesis.Header
 	if tip != "0" {
@@ -276,7 +276,7 @@ func (s *story) claim(peer node.Peer, tip string, counter uint64) node.TipClaim 
 }
 
 // tip checks the node's tip.
-func (s *story) tip(want string) {
+func (s *harness) tip(want string) {
 	s.Helper()
 	if got := s.name(s.n.Best().ID); got != want {
 		s.Fatalf("the tip is %s, want %s", got, want)
@@ -284,7 +284,7 @@ func (s *story) tip(want string) {
 }
 
 // verdict checks the verdict of the last step.
-func (s *story) verdict(want node.Verdict, why error) {
+func (s *harness) verdict(want node.Verdict, why error) {
 	s.Helper()
 	if s.out.Verdict != want || why == nil != (s.out.Why == nil) || why != nil && !errors.Is(s.out.Why, why) {
 		s.Fatalf("verdict %d because %v, want %d because %v", s.out.Verdict, s.out.Why, want, why)
@@ -292,7 +292,7 @@ func (s *story) verdict(want node.Verdict, why error) {
 }
 
 // reorg checks the last reorg.
-func (s *story) reorg(undone, applied []string) node.Reorg {
+func (s *harness) reorg(undone, applied []string) node.Reorg {
 	s.Helper()
 	list, _ := s.n.Reorgs(0)
 	if len(list) == 0 {
@@ -306,7 +306,7 @@ func (s *story) reorg(undone, applied []string) node.Reorg {
 }
 
 // asked returns the ids that the last step requested, by peer.
-func (s *story) asked(w node.Want) map[node.Peer][]string {
+func (s *harness) asked(w node.Want) map[node.Peer][]string {
 	m := map[node.Peer][]string{}
 	for _, a := range s.out.Ask {
 		if a.Request.Want == w {
@@ -317,7 +317,7 @@ func (s *story) asked(w node.Want) map[node.Peer][]string {
 }
 
 // check checks all invariants.
-func (s *story) check() {
+func (s *harness) check() {
 	s.Helper()
 	if err := s.n.Sound(); err != nil {
 		s.Fatal(err)
@@ -336,7 +336,7 @@ func (s *story) check() {
 }
 
 // offBest returns the size in bytes of the stored bodies that are not on the best chain.
-func (s *story) offBest() (bytes int) {
+func (s *harness) offBest() (bytes int) {
 	s.Helper()
 	all, err := s.disk.Recent(1 << 20)
 	if err != nil {
@@ -356,7 +356,7 @@ func (s *story) offBest() (bytes int) {
 }
 
 // replay connects the stored best chain from the genesis on.
-func (s *story) replay() (*chaintest.Ledger, map[chain.Hash]bool) {
+func (s *harness) replay() (*chaintest.Ledger, map[chain.Hash]bool) {
 	s.Helper()
 	l, txs := chaintest.Open(s.p), map[chain.Hash]bool{}
 	for h := uint64(1); h <= s.n.Best().Height; h++ {
@@ -379,7 +379,7 @@ func (s *story) replay() (*chaintest.Ledger, map[chain.Hash]bool) {
 	return l, txs
 }
 
-func (s *story) checkCoins(l *chaintest.Ledger) {
+func (s *harness) checkCoins(l *chaintest.Ledger) {
 	s.Helper()
 	var ops []chain.OutPoint
 	var sum, want chain.Amount
@@ -410,7 +410,7 @@ func (s *story) checkCoins(l *chaintest.Ledger) {
 	}
 }
 
-func (s *story) checkPool(l *chaintest.Ledger, confirmed map[chain.Hash]bool) {
+func (s *harness) checkPool(l *chaintest.Ledger, confirmed map[chain.Hash]bool) {
 	s.Helper()
 	spent := map[chain.OutPoint]bool{}
 	coins := chain.Coins{}
@@ -442,7 +442,7 @@ func (s *story) checkPool(l *chaintest.Ledger, confirmed map[chain.Hash]bool) {
 
 // checkBest is a brute-force fork choice. No branch of valid blocks with all
 // bodies may beat the tip, and the tip may only change to a branch that beats it.
-func (s *story) checkBest() {
+func (s *harness) checkBest() {
 	s.Helper()
 	got := s.n.Best()
 	given := map[chain.Hash]bool{}
@@ -467,7 +467,7 @@ func worthLeaving(tip, other chain.State) bool {
 	return more.Sign() > 0 && more.Lsh(more, 1).Cmp(other.Bits.Work().Big()) >= 0
 }
 
-func (s *story) connected(id chain.Hash, given map[chain.Hash]bool) bool {
+func (s *harness) connected(id chain.Hash, given map[chain.Hash]bool) bool {
 	for id != s.p.GenesisID() {
 		if !given[id] || s.wrong[id] {
 			return false

@@ -9,7 +9,7 @@ import (
 	"cairn/mempool"
 )
 
-func TestKindsAreLocal(t *testing.T) {
+func TestPolicyErrorsAreNotConsensusErrors(t *testing.T) {
 	for _, k := range mempool.Kinds() {
 		if k.Everywhere() {
 			t.Errorf("%s.Everywhere() = true", k)
@@ -17,7 +17,7 @@ func TestKindsAreLocal(t *testing.T) {
 	}
 }
 
-func TestLimitsOfOneTransaction(t *testing.T) {
+func TestSingleTransactionLimits(t *testing.T) {
 	p := mempool.New(mempool.Config{MaxTxSize: 1000, MinFeeRate: 2000})
 	refuse(t, p, pay(worth/2, 22, coin(1)), mempool.TooBig)
 	size := chain.Amount(chain.TxSize(1, 1, 0))
@@ -25,7 +25,7 @@ func TestLimitsOfOneTransaction(t *testing.T) {
 	add(t, p, pay(2*size, 1, coin(1)))
 }
 
-func TestReplacingManyAtOnce(t *testing.T) {
+func TestReplacementOfManyTransactions(t *testing.T) {
 	p := mempool.New(mempool.Config{})
 	var coins []chain.OutPoint
 	var all []chain.CheckedTx
@@ -44,7 +44,7 @@ func TestReplacingManyAtOnce(t *testing.T) {
 	}
 }
 
-func TestChainsAreBounded(t *testing.T) {
+func TestAncestorAndDescendantLimits(t *testing.T) {
 	p := mempool.New(mempool.Config{MaxAncestors: 3, MaxDescendants: 4})
 	a := pay(1000, 5, coin(1))
 	b, c, d := pay(1000, 1, out(a, 0)), pay(1000, 1, out(a, 1)), pay(1000, 1, out(a, 2))
@@ -134,7 +134,7 @@ func TestEvictionOfChildThenParent(t *testing.T) {
 	}
 }
 
-func TestAChildNeverEvictsItsParent(t *testing.T) {
+func TestChildNeverEvictsItsParent(t *testing.T) {
 	small := chain.TxSize(1, 1, 0)
 	a, b := pay(chain.Amount(small), 1, coin(1)), pay(chain.Amount(2*small), 1, coin(2))
 	p := mempool.New(mempool.Config{MaxBytes: 2 * small, MaxTxSize: 2 * small})
@@ -334,7 +334,7 @@ func TestRecheckDropsInvalidTransactions(t *testing.T) {
 	}
 }
 
-func TestAChildPaysForItsParent(t *testing.T) {
+func TestChildPaysForParent(t *testing.T) {
 	p := mempool.New(mempool.Config{})
 	parent := pay(300, 2, coin(1))
 	child := pay(9000, 2, out(parent, 0))
@@ -361,7 +361,7 @@ func TestAChildPaysForItsParent(t *testing.T) {
 	}
 }
 
-func TestCoinsOfThePool(t *testing.T) {
+func TestUnconfirmedCoins(t *testing.T) {
 	p := mempool.New(mempool.Config{})
 	a := pay(1000, 2, coin(1))
 	b := pay(1000, 1, out(a, 1))
@@ -385,7 +385,7 @@ func TestCoinsOfThePool(t *testing.T) {
 	}
 }
 
-func TestOwnPaymentsAreDueWithBackOff(t *testing.T) {
+func TestOwnPaymentsAreRebroadcastWithBackoff(t *testing.T) {
 	p := mempool.New(mempool.Config{Republish: 10, RepublishMax: 35})
 	mine, other := pay(1000, 1, coin(1)), pay(1000, 1, coin(2))
 	child := pay(1000, 1, out(mine, 0))
@@ -577,7 +577,7 @@ func TestJournalReportsGaps(t *testing.T) {
 	}
 }
 
-func TestFatesAreBoundedSeparatelyForConfirmed(t *testing.T) {
+func TestFateCacheHasSeparateLimitForConfirmed(t *testing.T) {
 	size := chain.TxSize(1, 1, 0)
 	p := mempool.New(mempool.Config{Memory: 3*size + size/2})
 	var all []chain.CheckedTx
@@ -597,7 +597,7 @@ func TestFatesAreBoundedSeparatelyForConfirmed(t *testing.T) {
 	}
 }
 
-func TestRates(t *testing.T) {
+func TestFeeRates(t *testing.T) {
 	for _, c := range []struct {
 		rate  mempool.FeeRate
 		bytes int

@@ -14,8 +14,8 @@ import (
 //	0 - b1 - b2 - b3      our branch, now the best one of all nodes
 //	 \- a1 - a2           followed by the other side during the partition
 func TestHelloReportsAbandonedBranches(t *testing.T) {
-	split := func(t *testing.T) *story {
-		s := tell(t, chaintest.Easy())
+	split := func(t *testing.T) *harness {
+		s := newHarness(t, chaintest.Easy())
 		s.Fork("0", "a1", "a2")
 		s.Fork("0", "b1", "b2", "b3")
 		return s
@@ -45,7 +45,7 @@ func TestHelloReportsAbandonedBranches(t *testing.T) {
 // The headers of each branch in a hello are requested only
 // once, so a peer that invents branches causes few requests.
 func TestInventedBranchesAreRequestedOnce(t *testing.T) {
-	s := tell(t, chaintest.Easy())
+	s := newHarness(t, chaintest.Easy())
 	s.Fork("0", "b1")
 	s.give("b1")
 	hello := s.helloOf("b1")
@@ -72,7 +72,7 @@ func TestInventedBranchesAreRequestedOnce(t *testing.T) {
 }
 
 // serve passes the node's requests to another node, and the answers back, until there are no more requests.
-func (s *story) serve(other *node.Node, name node.Peer) {
+func (s *harness) serve(other *node.Node, name node.Peer) {
 	s.Helper()
 	asks := s.out.Ask
 	for len(asks) > 0 {
@@ -93,7 +93,7 @@ func (s *story) serve(other *node.Node, name node.Peer) {
 	}
 }
 
-func (s *story) byID(id chain.Hash) chain.CheckedBlock {
+func (s *harness) byID(id chain.Hash) chain.CheckedBlock {
 	s.Helper()
 	for _, b := range s.blocks {
 		if b.ID() == id {
@@ -106,7 +106,7 @@ func (s *story) byID(id chain.Hash) chain.CheckedBlock {
 
 // In a large tree, the cached branch ends are reused for a moment, then renewed.
 func TestBranchEndsAreCached(t *testing.T) {
-	s := tell(t, chaintest.Easy())
+	s := newHarness(t, chaintest.Easy())
 	names := numbered("h", 1, 1500)
 	s.Fork("0", names...)
 	s.Fork("0", "a1", "a2")

@@ -16,8 +16,8 @@ import (
 // Other peers cannot make us dial: neither a peer that suggests others when it prunes us from its mesh
 // (gossipsub's peer exchange), nor a part of libp2p that was given an address. A peer dialled that way
 // would count as one that we chose.
-func TestNobodyMakesUsDial(t *testing.T) {
-	a, liar, other := begin(t, eager()), bare(t), bare(t)
+func TestPeersCannotTriggerDials(t *testing.T) {
+	a, liar, other := startPeer(t, eager()), bare(t), bare(t)
 	came := make(chan struct{}, 9)
 	other.Network().Notify(&network.NotifyBundle{ConnectedF: func(network.Network, network.Conn) { came <- struct{}{} }})
 	connect(t, liar, a)
@@ -37,7 +37,7 @@ func TestNobodyMakesUsDial(t *testing.T) {
 	if err := a.host.Connect(t.Context(), infoOf(other)); err == nil {
 		t.Error("libp2p may dial without allowDial")
 	}
-	silent(t, came)
+	expectNone(t, came)
 	if err := a.Connect(t.Context(), fullAddr(other.Addrs()[0], other.ID())); err != nil {
 		t.Errorf("a cannot dial: %v", err)
 	}
@@ -66,7 +66,7 @@ func signed(t *testing.T, h host.Host) []byte {
 
 // libp2p may dial only the address that we are dialling, whatever other peers report about that peer.
 // For a DNS name, it may dial any address.
-func TestOnlyWhatIsCalledIsDialled(t *testing.T) {
+func TestOnlyRequestedAddressIsDialled(t *testing.T) {
 	g := newConnGater()
 	here, there := multiaddr("203.0.113.7"), multiaddr("192.168.1.1")
 	if g.InterceptPeerDial("p") || g.InterceptAddrDial("p", here) {

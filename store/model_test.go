@@ -15,8 +15,8 @@ import (
 	"cairn/node"
 )
 
-// asked is what can be asked of a store, and of one snapshot of it.
-type asked interface {
+// querier is what can be asked of a store, and of one snapshot of it.
+type querier interface {
 	Tip() (node.Entry, error)
 	Entry(chain.Hash) (node.Entry, error)
 	At(height uint64) (chain.Hash, error)
@@ -34,9 +34,9 @@ type asked interface {
 	Get(name string) ([]byte, bool, error)
 }
 
-// rememberer is what both stores are.
-type rememberer interface {
-	asked
+// testStore is what both stores are.
+type testStore interface {
+	querier
 	Commit(...node.Step) error
 	Put(name string, value []byte) error
 	Reader() (*Reader, error)
@@ -44,60 +44,60 @@ type rememberer interface {
 }
 
 var (
-	_ rememberer = (*Badger)(nil)
-	_ rememberer = (*Memory)(nil)
-	_ asked      = (*Reader)(nil)
+	_ testStore = (*Badger)(nil)
+	_ testStore = (*Memory)(nil)
+	_ querier   = (*Reader)(nil)
 )
 
-// stone is a block of a world, and what the rules say about the chain below it.
-type stone struct {
+// modelBlock is a block of a model, with the state of the chain that ends in it.
+type modelBlock struct {
 	entry  node.Entry
 	body   chain.CheckedBlock
 	diff   chain.Diff
 	coins  chain.Coins // after it
-	parent *stone      // nil for the genesis
+	parent *modelBlock // nil for the genesis
 }
 
-func (s *stone) id() chain.Hash { return s.entry.State.ID }
+func (s *modelBlock) id() chain.Hash { return s.entry.State.ID }
 
-// world is a naive twin of a store: every block in one map, everything asked for
+// model is a naive twin of a store: every block in one map, everything asked for
 // recomputed from bodies. Its steps lead a store through the same changes.
-type world struct {
+type model struct {
 	p      *chain.Params
 	rnd    *rand.Rand
-	stones map[chain.Hash]*stone
-	order  []*stone // as stored
-	tip    *stone
+	stones map[chain.Hash]*modelBlock
+	order  []*modelBlock // as stored
+	tip    *modelBlock
 	txs    []*chain.Tx // ever made, to be put on several branches
 }
 
-func newWorld(p *chain.Params, seed uint64) *world {
+func newModel(p *chain.Params, seed uint64) *model {
 	body, err := chain.Remembered(p.GenesisID(), p.Genesis.Bytes())
 	if err != nil {
 		panic(err)
 	}
-	g := &stone{
+	g := &modelBlock{
 		entry: node.Entry{Header: body.Header(), State: p.GenesisState(), Status: node.Complete},
 		body:  body, diff: p.GenesisCoins(), coins: chain.Coins{},
 	}
 	g.coins.Apply(g.diff)
-	w := &world{p: p, rnd: rand.New(rand.NewPCG(seed, 1)), stones: map[chain.Hash]*stone{}, tip: g}
+	w := &model{p: p, rnd: rand.New(rand.NewPCG(seed, 1)), stones: map[chain.Hash]*modelBlock{}, tip: g}
 	w.keep(g)
 	return w
 }
 
-func (w *world) keep(s *stone) {
+func (w *model) keep(s *modelBlock) {
 	w.stones[s.id()] = s
 	w.order = append(w.order, s)
 }
 
-// connect makes a stone of a body on parent, as the rules do.
-func (w *world) connect(parent *stone, body chain.CheckedBlock) (*stone, error) {
+// connect applies the consensus rules to a body on top of parent.
+func (w *model) connect(parent *modelBlock, body chain.CheckedBlock) (*modelBlock, error) {
 	state, diff, err := chain.Connect(w.p, parent.entry.State, body, parent.coins.Find(body.Needs()))
 	if err != nil {
 		return nil, err
 	}
-	s := &stone{
+	s := &modelBlock{
 		entry: node.Entry{Header: body.Header(), State: state, Status: node.Complete},
 		body:  body, diff: diff, coins: maps.Clone(parent.coins), parent: parent,
 	}
@@ -106,7 +106,7 @@ func (w *world) connect(parent *stone, body chain.CheckedBlock) (*stone, error) 
 }
 
 // grow makes a block on parent with transactions old and new.
-func (w *world) grow(parent *stone) *stone {
+func (w *model) grow(parent *modelBlock) *modelBlock {
 	scratch := maps.Clone(parent.coins)
 	height := parent.entry.State.Height + 1
 	var txs []*chain.Tx
@@ -132,10 +132,10 @@ func (w *world) grow(parent *stone) *stone {
 	return s
 }
 
-func (w *world) anyone() chain.Address { return chaintest.Address(w.rnd.IntN(10)) }
+func (w *model) anyone() chain.Address { return chaintest.Address(w.rnd.IntN(10)) }
 
 // spend applies t to coins if it may be spent there.
-func (w *world) spend(coins chain.Coins, t *chain.Tx, height uint64) bool {
+func (w *model) spend(coins chain.Coins, t *chain.Tx, height uint64) bool {
 	for i := range t.Inputs {
 		c, ok := coins[t.Inputs[i].Prev]
 		if !ok || !w.p.Mature(c, height) {
@@ -151,7 +151,7 @@ func (w *world) spend(coins chain.Coins, t *chain.Tx, height uint64) bool {
 	return true
 }
 
-func (w *world) payment(coins chain.Coins, height uint64) *chain.Tx {
+func (w *model) payment(coins chain.Coins, height uint64) *chain.Tx {
 	list := slices.DeleteFunc(sortedCoins(coins), func(c chain.Coin) bool { return !w.p.Mature(c, height) || c.Value < 100 })
 	if len(list) == 0 {
 		return nil
@@ -166,12 +166,12 @@ func sortedCoins(coins chain.Coins) []chain.Coin {
 	return slices.SortedFunc(maps.Values(coins), func(a, b chain.Coin) int { return a.OutPoint.Compare(b.OutPoint) })
 }
 
-func arrival(s *stone) ([]node.Entry, []chain.CheckedBlock) {
+func arrival(s *modelBlock) ([]node.Entry, []chain.CheckedBlock) {
 	return []node.Entry{s.entry}, []chain.CheckedBlock{s.body}
 }
 
 // extend puts s, which the store has not seen, on the tip.
-func (w *world) extend(s *stone) node.Step {
+func (w *model) extend(s *modelBlock) node.Step {
 	step := node.Step{Tip: s.id(), Diff: s.diff}
 	step.Entries, step.Bodies = arrival(s)
 	w.keep(s)
@@ -180,20 +180,20 @@ func (w *world) extend(s *stone) node.Step {
 }
 
 // aside stores s, which the store has not seen, on a side branch.
-func (w *world) aside(s *stone) node.Step {
+func (w *model) aside(s *modelBlock) node.Step {
 	step := node.Step{Tip: w.tip.id()}
 	step.Entries, step.Bodies = arrival(s)
 	w.keep(s)
 	return step
 }
 
-// reorganise leads from the tip to a stored stone, one step a block.
-func (w *world) reorganise(to *stone) (steps []node.Step) {
+// reorganise returns the steps from the tip to a stored block, one for each block.
+func (w *model) reorganise(to *modelBlock) (steps []node.Step) {
 	for !w.below(w.tip, to) {
 		steps = append(steps, node.Step{Tip: w.tip.parent.id(), Undo: true, Diff: w.tip.diff.Inverse()})
 		w.tip = w.tip.parent
 	}
-	var path []*stone
+	var path []*modelBlock
 	for s := to; s != w.tip; s = s.parent {
 		path = append(path, s)
 	}
@@ -205,22 +205,22 @@ func (w *world) reorganise(to *stone) (steps []node.Step) {
 }
 
 // below tells whether a is s or an ancestor of s.
-func (w *world) below(a, s *stone) bool {
+func (w *model) below(a, s *modelBlock) bool {
 	for s != nil && s.entry.State.Height > a.entry.State.Height {
 		s = s.parent
 	}
 	return s == a
 }
 
-// condemn marks a stored stone off the best chain.
-func (w *world) condemn(s *stone) node.Step {
+// condemn marks a stored block outside the best chain as invalid.
+func (w *model) condemn(s *modelBlock) node.Step {
 	s.entry.Status = node.Condemned
 	return node.Step{Tip: w.tip.id(), Condemned: []chain.Hash{s.id()}}
 }
 
-// some is a random complete stone among the last few, off the best chain or any.
-func (w *world) some(off bool) *stone {
-	list := slices.DeleteFunc(slices.Clone(w.order[max(0, len(w.order)-12):]), func(s *stone) bool {
+// some returns a random complete block among the last few, optionally outside the best chain.
+func (w *model) some(off bool) *modelBlock {
+	list := slices.DeleteFunc(slices.Clone(w.order[max(0, len(w.order)-12):]), func(s *modelBlock) bool {
 		return s.entry.Status == node.Condemned || s.parent == nil || off && w.below(s, w.tip)
 	})
 	if len(list) == 0 {
@@ -230,7 +230,7 @@ func (w *world) some(off bool) *stone {
 }
 
 // act does one random thing and gives the steps of it.
-func (w *world) act() []node.Step {
+func (w *model) act() []node.Step {
 	switch n := w.rnd.IntN(10); {
 	case n < 3: // a branch
 		if s := w.some(false); s != nil {
@@ -258,11 +258,11 @@ func (w *world) act() []node.Step {
 }
 
 // parent tells whether anything builds on s.
-func (w *world) parent(s *stone) bool {
-	return slices.ContainsFunc(w.order, func(o *stone) bool { return o.parent == s })
+func (w *model) parent(s *modelBlock) bool {
+	return slices.ContainsFunc(w.order, func(o *modelBlock) bool { return o.parent == s })
 }
 
-func (w *world) best() (chain []*stone) {
+func (w *model) best() (chain []*modelBlock) {
 	for s := w.tip; s != nil; s = s.parent {
 		chain = append(chain, s)
 	}
@@ -271,7 +271,7 @@ func (w *world) best() (chain []*stone) {
 }
 
 // compare asks the store everything and holds each answer against the naive one.
-func (w *world) compare(t *testing.T, s asked) {
+func (w *model) compare(t *testing.T, s querier) {
 	t.Helper()
 	w.compareEntries(t, s)
 	w.compareCoins(t, s)
@@ -282,7 +282,7 @@ func (w *world) compare(t *testing.T, s asked) {
 	}
 }
 
-func (w *world) compareEntries(t *testing.T, s asked) {
+func (w *model) compareEntries(t *testing.T, s querier) {
 	t.Helper()
 	tip, err := s.Tip()
 	equal(t, "tip", tip, w.tip.entry, err)
@@ -314,7 +314,7 @@ func (w *world) compareEntries(t *testing.T, s asked) {
 	w.compareRecent(t, s)
 }
 
-func (w *world) compareRecent(t *testing.T, s asked) {
+func (w *model) compareRecent(t *testing.T, s querier) {
 	t.Helper()
 	var top uint64
 	for _, o := range w.order {
@@ -344,9 +344,9 @@ func (w *world) compareRecent(t *testing.T, s asked) {
 	}
 }
 
-func (w *world) compareCoins(t *testing.T, s asked) {
+func (w *model) compareCoins(t *testing.T, s querier) {
 	t.Helper()
-	coins := chain.Coins{} // replayed, not taken from the stones
+	coins := chain.Coins{} // replayed, not taken from the blocks
 	var ever []chain.OutPoint
 	var total chain.Amount
 	for _, o := range w.best() {
@@ -382,7 +382,7 @@ func (w *world) compareCoins(t *testing.T, s asked) {
 	equal(t, "tip", info.Tip, w.tip.entry.State, err)
 }
 
-func (w *world) compareHistory(t *testing.T, s asked) {
+func (w *model) compareHistory(t *testing.T, s querier) {
 	t.Helper()
 	for _, a := range chain.Prefunded() {
 		want := w.history(a)
@@ -406,7 +406,7 @@ func (w *world) compareHistory(t *testing.T, s asked) {
 }
 
 // history is what block after block says about one address, newest first.
-func (w *world) history(a chain.Address) (items []HistoryItem) {
+func (w *model) history(a chain.Address) (items []HistoryItem) {
 	for _, o := range w.best() {
 		b := o.body.Block()
 		for pos, id := range b.Leaves() {
@@ -434,7 +434,7 @@ func (w *world) history(a chain.Address) (items []HistoryItem) {
 	return items
 }
 
-func (w *world) compareIndexes(t *testing.T, s asked) {
+func (w *model) compareIndexes(t *testing.T, s querier) {
 	t.Helper()
 	blocks, spenders := map[chain.Hash][]chain.Hash{}, map[chain.OutPoint][]chain.Hash{}
 	for _, o := range w.order {
@@ -490,8 +490,8 @@ func dump(t testing.TB, d kvStore) map[string]string {
 	return dumpOf(t, d.view)
 }
 
-// whole is every key of a store's disk, once nothing is unflushed.
-func whole(t testing.TB, b *chainDB) map[string]string {
+// flushedKeys is every key of a store's disk, once nothing is unflushed.
+func flushedKeys(t testing.TB, b *chainDB) map[string]string {
 	t.Helper()
 	if err := b.Settle(); err != nil {
 		t.Fatal(err)
@@ -499,20 +499,20 @@ func whole(t testing.TB, b *chainDB) map[string]string {
 	return dump(t, b.kv)
 }
 
-// told is every key that a store tells of; the write-back cache is its own matter.
-func told(t testing.TB, b *chainDB) map[string]string {
+// visibleKeys is every key that a store tells of; the write-back cache is its own matter.
+func visibleKeys(t testing.TB, b *chainDB) map[string]string {
 	t.Helper()
-	return toldBy(t, b.viewLatest)
+	return visibleKeysOf(t, b.viewLatest)
 }
 
-func toldBy(t testing.TB, view func(func(snapshot) error) error) map[string]string {
+func visibleKeysOf(t testing.TB, view func(func(snapshot) error) error) map[string]string {
 	t.Helper()
 	all := dumpOf(t, view)
-	maps.DeleteFunc(all, func(key, _ string) bool { return tellsOfDue(key) })
+	maps.DeleteFunc(all, func(key, _ string) bool { return isWriteBackKey(key) })
 	return all
 }
 
-func tellsOfDue(key string) bool {
+func isWriteBackKey(key string) bool {
 	return key[0] == kindFlushed || key[0] == kindFlushTarget || key[0] == kindUnindexed
 }
 

@@ -21,15 +21,15 @@ var errFault = errors.New("a lie about a block")
 
 // A named peer that breaks the rules is not banned: it is disconnected and logged, and may return after a
 // cooldown.
-func TestNamedPeersAreSentAwayNotBanned(t *testing.T) {
-	log := &diary{}
-	b := begin(t, eager())
+func TestPersistentPeersAreDisconnectedNotBanned(t *testing.T) {
+	log := &syncLog{}
+	b := startPeer(t, eager())
 	cfg := to(eager(), b)
 	cfg.Pace.Cooldown = time.Hour // only a test ends it
 	cfg.Bans = FileStorage(t.TempDir() + "/bans")
 	cfg.Logger = slog.New(slog.NewTextHandler(log, nil))
-	a := begin(t, cfg)
-	acquainted(t, a, b)
+	a := startPeer(t, cfg)
+	awaitGossip(t, a, b)
 	for range maxFaults {
 		a.Blame(b.ID(), errFault)
 	}
@@ -53,7 +53,7 @@ func TestNamedPeersAreSentAwayNotBanned(t *testing.T) {
 	if err := b.Connect(t.Context(), a.Addrs()[0]); err == nil {
 		eventually(t, "the connection is closed", func() bool { return !b.connected.connected(a.host.ID()) })
 	}
-	silent(t, a.joined)
+	expectNone(t, a.joined)
 	a.gater.startCooldown(b.host.ID(), cooldown{until: time.Now()}) // the cooldown is over
 	expect(t, a.joined, b.ID())
 	if w := a.PersistentPeers(); !w[0].CooldownEnd.IsZero() {
@@ -63,7 +63,7 @@ func TestNamedPeersAreSentAwayNotBanned(t *testing.T) {
 		t.Errorf("it is back, and KeptOut returns %+v", out)
 	}
 	a.Blame(b.ID(), errFault)
-	silent(t, a.left) // earlier faults are forgiven
+	expectNone(t, a.left) // earlier faults are forgiven
 	for range maxFaults - 1 {
 		a.Blame(b.ID(), errFault)
 	}
@@ -74,7 +74,7 @@ func TestNamedPeersAreSentAwayNotBanned(t *testing.T) {
 
 // An automatic ban of an address does not apply to a peer that the user named there. A ban by the user
 // does.
-func TestNamedPeersAndBannedAddresses(t *testing.T) {
+func TestPersistentPeersAndAddressBans(t *testing.T) {
 	g := newConnGater()
 	addr := ma.StringCast("/ip4/203.0.113.7/tcp/1")
 	ban := until(time.Hour)
@@ -104,8 +104,8 @@ func TestNamedPeersAndBannedAddresses(t *testing.T) {
 
 // A peer counts as named while it is being dialled for the user. After a failure it only does if the user
 // named it meanwhile.
-func TestFailedCallTakesNothingBack(t *testing.T) {
-	a := begin(t, eager())
+func TestFailedDialKeepsPersistentPeer(t *testing.T) {
+	a := startPeer(t, eager())
 	deaf, err := new(net.ListenConfig).Listen(t.Context(), "tcp", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)
@@ -148,9 +148,9 @@ func TestFailedCallTakesNothingBack(t *testing.T) {
 }
 
 // Unban ends the cooldown of a named peer.
-func TestUnbanEndsARest(t *testing.T) {
-	b := begin(t, eager())
-	a := begin(t, to(eager(), b))
+func TestUnbanEndsCooldown(t *testing.T) {
+	b := startPeer(t, eager())
+	a := startPeer(t, to(eager(), b))
 	expect(t, a.joined, b.ID())
 	a.ban(b.host.ID(), "a test")
 	expect(t, a.left, b.ID())
@@ -164,7 +164,7 @@ func TestUnbanEndsARest(t *testing.T) {
 }
 
 // A private address is accepted only from a peer in the same network, and an unroutable one from none.
-func TestHearsayOfPrivateNetworks(t *testing.T) {
+func TestRelayedPrivateAddressesAreFiltered(t *testing.T) {
 	for _, c := range []struct {
 		told, teller string
 		heard        bool
@@ -210,16 +210,16 @@ func multiaddr(ip string) ma.Multiaddr {
 }
 
 // PersistentPeers reports that a named peer is of another network, until a peer of ours answers there.
-func TestNamedPeerOfAnotherNetworkIsTold(t *testing.T) {
+func TestPersistentPeersReportsWrongNetwork(t *testing.T) {
 	other := eager()
 	other.Genesis = chain.Regtest().GenesisID()
 	other.Pace.Stranger = time.Hour // either side may notice first
 	for _, mine := range []time.Duration{time.Millisecond, time.Hour} {
 		other.Key, other.Listen = newKey(t), []string{loopback}
-		b := begin(t, other)
+		b := startPeer(t, other)
 		cfg := to(eager(), b)
 		cfg.Pace.Stranger = mine
-		a := begin(t, cfg)
+		a := startPeer(t, cfg)
 		eventually(t, "they connected", func() bool { return a.connected.connected(b.host.ID()) || a.PersistentPeers()[0].Trouble != nil })
 		if mine == time.Hour {
 			eventually(t, "b was identified", func() bool { return len(a.connected.strangers(0)) == 1 })
@@ -229,7 +229,7 @@ func TestNamedPeerOfAnotherNetworkIsTold(t *testing.T) {
 		cfg = eager()
 		cfg.Key, cfg.Listen = other.Key, []string{b.host.Addrs()[0].String()}
 		b.Close()
-		begin(t, cfg)
+		startPeer(t, cfg)
 		a.dialer.retryNow()
 		expect(t, a.joined, b.ID())
 		if w := a.PersistentPeers()[0]; w.Trouble != nil || !w.Connected {
@@ -239,8 +239,8 @@ func TestNamedPeerOfAnotherNetworkIsTold(t *testing.T) {
 }
 
 // If the user disconnects a peer while it is being dialled, the dial does not bring it back.
-func TestDisconnectedWhileDialled(t *testing.T) {
-	a, b := begin(t, eager()), begin(t, eager())
+func TestDisconnectDuringDial(t *testing.T) {
+	a, b := startPeer(t, eager()), startPeer(t, eager())
 	dial, dialling, proceed, reached := a.dialer.dial, make(chan struct{}), make(chan struct{}), make(chan error, 1)
 	a.dialer.dial = func(one target) (peer.ID, error) {
 		close(dialling)
@@ -266,8 +266,8 @@ func TestDisconnectedWhileDialled(t *testing.T) {
 
 // If the user removes a peer while it is being dialled, an older connection stays open: it has another
 // reason.
-func TestCallThatIsTakenBackCutsNobody(t *testing.T) {
-	a, b := begin(t, eager()), begin(t, eager())
+func TestCancelledDialKeepsExistingConnection(t *testing.T) {
+	a, b := startPeer(t, eager()), startPeer(t, eager())
 	link(t, b, a)
 	dropped := make(chan struct{})
 	drop := a.dialer.drop
@@ -287,5 +287,5 @@ func TestCallThatIsTakenBackCutsNobody(t *testing.T) {
 	if a.gater.isNamed(b.host.ID()) || !a.connected.connected(b.host.ID()) {
 		t.Error("it is still named, or was disconnected")
 	}
-	silent(t, a.left)
+	expectNone(t, a.left)
 }

@@ -14,7 +14,7 @@ import (
 const testUser, testPassword = "someone", "hunter2"
 
 // serve starts a server on a free port and closes it at the end of the test.
-func serve(t testing.TB, w *world, change ...func(*Config)) *Server {
+func serve(t testing.TB, w *fakeNode, change ...func(*Config)) *Server {
 	t.Helper()
 	cfg := Config{
 		Listen: "127.0.0.1:0", Cookie: filepath.Join(t.TempDir(), ".cookie"),
@@ -40,8 +40,8 @@ func serve(t testing.TB, w *world, change ...func(*Config)) *Server {
 	return s
 }
 
-// said is a response in any JSON-RPC version.
-type said struct {
+// testResponse is a response in any JSON-RPC version.
+type testResponse struct {
 	Version string          `json:"jsonrpc"`
 	Result  json.RawMessage `json:"result"`
 	Error   *Error          `json:"error"`
@@ -49,14 +49,14 @@ type said struct {
 }
 
 // ask calls a method with JSON-RPC 1.0, without HTTP.
-func ask(t testing.TB, s *Server, method string, params ...any) (said, int) {
+func ask(t testing.TB, s *Server, method string, params ...any) (testResponse, int) {
 	t.Helper()
 	body, err := json.Marshal(map[string]any{"id": 1, "method": method, "params": list(params)})
 	if err != nil {
 		t.Fatal(err)
 	}
 	status, answer := s.answer(context.Background(), body)
-	var a said
+	var a testResponse
 	if err := json.Unmarshal(answer, &a); err != nil {
 		t.Fatalf("%s answers %q: %v", method, answer, err)
 	}
