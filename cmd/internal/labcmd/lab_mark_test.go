@@ -161,7 +161,7 @@ func TestMarkGivesEachStudentARowAndKeepsEdits(t *testing.T) {
 	}
 }
 
-func TestMarkTellsEditedLinksFromNewerOnes(t *testing.T) {
+func TestMarkDistinguishesEditedLinksFromNewerVersions(t *testing.T) {
 	dir := t.TempDir()
 	saveIn(t, dir, "claimed.txt", linkTo(t, traitor(t, "Eve", "ORDER1"), func(s *exercise.Solution) { s.Solved = true }))
 	saveIn(t, dir, "renamed.txt", linkTo(t, traitor(t, "Ada", "ORDER3"), func(s *exercise.Solution) { s.Ref += "m" }))
@@ -183,7 +183,7 @@ func TestMarkKeepsStudentsTextInItsCell(t *testing.T) {
 	}
 }
 
-func TestMarkLeavesOtherFilesAlone(t *testing.T) {
+func TestMarkKeepsForeignFiles(t *testing.T) {
 	dir := t.TempDir()
 	cmdtest.Run(t, "lab", "mark", dir).Expect(t, cmdutil.ExitUsage, "contains no files")
 	saveIn(t, dir, "a.txt", "I forgot the link.")

@@ -77,7 +77,7 @@ func TestSweepInParts(t *testing.T) {
 	}
 }
 
-func TestParts(t *testing.T) {
+func TestParsePart(t *testing.T) {
 	for text, want := range map[string]part{"": {}, "3/10": {3, 10}, "i/10": {10, 10}, "1/1": {1, 1}} {
 		if p, err := parsePart(text, func(name string) string { return map[string]string{"JOB_COMPLETION_INDEX": "0"}[name] }); err != nil || p != want {
 			t.Errorf("%q: %+v, %v", text, p, err)
@@ -90,7 +90,7 @@ func TestParts(t *testing.T) {
 	}
 }
 
-func TestReportOfSweep(t *testing.T) {
+func TestSweepWritesReport(t *testing.T) {
 	dir := t.TempDir()
 	page := filepath.Join(dir, "r.html")
 	args := []string{"sim", "sweep", "stale", "--set", "delay=100ms,1s", "--set", "blocks=50", "--seeds", "1..2", "--report", page}
@@ -109,7 +109,7 @@ func TestReportOfSweep(t *testing.T) {
 }
 
 // A run of a sweep can be repeated on its own, with the setting and seed from the CSV file.
-func TestRunOfSweep(t *testing.T) {
+func TestSweepRunIsReproducible(t *testing.T) {
 	table := filepath.Join(t.TempDir(), "t.csv")
 	cmdtest.Run(t, "sim", "sweep", "partition", "--set", "at _ heal=60s,90s", "--seeds", "3", "--csv", table).Expect(t, cmdutil.ExitOK)
 	lines, err := csv.NewReader(strings.NewReader(readAll(t, table))).ReadAll()

@@ -108,7 +108,7 @@ func TestSweepAndMergeKeepAddedColumn(t *testing.T) {
 	}
 }
 
-func TestSweepLeavesFileOfSpreadsheetAlone(t *testing.T) {
+func TestSweepKeepsFileSavedBySpreadsheet(t *testing.T) {
 	inFolderOfRelease(t)
 	rewrite(t, "race.csv", ",", ";")
 	rewrite(t, "race.csv", `(\d)\.`, "$1,")

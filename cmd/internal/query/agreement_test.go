@@ -6,7 +6,7 @@ import (
 	"cairn/cmd/internal/cmdtest"
 )
 
-func TestTallySaysAllOnlyIfTrueOfAll(t *testing.T) {
+func TestTallySaysAllOnlyIfEveryNodeAgrees(t *testing.T) {
 	for depths, want := range map[string]string{
 		"4 5 6":        "depth at least 4 on all 3 nodes",
 		"4":            "depth at least 4 on this node",

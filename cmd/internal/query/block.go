@@ -15,6 +15,7 @@ import (
 	"cairn/rpc"
 )
 
+// BlockCommand returns the command `cairn block`.
 func BlockCommand() *cobra.Command {
 	cmd := cmdutil.ClientCommand("block {ID | HEIGHT}", "Show a block and its transactions", cmdutil.ExactArgs("ID or HEIGHT"), func(env *cmdutil.Env, node *rpc.Client, args []string) error {
 		id, err := blockID(env, node, args[0])
@@ -112,6 +113,7 @@ func paid(tx *rpc.Tx) (sum rpc.Amount) {
 	return sum
 }
 
+// TxCommand returns the command `cairn tx`.
 func TxCommand() *cobra.Command {
 	return cmdutil.ClientCommand("tx TXID", "Show a transaction and its confirmations on each node", cmdutil.ExactArgs("TXID"), func(env *cmdutil.Env, node *rpc.Client, args []string) error {
 		id, err := env.ResolveID(args[0])

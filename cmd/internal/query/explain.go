@@ -14,6 +14,7 @@ import (
 	"cairn/rpc"
 )
 
+// ExplainCommand returns the command `cairn explain`.
 func ExplainCommand() *cobra.Command {
 	cmd := cmdutil.ClientCommand("explain {TXID | BLOCK | fork}", "Explain what happened to a transaction, a block or a fork", cmdutil.ExactArgs("TXID, BLOCK or fork"), runExplain)
 	cmd.Long = "Explains what happened to a transaction or a block from the node's point of view: when\n" +

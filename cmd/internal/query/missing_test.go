@@ -34,7 +34,7 @@ func TestWaitNamesAMissingPeerOnce(t *testing.T) {
 	}
 }
 
-func TestDismiss(t *testing.T) {
+func TestPeersDismiss(t *testing.T) {
 	f := cmdtest.NewFakeNode(t)
 	f.AnswerDepths("6 vanished")
 	f.Answer("dismisspeer", []string{"12D3KooWpeerB", "/ip4/127.0.0.1/tcp/1"})

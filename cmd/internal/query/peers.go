@@ -15,6 +15,7 @@ import (
 	"cairn/rpc"
 )
 
+// PeersCommand returns the command `cairn peers`.
 func PeersCommand() *cobra.Command {
 	cmd := cmdutil.ClientCommand("peers", "List the node's peers, and manage its connections", cmdutil.NoArgs, cmdutil.WithAnswerTimeout(listPeers))
 	cmd.AddCommand(

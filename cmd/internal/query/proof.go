@@ -20,6 +20,7 @@ import (
 
 type proofOptions struct{ block, headers string }
 
+// ProofCommand returns the command `cairn proof`.
 func ProofCommand() *cobra.Command {
 	var o proofOptions
 	cmd := cmdutil.ClientCommand("proof TXID", "Create a proof of a payment that can be checked with block headers only", cmdutil.ExactArgs("TXID"), o.run)
@@ -118,6 +119,7 @@ func askHeaders(ctx context.Context, node *rpc.Client, p *chain.Params) ([]byte,
 
 type verifyProofOptions struct{ headers, txid string }
 
+// VerifyProofCommand returns the command `cairn verify-proof`.
 func VerifyProofCommand() *cobra.Command {
 	var o verifyProofOptions
 	cmd := cmdutil.WithNodeFlags(&cobra.Command{

@@ -76,7 +76,7 @@ func TestPeers(t *testing.T) {
 }
 
 // The commands that change peers call the RPC methods of Bitcoin Core.
-func TestPeersChange(t *testing.T) {
+func TestPeersSubcommandsCallRPC(t *testing.T) {
 	f := cmdtest.NewFakeNode(t)
 	var called []string
 	for _, method := range []string{"addnode", "disconnectnode", "setnetworkactive", "setban"} {
@@ -110,7 +110,7 @@ func TestPeersChange(t *testing.T) {
 }
 
 // The external miners with the highest hash rates are listed, and their names are escaped.
-func TestStatusShowsOtherMiners(t *testing.T) {
+func TestStatusShowsStratumMiners(t *testing.T) {
 	f := cmdtest.NewFakeNode(t)
 	miners := &rpc.StratumStatus{
 		Listen: "127.0.0.1:29423", Connections: 3, Hashrate: 5_000_000, Found: 4, Lost: 1, Expected: 2,
@@ -132,7 +132,7 @@ func TestStatusShowsOtherMiners(t *testing.T) {
 	s.ExpectEscaped(t)
 }
 
-func TestTxThatWasRuledOut(t *testing.T) {
+func TestTxConflicted(t *testing.T) {
 	f := cmdtest.NewFakeNode(t)
 	f.Answer("getrawtransaction", rpc.Errorf(rpc.NotFound, "No such mempool or blockchain transaction"))
 	f.AnswerDepths("-1 0 ?")
@@ -148,7 +148,7 @@ func TestTxThatWasRuledOut(t *testing.T) {
 	f.Run(t, "tx", cmdtest.ID("tx").String()).Expect(t, cmdutil.ExitFailure, "is a block", "cairn block")
 }
 
-func TestTxInABlock(t *testing.T) {
+func TestTxConfirmed(t *testing.T) {
 	f := cmdtest.NewFakeNode(t)
 	fee := rpc.Amount(460)
 	f.Answer("getrawtransaction", rpc.Tx{

@@ -13,7 +13,7 @@ import (
 )
 
 // Commands accept shortened ids that are unique.
-func TestShortenedIDs(t *testing.T) {
+func TestResolveIDAcceptsAbbreviations(t *testing.T) {
 	f := cmdtest.NewFakeNode(t)
 	old, recent, waits := cmdtest.ID("old").String(), cmdtest.ID("recent").String(), cmdtest.ID("waits").String()
 	twin := cmdtest.ID("recent") // differs only in its first digits
@@ -57,7 +57,7 @@ func TestShortenedIDs(t *testing.T) {
 	f.Run(t, "wait", "12").Expect(t, cmdutil.ExitUsage, `"12" is not an id`)
 }
 
-func TestPeersByName(t *testing.T) {
+func TestResolvePeerAcceptsNames(t *testing.T) {
 	f := cmdtest.NewFakeNode(t)
 	a := cmdtest.Agreement("2 2 0")
 	a.Peers[0].Agent, a.Peers[1].Agent = "cairn/1.0(node2)", "cairn/1.0(node3)"

@@ -28,6 +28,7 @@ var Adversaries = []float64{0.1, 0.25, 0.4}
 
 type riskOptions struct{ depth, adversary, risk string }
 
+// RiskCommand returns the command `cairn risk`.
 func RiskCommand() *cobra.Command {
 	var o riskOptions
 	cmd := cmdutil.WithNodeFlags(&cobra.Command{

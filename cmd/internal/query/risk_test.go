@@ -16,9 +16,9 @@ import (
 	"cairn/rpc"
 )
 
-// published reads a published table from the test data of package converge. Each row maps
+// publishedTable reads a published table from the test data of package converge. Each row maps
 // column names to cells.
-func published(t *testing.T, name string) (rows []map[string]string) {
+func publishedTable(t *testing.T, name string) (rows []map[string]string) {
 	t.Helper()
 	f, err := os.Open(filepath.Join("..", "..", "..", "converge", "testdata", name))
 	if err != nil {
@@ -50,38 +50,38 @@ func float(t *testing.T, s string) float64 {
 	return f
 }
 
-// nine reports whether two numbers agree in their first nine digits.
-func nine(a, b float64) bool { return math.Abs(a-b) <= 5e-10*math.Abs(b) }
+// sameNineDigits reports whether two numbers agree in their first nine digits.
+func sameNineDigits(a, b float64) bool { return math.Abs(a-b) <= 5e-10*math.Abs(b) }
 
-// nowhere returns a data directory without a node.
-func nowhere(t *testing.T) string {
+// dirWithoutNode returns a data directory without a node.
+func dirWithoutNode(t *testing.T) string {
 	t.Setenv("HOME", t.TempDir())
 	return t.TempDir()
 }
 
-func TestRiskPrintsThePublishedTables(t *testing.T) {
-	dir := nowhere(t)
+func TestRiskMatchesPublishedTables(t *testing.T) {
+	dir := dirWithoutNode(t)
 	ask := func(q, z string) risk {
 		return cmdtest.Decode[risk](t, cmdtest.Run(t, "risk", "--data-dir", dir, "--adversary", q, "--depth", z, "--json"))
 	}
-	for _, row := range published(t, "nakamoto2008_section11.csv") {
+	for _, row := range publishedTable(t, "nakamoto2008_section11.csv") {
 		got := ask(row["q"], row["z"])
-		if !nine(got.Probability, float(t, row["P_exact_gpm"])) || !nine(got.Nakamoto, float(t, row["P_computed"])) || fmt.Sprintf("%.7f", got.Nakamoto) != row["P_printed"] {
+		if !sameNineDigits(got.Probability, float(t, row["P_exact_gpm"])) || !sameNineDigits(got.Nakamoto, float(t, row["P_computed"])) || fmt.Sprintf("%.7f", got.Nakamoto) != row["P_printed"] {
 			t.Errorf("q = %s, z = %s: %+v, want %v", row["q"], row["z"], got.Odds, row)
 		}
 	}
-	for _, row := range published(t, "rosenfeld2014_table1.csv") {
+	for _, row := range publishedTable(t, "rosenfeld2014_table1.csv") {
 		for column, cell := range row {
 			z, isDepth := strings.CutPrefix(column, "n=")
 			if !isDepth {
 				continue
 			}
-			if got := ask(row["q"], z); !nine(got.Rosenfeld, float(t, cell)) || got.Probability != got.Rosenfeld {
+			if got := ask(row["q"], z); !sameNineDigits(got.Rosenfeld, float(t, cell)) || got.Probability != got.Rosenfeld {
 				t.Errorf("q = %s, n = %s: %+v, want %s", row["q"], z, got.Odds, cell)
 			}
 		}
 	}
-	for _, row := range published(t, "depth_for_risk_0.1pct.csv") {
+	for _, row := range publishedTable(t, "depth_for_risk_0.1pct.csv") {
 		got := ask(row["q"], "1")
 		if z := got.Wait[0].Depth; z == nil || strconv.Itoa(*z) != row["z_exact_printed"] {
 			t.Errorf("q = %s: wait for %v, want %s", row["q"], z, row["z_exact_printed"])
@@ -90,18 +90,18 @@ func TestRiskPrintsThePublishedTables(t *testing.T) {
 }
 
 // The expected values are 1 − (p−q)·Σ C(2i, i)(pq)^i over i < z, computed with exact fractions.
-func TestSmallRisksHaveAllTheirDigits(t *testing.T) {
-	dir := nowhere(t)
+func TestRiskIsPreciseForSmallValues(t *testing.T) {
+	dir := dirWithoutNode(t)
 	for depth, want := range map[string]float64{"60": 2.16035189233e-28, "100": 2.99806564782e-46, "103": 1.37841586726e-47} {
 		s := cmdtest.Run(t, "risk", "--data-dir", dir, "--adversary", "10%", "--depth", depth, "--json")
-		if got := cmdtest.Decode[map[string]any](t, s)["probability"].(float64); !nine(got, want) {
+		if got := cmdtest.Decode[map[string]any](t, s)["probability"].(float64); !sameNineDigits(got, want) {
 			t.Errorf("depth %s: %.12g, want %.12g", depth, got, want)
 		}
 	}
 }
 
-func TestRiskForPeople(t *testing.T) {
-	dir := nowhere(t)
+func TestRiskTextOutput(t *testing.T) {
+	dir := dirWithoutNode(t)
 	s := cmdtest.Run(t, "risk", "--data-dir", dir)
 	s.Expect(t, cmdutil.ExitOK, "q = 10 %", "q = 25 %", "q = 40 %", "6      0.059141 %", "below 0.1 % from an attacker with 10 % of the work: wait for depth 6\n",
 		"with 25 % of the work: wait for depth 20\n", "with 40 % of the work: wait for depth 133\n",
@@ -116,8 +116,8 @@ func TestRiskForPeople(t *testing.T) {
 }
 
 // The effect of false block times depends on how fast the network's difficulty changes.
-func TestRiskWithFalseTimes(t *testing.T) {
-	dir := nowhere(t)
+func TestRiskWithForgedTimestamps(t *testing.T) {
+	dir := dirWithoutNode(t)
 	args := []string{"risk", "--data-dir", dir, "--adversary", "30%", "--depth", "45"}
 	last := 0.0
 	for _, network := range []string{"main", "dev"} {
@@ -135,8 +135,8 @@ func TestRiskWithFalseTimes(t *testing.T) {
 	}
 }
 
-func TestRiskIsCalledWrongly(t *testing.T) {
-	dir := nowhere(t)
+func TestRiskRejectsInvalidArguments(t *testing.T) {
+	dir := dirWithoutNode(t)
 	for _, args := range [][]string{
 		{"--adversary", "1.1"},
 		{"--adversary", "-0.1"},
@@ -189,7 +189,7 @@ func headersOf(parents map[string]string) func([]json.RawMessage) any {
 }
 
 // The risk does not depend on the node, so a node that accepts calls but does not answer must not hide it.
-func TestRiskWithASilentNode(t *testing.T) {
+func TestRiskWithUnresponsiveNode(t *testing.T) {
 	f := cmdtest.NewFakeNode(t)
 	gaveUp := make(chan struct{})
 	f.Answers["getchaintips"] = func([]json.RawMessage) any { <-gaveUp; return cmdtest.HangUp }

@@ -27,6 +27,7 @@ func RiskOf(d converge.Depth) *float64 {
 // RiskAt is like RiskOf, but accepts a depth from an RPC result, in which nil means unknown.
 func RiskAt(d *int64) *float64 { return RiskOf(DepthOf(d)) }
 
+// DepthOf converts a depth from an RPC result, where nil means unknown.
 func DepthOf(d *int64) converge.Depth {
 	if d == nil {
 		return converge.Depth{}

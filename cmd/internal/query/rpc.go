@@ -12,6 +12,7 @@ import (
 	"cairn/rpc"
 )
 
+// RPCCommand returns the command `cairn rpc`.
 func RPCCommand() *cobra.Command {
 	cmd := cmdutil.WithNodeFlags(&cobra.Command{
 		Use: "rpc METHOD [ARGUMENT…]", Short: "Call an RPC method of the node",

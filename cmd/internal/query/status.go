@@ -14,6 +14,7 @@ import (
 	"cairn/rpc"
 )
 
+// StatusCommand returns the command `cairn status`.
 func StatusCommand() *cobra.Command {
 	return cmdutil.ClientCommand("status", "Show the node's state", cmdutil.ExactArgs(), cmdutil.WithAnswerTimeout(func(env *cmdutil.Env, node *rpc.Client, _ []string) error {
 		raw, s, err := cmdutil.CallRaw[rpc.Status](env.Context(), node, "getstatus")
@@ -166,6 +167,7 @@ func reorgWords(r *rpc.Reorgs) string {
 	return fmt.Sprintf("%d since the start, the deepest undid %s", r.Count, cmdutil.Plural(r.Deepest, "block", "blocks"))
 }
 
+// TipsCommand returns the command `cairn tips`.
 func TipsCommand() *cobra.Command {
 	return cmdutil.ClientCommand("tips", "List the tips of all branches", cmdutil.ExactArgs(), func(env *cmdutil.Env, node *rpc.Client, _ []string) error {
 		raw, tips, err := cmdutil.CallRaw[[]rpc.Tip](env.Context(), node, "getchaintips")
@@ -185,6 +187,7 @@ func sayTips(out io.Writer, tips []rpc.Tip) {
 	t.Print(out, "")
 }
 
+// MempoolCommand returns the command `cairn mempool`.
 func MempoolCommand() *cobra.Command {
 	return cmdutil.ClientCommand("mempool", "List the unconfirmed transactions", cmdutil.ExactArgs(), func(env *cmdutil.Env, node *rpc.Client, _ []string) error {
 		info, err := cmdutil.Call[rpc.PoolInfo](env.Context(), node, "getmempoolinfo")

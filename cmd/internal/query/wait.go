@@ -30,6 +30,7 @@ type WaitOptions struct {
 	Timeout time.Duration
 }
 
+// WaitCommand returns the command `cairn wait`.
 func WaitCommand() *cobra.Command {
 	var o WaitOptions
 	cmd := cmdutil.WithNodeFlags(&cobra.Command{
@@ -239,6 +240,7 @@ func CountedRows(a rpc.Agreement) []converge.Row {
 	return rows
 }
 
+// DepthRow returns the depth on one node. fresh says whether the node's last message is recent.
 func DepthRow(o rpc.Opinion, fresh bool) converge.Row {
 	return converge.Row{Name: rpc.Clean(o.Peer), Fresh: fresh, Depth: DepthOf(o.Depth)}
 }
@@ -274,6 +276,7 @@ func (w *WaitResult) news(trouble error) string {
 	return s
 }
 
+// ExitError returns the error that sets the exit code for the result, or nil if the nodes agree.
 func (w *WaitResult) ExitError() error {
 	switch w.Result {
 	case Agreed:

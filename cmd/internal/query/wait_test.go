@@ -9,7 +9,7 @@ import (
 	"cairn/rpc"
 )
 
-func TestVerdictOfAWait(t *testing.T) {
+func TestJudgeWait(t *testing.T) {
 	for _, c := range []struct {
 		depths string
 		depth  int64
@@ -54,7 +54,7 @@ func TestWaitEndsWhenAllAgree(t *testing.T) {
 	}
 }
 
-func TestWaitForPrograms(t *testing.T) {
+func TestWaitJSONOutput(t *testing.T) {
 	f := cmdtest.NewFakeNode(t)
 	f.AnswerDepths("3 3 1")
 	s := f.Run(t, "wait", cmdtest.ID("tx").String(), "--confirmations", "3", "--nodes", "quorum", "--json")
@@ -72,7 +72,7 @@ func TestWaitForPrograms(t *testing.T) {
 	}
 }
 
-func TestWaitForWhatCannotCome(t *testing.T) {
+func TestWaitFailsOnConflict(t *testing.T) {
 	f := cmdtest.NewFakeNode(t)
 	f.AnswerDepths("0 0", "-1 0")
 	f.Run(t, "wait", cmdtest.ID("tx").String()).Expect(t, cmdutil.ExitFailure, "ruled out", `rival\x1b[2J, which spends`)
@@ -98,7 +98,7 @@ func TestWaitWithoutANode(t *testing.T) {
 	f.Run(t, "wait", cmdtest.ID("tx").String()).Expect(t, cmdutil.ExitUnknown, "is not from the node")
 }
 
-func TestWaitIsCalledWrongly(t *testing.T) {
+func TestWaitRejectsInvalidArguments(t *testing.T) {
 	f := cmdtest.NewFakeNode(t)
 	for _, args := range [][]string{
 		{},

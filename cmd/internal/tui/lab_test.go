@@ -18,11 +18,11 @@ import (
 	"cairn/rpc"
 )
 
-// inALab creates a lab of fake nodes.
-func inALab(t *testing.T, tellers ...*cmdtest.FakeNode) *labview.Poller {
+// fakeLab creates a lab of fake nodes.
+func fakeLab(t *testing.T, nodes ...*cmdtest.FakeNode) *labview.Poller {
 	t.Helper()
 	l := &lab.Lab{Dir: t.TempDir()}
-	for i, f := range tellers {
+	for i, f := range nodes {
 		addr, err := os.ReadFile(filepath.Join(f.Dir, cmdutil.RPCAddrFile))
 		if err != nil {
 			t.Fatal(err)
@@ -33,8 +33,8 @@ func inALab(t *testing.T, tellers ...*cmdtest.FakeNode) *labview.Poller {
 }
 
 // The screen of a lab uses each node's data only about the node itself and its own branch.
-func TestLookAtALab(t *testing.T) {
-	tree, other := grow("r 1 2 a3 a4"), grow("r 1 2 b3")
+func TestLabSourceCombinesNodes(t *testing.T) {
+	tree, other := parseTree("r 1 2 a3 a4"), parseTree("r 1 2 b3")
 	var nodes []*cmdtest.FakeNode
 	for _, is := range []struct {
 		knows  forkTree
@@ -43,7 +43,7 @@ func TestLookAtALab(t *testing.T) {
 		depth  *int64
 	}{{tree, "a4", 104, new(int64(3))}, {other, "b3", 103, new(int64(0))}, {tree, "a4", 104, new(int64(2))}} {
 		f := cmdtest.NewFakeNode(t)
-		teach(t, f, stage(0, is.knows, is.tip, "tx: 0"))
+		answerScene(t, f, newScene(0, is.knows, is.tip, "tx: 0"))
 		f.Answer("getstatus", rpc.Status{Tip: cmdtest.ID(is.tip), Height: is.height, Peers: 2, Mining: rpc.MiningStatus{Hashrate: 1000, Found: 7}})
 		f.Answers["getconvergence"] = func(params []json.RawMessage) any {
 			return rpc.ConvergenceInfo{ID: cmdtest.ID("tx"), Kind: rpc.KindTx, Agreement: rpc.Agreement{Self: rpc.Opinion{Depth: is.depth}}}
@@ -53,7 +53,7 @@ func TestLookAtALab(t *testing.T) {
 	nodes[1].Answer("getrawmempool", []chain.Hash{cmdtest.ID("theirs")}) // not received by node1
 	nodes[2].Answer("getstatus", cmdtest.HangUp)
 	nodes[2].Answer("getconvergence", cmdtest.HangUp)
-	l := &labSource{v: inALab(t, nodes...)}
+	l := &labSource{v: fakeLab(t, nodes...)}
 	s, err := l.next(t.Context(), []chain.Hash{cmdtest.ID("tx")})
 	if err != nil {
 		t.Fatal(err)
@@ -84,17 +84,17 @@ func TestLookAtALab(t *testing.T) {
 	}
 	look := &screen{title: "lab", width: 80, height: 24}
 	look.show(s)
-	look.show(stage(time.Second, tree, "a4 b3"))
-	whole(t, look)
+	look.show(newScene(time.Second, tree, "a4 b3"))
+	checkFits(t, look)
 }
 
 // A node that accepts calls but does not answer does not delay the others.
-func TestSilentNodeDoesNotDelayOthers(t *testing.T) {
+func TestPollSkipsUnresponsiveNode(t *testing.T) {
 	silent, well := cmdtest.NewFakeNode(t), cmdtest.NewFakeNode(t)
 	gaveUp := make(chan struct{})
 	silent.Answers["getstatus"] = func([]json.RawMessage) any { <-gaveUp; return cmdtest.HangUp }
 	well.Answer("getstatus", rpc.Status{Height: 41})
-	s := inALab(t, silent, well).Poll(t.Context())
+	s := fakeLab(t, silent, well).Poll(t.Context())
 	close(gaveUp)
 	if s[0].Trouble != fmt.Sprintf("no answer within %v", cmdutil.NodeTimeout) || s[1].Trouble != "" || s[1].Height != 41 {
 		t.Errorf("%+v", s)
@@ -105,7 +105,7 @@ func TestLabDepthsOnANodeThatNeverSawThePayment(t *testing.T) {
 	sender, cutOff := cmdtest.NewFakeNode(t), cmdtest.NewFakeNode(t)
 	sender.AnswerDepths("3")
 	cutOff.AnswerDepths("never seen")
-	tx := labDepths(t.Context(), inALab(t, sender, cutOff), []labview.Node{{Name: "node1"}, {Name: "node2"}}, cmdtest.ID("tx"))
+	tx := labDepths(t.Context(), fakeLab(t, sender, cutOff), []labview.Node{{Name: "node1"}, {Name: "node2"}}, cmdtest.ID("tx"))
 	if d, fresh := tx.depthOn("node2"); d != (converge.Depth{Known: true}) || !fresh {
 		t.Errorf("depth %v, fresh %v; want 0", d, fresh)
 	}

@@ -15,7 +15,7 @@ import (
 )
 
 // All commands show the name of a disconnected node.
-func TestNamesOfNodes(t *testing.T) {
+func TestNodeNamesAppearInAllCommands(t *testing.T) {
 	f := cmdtest.NewFakeNode(t)
 	a := cmdtest.Agreement("2 2 0 2 2")
 	a.Self.Agent = "cairn/1.0(node1)"
@@ -44,12 +44,12 @@ func TestNamesOfNodes(t *testing.T) {
 }
 
 // The key that disconnects a node acts on the selected one, which stays in its row.
-func TestKeyCutsTheMarkedNodeOff(t *testing.T) {
-	tree := grow("r 1 2")
+func TestScreenKeyDisconnectsSelectedNode(t *testing.T) {
+	tree := parseTree("r 1 2")
 	s := &screen{title: "lab", width: 100, height: 30}
 	var events []string
 	look := func(away string) {
-		now := stage(0, tree, "2 2 2")
+		now := newScene(0, tree, "2 2 2")
 		for i, name := range []string{"node1", "node2", "node3"} {
 			now.Nodes[i].Name, now.Nodes[i].Key = name, name
 		}
@@ -62,12 +62,12 @@ func TestKeyCutsTheMarkedNodeOff(t *testing.T) {
 	}
 	s.do = func(event string) tea.Msg { events = append(events, event); return didMsg{} }
 	s.pay = func() tea.Msg { return nil }
-	if text := bare(s.draw()); !strings.Contains(text, "› node1") || !strings.Contains(text, "c cut node1") {
+	if text := stripColours(s.draw()); !strings.Contains(text, "› node1") || !strings.Contains(text, "c cut node1") {
 		t.Errorf("nothing tells whom the key cuts off:\n%s", text)
 	}
 	press(s, "3", "c")()
 	look(labview.CutOff)
-	if text := bare(s.draw()); !strings.Contains(text, "› node3") || !strings.Contains(text, "node3 is cut off") || !strings.Contains(text, "c heal") {
+	if text := stripColours(s.draw()); !strings.Contains(text, "› node3") || !strings.Contains(text, "node3 is cut off") || !strings.Contains(text, "c heal") {
 		t.Errorf("the screen does not show the cut:\n%s", text)
 	}
 	if !strings.Contains(s.draw(), faintStyle.paint(left("node3", 11))) {
@@ -78,12 +78,12 @@ func TestKeyCutsTheMarkedNodeOff(t *testing.T) {
 	if got := strings.Join(events, ", "); got != "cut node3, heal" {
 		t.Errorf("the lab was told %q", got)
 	}
-	if text := bare(s.draw()); !strings.Contains(text, "node3 is connected again") {
+	if text := stripColours(s.draw()); !strings.Contains(text, "node3 is connected again") {
 		t.Errorf("the heal is not told:\n%s", text)
 	}
 }
 
-func TestPeersStandInTheOrderOfTheirNames(t *testing.T) {
+func TestPeersByName(t *testing.T) {
 	a := cmdtest.Agreement("1 1 1 1 1 1 1")
 	for i, name := range []string{"node10", "", "node2", "alice", "", "node1"} {
 		if name != "" {

@@ -30,9 +30,9 @@ var updateScreens = flag.Bool("update-screens", false, "update the expected scre
 // noon is the time of the first scene in these tests.
 var noon = time.Date(2026, 11, 23, 12, 0, 0, 0, time.UTC)
 
-// grow creates a fork tree. Each line is a branch, starting with the block from which it forks; blocks are ten
+// parseTree creates a fork tree. Each line is a branch, starting with the block from which it forks; blocks are ten
 // seconds apart. The first line is the best chain.
-func grow(lines ...string) forkTree {
+func parseTree(lines ...string) forkTree {
 	t := forkTree{Blocks: map[chain.Hash]treeBlock{}}
 	for i, line := range lines {
 		names := strings.Fields(line)
@@ -58,9 +58,9 @@ func grow(lines ...string) forkTree {
 	return t
 }
 
-// stage creates a scene from the tree, the tip of each node ("-" if unknown), and the depths of transactions on
-// each node, in the notation of agreement.
-func stage(at time.Duration, t forkTree, on string, txs ...string) *scene {
+// newScene creates a scene from the tree, the tip of each node ("-" if unknown), and the depths of transactions on
+// each node, in the notation of cmdtest.Agreement.
+func newScene(at time.Duration, t forkTree, on string, txs ...string) *scene {
 	s := &scene{
 		At: noon.Add(at), Network: "dev", Tip: t.Best, Height: t.Blocks[t.Best].Height, Headers: t.Blocks[t.Best].Height,
 		Waiting: 1, Hashrate: 333_400, NetRate: 1.2e6, Difficulty: 0.00036, Found: 5, Expected: 4.6, Spacing: 10 * time.Second,
@@ -90,26 +90,26 @@ func stage(at time.Duration, t forkTree, on string, txs ...string) *scene {
 	return s
 }
 
-// healed is the state in most tests: there were two branches, and the longer one has won.
-func healed(width, height int) *screen {
+// healedScreen is the state in most tests: there were two branches, and the longer one has won.
+func healedScreen(width, height int) *screen {
 	s := &screen{title: "watch", width: width, height: height}
-	s.show(stage(0, grow("r 1 2 3 4 5 6 7 8 9 a10 a11"), "a11 9 - a11",
+	s.show(newScene(0, parseTree("r 1 2 3 4 5 6 7 8 9 a10 a11"), "a11 9 - a11",
 		"old: 7 5 ? 7", "paid: 2 0 ? 2"))
-	s.show(stage(2*time.Second, grow("r 1 2 3 4 5 6 7 8 9 a10 a11", "9 b10 b11 b12"), "a11 b12 - a11",
+	s.show(newScene(2*time.Second, parseTree("r 1 2 3 4 5 6 7 8 9 a10 a11", "9 b10 b11 b12"), "a11 b12 - a11",
 		"new: 0 0 ? 0", "old: 7 8 ? 7", "paid: 2 0 ? 2"))
-	s.show(stage(4500*time.Millisecond, grow("r 1 2 3 4 5 6 7 8 9 b10 b11 b12 b13", "9 a10 a11", "a10 c11 !headers-only"), "b13 b13 - a11",
+	s.show(newScene(4500*time.Millisecond, parseTree("r 1 2 3 4 5 6 7 8 9 b10 b11 b12 b13", "9 a10 a11", "a10 c11 !headers-only"), "b13 b13 - a11",
 		"new: 0 0 ? 0", "old: 9 9 ? 7", "paid: -1 -1 ? 2", "late: 1 1 !3 0"))
-	s.show(stage(9*time.Second, grow("r 1 2 3 4 5 6 7 8 9 b10 b11 b12 b13 b14", "9 a10 a11", "a10 c11 !headers-only", "7 x8 !invalid"), "b14 b13 b14 b14",
+	s.show(newScene(9*time.Second, parseTree("r 1 2 3 4 5 6 7 8 9 b10 b11 b12 b13 b14", "9 a10 a11", "a10 c11 !headers-only", "7 x8 !invalid"), "b14 b13 b14 b14",
 		"new: 1 0 1 1", "old: 10 9 10 10", "paid: -1 -1 -1 -1", "late: 3 2 !3 3"))
 	return s
 }
 
 var sgr = regexp.MustCompile("\x1b\\[[0-9;]*m")
 
-// bare returns a screen without colours.
-func bare(s string) string { return sgr.ReplaceAllString(s, "") }
+// stripColours returns a screen without colours.
+func stripColours(s string) string { return sgr.ReplaceAllString(s, "") }
 
-func TestScreens(t *testing.T) {
+func TestScreenMatchesGoldenFiles(t *testing.T) {
 	for name, prepare := range map[string]func(*screen){
 		"main":  func(*screen) {},
 		"tx":    func(s *screen) { press(s, "down", "down", "enter") },
@@ -120,14 +120,14 @@ func TestScreens(t *testing.T) {
 			s.Update(lookedMsg{err: errors.New("no node answers"), at: noon.Add(15 * time.Second)})
 		},
 		"many": func(s *screen) {
-			s.show(stage(10*time.Second, s.now.Tree, "b14"+strings.Repeat(" b14 b13 a11 -", 5), "wide: 3"+strings.Repeat(" 3 2 -1 ?", 5)))
+			s.show(newScene(10*time.Second, s.now.Tree, "b14"+strings.Repeat(" b14 b13 a11 -", 5), "wide: 3"+strings.Repeat(" 3 2 -1 ?", 5)))
 			press(s, "right", "right")
 		},
 	} {
 		for _, size := range [][2]int{{80, 24}, {160, 50}} {
-			s := healed(size[0], size[1])
+			s := healedScreen(size[0], size[1])
 			prepare(s)
-			golden(t, fmt.Sprintf("%s_%dx%d.txt", name, size[0], size[1]), bare(s.draw()))
+			golden(t, fmt.Sprintf("%s_%dx%d.txt", name, size[0], size[1]), stripColours(s.draw()))
 		}
 	}
 }
@@ -159,21 +159,21 @@ func press(s *screen, keys ...string) (last tea.Cmd) {
 	return last
 }
 
-func TestColours(t *testing.T) {
-	s := healed(160, 50)
+func TestScreenColours(t *testing.T) {
+	s := healedScreen(160, 50)
 	colourful := s.draw()
 	for _, want := range []string{
 		goodStyle.paint(right("10", depthWidth)), fairStyle.paint(right("3", depthWidth)), warnStyle.paint(right("1", depthWidth)),
 		badStyle.paint(right("-1", depthWidth)), goodStyle.paint(left("same", 11)),
 	} {
-		if want == bare(want) || !strings.Contains(colourful, want) {
+		if want == stripColours(want) || !strings.Contains(colourful, want) {
 			t.Errorf("no text is coloured as %q", want)
 		}
 	}
 }
 
-// whole fails the test if the screen exceeds its size.
-func whole(t *testing.T, s *screen) {
+// checkFits fails the test if the screen exceeds its size.
+func checkFits(t *testing.T, s *screen) {
 	t.Helper()
 	text := s.draw()
 	if s.width <= 0 || s.height <= 0 {
@@ -193,13 +193,13 @@ func whole(t *testing.T, s *screen) {
 	}
 }
 
-func TestEverySmallScreen(t *testing.T) {
+func TestScreenFitsSmallTerminals(t *testing.T) {
 	for _, keys := range [][]string{nil, {"enter"}, {"?"}, {"tab", "G"}, {"tab", "tab", "G"}, {"p", "right", "right", "end"}} {
 		for width := range 90 {
 			for _, height := range []int{0, 1, 2, 3, 4, 5, 7, 9, 12, 23, 37} {
-				s := healed(width, height)
+				s := healedScreen(width, height)
 				press(s, keys...)
-				whole(t, s)
+				checkFits(t, s)
 			}
 		}
 	}
@@ -211,7 +211,7 @@ func FuzzScreen(f *testing.F) {
 	f.Add(1, 1, 1, 0, "e")
 	f.Fuzz(func(t *testing.T, width, height, nodes, txs int, keys string) {
 		s := &screen{title: "watch", width: width % 400, height: height % 200}
-		tree := grow("r 1 2 3 a4 a5 a6", "3 b4 b5", "b4 c5 !invalid", "1 d2 d3 d4")
+		tree := parseTree("r 1 2 3 a4 a5 a6", "3 b4 b5", "b4 c5 !invalid", "1 d2 d3 d4")
 		for i := range 2 {
 			on := "a6"
 			for n := range nodes % 40 {
@@ -221,7 +221,7 @@ func FuzzScreen(f *testing.F) {
 			for n := range txs % 40 {
 				rows = append(rows, fmt.Sprintf("tx%d: %d 1 ? -1", n+i, n%9-1))
 			}
-			s.show(stage(time.Duration(i)*time.Second, tree, on, rows...))
+			s.show(newScene(time.Duration(i)*time.Second, tree, on, rows...))
 		}
 		for _, r := range keys {
 			k := map[rune]string{'\t': "tab", 'e': "enter", ' ': "space", 'u': "pgup", 'd': "pgdown"}[r]
@@ -230,18 +230,18 @@ func FuzzScreen(f *testing.F) {
 			}
 			s.Update(tea.WindowSizeMsg{Width: s.width, Height: s.height})
 			press(s, k)
-			whole(t, s)
+			checkFits(t, s)
 		}
-		whole(t, s)
+		checkFits(t, s)
 	})
 }
 
 // Depths that a reorganisation has undone are reported again once they are reached again.
-func TestMilestonesAreUndone(t *testing.T) {
+func TestScreenReportsDepthsAgainAfterReorg(t *testing.T) {
 	s := &screen{title: "watch", width: 80, height: 24}
-	tree := grow("r 1 2 3 4 5 6")
+	tree := parseTree("r 1 2 3 4 5 6")
 	for i, depths := range []string{"0 0", "1 1", "3 3", "0 0", "1 0", "1 1", "1 ?", "3 3"} {
-		s.show(stage(time.Duration(i)*time.Second, tree, "6 6", "tx: "+depths))
+		s.show(newScene(time.Duration(i)*time.Second, tree, "6 6", "tx: "+depths))
 	}
 	var got []string
 	for _, e := range slices.Backward(s.events) {
@@ -257,14 +257,14 @@ func TestMilestonesAreUndone(t *testing.T) {
 	}
 }
 
-func TestKeys(t *testing.T) {
-	s := healed(80, 24)
+func TestScreenKeys(t *testing.T) {
+	s := healedScreen(80, 24)
 	press(s, "j", "down", "k")
 	if s.cursor != 1 || s.picked().ID != cmdtest.ID("old") {
 		t.Errorf("cursor %d", s.cursor)
 	}
 	// The cursor stays on its transaction when rows are inserted above.
-	s.show(stage(20*time.Second, s.now.Tree, "b14 b14", "newest: 0 0", "new: 1 1", "old: 10 10"))
+	s.show(newScene(20*time.Second, s.now.Tree, "b14 b14", "newest: 0 0", "new: 1 1", "old: 10 10"))
 	if s.picked().ID != cmdtest.ID("old") || s.cursor != 2 {
 		t.Errorf("cursor %d", s.cursor)
 	}
@@ -293,7 +293,7 @@ func TestKeys(t *testing.T) {
 	}
 	none := &screen{width: 80, height: 24}
 	press(none, "enter", "down", "right", "G", "tab")
-	whole(t, none)
+	checkFits(t, none)
 }
 
 // fakeSource is a sceneSource that the test controls.
@@ -301,9 +301,9 @@ type fakeSource func(also []chain.Hash) (*scene, error)
 
 func (e fakeSource) next(_ context.Context, also []chain.Hash) (*scene, error) { return e(also) }
 
-func TestPollsNeverOverlap(t *testing.T) {
+func TestScreenPollsNeverOverlap(t *testing.T) {
 	looks := 0
-	s := healed(80, 24)
+	s := healedScreen(80, 24)
 	s.ctx, s.source = t.Context(), fakeSource(func([]chain.Hash) (*scene, error) { looks++; return s.now, nil })
 	look := s.Init()
 	if look == nil || s.lookNow() != nil {
@@ -337,8 +337,8 @@ func TestPollsNeverOverlap(t *testing.T) {
 	}
 }
 
-func TestErrorIsShownUntilNodeAnswers(t *testing.T) {
-	s := healed(80, 24)
+func TestScreenShowsErrorUntilNodeAnswers(t *testing.T) {
+	s := healedScreen(80, 24)
 	before := s.now
 	s.Update(lookedMsg{err: errors.New("no node\x1b[2J answers"), at: noon})
 	if text := s.draw(); !strings.Contains(text, `no node\x1b[2J answers`) || s.now != before || !strings.Contains(s.events[0].Text, "does not answer") {
@@ -350,8 +350,8 @@ func TestErrorIsShownUntilNodeAnswers(t *testing.T) {
 	}
 }
 
-func TestPaymentsAreFollowed(t *testing.T) {
-	s := healed(80, 24)
+func TestScreenFollowsOwnPayments(t *testing.T) {
+	s := healedScreen(80, 24)
 	var asked [][]chain.Hash
 	fail := errors.New("not now")
 	s.ctx, s.source = t.Context(), fakeSource(func(also []chain.Hash) (*scene, error) { asked = append(asked, also); return s.now, fail })
@@ -371,15 +371,15 @@ func TestPaymentsAreFollowed(t *testing.T) {
 		t.Errorf("%v, left %v", asked, s.wanted)
 	}
 	s.Update(paidMsg{err: errors.New("not enough\x1b[2J coins")})
-	if !strings.Contains(bare(s.draw()), `not enough\x1b[2J coins`) {
+	if !strings.Contains(stripColours(s.draw()), `not enough\x1b[2J coins`) {
 		t.Error("the error of the payment is not shown")
 	}
 }
 
-func TestScreenEndsAtTheDepth(t *testing.T) {
+func TestScreenClosesAtRequestedDepth(t *testing.T) {
 	for depths, want := range map[string]error{"2 2": nil, "-1 2": cmdutil.Exit(cmdutil.ExitFailure)} {
-		tree := grow("r 1 2 3")
-		scenes := []*scene{stage(0, tree, "3 3", "tx: 0 1"), stage(1, tree, "3 3", "tx: "+depths)}
+		tree := parseTree("r 1 2 3")
+		scenes := []*scene{newScene(0, tree, "3 3", "tx: 0 1"), newScene(1, tree, "3 3", "tx: "+depths)}
 		s := &screen{title: "watch", until: 2, source: fakeSource(func([]chain.Hash) (*scene, error) {
 			now := scenes[0]
 			scenes = scenes[min(1, len(scenes)-1):]
@@ -396,8 +396,8 @@ func TestScreenEndsAtTheDepth(t *testing.T) {
 	}
 }
 
-// teach sets the answers of a fake node to all queries of the screen.
-func teach(t *testing.T, f *cmdtest.FakeNode, s *scene) {
+// answerScene sets the answers of a fake node to all queries of the screen.
+func answerScene(t *testing.T, f *cmdtest.FakeNode, s *scene) {
 	f.Answer("getnetworkparams", chain.Dev())
 	f.Answer("getmininginfo", rpc.MiningInfo{Rate: s.Hashrate, NetworkRate: s.NetRate, Difficulty: s.Difficulty})
 	f.Answer("getstatus", rpc.Status{Headers: s.Headers, Pool: rpc.StatusPool{Count: s.Waiting}, Reorgs: s.Reorgs})
@@ -448,8 +448,8 @@ func teach(t *testing.T, f *cmdtest.FakeNode, s *scene) {
 	}
 }
 
-// through reads a scene through a fake node, whose address may change.
-func through(f **cmdtest.FakeNode) *nodeSource {
+// sourceOf returns a source that polls a fake node, whose address may change.
+func sourceOf(f **cmdtest.FakeNode) *nodeSource {
 	return &nodeSource{dial: func() (*rpc.Client, error) {
 		addr, err := os.ReadFile(filepath.Join((*f).Dir, cmdutil.RPCAddrFile))
 		return rpc.Dial(strings.TrimSpace(string(addr)), rpc.Cookie(filepath.Join((*f).Dir, cmdutil.CookieFile))), err
@@ -458,10 +458,10 @@ func through(f **cmdtest.FakeNode) *nodeSource {
 
 func TestNodeSource(t *testing.T) {
 	f := cmdtest.NewFakeNode(t)
-	told := healed(80, 24).now
+	told := healedScreen(80, 24).now
 	told.Nodes[1].Key = "12D3KooW" + cmdtest.Hostile
-	teach(t, f, told)
-	l := through(&f)
+	answerScene(t, f, told)
+	l := sourceOf(&f)
 	got, err := l.next(t.Context(), nil)
 	if err != nil {
 		t.Fatal(err)
@@ -483,7 +483,7 @@ func TestNodeSource(t *testing.T) {
 		s := &screen{title: "watch", width: 160, height: 50}
 		s.show(got)
 		press(s, keys...)
-		if text := bare(s.draw()); strings.ContainsAny(text, "\x1b\u202e") || !strings.Contains(text, `\x1b[2J`) {
+		if text := stripColours(s.draw()); strings.ContainsAny(text, "\x1b\u202e") || !strings.Contains(text, `\x1b[2J`) {
 			t.Errorf("unescaped text of a peer on the screen: %q", text)
 		}
 	}
@@ -493,10 +493,10 @@ func TestNodeSource(t *testing.T) {
 func TestNodeSourceAfterRestart(t *testing.T) {
 	first, second := cmdtest.NewFakeNode(t), cmdtest.NewFakeNode(t)
 	f := first
-	tree := grow("r 1 2 3")
-	teach(t, first, stage(0, tree, "3 3", "tx: 0 0"))
-	teach(t, second, stage(0, grow("r 1 2 3 4"), "4 4"))
-	l := through(&f)
+	tree := parseTree("r 1 2 3")
+	answerScene(t, first, newScene(0, tree, "3 3", "tx: 0 0"))
+	answerScene(t, second, newScene(0, parseTree("r 1 2 3 4"), "4 4"))
+	l := sourceOf(&f)
 	if s, err := l.next(t.Context(), nil); err != nil || len(s.Txs) != 1 {
 		t.Fatal(s, err)
 	}
@@ -511,7 +511,7 @@ func TestNodeSourceAfterRestart(t *testing.T) {
 	}
 }
 
-func TestIntervalIgnoresGenesis(t *testing.T) {
+func TestBlockIntervalIgnoresGenesis(t *testing.T) {
 	tree := forkTree{Blocks: map[chain.Hash]treeBlock{}}
 	for height, seconds := range []uint32{0, 100_000, 100_002, 100_006} {
 		b := treeBlock{Height: uint64(height), Time: seconds}
@@ -529,10 +529,10 @@ func TestIntervalIgnoresGenesis(t *testing.T) {
 // A new screen also shows the latest confirmed transactions, until they settle.
 func TestScreenStartsWithRecentTransactions(t *testing.T) {
 	f := cmdtest.NewFakeNode(t)
-	teach(t, f, stage(0, grow("r 1 2 3"), "3 3 -", "paid: 2 2 2"))
+	answerScene(t, f, newScene(0, parseTree("r 1 2 3"), "3 3 -", "paid: 2 2 2"))
 	f.Answer("getrawmempool", []chain.Hash{})
 	f.Answer("gettimeline", rpc.Timeline{Txs: []rpc.TimelineTx{{ID: cmdtest.ID("forgotten")}, {ID: cmdtest.ID("paid")}}})
-	l := through(&f)
+	l := sourceOf(&f)
 	for range 2 {
 		if s, err := l.next(t.Context(), nil); err != nil || len(s.Txs) != 1 || s.Txs[0].ID != cmdtest.ID("paid") {
 			t.Fatalf("%+v, %v", s, err)
@@ -540,10 +540,10 @@ func TestScreenStartsWithRecentTransactions(t *testing.T) {
 	}
 }
 
-func TestNamedTransactionsStay(t *testing.T) {
+func TestTxSelectionKeepsNamedTransactions(t *testing.T) {
 	f := cmdtest.NewFakeNode(t)
-	teach(t, f, stage(0, grow("r 1 2 3"), "3 3 -", "waits: 0 0 0"))
-	l := through(&f)
+	answerScene(t, f, newScene(0, parseTree("r 1 2 3"), "3 3 -", "waits: 0 0 0"))
+	l := sourceOf(&f)
 	l.pool = txSelection{named: true, ids: []chain.Hash{cmdtest.ID("unseen"), cmdtest.ID("waits")}}
 	for range 2 {
 		s, err := l.next(t.Context(), nil)
@@ -553,7 +553,7 @@ func TestNamedTransactionsStay(t *testing.T) {
 	}
 }
 
-func TestSettledTransactionsMakeRoom(t *testing.T) {
+func TestTxSelectionEvictsSettledTransactions(t *testing.T) {
 	var f txSelection
 	var waiting []chain.Hash
 	var txs []sceneTx
@@ -576,7 +576,7 @@ func TestSettledTransactionsMakeRoom(t *testing.T) {
 }
 
 // The statistics include our own mining only while the node is mining.
-func TestPaceIncludesOwnMining(t *testing.T) {
+func TestStatisticsIncludeOwnMining(t *testing.T) {
 	s := &scene{Found: 5, Expected: 4.6}
 	if words := strings.Join(s.pace(), "; "); !strings.Contains(words, "5 blocks found here, one every 4.6 s on average") {
 		t.Errorf("the line is %q", words)
@@ -587,7 +587,7 @@ func TestPaceIncludesOwnMining(t *testing.T) {
 	}
 }
 
-func TestNotesLoseWholeWords(t *testing.T) {
+func TestFittingDropsWholeWords(t *testing.T) {
 	const note = "cut off, 333 kH/s, 12 found"
 	for width, want := range map[int]string{80: note, 27: note, 26: "cut off, 333 kH/s", 12: "cut off", 3: "cut off"} {
 		if got := fitting(note, width); got != want {
@@ -597,17 +597,17 @@ func TestNotesLoseWholeWords(t *testing.T) {
 }
 
 // The screen of watch also shows no risk then.
-func TestNoRiskOnTheScreen(t *testing.T) {
-	s := healed(160, 50)
+func TestScreenHidesRiskWithoutMajority(t *testing.T) {
+	s := healedScreen(160, 50)
 	for i := range s.now.Txs {
 		for k := range s.now.Txs[i].Depths {
 			d := &s.now.Txs[i].Depths[k]
 			d.Fresh, d.Depth = k == 0, converge.Depth{N: 30, Known: k == 0}
 		}
 	}
-	matrix := bare(s.draw())
+	matrix := stripColours(s.draw())
 	press(s, "enter")
-	if page := bare(s.draw()); strings.Contains(matrix+page, "<0.001 %") || !strings.Contains(matrix, query.UnknownRisk) || !strings.Contains(page, "no recent word from") {
+	if page := stripColours(s.draw()); strings.Contains(matrix+page, "<0.001 %") || !strings.Contains(matrix, query.UnknownRisk) || !strings.Contains(page, "no recent word from") {
 		t.Errorf("%s\n%s", matrix, page)
 	}
 }

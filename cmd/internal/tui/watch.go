@@ -31,6 +31,7 @@ type watchOptions struct {
 	until int64
 }
 
+// WatchCommand returns the command `cairn watch`.
 func WatchCommand() *cobra.Command {
 	var o watchOptions
 	cmd := cmdutil.WithNodeFlags(&cobra.Command{

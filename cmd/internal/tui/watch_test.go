@@ -12,7 +12,7 @@ import (
 	"cairn/rpc"
 )
 
-func TestWatchTellsOfEveryChange(t *testing.T) {
+func TestWatchReportsEveryChange(t *testing.T) {
 	// root ┬ a1 ─ a2
 	//      └ b1 ─ b2 ─ b3
 	f := cmdtest.NewFakeNode(t)
@@ -65,7 +65,7 @@ func TestWatchTellsOfEveryChange(t *testing.T) {
 		"tx …"+cmdtest.ID("tx").Short()+"  depth this node (…ooWpeerA) 2, …ooWpeerB 2  risk 5.6 % with 10 % of the hash rate\n")
 }
 
-func TestWatchOfADeletedChain(t *testing.T) {
+func TestWatchSurvivesDeletedChain(t *testing.T) {
 	f := cmdtest.NewFakeNode(t)
 	f.Answer("getrawmempool", []chain.Hash{})
 	f.Answer("getblockheader", rpc.Errorf(rpc.NotFound, "Block not found"))
@@ -79,7 +79,7 @@ func TestWatchOfADeletedChain(t *testing.T) {
 	f.Run(t, "watch", cmdtest.ID("tx").String(), "--until", "3").Expect(t, cmdutil.ExitOK, "…"+cmdtest.ID("tip1").Short(), "…"+cmdtest.ID("tip2").Short())
 }
 
-func TestWatchEndsWhenAllIsRuledOut(t *testing.T) {
+func TestWatchExitsOnConflict(t *testing.T) {
 	f := cmdtest.NewFakeNode(t)
 	f.Answer("getrawmempool", []chain.Hash{})
 	f.AnswerDepths("-1 0")
