@@ -85,3 +85,9 @@ func TestManWritesPages(t *testing.T) {
 		t.Error("a hidden command has a page")
 	}
 }
+
+func TestHelpListsBooleanFlagsWithoutValues(t *testing.T) {
+	cmdtest.Run(t, "db", "export", "--help").Expect(t, cmdutil.ExitOK,
+		"\n      --force           overwrite", "\n  -h, --help            help for", "\n      --side-branches   also export",
+		"\n      --json                 print JSON\n")
+}
