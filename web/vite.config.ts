@@ -1,14 +1,14 @@
 import { defineConfig } from 'vite'
 
-// The same sources give the same bytes: the built files are committed, and a check compares.
+// The build must be reproducible: its output is committed, and `make test` compares it with a fresh build.
 export default defineConfig({
   root: 'src',
-  base: './', // any folder of a site may hold the page
+  base: './', // relative URLs, so that the page works in any directory of a site
   build: {
     outDir: '../../rpc/web/dist',
     emptyOutDir: true,
     target: 'es2022',
-    assetsInlineLimit: 0, // the page's policy allows nothing inline
+    assetsInlineLimit: 0, // the page's CSP forbids inline assets
     modulePreload: { polyfill: false },
     sourcemap: false,
     reportCompressedSize: false,

@@ -1,28 +1,29 @@
-// What the page costs with many nodes and blocks: a synthetic node feeds it, Chromium's own counters tell.
-// NODES and BLOCKS say how many (20 and 5,000), UPDATES how many blocks come while it is watched (20).
-import { join } from 'node:path'
+// Measures the page's CPU time and network traffic with a fake node, using Chromium's performance counters. NODES
+// (default 20) and BLOCKS (5,000) set the size of the network. UPDATES (20) is the number of blocks that arrive during
+// the measurement.
 import { setTimeout } from 'node:timers/promises'
-import { launch, noComplaints, open } from '../test/helpers/browser'
-import { start } from '../test/helpers/fakeNode'
+import { assertNoErrors, launch, open, screenshot } from '../test/helpers/browser'
+import { startFakeNode } from '../test/helpers/fakeNode'
 
 const nodes = Number(process.env.NODES ?? 20)
 const blocks = Number(process.env.BLOCKS ?? 5000)
 const updates = Number(process.env.UPDATES ?? 20)
-const node = await start({ nodes, blocks })
+const node = await startFakeNode({ nodes, blocks })
 const { world } = node
 
 const browser = await launch()
 const page = await open(browser, { reducedMotion: 'no-preference' })
 const cdp = await page.context().newCDPSession(page)
-await cdp.send('Performance.enable', { timeDomain: 'threadTicks' }) // processor time: what else runs here does not count
+// CPU time, so that other processes do not affect it.
+await cdp.send('Performance.enable', { timeDomain: 'threadTicks' })
 await cdp.send('Network.enable')
 let bytes = 0
 cdp.on('Network.loadingFinished', (e) => {
   bytes += e.encodedDataLength
 })
 
-/** Seconds of the main thread until now. */
-async function spent() {
+/** Returns the main thread's CPU time so far in ms, and the heap size in MB. */
+async function usage() {
   const { metrics } = await cdp.send('Performance.getMetrics')
   const of = Object.fromEntries(metrics.map((m) => [m.name, m.value]))
   return {
@@ -32,40 +33,42 @@ async function spent() {
     heap: of.JSHeapUsedSize / 1e6,
   }
 }
-const less = (a, b) => Object.fromEntries(Object.keys(a).map((k) => [k, k === 'heap' ? a[k] : a[k] - b[k]]))
-const say = (what, n, d, traffic) =>
+type Usage = Record<string, number>
+const difference = (a: Usage, b: Usage) =>
+  Object.fromEntries(Object.keys(a).map((k) => [k, k === 'heap' ? a[k] : a[k] - b[k]]))
+const print = (what: string, n: number, d: Usage, traffic: number) =>
   console.log(
     `${what.padEnd(46)} task ${(d.task / n).toFixed(1).padStart(7)} ms  script ${(d.script / n).toFixed(1).padStart(7)} ms  style+layout ${(d.layout / n).toFixed(1).padStart(6)} ms  heap ${d.heap.toFixed(0)} MB  ${(traffic / n / 1000).toFixed(1)} kB`,
   )
 
-const clean = await spent()
+const clean = await usage()
 await page.goto(node.url)
 await page.locator('.cell .depth').first().waitFor()
 await page.waitForFunction(() => [...document.querySelectorAll('.sum')].some((e) => /^\d+$/.test(e.textContent)))
 await setTimeout(1000)
-const mark = await spent()
+const mark = await usage()
 console.log(`${nodes} nodes, ${blocks} blocks, ${world.moves.length} moves, ${world.txs.length} payments`)
-say('load, until drawn and a second later', 1, less(mark, clean), bytes)
+print('load, until drawn and a second later', 1, difference(mark, clean), bytes)
 
 for (const [what, zooms] of [
   ['an update (one block on all nodes)', 0],
   ['the same, all of the past in view', 14],
-]) {
+] as const) {
   for (let i = 0; i < zooms; i++) await page.getByRole('button', { name: 'Show more time' }).click()
   await setTimeout(1500)
-  const idle = await spent()
+  const idle = await usage()
   await setTimeout(2000)
-  const still = less(await spent(), idle)
-  say('  a second in which nothing comes', 2, still, 0)
-  const before = await spent()
+  const still = difference(await usage(), idle)
+  print('  a second in which nothing comes', 2, still, 0)
+  const before = await usage()
   bytes = 0
   for (let i = 0; i < updates; i++) {
     node.grow()
     await setTimeout(500)
   }
-  say(what + ', half a second each', updates, less(await spent(), before), bytes)
-  if (process.env.SHOTS) await page.screenshot({ path: join(process.env.SHOTS, `cost-${zooms}.png`) })
+  print(what + ', half a second each', updates, difference(await usage(), before), bytes)
+  await screenshot(page, `cost-${zooms}`)
 }
-noComplaints(page)
+assertNoErrors(page)
 await browser.close()
 node.close()

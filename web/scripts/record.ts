@@ -1,30 +1,25 @@
-// Records what a node remembers as a file that the page can draw (src/recording.ts):
-//   node test/record.mjs DATA-DIRECTORY > FILE
-// CAIRN names the program.
-import { execFile } from 'node:child_process'
-import { promisify } from 'node:util'
+// Writes a running node's timeline as a recording that the page can replay. Usage: npx tsx scripts/record.ts
+// DATA-DIRECTORY > FILE
+import { cairn } from '../test/helpers/cairn'
 
-const run = promisify(execFile)
-const cairn = process.env.CAIRN ?? '../bin/cairn'
 const dir = process.argv[2]
 
-async function ask(method, ...params) {
+async function rpc(method: string, ...params: unknown[]) {
   const words = params.map((p) => (typeof p === 'string' ? p : JSON.stringify(p)))
-  const { stdout } = await run(cairn, ['rpc', method, ...words, '--data-dir', dir], { maxBuffer: 1 << 28 })
-  return JSON.parse(stdout)
+  return JSON.parse(await cairn('rpc', method, ...words, '--data-dir', dir))
 }
 
-const timeline = await ask('gettimeline')
+const timeline = await rpc('gettimeline')
 const tip = timeline.blocks[timeline.blocks.length - 1].hash
 const txs = []
 for (const { txid } of timeline.txs) {
-  const [depths] = await ask('getdepths', [txid], [tip])
+  const [depths] = await rpc('getdepths', [txid], [tip])
   // eslint-disable-next-line @typescript-eslint/no-unused-vars
-  const { hex, hash, ...tx } = await ask('getrawtransaction', txid, 1)
+  const { hex, hash, ...tx } = await rpc('getrawtransaction', txid, 1)
   if (depths) txs.push({ ...depths, tx })
 }
-const answers = {}
+const answers: Record<string, unknown> = {}
 for (const method of ['getstatus', 'getmininginfo', 'getblockchaininfo', 'getreorgs', 'getchaintips', 'getpeerinfo'])
-  answers[method] = await ask(method)
-answers.getrisk = await ask('getrisk', 60)
+  answers[method] = await rpc(method)
+answers.getrisk = await rpc('getrisk', 60)
 console.log(JSON.stringify({ timeline, txs, answers }))

@@ -1,11 +1,11 @@
-// The speed and memory of a simulated network in a browser tab: twenty nodes, with PAYMENTS payments per block (10),
-// for HOURS simulated hours (6). CAIRN names the program, which must have been built with `make build`.
-import { execFileSync } from 'node:child_process'
+// Measures the speed and memory use of a simulation with twenty nodes in a browser tab. PAYMENTS (default 10) is the
+// number of payments per block, and HOURS (6) is the simulated duration.
 import { mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { setTimeout } from 'node:timers/promises'
-import { launch, open } from '../test/helpers/browser'
+import { launch, open, type TestPage } from '../test/helpers/browser'
+import { cairn } from '../test/helpers/cairn'
 
 const payments = Number(process.env.PAYMENTS ?? 10)
 const hours = Number(process.env.HOURS ?? 6)
@@ -19,14 +19,12 @@ await writeFile(
   join(folder, 'tab.scenario'),
   `nodes ${names.join(' ')}\npurses 6\nblocks every 15s\nlinks 50ms\ntopology random 2\nuntil 12h\nexpect all agree\n${paid.join('')}`,
 )
-execFileSync(process.env.CAIRN ?? '../bin/cairn', ['lab', 'page', folder, join(folder, 'tab.scenario')], {
-  stdio: 'ignore',
-})
+await cairn('lab', 'page', folder, join(folder, 'tab.scenario'))
 
-const median = (list) => list.sort((a, b) => a - b)[list.length >> 1]
+const median = (list: number[]) => list.sort((a, b) => a - b)[list.length >> 1]
 const browser = await launch()
-let page
-const [drawn, live] = [[], []]
+let page!: TestPage
+const [drawn, live]: number[][] = [[], []]
 for (let i = 0; i < 5; i++) {
   await page?.context().close()
   page = await open(browser, { reducedMotion: 'no-preference' })
@@ -40,33 +38,33 @@ console.log(
   `the recording is drawn after ${median(drawn).toFixed(0)} ms, the network runs after ${median(live).toFixed(0)} ms (medians of ${live.length})`,
 )
 
-const frames = (ms) =>
+const frames = (ms: number) =>
   page.evaluate(
     (ms) =>
-      new Promise((done) => {
-        const [begin, times] = [performance.now(), []]
-        const next = (now) => {
+      new Promise<number>((done) => {
+        const [begin, times] = [performance.now(), [] as number[]]
+        const next = (now: number) => {
           times.push(now)
           if (performance.now() - begin < ms) requestAnimationFrame(next)
-          else done((1000 * (times.length - 1)) / (times.at(-1) - times[0]))
+          else done((1000 * (times.length - 1)) / (times.at(-1)! - times[0]))
         }
         requestAnimationFrame(next)
       }),
     ms,
   )
-const passed = () => page.evaluate(() => window.sim.now() - window.sim.info.zero)
-const run = (speed) => page.evaluate((speed) => window.sim.time.setSpeed(speed), speed)
+const passed = () => page.evaluate(() => window.sim.now() - window.sim.info!.zero)
+const run = (speed: number) => page.evaluate((speed) => window.sim.time.setSpeed(speed), speed)
 
 await run(60)
 await setTimeout(2000)
 console.log(`at 60 times real time: ${(await frames(5000)).toFixed(0)} frames per second`)
 
-/** Memory in MB of the process that runs the page and the simulator. */
+/** Returns the resident memory of the renderer process, which runs the page and the simulator, in MB. */
 async function memory() {
   const processes = new Map()
   for (const pid of (await readdir('/proc')).filter((name) => /^\d+$/.test(name))) {
-    const read = (name) => readFile(`/proc/${pid}/${name}`, 'utf8').catch(() => '')
-    const field = (name) => Number(new RegExp(`${name}:\\s*(\\d+)`).exec(status)?.[1] ?? 0)
+    const read = (name: string) => readFile(`/proc/${pid}/${name}`, 'utf8').catch(() => '')
+    const field = (name: string) => Number(new RegExp(`${name}:\\s*(\\d+)`).exec(status)?.[1] ?? 0)
     const status = await read('status')
     processes.set(Number(pid), {
       parent: field('PPid'),
@@ -74,7 +72,7 @@ async function memory() {
       renders: (await read('cmdline')).includes('--type=renderer'),
     })
   }
-  const ours = (pid) => pid === process.pid || (processes.has(pid) && ours(processes.get(pid).parent))
+  const ours = (pid: number): boolean => pid === process.pid || (processes.has(pid) && ours(processes.get(pid).parent))
   return Math.max(...[...processes].filter(([pid, { renders }]) => renders && ours(pid)).map(([, { size }]) => size))
 }
 
@@ -85,7 +83,7 @@ for (let hour = 1; hour <= hours; hour++) {
   while ((await passed()) < hour * 3_600_000) await setTimeout(100)
   const [speed, most] = [((await passed()) - from) / (performance.now() - began), await memory()]
   await run(0)
-  await setTimeout(2000) // the page compresses the last copy of the simulator
+  await setTimeout(2000) // wait for the last snapshot to be compressed
   await devtools.send('HeapProfiler.collectGarbage')
   await setTimeout(1000)
   console.log(

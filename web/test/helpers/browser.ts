@@ -1,6 +1,18 @@
-// Chromium, as the distribution has it, and what every test of the page needs.
-import { chromium } from 'playwright-core'
+// Launches Chromium, and provides the assertions that all browser tests share.
+// CHROMIUM is the browser's path. If SHOTS is set, screenshots are saved in that directory.
+import type Axe from 'axe-core'
 import assert from 'node:assert/strict'
+import { readFile } from 'node:fs/promises'
+import { join } from 'node:path'
+import { chromium, type Browser, type BrowserContextOptions, type Page } from 'playwright-core'
+import type { SimSource } from '../../src/sim/simSource'
+
+declare global {
+  interface Window {
+    sim: SimSource
+    axe: typeof Axe
+  }
+}
 
 const flags = [
   '--no-sandbox',
@@ -15,28 +27,71 @@ const flags = [
 export const launch = () =>
   chromium.launch({ executablePath: process.env.CHROMIUM ?? '/usr/bin/chromium', args: flags })
 
-/** A page that remembers every complaint of the browser's, those about the policy among them. */
-export async function open(browser, options = {}) {
+export const phone = { viewport: { width: 390, height: 844 }, hasTouch: true, isMobile: true }
+
+export interface TestPage extends Page {
+  errors: string[] // console errors and warnings, including CSP violations, and uncaught exceptions
+  externalRequests: string[] // URLs on hosts other than 127.0.0.1
+}
+
+/** Opens a page in a new browser context, and records its errors and external requests. */
+export async function open(browser: Browser, options: BrowserContextOptions = {}): Promise<TestPage> {
   const context = await browser.newContext({
     viewport: { width: 1440, height: 900 },
     reducedMotion: 'reduce',
     ...options,
   })
-  const page = await context.newPage()
+  // tsx wraps named functions in __name(), including those inside callbacks that are evaluated in the browser.
   await context.addInitScript('window.__name = (f) => f')
-  page.complaints = []
-  page.outside = []
-  page.on('console', (m) => ['error', 'warning'].includes(m.type()) && page.complaints.push(m.text()))
-  page.on('pageerror', (e) => page.complaints.push(e.stack))
+  const page: TestPage = Object.assign(await context.newPage(), { errors: [], externalRequests: [] })
+  page.on('console', (m) => ['error', 'warning'].includes(m.type()) && page.errors.push(m.text()))
+  page.on('pageerror', (e) => page.errors.push(e.stack ?? e.message))
   page.on(
     'request',
-    (r) => /^(http|ws)s?:/.test(r.url()) && new URL(r.url()).hostname !== '127.0.0.1' && page.outside.push(r.url()),
+    (r) =>
+      /^(http|ws)s?:/.test(r.url()) && new URL(r.url()).hostname !== '127.0.0.1' && page.externalRequests.push(r.url()),
   )
   page.setDefaultTimeout(40_000)
   return page
 }
 
-export function noComplaints(page) {
-  assert.deepEqual(page.complaints, [], 'the browser complains')
-  assert.deepEqual(page.outside, [], 'the page asks somebody else')
+export function assertNoErrors(page: TestPage): void {
+  assert.deepEqual(page.errors, [], 'the browser reported errors')
+  assert.deepEqual(page.externalRequests, [], 'the page made external requests')
+}
+
+export async function assertNoHorizontalScroll(page: Page): Promise<void> {
+  const { width } = page.viewportSize()!
+  const used = await page.evaluate(() => document.documentElement.scrollWidth)
+  assert.ok(used <= width, `the page is ${used} pixels wide in a viewport of ${width}`)
+}
+
+/** Asserts that axe finds no accessibility violations. `label` identifies the page's state in a failure. */
+export async function assertAccessible(page: Page, label: string): Promise<void> {
+  const axe = await readFile(new URL('../../node_modules/axe-core/axe.min.js', import.meta.url), 'utf8')
+  await page.evaluate(`${axe}; 0`) // unlike a script element, this is exempt from the page's CSP
+  const { violations } = await page.evaluate(() => window.axe.run())
+  assert.deepEqual(
+    violations.map(
+      (v) =>
+        `${label} ${v.id}: ${v.nodes
+          .slice(0, 3)
+          .map((n) => n.html.slice(0, 160))
+          .join('\n')}`,
+    ),
+    [],
+  )
+}
+
+/** Presses Tab until an element that matches the selector has the focus. */
+export async function tabTo(page: Page, selector: string): Promise<void> {
+  for (let i = 0; i < 80; i++) {
+    if (await page.evaluate((s) => document.activeElement?.matches(s), selector)) return
+    await page.keyboard.press('Tab')
+  }
+  assert.fail(`the Tab key does not reach ${selector}`)
+}
+
+export async function screenshot(page: Page, name: string, fullPage = false): Promise<void> {
+  if (process.env.SHOTS) await page.screenshot({ path: join(process.env.SHOTS, `${name}.png`), fullPage })
 }

@@ -1,11 +1,13 @@
-// A made-up node with as many others and blocks as one likes. Its clock goes as fast as its blocks come: the page
-// follows the node's clock, so hours of use pass in minutes.
-import { createServer } from 'node:http'
+// A fake node that serves the built page and a generated chain of any size. Its clock advances by one block interval
+// per block, and the page follows that clock, so tests can simulate hours of use in minutes.
 import { readFile } from 'node:fs/promises'
+import { createServer, type ServerResponse } from 'node:http'
+import type { AddressInfo } from 'node:net'
 import { extname } from 'node:path'
+import type { TimelineUpdate } from '../../src/sources/rpcTypes'
 
 const dist = new URL('../../../rpc/web/dist/', import.meta.url)
-const types = {
+const types: Record<string, string> = {
   '.html': 'text/html',
   '.js': 'text/javascript',
   '.css': 'text/css',
@@ -13,52 +15,58 @@ const types = {
   '.json': 'application/json',
 }
 export const spacing = 2000 // ms between two blocks
-const id = (kind, n) =>
+const id = (kind: string, n: number) =>
   (kind + n.toString(16)).padEnd(12, '0') + ((n * 2654435761) % 2 ** 32).toString(16).padStart(52, '0')
 
-/** Every fortieth height has a stale block beside it; a payment comes every so many blocks. */
-function world(nodes, blocks, payments) {
-  const w = {
-    began: Date.now() - blocks * spacing,
-    height: 0,
-    blocks: [],
-    moves: [],
-    txs: [],
-    tip: '0'.repeat(64),
-    heights: new Map(),
-    held: new Map(),
-    vanished: new Set<number>(), // indexes of the peers that are not connected
+/** The generated history. Every fortieth height has an additional stale block. */
+class World {
+  height = 0
+  tip = '0'.repeat(64)
+  blocks: TimelineUpdate['blocks'] = []
+  moves: TimelineUpdate['moves'] = []
+  txs: TimelineUpdate['txs'] = []
+  heights = new Map<string, number>() // by block ID
+  confirmedAt = new Map<string, number>() // height of each payment's block
+  vanished = new Set<number>() // indexes of the peers that are not connected
+
+  constructor(
+    readonly nodes: number,
+    private readonly startTime: number,
+    private readonly blocksPerPayment: number,
+  ) {}
+
+  now(): number {
+    return this.startTime + this.height * spacing
   }
-  w.now = () => w.began + w.height * spacing
-  w.grow = () => {
-    const { height } = w
-    const [at, number, prev] = [w.now(), w.blocks.length, w.tip]
-    const add = (hash, seen) => {
-      w.blocks.push({ hash, prev, height, time: Math.floor(at / 1000), seen })
-      w.heights.set(hash, height)
+
+  grow(): void {
+    const { height } = this
+    const [at, number, prev] = [this.now(), this.blocks.length, this.tip]
+    const add = (hash: string, seen: number) => {
+      this.blocks.push({ hash, prev, height, time: Math.floor(at / 1000), seen })
+      this.heights.set(hash, height)
     }
-    w.tip = id('b', height)
-    add(w.tip, at)
+    this.tip = id('b', height)
+    add(this.tip, at)
     if (height % 40 === 20) add(id('5', height), at + 300)
-    for (let n = 0; n < nodes; n++) w.moves.push([at + 30 * n, n, number])
-    if (height % payments === 0) {
-      w.txs.push({ txid: id('f', height), seen: at + spacing / 2 })
-      w.held.set(id('f', height), height + 1)
+    for (let n = 0; n < this.nodes; n++) this.moves.push([at + 30 * n, n, number])
+    if (height % this.blocksPerPayment === 0) {
+      this.txs.push({ txid: id('f', height), seen: at + spacing / 2 })
+      this.confirmedAt.set(id('f', height), height + 1)
     }
-    w.height++
+    this.height++
   }
-  return w
 }
 
-const methodsOf = (w, nodes) => ({
-  gettimeline: (cursor) => {
+const methodsOf = (w: World): Record<string, (...params: never[]) => unknown> => ({
+  gettimeline: (cursor: string) => {
     const [b, m, x] = cursor ? cursor.split('.').map(Number) : [0, 0, 0]
     return {
       cursor: [w.blocks.length, w.moves.length, w.txs.length].join('.'),
       whole: !cursor,
       now: w.now(),
       first: b,
-      nodes: Array.from({ length: nodes }, (_, i) => ({
+      nodes: Array.from({ length: w.nodes }, (_, i) => ({
         id: 'node' + i,
         agent: `cairn/1(node${i + 1})`,
         connected: !w.vanished.has(i),
@@ -70,19 +78,19 @@ const methodsOf = (w, nodes) => ({
       txs: w.txs.slice(x),
     }
   },
-  getdepths: (txs, tips) =>
+  getdepths: (txs: string[], tips: string[]) =>
     txs.map((txid) => ({
       txid,
       seen: 0,
-      blocks: [id('b', w.held.get(txid))],
-      depths: tips.map((t) => Math.max(0, w.heights.get(t) - w.held.get(txid) + 1)),
+      blocks: [id('b', w.confirmedAt.get(txid)!)],
+      depths: tips.map((t) => Math.max(0, w.heights.get(t)! - w.confirmedAt.get(txid)! + 1)),
     })),
-  getrawtransaction: (txid) => ({
+  getrawtransaction: (txid: string) => ({
     txid,
     size: 224,
     fee: 0.00000224,
     hex: '00'.repeat(224),
-    vin: [{ txid: id('f', 0), vout: w.held.get(txid), value: 50, address: 'dcrn1' + 'a'.repeat(56) }],
+    vin: [{ txid: id('f', 0), vout: w.confirmedAt.get(txid)!, value: 50, address: 'dcrn1' + 'a'.repeat(56) }],
     vout: [
       { value: 7, n: 0, scriptPubKey: { address: 'dcrn1' + 'b'.repeat(56) } },
       { value: 43, n: 1, scriptPubKey: { address: 'dcrn1' + 'a'.repeat(56) } },
@@ -92,7 +100,7 @@ const methodsOf = (w, nodes) => ({
     network: 'synthetic',
     version: '1',
     height: w.height,
-    peers: nodes - 1,
+    peers: w.nodes - 1,
     syncing: false,
     headers: w.height,
     mempool: { count: 3, bytes: 900 },
@@ -110,39 +118,39 @@ const methodsOf = (w, nodes) => ({
     })),
 })
 
-/** Starts the node; grow adds a block on all nodes, and wakes the page. */
-export async function start({ nodes = 3, blocks = 1, payments = 2 }) {
-  const w = world(nodes, blocks, payments)
+/** Starts the server. `payments` is the number of blocks per payment. `grow` adds a block and notifies the page. */
+export async function startFakeNode({ nodes = 3, blocks = 1, payments = 2 }) {
+  const w = new World(nodes, Date.now() - blocks * spacing, payments)
   while (w.height < blocks) w.grow()
-  const methods = methodsOf(w, nodes)
-  let watcher
-  const server = createServer(async (q, a) => {
-    if (q.url === '/events') {
-      a.writeHead(200, { 'Content-Type': 'text/event-stream' })
-      a.write('retry: 3000\n\n')
-      watcher = a
-    } else if (q.method === 'POST') {
+  const methods = methodsOf(w)
+  let events: ServerResponse | undefined
+  const server = createServer(async (request, response) => {
+    if (request.url === '/events') {
+      response.writeHead(200, { 'Content-Type': 'text/event-stream' })
+      response.write('retry: 3000\n\n')
+      events = response
+    } else if (request.method === 'POST') {
       let body = ''
-      for await (const part of q) body += part
-      const answers = JSON.parse(body).map((c) => ({
+      for await (const part of request) body += part
+      const answers = (JSON.parse(body) as { id: number; method: string; params: never[] }[]).map((c) => ({
         jsonrpc: '2.0',
         id: c.id,
         result: methods[c.method](...c.params),
       }))
-      a.writeHead(200, { 'Content-Type': 'application/json' }).end(JSON.stringify(answers))
+      response.writeHead(200, { 'Content-Type': 'application/json' }).end(JSON.stringify(answers))
     } else {
-      const name = q.url.replace(/\?.*/, '').slice(1) || 'index.html'
+      const name = request.url!.replace(/\?.*/, '').slice(1) || 'index.html'
       const folder = name.startsWith('testdata/') ? new URL('..', import.meta.url) : dist
-      a.writeHead(200, { 'Content-Type': types[extname(name)] }).end(await readFile(new URL(name, folder)))
+      response.writeHead(200, { 'Content-Type': types[extname(name)] }).end(await readFile(new URL(name, folder)))
     }
   })
-  await new Promise((resolve) => server.listen(0, '127.0.0.1', resolve))
+  await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve))
   return {
-    url: `http://127.0.0.1:${server.address().port}/`,
+    url: `http://127.0.0.1:${(server.address() as AddressInfo).port}/`,
     world: w,
     grow: () => {
       w.grow()
-      watcher?.write('event: tip\ndata: {}\n\n')
+      events?.write('event: tip\ndata: {}\n\n')
     },
     close: () => {
       server.close()

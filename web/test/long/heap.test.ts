@@ -1,15 +1,15 @@
-// What the page keeps in memory while it is open: a block every 2 s by the node's clock, which goes faster than ours.
-// MINUTES is how long it is watched, by that clock; a table tells the heap after garbage collection.
+// Checks the page for memory leaks, with a fake node that produces blocks faster than real time. MINUTES is the
+// duration by the node's clock.
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { launch, open } from '../helpers/browser'
-import { spacing, start } from '../helpers/fakeNode'
+import { spacing, startFakeNode } from '../helpers/fakeNode'
 
 const minutes = Number(process.env.MINUTES ?? 4)
-const allowed = 6 // MB more in the second half than after the first; each picture that is kept would cost half a MB
+const allowed = 6 // growth in MB during the second half; each leaked render would add 0.5 MB
 
-test('the page does not grow while it is open', async () => {
-  const node = await start({ payments: 6 })
+test('the heap stays bounded while blocks arrive', async () => {
+  const node = await startFakeNode({ payments: 6 })
   const browser = await launch()
   try {
     const page = await open(browser, { reducedMotion: 'no-preference' })
@@ -21,7 +21,7 @@ test('the page does not grow while it is open', async () => {
       return { mb: usedSize / 1e6, nodes }
     }
     await page.goto(node.url)
-    const marks = []
+    const marks: { mb: number; nodes: number }[] = []
     const blocks = (minutes * 60_000) / spacing
     for (let n = 1; n <= blocks; n++) {
       node.grow()
@@ -33,12 +33,12 @@ test('the page does not grow while it is open', async () => {
       if (n % Math.ceil(blocks / 6) === 0 || n === blocks) {
         marks.push(await heap())
         console.log(
-          `${((n * spacing) / 60_000).toFixed(0).padStart(3)} min  heap ${marks.at(-1).mb.toFixed(1)} MB  ${marks.at(-1).nodes} DOM nodes`,
+          `${((n * spacing) / 60_000).toFixed(0).padStart(3)} min  heap ${marks.at(-1)!.mb.toFixed(1)} MB  ${marks.at(-1)!.nodes} DOM nodes`,
         )
       }
     }
     const half = marks[Math.floor(marks.length / 2) - 1]
-    assert.ok(marks.at(-1).mb - half.mb < allowed, `${half.mb.toFixed(1)} MB became ${marks.at(-1).mb.toFixed(1)} MB`)
+    assert.ok(marks.at(-1)!.mb - half.mb < allowed, `${half.mb.toFixed(1)} MB became ${marks.at(-1)!.mb.toFixed(1)} MB`)
   } finally {
     await browser.close()
     node.close()

@@ -1,5 +1,5 @@
-// The page of a run on real nodes: its claims turn green, and when the run ends, its report replaces the page, also
-// if the page was opened while the run ended. CAIRN names the program.
+// Tests the page of a scenario run on real nodes. When the run ends, its report must replace the page, even if the page
+// was opened at the last moment.
 import assert from 'node:assert/strict'
 import { spawn } from 'node:child_process'
 import { mkdtemp, rm, writeFile } from 'node:fs/promises'
@@ -7,6 +7,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { test } from 'node:test'
 import { launch, open } from '../helpers/browser'
+import { cairnPath } from '../helpers/cairn'
 
 const scenario = `title    "One payment"
 nodes    ann ben
@@ -16,36 +17,34 @@ expect   by 15s: EARLY is 1 deep on all
 expect   no honest node is banned
 `
 
-test('everybody who watches a run sees how it ends', async () => {
+test('the report replaces the page when the run ends', async () => {
   const folder = await mkdtemp(join(tmpdir(), 'cairn-ended-'))
   await writeFile(join(folder, 'one.scenario'), scenario)
-  const run = spawn(
-    process.env.CAIRN ?? '../bin/cairn',
-    ['lab', 'run', join(folder, 'one.scenario'), '--dir', join(folder, 'run')],
-    { stdio: ['ignore', 'ignore', 'pipe'] },
-  )
+  const run = spawn(cairnPath, ['lab', 'run', join(folder, 'one.scenario'), '--dir', join(folder, 'run')], {
+    stdio: ['ignore', 'ignore', 'pipe'],
+  })
   const ended = new Promise((resolve) => run.once('exit', resolve))
   const browser = await launch()
   try {
-    let said = ''
-    const hear = (pattern) =>
-      new Promise((resolve, reject) => {
-        run.stderr.on('data', (text) => pattern.test((said += text)) && resolve(pattern.exec(said)[1]))
-        run.once('exit', () => reject(new Error(said)))
+    let output = ''
+    const waitForOutput = (pattern: RegExp) =>
+      new Promise<string>((resolve, reject) => {
+        run.stderr.on('data', (text) => pattern.test((output += text)) && resolve(pattern.exec(output)![1]))
+        run.once('exit', () => reject(new Error(output)))
       })
-    const link = await hear(/(http:\S+token=\S+)/)
+    const link = await waitForOutput(/(http:\S+token=\S+)/)
     const page = await open(browser)
     await page.goto(link)
     await page.locator('.claims .verdict', { hasText: '✓ passed' }).waitFor()
-    await hear(/(histories, logs)/)
+    await waitForOutput(/(histories, logs)/)
     const late = await open(browser)
     await late.goto(link)
-    assert.equal(await ended, 0, said)
+    assert.equal(await ended, 0, output)
     for (const p of [page, late]) {
       await p.getByRole('heading', { level: 1, name: 'One payment' }).waitFor()
       assert.deepEqual(await p.locator('.report-header .claims .verdict').allTextContents(), ['passed', 'passed'])
       await p.getByText(join(folder, 'run', 'report.html')).waitFor()
-      await p.locator('a.what', { hasText: 'ann → ben' }).click() // nothing of it needs the server
+      await p.locator('a.what', { hasText: 'ann → ben' }).click() // the report works after the server has exited
       await p.getByRole('heading', { name: /^Payment/ }).waitFor()
     }
   } finally {

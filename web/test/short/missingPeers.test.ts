@@ -1,9 +1,9 @@
 import { test } from 'node:test'
-import { launch, noComplaints, open } from '../helpers/browser'
-import { start } from '../helpers/fakeNode'
+import { assertNoErrors, launch, open } from '../helpers/browser'
+import { startFakeNode } from '../helpers/fakeNode'
 
 test('the page names a vanished peer until it returns', async () => {
-  const node = await start({ blocks: 5 })
+  const node = await startFakeNode({ blocks: 5 })
   const browser = await launch()
   try {
     const page = await open(browser)
@@ -14,7 +14,7 @@ test('the page names a vanished peer until it returns', async () => {
     node.world.vanished.clear()
     node.grow()
     await banner.waitFor({ state: 'detached' })
-    noComplaints(page)
+    assertNoErrors(page)
   } finally {
     await browser.close()
     node.close()

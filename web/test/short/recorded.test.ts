@@ -1,15 +1,15 @@
-// A recording is drawn by the same page, without a node: no call is made.
+// Tests the page with a recording as its source.
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { launch, noComplaints, open } from '../helpers/browser'
-import { start } from '../helpers/fakeNode'
+import { assertNoErrors, launch, open } from '../helpers/browser'
+import { startFakeNode } from '../helpers/fakeNode'
 
-test('a recorded split is drawn without a node', async () => {
-  const server = await start({})
+test('the page replays a recorded partition without making RPC calls', async () => {
+  const server = await startFakeNode({})
   const browser = await launch()
   try {
     const page = await open(browser)
-    const calls = []
+    const calls: string[] = []
     page.on('request', (r) => r.method() === 'POST' && calls.push(r.url()))
     await page.goto(`${server.url}?recording=testdata/split-node3.json`)
     await page.getByRole('heading', { name: /^All 3 nodes agree/ }).waitFor()
@@ -22,7 +22,7 @@ test('a recorded split is drawn without a node', async () => {
       'Risk',
     ])
     assert.deepEqual(calls, [])
-    noComplaints(page)
+    assertNoErrors(page)
   } finally {
     await browser.close()
     server.close()

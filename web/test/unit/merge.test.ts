@@ -1,11 +1,12 @@
-// The two recorded sides of a split, merged as the page of a whole lab merges what its nodes tell.
+// Tests merging the timelines of a lab's nodes, with recordings from both sides of a partition.
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
+import type { TimelineUpdate, TxDepths } from '../../src/sources/rpcTypes'
 import { readRecording, settled, storeOf } from '../helpers/recordings'
 
-import { connections, mergeTimelines, TimelineMerger, mergeDepths } from '../../src/sources/merge'
-import { chainStatus } from '../../src/text/status'
 import { layOutTree } from '../../src/model/treeLayout'
+import { connections, mergeDepths, mergeTimelines, TimelineMerger } from '../../src/sources/merge'
+import { chainStatus } from '../../src/text/status'
 const files = { node1: await readRecording('split-node1'), node3: await readRecording('split-node3') }
 const parts = Object.entries(files).map(([name, { timeline }]) => ({
   id: timeline.nodes[0].id,
@@ -16,13 +17,13 @@ const parts = Object.entries(files).map(([name, { timeline }]) => ({
 }))
 const began = files.node1.timeline.blocks[1].seen
 const now = Math.max(...parts.map((p) => p.timeline.now))
-const answered = (timeline) => ({
+const answered = (timeline: TimelineUpdate) => ({
   timeline,
   txs: mergeDepths(Object.values(files).map((f) => f.txs)),
   answers: files.node1.answers,
 })
 
-test('both branches of a split are known at once, and no node is doubted', async () => {
+test('a merged timeline contains both branches of a partition, and no node is stale', async () => {
   const store = await storeOf(answered(mergeTimelines(parts, now)), began + 30_000)
   const { timeline } = store
   assert.equal(
@@ -47,8 +48,8 @@ test('both branches of a split are known at once, and no node is doubted', async
   assert.deepEqual(depths, [-1, 3])
 })
 
-test('a payment is ruled out on the other branch as soon as a block there holds its rival', async () => {
-  // While the network is split, neither side has heard of the payment on the other one.
+test('a payment is conflicted on a branch that confirms another spend of its coin', async () => {
+  // Model a partition in progress, during which neither side knows the other side's payment.
   const split = structuredClone(answered(mergeTimelines(parts, now)))
   const spends = split.txs.filter((t) => t.conflict || split.txs.some((o) => o.conflict === t.txid))
   assert.equal(spends.length, 2)
@@ -58,16 +59,20 @@ test('a payment is ruled out on the other branch as soon as a block there holds 
   timeline.source.call = async (calls) =>
     (await ask(calls)).map((answer, i) =>
       calls[i][0] === 'getdepths'
-        ? answer.map((t) => ({ ...t, conflict: undefined, depths: t.depths.map((d) => (d === -1 ? null : d)) }))
+        ? (answer as TxDepths[]).map((t) => ({
+            ...t,
+            conflict: undefined,
+            depths: t.depths.map((d) => (d === -1 ? null : d)),
+          }))
         : answer,
     )
-  const depths = (id) =>
+  const depths = (id: string) =>
     settled(store, () => timeline.peers.map((p) => timeline.depth(id, timeline.tip(p, store.time()))))
   for (const { txid } of spends) await depths(txid)
   for (const { txid } of spends) assert.ok((await depths(txid)).includes(-1), txid)
 })
 
-test('each block and payment is told once, and every move leads to a block', () => {
+test('mergeTimelines lists each block and payment once, and every tip is a known block', () => {
   const t = mergeTimelines(parts, now)
   for (const ids of [t.blocks.map((b) => b.hash), t.txs.map((x) => x.txid)]) assert.equal(new Set(ids).size, ids.length)
   const all = new Set(parts.flatMap((p) => p.timeline.blocks.map((b) => b.hash)))
@@ -75,10 +80,10 @@ test('each block and payment is told once, and every move leads to a block', () 
   for (const [, node, tip] of t.moves) assert.ok(t.blocks[tip], `${parts[node].name} follows block ${tip}`)
 })
 
-test('a part at a time gives the same as all at once', () => {
+test('merging incrementally gives the same result as merging at once', () => {
   const whole = mergeTimelines(parts, now)
   const merger = new TimelineMerger()
-  const some = (from, to, timeline) => ({
+  const some = (from: number, to: number, timeline: TimelineUpdate) => ({
     ...timeline,
     whole: from === 0,
     first: from,
@@ -101,7 +106,8 @@ test('a part at a time gives the same as all at once', () => {
   )
   const blocks = answers.flatMap((t) => t.blocks)
   assert.deepEqual(new Set(blocks.map((b) => b.hash)), new Set(whole.blocks.map((b) => b.hash)))
-  const walk = (moves, list) => moves.map(([at, node, tip]) => `${at} ${node} ${list[tip].hash}`).sort()
+  const walk = (moves: TimelineUpdate['moves'], list: TimelineUpdate['blocks']) =>
+    moves.map(([at, node, tip]) => `${at} ${node} ${list[tip].hash}`).sort()
   assert.deepEqual(
     walk(
       answers.flatMap((t) => t.moves),
@@ -111,7 +117,7 @@ test('a part at a time gives the same as all at once', () => {
   )
 })
 
-test('a node that is killed falls silent, keeps its place, and goes on when it is started again', () => {
+test('a killed node becomes silent, keeps its index, and resumes after a restart', () => {
   const merger = new TimelineMerger()
   merger.merge(parts, now)
   const [one, three] = parts
@@ -130,14 +136,15 @@ test('a node that is killed falls silent, keeps its place, and goes on when it i
       ['cairn(node3)', false, true],
     ],
   )
-  const again = merger.merge([{ ...one, timeline: undefined }, three], now + 2000) // it tells again what it told
+  // A restarted node sends its whole timeline again.
+  const again = merger.merge([{ ...one, timeline: undefined }, three], now + 2000)
   assert.equal(again.blocks.length + again.txs.length, 0)
   assert.equal(again.moves.length, 1)
   assert.equal(again.moves[0][1], 1)
   assert.ok(again.moves[0][2] >= 0)
 })
 
-test('clocks that are wrong are put right', () => {
+test('mergeTimelines corrects for clock skew', () => {
   const wrong = structuredClone(parts[1])
   for (const m of wrong.timeline.moves) m[0] += 40_000
   for (const b of wrong.timeline.blocks) b.seen &&= b.seen + 40_000
@@ -145,7 +152,7 @@ test('clocks that are wrong are put right', () => {
   assert.deepEqual(mergeTimelines([parts[0], { ...wrong, ahead: 40_000 }], now), mergeTimelines(parts, now))
 })
 
-test('two nodes are connected as long as one of them says so', () => {
+test('connections lists a pair if either node reports it', () => {
   assert.deepEqual(connections(parts), [[0, 1]])
   const apart = parts.map((p) => ({
     ...p,

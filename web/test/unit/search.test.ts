@@ -1,11 +1,11 @@
-// What people type and paste into the field of the page.
+// Tests the lookup of search input.
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { readRecording, storeOf } from '../helpers/recordings'
 
-import { findById, findNode, cleanInput } from '../../src/model/search'
+import { cleanInput, findById, findNode } from '../../src/model/search'
 
-test('an id is found as it is copied, whole or shortened', async () => {
+test('findById accepts full, shortened and decorated IDs', async () => {
   const { timeline } = await storeOf(await readRecording('split-node1'))
   const { id } = timeline.payments[0]
   for (const text of [
@@ -21,7 +21,7 @@ test('an id is found as it is copied, whole or shortened', async () => {
   }
 })
 
-test('a node is found by its name', async () => {
+test('findNode ignores case and whitespace', async () => {
   const { timeline } = await storeOf(await readRecording('split-node1'))
   const peer = timeline.peers.find((p) => p.name === 'node2')
   assert.ok(peer)
