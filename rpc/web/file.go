@@ -11,6 +11,8 @@ import (
 	"strings"
 )
 
+const startupFile = "dist/startup.js"
+
 // Patterns for the parts of index.html that are replaced to combine the page in a single file.
 var (
 	titlePart  = regexp.MustCompile(`<title>.*</title>`)
@@ -28,7 +30,7 @@ func File(title string, recording []byte) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	return single(title, "", "", held, "")
+	return single(title, "", status("Loading the report …"), held, "")
 }
 
 // data returns a script element with the given id, which contains JSON for the page.
@@ -63,8 +65,13 @@ func single(title, scripts, first, before, behind string) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
+	startup, err := startupScript()
+	if err != nil {
+		return nil, err
+	}
 	script = inside.Replace(script)
-	policy := fmt.Sprintf("default-src 'none'; script-src %s%s; style-src %s; img-src data:; base-uri 'none'; form-action 'none'", digest(script), scripts, digest(style))
+	policy := fmt.Sprintf("default-src 'none'; script-src %s %s%s; style-src %s; img-src data:; base-uri 'none'; form-action 'none'",
+		digest(startup), digest(script), scripts, digest(style))
 
 	page := string(index)
 	put := func(at *regexp.Regexp, text string) { page = at.ReplaceAllLiteralString(page, text) }
@@ -73,8 +80,28 @@ func single(title, scripts, first, before, behind string) ([]byte, error) {
 	put(stylePart, "<style>"+style+"</style>")
 	put(scriptPart, "")
 	// The attribute async lets the script start before the browser has received the elements after it.
-	put(bodyPart, `<div id="page">`+first+"</div>\n    "+before+`<script type="module" async>`+script+"</script>"+behind)
+	put(bodyPart, body(first, startup)+before+`<script type="module" async>`+script+"</script>"+behind)
 	return []byte(page), nil
+}
+
+// status returns the element that shows whether the page is starting. Its initial text is for viewers that run no
+// scripts. The startup script replaces it with loading, or with the reason why the page did not start.
+func status(loading string) string {
+	return `<p id="startup" role="status" data-loading="` + html.EscapeString(loading) + `">` +
+		"This page cannot start, because scripts are blocked here. Download it, and open it in a browser.</p>"
+}
+
+// startupScript returns the script that updates the element of [status]. It is always inlined, so that it runs even
+// if the page's other files do not load.
+func startupScript() (string, error) {
+	raw, err := dist.ReadFile(startupFile)
+	return string(raw), err
+}
+
+// body returns the page's root element with the placeholder first, which must include the element of [status],
+// followed by the startup script.
+func body(first, startup string) string {
+	return `<div id="page">` + first + "</div>\n    <script>" + startup + "</script>\n    "
 }
 
 // meta returns a title element, and a meta element that contains the given Content-Security-Policy. The meta element

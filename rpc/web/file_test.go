@@ -16,7 +16,7 @@ func TestFileNeedsNothingElse(t *testing.T) {
 			t.Errorf("the file has %s", elsewhere)
 		}
 	}
-	for _, kind := range []string{`<script type="module" async>`, "<style>"} {
+	for _, kind := range []string{"<script>", `<script type="module" async>`, "<style>"} {
 		_, rest, _ := strings.Cut(text, kind)
 		content, _, ended := strings.Cut(rest, "</")
 		if kind != "<style>" {

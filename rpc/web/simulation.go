@@ -57,9 +57,13 @@ func (s Simulation) Site() (map[string][]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	const policy = "default-src 'self'; script-src 'self' 'wasm-unsafe-eval'; object-src 'none'; base-uri 'none'; form-action 'none'"
+	startup, err := startupScript()
+	if err != nil {
+		return nil, err
+	}
+	policy := "default-src 'self'; script-src 'self' 'wasm-unsafe-eval' " + digest(startup) + "; object-src 'none'; base-uri 'none'; form-action 'none'"
 	page := titlePart.ReplaceAllLiteral(files["index.html"], []byte(meta(policy, s.Title)))
-	files["index.html"] = bodyPart.ReplaceAllLiteral(page, []byte(`<div id="page">`+s.Partition.html(s.Title)+"</div>\n    "+start))
+	files["index.html"] = bodyPart.ReplaceAllLiteral(page, []byte(body(s.Partition.html(s.Title), startup)+start))
 	return files, nil
 }
 

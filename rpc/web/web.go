@@ -38,11 +38,11 @@ func Handler() http.Handler {
 	return Static(files)
 }
 
-// read returns the built files of the page, by name.
+// read returns the built files that a server sends, by name.
 func read() (map[string][]byte, error) {
 	files := map[string][]byte{}
 	err := fs.WalkDir(dist, "dist", func(name string, entry fs.DirEntry, err error) error {
-		if err != nil || entry.IsDir() {
+		if err != nil || entry.IsDir() || name == startupFile {
 			return err
 		}
 		files[strings.TrimPrefix(name, "dist/")], err = dist.ReadFile(name)

@@ -27,6 +27,13 @@ function useRoute(): string[] {
     window.scrollTo(0, 0)
     document.getElementById('content')?.focus() // makes screen readers announce the new page
   })
+  // In a srcdoc frame, the browser would resolve these links against the parent's URL, and leave the page.
+  useWindowEvent('click', (e) => {
+    const href = (e.target as Element).closest('a')?.getAttribute('href')
+    if (location.protocol !== 'about:' || !href?.startsWith('#') || e.defaultPrevented) return
+    e.preventDefault()
+    location.hash = href
+  })
   return hash
     .replace(/^#\/?|\?.*/g, '')
     .split('/')

@@ -27,21 +27,30 @@ async function selectSource(): Promise<Source> {
   return file ? replaySource((await (await fetch(file)).json()) as Recording) : nodeSource
 }
 
-const store = new Store(await selectSource())
-if (store.source.run) setTimeOrigin(store.source.run.zero)
+async function start(root: HTMLElement): Promise<void> {
+  // These are the newest features that the page cannot work without.
+  if (!('toReversed' in Array.prototype) || !('DecompressionStream' in window))
+    throw new Error('this browser is too old. Use a current version of Chrome, Edge, Firefox or Safari.')
+  const store = new Store(await selectSource())
+  if (store.source.run) setTimeOrigin(store.source.run.zero)
+  matchMedia('(prefers-color-scheme: dark)').addEventListener('change', () => {
+    clearColourCache()
+    store.notify()
+  })
+  startUpdates(store)
+  startClock(store)
+  root.replaceChildren() // removes the loading placeholder
+  render(
+    <StoreContext.Provider value={store}>
+      <App />
+    </StoreContext.Provider>,
+    root,
+  )
+}
 
-matchMedia('(prefers-color-scheme: dark)').addEventListener('change', () => {
-  clearColourCache()
-  store.notify()
+document.documentElement.dataset.started = '' // tells public/startup.js that this script has run
+const root = document.getElementById('page')!
+start(root).catch((e: Error) => {
+  const message = document.getElementById('startup') ?? root
+  message.textContent = `The page did not start: ${e.message}`
 })
-
-startUpdates(store)
-startClock(store)
-const page = document.getElementById('page') as HTMLElement
-page.replaceChildren() // removes the loading placeholder
-render(
-  <StoreContext.Provider value={store}>
-    <App />
-  </StoreContext.Provider>,
-  page,
-)

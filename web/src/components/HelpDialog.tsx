@@ -1,6 +1,7 @@
 // The dialog that lists the terms and the keyboard shortcuts.
 import { useRef, useState } from 'preact/hooks'
 import { useStore } from '../hooks/common'
+import { getSetting, setSetting } from '../model/storage'
 import { terms } from './TextWithTerms'
 
 const shortcuts: [string, string][] = [
@@ -18,9 +19,9 @@ const shortcuts: [string, string][] = [
 export function HelpDialog() {
   const { source } = useStore()
   const dialog = useRef<HTMLDialogElement>(null)
-  const [on, setOn] = useState(localStorage.getItem('keys') !== 'off')
+  const [on, setOn] = useState(getSetting('keys') !== 'off')
   const toggle = () => {
-    localStorage.setItem('keys', on ? 'off' : 'on')
+    setSetting('keys', on ? 'off' : 'on')
     setOn(!on)
   }
   return (
@@ -34,11 +35,10 @@ export function HelpDialog() {
         aria-label="Keys and terms"
         onClick={(e) => e.target === dialog.current && dialog.current?.close()}
       >
-        <form method="dialog">
-          <button class="bare close" aria-label="Close">
-            ×
-          </button>
-        </form>
+        <button class="bare close" aria-label="Close" onClick={() => dialog.current?.close()}>
+          ×
+        </button>
+
         <h2>Terms</h2>
         <dl>
           {terms.map(({ term, is }) => (

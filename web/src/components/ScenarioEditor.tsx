@@ -1,6 +1,7 @@
 // A dialog for editing the simulated network's scenario and restarting it.
 import { useEffect, useRef, useState } from 'preact/hooks'
 import type { Diagnostic, Diagnostics, ScenarioEditing } from '../sources/source'
+import { Form } from './Form'
 
 const checkDelay = 250 // debounce delay for validating the text, in ms
 
@@ -16,13 +17,13 @@ export function ScenarioEditor({ edit }: { edit: ScenarioEditing }) {
         Edit
       </button>
       <dialog class="editor" ref={box} aria-label="Scenario" onClose={() => setOpen(false)}>
-        {open && <Form edit={edit} close={() => box.current?.close()} />}
+        {open && <EditorForm edit={edit} close={() => box.current?.close()} />}
       </dialog>
     </>
   )
 }
 
-function Form({ edit, close }: { edit: ScenarioEditing; close: () => void }) {
+function EditorForm({ edit, close }: { edit: ScenarioEditing; close: () => void }) {
   const [text, setText] = useState(edit.text())
   const [seed, setSeed] = useState(edit.seed())
   const [{ errors, warnings }, setDiagnostics] = useState<Diagnostics>({ errors: [], warnings: [] })
@@ -33,12 +34,9 @@ function Form({ edit, close }: { edit: ScenarioEditing; close: () => void }) {
     const timer = setTimeout(check, checkDelay)
     return () => clearTimeout(timer)
   }, [edit, text])
-  const start = (e: Event) => {
-    e.preventDefault()
-    edit.start(text, seed).then(close, (e: Error) => setError(e.message))
-  }
+  const start = () => void edit.start(text, seed).then(close, (e: Error) => setError(e.message))
   return (
-    <form onSubmit={start}>
+    <Form onSubmit={start}>
       <header>
         <BuiltinPicker edit={edit} onPick={setText} />
         <label>
@@ -78,7 +76,7 @@ function Form({ edit, close }: { edit: ScenarioEditing; close: () => void }) {
           Cancel
         </button>
       </footer>
-    </form>
+    </Form>
   )
 }
 

@@ -3,6 +3,7 @@ import { useEffect, useRef, useState } from 'preact/hooks'
 import { useStore, useWindowEvent } from '../hooks/common'
 import { cleanInput, findById, findNode } from '../model/search'
 import { rpc } from '../sources/source'
+import { Form } from './Form'
 
 let focusOnMount = false
 
@@ -51,14 +52,7 @@ export function SearchBox() {
     }
   }
   return (
-    <form
-      role="search"
-      class="search"
-      onSubmit={(e) => {
-        e.preventDefault()
-        void search(cleanInput(field.current?.value ?? ''))
-      }}
-    >
+    <Form role="search" class="search" onSubmit={() => void search(cleanInput(field.current?.value ?? ''))}>
       <input
         ref={field}
         type="search"
@@ -71,6 +65,7 @@ export function SearchBox() {
       <span role="status" class={error ? 'wrong' : 'hidden'}>
         {error}
       </span>
-    </form>
+      <button type="submit" hidden />
+    </Form>
   )
 }

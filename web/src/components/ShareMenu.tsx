@@ -1,6 +1,7 @@
 // The menu for copying a link to the run and for downloading its scenario.
 import { useRef, useState } from 'preact/hooks'
 import { useStore } from '../hooks/common'
+import { CopyField, copyText } from './CopyField'
 
 function save(file: File): void {
   const link = document.createElement('a')
@@ -14,23 +15,32 @@ export function ShareMenu() {
   const { source } = useStore()
   const box = useRef<HTMLDetailsElement>(null)
   const [message, setMessage] = useState('')
+  const [fallback, setFallback] = useState<{ label: string; text: string }>() // for copying by hand
   const { share } = source
   if (!share) return null
-  const done = (what: Promise<unknown>, words: string) =>
-    void what.then(
-      () => setMessage(words),
-      (e: Error) => setMessage(e.message),
-    )
-  const copy = async () => navigator.clipboard.writeText(await share.link!())
+  const run = (action: () => Promise<void>) => () => {
+    setMessage('')
+    setFallback(undefined)
+    action().catch((e: Error) => setMessage(e.message))
+  }
+  const copyLink = async () => {
+    const text = await share.link!()
+    if (await copyText(text)) setMessage('Copied.')
+    else setFallback({ label: 'Copy this link', text })
+  }
+  const download = async (file: File) => {
+    save(file)
+    // A sandboxed frame may block the download, and the page cannot detect that.
+    if (window.parent === window) setMessage('Saved.')
+    else setFallback({ label: 'If no download starts, copy this text', text: await file.text() })
+  }
   return (
     <details class="drop" ref={box} onKeyDown={(e) => e.key === 'Escape' && box.current?.removeAttribute('open')}>
       <summary>Share</summary>
       <div class="sheet">
-        {share.link && <button onClick={() => done(copy(), 'Copied.')}>Copy link</button>}
-        {share.scenario && <button onClick={() => done(share.scenario!().then(save), 'Saved.')}>Save scenario</button>}
-        {share.recording && (
-          <button onClick={() => done(share.recording!().then(save), 'Saved.')}>Save recording</button>
-        )}
+        {share.link && <button onClick={run(copyLink)}>Copy link</button>}
+        {share.scenario && <button onClick={run(() => share.scenario!().then(download))}>Save scenario</button>}
+        {fallback && <CopyField {...fallback} />}
         <p role="status">{message}</p>
       </div>
     </details>

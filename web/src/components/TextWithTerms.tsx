@@ -51,7 +51,7 @@ function Term({ word, term, mark }: { word: string; term: string; mark: string }
   return (
     <>
       <span class="unbroken">
-        <button class="term" popovertarget={id}>
+        <button type="button" class="term" popovertarget={id}>
           {word}
         </button>
         {mark}

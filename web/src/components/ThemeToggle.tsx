@@ -1,11 +1,12 @@
 // The button that switches between the light and the dark theme.
 import { useEffect, useState } from 'preact/hooks'
 import { useStore } from '../hooks/common'
+import { getSetting, setSetting } from '../model/storage'
 import { clearColourCache } from './colour'
 
 export function ThemeToggle() {
   const store = useStore()
-  const [theme, set] = useState(localStorage.getItem('look') ?? '')
+  const [theme, set] = useState(getSetting('look'))
   useEffect(() => {
     if (theme) document.documentElement.dataset.look = theme
     else delete document.documentElement.dataset.look
@@ -15,7 +16,7 @@ export function ThemeToggle() {
   const dark = theme ? theme === 'dark' : matchMedia('(prefers-color-scheme: dark)').matches
   const toggle = () => {
     const to = dark ? 'light' : 'dark'
-    localStorage.setItem('look', to)
+    setSetting('look', to)
     set(to)
   }
   return (

@@ -1,10 +1,13 @@
 // The exercises panel. It marks a solution in the browser, and encodes it in a link that the student hands in.
 import { useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks'
+import { CopyField } from '../components/CopyField'
 import { ErrorMessage } from '../components/ErrorMessage'
+import { Form } from '../components/Form'
 import { TextWithTerms } from '../components/TextWithTerms'
 import { useStore } from '../hooks/common'
 import type { ApplyEvents } from '../hooks/useControls'
-import type { Answer, Exercise, ExerciseSource, MarkResult, Network } from '../sources/source'
+import { getSetting, setSetting } from '../model/storage'
+import type { Answer, Exercise, ExerciseProgress, ExerciseSource, MarkResult, Network } from '../sources/source'
 
 const speedAfterTool = 10 // simulation speed after the student has used a tool, such as starting an attack
 
@@ -28,7 +31,7 @@ export function ExercisePanel({ network, applyEvents }: { network: Network; appl
 /** Lists the exercises and asks for the student's name, which determines the variant that the student gets. */
 function ExerciseList({ exercises }: { exercises: ExerciseSource }) {
   const [list, setList] = useState<Exercise[]>()
-  const [student, setStudent] = useState(localStorage.getItem('student') ?? '')
+  const [student, setStudent] = useState(getSetting('student'))
   const [error, setError] = useState('')
   const field = useRef<HTMLInputElement>(null)
   useLayoutEffect(() => field.current?.focus(), [list])
@@ -38,7 +41,7 @@ function ExerciseList({ exercises }: { exercises: ExerciseSource }) {
       setError('Write your name first.')
       return field.current?.focus()
     }
-    localStorage.setItem('student', known)
+    setSetting('student', known)
     exercises.start(name, known, 1).catch((e: Error) => setError(e.message))
   }
   if (!list)
@@ -56,7 +59,7 @@ function ExerciseList({ exercises }: { exercises: ExerciseSource }) {
         <input
           ref={field}
           value={student}
-          maxLength={60}
+          maxLength={100}
           autocomplete="name"
           onInput={(e) => setStudent(e.currentTarget.value)}
         />
@@ -83,16 +86,17 @@ interface ExerciseCardProps {
   exercise: Exercise
   student: string
   attempt: number
+  progress: ExerciseProgress
   network: Network
   applyEvents: ApplyEvents
 }
 
-function ExerciseCard({ exercises, exercise, student, attempt, network, applyEvents }: ExerciseCardProps) {
+function ExerciseCard({ exercises, exercise, student, attempt, progress, network, applyEvents }: ExerciseCardProps) {
   const { name, title, task, hint, lesson, asks, tools } = exercise
   const store = useStore()
   const [error, setError] = useState('')
-  const { answer, mark, busy, updateAnswer, check } = useMarking(exercises, setError)
-  const [used, setUsed] = useState(0) // number of tools used so far
+  const { answer, mark, toolsUsed } = progress
+  const { busy, update, check } = useProgress(exercises, progress, setError)
   const card = useRef<HTMLElement>(null)
   useEffect(() => card.current?.focus({ preventScroll: true }), [])
   const fail = (e: Error) => setError(e.message)
@@ -100,7 +104,7 @@ function ExerciseCard({ exercises, exercise, student, attempt, network, applyEve
     void applyEvents(...events).then((refused) => {
       setError(refused)
       if (refused) return
-      setUsed(i + 1)
+      update({ toolsUsed: i + 1 })
       void store.source.time?.setSpeed(speedAfterTool)
     })
   const another = () => void exercises.start(name, student, attempt + 1).catch(fail)
@@ -116,9 +120,14 @@ function ExerciseCard({ exercises, exercise, student, attempt, network, applyEve
       <p>
         <TextWithTerms text={task} />
       </p>
-      <form onSubmit={check}>
-        <Tools tools={tools} used={used} run={runTool} />
-        <AnswerFields asks={asks} answer={answer} network={network} update={updateAnswer} />
+      <Form onSubmit={check}>
+        <Tools tools={tools} used={toolsUsed} run={runTool} />
+        <AnswerFields
+          asks={asks}
+          answer={answer}
+          network={network}
+          update={(change) => update({ answer: { ...answer, ...change }, mark: undefined })}
+        />
         <div role="status">{mark && <Result mark={mark} more={mark.solved ? lesson : hint} />}</div>
         <ErrorMessage text={error} />
         <footer>
@@ -128,36 +137,41 @@ function ExerciseCard({ exercises, exercise, student, attempt, network, applyEve
           <button type="button" onClick={another}>
             {mark?.solved ? 'Once more' : 'Try again'}
           </button>
-          <button type="submit" class={mark?.solved || used < (tools?.length ?? 0) ? '' : 'strong'} disabled={busy}>
+          <button
+            type="submit"
+            class={mark?.solved || toolsUsed < (tools?.length ?? 0) ? '' : 'strong'}
+            disabled={busy}
+          >
             {busy ? 'Checking …' : asks?.includes('depth') ? 'Simulate attacks' : 'Check'}
           </button>
         </footer>
-      </form>
+      </Form>
     </section>
   )
 }
 
-/** Holds the student's answer and its mark. Changing the answer clears the mark. */
-function useMarking(exercises: ExerciseSource, setError: (message: string) => void) {
-  const [answer, setAnswer] = useState<Answer>({})
-  const [mark, setMark] = useState<MarkResult>()
+/** Updates the progress, which the source keeps so that it outlives this component and a reload. */
+function useProgress(exercises: ExerciseSource, progress: ExerciseProgress, setError: (message: string) => void) {
+  const store = useStore()
   const [busy, setBusy] = useState(false)
-  const updateAnswer = (change: Answer) => {
-    setAnswer({ ...answer, ...change })
-    setMark(undefined)
+  const update = (change: Partial<ExerciseProgress>) => {
+    Object.assign(progress, change)
+    store.notify()
+    exercises.saveProgress()
   }
-  const check = (e: Event) => {
-    e.preventDefault()
-    const full = { ...answer, bet: answer.bet ?? answer.depth }
-    setAnswer(full)
+  const check = () => {
+    const answer = { ...progress.answer, bet: progress.answer.bet ?? progress.answer.depth }
+    update({ answer, mark: undefined })
     setBusy(true)
-    setMark(undefined)
     exercises
-      .mark(full)
-      .then(setMark, (e: Error) => setError(e.message))
+      .mark(answer)
+      .then(
+        (mark) => update({ mark }),
+        (e: Error) => setError(e.message),
+      )
       .finally(() => setBusy(false))
   }
-  return { answer, mark, busy, updateAnswer, check }
+  return { busy, update, check }
 }
 
 function Tools({
@@ -232,17 +246,6 @@ function AnswerFields({ asks, answer, network, update }: AnswerFieldsProps) {
 }
 
 function Result({ mark: { solved, checks, link }, more }: { mark: MarkResult; more: string }) {
-  const [copied, setCopied] = useState('')
-  const field = useRef<HTMLInputElement>(null)
-  // On a phone, the result appears below the visible area.
-  useEffect(() => field.current?.closest('.hand-in')?.scrollIntoView({ block: 'nearest' }), [])
-  const copy = () => {
-    field.current?.select()
-    navigator.clipboard.writeText(link).then(
-      () => setCopied('Copied.'),
-      () => setCopied('Copy the selected text.'),
-    )
-  }
   return (
     <>
       <h3>{solved ? 'Solved' : 'Not solved yet'}</h3>
@@ -257,15 +260,7 @@ function Result({ mark: { solved, checks, link }, more }: { mark: MarkResult; mo
       <p>
         <TextWithTerms text={more} />
       </p>
-      <p class="hand-in">
-        <label>
-          Hand in this link <input ref={field} readOnly value={link} onFocus={(e) => e.currentTarget.select()} />
-        </label>{' '}
-        <button type="button" class={solved ? 'strong' : ''} onClick={copy}>
-          Copy
-        </button>{' '}
-        <span role="status">{copied}</span>
-      </p>
+      <CopyField label="Hand in this link" text={link} strong={solved} />
     </>
   )
 }

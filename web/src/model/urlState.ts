@@ -32,6 +32,8 @@ export function syncUrl(store: Store): void {
   window.setInterval(() => {
     const onHomePage = /^#?\/?(\?|$)/.test(location.hash)
     if (!onHomePage || store.view.playing || (currentQuery() ?? '') === viewQuery(store)) return
-    history.replaceState(null, '', '#/' + (viewQuery(store) && '?' + viewQuery(store)))
+    const url = new URL(location.href) // a relative URL would resolve against the parent of a srcdoc frame
+    url.hash = '#/' + (viewQuery(store) && '?' + viewQuery(store))
+    history.replaceState(history.state, '', url)
   }, 500)
 }

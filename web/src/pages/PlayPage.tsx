@@ -14,6 +14,7 @@ import { useControls, type Controls, type PendingPayment } from '../hooks/useCon
 import { ExercisePanel } from '../lesson/Exercises'
 import { Tour } from '../lesson/Tour'
 import { latestDoubleSpend, paymentText, userPayments } from '../model/payments'
+import { getSetting } from '../model/storage'
 import type { Store } from '../model/store'
 import { diagramSize, partitionPeriods, sidesOf } from '../model/topology'
 import type { Network } from '../sources/source'
@@ -145,7 +146,7 @@ function markedPayments(store: Store): string[] {
 /** Registers single-key shortcuts. They are ignored in form fields and dialogs, and if the user has disabled them. */
 function useShortcuts(keys: { [key: string]: () => unknown }): void {
   useWindowEvent('keydown', (e) => {
-    if (e.ctrlKey || e.metaKey || e.altKey || localStorage.getItem('keys') === 'off') return
+    if (e.ctrlKey || e.metaKey || e.altKey || getSetting('keys') === 'off') return
     if (!(e.target as Element).closest('input, select, textarea, [role=dialog]')) keys[e.key]?.()
   })
 }

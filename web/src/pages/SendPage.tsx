@@ -1,6 +1,7 @@
 // A form that checks and submits a signed transaction.
 import { useState } from 'preact/hooks'
 import { IdLink, Panel, TxFlow } from '../components/details'
+import { Form } from '../components/Form'
 import { useStore } from '../hooks/common'
 import type { Tx } from '../sources/rpcTypes'
 import { rpc } from '../sources/source'
@@ -12,12 +13,7 @@ export function SendPage() {
       title="Send a signed payment"
       note="The node holds no keys. Build and sign elsewhere (cairn send --sign-only prints the hex), and paste it here."
     >
-      <form
-        onSubmit={(e) => {
-          e.preventDefault()
-          void check()
-        }}
-      >
+      <Form onSubmit={() => void check()}>
         <label for="raw">transaction in hex</label>
         <textarea
           id="raw"
@@ -35,7 +31,7 @@ export function SendPage() {
             send
           </button>
         </p>
-      </form>
+      </Form>
       <p role="status">
         {message} {sent && <IdLink to="payment" id={sent} />}
       </p>

@@ -161,7 +161,7 @@ export class Driver {
   }
 
   private async begin({ program, scenario, seed, acts, until }: Commands['begin']): Promise<void> {
-    if (program) this.module = await compile(program)
+    if (program !== undefined) this.module = await compile(program)
     const info = await this.start(scenario, seed)
     Object.assign(this, { until: info.until, snapshots: [], speed: 0 })
     this.post({ kind: 'begun', info })

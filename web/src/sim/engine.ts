@@ -183,10 +183,19 @@ export function decodeBase64(base64: string): Uint8Array<ArrayBuffer> {
 export type Program = string | ArrayBuffer | Uint8Array<ArrayBuffer>
 
 /** Decompresses and compiles the simulator. */
-export function compile(compressed: Program): Promise<WebAssembly.Module> {
-  const program = pipeBytes(
-    [typeof compressed === 'string' ? decodeBase64(compressed) : compressed],
-    new DecompressionStream('gzip'),
-  )
-  return WebAssembly.compileStreaming(new Response(program, { headers: { 'Content-Type': 'application/wasm' } }))
+export async function compile(compressed: Program): Promise<WebAssembly.Module> {
+  try {
+    const bytes = typeof compressed === 'string' ? decodeBase64(compressed) : compressed
+    const program = pipeBytes([bytes], new DecompressionStream('gzip'))
+    return await WebAssembly.compileStreaming(
+      new Response(program, { headers: { 'Content-Type': 'application/wasm' } }),
+    )
+  } catch (cause) {
+    throw new Error(
+      cause instanceof WebAssembly.CompileError
+        ? 'the browser or the site does not allow its WebAssembly code. Download network.html, and open it in a current browser.'
+        : 'the simulator is incomplete or damaged. Download the page again, or upload it to the server again.',
+      { cause },
+    )
+  }
 }

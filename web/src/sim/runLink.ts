@@ -29,8 +29,13 @@ export async function encodeRun(run: object): Promise<string> {
     .replace(/=+$/, '')
 }
 
-export async function decodeRun<T>(text: string): Promise<T> {
-  return (await new Response(
-    pipeBytes([decodeBase64(text.replace(/-/g, '+').replace(/_/g, '/'))], new DecompressionStream('gzip')),
-  ).json()) as T
+export async function decodeRun(text: string): Promise<SharedRun> {
+  try {
+    const compressed = decodeBase64(text.replace(/-/g, '+').replace(/_/g, '/'))
+    const run = (await new Response(pipeBytes([compressed], new DecompressionStream('gzip'))).json()) as SharedRun
+    if (typeof run.scenario === 'string') return run
+  } catch {
+    // The browser's message, such as "Failed to fetch", would be misleading.
+  }
+  throw new Error('the link is incomplete or damaged. Copy all of it again, or remove the part that begins with "?".')
 }

@@ -5,16 +5,12 @@ import type { TimelineUpdate } from '../sources/rpcTypes'
 import type { Check } from '../sources/runReport'
 import {
   RpcError,
-  type Answer,
   type Diagnostics,
-  type Exercise,
-  type ExerciseSource,
   type Expectation,
   type Exports,
   type FaultChange,
   type Faults,
   type Hop,
-  type MarkResult,
   type Network,
   type RpcCall,
   type ScenarioEditing,
@@ -23,6 +19,7 @@ import {
 } from '../sources/source'
 import type { Coin, Command, Commands, ScenarioInfo, SentCounts, SimUpdate, TimedEvent, WorkerMessage } from './driver'
 import type { Program } from './engine'
+import { SimExercises } from './exercises'
 import { linkTo, type SharedRun } from './runLink'
 
 interface Block {
@@ -76,18 +73,28 @@ export class SimSource implements Source {
   private receivedAt = 0 // real time at which `at` was set, by performance.now()
   private pace = 0 // virtual ms per real ms
   private pending = new Map<number, { resolve: (value: unknown) => void; reject: (e: Error) => void }>()
+  private workerError?: Error
   private lastId = 0
   private hopCache = new Map<string, { hops: Hop[]; receivedAt: number }>()
 
   constructor(private readonly worker: WorkerLike) {
     worker.onmessage = ({ data }) => this.onMessage(data)
-    worker.onerror = (e) => this.onWorkerError(e.message || 'this browser starts no worker for it')
+    worker.onerror = (e) =>
+      this.onWorkerError(
+        e.message || 'its worker script is missing or blocked. Download network.html, and open it in its own tab.',
+      )
   }
 
   private async send<K extends keyof Commands>(kind: K, args: Commands[K]): Promise<unknown> {
+    if (this.workerError) throw this.workerError
     const id = ++this.lastId
     this.worker.postMessage({ kind, id, ...args } as unknown as Command)
     return new Promise((resolve, reject) => this.pending.set(id, { resolve, reject }))
+  }
+
+  /** Calls one of the simulator's query functions. */
+  query<T>(args: Commands['ask']): Promise<T> {
+    return this.send('ask', args) as Promise<T>
   }
 
   /** Starts a scenario and replays the user's events. If the scenario is invalid, the previous run continues. */
@@ -97,9 +104,10 @@ export class SimSource implements Source {
     await this.time.setSpeed(this.time.speed)
   }
 
-  /** Rejects all pending commands, and shows the worker's error in the page's heading. */
+  /** Rejects all pending and future commands, and shows the worker's error in the page's heading. */
   private onWorkerError(why: string): void {
-    for (const { reject } of this.pending.values()) reject(new Error(why))
+    this.workerError = new Error(why)
+    for (const { reject } of this.pending.values()) reject(this.workerError)
     if (this.network)
       this.network = { ...this.network, told: [{ at: this.at, text: `The simulation has stopped: ${why}`, nodes: [] }] }
     this.onChange()
@@ -242,6 +250,7 @@ export class SimSource implements Source {
 
   async applyEvent(event: string): Promise<void> {
     await this.send('act', { event })
+    if (this.info?.exercise) await this.exercises.save()
   }
 
   readonly time: TimeControl = {
@@ -293,7 +302,7 @@ export class SimSource implements Source {
       return linkTo(await this.currentRun())
     },
     scenario: async () => {
-      const { text, hash } = (await this.send('ask', { name: 'file' })) as { text: string; hash: string }
+      const { text, hash } = await this.query<{ text: string; hash: string }>({ name: 'file' })
       const title =
         this.info!.title.toLowerCase()
           .replace(/[^a-z0-9]+/g, '-')
@@ -309,8 +318,8 @@ export class SimSource implements Source {
   }
 
   /** Returns the run up to the current virtual time. */
-  private async currentRun(): Promise<SharedRun> {
-    const acts = (await this.send('ask', { name: 'acts' })) as TimedEvent[]
+  async currentRun(): Promise<SharedRun> {
+    const acts = await this.query<TimedEvent[]>({ name: 'acts' })
     return {
       scenario: this.info!.scenario,
       seed: this.seed,
@@ -320,47 +329,14 @@ export class SimSource implements Source {
     }
   }
 
-  private runBeforeExercises?: SharedRun // restored when the student leaves the exercises
-
-  readonly exercises: ExerciseSource = {
-    current: () => {
-      const [, , attempt, ...student] = this.info?.scenario.split(' ') ?? []
-      return (
-        this.info?.exercise && { exercise: this.info.exercise, student: student.join(' '), attempt: Number(attempt) }
-      )
-    },
-    list: async () => (await this.send('ask', { name: 'exercises' })) as Exercise[],
-    start: async (name, student, attempt) => {
-      const { revision, start, tools } = (await this.exercises.list()).find((e) => e.name === name)!
-      if (!this.info!.exercise) this.runBeforeExercises = await this.currentRun()
-      // Exercises with tools start paused, so that the student can read the task before attacking.
-      this.time.speed = tools?.length ? 0 : 1
-      await this.begin({ scenario: `exercise ${name}@${revision} ${attempt} ${student}`, seed: 0, until: start })
-    },
-    leave: () => this.begin(this.runBeforeExercises ?? this.initialRun!),
-    mark: async (answer: Answer) => {
-      const run = { ...(await this.currentRun()), answer }
-      const result = (await this.send('ask', { name: 'mark', text: JSON.stringify(run) })) as Omit<
-        MarkResult,
-        'link'
-      > & {
-        hash: string
-        seal: string
-      }
-      return {
-        ...result,
-        link: await linkTo({ ...run, solved: result.solved, hash: result.hash, seal: result.seal }),
-      }
-    },
-  }
+  readonly exercises: SimExercises = new SimExercises(this)
 
   readonly editing: ScenarioEditing = {
     text: () => this.info?.scenario ?? '',
     seed: () => this.seed,
-    check: async (text) => (await this.send('ask', { name: 'check', text })) as Diagnostics,
+    check: async (text) => await this.query<Diagnostics>({ name: 'check', text }),
     start: (scenario, seed) => this.begin({ scenario, seed }),
-    builtins: async () =>
-      (await this.send('ask', { name: 'builtins' })) as { name: string; title: string; text: string }[],
+    builtins: async () => await this.query<{ name: string; title: string; text: string }[]>({ name: 'builtins' }),
   }
 
   supports(method: string): boolean {
@@ -430,9 +406,9 @@ export class SimSource implements Source {
     getblockhash: (height: number) => ancestor(this.tip(this.viewpointIndex()), height)?.hash,
     getconvergence: (id: string) => this.convergence(id),
     getrawmempool: async () => {
-      const view = (await this.send('ask', { name: 'view', node: this.viewpointIndex() })) as {
+      const view = await this.query<{
         waiting: { txid: string; timelineSince: number; own: boolean; ancestors: number }[]
-      }
+      }>({ name: 'view', node: this.viewpointIndex() })
       return Object.fromEntries(
         view.waiting.flatMap((w) => {
           const p = this.payments.get(w.txid)
@@ -448,9 +424,9 @@ export class SimSource implements Source {
       )
     },
     getpeerinfo: async () => {
-      const view = (await this.send('ask', { name: 'view', node: this.viewpointIndex() })) as {
+      const view = await this.query<{
         peers: { peer: number; tip: string; height: number; heard: number; on: boolean }[]
-      }
+      }>({ name: 'view', node: this.viewpointIndex() })
       const { names, zero } = this.info!
       return view.peers
         .filter((p) => p.on)

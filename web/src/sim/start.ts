@@ -9,22 +9,24 @@ interface PageConfig extends SharedRun {
   program?: string // URL of the simulator; undefined if it is embedded in the page
 }
 
+const saveInterval = 1000 // ms between two saves of a running exercise's virtual time
+
 /** Starts the page's simulation. Returns undefined if the page has none. */
 export async function startSimulation(): Promise<SimSource | undefined> {
   const embedded = document.getElementById('simulation')?.textContent
   if (!embedded) return undefined
-  const start = JSON.parse(embedded) as PageConfig
+  if (typeof WebAssembly === 'undefined')
+    throw new Error('WebAssembly is turned off in this browser. Turn it on, or use another browser.')
+  const config = JSON.parse(embedded) as PageConfig
   const link = new URLSearchParams(location.search).get('run')
-  try {
-    const sim = Object.assign(new SimSource(createWorker()), { version: start.version, initialRun: start })
-    const [run, file] = await Promise.all([link ? decodeRun<SharedRun>(link) : start, loadProgram(start)])
-    await sim.begin(run, file)
-    Object.assign(window, { sim }) // used by browser tests and benchmarks
-    return sim
-  } catch (e) {
-    document.querySelector('[role=status]')!.textContent = `The simulator did not start: ${(e as Error).message}`
-    throw e
-  }
+  const sim = Object.assign(new SimSource(createWorker()), { version: config.version, initialRun: config })
+  const [run, program] = await Promise.all([link ? decodeRun(link) : config, loadProgram(config)])
+  await sim.begin(sim.exercises.restore() ?? run, program)
+  setInterval(() => sim.info?.exercise && void sim.exercises.save(), saveInterval)
+  // Without storage, each new history entry needs its own copy of the saved exercise.
+  addEventListener('hashchange', () => sim.exercises.saveProgress())
+  Object.assign(window, { sim }) // used by browser tests and benchmarks
+  return sim
 }
 
 /** Creates the worker. A single-file page embeds its script, because file: URLs cannot be loaded as workers. */
@@ -35,9 +37,15 @@ function createWorker(): Worker {
 }
 
 async function loadProgram({ program }: PageConfig): Promise<Program> {
-  if (program) return (await fetch(program)).arrayBuffer()
+  if (program) {
+    const response = await fetch(program).catch(() => undefined)
+    if (!response) throw new Error('the simulator could not be downloaded. Check the connection, and reload the page.')
+    if (!response.ok)
+      throw new Error(`the server answers ${response.status} for ${program}. Upload the whole folder site again.`)
+    return response.arrayBuffer()
+  }
   if (document.readyState === 'loading')
     // The simulator is at the end of the file.
     await new Promise((resolve) => document.addEventListener('DOMContentLoaded', resolve))
-  return document.getElementById('program')!.textContent!
+  return document.getElementById('program')?.textContent ?? ''
 }

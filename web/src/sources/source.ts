@@ -45,7 +45,7 @@ export interface Source {
 
 export interface ExerciseSource {
   /** Returns the running exercise, if any. */
-  current(): { exercise: Exercise; student: string; attempt: number } | undefined
+  current(): { exercise: Exercise; student: string; attempt: number; progress: ExerciseProgress } | undefined
   list(): Promise<Exercise[]>
   /** Starts an exercise. The student's name and the attempt number determine its variant. */
   start(name: string, student: string, attempt: number): Promise<void>
@@ -53,6 +53,15 @@ export interface ExerciseSource {
   leave(): Promise<void>
   /** Marks the student's actions and answer. The result includes the link to hand in. */
   mark(answer: Answer): Promise<MarkResult>
+  /** Saves the running exercise's progress for the next reload. Call it after each change. */
+  saveProgress(): void
+}
+
+/** What the student has entered in one attempt at an exercise, and its result. */
+export interface ExerciseProgress {
+  answer: Answer
+  toolsUsed: number
+  mark?: MarkResult
 }
 
 /** Package lab/exercise documents the fields. */
@@ -129,8 +138,6 @@ export interface Exports {
   link?(): Promise<string>
   /** Returns a scenario file that reproduces the run. */
   scenario?(): Promise<File>
-  /** Returns a self-contained report of the run. */
-  recording?(): Promise<File>
 }
 
 export interface Network {

@@ -53,7 +53,7 @@ async function check(file: string, heading: string) {
     .catch(async (e) => {
       throw new Error(`${file}: ${await page.locator('.exercise').innerText()}`, { cause: e })
     })
-  links[file] = await page.locator('.hand-in input').inputValue()
+  links[file] = await page.locator('.exercise .copy-field input').inputValue()
   await screenshot(page, `exercise-${file}`)
 }
 

@@ -1,0 +1,99 @@
+// The exercises of a simulated network. The running exercise is saved in the tab, so that it survives a reload.
+import { loadSession, saveSession } from '../model/storage'
+import type { Answer, Exercise, ExerciseProgress, ExerciseSource, MarkResult, TimeControl } from '../sources/source'
+import type { Commands, ScenarioInfo } from './driver'
+import { linkTo, type SharedRun } from './runLink'
+
+/** The parts of SimSource that the exercises use. */
+interface Simulation {
+  info?: ScenarioInfo
+  version: string
+  initialRun?: SharedRun
+  time: TimeControl
+  begin(run: SharedRun): Promise<void>
+  currentRun(): Promise<SharedRun>
+  query<T>(args: Commands['ask']): Promise<T>
+}
+
+interface SavedExercise {
+  run: SharedRun
+  speed: number
+  progress?: ExerciseProgress
+}
+
+export class SimExercises implements ExerciseSource {
+  private progress = new Map<string, ExerciseProgress>() // by the scenario text that names the attempt
+  private savedRun?: SharedRun // the exercise's events and time as of the last save
+  private runBeforeExercises?: SharedRun
+
+  constructor(private readonly sim: Simulation) {}
+
+  current() {
+    const { exercise, scenario = '' } = this.sim.info ?? {}
+    if (!exercise) return undefined
+    if (!this.progress.has(scenario)) this.progress.set(scenario, { answer: {}, toolsUsed: 0 })
+    const [, , attempt, ...student] = scenario.split(' ')
+    return { exercise, student: student.join(' '), attempt: Number(attempt), progress: this.progress.get(scenario)! }
+  }
+
+  list(): Promise<Exercise[]> {
+    return this.sim.query({ name: 'exercises' })
+  }
+
+  async start(name: string, student: string, attempt: number): Promise<void> {
+    const { revision, start, tools } = (await this.list()).find((e) => e.name === name)!
+    if (!this.current()) this.runBeforeExercises = await this.sim.currentRun()
+    const run = { scenario: `exercise ${name}@${revision} ${attempt} ${student}`, seed: 0, until: start }
+    // Exercises with tools start paused, so that the student can read the task before attacking.
+    this.sim.time.speed = tools?.length ? 0 : 1
+    this.progress.delete(run.scenario)
+    this.write(run) // the page shows the exercise before `begin` returns
+    await this.sim.begin(run).finally(() => this.save())
+  }
+
+  async leave(): Promise<void> {
+    this.write(undefined)
+    await this.sim.begin(this.runBeforeExercises ?? this.sim.initialRun!).finally(() => this.save())
+  }
+
+  async mark(answer: Answer): Promise<MarkResult> {
+    const run = { ...(await this.sim.currentRun()), answer }
+    type Marked = Omit<MarkResult, 'link'> & { hash: string; seal: string }
+    const { solved, checks, hash, seal } = await this.sim.query<Marked>({ name: 'mark', text: JSON.stringify(run) })
+    return { solved, checks, link: await linkTo({ ...run, solved, hash, seal }) }
+  }
+
+  /** Saves the running exercise with its latest events and time, or clears the saved one if none is running. */
+  async save(): Promise<void> {
+    const run = await this.sim.currentRun()
+    this.write(this.current() && run)
+  }
+
+  saveProgress(): void {
+    this.write(this.savedRun)
+  }
+
+  /** Restores the progress of the exercise that was running before a reload, and returns the run to replay. */
+  restore(): SharedRun | undefined {
+    const saved = loadSession<SavedExercise>(this.key())
+    if (!saved) return undefined
+    if (saved.progress) this.progress.set(saved.run.scenario, saved.progress)
+    this.sim.time.speed = saved.speed
+    return (this.savedRun = saved.run)
+  }
+
+  private write(run: SharedRun | undefined): void {
+    this.savedRun = run
+    const saved: SavedExercise | undefined = run && {
+      run,
+      speed: this.sim.time.speed,
+      progress: this.progress.get(run.scenario),
+    }
+    saveSession(this.key(), saved ?? null)
+  }
+
+  /** Other pages, other links and other versions of the program must not resume this exercise. */
+  private key(): string {
+    return `exercise ${this.sim.version} ${location.pathname}${location.search}`
+  }
+}
