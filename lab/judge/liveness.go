@@ -14,6 +14,7 @@ import (
 const (
 	ruleLive     = "rule: the shared chain grows although messages are lost"
 	stallBlocks  = 60  // maximum number of blocks that honest nodes may find while their shared chain does not grow
+	heaviestLoss = 60  // percentage of lost messages above which correct nodes exceed stallBlocks in some runs
 	backlogShare = 100 // one more block is allowed for each of this many blocks that a node lacks when a period begins
 )
 
@@ -169,6 +170,8 @@ func (j *Judge) excuse(c *conditions) string {
 		return "a node that is not running may separate the others"
 	case links.Rate > 0 || links.Delays != scenario.Constant && links.Delays != scenario.Uniform:
 		return "the delay of these links has no upper bound"
+	case c.loss > heaviestLoss:
+		return fmt.Sprintf("more than %d%% of the messages are lost", heaviestLoss)
 	case 2*crossing > j.interval():
 		return fmt.Sprintf("with %d%% loss, a block needs about %s to reach all nodes, which is more than half the block interval", c.loss, j.seconds(j.zero+crossing))
 	}

@@ -202,7 +202,19 @@ func TestLossDoesNotSplitNetwork(t *testing.T) {
 	}
 }
 
-func judgedReport(t *testing.T, p *play) *judge.Report {
+const liveRule = "rule: the shared chain grows although messages are lost"
+
+func checkNamed(t testing.TB, p *play, name string) judge.Check {
+	t.Helper()
+	checks := judgedReport(t, p).Checks
+	i := slices.IndexFunc(checks, func(c judge.Check) bool { return c.Name == name })
+	if i < 0 {
+		t.Fatalf("no check %q among %+v", name, checks)
+	}
+	return checks[i]
+}
+
+func judgedReport(t testing.TB, p *play) *judge.Report {
 	t.Helper()
 	r, err := p.judge()
 	if err != nil {
@@ -222,7 +234,6 @@ func withoutRepeats(p *play) {
 
 func TestJudgeSeesNetworkSplitByLoss(t *testing.T) {
 	const (
-		live     = "rule: the shared chain grows although messages are lost"
 		converge = "rule: after the last heal honest nodes reach one tip"
 		lossy    = "nodes 3\nuntil 10m\nat 0s lose 50%\n"
 	)
@@ -232,21 +243,21 @@ func TestJudgeSeesNetworkSplitByLoss(t *testing.T) {
 		want        judge.Verdict
 		says        string
 	}{
-		{lossy, live, nil, judge.Pass, "found while it did not grow"},
-		{lossy, live, withoutRepeats, judge.Fail, "stayed at height"},
+		{lossy, liveRule, nil, judge.Pass, "found while it did not grow"},
+		{lossy, liveRule, withoutRepeats, judge.Fail, "stayed at height"},
 		{lossy, converge, withoutRepeats, judge.Fail, "stayed at height"},
 		{lossy + "expect after 5m: all agree", "expect after 5m: all agree", withoutRepeats, judge.Fail, "last common block"},
-		{lossy + "at 8m heal", live, withoutRepeats, judge.Fail, "stayed at height"},
-		{lossy + "at 0s cut node1 | node2 node3\nat 9m heal\nat 9m lose 50%", live, nil, judge.Pass, ""},
-		{lossy + "at 0s stop node3", live, nil, judge.Pass, ""},
-		{lossy + "at 0s skew node3 by -10m", live, nil, judge.Unknown, "a clock is wrong"},
-		{"nodes 3\nuntil 10m\nat 0s lose 97%", live, nil, judge.Unknown, "more than half the block interval"},
+		{lossy + "at 8m heal", liveRule, withoutRepeats, judge.Fail, "stayed at height"},
+		{lossy + "at 0s cut node1 | node2 node3\nat 9m heal\nat 9m lose 50%", liveRule, nil, judge.Pass, ""},
+		{lossy + "at 0s stop node3", liveRule, nil, judge.Pass, ""},
+		{lossy + "at 0s skew node3 by -10m", liveRule, nil, judge.Unknown, "a clock is wrong"},
+		{"nodes 3\nuntil 10m\nat 0s lose 97%", liveRule, nil, judge.Unknown, "more than 60%"},
+		{lossy + "links 3s", liveRule, nil, judge.Unknown, "more than half the block interval"},
 	} {
 		for seed := range uint64(2) {
-			checks := judgedReport(t, runScenario(t, c.text, seed, c.prepare)).Checks
-			i := slices.IndexFunc(checks, func(got judge.Check) bool { return got.Name == c.check })
-			if i < 0 || checks[i].Verdict != c.want || !strings.Contains(checks[i].Detail, c.says) {
-				t.Errorf("seed %d:\n%s\nwant %q to be %s with %q, got %+v", seed, c.text, c.check, c.want, c.says, checks)
+			got := checkNamed(t, runScenario(t, c.text, seed, c.prepare), c.check)
+			if got.Verdict != c.want || !strings.Contains(got.Detail, c.says) {
+				t.Errorf("seed %d:\n%s\nwant %s with %q, got %+v", seed, c.text, c.want, c.says, got)
 			}
 		}
 	}
@@ -307,5 +318,37 @@ func TestNoRepeatsWithoutLoss(t *testing.T) {
 		if requests == 0 || repeats > 0 {
 			t.Errorf("%d of %d requests were repeats:\n%s", repeats, requests, text)
 		}
+	}
+}
+
+// BenchmarkStall looks for false alarms of the judge, at the highest loss at which it requires the shared chain to
+// grow. It reports the longest stall in blocks, of which the judge allows 60.
+func BenchmarkStall(b *testing.B) {
+	for _, c := range []struct {
+		name, text string
+		seeds      uint64
+	}{
+		{"three", "nodes 3\nuntil 10m\nat 0s lose 50%", 1000},
+		{"three-at-limit", "nodes 3\nuntil 10m\nat 0s lose 60%", 200},
+		{"two-at-limit", "nodes 2\nuntil 10m\nat 0s lose 60%", 200},
+		{"ring", "nodes 8\ntopology ring\nuntil 10m\nat 0s lose 36%", 100},
+		{"fast-blocks", "nodes 2\nblocks every 1s\nuntil 5m\nat 0s lose 55%", 200},
+		{"slow-links", "nodes 3\nlinks 500ms\nblocks every 15s\nuntil 1h\nat 0s lose 60%", 50},
+	} {
+		b.Run(c.name, func(b *testing.B) {
+			longest := 0
+			for b.Loop() {
+				for seed := range c.seeds {
+					check := checkNamed(b, runScenario(b, c.text, seed, nil), liveRule)
+					if check.Verdict != judge.Pass {
+						b.Errorf("seed %d: %s", seed, check.Detail)
+					}
+					var blocks int
+					_, _ = fmt.Sscanf(check.Detail, "at most %d blocks", &blocks) // stays 0 for a single block
+					longest = max(longest, blocks)
+				}
+			}
+			b.ReportMetric(float64(longest), "longest-stall")
+		})
 	}
 }
