@@ -23,18 +23,32 @@ import (
 //go:embed bytepoints.go.txt
 var bytePoints []byte
 
+// ellipticStub stands in for crypto/elliptic, of which secp256k1 needs only this type. The real package would add an
+// incompressible table of 88 kB for the curve P-256.
+const ellipticStub = `package elliptic
+
+import "math/big"
+
+type CurveParams struct {
+	P, N, B, Gx, Gy *big.Int
+	BitSize         int
+	Name            string
+}
+`
+
 // module is a dependency from which the build removes code that the simulator does not use.
 type module struct {
 	path    string
 	unused  []string          // packages whose imports are removed, along with the declarations that use them
 	replace map[string][]byte // replacements for files, by path; nil removes the file
+	stubs   map[string]string // the source of packages that are imported instead of the given ones
 }
 
 var slimmed = []module{
 	{path: "github.com/holiman/uint256", unused: []string{"database/sql", "database/sql/driver"}},
 	{path: "github.com/decred/dcrd/dcrec/secp256k1/v4", unused: []string{"crypto/ecdsa"}, replace: map[string][]byte{
 		"loadprecomputed.go": bytePoints, "compressedbytepoints.go": nil,
-	}},
+	}, stubs: map[string]string{"crypto/elliptic": ellipticStub}},
 }
 
 // slim writes reduced copies of the modules in slimmed to dir. It also writes a go.mod file there that replaces the
@@ -69,6 +83,12 @@ func (m *module) copy(to string) error {
 	if err := json.Unmarshal(answer, &from); err != nil {
 		return err
 	}
+	for name, source := range m.stubs {
+		dir := filepath.Join(to, name)
+		if err := errors.Join(os.MkdirAll(dir, 0o755), os.WriteFile(filepath.Join(dir, "stub.go"), []byte(source), 0o644)); err != nil {
+			return err
+		}
+	}
 	files := os.DirFS(from.Dir)
 	return fs.WalkDir(files, ".", func(name string, entry fs.DirEntry, err error) error {
 		if err != nil || entry.IsDir() {
@@ -84,6 +104,9 @@ func (m *module) copy(to string) error {
 		if path.Ext(name) == ".go" {
 			if source, err = without(source, m.unused); err != nil {
 				return err
+			}
+			for name := range m.stubs {
+				source = bytes.ReplaceAll(source, []byte(strconv.Quote(name)), []byte(strconv.Quote(m.path+"/"+name)))
 			}
 		}
 		return os.WriteFile(filepath.Join(to, name), source, 0o644)
