@@ -1,5 +1,5 @@
-// Takes the README's screenshot: five real nodes after a healed partition with a double spend. Usage: npm run picture
-// -- FILE.png
+// Takes the README's screenshot: five real nodes after a healed partition with a double spend.
+// Usage: npm run picture -- FILE.png
 import { mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'

@@ -1,5 +1,5 @@
-// Writes a running node's timeline as a recording that the page can replay. Usage: npx tsx scripts/record.ts
-// DATA-DIRECTORY > FILE
+// Writes a running node's timeline as a recording that the page can replay.
+// Usage: npx tsx scripts/record.ts DATA-DIRECTORY > FILE
 import { cairn } from '../test/helpers/cairn'
 
 const dir = process.argv[2]

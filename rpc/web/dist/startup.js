@@ -20,6 +20,9 @@
     if (e.error instanceof SyntaxError) tooOld = true
   })
   addEventListener('load', function () {
-    if (!document.documentElement.hasAttribute('data-started')) message.textContent = reason()
+    if (document.documentElement.hasAttribute('data-started')) return
+    message.textContent = reason()
+    var animation = document.querySelector('#page svg')
+    if (animation) animation.style.display = 'none'
   })
 })()

@@ -3,6 +3,7 @@
 type Setting = 'look' | 'keys' | 'student'
 
 const settings = new Map<Setting, string>()
+const separator = '\ncairn\n' // ends the name that an embedding page gave to the frame
 
 /** Returns a setting, or '' if it has not been set. */
 export function getSetting(key: Setting): string {
@@ -17,20 +18,21 @@ export function setSetting(key: Setting, value: string): void {
 
 /** Returns the value that `saveSession` stored in this tab. */
 export function loadSession<T>(key: string): T | undefined {
-  const json = attempt(() => sessionStorage.getItem(key)) ?? (history.state as Record<string, string> | null)?.[key]
-  return attempt(() => JSON.parse(json!) as T | null) ?? undefined
+  const json = attempt(() => sessionStorage.getItem(key)) ?? window.name.split(`${separator}${key}\n`)[1]
+  return attempt(() => JSON.parse(json) as T | null) ?? undefined
 }
 
 /**
- * Stores a value until the tab is closed. If storage is denied, it uses the current history entry, which survives a
- * reload of this page, but not of a page that embeds it.
+ * Stores a value until the tab is closed. If storage is denied, it appends the value to the window's name, which holds
+ * one value at a time. Unlike history.state, the name survives the reload of a sandboxed frame.
  */
 export function saveSession(key: string, value: object | null): void {
   const json = JSON.stringify(value)
   try {
     sessionStorage.setItem(key, json)
   } catch {
-    attempt(() => history.replaceState({ [key]: json }, ''))
+    const [name] = window.name.split(separator)
+    window.name = value ? `${name}${separator}${key}\n${json}` : name
   }
 }
 

@@ -34,6 +34,6 @@ export function syncUrl(store: Store): void {
     if (!onHomePage || store.view.playing || (currentQuery() ?? '') === viewQuery(store)) return
     const url = new URL(location.href) // a relative URL would resolve against the parent of a srcdoc frame
     url.hash = '#/' + (viewQuery(store) && '?' + viewQuery(store))
-    history.replaceState(history.state, '', url)
+    history.replaceState(null, '', url)
   }, 500)
 }

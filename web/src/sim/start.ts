@@ -23,8 +23,6 @@ export async function startSimulation(): Promise<SimSource | undefined> {
   const [run, program] = await Promise.all([link ? decodeRun(link) : config, loadProgram(config)])
   await sim.begin(sim.exercises.restore() ?? run, program)
   setInterval(() => sim.info?.exercise && void sim.exercises.save(), saveInterval)
-  // Without storage, each new history entry needs its own copy of the saved exercise.
-  addEventListener('hashchange', () => sim.exercises.saveProgress())
   Object.assign(window, { sim }) // used by browser tests and benchmarks
   return sim
 }

@@ -109,7 +109,7 @@ test('an exercise can be solved in a sandboxed frame, and survives a reload of t
 })
 
 for (const attribute of ['src', 'srcdoc']) {
-  test(`dialogs, search, rewinding and sharing work in a sandboxed frame with ${attribute}`, async (t) => {
+  test(`dialogs, search, rewinding, sharing and marking work in a sandboxed frame with ${attribute}`, async (t) => {
     const page = await openPage(t)
     const html = await readFile(join(site.folder, 'network.html'), 'utf8')
     const value =
@@ -134,10 +134,15 @@ for (const attribute of ['src', 'srcdoc']) {
     await button(frame, 'Save scenario').click()
     assert.match(await frame.getByLabel('If no download starts').inputValue(), /Embedded[^]*cut /)
     await screenshot(page, `sandbox-${attribute}`)
+    await frame.getByText('Share', { exact: true }).click()
+    await frame.getByRole('link', { name: 'Play' }).click()
+    await startExercise(frame)
+    await button(frame, 'Check').click()
+    assert.deepEqual(await markOf(await handInLink(frame)), ['Ana', 'not solved'])
   })
 }
 
-test('settings work while storage is denied', async (t) => {
+test('settings work and a reload keeps the exercise while storage is denied', async (t) => {
   const page = await openPage(t, { colorScheme: 'light' })
   await page.addInitScript(() => {
     for (const name of ['localStorage', 'sessionStorage'])
@@ -151,6 +156,10 @@ test('settings work while storage is denied', async (t) => {
   const frame = page.mainFrame()
   await button(frame, 'Use dark colours').click()
   await page.locator('[data-look=dark]').waitFor()
+  await startExercise(frame)
+  await page.reload()
+  await page.locator('.exercise h2', { hasText: 'Ana' }).waitFor()
+  await button(frame, 'Leave').click()
   await startExercise(frame)
   await button(frame, 'Leave').click()
   await button(frame, 'Exercises').click()
