@@ -368,6 +368,9 @@ func (w *web) agree() bool {
 }
 
 func TestInitialSyncOf5000Blocks(t *testing.T) {
+	if testing.Short() {
+		t.Skip("slow")
+	}
 	const blocks = 5000
 	w := spin(t, chaintest.Easy(), 2, 1)
 	old, fresh := w.hosts[0], w.hosts[1]
@@ -479,6 +482,9 @@ func (w *web) heal() {
 }
 
 func TestNodesAgreeAfterAStorm(t *testing.T) {
+	if testing.Short() {
+		t.Skip("slow")
+	}
 	for seed := range uint64(30) {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
 			w := storm(t, seed)
@@ -499,6 +505,9 @@ func TestNodesAgreeAfterAStorm(t *testing.T) {
 
 // The same input must always have the same result.
 func TestSimulationIsDeterministic(t *testing.T) {
+	if testing.Short() {
+		t.Skip("slow")
+	}
 	for seed := range uint64(6) {
 		a, b := storm(t, seed), storm(t, seed)
 		if a.record.Sum64() != b.record.Sum64() {

@@ -175,6 +175,9 @@ func malformed(t *testing.T, err error) {
 
 // A false count must not make the decoder allocate much more memory than the message is long.
 func TestHostileCountsInMessagesTakeNoMemory(t *testing.T) {
+	if testing.Short() {
+		t.Skip("slow")
+	}
 	hostile := [][]byte{
 		bytes.Repeat([]byte{0xff}, 9),
 		{0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0x7f},

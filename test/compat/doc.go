@@ -7,7 +7,7 @@
 // testdata has a folder for each release:
 //
 //   - data.tar.gz: data directories, wallets, an exported chain, a proof, histories and a lab's run
-//   - answers.json: commands on this data, with their results; only the type if three runs disagreed
+//   - answers.json: commands on this data, with their results; only the type if repeated runs disagreed
 //   - cairn.toml: a config file that sets every key
 //
 // surface.json lists the commands, flags, metrics, routes and RPC methods of the newest release, which has those of

@@ -45,7 +45,7 @@ func TestRecordRelease(t *testing.T) {
 			was.Answers[fmt.Sprintf("%s %02d: %s", when, i, question)] = reply{}
 		}
 	}
-	for run := range 3 {
+	for run := range 16 { // some results take one of two values at random, such as the position of the change
 		for question, r := range runRecording(t, newest, program, was) {
 			if before := was.Answers[question]; run > 0 {
 				if before.Code != r.Code {
