@@ -34,43 +34,6 @@ func codeBlocks(t *testing.T, text, language string) (blocks []string) {
 	return blocks
 }
 
-var (
-	link    = regexp.MustCompile(`\]\(([^)#:]*)(#[^)]*)?\)`)
-	heading = regexp.MustCompile(`(?m)^#+ (.*)$`)
-	unslug  = regexp.MustCompile(`[^\p{L}\p{N} _-]`)
-)
-
-// TestManualLinksResolve follows each link between pages to its file and heading.
-func TestManualLinksResolve(t *testing.T) {
-	root := filepath.Join("..", "..")
-	pages, err := filepath.Glob(filepath.Join(root, "docs", "*.md"))
-	if err != nil || len(pages) == 0 {
-		t.Fatalf("no pages: %v", err)
-	}
-	for _, from := range append(pages, filepath.Join(root, "README.md"), filepath.Join(root, "ARCHITECTURE.md")) {
-		text := readFile(t, from)
-		for _, l := range link.FindAllStringSubmatch(text, -1) {
-			target, there := text, true
-			if l[1] != "" {
-				raw, err := os.ReadFile(filepath.Join(filepath.Dir(from), l[1]))
-				target, there = string(raw), err == nil
-			}
-			if !there || l[2] != "" && !anchors(target)[l[2]] {
-				t.Errorf("%s: the link to %s%s leads nowhere", from, l[1], l[2])
-			}
-		}
-	}
-}
-
-// anchors returns the anchors of a page's headings.
-func anchors(text string) map[string]bool {
-	names := map[string]bool{}
-	for _, h := range heading.FindAllStringSubmatch(text, -1) {
-		names["#"+strings.ReplaceAll(unslug.ReplaceAllString(strings.ToLower(h[1]), ""), " ", "-")] = true
-	}
-	return names
-}
-
 // TestProtocolPageShowsRealBytes builds the payment whose bytes the page explains.
 func TestProtocolPageShowsRealBytes(t *testing.T) {
 	p := chain.Regtest()

@@ -1,2 +1,2 @@
-// Package docs checks that the files and make targets that the documents name exist. The package contains only tests.
+// Package docs checks that the links, files and make targets in the documents exist. The package contains only tests.
 package docs

@@ -16,6 +16,9 @@ var (
 	code        = regexp.MustCompile("(?s)```.*?```|`[^`]+`")
 	makeCommand = regexp.MustCompile("(?m)(?:^|`|sudo )make ([a-z][a-z0-9-]*)")
 	rule        = regexp.MustCompile(`(?m)^([a-z][a-z0-9 -]*):(?: |$)`)
+	link        = regexp.MustCompile(`\]\(([^)#:]*)(#[^)]*)?\)`)
+	heading     = regexp.MustCompile(`(?m)^#+ (.*)$`)
+	punctuation = regexp.MustCompile(`[^\p{L}\p{N} _-]`)
 	// sourcePath matches a path with a slash at the start of a word, such as chain/check.go or ./lab/sim.
 	sourcePath = regexp.MustCompile("[\\s`](?:\\./)?([a-z0-9]+(?:/[\\w.…*-]+)+)")
 )
@@ -85,4 +88,27 @@ func TestNamedSourcePathsExist(t *testing.T) {
 			}
 		}
 	}
+}
+
+func TestLinksResolve(t *testing.T) {
+	texts := documents(t)
+	for name, text := range texts {
+		for _, match := range link.FindAllStringSubmatch(text, -1) {
+			file, anchor := name, match[2]
+			if match[1] != "" {
+				file = path.Join(path.Dir(name), match[1])
+			}
+			if !exists(file) || anchor != "" && !slices.Contains(anchors(texts[file]), anchor) {
+				t.Errorf("%s: the link to %s%s is broken", name, match[1], anchor)
+			}
+		}
+	}
+}
+
+// anchors returns the anchors of a document's headings.
+func anchors(text string) (names []string) {
+	for _, match := range heading.FindAllStringSubmatch(text, -1) {
+		names = append(names, "#"+strings.ReplaceAll(punctuation.ReplaceAllString(strings.ToLower(match[1]), ""), " ", "-"))
+	}
+	return names
 }
