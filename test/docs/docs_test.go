@@ -19,6 +19,7 @@ var (
 	link        = regexp.MustCompile(`\]\(([^)#:]*)(#[^)]*)?\)`)
 	heading     = regexp.MustCompile(`(?m)^#+ (.*)$`)
 	punctuation = regexp.MustCompile(`[^\p{L}\p{N} _-]`)
+	goFile      = regexp.MustCompile("^`(\\w+\\.go)`$")
 	// sourcePath matches a path with a slash at the start of a word, such as chain/check.go or ./lab/sim.
 	sourcePath = regexp.MustCompile("[\\s`](?:\\./)?([a-z0-9]+(?:/[\\w.…*-]+)+)")
 )
@@ -85,6 +86,17 @@ func TestNamedSourcePathsExist(t *testing.T) {
 			folder, _, _ := strings.Cut(file, "/")
 			if folder != "bin" && exists(folder) && !exists(file) && !exists(path.Join(path.Dir(name), file)) {
 				t.Errorf("%s: there is no file %s", name, file)
+			}
+		}
+	}
+}
+
+// Tables abbreviate the second file of a package to its name.
+func TestNamedGoFilesExist(t *testing.T) {
+	for name, text := range documents(t) {
+		for _, file := range inCode(goFile, text) {
+			if !exists("*/"+file) && !exists("*/*/"+file) && !exists("cmd/internal/*/"+file) {
+				t.Errorf("%s: no package has a file %s", name, file)
 			}
 		}
 	}
