@@ -8,7 +8,7 @@ import (
 )
 
 // CheckedTx is a transaction that satisfies all rules that do not depend on the chain. It is created by CheckTxs,
-// CheckTx and CheckNamed, which check these rules, and by Remembered, which reads blocks that were checked before
+// CheckTx and CheckNamed, which check these rules, and by DecodeTrusted, which reads blocks that were checked before
 // they were saved.
 type CheckedTx struct {
 	tx   *Tx
@@ -188,7 +188,7 @@ func checkCoinbase(cb *Coinbase) error {
 }
 
 // CheckedBlock is a block that satisfies all rules that do not depend on the chain. It is created by CheckBlock,
-// CheckBody and CheckFilled, which check these rules, and by Remembered, which reads blocks that were checked before
+// CheckBody and CheckFilled, which check these rules, and by DecodeTrusted, which reads blocks that were checked before
 // they were saved.
 type CheckedBlock struct {
 	raw    RawBlock // the encoding from which the block was decoded; nil if the block was assembled from its parts
@@ -197,7 +197,7 @@ type CheckedBlock struct {
 	block  *Block
 	txs    []CheckedTx
 	size   int
-	spends *spends // nil if the block was created by Remembered; the method spendsOf then computes it when needed
+	spends *spends // nil if the block was created by DecodeTrusted; the method spendsOf then computes it when needed
 }
 
 // ID returns the block's id.
@@ -374,10 +374,10 @@ func (b CheckedBlock) Announce() CheckedAnnouncement {
 	return CheckedAnnouncement{id: b.id, a: a}
 }
 
-// Remembered decodes a block that the node's own store saved under the given id. Blocks are checked before they are
-// saved, so Remembered does not verify the signatures again. To detect corruption on disk, it compares the id with
+// DecodeTrusted decodes a block that the node's own store saved under the given id. Blocks are checked before they are
+// saved, so DecodeTrusted does not verify the signatures again. To detect corruption on disk, it compares the id with
 // the header, and the merkle root with the transactions. Only stores may call it.
-func Remembered(id Hash, raw []byte) (CheckedBlock, error) {
+func DecodeTrusted(id Hash, raw []byte) (CheckedBlock, error) {
 	b, err := ReadBody(raw)
 	if err != nil {
 		return CheckedBlock{}, err

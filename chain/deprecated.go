@@ -21,3 +21,8 @@ func LargestBrief(maxBlock int) int { return LargestCompactBlock(maxBlock) }
 //
 // Deprecated: use DecodeCompactBlock.
 func DecodeBrief(raw []byte) (*CompactBlock, error) { return DecodeCompactBlock(raw) }
+
+// Remembered is the former name of DecodeTrusted.
+//
+// Deprecated: use DecodeTrusted.
+func Remembered(id Hash, raw []byte) (CheckedBlock, error) { return DecodeTrusted(id, raw) }

@@ -78,11 +78,11 @@ func TestOutPointRoundTrip(t *testing.T) {
 	}
 }
 
-// Remembered returns the block as it was checked, and rejects any changed encoding.
-func TestRemembered(t *testing.T) {
+// DecodeTrusted returns the block as it was checked, and rejects any changed encoding.
+func TestDecodeTrusted(t *testing.T) {
 	_, b := samples()
 	want := chaintest.Check(chaintest.Easy(), b)
-	got, err := chain.Remembered(b.ID(), b.Bytes())
+	got, err := chain.DecodeTrusted(b.ID(), b.Bytes())
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -95,19 +95,19 @@ func TestRemembered(t *testing.T) {
 			t.Errorf("transaction %d: %v, want %v", i, tx, w)
 		}
 	}
-	if _, err := chain.Remembered(b.ID(), b.Bytes()[1:]); err == nil {
-		t.Error("Remembered accepts a truncated block")
+	if _, err := chain.DecodeTrusted(b.ID(), b.Bytes()[1:]); err == nil {
+		t.Error("DecodeTrusted accepts a truncated block")
 	}
 	for at := range b.Bytes() {
 		raw := b.Bytes()
 		raw[at] ^= 0x10
-		if _, err := chain.Remembered(b.ID(), raw); err == nil {
-			t.Errorf("Remembered accepts a block with byte %d changed", at)
+		if _, err := chain.DecodeTrusted(b.ID(), raw); err == nil {
+			t.Errorf("DecodeTrusted accepts a block with byte %d changed", at)
 		}
 	}
 	b.Txs[0].Outputs = nil
 	b = chaintest.Seal(chaintest.Easy(), b)
-	if _, err := chain.Remembered(b.ID(), b.Bytes()); chain.KindOf(err) != chain.NoOutputs {
+	if _, err := chain.DecodeTrusted(b.ID(), b.Bytes()); chain.KindOf(err) != chain.NoOutputs {
 		t.Errorf("a block that was never checked: %v", err)
 	}
 }

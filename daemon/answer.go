@@ -24,7 +24,7 @@ func (d *Daemon) Answer(ctx context.Context, from node.Peer, q node.Request) (no
 	if err == nil && a.After > 0 && !d.pause(time.Duration(a.After)*time.Millisecond) {
 		err = ErrStopped
 	}
-	if err == nil && a.Way != (node.Way{}) {
+	if err == nil && a.Way != (node.BlockRange{}) {
 		err = d.readHeaders(ctx, &a)
 	}
 	if err != nil || len(a.Load) == 0 {

@@ -71,7 +71,7 @@ func (m *moment) Entry(id chain.Hash) (node.Entry, error) {
 	if err := m.d.loop.look(m.d.life, func(chain.Time) {
 		e, ok = m.d.loop.node.Entry(id)
 		m.headers = map[chain.Hash]node.Entry{}
-		for h, found := e, ok; found && h.Status == node.Headed && len(m.headers) < headersAhead; h, found = m.d.loop.node.Entry(h.Header.Prev) {
+		for h, found := e, ok; found && h.Status == node.HeaderOnly && len(m.headers) < headersAhead; h, found = m.d.loop.node.Entry(h.Header.Prev) {
 			m.headers[h.State.ID] = h
 		}
 	}); err != nil {
@@ -81,7 +81,7 @@ func (m *moment) Entry(id chain.Hash) (node.Entry, error) {
 		return e, node.ErrUnknown
 	}
 	if e.Status == node.Complete {
-		e.Status = node.Headed // the body arrived after the snapshot was taken
+		e.Status = node.HeaderOnly // the body arrived after the snapshot was taken
 	}
 	return e, nil
 }
@@ -127,7 +127,7 @@ func (m *moment) statusOf(l node.Entry) (node.Status, error) {
 	case !errors.Is(err, node.ErrUnknown):
 		return l.Status, err
 	case l.Status == node.Complete:
-		return node.Headed, nil
+		return node.HeaderOnly, nil
 	}
 	return l.Status, nil
 }

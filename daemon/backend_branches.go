@@ -50,7 +50,7 @@ func (b nodeBackend) Reconsider(ctx context.Context, id chain.Hash) error {
 // change, the next start returns to the previous chain. That is acceptable, because the caller has not yet been told
 // that the change succeeded.
 func (b nodeBackend) judge(ctx context.Context, id chain.Hash, order string, f func(*node.Node, chain.Time, chain.Hash) (node.Outcome, error)) error {
-	out, err := b.d.call(ctx, func(_ node.Player, now chain.Time) (node.Outcome, error) {
+	out, err := b.d.call(ctx, func(_ node.Behaviour, now chain.Time) (node.Outcome, error) {
 		n := b.d.loop.node
 		b.d.cfg.Record.Order(order, id)
 		out, err := f(n, now, id)
@@ -72,7 +72,7 @@ func (b nodeBackend) judge(ctx context.Context, id chain.Hash, order string, f f
 // another branch is heavier by at least half a block. The choice survives a restart, because the tip is stored on
 // disk.
 func (b nodeBackend) Prefer(ctx context.Context, id chain.Hash) error {
-	out, err := b.d.call(ctx, func(_ node.Player, now chain.Time) (node.Outcome, error) {
+	out, err := b.d.call(ctx, func(_ node.Behaviour, now chain.Time) (node.Outcome, error) {
 		b.d.cfg.Record.Order(history.Prefer, id)
 		return b.d.loop.node.Prefer(now, id)
 	})
@@ -88,7 +88,7 @@ func (b nodeBackend) SubmitHeader(ctx context.Context, h chain.Header) error {
 	if err := chain.CheckHeader(b.d.p, h); err != nil {
 		return err
 	}
-	out, err := b.d.call(ctx, func(p node.Player, now chain.Time) (node.Outcome, error) {
+	out, err := b.d.call(ctx, func(p node.Behaviour, now chain.Time) (node.Outcome, error) {
 		return p.Headers(now, node.Self, []chain.Header{h})
 	})
 	if err != nil {

@@ -76,7 +76,7 @@ func TestSubmittedHeaders(t *testing.T) {
 	}
 	defer moment.Close()
 	for _, id := range slices.Backward(ids) { // in this order, the ancestors were read ahead
-		if known, err := moment.Entry(id); err != nil || known.Status != node.Headed || known.State.ID != id {
+		if known, err := moment.Entry(id); err != nil || known.Status != node.HeaderOnly || known.State.ID != id {
 			t.Errorf("%+v, %v", known, err)
 		}
 	}

@@ -21,7 +21,7 @@ func (d allCores) Header(h chain.Header) error { return chain.CheckHeader(d.p, h
 
 // Announcement checks the merkle root of a block announcement.
 func (d allCores) Announcement(a *chain.Announcement) (chain.CheckedAnnouncement, error) {
-	defer d.meter.check("announcement", time.Now())
+	defer d.counters.check("announcement", time.Now())
 	return chain.CheckAnnouncement(d.p, a)
 }
 
@@ -162,6 +162,6 @@ func (d *Daemon) checkPiece(txs []chain.NamedTx) ([]chain.CheckedTx, error) {
 		return nil, context.Cause(d.life)
 	}
 	defer func() { <-d.cores }()
-	defer d.meter.check("bodies", time.Now())
+	defer d.counters.check("bodies", time.Now())
 	return chain.CheckNamed(d.p, txs)
 }

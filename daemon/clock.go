@@ -7,10 +7,10 @@ import (
 	"cairn/chain"
 )
 
-// steady is the node's clock. It never goes back, even if the machine's clock is set back. It never stops either,
-// because requests would then not time out, and payments would not be resent. Instead, it runs at half speed until
-// the machine's clock has caught up, like adjtime (RFC 5905 §11.3).
-type steady struct {
+// monotonicClock is the node's clock. It never goes back, even if the machine's clock is set back. It never stops
+// either, because requests would then not time out, and payments would not be resent. Instead, it runs at half speed
+// until the machine's clock has caught up, like adjtime (RFC 5905 §11.3).
+type monotonicClock struct {
 	clock func() time.Time
 
 	mu    sync.Mutex // guards the fields below
@@ -25,7 +25,7 @@ type steady struct {
 
 // stepped reports whether the machine's clock was set or the machine slept since the last call. In both cases, the
 // wall clock and the monotonic clock have advanced by different amounts.
-func (t *steady) stepped(moment time.Time) bool {
+func (t *monotonicClock) stepped(moment time.Time) bool {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	first := t.start.IsZero()
@@ -44,7 +44,7 @@ func (t *steady) stepped(moment time.Time) bool {
 const leap = time.Second
 
 // now returns the node's time. The argument is the current time, of which only the monotonic reading is used.
-func (t *steady) now(moment time.Time) chain.Time {
+func (t *monotonicClock) now(moment time.Time) chain.Time {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	clock := t.shown()
@@ -61,7 +61,7 @@ func (t *steady) now(moment time.Time) chain.Time {
 
 // ahead returns how far the node's clock is ahead of the machine's clock. The result is 0 unless the machine's clock
 // was set back.
-func (t *steady) ahead() chain.Time {
+func (t *monotonicClock) ahead() chain.Time {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	return max(0, t.last-t.shown())
@@ -72,4 +72,4 @@ func (t *steady) ahead() chain.Time {
 func (d *Daemon) now() chain.Time { return d.loop.time.now(time.Now()) }
 
 // shown returns the time of the machine's clock, which may have been set back.
-func (t *steady) shown() chain.Time { return chain.Time(t.clock().UnixMilli()) }
+func (t *monotonicClock) shown() chain.Time { return chain.Time(t.clock().UnixMilli()) }

@@ -11,7 +11,7 @@ import (
 // again later.
 func TestMonotonicClock(t *testing.T) {
 	clock, moment := time.UnixMilli(5000), time.Now()
-	line := steady{clock: func() time.Time { return clock }}
+	line := monotonicClock{clock: func() time.Time { return clock }}
 	for _, at := range []struct{ passed, clock, want, ahead int64 }{
 		{0, 5000, 5000, 0},
 		{0, 4000, 5000, 1000}, // the clock is set back by a second

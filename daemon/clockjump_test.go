@@ -122,7 +122,7 @@ func TestClockThatDiffersFromSeveralPeers(t *testing.T) {
 		a := startWith(t, cfg)
 		linked(t, 2, a)
 		until(t, "it warns: "+text, func() bool { return a.warns(text) })
-		why := map[bool]error{true: node.ErrEarly, false: node.ErrClock}[off > 0]
+		why := map[bool]error{true: node.ErrClockAhead, false: node.ErrClockBehind}[off > 0]
 		if _, err := a.Daemon.Work().Template(t.Context()); !errors.Is(err, why) {
 			t.Errorf("off by %v, the error of mining is %v, want %v", off, err, why)
 		}

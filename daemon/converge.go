@@ -61,9 +61,9 @@ func (a nodeBackend) BlockAgreement(id chain.Hash) (rpc.Agreement, error) {
 	return a.named(v.summary()), nil
 }
 
-// named adds the user agents of peers that have disconnected, if the chronicle contains them, and returns the result.
+// named adds the user agents of peers that have disconnected, if the timeline contains them, and returns the result.
 func (a nodeBackend) named(out rpc.Agreement) rpc.Agreement {
-	c := a.d.chronicle
+	c := a.d.timeline
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	for i := range out.Peers {

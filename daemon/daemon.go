@@ -54,7 +54,7 @@ type Config struct {
 	Logs     Logs                                                                 // enables and disables log categories at run time; nil if there are none
 	Place    string                                                               // path of the data directory, which is shown in messages; may be empty
 	Clock    func() time.Time                                                     // returns the current time; nil means time.Now
-	Player   func(*node.Node) node.Player                                         // wraps the node to simulate Byzantine behaviour; nil for an honest node
+	Player   func(*node.Node) node.Behaviour                                      // wraps the node to simulate Byzantine behaviour; nil for an honest node
 	Open     func(context.Context, p2p.Config, p2p.Handler) (*p2p.Network, error) // opens the network; nil means p2p.New; replaced in tests
 	Room     func() error                                                         // returns an error if the disk is too full to accept blocks; nil disables this check
 	Record   *recorder.Recorder                                                   // records the node's history; nil disables recording
@@ -85,8 +85,8 @@ type Daemon struct {
 	events     eventPublisher
 	reorgs     reorgLog
 	revived    chain.Time // time at which the node finished loading; blocks and transactions seen earlier came from disk
-	chronicle  *chronicle
-	meter      *meter
+	timeline   *timeline
+	counters   *counters
 	unreadable unreadableBlocks
 	pace       pace
 	told       *rpc.Feed
@@ -127,17 +127,17 @@ func New(cfg Config) (*Daemon, error) {
 	d := &Daemon{
 		cfg: cfg, p: cfg.Params, log: cfg.Logger, start: time.Now(),
 		linked: make(chan struct{}), closes: make(chan struct{}), asks: map[*netsync.Ask]context.CancelFunc{}, outbox: newOutbox(), saver: newMempoolSaver(), unreadable: unreadableBlocks{of: map[chain.Hash]bool{}},
-		told: rpc.NewFeed(), chronicle: newChronicle(cfg.Params), meter: newMeter(),
+		told: rpc.NewFeed(), timeline: newTimeline(cfg.Params), counters: newCounters(),
 		news:  make(chan struct{}, 1),
 		loads: make(chan struct{}, maxLoads), cores: make(chan struct{}, runtime.GOMAXPROCS(0)),
 		fees: make(chan struct{}, 1), roster: roster{peers: map[node.Peer]rosterEntry{}},
 	}
 	disk, _ := cfg.Store.(interface{ Stats() store.Stats })
-	d.meter.registry.MustRegister(gauges{d, disk})
-	d.chronicle.agree = d.meter.agreed
-	d.cfg.Store = timed{cfg.Store, d.meter.commits}
+	d.counters.registry.MustRegister(gauges{d, disk})
+	d.timeline.agree = d.counters.agreed
+	d.cfg.Store = timed{cfg.Store, d.counters.commits}
 	if d.cfg.Network.Metrics == nil {
-		d.cfg.Network.Metrics = d.meter.registry
+		d.cfg.Network.Metrics = d.counters.registry
 	}
 	d.life, d.cancel = context.WithCancelCause(context.Background())
 	if err := d.open(); err != nil {
@@ -168,7 +168,7 @@ func (d *Daemon) open() (err error) {
 		d.all.Go(f)
 	}
 	d.run((*netsync.Machine).Start)
-	if s, ok := d.stored().(breakable); ok {
+	if s, ok := d.stored().(asyncStore); ok {
 		d.all.Go(func() { d.heedStore(s) })
 	}
 	if d.cfg.Mine {
@@ -205,7 +205,7 @@ func (d *Daemon) newLoop() (*loop, error) {
 	d.revived = chain.Time(d.cfg.Clock().UnixMilli())
 	d.events = newEventPublisher(n)
 	d.events.record = d.cfg.Record
-	d.chronicle.begin(n)
+	d.timeline.begin(n)
 	d.loadRoster()
 	if err := d.reorgs.load(d.cfg.Store); err != nil {
 		return nil, err

@@ -33,15 +33,15 @@ func (d *Daemon) watchDisk() {
 // stored returns the store that was passed to New, without the wrapper that measures commits.
 func (d *Daemon) stored() Store { return d.cfg.Store.(timed).Store }
 
-// breakable is a store that writes in the background, so a write can fail even if no commit is running.
-type breakable interface {
+// asyncStore is a store that writes in the background, so a write can fail even if no commit is running.
+type asyncStore interface {
 	Broken() <-chan struct{} // returns a channel that is closed once the store can no longer write
 	Why() error              // returns the reason why the store can no longer write
 }
 
 // heedStore stops the node as soon as the store can no longer write. Without it, the node would notice this only at
 // the next commit, which may be hours later.
-func (d *Daemon) heedStore(s breakable) {
+func (d *Daemon) heedStore(s asyncStore) {
 	select {
 	case <-d.life.Done():
 	case <-s.Broken():

@@ -50,11 +50,11 @@ func (d *Daemon) publishEvents() {
 		var at chain.Time
 		var gone, fresh []reorgRecord
 		counted := d.counted()
-		d.chronicle.storeAgents(d.net.Peers())
+		d.timeline.storeAgents(d.net.Peers())
 		err := d.loop.do(d.life, func(now chain.Time) {
 			at = now
 			list, more = d.events.look(d.loop.node)
-			d.chronicle.watch(now, d.loop.node, counted)
+			d.timeline.watch(now, d.loop.node, counted)
 			gone, fresh = d.reorgs.note(d.events.lived)
 		})
 		if err != nil {
@@ -65,7 +65,7 @@ func (d *Daemon) publishEvents() {
 		}
 		d.remember(at, list)
 		d.writeReorgs(gone, fresh)
-		d.meter.tell(list)
+		d.counters.tell(list)
 		d.told.Tell(list...)
 		if more {
 			signal(d.news)

@@ -19,7 +19,7 @@ func (d *Daemon) GossipTx(ctx context.Context, from node.Peer, tx *chain.Tx) nod
 	}
 	began := time.Now()
 	checked, err := chain.CheckTx(d.p, tx)
-	d.meter.check("transaction", began)
+	d.counters.check("transaction", began)
 	if err != nil {
 		return d.judged("transaction", netsync.Refusal(err))
 	}
@@ -40,8 +40,8 @@ func (d *Daemon) GossipBlock(ctx context.Context, from node.Peer, b *chain.Compa
 	})
 	if v == node.Accept {
 		a := msg.Announcement.Announcement()
-		d.meter.travel.Observe(max(0, d.cfg.Clock().Sub(time.Unix(int64(a.Header.Time), 0)).Seconds()))
-		d.chronicle.addBlock(d.now(), a.Header, a.Coinbase.Height, a.IDs)
+		d.counters.travel.Observe(max(0, d.cfg.Clock().Sub(time.Unix(int64(a.Header.Time), 0)).Seconds()))
+		d.timeline.addBlock(d.now(), a.Header, a.Coinbase.Height, a.IDs)
 	}
 	return v
 }
@@ -88,7 +88,7 @@ func (d *Daemon) hear(ctx context.Context, what string, id chain.Hash, from node
 
 // judged adds a verdict to the metrics and returns it.
 func (d *Daemon) judged(what string, out node.Outcome) node.Verdict {
-	d.meter.judged(what, out)
+	d.counters.judged(what, out)
 	return out.Verdict
 }
 
@@ -125,7 +125,7 @@ func (d *Daemon) disconnected(p node.Peer, first func(now chain.Time)) {
 	d.contributions.left(p)
 	d.run(func(m *netsync.Machine, now chain.Time) ([]netsync.Action, error) {
 		first(now)
-		d.chronicle.disconnected(now, p)
+		d.timeline.disconnected(now, p)
 		return m.Left(now, p)
 	})
 }

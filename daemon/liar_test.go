@@ -364,7 +364,7 @@ func TestInvalidBodyDoesNotPenaliseRelayingPeers(t *testing.T) {
 	}
 }
 
-// status returns a node's status of a block, or Headed if the block is unknown.
+// status returns a node's status of a block, or HeaderOnly if the block is unknown.
 func status(n *testNode, id chain.Hash) node.Status {
 	s, err := n.Open()
 	if err != nil {
@@ -380,5 +380,5 @@ func status(n *testNode, id chain.Hash) node.Status {
 			return tip.Status
 		}
 	}
-	return node.Headed
+	return node.HeaderOnly
 }

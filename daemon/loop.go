@@ -19,14 +19,14 @@ var ErrStopped = errors.New("the node is stopping")
 
 // loop is the event loop. Its goroutine owns the node, and runs the functions that other goroutines send to it.
 type loop struct {
-	player node.Player      // processes messages from peers, the miner and users; either the node itself, or a wrapper that simulates Byzantine behaviour
+	player node.Behaviour   // processes messages from peers, the miner and users; either the node itself, or a wrapper that simulates Byzantine behaviour
 	node   *node.Node       // accessed only in the event loop
 	sync   *netsync.Machine // runs the sync protocol with the peers; accessed only in the event loop
 
 	calls chan func(now chain.Time)
 	looks chan func(now chain.Time) // functions that only read the node's state, and can therefore run even during a commit
 	ended chan struct{}
-	time  steady
+	time  monotonicClock
 	steps steps
 
 	mu    sync.Mutex
@@ -36,7 +36,7 @@ type loop struct {
 // newLoop returns a loop without a node. The caller must set the node before it calls run.
 func newLoop(clock func() time.Time) *loop {
 	l := &loop{
-		time:  steady{clock: clock},
+		time:  monotonicClock{clock: clock},
 		calls: make(chan func(chain.Time), 256), looks: make(chan func(chain.Time), 256),
 		ended: make(chan struct{}), moved: make(chan struct{}),
 	}

@@ -16,8 +16,8 @@ import (
 	"cairn/store"
 )
 
-// meter contains the metrics that count events. Metrics that describe the node's current state are in gauges.
-type meter struct {
+// counters contains the metrics that count events. Metrics that describe the node's current state are in gauges.
+type counters struct {
 	registry  *prometheus.Registry // each node has its own registry, because a process may run several nodes
 	verdicts  *prometheus.CounterVec
 	checks    *prometheus.HistogramVec
@@ -35,8 +35,8 @@ var (
 	long  = prometheus.ExponentialBuckets(0.01, 2, 16)   // buckets from 10 ms to 5.5 minutes
 )
 
-func newMeter() *meter {
-	m := &meter{
+func newCounters() *counters {
+	m := &counters{
 		registry: prometheus.NewRegistry(),
 		verdicts: prometheus.NewCounterVec(prometheus.CounterOpts{Name: "cairn_verdicts_total", Help: "Verdicts on gossip: accepted, ignored (no peer's fault) or rejected (the sender's fault)."}, []string{"what", "verdict", "reason"}),
 		checks:   histogram("cairn_validation_seconds", "Checks that need no context: signatures, sizes, proof of work.", brief, "what"),
@@ -65,7 +65,7 @@ func histogram(name, help string, buckets []float64, labels ...string) *promethe
 // Metrics returns the node's metrics for Prometheus.
 func (d *Daemon) Metrics() prometheus.Gatherer {
 	return prometheus.GathererFunc(func() ([]*dto.MetricFamily, error) {
-		families, err := d.meter.registry.Gather()
+		families, err := d.counters.registry.Gather()
 		for _, f := range families {
 			if name, odd := odd[f.GetName()]; odd {
 				f.Name = &name
@@ -85,7 +85,7 @@ var odd = map[string]string{
 }
 
 // tell adds published events to the metrics.
-func (m *meter) tell(events []rpc.Event) {
+func (m *counters) tell(events []rpc.Event) {
 	for _, e := range events {
 		switch v := e.Value.(type) {
 		case rpc.ReorgEvent:
@@ -106,16 +106,16 @@ func (m *meter) tell(events []rpc.Event) {
 
 // agreed records how long it took until more than half of the nodes, or all of them, had adopted a block. The time
 // starts when the block arrived at this node, and is given in milliseconds.
-func (m *meter) agreed(quorum bool, after chain.Time) {
+func (m *counters) agreed(quorum bool, after chain.Time) {
 	m.agreement.WithLabelValues(map[bool]string{true: "quorum", false: "all"}[quorum]).Observe(float64(after) / 1000)
 }
 
 // check records the duration of a check that began at the given time.
-func (m *meter) check(what string, since time.Time) {
+func (m *counters) check(what string, since time.Time) {
 	m.checks.WithLabelValues(what).Observe(time.Since(since).Seconds())
 }
 
-func (m *meter) judged(what string, out node.Outcome) {
+func (m *counters) judged(what string, out node.Outcome) {
 	m.verdicts.WithLabelValues(what, verdictNames[out.Verdict], reasonOf(out.Why)).Inc()
 }
 
@@ -123,7 +123,7 @@ var verdictNames = map[node.Verdict]string{node.Accept: "accept", node.Ignore: "
 
 var reasonNames = map[error]string{
 	node.ErrKnown: "known", node.ErrOrphan: "orphan", node.ErrFuture: "future", node.ErrFull: "full",
-	node.ErrWeak: "weak", node.ErrClock: "clock", node.ErrEarly: "clock", node.ErrJoins: "joins",
+	node.ErrWeak: "weak", node.ErrClockBehind: "clock", node.ErrClockAhead: "clock", node.ErrSyncing: "joins",
 }
 
 // reasonOf returns the label that stands for an error in the metrics. The set of labels is fixed, so that peers
@@ -252,7 +252,7 @@ const staleWindow = 1000 // number of most recent heights at which stale blocks 
 // staleWindow heights.
 func branchesOf(n *node.Node) (tips map[string]int, stale int) {
 	tips = map[string]int{"active": 1}
-	names := map[node.Status]string{node.Complete: "complete", node.Headed: "headed", node.Condemned: "condemned"}
+	names := map[node.Status]string{node.Complete: "complete", node.HeaderOnly: "headed", node.Condemned: "condemned"}
 	off := map[chain.Hash]bool{}
 	best := n.Best()
 	for _, e := range n.Leaves() {
@@ -372,7 +372,7 @@ func (g gauges) stratum(tell teller, s rpc.StratumStatus) {
 }
 
 // due is implemented by stores that write the index entries of a block some time after the block itself.
-type due interface{ Due() store.Due }
+type due interface{ Due() store.FlushStats }
 
 func (g gauges) disk(tell teller) {
 	if s, ok := g.d.stored().(due); ok {
@@ -395,7 +395,7 @@ func (g gauges) disk(tell teller) {
 	tell.gauge("store_cache_bytes", "Size of the cached data.", float64(s.IndexSize), "cache", "index")
 }
 
-func (g gauges) due(tell teller, s store.Due) {
+func (g gauges) due(tell teller, s store.FlushStats) {
 	tell.gauge("store_due_blocks", "Blocks whose index entries are not on disk yet; after a crash they are rebuilt.", float64(s.Blocks))
 	tell.gauge("store_due_bytes", "Memory used by the index entries that are not on disk yet.", float64(s.Bytes))
 	tell.counter("store_flushes_total", "Writes of index entries to disk, successful and failed.", float64(s.Flushes), "outcome", "written")

@@ -19,14 +19,14 @@ import (
 
 // templateRecorder is a Behaviour that records every template.
 type templateRecorder struct {
-	node.Player
+	node.Behaviour
 	mu  sync.Mutex
 	txs map[chain.Hash]bool // payments in the templates; guarded by mu
 	all int                 // guarded by mu
 }
 
 func (w *templateRecorder) Template(now chain.Time, pay chain.Address) (*chain.Block, error) {
-	b, err := w.Player.Template(now, pay)
+	b, err := w.Behaviour.Template(now, pay)
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	w.all++
@@ -45,8 +45,8 @@ func (w *templateRecorder) templates() int {
 // watched makes a node's Behaviour record its templates.
 func watched(cfg daemon.Config) (*templateRecorder, daemon.Config) {
 	w := &templateRecorder{txs: map[chain.Hash]bool{}}
-	cfg.Player = func(n *node.Node) node.Player {
-		w.Player = n
+	cfg.Player = func(n *node.Node) node.Behaviour {
+		w.Behaviour = n
 		return w
 	}
 	return w, cfg
@@ -147,19 +147,19 @@ func TestGenerateStopsOnCancelAndClose(t *testing.T) {
 }
 
 // rejectingBehaviour is a Behaviour that rejects our own blocks.
-type rejectingBehaviour struct{ node.Player }
+type rejectingBehaviour struct{ node.Behaviour }
 
 func (r rejectingBehaviour) Block(now chain.Time, from node.Peer, bs ...chain.CheckedBlock) (node.Outcome, error) {
 	if from == node.Self {
 		return node.Outcome{Verdict: node.Ignore, Why: node.ErrFull}, nil
 	}
-	return r.Player.Block(now, from, bs...)
+	return r.Behaviour.Block(now, from, bs...)
 }
 
 func TestRejectedOwnBlockIsReported(t *testing.T) {
 	p := quick(t)
 	cfg := config(t, p)
-	cfg.Player = func(n *node.Node) node.Player { return rejectingBehaviour{n} }
+	cfg.Player = func(n *node.Node) node.Behaviour { return rejectingBehaviour{n} }
 	a := startWith(t, cfg)
 	if _, err := a.Node.Generate(t.Context(), 1, chaintest.Address(1), 0); !errors.Is(err, node.ErrFull) {
 		t.Errorf("got error %v, want %v", err, node.ErrFull)
@@ -208,7 +208,7 @@ func TestMiningPausesIfClockIsBehindPeers(t *testing.T) {
 	})
 	until(t, "both peers' word stops its miner", func() bool {
 		_, err := late.Node.Generate(t.Context(), 1, chaintest.Address(1), 0)
-		return errors.Is(err, node.ErrClock)
+		return errors.Is(err, node.ErrClockBehind)
 	})
 	if off := late.Backend.Network.Local().Offset; time.Duration(off) < time.Minute {
 		t.Errorf("it reports an offset of %v", time.Duration(off))

@@ -9,7 +9,7 @@ import (
 )
 
 // call runs f in the event loop, on behalf of the local user or a timer, and carries out the resulting actions.
-func (d *Daemon) call(ctx context.Context, f func(p node.Player, now chain.Time) (node.Outcome, error)) (out node.Outcome, err error) {
+func (d *Daemon) call(ctx context.Context, f func(p node.Behaviour, now chain.Time) (node.Outcome, error)) (out node.Outcome, err error) {
 	if err := d.noRoom(); err != nil {
 		return node.Outcome{Verdict: node.Ignore, Why: err}, err
 	}
@@ -24,10 +24,10 @@ func (d *Daemon) call(ctx context.Context, f func(p node.Player, now chain.Time)
 	return out, nil
 }
 
-// Act runs f in the event loop. f may change the Byzantine behaviour of the node.Player that Config.Player returned.
+// Act runs f in the event loop. f may change the Byzantine behaviour of the node.Behaviour that Config.Player returned.
 // The miner then gets a new template, because the previous one was built with the old behaviour.
 func (d *Daemon) Act(f func(now chain.Time) (node.Outcome, error)) error {
-	_, err := d.call(d.life, func(_ node.Player, now chain.Time) (node.Outcome, error) { return f(now) })
+	_, err := d.call(d.life, func(_ node.Behaviour, now chain.Time) (node.Outcome, error) { return f(now) })
 	d.miner.Renew()
 	return err
 }

@@ -74,7 +74,7 @@ func (d *Daemon) publish(a netsync.Action) error {
 		return d.net.PublishTip(a.Claim)
 	case netsync.PublishTx:
 		return d.net.PublishTx(a.Tx)
-	case netsync.Say:
+	case netsync.PublishRaw:
 		return d.say(a.Message)
 	}
 	return nil
@@ -113,7 +113,7 @@ func (d *Daemon) publishNow(actions []netsync.Action, warning string) (others []
 func sorted(actions []netsync.Action) (blocks, txs, others []netsync.Action) {
 	for _, a := range actions {
 		switch a.(type) {
-		case netsync.PublishBlock, netsync.PublishTip, netsync.Say:
+		case netsync.PublishBlock, netsync.PublishTip, netsync.PublishRaw:
 			blocks = append(blocks, a)
 		case netsync.PublishTx:
 			txs = append(txs, a)

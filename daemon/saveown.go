@@ -231,7 +231,7 @@ func (d *Daemon) resubmitSlot(i int) error {
 	}
 	for _, k := range d.recheck(list) {
 		d.run(func(m *netsync.Machine, now chain.Time) ([]netsync.Action, error) {
-			_, actions, err := m.Do(now, func(_ node.Player, now chain.Time) (node.Outcome, error) { return d.loop.node.Resubmit(now, k.tx) })
+			_, actions, err := m.Do(now, func(_ node.Behaviour, now chain.Time) (node.Outcome, error) { return d.loop.node.Resubmit(now, k.tx) })
 			return actions, err
 		})
 	}

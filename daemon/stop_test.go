@@ -76,7 +76,7 @@ var errLogic = errors.New("the logic is broken")
 
 // failingBehaviour is a Behaviour whose Answer or Tick returns an error.
 type failingBehaviour struct {
-	node.Player
+	node.Behaviour
 	answer, tick bool
 }
 
@@ -84,14 +84,14 @@ func (b failingBehaviour) Answer(now chain.Time, from node.Peer, q node.Request)
 	if b.answer {
 		return node.Answer{}, errLogic
 	}
-	return b.Player.Answer(now, from, q)
+	return b.Behaviour.Answer(now, from, q)
 }
 
 func (b failingBehaviour) Tick(now chain.Time) (node.Outcome, error) {
 	if b.tick {
 		return node.Outcome{}, errLogic
 	}
-	return b.Player.Tick(now)
+	return b.Behaviour.Tick(now)
 }
 
 func TestFailingByzantineBehaviourStopsNode(t *testing.T) {
@@ -100,8 +100,8 @@ func TestFailingByzantineBehaviourStopsNode(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			a := start(t, p)
 			cfg := config(t, p, a)
-			cfg.Player = func(n *node.Node) node.Player {
-				flaw.Player = n
+			cfg.Player = func(n *node.Node) node.Behaviour {
+				flaw.Behaviour = n
 				return flaw
 			}
 			b := startWith(t, cfg)

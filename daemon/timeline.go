@@ -1,299 +1,390 @@
 package daemon
 
 import (
-	"cmp"
-	"fmt"
+	"crypto/rand"
+	"maps"
 	"slices"
+	"strings"
+	"sync"
 	"time"
 
 	"cairn/chain"
 	"cairn/converge"
-	"cairn/mempool"
 	"cairn/node"
-	"cairn/p2p"
 	"cairn/rpc"
 )
 
-// Timeline returns the blocks, payments and tip changes that were recorded since an earlier call, which returned the
-// given cursor.
-func (r nodeBackend) Timeline(cursor string) (rpc.Timeline, error) {
-	c := r.d.chronicle
-	t := rpc.Timeline{Now: int64(r.d.now()), Nodes: r.nodes()}
-	var b, m, x uint64
-	read, _ := fmt.Sscanf(cursor, c.life+".%d.%d.%d", &b, &m, &x)
-	c.mu.Lock()
-	c.recordQueued()
-	if t.Whole = read != 3 || !c.keeps(b, m, x); t.Whole {
-		b, m, x = c.blocks.first, c.moves.first, c.txs.first
-	}
-	t.Cursor = fmt.Sprintf("%s.%d.%d.%d", c.life, c.blocks.next(), c.moves.next(), c.txs.next())
-	t.First = b
-	blocks, moves, txs := slices.Clone(c.blocks.elementsFrom(b)), slices.Clone(c.moves.elementsFrom(m)), slices.Clone(c.txs.elementsFrom(x))
-	tips := make([]int64, len(moves))
-	for i, m := range moves {
-		tips[i] = c.numberOf(m.Tip)
-	}
-	c.mu.Unlock() // unlock early, because the event loop needs this lock, and the rest takes some time
-	for _, n := range blocks {
-		t.Blocks = append(t.Blocks, rpc.TimelineBlock{ID: n.ID, Prev: n.Prev, Height: n.Height, Time: n.Time, Seen: int64(n.Seen)})
-	}
-	for _, n := range txs {
-		t.Txs = append(t.Txs, rpc.TimelineTx{ID: n.ID, Seen: int64(n.Seen)})
-	}
-	addMoves(&t, moves, tips)
-	c.recall(t.Nodes)
-	if t.Whole {
-		t.Labels = r.d.cfg.Labels
-	}
-	return t, nil
-}
-
-// numberOf returns the sequence number of a block, or −1 if the chronicle does not contain the block. The caller must
-// hold mu.
-func (c *chronicle) numberOf(id chain.Hash) int64 {
-	if number, known := c.numbers[id]; known {
-		return int64(number)
-	}
-	return -1
-}
-
-const keptAgents = 1024
-
-// storeAgents stores the user agents of connected peers, so that they are still known after the peers have
-// disconnected.
-func (c *chronicle) storeAgents(peers []p2p.PeerInfo) {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	for _, p := range peers {
-		if name := p2p.Name(p.Peer); p.Agent != "" && (c.agents[name] != "" || len(c.agents) < keptAgents) {
-			c.agents[name] = p.Agent
-		}
-	}
-}
-
-// recall adds the missing user agents of nodes that are no longer connected, if the chronicle contains them.
-func (c *chronicle) recall(nodes []rpc.TimelineNode) {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	for i := range nodes {
-		if nodes[i].Agent == "" {
-			nodes[i].Agent = c.agents[nodes[i].ID]
-		}
-	}
-}
-
-// keeps reports whether the chronicle still contains everything that was recorded after a cursor. The cursor consists
-// of the sequence numbers of the next block, tip change and transaction.
-func (c *chronicle) keeps(b, m, x uint64) bool {
-	return b >= c.blocks.first && b <= c.blocks.next() && m >= c.moves.first && m <= c.moves.next() && x >= c.txs.first && x <= c.txs.next()
-}
-
-// addMoves adds tip changes to the timeline. For each change, tips contains the sequence number of the new tip. If a
-// node that has changed its tip is not in the timeline yet, addMoves adds the node.
-func addMoves(t *rpc.Timeline, moves []moveNote, tips []int64) {
-	index, byName := map[node.Peer]int{node.Self: 0}, map[string]int{}
-	for i, n := range t.Nodes {
-		byName[n.ID] = i
-	}
-	for i, m := range moves {
-		at, known := index[m.Who]
-		if !known {
-			name := p2p.Name(m.Who)
-			if at, known = byName[name]; !known {
-				at = len(t.Nodes)
-				t.Nodes = append(t.Nodes, rpc.TimelineNode{ID: name})
-			}
-			index[m.Who] = at
-		}
-		t.Moves = append(t.Moves, rpc.TimelineMove{int64(m.At), int64(at), tips[i]})
-	}
-}
-
-// nodes returns this node and the members of the census.
-func (r nodeBackend) nodes() []rpc.TimelineNode {
-	list := []rpc.TimelineNode{{ID: p2p.Name(r.d.net.ID()), Agent: r.d.cfg.Network.Agent, Connected: true, Counted: true}}
-	for _, m := range r.d.census() {
-		list = append(list, rpc.TimelineNode{ID: m.Peer, Agent: m.Agent, Connected: m.Connected, Counted: m.Counted, Ping: rpc.Seconds(m.ping)})
-	}
-	return list
-}
-
-// Depths returns how deep a transaction is buried below each of the given tips. These may include tips that no node
-// follows any more.
-func (r nodeBackend) Depths(id chain.Hash, tips []chain.Hash) (rpc.TxDepths, error) {
-	now, err := r.d.cfg.Store.Reader()
-	if err != nil {
-		return rpc.TxDepths{}, err
-	}
-	defer now.Close()
-	s, err := r.d.find(now, id, tips...)
-	if err != nil {
-		return rpc.TxDepths{}, err
-	}
-	out := rpc.TxDepths{ID: id, Blocks: s.w.Blocks, Depths: make([]*int64, len(tips))}
-	err = r.d.loop.look(r.d.life, func(chain.Time) {
-		for i, tip := range tips {
-			d := s.depth(r.d.loop.node, tip)
-			out.Depths[i] = number(d)
-			if d.Known && d.N == converge.Off {
-				out.Conflict = hashOrNil(d.By)
-			}
-		}
-	})
-	r.d.chronicle.mu.Lock()
-	defer r.d.chronicle.mu.Unlock()
-	at, _ := r.d.chronicle.seenAt(id)
-	out.Seen = int64(at)
-	return out, err
-}
-
-// ReorgRecords returns the recorded reorganisations, newest first.
-func (r nodeBackend) ReorgRecords() []rpc.ReorgRecord {
-	past, _ := r.d.reorgRecords()
-	slices.Reverse(past)
-	return past
-}
-
-// Past returns when a block or transaction first arrived, and from which peer. If a transaction left the mempool,
-// Past also returns the reason. If a block is invalid, Past says so.
-func (r nodeBackend) Past(id chain.Hash) (p rpc.Past) {
-	_ = r.d.loop.look(r.d.life, func(chain.Time) {
-		n := r.d.loop.node
-		p.Invalid = n.Invalid(id)
-		if s, ok := n.Sight(id); ok && s.Time > r.d.revived {
-			p.Seen = sighting(s)
-		}
-		if f, ok := n.Mempool().Fate(id); ok {
-			p.Left = &rpc.StoryFate{At: int64(f.Time), TxFate: fatesOf([]mempool.Fate{f})[0]}
-		}
-	})
-	if p.Seen != nil {
-		return p
-	}
-	r.d.chronicle.mu.Lock()
-	defer r.d.chronicle.mu.Unlock()
-	if at, ok := r.d.chronicle.seenAt(id); ok && at > 0 { // the transaction arrived in a block, so no peer is recorded
-		p.Seen = &rpc.Sighting{At: int64(at)}
-	}
-	return p
-}
-
-func sighting(s node.Sight) *rpc.Sighting {
-	t := &rpc.Sighting{At: int64(s.Time), Own: s.From == node.Self}
-	if !t.Own {
-		t.From = p2p.Name(s.From)
-	}
-	return t
-}
-
-// Limits on the search for a transaction's milestones. A milestone is the time at which the transaction reached a
-// certain depth on all nodes, or on more than half of them.
+// Limits of the timeline. In a small network, they are sufficient for several hours.
 const (
-	milestones  = 6
-	mostReplays = 64  // maximum number of different tips to examine among those that nodes adopted after the transaction had arrived
-	mostBack    = 256 // maximum number of tip changes to examine from before the transaction's arrival, which show the tip of each node at that time
+	keptBlocks = 1 << 14
+	keptMoves  = 1 << 16
+	keptTxs    = 1 << 14
+	firstLook  = 500  // maximum number of blocks that a search goes back from a tip
+	leavesWait = 1000 // minimum time in milliseconds between two searches for blocks on side branches
+
+	noteWait = 10_000 // time in milliseconds for which payments are queued before they are recorded
 )
 
-// milestones determines when the transaction reached each depth on all nodes, and on more than half of them. If a
-// reorganisation has reduced the depth again, the time is omitted.
-func (a nodeBackend) milestones(s *conflictSearch, id chain.Hash, v *view) error {
-	since, moves := a.d.chronicle.movesSince(id)
-	if since == 0 {
-		return nil
-	}
-	v.out.Seen, v.out.SinceSeen = new(int64(since)), seconds(a.d.now()-since)
-	depths := map[chain.Hash]converge.Depth{{}: {}}
-	err := a.d.loop.look(a.d.life, func(chain.Time) {
-		for _, m := range moves {
-			if _, known := depths[m.Tip]; !known {
-				s.tips[m.Tip] = true // mark the tip as searched, so that the depth of a transaction that is not on its branch is 0, and not unknown; conflicts on that branch make no difference here
-				depths[m.Tip] = s.depth(a.d.loop.node, m.Tip)
-			}
-		}
-	})
-	if err != nil {
-		return err
-	}
-	p := replay(moves, since, append(a.d.counted(), node.Self), depths)
-	p.look(0, v.rows) // remove the depths that the transaction no longer has
-	v.out.Reached = p.list(since)
-	return nil
+// timeline records when blocks and payments arrived, and which tips the nodes followed. The number of confirmations
+// that a payment has on a node depends only on the payment and the node's tip, so these records suffice to
+// reconstruct past states of the network. The timeline exists only in memory, so it is empty when the node starts.
+type timeline struct {
+	p     *chain.Params
+	life  string                              // random id, which is new at each start of the node; part of every cursor
+	agree func(quorum bool, after chain.Time) // called when more than half of the nodes have adopted a block, and again when all have, with the time since the block arrived at this node
+
+	mu      sync.Mutex // guards the fields below; never held during I/O, except to read headers
+	blocks  ring[blockRecord]
+	numbers map[chain.Hash]uint64 // sequence numbers of the recorded blocks, by block id
+	moves   ring[moveRecord]
+	txs     ring[txRecord]
+	seen    map[chain.Hash]chain.Time // arrival times of the recorded transactions
+	aside   []txRecords               // payments that have arrived but are not recorded yet, oldest first
+	waiting int                       // number of payments that have arrived but are not recorded yet
+	follows map[node.Peer]chain.Hash  // current tip of each peer
+	lost    map[node.Peer]chain.Time  // when each peer disconnected; tips that the peer claimed before that time no longer count
+	leaves  chain.Time                // time of the last search for blocks on side branches
+	agents  map[string]string         // user agents of peers, by name
 }
 
-// movesSince returns when a transaction arrived, or 0 if that is unknown. It also returns the tip changes since that
-// time, and up to mostBack earlier ones.
-func (c *chronicle) movesSince(id chain.Hash) (since chain.Time, moves []moveNote) {
+// blockRecord records when a block reached this node, more than half of the nodes, and all nodes. The method
+// Daemon.census decides which nodes count.
+type blockRecord struct {
+	ID, Prev chain.Hash
+	Height   uint64
+	Time     uint32     // timestamp in the header, in Unix seconds
+	Seen     chain.Time // when the block arrived at this node; 0 if that was before the node started
+	All      chain.Time // when the last of the nodes adopted the block; 0 if some have not
+	Quorum   chain.Time // when more than half of the nodes had adopted the block; 0 if fewer have
+}
+
+// moveRecord records that a node switched to another tip.
+type moveRecord struct {
+	At  chain.Time
+	Who node.Peer  // the node that switched; node.Self is this node
+	Tip chain.Hash // zero if the node's tip is no longer known, because it has claimed none recently
+}
+
+type txRecord struct {
+	ID   chain.Hash
+	Seen chain.Time
+}
+
+// txRecords are payments that arrived at the same time.
+type txRecords struct {
+	ids  []chain.Hash // may be shared with a block announcement, so they must not be modified
+	seen chain.Time
+}
+
+func newTimeline(p *chain.Params) *timeline {
+	return &timeline{
+		p:    p,
+		life: strings.ToLower(rand.Text()[:8]), agree: func(bool, chain.Time) {},
+		blocks: ring[blockRecord]{most: keptBlocks}, moves: ring[moveRecord]{most: keptMoves}, txs: ring[txRecord]{most: keptTxs},
+		numbers: map[chain.Hash]uint64{}, seen: map[chain.Hash]chain.Time{}, follows: map[node.Peer]chain.Hash{}, lost: map[node.Peer]chain.Time{}, agents: map[string]string{},
+	}
+}
+
+// ring keeps the most recent elements of a sequence, up to a maximum number.
+type ring[T any] struct {
+	list  []T
+	first uint64 // sequence number of list[0]
+	most  int
+}
+
+func (r *ring[T]) next() uint64 { return r.first + uint64(len(r.list)) }
+
+// add appends an element. If this makes the ring too long, add removes the oldest element and returns it.
+func (r *ring[T]) add(v T) (gone T, full bool) {
+	r.list = append(r.list, v)
+	if full = len(r.list) > r.most; full {
+		gone, r.list = r.list[0], r.list[1:]
+		r.first++
+	}
+	return gone, full
+}
+
+// elementsFrom returns the elements from the given sequence number onwards. If this number is out of range, it returns
+// all elements.
+func (r *ring[T]) elementsFrom(seq uint64) []T {
+	if seq < r.first || seq > r.next() {
+		return r.list
+	}
+	return r.list[seq-r.first:]
+}
+
+// begin records the blocks that were in the store when the node started. Their arrival times are unknown.
+func (c *timeline) begin(n *node.Node) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	since, known := c.seenAt(id)
-	if !known {
-		return 0, nil
-	}
-	list := c.moves.list
-	first, _ := slices.BinarySearchFunc(list, since, func(m moveNote, at chain.Time) int { return cmp.Compare(m.At, at) })
-	tips := map[chain.Hash]bool{}
-	end := first
-	for end < len(list) && len(tips) <= mostReplays {
-		tips[list[end].Tip] = true
-		end++
-	}
-	return since, slices.Clone(list[max(0, first-mostBack):end])
+	c.walk(n, n.Best().ID, 0)
+	c.walkBranches(n, 0)
 }
 
-// progress contains the time at which a transaction reached each depth on all nodes, and on more than half of them.
-// The time is 0 if the transaction does not have that depth now.
-type progress struct{ all, quorum [milestones + 1]chain.Time }
-
-// look updates the progress. Its arguments are a time, and the transaction's depth on each node at that time. If the
-// time is 0, look only removes the times of lost depths. A depth is lost when a node switches to another branch, but
-// not when a node stops reporting its tip.
-func (p *progress) look(at chain.Time, rows []converge.Row) {
-	for d := int64(1); d <= milestones; d++ {
-		lost := slices.ContainsFunc(rows, func(r converge.Row) bool { return r.Depth.Known && r.Depth.N < d })
-		updateTime(&p.all[d], at, converge.Agreed(rows, d, converge.All).Yes, lost)
-		updateTime(&p.quorum[d], at, converge.Agreed(rows, d, converge.Quorum).Yes, lost)
+// watch records new blocks and tip changes. It runs in the event loop. The last argument lists the peers that count
+// towards agreement.
+func (c *timeline) watch(now chain.Time, n *node.Node, counted []node.Peer) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.walk(n, n.Best().ID, now)
+	if now-c.leaves >= leavesWait {
+		c.leaves = now
+		c.walkBranches(n, now)
 	}
-}
-
-func updateTime(when *chain.Time, at chain.Time, reached, lost bool) {
-	switch {
-	case reached && *when == 0:
-		*when = at
-	case !reached && lost:
-		*when = 0
-	}
-}
-
-// list returns the milestones. since is the time at which the transaction arrived, and the times of the milestones are
-// relative to it.
-func (p *progress) list(since chain.Time) (list []rpc.Milestone) {
-	for d := 1; d <= milestones && p.all[d]+p.quorum[d] > 0; d++ {
-		list = append(list, rpc.Milestone{Depth: d, All: secondsAfter(p.all[d], since), Quorum: secondsAfter(p.quorum[d], since)})
-	}
-	return list
-}
-
-// replay determines from recorded tip changes when a transaction reached each depth.
-func replay(moves []moveNote, since chain.Time, who []node.Peer, depths map[chain.Hash]converge.Depth) *progress {
-	p := &progress{}
-	follows := map[node.Peer]chain.Hash{}
-	for i, m := range moves {
-		follows[m.Who] = m.Tip
-		if m.At < since || i+1 < len(moves) && moves[i+1].At == m.At {
-			continue
+	moved := c.move(now, node.Self, n.Best().ID)
+	for _, claim := range n.Claims() {
+		if h := claim.Header; c.likely(h, n.Best()) {
+			c.noteBlock(blockRecord{ID: h.ID(), Prev: h.Prev, Height: claim.Height, Time: h.Time, Seen: now})
 		}
-		rows := make([]converge.Row, len(who))
-		for j, name := range who {
-			rows[j] = converge.Row{Fresh: true, Depth: depths[follows[name]]}
-		}
-		p.look(m.At, rows)
 	}
-	return p
+	tips := c.currentTips(n, now)
+	for who, tip := range tips {
+		moved = c.move(now, who, tip) || moved
+	}
+	for who := range c.follows {
+		if _, fresh := tips[who]; !fresh && who != node.Self {
+			moved = c.move(now, who, chain.Hash{}) || moved
+			delete(c.follows, who)
+		}
+	}
+	if moved {
+		c.settle(now, n, counted, tips)
+	}
 }
 
-func secondsAfter(at, since chain.Time) *rpc.Seconds {
-	if at == 0 {
-		return nil
+// likely reports whether a block probably exists, given the header that a peer claims as its tip. To prevent false
+// claims from filling the timeline, the header must have a valid proof of work, with at least a sixteenth of the
+// best block's difficulty.
+func (c *timeline) likely(h chain.Header, best chain.State) bool {
+	return chain.CheckHeader(c.p, h) == nil && h.Bits.Work().Times(16).Cmp(best.Bits.Work()) >= 0
+}
+
+// disconnected must be called when a peer has disconnected. The tips that the peer has claimed so far then no longer
+// count. The timeline therefore shows a network split as soon as it happens, and not only once the last claim expires.
+// Newer claims from the peer can still arrive through other peers.
+func (c *timeline) disconnected(now chain.Time, who node.Peer) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.lost[who] = now
+}
+
+// recentTips returns the tip of each peer that claimed one recently.
+func recentTips(n *node.Node, now chain.Time) map[node.Peer]chain.Hash {
+	tips := map[node.Peer]chain.Hash{}
+	for _, c := range n.Claims() {
+		if isRecent(now, c.Made) {
+			tips[c.Peer] = c.Header.ID()
+		}
 	}
-	return new(rpc.Seconds(time.Duration(at-since) * time.Millisecond))
+	return tips
+}
+
+func isRecent(now, at chain.Time) bool {
+	return time.Duration(now-at)*time.Millisecond < converge.Fresh
+}
+
+// currentTips returns the tip of each peer that claimed one recently and has not disconnected since. The caller must
+// hold mu.
+func (c *timeline) currentTips(n *node.Node, now chain.Time) map[node.Peer]chain.Hash {
+	maps.DeleteFunc(c.lost, func(_ node.Peer, at chain.Time) bool { return !isRecent(now, at) })
+	tips := recentTips(n, now)
+	for _, claim := range n.Claims() {
+		if claim.Seen <= c.lost[claim.Peer] {
+			delete(tips, claim.Peer)
+		}
+	}
+	return tips
+}
+
+// addBlock adds a block and its payments to the timeline, unless they are already there.
+func (c *timeline) addBlock(now chain.Time, h chain.Header, height uint64, ids []chain.Hash) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.noteBlock(blockRecord{ID: h.ID(), Prev: h.Prev, Height: height, Time: h.Time, Seen: now})
+	c.queueTxs(ids, now)
+}
+
+// addTx adds a payment to the timeline, unless it is already there.
+func (c *timeline) addTx(now chain.Time, id chain.Hash) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.queueTxs([]chain.Hash{id}, now)
+}
+
+// queueTxs adds payments to a queue. They are recorded once the oldest payment in the queue has waited for noteWait, or
+// earlier if they are needed. During an initial sync, this saves work, because most of the queued payments are
+// discarded before they are recorded (see dropOldTxs).
+func (c *timeline) queueTxs(ids []chain.Hash, now chain.Time) {
+	if len(c.aside) > 0 && now-c.aside[0].seen > noteWait {
+		c.recordQueued()
+	}
+	if len(ids) == 0 {
+		return
+	}
+	c.aside = append(c.aside, txRecords{ids, now})
+	if c.waiting += len(ids); c.waiting >= 2*keptTxs {
+		c.dropOldTxs()
+	}
+}
+
+// dropOldTxs frees memory during an initial sync. It discards all recorded payments, and the oldest queued ones. At
+// least keptTxs payments remain in the queue.
+func (c *timeline) dropOldTxs() {
+	first := c.txs.next()
+	for c.waiting-len(c.aside[0].ids) >= keptTxs {
+		first += uint64(len(c.aside[0].ids))
+		c.waiting -= len(c.aside[0].ids)
+		c.aside = c.aside[1:]
+	}
+	c.txs.list, c.txs.first = nil, first
+	clear(c.seen)
+}
+
+// recordQueued records the queued payments. The caller must hold mu.
+func (c *timeline) recordQueued() {
+	for _, some := range c.aside {
+		for _, id := range some.ids {
+			c.noteTx(id, some.seen)
+		}
+	}
+	c.aside, c.waiting = nil, 0
+}
+
+// seenAt returns when a payment arrived. If that was not recorded, known is false. The caller must hold mu.
+func (c *timeline) seenAt(id chain.Hash) (at chain.Time, known bool) {
+	c.recordQueued()
+	at, known = c.seen[id]
+	return at, known
+}
+
+func (c *timeline) noteTx(id chain.Hash, now chain.Time) {
+	if _, known := c.seen[id]; known {
+		return
+	}
+	c.seen[id] = now
+	if gone, full := c.txs.add(txRecord{id, now}); full {
+		delete(c.seen, gone.ID)
+	}
+}
+
+func (c *timeline) noteBlock(b blockRecord) {
+	if _, known := c.numbers[b.ID]; known {
+		return
+	}
+	c.numbers[b.ID] = c.blocks.next()
+	if gone, full := c.blocks.add(b); full {
+		delete(c.numbers, gone.ID)
+	}
+}
+
+func (c *timeline) move(now chain.Time, who node.Peer, tip chain.Hash) bool {
+	if at, known := c.follows[who]; known && at == tip {
+		return false
+	}
+	c.follows[who] = tip
+	c.moves.add(moveRecord{now, who, tip})
+	return true
+}
+
+// walk records the blocks of the branch with the given tip. It starts at the tip, and stops at the first block that
+// is already recorded.
+func (c *timeline) walk(n *node.Node, tip chain.Hash, now chain.Time) {
+	var way []blockRecord
+	for id := tip; len(way) < firstLook; {
+		e, ok := n.Entry(id)
+		if _, known := c.numbers[id]; known || !ok {
+			break
+		}
+		way = append(way, blockRecord{ID: id, Prev: e.Header.Prev, Height: e.State.Height, Time: e.State.Time, Seen: now})
+		id = e.Header.Prev
+	}
+	for _, b := range slices.Backward(way) {
+		c.noteBlock(b)
+	}
+}
+
+// walkBranches adds the blocks of recent side branches to the timeline.
+func (c *timeline) walkBranches(n *node.Node, now chain.Time) {
+	for _, e := range n.Leaves() {
+		if n.Best().Height-min(n.Best().Height, e.State.Height) < keptBlocks/4 {
+			c.walk(n, e.State.ID, now)
+		}
+	}
+}
+
+// settle records which blocks of this node's best chain have now been adopted by more than half of the nodes, or by
+// all of them.
+func (c *timeline) settle(now chain.Time, n *node.Node, counted []node.Peer, tips map[node.Peer]chain.Hash) {
+	best := n.Best()
+	shared := []uint64{best.Height} // for each node that counts towards agreement, the height up to which its chain is the same as ours
+	known := map[chain.Hash]uint64{}
+	for _, who := range counted {
+		shared = append(shared, sharedHeight(n, best, tips[who], known))
+	}
+	slices.Sort(shared)
+	slices.Reverse(shared)
+	c.reached(n, best.ID, shared[len(shared)/2], func(b *blockRecord) *chain.Time { return &b.Quorum }, now)
+	c.reached(n, best.ID, shared[len(shared)-1], func(b *blockRecord) *chain.Time { return &b.All }, now)
+}
+
+// sharedHeight returns the height up to which our best chain and the chain that ends in tip are the same, or 0 if
+// that is unknown. It caches the results in the given map, because many peers may follow the same branch, and each
+// step of the search can require a disk read.
+func sharedHeight(n *node.Node, best chain.State, tip chain.Hash, known map[chain.Hash]uint64) (height uint64) {
+	var way []chain.Hash
+	for len(way) < firstLook {
+		if h, ok := known[tip]; ok {
+			height = h
+			break
+		}
+		e, ok := n.Entry(tip)
+		if !ok {
+			break
+		}
+		if at, ok := n.Ancestor(best.ID, e.State.Height); ok && at == tip {
+			height = e.State.Height
+			break
+		}
+		way, tip = append(way, tip), e.Header.Prev
+	}
+	if len(way) == firstLook { // the search reached its limit: cache the result only for the tip, because a search that starts at an ancestor may succeed
+		way = way[:1]
+	}
+	for _, id := range way {
+		known[id] = height
+	}
+	return height
+}
+
+// reached records that more than half of the nodes, or all of them, have adopted the block at the given height. They
+// have then adopted its ancestors as well. The given function selects the field in which reached stores the time:
+// Quorum or All. reached stops at the first block that already has a time in this field.
+func (c *timeline) reached(n *node.Node, best chain.Hash, height uint64, when func(*blockRecord) *chain.Time, now chain.Time) {
+	id, ok := n.Ancestor(best, height)
+	for ok {
+		number, known := c.numbers[id]
+		if !known {
+			return
+		}
+		b := &c.blocks.list[number-c.blocks.first]
+		t := when(b)
+		if *t != 0 {
+			return
+		}
+		*t = now
+		if b.Seen != 0 {
+			c.agree(t == &b.Quorum, now-b.Seen)
+		}
+		id = b.Prev
+	}
+}
+
+// remember records the payments that the given events contain. Their arrival time must be the time at which the
+// events were collected. With a later time, a block could seem to have arrived before its payments.
+func (d *Daemon) remember(now chain.Time, events []rpc.Event) {
+	for _, e := range events {
+		if tx, ok := e.Value.(rpc.TxEvent); ok {
+			d.timeline.addTx(now, tx.ID)
+		}
+	}
 }

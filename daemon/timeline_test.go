@@ -1,144 +1,183 @@
-package daemon_test
+package daemon
 
 import (
-	"slices"
+	"encoding/binary"
 	"testing"
 
 	"cairn/chain"
-	"cairn/rpc"
+	"cairn/chain/chaintest"
+	"cairn/node"
+	"cairn/store"
 )
 
-func (p *testNode) timeline(cursor string) rpc.Timeline {
-	p.t.Helper()
-	t, err := p.Node.Timeline(cursor)
-	if err != nil {
-		p.t.Fatal(err)
-	}
-	return t
-}
-
-// depths returns the depths of a transaction, with −2 for unknown.
-func (p *testNode) depths(id chain.Hash, tips ...chain.Hash) (list []int64) {
-	p.t.Helper()
-	d, err := p.Node.Depths(id, tips)
-	if err != nil {
-		p.t.Fatal(err)
-	}
-	for _, n := range d.Depths {
-		if n == nil {
-			n = new(int64)
-			*n = -2
-		}
-		list = append(list, *n)
-	}
-	return list
-}
-
-// follows returns the number of the block that a node follows according to the timeline: −1 if it is unknown, and
-// −2 if the timeline does not mention the node.
-func (p *testNode) follows(name string) int64 {
-	t, last := p.timeline(""), int64(-2)
-	for _, m := range t.Moves {
-		if t.Nodes[m[1]].ID == name {
-			last = m[2]
-		}
-	}
-	return last
-}
-
-// When a connection ends, the timeline immediately shows a move to no known block. After the peer reconnects, its
-// tip is known again.
-func TestLostConnectionIsRecorded(t *testing.T) {
+// The timeline records a claimed tip before its block arrives, but only if it has proof of work. Otherwise a
+// single peer could fill the timeline with invented tips.
+func TestInventedTipsAreNotRecorded(t *testing.T) {
 	p := chain.Regtest()
-	a := start(t, p)
-	b := start(t, p, a)
-	linked(t, 1, a, b)
-	a.generate(1)
-	name := a.timeline("").Nodes[1].ID
-	until(t, "a knows b's tip", func() bool { return a.follows(name) == 1 })
-	b.online(false)
-	until(t, "a no longer knows it", func() bool { return a.follows(name) == -1 })
-	for _, n := range a.timeline("").Nodes {
-		if n.Agent == "" {
-			t.Errorf("the user agent of %s is missing", n.ID)
-		}
-	}
-	b.online(true)
-	until(t, "a knows it again", func() bool { return a.follows(name) == 1 })
-}
-
-// The same coin is spent on both sides of a split:
-//
-//	g ── a1 (pay) ── a2
-//	 └── b1 (other) ── b2 ── b3
-//
-// After the heal, the past is still available, and the depths under old tips are unchanged.
-func TestTimelineKeepsHistoryAfterReorg(t *testing.T) {
-	p := chain.Regtest()
-	a := start(t, p)
-	b := start(t, p, a)
-	linked(t, 1, a, b)
-	a.generate(1)
-	until(t, "both hold it", sameTip(a, b))
-	until(t, "the first block is noted", func() bool { return len(a.timeline("").Blocks) == 2 })
-	first := a.timeline("")
-	if !first.Whole || len(first.Nodes) != 2 {
-		t.Fatalf("the beginning: %+v", first)
-	}
-	b.online(false)
-	until(t, "a has no peers", func() bool { return len(a.peers()) == 0 })
-	mine, other := pay(p, 0, 1000, 1), pay(p, 0, 1000, 2)
-	a.submit(mine)
-	b.submit(other)
-	as, bs := a.generate(2), b.generate(3)
-	until(t, "a's own reach", func() bool { return reached(t, a, mine.ID(), 2) })
-	before := a.depths(mine.ID(), as...)
-	b.online(true)
-	until(t, "both hold the heavier one", sameTip(a, b))
-
-	if !slices.Equal(before, []int64{1, 2}) || !slices.Equal(a.depths(mine.ID(), as...), before) {
-		t.Errorf("depths under old tips changed: %v, %v", before, a.depths(mine.ID(), as...))
-	}
-	if got := a.depths(mine.ID(), bs...); !slices.Equal(got, []int64{-1, -1, -1}) {
-		t.Errorf("depths under the winning branch: %v", got)
-	}
-	if got := a.depths(other.ID(), append(bs, as...)...); !slices.Equal(got, []int64{1, 2, 3, -1, -1}) {
-		t.Errorf("depths of the other payment: %v", got)
-	}
-	reorgs := a.Node.ReorgRecords()
-	if len(reorgs) != 1 || reorgs[0].Depth != 2 || reorgs[0].At == 0 || reorgs[0].WonWork.Cmp(reorgs[0].LostWork) <= 0 {
-		t.Errorf("reorganisations: %+v", reorgs)
-	}
-	until(t, "all have the other three deep", func() bool { return reached(t, a, other.ID(), 3) })
-	if reached(t, a, mine.ID(), 1) {
-		t.Error("an undone depth counts as reached")
-	}
-
-	news := a.timeline(first.Cursor)
-	for _, n := range news.Blocks {
-		if n.ID == first.Blocks[0].ID {
-			t.Error("the timeline repeats earlier blocks")
-		}
-	}
-	for _, id := range append(as, bs...) {
-		if !slices.ContainsFunc(news.Blocks, func(b rpc.TimelineBlock) bool { return b.ID == id && b.Seen != 0 }) {
-			t.Errorf("block %v is missing", id)
-		}
-	}
-	if news.Whole || len(news.Moves) < 3 || len(news.Txs) != 2 {
-		t.Errorf("whole %v, moves %v, transactions %v", news.Whole, news.Moves, news.Txs)
-	}
-	if again := a.timeline("another.1.2.3"); !again.Whole {
-		t.Error("accepted a cursor from before the restart")
-	}
-}
-
-// reached reports whether every counted node has a transaction at the given depth.
-func reached(t *testing.T, p *testNode, id chain.Hash, depth int) bool {
-	t.Helper()
-	a, err := p.Node.TxAgreement(id)
+	n, err := node.New(1_900_000_000_000, node.Config{Params: p, Store: store.NewMemory(p), Peer: "me"})
 	if err != nil {
 		t.Fatal(err)
 	}
-	return len(a.Reached) >= depth && a.Reached[depth-1].All != nil && a.Seen != nil
+	c := newTimeline(p)
+	c.begin(n)
+	mined := chaintest.Block(p, p.GenesisState(), chaintest.Plan{}).Header
+	hard := mined
+	hard.Bits = 0x1d00ffff
+	lazy := mined
+	for ; chain.CheckHeader(p, lazy) == nil; lazy.Nonce++ {
+	}
+	bent := mined
+	bent.Bits = 0
+	for i, h := range []chain.Header{hard, lazy, bent, mined} {
+		now := chain.Time(1_900_000_000_000 + i)
+		if _, err := n.Tip(now, "liar", node.TipClaim{Peer: "liar", Header: h, Height: 7, Counter: uint64(i + 1)}); err != nil {
+			t.Fatal(err)
+		}
+		c.watch(now, n, nil)
+	}
+	if list := c.blocks.list; len(list) != 2 || list[1].ID != mined.ID() {
+		t.Errorf("noted: %+v", list)
+	}
+}
+
+// countingTree counts the look-ups of ancestors of the best chain.
+type countingTree struct {
+	*store.Memory
+	asked int
+}
+
+func (c *countingTree) At(height uint64) (chain.Hash, error) {
+	c.asked++
+	return c.Memory.At(height)
+}
+
+// Peers that follow a long side branch cost no more look-ups than a single one, whatever their number and their
+// tips.
+func TestPeersOnOneBranchShareLookups(t *testing.T) {
+	p := chain.Regtest()
+	const now, long, peers = 1_900_000_000_000, 60, 40
+	s := &countingTree{Memory: store.NewMemory(p)}
+	n, err := node.New(now, node.Config{Params: p, Store: s, Peer: "me"})
+	if err != nil {
+		t.Fatal(err)
+	}
+	grow := func(name string, length int) (hs []chain.Header) {
+		for at := p.GenesisState(); len(hs) < length; {
+			b := chaintest.Check(p, chaintest.Block(p, at, chaintest.Plan{Name: name}))
+			if _, err := n.Block(now, "peer", b); err != nil {
+				t.Fatal(err)
+			}
+			e, _ := n.Entry(b.ID())
+			hs, at = append(hs, b.Header()), e.State
+		}
+		return hs
+	}
+	grow("ours", long+1)
+	side := grow("theirs", long)
+	c := newTimeline(p)
+	c.begin(n)
+	var counted []node.Peer
+	asks := func(claims int) int {
+		for i := range claims {
+			who := node.Peer(rune('A' + i))
+			counted = append(counted, who)
+			claim := node.TipClaim{Peer: who, Header: side[long-1-i%long], Counter: uint64(len(counted))}
+			if _, err := n.Tip(now, who, claim); err != nil {
+				t.Fatal(err)
+			}
+		}
+		before := s.asked
+		c.watch(now, n, counted)
+		return s.asked - before
+	}
+	one := asks(1)
+	if all := asks(peers); all > 3*one {
+		t.Errorf("one follower costs %d look-ups, %d followers cost %d", one, peers, all)
+	}
+}
+
+// One peer is further along a branch than the search goes, another is closer to the fork. The failed search for
+// the first must not affect the second.
+func TestFailedSearchDoesNotAffectCloserPeers(t *testing.T) {
+	p := chain.Regtest()
+	const now = 1_900_000_000_000
+	n, err := node.New(now, node.Config{Params: p, Store: store.NewMemory(p), Peer: "me"})
+	if err != nil {
+		t.Fatal(err)
+	}
+	add := func(at chain.State, name string) chain.State {
+		b := chaintest.Check(p, chaintest.Block(p, at, chaintest.Plan{Name: name}))
+		if _, err := n.Block(now, "peer", b); err != nil {
+			t.Fatal(err)
+		}
+		e, _ := n.Entry(b.ID())
+		return e.State
+	}
+	fork := add(add(p.GenesisState(), "both"), "both")
+	ours, theirs := add(fork, "ours"), fork
+	var side []chain.Hash
+	for range firstLook + 20 {
+		ours, theirs = add(ours, "ours"), add(theirs, "theirs")
+		side = append(side, theirs.ID)
+	}
+	if n.Best().ID != ours.ID {
+		t.Fatal("the other branch won")
+	}
+	known := map[chain.Hash]uint64{}
+	for _, c := range []struct {
+		at   int
+		want uint64
+	}{{len(side) - 1, 0}, {firstLook, 0}, {firstLook / 2, fork.Height}, {10, fork.Height}, {len(side) - 1, 0}} {
+		if got := sharedHeight(n, n.Best(), side[c.at], known); got != c.want {
+			t.Errorf("block %d of the branch shares %d, want %d", c.at+1, got, c.want)
+		}
+	}
+}
+
+// Payments are recorded only when they are needed. Those that newer ones displace before that are never recorded,
+// and the result is the same.
+func TestPaymentsAreRecordedOnDemand(t *testing.T) {
+	c := newTimeline(chain.Regtest())
+	const some = 1000
+	id := func(i int) (h chain.Hash) {
+		binary.BigEndian.PutUint64(h[:], uint64(i))
+		return h
+	}
+	put := func(now chain.Time, from, to int) {
+		for ; from < to; from += some {
+			var ids []chain.Hash
+			for i := from; i < min(from+some, to); i++ {
+				ids = append(ids, id(i))
+			}
+			c.queueTxs(ids, now)
+		}
+	}
+	put(1, 0, 5)
+	put(2, 3, 7)
+	for i, want := range []chain.Time{1, 1, 1, 1, 1, 2, 2} {
+		if at, known := c.seenAt(id(i)); !known || at != want {
+			t.Errorf("payment %d came at %d, %v: want %d", i, at, known, want)
+		}
+	}
+	before := c.txs.next()
+	put(3, 10_000, 10_000+5*keptTxs) // more than are kept
+	if len(c.aside) > 2*keptTxs/some+1 || len(c.seen) != 0 {
+		t.Errorf("%d groups are queued, %d payments are recorded", len(c.aside), len(c.seen))
+	}
+	for i, want := range map[int]bool{0: false, 10_000: false, 10_000 + 4*keptTxs: true, 10_000 + 5*keptTxs - 1: true} {
+		if _, known := c.seenAt(id(i)); known != want {
+			t.Errorf("payment %d is known: %v, want %v", i, known, want)
+		}
+	}
+	if n := c.txs.next() - before; n != 5*keptTxs {
+		t.Errorf("%d payments were counted", n)
+	}
+	if len(c.seen) != len(c.txs.list) || len(c.seen) != keptTxs {
+		t.Errorf("%d payments are recorded, %d listed", len(c.seen), len(c.txs.list))
+	}
+	put(4, 1, 2)
+	c.queueTxs(nil, 4+noteWait+1) // time passes
+	if _, noted := c.seen[id(1)]; !noted {
+		t.Error("the payment was not recorded after the maximum delay")
+	}
 }

@@ -124,7 +124,7 @@ type Network struct {
 
 	Behaviours []scenario.Misbehaviour `json:"behaviours"` // behaviours that the user can give to a node
 	Told       []summary.Sentence      `json:"told"`       // sentences that describe what Byzantine nodes do, oldest first
-	Scenario   *Plot                   `json:"scenario,omitempty"`
+	Scenario   *Progress               `json:"scenario,omitempty"`
 }
 
 // NetworkNode is a node of the lab.

@@ -49,7 +49,7 @@ func TestUselessPoolExhaustsBudget(t *testing.T) {
 	if paid.left > 0 || paid.left <= -inputs || paid.refunded != 0 {
 		t.Errorf("%d of %d signatures were left, and %d refunded", paid.left, budget, paid.refunded)
 	}
-	if n := len(take[netsync.Blame](b)); n != 0 {
+	if n := len(take[netsync.Penalise](b)); n != 0 {
 		t.Errorf("blamed %d times", n)
 	}
 }

@@ -76,7 +76,7 @@ func TestByzantineBehaviour(t *testing.T) {
 	if b.do(actions, err); out.Verdict != node.Accept || b.n.Best().Height != height+1 || len(take[netsync.PublishBlock](b)) != 0 {
 		t.Error("a withheld block was published, or is not the tip")
 	}
-	if said := take[netsync.Say](b); len(said) != 1 || said[0].Message.Tx != forged || len(said[0].Message.To) != 1 {
+	if said := take[netsync.PublishRaw](b); len(said) != 1 || said[0].Message.Tx != forged || len(said[0].Message.To) != 1 {
 		t.Errorf("published messages: %v", said)
 	}
 	b.pass(50)

@@ -205,7 +205,7 @@ func (m *Machine) partReceived(now chain.Time, r *request, d *download, s *sourc
 // hopeless reports whether err shows that a peer should not be asked again, because it is slow, disconnected, or
 // violates the protocol. Other errors may only mean that we requested too much from the peer.
 func hopeless(err error) bool {
-	var breach *BreachError
+	var breach *ProtocolError
 	return errors.Is(err, ErrGone) || errors.Is(err, errUnasked) || errors.As(err, &breach)
 }
 

@@ -49,7 +49,7 @@ func (b *harness) do(actions []netsync.Action, err error) {
 // request makes the node send requests.
 func (b *harness) request(asks ...node.Ask) {
 	b.Helper()
-	_, actions, err := b.m.Do(b.now, func(node.Player, chain.Time) (node.Outcome, error) { return node.Outcome{Ask: asks}, nil })
+	_, actions, err := b.m.Do(b.now, func(node.Behaviour, chain.Time) (node.Outcome, error) { return node.Outcome{Ask: asks}, nil })
 	b.do(actions, err)
 }
 

@@ -161,7 +161,7 @@ func (m *Machine) ends(now chain.Time, x *exchange, c *requestCopy, err error) b
 	if i < 0 {
 		return false
 	}
-	var breach *BreachError
+	var breach *ProtocolError
 	final := err == nil || len(x.copies) == 1 || errors.As(err, &breach) || c == x.first && !m.lossy(now)
 	x.copies = slices.Delete(x.copies, i, i+1)
 	l.copies--

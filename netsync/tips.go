@@ -113,7 +113,7 @@ func (m *Machine) stored(id chain.Hash) bool {
 
 func (m *Machine) judgeClaim(now chain.Time, c *heldClaim) {
 	if !c.judged {
-		m.verdict(c.Message, m.call(now, func(p node.Player) (node.Outcome, error) { return p.Tip(now, c.From, c.claim) }))
+		m.verdict(c.Message, m.call(now, func(p node.Behaviour) (node.Outcome, error) { return p.Tip(now, c.From, c.claim) }))
 	}
 }
 

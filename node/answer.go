@@ -157,10 +157,10 @@ func (n *Node) OurTip(now chain.Time) TipClaim {
 // Peers also request the headers of side branches, to find out which transactions are confirmed there. If the search
 // for the common block takes too many steps, headersAfter uses the best chain; a repeated request continues the
 // search.
-func (n *Node) headersAfter(locator []chain.Hash, toward chain.Hash) (Way, []chain.Header, error) {
+func (n *Node) headersAfter(locator []chain.Hash, toward chain.Hash) (BlockRange, []chain.Header, error) {
 	end, err := n.tree.get(toward)
 	if err != nil {
-		return Way{}, nil, err
+		return BlockRange{}, nil, err
 	}
 	if end == nil || !end.complete() { // use the best chain instead, because a long branch without bodies may be worthless
 		end = n.tip
@@ -175,7 +175,7 @@ func (n *Node) headersAfter(locator []chain.Hash, toward chain.Hash) (Way, []cha
 // headersTo returns headers of the branch whose tip is end. They start after the newest block that both the branch
 // and the locator contain. If the first of these headers are not in memory, way names them, and hs contains only the
 // others. The error is errFar or comes from the store.
-func (n *Node) headersTo(end *entry, locator []chain.Hash) (way Way, hs []chain.Header, err error) {
+func (n *Node) headersTo(end *entry, locator []chain.Hash) (way BlockRange, hs []chain.Header, err error) {
 	start, err := n.lastCommon(locator, n.tree.walk(end, maxWalk))
 	if err != nil {
 		return way, nil, err
@@ -187,7 +187,7 @@ func (n *Node) headersTo(end *entry, locator []chain.Hash) (way Way, hs []chain.
 	for id := last.at.id(); id != start.id(); {
 		e := n.tree.m[id]
 		if e == nil {
-			way = Way{start.id(), id}
+			way = BlockRange{start.id(), id}
 			break
 		}
 		hs = append(hs, e.Header)
@@ -210,7 +210,7 @@ func (a *Answer) Follow(stored func(chain.Hash) (Entry, error)) error {
 		id = e.Header.Prev
 	}
 	slices.Reverse(before)
-	a.Headers, a.Way = append(before, a.Headers...), Way{}
+	a.Headers, a.Way = append(before, a.Headers...), BlockRange{}
 	return nil
 }
 

@@ -113,11 +113,11 @@ func (n *Node) soundEntry(e *entry) error {
 	}
 	head := e.head != 0
 	switch {
-	case head != (e.Status == Headed && open):
+	case head != (e.Status == HeaderOnly && open):
 		return fmt.Errorf("status %d, open %v, head %v", e.Status, open, head)
 	case e.Status == Complete && !e.stored:
 		return fmt.Errorf("complete and not stored")
-	case e.Status != Headed && e.body != nil:
+	case e.Status != HeaderOnly && e.body != nil:
 		return fmt.Errorf("status %d with a body in memory", e.Status)
 	case e.stored && e.State.Height > 0:
 		return n.soundStored(e)

@@ -256,7 +256,7 @@ func TestBodyWithTheSameRootMayBeValid(t *testing.T) {
 		s.now += 120_000
 		s.done(s.n.Broken(s.now, "a", s.blocks["a1"].ID(), k.Err()))
 	}
-	if e, _ := s.n.Entry(s.blocks["a1"].ID()); e.Status != node.Headed {
+	if e, _ := s.n.Entry(s.blocks["a1"].ID()); e.Status != node.HeaderOnly {
 		t.Fatalf("status %d", e.Status)
 	}
 	s.give("a1")

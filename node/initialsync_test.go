@@ -22,9 +22,9 @@ func TestInitialSyncIgnoresTransactions(t *testing.T) {
 	}
 	theirs, ours := chaintest.CheckTx(s.p, s.pay(0, 9, 500)), chaintest.CheckTx(s.p, s.pay(1, 9, 500))
 	s.done(s.n.Tx(s.now, "a", theirs))
-	s.verdict(node.Ignore, node.ErrJoins)
+	s.verdict(node.Ignore, node.ErrSyncing)
 	s.tx(node.Self, ours)
-	if s.out.Why == node.ErrJoins {
+	if s.out.Why == node.ErrSyncing {
 		t.Error("a transaction of our own user is rejected")
 	}
 	s.meet("a", "a400")
@@ -61,7 +61,7 @@ func TestInitialSyncEndsWithoutProgress(t *testing.T) {
 	}
 	tx := chaintest.CheckTx(s.p, s.pay(0, 9, 500))
 	s.tx("a", tx)
-	if errors.Is(s.out.Why, node.ErrJoins) {
+	if errors.Is(s.out.Why, node.ErrSyncing) {
 		t.Error("the transaction is ignored")
 	}
 }
@@ -153,7 +153,7 @@ func TestInboundPeersDoNotStopMining(t *testing.T) {
 		t.Errorf("%d ms behind: %v", s.n.Behind(), err)
 	}
 	s.n.Left(s.now, "honest")
-	if _, err := s.n.Template(s.now, chain.Address{}); !errors.Is(err, node.ErrClock) {
+	if _, err := s.n.Template(s.now, chain.Address{}); !errors.Is(err, node.ErrClockBehind) {
 		t.Errorf("there are only inbound peers, but their clocks are ignored: %v", err)
 	}
 	hello("honest", s.now) // it is an inbound peer this time

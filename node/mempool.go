@@ -12,7 +12,7 @@ import (
 func (n *Node) Tx(now chain.Time, from Peer, tx chain.CheckedTx) (Outcome, error) {
 	var out Outcome
 	if from != Self && n.Joining() {
-		err := out.refuse(ErrJoins)
+		err := out.refuse(ErrSyncing)
 		return out, err
 	}
 	err := n.addToMempool(now, from, tx, &out)

@@ -287,7 +287,7 @@ func answersSayWhatIsKnown(t *testing.T, window uint64) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if far := name == "nothing in common" && window > 0; far && a.Way == (node.Way{}) {
+		if far := name == "nothing in common" && window > 0; far && a.Way == (node.BlockRange{}) {
 			t.Error("headers that are not in memory are read by the node")
 		}
 		if err := a.Follow(s.disk.Entry); err != nil {

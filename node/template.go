@@ -21,13 +21,13 @@ const tag = "cairn"
 
 // Template returns a block that extends the best chain and lacks only its proof of work. Its coinbase pays the
 // subsidy and the fees to the given address. If the node cannot provide a template at the moment, the error is
-// ErrFuture, ErrClock or ErrEarly.
+// ErrFuture, ErrClockBehind or ErrClockAhead.
 func (n *Node) Template(now chain.Time, pay chain.Address) (*chain.Block, error) {
 	switch {
 	case n.Late():
-		return nil, fmt.Errorf("%w: it is %d s behind, set it", ErrClock, n.Behind().Seconds())
+		return nil, fmt.Errorf("%w: it is %d s behind, set it", ErrClockBehind, n.Behind().Seconds())
 	case n.Early():
-		return nil, fmt.Errorf("%w: it is %d s ahead, set it", ErrEarly, -n.Behind().Seconds())
+		return nil, fmt.Errorf("%w: it is %d s ahead, set it", ErrClockAhead, -n.Behind().Seconds())
 	}
 	parent := n.tip.State
 	time := max(now.Seconds(), int64(parent.Time))

@@ -164,7 +164,7 @@ func TestNoTemplateIfTheClockIsWrong(t *testing.T) {
 	h.Time = 1 << 62
 	s.now += 1000
 	s.done(s.n.Hello(s.now, "last", h))
-	if _, err := s.n.Template(s.now, chain.Address{}); !errors.Is(err, node.ErrClock) || s.n.Behind() != 10_000_000 {
+	if _, err := s.n.Template(s.now, chain.Address{}); !errors.Is(err, node.ErrClockBehind) || s.n.Behind() != 10_000_000 {
 		t.Errorf("%d ms behind: %v", s.n.Behind(), err)
 	}
 	h.Time = -1 << 63

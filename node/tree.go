@@ -173,7 +173,7 @@ func (t *tree) linkParent(e *entry) {
 
 // updateHead adds e to the heads or removes it, as necessary after a change of e or one of its children.
 func (t *tree) updateHead(e *entry) {
-	switch head := e.Status == Headed && !slices.ContainsFunc(e.children, (*entry).valid); {
+	switch head := e.Status == HeaderOnly && !slices.ContainsFunc(e.children, (*entry).valid); {
 	case !head:
 		t.removeHead(e)
 	case e.head == 0:

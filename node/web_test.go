@@ -156,7 +156,7 @@ func (h *host) neighbours() (list []*host) {
 // take carries out the actions of an outcome.
 func (h *host) take(out node.Outcome, err error) node.Outcome {
 	fmt.Fprintln(h.record, h.now, h.name, out.Verdict, out.Why, out.Moved, out.Fees, len(out.Announce), len(out.Relay))
-	_, actions, err := h.sync.Do(h.now, func(node.Player, chain.Time) (node.Outcome, error) { return out, err })
+	_, actions, err := h.sync.Do(h.now, func(node.Behaviour, chain.Time) (node.Outcome, error) { return out, err })
 	h.do(actions, err)
 	return out
 }
@@ -187,7 +187,7 @@ func (h *host) do(actions []netsync.Action, err error) {
 			h.tellTx(nil, a.Tx)
 		case netsync.PublishTip:
 			h.tellTip(nil, a.Claim)
-		case netsync.Blame:
+		case netsync.Penalise:
 			h.Errorf("%s blames %s, which is honest: %v", h.name, a.Peer, a.Why)
 		}
 	}
@@ -222,7 +222,7 @@ func (h *host) hear(from *host, pass func()) *netsync.Message {
 	}}
 }
 
-func (h *host) tellBlock(from *host, b *chain.Brief) {
+func (h *host) tellBlock(from *host, b *chain.CompactBlock) {
 	h.gossip("block"+string(b.Bytes()), from, func(o *host) {
 		if err := chain.CheckBrief(h.p, b); err != nil {
 			h.Fatal(err)

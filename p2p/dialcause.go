@@ -12,26 +12,26 @@ import (
 	ma "github.com/multiformats/go-multiaddr"
 )
 
-// unreached is the error for a peer that could not be dialled. It names the likely cause, because the system only
+// dialError is the error for a peer that could not be dialled. It names the likely cause, because the system only
 // reports a timeout.
-type unreached struct {
+type dialError struct {
 	addr  ma.Multiaddr
 	cause string // likely cause; empty if unknown
 	err   error
 }
 
-func (u *unreached) Error() string {
+func (u *dialError) Error() string {
 	if u.cause == "" {
 		return fmt.Sprintf("%s %v: %v", u.addr, ErrUnreached, u.err)
 	}
 	return fmt.Sprintf("%s %v: %s (%v)", u.addr, ErrUnreached, u.cause, u.err)
 }
 
-func (u *unreached) Unwrap() []error { return []error{ErrUnreached, u.err} }
+func (u *dialError) Unwrap() []error { return []error{ErrUnreached, u.err} }
 
 // causeOf returns the likely cause of a failed dial, or "" if it is unknown.
 func causeOf(err error) string {
-	failed := (*unreached)(nil)
+	failed := (*dialError)(nil)
 	if errors.As(err, &failed) {
 		return failed.cause
 	}
@@ -40,7 +40,7 @@ func causeOf(err error) string {
 
 // explainDial adds the likely cause to an error that occurred when we dialled the given address.
 func explainDial(addr ma.Multiaddr, err error) error {
-	failed := &unreached{addr: addr, err: err}
+	failed := &dialError{addr: addr, err: err}
 	op := (*net.OpError)(nil)
 	if errors.As(err, &op) && op.Op == "dial" {
 		if to, ok := op.Addr.(*net.TCPAddr); ok {

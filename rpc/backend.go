@@ -19,9 +19,9 @@ type Backend struct {
 	Node    Node
 	Network Network
 	Control Control
-	Work    bool  // whether the node has a payout address, which block templates require
-	Events  *Feed // event stream, served at /events; nil disables that path
-	Trial   Trial // controls that only a test node has; nil for other nodes
+	Work    bool        // whether the node has a payout address, which block templates require
+	Events  *Feed       // event stream, served at /events; nil disables that path
+	Trial   TestControl // controls that only a test node has; nil for other nodes
 
 	workCache *workCache   // cache of block templates, set by the server
 	running   *activeCalls // calls in progress, set by the server
@@ -50,8 +50,8 @@ func (b *Backend) check() error {
 	return nil
 }
 
-// Trial controls a test node: it sets the node's clock, and saves and restores the node's whole state.
-type Trial interface {
+// TestControl controls a test node: it sets the node's clock, and saves and restores the node's whole state.
+type TestControl interface {
 	SetClock(t time.Time) error // sets the node's clock to t, and lets it continue to run; the zero time restores the machine's clock
 	Save() (id int64, err error)
 	Revert(id int64) error // restores the state for which Save returned this id

@@ -16,3 +16,13 @@ type SetInfo = node.SetInfo
 //
 // Deprecated: use node.Newest.
 var Newest = node.Newest
+
+// Told is the former name of StreamEvent.
+//
+// Deprecated: use StreamEvent.
+type Told = StreamEvent
+
+// Trial is the former name of TestControl.
+//
+// Deprecated: use TestControl.
+type Trial = TestControl

@@ -11,9 +11,9 @@ import (
 	"time"
 )
 
-// Told is an event that Follow has received. The first one has no name: it only confirms that the client will receive
-// all later events.
-type Told struct {
+// StreamEvent is an event that Follow has received. The first one has no name: it only confirms that the client will
+// receive all later events.
+type StreamEvent struct {
 	ID   string          // pass this id to Follow to resume after this event
 	Name string          // name of the event, such as EventConnected or EventReorg
 	Data json.RawMessage // the event's data in JSON; its type depends on the name
@@ -27,7 +27,7 @@ const (
 // Follow passes every event from the node to the function tell, until ctx ends or the connection fails. It returns
 // the reason why it stopped. The parameter last is the id of the event after which to resume. If it is "", Follow
 // starts with the next event.
-func (c *Client) Follow(ctx context.Context, last string, tell func(Told)) error {
+func (c *Client) Follow(ctx context.Context, last string, tell func(StreamEvent)) error {
 	ctx, leave := context.WithCancelCause(ctx)
 	defer leave(nil)
 	resp, err := c.events(ctx, last)
@@ -39,7 +39,7 @@ func (c *Client) Follow(ctx context.Context, last string, tell func(Told)) error
 	defer gone.Stop()
 	lines := bufio.NewScanner(resp.Body)
 	lines.Buffer(nil, maxEvent)
-	var next Told
+	var next StreamEvent
 	greeted := false
 	for lines.Scan() {
 		gone.Reset(silence)
@@ -51,7 +51,7 @@ func (c *Client) Follow(ctx context.Context, last string, tell func(Told)) error
 			tell(next)
 			greeted = true
 		}
-		next = Told{}
+		next = StreamEvent{}
 	}
 	return errors.Join(context.Cause(ctx), lines.Err(), fmt.Errorf("the node at %s closed the event stream", c.addr))
 }
@@ -84,7 +84,7 @@ func (c *Client) events(ctx context.Context, last string) (*http.Response, error
 }
 
 // read parses one line of an event's text and sets the field that the line contains.
-func (t *Told) read(line string) {
+func (t *StreamEvent) read(line string) {
 	key, value, _ := strings.Cut(line, ":")
 	value = strings.TrimPrefix(value, " ")
 	switch key {

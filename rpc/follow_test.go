@@ -14,8 +14,8 @@ func TestFollowReceivesEvents(t *testing.T) {
 	c := Dial(s.Addr(), Password(testUser, testPassword))
 	ctx, stop := context.WithCancel(t.Context())
 	defer stop()
-	var heard []Told
-	err := c.Follow(ctx, "", func(e Told) {
+	var heard []StreamEvent
+	err := c.Follow(ctx, "", func(e StreamEvent) {
 		if heard = append(heard, e); len(heard) == 1 {
 			publishEvents(f, 7, 10)
 		}
@@ -33,8 +33,8 @@ func TestFollowReceivesEvents(t *testing.T) {
 	// A client that resumes receives the events in between.
 	ctx, stop = context.WithCancel(t.Context())
 	defer stop()
-	var missed []Told
-	_ = c.Follow(ctx, heard[1].ID, func(e Told) {
+	var missed []StreamEvent
+	_ = c.Follow(ctx, heard[1].ID, func(e StreamEvent) {
 		if missed = append(missed, e); len(missed) == 3 {
 			stop()
 		}
@@ -48,7 +48,7 @@ func TestFollowErrors(t *testing.T) {
 	f := NewFeed()
 	s := serveEvents(t, f)
 	c := Dial(s.Addr(), Password(testUser, testPassword))
-	err := c.Follow(t.Context(), "", func(Told) {
+	err := c.Follow(t.Context(), "", func(StreamEvent) {
 		if err := s.Close(context.Background()); err != nil {
 			t.Error(err)
 		}

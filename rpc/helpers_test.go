@@ -109,7 +109,7 @@ func (w *fakeNode) draw() {
 			plan.Txs = []*chain.Tx{w.rival}
 		}
 		w.names[name] = side.Add(plan)
-		w.keep(w.names[name], map[bool]node.Status{true: node.Headed, false: node.Complete}[name == "h4"])
+		w.keep(w.names[name], map[bool]node.Status{true: node.HeaderOnly, false: node.Complete}[name == "h4"])
 	}
 }
 
@@ -682,7 +682,7 @@ func (w *fakeNode) Template(context.Context) (*chain.Block, error) { return nil,
 
 func (w *fakeNode) SubmitBlock(context.Context, *chain.Block) error { return node.ErrUnknown }
 func (w *fakeNode) StratumStatus() *StratumStatus                   { return w.stratum }
-func (w *fakeNode) Timeline(string) (Timeline, error) { return Timeline{}, nil }
+func (w *fakeNode) Timeline(string) (Timeline, error)               { return Timeline{}, nil }
 
 func (w *fakeNode) Depths(chain.Hash, []chain.Hash) (d TxDepths, err error) {
 	return d, node.ErrUnknown

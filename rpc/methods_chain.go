@@ -139,7 +139,7 @@ func getBlockHeader(c *call, v *view) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	if e.Status == node.Headed {
+	if e.Status == node.HeaderOnly {
 		return h, nil
 	}
 	body, err := v.Body(e.State.ID)
@@ -284,7 +284,7 @@ func branchStatus(b Branch, length uint64) string {
 		return "active"
 	case b.Status == node.Condemned:
 		return "invalid"
-	case b.Status == node.Headed:
+	case b.Status == node.HeaderOnly:
 		return "headers-only"
 	case b.Connected:
 		return "valid-fork"

@@ -53,7 +53,7 @@ func TestSyncing(t *testing.T) {
 	w := newFakeNode(t)
 	side := chaintest.Open(w.p)
 	for range 8 {
-		w.keep(side.Add(chaintest.Plan{Name: "far"}), node.Headed)
+		w.keep(side.Add(chaintest.Plan{Name: "far"}), node.HeaderOnly)
 	}
 	s := serve(t, w)
 	info := get[ChainInfo](t, s, "getblockchaininfo")

@@ -88,9 +88,9 @@ func init() {
 		group("Pool", feeMethods()),
 		group("Network", slices.Concat(networkMethods(), addNodeMethods())),
 		group("Mining", slices.Concat(miningMethods(), workMethods())),
-		group("Convergence", slices.Concat(convergenceMethods(), timelineMethods(), storyMethods())),
-		group("Control", slices.Concat(controlMethods(), upkeepMethods(), processMethods(), discoverMethods())),
-		group("Tests", trialMethods()),
+		group("Convergence", slices.Concat(convergenceMethods(), timelineMethods(), explainMethods())),
+		group("Control", slices.Concat(controlMethods(), adminMethods(), processMethods(), discoverMethods())),
+		group("Tests", regtestMethods()),
 	)
 	for i := range methods {
 		byName[methods[i].name] = &methods[i]

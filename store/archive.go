@@ -251,7 +251,7 @@ func (r queries) soundBytes(id chain.Hash) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	if _, err := chain.Remembered(id, raw); err != nil {
+	if _, err := chain.DecodeTrusted(id, raw); err != nil {
 		return nil, damaged("body", id, err)
 	}
 	return raw, nil

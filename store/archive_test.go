@@ -67,7 +67,7 @@ func TestArchiveRoundTrip(t *testing.T) {
 			if raw.ID != blocks[i].ID || !bytes.Equal(raw.Bytes, blocks[i].Bytes) {
 				t.Errorf("block %d is %v, was %v", i, raw.ID, blocks[i].ID)
 			}
-			b, err := chain.Remembered(raw.ID, raw.Bytes)
+			b, err := chain.DecodeTrusted(raw.ID, raw.Bytes)
 			if err != nil || !seen[b.Header().Prev] {
 				t.Errorf("block %d comes before its parent (%v)", i, err)
 			}

@@ -135,7 +135,7 @@ func (a *Audit) standing(from []byte) (keys [][]byte, err error) {
 }
 
 func (a *Audit) genesis() {
-	b, err := chain.Remembered(a.p.GenesisID(), a.p.Genesis.Bytes())
+	b, err := chain.DecodeTrusted(a.p.GenesisID(), a.p.Genesis.Bytes())
 	if err != nil {
 		a.Fault("genesis: %v", err)
 		return

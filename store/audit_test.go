@@ -44,7 +44,7 @@ func audit(t testing.TB, b *chainDB) []string {
 		if err != nil {
 			t.Fatal(err)
 		}
-		body, broken := chain.Remembered(raw.ID, raw.Bytes)
+		body, broken := chain.DecodeTrusted(raw.ID, raw.Bytes)
 		a.Hold(raw, body, broken)
 	}
 	if err := a.Finish(); err != nil {

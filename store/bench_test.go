@@ -54,7 +54,7 @@ func nextStep(b *testing.B, p *chain.Params, parent chain.State, bytes int) (nod
 		t.Inputs = spending(coins, c)
 	}
 	block := chaintest.Block(p, parent, chaintest.Plan{Pay: chaintest.Address(0), Txs: txs})
-	body, err := chain.Remembered(block.ID(), block.Bytes())
+	body, err := chain.DecodeTrusted(block.ID(), block.Bytes())
 	if err != nil {
 		b.Fatal(err)
 	}
@@ -132,7 +132,7 @@ func stepsOf(b *testing.B, p *chain.Params, blocks, payments int) (steps []node.
 			queue = append(queue, chaintest.Outs(t, state.Height+1)...)
 		}
 		block := chaintest.Block(p, state, chaintest.Plan{Gap: -1, Pay: chaintest.Address(0), Txs: txs})
-		body, err := chain.Remembered(block.ID(), block.Bytes())
+		body, err := chain.DecodeTrusted(block.ID(), block.Bytes())
 		if err != nil {
 			b.Fatal(err)
 		}

@@ -94,7 +94,7 @@ func (b *chainDB) logf(level slog.Level, format string, args ...any) {
 // writeGenesis writes the genesis block in one transaction. If a crash interrupts it, the store is still empty, and
 // the next open writes the genesis block again.
 func (b *chainDB) writeGenesis() error {
-	genesis, err := chain.Remembered(b.params.GenesisID(), b.params.Genesis.Bytes())
+	genesis, err := chain.DecodeTrusted(b.params.GenesisID(), b.params.Genesis.Bytes())
 	if err != nil {
 		return fmt.Errorf("the genesis of %s: %w", b.params.Name, err)
 	}

@@ -328,7 +328,7 @@ func readBlock(s snapshot, id chain.Hash) error {
 
 func readAll(s snapshot) error {
 	err := s.each(span{prefix: []byte{kindBody}}, func(key, raw []byte) error {
-		_, err := chain.Remembered(chain.Hash(key[1:]), raw)
+		_, err := chain.DecodeTrusted(chain.Hash(key[1:]), raw)
 		return err
 	})
 	if err != nil {

@@ -5,9 +5,9 @@ import (
 	"time"
 )
 
-// Due describes the unflushed changes in the write-back cache. It also contains statistics about flushes since the
-// store was opened.
-type Due struct {
+// FlushStats describes the unflushed changes in the write-back cache. It also contains statistics about flushes since
+// the store was opened.
+type FlushStats struct {
 	Blocks   int
 	Bytes    int64         // estimated memory use of the unflushed changes in bytes
 	Flushes  uint64        // number of flushed layers
@@ -15,21 +15,21 @@ type Due struct {
 	Took     time.Duration // total duration of all flushes
 }
 
-// A flushStats is a Due with a mutex of its own, so that it can be read while a flush holds other locks.
-type flushStats struct {
+// A flushTracker holds FlushStats under a mutex of its own, so that it can be read while a flush holds other locks.
+type flushTracker struct {
 	mu  sync.Mutex
-	due Due // the statistics; guarded by mu
+	due FlushStats // the statistics; guarded by mu
 }
 
 // Due returns the state of the write-back cache. It does not wait for writes to end.
-func (b *chainDB) Due() Due {
+func (b *chainDB) Due() FlushStats {
 	b.stats.mu.Lock()
 	defer b.stats.mu.Unlock()
 	return b.stats.due
 }
 
 // setUnflushed updates the number of unflushed blocks and their memory use.
-func (t *flushStats) setUnflushed(layers []*dirtyLayer) {
+func (t *flushTracker) setUnflushed(layers []*dirtyLayer) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	t.due.Blocks, t.due.Bytes = 0, 0
@@ -40,7 +40,7 @@ func (t *flushStats) setUnflushed(layers []*dirtyLayer) {
 }
 
 // countFlush records the duration and the result of a flush.
-func (t *flushStats) countFlush(began time.Time, err error) {
+func (t *flushTracker) countFlush(began time.Time, err error) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	t.due.Took += time.Since(began)

@@ -112,7 +112,7 @@ func childOf(t *testing.T, p *chain.Params, tx *chain.Tx, coin chain.Coin) *mode
 		Txs:      []*chain.Tx{tx},
 	}
 	block.Header.Root, _ = chain.MerkleRoot(block.Leaves())
-	body, err := chain.Remembered(block.ID(), block.Bytes())
+	body, err := chain.DecodeTrusted(block.ID(), block.Bytes())
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -72,7 +72,7 @@ type model struct {
 }
 
 func newModel(p *chain.Params, seed uint64) *model {
-	body, err := chain.Remembered(p.GenesisID(), p.Genesis.Bytes())
+	body, err := chain.DecodeTrusted(p.GenesisID(), p.Genesis.Bytes())
 	if err != nil {
 		panic(err)
 	}

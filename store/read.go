@@ -46,7 +46,7 @@ func bodyOf(g getter, id chain.Hash) (chain.CheckedBlock, error) {
 	if err != nil {
 		return chain.CheckedBlock{}, err
 	}
-	b, err := chain.Remembered(id, raw)
+	b, err := chain.DecodeTrusted(id, raw)
 	if err != nil {
 		return b, damaged("body", id, err)
 	}
@@ -153,7 +153,7 @@ func (r queries) Body(id chain.Hash) (body chain.CheckedBlock, err error) {
 		return body, err
 	}
 	// Hash the transactions only now, after the snapshot was released.
-	if body, err = chain.Remembered(id, raw); err != nil {
+	if body, err = chain.DecodeTrusted(id, raw); err != nil {
 		return chain.CheckedBlock{}, damaged("body", id, err)
 	}
 	return body, nil

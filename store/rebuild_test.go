@@ -26,7 +26,7 @@ func copyBlocks(t *testing.T, p *chain.Params, s *Badger, blocks iter.Seq2[Raw, 
 		if most--; most < 0 {
 			return
 		}
-		b, err := chain.Remembered(raw.ID, raw.Bytes)
+		b, err := chain.DecodeTrusted(raw.ID, raw.Bytes)
 		if err != nil {
 			continue // as one that fails its checks
 		}

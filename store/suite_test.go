@@ -185,7 +185,7 @@ func refusesFaults(t *testing.T, w *model, s testStore) {
 	bent := a2.entry
 	bent.State.Time++
 	headed := a2.entry
-	headed.Status = node.Headed
+	headed.Status = node.HeaderOnly
 
 	for name, step := range map[string]node.Step{
 		"a tip that is not stored":     {Tip: a2.id(), Diff: a2.diff},

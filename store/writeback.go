@@ -36,7 +36,7 @@ type writeBack struct {
 	failure     error         // reason why the store can no longer write; nil if it can
 	reported    bool          // whether a caller has already received the error in the field failure
 
-	stats flushStats
+	stats flushTracker
 
 	flusher *flusher // flushes the cache in the background; nil if commits flush it
 }

@@ -115,7 +115,7 @@ func beginExercise(ref string) int64 {
 	}{live.About(), i.Exercise}
 	about.Scenario = ref
 	if secret = i.Secret; secret {
-		about.Plan, about.Misbehaviours = []sim.Act{}, nil
+		about.Plan, about.Misbehaviours = []sim.TimedEvent{}, nil
 	}
 	return result(about, nil)
 }
@@ -171,7 +171,7 @@ func trips() int64 {
 func news() int64 {
 	n := live.News()
 	if secret {
-		n.Done = []sim.Act{}
+		n.Done = []sim.TimedEvent{}
 		for i := range n.Nodes {
 			n.Nodes[i].Behaviour, n.Nodes[i].Power = "", 0
 		}

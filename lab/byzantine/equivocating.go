@@ -16,7 +16,7 @@ type equivocating struct {
 	rival *chain.Tx                     // the user's second payment with the same coin; the mempool contains only the first
 }
 
-func newEquivocating(h honest, _ Part) role {
+func newEquivocating(h honest, _ Role) role {
 	return &equivocating{honest: h, said: map[chain.OutPoint]chain.Hash{}}
 }
 

@@ -20,7 +20,7 @@ type Player struct {
 
 // role is the set of interfaces through which a driver uses a node. Each behaviour implements it.
 type role interface {
-	node.Player
+	node.Behaviour
 	node.Speaker
 	node.Sharer
 }
@@ -59,21 +59,21 @@ func New(n *node.Node, write func(*history.Record)) *Player {
 // Behaviour returns the current behaviour.
 func (p *Player) Behaviour() scenario.Behaviour { return p.kind }
 
-var roles = map[scenario.Behaviour]func(honest, Part) role{
-	scenario.Honest:         func(h honest, _ Part) role { return h },
+var roles = map[scenario.Behaviour]func(honest, Role) role{
+	scenario.Honest:         func(h honest, _ Role) role { return h },
 	scenario.Selfish:        newSelfish,
 	scenario.Following:      newSelfish,
 	scenario.Withholding:    newWithholding,
 	scenario.Equivocating:   newEquivocating,
-	scenario.Lying:          func(h honest, _ Part) role { return &lying{h} },
-	scenario.Spamming:       func(h honest, p Part) role { return &spamming{honest: h, purse: p.Purse} },
-	scenario.Censoring:      func(h honest, p Part) role { return &censoring{h, p.Victim} },
-	scenario.Eclipsing:      func(h honest, p Part) role { return &eclipsing{h, p.Victim} },
+	scenario.Lying:          func(h honest, _ Role) role { return &lying{h} },
+	scenario.Spamming:       func(h honest, p Role) role { return &spamming{honest: h, purse: p.Purse} },
+	scenario.Censoring:      func(h honest, p Role) role { return &censoring{h, p.Victim} },
+	scenario.Eclipsing:      func(h honest, p Role) role { return &eclipsing{h, p.Victim} },
 	scenario.DoubleSpending: newDoubleSpending,
 }
 
 // Turn changes the node's behaviour. If the node was withholding blocks, it publishes them or gives them up.
-func (p *Player) Turn(now chain.Time, part Part) (out node.Outcome, err error) {
+func (p *Player) Turn(now chain.Time, part Role) (out node.Outcome, err error) {
 	play, known := roles[part.Behaviour]
 	if !known {
 		return out, fmt.Errorf("unknown behaviour %q", part.Behaviour)

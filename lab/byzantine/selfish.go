@@ -19,7 +19,7 @@ type selfish struct {
 	moment   scenario.Moment
 }
 
-func newSelfish(h honest, p Part) role {
+func newSelfish(h honest, p Role) role {
 	if p.Strategy == nil {
 		p.Strategy = scenario.SelfishMining()
 	}

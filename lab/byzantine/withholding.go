@@ -25,7 +25,7 @@ type withholding struct {
 	own   map[chain.Hash]bool // txids of the withheld payments; Answer hides them, because a reorganisation can return them to the mempool
 }
 
-func newWithholding(h honest, p Part) role {
+func newWithholding(h honest, p Role) role {
 	return &withholding{honest: h, purse: p.Purse, kept: map[chain.Hash]bool{}, own: map[chain.Hash]bool{}}
 }
 

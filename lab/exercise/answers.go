@@ -40,7 +40,7 @@ func (a *attempt) isSpentTwice(name string) bool {
 // isWithheld reports whether the Byzantine node found a block of the given height, and announced it late or never.
 func (a *attempt) isWithheld(height uint64) bool {
 	news := a.live.News()
-	return slices.ContainsFunc(news.Blocks, func(b sim.NewsBlock) bool {
+	return slices.ContainsFunc(news.Blocks, func(b sim.BlockUpdate) bool {
 		if b.Height != height || b.Finder < 0 || nodes[b.Finder] != a.first || b.Seen > news.Now-late {
 			return false
 		}

@@ -96,17 +96,17 @@ func TestHealExercise(t *testing.T) {
 		k := slices.IndexFunc(i.Scenario.Events, func(e scenario.Event) bool { return e.Action == a })
 		return nodes[i.Scenario.Events[k].Nodes[0]]
 	}
-	heal, start, clock := sim.Act{At: 40_000, Text: "heal"}, sim.Act{At: 50_000, Text: "start " + node(scenario.Kill)}, sim.Act{At: 60_000, Text: "skew " + node(scenario.Skew) + " by 0s"}
-	s := func(acts ...sim.Act) *Solution { return &Solution{Ref: i.Ref.String(), Acts: acts} }
+	heal, start, clock := sim.TimedEvent{At: 40_000, Text: "heal"}, sim.TimedEvent{At: 50_000, Text: "start " + node(scenario.Kill)}, sim.TimedEvent{At: 60_000, Text: "skew " + node(scenario.Skew) + " by 0s"}
+	s := func(acts ...sim.TimedEvent) *Solution { return &Solution{Ref: i.Ref.String(), Acts: acts} }
 	marks(t, s(heal, start, clock), true, "")
 	marks(t, s(heal, start), false, "clock is wrong by 10m0s")
 	marks(t, s(heal, clock), false, "does not run")
 	marks(t, s(start, clock), false, "all agree")
-	marks(t, s(heal, start, clock, sim.Act{At: 61_000, Text: "heal"}), false, "at most 3 actions")
+	marks(t, s(heal, start, clock, sim.TimedEvent{At: 61_000, Text: "heal"}), false, "at most 3 actions")
 	if _, err := Mark(s(start, heal)); err == nil {
 		t.Error("actions in the wrong order are accepted")
 	}
-	if _, err := Mark(s(sim.Act{At: 1, Text: "heal"})); err == nil {
+	if _, err := Mark(s(sim.TimedEvent{At: 1, Text: "heal"})); err == nil {
 		t.Error("an action before the start is accepted")
 	}
 
@@ -165,7 +165,7 @@ func TestUndoExercise(t *testing.T) {
 			t.Fatalf("attack %d: %v", try, err)
 		case r.Solved:
 			won = true
-			s.Acts = append([]sim.Act{{At: 0, Text: "power " + i.first + " 900"}}, s.Acts...)
+			s.Acts = append([]sim.TimedEvent{{At: 0, Text: "power " + i.first + " 900"}}, s.Acts...)
 			marks(t, s, false, i.first+" cannot do this")
 		default:
 			lost = true
@@ -210,7 +210,7 @@ func TestTraitorExercise(t *testing.T) {
 		marks(t, s, false, "ORDER1 proves it: its coin was spent only once")
 		s.Answer.Node = nodes[(slices.Index(nodes, i.first)+1)%len(nodes)]
 		marks(t, s, false, "follows the rules")
-		s.Acts = []sim.Act{{At: 300_000, Text: "heal"}}
+		s.Acts = []sim.TimedEvent{{At: 300_000, Text: "heal"}}
 		marks(t, s, false, "you only watched")
 	}
 }

@@ -39,7 +39,7 @@ func TestGrade(t *testing.T) {
 		{"wrong", wrong, func(*Solution) {}, NotSolved, "not met: 1 deep is safe enough"},
 		{"other name", right, func(s *Solution) { s.Ref += "m" }, Tampered, "were changed"},
 		{"other answer", wrong, func(s *Solution) { s.Answer = right.Answer }, Tampered, "were changed"},
-		{"other actions", right, func(s *Solution) { s.Acts = []sim.Act{{At: 1, Text: "heal"}} }, Tampered, "were changed"},
+		{"other actions", right, func(s *Solution) { s.Acts = []sim.TimedEvent{{At: 1, Text: "heal"}} }, Tampered, "were changed"},
 		{"other result and version", wrong, func(s *Solution) { s.Solved, s.Version = true, "0.1.0" }, Tampered, "were changed"},
 		{"other result, no seal", wrong, func(s *Solution) { s.Solved, s.Seal = true, "" }, Tampered, "claims another result"},
 		{"result removed", right, func(s *Solution) { s.Solved, s.Hash, s.Seal = false, "", "" }, Solved, "no result from the page"},

@@ -15,10 +15,10 @@ import (
 
 // Solution is a student's solution to an exercise. The page encodes it in a link that the student hands in.
 type Solution struct {
-	Ref    string    `json:"scenario"` // text of the Ref that identifies the instance
-	Acts   []sim.Act `json:"acts"`     // events that the student applied, in chronological order
-	Until  int64     `json:"until"`    // time at which the student stopped, in milliseconds since the start of the scenario; the link opens the page at this time
-	Answer Answer    `json:"answer"`
+	Ref    string           `json:"scenario"` // text of the Ref that identifies the instance
+	Acts   []sim.TimedEvent `json:"acts"`     // events that the student applied, in chronological order
+	Until  int64            `json:"until"`    // time at which the student stopped, in milliseconds since the start of the scenario; the link opens the page at this time
+	Answer Answer           `json:"answer"`
 
 	Solved  bool   `json:"solved"`         // whether the page marked the solution as correct
 	Hash    string `json:"hash"`           // Result.Hash as computed by the page; "" if the student did not have the solution checked
@@ -102,7 +102,7 @@ func (r *Result) Why() string {
 type attempt struct {
 	*Instance
 	live   *sim.Live
-	acts   []sim.Act
+	acts   []sim.TimedEvent
 	answer Answer
 	ended  func() error
 }

@@ -151,7 +151,7 @@ func TestRecordedSharesOpen(t *testing.T) {
 			var run struct {
 				Scenario string
 				Seed     uint64
-				Acts     []sim.Act
+				Acts     []sim.TimedEvent
 				Until    int64
 			}
 			unpack(t, row[1], &run)

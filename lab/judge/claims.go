@@ -11,7 +11,7 @@ import (
 )
 
 // claim returns the verdict on one `expect` line of the scenario.
-func (j *Judge) claim(c *scenario.Claim) Check {
+func (j *Judge) claim(c *scenario.Expectation) Check {
 	name, verdict, detail := "expect "+c.Text, Pass, ""
 	for _, s := range j.spans(c) {
 		if s.from >= min(s.to, j.last) {
@@ -35,7 +35,7 @@ func (j *Judge) claim(c *scenario.Claim) Check {
 
 // spans returns the periods to which a claim applies. While the run is in progress, these include periods of planned
 // events, such as a partition that has not started yet.
-func (j *Judge) spans(c *scenario.Claim) (list []span) {
+func (j *Judge) spans(c *scenario.Expectation) (list []span) {
 	switch c.Span {
 	case scenario.BeforeCut:
 		cuts := j.planned(scenario.Cut, scenario.Mute)
@@ -84,7 +84,7 @@ func (j *Judge) spans(c *scenario.Claim) (list []span) {
 }
 
 // j.during(c, s) returns the verdict on a claim for one of its periods.
-func (j *Judge) during(c *scenario.Claim, s span) (Verdict, string) {
+func (j *Judge) during(c *scenario.Expectation, s span) (Verdict, string) {
 	s.to = min(s.to, j.end)
 	switch c.Kind {
 	case scenario.AllAgree:
@@ -347,7 +347,7 @@ func (j *Judge) notTaken(name string) (Verdict, string) {
 
 // j.undoing(c, s) returns the verdict on the claim that some block with at least c.Deep confirmations is undone, or
 // on the opposite claim, that none is.
-func (j *Judge) undoing(c *scenario.Claim, s span) (Verdict, string) {
+func (j *Judge) undoing(c *scenario.Expectation, s span) (Verdict, string) {
 	is, isNot := Pass, Fail
 	if c.Kind == scenario.NoneUndone {
 		is, isNot = Fail, Pass
@@ -409,7 +409,7 @@ func (n *node) depthBefore(move int, b *block, s span) (depth int64) {
 
 // neverBoth checks that at most one of two conflicting payments reached c.Deep confirmations on an honest node during
 // a period.
-func (j *Judge) neverBoth(c *scenario.Claim, s span) (Verdict, string) {
+func (j *Judge) neverBoth(c *scenario.Expectation, s span) (Verdict, string) {
 	var seen []string
 	for _, name := range c.Payments {
 		if !j.taken(name) {

@@ -304,7 +304,7 @@ func (j *Judge) lived(e *event) (bool, string) {
 
 // startedAbout reports whether the node started around the given time.
 func (n *node) startedAbout(time int64) bool {
-	return slices.ContainsFunc(n.lives, func(l life) bool { return l.from >= time-settleMS && l.from <= time+6*settleMS })
+	return slices.ContainsFunc(n.lives, func(l uptime) bool { return l.from >= time-settleMS && l.from <= time+6*settleMS })
 }
 
 // n.wrote(s) returns the first record that the node wrote during a period, except for start records.

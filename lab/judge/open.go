@@ -57,7 +57,7 @@ func (j *Judge) planned(of ...scenario.Action) (times []int64) {
 
 // j.final(c, s, v) returns the verdict v on a claim for the period s or, if the rest of the run can still change it,
 // Open.
-func (j *Judge) final(c *scenario.Claim, s span, v Verdict) Verdict {
+func (j *Judge) final(c *scenario.Expectation, s span, v Verdict) Verdict {
 	over := min(s.to, j.last) <= j.end // a period cannot outlast the scenario
 	switch c.Kind {
 	case scenario.SomeUndone, scenario.NoneUndone: // a block that was deep enough during the period can still be undone after it

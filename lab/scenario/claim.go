@@ -10,7 +10,7 @@ func (p *parser) claim(w *words, first string) {
 	if first != "expect" {
 		return
 	}
-	c := Claim{Line: w.line, Text: strings.Join(w.left, " ")}
+	c := Expectation{Line: w.line, Text: strings.Join(w.left, " ")}
 	timed := p.span(w, &c)
 	p.condition(w, &c)
 	w.end()
@@ -31,7 +31,7 @@ var spans = map[string]Span{
 
 // span parses the part WHEN of a claim, which states a period and ends with a colon. It returns false if the claim
 // has no such part.
-func (p *parser) span(w *words, c *Claim) bool {
+func (p *parser) span(w *words, c *Expectation) bool {
 	end := -1
 	for i, word := range w.left {
 		if strings.HasSuffix(word, ":") {
@@ -59,7 +59,7 @@ func (p *parser) span(w *words, c *Claim) bool {
 
 // period parses the part WHEN of a claim, without its colon. If t does not start with a valid period, it consumes no
 // words and returns false.
-func (p *parser) period(t *words, c *Claim) bool {
+func (p *parser) period(t *words, c *Expectation) bool {
 	for phrase, span := range spans {
 		if t.takes(phrase) {
 			c.Span = span
@@ -81,7 +81,7 @@ func (p *parser) period(t *words, c *Claim) bool {
 }
 
 // condition parses the condition that a claim states, which is the part after WHEN.
-func (p *parser) condition(w *words, c *Claim) {
+func (p *parser) condition(w *words, c *Expectation) {
 	switch {
 	case w.takes("all agree"):
 		c.Kind = AllAgree
@@ -111,12 +111,12 @@ func (p *parser) condition(w *words, c *Claim) {
 	}
 }
 
-func (p *parser) undone(w *words, c *Claim) {
+func (p *parser) undone(w *words, c *Expectation) {
 	c.Deep = w.number("a depth", "", 1, 1000)
 	w.expect("deep is undone")
 }
 
-func (p *parser) aboutPayment(w *words, c *Claim) {
+func (p *parser) aboutPayment(w *words, c *Expectation) {
 	c.Payments = []string{w.payment(p.paid)}
 	switch {
 	case w.err != nil:
@@ -150,7 +150,7 @@ func (p *parser) colonMissing(w, t *words) {
 	w.fail("a colon is missing after the time: write `%s: …`", strings.Join(w.left[:len(w.left)-len(t.left)], " "))
 }
 
-func (p *parser) aboutNode(w *words, c *Claim) {
+func (p *parser) aboutNode(w *words, c *Expectation) {
 	if w.more() && !slices.Contains(p.names, w.left[0]) {
 		if t := (&words{left: w.left, line: w.line}); p.period(t, c) {
 			p.colonMissing(w, t)

@@ -130,7 +130,7 @@ func invent(cfg CheckConfig, r *rand.Rand, lossy bool) string {
 	}
 	lines := []string{fmt.Sprintf("nodes %d", nodes), "links 50ms jitter 40ms", topology}
 	faults := time.Duration(cfg.Blocks) * 2 * time.Second
-	i := inventor{r: r, nodes: nodes, down: map[int]bool{}, still: map[int]bool{}}
+	i := generator{r: r, nodes: nodes, down: map[int]bool{}, still: map[int]bool{}}
 	for at := time.Duration(0); at < faults; at += time.Duration(200+r.IntN(3000)) * time.Millisecond {
 		if event := i.event(); event != "" {
 			lines = append(lines, fmt.Sprintf("at %v %s", at, event))
@@ -152,8 +152,8 @@ const (
 	lossyFor = 4 * time.Minute  // the same if messages are still lost; long enough for the judge to notice a stalled network
 )
 
-// inventor generates the random events of a scenario. It remembers the active faults, so that it can end them.
-type inventor struct {
+// generator generates the random events of a scenario. It remembers the active faults, so that it can end them.
+type generator struct {
 	r     *rand.Rand
 	nodes int
 	cut   bool
@@ -164,7 +164,7 @@ type inventor struct {
 
 func name(node int) string { return fmt.Sprintf("node%d", node+1) }
 
-func (i *inventor) event() string {
+func (i *generator) event() string {
 	a, b := i.r.IntN(i.nodes), i.r.IntN(i.nodes)
 	switch kind := i.r.IntN(100); {
 	case kind < 60:
@@ -190,7 +190,7 @@ func (i *inventor) event() string {
 }
 
 // pay returns a payment event. One payment in three double-spends the coin of an earlier payment.
-func (i *inventor) pay(a, b int) string {
+func (i *generator) pay(a, b int) string {
 	if n := len(i.paid); n > 0 && i.r.IntN(3) == 0 {
 		rival := max(0, n-1-i.r.IntN(5))
 		i.paid = append(i.paid, i.paid[rival])
@@ -204,7 +204,7 @@ func (i *inventor) pay(a, b int) string {
 	return fmt.Sprintf("%s pays %s 1 as P%d", name(a), name(b), len(i.paid)-1)
 }
 
-func (i *inventor) cutOrHeal() string {
+func (i *generator) cutOrHeal() string {
 	if i.cut = !i.cut; !i.cut {
 		return "heal"
 	}
@@ -219,7 +219,7 @@ func (i *inventor) cutOrHeal() string {
 	return "cut " + strings.Join(sides[0], " ") + " | " + strings.Join(sides[1], " ")
 }
 
-func (i *inventor) toggle(n int, wrong map[int]bool, right, fault string) string {
+func (i *generator) toggle(n int, wrong map[int]bool, right, fault string) string {
 	if i.down[n] != i.still[n] && !wrong[n] {
 		return "" // a node must not be both stopped and paused
 	}
@@ -230,7 +230,7 @@ func (i *inventor) toggle(n int, wrong map[int]bool, right, fault string) string
 }
 
 // i.calm() returns the events that end all active faults.
-func (i *inventor) calm() []string {
+func (i *generator) calm() []string {
 	events := []string{"heal"}
 	for n := range i.nodes {
 		if i.down[n] {

@@ -16,7 +16,7 @@ import (
 type Live struct {
 	p      *play
 	byHand []scenario.Event // events that the user added, in chronological order
-	news
+	updateState
 }
 
 // NewLive creates a run and advances it to time 0, at which all nodes can make payments.
@@ -26,7 +26,7 @@ func NewLive(s *scenario.Scenario, seed uint64) (*Live, error) {
 		return nil, err
 	}
 	p.rec.short, p.n.world.packs = true, true
-	l := &Live{p: p, news: newNews(len(s.Nodes))}
+	l := &Live{p: p, updateState: newUpdateState(len(s.Nodes))}
 	p.n.sent = l.travels
 	if err := p.begin(never); err != nil {
 		return nil, err
@@ -159,31 +159,31 @@ func (l *Live) File() (string, error) {
 
 // Acts returns the events that the user added, in chronological order. Together with the scenario and the seed, they
 // reproduce the run.
-func (l *Live) Acts() []Act {
-	acts := []Act{}
+func (l *Live) Acts() []TimedEvent {
+	acts := []TimedEvent{}
 	for i := range l.byHand {
-		acts = append(acts, Act{l.byHand[i].At.Milliseconds(), l.byHand[i].Text})
+		acts = append(acts, TimedEvent{l.byHand[i].At.Milliseconds(), l.byHand[i].Text})
 	}
 	return acts
 }
 
-// Act is an event with its time.
-type Act struct {
+// TimedEvent is an event with its time.
+type TimedEvent struct {
 	At   int64  `json:"at"` // milliseconds since the start of the scenario
 	Text string `json:"text"`
 }
 
 // About describes a run to the web page.
 type About struct {
-	Title     string   `json:"title"`
-	Names     []string `json:"names"`
-	Addresses []string `json:"addresses"`
-	Zero      int64    `json:"zero"`    // start of the scenario, in milliseconds since 1970
-	Until     int64    `json:"until"`   // end of the scenario, in milliseconds since its start
-	Spacing   int64    `json:"spacing"` // mean time between two blocks, in seconds
-	Confirmed int      `json:"confirmed"`
-	Plan      []Act    `json:"plan"` // events in the scenario file
-	Scenario  string   `json:"scenario"`
+	Title     string       `json:"title"`
+	Names     []string     `json:"names"`
+	Addresses []string     `json:"addresses"`
+	Zero      int64        `json:"zero"`    // start of the scenario, in milliseconds since 1970
+	Until     int64        `json:"until"`   // end of the scenario, in milliseconds since its start
+	Spacing   int64        `json:"spacing"` // mean time between two blocks, in seconds
+	Confirmed int          `json:"confirmed"`
+	Plan      []TimedEvent `json:"plan"` // events in the scenario file
+	Scenario  string       `json:"scenario"`
 
 	Misbehaviours []scenario.Misbehaviour `json:"misbehaviours"`
 }
@@ -192,9 +192,9 @@ type About struct {
 func (l *Live) About() *About {
 	s, n := l.p.s, l.p.n
 	a := &About{Title: s.Title, Names: s.Names(), Zero: int64(n.start + l.p.zero), Until: s.Until.Milliseconds(), Spacing: l.p.params.Spacing, Confirmed: s.Confirmed, Scenario: s.Text, Misbehaviours: scenario.Misbehaviours}
-	a.Plan = []Act{}
+	a.Plan = []TimedEvent{}
 	for i := range s.Events {
-		a.Plan = append(a.Plan, Act{s.Events[i].At.Milliseconds(), s.Events[i].Text})
+		a.Plan = append(a.Plan, TimedEvent{s.Events[i].At.Milliseconds(), s.Events[i].Text})
 	}
 	for _, h := range n.hosts {
 		a.Addresses = append(a.Addresses, l.p.params.FormatAddress(h.Pay))

@@ -143,11 +143,11 @@ func TestEventsWithoutEffectAreRefused(t *testing.T) {
 	}
 }
 
-// News returned in many small steps adds up to the news returned by a single call at the end.
+// The updates from many small steps add up to the update from a single call at the end.
 func TestIncrementalUpdatesMatchSingleUpdate(t *testing.T) {
 	const text = "nodes 6\npurses 2\nuntil 5m\nevery 3s from 1s until 4m node1 pays node2 1\nat 1m cut node1 | node2 node3 node4 node5 node6\nat 2m heal\nat 3m kill node4"
 	whole, pieces := open(t, text, 3), open(t, text, 3)
-	count := func(n *News, sum []int) {
+	count := func(n *Update, sum []int) {
 		for i, more := range []int{len(n.Blocks), len(n.Moves), len(n.Txs), len(n.Holds)} {
 			sum[i] += more
 		}

@@ -61,7 +61,7 @@ func (h *host) listen() {
 		return
 	}
 	behind := h.now() - h.n.now
-	_, actions, err := h.sync.Do(h.now(), func(p node.Player, now chain.Time) (all node.Outcome, err error) {
+	_, actions, err := h.sync.Do(h.now(), func(p node.Behaviour, now chain.Time) (all node.Outcome, err error) {
 		for _, l := range h.links {
 			w := l.from(l.other(h.id))
 			for i := range w.silent {
@@ -134,6 +134,6 @@ func (h *host) see(s *shown, from *host) {
 	if !h.up {
 		return
 	}
-	_, actions, err := h.sync.Do(h.now(), func(p node.Player, now chain.Time) (node.Outcome, error) { return p.Pool(now, from.name, s.ids) })
+	_, actions, err := h.sync.Do(h.now(), func(p node.Behaviour, now chain.Time) (node.Outcome, error) { return p.Pool(now, from.name, s.ids) })
 	h.do(actions, err)
 }

@@ -47,7 +47,7 @@ func (b *block) contents() *contents {
 	if b.full != nil {
 		return b.full
 	}
-	body, err := chain.Remembered(b.id, b.raw)
+	body, err := chain.DecodeTrusted(b.id, b.raw)
 	if err != nil {
 		panic(fmt.Sprintf("packed block %s: %v", b.id.Short(), err)) // cannot happen, because pack encoded it
 	}

@@ -300,26 +300,32 @@ func (s *source) external(spec *ast.ImportSpec, name string, test bool) {
 	}
 }
 
-// trustedDecoding checks that only stores call chain.Remembered…, which returns a checked block without verifying its
-// signatures. A store reads only blocks that were checked before it wrote them. lab/sim stores the simulated nodes' blocks.
+// trustedDecoding checks that only stores call chain.DecodeTrusted…, which returns a checked block without verifying
+// its signatures. A store reads only blocks that were checked before it wrote them. lab/sim stores the simulated nodes'
+// blocks. The deprecated name Remembered has the same restriction.
 func (s *source) trustedDecoding() {
 	if s.row.dir == "store" || s.row.dir == "lab/sim" {
 		return
 	}
+	trusted := func(name string) bool {
+		return strings.HasPrefix(name, "DecodeTrusted") || strings.HasPrefix(name, "Remembered")
+	}
 	names := s.names()
 	ast.Inspect(s.file, func(n ast.Node) bool {
 		switch n := n.(type) {
+		case *ast.FuncDecl:
+			return s.folder != "chain" || !trusted(n.Name.Name) // the deprecated name calls the new one
 		case *ast.SelectorExpr:
-			if names[text(n.X)] == module+"/chain" && strings.HasPrefix(n.Sel.Name, "Remembered") {
+			if names[text(n.X)] == module+"/chain" && trusted(n.Sel.Name) {
 				s.violation(n.Pos(), "chain.%s is for stores only", n.Sel.Name)
 			}
 		case *ast.CallExpr:
-			if s.folder == "chain" && strings.HasPrefix(text(n.Fun), "Remembered") {
+			if s.folder == "chain" && trusted(text(n.Fun)) {
 				s.violation(n.Pos(), "%s is for stores only", text(n.Fun))
 			}
 		case *ast.ImportSpec:
 			if n.Name != nil && n.Name.Name == "." && imported(n) == module+"/chain" {
-				s.violation(n.Pos(), "a dot import hides calls of chain.Remembered")
+				s.violation(n.Pos(), "a dot import hides calls of chain.DecodeTrusted")
 			}
 		}
 		return true

@@ -165,15 +165,18 @@ func TestInspectRejectsTrustedDecodingOutsideStores(t *testing.T) {
 		return "package x\n\nimport " + imports + "\n\nvar b = " + call + "\n"
 	}
 	for _, c := range []sample{
+		{"node/tree.go", calling(`"cairn/chain"`, "chain.DecodeTrusted(id, raw)"), "for stores only"},
 		{"node/tree.go", calling(`"cairn/chain"`, "chain.Remembered(id, raw)"), "for stores only"},
-		{"node/tree.go", calling(`"cairn/chain"`, "chain.RememberedTx"), "for stores only"},
-		{"daemon/node.go", calling(`c "cairn/chain"`, "c.RememberedBlock(raw)"), "for stores only"},
-		{"daemon/node.go", calling(`. "cairn/chain"`, "RememberedBlock(raw)"), "a dot import hides"},
-		{"chain/block.go", "package chain\n\nvar b = RememberedBlock(raw)\n", "for stores only"},
-		{"chain/block.go", "package chain\n\nfunc RememberedBlock(raw []byte) {}\n", ""},
-		{"store/disk.go", calling(`"cairn/chain"`, "chain.Remembered(id, raw)"), ""},
-		{"lab/sim/pack.go", calling(`"cairn/chain"`, "chain.Remembered(id, raw)"), ""},
-		{"node/tree_test.go", calling(`"cairn/chain"`, "chain.Remembered(id, raw)"), ""},
+		{"node/tree.go", calling(`"cairn/chain"`, "chain.DecodeTrustedTx"), "for stores only"},
+		{"daemon/node.go", calling(`c "cairn/chain"`, "c.DecodeTrustedBlock(raw)"), "for stores only"},
+		{"daemon/node.go", calling(`. "cairn/chain"`, "DecodeTrustedBlock(raw)"), "a dot import hides"},
+		{"chain/block.go", "package chain\n\nvar b = DecodeTrustedBlock(raw)\n", "for stores only"},
+		{"chain/block.go", "package chain\n\nfunc DecodeTrustedBlock(raw []byte) {}\n", ""},
+		{"chain/block.go", "package chain\n\nfunc Remembered() { DecodeTrusted() }\n", ""},
+		{"chain/block.go", "package chain\n\nfunc Decode() { DecodeTrusted() }\n", "for stores only"},
+		{"store/disk.go", calling(`"cairn/chain"`, "chain.DecodeTrusted(id, raw)"), ""},
+		{"lab/sim/pack.go", calling(`"cairn/chain"`, "chain.DecodeTrusted(id, raw)"), ""},
+		{"node/tree_test.go", calling(`"cairn/chain"`, "chain.DecodeTrusted(id, raw)"), ""},
 	} {
 		c.check(t)
 	}

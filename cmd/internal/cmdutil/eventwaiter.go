@@ -49,7 +49,7 @@ func (w *EventWaiter) follow(ctx context.Context, dial func() (*rpc.Client, erro
 			continue
 		}
 		greeted := false
-		_ = node.Follow(ctx, "", func(rpc.Told) {
+		_ = node.Follow(ctx, "", func(rpc.StreamEvent) {
 			if !greeted {
 				greeted = true
 				w.following.Add(1)

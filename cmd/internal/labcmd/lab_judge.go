@@ -148,7 +148,7 @@ func writeReport(w io.Writer, r *judge.Report) {
 
 // writeScores prints each node's share of the hash rate, and its share of the blocks. For a large network, it prints
 // only the nodes that stand out, and adds a decimal place, because the shares are small.
-func writeScores(w io.Writer, r *judge.Brief) {
+func writeScores(w io.Writer, r *judge.Summary) {
 	share := func(part, all int) string { return fmt.Sprintf("%d %%", (200*part+all)/max(1, 2*all)) }
 	if r.Others != "" {
 		share = func(part, all int) string { return fmt.Sprintf("%.1f %%", 100*float64(part)/float64(max(1, all))) }

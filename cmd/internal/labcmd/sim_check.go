@@ -224,7 +224,7 @@ func followHistory(env *cmdutil.Env, path string) error {
 	if err != nil {
 		return cmdutil.BadInput(fmt.Errorf("%q is neither a seed nor a history: %w", path, err))
 	}
-	f, err := sim.Follow(lines)
+	f, err := sim.ReplayHistory(lines)
 	if err != nil {
 		return cmdutil.BadInput(err)
 	}

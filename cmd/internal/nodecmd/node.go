@@ -61,7 +61,7 @@ type FaultInjector interface {
 	// Clock returns the time of the node's clock.
 	Clock() time.Time
 	// Wrap returns the behaviour that the daemon runs in place of the honest node.
-	Wrap(*node.Node) node.Player
+	Wrap(*node.Node) node.Behaviour
 	// Start is called once the daemon runs. Calling stop shuts the node down.
 	Start(d *daemon.Daemon, cfg daemon.Config, stop func())
 }

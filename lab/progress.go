@@ -13,15 +13,15 @@ import (
 	"cairn/lab/scenario"
 )
 
-// Plot describes the progress of a scenario to the lab's page.
-type Plot struct {
-	Title  string   `json:"title"`
-	Zero   int64    `json:"zero"`  // start of the scenario, in ms since 1970
-	Until  int64    `json:"until"` // end of the scenario, in ms since 1970
-	Next   *Planned `json:"next,omitempty"`
-	Claims []Claim  `json:"claims"`
-	Ended  bool     `json:"ended"`            // whether the run has ended, and its nodes have stopped
-	Report string   `json:"report,omitempty"` // path of the report, which has replaced the page; "" until the report is available
+// Progress describes the progress of a scenario to the lab's page.
+type Progress struct {
+	Title  string        `json:"title"`
+	Zero   int64         `json:"zero"`  // start of the scenario, in ms since 1970
+	Until  int64         `json:"until"` // end of the scenario, in ms since 1970
+	Next   *Planned      `json:"next,omitempty"`
+	Claims []Expectation `json:"claims"`
+	Ended  bool          `json:"ended"`            // whether the run has ended, and its nodes have stopped
+	Report string        `json:"report,omitempty"` // path of the report, which has replaced the page; "" until the report is available
 }
 
 // Planned is the scenario's next event.
@@ -30,8 +30,8 @@ type Planned struct {
 	Text string `json:"text"`
 }
 
-// Claim is an `expect` statement of the scenario, with its current verdict.
-type Claim struct {
+// Expectation is an `expect` statement of the scenario, with its current verdict.
+type Expectation struct {
 	Text    string        `json:"text"`
 	When    string        `json:"when"`
 	Verdict judge.Verdict `json:"verdict"`
@@ -49,37 +49,37 @@ type liveScenario struct {
 	zero time.Time
 
 	mu     sync.Mutex
-	claims []Claim
+	claims []Expectation
 	next   time.Time // earliest time at which to evaluate the claims again
 }
 
 func newLiveScenario(l *Lab, s *scenario.Scenario, zero time.Time) *liveScenario {
 	d := &liveScenario{lab: l, plan: s, zero: zero, next: zero.Add(judgeInterval)}
 	for i := range s.Claims {
-		d.claims = append(d.claims, newClaim(s.Claims[i].Text, judge.Open, ""))
+		d.claims = append(d.claims, newExpectation(s.Claims[i].Text, judge.Open, ""))
 	}
 	return d
 }
 
-// newClaim creates a Claim from the text of an `expect` statement, such as "at the end: all agree".
-func newClaim(text string, v judge.Verdict, detail string) Claim {
+// newExpectation creates an Expectation from the text of an `expect` statement, such as "at the end: all agree".
+func newExpectation(text string, v judge.Verdict, detail string) Expectation {
 	when, what, timed := strings.Cut(text, ": ")
 	if !timed {
 		when, what = "", text
 	}
-	return Claim{Text: what, When: when, Verdict: v, Detail: detail}
+	return Expectation{Text: what, When: when, Verdict: v, Detail: detail}
 }
 
 // plot returns the current state of the scenario. If the verdicts of the claims are outdated, it starts a new
 // evaluation in the background.
-func (d *liveScenario) plot(now time.Time) *Plot {
+func (d *liveScenario) plot(now time.Time) *Progress {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	if now.After(d.next) {
 		d.next = now.Add(time.Hour) // prevents a second evaluation while this one is running; judge sets the actual time when it has finished
 		go d.judge(now)
 	}
-	p := &Plot{Title: d.plan.Title, Zero: d.zero.UnixMilli(), Until: d.zero.Add(d.plan.Until).UnixMilli(), Claims: slices.Clone(d.claims)}
+	p := &Progress{Title: d.plan.Title, Zero: d.zero.UnixMilli(), Until: d.zero.Add(d.plan.Until).UnixMilli(), Claims: slices.Clone(d.claims)}
 	for i := range d.plan.Events {
 		if at := d.zero.Add(d.plan.Events[i].At); at.After(now) {
 			p.Next = &Planned{at.UnixMilli(), d.plan.Events[i].Text}
@@ -102,7 +102,7 @@ func (d *liveScenario) judge(now time.Time) {
 	d.claims = d.claims[:0:0]
 	for _, c := range r.Checks {
 		if text, found := strings.CutPrefix(c.Name, "expect "); found {
-			d.claims = append(d.claims, newClaim(text, c.Verdict, c.Detail))
+			d.claims = append(d.claims, newExpectation(text, c.Verdict, c.Detail))
 		}
 	}
 }

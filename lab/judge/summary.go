@@ -16,8 +16,8 @@ const (
 	certainRuns = 100 // a node stands out if, by chance, any node finds such an unusual number of blocks in less than 1 of this many runs
 )
 
-// Brief is a shortened report for the text output. For networks of up to fewNodes nodes, it is complete.
-type Brief struct {
+// Summary is a shortened report for the text output. For networks of up to fewNodes nodes, it is complete.
+type Summary struct {
 	*Report        // the report; in a large network, its Scores contain only the nodes that stand out
 	Blocks  int    // number of blocks on the best chain that were found by a known node
 	Others  string // one sentence about the nodes that are not listed; "" if there are none
@@ -25,8 +25,8 @@ type Brief struct {
 
 // Brief returns a shortened report. In a large network, it omits the scores of nodes that do not stand out, and
 // abbreviates long lists of node names.
-func (r *Report) Brief() Brief {
-	b := Brief{Report: r}
+func (r *Report) Brief() Summary {
+	b := Summary{Report: r}
 	for _, s := range r.Scores {
 		b.Blocks += s.Blocks
 	}
@@ -101,7 +101,7 @@ func (r *Report) outliers(blocks int) (few []Score, others string) {
 		banned += min(1, s.Banned)
 	}
 	odd := r.lucky(blocks)
-	rest := crowd{powerLow: million, blocksLow: math.MaxInt}
+	rest := otherNodes{powerLow: million, blocksLow: math.MaxInt}
 	for i, s := range r.Scores {
 		told := s.Turned != "" || s.Power >= 100 || odd[i] ||
 			s.Undone > 0 && undone <= fewNames || s.Banned > 0 && banned <= fewNames
@@ -136,14 +136,14 @@ func (r *Report) lucky(blocks int) []bool {
 	return odd
 }
 
-// crowd summarises the scores of the nodes that the text report does not list individually.
-type crowd struct {
+// otherNodes summarises the scores of the nodes that the text report does not list individually.
+type otherNodes struct {
 	nodes, undone, banned int
 	powerLow, powerHigh   int64 // lowest and highest share of the hash rate, in millionths
 	blocksLow, blocksHigh int
 }
 
-func (c *crowd) add(s Score, power int64) {
+func (c *otherNodes) add(s Score, power int64) {
 	c.nodes++
 	c.undone += min(1, s.Undone)
 	c.banned += min(1, s.Banned)
@@ -151,7 +151,7 @@ func (c *crowd) add(s Score, power int64) {
 	c.blocksLow, c.blocksHigh = min(c.blocksLow, s.Blocks), max(c.blocksHigh, s.Blocks)
 }
 
-func (c *crowd) words(others bool) string {
+func (c *otherNodes) words(others bool) string {
 	who, undone, banned := fmt.Sprintf("All %d nodes", c.nodes), "no payments lost", "none banned"
 	if c.nodes == 0 {
 		return ""

@@ -11,8 +11,8 @@ import (
 	"cairn/node"
 )
 
-// Part consists of a behaviour, and the coins and the victim that it needs.
-type Part struct {
+// Role consists of a behaviour, and the coins and the victim that it needs.
+type Role struct {
 	scenario.Conduct
 	Purse  Purse
 	Victim Victim // node that the behaviour targets; the zero value if there is none
@@ -30,7 +30,7 @@ type Victim struct {
 	Owns []chain.Address // addresses of the victim's wallet and purse
 }
 
-// Order describes a Part in a line of JSON. A lab sends it to a real node.
+// Order describes a Role in a line of JSON. A lab sends it to a real node.
 type Order struct {
 	scenario.Conduct
 	Key    string   `json:"key"`              // private key of the node's purse, in hex
@@ -39,8 +39,8 @@ type Order struct {
 	Owns   []string `json:"owns,omitempty"`   // addresses of the victim's wallet and purse
 }
 
-// Part converts the order to a Part. parsePeer parses the victim's peer ID, whose format depends on the caller.
-func (o *Order) Part(p *chain.Params, parsePeer func(string) (node.Peer, error)) (part Part, err error) {
+// Part converts the order to a Role. parsePeer parses the victim's peer ID, whose format depends on the caller.
+func (o *Order) Part(p *chain.Params, parsePeer func(string) (node.Peer, error)) (part Role, err error) {
 	part.Conduct = o.Conduct
 	if part.Purse, err = openPurse(p, o.Key, o.Coins); err != nil || o.Victim == "" {
 		return part, err

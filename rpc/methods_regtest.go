@@ -5,7 +5,7 @@ import (
 	"time"
 )
 
-func trialMethods() []method {
+func regtestMethods() []method {
 	return []method{
 		blocking(define("setmocktime", "Sets the clock of a node started by `cairn regtest`. The clock continues from there.", setMockTime,
 			param{name: "timestamp", kind: number, doc: "seconds since 1970, at most 4294967295; 0 restores the machine's clock", example: "1900000000"})),
@@ -16,7 +16,7 @@ func trialMethods() []method {
 }
 
 // trial returns the controls of a test node. On other nodes, it returns an error.
-func (c *call) trial() (Trial, error) {
+func (c *call) trial() (TestControl, error) {
 	if c.Trial == nil {
 		return nil, Errorf(Misc, "%s requires a node started by `cairn regtest`", c.method.name)
 	}

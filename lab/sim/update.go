@@ -10,26 +10,26 @@ import (
 	"cairn/lab/scenario"
 )
 
-// News lists what has changed in the network since the last call of Live.News. Times are in milliseconds since 1970.
-type News struct {
-	Now    int64       `json:"now"`
-	Blocks []NewsBlock `json:"blocks"` // new blocks of all branches; blocks are numbered from 0 in this order, across all calls of News
-	Moves  [][3]int64  `json:"moves"`  // changes of nodes' tips, each with its time, the index of the node, and the number of the new tip, or −1 if the node stopped
-	Txs    []NewsTx    `json:"txs"`
-	Holds  [][2]string `json:"holds"` // pairs of a payment's txid and the id of a block that contains the payment
-	Nodes  []NewsNode  `json:"nodes"` // current state of every node
-	Links  []NewsLink  `json:"links"` // current state of every link
-	Done   []Act       `json:"done"`  // events that were applied, except payments
+// Update lists what has changed in the network since the last call of Live.News. Times are in milliseconds since 1970.
+type Update struct {
+	Now    int64         `json:"now"`
+	Blocks []BlockUpdate `json:"blocks"` // new blocks of all branches; blocks are numbered from 0 in this order, across all calls of News
+	Moves  [][3]int64    `json:"moves"`  // changes of nodes' tips, each with its time, the index of the node, and the number of the new tip, or −1 if the node stopped
+	Txs    []TxUpdate    `json:"txs"`
+	Holds  [][2]string   `json:"holds"` // pairs of a payment's txid and the id of a block that contains the payment
+	Nodes  []NodeUpdate  `json:"nodes"` // current state of every node
+	Links  []LinkUpdate  `json:"links"` // current state of every link
+	Done   []TimedEvent  `json:"done"`  // events that were applied, except payments
 }
 
-// NewsNode is the state of a node.
-type NewsNode struct {
+// NodeUpdate is the state of a node.
+type NodeUpdate struct {
 	Up        bool   `json:"up"`
 	Paused    bool   `json:"paused,omitempty"`
 	Behaviour string `json:"behaviour,omitempty"` // Byzantine behaviour; "" if the node is honest
 	Skew      int64  `json:"skew_ms,omitempty"`
 	Power     int64  `json:"power"`
-	Tip       int64  `json:"tip"` // number of the block that is the node's tip; see News.Blocks
+	Tip       int64  `json:"tip"` // number of the block that is the node's tip; see Update.Blocks
 	Height    uint64 `json:"height"`
 	Waiting   int    `json:"waiting"` // number of payments in the node's mempool
 	Peers     int    `json:"peers"`
@@ -37,23 +37,23 @@ type NewsNode struct {
 	Deepest   int    `json:"deepest"` // largest number of blocks that the node disconnected in a single reorganisation
 }
 
-// NewsLink is the state of a link.
-type NewsLink struct {
-	Ends [2]int32 `json:"ends"`
-	On   bool     `json:"on"`             // whether the two nodes are connected
-	Ways []Way    `json:"ways,omitempty"` // directions of the link that have a fault
+// LinkUpdate is the state of a link.
+type LinkUpdate struct {
+	Ends [2]int32    `json:"ends"`
+	On   bool        `json:"on"`             // whether the two nodes are connected
+	Ways []Direction `json:"ways,omitempty"` // directions of the link that have a fault
 }
 
-// Way describes the faults of one direction of a link.
-type Way struct {
+// Direction describes the faults of one direction of a link.
+type Direction struct {
 	From int32 `json:"from"`
 	Cut  bool  `json:"cut,omitempty"`
 	Slow int64 `json:"slow_ms,omitempty"`
 	Lost int8  `json:"lost_percent,omitempty"`
 }
 
-// NewsBlock describes a block.
-type NewsBlock struct {
+// BlockUpdate describes a block.
+type BlockUpdate struct {
 	ID     chain.Hash `json:"hash"`
 	Prev   chain.Hash `json:"prev"`
 	Height uint64     `json:"height"`
@@ -62,19 +62,19 @@ type NewsBlock struct {
 	Finder int        `json:"finder"` // index of the node that found the block; −1 for the genesis block
 }
 
-// NewsTx describes a payment in the format of the RPC method getrawtransaction.
-type NewsTx struct {
-	ID   chain.Hash  `json:"txid"`
-	Seen int64       `json:"seen"`
-	Memo string      `json:"memo_text,omitempty"`
-	In   []NewsCoin  `json:"vin"`
-	Out  []NewsCoin  `json:"vout"`
-	Size int         `json:"size"`
-	Fee  json.Number `json:"fee"`
+// TxUpdate describes a payment in the format of the RPC method getrawtransaction.
+type TxUpdate struct {
+	ID   chain.Hash   `json:"txid"`
+	Seen int64        `json:"seen"`
+	Memo string       `json:"memo_text,omitempty"`
+	In   []CoinUpdate `json:"vin"`
+	Out  []CoinUpdate `json:"vout"`
+	Size int          `json:"size"`
+	Fee  json.Number  `json:"fee"`
 }
 
-// NewsCoin describes an input or output of a payment.
-type NewsCoin struct {
+// CoinUpdate describes an input or output of a payment.
+type CoinUpdate struct {
 	Tx    *chain.Hash `json:"txid,omitempty"`
 	Index uint32      `json:"n"`
 	Value json.Number `json:"value"`
@@ -83,11 +83,11 @@ type NewsCoin struct {
 
 func crn(a chain.Amount) json.Number { return json.Number(a.String()) }
 
-// news remembers which changes Live.News has already returned.
-type news struct {
+// updateState remembers which changes Live.News has already returned.
+type updateState struct {
 	read   []int                // number of records that were already read from each node's history
 	lab    int                  // number of records that were already read from the lab's history
-	places map[chain.Hash]int64 // number of each block; see News.Blocks
+	places map[chain.Hash]int64 // number of each block; see Update.Blocks
 	tips   []int64              // number of the block that is each node's tip; −1 if the node is not running
 	seen   map[chain.Hash]bool  // payments that News has already returned
 	probes map[chain.Hash]bool  // payments that the lab itself makes to measure availability; News omits them
@@ -95,8 +95,8 @@ type news struct {
 	sent   []chain.Hash // keys of trips, oldest first, so that the oldest can be deleted
 }
 
-func newNews(nodes int) news {
-	return news{
+func newUpdateState(nodes int) updateState {
+	return updateState{
 		read: make([]int, nodes), tips: make([]int64, nodes), places: map[chain.Hash]int64{},
 		seen: map[chain.Hash]bool{}, probes: map[chain.Hash]bool{}, trips: map[chain.Hash][]Trip{},
 	}
@@ -146,8 +146,8 @@ func (l *Live) travels(from int32, e *event) {
 func (l *Live) Trips(id chain.Hash) []Trip { return append([]Trip{}, l.trips[id]...) }
 
 // News returns what has changed since its last call.
-func (l *Live) News() *News {
-	t := &News{Now: int64(l.p.n.now), Blocks: []NewsBlock{}, Moves: [][3]int64{}, Txs: []NewsTx{}, Holds: [][2]string{}, Done: []Act{}}
+func (l *Live) News() *Update {
+	t := &Update{Now: int64(l.p.n.now), Blocks: []BlockUpdate{}, Moves: [][3]int64{}, Txs: []TxUpdate{}, Holds: [][2]string{}, Done: []TimedEvent{}}
 	if len(l.places) == 0 {
 		l.block(t, l.p.n.world.genesis.id, int64(l.p.n.world.genesis.entry.Header.Time)*1000)
 	}
@@ -156,7 +156,7 @@ func (l *Live) News() *News {
 			l.probes[*r.ID] = true
 		}
 		if r.Kind == history.Do {
-			t.Done = append(t.Done, Act{r.Time, r.Text})
+			t.Done = append(t.Done, TimedEvent{r.Time, r.Text})
 		}
 	}
 	l.found(t)
@@ -172,7 +172,7 @@ func (l *Live) News() *News {
 	}
 	slices.SortStableFunc(t.Moves, func(a, b [3]int64) int { return cmp.Compare(a[0], b[0]) })
 	for _, e := range l.p.n.edges {
-		t.Links = append(t.Links, linkNews(e))
+		t.Links = append(t.Links, linkUpdate(e))
 	}
 	l.forget()
 	return t
@@ -197,7 +197,7 @@ func (l *Live) forget() {
 }
 
 // l.found(t) adds new blocks to t in the order in which they were found, so that parents come before their children.
-func (l *Live) found(t *News) {
+func (l *Live) found(t *Update) {
 	var blocks []history.Entry
 	for i, lines := range l.p.rec.lines {
 		for _, r := range lines[l.read[i]:] {
@@ -214,8 +214,8 @@ func (l *Live) found(t *News) {
 	}
 }
 
-// l.line(t, node, r) adds to the News t the change that is described by a record of the node's history.
-func (l *Live) line(t *News, node int, r history.Entry) {
+// l.line(t, node, r) adds to the Update t the change that is described by a record of the node's history.
+func (l *Live) line(t *Update, node int, r history.Entry) {
 	switch {
 	case r.Kind == history.Start:
 		l.move(t, r.Time, node, *r.Tip)
@@ -226,19 +226,19 @@ func (l *Live) line(t *News, node int, r history.Entry) {
 	}
 }
 
-func (l *Live) move(t *News, at int64, node int, tip chain.Hash) {
+func (l *Live) move(t *Update, at int64, node int, tip chain.Hash) {
 	l.tips[node] = l.places[tip]
 	t.Moves = append(t.Moves, [3]int64{at, int64(node), l.tips[node]})
 }
 
-func (l *Live) block(t *News, id chain.Hash, at int64) {
+func (l *Live) block(t *Update, id chain.Hash, at int64) {
 	if _, known := l.places[id]; known {
 		return
 	}
 	b := l.p.n.world.blocks[id]
 	l.places[id] = int64(len(l.places))
 	finder := slices.IndexFunc(l.p.n.hosts, func(h *host) bool { return b.parent != nil && h.Pay == b.miner })
-	t.Blocks = append(t.Blocks, NewsBlock{id, b.entry.Header.Prev, b.height(), int64(b.entry.Header.Time), at, finder})
+	t.Blocks = append(t.Blocks, BlockUpdate{id, b.entry.Header.Prev, b.height(), int64(b.entry.Header.Time), at, finder})
 	for _, tx := range b.contents().body.Txs() {
 		if l.pay(t, tx.ID(), at); !l.probes[tx.ID()] {
 			t.Holds = append(t.Holds, [2]string{tx.ID().String(), id.String()})
@@ -246,23 +246,23 @@ func (l *Live) block(t *News, id chain.Hash, at int64) {
 	}
 }
 
-// pay adds a payment to t, unless t or an earlier News contains it, or the lab made it to measure availability.
-func (l *Live) pay(t *News, id chain.Hash, at int64) {
+// pay adds a payment to t, unless t or an earlier Update contains it, or the lab made it to measure availability.
+func (l *Live) pay(t *Update, id chain.Hash, at int64) {
 	checked, known := l.p.n.world.txs[id]
 	if !known || l.probes[id] || l.seen[id] {
 		return
 	}
 	l.seen[id] = true
 	tx := checked.Tx()
-	n := NewsTx{ID: id, Seen: at, Memo: string(tx.Memo), Size: tx.Size()}
+	n := TxUpdate{ID: id, Seen: at, Memo: string(tx.Memo), Size: tx.Size()}
 	var fee chain.Amount
 	for i := range tx.Inputs {
 		in := &tx.Inputs[i]
-		n.In = append(n.In, NewsCoin{&in.Prev.Tx, in.Prev.Index, crn(in.Value), l.owner(in.Owner)})
+		n.In = append(n.In, CoinUpdate{&in.Prev.Tx, in.Prev.Index, crn(in.Value), l.owner(in.Owner)})
 		fee += in.Value
 	}
 	for i, out := range tx.Outputs {
-		n.Out = append(n.Out, NewsCoin{nil, uint32(i), crn(out.Value), l.owner(out.To)})
+		n.Out = append(n.Out, CoinUpdate{nil, uint32(i), crn(out.Value), l.owner(out.To)})
 		fee -= out.Value
 	}
 	n.Fee = crn(fee)
@@ -273,8 +273,8 @@ func (l *Live) owner(a chain.Address) int {
 	return slices.IndexFunc(l.p.n.hosts, func(h *host) bool { return h.Pay == a })
 }
 
-func (l *Live) node(h *host) NewsNode {
-	n := NewsNode{Up: h.up, Paused: h.paused, Skew: int64(h.offset), Power: h.Power, Tip: l.places[h.disk.tip.id], Height: h.disk.tip.height()}
+func (l *Live) node(h *host) NodeUpdate {
+	n := NodeUpdate{Up: h.up, Paused: h.paused, Skew: int64(h.offset), Power: h.Power, Tip: l.places[h.disk.tip.id], Height: h.disk.tip.height()}
 	if !h.up {
 		return n
 	}
@@ -291,11 +291,11 @@ func (l *Live) node(h *host) NewsNode {
 	return n
 }
 
-func linkNews(e *link) NewsLink {
-	n := NewsLink{Ends: e.ends, On: e.alive()}
+func linkUpdate(e *link) LinkUpdate {
+	n := LinkUpdate{Ends: e.ends, On: e.alive()}
 	for i, w := range e.ways {
 		if w.cut || w.lose > 0 || w.extra > 0 {
-			n.Ways = append(n.Ways, Way{e.ends[i], w.cut || w.lose == 100, int64(w.extra), w.lose})
+			n.Ways = append(n.Ways, Direction{e.ends[i], w.cut || w.lose == 100, int64(w.extra), w.lose})
 		}
 	}
 	return n

@@ -8,7 +8,7 @@ import (
 	"time"
 )
 
-func upkeepMethods() []method {
+func adminMethods() []method {
 	return []method{
 		blocking(define("savemempool", "Writes the mempool to disk. The node also does so at intervals and when it stops.", saveMempool)),
 		onChain("getindexinfo", "Returns the node's indexes and their heights.", getIndexInfo,

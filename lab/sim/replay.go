@@ -16,9 +16,9 @@ type Followed struct {
 	Differs []string `json:"differs"` // description of each change after which the two nodes had different tips
 }
 
-// Follow passes the blocks of a recorded history to a simulated node, in the order in which the real node stored
+// ReplayHistory passes the blocks of a recorded history to a simulated node, in the order in which the real node stored
 // them. After each change of the real node's best chain, it compares the tips of both nodes.
-func Follow(lines []*history.Record) (*Followed, error) {
+func ReplayHistory(lines []*history.Record) (*Followed, error) {
 	if len(lines) == 0 || len(lines[0].Network) == 0 {
 		return nil, errors.New("the history does not begin with a start")
 	}

@@ -20,7 +20,7 @@ func TestProgressOfRunningScenario(t *testing.T) {
 	if p.Title != "Two sides" || p.Zero != 1_000_000 || p.Until != 1_060_000 || p.Next == nil || *p.Next != (Planned{1_010_000, "cut ann | ben"}) {
 		t.Errorf("the plot is %+v, next %+v", p, p.Next)
 	}
-	if len(p.Claims) != 2 || p.Claims[0] != (Claim{Text: "each side grows", When: "during the cut", Verdict: judge.Open}) || p.Claims[1].Text != "all agree" {
+	if len(p.Claims) != 2 || p.Claims[0] != (Expectation{Text: "each side grows", When: "during the cut", Verdict: judge.Open}) || p.Claims[1].Text != "all agree" {
 		t.Errorf("the claims are %+v", p.Claims)
 	}
 	d.next = zero.Add(time.Hour) // there are no histories to judge

@@ -177,7 +177,7 @@ func TestVerifyChain(t *testing.T) {
 	equal(t, "no diff, levels 1 and 2", [2]bool{verify(1, 0), verify(2, 0)}, [2]bool{true, false})
 	w.diffs[a3.ID()] = whole
 
-	forged := must(chain.Remembered(a3.ID(), a3.Block().Bytes()))
+	forged := must(chain.DecodeTrusted(a3.ID(), a3.Block().Bytes()))
 	forged.Block().Txs[0].Inputs[0].Sig[0] ^= 1 // simulates memory corruption
 	w.bodies[a3.ID()] = forged
 	equal(t, "another body under the root, levels 0 and 1", [2]bool{verify(0, 0), verify(1, 0)}, [2]bool{true, false})

@@ -9,7 +9,7 @@ import (
 	"cairn/node"
 )
 
-func storyMethods() []method {
+func explainMethods() []method {
 	return []method{
 		onChain("getstory", "Explains what happened to a transaction or block, as seen by this node: when and from which peer it was received, which blocks contain it, which reorganisations affected it, what conflicts with it, and why the winning branch won. Without an id it describes the last reorganisation and the side branches.", getStory,
 			param{name: "id", kind: thing, optional: true, doc: "id of a transaction or block"}),

@@ -26,7 +26,7 @@ func TestReplayHistoryOfRealNode(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	f, err := Follow(lines)
+	f, err := ReplayHistory(lines)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -128,7 +128,7 @@ type income struct {
 
 // j.earns(c, s) returns the verdict on a claim about a node's share of the blocks on the best chain: either that it
 // exceeds the node's share of the hash rate, or that it does not exceed a given percentage.
-func (j *Judge) earns(c *scenario.Claim, s span) (Verdict, string) {
+func (j *Judge) earns(c *scenario.Expectation, s span) (Verdict, string) {
 	n := j.nodes[c.Nodes[0]]
 	if c.Span == scenario.AtEnd { // measure the whole run, because a share is only meaningful over many blocks
 		s.from = j.zero

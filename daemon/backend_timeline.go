@@ -1,0 +1,299 @@
+package daemon
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"time"
+
+	"cairn/chain"
+	"cairn/converge"
+	"cairn/mempool"
+	"cairn/node"
+	"cairn/p2p"
+	"cairn/rpc"
+)
+
+// Timeline returns the blocks, payments and tip changes that were recorded since an earlier call, which returned the
+// given cursor.
+func (r nodeBackend) Timeline(cursor string) (rpc.Timeline, error) {
+	c := r.d.timeline
+	t := rpc.Timeline{Now: int64(r.d.now()), Nodes: r.nodes()}
+	var b, m, x uint64
+	read, _ := fmt.Sscanf(cursor, c.life+".%d.%d.%d", &b, &m, &x)
+	c.mu.Lock()
+	c.recordQueued()
+	if t.Whole = read != 3 || !c.keeps(b, m, x); t.Whole {
+		b, m, x = c.blocks.first, c.moves.first, c.txs.first
+	}
+	t.Cursor = fmt.Sprintf("%s.%d.%d.%d", c.life, c.blocks.next(), c.moves.next(), c.txs.next())
+	t.First = b
+	blocks, moves, txs := slices.Clone(c.blocks.elementsFrom(b)), slices.Clone(c.moves.elementsFrom(m)), slices.Clone(c.txs.elementsFrom(x))
+	tips := make([]int64, len(moves))
+	for i, m := range moves {
+		tips[i] = c.numberOf(m.Tip)
+	}
+	c.mu.Unlock() // unlock early, because the event loop needs this lock, and the rest takes some time
+	for _, n := range blocks {
+		t.Blocks = append(t.Blocks, rpc.TimelineBlock{ID: n.ID, Prev: n.Prev, Height: n.Height, Time: n.Time, Seen: int64(n.Seen)})
+	}
+	for _, n := range txs {
+		t.Txs = append(t.Txs, rpc.TimelineTx{ID: n.ID, Seen: int64(n.Seen)})
+	}
+	addMoves(&t, moves, tips)
+	c.recall(t.Nodes)
+	if t.Whole {
+		t.Labels = r.d.cfg.Labels
+	}
+	return t, nil
+}
+
+// numberOf returns the sequence number of a block, or −1 if the timeline does not contain the block. The caller must
+// hold mu.
+func (c *timeline) numberOf(id chain.Hash) int64 {
+	if number, known := c.numbers[id]; known {
+		return int64(number)
+	}
+	return -1
+}
+
+const keptAgents = 1024
+
+// storeAgents stores the user agents of connected peers, so that they are still known after the peers have
+// disconnected.
+func (c *timeline) storeAgents(peers []p2p.PeerInfo) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	for _, p := range peers {
+		if name := p2p.Name(p.Peer); p.Agent != "" && (c.agents[name] != "" || len(c.agents) < keptAgents) {
+			c.agents[name] = p.Agent
+		}
+	}
+}
+
+// recall adds the missing user agents of nodes that are no longer connected, if the timeline contains them.
+func (c *timeline) recall(nodes []rpc.TimelineNode) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	for i := range nodes {
+		if nodes[i].Agent == "" {
+			nodes[i].Agent = c.agents[nodes[i].ID]
+		}
+	}
+}
+
+// keeps reports whether the timeline still contains everything that was recorded after a cursor. The cursor consists
+// of the sequence numbers of the next block, tip change and transaction.
+func (c *timeline) keeps(b, m, x uint64) bool {
+	return b >= c.blocks.first && b <= c.blocks.next() && m >= c.moves.first && m <= c.moves.next() && x >= c.txs.first && x <= c.txs.next()
+}
+
+// addMoves adds tip changes to the timeline. For each change, tips contains the sequence number of the new tip. If a
+// node that has changed its tip is not in the timeline yet, addMoves adds the node.
+func addMoves(t *rpc.Timeline, moves []moveRecord, tips []int64) {
+	index, byName := map[node.Peer]int{node.Self: 0}, map[string]int{}
+	for i, n := range t.Nodes {
+		byName[n.ID] = i
+	}
+	for i, m := range moves {
+		at, known := index[m.Who]
+		if !known {
+			name := p2p.Name(m.Who)
+			if at, known = byName[name]; !known {
+				at = len(t.Nodes)
+				t.Nodes = append(t.Nodes, rpc.TimelineNode{ID: name})
+			}
+			index[m.Who] = at
+		}
+		t.Moves = append(t.Moves, rpc.TimelineMove{int64(m.At), int64(at), tips[i]})
+	}
+}
+
+// nodes returns this node and the members of the census.
+func (r nodeBackend) nodes() []rpc.TimelineNode {
+	list := []rpc.TimelineNode{{ID: p2p.Name(r.d.net.ID()), Agent: r.d.cfg.Network.Agent, Connected: true, Counted: true}}
+	for _, m := range r.d.census() {
+		list = append(list, rpc.TimelineNode{ID: m.Peer, Agent: m.Agent, Connected: m.Connected, Counted: m.Counted, Ping: rpc.Seconds(m.ping)})
+	}
+	return list
+}
+
+// Depths returns how deep a transaction is buried below each of the given tips. These may include tips that no node
+// follows any more.
+func (r nodeBackend) Depths(id chain.Hash, tips []chain.Hash) (rpc.TxDepths, error) {
+	now, err := r.d.cfg.Store.Reader()
+	if err != nil {
+		return rpc.TxDepths{}, err
+	}
+	defer now.Close()
+	s, err := r.d.find(now, id, tips...)
+	if err != nil {
+		return rpc.TxDepths{}, err
+	}
+	out := rpc.TxDepths{ID: id, Blocks: s.w.Blocks, Depths: make([]*int64, len(tips))}
+	err = r.d.loop.look(r.d.life, func(chain.Time) {
+		for i, tip := range tips {
+			d := s.depth(r.d.loop.node, tip)
+			out.Depths[i] = number(d)
+			if d.Known && d.N == converge.Off {
+				out.Conflict = hashOrNil(d.By)
+			}
+		}
+	})
+	r.d.timeline.mu.Lock()
+	defer r.d.timeline.mu.Unlock()
+	at, _ := r.d.timeline.seenAt(id)
+	out.Seen = int64(at)
+	return out, err
+}
+
+// ReorgRecords returns the recorded reorganisations, newest first.
+func (r nodeBackend) ReorgRecords() []rpc.ReorgRecord {
+	past, _ := r.d.reorgRecords()
+	slices.Reverse(past)
+	return past
+}
+
+// Past returns when a block or transaction first arrived, and from which peer. If a transaction left the mempool,
+// Past also returns the reason. If a block is invalid, Past says so.
+func (r nodeBackend) Past(id chain.Hash) (p rpc.Past) {
+	_ = r.d.loop.look(r.d.life, func(chain.Time) {
+		n := r.d.loop.node
+		p.Invalid = n.Invalid(id)
+		if s, ok := n.Sight(id); ok && s.Time > r.d.revived {
+			p.Seen = sighting(s)
+		}
+		if f, ok := n.Mempool().Fate(id); ok {
+			p.Left = &rpc.StoryFate{At: int64(f.Time), TxFate: fatesOf([]mempool.Fate{f})[0]}
+		}
+	})
+	if p.Seen != nil {
+		return p
+	}
+	r.d.timeline.mu.Lock()
+	defer r.d.timeline.mu.Unlock()
+	if at, ok := r.d.timeline.seenAt(id); ok && at > 0 { // the transaction arrived in a block, so no peer is recorded
+		p.Seen = &rpc.Sighting{At: int64(at)}
+	}
+	return p
+}
+
+func sighting(s node.Sight) *rpc.Sighting {
+	t := &rpc.Sighting{At: int64(s.Time), Own: s.From == node.Self}
+	if !t.Own {
+		t.From = p2p.Name(s.From)
+	}
+	return t
+}
+
+// Limits on the search for a transaction's milestones. A milestone is the time at which the transaction reached a
+// certain depth on all nodes, or on more than half of them.
+const (
+	milestones  = 6
+	mostReplays = 64  // maximum number of different tips to examine among those that nodes adopted after the transaction had arrived
+	mostBack    = 256 // maximum number of tip changes to examine from before the transaction's arrival, which show the tip of each node at that time
+)
+
+// milestones determines when the transaction reached each depth on all nodes, and on more than half of them. If a
+// reorganisation has reduced the depth again, the time is omitted.
+func (a nodeBackend) milestones(s *conflictSearch, id chain.Hash, v *view) error {
+	since, moves := a.d.timeline.movesSince(id)
+	if since == 0 {
+		return nil
+	}
+	v.out.Seen, v.out.SinceSeen = new(int64(since)), seconds(a.d.now()-since)
+	depths := map[chain.Hash]converge.Depth{{}: {}}
+	err := a.d.loop.look(a.d.life, func(chain.Time) {
+		for _, m := range moves {
+			if _, known := depths[m.Tip]; !known {
+				s.tips[m.Tip] = true // mark the tip as searched, so that the depth of a transaction that is not on its branch is 0, and not unknown; conflicts on that branch make no difference here
+				depths[m.Tip] = s.depth(a.d.loop.node, m.Tip)
+			}
+		}
+	})
+	if err != nil {
+		return err
+	}
+	p := replay(moves, since, append(a.d.counted(), node.Self), depths)
+	p.look(0, v.rows) // remove the depths that the transaction no longer has
+	v.out.Reached = p.list(since)
+	return nil
+}
+
+// movesSince returns when a transaction arrived, or 0 if that is unknown. It also returns the tip changes since that
+// time, and up to mostBack earlier ones.
+func (c *timeline) movesSince(id chain.Hash) (since chain.Time, moves []moveRecord) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	since, known := c.seenAt(id)
+	if !known {
+		return 0, nil
+	}
+	list := c.moves.list
+	first, _ := slices.BinarySearchFunc(list, since, func(m moveRecord, at chain.Time) int { return cmp.Compare(m.At, at) })
+	tips := map[chain.Hash]bool{}
+	end := first
+	for end < len(list) && len(tips) <= mostReplays {
+		tips[list[end].Tip] = true
+		end++
+	}
+	return since, slices.Clone(list[max(0, first-mostBack):end])
+}
+
+// progress contains the time at which a transaction reached each depth on all nodes, and on more than half of them.
+// The time is 0 if the transaction does not have that depth now.
+type progress struct{ all, quorum [milestones + 1]chain.Time }
+
+// look updates the progress. Its arguments are a time, and the transaction's depth on each node at that time. If the
+// time is 0, look only removes the times of lost depths. A depth is lost when a node switches to another branch, but
+// not when a node stops reporting its tip.
+func (p *progress) look(at chain.Time, rows []converge.Row) {
+	for d := int64(1); d <= milestones; d++ {
+		lost := slices.ContainsFunc(rows, func(r converge.Row) bool { return r.Depth.Known && r.Depth.N < d })
+		updateTime(&p.all[d], at, converge.Agreed(rows, d, converge.All).Yes, lost)
+		updateTime(&p.quorum[d], at, converge.Agreed(rows, d, converge.Quorum).Yes, lost)
+	}
+}
+
+func updateTime(when *chain.Time, at chain.Time, reached, lost bool) {
+	switch {
+	case reached && *when == 0:
+		*when = at
+	case !reached && lost:
+		*when = 0
+	}
+}
+
+// list returns the milestones. since is the time at which the transaction arrived, and the times of the milestones are
+// relative to it.
+func (p *progress) list(since chain.Time) (list []rpc.Milestone) {
+	for d := 1; d <= milestones && p.all[d]+p.quorum[d] > 0; d++ {
+		list = append(list, rpc.Milestone{Depth: d, All: secondsAfter(p.all[d], since), Quorum: secondsAfter(p.quorum[d], since)})
+	}
+	return list
+}
+
+// replay determines from recorded tip changes when a transaction reached each depth.
+func replay(moves []moveRecord, since chain.Time, who []node.Peer, depths map[chain.Hash]converge.Depth) *progress {
+	p := &progress{}
+	follows := map[node.Peer]chain.Hash{}
+	for i, m := range moves {
+		follows[m.Who] = m.Tip
+		if m.At < since || i+1 < len(moves) && moves[i+1].At == m.At {
+			continue
+		}
+		rows := make([]converge.Row, len(who))
+		for j, name := range who {
+			rows[j] = converge.Row{Fresh: true, Depth: depths[follows[name]]}
+		}
+		p.look(m.At, rows)
+	}
+	return p
+}
+
+func secondsAfter(at, since chain.Time) *rpc.Seconds {
+	if at == 0 {
+		return nil
+	}
+	return new(rpc.Seconds(time.Duration(at-since) * time.Millisecond))
+}
