@@ -5,7 +5,7 @@ import (
 	"testing"
 )
 
-func TestFileNeedsNothingElse(t *testing.T) {
+func TestReportFileIsSelfContained(t *testing.T) {
 	page, err := File("<b>title</b>", []byte(`{"a":"\u003c"}`))
 	if err != nil {
 		t.Fatal(err)
@@ -31,7 +31,7 @@ func TestFileNeedsNothingElse(t *testing.T) {
 	}
 }
 
-func TestSimulationNeedsNothingElse(t *testing.T) {
+func TestSimulationFileIsSelfContained(t *testing.T) {
 	s := Simulation{Title: "<b>title</b>", Program: []byte("program"), Scenario: "nodes ann # </script>\nuntil 5s", Seed: 7}
 	page, err := s.File()
 	if err != nil {
