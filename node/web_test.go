@@ -481,7 +481,7 @@ func (w *web) heal() {
 	w.run(100_000)
 }
 
-func TestNodesAgreeAfterAStorm(t *testing.T) {
+func TestNodesAgreeAfterRandomFaults(t *testing.T) {
 	if testing.Short() {
 		t.Skip("slow")
 	}

@@ -174,7 +174,7 @@ func malformed(t *testing.T, err error) {
 }
 
 // A false count must not make the decoder allocate much more memory than the message is long.
-func TestHostileCountsInMessagesTakeNoMemory(t *testing.T) {
+func TestDecodeLimitsAllocationForFalseCounts(t *testing.T) {
 	if testing.Short() {
 		t.Skip("slow")
 	}
