@@ -127,7 +127,7 @@ func (s *spender) replaceable(id chain.Hash) (tx *chain.Tx, state txstate.State,
 	case tx == nil && state.Name != txstate.Undone:
 		err = fmt.Errorf("neither the node nor this wallet's journal has transaction %v: `%s` lists the known payments", id, s.suggest(s.env, "cairn wallet history"))
 	case state.By != nil, state.Obstacle != txstate.None:
-		err = fmt.Errorf("%v cannot be replaced, because it is %v", id, state)
+		err = fmt.Errorf("%v cannot be bumped or canceled; it is %v", id, state)
 	default:
 		if i := slices.IndexFunc(tx.Inputs, func(in chain.Input) bool { return !s.Owns(in.Owner) }); i >= 0 {
 			err = fmt.Errorf("%v spends coins of %s, which is not an address of this wallet: only the sender can replace a payment", id, s.Params.FormatAddress(tx.Inputs[i].Owner))

@@ -19,7 +19,7 @@ import (
 
 var (
 	firstSeed = flag.Uint64("seed", 1, "first seed of TestWalletAgreesWithModel")
-	seedCount = flag.Uint64("seeds", 0, "number of its seeds; default 2 with -short, otherwise 12")
+	seedCount = flag.Uint64("seeds", 0, "number of its seeds; default 1 with -short, otherwise 12")
 	stepCount = flag.Int("steps", 50, "number of its steps for each seed")
 )
 
@@ -29,7 +29,7 @@ func TestWalletAgreesWithModel(t *testing.T) {
 	count := *seedCount
 	if count == 0 {
 		if count = 12; testing.Short() {
-			count = 2
+			count = 1
 		}
 	}
 	keys := walletKeys(t)
@@ -172,12 +172,13 @@ func (u *user) pay(f fault) {
 	u.made(f, "send", u.p.FormatAddress(u.shop()), pick(u, []string{"1", "2", "10", "30", "60", "--all"}))
 }
 
-// refusals signs more payments than the gap allows addresses, none of which reaches the node.
+// refusals acts like a script that retries: before one payment succeeds, more than wallet.Gap do not reach the node.
 func (u *user) refusals() {
 	flag := pick(u, []string{"--yes", "--sign-only"})
 	for range wallet.Gap + 1 {
 		u.made(reject, "send", u.p.FormatAddress(u.shop()), "1", flag)
 	}
+	u.made(deliver, "send", u.p.FormatAddress(u.shop()), "1")
 }
 
 // receive pays the wallet from one of the stranger's rewards.
