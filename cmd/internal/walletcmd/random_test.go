@@ -275,6 +275,12 @@ func (u *user) checkBalance() {
 	}
 }
 
+// findable reports whether the wallet must know all its addresses in a transaction. A restored wallet need not if the
+// transaction is an undone payment: its addresses have no coins, and may be beyond the gap.
+func (u *user) findable(id chain.Hash) bool {
+	return u.live(id) || len(u.txs[id].Inputs) == 0 || !slices.Contains(u.history, "restore")
+}
+
 // checkHistory compares the complete history with the model, and a short one with the complete one.
 func (u *user) checkHistory() []historyEntry {
 	list := result[[]historyEntry](u.network, "wallet", "history", "--limit", "0")
@@ -289,12 +295,12 @@ func (u *user) checkHistory() []historyEntry {
 		if !slices.Contains(states, e.Fate) || e.Confirmations != confirmations {
 			u.fault("state "+states[0], "the history says that %s is %s at depth %d, want depth %d", e.ID.Short(), e.Fate, e.Confirmations, confirmations)
 		}
-		if e.Received != received || e.Spent != spent || (e.Kind == kindMined) != (len(u.txs[e.ID].Inputs) == 0) {
+		if u.findable(e.ID) && (e.Received != received || e.Spent != spent || (e.Kind == kindMined) != (len(u.txs[e.ID].Inputs) == 0)) {
 			u.fault("amounts", "%s %s: +%v -%v, want +%v -%v", e.Kind, e.ID.Short(), e.Received, e.Spent, received, spent)
 		}
 	}
 	for _, id := range u.order {
-		if received, spent := u.amounts(id); received+spent > 0 && !listed[id] && (u.live(id) || u.mined[id] || u.recorded[id]) {
+		if received, spent := u.amounts(id); received+spent > 0 && !listed[id] && (u.live(id) || u.mined[id] && u.findable(id) || u.recorded[id]) {
 			_, states := u.state(id)
 			u.fault("missing "+states[0], "the history lacks %s (+%v -%v)", id.Short(), received, spent)
 		}
