@@ -129,6 +129,13 @@ func correctCoinbaseFee(template any) {
 	fields["coinbasetxn"].(map[string]any)["fee"] = sum
 }
 
+// isUndoneReward reports whether an entry of a wallet's history is a reward that a reorganisation undid. Releases up
+// to 0.3.0 omitted these.
+func isUndoneReward(entry any) bool {
+	fields := entry.(map[string]any)
+	return fields["kind"] == "mined" && fields["fate"] == "undone"
+}
+
 // A release's data directories, wallets, archives, proofs, histories and config files must give the same answers.
 func TestStoredDataGivesSameAnswers(t *testing.T) { each(t, checkStoredData) }
 
@@ -145,6 +152,9 @@ func checkStoredData(t *testing.T, r release) {
 		}
 		if strings.HasSuffix(question, ": rpc getblocktemplate") {
 			correctCoinbaseFee(promised.JSON)
+		}
+		if entries, ok := got.JSON.([]any); ok && strings.HasSuffix(question, ": wallet history") {
+			got.JSON = slices.DeleteFunc(entries, isUndoneReward)
 		}
 		for _, lost := range missing("", loosen(promised.JSON), got.JSON) {
 			t.Errorf("%s: %s", question, lost)

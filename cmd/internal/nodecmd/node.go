@@ -91,7 +91,7 @@ func NodeCommand(faults FaultInjector) *cobra.Command {
 	f.IntVar(&o.dbCache, "db-cache", store.DefaultCache>>20, "`MB` of index updates to cache in memory: more makes sync faster, 0 writes each update immediately")
 	f.BoolVar(&o.mine, "mine", false, "mine blocks")
 	f.StringArrayVar(&o.labels, "label", nil, "show an address under this name on the node's page: `NAME=ADDRESS`")
-	f.StringVar(&o.mineTo, "mine-to", "", "pay mining rewards to this `ADDRESS` (default the first address of the wallet in the data directory; without a wallet, on dev and regtest, the first prefunded address)")
+	f.StringVar(&o.mineTo, "mine-to", "", "pay mining rewards to this `ADDRESS` (default a new address at each start, from the wallet in the data directory; without a wallet, on dev and regtest, the first prefunded address)")
 	f.IntVar(&o.threads, "threads", 0, "mining threads (default one per core)")
 	f.IntVar(&o.nice, "nice", 5, "priority of the mining threads: 0 is normal, 19 the lowest (Linux only)")
 	f.StringVar(&o.hashrate, "hashrate", "", "`LIMIT` mining to this many hashes per second, like 500k or 1M; 0 is unlimited (default 1M on dev, otherwise 0)")

@@ -8,6 +8,7 @@ import (
 
 	"cairn/chain"
 	"cairn/cmd/internal/cmdutil"
+	"cairn/cmd/internal/walletview"
 	"cairn/wallet"
 )
 
@@ -77,11 +78,12 @@ func ReceiveAddress(env *cmdutil.Env, w *wallet.Wallet, fresh bool) (chain.Addre
 	return w.Address(wallet.Receive, w.Next(wallet.Receive)-1)
 }
 
-// MiningAddress returns the address that receives the rewards of a node's miner: the wallet's first. It is the same
-// at every start, so that starts without a block leave no unused addresses, and no payment request contains it.
+// MiningAddress returns a new address for the rewards of a node's miner. Starts without a block leave such addresses
+// unused, so it returns the wallet's first address instead once its spare addresses are low. No payment request
+// contains that address.
 func MiningAddress(w *wallet.Wallet) (chain.Address, error) {
-	if err := w.Advance(wallet.Usage{Receive: 1}); err != nil {
-		return chain.Address{}, err
+	if walletview.LowOnAddresses(w) {
+		return w.Address(wallet.Receive, 0)
 	}
-	return w.Address(wallet.Receive, 0)
+	return w.NextAddress(wallet.Receive)
 }

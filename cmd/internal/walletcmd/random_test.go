@@ -1,6 +1,7 @@
 package walletcmd
 
 import (
+	"cmp"
 	"encoding/hex"
 	"flag"
 	"fmt"
@@ -63,6 +64,7 @@ type user struct {
 	keys     map[chain.Address]schnorr.PrivateKey
 	recorded map[chain.Hash]bool // transactions that the current wallet file has made or listed
 	invalid  []chain.Hash
+	doomed   *chain.Block    // block whose reward the last double spend needs; nil once it has been invalidated
 	history  []string        // names of the steps so far
 	reported map[string]bool // kinds of faults that have been reported
 }
@@ -208,11 +210,16 @@ func (u *user) transfer(to chain.Address, coins ...chain.Coin) *chain.Tx {
 
 // doubleSpend mines a rival of a payment in the mempool. The rival may also spend the reward of the block before it.
 func (u *user) doubleSpend() {
+	if len(u.pooled) == 0 {
+		u.pay(deliver)
+		u.update(u.network)
+	}
 	for _, tx := range u.mempool() {
 		if in := tx.Inputs[0]; u.depth[in.Prev.Tx] > 0 {
 			coins := []chain.Coin{{OutPoint: in.Prev, Value: in.Value, Owner: in.Owner}}
 			if u.rand.IntN(3) > 0 {
-				coins = append(coins, rewardOf(u.block(chaintest.Address(stranger))))
+				u.doomed = u.block(chaintest.Address(stranger))
+				coins = append(coins, rewardOf(u.doomed))
 			}
 			u.block(chaintest.Address(stranger), u.transfer(u.shop(), coins...))
 			return
@@ -240,13 +247,13 @@ func (u *user) sentByWallet(id chain.Hash) bool {
 	return len(inputs) > 0 && !slices.ContainsFunc(inputs, func(in chain.Input) bool { return !u.own[in.Owner] })
 }
 
-// invalidate abandons one to three blocks.
+// invalidate abandons the doomed block if there is one, and otherwise one to three blocks.
 func (u *user) invalidate() {
 	b := u.blocks[call[chain.Hash](u.network, "getbestblockhash")]
 	for n := u.rand.IntN(3); b != nil && n > 0; n-- {
 		b = u.blocks[b.Header.Prev]
 	}
-	if b != nil {
+	if b, u.doomed = cmp.Or(u.doomed, b), nil; b != nil {
 		u.invalid = append(u.invalid, b.ID())
 		call[any](u.network, "invalidateblock", b.ID())
 	}

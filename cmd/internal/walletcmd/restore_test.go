@@ -99,13 +99,14 @@ func TestRestoredWalletWatchesOpenRequests(t *testing.T) {
 	n.use("wallet", "balance", "--gap", "1100").Expect(t, cmdutil.ExitOK, "100.00000000", "only with --gap 1100")
 }
 
-func TestMiningAddressUsesUpNoAddresses(t *testing.T) {
+// A node has started many times without finding a block.
+func TestMiningAddressStaysWithinRestoreGap(t *testing.T) {
 	n := newNetwork(t)
 	first, w := n.address(), n.openWallet()
-	n.address("--new")
-	for range 2 {
-		if a, err := MiningAddress(w); a != first || err != nil || n.openWallet().Next(wallet.Receive) != 2 {
-			t.Errorf("%v, %v; want %v", a, err, first)
+	n.must(w.Advance(wallet.Usage{Receive: wallet.RestoreGap/2 - 1}))
+	for start, wantFirst := range []bool{false, true, true} {
+		if a, err := MiningAddress(w); (a == first) != wantFirst || err != nil || w.Next(wallet.Receive) != wallet.RestoreGap/2 {
+			t.Errorf("start %d: %v, %v; %d addresses are used up", start, a, err, w.Next(wallet.Receive))
 		}
 	}
 }

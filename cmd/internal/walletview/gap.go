@@ -35,11 +35,17 @@ func (v *View) reach(b wallet.Branch, gap uint32) (found, buried uint32) {
 	return found, buried
 }
 
-// usage returns the values to which the wallet's counters must be raised. It omits Buried while the wallet has many
-// receiving addresses left, so that commands that only read rarely need the wallet's lock.
+// LowOnAddresses reports whether a wallet has handed out half of the receiving addresses that it may hand out
+// without another payment.
+func LowOnAddresses(w *wallet.Wallet) bool {
+	return w.Next(wallet.Receive)+wallet.RestoreGap/2 >= w.ReceiveLimit()
+}
+
+// usage returns the values to which the wallet's counters must be raised. It includes Buried only if the wallet needs
+// it or is written anyway, so that commands that only read rarely need the wallet's lock.
 func (v *View) usage() wallet.Usage {
 	u := wallet.Usage{Receive: v.usedEnd(wallet.Receive), Change: v.usedEnd(wallet.Change)}
-	if max(u.Receive, v.Wallet.Next(wallet.Receive))+wallet.RestoreGap/2 > v.Wallet.ReceiveLimit() {
+	if LowOnAddresses(v.Wallet) || u.Receive > v.Wallet.Next(wallet.Receive) {
 		_, u.Buried = v.reach(wallet.Receive, wallet.RestoreGap)
 	}
 	return u
