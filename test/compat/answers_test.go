@@ -129,11 +129,20 @@ func correctCoinbaseFee(template any) {
 	fields["coinbasetxn"].(map[string]any)["fee"] = sum
 }
 
-// isUndoneReward reports whether an entry of a wallet's history is a reward that a reorganisation undid. Releases up
-// to 0.3.0 omitted these.
-func isUndoneReward(entry any) bool {
-	fields := entry.(map[string]any)
-	return fields["kind"] == "mined" && fields["fate"] == "undone"
+// withoutUndoneRewards removes the undone rewards, which releases up to 0.3.0 omitted, from two results of `cairn
+// wallet history`. If the new one has reached the command's limit, the recorded one is cut to the same length.
+func withoutUndoneRewards(promised, got []any) (_, _ []any) {
+	const limit = 20
+	full := len(got) == limit
+	undone := func(entry any) bool {
+		fields := entry.(map[string]any)
+		return fields["kind"] == "mined" && fields["fate"] == "undone"
+	}
+	promised, got = slices.DeleteFunc(promised, undone), slices.DeleteFunc(got, undone)
+	if full {
+		promised = promised[:min(len(promised), len(got))]
+	}
+	return promised, got
 }
 
 // A release's data directories, wallets, archives, proofs, histories and config files must give the same answers.
@@ -154,7 +163,7 @@ func checkStoredData(t *testing.T, r release) {
 			correctCoinbaseFee(promised.JSON)
 		}
 		if entries, ok := got.JSON.([]any); ok && strings.HasSuffix(question, ": wallet history") {
-			got.JSON = slices.DeleteFunc(entries, isUndoneReward)
+			promised.JSON, got.JSON = withoutUndoneRewards(promised.JSON.([]any), entries)
 		}
 		for _, lost := range missing("", loosen(promised.JSON), got.JSON) {
 			t.Errorf("%s: %s", question, lost)
