@@ -17,6 +17,7 @@ import (
 	"cairn/wallet"
 )
 
+// BumpCommand returns the command `cairn bump`.
 func BumpCommand() *cobra.Command {
 	return new(replaceOptions).command(&cobra.Command{
 		Use: "bump TXID", Short: "Raise the fee of an unconfirmed payment",
@@ -231,6 +232,7 @@ func (s *replacementResult) say(out io.Writer) {
 	}
 }
 
+// CancelCommand returns the command `cairn cancel`.
 func CancelCommand() *cobra.Command {
 	return (&replaceOptions{cancel: true}).command(&cobra.Command{
 		Use: "cancel TXID", Short: "Cancel an unconfirmed payment",

@@ -60,7 +60,7 @@ func TestBumpRaisesTheFee(t *testing.T) {
 	}
 }
 
-func TestCancelTakesItBack(t *testing.T) {
+func TestCancelPaysBackToWallet(t *testing.T) {
 	f, w := cmdtest.NewFakeNodeWithCoins(t, cmdtest.Coin("large", 20))
 	old := pendingPayment(t, f)
 	tx := acceptPayment(t, f)
@@ -74,7 +74,7 @@ func TestCancelTakesItBack(t *testing.T) {
 	}
 }
 
-func TestBumpRefuses(t *testing.T) {
+func TestBumpErrors(t *testing.T) {
 	f, _ := cmdtest.NewFakeNodeWithCoins(t, cmdtest.Coin("large", 20))
 	old := pendingPayment(t, f)
 	bump := func(args ...string) cmdtest.Result { return f.Run(t, append([]string{"bump"}, args...)...) }
@@ -102,7 +102,7 @@ func TestBumpRefuses(t *testing.T) {
 }
 
 // An address counts as used even if all its coins are spent.
-func TestSpentAddressesAreUsed(t *testing.T) {
+func TestSpentAddressesCountAsUsed(t *testing.T) {
 	f, w := cmdtest.NewFakeNodeWithCoins(t)
 	old, err := w.Address(wallet.Receive, 19)
 	if err != nil {
@@ -122,7 +122,7 @@ func TestSpentAddressesAreUsed(t *testing.T) {
 }
 
 // Incoming coins can be spent after a confirmation, our own change before.
-func TestSendTakesOurOwnChange(t *testing.T) {
+func TestSendSpendsOwnUnconfirmedChange(t *testing.T) {
 	f, _ := cmdtest.NewFakeNodeWithCoins(t, cmdtest.Coin("large", 20))
 	old := pendingPayment(t, f)
 	spent, gift, change := cmdtest.Coin("large", 20), cmdtest.Coin("gift", 50), cmdtest.Coin("change", 7)

@@ -11,7 +11,7 @@ import (
 )
 
 // If a result cannot be written to standard output, it is printed on standard error.
-func TestResultsAreNotLost(t *testing.T) {
+func TestResultsGoToStderrIfStdoutFails(t *testing.T) {
 	f, _ := cmdtest.NewFakeNodeWithCoins(t, cmdtest.Coin("large", 20))
 	tx := acceptPayment(t, f)
 	f.RunOnFullDisk(t, "send", cmdtest.OtherAddress(), "2", "--json").Expect(t, cmdutil.ExitUnknown, "no space left", "the command succeeded", fmt.Sprintf(`"txid": "%v"`, tx.ID()))
@@ -28,7 +28,7 @@ func TestResultsAreNotLost(t *testing.T) {
 	f.RunOnFullDisk(t, "wallet", "request", "5").Expect(t, cmdutil.ExitUnknown, "cairn:dcrn1")
 }
 
-func TestWordsOfANewWalletAreNotLost(t *testing.T) {
+func TestCreatePrintsWordsIfStdoutFails(t *testing.T) {
 	f := cmdtest.NewFakeNode(t)
 	fresh, words := filepath.Join(f.Dir, "fresh.json"), filepath.Join(f.Dir, "words")
 	s := f.RunOnFullDisk(t, "wallet", "create", "--no-passphrase", "--wallet", fresh)

@@ -17,7 +17,7 @@ import (
 )
 
 // A request survives encoding and parsing, and other URI parsers can read it.
-func TestRequestsAreReadAsWritten(t *testing.T) {
+func TestRequestURIRoundTrip(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		v := invoice{
 			Address: cmdtest.OtherAddress(),
@@ -35,7 +35,7 @@ func TestRequestsAreReadAsWritten(t *testing.T) {
 	})
 }
 
-func TestRequestsOfOthers(t *testing.T) {
+func TestParseURI(t *testing.T) {
 	a := cmdtest.OtherAddress()
 	for uri, want := range map[string]invoice{
 		"cairn:" + a:                             {Address: a},
@@ -79,7 +79,7 @@ func TestSendPaysARequest(t *testing.T) {
 }
 
 // Every request has a new address, and its QR code fits into 80 columns.
-func TestRequestDrawsACode(t *testing.T) {
+func TestRequestPrintsQRCode(t *testing.T) {
 	dir := t.TempDir()
 	w, err := wallet.Create(filepath.Join(dir, cmdutil.WalletFile), "dev", wallet.PrefundedMnemonic, "", wallet.Options{NoPassphrase: true})
 	if err != nil {

@@ -10,7 +10,7 @@ import (
 	"cairn/wallet"
 )
 
-func TestPastedValues(t *testing.T) {
+func TestSendAcceptsPastedValues(t *testing.T) {
 	tx := cmdtest.ID("tx").String()
 	for _, s := range []string{" " + tx + "\n", tx[:30] + "\r\n  " + tx[30:], "`" + tx + "`,", "\u200b\"" + tx + "\"", "(" + tx + ")"} {
 		if got := cmdutil.Sanitize(s); got != tx {
@@ -30,7 +30,7 @@ func TestPastedValues(t *testing.T) {
 	f.Run(t, "send", to, "1 5").Expect(t, cmdutil.ExitFailure, "is not a number of CRN")
 }
 
-func TestWordsAsTheyStandOnPaper(t *testing.T) {
+func TestRestoreAcceptsNumberedWords(t *testing.T) {
 	var paper strings.Builder
 	for i, word := range strings.Fields(wallet.PrefundedMnemonic) {
 		paper.WriteString([]string{"1. ", "2) ", "3.", "4 "}[i%4] + word + []string{"\n", ", ", "\t"}[i%3])

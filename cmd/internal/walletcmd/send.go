@@ -22,6 +22,7 @@ type sendOptions struct {
 	all, signOnly, quiet bool
 }
 
+// SendCommand returns the command `cairn send`.
 func SendCommand() *cobra.Command {
 	var o sendOptions
 	cmd := &cobra.Command{

@@ -41,7 +41,7 @@ func acceptPayment(t *testing.T, f *cmdtest.FakeNode) *chain.Tx {
 	return tx
 }
 
-func TestSendPaysWithWhatIsFree(t *testing.T) {
+func TestSendUsesOnlySpendableCoins(t *testing.T) {
 	busy, young := cmdtest.Coin("busy", 1000), cmdtest.Coin("young", 1000)
 	busy.SpentBy = new(cmdtest.ID("earlier payment"))
 	young.Coinbase, young.Mature, young.Height = true, false, 40
@@ -120,7 +120,7 @@ func TestSendAllInSeveralPayments(t *testing.T) {
 }
 
 // send does not spend coins that are not worth their fee. Both balance and send report them.
-func TestDustIsNamed(t *testing.T) {
+func TestSendAndBalanceReportDust(t *testing.T) {
 	grain := func(name string) rpc.Coin {
 		c := cmdtest.Coin(name, 0)
 		c.Amount = 1
@@ -140,7 +140,7 @@ func TestDustIsNamed(t *testing.T) {
 	f.Run(t, "send", cmdtest.OtherAddress(), "1").Expect(t, cmdutil.ExitFailure, "0.00000000 CRN can be spent", "left out: 0.00000001 CRN in 1 coin that is not worth the fee")
 }
 
-func TestSendAsksForNothingTwice(t *testing.T) {
+func TestSendDryRunChangesNothing(t *testing.T) {
 	f, w := cmdtest.NewFakeNodeWithCoins(t, cmdtest.Coin("a", 3))
 	s := f.Run(t, "send", cmdtest.OtherAddress(), "1", "--dry-run")
 	s.Expect(t, cmdutil.ExitOK, "would send", "CRN to "+cmdtest.OtherAddress())
@@ -152,7 +152,7 @@ func TestSendAsksForNothingTwice(t *testing.T) {
 	}
 }
 
-func TestSendFollowsTheFeesOfAFullPool(t *testing.T) {
+func TestSendPaysMempoolMinimumFee(t *testing.T) {
 	f, _ := cmdtest.NewFakeNodeWithCoins(t, cmdtest.Coin("a", 3))
 	f.Answer("getmempoolinfo", rpc.PoolInfo{MinFee: 9000})
 	rateOf := func(args ...string) uint64 {
@@ -178,7 +178,7 @@ func TestSendFollowsTheFeesOfAFullPool(t *testing.T) {
 	}
 }
 
-func TestSendRefuses(t *testing.T) {
+func TestSendErrors(t *testing.T) {
 	f, _ := cmdtest.NewFakeNodeWithCoins(t, cmdtest.Coin("a", 3))
 	acceptPayment(t, f)
 	pay := func(args ...string) cmdtest.Result { return f.Run(t, append([]string{"send"}, args...)...) }
@@ -206,7 +206,7 @@ func TestSendRefuses(t *testing.T) {
 }
 
 // The error reports immature coins, and when they can be spent.
-func TestSendNamesWhatIsImmature(t *testing.T) {
+func TestSendReportsImmatureCoins(t *testing.T) {
 	young := cmdtest.Coin("young", 50)
 	young.Coinbase, young.Mature, young.Height = true, false, 40
 	f, _ := cmdtest.NewFakeNodeWithCoins(t, cmdtest.Coin("a", 3), young)
@@ -215,7 +215,7 @@ func TestSendNamesWhatIsImmature(t *testing.T) {
 }
 
 // The error reports the coins that our own unconfirmed payments spend.
-func TestSendNamesWhatIsHeld(t *testing.T) {
+func TestSendReportsCoinsInUnconfirmedPayments(t *testing.T) {
 	busy := cmdtest.Coin("busy", 50)
 	busy.SpentBy = new(cmdtest.ID("earlier payment"))
 	f, _ := cmdtest.NewFakeNodeWithCoins(t, cmdtest.Coin("a", 3), busy)
@@ -224,7 +224,7 @@ func TestSendNamesWhatIsHeld(t *testing.T) {
 
 var hexLine = regexp.MustCompile(`^[0-9a-f]+\n$`)
 
-func TestSendTellsRefusalFromSilence(t *testing.T) {
+func TestSendDistinguishesRejectionFromLostAnswer(t *testing.T) {
 	f, w := cmdtest.NewFakeNodeWithCoins(t, cmdtest.Coin("a", 3))
 	f.Answer("sendrawtransaction", rpc.Errorf(rpc.TxRejected, "txn-mempool-conflict"))
 	f.Run(t, "send", cmdtest.OtherAddress(), "1").Expect(t, cmdutil.ExitFailure, "rejected the payment", "txn-mempool-conflict")
@@ -257,7 +257,7 @@ func TestSendAndWait(t *testing.T) {
 		Expect(t, cmdutil.ExitUnknown, "sent ", fmt.Sprintf("cairn wait %v --confirmations 2 --nodes quorum --data-dir", tx.ID()))
 }
 
-func TestSendWantsItsOwnNetwork(t *testing.T) {
+func TestSendRejectsOtherNetwork(t *testing.T) {
 	f, _ := cmdtest.NewFakeNodeWithCoins(t, cmdtest.Coin("a", 3))
 	f.Answer("getnetworkparams", chain.Regtest())
 	f.Run(t, "send", cmdtest.OtherAddress(), "1").Expect(t, cmdutil.ExitFailure, `is for "dev", this is "regtest"`)
@@ -282,7 +282,7 @@ func TestBalanceAddsUp(t *testing.T) {
 }
 
 // A restored wallet does not know which addresses were used.
-func TestBalanceFindsForgottenAddresses(t *testing.T) {
+func TestBalanceDiscoversUsedAddresses(t *testing.T) {
 	f, w := cmdtest.NewFakeNodeWithCoins(t)
 	far, err := w.Address(wallet.Receive, 25)
 	if err != nil {
@@ -312,7 +312,7 @@ func TestBalanceFindsForgottenAddresses(t *testing.T) {
 	}
 }
 
-func TestSendWantsTheRightPassphrase(t *testing.T) {
+func TestSendRejectsWrongPassphrase(t *testing.T) {
 	f, w := cmdtest.NewFakeNodeWithCoins(t, cmdtest.Coin("a", 3))
 	sealed := filepath.Join(f.Dir, "sealed.json")
 	quick := wallet.Options{WorkFactor: 4}
@@ -336,7 +336,7 @@ func TestSendWantsTheRightPassphrase(t *testing.T) {
 }
 
 // --quiet prints only the payment's id.
-func TestSendQuietPrintsTheIDAlone(t *testing.T) {
+func TestSendQuietPrintsOnlyID(t *testing.T) {
 	f, _ := cmdtest.NewFakeNodeWithCoins(t, cmdtest.Coin("large", 20))
 	tx := acceptPayment(t, f)
 	if s := f.Run(t, "send", cmdtest.OtherAddress(), "12.5", "--quiet"); s.Code != cmdutil.ExitOK || s.Out != tx.ID().String()+"\n" {

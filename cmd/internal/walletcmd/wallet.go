@@ -14,6 +14,7 @@ import (
 	"cairn/wallet"
 )
 
+// WalletCommand returns the command `cairn wallet`.
 func WalletCommand() *cobra.Command {
 	return cmdutil.Group("wallet", "Manage wallets: create, restore, address, request, balance, history",
 		walletCreateCommand(), walletRestoreCommand(), walletListCommand(), walletAddressCommand(),
