@@ -111,7 +111,8 @@ func TestTextIsEscaped(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if bytes.Contains(page, []byte("<script>alert")) || bytes.Count(page, []byte("</script>")) != 2 {
+	const scripts = 3 // the startup script, the recording and the main script
+	if bytes.Contains(page, []byte("<script>alert")) || bytes.Count(page, []byte("</script>")) != scripts {
 		t.Error("the title is not escaped")
 	}
 }
