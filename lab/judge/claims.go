@@ -126,13 +126,13 @@ func (j *Judge) agree(s span) (Verdict, string) {
 	case common.found >= s.from && common != j.tree.genesis:
 		return Pass, fmt.Sprintf("all nodes share block %s, at height %d, at %s", common.id.Short(), common.height, j.seconds(s.to))
 	}
+	if c := j.conditionsAt(s.to); c.lossy() {
+		return j.lagUnderLoss(common, c, s.to)
+	}
 	calm := span{j.since(s.from, s.to), s.to}
 	found, needed := j.blocks(calm, nil), j.enough(agreeBlocks)
 	if j.disturbed(s.to) != "" {
 		needed = max(needed, settleBlocks)
-	}
-	if c := j.conditionsAt(s.to); c.lossy() && j.excuse(c) == "" {
-		needed = stallBlocks + 1
 	}
 	if found < needed {
 		return j.luck(found, needed, 1, 1, calm, fmt.Sprintf("the last common block, at height %d, is older", common.height))

@@ -106,6 +106,17 @@ func (j *Judge) liveDuring(c *conditions) (int64, Check) {
 	return s.blocks, result(ruleLive, 0, Fail, "%s", what)
 }
 
+// lagUnderLoss returns the verdict on the claim that all nodes agree, if messages are lost at the given time and the
+// last block that the nodes share is too old.
+func (j *Judge) lagUnderLoss(shared *block, c *conditions, at int64) (Verdict, string) {
+	found := j.blocks(span{max(c.from, shared.found+1), at}, nil)
+	what := fmt.Sprintf("the last common block, at height %d, is older, and %s found after it while messages were lost", shared.height, plural(found, "block was", "blocks were"))
+	if found <= stallBlocks {
+		return Unknown, fmt.Sprintf("%s. Correct nodes may need %d", what, stallBlocks)
+	}
+	return Fail, what
+}
+
 // stall is a period in which the chain that honest nodes share did not grow.
 type stall struct {
 	span

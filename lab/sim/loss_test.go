@@ -246,7 +246,7 @@ func TestJudgeSeesNetworkSplitByLoss(t *testing.T) {
 		{lossy, liveRule, nil, judge.Pass, "found while it did not grow"},
 		{lossy, liveRule, withoutRepeats, judge.Fail, "stayed at height"},
 		{lossy, converge, withoutRepeats, judge.Fail, "stayed at height"},
-		{lossy + "expect after 5m: all agree", "expect after 5m: all agree", withoutRepeats, judge.Fail, "last common block"},
+		{lossy + "expect all agree", "expect all agree", withoutRepeats, judge.Fail, "last common block"},
 		{lossy + "at 8m heal", liveRule, withoutRepeats, judge.Fail, "stayed at height"},
 		{lossy + "at 0s cut node1 | node2 node3\nat 9m heal\nat 9m lose 50%", liveRule, nil, judge.Pass, ""},
 		{lossy + "at 0s stop node3", liveRule, nil, judge.Pass, ""},
