@@ -153,9 +153,9 @@ func (u *user) block(miner chain.Address, txs ...*chain.Tx) *chain.Block {
 	return b
 }
 
-// shop returns an address that no earlier step has paid.
+// shop returns an address that no transaction in the model pays.
 func (u *user) shop() chain.Address {
-	key, err := schnorr.NewPrivateKey(chain.SumHash(fmt.Append(nil, "shop", len(u.history))))
+	key, err := schnorr.NewPrivateKey(chain.SumHash(fmt.Append(nil, "shop", len(u.order))))
 	u.must(err)
 	return key.Public()
 }
