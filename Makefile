@@ -216,7 +216,7 @@ endif
 
 bench-sim: go ## compare the simulator with SimBlock, of which SIMBLOCK=DIR is a clone; needs a JDK
 	@[ -n '$(SIMBLOCK)' ] || { echo 'usage: make bench-sim SIMBLOCK=DIR, where DIR is a clone of https://github.com/dsg-titech/simblock' >&2; exit 64; }
-	$(UNTIMED) -v -run '^TestBesideSimBlock$$' ./lab/sim -simblock '$(abspath $(SIMBLOCK))'
+	$(UNTIMED) -v -run '^TestSimulatorIsBenchmarkedAgainstSimBlock$$' ./lab/sim -simblock '$(abspath $(SIMBLOCK))'
 
 soak: go ## run five nodes under load for DURATION=3m, and plot their use of resources; writes to REPORTS
 	$(UNTIMED) -v -run '^TestSoak' ./test/crash -soak $(DURATION) $(OUT)

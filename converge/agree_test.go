@@ -23,7 +23,7 @@ func rows(text string) (list []Row) {
 	return list
 }
 
-func TestSummaries(t *testing.T) {
+func TestSummaryGivesDepthReachedByAllAndByQuorum(t *testing.T) {
 	for _, c := range []struct {
 		rows, all, quorum string
 		known             int
@@ -47,7 +47,7 @@ func TestSummaries(t *testing.T) {
 	}
 }
 
-func TestAgreement(t *testing.T) {
+func TestAgreedRequiresEnoughNodesAtGivenDepth(t *testing.T) {
 	for _, c := range []struct {
 		rows string
 		n    int64
@@ -80,7 +80,7 @@ func TestAgreement(t *testing.T) {
 	}
 }
 
-func TestAgreementNotesMissingPeers(t *testing.T) {
+func TestAgreedWarnsIfNodeHasNoPeers(t *testing.T) {
 	if v := Agreed(rows("9"), 3, All); !v.Yes || !strings.Contains(v.Note, "no peer") {
 		t.Errorf("%+v", v)
 	}
@@ -95,7 +95,7 @@ func TestAgreementNotesMissingPeers(t *testing.T) {
 	}
 }
 
-func TestParseWho(t *testing.T) {
+func TestParseWhoAcceptsAllQuorumOrNodeCount(t *testing.T) {
 	for _, s := range []string{"all", "quorum", "1", "12"} {
 		if w, err := ParseWho(s); err != nil || w.String() != s {
 			t.Errorf("%q became %v, %v", s, w, err)
@@ -108,7 +108,7 @@ func TestParseWho(t *testing.T) {
 	}
 }
 
-func TestSummaryAgreesWithVerdict(t *testing.T) {
+func TestDepthSummaryIsConsistentWithAgreed(t *testing.T) {
 	row := rapid.Custom(func(t *rapid.T) Row {
 		return Row{Fresh: rapid.Bool().Draw(t, "fresh") || rapid.Bool().Draw(t, "really"), Depth: Depth{
 			N: rapid.Int64Range(Off, 4).Draw(t, "depth"), Known: rapid.IntRange(0, 5).Draw(t, "known") > 0,

@@ -99,7 +99,7 @@ func depths(t *testing.T, want string, depth func(tip chain.Hash) Depth) {
 	}
 }
 
-func TestDepthOfAPaymentAcrossAFork(t *testing.T) {
+func TestPaymentDepthDependsOnBranchOfFork(t *testing.T) {
 	//           ┌ a2 ─ a3 ─ a4
 	// root ─ a1 ┤
 	//           └ b2 ─ b3
@@ -123,7 +123,7 @@ func TestDepthOfAPaymentAcrossAFork(t *testing.T) {
 	}
 }
 
-func TestDepthOfABlock(t *testing.T) {
+func TestBlockDepthIsCountedFromGivenTip(t *testing.T) {
 	g := newTestTree("a1 a2 a3", "a1 < b2 b3 b4").without("a2", "b3")
 	of := func(block string) func(chain.Hash) Depth {
 		return func(tip chain.Hash) Depth { return OfBlock(g, tip, id(block)) }
@@ -134,7 +134,7 @@ func TestDepthOfABlock(t *testing.T) {
 	depths(t, "a1:? b4:?", of("x"))
 }
 
-func TestDepthIsUnknownIfBodyIsMissing(t *testing.T) {
+func TestDepthIsUnknownIfBlockBodyIsMissing(t *testing.T) {
 	g := newTestTree("a1 a2 a3 a4", "a1 < b2 b3").without("a3")
 	ofTx := func(w Where) func(chain.Hash) Depth {
 		return func(tip chain.Hash) Depth { return OfTx(g, tip, w) }
@@ -169,7 +169,7 @@ func (g *testTree) walk(tip string, in, against map[string]bool) string {
 	return "0"
 }
 
-func TestDepthMatchesNaiveWalk(t *testing.T) {
+func TestDepthMatchesNaiveChainWalk(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		g := newTestTree()
 		names := []string{"root"}
@@ -200,7 +200,7 @@ func TestDepthMatchesNaiveWalk(t *testing.T) {
 	})
 }
 
-func TestDepthInJSON(t *testing.T) {
+func TestDepthIsEncodedAsJSONNumberOrNull(t *testing.T) {
 	list := []Depth{{N: 3, Known: true, Block: id("a")}, {N: Off, Known: true}, {Known: true}, {}}
 	text, err := json.Marshal(list)
 	if err != nil || string(text) != "[3,-1,0,null]" {

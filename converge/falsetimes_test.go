@@ -6,7 +6,7 @@ import (
 )
 
 // False timestamps gain nothing if the difficulty is fixed.
-func TestFalseTimestampsUnderFixedDifficulty(t *testing.T) {
+func TestFalseTimestampsGainNothingAtFixedDifficulty(t *testing.T) {
 	for _, q := range []float64{0.05, 0.1, 0.25, 0.3, 0.4, 0.45} {
 		for _, z := range []int{1, 2, 3, 6, 12, 30, 60} {
 			want, got := Reversal(q, z), ReversalByFalseTimes(q, z, Difficulty{Spacing: 1, HalfLife: 1e12})
@@ -18,7 +18,7 @@ func TestFalseTimestampsUnderFixedDifficulty(t *testing.T) {
 }
 
 // False timestamps gain more with faster retargeting and with deeper payments.
-func TestFalseTimestampsUnderRetargeting(t *testing.T) {
+func TestFalseTimestampsGainMoreWithFasterRetargeting(t *testing.T) {
 	slow, fast := Difficulty{Spacing: 15, HalfLife: 1200}, Difficulty{Spacing: 2, HalfLife: 60}
 	for _, q := range []float64{0.25, 0.3, 0.4} {
 		last := 0.0

@@ -7,7 +7,7 @@ import (
 
 // The probability that the attacker gets ahead matches the direct sum, which loses precision only for small
 // results.
-func TestReversalAheadMatchesDirectSum(t *testing.T) {
+func TestProbabilityOfAttackerLeadMatchesDirectSum(t *testing.T) {
 	choose := func(n, k int) float64 {
 		c := 1.0
 		for i := 1; i <= k; i++ {
@@ -33,7 +33,7 @@ func TestReversalAheadMatchesDirectSum(t *testing.T) {
 }
 
 // The mean is Eyal and Sirer's equation 8, and selfish mining pays from their threshold on.
-func TestSelfishMining(t *testing.T) {
+func TestSelfishMiningRevenueMatchesEyalSirerFormula(t *testing.T) {
 	for _, row := range table(t, "selfish_threshold.csv") {
 		g, from := number(t, row["gamma"]), number(t, row["alpha_threshold"])
 		for a := 0.01; a < 0.5; a += 0.01 {
@@ -49,7 +49,7 @@ func TestSelfishMining(t *testing.T) {
 	}
 }
 
-func TestStaleFraction(t *testing.T) {
+func TestStaleBlockFractionMatchesReferenceTable(t *testing.T) {
 	const many = 1 << 50
 	for _, row := range table(t, "dembo2020_delay.csv") {
 		x := number(t, row["lambda_Delta"])

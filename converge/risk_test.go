@@ -50,7 +50,7 @@ func number(t *testing.T, s string) float64 {
 // close12 compares with a number given to twelve significant digits.
 func close12(got, want float64) bool { return math.Abs(got-want) <= 6e-12*math.Abs(want) }
 
-func TestNakamotosTable(t *testing.T) {
+func TestDoubleSpendRiskMatchesNakamotosTable(t *testing.T) {
 	for _, row := range table(t, "nakamoto2008_section11.csv") {
 		q, z := number(t, row["q"]), int(number(t, row["z"]))
 		got := Nakamoto(q, z)
@@ -66,7 +66,7 @@ func TestNakamotosTable(t *testing.T) {
 	}
 }
 
-func TestRosenfeldsTable(t *testing.T) {
+func TestDoubleSpendRiskMatchesRosenfeldsTable(t *testing.T) {
 	for _, row := range table(t, "rosenfeld2014_table1.csv") {
 		for column, cell := range row {
 			n, isDepth := strings.CutPrefix(column, "n=")
@@ -81,7 +81,7 @@ func TestRosenfeldsTable(t *testing.T) {
 	}
 }
 
-func TestDepthForRiskOfOneInAThousand(t *testing.T) {
+func TestRequiredConfirmationsMatchPublishedTable(t *testing.T) {
 	for _, row := range table(t, "depth_for_risk_0.1pct.csv") {
 		q := number(t, row["q"])
 		exact, poisson := int(number(t, row["z_exact_printed"])), int(number(t, row["z_nakamoto_printed"]))
@@ -117,7 +117,7 @@ func exactly(q *big.Rat, z int) float64 {
 	return risk
 }
 
-func TestReversalMatchesExactArithmetic(t *testing.T) {
+func TestReversalProbabilityMatchesExactArithmetic(t *testing.T) {
 	for _, share := range []int64{1, 100, 500, 1000, 2000, 2400, 2500, 2600, 3300, 4000, 4500, 4900, 4999} {
 		q := big.NewRat(share, 10_000)
 		f, _ := q.Float64()
@@ -130,7 +130,7 @@ func TestReversalMatchesExactArithmetic(t *testing.T) {
 	}
 }
 
-func TestCentralBinomialCoefficients(t *testing.T) {
+func TestCentralBinomialCoefficientsMatchExactValues(t *testing.T) {
 	for _, z := range []int64{1, 2, 200, 201, 202, 1000} {
 		c := new(big.Rat).SetFrac(new(big.Int).Binomial(2*z, z), new(big.Int).Lsh(big.NewInt(1), uint(2*z)))
 		want, _ := c.Float64()
@@ -140,7 +140,7 @@ func TestCentralBinomialCoefficients(t *testing.T) {
 	}
 }
 
-func TestReversalWithNearlyHalfOfHashRate(t *testing.T) {
+func TestReversalProbabilityIsAccurateNearHalfOfHashRate(t *testing.T) {
 	// For q → ½ and z → ∞, P(z) → erfc((1−2q)·√z). The second term is what rounding
 	// takes away.
 	for _, q := range []float64{0.499, 0.4999, 0.49999} {
@@ -155,7 +155,7 @@ func TestReversalWithNearlyHalfOfHashRate(t *testing.T) {
 	}
 }
 
-func TestRiskEdgeCases(t *testing.T) {
+func TestRiskFunctionsHandleBoundaryAndNaNInputs(t *testing.T) {
 	for name, f := range map[string]func(float64, int) float64{"Reversal": Reversal, "Nakamoto": Nakamoto} {
 		for _, c := range []struct {
 			q    float64
@@ -183,7 +183,7 @@ func TestRiskEdgeCases(t *testing.T) {
 	}
 }
 
-func TestRiskFallsWithDepthAndGrowsWithTheAttacker(t *testing.T) {
+func TestRiskFallsWithDepthAndGrowsWithAttackerHashRate(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		q := rapid.Float64Range(0.001, 0.4999).Draw(t, "q")
 		z := rapid.IntRange(1, 20_000).Draw(t, "z")

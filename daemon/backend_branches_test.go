@@ -12,7 +12,7 @@ import (
 	"cairn/rpc"
 )
 
-func TestInvalidate(t *testing.T) {
+func TestInvalidateMovesTipBackUntilBlockIsReconsidered(t *testing.T) {
 	p := chain.Regtest()
 	a := start(t, p)
 	ids := a.generate(4)
@@ -51,7 +51,7 @@ func TestInvalidate(t *testing.T) {
 }
 
 // The headers of blocks are known before the blocks themselves.
-func TestSubmittedHeaders(t *testing.T) {
+func TestSubmittedHeadersAreKnownBeforeTheirBlocks(t *testing.T) {
 	p := chain.Regtest()
 	a, b := start(t, p), start(t, p)
 	ids := b.generate(3)
@@ -90,7 +90,7 @@ func TestSubmittedHeaders(t *testing.T) {
 }
 
 // Of two blocks at the same height, the node follows the one selected with Prefer, also after a restart.
-func TestPreferSurvivesRestart(t *testing.T) {
+func TestPreferredTipSurvivesRestart(t *testing.T) {
 	p := chain.Regtest()
 	cfg := config(t, p)
 	a := startWith(t, cfg)
@@ -116,7 +116,7 @@ func TestPreferSurvivesRestart(t *testing.T) {
 	}
 }
 
-func TestSnapshotDoesNotChange(t *testing.T) {
+func TestSnapshotIsUnaffectedByLaterBlocks(t *testing.T) {
 	p := chain.Regtest()
 	a := start(t, p)
 	tx := pay(p, 0, 1000, 1)
@@ -145,7 +145,7 @@ func TestSnapshotDoesNotChange(t *testing.T) {
 }
 
 // TryTxs accepts a child after its parent, and a replacement after the payment that it replaces.
-func TestTryTxsInOrder(t *testing.T) {
+func TestTryTxsAcceptsChildAndReplacementInOneBatch(t *testing.T) {
 	p := chain.Regtest()
 	a := start(t, p)
 	parent := pay(p, 0, 1000, 1)
@@ -166,7 +166,7 @@ func TestTryTxsInOrder(t *testing.T) {
 }
 
 // An invalidated block remains invalid after a restart, until it is reconsidered.
-func TestInvalidateSurvivesRestart(t *testing.T) {
+func TestInvalidatedBlockStaysInvalidAfterRestart(t *testing.T) {
 	p := chain.Regtest()
 	cfg := config(t, p)
 	a := startWith(t, cfg)

@@ -14,7 +14,7 @@ import (
 	"cairn/rpc"
 )
 
-func TestSubmitDuplicatesAndConflicts(t *testing.T) {
+func TestSubmitDetectsDuplicateAndConflictingPayments(t *testing.T) {
 	p := chain.Regtest()
 	a := start(t, p)
 	first, rival := pay(p, 0, 2000, 1), pay(p, 0, 1000, 2)
@@ -47,7 +47,7 @@ func TestSubmitDuplicatesAndConflicts(t *testing.T) {
 }
 
 // A peer that reconnects gets a new session number.
-func TestSessionNumbers(t *testing.T) {
+func TestReconnectedPeerGetsNewSessionNumber(t *testing.T) {
 	p := chain.Regtest()
 	a := start(t, p)
 	b := start(t, p, a)
@@ -73,7 +73,7 @@ func TestSessionNumbers(t *testing.T) {
 }
 
 // getpeerinfo reports when each peer last delivered something useful.
-func TestPeersReportContributions(t *testing.T) {
+func TestPeerInfoReportsTimeOfLastUsefulDelivery(t *testing.T) {
 	p := chain.Regtest()
 	a := start(t, p)
 	b := start(t, p, a)
@@ -87,7 +87,7 @@ func TestPeersReportContributions(t *testing.T) {
 	until(t, "b has the block of a", func() bool { return b.peers()[0].LastBlock >= b.peers()[0].Since })
 }
 
-func TestNetworkSwitch(t *testing.T) {
+func TestNetworkingCanBeDisabledAndEnabledAgain(t *testing.T) {
 	p := chain.Regtest()
 	a := start(t, p)
 	b := start(t, p, a)
@@ -107,7 +107,7 @@ func TestNetworkSwitch(t *testing.T) {
 	}
 }
 
-func TestConnectAndAddNode(t *testing.T) {
+func TestConnectDoesNotAddPersistentPeer(t *testing.T) {
 	p := chain.Regtest()
 	a, b := start(t, p), start(t, p)
 	n := a.Backend.Network
@@ -157,7 +157,7 @@ func TestLongUserAgentIsTruncated(t *testing.T) {
 }
 
 // An added address is dialled from then on, whether a node answers there or not.
-func TestAddNode(t *testing.T) {
+func TestAddNodeKeepsDiallingTheAddress(t *testing.T) {
 	p := chain.Regtest()
 	a, b := start(t, p), start(t, p)
 	const nobody = "/ip4/127.0.0.1/tcp/1"
@@ -196,7 +196,7 @@ func TestAddNode(t *testing.T) {
 }
 
 // Snapshots taken while a miner is running are consistent in themselves.
-func TestSnapshotsAreConsistent(t *testing.T) {
+func TestSnapshotsAreConsistentWhileMining(t *testing.T) {
 	p := chain.Regtest()
 	a := start(t, p)
 	a.generate(1)
@@ -242,7 +242,7 @@ func TestSnapshotsAreConsistent(t *testing.T) {
 }
 
 // The operator gets a warning about a persistent peer of another network, with the remedy.
-func TestWarningAboutPeerOfOtherNetwork(t *testing.T) {
+func TestNodeWarnsAboutPersistentPeerOnOtherNetwork(t *testing.T) {
 	other := start(t, chain.Dev())
 	a := start(t, chain.Regtest(), other)
 	until(t, "a warning appears", func() bool { return len(a.Control.Warnings()) == 1 })

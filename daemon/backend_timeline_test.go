@@ -48,7 +48,7 @@ func (p *testNode) follows(name string) int64 {
 
 // When a connection ends, the timeline immediately shows a move to no known block. After the peer reconnects, its
 // tip is known again.
-func TestLostConnectionIsRecorded(t *testing.T) {
+func TestTimelineRecordsLostPeerConnection(t *testing.T) {
 	p := chain.Regtest()
 	a := start(t, p)
 	b := start(t, p, a)

@@ -51,7 +51,7 @@ func (w *withholder) Answer(now chain.Time, from node.Peer, q node.Request) (nod
 
 // A Byzantine node withholds a block. Once it claims its tip, other nodes fetch the block as soon as it answers,
 // and its own node continues to work meanwhile.
-func TestByzantineNodeWithholdsBlock(t *testing.T) {
+func TestWithheldBlockIsFetchedOnceByzantineNodeAnswers(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		const late = 3 * time.Second
 		v := newVirtual(t, chain.Regtest())

@@ -74,7 +74,7 @@ func dismiss(on *testNode, peer string) []string {
 	return on.Backend.Network.(rpc.Dismisser).Dismiss(peer)
 }
 
-func TestVanishedPeerCountsUntilItReturns(t *testing.T) {
+func TestUnreachablePeerStillCountsTowardAgreement(t *testing.T) {
 	inClassroom(t, func(c *classroom) {
 		c.down.Store(true)
 		block := c.teacher.generate(6)[0]
@@ -94,7 +94,7 @@ func TestVanishedPeerCountsUntilItReturns(t *testing.T) {
 	})
 }
 
-func TestVanishedPeerExpiresUnlessPersistent(t *testing.T) {
+func TestUnreachablePeerExpiresUnlessPersistent(t *testing.T) {
 	inClassroom(t, func(c *classroom) {
 		c.down.Store(true)
 		c.disagreesFor(30*time.Minute, c.teacher, c.teacher.generate(1)[0])
@@ -104,7 +104,7 @@ func TestVanishedPeerExpiresUnlessPersistent(t *testing.T) {
 	})
 }
 
-func TestVanishedPeerCanBeDismissed(t *testing.T) {
+func TestUnreachablePeerCanBeExcludedFromAgreement(t *testing.T) {
 	inClassroom(t, func(c *classroom) {
 		if names := dismiss(c.teacher, ""); len(names) != 0 {
 			c.Errorf("dismissed a connected peer: %v", names)
@@ -128,7 +128,7 @@ func TestVanishedPeerCanBeDismissed(t *testing.T) {
 	})
 }
 
-func TestVanishedPeerCanBeForgotten(t *testing.T) {
+func TestForgottenPeerNoLongerCountsTowardAgreement(t *testing.T) {
 	inClassroom(t, func(c *classroom) {
 		c.down.Store(true)
 		time.Sleep(time.Minute)
@@ -139,7 +139,7 @@ func TestVanishedPeerCanBeForgotten(t *testing.T) {
 	})
 }
 
-func TestVanishedPeerCountsAfterARestart(t *testing.T) {
+func TestUnreachablePeerIsRememberedAcrossRestart(t *testing.T) {
 	for name, after := range map[string]time.Duration{"before the timeout": time.Second, "after the timeout": time.Minute} {
 		t.Run(name, func(t *testing.T) {
 			inClassroom(t, func(c *classroom) {
@@ -160,7 +160,7 @@ func TestVanishedPeerCountsAfterARestart(t *testing.T) {
 	}
 }
 
-func TestClosedPeerDoesNotCount(t *testing.T) {
+func TestCleanlyClosedPeerDoesNotCountTowardAgreement(t *testing.T) {
 	for name, c := range map[string]struct {
 		leave   func(*classroom) error
 		counted int
@@ -185,7 +185,7 @@ func TestClosedPeerDoesNotCount(t *testing.T) {
 }
 
 // The connection stays open, as in the lab, for longer than the student's last claim is remembered.
-func TestSilentPeerCountsWhileConnected(t *testing.T) {
+func TestSilentConnectedPeerCountsTowardAgreement(t *testing.T) {
 	inClassroom(t, func(c *classroom) {
 		c.teacher.Daemon.Network().Lose(c.student.self, 100)
 		c.disagreesFor(2*time.Minute, c.teacher, c.teacher.generate(1)[0])
@@ -195,7 +195,7 @@ func TestSilentPeerCountsWhileConnected(t *testing.T) {
 	})
 }
 
-func TestDelayedClaimKeepsItsAge(t *testing.T) {
+func TestAgeOfPeerTipReportIncludesNetworkDelay(t *testing.T) {
 	inClassroom(t, func(c *classroom) {
 		c.slow.Store(int64(4 * time.Second))
 		block := c.student.generate(1)[0]

@@ -41,7 +41,7 @@ func TestSignaturesAreVerifiedOnce(t *testing.T) {
 
 // Of five blocks in one answer, the fourth contains a payment with an invalid signature, and the fifth builds on
 // it. Their proof of work is valid, so the peer that serves them is not at fault.
-func TestInvalidSignatureAmongManyBlocks(t *testing.T) {
+func TestBlockWithBadSignatureIsRejectedWithinBatch(t *testing.T) {
 	p := chain.Regtest()
 	crook := &liar{}
 	a := startWith(t, crook.between(config(t, p)))

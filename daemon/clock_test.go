@@ -9,7 +9,7 @@ import (
 
 // Whatever the machine's clock does, the node's time never goes back and never stops, and it agrees with the clock
 // again later.
-func TestMonotonicClock(t *testing.T) {
+func TestNodeTimeAdvancesWhenSystemClockGoesBack(t *testing.T) {
 	clock, moment := time.UnixMilli(5000), time.Now()
 	line := monotonicClock{clock: func() time.Time { return clock }}
 	for _, at := range []struct{ passed, clock, want, ahead int64 }{

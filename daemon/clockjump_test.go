@@ -19,7 +19,7 @@ func (j *settableClock) now() time.Time { return time.Now().Add(time.Duration(j.
 
 // The clock is set forward, back and far back, and then jumps like after an hour of sleep. The node keeps its
 // peer, mines valid blocks, and accepts the peer's blocks. It warns when its clock went back.
-func TestClockJumps(t *testing.T) {
+func TestNodeKeepsPeerAndMinesAfterClockJumps(t *testing.T) {
 	p := chain.Regtest()
 	clock := &settableClock{}
 	cfg := config(t, p)
@@ -60,7 +60,7 @@ func TestClockJumps(t *testing.T) {
 
 // If a node's clock is far ahead, its peers postpone its blocks but do not condemn them. The blocks win once their
 // time has come, unless the others found more work meanwhile.
-func TestClockFarAhead(t *testing.T) {
+func TestPeersPostponeBlocksWithFutureTimestamps(t *testing.T) {
 	p := chain.Regtest()
 	clock := &settableClock{}
 	cfg := config(t, p)
@@ -86,7 +86,7 @@ func (p *testNode) warns(text string) bool {
 
 // With only two clocks it is impossible to know which one is wrong. Both nodes warn and continue to mine. Once one
 // clock is corrected, both warnings end.
-func TestTwoClocksThatDiffer(t *testing.T) {
+func TestTwoNodesWithClockSkewWarnAndKeepMining(t *testing.T) {
 	for _, off := range []time.Duration{time.Minute, -time.Minute} {
 		p := chain.Dev()
 		clock := &settableClock{}
@@ -111,7 +111,7 @@ func TestTwoClocksThatDiffer(t *testing.T) {
 
 // If most of several peers disagree with a node's clock, the node warns and does not mine, while the others do.
 // Once the clock is corrected, the node mines again, with the same peers.
-func TestClockThatDiffersFromSeveralPeers(t *testing.T) {
+func TestMiningPausesWhileClockDiffersFromMostPeers(t *testing.T) {
 	for text, off := range map[string]time.Duration{"your clock is 1800 s ahead of your peers': set it": 30 * time.Minute, "your clock is 1800 s behind your peers': set it": -30 * time.Minute} {
 		p := chain.Dev()
 		clock := &settableClock{}
@@ -139,7 +139,7 @@ func TestClockThatDiffersFromSeveralPeers(t *testing.T) {
 
 // After a clock that was ahead is corrected, the best block is in the future, and the node warns that it cannot
 // mine.
-func TestBestBlockFromTheFuture(t *testing.T) {
+func TestNodeWarnsIfTipTimestampIsInTheFuture(t *testing.T) {
 	p := chain.Regtest()
 	clock := &settableClock{}
 	clock.off.Store(int64(5 * time.Hour))

@@ -17,7 +17,7 @@ import (
 
 // A node receives the compact block of a block with a payment that it does not have, from peers that answer in
 // different ways.
-func TestCompactBlocksWithMissingTransaction(t *testing.T) {
+func TestIncompleteCompactBlockCausesOneRequestToPeer(t *testing.T) {
 	p := chain.Regtest()
 	secret := chaintest.Block(p, p.GenesisState(), chaintest.Plan{Pay: chaintest.Address(1), Txs: []*chain.Tx{pay(p, 0, 1000, 1)}})
 	other := chaintest.Block(p, p.GenesisState(), chaintest.Plan{Name: "another", Pay: chaintest.Address(3), Txs: []*chain.Tx{pay(p, 1, 1000, 1)}})
@@ -72,7 +72,7 @@ func TestCompactBlocksWithMissingTransaction(t *testing.T) {
 }
 
 // The node sends no request for a known block, nor for one without proof of work.
-func TestCompactBlocksThatNeedNoRequest(t *testing.T) {
+func TestKnownOrUnminedCompactBlockCausesNoRequest(t *testing.T) {
 	p := chain.Regtest()
 	sender := &liar{}
 	a := startWith(t, sender.between(config(t, p)))
@@ -97,7 +97,7 @@ func TestCompactBlocksThatNeedNoRequest(t *testing.T) {
 
 // If a block arrives through headers and body before its compact block, the compact block is relayed once, and its
 // payments, which are no longer in the mempool, are not requested.
-func TestCompactBlockAfterItsBlock(t *testing.T) {
+func TestCompactBlockArrivingAfterFullBlockIsRelayedOnce(t *testing.T) {
 	p := chain.Regtest()
 	sender := &liar{}
 	a := startWith(t, sender.between(config(t, p)))
@@ -133,7 +133,7 @@ func TestCompactBlockAfterItsBlock(t *testing.T) {
 // Compact blocks with a valid header and invented short ids use up their sender's budget only. After that they are
 // neither read nor followed by requests, and no peer is blamed. A header that is invalid at its place, or whose
 // announcement is known, causes no request at all.
-func TestUselessCompactBlocksAreCharged(t *testing.T) {
+func TestBogusCompactBlocksAreRateLimitedPerSender(t *testing.T) {
 	if testing.Short() {
 		t.Skip("slow")
 	}
@@ -204,7 +204,7 @@ func bend(p *chain.Params, of *chain.Block) *chain.Block {
 
 // A peer claims 300 nonexistent blocks. Only a limited number of the claims wait for their compact blocks; the
 // others are processed immediately.
-func TestPendingTipClaimsAreLimited(t *testing.T) {
+func TestTipAnnouncementsAwaitingBlocksAreLimited(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		v := newVirtual(t, chain.Regtest())
 		crook, b, _ := v.join(nil), v.join(nil), v.join(nil)

@@ -31,7 +31,7 @@ func opinion(t *testing.T, n *testNode, tx chain.Hash, peer string) (rpc.Agreeme
 func is(depth *int64, want int64) bool { return depth != nil && *depth == want }
 
 // A peer follows a tip that this node does not know, and serves no headers.
-func TestUnknownTipHasNoDepth(t *testing.T) {
+func TestDepthIsUnknownForPeerOnUnknownTip(t *testing.T) {
 	p := chain.Regtest()
 	l := chaintest.Open(p)
 	secret := l.Grow(3, "secret", chaintest.Address(1))[2]
@@ -62,7 +62,7 @@ func TestUnknownTipHasNoDepth(t *testing.T) {
 
 // Of three persistent peers, one was never connected and one disconnects. Both count as not having the payment,
 // until they are removed.
-func TestPersistentPeersCountWhileDown(t *testing.T) {
+func TestOfflinePersistentPeersCountTowardAgreement(t *testing.T) {
 	p := chain.Regtest()
 	const nobody = "/ip4/127.0.0.1/tcp/1"
 	b, c := start(t, p), start(t, p)
@@ -109,7 +109,7 @@ func TestPersistentPeersCountWhileDown(t *testing.T) {
 	})
 }
 
-func TestDepthsOfBlocksAndUnknownIDs(t *testing.T) {
+func TestDepthQueryFindsBlocksAndRejectsUnknownIDs(t *testing.T) {
 	p := chain.Regtest()
 	a := start(t, p)
 	ids := a.generate(4)

@@ -178,7 +178,7 @@ const watchOf = "CAIRN_TEST_WATCH"
 // gather starts a process with a thousand clients, and waits until all are connected.
 func gather(b *testing.B, addr string) {
 	b.Helper()
-	c := exec.Command(os.Args[0], "-test.run=^TestWatchInAnotherProcess$")
+	c := exec.Command(os.Args[0], "-test.run=^TestHelperProcessWatchesNodeForBenchmark$")
 	c.Env = append(os.Environ(), watchOf+"="+addr)
 	in, err := c.StdinPipe()
 	if err != nil {
@@ -200,8 +200,8 @@ func gather(b *testing.B, addr string) {
 	}
 }
 
-// TestWatchInAnotherProcess is the main function of the process that gather starts.
-func TestWatchInAnotherProcess(t *testing.T) {
+// TestHelperProcessWatchesNodeForBenchmark is the main function of the process that gather starts.
+func TestHelperProcessWatchesNodeForBenchmark(t *testing.T) {
 	addr := os.Getenv(watchOf)
 	if addr == "" {
 		t.Skip("a part of BenchmarkWatchers")

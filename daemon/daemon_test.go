@@ -40,7 +40,7 @@ func TestLateNodeCatchesUp(t *testing.T) {
 }
 
 // The peers of a late node disconnect one after another while it catches up.
-func TestLateNodeCatchesUpFromAnyPeer(t *testing.T) {
+func TestLateNodeCatchesUpWhilePeersDisconnect(t *testing.T) {
 	p := chain.Regtest()
 	a := start(t, p)
 	b, c := start(t, p, a), start(t, p, a)
@@ -59,7 +59,7 @@ func TestLateNodeCatchesUpFromAnyPeer(t *testing.T) {
 	}
 }
 
-func TestNodesAgreeAfterSplit(t *testing.T) {
+func TestNodesAgreeOnTipAfterNetworkPartition(t *testing.T) {
 	p := chain.Regtest()
 	a := start(t, p)
 	b := start(t, p, a)
@@ -109,7 +109,7 @@ func ruledOut(p *testNode, loser, winner chain.Hash) bool {
 		a.All != nil && *a.All == -1
 }
 
-func TestMinersOnTwoNodesAgree(t *testing.T) {
+func TestTwoMiningNodesConvergeOnOneChain(t *testing.T) {
 	p := quick(t)
 	a := start(t, p)
 	b := start(t, p, a)

@@ -65,7 +65,7 @@ func TestBlockIsDownloadedFromSeveralPeers(t *testing.T) {
 
 // A node can download a block from several peers even if some of them do not answer, have nothing, or serve wrong
 // transactions.
-func TestBlockDownloadWithDishonestPeers(t *testing.T) {
+func TestBlockDownloadSucceedsDespiteDishonestPeers(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		v := newVirtual(t, chain.Regtest())
 		a := v.join(nil)

@@ -143,7 +143,7 @@ func (w *stream) follows(tip chain.Hash) chain.Hash {
 	return tip
 }
 
-func TestReorganisationEvents(t *testing.T) {
+func TestReorgPublishesBlockAndPaymentEvents(t *testing.T) {
 	p := chain.Regtest()
 	a := start(t, p)
 	b := start(t, p, a)
@@ -225,7 +225,7 @@ func resumes(t *testing.T, again, w *stream, from event) {
 
 // The block events stay consistent when a branch is invalidated and reconsidered, and when blocks arrive faster
 // than their events are published.
-func TestBlockEventsAreConsistent(t *testing.T) {
+func TestBlockEventsStayConsistentAcrossInvalidation(t *testing.T) {
 	p := chain.Regtest()
 	a := start(t, p)
 	w := listen(t, a.serve(), "")

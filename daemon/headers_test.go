@@ -9,7 +9,7 @@ import (
 
 // A new peer that knows no blocks gets the headers of all of them, including those that the node does not hold in
 // memory after a restart.
-func TestOldHeadersComeFromTheDisk(t *testing.T) {
+func TestOldHeadersAreServedFromDiskAfterRestart(t *testing.T) {
 	p := chain.Regtest()
 	cfg := config(t, p)
 	a := startWith(t, cfg)

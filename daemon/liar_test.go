@@ -162,7 +162,7 @@ func lies(p *chain.Params) map[string]lie {
 // A node first knows one peer, which lies in one kind of answer, and then an honest one. It blames the liar only
 // for answers that no honest peer gives, and it ends on the honest chain. The test uses virtual time, because the
 // node waits longer after each failed request.
-func TestSyncWithDishonestPeer(t *testing.T) {
+func TestSyncReachesHonestChainDespiteLyingPeer(t *testing.T) {
 	p := chain.Regtest()
 	for name, l := range lies(p) {
 		t.Run(name, func(t *testing.T) {
@@ -245,7 +245,7 @@ func (l lie) only() func(ctx context.Context, q node.Request, a node.Answer) (no
 }
 
 // A failed hello is repeated.
-func TestHelloIsRepeated(t *testing.T) {
+func TestFailedHandshakeIsRetried(t *testing.T) {
 	p := chain.Regtest()
 	crook := &liar{}
 	a := startWith(t, crook.between(config(t, p)))

@@ -5,7 +5,7 @@ import (
 	"time"
 )
 
-func TestLongestStepIsForgottenAfterTwoMinutes(t *testing.T) {
+func TestLongestStepDurationExpiresAfterTwoMinutes(t *testing.T) {
 	var s steps
 	began := time.Unix(1_900_000_000, 0)
 	at := func(seconds int) time.Time { return began.Add(time.Duration(seconds) * time.Second) }

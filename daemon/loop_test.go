@@ -26,7 +26,7 @@ func held(t *testing.T, ctx context.Context) (l *loop, let func()) {
 	return l, func() { close(free) }
 }
 
-func TestCancelledCallDoesNotRun(t *testing.T) {
+func TestEventLoopSkipsCancelledCall(t *testing.T) {
 	life, end := context.WithCancel(context.Background())
 	l, let := held(t, life)
 	impatient, leave := context.WithCancelCause(context.Background())
@@ -43,7 +43,7 @@ func TestCancelledCallDoesNotRun(t *testing.T) {
 	<-l.ended
 }
 
-func TestWaitingCallsFailWhenLoopStops(t *testing.T) {
+func TestQueuedCallsFailWhenEventLoopStops(t *testing.T) {
 	life, end := context.WithCancel(context.Background())
 	l, let := held(t, life)
 	var all sync.WaitGroup

@@ -38,7 +38,7 @@ func (p *testNode) counts(name string, labels ...string) (v float64, found bool)
 }
 
 // Two nodes in one process have separate metrics with the correct values.
-func TestMetrics(t *testing.T) {
+func TestNodesInOneProcessReportSeparateMetrics(t *testing.T) {
 	p := chain.Regtest()
 	a := start(t, p)
 	b := start(t, p, a)

@@ -60,7 +60,7 @@ func (w *templateRecorder) saw(id chain.Hash) bool {
 
 // The test makes 40 payments, each after a template contains the previous one. As the miner fetches a template
 // every five seconds in any case, the test would time out if fees did not renew it.
-func TestFeesRenewTheTemplate(t *testing.T) {
+func TestNewFeesRefreshBlockTemplate(t *testing.T) {
 	p := hard(t)
 	w, cfg := watched(config(t, p))
 	cfg.HashRate, cfg.Mine = 1, true
@@ -82,7 +82,7 @@ func TestFeesRenewTheTemplate(t *testing.T) {
 }
 
 // Act causes a new template immediately, before any time passes.
-func TestActRenewsTheTemplate(t *testing.T) {
+func TestActRefreshesBlockTemplateImmediately(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var w *templateRecorder
 		a := newVirtual(t, hard(t)).join(func(cfg daemon.Config) daemon.Config {
@@ -156,7 +156,7 @@ func (r rejectingBehaviour) Block(now chain.Time, from node.Peer, bs ...chain.Ch
 	return r.Behaviour.Block(now, from, bs...)
 }
 
-func TestRejectedOwnBlockIsReported(t *testing.T) {
+func TestNodeReportsRejectionOfBlockItMined(t *testing.T) {
 	p := quick(t)
 	cfg := config(t, p)
 	cfg.Player = func(n *node.Node) node.Behaviour { return rejectingBehaviour{n} }
@@ -184,7 +184,7 @@ func TestMinerContinuesAfterEachBlock(t *testing.T) {
 	until(t, "a hundred blocks", func() bool { return a.tip().Height >= 100 })
 }
 
-func TestMiningNeedsAddress(t *testing.T) {
+func TestMiningRequiresRewardAddress(t *testing.T) {
 	cfg := config(t, chain.Regtest())
 	cfg.HasPay = false
 	a := startWith(t, cfg)
@@ -215,7 +215,7 @@ func TestMiningPausesIfClockIsBehindPeers(t *testing.T) {
 	}
 }
 
-func TestGenerateAfterClose(t *testing.T) {
+func TestGenerateFailsOnClosedNode(t *testing.T) {
 	a := start(t, chain.Regtest())
 	a.Close()
 	_, err := a.Node.Generate(t.Context(), 1, chaintest.Address(1), 0)

@@ -6,7 +6,7 @@ import (
 	"cairn/chain"
 )
 
-func TestSyncRateEstimate(t *testing.T) {
+func TestSyncRateIsEstimatedFromRecentSamples(t *testing.T) {
 	var p pace
 	says := func(s paceSample, wantBlocks, wantTxs float64) {
 		t.Helper()

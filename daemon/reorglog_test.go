@@ -75,7 +75,7 @@ func TestFormerBestBranchIsReportedAsConnected(t *testing.T) {
 }
 
 // savemempool writes the mempool to disk before it returns.
-func TestSavedPool(t *testing.T) {
+func TestSaveMempoolWritesToDiskBeforeReturning(t *testing.T) {
 	p := chain.Regtest()
 	cfg := config(t, p)
 	cfg.Place = "/somewhere"
@@ -98,7 +98,7 @@ type readOnly struct{ daemon.Store }
 func (readOnly) Put(string, []byte) error { return errFull }
 
 // If the disk fills up while a record is written, the node can still start.
-func TestIncompleteRecordOnAFullDisk(t *testing.T) {
+func TestNodeStartsAfterFullDiskTruncatedRecord(t *testing.T) {
 	cfg := config(t, chain.Regtest())
 	if err := cfg.Store.Put("daemon/reorg/0/0", []byte("{")); err != nil {
 		t.Fatal(err)

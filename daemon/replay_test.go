@@ -120,7 +120,7 @@ func soundStore(t *testing.T, p *chain.Params, s *store.Memory) {
 }
 
 // The tip moves to another branch as soon as that has more work.
-func TestBuilderSwitchesImmediately(t *testing.T) {
+func TestBuilderSwitchesToHeavierBranchImmediately(t *testing.T) {
 	p := chaintest.Easy()
 	best, _ := fork(p, 30)
 	l := chaintest.Open(p)
@@ -164,7 +164,7 @@ func TestBuilderRejectsInvalidBranch(t *testing.T) {
 }
 
 // An invalid block is rejected with its descendants, and the other blocks are accepted.
-func TestBuilderRejectsInvalidBlocks(t *testing.T) {
+func TestBuilderRejectsInvalidBlockAndItsDescendants(t *testing.T) {
 	p := chaintest.Easy()
 	for name, c := range map[string]struct {
 		spoil func(*chain.Block)
@@ -191,7 +191,7 @@ func TestBuilderRejectsInvalidBlocks(t *testing.T) {
 }
 
 // Replay keeps the order of the blocks. It ends with an error of the source or of take, or when ctx is cancelled.
-func TestReplayKeepsOrderAndEnds(t *testing.T) {
+func TestReplayKeepsBlockOrderAndStopsOnError(t *testing.T) {
 	p := chaintest.Easy()
 	best, _ := fork(p, 30)
 	var got []chain.Hash

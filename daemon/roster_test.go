@@ -10,7 +10,7 @@ import (
 )
 
 // However many peers vanish, the roster stays small, and counts some peer until the last one has expired.
-func TestRosterIsBounded(t *testing.T) {
+func TestListOfUnreachablePeersIsBounded(t *testing.T) {
 	r := &roster{peers: map[node.Peer]rosterEntry{}}
 	const last = chain.Time(4 * maxVanished)
 	for now := chain.Time(1); now <= last; now++ {

@@ -119,7 +119,7 @@ func TestAcknowledgedPaymentsSurviveKill(t *testing.T) {
 
 // After a clean shutdown, other users' payments return to the mempool and do not become our own. Confirmed
 // payments do not return.
-func TestPoolSurvivesStop(t *testing.T) {
+func TestMempoolSurvivesCleanShutdown(t *testing.T) {
 	p := chain.Regtest()
 	cfg := config(t, p)
 	disk := cfg.Store
@@ -151,7 +151,7 @@ func TestPoolSurvivesStop(t *testing.T) {
 }
 
 // The slots of settled payments are reused, so that the store does not grow.
-func TestSavedPaymentSlotsAreReused(t *testing.T) {
+func TestStorageOfSettledPaymentsIsReused(t *testing.T) {
 	p := chain.Regtest()
 	cfg := config(t, p)
 	a := startWith(t, cfg)
@@ -168,7 +168,7 @@ func TestSavedPaymentSlotsAreReused(t *testing.T) {
 }
 
 // Payments with many confirmations are deleted from disk, so that the next start does not read them.
-func TestSettledPaymentsAreDeleted(t *testing.T) {
+func TestDeeplyConfirmedPaymentsLeaveSavedMempool(t *testing.T) {
 	p := chain.Regtest()
 	cfg := config(t, p)
 	a := startWith(t, cfg)
@@ -193,7 +193,7 @@ func TestSettledPaymentsAreDeleted(t *testing.T) {
 }
 
 // If a payment was replaced and the replacement is confirmed, both are deleted from disk.
-func TestReplacedPaymentsAreDeleted(t *testing.T) {
+func TestReplacedPaymentsLeaveSavedMempool(t *testing.T) {
 	p := chain.Regtest()
 	cfg := config(t, p)
 	a := startWith(t, cfg)
@@ -306,7 +306,7 @@ func forget(t *testing.T, s daemon.Store) {
 
 // Payments that an older version saved in the database return to the mempool, and are deleted from the database
 // with the first save.
-func TestMempoolOfOlderVersion(t *testing.T) {
+func TestMempoolSavedByOlderVersionIsMigrated(t *testing.T) {
 	p := chain.Regtest()
 	cfg := config(t, p)
 	a := startWith(t, cfg)
@@ -343,7 +343,7 @@ func TestMempoolOfOlderVersion(t *testing.T) {
 }
 
 // An idle node saves its mempool 144 times a day, which must not make its folder grow.
-func TestSavingMempoolDoesNotGrowFolder(t *testing.T) {
+func TestRepeatedMempoolSavesDoNotIncreaseDiskUsage(t *testing.T) {
 	if testing.Short() {
 		t.Skip("slow")
 	}
@@ -400,7 +400,7 @@ func folderSize(t *testing.T, dir string) (sum int64) {
 
 // A reorganisation can undo the confirmation of a payment from before a restart, so a new payment must not
 // overwrite it on disk.
-func TestConfirmedPaymentKeepsItsSlotAfterRestart(t *testing.T) {
+func TestSavedConfirmedPaymentIsNotOverwrittenAfterRestart(t *testing.T) {
 	p := chain.Regtest()
 	cfg := config(t, p)
 	a := startWith(t, cfg)
@@ -460,7 +460,7 @@ func TestConfirmedPaymentsAreNotFetchedAgain(t *testing.T) {
 }
 
 // Saved payments that are confirmed are not checked again at the start.
-func TestConfirmedPaymentsAreNotCheckedAgain(t *testing.T) {
+func TestConfirmedPaymentsAreNotRevalidatedAtStartup(t *testing.T) {
 	p := chain.Regtest()
 	cfg := config(t, p)
 	a := startWith(t, cfg)

@@ -94,7 +94,7 @@ func (b failingBehaviour) Tick(now chain.Time) (node.Outcome, error) {
 	return b.Behaviour.Tick(now)
 }
 
-func TestFailingByzantineBehaviourStopsNode(t *testing.T) {
+func TestFailureInByzantineBehaviourCodeStopsNode(t *testing.T) {
 	p := chain.Regtest()
 	for name, flaw := range map[string]failingBehaviour{"in an answer": {answer: true}, "in time": {tick: true}} {
 		t.Run(name, func(t *testing.T) {
@@ -117,7 +117,7 @@ func TestFailingByzantineBehaviourStopsNode(t *testing.T) {
 }
 
 // Two nodes are closed while they mine, pay and answer queries.
-func TestCloseUnderLoad(t *testing.T) {
+func TestNodesCloseCleanlyUnderLoad(t *testing.T) {
 	before := goleak.IgnoreCurrent()
 	p := quick(t)
 	a := start(t, p)
@@ -208,7 +208,7 @@ func TestNewCleansUpAfterErrors(t *testing.T) {
 }
 
 // A peer calls a node before New has set its network, and again after New has failed.
-func TestPeersCallBeforeNetworkIsSet(t *testing.T) {
+func TestNodeToleratesPeerRequestsDuringStartup(t *testing.T) {
 	p := chain.Regtest()
 	for _, fails := range []bool{false, true} {
 		cfg := config(t, p)
@@ -232,7 +232,7 @@ func TestPeersCallBeforeNetworkIsSet(t *testing.T) {
 	}
 }
 
-func TestRestartContinuesChain(t *testing.T) {
+func TestRestartedNodeResumesFromStoredChain(t *testing.T) {
 	p := chain.Regtest()
 	dir := t.TempDir()
 	open := func() *store.Badger {

@@ -12,7 +12,7 @@ import (
 
 // The timeline records a claimed tip before its block arrives, but only if it has proof of work. Otherwise a
 // single peer could fill the timeline with invented tips.
-func TestInventedTipsAreNotRecorded(t *testing.T) {
+func TestTimelineIgnoresTipsWithoutProofOfWork(t *testing.T) {
 	p := chain.Regtest()
 	n, err := node.New(1_900_000_000_000, node.Config{Params: p, Store: store.NewMemory(p), Peer: "me"})
 	if err != nil {
@@ -53,7 +53,7 @@ func (c *countingTree) At(height uint64) (chain.Hash, error) {
 
 // Peers that follow a long side branch cost no more look-ups than a single one, whatever their number and their
 // tips.
-func TestPeersOnOneBranchShareLookups(t *testing.T) {
+func TestPeersOnSameBranchShareBlockLookups(t *testing.T) {
 	p := chain.Regtest()
 	const now, long, peers = 1_900_000_000_000, 60, 40
 	s := &countingTree{Memory: store.NewMemory(p)}
@@ -98,7 +98,7 @@ func TestPeersOnOneBranchShareLookups(t *testing.T) {
 
 // One peer is further along a branch than the search goes, another is closer to the fork. The failed search for
 // the first must not affect the second.
-func TestFailedSearchDoesNotAffectCloserPeers(t *testing.T) {
+func TestFailedForkSearchForOnePeerDoesNotAffectOthers(t *testing.T) {
 	p := chain.Regtest()
 	const now = 1_900_000_000_000
 	n, err := node.New(now, node.Config{Params: p, Store: store.NewMemory(p), Peer: "me"})
@@ -136,7 +136,7 @@ func TestFailedSearchDoesNotAffectCloserPeers(t *testing.T) {
 
 // Payments are recorded only when they are needed. Those that newer ones displace before that are never recorded,
 // and the result is the same.
-func TestPaymentsAreRecordedOnDemand(t *testing.T) {
+func TestTimelineRecordsPaymentsLazily(t *testing.T) {
 	c := newTimeline(chain.Regtest())
 	const some = 1000
 	id := func(i int) (h chain.Hash) {

@@ -12,7 +12,7 @@ import (
 
 // A peer's mempool is full of large payments that spend nonexistent coins. The victim still receives honest
 // payments, and blames no peer, because honest nodes can have different chains.
-func TestUselessPoolDoesNotBlockPayments(t *testing.T) {
+func TestOrphanTransactionFloodDoesNotBlockValidPayments(t *testing.T) {
 	p := chain.Regtest()
 	crook := &liar{}
 	bent := startWith(t, crook.between(config(t, p)))

@@ -52,7 +52,7 @@ func (r *restarting) must(err error) {
 }
 
 // A payment spends a reward whose block is abandoned, and later returns.
-func TestStateHeldOnAbandonedBranch(t *testing.T) {
+func TestPaymentSpendingReorgedRewardReturnsWithItsBlock(t *testing.T) {
 	for _, confirmed := range []bool{false, true} {
 		r := newRestarting(t)
 		b, reward := r.add("B")
@@ -79,7 +79,7 @@ func TestStateHeldOnAbandonedBranch(t *testing.T) {
 }
 
 // Block C confirms a rival that also spends the reward of block B. Without B, only the payment can be confirmed.
-func TestStateEndsWithTheConflictingBlock(t *testing.T) {
+func TestPaymentConflictEndsWhenRivalBlockIsDisconnected(t *testing.T) {
 	for _, restart := range []bool{false, true} {
 		r := newRestarting(t)
 		p := r.cfg.Params
@@ -103,7 +103,7 @@ func TestStateEndsWithTheConflictingBlock(t *testing.T) {
 
 // A rival returns to the mempool from an abandoned block. The payment pays more, but the user did not ask for a
 // replacement.
-func TestStateReplacedByReturnedRival(t *testing.T) {
+func TestPaymentIsReplacedByConflictRestoredInReorg(t *testing.T) {
 	r := newRestarting(t)
 	payment, rival := pay(r.cfg.Params, 0, 9000, 1), pay(r.cfg.Params, 0, 1000, 2)
 	r.submit(payment)
@@ -113,7 +113,7 @@ func TestStateReplacedByReturnedRival(t *testing.T) {
 	r.wants(rival, txstate.Returned, "")
 }
 
-func TestStateOfBumpedPaymentAndItsChild(t *testing.T) {
+func TestFeeBumpChangesStateOfPaymentAndItsChild(t *testing.T) {
 	r := newRestarting(t)
 	p := r.cfg.Params
 	payment, bumped := pay(p, 0, 1000, 1), pay(p, 0, 9000, 1)

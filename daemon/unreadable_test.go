@@ -39,7 +39,7 @@ func (r *unreadableStore) rot(ids ...chain.Hash) {
 
 // The disk has lost a block that a new node requests. The new node gets all other blocks, and that one from
 // another peer. The first node continues and warns its operator. It stops once many blocks are lost.
-func TestUnreadableBody(t *testing.T) {
+func TestNodeWarnsAndServesOtherBlocksIfOneIsUnreadable(t *testing.T) {
 	p := chain.Regtest()
 	cfg := config(t, p)
 	disk := &unreadableStore{Memory: store.NewMemory(p), lost: map[chain.Hash]bool{}}

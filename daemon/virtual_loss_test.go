@@ -16,7 +16,7 @@ func (v *virtual) lose(p *testNode) {
 	}
 }
 
-func TestVirtualNetworkLosesHalfOfItsMessages(t *testing.T) {
+func TestVirtualNetworkConvergesWithHalfOfMessagesLost(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		v := newVirtual(t, chain.Regtest())
 		for range 3 {

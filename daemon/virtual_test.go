@@ -187,7 +187,7 @@ func (v *virtual) part(i int, apart bool) {
 
 // Blocks and payments reach all nodes. A network agrees again after a split, with a fifth of its nodes lying, and
 // while nodes join and leave.
-func TestVirtualNetwork(t *testing.T) {
+func TestVirtualNetworkConvergesDespitePartitionAndChurn(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		v := newVirtual(t, chain.Regtest())
 		for n := virtualNodes(t); len(v.nodes) < n; {
@@ -271,9 +271,9 @@ func (v *virtual) lie() {
 	v.Logf("among liars the honest agree in %v", took)
 }
 
-// TestVirtualAnnouncement measures the announcement of a block of 2,000 payments, when all nodes have received the
+// TestVirtualNetworkMeasuresLargeBlockPropagation measures the announcement of a block of 2,000 payments, when all nodes have received the
 // payments and when none has. It takes minutes and runs only with CAIRN_VIRTUAL_NODES=100.
-func TestVirtualAnnouncement(t *testing.T) {
+func TestVirtualNetworkMeasuresLargeBlockPropagation(t *testing.T) {
 	if os.Getenv("CAIRN_VIRTUAL_NODES") == "" {
 		t.Skip("needs CAIRN_VIRTUAL_NODES=100")
 	}

@@ -11,7 +11,7 @@ import (
 )
 
 // A block that an external miner made from our template becomes our tip and our peers' tip.
-func TestExternalMinersBlock(t *testing.T) {
+func TestBlockFromExternalMinerBecomesTip(t *testing.T) {
 	p := chain.Regtest()
 	a := start(t, p)
 	b := start(t, p, a)
@@ -48,7 +48,7 @@ func TestExternalMinersBlock(t *testing.T) {
 
 // A node without an address for block rewards provides no templates over RPC. Over Stratum it does, as each miner
 // has its own address.
-func TestWorkWithoutAnAddress(t *testing.T) {
+func TestBlockTemplateNeedsRewardAddressExceptOverStratum(t *testing.T) {
 	cfg := config(t, chain.Regtest())
 	cfg.HasPay = false
 	a := startWith(t, cfg)

@@ -51,7 +51,7 @@ func exchange(p *chain.Params, on trio) chain.Hash {
 }
 
 // Real and simulated nodes reach the same tip in the same script.
-func TestRealAndSimulatedNodesAgree(t *testing.T) {
+func TestRealAndSimulatedNodesReachSameTip(t *testing.T) {
 	p := chain.Regtest()
 	real, simulated := realTrio(t, p), simulatedTrio(t, p)
 	want, got := exchange(p, real), exchange(p, simulated)

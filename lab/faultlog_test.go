@@ -10,7 +10,7 @@ import (
 )
 
 // The page draws the links at any moment in the past, so it receives each change of the faults once.
-func TestPageGetsEachFaultChangeOnce(t *testing.T) {
+func TestWebPageReceivesEachFaultChangeOnce(t *testing.T) {
 	r := serveLab(t)
 	page := openPage(t, r)
 	network := func(since int64) (n Network) {
@@ -39,7 +39,7 @@ func TestPageGetsEachFaultChangeOnce(t *testing.T) {
 }
 
 // A payment made by a command can be double-spent by a later command.
-func TestCommandCanDoubleSpend(t *testing.T) {
+func TestLaterCommandCanDoubleSpendEarlierPayment(t *testing.T) {
 	names := []string{"ann", "ben", "cat"}
 	first, err := scenario.Command(names, "ann pays ben 5 as ONE")
 	if err != nil {

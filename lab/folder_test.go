@@ -86,7 +86,7 @@ func TestOnlyLabFoldersAreReplaced(t *testing.T) {
 }
 
 // Other programs may also have a file plan.json with a list of nodes.
-func TestForeignPlanFileIsNotALab(t *testing.T) {
+func TestUnrelatedPlanFileIsNotMistakenForLab(t *testing.T) {
 	for _, text := range []string{
 		`{"nodes": [{"id": 1}, {"id": 2}]}`,
 		`{"nodes": [{"name": "src"}], "network_file": "network.json"}`,
@@ -179,7 +179,7 @@ func TestPreviousLabWithBlocksIsKept(t *testing.T) {
 }
 
 // The next start completes an interrupted move.
-func TestInterruptedMoveIsCompleted(t *testing.T) {
+func TestInterruptedFolderMoveIsCompletedOnNextStart(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), "lab")
 	l := played(t, dir, 2)
 	half := *l
@@ -200,7 +200,7 @@ func TestInterruptedMoveIsCompleted(t *testing.T) {
 	}
 }
 
-func TestInterruptedPlanIsReplaced(t *testing.T) {
+func TestFolderOfInterruptedSetupCanBeReused(t *testing.T) {
 	dir := t.TempDir()
 	ctx, cancel := context.WithCancel(t.Context())
 	cancel()
@@ -213,7 +213,7 @@ func TestInterruptedPlanIsReplaced(t *testing.T) {
 	plan(t, dir, 1)
 }
 
-func TestOneLabPerFolder(t *testing.T) {
+func TestSecondLabCannotUseFolderOfRunningLab(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), "lab")
 	l := plan(t, dir, 1)
 	refused(t, dir, "a lab is already running in "+dir)
@@ -241,7 +241,7 @@ func TestOneLabPerFolder(t *testing.T) {
 	}
 }
 
-func TestRunningOldLabIsNotReplaced(t *testing.T) {
+func TestPreviousLabIsNotDeletedWhileRunning(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), "lab")
 	first := played(t, dir, 1)
 	played(t, dir, 1)
@@ -277,7 +277,7 @@ func TestKilledLabCanBeResumed(t *testing.T) {
 }
 
 // Version 0.2.0 locked only the nodes' folders.
-func TestLabOfEarlierVersion(t *testing.T) {
+func TestOpenDetectsRunningLabOfEarlierVersion(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), "lab")
 	l := played(t, dir, 2)
 	if err := errors.Join(os.Remove(filepath.Join(dir, dirlock.File)), l.write(stateFile)); err != nil {
@@ -304,7 +304,7 @@ func TestLabOfEarlierVersion(t *testing.T) {
 	end(t, again)
 }
 
-func TestResume(t *testing.T) {
+func TestResumeRestoresLabFromMovedFolder(t *testing.T) {
 	dir, moved := filepath.Join(t.TempDir(), "lab"), filepath.Join(t.TempDir(), "lab")
 	if _, err := Resume(dir); err == nil || !strings.Contains(err.Error(), "--continue") {
 		t.Errorf("resume in an empty folder: %v", err)
@@ -330,7 +330,7 @@ func TestResume(t *testing.T) {
 	}
 }
 
-func TestWipeDeletesOnlyTheChain(t *testing.T) {
+func TestWipeDeletesOnlyChainAndPeerData(t *testing.T) {
 	dir := t.TempDir()
 	chain := []string{"store.json", "chain/MANIFEST", store.MempoolFile, peersFile, bansFile}
 	stays := []string{walletFile, walletFile + ".journal", "second.json", "cairn.toml", hostKeyFile, logFile, NodeHistory, "notes.txt"}

@@ -21,7 +21,7 @@ import (
 )
 
 // If an event fails on some nodes, it still applies to the others, and the history names those.
-func TestEventFailsOnSomeNodes(t *testing.T) {
+func TestEventFailingOnSomeNodesStillAppliesToOthers(t *testing.T) {
 	l := plan(t, t.TempDir(), 3)
 	r, err := l.Up(Config{Program: []string{"sh", "-c", "cat"}}) // a process that only reads its input
 	t.Cleanup(func() {
@@ -62,7 +62,7 @@ func TestEventFailsOnSomeNodes(t *testing.T) {
 }
 
 // After a command that starts a node, the node can be queried immediately.
-func TestCommandWaitsForStartedNode(t *testing.T) {
+func TestStartCommandWaitsUntilNodeIsReady(t *testing.T) {
 	l := plan(t, t.TempDir(), 2)
 	var asked atomic.Int32
 	const silent = 3 // number of calls that the node rejects before it is ready
@@ -101,7 +101,7 @@ func TestCommandWaitsForStartedNode(t *testing.T) {
 }
 
 // State contains every active fault. Faults of links and clocks persist across a restart of the node.
-func TestStateListsAllFaults(t *testing.T) {
+func TestStateListsAllActiveFaults(t *testing.T) {
 	l := plan(t, t.TempDir(), 3)
 	r, err := l.Up(Config{Program: []string{"sh", "-c", "cat"}}) // writes the lab's orders to its log
 	t.Cleanup(func() {
@@ -166,7 +166,7 @@ func awaitOrders(t *testing.T, r *Running, i int, want string) {
 }
 
 // A continued history stays readable after a crash. An event that ends a fault is not later than its effect.
-func TestHistoryOfContinuedLab(t *testing.T) {
+func TestHistoryStaysReadableAfterCrashAndResume(t *testing.T) {
 	l := plan(t, t.TempDir(), 2)
 	path := filepath.Join(l.Dir, HistoryFile)
 	if err := os.WriteFile(path, []byte(`{"k":"do","t":17`), 0o600); err != nil {
@@ -197,7 +197,7 @@ func TestHistoryOfContinuedLab(t *testing.T) {
 
 // A node without a share of the hash rate gets a limit of 1 hash per second, because 0 means no limit. The other nodes
 // get new limits even if one of them has crashed.
-func TestZeroHashRateShare(t *testing.T) {
+func TestNodeWithZeroHashRateShareGetsMinimumRate(t *testing.T) {
 	l := plan(t, t.TempDir(), 3)
 	l.HashRate = 1000
 	r, err := l.Up(Config{Program: []string{"sh", "-c", "cat"}})

@@ -93,7 +93,7 @@ func network(t *testing.T, l *Lab) *chain.Params {
 }
 
 // A command does not wait forever for a lab that is suspended with Ctrl-Z.
-func TestSuspendedLab(t *testing.T) {
+func TestCommandTimesOutIfLabIsSuspended(t *testing.T) {
 	silent, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)
@@ -107,7 +107,7 @@ func TestSuspendedLab(t *testing.T) {
 	}
 }
 
-func TestPortsAreDistinct(t *testing.T) {
+func TestFreePortsReturnsDistinctPorts(t *testing.T) {
 	ports, err := FreePorts(40)
 	if err != nil {
 		t.Fatal(err)
@@ -118,7 +118,7 @@ func TestPortsAreDistinct(t *testing.T) {
 	}
 }
 
-func TestNeighbours(t *testing.T) {
+func TestNeighboursFormConnectedTopology(t *testing.T) {
 	for n := 1; n <= MaxNodes; n++ {
 		for i := range n {
 			links := neighbours(scenario.Topology{}, i, n)
@@ -181,7 +181,7 @@ func TestByzantineNodeHasItsOwnCoins(t *testing.T) {
 	}
 }
 
-func TestRulesFollowBlockInterval(t *testing.T) {
+func TestConsensusParametersUseScenarioBlockInterval(t *testing.T) {
 	s, err := scenario.Parse("nodes ann ben\npower 3 1\nblocks every 4s\ndifficulty fixed\nuntil 60s\nat 5s ann pays ben 20000")
 	if err != nil {
 		t.Fatal(err)
@@ -199,7 +199,7 @@ func TestRulesFollowBlockInterval(t *testing.T) {
 	}
 }
 
-func TestInvalidNumberOfNodes(t *testing.T) {
+func TestPlanRejectsInvalidNodeCount(t *testing.T) {
 	for _, n := range []int{-1, 0, MaxNodes + 1} {
 		if _, err := Plan(context.Background(), Config{Dir: t.TempDir(), Nodes: n}); err == nil {
 			t.Errorf("created a lab of %d nodes", n)

@@ -89,7 +89,7 @@ func openPage(t *testing.T, r *Running) *browser {
 	return b
 }
 
-func TestPageRequiresLink(t *testing.T) {
+func TestWebPageRejectsUnauthorisedRequests(t *testing.T) {
 	r := serveLab(t)
 	stranger, page := &browser{t: t, base: "http://" + r.Control.Addr}, openPage(t, r)
 	if strings.Contains(r.PageLink(), r.Control.Token) {
@@ -116,7 +116,7 @@ func TestPageRequiresLink(t *testing.T) {
 	}
 }
 
-func TestPageQueriesNodesAndCutsLinks(t *testing.T) {
+func TestWebPageCanQueryNodesAndPartitionNetwork(t *testing.T) {
 	r := serveLab(t)
 	page := openPage(t, r)
 	if _, text := page.fetch("POST", "/ask", `{"node1":[1,"a"],"node2":[2],"node9":[3]}`, pageHeader, "1"); strings.TrimSpace(text) != `{"node1":[1,"a"]}` {
@@ -153,7 +153,7 @@ func (w *flushWatcher) Flush() {
 }
 
 // A shutdown closes all connections, so the request for it is answered first.
-func TestShutdownIsAnsweredFirst(t *testing.T) {
+func TestShutdownRequestIsAnsweredBeforeConnectionsClose(t *testing.T) {
 	r := serveLab(t)
 	req := httptest.NewRequestWithContext(t.Context(), http.MethodPost, "/down", nil)
 	req.Header.Set("Authorization", "Bearer "+r.Control.Token)

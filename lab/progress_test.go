@@ -9,7 +9,7 @@ import (
 )
 
 // The page shows the next event, and all claims from the beginning.
-func TestProgressOfRunningScenario(t *testing.T) {
+func TestProgressShowsNextEventAndAllExpectations(t *testing.T) {
 	s, err := scenario.Parse("title \"Two sides\"\nnodes ann ben\nuntil 60s\nat 10s cut ann | ben\nat 40s heal\nexpect during the cut: each side grows\nexpect all agree\n")
 	if err != nil {
 		t.Fatal(err)

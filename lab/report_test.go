@@ -13,7 +13,7 @@ import (
 )
 
 // After a run, the page of the lab is replaced by the report, for browsers that have opened the page's link.
-func TestReportReplacesPage(t *testing.T) {
+func TestReportIsServedInsteadOfLivePageAfterRun(t *testing.T) {
 	r := serveLab(t)
 	s, err := scenario.Parse("nodes ann ben\nuntil 60s\n")
 	if err != nil {

@@ -75,7 +75,7 @@ func pay(t *testing.T, n *Node, node *rpc.Client) chain.Hash {
 }
 
 // A saved state can be restored completely and repeatedly, and the node keeps its addresses.
-func TestSaveAndRevert(t *testing.T) {
+func TestRevertRestoresSavedStateRepeatedly(t *testing.T) {
 	n := start(t)
 	node := n.Client()
 	call[[]chain.Hash](t, node, "generatetoaddress", 2, n.params.FormatAddress(chain.Prefunded()[2]))
@@ -105,7 +105,7 @@ func TestSaveAndRevert(t *testing.T) {
 }
 
 // Revert neither removes nor restores the user's own files in the data directory.
-func TestRevertLeavesOtherFiles(t *testing.T) {
+func TestRevertLeavesUserFilesUntouched(t *testing.T) {
 	n := start(t)
 	write := func(name, text string) {
 		t.Helper()
@@ -132,7 +132,7 @@ func TestRevertLeavesOtherFiles(t *testing.T) {
 }
 
 // Sending a payment again returns its id while it is unconfirmed, and an error once it is confirmed.
-func TestResendPayment(t *testing.T) {
+func TestResendingPaymentSucceedsOnlyWhileUnconfirmed(t *testing.T) {
 	n := start(t)
 	node := n.Client()
 	id := pay(t, n, node)
@@ -147,7 +147,7 @@ func TestResendPayment(t *testing.T) {
 	}
 }
 
-func TestMockClock(t *testing.T) {
+func TestMockClockSetsTimestampOfGeneratedBlocks(t *testing.T) {
 	n := start(t)
 	node := n.Client()
 	generated := func() time.Time {
@@ -182,14 +182,14 @@ func TestMockClock(t *testing.T) {
 	}
 }
 
-func TestStopClosesEnded(t *testing.T) {
+func TestStopRPCSignalsThatNodeHasEnded(t *testing.T) {
 	n := start(t)
 	call[string](t, n.Client(), "stop")
 	<-n.Ended()
 }
 
 // If the node cannot be restarted, for example after savestate, Err says why.
-func TestRestartFails(t *testing.T) {
+func TestErrExplainsWhyNodeCouldNotRestart(t *testing.T) {
 	n := start(t)
 	err := n.restart(func() error { return os.WriteFile(n.path(keyFile), []byte("no key"), 0o600) })
 	<-n.Ended()

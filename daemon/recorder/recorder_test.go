@@ -88,7 +88,7 @@ func TestHistoryContinuesAfterCrash(t *testing.T) {
 	}
 }
 
-func TestNilRecorder(t *testing.T) {
+func TestNilRecorderIsNoOp(t *testing.T) {
 	var r *Recorder
 	r.Ack(chain.Hash{})
 	r.Committed(nil)
@@ -97,7 +97,7 @@ func TestNilRecorder(t *testing.T) {
 	}
 }
 
-func TestOpenRejectsOtherFiles(t *testing.T) {
+func TestOpenRejectsFilesThatAreNotHistories(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "notes")
 	for text, continued := range map[string]bool{"": true, `{"k`: true, `{"k":"start","t":1}` + "\n" + `{"k":"st`: true, "one line of my own": false} {
 		if err := os.WriteFile(path, []byte(text), 0o600); err != nil {

@@ -10,7 +10,7 @@ import (
 	"time"
 )
 
-func TestTryLockExcludesOthers(t *testing.T) {
+func TestTryLockFailsWhileLockIsHeld(t *testing.T) {
 	name := filepath.Join(t.TempDir(), "lock")
 	if Held(name) {
 		t.Error("a missing file is held")

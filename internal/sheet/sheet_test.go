@@ -25,7 +25,7 @@ func read(file string) (*Sheet, error) {
 	return Parse(text, "name", "note")
 }
 
-func TestParseReadsEveryDialect(t *testing.T) {
+func TestParseReadsEveryCSVDialect(t *testing.T) {
 	const plain = "name,note\nZoë,\"a,b;c\"\nBo,\n"
 	for name, file := range map[string]string{
 		"plain":                 plain,
@@ -56,7 +56,7 @@ func TestParseReadsEveryDialect(t *testing.T) {
 	}
 }
 
-func TestParseNamesTheCause(t *testing.T) {
+func TestParseErrorsExplainWhyFileIsInvalid(t *testing.T) {
 	for file, want := range map[string]string{
 		"name,note\nAna,\nZo\xeb,\n":      "line 3 is not in UTF-8",
 		"\ufeffname,note\nZo\xeb,\n":      "line 2 is not in UTF-8",
@@ -85,7 +85,7 @@ func TestErrorfGivesThePositionInTheFile(t *testing.T) {
 	}
 }
 
-func TestNumberUsesTheMarkOfItsSheet(t *testing.T) {
+func TestNumberUsesDecimalSeparatorOfItsFile(t *testing.T) {
 	for file, want := range map[string]string{
 		"name,note\n1.234,0.5":           "[1.234 0.5]",
 		"name;note\n1.234;0.5":           "[1.234 0.5]",

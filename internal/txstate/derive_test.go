@@ -52,7 +52,7 @@ func (f *facts) wants(t *testing.T, what string, id chain.Hash, name Name, o Obs
 	}
 }
 
-func TestStateOfConflictingPayments(t *testing.T) {
+func TestStateIsDerivedForConflictingPayments(t *testing.T) {
 	coin := []chain.Hash{{1}}
 	for what, c := range map[string]struct {
 		outputs           []chain.Output
@@ -76,7 +76,7 @@ func TestStateOfConflictingPayments(t *testing.T) {
 	}
 }
 
-func TestStateWithAbandonedOrMissingInputs(t *testing.T) {
+func TestStateDistinguishesReorgedFromMissingInputs(t *testing.T) {
 	f := newFacts()
 	lost := f.add(Place{}, []chain.Hash{{1}})
 	held := f.add(Place{}, []chain.Hash{{2}})

@@ -9,7 +9,7 @@ import (
 type square struct{ of, is int }
 
 // Results come in order, whichever goroutine computed them, and none is lost when the helpers end.
-func TestResultsComeInOrder(t *testing.T) {
+func TestConcurrentResultsAreReturnedInOrder(t *testing.T) {
 	for _, helpers := range []int{0, 1, 3} {
 		l := ahead.New(helpers, func(s *square) { s.is += s.of * s.of })
 		put, took := 0, 0

@@ -35,7 +35,7 @@ func marks(t *testing.T, s *Solution, solved bool, why string) *Result {
 	return r
 }
 
-func TestEachExerciseHasItsTexts(t *testing.T) {
+func TestNoExerciseHasMissingText(t *testing.T) {
 	for i := range All {
 		e := &All[i]
 		for try := range 8 { // the variants of a scenario are chosen at random
@@ -90,7 +90,7 @@ func TestManualListsExercises(t *testing.T) {
 	}
 }
 
-func TestHealExercise(t *testing.T) {
+func TestPartitionExerciseAcceptsOnlyValidSolutions(t *testing.T) {
 	i := open(t, "exercise heal 1 Ada")
 	node := func(a scenario.Action) string {
 		k := slices.IndexFunc(i.Scenario.Events, func(e scenario.Event) bool { return e.Action == a })
@@ -154,7 +154,7 @@ func attack(t *testing.T, i *Instance, depth uint64) *Solution {
 	return &Solution{Ref: i.Ref.String(), Acts: l.Acts()}
 }
 
-func TestUndoExercise(t *testing.T) {
+func TestDoubleSpendExerciseCanBeWonAndLost(t *testing.T) {
 	won, lost := false, false
 	for try := 1; !won || !lost; try++ {
 		i := open(t, Ref{Exercise: "undo-2", Try: try, Student: "Ada"}.String())
@@ -173,7 +173,7 @@ func TestUndoExercise(t *testing.T) {
 	}
 }
 
-func TestSafeExercise(t *testing.T) {
+func TestSafeDepthExerciseAnswersMatchTheory(t *testing.T) {
 	i := open(t, "exercise safe 1 Ada")
 	right := map[int64]int{}
 	for _, share := range i.shares {
@@ -192,7 +192,7 @@ func TestSafeExercise(t *testing.T) {
 	}
 }
 
-func TestTraitorExercise(t *testing.T) {
+func TestTraitorExerciseIsSolvedByNamingByzantineNode(t *testing.T) {
 	paid, withheld := 0, 0
 	for try := 1; paid == 0 || withheld == 0; try++ {
 		i := open(t, Ref{Exercise: "traitor", Try: try, Student: "Ada"}.String())

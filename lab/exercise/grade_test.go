@@ -23,7 +23,7 @@ func checked(t *testing.T, depth int) Solution {
 	return s
 }
 
-func TestGrade(t *testing.T) {
+func TestGradeDistinguishesRightWrongAndAlteredSolutions(t *testing.T) {
 	right, wrong := checked(t, 8), checked(t, 1)
 	otherSimulator := func(solved bool) func(*Solution) {
 		return func(s *Solution) { s.Solved, s.Hash, s.Seal = solved, "0123", s.seal(solved, "0123") }
@@ -63,7 +63,7 @@ func TestGrade(t *testing.T) {
 	}
 }
 
-func TestOpenKeepsOldRevisions(t *testing.T) {
+func TestOpenSupportsOldExerciseRevisions(t *testing.T) {
 	all, old := All, superseded
 	t.Cleanup(func() { All, superseded = all, old })
 	before := open(t, "exercise safe 1 Ada")
@@ -83,7 +83,7 @@ func TestOpenKeepsOldRevisions(t *testing.T) {
 	}
 }
 
-func TestParseRefCountsCharacters(t *testing.T) {
+func TestStudentNameLimitCountsCharactersNotBytes(t *testing.T) {
 	for _, letter := range []string{"A", "ก", "𠮷"} {
 		name := strings.Repeat(letter, maxStudent)
 		if r, err := ParseRef("exercise safe 1 " + name); err != nil || r.Student != name {

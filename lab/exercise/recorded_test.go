@@ -60,7 +60,7 @@ func unpack(t *testing.T, link string, run any) {
 
 // Links that students have handed in keep their marks in every later version. If this test fails, change the code, not
 // the links. With -v, it also lists the links whose history has changed without changing the mark.
-func TestRecordedLinksKeepTheirMarks(t *testing.T) {
+func TestSolutionsFromEarlierReleasesKeepTheirGrades(t *testing.T) {
 	for _, row := range recorded(t, "*.links") {
 		name, want, link := row[0], Outcome(row[1]), row[2]
 		if testing.Short() && want != Solved {
@@ -84,7 +84,7 @@ func TestRecordedLinksKeepTheirMarks(t *testing.T) {
 	}
 }
 
-func TestWhyDescribesAFailedAttack(t *testing.T) {
+func TestGradeExplainsWhyAttackFailed(t *testing.T) {
 	want := map[string]string{
 		"c85e8a79.links/undo-2-behind-1":            `COFFEE is ruled out: COFFEE was \d+ deep on \w+ at 30m0s$`,
 		"c85e8a79.links/undo-2-published-too-early": `COFFEE is 2 deep on \w+: COFFEE was ruled out on \w+ at 30m0s$`,
@@ -104,7 +104,7 @@ func TestWhyDescribesAFailedAttack(t *testing.T) {
 	}
 }
 
-func TestRecordedLinksCoverEveryRevision(t *testing.T) {
+func TestEveryExerciseRevisionHasRecordedSolution(t *testing.T) {
 	covered := map[string]bool{}
 	for _, row := range recorded(t, "*.links") {
 		var s Solution
@@ -130,7 +130,7 @@ var frozen = map[string]string{
 	"traitor@1": "d1a6a0c21f89094b",
 }
 
-func TestRevisionsAreFrozen(t *testing.T) {
+func TestPublishedExerciseRevisionsDoNotChange(t *testing.T) {
 	for _, e := range slices.Concat(All, superseded) {
 		name := fmt.Sprintf("%s@%d", e.Name, e.Revision)
 		var instances []byte
@@ -145,7 +145,7 @@ func TestRevisionsAreFrozen(t *testing.T) {
 }
 
 // A shared link opens in every later version, with all of its actions. Its history may change, like that of any seed.
-func TestRecordedSharesOpen(t *testing.T) {
+func TestShareLinksFromEarlierReleasesStillOpen(t *testing.T) {
 	for _, row := range recorded(t, "*.shares") {
 		t.Run(row[0], func(t *testing.T) {
 			var run struct {

@@ -26,7 +26,7 @@ func play(t *testing.T, generals, traitors int) (oral, bySignature bool) {
 
 // With oral messages, more than two thirds of the generals must be loyal. With signed messages, the algorithm
 // tolerates any number of traitors.
-func TestToleratedNumberOfTraitors(t *testing.T) {
+func TestTraitorToleranceMatchesOralAndSignedBounds(t *testing.T) {
 	for traitors := 1; traitors <= 3; traitors++ {
 		for generals := traitors + 2; generals <= 10; generals++ {
 			if generals < 3 {
@@ -45,7 +45,7 @@ func TestToleratedNumberOfTraitors(t *testing.T) {
 
 // With a loyal commander, three generals fail, because the loyal lieutenant cannot decide which of the other two
 // is lying.
-func TestThreeGenerals(t *testing.T) {
+func TestThreeGeneralsCannotTolerateOneTraitor(t *testing.T) {
 	if r := Oral(Battle{3, 1, false}); r.Holds || r.Orders[0] != Retreat {
 		t.Errorf("a loyal commander: %+v", r)
 	}
@@ -55,7 +55,7 @@ func TestThreeGenerals(t *testing.T) {
 }
 
 // OM(m) needs (n−1)(n−2)…(n−m−1) messages in its last round.
-func TestOralMessageCount(t *testing.T) {
+func TestOralMessageCountMatchesFormula(t *testing.T) {
 	if r := Oral(Battle{7, 2, false}); r.Messages != 6+6*5+6*5*4 {
 		t.Errorf("%d messages", r.Messages)
 	}

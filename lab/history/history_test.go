@@ -33,7 +33,7 @@ func TestReadReturnsWrittenRecords(t *testing.T) {
 	}
 }
 
-func TestUnknownAndInvalidLines(t *testing.T) {
+func TestReadToleratesUnknownFieldsAndRejectsInvalidLines(t *testing.T) {
 	read := func(text string) error { return Read(strings.NewReader(text), func(*Record) error { return nil }) }
 	if err := read(`{"k":"start","t":1,"v":1,"mood":"good"}` + "\n" + `{"k":"dream","t":2}` + "\n"); err != nil {
 		t.Errorf("unknown kinds and fields: %v", err)

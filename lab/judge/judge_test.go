@@ -69,7 +69,7 @@ func TestHealedPartitionPasses(t *testing.T) {
 }
 
 // The lab heals some milliseconds late, so the 15 s after the heal can outlast the run.
-func TestCheckPeriodEndsWithRun(t *testing.T) {
+func TestConvergenceWindowIsTruncatedAtEndOfRun(t *testing.T) {
 	w := newTestRun(t, split)
 	w.parted(false)
 	_, checks := w.judge(54_990)
@@ -77,7 +77,7 @@ func TestCheckPeriodEndsWithRun(t *testing.T) {
 }
 
 // Payments that a reorganisation undoes are counted, whether or not they are confirmed again.
-func TestUndonePaymentsAreCounted(t *testing.T) {
+func TestPaymentsReversedByReorgAreCounted(t *testing.T) {
 	w := newTestRun(t, split)
 	w.run(1000, 5)
 	fork := w.tip("ann")
@@ -103,7 +103,7 @@ func TestUndonePaymentsAreCounted(t *testing.T) {
 
 // A node that ran half of the time contributed half of its hash rate. A payment whose block was disconnected
 // counts as undone.
-func TestNodeScores(t *testing.T) {
+func TestNodeScoresReflectUptimeAndReversedPayments(t *testing.T) {
 	w := newTestRun(t, "until 40s\nat 20s kill cat\nat 22s power ben 3")
 	w.run(1000, 3)
 	parent := w.tip("ann")
@@ -123,7 +123,7 @@ func TestNodeScores(t *testing.T) {
 }
 
 // A partition that lets blocks through does not test anything.
-func TestLeakingPartitionIsDetected(t *testing.T) {
+func TestBlockCrossingPartitionIsDetected(t *testing.T) {
 	w := newTestRun(t, split)
 	w.parted(true)
 	r, checks := w.judge(60_000)
@@ -134,7 +134,7 @@ func TestLeakingPartitionIsDetected(t *testing.T) {
 }
 
 // A block that was found in the millisecond of the cut may have reached the other side.
-func TestBlockAtStartOfPartitionIsNotALeak(t *testing.T) {
+func TestBlockMinedAsPartitionStartsMayCrossIt(t *testing.T) {
 	w := newTestRun(t, split)
 	w.run(1000, 9)
 	w.do(10_000, "cut ann ben | cat")
@@ -145,7 +145,7 @@ func TestBlockAtStartOfPartitionIsNotALeak(t *testing.T) {
 	w.want(checks["fault: cut ann ben | cat"], Pass, "one block was found during the cut, and none")
 }
 
-func TestIneffectiveFaultsDoNotPass(t *testing.T) {
+func TestRunDoesNotPassIfInjectedFaultHadNoEffect(t *testing.T) {
 	for plan, says := range map[string]string{
 		"at 10s kill cat\nat 20s start cat":   "kept running",
 		"at 10s stop cat\nat 20s start cat":   "kept running",
@@ -172,7 +172,7 @@ func TestIneffectiveFaultsDoNotPass(t *testing.T) {
 }
 
 // The check of a Byzantine node counts only its actions while it was Byzantine.
-func TestByzantineCheckNeedsMisbehaviour(t *testing.T) {
+func TestByzantineCheckPassesOnlyIfNodeMisbehaved(t *testing.T) {
 	for name, c := range map[string]struct {
 		deeds map[int64]string // by time
 		want  Verdict
@@ -210,7 +210,7 @@ func TestInvalidBlockIsDetected(t *testing.T) {
 	w.want(checks[ruleValid], Fail, string(chain.MissingCoin))
 }
 
-func TestTipWithLessWorkIsDetected(t *testing.T) {
+func TestNodeIgnoringHeavierChainIsDetected(t *testing.T) {
 	w := newTestRun(t, "until 60s\nexpect all agree")
 	w.run(1000, 3)
 	best := w.mine(5000, w.tip("ann"), []string{"ann", "ben"})
@@ -221,7 +221,7 @@ func TestTipWithLessWorkIsDetected(t *testing.T) {
 }
 
 // A node breaks no rule by leaving a best chain that its user invalidated, even after a restart.
-func TestInvalidatedBestChainIsNotAViolation(t *testing.T) {
+func TestLeavingUserInvalidatedChainIsNotAViolation(t *testing.T) {
 	w := newTestRun(t, "until 60s\nat 30s kill cat\nat 31s start cat")
 	w.run(1000, 5)
 	best := w.tip("cat")
@@ -240,7 +240,7 @@ func TestInvalidatedBestChainIsNotAViolation(t *testing.T) {
 }
 
 // The history of a single node does not identify the miners.
-func TestHistoryOfSingleNode(t *testing.T) {
+func TestReportOmitsMinerScoresForSingleNodeHistory(t *testing.T) {
 	w := newTestRun(t, "until 60s")
 	w.run(1000, 5)
 	j := &Judge{Params: w.p}
@@ -256,7 +256,7 @@ func TestHistoryOfSingleNode(t *testing.T) {
 	}
 }
 
-func TestNodeRestarts(t *testing.T) {
+func TestDataLossAcrossNodeRestartIsDetected(t *testing.T) {
 	letter := chaintest.Pay(chaintest.Retargeting(), chaintest.Funds(chaintest.Retargeting(), 0), chaintest.Key(0), 9)
 	for name, c := range map[string]struct {
 		height int
@@ -282,7 +282,7 @@ func TestNodeRestarts(t *testing.T) {
 	}
 }
 
-func TestLostUndonePaymentIsDetected(t *testing.T) {
+func TestPaymentMissingFromMempoolAfterReorgIsDetected(t *testing.T) {
 	for returned, want := range map[bool]Verdict{true: Pass, false: Fail} {
 		w := newTestRun(t, "until 60s\nexpect all agree")
 		w.run(1000, 3)
@@ -305,7 +305,7 @@ func TestLostUndonePaymentIsDetected(t *testing.T) {
 	}
 }
 
-func TestNodesThatNeverAgree(t *testing.T) {
+func TestRunFailsIfNodesNeverAgreeOnTip(t *testing.T) {
 	w := newTestRun(t, "until 90s\nexpect all agree")
 	w.run(1000, 2)
 	fork := w.tip("ann")
@@ -319,7 +319,7 @@ func TestNodesThatNeverAgree(t *testing.T) {
 	w.want(checks["expect all agree"], Fail, "the last common block, at height 2, is older")
 }
 
-func TestRandomDeviationIsNotAFailure(t *testing.T) {
+func TestExpectationMissedByChanceDoesNotFailRun(t *testing.T) {
 	w := newTestRun(t, "until 60s\nat 5s ann pays ben 5 as LETTER\nexpect by 20s: LETTER is 3 deep on all")
 	w.run(1000, 5)
 	tx := w.pay(6000, "LETTER", 0, 5, "ann")
@@ -329,7 +329,7 @@ func TestRandomDeviationIsNotAFailure(t *testing.T) {
 	w.want(checks["expect by 20s: LETTER is 3 deep on all"], Unknown, "in 1 of")
 }
 
-func TestEmptyHistories(t *testing.T) {
+func TestReportReturnsErrorForEmptyHistory(t *testing.T) {
 	if _, err := new(Judge).Report(); !errors.Is(err, ErrEmpty) {
 		t.Errorf("%v", err)
 	}
@@ -339,7 +339,7 @@ func TestEmptyHistories(t *testing.T) {
 }
 
 // An interrupted run has not tested the events that it did not reach.
-func TestInterruptedRun(t *testing.T) {
+func TestInterruptedRunLeavesUnreachedEventsUntested(t *testing.T) {
 	w := newTestRun(t, split+"\nexpect all agree")
 	w.run(1000, 5)
 	w.do(10_000, "cut ann ben | cat")

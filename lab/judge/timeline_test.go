@@ -8,7 +8,7 @@ import (
 )
 
 // Records are found by time quickly, even if the machine's clock was set back.
-func TestRecordLookupByTime(t *testing.T) {
+func TestRecordsAreFoundByTimeAfterClockWentBack(t *testing.T) {
 	for _, times := range [][]int64{{}, {1, 2, 2, 3, 5, 8}, {1, 2, 9, 3, 2, 5}} {
 		var list []history.Entry
 		for _, at := range times {

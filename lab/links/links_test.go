@@ -67,7 +67,7 @@ func hear(t *testing.T, c net.Conn, r *bufio.Reader, want string) {
 }
 
 // Each direction is cut separately. Bytes sent during the cut arrive after the heal, in order.
-func TestBytesArriveAfterHeal(t *testing.T) {
+func TestBytesSentDuringPartitionArriveAfterItEnds(t *testing.T) {
 	for name, cut := range map[string]func(*Fabric){
 		"there": func(f *Fabric) { f.Cut(0, 1) },
 		"back":  func(f *Fabric) { f.Cut(1, 0) },
@@ -95,7 +95,7 @@ func TestBytesArriveAfterHeal(t *testing.T) {
 	}
 }
 
-func TestNewConnectionsWaitForHeal(t *testing.T) {
+func TestNewConnectionsWaitUntilPartitionEnds(t *testing.T) {
 	f := New(2, 0, 0, 0)
 	defer f.Close()
 	f.Cut(0, 1)
@@ -106,7 +106,7 @@ func TestNewConnectionsWaitForHeal(t *testing.T) {
 	hear(t, c, r, "late")
 }
 
-func TestOtherLinksAreNotCut(t *testing.T) {
+func TestCuttingOneLinkLeavesOthersWorking(t *testing.T) {
 	f := New(3, 0, 0, 0)
 	defer f.Close()
 	f.Cut(0, 1)
@@ -116,7 +116,7 @@ func TestOtherLinksAreNotCut(t *testing.T) {
 	hear(t, c, r, "whole")
 }
 
-func TestDelaysAreMeasured(t *testing.T) {
+func TestStatisticsReportMeasuredLinkDelay(t *testing.T) {
 	f := New(2, 5*time.Millisecond, 4*time.Millisecond, 8_000_000)
 	defer f.Close()
 	f.Slow(0, 1, 30*time.Millisecond)
@@ -133,7 +133,7 @@ func TestDelaysAreMeasured(t *testing.T) {
 }
 
 // The end of a stream is delivered, and Close ends connections that are held by a cut.
-func TestEndOfStreamAndClose(t *testing.T) {
+func TestEOFIsForwardedAndCloseEndsBlockedConnections(t *testing.T) {
 	f := New(2, 0, 0, 0)
 	c, r := dial(t, f, 0, 1, echo(t))
 	say(t, c, "last")
@@ -151,7 +151,7 @@ func TestEndOfStreamAndClose(t *testing.T) {
 }
 
 // A short message that waits for the end of a cut does not occupy the memory of a whole piece.
-func TestHeldMessagesUseLittleMemory(t *testing.T) {
+func TestMessagesQueuedDuringPartitionUseLittleMemory(t *testing.T) {
 	near, far := net.Pipe()
 	go func() {
 		_, _ = near.Write([]byte("ping"))

@@ -56,7 +56,7 @@ func TestScenarioPaymentsAreValid(t *testing.T) {
 	}
 }
 
-func TestCoinCoversHighFee(t *testing.T) {
+func TestPaymentWithHighFeeCanBeFunded(t *testing.T) {
 	_, s, purses := open(t, "nodes ann ben\nuntil 60s\nat 5s ann pays ben 1 fee 20", 0)
 	if _, err := purses.Pay(s.Events[0].Payment); err != nil {
 		t.Error(err)
@@ -64,7 +64,7 @@ func TestCoinCoversHighFee(t *testing.T) {
 }
 
 // Once all coins are used, probes spend the change of earlier ones.
-func TestProbePaymentsReuseChange(t *testing.T) {
+func TestProbePaymentsSpendChangeWhenCoinsRunOut(t *testing.T) {
 	p, _, purses := open(t, "nodes ann ben\nuntil 60s", 2)
 	l := chaintest.Open(p)
 	l.Grow(3, "a", chaintest.Address(9))
@@ -84,7 +84,7 @@ func TestProbePaymentsReuseChange(t *testing.T) {
 }
 
 // Probes leave a user the coins of the genesis block, which both sides of a partition know.
-func TestReservedCoins(t *testing.T) {
+func TestGenesisCoinsAreReservedForUserPayments(t *testing.T) {
 	p, _, purses := open(t, "nodes ann ben\nuntil 60s\npurses 6", 0)
 	purses.Reserve()
 	for range 100 {
@@ -104,7 +104,7 @@ func TestReservedCoins(t *testing.T) {
 }
 
 // In a continued lab, no payment spends a coin that an earlier run has spent. If all are spent, the change remains.
-func TestPurseOfContinuedLab(t *testing.T) {
+func TestResumedLabDoesNotReuseSpentCoins(t *testing.T) {
 	p, _, earlier := open(t, "nodes ann ben\nuntil 60s\npurses 2", 0)
 	pay := func(b *Purses) *chain.Tx {
 		tx, err := b.Pay(&scenario.Payment{From: 0, To: 1, Amount: 1})

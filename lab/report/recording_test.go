@@ -38,7 +38,7 @@ func TestUntrustedNamesAndMemosAreEscaped(t *testing.T) {
 }
 
 // The report of a long run starts later, with the nodes' tips at that time.
-func TestLongRunsAreBounded(t *testing.T) {
+func TestReportOfLongRunOmitsOldestRecords(t *testing.T) {
 	trace := &judge.Trace{Params: chaintest.Retargeting(), Nodes: make([]judge.TracedNode, 100), Blocks: []judge.TracedBlock{{}}}
 	for i := 1; i < 18_000; i++ {
 		b := judge.TracedBlock{ID: chain.Hash{byte(i), byte(i >> 8)}, Height: uint64(i), Found: int64(i) * 1000}
@@ -63,7 +63,7 @@ func TestLongRunsAreBounded(t *testing.T) {
 }
 
 // An event that affects all nodes does not displace the nodes of other events from the page.
-func TestAffectedNodes(t *testing.T) {
+func TestNetworkWideEventDoesNotHideNodesOfOtherEvents(t *testing.T) {
 	s, err := scenario.Parse("nodes 100\nuntil 60s\nat 0s lose 10%\nat 5s turn node50 selfish\nat 6s cut node70\nat 7s stop all")
 	if err != nil {
 		t.Fatal(err)

@@ -102,7 +102,7 @@ func TestReportDescribesRun(t *testing.T) {
 	}
 }
 
-func TestTextIsEscaped(t *testing.T) {
+func TestScenarioTextIsHTMLEscaped(t *testing.T) {
 	base, r := play(t, "title "+hostile+"\nnodes ann ben\nuntil 20s\nat 1s ann pays ben 1 as X\n")
 	if r.Run.Title != hostile || r.Run.Save == "" || !strings.Contains(r.Run.Command, r.Run.Save) {
 		t.Errorf("title %q, command %q, to be saved as %q", r.Run.Title, r.Run.Command, r.Run.Save)
@@ -117,7 +117,7 @@ func TestTextIsEscaped(t *testing.T) {
 	}
 }
 
-func TestPossibleRequiresExistingFolder(t *testing.T) {
+func TestReportPathMustBeInExistingFolder(t *testing.T) {
 	folder := t.TempDir()
 	for path, says := range map[string]string{
 		filepath.Join(folder, "run.html"):       "",
@@ -130,7 +130,7 @@ func TestPossibleRequiresExistingFolder(t *testing.T) {
 }
 
 // The user specifies one file, and three are written. None of them may replace a file of the user.
-func TestReportReplacesOnlyReports(t *testing.T) {
+func TestWritingReportDoesNotOverwriteUserFiles(t *testing.T) {
 	base, _ := play(t, "nodes ann ben\nuntil 20s\n")
 	if err := report.Possible(base + report.HTML); err != nil {
 		t.Errorf("replace an earlier report: %v", err)

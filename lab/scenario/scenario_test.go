@@ -20,7 +20,7 @@ func parse(t *testing.T, text string) *Scenario {
 	return s
 }
 
-func TestBuiltInScenarios(t *testing.T) {
+func TestBuiltInScenariosParseWithoutWarnings(t *testing.T) {
 	names := Builtin()
 	if len(names) != 17 {
 		t.Errorf("%d scenarios: %v", len(names), names)
@@ -49,7 +49,7 @@ func TestBuiltInScenarios(t *testing.T) {
 	}
 }
 
-func TestParsePartitionScenario(t *testing.T) {
+func TestParseReadsBuiltInPartitionScenario(t *testing.T) {
 	text, err := Text("partition")
 	if err != nil {
 		t.Fatal(err)
@@ -77,7 +77,7 @@ func TestParsePartitionScenario(t *testing.T) {
 }
 
 // The parser accepts the byte order marks, line endings and spaces of other editors and systems.
-func TestOtherLineEndings(t *testing.T) {
+func TestParseAcceptsByteOrderMarksAndAnyLineEnding(t *testing.T) {
 	text, err := Text("partition")
 	if err != nil {
 		t.Fatal(err)
@@ -89,7 +89,7 @@ func TestOtherLineEndings(t *testing.T) {
 	}
 }
 
-func TestRepeatedEventsAndLateNodes(t *testing.T) {
+func TestParseExpandsRepeatedEventsAndMarksLateNodes(t *testing.T) {
 	s := parse(t, "nodes 3\nevery 10s from 5s until 25s kill node2\nevery 5 blocks from 8s until 28s start node2\nat 20s start node3\nuntil 60s")
 	var at []time.Duration
 	for _, e := range s.Events {
@@ -103,7 +103,7 @@ func TestRepeatedEventsAndLateNodes(t *testing.T) {
 	}
 }
 
-func TestParseEveryHeaderStatement(t *testing.T) {
+func TestParseReadsEveryHeaderStatement(t *testing.T) {
 	s := parse(t, "nodes ann ben\npower 30 70\nblocks every 4s\ndifficulty fixed\nlinks lognormal 60ms 0.5 rate 20Mbit/s\ntopology random 3\nconfirmed 3 deep\nuntil 15 blocks\nseed 7")
 	if s.Nodes[1].Power != 70 || !s.FixedDifficulty || s.Confirmed != 3 || s.Until != time.Minute || s.Seed != 7 || !s.Seeded {
 		t.Errorf("%+v", s)
@@ -114,7 +114,7 @@ func TestParseEveryHeaderStatement(t *testing.T) {
 }
 
 // The order of statements does not matter: times in blocks may precede the block interval.
-func TestOrderOfStatements(t *testing.T) {
+func TestParseAcceptsStatementsInAnyOrder(t *testing.T) {
 	s := parse(t, "until 15 blocks\npower 30 70\nlinks 1 block\nblocks every 4s\nnodes ann ben")
 	if s.Until != time.Minute || s.Links.Delay != 4*time.Second || s.Nodes[1].Power != 70 {
 		t.Errorf("%v, %+v, %+v", s.Until, s.Links, s.Nodes)
@@ -124,7 +124,7 @@ func TestOrderOfStatements(t *testing.T) {
 	}
 }
 
-func TestCommentsAndQuotes(t *testing.T) {
+func TestHashSignInQuotesDoesNotStartComment(t *testing.T) {
 	for line, want := range map[string]string{
 		`title "Experiment #3" # the last "one"`: "Experiment #3",
 		`title “Experiment #3”`:                  "Experiment #3",
@@ -137,7 +137,7 @@ func TestCommentsAndQuotes(t *testing.T) {
 }
 
 // Long generated files are parsed or rejected quickly.
-func TestParseVeryLongInput(t *testing.T) {
+func TestParseHandlesVeryLongInputQuickly(t *testing.T) {
 	begun, many := time.Now(), new(strings.Builder)
 	for i := range 50_000 {
 		fmt.Fprintf(many, "at 1s n1 pays n2 1 as P%d\n", i)
@@ -154,7 +154,7 @@ func TestParseVeryLongInput(t *testing.T) {
 	}
 }
 
-func TestParseCommands(t *testing.T) {
+func TestInteractiveCommandsAreParsedIntoEvents(t *testing.T) {
 	names := []string{"ann", "ben", "cat"}
 	for text, want := range map[string]Event{
 		"cut ben":                {Action: Cut, Groups: [][]int{{1}, {0, 2}}},
@@ -181,7 +181,7 @@ func TestParseCommands(t *testing.T) {
 }
 
 // Each line is the only invalid one in its file. The error must contain the given text.
-func TestInvalidLines(t *testing.T) {
+func TestParseExplainsWhyLineIsInvalid(t *testing.T) {
 	for _, c := range []struct{ line, message string }{
 		{"expct all agree", `did you mean "expect"?`},
 		{"at 5s ann pay ben 5", `unknown event "ann"`},
@@ -242,7 +242,7 @@ func TestAllInvalidLinesAreReported(t *testing.T) {
 	}
 }
 
-func TestParseWarnings(t *testing.T) {
+func TestParseWarnsAboutLikelyMistakes(t *testing.T) {
 	for text, want := range map[string]string{
 		"at 5s cut ann | ben\nat 9s heal":                                         "cat still joins ann and ben",
 		"at 5s cut ann":                                                           "nothing heals",

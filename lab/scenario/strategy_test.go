@@ -7,7 +7,7 @@ import (
 )
 
 // The same strategy can be written by hand, saved by a spreadsheet, or stand in one line.
-func TestStrategyFormats(t *testing.T) {
+func TestStrategyParsesFromTextCSVAndSingleLine(t *testing.T) {
 	want := SelfishMining().String()
 	for _, text := range []string{
 		want,
@@ -29,7 +29,7 @@ func TestStrategyFormats(t *testing.T) {
 	}
 }
 
-func TestStrategyKeepsColumnsOfEmptyCells(t *testing.T) {
+func TestEmptyStrategyCellsDoNotShiftColumns(t *testing.T) {
 	const table = "-2,,,wait,adopt\n-1,,match,,\n0,wait,,,\n"
 	for _, text := range []string{
 		table,
@@ -45,7 +45,7 @@ func TestStrategyKeepsColumnsOfEmptyCells(t *testing.T) {
 	}
 }
 
-func TestStrategyMoves(t *testing.T) {
+func TestStrategyLooksUpMoveInNearestTableCell(t *testing.T) {
 	s, err := ParseStrategy("-1 a a w\n1 w omw\n4 m")
 	if err != nil {
 		t.Fatal(err)
@@ -71,7 +71,7 @@ func TestStrategyMoves(t *testing.T) {
 	}
 }
 
-func TestInvalidStrategies(t *testing.T) {
+func TestParseStrategyRejectsInvalidTables(t *testing.T) {
 	for text, want := range map[string]string{
 		"":                                      "no rows",
 		"# nothing":                             "no rows",
@@ -93,7 +93,7 @@ func TestInvalidStrategies(t *testing.T) {
 	}
 }
 
-func TestStrategyFiles(t *testing.T) {
+func TestReferencedStrategyFileIsInlinedIntoScenario(t *testing.T) {
 	read := func(file string) (string, error) {
 		if file != "my.csv" {
 			return "", errors.New("no file " + file)

@@ -10,7 +10,7 @@ import (
 
 // If no messages are lost, omitting the measures against losses changes nothing: each node moves to the same blocks
 // at the same times.
-func TestLosslessShortcutsKeepTipHistory(t *testing.T) {
+func TestSkippingLossRecoveryOnReliableLinksKeepsTips(t *testing.T) {
 	s, err := scenario.Parse(`nodes 40
 blocks every 5s
 links uniform 10ms 90ms
@@ -54,7 +54,7 @@ func playTwice(t *testing.T, s *scenario.Scenario, seed uint64) (whole *play, qu
 
 // If messages delay each other, answers come too late or nodes refuse payments, then tip claims and mempool requests
 // matter although no messages are lost.
-func TestShortcutsKeepHistoryUnderCongestion(t *testing.T) {
+func TestOptimisationsDoNotChangeHistoryUnderCongestion(t *testing.T) {
 	rivals := ""
 	for i := range 12 {
 		rivals += fmt.Sprintf("at %ds node%d pays node7 2 as ONE%d via node2\n", 10+9*i, 1+i%8, i)

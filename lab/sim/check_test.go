@@ -5,7 +5,7 @@ import (
 	"testing"
 )
 
-func TestRandomNetworks(t *testing.T) {
+func TestInvariantsHoldOnRandomNetworksWithFaults(t *testing.T) {
 	var all Coverage
 	seeds := uint64(40)
 	if testing.Short() {
@@ -29,7 +29,7 @@ func TestRandomNetworks(t *testing.T) {
 
 // A payment was replaced by a conflicting one in a block. The node then restarted, and a reorganisation removed that
 // block.
-func TestReplacedPaymentAfterRestartAndReorg(t *testing.T) {
+func TestInvariantsHoldForReplacedPaymentAfterReorg(t *testing.T) {
 	r, err := Check(t.Context().Err, CheckConfig{}, 18)
 	if err != nil {
 		t.Fatal(err)

@@ -32,7 +32,7 @@ func races(t *testing.T, c RaceConfig) (wins int) {
 }
 
 // The share of undone payments is the one computed by Rosenfeld and by Grunspan and Pérez-Marco.
-func TestExperimentRace(t *testing.T) {
+func TestExperimentDoubleSpendRateMatchesTheory(t *testing.T) {
 	if testing.Short() {
 		t.Skip("simulates many blocks")
 	}
@@ -68,7 +68,7 @@ func TestExperimentRace(t *testing.T) {
 }
 
 // If difficulty adjusts, false timestamps help an attacker as much as theory predicts.
-func TestExperimentFalseTimes(t *testing.T) {
+func TestExperimentGainFromFalseTimestampsMatchesTheory(t *testing.T) {
 	if testing.Short() {
 		t.Skip("simulates many blocks")
 	}
@@ -90,7 +90,7 @@ func TestExperimentFalseTimes(t *testing.T) {
 }
 
 // Withholding blocks earns no more with adjusting difficulty than with fixed difficulty.
-func TestExperimentWithhold(t *testing.T) {
+func TestExperimentRetargetingDoesNotRewardWithholding(t *testing.T) {
 	if testing.Short() {
 		t.Skip("simulates many blocks")
 	}
@@ -113,7 +113,7 @@ func TestExperimentWithhold(t *testing.T) {
 }
 
 // The number of stale blocks, and of heights with several blocks, is as theory predicts for a constant delay.
-func TestExperimentStale(t *testing.T) {
+func TestExperimentStaleBlockRateMatchesTheory(t *testing.T) {
 	for _, p := range points(2, []struct {
 		miners int
 		delay  chain.Time // with 10 s between blocks
@@ -138,7 +138,7 @@ func TestExperimentStale(t *testing.T) {
 }
 
 // A selfish miner's revenue is the one computed by Eyal and Sirer.
-func TestExperimentSelfish(t *testing.T) {
+func TestExperimentSelfishMiningRevenueMatchesTheory(t *testing.T) {
 	type point struct{ attacker, near int64 }
 	all := []point{{400_000, 500_000}, {250_000, 0}}
 	for a := int64(100_000); a <= 450_000; a += 50_000 {
@@ -168,7 +168,7 @@ func TestExperimentSelfish(t *testing.T) {
 }
 
 // Without a selfish miner there are no stale blocks, because each block reaches all nodes before the next is found.
-func TestExperimentWithoutSelfishMiner(t *testing.T) {
+func TestExperimentHonestMiningProducesNoStaleBlocks(t *testing.T) {
 	for seed := range uint64(3) {
 		got, err := Selfish(SelfishConfig{Near: 500_000, Blocks: 5000, Seed: seed})
 		if err != nil || got.Stale != 0 || got.Heights != 5000 || got.Own != 0 {

@@ -13,7 +13,7 @@ const idleSeeds = 3
 
 // A scenario that passes without its fault proves nothing about the fault. For each line with events other than
 // payments, the events are recorded as done but not applied.
-func TestNoScenarioPassesWithoutItsFaults(t *testing.T) {
+func TestScenariosDoNotPassIfFaultInjectionIsDisabled(t *testing.T) {
 	for _, name := range []string{"partition", "asymmetric-partition", "flapping-partition", "lossy-messengers", "clock-skew", "crash-storm", "churn", "late-joiner"} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -33,7 +33,7 @@ func TestNoScenarioPassesWithoutItsFaults(t *testing.T) {
 }
 
 // A node that was present from the beginning is not a late joiner, even if the scenario says so.
-func TestLateJoinCheckNeedsAbsentNode(t *testing.T) {
+func TestLateJoinCheckDoesNotPassIfNodeWasAlwaysOnline(t *testing.T) {
 	s := builtin(t, "late-joiner")
 	s.Nodes = slices.Clone(s.Nodes)
 	for i := range s.Nodes {

@@ -13,7 +13,7 @@ import (
 
 // Short scenarios such as users write, each with the expected verdict of one check. Honest nodes must keep the rules
 // under every fault, and no check may pass for a fault that did not happen.
-func TestJudgeVerdicts(t *testing.T) {
+func TestShortScenariosGetExpectedVerdicts(t *testing.T) {
 	const (
 		four     = "nodes ann ben cat dan\n"
 		converge = "rule: after the last heal honest nodes reach one tip"
@@ -50,7 +50,7 @@ func TestJudgeVerdicts(t *testing.T) {
 }
 
 // A run proves nothing about a claim if it was too short for the claim to fail, or to come true.
-func TestShortRunsAreUndecided(t *testing.T) {
+func TestVerdictIsUndecidedIfRunIsTooShort(t *testing.T) {
 	const (
 		three  = "nodes ann ben eve\n"
 		double = "at 1s ann pays ben 5 as A\nat 1s ann pays eve 5 as B with the coin of A"
@@ -75,7 +75,7 @@ func TestShortRunsAreUndecided(t *testing.T) {
 }
 
 // Nodes that are not running cannot disagree.
-func TestVerdictWithAllNodesStopped(t *testing.T) {
+func TestConvergenceCheckPassesIfAllNodesAreStopped(t *testing.T) {
 	for _, event := range []string{"kill", "stop", "pause"} {
 		got := playCheck(t, "nodes ann ben cat\nuntil 120s\nat 60s "+event+" all", "rule: after the last heal honest nodes reach one tip")
 		if got.Verdict != judge.Pass || !strings.Contains(got.Detail, "does not apply: no honest node was running") {
@@ -85,7 +85,7 @@ func TestVerdictWithAllNodesStopped(t *testing.T) {
 }
 
 // A selfish miner's share of a few blocks is not significant.
-func TestShortSelfishMiningNeverFails(t *testing.T) {
+func TestSelfishMiningCheckDoesNotFailOnFewBlocks(t *testing.T) {
 	if testing.Short() {
 		t.Skip("simulates many blocks")
 	}
@@ -147,7 +147,7 @@ func playCheck(t *testing.T, text, name string) (got judge.Check) {
 }
 
 // A deviation that chance explains is not a failure, in either direction.
-func TestRandomShareDeviationIsNotAFailure(t *testing.T) {
+func TestBlockShareCheckToleratesRandomVariation(t *testing.T) {
 	s, err := scenario.Parse("nodes ann ben cat dan\nuntil 4m\nexpect ann earns at most 35%")
 	if err != nil {
 		t.Fatal(err)

@@ -124,7 +124,7 @@ skew node4 by +5s`, "\n") {
 	}
 }
 
-func TestEventsWithoutEffectAreRefused(t *testing.T) {
+func TestManualEventsWithoutEffectAreRejected(t *testing.T) {
 	l := open(t, "nodes ann ben\nuntil 30s", 1)
 	for text, want := range map[string]string{
 		"cut nobody": `"nobody"`, "start ann": "runs already", "resume ben": "ben is running", "ann pays ben 1": "purses",
@@ -172,7 +172,7 @@ func TestIncrementalUpdatesMatchSingleUpdate(t *testing.T) {
 }
 
 // After a long partition, a user can still spend a coin on one side and again on the other.
-func TestDoubleSpendAfterLongPartition(t *testing.T) {
+func TestDoubleSpendIsPossibleAfterLongPartition(t *testing.T) {
 	l := open(t, "nodes ann ben cat dan\npurses 6\nblocks every 5s\nuntil 1h", 5)
 	for _, step := range []struct {
 		at    int64
@@ -220,7 +220,7 @@ func TestVerdictsIgnoreUnrelatedPayments(t *testing.T) {
 }
 
 // Packed blocks can still be undone, sent to a node that lost its data, and judged.
-func TestPackedBlocks(t *testing.T) {
+func TestPackedBlocksCanStillBeDisconnectedAndServed(t *testing.T) {
 	const text = `nodes ann ben cat dan
 blocks every 1s
 links 20ms

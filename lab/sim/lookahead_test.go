@@ -55,7 +55,7 @@ func TestHistoryIsIndependentOfCoreCount(t *testing.T) {
 }
 
 // No message may arrive sooner than leastDelay, on which the lookahead relies.
-func TestNoMessageArrivesBeforeLeastDelay(t *testing.T) {
+func TestNoMessageArrivesBeforeMinimumLinkDelay(t *testing.T) {
 	n := plain(t, 50, func(c *Config) {
 		c.Links = scenario.Links{Delays: scenario.SimBlock}
 		c.Shape = scenario.Topology{Shape: scenario.Random, Links: 3}

@@ -180,7 +180,7 @@ func BenchmarkLoss(b *testing.B) {
 	}
 }
 
-func TestLossSlowsNodesLittleMoreThanIdealLinks(t *testing.T) {
+func TestSlowdownFromMessageLossIsNearIdealRetransmission(t *testing.T) {
 	for _, task := range lossTasks {
 		for _, loss := range []int{50, 70} {
 			task.compare(t, 3, loss, 10)
@@ -188,7 +188,7 @@ func TestLossSlowsNodesLittleMoreThanIdealLinks(t *testing.T) {
 	}
 }
 
-func TestLossDoesNotSplitNetwork(t *testing.T) {
+func TestNodesConvergeDespiteMessageLoss(t *testing.T) {
 	for _, text := range []string{
 		"nodes 3\nuntil 10m\nat 0s lose 50%\nexpect all agree",
 		"nodes 3\nblocks every 15s\nuntil 10m\nat 0s lose 50%\nexpect all agree",
@@ -232,7 +232,7 @@ func withoutRepeats(p *play) {
 	}
 }
 
-func TestJudgeSeesNetworkSplitByLoss(t *testing.T) {
+func TestPartitionCausedByMessageLossIsDetected(t *testing.T) {
 	const (
 		converge = "rule: after the last heal honest nodes reach one tip"
 		lossy    = "nodes 3\nuntil 10m\nat 0s lose 50%\n"
@@ -298,7 +298,7 @@ func TestRepeatedRequestsDoNotCongestSlowLinks(t *testing.T) {
 }
 
 // A Byzantine node that keeps silent has acknowledged the request, and the links of a calm network answer in time.
-func TestNoRepeatsWithoutLoss(t *testing.T) {
+func TestRequestsAreNotRepeatedOnReliableLinks(t *testing.T) {
 	withholding, err := scenario.Text("withholding")
 	if err != nil {
 		t.Fatal(err)

@@ -56,7 +56,7 @@ func (n *Network) tips() map[*block]int {
 	return tips
 }
 
-func TestNodesAgree(t *testing.T) {
+func TestMiningNodesConvergeOnOneChain(t *testing.T) {
 	n := plain(t, 20, func(c *Config) { c.Shape = scenario.Topology{Shape: scenario.Random, Links: 4} })
 	n.Mine(megahash)
 	n.run(t, 200_000)

@@ -7,7 +7,7 @@ import (
 )
 
 // Leaving out messages whose result is known does not change the history, whatever faults occur.
-func TestOmittedMessagesChangeNothing(t *testing.T) {
+func TestSkippingRedundantMessagesDoesNotChangeHistory(t *testing.T) {
 	const (
 		pays  = "every 2s from 5s until 2m node1 pays node3 1 via node2\nevery 7s from 6s until 2m node4 pays node5 1\n"
 		large = "nodes 40\ntopology random 3\nblocks every 4s\nuntil 3m\nexpect all agree\n" + pays

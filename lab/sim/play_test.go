@@ -7,7 +7,7 @@ import (
 	"cairn/lab/scenario"
 )
 
-func TestScenarios(t *testing.T) {
+func TestBuiltInScenariosPassWithSeveralSeeds(t *testing.T) {
 	seeds := []uint64{0, 1, 3, 4, 5}
 	if testing.Short() {
 		seeds = seeds[:1]

@@ -9,7 +9,7 @@ import (
 
 // The timing wheel returns events in the order of a sorted list: by time, and then in the order in which they were
 // added.
-func TestQueueKeepsOrder(t *testing.T) {
+func TestEventQueueOrdersByTimeThenInsertion(t *testing.T) {
 	r := stream(3, "queue", 0)
 	q := queue{now: 5_000_123}
 	var want, got []event

@@ -6,7 +6,7 @@ import (
 )
 
 // Means and spreads match theory within four standard errors.
-func TestDistributions(t *testing.T) {
+func TestRandomDistributionsHaveExpectedMeanAndSpread(t *testing.T) {
 	const n = 200_000
 	for name, c := range map[string]struct {
 		draw         func() int64
@@ -35,7 +35,7 @@ func TestDistributions(t *testing.T) {
 	}
 }
 
-func TestLogAndExpTables(t *testing.T) {
+func TestFixedPointLogAndExpMatchMathPackage(t *testing.T) {
 	for x := uint64(0); x < one; x += one / 9973 {
 		f := float64(x) / one
 		if got := float64(log1p(x)) / one; math.Abs(got-math.Log1p(f)) > 1e-6 {

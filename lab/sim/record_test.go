@@ -9,7 +9,7 @@ import (
 )
 
 // Each of many nodes has a complete history, but together they need few records.
-func TestNodesShareRecords(t *testing.T) {
+func TestHistoryRecordsAreDeduplicatedAcrossNodes(t *testing.T) {
 	s, err := scenario.Parse("nodes 200\nlinks 50ms\ntopology random 4\nuntil 40s\nat 5s node1 pays node2 1 as LETTER")
 	if err != nil {
 		t.Fatal(err)

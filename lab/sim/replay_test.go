@@ -15,7 +15,7 @@ var realNode []byte
 
 // A simulated node that receives a real node's blocks has the same tip after each change, through five
 // reorganisations.
-func TestReplayHistoryOfRealNode(t *testing.T) {
+func TestSimulatedNodeReproducesTipsOfRealNode(t *testing.T) {
 	var lines []*history.Record
 	undone := 0
 	err := history.Read(bytes.NewReader(realNode), func(r *history.Record) error {

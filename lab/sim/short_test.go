@@ -11,7 +11,7 @@ import (
 )
 
 // A scenario that passes must not fail if it ends earlier, at any time after its last event.
-func TestScenariosThatEndEarly(t *testing.T) {
+func TestPassingScenarioDoesNotFailIfEndedEarly(t *testing.T) {
 	if testing.Short() {
 		t.Skip("simulates many blocks")
 	}
@@ -30,7 +30,7 @@ func TestScenariosThatEndEarly(t *testing.T) {
 }
 
 // During a run, the judge returns no verdict that changes later.
-func TestEarlyVerdictsAreFinal(t *testing.T) {
+func TestVerdictsGivenDuringRunNeverChange(t *testing.T) {
 	if testing.Short() {
 		t.Skip("simulates many blocks")
 	}

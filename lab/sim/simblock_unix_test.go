@@ -30,10 +30,10 @@ var (
 // simBlockLinks is the average number of connections that a node opens in SimBlock's model.
 const simBlockLinks = 9
 
-// TestBesideSimBlock runs SimBlock and this simulator in turn on SimBlock's model: its regions and their delays, a
+// TestSimulatorIsBenchmarkedAgainstSimBlock runs SimBlock and this simulator in turn on SimBlock's model: its regions and their delays, a
 // block every ten minutes, and the same number of links. Both run as separate processes, so that startup and memory
 // are measured alike. `make bench-sim` calls it.
-func TestBesideSimBlock(t *testing.T) {
+func TestSimulatorIsBenchmarkedAgainstSimBlock(t *testing.T) {
 	var nodes, blocks int
 	if _, err := fmt.Sscanf(*asChild, "%dx%d", &nodes, &blocks); err == nil {
 		likeSimBlock(t, nodes, blocks)
@@ -48,7 +48,7 @@ func TestBesideSimBlock(t *testing.T) {
 		var theirs, ours []cost
 		for range rounds {
 			theirs = append(theirs, measure(t, java, "java", "-cp", "classes"+string(os.PathListSeparator)+"conf", "simblock.simulator.Main"))
-			ours = append(ours, measure(t, ".", os.Args[0], "-test.run=^TestBesideSimBlock$", fmt.Sprintf("-simblock-model=%dx%d", c[0], c[1])))
+			ours = append(ours, measure(t, ".", os.Args[0], "-test.run=^TestSimulatorIsBenchmarkedAgainstSimBlock$", fmt.Sprintf("-simblock-model=%dx%d", c[0], c[1])))
 		}
 		a, b := median(theirs), median(ours)
 		fmt.Printf("%d nodes x %d blocks, median of %d:\n  SimBlock  %v\n  Cairn     %v\n  SimBlock / Cairn: time %.1f, processor %.1f, memory %.1f\n",

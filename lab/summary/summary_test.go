@@ -9,7 +9,7 @@ import (
 )
 
 // ann and ben are honest. eve becomes Byzantine, misbehaves and is banned.
-func TestSummaryOfByzantineNode(t *testing.T) {
+func TestSummaryDescribesByzantineNodeAndItsBan(t *testing.T) {
 	s := New([]history.Participant{{Name: "ann", Peer: "A"}, {Name: "ben", Peer: "B"}, {Name: "eve", Peer: "E"}})
 	const ann, ben, eve = 0, 1, 2
 	block := func(n byte) *chain.Hash { return &chain.Hash{n} }

@@ -56,7 +56,7 @@ func edit(text string, pairs ...string) string {
 }
 
 // Each folder in testdata contains tables in the format of one release. Never edit them.
-func TestRestoreTablesOfEarlierVersions(t *testing.T) {
+func TestRestoreReadsTablesOfEarlierVersions(t *testing.T) {
 	cut, err := New("9.0.0", saved(t, "0.3.0/cut.scenario"), axes(t, "at _ heal=20s,39s"), 1, 2)
 	if err != nil {
 		t.Fatal(err)
@@ -80,7 +80,7 @@ func TestRestoreTablesOfEarlierVersions(t *testing.T) {
 	}
 }
 
-func TestTakeNeverMixesVersions(t *testing.T) {
+func TestMergeRejectsTablesOfDifferentVersions(t *testing.T) {
 	merged := read(t, saved(t, "0.3.0/race.part-1-of-2.csv"))
 	second := read(t, saved(t, "0.3.0/race.part-2-of-2.csv"))
 	if err := merged.Take(second); err != nil || written(t, merged) != saved(t, "0.3.0/race.csv") {
@@ -96,7 +96,7 @@ func TestTakeNeverMixesVersions(t *testing.T) {
 	}
 }
 
-func TestRestoreTablesThatOtherProgramsSaved(t *testing.T) {
+func TestRestoreReadsTablesSavedByOtherPrograms(t *testing.T) {
 	text := saved(t, "0.3.0/race.part-1-of-2.csv")
 	lines := slices.Collect(strings.Lines(text))
 	slices.Reverse(lines[1:])
@@ -147,7 +147,7 @@ func TestRestoreKeepsUserColumns(t *testing.T) {
 	}
 }
 
-func TestReadNamesLineColumnAndCause(t *testing.T) {
+func TestReadErrorsGiveLineColumnAndCause(t *testing.T) {
 	race, cut := saved(t, "0.3.0/race.csv"), saved(t, "0.3.0/cut.csv")
 	const second = `(000002,\w+),[^,]*` // matches up to the first result of a run
 	for want, text := range map[string]string{
@@ -175,7 +175,7 @@ func TestReadNamesLineColumnAndCause(t *testing.T) {
 }
 
 // Excel saves only six digits of a seed. The results are intact, but they no longer belong to known runs.
-func TestReadRoundedSeeds(t *testing.T) {
+func TestReadKeepsResultsIfExcelRoundedTheSeeds(t *testing.T) {
 	text := saved(t, "0.3.0/race.csv")
 	table := read(t, edit(text, `,(\d)(\d{5})\d{8,9},`, ",$1.${2}E+14,"))
 	if got, want := fmt.Sprint(table.Summarise()), fmt.Sprint(read(t, text).Summarise()); got != want {
@@ -188,7 +188,7 @@ func TestReadRoundedSeeds(t *testing.T) {
 }
 
 // Read must know every result, or it would take the column for one that the user added.
-func TestReadKnowsAllResults(t *testing.T) {
+func TestReadRecognisesEveryResultColumn(t *testing.T) {
 	texts := []string{small, "nodes 2\nuntil 10s\n"}
 	for _, e := range Experiments {
 		texts = append(texts, "experiment "+e.Name+"\n"+map[bool]string{true: "races 5", false: "blocks 5"}[e == &Race])

@@ -33,7 +33,7 @@ at 20s heal
 expect something 1 deep is undone
 `
 
-func TestSettingStatements(t *testing.T) {
+func TestSettingsBecomeScenarioStatements(t *testing.T) {
 	for set, want := range map[string]string{
 		"links=exponential 50ms":              "links exponential 50ms",
 		"until=60s":                           "until 60s",
@@ -55,7 +55,7 @@ func TestSettingStatements(t *testing.T) {
 }
 
 // Invalid values are rejected before the first run. The error names the statement and an allowed form.
-func TestInvalidSettings(t *testing.T) {
+func TestInvalidSettingsAreRejectedBeforeFirstRun(t *testing.T) {
 	for set, want := range map[string]string{
 		"links=50ms,fast":  `links=fast: "fast" is not a valid time: write, for example, 50ms`,
 		"lnks=50ms":        `did you mean "links"?`,
@@ -95,7 +95,7 @@ func TestInvalidSettings(t *testing.T) {
 }
 
 // Runs of different points never share a seed. Without axes, the seeds are the user's.
-func TestPointsHaveDistinctSeeds(t *testing.T) {
+func TestParameterCombinationsGetDistinctSeeds(t *testing.T) {
 	s, err := New("", small, axes(t, "links=1ms,2ms,3ms", "until=30s,40s"), 5, 104)
 	if err != nil {
 		t.Fatal(err)
@@ -130,7 +130,7 @@ func play(t *testing.T, s *Sweep, mine func(i int) bool) (*Table, string) {
 }
 
 // A node that lost its chain in a crash did not reorganise it.
-func TestWipeDoesNotCountAsReorg(t *testing.T) {
+func TestChainLostInCrashDoesNotCountAsReorg(t *testing.T) {
 	s, err := New("", "nodes ann ben cat\nuntil 60s\ndifficulty fixed\nat 50s wipe ann", nil, 1, 1)
 	if err != nil {
 		t.Fatal(err)
@@ -179,7 +179,7 @@ func TestMergedPartsEqualWholeSweep(t *testing.T) {
 	}
 }
 
-func TestRunsOfAnotherSweep(t *testing.T) {
+func TestMergeRejectsRunsOfDifferentSweep(t *testing.T) {
 	table := func(version, text string, to uint64, sets ...string) *Table {
 		s, err := New(version, text, axes(t, sets...), 1, to)
 		if err != nil {
@@ -210,7 +210,7 @@ func TestRunsOfAnotherSweep(t *testing.T) {
 	}
 }
 
-func TestSummaries(t *testing.T) {
+func TestMeansAndConfidenceIntervalsMatchReferenceValues(t *testing.T) {
 	near := func(got, want float64) bool { return math.Abs(got-want) < 5e-4 }
 	s := summarise([]float64{5, 1, 2, 4, 3}, false)
 	if s.Runs != 5 || s.Mean != 3 || !near(s.Low, 1.0368) || !near(s.High, 4.9632) || s.Quantiles != [5]float64{1.2, 2, 3, 4, 4.8} {
@@ -230,7 +230,7 @@ func TestSummaries(t *testing.T) {
 	}
 }
 
-func TestSettingsAsNumericAxes(t *testing.T) {
+func TestSettingValuesAreConvertedToNumericPlotAxes(t *testing.T) {
 	for text, want := range map[string]string{
 		"50ms,200ms,1s":                        "[0.05 0.2 1], s",
 		"exponential 50ms,exponential 1m":      "[0.05 60], s",
@@ -251,7 +251,7 @@ func TestSettingsAsNumericAxes(t *testing.T) {
 }
 
 // The report contains a figure for each number, and no text can become markup.
-func TestReport(t *testing.T) {
+func TestReportPlotsEveryResultAndEscapesText(t *testing.T) {
 	s, err := New("1", "# <b>\nexperiment race\n", axes(t, "depth=1,2", "adversary=0.1,0.4", "races=50"), 1, 2)
 	if err != nil {
 		t.Fatal(err)
@@ -274,7 +274,7 @@ func TestReport(t *testing.T) {
 }
 
 // Every built-in scenario can be swept.
-func TestBuiltinScenarios(t *testing.T) {
+func TestEveryBuiltInScenarioCanBeSwept(t *testing.T) {
 	for _, name := range scenario.Builtin() {
 		text, err := scenario.Text(name)
 		if err != nil {

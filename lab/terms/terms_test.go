@@ -64,7 +64,7 @@ func TestDefinitionsAreOneSentence(t *testing.T) {
 	}
 }
 
-func TestFind(t *testing.T) {
+func TestFindLooksUpTermByAlternativeSpellings(t *testing.T) {
 	for name, want := range map[string]string{"CAP theorem": "CAP theorem", "proof-of-work": "proof of work", "reorg": "reorganisation", "byzantine Generals": "Byzantine generals", "forc": ""} {
 		if got, _ := Find(name); got.Name != want {
 			t.Errorf("%q finds %q, want %q", name, got.Name, want)

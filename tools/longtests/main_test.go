@@ -5,7 +5,7 @@ import (
 	"testing/fstest"
 )
 
-func TestSelectTestsFollowsHelpers(t *testing.T) {
+func TestSelectionFindsTestsThatCheckShortModeIndirectly(t *testing.T) {
 	tree := fstest.MapFS{}
 	for name, source := range map[string]string{
 		"a/a_test.go": `func TestDirect() { testing.Short() }; func TestFull() { other() }; func other() {}

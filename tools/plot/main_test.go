@@ -26,7 +26,7 @@ func TestPlotDrawsSamples(t *testing.T) {
 	}
 }
 
-func TestBadTablesAreRefused(t *testing.T) {
+func TestReadRejectsMalformedCSV(t *testing.T) {
 	for _, text := range []string{"", head, "second,node\n1,1\n", head + "0,1,0,x,0,0,0,0,0,0,0,0\n"} {
 		if _, err := read(strings.NewReader(text)); err == nil {
 			t.Errorf("%q was taken", text)
