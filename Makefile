@@ -176,7 +176,7 @@ faults: go ## make each disk operation fail once, and damage every file; writes 
 	$(UNTIMED) -run '^(TestDiskErrors|TestVerify)' ./test/crash -faults 0 $(OUT)
 
 fulldisk: go ## run a node until its disk of DISK=1200 megabytes is full
-	$(UNTIMED) -v -run '^TestDiskRunsFull$$' ./cmd/cairn -disk $(DISK)
+	$(UNTIMED) -v -run '^TestNodeSurvivesFullDisk$$' ./cmd/cairn -disk $(DISK)
 
 mutation-store: go ## check that the crash tests find known bugs in the store; writes to REPORTS
 	$(UNTIMED) -run '^TestCrashTestsDetect' ./test/crash -mutate $(OUT)
@@ -241,7 +241,7 @@ rpc-docs: go ## docs/rpc.md, from the table of RPC methods
 	go test ./rpc -run '^TestManualIsUpToDate$$' -write
 
 command-docs: go ## docs/commands.md, from the help of all commands
-	go test ./cmd/cairn -run '^TestCommandsPage$$' -write
+	go test ./cmd/cairn -run '^TestCommandReferenceMatchesHelp$$' -write
 
 term-docs: go ## the definitions in docs/terms.md, from lab/terms/terms.json
 	go test ./lab/terms -run '^TestManualMatchesDefinitions$$' -write

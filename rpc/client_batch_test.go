@@ -11,7 +11,7 @@ import (
 	"testing"
 )
 
-func TestCallBatch(t *testing.T) {
+func TestCallBatchReturnsResultOrErrorPerCall(t *testing.T) {
 	w := newFakeNode(t)
 	s := serve(t, w)
 	c := Dial(s.Addr(), Cookie(s.cfg.Cookie))
@@ -70,7 +70,7 @@ func TestCallBatchRetriesSkippedCalls(t *testing.T) {
 	}
 }
 
-func TestBatchFitsRequestLimit(t *testing.T) {
+func TestBatchesAreSplitToFitRequestLimit(t *testing.T) {
 	call := func(size int) *pendingCall { return &pendingCall{request: make(json.RawMessage, size)} }
 	for _, c := range []struct {
 		calls []*pendingCall

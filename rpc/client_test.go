@@ -17,7 +17,7 @@ import (
 	"cairn/chain"
 )
 
-func TestClient(t *testing.T) {
+func TestClientDecodesResultsAndErrors(t *testing.T) {
 	w := newFakeNode(t)
 	s := serve(t, w)
 	for _, c := range []*Client{Dial(s.Addr(), Cookie(s.cfg.Cookie)), Dial(s.Addr(), Password(testUser, testPassword))} {
@@ -121,7 +121,7 @@ func TestOnlyReadOnlyCallsAreRetried(t *testing.T) {
 	}
 }
 
-func TestClientAuthenticationErrors(t *testing.T) {
+func TestClientExplainsAuthenticationFailures(t *testing.T) {
 	s := serve(t, newFakeNode(t))
 	foreign := filepath.Join(t.TempDir(), "foreign")
 	broken := filepath.Join(t.TempDir(), "broken")
@@ -142,7 +142,7 @@ func TestClientAuthenticationErrors(t *testing.T) {
 }
 
 // The client reports servers that are not nodes.
-func TestClientDetectsForeignServer(t *testing.T) {
+func TestClientReportsServerThatIsNotANode(t *testing.T) {
 	answer := func(kind, body string) string {
 		server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
 			w.Header().Set("Content-Type", kind)
@@ -185,7 +185,7 @@ func TestClientDetectsForeignServer(t *testing.T) {
 	}
 }
 
-func TestClientLearnsNetwork(t *testing.T) {
+func TestClientFetchesAndVerifiesNetworkParameters(t *testing.T) {
 	w := newFakeNode(t)
 	s := serve(t, w)
 	p, err := Dial(s.Addr(), Cookie(s.cfg.Cookie)).Network(context.Background())
@@ -202,7 +202,7 @@ func TestClientLearnsNetwork(t *testing.T) {
 	}
 }
 
-func TestArgumentParsing(t *testing.T) {
+func TestCommandLineArgumentsBecomeJSONParameters(t *testing.T) {
 	for _, c := range []struct {
 		method string
 		words  []string
@@ -231,7 +231,7 @@ func TestArgumentParsing(t *testing.T) {
 	}
 }
 
-func TestAmountParsing(t *testing.T) {
+func TestAmountParsesValidAndRejectsInvalidJSON(t *testing.T) {
 	for text, want := range map[string]chain.Amount{
 		"0": 0, "1": chain.CRN, "0.00000001": 1, `"0.5"`: chain.CRN / 2, "1e-8": 1, "2.5E+1": 25 * chain.CRN, "12e-1": 120_000_000,
 		"92233720368.54775807": chain.MaxAmount,

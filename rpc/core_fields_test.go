@@ -143,7 +143,7 @@ func askByName(t *testing.T, s *Server, method string, params map[string]any) (a
 
 // getmempoolentry returns the height at which a transaction was received, however old it
 // is.
-func TestMempoolEntryHeight(t *testing.T) {
+func TestGetMempoolEntryReportsHeightAtArrival(t *testing.T) {
 	w := newFakeNode(t)
 	v := must(openView(w.open))
 	defer v.Close()

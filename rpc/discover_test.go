@@ -46,7 +46,7 @@ func readAny(t *testing.T, raw []byte) any {
 	return v
 }
 
-func TestDiscoveryIsAnOpenRPCDocument(t *testing.T) {
+func TestRPCDiscoverReturnsOpenRPCDocument(t *testing.T) {
 	w := newFakeNode(t)
 	w.work = newMiningNode(t)
 	s := serve(t, w)

@@ -131,7 +131,7 @@ func publishEvents(f *Feed, from, to int) {
 	}
 }
 
-func TestEventsAccessControl(t *testing.T) {
+func TestEventStreamRejectsUnauthorisedRequests(t *testing.T) {
 	s := serveEvents(t, NewFeed())
 	for what, c := range map[string]struct {
 		status int
@@ -150,7 +150,7 @@ func TestEventsAccessControl(t *testing.T) {
 	}
 }
 
-func TestEventsResume(t *testing.T) {
+func TestEventStreamResumesAfterLastEventID(t *testing.T) {
 	f := NewFeed()
 	s := serveEvents(t, f)
 	publishEvents(f, 0, 5)
@@ -181,7 +181,7 @@ func TestEventsResume(t *testing.T) {
 
 // A client that resumes after an unavailable event receives one gap event, followed by
 // new events.
-func TestEventsGap(t *testing.T) {
+func TestEventStreamReportsGapForUnavailableEvents(t *testing.T) {
 	f := NewFeed()
 	s := serveEvents(t, f)
 	publishEvents(f, 0, maxTold+1)
@@ -203,7 +203,7 @@ func TestEventsGap(t *testing.T) {
 }
 
 // When the backend is replaced, event streams and waiting calls end: the former node reports nothing any more.
-func TestReplacingBackendEndsStreams(t *testing.T) {
+func TestReplacingBackendEndsEventStreams(t *testing.T) {
 	w := newFakeNode(t)
 	b := w.backend()
 	b.Events = NewFeed()
@@ -224,7 +224,7 @@ func TestReplacingBackendEndsStreams(t *testing.T) {
 	<-answered
 }
 
-func TestFeedIsBoundedInBytes(t *testing.T) {
+func TestEventBufferIsBoundedInBytes(t *testing.T) {
 	f := NewFeed()
 	large := GapEvent{strings.Repeat("x", 1<<20)}
 	for range 20 {
@@ -244,7 +244,7 @@ func (c encodeCounter) MarshalJSON() ([]byte, error) {
 }
 
 // An event is encoded once for all clients, and not at all without clients.
-func TestEventsAreEncodedOnce(t *testing.T) {
+func TestEventsAreEncodedOnceForAllClients(t *testing.T) {
 	f := NewFeed()
 	s := serveEvents(t, f)
 	var encoded atomic.Int64
@@ -270,7 +270,7 @@ func TestEventsAreEncodedOnce(t *testing.T) {
 }
 
 // The estimated sizes of events, which limit the feed, are close to the encoded sizes.
-func TestEventSizeEstimates(t *testing.T) {
+func TestEventSizeEstimatesAreCloseToEncodedSizes(t *testing.T) {
 	id, why := chain.Hash{255}, strings.Repeat("y", 90)
 	many := ReorgEvent{Undone: make([]chain.Hash, 500), Applied: make([]chain.Hash, 500)}
 	for range MaxFates {
@@ -291,7 +291,7 @@ func TestEventSizeEstimates(t *testing.T) {
 }
 
 // A client that does not read is disconnected, without affecting others.
-func TestSlowWatcherIsDropped(t *testing.T) {
+func TestSlowEventSubscriberIsDisconnected(t *testing.T) {
 	f := NewFeed()
 	f.take = 2 * time.Second
 	s := serveEvents(t, f)
@@ -317,7 +317,7 @@ func TestSlowWatcherIsDropped(t *testing.T) {
 	}
 }
 
-func TestWatchersAreBounded(t *testing.T) {
+func TestEventSubscribersBeyondLimitAreRejected(t *testing.T) {
 	s := serveEvents(t, NewFeed())
 	for range maxWatchers {
 		s.watchers <- struct{}{}
@@ -341,7 +341,7 @@ func TestIdleEventStreamSendsKeepalives(t *testing.T) {
 	}
 }
 
-func TestTwoHundredWatchers(t *testing.T) {
+func TestEventsReachTwoHundredSubscribers(t *testing.T) {
 	const watchers, events = 200, 300
 	f := NewFeed()
 	s := serveEvents(t, f)

@@ -44,7 +44,7 @@ func TestFollowReceivesEvents(t *testing.T) {
 	}
 }
 
-func TestFollowErrors(t *testing.T) {
+func TestFollowReportsClosedStreamAndFailedConnection(t *testing.T) {
 	f := NewFeed()
 	s := serveEvents(t, f)
 	c := Dial(s.Addr(), Password(testUser, testPassword))

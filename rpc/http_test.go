@@ -22,7 +22,7 @@ import (
 	"cairn/chain/chaintest"
 )
 
-func TestAccessControl(t *testing.T) {
+func TestServerRejectsUnauthorisedRequests(t *testing.T) {
 	s := serve(t, newFakeNode(t))
 	const count = `{"method":"getblockcount"}`
 	user, password, err := Cookie(s.cfg.Cookie).read()
@@ -66,7 +66,7 @@ func TestAccessControl(t *testing.T) {
 }
 
 // The accepted Host headers depend on the address that the server listens on.
-func TestAllowedHostHeaders(t *testing.T) {
+func TestAllowedHostHeadersDependOnListenAddress(t *testing.T) {
 	for _, c := range []struct {
 		listen, host string
 		allow        bool
@@ -89,7 +89,7 @@ func TestAllowedHostHeaders(t *testing.T) {
 	}
 }
 
-func TestHealth(t *testing.T) {
+func TestHealthEndpointReportsHealthyNode(t *testing.T) {
 	s := serve(t, newFakeNode(t))
 	resp, err := http.Get("http://" + s.Addr() + "/healthz")
 	if err != nil {
@@ -139,7 +139,7 @@ func TestHealthReportsFailureReasons(t *testing.T) {
 }
 
 // Additional handlers have the same checks of Host and Origin as calls.
-func TestHandleChecksHostAndOrigin(t *testing.T) {
+func TestCustomHandlersCheckHostAndOrigin(t *testing.T) {
 	s := serve(t, newFakeNode(t), func(c *Config) {
 		c.Handle = map[string]http.Handler{"/metrics": http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { io.WriteString(w, "cairn_height 4") })}
 	})
@@ -153,7 +153,7 @@ func TestHandleChecksHostAndOrigin(t *testing.T) {
 }
 
 // Clients that specify a wallet get the usual responses.
-func TestWalletPath(t *testing.T) {
+func TestCallsToWalletURLPathAreServedNormally(t *testing.T) {
 	s := serve(t, newFakeNode(t))
 	at := func(path string) func(*http.Request) { return func(r *http.Request) { r.URL.Path = path } }
 	for path, want := range map[string]int{"/wallet/": 200, "/wallet/savings": 200, "/wallets": 404} {
@@ -219,7 +219,7 @@ func TestResponseMatchesJSONRPCVersion(t *testing.T) {
 
 const zeros = "0000000000000000000000000000000000000000000000000000000000000000"
 
-func TestNamedParameters(t *testing.T) {
+func TestParametersCanBePassedByName(t *testing.T) {
 	w := newFakeNode(t)
 	s := serve(t, w)
 	id := w.names["a3"].ID().String()
@@ -248,7 +248,7 @@ func TestNamedParameters(t *testing.T) {
 	}
 }
 
-func TestRequestSizeLimits(t *testing.T) {
+func TestRequestSizeAndNestingLimitsAreEnforced(t *testing.T) {
 	s := serve(t, newFakeNode(t))
 	const largest = 1 << 22 // maximum size of a block in a network file, in bytes
 	if status, answer, _ := post(t, s, `{"method":"submitblock","params":["`+strings.Repeat("00", largest)+`"]}`); status == http.StatusRequestEntityTooLarge {
@@ -284,7 +284,7 @@ func TestRequestSizeLimits(t *testing.T) {
 }
 
 // The total size of a batch's responses is limited.
-func TestBatchResponseSizeLimit(t *testing.T) {
+func TestBatchResponseSizeIsLimited(t *testing.T) {
 	s := serve(t, newFakeNode(t))
 	call := json.RawMessage(`{"method":"uptime","id":3}`)
 	if answer := string(s.batchItem(context.Background(), call, maxReply)); !strings.Contains(answer, `"result":90`) {
@@ -387,7 +387,7 @@ func TestWaitingCallEndsOnDisconnect(t *testing.T) {
 }
 
 // Connections without a request do not delay Close.
-func TestCloseWithSilentConnection(t *testing.T) {
+func TestIdleConnectionDoesNotDelayClose(t *testing.T) {
 	s := serve(t, newFakeNode(t))
 	c, err := net.Dial("tcp", s.Addr())
 	if err != nil {
@@ -407,7 +407,7 @@ func TestCloseWithSilentConnection(t *testing.T) {
 }
 
 // Connections beyond the limit wait until others are closed.
-func TestConnectionLimit(t *testing.T) {
+func TestConnectionsBeyondLimitWaitForFreeSlot(t *testing.T) {
 	s := serve(t, newFakeNode(t), func(c *Config) { c.MaxConns = 2 })
 	var wg sync.WaitGroup
 	for range 20 {
@@ -437,7 +437,7 @@ func TestHandlerPanicFailsOnlyItsCall(t *testing.T) {
 }
 
 // Each response is consistent, even if the chain grows during the call.
-func TestConcurrentCalls(t *testing.T) {
+func TestResponsesAreConsistentWhileChainGrows(t *testing.T) {
 	w := newFakeNode(t)
 	s := serve(t, w)
 	address := w.p.FormatAddress(chaintest.Address(7))
@@ -475,7 +475,7 @@ func TestConcurrentCalls(t *testing.T) {
 	equal(t, "grown", get[int](t, s, "getblockcount"), 15)
 }
 
-func TestCookieFile(t *testing.T) {
+func TestAuthCookieFileIsPrivateAndRemovedOnlyByItsOwner(t *testing.T) {
 	path := filepath.Join(t.TempDir(), ".cookie")
 	if err := os.WriteFile(path, []byte("old:cookie"), 0o644); err != nil {
 		t.Fatal(err)
@@ -506,7 +506,7 @@ func TestCookieFile(t *testing.T) {
 	}
 }
 
-func TestStartErrors(t *testing.T) {
+func TestServerStartRejectsInvalidConfig(t *testing.T) {
 	w := newFakeNode(t)
 	s := serve(t, w)
 	cookie := filepath.Join(t.TempDir(), "missing", ".cookie")
@@ -528,7 +528,7 @@ func TestStartErrors(t *testing.T) {
 }
 
 // A server also listens on its additional addresses, except those in use.
-func TestListenIfFree(t *testing.T) {
+func TestServerSkipsExtraListenAddressesInUse(t *testing.T) {
 	w := newFakeNode(t)
 	one, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
@@ -553,7 +553,7 @@ func TestListenIfFree(t *testing.T) {
 }
 
 // The total size of unread responses is limited, but small responses are always sent.
-func TestUnreadAnswersAreBounded(t *testing.T) {
+func TestUnreadResponsesAreBoundedInSize(t *testing.T) {
 	w := newFakeNode(t)
 	s := serve(t, w)
 	header := `{"method":"getblockheader","params":["` + w.names["a3"].ID().String() + `"]}`
@@ -576,7 +576,7 @@ func TestUnreadAnswersAreBounded(t *testing.T) {
 
 // A large result is copied into its response only once, because responses stay in memory
 // until the callers have read them.
-func TestAnswerCopiesItsResultOnce(t *testing.T) {
+func TestLargeResultIsCopiedIntoResponseOnce(t *testing.T) {
 	result := json.RawMessage(`"` + strings.Repeat("a", 8<<20) + `"`)
 	var before, after runtime.MemStats
 	runtime.ReadMemStats(&before)

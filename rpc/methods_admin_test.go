@@ -18,7 +18,7 @@ import (
 	"cairn/node"
 )
 
-func TestAddedAndKnownNodes(t *testing.T) {
+func TestNodeListMethodsReturnAddedAndKnownPeers(t *testing.T) {
 	w := newFakeNode(t)
 	s := serve(t, w)
 	get[any](t, s, "addnode", "/ip4/127.0.0.1/tcp/5", "add")
@@ -48,7 +48,7 @@ func TestAddedAndKnownNodes(t *testing.T) {
 	equal(t, "another network", a.Error.Message, "Network not recognized: i2p")
 }
 
-func TestAdminMethods(t *testing.T) {
+func TestAdminMethodsSaveMempoolAndListIndexes(t *testing.T) {
 	w := newFakeNode(t)
 	s := serve(t, w)
 	equal(t, "saved", get[SavedPool](t, s, "savemempool").Path, "/somewhere")
@@ -91,7 +91,7 @@ func TestGetRPCInfoListsActiveCalls(t *testing.T) {
 
 // A side branch that was once the best chain is a valid fork. For others only the headers
 // are known to be valid.
-func TestFormerBestBranchIsValidFork(t *testing.T) {
+func TestFormerBestChainIsReportedAsValidFork(t *testing.T) {
 	w := newFakeNode(t)
 	b4 := chaintest.Check(w.p, chaintest.Block(w.p, w.entries[w.names["b3"].ID()].State, chaintest.Plan{Name: "b4", Pay: chaintest.Address(8)}))
 	w.keep(b4, node.Complete)
@@ -111,7 +111,7 @@ func TestFormerBestBranchIsValidFork(t *testing.T) {
 	equal(t, "its payment", *get[Tx](t, s, "getrawtransaction", w.rival.ID(), 1).Confirmations, -1)
 }
 
-func TestChainTxStats(t *testing.T) {
+func TestGetChainTxStats(t *testing.T) {
 	w := newFakeNode(t)
 	s := serve(t, w)
 	all := get[ChainTxStats](t, s, "getchaintxstats")
@@ -136,7 +136,7 @@ func TestChainTxStats(t *testing.T) {
 }
 
 // Cached transaction counts from before a reorganisation are not used.
-func TestTxCountCacheAfterReorg(t *testing.T) {
+func TestTxCountCacheIsNotUsedAfterReorg(t *testing.T) {
 	w := newFakeNode(t)
 	v := must(openView(w.open))
 	defer v.Close()
@@ -217,7 +217,7 @@ func testAuth() string {
 }
 
 // A misspelt name leads to the right method, and unrelated text to none.
-func TestMethodNameSuggestions(t *testing.T) {
+func TestMisspeltMethodNameGetsSuggestion(t *testing.T) {
 	for slip, want := range map[string]string{
 		"getblokhash": "getblockhash", "getBlockCount": "getblockcount", "getmempolinfo": "getmempoolinfo",
 		"getblock ": "getblock", "hlep": "help", "x": "", "": "", "sendtoaddress": "",

@@ -7,7 +7,7 @@ import (
 	"cairn/chain"
 )
 
-func TestChangedAddresses(t *testing.T) {
+func TestAddressesChangedSinceBlockAreListed(t *testing.T) {
 	w := newFakeNode(t)
 	s := serve(t, w)
 	for since, between := range map[string][]string{

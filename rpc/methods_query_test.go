@@ -13,7 +13,7 @@ import (
 	"cairn/mempool"
 )
 
-func TestUnconfirmedCoins(t *testing.T) {
+func TestGetAddressCoinsCanIncludeUnconfirmedCoins(t *testing.T) {
 	w := newFakeNode(t)
 	s := serve(t, w)
 	who := w.p.FormatAddress(chaintest.Address(2)) // first pays to it, and second spends that output
@@ -30,7 +30,7 @@ func TestUnconfirmedCoins(t *testing.T) {
 	equal(t, "deep ones", len(get[[]Coin](t, s, "getaddresscoins", w.p.FormatAddress(chaintest.Address(9)), 4)), 3)
 }
 
-func TestAddressHistory(t *testing.T) {
+func TestGetAddressHistory(t *testing.T) {
 	w := newFakeNode(t)
 	s := serve(t, w)
 	tell := func(params ...any) (rows []string) {
@@ -67,7 +67,7 @@ func TestAddressHistory(t *testing.T) {
 	}
 }
 
-func TestTxOutSetInfo(t *testing.T) {
+func TestGetTxOutSetInfo(t *testing.T) {
 	w := newFakeNode(t)
 	s := serve(t, w)
 	info := get[TxOutSet](t, s, "gettxoutsetinfo")
@@ -93,7 +93,7 @@ func TestInvalidateAndReconsiderBlock(t *testing.T) {
 
 // Waiting calls notice blocks that arrive after they have checked the tip. They end with
 // the server, after their timeout, or when the caller disconnects.
-func TestWaitMethods(t *testing.T) {
+func TestWaitMethodsEndOnBlockTimeoutOrDisconnect(t *testing.T) {
 	w := newFakeNode(t)
 	s := serve(t, w)
 	who := w.p.FormatAddress(chaintest.Address(7))
@@ -134,7 +134,7 @@ func TestWaitMethods(t *testing.T) {
 	equal(t, "the caller left", wait(ctx, "waitforblockheight", "[1000]", cancel).Height, 7)
 }
 
-func TestFeeEstimates(t *testing.T) {
+func TestEstimateSmartFee(t *testing.T) {
 	w := newFakeNode(t)
 	s := serve(t, w)
 	got := get[Estimate](t, s, "estimatesmartfee", 6)
@@ -161,7 +161,7 @@ func TestFeeEstimates(t *testing.T) {
 	equal(t, "a roomy one", lowest(a3, 2*a3.Size(), 1), 1)
 }
 
-func TestBlockStats(t *testing.T) {
+func TestGetBlockStats(t *testing.T) {
 	w := newFakeNode(t)
 	s := serve(t, w)
 	a3 := w.names["a3"]
@@ -184,7 +184,7 @@ func TestBlockStats(t *testing.T) {
 	equal(t, "spread", [3]int{least, middle, most}, [3]int{1, 2, 4})
 }
 
-func TestSimpleQueryMethods(t *testing.T) {
+func TestSimpleQueryMethodsReturnNodeState(t *testing.T) {
 	w := newFakeNode(t)
 	s := serve(t, w)
 	if d := get[float64](t, s, "getdifficulty"); d != 4.6565423739069247e-10 {
@@ -215,7 +215,7 @@ func TestSimpleQueryMethods(t *testing.T) {
 	equal(t, "ping", get[any](t, s, "ping"), nil)
 }
 
-func TestInvalidArgumentErrors(t *testing.T) {
+func TestInvalidArgumentsReturnExpectedErrors(t *testing.T) {
 	w := newFakeNode(t)
 	none, who := chain.Hash{1}, w.p.FormatAddress(chaintest.Address(3))
 	for _, c := range []struct {

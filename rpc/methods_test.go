@@ -19,7 +19,7 @@ import (
 	"cairn/node"
 )
 
-func TestChainInfo(t *testing.T) {
+func TestGetBlockchainInfo(t *testing.T) {
 	w := newFakeNode(t)
 	s := serve(t, w)
 	tip := w.names["a5"].ID()
@@ -49,7 +49,7 @@ func TestChainInfo(t *testing.T) {
 }
 
 // A node is syncing if bodies of a heavier branch are missing.
-func TestSyncing(t *testing.T) {
+func TestNodeReportsSyncingWhileBlocksAreMissing(t *testing.T) {
 	w := newFakeNode(t)
 	side := chaintest.Open(w.p)
 	for range 8 {
@@ -65,7 +65,7 @@ func TestSyncing(t *testing.T) {
 	equal(t, "status headers", status.Headers, 8)
 }
 
-func TestHeaders(t *testing.T) {
+func TestGetBlockHeader(t *testing.T) {
 	w := newFakeNode(t)
 	s := serve(t, w)
 	a3 := w.names["a3"]
@@ -101,7 +101,7 @@ func TestHeaders(t *testing.T) {
 	}
 }
 
-func TestBlocks(t *testing.T) {
+func TestGetBlockAtEachVerbosity(t *testing.T) {
 	w := newFakeNode(t)
 	s := serve(t, w)
 	a3 := w.names["a3"]
@@ -130,7 +130,7 @@ func TestBlocks(t *testing.T) {
 	}
 }
 
-func TestTips(t *testing.T) {
+func TestGetChainTips(t *testing.T) {
 	w := newFakeNode(t)
 	s := serve(t, w)
 	var got []string
@@ -147,7 +147,7 @@ func TestTips(t *testing.T) {
 	equal(t, "a whole side branch", get[[]Tip](t, s, "getchaintips")[1].Status, "valid-headers")
 }
 
-func TestTransactionOnTheBestChain(t *testing.T) {
+func TestGetRawTransactionReturnsConfirmedTransaction(t *testing.T) {
 	w := newFakeNode(t)
 	s := serve(t, w)
 	raw := hex.EncodeToString(w.paid.Bytes())
@@ -178,7 +178,7 @@ func TestTransactionOnTheBestChain(t *testing.T) {
 
 // Confirmations are 0 for unconfirmed transactions, and −1 for those that conflict with
 // the best chain.
-func TestTransactionOutsideBestChain(t *testing.T) {
+func TestTransactionOffBestChainHasNoConfirmations(t *testing.T) {
 	w := newFakeNode(t)
 	s := serve(t, w)
 	pooled := get[Tx](t, s, "getrawtransaction", w.first.ID(), 1)
@@ -198,7 +198,7 @@ func TestTransactionOutsideBestChain(t *testing.T) {
 }
 
 // If both branches contain a transaction, the block on the best chain is returned.
-func TestTransactionOnBothBranches(t *testing.T) {
+func TestTransactionInTwoBranchesReportsBestChainBlock(t *testing.T) {
 	w := newFakeNode(t)
 	side := chaintest.Open(w.p)
 	for _, name := range []string{"x", "y", "z"} { // to cover all orders of the index
@@ -213,7 +213,7 @@ func TestTransactionOnBothBranches(t *testing.T) {
 }
 
 // A transaction is found even if it is confirmed during the call.
-func TestTransactionConfirmedDuringCall(t *testing.T) {
+func TestTransactionIsFoundIfConfirmedDuringCall(t *testing.T) {
 	for _, ask := range []func(*Server, *fakeNode) int64{
 		func(s *Server, w *fakeNode) int64 {
 			return *get[Tx](t, s, "getrawtransaction", w.first.ID(), 1).Confirmations
@@ -266,7 +266,7 @@ func TestSendRawTransaction(t *testing.T) {
 	equal(t, "no limit", get[chain.Hash](t, s, "sendrawtransaction", raw, 0), dear.ID())
 }
 
-func TestTestMempoolAcceptRejections(t *testing.T) {
+func TestMempoolAcceptanceCheckReportsRejectReasons(t *testing.T) {
 	w := newFakeNode(t)
 	s := serve(t, w)
 	cheap := chaintest.Pay(w.p, chaintest.Funds(w.p, 4), chaintest.Key(4), 1)
@@ -283,7 +283,7 @@ func TestTestMempoolAcceptRejections(t *testing.T) {
 	}
 }
 
-func TestAddresses(t *testing.T) {
+func TestValidateAddress(t *testing.T) {
 	w := newFakeNode(t)
 	s := serve(t, w)
 	own := w.p.FormatAddress(chaintest.Address(5))
@@ -297,7 +297,7 @@ func TestAddresses(t *testing.T) {
 	}
 }
 
-func TestCoins(t *testing.T) {
+func TestGetAddressCoins(t *testing.T) {
 	w := newFakeNode(t)
 	s := serve(t, w)
 	got := get[[]Coin](t, s, "getaddresscoins", w.p.FormatAddress(chaintest.Address(9)))
@@ -321,7 +321,7 @@ func TestCoins(t *testing.T) {
 	}
 }
 
-func TestTxOut(t *testing.T) {
+func TestGetTxOut(t *testing.T) {
 	w := newFakeNode(t)
 	s := serve(t, w)
 	out := get[*TxOut](t, s, "gettxout", w.paid.ID(), 0)
@@ -346,7 +346,7 @@ func TestTxOut(t *testing.T) {
 	}
 }
 
-func TestMempoolMethods(t *testing.T) {
+func TestMempoolMethodsDescribePendingTransactions(t *testing.T) {
 	w := newFakeNode(t)
 	s := serve(t, w)
 	ids := get[[]chain.Hash](t, s, "getrawmempool")
@@ -373,7 +373,7 @@ func TestMempoolMethods(t *testing.T) {
 	}
 }
 
-func TestNetworkMethods(t *testing.T) {
+func TestNetworkMethodsDescribePeersAndAddresses(t *testing.T) {
 	w := newFakeNode(t)
 	s := serve(t, w)
 	peers := get[[]Peer](t, s, "getpeerinfo")
@@ -394,7 +394,7 @@ func TestNetworkMethods(t *testing.T) {
 	equal(t, "active", get[NetworkInfo](t, s, "getnetworkinfo").Active, false)
 }
 
-func TestBans(t *testing.T) {
+func TestBansCanBeSetAndListed(t *testing.T) {
 	s := serve(t, newFakeNode(t))
 	if list := get[[]Ban](t, s, "listbanned"); list == nil || len(list) != 0 {
 		t.Errorf("bans at first: %v", list)
@@ -418,7 +418,7 @@ func TestBans(t *testing.T) {
 	equal(t, "bans left", len(get[[]Ban](t, s, "listbanned")), 0)
 }
 
-func TestAddAndDisconnect(t *testing.T) {
+func TestAddNodeAndDisconnectNodeChangePeers(t *testing.T) {
 	w := newFakeNode(t)
 	s := serve(t, w)
 	get[any](t, s, "addnode", "/ip4/127.0.0.1/tcp/5", "add")
@@ -438,7 +438,7 @@ func TestAddAndDisconnect(t *testing.T) {
 
 // The expected time to a block follows from the respective hash rate and the next block's
 // difficulty.
-func TestExpectedTimeToBlock(t *testing.T) {
+func TestExpectedBlockTimeFollowsHashRateAndDifficulty(t *testing.T) {
 	w := newFakeNode(t)
 	w.stratum = &StratumStatus{Listen: "127.0.0.1:1", Hashrate: 1_000_000, Workers: []StratumWorker{{Name: "a"}, {Name: "b"}}}
 	s := serve(t, w)
@@ -453,7 +453,7 @@ func TestExpectedTimeToBlock(t *testing.T) {
 	equal(t, "of nobody", timeToBlock(w.p.Easiest, 0), 0)
 }
 
-func TestMining(t *testing.T) {
+func TestMiningMethodsControlMinerAndGenerateBlocks(t *testing.T) {
 	w := newFakeNode(t)
 	s := serve(t, w)
 	get[any](t, s, "setgenerate", true, 3)
@@ -476,7 +476,7 @@ func TestMining(t *testing.T) {
 	}
 }
 
-func TestConvergence(t *testing.T) {
+func TestGetConvergenceReportsDepthOnEachNode(t *testing.T) {
 	w := newFakeNode(t)
 	s := serve(t, w)
 	info := get[ConvergenceInfo](t, s, "getconvergence", w.paid.ID())
@@ -509,7 +509,7 @@ func TestGetStoryIgnoresInvalidBlocks(t *testing.T) {
 	equal(t, "a block that the operator invalidated", told(b2).Status, "invalid")
 }
 
-func TestControlMethods(t *testing.T) {
+func TestControlMethodsReportStatusAndStopNode(t *testing.T) {
 	w := newFakeNode(t)
 	s := serve(t, w)
 	st := get[Status](t, s, "getstatus")
@@ -533,7 +533,7 @@ func TestControlMethods(t *testing.T) {
 	}
 }
 
-func TestHelp(t *testing.T) {
+func TestHelpDocumentsEveryMethod(t *testing.T) {
 	s := serve(t, newFakeNode(t))
 	all := get[string](t, s, "help")
 	for _, m := range methods {
@@ -560,7 +560,7 @@ func TestHelp(t *testing.T) {
 }
 
 // Each method of Bitcoin Core is supported or has a suggested alternative.
-func TestUnsupportedMethods(t *testing.T) {
+func TestUnsupportedBitcoinCoreMethodsSuggestAlternative(t *testing.T) {
 	seen := map[string]bool{}
 	for _, u := range unsupported {
 		for name := range strings.FieldsSeq(u.names) {

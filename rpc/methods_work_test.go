@@ -127,7 +127,7 @@ func solve(t testing.TB, b *BlockTemplate) (*chain.Block, string) {
 
 var asMinerd = map[string]any{"capabilities": []string{"coinbasetxn", "coinbasevalue", "longpoll", "workid"}, "rules": []string{"segwit"}}
 
-func TestBlockTemplate(t *testing.T) {
+func TestGetBlockTemplate(t *testing.T) {
 	w := newMiningNode(t)
 	s := serve(t, w.fakeNode)
 	tip := w.names["a5"]
@@ -166,7 +166,7 @@ func TestBlockTemplate(t *testing.T) {
 }
 
 // The target for miners is harder than that of a block only where blocks come on demand.
-func TestMiningTargetPerNetwork(t *testing.T) {
+func TestMiningTargetIsHarderOnlyOnOnDemandNetworks(t *testing.T) {
 	for name, want := range map[string]string{
 		"main": "000000ffff", "test": "000000ffff", "dev": "7fffff0000", "regtest": "000003fffc",
 	} {
@@ -220,7 +220,7 @@ func TestSubmitBlock(t *testing.T) {
 
 // A node that provides no work accepts blocks, because pools submit each block to several
 // nodes.
-func TestSubmitBlockWithoutWork(t *testing.T) {
+func TestSubmitBlockWorksOnNodeWithoutBlockTemplates(t *testing.T) {
 	w := newMiningNode(t)
 	s := serve(t, w.fakeNode)
 	b, raw := solve(t, new(get[BlockTemplate](t, s, "getblocktemplate")))
@@ -267,7 +267,7 @@ func TestGetWork(t *testing.T) {
 func (h Hex) text() string { return hex.EncodeToString(h) }
 
 // Bitcoin's block 1 in getwork's format.
-func TestGetWorkPadding(t *testing.T) {
+func TestGetWorkEncodesBitcoinBlockOneCorrectly(t *testing.T) {
 	prev, _ := chain.ParseHash("000000000019d6689c085ae165831e934ff763ae46a2a6c172b3f1b60a8ce26f")
 	root, _ := chain.ParseHash("0e3e2357e806b6cdb1f70b54c3a3a17b6714ee1f0e68bebb44a74b1efd512098")
 	h := chain.Header{Version: 1, Prev: prev, Root: root, Time: 0x4966bc61, Bits: 0x1d00ffff, Nonce: 0x9962e301}
@@ -323,7 +323,7 @@ func TestGetWorkCacheIsBounded(t *testing.T) {
 
 // Long polls end when the tip changes, or immediately if it already has. Other calls
 // never wait.
-func TestLongPolls(t *testing.T) {
+func TestLongPollsEndWhenTipChanges(t *testing.T) {
 	w := newMiningNode(t)
 	s := serve(t, w.fakeNode)
 	first := get[BlockTemplate](t, s, "getblocktemplate")
@@ -404,7 +404,7 @@ func TestLongPollEndsOnTimeoutAndDisconnect(t *testing.T) {
 	})
 }
 
-func TestMiningMethodsWithoutTemplate(t *testing.T) {
+func TestMiningMethodsFailWithoutBlockTemplate(t *testing.T) {
 	s := serve(t, newFakeNode(t))
 	for method, params := range map[string][]any{"getblocktemplate": nil, "getwork": nil} {
 		a, _ := ask(t, s, method, params...)
@@ -432,7 +432,7 @@ func TestMiningMethodsWithoutTemplate(t *testing.T) {
 
 // A proposal is validated like a submitted block except for its proof of work, without
 // side effects.
-func TestBlockProposals(t *testing.T) {
+func TestBlockProposalIsValidatedWithoutProofOfWork(t *testing.T) {
 	w := newMiningNode(t)
 	s := serve(t, w.fakeNode)
 	tip := get[chain.Hash](t, s, "getbestblockhash")

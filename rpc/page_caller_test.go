@@ -6,7 +6,7 @@ import (
 	"testing"
 )
 
-func TestPageCallerIsLimitedToPageMethods(t *testing.T) {
+func TestWebPageMayCallOnlyAllowedMethods(t *testing.T) {
 	s, _ := servePage(t)
 	client := &http.Client{Transport: &http.Transport{DisableKeepAlives: true}}
 	ask := func(auth Auth, method string) (string, error) {

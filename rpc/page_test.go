@@ -89,7 +89,7 @@ func fromItself(r *http.Request) {
 
 const countCall = `{"jsonrpc":"2.0","id":1,"method":"getstatus"}`
 
-func TestPageRequiresLinkToken(t *testing.T) {
+func TestWebPageRequiresAccessToken(t *testing.T) {
 	s, link := servePage(t)
 	stranger := &browser{t: t, base: "http://" + s.Addr()}
 	for _, path := range []string{"/", "/?token=", "/?token=guess", "/assets/x.js", "/events", "/index.html"} {
@@ -116,7 +116,7 @@ func TestPageRequiresLinkToken(t *testing.T) {
 
 // If a page stays open after the node has restarted, the browser does not ask for a
 // password. Programs and directly opened pages such as /metrics get a password challenge.
-func TestPageGetsNoPasswordChallenge(t *testing.T) {
+func TestWebPageGetsNoPasswordChallenge(t *testing.T) {
 	s, _ := servePage(t)
 	v := &browser{t: t, base: "http://" + s.Addr()}
 	mode := func(mode string) func(*http.Request) {
@@ -141,7 +141,7 @@ func TestPageGetsNoPasswordChallenge(t *testing.T) {
 	}
 }
 
-func TestPageAssetsAreServed(t *testing.T) {
+func TestWebPageAssetsAreServed(t *testing.T) {
 	s, link := servePage(t)
 	v := enter(t, s, link)
 	answer, text := v.fetch(http.MethodGet, "/", "")
@@ -174,7 +174,7 @@ func TestPageAssetsAreServed(t *testing.T) {
 	}
 }
 
-func TestPageCallsRequireSameOrigin(t *testing.T) {
+func TestWebPageCallsRequireSameOrigin(t *testing.T) {
 	s, link := servePage(t)
 	v := enter(t, s, link)
 	for what, c := range map[string]struct {

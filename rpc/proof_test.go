@@ -9,7 +9,7 @@ import (
 	"cairn/chain"
 )
 
-func TestTxOutProof(t *testing.T) {
+func TestGetAndVerifyTxOutProof(t *testing.T) {
 	w := newFakeNode(t)
 	s := serve(t, w)
 	a3 := w.names["a3"]
@@ -72,7 +72,7 @@ func TestTxOutProof(t *testing.T) {
 	}
 }
 
-func TestConsecutiveHeaders(t *testing.T) {
+func TestGetHeadersReturnsHeadersAfterLocator(t *testing.T) {
 	w := newFakeNode(t)
 	s := serve(t, w)
 	all := get[[]Hex](t, s, "getheaders", []chain.Hash{})

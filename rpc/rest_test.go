@@ -13,7 +13,7 @@ import (
 )
 
 // The requests of fork observers work without a password, as in Bitcoin Core.
-func TestREST(t *testing.T) {
+func TestRESTEndpointsNeedNoPassword(t *testing.T) {
 	w := newFakeNode(t)
 	s := serve(t, w)
 	at := func(name string) chain.Hash { return w.names[name].ID() }
@@ -100,7 +100,7 @@ func (h Hex) string() string {
 	return string(text)
 }
 
-func TestRESTInJSON(t *testing.T) {
+func TestRESTEndpointsServeJSON(t *testing.T) {
 	w := newFakeNode(t)
 	s := serve(t, w)
 	a3 := w.names["a3"].ID().String()

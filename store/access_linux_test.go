@@ -65,7 +65,7 @@ func wantAccessError(t *testing.T, err error, words ...string) {
 
 // A file that belongs to another user is not corrupt, and must not cause the chain to be replaced with a
 // shorter one.
-func TestPermissionErrorIsNotCorruption(t *testing.T) {
+func TestPermissionErrorIsNotReportedAsCorruption(t *testing.T) {
 	p := chaintest.Easy()
 	for _, file := range []string{"chain/*.sst", "chain/*.vlog"} {
 		dir, _ := stopped(t, p)
@@ -86,7 +86,7 @@ func TestPermissionErrorIsNotCorruption(t *testing.T) {
 }
 
 // Badger exits or reports corruption if it cannot open another file.
-func TestDescriptorLimitIsNotCorruption(t *testing.T) {
+func TestFileDescriptorLimitIsNotReportedAsCorruption(t *testing.T) {
 	p := chaintest.Easy()
 	dir, w := stopped(t, p)
 	open, err := os.ReadDir("/proc/self/fd")

@@ -99,7 +99,7 @@ func TestCorruptArchiveIsRejected(t *testing.T) {
 	}
 }
 
-func TestArchiveFailsOnCorruptStore(t *testing.T) {
+func TestWriteArchiveFailsOnCorruptStore(t *testing.T) {
 	p := chaintest.Easy()
 	s := NewMemory(p)
 	w := lived(t, s, p)

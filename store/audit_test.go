@@ -55,7 +55,7 @@ func audit(t testing.TB, b *chainDB) []string {
 }
 
 // The audit finds every missing, changed or extra key.
-func TestAuditFindsEveryFault(t *testing.T) {
+func TestAuditFindsMissingChangedAndExtraKeys(t *testing.T) {
 	p := chaintest.Easy()
 	s := NewMemory(p)
 	w := lived(t, s, p)

@@ -9,7 +9,7 @@ import (
 )
 
 // A list of coin changes and its clones behave like maps, even for ids that were chosen to collide.
-func TestCoinChangesMatchMap(t *testing.T) {
+func TestCoinChangeListBehavesLikeMap(t *testing.T) {
 	const seed = 5
 	t.Logf("seed %d", seed)
 	r := rand.New(rand.NewPCG(seed, 0))

@@ -42,7 +42,7 @@ func (d *failingDisk) write(b *batch) error {
 // A reorganisation that needs several database transactions is interrupted before and after each of them. The
 // store must then hold the result of a prefix of the steps: exactly those in the transactions before the
 // failure.
-func TestInterruptedReorganisation(t *testing.T) {
+func TestInterruptedReorgLeavesPrefixOfItsSteps(t *testing.T) {
 	p := chaintest.Easy()
 	prelude, steps := longReorganisation(p)
 	states := []map[string]string{} // after so many steps
@@ -118,7 +118,7 @@ func stepsDone(t *testing.T, left map[string]string, states []map[string]string)
 }
 
 // If the last of many steps is faulty, none is written, although they would need separate transactions.
-func TestInvalidLastStepWritesNothing(t *testing.T) {
+func TestCommitWithInvalidLastStepWritesNothing(t *testing.T) {
 	p := chaintest.Easy()
 	d := &narrowDisk{kvStore: &tree{}, most: batchSize{150, 1 << 30}}
 	b, err := newChainDB(p, d, flushLimits{})
@@ -333,7 +333,7 @@ func supply(p *chain.Params, height uint64) (sum chain.Amount) {
 	return sum
 }
 
-func TestSetInfoStopsOnCancel(t *testing.T) {
+func TestUTXOSetInfoStopsOnContextCancel(t *testing.T) {
 	ctx, cancel := context.WithCancel(context.Background())
 	cancel()
 	if _, err := NewMemory(chaintest.Easy()).SetInfo(ctx); !errors.Is(err, context.Canceled) {

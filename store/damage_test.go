@@ -205,7 +205,7 @@ func TestOpenDiscardsIncompleteNewDatabase(t *testing.T) {
 
 // A crash can leave a log empty while it is created or deleted. An empty log that once held blocks was
 // truncated by another program, which every Open reports.
-func TestOpenWithEmptyLogs(t *testing.T) {
+func TestOpenDistinguishesEmptyLogsFromTruncatedLogs(t *testing.T) {
 	p := chaintest.Easy()
 	whole, w := stopped(t, p)
 	for _, name := range []string{"00001.mem", "00009.mem", "000009.vlog"} {
@@ -262,7 +262,7 @@ func TestOpenDoesNotRecreateLostGenesis(t *testing.T) {
 	}
 }
 
-func TestNewerFormatMarkerWithUnknownContent(t *testing.T) {
+func TestNewerFormatIsReportedDespiteUnknownMarkerContent(t *testing.T) {
 	dir := t.TempDir()
 	if err := os.WriteFile(filepath.Join(dir, markFile), fmt.Appendf(nil, `{"format":%d}`, format+1), 0o600); err != nil {
 		t.Fatal(err)
@@ -275,7 +275,7 @@ func TestNewerFormatMarkerWithUnknownContent(t *testing.T) {
 }
 
 // A crash leaves tables that the manifest does not list: incomplete ones, and copies of data in other tables.
-func TestUnlistedTablesAfterCrash(t *testing.T) {
+func TestOpenToleratesTablesMissingFromManifest(t *testing.T) {
 	p := chaintest.Easy()
 	dir, w := stopped(t, p)
 	raw, err := os.ReadFile(first(t, dir, "chain/*.sst"))
@@ -292,7 +292,7 @@ func TestUnlistedTablesAfterCrash(t *testing.T) {
 
 // A crash may leave a table that was just written from a memtable whose log still exists; two crashes leave
 // two. An unlisted table whose data is in no log means that the manifest was truncated.
-func TestUnlistedTableWithMemtableLog(t *testing.T) {
+func TestTableMissingFromManifestNeedsItsMemtableLog(t *testing.T) {
 	p, dir := chaintest.Easy(), t.TempDir()
 	c, lines := spawn(t, "7", dir)
 	listen(lines, 41, func() { kill(t, c) })
@@ -324,7 +324,7 @@ func TestUnlistedTableWithMemtableLog(t *testing.T) {
 }
 
 // Users must not be advised to discard a chain because the system has run out of a resource.
-func TestResourceErrorsAreNotCorruption(t *testing.T) {
+func TestResourceExhaustionIsNotReportedAsCorruption(t *testing.T) {
 	for _, system := range []error{syscall.EACCES, syscall.ENOSPC, syscall.EMFILE} {
 		err := damage("here", "it", &fs.PathError{Op: "open", Path: "x", Err: system})
 		var damage *DamageError

@@ -45,7 +45,7 @@ func ofFormat3(t *testing.T, s testStore, all map[string]string) *batch {
 }
 
 // The golden file was written by a version that used format 3, and must be read exactly.
-func TestReadFormat3(t *testing.T) {
+func TestFormat3GoldenFileIsStillReadable(t *testing.T) {
 	text, err := os.ReadFile("testdata/format3.golden")
 	if err != nil {
 		t.Fatal(err)
@@ -127,7 +127,7 @@ func TestFormat3UndoDataStaysUsable(t *testing.T) {
 }
 
 // Any corruption of a diff is detected, with or without its block.
-func TestCorruptUndoData(t *testing.T) {
+func TestCorruptUndoDataIsDetected(t *testing.T) {
 	s := NewMemory(chaintest.Easy())
 	w := lived(t, s, s.params)
 	all := flushedKeys(t, s.chainDB)

@@ -16,7 +16,7 @@ import (
 )
 
 // The logs never grow beyond the blocks that were allocated for them.
-func TestLogsStayWithinTheirBlocks(t *testing.T) {
+func TestLogFilesStayWithinPreallocatedSpace(t *testing.T) {
 	s, random := openBadger(t, chaintest.Easy(), t.TempDir()), rand.New(rand.NewPCG(1, 2))
 	for range 50 {
 		b := newBatch()
@@ -58,7 +58,7 @@ func endOfLog(t *testing.T, folder, kind string, limit int64) int64 {
 
 // A compaction begins, and transactions too, after another program has taken the whole disk. The
 // database answers, refuses to write, and continues when there is room. Nothing is lost.
-func TestWritesOnAFullDisk(t *testing.T) {
+func TestDatabaseRefusesWritesOnFullDiskAndRecovers(t *testing.T) {
 	disk := smallDisk(t, LeastRoom+200<<20)
 	c := Config{Dir: filepath.Join(disk, "data"), Params: chaintest.Easy()}
 	w := entryWriter{random: rand.New(rand.NewPCG(1, 2)), written: map[string][]byte{}}

@@ -136,7 +136,7 @@ func TestOpenIgnoresRebuildFolders(t *testing.T) {
 	openBadger(t, chaintest.Easy(), dir)
 }
 
-func TestOpenLeavesForeignFolderUnchanged(t *testing.T) {
+func TestOpenLeavesUnrelatedFolderUnchanged(t *testing.T) {
 	dir := t.TempDir()
 	if err := os.WriteFile(filepath.Join(dir, "thesis.tex"), []byte("dear"), 0o600); err != nil {
 		t.Fatal(err)
@@ -202,7 +202,7 @@ func TestOpenRejectsNewerFormat(t *testing.T) {
 }
 
 // A crash may happen between any two steps of the first Open.
-func TestCrashDuringFirstOpen(t *testing.T) {
+func TestOpenRecoversFromCrashDuringFirstOpen(t *testing.T) {
 	p := chaintest.Easy()
 	for name, leave := range map[string]func(dir string) error{
 		"lock alone":     func(dir string) error { return os.WriteFile(filepath.Join(dir, dirlock.File), []byte("1\n"), 0o600) },
@@ -250,7 +250,7 @@ func TestOpenUsesGivenLogger(t *testing.T) {
 
 // Unreadable data is a local failure. It must not look like a broken rule, for which a peer would be
 // penalised.
-func TestCorruptionIsNotARuleError(t *testing.T) {
+func TestCorruptionIsNotReportedAsConsensusViolation(t *testing.T) {
 	m := NewMemory(chaintest.Easy())
 	id, bent := m.params.GenesisID(), newBatch()
 	genesis, err := m.Body(id)

@@ -14,7 +14,7 @@ import (
 
 // The store stops writing below the free space that the database needs, opens read-only below the space that
 // a node needs, and continues once space is available.
-func TestDiskRunsFull(t *testing.T) {
+func TestStoreStopsWritingOnLowDiskSpaceAndResumes(t *testing.T) {
 	p, dir := chaintest.Easy(), t.TempDir()
 	var left atomic.Int64
 	left.Store(LeastRoom)
@@ -85,7 +85,7 @@ func TestDiskRunsFull(t *testing.T) {
 
 // A node that was killed on a full disk can start there. All acknowledged data is readable, and is indexed
 // once space is available.
-func TestFullDiskAfterACrash(t *testing.T) {
+func TestCrashedStoreOpensOnFullDiskWithoutDataLoss(t *testing.T) {
 	p, dir := chaintest.Easy(), t.TempDir()
 	c, lines := spawn(t, "7", dir)
 	listen(lines, 41, func() { kill(t, c) })
@@ -165,7 +165,7 @@ func isFull(t *testing.T, err error) bool {
 	return errors.As(err, &full) && strings.Contains(err.Error(), full.Dir) && strings.Contains(err.Error(), "make room")
 }
 
-func TestFreeSpace(t *testing.T) {
+func TestFreeSpaceIsReportedOnlyForExistingFolder(t *testing.T) {
 	n, err := free(t.TempDir())
 	if err != nil || n == 0 {
 		t.Errorf("%d bytes, %v", n, err)

@@ -9,7 +9,7 @@ import (
 )
 
 // After random writes, every kind of read matches a sorted map. Earlier snapshots do not change.
-func TestTreeMatchesSortedMap(t *testing.T) {
+func TestInMemoryTreeBehavesLikeSortedMap(t *testing.T) {
 	const seed = 9
 	t.Logf("seed %d", seed)
 	rnd := rand.New(rand.NewPCG(seed, seed))

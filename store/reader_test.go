@@ -162,7 +162,7 @@ func (b *bodyCounter) get(key []byte) ([]byte, error) {
 
 // Peers list thousands of transactions. Looking them up in unflushed blocks must not read and hash bodies,
 // whether they are present, unknown or only spent from.
-func TestUnflushedTransactionLookupReadsNoBodies(t *testing.T) {
+func TestUnflushedTransactionLookupReadsNoBlockBodies(t *testing.T) {
 	s := openWithWriteBack(t, chaintest.Easy(), newGated(130), idle)
 	w := newModel(chaintest.Easy(), 5)
 	for range 60 {

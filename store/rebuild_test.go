@@ -112,7 +112,7 @@ func TestRebuildReproducesDatabase(t *testing.T) {
 }
 
 // Two rebuilds within one second keep both old databases, and the result of the second is used.
-func TestRebuildTwiceInASecond(t *testing.T) {
+func TestTwoRebuildsInOneSecondKeepBothBackups(t *testing.T) {
 	p, dir := chaintest.Easy(), t.TempDir()
 	s := openBadger(t, p, dir)
 	lived(t, s, p)
@@ -227,7 +227,7 @@ func TestRebuildRecoversCorruptDatabase(t *testing.T) {
 	}
 }
 
-func TestRebuildErrors(t *testing.T) {
+func TestRebuildRejectsLockedOrUnrelatedFolder(t *testing.T) {
 	p, dir := chaintest.Easy(), t.TempDir()
 	s := openBadger(t, p, dir)
 	var locked *LockedError

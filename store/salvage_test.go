@@ -131,7 +131,7 @@ func newestRelics(t *testing.T, dir string) (all map[string]string, broken []str
 }
 
 // Reading the files directly gives the contents of the database, after a clean close and after a crash.
-func TestSalvageMatchesDatabase(t *testing.T) {
+func TestSalvageReadsSameContentsAsDatabase(t *testing.T) {
 	p, dir := chaintest.Easy(), t.TempDir()
 	flippedIn(t, p, dir)
 	s, err := Open(Config{Dir: dir, Params: p})
@@ -158,7 +158,7 @@ func TestSalvageMatchesDatabase(t *testing.T) {
 }
 
 // All data outside the damaged part is read.
-func TestSalvageSkipsDamage(t *testing.T) {
+func TestSalvageReadsAllDataOutsideDamagedRegion(t *testing.T) {
 	p, dir := chaintest.Easy(), t.TempDir()
 	large, _ := flippedIn(t, p, dir)
 	whole, _ := newestRelics(t, dir)

@@ -97,7 +97,7 @@ func largest(t *testing.T, p *chain.Params, fill func(int) ([]*chain.Tx, chain.C
 
 // The largest valid blocks fit into one database transaction with all derived data, when they are connected,
 // disconnected, reconnected and marked invalid.
-func TestLargestBlockFitsOneTransaction(t *testing.T) {
+func TestLargestBlockFitsOneDatabaseTransaction(t *testing.T) {
 	p := chain.Regtest()
 	b := openBadger(t, p, t.TempDir())
 	for name, fill := range map[string]func(int) ([]*chain.Tx, chain.Coins){
@@ -118,7 +118,7 @@ func TestLargestBlockFitsOneTransaction(t *testing.T) {
 }
 
 // A network file may allow larger blocks than any network of ours.
-func TestLargestBlockOfAnyNetworkFits(t *testing.T) {
+func TestLargestBlockOfCustomNetworkCanBeStored(t *testing.T) {
 	if testing.Short() {
 		t.Skip("slow")
 	}
@@ -151,7 +151,7 @@ func fits(t *testing.T, b *Badger, step node.Step) {
 
 // weigh counts as Badger does: Badger accepts a batch that we consider full, but not much more. Otherwise
 // steps would be merged into transactions that cannot be written.
-func TestBatchWeightMatchesBadgerLimit(t *testing.T) {
+func TestBatchSizeEstimateMatchesBadgerLimit(t *testing.T) {
 	b := openBadger(t, chaintest.Easy(), t.TempDir())
 	room := b.kv.batchLimit()
 	for name, length := range map[string]int{"many keys": 0, "many bytes": 3000, "almost in the value log": valueThreshold - 1} {
@@ -177,7 +177,7 @@ func TestBatchWeightMatchesBadgerLimit(t *testing.T) {
 
 // Bodies are in the value log, so many of them share a transaction although their bytes would not fit into
 // one.
-func TestBodiesAddLittleBatchWeight(t *testing.T) {
+func TestBlockBodiesBarelyCountTowardBatchSize(t *testing.T) {
 	b := openBadger(t, chaintest.Easy(), t.TempDir())
 	room := b.kv.batchLimit()
 	many := newBatch()
@@ -194,7 +194,7 @@ func TestBodiesAddLittleBatchWeight(t *testing.T) {
 }
 
 // Only a power failure would reveal a mistake in these options.
-func TestWritesAreSynced(t *testing.T) {
+func TestDatabaseOptionsEnableSyncedWrites(t *testing.T) {
 	b := openBadger(t, chaintest.Easy(), t.TempDir())
 	o := b.kv.(*badgerKV).db.Opts()
 	if !o.SyncWrites || o.InMemory || o.NumVersionsToKeep != 1 || o.ValueThreshold != valueThreshold {

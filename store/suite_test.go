@@ -43,7 +43,7 @@ func openWith(t testing.TB, c Config) *Badger {
 	return b
 }
 
-func TestMemoryConforms(t *testing.T) {
+func TestMemoryStorePassesConformanceSuite(t *testing.T) {
 	conform(t, func(_ *testing.T, p *chain.Params) testStore { return NewMemory(p) })
 }
 
@@ -63,7 +63,7 @@ func openWithWriteBack(t testing.TB, p *chain.Params, d kvStore, g flushLimits) 
 	return &Memory{b, &memoryFiles{}}
 }
 
-func TestMemoryWithWriteBackConforms(t *testing.T) {
+func TestWriteBackMemoryStorePassesConformanceSuite(t *testing.T) {
 	for name, g := range map[string]flushLimits{"held back": idle, "brisk": brisk} {
 		t.Run(name, func(t *testing.T) {
 			conform(t, func(t *testing.T, p *chain.Params) testStore { return openWithWriteBack(t, p, &tree{}, g) })
@@ -72,7 +72,7 @@ func TestMemoryWithWriteBackConforms(t *testing.T) {
 }
 
 // The suite runs with immediate writes, delayed flushes and continuous flushes.
-func TestBadgerConforms(t *testing.T) {
+func TestBadgerStorePassesConformanceSuite(t *testing.T) {
 	for name, cache := range map[string]int64{"at once": -1, "behind": 0, "restless": 1} {
 		t.Run(name, func(t *testing.T) {
 			conform(t, func(t *testing.T, p *chain.Params) testStore {

@@ -197,7 +197,7 @@ func grow(t *testing.T, w *model, blocks int, stores ...node.Store) {
 
 // The process crashes before each transaction of a flush while more blocks arrive, and before each
 // transaction of the recovery. The next Open completes the work.
-func TestCrashInFlush(t *testing.T) {
+func TestOpenRecoversFromCrashDuringFlush(t *testing.T) {
 	p, points := chaintest.Easy(), 0
 	for first, done := 0, false; !done; first++ {
 		d := newGated(60)
@@ -281,7 +281,7 @@ func up(s *modelBlock, n int) *modelBlock {
 }
 
 // The process crashes while it flushes a reorganisation, after the tip has moved again.
-func TestCrashInFlushOfAReorganisation(t *testing.T) {
+func TestOpenRecoversFromCrashWhileFlushingReorg(t *testing.T) {
 	if testing.Short() {
 		t.Skip("tries every crash point")
 	}
@@ -387,7 +387,7 @@ func TestFlushDoesNotBlockCommitsOrQueries(t *testing.T) {
 
 // Without disk space for a flush, blocks are accepted until the cache is full. Then commits fail until space
 // is available.
-func TestFlushOnFullDisk(t *testing.T) {
+func TestCommitsContinueOnFullDiskUntilCacheIsFull(t *testing.T) {
 	p := chaintest.Easy()
 	d := newGated(130)
 	s := openWithWriteBack(t, p, d, flushLimits{bytes: 1 << 40, blocks: 8})
@@ -446,7 +446,7 @@ func TestFailedFlushStopsCommits(t *testing.T) {
 }
 
 // If no commit follows a failed flush, the log and Close report the error.
-func TestFlushFailsInTheBackground(t *testing.T) {
+func TestBackgroundFlushErrorIsLoggedAndReturnedByClose(t *testing.T) {
 	d := newGated(100)
 	s := openWithWriteBack(t, chaintest.Easy(), d, idle)
 	var logged []string
@@ -466,7 +466,7 @@ func TestFlushFailsInTheBackground(t *testing.T) {
 	}
 }
 
-func TestFlushStats(t *testing.T) {
+func TestStatsReportUnflushedBlocksAndFlushes(t *testing.T) {
 	d := newGated(100)
 	s := openWithWriteBack(t, chaintest.Easy(), d, idle)
 	growing(t, s, 6)
@@ -489,7 +489,7 @@ func TestFlushStats(t *testing.T) {
 }
 
 // Waiting goroutines are notified immediately if a flush or the database's own maintenance fails.
-func TestBackgroundFailureIsSignalled(t *testing.T) {
+func TestBackgroundFailureNotifiesWaitingGoroutines(t *testing.T) {
 	d := newGated(100)
 	s := openWithWriteBack(t, chaintest.Easy(), d, idle)
 	growing(t, s, 6)
@@ -538,7 +538,7 @@ func TestCacheGrowsDuringFlush(t *testing.T) {
 }
 
 // Writes that run concurrently with Close return.
-func TestCloseWhileWriting(t *testing.T) {
+func TestWritesConcurrentWithCloseDoNotHang(t *testing.T) {
 	for range 50 {
 		s := openWithWriteBack(t, chaintest.Easy(), newGated(1000), idle)
 		w := newModel(s.params, 5)
@@ -566,7 +566,7 @@ func TestCloseWhileWriting(t *testing.T) {
 }
 
 // After a failed commit, exactly the blocks that reached the disk are unflushed.
-func TestFailedCommitWithWriteBack(t *testing.T) {
+func TestFailedCommitCachesOnlyBlocksThatReachedDisk(t *testing.T) {
 	p := chaintest.Easy()
 	for fail := 2; fail < 5; fail++ {
 		for _, after := range []bool{false, true} {
@@ -598,7 +598,7 @@ func TestFailedCommitWithWriteBack(t *testing.T) {
 
 // A reorganisation of unflushed blocks does not write the changes that it undoes. It may fail before or after
 // any of its transactions.
-func TestReorganisationOfUnflushedBlocks(t *testing.T) {
+func TestReorgOfUnflushedBlocksSkipsUndoneWrites(t *testing.T) {
 	p := chaintest.Easy()
 	prelude, steps := longReorganisation(p)
 	states := []map[string]string{}
@@ -688,7 +688,7 @@ func (l *writeCounter) write(b *batch) error {
 }
 
 // Unflushed data uses about as much memory as estimated.
-func TestCacheLayerMemoryEstimate(t *testing.T) {
+func TestCacheMemoryEstimateIsCloseToActualUsage(t *testing.T) {
 	before, l := heap(), newDirtyLayer(chain.Hash{})
 	for h := range uint64(40) {
 		txs, coins := manyTxs(90_000)
@@ -739,7 +739,7 @@ func TestOpenUpgradesOldFormat(t *testing.T) {
 
 // If a process exits with unflushed blocks, the next Open derives the missing data and reports it. This
 // includes blocks left unflushed in the previous format.
-func TestOpenRollsForward(t *testing.T) {
+func TestOpenReplaysUnflushedBlocks(t *testing.T) {
 	for _, f := range []int{2, format} {
 		t.Run(fmt.Sprint("format ", f), func(t *testing.T) { rollForward(t, f) })
 	}
@@ -772,7 +772,7 @@ func rollForward(t *testing.T, f int) {
 
 // A tip that is disconnected and reconnected before a crash leaves nothing to derive and no marker, even when
 // it is disconnected again.
-func TestCrashAfterTipIsReconnected(t *testing.T) {
+func TestCrashAfterReconnectingTipNeedsNoReplay(t *testing.T) {
 	d := newGated(1 << 20)
 	s := openWithWriteBack(t, chaintest.Easy(), d, idle)
 	w, twin := growing(t, s, 5)
@@ -822,7 +822,7 @@ func TestCrashAfterTipIsReconnected(t *testing.T) {
 }
 
 // A block can be disconnected and marked invalid at once, however much of it was flushed.
-func TestDisconnectAndInvalidateInOneCommit(t *testing.T) {
+func TestBlockCanBeDisconnectedAndInvalidatedInOneCommit(t *testing.T) {
 	d := newGated(1 << 20)
 	s := openWithWriteBack(t, chaintest.Easy(), d, idle)
 	w, twin := growing(t, s, 5)
@@ -847,7 +847,7 @@ type unreadable struct{ empty }
 func (unreadable) get([]byte) ([]byte, error) { return nil, errPower }
 
 // Unreadable data fails the store in the same way as a failed flush.
-func TestReadFailureIsSignalled(t *testing.T) {
+func TestReadErrorPutsStoreInFailedState(t *testing.T) {
 	s := openWithWriteBack(t, chaintest.Easy(), newGated(100), idle)
 	growing(t, s, 3)
 	s.kv = unreadableDisk{s.kv}

@@ -18,8 +18,8 @@ const commandsFile = "../../docs/commands.md"
 
 var writeCommands = flag.Bool("write", false, "write "+commandsFile+" from the commands")
 
-// TestCommandsPage checks that docs/commands.md matches the commands' help.
-func TestCommandsPage(t *testing.T) {
+// TestCommandReferenceMatchesHelp checks that docs/commands.md matches the commands' help.
+func TestCommandReferenceMatchesHelp(t *testing.T) {
 	text := commandsPage(rootCommand())
 	if *writeCommands {
 		if err := os.WriteFile(commandsFile, []byte(text), 0o644); err != nil {

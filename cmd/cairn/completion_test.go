@@ -12,7 +12,7 @@ import (
 )
 
 // Shells call __complete. Each line of its output is a word, followed by a tab and a description.
-func TestCompletion(t *testing.T) {
+func TestShellCompletionSuggestsWords(t *testing.T) {
 	f, w := cmdtest.NewFakeNodeWithCoins(t)
 	first, err := w.NextAddress(wallet.Receive)
 	if err != nil {

@@ -13,7 +13,7 @@ import (
 	"cairn/cmd/internal/cmdutil"
 )
 
-func TestConfigurePrecedence(t *testing.T) {
+func TestConfigSourcesApplyInOrderOfPrecedence(t *testing.T) {
 	const both = "nodes = \"2\"\n[wait]\nnodes = \"3\"\n"
 	for _, c := range []struct {
 		name, file, env, own, typed, want, from string
@@ -47,7 +47,7 @@ func TestConfigurePrecedence(t *testing.T) {
 	}
 }
 
-func TestConfigureListFlags(t *testing.T) {
+func TestListFlagsAreReadFromConfigAndEnvironment(t *testing.T) {
 	dir := t.TempDir()
 	path := filepath.Join(dir, cmdutil.ConfigFile)
 	peers := func() string {
@@ -67,7 +67,7 @@ func TestConfigureListFlags(t *testing.T) {
 	}
 }
 
-func TestConfigErrors(t *testing.T) {
+func TestInvalidConfigFileErrorsNameTheMistake(t *testing.T) {
 	for _, c := range []struct{ file, says string }{
 		{"netwrok = \"dev\"\n", `"netwrok"`},
 		{"[wait]\nnode = 3\n", `"wait.node"`},
@@ -93,7 +93,7 @@ func TestConfigErrors(t *testing.T) {
 }
 
 // The environment may name the config file. A file that is named must exist.
-func TestConfigFileLocation(t *testing.T) {
+func TestConfigFileCanBeNamedInEnvironment(t *testing.T) {
 	dir := t.TempDir()
 	cmdtest.WriteFile(t, filepath.Join(dir, cmdutil.ConfigFile), "nodes = \"7\"\n")
 	cmdtest.WriteFile(t, filepath.Join(dir, "other.toml"), "nodes = \"8\"\n")
@@ -149,7 +149,7 @@ func TestConfigTemplateHasEveryKey(t *testing.T) {
 	})
 }
 
-func TestNodeAddressPrecedence(t *testing.T) {
+func TestNodeAddressSourcesApplyInOrderOfPrecedence(t *testing.T) {
 	t.Setenv("HOME", t.TempDir())
 	running, stopped := t.TempDir(), t.TempDir()
 	cmdtest.WriteFile(t, filepath.Join(running, cmdutil.RPCAddrFile), "127.0.0.1:1234\n")

@@ -43,7 +43,7 @@ func (p *process) stop(u *user) {
 }
 
 // The db commands verify, export, import and rebuild a chain. Their errors say what to do.
-func TestDBCommands(t *testing.T) {
+func TestDBCommandsVerifyExportImportAndReindex(t *testing.T) {
 	t.Parallel()
 	u := newUser(t)
 	dir, other := t.TempDir(), filepath.Join(t.TempDir(), "other")

@@ -19,13 +19,13 @@ import (
 	"cairn/rpc"
 )
 
-var diskFlag = flag.Int("disk", 600, "megabytes of the disk that TestDiskRunsFull fills")
+var diskFlag = flag.Int("disk", 600, "megabytes of the disk that TestNodeSurvivesFullDisk fills")
 
 // A node writes until its disk is almost full, and rejects data before Badger runs out of space. On a
 // large disk, another program fills the disk for a moment while a compaction runs. Then other
 // programs fill the disk, and the node is killed. It starts on the full disk and answers. Once space
 // is freed, it continues automatically, and no acknowledged data is lost.
-func TestDiskRunsFull(t *testing.T) {
+func TestNodeSurvivesFullDisk(t *testing.T) {
 	if testing.Short() {
 		t.Skip("fills a disk")
 	}
@@ -98,7 +98,7 @@ func TestDiskRunsFull(t *testing.T) {
 }
 
 // If the disk is full, a report is not written, an earlier one is kept, and the next one succeeds.
-func TestReportOnFullDisk(t *testing.T) {
+func TestFullDiskLeavesEarlierReportIntact(t *testing.T) {
 	t.Parallel()
 	u, dir := newUser(t), smallDisk(t, "size=8m")
 	ballast, page := filepath.Join(dir, "ballast"), filepath.Join(dir, "run.html")

@@ -190,7 +190,7 @@ func (u *user) lab(nodes int) (dir string, up *process) {
 
 // The log of a lab in the background is named after the lab's directory. Another program's log may have the
 // same name.
-func TestLabDetachKeepsForeignLog(t *testing.T) {
+func TestLabDetachDoesNotOverwriteUnrelatedLog(t *testing.T) {
 	t.Parallel()
 	u := newUser(t)
 	course := filepath.Join(u.home, "course")
@@ -278,7 +278,7 @@ func TestLabConfirmsPaymentOnAllNodes(t *testing.T) {
 	}
 }
 
-func TestLabResolvesDoubleSpendAfterHeal(t *testing.T) {
+func TestLabResolvesDoubleSpendAfterPartitionHeals(t *testing.T) {
 	if testing.Short() {
 		t.Skip("waits for the blocks of a real lab")
 	}

@@ -27,7 +27,7 @@ func (u *user) refused(code int, typed string, says ...string) {
 	}
 }
 
-func TestErrorsWithRealNodes(t *testing.T) {
+func TestErrorsExplainConflictsWithRunningNode(t *testing.T) {
 	u := newUser(t)
 	t.Chdir(u.home)
 	port, closed := cairntest.FreePort(t), "/ip4/127.0.0.1/tcp/"+cairntest.FreePort(t)
@@ -70,7 +70,7 @@ func TestErrorsWithRealNodes(t *testing.T) {
 }
 
 // A peer of another network is logged only once, however often it connects.
-func TestNodeLogsForeignGenesisOnce(t *testing.T) {
+func TestNodeLogsPeerOfOtherNetworkOnce(t *testing.T) {
 	t.Parallel()
 	u := newUser(t)
 	port, dir := cairntest.FreePort(t), filepath.Join(u.home, "one")

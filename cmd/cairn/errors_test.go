@@ -15,7 +15,7 @@ import (
 	"cairn/wallet"
 )
 
-func TestErrorsForInvalidFlags(t *testing.T) {
+func TestInvalidFlagsGiveClearErrors(t *testing.T) {
 	cmdtest.ExpectFailures(t, cmdtest.InEmptyHome(t), []cmdtest.Failure{
 		{"frobnicate", cmdutil.ExitFailure, []string{`cairn has no command "frobnicate"`, "Usage: cairn COMMAND"}},
 		{"frobnicate --rpc 127.0.0.1:1", cmdutil.ExitFailure, []string{`cairn has no command "frobnicate"`}},
@@ -88,7 +88,7 @@ func TestErrorsForInvalidFlags(t *testing.T) {
 	})
 }
 
-func TestErrorsForInvalidConfig(t *testing.T) {
+func TestInvalidConfigGivesClearErrors(t *testing.T) {
 	run := cmdtest.InEmptyHome(t)
 	cmdtest.WriteFile(t, "name.toml", "json = true\n\n[wait]\nnode = 3\n")
 	cmdtest.WriteFile(t, "section.toml", "[wiat]\nnodes = \"all\"\n")
@@ -109,7 +109,7 @@ func TestErrorsForInvalidConfig(t *testing.T) {
 	cmdtest.ExpectFailures(t, run, []cmdtest.Failure{{"mine start", cmdutil.ExitFailure, []string{"CAIRN_THREADS = x: expected a whole number"}}})
 }
 
-func TestErrorsWithoutNode(t *testing.T) {
+func TestCommandsFailClearlyWhenNoNodeRuns(t *testing.T) {
 	run := cmdtest.InEmptyHome(t)
 	cmdtest.WriteFile(t, "peers.json", "{}")
 	cmdtest.WriteFile(t, "file", "")
@@ -122,7 +122,7 @@ func TestErrorsWithoutNode(t *testing.T) {
 	})
 }
 
-func TestErrorsForInvalidWalletFiles(t *testing.T) {
+func TestInvalidWalletFilesGiveClearErrors(t *testing.T) {
 	run := cmdtest.InEmptyHome(t)
 	t.Setenv("CAIRN_PASSPHRASE", "a guess")
 	const torn = "{\n  \"format\": \"cairn-wallet\",\n  \"version\": 1,\n  \"network\": \"de"
@@ -171,7 +171,7 @@ func TestNodeWithInvalidFlagCreatesNoDirectory(t *testing.T) {
 	}
 }
 
-func TestErrorsForInvalidPayments(t *testing.T) {
+func TestInvalidPaymentsGiveClearErrors(t *testing.T) {
 	young, busy := cmdtest.Coin("young", 1000), cmdtest.Coin("busy", 100)
 	young.Coinbase, young.Mature, young.Height = true, false, 41
 	busy.SpentBy = new(cmdtest.ID("earlier payment"))
@@ -215,7 +215,7 @@ func TestErrorsForInvalidPayments(t *testing.T) {
 	})
 }
 
-func TestErrorsForPassphrase(t *testing.T) {
+func TestMissingOrWrongPassphraseGivesClearError(t *testing.T) {
 	f, _ := cmdtest.NewFakeNodeWithCoins(t, cmdtest.Coin("a", 20))
 	sealed := filepath.Join(f.Dir, "sealed.json")
 	if _, err := wallet.Create(sealed, "dev", wallet.PrefundedMnemonic, "correct horse", wallet.Options{WorkFactor: 10}); err != nil {

@@ -59,7 +59,7 @@ func named(text string, names map[string]string) string {
 
 // A coin is spent on both sides of a split. After the heal, both nodes explain what happened, each
 // from its own point of view.
-func TestExplainDoubleSpendOnBothSides(t *testing.T) {
+func TestExplainDescribesDoubleSpendOnBothNodes(t *testing.T) {
 	t.Parallel()
 	u := newUser(t)
 	a, b := side{u, filepath.Join(u.home, "a")}, side{u, filepath.Join(u.home, "b")}

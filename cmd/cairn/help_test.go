@@ -66,7 +66,7 @@ func typeable(t *testing.T, line string) {
 	}
 }
 
-func TestManWritesPages(t *testing.T) {
+func TestManCommandWritesManPages(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), "man1")
 	cmdtest.Run(t, "man", dir).Expect(t, cmdutil.ExitOK)
 	page, err := os.ReadFile(filepath.Join(dir, "cairn-risk.1"))

@@ -28,8 +28,8 @@ func (m tidy) Run() int {
 	return m.M.Run()
 }
 
-// TestScripts runs the command lines in testdata/script.
-func TestScripts(t *testing.T) {
+// TestCommandLineScriptsInTestdataPass runs the command lines in testdata/script.
+func TestCommandLineScriptsInTestdataPass(t *testing.T) {
 	testscript.Run(t, testscript.Params{
 		Dir: "testdata/script",
 		Setup: func(e *testscript.Env) error {

@@ -34,8 +34,8 @@ func codeBlocks(t *testing.T, text, language string) (blocks []string) {
 	return blocks
 }
 
-// TestProtocolPageShowsRealBytes builds the payment whose bytes the page explains.
-func TestProtocolPageShowsRealBytes(t *testing.T) {
+// TestProtocolDocExampleMatchesTransactionEncoding builds the payment whose bytes the page explains.
+func TestProtocolDocExampleMatchesTransactionEncoding(t *testing.T) {
 	p := chain.Regtest()
 	coin := p.GenesisCoins().Created[0]
 	tx := &chain.Tx{
@@ -90,8 +90,8 @@ func (u *user) runBlocks(t *testing.T, env []string, blocks ...string) string {
 	return string(out)
 }
 
-// TestReadmeWalkRuns splits and heals a lab with the commands in README. Either side may win.
-func TestReadmeWalkRuns(t *testing.T) {
+// TestReadmeWalkthroughCommandsSucceed splits and heals a lab with the commands in README. Either side may win.
+func TestReadmeWalkthroughCommandsSucceed(t *testing.T) {
 	t.Parallel()
 	_, walk, found := strings.Cut(readFile(t, filepath.Join("..", "..", "README.md")), "\n## Watch a split heal\n")
 	walk, _, more := strings.Cut(walk, "\n## ")
@@ -115,9 +115,9 @@ func TestReadmeWalkRuns(t *testing.T) {
 	}
 }
 
-// TestTermsPageCommandsRun runs the commands in the page's table in order. It skips scenarios, which start their own
+// TestGlossaryExampleCommandsSucceed runs the commands in the page's table in order. It skips scenarios, which start their own
 // nodes and have their own tests, and watch, which runs until Ctrl-C.
-func TestTermsPageCommandsRun(t *testing.T) {
+func TestGlossaryExampleCommandsSucceed(t *testing.T) {
 	if testing.Short() {
 		t.Skip("waits for the blocks of a real lab")
 	}
@@ -143,9 +143,9 @@ func TestTermsPageCommandsRun(t *testing.T) {
 	}
 }
 
-// TestProgramPageRuns runs the page's shell blocks as one script, and its Go program against the
+// TestProgrammingGuideExamplesSucceed runs the page's shell blocks as one script, and its Go program against the
 // node that they started.
-func TestProgramPageRuns(t *testing.T) {
+func TestProgrammingGuideExamplesSucceed(t *testing.T) {
 	if testing.Short() {
 		t.Skip("compiles the Go program on the page")
 	}

@@ -13,7 +13,7 @@ import (
 )
 
 // In this program, a new table of the database has all its disk blocks before Badger writes to it.
-func TestMmapAllocatesNewTables(t *testing.T) {
+func TestMmapPreallocatesNewDatabaseTables(t *testing.T) {
 	dir := t.TempDir()
 	s, err := store.Open(store.Config{Dir: dir, Params: chain.Regtest()})
 	if err != nil {

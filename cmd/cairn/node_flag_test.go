@@ -98,7 +98,7 @@ func TestNodeFlagIsSuggestedWhileLabRuns(t *testing.T) {
 }
 
 // Commands for which exit code 1 is a result have another exit code for invalid arguments.
-func TestExitCodeOfInvalidArguments(t *testing.T) {
+func TestUsageErrorExitCodeDiffersFromResultCodes(t *testing.T) {
 	run := cmdtest.InEmptyHome(t)
 	for _, typed := range []string{
 		"wait", "wait nope", "wait --nodse all", "db verify now", "verify-proof", "verify-proof nope", "lab run", "lab judge --x", "lab check", "sim run --x",

@@ -12,7 +12,7 @@ import (
 )
 
 // A proof of a payment can be checked with block headers only.
-func TestProofVerifiesWithHeadersOnly(t *testing.T) {
+func TestPaymentProofVerifiesWithHeadersOnly(t *testing.T) {
 	t.Parallel()
 	u := newUser(t)
 	dir := filepath.Join(u.home, "one")

@@ -14,8 +14,8 @@ import (
 
 var quotedCommand = regexp.MustCompile("`cairn ([^`\n]+)`")
 
-// TestQuotedCommandsExist checks that all commands quoted in docs, alert rules, messages and comments exist.
-func TestQuotedCommandsExist(t *testing.T) {
+// TestCommandsQuotedInDocsAndMessagesExist checks that all commands quoted in docs, alert rules, messages and comments exist.
+func TestCommandsQuotedInDocsAndMessagesExist(t *testing.T) {
 	root := rootCommand()
 	root.InitDefaultCompletionCmd("bash")
 	seen := 0

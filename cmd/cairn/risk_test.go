@@ -15,7 +15,7 @@ import (
 )
 
 // Every command that shows a depth also shows the remaining risk, as text and in JSON.
-func TestRiskIsShownWithEveryDepth(t *testing.T) {
+func TestReversalRiskIsShownWithConfirmationDepth(t *testing.T) {
 	f, _ := cmdtest.NewFakeNodeWithCoins(t)
 	tx := cmdtest.IncomingTx("")
 	for depth, word := range map[int64]string{0: "–", 1: "20 %", 3: "1.7 %", 30: "<0.001 %"} {
@@ -45,7 +45,7 @@ func TestRiskIsShownWithEveryDepth(t *testing.T) {
 }
 
 // If only this node has confirmed a payment, no command shows a risk, and each explains why.
-func TestRiskIsHiddenWithoutMajority(t *testing.T) {
+func TestReversalRiskIsHiddenIfOnlyThisNodeConfirms(t *testing.T) {
 	f, _ := cmdtest.NewFakeNodeWithCoins(t)
 	tx := cmdtest.IncomingTx("")
 	f.Answer("getrawtransaction", rpc.Tx{ID: tx.ID(), Hex: tx.Bytes()})

@@ -9,7 +9,7 @@ import (
 )
 
 // A simulated node repeats the calls of invalidateblock, reconsiderblock and preciousblock that the real node recorded.
-func TestSimReplayOfInvalidatedBlock(t *testing.T) {
+func TestSimReplayRepeatsRecordedInvalidateBlockCalls(t *testing.T) {
 	t.Parallel()
 	u := newUser(t)
 	history := filepath.Join(u.home, "n.jsonl")

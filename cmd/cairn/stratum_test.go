@@ -65,7 +65,7 @@ func TestStratumAcceptsMiners(t *testing.T) {
 }
 
 // If the node accepts miners on all interfaces, it still prints an address to which miners can connect.
-func TestStratumOnAllInterfaces(t *testing.T) {
+func TestStratumOnAllInterfacesPrintsUsableAddress(t *testing.T) {
 	t.Parallel()
 	u := newUser(t)
 	p := u.background("node", "--network", "regtest", "--listen", "/ip4/127.0.0.1/tcp/0", "--rpc", "127.0.0.1:0", "--stratum", "0.0.0.0:0")

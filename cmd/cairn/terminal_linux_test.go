@@ -263,7 +263,7 @@ func must[T any](v T, err error) T {
 }
 
 // The shell must not receive the rest of a multi-line paste.
-func TestRestoreReadsMultilinePaste(t *testing.T) {
+func TestWalletRestoreReadsMultilinePaste(t *testing.T) {
 	t.Parallel()
 	u := newUser(t)
 	term, p := u.terminal(u.command(context.Background(), "wallet", "restore", "--no-passphrase", "--network", "regtest"))
@@ -278,7 +278,7 @@ func TestRestoreReadsMultilinePaste(t *testing.T) {
 	}
 }
 
-func TestPromptsHandleMissingAnswer(t *testing.T) {
+func TestWalletPromptsExplainEmptyInput(t *testing.T) {
 	t.Parallel()
 	u := newUser(t)
 	term, p := u.terminal(u.command(context.Background(), "wallet", "restore", "--no-passphrase"))
@@ -294,7 +294,7 @@ func TestPromptsHandleMissingAnswer(t *testing.T) {
 }
 
 // Background jobs that read from the terminal are stopped, so a lab in the background shows no screen.
-func TestLabUpAsBackgroundJob(t *testing.T) {
+func TestLabUpShowsNoScreenAsBackgroundJob(t *testing.T) {
 	t.Parallel()
 	u := newUser(t)
 	c := u.command(t.Context())

@@ -27,7 +27,7 @@ func saved(text string) map[string]string {
 	}
 }
 
-func TestTextFileEncodings(t *testing.T) {
+func TestTextFilesAreReadInCommonEncodings(t *testing.T) {
 	run := cmdtest.InEmptyHome(t)
 	for how, text := range saved("# Rößler\njson = true\n") {
 		cmdtest.WriteFile(t, "cairn.toml", text)
@@ -54,7 +54,7 @@ func TestTextFileEncodings(t *testing.T) {
 }
 
 // Histories are streamed, so they may be larger than other text files.
-func TestHistoryFileEncodings(t *testing.T) {
+func TestHistoryFilesAreReadInCommonEncodings(t *testing.T) {
 	run := cmdtest.InEmptyHome(t)
 	network, err := json.Marshal(chain.Regtest())
 	if err != nil {
@@ -79,7 +79,7 @@ func writeHistory(t *testing.T, text string) string {
 }
 
 // Word processors and web pages replace plain quotes, dashes and spaces with typographic ones.
-func TestTextFilesWithTypographicCharacters(t *testing.T) {
+func TestTextFilesMayContainTypographicPunctuation(t *testing.T) {
 	run := cmdtest.InEmptyHome(t)
 	cmdtest.WriteFile(t, "cairn.toml", "json\u00a0= true\nnodes = “quorum”\n")
 	if got := cmdtest.Decode[map[string]string](t, run("version", "--config", "cairn.toml")); got["version"] != version {

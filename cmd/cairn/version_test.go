@@ -5,7 +5,7 @@ import (
 	"testing"
 )
 
-func TestVersionWithoutMake(t *testing.T) {
+func TestVersionIsDerivedFromGoBuildInfo(t *testing.T) {
 	for _, c := range []struct{ module, commit, modified, want string }{
 		{"(devel)", "", "", release},
 		{"v0.0.0-20260102030405-196bbda0a1b2", "196bbda0a1b2c3d4", "false", release + "-196bbda0"},

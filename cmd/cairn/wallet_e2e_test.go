@@ -67,7 +67,7 @@ func (p *walletUser) stranger(name string) string {
 
 func (p *walletUser) mine(blocks string) { p.Helper(); p.run(p.on("mine", "generate", blocks)...) }
 
-func TestBumpReplacesPayment(t *testing.T) {
+func TestFeeBumpReplacesPayment(t *testing.T) {
 	t.Parallel()
 	u := newUser(t)
 	dir := filepath.Join(u.home, "one")
@@ -103,7 +103,7 @@ func TestBumpReplacesPayment(t *testing.T) {
 }
 
 // A higher fee does not cancel a payment between two addresses of the same wallet, or a cancellation.
-func TestBumpOfPaymentToSelf(t *testing.T) {
+func TestFeeBumpOfPaymentToSelfIsNotACancellation(t *testing.T) {
 	t.Parallel()
 	u := newUser(t)
 	dir := filepath.Join(u.home, "one")
@@ -215,7 +215,7 @@ func TestHistoryShowsOutcomeOfPayments(t *testing.T) {
 
 // During a split, the wallet pays on one side, and a copy of it spends the same coin on the
 // other side, whose branch becomes the longer one.
-func TestHistoryAfterConflictingReorg(t *testing.T) {
+func TestWalletHistoryShowsPaymentDoubleSpentInReorg(t *testing.T) {
 	t.Parallel()
 	u := newUser(t)
 	portA := cairntest.FreePort(t)
@@ -290,7 +290,7 @@ func sameTip(u *user, a, b string) bool {
 }
 
 // A payment request is one URI that includes the amount and the label.
-func TestSendPaysRequestOnRealNode(t *testing.T) {
+func TestSendPaysPaymentRequestURIOnRealNode(t *testing.T) {
 	t.Parallel()
 	u := newUser(t)
 	dir := filepath.Join(u.home, "one")
@@ -331,7 +331,7 @@ func stop(u *user, p *process) {
 
 // Programs that pay from one wallet at the same time take turns, so that every payment
 // succeeds.
-func TestSendConcurrentlyFromOneWallet(t *testing.T) {
+func TestConcurrentSendsFromOneWalletAllSucceed(t *testing.T) {
 	t.Parallel()
 	u := newUser(t)
 	dir := filepath.Join(u.home, "one")

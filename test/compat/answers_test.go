@@ -146,7 +146,7 @@ func withoutUndoneRewards(promised, got []any) (_, _ []any) {
 }
 
 // A release's data directories, wallets, archives, proofs, histories and config files must give the same answers.
-func TestStoredDataGivesSameAnswers(t *testing.T) { each(t, checkStoredData) }
+func TestDataFromOldReleasesGivesSameResults(t *testing.T) { each(t, checkStoredData) }
 
 func checkStoredData(t *testing.T, r release) {
 	was := recorded(t, r)

@@ -131,7 +131,7 @@ func loosen(v any) any {
 	return v
 }
 
-func TestMissingReportsChangedFields(t *testing.T) {
+func TestComparisonReportsMissingOrChangedJSONFields(t *testing.T) {
 	promised := stable(
 		map[string]any{"height": 7.0, "at": 1.0, "tips": []any{"a"}, "once": true},
 		map[string]any{"height": 7.0, "at": 2.0, "tips": []any{"a"}},

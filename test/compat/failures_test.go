@@ -25,7 +25,7 @@ var borderlineCommands = []string{
 	"mine generate 0", "mine generate nonsense", "block -1", "block nonsense", "tx nonsense", "explain nonsense", "proof nonsense",
 }
 
-func TestInvalidRequestsKeepTheirOutcome(t *testing.T) {
+func TestInvalidRequestsBehaveAsInEarlierReleases(t *testing.T) {
 	var promised map[string]string
 	read(t, failuresFile, &promised)
 	n := nodeWithBlocks(t, newProgram(t))
@@ -36,7 +36,7 @@ func TestInvalidRequestsKeepTheirOutcome(t *testing.T) {
 	}
 }
 
-func TestRecordFailures(t *testing.T) {
+func TestRecordBaselineOfInvalidRequestOutcomes(t *testing.T) {
 	if !*record {
 		t.Skip("only with -record")
 	}

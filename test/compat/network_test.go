@@ -8,7 +8,7 @@ import (
 )
 
 // Old and new nodes must form one network, whichever of them opens the connection.
-func TestOldAndNewNodesAgree(t *testing.T) {
+func TestOldAndNewNodeVersionsInteroperate(t *testing.T) {
 	if testing.Short() {
 		t.Skip("builds the earlier releases")
 	}
@@ -72,7 +72,7 @@ func reorganises(a, b *node) {
 	}
 }
 
-func TestDataOfKilledOldNodeOpens(t *testing.T) {
+func TestDataDirOfKilledOldReleaseStillOpens(t *testing.T) {
 	if testing.Short() {
 		t.Skip("builds the earlier releases")
 	}

@@ -30,7 +30,7 @@ type reply struct {
 	JSON any `json:"json,omitempty"`
 }
 
-func TestRecordRelease(t *testing.T) {
+func TestRecordBaselineOfReleaseBehaviour(t *testing.T) {
 	if !*record {
 		t.Skip("only with -record")
 	}

@@ -136,7 +136,7 @@ func (now surface) covers(t *testing.T, was surface) {
 	methods(t, was.RPC, now.RPC)
 }
 
-func TestConfigKeysAreStillRead(t *testing.T) {
+func TestConfigKeysOfEarlierReleasesAreStillRead(t *testing.T) {
 	each(t, func(t *testing.T, r release) {
 		if got := try(t, t.TempDir(), newProgram(t), "version", "--config", must(filepath.Abs(r.file("cairn.toml")))); got.code != 0 {
 			t.Error(got.err)

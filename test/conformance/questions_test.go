@@ -111,8 +111,8 @@ var own = []string{
 	"getrisk", "getstatus", "getstory", "gettimeline", "revertstate", "savestate",
 }
 
-// TestCallsCoverEveryMethod checks that questions contains every method of the node that Bitcoin Core also has.
-func TestCallsCoverEveryMethod(t *testing.T) {
+// TestSuiteCoversEveryMethodSharedWithBitcoinCore checks that questions contains every method of the node that Bitcoin Core also has.
+func TestSuiteCoversEveryMethodSharedWithBitcoinCore(t *testing.T) {
 	asked := map[string]bool{
 		"submitblock": true, // tested by the node's own tests, because each block can be submitted only once
 		"setmocktime": true, // tested by package regtest, because only nodes started by `cairn regtest` have it

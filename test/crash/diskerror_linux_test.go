@@ -34,7 +34,7 @@ type failedCall struct {
 
 // Each disk operation fails twice: once without effect, and once after it has taken effect. The node continues or
 // stops, and then the power fails. After the next start, everything that the node acknowledged must be there.
-func TestDiskErrorsLoseNothingAcknowledged(t *testing.T) {
+func TestDiskErrorsLoseNoAcknowledgedData(t *testing.T) {
 	base := faultBase(t)
 	all := listCalls(t, base)
 	t.Logf("%d calls in the workload", len(all)/2)

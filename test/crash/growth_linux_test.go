@@ -27,7 +27,7 @@ const (
 
 // This test measures calls and commands with some data, and with ten times as much. It sets no limits. With -program,
 // it measures another build of cairn.
-func TestGrowthOfCostWithData(t *testing.T) {
+func TestGrowthOfCallCostIsMeasuredAtTenfoldData(t *testing.T) {
 	if !*growthFlag {
 		t.Skip("takes some minutes: make growth")
 	}

@@ -91,7 +91,7 @@ var starting = killPoint{"starting", nil, onAny, 60, elsewhere}
 // This test kills a node at selected system calls. In half of the rounds the power fails too, so unsynced data may be
 // lost or torn. After each restart, the chain must be valid and contain everything that was acknowledged, and the node
 // must continue to work.
-func TestKillLosesNothingAcknowledged(t *testing.T) {
+func TestKillLosesNoAcknowledgedData(t *testing.T) {
 	k := newKillTest(t)
 	for round := range *roundsFlag {
 		k.round(killPoints[round%len(killPoints)], round)

@@ -64,7 +64,7 @@ func exists(pattern string) bool {
 	return len(names) > 0
 }
 
-func TestNamedMakeTargetsExist(t *testing.T) {
+func TestMakeTargetsMentionedInDocsExist(t *testing.T) {
 	var targets []string
 	for _, match := range rule.FindAllStringSubmatch(read(t, "Makefile"), -1) {
 		targets = append(targets, strings.Fields(match[1])...)
@@ -79,7 +79,7 @@ func TestNamedMakeTargetsExist(t *testing.T) {
 }
 
 // A path counts as a source path if it starts with one of the repository's folders, other than bin.
-func TestNamedSourcePathsExist(t *testing.T) {
+func TestSourcePathsMentionedInDocsExist(t *testing.T) {
 	for name, text := range documents(t) {
 		for _, file := range inCode(sourcePath, text) {
 			file = strings.TrimSuffix(file, "/...")
@@ -92,7 +92,7 @@ func TestNamedSourcePathsExist(t *testing.T) {
 }
 
 // Tables abbreviate the second file of a package to its name.
-func TestNamedGoFilesExist(t *testing.T) {
+func TestGoFilesMentionedInDocsExist(t *testing.T) {
 	for name, text := range documents(t) {
 		for _, file := range inCode(goFile, text) {
 			if !exists("*/"+file) && !exists("*/*/"+file) && !exists("cmd/internal/*/"+file) {

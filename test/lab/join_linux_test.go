@@ -20,7 +20,7 @@ type computers struct {
 
 // Some nodes join with a code, and the others through two host names, as in packaging/kubernetes.yaml. All must follow
 // one chain. A named node then moves to another address, and the others must find it again.
-func TestNamespacesTenNodesJoin(t *testing.T) {
+func TestTenNodesInNetworkNamespacesJoinAndConverge(t *testing.T) {
 	needNamespaces(t)
 	c := &computers{hosts: hosts{t: t, prefix: namespacePrefix()}, dir: t.TempDir()}
 	middle := c.makeNamespace("switch")

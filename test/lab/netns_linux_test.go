@@ -42,7 +42,7 @@ type hosts struct {
 
 // The judge must reach the same verdict for a link that is really down as for the lab's own links. The nodes are
 // ordinary ones that record their history.
-func TestNamespacesPartitionHeals(t *testing.T) {
+func TestPartitionBetweenNetworkNamespacesHeals(t *testing.T) {
 	needNamespaces(t)
 	h := newHosts(t, "partition")
 	h.wire()

@@ -10,7 +10,7 @@ import (
 
 // A node invites, another joins, and the link between them is down for two minutes. `cairn wait` succeeds on neither,
 // although each confirms the payments. It succeeds once the link is back.
-func TestWaitInNamespaces(t *testing.T) {
+func TestWaitBlocksWhileLinkBetweenNamespacesIsDown(t *testing.T) {
 	needNamespaces(t)
 	c := &computers{hosts: hosts{t: t, prefix: namespacePrefix()}, dir: t.TempDir()}
 	middle := c.makeNamespace("switch")

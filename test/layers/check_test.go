@@ -23,14 +23,14 @@ const (
 	maxLines = 60
 )
 
-func TestSourceObeysTable(t *testing.T) {
+func TestSourceCodeObeysLayerRules(t *testing.T) {
 	violations, used := walk(t, "../..")
 	for _, violation := range append(violations, unused(used)...) {
 		t.Error(violation)
 	}
 }
 
-func TestTableIsConsistent(t *testing.T) {
+func TestLayerTableIsConsistent(t *testing.T) {
 	for i, r := range table {
 		if slices.ContainsFunc(table[:i], func(other row) bool { return other.dir == r.dir }) {
 			t.Errorf("%s has two rows", r.dir)
@@ -50,7 +50,7 @@ func TestTableIsConsistent(t *testing.T) {
 	}
 }
 
-func TestArchitecturePageListsEveryRow(t *testing.T) {
+func TestArchitectureDocListsEveryLayerTableEntry(t *testing.T) {
 	page, err := os.ReadFile("../../ARCHITECTURE.md")
 	if err != nil {
 		t.Fatal(err)

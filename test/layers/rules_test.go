@@ -221,7 +221,7 @@ func TestWalkSkipsTestDataAndNestedModules(t *testing.T) {
 	}
 }
 
-func TestUnusedReportsEntriesThatOnlyTestsNeed(t *testing.T) {
+func TestAllowedImportUsedOnlyByTestsIsReportedUnused(t *testing.T) {
 	for file, want := range map[string]bool{"node/tree.go": false, "node/tree_test.go": true} {
 		used := map[entry]bool{}
 		inspect(file, importing(file, "cairn/chain", "").text, used)

@@ -86,7 +86,7 @@ func (b bug) build(t *testing.T, program string) string {
 }
 
 // The other tests run rarely, so this one keeps the bugs up to date with the code.
-func TestBugsStillCompile(t *testing.T) {
+func TestInjectedBugsStillCompile(t *testing.T) {
 	all := slices.Clone(simulatorBugs)
 	for _, b := range faultyNodes {
 		all = append(all, b.bug)

@@ -78,7 +78,7 @@ var excessReward = []edit{
 var dropUndonePayments = edit{"mempool/reorg.go", "for _, l := range a.list() {", "for _, l := range a.list()[:0] {"}
 
 // Correct nodes must pass in the network in which a bug shows up.
-func TestSimCheckDetectsBugs(t *testing.T) {
+func TestSimCheckDetectsInjectedBugs(t *testing.T) {
 	if !*simFlag {
 		t.Skip("takes minutes: make mutation-sim")
 	}

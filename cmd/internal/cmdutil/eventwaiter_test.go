@@ -61,7 +61,7 @@ func TestEventWaiterWakesOnEvents(t *testing.T) {
 }
 
 // Nodes without an event stream are polled often.
-func TestEventWaiterPolls(t *testing.T) {
+func TestEventWaiterPollsNodeWithoutEventStream(t *testing.T) {
 	server := httptest.NewServer(http.NotFoundHandler())
 	defer server.Close()
 	old := FixedNode(rpc.Dial(strings.TrimPrefix(server.URL, "http://"), rpc.Password("a", "b")))

@@ -26,7 +26,7 @@ func TestPrintableEscapesControlCharacters(t *testing.T) {
 }
 
 // At a terminal, sentences are wrapped between words, and commands in backticks are not broken.
-func TestWrapFitsWidth(t *testing.T) {
+func TestWrappedTextFitsTerminalWidth(t *testing.T) {
 	const text = "The branch with more work has won: `cairn explain fork` tells why."
 	for width, want := range map[int]string{
 		0:  "  " + text + "\n",

@@ -5,7 +5,7 @@ import (
 	"testing"
 )
 
-func TestJoinNegativeTime(t *testing.T) {
+func TestNegativeClockSkewIsNotParsedAsFlag(t *testing.T) {
 	for _, c := range []struct{ args, want []string }{
 		{[]string{"lab", "skew", "node2", "by", "-40s", "--dir", "x"}, []string{"lab", "skew", "node2", "by -40s", "--dir", "x"}},
 		{[]string{"lab", "skew", "node2", "by", "+40s"}, nil},

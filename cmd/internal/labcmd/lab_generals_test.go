@@ -10,7 +10,7 @@ import (
 
 // With oral messages, more than two thirds of the generals must be loyal. Signed messages do not need that, and
 // proof of work needs depth.
-func TestLabGenerals(t *testing.T) {
+func TestLabGeneralsShowsByzantineFaultThresholds(t *testing.T) {
 	for _, c := range []struct {
 		generals, traitors int
 		oral               bool

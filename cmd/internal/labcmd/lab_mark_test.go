@@ -128,7 +128,7 @@ func classZip(t *testing.T, students int) (archive string, want []marks.Row) {
 	return zipOf(t, members...), want
 }
 
-func TestMarkGivesEachStudentARowAndKeepsEdits(t *testing.T) {
+func TestLabMarkWritesRowPerStudentAndKeepsEdits(t *testing.T) {
 	dir := t.TempDir()
 	students, summary := 30, "20 solved, 8 not solved"
 	if testing.Short() {
@@ -161,7 +161,7 @@ func TestMarkGivesEachStudentARowAndKeepsEdits(t *testing.T) {
 	}
 }
 
-func TestMarkDistinguishesEditedLinksFromNewerVersions(t *testing.T) {
+func TestLabMarkDistinguishesEditedLinksFromNewerVersions(t *testing.T) {
 	dir := t.TempDir()
 	saveIn(t, dir, "claimed.txt", linkTo(t, traitor(t, "Eve", "ORDER1"), func(s *exercise.Solution) { s.Solved = true }))
 	saveIn(t, dir, "renamed.txt", linkTo(t, traitor(t, "Ada", "ORDER3"), func(s *exercise.Solution) { s.Ref += "m" }))
@@ -169,7 +169,7 @@ func TestMarkDistinguishesEditedLinksFromNewerVersions(t *testing.T) {
 	cmdtest.Run(t, "lab", "mark", dir).Expect(t, cmdutil.ExitOK, "0 solved, 0 not solved, 2 tampered with, 0 unreadable, 1 cannot be checked")
 }
 
-func TestMarkKeepsStudentsTextInItsCell(t *testing.T) {
+func TestLabMarkEscapesStudentTextInTables(t *testing.T) {
 	dir := t.TempDir()
 	saveIn(t, dir, "a.txt", linkTo(t, traitor(t, "x;=2+2;\x1b[2J\u202e", "a\nforged\tcell"), nil))
 	saveIn(t, dir, "b.txt", linkTo(t, traitor(t, "Eve", ""), func(s *exercise.Solution) { s.Ref = "exercise =3+3 1 Eve" }))
@@ -183,7 +183,7 @@ func TestMarkKeepsStudentsTextInItsCell(t *testing.T) {
 	}
 }
 
-func TestMarkKeepsForeignFiles(t *testing.T) {
+func TestLabMarkDoesNotOverwriteUnrelatedFiles(t *testing.T) {
 	dir := t.TempDir()
 	cmdtest.Run(t, "lab", "mark", dir).Expect(t, cmdutil.ExitUsage, "contains no files")
 	saveIn(t, dir, "a.txt", "I forgot the link.")

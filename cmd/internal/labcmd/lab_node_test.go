@@ -10,7 +10,7 @@ import (
 )
 
 // A node continues to read orders after a very long one, such as a large mining strategy.
-func TestFaultsAcceptLongOrder(t *testing.T) {
+func TestLabNodeKeepsReadingAfterLongFaultCommand(t *testing.T) {
 	var log bytes.Buffer
 	f := &faults{log: slog.New(slog.NewTextHandler(&log, nil))}
 	f.obey(strings.NewReader("long " + strings.Repeat("x", lab.MaxEvent) + "\nnext\n"))

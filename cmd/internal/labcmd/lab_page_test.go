@@ -12,7 +12,7 @@ import (
 	"cairn/rpc/web"
 )
 
-func TestLabPageWritesFileAndSite(t *testing.T) {
+func TestLabPageWritesHTMLFileAndStaticSite(t *testing.T) {
 	before := simulator
 	t.Cleanup(func() { simulator = before })
 	dir := t.TempDir()
@@ -29,7 +29,7 @@ func TestLabPageWritesFileAndSite(t *testing.T) {
 }
 
 // While the page loads, it shows a partition in which both halves find blocks.
-func TestRecordPartition(t *testing.T) {
+func TestRecordedPartitionHasBlocksOnBothSides(t *testing.T) {
 	s, err := scenario.Parse(defaultScenario)
 	if err != nil {
 		t.Fatal(err)

@@ -8,7 +8,7 @@ import (
 	"cairn/cmd/internal/cmdutil"
 )
 
-func TestLabExplain(t *testing.T) {
+func TestLabExplainDescribesScenariosAndTerms(t *testing.T) {
 	cmdtest.Run(t, "lab", "explain", "partition").Expect(t, cmdutil.ExitOK, "cut ann ben | cat dan") // a scenario comes first
 	cmdtest.Run(t, "lab", "explain", "partition", "--json").Expect(t, cmdutil.ExitOK, `"scenario": "`)
 	cmdtest.Run(t, "lab", "explain", "CAP", "theorem").Expect(t, cmdutil.ExitOK, "either consistency or availability", "cairn lab run partition")

@@ -43,7 +43,7 @@ func TestExperimentsRejectInvalidArguments(t *testing.T) {
 	}
 }
 
-func TestSimRace(t *testing.T) {
+func TestSimRaceReportsReproducibleAttackerWins(t *testing.T) {
 	args := []string{"sim", "race", "--adversary", "20%", "--depth", "1", "--races", "300", "--seed", "5"}
 	cmdtest.Run(t, args...).Expect(t, cmdutil.ExitOK, "300 races", "theory", "40 %")
 	got := cmdtest.Decode[experimentJSON](t, cmdtest.Run(t, append(args, "--json")...))
@@ -53,7 +53,7 @@ func TestSimRace(t *testing.T) {
 	}
 }
 
-func TestSimStale(t *testing.T) {
+func TestSimStaleReportsStaleBlockRate(t *testing.T) {
 	args := []string{"sim", "stale", "--miners", "5", "--interval", "1s", "--delay", "1s", "--blocks", "300"}
 	cmdtest.Run(t, args...).Expect(t, cmdutil.ExitOK, "300 blocks", "theory", "40 %", "approximation")
 	got := cmdtest.Decode[experimentJSON](t, cmdtest.Run(t, append(args, "--json")...))
@@ -62,7 +62,7 @@ func TestSimStale(t *testing.T) {
 	}
 }
 
-func TestSimSelfish(t *testing.T) {
+func TestSimSelfishReportsSelfishMiningRevenue(t *testing.T) {
 	args := []string{"sim", "selfish", "--alpha", "45%", "--gamma", "1"}
 	cmdtest.Run(t, append(args, "--blocks", "500")...).Expect(t, cmdutil.ExitOK, "45 %", "theory", "revenue")
 	got := cmdtest.Decode[experimentJSON](t, cmdtest.Run(t, append(args, "--blocks", "500", "--json")...))
@@ -75,7 +75,7 @@ func TestSimSelfish(t *testing.T) {
 }
 
 // With a variable difficulty, other formulas apply.
-func TestExperimentsWithVariableDifficulty(t *testing.T) {
+func TestExperimentsAdaptTheoryToVariableDifficulty(t *testing.T) {
 	cmdtest.Run(t, "sim", "race", "--adversary", "0.4", "--depth", "3", "--races", "20", "--difficulty", "dev").Expect(t, cmdutil.ExitOK, "20 races", "theory")
 	cmdtest.Run(t, "sim", "selfish", "--alpha", "0.4", "--blocks", "200", "--difficulty", "main").Expect(t, cmdutil.ExitOK, "40 % of the hash rate", "revenue")
 	cmdtest.Run(t, "sim", "selfish", "--gamma", "0.3", "--difficulty", "dev").Expect(t, cmdutil.ExitUsage, "must be 0")
@@ -125,7 +125,7 @@ func (i *impatient) Err() error {
 }
 
 // An interrupted experiment returns the result so far, compared with the theory for that many trials.
-func TestExperimentsReportPartialResults(t *testing.T) {
+func TestInterruptedExperimentsReportPartialResults(t *testing.T) {
 	for _, c := range []struct {
 		args []string
 		says string

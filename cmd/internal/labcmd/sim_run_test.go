@@ -14,7 +14,7 @@ import (
 )
 
 // A seed always gives the same history, and the report contains the memory per node.
-func TestSimRunReports(t *testing.T) {
+func TestSimRunIsReproducibleAndReportsMemory(t *testing.T) {
 	args := []string{"sim", "run", "partition", "--seeds", "7", "--json"}
 	one := cmdtest.Decode[onePlay](t, cmdtest.Run(t, args...))
 	again := cmdtest.Decode[onePlay](t, cmdtest.Run(t, args...))
@@ -45,7 +45,7 @@ func TestSimRunReportsProgress(t *testing.T) {
 }
 
 // An interrupted sweep does not pass, because most seeds did not run.
-func TestSimInterruptedIsNotPass(t *testing.T) {
+func TestInterruptedSimulationDoesNotReportSuccess(t *testing.T) {
 	ctx, cancel := context.WithTimeout(t.Context(), time.Second)
 	defer cancel()
 	run := cmdtest.Decode[simSummary](t, cmdtest.RunContext(t, ctx, "sim", "run", "partition", "--seeds", "1..1000000", "--json"))
@@ -62,7 +62,7 @@ func TestSimInterruptedIsNotPass(t *testing.T) {
 	}
 }
 
-func TestSimRunWithLargestSeed(t *testing.T) {
+func TestSimCheckSeedRangeEndsAtMaxUint64(t *testing.T) {
 	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 	defer cancel()
 	sum := cmdtest.Decode[checkSummary](t, cmdtest.RunContext(t, ctx, "sim", "check", "--seeds", "18446744073709551614..18446744073709551615", "--nodes", "3", "--blocks", "2", "--json"))
@@ -85,7 +85,7 @@ func TestSimRejectsInvalidNumbers(t *testing.T) {
 	}
 }
 
-func TestSimRunWithFullDisk(t *testing.T) {
+func TestSimRunReportsFullDiskAsUnknownOutcome(t *testing.T) {
 	f := cmdtest.NewFakeNode(t)
 	f.RunOnFullDisk(t, "sim", "run", "partition", "--seeds", "1").Expect(t, cmdutil.ExitUnknown, "no space left") // exit code 1 would mean that the run has failed
 }

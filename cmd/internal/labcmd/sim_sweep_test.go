@@ -24,7 +24,7 @@ func readAll(t *testing.T, path string) string {
 }
 
 // An interrupted sweep keeps its finished runs, and the same command runs only the others.
-func TestSweepContinues(t *testing.T) {
+func TestInterruptedSweepResumesUnfinishedRuns(t *testing.T) {
 	dir := t.TempDir()
 	args := func(file string) []string {
 		return []string{"sim", "sweep", "race", "--set", "depth=1,2", "--set", "races=20", "--seeds", "1..10", "--jobs", "1", "--csv", filepath.Join(dir, file)}
@@ -58,7 +58,7 @@ func TestSweepContinues(t *testing.T) {
 }
 
 // Tasks of a cluster result in the same bytes as one machine. Missing parts are listed.
-func TestSweepInParts(t *testing.T) {
+func TestShardedSweepMatchesSingleMachineSweep(t *testing.T) {
 	dir := t.TempDir()
 	whole, merged := filepath.Join(dir, "whole.csv"), filepath.Join(dir, "merged.csv")
 	args := []string{"sim", "sweep", "selfish", "--set", "alpha=0.2,0.4", "--set", "blocks=50", "--seeds", "1..5", "--csv"}

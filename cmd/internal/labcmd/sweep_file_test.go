@@ -35,7 +35,7 @@ func rewrite(t *testing.T, file, pattern, with string) {
 	cmdtest.WriteFile(t, file, regexp.MustCompile("(?m)"+pattern).ReplaceAllString(readAll(t, file), with))
 }
 
-func TestSweepOfEarlierVersionIsDrawnButNotContinued(t *testing.T) {
+func TestSweepFromOlderVersionIsPlottedButNotResumed(t *testing.T) {
 	inFolderOfRelease(t)
 	whole, part := readAll(t, "race.csv"), readAll(t, "race.part-1-of-2.csv")
 	for file, got := range map[string]cmdtest.Result{
@@ -58,7 +58,7 @@ func TestSweepOfEarlierVersionIsDrawnButNotContinued(t *testing.T) {
 	cmdtest.Run(t, "sim", "show", "cut.csv").Expect(t, cmdutil.ExitOK, "4 of 4 runs finished, by cairn 0.3.0")
 }
 
-func TestMergeNeverMixesVersions(t *testing.T) {
+func TestSimMergeNeverMixesResultsOfDifferentVersions(t *testing.T) {
 	inFolderOfRelease(t)
 	want := readAll(t, "race.csv")
 	cmdtest.WriteFile(t, "race.csv", "")
@@ -71,7 +71,7 @@ func TestMergeNeverMixesVersions(t *testing.T) {
 	}
 }
 
-func TestMergeReadsOnlyParts(t *testing.T) {
+func TestSimMergeIgnoresFilesThatAreNotSweepParts(t *testing.T) {
 	inFolderOfRelease(t)
 	for _, name := range []string{"race.part-1-of-2.csv.new-123", "race.part-1-of-3.csv.bak", "race.part-1-of-2 (copy).csv", "race.part-3-of-2.csv"} {
 		cmdtest.WriteFile(t, name, "no table")
@@ -80,7 +80,7 @@ func TestMergeReadsOnlyParts(t *testing.T) {
 }
 
 // The position of a run decides its part, so the order of a sorted file must not be used.
-func TestMergeFindsMissingPartsOfSortedFile(t *testing.T) {
+func TestSimMergeFindsMissingPartsInReorderedCSV(t *testing.T) {
 	inFolderOfRelease(t)
 	cmdtest.WriteFile(t, "race.part-2-of-2.csv", "")
 	lines := slices.Collect(strings.Lines(readAll(t, "race.part-1-of-2.csv")))
@@ -89,7 +89,7 @@ func TestMergeFindsMissingPartsOfSortedFile(t *testing.T) {
 	cmdtest.Run(t, "sim", "merge", "race.csv").Expect(t, cmdutil.ExitUnknown, "missing parts: 2/2 (3 runs)")
 }
 
-func TestSweepAndMergeKeepAddedColumn(t *testing.T) {
+func TestSweepAndMergeKeepUserAddedCSVColumn(t *testing.T) {
 	t.Chdir(t.TempDir())
 	sweepRace(t, "whole.csv").Expect(t, cmdutil.ExitOK)
 	rewrite(t, "whole.csv", `^(.+)$`, "$1,note")

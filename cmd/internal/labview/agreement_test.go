@@ -13,7 +13,7 @@ import (
 )
 
 // Both nodes have the same tip from the start, but the first one hears of that only at the third poll.
-func TestWaitForOneChainWaitsForClaims(t *testing.T) {
+func TestWaitForOneChainWaitsUntilNodesKnowPeerTips(t *testing.T) {
 	l := &lab.Lab{Dir: t.TempDir()}
 	var nodes []*cmdtest.FakeNode
 	for _, name := range []string{"A", "B"} {

@@ -7,7 +7,7 @@ import (
 	"cairn/lab"
 )
 
-func TestUnreachable(t *testing.T) {
+func TestUnreachableNodesAreDerivedFromLabState(t *testing.T) {
 	names := []string{"node1", "node2", "node3", "node4"}
 	cut := func(groups ...string) (links []lab.LinkState) {
 		for _, a := range groups {
@@ -45,7 +45,7 @@ func TestUnreachable(t *testing.T) {
 	}
 }
 
-func TestActiveFaults(t *testing.T) {
+func TestActiveFaultsAreDescribedInText(t *testing.T) {
 	s := &lab.State{Skew: map[string]int64{"node1": 40_000, "node2": -500}, Behaviours: map[string]string{"node2": "censoring node1"}}
 	for _, to := range []string{"node2", "node3"} {
 		s.Links = append(s.Links, lab.LinkState{From: "node1", To: to, Lost: 30})

@@ -49,7 +49,7 @@ const (
 )
 
 // Each case edits the list of ana, bo and sorry. Then Cy hands in a link.
-func TestMergeKeepsEdits(t *testing.T) {
+func TestMergeKeepsTeacherEdits(t *testing.T) {
 	first, _ := merged(t, "", ana, bo, sorry)
 	anaSaved := strings.SplitAfter(first, "\n")[1]
 	for _, c := range []struct {
@@ -83,7 +83,7 @@ func TestMergeKeepsEdits(t *testing.T) {
 	}
 }
 
-func TestMergeFollowsTheFolder(t *testing.T) {
+func TestMergeHandlesRenamedAndRemovedSubmissions(t *testing.T) {
 	first, _ := merged(t, "", ana, bo)
 	edited := strings.Replace(first, "not solved", "half", 1)
 	unchecked := row("Ana", exercise.Uncheckable, "newer", ana.File)
@@ -105,7 +105,7 @@ func TestMergeFollowsTheFolder(t *testing.T) {
 }
 
 // The lists of 0.3.0 have no fingerprints, and name an archive instead of its members.
-func TestMergeKeepsEditsInAnOldList(t *testing.T) {
+func TestMergeKeepsTeacherEditsInOldFormatCSV(t *testing.T) {
 	const old = "\ufeff" + header + ",,0,unreadable,damaged archive,all.zip\nAna,safe,1,solved,,all.zip\nBo,safe,1,solved,oral exam,all.zip\n" +
 		"Cy,safe,1,not solved,too deep: 4 is enough,cy.txt\nDee,safe,1,not solved,copied,dee.txt\nEve,safe,1,solved,shown in class,\n"
 	results := []Row{row("", exercise.Unreadable, "no link", "all.zip/fay.txt"), ana, bo, cy, row("Dee", exercise.Solved, "", "dee.txt")}
@@ -121,7 +121,7 @@ func TestMergeKeepsEditsInAnOldList(t *testing.T) {
 }
 
 // Teachers keep their lists, so the fingerprint of a row must never change.
-func TestMergeRecognisesStoredFingerprints(t *testing.T) {
+func TestRowFingerprintsStayStableAcrossReleases(t *testing.T) {
 	if got := bo.cells()[fingerprint]; got != "faef8cf7531f1-000ece182ef0" {
 		t.Errorf("the fingerprint is %s", got)
 	}
@@ -144,7 +144,7 @@ func TestCSVContainsNoFormulas(t *testing.T) {
 	}
 }
 
-func TestArrangeShowsCopies(t *testing.T) {
+func TestArrangeFlagsDuplicateSolutions(t *testing.T) {
 	rows := []Row{bo, ana, row("Bo", bo.Result, bo.Why, "adam.txt"), ana, row("Bo", bo.Result, "", "zoe.txt")}
 	Arrange(rows)
 	var got []string
@@ -160,7 +160,7 @@ func TestArrangeShowsCopies(t *testing.T) {
 	}
 }
 
-func TestParseRefusesOtherFiles(t *testing.T) {
+func TestParseRejectsFilesThatAreNotMarkLists(t *testing.T) {
 	for _, file := range []string{"my own notes", "student,grade\nAna,1\n"} {
 		if _, err := Parse([]byte(file)); !errors.Is(err, ErrNoList) || IsList([]byte(file)) {
 			t.Errorf("%q: %v", file, err)

@@ -10,7 +10,7 @@ import (
 )
 
 // This test fails, or hangs, if an upgrade of golang.org/x/sys changes the variable that Install modifies.
-func TestInstallReportsWritableMappings(t *testing.T) {
+func TestInstalledHookSeesWritableMappings(t *testing.T) {
 	f, err := os.Create(filepath.Join(t.TempDir(), "table"))
 	if err != nil {
 		t.Fatal(err)

@@ -21,7 +21,7 @@ func codeAt(t *testing.T, network, at string) joinCode {
 	return joinCode{networkByte(p), netip.MustParseAddrPort(at)}
 }
 
-func TestJoinCode(t *testing.T) {
+func TestJoinCodeRoundTrip(t *testing.T) {
 	for _, c := range []struct {
 		code joinCode
 		text string
@@ -43,7 +43,7 @@ func TestJoinCode(t *testing.T) {
 }
 
 // Teachers print codes on handouts, so those of release 0.3.0 keep their meaning. Never edit them.
-func TestJoinCodesOfEarlierVersions(t *testing.T) {
+func TestJoinCodesOfEarlierVersionsStillDecode(t *testing.T) {
 	for text, want := range map[string]joinCode{
 		"YK0AG-08MQQ":      codeAt(t, "main", "192.168.1.20:9421"),
 		"TZ0AG-08MY6":      codeAt(t, "test", "192.168.1.20:19421"),
@@ -59,7 +59,7 @@ func TestJoinCodesOfEarlierVersions(t *testing.T) {
 }
 
 // Other computers need the file of a network that is not built in.
-func TestInvitationNamesNetworkFile(t *testing.T) {
+func TestInvitationMentionsCustomNetworkFile(t *testing.T) {
 	club := chain.Dev()
 	club.Name, club.Maturity = "club", club.Maturity+1
 	for want, p := range map[string]*chain.Params{
@@ -107,7 +107,7 @@ func refuseCode(t *testing.T, typo string) {
 }
 
 // A code selects its network, but never contradicts the user's choice.
-func TestJoinSelectsTheNetwork(t *testing.T) {
+func TestJoinCodeSelectsNetwork(t *testing.T) {
 	run := cmdtest.InEmptyHome(t)
 	code := codeAt(t, "test", "192.168.1.20:19421").String()
 	cmdtest.ExpectFailures(t, run, []cmdtest.Failure{

@@ -9,7 +9,7 @@ import (
 	"cairn/cmd/internal/cmdtest"
 )
 
-func TestLogLevelsPerComponent(t *testing.T) {
+func TestLogLevelsCanBeSetPerComponent(t *testing.T) {
 	var out bytes.Buffer
 	l, err := newLogs("info", "text", &out)
 	if err != nil {
@@ -44,7 +44,7 @@ func TestLogLevelsPerComponent(t *testing.T) {
 }
 
 // Warnings that libraries write to the standard log are debug messages.
-func TestRedirectStandardLog(t *testing.T) {
+func TestStandardLogOutputBecomesDebugMessages(t *testing.T) {
 	defer log.SetOutput(log.Writer())
 	defer log.SetFlags(log.Flags())
 	for level, want := range map[string]string{"info": "", "debug": "msg=\"a small buffer\""} {

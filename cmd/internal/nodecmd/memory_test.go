@@ -2,7 +2,7 @@ package nodecmd
 
 import "testing"
 
-func TestMemoryReleaserAfterBurst(t *testing.T) {
+func TestMemoryIsReleasedAfterAllocationBurst(t *testing.T) {
 	const mib = 1 << 20
 	var r memoryReleaser
 	for minute, step := range []struct {
@@ -26,7 +26,7 @@ func TestMemoryReleaserAfterBurst(t *testing.T) {
 }
 
 // Under a constant load, a node releases unused memory from time to time, not every minute.
-func TestMemoryReleaserUnderConstantLoad(t *testing.T) {
+func TestMemoryIsReleasedOccasionallyUnderConstantLoad(t *testing.T) {
 	var r memoryReleaser
 	times := 0
 	for range 100 {

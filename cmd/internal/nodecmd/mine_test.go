@@ -12,7 +12,7 @@ import (
 	"cairn/rpc"
 )
 
-func TestMine(t *testing.T) {
+func TestMineSubcommandsCallMiningRPCs(t *testing.T) {
 	f, _ := cmdtest.NewFakeNodeWithCoins(t)
 	var called []string
 	note := func(method string, result any) {
@@ -64,7 +64,7 @@ func TestMineGeneratePrintsBlocksBeforeError(t *testing.T) {
 
 // Without a wallet, generated blocks pay the first prefunded key. On networks without one, the
 // command fails.
-func TestMineGenerateWithoutWallet(t *testing.T) {
+func TestMineGenerateWithoutWalletPaysPrefundedKey(t *testing.T) {
 	f := cmdtest.NewFakeNode(t)
 	f.Answer("getnetworkparams", chain.Regtest())
 	f.Answers["generatetoaddress"] = func(params []json.RawMessage) any {
@@ -93,7 +93,7 @@ func TestParseHashrate(t *testing.T) {
 }
 
 // If the ids cannot be written to standard output, they are printed on standard error.
-func TestMineGenerateWithFullDisk(t *testing.T) {
+func TestMineGeneratePrintsIDsToStderrIfStdoutFails(t *testing.T) {
 	f, _ := cmdtest.NewFakeNodeWithCoins(t)
 	f.Answer("generatetoaddress", []chain.Hash{cmdtest.ID("found")})
 	f.RunOnFullDisk(t, "mine", "generate", "1").Expect(t, cmdutil.ExitUnknown, cmdtest.ID("found").String())

@@ -9,7 +9,7 @@ import (
 )
 
 // By default, only nodes of public networks search for peers.
-func TestNodeDiscoveryDefaults(t *testing.T) {
+func TestPeerDiscoveryDefaultsToOnOnlyForPublicNetworks(t *testing.T) {
 	for name, want := range map[string]struct{ public, nat bool }{
 		"main": {true, true}, "test": {true, false}, "dev": {}, "regtest": {},
 	} {
@@ -45,7 +45,7 @@ func TestNodeDiscoveryDefaults(t *testing.T) {
 }
 
 // Nodes also listen on regtest's former ports, unless the user sets the addresses.
-func TestNodeListensOnFormerPorts(t *testing.T) {
+func TestNodeAlsoListensOnLegacyRegtestPorts(t *testing.T) {
 	typed := nodeOptions{nat: "off", rpc: "127.0.0.1:0", listen: []string{"/ip4/127.0.0.1/tcp/0"}}
 	for _, c := range []struct {
 		o     nodeOptions

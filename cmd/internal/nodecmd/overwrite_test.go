@@ -12,7 +12,7 @@ import (
 )
 
 // Commands do not overwrite files with other data.
-func TestCheckOverwriteKeepsForeignFiles(t *testing.T) {
+func TestCheckOverwriteProtectsUnrelatedFiles(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "notes")
 	const notes = "Week 3: what the class found"
 	for _, args := range [][]string{

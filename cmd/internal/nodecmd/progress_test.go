@@ -10,7 +10,7 @@ import (
 	"charm.land/lipgloss/v2"
 )
 
-func TestSyncProgressStaysBelowLog(t *testing.T) {
+func TestSyncProgressBarIsRedrawnBelowLogLines(t *testing.T) {
 	start := time.Date(2026, 11, 23, 12, 0, 0, 0, time.UTC)
 	var out bytes.Buffer
 	c := &catchUp{out: &out}

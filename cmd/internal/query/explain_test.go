@@ -8,8 +8,8 @@ import (
 	"cairn/rpc"
 )
 
-// TestExplainUncommonCases covers the sentences that do not occur after a healed split.
-func TestExplainUncommonCases(t *testing.T) {
+// TestExplainDescribesUncommonOutcomes covers the sentences that do not occur after a healed split.
+func TestExplainDescribesUncommonOutcomes(t *testing.T) {
 	a, b := chain.Hash{0xaa}, chain.Hash{0xbb}
 	zero := int64(0)
 	duel := &rpc.Duel{Fork: rpc.BlockName{ID: a, Height: 7}, Ours: rpc.BlockName{Height: 8}, Other: rpc.BlockName{Height: 9}, OurWork: chain.NewWork(1), OtherWork: chain.NewWork(1)}

@@ -10,7 +10,7 @@ import (
 )
 
 // The vanished peer is named even if enough other nodes have confirmed the payment.
-func TestMissingPeerIsNamed(t *testing.T) {
+func TestOutputNamesPeerThatDisappeared(t *testing.T) {
 	f := cmdtest.NewFakeNode(t)
 	f.AnswerDepths("6 6 vanished")
 	f.Answer("getrawtransaction", rpc.Tx{})
@@ -34,7 +34,7 @@ func TestWaitNamesAMissingPeerOnce(t *testing.T) {
 	}
 }
 
-func TestPeersDismiss(t *testing.T) {
+func TestPeersDismissForgetsMissingPeers(t *testing.T) {
 	f := cmdtest.NewFakeNode(t)
 	f.AnswerDepths("6 vanished")
 	f.Answer("dismisspeer", []string{"12D3KooWpeerB", "/ip4/127.0.0.1/tcp/1"})

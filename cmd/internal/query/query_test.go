@@ -13,7 +13,7 @@ import (
 	"cairn/rpc"
 )
 
-func TestStatus(t *testing.T) {
+func TestStatusCommandPrintsNodeState(t *testing.T) {
 	f := cmdtest.NewFakeNode(t)
 	f.Answer("getstatus", rpc.Status{
 		Network: "dev", Version: "v1.2.3", ID: "12D3KooWself", Uptime: 3725, Height: 41, Tip: cmdtest.ID("tip"), Headers: 50, Syncing: true,
@@ -49,7 +49,7 @@ func TestStatus(t *testing.T) {
 	f.Run(t, "status").Expect(t, cmdutil.ExitOK, "41 of 50000, catching up: 555 blocks/s, 12346 transactions/s, 1 min 30 s left")
 }
 
-func TestPeers(t *testing.T) {
+func TestPeersCommandListsConnectedPeers(t *testing.T) {
 	f := cmdtest.NewFakeNode(t)
 	f.Answer("getpeerinfo", []rpc.Peer{})
 	f.Answer("getaddednodeinfo", []rpc.AddedNode{})
@@ -132,7 +132,7 @@ func TestStatusShowsStratumMiners(t *testing.T) {
 	s.ExpectEscaped(t)
 }
 
-func TestTxConflicted(t *testing.T) {
+func TestTxCommandShowsDoubleSpentTransaction(t *testing.T) {
 	f := cmdtest.NewFakeNode(t)
 	f.Answer("getrawtransaction", rpc.Errorf(rpc.NotFound, "No such mempool or blockchain transaction"))
 	f.AnswerDepths("-1 0 ?")
@@ -148,7 +148,7 @@ func TestTxConflicted(t *testing.T) {
 	f.Run(t, "tx", cmdtest.ID("tx").String()).Expect(t, cmdutil.ExitFailure, "is a block", "cairn block")
 }
 
-func TestTxConfirmed(t *testing.T) {
+func TestTxCommandShowsConfirmedTransaction(t *testing.T) {
 	f := cmdtest.NewFakeNode(t)
 	fee := rpc.Amount(460)
 	f.Answer("getrawtransaction", rpc.Tx{
@@ -165,7 +165,7 @@ func TestTxConfirmed(t *testing.T) {
 	s.ExpectEscaped(t)
 }
 
-func TestBlock(t *testing.T) {
+func TestBlockCommandPrintsBlockDetails(t *testing.T) {
 	f := cmdtest.NewFakeNode(t)
 	asked := ""
 	f.Answers["getblockhash"] = func(params []json.RawMessage) any {
@@ -195,7 +195,7 @@ func TestBlock(t *testing.T) {
 	f.Run(t, "block", cmdtest.ID("other").String()).Expect(t, cmdutil.ExitUnknown, "cairn tips")
 }
 
-func TestTipsAndMempool(t *testing.T) {
+func TestTipsAndMempoolCommandsListTheirEntries(t *testing.T) {
 	f := cmdtest.NewFakeNode(t)
 	f.Answer("getchaintips", []rpc.Tip{{Height: 41, Hash: cmdtest.ID("a"), Status: "active"}, {Height: 39, Hash: cmdtest.ID("b"), Branch: 2, Status: "valid-headers"}})
 	f.Run(t, "tips").Expect(t, cmdutil.ExitOK, "41      active", "39      valid-headers  2", cmdtest.ID("b").String())
@@ -220,7 +220,7 @@ func TestTipsAndMempool(t *testing.T) {
 	}
 }
 
-func TestRPC(t *testing.T) {
+func TestRPCCommandPassesArgumentsAndPrintsResult(t *testing.T) {
 	f := cmdtest.NewFakeNode(t)
 	var params []json.RawMessage
 	f.Answers["getblock"] = func(p []json.RawMessage) any { params = p; return "00ff" }

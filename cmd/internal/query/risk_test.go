@@ -59,7 +59,7 @@ func dirWithoutNode(t *testing.T) string {
 	return t.TempDir()
 }
 
-func TestRiskMatchesPublishedTables(t *testing.T) {
+func TestDoubleSpendRiskMatchesPublishedTables(t *testing.T) {
 	dir := dirWithoutNode(t)
 	ask := func(q, z string) risk {
 		return cmdtest.Decode[risk](t, cmdtest.Run(t, "risk", "--data-dir", dir, "--adversary", q, "--depth", z, "--json"))
@@ -90,7 +90,7 @@ func TestRiskMatchesPublishedTables(t *testing.T) {
 }
 
 // The expected values are 1 − (p−q)·Σ C(2i, i)(pq)^i over i < z, computed with exact fractions.
-func TestRiskIsPreciseForSmallValues(t *testing.T) {
+func TestRiskIsPreciseForTinyProbabilities(t *testing.T) {
 	dir := dirWithoutNode(t)
 	for depth, want := range map[string]float64{"60": 2.16035189233e-28, "100": 2.99806564782e-46, "103": 1.37841586726e-47} {
 		s := cmdtest.Run(t, "risk", "--data-dir", dir, "--adversary", "10%", "--depth", depth, "--json")
@@ -100,7 +100,7 @@ func TestRiskIsPreciseForSmallValues(t *testing.T) {
 	}
 }
 
-func TestRiskTextOutput(t *testing.T) {
+func TestRiskCommandPrintsReadableText(t *testing.T) {
 	dir := dirWithoutNode(t)
 	s := cmdtest.Run(t, "risk", "--data-dir", dir)
 	s.Expect(t, cmdutil.ExitOK, "q = 10 %", "q = 25 %", "q = 40 %", "6      0.059141 %", "below 0.1 % from an attacker with 10 % of the work: wait for depth 6\n",
@@ -116,7 +116,7 @@ func TestRiskTextOutput(t *testing.T) {
 }
 
 // The effect of false block times depends on how fast the network's difficulty changes.
-func TestRiskWithForgedTimestamps(t *testing.T) {
+func TestRiskAccountsForForgedTimestamps(t *testing.T) {
 	dir := dirWithoutNode(t)
 	args := []string{"risk", "--data-dir", dir, "--adversary", "30%", "--depth", "45"}
 	last := 0.0
@@ -189,7 +189,7 @@ func headersOf(parents map[string]string) func([]json.RawMessage) any {
 }
 
 // The risk does not depend on the node, so a node that accepts calls but does not answer must not hide it.
-func TestRiskWithUnresponsiveNode(t *testing.T) {
+func TestRiskIsPrintedEvenIfNodeIsUnresponsive(t *testing.T) {
 	f := cmdtest.NewFakeNode(t)
 	gaveUp := make(chan struct{})
 	f.Answers["getchaintips"] = func([]json.RawMessage) any { <-gaveUp; return cmdtest.HangUp }

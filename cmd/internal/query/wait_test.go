@@ -9,7 +9,7 @@ import (
 	"cairn/rpc"
 )
 
-func TestJudgeWait(t *testing.T) {
+func TestWaitOutcomeFollowsFromConfirmationDepths(t *testing.T) {
 	for _, c := range []struct {
 		depths string
 		depth  int64
@@ -43,7 +43,7 @@ func TestJudgeWait(t *testing.T) {
 	}
 }
 
-func TestWaitEndsWhenAllAgree(t *testing.T) {
+func TestWaitEndsWhenAllNodesAgree(t *testing.T) {
 	f := cmdtest.NewFakeNode(t)
 	f.AnswerDepths("never seen", "0 0 ?", cmdtest.HangUp, "1 1 0", "2 2 2", "3 3 2", "3 3 3")
 	s := f.Run(t, "wait", cmdtest.ID("tx").String(), "--confirmations", "3")
@@ -54,7 +54,7 @@ func TestWaitEndsWhenAllAgree(t *testing.T) {
 	}
 }
 
-func TestWaitJSONOutput(t *testing.T) {
+func TestWaitPrintsResultAsJSON(t *testing.T) {
 	f := cmdtest.NewFakeNode(t)
 	f.AnswerDepths("3 3 1")
 	s := f.Run(t, "wait", cmdtest.ID("tx").String(), "--confirmations", "3", "--nodes", "quorum", "--json")
@@ -72,7 +72,7 @@ func TestWaitJSONOutput(t *testing.T) {
 	}
 }
 
-func TestWaitFailsOnConflict(t *testing.T) {
+func TestWaitFailsOnConflictingTransaction(t *testing.T) {
 	f := cmdtest.NewFakeNode(t)
 	f.AnswerDepths("0 0", "-1 0")
 	f.Run(t, "wait", cmdtest.ID("tx").String()).Expect(t, cmdutil.ExitFailure, "ruled out", `rival\x1b[2J, which spends`)
@@ -91,7 +91,7 @@ func TestWaitTimesOut(t *testing.T) {
 }
 
 // If the node cannot be queried, the result is unknown.
-func TestWaitWithoutANode(t *testing.T) {
+func TestWaitReportsUnknownIfNodeIsUnreachable(t *testing.T) {
 	f := cmdtest.NewFakeNode(t)
 	f.Run(t, "--rpc", "127.0.0.1:1", "wait", cmdtest.ID("tx").String()).Expect(t, cmdutil.ExitUnknown, "no node answers at 127.0.0.1:1")
 	cmdtest.WriteFile(t, f.Dir+"/"+cmdutil.CookieFile, "__cookie__:stale")

@@ -126,7 +126,7 @@ func expect(t *testing.T, folder string, want map[string]string) {
 	}
 }
 
-func TestReadFindsLinksInEveryForm(t *testing.T) {
+func TestReadFindsLinksInEverySupportedFormat(t *testing.T) {
 	l := adasLink
 	text := "My solution:\n" + l + "\nBest regards\n"
 	dashes := strings.NewReplacer("--", "—", "-", "–").Replace(text)
@@ -219,7 +219,7 @@ func TestReadFollowsSymbolicLinks(t *testing.T) {
 	expect(t, filepath.Join(folder, "today"), map[string]string{"ana.txt": "Ana.", "bo.txt": "Bo.", "late/bo.txt": "Bo.", "gone": "no such file"})
 }
 
-func TestReadLimitsOneSubmissionWithoutHarmToOthers(t *testing.T) {
+func TestOversizedSubmissionDoesNotAffectOthers(t *testing.T) {
 	flood := strings.Repeat("run=H4sI. ", 60_000)
 	folder := folderWith(t, map[string]string{"all.zip": zipped(
 		"flood.txt", flood, "many.zip", zipped(slices.Repeat([]string{"a", ""}, maxMembers+1)...), "zoe.txt", link("Zoe"),
@@ -227,7 +227,7 @@ func TestReadLimitsOneSubmissionWithoutHarmToOthers(t *testing.T) {
 	expect(t, folder, map[string]string{"all.zip/flood.txt": "the content is too large", "all.zip/many.zip": "the archive contains more than", "all.zip/zoe.txt": "Zoe."})
 }
 
-func TestReadStopsAtTheLimitsOfAFolder(t *testing.T) {
+func TestReadEnforcesLimitsOnWholeFolder(t *testing.T) {
 	var members []string
 	for i := range MaxFiles {
 		members = append(members, fmt.Sprint(i), "")

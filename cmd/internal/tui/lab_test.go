@@ -33,7 +33,7 @@ func fakeLab(t *testing.T, nodes ...*cmdtest.FakeNode) *labview.Poller {
 }
 
 // The screen of a lab uses each node's data only about the node itself and its own branch.
-func TestLabSourceCombinesNodes(t *testing.T) {
+func TestLabScreenCombinesDataFromAllNodes(t *testing.T) {
 	tree, other := parseTree("r 1 2 a3 a4"), parseTree("r 1 2 b3")
 	var nodes []*cmdtest.FakeNode
 	for _, is := range []struct {
@@ -101,7 +101,7 @@ func TestPollSkipsUnresponsiveNode(t *testing.T) {
 	}
 }
 
-func TestLabDepthsOnANodeThatNeverSawThePayment(t *testing.T) {
+func TestDepthIsZeroOnLabNodeThatNeverSawPayment(t *testing.T) {
 	sender, cutOff := cmdtest.NewFakeNode(t), cmdtest.NewFakeNode(t)
 	sender.AnswerDepths("3")
 	cutOff.AnswerDepths("never seen")

@@ -83,7 +83,7 @@ func TestScreenKeyDisconnectsSelectedNode(t *testing.T) {
 	}
 }
 
-func TestPeersByName(t *testing.T) {
+func TestPeersAreSortedByNameInNaturalOrder(t *testing.T) {
 	a := cmdtest.Agreement("1 1 1 1 1 1 1")
 	for i, name := range []string{"node10", "", "node2", "alice", "", "node1"} {
 		if name != "" {

@@ -159,7 +159,7 @@ func press(s *screen, keys ...string) (last tea.Cmd) {
 	return last
 }
 
-func TestScreenColours(t *testing.T) {
+func TestScreenUsesExpectedColours(t *testing.T) {
 	s := healedScreen(160, 50)
 	colourful := s.draw()
 	for _, want := range []string{
@@ -257,7 +257,7 @@ func TestScreenReportsDepthsAgainAfterReorg(t *testing.T) {
 	}
 }
 
-func TestScreenKeys(t *testing.T) {
+func TestScreenRespondsToKeyPresses(t *testing.T) {
 	s := healedScreen(80, 24)
 	press(s, "j", "down", "k")
 	if s.cursor != 1 || s.picked().ID != cmdtest.ID("old") {
@@ -350,7 +350,7 @@ func TestScreenShowsErrorUntilNodeAnswers(t *testing.T) {
 	}
 }
 
-func TestScreenFollowsOwnPayments(t *testing.T) {
+func TestScreenTracksPaymentsItSends(t *testing.T) {
 	s := healedScreen(80, 24)
 	var asked [][]chain.Hash
 	fail := errors.New("not now")
@@ -376,7 +376,7 @@ func TestScreenFollowsOwnPayments(t *testing.T) {
 	}
 }
 
-func TestScreenClosesAtRequestedDepth(t *testing.T) {
+func TestScreenClosesAtRequestedConfirmationDepth(t *testing.T) {
 	for depths, want := range map[string]error{"2 2": nil, "-1 2": cmdutil.Exit(cmdutil.ExitFailure)} {
 		tree := parseTree("r 1 2 3")
 		scenes := []*scene{newScene(0, tree, "3 3", "tx: 0 1"), newScene(1, tree, "3 3", "tx: "+depths)}
@@ -456,7 +456,7 @@ func sourceOf(f **cmdtest.FakeNode) *nodeSource {
 	}}
 }
 
-func TestNodeSource(t *testing.T) {
+func TestNodeSourceLoadsScreenDataOverRPC(t *testing.T) {
 	f := cmdtest.NewFakeNode(t)
 	told := healedScreen(80, 24).now
 	told.Nodes[1].Key = "12D3KooW" + cmdtest.Hostile
@@ -490,7 +490,7 @@ func TestNodeSource(t *testing.T) {
 }
 
 // A restarted node may have another port and other data.
-func TestNodeSourceAfterRestart(t *testing.T) {
+func TestNodeSourceReloadsDataAfterNodeRestart(t *testing.T) {
 	first, second := cmdtest.NewFakeNode(t), cmdtest.NewFakeNode(t)
 	f := first
 	tree := parseTree("r 1 2 3")
@@ -587,7 +587,7 @@ func TestStatisticsIncludeOwnMining(t *testing.T) {
 	}
 }
 
-func TestFittingDropsWholeWords(t *testing.T) {
+func TestTruncationToWidthDropsWholeWords(t *testing.T) {
 	const note = "cut off, 333 kH/s, 12 found"
 	for width, want := range map[int]string{80: note, 27: note, 26: "cut off, 333 kH/s", 12: "cut off", 3: "cut off"} {
 		if got := fitting(note, width); got != want {
@@ -597,7 +597,7 @@ func TestFittingDropsWholeWords(t *testing.T) {
 }
 
 // The screen of watch also shows no risk then.
-func TestScreenHidesRiskWithoutMajority(t *testing.T) {
+func TestScreenHidesReversalRiskIfOnlyThisNodeConfirms(t *testing.T) {
 	s := healedScreen(160, 50)
 	for i := range s.now.Txs {
 		for k := range s.now.Txs[i].Depths {

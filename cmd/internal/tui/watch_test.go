@@ -79,7 +79,7 @@ func TestWatchSurvivesDeletedChain(t *testing.T) {
 	f.Run(t, "watch", cmdtest.ID("tx").String(), "--until", "3").Expect(t, cmdutil.ExitOK, "…"+cmdtest.ID("tip1").Short(), "…"+cmdtest.ID("tip2").Short())
 }
 
-func TestWatchExitsOnConflict(t *testing.T) {
+func TestWatchExitsOnConflictingTransaction(t *testing.T) {
 	f := cmdtest.NewFakeNode(t)
 	f.Answer("getrawmempool", []chain.Hash{})
 	f.AnswerDepths("-1 0")

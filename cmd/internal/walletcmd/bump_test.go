@@ -74,7 +74,7 @@ func TestCancelPaysBackToWallet(t *testing.T) {
 	}
 }
 
-func TestBumpErrors(t *testing.T) {
+func TestRejectedFeeBumpSendsNothing(t *testing.T) {
 	f, _ := cmdtest.NewFakeNodeWithCoins(t, cmdtest.Coin("large", 20))
 	old := pendingPayment(t, f)
 	bump := func(args ...string) cmdtest.Result { return f.Run(t, append([]string{"bump"}, args...)...) }
@@ -152,7 +152,7 @@ func TestSendSpendsOwnUnconfirmedChange(t *testing.T) {
 
 // A payment to ourselves spends all coins. They are available for a higher fee, and the error does not
 // also count them as pending.
-func TestBumpCountsItsCoinsOnce(t *testing.T) {
+func TestFeeBumpDoesNotCountOwnInputsTwice(t *testing.T) {
 	f, w := cmdtest.NewFakeNodeWithCoins(t, cmdtest.Coin("large", 20))
 	first, err := w.Address(wallet.Receive, 0)
 	if err != nil {

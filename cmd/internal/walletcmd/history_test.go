@@ -43,7 +43,7 @@ func TestHistoryReadsEveryPage(t *testing.T) {
 	}
 }
 
-func TestHistoryOfEmptyWallet(t *testing.T) {
+func TestHistoryOfEmptyWalletListsNoPayments(t *testing.T) {
 	f, _ := cmdtest.NewFakeNodeWithCoins(t)
 	f.Run(t, "wallet", "history").Expect(t, cmdutil.ExitOK, "no payments yet")
 	if got := historyOf(t, f); got == nil || len(got) != 0 {

@@ -28,7 +28,7 @@ func TestResultsGoToStderrIfStdoutFails(t *testing.T) {
 	f.RunOnFullDisk(t, "wallet", "request", "5").Expect(t, cmdutil.ExitUnknown, "cairn:dcrn1")
 }
 
-func TestCreatePrintsWordsIfStdoutFails(t *testing.T) {
+func TestCreatePrintsMnemonicToStderrIfStdoutFails(t *testing.T) {
 	f := cmdtest.NewFakeNode(t)
 	fresh, words := filepath.Join(f.Dir, "fresh.json"), filepath.Join(f.Dir, "words")
 	s := f.RunOnFullDisk(t, "wallet", "create", "--no-passphrase", "--wallet", fresh)

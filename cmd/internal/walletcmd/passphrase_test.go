@@ -10,7 +10,7 @@ import (
 )
 
 // Up to version 0.1.0, a byte-order mark and surrounding spaces were part of the passphrase.
-func TestPassphraseFileEncodings(t *testing.T) {
+func TestPassphraseFileWithBOMOrSpacesUnlocksWallet(t *testing.T) {
 	dir := t.TempDir()
 	file := filepath.Join(dir, "secret")
 	for _, c := range []struct{ sealed, file string }{

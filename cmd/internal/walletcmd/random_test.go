@@ -19,16 +19,16 @@ import (
 )
 
 var (
-	firstSeed = flag.Uint64("seed", 6, "first seed of TestWalletAgreesWithModel")
+	firstSeed = flag.Uint64("seed", 6, "first seed of TestWalletMatchesModelUnderRandomOperations")
 	seedCount = flag.Uint64("seeds", 0, "number of its seeds; default 1 with -short, otherwise 12")
 	stepCount = flag.Int("steps", 50, "number of its steps for each seed")
 )
 
-// TestWalletAgreesWithModel makes payments, bumps, refusals, reorganisations, restarts and restores in a random order.
+// TestWalletMatchesModelUnderRandomOperations makes payments, bumps, refusals, reorganisations, restarts and restores in a random order.
 // After each step, balance, history and wait must agree with the model. With -program, it tests another release.
 // In 0.3.0, seed 6 finds a held payment that is called lost, one that is not sent again, and coins that a restore
 // misses.
-func TestWalletAgreesWithModel(t *testing.T) {
+func TestWalletMatchesModelUnderRandomOperations(t *testing.T) {
 	count := *seedCount
 	if count == 0 {
 		if count = 12; testing.Short() {

@@ -62,7 +62,7 @@ func TestParseURI(t *testing.T) {
 	}
 }
 
-func TestSendPaysARequest(t *testing.T) {
+func TestSendPaysPaymentRequestURI(t *testing.T) {
 	f, _ := cmdtest.NewFakeNodeWithCoins(t, cmdtest.Coin("a", 20))
 	tx := acceptPayment(t, f)
 	uri := invoice{Address: cmdtest.OtherAddress(), Amount: rpc.Amount(7 * chain.CRN), Label: "Rosa\x1b[2J"}.uri()
@@ -79,7 +79,7 @@ func TestSendPaysARequest(t *testing.T) {
 }
 
 // Every request has a new address, and its QR code fits into 80 columns.
-func TestRequestPrintsQRCode(t *testing.T) {
+func TestPaymentRequestPrintsQRCode(t *testing.T) {
 	dir := t.TempDir()
 	w, err := wallet.Create(filepath.Join(dir, cmdutil.WalletFile), "dev", wallet.PrefundedMnemonic, "", wallet.Options{NoPassphrase: true})
 	if err != nil {
@@ -110,7 +110,7 @@ func TestRequestPrintsQRCode(t *testing.T) {
 	}
 }
 
-func TestWalletList(t *testing.T) {
+func TestWalletListPrintsWalletsInDataDir(t *testing.T) {
 	dir := t.TempDir()
 	bare := wallet.Options{NoPassphrase: true}
 	list := func() cmdtest.Result { return cmdtest.Run(t, "wallet", "list", "--data-dir", dir) }

@@ -53,7 +53,7 @@ func TestRestoreFindsChangeAfterFailedPayments(t *testing.T) {
 }
 
 // Version 0.3.0 has put the change far beyond the last used address.
-func TestRestoreFindsChangeBeyondTheGap(t *testing.T) {
+func TestRestoreFindsChangeBeyondGapLimit(t *testing.T) {
 	n := newNetwork(t)
 	w := n.openWallet()
 	far, err := w.Address(wallet.Change, 46)
@@ -70,7 +70,7 @@ func TestRestoreFindsChangeBeyondTheGap(t *testing.T) {
 }
 
 // The wallet has handed out as many addresses as a restored one searches.
-func TestAddressStaysWithinRestoreGap(t *testing.T) {
+func TestNewAddressesStayWithinGapLimit(t *testing.T) {
 	n := newNetwork(t)
 	n.must(n.openWallet().Advance(wallet.Usage{Receive: wallet.RestoreGap - 1}))
 	last := n.address("--new")
@@ -86,7 +86,7 @@ func TestAddressStaysWithinRestoreGap(t *testing.T) {
 }
 
 // A request is paid after its wallet has been restored. Later, a coin arrives that only a wider search finds.
-func TestRestoredWalletWatchesOpenRequests(t *testing.T) {
+func TestRestoredWalletSeesPaymentsToEarlierRequests(t *testing.T) {
 	n := newNetwork(t)
 	n.restore()
 	w := n.openWallet()
@@ -100,7 +100,7 @@ func TestRestoredWalletWatchesOpenRequests(t *testing.T) {
 }
 
 // A node has started many times without finding a block.
-func TestMiningAddressStaysWithinRestoreGap(t *testing.T) {
+func TestMiningAddressStaysWithinGapLimit(t *testing.T) {
 	n := newNetwork(t)
 	first, w := n.address(), n.openWallet()
 	n.must(w.Advance(wallet.Usage{Receive: wallet.RestoreGap/2 - 1}))

@@ -30,7 +30,7 @@ func TestSendAcceptsPastedValues(t *testing.T) {
 	f.Run(t, "send", to, "1 5").Expect(t, cmdutil.ExitFailure, "is not a number of CRN")
 }
 
-func TestRestoreAcceptsNumberedWords(t *testing.T) {
+func TestRestoreAcceptsNumberedMnemonicWords(t *testing.T) {
 	var paper strings.Builder
 	for i, word := range strings.Fields(wallet.PrefundedMnemonic) {
 		paper.WriteString([]string{"1. ", "2) ", "3.", "4 "}[i%4] + word + []string{"\n", ", ", "\t"}[i%3])

@@ -73,7 +73,7 @@ func TestSendUsesOnlySpendableCoins(t *testing.T) {
 	}
 }
 
-func TestSendAll(t *testing.T) {
+func TestSendAllSpendsWholeBalance(t *testing.T) {
 	f, _ := cmdtest.NewFakeNodeWithCoins(t, cmdtest.Coin("a", 3), cmdtest.Coin("b", 4))
 	tx := acceptPayment(t, f)
 	f.Run(t, "send", cmdtest.OtherAddress(), "--all").Expect(t, cmdutil.ExitOK, "sent ", "0.00000000  CRN back")
@@ -87,7 +87,7 @@ func TestSendAll(t *testing.T) {
 }
 
 // A miner with more coins than one payment can spend sends all of them at once.
-func TestSendAllInSeveralPayments(t *testing.T) {
+func TestSendAllSplitsManyCoinsIntoSeveralPayments(t *testing.T) {
 	coins := make([]rpc.Coin, 1500)
 	for i := range coins {
 		coins[i] = cmdtest.Coin("mined", 50)
@@ -178,7 +178,7 @@ func TestSendPaysMempoolMinimumFee(t *testing.T) {
 	}
 }
 
-func TestSendErrors(t *testing.T) {
+func TestRejectedSendBroadcastsNothing(t *testing.T) {
 	f, _ := cmdtest.NewFakeNodeWithCoins(t, cmdtest.Coin("a", 3))
 	acceptPayment(t, f)
 	pay := func(args ...string) cmdtest.Result { return f.Run(t, append([]string{"send"}, args...)...) }
@@ -224,7 +224,7 @@ func TestSendReportsCoinsInUnconfirmedPayments(t *testing.T) {
 
 var hexLine = regexp.MustCompile(`^[0-9a-f]+\n$`)
 
-func TestSendDistinguishesRejectionFromLostAnswer(t *testing.T) {
+func TestSendDistinguishesRejectionFromLostResponse(t *testing.T) {
 	f, w := cmdtest.NewFakeNodeWithCoins(t, cmdtest.Coin("a", 3))
 	f.Answer("sendrawtransaction", rpc.Errorf(rpc.TxRejected, "txn-mempool-conflict"))
 	f.Run(t, "send", cmdtest.OtherAddress(), "1").Expect(t, cmdutil.ExitFailure, "rejected the payment", "txn-mempool-conflict")
@@ -241,7 +241,7 @@ func TestSendDistinguishesRejectionFromLostAnswer(t *testing.T) {
 	f.Run(t, "send", cmdtest.OtherAddress(), "1").Expect(t, cmdutil.ExitFailure, "instead of the payment's id")
 }
 
-func TestSendAndWait(t *testing.T) {
+func TestSendWithWaitFlagWaitsForConfirmations(t *testing.T) {
 	f, _ := cmdtest.NewFakeNodeWithCoins(t, cmdtest.Coin("a", 3))
 	tx := acceptPayment(t, f)
 	f.AnswerDepths("0 0", "2 2")
@@ -264,7 +264,7 @@ func TestSendRejectsOtherNetwork(t *testing.T) {
 }
 
 // Coins that an unconfirmed payment spends do not count, but its unspent change does.
-func TestBalanceAddsUp(t *testing.T) {
+func TestBalanceExcludesSpentCoinsButCountsChange(t *testing.T) {
 	busy, young, back, gone := cmdtest.Coin("busy", 8), cmdtest.Coin("young", 4), cmdtest.Coin("back", 3), cmdtest.Coin("gone", 1)
 	busy.SpentBy, gone.SpentBy, young.Coinbase, young.Height = new(cmdtest.ID("payment")), new(cmdtest.ID("next")), true, 41
 	back.Confirmations, gone.Confirmations, back.Height, gone.Height = 0, 0, 0, 0

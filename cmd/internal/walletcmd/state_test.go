@@ -42,7 +42,7 @@ func unwrapped(r cmdtest.Result) cmdtest.Result {
 }
 
 // A miner spends a reward, and then its branch is abandoned.
-func TestHeldPaymentReadsTheSameEverywhere(t *testing.T) {
+func TestCommandsAgreeOnPaymentSpendingOrphanedReward(t *testing.T) {
 	const held = "held: its coin is on an abandoned branch; it may still be confirmed, so paying again may pay twice"
 	n := newNetwork(t)
 	b := n.mine(n.address())
@@ -88,7 +88,7 @@ func TestCommandsSayThatTheNodeIsBehind(t *testing.T) {
 }
 
 // The command that the history suggests for a lost payment works, even if no coin is left for a higher fee.
-func TestHistorySuggestsACommandThatWorks(t *testing.T) {
+func TestHistorySuggestsWorkingCommandForDroppedPayment(t *testing.T) {
 	n := newNetwork(t)
 	for _, c := range []struct{ amount, says, fate string }{{"--all", "again, unchanged", "waiting"}, {"10", "bumped", "replaced"}} {
 		n.mine(n.address())
@@ -103,7 +103,7 @@ func TestHistorySuggestsACommandThatWorks(t *testing.T) {
 }
 
 // An incoming payment is confirmed and undone before the wallet looks. Its rival is buried in its sender's history.
-func TestHistoryFindsWhatAReorganisationUndid(t *testing.T) {
+func TestHistoryListsIncomingPaymentUndoneByReorg(t *testing.T) {
 	n := newNetwork(t)
 	coin, key := chaintest.Funds(n.p, stranger), chaintest.Key(stranger)
 	gift := chaintest.Pay(n.p, coin, key, 1000, chain.Output{Value: 7 * chain.CRN, To: n.address()})

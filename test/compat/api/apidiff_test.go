@@ -120,7 +120,7 @@ func readDeclarations() []txtar.File {
 	return txtar.Parse(must(io.ReadAll(must(gzip.NewReader(bytes.NewReader(packed)))))).Files
 }
 
-func TestRecordDeclarations(t *testing.T) {
+func TestRecordBaselineOfExportedAPI(t *testing.T) {
 	if *record == "" {
 		t.Skip("only with -record")
 	}

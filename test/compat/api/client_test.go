@@ -17,7 +17,7 @@ import (
 
 // This program was written for version 0.2.0, and uses what that version added. It makes a payment on its own regtest
 // server, and follows that chain with a node in memory.
-func TestProgramWrittenFor020StillWorks(t *testing.T) {
+func TestProgramWrittenForVersion020StillWorks(t *testing.T) {
 	server, err := regtest.Start(regtest.Config{})
 	if err != nil {
 		t.Fatal(err)
