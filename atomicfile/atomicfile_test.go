@@ -74,7 +74,7 @@ func TestWriteKeepsPermissionsAndSymlinks(t *testing.T) {
 }
 
 // Not every file system has hard links.
-func TestCreateWithoutHardLinks(t *testing.T) {
+func TestCreateWorksOnFileSystemsWithoutHardLinks(t *testing.T) {
 	dir := t.TempDir()
 	from, to := filepath.Join(dir, "from"), filepath.Join(dir, "to")
 	if err := errors.Join(Write(from, []byte("a")), claim(from, to), Write(from, []byte("b"))); err != nil {

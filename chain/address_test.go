@@ -12,7 +12,7 @@ import (
 )
 
 // These vectors test bech32m decoding in the library that ParseAddress uses.
-func TestBIP350Vectors(t *testing.T) {
+func TestBech32mDecodingMatchesBIP350Vectors(t *testing.T) {
 	valid, invalid := 0, 0
 	for _, line := range lines(t, "bip-0350.txt") {
 		kind, rest, _ := strings.Cut(line, " ")
@@ -65,7 +65,7 @@ func TestAddressRoundTrip(t *testing.T) {
 }
 
 // Network files may choose a prefix that Bitcoin also uses.
-func TestAddressWithBitcoinsPrefix(t *testing.T) {
+func TestAddressWithBitcoinPrefixRoundTrips(t *testing.T) {
 	p, a := chain.Dev(), chain.Prefunded()[0]
 	p.Prefix = "bc"
 	if got, err := p.ParseAddress(p.FormatAddress(a)); err != nil || got != a {
@@ -74,7 +74,7 @@ func TestAddressWithBitcoinsPrefix(t *testing.T) {
 }
 
 // The address of a key must never change.
-func TestGoldenAddress(t *testing.T) {
+func TestAddressOfKnownKeyMatchesGoldenValue(t *testing.T) {
 	a := chain.Prefunded()[0]
 	for name, want := range map[string]string{
 		"main": "crn1q33luv4f27suy5ymere3m43ul7270am03gw5g6mwykcyq4zpfehqs3qcsqk",
@@ -107,7 +107,7 @@ func encode(t *testing.T, encoder func(string, []byte) (string, error), prefix s
 	return s
 }
 
-func TestAddressErrorsNameTheFault(t *testing.T) {
+func TestParseAddressErrorsSayWhatIsWrong(t *testing.T) {
 	p := chain.Dev()
 	a := chain.Prefunded()[3]
 	good := p.FormatAddress(a)

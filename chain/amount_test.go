@@ -35,7 +35,7 @@ func TestParseAmount(t *testing.T) {
 	}
 }
 
-func TestParseAmountErrors(t *testing.T) {
+func TestParseAmountRejectsInvalidText(t *testing.T) {
 	for s, says := range map[string]string{
 		"":                                 "not a number",
 		".":                                "not a number",
@@ -135,7 +135,7 @@ func TestSubsidy(t *testing.T) {
 }
 
 // The total supply plus any prefunded coins fits into an Amount.
-func TestTotalSupplyFitsAnAmount(t *testing.T) {
+func TestTotalSupplyDoesNotOverflowAmount(t *testing.T) {
 	const halving = 2_102_400
 	p := chain.Main()
 	sum := new(big.Int)

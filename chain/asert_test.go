@@ -29,7 +29,7 @@ func (a *anchor) read(line string) {
 
 // The published vectors compute targets relative to one anchor
 // block, with a spacing of 600 seconds and a half-life of two days.
-func TestASERTVectors(t *testing.T) {
+func TestASERTMatchesPublishedVectors(t *testing.T) {
 	limit, _ := Bits(0x1d00ffff).Target()
 	total := 0
 	for run := 1; run <= 10; run++ {
@@ -68,7 +68,7 @@ func TestASERTVectors(t *testing.T) {
 }
 
 // The result stays between 1 and the limit, however large the exponent is.
-func TestASERTLimits(t *testing.T) {
+func TestASERTTargetStaysBetweenOneAndLimit(t *testing.T) {
 	limit, _ := Bits(0x207fffff).Target()
 	one, _ := Bits(0x01010000).Target()
 	for _, exponent := range []int64{-1 << 47, -1 << 31, -1 << 24, -65536 * 300} {

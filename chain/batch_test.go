@@ -33,7 +33,7 @@ func payments(p *chain.Params) (txs []*chain.Tx) {
 	return txs
 }
 
-func TestBatchReportsTheFirstInvalidTransaction(t *testing.T) {
+func TestBatchVerificationReportsFirstInvalidTransaction(t *testing.T) {
 	p := chaintest.Easy()
 	good := payments(p)
 	if len(good) < 4 {

@@ -43,7 +43,7 @@ func TestReadBodyReturnsTheEncodedBlock(t *testing.T) {
 }
 
 // CheckFilled accepts exactly the announced transactions, and returns the announced block.
-func TestCheckFilledReturnsTheAnnouncedBlock(t *testing.T) {
+func TestCheckFilledAcceptsOnlyAnnouncedTransactions(t *testing.T) {
 	p, b := chaintest.Easy(), block(t)
 	a, err := chain.CheckAnnouncement(p, b.Announce())
 	if err != nil {
@@ -130,7 +130,7 @@ func block(t *testing.T) *chain.Block {
 }
 
 // The reported rule does not depend on the transactions next to the invalid one.
-func TestTransactionsWithoutInputsOrOutputs(t *testing.T) {
+func TestTransactionsWithoutInputsOrOutputsAreRejected(t *testing.T) {
 	p := chaintest.Easy()
 	l := chaintest.Open(p)
 	l.Grow(3, "g", chaintest.Address(1))

@@ -11,7 +11,7 @@ import (
 	"cairn/chain/chaintest"
 )
 
-func TestCompactBlockExpandsToItsAnnouncement(t *testing.T) {
+func TestCompactBlockExpandsToOriginalTransactionIDs(t *testing.T) {
 	_, b := samples()
 	a := b.Announce()
 	others := []chain.Hash{{1}, {2}, {3}}
@@ -52,7 +52,7 @@ func TestShortIDsAreSalted(t *testing.T) {
 }
 
 // Short ids get longer as the number of transactions grows. Of works for every width.
-func TestShortIDWidth(t *testing.T) {
+func TestShortIDsGetLongerWithTransactionCount(t *testing.T) {
 	a := crowded(2000)
 	for held, width := range map[int]int{0: 3, 2000: 3, 4000: 3, 4500: 4, 1_000_000: 4, 2_000_000: 5, 1 << 40: 6} {
 		b := a.Brief(held)
@@ -67,7 +67,7 @@ func TestShortIDWidth(t *testing.T) {
 
 // If several transactions match a short id, the merkle root decides. If
 // there are too many combinations, the transactions count as missing.
-func TestAmbiguousShortIDs(t *testing.T) {
+func TestAmbiguousShortIDsAreResolvedByMerkleRoot(t *testing.T) {
 	a := crowded(200)
 	b := a.Brief(200)
 	twins := collide(b, 5)
@@ -97,7 +97,7 @@ func TestAmbiguousShortIDs(t *testing.T) {
 // No two short ids of a compact block are equal, so the merkle root need not
 // decide between transactions of the same block. If two would be equal, all short
 // ids are made longer. CheckCompactBlock rejects a compact block with equal ones.
-func TestShortIDsAreUnique(t *testing.T) {
+func TestShortIDsAreUniqueWithinCompactBlock(t *testing.T) {
 	a := crowded(2000)
 	for {
 		short := map[uint64]bool{}
@@ -133,7 +133,7 @@ func TestLargestCompactBlockFitsGossipLimit(t *testing.T) {
 }
 
 // A compact block with more transactions than a block can hold is rejected, so that it cannot keep nodes busy.
-func TestCompactBlockWithTooManyTransactions(t *testing.T) {
+func TestCompactBlockWithTooManyTransactionsIsRejected(t *testing.T) {
 	p := chaintest.Easy()
 	_, b := samples()
 	brief := b.Announce().Brief(2)

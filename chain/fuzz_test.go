@@ -82,7 +82,7 @@ func allocated(f func()) uint64 {
 
 // Memory is only allocated for items whose bytes are there: a hostile count at
 // any position must not allocate much more memory than the message is long.
-func TestDecodeLimitsAllocationForFalseCounts(t *testing.T) {
+func TestDecodeDoesNotOverallocateForForgedItemCounts(t *testing.T) {
 	hostile := [][]byte{
 		bytes.Repeat([]byte{0xff}, 9),
 		{0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0x7f},
@@ -134,7 +134,7 @@ func TestDecodedSizeIsProportionalToEncoding(t *testing.T) {
 	}
 }
 
-func TestCompactSize(t *testing.T) {
+func TestCompactSizeEncodesAndDecodesKnownValues(t *testing.T) {
 	for _, c := range []struct {
 		n    uint64
 		text string

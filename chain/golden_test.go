@@ -37,7 +37,7 @@ func claim(c chain.Coin) chain.Input {
 	return chain.Input{Prev: c.OutPoint, Value: c.Value, Owner: c.Owner}
 }
 
-func TestGoldenBytes(t *testing.T) {
+func TestEncodingsMatchGoldenBytes(t *testing.T) {
 	tx, b := samples()
 	p := chaintest.Easy()
 	empty := &chain.Coinbase{Height: 1 << 33, Extra: make([]byte, 100)}
@@ -103,7 +103,7 @@ func coded(v interface{ Bytes() []byte }, err error) ([]byte, error) {
 }
 
 // The samples are valid, not only well-formed.
-func TestGoldenSamplesAreValid(t *testing.T) {
+func TestGoldenSamplesPassConsensusValidation(t *testing.T) {
 	_, b := samples()
 	p := chaintest.Easy()
 	checked := chaintest.Check(p, b)
@@ -120,7 +120,7 @@ func TestGoldenSamplesAreValid(t *testing.T) {
 	}
 }
 
-func TestGenesisBlocks(t *testing.T) {
+func TestGenesisBlocksHaveExpectedHeaderAndCoinbase(t *testing.T) {
 	var got []string
 	for _, name := range chain.Networks() {
 		p, err := chain.Network(name)

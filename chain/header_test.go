@@ -93,7 +93,7 @@ func bitcoin(t *testing.T) mainChain {
 	return m
 }
 
-func TestBitcoinHeaderHashesAndTargets(t *testing.T) {
+func TestBitcoinHeadersHashToKnownIDsAndMeetTargets(t *testing.T) {
 	data := bitcoin(t)
 	if len(data.headers) != 14 {
 		t.Fatalf("%d headers, want 14", len(data.headers))
@@ -147,7 +147,7 @@ func TestWorkMatchesBitcoinsChainwork(t *testing.T) {
 
 // The table is from Bitcoin Core's src/test/arith_uint256_tests.cpp, bignum_SetCompact.
 // Numbers that are zero, negative or over 256 bits are not valid targets.
-func TestCompactTargetEncoding(t *testing.T) {
+func TestCompactTargetEncodingMatchesBitcoinCore(t *testing.T) {
 	for _, c := range []struct {
 		bits   chain.Bits
 		target string // "" if the target is invalid
@@ -238,7 +238,7 @@ func TestTargetIsMetByEqualOrSmallerHash(t *testing.T) {
 }
 
 // LittleEndian has the byte order of block ids, so the target itself is the largest id that meets it.
-func TestTargetLittleEndianByteOrder(t *testing.T) {
+func TestTargetLittleEndianHasByteOrderOfBlockIDs(t *testing.T) {
 	target, _ := chain.Bits(0x1b04864c).Target()
 	id := chain.Hash(target.LittleEndian())
 	if id.String() != target.String() || !target.Met(id) {
@@ -275,7 +275,7 @@ func TestWorkDoesNotOverflow(t *testing.T) {
 	}
 }
 
-func TestBitsAndWorkTextEncoding(t *testing.T) {
+func TestBitsWorkAndHashRoundTripThroughText(t *testing.T) {
 	var bits chain.Bits
 	var work chain.Work
 	for _, bad := range []string{"", "1e00fff", "1e00ffff0", "0x1e00ff", "1e00fffg"} {

@@ -190,7 +190,7 @@ type walk struct {
 	told  map[chain.Kind]int
 }
 
-func TestConnectMatchesNaiveModel(t *testing.T) {
+func TestConnectingBlocksMatchesNaiveLedgerModel(t *testing.T) {
 	told := map[chain.Kind]int{}
 	for seed := range uint64(8) {
 		p := chaintest.Easy()
@@ -327,7 +327,7 @@ func (w *walk) same() {
 }
 
 // A transaction at different heights of two branches creates two different coins with the same outpoint.
-func TestDiffThenAcrossBranches(t *testing.T) {
+func TestComposedDiffMovesCoinToHeightOnOtherBranch(t *testing.T) {
 	at := chain.OutPoint{Tx: chain.Hash{1}}
 	five, six := chain.Coin{OutPoint: at, Height: 5}, chain.Coin{OutPoint: at, Height: 6}
 	here := chain.Coins{at: five}
@@ -347,7 +347,7 @@ func TestDiffThenAcrossBranches(t *testing.T) {
 	}
 }
 
-func TestStateIsDerivedFromHeaders(t *testing.T) {
+func TestChainStateIsDerivedFromHeaders(t *testing.T) {
 	p := chaintest.Easy()
 	s := p.GenesisState()
 	work := s.Work
@@ -368,7 +368,7 @@ func TestStateIsDerivedFromHeaders(t *testing.T) {
 }
 
 // Admit checks the coins for the next block and returns the fee.
-func TestAdmitReturnsTheFee(t *testing.T) {
+func TestAdmitChecksCoinsAndReturnsTransactionFee(t *testing.T) {
 	s := newScene()
 	fee, err := s.Admit(chaintest.CheckTx(s.p, s.tx))
 	if err != nil || fee != 1000 {

@@ -32,7 +32,7 @@ func naiveRoot(level []chain.Hash) chain.Hash {
 	return naiveRoot(up)
 }
 
-func TestMerkleRootsOfBitcoinBlocks(t *testing.T) {
+func TestMerkleRootsMatchRealBitcoinBlocks(t *testing.T) {
 	data := bitcoin(t)
 	for height, want := range map[int]int{170: 2, 100_000: 4} {
 		ids := data.txs[height]
@@ -140,7 +140,7 @@ func nodeCoinbase() *chain.Coinbase {
 }
 
 // CVE-2017-12842: the input of an inner node's hash is 64 bytes long. No valid transaction has that length.
-func TestNoTransactionLooksLikeAMerkleNode(t *testing.T) {
+func TestNoValidTransactionHasLengthOfInnerMerkleNode(t *testing.T) {
 	if least := chain.TxSize(1, 1, 0); least <= 64 {
 		t.Errorf("a transaction may have %d bytes", least)
 	}

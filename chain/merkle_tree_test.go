@@ -8,7 +8,7 @@ import (
 )
 
 // After every change of a leaf, the tree has the same root as one built from the current leaves.
-func TestMerkleTreeSet(t *testing.T) {
+func TestMerkleTreeRootIsUpdatedWhenLeafChanges(t *testing.T) {
 	seed := rand.Uint64()
 	r := rand.New(rand.NewPCG(seed, 1))
 	for n := 1; n < 70; n++ {

@@ -42,7 +42,7 @@ func TestNetworkFileRoundTrip(t *testing.T) {
 const firstEphemeral = 32768
 
 // Existing programs use regtest's former ports. A network file that sets other ports has no former ones.
-func TestRegtestLegacyPorts(t *testing.T) {
+func TestRegtestHasLegacyPortsUnlessPortsAreOverridden(t *testing.T) {
 	p := chain.Regtest()
 	if former, ok := p.FormerPorts(); !ok || former != (chain.Ports{P2P: 39421, RPC: 39422, Stratum: 39423}) {
 		t.Errorf("regtest: %+v, %v", former, ok)
@@ -56,7 +56,7 @@ func TestRegtestLegacyPorts(t *testing.T) {
 }
 
 // The parameters of the built-in networks are published, so they must not change.
-func TestNetworkParameters(t *testing.T) {
+func TestBuiltInNetworkParametersMatchPublishedValues(t *testing.T) {
 	type rules struct {
 		prefix            string
 		spacing, halfLife int64
@@ -90,7 +90,7 @@ func TestNetworkParameters(t *testing.T) {
 	}
 }
 
-func TestNetworkFileErrors(t *testing.T) {
+func TestNetworkFileWithInvalidParametersIsRejected(t *testing.T) {
 	withCoinbase := func(bend func(*chain.Coinbase)) func(*chain.Params) {
 		return func(p *chain.Params) {
 			bend(p.Genesis.Coinbase)
@@ -149,7 +149,7 @@ func mine(p *chain.Params) {
 	}
 }
 
-func TestNetworkFileJSONErrors(t *testing.T) {
+func TestNetworkFileWithMalformedJSONIsRejected(t *testing.T) {
 	good, err := json.Marshal(chain.Dev())
 	if err != nil {
 		t.Fatal(err)
@@ -177,7 +177,7 @@ func TestNetworkFileJSONErrors(t *testing.T) {
 }
 
 // DevLike has dev's rules under another name.
-func TestDevLikeCopiesDevRules(t *testing.T) {
+func TestDevLikeCopiesDevNetworkRulesUnderNewName(t *testing.T) {
 	p := chain.DevLike("lab-1", chain.Dev().Genesis)
 	q, err := chain.NewParams(p)
 	if err != nil {

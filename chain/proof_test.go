@@ -20,7 +20,7 @@ const bitcoinsMerkleBlock = "0100000082bb869cf3a793432a66e826e05a6fc37469f8efb74
 	"20d2a7bc994987302e5b1ac80fc425fe25f8b63169ea78e68fbaaefa59379bbf" +
 	"01" + "1d"
 
-func TestBitcoinsMerkleBlock(t *testing.T) {
+func TestBitcoinMerkleBlockVerifiesAndRoundTrips(t *testing.T) {
 	raw, err := hex.DecodeString(bitcoinsMerkleBlock)
 	if err != nil {
 		t.Fatal(err)
@@ -46,7 +46,7 @@ func TestBitcoinsMerkleBlock(t *testing.T) {
 
 // The test proves every subset of the transactions of every small block.
 // A proof with a changed bit must not prove any other transaction.
-func TestMerkleProofOfEverySubset(t *testing.T) {
+func TestMerkleProofVerifiesForEveryTransactionSubset(t *testing.T) {
 	r := rand.New(rand.NewPCG(1, 2))
 	for n := 1; n <= 9; n++ {
 		leaves := make([]Hash, n)
@@ -95,7 +95,7 @@ func bend(t *testing.T, r *rand.Rand, p *MerkleProof, want []Hash) {
 	}
 }
 
-func TestInvalidMerkleProofs(t *testing.T) {
+func TestInvalidMerkleProofsAreRejected(t *testing.T) {
 	leaves := []Hash{{1}, {2}, {3}}
 	root, _ := MerkleRoot(leaves)
 	good := func() *MerkleProof {

@@ -55,8 +55,8 @@ func size(b chain.Bits) float64 {
 	return f
 }
 
-// TestNextBits compares the result for each case with the golden file and with the floating-point model.
-func TestNextBits(t *testing.T) {
+// TestNextBitsMatchesGoldenFile compares the result for each case with the golden file and with the floating-point model.
+func TestNextBitsMatchesGoldenFile(t *testing.T) {
 	var got []string
 	for _, p := range []*chain.Params{chain.Main(), chain.Dev()} {
 		spacing, life := uint32(p.Spacing), uint32(p.HalfLife)
@@ -221,7 +221,7 @@ func TestDifficultyFollowsTheHashRate(t *testing.T) {
 // After a rise of the hash rate by a factor f, there are half-life/spacing · log2
 // f more blocks than the time allows. After a fall, the difficulty follows within
 // a few blocks, by at most a factor of two each, and no burst of blocks follows.
-func TestRetargetAfterHashRateJump(t *testing.T) {
+func TestRetargetAdaptsToSuddenHashRateChange(t *testing.T) {
 	for _, p := range []*chain.Params{chain.Main(), chain.Dev()} {
 		t.Run(p.Name, func(t *testing.T) {
 			lives := float64(p.HalfLife) / float64(p.Spacing)
@@ -258,7 +258,7 @@ func TestRetargetAfterHashRateJump(t *testing.T) {
 
 // After a night without blocks, the first block at most doubles the
 // target, and no burst of blocks follows to catch up with a schedule.
-func TestRetargetAfterLongPause(t *testing.T) {
+func TestRetargetCausesNoBlockBurstAfterLongPause(t *testing.T) {
 	p := chain.Dev()
 	lives := float64(p.HalfLife) / float64(p.Spacing)
 	settle := int(16 * lives)

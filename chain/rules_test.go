@@ -375,7 +375,7 @@ func TestEveryConsensusRuleIsEnforced(t *testing.T) {
 	}
 }
 
-func TestRuleFixtureIsValid(t *testing.T) {
+func TestBaseFixtureOfConsensusRuleTestsIsValid(t *testing.T) {
 	s := newScene()
 	if err := s.block(s.b); err != nil {
 		t.Error(err)
@@ -455,7 +455,7 @@ func TestKindsListsEveryRuleErrorKind(t *testing.T) {
 	}
 }
 
-func TestRuleErrorKindClassification(t *testing.T) {
+func TestRuleErrorKindsSayWhetherBlockIDIsInvalid(t *testing.T) {
 	local := []chain.Kind{chain.MissingCoin, chain.ImmatureCoin}
 	innocent := []chain.Kind{chain.Malformed, chain.LooseCoinbase, chain.BadRoot, chain.Mutated, chain.NoInputs}
 	for _, k := range chain.Kinds() {

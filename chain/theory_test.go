@@ -44,7 +44,7 @@ func network(t *testing.T, lives float64) *chain.Params {
 	return p
 }
 
-func TestASERTMatchesTheory(t *testing.T) {
+func TestASERTSpreadAndExcessBlocksMatchTheory(t *testing.T) {
 	rows := theory(t)
 	if len(rows) != 5 {
 		t.Fatalf("%d rows, want 5", len(rows))
@@ -75,7 +75,7 @@ func TestASERTMatchesTheory(t *testing.T) {
 }
 
 // A block with a false time gains what theory predicts, but at most a doubling of the target because of the cap.
-func TestFalseTimestampGainMatchesTheory(t *testing.T) {
+func TestTargetGainFromFalseTimestampMatchesTheory(t *testing.T) {
 	for _, row := range theory(t) {
 		p := network(t, row["halflife_T"])
 		parent := chain.State{Height: 9, Bits: 0x1b7fff00}

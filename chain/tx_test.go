@@ -54,7 +54,7 @@ func TestSigHashCoversAllButTheSignatures(t *testing.T) {
 	}
 }
 
-func TestSignNeedsEveryKey(t *testing.T) {
+func TestSignFailsIfAnInputKeyIsMissing(t *testing.T) {
 	tx, _ := samples()
 	keys := map[chain.Address]schnorr.PrivateKey{chaintest.Address(0): chaintest.Key(0)}
 	if err := tx.Sign(chain.Hash{}, keys); err == nil || !strings.Contains(err.Error(), "no key for input 1") {
@@ -79,7 +79,7 @@ func TestOutPointRoundTrip(t *testing.T) {
 }
 
 // DecodeTrusted returns the block as it was checked, and rejects any changed encoding.
-func TestDecodeTrusted(t *testing.T) {
+func TestDecodeTrustedRoundTripsAndRejectsChangedBytes(t *testing.T) {
 	_, b := samples()
 	want := chaintest.Check(chaintest.Easy(), b)
 	got, err := chain.DecodeTrusted(b.ID(), b.Bytes())
@@ -127,7 +127,7 @@ func TestBlockAndCheckedBlockHaveSameAnnouncement(t *testing.T) {
 	}
 }
 
-func TestNeedsExcludesOwnOutputs(t *testing.T) {
+func TestNeededCoinsExcludeOutputsCreatedInSameBlock(t *testing.T) {
 	_, b := samples()
 	got := chaintest.Check(chaintest.Easy(), b).Needs()
 	want := []chain.OutPoint{b.Txs[0].Inputs[0].Prev, b.Txs[0].Inputs[1].Prev}
@@ -136,7 +136,7 @@ func TestNeedsExcludesOwnOutputs(t *testing.T) {
 	}
 }
 
-func TestBlockTextEncoding(t *testing.T) {
+func TestBlockRoundTripsThroughText(t *testing.T) {
 	_, b := samples()
 	text, err := json.Marshal(b)
 	if err != nil {

@@ -12,7 +12,7 @@ import (
 )
 
 // Each server may use a quarter of the files for its connections.
-func TestAllowedIsQuarterOfFileLimit(t *testing.T) {
+func TestAllowedConnectionsAreQuarterOfOpenFileLimit(t *testing.T) {
 	for _, c := range []struct{ most, files, want int }{
 		{2048, math.MaxInt, 2048}, {2048, 1024, 256}, {256, 1024, 256}, {2048, 40, 10}, {2048, 3, 1},
 	} {
@@ -30,7 +30,7 @@ func (exhaustedListener) Accept() (net.Conn, error) {
 }
 
 // Although the server keeps retrying, there is only one warning, with the cause and the advice.
-func TestOutOfFilesIsLoggedOnce(t *testing.T) {
+func TestFileDescriptorExhaustionIsLoggedOnce(t *testing.T) {
 	var log bytes.Buffer
 	l := New("RPC", 0, slog.New(slog.NewTextHandler(&log, nil))).Listener(exhaustedListener{})
 	for range 3 {

@@ -7,7 +7,7 @@ import (
 	"testing"
 )
 
-func TestAcquireExcludesOthers(t *testing.T) {
+func TestAcquireFailsWhileLockIsHeld(t *testing.T) {
 	dir := t.TempDir()
 	if _, held := Holder(dir); held {
 		t.Error("a directory without a lock file has a holder")
@@ -32,7 +32,7 @@ func TestAcquireExcludesOthers(t *testing.T) {
 }
 
 // Commands may call Holder at any time, even while another process is acquiring the lock.
-func TestHolderDoesNotBlockAcquire(t *testing.T) {
+func TestQueryingLockHolderDoesNotBlockAcquire(t *testing.T) {
 	dir := t.TempDir()
 	var looking sync.WaitGroup
 	defer looking.Wait()

@@ -10,7 +10,7 @@ import (
 )
 
 // fateCache must give the same answers as a plain list, while fates are added and forgotten in random order.
-func TestFateCacheMatchesAPlainList(t *testing.T) {
+func TestRemovedTransactionCacheMatchesNaiveList(t *testing.T) {
 	p := chaintest.Easy()
 	var txs []chain.CheckedTx
 	for i := range 24 {

@@ -17,7 +17,7 @@ func TestPolicyErrorsAreNotConsensusErrors(t *testing.T) {
 	}
 }
 
-func TestSingleTransactionLimits(t *testing.T) {
+func TestOversizedOrLowFeeTransactionIsRejected(t *testing.T) {
 	p := mempool.New(mempool.Config{MaxTxSize: 1000, MinFeeRate: 2000})
 	refuse(t, p, pay(worth/2, 22, coin(1)), mempool.TooBig)
 	size := chain.Amount(chain.TxSize(1, 1, 0))
@@ -25,7 +25,7 @@ func TestSingleTransactionLimits(t *testing.T) {
 	add(t, p, pay(2*size, 1, coin(1)))
 }
 
-func TestReplacementOfManyTransactions(t *testing.T) {
+func TestReplacingTooManyTransactionsIsRejected(t *testing.T) {
 	p := mempool.New(mempool.Config{})
 	var coins []chain.OutPoint
 	var all []chain.CheckedTx
@@ -44,7 +44,7 @@ func TestReplacementOfManyTransactions(t *testing.T) {
 	}
 }
 
-func TestAncestorAndDescendantLimits(t *testing.T) {
+func TestAncestorAndDescendantLimitsAreEnforced(t *testing.T) {
 	p := mempool.New(mempool.Config{MaxAncestors: 3, MaxDescendants: 4})
 	a := pay(1000, 5, coin(1))
 	b, c, d := pay(1000, 1, out(a, 0)), pay(1000, 1, out(a, 1)), pay(1000, 1, out(a, 2))
@@ -99,7 +99,7 @@ func TestFullPoolEvictsTheLowestFeeRates(t *testing.T) {
 	}
 }
 
-func TestEvictionOfEqualFeeRates(t *testing.T) {
+func TestEvictionBreaksFeeRateTiesByTransactionID(t *testing.T) {
 	small := chain.TxSize(1, 1, 0)
 	p := mempool.New(mempool.Config{MaxBytes: 4 * small, MaxTxSize: 4 * small})
 	var equals []chain.CheckedTx
@@ -118,7 +118,7 @@ func TestEvictionOfEqualFeeRates(t *testing.T) {
 	}
 }
 
-func TestEvictionOfChildThenParent(t *testing.T) {
+func TestFullPoolEvictsLowFeeChildAndThenItsParent(t *testing.T) {
 	small := chain.TxSize(1, 1, 0)
 	pays := func(rate int, c chain.OutPoint) chain.CheckedTx { return pay(chain.Amount(rate*small), 1, c) }
 	top := pays(20, coin(1))
@@ -145,7 +145,7 @@ func TestChildNeverEvictsItsParent(t *testing.T) {
 	refuse(t, p, pay(chain.Amount(9*small), 1, out(child, 0)), mempool.Full)
 }
 
-func TestConfirmRemovesConflicts(t *testing.T) {
+func TestConfirmedBlockRemovesConflictingTransactions(t *testing.T) {
 	p := mempool.New(mempool.Config{})
 	a := pay(1000, 2, coin(1))
 	b, c := pay(1000, 1, out(a, 0)), pay(1000, 1, out(a, 1))
@@ -178,7 +178,7 @@ func TestConfirmRemovesConflicts(t *testing.T) {
 func nobody(chain.CheckedTx) error { return chain.MissingCoin.Err() }
 func anyone(chain.CheckedTx) error { return nil }
 
-func TestReorgReturnsTransactions(t *testing.T) {
+func TestReorgReturnsDisconnectedTransactionsToPool(t *testing.T) {
 	//         ┌ a: kept, mine, loser      heir spends loser's output and is in the pool
 	//  root ──┤
 	//         └ b1: winner    b2: kept    winner spends loser's coin
@@ -234,7 +234,7 @@ func TestReorgReturnsTransactions(t *testing.T) {
 	}
 }
 
-func TestReorgReturnsParentsFirst(t *testing.T) {
+func TestReorgReaddsParentTransactionsBeforeChildren(t *testing.T) {
 	p := mempool.New(mempool.Config{})
 	x := pay(1000, 1, coin(1))
 	y := pay(1000, 1, out(x, 0))
@@ -267,7 +267,7 @@ func TestReorgReturnsParentsFirst(t *testing.T) {
 	}
 }
 
-func TestReplacedTransactionIsConfirmed(t *testing.T) {
+func TestReplacedTransactionIsMarkedConfirmedIfMined(t *testing.T) {
 	p := mempool.New(mempool.Config{})
 	a, b := pay(1000, 1, coin(1)), pay(2000, 1, coin(1))
 	add(t, p, a, b)
@@ -289,7 +289,7 @@ func TestReplacedTransactionIsConfirmed(t *testing.T) {
 }
 
 // The pool is empty, and no method looks up the transaction's fate before the block.
-func TestExpiredTransactionIsConfirmed(t *testing.T) {
+func TestExpiredTransactionIsMarkedConfirmedIfMined(t *testing.T) {
 	p := mempool.New(mempool.Config{Expiry: 100})
 	a := pay(1000, 1, coin(1))
 	add(t, p, a)
@@ -298,7 +298,7 @@ func TestExpiredTransactionIsConfirmed(t *testing.T) {
 	fate(t, p, a, mempool.Confirmed)
 }
 
-func TestParentAddedAfterItsChildren(t *testing.T) {
+func TestDescendantLimitHoldsIfParentArrivesAfterChildren(t *testing.T) {
 	p := mempool.New(mempool.Config{MaxDescendants: 2})
 	a := pay(1000, 2, coin(1))
 	b, c := pay(1000, 1, out(a, 0)), pay(1000, 1, out(a, 1))
@@ -334,7 +334,7 @@ func TestRecheckDropsInvalidTransactions(t *testing.T) {
 	}
 }
 
-func TestChildPaysForParent(t *testing.T) {
+func TestHighFeeChildRaisesSelectionPriorityOfParent(t *testing.T) {
 	p := mempool.New(mempool.Config{})
 	parent := pay(300, 2, coin(1))
 	child := pay(9000, 2, out(parent, 0))
@@ -361,7 +361,7 @@ func TestChildPaysForParent(t *testing.T) {
 	}
 }
 
-func TestUnconfirmedCoins(t *testing.T) {
+func TestPoolReportsUnconfirmedOutputsAndTheirSpenders(t *testing.T) {
 	p := mempool.New(mempool.Config{})
 	a := pay(1000, 2, coin(1))
 	b := pay(1000, 1, out(a, 1))
@@ -419,7 +419,7 @@ func TestOwnPaymentsAreRebroadcastWithBackoff(t *testing.T) {
 	}
 }
 
-func TestExpire(t *testing.T) {
+func TestExpireRemovesOnlyOldTransactions(t *testing.T) {
 	p := mempool.New(mempool.Config{Expiry: 100})
 	a, b := pay(1000, 1, coin(1)), pay(1000, 1, coin(2))
 	child := pay(1000, 1, out(a, 0))
@@ -483,7 +483,7 @@ func TestOwnTransactionsAreEvictedLast(t *testing.T) {
 
 // After an eviction, new transactions must pay more than the
 // evicted ones, until time has passed after the next block.
-func TestMinRateRisesAndDecays(t *testing.T) {
+func TestMinFeeRateRisesAfterEvictionAndDecays(t *testing.T) {
 	const minute = chain.Time(60_000)
 	small := chain.TxSize(1, 1, 0)
 	p := mempool.New(mempool.Config{MaxBytes: 2 * small, MaxTxSize: 2 * small, Halving: 10 * minute})
@@ -519,7 +519,7 @@ func TestMinRateRisesAndDecays(t *testing.T) {
 }
 
 // The size of a transaction with its ancestors is limited, and so is the size with its descendants.
-func TestPackageSizeLimits(t *testing.T) {
+func TestAncestorAndDescendantSizeLimitsAreEnforced(t *testing.T) {
 	small, wide := chain.TxSize(1, 1, 0), chain.TxSize(1, 3, 0)
 	p := mempool.New(mempool.Config{MaxFamily: wide + 2*small})
 	a := pay(1000, 3, coin(1))
@@ -537,7 +537,7 @@ func TestPackageSizeLimits(t *testing.T) {
 	add(t, p, padded(80, 5000, 25, coin(9))) // the limit does not apply without ancestors and descendants
 }
 
-func TestJournalReportsGaps(t *testing.T) {
+func TestChangeJournalReportsWhenEntriesWereDiscarded(t *testing.T) {
 	p := mempool.New(mempool.Config{Journal: 3})
 	var all []chain.CheckedTx
 	for i := range uint32(5) {
@@ -577,7 +577,7 @@ func TestJournalReportsGaps(t *testing.T) {
 	}
 }
 
-func TestFateCacheHasSeparateLimitForConfirmed(t *testing.T) {
+func TestRemovedTransactionCacheLimitsConfirmedSeparately(t *testing.T) {
 	size := chain.TxSize(1, 1, 0)
 	p := mempool.New(mempool.Config{Memory: 3*size + size/2})
 	var all []chain.CheckedTx
@@ -597,7 +597,7 @@ func TestFateCacheHasSeparateLimitForConfirmed(t *testing.T) {
 	}
 }
 
-func TestFeeRates(t *testing.T) {
+func TestFeeAndFeeRateConversionsRoundAndSaturate(t *testing.T) {
 	for _, c := range []struct {
 		rate  mempool.FeeRate
 		bytes int
@@ -622,7 +622,7 @@ func TestFeeRates(t *testing.T) {
 	}
 }
 
-func TestConfigCheck(t *testing.T) {
+func TestConfigCheckRejectsInvalidValues(t *testing.T) {
 	if err := (mempool.Config{}).Check(); err != nil {
 		t.Error(err)
 	}

@@ -342,7 +342,7 @@ func sameTxs(t *rapid.T, what string, got, want []chain.CheckedTx) {
 	}
 }
 
-func TestPackagesEarnMoreThanSingleTransactions(t *testing.T) {
+func TestPackageSelectionEarnsMoreFeesThanSingleSelection(t *testing.T) {
 	var packages, simply chain.Amount
 	worse := 0
 	for seed := range 60 {

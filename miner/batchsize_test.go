@@ -46,7 +46,7 @@ func TestHashRateCapIsRespected(t *testing.T) {
 
 // Under a cap, headers are searched together only if a batch fills the lanes of the kernel, and only hashes that
 // are computed count against the cap.
-func TestCapLimitsHeadersSearchedTogether(t *testing.T) {
+func TestHashRateCapLimitsHeadersSearchedPerBatch(t *testing.T) {
 	for r, want := range map[float64]int{0: 16, 1: 1, 12_000: 1, 13_000: 16, 333_333: 16, 1e9: 16} {
 		l := newRateLimiter(r)
 		wide := l.width(16)
@@ -60,7 +60,7 @@ func TestCapLimitsHeadersSearchedTogether(t *testing.T) {
 }
 
 // A batch is worth at most 50 ms of the cap. Larger ones would make blocks arrive at regular intervals.
-func TestCapLimitsBatches(t *testing.T) {
+func TestHashRateCapLimitsBatchSize(t *testing.T) {
 	for _, r := range []float64{1e-9, 1, 30, 333_333, 1e9, 1e300} {
 		l := newRateLimiter(r)
 		if worth := float64(l.batch) / r; l.batch > 1 && worth > 0.05 {
@@ -81,7 +81,7 @@ func TestCapLimitsBatches(t *testing.T) {
 }
 
 // A thread that sleeps for a quarter of an hour reacts to a new cap immediately.
-func TestCapChangeWakesSleepingThread(t *testing.T) {
+func TestHashRateCapChangeWakesSleepingThread(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		m := newFakeNode(never).miner(t, 2, 0.001)
 		m.Start()
@@ -105,7 +105,7 @@ func TestCapChangeWakesSleepingThread(t *testing.T) {
 	})
 }
 
-func TestStatusMeasuresTheLastTenSeconds(t *testing.T) {
+func TestStatusReportsHashRateOfLastTenSeconds(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		m := newFakeNode(never).miner(t, 2, 20_000)
 		near := func(want float64) {
@@ -138,7 +138,7 @@ func TestStatusMeasuresTheLastTenSeconds(t *testing.T) {
 	})
 }
 
-func TestMeterDropsOldSamples(t *testing.T) {
+func TestHashRateMeterDropsOldSamples(t *testing.T) {
 	begin := time.Unix(1_800_000_000, 0)
 	m := newRateMeter(begin, 5)
 	if r := m.rate(begin, 5); r != 0 {
@@ -157,7 +157,7 @@ func TestMeterDropsOldSamples(t *testing.T) {
 }
 
 // A batch takes about a millisecond at any hash rate and any clock resolution.
-func TestBatchTakesAMillisecond(t *testing.T) {
+func TestNonceBatchIsSizedToTakeAboutOneMillisecond(t *testing.T) {
 	const tick = 15 * time.Millisecond // the coarsest clock in use
 	for _, wide := range []int{1, 16} {
 		for _, perSecond := range []float64{2e4, 5e5, 5e6, 1e8} {
@@ -175,7 +175,7 @@ func TestBatchTakesAMillisecond(t *testing.T) {
 }
 
 // At any hash rate, a batch has the same number of nonces for each header.
-func TestBatchSizeIsBounded(t *testing.T) {
+func TestNonceBatchSizeIsBounded(t *testing.T) {
 	for _, wide := range []uint64{1, 3, 16} {
 		p := newBatchSize(int(wide))
 		p.measured(1, time.Hour)
@@ -196,7 +196,7 @@ func TestBatchSizeIsBounded(t *testing.T) {
 // Under a cap the time to a block must be memoryless. The Kolmogorov-Smirnov distance between the measured times
 // and the exponential distribution must stay below a bound that a correct miner exceeds about once in ten million
 // runs.
-func TestTimeToABlockIsExponential(t *testing.T) {
+func TestBlockTimesAreExponentiallyDistributed(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		const enough, rate = 400, 8192
 		w := newFakeNode(some)

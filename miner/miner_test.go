@@ -37,7 +37,7 @@ func TestNewRejectsInvalidConfig(t *testing.T) {
 }
 
 // The miner extends a chain block by block, each with valid proof of work.
-func TestMinesAChain(t *testing.T) {
+func TestMinerExtendsChainWithValidProofOfWork(t *testing.T) {
 	const enough = 40
 	w := newFakeNode(some)
 	m := w.miner(t, 4, 0)
@@ -62,7 +62,7 @@ func TestMinesAChain(t *testing.T) {
 }
 
 // If the tip moves during a hopeless search, the next block is on the new tip.
-func TestRenewReachesEveryThread(t *testing.T) {
+func TestRenewSwitchesEveryThreadToNewTip(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		w := newFakeNode(never)
 		m := w.miner(t, 3, 10_000)
@@ -111,7 +111,7 @@ func TestBlocksOnOldTipAreDropped(t *testing.T) {
 }
 
 // If a block and a renewal reach the keeper at the same time, the renewal is handled first.
-func TestRenewalIsHandledBeforeBlock(t *testing.T) {
+func TestTemplateRenewalTakesPriorityOverFoundBlock(t *testing.T) {
 	w := newFakeNode(easy)
 	s := newSession(w.miner(t, 1, 0))
 	defer s.end()
@@ -127,7 +127,7 @@ func TestRenewalIsHandledBeforeBlock(t *testing.T) {
 }
 
 // If only the fees grew, a block found on the old template is still valid.
-func TestBlockIsKeptWhenOnlyFeesGrow(t *testing.T) {
+func TestBlockOnOldTemplateIsKeptIfOnlyFeesGrew(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		w := newFakeNode(easy)
 		w.gate = make(chan struct{})
@@ -151,7 +151,7 @@ func TestBlockIsKeptWhenOnlyFeesGrow(t *testing.T) {
 }
 
 // The miner does not search for a sibling of the block that it just found.
-func TestPausesUntilRenew(t *testing.T) {
+func TestMinerPausesAfterFindingBlockUntilRenew(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		w := newFakeNode(easy)
 		m := w.miner(t, 4, 0)
@@ -173,7 +173,7 @@ func TestPausesUntilRenew(t *testing.T) {
 	})
 }
 
-func TestContinuesAfterRejectedBlock(t *testing.T) {
+func TestMinerContinuesAfterRejectedBlock(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		w := newFakeNode(easy)
 		m := w.miner(t, 1, 0)
@@ -194,7 +194,7 @@ func TestContinuesAfterRejectedBlock(t *testing.T) {
 
 // While the source returns errors, Status shows the latest one, the log has one line although the text changes,
 // and the miner retries every second.
-func TestSourceErrorIsShownAndRetried(t *testing.T) {
+func TestTemplateFetchErrorIsReportedAndRetried(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		w := newFakeNode(easy)
 		w.trouble = errors.New("your clock is 40 s behind")
@@ -226,7 +226,7 @@ func TestSourceErrorIsShownAndRetried(t *testing.T) {
 	})
 }
 
-func TestBadTemplatesAreShown(t *testing.T) {
+func TestInvalidTemplatesAreRejectedWithReason(t *testing.T) {
 	for part, spoil := range map[string]func(*chain.Block){
 		"extra":                  func(b *chain.Block) { b.Coinbase.Extra = b.Coinbase.Extra[:ExtraNonce-1] },
 		"without":                func(b *chain.Block) { b.Coinbase = nil },
@@ -241,7 +241,7 @@ func TestBadTemplatesAreShown(t *testing.T) {
 	}
 }
 
-func TestTemplatesAreRefreshed(t *testing.T) {
+func TestTemplatesAreRefreshedPeriodically(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		w := newFakeNode(never)
 		m := w.miner(t, 2, 1000)
@@ -253,7 +253,7 @@ func TestTemplatesAreRefreshed(t *testing.T) {
 	})
 }
 
-func TestStartAndStop(t *testing.T) {
+func TestMinerCanBeStoppedAndRestartedUntilClosed(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		w := newFakeNode(never)
 		m := w.miner(t, 2, 1000)
@@ -297,7 +297,7 @@ func searching() int {
 	return processors.more
 }
 
-func TestThreadCountChangesWhileMining(t *testing.T) {
+func TestThreadCountCanBeChangedWhileMining(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		w := newFakeNode(never)
 		m := w.miner(t, 1, 10_000)
@@ -360,8 +360,8 @@ func TestCloseWaitsForFoundCallback(t *testing.T) {
 	})
 }
 
-// TestConcurrentCalls calls all methods concurrently, for the race detector.
-func TestConcurrentCalls(t *testing.T) {
+// TestMinerMethodsAreSafeForConcurrentUse calls all methods concurrently, for the race detector.
+func TestMinerMethodsAreSafeForConcurrentUse(t *testing.T) {
 	w := newFakeNode(some)
 	m := w.miner(t, 2, 0)
 	more := make(chan struct{}, 1)

@@ -6,7 +6,7 @@ import (
 )
 
 // Each search thread adds a processor while it runs, and another miner does not count those as cores.
-func TestSearchThreadsAddProcessors(t *testing.T) {
+func TestSearchThreadsRaiseGOMAXPROCSWhileRunning(t *testing.T) {
 	before := runtime.GOMAXPROCS(0)
 	m := newFakeNode(never).miner(t, 3, 0)
 	m.Start()

@@ -9,7 +9,7 @@ import (
 	"cairn/miner/sha256d"
 )
 
-func TestRateCountsHashes(t *testing.T) {
+func TestMeasuredHashRateCountsComputedHashes(t *testing.T) {
 	ctx, cancel := context.WithCancel(context.Background())
 	var calls atomic.Int64
 	headers := make(chan *sha256d.Job, 100)
@@ -40,7 +40,7 @@ func TestRateCountsHashes(t *testing.T) {
 	}
 }
 
-func TestRateCountsEveryHeader(t *testing.T) {
+func TestMeasuredHashRateCountsHashesOfEveryHeader(t *testing.T) {
 	ctx, cancel := context.WithCancel(context.Background())
 	k := sha256d.Kernel{Name: "counting", SearchFamily: func(_ *sha256d.Family, _ uint32, n uint64, hits []sha256d.Hit) []sha256d.Hit {
 		if n != rateSlice/16 {

@@ -18,7 +18,7 @@ func mustJob(t testing.TB, b *chain.Block) *job {
 }
 
 // An extra nonce changes eight bytes of the coinbase, and the merkle root matches.
-func TestExtraNonceChangesRoot(t *testing.T) {
+func TestExtraNonceChangesCoinbaseAndMerkleRoot(t *testing.T) {
 	for txs := range 5 {
 		b := template(parentID("a"), easy, "tag")
 		b.Txs = b.Txs[:txs]
@@ -64,7 +64,7 @@ func TestNonceSpaceIsSearchedCompletely(t *testing.T) {
 }
 
 // No header and nonce is claimed twice, although many threads switch between jobs.
-func TestNoNonceIsClaimedTwice(t *testing.T) {
+func TestThreadsNeverSearchSameNonceTwice(t *testing.T) {
 	const threads, steps, space = 6, 400, 1000
 	m := newFakeNode(never).miner(t, 1, 0)
 	m.space = space
@@ -140,7 +140,7 @@ func TestMinersStartAtDifferentExtraNonces(t *testing.T) {
 }
 
 // All headers of a family are searched, and a found block has the version of its header.
-func TestBlocksHaveVersionOfTheirHeader(t *testing.T) {
+func TestFoundBlockHasVersionOfWinningHeader(t *testing.T) {
 	m := newFakeNode(never).miner(t, 1, 0)
 	m.width = 16
 	tmpl := template(parentID("a"), some, "tag")
@@ -161,7 +161,7 @@ func TestBlocksHaveVersionOfTheirHeader(t *testing.T) {
 }
 
 // If a template already sets rolling bits, the headers are still valid and distinct.
-func TestTemplateWithRollingBits(t *testing.T) {
+func TestHeadersStayDistinctIfTemplateSetsVersionBits(t *testing.T) {
 	tmpl := template(parentID("a"), easy, "")
 	tmpl.Header.Version |= chain.RollingBits
 	d := newSearcher(newFakeNode(never).miner(t, 1, 0), 16)
@@ -179,7 +179,7 @@ func TestTemplateWithRollingBits(t *testing.T) {
 }
 
 // The counter includes the hashes of every header.
-func TestHashesAreCountedOnEveryHeader(t *testing.T) {
+func TestHashCounterIncludesEverySearchedHeader(t *testing.T) {
 	m := newFakeNode(never).miner(t, 1, 0)
 	job := mustJob(t, template(parentID("a"), never, ""))
 	for _, c := range []struct {

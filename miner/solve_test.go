@@ -12,7 +12,7 @@ import (
 )
 
 // Solve works without Start and ignores the cap.
-func TestSolveOnDemand(t *testing.T) {
+func TestSolveWorksWithoutStartAndIgnoresHashRateCap(t *testing.T) {
 	m := newFakeNode(never).miner(t, 3, 0.001)
 	tip := parentID("genesis")
 	for range 50 {
@@ -39,7 +39,7 @@ func TestSolveRejectsInvalidTemplate(t *testing.T) {
 }
 
 // Solve returns the cause of its end, and no thread continues to search.
-func TestSolveStopsAndReturnsCause(t *testing.T) {
+func TestCancelledSolveStopsThreadsAndReturnsCause(t *testing.T) {
 	reason := errors.New("the caller hung up")
 	for name, end := range map[error]func(*Miner, context.CancelCauseFunc){
 		reason:    func(_ *Miner, cancel context.CancelCauseFunc) { cancel(reason) },
@@ -63,7 +63,7 @@ func TestSolveStopsAndReturnsCause(t *testing.T) {
 	}
 }
 
-func TestSolveAfterClose(t *testing.T) {
+func TestSolveAfterCloseReturnsErrClosed(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		m := newFakeNode(never).miner(t, 1, 0)
 		m.Close()
@@ -74,7 +74,7 @@ func TestSolveAfterClose(t *testing.T) {
 }
 
 // Solve does not count towards the measured hash rate.
-func TestSolveDoesNotCountTowardsRate(t *testing.T) {
+func TestSolveDoesNotCountTowardsHashRate(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		m := newFakeNode(never).miner(t, 1, 1000)
 		m.Start()

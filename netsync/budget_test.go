@@ -25,7 +25,7 @@ func (p *sharedBudget) Refund(_ node.Peer, signatures int) { p.refunded += signa
 // Verifying payments that spend nonexistent coins is work in vain. It stops when the peer's budget is used up, and
 // the peer is not blamed, since honest nodes can have different chains. Work on payments that the pool accepts is
 // refunded.
-func TestUselessPoolExhaustsBudget(t *testing.T) {
+func TestUselessTransactionsExhaustPeerVerificationBudget(t *testing.T) {
 	const inputs, budget = 200, 1000
 	paid := &sharedBudget{left: budget}
 	b := newHarness(t, func(cfg *netsync.Config) { cfg.Budget = paid })

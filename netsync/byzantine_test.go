@@ -38,7 +38,7 @@ func (t *traitor) OurHello(now chain.Time) node.Hello {
 
 func (*traitor) Share(chain.Time, node.Peer, node.Request, []*chain.Tx) []*chain.Tx { return nil }
 
-func TestByzantineBehaviour(t *testing.T) {
+func TestByzantineNodeCanForgeCensorAndWithholdMessages(t *testing.T) {
 	crook := &traitor{}
 	b := newHarness(t, func(c *netsync.Config) {
 		crook.Node = c.Node

@@ -8,7 +8,7 @@ import (
 )
 
 // Every transaction of a block is served once before any is served twice.
-func TestLeastServedTransactionsAreSharedFirst(t *testing.T) {
+func TestEveryTransactionIsServedOnceBeforeAnyTwice(t *testing.T) {
 	const n = 5 * maxShared
 	b := &chain.Block{}
 	var index []uint32
@@ -36,7 +36,7 @@ func TestLeastServedTransactionsAreSharedFirst(t *testing.T) {
 	}
 }
 
-func TestDownloadsAreBounded(t *testing.T) {
+func TestNumberOfBlockDownloadsIsBounded(t *testing.T) {
 	s := downloads{blocks: map[chain.Hash]*download{}}
 	for i := range byte(10) {
 		s.keep(chain.Hash{i}, &download{})

@@ -100,7 +100,7 @@ func (b *harness) hello() node.Answer { return node.Answer{Hello: b.n.OurHello(b
 
 // A peer gets a hello when it connects, and another when it starts to receive our gossip. A failed hello is
 // repeated with increasing delays, unless the peer has left.
-func TestHandshake(t *testing.T) {
+func TestHandshakeIsSentOnConnectAndRetriedWithBackoff(t *testing.T) {
 	b := newHarness(t, nil)
 	hellos := func() []*netsync.Ask {
 		return slices.DeleteFunc(take[*netsync.Ask](b), func(a *netsync.Ask) bool { return a.Request.Want != node.WantHello })

@@ -43,7 +43,7 @@ func (b *harness) loseOne() {
 	take[netsync.Cancel](b)
 }
 
-func TestRepeatAnswersRequest(t *testing.T) {
+func TestAnswerToRetryCancelsOriginalRequest(t *testing.T) {
 	b := repeating(t)
 	first := b.poll()
 	if n := len(b.repeatsWithin(140)); n != 0 {
@@ -64,7 +64,7 @@ func TestRepeatAnswersRequest(t *testing.T) {
 	}
 }
 
-func TestRepeatStopsAtFirstReply(t *testing.T) {
+func TestRequestRetriesStopAtFirstReply(t *testing.T) {
 	for name, reply := range map[string]func(*netsync.Ask) netsync.Step{
 		"receipt": (*netsync.Ask).Acknowledged, "first byte": (*netsync.Ask).Began,
 	} {
@@ -81,7 +81,7 @@ func TestRepeatStopsAtFirstReply(t *testing.T) {
 	}
 }
 
-func TestRepeatWaitsForOtherAnswers(t *testing.T) {
+func TestRequestIsNotRetriedWhileAnotherAnswerIsArriving(t *testing.T) {
 	b := repeating(t)
 	large := b.poll()
 	b.poll()
@@ -96,7 +96,7 @@ func TestRepeatWaitsForOtherAnswers(t *testing.T) {
 }
 
 // A peer that never replies draws a limited number of repeats: few, unless the node has seen messages get lost.
-func TestRepeatBudget(t *testing.T) {
+func TestRetriesToSilentPeerAreLimited(t *testing.T) {
 	for lossy, most := range map[bool]int{false: 24 + 50, true: 256 + 50} {
 		b := repeating(t)
 		if lossy {
@@ -120,7 +120,7 @@ func TestRepeatBudget(t *testing.T) {
 	}
 }
 
-func TestRepeatOutlivesOriginalOnlyOnLossyLinks(t *testing.T) {
+func TestRetriesContinueAfterRequestFailsOnlyOnLossyLinks(t *testing.T) {
 	for _, lossy := range []bool{false, true} {
 		b := repeating(t)
 		if lossy {
@@ -135,7 +135,7 @@ func TestRepeatOutlivesOriginalOnlyOnLossyLinks(t *testing.T) {
 	}
 }
 
-func TestRepeatEndsWithSession(t *testing.T) {
+func TestRequestRetriesStopWhenPeerDisconnects(t *testing.T) {
 	b := repeating(t)
 	b.poll()
 	b.do(b.m.Left(b.now, "a"))
@@ -144,7 +144,7 @@ func TestRepeatEndsWithSession(t *testing.T) {
 	}
 }
 
-func TestRepeatedHelloHasCurrentTime(t *testing.T) {
+func TestRetriedHandshakeCarriesCurrentTime(t *testing.T) {
 	b := newHarness(t, func(c *netsync.Config) { c.Repeat = true })
 	b.do(b.m.Met(b.now, "a"))
 	var times []chain.Time

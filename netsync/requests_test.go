@@ -49,7 +49,7 @@ func TestRequestsToOnePeerAreBounded(t *testing.T) {
 
 // While a peer does not deliver the transactions that it listed, its pool is not requested again. Once it has
 // answered, it is.
-func TestPoolIsRequestedAgainOnlyAfterAnswers(t *testing.T) {
+func TestMempoolIsNotRequestedAgainUntilPeerDelivers(t *testing.T) {
 	b := newHarness(t, nil)
 	look := node.Ask{From: "slow", Request: node.Request{Want: node.WantPool}}
 	rest := node.Ask{From: "slow", Request: node.Request{Want: node.WantPoolTxs, IDs: []chain.Hash{{1}}}}

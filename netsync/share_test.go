@@ -10,7 +10,7 @@ import (
 
 // A peer that requests transactions still in flight gets the first that arrives, or an empty answer if none
 // arrives within half a second.
-func TestTransactionsInFlightAreShared(t *testing.T) {
+func TestTransactionsBeingDownloadedAreServedOnArrival(t *testing.T) {
 	b := newHarness(t, nil)
 	block := chain.Hash{1}
 	var txs []*chain.Tx

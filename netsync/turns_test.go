@@ -9,7 +9,7 @@ import (
 
 // Only maxReads compact blocks are compared with the pool at a time. The others wait, and one that was dropped
 // meanwhile is skipped.
-func TestConcurrentCompactBlockReadsAreLimited(t *testing.T) {
+func TestConcurrentCompactBlockReconstructionsAreLimited(t *testing.T) {
 	s := turns{most: maxReads}
 	var begun []int
 	const many = 10 * maxReads

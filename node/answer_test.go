@@ -10,7 +10,7 @@ import (
 )
 
 // 0 - a1 - a2 - a3 - a4 - a5
-func TestBodiesOfOneAnswerAreStoredTogether(t *testing.T) {
+func TestBlockBodiesOfOneResponseAreStoredTogether(t *testing.T) {
 	s := newHarness(t, chaintest.Easy())
 	s.Fork("0", numbered("a", 1, 5)...)
 	s.meet("peer", "a5")
@@ -27,7 +27,7 @@ func TestBodiesOfOneAnswerAreStoredTogether(t *testing.T) {
 // 0 - a1 - a2 - (a3) - a4
 //
 //	\- b2 - b3
-func TestAnswerWithOneInvalidBody(t *testing.T) {
+func TestInvalidBodyInResponseDoesNotDiscardValidOnes(t *testing.T) {
 	s := newHarness(t, chaintest.Easy())
 	s.Fork("0", "a1", "a2")
 	s.Greedy("a2", "a3")
@@ -51,7 +51,7 @@ func TestAnswerWithOneInvalidBody(t *testing.T) {
 // 0 - a1 - a2 - a3
 //
 //	\- b1 - b2
-func TestAnswerWithUnrequestedBodies(t *testing.T) {
+func TestUnrequestedBodiesInResponseAreAccepted(t *testing.T) {
 	s := newHarness(t, chaintest.Easy())
 	s.Fork("0", "a1", "a2", "a3")
 	s.Fork("0", "b1", "b2")
@@ -66,7 +66,7 @@ func TestAnswerWithUnrequestedBodies(t *testing.T) {
 }
 
 // If a crash interrupts the commit of an answer's blocks, the result is a shorter chain.
-func TestCrashWhileCommittingAnswer(t *testing.T) {
+func TestCrashWhileStoringBlockBatchLeavesShorterChain(t *testing.T) {
 	s := newHarness(t, chaintest.Easy())
 	s.Fork("0", numbered("a", 1, 4)...)
 	s.meet("peer", "a4")

@@ -80,9 +80,9 @@ func BenchmarkMemory(b *testing.B) {
 	}
 }
 
-// TestRandomPeerInputStaysWithinLimits calls all methods in random order with arbitrary
+// TestNodeStaysWithinLimitsUnderRandomPeerInput calls all methods in random order with arbitrary
 // data from peers, and checks that the node stays within its limits.
-func TestRandomPeerInputStaysWithinLimits(t *testing.T) {
+func TestNodeStaysWithinLimitsUnderRandomPeerInput(t *testing.T) {
 	for seed := range uint64(20) {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
 			r := rand.New(rand.NewPCG(seed, 4))

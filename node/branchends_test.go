@@ -13,7 +13,7 @@ import (
 //
 //	0 - b1 - b2 - b3      our branch, now the best one of all nodes
 //	 \- a1 - a2           followed by the other side during the partition
-func TestHelloReportsAbandonedBranches(t *testing.T) {
+func TestHandshakeReportsAbandonedBranches(t *testing.T) {
 	split := func(t *testing.T) *harness {
 		s := newHarness(t, chaintest.Easy())
 		s.Fork("0", "a1", "a2")
@@ -44,7 +44,7 @@ func TestHelloReportsAbandonedBranches(t *testing.T) {
 
 // The headers of each branch in a hello are requested only
 // once, so a peer that invents branches causes few requests.
-func TestInventedBranchesAreRequestedOnce(t *testing.T) {
+func TestFakeBranchesInHandshakeAreRequestedOnlyOnce(t *testing.T) {
 	s := newHarness(t, chaintest.Easy())
 	s.Fork("0", "b1")
 	s.give("b1")
@@ -105,7 +105,7 @@ func (s *harness) byID(id chain.Hash) chain.CheckedBlock {
 }
 
 // In a large tree, the cached branch ends are reused for a moment, then renewed.
-func TestBranchEndsAreCached(t *testing.T) {
+func TestBranchTipsAreCachedBrieflyInLargeBlockTree(t *testing.T) {
 	s := newHarness(t, chaintest.Easy())
 	names := numbered("h", 1, 1500)
 	s.Fork("0", names...)

@@ -6,7 +6,7 @@ import (
 	"cairn/chain"
 )
 
-func TestClaimDelay(t *testing.T) {
+func TestTipAnnouncementDelayIsEstimatedFromPeerClock(t *testing.T) {
 	const start, ahead, week = chain.Time(1e12), 7000, 7 * 24 * 3600_000 // the peer's clock is 7 s ahead
 	timed := Hello{Time: start + ahead, Tip: TipClaim{Counter: uint64(start + ahead)}}
 	for _, c := range []struct {

@@ -9,7 +9,7 @@ import (
 )
 
 // After a crash during a reorg, the store has a shorter but valid chain, and the next start completes the reorg.
-func TestCrashDuringReorg(t *testing.T) {
+func TestReorgInterruptedByCrashCompletesOnRestart(t *testing.T) {
 	for most := 1; most <= 6; most++ { // the reorg disconnects three blocks and connects four
 		s := newHarness(t, chaintest.Easy())
 		s.Fork("0", "a1", "a2", "a3")
@@ -31,7 +31,7 @@ func TestCrashDuringReorg(t *testing.T) {
 	}
 }
 
-func TestFailedCommits(t *testing.T) {
+func TestNodeRecoversOnRestartAfterFailedStoreCommit(t *testing.T) {
 	for _, c := range []struct {
 		name string
 		set  func(*disk, error)
@@ -61,7 +61,7 @@ func TestFailedCommits(t *testing.T) {
 
 // A crash after the store marked a block as invalid, but before it
 // marked the block's descendants, leaves a store like this one.
-func TestStoreWithInvalidBlockBelowValidOnes(t *testing.T) {
+func TestDescendantsOfInvalidBlockAreInvalidatedAfterCrash(t *testing.T) {
 	s := newHarness(t, chaintest.Easy())
 	s.Fork("0", "a1", "a2", "a3")
 	s.Greedy("0", "x1")
@@ -121,7 +121,7 @@ func TestDeepReorgReadsBlocksFromStore(t *testing.T) {
 
 // Headers of a heavier branch stay in memory until their bodies arrive, even
 // if the branch forks from ours below the part of the tree that is in memory.
-func TestForgetKeepsABranchThatIsSyncing(t *testing.T) {
+func TestHeaderPruningKeepsBranchThatIsSyncing(t *testing.T) {
 	s := newHarness(t, chaintest.Easy())
 	s.cfg.Window = 10
 	s.start()
@@ -136,7 +136,7 @@ func TestForgetKeepsABranchThatIsSyncing(t *testing.T) {
 	s.tip("b80")
 }
 
-func TestForgetDropsLowWorkHeaders(t *testing.T) {
+func TestHeaderPruningDropsLowWorkBranches(t *testing.T) {
 	s := newHarness(t, chaintest.Easy())
 	s.cfg.Window = 10
 	s.start()

@@ -120,7 +120,7 @@ func newOrdeal(t rapid.TB) *faultTest {
 // Each store call of a test run fails once, in each way. The node must return the
 // error immediately and mark no valid block as invalid. After a restart, it must
 // follow the heaviest valid branch, with the same coins as a replay of the chain.
-func TestEachStoreCallFails(t *testing.T) {
+func TestNodeRecoversFromFailureOfEachStoreCall(t *testing.T) {
 	hit := map[string]int{}
 	for m := notDone; m <= halfDone; m++ {
 		for nth := 1; ; nth++ {
@@ -166,8 +166,8 @@ func (o *faultTest) sendTree() {
 	o.finish()
 }
 
-// TestStoreCallsFailInRandomTrees does the same with random trees and several failures.
-func TestStoreCallsFailInRandomTrees(t *testing.T) {
+// TestNodeRecoversFromStoreFailuresInRandomBlockTrees does the same with random trees and several failures.
+func TestNodeRecoversFromStoreFailuresInRandomBlockTrees(t *testing.T) {
 	rapid.Check(t, func(r *rapid.T) {
 		o := newOrdeal(r)
 		for range rapid.IntRange(1, 4).Draw(r, "faults") {

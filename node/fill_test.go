@@ -58,7 +58,7 @@ func (s *harness) bodies(want map[node.Peer][]string) {
 	}
 }
 
-func TestAnnouncementIsCompletedFromTheMempool(t *testing.T) {
+func TestAnnouncedBlockIsReconstructedFromMempool(t *testing.T) {
 	s, txs := filling(t)
 	s.tx("peer", txs...)
 	s.given = append(s.given, s.blocks["a1"].ID())
@@ -72,7 +72,7 @@ func TestAnnouncementIsCompletedFromTheMempool(t *testing.T) {
 	s.verdict(node.Ignore, node.ErrKnown)
 }
 
-func TestMissingTransactionsAreRequested(t *testing.T) {
+func TestMissingTransactionsOfAnnouncedBlockAreRequested(t *testing.T) {
 	s, txs := filling(t)
 	s.tx("peer", txs[1], txs[3])
 	s.hear("peer", "a1")
@@ -105,7 +105,7 @@ func TestMissingTransactionsAreRequested(t *testing.T) {
 
 // Foresee returns the same error as Announced for a header, and for
 // announcements that were already accepted. It changes nothing.
-func TestForeseeMatchesAnnounced(t *testing.T) {
+func TestHeaderPrecheckAgreesWithAnnouncementHandling(t *testing.T) {
 	s, _ := filling(t)
 	foresee := func(name string, change func(*chain.Header)) error {
 		h := s.blocks[name].Header()
@@ -145,7 +145,7 @@ func TestForeseeMatchesAnnounced(t *testing.T) {
 	}
 }
 
-func TestIncompleteAnswerLeadsToRequestForTheBlock(t *testing.T) {
+func TestIncompleteTransactionResponseFallsBackToFullBlock(t *testing.T) {
 	for name, answer := range map[string]func([]chain.CheckedTx) []chain.CheckedTx{
 		"short": func(txs []chain.CheckedTx) []chain.CheckedTx { return txs[:4] },
 		"wrong": func(txs []chain.CheckedTx) []chain.CheckedTx { return append(txs[1:], txs[1]) },
@@ -190,7 +190,7 @@ func TestRequestsForMissingBodiesBackOff(t *testing.T) {
 	s.tip("a1")
 }
 
-func TestRequestsTimeOut(t *testing.T) {
+func TestUnansweredRequestsTimeOut(t *testing.T) {
 	s, _ := filling(t)
 	s.meet("a", "a3")
 	s.done(s.n.Headers(s.now, "a", s.headers("a1", "a2", "a3")))
@@ -245,7 +245,7 @@ func TestValidPartOfAnInvalidBranchIsRequested(t *testing.T) {
 	s.tip("a2")
 }
 
-func TestBodyWithTheSameRootMayBeValid(t *testing.T) {
+func TestCorruptBodyDoesNotPreventAcceptingValidBody(t *testing.T) {
 	s := newHarness(t, chaintest.Easy())
 	s.Fork("0", "a1")
 	s.meet("a", "a1")
@@ -291,7 +291,7 @@ func TestOversizedBlockIsMarkedInvalid(t *testing.T) {
 	}
 }
 
-func TestBodiesComeFromSeveralPeers(t *testing.T) {
+func TestBlockBodiesAreDownloadedFromSeveralPeers(t *testing.T) {
 	s := newHarness(t, chaintest.Easy())
 	names := numbered("a", 1, 300)
 	s.Fork("0", names...)
@@ -328,7 +328,7 @@ func TestBodiesComeFromSeveralPeers(t *testing.T) {
 
 // A single peer has several requests at a time, so that one answer is on its way
 // while another is checked. A second peer gets its share of the requests immediately.
-func TestSinglePeerGetsSeveralRequests(t *testing.T) {
+func TestBodyRequestsToSinglePeerArePipelined(t *testing.T) {
 	s := newHarness(t, chaintest.Easy())
 	names := numbered("a", 1, 300)
 	s.Fork("0", names...)
@@ -344,7 +344,7 @@ func TestSinglePeerGetsSeveralRequests(t *testing.T) {
 	}
 }
 
-func TestHeavierBranchIsAcceptedIfSideStorageIsFull(t *testing.T) {
+func TestHeavierBranchIsAcceptedDespiteSideBranchLimit(t *testing.T) {
 	s := newHarness(t, chaintest.Easy())
 	s.Fork("0", "a1", "a2", "a3")
 	s.Fork("0", "b1", "b2", "b3", "b4")
@@ -410,7 +410,7 @@ func TestDisconnectedPeersGetNoRequests(t *testing.T) {
 
 // If there is no room for bodies whose parent is missing, the node drops them
 // and requests them again later, but it always accepts the first missing body.
-func TestLimitOfHeldBodies(t *testing.T) {
+func TestOutOfOrderBodiesBeyondLimitAreDroppedAndRefetched(t *testing.T) {
 	s := newHarness(t, chaintest.Easy())
 	names := numbered("a", 1, 30)
 	s.Fork("0", names...)
@@ -442,7 +442,7 @@ func TestLimitOfHeldBodies(t *testing.T) {
 
 // After many failures, a body is rarely requested. A connected peer that claims the tip of the branch must
 // have the body, so the node requests it from this peer immediately, before other peers with as much work.
-func TestBodyRequestsPreferPeersOnThatBranch(t *testing.T) {
+func TestBodyRequestsPreferPeersOnTheBlocksBranch(t *testing.T) {
 	s, _ := filling(t)
 	s.Fork("r3", "b1", "b2", "b3", "b4")
 	s.meet("follower", "a3")

@@ -10,7 +10,7 @@ import (
 
 // The first peer that sends a block or transaction counts.
 // Blocks and payments of our own users have the source Self.
-func TestFirstSeenRecordsSource(t *testing.T) {
+func TestFirstSenderOfBlockOrTransactionIsRecorded(t *testing.T) {
 	s := newHarness(t, chaintest.Easy())
 	s.Fork("0", "r1", "r2", "r3", "r4")
 	s.give("r1", "r2", "r3", "r4")

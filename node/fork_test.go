@@ -46,7 +46,7 @@ func TestHeavierSideBranchBecomesTheBestChain(t *testing.T) {
 	}
 }
 
-func TestReorganisationsOneAndAHundredDeep(t *testing.T) {
+func TestReorgsOfDepthOneAndOneHundredSucceed(t *testing.T) {
 	for _, depth := range []int{1, 100} {
 		s := newHarness(t, chaintest.Easy())
 		s.Fork("0", "r1")
@@ -125,7 +125,7 @@ func TestNextHeaviestBranchWinsIfTheHeaviestIsInvalid(t *testing.T) {
 	s.tip("c3")
 }
 
-func TestStoredSideBranchTurnsOutInvalid(t *testing.T) {
+func TestStoredSideBranchIsMarkedInvalidWhenReorgFails(t *testing.T) {
 	s := newHarness(t, chaintest.Easy())
 	s.Fork("0", "a1", "a2", "a3", "a4")
 	s.Greedy("0", "x1")
@@ -146,7 +146,7 @@ func TestStoredSideBranchTurnsOutInvalid(t *testing.T) {
 	s.tip("a4")
 }
 
-func TestOrphanBlocksInReverseOrder(t *testing.T) {
+func TestOrphanBlocksReceivedInReverseOrderAreConnected(t *testing.T) {
 	s := newHarness(t, chaintest.Easy())
 	names := numbered("a", 1, 50)
 	s.Fork("0", names...)
@@ -164,7 +164,7 @@ func TestOrphanBlocksInReverseOrder(t *testing.T) {
 	}
 }
 
-func TestEqualWorkKeepsTheTip(t *testing.T) {
+func TestBranchWithEqualWorkDoesNotReplaceTip(t *testing.T) {
 	s := newHarness(t, chaintest.Easy())
 	s.Fork("0", "a1", "a2")
 	s.Fork("0", "b1", "b2")
@@ -179,7 +179,7 @@ func TestEqualWorkKeepsTheTip(t *testing.T) {
 
 // A miner that withholds blocks started them earlier than the others.
 // Such a branch has slightly more work, which must not be enough to win.
-func TestSlightlyMoreWorkDoesNotWin(t *testing.T) {
+func TestBranchWithOnlySlightlyMoreWorkDoesNotReplaceTip(t *testing.T) {
 	s := newHarness(t, chaintest.Retargeting())
 	s.Fork("0", numbered("r", 1, 5)...)
 	s.paced("r5", 8, numbered("a", 6, 9)...)
@@ -204,7 +204,7 @@ func TestSlightlyMoreWorkDoesNotWin(t *testing.T) {
 }
 
 // The third of three branches beats the second, but not the first. So Prefer must not switch to the second.
-func TestPreferIgnoresBeatenBranches(t *testing.T) {
+func TestPreferDoesNotSwitchToBranchOutweighedByAnother(t *testing.T) {
 	s := newHarness(t, chaintest.Retargeting())
 	s.Fork("0", numbered("r", 1, 5)...)
 	for letter, gap := range map[string]int64{"a": 8, "b": 10, "c": -1} {
@@ -225,7 +225,7 @@ func TestPreferIgnoresBeatenBranches(t *testing.T) {
 }
 
 // The same applies to blocks that are reconsidered, in any order.
-func TestReconsiderIgnoresBeatenBranches(t *testing.T) {
+func TestReconsiderDoesNotSwitchToBranchOutweighedByAnother(t *testing.T) {
 	s := newHarness(t, chaintest.Retargeting())
 	s.Fork("0", numbered("r", 1, 5)...)
 	for letter, gap := range map[string]int64{"a": 8, "b": 10, "c": -1} {
@@ -264,7 +264,7 @@ func TestSyncingIgnoresBranchesThatDoNotBeatTheTip(t *testing.T) {
 	}
 }
 
-func TestFirstReceivedWinsAmongBlocksThatConnectTogether(t *testing.T) {
+func TestFirstReceivedBlockWinsTieWhenConnectedTogether(t *testing.T) {
 	for _, order := range [][]string{{"a2", "b2", "c2"}, {"c2", "b2", "a2"}, {"b2", "a2", "c2"}} {
 		s := newHarness(t, chaintest.Easy())
 		s.Fork("0", "r1")
@@ -329,7 +329,7 @@ func TestBlocksFarInTheFutureAreEvictedFirst(t *testing.T) {
 	}
 }
 
-func TestOrphanFloodEvictsItsOwnBlocks(t *testing.T) {
+func TestOrphanBlockFloodEvictsOnlyTheFloodersBlocks(t *testing.T) {
 	s := newHarness(t, chaintest.Easy())
 	s.Fork("0", "a1", "a2")
 	s.hear("friend", "a2")
@@ -354,7 +354,7 @@ func (s *harness) pay(i, to int, fee chain.Amount) *chain.Tx {
 	return chaintest.Pay(s.p, chaintest.Funds(s.p, i), chaintest.Key(i), fee, chain.Output{Value: chain.CRN, To: chaintest.Address(to)})
 }
 
-func TestDoubleSpendAcrossBranches(t *testing.T) {
+func TestReorgDropsDoubleSpentTransactionAndItsChild(t *testing.T) {
 	s := newHarness(t, chaintest.Easy())
 	s.Fork("0", "r1", "r2", "r3", "r4")
 	mine, yours := s.pay(0, 1, 500), s.pay(0, 2, 600)
@@ -403,7 +403,7 @@ func TestDoubleSpendAcrossBranches(t *testing.T) {
 	}
 }
 
-func TestShorterBranchMakesCoinbasesImmature(t *testing.T) {
+func TestReorgToShorterBranchEvictsImmatureCoinbaseSpends(t *testing.T) {
 	p := chaintest.Retargeting()
 	p.Maturity = 10
 	s := newHarness(t, p)
@@ -434,7 +434,7 @@ func (g *graph) paced(parent string, gap int64, names ...string) {
 	}
 }
 
-func TestCheapBranchNearTheGenesisIsIgnored(t *testing.T) {
+func TestLowWorkBranchNearGenesisIsIgnored(t *testing.T) {
 	s := newHarness(t, chaintest.Retargeting())
 	prev := "0"
 	for i := 1; i <= 700; i++ { // the difficulty of the honest chain increases
@@ -474,7 +474,7 @@ func TestCheapBranchNearTheGenesisIsIgnored(t *testing.T) {
 
 // A new header can complete the branch of an orphan, and that branch can
 // turn out to be invalid before the body of the new block is stored.
-func TestOrphanCompletesInvalidBranch(t *testing.T) {
+func TestInvalidBranchCompletedByOrphanBlockIsRejected(t *testing.T) {
 	s := newHarness(t, chaintest.Easy())
 	s.Greedy("0", "x1")
 	s.Fork("x1", "x2", "x3")
@@ -488,7 +488,7 @@ func TestOrphanCompletesInvalidBranch(t *testing.T) {
 
 // The blocks before x2 in an answer are connected when its orphan x3 is
 // admitted. The x branch is then so far behind that the node forgets it.
-func TestOrphanCompletesPrunedBranch(t *testing.T) {
+func TestPrunedBranchCompletedByOrphanBlockIsIgnored(t *testing.T) {
 	s := newHarness(t, chaintest.Easy())
 	s.cfg.Window = 2
 	s.start()
@@ -503,9 +503,9 @@ func TestOrphanCompletesPrunedBranch(t *testing.T) {
 	s.tip("a6")
 }
 
-// TestRandomTreesAgainstBruteForce sends the blocks of random trees in random order, as headers,
+// TestForkChoiceMatchesBruteForceOnRandomBlockTrees sends the blocks of random trees in random order, as headers,
 // announcements or bodies. Some are invalid. harness.check compares the result with a brute-force fork choice.
-func TestRandomTreesAgainstBruteForce(t *testing.T) {
+func TestForkChoiceMatchesBruteForceOnRandomBlockTrees(t *testing.T) {
 	for seed := range uint64(150) {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
 			r := rand.New(rand.NewPCG(seed, 1))
@@ -521,9 +521,9 @@ func TestRandomTreesAgainstBruteForce(t *testing.T) {
 	}
 }
 
-// TestRandomTreesInAnswers sends blocks of such trees in answers
+// TestForkChoiceMatchesBruteForceWhenBodiesComeInBatches sends blocks of such trees in answers
 // with a few bodies each, only some of which were requested.
-func TestRandomTreesInAnswers(t *testing.T) {
+func TestForkChoiceMatchesBruteForceWhenBodiesComeInBatches(t *testing.T) {
 	for seed := range uint64(100) {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
 			r := rand.New(rand.NewPCG(seed, 2))

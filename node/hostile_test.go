@@ -34,7 +34,7 @@ func (s *harness) minutes(n int, fails bool) (asked map[node.Want]int) {
 
 // If the bodies of a heavy chain of headers are never served, the node requests them less and
 // less often and stays within its limits. It can still follow a chain whose bodies are served.
-func TestHeavyHeadersWithoutBodies(t *testing.T) {
+func TestHeavyHeaderChainWithoutBodiesDoesNotStallNode(t *testing.T) {
 	s := newHarness(t, chaintest.Easy())
 	names := numbered("h", 1, 1500)
 	s.Fork("0", names...)
@@ -64,7 +64,7 @@ func TestHeavyHeadersWithoutBodies(t *testing.T) {
 }
 
 // The attacker announces valid headers whose transactions no peer has.
-func TestAnnouncementsWithUnavailableTransactions(t *testing.T) {
+func TestBlocksWithUnavailableTransactionsCauseBoundedWork(t *testing.T) {
 	s := newHarness(t, chaintest.Easy())
 	s.slack = true
 	s.meet("enemy", "0")
@@ -98,7 +98,7 @@ func TestAnnouncementsWithUnavailableTransactions(t *testing.T) {
 }
 
 // Orphan blocks are also limited by their total size.
-func TestOrphansAreBoundedInBytes(t *testing.T) {
+func TestTotalSizeOfOrphanBlocksIsBounded(t *testing.T) {
 	s := newHarness(t, chaintest.Easy())
 	first := s.p.GenesisState()
 	ids := make([]chain.Hash, 12_000)
@@ -159,7 +159,7 @@ func TestInvalidBlockFromManyPeersIsCheckedOnce(t *testing.T) {
 }
 
 // Of a thousand conflicting transactions, the first stays in the mempool, and the others leave no trace.
-func TestConflictingTransactionFlood(t *testing.T) {
+func TestFloodOfConflictingTransactionsKeepsOnlyTheFirst(t *testing.T) {
 	s := newHarness(t, chaintest.Easy())
 	s.Fork("0", "r1", "r2", "r3") // makes the prefunded coins mature
 	s.give("r1", "r2", "r3")
@@ -184,7 +184,7 @@ func TestConflictingTransactionFlood(t *testing.T) {
 }
 
 // A peer that claims a new unknown tip every millisecond causes few requests, and only its latest claim is stored.
-func TestTipClaimFloodCausesFewRequests(t *testing.T) {
+func TestTipAnnouncementFloodCausesFewRequests(t *testing.T) {
 	s := newHarness(t, chaintest.Easy())
 	s.meet("enemy", "0")
 	asks := 0

@@ -46,7 +46,7 @@ func TestInitialSyncIgnoresTransactions(t *testing.T) {
 }
 
 // A long branch whose bodies no peer serves delays the end of initial sync only once, by a minute.
-func TestInitialSyncEndsWithoutProgress(t *testing.T) {
+func TestInitialSyncEndsIfNoPeerServesBodies(t *testing.T) {
 	s := newHarness(t, chaintest.Easy())
 	names := numbered("a", 1, 400)
 	s.Fork("0", names...)
@@ -68,7 +68,7 @@ func TestInitialSyncEndsWithoutProgress(t *testing.T) {
 
 // The clock of a single peer must not stop our miner, not even if the peer sends a block from the future,
 // because it is unknown which clock is right. Two peers with a different time stop it, in either direction.
-func TestSinglePeerClockDoesNotStopMining(t *testing.T) {
+func TestWrongClockOfSinglePeerDoesNotStopMining(t *testing.T) {
 	for _, sign := range []chain.Time{1, -1} {
 		oneClock(t, sign)
 	}
@@ -114,7 +114,7 @@ func oneClock(t *testing.T, sign chain.Time) {
 
 // If our clock or a peer's clock is set, the difference is computed again. The node's own
 // time does not go back with our clock. Peers also send their time when they request ours.
-func TestClockChanges(t *testing.T) {
+func TestPeerClockOffsetIsRecomputedWhenAClockIsSet(t *testing.T) {
 	s := newHarness(t, chaintest.Easy())
 	const hour = 3_600_000
 	h := s.helloOf("0")
@@ -136,7 +136,7 @@ func TestClockChanges(t *testing.T) {
 
 // Inbound peers with many identities cannot stop our miner if we have an outbound
 // peer. Without one, the clocks of inbound peers are the only ones to compare with.
-func TestInboundPeersDoNotStopMining(t *testing.T) {
+func TestInboundPeerClocksCannotOutvoteOutboundPeer(t *testing.T) {
 	s := newHarness(t, chaintest.Easy())
 	ahead := chain.Time(s.p.Ahead*1000 + 60_000)
 	hello := func(p node.Peer, time chain.Time) {
@@ -164,7 +164,7 @@ func TestInboundPeersDoNotStopMining(t *testing.T) {
 
 // An answer may end early because it reached its maximum size. The rest is then requested from the same
 // peer immediately. If an answer omits a block but contains a later one, this counts as a failure.
-func TestShortAnswerIsNotAFailure(t *testing.T) {
+func TestSizeLimitedResponseDoesNotCountAsPeerFailure(t *testing.T) {
 	s := newHarness(t, chaintest.Easy())
 	names := numbered("a", 1, 8)
 	s.Fork("0", names...)

@@ -95,7 +95,7 @@ func TestInvalidatedBlocksCannotBeExtended(t *testing.T) {
 }
 
 // Payments of an invalidated block return to the mempool.
-func TestInvalidateReturnsPayments(t *testing.T) {
+func TestInvalidateReturnsTransactionsToMempool(t *testing.T) {
 	p := chaintest.Easy()
 	s := newHarness(t, p)
 	s.Fork("0", "a1", "a2", "a3")
@@ -114,7 +114,7 @@ func TestInvalidateReturnsPayments(t *testing.T) {
 	}
 }
 
-func TestInvalidateErrors(t *testing.T) {
+func TestInvalidateAndReconsiderRejectIneligibleBlocks(t *testing.T) {
 	s := newHarness(t, chaintest.Easy())
 	s.Fork("0", "a1", "a2")
 	s.Greedy("a1", "x2")
@@ -146,7 +146,7 @@ func TestInvalidateErrors(t *testing.T) {
 
 // Two branches with a common invalidated ancestor are still in memory after
 // a restart, but the block at which they fork is not.
-func TestInvalidateBesideForkedBranch(t *testing.T) {
+func TestInvalidatedForksStayExcludedAfterRestart(t *testing.T) {
 	s := newHarness(t, chaintest.Easy())
 	s.cfg.Window = 4
 	s.Fork("0", numbered("a", 1, 7)...)
@@ -163,7 +163,7 @@ func TestInvalidateBesideForkedBranch(t *testing.T) {
 
 // After any sequence of Invalidate, Reconsider and restarts, the tip
 // must be on the heaviest branch once no block is invalidated any more.
-func TestInvalidateAndReconsiderAtRandom(t *testing.T) {
+func TestRandomInvalidateAndReconsiderEndOnHeaviestBranch(t *testing.T) {
 	for seed := range uint64(60) {
 		r := rand.New(rand.NewPCG(seed, 5))
 		s := newHarness(t, chaintest.Easy())
@@ -222,7 +222,7 @@ func (s *harness) soundlyRuledOut(seed uint64) {
 }
 
 // Users can prefer one of two branches with the same work, but a heavier one still wins.
-func TestPreferBreaksTie(t *testing.T) {
+func TestPreferBreaksTieBetweenEqualWorkBranches(t *testing.T) {
 	s := newHarness(t, chaintest.Easy())
 	s.Fork("0", "a1", "a2")
 	s.Fork("0", "b1", "b2", "b3")

@@ -22,7 +22,7 @@ func (w *web) side(blocks int) (list []chain.CheckedBlock) {
 
 // One node has three blocks of a side branch, another one gets the fourth, which makes this
 // branch the heaviest. Both must switch to it, whether a peer or a user sent the block.
-func TestParentsOfOrphansAreFound(t *testing.T) {
+func TestMissingAncestorsOfOrphanBlockAreFetchedFromPeers(t *testing.T) {
 	for name, late := range map[string]bool{"its peer is there": false, "its peer comes later": true} {
 		for _, own := range []bool{true, false} {
 			w := spin(t, chaintest.Easy(), 2, 1)
@@ -59,7 +59,7 @@ func TestParentsOfOrphansAreFound(t *testing.T) {
 
 // The header and body of a side branch block may arrive before its announcement. The node must
 // still relay the announcement, and only once, so that the nodes behind it learn about the block.
-func TestAnnouncementAfterItsBlockIsRelayed(t *testing.T) {
+func TestAnnouncementIsRelayedOnceEvenIfBlockArrivedFirst(t *testing.T) {
 	w := spin(t, chaintest.Easy(), 1, 1)
 	n := w.hosts[0].n
 	for range 3 {
@@ -84,7 +84,7 @@ func TestAnnouncementAfterItsBlockIsRelayed(t *testing.T) {
 
 // Peers cannot make a node store blocks on branches with much less work than the best
 // chain. Its own user can, and can extend such a branch until it is the best one.
-func TestUserCanBuildOnAnOldBlock(t *testing.T) {
+func TestLocalUserCanExtendLowWorkBranch(t *testing.T) {
 	const blocks = 300
 	w := spin(t, chaintest.Easy(), 1, 1)
 	h := w.hosts[0]

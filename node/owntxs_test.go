@@ -13,7 +13,7 @@ import (
 // Our payment spends an output of another user's unconfirmed transaction. After a restart, the
 // node does not have that transaction. It must keep our payment until the other transaction
 // arrives by gossip or in a block. Orphan transactions from peers must not evict it.
-func TestPaymentIsKeptUntilItsParentArrives(t *testing.T) {
+func TestOwnPaymentIsKeptUntilParentTransactionArrives(t *testing.T) {
 	for name, comes := range map[string]func(*harness, *chain.Tx){
 		"gossip": func(s *harness, first *chain.Tx) { s.tx("peer", chaintest.CheckTx(s.p, first)) },
 		"block": func(s *harness, first *chain.Tx) {
@@ -49,7 +49,7 @@ func TestPaymentIsKeptUntilItsParentArrives(t *testing.T) {
 
 // A payment was cancelled before the restart. The driver
 // resubmits both transactions from disk, the newer one first.
-func TestCancelledPaymentIsNotRestored(t *testing.T) {
+func TestCancelledPaymentIsNotRestoredAfterRestart(t *testing.T) {
 	s := newHarness(t, chaintest.Easy())
 	s.Fork("0", "r1", "r2", "r3", "r4")
 	s.give("r1", "r2", "r3")
@@ -106,7 +106,7 @@ func TestReorgKeepsAllOwnPayments(t *testing.T) {
 }
 
 // A node that restarts with an older chain does not know the coins yet. Some payments may be resubmitted twice.
-func TestPaymentsAreKeptUntilTheirCoinsArrive(t *testing.T) {
+func TestOwnPaymentsAreKeptUntilTheirInputsAreKnown(t *testing.T) {
 	s := newHarness(t, chaintest.Easy())
 	s.Fork("0", "r1", "r2", "r3")
 	s.give("r1", "r2", "r3")
@@ -164,7 +164,7 @@ func TestPoolReadmitsPaymentAfterConflictEnds(t *testing.T) {
 }
 
 // A payment and its cancellation both wait for their coin. Only the cancellation may be relayed.
-func TestRetryPrefersTheReplacement(t *testing.T) {
+func TestOnlyReplacementIsRelayedOnceMissingInputArrives(t *testing.T) {
 	s := newHarness(t, chaintest.Easy())
 	s.Fork("0", "r1", "r2", "r3")
 	s.give("r1", "r2", "r3")

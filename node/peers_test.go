@@ -23,7 +23,7 @@ func (s *harness) claimers() (names []node.Peer) {
 	return names
 }
 
-func TestClaimsCountOnceAndExpire(t *testing.T) {
+func TestTipAnnouncementsAreDeduplicatedAndExpire(t *testing.T) {
 	s := newHarness(t, chaintest.Easy())
 	s.Fork("0", "a1", "a2")
 	s.meet("direct", "0")
@@ -55,7 +55,7 @@ func TestClaimsCountOnceAndExpire(t *testing.T) {
 	s.verdict(node.Accept, nil)
 }
 
-func TestConnectedPeersEvictOtherClaims(t *testing.T) {
+func TestTipsOfConnectedPeersDisplaceRelayedTips(t *testing.T) {
 	s := newHarness(t, chaintest.Easy())
 	for i := range node.MaxClaims {
 		s.claims("x", node.Peer("far"+itoa(i)), "0", 1)
@@ -89,7 +89,7 @@ func TestPeersOfOtherNetworksAreRejected(t *testing.T) {
 	}
 }
 
-func TestHelloRequestsHeadersAndMempool(t *testing.T) {
+func TestHandshakeTriggersHeaderAndMempoolRequests(t *testing.T) {
 	s := newHarness(t, chaintest.Easy())
 	s.Fork("0", "a1", "a2")
 	s.meet("peer", "a2")
@@ -108,7 +108,7 @@ func TestHelloRequestsHeadersAndMempool(t *testing.T) {
 
 // A second hello brings what was new between the first one and the moment when
 // gossip reached the peer. It must not repeat requests or revert newer data.
-func TestSecondHello(t *testing.T) {
+func TestSecondHandshakeRepeatsNoRequestsAndKeepsNewerData(t *testing.T) {
 	s := newHarness(t, chaintest.Easy())
 	s.Fork("0", "a1", "a2")
 	s.Fork("a2", "a3")
@@ -213,7 +213,7 @@ func TestRequestsToUselessPeersBackOff(t *testing.T) {
 }
 
 // A flood of light headers must not evict those of the honest chain.
-func TestCheapHeadersDoNotFillMemory(t *testing.T) {
+func TestLowWorkHeaderFloodDoesNotEvictHonestHeaders(t *testing.T) {
 	s := newHarness(t, chaintest.Retargeting())
 	s.n.Most(3000)
 	commits := s.disk.commits
@@ -250,7 +250,7 @@ func TestCheapHeadersDoNotFillMemory(t *testing.T) {
 	}
 }
 
-func TestAnswerHeadersAndBodies(t *testing.T) {
+func TestNodeServesKnownHeadersAndBodies(t *testing.T) {
 	for _, window := range []uint64{0, 4} { // with a small window, much of an answer is read from the store
 		answersSayWhatIsKnown(t, window)
 	}
@@ -314,7 +314,7 @@ func answersSayWhatIsKnown(t *testing.T, window uint64) {
 	}
 }
 
-func TestAnswerTransactionsFromPoolAndBlock(t *testing.T) {
+func TestNodeServesTransactionsFromMempoolAndBlocks(t *testing.T) {
 	s, txs := filling(t)
 	s.tx("peer", txs...)
 	a, err := s.n.Answer(s.now, "peer", node.Request{Want: node.WantPool})
@@ -356,7 +356,7 @@ func TestAnswerTransactionsFromPoolAndBlock(t *testing.T) {
 	}
 }
 
-func TestHeadersAreLimitedAheadOfBodies(t *testing.T) {
+func TestHeaderDownloadPausesWhenFarAheadOfBodies(t *testing.T) {
 	p := chaintest.Retargeting()
 	all := chainOf(p, 20*node.MaxHeaders)
 	now := chain.Time(all[len(all)-1].Time) * 1000
@@ -379,7 +379,7 @@ func TestHeadersAreLimitedAheadOfBodies(t *testing.T) {
 
 // After a flood of transactions from a peer, the node requests the peer's
 // mempool once the flood is over, but not after each of many floods.
-func TestMempoolIsRequestedAfterAFlood(t *testing.T) {
+func TestPeerMempoolIsRequestedAfterTransactionFlood(t *testing.T) {
 	s := newHarness(t, chaintest.Easy())
 	s.meet("peer", "0")
 	looks := func(seconds int, missed bool) (n int) {

@@ -71,7 +71,7 @@ func TestSlowPeerDoesNotDelaySync(t *testing.T) {
 	}
 }
 
-func TestSinglePeerIsFullyUsed(t *testing.T) {
+func TestSyncUsesFullCapacityOfSinglePeer(t *testing.T) {
 	took, given := catchUp(t, 1000, 20)
 	if took > 1000*20*5/4 || given[0] > 1000+128 {
 		t.Errorf("%d ms, %v bodies", took, given)
@@ -79,7 +79,7 @@ func TestSinglePeerIsFullyUsed(t *testing.T) {
 }
 
 // A lost message can contain many bodies, but counts as one failure.
-func TestLostRequestShrinksTheWindowOnce(t *testing.T) {
+func TestLostRequestShrinksDownloadWindowOnlyOnce(t *testing.T) {
 	s := newHarness(t, chaintest.Easy())
 	names := numbered("a", 1, 100)
 	s.Fork("0", names...)

@@ -10,9 +10,9 @@ import (
 	"cairn/node"
 )
 
-// TestRandomPreferInvalidateReconsider prefers, invalidates and reconsiders random blocks of
+// TestForkChoiceHoldsUnderRandomManualOverrides prefers, invalidates and reconsiders random blocks of
 // random trees. Some blocks are invalid, and branches of equal length differ in work.
-func TestRandomPreferInvalidateReconsider(t *testing.T) {
+func TestForkChoiceHoldsUnderRandomManualOverrides(t *testing.T) {
 	for seed := range uint64(100) {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
 			r := rand.New(rand.NewPCG(seed, 77))

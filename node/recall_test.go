@@ -144,7 +144,7 @@ func (b *paymentTree) live(next *int) {
 	}
 }
 
-func TestRecalledCoins(t *testing.T) {
+func TestCachedInputCoinsStayCorrectAcrossRandomReorgs(t *testing.T) {
 	recalled, deepest := 0, 0
 	for seed := range uint64(24) {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
@@ -166,7 +166,7 @@ func TestRecalledCoins(t *testing.T) {
 
 // A transaction stays in the mempool while its parent moves to a block
 // at another height. The parent's output is then a different coin.
-func TestRecallAfterParentMovesToAnotherHeight(t *testing.T) {
+func TestCachedInputCoinIsUpdatedWhenParentChangesHeight(t *testing.T) {
 	s := newHarness(t, chaintest.Easy())
 	parent := s.pay(0, 1, 500)
 	heir := chaintest.Pay(s.p, chaintest.Outs(parent, 0)[0], chaintest.Key(1), 700)

@@ -12,7 +12,7 @@ import (
 
 // A competing block contains the same payment as our latest block, which removed it from the mempool. The
 // node must still be able to complete the competing block, because the sender may not serve its transactions.
-func TestCompetingBlockIsCompletedFromConfirmedTransactions(t *testing.T) {
+func TestCompetingBlockIsRebuiltFromConfirmedTransactions(t *testing.T) {
 	p := chaintest.Easy()
 	now := chain.Time(p.Genesis.Header.Time+10_000) * 1000
 	n, err := node.New(now, node.Config{Params: p, Store: store.NewMemory(p)})

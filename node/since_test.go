@@ -17,7 +17,7 @@ func ids(s *harness, names ...string) (list []chain.Hash) {
 	return list
 }
 
-func TestSince(t *testing.T) {
+func TestSinceListsBlocksDisconnectedAndConnected(t *testing.T) {
 	s := newHarness(t, chaintest.Easy())
 	s.Fork("0", "r1", "a2", "a3")
 	s.Fork("r1", "b2", "b3", "b4")
@@ -54,7 +54,7 @@ func TestSince(t *testing.T) {
 	}
 }
 
-func TestSincePagination(t *testing.T) {
+func TestSinceReturnsLongReorgInPages(t *testing.T) {
 	s := newHarness(t, chaintest.Easy())
 	s.Fork("0", numbered("a", 1, 20)...)
 	s.Fork("a5", numbered("b", 6, 21)...)
@@ -80,7 +80,7 @@ func TestSincePagination(t *testing.T) {
 	}
 }
 
-func TestTreeQueries(t *testing.T) {
+func TestBlockTreeReportsLeavesAncestorsAndSyncState(t *testing.T) {
 	s := newHarness(t, chaintest.Easy())
 	s.Fork("0", "a1", "a2", "a3")
 	s.Fork("a1", "b2")

@@ -37,7 +37,7 @@ func (s *harness) take(b chain.CheckedBlock) {
 }
 
 // A template must always be valid, whatever is in the mempool, and pay the subsidy and all fees.
-func TestTemplatesAreValid(t *testing.T) {
+func TestBlockTemplatesAreValidForAnyMempool(t *testing.T) {
 	for seed := range uint64(8) {
 		r := rand.New(rand.NewPCG(seed, 2))
 		p := []*chain.Params{chaintest.Easy(), chaintest.Retargeting()}[seed%2]
@@ -92,7 +92,7 @@ func (s *harness) spend(r *rand.Rand, coins []chain.Coin, i int) []chain.Coin {
 }
 
 // A template uses the maximum block size, but never exceeds it.
-func TestTemplateSize(t *testing.T) {
+func TestBlockTemplateFillsButNeverExceedsSizeLimit(t *testing.T) {
 	p := chaintest.Easy()
 	s := newHarness(t, p)
 	s.Fork("0", "r1", "r2", "r3")
@@ -117,7 +117,7 @@ func TestTemplateSize(t *testing.T) {
 	}
 }
 
-func TestTemplatesOfNodesDiffer(t *testing.T) {
+func TestTwoNodesProduceDifferentBlockTemplates(t *testing.T) {
 	s := newHarness(t, chaintest.Easy())
 	a := s.mined(chaintest.Address(0))
 	s.cfg.Salt = 7
@@ -128,7 +128,7 @@ func TestTemplatesOfNodesDiffer(t *testing.T) {
 }
 
 // Header times have 32 bits, which are exhausted in 2106.
-func TestNoTemplateAfter2106(t *testing.T) {
+func TestBlockTemplateIsRefusedAfterYear2106(t *testing.T) {
 	s := newHarness(t, chaintest.Easy())
 	last := chain.Time(math.MaxUint32) * 1000
 	if b, err := s.n.Template(last, chain.Address{}); err != nil || b.Header.Time != math.MaxUint32 {
@@ -139,7 +139,7 @@ func TestNoTemplateAfter2106(t *testing.T) {
 	}
 }
 
-func TestNoTemplateIfTheClockIsWrong(t *testing.T) {
+func TestBlockTemplateIsRefusedIfClockIsWrong(t *testing.T) {
 	s := newHarness(t, chaintest.Easy())
 	s.Block("0", chaintest.Plan{Name: "a1", Gap: int64(s.now)/1000 - int64(s.p.Genesis.Header.Time) + s.p.Ahead})
 	s.give("a1")

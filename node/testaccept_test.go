@@ -10,7 +10,7 @@ import (
 	"cairn/node"
 )
 
-func TestTryInOrderWithDependentTransactions(t *testing.T) {
+func TestDryRunAcceptanceHandlesDependentTransactions(t *testing.T) {
 	s := newHarness(t, chaintest.Easy())
 	s.Fork("0", "r1", "r2", "r3")
 	s.give("r1", "r2", "r3")
@@ -47,7 +47,7 @@ func is(err, want error) bool {
 
 // TryInOrder must return the same errors as Tx, for random
 // related transactions in small mempools, some of them full.
-func TestTryInOrderMatchesTx(t *testing.T) {
+func TestDryRunAcceptanceMatchesRealTransactionSubmission(t *testing.T) {
 	for seed := range uint64(150) {
 		r := rand.New(rand.NewPCG(seed, 11))
 		s := newHarness(t, chaintest.Easy())

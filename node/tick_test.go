@@ -40,7 +40,7 @@ func TestTickHasNoEffectBeforeDeadline(t *testing.T) {
 }
 
 // Config limits the stored reorgs and first sights, for processes with many nodes.
-func TestConfigLimitsStoredHistory(t *testing.T) {
+func TestConfigLimitsStoredReorgAndFirstSeenRecords(t *testing.T) {
 	s := newHarness(t, chaintest.Easy())
 	s.cfg.Reorgs, s.cfg.Sights = 1, 2
 	s.start()
@@ -60,7 +60,7 @@ func TestConfigLimitsStoredHistory(t *testing.T) {
 }
 
 // A claim of a connected peer makes the next Tick due earlier only if the peer is ahead of us.
-func TestOnlyBetterTipClaimsAdvanceDeadline(t *testing.T) {
+func TestNextTickIsMovedEarlierOnlyByPeerWithBetterTip(t *testing.T) {
 	s := newHarness(t, chaintest.Easy())
 	s.cfg.PoolEvery = 45_000
 	s.start()

@@ -57,7 +57,7 @@ var rules = map[chain.Kind]rule{
 	mempool.Full:            {node.Ignore, true},
 }
 
-func TestVerdictForEveryErrorKind(t *testing.T) {
+func TestEveryErrorKindMapsToExpectedGossipVerdict(t *testing.T) {
 	kinds := slices.Concat(chain.Kinds(), mempool.Kinds())
 	if len(kinds) != len(rules) {
 		t.Errorf("%d kinds, %d rules", len(kinds), len(rules))
@@ -87,7 +87,7 @@ func TestVerdictForEveryErrorKind(t *testing.T) {
 
 // Each kind of error in a body either makes the block id invalid or leads to
 // a request to another peer. It never blames the peer that relayed the block.
-func TestVerdictForEveryBodyError(t *testing.T) {
+func TestBodyErrorInvalidatesBlockOrTriggersRefetch(t *testing.T) {
 	for _, k := range chain.Kinds() {
 		s := newHarness(t, chaintest.Easy())
 		s.Fork("0", "a1")
@@ -104,8 +104,8 @@ func TestVerdictForEveryBodyError(t *testing.T) {
 	}
 }
 
-// TestRejectedUnconfirmedTransactions sends a transaction for each reason to reject it that the node itself checks.
-func TestRejectedUnconfirmedTransactions(t *testing.T) {
+// TestInvalidUnconfirmedTransactionsAreRejected sends a transaction for each reason to reject it that the node itself checks.
+func TestInvalidUnconfirmedTransactionsAreRejected(t *testing.T) {
 	s := newHarness(t, chaintest.Easy())
 	s.Fork("0", "r1", "r2", "r3")
 	s.give("r1", "r2", "r3")
@@ -175,7 +175,7 @@ func TestInvalidHeadersAreRejected(t *testing.T) {
 }
 
 // Bodies that are invalid on their branch make the block id invalid, without blame for the sender.
-func TestContextuallyInvalidBodies(t *testing.T) {
+func TestContextuallyInvalidBodyInvalidatesBlockNotSender(t *testing.T) {
 	p := chaintest.Easy()
 	for k, plan := range map[chain.Kind]func(*harness) *chain.Block{
 		chain.MissingCoin: func(s *harness) *chain.Block {
@@ -222,7 +222,7 @@ func (s *harness) bent(plan chaintest.Plan, change func(*chain.Block)) *chain.Bl
 	return chaintest.Seal(s.p, b)
 }
 
-func TestOrphanTransactionsFollowTheirParents(t *testing.T) {
+func TestOrphanTransactionsAreAcceptedWhenParentsArrive(t *testing.T) {
 	s := newHarness(t, chaintest.Easy())
 	s.Fork("0", "r1", "r2", "r3")
 	s.give("r1", "r2", "r3")
@@ -245,7 +245,7 @@ func TestOrphanTransactionsFollowTheirParents(t *testing.T) {
 	}
 }
 
-func TestOrphanTransactionFollowsABlock(t *testing.T) {
+func TestOrphanTransactionIsAcceptedWhenParentIsMined(t *testing.T) {
 	s := newHarness(t, chaintest.Easy())
 	s.Fork("0", "r1", "r2", "r3")
 	s.give("r1", "r2", "r3")

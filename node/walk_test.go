@@ -61,7 +61,7 @@ func (l *countingStore) node() *Node {
 
 // A long side branch is stored on disk. Requests for its blocks may read only a
 // limited number of entries each, and after a few requests, each gets an answer.
-func TestSideBranchRequestsHaveBoundedReads(t *testing.T) {
+func TestSideBranchRequestsCauseBoundedStoreReads(t *testing.T) {
 	l := settle(chain.Regtest())
 	l.best = l.grow(l.best[0], 60_000)
 	side := l.grow(l.best[10], 50_000)
@@ -115,7 +115,7 @@ func TestSideBranchRequestsHaveBoundedReads(t *testing.T) {
 }
 
 // A locator of the maximum length whose ids are all on another branch must not cost more.
-func TestSideBranchLocatorsHaveBoundedReads(t *testing.T) {
+func TestSideBranchLocatorsCauseBoundedStoreReads(t *testing.T) {
 	l := settle(chain.Regtest())
 	l.best = l.grow(l.best[0], 40_000)
 	a, b := l.grow(l.best[1], 39_000), l.grow(l.best[1], 39_000)
@@ -137,7 +137,7 @@ func TestSideBranchLocatorsHaveBoundedReads(t *testing.T) {
 
 // Walks with cached skips must find the same blocks as walks from
 // parent to parent, even if the skips are deleted again and again.
-func TestAncestorSkipsMatchNaiveWalk(t *testing.T) {
+func TestAncestorLookupWithSkipCacheMatchesNaiveWalk(t *testing.T) {
 	seed := rand.Uint64()
 	r := rand.New(rand.NewPCG(seed, 1))
 	l := settle(chain.Regtest())

@@ -367,7 +367,7 @@ func (w *web) agree() bool {
 	return !slices.ContainsFunc(w.hosts, func(h *host) bool { return h.n.Best().ID != w.hosts[0].n.Best().ID })
 }
 
-func TestInitialSyncOf5000Blocks(t *testing.T) {
+func TestNewNodeSyncsChainOf5000Blocks(t *testing.T) {
 	if testing.Short() {
 		t.Skip("slow")
 	}
@@ -417,7 +417,7 @@ func TestSyncContinuesAfterFullDisk(t *testing.T) {
 	}
 }
 
-func TestSyncOverBadLinks(t *testing.T) {
+func TestSyncCompletesOverUnreliableLinks(t *testing.T) {
 	w := spin(t, chaintest.Easy(), 3, 2)
 	for range 700 {
 		w.hosts[0].mine()

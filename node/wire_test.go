@@ -85,7 +85,7 @@ func TestMessageRoundTrip(t *testing.T) {
 	}
 }
 
-func TestLimitsOfMessages(t *testing.T) {
+func TestMessagesBeyondTheirLimitsAreRejected(t *testing.T) {
 	ids := make([]chain.Hash, 2*node.MaxPoolIDs)
 	for _, q := range []node.Request{
 		{Want: node.WantHeaders, Locator: ids[:node.MaxLocator+1]},
@@ -122,7 +122,7 @@ func TestLimitsOfMessages(t *testing.T) {
 }
 
 // Decoded blocks must not refer to the memory of the answer.
-func TestDecodedBlocksAreCopies(t *testing.T) {
+func TestDecodedBlocksDoNotAliasInputBuffer(t *testing.T) {
 	a := replies()[4]
 	raw := a.Append(nil, node.WantBodies)
 	got, err := node.DecodeAnswer(raw, node.Request{Want: node.WantBodies, IDs: make([]chain.Hash, len(a.Blocks))})
@@ -174,7 +174,7 @@ func malformed(t *testing.T, err error) {
 }
 
 // A false count must not make the decoder allocate much more memory than the message is long.
-func TestDecodeLimitsAllocationForFalseCounts(t *testing.T) {
+func TestDecodeDoesNotOverallocateForForgedItemCounts(t *testing.T) {
 	if testing.Short() {
 		t.Skip("slow")
 	}

@@ -75,7 +75,7 @@ func TestAddressBookRejectsRelayedDNSNames(t *testing.T) {
 
 // Addresses with the fewest failures are dialled first, the delay grows with each failure, and hearsay
 // that never worked is deleted.
-func TestAddressBookDialOrder(t *testing.T) {
+func TestAddressesWithFewestFailuresAreDialledFirst(t *testing.T) {
 	m := newAddrBook(Pace{Retry: time.Second, Far: 8 * time.Second})
 	good, heard := at("/ip4/192.0.2.1/tcp/1"), at("/ip4/192.0.2.2/tcp/1")
 	m.addHearsay(heard, nil)
@@ -109,7 +109,7 @@ func TestAddressBookDialOrder(t *testing.T) {
 	}
 }
 
-func TestAddressRanges(t *testing.T) {
+func TestAddressesAreGroupedIntoIPRanges(t *testing.T) {
 	for addr, want := range map[string]string{
 		"/ip4/203.0.113.9/tcp/1":        "203.0.0.0/16",
 		"/ip4/127.0.0.1/tcp/1":          "",
@@ -132,7 +132,7 @@ func TestAddressRanges(t *testing.T) {
 }
 
 // An address that was tried while the clock was ahead is tried again after a restart.
-func TestAddressBookAfterClockChange(t *testing.T) {
+func TestAddressIsRetriedAfterClockIsSetBack(t *testing.T) {
 	m := newAddrBook(Pace{Retry: time.Second, Far: time.Minute})
 	ahead := time.Now().Add(365 * 24 * time.Hour)
 	raw, err := json.Marshal([]addrEntry{{Addr: at("/ip4/192.0.2.1/tcp/1"), Seen: ahead, Tried: ahead, Fails: 3}})

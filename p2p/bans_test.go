@@ -20,7 +20,7 @@ import (
 
 func until(d time.Duration) Ban { return Ban{Since: time.Now(), Until: time.Now().Add(d)} }
 
-func TestBansByPeerIDAndByAddress(t *testing.T) {
+func TestBansApplyByPeerIDAndByAddress(t *testing.T) {
 	b := newBanList()
 	for _, who := range []string{somebody, "203.0.113.0/24", "2001:db8::7", "198.51.100.9"} {
 		ban := until(time.Hour)
@@ -103,7 +103,7 @@ func TestBansExpireAndAreBounded(t *testing.T) {
 }
 
 // A damaged entry in the saved list does not affect the others.
-func TestDamagedBanIsSkipped(t *testing.T) {
+func TestCorruptEntryInSavedBanListIsSkipped(t *testing.T) {
 	b := newBanList()
 	list := []Ban{until(time.Hour), until(time.Hour)}
 	list[0].Who, list[1].Who = "nobody", "203.0.113.7/32"

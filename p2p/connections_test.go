@@ -41,7 +41,7 @@ func TestMutualDialCountsAsOutbound(t *testing.T) {
 
 // A full node evicts an idle inbound peer for a new one, and the evicted peer does not come back at
 // the cost of another.
-func TestFullNodeAdmitsNewPeer(t *testing.T) {
+func TestNodeAtPeerLimitEvictsIdleInboundPeerForNewOne(t *testing.T) {
 	for _, grace := range []time.Duration{time.Nanosecond, time.Hour} {
 		cfg := eager()
 		cfg.MaxPeers, cfg.Pace.Grace, cfg.Pace.Return = 8, grace, time.Hour
@@ -66,7 +66,7 @@ func TestFullNodeAdmitsNewPeer(t *testing.T) {
 }
 
 // Of the less useful half, the address range with most peers loses the least useful one.
-func TestChooseEvicted(t *testing.T) {
+func TestEvictionPicksLeastUsefulPeerOfLargestIPRange(t *testing.T) {
 	start := time.Now()
 	for _, c := range []struct {
 		want peer.ID
@@ -122,7 +122,7 @@ func named(t *testing.T, key crypto.PrivKey) host.Host {
 
 // A hundred peers that dial us take all slots for inbound peers. The peers that we chose keep theirs,
 // and get a slot again after a disconnection.
-func TestInboundFloodDoesNotEclipse(t *testing.T) {
+func TestInboundFloodDoesNotDisplaceOutboundPeers(t *testing.T) {
 	const attackers = 100
 	cfg := eager()
 	cfg.MaxPeers = 16
@@ -172,7 +172,7 @@ func TestInboundFloodDoesNotEclipse(t *testing.T) {
 
 // No two outbound peers from the address book are in one address range, and no more are dialled than
 // there are slots.
-func TestOutboundPeersAreInDistinctRanges(t *testing.T) {
+func TestOutboundPeersAreInDistinctIPRanges(t *testing.T) {
 	d := &dialer{
 		gater: newConnGater(), connected: newConnectedPeers(0), addrBook: newAddrBook(Pace{}.orDefaults()),
 		slots: newSlots(64), targets: map[string]*target{},
@@ -195,7 +195,7 @@ func TestOutboundPeersAreInDistinctRanges(t *testing.T) {
 	}
 }
 
-func TestInboundAndOutboundSlotSplit(t *testing.T) {
+func TestPeerSlotsAreSplitBetweenInboundAndOutbound(t *testing.T) {
 	for _, c := range []struct{ most, outbound, reserved int }{{64, 8, 8}, {16, 8, 4}, {3, 3, 0}, {1, 1, 0}} {
 		s := newSlots(c.most)
 		if s.outbound != c.outbound || s.reserved != c.reserved {

@@ -18,7 +18,7 @@ type addresslessConn struct{}
 func (addresslessConn) LocalMultiaddr() ma.Multiaddr  { return nil }
 func (addresslessConn) RemoteMultiaddr() ma.Multiaddr { return nil }
 
-func TestGaterAdmitsOutboundPeersWhenFull(t *testing.T) {
+func TestConnectionGaterAdmitsOutboundPeersAtPeerLimit(t *testing.T) {
 	g := newConnGater()
 	g.full = func(p peer.ID) bool { return !g.isNamed(p) }
 	if g.InterceptSecured(network.DirInbound, "a", addresslessConn{}) {
@@ -53,7 +53,7 @@ func TestRedialBackoffDoubles(t *testing.T) {
 	}
 }
 
-func TestFaultScoresDecay(t *testing.T) {
+func TestPeerMisbehaviourScoresDecay(t *testing.T) {
 	l := newMisbehaviourScores()
 	for i := range maxFaults - 1 {
 		if l.addFault("a") {
@@ -79,7 +79,7 @@ func TestFaultScoresDecay(t *testing.T) {
 	}
 }
 
-func TestMessageIDCoversTheTopic(t *testing.T) {
+func TestGossipMessageIDDependsOnTopic(t *testing.T) {
 	id := func(topic, data string) string { return messageID(&pb.Message{Topic: &topic, Data: []byte(data)}) }
 	if id("tx", "x") == id("block", "x") || id("tx", "x") == id("tx", "y") {
 		t.Error("two messages share an id")
@@ -91,7 +91,7 @@ func TestMessageIDCoversTheTopic(t *testing.T) {
 
 // AutoNAT, which has its own host, may dial a connected peer back at any address. No other peer may be
 // dialled that way.
-func TestAutoNATDialBack(t *testing.T) {
+func TestAutoNATMayDialBackOnlyConnectedPeers(t *testing.T) {
 	for _, nat := range []bool{true, false} {
 		cfg := dev()
 		cfg.NAT = nat

@@ -36,7 +36,7 @@ func meets(a, b testPeer) bool {
 	return slices.ContainsFunc(a.Peers(), func(p PeerInfo) bool { return p.Peer == node.Peer(b.host.ID()) })
 }
 
-func TestDHTAddressFilter(t *testing.T) {
+func TestDHTAddressFilterPrefersPublicAddressesAndCapsCount(t *testing.T) {
 	near, far := ma.StringCast("/ip4/127.0.0.1/tcp/1"), ma.StringCast("/ip4/203.0.113.7/tcp/1")
 	if got := usefulAddrs([]ma.Multiaddr{near, far}); len(got) != 1 || !got[0].Equal(far) {
 		t.Errorf("of both: %v", got)

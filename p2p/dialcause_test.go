@@ -11,7 +11,7 @@ import (
 	ma "github.com/multiformats/go-multiaddr"
 )
 
-func TestDialCause(t *testing.T) {
+func TestDialErrorIsMappedToLikelyCause(t *testing.T) {
 	own := []netip.Prefix{netip.MustParsePrefix("127.0.0.0/8"), netip.MustParsePrefix("192.168.1.0/24"), netip.MustParsePrefix("fe80::/64")}
 	for _, c := range []struct {
 		ip   string
@@ -32,7 +32,7 @@ func TestDialCause(t *testing.T) {
 }
 
 // Only the failure of a dial says something about the way to the other computer.
-func TestExplainDial(t *testing.T) {
+func TestOnlyDialErrorsGetConnectivityExplanation(t *testing.T) {
 	addr := ma.StringCast("/ip4/127.0.0.1/tcp/1")
 	if err := explainDial(addr, errStranger); !errors.Is(err, ErrUnreached) || !errors.Is(err, errStranger) || causeOf(err) != "" {
 		t.Errorf("%v", err)

@@ -5,7 +5,7 @@ import (
 	"testing"
 )
 
-func TestForgottenPeerStaysButIsNotDialledAgain(t *testing.T) {
+func TestForgottenPeerStaysConnectedButIsNotRedialled(t *testing.T) {
 	b := startPeer(t, dev())
 	a := startPeer(t, to(eager(), b))
 	awaitGossip(t, a, b)

@@ -152,7 +152,7 @@ func TestOversizedGossipIsRejected(t *testing.T) {
 	mustFail(t, a.PublishBlock(&chain.CompactBlock{Coinbase: &chain.Coinbase{}, Width: 6, Short: make([]uint64, maxGossip/6+1)}), "too long")
 }
 
-func TestTipClaimNeedsValidSignature(t *testing.T) {
+func TestTipAnnouncementNeedsValidSignature(t *testing.T) {
 	key := newKey(t)
 	id, err := peer.IDFromPrivateKey(key)
 	if err != nil {
@@ -194,7 +194,7 @@ func claimOf(p string, counter uint64) node.TipClaim {
 	return node.TipClaim{Peer: node.Peer(p), Counter: counter}
 }
 
-func TestTipClaimsAreRateLimited(t *testing.T) {
+func TestTipAnnouncementsAreRateLimited(t *testing.T) {
 	c := &tipClaimLimits{every: time.Hour, claimers: map[peer.ID]*claimer{}}
 	nobody := func(peer.ID) bool { return false }
 	for i, want := range []struct {
@@ -220,7 +220,7 @@ func TestTipClaimsAreRateLimited(t *testing.T) {
 	}
 }
 
-func TestTipClaimLimitPrefersConnectedPeers(t *testing.T) {
+func TestTipAnnouncementLimitPrefersConnectedPeers(t *testing.T) {
 	c := &tipClaimLimits{every: time.Hour, claimers: map[peer.ID]*claimer{}}
 	friends := func(p peer.ID) bool { return p == "friend" || p == "old friend" }
 	c.allow(claimOf("old friend", 1), friends)
@@ -245,7 +245,7 @@ func TestTipClaimLimitPrefersConnectedPeers(t *testing.T) {
 
 // Claims that name ever new peers are dropped before their signatures are verified: a forged one is only
 // rejected while there is room for another claimer.
-func TestExcessTipClaimsAreDroppedUnverified(t *testing.T) {
+func TestExcessTipAnnouncementsAreDroppedBeforeVerification(t *testing.T) {
 	a := startPeer(t, dev())
 	forged := func(name peer.ID) []byte {
 		c := claimOf(string(name), 1)
@@ -292,7 +292,7 @@ func TestOversizedCompactBlockIsNotDecoded(t *testing.T) {
 
 // Two thousand transactions that are published at once all arrive, over a link that needs seconds for
 // them. Without the limit of PublishTx, gossip would silently drop most.
-func TestPublishTxDeliversBurst(t *testing.T) {
+func TestBurstOfPublishedTransactionsArrivesWithoutLoss(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		const many = 2000
 		a, b := simulatedPair(t, 50*time.Millisecond)
@@ -312,7 +312,7 @@ func TestPublishTxDeliversBurst(t *testing.T) {
 
 // A message that is published again after RepublishAfter arrives again, whenever gossipsub last
 // deleted expired ids: it does that once a minute.
-func TestRepublishedMessageArrives(t *testing.T) {
+func TestRepublishedGossipMessageIsDeliveredAgain(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		a, b := simulatedPair(t, 50*time.Millisecond)
 		const times, pause = 6, 10 * time.Second

@@ -19,7 +19,7 @@ import (
 )
 
 // libp2p's own limits leave room for as many peers as we allow.
-func TestLimitsFollowMaxPeers(t *testing.T) {
+func TestLibp2pResourceLimitsScaleWithMaxPeers(t *testing.T) {
 	for _, most := range []int{1, DefaultMaxPeers, 1000, 5000} {
 		cfg, err := Config{MaxBlock: 1, MaxPeers: most}.orDefaults()
 		if err != nil {
@@ -37,7 +37,7 @@ func TestLimitsFollowMaxPeers(t *testing.T) {
 }
 
 // All peers may share an address, as a class behind one router does, and connect at once.
-func TestPeersBehindOneAddress(t *testing.T) {
+func TestManyPeersCanConnectFromOneIPAddress(t *testing.T) {
 	for _, most := range []int{DefaultMaxPeers, 500} {
 		for _, addr := range []string{"/ip4/203.0.113.7/tcp/9421", "/ip6/2001:db8::7/udp/9421/quic-v1"} {
 			cfg, err := Config{MaxBlock: 1, MaxPeers: most}.orDefaults()
@@ -91,7 +91,7 @@ func TestAllPeersCanRequestConcurrently(t *testing.T) {
 }
 
 // The standard log belongs to the program, which may be a test that runs a node.
-func TestStandardLoggerIsUnchanged(t *testing.T) {
+func TestStartingHostLeavesStandardLoggerUnchanged(t *testing.T) {
 	startPeer(t, dev())
 	if log.Writer() != os.Stderr {
 		t.Error("the standard log no longer writes to stderr")
@@ -119,7 +119,7 @@ func (l *links) Connectedness(peer.ID) network.Connectedness {
 }
 
 // If a peer disconnects during a request, the error is ErrGone, whatever libp2p returns.
-func TestAskReturnsErrGoneOnDisconnect(t *testing.T) {
+func TestRequestReturnsErrGoneIfPeerDisconnects(t *testing.T) {
 	a := startPeer(t, dev())
 	n := &Network{cfg: a.cfg, host: &disconnectingHost{Host: a.host}, protocol: a.protocol}
 	if _, err := n.open(t.Context(), bare(t).ID()); !errors.Is(err, ErrGone) {

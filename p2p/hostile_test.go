@@ -67,7 +67,7 @@ func TestGenesisMismatchIsLoggedOnce(t *testing.T) {
 
 // A peer that opens gossip streams and never completes a message keeps one stream, and other peers are
 // still heard.
-func TestSlowLorisOnGossip(t *testing.T) {
+func TestSlowLorisOnGossipDoesNotBlockOtherPeers(t *testing.T) {
 	a, b := startPeer(t, dev()), startPeer(t, dev())
 	link(t, b, a)
 	h := bare(t)
@@ -94,7 +94,7 @@ func TestSlowLorisOnGossip(t *testing.T) {
 
 // A flood of connections from many peers never takes more slots than there are, and connected peers are
 // still heard.
-func TestConnectionFlood(t *testing.T) {
+func TestConnectionFloodDoesNotExceedPeerLimit(t *testing.T) {
 	cfg := dev()
 	cfg.MaxPeers = 12
 	a, friend := startPeer(t, cfg), startPeer(t, dev())
@@ -163,7 +163,7 @@ func TestGossipQueuesAreBounded(t *testing.T) {
 
 // A peer that opens streams of the hash table and never completes a request keeps as many as one peer may
 // have, and other peers are still answered.
-func TestSlowLorisOnDHT(t *testing.T) {
+func TestSlowLorisOnDHTDoesNotBlockOtherPeers(t *testing.T) {
 	cfg := dev()
 	cfg.DHT = true
 	a, b := startPeer(t, cfg), startPeer(t, cfg)

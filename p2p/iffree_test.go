@@ -9,7 +9,7 @@ import (
 )
 
 // An optional address that is in use is logged, and the node starts without it.
-func TestListenIfFree(t *testing.T) {
+func TestOptionalListenAddressInUseIsLoggedAndSkipped(t *testing.T) {
 	taken, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)

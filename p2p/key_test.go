@@ -35,7 +35,7 @@ func TestIdentityKeyIsCreatedOnce(t *testing.T) {
 	}
 }
 
-func TestDamagedKeyIsNotReplaced(t *testing.T) {
+func TestCorruptIdentityKeyFileIsNotOverwritten(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "host.key")
 	if _, err := LoadKey(path); err != nil {
 		t.Fatal(err)

@@ -75,7 +75,7 @@ func spawn(t *testing.T, keyFile, listen string) (addr string, kill func()) {
 }
 
 // A killed process does not close its connections. The node still reconnects to its successor.
-func TestRedialAfterTheOtherSideIsKilled(t *testing.T) {
+func TestNodeReconnectsAfterPeerProcessIsKilled(t *testing.T) {
 	for name, listen := range map[string]string{"tcp": loopback, "quic": "/ip4/127.0.0.1/udp/0/quic-v1"} {
 		t.Run(name, func(t *testing.T) {
 			keyFile := filepath.Join(t.TempDir(), "host.key")

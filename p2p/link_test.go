@@ -37,7 +37,7 @@ func to(cfg Config, others ...testPeer) Config {
 	return cfg
 }
 
-func TestPeersJoinAndAreDescribed(t *testing.T) {
+func TestConnectedPeersAreListedWithTheirDetails(t *testing.T) {
 	b := startPeer(t, dev())
 	a := startPeer(t, to(dev(), b))
 	awaitGossip(t, a, b)
@@ -58,7 +58,7 @@ func TestPeersJoinAndAreDescribed(t *testing.T) {
 	expectNone(t, a.joined) // once, however many connections there are
 }
 
-func TestDialAddressWithoutPeerID(t *testing.T) {
+func TestTCPAddressCanBeDialledWithoutPeerID(t *testing.T) {
 	b := startPeer(t, dev())
 	where, _, _ := strings.Cut(b.Addrs()[0], "/p2p/")
 	cfg := dev()
@@ -74,7 +74,7 @@ func TestDialAddressWithoutPeerID(t *testing.T) {
 	mustFail(t, a.Connect(t.Context(), "/p2p/"+Name(b.ID())), "no address")
 }
 
-func TestDialOwnAddress(t *testing.T) {
+func TestDiallingOwnAddressReturnsError(t *testing.T) {
 	a := startPeer(t, dev())
 	for _, addr := range []string{a.Addrs()[0], strings.Split(a.Addrs()[0], "/p2p/")[0]} {
 		mustFail(t, a.Connect(t.Context(), addr), "this node itself")
@@ -82,7 +82,7 @@ func TestDialOwnAddress(t *testing.T) {
 }
 
 // A name that leads to this node is dialled again, because it may lead to another node later.
-func TestOwnDNSNameIsRedialled(t *testing.T) {
+func TestDNSNameResolvingToSelfIsDialledAgain(t *testing.T) {
 	a := startPeer(t, dev())
 	port := strings.Split(a.Addrs()[0], "/")[4]
 	if err := a.AddPersistent("localhost:" + port); err != nil {
@@ -141,7 +141,7 @@ func TestPeerJoinsAfterLateProtocolSupport(t *testing.T) {
 
 // A host that speaks our protocol is a peer at once and answers requests, even if it never joins the
 // gossip. But only a peer that settled is added to the address book, and redialled soon when it is lost.
-func TestPeersNeedNoGossipToJoin(t *testing.T) {
+func TestHostWithoutGossipIsAcceptedAsPeer(t *testing.T) {
 	cfg := eager()
 	cfg.Pace.Settle = time.Hour
 	a, h := startPeer(t, cfg), bare(t)
@@ -280,7 +280,7 @@ func TestDisconnectForgetsTheAddress(t *testing.T) {
 	mustFail(t, a.Disconnect("nobody"), "nobody", "neither")
 }
 
-func TestListenPortInUse(t *testing.T) {
+func TestListeningOnPortInUseReturnsError(t *testing.T) {
 	for _, of := range []string{"tcp", "udp"} {
 		t.Run(of, func(t *testing.T) {
 			held := "/ip4/127.0.0.1/tcp/0"
@@ -310,7 +310,7 @@ func freePort(t *testing.T) string {
 	return fmt.Sprintf("/ip4/127.0.0.1/tcp/%d", l.Addr().(*net.TCPAddr).Port)
 }
 
-func TestRedialAfterTheOtherSideRestarts(t *testing.T) {
+func TestNodeReconnectsAfterPeerRestarts(t *testing.T) {
 	key := newKey(t)
 	cfg := eager()
 	cfg.Key = key
@@ -329,7 +329,7 @@ func TestRedialAfterTheOtherSideRestarts(t *testing.T) {
 }
 
 // Without a forced dial, libp2p would refuse to dial again for five seconds, and longer each time.
-func TestRedialDoesNotWaitForLibp2p(t *testing.T) {
+func TestRedialBypassesLibp2pDialBackoff(t *testing.T) {
 	a := startPeer(t, dev())
 	dead := freePort(t) + "/p2p/" + bare(t).ID().String()
 	for range 3 {
@@ -341,7 +341,7 @@ func TestRedialDoesNotWaitForLibp2p(t *testing.T) {
 }
 
 // A host passed to NewOn does not have our connection gater.
-func TestNewOnRefusesPeersWithoutGater(t *testing.T) {
+func TestPeersAreRefusedEvenOnHostWithoutConnectionGater(t *testing.T) {
 	h := bare(t)
 	e := newTestHandler()
 	cfg := dev()
@@ -394,7 +394,7 @@ func TestMaxPeersIsEnforced(t *testing.T) {
 	eventually(t, "the hub has two peers again", func() bool { return len(hub.Peers()) == 2 })
 }
 
-func TestPeersAreRemembered(t *testing.T) {
+func TestSavedPeersAreRedialledAfterRestart(t *testing.T) {
 	b := startPeer(t, eager())
 	cfg := eager()
 	cfg.Key = newKey(t)
@@ -446,7 +446,7 @@ func TestCloseWaitsForTheHandler(t *testing.T) {
 	})
 }
 
-func TestConfigIsChecked(t *testing.T) {
+func TestInvalidConfigIsRejected(t *testing.T) {
 	for name, bend := range map[string]func(*Config){
 		"MaxBlock":       func(c *Config) { c.MaxBlock = 0 },
 		"MaxPeers":       func(c *Config) { c.MaxPeers = -1 },
@@ -463,7 +463,7 @@ func TestConfigIsChecked(t *testing.T) {
 }
 
 // Two real networks run in virtual time, with a round trip of half a second.
-func TestVirtualTime(t *testing.T) {
+func TestPeersCommunicateOverSimulatedLinkInVirtualTime(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		const latency = 250 * time.Millisecond
 		began := time.Now()

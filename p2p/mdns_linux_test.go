@@ -96,7 +96,7 @@ func loopbackOn(t *testing.T, more uint16) {
 }
 
 // Without a router that answers, a node with Config.NAT runs and ends like any other.
-func TestNATWithoutRouter(t *testing.T) {
+func TestNodeWithNATMappingStartsAndStopsWithoutRouter(t *testing.T) {
 	if os.Getenv(alone) == "" {
 		elsewhere(t)
 		return

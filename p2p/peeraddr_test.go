@@ -2,7 +2,7 @@ package p2p
 
 import "testing"
 
-func TestPeerAddresses(t *testing.T) {
+func TestPeerAddressesAreParsedIntoMultiaddrs(t *testing.T) {
 	for text, want := range map[string]string{
 		"192.0.2.1:29421": "/ip4/192.0.2.1/tcp/29421", "[2001:db8::1]:7": "/ip6/2001:db8::1/tcp/7",
 		"node1.example:29421": "/dns/node1.example/tcp/29421", "/ip4/192.0.2.1/tcp/1": "/ip4/192.0.2.1/tcp/1",

@@ -74,7 +74,7 @@ func TestPersistentPeersAreDisconnectedNotBanned(t *testing.T) {
 
 // An automatic ban of an address does not apply to a peer that the user named there. A ban by the user
 // does.
-func TestPersistentPeersAndAddressBans(t *testing.T) {
+func TestOnlyManualAddressBansApplyToPersistentPeers(t *testing.T) {
 	g := newConnGater()
 	addr := ma.StringCast("/ip4/203.0.113.7/tcp/1")
 	ban := until(time.Hour)
@@ -148,7 +148,7 @@ func TestFailedDialKeepsPersistentPeer(t *testing.T) {
 }
 
 // Unban ends the cooldown of a named peer.
-func TestUnbanEndsCooldown(t *testing.T) {
+func TestUnbanEndsReconnectCooldownOfPersistentPeer(t *testing.T) {
 	b := startPeer(t, eager())
 	a := startPeer(t, to(eager(), b))
 	expect(t, a.joined, b.ID())
@@ -210,7 +210,7 @@ func multiaddr(ip string) ma.Multiaddr {
 }
 
 // PersistentPeers reports that a named peer is of another network, until a peer of ours answers there.
-func TestPersistentPeersReportsWrongNetwork(t *testing.T) {
+func TestPersistentPeerOnWrongNetworkIsReported(t *testing.T) {
 	other := eager()
 	other.Genesis = chain.Regtest().GenesisID()
 	other.Pace.Stranger = time.Hour // either side may notice first
@@ -239,7 +239,7 @@ func TestPersistentPeersReportsWrongNetwork(t *testing.T) {
 }
 
 // If the user disconnects a peer while it is being dialled, the dial does not bring it back.
-func TestDisconnectDuringDial(t *testing.T) {
+func TestPeerDisconnectedDuringDialStaysDisconnected(t *testing.T) {
 	a, b := startPeer(t, eager()), startPeer(t, eager())
 	dial, dialling, proceed, reached := a.dialer.dial, make(chan struct{}), make(chan struct{}), make(chan error, 1)
 	a.dialer.dial = func(one target) (peer.ID, error) {

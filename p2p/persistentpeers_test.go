@@ -92,7 +92,7 @@ func TestInboundPersistentPeerIsMatchedByAddress(t *testing.T) {
 }
 
 // A peer that joins our gossip but does not answer requests is not reported as one of another network.
-func TestGossipOnlyPeerIsNotWrongNetwork(t *testing.T) {
+func TestGossipOnlyPeerIsNotReportedAsWrongNetwork(t *testing.T) {
 	h := bare(t)
 	cfg := eager()
 	cfg.Peers = []string{fullAddr(h.Addrs()[0], h.ID())}
@@ -156,7 +156,7 @@ func TestSignedGossipDoesNotBanPeer(t *testing.T) {
 }
 
 // A peer with two addresses remains persistent when the user removes one of them.
-func TestOneOfTwoAddressesIsRemoved(t *testing.T) {
+func TestPeerStaysPersistentIfOneOfTwoAddressesIsRemoved(t *testing.T) {
 	a, b := startPeer(t, eager()), startPeer(t, eager())
 	full := b.Addrs()[0]
 	bare, _, _ := strings.Cut(full, "/p2p/")

@@ -111,7 +111,7 @@ func TestSlowReaderDoesNotBlockOtherPeers(t *testing.T) {
 
 // A flood of pings is answered no faster than the rate limit allows, and neither is a flood of streams of
 // unknown protocols.
-func TestOtherProtocolsAreRateLimited(t *testing.T) {
+func TestPingsAndUnknownProtocolsAreRateLimited(t *testing.T) {
 	const pings, streams = 4000, 500
 	for name, flood := range map[string]struct {
 		cost  int

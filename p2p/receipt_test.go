@@ -13,7 +13,7 @@ import (
 
 var poolRequest = node.Request{Want: node.WantPool}
 
-func TestReceiptPrecedesLateAnswer(t *testing.T) {
+func TestSlowRequestIsAcknowledgedBeforeItIsAnswered(t *testing.T) {
 	for _, listen := range []string{loopback, "/ip4/127.0.0.1/udp/0/quic-v1"} {
 		cfg := dev()
 		cfg.Listen = []string{listen}
@@ -39,7 +39,7 @@ func TestReceiptPrecedesLateAnswer(t *testing.T) {
 	}
 }
 
-func TestCancelledRequestStopsItsAnswer(t *testing.T) {
+func TestCancellingRequestCancelsRemoteHandler(t *testing.T) {
 	a, b := startPeer(t, dev()), startPeer(t, dev())
 	link(t, a, b)
 	asking, cancel := context.WithCancel(t.Context())
@@ -59,7 +59,7 @@ func TestCancelledRequestStopsItsAnswer(t *testing.T) {
 }
 
 // Whichever side drops a message, the sender of the request learns nothing until its usual timeout.
-func TestLoseIsSilent(t *testing.T) {
+func TestInjectedMessageLossIsNoticedOnlyByTimeout(t *testing.T) {
 	cfg := dev()
 	cfg.Pace.First = hasty().Pace.First
 	a, b := startPeer(t, cfg), startPeer(t, cfg)
@@ -75,7 +75,7 @@ func TestLoseIsSilent(t *testing.T) {
 	}
 }
 
-func TestMalformedProgressIsAFault(t *testing.T) {
+func TestMalformedAcknowledgementCountsAsMisbehaviour(t *testing.T) {
 	for name, reply := range map[string][]byte{"two receipts": {0, 0, 1, 1, 0}, "unknown byte": {2, 1, 0}, "only a receipt": {0}} {
 		a, h := startPeer(t, hasty()), bare(t)
 		h.SetStreamHandler(a.protocol, say(nil, true))

@@ -17,7 +17,7 @@ import (
 
 // TLS is our last choice, because it fails if the clocks differ much. Hosts with libp2p's defaults, which
 // offer it first, can still connect to us, and we to them.
-func TestSecurityIsNegotiated(t *testing.T) {
+func TestSecureTransportIsNegotiatedWithTLSAsLastChoice(t *testing.T) {
 	a, h := startPeer(t, dev()), bare(t)
 	if err := a.Connect(t.Context(), fullAddr(h.Addrs()[0], h.ID())); err != nil {
 		t.Fatal(err)
@@ -33,7 +33,7 @@ func TestSecurityIsNegotiated(t *testing.T) {
 }
 
 // PersistentPeers reports the clock of a peer that only speaks TLS and is three hours ahead.
-func TestClockMoreThanAnHourOff(t *testing.T) {
+func TestLargeClockSkewOfTLSOnlyPeerIsReported(t *testing.T) {
 	key := newKey(t)
 	id, err := peer.IDFromPrivateKey(key)
 	if err != nil {

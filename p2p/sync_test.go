@@ -66,7 +66,7 @@ func TestEveryRequestTypeIsAnswered(t *testing.T) {
 }
 
 // The largest possible answer passes all limits.
-func TestLargestAnswer(t *testing.T) {
+func TestLargestPossibleResponseIsDelivered(t *testing.T) {
 	cfg := dev()
 	cfg.MaxBlock = chain.Main().MaxBlock
 	a, b := startPeer(t, cfg), startPeer(t, cfg)
@@ -91,7 +91,7 @@ func TestLargestAnswer(t *testing.T) {
 	}
 }
 
-func TestAskWithoutConnection(t *testing.T) {
+func TestRequestWithoutConnectionReturnsError(t *testing.T) {
 	a := startPeer(t, dev())
 	_, err := a.Ask(t.Context(), node.Peer(bare(t).ID()), node.Request{Want: node.WantPool})
 	if !errors.Is(err, ErrGone) {
@@ -120,7 +120,7 @@ func framed(payload []byte) []byte {
 }
 
 // A peer that speaks our protocol answers with these bytes.
-func TestMalformedAnswers(t *testing.T) {
+func TestMalformedResponsesFailTheRequest(t *testing.T) {
 	pool := node.Request{Want: node.WantPool}
 	long := framed(chain.AppendHashes(nil, make([]chain.Hash, node.MaxPoolIDs)))
 	for name, liar := range map[string]struct {
@@ -169,7 +169,7 @@ func say(bytes []byte, end bool) func(network.Stream) {
 }
 
 // A peer opens a stream, sends these bytes and waits.
-func TestMalformedRequests(t *testing.T) {
+func TestMalformedRequestsAreResetWithoutCallingHandler(t *testing.T) {
 	pool := (&node.Request{Want: node.WantPool}).Append(nil)
 	for name, rude := range map[string]struct {
 		bytes []byte
@@ -259,7 +259,7 @@ func TestHandlerErrorsDoNotPenalisePeer(t *testing.T) {
 }
 
 // Requests of a peer beyond the limit that we serve at once are refused. Our own requests wait instead.
-func TestConcurrentRequestLimit(t *testing.T) {
+func TestConcurrentRequestsPerPeerAreLimited(t *testing.T) {
 	a, b := startPeer(t, dev()), startPeer(t, dev())
 	link(t, a, b)
 	hold := make(chan struct{})
@@ -309,7 +309,7 @@ func TestConcurrentRequestLimit(t *testing.T) {
 	}
 }
 
-func TestAskStopsOnCancelAndClose(t *testing.T) {
+func TestPendingRequestEndsOnCancelAndOnClose(t *testing.T) {
 	a, b := startPeer(t, dev()), startPeer(t, dev())
 	link(t, a, b)
 	asked := make(chan struct{}, 8)
@@ -339,7 +339,7 @@ func TestAskStopsOnCancelAndClose(t *testing.T) {
 	}
 }
 
-func TestRepeatedFaultsBanPeer(t *testing.T) {
+func TestRepeatedMisbehaviourBansPeer(t *testing.T) {
 	a, b := startPeer(t, dev()), startPeer(t, dev())
 	link(t, a, b)
 	for range maxFaults - 1 {

@@ -14,7 +14,7 @@ import (
 	"cairn/node"
 )
 
-func TestVanishedDependsOnCauseAndSilence(t *testing.T) {
+func TestPeerIsReportedLostDependingOnCloseCauseAndSilence(t *testing.T) {
 	now, earlier := time.Now(), time.Now().Add(-2*maxSilence)
 	reset := &net.OpError{Op: "read", Err: os.NewSyscallError("read", syscall.ECONNRESET)}
 	for name, c := range map[string]struct {
@@ -63,7 +63,7 @@ func watchDeparture(t *testing.T, addr string) departures {
 	return d
 }
 
-func TestVanishedIsNotCalledForAClose(t *testing.T) {
+func TestPeerThatClosesCleanlyIsNotReportedLost(t *testing.T) {
 	for name, listen := range map[string]string{"tcp": loopback, "quic": "/ip4/127.0.0.1/udp/0/quic-v1"} {
 		t.Run(name, func(t *testing.T) {
 			cfg := dev()
@@ -77,7 +77,7 @@ func TestVanishedIsNotCalledForAClose(t *testing.T) {
 }
 
 // The operating system closes the TCP connections of a killed process.
-func TestVanishedIsNotCalledForAKilledTCPPeer(t *testing.T) {
+func TestKilledTCPPeerIsNotReportedLost(t *testing.T) {
 	addr, kill := spawn(t, filepath.Join(t.TempDir(), "host.key"), loopback)
 	d := watchDeparture(t, addr)
 	kill()

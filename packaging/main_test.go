@@ -73,7 +73,7 @@ func unzip(t *testing.T, data []byte) io.Reader {
 	return r
 }
 
-func TestArchiveContents(t *testing.T) {
+func TestArchivesContainExpectedFilesAndModes(t *testing.T) {
 	names, _ := list(t, unzip(t, packed(t, "a-1.tar.gz")))
 	if want := []string{"a-1/LICENSE 644 0", "a-1/bin/cairn 755 0"}; !slices.Equal(names, want) {
 		t.Errorf("%q", names)
@@ -86,7 +86,7 @@ func TestArchiveContents(t *testing.T) {
 }
 
 // All digests in the image are right, and the program's user can write to /data.
-func TestContainerImage(t *testing.T) {
+func TestContainerImageHasValidDigestsAndWritableDataDir(t *testing.T) {
 	_, files := list(t, bytes.NewReader(packed(t, "a.oci.tar")))
 	find := func(d descriptor) []byte {
 		sum := strings.TrimPrefix(d.Digest, "sha256:")

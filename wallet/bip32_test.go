@@ -27,7 +27,7 @@ func indexes(t *testing.T, path string) (list []uint32) {
 	return list
 }
 
-func TestBIP32Vectors(t *testing.T) {
+func TestKeyDerivationMatchesBIP32Vectors(t *testing.T) {
 	text, err := os.ReadFile("testdata/bip32.txt")
 	if err != nil {
 		t.Fatal(err)

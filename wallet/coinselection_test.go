@@ -11,7 +11,7 @@ import (
 )
 
 // Two coins cover the payment exactly, while one larger coin would need change.
-func TestSelectionAvoidsChange(t *testing.T) {
+func TestCoinSelectionPrefersExactMatchOverChangeOutput(t *testing.T) {
 	exact := fee(1000, chain.TxSize(2, 1, 0))
 	list := coins(9*chain.CRN, 2*chain.CRN, 3*chain.CRN+exact, 4*chain.CRN)
 	tx, s := build(t, wallet.Request{Coins: list, To: pay(5 * chain.CRN), FeeRate: 1000})
@@ -22,7 +22,7 @@ func TestSelectionAvoidsChange(t *testing.T) {
 
 // Without change, the excess can be as high as the cost of change: the
 // fee for an output of 40 bytes now and an input of 140 bytes later.
-func TestMaximumExcessWithoutChange(t *testing.T) {
+func TestOverpaidFeeWithoutChangeIsAtMostCostOfChange(t *testing.T) {
 	exact := fee(1000, chain.TxSize(1, 1, 0))
 	for _, c := range []struct {
 		over   chain.Amount
@@ -36,7 +36,7 @@ func TestMaximumExcessWithoutChange(t *testing.T) {
 	}
 }
 
-func TestDrawDeterminesChangePosition(t *testing.T) {
+func TestRandomValueDeterminesPositionOfChangeOutput(t *testing.T) {
 	seen := map[int]int{}
 	for draw := range uint64(30) {
 		to := []chain.Output{{Value: 1, To: them}, {Value: 2, To: them}}
@@ -109,7 +109,7 @@ func largestFirst(r wallet.Request, due chain.Amount) (waste chain.Amount, pays 
 
 // A payment has no change exactly if there is a selection that needs none. It then has the
 // smallest possible excess, and never wastes more than selecting the largest coins first.
-func TestSelectionIsOptimal(t *testing.T) {
+func TestCoinSelectionFindsBestChangelessSolution(t *testing.T) {
 	exact, changed := 0, 0
 	rapid.Check(t, func(t *rapid.T) {
 		r := drawTight(t)

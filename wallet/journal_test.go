@@ -20,7 +20,7 @@ func records(t testing.TB, w *wallet.Wallet) []wallet.Record {
 	return list
 }
 
-func TestJournal(t *testing.T) {
+func TestJournalKeepsPaymentsDespiteIncompleteLine(t *testing.T) {
 	w := create(t, "dev", about)
 	if list := records(t, w); len(list) != 0 {
 		t.Fatalf("%+v", list)
@@ -49,7 +49,7 @@ func TestJournal(t *testing.T) {
 }
 
 // Miners can confirm payments that are larger than mempools accept.
-func TestJournalHoldsLargePayments(t *testing.T) {
+func TestJournalStoresPaymentsLargerThanMempoolLimit(t *testing.T) {
 	w := create(t, "dev", about)
 	tx := &chain.Tx{Inputs: make([]chain.Input, 1), Outputs: make([]chain.Output, 20_000)}
 	if err := w.Record(wallet.Record{Tx: tx}); err != nil {
@@ -60,7 +60,7 @@ func TestJournalHoldsLargePayments(t *testing.T) {
 	}
 }
 
-func TestJournalReturnsTheNewestFirst(t *testing.T) {
+func TestJournalReturnsNewestPaymentsFirst(t *testing.T) {
 	w, err := wallet.Create(filepath.Join(t.TempDir(), "w.json"), "dev", wallet.PrefundedMnemonic, "", wallet.Options{NoPassphrase: true})
 	if err != nil {
 		t.Fatal(err)

@@ -19,7 +19,7 @@ func derive(t testing.TB, mnemonic, network string) *wallet.Keys {
 }
 
 // BIP86, "Test vectors": the account key and the internal (untweaked) keys.
-func TestBIP86Vectors(t *testing.T) {
+func TestKeyDerivationMatchesBIP86Vectors(t *testing.T) {
 	keys := derive(t, about, "main")
 	const account = "xpub6BgBgsespWvERF3LHQu6CnqdvfEvtMcQjYrcRzx53QJjSxarj2afYWcLteoGVky7D3UKDP9QyrLprQ3VCECoY49yfdDEHGCtMMj92pReUsQ"
 	if got := keys.Account().String(); got != account {
@@ -59,7 +59,7 @@ func TestPrefundedKeysMatchKnownValues(t *testing.T) {
 }
 
 // The genesis blocks of dev and regtest pay to the keys that this package returns.
-func TestGenesisPaysPrefunded(t *testing.T) {
+func TestGenesisBlocksPayToPrefundedKeys(t *testing.T) {
 	for _, p := range []*chain.Params{chain.Dev(), chain.Regtest()} {
 		outs := p.Genesis.Coinbase.Outputs
 		keys := wallet.Prefunded()
@@ -113,7 +113,7 @@ func TestAccountAddressesMatchPrivateKeys(t *testing.T) {
 	}
 }
 
-func TestParseAccountRefuses(t *testing.T) {
+func TestParseAccountRejectsInvalidKeys(t *testing.T) {
 	const xprv = "xprv9xgqHN7yz9MwCkxsBPN5qetuNdQSUttZNKw1dcYTV4mkaAFiBVGQziHs3NRSWMkCzvgjEe3n9xV8oYywvM8at9yRqyaZVz6TYYhX98VjsUk"
 	const root = "xpub661MyMwAqRbcFkPHucMnrGNzDwb6teAX1RbKQmqtEF8kK3Z7LZ59qafCjB9eCRLiTVG3uxBxgKvRgbubRhqSKXnGGb1aoaqLrpMBDrVxga8"
 	good := derive(t, about, "main").Account().String()

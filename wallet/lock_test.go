@@ -21,7 +21,7 @@ func open(t testing.TB, path string) *wallet.Wallet {
 }
 
 // Programs that ask for an address at the same time get different ones.
-func TestConcurrentNextAddress(t *testing.T) {
+func TestConcurrentNextAddressCallsGetDistinctAddresses(t *testing.T) {
 	const programs, each = 8, 5
 	path := create(t, "dev", about).Path()
 	var g errgroup.Group
@@ -54,7 +54,7 @@ func TestConcurrentNextAddress(t *testing.T) {
 }
 
 // While a Wallet holds the lock, others cannot use the file. Lock reads the changes that others made before.
-func TestLock(t *testing.T) {
+func TestLockExcludesOthersAndReloadsWalletFile(t *testing.T) {
 	mine := create(t, "dev", about)
 	other := open(t, mine.Path())
 	next(t, other, wallet.Change)

@@ -58,7 +58,7 @@ func TestWordListMatchesBIP39(t *testing.T) {
 	}
 }
 
-func TestBIP39Vectors(t *testing.T) {
+func TestMnemonicAndSeedMatchBIP39Vectors(t *testing.T) {
 	vectors := lines(t, "bip39.txt")
 	if len(vectors) != 24*3 {
 		t.Fatalf("%d lines, want 24 vectors of 3", len(vectors))
@@ -78,7 +78,7 @@ func TestBIP39Vectors(t *testing.T) {
 }
 
 // A composed and a decomposed form of the same passphrase must give the same seed, because BIP39 requires NFKD.
-func TestSeedNormalizes(t *testing.T) {
+func TestSeedNormalizesPassphraseToNFKD(t *testing.T) {
 	composed, err := wallet.Seed(about, "caf\u00e9")
 	if err != nil {
 		t.Fatal(err)
@@ -92,7 +92,7 @@ func TestSeedNormalizes(t *testing.T) {
 	}
 }
 
-func TestMnemonicErrorsNameTheFault(t *testing.T) {
+func TestInvalidMnemonicErrorsSayWhatIsWrong(t *testing.T) {
 	for _, c := range []struct{ name, words, says string }{
 		{"empty", "", "0 words"},
 		{"one word", "zoo", "1 word;"},
@@ -135,7 +135,7 @@ func TestNewMnemonic(t *testing.T) {
 	}
 }
 
-func TestEntropyUndoesMnemonic(t *testing.T) {
+func TestEntropyRoundTripsThroughMnemonic(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		size := 4 * rapid.IntRange(4, 8).Draw(t, "words of 32 bits")
 		entropy := rapid.SliceOfN(rapid.Byte(), size, size).Draw(t, "entropy")

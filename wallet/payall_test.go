@@ -9,7 +9,7 @@ import (
 )
 
 // BuildAll spends every coin exactly once, however many there are.
-func TestBuildAllSplitsPayments(t *testing.T) {
+func TestBuildAllSpendsEveryCoinOnceAcrossTransactions(t *testing.T) {
 	const each = 50 * chain.CRN
 	for _, n := range []int{1, 713, 714, 1426, 1427, 10_000} {
 		var many []chain.Coin
@@ -38,7 +38,7 @@ func TestBuildAllSplitsPayments(t *testing.T) {
 }
 
 // BuildAll does not spend coins whose value does not cover another transaction, and returns them as dust.
-func TestBuildAllReturnsDust(t *testing.T) {
+func TestBuildAllLeavesDustUnspentAndReportsIt(t *testing.T) {
 	var many []chain.Coin
 	for i := range 713 {
 		many = append(many, coin(i, chain.CRN))

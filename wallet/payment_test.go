@@ -71,7 +71,7 @@ func TestBuildSpendsTheLargestCoins(t *testing.T) {
 
 // At 1000 grains per 1000 bytes, spending a coin costs 140 grains.
 // So change of 140 is worthless, and 141 is worth one grain.
-func TestChangeMustBeWorthItsFee(t *testing.T) {
+func TestChangeOutputIsOmittedIfNotWorthItsSpendingFee(t *testing.T) {
 	with, spend := chain.Amount(chain.TxSize(1, 2, 0)), chain.Amount(140)
 	for _, c := range []struct{ rest, change chain.Amount }{
 		{with + spend - 1, 0},
@@ -85,7 +85,7 @@ func TestChangeMustBeWorthItsFee(t *testing.T) {
 	}
 }
 
-func TestBuildAll(t *testing.T) {
+func TestSendingEverythingSkipsCoinsNotWorthTheirFee(t *testing.T) {
 	tx, s := build(t, wallet.Request{
 		Coins: coins(100, 2*chain.CRN, 140, 141, chain.CRN), To: pay(0), All: true, FeeRate: 1000,
 	})
@@ -97,7 +97,7 @@ func TestBuildAll(t *testing.T) {
 	}
 }
 
-func TestBuildWithoutFee(t *testing.T) {
+func TestBuildAllowsZeroFeeRate(t *testing.T) {
 	tx, s := build(t, wallet.Request{Coins: coins(1), To: pay(1)})
 	if s.Fee != 0 || s.Change != 0 || len(tx.Outputs) != 1 {
 		t.Errorf("%+v", s)
@@ -123,7 +123,7 @@ func TestBuildSkipsImmatureCoins(t *testing.T) {
 	}
 }
 
-func TestInsufficientFundsMessage(t *testing.T) {
+func TestInsufficientFundsErrorExplainsShortfall(t *testing.T) {
 	later := coin(9, 7*chain.CRN)
 	later.Coinbase, later.Height = true, 98
 	r := wallet.Request{
@@ -142,7 +142,7 @@ func TestInsufficientFundsMessage(t *testing.T) {
 	}
 }
 
-func TestBuildRefuses(t *testing.T) {
+func TestBuildRejectsInvalidPaymentRequests(t *testing.T) {
 	rich := coins(5*chain.CRN, 5*chain.CRN)
 	offCurve := chain.Address(bytes.Repeat([]byte{0xff}, 32))
 	for _, c := range []struct {
@@ -173,7 +173,7 @@ func TestBuildRefuses(t *testing.T) {
 
 // A thousand small coins do not fit into one transaction. The error
 // says how much can be paid at once, and that amount is then accepted.
-func TestTooManyCoinsForOnePayment(t *testing.T) {
+func TestTooManyCoinsErrorStatesLargestPayableAmount(t *testing.T) {
 	const each = 1000
 	var many []chain.Coin
 	for i := range 1000 {
@@ -209,7 +209,7 @@ func TestTooManyCoinsForOnePayment(t *testing.T) {
 }
 
 // Build must not panic or overflow, even if a node reports impossible coins.
-func TestBuildWithImpossibleAmounts(t *testing.T) {
+func TestBuildDoesNotOverflowOnImpossibleAmounts(t *testing.T) {
 	for _, list := range [][]chain.Coin{
 		coins(math.MaxUint64, math.MaxUint64), coins(chain.MaxAmount, chain.MaxAmount), coins(0, 0),
 	} {
@@ -227,7 +227,7 @@ func TestBuildWithImpossibleAmounts(t *testing.T) {
 }
 
 // A payment from a wallet's coins must be valid on the wallet's network, and only there.
-func TestSignedPaymentIsAccepted(t *testing.T) {
+func TestSignedPaymentIsValidOnlyOnItsOwnNetwork(t *testing.T) {
 	w := create(t, "dev", about)
 	var mine []chain.Coin
 	for i := range 5 {
@@ -268,7 +268,7 @@ func TestSignedPaymentIsAccepted(t *testing.T) {
 	}
 }
 
-func TestSignWithoutTheKey(t *testing.T) {
+func TestSignFailsWithoutKeyAndLeavesTransactionUnchanged(t *testing.T) {
 	tx, _ := build(t, wallet.Request{Coins: coins(chain.CRN), To: pay(1), FeeRate: 1})
 	err := derive(t, zoo, "dev").Sign(tx, chain.Dev().GenesisID())
 	if err == nil || !strings.Contains(err.Error(), us.String()) {

@@ -53,7 +53,7 @@ func TestReplacementFeeComesFromTheChange(t *testing.T) {
 	}
 }
 
-func TestReplacementPaysTheRequestedRate(t *testing.T) {
+func TestReplacementPaysRequestedFeeRate(t *testing.T) {
 	_, r := waiting(t, 3*chain.CRN, 5*chain.CRN)
 	r.FeeRate = 7777
 	if tx, s := replace(t, r); s.Fee != fee(7777, tx.Size()) {
@@ -62,7 +62,7 @@ func TestReplacementPaysTheRequestedRate(t *testing.T) {
 }
 
 // If a payment has no change, its replacement spends another coin for the fee, and has change.
-func TestReplacementSpendsAnotherCoin(t *testing.T) {
+func TestReplacementAddsInputIfPaymentHasNoChange(t *testing.T) {
 	exact := fee(1000, chain.TxSize(1, 1, 4))
 	old, r := waiting(t, 3*chain.CRN, 3*chain.CRN+exact)
 	if len(old.Outputs) != 1 || r.Back >= 0 {
@@ -86,7 +86,7 @@ func TestReplacementSpendsAnotherCoin(t *testing.T) {
 }
 
 // The largest payment has no room for another coin, but can be cancelled.
-func TestLargestPaymentCannotSpendAnotherCoin(t *testing.T) {
+func TestMaximumSizePaymentCannotAddInputButCanBeCancelled(t *testing.T) {
 	var many []chain.Coin
 	for i := range 713 {
 		many = append(many, coin(i, chain.CRN))
@@ -100,7 +100,7 @@ func TestLargestPaymentCannotSpendAnotherCoin(t *testing.T) {
 	replace(t, r)
 }
 
-func TestCancelPaysOurselves(t *testing.T) {
+func TestCancellationPaysBackToOwnWallet(t *testing.T) {
 	old, r := waiting(t, 3*chain.CRN, 2*chain.CRN, 2*chain.CRN)
 	r.Cancel = true
 	tx, s := replace(t, r)
@@ -112,7 +112,7 @@ func TestCancelPaysOurselves(t *testing.T) {
 	}
 }
 
-func TestReplaceRefuses(t *testing.T) {
+func TestReplaceRejectsInvalidFeeOrChangeAddress(t *testing.T) {
 	_, r := waiting(t, 3*chain.CRN, 5*chain.CRN)
 	dear := r
 	dear.FeeRate = wallet.MaxFeeRate + 1
@@ -132,7 +132,7 @@ func TestReplaceRefuses(t *testing.T) {
 }
 
 // The mempool must accept every replacement, and would reject it if the fee were one grain lower.
-func TestPoolAcceptsReplacements(t *testing.T) {
+func TestMempoolAcceptsReplacementsAtMinimumFee(t *testing.T) {
 	keys := derive(t, wallet.PrefundedMnemonic, "dev")
 	rapid.Check(t, func(t *rapid.T) {
 		r := drawRequest(t)

@@ -103,7 +103,7 @@ func TestFileContainsNoPlaintextSecrets(t *testing.T) {
 	}
 }
 
-func TestPassphrases(t *testing.T) {
+func TestWalletNeedsCorrectPassphraseUnlessUnencrypted(t *testing.T) {
 	w := create(t, "dev", about)
 	for _, wrong := range []string{"", "Correct horse", passphrase + " "} {
 		if _, err := w.Unlock(wrong); !errors.Is(err, wallet.ErrPassphrase) {
@@ -126,7 +126,7 @@ func TestPassphrases(t *testing.T) {
 	}
 }
 
-func TestCreateRefuses(t *testing.T) {
+func TestCreateRejectsInvalidInputAndLeavesNoFile(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "wallet")
 	for name, try := range map[string]func() (*wallet.Wallet, error){
 		"no network":  func() (*wallet.Wallet, error) { return wallet.Create(path, "", about, passphrase, quick) },
@@ -145,7 +145,7 @@ func TestCreateRefuses(t *testing.T) {
 }
 
 // Create must not change an existing file.
-func TestCreateDoesNotOverwrite(t *testing.T) {
+func TestCreateDoesNotOverwriteExistingFile(t *testing.T) {
 	for name, text := range map[string]string{
 		"a wallet": string(read(t, create(t, "dev", zoo).Path())), "a letter": "Dear Ann,", "nothing": "",
 	} {
@@ -161,7 +161,7 @@ func TestCreateDoesNotOverwrite(t *testing.T) {
 }
 
 // If several programs create the same wallet at the same time, one succeeds and the others get ErrExists.
-func TestCreateRace(t *testing.T) {
+func TestOnlyOneOfConcurrentCreateCallsSucceeds(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "wallet")
 	const programs = 8
 	results := make(chan error, programs)
@@ -189,7 +189,7 @@ func TestCreateRace(t *testing.T) {
 }
 
 // By default, each guess of a passphrase must cost an attacker at least 2¹⁸ rounds of scrypt.
-func TestDefaultWorkFactor(t *testing.T) {
+func TestDefaultScryptWorkFactorIsAtLeast18(t *testing.T) {
 	if testing.Short() {
 		t.Skip("takes a second of scrypt")
 	}
@@ -213,7 +213,7 @@ func TestDefaultWorkFactor(t *testing.T) {
 	}
 }
 
-func TestOpenErrors(t *testing.T) {
+func TestOpenRejectsMissingOrInvalidWalletFiles(t *testing.T) {
 	good := string(read(t, create(t, "dev", about).Path()))
 	for _, c := range []struct {
 		name, text string
@@ -255,7 +255,7 @@ func TestOpenErrors(t *testing.T) {
 	}
 }
 
-func TestTruncatedAtEveryLength(t *testing.T) {
+func TestTruncatedWalletFileIsRejected(t *testing.T) {
 	w := create(t, "dev", about)
 	whole := read(t, w.Path())
 	path := filepath.Join(t.TempDir(), "wallet")
@@ -276,7 +276,7 @@ func TestTruncatedAtEveryLength(t *testing.T) {
 
 // A flipped bit must be detected when the wallet is opened or unlocked,
 // or have no effect. It must never cause a panic or give other keys.
-func TestDamageNeverGivesOtherKeys(t *testing.T) {
+func TestCorruptWalletFileNeverYieldsWrongKeys(t *testing.T) {
 	w := create(t, "dev", about)
 	whole, want := read(t, w.Path()), w.Account().String()
 	path := filepath.Join(t.TempDir(), "wallet")
@@ -300,7 +300,7 @@ func TestDamageNeverGivesOtherKeys(t *testing.T) {
 
 // A file with the words of one wallet and the account key of another
 // must be rejected: coins mined to its addresses could never be spent.
-func TestUnlockRefusesAnotherAccount(t *testing.T) {
+func TestUnlockRejectsAccountKeyNotMatchingMnemonic(t *testing.T) {
 	w, other := create(t, "dev", about), create(t, "dev", zoo)
 	text := strings.Replace(string(read(t, w.Path())), w.Account().String(), other.Account().String(), 1)
 	write(t, w.Path(), []byte(text))
@@ -313,7 +313,7 @@ func TestUnlockRefusesAnotherAccount(t *testing.T) {
 	}
 }
 
-func TestForRefusesAnotherNetwork(t *testing.T) {
+func TestWalletRefusesUseOnAnotherNetwork(t *testing.T) {
 	w := create(t, "dev", about)
 	if err := w.For("dev"); err != nil {
 		t.Error(err)
@@ -352,7 +352,7 @@ func TestNextAddress(t *testing.T) {
 }
 
 // If two programs have opened the same wallet, each continues from the counters of the other.
-func TestCountersAreSharedBetweenProcesses(t *testing.T) {
+func TestAddressCountersAreSharedBetweenProcesses(t *testing.T) {
 	one := create(t, "dev", about)
 	two, err := wallet.Open(one.Path())
 	if err != nil {
@@ -408,7 +408,7 @@ func TestSaveKeepsSymbolicLinks(t *testing.T) {
 	}
 }
 
-func TestDiscover(t *testing.T) {
+func TestDiscoverFindsUsedAddressesWithinGapLimit(t *testing.T) {
 	w := create(t, "dev", about)
 	used := map[chain.Address]bool{}
 	for _, i := range []uint32{0, 7, 26, 45} { // gaps of 19 addresses at most

@@ -19,7 +19,7 @@ func TestKeysOwnThePrefundedCoins(t *testing.T) {
 	}
 }
 
-func TestBlocksAreValid(t *testing.T) {
+func TestGeneratedBlocksAreValid(t *testing.T) {
 	for _, p := range []*chain.Params{chain.Regtest(), Easy(), Retargeting()} {
 		t.Run(p.Name, func(t *testing.T) {
 			l := Open(p)
@@ -40,7 +40,7 @@ func TestBlocksAreValid(t *testing.T) {
 	}
 }
 
-func TestEqualPlansGiveEqualBlocks(t *testing.T) {
+func TestBlockGenerationIsDeterministic(t *testing.T) {
 	p := Easy()
 	root := p.GenesisState()
 	a := Next(p, root, Address(0))
@@ -58,7 +58,7 @@ func TestEqualPlansGiveEqualBlocks(t *testing.T) {
 	}
 }
 
-func TestRetargetingWorkFollowsBlockTimes(t *testing.T) {
+func TestFasterBlocksHaveMoreWorkOnRetargetingNetwork(t *testing.T) {
 	p := Retargeting()
 	fast, slow := Open(p), Open(p)
 	for range 200 {
@@ -70,7 +70,7 @@ func TestRetargetingWorkFollowsBlockTimes(t *testing.T) {
 	}
 }
 
-func TestPayPanicsOnACoinTooSmall(t *testing.T) {
+func TestPayPanicsIfCoinDoesNotCoverPayment(t *testing.T) {
 	defer func() {
 		if recover() == nil {
 			t.Error("paid more than there was")

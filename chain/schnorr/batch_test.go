@@ -41,7 +41,7 @@ func agree(t testing.TB, name string, all []Signed) {
 	}
 }
 
-func TestBatchesOfAnySize(t *testing.T) {
+func TestValidBatchesOfAnySizeVerify(t *testing.T) {
 	all := signed(t, 400)
 	for _, n := range []int{0, 1, 2, 3, 4, 5, 6, 7, 8, 9, 15, 16, 17, 31, 64, 100, 257, 400} {
 		if i := FirstFalse(all[:n]); i != -1 {
@@ -55,7 +55,7 @@ func TestBatchesOfAnySize(t *testing.T) {
 	}
 }
 
-func TestBIP340VectorsInABatch(t *testing.T) {
+func TestBatchVerificationMatchesBIP340Vectors(t *testing.T) {
 	const among = 20
 	good := signed(t, among)
 	var every []Signed
@@ -233,7 +233,7 @@ func scaled(s Signed, by *btcec.ModNScalar, minus bool) Signed {
 }
 
 // Equal points end up in the same bucket and are doubled there; opposite points cancel.
-func TestBatchWithRepeatedSignatures(t *testing.T) {
+func TestBatchVerificationHandlesRepeatedSignatures(t *testing.T) {
 	some := signed(t, 3)
 	for _, n := range []int{4, 50, 700} {
 		var all []Signed
@@ -310,7 +310,7 @@ func FuzzFirstFalse(f *testing.F) {
 	})
 }
 
-func TestRandomlyCorruptedBatches(t *testing.T) {
+func TestBatchAndSingleVerificationAgreeOnCorruptSignatures(t *testing.T) {
 	seed := rand.Uint64()
 	r := rand.New(rand.NewPCG(seed, 0))
 	good := signed(t, 64)

@@ -52,7 +52,7 @@ func bytes64(t *testing.T, s string) [64]byte {
 	return [64]byte(b)
 }
 
-func TestBIP340Vectors(t *testing.T) {
+func TestSignAndVerifyMatchBIP340Vectors(t *testing.T) {
 	verified, signed, skipped := 0, 0, 0
 	for _, v := range vectors(t) {
 		if len(v.message) != 64 {
@@ -90,7 +90,7 @@ func TestBIP340Vectors(t *testing.T) {
 
 // The library reduces numbers that are too large. Then a number plus its modulus
 // would be a second encoding of the signature, and so a second id of its transaction.
-func TestVerifyRejectsUnreducedNumbers(t *testing.T) {
+func TestVerifyRejectsValuesNotReducedByModulus(t *testing.T) {
 	key, err := NewPrivateKey([32]byte{31: 7})
 	if err != nil {
 		t.Fatal(err)
@@ -121,7 +121,7 @@ func TestVerifyRejectsUnreducedNumbers(t *testing.T) {
 
 // A valid signature whose s plus the group order is below 2^256
 // cannot be made at will, so this test calls canonical directly.
-func TestCanonicalRejectsModulus(t *testing.T) {
+func TestCanonicalCheckRejectsValueEqualToModulus(t *testing.T) {
 	p, n := btcec.S256().P, btcec.S256().N
 	for _, c := range []struct {
 		name string
@@ -159,7 +159,7 @@ func negate(s *[64]byte) {
 	copy(s[32:], b[:])
 }
 
-func TestSecretsOutOfRangeAreRefused(t *testing.T) {
+func TestOutOfRangeSecretKeysAreRejected(t *testing.T) {
 	var order, all [32]byte
 	btcec.S256().N.FillBytes(order[:])
 	fill(all[:])
@@ -174,7 +174,7 @@ func TestSecretsOutOfRangeAreRefused(t *testing.T) {
 	}
 }
 
-func TestChangedSignaturesFail(t *testing.T) {
+func TestTamperedSignaturesFailVerification(t *testing.T) {
 	key, err := NewPrivateKey([32]byte{1})
 	if err != nil {
 		t.Fatal(err)

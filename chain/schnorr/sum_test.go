@@ -44,7 +44,7 @@ func (h half) scalar() *btcec.ModNScalar {
 	return &k
 }
 
-func TestScalarSplitRecombines(t *testing.T) {
+func TestSplitScalarRecombinesToOriginal(t *testing.T) {
 	seed := rand.Uint64()
 	r := rand.New(rand.NewPCG(seed, 0))
 	all := corners()
@@ -60,7 +60,7 @@ func TestScalarSplitRecombines(t *testing.T) {
 	}
 }
 
-func TestEndomorphismConstants(t *testing.T) {
+func TestEndomorphismByLambdaMultipliesXByBeta(t *testing.T) {
 	r := rand.New(rand.NewPCG(1, 2))
 	for range 20 {
 		k := randomScalar(r)
@@ -72,7 +72,7 @@ func TestEndomorphismConstants(t *testing.T) {
 	}
 }
 
-func TestScalarDigitsRecombine(t *testing.T) {
+func TestScalarDigitsRecombineToOriginal(t *testing.T) {
 	r := rand.New(rand.NewPCG(3, 4))
 	halves := []half{{}, {lo: 1}, {lo: 1, negative: true}, {lo: 1 << 63, hi: 1 << 63}, {lo: 1<<64 - 1, hi: 1<<64 - 1}, {hi: 1 << 63}}
 	for range 500 {
@@ -97,7 +97,7 @@ func TestScalarDigitsRecombine(t *testing.T) {
 }
 
 // The reference result multiplies the points one by one.
-func TestSumMatchesNaiveMultiplication(t *testing.T) {
+func TestMultiScalarSumMatchesNaiveMultiplication(t *testing.T) {
 	seed := rand.Uint64()
 	r := rand.New(rand.NewPCG(seed, 0))
 	edges := corners()
@@ -149,7 +149,7 @@ func TestSumOfOppositePointsIsZero(t *testing.T) {
 	}
 }
 
-func TestAffineAdditionEdgeCases(t *testing.T) {
+func TestAffinePointAdditionHandlesEdgeCases(t *testing.T) {
 	for a := range 12 {
 		for b := range 12 {
 			if a == 0 || b == 0 {

@@ -48,7 +48,7 @@ func mustFamily(t testing.TB, headers []Header, target *Target) *Family {
 	return f
 }
 
-func TestFamilyMatchesNaiveSearch(t *testing.T) {
+func TestMultiHeaderSearchMatchesNaiveSearch(t *testing.T) {
 	tops := []uint32{0, 0x00ffffff, 0x0fffffff, 0x7fffff00, 0x80000000, math.MaxUint32}
 	eachKernel(t, func(t *testing.T, k Kernel) {
 		r := chance(t)
@@ -67,7 +67,7 @@ func TestFamilyMatchesNaiveSearch(t *testing.T) {
 	})
 }
 
-func TestFamilyFindsEveryNonceUnderTheGreatestTarget(t *testing.T) {
+func TestMultiHeaderSearchFindsEveryNonceAtMaximumTarget(t *testing.T) {
 	var target Target
 	for i := range target {
 		target[i] = 0xff
@@ -100,7 +100,7 @@ func TestFamilyFindsEveryNonceUnderTheGreatestTarget(t *testing.T) {
 
 // Each kernel finds the same hits in a family as separate searches of its headers, over several portions, for
 // families whose size does not divide a portion evenly, and for the largest family.
-func TestFamilyMatchesSeparateSearches(t *testing.T) {
+func TestMultiHeaderSearchMatchesSeparateSearches(t *testing.T) {
 	target := compact(0x207fffff)
 	eachKernel(t, func(t *testing.T, k Kernel) {
 		r := chance(t)
@@ -123,7 +123,7 @@ func TestFamilyMatchesSeparateSearches(t *testing.T) {
 }
 
 // A family of Bitcoin's genesis and a header with a different version.
-func TestFamilyFindsGenesis(t *testing.T) {
+func TestMultiHeaderSearchFindsBitcoinGenesisNonce(t *testing.T) {
 	target := compact(0x1d00ffff)
 	other := *header(t, genesis)
 	other[2] ^= 0x20
@@ -137,7 +137,7 @@ func TestFamilyFindsGenesis(t *testing.T) {
 	})
 }
 
-func TestFamilyVerifiesHits(t *testing.T) {
+func TestMultiHeaderSearchDiscardsFalseHitsOfKernel(t *testing.T) {
 	target := compact(0x1d00ffff)
 	f := mustFamily(t, slices.Repeat([]Header{*header(t, genesis)}, 2), &target)
 	liar := Kernel{SearchFamily: func(_ *Family, first uint32, n uint64, hits []Hit) []Hit {
@@ -151,7 +151,7 @@ func TestFamilyVerifiesHits(t *testing.T) {
 	}
 }
 
-func TestFamilyRejectsUnrelatedHeaders(t *testing.T) {
+func TestMultiHeaderSearchRejectsIncompatibleHeaders(t *testing.T) {
 	var target Target
 	h := *header(t, genesis)
 	for at := range h {
@@ -169,7 +169,7 @@ func TestFamilyRejectsUnrelatedHeaders(t *testing.T) {
 	}
 }
 
-func TestSelfTestRejectsWrongFamilies(t *testing.T) {
+func TestSelfTestRejectsFaultyMultiHeaderKernels(t *testing.T) {
 	bad := map[string]func(*Family, uint32, uint64, []Hit) []Hit{
 		"finds nothing": func(_ *Family, _ uint32, _ uint64, hits []Hit) []Hit { return hits },
 		"forgets earlier hits": func(f *Family, first uint32, n uint64, hits []Hit) []Hit {
@@ -208,7 +208,7 @@ func fuzzFamily(t *testing.T, h Header, target Target, first uint32, n uint64) {
 	}
 }
 
-func TestFamilyConcurrentSearch(t *testing.T) {
+func TestMultiHeaderSearchIsSafeForConcurrentUse(t *testing.T) {
 	target := compact(0x1f00ffff)
 	headers := relatives(chance(t), 4)
 	f := mustFamily(t, headers, &target)

@@ -96,7 +96,7 @@ func TestSearchMatchesNaiveSearch(t *testing.T) {
 
 // The target is the digest of one nonce, and then that number minus one. Only a comparison of all 256 bits
 // distinguishes them.
-func TestSearchComparesToTheLastBit(t *testing.T) {
+func TestSearchComparesAll256BitsWithTarget(t *testing.T) {
 	eachKernel(t, func(t *testing.T, k Kernel) {
 		r := chance(t)
 		for range 20 {
@@ -117,7 +117,7 @@ func TestSearchComparesToTheLastBit(t *testing.T) {
 	})
 }
 
-func TestSearchFindsEveryNonceUnderTheGreatestTarget(t *testing.T) {
+func TestSearchFindsEveryNonceAtMaximumTarget(t *testing.T) {
 	var target Target
 	for i := range target {
 		target[i] = 0xff
@@ -143,7 +143,7 @@ func TestSearchFindsEveryNonceUnderTheGreatestTarget(t *testing.T) {
 	})
 }
 
-func TestSearchOnRegtestFindsHalf(t *testing.T) {
+func TestAboutHalfOfNoncesMeetRegtestTarget(t *testing.T) {
 	target := compact(0x207fffff)
 	h := *header(t, genesis)
 	want := naive(h, target, math.MaxUint32-2000, 4000)
@@ -157,7 +157,7 @@ func TestSearchOnRegtestFindsHalf(t *testing.T) {
 	})
 }
 
-func TestSearchFindsBitcoinsFirstBlocks(t *testing.T) {
+func TestSearchFindsNoncesOfFirstBitcoinBlocks(t *testing.T) {
 	target := compact(0x1d00ffff)
 	eachKernel(t, func(t *testing.T, k Kernel) {
 		for _, block := range []struct {
@@ -186,7 +186,7 @@ func TestSearchFindsBitcoinsFirstBlocks(t *testing.T) {
 	})
 }
 
-func TestHashMatchesBitcoin(t *testing.T) {
+func TestHeaderHashMatchesKnownBitcoinBlockHash(t *testing.T) {
 	for text, id := range map[string]string{
 		genesis: "000000000019d6689c085ae165831e934ff763ae46a2a6c172b3f1b60a8ce26f",
 		second:  "00000000839a8e6886ab5951d76f411475428afc90947ee320161bbf18eb6048",
@@ -199,7 +199,7 @@ func TestHashMatchesBitcoin(t *testing.T) {
 	}
 }
 
-func TestJobIgnoresHeaderNonce(t *testing.T) {
+func TestSearchJobDoesNotDependOnNonceInHeader(t *testing.T) {
 	var target Target
 	h := header(t, genesis)
 	one := NewJob(h, &target)
@@ -229,7 +229,7 @@ func TestSearchKeepsWithinTheNonceSpace(t *testing.T) {
 	}
 }
 
-func TestSearchVerifiesHits(t *testing.T) {
+func TestSearchDiscardsFalseHitsOfKernel(t *testing.T) {
 	target := compact(0x1d00ffff)
 	liar := Kernel{Search: func(_ *Job, first uint32, n uint64, hits []uint32) []uint32 {
 		for i := range n {
@@ -243,7 +243,7 @@ func TestSearchVerifiesHits(t *testing.T) {
 	}
 }
 
-func TestJobConcurrentSearch(t *testing.T) {
+func TestSearchIsSafeForConcurrentUse(t *testing.T) {
 	target := compact(0x1f00ffff)
 	job := NewJob(header(t, genesis), &target)
 	const parts, n = 4, 5000

@@ -29,7 +29,7 @@ func TestAvailableKernelsPassSelfTest(t *testing.T) {
 	}
 }
 
-func TestCallersCannotReorderKernels(t *testing.T) {
+func TestCallersCannotModifySharedKernelList(t *testing.T) {
 	want := names(Kernels())
 	slices.Reverse(Kernels())
 	if got := names(Kernels()); !slices.Equal(got, want) {
@@ -38,7 +38,7 @@ func TestCallersCannotReorderKernels(t *testing.T) {
 }
 
 // Each of these kernels has one fault that is typical of fast kernels.
-func TestSelfTestRejectsWrongKernels(t *testing.T) {
+func TestSelfTestRejectsFaultyHashKernels(t *testing.T) {
 	type search = func(*Job, uint32, uint64, []uint32) []uint32
 	bad := map[string]search{
 		"finds nothing": func(_ *Job, _ uint32, _ uint64, hits []uint32) []uint32 { return hits },
@@ -97,7 +97,7 @@ func TestSelfTestRejectsWrongKernels(t *testing.T) {
 }
 
 // Running a kernel whose instructions the processor lacks would crash.
-func TestUnavailableKernelIsNeverRun(t *testing.T) {
+func TestKernelUnsupportedByCPUIsNeverRun(t *testing.T) {
 	alien := Kernel{
 		Name:      "alien",
 		Available: func() bool { return false },
@@ -108,7 +108,7 @@ func TestUnavailableKernelIsNeverRun(t *testing.T) {
 	}
 }
 
-func TestRankPutsTheFastestLast(t *testing.T) {
+func TestKernelRankingPutsFastestLast(t *testing.T) {
 	kernels := []Kernel{{Name: "a"}, {Name: "b"}, {Name: "c"}}
 	for _, c := range []struct {
 		took []time.Duration

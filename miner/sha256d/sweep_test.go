@@ -9,7 +9,7 @@ import (
 
 // If every bit of every mask is set, including those beyond the end, a sweep must find exactly the nonces of the
 // range. No portion may need more masks than there are.
-func TestSweepReportsOnlyNoncesInRange(t *testing.T) {
+func TestNonceSweepReportsOnlyNoncesInRange(t *testing.T) {
 	const most = portion * batch
 	for _, first := range []uint32{0, 12345, math.MaxUint32 - 5, math.MaxUint32 - most} {
 		for _, n := range []uint64{0, 1, 15, 16, 17, 31, most - 1, most, most + 1, 2*most + 7} {
@@ -31,7 +31,7 @@ func TestSweepReportsOnlyNoncesInRange(t *testing.T) {
 }
 
 // Each bit of a mask stands for a nonce, in order.
-func TestSweepReadsEveryBit(t *testing.T) {
+func TestNonceSweepMapsEveryMaskBitToItsNonce(t *testing.T) {
 	var s sweep
 	s.begin(1, 1000, 64)
 	s.next()
@@ -44,7 +44,7 @@ func TestSweepReadsEveryBit(t *testing.T) {
 
 // Each kernel finds the same nonces as plain Go, in ranges of several portions that wrap around, with hits in half of
 // all lanes.
-func TestSearchAcrossPortionBoundaries(t *testing.T) {
+func TestKernelsMatchPlainGoAcrossChunkBoundaries(t *testing.T) {
 	target := compact(0x207fffff)
 	eachKernel(t, func(t *testing.T, k Kernel) {
 		r := chance(t)
@@ -64,7 +64,7 @@ func TestSearchAcrossPortionBoundaries(t *testing.T) {
 
 // Every lane must compare exactly: a nonce reaches a target equal to its word but not one that is smaller by one,
 // wherever in a batch it is.
-func TestEveryLaneComparesExactly(t *testing.T) {
+func TestEverySIMDLaneComparesWithTargetExactly(t *testing.T) {
 	eachKernel(t, func(t *testing.T, k Kernel) {
 		r := chance(t)
 		var h Header

@@ -7,7 +7,7 @@ import (
 )
 
 // A network created by 0.2.0 may have a dot in its address prefix. Its miners are still paid.
-func TestLoginWithDotInAddressPrefix(t *testing.T) {
+func TestLoginAcceptsAddressWithDotInPrefix(t *testing.T) {
 	s := &Server{cfg: Config{Params: &chain.Params{Prefix: "my.club"}}}
 	for name, want := range map[string]string{
 		"my.club1qxyz.rig": "my.club1qxyz",

@@ -30,7 +30,7 @@ func jsonParams(t testing.TB, v any) (params []any) {
 
 // A miner logs in with an address, finds a block that contains a payment, and continues
 // on top of that block.
-func TestMinerFindsBlocks(t *testing.T) {
+func TestLoggedInMinerFindsBlockAndBuildsOnIt(t *testing.T) {
 	w := newFakeNode()
 	p := w.ledger.Params
 	busy(w)
@@ -75,7 +75,7 @@ func TestMinerFindsBlocks(t *testing.T) {
 
 // A miner loses no blocks on a chain whose difficulty has fallen below vardiff's first
 // level, although it submits only hashes that meet the share target.
-func TestNoBlockIsLostAfterSlowMiners(t *testing.T) {
+func TestNoBlockIsLostWhenChainDifficultyIsVeryLow(t *testing.T) {
 	w := minedSlowly()
 	s := open(t, w, func(s *Server) { s.rules = newShareRules(w.ledger.Params) })
 	c := dial(t, s)
@@ -108,7 +108,7 @@ func TestNoBlockIsLostAfterSlowMiners(t *testing.T) {
 }
 
 // Each rejection has the code and text that miners recognise.
-func TestRejectionCodes(t *testing.T) {
+func TestRejectionsUseStandardStratumErrorCodes(t *testing.T) {
 	w := newFakeNode()
 	s := open(t, w)
 	early := dial(t, s)
@@ -170,7 +170,7 @@ func TestRejectionCodes(t *testing.T) {
 }
 
 // A duplicate share is distinguished from a stale one while its job is still valid.
-func TestDuplicateShares(t *testing.T) {
+func TestDuplicateShareIsDistinguishedFromStaleShare(t *testing.T) {
 	w := newFakeNode()
 	s := open(t, w)
 	c := dial(t, s)
@@ -217,7 +217,7 @@ func mainJob(t testing.TB, s *Server, id string) *job {
 
 // A share for the previous tip is accepted until the miner has been notified of the new
 // one, but the block that it makes is not submitted.
-func TestOldTipShareIsAcceptedBeforeNotify(t *testing.T) {
+func TestShareForOldTipIsAcceptedUntilMinerIsNotified(t *testing.T) {
 	w := newFakeNode()
 	s := open(t, w)
 	c := dial(t, s)
@@ -237,7 +237,7 @@ func TestOldTipShareIsAcceptedBeforeNotify(t *testing.T) {
 
 // Jobs on the same tip stay valid until maxJobs newer ones replace them, and only in
 // their own session.
-func TestJobLifetime(t *testing.T) {
+func TestJobsStayValidInOwnSessionUntilDisplaced(t *testing.T) {
 	s := open(t, newFakeNode())
 	c, other := dial(t, s), dial(t, s)
 	c.login("rig")
@@ -272,7 +272,7 @@ func TestJobLifetime(t *testing.T) {
 }
 
 // Version bits within the negotiated mask may be rolled.
-func TestVersionRolling(t *testing.T) {
+func TestVersionRollingIsAllowedWithinNegotiatedMask(t *testing.T) {
 	w := newFakeNode()
 	s := open(t, w)
 	c := dial(t, s)
@@ -299,7 +299,7 @@ func TestVersionRolling(t *testing.T) {
 	}
 }
 
-func TestLogins(t *testing.T) {
+func TestLoginValidatesWorkerNameAndPayoutAddress(t *testing.T) {
 	w := newFakeNode()
 	p := w.ledger.Params
 	s := open(t, w)
@@ -358,7 +358,7 @@ func TestLogins(t *testing.T) {
 
 // Blank lines are skipped. An unparsable line gets an error response after all earlier
 // responses, and ends the connection.
-func TestMalformedLines(t *testing.T) {
+func TestMalformedLineGetsErrorAndClosesConnection(t *testing.T) {
 	s := open(t, newFakeNode())
 	for bad, id := range map[string]string{
 		`{"id":7,"method":"login","params":{"login":"rig"}}`: "7",
@@ -378,7 +378,7 @@ func TestMalformedLines(t *testing.T) {
 }
 
 // The number of remembered workers is bounded, and connected ones are never evicted.
-func TestWorkersAreBounded(t *testing.T) {
+func TestNumberOfRememberedWorkersIsBounded(t *testing.T) {
 	s := newServer(Config{Params: chaintest.Easy(), Chain: newFakeNode()}, nil)
 	at := &s.workers
 	_ = at.login("stays", node, start)
@@ -436,7 +436,7 @@ func TestDifficultyRisesWithShareRate(t *testing.T) {
 
 // A session that logged in before the first template gets its first job when there is
 // one.
-func TestLoginBeforeFirstTemplate(t *testing.T) {
+func TestEarlyLoginGetsJobOnceFirstTemplateArrives(t *testing.T) {
 	w := newFakeNode()
 	w.broken = errors.New("the clock is wrong")
 	s := open(t, w)
@@ -453,7 +453,7 @@ func TestLoginBeforeFirstTemplate(t *testing.T) {
 }
 
 // A block that the node rejects counts as lost, and its share as accepted.
-func TestRejectedBlockCountsAsLost(t *testing.T) {
+func TestBlockRejectedByNodeIsCountedAsLost(t *testing.T) {
 	w := newFakeNode()
 	s := open(t, w)
 	c := dial(t, s)
@@ -471,7 +471,7 @@ func TestRejectedBlockCountsAsLost(t *testing.T) {
 	}
 }
 
-func TestListen(t *testing.T) {
+func TestListenAddressIsValidatedAndDefaultsToLoopback(t *testing.T) {
 	for listen, want := range map[string]string{
 		"127.0.0.1:1": "127.0.0.1:1", ":7": "127.0.0.1:7", "7": "127.0.0.1:7", "0.0.0.0:7": "0.0.0.0:7", "[::]:7": "[::]:7", "x": "", "70000": "", "a:b:c": "",
 	} {
@@ -551,7 +551,7 @@ func TestServerSurvivesMisbehavingClients(t *testing.T) {
 
 // Connections beyond the limit are closed immediately. A closed connection makes room for
 // a new one.
-func TestConnectionsAreBounded(t *testing.T) {
+func TestConnectionsBeyondLimitAreClosed(t *testing.T) {
 	s := open(t, newFakeNode(), func(s *Server) { s.cfg.MaxConns = 1 })
 	c := dial(t, s)
 	c.login("rig")

@@ -75,7 +75,7 @@ func busy(w *fakeNode) {
 }
 
 // A complete session, compared byte by byte.
-func TestSessionTranscript(t *testing.T) {
+func TestFullSessionMatchesExpectedTranscript(t *testing.T) {
 	withVirtualServer(t, busy, func(t *testing.T, w *fakeNode, _ *Server, p *pipes) {
 		var mu sync.Mutex
 		var script []byte
@@ -307,7 +307,7 @@ func TestFailedTemplateRequestsAreRetried(t *testing.T) {
 
 // After a session has found a block, valid shares for its earlier jobs are accepted for
 // one second. After another miner's block they are not.
-func TestGracePeriodAfterOwnBlock(t *testing.T) {
+func TestStaleSharesAreAcceptedBrieflyAfterMinersOwnBlock(t *testing.T) {
 	withVirtualServer(t, empty, func(t *testing.T, w *fakeNode, s *Server, _ *pipes) {
 		c := newSession(s, nil, s.extra1())
 		c.names, c.subscribed = map[string]bool{"rig": true}, true

@@ -32,7 +32,7 @@ func run(p *vardiff, r *rand.Rand, now *time.Time, hashrate float64, d time.Dura
 
 // At any hash rate, shares arrive about every five seconds after at most two minutes.
 // After that only chance changes the level, and rarely.
-func TestVardiffConverges(t *testing.T) {
+func TestVardiffConvergesToOneShareEveryFiveSeconds(t *testing.T) {
 	for _, hashrate := range []float64{1e4, 1e6, 2.5e7, 1e9, 1e12, 1e15} {
 		r := rand.New(rand.NewPCG(3, uint64(hashrate)))
 		now := time.Unix(1_800_000_000, 0)
@@ -56,7 +56,7 @@ func TestVardiffConverges(t *testing.T) {
 }
 
 // The level follows a miner that becomes a thousand times slower.
-func TestVardiffFollowsSlowerMiner(t *testing.T) {
+func TestVardiffLowersDifficultyWhenMinerSlowsDown(t *testing.T) {
 	r := rand.New(rand.NewPCG(4, 5))
 	now := time.Unix(1_800_000_000, 0)
 	p := newVardiff(5, first, now)
@@ -68,7 +68,7 @@ func TestVardiffFollowsSlowerMiner(t *testing.T) {
 	}
 }
 
-func TestVardiffWaitsForEnoughShares(t *testing.T) {
+func TestVardiffWaitsForEnoughSharesBeforeAdjusting(t *testing.T) {
 	start := time.Unix(1_800_000_000, 0)
 	p := newVardiff(5, 0, start)
 	for range fewShares - 1 {
@@ -105,7 +105,7 @@ func TestVardiffWaitsForEnoughShares(t *testing.T) {
 
 // Equal shares at equal intervals give the exact hash rate, and the estimate decays after
 // a miner leaves.
-func TestHashRateEstimate(t *testing.T) {
+func TestHashRateEstimateFollowsSharesAndDecays(t *testing.T) {
 	start := time.Unix(1_800_000_000, 0)
 	var s hashrate
 	s.decay(start)

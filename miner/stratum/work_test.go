@@ -57,7 +57,7 @@ const (
 	oneID       = "00000000839a8e6886ab5951d76f411475428afc90947ee320161bbf18eb6048"
 )
 
-func TestBitcoinsFirstBlock(t *testing.T) {
+func TestJobAndShareReproduceFirstBitcoinBlock(t *testing.T) {
 	raw, err := hex.DecodeString(oneCoinbase)
 	if err != nil {
 		t.Fatal(err)
@@ -151,7 +151,7 @@ func TestInvalidTemplatesAreRejected(t *testing.T) {
 	}
 }
 
-func TestDifficultyLevels(t *testing.T) {
+func TestShareDifficultyMapsToExpectedLevel(t *testing.T) {
 	for _, c := range []struct {
 		bits chain.Bits
 		want Level
@@ -197,7 +197,7 @@ func TestEveryBlockMeetsShareTarget(t *testing.T) {
 
 // Shares of miners that take difficulty 1 for 2²²⁴ are slightly above the target, and are
 // accepted.
-func TestShareTargetTolerance(t *testing.T) {
+func TestShareSlightlyAboveTargetIsAccepted(t *testing.T) {
 	for l := easiest; l <= hardest; l++ {
 		j := &job{limit: l.limit()}
 		var theirs, over [32]byte
@@ -212,7 +212,7 @@ func TestShareTargetTolerance(t *testing.T) {
 }
 
 // Shares are harder than blocks only where blocks come on demand.
-func TestShareTargetPerNetwork(t *testing.T) {
+func TestSharesAreHarderThanBlocksOnlyOnOnDemandNetworks(t *testing.T) {
 	for name, start := range map[string]Level{"main": first, "test": first, "dev": easiest, "regtest": first} {
 		p, err := chain.Network(name)
 		if err != nil {
