@@ -2,12 +2,13 @@ package p2p
 
 // Limits on the memory and processor time that peers can use. Limits on chain data are in package node.
 const (
-	maxOutbound     = 8    // maximum number of outbound peers chosen from the address book
-	maxConnsEach    = 3    // maximum number of connections per peer
-	maxRemembered   = 1000 // maximum number of addresses in the address book
-	maxHearsay      = 500  // maximum number of addresses that we know only from other peers
-	maxAddrsEach    = 8    // maximum number of addresses accepted for one peer from one report
-	maxHearsayFails = 3    // number of failed dials after which an address is deleted, if we never reached a peer there
+	maxOutbound           = 8    // maximum number of outbound peers chosen from the address book
+	maxOutboundNamedRange = 4    // how many of those may be in the address range of a persistent peer; other ranges get one
+	maxConnsEach          = 3    // maximum number of connections per peer
+	maxRemembered         = 1000 // maximum number of addresses in the address book
+	maxHearsay            = 500  // maximum number of addresses that we know only from other peers
+	maxAddrsEach          = 8    // maximum number of addresses accepted for one peer from one report
+	maxHearsayFails       = 3    // number of failed dials after which an address is deleted, if we never reached a peer there
 
 	maxFaulty = 1024 // maximum number of peers whose faults are remembered
 	maxFaults = 5    // number of faults after which a peer is banned

@@ -195,6 +195,23 @@ func TestOutboundPeersAreInDistinctIPRanges(t *testing.T) {
 	}
 }
 
+// With one link per student, a class often falls apart when the teacher's node stops.
+func TestRangeOfPersistentPeerGetsSeveralOutboundPeers(t *testing.T) {
+	teacher := &target{addr: ma.StringCast("/ip4/100.64.0.1/tcp/1"), due: time.Now().Add(time.Hour)}
+	d := &dialer{
+		gater: newConnGater(), connected: newConnectedPeers(0), addrBook: newAddrBook(Pace{}.orDefaults()),
+		slots: newSlots(64), targets: map[string]*target{teacher.key(): teacher},
+	}
+	for i := range 40 {
+		d.addrBook.addReached([]string{at("/ip4/100.64.1.%d/tcp/1", i), at("/ip4/203.0.113.%d/tcp/1", i)})
+	}
+	d.takeDue()
+	got := slices.Sorted(slices.Values(d.addrBook.dialingNetGroups()))
+	if want := append(slices.Repeat([]string{"100.64.0.0/16"}, 4), "203.0.0.0/16"); !slices.Equal(got, want) {
+		t.Errorf("dialled the ranges %v, want %v", got, want)
+	}
+}
+
 func TestPeerSlotsAreSplitBetweenInboundAndOutbound(t *testing.T) {
 	for _, c := range []struct{ most, outbound, reserved int }{{64, 8, 8}, {16, 8, 4}, {3, 3, 0}, {1, 1, 0}} {
 		s := newSlots(c.most)

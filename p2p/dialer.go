@@ -215,8 +215,8 @@ func (d *dialer) takeDue() (now []target) {
 	return append(now, d.chooseOutbound(free, chosen)...)
 }
 
-// chooseOutbound chooses addresses from the address book to dial; free is their maximum number. It avoids the address
-// ranges of outbound peers and of addresses that are being dialled. The caller must hold mu.
+// chooseOutbound chooses addresses from the address book to dial; free is their maximum number. The parameter groups
+// lists the address ranges that are being dialled. The caller must hold mu.
 func (d *dialer) chooseOutbound(free int, groups []string) (now []target) {
 	connected := d.connected.counts(d.gater.isNamed)
 	open := d.slots.freeOutbound(connected) - len(groups)
@@ -224,7 +224,7 @@ func (d *dialer) chooseOutbound(free int, groups []string) (now []target) {
 	for range min(free, open) {
 		p := d.addrBook.pick(time.Now(), func(p *addrEntry) bool {
 			return d.gater.check(p.id, p.addr) == nil && !d.connected.connected(p.id) && !d.isPersistent(p.id) &&
-				(p.netGroup == "" || !slices.Contains(groups, p.netGroup))
+				d.roomInRange(p.netGroup, groups)
 		})
 		if p == nil {
 			break
@@ -233,6 +233,27 @@ func (d *dialer) chooseOutbound(free int, groups []string) (now []target) {
 		now = append(now, target{addr: p.addr, id: p.id, named: true, bookEntry: p.Addr})
 	}
 	return now
+}
+
+// roomInRange reports whether another outbound peer may be in an address range, given the ranges of the current ones.
+// Each range gets one peer, so that its owner cannot fill all slots. The range of a persistent peer gets several: the
+// user has chosen it, and a class on campus addresses has no other. The caller must hold mu.
+func (d *dialer) roomInRange(group string, taken []string) bool {
+	if group == "" {
+		return true
+	}
+	room := 1
+	for _, t := range d.targets {
+		if netGroup(t.addr) == group {
+			room = maxOutboundNamedRange
+		}
+	}
+	for _, other := range taken {
+		if other == group {
+			room--
+		}
+	}
+	return room > 0
 }
 
 // isPersistent reports whether p is a persistent peer. The caller must hold mu.

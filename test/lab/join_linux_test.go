@@ -18,18 +18,45 @@ type computers struct {
 	stop [10]func()
 }
 
-// Some nodes join with a code, and the others through two host names, as in packaging/kubernetes.yaml. All must follow
-// one chain. A named node then moves to another address, and the others must find it again.
-func TestTenNodesInNetworkNamespacesJoinAndConverge(t *testing.T) {
+func newComputers(t *testing.T, subnet string) *computers {
+	t.Helper()
 	needNamespaces(t)
-	c := &computers{hosts: hosts{t: t, prefix: namespacePrefix()}, dir: t.TempDir()}
+	c := &computers{hosts: hosts{t: t, prefix: namespacePrefix(), subnet: subnet}, dir: t.TempDir()}
 	middle := c.makeNamespace("switch")
 	c.ip("-n " + middle + " link add name bridge0 type bridge")
 	c.ip("-n " + middle + " link set bridge0 up")
 	for i := range c.stop {
 		c.plug(i, fmt.Sprint(i), middle, "bridge0")
 	}
-	c.name(address(0), address(5))
+	return c
+}
+
+// Campus addresses are not private, and all are in one range.
+func TestClassInNetworkNamespacesStaysConnectedWithoutTeacher(t *testing.T) {
+	c := newComputers(t, "100.64.0")
+	c.node(0, "--invite")
+	code := c.code()
+	for i := 1; i < len(c.stop); i++ {
+		c.node(i, "--join", code)
+	}
+	for i := 1; i < len(c.stop); i++ {
+		c.until("each student has the teacher and four others as peers", func() bool {
+			return strings.Count(c.ask(i, "getpeerinfo"), `"subver"`) > 4
+		})
+	}
+	c.stop[0]()
+	c.stop[1]()
+	c.node(1, "--join", code, "--mine")
+	for i := 2; i < len(c.stop); i++ {
+		c.until("each student receives new blocks", func() bool { return c.ask(i, "getblockhash", "2") != "" })
+	}
+}
+
+// Some nodes join with a code, and the others through two host names, as in packaging/kubernetes.yaml. All must follow
+// one chain. A named node then moves to another address, and the others must find it again.
+func TestTenNodesInNetworkNamespacesJoinAndConverge(t *testing.T) {
+	c := newComputers(t, "")
+	c.name(c.address(0), c.address(5))
 
 	c.node(0, "--mine", "--invite")
 	code := c.code()
@@ -44,12 +71,12 @@ func TestTenNodesInNetworkNamespacesJoinAndConverge(t *testing.T) {
 
 	c.stop[5]()
 	c.ip("-n " + c.prefix + "5 addr flush dev eth0")
-	c.ip("-n " + c.prefix + "5 addr add " + address(50) + "/24 dev eth0")
-	c.name(address(0), address(50))
+	c.ip("-n " + c.prefix + "5 addr add " + c.address(50) + "/24 dev eth0")
+	c.name(c.address(0), c.address(50))
 	c.node(5, named...)
 	for i := 6; i < 10; i++ {
 		c.until("the moved node is found", func() bool {
-			return strings.Contains(c.ask(i, "getpeerinfo"), "/ip4/"+address(50)+"/tcp/29421/")
+			return strings.Contains(c.ask(i, "getpeerinfo"), "/ip4/"+c.address(50)+"/tcp/29421/")
 		})
 	}
 	c.agree(6)

@@ -1,6 +1,7 @@
 package lab_test
 
 import (
+	"cmp"
 	"context"
 	"crypto/sha256"
 	"encoding/binary"
@@ -32,6 +33,7 @@ var netnsFlag = flag.Bool("netns", false, "repeat the partition in network names
 
 // hosts is a virtual network: a network namespace for each node, and one with two bridges and a link between them.
 type hosts struct {
+	subnet string // first three numbers of the addresses; the default is a private range
 	t      *testing.T
 	lab    *lab.Lab
 	plan   *scenario.Scenario
@@ -159,7 +161,9 @@ func (h *hosts) makeNamespace(name string) string {
 }
 
 // address returns a node's IP address, which exists only in the test's namespaces.
-func address(node int) string { return fmt.Sprintf("10.99.0.%d", node+1) }
+func (h *hosts) address(node int) string {
+	return fmt.Sprintf("%s.%d", cmp.Or(h.subnet, "10.99.0"), node+1)
+}
 
 // wire connects each node to the bridge of its side of the partition.
 func (h *hosts) wire() {
@@ -192,7 +196,7 @@ func (h *hosts) plug(i int, name, middle, bridge string) {
 	own := h.makeNamespace(name)
 	h.ip(fmt.Sprintf("-n %s link add port%d type veth peer name eth0 netns %s", middle, i, own))
 	h.ip(fmt.Sprintf("-n %s link set port%d master %s up", middle, i, bridge))
-	h.ip(fmt.Sprintf("-n %s addr add %s/24 dev eth0", own, address(i)))
+	h.ip(fmt.Sprintf("-n %s addr add %s/24 dev eth0", own, h.address(i)))
 	h.ip("-n " + own + " link set eth0 up")
 }
 
@@ -207,13 +211,13 @@ func (h *hosts) start(i int) {
 	args := []string{
 		"node",
 		"--network-file", h.lab.Network, "--data-dir", n.Dir, "--name", n.Name, "--rpc", n.RPC,
-		"--listen", fmt.Sprintf("/ip4/%s/tcp/%d", address(i), n.P2P), "--discover", "none", "--nat", "off",
+		"--listen", fmt.Sprintf("/ip4/%s/tcp/%d", h.address(i), n.P2P), "--discover", "none", "--nat", "off",
 		"--record", filepath.Join(n.Dir, lab.NodeHistory), "--mine", "--mine-to", n.Address, "--threads", "1",
 		"--hashrate", fmt.Sprintf("%.0f", h.lab.HashRate*float64(n.Power)/float64(power)),
 	}
 	for j, other := range h.lab.Nodes {
 		if i != j {
-			args = append(args, "--peer", fmt.Sprintf("/ip4/%s/tcp/%d/p2p/%s", address(j), other.P2P, other.Peer))
+			args = append(args, "--peer", fmt.Sprintf("/ip4/%s/tcp/%d/p2p/%s", h.address(j), other.P2P, other.Peer))
 		}
 	}
 	h.launch(n.Name, filepath.Join(n.Dir, "log"), args)
