@@ -131,5 +131,5 @@ func (d *Daemon) load(ctx context.Context, ids []chain.Hash) (bodies []chain.Raw
 		bodies = append(bodies, raw)
 		size += len(raw)
 	}
-	return bodies, ctx.Err()
+	return bodies, nil // even if the peer has cancelled its request: it is charged for the size of the answer
 }

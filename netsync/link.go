@@ -12,6 +12,8 @@ type link struct {
 	spent    int        // number of repeats since the last one that helped, less the refills
 	refilled chain.Time // when spent was last reduced
 
+	probe *exchange // the only request that is repeated, unless messages are known to get lost
+
 	copies    int        // number of copies of requests in flight
 	unreplied int        // total size in bytes of the requests that have no reply yet
 	receiving int        // number of answers that have begun to arrive, but are not complete
@@ -69,6 +71,15 @@ func (l *link) interval(repeats int, lossy bool) chain.Time {
 		wait += wait / 4
 	}
 	return wait + l.sendTime()
+}
+
+// admits reports whether a request may be repeated now. Unless messages are known to get lost, one request at a time
+// probes the link, because a busy peer that sends no receipts has to process every copy.
+func (l *link) admits(now chain.Time, x *exchange, lossy bool) bool {
+	if l.probe == nil {
+		l.probe = x
+	}
+	return l.receiving == 0 && l.copies < maxActive && (lossy || l.probe == x) && l.spend(now, lossy)
 }
 
 // spend charges one repeat against the budget, and returns false if the budget is used up. The budget is small unless

@@ -106,7 +106,7 @@ func (m *Machine) repeat(now chain.Time, x *exchange) {
 	m.cancelCopies(x, func(c *requestCopy) bool {
 		return c != oldest && l.receiving == 0 && now-c.sent >= max(l.timeout(), interval)
 	})
-	if l.receiving > 0 || l.copies >= maxActive || !l.spend(now, lossy) {
+	if !l.admits(now, x, lossy) {
 		m.repeatAfter(interval, x)
 		return
 	}
@@ -181,7 +181,10 @@ func (m *Machine) closeExchange(now chain.Time, x *exchange, size int) {
 func (x *exchange) stopRepeating() {
 	if x.pending {
 		x.pending = false
-		x.session.link.unreplied -= x.size
+		l := &x.session.link
+		if l.unreplied -= x.size; l.probe == x {
+			l.probe = nil
+		}
 	}
 }
 

@@ -155,3 +155,16 @@ func TestRetriedHandshakeCarriesCurrentTime(t *testing.T) {
 		t.Errorf("times in the hellos: %v", times)
 	}
 }
+
+func TestOnlyOneRequestIsRepeatedUntilLossIsProven(t *testing.T) {
+	b := repeating(t)
+	first, _ := b.poll(), b.poll()
+	again := b.repeatsWithin(1000)
+	if len(again) == 0 || slices.ContainsFunc(again, func(a *netsync.Ask) bool { return a.Original != first }) {
+		t.Fatalf("repeats: %+v, want only some of the first request", again)
+	}
+	b.answer(again[len(again)-1], node.Answer{}, nil)
+	if len(b.repeatsWithin(500)) == 0 {
+		t.Error("the second request is not repeated after the first was answered")
+	}
+}
