@@ -121,8 +121,8 @@ func TestFeeBumpChangesStateOfPaymentAndItsChild(t *testing.T) {
 	for _, tx := range []*chain.Tx{payment, child, bumped} {
 		r.submit(tx)
 	}
-	r.wants(payment, txstate.Replaced, "either may still be confirmed")
+	r.wants(payment, txstate.Replaced, "this payment may still be confirmed")
 	r.add("B", bumped)
-	r.wants(payment, txstate.Replaced, "differs only in its fee")
+	r.wants(payment, txstate.Replaced, "may differ only in its fee")
 	r.wants(child, txstate.Undone, "the confirmed payment "+bumped.ID().String())
 }

@@ -57,10 +57,10 @@ func TestErrorsExplainConflictsWithRunningNode(t *testing.T) {
 	u.refused(1, "peers forget "+closed+" --data-dir one", "has not been added")
 	u.refused(1, "peers drop 12D3KooWnobody --data-dir one", `no peer has the id or address "12D3KooWnobody": `+"`cairn peers` lists")
 	none := strings.Repeat("0", 63) + "7"
-	u.refused(2, "tx "+none+" --data-dir one", "the node has never seen "+none)
+	u.refused(2, "tx "+none+" --data-dir one", "the node does not know "+none)
 	u.refused(2, "block "+none+" --data-dir one", "the node has no block "+none)
 	u.refused(2, "block 99999 --data-dir one", "no block at height 99999")
-	u.refused(2, "wait "+none+" --timeout 100ms --data-dir one", "timed out after", "the node has never seen "+none)
+	u.refused(2, "wait "+none+" --timeout 100ms --data-dir one", "timed out after", "the node does not know "+none)
 	u.refused(1, "rpc generatetoaddress 1 nonsense --data-dir one", `"nonsense" is not an address`)
 	u.refused(1, "mine start --threads 5000 --data-dir one", "give a number from 1 to 1024")
 	if err := os.Remove(filepath.Join("one", ".cookie")); err != nil {
@@ -137,7 +137,7 @@ func TestWaitReportsInterrupt(t *testing.T) {
 	u.node(dir, cairntest.FreePort(t))
 	none := strings.Repeat("0", 63) + "7"
 	p := u.background("wait", none, "--data-dir", dir)
-	u.until("it waits", func() bool { return strings.Contains(p.log.String(), "has not seen it yet") })
+	u.until("it waits", func() bool { return strings.Contains(p.log.String(), "does not know it") })
 	if err := p.Process.Signal(os.Interrupt); err != nil {
 		t.Fatal(err)
 	}

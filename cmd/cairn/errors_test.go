@@ -208,7 +208,7 @@ func TestInvalidPaymentsGiveClearErrors(t *testing.T) {
 		{"send cairn:" + to + "?amount=2 3", cmdutil.ExitFailure, []string{"asks for 2.00000000 CRN, not for 3.00000000", "omit AMOUNT"}},
 		{"bump " + tx, cmdutil.ExitFailure, []string{"neither the node nor this wallet's journal has", "cairn wallet history"}},
 		{"cancel 12", cmdutil.ExitFailure, []string{`"12" is not an id`}},
-		{"tx " + tx, cmdutil.ExitUnknown, []string{"the node has never seen " + tx, "check the id and the network"}},
+		{"tx " + tx, cmdutil.ExitUnknown, []string{"the node does not know " + tx, "check the id and the network"}},
 		{"block " + tx, cmdutil.ExitUnknown, []string{"the node has no block " + tx, "cairn tips"}},
 		{"block 99999", cmdutil.ExitUnknown, []string{"no block at height 99999", "cairn status"}},
 		{"block seven", cmdutil.ExitFailure, []string{"neither an id of 64 hex digits nor a height"}},

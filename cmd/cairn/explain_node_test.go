@@ -158,7 +158,7 @@ func TestExplainDescribesDoubleSpendOnBothNodes(t *testing.T) {
 			t.Errorf("%s explains %s:\n%swant:\n%s", filepath.Base(c.who.dir), named(c.what, names), got, want)
 		}
 	}
-	if r := u.try(a.at("explain", strings.Repeat("0", 64))...); r.code != 2 || !strings.Contains(r.err, "never seen") {
+	if r := u.try(a.at("explain", strings.Repeat("0", 64))...); r.code != 2 || !strings.Contains(r.err, "does not know") {
 		t.Errorf("unknown id: exit %d, %s%s", r.code, r.out, r.err)
 	}
 	if r := u.try(a.at("explain", "forks")...); r.code != 1 || !strings.Contains(r.err, "neither an id") {

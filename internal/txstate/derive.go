@@ -131,9 +131,10 @@ func (s *search) input(id chain.Hash, tx *chain.Tx, in chain.Input) (State, erro
 func (s *search) displaced(tx *chain.Tx, coin Coin) (State, error) {
 	state := State{Name: Replaced, By: coin.Spender, RuledOut: coin.Confirmed}
 	rival, err := s.Tx(*coin.Spender)
+	sent := s.Owns(tx.Inputs[0].Owner)
 	switch {
-	case rival != nil && differInFee(tx, rival):
-	case rival != nil && s.Owns(tx.Inputs[0].Owner) && !slices.ContainsFunc(rival.Outputs, func(o chain.Output) bool { return !s.Owns(o.To) }):
+	case rival != nil && differInFee(tx, rival) && (sent || s.received(rival) >= s.received(tx)):
+	case rival != nil && sent && !slices.ContainsFunc(rival.Outputs, func(o chain.Output) bool { return !s.Owns(o.To) }):
 		state.Name = Canceled
 	case coin.Confirmed:
 		state.Name = Conflicted
@@ -141,8 +142,19 @@ func (s *search) displaced(tx *chain.Tx, coin Coin) (State, error) {
 	return state, err
 }
 
-// differInFee reports whether two transactions are the same payment with different fees. The one with the higher fee
-// has the outputs of the other, except that one of them, the change, may lack up to the difference of the fees.
+// received returns the amount that a transaction pays to the user's wallet.
+func (s *search) received(tx *chain.Tx) (sum chain.Amount) {
+	for _, o := range tx.Outputs {
+		if s.Owns(o.To) {
+			sum += o.Value
+		}
+	}
+	return sum
+}
+
+// differInFee reports whether two transactions may be the same payment with different fees. The one with the higher
+// fee has the outputs of the other, except that one of them may lack up to the difference of the fees. Only a wallet
+// can tell whether that output is the change or the recipient's.
 func differInFee(a, b *chain.Tx) bool {
 	if fee(a) > fee(b) {
 		a, b = b, a

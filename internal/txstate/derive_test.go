@@ -1,6 +1,8 @@
 package txstate
 
 import (
+	"slices"
+	"strings"
 	"testing"
 
 	"cairn/chain"
@@ -11,12 +13,13 @@ type facts struct {
 	places map[chain.Hash]Place
 	txs    map[chain.Hash]*chain.Tx
 	behind bool
+	owns   []chain.Address
 }
 
 var mine, change, shop = chain.Address{1}, chain.Address{2}, chain.Address{3}
 
 func newFacts() *facts {
-	return &facts{places: map[chain.Hash]Place{{1}: {Confirmed: true}, {2}: {Abandoned: true}}, txs: map[chain.Hash]*chain.Tx{}}
+	return &facts{places: map[chain.Hash]Place{{1}: {Confirmed: true}, {2}: {Abandoned: true}}, txs: map[chain.Hash]*chain.Tx{}, owns: []chain.Address{mine, change}}
 }
 
 // add adds a transaction that spends the first output, worth 100, of each parent.
@@ -32,7 +35,7 @@ func (f *facts) add(p Place, parents []chain.Hash, outputs ...chain.Output) chai
 func (f *facts) Place(id chain.Hash) (Place, error)  { return f.places[id], nil }
 func (f *facts) Tx(id chain.Hash) (*chain.Tx, error) { return f.txs[id], nil }
 func (f *facts) Behind() bool                        { return f.behind }
-func (f *facts) Owns(a chain.Address) bool           { return a != shop }
+func (f *facts) Owns(a chain.Address) bool           { return slices.Contains(f.owns, a) }
 
 func (f *facts) Coin(in chain.Input) (Coin, error) {
 	for id, tx := range f.txs {
@@ -73,6 +76,38 @@ func TestStateIsDerivedForConflictingPayments(t *testing.T) {
 		f.places[rival] = Place{Confirmed: true}
 		f.wants(t, what+" in a block", payment, c.confirmed, None)
 		f.wants(t, what+", child", child, Undone, None)
+	}
+}
+
+// A double spend can look like a fee bump: it takes the higher fee from the recipient's output.
+func TestStateIsConflictedIfRivalPaysRecipientLess(t *testing.T) {
+	for paid, want := range map[chain.Amount]Name{0: Conflicted, 9: Conflicted, 10: Replaced} {
+		f, coin := newFacts(), []chain.Hash{{1}}
+		payment := f.add(Place{}, coin, chain.Output{Value: 10, To: shop}, chain.Output{Value: 88, To: change})
+		outputs := []chain.Output{{Value: 88, To: change}, {Value: paid, To: shop}}
+		switch paid {
+		case 0:
+			outputs = outputs[:1]
+		case 10:
+			outputs[0].Value--
+		}
+		f.add(Place{Confirmed: true}, coin, outputs...)
+		f.owns = []chain.Address{shop}
+		f.wants(t, "in the shop's wallet", payment, want, None)
+		f.owns = nil
+		if got, err := Of(f, payment); err != nil || !strings.Contains(got.String(), "check that it pays the recipient in full") {
+			t.Errorf("the rival pays %d, and a node says %q, %v", paid, got, err)
+		}
+	}
+}
+
+func TestStateWarnsOfPayingTwiceUntilRivalIsConfirmed(t *testing.T) {
+	for _, name := range []Name{Replaced, Canceled, Undone} {
+		for _, ruledOut := range []bool{false, true} {
+			if s := (State{Name: name, By: &chain.Hash{1}, RuledOut: ruledOut}); strings.Contains(s.String(), "may pay twice") == ruledOut {
+				t.Error(s)
+			}
+		}
 	}
 }
 

@@ -14,7 +14,7 @@ const (
 	Confirmed  Name = "confirmed"  // in a block on the best chain
 	Waiting    Name = "waiting"    // in the mempool
 	Returned   Name = "returned"   // in the mempool, and in a block that is not on the best chain
-	Replaced   Name = "replaced"   // its coin is spent by a payment in the mempool, or by the same payment with another fee
+	Replaced   Name = "replaced"   // its coin is spent by a payment in the mempool, or by one that may differ only in its fee
 	Canceled   Name = "canceled"   // its coin is spent by a payment to the sender's own wallet
 	Conflicted Name = "conflicted" // its coin is spent by another payment on the best chain
 	Undone     Name = "undone"     // an ancestor is replaced, canceled or conflicted; or it is the reward of an abandoned block
@@ -46,7 +46,7 @@ const (
 // Live reports whether the payment is on the best chain or in the mempool.
 func (s State) Live() bool { return s.Name == Confirmed || s.Name == Waiting || s.Name == Returned }
 
-const payTwice = "; it may still be confirmed, so paying again may pay twice"
+const payTwice = " may still be confirmed, so paying again may pay twice"
 
 // String returns the sentence that describes the state to users.
 func (s State) String() string {
@@ -62,13 +62,13 @@ func (s State) String() string {
 	case s.Name == Undone:
 		return "undone: it is the reward of a block on an abandoned branch"
 	}
-	return s.Name + ": " + s.hindrance() + payTwice
+	return s.Name + ": " + s.hindrance() + "; it" + payTwice
 }
 
 // rivalry describes the transaction By.
 func (s State) rivalry() string {
 	rival := fmt.Sprintf("the unconfirmed payment %v", s.By)
-	end := "; either may still be confirmed"
+	end := "; this payment" + payTwice
 	if s.RuledOut {
 		rival, end = fmt.Sprintf("the confirmed payment %v", s.By), ""
 	}
@@ -76,9 +76,9 @@ func (s State) rivalry() string {
 	case s.Name == Undone:
 		return rival + " spends the same coin as a payment that this one depends on" + end
 	case s.Name == Canceled:
-		return rival + " returns its coin to this wallet" + end
+		return rival + " returns the coin to this wallet" + end
 	case s.Name == Replaced && s.RuledOut:
-		return rival + " spends the same coin, and differs only in its fee"
+		return rival + " spends the same coin, and may differ only in its fee; check that it pays the recipient in full"
 	}
 	return rival + " spends the same coin" + end
 }

@@ -2,6 +2,7 @@ package query
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"io"
 	"strconv"
@@ -149,7 +150,7 @@ func findTx(env *cmdutil.Env, node *rpc.Client, id chain.Hash) (*txView, error) 
 	}
 	info, err := cmdutil.Call[*rpc.ConvergenceInfo](env.Context(), node, "getconvergence", id)
 	if cmdutil.IsNotFound(err) && tx == nil {
-		return nil, cmdutil.Unknown(fmt.Errorf("the node has never seen %v: check the id and the network", id))
+		return nil, cmdutil.Unknown(errors.New(notKnown(id, historyCommandLine(env))))
 	}
 	if err != nil && !cmdutil.IsNotFound(err) {
 		return nil, err

@@ -1,6 +1,7 @@
 package query
 
 import (
+	"errors"
 	"fmt"
 	"io"
 	"math/big"
@@ -37,7 +38,7 @@ func runExplain(env *cmdutil.Env, node *rpc.Client, args []string) error {
 	}
 	raw, s, err := cmdutil.CallRaw[rpc.Story](env.Context(), node, "getstory", params...)
 	if cmdutil.IsNotFound(err) {
-		return cmdutil.Unknown(fmt.Errorf("the node has never seen %s: is the id right, and the network the same?", args[0]))
+		return cmdutil.Unknown(errors.New(notKnown(args[0], historyCommandLine(env))))
 	}
 	if err != nil {
 		return err

@@ -143,7 +143,7 @@ func TestTxCommandShowsDoubleSpentTransaction(t *testing.T) {
 		t.Errorf("%+v", got)
 	}
 	f.AnswerDepths("never seen")
-	f.Run(t, "tx", cmdtest.ID("tx").String()).Expect(t, cmdutil.ExitUnknown, "never seen")
+	f.Run(t, "tx", cmdtest.ID("tx").String()).Expect(t, cmdutil.ExitUnknown, "does not know", "forgotten")
 	f.Answer("getconvergence", rpc.ConvergenceInfo{ID: cmdtest.ID("tx"), Kind: rpc.KindBlock, Agreement: cmdtest.Agreement("1 1")})
 	f.Run(t, "tx", cmdtest.ID("tx").String()).Expect(t, cmdutil.ExitFailure, "is a block", "cairn block")
 }

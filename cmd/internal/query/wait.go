@@ -79,7 +79,7 @@ func (o *WaitOptions) run(env *cmdutil.Env, args []string) error {
 
 // NewWaiter checks the options, and returns a Waiter for them. name is the name of the flag that sets Depth.
 func (o *WaitOptions) NewWaiter(env *cmdutil.Env, name string) (*Waiter, error) {
-	w := &Waiter{Depth: o.Depth, Timeout: o.Timeout, Note: env.Notes(), dismiss: DismissCommandLine(env)}
+	w := &Waiter{Depth: o.Depth, Timeout: o.Timeout, Note: env.Notes(), dismiss: DismissCommandLine(env), history: historyCommandLine(env)}
 	if w.Depth < 0 {
 		return nil, cmdutil.Usagef("--%s %d: must not be negative", name, w.Depth)
 	}
@@ -103,6 +103,7 @@ type Waiter struct {
 	updates *cmdutil.EventWaiter // wakes the command when a node reports an event; may be nil
 	Note    func(string)
 	dismiss string // command line that dismisses missing peers
+	history string // command line that lists the wallet's payments
 }
 
 // Possible outcomes of waiting for a transaction.
@@ -110,7 +111,7 @@ const (
 	Agreed   = "agreed"
 	ruledOut = "ruled out"
 	pending  = "pending" // the transaction was neither agreed nor ruled out when the wait ended
-	unseen   = "unknown" // the node has never seen the transaction
+	unseen   = "unknown" // the node does not know the transaction
 )
 
 // WaitResult contains the state of a transaction at the last query. It is also the result of the wait.
@@ -132,6 +133,7 @@ type WaitResult struct {
 
 	names       cmdutil.PeerNames
 	missingNote string
+	history     string // command line that lists the wallet's payments
 	NextCommand string `json:"-"` // command line that continues to wait, which is suggested after a timeout
 }
 
@@ -146,7 +148,7 @@ func (w *Waiter) Run(ctx context.Context) (end WaitResult, err error) {
 	}
 	last, said := WaitResult{ID: w.ID, Result: unseen, Confirmations: w.Depth}, ""
 	defer func() {
-		end.Seconds = rpc.Seconds(time.Since(began))
+		end.Seconds, end.history = rpc.Seconds(time.Since(began)), w.history
 		end.Stopped = user.Err() != nil && (end.Result == pending || end.Result == unseen)
 	}()
 	for asked := false; ; {
@@ -252,7 +254,7 @@ func (w *WaitResult) progress(trouble error) string {
 	case trouble != nil:
 		return fmt.Sprintf("the node does not answer, retrying: %v", trouble)
 	case w.Result == unseen:
-		return "the node has not seen it yet"
+		return "the node does not know it"
 	}
 	return fmt.Sprintf("depth %d on %d of %s", w.Confirmations, w.Have, cmdutil.Plural(len(w.Nodes), "node", "nodes"))
 }
@@ -295,7 +297,7 @@ func (w *WaitResult) Print(out io.Writer) {
 	}
 	switch w.Result {
 	case unseen:
-		fmt.Fprintf(out, "%s %s: the node has never seen %v; check the id and the network\n", over, after, w.ID)
+		fmt.Fprintf(out, "%s %s: %s\n", over, after, notKnown(w.ID, w.history))
 		return
 	case ruledOut:
 		cmdutil.Wrap(out, "", fmt.Sprintf("ruled out %s: %s", after, cmdutil.ShortIDs(w.Reason)))
@@ -323,6 +325,14 @@ func (w *WaitResult) Print(out io.Writer) {
 		fmt.Fprintf(out, "  to continue waiting: %s\n", w.NextCommand)
 	}
 }
+
+// notKnown returns the message for an id that the node does not know. history is the result of historyCommandLine.
+func notKnown(id any, history string) string {
+	return fmt.Sprintf("the node does not know %v: check the id and the network. "+
+		"It may also have forgotten a payment that is not confirmed; `%s` shows those of your wallet", id, history)
+}
+
+func historyCommandLine(env *cmdutil.Env) string { return env.ToSameNode("cairn wallet history") }
 
 // DepthLabels returns a text for each node, which contains the node's name and the transaction's depth there.
 func DepthLabels(n cmdutil.PeerNames, rows []converge.Row) []string {

@@ -48,7 +48,7 @@ func TestWaitEndsWhenAllNodesAgree(t *testing.T) {
 	f.AnswerDepths("never seen", "0 0 ?", cmdtest.HangUp, "1 1 0", "2 2 2", "3 3 2", "3 3 3")
 	s := f.Run(t, "wait", cmdtest.ID("tx").String(), "--confirmations", "3")
 	s.Expect(t, cmdutil.ExitOK, "depth 3 on 3 of 3 nodes after", "this node (…ooWpeerA) 3", "…ooWpeerC 3",
-		"has not seen it yet", "does not answer", "depth 3 on 2 of 3 nodes")
+		"does not know it", "does not answer", "depth 3 on 2 of 3 nodes")
 	if f.Calls["getconvergence"] < 7 {
 		t.Errorf("asked %d times", f.Calls["getconvergence"])
 	}
@@ -79,7 +79,7 @@ func TestWaitFailsOnConflictingTransaction(t *testing.T) {
 	f.AnswerDepths("1 0")
 	f.Run(t, "wait", cmdtest.ID("tx").String(), "--timeout", "1ms").Expect(t, cmdutil.ExitUnknown)
 	f.AnswerDepths("never seen")
-	f.Run(t, "wait", cmdtest.ID("tx").String(), "--timeout", "1ms").Expect(t, cmdutil.ExitUnknown, "never seen "+cmdtest.ID("tx").String())
+	f.Run(t, "wait", cmdtest.ID("tx").String(), "--timeout", "1ms").Expect(t, cmdutil.ExitUnknown, "does not know "+cmdtest.ID("tx").String(), "forgotten", "`cairn wallet history --data-dir")
 }
 
 func TestWaitTimesOut(t *testing.T) {

@@ -57,6 +57,8 @@ type replacementResult struct {
 	Network  string      `json:"network"`
 	DryRun   bool        `json:"dry_run,omitempty"`
 
+	Drops []chain.Hash `json:"drops,omitempty"` // payments that depend on the old one, and leave the mempool with it
+
 	next string // command line that waits until the new payment is confirmed
 }
 
@@ -93,6 +95,9 @@ func (o *replaceOptions) replace(s *spender, id chain.Hash) (*replacementResult,
 	tx, result, err := s.buildReplacement(r)
 	if err != nil && state.Name == txstate.Lost && !o.cancel {
 		tx, result, err = old, s.unchanged(r), nil
+	}
+	if err == nil && state.Live() {
+		result.Drops, err = cmdutil.Call[[]chain.Hash](s.env.Context(), s.Node, "getmempooldescendants", id)
 	}
 	if err != nil || o.dryRun {
 		return result, err
@@ -202,9 +207,21 @@ func (s *replacementResult) question() string {
 		return fmt.Sprintf("Send %v again?", s.Replaces)
 	}
 	if s.Canceled {
-		return fmt.Sprintf("Cancel %v for a fee of %v CRN?", s.Replaces, s.Fee)
+		return fmt.Sprintf("%sCancel %v for a fee of %v CRN?", s.dropsNote(), s.Replaces, s.Fee)
 	}
-	return fmt.Sprintf("Raise the fee from %v to %v CRN?", s.Before, s.Fee)
+	return fmt.Sprintf("%sRaise the fee from %v to %v CRN?", s.dropsNote(), s.Before, s.Fee)
+}
+
+// dropsNote returns the lines that name the payments in Drops, or "" if there are none.
+func (s *replacementResult) dropsNote() string {
+	if len(s.Drops) == 0 {
+		return ""
+	}
+	note := "The replacement drops the payments that depend on the original:\n"
+	for _, id := range s.Drops {
+		note += fmt.Sprintf("  %v\n", id)
+	}
+	return note + "Until the replacement is confirmed, paying them again may pay twice.\n"
 }
 
 func (s *replacementResult) say(out io.Writer) {
@@ -227,6 +244,7 @@ func (s *replacementResult) say(out io.Writer) {
 	t.Row("fee", s.Fee, fmt.Sprintf("CRN, before %v; %d bytes at %d grains per 1000", s.Before, s.Size, s.FeeRate))
 	t.Row("change", s.Change, "CRN back to this wallet")
 	t.Print(out, "  ")
+	fmt.Fprint(out, s.dropsNote())
 	if !s.DryRun {
 		fmt.Fprintf(out, "To wait for confirmations: %s\n", s.next)
 	}

@@ -29,6 +29,7 @@ func showInPool(t *testing.T, f *cmdtest.FakeNode, tx *chain.Tx) {
 	f.Answer("getrawtransaction", rpc.Tx{ID: tx.ID(), Hex: tx.Bytes(), Confirmations: new(int64(0))})
 	fee := rpc.Amount(feeOf(tx))
 	f.Answer("getmempoolentry", rpc.PoolEntry{Fees: rpc.PoolFees{Base: fee, Descendant: fee}})
+	f.Answer("getmempooldescendants", []chain.Hash{})
 	f.Answer("getmempoolinfo", rpc.PoolInfo{MinFee: 1000, Increment: 1000, RelayFee: 1000})
 }
 

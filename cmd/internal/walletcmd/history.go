@@ -44,7 +44,8 @@ func walletHistoryCommand() *cobra.Command {
 			"conflicted if another payment spends its coin; undone if that happened to a payment that\n" +
 			"it depends on, or if it is the reward of an abandoned block; held if it cannot enter the\n" +
 			"mempool at present; lost if the node will not send it again; and unknown if the node is\n" +
-			"behind. A held, lost or unknown payment may still be confirmed: do not pay again.",
+			"behind. Until a confirmed payment rules it out, a payment in any of these states may still\n" +
+			"be confirmed, so paying again may pay twice.",
 		RunE: cmdutil.RunE(o.run),
 	})
 	o.AddFlag(cmd)

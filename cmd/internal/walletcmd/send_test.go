@@ -241,6 +241,26 @@ func TestSendDistinguishesRejectionFromLostResponse(t *testing.T) {
 	f.Run(t, "send", cmdtest.OtherAddress(), "1").Expect(t, cmdutil.ExitFailure, "instead of the payment's id")
 }
 
+// A node can fail after it has added a payment to its mempool.
+func TestSendKeepsPaymentThatNodeMayHaveAccepted(t *testing.T) {
+	for _, c := range []struct {
+		answer rpc.Code
+		exit   int
+		says   string
+	}{
+		{rpc.Misc, cmdutil.ExitUnknown, "may or may not have accepted"},
+		{rpc.Internal, cmdutil.ExitUnknown, "may or may not have accepted"},
+		{rpc.TxInChain, cmdutil.ExitOK, "sent "},
+	} {
+		f, w := cmdtest.NewFakeNodeWithCoins(t, cmdtest.Coin("a", 3))
+		f.Answer("sendrawtransaction", rpc.Errorf(c.answer, "an error"))
+		f.Run(t, "send", cmdtest.OtherAddress(), "1").Expect(t, c.exit, c.says)
+		if kept, err := w.Records(); err != nil || len(kept) != 1 {
+			t.Errorf("code %d: the journal has %v, %v", c.answer, kept, err)
+		}
+	}
+}
+
 func TestSendWithWaitFlagWaitsForConfirmations(t *testing.T) {
 	f, _ := cmdtest.NewFakeNodeWithCoins(t, cmdtest.Coin("a", 3))
 	tx := acceptPayment(t, f)

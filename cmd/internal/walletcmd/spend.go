@@ -178,7 +178,7 @@ func (s *spender) submit(tx *chain.Tx, replaces *chain.Hash) error {
 		return err
 	}
 	err := s.broadcast(tx)
-	if note.Refused = cmdutil.IsRefusal(err); note.Refused {
+	if note.Refused = isRejection(err); note.Refused {
 		return errors.Join(err, s.Wallet.Record(note))
 	}
 	return err
@@ -189,7 +189,9 @@ func (s *spender) submit(tx *chain.Tx, replaces *chain.Hash) error {
 func (s *spender) broadcast(tx *chain.Tx) error {
 	id, err := cmdutil.Call[chain.Hash](s.env.Context(), s.Node, "sendrawtransaction", hex.EncodeToString(tx.Bytes()), 0)
 	switch {
-	case cmdutil.IsRefusal(err):
+	case errors.Is(err, rpc.TxInChain.Err()):
+		return nil
+	case isRejection(err):
 		return fmt.Errorf("the node rejected the payment: %w", err)
 	case err != nil:
 		return cmdutil.Unknown(fmt.Errorf("the node may or may not have accepted the payment %v; check with `%s`: %w", tx.ID(), s.suggest(s.env, "cairn wallet history"), err))
@@ -197,4 +199,15 @@ func (s *spender) broadcast(tx *chain.Tx) error {
 		return fmt.Errorf("the node returned id %v instead of the payment's id %v: do not trust this node", id, tx.ID())
 	}
 	return nil
+}
+
+// rejections are the errors with which a node answers sendrawtransaction only if it has not accepted the payment. After
+// any other error, such as a failure to write to disk, the payment may be in the mempool.
+var rejections = []rpc.Code{
+	rpc.TxError, rpc.TxRejected, rpc.Decoding, rpc.WrongType, rpc.InvalidParameter, rpc.InvalidRequest, rpc.UnknownMethod, rpc.ParseError,
+}
+
+// isRejection reports whether err proves that the node has not accepted a payment.
+func isRejection(err error) bool {
+	return slices.ContainsFunc(rejections, func(c rpc.Code) bool { return errors.Is(err, c.Err()) })
 }

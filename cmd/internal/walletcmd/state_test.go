@@ -125,3 +125,18 @@ func TestHistoryListsIncomingPaymentUndoneByReorg(t *testing.T) {
 		n.restore("--gap", "20")
 	}
 }
+
+// The second payment spends the change of the first. It returns if a miner confirms the first instead of its bump.
+func TestBumpNamesDependentPaymentsThatItDrops(t *testing.T) {
+	n := newNetwork(t)
+	n.mine(n.address())
+	parent, child := n.pay(deliver, "10"), n.pay(deliver, "5").ID()
+	for _, args := range [][]string{{"cancel", "--dry-run"}, {"bump"}} {
+		n.use(append(args, parent.ID().String())...).Expect(t, cmdutil.ExitOK, "depend on the original:\n  "+child.String(), "may pay twice")
+	}
+	unwrapped(n.use("wallet", "history")).Expect(t, cmdutil.ExitOK, "this one depends on; this payment may still be confirmed, so paying again may pay twice")
+	n.mine(other, parent)
+	if got := n.entry(child); got.Fate != "waiting" {
+		t.Errorf("%+v", got)
+	}
+}
