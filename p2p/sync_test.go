@@ -359,6 +359,7 @@ func TestRepeatedMisbehaviourBansPeer(t *testing.T) {
 func TestBrokenConnectionDoesNotPenalisePeer(t *testing.T) {
 	for _, listen := range []string{loopback, "/ip4/127.0.0.1/udp/0/quic-v1"} {
 		cfg := hasty()
+		cfg.Pace.First = patience // if the request timed out before the peer saw it, the connection would stay open
 		cfg.Listen = []string{listen}
 		a, h := startPeer(t, cfg), bare(t, listen)
 		h.SetStreamHandler(protocol.ID(syncProtocol(cfg.Genesis)), func(s network.Stream) {
