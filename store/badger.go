@@ -271,6 +271,7 @@ func badgerOptions(c Config) badger.Options {
 		WithNumVersionsToKeep(1).
 		WithValueThreshold(valueThreshold).
 		WithMemTableSize(memTable(c.Params.MaxBlock)).
+		WithValueLogFileSize(valueLogSize).
 		WithNumMemtables(2).
 		WithCompression(options.None). // keys and signatures do not compress
 		WithBlockCacheSize(64 << 20).
@@ -285,6 +286,11 @@ func badgerOptions(c Config) badger.Options {
 		WithBypassLockGuard(c.full != nil). // Badger's lock guard would have to write a file, which is impossible on a full disk; our own lock protects the folder
 		WithLogger(nil)
 }
+
+// valueLogSize is the size in bytes at which Badger begins a new value log, and also the maximum size of a value: 16
+// times the largest block that any network allows. Until Badger closes a log, its file has twice this length, all of
+// which Windows allocates on disk. Existing logs may be larger.
+const valueLogSize = 64 << 20
 
 // memTable returns the size of Badger's memory tables in bytes: 64 MiB for each megabyte of the maximum block size,
 // rounded up. Badger limits a transaction to 15 % of that size, and one transaction must have room for the largest
