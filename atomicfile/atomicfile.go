@@ -9,6 +9,8 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
+
+	"cairn/internal/oserr"
 )
 
 // temporary is the middle part of a temporary file's name, between the name of the target file and a random suffix.
@@ -88,11 +90,16 @@ func replace(path string, mode fs.FileMode, write func(io.Writer) error) (size i
 	if err != nil {
 		return 0, err
 	}
-	if err := os.Rename(name, path); err != nil {
+	if err := rename(name, path); err != nil {
 		return 0, errors.Join(err, os.Remove(name))
 	}
 	SyncDir(filepath.Dir(path))
 	return size, nil
+}
+
+// rename is like os.Rename, but on Windows it waits briefly for readers of the old file to close it.
+func rename(from, to string) error {
+	return oserr.RetryWhileOpen(func() error { return os.Rename(from, to) })
 }
 
 // claim renames the temporary file called name to path, unless path exists. It is used on file systems without hard
@@ -106,7 +113,7 @@ func claim(name, path string) error {
 	if err := f.Close(); err != nil {
 		return err
 	}
-	return os.Rename(name, path)
+	return rename(name, path)
 }
 
 // writeTemporary writes a temporary file in the same directory as path, and returns its name and size.

@@ -17,6 +17,7 @@ import (
 	"time"
 
 	"cairn/internal/filelock"
+	"cairn/internal/oserr"
 )
 
 // File is the name of the lock file. It contains the id of the process that holds the lock.
@@ -59,7 +60,7 @@ func Acquire(dir string) (*Lock, error) {
 		return nil, fmt.Errorf("lock the data folder: %w", err)
 	}
 	l := &Lock{f}
-	if err := l.writePID(strconv.Itoa(os.Getpid()) + "\n"); err != nil && !errors.Is(err, syscall.ENOSPC) {
+	if err := l.writePID(strconv.Itoa(os.Getpid()) + "\n"); err != nil && !oserr.Is(err, syscall.ENOSPC) {
 		_ = f.Close()
 		return nil, fmt.Errorf("lock the data folder: %w", err)
 	}

@@ -11,7 +11,7 @@ import (
 // then stops the child.
 func newProcessGroup(c *exec.Cmd) { c.SysProcAttr = attributes() }
 
-// interrupt asks the process to shut down.
+// interrupt asks the process to shut down, even if it is not reading its standard input.
 func interrupt(c *exec.Cmd) error { return c.Process.Signal(syscall.SIGTERM) }
 
 // pause suspends a process; resume continues it.

@@ -6,10 +6,12 @@ import (
 	"syscall"
 )
 
-func newProcessGroup(*exec.Cmd) {}
+// newProcessGroup starts a child process without a console, so that Ctrl-C reaches only this process, which then stops
+// the child.
+func newProcessGroup(c *exec.Cmd) { Detach(c) }
 
-// interrupt kills the process, because Windows cannot ask a process without a window to shut down.
-func interrupt(c *exec.Cmd) error { return c.Process.Kill() }
+// interrupt does nothing, because Windows has no signal for a process without a console.
+func interrupt(*exec.Cmd) error { return nil }
 
 // pause returns an error, because Windows cannot suspend a process.
 func pause(*exec.Cmd) error {

@@ -14,6 +14,7 @@ import (
 
 	"cairn/atomicfile"
 	"cairn/dirlock"
+	"cairn/internal/oserr"
 	"cairn/lab/scenario"
 )
 
@@ -120,7 +121,11 @@ func Open(dir string) (*Lab, error) {
 }
 
 func read(path string) (*Lab, error) {
-	raw, err := os.ReadFile(path)
+	var raw []byte
+	err := oserr.RetryWhileOpen(func() (err error) {
+		raw, err = os.ReadFile(path)
+		return err
+	})
 	if err != nil {
 		return nil, err
 	}
@@ -267,7 +272,7 @@ func (l *Lab) write(name string) error {
 
 // removeState deletes the state file of a lab that has ended. The nodes' data and logs are kept.
 func (l *Lab) removeState() error {
-	err := os.Remove(filepath.Join(l.Dir, stateFile))
+	err := oserr.RetryWhileOpen(func() error { return os.Remove(filepath.Join(l.Dir, stateFile)) })
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil
 	}

@@ -4,6 +4,9 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"net"
+	"syscall"
+
+	"cairn/internal/oserr"
 )
 
 // The nodes' ports are between these two numbers, below the ranges from which operating systems assign ephemeral
@@ -25,12 +28,19 @@ func FreePorts(n int) ([]int, error) {
 			continue
 		}
 		defer l.Close()
-		u, err := net.ListenPacket("udp", addr)
-		if err != nil {
-			continue
+		if !takenForUDP(addr) {
+			ports = append(ports, port)
 		}
-		defer u.Close()
-		ports = append(ports, port)
 	}
 	return ports, nil
+}
+
+// takenForUDP reports whether a UDP address is in use or reserved. Other errors do not count, because some systems,
+// such as Wine 8, cannot open Go's UDP sockets at all, and a lab's nodes need only TCP.
+func takenForUDP(addr string) bool {
+	u, err := net.ListenPacket("udp", addr)
+	if err == nil {
+		_ = u.Close()
+	}
+	return oserr.Is(err, syscall.EADDRINUSE) || oserr.Is(err, syscall.EACCES)
 }

@@ -19,7 +19,7 @@ const stopTimeout = 8 * time.Second
 // process is the operating-system process of a node. Each start of the node creates a new process.
 type process struct {
 	cmd    *exec.Cmd
-	stdin  io.WriteCloser // carries the lab's commands to the node
+	stdin  io.WriteCloser // carries the lab's commands to the node, which shuts down when it is closed
 	log    *os.File
 	done   chan struct{}
 	wanted atomic.Bool // whether the lab itself stopped or killed the process, so that its exit is expected
@@ -130,6 +130,7 @@ func (p *process) stop() {
 	}
 	_ = resume(p.cmd) // a suspended process must first resume, or it would not react to the request
 	_ = interrupt(p.cmd)
+	_ = p.stdin.Close()
 	ctx, cancel := context.WithTimeout(context.Background(), stopTimeout)
 	defer cancel()
 	select {

@@ -10,6 +10,8 @@ import (
 	"syscall"
 
 	ma "github.com/multiformats/go-multiaddr"
+
+	"cairn/internal/oserr"
 )
 
 // dialError is the error for a peer that could not be dialled. It names the likely cause, because the system only
@@ -54,10 +56,9 @@ func explainDial(addr ma.Multiaddr, err error) error {
 // dialCause returns the likely reason why the computer at ip did not accept a connection. The parameter own lists the
 // subnets of this computer.
 func dialCause(ip netip.Addr, own []netip.Prefix, err error) string {
-	const refused = syscall.Errno(10061) // WSAECONNREFUSED, for which Windows has no name in package syscall
 	near := func(p netip.Prefix) bool { return p.Contains(ip) }
 	switch {
-	case errors.Is(err, syscall.ECONNREFUSED) || errors.Is(err, refused):
+	case oserr.Is(err, syscall.ECONNREFUSED):
 		return "no node accepts peers there: it has stopped, or accepts only peers on its own computer"
 	case isLocal(ip) && !slices.ContainsFunc(own, near):
 		return fmt.Sprintf("this computer is on another network (%s): connect both computers to the same Wi-Fi", subnetList(own))

@@ -15,6 +15,7 @@ import (
 	"github.com/libp2p/go-libp2p/p2p/protocol/ping"
 	"github.com/multiformats/go-multistream"
 
+	"cairn/internal/oserr"
 	"cairn/node"
 )
 
@@ -57,12 +58,11 @@ func closeCause(ctx context.Context, c network.Conn) error {
 // the known forms of a close, because a lost link does not always cause a timeout: QUIC gives up as soon as there is
 // no route to the peer.
 func closedByPeer(err error) bool {
-	const aborted, reset = syscall.Errno(10053), syscall.Errno(10054) // WSAECONNABORTED and WSAECONNRESET, which only Windows defines
 	if closed, ok := errors.AsType[*network.ConnError](err); ok {
 		return closed.Remote
 	}
-	closes := []error{io.EOF, io.ErrUnexpectedEOF, syscall.ECONNRESET, syscall.EPIPE, aborted, reset}
-	return slices.ContainsFunc(closes, func(e error) bool { return errors.Is(err, e) })
+	closes := []error{io.EOF, io.ErrUnexpectedEOF, syscall.EPIPE}
+	return oserr.Is(err, syscall.ECONNRESET) || slices.ContainsFunc(closes, func(e error) bool { return errors.Is(err, e) })
 }
 
 func (n *Network) notifyVanished(p node.Peer) {

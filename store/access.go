@@ -5,6 +5,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"runtime"
 	"strings"
 	"syscall"
 
@@ -41,6 +42,8 @@ func nameRefusal(dir string, err error) error {
 		next = "there are too few file descriptors: raise the limit, with `ulimit -n 1024` in this shell, and start again"
 	case syscall.ENOSPC, syscall.EDQUOT:
 		next = "its disk is full: make room there, or move the data directory to a larger disk"
+	case syscall.EFBIG:
+		next = "the system limits the size of its files: lift the limit, or move the data directory"
 	case syscall.EROFS:
 		next = "its file system is read-only: mount it for writing, or move the data directory"
 	case syscall.ENOMEM:
@@ -50,7 +53,7 @@ func nameRefusal(dir string, err error) error {
 }
 
 // permissionAdvice returns advice for the user. It names the first file that the current user cannot read and write,
-// and a command that corrects its owner or permissions.
+// and on Unix a command that corrects its owner or permissions.
 func permissionAdvice(dir string) string {
 	advice := "this user may not read and write all of its files: give it the permissions"
 	_ = filepath.WalkDir(dir, func(name string, e fs.DirEntry, err error) error {
@@ -60,9 +63,12 @@ func permissionAdvice(dir string) string {
 		if salvage.Refusal(err) == 0 {
 			return nil
 		}
-		if owner, self := ownerOf(name); owner != self {
+		switch owner, self := ownerOf(name); {
+		case runtime.GOOS == "windows":
+			advice = name + " may not be read and written: close other programs that use it, or change its permissions"
+		case owner != self:
 			advice = fmt.Sprintf("%s belongs to %s: `sudo chown -R %s %s`", name, owner, self, dir)
-		} else {
+		default:
 			advice = fmt.Sprintf("%s may not be read and written: `chmod -R u+rwX %s`", name, dir)
 		}
 		return fs.SkipAll

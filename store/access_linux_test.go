@@ -119,6 +119,7 @@ func TestFullAndReadOnlyDiskErrorsAreRecognised(t *testing.T) {
 	for text, advice := range map[string]string{
 		"While opening file: 000001.vlog err: write x: no space left on device": "make room",
 		"cannot create memtable err: open 00002.mem: read-only file system":     "read-only",
+		"truncate 000001.vlog: file too large":                                  "limits the size",
 		"open 000002.sst: too many open files":                                  "ulimit -n",
 	} {
 		err := damage("here", "the database does not open", errors.New(text))

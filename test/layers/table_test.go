@@ -196,6 +196,7 @@ var table = []row{
 	{
 		dir: "cmd/internal/cmdutil", layer: 6,
 		internal: reasons{
+			"internal/oserr": "why a port cannot be used",
 			"internal/sheet": "decodes text files",
 			"spelling":       "suggestions for mistyped flags and config keys",
 			"atomicfile":     "records the network of a data directory",
@@ -260,21 +261,22 @@ var table = []row{
 	{
 		dir: "lab", layer: 5,
 		internal: reasons{
-			"atomicfile":    "the files that describe a lab",
-			"lab/scenario":  "the schedule of faults and payments",
-			"lab/purse":     "the payments of a scenario",
-			"lab/history":   "records events",
-			"lab/byzantine": "the faulty behaviours of real nodes",
-			"lab/summary":   "describes those behaviours",
-			"lab/judge":     "judges what real nodes recorded",
-			"lab/report":    "recognises the report in a lab's folder",
-			"store":         "the disk of such a node",
-			"p2p":           "the links that are cut and healed",
-			"rpc":           "queries the nodes",
-			"miner":         "finds the nonce of a lab's own genesis",
-			"wallet":        "the prefunded wallets",
-			"chain":         "the lab's own genesis block",
-			"dirlock":       "one process at a time runs a lab",
+			"internal/oserr": "ports and files that are in use",
+			"atomicfile":     "the files that describe a lab",
+			"lab/scenario":   "the schedule of faults and payments",
+			"lab/purse":      "the payments of a scenario",
+			"lab/history":    "records events",
+			"lab/byzantine":  "the faulty behaviours of real nodes",
+			"lab/summary":    "describes those behaviours",
+			"lab/judge":      "judges what real nodes recorded",
+			"lab/report":     "recognises the report in a lab's folder",
+			"store":          "the disk of such a node",
+			"p2p":            "the links that are cut and healed",
+			"rpc":            "queries the nodes",
+			"miner":          "finds the nonce of a lab's own genesis",
+			"wallet":         "the prefunded wallets",
+			"chain":          "the lab's own genesis block",
+			"dirlock":        "one process at a time runs a lab",
 		},
 		external: reasons{
 			"github.com/libp2p/go-libp2p/core": "peer ids and keys of its nodes",
@@ -330,10 +332,11 @@ var table = []row{
 	{
 		dir: "store", layer: 3,
 		internal: reasons{
-			"atomicfile": "the flush marker and the mempool file",
-			"node":       "implements node.Store",
-			"chain":      "encodings, and decoding of blocks that were validated before they were stored",
-			"dirlock":    "one process at a time uses a data folder",
+			"internal/oserr": "why a file cannot be opened",
+			"atomicfile":     "the flush marker and the mempool file",
+			"node":           "implements node.Store",
+			"chain":          "encodings, and decoding of blocks that were validated before they were stored",
+			"dirlock":        "one process at a time uses a data folder",
 		},
 		external: reasons{
 			"github.com/dgraph-io/badger/v4": "the database",
@@ -345,10 +348,11 @@ var table = []row{
 	{
 		dir: "p2p", layer: 3,
 		internal: reasons{
-			"atomicfile": "the host key, known peers and bans",
-			"node":       "message types",
-			"mempool":    "how soon a payment is published again",
-			"chain":      "blocks, headers and payments in messages",
+			"internal/oserr": "why a connection failed or ended",
+			"atomicfile":     "the host key, known peers and bans",
+			"node":           "message types",
+			"mempool":        "how soon a payment is published again",
+			"chain":          "blocks, headers and payments in messages",
 		},
 		external: reasons{
 			"github.com/libp2p":                   "the network",
@@ -470,7 +474,7 @@ var table = []row{
 		},
 	},
 	{
-		dir: "wallet", layer: 1,
+		dir: "wallet", layer: 2,
 		internal: reasons{
 			"internal/filelock": "one program at a time uses a wallet file",
 			"atomicfile":        "wallet files",
@@ -488,7 +492,13 @@ var table = []row{
 		dir: "lab/terms", layer: 0, pure: true,
 	},
 	{
-		dir: "atomicfile", layer: 0,
+		dir: "atomicfile", layer: 1,
+		internal: reasons{
+			"internal/oserr": "waits for the readers of a file on Windows",
+		},
+	},
+	{
+		dir: "internal/oserr", layer: 0,
 	},
 	{
 		dir: "connlimit", layer: 0,
@@ -496,6 +506,7 @@ var table = []row{
 	{
 		dir: "dirlock", layer: 1,
 		internal: reasons{
+			"internal/oserr":    "recognises a full disk",
 			"internal/filelock": "locks a file in the directory",
 		},
 	},
@@ -544,5 +555,6 @@ var testTools = reasons{
 	"github.com/btcsuite/btcd":              "an independent implementation of Bitcoin's formats",
 	"github.com/prometheus/client_golang":   "reads metrics",
 	"github.com/santhosh-tekuri/jsonschema": "validates the OpenRPC document",
+	"golang.org/x/sys/windows":              "the names of error codes",
 	"golang.org/x/sys/unix":                 "traces system calls in crash tests",
 }

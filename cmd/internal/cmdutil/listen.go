@@ -8,6 +8,8 @@ import (
 	"strconv"
 	"strings"
 	"syscall"
+
+	"cairn/internal/oserr"
 )
 
 // CheckHostPort returns an error if the value of a flag does not have the form HOST:PORT. It accepts an empty value.
@@ -36,11 +38,11 @@ const examplePort = 29422
 func AdviseOnListenError(err error, flag string) error {
 	advice := ""
 	switch {
-	case errors.Is(err, syscall.EADDRINUSE):
+	case oserr.Is(err, syscall.EADDRINUSE):
 		advice = "another program, perhaps a node, uses that port: stop it, or choose another port with " + flag
-	case errors.Is(err, syscall.EADDRNOTAVAIL):
+	case oserr.Is(err, syscall.EADDRNOTAVAIL):
 		advice = "this machine does not have that address: choose one of its own with " + flag
-	case errors.Is(err, fs.ErrPermission) && isListenError(err):
+	case (errors.Is(err, fs.ErrPermission) || oserr.Is(err, syscall.EACCES)) && isListenError(err):
 		advice = "the system reserves that port: choose one above 1023 with " + flag
 	default:
 		return err
