@@ -194,6 +194,10 @@ slurm: build ## run a sweep as ten tasks of a real Slurm, one of which is killed
 	@scripts/require.sh slurm
 	unshare --net cmd/cairn/testdata/slurm.sh bin/cairn
 
+wine: go ## test the program for Windows under Wine: a lab of three nodes, and error messages
+	@scripts/require.sh wine
+	scripts/wine.sh
+
 conformance: go ## test the RPC server with third-party clients, which the first run downloads
 	@scripts/require.sh clients
 	go -C test/conformance vet ./...

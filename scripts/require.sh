@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Usage: require.sh go|compiler|npm|chromium|slurm|clients
+# Usage: require.sh go|compiler|npm|chromium|slurm|wine|clients
 # Checks for a prerequisite of the Makefile. As root on a system with apt, it installs a missing one, except Go.
 set -euo pipefail
 
@@ -28,6 +28,7 @@ has_npm() { has npm; }
 has_node() { has npm && node -e "process.exit(process.versions.node.localeCompare('$node_version', 'en', {numeric: true}) < 0 ? 1 : 0)"; }
 has_chromium() { [ -x "$CHROMIUM" ]; }
 has_slurm() { has slurmctld; }
+has_wine() { has wine && has wineserver && has x86_64-w64-mingw32-ld; }
 has_bitcoinlib() { /usr/bin/python3 -c 'import bitcoin.rpc' 2>/dev/null || python3 -c 'import bitcoin.rpc' 2>/dev/null; }
 
 case $1 in
@@ -53,6 +54,10 @@ chromium)
 	;;
 slurm)
 	provide has_slurm --no-install-recommends slurm-wlm || fail 'missing: Slurm (Debian: apt-get install slurm-wlm)'
+	;;
+wine)
+	provide has_wine --no-install-recommends wine wine64 binutils-mingw-w64-x86-64 ||
+		fail 'missing: Wine, or the linker of MinGW (Debian: apt-get install wine wine64 binutils-mingw-w64-x86-64)'
 	;;
 clients)
 	if provide has_npm --no-install-recommends npm; then

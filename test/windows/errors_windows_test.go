@@ -1,0 +1,69 @@
+package windows
+
+import (
+	"errors"
+	"fmt"
+	"net"
+	"os"
+	"path/filepath"
+	"syscall"
+	"testing"
+
+	"golang.org/x/sys/windows"
+
+	"cairn/atomicfile"
+	"cairn/internal/filelock"
+	"cairn/store/salvage"
+)
+
+func TestNodeExplainsPortInUseAndDeniedAccess(t *testing.T) {
+	taken, err := net.Listen("tcp", "127.0.0.1:0")
+	must(t, err)
+	defer taken.Close()
+	dir := tempDir(t)
+	node := []string{
+		"node", "--data-dir", dir, "--rpc", taken.Addr().String(),
+		"--listen", "/ip4/127.0.0.1/tcp/0", "--discover", "none", "--nat", "off",
+	}
+	wantFailure(t, "choose another port with --rpc", node...)
+
+	lock, err := filelock.TryLock(filepath.Join(dir, "chain", "MANIFEST"), 0o600)
+	must(t, err)
+	defer lock.Close()
+	wantFailure(t, "close other programs that use it", node...)
+}
+
+func TestRefusalRecognisesWindowsCodesAndTheirTexts(t *testing.T) {
+	for code, want := range map[syscall.Errno]syscall.Errno{
+		windows.ERROR_DISK_FULL:           syscall.ENOSPC,
+		windows.ERROR_HANDLE_DISK_FULL:    syscall.ENOSPC,
+		windows.ERROR_DISK_QUOTA_EXCEEDED: syscall.EDQUOT,
+		windows.ERROR_ACCESS_DENIED:       syscall.EACCES,
+		windows.ERROR_SHARING_VIOLATION:   syscall.EACCES,
+		windows.ERROR_WRITE_PROTECT:       syscall.EROFS,
+		windows.ERROR_CRC:                 0,
+	} {
+		wrapped := fmt.Errorf("truncate 000001.vlog: %w", code)
+		for _, err := range []error{wrapped, errors.New(wrapped.Error())} {
+			if got := salvage.Refusal(err); got != want {
+				t.Errorf("%v: got %v, want %v", err, got, want)
+			}
+		}
+	}
+}
+
+func TestAtomicWriteKeepsOldFileIfReaderNeverCloses(t *testing.T) {
+	path := filepath.Join(tempDir(t), "file")
+	must(t, atomicfile.Write(path, []byte("old")))
+	reader, err := os.Open(path)
+	must(t, err)
+	defer reader.Close()
+	if err := atomicfile.Write(path, []byte("new")); err == nil {
+		t.Error("replaced a file that is open")
+	}
+	content, err := os.ReadFile(path)
+	must(t, err)
+	if left := atomicfile.Leftovers(path); string(content) != "old" || len(left) > 0 {
+		t.Errorf("the file contains %q; temporary files: %v", content, left)
+	}
+}
