@@ -209,7 +209,7 @@ func TestReplacingBackendEndsEventStreams(t *testing.T) {
 	b.Events = NewFeed()
 	s := serveBackend(t, b)
 	stream := watch(t, s, "")
-	asked, answered := make(chan struct{}), make(chan struct{})
+	asked, answered := make(chan int), make(chan struct{})
 	w.listen(asked)
 	go func() {
 		defer close(answered)

@@ -49,7 +49,7 @@ type fakeNode struct {
 	opening func()                    // called before the next snapshot is taken, if not nil
 	deaf    bool                      // Generate ignores the end of its context
 	moved   chan struct{}             // closed and replaced when the best chain changes
-	asked   chan struct{}             // receives a value when Moved is called, if not nil
+	asked   chan int                  // receives the number of open snapshots when Moved is called, if not nil
 	whole   []chain.Hash              // best chain before Invalidate, if a block is excluded
 	work    Node                      // node that provides block templates, if not nil
 	left    map[chain.Hash]bool       // blocks that have left the best chain
@@ -304,15 +304,15 @@ func (m *fakeSnapshot) SetInfo(ctx context.Context) (info node.SetInfo, err erro
 
 func (b *fakeNode) Moved() <-chan struct{} {
 	b.mu.Lock()
-	moved, asked := b.moved, b.asked
+	moved, asked, opened := b.moved, b.asked, b.opened
 	b.mu.Unlock()
 	if asked != nil {
-		asked <- struct{}{} // without the lock, which the test may need before it receives
+		asked <- opened // without the lock, which the test may need before it receives
 	}
 	return moved
 }
 
-func (w *fakeNode) listen(asked chan struct{}) {
+func (w *fakeNode) listen(asked chan int) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	w.asked = asked

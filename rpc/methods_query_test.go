@@ -105,17 +105,14 @@ func TestWaitMethodsEndOnBlockTimeoutOrDisconnect(t *testing.T) {
 
 	b := w.backend()
 	wait := func(ctx context.Context, method, params string, then func()) (told *Awaited) {
-		asked := make(chan struct{})
+		asked := make(chan int)
 		w.listen(asked)
 		got := make(chan any)
 		go func() {
 			result, _ := b.invoke(ctx, byName[method], json.RawMessage(params))
 			got <- result
 		}()
-		<-asked
-		w.mu.Lock()
-		equal(t, "snapshots open while "+method+" waits", w.opened, 0)
-		w.mu.Unlock()
+		equal(t, "snapshots open while "+method+" waits", <-asked, 0)
 		then()
 		for {
 			select {
