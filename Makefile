@@ -105,7 +105,8 @@ compat: go ## test against the programs, data and Go API of earlier releases
 
 race: go compiler ## test the packages that use goroutines with the race detector
 	$(call say,race detector)
-	CGO_ENABLED=1 $(TEST) -race $$(go list ./... | grep -E '$(CONCURRENT)' | grep -vE '$(SEQUENTIAL)')
+	@# the two slowest packages start first, so that neither runs alone at the end
+	CGO_ENABLED=1 $(TEST) -race ./store ./daemon $$(go list ./... | grep -E '$(CONCURRENT)' | grep -vE '$(SEQUENTIAL)')
 	@# lab/ahead runs functions of the simulator on several cores
 	CGO_ENABLED=1 $(TEST) -race -run '^TestHistoryIsIndependentOfCoreCount$$' ./lab/sim
 
