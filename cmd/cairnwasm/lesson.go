@@ -2,7 +2,7 @@
 
 package main
 
-import "cairn/internal/lesson"
+import "cairn/cmd/internal/class/lesson"
 
 var lessonRun *lesson.Run // its network is also in live
 

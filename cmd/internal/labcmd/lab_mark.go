@@ -16,10 +16,10 @@ import (
 	"github.com/spf13/cobra"
 
 	"cairn/atomicfile"
-	"cairn/cmd/internal/classpage"
+	"cairn/cmd/internal/class/classpage"
+	"cairn/cmd/internal/class/marks"
+	"cairn/cmd/internal/class/submission"
 	"cairn/cmd/internal/cmdutil"
-	"cairn/cmd/internal/marks"
-	"cairn/cmd/internal/submission"
 	"cairn/lab/exercise"
 )
 

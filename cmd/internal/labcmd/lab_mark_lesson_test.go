@@ -13,11 +13,11 @@ import (
 	"strings"
 	"testing"
 
+	"cairn/cmd/internal/class/handmine"
+	"cairn/cmd/internal/class/lesson"
+	"cairn/cmd/internal/class/marks"
 	"cairn/cmd/internal/cmdtest"
 	"cairn/cmd/internal/cmdutil"
-	"cairn/cmd/internal/marks"
-	"cairn/internal/handmine"
-	"cairn/internal/lesson"
 	"cairn/lab/exercise"
 )
 

@@ -16,10 +16,10 @@ import (
 	"strings"
 	"testing"
 
+	"cairn/cmd/internal/class/marks"
+	"cairn/cmd/internal/class/submission"
 	"cairn/cmd/internal/cmdtest"
 	"cairn/cmd/internal/cmdutil"
-	"cairn/cmd/internal/marks"
-	"cairn/cmd/internal/submission"
 	"cairn/lab/exercise"
 )
 

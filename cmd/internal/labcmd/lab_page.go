@@ -16,8 +16,8 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"cairn/cmd/internal/class/lesson"
 	"cairn/cmd/internal/cmdutil"
-	"cairn/internal/lesson"
 	"cairn/lab/exercise"
 	"cairn/lab/scenario"
 	"cairn/lab/sim"

@@ -1,4 +1,4 @@
-// A student's work on the lesson. Package internal/lesson declares the same fields, and documents them.
+// A student's work on the lesson. Package cmd/internal/class/lesson declares the same fields, and documents them.
 import type { Solution } from '../sources/source'
 import { load, store } from './storage'
 

@@ -1,10 +1,10 @@
 // Drives the run of a chapter. The lesson's networks are small, so they run on the main thread, and every call is
-// synchronous. Package internal/lesson defines the steps.
+// synchronous. Package cmd/internal/class/lesson defines the steps.
 import type { ScenarioInfo, SimUpdate } from './driver'
 import type { Engine } from './engine'
 import { Scene, type SceneBlock } from './scene'
 
-/** Package internal/lesson documents the fields. */
+/** Package cmd/internal/class/lesson documents the fields. */
 export interface Chapter {
   name: string
   title: string

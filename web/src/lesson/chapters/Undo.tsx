@@ -9,7 +9,7 @@ import { useRun, type Speed } from '../useRun'
 import { hopeless, published, raceBranches, raceOf, type Race } from './race'
 import { RaceDrawing } from './RaceDrawing'
 
-/** Package internal/lesson documents the fields. */
+/** Package cmd/internal/class/lesson documents the fields. */
 interface Attempt {
   others: number
   you: number

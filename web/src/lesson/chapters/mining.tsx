@@ -1,4 +1,4 @@
-// What the chapters about mining and forging share. Package internal/handmine documents the fields.
+// What the chapters about mining and forging share. Package cmd/internal/class/handmine documents the fields.
 import type { ComponentChildren } from 'preact'
 import { useEffect, useState } from 'preact/hooks'
 import { Frame } from '../Frame'

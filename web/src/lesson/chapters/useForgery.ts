@@ -1,4 +1,4 @@
-// The student's forged copy of the chain in chapter 2. Package internal/handmine documents the fields.
+// The student's forged copy of the chain in chapter 2. Package cmd/internal/class/handmine documents the fields.
 import { useMemo, useState } from 'preact/hooks'
 import { useChapter, useLesson } from '../useChapter'
 import { prefersStill, useFrames } from '../useRun'

@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"slices"
 
-	"cairn/internal/lesson"
+	"cairn/cmd/internal/class/lesson"
 	"cairn/lab/exercise"
 )
 

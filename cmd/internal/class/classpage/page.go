@@ -8,7 +8,7 @@ import (
 	"net/url"
 	"strconv"
 
-	"cairn/cmd/internal/marks"
+	"cairn/cmd/internal/class/marks"
 )
 
 //go:embed page.html

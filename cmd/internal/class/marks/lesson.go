@@ -9,9 +9,9 @@ import (
 	"strconv"
 	"strings"
 
-	"cairn/cmd/internal/submission"
-	"cairn/internal/handmine"
-	"cairn/internal/lesson"
+	"cairn/cmd/internal/class/handmine"
+	"cairn/cmd/internal/class/lesson"
+	"cairn/cmd/internal/class/submission"
 	"cairn/lab/exercise"
 )
 

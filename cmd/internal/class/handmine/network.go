@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"cairn/chain"
-	"cairn/internal/lesson"
+	"cairn/cmd/internal/class/lesson"
 	"cairn/lab/scenario"
 	"cairn/lab/sim"
 )

@@ -7,8 +7,8 @@ import (
 	"slices"
 	"strings"
 
-	"cairn/cmd/internal/marks"
-	"cairn/internal/lesson"
+	"cairn/cmd/internal/class/lesson"
+	"cairn/cmd/internal/class/marks"
 	"cairn/lab/exercise"
 )
 

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"testing"
 
-	"cairn/cmd/internal/submission"
+	"cairn/cmd/internal/class/submission"
 	"cairn/lab/exercise"
 )
 

@@ -1,17 +1,17 @@
-package docs_test
+package lesson_test
 
 import (
 	"os"
 	"strings"
 	"testing"
 
-	"cairn/internal/lesson"
+	"cairn/cmd/internal/class/lesson"
 	"cairn/lab/exercise"
 )
 
 // The manual and the worksheet must contain the lesson's bets, and the manual the solutions of the extra exercises.
 func TestManualAndWorksheetMatchTheLesson(t *testing.T) {
-	manual, err := os.ReadFile("../../docs/teaching.md")
+	manual, err := os.ReadFile("../../../../docs/teaching.md")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -5,8 +5,8 @@ import (
 	"math"
 	"slices"
 
-	"cairn/cmd/internal/marks"
-	"cairn/internal/lesson"
+	"cairn/cmd/internal/class/lesson"
+	"cairn/cmd/internal/class/marks"
 )
 
 // shopsOf returns each student's work on the question how deep a payment must be.

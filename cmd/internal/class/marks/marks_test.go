@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"cairn/cmd/internal/submission"
+	"cairn/cmd/internal/class/submission"
 	"cairn/lab/exercise"
 )
 

@@ -9,7 +9,7 @@ import (
 	"strings"
 	"unicode"
 
-	"cairn/cmd/internal/submission"
+	"cairn/cmd/internal/class/submission"
 	"cairn/lab/exercise"
 )
 
