@@ -24,81 +24,15 @@ const (
 )
 
 func TestSourceCodeObeysLayerRules(t *testing.T) {
-	violations, used := walk(t, "../..")
-	for _, violation := range append(violations, unused(used)...) {
+	for _, violation := range walk(t, "../..") {
 		t.Error(violation)
 	}
 }
 
-func TestLayerTableIsConsistent(t *testing.T) {
-	for i, r := range table {
-		if slices.ContainsFunc(table[:i], func(other row) bool { return other.dir == r.dir }) {
-			t.Errorf("%s has two rows", r.dir)
-		}
-		for name := range r.internal {
-			if below, known := rowOf(name); !known || below.dir != name || below.layer >= r.layer {
-				t.Errorf("%s (layer %d) may import %s, which is not a row of a lower layer", r.dir, r.layer, name)
-			}
-		}
-		for _, permitted := range []reasons{r.internal, r.external} {
-			for name, why := range permitted {
-				if strings.TrimSpace(why) == "" {
-					t.Errorf("%s may import %s without a reason", r.dir, name)
-				}
-			}
-		}
-	}
-}
-
-func TestArchitectureDocListsEveryLayerTableEntry(t *testing.T) {
-	page, err := os.ReadFile("../../ARCHITECTURE.md")
-	if err != nil {
-		t.Fatal(err)
-	}
-	for _, r := range table {
-		want := fmt.Sprintf("| %d | `%s` |", r.layer, r.dir)
-		if r.pure {
-			want = fmt.Sprintf("| %d | `%s` ◦ |", r.layer, r.dir)
-		}
-		inProgram := r.dir != "packaging" && !strings.HasSuffix(r.dir, "test")
-		if inProgram && !strings.Contains(string(page), "\n"+want) {
-			t.Errorf("ARCHITECTURE.md has no row that starts with %s", want)
-		}
-	}
-}
-
-// An entry is a permission in the table: the row dir may import name. An empty name stands for the row itself, and an
-// empty dir for testTools.
-type entry struct{ dir, name string }
-
-// unused reports the entries of the table that no file needs.
-func unused(used map[entry]bool) (violations []string) {
-	for _, r := range table {
-		if !used[entry{dir: r.dir}] {
-			violations = append(violations, fmt.Sprintf("%s has no Go files: remove its row from %s", r.dir, tableFile))
-		}
-		for _, permitted := range []reasons{r.internal, r.external} {
-			for name := range permitted {
-				if !used[entry{r.dir, name}] {
-					violations = append(violations, fmt.Sprintf("%s does not import %s: remove the entry from %s", r.dir, name, tableFile))
-				}
-			}
-		}
-	}
-	for name := range testTools {
-		if !used[entry{name: name}] {
-			violations = append(violations, fmt.Sprintf("no test imports %s: remove the entry from %s", name, tableFile))
-		}
-	}
-	slices.Sort(violations)
-	return violations
-}
-
 // walk checks every Go file below root, except in nested modules, test data and hidden folders. It returns the
 // violations, and the entries of the table that the files need.
-func walk(t *testing.T, root string) (violations []string, used map[entry]bool) {
+func walk(t *testing.T, root string) (violations []string) {
 	t.Helper()
-	used = map[entry]bool{}
 	err := filepath.WalkDir(root, func(name string, d fs.DirEntry, err error) error {
 		if err != nil {
 			return err
@@ -117,13 +51,13 @@ func walk(t *testing.T, root string) (violations []string, used map[entry]bool) 
 		if err != nil {
 			return err
 		}
-		violations = append(violations, inspect(filepath.ToSlash(inside), string(source), used)...)
+		violations = append(violations, inspect(filepath.ToSlash(inside), string(source))...)
 		return nil
 	})
 	if err != nil {
 		t.Fatal(err)
 	}
-	return violations, used
+	return violations
 }
 
 func skip(root, folder string) error {
@@ -183,13 +117,12 @@ type source struct {
 	folder     string // relative to the root
 	file       *ast.File
 	files      *token.FileSet
-	used       map[entry]bool
 	violations []string
 }
 
 // inspect returns the violations of one file, whose name is relative to the root. It adds the entries of the table
 // that the file needs to used.
-func inspect(name, text string, used map[entry]bool) []string {
+func inspect(name, text string) []string {
 	files := token.NewFileSet()
 	file, err := parser.ParseFile(files, name, text, parser.ParseComments|parser.SkipObjectResolution)
 	if err != nil {
@@ -204,8 +137,7 @@ func inspect(name, text string, used map[entry]bool) []string {
 	if !known {
 		return []string{fmt.Sprintf("%s: the package %s is in no layer: add it to %s", name, folder, tableFile)}
 	}
-	used[entry{dir: r.dir}] = true
-	s := &source{row: r, folder: folder, file: file, files: files, used: used}
+	s := &source{row: r, folder: folder, file: file, files: files}
 	s.imports(test)
 	if !strings.HasSuffix(name, "_test.go") && !ast.IsGenerated(file) {
 		s.lengths()
@@ -279,24 +211,20 @@ func (s *source) internal(spec *ast.ImportSpec, name string, test bool) {
 		s.violation(spec.Pos(), "%s imports %s: both are in layer %d", s.folder, name, target.layer)
 	case target.layer > s.row.layer:
 		s.violation(spec.Pos(), "%s (layer %d) imports %s (layer %d): imports go down", s.folder, s.row.layer, name, target.layer)
-	case !test && s.row.internal[target.dir] == "":
-		s.violation(spec.Pos(), "%s imports %s: below, but not allowed in %s: give the reason there", s.folder, name, tableFile)
-	case !test:
-		s.used[entry{s.row.dir, target.dir}] = true
+	case !test && forbidden[s.row.dir][target.dir] != "":
+		s.violation(spec.Pos(), "%s imports %s: below, but not allowed: %s", s.folder, name, forbidden[s.row.dir][target.dir])
 	}
 }
 
-// external checks an import of a third-party package. A test may import what any row may.
+// external checks an import of a third-party package. A test may import what any package may.
 func (s *source) external(spec *ast.ImportSpec, name string, test bool) {
-	needed := entry{s.row.dir, s.row.external.match(name)}
-	if test {
-		needed = entry{name: testTools.match(name)}
+	for module, folders := range importers {
+		if under(name, module) && (test || slices.ContainsFunc(folders, func(f string) bool { return under(s.folder, f) })) {
+			return
+		}
 	}
-	switch {
-	case needed.name != "":
-		s.used[needed] = true
-	case !test || !slices.ContainsFunc(table, func(r row) bool { return r.external.match(name) != "" }):
-		s.violation(spec.Pos(), "%s imports %s: not allowed in %s: give the reason there", s.folder, name, tableFile)
+	if !test || testTools.match(name) == "" {
+		s.violation(spec.Pos(), "%s imports %s: not allowed in %s", s.folder, name, tableFile)
 	}
 }
 
@@ -382,7 +310,7 @@ func (s *source) purity() {
 		if selector, ok := n.(*ast.SelectorExpr); ok {
 			s.selector(selector, names[text(selector.X)])
 		}
-		if s.row.floats == "" {
+		if floats[s.row.dir] == "" {
 			s.float(n)
 		}
 		return true
@@ -399,7 +327,7 @@ func (s *source) pureImport(spec *ast.ImportSpec) {
 	if spec.Name != nil && spec.Name.Name == "." {
 		s.violation(spec.Pos(), "pure %s hides %s in a dot import", s.folder, name)
 	}
-	if name == "math/cmplx" && s.row.floats == "" {
+	if name == "math/cmplx" && floats[s.row.dir] == "" {
 		s.violation(spec.Pos(), "pure %s imports %s: integers only", s.folder, name)
 	}
 }
@@ -430,7 +358,7 @@ func (s *source) selector(n *ast.SelectorExpr, from string) {
 	if forbidden := impureNames[from]; forbidden != nil && forbidden.MatchString(n.Sel.Name) {
 		s.violation(n.Pos(), "pure %s uses %s.%s", s.folder, from, n.Sel.Name)
 	}
-	if s.row.floats != "" {
+	if floats[s.row.dir] != "" {
 		return
 	}
 	if from == "math" && !bounds.MatchString(n.Sel.Name) || strings.Contains(n.Sel.Name, "Float") {

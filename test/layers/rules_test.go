@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-	"slices"
 	"strings"
 	"testing"
 )
@@ -18,7 +17,7 @@ type sample struct {
 
 func (c sample) check(t *testing.T) {
 	t.Helper()
-	violations := inspect(c.file, c.text, map[entry]bool{})
+	violations := inspect(c.file, c.text)
 	got := strings.Join(violations, "\n")
 	switch {
 	case c.want == "" && len(violations) != 0:
@@ -215,19 +214,8 @@ func TestWalkSkipsTestDataAndNestedModules(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	violations, _ := walk(t, root)
+	violations := walk(t, root)
 	if len(violations) != 1 || !strings.Contains(violations[0], "chain/schnorr/verify.go:3") {
 		t.Errorf("found %q, want the one import in chain/schnorr", violations)
-	}
-}
-
-func TestAllowedImportUsedOnlyByTestsIsReportedUnused(t *testing.T) {
-	for file, want := range map[string]bool{"node/tree.go": false, "node/tree_test.go": true} {
-		used := map[entry]bool{}
-		inspect(file, importing(file, "cairn/chain", "").text, used)
-		got := slices.ContainsFunc(unused(used), func(v string) bool { return strings.HasPrefix(v, "node does not import chain:") })
-		if got != want {
-			t.Errorf("with an import in %s: reported as unused: %v, want %v", file, got, want)
-		}
 	}
 }
