@@ -354,3 +354,20 @@ func TestInterruptedRunLeavesUnreachedEventsUntested(t *testing.T) {
 	w.want(checks["expect during the cut: each side grows"], Pass, "each side")
 	w.want(checks[ruleValid], Pass, "")
 }
+
+// A real process starts some time after the lab's event. Until then, the other nodes agree without it.
+func TestConvergenceRuleWaitsForStartingNode(t *testing.T) {
+	for event, before := range map[string][]string{"start cat": {"ann", "ben"}, "wipe cat": {"ann", "ben", "cat"}} {
+		w := newTestRun(t, "until 60s\nat 30s "+event)
+		if len(before) == 2 {
+			w.nodes["cat"] = nil
+		}
+		for i := range int64(5) {
+			w.mine(1000+i*2000, w.tip("ann"), before)
+		}
+		w.do(30_000, event)
+		w.write("cat", 30_300, history.Record{Kind: history.Start, Version: 1, Tip: ref(w.p.GenesisID())})
+		_, checks := w.judge(60_000)
+		w.want(checks[ruleConverge], Unknown, "nodes may need 40s to agree")
+	}
+}
