@@ -5,10 +5,12 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 
 	"filippo.io/age"
 	"filippo.io/age/armor"
+	"golang.org/x/text/unicode/norm"
 )
 
 // seal encrypts text with a passphrase in the armored format of age (C2SP age, scrypt), so the age tool can also
@@ -40,11 +42,15 @@ func unseal(sealed, passphrase string) (string, error) {
 	if passphrase == "" {
 		return "", fmt.Errorf("%w: it is empty, but this wallet has one", ErrPassphrase)
 	}
-	from, err := age.NewScryptIdentity(passphrase)
-	if err != nil {
-		return "", err
+	var from []age.Identity
+	for _, form := range normalForms(passphrase) {
+		id, err := age.NewScryptIdentity(form)
+		if err != nil {
+			return "", err
+		}
+		from = append(from, id)
 	}
-	r, err := age.Decrypt(armor.NewReader(strings.NewReader(sealed)), from)
+	r, err := age.Decrypt(armor.NewReader(strings.NewReader(sealed)), from...)
 	if errors.Is(err, age.ErrIncorrectIdentity) {
 		return "", fmt.Errorf("%w: try again; if it is lost, `cairn wallet restore` makes a new wallet from your words", ErrPassphrase)
 	}
@@ -56,4 +62,17 @@ func unseal(sealed, passphrase string) (string, error) {
 		return "", fmt.Errorf("%w: %w", ErrDamaged, err)
 	}
 	return string(text), nil
+}
+
+// normalForms returns a passphrase as typed, followed by those of its Unicode normal forms that differ. Some systems
+// send an accented letter as one character, others as two. seal uses the typed bytes, as the age tool does.
+func normalForms(passphrase string) []string {
+	forms := []string{passphrase}
+	for _, f := range []norm.Form{norm.NFC, norm.NFD, norm.NFKC, norm.NFKD} {
+		form := f.String(passphrase)
+		if !slices.Contains(forms, form) {
+			forms = append(forms, form)
+		}
+	}
+	return forms
 }
