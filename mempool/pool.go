@@ -22,6 +22,14 @@ const RepublishAfter = 210 * second
 // rule 5).
 const MaxReplaced = 100
 
+// Defaults of the limits on transactions that depend on each other. Wallets observe them when they spend unconfirmed
+// coins.
+const (
+	DefaultMaxAncestors   = 25
+	DefaultMaxDescendants = 25
+	DefaultMaxFamily      = 101_000
+)
+
 // Config contains the limits of a pool. Fields that are zero have default values.
 type Config struct {
 	MaxBytes       int        // maximum total size of all transactions in bytes; default 20,000,000
@@ -48,9 +56,9 @@ func (c Config) complete() Config {
 		MaxBytes:       cmp.Or(c.MaxBytes, 20_000_000),
 		MaxTxSize:      cmp.Or(c.MaxTxSize, 100_000),
 		MinFeeRate:     cmp.Or(c.MinFeeRate, 1000),
-		MaxAncestors:   cmp.Or(c.MaxAncestors, 25),
-		MaxDescendants: cmp.Or(c.MaxDescendants, 25),
-		MaxFamily:      cmp.Or(c.MaxFamily, 101_000),
+		MaxAncestors:   cmp.Or(c.MaxAncestors, DefaultMaxAncestors),
+		MaxDescendants: cmp.Or(c.MaxDescendants, DefaultMaxDescendants),
+		MaxFamily:      cmp.Or(c.MaxFamily, DefaultMaxFamily),
 		Halving:        cmp.Or(c.Halving, 1200*second),
 		Expiry:         cmp.Or(c.Expiry, 2*week),
 		Republish:      cmp.Or(c.Republish, RepublishAfter),

@@ -9,7 +9,6 @@ import (
 	"cairn/chain"
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/query"
-	"cairn/cmd/internal/walletview"
 	"cairn/converge"
 	"cairn/rpc"
 	"cairn/wallet"
@@ -193,26 +192,7 @@ func (s *spender) build(r wallet.Request) ([]wallet.Payment, error) {
 	if !errors.Is(err, wallet.ErrNotEnough) {
 		return list, err
 	}
-	ledger, err := s.Ledger(s.env.Context())
-	if err != nil {
-		return nil, err
-	}
-	made := map[chain.Hash]bool{}
-	for _, c := range s.Coins {
-		if c.Confirmed || c.SpentBy != nil {
-			continue
-		}
-		parent, err := ledger.Tx(c.Tx)
-		if err != nil {
-			return nil, err
-		}
-		if made[c.Tx] = s.Made(parent); made[c.Tx] {
-			c.Height = r.Height
-			r.Coins = append(r.Coins, c.Coin)
-		}
-	}
-	list, err = buildPayments(r)
-	return list, s.shortfall(err, func(c walletview.Coin) bool { return made[c.Tx] })
+	return s.buildWithChange(r)
 }
 
 // buildPayments returns the requested payments. It spends only the coins in the request.

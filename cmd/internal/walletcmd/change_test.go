@@ -1,0 +1,73 @@
+package walletcmd
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+	"testing"
+
+	"cairn/chain"
+	"cairn/chain/chaintest"
+	"cairn/cmd/internal/cmdtest"
+	"cairn/cmd/internal/cmdutil"
+	"cairn/mempool"
+	"cairn/rpc"
+	"cairn/wallet"
+)
+
+// Each of two coins starts a chain of unconfirmed payments. The wallet fails only once both chains are full.
+func TestSendFillsEveryChainOfChange(t *testing.T) {
+	n := newNetwork(t)
+	n.mine(n.address())
+	n.mine(n.address())
+	for range n.p.Maturity {
+		n.mine(chaintest.Address(stranger))
+	}
+	to := n.p.FormatAddress(chaintest.Address(stranger))
+	n.use("send", to, "40").Expect(t, cmdutil.ExitOK) // makes one chain poorer, so that the largest coin is in the other
+	for range 2*mempool.DefaultMaxAncestors - 1 {
+		n.use("send", to, "0.01").Expect(t, cmdutil.ExitOK)
+	}
+	r, tx := n.spend(deliver, "send", to, "0.01")
+	r.Expect(t, cmdutil.ExitFailure, "can be spent once they are confirmed", string(mempool.LongChain))
+	if tx != nil {
+		t.Error("the wallet sent a payment that the node must refuse")
+	}
+}
+
+// addChain adds a chain of unconfirmed payments of the given size, and returns the change of the last one.
+func (p poolEntries) addChain(length, size int, value chain.Amount) chain.Coin {
+	var parents []chain.Hash
+	for i := range length {
+		id := cmdtest.ID(fmt.Sprint(len(p)))
+		p[id] = rpc.PoolEntry{Size: size, DescendantCount: length - i, DescendantSize: (length - i) * size, Depends: parents}
+		parents = []chain.Hash{id}
+	}
+	return chain.Coin{OutPoint: chain.OutPoint{Tx: parents[0]}, Value: value * chain.CRN}
+}
+
+func TestChangeSearchFindsCoinsThatFitTogether(t *testing.T) {
+	pool := poolEntries{}
+	change := []chain.Coin{
+		pool.addChain(1, 100_900, 90), // too many bytes
+		pool.addChain(25, 200, 80),    // too many payments
+		pool.addChain(20, 200, 10),    // fits only alone
+		pool.addChain(12, 200, 8),
+		pool.addChain(12, 200, 7),
+	}
+	for amount, want := range map[chain.Amount][]chain.Amount{9: {10}, 14: {8, 7}, 16: nil} {
+		s := changeSearch{pool: pool, tries: maxChangeTries, request: wallet.Request{
+			To: []chain.Output{{Value: amount * chain.CRN, To: chaintest.Address(1)}}, Change: chaintest.Address(2), FeeRate: 1000,
+		}}
+		list, _, err := s.run(change)
+		var spent []chain.Amount
+		for _, p := range list {
+			for _, in := range p.Tx.Inputs {
+				spent = append(spent, in.Value/chain.CRN)
+			}
+		}
+		if !slices.Equal(spent, want) || errors.Is(err, wallet.ErrNotEnough) != (want == nil) {
+			t.Errorf("a payment of %d CRN spends %d, want %d: %v", amount, spent, want, err)
+		}
+	}
+}
