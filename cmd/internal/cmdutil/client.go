@@ -68,10 +68,10 @@ func (env *Env) NodeAddress(dir string) (string, error) {
 	if from := env.Origin("rpc"); given != "" && from != FromFile {
 		return ConnectableAddress(given), nil
 	}
-	raw, err := os.ReadFile(filepath.Join(dir, RPCAddrFile))
+	announced, err := announcedAddress(dir)
 	switch {
 	case err == nil:
-		return ConnectableAddress(strings.TrimSpace(string(raw))), nil
+		return announced, nil
 	case !errors.Is(err, fs.ErrNotExist):
 		return "", err
 	case given != "":
@@ -84,6 +84,12 @@ func (env *Env) NodeAddress(dir string) (string, error) {
 		return "", err
 	}
 	return fmt.Sprintf("127.0.0.1:%d", p.Ports.RPC), nil
+}
+
+// announcedAddress returns the RPC address that a running node keeps in its data directory.
+func announcedAddress(dir string) (string, error) {
+	raw, err := os.ReadFile(filepath.Join(dir, RPCAddrFile))
+	return ConnectableAddress(strings.TrimSpace(string(raw))), err
 }
 
 // ConnectableAddress returns addr in a form to which clients can connect. It replaces an unspecified IP address, such

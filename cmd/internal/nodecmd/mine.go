@@ -55,6 +55,7 @@ func (o *mineStartOptions) run(env *cmdutil.Env, node *rpc.Client, _ []string) e
 	if err := node.Call(env.Context(), "setgenerate", nil, params...); err != nil {
 		return err
 	}
+	defer env.WarnOfPublicRewards()
 	return env.PrintDone("mining is on")
 }
 
@@ -63,6 +64,7 @@ func mineStatus(env *cmdutil.Env, node *rpc.Client, _ []string) error {
 	if err != nil {
 		return err
 	}
+	defer env.WarnOfPublicRewards()
 	return env.Show(raw, func(out io.Writer) {
 		var t cmdutil.Table
 		query.AddMiningRows(&t, &m.Mining, m.Stratum)

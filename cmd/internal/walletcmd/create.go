@@ -138,6 +138,9 @@ func (o *createOptions) run(env *cmdutil.Env, words func(*cmdutil.Env) (string, 
 	if !fresh {
 		m.Found = o.findUsedAddresses(env, w)
 	}
+	if o.Path == "" {
+		defer env.WarnOfPublicRewards()
+	}
 	return env.ShowDone(m, func(out io.Writer) { m.say(out, fresh) })
 }
 
