@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"math"
+	"sync"
 
 	"cairn/chain"
 	"cairn/netsync"
@@ -45,7 +46,14 @@ func (d *Daemon) found(ctx context.Context, b *chain.Block) error {
 
 // submit checks a block from the built-in miner or an external one, in the same way as a block from a peer, and
 // publishes it.
-func (d *Daemon) submit(ctx context.Context, b *chain.Block) error {
+func (d *Daemon) submit(ctx context.Context, b *chain.Block) error { return d.submitAt(ctx, b, nil) }
+
+// errTipMoved is returned for a generated block if another block has changed the best chain during its search.
+var errTipMoved = errors.New("the tip has moved")
+
+// submitAt is like submit. If tip is not nil and no longer the tip of the best chain, it discards the block, and
+// returns errTipMoved.
+func (d *Daemon) submitAt(ctx context.Context, b *chain.Block, tip *chain.Hash) error {
 	named := chain.Names(b.Txs)
 	txs, err := d.recall(ctx, named)
 	if err != nil {
@@ -59,45 +67,79 @@ func (d *Daemon) submit(ctx context.Context, b *chain.Block) error {
 		return err
 	}
 	var out node.Outcome
+	var moved bool
 	beside, err := d.sync(ctx, func(m *netsync.Machine, now chain.Time) (actions []netsync.Action, err error) {
-		out, actions, err = m.SubmitBlock(now, checked)
+		moved = tip != nil && *tip != d.loop.node.Best().ID
+		if !moved {
+			out, actions, err = m.SubmitBlock(now, checked)
+		}
 		return actions, err
 	})
 	if err != nil {
 		return err
 	}
 	d.follow(d.publishNow(beside, "a block was not published"))
+	if moved {
+		return errTipMoved
+	}
 	if out.Verdict != node.Accept {
 		return fmt.Errorf("our own block was not accepted: %w", out.Why)
 	}
 	return nil
 }
 
-// Generate mines n blocks, one after another, and returns their ids. The last argument limits the total number of
-// hashes; 0 means no limit. Once the limit is reached, Generate returns the blocks found so far.
+// Generate extends the best chain by n blocks, and returns their ids. If another block arrives during a search, it
+// searches again on the new tip. The last argument limits the total number of hashes; 0 means no limit. Once the limit
+// is reached, Generate returns the blocks found so far.
 func (m nodeBackend) Generate(ctx context.Context, n int, pay chain.Address, tries uint64) ([]chain.Hash, error) {
 	ctx, end := m.d.within(ctx)
 	defer end()
+	left, solve := tries, m.d.miner.Solve
+	if tries > 0 {
+		solve = func(ctx context.Context, b *chain.Block) (*chain.Block, error) { return try(ctx, b, &left) }
+	}
 	var ids []chain.Hash
-	left := tries
 	for len(ids) < n && (tries == 0 || left > 0) {
-		b, err := m.d.template(ctx, pay)
-		if err == nil && tries == 0 {
-			b, err = m.d.miner.Solve(ctx, b)
-		} else if err == nil {
-			b, err = try(ctx, b, &left)
-		}
-		if err == nil && b != nil {
-			err = m.d.submit(ctx, b)
-		}
-		if err != nil {
+		b, err := m.d.extend(ctx, pay, solve)
+		switch {
+		case errors.Is(err, errTipMoved):
+		case err != nil:
 			return ids, err
-		}
-		if b != nil {
+		case b != nil:
 			ids = append(ids, b.ID())
 		}
 	}
 	return ids, nil
+}
+
+// A solver searches for a block's proof of work. It may give up, and return nil.
+type solver func(context.Context, *chain.Block) (*chain.Block, error)
+
+// extend mines one block on the tip of the best chain. It returns errTipMoved as soon as another block has arrived
+// first, and nil if solve gives up.
+func (d *Daemon) extend(ctx context.Context, pay chain.Address, solve solver) (*chain.Block, error) {
+	moved := d.loop.Moved()
+	tip := read(d, func(n *node.Node) chain.Hash { return n.Best().ID })
+	b, err := d.template(ctx, pay)
+	if err != nil {
+		return nil, err
+	}
+	search, abort := context.WithCancelCause(ctx)
+	var watcher sync.WaitGroup
+	watcher.Go(func() {
+		select {
+		case <-moved:
+			abort(errTipMoved)
+		case <-search.Done():
+		}
+	})
+	b, err = solve(search, b)
+	abort(nil)
+	watcher.Wait()
+	if err != nil || b == nil {
+		return nil, err
+	}
+	return b, d.submitAt(ctx, b, &tip)
 }
 
 // within returns a context that ends when ctx ends or the node stops.
