@@ -17,6 +17,7 @@ import (
 	"slices"
 	"time"
 
+	"cairn/internal/datadir"
 	"cairn/lab/scenario"
 )
 
@@ -142,7 +143,7 @@ func (r *Running) processes() []*process {
 // awaitAnswer waits until a node that was just started answers RPC calls.
 func (r *Running) awaitAnswer(ctx context.Context, i int, p *process) error {
 	n := &r.Nodes[i]
-	log := filepath.Join(n.Dir, logFile)
+	log := filepath.Join(n.Dir, datadir.Log)
 	ctx, cancel := context.WithTimeoutCause(ctx, startup, fmt.Errorf("%s was started, but did not answer within %v: see %s", n.Name, startup, log))
 	defer cancel()
 	for {

@@ -12,6 +12,7 @@ import (
 
 	"cairn/atomicfile"
 	"cairn/dirlock"
+	"cairn/internal/datadir"
 	"cairn/lab/history"
 	"cairn/lab/report"
 	"cairn/store"
@@ -202,8 +203,8 @@ func resolve(dir string) (string, error) {
 // holdsNoWallet returns an error if the lab's folder directly contains a wallet. Such a wallet belongs to the user: a
 // lab creates wallets only in the nodes' folders.
 func (l *Lab) holdsNoWallet() error {
-	if _, err := os.Lstat(filepath.Join(l.Dir, walletFile)); !errors.Is(err, fs.ErrNotExist) {
-		return fmt.Errorf("%s contains %s, which was not created by a lab: choose another folder with --dir", l.Dir, walletFile)
+	if _, err := os.Lstat(filepath.Join(l.Dir, datadir.Wallet)); !errors.Is(err, fs.ErrNotExist) {
+		return fmt.Errorf("%s contains %s, which was not created by a lab: choose another folder with --dir", l.Dir, datadir.Wallet)
 	}
 	return nil
 }

@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"cairn/dirlock"
+	"cairn/internal/datadir"
 	"cairn/store"
 	"cairn/wallet"
 )
@@ -56,9 +57,9 @@ func refused(t *testing.T, dir, why string) {
 func TestOnlyLabFoldersAreReplaced(t *testing.T) {
 	for holds, files := range map[string][]string{
 		"a letter":                      {"letter.txt"},
-		"a wallet":                      {walletFile},
-		"a node":                        {networkFile, hostKeyFile, "store.json", walletFile},
-		"nodes of a network of its own": {networkFile, "node1/" + walletFile, "node2/" + walletFile},
+		"a wallet":                      {datadir.Wallet},
+		"a node":                        {networkFile, datadir.HostKey, "store.json", datadir.Wallet},
+		"nodes of a network of its own": {networkFile, "node1/" + datadir.Wallet, "node2/" + datadir.Wallet},
 		"other plans":                   {planFile, stateFile},
 	} {
 		t.Run(holds, func(t *testing.T) {
@@ -115,7 +116,7 @@ func TestUnrelatedPlanFileIsNotMistakenForLab(t *testing.T) {
 func TestLabWithUserWalletIsNotReplaced(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), "lab")
 	played(t, dir, 1)
-	own := put(t, filepath.Join(dir, walletFile))
+	own := put(t, filepath.Join(dir, datadir.Wallet))
 	refused(t, dir, "contains wallet.json, which was not created by a lab")
 	if !exists(own) || !exists(filepath.Join(dir, networkFile)) {
 		t.Error("the wallet or its network file was deleted")
@@ -159,7 +160,7 @@ func TestPreviousLabWithBlocksIsKept(t *testing.T) {
 	end(t, plan(t, dir, 1))
 	first := played(t, dir, 3)
 	second := played(t, dir, 2)
-	if whose(t, dir+oldTail) != first.Purse || !exists(filepath.Join(dir+oldTail, "node3", walletFile)) {
+	if whose(t, dir+oldTail) != first.Purse || !exists(filepath.Join(dir+oldTail, "node3", datadir.Wallet)) {
 		t.Error("the first lab was deleted")
 	}
 	if exists(filepath.Join(dir, "node3")) {
@@ -332,8 +333,8 @@ func TestResumeRestoresLabFromMovedFolder(t *testing.T) {
 
 func TestWipeDeletesOnlyChainAndPeerData(t *testing.T) {
 	dir := t.TempDir()
-	chain := []string{"store.json", "chain/MANIFEST", store.MempoolFile, peersFile, bansFile}
-	stays := []string{walletFile, walletFile + ".journal", "second.json", "cairn.toml", hostKeyFile, logFile, NodeHistory, "notes.txt"}
+	chain := []string{"store.json", "chain/MANIFEST", store.MempoolFile, datadir.Peers, datadir.Bans}
+	stays := []string{datadir.Wallet, datadir.Wallet + ".journal", "second.json", "cairn.toml", datadir.HostKey, datadir.Log, NodeHistory, "notes.txt"}
 	for _, name := range append(chain, stays...) {
 		put(t, filepath.Join(dir, name))
 	}

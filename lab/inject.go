@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"cairn/chain"
+	"cairn/internal/datadir"
 	"cairn/lab/byzantine"
 	"cairn/lab/history"
 	"cairn/lab/scenario"
@@ -376,5 +377,5 @@ func (r *Running) probe(ctx context.Context, i int) error {
 // wipe deletes a node's chain, peer addresses and bans. It keeps all other files in the node's folder: wallets, host
 // key, validator's key, votes, log, history, and the user's own files.
 func wipe(dir string) error {
-	return errors.Join(store.Remove(dir), os.RemoveAll(filepath.Join(dir, peersFile)), os.RemoveAll(filepath.Join(dir, bansFile)))
+	return errors.Join(store.Remove(dir), os.RemoveAll(filepath.Join(dir, datadir.Peers)), os.RemoveAll(filepath.Join(dir, datadir.Bans)))
 }

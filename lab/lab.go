@@ -14,8 +14,8 @@ import (
 
 	"cairn/atomicfile"
 	"cairn/dirlock"
+	"cairn/internal/datadir"
 	"cairn/internal/oserr"
-	"cairn/internal/validatorkey"
 	"cairn/lab/scenario"
 )
 
@@ -38,31 +38,17 @@ const MaxNodes = 64
 const (
 	stateFile   = "lab.json"      // description of the lab; deleted when the lab ends
 	planFile    = "plan.json"     // description of the lab; remains after the lab has ended, so that it can be continued
-	networkFile = "network.json"  // consensus rules and genesis block
+	networkFile = datadir.Network // consensus rules and genesis block
 	HistoryFile = "lab.jsonl"     // events and payments of the lab
-	NodeHistory = "history.jsonl" // history of one node, in the node's folder
+	NodeHistory = datadir.History // history of one node, in the node's folder
 	ReportFile  = "report.html"   // report on the run of a scenario
 )
 
-// Files in a node's folder that the lab reads or deletes.
-const (
-	walletFile  = "wallet.json"
-	hostKeyFile = "node.key"
-	peersFile   = "peers.json"
-	bansFile    = "bans.json"
-	cookieFile  = ".cookie"
-	addressFile = "rpc.addr"
-	logFile     = "log"
-)
-
 // DataFiles lists patterns for the names of the files in a node's data directory, except the files of its database.
-var DataFiles = []string{
-	cookieFile + "*", addressFile, walletFile + "*", hostKeyFile + "*", peersFile + "*", bansFile + "*", networkFile + "*",
-	"cairn.toml", logFile, NodeHistory, validatorkey.File + "*", VotesFolder,
-}
+var DataFiles = datadir.Patterns()
 
 // VotesFolder is the folder in a node's data directory that contains the votes of a network with validators.
-const VotesFolder = "votes"
+const VotesFolder = datadir.Votes
 
 // Node describes one node of a lab.
 type Node struct {
@@ -248,7 +234,7 @@ func (l *Lab) settle(dir string) {
 	for i := range l.Nodes {
 		n := &l.Nodes[i]
 		n.Dir = filepath.Join(dir, n.Name)
-		n.Wallet = filepath.Join(n.Dir, walletFile)
+		n.Wallet = filepath.Join(n.Dir, datadir.Wallet)
 	}
 }
 

@@ -10,17 +10,16 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-	"time"
 
 	"github.com/libp2p/go-libp2p/core/peer"
 
 	"cairn/atomicfile"
 	"cairn/chain"
 	"cairn/chain/schnorr"
+	"cairn/internal/datadir"
 	"cairn/internal/validatorkey"
 	"cairn/lab/purse"
 	"cairn/lab/scenario"
-	"cairn/miner/sha256d"
 	"cairn/p2p"
 	"cairn/wallet"
 )
@@ -31,12 +30,7 @@ const (
 	networkName = "lab"
 	// genesisFunds is the amount that the genesis block pays to each node's wallet.
 	genesisFunds = 10_000 * chain.CRN
-	// blockWork is the average number of hashes needed to find a block at the difficulty of the genesis block.
-	blockWork = 1 << 21
 )
-
-// hashRate returns the total hash rate at which the nodes find one block per block interval, on average.
-func hashRate(s *scenario.Scenario) float64 { return blockWork / s.Interval.Seconds() }
 
 // makeNodes creates each node's folder and host key, and chooses its ports.
 func (l *Lab) makeNodes() error {
@@ -45,7 +39,7 @@ func (l *Lab) makeNodes() error {
 		if err := os.MkdirAll(node.Dir, 0o700); err != nil {
 			return err
 		}
-		key, err := p2p.LoadKey(filepath.Join(node.Dir, hostKeyFile))
+		key, err := p2p.LoadKey(filepath.Join(node.Dir, datadir.HostKey))
 		if err != nil {
 			return err
 		}
@@ -76,7 +70,7 @@ func (n *Node) makeWallet() (chain.Address, error) {
 	if err != nil {
 		return chain.Address{}, err
 	}
-	n.Wallet = filepath.Join(n.Dir, walletFile)
+	n.Wallet = filepath.Join(n.Dir, datadir.Wallet)
 	w, err := wallet.Create(n.Wallet, networkName, words, "", wallet.Options{NoPassphrase: true})
 	if err != nil {
 		return chain.Address{}, err
@@ -107,7 +101,7 @@ func (l *Lab) makeNetwork(ctx context.Context, s *scenario.Scenario) error {
 	if validators != nil {
 		memo = validators.Memo()
 	}
-	g, err := NewGenesis(ctx, memo, funds)
+	g, err := newGenesis(ctx, l.firstBits(s), memo, funds)
 	if err != nil {
 		return err
 	}
@@ -195,34 +189,4 @@ func (l *Lab) purses() (*purse.Purses, error) {
 		return nil, err
 	}
 	return purse.Open(p, owners), nil
-}
-
-// NewGenesis mines the genesis block of a new network, with the current time and the initial difficulty of dev.
-func NewGenesis(ctx context.Context, memo string, funds []chain.Output) (*chain.Block, error) {
-	g := chain.NewGenesis(uint32(time.Now().Unix()), chain.Dev().Genesis.Header.Bits, memo, funds)
-	return g, mineGenesis(ctx, g)
-}
-
-// noncesPerCheck is the number of nonces that mineGenesis tries between two checks of its context.
-const noncesPerCheck = 1 << 20
-
-// mineGenesis finds a valid nonce for the genesis block and stores it in g.
-func mineGenesis(ctx context.Context, g *chain.Block) error {
-	target, ok := g.Header.Bits.Target()
-	if !ok {
-		return fmt.Errorf("bits %v do not encode a valid target", g.Header.Bits)
-	}
-	limit := target.LittleEndian()
-	for ctx.Err() == nil {
-		raw := g.Header.Bytes()
-		job := sha256d.NewJob(&raw, &limit)
-		for first := uint64(0); first < 1<<32 && ctx.Err() == nil; first += noncesPerCheck {
-			if hits := job.Search(uint32(first), noncesPerCheck, nil); len(hits) > 0 {
-				g.Header.Nonce = hits[0]
-				return nil
-			}
-		}
-		g.Header.Time++
-	}
-	return ctx.Err()
 }

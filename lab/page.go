@@ -15,6 +15,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"cairn/internal/datadir"
 	"cairn/lab/scenario"
 	"cairn/lab/summary"
 	"cairn/rpc"
@@ -186,7 +187,7 @@ func (p *page) serveAsk(w http.ResponseWriter, req *http.Request) {
 	for i, n := range p.nodes {
 		if body, asked := questions[n.Name]; asked {
 			all.Go(func() {
-				text, err := rpc.CallAsPage(ctx, p.client, n.RPC, rpc.Cookie(filepath.Join(n.Dir, cookieFile)), body)
+				text, err := rpc.CallAsPage(ctx, p.client, n.RPC, rpc.Cookie(filepath.Join(n.Dir, datadir.Cookie)), body)
 				if err == nil && json.Valid(text) {
 					answers[i] = text
 				}

@@ -10,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"cairn/internal/datadir"
 	"cairn/lab/links"
 )
 
@@ -52,7 +53,7 @@ func serveLab(t *testing.T) *Running {
 	node := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, req *http.Request) { _, _ = io.Copy(w, req.Body) }))
 	t.Cleanup(node.Close)
 	l.Nodes[0].RPC = node.Listener.Addr().String()
-	if err := os.WriteFile(filepath.Join(l.Nodes[0].Dir, cookieFile), []byte("__cookie__:secret"), 0o600); err != nil {
+	if err := os.WriteFile(filepath.Join(l.Nodes[0].Dir, datadir.Cookie), []byte("__cookie__:secret"), 0o600); err != nil {
 		t.Fatal(err)
 	}
 	record, err := os.Create(filepath.Join(l.Dir, HistoryFile))

@@ -9,6 +9,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"cairn/internal/datadir"
 	"cairn/lab/history"
 	"cairn/lab/scenario"
 	"cairn/rpc"
@@ -72,7 +73,7 @@ func (r *Running) status(ctx context.Context, i int) (s rpc.Status, err error) {
 // client returns an RPC client for a node.
 func (r *Running) client(i int) *rpc.Client {
 	n := &r.Nodes[i]
-	return rpc.Dial(n.RPC, rpc.Cookie(filepath.Join(n.Dir, cookieFile)))
+	return rpc.Dial(n.RPC, rpc.Cookie(filepath.Join(n.Dir, datadir.Cookie)))
 }
 
 // Play waits until the nodes are ready, and then runs a scenario to its end. It notifies show of each event.

@@ -11,6 +11,8 @@ import (
 	"path/filepath"
 	"sync/atomic"
 	"time"
+
+	"cairn/internal/datadir"
 )
 
 // stopTimeout is how long the lab waits for a node to shut down before it kills the node.
@@ -31,10 +33,10 @@ type process struct {
 // start starts a node. The caller must hold mu, unless no other goroutine can access r yet.
 func (r *Running) start(i int) error {
 	n := &r.Nodes[i]
-	if err := os.Remove(filepath.Join(n.Dir, peersFile)); err != nil && !errors.Is(err, fs.ErrNotExist) {
+	if err := os.Remove(filepath.Join(n.Dir, datadir.Peers)); err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return err // do not start the node: it could dial the peer addresses in this file directly, and so bypass the lab's links
 	}
-	log, err := os.OpenFile(filepath.Join(n.Dir, logFile), os.O_CREATE|os.O_APPEND|os.O_WRONLY, 0o600)
+	log, err := os.OpenFile(filepath.Join(n.Dir, datadir.Log), os.O_CREATE|os.O_APPEND|os.O_WRONLY, 0o600)
 	if err != nil {
 		return err
 	}
@@ -92,7 +94,7 @@ func (r *Running) wait(name, dir string, p *process) {
 	if err == nil {
 		err = errors.New("exit status 0")
 	}
-	r.ended <- fmt.Errorf("%s (process %d) exited unexpectedly: %w: see %s", name, p.cmd.Process.Pid, err, filepath.Join(dir, logFile))
+	r.ended <- fmt.Errorf("%s (process %d) exited unexpectedly: %w: see %s", name, p.cmd.Process.Pid, err, filepath.Join(dir, datadir.Log))
 }
 
 // send writes a command to the standard input of a running node.

@@ -17,19 +17,11 @@ import (
 
 	"cairn/chain"
 	"cairn/daemon"
+	"cairn/internal/datadir"
 	"cairn/p2p"
 	"cairn/rpc"
 	"cairn/store"
 	"cairn/wallet"
-)
-
-// Names of files in the data directory, which the cairn commands also read.
-const (
-	cookieFile  = ".cookie"
-	addressFile = "rpc.addr"
-	networkFile = "network.json"
-	keyFile     = "node.key"
-	walletFile  = "wallet.json"
 )
 
 // Config configures a Node. The zero value is valid.
@@ -95,7 +87,7 @@ func (n *Node) open() error {
 	defer n.mu.Unlock()
 	// Check the wallet before writing anything: if it belongs to another network, the data directory must not be
 	// modified.
-	w, err := wallet.Open(n.path(walletFile))
+	w, err := wallet.Open(n.path(datadir.Wallet))
 	if err == nil {
 		err = w.For(n.params.Name)
 	}
@@ -108,11 +100,11 @@ func (n *Node) open() error {
 	if err := n.fill(); err != nil {
 		return err
 	}
-	n.server, err = rpc.Start(rpc.Config{Listen: n.cfg.RPC, Cookie: n.path(cookieFile), Log: n.cfg.Logger}, n.backend())
+	n.server, err = rpc.Start(rpc.Config{Listen: n.cfg.RPC, Cookie: n.path(datadir.Cookie), Log: n.cfg.Logger}, n.backend())
 	if err != nil {
 		return err
 	}
-	return os.WriteFile(n.path(addressFile), []byte(n.server.Addr()+"\n"), 0o600)
+	return os.WriteFile(n.path(datadir.RPCAddr), []byte(n.server.Addr()+"\n"), 0o600)
 }
 
 // fill writes the network file and a wallet to the data directory, so that the cairn commands know the network and
@@ -122,10 +114,10 @@ func (n *Node) fill() error {
 	if err != nil {
 		return err
 	}
-	if err := os.WriteFile(n.path(networkFile), network, 0o600); err != nil {
+	if err := os.WriteFile(n.path(datadir.Network), network, 0o600); err != nil {
 		return err
 	}
-	_, err = wallet.Create(n.path(walletFile), n.params.Name, wallet.PrefundedMnemonic, "", wallet.Options{NoPassphrase: true})
+	_, err = wallet.Create(n.path(datadir.Wallet), n.params.Name, wallet.PrefundedMnemonic, "", wallet.Options{NoPassphrase: true})
 	if errors.Is(err, wallet.ErrExists) {
 		return nil
 	}
@@ -138,12 +130,12 @@ func (n *Node) path(name string) string { return filepath.Join(n.cfg.Dir, name) 
 func (n *Node) begin() (err error) {
 	n.store, err = store.Open(store.Config{
 		Dir: n.cfg.Dir, Params: n.params,
-		Beside: []string{cookieFile + "*", addressFile, networkFile, keyFile, walletFile + "*"},
+		Beside: datadir.Expected(n.cfg.Dir),
 	})
 	if err != nil {
 		return err
 	}
-	key, err := p2p.LoadKey(n.path(keyFile))
+	key, err := p2p.LoadKey(n.path(datadir.HostKey))
 	if err == nil {
 		n.daemon, err = daemon.New(daemon.Config{
 			Params: n.params, Store: n.store, Pay: chain.Prefunded()[0], HasPay: true, Version: n.cfg.Version,
@@ -182,7 +174,7 @@ func (n *Node) backend() rpc.Backend {
 }
 
 // Client returns an RPC client for the node.
-func (n *Node) Client() *rpc.Client { return rpc.Dial(n.Addr(), rpc.Cookie(n.path(cookieFile))) }
+func (n *Node) Client() *rpc.Client { return rpc.Dial(n.Addr(), rpc.Cookie(n.path(datadir.Cookie))) }
 
 // Addr returns the HOST:PORT of the JSON-RPC server.
 func (n *Node) Addr() string { return n.server.Addr() }
@@ -224,7 +216,7 @@ func (n *Node) Close() error {
 	if n.server != nil {
 		ctx, cancel := context.WithTimeout(context.Background(), time.Second)
 		defer cancel()
-		err = errors.Join(n.server.Close(ctx), os.RemoveAll(n.path(addressFile)))
+		err = errors.Join(n.server.Close(ctx), os.RemoveAll(n.path(datadir.RPCAddr)))
 	}
 	halted := n.halt()
 	if gone := (*store.GoneError)(nil); errors.As(halted, &gone) {

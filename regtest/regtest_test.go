@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"cairn/chain"
+	"cairn/internal/datadir"
 	"cairn/rpc"
 	"cairn/store"
 	"cairn/wallet"
@@ -46,7 +47,7 @@ func call[T any](t *testing.T, node *rpc.Client, method string, params ...any) (
 // pay spends the prefunded coin of the first address.
 func pay(t *testing.T, n *Node, node *rpc.Client) chain.Hash {
 	t.Helper()
-	w, err := wallet.Open(n.path(walletFile))
+	w, err := wallet.Open(n.path(datadir.Wallet))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -93,7 +94,7 @@ func TestRevertRestoresSavedStateRepeatedly(t *testing.T) {
 			t.Errorf("tip %v with %v at %s, want %v with %v at %s", got, pool, n.Peer(), tip, waits, peer)
 		}
 	}
-	if info, err := os.Stat(n.path(walletFile)); err != nil || info.Mode().Perm()&0o077 != 0 && runtime.GOOS != "windows" {
+	if info, err := os.Stat(n.path(datadir.Wallet)); err != nil || info.Mode().Perm()&0o077 != 0 && runtime.GOOS != "windows" {
 		t.Errorf("other users can read the wallet after a revert: %v, %v", info.Mode(), err)
 	}
 	if err := n.Revert(7); err == nil {
@@ -191,7 +192,7 @@ func TestStopRPCSignalsThatNodeHasEnded(t *testing.T) {
 // If the node cannot be restarted, for example after savestate, Err says why.
 func TestErrExplainsWhyNodeCouldNotRestart(t *testing.T) {
 	n := start(t)
-	err := n.restart(func() error { return os.WriteFile(n.path(keyFile), []byte("no key"), 0o600) })
+	err := n.restart(func() error { return os.WriteFile(n.path(datadir.HostKey), []byte("no key"), 0o600) })
 	<-n.Ended()
 	if failed := n.Err(); failed == nil || err == nil || failed.Error() != err.Error() {
 		t.Errorf("Err returns %v after %v", failed, err)
@@ -207,10 +208,10 @@ func TestFolderOfOtherNetworkIsNotModified(t *testing.T) {
 			if err != nil {
 				return err
 			}
-			return errors.Join(s.Close(), os.WriteFile(filepath.Join(dir, networkFile), []byte("dev"), 0o600))
+			return errors.Join(s.Close(), os.WriteFile(filepath.Join(dir, datadir.Network), []byte("dev"), 0o600))
 		},
 		"a wallet": func(dir string) error {
-			_, err := wallet.Create(filepath.Join(dir, walletFile), dev.Name, wallet.PrefundedMnemonic, "", wallet.Options{NoPassphrase: true})
+			_, err := wallet.Create(filepath.Join(dir, datadir.Wallet), dev.Name, wallet.PrefundedMnemonic, "", wallet.Options{NoPassphrase: true})
 			return err
 		},
 	} {

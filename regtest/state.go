@@ -11,6 +11,7 @@ import (
 	"strings"
 	"time"
 
+	"cairn/internal/datadir"
 	"cairn/store"
 	"cairn/wallet"
 )
@@ -67,7 +68,7 @@ func (n *Node) stateDir(id int64) string { return filepath.Join(n.temporary, fmt
 // isState reports whether a file or folder in the data directory is part of the node's state. The files of the RPC
 // server are not, because it keeps running. Neither are the user's files, such as other wallets.
 func isState(name string) bool {
-	return store.Owns(name) || name == networkFile || name == keyFile || slices.Contains(wallet.Files(walletFile), name)
+	return store.Owns(name) || name == datadir.Network || name == datadir.HostKey || slices.Contains(wallet.Files(datadir.Wallet), name)
 }
 
 // clearDir removes the node's state from the data directory.

@@ -157,6 +157,9 @@ func (env *Env) DataDir() (string, error) {
 	return resolveDataDir(env.flag("data-dir"), network)
 }
 
+// GivenFiles returns the files that the flags --config and --network-file name. Either may be "".
+func (env *Env) GivenFiles() []string { return []string{env.flag("config"), env.NetworkFile()} }
+
 // DataDirOnCommandLine returns the value of --data-dir if that flag is on the command line, and otherwise "".
 func (env *Env) DataDirOnCommandLine() string {
 	if env.Origin("data-dir") != FromCommandLine {

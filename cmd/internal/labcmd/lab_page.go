@@ -18,6 +18,7 @@ import (
 
 	"cairn/cmd/internal/class/lesson"
 	"cairn/cmd/internal/cmdutil"
+	"cairn/lab"
 	"cairn/lab/exercise"
 	"cairn/lab/scenario"
 	"cairn/lab/sim"
@@ -181,7 +182,11 @@ func openBrowser(ctx context.Context, target string) error {
 	case "windows":
 		command = []string{"rundll32", "url.dll,FileProtocolHandler"}
 	}
-	if err := exec.CommandContext(ctx, command[0], append(command[1:], target)...).Run(); err != nil { //nolint:gosec // a variable argument is safe here, because the user has asked to open this target
+	opener := exec.CommandContext(ctx, command[0], append(command[1:], target)...)
+	if runtime.GOOS != "windows" {
+		lab.Detach(opener) // the browser outlives this command
+	}
+	if err := opener.Run(); err != nil {
 		return fmt.Errorf("cannot open a browser: %w", err)
 	}
 	return nil

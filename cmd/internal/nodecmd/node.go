@@ -25,7 +25,7 @@ import (
 	"cairn/cmd/internal/walletcmd"
 	"cairn/daemon"
 	"cairn/daemon/recorder"
-	"cairn/lab"
+	"cairn/internal/datadir"
 	"cairn/miner"
 	"cairn/node"
 	"cairn/p2p"
@@ -181,7 +181,7 @@ func runNode(env *cmdutil.Env, o nodeOptions) error {
 	if _, err := makeDataDir(env); err != nil {
 		return err
 	}
-	db, err := o.openStore(dir, p)
+	db, err := o.openStore(env, dir, p)
 	if err != nil {
 		return err
 	}
@@ -318,20 +318,20 @@ func makeDataDir(env *cmdutil.Env) (string, error) {
 }
 
 // openStore opens the database in the data directory.
-func (o nodeOptions) openStore(dir string, p *chain.Params) (*store.Badger, error) {
-	c := storeIn(dir, p, o.logs.logger(logDatabase))
+func (o nodeOptions) openStore(env *cmdutil.Env, dir string, p *chain.Params) (*store.Badger, error) {
+	c := storeIn(dir, p, o.logs.logger(logDatabase), append(env.GivenFiles(), o.record)...)
 	if c.Cache = int64(o.dbCache) << 20; c.Cache == 0 {
 		c.Cache = -1
 	}
 	return store.Open(c)
 }
 
-// storeIn returns the configuration of the database in a data directory. The configuration lists other files that may
-// be in this directory. If there are any unknown files, the database cannot be created.
-func storeIn(dir string, p *chain.Params, log *slog.Logger) store.Config {
+// storeIn returns the configuration of the database in a data directory. The database is not created beside files
+// that are neither Cairn's nor among the given ones.
+func storeIn(dir string, p *chain.Params, log *slog.Logger, given ...string) store.Config {
 	return store.Config{
 		Dir: dir, Params: p,
-		Beside: lab.DataFiles,
+		Beside: datadir.Expected(dir, given...),
 		Log: func(level slog.Level, text string) {
 			log.Log(context.Background(), level, text, "of", "database")
 		},

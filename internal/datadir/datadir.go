@@ -1,0 +1,91 @@
+// Package datadir names the files in a node's data directory, and recognises those that Cairn has written under other
+// names. The files of the database belong to package store.
+package datadir
+
+import (
+	"io"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+)
+
+// Names of files and folders in a data directory.
+const (
+	Config       = "cairn.toml"
+	Cookie       = ".cookie"
+	Wallet       = "wallet.json"
+	RPCAddr      = "rpc.addr" // the node's RPC address, while the node is running
+	HostKey      = "node.key" // private key that identifies the node to its peers
+	Peers        = "peers.json"
+	Bans         = "bans.json"
+	Network      = "network.json" // rules of the network to which the directory belongs
+	ValidatorKey = "validator.key"
+	Votes        = "votes"         // folder for the votes of a network with validators
+	Log          = "log"           // output of a node in a lab
+	History      = "history.jsonl" // history of a node in a lab
+)
+
+// Patterns returns patterns (see path.Match) for the names above, and for the temporary files, locks and journals
+// beside them.
+func Patterns() []string {
+	return []string{
+		Cookie + "*", RPCAddr, Wallet + "*", HostKey + "*", Peers + "*", Bans + "*", Network + "*",
+		Config, Log, History, ValidatorKey + "*", Votes,
+	}
+}
+
+// Expected returns patterns for all files in dir that do not keep a node from creating its chain there. In addition to
+// Patterns, these are the files whose contents show that Cairn wrote them, the files to which this process prints, and
+// the given ones, which the user has named in flags.
+func Expected(dir string, given ...string) []string {
+	var named []os.FileInfo
+	for _, path := range given {
+		if info, err := os.Stat(path); err == nil {
+			named = append(named, info)
+		}
+	}
+	for _, stream := range []*os.File{os.Stdout, os.Stderr} {
+		if info, err := stream.Stat(); err == nil {
+			named = append(named, info)
+		}
+	}
+	patterns := Patterns()
+	files, _ := os.ReadDir(dir) // the store reports a directory that it cannot read
+	for _, f := range files {
+		path := filepath.Join(dir, f.Name())
+		info, err := os.Stat(path)
+		if err != nil || !info.Mode().IsRegular() {
+			continue
+		}
+		isNamed := slices.ContainsFunc(named, func(other os.FileInfo) bool { return os.SameFile(info, other) })
+		if isNamed || writtenByCairn(path) {
+			literal := quoteMeta.Replace(f.Name())
+			patterns = append(patterns, literal, literal+".*") // the second matches a wallet's journal, or a rotated log
+		}
+	}
+	return patterns
+}
+
+var quoteMeta = strings.NewReplacer(`\`, `\\`, `*`, `\*`, `?`, `\?`, `[`, `\[`)
+
+// beginnings matches the first bytes of the files that Cairn writes under a name of the user's choice.
+var beginnings = regexp.MustCompile(strings.Join([]string{
+	`^\{\s*"format": ?"cairn-`, // wallet or evidence
+	`^\{"k":"`,                 // history
+	`^cairn( \S+ on |: )`,      // a node's start message, or an error
+	`^time=\S+ level=|^\{"time":"[^"]+","level":`, // a node's log
+}, "|"))
+
+// writtenByCairn reports whether a file begins like one of Cairn's. An empty log counts too, because a program such as
+// tee creates it before the node has printed anything.
+func writtenByCairn(path string) bool {
+	f, err := os.Open(path)
+	if err != nil {
+		return false
+	}
+	defer f.Close()
+	begin, err := io.ReadAll(io.LimitReader(f, 128))
+	return err == nil && (beginnings.Match(begin) || len(begin) == 0 && filepath.Ext(path) == ".log")
+}
