@@ -1,6 +1,8 @@
 package sweep
 
 import (
+	"bufio"
+	"bytes"
 	"cmp"
 	"errors"
 	"fmt"
@@ -18,15 +20,46 @@ import (
 // still be summarised.
 var ErrRoundedSeed = errors.New("a spreadsheet program has rounded this seed")
 
+// MaxFileSize is the size in bytes of the largest file that Read accepts. A million runs take about half of it.
+const MaxFileSize = 1 << 30
+
+// maxAbove is the number of bytes within which the header must begin. It lets Read refuse most other files early.
+const maxAbove = 1 << 20
+
+var errNoTable = errors.New("this is not the table of a sweep: it has no columns seed and source, separated by commas, semicolons or tabs")
+
+// readText returns the text of a file that may contain a table.
+func readText(from io.Reader) (string, error) {
+	if err := sheet.CheckSize(from, MaxFileSize); err != nil {
+		return "", err
+	}
+	ahead := bufio.NewReaderSize(from, maxAbove)
+	begin, err := ahead.Peek(maxAbove)
+	switch {
+	case err != nil && !errors.Is(err, io.EOF):
+		return "", err
+	case err == nil && !hasTitles(begin):
+		return "", errNoTable
+	}
+	data, err := sheet.ReadAll(ahead, MaxFileSize)
+	if err != nil {
+		return "", err
+	}
+	return sheet.Decode(data)
+}
+
+// hasTitles reports whether the beginning of a file contains the titles that every table has.
+func hasTitles(begin []byte) bool {
+	text, _ := io.ReadAll(sheet.ToUTF8(bytes.NewReader(begin))) // an incomplete character at the end does not matter
+	text = bytes.ToLower(text)
+	return bytes.Contains(text, []byte(seedColumn)) && bytes.Contains(text, []byte(sourceColumn))
+}
+
 // Read reads a table that Write of this or any earlier version has written. Another program may have saved it since:
 // see package sheet. Its user may have sorted the rows, and added columns and titles. Read checks each cell; an error
 // names its line and column. If the text is empty, the error wraps io.EOF.
 func Read(from io.Reader) (*Table, error) {
-	data, err := io.ReadAll(from)
-	if err != nil {
-		return nil, err
-	}
-	text, err := sheet.Decode(data)
+	text, err := readText(from)
 	if err != nil {
 		return nil, err
 	}
@@ -35,7 +68,7 @@ func Read(from io.Reader) (*Table, error) {
 	}
 	s, err := sheet.Parse(text, seedColumn, sourceColumn)
 	if errors.Is(err, sheet.ErrNoHeader) {
-		return nil, errors.New("this is not the table of a sweep: it has no columns seed and source, separated by commas, semicolons or tabs")
+		return nil, errNoTable
 	}
 	if err != nil {
 		return nil, err

@@ -20,6 +20,7 @@ import (
 	"cairn/cmd/internal/class/marks"
 	"cairn/cmd/internal/class/submission"
 	"cairn/cmd/internal/cmdutil"
+	"cairn/internal/sheet"
 	"cairn/lab/exercise"
 )
 
@@ -84,7 +85,8 @@ func (o *markOptions) run(env *cmdutil.Env, args []string) error {
 // writeClassPage writes class.html beside the list of marks, unless another file has that name.
 func writeClassPage(env *cmdutil.Env, rows []marks.Row, list string) error {
 	target := filepath.Join(filepath.Dir(list), "class.html")
-	if old, err := os.ReadFile(target); !errors.Is(err, fs.ErrNotExist) && !classpage.IsPage(old) {
+	old, err := readAtMost(target, submission.MaxFileSize)
+	if !errors.Is(err, fs.ErrNotExist) && !classpage.IsPage(old) {
 		fmt.Fprintf(env.Err, "%s holds other data and was not changed: rename it, and mark again to get the page of the class\n", tilde(target))
 		return nil
 	}
@@ -100,9 +102,9 @@ func writeClassPage(env *cmdutil.Env, rows []marks.Row, list string) error {
 
 // readMarks reads a list of marks. If the file does not exist, the list is empty.
 func readMarks(path string) (*marks.List, error) {
-	data, err := os.ReadFile(path)
+	data, err := readAtMost(path, marks.MaxFileSize)
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
-		return nil, err
+		return nil, fmt.Errorf("%s was not changed: %w", path, err)
 	}
 	list, err := marks.Parse(data)
 	switch {
@@ -112,6 +114,16 @@ func readMarks(path string) (*marks.List, error) {
 		return nil, cmdutil.BadInput(fmt.Errorf("%s was not changed: %w", path, err))
 	}
 	return list, nil
+}
+
+// readAtMost reads a file of at most limit bytes.
+func readAtMost(path string, limit int64) ([]byte, error) {
+	f, err := os.Open(path)
+	if err != nil {
+		return nil, err
+	}
+	defer f.Close()
+	return sheet.ReadAll(f, limit)
 }
 
 // markTimeout limits the time for one link, because a link can contain actions that flood the simulated network.

@@ -95,10 +95,13 @@ func Parse(data []byte) (*List, error) {
 	return l, nil
 }
 
+// MaxFileSize is the size in bytes of the largest list of marks. It is far more than the largest folder needs; parsing
+// takes several times as much memory.
+const MaxFileSize = 16 << 20
+
 // IsList reports whether a file is a list of marks.
 func IsList(name string, data []byte) bool {
-	const maxSize = 16 << 20 // far more than the largest folder's list; parsing takes several times as much memory
-	if !strings.Contains(strings.ToLower(name), ".csv") || len(data) == 0 || len(data) > maxSize {
+	if !strings.Contains(strings.ToLower(name), ".csv") || len(data) == 0 || len(data) > MaxFileSize {
 		return false
 	}
 	_, err := Parse(data)
