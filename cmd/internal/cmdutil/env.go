@@ -12,7 +12,7 @@ import (
 // which select the network, the data directory and the node. A command's own flags are in its options struct.
 type Env struct {
 	In      io.Reader
-	Out     io.Writer // for results
+	Out     io.Writer // for results, which may be data; text should pass through Printable
 	Err     io.Writer // for progress, warnings and prompts
 	JSON    bool      // whether results are printed as JSON
 	Version string    // version of the program
@@ -24,7 +24,7 @@ type Env struct {
 // NewEnv returns the environment of a command whose flags have been parsed.
 func NewEnv(cmd *cobra.Command) *Env {
 	env := &Env{
-		In: cmd.InOrStdin(), Out: cmd.OutOrStdout(), Err: cmd.ErrOrStderr(),
+		In: cmd.InOrStdin(), Out: Verbatim(cmd.OutOrStdout()), Err: cmd.ErrOrStderr(),
 		Version: cmd.Root().Version, ctx: cmd.Context(), flags: cmd.Flags(),
 	}
 	env.JSON = env.flag("json") == "true"

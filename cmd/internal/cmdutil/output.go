@@ -30,6 +30,15 @@ func (env *Env) ShowDone(result any, say func(io.Writer)) error {
 	return nil
 }
 
+// ShowFile is like Show, for a text that the user may save as a file. The text remains in UTF-8 in every locale.
+func (env *Env) ShowFile(result any, text string) error {
+	if env.JSON {
+		return env.Show(result, nil)
+	}
+	_, err := io.WriteString(env.Out, escapeUnprintable(text))
+	return err
+}
+
 // PrintDone prints a confirmation.
 func (env *Env) PrintDone(words string) error {
 	return env.ShowDone(map[string]string{"done": words}, func(out io.Writer) { fmt.Fprintln(out, words) })
@@ -50,11 +59,12 @@ func (env *Env) printResult(result any, say func(io.Writer)) (text string, err e
 		if err := WriteJSON(&b, result, "  "); err != nil {
 			return "", err
 		}
+		text = b.String()
 	} else {
 		say(&b)
+		text = Printable(b.String())
 	}
-	text = Printable(b.String())
-	_, err = io.WriteString(env.Out, text)
+	_, err = io.WriteString(Verbatim(env.Out), text)
 	return text, err
 }
 
@@ -68,6 +78,7 @@ type OutputBuffer struct {
 // indents the other lines by the width of the prefix. Commands in backticks are not broken, so that users can copy
 // them.
 func Wrap(out io.Writer, before, text string) {
+	before, text = TextForLocale(before), TextForLocale(text)
 	p, ok := out.(*OutputBuffer)
 	if !ok || p.Width == 0 || lipgloss.Width(before+text) <= p.Width {
 		fmt.Fprintln(out, before+text)
@@ -90,8 +101,11 @@ func Wrap(out io.Writer, before, text string) {
 
 var wordsOrCommands = regexp.MustCompile("(?:`[^`]*`|[^ `])+|`")
 
-// Printable escapes all unprintable characters, because the text may come from untrusted peers.
-func Printable(s string) string {
+// Printable prepares a text for the user's terminal. It escapes all unprintable characters, because the text may come
+// from untrusted peers, and applies TextForLocale.
+func Printable(s string) string { return TextForLocale(escapeUnprintable(s)) }
+
+func escapeUnprintable(s string) string {
 	var b strings.Builder
 	for _, r := range s {
 		switch {
@@ -127,6 +141,6 @@ func WriteJSON(w io.Writer, v any, indent string) error {
 	if err := e.Encode(v); err != nil {
 		return err
 	}
-	_, err := io.WriteString(w, Printable(b.String()))
+	_, err := io.WriteString(Verbatim(w), escapeUnprintable(b.String()))
 	return err
 }

@@ -45,6 +45,8 @@ type stream struct {
 	io.Writer
 	by    *printer
 	waits bool // whether Write waits until the text has been written, which it does for results, but not for messages
+
+	verbatim bool // whether the stream carries data, to which TextForLocale must not be applied
 }
 
 func newPrinter(ctx context.Context) *printer {
@@ -69,6 +71,9 @@ var errPipe = errors.New("the reader of the output has exited")
 // Write adds a text to the queue. If s.waits is set, Write returns only after the text has been written.
 func (s *stream) Write(text []byte) (int, error) {
 	c := chunk{to: s.Writer, text: bytes.Clone(text)}
+	if !s.verbatim && LegacyLocale() {
+		c.text = []byte(TextForLocale(string(text)))
+	}
 	if s.waits {
 		c.done = make(chan error, 1)
 	}

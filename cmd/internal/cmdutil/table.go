@@ -15,7 +15,7 @@ type Table [][]string
 func (t *Table) Row(words ...any) {
 	line := make([]string, len(words))
 	for i, w := range words {
-		line[i] = fmt.Sprint(w)
+		line[i] = TextForLocale(fmt.Sprint(w))
 	}
 	*t = append(*t, line)
 }

@@ -335,7 +335,7 @@ const labDepth = 3
 // node, and checks that all nodes have it in the same block. It prints the progress.
 func runDemo(ctx context.Context, env *cmdutil.Env, v *labView) error {
 	out := env.Out
-	say := func(format string, args ...any) { fmt.Fprintf(out, format+"\n", args...) }
+	say := func(format string, args ...any) { fmt.Fprintln(out, cmdutil.Printable(fmt.Sprintf(format, args...))) }
 	if err := v.showStatus(env); err != nil {
 		return err
 	}

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"io"
 	"io/fs"
+	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -87,10 +88,16 @@ func labCheckCommand() *cobra.Command {
 			result := struct {
 				Title    string   `json:"title"`
 				Nodes    []string `json:"nodes"`
+				Links    int      `json:"links,omitempty"` // only for an edge list
 				Events   int      `json:"events"`
 				Claims   int      `json:"expectations"`
 				Warnings []string `json:"warnings"`
-			}{s.Title, s.Names(), len(s.Events), len(s.Claims), []string{}}
+			}{s.Title, s.Names(), 0, len(s.Events), len(s.Claims), []string{}}
+			network := cmdutil.Plural(len(s.Nodes), "node", "nodes")
+			if s.Topology.Shape == scenario.Graph {
+				result.Links = len(s.FixedLinks())
+				network += ", " + cmdutil.Plural(result.Links, "link", "links")
+			}
 			for _, w := range purse.Warnings(s) {
 				result.Warnings = append(result.Warnings, w.String())
 			}
@@ -98,7 +105,8 @@ func labCheckCommand() *cobra.Command {
 				for _, warning := range result.Warnings {
 					fmt.Fprintf(w, "warning: %s\n", warning)
 				}
-				fmt.Fprintf(w, "valid: %s, %s, %s, %v\n", cmdutil.Plural(len(s.Nodes), "node", "nodes"), cmdutil.Plural(len(s.Events), "event", "events"), cmdutil.Plural(len(s.Claims), "expectation", "expectations"), s.Until)
+				fmt.Fprintf(w, "valid: %s, %s, %s, %v\n", network,
+					cmdutil.Plural(len(s.Events), "event", "events"), cmdutil.Plural(len(s.Claims), "expectation", "expectations"), s.Until)
 			})
 		}),
 	}
@@ -170,9 +178,10 @@ func labExplainCommand() *cobra.Command {
 func explainName(env *cmdutil.Env, name string) error {
 	s, err := openScenario(env, name)
 	if err == nil {
-		return env.Show(map[string]string{"scenario": s.Text}, func(w io.Writer) { fmt.Fprint(w, s.Text) })
+		return env.ShowFile(map[string]string{"scenario": s.Text}, s.Text)
 	}
-	if errors.As(err, new(scenario.Errors)) || strings.ContainsAny(name, `./\`) {
+	info, missing := os.Stat(name)
+	if missing == nil && !info.IsDir() || errors.As(err, new(scenario.Errors)) || strings.ContainsAny(name, `./\`) {
 		return err // this is not a technical term, but a scenario with errors, or a path
 	}
 	t, found := terms.Find(name)

@@ -136,7 +136,7 @@ func (r *readyNode) run(env *cmdutil.Env, args []string) error {
 		return nil
 	}
 	test.WaitDelay = testPatience
-	test.Stdin, test.Stdout, test.Stderr = env.In, env.Out, env.Err
+	test.Stdin, test.Stdout, test.Stderr = env.In, env.Out, cmdutil.Verbatim(env.Err)
 	test.Env = append(os.Environ(), cmdutil.EnvPrefix+"DATA_DIR="+r.Dir, cmdutil.EnvPrefix+"URL="+r.URL)
 	for _, place := range []string{"network", "network-file", "config", "wallet", "rpc", "rpc-user", "cookie"} {
 		test.Env = append(test.Env, cmdutil.EnvName(place)+"=") // clear the variable, because the user may have set it to select another node
