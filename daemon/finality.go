@@ -1,13 +1,16 @@
 package daemon
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"io/fs"
+	"log/slog"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	"cairn/atomicfile"
@@ -66,7 +69,7 @@ func (d *Daemon) openFinality() (final chain.Hash, err error) {
 	}
 	atomicfile.SyncDir(filepath.Dir(d.cfg.Votes))
 	voteFolder(d.cfg.Votes).removeLeftovers()
-	if d.gadget, err = finality.Open(committee, d.cfg.Validator, voteFolder(d.cfg.Votes)); err != nil {
+	if d.gadget, err = finality.OpenGuarded(committee, d.cfg.Validator, voteFolder(d.cfg.Votes)); err != nil {
 		return final, d.adviseOnVotes(err)
 	}
 	return d.gadget.Final().Block, nil
@@ -77,8 +80,10 @@ func (d *Daemon) adviseOnVotes(err error) error {
 	switch {
 	case errors.Is(err, finality.ErrNoSeat):
 		return fmt.Errorf("%w: use another data directory, or move the key out of this one", err)
+	case errors.As(err, new(*fs.PathError)):
+		return fmt.Errorf("votes in %s: %w", d.cfg.Votes, err)
 	case d.cfg.Validator != nil:
-		return fmt.Errorf("votes in %s: %w. A validator that has lost its votes may convict itself: to run on without voting, move this folder and the validator's key away",
+		return fmt.Errorf("votes in %s: %w. Move this folder away, but keep the validator's key: the node then listens until it can vote safely",
 			d.cfg.Votes, err)
 	}
 	return fmt.Errorf("votes in %s: %w. Delete this folder: the node then learns from its peers what is final", d.cfg.Votes, err)
@@ -152,12 +157,49 @@ func (d *Daemon) finality() (s *finality.Status) {
 	return s
 }
 
-// treason returns a warning if the node has evidence against validators.
-func (d *Daemon) treason() []string {
-	if s := d.finality(); s != nil && (s.Rival != nil || len(s.Convicted) > 0) {
-		return []string{"validators have broken the rules: `cairn finality verify` checks the evidence in " + filepath.Join(d.cfg.Votes, evidenceFile)}
+// treason returns warnings if the node has evidence against validators, or if its own validator abstains to avoid that.
+func (d *Daemon) treason() (list []string) {
+	s := d.finality()
+	if s == nil {
+		return nil
 	}
-	return nil
+	if s.Rival != nil || len(s.Convicted) > 0 {
+		list = append(list, "validators have broken the rules: `cairn finality verify` checks the evidence in "+filepath.Join(d.cfg.Votes, evidenceFile))
+	}
+	if s.Abstains != "" {
+		list = append(list, s.Abstains)
+	}
+	return list
+}
+
+// absenceLog logs when validators stop or resume voting.
+type absenceLog struct {
+	absent []finality.Absence
+}
+
+// update logs how a status differs from the previous one.
+func (l *absenceLog) update(log *slog.Logger, s *finality.Status) {
+	if s == nil || s.Rival != nil {
+		return
+	}
+	for _, a := range s.Absent {
+		if !slices.Contains(l.absent, a) {
+			log.Warn("a validator is not voting", "validator", a.Validator, "why", cmp.Or(a.Why, "it is down or cut off"))
+		}
+	}
+	for _, old := range l.absent {
+		if !slices.ContainsFunc(s.Absent, func(a finality.Absence) bool { return a.Validator == old.Validator }) {
+			log.Info("a validator is no longer missing", "validator", old.Validator)
+		}
+	}
+	l.absent = s.Absent
+}
+
+// ResumeVoting implements rpc.VoteResumer.
+func (b nodeBackend) ResumeVoting() (err error) {
+	d := b.d
+	stopped := d.loop.do(d.life, func(now chain.Time) { err = d.gadget.Resume(d.loop.node.Wall(now)) })
+	return cmp.Or(stopped, err)
 }
 
 // Finality implements rpc.Finalizer.
@@ -187,4 +229,9 @@ func (g gauges) finality(tell teller) {
 	tell.gauge("finality_stalled", "1 while no more blocks become final, otherwise 0.", flag[s.Stall != ""])
 	tell.gauge("finality_halted", "1 once two conflicting blocks are final, otherwise 0.", flag[s.Rival != nil])
 	tell.gauge("finality_convicted", "Validators against which the node has evidence.", float64(len(s.Convicted)))
+	tell.gauge("finality_epoch_seconds", "Time for one round of votes.", float64(g.d.p.Validators.Epoch)/1000)
+	for _, name := range s.Validators {
+		absent := slices.ContainsFunc(s.Absent, func(a finality.Absence) bool { return a.Validator == name })
+		tell.gauge("finality_absent", "1 while the validator's votes do not reach this node, otherwise 0.", flag[absent], "validator", name)
+	}
 }

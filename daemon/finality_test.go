@@ -31,6 +31,11 @@ func withValidator(t *testing.T) (*chain.Params, *schnorr.PrivateKey) {
 func voting(t *testing.T, cfg daemon.Config, key *schnorr.PrivateKey) *testNode {
 	t.Helper()
 	cfg.Votes, cfg.Validator = t.TempDir(), key
+	if key != nil {
+		if err := os.WriteFile(filepath.Join(cfg.Votes, finality.RecordKey), finality.UnusedRecord(key.Public()), 0o600); err != nil {
+			t.Fatal(err)
+		}
+	}
 	return startWith(t, cfg)
 }
 

@@ -11,12 +11,17 @@ import (
 
 const feeDelay = 100 * time.Millisecond // time to wait after a change of the mempool before the miner gets a new template, so that the template includes further transactions
 
+// compareClocksEvery is the number of seconds after which a network with validators repeats its handshakes, which
+// compare the clocks. A clock that only drifts would otherwise go unnoticed for as long as the connections last.
+const compareClocksEvery = 600
+
 // tick runs the node's periodic tasks once per second.
 func (d *Daemon) tick() {
 	t := time.NewTicker(time.Second)
 	defer t.Stop()
 	d.measure()
-	for {
+	var absences absenceLog
+	for ticks := 1; ; ticks++ {
 		select {
 		case <-d.life.Done():
 			return
@@ -26,6 +31,10 @@ func (d *Daemon) tick() {
 		d.run((*netsync.Machine).Tick)
 		_ = d.loop.look(d.life, func(chain.Time) { d.joins.Store(d.loop.node.Joining()) })
 		d.watchClock()
+		if d.gadget != nil && ticks%compareClocksEvery == 0 {
+			d.run((*netsync.Machine).Greet)
+		}
+		absences.update(d.log, d.finality())
 		d.saveRoster()
 		d.measure()
 	}
@@ -73,6 +82,14 @@ func (d *Daemon) clockLag() chain.Time { return d.loop.time.ahead() }
 // can be caused by slow connections.
 const noticeable = chain.Time(5_000)
 
+// clockMargin returns the difference between clocks that the network tolerates, in milliseconds.
+func (d *Daemon) clockMargin() chain.Time {
+	if v := d.p.Validators; v != nil {
+		return min(max(v.Epoch/4, 250), noticeable)
+	}
+	return noticeable
+}
+
 // clockKind says whose clock seems to be wrong.
 type clockKind uint8
 
@@ -85,17 +102,19 @@ const (
 
 // clockOff is the difference between our clock and our peers' clocks.
 type clockOff struct {
-	kind clockKind
-	by   chain.Time // absolute difference in milliseconds
+	kind   clockKind
+	by     chain.Time // absolute difference in milliseconds
+	margin chain.Time // see clockMargin
 }
 
 func (d *Daemon) clockOff() (off clockOff) {
 	var behind chain.Time
 	peers := 0
 	_ = d.loop.look(d.life, func(chain.Time) { behind, peers = d.loop.node.Behind(), d.loop.node.Clocks() })
-	off.by = max(behind, -behind)
+	off.by, off.margin = max(behind, -behind), d.clockMargin()
 	switch {
-	case off.by < noticeable:
+	case off.by < off.margin:
+	case behind < 0 && off.by < min(2*off.margin, noticeable): // the delay of a message makes its sender's clock seem behind
 	case peers == 1:
 		off.kind = clockDiffers
 	case behind > 0:
@@ -108,6 +127,11 @@ func (d *Daemon) clockOff() (off clockOff) {
 
 // String returns a warning for the operator.
 func (o clockOff) String() string {
+	if o.kind != clockAgrees && o.by < noticeable {
+		how := map[clockKind]string{clockBehind: "behind your peers'", clockAhead: "ahead of your peers'", clockDiffers: "off your peer's"}
+		return fmt.Sprintf("your clock seems to be %.1f s %s, but votes need clocks within %g s: synchronise the clocks, and check the link's delay",
+			float64(o.by)/1000, how[o.kind], float64(o.margin)/1000)
+	}
 	seconds := (o.by + 500).Seconds()
 	switch o.kind {
 	case clockBehind:

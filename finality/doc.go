@@ -6,5 +6,5 @@
 // them all in the same way. Safety depends neither on clocks nor on the order of messages.
 //
 // The package starts no goroutines and reads no clock. Package netsync drives it. The voting rule is in vote.go, and
-// the rule that makes a block final is in proof.go.
+// the rule that makes a block final is in proof.go. guard.go protects a validator that has lost its votes.
 package finality

@@ -19,18 +19,25 @@ type Gadget struct {
 	*Committee
 	store  Store
 	signer *Signer // nil if the node only observes
+	guard  *guard  // nil unless OpenGuarded opened a validator
 
 	root    *Tally   // link of the genesis block, which needs no votes
 	best    *Tally   // longest notarised link
 	held    []*Tally // at most maxLinks links, newest first; includes best and the three proofs
-	expired *Tally   // newest proposal that was dropped without a quorum; only for Status
-	grewAt  uint64   // epoch, by our clock, in which best last changed; only for Status
-	voted   Link     // last link that we voted for
+	voted   Link     // last link that our key is known to have voted for; after Resume, only an epoch
+	unsaved bool     // whether held contains a vote of ours that is not in the store yet
 
 	final       proof // proves the last block that became final on this node
 	next        proof // proves a higher block, which the node has not adopted yet
 	rival       proof // proves a block that conflicts with final
 	convictions convictions
+
+	// These fields serve only Status.
+	expired    *Tally // newest proposal that was dropped without a quorum
+	grewAt     uint64 // epoch, by our clock, in which best last changed
+	repeats    int    // successive best links that repeated a block although a higher one was deep enough
+	paused     string // see Pause
+	attendance attendance
 }
 
 // Limits on the links that a Gadget holds.
@@ -47,7 +54,12 @@ func (g *Gadget) Trim(m Message) Message { return g.newMessage(m.list, g.held) }
 func (g *Gadget) Hear(now chain.Time, on Chain, m Checked) (news bool, err error) {
 	var grown []*Tally
 	convicted, halted, anyNotarised := len(g.convictions), g.Halted(), false
+	g.noteStart(now, on)
 	for _, heard := range m.list {
+		if err := g.checkOwnVote(now, heard); err != nil {
+			return false, err
+		}
+		g.attend(now, heard)
 		t := find(g.held, heard.id)
 		if t == nil {
 			t = heard.only()
@@ -64,7 +76,7 @@ func (g *Gadget) Hear(now chain.Time, on Chain, m Checked) (news bool, err error
 		g.convictions.compare(t, g.held)
 		if !wasNotarised && g.notarised(t) {
 			anyNotarised = true
-			if err := g.notarise(now, t); err != nil {
+			if err := g.notarise(now, on, t); err != nil {
 				return false, err
 			}
 		}
@@ -82,15 +94,25 @@ func (g *Gadget) Hear(now chain.Time, on Chain, m Checked) (news bool, err error
 }
 
 // notarise handles a link that has just reached a quorum.
-func (g *Gadget) notarise(now chain.Time, t *Tally) error {
+func (g *Gadget) notarise(now chain.Time, on Chain, t *Tally) error {
 	if cmp.Or(cmp.Compare(t.Length, g.best.Length), cmp.Compare(t.Epoch, g.best.Epoch)) > 0 {
+		g.repeats++
+		if t.Block != g.best.Block || !g.deepAbove(on, &t.Link) {
+			g.repeats = 0
+		}
 		g.best, g.grewAt = t, g.EpochAt(now)
 	}
 	if g.signer == nil {
 		return nil
 	}
+	if err := g.saveVote(); err != nil { // t may contain it
+		return err
+	}
 	return g.archive(t)
 }
+
+// deepAbove reports whether the chain has a block that is higher than a link's, and deep enough for a vote.
+func (g *Gadget) deepAbove(on Chain, l *Link) bool { return on.Best().Height+1 > l.Height+g.Depth }
 
 // prune drops the links that are no longer needed, so that neither time nor traitors make the Gadget grow.
 func (g *Gadget) prune(epoch uint64) {
@@ -135,6 +157,9 @@ func (g *Gadget) Have() (links []chain.Hash, convicted []uint32) {
 // Answer returns a message with everything that a peer lacks. The arguments are the peer's results of Have. The size
 // of the message does not depend on how long the peer was away.
 func (g *Gadget) Answer(links []chain.Hash, convicted []uint32) []byte {
+	if g.unsaved { // the disk has failed
+		return Encode()
+	}
 	list := slices.DeleteFunc(slices.Clone(g.held), func(t *Tally) bool { return slices.Contains(links, t.id) })
 	return Encode(append(list, g.convictions.tallies(convicted)...)...)
 }

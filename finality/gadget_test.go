@@ -449,7 +449,7 @@ func TestStallSaysWhy(t *testing.T) {
 	expect(31, ours, "no three epochs in a row had 3 votes")
 	expect(10, ours, "the clock shows epoch 10, but validators have already voted in epoch 31")
 	h.epoch = 1000 // only this node's clock is wrong
-	h.hear(h.series(h.best, 32, 34, ours, 3, ann, ben, cat)...)
+	h.hear(h.series(h.best, 32, 34, ours, 9, ann, ben, cat)...)
 	expect(1001, ours, "")
 }
 

@@ -21,6 +21,8 @@ type Status struct {
 	Stall      string       `json:"stall,omitempty"` // why finality does not advance; "" if it does
 	Rival      *Ballot      `json:"rival,omitempty"` // final block that conflicts with Final
 	Convicted  []Conviction `json:"convicted,omitempty"`
+	Absent     []Absence    `json:"absent,omitempty"`   // validators whose votes have not reached this node for several rounds
+	Abstains   string       `json:"abstains,omitempty"` // why this node's validator may not vote now, and what to do
 }
 
 // Ballot describes a link: the block that it names, and the validators that voted for it.
@@ -55,6 +57,7 @@ func (g *Gadget) Status(now chain.Time, on Chain) Status {
 	for _, v := range g.Members {
 		s.Validators = append(s.Validators, v.Name)
 	}
+	s.Absent, s.Abstains = g.absent(epoch, on, s.Stall != ""), g.Abstains(now)
 	if t := g.latest(epoch); t != g.root {
 		s.Votes = new(g.ballot(t))
 	}
@@ -64,6 +67,19 @@ func (g *Gadget) Status(now chain.Time, on Chain) Status {
 	return s
 }
 
+// Abstains returns a warning if the node's validator may not vote at the given time, and otherwise "".
+func (g *Gadget) Abstains(now chain.Time) string {
+	why, advice := g.abstention(g.EpochAt(now))
+	if why == "" {
+		return ""
+	}
+	return strings.TrimSuffix(fmt.Sprintf("validator %s does not vote, because %s. %s", g.Members[g.signer.Seat].Name, why, advice), ". ")
+}
+
+// Pause tells the Gadget why its driver has stopped calling Hear and Act, such as "its disk is full", so that Status
+// does not blame other nodes. The empty string ends the pause.
+func (g *Gadget) Pause(why string) { g.paused = why }
+
 // Convicted returns the number of convicted validators. Status lists them in the order of their conviction.
 func (g *Gadget) Convicted() int { return len(g.convictions) }
 
@@ -72,6 +88,7 @@ const (
 	maxSilent   = 3  // epochs without a new notarised link
 	maxStale    = 12 // epochs without a proposal, after which the votes for the last one no longer explain the stall
 	maxUnproven = 6  // notarised links after the final one
+	maxRepeats  = 6  // successive links that repeat a block although a higher one is deep enough
 )
 
 // Stall returns a sentence that says why finality does not advance on this node, or "" if it does.
@@ -83,16 +100,29 @@ func (g *Gadget) Stall(now chain.Time, on Chain) string {
 	switch {
 	case g.Halted():
 		return g.conflict()
+	case g.paused != "":
+		return "this node ignores votes, because " + g.paused
 	case !contains(on, &wanted):
 		return fmt.Sprintf("block %d is final, but it is not on this node's chain", wanted.Height)
 	case max(epoch, g.grewAt)-min(epoch, g.grewAt) <= maxSilent: // the clock may have been set back
 		if g.best.Length > wanted.Length+maxUnproven {
 			return fmt.Sprintf("no three epochs in a row had %d votes", g.Quorum())
 		}
+		if g.repeats > maxRepeats && g.deepAbove(on, &g.best.Link) {
+			return fmt.Sprintf("the validators repeat block %d, because their chains lack this node's later blocks", g.best.Height)
+		}
 		return ""
 	case g.best.Epoch > epoch+1:
 		return fmt.Sprintf("the clock shows epoch %d, but validators have already voted in epoch %d", epoch, g.best.Epoch)
 	}
+	if names := g.namesAhead(epoch); len(names) > 0 {
+		return g.shortfall(epoch) + ", and " + subject(names, "has", "have") + " voted in a future epoch"
+	}
+	return g.shortfall(epoch)
+}
+
+// shortfall says what the latest round lacks.
+func (g *Gadget) shortfall(epoch uint64) string {
 	switch t := g.latest(epoch); {
 	case t == g.root:
 		return "no proposal yet"
@@ -110,14 +140,39 @@ func (g *Gadget) conflict() string {
 		names = append(names, g.Members[c.seat()].Name)
 	}
 	slices.Sort(names)
-	switch last := len(names) - 1; last {
-	case -1:
+	if len(names) == 0 {
 		return text
-	case 0:
-		return text + ", and " + names[0] + " is convicted"
-	default:
-		return text + ", and " + strings.Join(names[:last], ", ") + " and " + names[last] + " are convicted"
 	}
+	return text + ", and " + subject(names, "is", "are") + " convicted"
+}
+
+// subject returns one or more names, followed by the form of a verb that fits their number.
+func subject(names []string, singular, plural string) string {
+	last := len(names) - 1
+	if last == 0 {
+		return names[0] + " " + singular
+	}
+	return strings.Join(names[:last], ", ") + " and " + names[last] + " " + plural
+}
+
+// Absences returns sentences that name the absent validators, one for each reason, and the margin that they leave.
+func (s *Status) Absences() (sentences []string) {
+	names := map[string][]string{}
+	for _, a := range s.Absent {
+		names[a.Why] = append(names[a.Why], a.Validator)
+	}
+	for _, a := range s.Absent {
+		switch {
+		case a.Why != "":
+			sentences = append(sentences, a.Validator+" is not voting: "+a.Why)
+		case a.Validator == names[""][0]:
+			sentences = append(sentences, subject(names[""], "is", "are")+" not voting, or cut off from this node")
+		}
+	}
+	if len(s.Absent) > 0 && s.Stall == "" && len(s.Validators)-len(s.Absent) == s.Quorum {
+		sentences = append(sentences, "finality stalls if one more validator fails")
+	}
+	return sentences
 }
 
 // latest returns the newest link that has a quorum or whose epoch is over, or the root if there is none. Among the

@@ -24,13 +24,14 @@ const (
 // ErrNoSeat is returned by Open for a key that is not in the committee.
 var ErrNoSeat = errors.New("the key belongs to none of the network's validators")
 
-// Open returns a Gadget that continues from the state in the store. The key is nil if the node only observes.
+// Open returns a Gadget that continues from the state in the store. The key is nil if the node only observes. Open
+// takes an empty store for that of a new validator; use OpenGuarded if the store may have been lost.
 func Open(c *Committee, key *schnorr.PrivateKey, s Store) (*Gadget, error) {
 	root := c.newTally(Link{Block: c.Genesis})
 	g := &Gadget{Committee: c, store: s, root: root, best: root, expired: root}
 	if key != nil {
 		public := key.Public()
-		g.signer = &Signer{c, slices.IndexFunc(c.Members, func(v chain.Validator) bool { return v.Key == public }), key}
+		g.signer = &Signer{Committee: c, Seat: slices.IndexFunc(c.Members, func(v chain.Validator) bool { return v.Key == public }), key: key}
 		if g.signer.Seat < 0 {
 			return nil, ErrNoSeat
 		}
@@ -58,7 +59,22 @@ func (g *Gadget) save() error {
 		}
 		b = chain.AppendHashes(b, ids)
 	}
-	return g.store.Put(stateKey, appendTallies(b, g.convictions.tallies(nil)))
+	if err := g.store.Put(stateKey, appendTallies(b, g.convictions.tallies(nil))); err != nil {
+		return err
+	}
+	g.unsaved = false
+	if g.guard == nil || g.listens() || g.voted.Epoch == 0 {
+		return nil
+	}
+	return g.writeRecord(recordComplete) // a crash before this leaves the old record, with which the new state is safe too
+}
+
+// saveVote saves the state if it lacks our last vote.
+func (g *Gadget) saveVote() error {
+	if !g.unsaved {
+		return nil
+	}
+	return g.save()
 }
 
 func (g *Gadget) load(r *chain.Reader) error {

@@ -9,7 +9,16 @@ import (
 // each epoch, a few times during it, and after Hear. A vote is in the Store before Act returns it.
 func (g *Gadget) Act(now chain.Time, on Chain) ([]byte, error) {
 	epoch := g.EpochAt(now)
-	if g.signer == nil || g.Halted() || g.voted.Epoch >= epoch {
+	g.noteStart(now, on)
+	if g.signer == nil || g.Halted() || g.hasTwin() {
+		return nil, nil
+	}
+	if g.listens() {
+		if err := g.listen(now); err != nil {
+			return nil, err
+		}
+	}
+	if g.voted.Epoch >= epoch {
 		return nil, nil
 	}
 	leads, proposed := g.Leader(epoch) == g.signer.Seat, false
@@ -21,7 +30,7 @@ func (g *Gadget) Act(now chain.Time, on Chain) ([]byte, error) {
 		// The leader waits for another vote. If its clock is ahead, it would otherwise vote in a future epoch, and could
 		// not vote again until that epoch has passed.
 		waits := leads && t.votes() == 0 && g.Quorum() > 1
-		if !waits && g.acceptable(on, &t.Link) {
+		if !waits && !g.listens() && g.acceptable(on, &t.Link) {
 			return g.vote(now, on, t)
 		}
 	}
@@ -56,8 +65,8 @@ func (g *Gadget) acceptable(on Chain, l *Link) bool {
 func (g *Gadget) propose(now chain.Time, on Chain, epoch uint64) ([]byte, error) {
 	parent := g.best
 	l := parent.Child(epoch)
-	if top := on.Best().Height + 1; top > parent.Height+g.Depth && contains(on, &parent.Link) {
-		l.Height = top - g.Depth
+	if g.deepAbove(on, &parent.Link) && contains(on, &parent.Link) {
+		l.Height = on.Best().Height + 1 - g.Depth
 		l.Block, _ = on.At(l.Height)
 	}
 	if !g.acceptable(on, &l) { // the parent's epoch has not passed yet by our clock
@@ -76,18 +85,18 @@ func (g *Gadget) propose(now chain.Time, on Chain, epoch uint64) ([]byte, error)
 	return Encode(parent, t), nil
 }
 
-// vote signs a proposal, and returns the proposal and the vote as a message. A crash before the end of save loses a
-// vote that no other node has seen.
+// vote signs a proposal, and returns the proposal and the vote as a message. The state is the first write that
+// contains the vote, so a crash before its end loses a vote of which no trace exists.
 func (g *Gadget) vote(now chain.Time, on Chain, proposal *Tally) ([]byte, error) {
-	t, err := g.signer.Vote(proposal)
+	t, err := g.signer.vote(proposal)
 	if err != nil {
 		return nil, err
 	}
-	g.voted = t.Link
+	g.voted, g.unsaved = t.Link, true
 	if _, err := g.Hear(now, on, Checked{[]*Tally{t}}); err != nil {
 		return nil, err
 	}
-	if err := g.save(); err != nil {
+	if err := g.saveVote(); err != nil {
 		return nil, err
 	}
 	return Encode(t), nil
@@ -98,6 +107,8 @@ type Signer struct {
 	*Committee
 	Seat int
 	key  *schnorr.PrivateKey
+
+	unrecorded uint64 // last epoch for which Vote was called, so that the Gadget does not attribute the vote to another node
 }
 
 // Signer returns the node's Signer, or nil if the node only observes. Only Byzantine nodes need it.
@@ -110,7 +121,12 @@ func (s *Signer) Propose(l Link) (*Tally, error) {
 }
 
 // Vote returns a copy of t that contains only the proposal and the validator's vote.
-func (s *Signer) Vote(t *Tally) (*Tally, error) { return s.sign(t.only(proposer), s.Seat, t.id) }
+func (s *Signer) Vote(t *Tally) (*Tally, error) {
+	s.unrecorded = max(s.unrecorded, t.Epoch)
+	return s.vote(t)
+}
+
+func (s *Signer) vote(t *Tally) (*Tally, error) { return s.sign(t.only(proposer), s.Seat, t.id) }
 
 func (s *Signer) sign(t *Tally, seat int, digest chain.Hash) (*Tally, error) {
 	sig, err := s.key.Sign(digest, [32]byte{})

@@ -128,7 +128,13 @@ func (m *Machine) beat(now chain.Time) {
 	elapsed := ((wall-g.Start)%g.Epoch + g.Epoch) % g.Epoch
 	beat := elapsed * beats / g.Epoch
 	m.wait(((beat+1)*g.Epoch+beats-1)/beats-elapsed, m.beat)
-	if m.full() || m.betray(now, node.Self, finality.Checked{}) {
+	if m.full() {
+		g.Pause("its disk is full")
+		m.reportFinality(wall)
+		return
+	}
+	g.Pause("")
+	if m.betray(now, node.Self, finality.Checked{}) {
 		return
 	}
 	from := node.Self

@@ -1,6 +1,7 @@
 package rpc
 
 import (
+	"errors"
 	"strings"
 
 	"cairn/chain"
@@ -14,6 +15,11 @@ type Finalizer interface {
 	Evidence() (finality.Evidence, error)
 }
 
+// VoteResumer is an optional interface for a Finalizer.
+type VoteResumer interface {
+	ResumeVoting() error // see finality.Gadget.Resume
+}
+
 // finalizer returns nil if the network has no validators.
 func (b *Backend) finalizer() Finalizer {
 	if f, ok := b.Node.(Finalizer); ok && b.Params.Validators != nil {
@@ -25,6 +31,9 @@ func (b *Backend) finalizer() Finalizer {
 func finalityMethods() []method {
 	return []method{
 		define("getevidence", "Returns the signed votes that prove the final block and convict traitors, as a file for `cairn finality verify`. It fails on a network without validators.", getEvidence),
+		define("resumevoting", "Lets a validator that may have lost votes vote again without proof that this is safe. Call it only if too few other "+
+			"validators are left for that proof, and after connecting the node to all nodes that still run. If one of them is missing and has "+
+			"later votes, the validator may be convicted.", resumeVoting),
 	}
 }
 
@@ -35,10 +44,22 @@ func getEvidence(c *call) (finality.Evidence, error) {
 	return finality.Evidence{}, Errorf(Misc, "Network %s has no validators, so there are no votes", c.Params.Name)
 }
 
+func resumeVoting(c *call) (any, error) {
+	r, ok := c.finalizer().(VoteResumer)
+	if !ok {
+		return nil, Errorf(Misc, "Network %s has no validators, so there are no votes", c.Params.Name)
+	}
+	err := r.ResumeVoting()
+	if errors.Is(err, finality.ErrNotListening) || errors.Is(err, finality.ErrTwin) {
+		return nil, Errorf(Misc, "Nothing was changed, because %v", err)
+	}
+	return nil, err
+}
+
 // FinalityInfo summarises finality on this node. Its fields are absent on a network without validators.
 type FinalityInfo struct {
 	FinalHeight  *uint64 `json:"final_height,omitempty"`    // height up to which the best chain is final
-	FinalityNote string  `json:"finality_note,omitempty"`   // why finality is stalled or has halted, and which validators are convicted; absent if all is well
+	FinalityNote string  `json:"finality_note,omitempty"`   // why finality is stalled or has halted, and which validators are convicted or not voting; absent if all is well
 	Halted       bool    `json:"finality_halted,omitempty"` // whether two conflicting blocks are final, so that other nodes may contradict this one
 }
 
@@ -71,7 +92,7 @@ func finalityNote(s *finality.Status) string {
 	for _, c := range s.Convicted {
 		parts = append(parts, c.Validator+" is convicted: it "+c.Why)
 	}
-	return strings.Join(parts, "; ")
+	return strings.Join(append(parts, s.Absences()...), "; ")
 }
 
 // isFinal reports whether a block or transaction is final, given its depth below a tip of the best chain. It returns

@@ -4,6 +4,7 @@ package main_test
 
 import (
 	"encoding/json"
+	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -40,8 +41,8 @@ func TestFinalityManualExamplesSucceed(t *testing.T) {
 	}
 }
 
-// The only validator votes once, because the epoch outlasts the test. Whenever it has forgotten that vote, it votes
-// again at its start, for the tip of its chain.
+// The only validator votes once, because the epoch outlasts the test. If its files falsely say that it has never
+// voted, it votes again at its start, for the tip of its chain.
 func TestValidatorRemembersItsVoteAfterKillAndWipe(t *testing.T) {
 	if testing.Short() {
 		t.Skip("waits for the blocks of a real lab")
@@ -70,13 +71,16 @@ func TestValidatorRemembersItsVoteAfterKillAndWipe(t *testing.T) {
 	first := vote()
 
 	u.run("lab", "kill", "ann", "--dir", dir)
-	if err := os.RemoveAll(filepath.Join(dir, "ann", lab.VotesFolder)); err != nil {
+	votes := filepath.Join(dir, "ann", lab.VotesFolder)
+	unused := strings.Replace(readFile(t, filepath.Join(votes, finality.RecordKey)), "complete", "unused", 1)
+	err := errors.Join(os.RemoveAll(votes), os.Mkdir(votes, 0o700), os.WriteFile(filepath.Join(votes, finality.RecordKey), []byte(unused), 0o600))
+	if err != nil {
 		t.Fatal(err)
 	}
 	u.run("lab", "start", "ann", "--dir", dir)
 	second := vote()
 	if second.Height <= first.Height {
-		t.Fatalf("the test cannot notice a forgotten vote: without its folder, ann voted for %+v after %+v", second, first)
+		t.Fatalf("the test cannot notice a forgotten vote: without its state, ann voted for %+v after %+v", second, first)
 	}
 
 	for _, fault := range [][]string{{"kill", "start"}, {"wipe"}} {

@@ -11,13 +11,18 @@ import (
 
 	"cairn/atomicfile"
 	"cairn/chain/schnorr"
+	"cairn/finality"
 )
 
 // File is the name of the key's file in a data directory. The key has no flag of its own, so that it stays with the
 // record of its votes: a validator that forgets them may convict itself.
 const File = "validator.key"
 
-// Create writes a new key to a data directory. If there already is one, the error wraps fs.ErrExist.
+// Votes is the name of the folder in a data directory that contains the record of the votes.
+const Votes = "votes"
+
+// Create writes a new key to a data directory, and records that it has never voted. A crash between the two writes
+// leaves a validator that listens before it votes. If there already is a key, the error wraps fs.ErrExist.
 func Create(dir string) (*schnorr.PrivateKey, error) {
 	var secret [32]byte
 	_, _ = rand.Read(secret[:]) // never fails
@@ -25,7 +30,13 @@ func Create(dir string) (*schnorr.PrivateKey, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &key, atomicfile.Create(filepath.Join(dir, File), fmt.Appendf(nil, "%x\n", secret))
+	if err := atomicfile.Create(filepath.Join(dir, File), fmt.Appendf(nil, "%x\n", secret)); err != nil {
+		return nil, err
+	}
+	if err := os.MkdirAll(filepath.Join(dir, Votes), 0o700); err != nil {
+		return nil, err
+	}
+	return &key, atomicfile.Write(filepath.Join(dir, Votes, finality.RecordKey), finality.UnusedRecord(key.Public()))
 }
 
 // Load reads the key in a data directory. If there is none, the error wraps fs.ErrNotExist.

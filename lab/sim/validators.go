@@ -47,8 +47,11 @@ func (h *host) openGadget() (final chain.Hash, err error) {
 	}
 	if h.votes == nil {
 		h.votes = voteFiles{}
+		if h.VoteKey != nil {
+			h.votes[finality.RecordKey] = finality.UnusedRecord(h.VoteKey.Public())
+		}
 	}
-	if h.gadget, err = finality.Open(h.n.committee, h.VoteKey, h.votes); err != nil {
+	if h.gadget, err = finality.OpenGuarded(h.n.committee, h.VoteKey, h.votes); err != nil {
 		return final, err
 	}
 	return h.gadget.Final().Block, nil

@@ -36,7 +36,9 @@ func finalityKeyCommand() *cobra.Command {
 		Use: "key", Short: "Create a validator's key in a data directory, and print its public key", Args: cmdutil.ExactArgs(),
 		Long: "Creates the file " + validatorkey.File + " in the data directory, unless it exists, and prints the public\n" +
 			"key for `cairn finality network`. A node votes if its data directory contains this file.\n" +
-			"Never use one key in two data directories of a network: their votes would convict it.",
+			"Never use one key in two data directories of a network: their votes may convict it.\n" +
+			"To replace a lost disk or restore a backup, copy only this file, without the folder " + validatorkey.Votes + ".\n" +
+			"The node then listens to the other validators, and votes again as soon as that is safe.",
 		Example: "  cairn finality key --data-dir ann",
 		RunE:    cmdutil.RunE(runFinalityKey),
 	}
@@ -138,7 +140,7 @@ func writeNetwork(env *cmdutil.Env, path string, v *chain.Validators) (*chain.Pa
 
 // setValidator adds the validator's key in a data directory to the configuration, if there is one.
 func setValidator(cfg *daemon.Config, dir string) error {
-	cfg.Votes = filepath.Join(dir, lab.VotesFolder)
+	cfg.Votes = filepath.Join(dir, validatorkey.Votes)
 	key, err := validatorkey.Load(dir)
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil

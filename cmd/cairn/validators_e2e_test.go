@@ -1,0 +1,253 @@
+//go:build unix
+
+package main_test
+
+import (
+	"flag"
+	"math/rand/v2"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"cairn/cmd/cairn/cairntest"
+	"cairn/internal/validatorkey"
+	"cairn/rpc"
+)
+
+var lostDisks = flag.Int("lost-disks", 1, "how often a real validator loses all its files except the key")
+
+// club is a network with validators whose blocks are mined on demand. Its nodes are started as the manual describes.
+type club struct {
+	*user
+	ports map[string]string
+}
+
+func newClub(t *testing.T, validators ...string) *club {
+	t.Helper()
+	if testing.Short() {
+		t.Skip("waits for the votes of real nodes")
+	}
+	t.Parallel()
+	c := &club{newUser(t), map[string]string{}}
+	args := []string{"finality", "network", c.path("club.json"), "--epoch", "1s"}
+	for _, name := range validators {
+		args = append(args, name+"="+strings.TrimSpace(c.on(name, "finality", "key")))
+	}
+	c.run(args...)
+	c.must(os.WriteFile(c.path("club.json"), []byte(strings.Replace(readFile(t, c.path("club.json")), "{", `{"on_demand": true,`, 1)), 0o600))
+	return c
+}
+
+func (c *club) must(err error) {
+	c.Helper()
+	if err != nil {
+		c.Fatal(err)
+	}
+}
+
+func (c *club) path(names ...string) string { return filepath.Join(c.home, filepath.Join(names...)) }
+
+// on runs a command on the data directory of a node.
+func (c *club) on(name string, args ...string) string {
+	c.Helper()
+	return c.run(append(args, "--data-dir", c.path(name))...)
+}
+
+// up starts a node with the given peers, and waits until it answers.
+func (c *club) up(name string, peers ...string) *process {
+	c.Helper()
+	args := []string{
+		"node", "--data-dir", c.path(name), "--network-file", c.path("club.json"), "--rpc", "127.0.0.1:0",
+		"--listen", "/ip4/127.0.0.1/tcp/" + c.port(name), "--discover", "none",
+	}
+	for _, peer := range peers {
+		args = append(args, "--peer", "127.0.0.1:"+c.port(peer))
+	}
+	p := c.background(args...)
+	c.until(name+" answers", func() bool { return c.try("status", "--data-dir", c.path(name)).code == 0 })
+	return p
+}
+
+func (c *club) port(name string) string {
+	if c.ports[name] == "" {
+		c.ports[name] = cairntest.FreePort(c)
+	}
+	return c.ports[name]
+}
+
+func (c *club) status(name string) rpc.Status {
+	c.Helper()
+	return ask[rpc.Status](c.user, "rpc", "getstatus", "--data-dir", c.path(name))
+}
+
+// generate mines blocks that differ from those of other nodes.
+func (c *club) generate(name, blocks string) {
+	c.Helper()
+	wallet := c.path(name + "-wallet")
+	if _, err := os.Stat(wallet); err != nil {
+		c.run("wallet", "create", "--network-file", c.path("club.json"), "--data-dir", wallet, "--no-passphrase")
+	}
+	address := c.run("wallet", "address", "--network-file", c.path("club.json"), "--data-dir", wallet)
+	c.on(name, "rpc", "generatetoaddress", blocks, strings.TrimSpace(address))
+}
+
+func (c *club) waitFinal(name string, height uint64) {
+	c.Helper()
+	c.until("the block is final on "+name, func() bool { return *c.status(name).FinalHeight >= height })
+}
+
+func (c *club) warns(name, text string) bool {
+	c.Helper()
+	return strings.Contains(strings.Join(c.status(name).Warnings, "\n"), text)
+}
+
+// waitVote waits until a node has received a new vote of a validator.
+func (c *club) waitVote(name, validator string) {
+	c.Helper()
+	epoch := c.status(name).Finality.Epoch
+	c.until(name+" has a new vote of "+validator, func() bool {
+		votes := c.status(name).Finality.Votes
+		return votes != nil && votes.Epoch > epoch && slices.Contains(votes.Voters, validator)
+	})
+}
+
+// waitEpochs waits until a node's clock has advanced.
+func (c *club) waitEpochs(name string, epochs uint64) {
+	c.Helper()
+	end := c.status(name).Finality.Epoch + epochs
+	c.until("the epochs have passed", func() bool { return c.status(name).Finality.Epoch >= end })
+}
+
+func (c *club) expectNoTraitors(names ...string) {
+	c.Helper()
+	for _, name := range names {
+		if s := c.status(name).Finality; len(s.Convicted) > 0 || s.Rival != nil {
+			c.Fatalf("on %s: %+v", name, s)
+		}
+	}
+}
+
+// keepOnlyKey deletes all other files of a node.
+func (c *club) keepOnlyKey(name string) {
+	c.Helper()
+	files, err := os.ReadDir(c.path(name))
+	c.must(err)
+	for _, file := range files {
+		if file.Name() != validatorkey.File {
+			c.must(os.RemoveAll(c.path(name, file.Name())))
+		}
+	}
+}
+
+func TestValidatorVotesAgainAfterLosingItsDisk(t *testing.T) {
+	names := []string{"ann", "ben", "cat", "dan"}
+	c, nodes := newClub(t, names...), map[string]*process{}
+	others := func(name string) []string {
+		return slices.DeleteFunc(slices.Clone(names), func(other string) bool { return other == name })
+	}
+	for _, name := range names {
+		nodes[name] = c.up(name, others(name)...)
+	}
+	seed := rand.Uint64()
+	t.Logf("seed %d", seed)
+	r := rand.New(rand.NewPCG(seed, 0))
+	for range *lostDisks {
+		victim := names[r.IntN(len(names))]
+		witness := others(victim)[0]
+		c.generate(witness, "3")
+		c.waitVote(witness, victim)
+		time.Sleep(time.Duration(r.IntN(2000)) * time.Millisecond) // chooses the moment of the fault
+		nodes[victim].stop(c.user)
+		c.keepOnlyKey(victim)
+		start := time.Now()
+		nodes[victim] = c.up(victim, others(victim)...)
+		c.waitVote(witness, victim)
+		t.Logf("%s voted again after %.1f s", victim, time.Since(start).Seconds())
+		c.waitFinal(victim, c.status(witness).Height-1)
+		c.expectNoTraitors(names...)
+		if log := nodes[victim].log.String(); !strings.Contains(log, "it may have lost earlier votes") {
+			t.Errorf("the log does not mention the loss:\n%s", log)
+		}
+	}
+}
+
+// Version 0.4.0 wrote nothing but the key.
+func TestValidatorsWithOnlyTheirKeysStartNewNetwork(t *testing.T) {
+	c := newClub(t, "ann", "ben")
+	c.keepOnlyKey("ann")
+	c.keepOnlyKey("ben")
+	c.up("ann")
+	c.up("ben", "ann")
+	c.generate("ann", "3")
+	c.waitFinal("ben", 2)
+}
+
+func TestSoleValidatorWithoutItsVotesWaitsForOperator(t *testing.T) {
+	c := newClub(t, "ann")
+	ann := c.up("ann")
+	c.up("max", "ann")
+	c.generate("ann", "5")
+	c.waitFinal("max", 4)
+	ann.interrupt(c.user)
+	c.must(os.RemoveAll(c.path("ann", validatorkey.Votes)))
+	c.on("max", "peers", "off")
+	c.up("ann")
+	c.waitEpochs("ann", 7)
+	c.on("max", "peers", "on")
+	c.waitFinal("ann", 4)
+	if c.expectNoTraitors("ann", "max"); !c.warns("ann", "`cairn rpc resumevoting`") {
+		t.Fatalf("the warnings are %q", c.status("ann").Warnings)
+	}
+	c.on("ann", "rpc", "resumevoting")
+	c.generate("ann", "2")
+	c.waitFinal("max", 6)
+	c.expectNoTraitors("ann", "max")
+	if r := c.try("rpc", "resumevoting", "--data-dir", c.path("ann")); r.code == 0 || !strings.Contains(r.err, "Nothing was changed") {
+		t.Errorf("a needless call: %+v", r)
+	}
+}
+
+func TestCopyOfValidatorDoesNotVote(t *testing.T) {
+	c := newClub(t, "ann", "ben")
+	ann := c.up("ann")
+	c.up("ben", "ann")
+	c.waitVote("ben", "ann")
+	ann.interrupt(c.user)
+	c.must(os.CopyFS(c.path("copy"), os.DirFS(c.path("ann"))))
+	c.must(os.Remove(c.path("copy", "node.key")))
+	c.up("ann", "ben")
+	c.waitVote("ben", "ann")
+	c.up("copy", "ben")
+	const twin = "another node has voted with its key"
+	c.until("one of the two has stopped", func() bool { return c.warns("copy", twin) || c.warns("ann", twin) })
+	c.waitVote("ben", "ann")
+	c.expectNoTraitors("ann", "ben", "copy")
+}
+
+func TestStatusReportsValidatorsThatOnlyRepeat(t *testing.T) {
+	c := newClub(t, "ann")
+	c.up("ann")
+	c.up("max", "ann")
+	c.generate("ann", "5")
+	c.waitFinal("max", 4)
+	c.generate("max", "1")
+	c.waitFinal("ann", 5)
+	c.on("ann", "rpc", "invalidateblock", c.status("max").Tip.String())
+	c.generate("max", "5")
+	c.until("max reports the stall", func() bool { return strings.Contains(c.status("max").FinalityNote, "the validators repeat block 5") })
+}
+
+func TestStatusReportsValidatorWithWrongClock(t *testing.T) {
+	c := newClub(t, "ann")
+	dir := c.path("lab")
+	c.background("lab", "up", "--validators", "4", "--no-watch", "--hashrate", "10k", "--dir", dir)
+	for _, name := range []string{"node1", "node4"} {
+		c.until(name+" answers", func() bool { return c.try("status", "--node", name, "--dir", dir).code == 0 })
+	}
+	c.run("lab", "skew", "node4", "by", "+2500ms", "--dir", dir)
+	c.until("node4 warns of its clock", func() bool { return c.warns("lab/node4", "votes need clocks within 0.5 s") })
+	c.until("node1 names node4", func() bool { return strings.Contains(c.status("lab/node1").FinalityNote, "node4 is not voting") })
+}
