@@ -1,6 +1,7 @@
 package daemon
 
 import (
+	"encoding/binary"
 	"errors"
 	"math/big"
 	"strconv"
@@ -176,6 +177,7 @@ func (g gauges) Collect(out chan<- prometheus.Metric) {
 	})
 	if g.d.waitForNetwork() {
 		g.chain(tell)
+		g.landmarks(tell)
 		g.peers(tell)
 		g.traffic(tell)
 		g.finality(tell)
@@ -231,6 +233,41 @@ func (g gauges) chain(tell teller) {
 	tell.gauge("mempool_transactions", "Unconfirmed transactions in the mempool.", float64(waiting))
 	tell.gauge("mempool_bytes", "Total size of the transactions in the mempool.", float64(poolBytes))
 	tell.gauge("mempool_fees_grains", "Total fees of the transactions in the mempool.", float64(fees))
+}
+
+// Limits on the blocks that landmarks reports.
+const (
+	landmarkMinutes = 10   // number of full minutes before now that have a landmark
+	landmarkDepth   = 3    // blocks on top of a landmark, so that ordinary races have ended
+	landmarkReach   = 2000 // blocks below the tip that are searched
+)
+
+// landmarks identifies the best chain's last block before each of the last full minutes. Nodes that report different
+// blocks for one minute follow different branches. Neither side of a partition can see that, but Prometheus can. Tips
+// would not do, because nodes are scraped at different moments.
+func (g gauges) landmarks(tell teller) {
+	found := map[int64]chain.Hash{}
+	_ = g.d.loop.look(g.d.life, func(now chain.Time) {
+		n := g.d.loop.node
+		minute, id := n.Wall(now).Seconds()/60, n.Best().ID
+		oldest := minute - landmarkMinutes + 1
+		for depth := 0; depth < landmarkReach && minute >= oldest; depth++ {
+			e, ok := n.Entry(id)
+			if !ok {
+				return
+			}
+			for ; minute >= oldest && int64(e.State.Time) < 60*minute; minute-- {
+				if depth >= landmarkDepth {
+					found[minute%60] = id
+				}
+			}
+			id = e.Header.Prev
+		}
+	})
+	for minute, id := range found {
+		tell.gauge("chain_landmark", "32 bits of the id of the best chain's last block before a recent minute of the hour. It differs between branches.",
+			float64(binary.LittleEndian.Uint32(id[:])), "minute", strconv.FormatInt(minute, 10))
+	}
 }
 
 // hashRate estimates the total hash rate of the network, in hashes per second. It divides the work of the last
@@ -291,6 +328,7 @@ func (g gauges) peers(tell teller) {
 	for _, direction := range []string{"in", "out"} {
 		tell.gauge("peers", "Connected peers, by direction of the connection.", float64(way[direction]), "direction", direction)
 	}
+	tell.gauge("clock_behind_seconds", "How far the clock is behind those of most peers; negative if it is ahead.", float64(read(g.d, (*node.Node).Behind))/1000)
 	counted := g.d.counted()
 	tell.gauge("nodes_counted", "Nodes counted for all and quorum: this one, connected or vanished peers that have claimed a tip, and persistent peers.", float64(1+len(counted)))
 	stances, lowest := g.stances(counted)

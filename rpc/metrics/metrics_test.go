@@ -15,6 +15,7 @@ import (
 
 	"cairn/chain"
 	"cairn/chain/chaintest"
+	"cairn/chain/schnorr"
 	"cairn/daemon"
 	"cairn/p2p"
 	"cairn/rpc"
@@ -29,12 +30,22 @@ func node(t *testing.T) prometheus.Gatherer {
 		t.Fatal(err)
 	}
 	p := chain.Regtest()
+	voter, err := schnorr.NewPrivateKey([32]byte{31: 1})
+	if err != nil {
+		t.Fatal(err)
+	}
+	p.Validators = &chain.Validators{Depth: 2, Epoch: 2000, Members: []chain.Validator{{Name: "ann", Key: voter.Public()}}}
+	p.Genesis = chain.NewGenesis(1_700_000_000, p.Easiest, p.Validators.Memo(), nil)
+	chaintest.Mine(p, p.Genesis)
+	if p, err = chain.NewParams(p); err != nil {
+		t.Fatal(err)
+	}
 	disk, err := store.Open(store.Config{Dir: t.TempDir(), Params: p})
 	if err != nil {
 		t.Fatal(err)
 	}
 	d, err := daemon.New(daemon.Config{
-		Params: p, Store: disk, Pay: chaintest.Address(9), HasPay: true, Threads: 1,
+		Params: p, Store: disk, Pay: chaintest.Address(9), HasPay: true, Threads: 1, Votes: t.TempDir(),
 		Network: p2p.Config{Key: key, Listen: []string{"/ip4/127.0.0.1/tcp/0"}},
 	})
 	if err != nil {
@@ -52,6 +63,7 @@ func node(t *testing.T) prometheus.Gatherer {
 // Of what has labels that only events bring, a quiet node shows nothing yet.
 var eventful = map[string]bool{
 	"cairn_verdicts_total": true, "cairn_validation_seconds": true, "cairn_mempool_changes_total": true, "cairn_network_bytes_total": true,
+	"cairn_chain_landmark": true,
 }
 
 var named = regexp.MustCompile(`\b(?:cairn|go|process|libp2p)_[a-z0-9_]+`)
