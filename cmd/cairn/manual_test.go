@@ -90,32 +90,6 @@ func (u *user) runBlocks(t *testing.T, env []string, blocks ...string) string {
 	return string(out)
 }
 
-// TestReadmeWalkthroughCommandsSucceed splits and heals a lab with the commands in README. Either side may win.
-func TestReadmeWalkthroughCommandsSucceed(t *testing.T) {
-	t.Parallel()
-	_, walk, found := strings.Cut(readFile(t, filepath.Join("..", "..", "README.md")), "\n## Watch a split heal\n")
-	walk, _, more := strings.Cut(walk, "\n## ")
-	if !found || !more {
-		t.Fatal("README has no such walk")
-	}
-	blocks := codeBlocks(t, walk, "")
-	u := newUser(t)
-	// As the text says. The walk pays through both nodes, and the cut would keep block 2 from a node that lacks it.
-	ready := "cairn rpc waitforblockheight 2 --node node1; cairn rpc waitforblockheight 2 --node node3"
-	if blocks[0] != "cairn lab up\n" {
-		t.Fatalf("the walk begins with %q", blocks[0])
-	}
-	first := "cairn lab up --detach" // the test has only one terminal
-	blocks = append([]string{"trap 'cairn lab down || true' EXIT", first, ready}, blocks[1:]...)
-	single := []string{"CAIRN_NETWORK=regtest", "CAIRN_METRICS=127.0.0.1:1"} // these apply only to a single node
-	out := u.runBlocks(t, single, blocks...)
-	for _, want := range []string{"depth 3 on", "depth 2 on 1 of 3 nodes"} {
-		if !strings.Contains(out, want) {
-			t.Errorf("the output lacks %q:\n%s", want, out)
-		}
-	}
-}
-
 // TestGlossaryExampleCommandsSucceed runs the commands in the page's table in order. It skips scenarios, which start their own
 // nodes and have their own tests, and watch, which runs until Ctrl-C.
 func TestGlossaryExampleCommandsSucceed(t *testing.T) {

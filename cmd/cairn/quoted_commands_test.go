@@ -18,6 +18,7 @@ var quotedCommand = regexp.MustCompile("`cairn ([^`\n]+)`")
 func TestCommandsQuotedInDocsAndMessagesExist(t *testing.T) {
 	root := rootCommand()
 	root.InitDefaultCompletionCmd("bash")
+	root.InitDefaultHelpCmd()
 	seen := 0
 	err := filepath.WalkDir(filepath.Join("..", ".."), func(path string, entry fs.DirEntry, err error) error {
 		switch {
