@@ -17,7 +17,7 @@ type guide struct{ long, example string }
 // guides contains the long description and the examples of each command that does not set them itself. The key is the
 // full name of the command, such as "cairn db".
 var guides = map[string]guide{
-	"cairn": {example: "  cairn node --mine\n  cairn watch"},
+	"cairn": {example: "  cairn lab up\n  cairn node --mine\n  cairn watch"},
 	"cairn block": {
 		"Shows a block by its id or its height on the best chain: its header, its confirmations,\nthe risk that it is undone, and its transactions with their memos.",
 		"  cairn block 0\n  cairn block 120 --json",

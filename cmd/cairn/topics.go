@@ -1,0 +1,148 @@
+package main
+
+import (
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"cairn/cmd/internal/cmdutil"
+	"cairn/docs"
+	"cairn/lab/terms"
+	"cairn/spelling"
+)
+
+// topic is a page of the manual, or a section of one, that `cairn help` prints.
+type topic struct {
+	name, summary string
+	page          string
+	section       string // title of the section; "" for the whole page
+}
+
+var topics = []topic{
+	{name: "tutorial", summary: "Split a network, spend a coin twice, and simulate a thousand nodes", page: "tutorial.md"},
+	{name: "concepts", summary: "Blocks, forks, depth, risk and finality", page: "concepts.md"},
+	{name: "scenarios", summary: "The grammar of scenario files", page: "scenarios.md"},
+	{name: "verdicts", summary: "How the run of a scenario is judged and recorded", page: "verdicts.md"},
+	{name: "settings", summary: "The environment, cairn.toml, ports, network files and folders", page: "configuration.md"},
+	{name: "exit-codes", summary: "What the exit codes mean", page: "configuration.md", section: "Exit codes"},
+}
+
+// topicWidth is the maximum length of a topic's lines, except in code blocks.
+const topicWidth = 100
+
+// addTopics lists the topics in the program's help, and replaces cobra's help command with one that prints them.
+func addTopics(root *cobra.Command) {
+	var list strings.Builder
+	for _, t := range topics {
+		fmt.Fprintf(&list, "\n  %-12s %s", t.name, t.summary)
+	}
+	root.SetUsageTemplate(root.UsageTemplate() + "{{if not .HasParent}}\nHelp topics, for `cairn help TOPIC`:" + list.String() + "\n{{end}}")
+	root.SetHelpCommand(&cobra.Command{
+		Use: "help [COMMAND | TOPIC]", Short: "Show the help of a command, or a topic of the manual", GroupID: "program",
+		ValidArgsFunction: helpWords, RunE: runHelp,
+		PersistentPreRun: func(*cobra.Command, []string) {}, // help must work although cairn.toml is invalid
+	})
+}
+
+func runHelp(cmd *cobra.Command, args []string) error {
+	name := strings.Join(args, "-")
+	if i := slices.IndexFunc(topics, func(t topic) bool { return t.name == name }); i >= 0 {
+		return topics[i].show(cmdutil.NewEnv(cmd))
+	}
+	found, rest, _ := cmd.Root().Find(args) // the words that name no command remain in rest
+	switch {
+	case len(rest) > 0 && !found.HasParent():
+		return unknownTopic(found, args)
+	case len(rest) > 0 && found.HasSubCommands():
+		return cmdutil.NoArgs(found, rest)
+	}
+	found.InitDefaultHelpFlag()
+	found.InitDefaultVersionFlag()
+	return found.Help()
+}
+
+// unknownTopic returns the error for words that name neither a command nor a topic.
+func unknownTopic(root *cobra.Command, args []string) error {
+	var names []string
+	for _, t := range topics {
+		names = append(names, t.name)
+	}
+	name := strings.Join(args, "-")
+	hint := "the topics are " + strings.Join(names, ", ") + "; `cairn help` lists the commands"
+	for _, c := range root.Commands() {
+		if c.IsAvailableCommand() {
+			names = append(names, c.Name())
+		}
+	}
+	_, isTerm := terms.Find(name)
+	nearest := spelling.Nearest(strings.ToLower(name), names, max(1, len(name)/4))
+	switch {
+	case isTerm:
+		hint = "for a definition, run `cairn lab explain " + name + "`"
+	case nearest != "":
+		hint = "did you mean `cairn help " + nearest + "`?"
+	}
+	return fmt.Errorf("there is no command or help topic %q: %s", strings.Join(args, " "), hint)
+}
+
+// helpWords completes the arguments of `cairn help`.
+func helpWords(cmd *cobra.Command, args []string, _ string) (list []cobra.Completion, _ cobra.ShellCompDirective) {
+	found, rest, _ := cmd.Root().Find(args)
+	for _, c := range found.Commands() {
+		if c.IsAvailableCommand() && len(rest) == 0 {
+			list = append(list, cobra.CompletionWithDesc(c.Name(), c.Short))
+		}
+	}
+	if len(args) == 0 {
+		for _, t := range topics {
+			list = append(list, cobra.CompletionWithDesc(t.name, t.summary))
+		}
+	}
+	return list, cobra.ShellCompDirectiveNoFileComp
+}
+
+func (t topic) show(env *cmdutil.Env) error {
+	text, err := t.markdown()
+	if err != nil {
+		return err
+	}
+	return env.Show(map[string]string{"topic": t.name, "markdown": text}, func(w io.Writer) {
+		if b, ok := w.(*cmdutil.OutputBuffer); ok && (b.Width == 0 || b.Width > topicWidth) {
+			b.Width = topicWidth
+		}
+		writePlainText(w, text, t.page)
+		fmt.Fprintf(w, "\nThis text is from %s. The whole manual is in %s\n", t.page, manualFolder())
+	})
+}
+
+func (t topic) markdown() (string, error) {
+	page, err := docs.Pages.ReadFile(t.page)
+	text := strings.ReplaceAll(string(page), "\r\n", "\n") // git may convert line ends on Windows
+	if err != nil || t.section == "" {
+		return text, err
+	}
+	heading := "## " + t.section + "\n"
+	_, section, found := strings.Cut(text, "\n"+heading)
+	if !found {
+		return "", fmt.Errorf("%s has no section %q", t.page, t.section)
+	}
+	section, _, _ = strings.Cut(section, "\n## ")
+	return heading + section, nil
+}
+
+// manualFolder returns the folder of the manual that was installed or built with this program, or else describes it.
+func manualFolder() string {
+	program, _ := os.Executable() // if this fails, the folders are relative, and probably do not exist
+	for _, relative := range []string{"../share/doc/cairn/docs", "../docs"} {
+		folder := filepath.Join(filepath.Dir(program), relative)
+		if _, err := os.Stat(filepath.Join(folder, topics[0].page)); err == nil {
+			return folder
+		}
+	}
+	return "the folder docs of Cairn's source code."
+}
