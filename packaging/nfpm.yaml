@@ -20,7 +20,7 @@ contents:
   - {src: bin/stage/share/cairn/cairn.json, dst: /usr/share/cairn/cairn.json}
   - {src: bin/stage/share/cairn/cairn.yml, dst: /usr/share/cairn/cairn.yml}
   - {src: bin/stage/share/doc/cairn/THIRD-PARTY.txt, dst: /usr/share/doc/cairn/copyright, packager: deb}
-  - {src: bin/stage/share/doc/cairn/THIRD-PARTY.txt, dst: /usr/share/doc/cairn/THIRD-PARTY.txt, packager: rpm}
+  - {src: bin/stage/share/doc/cairn, dst: /usr/share/doc/cairn, type: tree}
 scripts:
   postinstall: packaging/postinstall.sh
   preremove: packaging/preremove.sh

@@ -27,9 +27,9 @@ pack() {
 		for kind in deb rpm; do
 			GOARCH=$arch bin/tools/nfpm package -f packaging/nfpm.yaml -p $kind -t bin/dist/ >/dev/null
 		done
-		mkdir -p bin/image/share
+		mkdir -p bin/image/share/doc/cairn
 		cp -r bin/stage/bin bin/image
-		cp -r bin/stage/share/doc bin/image/share
+		cp -p bin/stage/share/doc/cairn/{LICENSE,THIRD-PARTY.txt} bin/image/share/doc/cairn
 		GOARCH=$arch bin/tools/packaging bin/image "$name.oci.tar"
 		bin/tools/packaging bin/stage "$name.tar.gz"
 		;;

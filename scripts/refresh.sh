@@ -4,7 +4,7 @@ set -euo pipefail
 
 if [ -e bin/cairn ]; then
 	newer=$(find . \( -path ./bin -o -path ./.git -o -name node_modules \) -prune -o \
-		-type f ! -name '*_test.go' ! -name '*.md' -newer bin/cairn -print)
+		-type f ! -name '*_test.go' \( ! -name '*.md' -o -path './docs/*' \) -newer bin/cairn -print)
 	[ -n "$newer" ] || exit 0
 	if ! command -v go >/dev/null; then
 		echo 'bin/cairn is older than its sources: run make build first, without sudo' >&2

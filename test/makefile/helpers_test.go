@@ -37,8 +37,9 @@ func newTree(t *testing.T) tree {
 		}
 	}
 	for _, name := range []string{
-		"Makefile", ".gitignore", "go.mod", "go.sum", "LICENSE", "THIRD-PARTY.txt", "docs/cairn.service",
-		"packaging/uninstall.sh", "rpc/metrics/grafana/cairn.json", "rpc/metrics/rules/cairn.yml",
+		"Makefile", ".gitignore", "go.mod", "go.sum", "LICENSE", "THIRD-PARTY.txt", "README.md", "CHANGELOG.md", "CITATION.cff",
+		"packaging/uninstall.sh", "packaging/compose.yaml", "packaging/kubernetes.yaml",
+		"rpc/metrics/grafana/cairn.json", "rpc/metrics/rules/cairn.yml",
 	} {
 		text, err := os.ReadFile(filepath.Join(root, name))
 		if err != nil {
@@ -46,8 +47,10 @@ func newTree(t *testing.T) tree {
 		}
 		w.write(filepath.Join(w.dir, name), string(text))
 	}
-	if err := os.CopyFS(filepath.Join(w.dir, "scripts"), os.DirFS(filepath.Join(root, "scripts"))); err != nil {
-		t.Fatal(err)
+	for _, name := range []string{"scripts", "docs"} {
+		if err := os.CopyFS(filepath.Join(w.dir, name), os.DirFS(filepath.Join(root, name))); err != nil {
+			t.Fatal(err)
+		}
 	}
 	w.write(filepath.Join(w.dir, "cmd", "cairn", "main.go"), "const release = \"1.2.3\"\n")
 	w.write(filepath.Join(w.dir, "bin", "cairn"), oldProgram)

@@ -41,6 +41,23 @@ func TestUninstallRemovesOnlyInstalledFiles(t *testing.T) {
 	}
 }
 
+func TestInstallContainsTheManual(t *testing.T) {
+	w := newTree(t)
+	if _, out, err := w.install(); err != nil {
+		t.Fatalf("%v\n%s", err, out)
+	}
+	installed := w.installed()
+	err := fs.WalkDir(os.DirFS(root), "docs", func(name string, d fs.DirEntry, err error) error {
+		if err == nil && !d.IsDir() && filepath.Ext(name) != ".go" && !slices.Contains(installed, "share/doc/cairn/"+name) {
+			t.Errorf("%s is not installed", name)
+		}
+		return err
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+}
+
 // installed returns the files below PREFIX.
 func (w tree) installed() (files []string) {
 	w.Helper()
@@ -57,8 +74,7 @@ func (w tree) installed() (files []string) {
 	return files
 }
 
-// Packages contain everything that make install installs, except its script for uninstalling, and the licence that is
-// also in THIRD-PARTY.txt.
+// Packages contain everything that make install installs, except its script for uninstalling.
 func TestPackagesContainInstalledFiles(t *testing.T) {
 	w := newTree(t)
 	if _, out, err := w.install(); err != nil {
@@ -69,7 +85,10 @@ func TestPackagesContainInstalledFiles(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, name := range w.installed() {
-		if name != "share/cairn/uninstall" && name != "share/doc/cairn/LICENSE" && !strings.Contains(string(settings), "{src: bin/stage/"+name+",") {
+		if strings.HasPrefix(name, "share/doc/cairn/") {
+			name = "share/doc/cairn" // packaged as a tree
+		}
+		if name != "share/cairn/uninstall" && !strings.Contains(string(settings), "{src: bin/stage/"+name+",") {
 			t.Errorf("packaging/nfpm.yaml lacks %s", name)
 		}
 	}
