@@ -83,8 +83,8 @@ func (d *Daemon) adviseOnVotes(err error) error {
 	case errors.As(err, new(*fs.PathError)):
 		return fmt.Errorf("votes in %s: %w", d.cfg.Votes, err)
 	case d.cfg.Validator != nil:
-		return fmt.Errorf("votes in %s: %w. Move this folder away, but keep the validator's key: the node then listens until it can vote safely",
-			d.cfg.Votes, err)
+		return fmt.Errorf("votes in %s: %w. Move this folder away, but keep the validator's key: "+
+			"the node then listens until it can vote safely", d.cfg.Votes, err)
 	}
 	return fmt.Errorf("votes in %s: %w. Delete this folder: the node then learns from its peers what is final", d.cfg.Votes, err)
 }
@@ -164,7 +164,8 @@ func (d *Daemon) treason() (list []string) {
 		return nil
 	}
 	if s.Rival != nil || len(s.Convicted) > 0 {
-		list = append(list, "validators have broken the rules: `cairn finality verify` checks the evidence in "+filepath.Join(d.cfg.Votes, evidenceFile))
+		file := filepath.Join(d.cfg.Votes, evidenceFile)
+		list = append(list, "validators have broken the rules: `cairn finality verify` checks the evidence in "+file)
 	}
 	if s.Abstains != "" {
 		list = append(list, s.Abstains)

@@ -265,7 +265,7 @@ func (g gauges) landmarks(tell teller) {
 		}
 	})
 	for minute, id := range found {
-		tell.gauge("chain_landmark", "32 bits of the id of the best chain's last block before a recent minute of the hour. It differs between branches.",
+		tell.gauge("chain_landmark", "Part of the id of the best chain's last block before a recent minute. It differs between branches.",
 			float64(binary.LittleEndian.Uint32(id[:])), "minute", strconv.FormatInt(minute, 10))
 	}
 }
@@ -328,7 +328,8 @@ func (g gauges) peers(tell teller) {
 	for _, direction := range []string{"in", "out"} {
 		tell.gauge("peers", "Connected peers, by direction of the connection.", float64(way[direction]), "direction", direction)
 	}
-	tell.gauge("clock_behind_seconds", "How far the clock is behind those of most peers; negative if it is ahead.", float64(read(g.d, (*node.Node).Behind))/1000)
+	behind := float64(read(g.d, (*node.Node).Behind)) / 1000
+	tell.gauge("clock_behind_seconds", "How far the clock is behind those of most peers; negative if it is ahead.", behind)
 	counted := g.d.counted()
 	tell.gauge("nodes_counted", "Nodes counted for all and quorum: this one, connected or vanished peers that have claimed a tip, and persistent peers.", float64(1+len(counted)))
 	stances, lowest := g.stances(counted)

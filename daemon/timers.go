@@ -129,8 +129,8 @@ func (d *Daemon) clockOff() (off clockOff) {
 func (o clockOff) String() string {
 	if o.kind != clockAgrees && o.by < noticeable {
 		how := map[clockKind]string{clockBehind: "behind your peers'", clockAhead: "ahead of your peers'", clockDiffers: "off your peer's"}
-		return fmt.Sprintf("your clock seems to be %.1f s %s, but votes need clocks within %g s: synchronise the clocks, and check the link's delay",
-			float64(o.by)/1000, how[o.kind], float64(o.margin)/1000)
+		return fmt.Sprintf("your clock seems to be %.1f s %s, but votes need clocks within %g s: "+
+			"synchronise the clocks, and check the link's delay", float64(o.by)/1000, how[o.kind], float64(o.margin)/1000)
 	}
 	seconds := (o.by + 500).Seconds()
 	switch o.kind {

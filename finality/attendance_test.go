@@ -80,13 +80,15 @@ func TestStatusSaysHowLongOwnFutureVoteSilences(t *testing.T) {
 	h.votesAfter(h.link(h.root, h.epoch, ours, 9))
 	h.epoch -= 3590
 	h.restart()
-	if s := h.Status(h.now(), ours); !strings.HasSuffix(s.Stall, "has voted in a future epoch") || !strings.Contains(s.Abstains, "within 60 min") {
+	s := h.Status(h.now(), ours)
+	if !strings.HasSuffix(s.Stall, "has voted in a future epoch") || !strings.Contains(s.Abstains, "within 60 min") {
 		t.Errorf("%+v", s)
 	}
 }
 
 func TestStallReportsRepeatsOnlyIfDeepBlocksWait(t *testing.T) {
-	for height, want := range map[uint64]string{9: "", 8: "the validators repeat block 8, because their chains lack this node's later blocks"} {
+	const stall = "the validators repeat block 8, because their chains lack this node's later blocks"
+	for height, want := range map[uint64]string{9: "", 8: stall} {
 		h := newObserver(t)
 		for _, link := range h.series(h.root, 5, 15, ours, height, ann, ben, cat, dan) {
 			h.epoch = link.Epoch

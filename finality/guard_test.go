@@ -1,6 +1,7 @@
 package finality
 
 import (
+	"cmp"
 	"errors"
 	"flag"
 	"math/rand/v2"
@@ -11,7 +12,7 @@ import (
 	"cairn/chain"
 )
 
-var mishapSeeds = flag.Uint64("mishaps", 10, "number of random runs in which validators lose their votes")
+var mishapSeeds = flag.Uint64("mishaps", 5, "number of random runs in which validators lose their votes")
 
 var errCrash = errors.New("crashed")
 
@@ -151,12 +152,14 @@ func TestOpenGuardedVotesOnlyWithAllItsVotes(t *testing.T) {
 		mishap func(h *harness)
 		votes  bool
 	}{
-		"nothing is lost":         {func(*harness) {}, true},
-		"the files of 0.4.0":      {func(h *harness) { delete(h.disk.values, RecordKey) }, true},
-		"everything is lost":      {func(h *harness) { clear(h.disk.values) }, false},
-		"the state is lost":       {func(h *harness) { delete(h.disk.values, stateKey) }, false},
-		"the record is damaged":   {func(h *harness) { h.disk.values[RecordKey] = []byte("comp") }, false},
-		"another key's new store": {func(h *harness) { h.disk.values = map[string][]byte{RecordKey: UnusedRecord(chain.PublicKey{1})} }, false},
+		"nothing is lost":       {func(*harness) {}, true},
+		"the files of 0.4.0":    {func(h *harness) { delete(h.disk.values, RecordKey) }, true},
+		"everything is lost":    {func(h *harness) { clear(h.disk.values) }, false},
+		"the state is lost":     {func(h *harness) { delete(h.disk.values, stateKey) }, false},
+		"the record is damaged": {func(h *harness) { h.disk.values[RecordKey] = []byte("comp") }, false},
+		"another key's new store": {func(h *harness) {
+			h.disk.values = map[string][]byte{RecordKey: UnusedRecord(chain.PublicKey{1})}
+		}, false},
 		"an observer's store": {func(h *harness) {
 			clear(h.disk.values)
 			h.Gadget, _ = OpenGuarded(h.Committee, nil, h.disk)
@@ -328,35 +331,50 @@ func (c *club) round(epoch uint64, r *rand.Rand) {
 	}
 }
 
-// All four begin with only their keys. Whenever all are voting, one loses its votes, while cuts come and go. The check
-// is stricter than that of a node, because it forgets no vote.
-func TestLostVotesNeverClash(t *testing.T) {
+// loseVotes runs a club whose members begin with only their keys, and returns the clashes among all their votes. This is
+// stricter than a node, which forgets votes. Now and then, a validator loses its store and is restarted by the given
+// function. At first, it then hears only the validator that lags most.
+func loseVotes(t *testing.T, seed uint64, restart func(*harness)) convictions {
+	r, c := rand.New(rand.NewPCG(seed, 0)), new(club)
+	for seat := range 4 {
+		h := newHarness(t, false)
+		h.seat, c.members = seat, append(c.members, h)
+		restart(h)
+	}
+	for epoch, losses := uint64(1), 0; losses < 5 || slices.ContainsFunc(c.members, (*harness).listens); epoch++ {
+		if epoch > 1000 {
+			t.Fatalf("seed %d: a validator never votes again", seed)
+		}
+		if r.IntN(6) == 0 {
+			c.sides = [4]int{}
+			for range r.IntN(3) {
+				c.sides[r.IntN(4)] = 1
+			}
+		}
+		c.round(epoch, r)
+		if h := c.members[r.IntN(4)]; r.IntN(12) == 0 && !slices.ContainsFunc(c.members, (*harness).listens) {
+			stale := slices.MinFunc(c.members, func(a, b *harness) int { return cmp.Compare(a.best.Length, b.best.Length) })
+			c.sides = [4]int{}
+			c.sides[h.seat], c.sides[stale.seat] = 1, 1
+			clear(h.disk.values)
+			restart(h)
+			losses++
+		}
+	}
+	return convict(c.votes)
+}
+
+func TestLostVotesClashOnlyWithoutGuard(t *testing.T) {
+	unguarded := 0
 	for seed := range *mishapSeeds {
-		r, c, losses := rand.New(rand.NewPCG(seed, 0)), new(club), 0
-		for seat := range 4 {
-			h := newHarness(t, false)
-			h.seat, c.members = seat, append(c.members, h)
-			_ = h.reopen(h.disk)
+		if found := loseVotes(t, seed, func(h *harness) { _ = h.reopen(h.disk) }); len(found) > 0 {
+			t.Errorf("seed %d: seat %d has voted for %+v and %+v", seed, found[0].seat(), found[0][0].Link, found[0][1].Link)
 		}
-		for epoch := uint64(1); epoch < 150 || slices.ContainsFunc(c.members, (*harness).listens); epoch++ {
-			if epoch > 400 {
-				t.Fatalf("seed %d: a validator never votes again", seed)
-			}
-			if r.IntN(6) == 0 {
-				c.sides = [4]int{}
-				for i := 0; i < 4 && epoch < 150 && epoch%3 > 0; i++ {
-					c.sides[i] = r.IntN(2)
-				}
-			}
-			c.round(epoch, r)
-			if h := c.members[r.IntN(4)]; epoch < 150 && r.IntN(4) == 0 && !slices.ContainsFunc(c.members, (*harness).listens) {
-				clear(h.disk.values)
-				_ = h.reopen(h.disk)
-				losses++
-			}
+		if len(loseVotes(t, seed, (*harness).restart)) > 0 {
+			unguarded++
 		}
-		if found := convict(c.votes); len(found) > 0 || losses == 0 {
-			t.Errorf("seed %d, after %d losses: %+v", seed, losses, c.members[0].describe(found))
-		}
+	}
+	if t.Logf("without the guard, votes clash in %d runs", unguarded); unguarded == 0 {
+		t.Error("the runs are harmless")
 	}
 }

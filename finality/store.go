@@ -31,7 +31,8 @@ func Open(c *Committee, key *schnorr.PrivateKey, s Store) (*Gadget, error) {
 	g := &Gadget{Committee: c, store: s, root: root, best: root, expired: root}
 	if key != nil {
 		public := key.Public()
-		g.signer = &Signer{Committee: c, Seat: slices.IndexFunc(c.Members, func(v chain.Validator) bool { return v.Key == public }), key: key}
+		seat := slices.IndexFunc(c.Members, func(v chain.Validator) bool { return v.Key == public })
+		g.signer = &Signer{Committee: c, Seat: seat, key: key}
 		if g.signer.Seat < 0 {
 			return nil, ErrNoSeat
 		}

@@ -31,9 +31,9 @@ func (b *Backend) finalizer() Finalizer {
 func finalityMethods() []method {
 	return []method{
 		define("getevidence", "Returns the signed votes that prove the final block and convict traitors, as a file for `cairn finality verify`. It fails on a network without validators.", getEvidence),
-		define("resumevoting", "Lets a validator that may have lost votes vote again without proof that this is safe. Call it only if too few other "+
-			"validators are left for that proof, and after connecting the node to all nodes that still run. If one of them is missing and has "+
-			"later votes, the validator may be convicted.", resumeVoting),
+		define("resumevoting", "Lets a validator that may have lost votes vote again without proof that this is safe. "+
+			"Call it only if too few other validators are left for that proof, and after connecting the node to all nodes that still run. "+
+			"If one of them is missing and has later votes, the validator may be convicted.", resumeVoting),
 	}
 }
 

@@ -72,8 +72,9 @@ func TestValidatorRemembersItsVoteAfterKillAndWipe(t *testing.T) {
 
 	u.run("lab", "kill", "ann", "--dir", dir)
 	votes := filepath.Join(dir, "ann", lab.VotesFolder)
-	unused := strings.Replace(readFile(t, filepath.Join(votes, finality.RecordKey)), "complete", "unused", 1)
-	err := errors.Join(os.RemoveAll(votes), os.Mkdir(votes, 0o700), os.WriteFile(filepath.Join(votes, finality.RecordKey), []byte(unused), 0o600))
+	record := filepath.Join(votes, finality.RecordKey)
+	unused := strings.Replace(readFile(t, record), "complete", "unused", 1)
+	err := errors.Join(os.RemoveAll(votes), os.Mkdir(votes, 0o700), os.WriteFile(record, []byte(unused), 0o600))
 	if err != nil {
 		t.Fatal(err)
 	}

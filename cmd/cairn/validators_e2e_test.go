@@ -37,7 +37,8 @@ func newClub(t *testing.T, validators ...string) *club {
 		args = append(args, name+"="+strings.TrimSpace(c.on(name, "finality", "key")))
 	}
 	c.run(args...)
-	c.must(os.WriteFile(c.path("club.json"), []byte(strings.Replace(readFile(t, c.path("club.json")), "{", `{"on_demand": true,`, 1)), 0o600))
+	onDemand := strings.Replace(readFile(t, c.path("club.json")), "{", `{"on_demand": true,`, 1)
+	c.must(os.WriteFile(c.path("club.json"), []byte(onDemand), 0o600))
 	return c
 }
 
