@@ -46,8 +46,7 @@ func (f FileStorage) Save(raw []byte) error { return atomicfile.Write(string(f),
 // addrBook stores the addresses of peers, with the number of failed dials to each. Addresses that we know only from
 // other peers (hearsay) never displace those at which we have reached a peer.
 type addrBook struct {
-	retry time.Duration // delay before an address is redialled, doubled for each consecutive failure
-	far   time.Duration // maximum delay before an address is redialled
+	pace Pace
 
 	mu      sync.Mutex
 	entries map[string]*addrEntry // entries by multiaddress, which includes the peer's id; guarded by mu
@@ -59,6 +58,10 @@ type addrEntry struct {
 	Tried time.Time `json:"tried,omitzero"`
 	Fails int       `json:"fails,omitempty"` // number of consecutive failed dials
 
+	// Inbound is set if the peer has dialled us from this IP address, and has not said goodbye. We dial it back, because
+	// it cannot find us if our own address has changed.
+	Inbound bool `json:"inbound,omitempty"`
+
 	addr     ma.Multiaddr // multiaddress without the peer's id
 	id       peer.ID
 	netGroup string // address range that one owner probably controls; empty for local addresses
@@ -66,6 +69,12 @@ type addrEntry struct {
 }
 
 func (p *addrEntry) hearsay() bool { return p.Seen.IsZero() }
+
+// recentlySeen is how long after the end of a connection its address is redialled as that of a lost peer.
+const recentlySeen = 30 * time.Minute
+
+// lost reports whether the address belongs to a peer that we expect to return.
+func (p *addrEntry) lost() bool { return p.Inbound || time.Since(p.Seen) < recentlySeen }
 
 // newAddrEntry parses a multiaddress, which must include the peer's id.
 func newAddrEntry(text string) (*addrEntry, error) {
@@ -80,7 +89,7 @@ func newAddrEntry(text string) (*addrEntry, error) {
 }
 
 func newAddrBook(pace Pace) *addrBook {
-	return &addrBook{retry: pace.Retry, far: pace.Far, entries: map[string]*addrEntry{}}
+	return &addrBook{pace: pace, entries: map[string]*addrEntry{}}
 }
 
 // load reads a saved address book and skips damaged entries. If raw cannot be decoded at all, load returns an error
@@ -96,6 +105,7 @@ func (m *addrBook) load(raw []byte) error {
 	for _, old := range list[:min(len(list), maxRemembered)] {
 		if p, err := newAddrEntry(old.Addr); err == nil {
 			p.Seen, p.Tried, p.Fails = notInFuture(old.Seen, now), notInFuture(old.Tried, now), max(old.Fails, 0)
+			p.Inbound = old.Inbound
 			m.entries[p.Addr] = p
 		}
 	}
@@ -117,16 +127,10 @@ func (m *addrBook) addReached(addrs []string) (fresh bool) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	for _, a := range addrs {
-		p := m.entries[a]
-		if p == nil {
-			var err error
-			if p, err = newAddrEntry(a); err != nil || !m.makeRoom(false) {
-				continue
-			}
-			m.entries[a] = p
+		if p := m.findOrAdd(a, false); p != nil {
+			fresh = fresh || p.hearsay()
+			p.Seen, p.Fails = time.Now(), 0
 		}
-		fresh = fresh || p.hearsay()
-		p.Seen, p.Fails = time.Now(), 0
 	}
 	return fresh
 }
@@ -162,6 +166,43 @@ func (m *addrBook) addHearsay(text string, teller ma.Multiaddr) (fresh bool) {
 	}
 	m.entries[p.Addr] = p
 	return true
+}
+
+// setInbound replaces the addresses at which we dial back a peer that has dialled us. They are hearsay until we have
+// reached the peer there. It reports whether one of them is new.
+func (m *addrBook) setInbound(id peer.ID, addrs []string) (fresh bool) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	for a, p := range m.entries {
+		if p.id != id || !p.Inbound || slices.Contains(addrs, a) {
+			continue
+		}
+		p.Inbound = false
+		if p.hearsay() {
+			delete(m.entries, a)
+		}
+	}
+	for _, a := range addrs {
+		if p := m.findOrAdd(a, true); p != nil {
+			fresh = fresh || !p.Inbound
+			p.Inbound, p.Fails = true, 0
+		}
+	}
+	return fresh
+}
+
+// findOrAdd returns the entry of an address, which it adds if necessary. It returns nil if the address is invalid, or
+// if there is no room. The caller must hold mu.
+func (m *addrBook) findOrAdd(addr string, hearsay bool) *addrEntry {
+	if p := m.entries[addr]; p != nil {
+		return p
+	}
+	p, err := newAddrEntry(addr)
+	if err != nil || !m.makeRoom(hearsay) {
+		return nil
+	}
+	m.entries[addr] = p
+	return p
 }
 
 // makeRoom reports whether another entry can be added. If the address book is full, it deletes the worst entry first.
@@ -243,13 +284,17 @@ func (m *addrBook) pick(now time.Time, match func(*addrEntry) bool) (best *addrE
 
 // nextTry returns the earliest time at which an address may be dialled again. The caller must hold mu.
 func (m *addrBook) nextTry(p *addrEntry) time.Time {
-	if p.Fails == 0 {
+	switch {
+	case p.Fails == 0:
 		return time.Time{}
+	case p.lost():
+		return p.Tried.Add(m.pace.redialDelay(p.Fails))
 	}
-	return p.Tried.Add(min(m.far, m.retry<<min(p.Fails, 16)))
+	return p.Tried.Add(min(m.pace.Far, m.pace.Retry<<min(p.Fails, 16)))
 }
 
-// noteDial records the result of a dial. A hearsay address is deleted after maxHearsayFails failures.
+// noteDial records the result of a dial. A hearsay address is deleted after maxHearsayFails failures, unless it
+// belongs to a lost peer.
 func (m *addrBook) noteDial(addr string, worked bool) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -262,7 +307,9 @@ func (m *addrBook) noteDial(addr string, worked bool) {
 		p.Seen, p.Fails = time.Now(), 0
 		return
 	}
-	if p.Fails++; p.hearsay() && p.Fails >= maxHearsayFails {
+	p.Tried, p.Fails = time.Now(), p.Fails+1
+	p.Inbound = p.Inbound && p.Fails <= steadyRedials
+	if p.hearsay() && !p.Inbound && p.Fails >= maxHearsayFails {
 		delete(m.entries, addr)
 	}
 }
@@ -274,7 +321,7 @@ func (m *addrBook) postpone(id peer.ID) {
 	defer m.mu.Unlock()
 	for _, p := range m.entries {
 		if p.id == id {
-			p.Tried, p.Fails = time.Now(), max(p.Fails, 16)
+			p.Tried, p.Fails = time.Now(), max(p.Fails, steadyRedials+1)
 		}
 	}
 }
@@ -334,27 +381,48 @@ func (n *Network) save(to Storage, list any, warning string) {
 	}
 }
 
-// rememberPeer adds a connected peer to the address book if we dialled it.
+// rememberPeer adds the addresses of a connected peer to the address book.
 func (n *Network) rememberPeer(p peer.ID) {
-	if s, ok := n.connected.joined()[p]; ok && n.addrBook.addReached(outboundAddr(p, s)) {
+	s, ok := n.connected.joined()[p]
+	if !ok || s.conn.IsClosed() {
+		return
+	}
+	reached := n.addrBook.addReached(outboundAddr(s.conn))
+	if n.addrBook.setInbound(p, inboundAddrs(s.conn, n.host.Peerstore().Addrs(p))) || reached {
 		n.saveAddrBook()
 	}
 }
 
 // touchAddrBook records in the address book that the connected peers were seen just now.
 func (n *Network) touchAddrBook() {
-	for p, s := range n.connected.joined() {
-		n.addrBook.touch(outboundAddr(p, s))
+	for _, s := range n.connected.joined() {
+		n.addrBook.touch(outboundAddr(s.conn))
 	}
 }
 
-// outboundAddr returns the address at which we dialled p, as a list of one element. It returns nil if p dialled us or
-// has disconnected.
-func outboundAddr(p peer.ID, s peerConn) []string {
-	if s.conn.Stat().Direction != network.DirOutbound || s.conn.IsClosed() {
+// outboundAddr returns the address at which we dialled a connection, as a list of one element. It returns nil if the
+// peer dialled us.
+func outboundAddr(c network.Conn) []string {
+	if c.Stat().Direction != network.DirOutbound {
 		return nil
 	}
-	return []string{fullAddr(s.conn.RemoteMultiaddr(), p)}
+	return []string{fullAddr(c.RemoteMultiaddr(), c.RemotePeer())}
+}
+
+// inboundAddrs returns the addresses at which we can dial back a peer that has dialled us. It accepts only those
+// listening addresses that have the IP address of the connection, so that a peer cannot make us dial other computers.
+// Loopback addresses never change, and dialling them would bypass the links of a lab.
+func inboundAddrs(c network.Conn, listens []ma.Multiaddr) (addrs []string) {
+	from, ok := ipOf(c.RemoteMultiaddr())
+	if !ok || from.IsLoopback() || c.Stat().Direction != network.DirInbound {
+		return nil
+	}
+	for _, a := range listens {
+		if ip, _ := ipOf(a); ip == from && len(addrs) < maxAddrsEach {
+			addrs = append(addrs, fullAddr(a, c.RemotePeer()))
+		}
+	}
+	return addrs
 }
 
 func (n *Network) saveAddrBook() {

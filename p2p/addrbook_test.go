@@ -76,7 +76,7 @@ func TestAddressBookRejectsRelayedDNSNames(t *testing.T) {
 // Addresses with the fewest failures are dialled first, the delay grows with each failure, and hearsay
 // that never worked is deleted.
 func TestAddressesWithFewestFailuresAreDialledFirst(t *testing.T) {
-	m := newAddrBook(Pace{Retry: time.Second, Far: 8 * time.Second})
+	m := newAddrBook(Pace{Retry: time.Second, Near: 8 * time.Second, Far: time.Minute})
 	good, heard := at("/ip4/192.0.2.1/tcp/1"), at("/ip4/192.0.2.2/tcp/1")
 	m.addHearsay(heard, nil)
 	m.addReached([]string{good})

@@ -331,7 +331,7 @@ func (n *Network) disconnectForAWhile(p peer.ID, why string) {
 func (n *Network) disconnectBanned() {
 	for _, c := range n.host.Network().Conns() {
 		if n.gater.banned(c.RemotePeer(), c.RemoteMultiaddr()) {
-			n.connected.unwant(c.RemotePeer())
+			n.connected.dismiss(c.RemotePeer())
 			_ = c.Close()
 		}
 	}

@@ -10,6 +10,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"cairn/chain"
+	"cairn/internal/timeouts"
 	"cairn/node"
 )
 
@@ -65,12 +66,12 @@ const DefaultMaxPeers = 64
 // Pace holds timeouts, delays and rates. The comment on each field ends with the default, which is used if the field
 // is zero.
 type Pace struct {
-	First     time.Duration // timeout for the first byte of a request or an answer; 5 s
+	First     time.Duration // timeout for the first byte of a request or an answer on a fast link; grows with the round trip; 5 s
 	Whole     time.Duration // timeout for a request and its answer together; 60 s
 	Rate      int           // minimum transfer rate in bytes per second; 50 KiB
 	Retry     time.Duration // initial delay before a peer is redialled; doubles with each failure; 250 ms
-	Near      time.Duration // maximum redial delay for peers on the loopback interface; 5 s
-	Far       time.Duration // maximum redial delay for peers that are not on the loopback interface; 60 s
+	Near      time.Duration // maximum redial delay for a peer that was lost in the last minutes, or is on the loopback interface; 5 s
+	Far       time.Duration // maximum redial delay for other addresses; 60 s
 	Settle    time.Duration // how long a new peer may take to join all gossip meshes before Settled is called anyway; 3 s
 	Stranger  time.Duration // time after which a peer that does not speak our protocol is disconnected; 5 s
 	Ban       time.Duration // duration of an automatic ban; 1 h
@@ -83,7 +84,7 @@ type Pace struct {
 }
 
 func (p Pace) orDefaults() Pace {
-	or(&p.First, 5*time.Second)
+	or(&p.First, duration(timeouts.ShortestReply))
 	or(&p.Whole, 60*time.Second)
 	or(&p.Rate, 50<<10)
 	or(&p.Retry, 250*time.Millisecond)
@@ -99,6 +100,26 @@ func (p Pace) orDefaults() Pace {
 	or(&p.DHTSearch, time.Minute)
 	or(&p.LANSearch, time.Minute)
 	return p
+}
+
+// Numbers of consecutive failures up to which a lost peer is redialled after at most Pace.Near, and after at most three
+// times as long. They take about three minutes, and half an hour.
+const (
+	quickRedials  = 30
+	steadyRedials = 120
+)
+
+// redialDelay returns the time until a lost peer is dialled again after the given number of failures. It stays short,
+// because a node cannot see when a link returns, and a failed dial costs only a few packets.
+func (p Pace) redialDelay(failures int) time.Duration {
+	longest := p.Far
+	switch {
+	case failures <= quickRedials:
+		longest = p.Near
+	case failures <= steadyRedials:
+		longest = min(3*p.Near, p.Far)
+	}
+	return min(p.Retry<<min(failures, 16), longest)
 }
 
 func or[T comparable](v *T, byDefault T) {

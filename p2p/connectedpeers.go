@@ -43,9 +43,9 @@ type connectedPeer struct {
 	waited  bool // whether the maximum time for joining the gossip meshes has passed
 	settled bool // whether a call of Handler.Settled was queued; this happens once the peer is in all gossip meshes or has waited long enough
 
-	hasSlot  bool
-	answered time.Time // when we sent the last ping that the peer answered, or when it opened its newest connection
-	unwanted bool      // whether we are disconnecting the peer because we or our user do not want it
+	hasSlot   bool
+	dismissed bool // whether the peer said goodbye as it shut down, or we are disconnecting it because we do not want it
+	health    health
 }
 
 // notification is a queued call to a method of the Handler.
@@ -116,19 +116,19 @@ func (r *connectedPeers) connsOf(p peer.ID) int {
 func (r *connectedPeers) add(c network.Conn) *connectedPeer {
 	m := r.peers[c.RemotePeer()]
 	if m == nil {
-		m = &connectedPeer{since: time.Now(), meshes: map[string]bool{}}
+		m = &connectedPeer{since: time.Now(), meshes: map[string]bool{}, health: health{answered: map[network.Conn]time.Time{}}}
 		r.peers[c.RemotePeer()] = m
 	}
 	if !slices.Contains(m.conns, c) {
-		m.conns, m.answered = append(m.conns, c), time.Now()
+		m.conns, m.health.newest = append(m.conns, c), time.Now()
+		m.health.answered[c] = m.health.newest
 	}
 	return m
 }
 
-// closed removes a connection that ended with the given error. It reports whether this was the last connection to its
-// peer. If so, it also reports whether the peer had settled, and returns an error if the peer did not speak our
-// protocol.
-func (r *connectedPeers) closed(c network.Conn, cause error) (last, settled bool, useless error) {
+// closed removes a connection. It reports whether this was the last connection to its peer. If so, it also reports
+// whether the peer had settled, and returns an error if the peer did not speak our protocol.
+func (r *connectedPeers) closed(c network.Conn) (last, settled bool, useless error) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	p := c.RemotePeer()
@@ -137,12 +137,13 @@ func (r *connectedPeers) closed(c network.Conn, cause error) (last, settled bool
 		return false, false, nil
 	}
 	m.conns = slices.DeleteFunc(m.conns, func(o network.Conn) bool { return o == c })
+	delete(m.health.answered, c)
 	if len(m.conns) > 0 {
 		return false, false, nil
 	}
 	delete(r.peers, p)
 	switch {
-	case m.joined && m.vanished(cause):
+	case m.joined && !m.dismissed:
 		r.notify(notification{p, hasVanished})
 	case m.joined:
 		r.notify(notification{p, hasLeft})
@@ -281,6 +282,26 @@ func (r *connectedPeers) connected(p peer.ID) bool {
 	return r.peers[p] != nil
 }
 
+// unidentified reports whether p has been connected for over a second, but has not listed its protocols.
+func (r *connectedPeers) unidentified(p peer.ID) (yes bool) {
+	r.change(p, func(m *connectedPeer) { yes = !m.speaks && m.silentSince.IsZero() && time.Since(m.since) > time.Second })
+	return yes
+}
+
+func (r *connectedPeers) hasJoined(p peer.ID) (joined bool) {
+	r.change(p, func(m *connectedPeer) { joined = m.joined })
+	return joined
+}
+
+// change calls f with the entry of p, if p is connected.
+func (r *connectedPeers) change(p peer.ID, f func(*connectedPeer)) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if m := r.peers[p]; m != nil {
+		f(m)
+	}
+}
+
 // strangers returns the connected peers that do not speak our protocol, each with the reason. It omits a peer until
 // the given time has passed since we learned this.
 func (r *connectedPeers) strangers(patience time.Duration) map[peer.ID]error {
@@ -336,11 +357,12 @@ func (n *Network) watchConnections() error {
 
 func (n *Network) closed(_ network.Network, c network.Conn) {
 	p := c.RemotePeer()
-	last, settled, useless := n.connected.closed(c, closeCause(n.ctx, c))
+	last, settled, useless := n.connected.closed(c)
 	if useless != nil { // the peer left before we disconnected it for not speaking our protocol
 		n.logUseless(p, useless)
 	}
 	if last {
+		n.addrBook.touch(outboundAddr(c))
 		n.dialer.connectionLost(p, settled)
 	}
 }
@@ -355,22 +377,6 @@ func (n *Network) readEvents(sub event.Subscription) {
 			n.handleEvent(e)
 		}
 	}
-}
-
-func (n *Network) handleEvent(e any) {
-	switch e := e.(type) {
-	case event.EvtPeerIdentificationCompleted:
-		n.connected.identified(e.Conn, slices.Contains(e.Protocols, n.protocol))
-	case event.EvtPeerIdentificationFailed:
-		n.connected.learned(e.Peer, false)
-	case event.EvtPeerProtocolsUpdated:
-		n.connected.learned(e.Peer, slices.Contains(e.Added, n.protocol))
-	}
-}
-
-func (n *Network) speaks(p peer.ID) bool {
-	known, err := n.host.Peerstore().SupportsProtocols(p, n.protocol)
-	return err == nil && len(known) > 0
 }
 
 // runNotifications calls the handler for each queued notification, one at a time.
@@ -397,6 +403,7 @@ func (n *Network) notifyHandler(what notification) {
 		n.rememberPeer(what.peer)
 		n.handler.Settled(p)
 	case hasLeft:
+		n.addrBook.setInbound(what.peer, nil)
 		n.handler.Left(p)
 	case hasVanished:
 		n.notifyVanished(p)

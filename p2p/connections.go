@@ -110,6 +110,8 @@ func (n *Network) opened(_ network.Network, c network.Conn) {
 	evicted, refused := n.admit(c)
 	if refused != nil {
 		_ = c.CloseWithError(network.ConnGated)
+	} else {
+		n.tasks.run(func() { n.keepPinging(c) })
 	}
 	if evicted != "" {
 		n.log.Debug("evicting a peer", "peer", evicted, "for", c.RemotePeer())

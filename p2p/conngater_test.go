@@ -37,17 +37,18 @@ func TestConnectionGaterAdmitsOutboundPeersAtPeerLimit(t *testing.T) {
 	}
 }
 
-func TestRedialBackoffDoubles(t *testing.T) {
-	d := &dialer{pace: Pace{Near: 4 * time.Second, Far: 9 * time.Second}}
-	for addr, waits := range map[string][]time.Duration{
-		"/ip4/127.0.0.1/tcp/1": {1, 2, 4, 4, 4},
-		"/ip4/192.0.2.1/tcp/1": {1, 2, 4, 8, 9, 9},
+// However long a persistent peer is away, it is dialled often enough to be found soon after its return.
+func TestRedialBackoffDoublesButStaysShort(t *testing.T) {
+	d := &dialer{pace: Pace{Retry: time.Second}.orDefaults()}
+	for addr, waits := range map[string]map[int]time.Duration{
+		"/ip4/127.0.0.1/tcp/1": {0: 1, 1: 2, 2: 4, 3: 5, 10_000: 5},
+		"/ip4/192.0.2.1/tcp/1": {0: 1, 1: 2, 2: 4, 3: 5, quickRedials: 5, quickRedials + 1: 15, 10_000: 15},
 	} {
-		a := &target{addr: ma.StringCast(addr), backoff: time.Second}
-		for i, want := range waits {
+		for failures, want := range waits {
+			a := &target{addr: ma.StringCast(addr), failures: failures}
 			want *= time.Second
-			if got := d.nextBackoff(a); got < want*3/4 || got > want*5/4 {
-				t.Errorf("%s: delay %d is %v, want about %v", addr, i, got, want)
+			if got := d.nextBackoff(a); got < want*3/4 || got > want*5/4 || a.failures != failures+1 {
+				t.Errorf("%s: the delay after %d failures is %v, want about %v", addr, failures, got, want)
 			}
 		}
 	}

@@ -1,10 +1,12 @@
 package p2p
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"net"
 	"net/netip"
+	"os"
 	"slices"
 	"strings"
 	"syscall"
@@ -40,6 +42,9 @@ func causeOf(err error) string {
 	return ""
 }
 
+// causeSlowLink is the likely cause if a peer's computer accepts a connection, but the handshake does not finish.
+const causeSlowLink = "the link is very slow or loses packets, or the node there is paused"
+
 // explainDial adds the likely cause to an error that occurred when we dialled the given address.
 func explainDial(addr ma.Multiaddr, err error) error {
 	failed := &dialError{addr: addr, err: err}
@@ -49,6 +54,8 @@ func explainDial(addr ma.Multiaddr, err error) error {
 			own, _ := net.InterfaceAddrs() // ignore an error, because some causes can be named without these addresses
 			failed.cause = dialCause(to.AddrPort().Addr().Unmap(), subnets(own), err)
 		}
+	} else if plainTCP(addr) && (errors.Is(err, context.DeadlineExceeded) || errors.Is(err, os.ErrDeadlineExceeded)) {
+		failed.cause = causeSlowLink
 	}
 	return failed
 }

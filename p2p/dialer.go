@@ -15,11 +15,13 @@ import (
 	"github.com/libp2p/go-libp2p/core/peer"
 	ma "github.com/multiformats/go-multiaddr"
 	manet "github.com/multiformats/go-multiaddr/net"
+
+	"cairn/internal/timeouts"
 )
 
 const (
-	dialTimeout = 10 * time.Second
-	dialsAtOnce = 8
+	dialTimeout = time.Duration(timeouts.Connect+timeouts.Handshake) * time.Millisecond // for opening one connection
+	dialsAtOnce = 16
 )
 
 // target is an address to dial. It belongs to a persistent peer or comes from the address book.
@@ -30,11 +32,11 @@ type target struct {
 	named     bool         // whether the id was given with the address; if so, no other peer is accepted there
 	bookEntry string       // key in the address book; empty for a persistent peer
 
-	backoff time.Duration // delay after the next failure
-	due     time.Time     // when to dial next
-	dialing bool
-	failed  bool  // whether the last dial failed
-	trouble error // why the peer at this address is useless; nil if no reason is known
+	failures int       // number of failed dials and lost connections since the peer last settled
+	due      time.Time // when to dial next
+	dialing  bool
+	failed   bool  // whether the last dial failed
+	trouble  error // why the peer at this address is useless; nil if no reason is known
 
 	unreached string // likely reason why the last dial failed; may be empty
 }
@@ -70,7 +72,6 @@ type dialer struct {
 func (d *dialer) add(t target) {
 	d.mu.Lock()
 	if d.targets[t.key()] == nil {
-		t.backoff = d.pace.Retry
 		d.targets[t.key()] = &t
 	}
 	d.mu.Unlock()
@@ -102,7 +103,7 @@ func (d *dialer) wakeUp() {
 
 // retryNow resets the backoff of all persistent peers, and dials those that are not connected.
 func (d *dialer) retryNow() {
-	d.each(func(t *target) { t.backoff, t.due = d.pace.Retry, time.Time{} })
+	d.each(func(t *target) { t.failures, t.due = 0, time.Time{} })
 	d.wakeUp()
 }
 
@@ -114,7 +115,7 @@ func (d *dialer) connectionLost(p peer.ID, settled bool) {
 			return
 		}
 		if settled {
-			t.backoff = d.pace.Retry
+			t.failures = 0
 		}
 		if due := time.Now().Add(d.nextBackoff(t)); due.After(t.due) {
 			t.due = due
@@ -162,15 +163,15 @@ func (d *dialer) each(f func(*target)) {
 	}
 }
 
-// nextBackoff returns the delay before the next dial, and doubles the backoff. The delay is randomised, so that two
+// nextBackoff returns the delay before the next dial, and counts a failure. The delay is randomised, so that two
 // nodes do not repeatedly dial each other at the same moment.
 func (d *dialer) nextBackoff(t *target) time.Duration {
-	longest := d.pace.Far
+	most := steadyRedials
 	if manet.IsIPLoopback(t.addr) {
-		longest = d.pace.Near
+		most = quickRedials
 	}
-	wait := min(t.backoff, longest)
-	t.backoff = min(2*wait, longest)
+	wait := d.pace.redialDelay(min(t.failures, most))
+	t.failures++
 	return time.Duration(float64(wait) * (0.75 + 0.5*rand.Float64()))
 }
 
@@ -335,7 +336,7 @@ func (n *Network) connect(ctx context.Context, t target) (id peer.ID, err error)
 	if err := n.gater.checkAs(t.id, t.addr, t.bookEntry == ""); err != nil {
 		return t.id, err
 	}
-	ctx, cancel := n.withTimeout(ctx, dialTimeout)
+	ctx, cancel := n.withTimeout(ctx, 2*dialTimeout) // for fetchPeerID, and for the connection itself
 	defer cancel()
 	id = t.id
 	if id == "" || id == n.host.ID() && !t.named {
@@ -365,7 +366,7 @@ func (n *Network) connect(ctx context.Context, t target) (id peer.ID, err error)
 // to another network, dialAndLog disconnects the peer.
 func (n *Network) dialAndLog(t target) (peer.ID, error) {
 	id, err := n.connect(n.ctx, t)
-	if err == nil && t.bookEntry != "" && !n.speaks(id) {
+	if err == nil && t.bookEntry != "" && n.isStranger(id) {
 		n.disconnect(id)
 		err = fmt.Errorf("reach %s: %w", t.addr, errStranger)
 	}

@@ -249,7 +249,10 @@ func (n *Network) gossipOptions(names []string) []pubsub.Option {
 		pubsub.WithPeerScore(n.scoring(names), scores),
 		pubsub.WithPeerScoreInspect(n.inspect, inspection),
 		pubsub.WithRawTracer(n.tracer),
-		pubsub.WithAppSpecificRpcInspector(n.losses.filter),
+		pubsub.WithAppSpecificRpcInspector(func(from peer.ID, packet *pubsub.RPC) error {
+			n.noteSubscription(from, packet)
+			return n.losses.filter(from, packet)
+		}),
 	}
 }
 

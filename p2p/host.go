@@ -13,19 +13,24 @@ import (
 
 	"github.com/libp2p/go-libp2p"
 	"github.com/libp2p/go-libp2p/core/connmgr"
+	"github.com/libp2p/go-libp2p/core/crypto"
 	"github.com/libp2p/go-libp2p/core/crypto/pb"
 	"github.com/libp2p/go-libp2p/core/host"
 	"github.com/libp2p/go-libp2p/core/metrics"
 	"github.com/libp2p/go-libp2p/core/network"
 	"github.com/libp2p/go-libp2p/core/protocol"
+	"github.com/libp2p/go-libp2p/core/sec"
 	rcmgr "github.com/libp2p/go-libp2p/p2p/host/resource-manager"
 	"github.com/libp2p/go-libp2p/p2p/net/swarm"
+	"github.com/libp2p/go-libp2p/p2p/net/upgrader"
 	"github.com/libp2p/go-libp2p/p2p/security/noise"
 	libp2ptls "github.com/libp2p/go-libp2p/p2p/security/tls"
 	libp2pquic "github.com/libp2p/go-libp2p/p2p/transport/quic"
 	"github.com/libp2p/go-libp2p/p2p/transport/tcp"
 	"github.com/libp2p/go-libp2p/x/rate"
 	ma "github.com/multiformats/go-multiaddr"
+
+	"cairn/internal/timeouts"
 )
 
 // newHost creates a libp2p host without relaying or discovery. NAT traversal is enabled only if Config.NAT is set.
@@ -46,13 +51,12 @@ func newHost(cfg Config, g *connGater, bw metrics.Reporter) (host.Host, error) {
 		libp2p.ConnectionManager(connmgr.NullConnMgr{}), // connection limits are enforced by the connection gater and eviction.go
 		libp2p.ResourceManager(limits),
 		libp2p.BandwidthReporter(bw),
-		// With port reuse, a second node could listen on our port and receive connections that are meant for us.
-		libp2p.Transport(tcp.NewTCPTransport, tcp.DisableReuseport()),
-		// Noise is preferred to TLS: a TLS handshake fails if the two clocks differ by more than an hour, and then
-		// the nodes cannot exchange the hellos that would reveal the difference.
-		libp2p.Security(noise.ID, noise.New),
-		libp2p.Security(libp2ptls.ID, libp2ptls.New),
+		libp2p.Transport(newTCPTransport),
 		libp2p.Transport(libp2pquic.NewTransport),
+		libp2p.SwarmOpts(swarm.WithDialTimeout(dialTimeout), swarm.WithDialTimeoutLocal(dialTimeout)),
+		// After a long outage, these detectors would conclude that UDP or IPv6 is blocked, and refuse 99 of 100 dials.
+		libp2p.UDPBlackHoleSuccessCounter(nil),
+		libp2p.IPv6BlackHoleSuccessCounter(nil),
 		libp2p.DisableRelay(),
 		counters(cfg),
 	}
@@ -62,6 +66,27 @@ func newHost(cfg Config, g *connGater, bw metrics.Reporter) (host.Host, error) {
 		return nil, errors.Join(fmt.Errorf("p2p: %w", err), limits.Close())
 	}
 	return h, nil
+}
+
+// newTCPTransport returns libp2p's TCP transport with our timeouts. Only a custom upgrader can allow more than 15 s for
+// the handshake of an inbound connection.
+func newTCPTransport(
+	key crypto.PrivKey, muxers []upgrader.StreamMuxer, limits network.ResourceManager, gater connmgr.ConnectionGater,
+) (*tcp.TcpTransport, error) {
+	viaNoise, noiseErr := noise.New(noise.ID, key, muxers)
+	viaTLS, tlsErr := libp2ptls.New(libp2ptls.ID, key, muxers)
+	if err := errors.Join(noiseErr, tlsErr); err != nil {
+		return nil, err
+	}
+	// Noise is preferred to TLS: a TLS handshake fails if the two clocks differ by more than an hour, and then the
+	// nodes cannot exchange the hellos that would reveal the difference.
+	security := []sec.SecureTransport{viaNoise, viaTLS}
+	u, err := upgrader.New(security, muxers, nil, limits, gater, upgrader.WithAcceptTimeout(duration(timeouts.Handshake)))
+	if err != nil {
+		return nil, err
+	}
+	// With port reuse, a second node could listen on our port and receive connections that are meant for us.
+	return tcp.NewTCPTransport(u, limits, nil, tcp.DisableReuseport(), tcp.WithConnectionTimeout(duration(timeouts.Connect)))
 }
 
 // reachability returns the libp2p options that let peers reach a node behind a router: port mapping, and AutoNAT,

@@ -121,7 +121,7 @@ func (l *links) Connectedness(peer.ID) network.Connectedness {
 // If a peer disconnects during a request, the error is ErrGone, whatever libp2p returns.
 func TestRequestReturnsErrGoneIfPeerDisconnects(t *testing.T) {
 	a := startPeer(t, dev())
-	n := &Network{cfg: a.cfg, host: &disconnectingHost{Host: a.host}, protocol: a.protocol}
+	n := &Network{cfg: a.cfg, host: &disconnectingHost{Host: a.host}, connected: a.connected, protocol: a.protocol}
 	if _, err := n.open(t.Context(), bare(t).ID()); !errors.Is(err, ErrGone) {
 		t.Errorf("got %v, want ErrGone", err)
 	}

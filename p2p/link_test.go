@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io"
 	"log/slog"
 	"net"
 	"path/filepath"
@@ -148,7 +147,7 @@ func TestHostWithoutGossipIsAcceptedAsPeer(t *testing.T) {
 	h.SetStreamHandler(a.protocol, say(framed((&node.Answer{}).Append(nil, node.WantPool)), true))
 	addr, him := fullAddr(h.Addrs()[0], h.ID()), node.Peer(h.ID())
 	wait := func() (wait time.Duration) {
-		a.dialer.each(func(t *target) { wait = t.backoff })
+		a.dialer.each(func(t *target) { wait = a.cfg.Pace.redialDelay(t.failures) })
 		return wait
 	}
 	if err := a.AddPersistent(addr); err != nil {
@@ -195,12 +194,12 @@ func TestRefusedPeerNeverJoins(t *testing.T) {
 	heard()
 	r.opened(welcome, true)
 	heard(hasJoined, hasSettled)
-	r.closed(refused, io.EOF)
+	r.closed(refused)
 	r.grafted("p", "again")
 	r.learned("p", true)
 	heard()
-	r.closed(welcome, io.EOF)
-	heard(hasLeft)
+	r.closed(welcome)
+	heard(hasVanished)
 	r.opened(welcome, true)
 	r.identified(welcome, true)
 	heard(hasJoined)

@@ -169,6 +169,7 @@ func (n *Network) openProtocols() error {
 	}
 	n.host.SetStreamHandler(n.withReceipts, n.serve)
 	n.host.SetStreamHandler(n.protocol, n.serve)
+	n.host.SetStreamHandler(goodbyeProtocol(n.cfg.Genesis), n.receiveGoodbye)
 	return n.watchConnections()
 }
 
@@ -184,8 +185,8 @@ func (n *Network) startDialing() {
 	}
 }
 
-// Close leaves the network. When it returns, no handler call is in progress, and none will follow. Handler.Left is
-// not called for the peers that were still connected.
+// Close says goodbye to all peers, and leaves the network. When it returns, no handler call is in progress, and none
+// will follow. Handler.Left is not called for the peers that were still connected.
 func (n *Network) Close() {
 	if !n.tasks.close() {
 		n.tasks.wait()
@@ -195,6 +196,7 @@ func (n *Network) Close() {
 	n.saveAddrBook()
 	n.refreshBans()
 	n.cancel()
+	n.sayGoodbyeToAll()
 	n.host.RemoveStreamHandler(n.protocol)
 	n.host.RemoveStreamHandler(n.withReceipts)
 	n.closeDHT()
@@ -311,7 +313,9 @@ func (n *Network) Disconnect(idOrAddr string) error {
 		found = n.connected.connected(p) || found
 		n.gater.setNamed(p, false)
 		n.addrBook.forget("/p2p/" + p.String())
-		n.disconnect(p)
+		n.connected.dismiss(p)
+		n.sayGoodbye(p, dropping)
+		n.closePeer(p)
 	}
 	if !found {
 		return fmt.Errorf("%s: %w", idOrAddr, ErrGone)
@@ -328,7 +332,7 @@ func (n *Network) unname(p peer.ID, since time.Time) {
 	for _, c := range conns {
 		if s := c.Stat(); s.Direction == network.DirOutbound && !s.Opened.Before(since) {
 			if len(conns) == 1 {
-				n.connected.unwant(p)
+				n.connected.dismiss(p)
 			}
 			_ = c.Close()
 		}
@@ -338,16 +342,6 @@ func (n *Network) unname(p peer.ID, since time.Time) {
 // CutAgent shortens a user agent to node.MaxAgent bytes.
 func CutAgent(name string) string {
 	return strings.ToValidUTF8(name[:min(len(name), node.MaxAgent)], "")
-}
-
-// agent returns the name of a peer's program, or "" if it is unknown.
-func (n *Network) agent(p peer.ID) string {
-	said, err := n.host.Peerstore().Get(p, "AgentVersion")
-	if err != nil {
-		return ""
-	}
-	agent, _ := said.(string)
-	return CutAgent(agent)
 }
 
 // SetActive allows or refuses all connections. If on is false, it also closes the existing ones. If on is true, it
@@ -365,7 +359,7 @@ func (n *Network) SetActive(on bool) {
 
 // disconnect closes the connections to a peer that we or our user do not want.
 func (n *Network) disconnect(p peer.ID) {
-	n.connected.unwant(p)
+	n.connected.dismiss(p)
 	n.closePeer(p)
 }
 
@@ -377,12 +371,12 @@ func (n *Network) closePeer(p peer.ID) {
 
 // Intervals in seconds between the periodic tasks of the method maintain.
 const (
-	pingEvery = 5 // interval between pings, which detect peers that vanished without closing their connections
-	saveEvery = 300
+	forgetEvery = 5
+	saveEvery   = 300
 )
 
-// maintain disconnects useless peers, saves the address book and the bans, and measures latencies, until the network
-// closes.
+// maintain disconnects useless peers, replaces broken connections, and saves the address book and the bans, until the
+// network closes.
 func (n *Network) maintain() {
 	ticker := time.NewTicker(time.Second)
 	defer ticker.Stop()
@@ -395,13 +389,13 @@ func (n *Network) maintain() {
 		for p, why := range n.connected.strangers(n.cfg.Pace.Stranger) { // peers that run libp2p but do not speak our protocol
 			n.disconnectUseless(p, why)
 		}
+		n.replaceBroken()
 		if i%saveEvery == 0 {
 			n.touchAddrBook()
 			n.saveAddrBook()
 			n.refreshBans()
 		}
-		if i%pingEvery == 1 {
-			n.tasks.run(n.pingPeers)
+		if i%forgetEvery == 1 {
 			n.forgetGone()
 		}
 	}

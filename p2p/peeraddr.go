@@ -14,6 +14,7 @@ import (
 	manet "github.com/multiformats/go-multiaddr/net"
 	"github.com/multiformats/go-multistream"
 
+	"cairn/internal/timeouts"
 	"cairn/node"
 )
 
@@ -84,7 +85,10 @@ func plainTCP(addr ma.Multiaddr) bool {
 // fetchPeerID returns the id of the peer at a TCP address. libp2p only dials peers whose id it knows, so fetchPeerID
 // performs a Noise handshake, which reveals the id.
 func fetchPeerID(ctx context.Context, addr ma.Multiaddr) (peer.ID, error) {
-	conn, err := new(manet.Dialer).DialContext(ctx, addr)
+	ctx, cancel := context.WithTimeout(ctx, dialTimeout)
+	defer cancel()
+	dialer := manet.Dialer{Dialer: net.Dialer{Timeout: duration(timeouts.Connect)}}
+	conn, err := dialer.DialContext(ctx, addr)
 	if err != nil {
 		return "", err
 	}

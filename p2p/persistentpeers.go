@@ -45,6 +45,9 @@ func (n *Network) PersistentPeers() []PersistentPeer {
 		if !connected {
 			w.Trouble, w.Unreached = t.trouble, t.unreached
 		}
+		if n.connected.unidentified(id) {
+			w.Unreached = causeSlowLink
+		}
 		all = append(all, w)
 	})
 	slices.SortFunc(all, func(a, b PersistentPeer) int { return cmp.Compare(a.Addr, b.Addr) })

@@ -70,7 +70,7 @@ func (n *Network) SendVotes(ctx context.Context, to node.Peer, raw []byte) error
 		return ErrClosed
 	}
 	defer n.tasks.leave()
-	ctx, cancel := n.withTimeout(ctx, n.cfg.Pace.First)
+	ctx, cancel := n.withTimeout(ctx, n.replyTimeout(peer.ID(to)))
 	defer cancel()
 	s, err := n.host.NewStream(network.WithNoDial(ctx, "votes go to connected peers only"), peer.ID(to), voteProtocol(n.cfg.Genesis))
 	if err != nil {

@@ -1,0 +1,35 @@
+// Package timeouts defines how long a node waits for a peer. Real and simulated nodes use the same values. All times
+// are in milliseconds.
+package timeouts
+
+import "cairn/chain"
+
+const (
+	// LongestRoundTrip is the round trip of the slowest link that nodes support. Timeouts grow no further beyond it.
+	LongestRoundTrip chain.Time = 8_000
+
+	// Connect is the time for a peer's computer to accept a TCP connection.
+	Connect = LongestRoundTrip
+
+	// Handshake is the time for encrypting an accepted connection. That takes up to three round trips, and more if
+	// packets get lost.
+	Handshake = 5 * LongestRoundTrip
+
+	// Ping is the interval at which nodes measure the round trip.
+	Ping chain.Time = 5_000
+
+	// ShortestReply is the timeout for a reply on a fast link.
+	ShortestReply chain.Time = 5_000
+)
+
+// Reply returns the timeout for the first byte of a reply. It leaves time to repeat a lost request.
+func Reply(roundTrip chain.Time) chain.Time {
+	return max(ShortestReply, 4*min(roundTrip, LongestRoundTrip))
+}
+
+// Silence returns how long a connection may carry nothing from the peer before it is closed.
+func Silence(roundTrip chain.Time) chain.Time { return Ping + Reply(roundTrip) }
+
+// LocalSilence replaces Silence between processes on one computer, as in a lab. Such a connection cannot break
+// unnoticed, so a new one would not help: the peer is paused or busy, or the lab holds its messages back.
+func LocalSilence() chain.Time { return Silence(LongestRoundTrip) }

@@ -1,0 +1,98 @@
+package p2p
+
+import (
+	"context"
+	"io"
+	"sync"
+	"time"
+
+	"github.com/libp2p/go-libp2p/core/network"
+	"github.com/libp2p/go-libp2p/core/peer"
+	"github.com/libp2p/go-libp2p/core/protocol"
+
+	"cairn/chain"
+	"cairn/node"
+)
+
+// The way in which a connection ends does not show the peer's intention: a firewall's reset looks like an orderly
+// close. So a node that leaves on purpose says goodbye first.
+
+// VanishWatcher is an optional interface of a Handler. Vanished is called instead of Left if the peer may still be
+// running where we cannot reach it. Left is then called only for a peer that said goodbye as it shut down, or that we
+// dropped or banned.
+type VanishWatcher interface {
+	Vanished(p node.Peer)
+}
+
+// goodbye is the only byte of a goodbye message.
+type goodbye byte
+
+const (
+	shuttingDown goodbye = 1 // the sender stops, so it extends no branch any more
+	dropping     goodbye = 2 // the sender keeps running, but does not want to be dialled back
+)
+
+// goodbyeWait is how much longer than a round trip we wait for a peer to confirm a goodbye.
+const goodbyeWait = time.Second
+
+func goodbyeProtocol(genesis chain.Hash) protocol.ID { return protocol.ID(topic(genesis, "goodbye/1")) }
+
+// sayGoodbyeToAll tells all peers that we are shutting down.
+func (n *Network) sayGoodbyeToAll() {
+	var all sync.WaitGroup
+	for p := range n.connected.joined() {
+		all.Go(func() { n.sayGoodbye(p, shuttingDown) })
+	}
+	all.Wait()
+}
+
+// sayGoodbye sends a goodbye, and waits until the peer closes the connection in reply. If we closed it first, the
+// system could discard the message. A peer that misses the goodbye treats us as vanished, which is safe.
+func (n *Network) sayGoodbye(p peer.ID, why goodbye) {
+	id := goodbyeProtocol(n.cfg.Genesis)
+	if !n.supports(p, id) {
+		return
+	}
+	ctx, cancel := context.WithTimeout(context.Background(), goodbyeWait+n.RoundTrip(node.Peer(p)))
+	defer cancel()
+	s, err := n.host.NewStream(network.WithNoDial(ctx, "goodbye"), p, id)
+	if err != nil {
+		return
+	}
+	defer s.Reset()
+	defer context.AfterFunc(ctx, func() { _ = s.Reset() })()
+	if _, err := s.Write([]byte{byte(why)}); err == nil {
+		_, _ = s.Read(make([]byte, 1)) // fails once the peer has closed the connection
+	}
+}
+
+// receiveGoodbye reads a goodbye, and closes the connections to its sender.
+func (n *Network) receiveGoodbye(s network.Stream) {
+	defer s.Reset()
+	var why [1]byte
+	if s.SetReadDeadline(n.wire(s).allow(1)) != nil {
+		return
+	}
+	if _, err := io.ReadFull(s, why[:]); err != nil {
+		return
+	}
+	p := s.Conn().RemotePeer()
+	if goodbye(why[0]) == shuttingDown {
+		n.connected.dismiss(p)
+	}
+	n.addrBook.setInbound(p, nil)
+	n.closePeer(p)
+}
+
+// dismiss records that p has not vanished when its connections end: it is shutting down, or we do not want it.
+func (r *connectedPeers) dismiss(p peer.ID) {
+	r.change(p, func(m *connectedPeer) { m.dismissed = true })
+}
+
+func (n *Network) notifyVanished(p node.Peer) {
+	if w, ok := n.handler.(VanishWatcher); ok {
+		w.Vanished(p)
+		return
+	}
+	n.handler.Left(p)
+}

@@ -1,0 +1,73 @@
+package p2p
+
+import (
+	"path/filepath"
+	"testing"
+
+	"cairn/node"
+)
+
+// departures is a Handler that reports for each disconnected peer whether it has vanished.
+type departures struct {
+	*testHandler
+	vanished chan bool
+}
+
+func (d departures) Left(node.Peer)     { d.vanished <- false }
+func (d departures) Vanished(node.Peer) { d.vanished <- true }
+
+// watchDeparture connects a new network to the peer at addr, and returns the network's Handler.
+func watchDeparture(t *testing.T, addr string) departures {
+	t.Helper()
+	cfg, d := dev(), departures{newTestHandler(), make(chan bool, 1)}
+	cfg.Key = newKey(t)
+	n, err := New(t.Context(), cfg, d)
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(n.Close)
+	if err := n.Connect(t.Context(), addr); err != nil {
+		t.Fatal(err)
+	}
+	next(t, d.joined)
+	return d
+}
+
+func TestPeerThatSaysGoodbyeHasNotVanished(t *testing.T) {
+	for name, listen := range map[string]string{"tcp": loopback, "quic": "/ip4/127.0.0.1/udp/0/quic-v1"} {
+		t.Run(name, func(t *testing.T) {
+			cfg := dev()
+			cfg.Listen = []string{listen}
+			other := startPeer(t, cfg)
+			d := watchDeparture(t, other.Addrs()[0])
+			next(t, other.joined)
+			other.Close()
+			expect(t, d.vanished, false)
+		})
+	}
+}
+
+// The operating system closes the TCP connections of a killed process with a reset, as a firewall would.
+func TestPeerThatClosesWithoutGoodbyeHasVanished(t *testing.T) {
+	addr, kill := spawn(t, filepath.Join(t.TempDir(), "host.key"), loopback)
+	d := watchDeparture(t, addr)
+	kill()
+	expect(t, d.vanished, true)
+}
+
+// A peer that drops us, or switches its network off, keeps running.
+func TestPeerThatKeepsRunningHasVanished(t *testing.T) {
+	for name, leave := range map[string]func(testPeer, node.Peer) error{
+		"drop": func(p testPeer, us node.Peer) error { return p.Disconnect(Name(us)) },
+		"off":  func(p testPeer, _ node.Peer) error { p.SetActive(false); return nil },
+	} {
+		t.Run(name, func(t *testing.T) {
+			other := startPeer(t, dev())
+			d := watchDeparture(t, other.Addrs()[0])
+			if err := leave(other, next(t, other.joined)); err != nil {
+				t.Fatal(err)
+			}
+			expect(t, d.vanished, true)
+		})
+	}
+}
