@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"cairn/chain"
+	"cairn/internal/timeouts"
 	"cairn/node"
 )
 
@@ -156,7 +157,7 @@ func (m *Machine) requestPart(now chain.Time, r *request, d *download, s *source
 		return
 	}
 	q := node.Request{Want: node.WantTxs, IDs: r.Request.IDs, Index: piece}
-	ask := &Ask{To: s.peer, Request: q, Limit: pieceLimit}
+	ask := &Ask{To: s.peer, Request: q, Limit: timeouts.Reply(m.roundTrip(s.peer))}
 	ask.read = func(_ Checker, got node.Answer, err error) Step {
 		txs := chain.Names(got.Txs)
 		return Step{func(now chain.Time) {

@@ -1,6 +1,9 @@
 package netsync
 
-import "cairn/chain"
+import (
+	"cairn/chain"
+	"cairn/internal/timeouts"
+)
 
 // link is what a node has observed about its connection to one peer: how long replies take, and how many repeats the
 // peer has drawn. It decides when an unanswered request is repeated.
@@ -8,6 +11,8 @@ type link struct {
 	roundTrip chain.Time // smoothed time from a request to the first byte of the reply, in eighths of a millisecond; 0 until it is measured
 	deviation chain.Time // smoothed deviation from roundTrip, in the same unit
 	perKB     chain.Time // time in milliseconds that 1,000 bytes of the last large answer took to arrive
+
+	pinged chain.Time // round trip in milliseconds that the driver has measured; 0 if unknown
 
 	spent    int        // number of repeats since the last one that helped, less the refills
 	refilled chain.Time // when spent was last reduced
@@ -26,7 +31,7 @@ func (l *link) measure(now, sent chain.Time) {
 	if l.receiving > 0 || l.idleSince > sent {
 		return
 	}
-	took := 8 * min(max(now-sent, 1), longestRoundTrip)
+	took := 8 * min(max(now-sent, 1), timeouts.LongestRoundTrip)
 	if l.roundTrip == 0 {
 		l.roundTrip, l.deviation = took, took/4
 		return
@@ -49,7 +54,7 @@ func (l *link) timeout() chain.Time { return l.replyTime() + l.sendTime() }
 
 func (l *link) replyTime() chain.Time {
 	if l.roundTrip == 0 {
-		return firstTimeout
+		return max(firstTimeout, l.pinged+min(l.pinged/4, mostMargin))
 	}
 	return max(l.roundTrip/8+min(max(l.deviation/2, leastMargin), mostMargin), shortestTimeout)
 }

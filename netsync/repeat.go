@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"cairn/chain"
+	"cairn/internal/timeouts"
 	"cairn/node"
 )
 
@@ -43,10 +44,18 @@ func (m *Machine) send(now chain.Time, a *Ask) {
 		return
 	}
 	x := &exchange{ask: a, session: s, started: now, size: a.Request.Size(), pending: true}
-	a.exchange = x
+	a.exchange, s.link.pinged = x, m.roundTrip(a.To)
 	s.link.unreplied += x.size
 	x.first = m.transmit(now, x, *a)
 	m.repeatAfter(s.link.timeout(), x)
+}
+
+// roundTrip returns the round trip to a peer that the driver has measured, or 0.
+func (m *Machine) roundTrip(p node.Peer) chain.Time {
+	if m.cfg.RoundTrip == nil {
+		return 0
+	}
+	return min(m.cfg.RoundTrip(p), timeouts.LongestRoundTrip)
 }
 
 // cancel aborts a request that was passed to send. Its function read is still called.
@@ -93,7 +102,7 @@ func (m *Machine) repeatAfter(ms chain.Time, x *exchange) {
 // repeat sends another copy of a request whose timeout has passed. While other answers from the peer are arriving, the
 // reply may be queued behind them, so the timeout starts again when they have ended.
 func (m *Machine) repeat(now chain.Time, x *exchange) {
-	if !x.pending || m.sessions[x.ask.To] != x.session || now-x.started >= repeatFor {
+	if !x.pending || m.sessions[x.ask.To] != x.session || now-x.started >= repeatFor*timeouts.Reply(x.session.link.pinged) {
 		return
 	}
 	l, lossy := &x.session.link, m.lossy(now)

@@ -59,6 +59,7 @@ type heldClaim struct {
 // waiting, it processes the claim immediately, so that claims about nonexistent blocks do not delay others.
 func (m *Machine) GossipTip(now chain.Time, msg *Message, t node.TipClaim) ([]Action, error) {
 	return m.Run(now, Step{func(now chain.Time) {
+		m.claimArrived(now, t.Peer)
 		c, id := &heldClaim{msg, t}, m.node.HeaderID(&t.Header)
 		if m.node.Holds(id) || m.waits >= maxClaims || m.stored(id) {
 			m.judgeClaim(now, c)

@@ -35,6 +35,7 @@ type bodyRequests struct {
 	failedPeers []failedPeer // peers that failed to send the body, ordered by the time of their last failure
 
 	earlyRetries   int        // number of retries that were made early, because a peer announced that it has the block
+	first          bool       // whether the body has been the first missing one of its branch since a request for it failed
 	nextEarlyRetry chain.Time // earliest time of the next early retry
 }
 

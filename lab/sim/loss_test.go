@@ -354,3 +354,35 @@ func BenchmarkStall(b *testing.B) {
 		})
 	}
 }
+
+// The timeouts must leave room for repeats, however long the round trip is.
+func TestJoinerFetchesBlocksOverSlowLossyLink(t *testing.T) {
+	for _, delay := range []string{"1s", "1500ms"} {
+		text := "nodes 2\npower 1 0\nuntil 520s\nat 219s lose 50%\nat 220s start node2\nlinks " + delay
+		var seconds []float64
+		for seed := range uint64(40) {
+			p := runScenario(t, text, seed+1, nil)
+			seconds = append(seconds, p.secondsUntil(220, func(tips []*block) bool { return tips[1].height() >= 100 }))
+		}
+		slices.Sort(seconds)
+		t.Logf("links %s: median %.0f s, slowest %.0f s", delay, seconds[20], seconds[39])
+		if math.IsInf(seconds[39], 1) {
+			t.Errorf("links %s: not every joiner has 100 blocks after five minutes: %.0f", delay, seconds)
+		}
+	}
+}
+
+// Real nodes cannot connect over such a link, and their requests time out.
+func TestSimulatedNodesTimeOutOnTooSlowLinks(t *testing.T) {
+	for events, catchesUp := range map[string]bool{
+		"links 3s\nat 30s start node2": true,
+		"links 5s\nat 30s start node2": false,
+		"at 1s cut node1 | node2\nat 60s heal\nat 60500ms slow node1 > node2 by 20s\nat 200s cut node1 | node2": true,
+		"at 1s lose 100%\nat 60s heal\nat 60s slow node1 > node2 by 40s":                                        false,
+	} {
+		took := runScenario(t, "nodes 2\npower 1 0\nuntil 250s\n"+events, 1, nil).catchUpAfter(30)
+		if math.IsInf(took, 1) == catchesUp {
+			t.Errorf("node2 catches up after %.0f s:\n%s", took, events)
+		}
+	}
+}
