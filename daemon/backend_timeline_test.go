@@ -86,7 +86,7 @@ func TestTimelineKeepsHistoryAfterReorg(t *testing.T) {
 		t.Fatalf("the beginning: %+v", first)
 	}
 	b.online(false)
-	until(t, "a has no peers", func() bool { return len(a.peers()) == 0 })
+	until(t, "a has dismissed b", func() bool { return len(dismiss(a, "")) == 1 })
 	mine, other := pay(p, 0, 1000, 1), pay(p, 0, 1000, 2)
 	a.submit(mine)
 	b.submit(other)

@@ -32,7 +32,7 @@ func (d *Daemon) census() []member {
 	for id, e := range d.roster.entries() {
 		m := member{id: id, Opinion: rpc.Opinion{Peer: e.Name, Agent: e.Agent, Counted: true, Age: seconds(max(now-e.Heard, 1))}}
 		if e.Lost != 0 {
-			m.Expires = seconds(max(e.Lost+vanishedLife-now, 1))
+			m.Expires = seconds(max(vanishedLife-e.Absent, 1))
 		}
 		all[id] = m
 	}

@@ -1,6 +1,7 @@
 package daemon_test
 
 import (
+	"path/filepath"
 	"slices"
 	"testing"
 	"time"
@@ -24,6 +25,7 @@ func inClassroom(t *testing.T, test func(*classroom)) {
 	inBubble(t, func(t *testing.T) {
 		c := &classroom{virtual: newVirtual(t, chain.Regtest())}
 		c.teacher = c.join(func(cfg daemon.Config) daemon.Config {
+			cfg.Network.AddrBook = p2p.FileStorage(filepath.Join(t.TempDir(), "peers.json"))
 			c.teacherConfig = cfg
 			return cfg
 		})
@@ -153,6 +155,8 @@ func TestUnreachablePeerIsRememberedAcrossRestart(t *testing.T) {
 				c.teacher.Close()
 				time.Sleep(30 * time.Minute)
 				c.nodes[0] = startWith(c.T, c.teacherConfig)
+				c.wantCounted(c.nodes[0], 2) // the time in which the node was off does not count
+				time.Sleep(30 * time.Minute)
 				c.wantCounted(c.nodes[0], 1)
 			})
 		})

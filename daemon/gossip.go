@@ -104,8 +104,8 @@ func (d *Daemon) Settled(p node.Peer) {
 	d.run(func(m *netsync.Machine, now chain.Time) ([]netsync.Action, error) { return m.Settled(now, p) })
 }
 
-// Left is called when a peer has closed its connection, or when we have dropped it. It then no longer counts towards
-// agreement, unless it is a persistent peer.
+// Left is called when a peer has said goodbye as it shut down, or when we have dropped it. It then no longer counts
+// towards agreement, unless it is a persistent peer.
 func (d *Daemon) Left(p node.Peer) {
 	d.disconnected(p, func(chain.Time) { d.roster.remove(p) })
 }

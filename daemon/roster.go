@@ -13,17 +13,18 @@ import (
 )
 
 const (
-	vanishedLife = 30 * 60_000 // time in milliseconds for which a vanished peer still counts
+	vanishedLife = 30 * 60_000 // running time in milliseconds for which a vanished peer still counts
+	maxStep      = 5_000       // a longer time between two updates means that the node was suspended, or its clock was set
 	maxVanished  = 256         // maximum number of vanished peers that are remembered individually
-	rosterEvery  = 60_000      // interval in milliseconds at which an unchanged roster is saved, so that its times are recent after a crash
+	rosterEvery  = 60_000      // interval in milliseconds at which an unchanged roster is saved, to keep its times recent
 	keyRoster    = "roster"
 
 	otherPeers node.Peer = "others" // key and name of the entry that stands for all vanished peers beyond maxVanished
 )
 
 // roster remembers the peers that have claimed a tip while they were connected. Such a peer counts towards agreement
-// even if it falls silent, because it may be extending another branch. It is removed when it closes its connection,
-// when the user dismisses it, or vanishedLife after it has vanished.
+// even if it falls silent, because it may be extending another branch. It is removed when it says goodbye, when the
+// user dismisses it, or when this node has run for vanishedLife without it.
 //
 // The roster is saved in the store. After a restart, its peers count as vanished until they return: a restart does
 // not end a partition.
@@ -32,6 +33,7 @@ type roster struct {
 	peers   map[node.Peer]rosterEntry
 	changed bool       // whether a peer was added, lost or removed since the last save
 	saved   chain.Time // time of the last save
+	updated chain.Time // time of the last update
 }
 
 type rosterEntry struct {
@@ -39,6 +41,8 @@ type rosterEntry struct {
 	Agent string     `json:"agent,omitempty"`
 	Heard chain.Time `json:"heard"` // time of the peer's latest claim
 	Lost  chain.Time `json:"lost"`  // when the peer vanished; 0 while it is connected
+
+	Absent chain.Time `json:"absent,omitempty"` // for how long this node has run since then, in milliseconds
 }
 
 // update records the claims of connected peers, and removes the vanished peers whose time is over. It runs in the
@@ -53,15 +57,30 @@ func (r *roster) update(now chain.Time, claims []node.Claim, m *netsync.Machine)
 			if !known {
 				e.Name = p2p.Name(c.Peer)
 			}
-			e.Lost, known = 0, true
+			e.Lost, e.Absent, known = 0, 0, true
 		}
 		if known {
 			e.Heard = c.Made
 			r.peers[c.Peer] = e
 		}
 	}
+	r.age(now)
+}
+
+// age adds the time since the last update to the absence of the vanished peers. The caller must hold mu.
+func (r *roster) age(now chain.Time) {
+	step := now - r.updated
+	r.updated = now
+	if step <= 0 || step > maxStep {
+		return
+	}
 	for p, e := range r.peers {
-		if e.Lost != 0 && now-e.Lost >= vanishedLife {
+		if e.Lost == 0 {
+			continue
+		}
+		e.Absent += step
+		r.peers[p] = e
+		if e.Absent >= vanishedLife {
 			delete(r.peers, p)
 			r.changed = true
 		}
@@ -101,7 +120,10 @@ func (r *roster) addVanished(p node.Peer, e rosterEntry) {
 		}
 	}
 	if vanished >= maxVanished {
-		p, e = otherPeers, rosterEntry{Name: string(otherPeers), Heard: e.Heard, Lost: max(e.Lost, r.peers[otherPeers].Lost)}
+		if others, known := r.peers[otherPeers]; known && others.Absent < e.Absent {
+			return
+		}
+		p, e.Name, e.Agent = otherPeers, string(otherPeers), ""
 	}
 	r.peers[p] = e
 }
@@ -129,6 +151,7 @@ func (r *roster) restore(now chain.Time, raw []byte) error {
 	}
 	r.mu.Lock()
 	defer r.mu.Unlock()
+	r.updated = now
 	for _, e := range saved {
 		e.Heard, e.Lost = min(e.Heard, now), min(max(e.Lost, 1), now) // the clock may have been set back
 		r.addVanished(peerOf(e.Name), e)
@@ -172,8 +195,9 @@ func (d *Daemon) loadRoster() {
 	}
 }
 
-// saveRoster writes the roster to the store if necessary. A crash loses the changes since the last call.
+// saveRoster updates the roster, and writes it to the store if necessary. A crash loses the changes since the last call.
 func (d *Daemon) saveRoster() {
+	_ = d.loop.look(d.life, d.updateRoster) // fails only while the node is stopping
 	if d.noRoom() != nil {
 		return
 	}

@@ -109,7 +109,7 @@ func (v *virtual) open(ctx context.Context, c p2p.Config, h p2p.Handler) (*p2p.N
 		libp2p.Identity(c.Key), libp2p.NoListenAddrs,
 		simlibp2p.QUICSimnet(v.net, simnet.NodeBiDiLinkSettings{Downlink: link, Uplink: link}),
 		libp2p.DisableIdentifyAddressDiscovery(), libp2p.DisableRelay(), libp2p.DisableMetrics(),
-		libp2p.ResourceManager(&network.NullResourceManager{}),
+		libp2p.ResourceManager(&network.NullResourceManager{}), libp2p.UDPBlackHoleSuccessCounter(nil), // as p2p.New does
 	)
 	if err != nil {
 		return nil, err

@@ -1,0 +1,63 @@
+package daemon_test
+
+import (
+	"testing"
+	"time"
+)
+
+// The times are virtual, so they do not depend on the machine.
+func TestNodesAgreeSoonAfterOutageOfAnyLength(t *testing.T) {
+	inClassroom(t, func(c *classroom) {
+		for _, seconds := range []time.Duration{3, 8, 13, 29, 41, 150, 900, 3600} {
+			c.down.Store(true)
+			c.teacher.generate(1)
+			c.student.generate(2)
+			time.Sleep(seconds * time.Second)
+			c.down.Store(false)
+			took := c.within(30*time.Second, "both have the same tip", sameTip(c.teacher, c.student))
+			t.Logf("%v after an outage of %d s", took, seconds)
+			c.awaitAgreement(c.student.generate(1)[0])
+		}
+	})
+}
+
+// Only the student has named the other node, and its address is now wrong. The teacher restarts during an outage, so the
+// student gets no goodbye, and still has the old connection.
+func TestInvitingNodeDialsBackFromItsNewAddress(t *testing.T) {
+	inClassroom(t, func(c *classroom) {
+		time.Sleep(5 * time.Second)
+		c.down.Store(true)
+		c.teacher.Close()
+		c.down.Store(false)
+		c.teacherConfig.Network.Listen = []string{"/ip4/1.0.9.9/udp/8000/quic-v1"}
+		c.teacher = startWith(c.T, c.teacherConfig)
+		c.nodes[0] = c.teacher
+		for range 20 { // gossip must flow in both directions, also once the old connection has timed out
+			for _, miner := range []*testNode{c.teacher, c.student} {
+				miner.generate(1)
+				c.within(15*time.Second, "both have the same tip", sameTip(c.teacher, c.student))
+			}
+			time.Sleep(5 * time.Second)
+		}
+		c.student.generate(1)
+		c.within(time.Second, "the block arrives by gossip", sameTip(c.teacher, c.student))
+		if w := append(c.teacher.Control.Warnings(), c.student.Control.Warnings()...); len(w) > 0 {
+			c.Errorf("warnings: %q", w)
+		}
+	})
+}
+
+func TestDroppedPeerDoesNotDialBack(t *testing.T) {
+	inClassroom(t, func(c *classroom) {
+		time.Sleep(5 * time.Second)
+		if err := c.student.Daemon.Network().Disconnect(c.teacher.addr()); err != nil {
+			c.Fatal(err)
+		}
+		time.Sleep(time.Minute)
+		if peers := c.student.peers(); len(peers) != 0 {
+			c.Errorf("connected to %v", peers)
+		}
+		c.wantCounted(c.student, 1)
+		c.wantCounted(c.teacher, 2) // the student may be mining another branch
+	})
+}
