@@ -263,8 +263,9 @@ term-docs: go ## the definitions in docs/terms.md, from lab/terms/terms.json
 licences: go npm ## THIRD-PARTY.txt, which cairn version --licences prints
 	go -C tools run ./licences '$(CURDIR)' $(TARGETS)
 
-picture: build npm chromium ## docs/fork-tree.png: the page of a lab during a split
-	$(NPM) picture -- '$(CURDIR)/docs/fork-tree.png'
+picture: build npm chromium ## the animation and screenshots in docs, from real labs; needs ffmpeg and tmux
+	@scripts/require.sh recorders
+	$(NPM) picture -- '$(CURDIR)/docs'
 
 # Prerequisites.
 

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Usage: require.sh go|compiler|npm|chromium|slurm|wine|clients
+# Usage: require.sh go|compiler|npm|chromium|slurm|wine|clients|recorders
 # Checks for a prerequisite of the Makefile. As root on a system with apt, it installs a missing one, except Go.
 set -euo pipefail
 
@@ -28,6 +28,7 @@ has_npm() { has npm; }
 has_node() { has npm && node -e "process.exit(process.versions.node.localeCompare('$node_version', 'en', {numeric: true}) < 0 ? 1 : 0)"; }
 has_chromium() { [ -x "$CHROMIUM" ]; }
 has_slurm() { has slurmctld; }
+has_recorders() { has ffmpeg && has tmux; }
 has_wine() { has wine && has wineserver && has x86_64-w64-mingw32-ld; }
 has_bitcoinlib() { /usr/bin/python3 -c 'import bitcoin.rpc' 2>/dev/null || python3 -c 'import bitcoin.rpc' 2>/dev/null; }
 
@@ -51,6 +52,9 @@ npm)
 chromium)
 	provide has_chromium --no-install-recommends chromium fonts-liberation ||
 		fail "missing: $CHROMIUM, in which the page is tested. Install Chromium (Debian: apt-get install chromium), or name another one: make CHROMIUM=/path/to/chrome"
+	;;
+recorders)
+	provide has_recorders --no-install-recommends ffmpeg tmux fonts-dejavu-core || fail 'missing: ffmpeg or tmux (Debian: apt-get install ffmpeg tmux)'
 	;;
 slurm)
 	provide has_slurm --no-install-recommends slurm-wlm || fail 'missing: Slurm (Debian: apt-get install slurm-wlm)'

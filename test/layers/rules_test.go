@@ -49,7 +49,7 @@ func TestInspectRejectsForbiddenImports(t *testing.T) {
 		importing("miner/stratum/job.go", "cairn/miner/sha256d", "or a sibling"),
 		importing("miner/stratum/job.go", "cairn/chain", ""),
 		importing("node/tree.go", "cairn/chain", ""),
-		importing("node/tree.go", "cairn/converge", "both are in layer 2"),
+		importing("node/tree.go", "cairn/wallet", "both are in layer 2"),
 		importing("p2p/gossip.go", "cairn/store", "both are in layer 3"),
 		importing("lab/judge/verdict.go", "cairn/lab/byzantine", "both are in layer 3"),
 		importing("lab/sim/world.go", "cairn/lab", "imports go down"),

@@ -49,6 +49,7 @@ var floats = reasons{
 	"lab/exercise":              "compares attacks with their theory",
 	"lab/sweep":                 "statistics, and the coordinates of figures",
 	"converge":                  "the risk at a depth is a probability",
+	"internal/verdict":          "a risk is a probability",
 	"internal/sheet":            "numbers in cells",
 }
 
