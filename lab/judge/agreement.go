@@ -24,7 +24,7 @@ func (j *Judge) agreement(c *scenario.Expectation, s span) (Verdict, string) {
 // agreed at the end.
 func (j *Judge) agreeThroughout(s span) (Verdict, string) {
 	var worst finding
-	for _, p := range j.periods() { // separated nodes have drifted furthest apart just before the faults change
+	for _, p := range j.periods { // separated nodes have drifted furthest apart just before the faults change
 		if p.from < p.to && s.from < p.to && p.to <= s.to {
 			worst.add(j.split(p.to - 1))
 		}
@@ -76,12 +76,29 @@ func (j *Judge) advancing(s span) (Verdict, string) {
 	return worst.verdict, worst.detail
 }
 
+// best returns the tip with the most work that any honest node had at the given time. If no node is honest, it
+// considers all nodes.
+func (j *Judge) best(time int64) *block { return j.heaviestTip(preferHonest(j.nodes), time) }
+
+// heaviestTip returns the tip with the most work that any of the nodes had at the given time. If several tips have the
+// same work, it returns that of the first node.
+func (j *Judge) heaviestTip(nodes []*node, time int64) *block {
+	best := j.tree.genesis
+	for _, n := range nodes {
+		if tip := n.tipAt(time); tip != nil && tip.state.Work.Cmp(best.state.Work) > 0 {
+			best = tip
+		}
+	}
+	return best
+}
+
 // deadline returns the time by which honest nodes must share a block that was found at the given time or later.
 func (j *Judge) deadline(from int64) int64 {
 	found := 0
 	for _, b := range j.tree.foundIn(span{from, j.end}) {
 		if maker := j.maker(b); maker == nil || maker.honest {
-			if found++; found == agreeBlocks {
+			found++
+			if found == agreeBlocks {
 				return max(from+j.recent(), b.found+1)
 			}
 		}
@@ -106,9 +123,9 @@ func (j *Judge) newlyShared(nodes []*node, s span) *block {
 			return shared
 		}
 	}
-	for _, e := range j.done { // they also share more once a node that lags behind has stopped
-		if s.has(e.time) && e.begins() && at(e.time) != nil {
-			return at(e.time)
+	for _, p := range j.periods { // they also share more once a node that lags behind has stopped
+		if s.has(p.from) && at(p.from) != nil {
+			return at(p.from)
 		}
 	}
 	return nil
@@ -127,20 +144,20 @@ func (j *Judge) agree(s span) (Verdict, string) {
 	case common.found >= s.from && common != j.tree.genesis:
 		return Pass, fmt.Sprintf("all nodes share block %s, at height %d, at %s", common.id.Short(), common.height, j.seconds(s.to))
 	}
-	if c := j.conditionsAt(s.to); c.lossy() {
+	if c := j.conditionsBefore(s.to); c.lossy() {
 		return j.lagUnderLoss(common, c, s.to)
 	}
 	calm := span{j.since(s.from, s.to), s.to}
-	found, needed := j.blocks(calm, nil), j.enough(agreeBlocks)
-	if j.disturbed(s.to) != "" {
+	found, needed := j.blocks(calm, nil), j.pace.blocksToAgree(agreeBlocks)
+	if j.conditionsAt(s.to).disturbance() != "" {
 		needed = max(needed, settleBlocks)
 	}
 	why := fmt.Sprintf("the last common block, at height %d, is older", common.height)
 	switch {
 	case needed >= endless && !(j.goesOn() && s.to >= j.end):
-		return Unknown, why + ": " + j.tooSlow()
+		return Unknown, why + ": " + j.pace.whyTooSlow()
 	case found < needed:
-		return j.luck(found, needed, 1, 1, calm, why)
+		return j.luck(found, needed, j.nodes, calm, why)
 	}
 	return Fail, fmt.Sprintf("%d blocks were found, but %s", found, why)
 }
@@ -149,16 +166,15 @@ func (j *Judge) agree(s span) (Verdict, string) {
 func (j *Judge) sidesGrow(s span) (Verdict, string) {
 	verdict, detail := Unknown, "the cut has no sides"
 	for _, c := range j.cuts {
-		open := span{max(c.from, s.from), min(c.to, s.to)}
-		if c.event.Action != scenario.Cut || open.from >= open.to {
+		open := c.overlap(s)
+		if c.event.Action != scenario.Cut || open.length() == 0 {
 			continue
 		}
 		verdict, detail = Pass, "each side found blocks"
 		for _, group := range c.event.Groups {
 			nodes := j.pick(group)
 			if j.blocks(open, nodes) == 0 {
-				power, all := j.power(nodes, open)
-				return j.luck(0, 1, power, all, open, "the side of "+nodes[0].name+" found no block")
+				return j.luck(0, 1, nodes, open, "the side of "+nodes[0].name+" found no block")
 			}
 		}
 	}

@@ -4,7 +4,6 @@ import (
 	"fmt"
 
 	"cairn/lab/history"
-	"cairn/lab/scenario"
 )
 
 // isBanned returns the state in which at least one honest node has banned n.
@@ -20,14 +19,9 @@ func (j *Judge) isBanned(n *node) *state {
 
 // notBanned returns the verdict on a node that no honest node had banned by the end of a period.
 func (j *Judge) notBanned(n *node, s span) (Verdict, string) {
-	from := j.zero
-	for _, e := range j.done {
-		if e.Action == scenario.Turn && e.Behaviour != scenario.Honest && j.nodes[e.Nodes[0]] == n && e.time < s.to {
-			from = e.time
-		}
-	}
+	from := max(j.zero, n.lastMisbehaviour(s.to).from)
 	if s.to-from < banMS {
-		return Unknown, fmt.Sprintf("no honest node banned %s within %s", n.name, j.seconds(s.to-from+j.zero))
+		return Unknown, fmt.Sprintf("no honest node banned %s within %s", n.name, roundSeconds(s.to-from))
 	}
 	return Fail, fmt.Sprintf("no honest node had banned %s by %s", n.name, j.seconds(s.to))
 }

@@ -2,10 +2,12 @@ package judge
 
 import (
 	"cmp"
+	"iter"
 	"slices"
 	"sort"
 
 	"cairn/chain"
+	"cairn/converge"
 )
 
 // block is a block that at least one node stored. If several nodes stored it, they share one value of this type.
@@ -34,9 +36,12 @@ type tree struct {
 	genesis *block
 	blocks  map[chain.Hash]*block
 	found   []*block                        // all blocks except the genesis block, sorted by the time at which they were found
-	holds   map[chain.Hash][]*block         // for each payment, the blocks that contain it
+	holds   map[chain.Hash][]chain.Hash     // for each payment, the blocks that contain it
 	spends  map[chain.OutPoint][]chain.Hash // for each coin, the payments that spend it
 	inputs  map[chain.Hash][]chain.OutPoint // for each payment, the coins that it spends
+
+	checked   map[chain.Hash]error               // cached results of checkPayment
+	conflicts map[chain.Hash][]converge.Conflict // cached results of conflictsOf
 }
 
 func newTree(p *chain.Params) *tree {
@@ -45,7 +50,8 @@ func newTree(p *chain.Params) *tree {
 		params: p, genesis: root,
 		check:  func(txs []chain.NamedTx) ([]chain.CheckedTx, error) { return chain.CheckNamed(p, txs) },
 		blocks: map[chain.Hash]*block{root.id: root},
-		holds:  map[chain.Hash][]*block{}, spends: map[chain.OutPoint][]chain.Hash{}, inputs: map[chain.Hash][]chain.OutPoint{},
+		holds:  map[chain.Hash][]chain.Hash{}, spends: map[chain.OutPoint][]chain.Hash{}, inputs: map[chain.Hash][]chain.OutPoint{},
+		checked: map[chain.Hash]error{}, conflicts: map[chain.Hash][]converge.Conflict{},
 	}
 }
 
@@ -80,9 +86,6 @@ func (t *tree) link() {
 		}
 	}
 	slices.SortFunc(t.found, byFound)
-	for _, list := range t.holds {
-		sortBlocks(list)
-	}
 }
 
 // read reads the contents of a block, and indexes its payments. It returns false if the encoded block is malformed.
@@ -116,7 +119,7 @@ func (t *tree) read(b *block) bool {
 func (t *tree) hold(b *block, id chain.Hash, tx *chain.Tx) {
 	t.payment(id, tx)
 	b.txs = append(b.txs, id)
-	t.holds[id] = append(t.holds[id], b)
+	t.holds[id] = append(t.holds[id], b.id)
 }
 
 // foundIn returns the blocks that were found during a period.
@@ -127,16 +130,12 @@ func (t *tree) foundIn(s span) []*block {
 	return t.found[after(s.from):max(after(s.from), after(s.to))]
 }
 
-func sortBlocks(list []*block) {
-	slices.SortFunc(list, func(a, b *block) int { return a.id.Compare(b.id) })
-}
-
 // grow sets the parent, height and skip pointer of each block that descends from the genesis block.
 func (t *tree) grow() {
 	for todo := []*block{t.genesis}; len(todo) > 0; {
 		b := todo[len(todo)-1]
 		todo = todo[:len(todo)-1]
-		sortBlocks(b.kids)
+		slices.SortFunc(b.kids, func(a, b *block) int { return a.id.Compare(b.id) })
 		for _, kid := range b.kids {
 			kid.parent, kid.height = b, b.height+1
 			kid.skip = b.at(skipHeight(kid.height))
@@ -207,29 +206,75 @@ func fork(a, b *block) *block {
 	return a
 }
 
-// depth returns the number of confirmations that a payment has on the branch that ends in tip. It returns 0 if the
-// payment is unconfirmed there, and −1 if the branch contains a conflicting payment.
-func (t *tree) depth(tip *block, payment chain.Hash) int64 {
-	if n := t.under(tip, payment); n > 0 {
-		return n
-	}
-	for _, coin := range t.inputs[payment] {
-		for _, rival := range t.spends[coin] {
-			if rival != payment && t.under(tip, rival) > 0 {
-				return -1
+// foundSince yields b and its ancestors, newest first, as long as they were found at the given time or later. b may be
+// nil.
+func (b *block) foundSince(time int64) iter.Seq[*block] {
+	return func(yield func(*block) bool) {
+		for at := b; at != nil && !at.root && at.found >= time; at = at.parent {
+			if !yield(at) {
+				return
 			}
 		}
 	}
-	return 0
 }
 
-func (t *tree) under(tip *block, payment chain.Hash) int64 {
-	for _, b := range t.holds[payment] {
-		if b.known() && tip.has(b) {
-			return int64(tip.height-b.height) + 1
+// Header implements converge.Tree.
+func (t *tree) Header(id chain.Hash) (parent chain.Hash, height uint64, complete, ok bool) {
+	if b := t.blocks[id]; b.known() {
+		return b.header.Prev, b.height, true, true
+	}
+	return chain.Hash{}, 0, false, false
+}
+
+// Ancestor implements converge.Tree.
+func (t *tree) Ancestor(tip chain.Hash, height uint64) (chain.Hash, bool) {
+	return t.blocks[tip].at(height).id, true
+}
+
+// depth returns the depth of a payment on the branch that ends in tip, as converge.OfTx defines it. It returns 0 if tip
+// is nil.
+func (t *tree) depth(tip *block, payment chain.Hash) int64 {
+	if tip == nil {
+		return 0
+	}
+	return converge.OfTx(t, tip.id, converge.Where{Blocks: t.holds[payment], Conflicts: t.conflictsOf(payment)}).N
+}
+
+// conflictsOf returns the confirmed payments, on all branches, that spend the same coin as a payment or as one of its
+// ancestors. All payments must have been indexed.
+func (t *tree) conflictsOf(payment chain.Hash) []converge.Conflict {
+	list, cached := t.conflicts[payment]
+	if cached {
+		return list
+	}
+	for _, coin := range t.inputs[payment] {
+		list = append(list, t.conflictsOf(coin.Tx)...)
+		for _, rival := range t.spends[coin] {
+			for _, b := range t.holds[rival] {
+				if rival != payment {
+					list = append(list, converge.Conflict{Block: b, By: rival})
+				}
+			}
 		}
 	}
-	return 0
+	slices.SortFunc(list, func(a, b converge.Conflict) int { return a.Block.Compare(b.Block) })
+	t.conflicts[payment] = slices.CompactFunc(list, func(a, b converge.Conflict) bool { return a.Block == b.Block })
+	return t.conflicts[payment]
+}
+
+// checkPayment decodes, indexes and checks a payment. It caches the result, because many nodes record the same payment.
+func (t *tree) checkPayment(raw []byte) error {
+	id := chain.SumHash(raw)
+	if err, known := t.checked[id]; known {
+		return err
+	}
+	tx, err := chain.DecodeTx(raw)
+	if err == nil {
+		t.payment(id, tx)
+		_, err = t.check([]chain.NamedTx{chain.Name(tx)})
+	}
+	t.checked[id] = err
+	return err
 }
 
 // byFound compares blocks, to sort them by the time at which they were found, then by height and id.

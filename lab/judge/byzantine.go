@@ -45,7 +45,7 @@ func (j *Judge) turned(e *event) (bool, string) {
 func (j *Judge) neverMined(n *node, s span) bool {
 	for _, r := range j.lab.within(s) {
 		if r.Kind == history.Pay && s.has(r.Time) && r.ID != nil && r.From == n.name && r.Via == n.name {
-			return !slices.ContainsFunc(j.tree.holds[*r.ID], func(b *block) bool { return j.maker(b) == n })
+			return !slices.ContainsFunc(j.tree.holds[*r.ID], func(id chain.Hash) bool { return j.maker(j.tree.blocks[id]) == n })
 		}
 	}
 	return false

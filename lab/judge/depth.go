@@ -3,6 +3,7 @@ package judge
 import (
 	"fmt"
 	"slices"
+	"strings"
 
 	"cairn/chain"
 	"cairn/lab/scenario"
@@ -59,22 +60,12 @@ func (j *Judge) deepOn(n *node, payment chain.Hash, depth int64, s span) []span 
 	return n.when(s, func(tip *block) bool { return reaches(j.tree.depth(tip, payment), depth) })
 }
 
-// depthAt returns the number of confirmations that a payment had on a node at the given time. It returns 0 if the
-// payment was unconfirmed, and −1 if the node had confirmed a conflicting payment.
-func (t *tree) depthAt(n *node, at int64, payment chain.Hash) int64 {
-	tip := n.tipAt(at)
-	if tip == nil {
-		return 0
-	}
-	return t.depth(tip, payment)
-}
-
 // farthest returns the depth of a payment on the node where it was farthest from the required depth, and a sentence that
 // states it. The list of nodes must not be empty.
 func (j *Judge) farthest(name string, required int64, nodes []*node, time int64) (int64, string) {
 	worst, at := int64(0), nodes[0]
 	for i, n := range nodes {
-		if d := j.tree.depthAt(n, time, j.pays[name].id); i == 0 || required > 0 && d < worst || required < 0 && d > worst {
+		if d := j.tree.depth(n.tipAt(time), j.pays[name].id); i == 0 || required > 0 && d < worst || required < 0 && d > worst {
 			worst, at = d, n
 		}
 	}
@@ -96,22 +87,18 @@ func (j *Judge) shallow(name string, depth int64, nodes []*node, s span) (Verdic
 	from := j.since(p.record.Time, last)
 	var after []*block // blocks since the payment, newest first, on the best chain that has the fewest of them
 	for i, n := range nodes {
-		var blocks []*block
-		for b := n.tipAt(s.to); b != nil && b.found >= from && b != j.tree.genesis; b = b.parent {
-			blocks = append(blocks, b)
-		}
+		blocks := slices.Collect(n.tipAt(s.to).foundSince(from))
 		if i == 0 || len(blocks) < len(after) {
 			after = blocks
 		}
 	}
 	worst, why := j.farthest(name, depth, nodes, s.to)
-	side := j.reach(nodes, s)
-	contrary := depth < 0 && worst >= int64(j.plan.Confirmed) && !j.conditionsAt(last).cut // the payment has won against its rival, so no miner was late
+	side := j.sideOf(nodes[0], s)
+	contrary := depth < 0 && worst >= int64(j.plan.Confirmed) && !j.conditionsBefore(last).partitioned() // the payment has won against its rival, so no miner was late
 	depth = max(1, depth)
 	if found := int64(len(after)); found <= depth {
-		power, all := j.power(side, s)
-		v, text := j.luck(found, depth+1, power, all, span{from, max(from+1, s.to)}, why)
-		if j.disturbed(last) != "" {
+		v, text := j.luck(found, depth+1, side, span{from, max(from+1, s.to)}, why)
+		if j.conditionsAt(last).disturbance() != "" {
 			v = Unknown // the odds do not take into account that lost or delayed messages cause stale blocks
 		}
 		return v, text
@@ -134,7 +121,7 @@ func (j *Judge) shallow(name string, depth int64, nodes []*node, s span) (Verdic
 // result is the earlier of these times.
 func (j *Judge) since(from, until int64) int64 {
 	for _, e := range j.done {
-		if (e.ends() || e.Action == scenario.Wipe || e.Action == scenario.Skew) && e.time <= until {
+		if (e.endsFault() || e.Action == scenario.Wipe || e.Action == scenario.Skew) && e.time <= until {
 			from = max(from, e.time)
 		}
 	}
@@ -161,22 +148,6 @@ func (j *Judge) beforeHeal(end int64) int64 {
 	return last
 }
 
-// j.reach(nodes, s) returns all nodes that the given nodes could reach during a period: those on the same side of a
-// partition, or all nodes of the network if no partition lasted for the whole period.
-func (j *Judge) reach(nodes []*node, s span) []*node {
-	for _, c := range j.cuts {
-		if c.from > s.from || c.to < s.to || c.event.Action != scenario.Cut {
-			continue
-		}
-		for _, group := range c.event.Groups {
-			if side := j.pick(group); len(nodes) > 0 && slices.Contains(side, nodes[0]) {
-				return side
-			}
-		}
-	}
-	return j.nodes
-}
-
 // oneConfirmed returns the state in which exactly one of the payments is confirmed on all honest nodes.
 func (j *Judge) oneConfirmed(names []string) *state {
 	confirmedAt := func(time int64) []string {
@@ -199,7 +170,7 @@ func (j *Judge) oneConfirmed(names []string) *state {
 		case 1:
 			return confirmed[0] + " is confirmed on all"
 		default:
-			return join(confirmed, " and ") + " are both confirmed"
+			return strings.Join(confirmed, " and ") + " are both confirmed"
 		}
 	}
 	st.missed = func(s span) (verdict Verdict, detail string) {
@@ -234,5 +205,5 @@ func (j *Judge) neverBoth(c *scenario.Expectation, s span) (Verdict, string) {
 	case 1:
 		return Pass, seen[0] + ", the other never was"
 	}
-	return Fail, join(seen, ", ")
+	return Fail, strings.Join(seen, ", ")
 }

@@ -1,11 +1,9 @@
 package judge
 
 import (
-	"cmp"
 	"fmt"
 	"math"
 	"slices"
-	"sort"
 	"time"
 
 	"cairn/chain"
@@ -13,93 +11,14 @@ import (
 	"cairn/lab/scenario"
 )
 
-// cut is a partition: the period in which some nodes could not reach others, and the event that caused it.
-type cut struct {
-	span
-	event *scenario.Event
-}
-
-// findCuts sets j.cuts to the partitions of the run. A partition that was never healed lasts until the end of the
-// run.
-func (j *Judge) findCuts() {
-	var open []*cut
-	for i := range j.done {
-		switch e := &j.done[i]; e.Action {
-		case scenario.Cut, scenario.Mute:
-			e.cut = &cut{span{e.time, j.end}, &e.Event}
-			j.cuts, open = append(j.cuts, e.cut), append(open, e.cut)
-		case scenario.Heal:
-			open = slices.DeleteFunc(open, func(c *cut) bool {
-				ended := e.Ends(c.event)
-				if ended {
-					c.to = min(j.end, e.time)
-				}
-				return ended
-			})
-			e.whole = len(open) == 0
-		}
-	}
-}
-
-// e.begins() reports whether the event starts a disturbance of the network.
-func (e event) begins() bool {
-	switch e.Action {
-	case scenario.Pay, scenario.Heal, scenario.Start, scenario.Resume, scenario.Power, scenario.HashRate:
-		return false
-	}
-	return true
-}
-
-// e.ends() reports whether the event ends a disturbance of the network.
-func (e event) ends() bool {
-	return e.Action == scenario.Heal || e.Action == scenario.Start || e.Action == scenario.Resume
-}
-
-// j.broken() returns the text of an event whose partition lasted until the end of the run, or "" if there is none.
-func (j *Judge) broken() string {
-	for _, c := range j.cuts {
-		if c.to >= j.end {
-			return c.event.Text
-		}
-	}
-	return ""
-}
-
-// j.disturbed(at) returns the text of an event that may prevent connected nodes from agreeing at the given time,
-// because messages are lost or delayed, or a clock is wrong. It returns "" if there is none.
-func (j *Judge) disturbed(at int64) (open string) {
-	clocks := map[int]string{}
-	for _, e := range j.done {
-		if e.time > at {
-			break
-		}
-		switch e.Action {
-		case scenario.Lose, scenario.Slow:
-			open = e.Text
-		case scenario.Heal:
-			if len(e.Groups) == 0 {
-				open = ""
-			}
-		case scenario.Skew:
-			if clocks[e.Nodes[0]] = e.Text; e.By == 0 {
-				delete(clocks, e.Nodes[0])
-			}
-		}
-	}
-	for i := range j.nodes {
-		open = cmp.Or(open, clocks[i])
-	}
-	return open
-}
-
 // faults checks for every planned fault whether the histories show an effect. If a fault had no effect, the scenario
 // proves nothing.
 func (j *Judge) faults() []Check {
 	var checks []Check
 	seen := map[int]int{}         // for each line number in the scenario, the index of its check; an event that is repeated has only one check
 	left := map[string][]*event{} // events that the lab executed, by text; each is removed when it is matched with a planned event
-	for i := range j.done {
-		left[j.done[i].Text] = append(left[j.done[i].Text], &j.done[i])
+	for _, e := range j.done {
+		left[e.Text] = append(left[e.Text], e)
 	}
 	for i := range j.plan.Events {
 		planned := &j.plan.Events[i]
@@ -173,7 +92,7 @@ func (j *Judge) proof(planned *scenario.Event) func(*event) (bool, string) {
 // j.parted(e) reports whether a partition was effective: before the heal, no node knew a block that was found on the
 // other side.
 func (j *Judge) parted(e *event) (bool, string) {
-	made, during := 0, e.cut.span
+	made, during := 0, e.fault.intact()
 	for _, way := range j.ways(&e.Event) {
 		finders := j.finders(way.from, span{during.from + 1, during.to}) // ignore blocks from the first millisecond, which may have crossed the partition
 		made += len(finders)
@@ -214,51 +133,29 @@ func setOf(nodes []*node) map[*node]bool {
 type way struct{ from, to []*node }
 
 // ways returns the directions in which a partition blocks messages. It omits those in which other nodes may relay
-// blocks around the partition.
-func (j *Judge) ways(e *scenario.Event) []way {
+// blocks around the partition. Byzantine nodes on neither side of a cut, as in an eclipse attack, may relay only the
+// blocks of its first side.
+func (j *Judge) ways(e *scenario.Event) (list []way) {
+	sides := e.Groups
 	if e.Action == scenario.Mute {
-		var reached []*node // nodes that still receive the blocks of the muted nodes, and may relay them
-		for i, n := range j.nodes {
-			if !slices.Contains(e.Nodes, i) && !slices.Contains(e.Others, i) {
-				reached = append(reached, n)
-			}
-		}
-		if len(reached) > 0 {
-			return nil
-		}
-		return []way{{j.pick(e.Nodes), j.pick(e.Others)}}
+		sides = [][]int{e.Nodes, e.Others}
 	}
-	named := slices.Concat(e.Groups...)
-	if len(named) < len(j.nodes) {
-		return j.around(e, named)
+	named := setOf(j.pick(slices.Concat(sides...)))
+	relays := slices.DeleteFunc(slices.Clone(j.nodes), func(n *node) bool { return named[n] })
+	switch {
+	case e.Action == scenario.Mute && len(relays) == 0:
+		return []way{{j.pick(sides[0]), j.pick(sides[1])}}
+	case e.Action == scenario.Mute || slices.ContainsFunc(relays, func(n *node) bool { return n.honest }):
+		return nil
+	case len(relays) > 0:
+		return []way{{j.pick(sides[1]), j.pick(sides[0])}}
 	}
-	var list []way
-	for a, from := range e.Groups {
-		for b, to := range e.Groups {
+	for a, from := range sides {
+		for b, to := range sides {
 			if a != b {
 				list = append(list, way{j.pick(from), j.pick(to)})
 			}
 		}
-	}
-	return list
-}
-
-// j.around(e, named) returns the blocked direction of a partition that leaves some nodes on neither side, such as the
-// Byzantine nodes in an eclipse attack. If one of these nodes is honest, it relays blocks between the sides. In that
-// case, the partition cannot be checked, and the result is nil.
-func (j *Judge) around(e *scenario.Event, named []int) []way {
-	for i, n := range j.nodes {
-		if !slices.Contains(named, i) && n.honest {
-			return nil
-		}
-	}
-	return []way{{j.pick(e.Groups[1]), j.pick(e.Groups[0])}}
-}
-
-func (j *Judge) pick(of []int) []*node {
-	list := make([]*node, len(of))
-	for i, n := range of {
-		list[i] = j.nodes[n]
 	}
 	return list
 }
@@ -291,12 +188,12 @@ func (j *Judge) lived(e *event) (bool, string) {
 			}
 			continue
 		}
-		d, ended := begunAt(n.down, e.time)
+		d, ended := n.process.begunAt(e.time, stopped)
 		if !ended {
 			return false, fmt.Sprintf("%s was not running", n.name)
 		}
 		if r := n.wrote(span{d.from + settleMS/10, d.to}); r != nil {
-			return false, fmt.Sprintf("%s kept running and recorded %q %s later", n.name, r.Kind, j.seconds(r.Time-e.time+j.zero))
+			return false, fmt.Sprintf("%s kept running and recorded %q %s later", n.name, r.Kind, roundSeconds(r.Time-e.time))
 		}
 	}
 	return true, "the histories have the expected gap"
@@ -324,9 +221,9 @@ func (n *node) wrote(s span) *history.Entry {
 func (j *Judge) stoodStill(e *event) (bool, string) {
 	for _, i := range e.Nodes {
 		n := j.nodes[i]
-		s, paused := begunAt(n.still, e.time)
-		if !paused {
-			return false, fmt.Sprintf("%s was already paused", n.name)
+		s, begun := n.process.begunAt(e.time, paused)
+		if !begun {
+			return false, fmt.Sprintf("%s was already paused or stopped", n.name)
 		}
 		s.to = min(s.to, j.end)
 		if r := n.wrote(span{s.from + settleMS/10, s.to}); r != nil {
@@ -352,13 +249,10 @@ func (j *Judge) emptied(e *event) (bool, string) {
 	return true, "restarted from the genesis block"
 }
 
-// lossEvery is the interval in milliseconds at which a node records how many messages were lost.
-const lossEvery = 1000
-
 // j.lost(e) reports whether messages were lost at about the rate that the event requested.
 func (j *Judge) lost(e *event) (bool, string) {
 	var got, dropped int64
-	meanwhile := j.losing(e)
+	meanwhile := span{e.time + 1, e.fault.intact().to + 1} // each record counts the messages since the previous one
 	for _, i := range e.Others {
 		for _, r := range j.nodes[i].within(meanwhile) {
 			if r.Kind == history.Link && meanwhile.has(r.Time) {
@@ -377,25 +271,10 @@ func (j *Judge) lost(e *event) (bool, string) {
 	return dropped > 0, fmt.Sprintf("%d of %d messages were lost", dropped, all)
 }
 
-// j.losing(e) returns the period in which only the event e determines how many messages are lost. It ends with the
-// next heal, or with the next event that changes the loss rate of one of the same nodes.
-func (j *Judge) losing(e *event) span {
-	after := sort.Search(len(j.done), func(i int) bool { return j.done[i].time > e.time+lossEvery })
-	for i := after; i < len(j.done); i++ {
-		next := &j.done[i]
-		again := (next.Action == scenario.Lose || next.Action == scenario.Mute) &&
-			slices.ContainsFunc(next.Others, func(n int) bool { return slices.Contains(e.Others, n) })
-		if next.Action == scenario.Heal || again {
-			return span{e.time + 1, next.time + 1} // include the record after the period, because each record counts the messages since the previous one
-		}
-	}
-	return span{e.time + 1, j.end + 1}
-}
-
 // j.skewed(e) reports whether a node's clock was set as requested.
 func (j *Judge) skewed(e *event) (bool, string) {
 	n := j.nodes[e.Nodes[0]]
-	if e.By == n.clockBefore(e) {
+	if e.By == n.clock.at(e.time-1) {
 		return false, fmt.Sprintf("the clock of %s was already %s", n.name, clockWords(e.By))
 	}
 	for _, r := range n.within(span{e.time - settleMS, math.MaxInt64}) {
@@ -411,15 +290,6 @@ func clockWords(by time.Duration) string {
 		return "right"
 	}
 	return fmt.Sprintf("%v off", by)
-}
-
-// clockBefore returns the node's clock offset before the event e.
-func (n *node) clockBefore(e *event) time.Duration {
-	i := sort.Search(len(n.skews), func(i int) bool { return n.skews[i].time >= e.time })
-	if i == 0 {
-		return 0
-	}
-	return n.skews[i-1].By
 }
 
 // j.slowed(e) reports whether the lab measured the requested delay on at least one of the affected links.

@@ -6,6 +6,7 @@ import (
 	"math"
 	"slices"
 	"sort"
+	"strings"
 
 	"cairn/lab/history"
 	"cairn/lab/scenario"
@@ -113,7 +114,7 @@ func (j *Judge) finalStays() Check {
 	traitors, finals := j.traitors(), 0
 	for _, n := range j.honest(nil) {
 		finals += len(n.finals)
-		if text := j.leftFinal(n, span{0, math.MaxInt64}); text != "" {
+		if text := j.leftFinal(n, always); text != "" {
 			return result(ruleFinal, 0, Fail, "%s", text)
 		}
 		r := n.first(func(r *history.Record) bool { return r.Kind == history.Convicted && !slices.Contains(traitors, r.Who) })
@@ -130,7 +131,7 @@ func (j *Judge) finalStays() Check {
 	case j.tooFewTraitors() != "":
 		return result(ruleFinal, 0, Fail, "%s, although %s", conflict, j.tooFewTraitors())
 	}
-	return result(ruleFinal, 0, Pass, "no node undid its own final blocks, but more than a third of the validators were traitors (%s): %s", join(traitors, " "), conflict)
+	return result(ruleFinal, 0, Pass, "no node undid its own final blocks, but more than a third of the validators were traitors (%s): %s", strings.Join(traitors, " "), conflict)
 }
 
 // noFinalUndone checks that no honest node undid a final block during a period. A conflict counts too, because one of
@@ -201,7 +202,7 @@ func (j *Judge) convicted(traitor *node) *state {
 // finalSince returns the time at which a payment became final on a node, or math.MaxInt64.
 func (j *Judge) finalSince(n *node, p *payment) int64 {
 	for _, f := range n.finals {
-		if f.time >= p.record.Time-settleMS && j.tree.under(f.at, p.id) > 0 {
+		if f.time >= p.record.Time-settleMS && j.tree.depth(f.at, p.id) > 0 {
 			return f.time
 		}
 	}
@@ -249,7 +250,7 @@ func (j *Judge) isFinal(c *scenario.Expectation) *state {
 
 // hasQuorum reports whether a node may have been able to reach a quorum of validators during a period.
 func (j *Judge) hasQuorum(n *node, s span) bool {
-	side, votes := j.reach([]*node{n}, s), 0
+	side, votes := j.sideOf(n, s), 0
 	for _, v := range j.pick(j.plan.Validators) {
 		if !v.gone(s.from) && (!v.honest || slices.Contains(side, v)) {
 			votes++
@@ -268,7 +269,7 @@ func (j *Judge) overdue(name string, nodes []*node, s span, why string) (Verdict
 	}
 	needed, last := int64(finalEpochs), j.beforeHeal(s.to)
 	absent := func(v *node) bool { return !v.honest || !v.runs(last) }
-	if j.disturbed(last) != "" || j.conditionsAt(last).cut || slices.ContainsFunc(j.pick(j.plan.Validators), absent) {
+	if j.conditionsAt(last).disturbance() != "" || j.conditionsBefore(last).partitioned() || slices.ContainsFunc(j.pick(j.plan.Validators), absent) {
 		needed = luckyEpochs
 	}
 	if epochs := (s.to - j.since(held[len(held)-1].from, last)) / j.plan.Checkpoints.Epoch.Milliseconds(); epochs < needed {

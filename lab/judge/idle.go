@@ -63,55 +63,12 @@ func (j *Judge) refusals() (list []IdleEvent) {
 
 // needless returns the executed events that asked for a state in which the network already was.
 func (j *Judge) needless() (list []IdleEvent) {
-	faults, percent, byzantine, power := false, int64(100), map[int]bool{}, map[int]int64{}
-	for i, n := range j.nodes {
-		power[i] = n.power
-	}
 	for _, e := range j.done {
-		why := ""
-		switch e.Action {
-		case scenario.Cut, scenario.Mute, scenario.Lose, scenario.Slow:
-			faults = true
-		case scenario.Heal:
-			if !faults {
-				why = "there was nothing to heal"
-			}
-			faults = faults && len(e.Groups) > 0
-		case scenario.Resume:
-			if !slices.ContainsFunc(j.pick(e.Nodes), func(n *node) bool { return n.resumed(e.time) }) {
-				why = "none of these nodes was paused"
-			}
-		case scenario.Power:
-			if power[e.Nodes[0]] == e.Share {
-				why = "the node already had this share"
-			}
-			power[e.Nodes[0]] = e.Share
-		case scenario.HashRate:
-			if percent == e.Percent {
-				why = "the hash rate already had this value"
-			}
-			percent = e.Percent
-		case scenario.Stop, scenario.Kill, scenario.Wipe: // a node starts honest
-			for _, n := range e.Nodes {
-				delete(byzantine, n)
-			}
-		case scenario.Turn:
-			if e.Behaviour == scenario.Honest && !byzantine[e.Nodes[0]] {
-				why = "the node was already honest"
-			}
-			byzantine[e.Nodes[0]] = e.Behaviour != scenario.Honest
-		}
-		if why != "" {
-			list = append(list, IdleEvent{Event: e.Text, At: e.time - j.zero, Why: why})
+		if e.idle != "" {
+			list = append(list, IdleEvent{Event: e.Text, At: e.time - j.zero, Why: e.idle})
 		}
 	}
 	return list
-}
-
-// resumed reports whether a pause of the node ended at the given time.
-func (n *node) resumed(at int64) bool {
-	s, paused := latest(n.still, at)
-	return paused && s.to == at
 }
 
 // omitted returns the planned events without a Check that the lab did not execute.
@@ -120,8 +77,8 @@ func (j *Judge) omitted() (list []IdleEvent) {
 		return nil
 	}
 	left := map[string]int{} // executed events that have not been matched with a planned one, by text
-	for i := range j.done {
-		left[j.done[i].Text]++
+	for _, e := range j.done {
+		left[e.Text]++
 	}
 	for i := range j.plan.Events {
 		e := &j.plan.Events[i]

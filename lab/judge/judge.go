@@ -31,24 +31,15 @@ type Judge struct {
 	// interrupted, claims that were still open have the verdict Unknown.
 	Now int64
 
-	lab     records // the lab's history; without it, only the rules are checked, but no faults or expectations
-	nodes   []*node
+	lab     records               // the lab's history; without it, only the rules are checked, but no faults or expectations
 	wallets map[chain.Address]int // index in nodes of the node that owns each address
-	links   [][2]int              // pairs of indexes in nodes; nil if every node is linked to all others
 	tree    *tree
 	plan    *scenario.Scenario
 	seed    uint64
-	zero    int64             // start of the scenario in Unix milliseconds
-	end     int64             // time in Unix milliseconds up to which the run is judged: the last record or, while the run is in progress, Now
-	last    int64             // planned end of the scenario in Unix milliseconds, or the field end if that is later
-	stopped bool              // whether the run is over although the lab did not record its end, for example because it was interrupted
-	ahead   []*scenario.Event // planned events that have not happened yet
-	done    []event           // events that the lab executed, in order
-	cuts    []*cut
 	pays    map[string]*payment
-	checked map[chain.Hash]error // for each payment that was checked, by id, the error that the check returned
-	delayed int64                // cached result of the method delay; 0 until the first call
-	paced   pace                 // cached result of the method pace
+	pace    pace
+	progress
+	timeline
 }
 
 // Block describes a block that a simulator has already validated.
@@ -56,15 +47,7 @@ type Block struct {
 	Header chain.Header
 	Miner  chain.Address     // address that the coinbase pays
 	State  chain.State       // chain state after the block
-	Txs    []chain.CheckedTx // can omit payments that no claim names, unless they spend the same coin as a named payment
-}
-
-// event is an event that the lab executed. time is the Unix time in milliseconds from which it was in effect.
-type event struct {
-	scenario.Event
-	time  int64
-	cut   *cut // partition that the event started; nil for other events
-	whole bool // whether the event is a heal that left no partition
+	Txs    []chain.CheckedTx // can omit payments that spend no coin of a payment with a name
 }
 
 // payment is a payment that the lab submitted to a node.
@@ -83,7 +66,7 @@ func (j *Judge) Lab(r io.Reader) error {
 
 // Node reads the history of the node with the given name.
 func (j *Judge) Node(name string, r io.Reader) error {
-	n := &node{name: name, honest: true, power: 1}
+	n := newNode(name, nil)
 	j.nodes = append(j.nodes, n)
 	err := history.Read(r, func(r *history.Record) error {
 		n.list = append(n.list, history.Entry{Time: r.Time, Record: r})
@@ -100,7 +83,7 @@ func (j *Judge) AddLab(lines []history.Entry) { j.lab.list = append(j.lab.list, 
 
 // AddNode is like Node, for records that are already in memory.
 func (j *Judge) AddNode(name string, lines []history.Entry) {
-	j.nodes = append(j.nodes, &node{name: name, honest: true, power: 1, records: records{list: lines}})
+	j.nodes = append(j.nodes, newNode(name, lines))
 }
 
 // ErrEmpty is returned if the histories contain nothing to judge.
@@ -111,11 +94,13 @@ func (j *Judge) Report() (*Report, error) {
 	if err := j.prepare(); err != nil {
 		return nil, err
 	}
+	supply := j.tree.replay()
+	j.pace = j.measurePace()
 	r := &Report{Verdict: Pass, Seed: j.seed, from: j}
-	if j.goesOn() && !j.stopped {
+	if j.goesOn() && !j.interrupted {
 		r.Verdict = Open
 	}
-	for _, c := range j.rules() {
+	for _, c := range j.rules(supply) {
 		r.add(c, ruleMeanings[c.Name])
 	}
 	if j.plan != nil {
@@ -132,8 +117,8 @@ func (j *Judge) Report() (*Report, error) {
 }
 
 // Claims evaluates only the claims of the scenario. This takes much less time and memory than a complete report. The
-// field Block must be set. The histories need not contain the encoded blocks, nor records of payments that no claim
-// names.
+// field Block must be set. The histories need not contain the encoded blocks, nor records of payments other than
+// those that a claim names and their ancestors.
 func (j *Judge) Claims() ([]Check, error) {
 	if err := j.prepare(); err != nil {
 		return nil, err
@@ -141,10 +126,11 @@ func (j *Judge) Claims() ([]Check, error) {
 	for _, n := range j.nodes {
 		for _, r := range n.list {
 			if r.Kind == history.Pool && len(r.Raw) > 0 {
-				_ = j.payment(r.Raw) // index the payment, even if no block contains it
+				_ = j.tree.checkPayment(r.Raw) // index the payment, even if no block contains it
 			}
 		}
 	}
+	j.pace = j.measurePace()
 	r := &Report{from: j, Checks: []Check{}}
 	r.addClaims()
 	return r.Checks, nil
@@ -214,8 +200,8 @@ func (j *Judge) readLab() error {
 	if j.end == 0 {
 		return ErrEmpty
 	}
-	j.pays, j.checked = map[string]*payment{}, map[chain.Hash]error{}
-	read := map[string]scenario.Event{} // parsed events by text, cached because many events are repeated
+	j.pays = map[string]*payment{}
+	read := map[string]event{} // parsed events by text, cached because many events are repeated
 	ended := false
 	for _, r := range j.lab.list {
 		switch r.Kind {
@@ -241,12 +227,17 @@ func (j *Judge) readLab() error {
 			}
 		}
 	}
-	slices.SortStableFunc(j.done, func(a, b event) int { return cmp.Compare(a.time, b.time) })
-	if j.last = j.end; !ended {
+	slices.SortStableFunc(j.done, func(a, b *event) int { return cmp.Compare(a.time, b.time) })
+	j.last = j.end
+	if !ended {
 		j.lookAhead()
 	}
-	j.lifetimes()
-	j.findCuts()
+	for i, n := range j.nodes {
+		if j.plan != nil && j.plan.Nodes[i].Absent {
+			n.process = newSteps(stopped)
+		}
+	}
+	j.build(span{j.zero, j.end})
 	return nil
 }
 
@@ -254,7 +245,8 @@ func (j *Judge) readLab() error {
 // j.nodes in the order of that list, and adds the nodes that have no history.
 func (j *Judge) describe(r history.Entry) error {
 	j.seed = r.Seed
-	if j.plan = j.Plan; j.plan == nil && r.Scenario != "" {
+	j.plan = j.Plan
+	if j.plan == nil && r.Scenario != "" {
 		plan, err := scenario.Parse(r.Scenario)
 		if err != nil {
 			return fmt.Errorf("cannot parse the lab's scenario: %w", err)
@@ -270,13 +262,13 @@ func (j *Judge) describe(r history.Entry) error {
 	for i, p := range r.Nodes {
 		n := wrote[p.Name]
 		if n == nil {
-			n = &node{name: p.Name, honest: true}
+			n = newNode(p.Name, nil)
 		}
 		address, err := j.tree.params.ParseAddress(p.Address)
 		if err != nil {
 			return fmt.Errorf("address of %s: %w", p.Name, err)
 		}
-		n.address, n.power = address, p.Power
+		n.address, n.nodeConditions = address, newNodeConditions(p.Power)
 		if _, shared := j.wallets[address]; !shared && address != (chain.Address{}) {
 			j.wallets[address] = i
 		}
@@ -291,7 +283,8 @@ func (j *Judge) describe(r history.Entry) error {
 
 // readLinks sets j.links to the recorded links or, for histories up to version 0.3.0, to those of the scenario.
 func (j *Judge) readLinks(recorded [][2]int) error {
-	if j.links = recorded; len(recorded) == 0 && j.plan != nil {
+	j.links = recorded
+	if len(recorded) == 0 && j.plan != nil {
 		j.links = j.plan.FixedLinks()
 	}
 	for _, link := range j.links {
@@ -302,19 +295,18 @@ func (j *Judge) readLinks(recorded [][2]int) error {
 	return nil
 }
 
-func (j *Judge) did(r history.Entry, read map[string]scenario.Event) error {
+func (j *Judge) did(r history.Entry, read map[string]event) error {
 	e, known := read[r.Text]
 	if !known {
-		var err error
-		if e, err = scenario.Command(j.names(), r.Text); err != nil {
+		parsed, err := scenario.Command(j.names(), r.Text)
+		if err != nil {
 			return fmt.Errorf("cannot parse the lab's event %q: %w", r.Text, err)
 		}
+		e = event{Event: parsed, links: newLinkSet(&parsed, len(j.nodes))}
 		read[r.Text] = e
 	}
-	j.done = append(j.done, event{Event: e, time: r.Time})
-	if e.Action == scenario.Turn && e.Behaviour != scenario.Honest {
-		j.nodes[e.Nodes[0]].honest = false
-	}
+	e.time = r.Time
+	j.done = append(j.done, &e)
 	return nil
 }
 
@@ -344,42 +336,6 @@ func namesOf(nodes []*node) []string {
 	return names
 }
 
-// lifetimes applies the lab's events to the nodes' data, such as the periods in which each node was down (see the
-// method told).
-func (j *Judge) lifetimes() {
-	for i, n := range j.nodes {
-		if j.plan != nil && j.plan.Nodes[i].Absent {
-			n.down = begin(n.down, 0)
-		}
-	}
-	for k := range j.done {
-		for _, i := range j.done[k].Nodes {
-			j.nodes[i].told(&j.done[k])
-		}
-	}
-}
-
-// n.told(e) updates the node's data after an event that affected it: the periods in which it was down or paused, and
-// the lists of wipes and of changes to its hash rate and clock.
-func (n *node) told(e *event) {
-	switch e.Action {
-	case scenario.Stop, scenario.Kill:
-		n.down, n.still = begin(n.down, e.time), end(n.still, e.time)
-	case scenario.Start:
-		n.down = end(n.down, e.time)
-	case scenario.Pause:
-		n.still = begin(n.still, e.time)
-	case scenario.Resume:
-		n.still = end(n.still, e.time)
-	case scenario.Wipe:
-		n.still, n.wiped = end(n.still, e.time), append(n.wiped, e.time)
-	case scenario.Power:
-		n.powers = append(n.powers, e)
-	case scenario.Skew:
-		n.skews = append(n.skews, e)
-	}
-}
-
 // j.honest(of) returns the nodes that were never Byzantine. If the argument is not nil, it returns only nodes whose
 // indexes are in the argument.
 func (j *Judge) honest(of []int) []*node {
@@ -403,12 +359,6 @@ func (j *Judge) interval() int64 {
 	}
 	return max(1, j.tree.params.Spacing*1000)
 }
-
-// j.at(d) converts a time relative to the start of the scenario to Unix milliseconds.
-func (j *Judge) at(d time.Duration) int64 { return j.zero + d.Milliseconds() }
-
-// seconds converts a time in Unix milliseconds to text: the seconds since the start of the scenario.
-func (j *Judge) seconds(t int64) string { return roundSeconds(t - j.zero) }
 
 // roundSeconds formats a number of milliseconds, rounded to tenths of a second.
 func roundSeconds(ms int64) string {

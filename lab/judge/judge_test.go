@@ -116,7 +116,7 @@ func TestNodeScoresReflectUptimeAndReversedPayments(t *testing.T) {
 	w.follow("ann", 21_000, next)
 	w.write("ann", 22_000, history.Record{Kind: history.Peer, Who: "peer of ben", Is: history.Banned})
 	r, _ := w.judge(40_000)
-	want := []Score{{Name: "ann", Power: 285, Found: 2, Blocks: 1, Undone: 1, EverUndone: 1}, {Name: "ben", Power: 571, Found: 3, Blocks: 3, Banned: 1}, {Name: "cat", Power: 142, Found: 1, Blocks: 1}}
+	want := []Score{{Name: "ann", Power: 296, Found: 2, Blocks: 1, Undone: 1, EverUndone: 1}, {Name: "ben", Power: 518, Found: 3, Blocks: 3, Banned: 1}, {Name: "cat", Power: 185, Found: 1, Blocks: 1}}
 	if !slices.Equal(r.Scores, want) {
 		t.Errorf("scores %+v, want %+v", r.Scores, want)
 	}

@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"math/bits"
 	"slices"
-	"time"
 
 	"cairn/lab/scenario"
 )
@@ -18,64 +17,12 @@ const (
 	backlogShare = 100 // one more block is allowed for each of this many blocks that a node lacks when a period begins
 )
 
-// conditions describes the faults during a period in which none of them changes.
-type conditions struct {
-	span
-	loss   int64         // highest percentage of lost messages on a link; partial heals are ignored
-	slowed time.Duration // upper bound of the delay that was added to a link
-	skewed bool          // whether the clock of a node is wrong
-	cut    bool          // whether a partition is in effect
-}
-
-// lossy reports whether some messages are lost, but all nodes can still reach each other.
-func (c *conditions) lossy() bool { return c.loss > 0 && c.loss < 100 && !c.cut }
-
-// periods divides the run at each event that begins or ends a fault.
-func (j *Judge) periods() []conditions {
-	list := []conditions{{span: span{j.zero, j.end}}}
-	wrong := map[int]bool{} // nodes whose clock is wrong
-	for _, e := range j.done {
-		if !e.begins() && !e.ends() {
-			continue
-		}
-		c := list[len(list)-1]
-		list[len(list)-1].to, c.from = e.time, e.time
-		switch {
-		case e.Action == scenario.Lose && len(e.Nodes) == len(j.nodes) && len(e.Others) == len(j.nodes):
-			c.loss = e.Percent
-		case e.Action == scenario.Lose:
-			c.loss = max(c.loss, e.Percent)
-		case e.Action == scenario.Slow:
-			c.slowed += e.By
-		case e.Action == scenario.Heal && len(e.Groups) == 0:
-			c.loss, c.slowed = 0, 0
-		case e.Action == scenario.Skew:
-			if wrong[e.Nodes[0]] = true; e.By == 0 {
-				delete(wrong, e.Nodes[0])
-			}
-		}
-		c.skewed = len(wrong) > 0
-		c.cut = slices.ContainsFunc(j.cuts, func(cut *cut) bool { return cut.has(e.time) })
-		list = append(list, c)
-	}
-	return list
-}
-
-// conditionsAt returns the faults that were in effect just before the given time.
-func (j *Judge) conditionsAt(time int64) *conditions {
-	list := j.periods()
-	for len(list) > 1 && list[len(list)-1].from >= time {
-		list = list[:len(list)-1]
-	}
-	return &list[len(list)-1]
-}
-
 // live checks that the chain that honest nodes share kept growing while messages were lost. It returns false if the
 // run has no such period.
 func (j *Judge) live() (Check, bool) {
 	var worst finding
 	var longest int64
-	for _, c := range j.periods() {
+	for _, c := range j.periods {
 		if !c.lossy() {
 			continue
 		}
@@ -169,11 +116,11 @@ func (j *Judge) excuse(c *conditions) string {
 	if j.plan != nil {
 		links, shape = j.plan.Links, j.plan.Topology
 	}
-	roundTrip := max(2*(max(links.Delay+links.Jitter, links.Most)+c.slowed).Milliseconds(), 100)
-	kept := 100 - c.loss
+	roundTrip := max(2*(max(links.Delay+links.Jitter, links.Most)+c.addedDelay()).Milliseconds(), 100)
+	kept := 100 - c.highestLoss()
 	crossing := diameter(shape, len(j.nodes)) * roundTrip * 100 * 100 / max(kept*kept, 1) // both a request and its answer must get through
 	switch {
-	case c.skewed:
+	case len(c.skews) > 0:
 		return "a clock is wrong"
 	case len(j.honest(nil)) < len(j.nodes):
 		return "a node is Byzantine"
@@ -181,10 +128,10 @@ func (j *Judge) excuse(c *conditions) string {
 		return "a node that is not running may lengthen or break the paths between the others"
 	case links.Rate > 0 || links.Delays != scenario.Constant && links.Delays != scenario.Uniform:
 		return "the delay of these links has no upper bound"
-	case c.loss > heaviestLoss:
+	case c.highestLoss() > heaviestLoss:
 		return fmt.Sprintf("more than %d%% of the messages are lost", heaviestLoss)
-	case 2*crossing > j.fastest():
-		return fmt.Sprintf("with %d%% loss, a block needs about %s to reach all nodes, which is more than half the block interval", c.loss, j.seconds(j.zero+crossing))
+	case 2*crossing > j.pace.fastest:
+		return fmt.Sprintf("with %d%% loss, a block needs about %s to reach all nodes, which is more than half the block interval", c.highestLoss(), roundSeconds(crossing))
 	}
 	return ""
 }

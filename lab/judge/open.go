@@ -2,6 +2,7 @@ package judge
 
 import (
 	"slices"
+	"time"
 
 	"cairn/lab/scenario"
 )
@@ -9,9 +10,23 @@ import (
 // While a run is in progress, a check has the verdict Open until its result is final. Events that a user might still
 // trigger by hand are not taken into account.
 
-// j.goesOn() reports whether the histories end before the scenario does, because the run is still in progress or was
-// interrupted.
-func (j *Judge) goesOn() bool { return j.last > j.end }
+// progress says how far a run has got. Times are in Unix milliseconds.
+type progress struct {
+	zero        int64             // start of the scenario
+	end         int64             // time up to which the run is judged: the last record or, while the run is in progress, Judge.Now
+	last        int64             // planned end of the scenario, or end if that is later
+	interrupted bool              // whether the run is over although the lab did not record its end
+	ahead       []*scenario.Event // planned events that have not happened yet
+}
+
+// goesOn reports whether the histories end before the scenario does: the run is in progress, or was interrupted.
+func (p *progress) goesOn() bool { return p.last > p.end }
+
+// at converts a time relative to the start of the scenario to Unix milliseconds.
+func (p *progress) at(d time.Duration) int64 { return p.zero + d.Milliseconds() }
+
+// seconds formats a time in Unix milliseconds as the seconds since the start of the scenario.
+func (p *progress) seconds(t int64) string { return roundSeconds(t - p.zero) }
 
 // lateMS is the maximum time, in milliseconds, between the planned time of an event and its execution by the lab.
 const lateMS = 1000
@@ -19,11 +34,11 @@ const lateMS = 1000
 // lookAhead sets j.ahead to the planned events that have not happened yet. It also marks the nodes that these events
 // will start or resume, and those that they will make Byzantine.
 func (j *Judge) lookAhead() {
-	j.stopped = j.Now == 0
-	if j.plan == nil || j.stopped && len(j.plan.Claims) == 0 {
+	j.interrupted = j.Now == 0
+	if j.plan == nil || j.interrupted && len(j.plan.Claims) == 0 {
 		return
 	}
-	if !j.stopped {
+	if !j.interrupted {
 		j.end = j.Now
 	}
 	j.last = max(j.end, j.at(j.plan.Until))
@@ -46,10 +61,10 @@ func (j *Judge) lookAhead() {
 
 // j.planned(of...) returns the times of those planned events that have not happened yet and have one of the given
 // actions.
-func (j *Judge) planned(of ...scenario.Action) (times []int64) {
-	for _, e := range j.ahead {
+func (p *progress) planned(of ...scenario.Action) (times []int64) {
+	for _, e := range p.ahead {
 		if slices.Contains(of, e.Action) {
-			times = append(times, j.at(e.At))
+			times = append(times, p.at(e.At))
 		}
 	}
 	return times
@@ -73,33 +88,25 @@ func (j *Judge) final(c *scenario.Expectation, s span, v Verdict) Verdict {
 func (j *Judge) provisional(rules []Check) []Check {
 	for i := range rules {
 		c := &rules[i]
-		if j.goesOn() && !j.stopped && (c.Verdict != Fail || c.Name == ruleUndone || c.Name == ruleConverge) {
+		if j.goesOn() && !j.interrupted && (c.Verdict != Fail || c.Name == ruleUndone || c.Name == ruleConverge) {
 			c.Verdict = Open
 		}
 	}
 	return rules
 }
 
-// j.lasts(e, proven) reports whether the rest of the run can still change the verdict on an event. proven states
-// whether the histories so far prove that the event had an effect.
+// lasts reports whether the rest of the run can still change the verdict on an event. proven states whether the
+// histories so far prove that the event had an effect.
 func (j *Judge) lasts(e *event, proven bool) bool {
-	later := func(is func(*event) bool) bool {
-		return slices.ContainsFunc(j.done, func(next event) bool { return next.time > e.time && is(&next) })
-	}
 	switch e.Action {
-	case scenario.Cut, scenario.Mute:
-		return e.cut.to >= j.end
-	case scenario.Stop, scenario.Kill:
-		return slices.ContainsFunc(j.pick(e.Nodes), func(n *node) bool { return ongoing(n.down) })
-	case scenario.Pause:
-		return slices.ContainsFunc(j.pick(e.Nodes), func(n *node) bool { return ongoing(n.still) })
-	case scenario.Lose:
-		return j.losing(e).to > j.end
+	case scenario.Cut, scenario.Mute, scenario.Lose:
+		return e.fault.intact().to >= j.end
 	case scenario.Slow:
-		return !proven && !later(func(next *event) bool { return next.Action == scenario.Heal })
+		return !proven && e.fault.to >= j.end
+	case scenario.Stop, scenario.Kill, scenario.Pause:
+		return slices.ContainsFunc(j.pick(e.Nodes), func(n *node) bool { return n.halted(j.end) })
 	case scenario.Turn:
-		again := later(func(next *event) bool { return next.Action == scenario.Turn && next.Nodes[0] == e.Nodes[0] })
-		return !again && (!proven || e.Behaviour == scenario.Eclipsing)
+		return j.nodes[e.Nodes[0]].behaviour.last().from <= e.time && (!proven || e.Behaviour == scenario.Eclipsing)
 	}
 	return !proven && j.end < e.time+6*settleMS
 }

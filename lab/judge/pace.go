@@ -5,53 +5,95 @@ import (
 	"slices"
 
 	"cairn/chain"
-	"cairn/lab/scenario"
+	"cairn/converge"
 )
 
-// pace is the range of the expected time between two blocks during a run, in milliseconds.
-type pace struct{ fastest, slowest int64 }
-
-// slowest returns the longest expected time between two blocks, for deadlines and for the odds of too few blocks.
-func (j *Judge) slowest() int64 { return j.pace().slowest }
-
-// fastest returns the shortest expected time between two blocks, for the odds that blocks compete.
-func (j *Judge) fastest() int64 { return j.pace().fastest }
-
-// pace returns the scenario's block interval, unless the hash rate changes or the scenario sets a half-life. The
-// difficulty can then be far from the hash rate, so pace compares them after each block and each change.
-func (j *Judge) pace() pace {
-	if j.paced != (pace{}) {
-		return j.paced
-	}
-	j.paced = pace{j.interval(), j.interval()}
-	changes := slices.DeleteFunc(slices.Clone(j.done), func(e event) bool { return e.Action != scenario.HashRate })
-	if len(changes) == 0 && (j.plan == nil || j.plan.HalfLife == 0) {
-		return j.paced
-	}
-	last, percent := j.tree.genesis, int64(100)
-	for blocks := j.tree.found; len(blocks)+len(changes) > 0; {
-		if len(changes) > 0 && (len(blocks) == 0 || changes[0].time < blocks[0].found) {
-			percent, changes = changes[0].Percent, changes[1:]
-		} else {
-			if b := blocks[0]; b.known() && b.invalid == nil {
-				last = b
-			}
-			blocks = blocks[1:]
-		}
-		ms := j.expectedAfter(last, percent)
-		j.paced = pace{min(j.paced.fastest, ms), max(j.paced.slowest, ms)}
-	}
-	return j.paced
+// pace contains the times, in milliseconds, on which deadlines and odds depend.
+type pace struct {
+	easiest, hardest int64 // expected time between two blocks at the initial hash rate, for the run's lowest and highest difficulty
+	fastest          int64 // shortest expected time between two blocks, for the odds that blocks compete
+	propagation      int64 // see Judge.propagationDelay
 }
 
-// expectedAfter returns the mean time in milliseconds until a block is found on top of b, at the given percentage of
-// the initial hash rate. That rate needs one block interval for the target of the genesis block.
-func (j *Judge) expectedAfter(b *block, percent int64) int64 {
-	const year = 365 * 24 * 3600 * 1000 // an upper limit that prevents overflows
-	ms := new(big.Int).Mul(chain.NextBits(j.tree.params, b.state).Work().Big(), big.NewInt(100*j.interval()))
-	ms.Quo(ms, new(big.Int).Mul(j.tree.genesis.header.Bits.Work().Big(), big.NewInt(percent)))
+// year is an upper limit of expected times that prevents overflows.
+const year = 365 * 24 * 3600 * 1000
+
+// measurePace takes the scenario's block interval for granted, unless the hash rate changes or the scenario sets a
+// half-life. The difficulty can then be far from the hash rate.
+func (j *Judge) measurePace() pace {
+	p := pace{easiest: j.interval(), hardest: j.interval(), propagation: j.propagationDelay()}
+	highest, changes := int64(100), false
+	for _, rate := range j.mining {
+		highest, changes = max(highest, rate.value.percent), changes || rate.value.percent != 100
+	}
+	if changes || j.plan != nil && j.plan.HalfLife != 0 {
+		for _, b := range j.tree.found {
+			if b.known() && b.invalid == nil {
+				ms := j.intervalAfter(b)
+				p.easiest, p.hardest = min(p.easiest, ms), max(p.hardest, ms)
+			}
+		}
+	}
+	p.fastest = max(1, p.easiest*100/highest)
+	return p
+}
+
+// intervalAfter returns the mean time until a block is found on top of b, at the initial hash rate. That rate needs one
+// block interval for the target of the genesis block.
+func (j *Judge) intervalAfter(b *block) int64 {
+	ms := new(big.Int).Mul(chain.NextBits(j.tree.params, b.state).Work().Big(), big.NewInt(j.interval()))
+	ms.Quo(ms, j.tree.genesis.header.Bits.Work().Big())
 	if !ms.IsInt64() {
 		return year
 	}
 	return min(max(1, ms.Int64()), year)
+}
+
+// slowestInterval returns an upper bound of the expected time between two blocks during a period, given the hashes that
+// were computed in it.
+func (j *Judge) slowestInterval(s span) int64 {
+	s.from = min(s.from, s.to-1)
+	return min(year, mulDiv(j.pace.hardest*million, s.length(), j.hashes(j.nodes, s)))
+}
+
+// propagationDelay returns the time in milliseconds within which nine of ten new blocks reach the slowest honest node. It
+// ignores blocks that a node fetched later, after a partition or downtime. On slow links, most blocks from distant nodes
+// look like that, so the result is at least the delay of the links between the two most distant nodes.
+func (j *Judge) propagationDelay() int64 {
+	delay := int64(1)
+	if j.plan != nil {
+		delay = max(1, diameter(j.plan.Topology, len(j.nodes))*j.plan.Links.Delay.Milliseconds())
+	}
+	for _, n := range j.honest(nil) {
+		var took []int64
+		for i := 1; i < len(n.tips); i++ {
+			if move := n.tips[i]; !move.start && move.at.found >= n.tips[i-1].time && j.maker(move.at) != n {
+				took = append(took, move.time-move.at.found)
+			}
+		}
+		slices.Sort(took)
+		if len(took) > 0 {
+			delay = max(delay, took[9*len(took)/10])
+		}
+	}
+	return delay
+}
+
+// endless is a number of blocks that no run reaches.
+const endless = 1 << 30
+
+// blocksToAgree returns a number of consecutive blocks during which honest nodes almost certainly agree at least once:
+// the given number, doubled as often as necessary. Nodes are sure to agree on a block if no other is found within one
+// delay before or after it. A pause after the block is not enough, because it may tie with an earlier one. If blocks are
+// so slow that this hardly ever happens, the result is at least endless.
+func (p pace) blocksToAgree(blocks int64) int64 {
+	for converge.OddsOfNoPause(blocks, 2*p.propagation, p.fastest) <= certain && blocks < endless {
+		blocks *= 2
+	}
+	return blocks
+}
+
+// whyTooSlow explains why blocksToAgree has returned endless.
+func (p pace) whyTooSlow() string {
+	return "blocks can need about " + roundSeconds(p.propagation) + " to reach the slowest node, which is too long to expect agreement"
 }

@@ -152,6 +152,8 @@ func (w *randomRun) fault(a, b int) {
 	case kind == 2 && now.divided && a != b:
 		w.do("heal " + randomNames[a] + " | " + randomNames[b])
 		now.cut[a][b], now.cut[b][a] = false, false
+		now.healed = now.cut == [randomNodes][randomNodes]bool{}
+		now.divided = !now.healed
 	case kind == 3 && !now.stopped[a]:
 		w.do("stop " + randomNames[a])
 		now.stopped[a] = true

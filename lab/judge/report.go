@@ -52,7 +52,7 @@ type Report struct {
 }
 
 func (r *Report) add(c Check, meaning string) {
-	if c.Verdict == Open && r.from.stopped {
+	if c.Verdict == Open && r.from.interrupted {
 		c.Verdict, c.Detail = Unknown, "the run was interrupted: "+c.Detail
 	}
 	c.Meaning = meaning

@@ -1,6 +1,8 @@
 package judge
 
 import (
+	"math"
+
 	"cairn/lab/history"
 	"cairn/lab/scenario"
 )
@@ -16,75 +18,48 @@ type Score struct {
 	Banned int                `json:"banned_by"`           // number of nodes that banned this node
 
 	EverUndone int `json:"payments_ever_undone"` // number of payments that reorganisations on this node disconnected; most were confirmed again
+
+	// Withheld is the number of the node's blocks that are not on the best chain, but on a branch that the node still
+	// withholds at the end, and that has at least as much work.
+	Withheld int `json:"withheld"`
 }
 
 // scores returns the score of each node, in the order of j.nodes. It also returns each node's share of the hash rate,
 // in millionths.
 func (j *Judge) scores() (scores []Score, power []int64) {
-	scores, power = make([]Score, len(j.nodes)), make([]int64, len(j.nodes))
-	hashed, all := make([]int64, len(j.nodes)), int64(0)
-	banned := j.bans()
-	for i, n := range j.nodes {
-		hashed[i] = n.hashed(span{j.zero, j.end})
-		all += hashed[i]
-		scores[i] = Score{Name: n.name, Banned: banned[n.peer()]}
-		undone := undonePayments([]*node{n})
-		scores[i].EverUndone = len(undone)
-		for id := range undone {
-			if j.tree.under(n.tipAt(j.end), id) == 0 {
-				scores[i].Undone++
+	run := span{j.zero, j.end}
+	all, banned, best := max(1, j.hashes(j.nodes, run)), j.bans(), j.best(j.end)
+	for _, n := range j.nodes {
+		share, undone := mulDiv(j.hashes([]*node{n}, run), million, all), undonePayments([]*node{n}, always)
+		s := Score{Name: n.name, Power: share / 1000, Banned: banned[n.peer()], EverUndone: len(undone)}
+		s.Turned = n.lastMisbehaviour(math.MaxInt64).value
+		for b := range j.withheldTip(n, j.end).foundSince(j.zero) {
+			if j.maker(b) == n && !best.has(b) {
+				s.Withheld++
 			}
 		}
-	}
-	for i := range scores {
-		scores[i].Power, power[i] = share(hashed[i], all, 1000), share(hashed[i], all, million)
-	}
-	for _, e := range j.done {
-		if e.Action == scenario.Turn && e.Behaviour != scenario.Honest {
-			scores[e.Nodes[0]].Turned = e.Behaviour
+		for id := range undone {
+			if j.tree.depth(n.tipAt(j.end), id) <= 0 {
+				s.Undone++
+			}
 		}
+		scores, power = append(scores, s), append(power, share)
 	}
-	best := j.best(j.end)
-	for _, b := range j.tree.blocks {
-		i := j.finder(b)
-		if i < 0 || b == j.tree.genesis || b.found < j.zero {
-			continue
-		}
-		scores[i].Found++
-		if best.has(b) {
-			scores[i].Blocks++
+	for _, b := range j.tree.foundIn(span{j.zero, math.MaxInt64}) {
+		if i := j.finder(b); i >= 0 {
+			scores[i].Found++
+			if best.has(b) {
+				scores[i].Blocks++
+			}
 		}
 	}
 	return scores, power
 }
 
-const million = 1_000_000
-
-// share returns part/all in units of 1/whole, such as thousandths. whole must be at most a million.
-func share(part, all, whole int64) int64 {
-	scale := all/(million*million) + 1 // prevents an overflow of the product below
-	return part / scale * whole / max(1, all/scale)
-}
-
-// n.hashed(during) returns the number of hashes that the node computed during a period, in arbitrary units: its share
-// of the hash rate multiplied by the milliseconds for which it ran.
-func (n *node) hashed(during span) (sum int64) {
-	from, power := during.from, n.power
-	add := func(until int64) {
-		ran := until - from
-		for _, s := range append(n.down[:len(n.down):len(n.down)], n.still...) {
-			ran -= max(0, min(until, s.to)-max(from, s.from))
-		}
-		sum += power * max(0, ran)
-	}
-	for _, e := range n.powers {
-		if e.time < during.to {
-			add(e.time)
-			from, power = max(from, e.time), e.Share
-		}
-	}
-	add(during.to)
-	return sum
+// Hashes returns how many hashes the node with the given index computed between two times in Unix milliseconds. The
+// unit is a millionth of what all nodes together compute in a millisecond at the initial hash rate.
+func (r *Report) Hashes(node int, from, to int64) int64 {
+	return r.from.hashes(r.from.nodes[node:node+1], span{from, to})
 }
 
 // bans returns how many nodes banned each node, by peer id.

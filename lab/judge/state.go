@@ -1,10 +1,8 @@
 package judge
 
 import (
-	"cmp"
 	"fmt"
 	"math"
-	"slices"
 
 	"cairn/lab/scenario"
 )
@@ -73,24 +71,6 @@ func (f *finding) add(v Verdict, detail string) {
 	if f.verdict == "" || Worse(f.verdict, v) != f.verdict {
 		f.verdict, f.detail = v, detail
 	}
-}
-
-// outside returns the parts of s that none of the given periods covers, in chronological order. It sorts the list.
-func outside(list []span, s span) (rest []span) {
-	slices.SortFunc(list, func(a, b span) int { return cmp.Compare(a.from, b.from) })
-	for _, covered := range list {
-		if covered.from >= covered.to {
-			continue
-		}
-		if until := min(covered.from, s.to); s.from < until {
-			rest = append(rest, span{s.from, until})
-		}
-		s.from = max(s.from, covered.to)
-	}
-	if s.from < s.to {
-		rest = append(rest, s)
-	}
-	return rest
 }
 
 // onAll returns the parts of s in which something is true on all of the nodes, given the periods in which it is true on

@@ -50,6 +50,8 @@ type TracedBlock struct {
 	Reward chain.Amount // subsidy and fees that the coinbase pays
 	Txs    []chain.Hash
 	Taken  []Arrival // when each node stored the block
+
+	BestIfPublished bool // like Best, if the Byzantine nodes published the branches that they withhold at the end
 }
 
 // Arrival says when a node stored a block, or accepted a payment.
@@ -122,12 +124,18 @@ func (j *Judge) traceBlocks(t *Trace) map[*block]int {
 	slices.SortFunc(list, byFound)
 	list = slices.Insert(list, 0, j.tree.genesis)
 	best := j.best(j.end)
+	published := best
+	for _, n := range j.nodes {
+		if tip := j.withheldTip(n, j.end); tip != nil && tip.state.Beats(published.state) {
+			published = tip
+		}
+	}
 	places := map[*block]int{}
 	for i, b := range list {
 		places[b] = i
 		t.Blocks = append(t.Blocks, TracedBlock{
 			ID: b.id, Prev: b.header.Prev, Height: b.height, Found: b.found, Finder: j.finder(b),
-			Best: best.has(b), Bits: b.header.Bits, Reward: b.reward, Txs: b.txs,
+			Best: best.has(b), Bits: b.header.Bits, Reward: b.reward, Txs: b.txs, BestIfPublished: published.has(b),
 		})
 	}
 	t.Blocks[0].Found = int64(j.tree.genesis.header.Time) * 1000
@@ -140,30 +148,16 @@ func (j *Judge) traceBlocks(t *Trace) map[*block]int {
 	return places
 }
 
-// j.best(at) returns the tip with the most work that any honest node had at the given time. If no node is honest, it
-// considers all nodes. If several tips have the same work, it returns that of the first node.
-func (j *Judge) best(at int64) *block {
-	nodes := j.honest(nil)
-	if len(nodes) == 0 {
-		nodes = j.nodes
-	}
-	best := j.tree.genesis
-	for _, n := range nodes {
-		if tip := n.tipAt(at); tip != nil && tip.state.Work.Cmp(best.state.Work) > 0 {
-			best = tip
-		}
-	}
-	return best
-}
-
 // traceMoves returns the changes of the node's tip, and the times at which the lab stopped the node. place is the
 // node's index in Trace.Nodes.
 func (n *node) traceMoves(place int, blocks map[*block]int) (moves []Move) {
 	for _, t := range n.tips {
 		moves = append(moves, Move{t.time, place, blocks[t.at]})
 	}
-	for _, d := range n.down {
-		moves = append(moves, Move{d.from, place, -1})
+	for _, s := range n.process {
+		if s.value == stopped {
+			moves = append(moves, Move{s.from, place, -1})
+		}
 	}
 	return moves
 }

@@ -2,29 +2,99 @@ package judge
 
 import (
 	"fmt"
+	"math"
 	"slices"
 
+	"cairn/converge"
 	"cairn/lab/scenario"
 )
 
-// j.undoing(c, s) returns the verdict on the claim that some block with at least c.Deep confirmations is undone, or
-// on the opposite claim, that none is.
+// undoing returns the verdict on the claim that some block with at least c.Deep confirmations is undone, or on the
+// opposite claim, that none is.
 func (j *Judge) undoing(c *scenario.Expectation, s span) (Verdict, string) {
-	is, isNot := Pass, Fail
-	if c.Kind == scenario.NoneUndone {
-		is, isNot = Fail, Pass
-	}
-	if found := j.undoneDeep(c.Deep, s); len(found) > 0 {
-		return is, found[0]
-	}
-	if !j.everDeep(c.Deep, s) {
+	found, nothing := j.undoneDeep(c.Deep, s), fmt.Sprintf("nothing %d deep was undone", c.Deep)
+	switch {
+	case found != "" && c.Kind == scenario.NoneUndone:
+		return Fail, found
+	case found != "":
+		return Pass, found
+	case !j.everDeep(c.Deep, s):
 		return Unknown, fmt.Sprintf("no block was ever %d deep", c.Deep)
+	case c.Kind == scenario.NoneUndone:
+		return Pass, nothing
 	}
-	text := fmt.Sprintf("nothing %d deep was undone", c.Deep)
-	if odds := j.oddsBehind(s); isNot == Fail && odds <= certain {
-		return Unknown, fmt.Sprintf("%s, but Byzantine nodes have most of the hash rate. They need this long in 1 of %d runs", text, odds)
+	return j.notUndone(c.Deep, s, nothing)
+}
+
+// notUndone returns the verdict on a period in which no block of the given depth was undone, although one was expected
+// to be. It is Fail only if no cause of forks lacked luck. The returned text begins with why.
+func (j *Judge) notUndone(depth int64, s span, why string) (Verdict, string) {
+	odds := j.oddsBehind(s)
+	if odds <= certain {
+		return Unknown, fmt.Sprintf("%s, but Byzantine nodes have most of the hash rate. They need this long in 1 of %d runs", why, odds)
 	}
-	return isNot, text
+	explained := why
+	for _, c := range j.cuts {
+		if c.event.Action != scenario.Cut || c.overlap(s).length() == 0 {
+			continue
+		}
+		during := span{c.from, min(c.to, s.to)}
+		side, found := j.runnerUp(c, during)
+		if found < depth {
+			v, text := j.luck(found, depth, side, during, why+", because of the side of "+side[0].name)
+			if v != Fail {
+				return v, text
+			}
+			explained = text
+		} else if _, agreed := j.agreedAfter(c); !agreed && c.to < j.end {
+			return Unknown, why + ", but the run ended before the nodes had agreed again"
+		}
+	}
+	if cause := j.causeOfForks(depth, s); cause != "" && odds == math.MaxInt64 {
+		return Unknown, fmt.Sprintf("%s, but chance decides how long the forks get that %s", why, cause)
+	}
+	return Fail, explained
+}
+
+// runnerUp returns the side of a cut that added the second most blocks to its own chain during a period, and their number.
+func (j *Judge) runnerUp(c *linkFault, s span) (side []*node, blocks int64) {
+	var leader []*node
+	most, blocks := int64(-1), int64(-1)
+	for _, group := range c.event.Groups {
+		nodes, added := j.pick(group), int64(0)
+		own := j.finders(nodes, s)
+		for b := range j.heaviestTip(nodes, s.to-1).foundSince(s.from) {
+			if own[b.id] != nil {
+				added++
+			}
+		}
+		switch {
+		case added > most:
+			leader, most, side, blocks = nodes, added, leader, most
+		case added > blocks:
+			side, blocks = nodes, added
+		}
+	}
+	return side, blocks
+}
+
+// causeOfForks names a condition, other than a cut with separate sides, under which forks of the given length can arise
+// during a period. Its result completes the words "the forks that …". It returns "" if there is none.
+func (j *Judge) causeOfForks(length int64, s span) string {
+	for _, n := range j.nodes {
+		if m, _ := n.lastMisbehaviour(s.to).value.Describe(); m.Withholds && j.hashes([]*node{n}, s) > 0 {
+			return n.name + " causes by withholding blocks"
+		}
+	}
+	for _, e := range j.done {
+		if e.fault != nil && e.Action != scenario.Cut && e.fault.overlap(s).length() > 0 {
+			return "`" + e.Text + "` causes"
+		}
+	}
+	if converge.OddsOfNoPause(length, j.pace.propagation-1, j.pace.fastest) <= telling*j.blocks(s, nil) {
+		return "the delay of the links causes"
+	}
+	return ""
 }
 
 // everDeep reports whether any block reached the given number of confirmations on an honest node during a period.
@@ -34,10 +104,9 @@ func (j *Judge) everDeep(depth int64, s span) bool {
 	})
 }
 
-// A block is deep if it reached the given number of confirmations during the period s. undoneDeep describes the
-// reorganisations on honest nodes that disconnected a deep block, during this period or later.
-func (j *Judge) undoneDeep(depth int64, s span) []string {
-	var found []string
+// undoneDeep describes a reorganisation on an honest node, at any time, that disconnected a block that had reached the
+// given number of confirmations during a period. It returns "" if there is none.
+func (j *Judge) undoneDeep(depth int64, s span) string {
 	for _, n := range j.honest(nil) {
 		for i, move := range n.tips {
 			if len(move.undo) == 0 {
@@ -45,11 +114,11 @@ func (j *Judge) undoneDeep(depth int64, s span) []string {
 			}
 			oldest := move.undo[len(move.undo)-1]
 			if d := n.depthBefore(i, oldest, s); d >= depth {
-				found = append(found, fmt.Sprintf("%s undid block %s at %s, which had been %d deep", n.name, oldest.id.Short(), j.seconds(move.time), d))
+				return fmt.Sprintf("%s undid block %s at %s, which had been %d deep", n.name, oldest.id.Short(), j.seconds(move.time), d)
 			}
 		}
 	}
-	return found
+	return ""
 }
 
 // depthBefore returns the maximum number of confirmations that a block had on this node during a period. n.tips[move]

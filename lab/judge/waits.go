@@ -2,7 +2,6 @@ package judge
 
 import (
 	"math"
-	"slices"
 
 	"cairn/lab/history"
 )
@@ -25,7 +24,7 @@ func (j *Judge) waits(nodes []*node, s span) []Wait {
 	}
 	deepSince := func(n *node, p *payment) int64 {
 		for _, t := range n.tips[n.after(p.record.Time-settleMS):] {
-			if j.tree.under(t.at, p.id) >= int64(j.plan.Confirmed) {
+			if j.tree.depth(t.at, p.id) >= int64(j.plan.Confirmed) {
 				return t.time
 			}
 		}
@@ -40,7 +39,7 @@ func (j *Judge) waits(nodes []*node, s span) []Wait {
 func (j *Judge) wait(nodes []*node, s span, ends func(*node, *payment) int64) (w Wait) {
 	var took []int64
 	for _, n := range nodes {
-		undone := undonePayments([]*node{n})
+		undone := undonePayments([]*node{n}, always)
 		for _, r := range j.lab.within(s) {
 			if r.Kind != history.Pay || r.ID == nil || r.Via != n.name || !s.has(r.Time) {
 				continue
@@ -59,8 +58,6 @@ func (j *Judge) wait(nodes []*node, s span, ends func(*node, *payment) int64) (w
 			}
 		}
 	}
-	if slices.Sort(took); len(took) > 0 {
-		w.Median, w.Longest = took[len(took)/2], took[len(took)-1]
-	}
+	w.Median, w.Longest = medianAndMax(took)
 	return w
 }

@@ -19,7 +19,7 @@ func (e *Event) Ends(cut *Event) bool {
 		}
 	}
 	group := map[int]int{} // for each of the heal's groups, the number of the cut's group to which all its nodes belong
-	for i, nodes := range cut.Sides() {
+	for i, nodes := range cut.namedSides() {
 		for _, n := range nodes {
 			if before, taken := group[side[n]]; side[n] == 0 || taken && before != i {
 				return false
@@ -30,8 +30,23 @@ func (e *Event) Ends(cut *Event) bool {
 	return true
 }
 
-// Sides returns the groups of nodes that a cut separates, or nil for other events.
+// Sides returns the groups of nodes that a cut separates, or nil for other events. A node that a one-way cut names on
+// both sides, as in `cut ann > all`, belongs only to the smaller one.
 func (e *Event) Sides() [][]int {
+	sides := e.namedSides()
+	if e.Action != Mute {
+		return sides
+	}
+	small, large := 0, 1
+	if len(sides[small]) > len(sides[large]) {
+		small, large = large, small
+	}
+	sides[large] = slices.DeleteFunc(slices.Clone(sides[large]), func(n int) bool { return slices.Contains(sides[small], n) })
+	return slices.DeleteFunc(sides, func(side []int) bool { return len(side) == 0 })
+}
+
+// namedSides is like Sides, but the sides of a one-way cut may overlap.
+func (e *Event) namedSides() [][]int {
 	switch e.Action {
 	case Cut:
 		return e.Groups

@@ -26,7 +26,8 @@ func TestTimeWordsMeanWhatTheySay(t *testing.T) {
 		{split + "\nat 50s heal", "always: all agree", judge.Fail, nowhere + " at 50s"},
 		{split + "\nat 50s heal", "after 50s: all agree", judge.Pass, "kept advancing from 50s to 5m0s"},
 		{four + "until 60s\nat 40s cut ann ben | cat dan", "at the end: all agree", judge.Fail, nowhere},
-		{four + "until 5m\nat 30s lose 100%\nat 3m heal", "always: all agree", judge.Fail, "stood still"},
+		{four + "until 5m\nat 30s lose 100%\nat 3m heal", "always: all agree", judge.Fail, "no path"},
+		{four + "until 5m\nat 30s lose 99%\nat 4m heal", "always: all agree", judge.Fail, "stood still"},
 		{four + "until 5m\nevery 10s from 10s until 4m wipe cat", "always: all agree", judge.Pass, "kept advancing"},
 		{four + "until 5m\nat 1m kill all\nat 4m start all", "always: all agree", judge.Pass, "kept advancing"},
 		{letter + "\nat 60s wipe all", "always: LETTER is confirmed", judge.Fail, "not true at 0s"},
@@ -85,7 +86,9 @@ func TestJudgeBlamesNoNodeOnSlowLinks(t *testing.T) {
 }
 
 func TestDoubleSpenderWithoutBlockIsToldSo(t *testing.T) {
-	r, err := Play(t.Context().Err, builtin(t, "double-spend"), Run{Seed: 6})
+	s := builtin(t, "double-spend")
+	s.Nodes[3].Power = 0
+	r, err := Play(t.Context().Err, s, Run{Seed: 6})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -181,6 +181,12 @@ func writeScores(w io.Writer, r *judge.Summary) {
 	if r.Others != "" {
 		cmdutil.Wrap(w, "  ", r.Others)
 	}
+	for _, s := range r.Scores {
+		if s.Withheld > 0 {
+			fmt.Fprintf(w, "  %s still withholds a branch with %s of its own, which the table does not count\n",
+				s.Name, cmdutil.Plural(s.Withheld, "block", "blocks"))
+		}
+	}
 }
 
 // writePartition prints how many payments each side of a partition accepted, and how many of these were undone after

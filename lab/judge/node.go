@@ -1,0 +1,182 @@
+package judge
+
+import (
+	"cmp"
+	"iter"
+	"math"
+	"slices"
+	"sort"
+
+	"cairn/chain"
+	"cairn/lab/history"
+)
+
+// records is the history of a node or of the lab, in the order in which it was written.
+type records struct {
+	list   []history.Entry
+	sorted bool // whether the records are sorted by time, which is not the case if the clock was set back
+}
+
+func newRecords(list []history.Entry) records {
+	return records{list, slices.IsSortedFunc(list, func(a, b history.Entry) int { return cmp.Compare(a.Time, b.Time) })}
+}
+
+// r.within(s) returns the records that were written during a period. If the records are not sorted by time, it
+// returns all of them, so callers must check the time of each record.
+func (r *records) within(s span) []history.Entry {
+	if !r.sorted {
+		return r.list
+	}
+	after := func(time int64) int {
+		return sort.Search(len(r.list), func(i int) bool { return r.list[i].Time >= time })
+	}
+	return r.list[after(s.from):max(after(s.from), after(s.to))]
+}
+
+// node is a node of the network, with its history and the data derived from the histories.
+type node struct {
+	name    string
+	address chain.Address // address that receives the rewards for the node's blocks
+	honest  bool          // whether the node followed the protocol during the whole run
+	returns bool          // whether a planned event will still start or resume the node
+	records
+	nodeConditions
+
+	tips    []tip
+	finals  []tip // blocks that became final on the node
+	lives   []uptime
+	ordered int64 // when a user first chose a branch for the node by hand; math.MaxInt64 if never
+}
+
+func newNode(name string, list []history.Entry) *node {
+	return &node{name: name, honest: true, records: records{list: list}, nodeConditions: newNodeConditions(1)}
+}
+
+// tip is a block that became the tip of a node's best chain, or that was the tip when the node started.
+type tip struct {
+	time  int64
+	at    *block
+	undo  []*block // blocks that the node disconnected, newest first
+	start bool
+}
+
+// uptime is a period in which a node ran, from a start to the next stop or crash. It contains the times of the first
+// and the last record in the period.
+type uptime struct{ from, to int64 }
+
+// build derives the fields tips, finals and lives from the node's records. The blocks in t must already be linked to their
+// parents.
+func (n *node) build(t *tree) {
+	n.ordered = math.MaxInt64
+	for _, r := range n.list {
+		switch r.Kind {
+		case history.Final:
+			if b := t.blocks[*r.ID]; b.known() {
+				n.finals = append(n.finals, tip{time: r.Time, at: b})
+			}
+		case history.Order:
+			n.ordered = min(n.ordered, r.Time)
+		case history.Start:
+			n.lives = append(n.lives, uptime{from: r.Time})
+			if r.Tip != nil {
+				if b := t.blocks[*r.Tip]; b.known() {
+					n.tips = append(n.tips, tip{time: r.Time, at: b, start: true})
+				}
+			}
+		case history.Tip:
+			n.moved(t, r)
+		}
+		if len(n.lives) > 0 {
+			l := &n.lives[len(n.lives)-1]
+			l.to = max(l.to, r.Time)
+		}
+	}
+}
+
+func (n *node) moved(t *tree, r history.Entry) {
+	move := tip{time: r.Time}
+	for _, id := range r.Undo {
+		if b := t.blocks[id]; b.known() {
+			move.undo, move.at = append(move.undo, b), b.parent
+		}
+	}
+	if len(r.Apply) > 0 {
+		move.at = t.blocks[r.Apply[len(r.Apply)-1]]
+	}
+	if move.at.known() {
+		n.tips = append(n.tips, move)
+	}
+}
+
+// tipAt returns the tip of the node's best chain at the given time, or nil if the time is before the node's first
+// start.
+func (n *node) tipAt(time int64) *block {
+	if i := n.after(time); i > 0 {
+		return n.tips[i-1].at
+	}
+	return nil
+}
+
+// n.after(time) returns the index in n.tips of the first tip that is later than the given time.
+func (n *node) after(time int64) int {
+	return sort.Search(len(n.tips), func(i int) bool { return n.tips[i].time > time })
+}
+
+// halted reports whether the lab had stopped or paused the node at the given time, or had not started it yet.
+func (n *node) halted(time int64) bool { return n.process.at(time) != running }
+
+// runs reports whether the node had begun its history, and was not halted at the given time.
+func (n *node) runs(time int64) bool {
+	return !n.halted(time) && len(n.lives) > 0 && n.lives[0].from <= time
+}
+
+// leaves returns the time since which the node is halted and not expected to return, because no planned event will
+// start or resume it. It returns math.MaxInt64 for a node that stays.
+func (n *node) leaves() int64 {
+	if last := n.process.last(); last.value != running && !n.returns {
+		return last.from
+	}
+	return math.MaxInt64
+}
+
+// n.gone(time) reports whether the node had left for good at the given time.
+func (n *node) gone(time int64) bool { return n.leaves() <= time }
+
+// n.knew(s) yields the ids of the blocks that the node stored during a period, or that peers announced to it.
+func (n *node) knew(s span) iter.Seq[chain.Hash] {
+	return func(yield func(chain.Hash) bool) {
+		for _, r := range n.within(s) {
+			if (r.Kind == history.Block || r.Kind == history.Heard) && r.ID != nil && s.has(r.Time) && !yield(*r.ID) {
+				return
+			}
+		}
+	}
+}
+
+// remaining(nodes, time) returns the nodes that are not gone at the given time (see the method gone).
+func remaining(nodes []*node, time int64) []*node {
+	return slices.DeleteFunc(slices.Clone(nodes), func(n *node) bool { return n.gone(time) })
+}
+
+// n.stored(t) returns each block that the node stored, with the time at which the node stored it for the first time.
+func (n *node) stored(t *tree) map[*block]int64 {
+	times := map[*block]int64{}
+	for _, r := range n.list {
+		if r.Kind == history.Block && r.ID != nil {
+			if b := t.blocks[*r.ID]; b.known() {
+				if _, twice := times[b]; !twice {
+					times[b] = r.Time
+				}
+			}
+		}
+	}
+	return times
+}
+
+// preferHonest returns the honest ones of the given nodes or, if there are none, all of them.
+func preferHonest(nodes []*node) []*node {
+	if honest := slices.DeleteFunc(slices.Clone(nodes), func(n *node) bool { return !n.honest }); len(honest) > 0 {
+		return honest
+	}
+	return nodes
+}
