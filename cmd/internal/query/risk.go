@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"io"
 	"math"
+	"sort"
 	"strconv"
 	"strings"
 	"time"
@@ -88,7 +89,7 @@ func (o *riskOptions) run(env *cmdutil.Env, args []string) error {
 	case env.IsSet("delay"):
 		delay.Seconds, delay.Source = o.delay.Seconds(), delayGiven
 	case delay.Interval > 0 && stale != nil && stale.Window > 0: // on average, delay/interval blocks become stale for each block of the best chain
-		delay.Seconds, delay.Source = delay.Interval*float64(stale.Stale)/float64(stale.Window), delayEstimated
+		delay.Seconds, delay.Source = delay.Interval*float64(stale.Stale-stale.Ignored)/float64(stale.Window), delayEstimated
 	}
 	r := newRisk(depths, shares, bear, delay)
 	r.Stale = stale
@@ -191,6 +192,9 @@ type riskWait struct {
 	// SafeFalseTimes is the same for the depth Safe.
 	FalseTimes     *float64 `json:"false_times,omitempty"`
 	SafeFalseTimes *float64 `json:"false_times_at_safe_depth,omitempty"`
+	// Resisting is the smallest depth, from Safe on, at which that risk is acceptable too. It is omitted if no depth up to
+	// farthestFalseTimes is enough.
+	Resisting *int `json:"depth_against_false_times,omitempty"`
 }
 
 // assumptions lists the assumptions on which the probabilities are based. They are part of the result, because the
@@ -232,6 +236,9 @@ func newRisk(depths []int, shares []float64, wanted float64, delay riskDelay) *r
 // depths, the computation would take too long.
 const farthestFalseTimes = 300
 
+// falseTimesMargin covers the error of that risk, which is simulated.
+const falseTimesMargin = 1.1
+
 // considerFalseTimes adds the risk from an attacker who gives his blocks false timestamps. That risk only exists if
 // the network's difficulty depends on timestamps.
 func (r *risk) considerFalseTimes(p *chain.Params) {
@@ -250,7 +257,23 @@ func (r *risk) considerFalseTimes(p *chain.Params) {
 	}
 	for i, w := range r.Wait {
 		r.Wait[i].FalseTimes, r.Wait[i].SafeFalseTimes = chance(w.Adversary, w.Depth), chance(w.Adversary, w.Safe)
+		if r.Wait[i].SafeFalseTimes != nil {
+			r.Wait[i].Resisting = firstDepth(*w.Safe, func(z int) bool { return *chance(w.Adversary, &z)*falseTimesMargin <= r.Wanted })
+		}
 	}
+}
+
+// firstDepth returns the smallest depth from least to farthestFalseTimes that is enough, or nil. It tries few depths,
+// and small ones first, because each is simulated.
+func firstDepth(least int, enough func(z int) bool) *int {
+	most := least
+	for step := 1 + least/4; !enough(most); step *= 4 {
+		if most == farthestFalseTimes {
+			return nil
+		}
+		least, most = most+1, min(most+step, farthestFalseTimes)
+	}
+	return new(least + sort.Search(most-least, func(i int) bool { return enough(least + i) }))
 }
 
 func (r *risk) say(out io.Writer) {
@@ -264,9 +287,14 @@ func (r *risk) say(out io.Writer) {
 		fmt.Fprintf(out, "  with %s of the work: %s\n", FormatChance(w.Adversary), w.words())
 		if w.SafeFalseTimes != nil {
 			fmt.Fprintf(out, "    with false block times, the plain attack undoes depth %d on %s with probability %s\n", *w.Safe, r.network, FormatChance(round(*w.SafeFalseTimes, 2)))
+			if w.Resisting == nil {
+				fmt.Fprintf(out, "    against that attack, even depth %d is not enough\n", farthestFalseTimes)
+			} else if *w.Resisting > *w.Safe {
+				fmt.Fprintf(out, "    against that attack, wait for depth %d\n", *w.Resisting)
+			}
 		}
 	}
-	fmt.Fprintf(out, "stale blocks: %s\n", r.Stale.words())
+	cmdutil.Wrap(out, "stale blocks: ", r.Stale.words())
 	cmdutil.Wrap(out, "delay: ", r.Delay.words())
 	fmt.Fprintf(out, "\nThe plain attack succeeds with I_4pq(z, 1/2), p = 1 − q (Grunspan and Pérez-Marco, 2018;\n"+
 		"Rosenfeld, 2014), which Nakamoto (2008) approximates. The bound for any attack, including\n"+

@@ -1,9 +1,12 @@
 package query
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
+	"math"
+	"slices"
 
 	"cairn/chain"
 	"cairn/cmd/internal/cmdutil"
@@ -15,13 +18,24 @@ type staleRate struct {
 	Stale  int     `json:"blocks"`
 	Window int     `json:"window"` // number of heights at which the blocks were counted, from the tip downwards
 	Rate   float64 `json:"rate"`   // stale blocks as a share of all blocks at these heights
+
+	// Ignored is the number of stale blocks on branches that are too long to be caused by delays. The longest of these
+	// branches has Longest blocks, and ends at the height Ends.
+	Ignored int    `json:"on_long_branches"`
+	Longest int    `json:"longest_branch,omitempty"`
+	Ends    uint64 `json:"longest_branch_height,omitempty"`
 }
 
 func (s *staleRate) words() string {
 	if s == nil {
 		return "unknown, because no node answers"
 	}
-	return fmt.Sprintf("%d, for the last %d blocks of the best chain (%s of all)", s.Stale, s.Window, FormatChance(round(s.Rate, 3)))
+	text := fmt.Sprintf("%d, for the last %d blocks of the best chain (%s of all)", s.Stale, s.Window, FormatChance(round(s.Rate, 3)))
+	if s.Ignored > 0 {
+		text += fmt.Sprintf(". %d of them do not count for the delay, because their branches are so long that a partition or an attack "+
+			"must have caused them: the longest has %d blocks, up to height %d. No depth is safe during a partition", s.Ignored, s.Longest, s.Ends)
+	}
+	return text
 }
 
 // staleWindow is the maximum number of heights at which stale blocks are counted.
@@ -58,19 +72,50 @@ func countStale(ctx context.Context, node *rpc.Client) (*staleRate, error) {
 	}
 	window := min(height, staleWindow)
 	off := map[chain.Hash]bool{}
+	var branches []staleBranch
+	slices.SortStableFunc(tips, func(a, b rpc.Tip) int { return cmp.Compare(b.Branch, a.Branch) }) // shared blocks count for the longer branch
 	for _, t := range tips {
 		if t.Status == "invalid" {
 			continue
 		}
+		before := len(off)
 		if err := walkStale(ctx, node, t, height-window, off); err != nil {
 			return nil, err
 		}
+		branches = append(branches, staleBranch{len(off) - before, t.Height})
 	}
-	s := &staleRate{Stale: len(off), Window: int(window)}
-	if all := s.Stale + s.Window; all > 0 {
-		s.Rate = float64(s.Stale) / float64(all)
+	return newStaleRate(branches, int(window)), nil
+}
+
+// staleBranch is a side branch, with the height of its tip.
+type staleBranch struct {
+	blocks int
+	height uint64
+}
+
+// shortFork is the number of blocks up to which a side branch always counts as caused by delays.
+const shortFork = 3
+
+// newStaleRate sums up the side branches at the given number of heights. If a share x of the heights has a short fork,
+// delays cause a branch of n blocks at about xⁿ of them. A branch is too long if fewer than 0.01 are expected.
+func newStaleRate(branches []staleBranch, window int) *staleRate {
+	s, short := &staleRate{Window: window}, 0.0
+	for _, b := range branches {
+		s.Stale += b.blocks
+		if b.blocks <= shortFork {
+			short += float64(b.blocks)
+		}
 	}
-	return s, nil
+	for _, b := range branches {
+		if b.blocks > shortFork && float64(window)*math.Pow(short/float64(window), float64(b.blocks)) < 0.01 {
+			s.Ignored += b.blocks
+			if b.blocks > s.Longest {
+				s.Longest, s.Ends = b.blocks, b.height
+			}
+		}
+	}
+	s.Rate = float64(s.Stale) / float64(max(1, s.Stale+window))
+	return s
 }
 
 // walkStale adds the blocks of a side branch to the given map. It follows the branch from its tip down to the fork,

@@ -7,6 +7,7 @@ import (
 	"math"
 	"os"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"strings"
 	"testing"
@@ -228,4 +229,35 @@ func TestRiskIsPrintedEvenIfNodeIsUnresponsive(t *testing.T) {
 	s := f.Run(t, "risk", "6", "--adversary", "0.1")
 	close(gaveUp)
 	s.Expect(t, cmdutil.ExitOK, "0.00059141216", "stale blocks: unknown")
+}
+
+func TestRiskEstimatesDelayWithoutBranchOfPartition(t *testing.T) {
+	f := cmdtest.NewFakeNode(t)
+	parents := map[string]string{"short": "19"}
+	for height := 101; height <= 140; height++ {
+		parents[fmt.Sprint("a", height)] = fmt.Sprint("a", height-1)
+	}
+	f.Answer("getchaintips", []rpc.Tip{
+		{Height: 200, Hash: cmdtest.ID("200"), Status: "active"},
+		{Height: 20, Hash: cmdtest.ID("short"), Branch: 1, Status: "valid-fork"},
+		{Height: 140, Hash: cmdtest.ID("a140"), Branch: 40, Status: "valid-fork"},
+	})
+	f.Answers["getblockheader"] = headersOf(parents)
+	got := cmdtest.Decode[risk](t, f.Run(t, "risk", "--adversary", "10%", "--json"))
+	if d := got.Delay; !sameNineDigits(d.Seconds/d.Interval, 1./200) || got.Stale.Stale != 41 || *got.Wait[0].Safe > 8 {
+		t.Errorf("delay %+v, stale %+v, depth %d", d, got.Stale, *got.Wait[0].Safe)
+	}
+	f.Run(t, "risk", "--adversary", "10%").Expect(t, cmdutil.ExitOK, "40 of them", "partition", "140")
+}
+
+func TestStaleRateCountsLongBranchIfForksAreFrequent(t *testing.T) {
+	branches := append(slices.Repeat([]staleBranch{{blocks: 2}}, 20), staleBranch{blocks: 5})
+	if slow, fast := newStaleRate(branches, 100), newStaleRate(branches, 1000); slow.Ignored != 0 || fast.Ignored != 5 {
+		t.Errorf("%+v and %+v", slow, fast)
+	}
+}
+
+func TestRiskAdvisesDepthThatResistsFalseTimes(t *testing.T) {
+	s := cmdtest.Run(t, "risk", "--data-dir", dirWithoutNode(t), "--network", "dev", "--adversary", "25%")
+	s.Expect(t, cmdutil.ExitOK, "wait for depth 23", "against that attack, wait for depth 26")
 }
