@@ -58,6 +58,7 @@ var required = [][]string{
 	{"verdict", "blocks", "stale_fraction", "payments_undone", "deepest_undone"},
 	{"undone", "undone.theory"},
 	{"undone", "undone.bound"}, // a race with a delay
+	{"undone", "trials"},       // a race without a theory
 	{"stale_fraction", "stale_fraction.theory", "fork_probability", "fork_probability.theory"},
 	{"revenue", "gain", "stale_fraction"},
 }
@@ -65,7 +66,7 @@ var required = [][]string{
 // optional lists the other results that describe a whole run.
 var optional = []string{
 	"delay_ms", "slowest_delay_ms", "payments_planned", "payments_refused", "payments_confirmed",
-	"trials", "undone.Nakamoto", "revenue.theory", "gain.theory",
+	"blocks_withheld", "trials", "undone.Nakamoto", "revenue.theory", "gain.theory",
 }
 
 // isResult reports whether a column contains results of runs, rather than settings or the user's own cells.

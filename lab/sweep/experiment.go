@@ -147,7 +147,8 @@ func (t *Trial) play(ended func() error, seed uint64, reached func(part float64)
 		if m.Approximate {
 			suffix = approximationSuffix
 		}
-		if list = append(list, number{m.Name, decimal(m.Value)}); !m.NoTheory {
+		list = append(list, number{m.Name, decimal(m.Value)})
+		if !m.NoTheory {
 			list = append(list, number{m.Name + suffix, decimal(m.Theory.Mean)})
 		}
 		for name, value := range m.Others {

@@ -23,6 +23,7 @@ type Figure struct {
 // without points.
 type line struct {
 	name   string
+	number string // key in PointSummary.Numbers
 	colour string
 	marker string // one of markers
 	source string // name of the theory or publication that predicts the values; empty for measured values
@@ -44,7 +45,8 @@ var axisLabels = map[string]string{"alpha": "alpha, the selfish miner's share of
 
 // labels maps the names of numbers to descriptions. Numbers that are not in the map are labelled with their names.
 var labels = map[string]string{
-	"verdict":            "share of runs that pass",
+	"verdict":            "verdict, share of runs",
+	"blocks_withheld":    "blocks that are still withheld at the end",
 	"blocks":             "blocks found",
 	"stale_fraction":     "stale blocks, share of all blocks",
 	"payments_undone":    "payments undone",
@@ -59,15 +61,16 @@ var labels = map[string]string{
 	"revenue":            "share of the blocks in the best chain",
 	"gain":               "revenue minus share of the hash rate",
 	intervalSeries:       "block interval, s",
+	blocksSeries:         "blocks on the best chain per period",
 	difficultySeries:     "difficulty, relative to the start",
 }
 
 // Label returns a description of the number with the given name, for figures and tables.
 func Label(name string) string {
 	if text, found := strings.CutPrefix(name, "checks."); found {
-		return "share of runs that pass: " + text
+		return "verdict, share of runs: " + text
 	}
-	return cmp.Or(labels[name], revenueLabel(name), name)
+	return cmp.Or(labels[name], minerLabel(name), name)
 }
 
 // label is like Label, but also says which nodes a total of a scenario covers.
@@ -84,24 +87,25 @@ func (t *Table) label(name string) string {
 // Figure returns a graph of the number with the given name. For a series, the horizontal axis is the time. Figure returns
 // nil if there is no axis, or if no run has measured the number.
 func (t *Table) Figure(name string, points []PointSummary) *Figure {
-	if t, points = t.byPeriod(name, points); len(t.Names) == 0 || len(points) == 0 {
+	t, points = t.byPeriod(name, points)
+	if len(t.Names) == 0 || len(points) == 0 {
 		return nil
 	}
 	f := &Figure{Name: name, Label: t.label(name)}
-	xs, sources := f.horizontal(t.Names[0], points), t.sources(name)
-	f.keys = max(2, 1+len(sources))
+	xs, groupOf := f.horizontal(t.Names[0], points), t.groups(points)
 	var groups []string // each combination of values of the other axes
-	groupOf := t.groups(points)
 	for _, group := range groupOf {
 		if !slices.Contains(groups, group) {
 			groups = append(groups, group)
 		}
 	}
 	for i, group := range groups {
-		for _, source := range append([]string{""}, sources...) {
-			l := line{name: strings.Trim(group+", "+source, ", "), colour: colours[i%len(colours)], marker: markers[i%len(markers)], source: source, joined: source != "" || len(sources) == 0}
+		lines := t.emptyLines(name, i)
+		f.keys = max(2, len(lines))
+		for _, l := range lines {
+			l.name = strings.Trim(group+", "+l.name, ", ")
 			for k := range points {
-				if n, has := points[k].Numbers[strings.TrimSuffix(name+"."+source, ".")]; has && groupOf[k] == group {
+				if n, has := points[k].Numbers[l.number]; has && groupOf[k] == group {
 					l.dots = append(l.dots, dot{xs[k], n.Mean, n.Low, n.High})
 				}
 			}
@@ -116,6 +120,24 @@ func (t *Table) Figure(name string, points []PointSummary) *Figure {
 	}
 	f.vertical()
 	return f
+}
+
+// emptyLines returns the lines that show a number for the group with the given index: the measured values and each
+// prediction or, for a verdict, each outcome.
+func (t *Table) emptyLines(name string, group int) (lines []line) {
+	if isVerdict(name) {
+		for k, v := range outcomes {
+			colour := colours[(group*len(outcomes)+k)%len(colours)]
+			lines = append(lines, line{name: string(v), number: outcomeName(name, v), colour: colour, marker: markers[k], joined: true})
+		}
+		return lines
+	}
+	colour, sources := colours[group%len(colours)], t.sources(name)
+	lines = []line{{number: name, colour: colour, marker: markers[group%len(markers)], joined: len(sources) == 0}}
+	for _, source := range sources {
+		lines = append(lines, line{name: source, number: name + "." + source, colour: colour, source: source, joined: true})
+	}
+	return lines
 }
 
 // groups describes each point for the legend, by its values on all axes except the first. It omits axes that have the

@@ -8,6 +8,7 @@ import (
 	"strconv"
 	"time"
 
+	"cairn/lab/judge"
 	"cairn/lab/scenario"
 	"cairn/lab/sim"
 )
@@ -27,7 +28,7 @@ func playScenario(s *scenario.Scenario, changed map[int]*Axis) player {
 			return nil, fmt.Errorf("seed %d: %w", seed, err)
 		}
 		t := r.Report.Trace()
-		list := slices.Concat(totals(s, r, t), revenues(r.Report.Scores, t), overTime(t))
+		list := slices.Concat(totals(s, r, t), revenues(r.Report.Scores, t), overTime(r.Report, t))
 		for _, c := range r.Report.Checks {
 			name := c.Name
 			if a := changed[c.Line]; a != nil { // name the column after the axis, because the check's own text differs between points
@@ -42,8 +43,8 @@ func playScenario(s *scenario.Scenario, changed map[int]*Axis) player {
 		for i, cut := range r.Report.CAP.Cuts {
 			list = append(list, flatten(fmt.Sprintf("cuts.%d", i+1), cut)...)
 		}
-		for _, n := range r.Report.Scores {
-			if len(r.Report.Scores) <= fewNodes || n.Turned != "" {
+		for i, n := range r.Report.Scores {
+			if hasColumns(r.Report, i) {
 				list = append(list, flatten("nodes."+n.Name, n)...)
 			}
 		}
@@ -54,6 +55,10 @@ func playScenario(s *scenario.Scenario, changed map[int]*Axis) player {
 // fewNodes is the size of the largest network for which a run records the results of every node. In larger networks,
 // a run records only the results of Byzantine nodes.
 const fewNodes = 24
+
+func hasColumns(r *judge.Report, node int) bool {
+	return len(r.Scores) <= fewNodes || r.Scores[node].Turned != ""
+}
 
 // flatten returns all numbers in the JSON encoding of a value. The name of each number consists of the given name and
 // the number's path in the JSON, such as nodes.node1.found.

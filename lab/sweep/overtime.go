@@ -19,38 +19,66 @@ const (
 	seriesPrefix     = "over_time."
 	intervalSeries   = "interval_s"
 	difficultySeries = "difficulty"
+	blocksSeries     = "best_blocks"
+	minerSeries      = "miners" // begins the names of each miner's series, such as miners.ann.hashes
 )
 
 // A run is divided into at most maxPeriods periods, each at least minPeriod block intervals long.
 const maxPeriods, minPeriod = 40, 10
 
-// overTime returns the block interval and the difficulty of the best chain in each period of a run. Both are empty if
-// no block was found in the period.
-func overTime(t *judge.Trace) (list []number) {
+// overTime returns the series of a run.
+func overTime(r *judge.Report, t *judge.Trace) (list []number) {
 	s := t.Plan
 	width := s.Interval * max(minPeriod, (s.Until/s.Interval+maxPeriods-1)/maxPeriods)
-	periods := int(max(1, s.Until/width))
-	blocks, work := make([]float64, periods), make([]float64, periods)
-	for i := range t.Blocks {
-		if b := &t.Blocks[i]; counts(t, b) {
-			k := min(int((b.Found-t.Zero)/width.Milliseconds()), periods-1)
-			blocks[k], work[k] = blocks[k]+1, work[k]+hashes(b.Bits)
+	periods := make([][]judge.TracedBlock, max(1, s.Until/width)) // blocks on the best chain
+	for _, b := range t.Blocks {
+		if b.Best && b.Found >= t.Zero {
+			k := min(int((b.Found-t.Zero)/width.Milliseconds()), len(periods)-1)
+			periods[k] = append(periods[k], b)
 		}
 	}
-	model, first := newAdjustment(s), hashes(t.Params.Genesis.Header.Bits)
-	for k := range periods {
+	for k, blocks := range periods {
 		from := time.Duration(k) * width
 		to := from + width
-		if k == periods-1 { // a short remainder would have too few blocks to be a period of its own
+		if k == len(periods)-1 { // a short remainder would have too few blocks to be a period of its own
 			to = s.Until
 		}
-		name, length := periodName(from, to, s.Until), (to - from).Seconds()
-		interval, difficulty := number{name: name + intervalSeries}, number{name: name + difficultySeries}
-		if blocks[k] > 0 {
-			interval.text, difficulty.text = decimal(length/blocks[k]), decimal(work[k]/blocks[k]/first)
+		for _, n := range slices.Concat(chainDuring(t, blocks, from, to), minersDuring(r, t, blocks, from, to)) {
+			list = append(list, number{periodName(from, to, s.Until) + n.name, n.text})
 		}
-		if list = append(list, interval, difficulty); model != nil {
-			list = append(list, number{interval.name + ".theory", decimal(length / model.blocks(from, to))})
+	}
+	return list
+}
+
+// chainDuring returns the number of blocks that a period added to the best chain, their interval and their difficulty.
+// The last two are empty if there is no block.
+func chainDuring(t *judge.Trace, blocks []judge.TracedBlock, from, to time.Duration) []number {
+	count, length, work := float64(len(blocks)), (to - from).Seconds(), 0.0
+	for _, b := range blocks {
+		work += hashes(b.Bits)
+	}
+	interval, difficulty := number{name: intervalSeries}, number{name: difficultySeries}
+	if count > 0 {
+		interval.text, difficulty.text = decimal(length/count), decimal(work/count/hashes(t.Params.Genesis.Header.Bits))
+	}
+	list := []number{{blocksSeries, decimal(count)}, interval, difficulty}
+	if model := newAdjustment(t.Plan); model != nil {
+		list = append(list, number{intervalSeries + theorySuffix, decimal(length / model.blocks(from, to))})
+	}
+	return list
+}
+
+// minersDuring returns what each miner earned with the given blocks of a period, and how many hashes it computed then.
+func minersDuring(r *judge.Report, t *judge.Trace, blocks []judge.TracedBlock, from, to time.Duration) (list []number) {
+	earned := map[int]chain.Amount{}
+	for _, b := range blocks {
+		earned[b.Finder] += b.Reward
+	}
+	unit := hashes(t.Params.Genesis.Header.Bits) / float64(t.Plan.Interval.Milliseconds()) / 1e6 // of judge.Report.Hashes
+	for i, n := range r.Scores {
+		if hasColumns(r, i) && mines(t, r.Scores, i) {
+			name, computed := minerSeries+"."+n.Name, r.Hashes(i, t.Zero+from.Milliseconds(), t.Zero+to.Milliseconds())
+			list = append(list, number{name + revenueColumn, inCRN(earned[i])}, number{name + ".hashes", decimal(math.Round(unit * float64(computed)))})
 		}
 	}
 	return list
@@ -72,15 +100,21 @@ func periodName(from, to, end time.Duration) string {
 
 // period is the part of a run to which a column of a series refers.
 type period struct {
-	column   string
-	from, to int64 // in seconds
+	column, series string
+	from, to       int64 // in seconds
+}
+
+// parsePeriod returns false if a column is not part of a series.
+func parsePeriod(column string) (period, bool) {
+	p := period{column: column}
+	_, err := fmt.Sscanf(column, seriesPrefix+"%d-%ds.%s", &p.from, &p.to, &p.series)
+	return p, err == nil
 }
 
 // periods returns the periods of the series with the given name, or nil if the table has no such series.
 func (t *Table) periods(series string) (list []period) {
 	for _, name := range t.Numbers() {
-		p, rest := period{column: name}, ""
-		if _, err := fmt.Sscanf(name, seriesPrefix+"%d-%ds.%s", &p.from, &p.to, &rest); err == nil && rest == series {
+		if p, ok := parsePeriod(name); ok && p.series == series {
 			list = append(list, p)
 		}
 	}
@@ -90,8 +124,15 @@ func (t *Table) periods(series string) (list []period) {
 // Selectable returns the names that Sections and Figure accept. They are those of Numbers, but each series has one name
 // for all its periods.
 func (t *Table) Selectable() []string {
-	names := slices.DeleteFunc(t.Numbers(), func(name string) bool { return strings.HasPrefix(name, seriesPrefix) })
-	series := slices.DeleteFunc([]string{intervalSeries, difficultySeries}, func(name string) bool { return t.periods(name) == nil })
+	var series, names []string
+	for _, name := range t.Numbers() {
+		switch p, ok := parsePeriod(name); {
+		case !ok:
+			names = append(names, name)
+		case !strings.HasSuffix(name, theorySuffix) && !slices.Contains(series, p.series):
+			series = append(series, p.series)
+		}
+	}
 	return append(series, names...)
 }
 
@@ -113,7 +154,7 @@ func (t *Table) byPeriod(name string, points []PointSummary) (*Table, []PointSum
 					at.Numbers[name+suffix], view.columns[name+suffix] = n, 0
 				}
 			}
-			if len(at.Numbers) > 0 {
+			if _, inRun := p.Numbers[strings.TrimSuffix(during.column, name)+blocksSeries]; inRun || len(at.Numbers) > 0 {
 				list = append(list, at)
 			}
 		}
@@ -126,15 +167,22 @@ func isInterval(name string) bool {
 	return strings.HasPrefix(name, seriesPrefix) && strings.HasSuffix(name, "."+intervalSeries)
 }
 
-// pooled corrects the summary of the block intervals that several runs measured in one period. Their mean must be the
-// total time divided by the total number of blocks: the arithmetic mean is too high, and omits runs without a block.
-func pooled(s Summary, intervals []float64, rows []*Row) Summary {
-	rates := make([]float64, len(rows)-len(slices.DeleteFunc(slices.Clone(rows), (*Row).Finished)))
-	for i, x := range intervals {
-		rates[i] = 1 / x
+// pooled summarises the block intervals that several runs measured in one period, including the runs without a block,
+// whose interval counts as infinite. The mean is the total time divided by the total number of blocks, because the
+// arithmetic mean is too high.
+func pooled(intervals []float64, rows []*Row) Summary {
+	var rates []float64
+	for _, r := range rows {
+		if !r.Finished() {
+			continue
+		}
+		if len(rates) == len(intervals) {
+			intervals = append(intervals, math.Inf(1))
+		}
+		rates = append(rates, 1/intervals[len(rates)])
 	}
 	rate := summarise(rates, false)
-	margin := (rate.High - rate.Mean) / (rate.Mean * rate.Mean) // the delta method
-	s.Runs, s.Mean, s.Low, s.High = rate.Runs, 1/rate.Mean, max(0, 1/rate.Mean-margin), 1/rate.Mean+margin
-	return s
+	mean := 1 / rate.Mean
+	margin := (rate.High - rate.Mean) * mean * mean // the delta method
+	return Summary{rate.Runs, mean, max(0, mean-margin), mean + margin, quantilesOf(intervals)}
 }

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"html"
 	"maps"
+	"math"
 	"slices"
 	"strconv"
 	"strings"
@@ -90,14 +91,41 @@ func (p *Page) HTML() string {
 func (t *Table) Sections(points []PointSummary, names []string) (list []Section) {
 	for _, name := range names {
 		t, points := t.byPeriod(name, points)
-		list = append(list, t.section(points, name))
+		if isVerdict(name) {
+			list = append(list, t.verdictSection(points, name))
+		} else {
+			list = append(list, t.section(points, name))
+		}
 	}
 	return list
 }
 
+func format(x float64) string {
+	if math.IsInf(x, 1) {
+		return "no block"
+	}
+	return strconv.FormatFloat(x, 'g', 4, 64)
+}
+
+func (t *Table) verdictSection(points []PointSummary, name string) Section {
+	header := slices.Concat(t.Names, []string{"runs", "pass", "fail", "unknown", "95 % interval of pass"})
+	s := Section{Label: t.label(name), Rows: [][]string{header}}
+	for _, p := range points {
+		passed, has := p.Numbers[name]
+		if !has {
+			continue
+		}
+		row := append(slices.Clone(p.Values), strconv.Itoa(passed.Runs))
+		for _, v := range outcomes {
+			row = append(row, format(p.Numbers[outcomeName(name, v)].Mean))
+		}
+		s.Rows = append(s.Rows, append(row, format(passed.Low)+" to "+format(passed.High)))
+	}
+	return s
+}
+
 func (t *Table) section(points []PointSummary, name string) Section {
 	const none = "–"
-	format := func(x float64) string { return strconv.FormatFloat(x, 'g', 4, 64) }
 	sources := t.sources(name)
 	s := Section{Label: t.label(name), Rows: [][]string{slices.Concat(t.Names, []string{"runs", "mean", "95 % interval", "5 %", "median", "95 %"}, sources)}}
 	note := func(text string) {
@@ -108,6 +136,7 @@ func (t *Table) section(points []PointSummary, name string) Section {
 	for _, p := range points {
 		n, has := p.Numbers[name]
 		if !has {
+			note("Rows are missing in which no run measured this number.")
 			continue
 		}
 		interval := none
@@ -126,6 +155,9 @@ func (t *Table) section(points []PointSummary, name string) Section {
 			}
 		}
 		s.Rows = append(s.Rows, row)
+	}
+	if slices.Contains(sources, publishedSuffix[1:]) {
+		note("The column " + publishedSuffix[1:] + " is the mean if the blocks that are still withheld at the end were published.")
 	}
 	if _, ofScenario := t.columns["verdict"]; ofScenario && t.version == firstVersion && slices.Contains(honestTotals, name) {
 		note("Version " + firstVersion + " included Byzantine nodes and the blocks that they withheld. Later versions count only honest nodes.")

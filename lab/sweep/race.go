@@ -67,7 +67,7 @@ func raceResult(c sim.RaceConfig, got Counts) Result {
 	q, m := share(c.Attacker), &r.Measured[0]
 	if c.Like != nil {
 		if !c.TieWins {
-			r.approximate("the theory assumes the convention tie-wins")
+			m.NoTheory, r.Note = true, "if the difficulty adjusts, there is a theory only for the convention tie-wins"
 		}
 		return r
 	}

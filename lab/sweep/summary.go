@@ -2,6 +2,8 @@ package sweep
 
 import (
 	"cmp"
+	"encoding/json"
+	"maps"
 	"math"
 	"slices"
 	"strconv"
@@ -10,13 +12,43 @@ import (
 	"cairn/lab/judge"
 )
 
-// Summary summarises one number over all runs of a point.
+// Summary summarises one number over all runs of a point. For a verdict, the number is 1 if the run passed, and 0
+// otherwise. PointSummary.Numbers then also has the same for the other outcomes, such as verdict.fail and verdict.unknown.
 type Summary struct {
-	Runs      int        `json:"runs"` // number of runs that measured a value
-	Mean      float64    `json:"mean"` // mean of the values; for a verdict, the share of runs that passed
-	Low       float64    `json:"low"`  // lower end of the 95 % confidence interval of the mean; High is the upper end. They are equal if there is no interval, because all runs had the same value
-	High      float64    `json:"high"`
-	Quantiles [5]float64 `json:"quantiles"` // the 5, 25, 50, 75 and 95 % quantiles
+	Runs int     `json:"runs"` // number of runs that measured a value
+	Mean float64 `json:"mean"`
+	// Low and High are the ends of the 95 % confidence interval of the mean. They are equal if all runs had the same value.
+	Low  float64 `json:"low"`
+	High float64 `json:"high"`
+	// Quantiles are the 5, 25, 50, 75 and 95 % quantiles. The block interval of a period without a block is infinite, which
+	// is null in JSON.
+	Quantiles [5]float64 `json:"quantiles"`
+}
+
+// MarshalJSON encodes infinite quantiles as null.
+func (s Summary) MarshalJSON() ([]byte, error) {
+	type fields Summary
+	var finite [5]*float64
+	for i, q := range s.Quantiles {
+		if !math.IsInf(q, 0) {
+			finite[i] = &q
+		}
+	}
+	return json.Marshal(struct {
+		fields
+		Quantiles [5]*float64 `json:"quantiles"`
+	}{fields(s), finite})
+}
+
+// outcomes lists the verdicts of finished runs.
+var outcomes = []judge.Verdict{judge.Pass, judge.Fail, judge.Unknown}
+
+// outcomeName returns the key in PointSummary.Numbers for the share of runs in which a check had the given verdict.
+func outcomeName(check string, v judge.Verdict) string {
+	if v == judge.Pass {
+		return check
+	}
+	return check + "." + string(v)
 }
 
 // quantiles lists the probabilities of the values in Summary.Quantiles.
@@ -42,10 +74,15 @@ func (t *Table) Summarise() (points []PointSummary) {
 			p.Settings[name] = p.Values[i]
 		}
 		for _, name := range names {
-			if s := t.summary(t.Rows[from:to], name); s.Runs > 0 {
-				p.Numbers[name] = s
+			if !isVerdict(name) {
+				p.Numbers[name] = t.summary(t.Rows[from:to], name)
+				continue
+			}
+			for _, v := range outcomes {
+				p.Numbers[outcomeName(name, v)] = t.shareWith(t.Rows[from:to], name, v)
 			}
 		}
+		maps.DeleteFunc(p.Numbers, func(_ string, s Summary) bool { return s.Runs == 0 })
 		for name, s := range p.Numbers { // a theory that applies to some of the runs does not predict the mean of all
 			if measured, is := strings.CutSuffix(name, theorySuffix); is && s.Runs < p.Numbers[measured].Runs {
 				delete(p.Numbers, name)
@@ -59,22 +96,28 @@ func (t *Table) Summarise() (points []PointSummary) {
 	return points
 }
 
-func (t *Table) summary(rows []*Row, name string) Summary {
+// shareWith summarises how many of the runs had the given verdict in a column.
+func (t *Table) shareWith(rows []*Row, name string, v judge.Verdict) Summary {
 	var list []float64
-	verdicts := false
 	for _, r := range rows {
-		text := t.get(r, name)
-		if x, err := strconv.ParseFloat(text, 64); err == nil {
-			list = append(list, x)
-		} else if text != "" {
-			verdicts = true
-			list = append(list, map[bool]float64{true: 1}[text == string(judge.Pass)])
+		if text := t.get(r, name); text != "" {
+			list = append(list, map[bool]float64{true: 1}[text == string(v)])
 		}
 	}
-	s := summarise(list, verdicts)
-	if isInterval(name) && len(list) > 0 {
-		s = pooled(s, list, rows)
+	return summarise(list, true)
+}
+
+func (t *Table) summary(rows []*Row, name string) Summary {
+	var list []float64
+	for _, r := range rows {
+		if x, err := strconv.ParseFloat(t.get(r, name), 64); err == nil {
+			list = append(list, x)
+		}
 	}
+	if isInterval(name) && len(list) > 0 {
+		return pooled(list, rows)
+	}
+	s := summarise(list, false)
 	if trials := t.trials(rows, name); trials > 0 && s.Runs > 1 && (s.Low <= 0 || s.High >= 1 || s.Low == s.High) {
 		low, high := wilson(s.Mean, trials) // the event is so rare, or so certain, that the runs do not show its variance
 		s.Low, s.High = min(s.Low, low), max(s.High, high)
@@ -116,24 +159,16 @@ func limits(name string) (least, most float64) {
 
 // summarise summarises a list of values. If successes is true, each value is 1 for a success or 0 for a failure.
 func summarise(list []float64, successes bool) (s Summary) {
-	if s.Runs = len(list); s.Runs == 0 {
+	if len(list) == 0 {
 		return s
 	}
-	slices.Sort(list)
+	s.Runs, s.Quantiles = len(list), quantilesOf(list)
 	n := float64(len(list))
 	for _, x := range list {
 		s.Mean += x / n
 	}
 	if list[0] == list[len(list)-1] { // avoid rounding errors, which would look like a variance
 		s.Mean = list[0]
-	}
-	for i, q := range quantiles {
-		at := q * (n - 1)
-		below, rest := math.Modf(at)
-		s.Quantiles[i] = list[int(below)]
-		if rest > 0 {
-			s.Quantiles[i] += rest * (list[int(below)+1] - list[int(below)])
-		}
 	}
 	if successes {
 		s.Low, s.High = wilson(s.Mean, n)
@@ -149,6 +184,19 @@ func summarise(list []float64, successes bool) (s Summary) {
 	}
 	s.Low, s.High = s.Mean-margin, s.Mean+margin
 	return s
+}
+
+// quantilesOf returns the values of Summary.Quantiles for a list that is not empty. It sorts the list.
+func quantilesOf(list []float64) (values [5]float64) {
+	slices.Sort(list)
+	for i, q := range quantiles {
+		below, rest := math.Modf(q * float64(len(list)-1))
+		values[i] = list[int(below)]
+		if rest > 0 && list[int(below)+1] > values[i] {
+			values[i] += rest * (list[int(below)+1] - values[i])
+		}
+	}
+	return values
 }
 
 // normal95 is the two-sided 5 % critical value of the standard normal distribution.
@@ -175,7 +223,7 @@ func student(freedom int) float64 {
 }
 
 // Shown returns the names of the numbers that a report shows by default. These are the numbers for the whole network
-// that differ between runs, the verdict if any run failed, and the refused payments if there are any. If there are
+// that differ between runs, the verdict unless all runs passed, and refused payments and withheld blocks. If there are
 // none, Shown returns all numbers for the whole network.
 func (t *Table) Shown() (names []string) {
 	totals := t.Numbers()
@@ -184,7 +232,7 @@ func (t *Table) Shown() (names []string) {
 	}
 	totals = slices.DeleteFunc(totals, func(name string) bool { return name == "trials" })
 	for _, name := range totals {
-		first := map[string]string{"verdict": string(judge.Pass), "payments_refused": "0"}[name]
+		first := map[string]string{"verdict": string(judge.Pass), "payments_refused": "0", "blocks_withheld": "0"}[name]
 		for _, r := range t.Rows {
 			if text := t.get(r, name); first == "" {
 				first = text

@@ -18,8 +18,9 @@ var honestTotals = []string{"blocks", "stale_fraction", "payments_undone", "deep
 // nodes that are Byzantine at any time, unless all nodes are.
 func totals(s *scenario.Scenario, r *sim.Result, t *judge.Trace) []number {
 	honest, paid := honestNodes(r.Report.Scores), r.Report.Payments
-	found, best, undone, deepest := 0, 0, 0, 0
+	var found, best, undone, deepest, withheld int
 	for i, n := range r.Report.Scores {
+		withheld += n.Withheld
 		if honest[i] {
 			found, best, undone = found+n.Found, best+n.Blocks, max(undone, n.Undone)
 			deepest = max(deepest, deepestOf(r, i, t.Zero))
@@ -28,6 +29,7 @@ func totals(s *scenario.Scenario, r *sim.Result, t *judge.Trace) []number {
 	list := []number{
 		{"verdict", string(r.Report.Verdict)},
 		{"blocks", strconv.Itoa(found)},
+		{"blocks_withheld", strconv.Itoa(withheld)},
 		{"stale_fraction", decimal(ratio(found-best, found))},
 		{"payments_undone", strconv.Itoa(undone)},
 		{"deepest_undone", strconv.Itoa(deepest)},

@@ -1,6 +1,8 @@
 package sweep
 
 import (
+	"encoding/json"
+	"maps"
 	"math"
 	"slices"
 	"strings"
@@ -126,5 +128,70 @@ func TestTotalsOfFirstVersionAreLabelledWithTheirMeaning(t *testing.T) {
 	table, points := swept(t, small, 1)
 	if s := table.Sections(points, []string{"stale_fraction"})[0]; !strings.HasSuffix(s.Label, "(honest nodes)") {
 		t.Errorf("this version: %+v", s)
+	}
+}
+
+func TestVerdictsAreCountedSeparately(t *testing.T) {
+	table := &Table{Names: []string{"until"}, columns: map[string]int{}}
+	for _, v := range []string{"pass", "unknown", "unknown", "fail", "pass"} {
+		table.Rows = append(table.Rows, &Row{Values: []string{"1m"}})
+		table.Finish(table.Rows[len(table.Rows)-1], Numbers{{"verdict", v}})
+	}
+	points := table.Summarise()
+	rows := table.Sections(points, []string{"verdict"})[0].Rows
+	if got := strings.Join(rows[0][1:5], " ") + ": " + strings.Join(rows[1][1:5], " "); got != "runs pass fail unknown: 5 0.4 0.2 0.4" {
+		t.Error(got)
+	}
+	if svg := table.Figure("verdict", points).SVG(); !strings.Contains(svg, ">unknown<") || !strings.Contains(svg, ">fail<") {
+		t.Error(svg)
+	}
+}
+
+func TestQuantilesOfIntervalIncludeRunsWithoutBlock(t *testing.T) {
+	table, points := swept(t, "nodes ann ben\nuntil 20s\nat 0s hashrate 1%", 30)
+	interval, blocks := points[0].Numbers["over_time.00-20s.interval_s"], points[0].Numbers["over_time.00-20s.best_blocks"]
+	if interval.Runs != 30 || math.Abs(interval.Mean*blocks.Mean-20) > 1e-6 || !math.IsInf(interval.Quantiles[2], 1) {
+		t.Errorf("interval %+v, blocks %+v", interval, blocks)
+	}
+	if text, err := json.Marshal(interval); err != nil || !strings.Contains(string(text), "null,null,null]") {
+		t.Errorf("%s, %v", text, err)
+	}
+	if row := table.Sections(points, []string{intervalSeries})[0].Rows[1]; !slices.Contains(row, "no block") {
+		t.Error(row)
+	}
+}
+
+func TestRevenueOfWithheldBlocksIsReported(t *testing.T) {
+	table, points := swept(t, "nodes ann eve\npower 30 70\ndifficulty fixed\nuntil 10m\nat 0s turn eve selfish", 3)
+	n := points[0].Numbers
+	if all := 50 * n["nodes.eve.found"].Mean; math.Abs(n["nodes.eve.revenue_crn.if_published"].Mean-all) > all/20 {
+		t.Errorf("eve would earn %+v of %v", n["nodes.eve.revenue_crn.if_published"], all)
+	}
+	if n["blocks_withheld"].Mean < 100 || !slices.Contains(table.Shown(), "blocks_withheld") {
+		t.Errorf("%+v are withheld, and %v are shown", n["blocks_withheld"], table.Shown())
+	}
+}
+
+// At first, the network computes 2²¹ hashes in a block interval.
+func TestSeriesHaveCoinsAndHashesOfEachMiner(t *testing.T) {
+	table, points := swept(t, "nodes ann ben\nuntil 60s\nat 20s power ben 3\nat 40s stop ann", 1)
+	n, coins := points[0].Numbers, 0.0
+	for i, during := range table.periods("miners.ann.hashes") {
+		if got, want := n[during.column].Mean, []float64{5 << 21, 5 << 20, 0}[i]; math.Abs(got-want) > want/1000 {
+			t.Errorf("%s is %v, want %v", during.column, got, want)
+		}
+	}
+	for _, during := range table.periods("miners.ben.revenue_crn") {
+		coins += n[during.column].Mean
+	}
+	if want := n["nodes.ben.revenue_crn"].Mean; coins != want || want == 0 || !slices.Contains(table.Selectable(), "miners.ann.hashes") {
+		t.Errorf("ben earns %v in all periods, want %v; series: %v", coins, want, table.Selectable())
+	}
+}
+
+func TestRaceHasNoTheoryOfAnotherConvention(t *testing.T) {
+	_, points := swept(t, "experiment race\nconvention strictly-longer\ndifficulty main\ndepth 1\nadversary 0.1\nraces 5", 1)
+	if got := slices.Sorted(maps.Keys(points[0].Numbers)); !slices.Equal(got, []string{"trials", "undone"}) {
+		t.Error(got)
 	}
 }

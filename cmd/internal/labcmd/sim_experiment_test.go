@@ -148,12 +148,12 @@ func TestInterruptedExperimentsReportPartialResults(t *testing.T) {
 }
 
 func TestExperimentsDoNotJudgeByApproximateTheory(t *testing.T) {
-	for _, args := range []string{
-		"stale --miners 2 --interval 1s --delay 500ms --blocks 15000 --seed 77",
-		"race --adversary 0.4 --depth 1 --races 20 --difficulty dev --convention strictly-longer",
+	for args, says := range map[string]string{
+		"stale --miners 2 --interval 1s --delay 500ms --blocks 15000 --seed 77":                   "no expected range",
+		"race --adversary 0.4 --depth 1 --races 20 --difficulty dev --convention strictly-longer": "–       –",
 	} {
 		got := cmdtest.Run(t, append([]string{"sim"}, strings.Fields(args)...)...)
-		if got.Code != cmdutil.ExitOK || strings.Contains(got.Out, "outside") || !strings.Contains(got.Out, "no expected range") {
+		if got.Code != cmdutil.ExitOK || strings.Contains(got.Out, "outside") || !strings.Contains(got.Out, says) {
 			t.Errorf("cairn sim %s: %s%s", args, got.Out, got.Err)
 		}
 	}

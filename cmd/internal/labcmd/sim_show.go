@@ -38,7 +38,7 @@ func simShowCommand() *cobra.Command {
 type sweepView struct{ numbers, report string }
 
 func (v *sweepView) addFlags(cmd *cobra.Command) {
-	cmd.Flags().StringVar(&v.numbers, "show", "", "the `NUMBERS` to show, separated by commas: columns of the CSV file, or interval_s and difficulty over time (default those of the whole network)")
+	cmd.Flags().StringVar(&v.numbers, "show", "", "the `NUMBERS` to show, separated by commas: columns of the CSV file, or series over time, such as interval_s and miners.ann.hashes (default those of the whole network)")
 	cmd.Flags().StringVar(&v.report, "report", "", "write tables and figures to `FILE.html`, and each figure to an SVG file")
 }
 
