@@ -77,7 +77,10 @@ func (p part) file(whole string) string {
 	return fmt.Sprintf("%s.part-%d-of-%d.csv", strings.TrimSuffix(whole, ".csv"), p.number, p.of)
 }
 
-type mergeOptions struct{ sweepView }
+type mergeOptions struct {
+	sweepView
+	print bool
+}
 
 func simMergeCommand() *cobra.Command {
 	var o mergeOptions
@@ -91,10 +94,14 @@ func simMergeCommand() *cobra.Command {
 		Args:    cmdutil.ExactArgs("FILE.csv"), RunE: cmdutil.RunE(o.run),
 	}
 	o.addFlags(cmd)
+	cmd.Flags().BoolVar(&o.print, "print", false, "print the merged file instead of its summary, if no runs are missing")
 	return cmd
 }
 
 func (o *mergeOptions) run(env *cmdutil.Env, args []string) error {
+	if o.print && (env.JSON || o.report != "" || o.numbers != "") {
+		return cmdutil.Usagef("--print prints only the merged file: omit --json, --report and --show")
+	}
 	whole := args[0]
 	parts, err := findParts(whole)
 	if err = cmp.Or(err, o.checkReport()); err != nil {
@@ -112,12 +119,21 @@ func (o *mergeOptions) run(env *cmdutil.Env, args []string) error {
 	if err := saveTable(whole, all); err != nil {
 		return err
 	}
-	if err := o.show(env, all, pageOfFile(whole), false); err != nil {
-		return err
+	incomplete := checkComplete(all, parts[0].of)
+	switch {
+	case !o.print:
+		err = o.show(env, all, pageOfFile(whole), false)
+	case incomplete == nil:
+		err = all.Write(env.Out)
 	}
+	return cmp.Or(err, incomplete)
+}
+
+// checkComplete returns an error that lists the parts with missing runs, if the table was divided into so many parts.
+func checkComplete(all *sweep.Table, parts int) error {
 	var missing []string
-	for number := range parts[0].of {
-		p := part{number + 1, parts[0].of}
+	for number := range parts {
+		p := part{number + 1, parts}
 		if n := len(unfinished(p.rows(all))); n > 0 {
 			missing = append(missing, fmt.Sprintf("%d/%d (%s)", p.number, p.of, cmdutil.Plural(n, "run", "runs")))
 		}
