@@ -1,0 +1,47 @@
+package main
+
+import (
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"testing"
+)
+
+// check runs another program, and returns its output. It skips the test if the program is not installed.
+func check(t *testing.T, program string, args ...string) string {
+	t.Helper()
+	if _, err := exec.LookPath(program); err != nil {
+		t.Skipf("%s is not installed", program)
+	}
+	out, err := exec.CommandContext(t.Context(), program, args...).CombinedOutput()
+	if err != nil {
+		t.Fatalf("%s %s: %v\n%s", program, strings.Join(args, " "), err, out)
+	}
+	return string(out)
+}
+
+func TestServicePassesSystemd(t *testing.T) {
+	text, err := os.ReadFile("../docs/cairn.service")
+	if err != nil {
+		t.Fatal(err)
+	}
+	unit := filepath.Join(t.TempDir(), "cairn.service")
+	installed := strings.Replace(string(text), "\nExecStart=cairn ", "\nExecStart=true ", 1) // systemd checks that the program exists
+	if err := os.WriteFile(unit, []byte(installed), 0o644); err != nil {
+		t.Fatal(err)
+	}
+	if out := check(t, "systemd-analyze", "verify", unit); strings.Contains(out, "cairn.service") { // an unknown key is only a warning
+		t.Error(out)
+	}
+	if !strings.Contains(check(t, "systemd-analyze", "--help"), "--offline") {
+		t.Skip("systemd before 250 cannot rate the security of a file")
+	}
+	check(t, "systemd-analyze", "security", "--offline=true", "--threshold=25", unit) // an exposure of 2.5 out of 10
+}
+
+func TestComposeFilePassesCompose(t *testing.T) {
+	if out := check(t, "docker-compose", "-f", "compose.yaml", "config", "--quiet"); out != "" {
+		t.Error(out)
+	}
+}
