@@ -1,11 +1,27 @@
-# Ten pods of an Indexed Job run a tenth of a sweep each. Set `image` to an image that contains cairn, and `claimName` to
-# a volume that all pods can write (ReadWriteMany). Create the scenario and the Job with:
+# Ten pods of an Indexed Job run a tenth of a sweep each, and merge.yaml combines their files. In both files, set `image`
+# to your image of Cairn, with a tag that names its version: a repeated pod must run the same one. These commands end
+# with the table on your computer:
 #
 #   kubectl create configmap latency --from-file=latency.scenario
 #   kubectl apply -f sweep.yaml
+#   kubectl wait --for=condition=complete --timeout=24h job/latency
+#   kubectl replace --force -f merge.yaml
+#   kubectl wait --for=condition=complete --timeout=10m job/latency-merge
+#   kubectl logs job/latency-merge > latency.csv
+#   cairn sim show latency.csv
 #
-# Kubernetes repeats failed pods, which continue where they were interrupted. Afterwards, `cairn sim merge latency.csv`
-# combines the files on the volume.
+# Kubernetes repeats failed pods, which continue where they were interrupted. If it gives up, or the merge lists missing
+# parts, run `kubectl delete job latency`, and repeat the commands from the second one: finished runs are kept.
+apiVersion: v1
+kind: PersistentVolumeClaim
+metadata:
+  name: results
+spec:
+  accessModes: [ReadWriteMany] # all pods write it; add a storageClassName if the cluster's default does not allow that
+  resources:
+    requests:
+      storage: 1Gi
+---
 apiVersion: batch/v1
 kind: Job
 metadata:
@@ -22,9 +38,12 @@ spec:
         runAsNonRoot: true
         runAsUser: 65532
         fsGroup: 65532 # lets the image's user write the volume
+        seccompProfile:
+          type: RuntimeDefault
       containers:
         - name: cairn
-          image: cairn
+          image: cairn:latest
+          imagePullPolicy: IfNotPresent # also finds an image that was loaded by hand
           workingDir: /results
           command:
             - cairn
@@ -45,6 +64,11 @@ spec:
               memory: 2Gi
             limits:
               cpu: "4"
+          securityContext:
+            allowPrivilegeEscalation: false
+            readOnlyRootFilesystem: true
+            capabilities:
+              drop: [ALL]
           volumeMounts:
             - name: scenario
               mountPath: /scenario

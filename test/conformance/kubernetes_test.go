@@ -20,8 +20,10 @@ func TestKubernetesJobIsValid(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+	first, second, _ := strings.Cut(string(text), "\n---\n")
+	var claim core.PersistentVolumeClaim
 	var job batch.Job
-	if err := yaml.UnmarshalStrict(text, &job); err != nil {
+	if err := errors.Join(yaml.UnmarshalStrict([]byte(first), &claim), yaml.UnmarshalStrict([]byte(second), &job)); err != nil {
 		t.Fatal(err)
 	}
 	if job.APIVersion != batch.SchemeGroupVersion.String() || job.Kind != "Job" || job.Spec.CompletionMode == nil || *job.Spec.CompletionMode != batch.IndexedCompletion {
