@@ -21,7 +21,7 @@ import (
 var ErrRoundedSeed = errors.New("a spreadsheet program has rounded this seed")
 
 // MaxFileSize is the size in bytes of the largest file that Read accepts. A million runs take about half of it.
-const MaxFileSize = 1 << 30
+const MaxFileSize int64 = 2 << 30
 
 // maxAbove is the number of bytes within which the header must begin. It lets Read refuse most other files early.
 const maxAbove = 1 << 20
