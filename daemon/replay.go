@@ -100,6 +100,9 @@ type Builder struct {
 	here  map[chain.Hash]node.Entry
 	coins chain.Overlay
 	added int
+
+	final   chain.Hash // block that the best chain must contain once it is in the store; zero if there is none
+	refused chain.Hash // last block of a heavier branch that lacks the final block
 }
 
 // buildAtOnce is the total size of block bodies, in bytes, at which a Builder writes its pending steps to disk.
@@ -107,7 +110,12 @@ const buildAtOnce = 4 << 20
 
 // NewBuilder returns a Builder that adds blocks to the given store.
 func NewBuilder(now chain.Time, p *chain.Params, s node.Store) (*Builder, error) {
-	b := &Builder{p: p, now: now, store: s}
+	return NewFinalBuilder(now, p, s, chain.Hash{})
+}
+
+// NewFinalBuilder is like NewBuilder, but its fork choice obeys a final block, as returned by FinalBlock.
+func NewFinalBuilder(now chain.Time, p *chain.Params, s node.Store, final chain.Hash) (*Builder, error) {
+	b := &Builder{p: p, now: now, store: s, final: final}
 	b.forget()
 	_, err := b.Settle()
 	return b, err
@@ -158,7 +166,10 @@ func (b *Builder) take(s node.Step, e node.Entry, size int) error {
 	b.here[e.State.ID] = e
 	b.steps = append(b.steps, s)
 	b.added++
-	if e.State.Beats(b.tip.State) {
+	switch {
+	case e.Header.Prev == b.refused && e.State.ID != b.final:
+		b.refused = e.State.ID
+	case e.State.Beats(b.tip.State) || e.State.ID == b.final:
 		return b.moveTo(e.State.ID)
 	}
 	if b.bytes += size; b.bytes < buildAtOnce {
@@ -167,7 +178,7 @@ func (b *Builder) take(s node.Step, e node.Entry, size int) error {
 	return b.Flush()
 }
 
-// moveTo switches to the branch with the given tip, because it has become the heaviest. If the branch turns out to be
+// moveTo switches to the branch with the given tip, because it has become the heaviest, or is final. If it turns out to be
 // invalid, it is marked as such in the store, and moveTo returns ErrNoParent.
 func (b *Builder) moveTo(id chain.Hash) error {
 	if _, err := b.Settle(); err != nil {
@@ -176,6 +187,9 @@ func (b *Builder) moveTo(id chain.Hash) error {
 	e, err := b.store.Entry(id)
 	if err == nil && e.Status != node.Complete {
 		err = ErrNoParent
+	}
+	if err == nil && e.State.Beats(b.tip.State) {
+		b.refused = id
 	}
 	return err
 }
@@ -215,7 +229,7 @@ func (b *Builder) Settle() (chain.State, error) {
 	if err := b.Flush(); err != nil {
 		return chain.State{}, err
 	}
-	if _, err := node.New(b.now, node.Config{Params: b.p, Store: b.store}); err != nil {
+	if _, err := node.New(b.now, node.Config{Params: b.p, Store: b.store, Final: b.final}); err != nil {
 		return chain.State{}, fmt.Errorf("move to the heaviest branch: %w", err)
 	}
 	tip, err := b.store.Tip()
