@@ -232,9 +232,8 @@ bench-sim: go ## compare the simulator with SimBlock, of which SIMBLOCK=DIR is a
 	@[ -n '$(SIMBLOCK)' ] || { echo 'usage: make bench-sim SIMBLOCK=DIR, where DIR is a clone of https://github.com/dsg-titech/simblock' >&2; exit 64; }
 	$(UNTIMED) -v -run '^TestSimulatorIsBenchmarkedAgainstSimBlock$$' ./lab/sim -simblock '$(abspath $(SIMBLOCK))'
 
-soak: go ## run five nodes under load for DURATION=3m, and plot their use of resources; writes to REPORTS
+soak: go ## run five nodes under load for DURATION=3m, and write their use of resources to REPORTS/soak.csv
 	$(UNTIMED) -v -run '^TestSoak' ./test/crash -soak $(DURATION) $(OUT)
-	go -C tools run ./plot '$(abspath $(REPORTS))/soak.csv' '$(abspath $(REPORTS))/soak.png'
 
 growth: go ## measure commands and calls on data of one size and ten times that; PROGRAM=FILE measures an older cairn first
 	$(if $(PROGRAM),$(UNTIMED) -v -run '^TestGrowth' ./test/crash -growth -program '$(abspath $(PROGRAM))')
