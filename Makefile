@@ -198,6 +198,10 @@ slurm: build ## run a sweep as ten tasks of a real Slurm, one of which is killed
 	@scripts/require.sh slurm
 	unshare --net cmd/cairn/testdata/slurm.sh bin/cairn
 
+kubernetes: build ## run the manifests on a real Kubernetes API server, at the level "restricted" (root, micromamba)
+	@scripts/require.sh kubernetes
+	PATH="$$PATH:$(CURDIR)/bin/kubernetes/bin" unshare --net cmd/cairn/testdata/kubernetes.sh bin/cairn
+
 wine: go ## test the program for Windows under Wine: a lab of three nodes, and error messages
 	@scripts/require.sh wine
 	scripts/wine.sh

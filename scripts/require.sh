@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Usage: require.sh go|compiler|npm|chromium|slurm|wine|clients|recorders
+# Usage: require.sh go|compiler|npm|chromium|slurm|wine|clients|recorders|kubernetes
 # Checks for a prerequisite of the Makefile. As root on a system with apt, it installs a missing one, except Go.
 set -euo pipefail
 
@@ -29,6 +29,8 @@ has_node() { has npm && node -e "process.exit(process.versions.node.localeCompar
 has_chromium() { [ -x "$CHROMIUM" ]; }
 has_slurm() { has slurmctld; }
 has_recorders() { has ffmpeg && has tmux; }
+has_kubernetes() { PATH=$PATH:bin/kubernetes/bin type etcd kube-apiserver kube-controller-manager kubectl >/dev/null 2>&1; }
+has_pod_tools() { has jq && has openssl && has ip; }
 has_wine() { has wine && has wineserver && has x86_64-w64-mingw32-ld; }
 has_bitcoinlib() { /usr/bin/python3 -c 'import bitcoin.rpc' 2>/dev/null || python3 -c 'import bitcoin.rpc' 2>/dev/null; }
 
@@ -58,6 +60,14 @@ recorders)
 	;;
 slurm)
 	provide has_slurm --no-install-recommends slurm-wlm || fail 'missing: Slurm (Debian: apt-get install slurm-wlm)'
+	;;
+kubernetes)
+	provide has_pod_tools jq openssl iproute2 || fail 'missing: jq, openssl or ip (Debian: apt-get install jq openssl iproute2)'
+	if ! has_kubernetes; then
+		has micromamba ||
+			fail 'missing: etcd, kube-apiserver, kube-controller-manager or kubectl. Put them on the PATH, or install micromamba, with which make downloads them from conda-forge.'
+		micromamba create -q -y -p "$PWD/bin/kubernetes" --override-channels -c conda-forge etcd kubernetes-server kubernetes-client
+	fi
 	;;
 wine)
 	provide has_wine --no-install-recommends wine wine64 binutils-mingw-w64-x86-64 ||
