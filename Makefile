@@ -149,7 +149,7 @@ web-lint: npm
 	$(call say,linters of the page)
 	$(NPM) lint
 
-test-short: go
+test-short: go prometheus
 	$(call say,go test -short)
 	$(TEST) -short ./...
 
@@ -217,6 +217,13 @@ experiments: go ## compare double spends and other experiments on simulated node
 finality: go ## measure how soon blocks become final, and test finality with many seeds
 	$(UNTIMED) -v -run '^TestFinal' ./lab/sim -finality
 
+lost-disks: go ## delete all files of a real validator except its key, 20 times, and let validators lose votes in 500 random runs
+	$(UNTIMED) -v -run '^TestValidatorVotesAgain' ./cmd/cairn -lost-disks 20
+	$(UNTIMED) -v -run '^TestLostVotes' ./finality -mishaps 500
+
+alerts: go prometheus ## inject faults into a lab that a real Prometheus scrapes (25 minutes), and record the series for promtool
+	$(UNTIMED) -v -run '^TestAlertsFireInRealPrometheus$$' ./cmd/cairn -alerts -record-alerts
+
 ebb-and-flow: go ## reproduce Figure 10 of "Ebb-and-Flow Protocols" with 100 simulated validators
 	$(UNTIMED) -v -run '^TestEbbAndFlow' ./lab/sim -finality
 
@@ -272,7 +279,7 @@ picture: build npm chromium ## the animation and screenshots in docs, from real 
 
 # Prerequisites.
 
-go compiler npm chromium:
+go compiler npm chromium prometheus:
 	@scripts/require.sh $@
 
 # The tools have their own module, so that the program does not depend on what they need.

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Usage: require.sh go|compiler|npm|chromium|slurm|wine|clients|recorders|kubernetes
+# Usage: require.sh go|compiler|npm|chromium|slurm|wine|clients|recorders|kubernetes|prometheus
 # Checks for a prerequisite of the Makefile. As root on a system with apt, it installs a missing one, except Go.
 set -euo pipefail
 
@@ -27,6 +27,7 @@ has_compiler() { printf '#include <stdlib.h>\nint main(void) { return 0; }\n' | 
 has_npm() { has npm; }
 has_node() { has npm && node -e "process.exit(process.versions.node.localeCompare('$node_version', 'en', {numeric: true}) < 0 ? 1 : 0)"; }
 has_chromium() { [ -x "$CHROMIUM" ]; }
+has_prometheus() { has prometheus && has promtool; }
 has_slurm() { has slurmctld; }
 has_recorders() { has ffmpeg && has tmux; }
 has_kubernetes() { PATH=$PATH:bin/kubernetes/bin type etcd kube-apiserver kube-controller-manager kubectl >/dev/null 2>&1; }
@@ -57,6 +58,13 @@ chromium)
 	;;
 recorders)
 	provide has_recorders --no-install-recommends ffmpeg tmux fonts-dejavu-core || fail 'missing: ffmpeg or tmux (Debian: apt-get install ffmpeg tmux)'
+prometheus)
+	# Debian's package would start a server that listens on all interfaces, now and at every boot.
+	if ! has prometheus && [ "$(id -u)" -eq 0 ] && has apt-get && has systemctl; then
+		systemctl mask prometheus.service
+	fi
+	RUNLEVEL=1 provide has_prometheus --no-install-recommends prometheus ||
+		fail 'missing: Prometheus and its promtool, which test the alert rules (Debian: apt-get install prometheus)'
 	;;
 slurm)
 	provide has_slurm --no-install-recommends slurm-wlm || fail 'missing: Slurm (Debian: apt-get install slurm-wlm)'
