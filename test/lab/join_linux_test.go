@@ -9,31 +9,27 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"cairn/test/lab/labtest"
 )
 
-// computers are ten computers on one switch. Each runs a node with the default ports.
+// computers are computers on one switch. Each runs a node with the default ports.
 type computers struct {
-	hosts
+	t    *testing.T
+	all  []*labtest.Host
 	dir  string
-	stop [10]func()
+	stop []func()
 }
 
-func newComputers(t *testing.T, subnet string) *computers {
+func newComputers(t *testing.T, subnet string, n int) *computers {
 	t.Helper()
 	needNamespaces(t)
-	c := &computers{hosts: hosts{t: t, prefix: namespacePrefix(), subnet: subnet}, dir: t.TempDir()}
-	middle := c.makeNamespace("switch")
-	c.ip("-n " + middle + " link add name bridge0 type bridge")
-	c.ip("-n " + middle + " link set bridge0 up")
-	for i := range c.stop {
-		c.plug(i, fmt.Sprint(i), middle, "bridge0")
-	}
-	return c
+	return &computers{t: t, dir: t.TempDir(), all: labtest.NewLAN(t, subnet, n), stop: make([]func(), n)}
 }
 
 // Campus addresses are not private, and all are in one range.
 func TestClassInNetworkNamespacesStaysConnectedWithoutTeacher(t *testing.T) {
-	c := newComputers(t, "100.64.0")
+	c := newComputers(t, "100.64.0", 10)
 	c.node(0, "--invite")
 	code := c.code()
 	for i := 1; i < len(c.stop); i++ {
@@ -55,8 +51,11 @@ func TestClassInNetworkNamespacesStaysConnectedWithoutTeacher(t *testing.T) {
 // Some nodes join with a code, and the others through two host names, as in packaging/kubernetes.yaml. All must follow
 // one chain. A named node then moves to another address, and the others must find it again.
 func TestTenNodesInNetworkNamespacesJoinAndConverge(t *testing.T) {
-	c := newComputers(t, "")
-	c.name(c.address(0), c.address(5))
+	c := newComputers(t, labtest.PrivateSubnet, 10)
+	names := c.writeNames()
+	for _, h := range c.all {
+		h.Replace("/etc/hosts", names)
+	}
 
 	c.node(0, "--mine", "--invite")
 	code := c.code()
@@ -70,39 +69,34 @@ func TestTenNodesInNetworkNamespacesJoinAndConverge(t *testing.T) {
 	c.agree(3)
 
 	c.stop[5]()
-	c.ip("-n " + c.prefix + "5 addr flush dev eth0")
-	c.ip("-n " + c.prefix + "5 addr add " + c.address(50) + "/24 dev eth0")
-	c.name(c.address(0), c.address(50))
+	c.all[5].Move(51)
+	c.writeNames()
 	c.node(5, named...)
 	for i := 6; i < 10; i++ {
 		c.until("the moved node is found", func() bool {
-			return strings.Contains(c.ask(i, "getpeerinfo"), "/ip4/"+c.address(50)+"/tcp/29421/")
+			return strings.Contains(c.ask(i, "getpeerinfo"), "/ip4/"+c.all[5].Address()+"/tcp/29421/")
 		})
 	}
 	c.agree(6)
 }
 
-// name gives two addresses the names that a StatefulSet would give them. ip shows these files to programs as /etc/hosts.
-func (c *computers) name(first, second string) {
+// writeNames writes a hosts file that gives two computers the names that a StatefulSet would give them.
+func (c *computers) writeNames() (file string) {
 	c.t.Helper()
-	text := fmt.Sprintf("127.0.0.1 localhost\n%s cairn-0.cairn\n%s cairn-1.cairn\n", first, second)
-	for i := range c.stop {
-		dir := fmt.Sprintf("/etc/netns/%s%d", c.prefix, i)
-		if err := os.MkdirAll(dir, 0o755); err != nil {
-			c.t.Fatal(err)
-		}
-		c.t.Cleanup(func() { _ = os.RemoveAll(dir) })
-		if err := os.WriteFile(filepath.Join(dir, "hosts"), []byte(text), 0o644); err != nil {
-			c.t.Fatal(err)
-		}
+	file = filepath.Join(c.dir, "hosts")
+	text := fmt.Sprintf("127.0.0.1 localhost\n%s cairn-0.cairn\n%s cairn-1.cairn\n", c.all[0].Address(), c.all[5].Address())
+	err := os.WriteFile(file, []byte(text), 0o644)
+	if err != nil {
+		c.t.Fatal(err)
 	}
+	return file
 }
 
 func (c *computers) home(i int) string { return filepath.Join(c.dir, fmt.Sprint(i)) }
 
 func (c *computers) node(i int, args ...string) {
 	c.t.Helper()
-	c.stop[i] = c.launch(fmt.Sprint(i), c.home(i)+".log", append([]string{"node", "--data-dir", c.home(i)}, args...))
+	c.stop[i] = launch(c.t, c.all[i], c.home(i)+".log", append([]string{"node", "--data-dir", c.home(i)}, args...))
 }
 
 // code returns the code that the first node prints.
@@ -123,11 +117,8 @@ func (c *computers) ask(i int, call ...string) string {
 	c.t.Helper()
 	ctx, cancel := context.WithTimeout(c.t.Context(), 20*time.Second)
 	defer cancel()
-	answer, err := c.in(ctx, fmt.Sprint(i), append([]string{"rpc", "--data-dir", c.home(i)}, call...)).Output()
-	if err != nil {
-		return ""
-	}
-	return string(answer)
+	answer, _ := output(ctx, c.t, c.all[i], append([]string{"rpc", "--data-dir", c.home(i)}, call...))
+	return answer
 }
 
 // agree waits until all nodes have the same block at a height.

@@ -1,7 +1,6 @@
 package lab_test
 
 import (
-	"cmp"
 	"context"
 	"crypto/sha256"
 	"encoding/binary"
@@ -13,7 +12,6 @@ import (
 	"os/exec"
 	"path/filepath"
 	"strings"
-	"sync"
 	"testing"
 	"time"
 
@@ -29,15 +27,14 @@ import (
 	"cairn/test/lab/labtest"
 )
 
-var netnsFlag = flag.Bool("netns", false, "repeat the partition in network namespaces, with the link really down (root only)")
+var netnsFlag = flag.Bool("netns", false, "run the tests that put nodes in network namespaces (root only)")
 
-// hosts is a virtual network: a network namespace for each node, and one with two bridges and a link between them.
+// hosts runs a scenario on computers that each have a network namespace.
 type hosts struct {
-	subnet string // first three numbers of the addresses; the default is a private range
+	all    []*labtest.Host
 	t      *testing.T
 	lab    *lab.Lab
 	plan   *scenario.Scenario
-	prefix string // of the namespaces' names
 	purses *purse.Purses
 	record *os.File
 }
@@ -47,7 +44,6 @@ type hosts struct {
 func TestPartitionBetweenNetworkNamespacesHeals(t *testing.T) {
 	needNamespaces(t)
 	h := newHosts(t, "partition")
-	h.wire()
 	for i := range h.lab.Nodes {
 		h.start(i)
 	}
@@ -67,11 +63,9 @@ func needNamespaces(t *testing.T) {
 	if !*netnsFlag {
 		t.Skip("takes minutes and root: make netns")
 	}
-	if os.Getuid() != 0 {
-		t.Fatal("only root makes network namespaces")
-	}
-	if _, err := exec.LookPath("ip"); err != nil {
-		t.Fatal("missing: ip. Install iproute2 (Debian: apt-get install iproute2)")
+	err := labtest.CheckNamespaces()
+	if err != nil {
+		t.Fatal(err)
 	}
 }
 
@@ -90,7 +84,7 @@ func newHosts(t *testing.T, name string) *hosts {
 	if err != nil {
 		t.Fatal(err)
 	}
-	h := &hosts{t: t, lab: l, plan: plan, prefix: namespacePrefix()}
+	h := &hosts{t: t, lab: l, plan: plan, all: labtest.NewLAN(t, labtest.PrivateSubnet, len(l.Nodes))}
 	h.openPurses()
 	if h.record, err = os.Create(filepath.Join(l.Dir, lab.HistoryFile)); err != nil {
 		t.Fatal(err)
@@ -107,8 +101,6 @@ func newHosts(t *testing.T, name string) *hosts {
 	h.note(first)
 	return h
 }
-
-func namespacePrefix() string { return fmt.Sprintf("cairn-%d-", os.Getpid()) }
 
 func (h *hosts) openPurses() {
 	h.t.Helper()
@@ -143,63 +135,6 @@ func (h *hosts) note(line *history.Record) {
 	}
 }
 
-func (h *hosts) ip(args string) {
-	h.t.Helper()
-	if out, err := exec.Command("ip", strings.Fields(args)...).CombinedOutput(); err != nil {
-		h.t.Fatalf("ip %s: %v: %s", args, err, out)
-	}
-}
-
-// makeNamespace creates a network namespace, which is deleted when the test ends.
-func (h *hosts) makeNamespace(name string) string {
-	h.t.Helper()
-	name = h.prefix + name
-	h.ip("netns add " + name)
-	h.t.Cleanup(func() { h.ip("netns del " + name) })
-	h.ip("-n " + name + " link set lo up")
-	return name
-}
-
-// address returns a node's IP address, which exists only in the test's namespaces.
-func (h *hosts) address(node int) string {
-	return fmt.Sprintf("%s.%d", cmp.Or(h.subnet, "10.99.0"), node+1)
-}
-
-// wire connects each node to the bridge of its side of the partition.
-func (h *hosts) wire() {
-	h.t.Helper()
-	side := map[int]int{}
-	for _, e := range h.plan.Events {
-		for s, group := range e.Groups {
-			for _, i := range group {
-				side[i] = s
-			}
-		}
-	}
-	middle := h.makeNamespace("switch")
-	for s := range 2 {
-		h.ip(fmt.Sprintf("-n %s link add side%d type bridge", middle, s))
-		h.ip(fmt.Sprintf("-n %s link set side%d up", middle, s))
-	}
-	h.ip("-n " + middle + " link add cable0 type veth peer name cable1")
-	for s := range 2 {
-		h.ip(fmt.Sprintf("-n %s link set cable%d master side%d up", middle, s, s))
-	}
-	for i, n := range h.lab.Nodes {
-		h.plug(i, n.Name, middle, fmt.Sprintf("side%d", side[i]))
-	}
-}
-
-// plug makes a namespace with an address, and connects it to a switch in another namespace.
-func (h *hosts) plug(i int, name, middle, bridge string) {
-	h.t.Helper()
-	own := h.makeNamespace(name)
-	h.ip(fmt.Sprintf("-n %s link add port%d type veth peer name eth0 netns %s", middle, i, own))
-	h.ip(fmt.Sprintf("-n %s link set port%d master %s up", middle, i, bridge))
-	h.ip(fmt.Sprintf("-n %s addr add %s/24 dev eth0", own, h.address(i)))
-	h.ip("-n " + own + " link set eth0 up")
-}
-
 // start starts an ordinary node in its namespace.
 func (h *hosts) start(i int) {
 	h.t.Helper()
@@ -211,43 +146,42 @@ func (h *hosts) start(i int) {
 	args := []string{
 		"node",
 		"--network-file", h.lab.Network, "--data-dir", n.Dir, "--name", n.Name, "--rpc", n.RPC,
-		"--listen", fmt.Sprintf("/ip4/%s/tcp/%d", h.address(i), n.P2P), "--discover", "none", "--nat", "off",
+		"--listen", fmt.Sprintf("/ip4/%s/tcp/%d", h.all[i].Address(), n.P2P), "--discover", "none", "--nat", "off",
 		"--record", filepath.Join(n.Dir, lab.NodeHistory), "--mine", "--mine-to", n.Address, "--threads", "1",
 		"--hashrate", fmt.Sprintf("%.0f", h.lab.HashRate*float64(n.Power)/float64(power)),
 	}
 	for j, other := range h.lab.Nodes {
 		if i != j {
-			args = append(args, "--peer", fmt.Sprintf("/ip4/%s/tcp/%d/p2p/%s", h.address(j), other.P2P, other.Peer))
+			args = append(args, "--peer", fmt.Sprintf("/ip4/%s/tcp/%d/p2p/%s", h.all[j].Address(), other.P2P, other.Peer))
 		}
 	}
-	h.launch(n.Name, filepath.Join(n.Dir, "log"), args)
+	launch(h.t, h.all[i], filepath.Join(n.Dir, "log"), args)
 }
 
-// in returns a command that runs the program in a namespace.
-func (h *hosts) in(ctx context.Context, namespace string, args []string) *exec.Cmd {
-	h.t.Helper()
-	return exec.CommandContext(ctx, "ip", append([]string{"netns", "exec", h.prefix + namespace, cairntest.Program(h.t)}, args...)...)
-}
-
-// launch starts a node in a namespace. It stops with the test, or when the caller calls stop.
-func (h *hosts) launch(namespace, logFile string, args []string) (stop func()) {
-	h.t.Helper()
+// launch starts a node on a computer. It stops with the test, or when the caller calls stop.
+func launch(t *testing.T, on *labtest.Host, logFile string, args []string) (stop func()) {
+	t.Helper()
 	log, err := os.Create(logFile)
 	if err != nil {
-		h.t.Fatal(err)
+		t.Fatal(err)
 	}
 	defer log.Close()
-	c := h.in(context.Background(), namespace, args) // becomes the node
+	c := exec.Command(cairntest.Program(t), args...)
 	c.Stdout, c.Stderr = log, log
-	if err := c.Start(); err != nil {
-		h.t.Fatal(err)
+	return on.Launch(c)
+}
+
+// output runs a command on a computer, and returns its standard output.
+func output(ctx context.Context, t *testing.T, on *labtest.Host, args []string) (string, error) {
+	t.Helper()
+	var out, stderr strings.Builder
+	c := exec.CommandContext(ctx, cairntest.Program(t), args...)
+	c.Stdout, c.Stderr = &out, &stderr
+	err := on.Run(c)
+	if err != nil {
+		return "", fmt.Errorf("cairn %s on %s: %w\n%s%s", strings.Join(args, " "), on.Address(), err, &out, &stderr)
 	}
-	stop = sync.OnceFunc(func() {
-		_ = c.Process.Kill()
-		_ = c.Wait()
-	})
-	h.t.Cleanup(stop)
-	return stop
+	return strings.TrimSpace(out.String()), nil
 }
 
 // ask calls a method of a node from inside its namespace.
@@ -255,11 +189,11 @@ func (h *hosts) ask(i int, out any, call ...string) error {
 	n := h.lab.Nodes[i]
 	ctx, cancel := context.WithTimeout(h.t.Context(), 20*time.Second)
 	defer cancel()
-	raw, err := h.in(ctx, n.Name, append([]string{"rpc", "--json", "--data-dir", n.Dir, "--rpc", n.RPC}, call...)).CombinedOutput()
+	raw, err := output(ctx, h.t, h.all[i], append([]string{"rpc", "--json", "--data-dir", n.Dir, "--rpc", n.RPC}, call...))
 	if err != nil {
-		return fmt.Errorf("%w: %s", err, raw)
+		return err
 	}
-	return json.Unmarshal(raw, out)
+	return json.Unmarshal([]byte(raw), out)
 }
 
 // ready waits until all nodes are connected and can spend the coins of the genesis.
@@ -283,11 +217,11 @@ func (h *hosts) ready() {
 	h.note(&history.Record{Kind: history.Zero})
 }
 
-// play runs the scenario's events, taking the link between the bridges down and up.
+// play runs the scenario's events, taking the link between the two sides down and up.
 func (h *hosts) play() {
 	h.t.Helper()
 	zero := time.Now()
-	cable := func(state string) { h.ip("-n " + h.prefix + "switch link set cable0 " + state) }
+	var repair func()
 	for _, e := range h.plan.Events {
 		time.Sleep(time.Until(zero.Add(e.At)))
 		switch e.Action {
@@ -295,9 +229,9 @@ func (h *hosts) play() {
 			h.pay(e.Payment)
 			continue
 		case scenario.Cut:
-			cable("down")
+			repair = labtest.Separate(h.side(e.Groups[0]))
 		case scenario.Heal:
-			cable("up")
+			repair()
 		default:
 			h.t.Fatalf("this test does not know how to %s", e.Text)
 		}
@@ -305,6 +239,13 @@ func (h *hosts) play() {
 	}
 	time.Sleep(time.Until(zero.Add(h.plan.Until)))
 	h.note(&history.Record{Kind: history.End})
+}
+
+func (h *hosts) side(nodes []int) (side []*labtest.Host) {
+	for _, i := range nodes {
+		side = append(side, h.all[i])
+	}
+	return side
 }
 
 func (h *hosts) pay(p *scenario.Payment) {

@@ -3,21 +3,19 @@ package lab_test
 import (
 	"bytes"
 	"fmt"
-	"strings"
+	"os/exec"
 	"testing"
 	"time"
+
+	"cairn/cmd/cairn/cairntest"
+	"cairn/test/lab/labtest"
 )
 
 // A node invites, another joins, and the link between them is down for two minutes. `cairn wait` succeeds on neither,
 // although each confirms the payments. It succeeds once the link is back.
 func TestWaitBlocksWhileLinkBetweenNamespacesIsDown(t *testing.T) {
-	needNamespaces(t)
-	c := &computers{hosts: hosts{t: t, prefix: namespacePrefix()}, dir: t.TempDir()}
-	middle := c.makeNamespace("switch")
-	c.ip("-n " + middle + " link add name bridge0 type bridge")
-	c.ip("-n " + middle + " link set bridge0 up")
+	c := newComputers(t, labtest.PrivateSubnet, 2)
 	for i := range 2 {
-		c.plug(i, fmt.Sprint(i), middle, "bridge0")
 		c.run(i, "wallet", "create", "--no-passphrase")
 	}
 	c.node(0, "--mine", "--threads", "1", "--hashrate", "500k", "--invite")
@@ -27,7 +25,7 @@ func TestWaitBlocksWhileLinkBetweenNamespacesIsDown(t *testing.T) {
 	}
 
 	waits := []*waitCommand{c.startWait(0, c.payOneself(0), "before"), c.startWait(1, c.payOneself(1), "before")}
-	c.ip("-n " + middle + " link set port1 down")
+	repair := c.all[1].Unplug()
 	apart := []string{c.payOneself(0), c.payOneself(1)} // pay now: later, a payment could spend the reward for a block that will be undone
 	time.Sleep(time.Minute)                             // the connection times out after 40 s
 	waits = append(waits, c.startWait(0, apart[0], "during"), c.startWait(1, apart[1], "during"))
@@ -43,7 +41,7 @@ func TestWaitBlocksWhileLinkBetweenNamespacesIsDown(t *testing.T) {
 		}
 	}
 
-	c.ip("-n " + middle + " link set port1 up")
+	repair()
 	healed := time.Now()
 	for _, w := range waits {
 		err := <-w.done
@@ -69,12 +67,10 @@ type waitCommand struct {
 func (c *computers) startWait(i int, tx, when string) *waitCommand {
 	c.t.Helper()
 	w := &waitCommand{name: fmt.Sprintf("the wait on node %d from %s the split", i, when), node: i, tx: tx, done: make(chan error, 1)}
-	cmd := c.in(c.t.Context(), fmt.Sprint(i), []string{"wait", w.tx, "--confirmations", waitDepth, "--timeout", "6m", "--data-dir", c.home(i)})
+	args := []string{"wait", w.tx, "--confirmations", waitDepth, "--timeout", "6m", "--data-dir", c.home(i)}
+	cmd := exec.CommandContext(c.t.Context(), cairntest.Program(c.t), args...)
 	cmd.Stdout, cmd.Stderr = &w.output, &w.output
-	if err := cmd.Start(); err != nil {
-		c.t.Fatal(err)
-	}
-	go func() { w.done <- cmd.Wait() }()
+	go func() { w.done <- c.all[i].Run(cmd) }()
 	return w
 }
 
@@ -94,20 +90,15 @@ func (c *computers) payOneself(i int) (id string) {
 // try runs a command on a computer, and returns its standard output.
 func (c *computers) try(i int, args ...string) (string, error) {
 	c.t.Helper()
-	var stderr bytes.Buffer
-	cmd := c.in(c.t.Context(), fmt.Sprint(i), append(args, "--data-dir", c.home(i)))
-	cmd.Stderr = &stderr
-	out, err := cmd.Output()
-	if err != nil {
-		return "", fmt.Errorf("cairn %s on node %d: %w\n%s%s", strings.Join(args, " "), i, err, out, &stderr)
-	}
-	return strings.TrimSpace(string(out)), nil
+	return output(c.t.Context(), c.t, c.all[i], append(args, "--data-dir", c.home(i)))
 }
 
 // run is like try, but ends the test if the command fails.
-func (c *computers) run(i int, args ...string) {
+func (c *computers) run(i int, args ...string) string {
 	c.t.Helper()
-	if _, err := c.try(i, args...); err != nil {
+	out, err := c.try(i, args...)
+	if err != nil {
 		c.t.Fatal(err)
 	}
+	return out
 }

@@ -1,4 +1,4 @@
-// Package labtest runs the commands of cairn lab for tests.
+// Package labtest runs the commands of cairn lab for tests and, on Linux, creates computers in network namespaces.
 package labtest
 
 import (

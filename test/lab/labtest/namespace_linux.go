@@ -1,0 +1,165 @@
+package labtest
+
+import (
+	"context"
+	"fmt"
+	"net"
+	"os"
+	"os/exec"
+	"runtime"
+	"strconv"
+	"strings"
+	"sync"
+	"syscall"
+	"testing"
+)
+
+// A namespace must not get the main thread, which Go never ends.
+func init() { runtime.LockOSThread() }
+
+// Namespace is a network namespace without a name. It belongs to one thread of the test, and the kernel kills its
+// processes when that thread ends. So nothing remains of it, even if the test itself is killed.
+type Namespace struct {
+	t      *testing.T
+	thread int
+	calls  chan func()
+	closed chan struct{}
+}
+
+// CheckNamespaces returns the reason why this process cannot use namespaces, or nil if it can.
+func CheckNamespaces() error {
+	for _, tool := range []string{"ip", "tc", "nft", "conntrack", "vde_switch", "wirefilter"} {
+		_, err := exec.LookPath(tool)
+		if err != nil {
+			return fmt.Errorf("missing: %s. As root, scripts/require.sh netns installs it", tool)
+		}
+	}
+	probe := exec.Command("sh", "-c", "nft add table ip probe && ip link add type veth && ip tuntap add mode tap")
+	probe.SysProcAttr = &syscall.SysProcAttr{Cloneflags: syscall.CLONE_NEWNET | syscall.CLONE_NEWNS}
+	out, err := probe.CombinedOutput()
+	if err != nil {
+		return fmt.Errorf("network namespaces need root, and a kernel with nftables, veth and tap devices: %w %s", err, out)
+	}
+	return nil
+}
+
+// NewNamespace creates a namespace that contains only a loopback interface. It ends with the test.
+func NewNamespace(t *testing.T) *Namespace {
+	t.Helper()
+	n := &Namespace{t: t, calls: make(chan func()), closed: make(chan struct{})}
+	entered := make(chan error)
+	go n.serve(entered)
+	err := <-entered
+	if err != nil {
+		t.Fatalf("create a network namespace: %v", err)
+	}
+	t.Cleanup(func() { close(n.closed) })
+	n.IP("link set lo up")
+	return n
+}
+
+// serve moves its thread into a new namespace, and runs calls there. It never unlocks the thread, so that Go ends the
+// thread instead of reusing it.
+func (n *Namespace) serve(entered chan<- error) {
+	runtime.LockOSThread()
+	n.thread = syscall.Gettid()
+	err := syscall.Unshare(syscall.CLONE_NEWNET | syscall.CLONE_NEWNS)
+	if err == nil {
+		err = syscall.Mount("", "/", "", syscall.MS_REC|syscall.MS_PRIVATE, "")
+	}
+	entered <- err
+	for err == nil {
+		select {
+		case call := <-n.calls:
+			call()
+		case <-n.closed:
+			return
+		}
+	}
+}
+
+// do calls f on the namespace's thread.
+func (n *Namespace) do(f func() error) error {
+	result := make(chan error, 1)
+	select {
+	case n.calls <- func() { result <- f() }:
+		return <-result
+	case <-n.closed:
+		return net.ErrClosed
+	}
+}
+
+// Start starts a command in the namespace. The command gets its own process group, because the kernel sends SIGHUP to a
+// group with a suspended process when the group's shell ends.
+func (n *Namespace) Start(c *exec.Cmd) error {
+	c.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL, Setpgid: true}
+	return n.do(c.Start)
+}
+
+// Run is like Start, but waits for the command.
+func (n *Namespace) Run(c *exec.Cmd) error {
+	err := n.Start(c)
+	if err != nil {
+		return err
+	}
+	return c.Wait()
+}
+
+// Launch starts a command that runs until the test ends, or until stop is called.
+func (n *Namespace) Launch(c *exec.Cmd) (stop func()) {
+	n.t.Helper()
+	n.must(n.Start(c))
+	stop = sync.OnceFunc(func() {
+		_ = c.Process.Kill()
+		_ = c.Wait()
+	})
+	n.t.Cleanup(stop)
+	return stop
+}
+
+// DialContext connects to an address inside the namespace. The address must be numeric, because Go dials a host name
+// from other threads.
+func (n *Namespace) DialContext(ctx context.Context, network, address string) (conn net.Conn, err error) {
+	err = n.do(func() error {
+		conn, err = new(net.Dialer).DialContext(ctx, network, address)
+		return err
+	})
+	return conn, err
+}
+
+// IP runs the program ip with each of the given lines as its arguments.
+func (n *Namespace) IP(lines ...string) {
+	n.t.Helper()
+	n.must(n.tool(strings.Join(lines, "\n"), "ip", "-batch", "-"))
+}
+
+// Replace shows the namespace's processes another file in place of the one at path.
+func (n *Namespace) Replace(path, file string) {
+	n.t.Helper()
+	n.must(n.do(func() error { return syscall.Mount(file, path, "", syscall.MS_BIND, "") }))
+}
+
+// set changes a setting below /proc/sys/net.
+func (n *Namespace) set(name string, value int) {
+	n.t.Helper()
+	n.must(n.do(func() error { return os.WriteFile("/proc/sys/net/"+name, []byte(strconv.Itoa(value)), 0) }))
+}
+
+// tool runs a program with the given standard input.
+func (n *Namespace) tool(input, name string, args ...string) error {
+	var out strings.Builder
+	c := exec.Command(name, args...)
+	c.Stdin, c.Stdout, c.Stderr = strings.NewReader(input), &out, &out
+	err := n.Run(c)
+	if err != nil {
+		return fmt.Errorf("%v: %w\n%s\n%s", c, err, input, &out)
+	}
+	return nil
+}
+
+func (n *Namespace) must(err error) {
+	n.t.Helper()
+	if err != nil {
+		n.t.Fatal(err)
+	}
+}
