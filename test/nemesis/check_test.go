@@ -1,0 +1,158 @@
+package nemesis_test
+
+import (
+	"cmp"
+	"encoding/json"
+	"fmt"
+	"math"
+	"slices"
+	"strings"
+	"time"
+)
+
+// The rules that a run can violate.
+const (
+	undone       = "a safe payment or block was undone"
+	revived      = "a payment that was ruled out was confirmed"
+	unfounded    = "a wait ended before its condition held"
+	wrongBalance = "a balance was wrong without a warning"
+	apart        = "the nodes did not agree again"
+	crashed      = "a node ended by itself"
+	stalled      = "finality did not resume"
+	convicted    = "an honest validator was convicted"
+)
+
+// shopWallet is the name of the wallet that only receives payments.
+const shopWallet = "./shop.json"
+
+type violation struct {
+	trouble
+	Answer *answer  // nil if no answer is at fault
+	Claim  string   // kind of the answer's false claim
+	Faults []string // faults in force
+}
+
+// title is the same for violations that probably have the same cause.
+func (v violation) title() string {
+	if v.Answer == nil {
+		return v.Rule
+	}
+	return fmt.Sprintf("%s (%s said that it %s)", v.Rule, v.Answer.Args[0], v.Claim)
+}
+
+// A report is the result of checking a history.
+type report struct {
+	Violations []violation
+	Claims     map[string]int // number of checked claims of each kind
+	Excused    int            // number of false claims that only a node beyond the queried node's peers could have refuted
+}
+
+func check(h *history) report {
+	r := report{Claims: map[string]int{}}
+	for _, t := range h.Troubles {
+		r.Violations = append(r.Violations, violation{trouble: t, Faults: h.faultsDuring(t.At, t.At)})
+	}
+	for i := range h.Answers {
+		a := &h.Answers[i]
+		if a.Unchecked {
+			continue
+		}
+		for _, c := range claimsOf(a) {
+			r.checkClaim(h, a, c)
+		}
+		if a.is("wallet", "balance") && a.flag("--wallet") == shopWallet {
+			r.checkBalance(h, a)
+		}
+	}
+	return r
+}
+
+func (r *report) add(h *history, a *answer, rule, claim, text string) {
+	r.Violations = append(r.Violations, violation{trouble{a.To, rule, text}, a, claim, h.faultsDuring(a.From, a.To)})
+}
+
+func (r *report) checkClaim(h *history, a *answer, c claim) {
+	r.Claims[c.Kind]++
+	said := fmt.Sprintf("%s said that %s %s", name(a.Node), c.ID, c.Kind)
+	rule, evidence, holds := undone, c.ID, h.depth(c.ID, h.Final) > 0
+	if c.Kind == ruledOut {
+		rule, evidence, holds = revived, c.Rival, !holds
+	}
+	known := h.known(a)
+	lacking := func(depth int) []int {
+		return slices.DeleteFunc(slices.Clone(known), func(node int) bool { return h.reached(node, evidence, depth, a.To) })
+	}
+	switch {
+	case holds || h.Final == "":
+	case !c.Absolute && len(known) < h.Nodes && len(lacking(1)) == 0:
+		r.Excused++
+	default:
+		r.add(h, a, rule, c.Kind, said+", but the final chain contradicts it")
+		return
+	}
+	// Finality overrides the depth that the user asked for.
+	if c.Depth > 0 && evidence != "" && !restsOnFinality(a) && len(lacking(c.Depth)) > 0 {
+		r.add(h, a, unfounded, c.Kind, fmt.Sprintf("%s, but %s never had %s at depth %d", said, names(lacking(c.Depth)), evidence, c.Depth))
+	}
+}
+
+// restsOnFinality reports whether a wait ruled a payment out on a network with validators. The answer does not say
+// whether its rival was final or deep enough.
+func restsOnFinality(a *answer) bool {
+	return a.Exit == 1 && a.Verdicts && strings.Contains(a.Out, `"final_height"`)
+}
+
+// checkBalance compares the shop's confirmed balance with the chains of the reported height, and its final balance with
+// the final chain.
+func (r *report) checkBalance(h *history, a *answer) {
+	var b struct {
+		Confirmed, Final float64
+		Height           int
+		Syncing          bool
+		Incomplete       string
+	}
+	if a.Exit != 0 || json.Unmarshal([]byte(a.Out), &b) != nil || b.Syncing || b.Incomplete != "" {
+		return
+	}
+	r.Claims[complete]++
+	var sums []int64
+	for id, block := range h.Blocks {
+		if block.Height == b.Height {
+			sums = append(sums, h.shopBalance(id))
+		}
+	}
+	slices.Sort(sums)
+	switch {
+	case len(sums) > 0 && !slices.Contains(sums, grains(b.Confirmed)):
+		text := fmt.Sprintf("%s showed %d grains at height %d, not %v", name(a.Node), grains(b.Confirmed), b.Height, slices.Compact(sums))
+		r.add(h, a, wrongBalance, complete, text)
+	case h.Final != "" && grains(b.Final) > h.shopBalance(h.Final):
+		r.add(h, a, undone, final, fmt.Sprintf("%s showed %d grains as final, but the final chain pays less", name(a.Node), grains(b.Final)))
+	}
+}
+
+func grains(crn float64) int64 { return int64(math.Round(crn * 1e8)) }
+
+func (v violation) String() string {
+	const shown = 800
+	s := fmt.Sprintf("at %.1f s: %s\n  faults in force: %s", v.At.Seconds(), v.Text, cmp.Or(strings.Join(v.Faults, "; "), "none"))
+	a := v.Answer
+	if a == nil {
+		return s
+	}
+	s += fmt.Sprintf("\n  cairn %s began at %.1f s, and exited with %d", strings.Join(a.Args, " "), a.From.Seconds(), a.Exit)
+	if a.Interrupted {
+		s += " after Ctrl-C"
+	}
+	out := strings.Join(strings.Fields(a.Out), " ")
+	if len(out) > shown {
+		out = "…" + out[len(out)-shown:]
+	}
+	return s + "\n  " + out
+}
+
+// medianAndLongest returns the repair with the median duration, and the longest one. The list must not be empty.
+func medianAndLongest(repairs []repair) (median time.Duration, longest repair) {
+	sorted := slices.SortedFunc(slices.Values(repairs), func(a, b repair) int { return cmp.Compare(a.Took, b.Took) })
+	return sorted[len(sorted)/2].Took, sorted[len(sorted)-1]
+}

@@ -1,0 +1,142 @@
+package nemesis_test
+
+import (
+	"slices"
+	"time"
+)
+
+// A history contains all that the test has observed in one run. Times count from the start of the run, and each list is
+// in the order in which its entries were recorded.
+type history struct {
+	Nodes    int
+	Blocks   map[string]block // every block that was on a node's best chain, by id
+	Tips     []tip
+	Links    []link
+	Goodbyes []goodbye
+	Faults   []period
+	Answers  []answer
+	Repairs  []repair
+	Troubles []trouble
+	Final    string // tip on which all nodes agreed at the end; "" if they did not
+}
+
+type block struct {
+	Parent string
+	Height int
+	Txs    []string
+	ToShop int64 // sum that the block pays to the shop, in grains
+}
+
+// A tip records that a node's best chain changed.
+type tip struct {
+	At   time.Duration
+	Node int
+	ID   string
+}
+
+// A link records that Node was connected to Peer while the network was healthy.
+type link struct {
+	At         time.Duration
+	Node, Peer int
+}
+
+// A goodbye records that a node shut down in order or lost its identity, so that its peers may stop counting it.
+type goodbye struct {
+	At    time.Duration
+	Node  int
+	Wiped bool // whether the node has also forgotten its peers
+}
+
+// A period is the time in which a fault was in force.
+type period struct {
+	From, To time.Duration
+	Fault    string
+}
+
+// An answer is the result of one of the user's commands, which ran with --json.
+type answer struct {
+	From, To    time.Duration
+	Node        int
+	Args        []string
+	Exit        int
+	Out, Err    string
+	Interrupted bool // whether the command received SIGINT
+	Verdicts    bool // whether the program reports verdicts, as it does since 0.5.0
+	Unchecked   bool // whether an earlier release answered, in a mixed network
+}
+
+// A repair records how long the nodes needed until a block of each of them had reached all others. It begins
+// when all links are back and all nodes answer.
+type repair struct {
+	At, Took time.Duration
+	After    string // faults that were repaired
+}
+
+// A trouble is a failure that needs no further evidence, such as a crash.
+type trouble struct {
+	At   time.Duration
+	Rule string
+	Text string
+}
+
+// depth returns the confirmations of a transaction or block on the chain that ends with the given block.
+func (h *history) depth(id, top string) int {
+	for depth := 1; ; depth++ {
+		b, known := h.Blocks[top]
+		switch {
+		case !known:
+			return 0
+		case top == id || slices.Contains(b.Txs, id):
+			return depth
+		}
+		top = b.Parent
+	}
+}
+
+// reached reports whether a transaction or block ever had a depth on a node, up to the given time. Tips are recorded
+// with a delay, so the first tip after that time counts too.
+func (h *history) reached(node int, id string, depth int, by time.Duration) bool {
+	for _, t := range h.Tips {
+		switch {
+		case t.Node != node:
+		case h.depth(id, t.ID) >= depth:
+			return true
+		case t.At > by:
+			return false
+		}
+	}
+	return false
+}
+
+// known returns the nodes that an answer must take into account: the queried one, and each peer to which it was
+// connected before the command began, unless that peer has since said goodbye, or the node has lost its disk.
+func (h *history) known(a *answer) []int {
+	nodes := []int{a.Node}
+	for _, l := range h.Links {
+		left := slices.ContainsFunc(h.Goodbyes, func(g goodbye) bool {
+			return (g.Node == l.Peer || g.Node == l.Node && g.Wiped) && l.At <= g.At && g.At <= a.To
+		})
+		if l.Node == a.Node && l.At <= a.From && !left && !slices.Contains(nodes, l.Peer) {
+			nodes = append(nodes, l.Peer)
+		}
+	}
+	return nodes
+}
+
+// shopBalance returns the sum that a chain pays to the shop.
+func (h *history) shopBalance(top string) (sum int64) {
+	for b, known := h.Blocks[top]; known; b, known = h.Blocks[b.Parent] {
+		sum += b.ToShop
+	}
+	return sum
+}
+
+// faultsDuring returns the faults that were in force at some time between from and to.
+func (h *history) faultsDuring(from, to time.Duration) (faults []string) {
+	for _, p := range h.Faults {
+		if p.From <= to && from <= p.To {
+			faults = append(faults, p.Fault)
+		}
+	}
+	return faults
+}

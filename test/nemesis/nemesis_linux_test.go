@@ -1,0 +1,220 @@
+package nemesis_test
+
+import (
+	"context"
+	"encoding/json"
+	"flag"
+	"fmt"
+	"maps"
+	"os"
+	"os/signal"
+	"path/filepath"
+	"slices"
+	"strconv"
+	"strings"
+	"sync"
+	"syscall"
+	"testing"
+	"time"
+
+	"cairn/cmd/cairn/cairntest"
+	"cairn/test/lab/labtest"
+)
+
+var (
+	seedsFlag    = flag.String("seeds", "", "run these `SEEDS` on real nodes, such as 1..40 or 3,17 (root only)")
+	programFlag  = flag.String("program", "", "test this `FILE` instead of a program built from the sources")
+	oldFlag      = flag.String("old", "", "run this `FILE`, an earlier release, on one or two nodes of each network")
+	jobsFlag     = flag.Int("jobs", 8, "the number of seeds that run at the same time")
+	outFlag      = flag.String("out", os.TempDir(), "keep the logs of failed seeds below this `DIRECTORY`")
+	keepFlag     = flag.Bool("keep", false, "also keep the logs of seeds that pass")
+	logLevelFlag = flag.String("log-level", "info", "the nodes' log level")
+	ciFlag       = flag.Bool("ci", false, "skip the test without namespaces, and do not limit the times until the nodes agree")
+)
+
+// The limits for the time from a repair until all nodes agree.
+const (
+	medianLimit  = 10 * time.Second
+	longestLimit = 30 * time.Second
+)
+
+func TestMain(m *testing.M) {
+	defer cairntest.Clean()
+	m.Run()
+}
+
+func TestNemesis(t *testing.T) {
+	if *seedsFlag == "" {
+		t.Skip("takes minutes and root: make nemesis")
+	}
+	seeds, err := parseSeeds(*seedsFlag)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if *jobsFlag < 1 {
+		t.Fatalf("-jobs %d: must be at least 1", *jobsFlag)
+	}
+	err = labtest.CheckNamespaces()
+	if err != nil && *ciFlag {
+		t.Skip(err)
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+	program := *programFlag
+	if program == "" {
+		program = cairntest.Program(t)
+	}
+	ctx, stop := signal.NotifyContext(t.Context(), os.Interrupt, syscall.SIGTERM)
+	defer stop()
+
+	total := summary{claims: map[string]int{}, failed: map[string][]uint64{}}
+	var running sync.WaitGroup
+	jobs := make(chan struct{}, *jobsFlag)
+	for _, seed := range seeds {
+		jobs <- struct{}{}
+		if ctx.Err() != nil {
+			break
+		}
+		running.Go(func() {
+			defer func() { <-jobs }()
+			t.Run(fmt.Sprint("seed", seed), func(t *testing.T) { runSeed(ctx, t, seed, program, &total) })
+		})
+		pause(ctx, 2*time.Second) // starting a network costs more CPU time than running it
+	}
+	running.Wait()
+	total.print(t)
+}
+
+// parseSeeds reads a list such as 1..40,77.
+func parseSeeds(text string) (seeds []uint64, err error) {
+	for part := range strings.SplitSeq(text, ",") {
+		from, to, isRange := strings.Cut(strings.TrimSpace(part), "..")
+		if !isRange {
+			to = from
+		}
+		first, err1 := strconv.ParseUint(from, 10, 20)
+		last, err2 := strconv.ParseUint(to, 10, 20)
+		if err1 != nil || err2 != nil || first > last {
+			return nil, fmt.Errorf("seeds %q: write numbers below a million or ranges, such as 7 or 1..40 or 3,17", text)
+		}
+		for seed := first; seed <= last; seed++ {
+			seeds = append(seeds, seed)
+		}
+	}
+	return seeds, nil
+}
+
+func runSeed(ctx context.Context, t *testing.T, seed uint64, program string, total *summary) {
+	r := &run{t: t, ctx: ctx, plan: drawPlan(seed), began: time.Now()}
+	r.history = history{Nodes: len(r.plan.Peers), Blocks: map[string]block{}}
+	r.must(os.MkdirAll(*outFlag, 0o755))
+	logs, err := os.MkdirTemp(*outFlag, fmt.Sprintf("nemesis-seed%d-", seed))
+	r.must(err)
+	r.logs = logs
+	t.Cleanup(func() { r.conclude(total) }) // runs after the nodes have ended
+	r.note(r.plan.String())
+	r.setUp(program, *oldFlag)
+	r.play()
+}
+
+// conclude checks the history, and reports the first violation with each title.
+func (r *run) conclude(total *summary) {
+	if r.ctx.Err() != nil {
+		_ = os.RemoveAll(r.logs)
+		return
+	}
+	result := check(&r.history)
+	var rules []string
+	for _, v := range result.Violations {
+		r.note(v.title() + ", " + v.String())
+		if !slices.Contains(rules, v.title()) {
+			rules = append(rules, v.title())
+			r.t.Errorf("%s, %v", v.title(), v)
+		}
+	}
+	slow := slices.ContainsFunc(r.history.Repairs, func(p repair) bool { return p.Took > longestLimit && !*ciFlag })
+	total.add(r.plan.Seed, rules, &result, r.history.Repairs)
+	if !r.t.Failed() && !slow && !*keepFlag {
+		_ = os.RemoveAll(r.logs)
+		return
+	}
+	text, err := json.MarshalIndent(&r.history, "", " ")
+	r.must(err)
+	r.must(os.WriteFile(filepath.Join(r.logs, "history.json"), text, 0o644))
+	r.t.Logf("seed %d: %v\nlogs and history: %s\nrepeat: %s", r.plan.Seed, &r.plan, r.logs, repeatCommand(r.plan.Seed))
+}
+
+func repeatCommand(seed uint64) string {
+	command := fmt.Sprint("make nemesis SEEDS=", seed)
+	if *programFlag != "" {
+		command += fmt.Sprintf(" PROGRAM=%q", *programFlag)
+	}
+	if *oldFlag != "" {
+		command += fmt.Sprintf(" OLD=%q", *oldFlag)
+	}
+	return command
+}
+
+// note appends to the run's own log, with the time of day for comparison with the nodes' logs.
+func (r *run) note(text string) {
+	log, err := os.OpenFile(filepath.Join(r.logs, "nemesis.log"), os.O_WRONLY|os.O_CREATE|os.O_APPEND, 0o644)
+	r.must(err)
+	defer log.Close()
+	fmt.Fprintf(log, "%s %5.1f s  %s\n", time.Now().Format("15:04:05.000"), r.now().Seconds(), text)
+}
+
+// A summary adds up the results of all seeds.
+type summary struct {
+	mu      sync.Mutex
+	claims  map[string]int
+	excused int
+	failed  map[string][]uint64 // the seeds with each title of a violation
+	repairs []repair
+}
+
+func (s *summary) add(seed uint64, violated []string, r *report, repairs []repair) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	for kind, n := range r.Claims {
+		s.claims[kind] += n
+	}
+	s.excused += r.Excused
+	for _, rule := range violated {
+		s.failed[rule] = append(s.failed[rule], seed)
+	}
+	for _, p := range repairs {
+		p.After = fmt.Sprintf("seed %d, %s", seed, p.After)
+		s.repairs = append(s.repairs, p)
+	}
+}
+
+func (s *summary) print(t *testing.T) {
+	for _, kind := range slices.Sorted(maps.Keys(s.claims)) {
+		t.Logf("%5d claims that something %s", s.claims[kind], kind)
+	}
+	t.Logf("%5d false claims that the node could not have known to be false", s.excused)
+	for _, rule := range slices.Sorted(maps.Keys(s.failed)) {
+		t.Errorf("%s: seeds %v", rule, slices.Sorted(slices.Values(s.failed[rule])))
+	}
+	if len(s.repairs) == 0 {
+		return
+	}
+	if s.claims[confirmed] == 0 || s.claims[lowRisk] == 0 {
+		t.Error("no wait succeeded, or no command showed a low risk, so the answers prove nothing")
+	}
+	median, longest := medianAndLongest(s.repairs)
+	t.Logf("from %d repairs until all nodes agreed: median %.1f s, maximum %.1f s (%s)",
+		len(s.repairs), median.Seconds(), longest.Took.Seconds(), longest.After)
+	if *ciFlag {
+		return
+	}
+	if median > medianLimit {
+		t.Errorf("the median exceeds %v", medianLimit)
+	}
+	for _, p := range s.repairs {
+		if p.Took > longestLimit {
+			t.Errorf("%.1f s exceed %v: %s", p.Took.Seconds(), longestLimit, p.After)
+		}
+	}
+}

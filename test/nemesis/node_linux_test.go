@@ -1,0 +1,247 @@
+package nemesis_test
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"net/http"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"sync/atomic"
+	"syscall"
+	"time"
+
+	"cairn/test/lab/labtest"
+)
+
+const (
+	p2pPort     = 29421
+	rpcAddress  = "127.0.0.1:29422"
+	rpcUser     = "nemesis" // also the password
+	callTimeout = 20 * time.Second
+)
+
+// A node is a computer that runs `cairn node` and the user's commands.
+type node struct {
+	*labtest.Host
+	run      *run
+	number   int
+	program  string
+	verdicts bool   // whether the program reports verdicts
+	home     string // working directory, which contains the wallets and the data directory
+	client   *http.Client
+	awake    atomic.Bool // whether the node is running, and not suspended
+
+	// Only the test's goroutine uses these.
+	args    []string
+	id      string // peer id
+	process *process
+}
+
+// A process is one life of a node.
+type process struct {
+	*os.Process
+	expected atomic.Bool // whether the test has ended it
+	ended    chan struct{}
+}
+
+func (n *node) command(ctx context.Context, args ...string) *exec.Cmd {
+	c := exec.CommandContext(ctx, n.program, append(args, "--data-dir", "data")...)
+	c.Dir, c.Env = n.home, []string{"HOME=" + n.home}
+	return c
+}
+
+// prepare runs a command that must succeed, and returns its output.
+func (n *node) prepare(args ...string) string {
+	n.run.t.Helper()
+	var out, stderr bytes.Buffer
+	c := n.command(n.run.ctx, args...)
+	c.Stdout, c.Stderr = &out, &stderr
+	err := n.Run(c)
+	if err != nil {
+		n.run.t.Fatalf("%v on %s: %v\n%s", c, name(n.number), err, &stderr)
+	}
+	return strings.TrimSpace(out.String())
+}
+
+func (n *node) logFile() string { return filepath.Join(n.run.logs, name(n.number)+".log") }
+
+// start starts the node, and waits until it answers.
+func (n *node) start() {
+	n.run.t.Helper()
+	log, err := os.OpenFile(n.logFile(), os.O_WRONLY|os.O_CREATE|os.O_APPEND, 0o644)
+	n.run.must(err)
+	defer log.Close()
+	c := n.command(context.Background(), n.args...)
+	c.Stdout, c.Stderr = log, log
+	n.run.must(n.Start(c))
+	p := &process{Process: c.Process, ended: make(chan struct{})}
+	n.process = p
+	go func() {
+		defer close(p.ended)
+		err := c.Wait()
+		if !p.expected.Load() && n.run.ctx.Err() == nil {
+			n.run.trouble(crashed, fmt.Sprintf("%s ended: %v", name(n.number), err))
+		}
+	}()
+	answers := n.run.await(patience, func() bool {
+		n.id = n.status().ID
+		return n.id != ""
+	})
+	if !answers {
+		n.run.t.Fatalf("%s does not answer after its start", name(n.number))
+	}
+	n.awake.Store(true)
+}
+
+// stop ends the node with a signal, and waits for it.
+func (n *node) stop(signal syscall.Signal) {
+	n.awake.Store(false)
+	if n.process == nil {
+		return
+	}
+	n.process.expected.Store(true)
+	_ = n.process.Signal(signal)
+	select {
+	case <-n.process.ended:
+	case <-time.After(patience):
+		n.run.t.Fatalf("%s still runs %v after the signal %q", name(n.number), patience, signal)
+	}
+}
+
+func (n *node) suspend() (resume func()) {
+	n.awake.Store(false)
+	_ = n.process.Signal(syscall.SIGSTOP)
+	return func() {
+		_ = n.process.Signal(syscall.SIGCONT)
+		n.awake.Store(true)
+	}
+}
+
+// call calls an RPC method. Unlike a command, it costs almost no CPU time.
+func (n *node) call(result any, method string, params ...any) error {
+	ctx, cancel := context.WithTimeout(n.run.ctx, callTimeout)
+	defer cancel()
+	body, err := json.Marshal(map[string]any{"jsonrpc": "2.0", "id": 1, "method": method, "params": append([]any{}, params...)})
+	if err != nil {
+		return err
+	}
+	request, err := http.NewRequestWithContext(ctx, http.MethodPost, "http://"+rpcAddress, bytes.NewReader(body))
+	if err != nil {
+		return err
+	}
+	request.Header.Set("Content-Type", "application/json")
+	request.SetBasicAuth(rpcUser, rpcUser)
+	response, err := n.client.Do(request)
+	if err != nil {
+		return err
+	}
+	defer response.Body.Close()
+	reply := struct {
+		Result any
+		Error  *struct{ Message string }
+	}{Result: result}
+	err = json.NewDecoder(response.Body).Decode(&reply)
+	if err == nil && reply.Error != nil {
+		return errors.New(reply.Error.Message)
+	}
+	return err
+}
+
+type status struct {
+	ID          string `json:"peer_id"`
+	Height      int
+	Tip         string
+	Peers       int
+	Warnings    []string
+	FinalHeight int    `json:"final_height"`
+	Note        string `json:"finality_note"`
+	Finality    struct {
+		Convicted []json.RawMessage
+		Abstains  string
+	}
+}
+
+// status returns the zero status if the node does not answer.
+func (n *node) status() (s status) {
+	_ = n.call(&s, "getstatus")
+	return s
+}
+
+// generate mines blocks, and returns the id of the last one, or "" if the node does not answer.
+func (n *node) generate(blocks int, to string) string {
+	var ids []string
+	if n.call(&ids, "generatetoaddress", blocks, to) != nil || len(ids) == 0 {
+		return ""
+	}
+	return ids[len(ids)-1]
+}
+
+// follow records each tip of the node, until ctx ends.
+func (n *node) follow(ctx context.Context) {
+	for last := ""; ctx.Err() == nil; {
+		var now struct{ Hash string }
+		var err error
+		if last == "" {
+			err = n.call(&now.Hash, "getbestblockhash")
+		} else {
+			err = n.call(&now, "waitfornewblock", 2000, last)
+		}
+		if err == nil && now.Hash != last {
+			err = n.recordTip(now.Hash)
+		}
+		if last = now.Hash; err != nil {
+			last = ""
+			pause(ctx, 200*time.Millisecond)
+		}
+	}
+}
+
+// recordTip records a tip, and the blocks of its chain that the history lacks.
+func (n *node) recordTip(id string) error {
+	at := n.run.now()
+	blocks := map[string]block{}
+	for next := id; next != "" && !n.run.hasBlock(next); next = blocks[next].Parent {
+		b, err := n.block(next)
+		if err != nil {
+			return err
+		}
+		blocks[next] = b
+	}
+	n.run.record(func(h *history) {
+		for id, b := range blocks {
+			h.Blocks[id] = b
+		}
+		h.Tips = append(h.Tips, tip{at, n.number, id})
+	})
+	return nil
+}
+
+func (n *node) block(id string) (block, error) {
+	var raw struct {
+		Parent string `json:"previousblockhash"`
+		Height int
+		Tx     []struct {
+			TxID string
+			Vout []struct {
+				Value        float64
+				ScriptPubKey struct{ Address string }
+			}
+		}
+	}
+	err := n.call(&raw, "getblock", id, 2)
+	b := block{Parent: raw.Parent, Height: raw.Height}
+	for _, tx := range raw.Tx {
+		b.Txs = append(b.Txs, tx.TxID)
+		for _, out := range tx.Vout {
+			if out.ScriptPubKey.Address == n.run.shop {
+				b.ToShop += grains(out.Value)
+			}
+		}
+	}
+	return b, err
+}

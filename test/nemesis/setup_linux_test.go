@@ -1,0 +1,163 @@
+package nemesis_test
+
+import (
+	"encoding/json"
+	"fmt"
+	"net/http"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"syscall"
+
+	"cairn/test/lab/labtest"
+)
+
+const (
+	networkFile = "../club.json" // relative to a node's home
+	coins       = 4              // number of rewards with which each client begins
+)
+
+// setUp creates the computers, the network file and the wallets, and starts the nodes.
+func (r *run) setUp(program, old string) {
+	dir := r.t.TempDir()
+	for i, host := range labtest.NewLAN(r.t, labtest.PrivateSubnet, len(r.plan.Peers)) {
+		n := &node{Host: host, run: r, number: i, program: program, home: filepath.Join(dir, name(i))}
+		n.client = &http.Client{Transport: &http.Transport{DialContext: host.DialContext, MaxIdleConnsPerHost: 4}}
+		r.must(os.Mkdir(n.home, 0o755))
+		r.nodes = append(r.nodes, n)
+		r.t.Cleanup(func() {
+			n.stop(syscall.SIGKILL)
+			n.client.CloseIdleConnections()
+		})
+	}
+	r.program = program
+	if old != "" {
+		r.downgrade(old)
+	}
+	r.createNetwork()
+	r.createShop()
+	for _, n := range r.nodes {
+		n.prepare("wallet", "create", "--no-passphrase", r.network)
+		n.args = r.nodeArgs(n)
+		n.start()
+		n.verdicts = strings.Contains(n.prepare("block", "0", "--json"), `"verdict"`)
+	}
+}
+
+// downgrade gives the old program to one node, and to a second one if the two are not connected. The faults of an old
+// release on a link between two of its nodes cannot be fixed.
+func (r *run) downgrade(old string) {
+	first := int(r.plan.Seed) % len(r.nodes)
+	second := (first + 2) % len(r.nodes)
+	r.nodes[first].program = old
+	if r.plan.Shape != "mesh" && !slices.Contains(r.plan.Peers[max(first, second)], min(first, second)) {
+		r.nodes[second].program = old
+	}
+}
+
+// createNetwork selects or creates a network whose blocks need almost no work.
+func (r *run) createNetwork() {
+	if r.plan.Validators == 0 {
+		r.network = "--network=regtest"
+		return
+	}
+	r.network = "--network-file=" + networkFile
+	first := r.nodes[0]
+	path := filepath.Join(first.home, networkFile)
+	args := []string{"finality", "network", networkFile}
+	for _, n := range r.nodes[:r.plan.Validators] {
+		args = append(args, name(n.number)+"="+n.prepare("finality", "key"))
+	}
+	first.prepare(args...)
+	text, err := os.ReadFile(path)
+	r.must(err)
+	var network map[string]any
+	r.must(json.Unmarshal(text, &network))
+	network["on_demand"] = true
+	text, err = json.Marshal(network)
+	r.must(err)
+	r.must(os.WriteFile(path, text, 0o644))
+}
+
+// createShop gives each computer a copy of the shop's wallet. The copies are made before the shop hands out addresses.
+func (r *run) createShop() {
+	wallet := func(command, file string, flags ...string) string {
+		return r.nodes[0].prepare(append([]string{"wallet", command, "--wallet", file, r.network}, flags...)...)
+	}
+	wallet("create", "./miner.json", "--no-passphrase")
+	r.rewards = wallet("address", "./miner.json")
+	wallet("create", "./original.json", "--no-passphrase")
+	text, err := os.ReadFile(filepath.Join(r.nodes[0].home, "./original.json"))
+	r.must(err)
+	for _, n := range r.nodes {
+		r.must(os.WriteFile(filepath.Join(n.home, shopWallet), text, 0o600))
+	}
+	for range r.plan.Unused + 1 {
+		r.shop = wallet("address", "./original.json", "--new")
+	}
+}
+
+// nodeArgs returns a node's command line. The nodes that it connects to must be running.
+func (r *run) nodeArgs(n *node) []string {
+	args := []string{"node", r.network, "--name", name(n.number), "--log-level", *logLevelFlag}
+	args = append(args, "--rpc", rpcAddress, "--rpc-user", rpcUser, "--rpc-password", rpcUser)
+	for _, address := range r.multiaddrs("0.0.0.0") {
+		args = append(args, "--listen", address)
+	}
+	if r.plan.Shape != "mesh" {
+		args = append(args, "--discover", "none")
+	}
+	switch {
+	case r.plan.Invite && n.number == 0:
+		return append(args, "--invite")
+	case r.plan.Invite:
+		return append(args, "--join", r.joinCode())
+	}
+	for _, i := range r.plan.Peers[n.number] {
+		peer := r.nodes[i]
+		forms := r.multiaddrs(peer.Address())
+		for i := range forms {
+			forms[i] += "/p2p/" + peer.id
+		}
+		if r.plan.Transport != "quic" {
+			forms = append(forms, fmt.Sprintf("%s:%d", peer.Address(), p2pPort))
+		}
+		args = append(args, "--peer", pick(r.random(uint64(100+10*n.number+i)), forms...))
+	}
+	return args
+}
+
+func (r *run) multiaddrs(ip string) (list []string) {
+	if r.plan.Transport != "quic" {
+		list = append(list, fmt.Sprintf("/ip4/%s/tcp/%d", ip, p2pPort))
+	}
+	if r.plan.Transport != "tcp" {
+		list = append(list, fmt.Sprintf("/ip4/%s/udp/%d/quic-v1", ip, p2pPort))
+	}
+	return list
+}
+
+// joinCode returns the last code that the first node has printed.
+func (r *run) joinCode() (code string) {
+	printed := r.await(patience, func() bool {
+		text, _ := os.ReadFile(r.nodes[0].logFile())
+		for _, found := range regexp.MustCompile(`--join (\S+)`).FindAllSubmatch(text, -1) {
+			code = string(found[1])
+		}
+		return code != ""
+	})
+	if !printed {
+		r.t.Fatal("the first node prints no code")
+	}
+	return code
+}
+
+// fund gives each client coins that are too deep to be undone.
+func (r *run) fund() {
+	for _, n := range r.nodes {
+		r.nodes[0].generate(coins, n.prepare("wallet", "address"))
+	}
+	r.nodes[0].generate(2*safeDepth, r.rewards)
+}
