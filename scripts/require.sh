@@ -58,6 +58,7 @@ chromium)
 	;;
 recorders)
 	provide has_recorders --no-install-recommends ffmpeg tmux fonts-dejavu-core || fail 'missing: ffmpeg or tmux (Debian: apt-get install ffmpeg tmux)'
+	;;
 prometheus)
 	# Debian's package would start a server that listens on all interfaces, now and at every boot.
 	if ! has prometheus && [ "$(id -u)" -eq 0 ] && has apt-get && has systemctl; then
