@@ -31,7 +31,8 @@ func (s *spamming) Tick(now chain.Time) (node.Outcome, error) {
 		}
 		coin := &s.purse.Coins[s.next%len(s.purse.Coins)]
 		tx := s.purse.pay(s.Params(), *coin, chain.Output{Value: dust, To: coin.Owner}, leastFee)
-		if s.sent++; s.sent%falseEach == 0 {
+		s.sent++
+		if s.sent%falseEach == 0 {
 			k := s.sent / falseEach // make each invalid payment different, because gossip drops duplicates
 			tx.Inputs[0].Sig[32+k%32] ^= byte(k/32 + 1)
 			s.say(&out, tx)

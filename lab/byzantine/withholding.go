@@ -96,6 +96,7 @@ func (p *Purse) pay(params *chain.Params, coin chain.Coin, to chain.Output, fee 
 		Inputs:  []chain.Input{{Prev: coin.OutPoint, Value: coin.Value, Owner: coin.Owner}},
 		Outputs: []chain.Output{to, {Value: coin.Value - to.Value - fee, To: coin.Owner}},
 	}
-	_ = tx.Sign(params.GenesisID(), map[chain.Address]schnorr.PrivateKey{p.Key.Public(): p.Key}) // signing fails only if the purse has the wrong key; the payment is then invalid
+	// signing fails only if the purse has the wrong key; the payment is then invalid
+	_ = tx.Sign(params.GenesisID(), map[chain.Address]schnorr.PrivateKey{p.Key.Public(): p.Key})
 	return tx
 }

@@ -92,7 +92,10 @@ func (a *attempt) safeDepth() []Check {
 		return []Check{check("a depth is chosen", false, "answer with a number from 1 to %d", mostDepth)}
 	}
 	q := float64(a.share) / 100
-	got, err := sim.Race(sim.RaceConfig{Attacker: a.share * sim.Whole / 100, Depth: z, TieWins: true, Races: races, Seed: a.Seed + uint64(z)}, 0)
+	got, err := sim.Race(sim.RaceConfig{
+		Attacker: a.share * sim.Whole / 100, Depth: z, TieWins: true, Races: races,
+		Seed: a.Seed + uint64(z),
+	}, 0)
 	if err != nil {
 		return []Check{{Text: "a hundred attacks", Verdict: judge.Unknown, Detail: err.Error()}}
 	}
@@ -103,5 +106,8 @@ func (a *attempt) safeDepth() []Check {
 	if risk > mostRisk {
 		return []Check{deep}
 	}
-	return []Check{deep, check("no smaller depth is safe enough", z == 1 || converge.Reversal(q, z-1) > mostRisk, "%d deep is safe enough too", z-1)}
+	return []Check{
+		deep,
+		check("no smaller depth is safe enough", z == 1 || converge.Reversal(q, z-1) > mostRisk, "%d deep is safe enough too", z-1),
+	}
 }

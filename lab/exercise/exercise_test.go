@@ -48,7 +48,10 @@ func TestNoExerciseHasMissingText(t *testing.T) {
 			}
 		}
 	}
-	for _, wrong := range []string{"exercise", "exercise heal 1", "exercise heal x Ada", "exercise heel 1 Ada", "exercise heal@0 1 Ada", "exercise heal@ 1 Ada", "exercise heal 1 " + strings.Repeat("A", 101)} {
+	for _, wrong := range []string{
+		"exercise", "exercise heal 1", "exercise heal x Ada", "exercise heel 1 Ada",
+		"exercise heal@0 1 Ada", "exercise heal@ 1 Ada", "exercise heal 1 " + strings.Repeat("A", 101),
+	} {
 		if _, err := Open(wrong); err == nil {
 			t.Errorf("%q is accepted", wrong)
 		}
@@ -61,7 +64,8 @@ func TestPartitionExerciseAcceptsOnlyValidSolutions(t *testing.T) {
 		k := slices.IndexFunc(i.Scenario.Events, func(e scenario.Event) bool { return e.Action == a })
 		return nodes[i.Scenario.Events[k].Nodes[0]]
 	}
-	heal, start, clock := sim.TimedEvent{At: 40_000, Text: "heal"}, sim.TimedEvent{At: 50_000, Text: "start " + node(scenario.Kill)}, sim.TimedEvent{At: 60_000, Text: "skew " + node(scenario.Skew) + " by 0s"}
+	heal, start, clock := sim.TimedEvent{At: 40_000, Text: "heal"}, sim.TimedEvent{At: 50_000, Text: "start " + node(scenario.Kill)},
+		sim.TimedEvent{At: 60_000, Text: "skew " + node(scenario.Skew) + " by 0s"}
 	s := func(acts ...sim.TimedEvent) *Solution { return &Solution{Ref: i.Ref.String(), Acts: acts} }
 	marks(t, s(heal, start, clock), true, "")
 	marks(t, s(heal, start), false, "clock is wrong by 10m0s")
@@ -150,7 +154,10 @@ func TestDoubleSpendExerciseHintNamesTheMistake(t *testing.T) {
 	if !testing.Short() { // a network that stays cut takes long
 		solutions["not published"] = &Solution{Ref: i.Ref.String(), Acts: hide(0)}
 	}
-	links := map[string]string{"c85e8a79.links/undo-2-behind-1": "others’ branch won", "c85e8a79.links/undo-2-published-too-early": "Publish later"}
+	links := map[string]string{
+		"c85e8a79.links/undo-2-behind-1":            "others’ branch won",
+		"c85e8a79.links/undo-2-published-too-early": "Publish later",
+	}
 	for _, row := range recorded(t, "c85e8a79.links") {
 		if hint, found := links[row[0]]; found {
 			solutions[hint] = new(Solution)

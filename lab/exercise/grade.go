@@ -93,7 +93,8 @@ func (s *Solution) seal(solved bool, hash string) string {
 func isNewer(a, b string) bool {
 	var releases [2][3]int
 	for i, version := range []string{a, b} {
-		if _, err := fmt.Sscanf(strings.TrimPrefix(version, "v"), "%d.%d.%d", &releases[i][0], &releases[i][1], &releases[i][2]); err != nil {
+		if _, err := fmt.Sscanf(strings.TrimPrefix(version, "v"), "%d.%d.%d",
+			&releases[i][0], &releases[i][1], &releases[i][2]); err != nil {
 			return false
 		}
 	}

@@ -46,9 +46,13 @@ func TestGradeDistinguishesRightWrongAndAlteredSolutions(t *testing.T) {
 		{"other simulator, same result", right, otherSimulator(true), Solved, "another history"},
 		{"other simulator, solved there", wrong, otherSimulator(true), Uncheckable, "with cairn 0.4.0-1a2b3c4d"},
 		{"other simulator, solved here", right, otherSimulator(false), Uncheckable, "with cairn 0.4.0-1a2b3c4d"},
-		{"other simulator, no seal", wrong, func(s *Solution) { s.Solved, s.Hash, s.Seal = true, "0123", "" }, Uncheckable, "does not repeat"},
+		{"other simulator, no seal", wrong, func(s *Solution) {
+			s.Solved, s.Hash, s.Seal = true, "0123", ""
+		}, Uncheckable, "does not repeat"},
 		{"newer version", wrong, func(s *Solution) { s.Version, s.Seal = "0.10.0", "of another kind" }, Uncheckable, "with cairn 0.10.0"},
-		{"newer exercise", wrong, func(s *Solution) { s.Version, s.Ref = "1.0.0", "exercise mine@1 1 Ada" }, Uncheckable, "with cairn 1.0.0"},
+		{"newer exercise", wrong, func(s *Solution) {
+			s.Version, s.Ref = "1.0.0", "exercise mine@1 1 Ada"
+		}, Uncheckable, "with cairn 1.0.0"},
 		{"newer revision", wrong, func(s *Solution) { s.Ref = "exercise safe@99 1 Ada" }, Uncheckable, "the exercise is newer"},
 		{"unknown exercise", wrong, func(s *Solution) { s.Ref = "exercise mine 1 Ada" }, Unreadable, "unknown exercise"},
 		{"no exercise", wrong, func(s *Solution) { s.Ref = "nodes ann" }, Unreadable, "no exercise"},
@@ -76,7 +80,10 @@ func TestOpenSupportsOldExerciseRevisions(t *testing.T) {
 	superseded = append(slices.Clone(old), *e)
 	e.Revision, e.shares = 99, []int64{33}
 
-	for ref, share := range map[string]int64{"exercise safe 1 Ada": before.share, "exercise safe@1 1 Ada": before.share, "exercise safe@99 1 Ada": 33} {
+	for ref, share := range map[string]int64{
+		"exercise safe 1 Ada": before.share, "exercise safe@1 1 Ada": before.share,
+		"exercise safe@99 1 Ada": 33,
+	} {
 		if i := open(t, ref); i.share != share || i.Seed != before.Seed {
 			t.Errorf("%s: share %d and seed %d, want %d and %d", ref, i.share, i.Seed, share, before.Seed)
 		}

@@ -15,10 +15,12 @@ import (
 
 // Solution is a student's solution to an exercise. The page encodes it in a link that the student hands in.
 type Solution struct {
-	Ref    string           `json:"scenario"` // text of the Ref that identifies the instance
-	Acts   []sim.TimedEvent `json:"acts"`     // events that the student applied, in chronological order
-	Until  int64            `json:"until"`    // time at which the student stopped, in milliseconds since the start of the scenario; the link opens the page at this time
-	Answer Answer           `json:"answer"`
+	Ref  string           `json:"scenario"` // text of the Ref that identifies the instance
+	Acts []sim.TimedEvent `json:"acts"`     // events that the student applied, in chronological order
+	// time at which the student stopped, in milliseconds since the start of the scenario; the link opens the page at this
+	// time
+	Until  int64  `json:"until"`
+	Answer Answer `json:"answer"`
 
 	Solved  bool   `json:"solved"`         // whether the page marked the solution as correct
 	Hash    string `json:"hash"`           // Result.Hash as computed by the page; "" if the student did not have the solution checked
@@ -48,7 +50,8 @@ type Check struct {
 	Text    string        `json:"text"`
 	Verdict judge.Verdict `json:"verdict"`
 	Detail  string        `json:"detail"`
-	Claim   bool          `json:"claim"` // whether the check is an `expect` statement of the scenario; if so, Detail is the judge's explanation
+	// whether the check is an `expect` statement of the scenario; if so, Detail is the judge's explanation
+	Claim bool `json:"claim"`
 }
 
 const maxActs = 500

@@ -20,11 +20,16 @@ var superseded = []Exercise{firstTraitor}
 var All = []Exercise{
 	{
 		Name: "heal", Revision: 1, Title: "Heal the network",
-		Task:     "The network is cut in two, $3 has crashed, and $4’s clock is wrong. In five minutes, $3 will send $1 the payment NEWS. Repair everything before that, with as few actions as possible. “Check” simulates what follows.",
-		Hint:     "Something is still broken, or you did more than necessary. Words next to the nodes say what is wrong with them, and a click on a node opens its menu.",
-		Lesson:   "Cut links, crashes and wrong clocks are faults, but no node lied. Once they are repaired, all nodes agree again without a leader: that is eventual consistency.",
-		Solution: "Three actions are enough: heal all links, start the crashed node, and correct the wrong clock (the last two in the nodes’ menus). The nodes fetch what they have missed on their own.",
-		Start:    30_000,
+		Task: "The network is cut in two, $3 has crashed, and $4’s clock is wrong. In five minutes, " +
+			"$3 will send $1 the payment NEWS. Repair everything before that, with as few actions as possible. " +
+			"“Check” simulates what follows.",
+		Hint: "Something is still broken, or you did more than necessary. " +
+			"Words next to the nodes say what is wrong with them, and a click on a node opens its menu.",
+		Lesson: "Cut links, crashes and wrong clocks are faults, but no node lied. " +
+			"Once they are repaired, all nodes agree again without a leader: that is eventual consistency.",
+		Solution: "Three actions are enough: heal all links, start the crashed node, and correct the wrong clock (the last two " +
+			"in the nodes’ menus). The nodes fetch what they have missed on their own.",
+		Start: 30_000,
 		scenarios: []string{`title    "Heal the network"
 until    8m
 at 10s   cut $1 $2 | $3 $4 $5 $6
@@ -40,11 +45,18 @@ expect   NEWS is 2 deep on all
 	undo("undo-6", "Undo it six deep", "six", 6, 12),
 	{
 		Name: "safe", Revision: 1, Title: "How deep is safe?",
-		Task:     "An attacker has $% of the hash power, and starts when the payment is made. You run a shop, and at most one payment in a hundred may be undone. How many blocks deep must a payment be before you hand over the goods? Place your bet first. Then a hundred attacks are simulated. Find the smallest depth that is safe enough.",
-		Hint:     "Chance decides how many of a hundred payments are undone, so look at the theory too. Which is the first depth with a risk of at most 1 %?",
-		Lesson:   "No depth is perfectly safe, but each further block makes an attack less likely to succeed. That is probabilistic finality: you choose the risk, and pay with time.",
-		Solution: "The smallest depth with a risk of at most 1 %. A hundred attacks only give a rough idea, so compare the theory beside them: `cairn risk --adversary 10% --depth 4`. At 10 % of the hash power it is 4, at 12 % 5, at 15 % 6, at 18 % 7 and at 20 % 8.",
-		Asks:     []Field{Depth},
+		Task: "An attacker has $% of the hash power, and starts when the payment is made. " +
+			"You run a shop, and at most one payment in a hundred may be undone. How many blocks deep must a payment be before " +
+			"you hand over the goods? Place your bet first. Then a hundred attacks are simulated. " +
+			"Find the smallest depth that is safe enough.",
+		Hint: "Chance decides how many of a hundred payments are undone, so look at the theory too. " +
+			"Which is the first depth with a risk of at most 1 %?",
+		Lesson: "No depth is perfectly safe, but each further block makes an attack less likely to succeed. " +
+			"That is probabilistic finality: you choose the risk, and pay with time.",
+		Solution: "The smallest depth with a risk of at most 1 %. A hundred attacks only give a rough idea, " +
+			"so compare the theory beside them: `cairn risk --adversary 10% --depth 4`. " +
+			"At 10 % of the hash power it is 4, at 12 % 5, at 15 % 6, at 18 % 7 and at 20 % 8.",
+		Asks: []Field{Depth},
 		scenarios: []string{`title    "How deep is safe?"
 until    60m
 `},
@@ -53,11 +65,15 @@ until    60m
 	},
 	{
 		Name: "traitor", Revision: 2, Title: "Find the Byzantine node",
-		Task:     "One node is Byzantine: it keeps its blocks secret for a while. Which one, and which block proves it? Drag the time line into the past: was one node’s block number ahead of all others for long?",
-		Hint:     "Drag the time line into the past, and compare the block numbers. A node that is behind may only have crashed: look for one that is ahead.",
-		Lesson:   "A crashed node falls silent. A Byzantine node may break any rule, and still look as if it worked. Only its behaviour over time gives it away.",
-		Solution: "Look for a block that its finder kept secret. In the past, the finder then has a higher block number than all others for many seconds.",
-		Asks:     []Field{Node, Proof}, Start: 300_000, Secret: true,
+		Task: "One node is Byzantine: it keeps its blocks secret for a while. Which one, " +
+			"and which block proves it? Drag the time line into the past: was one node’s block number ahead of all others for long?",
+		Hint: "Drag the time line into the past, and compare the block numbers. " +
+			"A node that is behind may only have crashed: look for one that is ahead.",
+		Lesson: "A crashed node falls silent. A Byzantine node may break any rule, and still look as if it worked. " +
+			"Only its behaviour over time gives it away.",
+		Solution: "Look for a block that its finder kept secret. " +
+			"In the past, the finder then has a higher block number than all others for many seconds.",
+		Asks: []Field{Node, Proof}, Start: 300_000, Secret: true,
 		scenarios: []string{selfishTraitor},
 		rules:     traitorRules,
 	},
@@ -66,11 +82,17 @@ until    60m
 // firstTraitor is revision 1 of the exercise traitor. In its variant with a double spend, the page shows the answer.
 var firstTraitor = Exercise{
 	Name: "traitor", Revision: 1, Title: "Find the Byzantine node",
-	Task:     "One node is Byzantine: it withholds its blocks, or spends one coin twice. Which one, and which block or payment proves it? Look at the payments below, and drag the time line into the past: was one node’s block number ahead of the others for long?",
-	Hint:     "Do two payments come from one coin? Then only their payer can have signed both. If not, drag the time line into the past, and compare the block numbers. A crash is only a fault.",
-	Lesson:   "A Byzantine node may say different things to different nodes. Signatures and proof of work do not prevent that, but they leave evidence that anyone can check.",
-	Solution: "If two payments spend the same coin, their payer is the Byzantine node, because only the payer can sign them: each of the two is a proof. Otherwise, look for a block that its finder kept secret. In the past, the finder then has a higher block number than all others for many seconds.",
-	Asks:     []Field{Node, Proof}, Start: 300_000, Secret: true,
+	Task: "One node is Byzantine: it withholds its blocks, or spends one coin twice. " +
+		"Which one, and which block or payment proves it? Look at the payments below, and drag the time line into the past: " +
+		"was one node’s block number ahead of the others for long?",
+	Hint: "Do two payments come from one coin? Then only their payer can have signed both. " +
+		"If not, drag the time line into the past, and compare the block numbers. A crash is only a fault.",
+	Lesson: "A Byzantine node may say different things to different nodes. " +
+		"Signatures and proof of work do not prevent that, but they leave evidence that anyone can check.",
+	Solution: "If two payments spend the same coin, their payer is the Byzantine node, because only the payer can sign them: " +
+		"each of the two is a proof. Otherwise, look for a block that its finder kept secret. " +
+		"In the past, the finder then has a higher block number than all others for many seconds.",
+	Asks: []Field{Node, Proof}, Start: 300_000, Secret: true,
 	scenarios: []string{traitorHead + `at 0s    turn $1 equivocating
 at 150s  $1 pays $4 5 as ORDER3
 at 150s  $1 pays $6 5 as ORDER4 with the coin of ORDER3
@@ -102,10 +124,17 @@ at 210s  $3 pays $5 5 as ORDER5
 func undo(name, title, word string, depth, odds int) Exercise {
 	return Exercise{
 		Name: name, Revision: 1, Title: title,
-		Task:     "Play the attacker: you are $1, with 30 % of the hash power. $2 hands you a coffee as soon as your payment is " + word + " blocks deep. Get your coin back after that: mine a secret branch in which you keep it, and publish it once it is longer than the others’.",
-		Hint:     fmt.Sprintf("The others’ branch won. Publish only when your branch is longer. Luck decides: about one attempt in %d succeeds, so try again.", odds),
-		Lesson:   fmt.Sprintf("A payment is undone if a branch without it gets more proof of work. With 30 %% of the hash power, about one attack in %d succeeds when the payment is %s deep: each further block makes it harder.", odds, word),
-		Solution: fmt.Sprintf("Press “Mine in secret” at once. Let time run until the coffee is %s deep on the others and the secret branch is longer than theirs, then press “Publish”. If the secret branch falls behind by five blocks or more, try again. About one attempt in %d succeeds.", word, odds),
+		Task: "Play the attacker: you are $1, with 30 % of the hash power. $2 hands you a coffee as soon as your payment is " + word +
+			" blocks deep. Get your coin back after that: mine a secret branch in which you keep it, " +
+			"and publish it once it is longer than the others’.",
+		Hint: fmt.Sprintf("The others’ branch won. Publish only when your branch is longer. "+
+			"Luck decides: about one attempt in %d succeeds, so try again.", odds),
+		Lesson: fmt.Sprintf("A payment is undone if a branch without it gets more proof of work. "+
+			"With 30 %% of the hash power, about one attack in %d succeeds when the payment is %s deep: "+
+			"each further block makes it harder.", odds, word),
+		Solution: fmt.Sprintf("Press “Mine in secret” at once. Let time run until the coffee is %s deep on the others and the "+
+			"secret branch is longer than theirs, then press “Publish”. If the secret branch falls behind by five blocks or "+
+			"more, try again. About one attempt in %d succeeds.", word, odds),
 		Tools: []Tool{
 			{"Mine in secret", []string{"cut $1 | $2 $3 $4 $5 $6", "$1 pays $1 5 fee 0.01 as BACK with the coin of COFFEE"}},
 			{"Publish", []string{"heal"}},

@@ -10,11 +10,11 @@ import (
 	"cairn/lab/scenario"
 )
 
-// j.turned(e) reports whether a change of a node's behaviour had an effect: the node's history must contain an action
+// turnHadEffect reports whether a change of a node's behaviour had an effect: the node's history must contain an action
 // that only a Byzantine node performs. The returned text describes the result.
-func (j *Judge) turned(e *event) (bool, string) {
+func (j *Judge) turnHadEffect(e *event) (bool, string) {
 	n := j.nodes[e.Nodes[0]]
-	at := n.turn(e)
+	at := n.turnRecordIndex(e)
 	if at < 0 {
 		return false, fmt.Sprintf("%s stayed honest", n.name)
 	}
@@ -28,33 +28,34 @@ func (j *Judge) turned(e *event) (bool, string) {
 			deed = cmp.Or(deed, r.Why)
 		}
 	}
-	if deed == "" && e.Behaviour == scenario.DoubleSpending && j.neverMined(n, span{e.time, until + 1}) {
-		return false, fmt.Sprintf("%s had its second payment, but found no block for the secret branch before the attack ended: try another seed, or give it more hash power", n.name)
+	if deed == "" && e.Behaviour == scenario.DoubleSpending && j.neverMinedOwnPayment(n, span{e.time, until + 1}) {
+		return false, fmt.Sprintf("%s had its second payment, but found no block for the secret branch before the attack ended: "+
+			"try another seed, or give it more hash power", n.name)
 	}
 	if deed == "" {
 		m, _ := e.Behaviour.Describe()
 		return false, fmt.Sprintf("%s was %s, but acted like an honest node: it needs %s", n.name, e.Behaviour, m.Needs)
 	}
 	if e.Behaviour == scenario.Eclipsing {
-		return j.eclipsed(e, span{n.list[at].Time, until})
+		return j.eclipseHadEffect(e, span{n.list[at].Time, until})
 	}
 	return true, fmt.Sprintf("%s was %s: it %s", n.name, e.Behaviour, deed)
 }
 
-// neverMined reports whether a node accepted a payment of its own during a period, and found no block that contains it.
-func (j *Judge) neverMined(n *node, s span) bool {
+// neverMinedOwnPayment reports whether a node accepted a payment of its own during a period, and found no block that contains it.
+func (j *Judge) neverMinedOwnPayment(n *node, s span) bool {
 	for _, r := range j.lab.within(s) {
 		if r.Kind == history.Pay && s.has(r.Time) && r.ID != nil && r.From == n.name && r.Via == n.name {
-			return !slices.ContainsFunc(j.tree.holds[*r.ID], func(id chain.Hash) bool { return j.maker(j.tree.blocks[id]) == n })
+			return !slices.ContainsFunc(j.tree.blocksWith[*r.ID], func(id chain.Hash) bool { return j.finderOf(j.tree.blocks[id]) == n })
 		}
 	}
 	return false
 }
 
-// n.turn(e) returns the index of the record that the node wrote when the event e changed its behaviour, or −1 if
+// turnRecordIndex returns the index of the record that the node wrote when the event e changed its behaviour, or −1 if
 // there is none. The lab and the node record the event at slightly different times, so the record closest to the
 // lab's time is chosen.
-func (n *node) turn(e *event) int {
+func (n *node) turnRecordIndex(e *event) int {
 	best, off := -1, int64(0)
 	for i, r := range n.list {
 		if r.Kind != history.Turn || r.Why != string(e.Behaviour) || r.Time < e.time-settleMS {
@@ -67,18 +68,18 @@ func (n *node) turn(e *event) int {
 	return best
 }
 
-// j.eclipsed(e, while) reports whether an eclipse attack had an effect: some blocks that other nodes found during the
+// eclipseHadEffect reports whether an eclipse attack had an effect: some blocks that other nodes found during the
 // attack must never have reached the victim. They would have reached it through any peer other than the attacker.
-func (j *Judge) eclipsed(e *event, while span) (bool, string) {
+func (j *Judge) eclipseHadEffect(e *event, while span) (bool, string) {
 	eve, victim := j.nodes[e.Nodes[0]], j.nodes[e.Others[0]]
 	heard := map[chain.Hash]bool{}
-	for id := range victim.knew(while) {
+	for id := range victim.blocksHeardOf(while) {
 		heard[id] = true
 	}
 	found, hidden := 0, 0
 	while.to -= settleMS // ignore the last blocks, which the victim may still receive after the attack
 	for _, b := range j.tree.foundIn(while) {
-		if m := j.maker(b); m == nil || m == eve || m == victim {
+		if m := j.finderOf(b); m == nil || m == eve || m == victim {
 			continue
 		}
 		found++

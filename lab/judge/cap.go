@@ -15,43 +15,47 @@ type CAP struct {
 
 // Partition contains the measurements for one partition. Times are in milliseconds.
 type Partition struct {
-	Text    string `json:"cut"`
-	From    int64  `json:"from_ms"` // start of the partition, relative to the start of the scenario
-	To      int64  `json:"to_ms"`
-	Sides   []Side `json:"sides"`
-	Healed  *int64 `json:"one_history_after_ms"` // time from the end of the partition until all honest nodes had the same tip; null if they never had
-	Deepest int    `json:"deepest_undone"`       // number of blocks disconnected by the deepest reorganisation from the cut until the nodes agreed again
+	Text  string `json:"cut"`
+	From  int64  `json:"from_ms"` // start of the partition, relative to the start of the scenario
+	To    int64  `json:"to_ms"`
+	Sides []Side `json:"sides"`
+	// time from the end of the partition until all honest nodes had the same tip; null if they never had
+	Healed *int64 `json:"one_history_after_ms"`
+	// number of blocks disconnected by the deepest reorganisation from the cut until the nodes agreed again
+	Deepest int `json:"deepest_undone"`
 }
 
 // Side describes how the nodes on one side of a partition handled the payments that the lab submitted to them, one
 // per second.
 type Side struct {
-	Nodes     []string `json:"nodes"`
-	Served    int      `json:"served"`
-	Refused   int      `json:"refused"`
-	Median    int64    `json:"median_answer_ms"`
-	Slowest   int64    `json:"slowest_answer_ms"`
-	Confirmed int      `json:"confirmed"` // payments that were confirmed on this side before the heal; by an honest node, if the side has one
-	Undone    int      `json:"undone"`    // confirmed payments that were undone, and that are not confirmed at the end of the run
+	Nodes   []string `json:"nodes"`
+	Served  int      `json:"served"`
+	Refused int      `json:"refused"`
+	Median  int64    `json:"median_answer_ms"`
+	Slowest int64    `json:"slowest_answer_ms"`
+	// payments that were confirmed on this side before the heal; by an honest node, if the side has one
+	Confirmed int `json:"confirmed"`
+	Undone    int `json:"undone"` // confirmed payments that were undone, and that are not confirmed at the end of the run
 
-	EverUndone int `json:"ever_undone"` // confirmed payments that a reorganisation on this side disconnected; most of them were confirmed again
+	// confirmed payments that a reorganisation on this side disconnected; most of them were confirmed again
+	EverUndone int `json:"ever_undone"`
 
 	Waits []Wait `json:"waits,omitempty"` // with validators: the cost of waiting for confirmations, and of waiting for finality
 }
 
-func (j *Judge) cap() CAP {
+func (j *Judge) measurePartitions() CAP {
 	result := CAP{Cuts: []Partition{}}
 	for _, c := range j.cuts {
 		p := Partition{Text: c.event.Text, From: c.from - j.zero, To: c.to - j.zero}
 		until, agreed := j.agreedAfter(c)
 		for _, group := range c.event.Sides() {
-			p.Sides = append(p.Sides, j.side(j.pick(group), c.span, until))
+			p.Sides = append(p.Sides, j.measureSide(j.nodesAt(group), c.span, until))
 		}
 		if agreed {
 			p.Healed = new(until - c.to)
 		}
-		for _, n := range j.honest(nil) {
-			for _, move := range n.tips[n.after(c.from):n.after(until)] {
+		for _, n := range j.honestNodes(nil) {
+			for _, move := range n.tips[n.firstTipAfter(c.from):n.firstTipAfter(until)] {
 				p.Deepest = max(p.Deepest, len(move.undo))
 			}
 		}
@@ -63,24 +67,24 @@ func (j *Judge) cap() CAP {
 // agreedAfter returns the first time after the end of a partition at which all honest nodes had the same tip. If there
 // is none, it returns the end of the run and false.
 func (j *Judge) agreedAfter(c *linkFault) (int64, bool) {
-	nodes := j.honest(nil)
-	for t := range j.moments(nodes, c.to, j.end) {
-		if c.to < j.end && j.oneTip(nodes, t) {
+	nodes := j.honestNodes(nil)
+	for t := range j.tipChangeTimes(nodes, c.to, j.end) {
+		if c.to < j.end && j.haveSameTip(nodes, t) {
 			return t, true
 		}
 	}
 	return j.end, false
 }
 
-// side measures how the nodes on one side of a partition handled the payments that were submitted to them during it.
+// measureSide measures how the nodes on one side of a partition handled the payments that were submitted to them during it.
 // It counts the reorganisations until the time agreed.
-func (j *Judge) side(nodes []*node, s span, agreed int64) Side {
-	side := Side{Nodes: namesOf(nodes), Waits: j.waits(nodes, s)}
+func (j *Judge) measureSide(nodes []*node, s span, agreed int64) Side {
+	side := Side{Nodes: namesOf(nodes), Waits: j.compareWaits(nodes, s)}
 	nodes = preferHonest(nodes) // a payment on a secret branch is not confirmed
 	undone, undoneInCut := undonePayments(nodes, span{s.from, agreed + 1}), undonePayments(nodes, s)
 	witnesses := nodes // these decide whether a payment is lost
 	if s.to < j.end {
-		witnesses = j.honest(nil)
+		witnesses = j.honestNodes(nil)
 	}
 	var took []int64
 	for _, r := range j.lab.within(s) {
@@ -94,7 +98,7 @@ func (j *Judge) side(nodes []*node, s span, agreed int64) Side {
 		}
 		side.Served++
 		confirmed := func(n *node) bool { return j.tree.depth(n.tipAt(s.to-1), *r.ID) > 0 }
-		lost := func(n *node) bool { return !n.gone(j.end) && j.tree.depth(n.tipAt(j.end), *r.ID) <= 0 }
+		lost := func(n *node) bool { return !n.goneAt(j.end) && j.tree.depth(n.tipAt(j.end), *r.ID) <= 0 }
 		if undoneInCut[*r.ID] == 0 && !slices.ContainsFunc(nodes, confirmed) {
 			continue
 		}
@@ -124,7 +128,7 @@ func medianAndMax(list []int64) (median, highest int64) {
 func undonePayments(nodes []*node, s span) map[chain.Hash]int64 {
 	times := map[chain.Hash]int64{}
 	for _, n := range nodes {
-		for _, move := range n.tips[n.after(s.from-1):n.after(max(s.from, s.to)-1)] {
+		for _, move := range n.tips[n.firstTipAfter(s.from-1):n.firstTipAfter(max(s.from, s.to)-1)] {
 			for _, b := range move.undo {
 				for _, id := range b.txs {
 					times[id] = max(times[id], move.time)

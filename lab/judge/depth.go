@@ -9,82 +9,79 @@ import (
 	"cairn/lab/scenario"
 )
 
-// j.taken(name) reports whether a node accepted the scenario's payment with this name.
-func (j *Judge) taken(name string) bool {
-	p := j.pays[name]
+func (j *Judge) wasAccepted(name string) bool {
+	p := j.namedPayments[name]
 	return p != nil && p.id != (chain.Hash{})
 }
 
-// notTaken returns the verdict on a claim about a payment that no node accepted. The text contains the reason for the
-// rejection.
-func (j *Judge) notTaken(name string) (Verdict, string) {
+func (j *Judge) explainNotAccepted(name string) (Verdict, string) {
 	text := "no node accepted " + name
-	if p := j.pays[name]; p != nil && p.record.Why != "" {
+	if p := j.namedPayments[name]; p != nil && p.record.Why != "" {
 		text += ": " + p.record.Why
 	}
 	return Unknown, text
 }
 
-// j.deep(name, depth, nodes) returns the state in which a payment has the required depth on all of the given nodes.
+// deepState returns the state in which a payment has the required depth on all of the given nodes.
 // depth is a number of confirmations, or converge.Off if the nodes must have confirmed a conflicting payment.
-func (j *Judge) deep(name string, depth int64, nodes []*node) *state {
-	p := j.pays[name]
+func (j *Judge) deepState(name string, depth int64, nodes []*node) *state {
+	p := j.namedPayments[name]
 	return &state{
 		nodes: nodes,
 		holds: func(s span) []span {
-			return onAll(nodes, s, func(n *node) []span { return j.deepOn(n, p.id, depth, s) })
+			return periodsOnAll(nodes, s, func(n *node) []span { return j.periodsAtDepth(n, p.id, depth, s) })
 		},
 		actual: func(time int64) string {
-			worst, text := j.farthest(name, depth, remaining(nodes, time), time)
-			if reaches(worst, depth) {
-				return "true at " + j.seconds(time)
+			worst, text := j.worstDepth(name, depth, remainingNodes(nodes, time), time)
+			if reachesDepth(worst, depth) {
+				return "true at " + j.formatTime(time)
 			}
 			return text
 		},
-		missed: func(s span) (Verdict, string) { return j.shallow(name, depth, remaining(nodes, s.to), s) },
+		missed: func(s span) (Verdict, string) {
+			return j.explainTooShallow(name, depth, remainingNodes(nodes, s.to), s)
+		},
 	}
 }
 
-// confirmed returns the state in which a payment is confirmed on all honest nodes.
-func (j *Judge) confirmed(name string) *state {
-	return j.deep(name, int64(j.plan.Confirmed), j.honest(nil))
+func (j *Judge) confirmedState(name string) *state {
+	return j.deepState(name, int64(j.plan.Confirmed), j.honestNodes(nil))
 }
 
-// reaches reports whether a payment's depth meets the required one, which may be converge.Off.
-func reaches(depth, required int64) bool {
+// reachesDepth reports whether a payment's depth meets the required one, which may be converge.Off.
+func reachesDepth(depth, required int64) bool {
 	return required > 0 && depth >= required || required < 0 && depth < 0
 }
 
-// deepOn returns the parts of s in which a payment had the required depth on a node.
-func (j *Judge) deepOn(n *node, payment chain.Hash, depth int64, s span) []span {
-	return n.when(s, func(tip *block) bool { return reaches(j.tree.depth(tip, payment), depth) })
+func (j *Judge) periodsAtDepth(n *node, payment chain.Hash, depth int64, s span) []span {
+	return n.periodsWithTip(s, func(tip *block) bool { return reachesDepth(j.tree.depth(tip, payment), depth) })
 }
 
-// farthest returns the depth of a payment on the node where it was farthest from the required depth, and a sentence that
+// worstDepth returns the depth of a payment on the node where it was farthest from the required depth, and a sentence that
 // states it. The list of nodes must not be empty.
-func (j *Judge) farthest(name string, required int64, nodes []*node, time int64) (int64, string) {
+func (j *Judge) worstDepth(name string, required int64, nodes []*node, time int64) (int64, string) {
 	worst, at := int64(0), nodes[0]
 	for i, n := range nodes {
-		if d := j.tree.depth(n.tipAt(time), j.pays[name].id); i == 0 || required > 0 && d < worst || required < 0 && d > worst {
+		if d := j.tree.depth(n.tipAt(time), j.namedPayments[name].id); i == 0 || required > 0 && d < worst || required < 0 && d > worst {
 			worst, at = d, n
 		}
 	}
 	if worst < 0 {
-		return worst, fmt.Sprintf("%s was ruled out on %s at %s", name, at.name, j.seconds(time))
+		return worst, fmt.Sprintf("%s was ruled out on %s at %s", name, at.name, j.formatTime(time))
 	}
-	return worst, fmt.Sprintf("%s was %d deep on %s at %s", name, worst, at.name, j.seconds(time))
+	return worst, fmt.Sprintf("%s was %d deep on %s at %s", name, worst, at.name, j.formatTime(time))
 }
 
-// j.shallow(…) returns the verdict on a payment that never had enough confirmations on all of the given nodes at the
+// explainTooShallow returns the verdict on a payment that never had enough confirmations on all of the given nodes at the
 // same time. The verdict is Fail only if enough blocks were found: one block more than the required confirmations,
 // because the first block may have been found before the payment reached its miner.
-func (j *Judge) shallow(name string, depth int64, nodes []*node, s span) (Verdict, string) {
+func (j *Judge) explainTooShallow(name string, depth int64, nodes []*node, s span) (Verdict, string) {
 	if !slices.ContainsFunc(nodes, func(n *node) bool { return n.tipAt(s.to) != nil }) {
 		return Unknown, "none of these nodes was running"
 	}
-	p := j.pays[name]
-	last := j.beforeHeal(s.to)
-	from := j.since(p.record.Time, last)
+	p := j.namedPayments[name]
+	last := j.endBeforeHeal(s.to)
+	from := j.lastRecovery(p.record.Time, last)
 	var after []*block // blocks since the payment, newest first, on the best chain that has the fewest of them
 	for i, n := range nodes {
 		blocks := slices.Collect(n.tipAt(s.to).foundSince(from))
@@ -92,12 +89,13 @@ func (j *Judge) shallow(name string, depth int64, nodes []*node, s span) (Verdic
 			after = blocks
 		}
 	}
-	worst, why := j.farthest(name, depth, nodes, s.to)
+	worst, why := j.worstDepth(name, depth, nodes, s.to)
 	side := j.sideOf(nodes[0], s)
-	contrary := depth < 0 && worst >= int64(j.plan.Confirmed) && !j.conditionsBefore(last).partitioned() // the payment has won against its rival, so no miner was late
+	// the payment has won against its rival, so no miner was late
+	contrary := depth < 0 && worst >= int64(j.plan.Confirmed) && !j.conditionsBefore(last).partitioned()
 	depth = max(1, depth)
 	if found := int64(len(after)); found <= depth {
-		v, text := j.luck(found, depth+1, side, span{from, max(from+1, s.to)}, why)
+		v, text := j.explainTooFewBlocks(found, depth+1, side, span{from, max(from+1, s.to)}, why)
 		if j.conditionsAt(last).disturbance() != "" {
 			v = Unknown // the odds do not take into account that lost or delayed messages cause stale blocks
 		}
@@ -106,21 +104,21 @@ func (j *Judge) shallow(name string, depth int64, nodes []*node, s span) (Verdic
 	if 0 <= worst && worst < depth {
 		why = fmt.Sprintf("%s, although %d blocks were found after it", why, len(after))
 	}
-	odds := j.oddsBehind(span{p.record.Time, s.to})
+	odds := j.oddsOfMajorityBehind(span{p.record.Time, s.to})
 	if !contrary {
-		odds = min(odds, j.oddsOmitted(p.id, after[depth:], side))
+		odds = min(odds, j.oddsOfPaymentOmitted(p.id, after[depth:], side))
 	}
-	if odds <= certain {
+	if odds <= failureOdds {
 		return Unknown, fmt.Sprintf("%s. By chance, that happens in 1 of %d runs", why, odds)
 	}
 	return Fail, why
 }
 
-// j.since(from, until) returns the time since which all nodes could follow the same chain: the time of the last heal,
+// lastRecovery returns the time since which all nodes could follow the same chain: the time of the last heal,
 // start, resume, wipe or change of a clock. Only events between the two given times count. If there are none, the
 // result is the earlier of these times.
-func (j *Judge) since(from, until int64) int64 {
-	for _, e := range j.done {
+func (j *Judge) lastRecovery(from, until int64) int64 {
+	for _, e := range j.events {
 		if (e.endsFault() || e.Action == scenario.Wipe || e.Action == scenario.Skew) && e.time <= until {
 			from = max(from, e.time)
 		}
@@ -128,15 +126,15 @@ func (j *Judge) since(from, until int64) int64 {
 	return from
 }
 
-// j.beforeHeal(end) returns the time whose conditions explain the state at the end of a period. That is the end itself,
+// endBeforeHeal returns the time whose conditions explain the state at the end of a period. That is the end itself,
 // unless the period ends with nothing but a heal, which has had no effect yet. A heal at the end of the run does count,
 // because a longer run might have met the claim.
-func (j *Judge) beforeHeal(end int64) int64 {
+func (j *Judge) endBeforeHeal(end int64) int64 {
 	if end >= j.end {
 		return end
 	}
 	last := end
-	for _, e := range j.done {
+	for _, e := range j.events {
 		if e.time != end {
 			continue
 		}
@@ -148,16 +146,17 @@ func (j *Judge) beforeHeal(end int64) int64 {
 	return last
 }
 
-// oneConfirmed returns the state in which exactly one of the payments is confirmed on all honest nodes.
-func (j *Judge) oneConfirmed(names []string) *state {
+func (j *Judge) oneConfirmedState(names []string) *state {
 	confirmedAt := func(time int64) []string {
-		return slices.DeleteFunc(slices.Clone(names), func(name string) bool { return len(j.confirmed(name).holds(span{time, time + 1})) == 0 })
+		return slices.DeleteFunc(slices.Clone(names), func(name string) bool {
+			return len(j.confirmedState(name).holds(span{time, time + 1})) == 0
+		})
 	}
-	st := &state{nodes: j.honest(nil)}
+	st := &state{nodes: j.honestNodes(nil)}
 	st.holds = func(s span) []span {
 		var some, several []span
 		for _, name := range names {
-			held := j.confirmed(name).holds(s)
+			held := j.confirmedState(name).holds(s)
 			several = append(several, outside(append(outside(held, s), outside(some, s)...), s)...)
 			some = append(some, held...)
 		}
@@ -166,7 +165,7 @@ func (j *Judge) oneConfirmed(names []string) *state {
 	st.actual = func(time int64) string {
 		switch confirmed := confirmedAt(time); len(confirmed) {
 		case 0:
-			return "none of them was confirmed on all at " + j.seconds(time)
+			return "none of them was confirmed on all at " + j.formatTime(time)
 		case 1:
 			return confirmed[0] + " is confirmed on all"
 		default:
@@ -178,7 +177,8 @@ func (j *Judge) oneConfirmed(names []string) *state {
 			return Fail, st.actual(s.to)
 		}
 		for _, name := range names {
-			if v, text := j.confirmed(name).missed(span{s.to - 1, s.to}); detail == "" || Worse(verdict, v) != v { // keep the best verdict, because one confirmed payment is enough
+			// keep the best verdict, because one confirmed payment is enough
+			if v, text := j.confirmedState(name).missed(span{s.to - 1, s.to}); detail == "" || Worse(verdict, v) != v {
 				verdict, detail = v, text
 			}
 		}
@@ -187,13 +187,13 @@ func (j *Judge) oneConfirmed(names []string) *state {
 	return st
 }
 
-// neverBoth checks that at most one of two conflicting payments reached c.Deep confirmations on an honest node during
-// a period.
-func (j *Judge) neverBoth(c *scenario.Expectation, s span) (Verdict, string) {
+// checkNeverBothDeep checks that at most one of two conflicting payments reached c.Deep confirmations on an honest node
+// during a period.
+func (j *Judge) checkNeverBothDeep(c *scenario.Expectation, s span) (Verdict, string) {
 	var seen []string
 	for _, name := range c.Payments {
-		for _, n := range j.honest(nil) {
-			if len(j.deepOn(n, j.pays[name].id, c.Deep, s)) > 0 {
+		for _, n := range j.honestNodes(nil) {
+			if len(j.periodsAtDepth(n, j.namedPayments[name].id, c.Deep, s)) > 0 {
 				seen = append(seen, fmt.Sprintf("%s was %d deep on %s", name, c.Deep, n.name))
 				break
 			}

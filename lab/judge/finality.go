@@ -20,8 +20,7 @@ const (
 	luckyEpochs = 60 // otherwise; if a third of the epochs fail, fewer than 1 in 10,000 such periods lack three good ones in a row
 )
 
-// finalAt returns the last block that had become final on the node at the given time. Its field at is nil if there is
-// none.
+// finalAt returns the last block that had become final on the node at the given time. Its block is nil if there is none.
 func (n *node) finalAt(time int64) tip {
 	if i := sort.Search(len(n.finals), func(i int) bool { return n.finals[i].time > time }); i > 0 {
 		return n.finals[i-1]
@@ -29,22 +28,22 @@ func (n *node) finalAt(time int64) tip {
 	return tip{}
 }
 
-// allows reports whether a branch contains the block that was final on the node at the given time.
-func (n *node) allows(b *block, time int64) bool {
-	final := n.finalAt(time).at
-	return final == nil || b.has(final)
+// finalityAllows reports whether a branch contains the block that was final on the node at the given time.
+func (n *node) finalityAllows(b *block, time int64) bool {
+	final := n.finalAt(time).block
+	return final == nil || b.branchContains(final)
 }
 
-// first returns the first record for which is returns true. If there is none, its time is math.MaxInt64.
-func (n *node) first(is func(*history.Record) bool) history.Entry {
+// firstRecord returns the first record for which is returns true. If there is none, its time is math.MaxInt64.
+func (n *node) firstRecord(is func(*history.Record) bool) history.Entry {
 	if i := slices.IndexFunc(n.list, func(r history.Entry) bool { return is(r.Record) }); i >= 0 {
 		return n.list[i]
 	}
 	return history.Entry{Time: math.MaxInt64}
 }
 
-// stallAt returns why finality had stalled on the node at the given time, or "" if it had not.
-func (n *node) stallAt(time int64) (why string) {
+// stallReasonAt returns why finality had stalled on the node at the given time, or "" if it had not.
+func (n *node) stallReasonAt(time int64) (why string) {
 	for _, r := range n.list {
 		if r.Time <= time && (r.Kind == history.Stall || r.Kind == history.Start) {
 			why = r.Why
@@ -53,42 +52,43 @@ func (n *node) stallAt(time int64) (why string) {
 	return why
 }
 
-// conflict returns the first time at which conflicting blocks had become final on honest nodes, and a description. The
-// time is math.MaxInt64 if that never happened.
-func (j *Judge) conflict() (time int64, text string) {
+// firstFinalityConflict returns the first time at which conflicting blocks had become final on honest nodes, and a
+// description. The time is math.MaxInt64 if that never happened.
+func (j *Judge) firstFinalityConflict() (time int64, text string) {
 	type final struct {
 		tip
 		on *node
 	}
 	var all []final
-	for _, n := range j.honest(nil) {
+	for _, n := range j.honestNodes(nil) {
 		for _, f := range n.finals {
 			all = append(all, final{f, n})
 		}
 	}
 	slices.SortStableFunc(all, func(a, b final) int { return cmp.Compare(a.time, b.time) })
-	top := final{tip: tip{at: j.tree.genesis}}
+	top := final{tip: tip{block: j.tree.genesis}}
 	for _, f := range all {
-		if f.at.has(top.at) {
+		if f.block.branchContains(top.block) {
 			top = f
-		} else if !top.at.has(f.at) {
-			return f.time, fmt.Sprintf("at %s, block %s was final on %s, and the conflicting block %s on %s", j.seconds(f.time), top.at.id.Short(), top.on.name, f.at.id.Short(), f.on.name)
+		} else if !top.block.branchContains(f.block) {
+			return f.time, fmt.Sprintf("at %s, block %s was final on %s, and the conflicting block %s on %s",
+				j.formatTime(f.time), top.block.id.Short(), top.on.name, f.block.id.Short(), f.on.name)
 		}
 	}
 	return math.MaxInt64, ""
 }
 
-// leftFinal describes how a node left a final block during a period, or returns "". A wipe is an excuse.
-func (j *Judge) leftFinal(n *node, s span) string {
+// describeUndoneFinalBlock describes how a node left a final block during a period, or returns "". A wipe is an excuse.
+func (j *Judge) describeUndoneFinalBlock(n *node, s span) string {
 	for _, move := range n.tips {
-		if f := n.finalAt(move.time - 1); s.has(move.time) && f.at != nil && !move.at.has(f.at) && !n.wipedBetween(f.time, move.time) {
-			return fmt.Sprintf("%s undid the final block %s at %s", n.name, f.at.id.Short(), j.seconds(move.time))
+		if f := n.finalAt(move.time - 1); s.has(move.time) && f.block != nil && !move.block.branchContains(f.block) &&
+			!n.wipedBetween(f.time, move.time) {
+			return fmt.Sprintf("%s undid the final block %s at %s", n.name, f.block.id.Short(), j.formatTime(move.time))
 		}
 	}
 	return ""
 }
 
-// traitors returns the names of the validators that were ever Byzantine.
 func (j *Judge) traitors() (names []string) {
 	for _, m := range j.tree.params.Validators.Members {
 		if slices.ContainsFunc(j.nodes, func(n *node) bool { return n.name == m.Name && !n.honest }) {
@@ -98,10 +98,10 @@ func (j *Judge) traitors() (names []string) {
 	return names
 }
 
-// tooFewTraitors says why no final blocks can conflict, or returns "" if they can. A conflict needs as many traitors as
-// any two quorums have in common, which is more than a third of the validators. The quorum is not taken from package
-// finality, so that a mistake there cannot excuse a conflict.
-func (j *Judge) tooFewTraitors() string {
+// whyNoConflictPossible says why no final blocks can conflict, or returns "" if they can. A conflict needs as many
+// traitors as any two quorums have in common, which is more than a third of the validators. The quorum is not taken from
+// package finality, so that a mistake there cannot excuse a conflict.
+func (j *Judge) whyNoConflictPossible() string {
 	all, traitors := len(j.tree.params.Validators.Members), len(j.traitors())
 	if needed := 2*(2*all/3+1) - all; traitors < needed {
 		return fmt.Sprintf("that needs %d of the %d validators as traitors, not %d", needed, all, traitors)
@@ -109,44 +109,45 @@ func (j *Judge) tooFewTraitors() string {
 	return ""
 }
 
-// finalStays checks the safety of finality. Without the lab's history, it is unknown which validators are traitors.
-func (j *Judge) finalStays() Check {
+// checkFinalitySafety checks the safety of finality. Without the lab's history, it is unknown which validators are traitors.
+func (j *Judge) checkFinalitySafety() Check {
 	traitors, finals := j.traitors(), 0
-	for _, n := range j.honest(nil) {
+	for _, n := range j.honestNodes(nil) {
 		finals += len(n.finals)
-		if text := j.leftFinal(n, always); text != "" {
-			return result(ruleFinal, 0, Fail, "%s", text)
+		if text := j.describeUndoneFinalBlock(n, always); text != "" {
+			return newCheck(ruleFinal, 0, Fail, "%s", text)
 		}
-		r := n.first(func(r *history.Record) bool { return r.Kind == history.Convicted && !slices.Contains(traitors, r.Who) })
+		r := n.firstRecord(func(r *history.Record) bool { return r.Kind == history.Convicted && !slices.Contains(traitors, r.Who) })
 		if r.Record != nil && j.wallets != nil {
-			return result(ruleFinal, 0, Fail, "%s convicted %s, which was honest: it %s", n.name, r.Who, r.Why)
+			return newCheck(ruleFinal, 0, Fail, "%s convicted %s, which was honest: it %s", n.name, r.Who, r.Why)
 		}
 	}
-	_, conflict := j.conflict()
+	_, conflict := j.firstFinalityConflict()
 	switch {
 	case conflict == "":
-		return result(ruleFinal, 0, Pass, "%d checked", finals)
+		return newCheck(ruleFinal, 0, Pass, "%d checked", finals)
 	case j.wallets == nil:
-		return result(ruleFinal, 0, Unknown, "%s. Without the lab's history, the number of traitors is unknown", conflict)
-	case j.tooFewTraitors() != "":
-		return result(ruleFinal, 0, Fail, "%s, although %s", conflict, j.tooFewTraitors())
+		return newCheck(ruleFinal, 0, Unknown, "%s. Without the lab's history, the number of traitors is unknown", conflict)
+	case j.whyNoConflictPossible() != "":
+		return newCheck(ruleFinal, 0, Fail, "%s, although %s", conflict, j.whyNoConflictPossible())
 	}
-	return result(ruleFinal, 0, Pass, "no node undid its own final blocks, but more than a third of the validators were traitors (%s): %s", strings.Join(traitors, " "), conflict)
+	return newCheck(ruleFinal, 0, Pass, "no node undid its own final blocks, "+
+		"but more than a third of the validators were traitors (%s): %s", strings.Join(traitors, " "), conflict)
 }
 
-// noFinalUndone checks that no honest node undid a final block during a period. A conflict counts too, because one of
+// checkNoFinalUndone checks that no honest node undid a final block during a period. A conflict counts too, because one of
 // the two blocks must be undone to end it.
-func (j *Judge) noFinalUndone(s span) (Verdict, string) {
-	if time, text := j.conflict(); time < s.to {
+func (j *Judge) checkNoFinalUndone(s span) (Verdict, string) {
+	if time, text := j.firstFinalityConflict(); time < s.to {
 		return Fail, text
 	}
 	var height uint64
-	for _, n := range j.honest(nil) {
-		if text := j.leftFinal(n, s); text != "" {
+	for _, n := range j.honestNodes(nil) {
+		if text := j.describeUndoneFinalBlock(n, s); text != "" {
 			return Fail, text
 		}
-		if f := n.finalAt(s.to); f.at != nil {
-			height = max(height, f.at.height)
+		if f := n.finalAt(s.to); f.block != nil {
+			height = max(height, f.block.height)
 		}
 	}
 	if height == 0 {
@@ -155,38 +156,38 @@ func (j *Judge) noFinalUndone(s span) (Verdict, string) {
 	return Pass, fmt.Sprintf("blocks up to height %d were final, and none of them was undone", height)
 }
 
-// conflicting returns the state in which conflicting blocks have become final on honest nodes.
-func (j *Judge) conflicting() *state {
-	time, text := j.conflict()
+func (j *Judge) finalityConflictState() *state {
+	time, text := j.firstFinalityConflict()
 	return &state{
-		nodes:  j.honest(nil),
+		nodes:  j.honestNodes(nil),
 		holds:  func(s span) []span { return []span{{time, s.to}} },
 		actual: func(int64) string { return text },
 		missed: func(s span) (Verdict, string) {
-			if why := j.tooFewTraitors(); why != "" {
+			if why := j.whyNoConflictPossible(); why != "" {
 				return Fail, "no final blocks conflicted: " + why
 			}
-			return Unknown, "no final blocks conflicted by " + j.seconds(s.to) + ": the traitors need a cut that lasts until both sides have finalised new blocks"
+			return Unknown, "no final blocks conflicted by " + j.formatTime(s.to) +
+				": the traitors need a cut that lasts until both sides have finalised new blocks"
 		},
 	}
 }
 
-// convicted returns the state in which all honest nodes have evidence against a validator.
-func (j *Judge) convicted(traitor *node) *state {
-	nodes := j.honest(nil)
+// convictedState returns the state in which all honest nodes have evidence against a validator.
+func (j *Judge) convictedState(traitor *node) *state {
+	nodes := j.honestNodes(nil)
 	record := func(n *node) history.Entry {
-		return n.first(func(r *history.Record) bool { return r.Kind == history.Convicted && r.Who == traitor.name })
+		return n.firstRecord(func(r *history.Record) bool { return r.Kind == history.Convicted && r.Who == traitor.name })
 	}
 	st := &state{nodes: nodes}
 	st.holds = func(s span) []span {
-		return onAll(nodes, s, func(n *node) []span { return []span{{record(n).Time, s.to}} })
+		return periodsOnAll(nodes, s, func(n *node) []span { return []span{{record(n).Time, s.to}} })
 	}
 	st.actual = func(time int64) (text string) {
-		for _, n := range remaining(nodes, time) {
+		for _, n := range remainingNodes(nodes, time) {
 			if record(n).Time > time {
-				return fmt.Sprintf("%s had no evidence against %s at %s", n.name, traitor.name, j.seconds(time))
+				return fmt.Sprintf("%s had no evidence against %s at %s", n.name, traitor.name, j.formatTime(time))
 			}
-			text = fmt.Sprintf("at %s, all had evidence that %s %s", j.seconds(time), traitor.name, record(n).Why)
+			text = fmt.Sprintf("at %s, all had evidence that %s %s", j.formatTime(time), traitor.name, record(n).Why)
 		}
 		return cmp.Or(text, "no honest node was running")
 	}
@@ -202,34 +203,34 @@ func (j *Judge) convicted(traitor *node) *state {
 // finalSince returns the time at which a payment became final on a node, or math.MaxInt64.
 func (j *Judge) finalSince(n *node, p *payment) int64 {
 	for _, f := range n.finals {
-		if f.time >= p.record.Time-settleMS && j.tree.depth(f.at, p.id) > 0 {
+		if f.time >= p.record.Time-settleMS && j.tree.depth(f.block, p.id) > 0 {
 			return f.time
 		}
 	}
 	return math.MaxInt64
 }
 
-// isFinal returns the state in which a payment is final on all of the claim's honest nodes.
-func (j *Judge) isFinal(c *scenario.Expectation) *state {
-	name, nodes := c.Payments[0], j.honest(c.Nodes)
+// finalState returns the state in which a payment is final on all of the claim's honest nodes.
+func (j *Judge) finalState(c *scenario.Expectation) *state {
+	name, nodes := c.Payments[0], j.honestNodes(c.Nodes)
 	waiting := func(time int64) []*node {
-		return slices.DeleteFunc(remaining(nodes, time), func(n *node) bool { return j.finalSince(n, j.pays[name]) <= time })
+		return slices.DeleteFunc(remainingNodes(nodes, time), func(n *node) bool { return j.finalSince(n, j.namedPayments[name]) <= time })
 	}
 	st := &state{nodes: nodes}
 	st.holds = func(s span) []span {
-		return onAll(nodes, s, func(n *node) []span { return []span{{j.finalSince(n, j.pays[name]), s.to}} })
+		return periodsOnAll(nodes, s, func(n *node) []span { return []span{{j.finalSince(n, j.namedPayments[name]), s.to}} })
 	}
 	st.actual = func(time int64) string {
 		late := waiting(time)
 		if len(late) == 0 {
 			since := j.zero
-			for _, n := range remaining(nodes, time) {
-				since = max(since, j.finalSince(n, j.pays[name]))
+			for _, n := range remainingNodes(nodes, time) {
+				since = max(since, j.finalSince(n, j.namedPayments[name]))
 			}
-			return "true since " + j.seconds(since)
+			return "true since " + j.formatTime(since)
 		}
-		text := fmt.Sprintf("%s was not final on %s at %s", name, late[0].name, j.seconds(time))
-		if why := late[0].stallAt(time); why != "" {
+		text := fmt.Sprintf("%s was not final on %s at %s", name, late[0].name, j.formatTime(time))
+		if why := late[0].stallReasonAt(time); why != "" {
 			text += ": " + why
 		}
 		return text
@@ -239,11 +240,12 @@ func (j *Judge) isFinal(c *scenario.Expectation) *state {
 		if len(late) == 0 {
 			return Unknown, "none of these nodes was running"
 		}
-		conflict, _ := j.conflict()
-		if unchanged := c.Span == scenario.DuringCut || j.since(s.from, j.beforeHeal(s.to)) == s.from; conflict <= s.to || unchanged && !j.hasQuorum(late[0], s) {
+		conflict, _ := j.firstFinalityConflict()
+		unchanged := c.Span == scenario.DuringCut || j.lastRecovery(s.from, j.endBeforeHeal(s.to)) == s.from
+		if conflict <= s.to || unchanged && !j.hasQuorum(late[0], s) {
 			return Fail, st.actual(s.to)
 		}
-		return j.overdue(name, late, s, st.actual(s.to))
+		return j.explainNotFinal(name, late, s, st.actual(s.to))
 	}
 	return st
 }
@@ -251,28 +253,29 @@ func (j *Judge) isFinal(c *scenario.Expectation) *state {
 // hasQuorum reports whether a node may have been able to reach a quorum of validators during a period.
 func (j *Judge) hasQuorum(n *node, s span) bool {
 	side, votes := j.sideOf(n, s), 0
-	for _, v := range j.pick(j.plan.Validators) {
-		if !v.gone(s.from) && (!v.honest || slices.Contains(side, v)) {
+	for _, v := range j.nodesAt(j.plan.Validators) {
+		if !v.goneAt(s.from) && (!v.honest || slices.Contains(side, v)) {
 			votes++
 		}
 	}
 	return 3*votes > 2*len(j.plan.Validators)
 }
 
-// overdue returns the verdict on a payment that was not final on some nodes at the end of a period. It is Fail only if
-// the payment was deep enough for the validators' votes for a long time.
-func (j *Judge) overdue(name string, nodes []*node, s span, why string) (Verdict, string) {
-	deep := j.deep(name, int64(j.plan.Checkpoints.Depth), nodes)
+// explainNotFinal returns the verdict on a payment that was not final on some nodes at the end of a period. It is Fail
+// only if the payment was deep enough for the validators' votes for a long time.
+func (j *Judge) explainNotFinal(name string, nodes []*node, s span, why string) (Verdict, string) {
+	deep := j.deepState(name, int64(j.plan.Checkpoints.Depth), nodes)
 	held := deep.holds(span{j.zero, s.to + 1})
 	if len(held) == 0 || !held[len(held)-1].has(s.to) {
 		return deep.missed(s)
 	}
-	needed, last := int64(finalEpochs), j.beforeHeal(s.to)
-	absent := func(v *node) bool { return !v.honest || !v.runs(last) }
-	if j.conditionsAt(last).disturbance() != "" || j.conditionsBefore(last).partitioned() || slices.ContainsFunc(j.pick(j.plan.Validators), absent) {
+	needed, last := int64(finalEpochs), j.endBeforeHeal(s.to)
+	absent := func(v *node) bool { return !v.honest || !v.runningAt(last) }
+	if j.conditionsAt(last).disturbance() != "" || j.conditionsBefore(last).partitioned() ||
+		slices.ContainsFunc(j.nodesAt(j.plan.Validators), absent) {
 		needed = luckyEpochs
 	}
-	if epochs := (s.to - j.since(held[len(held)-1].from, last)) / j.plan.Checkpoints.Epoch.Milliseconds(); epochs < needed {
+	if epochs := (s.to - j.lastRecovery(held[len(held)-1].from, last)) / j.plan.Checkpoints.Epoch.Milliseconds(); epochs < needed {
 		return Unknown, fmt.Sprintf("%s. The validators had %s, but may need %d", why, plural(epochs, "epoch", "epochs"), needed)
 	}
 	return Fail, why

@@ -63,7 +63,8 @@ func (w *testRun) tip(name string) chain.Hash { return w.chain[name][len(w.chain
 func (w *testRun) mine(at int64, parent chain.Hash, to []string, txs ...*chain.Tx) chain.Hash {
 	w.count++
 	miner := slices.Index(w.names, to[0])
-	b := chaintest.Check(w.p, chaintest.Block(w.p, w.built[parent].state, chaintest.Plan{Name: string(rune('a' + w.count)), Pay: chaintest.Address(miner), Txs: txs}))
+	b := chaintest.Check(w.p, chaintest.Block(w.p, w.built[parent].state,
+		chaintest.Plan{Name: string(rune('a' + w.count)), Pay: chaintest.Address(miner), Txs: txs}))
 	w.built[b.ID()] = testBlock{chaintest.After(w.p, w.built[parent].state, b.Block()), b}
 	for _, name := range to {
 		w.store(name, at, b.ID())

@@ -32,7 +32,7 @@ func (e IdleEvent) String() string {
 // idleEvents returns the events that did nothing and have no Check, sorted by time. Events with the same text share an
 // element.
 func (j *Judge) idleEvents() []IdleEvent {
-	all := slices.Concat(j.refusals(), j.needless(), j.omitted())
+	all := slices.Concat(j.refusedPayments(), j.eventsWithoutChange(), j.unexecutedEvents())
 	slices.SortStableFunc(all, func(a, b IdleEvent) int { return cmp.Compare(a.At, b.At) })
 	list, places := []IdleEvent{}, map[string]int{}
 	for _, e := range all {
@@ -51,9 +51,8 @@ func (j *Judge) idleEvents() []IdleEvent {
 	return list
 }
 
-// refusals returns the payments that count as refused.
-func (j *Judge) refusals() (list []IdleEvent) {
-	for r, refusal := range j.payments() {
+func (j *Judge) refusedPayments() (list []IdleEvent) {
+	for r, refusal := range j.paymentRecords() {
 		if refusal != "" {
 			list = append(list, IdleEvent{Event: paymentText(r.Record), At: r.Time - j.zero, Why: refusal})
 		}
@@ -61,35 +60,35 @@ func (j *Judge) refusals() (list []IdleEvent) {
 	return list
 }
 
-// needless returns the executed events that asked for a state in which the network already was.
-func (j *Judge) needless() (list []IdleEvent) {
-	for _, e := range j.done {
-		if e.idle != "" {
-			list = append(list, IdleEvent{Event: e.Text, At: e.time - j.zero, Why: e.idle})
+// eventsWithoutChange returns the executed events that asked for a state in which the network already was.
+func (j *Judge) eventsWithoutChange() (list []IdleEvent) {
+	for _, e := range j.events {
+		if e.whyIdle != "" {
+			list = append(list, IdleEvent{Event: e.Text, At: e.time - j.zero, Why: e.whyIdle})
 		}
 	}
 	return list
 }
 
-// omitted returns the planned events without a Check that the lab did not execute.
-func (j *Judge) omitted() (list []IdleEvent) {
+// unexecutedEvents returns the planned events without a Check that the lab did not execute.
+func (j *Judge) unexecutedEvents() (list []IdleEvent) {
 	if j.plan == nil {
 		return nil
 	}
 	left := map[string]int{} // executed events that have not been matched with a planned one, by text
-	for _, e := range j.done {
+	for _, e := range j.events {
 		left[e.Text]++
 	}
 	for i := range j.plan.Events {
 		e := &j.plan.Events[i]
 		idle := IdleEvent{Event: e.Text, At: e.At.Milliseconds()}
 		switch {
-		case j.proof(e) != nil:
+		case j.effectTestFor(e) != nil:
 		case e.At >= j.plan.Until:
 			idle.Why = fmt.Sprintf("the run ends at %v", j.plan.Until)
 		case left[e.Text] > 0:
 			left[e.Text]--
-		case e.Action != scenario.Pay && j.at(e.At)+lateMS < j.end:
+		case e.Action != scenario.Pay && j.unixMS(e.At)+lateMS < j.end:
 			idle.Why = "the lab could not apply it"
 		}
 		if idle.Why != "" {

@@ -16,18 +16,19 @@ type income struct {
 	honest       bool
 }
 
-// earns returns the verdict on a claim about a node's share of the blocks on the best chain: either that it exceeds
-// the node's share of the hash rate, or that it does not exceed a given percentage. If a Byzantine node could change the
-// verdict by publishing its branch, the claim is undecided.
-func (j *Judge) earns(c *scenario.Expectation, s span) (Verdict, string) {
+// checkBlockShare returns the verdict on a claim about a node's share of the blocks on the best chain: either that it
+// exceeds the node's share of the hash rate, or that it does not exceed a given percentage. If a Byzantine node could
+// change the verdict by publishing its branch, the claim is undecided.
+func (j *Judge) checkBlockShare(c *scenario.Expectation, s span) (Verdict, string) {
 	n := j.nodes[c.Nodes[0]]
-	in := j.incomeOn(j.best(s.to), n, s)
+	in := j.incomeOn(j.bestTipAt(s.to), n, s)
 	verdict, text := in.verdict(c, n.name)
 	for _, holder := range j.nodes {
 		if tip := j.withheldTip(holder, s.to); tip != nil {
 			published := j.incomeOn(tip, n, s)
 			if v, _ := published.verdict(c, n.name); v != verdict {
-				return Unknown, fmt.Sprintf("%s has %d of %d blocks, with %s of the hash rate, but would have %d of %d if %s published its withheld branch",
+				return Unknown, fmt.Sprintf("%s has %d of %d blocks, with %s of the hash rate, "+
+					"but would have %d of %d if %s published its withheld branch",
 					n.name, in.own, in.all, percentage(in.power, in.total), published.own, published.all, holder.name)
 			}
 		}
@@ -39,14 +40,14 @@ func (j *Judge) earns(c *scenario.Expectation, s span) (Verdict, string) {
 // become the best chain: it contains the final blocks, and has no less work. Otherwise, it returns nil.
 func (j *Judge) withheldTip(n *node, time int64) *block {
 	tip := n.tipAt(time)
-	if m, _ := n.behaviour.at(time - 1).Describe(); !m.Withholds || tip == nil || j.best(time).state.Beats(tip.state) {
+	if m, _ := n.behaviour.at(time - 1).Describe(); !m.Withholds || tip == nil || j.bestTipAt(time).state.Beats(tip.state) {
 		return nil
 	}
-	for _, other := range j.honest(nil) {
+	for _, other := range j.honestNodes(nil) {
 		stored := func(r history.Entry) bool {
 			return r.Kind == history.Block && r.ID != nil && *r.ID == tip.id && r.Time <= time
 		}
-		if !other.allows(tip, time) || slices.ContainsFunc(other.within(span{tip.found, time + 1}), stored) {
+		if !other.finalityAllows(tip, time) || slices.ContainsFunc(other.within(span{tip.found, time + 1}), stored) {
 			return nil
 		}
 	}
@@ -59,7 +60,7 @@ func (j *Judge) incomeOn(tip *block, n *node, s span) income {
 	in.power, in.total = j.hashShare([]*node{n}, s)
 	for b := range tip.foundSince(s.from) {
 		in.all++
-		if j.maker(b) == n {
+		if j.finderOf(b) == n {
 			in.own++
 		}
 	}
@@ -72,16 +73,15 @@ func (in *income) verdict(c *scenario.Expectation, name string) (Verdict, string
 	}
 	text := fmt.Sprintf("%s has %d of %d blocks, with %s of the hash rate", name, in.own, in.all, percentage(in.power, in.total))
 	if c.Kind == scenario.EarnsMore {
-		return in.more(text)
+		return in.checkMoreThanShare(text)
 	}
-	return in.atMost(c.Percent, text)
+	return in.checkAtMost(c.Percent, text)
 }
 
 func percentage(part, whole int64) string { return fmt.Sprintf("%d%%", (200*part+whole)/(2*whole)) }
 
-// in.more(text) returns the verdict on the claim that the node earns more than its share of the hash rate.
-func (in *income) more(text string) (Verdict, string) {
-	if odds := converge.OddsOfMore(in.own, in.all, in.power, in.total); odds >= telling {
+func (in *income) checkMoreThanShare(text string) (Verdict, string) {
+	if odds := converge.OddsOfMore(in.own, in.all, in.power, in.total); odds >= significantOdds {
 		return Pass, fmt.Sprintf("%s. An honest node has this many in 1 of %d runs", text, odds)
 	}
 	odds := oddsOfFew(in.own, in.all, tenthMore(in.power, in.total), in.total)
@@ -91,9 +91,7 @@ func (in *income) more(text string) (Verdict, string) {
 	return failIfUnlikely(odds), fmt.Sprintf("%s. A node that earns a tenth more than its share has this few in 1 of %d runs", text, odds)
 }
 
-// in.atMost(percent, text) returns the verdict on the claim that the node earns at most this percentage of the
-// blocks.
-func (in *income) atMost(percent int64, text string) (Verdict, string) {
+func (in *income) checkAtMost(percent int64, text string) (Verdict, string) {
 	if 100*in.own > percent*in.all {
 		odds := converge.OddsOfMore(in.own, in.all, percent, 100)
 		if !in.honest {
@@ -101,10 +99,11 @@ func (in *income) atMost(percent int64, text string) (Verdict, string) {
 		}
 		return failIfUnlikely(odds), fmt.Sprintf("%s. A node that finds %d%% on average has this many in 1 of %d runs", text, percent, odds)
 	}
-	part, whole := max(100*in.power, tenthMore(percent*in.total, 100*in.total)), 100*in.total // a share that is clearly above the limit, and at least the node's share of the hash rate
+	// a share that is clearly above the limit, and at least the node's share of the hash rate
+	part, whole := max(100*in.power, tenthMore(percent*in.total, 100*in.total)), 100*in.total
 	odds := oddsOfFew(in.own, in.all, part, whole)
 	text = fmt.Sprintf("%s. A node that finds %s on average has this few in 1 of %d runs", text, percentage(part, whole), odds)
-	if odds >= tested {
+	if odds >= upperLimitOdds {
 		return Pass, text
 	}
 	return Unknown, text

@@ -31,13 +31,13 @@ type Judge struct {
 	// interrupted, claims that were still open have the verdict Unknown.
 	Now int64
 
-	lab     records               // the lab's history; without it, only the rules are checked, but no faults or expectations
-	wallets map[chain.Address]int // index in nodes of the node that owns each address
-	tree    *tree
-	plan    *scenario.Scenario
-	seed    uint64
-	pays    map[string]*payment
-	pace    pace
+	lab           records               // the lab's history; without it, only the rules are checked, but no faults or expectations
+	wallets       map[chain.Address]int // index in nodes of the node that owns each address
+	tree          *tree
+	plan          *scenario.Scenario
+	seed          uint64
+	namedPayments map[string]*payment
+	pace          pace
 	progress
 	timeline
 }
@@ -94,24 +94,24 @@ func (j *Judge) Report() (*Report, error) {
 	if err := j.prepare(); err != nil {
 		return nil, err
 	}
-	supply := j.tree.replay()
+	supply := j.tree.validateBlocks()
 	j.pace = j.measurePace()
-	r := &Report{Verdict: Pass, Seed: j.seed, from: j}
-	if j.goesOn() && !j.interrupted {
+	r := &Report{Verdict: Pass, Seed: j.seed, judge: j}
+	if j.unfinished() && !j.interrupted {
 		r.Verdict = Open
 	}
-	for _, c := range j.rules(supply) {
+	for _, c := range j.checkRules(supply) {
 		r.add(c, ruleMeanings[c.Name])
 	}
 	if j.plan != nil {
-		for _, c := range j.faults() {
+		for _, c := range j.checkFaults() {
 			r.add(c, faultMeaning)
 		}
 	}
 	r.addClaims()
-	r.ByHand = j.byHand()
+	r.ByHand = j.eventsByHand()
 	r.Payments, r.Idle = j.countPayments(), j.idleEvents()
-	r.CAP = j.cap()
+	r.CAP = j.measurePartitions()
 	r.Scores, r.power = j.scores()
 	return r, nil
 }
@@ -131,23 +131,23 @@ func (j *Judge) Claims() ([]Check, error) {
 		}
 	}
 	j.pace = j.measurePace()
-	r := &Report{from: j, Checks: []Check{}}
+	r := &Report{judge: j, Checks: []Check{}}
 	r.addClaims()
 	return r.Checks, nil
 }
 
 func (r *Report) addClaims() {
-	if r.from.plan == nil {
+	if r.judge.plan == nil {
 		return
 	}
-	for i := range r.from.plan.Claims {
-		c := &r.from.plan.Claims[i]
-		r.add(r.from.claim(c), claimMeanings[c.Kind])
+	for i := range r.judge.plan.Claims {
+		c := &r.judge.plan.Claims[i]
+		r.add(r.judge.checkClaim(c), claimMeanings[c.Kind])
 	}
 }
 
 func (j *Judge) prepare() error {
-	network, err := j.network()
+	network, err := j.networkParams()
 	if err != nil {
 		return err
 	}
@@ -155,7 +155,7 @@ func (j *Judge) prepare() error {
 	if j.Txs != nil {
 		j.tree.check = j.Txs
 	}
-	j.tree.valid = j.Block
+	j.tree.validated = j.Block
 	for _, n := range j.nodes {
 		for _, r := range n.list {
 			if r.Kind == history.Block && r.ID != nil {
@@ -163,17 +163,17 @@ func (j *Judge) prepare() error {
 			}
 		}
 	}
-	j.tree.link()
+	j.tree.linkBlocks()
 	j.lab = newRecords(j.lab.list)
 	for _, n := range j.nodes {
 		n.records = newRecords(n.list)
-		n.build(j.tree)
+		n.readHistory(j.tree)
 	}
 	return j.readLab()
 }
 
-// network returns Params if it is set, and otherwise the parameters in the first record of a history.
-func (j *Judge) network() (*chain.Params, error) {
+// networkParams returns Params if it is set, and otherwise the parameters in the first record of a history.
+func (j *Judge) networkParams() (*chain.Params, error) {
 	if j.Params != nil {
 		return j.Params, nil
 	}
@@ -193,20 +193,20 @@ func (j *Judge) network() (*chain.Params, error) {
 func (j *Judge) readLab() error {
 	j.zero, j.end = math.MaxInt64, 0
 	for _, n := range j.nodes {
-		for _, l := range n.lives {
+		for _, l := range n.uptimes {
 			j.zero, j.end = min(j.zero, l.from), max(j.end, l.to)
 		}
 	}
 	if j.end == 0 {
 		return ErrEmpty
 	}
-	j.pays = map[string]*payment{}
+	j.namedPayments = map[string]*payment{}
 	read := map[string]event{} // parsed events by text, cached because many events are repeated
 	ended := false
 	for _, r := range j.lab.list {
 		switch r.Kind {
 		case history.Lab:
-			if err := j.describe(r); err != nil {
+			if err := j.readLabHeader(r); err != nil {
 				return err
 			}
 		case history.Zero:
@@ -214,7 +214,7 @@ func (j *Judge) readLab() error {
 		case history.End:
 			j.end, ended = r.Time, true
 		case history.Do:
-			if err := j.did(r, read); err != nil {
+			if err := j.readEvent(r, read); err != nil {
 				return err
 			}
 		case history.Pay:
@@ -223,14 +223,14 @@ func (j *Judge) readLab() error {
 				p.id = *r.ID
 			}
 			if r.Name != "" && !r.Probe {
-				j.pays[r.Name] = p
+				j.namedPayments[r.Name] = p
 			}
 		}
 	}
-	slices.SortStableFunc(j.done, func(a, b *event) int { return cmp.Compare(a.time, b.time) })
-	j.last = j.end
+	slices.SortStableFunc(j.events, func(a, b *event) int { return cmp.Compare(a.time, b.time) })
+	j.plannedEnd = j.end
 	if !ended {
-		j.lookAhead()
+		j.readUpcomingEvents()
 	}
 	for i, n := range j.nodes {
 		if j.plan != nil && j.plan.Nodes[i].Absent {
@@ -241,9 +241,9 @@ func (j *Judge) readLab() error {
 	return nil
 }
 
-// describe reads the seed, the scenario and the list of nodes from the first record of the lab's history. It sorts
+// readLabHeader reads the seed, the scenario and the list of nodes from the first record of the lab's history. It sorts
 // j.nodes in the order of that list, and adds the nodes that have no history.
-func (j *Judge) describe(r history.Entry) error {
+func (j *Judge) readLabHeader(r history.Entry) error {
 	j.seed = r.Seed
 	j.plan = j.Plan
 	if j.plan == nil && r.Scenario != "" {
@@ -275,7 +275,7 @@ func (j *Judge) describe(r history.Entry) error {
 		nodes = append(nodes, n)
 	}
 	j.nodes = nodes
-	if j.plan != nil && !slices.Equal(j.names(), j.plan.Names()) {
+	if j.plan != nil && !slices.Equal(j.nodeNames(), j.plan.Names()) {
 		return errors.New("the lab's nodes are not those of its scenario")
 	}
 	return j.readLinks(r.Links)
@@ -295,10 +295,10 @@ func (j *Judge) readLinks(recorded [][2]int) error {
 	return nil
 }
 
-func (j *Judge) did(r history.Entry, read map[string]event) error {
+func (j *Judge) readEvent(r history.Entry, read map[string]event) error {
 	e, known := read[r.Text]
 	if !known {
-		parsed, err := scenario.Command(j.names(), r.Text)
+		parsed, err := scenario.Command(j.nodeNames(), r.Text)
 		if err != nil {
 			return fmt.Errorf("cannot parse the lab's event %q: %w", r.Text, err)
 		}
@@ -306,12 +306,12 @@ func (j *Judge) did(r history.Entry, read map[string]event) error {
 		read[r.Text] = e
 	}
 	e.time = r.Time
-	j.done = append(j.done, &e)
+	j.events = append(j.events, &e)
 	return nil
 }
 
-// byHand lists the events that a user triggered in addition to those of the scenario, each with its time.
-func (j *Judge) byHand() (list []string) {
+// eventsByHand lists the events that a user triggered in addition to those of the scenario, each with its time.
+func (j *Judge) eventsByHand() (list []string) {
 	for _, r := range j.lab.list {
 		if !r.Hand {
 			continue
@@ -326,7 +326,7 @@ func (j *Judge) byHand() (list []string) {
 	return list
 }
 
-func (j *Judge) names() []string { return namesOf(j.nodes) }
+func (j *Judge) nodeNames() []string { return namesOf(j.nodes) }
 
 func namesOf(nodes []*node) []string {
 	names := make([]string, len(nodes))
@@ -336,9 +336,9 @@ func namesOf(nodes []*node) []string {
 	return names
 }
 
-// j.honest(of) returns the nodes that were never Byzantine. If the argument is not nil, it returns only nodes whose
+// honestNodes returns the nodes that were never Byzantine. If the argument is not nil, it returns only nodes whose
 // indexes are in the argument.
-func (j *Judge) honest(of []int) []*node {
+func (j *Judge) honestNodes(of []int) []*node {
 	var list []*node
 	among := map[int]bool{}
 	for _, i := range of {
@@ -352,8 +352,8 @@ func (j *Judge) honest(of []int) []*node {
 	return list
 }
 
-// interval returns the mean time between blocks in milliseconds.
-func (j *Judge) interval() int64 {
+// blockInterval returns the mean time between blocks in milliseconds.
+func (j *Judge) blockInterval() int64 {
 	if j.plan != nil {
 		return j.plan.Interval.Milliseconds()
 	}

@@ -12,7 +12,8 @@ import (
 )
 
 func TestRunWithoutFaultsPasses(t *testing.T) {
-	w := newTestRun(t, "until 60s\nat 5s ann pays ben 5 as LETTER\nexpect LETTER is confirmed\nexpect all agree\nexpect nothing 6 deep is undone\nexpect no honest node is banned")
+	w := newTestRun(t, "until 60s\nat 5s ann pays ben 5 as LETTER\nexpect LETTER is confirmed\nexpect all agree\n"+
+		"expect nothing 6 deep is undone\nexpect no honest node is banned")
 	w.run(1000, 5)
 	tx := w.pay(6000, "LETTER", 0, 5, "ann")
 	w.mine(7000, w.tip("ann"), w.names, tx)
@@ -25,7 +26,8 @@ func TestRunWithoutFaultsPasses(t *testing.T) {
 	w.want(checks[ruleWhole], Pass, "36 blocks of 3 nodes")
 }
 
-const split = "until 60s\nat 10s cut ann ben | cat\nat 40s heal\nexpect during the cut: each side grows\nexpect within 15s of the heal: all agree"
+const split = "until 60s\nat 10s cut ann ben | cat\nat 40s heal\nexpect during the cut: each side grows\n" +
+	"expect within 15s of the heal: all agree"
 
 // parted plays a split: ann and ben find ten blocks, cat five, then all follow the longer branch.
 func (w *testRun) parted(leak bool) (lost chain.Hash) {
@@ -62,7 +64,11 @@ func TestHealedPartitionPasses(t *testing.T) {
 	if len(r.CAP.Cuts) != 1 || r.CAP.Cuts[0].Deepest != 5 || r.CAP.Cuts[0].Healed == nil || *r.CAP.Cuts[0].Healed != 1000 {
 		t.Errorf("%+v", r.CAP)
 	}
-	want := []Score{{Name: "ann", Power: 333, Found: 14, Blocks: 14}, {Name: "ben", Power: 333, Found: 4, Blocks: 4}, {Name: "cat", Power: 333, Found: 7, Blocks: 2}}
+	want := []Score{
+		{Name: "ann", Power: 333, Found: 14, Blocks: 14},
+		{Name: "ben", Power: 333, Found: 4, Blocks: 4},
+		{Name: "cat", Power: 333, Found: 7, Blocks: 2},
+	}
 	if !slices.Equal(r.Scores, want) {
 		t.Errorf("scores %+v, want %+v", r.Scores, want)
 	}
@@ -116,7 +122,11 @@ func TestNodeScoresReflectUptimeAndReversedPayments(t *testing.T) {
 	w.follow("ann", 21_000, next)
 	w.write("ann", 22_000, history.Record{Kind: history.Peer, Who: "peer of ben", Is: history.Banned})
 	r, _ := w.judge(40_000)
-	want := []Score{{Name: "ann", Power: 296, Found: 2, Blocks: 1, Undone: 1, EverUndone: 1}, {Name: "ben", Power: 518, Found: 3, Blocks: 3, Banned: 1}, {Name: "cat", Power: 185, Found: 1, Blocks: 1}}
+	want := []Score{
+		{Name: "ann", Power: 296, Found: 2, Blocks: 1, Undone: 1, EverUndone: 1},
+		{Name: "ben", Power: 518, Found: 3, Blocks: 3, Banned: 1},
+		{Name: "cat", Power: 185, Found: 1, Blocks: 1},
+	}
 	if !slices.Equal(r.Scores, want) {
 		t.Errorf("scores %+v, want %+v", r.Scores, want)
 	}
@@ -273,7 +283,10 @@ func TestDataLossAcrossNodeRestartIsDetected(t *testing.T) {
 		w.write("cat", 6000, history.Record{Kind: history.Ack, ID: ref(letter.ID())})
 		w.do(7000, "kill cat")
 		w.do(9000, "start cat")
-		w.write("cat", 9100, history.Record{Kind: history.Start, Version: 1, Tip: ref(w.chain["cat"][c.height]), Height: uint64(c.height), Waits: c.waits})
+		w.write("cat", 9100, history.Record{
+			Kind: history.Start, Version: 1, Tip: ref(w.chain["cat"][c.height]),
+			Height: uint64(c.height), Waits: c.waits,
+		})
 		w.run(10_000, 5)
 		_, checks := w.judge(20_000)
 		if got := checks[ruleAck]; got.Verdict != c.want || !strings.Contains(got.Detail, c.says) {

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"iter"
 	"slices"
+	"sort"
 
 	"cairn/lab/scenario"
 )
@@ -49,11 +50,12 @@ func (f *linkFault) isCut() bool {
 
 // affects reports whether the fault, which has begun, is still in effect on a directed link at the given time.
 func (f *linkFault) affects(from, to int, time int64) bool {
-	return f.event.links.has(from, to) && !slices.ContainsFunc(f.lifts, func(e *event) bool { return e.time <= time && e.links.has(from, to) })
+	return f.event.links.has(from, to) &&
+		!slices.ContainsFunc(f.lifts, func(e *event) bool { return e.time <= time && e.links.has(from, to) })
 }
 
-// intact returns the period in which the fault was in effect on all of its links.
-func (f *linkFault) intact() span {
+// periodBeforeFirstLift returns the period in which the fault was in effect on all of its links.
+func (f *linkFault) periodBeforeFirstLift() span {
 	if len(f.lifts) == 0 {
 		return f.span
 	}
@@ -104,9 +106,9 @@ func (t *timeline) applyToLinks(e *event, c *conditions) {
 		return !others
 	})
 	if e.Action == scenario.Heal {
-		e.whole = !c.partitioned()
+		e.endsAllCuts = !c.partitioned()
 		if !lifted {
-			e.idle = "there was nothing to heal"
+			e.whyIdle = "there was nothing to heal"
 		}
 		return
 	}
@@ -115,6 +117,19 @@ func (t *timeline) applyToLinks(e *event, c *conditions) {
 	if e.fault.isCut() {
 		t.cuts = append(t.cuts, e.fault)
 	}
+}
+
+// steadyLossUntil returns until when the receivers of a loss lost messages at the same rate. A node counts them for all
+// of its links together, and once a second, so changes in the first second are ignored.
+func (t *timeline) steadyLossUntil(f *linkFault) int64 {
+	receives := func(n int) bool { return slices.Contains(f.event.Others, n) }
+	for _, e := range t.events[sort.Search(len(t.events), func(i int) bool { return t.events[i].time > f.from+1000 }):] {
+		loses := e.Action == scenario.Lose || e.Action == scenario.Mute
+		if e.time >= f.to || slices.Contains(f.lifts, e) || loses && slices.ContainsFunc(e.Others, receives) {
+			return min(f.to, e.time)
+		}
+	}
+	return f.to
 }
 
 // blocked reports whether no message could get from one node directly to another at the given time.
@@ -129,7 +144,7 @@ func (t *timeline) blocked(from, to int, time int64) bool {
 func (t *timeline) sideOf(n *node, s span) []*node {
 	for _, c := range t.conditionsAt(s.from).faults {
 		for _, group := range c.event.Groups {
-			if side := t.pick(group); c.intact().to >= s.to && slices.Contains(side, n) {
+			if side := t.nodesAt(group); c.periodBeforeFirstLift().to >= s.to && slices.Contains(side, n) {
 				return side
 			}
 		}
@@ -137,13 +152,13 @@ func (t *timeline) sideOf(n *node, s span) []*node {
 	return t.nodes
 }
 
-// groups divides those of the given nodes that were running at a time into groups that had no path to each other. A
-// path consists of links that work in at least one direction, between running nodes of the list relays, which includes
-// the given nodes.
-func (t *timeline) groups(nodes, relays []*node, time int64) (groups [][]*node) {
+// connectedGroups divides those of the given nodes that were running at a time into groups that had no path to each
+// other. A path consists of links that work in at least one direction, between running nodes of the list relays, which
+// includes the given nodes.
+func (t *timeline) connectedGroups(nodes, relays []*node, time int64) (groups [][]*node) {
 	relay, usable := setOf(relays), make([]bool, len(t.nodes))
 	for i, n := range t.nodes {
-		usable[i] = relay[n] && n.runs(time)
+		usable[i] = relay[n] && n.runningAt(time)
 	}
 	var network scenario.EdgeList
 	for link := range t.allLinks() {
@@ -167,7 +182,6 @@ func (t *timeline) groups(nodes, relays []*node, time int64) (groups [][]*node) 
 	return groups
 }
 
-// noPath says that the first two groups have no path to each other.
 func noPath(groups [][]*node) string {
 	return fmt.Sprintf("%s and %s had no path to each other", groups[0][0].name, groups[1][0].name)
 }

@@ -17,17 +17,17 @@ const (
 	backlogShare = 100 // one more block is allowed for each of this many blocks that a node lacks when a period begins
 )
 
-// live checks that the chain that honest nodes share kept growing while messages were lost. It returns false if the
-// run has no such period.
-func (j *Judge) live() (Check, bool) {
-	var worst finding
+// checkLiveness checks that the chain that honest nodes share kept growing while messages were lost. It returns false if
+// the run has no such period.
+func (j *Judge) checkLiveness() (Check, bool) {
+	var worst worstVerdict
 	var longest int64
 	for _, c := range j.periods {
 		if !c.lossy() {
 			continue
 		}
-		blocks, check := j.liveDuring(&c)
-		if check.Verdict != Pass && len(j.groups(j.honest(nil), j.nodes, c.to-1)) > 1 {
+		blocks, check := j.checkLivenessDuring(&c)
+		if check.Verdict != Pass && len(j.connectedGroups(j.honestNodes(nil), j.nodes, c.to-1)) > 1 {
 			continue
 		}
 		longest = max(longest, blocks)
@@ -36,28 +36,29 @@ func (j *Judge) live() (Check, bool) {
 	if worst.verdict == Pass {
 		worst.detail = fmt.Sprintf("at most %s found while it did not grow", plural(longest, "block was", "blocks were"))
 	}
-	return result(ruleLive, 0, worst.verdict, "%s", worst.detail), worst.verdict != ""
+	return newCheck(ruleLive, 0, worst.verdict, "%s", worst.detail), worst.verdict != ""
 }
 
-// liveDuring checks one period, and also returns the number of blocks in its longest stall.
-func (j *Judge) liveDuring(c *conditions) (int64, Check) {
+// checkLivenessDuring checks one period, and also returns the number of blocks in its longest stall.
+func (j *Judge) checkLivenessDuring(c *conditions) (int64, Check) {
 	s := j.longestStall(c.span)
 	if s.blocks <= s.allowed {
-		return s.blocks, result(ruleLive, 0, Pass, "the shared chain kept growing")
+		return s.blocks, newCheck(ruleLive, 0, Pass, "the shared chain kept growing")
 	}
 	what := fmt.Sprintf("honest nodes found %d blocks from %s to %s, but the last block that they share stayed at height %d",
-		s.blocks, j.seconds(s.from), j.seconds(s.to), s.shared.height)
-	if why := j.excuse(c); why != "" {
-		return s.blocks, result(ruleLive, 0, Unknown, "%s. Correct nodes may do that, because %s", what, why)
+		s.blocks, j.formatTime(s.from), j.formatTime(s.to), s.shared.height)
+	if why := j.whyStallIsAllowed(c); why != "" {
+		return s.blocks, newCheck(ruleLive, 0, Unknown, "%s. Correct nodes may do that, because %s", what, why)
 	}
-	return s.blocks, result(ruleLive, 0, Fail, "%s", what)
+	return s.blocks, newCheck(ruleLive, 0, Fail, "%s", what)
 }
 
-// lagUnderLoss returns the verdict on the claim that all nodes agree, if messages are lost at the given time and the
+// explainLagUnderLoss returns the verdict on the claim that all nodes agree, if messages are lost at the given time and the
 // last block that the nodes share is too old.
-func (j *Judge) lagUnderLoss(shared *block, c *conditions, at int64) (Verdict, string) {
-	found := j.blocks(span{max(c.from, shared.found+1), at}, nil)
-	what := fmt.Sprintf("the last common block, at height %d, is older, and %s found after it while messages were lost", shared.height, plural(found, "block was", "blocks were"))
+func (j *Judge) explainLagUnderLoss(shared *block, c *conditions, at int64) (Verdict, string) {
+	found := j.countBlocks(span{max(c.from, shared.found+1), at}, nil)
+	what := fmt.Sprintf("the last common block, at height %d, is older, and %s found after it while messages were lost",
+		shared.height, plural(found, "block was", "blocks were"))
 	if found <= stallBlocks {
 		return Unknown, fmt.Sprintf("%s. Correct nodes may need %d", what, stallBlocks)
 	}
@@ -72,11 +73,11 @@ type stall struct {
 }
 
 func (j *Judge) longestStall(s span) (longest stall) {
-	nodes := slices.DeleteFunc(j.honest(nil), func(n *node) bool { return n.ordered < s.to })
+	nodes := slices.DeleteFunc(j.honestNodes(nil), func(n *node) bool { return n.overriddenAt < s.to })
 	var now stall
 	for _, b := range j.tree.foundIn(s) {
 		shared, best := sharedBlock(nodes, b.found)
-		if maker := j.maker(b); shared == nil || maker != nil && !maker.honest {
+		if maker := j.finderOf(b); shared == nil || maker != nil && !maker.honest {
 			continue
 		}
 		switch {
@@ -85,7 +86,8 @@ func (j *Judge) longestStall(s span) (longest stall) {
 		case shared.state.Work.Cmp(now.shared.state.Work) > 0:
 			now = stall{span{b.found, 0}, shared, 0, now.allowed}
 		}
-		if now.to, now.blocks = b.found, now.blocks+1; now.blocks > longest.blocks {
+		now.to, now.blocks = b.found, now.blocks+1
+		if now.blocks > longest.blocks {
 			longest = now
 		}
 	}
@@ -97,20 +99,20 @@ func (j *Judge) longestStall(s span) (longest stall) {
 func sharedBlock(nodes []*node, time int64) (shared *block, best uint64) {
 	for _, n := range nodes {
 		at := n.tipAt(time)
-		if at == nil || !n.runs(time) {
+		if at == nil || !n.runningAt(time) {
 			continue
 		}
 		if shared == nil {
 			shared = at
 		}
-		shared, best = fork(shared, at), max(best, at.height)
+		shared, best = commonAncestor(shared, at), max(best, at.height)
 	}
 	return shared, best
 }
 
-// excuse returns why the shared chain of correct nodes may stall under the given conditions, or "" if it must not. It
+// whyStallIsAllowed returns why the shared chain of correct nodes may stall under the given conditions, or "" if it must not. It
 // uses only the scenario's figures: with measured delays, nodes that synchronise badly would extend their own deadline.
-func (j *Judge) excuse(c *conditions) string {
+func (j *Judge) whyStallIsAllowed(c *conditions) string {
 	var links scenario.Links
 	var shape scenario.Topology
 	if j.plan != nil {
@@ -122,16 +124,18 @@ func (j *Judge) excuse(c *conditions) string {
 	switch {
 	case len(c.skews) > 0:
 		return "a clock is wrong"
-	case len(j.honest(nil)) < len(j.nodes):
+	case len(j.honestNodes(nil)) < len(j.nodes):
 		return "a node is Byzantine"
-	case (j.links != nil || shape.Shape != scenario.Full) && slices.ContainsFunc(j.nodes, func(n *node) bool { return !n.runs(c.to - 1) }):
+	case (j.links != nil || shape.Shape != scenario.Full) &&
+		slices.ContainsFunc(j.nodes, func(n *node) bool { return !n.runningAt(c.to - 1) }):
 		return "a node that is not running may lengthen or break the paths between the others"
 	case links.Rate > 0 || links.Delays != scenario.Constant && links.Delays != scenario.Uniform:
 		return "the delay of these links has no upper bound"
 	case c.highestLoss() > heaviestLoss:
 		return fmt.Sprintf("more than %d%% of the messages are lost", heaviestLoss)
 	case 2*crossing > j.pace.fastest:
-		return fmt.Sprintf("with %d%% loss, a block needs about %s to reach all nodes, which is more than half the block interval", c.highestLoss(), roundSeconds(crossing))
+		return fmt.Sprintf("with %d%% loss, a block needs about %s to reach all nodes, which is more than half the block interval",
+			c.highestLoss(), roundSeconds(crossing))
 	}
 	return ""
 }

@@ -21,7 +21,7 @@ func newRecords(list []history.Entry) records {
 	return records{list, slices.IsSortedFunc(list, func(a, b history.Entry) int { return cmp.Compare(a.Time, b.Time) })}
 }
 
-// r.within(s) returns the records that were written during a period. If the records are not sorted by time, it
+// within returns the records that were written during a period. If the records are not sorted by time, it
 // returns all of them, so callers must check the time of each record.
 func (r *records) within(s span) []history.Entry {
 	if !r.sorted {
@@ -35,17 +35,17 @@ func (r *records) within(s span) []history.Entry {
 
 // node is a node of the network, with its history and the data derived from the histories.
 type node struct {
-	name    string
-	address chain.Address // address that receives the rewards for the node's blocks
-	honest  bool          // whether the node followed the protocol during the whole run
-	returns bool          // whether a planned event will still start or resume the node
+	name       string
+	address    chain.Address // address that receives the rewards for the node's blocks
+	honest     bool          // whether the node followed the protocol during the whole run
+	willReturn bool          // whether a planned event will still start or resume the node
 	records
 	nodeConditions
 
-	tips    []tip
-	finals  []tip // blocks that became final on the node
-	lives   []uptime
-	ordered int64 // when a user first chose a branch for the node by hand; math.MaxInt64 if never
+	tips         []tip
+	finals       []tip // blocks that became final on the node
+	uptimes      []uptime
+	overriddenAt int64 // when a user first chose a branch for the node by hand; math.MaxInt64 if never
 }
 
 func newNode(name string, list []history.Entry) *node {
@@ -55,7 +55,7 @@ func newNode(name string, list []history.Entry) *node {
 // tip is a block that became the tip of a node's best chain, or that was the tip when the node started.
 type tip struct {
 	time  int64
-	at    *block
+	block *block
 	undo  []*block // blocks that the node disconnected, newest first
 	start bool
 }
@@ -64,86 +64,83 @@ type tip struct {
 // and the last record in the period.
 type uptime struct{ from, to int64 }
 
-// build derives the fields tips, finals and lives from the node's records. The blocks in t must already be linked to their
+// readHistory derives tips, finals and uptimes from the node's records. The blocks in t must already be linked to their
 // parents.
-func (n *node) build(t *tree) {
-	n.ordered = math.MaxInt64
+func (n *node) readHistory(t *tree) {
+	n.overriddenAt = math.MaxInt64
 	for _, r := range n.list {
 		switch r.Kind {
 		case history.Final:
-			if b := t.blocks[*r.ID]; b.known() {
-				n.finals = append(n.finals, tip{time: r.Time, at: b})
+			if b := t.blocks[*r.ID]; b.reachesGenesis() {
+				n.finals = append(n.finals, tip{time: r.Time, block: b})
 			}
 		case history.Order:
-			n.ordered = min(n.ordered, r.Time)
+			n.overriddenAt = min(n.overriddenAt, r.Time)
 		case history.Start:
-			n.lives = append(n.lives, uptime{from: r.Time})
+			n.uptimes = append(n.uptimes, uptime{from: r.Time})
 			if r.Tip != nil {
-				if b := t.blocks[*r.Tip]; b.known() {
-					n.tips = append(n.tips, tip{time: r.Time, at: b, start: true})
+				if b := t.blocks[*r.Tip]; b.reachesGenesis() {
+					n.tips = append(n.tips, tip{time: r.Time, block: b, start: true})
 				}
 			}
 		case history.Tip:
-			n.moved(t, r)
+			n.addTipChange(t, r)
 		}
-		if len(n.lives) > 0 {
-			l := &n.lives[len(n.lives)-1]
+		if len(n.uptimes) > 0 {
+			l := &n.uptimes[len(n.uptimes)-1]
 			l.to = max(l.to, r.Time)
 		}
 	}
 }
 
-func (n *node) moved(t *tree, r history.Entry) {
+func (n *node) addTipChange(t *tree, r history.Entry) {
 	move := tip{time: r.Time}
 	for _, id := range r.Undo {
-		if b := t.blocks[id]; b.known() {
-			move.undo, move.at = append(move.undo, b), b.parent
+		if b := t.blocks[id]; b.reachesGenesis() {
+			move.undo, move.block = append(move.undo, b), b.parent
 		}
 	}
 	if len(r.Apply) > 0 {
-		move.at = t.blocks[r.Apply[len(r.Apply)-1]]
+		move.block = t.blocks[r.Apply[len(r.Apply)-1]]
 	}
-	if move.at.known() {
+	if move.block.reachesGenesis() {
 		n.tips = append(n.tips, move)
 	}
 }
 
-// tipAt returns the tip of the node's best chain at the given time, or nil if the time is before the node's first
-// start.
+// tipAt returns the tip of the node's best chain at the given time, or nil if the time is before the node's first start.
 func (n *node) tipAt(time int64) *block {
-	if i := n.after(time); i > 0 {
-		return n.tips[i-1].at
+	if i := n.firstTipAfter(time); i > 0 {
+		return n.tips[i-1].block
 	}
 	return nil
 }
 
-// n.after(time) returns the index in n.tips of the first tip that is later than the given time.
-func (n *node) after(time int64) int {
+func (n *node) firstTipAfter(time int64) int {
 	return sort.Search(len(n.tips), func(i int) bool { return n.tips[i].time > time })
 }
 
-// halted reports whether the lab had stopped or paused the node at the given time, or had not started it yet.
-func (n *node) halted(time int64) bool { return n.process.at(time) != running }
+// haltedAt reports whether the lab had stopped or paused the node at the given time, or had not started it yet.
+func (n *node) haltedAt(time int64) bool { return n.process.at(time) != running }
 
-// runs reports whether the node had begun its history, and was not halted at the given time.
-func (n *node) runs(time int64) bool {
-	return !n.halted(time) && len(n.lives) > 0 && n.lives[0].from <= time
+// runningAt reports whether the node had begun its history, and was not halted at the given time.
+func (n *node) runningAt(time int64) bool {
+	return !n.haltedAt(time) && len(n.uptimes) > 0 && n.uptimes[0].from <= time
 }
 
-// leaves returns the time since which the node is halted and not expected to return, because no planned event will
-// start or resume it. It returns math.MaxInt64 for a node that stays.
-func (n *node) leaves() int64 {
-	if last := n.process.last(); last.value != running && !n.returns {
+// leftForGoodSince returns the time since which the node is halted and not expected to return, because no planned event
+// will start or resume it. It returns math.MaxInt64 for a node that stays.
+func (n *node) leftForGoodSince() int64 {
+	if last := n.process.last(); last.value != running && !n.willReturn {
 		return last.from
 	}
 	return math.MaxInt64
 }
 
-// n.gone(time) reports whether the node had left for good at the given time.
-func (n *node) gone(time int64) bool { return n.leaves() <= time }
+func (n *node) goneAt(time int64) bool { return n.leftForGoodSince() <= time }
 
-// n.knew(s) yields the ids of the blocks that the node stored during a period, or that peers announced to it.
-func (n *node) knew(s span) iter.Seq[chain.Hash] {
+// blocksHeardOf yields the ids of the blocks that the node stored during a period, or that peers announced to it.
+func (n *node) blocksHeardOf(s span) iter.Seq[chain.Hash] {
 	return func(yield func(chain.Hash) bool) {
 		for _, r := range n.within(s) {
 			if (r.Kind == history.Block || r.Kind == history.Heard) && r.ID != nil && s.has(r.Time) && !yield(*r.ID) {
@@ -153,17 +150,16 @@ func (n *node) knew(s span) iter.Seq[chain.Hash] {
 	}
 }
 
-// remaining(nodes, time) returns the nodes that are not gone at the given time (see the method gone).
-func remaining(nodes []*node, time int64) []*node {
-	return slices.DeleteFunc(slices.Clone(nodes), func(n *node) bool { return n.gone(time) })
+func remainingNodes(nodes []*node, time int64) []*node {
+	return slices.DeleteFunc(slices.Clone(nodes), func(n *node) bool { return n.goneAt(time) })
 }
 
-// n.stored(t) returns each block that the node stored, with the time at which the node stored it for the first time.
-func (n *node) stored(t *tree) map[*block]int64 {
+// storedBlocks returns each block that the node stored, with the time at which the node stored it for the first time.
+func (n *node) storedBlocks(t *tree) map[*block]int64 {
 	times := map[*block]int64{}
 	for _, r := range n.list {
 		if r.Kind == history.Block && r.ID != nil {
-			if b := t.blocks[*r.ID]; b.known() {
+			if b := t.blocks[*r.ID]; b.reachesGenesis() {
 				if _, twice := times[b]; !twice {
 					times[b] = r.Time
 				}

@@ -14,26 +14,26 @@ import (
 type progress struct {
 	zero        int64             // start of the scenario
 	end         int64             // time up to which the run is judged: the last record or, while the run is in progress, Judge.Now
-	last        int64             // planned end of the scenario, or end if that is later
+	plannedEnd  int64             // planned end of the scenario, or end if that is later
 	interrupted bool              // whether the run is over although the lab did not record its end
-	ahead       []*scenario.Event // planned events that have not happened yet
+	upcoming    []*scenario.Event // planned events that have not happened yet
 }
 
-// goesOn reports whether the histories end before the scenario does: the run is in progress, or was interrupted.
-func (p *progress) goesOn() bool { return p.last > p.end }
+// unfinished reports whether the histories end before the scenario does: the run is in progress, or was interrupted.
+func (p *progress) unfinished() bool { return p.plannedEnd > p.end }
 
-// at converts a time relative to the start of the scenario to Unix milliseconds.
-func (p *progress) at(d time.Duration) int64 { return p.zero + d.Milliseconds() }
+// unixMS converts a time relative to the start of the scenario to Unix milliseconds.
+func (p *progress) unixMS(d time.Duration) int64 { return p.zero + d.Milliseconds() }
 
-// seconds formats a time in Unix milliseconds as the seconds since the start of the scenario.
-func (p *progress) seconds(t int64) string { return roundSeconds(t - p.zero) }
+// formatTime formats a time in Unix milliseconds as the seconds since the start of the scenario.
+func (p *progress) formatTime(t int64) string { return roundSeconds(t - p.zero) }
 
 // lateMS is the maximum time, in milliseconds, between the planned time of an event and its execution by the lab.
 const lateMS = 1000
 
-// lookAhead sets j.ahead to the planned events that have not happened yet. It also marks the nodes that these events
+// readUpcomingEvents lists the planned events that have not happened yet. It also marks the nodes that these events
 // will start or resume, and those that they will make Byzantine.
-func (j *Judge) lookAhead() {
+func (j *Judge) readUpcomingEvents() {
 	j.interrupted = j.Now == 0
 	if j.plan == nil || j.interrupted && len(j.plan.Claims) == 0 {
 		return
@@ -41,17 +41,17 @@ func (j *Judge) lookAhead() {
 	if !j.interrupted {
 		j.end = j.Now
 	}
-	j.last = max(j.end, j.at(j.plan.Until))
+	j.plannedEnd = max(j.end, j.unixMS(j.plan.Until))
 	for i := range j.plan.Events {
 		e := &j.plan.Events[i]
-		if at := j.at(e.At); at+lateMS < j.end || at >= j.last {
+		if at := j.unixMS(e.At); at+lateMS < j.end || at >= j.plannedEnd {
 			continue
 		}
-		j.ahead = append(j.ahead, e)
+		j.upcoming = append(j.upcoming, e)
 		for _, i := range e.Nodes {
 			switch n := j.nodes[i]; e.Action {
 			case scenario.Start, scenario.Resume:
-				n.returns = true
+				n.willReturn = true
 			case scenario.Turn:
 				n.honest = n.honest && e.Behaviour == scenario.Honest
 			}
@@ -59,23 +59,22 @@ func (j *Judge) lookAhead() {
 	}
 }
 
-// j.planned(of...) returns the times of those planned events that have not happened yet and have one of the given
-// actions.
-func (p *progress) planned(of ...scenario.Action) (times []int64) {
-	for _, e := range p.ahead {
+// upcomingTimes returns the times of those planned events that have not happened yet and have one of the given actions.
+func (p *progress) upcomingTimes(of ...scenario.Action) (times []int64) {
+	for _, e := range p.upcoming {
 		if slices.Contains(of, e.Action) {
-			times = append(times, p.at(e.At))
+			times = append(times, p.unixMS(e.At))
 		}
 	}
 	return times
 }
 
-// j.final(c, s, v) returns the verdict v on a claim for the period s or, if the rest of the run can still change it,
+// openUnlessDecided returns the verdict v on a claim for the period s or, if the rest of the run can still change it,
 // Open.
-func (j *Judge) final(c *scenario.Expectation, s span, v Verdict) Verdict {
-	over := min(s.to, j.last) <= j.end // a period cannot outlast the scenario
+func (j *Judge) openUnlessDecided(c *scenario.Expectation, s span, v Verdict) Verdict {
+	over := min(s.to, j.plannedEnd) <= j.end // a period cannot outlast the scenario
 	if c.Kind == scenario.SomeUndone || c.Kind == scenario.NoneUndone {
-		over = !j.goesOn() // a block that was deep enough during the period can still be undone after it
+		over = !j.unfinished() // a block that was deep enough during the period can still be undone after it
 	}
 	if q := c.Quantifier(); over || q == scenario.Sometime && v == Pass || q == scenario.EveryMoment && v == Fail {
 		return v
@@ -83,28 +82,30 @@ func (j *Judge) final(c *scenario.Expectation, s span, v Verdict) Verdict {
 	return Open
 }
 
-// provisional replaces verdicts on the rules with Open while the run is in progress. It keeps violations that the
+// openUndecidedRules replaces verdicts on the rules with Open while the run is in progress. It keeps violations that the
 // rest of the run cannot remedy.
-func (j *Judge) provisional(rules []Check) []Check {
+func (j *Judge) openUndecidedRules(rules []Check) []Check {
 	for i := range rules {
 		c := &rules[i]
-		if j.goesOn() && !j.interrupted && (c.Verdict != Fail || c.Name == ruleUndone || c.Name == ruleConverge) {
+		if j.unfinished() && !j.interrupted && (c.Verdict != Fail || c.Name == ruleUndone || c.Name == ruleConverge) {
 			c.Verdict = Open
 		}
 	}
 	return rules
 }
 
-// lasts reports whether the rest of the run can still change the verdict on an event. proven states whether the
+// effectUndecided reports whether the rest of the run can still change the verdict on an event. proven states whether the
 // histories so far prove that the event had an effect.
-func (j *Judge) lasts(e *event, proven bool) bool {
+func (j *Judge) effectUndecided(e *event, proven bool) bool {
 	switch e.Action {
-	case scenario.Cut, scenario.Mute, scenario.Lose:
-		return e.fault.intact().to >= j.end
+	case scenario.Lose:
+		return j.steadyLossUntil(e.fault) >= j.end
+	case scenario.Cut, scenario.Mute:
+		return e.fault.periodBeforeFirstLift().to >= j.end
 	case scenario.Slow:
 		return !proven && e.fault.to >= j.end
 	case scenario.Stop, scenario.Kill, scenario.Pause:
-		return slices.ContainsFunc(j.pick(e.Nodes), func(n *node) bool { return n.halted(j.end) })
+		return slices.ContainsFunc(j.nodesAt(e.Nodes), func(n *node) bool { return n.haltedAt(j.end) })
 	case scenario.Turn:
 		return j.nodes[e.Nodes[0]].behaviour.last().from <= e.time && (!proven || e.Behaviour == scenario.Eclipsing)
 	}

@@ -21,14 +21,14 @@ const year = 365 * 24 * 3600 * 1000
 // measurePace takes the scenario's block interval for granted, unless the hash rate changes or the scenario sets a
 // half-life. The difficulty can then be far from the hash rate.
 func (j *Judge) measurePace() pace {
-	p := pace{easiest: j.interval(), hardest: j.interval(), propagation: j.propagationDelay()}
+	p := pace{easiest: j.blockInterval(), hardest: j.blockInterval(), propagation: j.propagationDelay()}
 	highest, changes := int64(100), false
 	for _, rate := range j.mining {
 		highest, changes = max(highest, rate.value.percent), changes || rate.value.percent != 100
 	}
 	if changes || j.plan != nil && j.plan.HalfLife != 0 {
 		for _, b := range j.tree.found {
-			if b.known() && b.invalid == nil {
+			if b.reachesGenesis() && b.invalid == nil {
 				ms := j.intervalAfter(b)
 				p.easiest, p.hardest = min(p.easiest, ms), max(p.hardest, ms)
 			}
@@ -41,7 +41,7 @@ func (j *Judge) measurePace() pace {
 // intervalAfter returns the mean time until a block is found on top of b, at the initial hash rate. That rate needs one
 // block interval for the target of the genesis block.
 func (j *Judge) intervalAfter(b *block) int64 {
-	ms := new(big.Int).Mul(chain.NextBits(j.tree.params, b.state).Work().Big(), big.NewInt(j.interval()))
+	ms := new(big.Int).Mul(chain.NextBits(j.tree.params, b.state).Work().Big(), big.NewInt(j.blockInterval()))
 	ms.Quo(ms, j.tree.genesis.header.Bits.Work().Big())
 	if !ms.IsInt64() {
 		return year
@@ -64,11 +64,11 @@ func (j *Judge) propagationDelay() int64 {
 	if j.plan != nil {
 		delay = max(1, diameter(j.plan.Topology, len(j.nodes))*j.plan.Links.Delay.Milliseconds())
 	}
-	for _, n := range j.honest(nil) {
+	for _, n := range j.honestNodes(nil) {
 		var took []int64
 		for i := 1; i < len(n.tips); i++ {
-			if move := n.tips[i]; !move.start && move.at.found >= n.tips[i-1].time && j.maker(move.at) != n {
-				took = append(took, move.time-move.at.found)
+			if move := n.tips[i]; !move.start && move.block.found >= n.tips[i-1].time && j.finderOf(move.block) != n {
+				took = append(took, move.time-move.block.found)
 			}
 		}
 		slices.Sort(took)
@@ -87,7 +87,7 @@ const endless = 1 << 30
 // delay before or after it. A pause after the block is not enough, because it may tie with an earlier one. If blocks are
 // so slow that this hardly ever happens, the result is at least endless.
 func (p pace) blocksToAgree(blocks int64) int64 {
-	for converge.OddsOfNoPause(blocks, 2*p.propagation, p.fastest) <= certain && blocks < endless {
+	for converge.OddsOfNoPause(blocks, 2*p.propagation, p.fastest) <= failureOdds && blocks < endless {
 		blocks *= 2
 	}
 	return blocks

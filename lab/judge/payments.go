@@ -13,10 +13,13 @@ import (
 // payments with which the lab tests each side of a partition. Payments that were planned but never made, for example
 // because the run ended first, are only in Planned.
 type Payments struct {
-	Planned     int `json:"planned"`
-	Refused     int `json:"refused"`     // payments that could not be funded, that their node did not accept, or that repeated an earlier one
-	Confirmed   int `json:"confirmed"`   // payments on the best chain of the honest nodes at the end
-	Unconfirmed int `json:"unconfirmed"` // payments that their node accepted, but that are not on this chain: they are still waiting, or were ruled out or lost
+	Planned int `json:"planned"`
+	// payments that could not be funded, that their node did not accept, or that repeated an earlier one
+	Refused   int `json:"refused"`
+	Confirmed int `json:"confirmed"` // payments on the best chain of the honest nodes at the end
+	// payments that their node accepted, but that are not on this chain: they are still waiting, or were ruled out or
+	// lost
+	Unconfirmed int `json:"unconfirmed"`
 }
 
 // Plus returns the sum of the counts of two runs.
@@ -35,9 +38,9 @@ func (p Payments) String() string {
 	return text
 }
 
-// payments yields the record of each payment that is not a probe, and the reason if it counts as refused. A node
+// paymentRecords yields the record of each payment that is not a probe, and the reason if it counts as refused. A node
 // accepts a transaction that it already has, but that is no further payment.
-func (j *Judge) payments() iter.Seq2[history.Entry, string] {
+func (j *Judge) paymentRecords() iter.Seq2[history.Entry, string] {
 	return func(yield func(history.Entry, string) bool) {
 		seen := map[chain.Hash]bool{}
 		for _, r := range j.lab.list {
@@ -68,8 +71,8 @@ func (j *Judge) countPayments() (p Payments) {
 			}
 		}
 	}
-	best := j.best(j.end)
-	for r, refusal := range j.payments() {
+	best := j.bestTipAt(j.end)
+	for r, refusal := range j.paymentRecords() {
 		switch {
 		case refusal != "":
 			p.Refused++
@@ -78,7 +81,8 @@ func (j *Judge) countPayments() (p Payments) {
 		default:
 			p.Unconfirmed++
 		}
-		if made++; r.Hand {
+		made++
+		if r.Hand {
 			byHand++
 		}
 	}

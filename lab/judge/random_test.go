@@ -76,7 +76,10 @@ func randomPayments(p *chain.Params) map[string]chain.CheckedTx {
 
 func newRandomRun(seed uint64, p *chain.Params, payments map[string]chain.CheckedTx) *randomRun {
 	r := rand.New(rand.NewPCG(seed, 0))
-	w := &randomRun{r: r, params: p, payments: payments, paidAt: r.IntN(30), topology: []string{"full", "ring", "star"}[r.IntN(3)], traitor: -1, votes: r.IntN(2) == 0}
+	w := &randomRun{
+		r: r, params: p, payments: payments, paidAt: r.IntN(30), topology: []string{"full", "ring", "star"}[r.IntN(3)],
+		traitor: -1, votes: r.IntN(2) == 0,
+	}
 	w.text = fmt.Sprintf("nodes ann ben cat dan\nvalidators 4\nconfirmed 3 deep\ntopology %s\nuntil %dms\n", w.topology, randomEnd)
 	first := &history.Record{Kind: history.Lab}
 	for i, name := range randomNames {
@@ -100,7 +103,10 @@ func newRandomRun(seed uint64, p *chain.Params, payments map[string]chain.Checke
 			w.step(i)
 		}
 		w.snapshots = append(w.snapshots, w.now)
-		w.now = snapshot{chains: w.now.chains, finals: w.now.finals, convicts: w.now.convicts, stopped: w.now.stopped, cut: w.now.cut, divided: w.now.divided}
+		w.now = snapshot{
+			chains: w.now.chains, finals: w.now.finals, convicts: w.now.convicts, stopped: w.now.stopped,
+			cut: w.now.cut, divided: w.now.divided,
+		}
 	}
 	w.lab = append(w.lab, history.Entry{Time: born + randomEnd, Record: &history.Record{Kind: history.End}})
 	return w

@@ -6,11 +6,11 @@ import (
 	"cairn/chain"
 )
 
-// replay validates the blocks of all branches, depth first, and sets the fields state and invalid of each block. It
-// returns an error if more coins are in circulation after a block than the subsidies allow.
-func (t *tree) replay() error {
+// validateBlocks validates the blocks of all branches, depth first, and records the state after each block, or why it is
+// invalid. It returns an error if more coins are in circulation after a block than the subsidies allow.
+func (t *tree) validateBlocks() error {
 	l := &ledger{t: t, coins: chain.Coins{}}
-	l.put(t.params.GenesisCoins())
+	l.apply(t.params.GenesisCoins())
 	l.allowed = l.supply
 	type step struct {
 		b    *block
@@ -18,8 +18,8 @@ func (t *tree) replay() error {
 	}
 	todo := []step{}
 	push := func(b *block) {
-		for i := len(b.kids) - 1; i >= 0; i-- {
-			todo = append(todo, step{b: b.kids[i]})
+		for i := len(b.children) - 1; i >= 0; i-- {
+			todo = append(todo, step{b: b.children[i]})
 		}
 	}
 	push(t.genesis)
@@ -27,7 +27,7 @@ func (t *tree) replay() error {
 		s := todo[len(todo)-1]
 		todo = todo[:len(todo)-1]
 		if s.undo != nil {
-			l.put(s.undo.Inverse())
+			l.apply(s.undo.Inverse())
 			l.allowed -= t.params.Subsidy(s.b.height)
 			continue
 		}
@@ -37,7 +37,8 @@ func (t *tree) replay() error {
 			continue
 		}
 		diff, err := l.connect(s.b)
-		if s.b.invalid = err; err != nil {
+		s.b.invalid = err
+		if err != nil {
 			push(s.b)
 			continue
 		}
@@ -55,10 +56,10 @@ type ledger struct {
 	t       *tree
 	coins   chain.Coins
 	supply  chain.Amount
-	allowed chain.Amount // upper limit for the field supply: the genesis coins plus the subsidies of all blocks
+	allowed chain.Amount // upper limit for supply: the genesis coins plus the subsidies of all blocks
 }
 
-func (l *ledger) put(d chain.Diff) {
+func (l *ledger) apply(d chain.Diff) {
 	l.coins.Apply(d)
 	for i := range d.Created {
 		l.supply += d.Created[i].Value
@@ -86,7 +87,7 @@ func (l *ledger) connect(b *block) (diff chain.Diff, err error) {
 	if err != nil {
 		return diff, err
 	}
-	l.put(diff)
+	l.apply(diff)
 	l.allowed += l.t.params.Subsidy(b.height)
 	return diff, nil
 }

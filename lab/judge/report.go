@@ -47,12 +47,12 @@ type Report struct {
 
 	ByHand []string `json:"by_hand,omitempty"` // events that a user triggered by hand during the run
 
-	from  *Judge
+	judge *Judge
 	power []int64 // share of the hash rate of each node in Scores, in millionths
 }
 
 func (r *Report) add(c Check, meaning string) {
-	if c.Verdict == Open && r.from.interrupted {
+	if c.Verdict == Open && r.judge.interrupted {
 		c.Verdict, c.Detail = Unknown, "the run was interrupted: "+c.Detail
 	}
 	c.Meaning = meaning
@@ -60,8 +60,8 @@ func (r *Report) add(c Check, meaning string) {
 	r.Verdict = Worse(r.Verdict, c.Verdict)
 }
 
-// result returns a Check. Its detail is formatted as by fmt.Sprintf.
-func result(name string, line int, v Verdict, format string, args ...any) Check {
+// newCheck returns a Check. Its detail is formatted as by fmt.Sprintf.
+func newCheck(name string, line int, v Verdict, format string, args ...any) Check {
 	return Check{Name: name, Line: line, Verdict: v, Detail: fmt.Sprintf(format, args...)}
 }
 

@@ -11,13 +11,16 @@ import (
 type Score struct {
 	Name   string             `json:"name"`
 	Turned scenario.Behaviour `json:"behaviour,omitempty"` // the node's last Byzantine behaviour; empty if it was always honest
-	Power  int64              `json:"power_permille"`      // the node's share of all computed hashes, in thousandths; a node that is down computes none
-	Found  int                `json:"found"`               // number of blocks that the node found, on any branch
-	Blocks int                `json:"blocks"`              // number of blocks that the node found and that are on the best chain at the end
-	Undone int                `json:"payments_undone"`     // number of payments that a reorganisation on this node disconnected, and that are not confirmed at the end
-	Banned int                `json:"banned_by"`           // number of nodes that banned this node
+	// the node's share of all computed hashes, in thousandths; a node that is down computes none
+	Power  int64 `json:"power_permille"`
+	Found  int   `json:"found"`  // number of blocks that the node found, on any branch
+	Blocks int   `json:"blocks"` // number of blocks that the node found and that are on the best chain at the end
+	// number of payments that a reorganisation on this node disconnected, and that are not confirmed at the end
+	Undone int `json:"payments_undone"`
+	Banned int `json:"banned_by"` // number of nodes that banned this node
 
-	EverUndone int `json:"payments_ever_undone"` // number of payments that reorganisations on this node disconnected; most were confirmed again
+	// number of payments that reorganisations on this node disconnected; most were confirmed again
+	EverUndone int `json:"payments_ever_undone"`
 
 	// Withheld is the number of the node's blocks that are not on the best chain, but on a branch that the node still
 	// withholds at the end, and that has at least as much work.
@@ -28,13 +31,13 @@ type Score struct {
 // in millionths.
 func (j *Judge) scores() (scores []Score, power []int64) {
 	run := span{j.zero, j.end}
-	all, banned, best := max(1, j.hashes(j.nodes, run)), j.bans(), j.best(j.end)
+	all, banned, best := max(1, j.hashes(j.nodes, run)), j.banCounts(), j.bestTipAt(j.end)
 	for _, n := range j.nodes {
 		share, undone := mulDiv(j.hashes([]*node{n}, run), million, all), undonePayments([]*node{n}, always)
-		s := Score{Name: n.name, Power: share / 1000, Banned: banned[n.peer()], EverUndone: len(undone)}
+		s := Score{Name: n.name, Power: share / 1000, Banned: banned[n.peerID()], EverUndone: len(undone)}
 		s.Turned = n.lastMisbehaviour(math.MaxInt64).value
 		for b := range j.withheldTip(n, j.end).foundSince(j.zero) {
-			if j.maker(b) == n && !best.has(b) {
+			if j.finderOf(b) == n && !best.branchContains(b) {
 				s.Withheld++
 			}
 		}
@@ -46,9 +49,9 @@ func (j *Judge) scores() (scores []Score, power []int64) {
 		scores, power = append(scores, s), append(power, share)
 	}
 	for _, b := range j.tree.foundIn(span{j.zero, math.MaxInt64}) {
-		if i := j.finder(b); i >= 0 {
+		if i := j.finderIndex(b); i >= 0 {
 			scores[i].Found++
-			if best.has(b) {
+			if best.branchContains(b) {
 				scores[i].Blocks++
 			}
 		}
@@ -59,11 +62,11 @@ func (j *Judge) scores() (scores []Score, power []int64) {
 // Hashes returns how many hashes the node with the given index computed between two times in Unix milliseconds. The
 // unit is a millionth of what all nodes together compute in a millisecond at the initial hash rate.
 func (r *Report) Hashes(node int, from, to int64) int64 {
-	return r.from.hashes(r.from.nodes[node:node+1], span{from, to})
+	return r.judge.hashes(r.judge.nodes[node:node+1], span{from, to})
 }
 
-// bans returns how many nodes banned each node, by peer id.
-func (j *Judge) bans() map[string]int {
+// banCounts returns how many nodes banned each node, by peer id.
+func (j *Judge) banCounts() map[string]int {
 	count := map[string]int{}
 	for _, n := range j.nodes {
 		told := map[string]bool{}

@@ -13,41 +13,44 @@ import (
 // result is: they return N if it occurs by chance in one of N runs.
 
 const (
-	certain     = 100_000 // an unmet expectation is a failure only if this happens by chance in less than 1 of this many runs
-	telling     = 1_000   // a node earns more than its share if an honest node would find as many blocks in at most 1 of this many runs
-	tested      = 100     // a node earns at most a given share if a node above that share would find as few blocks in at most 1 of this many runs
-	agreeBlocks = 3       // nodes are expected to have at least one of this many new blocks in common
+	failureOdds     = 100_000 // an unmet expectation is a failure only if this happens by chance in less than 1 of this many runs
+	significantOdds = 1_000   // a node earns more than its share if an honest node would find as many blocks in at most 1 of this many runs
+	// a node earns at most a given share if a node above that share would find as few blocks in at most 1 of this many
+	// runs
+	upperLimitOdds = 100
+	agreeBlocks    = 3 // nodes are expected to have at least one of this many new blocks in common
 )
 
-// luck returns the verdict on an expectation that was not met because the given miners found too few blocks during a
+// explainTooFewBlocks returns the verdict on an expectation that was not met because the given miners found too few blocks during a
 // period. The verdict is Fail only if this is very unlikely to happen by chance. The returned text begins with why.
-func (j *Judge) luck(found, needed int64, miners []*node, s span, why string) (Verdict, string) {
+func (j *Judge) explainTooFewBlocks(found, needed int64, miners []*node, s span, why string) (Verdict, string) {
 	why += ": " + plural(found, "block was", "blocks were")
-	if j.goesOn() && s.to >= j.end {
+	if j.unfinished() && s.to >= j.end {
 		return Open, fmt.Sprintf("%s found so far, and %d are needed", why, needed)
 	}
 	power, all := j.hashShare(miners, s)
 	interval := j.slowestInterval(s) + j.pace.propagation // adding the delay accounts for stale blocks
 	odds := converge.OddsOfFewer(needed, power*s.length(), all*interval)
-	text := fmt.Sprintf("%s found in %s, %d were needed. By chance, that happens in 1 of %d runs", why, roundSeconds(s.length()), needed, odds)
+	text := fmt.Sprintf("%s found in %s, %d were needed. By chance, that happens in 1 of %d runs",
+		why, roundSeconds(s.length()), needed, odds)
 	return failIfUnlikely(odds), text
 }
 
 // failIfUnlikely returns the verdict on an unmet expectation that chance causes in one of the given number of runs.
 func failIfUnlikely(odds int64) Verdict {
-	if odds > certain {
+	if odds > failureOdds {
 		return Fail
 	}
 	return Unknown
 }
 
-// oddsOmitted returns N if, in one of N runs, a payment is by chance in none of the given blocks. A miner may omit
+// oddsOfPaymentOmitted returns N if, in one of N runs, a payment is by chance in none of the given blocks. A miner may omit
 // the payment if it is Byzantine or had not received the payment yet. side contains the miners that could find the
 // blocks: those on one side of a partition, or all.
-func (j *Judge) oddsOmitted(id chain.Hash, blocks []*block, side []*node) int64 {
+func (j *Judge) oddsOfPaymentOmitted(id chain.Hash, blocks []*block, side []*node) int64 {
 	taken := map[*node]int64{}
 	for _, n := range side {
-		if at := n.took(id); n.honest && at > 0 {
+		if at := n.firstInMempool(id); n.honest && at > 0 {
 			taken[n] = at
 		}
 	}
@@ -57,13 +60,13 @@ func (j *Judge) oddsOmitted(id chain.Hash, blocks []*block, side []*node) int64 
 		now := span{b.found - 1, b.found}
 		var sure []*node
 		for n, at := range taken {
-			if at+j.interval() <= b.found { // the miner received the payment early enough to include it in this block
+			if at+j.blockInterval() <= b.found { // the miner received the payment early enough to include it in this block
 				sure = append(sure, n)
 			}
 		}
 		part, _ := j.hashShare(sure, now)
 		all, _ := j.hashShare(side, now)
-		if part == all || odds > certain*precision {
+		if part == all || odds > failureOdds*precision {
 			return math.MaxInt64
 		}
 		odds = odds * all / (all - part)
@@ -71,8 +74,8 @@ func (j *Judge) oddsOmitted(id chain.Hash, blocks []*block, side []*node) int64 
 	return odds / precision
 }
 
-// n.took(id) returns when a payment first entered the node's mempool, or 0 if it never did.
-func (n *node) took(id chain.Hash) int64 {
+// firstInMempool returns when a payment first entered the node's mempool, or 0 if it never did.
+func (n *node) firstInMempool(id chain.Hash) int64 {
 	for _, r := range n.list {
 		if r.Kind == history.Pool && r.ID != nil && *r.ID == id {
 			return r.Time
@@ -81,23 +84,23 @@ func (n *node) took(id chain.Hash) int64 {
 	return 0
 }
 
-// Byzantine nodes with a majority of the hash rate can undo any block, unless they are unlucky. oddsBehind returns N
-// if, by chance, they find at most half of the blocks during the period s in one of N runs. If they have no majority,
-// it returns math.MaxInt64.
-func (j *Judge) oddsBehind(s span) int64 {
-	honest, all := j.hashShare(j.honest(nil), s)
+// oddsOfMajorityBehind returns N if, in one of N runs, Byzantine nodes with most of the hash rate find at most half of
+// the blocks during a period. Only such bad luck keeps them from undoing any block. Without a majority, it returns
+// math.MaxInt64.
+func (j *Judge) oddsOfMajorityBehind(s span) int64 {
+	honest, all := j.hashShare(j.honestNodes(nil), s)
 	if 2*honest >= all {
 		return math.MaxInt64
 	}
-	found := j.blocks(s, nil)
+	found := j.countBlocks(s, nil)
 	return converge.OddsOfMore((found+1)/2, found, honest, all)
 }
 
-// j.blocks(s, by) returns the number of blocks that the given nodes found during a period. If the list of nodes is
+// countBlocks returns the number of blocks that the given nodes found during a period. If the list of nodes is
 // nil, it counts the blocks of all nodes.
-func (j *Judge) blocks(s span, by []*node) int64 {
+func (j *Judge) countBlocks(s span, by []*node) int64 {
 	if by != nil {
-		return int64(len(j.finders(by, s)))
+		return int64(len(j.blocksFoundBy(by, s)))
 	}
 	return int64(len(j.tree.foundIn(s)))
 }

@@ -8,7 +8,7 @@ import (
 )
 
 // state is a condition that is true or false at each moment, such as "LETTER is confirmed". It knows nothing of time
-// words: the method quantify applies them in the same way to every state.
+// words: checkState applies them in the same way to every state.
 type state struct {
 	nodes  []*node                        // nodes on which the state depends
 	holds  func(s span) []span            // returns the parts of s in which the state is true, in any order; they may overlap or exceed s
@@ -16,9 +16,9 @@ type state struct {
 	missed func(s span) (Verdict, string) // returns the verdict if the state was not reached by the end of s, which may be bad luck
 }
 
-// quantify returns the verdict on the claim that a state is true at some, all or the last of the moments from s.from
+// checkState returns the verdict on the claim that a state is true at some, all or the last of the moments from s.from
 // to s.to, both included. Bad luck can explain that a state is reached late, but not that it is lost again.
-func (j *Judge) quantify(st *state, q scenario.Quantifier, s span) (Verdict, string) {
+func (j *Judge) checkState(st *state, q scenario.Quantifier, s span) (Verdict, string) {
 	moments := span{s.from, s.to + 1}
 	gaps := outside(st.holds(moments), moments)
 	switch q {
@@ -33,67 +33,67 @@ func (j *Judge) quantify(st *state, q scenario.Quantifier, s span) (Verdict, str
 		gaps = gaps[len(gaps)-1:]
 	case scenario.EveryMoment:
 		if len(gaps) == 0 {
-			return Pass, fmt.Sprintf("true from %s to %s", j.seconds(s.from), j.seconds(s.to))
+			return Pass, fmt.Sprintf("true from %s to %s", j.formatTime(s.from), j.formatTime(s.to))
 		}
 	}
-	var worst finding
+	var worst worstVerdict
 	for _, gap := range gaps {
 		if gap.from > s.from {
-			worst.add(j.lostAt(st, gap.from))
+			worst.add(j.explainNoLongerTrue(st, gap.from))
 			continue
 		}
 		if q == scenario.EveryMoment {
 			worst.add(st.missed(span{j.zero, s.from}))
 		}
-		if gap.has(s.to) && (q != scenario.EveryMoment || !j.goesOn()) { // a failure of EveryMoment is final, so it waits for the end
+		if gap.has(s.to) && (q != scenario.EveryMoment || !j.unfinished()) { // a failure of EveryMoment is final, so it waits for the end
 			worst.add(st.missed(s))
 		}
 	}
 	return worst.verdict, worst.detail
 }
 
-// lostAt returns the verdict on a state that was true until the given time, and should have stayed so.
-func (j *Judge) lostAt(st *state, time int64) (Verdict, string) {
-	if len(remaining(st.nodes, time)) == 0 {
-		return Unknown, "none of these nodes was running after " + j.seconds(time)
+// explainNoLongerTrue returns the verdict on a state that was true until the given time, and should have stayed so.
+func (j *Judge) explainNoLongerTrue(st *state, time int64) (Verdict, string) {
+	if len(remainingNodes(st.nodes, time)) == 0 {
+		return Unknown, "none of these nodes was running after " + j.formatTime(time)
 	}
 	return Fail, "no longer true: " + st.actual(time)
 }
 
-// finding keeps the first of the worst verdicts that were added to it, with its explanation. An empty verdict
+// worstVerdict keeps the first of the worst verdicts that were added to it, with its explanation. An empty verdict
 // changes nothing.
-type finding struct {
+type worstVerdict struct {
 	verdict Verdict // empty if none was added
 	detail  string
 }
 
-func (f *finding) add(v Verdict, detail string) {
+func (f *worstVerdict) add(v Verdict, detail string) {
 	if f.verdict == "" || Worse(f.verdict, v) != f.verdict {
 		f.verdict, f.detail = v, detail
 	}
 }
 
-// onAll returns the parts of s in which something is true on all of the nodes, given the periods in which it is true on
-// each. It ignores nodes that are gone, but at least one node must remain.
-func onAll(nodes []*node, s span, on func(*node) []span) []span {
+// periodsOnAll returns the parts of s in which something is true on all of the nodes, given the periods in which it is
+// true on each. It ignores nodes that are gone, but at least one node must remain.
+func periodsOnAll(nodes []*node, s span, on func(*node) []span) []span {
 	var gaps []span
 	allGone := s.from
 	for _, n := range nodes {
-		gaps = append(gaps, outside(on(n), span{s.from, min(s.to, n.leaves())})...)
-		allGone = max(allGone, n.leaves())
+		gaps = append(gaps, outside(on(n), span{s.from, min(s.to, n.leftForGoodSince())})...)
+		allGone = max(allGone, n.leftForGoodSince())
 	}
 	return outside(append(gaps, span{allGone, math.MaxInt64}), s)
 }
 
-// n.when(s, is) returns the parts of s in which the tip of the node's best chain satisfies a condition.
-func (n *node) when(s span, is func(tip *block) bool) (list []span) {
-	for i := max(n.after(s.from)-1, 0); i < len(n.tips) && n.tips[i].time < s.to; i++ {
+// periodsWithTip returns the parts of s in which the tip of the node's best chain satisfies a condition.
+func (n *node) periodsWithTip(s span, is func(tip *block) bool) (list []span) {
+	for i := max(n.firstTipAfter(s.from)-1, 0); i < len(n.tips) && n.tips[i].time < s.to; i++ {
 		part := span{max(s.from, n.tips[i].time), s.to}
 		if i+1 < len(n.tips) {
 			part.to = min(s.to, n.tips[i+1].time)
 		}
 		switch last := len(list) - 1; {
-		case part.from >= part.to || !is(n.tips[i].at):
+		case part.from >= part.to || !is(n.tips[i].block):
 		case last >= 0 && list[last].to == part.from:
 			list[last].to = part.to
 		default:

@@ -11,7 +11,9 @@ import (
 )
 
 const (
-	fewNodes    = 24  // maximum number of nodes for which the text report lists every node; in larger networks, it lists only those that stand out
+	// maximum number of nodes for which the text report lists every node; in larger networks, it lists only those that
+	// stand out
+	fewNodes    = 24
 	fewNames    = 8   // maximum number of node names in a list; longer lists are abbreviated
 	certainRuns = 100 // a node stands out if, by chance, any node finds such an unusual number of blocks in less than 1 of this many runs
 )
@@ -31,7 +33,8 @@ func (r *Report) Brief() Summary {
 		b.Blocks += s.Blocks
 	}
 	short := *r
-	if r.from != nil && r.from.wallets == nil { // without the lab's history, it is unknown which node found which block, so omit the scores
+	// without the lab's history, it is unknown which node found which block, so omit the scores
+	if r.judge != nil && r.judge.wallets == nil {
 		short.Scores = []Score{}
 		b.Report = &short
 	}
@@ -40,7 +43,7 @@ func (r *Report) Brief() Summary {
 	}
 	short.Scores, b.Others = r.outliers(b.Blocks)
 	short.Checks, short.CAP.Cuts = slices.Clone(r.Checks), slices.Clone(r.CAP.Cuts)
-	names := r.shortener()
+	names := r.nameListShortener()
 	for i := range short.Checks {
 		c := &short.Checks[i]
 		c.Name, c.Detail = names(c.Name), names(c.Detail)
@@ -61,10 +64,10 @@ func (r *Report) Short(text string) string {
 	if len(r.Scores) <= fewNodes {
 		return text
 	}
-	return r.shortener()(text)
+	return r.nameListShortener()(text)
 }
 
-func (r *Report) shortener() func(string) string {
+func (r *Report) nameListShortener() func(string) string {
 	named := map[string]bool{}
 	for _, s := range r.Scores {
 		named[s.Name] = true
@@ -100,7 +103,7 @@ func (r *Report) outliers(blocks int) (few []Score, others string) {
 		undone += min(1, s.Undone)
 		banned += min(1, s.Banned)
 	}
-	odd := r.lucky(blocks)
+	odd := r.improbableBlockCounts(blocks)
 	rest := otherNodes{powerLow: million, blocksLow: math.MaxInt}
 	for i, s := range r.Scores {
 		told := s.Turned != "" || s.Power >= 100 || odd[i] ||
@@ -111,12 +114,12 @@ func (r *Report) outliers(blocks int) (few []Score, others string) {
 		}
 		rest.add(s, r.power[i])
 	}
-	return few, rest.words(len(few) > 0)
+	return few, rest.describe(len(few) > 0)
 }
 
-// r.lucky(blocks) reports for each node whether its number of blocks on the best chain is so high or low that chance
+// improbableBlockCounts reports for each node whether its number of blocks on the best chain is so high or low that chance
 // hardly explains it. The argument is the total number of blocks on the best chain.
-func (r *Report) lucky(blocks int) []bool {
+func (r *Report) improbableBlockCounts(blocks int) []bool {
 	type luck struct {
 		blocks int
 		power  int64
@@ -151,7 +154,7 @@ func (c *otherNodes) add(s Score, power int64) {
 	c.blocksLow, c.blocksHigh = min(c.blocksLow, s.Blocks), max(c.blocksHigh, s.Blocks)
 }
 
-func (c *otherNodes) words(others bool) string {
+func (c *otherNodes) describe(others bool) string {
 	who, undone, banned := fmt.Sprintf("All %d nodes", c.nodes), "no payments lost", "none banned"
 	if c.nodes == 0 {
 		return ""

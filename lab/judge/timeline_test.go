@@ -129,7 +129,10 @@ func TestLastCheckOfScenario(t *testing.T) {
 		never judge.Verdict
 		says  string // in at least one run
 	}{
-		{"nodes ann ben eve;until 20m;at 10m power ann 20;expect eve earns more than its share", 3, judge.Pass, "with 19% of the hash rate"},
+		{
+			"nodes ann ben eve;until 20m;at 10m power ann 20;expect eve earns more than its share", 3, judge.Pass,
+			"with 19% of the hash rate",
+		},
 		{selfish + "expect eve earns at most 30%", 20, judge.Pass, "if eve published its withheld branch"},
 		{selfish + "expect eve earns more than its share", 5, judge.Fail, "if eve published its withheld branch"},
 		{short + "expect something 2 deep is undone", 40, judge.Fail, "one block was found in 10s, 2 were needed"},
@@ -209,5 +212,12 @@ expect CHILD is ruled out`
 	}
 	if claims, err := live.Claims(); err != nil || claims[0].Verdict != judge.Pass {
 		t.Errorf("in a live run: %+v, %v", claims, err)
+	}
+}
+
+func TestLossIsMeasuredUntilItsReceiverLosesMore(t *testing.T) {
+	checks := play(t, "nodes ann ben cat\nuntil 4m\nat 5s lose 20% ann > ben\nat 2m lose 90% cat > ben", 1).Checks
+	if first := checks[len(checks)-2]; first.Verdict != judge.Pass {
+		t.Errorf("%+v", first)
 	}
 }

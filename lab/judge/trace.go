@@ -88,10 +88,10 @@ type Event struct {
 
 // Trace returns the timeline of the run.
 func (r *Report) Trace() *Trace {
-	j := r.from
+	j := r.judge
 	t := &Trace{Params: j.tree.params, Plan: j.plan, Zero: j.zero, End: j.end}
 	for _, n := range j.nodes {
-		t.Nodes = append(t.Nodes, TracedNode{Name: n.name, Address: n.address, Up: n.runs(j.end)})
+		t.Nodes = append(t.Nodes, TracedNode{Name: n.name, Address: n.address, Up: n.runningAt(j.end)})
 	}
 	places := j.traceBlocks(t)
 	for i, n := range j.nodes {
@@ -105,7 +105,7 @@ func (r *Report) Trace() *Trace {
 	}
 	slices.SortStableFunc(t.Moves, func(a, b Move) int { return cmp.Compare(a.Time, b.Time) })
 	j.tracePayments(t)
-	for _, e := range j.done {
+	for _, e := range j.events {
 		t.Events = append(t.Events, Event{Time: e.time, Text: e.Text})
 	}
 	for _, c := range j.cuts {
@@ -117,13 +117,13 @@ func (r *Report) Trace() *Trace {
 func (j *Judge) traceBlocks(t *Trace) map[*block]int {
 	list := make([]*block, 0, len(j.tree.blocks))
 	for _, b := range j.tree.blocks {
-		if b.known() && b != j.tree.genesis {
+		if b.reachesGenesis() && b != j.tree.genesis {
 			list = append(list, b)
 		}
 	}
 	slices.SortFunc(list, byFound)
 	list = slices.Insert(list, 0, j.tree.genesis)
-	best := j.best(j.end)
+	best := j.bestTipAt(j.end)
 	published := best
 	for _, n := range j.nodes {
 		if tip := j.withheldTip(n, j.end); tip != nil && tip.state.Beats(published.state) {
@@ -134,13 +134,13 @@ func (j *Judge) traceBlocks(t *Trace) map[*block]int {
 	for i, b := range list {
 		places[b] = i
 		t.Blocks = append(t.Blocks, TracedBlock{
-			ID: b.id, Prev: b.header.Prev, Height: b.height, Found: b.found, Finder: j.finder(b),
-			Best: best.has(b), Bits: b.header.Bits, Reward: b.reward, Txs: b.txs, BestIfPublished: published.has(b),
+			ID: b.id, Prev: b.header.Prev, Height: b.height, Found: b.found, Finder: j.finderIndex(b),
+			Best: best.branchContains(b), Bits: b.header.Bits, Reward: b.reward, Txs: b.txs, BestIfPublished: published.branchContains(b),
 		})
 	}
 	t.Blocks[0].Found = int64(j.tree.genesis.header.Time) * 1000
 	for i, n := range j.nodes {
-		for b, at := range n.stored(j.tree) {
+		for b, at := range n.storedBlocks(j.tree) {
 			taken := &t.Blocks[places[b]].Taken
 			*taken = append(*taken, Arrival{i, at})
 		}
@@ -152,7 +152,7 @@ func (j *Judge) traceBlocks(t *Trace) map[*block]int {
 // node's index in Trace.Nodes.
 func (n *node) traceMoves(place int, blocks map[*block]int) (moves []Move) {
 	for _, t := range n.tips {
-		moves = append(moves, Move{t.time, place, blocks[t.at]})
+		moves = append(moves, Move{t.time, place, blocks[t.block]})
 	}
 	for _, s := range n.process {
 		if s.value == stopped {
@@ -184,7 +184,7 @@ func (j *Judge) tracePayments(t *Trace) {
 		}
 	}
 	for _, b := range j.tree.blocks {
-		if body, err := chain.DecodeBlock(b.raw); err == nil && b.known() {
+		if body, err := chain.DecodeBlock(b.raw); err == nil && b.reachesGenesis() {
 			for _, tx := range body.Txs {
 				see(tx, b.found)
 			}

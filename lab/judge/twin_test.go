@@ -18,7 +18,10 @@ import (
 
 const twinRecent = 15 * randomInterval
 
-var twinWords = []string{"always", "after 40ms", "after 130ms", "at the end", "by 70ms", "before the cut", "during the cut", "within 25ms of the heal"}
+var twinWords = []string{
+	"always", "after 40ms", "after 130ms", "at the end", "by 70ms", "before the cut",
+	"during the cut", "within 25ms of the heal",
+}
 
 // twinStates contains the claims that are true or false at each moment.
 var twinStates = map[string]func(w *randomRun, t int) bool{
@@ -95,7 +98,8 @@ func TestJudgeAgreesWithNaiveTwinOnRandomHistories(t *testing.T) {
 				got = check.Verdict != Fail
 			}
 			if len(periods) > 0 && got != want || len(periods) == 0 && check.Verdict != Unknown {
-				t.Fatalf("seed %d: %s is %v in %v, but the judge says %s: %s\n%s", seed, check.Name, want, periods, check.Verdict, check.Detail, w.text)
+				t.Fatalf("seed %d: %s is %v in %v, but the judge says %s: %s\n%s",
+					seed, check.Name, want, periods, check.Verdict, check.Detail, w.text)
 			}
 			if seen[claim] == nil {
 				seen[claim] = map[bool]bool{}
@@ -128,7 +132,8 @@ func (w *randomRun) verdicts(t *testing.T, seed uint64, expectations string) []C
 		t.Fatal(err)
 	}
 	for i, c := range early {
-		noCut := plan.Claims[i].Span == scenario.BeforeCut && !strings.Contains(w.text, "cut") // until the end, a user could still have made one
+		// until the end, a user could still have made one
+		noCut := plan.Claims[i].Span == scenario.BeforeCut && !strings.Contains(w.text, "cut")
 		if c.Verdict != Open && !noCut && (c.Verdict == Pass) != (final[i].Verdict == Pass) {
 			t.Fatalf("seed %d: at %d ms %+v, but in the end %+v\n%s", seed, now, c, final[i], w.text)
 		}
@@ -213,7 +218,8 @@ func (w *randomRun) explainsShare(c Check, claim string, periods [][2]int) bool 
 		mined, allMined := w.mined([]int{3}, p[0], p[1]), w.mined([]int{0, 1, 2, 3}, p[0], p[1])
 		says := "no block was found"
 		if blocks > 0 {
-			says = fmt.Sprintf("dan has %d of %d blocks, with %v%% of", own, blocks, math.Round(float64(100*mined)/float64(max(1, allMined))))
+			says = fmt.Sprintf("dan has %d of %d blocks, with %v%% of",
+				own, blocks, math.Round(float64(100*mined)/float64(max(1, allMined))))
 		}
 		holds, explained = holds && twinShares[claim](own, blocks, mined, allMined), explained || strings.HasPrefix(c.Detail, says)
 	}
@@ -225,7 +231,8 @@ func (w *randomRun) earned(from, to int) (own, blocks int) {
 	chains := w.snapshots[to].chains
 	for _, b := range chains[slices.MaxFunc(w.honest(), func(a, b int) int { return len(chains[a]) - len(chains[b]) })] {
 		if b.time >= from {
-			if blocks++; b.finder == 3 {
+			blocks++
+			if b.finder == 3 {
 				own++
 			}
 		}
@@ -319,7 +326,9 @@ func (w *randomRun) sidesGrow(from, to int) (grown bool) {
 			continue
 		}
 		for side := range 2 {
-			if !slices.ContainsFunc(w.blocks, func(b *fakeBlock) bool { return s.sides[b.finder] == side && first <= b.time && b.time < last }) {
+			if !slices.ContainsFunc(w.blocks, func(b *fakeBlock) bool {
+				return s.sides[b.finder] == side && first <= b.time && b.time < last
+			}) {
 				return false
 			}
 		}

@@ -9,28 +9,28 @@ import (
 	"cairn/lab/scenario"
 )
 
-// undoing returns the verdict on the claim that some block with at least c.Deep confirmations is undone, or on the
+// checkUndoneClaim returns the verdict on the claim that some block with at least c.Deep confirmations is undone, or on the
 // opposite claim, that none is.
-func (j *Judge) undoing(c *scenario.Expectation, s span) (Verdict, string) {
-	found, nothing := j.undoneDeep(c.Deep, s), fmt.Sprintf("nothing %d deep was undone", c.Deep)
+func (j *Judge) checkUndoneClaim(c *scenario.Expectation, s span) (Verdict, string) {
+	found, nothing := j.describeDeepReorg(c.Deep, s), fmt.Sprintf("nothing %d deep was undone", c.Deep)
 	switch {
 	case found != "" && c.Kind == scenario.NoneUndone:
 		return Fail, found
 	case found != "":
 		return Pass, found
-	case !j.everDeep(c.Deep, s):
+	case !j.anyBlockWasDeep(c.Deep, s):
 		return Unknown, fmt.Sprintf("no block was ever %d deep", c.Deep)
 	case c.Kind == scenario.NoneUndone:
 		return Pass, nothing
 	}
-	return j.notUndone(c.Deep, s, nothing)
+	return j.explainNotUndone(c.Deep, s, nothing)
 }
 
-// notUndone returns the verdict on a period in which no block of the given depth was undone, although one was expected
-// to be. It is Fail only if no cause of forks lacked luck. The returned text begins with why.
-func (j *Judge) notUndone(depth int64, s span, why string) (Verdict, string) {
-	odds := j.oddsBehind(s)
-	if odds <= certain {
+// explainNotUndone returns the verdict on a period in which no block of the given depth was undone, although one was
+// expected to be. It is Fail only if no cause of forks lacked luck. The returned text begins with why.
+func (j *Judge) explainNotUndone(depth int64, s span, why string) (Verdict, string) {
+	odds := j.oddsOfMajorityBehind(s)
+	if odds <= failureOdds {
 		return Unknown, fmt.Sprintf("%s, but Byzantine nodes have most of the hash rate. They need this long in 1 of %d runs", why, odds)
 	}
 	explained := why
@@ -39,9 +39,9 @@ func (j *Judge) notUndone(depth int64, s span, why string) (Verdict, string) {
 			continue
 		}
 		during := span{c.from, min(c.to, s.to)}
-		side, found := j.runnerUp(c, during)
+		side, found := j.secondLongestSide(c, during)
 		if found < depth {
-			v, text := j.luck(found, depth, side, during, why+", because of the side of "+side[0].name)
+			v, text := j.explainTooFewBlocks(found, depth, side, during, why+", because of the side of "+side[0].name)
 			if v != Fail {
 				return v, text
 			}
@@ -56,13 +56,13 @@ func (j *Judge) notUndone(depth int64, s span, why string) (Verdict, string) {
 	return Fail, explained
 }
 
-// runnerUp returns the side of a cut that added the second most blocks to its own chain during a period, and their number.
-func (j *Judge) runnerUp(c *linkFault, s span) (side []*node, blocks int64) {
+// secondLongestSide returns the side of a cut that added the second most blocks to its own chain during a period, and their number.
+func (j *Judge) secondLongestSide(c *linkFault, s span) (side []*node, blocks int64) {
 	var leader []*node
 	most, blocks := int64(-1), int64(-1)
 	for _, group := range c.event.Groups {
-		nodes, added := j.pick(group), int64(0)
-		own := j.finders(nodes, s)
+		nodes, added := j.nodesAt(group), int64(0)
+		own := j.blocksFoundBy(nodes, s)
 		for b := range j.heaviestTip(nodes, s.to-1).foundSince(s.from) {
 			if own[b.id] != nil {
 				added++
@@ -86,48 +86,47 @@ func (j *Judge) causeOfForks(length int64, s span) string {
 			return n.name + " causes by withholding blocks"
 		}
 	}
-	for _, e := range j.done {
+	for _, e := range j.events {
 		if e.fault != nil && e.Action != scenario.Cut && e.fault.overlap(s).length() > 0 {
 			return "`" + e.Text + "` causes"
 		}
 	}
-	if converge.OddsOfNoPause(length, j.pace.propagation-1, j.pace.fastest) <= telling*j.blocks(s, nil) {
+	if converge.OddsOfNoPause(length, j.pace.propagation-1, j.pace.fastest) <= significantOdds*j.countBlocks(s, nil) {
 		return "the delay of the links causes"
 	}
 	return ""
 }
 
-// everDeep reports whether any block reached the given number of confirmations on an honest node during a period.
-func (j *Judge) everDeep(depth int64, s span) bool {
-	return slices.ContainsFunc(j.honest(nil), func(n *node) bool {
-		return len(n.when(s, func(tip *block) bool { return int64(tip.height) >= depth })) > 0
+func (j *Judge) anyBlockWasDeep(depth int64, s span) bool {
+	return slices.ContainsFunc(j.honestNodes(nil), func(n *node) bool {
+		return len(n.periodsWithTip(s, func(tip *block) bool { return int64(tip.height) >= depth })) > 0
 	})
 }
 
-// undoneDeep describes a reorganisation on an honest node, at any time, that disconnected a block that had reached the
-// given number of confirmations during a period. It returns "" if there is none.
-func (j *Judge) undoneDeep(depth int64, s span) string {
-	for _, n := range j.honest(nil) {
+// describeDeepReorg describes a reorganisation on an honest node, at any time, that disconnected a block that had reached
+// the given number of confirmations during a period. It returns "" if there is none.
+func (j *Judge) describeDeepReorg(depth int64, s span) string {
+	for _, n := range j.honestNodes(nil) {
 		for i, move := range n.tips {
 			if len(move.undo) == 0 {
 				continue
 			}
 			oldest := move.undo[len(move.undo)-1]
-			if d := n.depthBefore(i, oldest, s); d >= depth {
-				return fmt.Sprintf("%s undid block %s at %s, which had been %d deep", n.name, oldest.id.Short(), j.seconds(move.time), d)
+			if d := n.depthBeforeReorg(i, oldest, s); d >= depth {
+				return fmt.Sprintf("%s undid block %s at %s, which had been %d deep", n.name, oldest.id.Short(), j.formatTime(move.time), d)
 			}
 		}
 	}
 	return ""
 }
 
-// depthBefore returns the maximum number of confirmations that a block had on this node during a period. n.tips[move]
+// depthBeforeReorg returns the maximum number of confirmations that a block had on this node during a period. n.tips[move]
 // is the reorganisation that disconnected the block; later confirmations are ignored.
-func (n *node) depthBefore(move int, b *block, s span) (depth int64) {
-	for i := move - 1; i >= 0 && n.tips[i].at.has(b); i-- {
+func (n *node) depthBeforeReorg(move int, b *block, s span) (depth int64) {
+	for i := move - 1; i >= 0 && n.tips[i].block.branchContains(b); i-- {
 		until := n.tips[i+1].time
 		if n.tips[i].time < s.to && until > s.from {
-			depth = max(depth, int64(n.tips[i].at.height-b.height)+1)
+			depth = max(depth, int64(n.tips[i].block.height-b.height)+1)
 		}
 	}
 	return depth

@@ -48,7 +48,8 @@ func delays(b *judge.TracedBlock) (median, slowest int64) {
 			took = append(took, a.Time-b.Found)
 		}
 	}
-	if slices.Sort(took); len(took) == 0 {
+	slices.Sort(took)
+	if len(took) == 0 {
 		return 0, 0
 	}
 	return took[len(took)/2], took[len(took)-1]

@@ -53,13 +53,15 @@ func selectNodes(t *judge.Trace, outliers []judge.Score) *judge.Trace {
 	}
 	place := func(node int) int { return slices.Index(chosen, node) }
 	for _, m := range t.Moves {
-		if m.Node = place(m.Node); m.Node >= 0 {
+		m.Node = place(m.Node)
+		if m.Node >= 0 {
 			short.Moves = append(short.Moves, m)
 		}
 	}
 	short.Finality = nil
 	for _, c := range t.Finality {
-		if c.Node = place(c.Node); c.Node >= 0 {
+		c.Node = place(c.Node)
+		if c.Node >= 0 {
 			short.Finality = append(short.Finality, c)
 		}
 	}
@@ -76,7 +78,8 @@ func selectNodes(t *judge.Trace, outliers []judge.Score) *judge.Trace {
 
 func arrivals(all []judge.Arrival, place func(int) int) (drawn []judge.Arrival) {
 	for _, a := range all {
-		if a.Node = place(a.Node); a.Node >= 0 {
+		a.Node = place(a.Node)
+		if a.Node >= 0 {
 			drawn = append(drawn, a)
 		}
 	}

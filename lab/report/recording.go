@@ -38,14 +38,15 @@ type payment struct {
 // node to node.
 type run struct {
 	summary
-	Zero    int64      `json:"zero"`
-	Left    int        `json:"left_out"` // number of nodes that the page does not draw
-	Best    int        `json:"blocks"`   // number of blocks on the best chain
-	Others  string     `json:"others"`   // one sentence about the nodes whose scores are omitted; "" if there are none
-	Cuts    []event    `json:"cuts"`
-	Events  []event    `json:"events"`
-	Finders []int      `json:"finders"` // for each block, the index of the node that found it; −1 if the node is unknown or not drawn
-	Took    [][3]int64 `json:"took"`    // arrivals of blocks at nodes, each with the number of the block, the index of the node and the time
+	Zero    int64   `json:"zero"`
+	Left    int     `json:"left_out"` // number of nodes that the page does not draw
+	Best    int     `json:"blocks"`   // number of blocks on the best chain
+	Others  string  `json:"others"`   // one sentence about the nodes whose scores are omitted; "" if there are none
+	Cuts    []event `json:"cuts"`
+	Events  []event `json:"events"`
+	Finders []int   `json:"finders"` // for each block, the index of the node that found it; −1 if the node is unknown or not drawn
+	// arrivals of blocks at nodes, each with the number of the block, the index of the node and the time
+	Took [][3]int64 `json:"took"`
 
 	Validators []string         `json:"validators,omitempty"`
 	Finality   []finalityChange `json:"finality,omitempty"`
@@ -94,12 +95,16 @@ func draw(t *judge.Trace, about summary) ([]byte, error) {
 // texts of events.
 func record(t *judge.Trace, about summary, short func(string) string, from int64) *recording {
 	r := &recording{
-		Timeline: rpc.Timeline{Whole: true, Now: t.End, Labels: map[string]string{}, Blocks: []rpc.TimelineBlock{}, Moves: []rpc.TimelineMove{}, Txs: []rpc.TimelineTx{}},
-		Run:      run{summary: about, Zero: t.Zero, Cuts: events(t.Cuts, short, from), Events: events(t.Events, short, from)},
-		Txs:      []payment{},
+		Timeline: rpc.Timeline{
+			Whole: true, Now: t.End, Labels: map[string]string{}, Blocks: []rpc.TimelineBlock{},
+			Moves: []rpc.TimelineMove{}, Txs: []rpc.TimelineTx{},
+		},
+		Run: run{summary: about, Zero: t.Zero, Cuts: events(t.Cuts, short, from), Events: events(t.Events, short, from)},
+		Txs: []payment{},
 	}
 	for _, n := range t.Nodes {
-		r.Timeline.Nodes = append(r.Timeline.Nodes, rpc.TimelineNode{ID: n.Name, Agent: "cairn(" + n.Name + ")", Connected: n.Up, Counted: true})
+		r.Timeline.Nodes = append(r.Timeline.Nodes,
+			rpc.TimelineNode{ID: n.Name, Agent: "cairn(" + n.Name + ")", Connected: n.Up, Counted: true})
 		if n.Address != (chain.Address{}) {
 			r.Timeline.Labels[t.Params.FormatAddress(n.Address)] = n.Name
 		}
@@ -134,7 +139,8 @@ func (r *recording) addBlocks(t *judge.Trace, from int64) map[int]int64 {
 			continue
 		}
 		places[i] = int64(len(r.Timeline.Blocks))
-		r.Timeline.Blocks = append(r.Timeline.Blocks, rpc.TimelineBlock{ID: b.ID, Prev: b.Prev, Height: b.Height, Time: uint32(b.Found / 1000), Seen: b.Found})
+		r.Timeline.Blocks = append(r.Timeline.Blocks,
+			rpc.TimelineBlock{ID: b.ID, Prev: b.Prev, Height: b.Height, Time: uint32(b.Found / 1000), Seen: b.Found})
 		r.Run.Finders = append(r.Run.Finders, b.Finder)
 		for _, a := range b.Taken {
 			if a.Node != b.Finder && a.Time >= from {
@@ -216,7 +222,10 @@ func (r *recording) addPayments(t *judge.Trace, from int64) {
 }
 
 func paid(t *judge.Trace, p *judge.Payment, blocks []chain.Hash) payment {
-	shown := payment{TxDepths: rpc.TxDepths{ID: p.ID, Seen: p.Seen, Blocks: blocks}, Tx: rpc.Describe(t.Params, p.Tx), Via: p.Via, Took: [][2]int64{}}
+	shown := payment{
+		TxDepths: rpc.TxDepths{ID: p.ID, Seen: p.Seen, Blocks: blocks}, Tx: rpc.Describe(t.Params, p.Tx),
+		Via: p.Via, Took: [][2]int64{},
+	}
 	shown.Tx.Hex, shown.Tx.Blocks = nil, blocks
 	for _, a := range p.Taken {
 		if a.Node != p.Via {
@@ -237,7 +246,8 @@ func (r *recording) addFinality(t *judge.Trace, from int64) {
 	}
 	for _, c := range t.Finality {
 		change, list := finalityChange{c.Time, c.Node, c.Kind, c.ID, c.Height, c.Who, c.Why}, r.Run.Finality
-		if n := len(list); n > 0 && c.Time < from && list[n-1].Node == c.Node && list[n-1].Kind == history.Final && c.Kind == history.Final {
+		if n := len(list); n > 0 && c.Time < from && list[n-1].Node == c.Node && list[n-1].Kind == history.Final &&
+			c.Kind == history.Final {
 			list = list[:n-1]
 		}
 		r.Run.Finality = append(list, change)

@@ -59,7 +59,8 @@ func TestReportOfLongRunOmitsOldestRecords(t *testing.T) {
 	}
 	blocks, moves := r.Timeline.Blocks, r.Timeline.Moves
 	if r.Run.Left != 88 || blocks[len(blocks)-1].Height != 17_999 || moves[0][2] != 0 || moves[0][0] <= blocks[0].Seen {
-		t.Errorf("%d nodes are left out, the last block is %d, and the first move is %v", r.Run.Left, blocks[len(blocks)-1].Height, moves[0])
+		t.Errorf("%d nodes are left out, the last block is %d, and the first move is %v",
+			r.Run.Left, blocks[len(blocks)-1].Height, moves[0])
 	}
 }
 
@@ -79,7 +80,8 @@ func TestRecordKeepsTheStateOfFinalityAtItsStart(t *testing.T) {
 	params.Validators = &chain.Validators{Members: []chain.Validator{{Name: "ann"}}}
 	trace := &judge.Trace{Params: &params, Blocks: []judge.TracedBlock{{}}}
 	for i, kind := range []history.Kind{history.Final, history.Final, history.Stall, history.Final, history.Final} {
-		trace.Finality = append(trace.Finality, judge.FinalityChange{Entry: history.Entry{Time: int64(i), Record: &history.Record{Kind: kind}}})
+		trace.Finality = append(trace.Finality,
+			judge.FinalityChange{Entry: history.Entry{Time: int64(i), Record: &history.Record{Kind: kind}}})
 	}
 	var times []int64
 	for _, c := range record(trace, summary{}, nil, 3).Run.Finality {

@@ -43,15 +43,36 @@ type Misbehaviour struct {
 // Misbehaviours lists all Byzantine behaviours. Package byzantine implements them.
 var Misbehaviours = []Misbehaviour{
 	{Name: Selfish, Withholds: true, Does: "withholds the blocks it finds until another miner finds one", Needs: "a block of its own"},
-	{Name: Following, Strategy: true, Withholds: true, Does: "publishes or gives up the blocks it finds as its mining strategy says", Needs: "a block of its own"},
-	{Name: Withholding, Does: "announces its blocks, but withholds a payment in them", Needs: "a block of its own, and a peer that asks for its payments"},
-	{Name: Equivocating, Does: "sends one payment to half of its peers, and a conflicting payment to the others", Needs: "two payments that spend the same coin, both submitted to it while they are unconfirmed"},
+	{
+		Name: Following, Strategy: true, Withholds: true, Does: "publishes or gives up the blocks it finds as its mining strategy says",
+		Needs: "a block of its own",
+	},
+	{
+		Name: Withholding, Does: "announces its blocks, but withholds a payment in them",
+		Needs: "a block of its own, and a peer that asks for its payments",
+	},
+	{
+		Name: Equivocating, Does: "sends one payment to half of its peers, and a conflicting payment to the others",
+		Needs: "two payments that spend the same coin, both submitted to it while they are unconfirmed",
+	},
 	{Name: Lying, Does: "claims more work than it has done, and a wrong time", Needs: "a peer"},
 	{Name: Spamming, Does: "floods its peers with payments of the lowest fee, some of them invalid", Needs: "a peer, and coins"},
-	{Name: Censoring, Victim: true, Does: "neither relays its victim's payments nor puts them into its blocks", Needs: "a payment from its victim"},
-	{Name: Eclipsing, Victim: true, Does: "relays no blocks to its victim, except those that the two of them find", Needs: "a victim without another peer, and a block found by another node"},
-	{Name: DoubleSpending, Withholds: true, Does: "buys something, and secretly mines a branch in which it keeps the money", Needs: "a payment that spends an already spent coin, submitted to it, and then a block of its own"},
-	{Name: DoubleVoting, Withholds: true, Does: "votes for the blocks of both sides of a cut, and relays nothing between them", Needs: "a seat among the validators, and a link to each side of a cut"},
+	{
+		Name: Censoring, Victim: true, Does: "neither relays its victim's payments nor puts them into its blocks",
+		Needs: "a payment from its victim",
+	},
+	{
+		Name: Eclipsing, Victim: true, Does: "relays no blocks to its victim, except those that the two of them find",
+		Needs: "a victim without another peer, and a block found by another node",
+	},
+	{
+		Name: DoubleSpending, Withholds: true, Does: "buys something, and secretly mines a branch in which it keeps the money",
+		Needs: "a payment that spends an already spent coin, submitted to it, and then a block of its own",
+	},
+	{
+		Name: DoubleVoting, Withholds: true, Does: "votes for the blocks of both sides of a cut, and relays nothing between them",
+		Needs: "a seat among the validators, and a link to each side of a cut",
+	},
 }
 
 // Describe returns the entry for the behaviour in Misbehaviours. known is false for honest and unknown behaviours.

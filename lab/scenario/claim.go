@@ -44,7 +44,8 @@ func (p *parser) span(w *words, c *Expectation) bool {
 	rest := w.left[end+1:]
 	t := &words{left: strings.Fields(strings.Join(when, " ")), line: w.line}
 	if !p.period(t, c) {
-		t.fail("%q is not a valid time for a claim: write `before the cut`, `during the cut`, `within 40s of the heal`, `by 60s`, `after 60s`, `always` or `at the end`", strings.Join(t.left, " "))
+		t.fail("%q is not a valid time for a claim: write `before the cut`, `during the cut`, `within 40s of the heal`, "+
+			"`by 60s`, `after 60s`, `always` or `at the end`", strings.Join(t.left, " "))
 	}
 	t.end()
 	w.left = rest
@@ -129,7 +130,8 @@ func (p *parser) aboutPayment(w *words, c *Expectation) {
 		c.Kind = IsRuledOut
 	case w.takes("is final"):
 		c.Kind = IsFinal
-		if p.needsValidators(w); w.takes("on") {
+		p.needsValidators(w)
+		if w.takes("on") {
 			c.Nodes = w.nodes(p.names)
 		}
 	case w.takes("is"):
@@ -144,7 +146,8 @@ func (p *parser) aboutPayment(w *words, c *Expectation) {
 		c.Deep = w.number("a depth", "", 1, 1000)
 		w.expect("deep")
 	default:
-		w.fail("after a payment, write `is confirmed`, `is final`, `is ruled out` or `is 2 deep on all`; after two, `are never both 6 deep`")
+		w.fail("after a payment, write `is confirmed`, `is final`, `is ruled out` or `is 2 deep on all`; after two, " +
+			"`are never both 6 deep`")
 	}
 }
 
@@ -164,7 +167,9 @@ func (p *parser) aboutNode(w *words, c *Expectation) {
 			p.colonMissing(w, t)
 			return
 		}
-		w.fail("%q does not start a claim: write `all agree`, `each side grows`, `NAME is 2 deep on all`, `NAME is confirmed`, `NAME is ruled out`, `one of NAME NAME is confirmed`, `nothing 6 deep is undone` or a claim about a node, such as `%s is banned`", w.left[0], p.names[0])
+		w.fail("%q does not start a claim: write `all agree`, `each side grows`, `NAME is 2 deep on all`, `NAME is confirmed`, "+
+			"`NAME is ruled out`, `one of NAME NAME is confirmed`, `nothing 6 deep is undone` or a claim about a node, "+
+			"such as `%s is banned`", w.left[0], p.names[0])
 		return
 	}
 	c.Nodes = []int{w.node(p.names)}

@@ -264,7 +264,8 @@ func (p *parser) pay(w *words, e *Event) {
 		pay.Via = w.node(p.names)
 	}
 	if w.more() {
-		w.fail("unexpected %q: the amount can be followed by `fee AMOUNT`, `as NAME`, `with the coin of NAME` and `via NODE`, in this order", w.left[0])
+		w.fail("unexpected %q: the amount can be followed by `fee AMOUNT`, `as NAME`, `with the coin of NAME` and `via NODE`, "+
+			"in this order", w.left[0])
 	}
 	e.Payment = pay
 }

@@ -53,7 +53,8 @@ func (p *parser) edges(w *words) *EdgeList {
 	}
 	slices.SortStableFunc(g.Edges, func(a, b [2]int) int { return a[0] - b[0] })
 	if apart := slices.Index(g.Hops(0, len(names)), -1); apart >= 0 {
-		w.fail("no path leads from %s to %s: use a connected graph, and split it with `cut` if you need a partition", names[0], names[apart])
+		w.fail("no path leads from %s to %s: use a connected graph, and split it with `cut` if you need a partition",
+			names[0], names[apart])
 	}
 	return g
 }
@@ -63,7 +64,8 @@ func (p *parser) edges(w *words) *EdgeList {
 func (w *words) labelled(labels, names []string) []int {
 	if ranks, count, numeric := ranked(labels); numeric {
 		if count != len(names) {
-			w.fail("the edges connect %d nodes, but the scenario has %d: write `nodes %[1]d`, or give every node an edge", count, len(names))
+			w.fail("the edges connect %d nodes, but the scenario has %d: write `nodes %[1]d`, or give every node an edge",
+				count, len(names))
 		}
 		return ranks
 	}
@@ -74,7 +76,8 @@ func (w *words) labelled(labels, names []string) []int {
 	ends := make([]int, len(labels))
 	for i, label := range labels {
 		var known bool
-		if ends[i], known = index[label]; !known && !isInteger(label) {
+		ends[i], known = index[label]
+		if !known && !isInteger(label) {
 			w.fail("unknown node %q in an edge: %s. Or %s", label, suggest(label, names), numberNodes)
 			break
 		}

@@ -32,7 +32,8 @@ func (c *checker) separated() {
 	network := EdgeList{slices.DeleteFunc(links, func(link [2]int) bool { return away(link[0]) || away(link[1]) })}
 	for n, hops := range network.Hops(first, len(c.s.Nodes)) {
 		if hops < 0 && !away(n) {
-			c.warn(c.halted, "%s and %s have no path to each other at the end, because the nodes between them are not running, so they cannot agree: start or resume one of those, or choose another topology", c.s.Nodes[first].Name, c.s.Nodes[n].Name)
+			c.warn(c.halted, "%s and %s have no path to each other at the end, because the nodes between them are not running, "+
+				"so they cannot agree: start or resume one of those, or choose another topology", c.s.Nodes[first].Name, c.s.Nodes[n].Name)
 			return
 		}
 	}

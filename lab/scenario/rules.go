@@ -61,7 +61,8 @@ func (p *parser) checkRules() {
 		p.errs = append(p.errs, &Error{p.seen["half-life"], problem})
 	}
 	if least := 3 * chain.Amount(p.s.BlockSize); p.s.FullBlocks && p.s.Subsidy != 0 && p.s.Subsidy < least {
-		p.errs = append(p.errs, &Error{p.seen["subsidy"], "miners fill blocks by splitting their rewards: write a subsidy of at least " + least.String()})
+		p.errs = append(p.errs,
+			&Error{p.seen["subsidy"], "miners fill blocks by splitting their rewards: write a subsidy of at least " + least.String()})
 	}
 }
 
@@ -72,7 +73,8 @@ func (w *words) blockSize() int {
 	n, err := strconv.ParseUint(number, 10, 32)
 	size := n * map[string]uint64{"kB": 1_000, "MB": 1_000_000}[word[len(number):]]
 	if w.err == nil && (err != nil || size < chain.MinBlockLimit || size > chain.MaxBlockLimit) {
-		w.fail("%q is not a valid block size: write a whole number of kB or MB, from %dkB to %dkB", word, (chain.MinBlockLimit+999)/1000, chain.MaxBlockLimit/1000)
+		w.fail("%q is not a valid block size: write a whole number of kB or MB, from %dkB to %dkB",
+			word, (chain.MinBlockLimit+999)/1000, chain.MaxBlockLimit/1000)
 	}
 	return int(size)
 }

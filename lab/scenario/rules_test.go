@@ -17,14 +17,18 @@ func TestRulesBecomeParameters(t *testing.T) {
 		"":                                  {HalfLife: 300, MaxBlock: 250_000},
 		"ties first\nblock-size 11kB":       {HalfLife: 300, MaxBlock: 11_000},
 		"ties first seen\ndifficulty fixed": {HalfLife: 1 << 31, MaxBlock: 250_000},
-		"ties random\nhalf-life 20 blocks\nblock-size 4MB\nsubsidy 0.5": {RandomTies: true, HalfLife: 200, MaxBlock: 4_000_000, InitialSubsidy: chain.CRN / 2},
+		"ties random\nhalf-life 20 blocks\nblock-size 4MB\nsubsidy 0.5": {
+			RandomTies: true, HalfLife: 200,
+			MaxBlock: 4_000_000, InitialSubsidy: chain.CRN / 2,
+		},
 	} {
 		s, err := scenario.Parse(head + rules)
 		if err != nil {
 			t.Fatal(err)
 		}
 		got := s.Params(nil)
-		if got.RandomTies != want.RandomTies || got.HalfLife != want.HalfLife || got.MaxBlock != want.MaxBlock || got.InitialSubsidy != want.InitialSubsidy {
+		if got.RandomTies != want.RandomTies || got.HalfLife != want.HalfLife || got.MaxBlock != want.MaxBlock ||
+			got.InitialSubsidy != want.InitialSubsidy {
 			t.Errorf("%q: got %+v", rules, got)
 		}
 	}

@@ -65,7 +65,8 @@ func withoutZeros(tree any) any {
 		}
 	case map[string]any:
 		for key, v := range tree {
-			if withoutZeros(v); key == "Text" || v == nil || v == 0.0 || v == "" || v == false {
+			withoutZeros(v)
+			if key == "Text" || v == nil || v == 0.0 || v == "" || v == false {
 				delete(tree, key)
 			}
 		}

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"reflect"
+	"runtime"
 	"strings"
 	"testing"
 	"time"
@@ -82,7 +83,10 @@ func TestParseAcceptsByteOrderMarksAndAnyLineEnding(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, variant := range []string{"\ufeff" + text, strings.ReplaceAll(text, "\n", "\r\n"), strings.ReplaceAll(text, " ", "\u00a0"), strings.TrimSpace(text)} {
+	for _, variant := range []string{
+		"\ufeff" + text, strings.ReplaceAll(text, "\n", "\r\n"),
+		strings.ReplaceAll(text, " ", "\u00a0"), strings.TrimSpace(text),
+	} {
 		if s := parse(t, variant); len(s.Events) != 5 || len(s.Claims) != 7 {
 			t.Errorf("%d events and %d claims in %.40q", len(s.Events), len(s.Claims), variant)
 		}
@@ -90,7 +94,8 @@ func TestParseAcceptsByteOrderMarksAndAnyLineEnding(t *testing.T) {
 }
 
 func TestParseExpandsRepeatedEventsAndMarksLateNodes(t *testing.T) {
-	s := parse(t, "nodes 3\nevery 10s from 5s until 25s kill node2\nevery 5 blocks from 8s until 28s start node2\nat 20s start node3\nuntil 60s")
+	s := parse(t,
+		"nodes 3\nevery 10s from 5s until 25s kill node2\nevery 5 blocks from 8s until 28s start node2\nat 20s start node3\nuntil 60s")
 	var at []time.Duration
 	for _, e := range s.Events {
 		at = append(at, e.At/time.Second)
@@ -104,11 +109,13 @@ func TestParseExpandsRepeatedEventsAndMarksLateNodes(t *testing.T) {
 }
 
 func TestParseReadsEveryHeaderStatement(t *testing.T) {
-	s := parse(t, "nodes ann ben\npower 30 70\nblocks every 4s\ndifficulty fixed\nlinks lognormal 60ms 0.5 rate 20Mbit/s\ntopology random 3\nconfirmed 3 deep\nuntil 15 blocks\nseed 7")
+	s := parse(t, "nodes ann ben\npower 30 70\nblocks every 4s\ndifficulty fixed\nlinks lognormal 60ms 0.5 rate 20Mbit/s\n"+
+		"topology random 3\nconfirmed 3 deep\nuntil 15 blocks\nseed 7")
 	if s.Nodes[1].Power != 70 || !s.FixedDifficulty || s.Confirmed != 3 || s.Until != time.Minute || s.Seed != 7 || !s.Seeded {
 		t.Errorf("%+v", s)
 	}
-	if s.Links != (Links{Delays: LogNormal, Delay: 60 * time.Millisecond, Spread: 500, Rate: 20_000_000}) || s.Topology != (Topology{Shape: Random, Links: 3}) {
+	if s.Links != (Links{Delays: LogNormal, Delay: 60 * time.Millisecond, Spread: 500, Rate: 20_000_000}) ||
+		s.Topology != (Topology{Shape: Random, Links: 3}) {
 		t.Errorf("%+v, %+v", s.Links, s.Topology)
 	}
 }
@@ -136,21 +143,27 @@ func TestHashSignInQuotesDoesNotStartComment(t *testing.T) {
 	}
 }
 
-// Long generated files are parsed or rejected quickly.
-func TestParseHandlesVeryLongInputQuickly(t *testing.T) {
-	begun, many := time.Now(), new(strings.Builder)
-	for i := range 50_000 {
-		fmt.Fprintf(many, "at 1s n1 pays n2 1 as P%d\n", i)
+// Long generated files are parsed or rejected with an effort that is proportional to their length.
+func TestParseHandlesVeryLongInput(t *testing.T) {
+	allocated := func(payments int) uint64 {
+		many := new(strings.Builder)
+		for i := range payments {
+			fmt.Fprintf(many, "at 1s n1 pays n2 1 as P%d\n", i)
+		}
+		var before, after runtime.MemStats
+		runtime.ReadMemStats(&before)
+		if s := parse(t, "nodes n1 n2\nuntil 9s\n"+many.String()); len(s.Events) != payments {
+			t.Errorf("%d events", len(s.Events))
+		}
+		names := "nodes " + strings.ReplaceAll(many.String(), "\n", " ")
+		if _, err := Parse(names + "\nuntil 9s"); err == nil || !strings.Contains(err.Error(), "up to 10000") || len(err.Error()) > 200 {
+			t.Errorf("%.200v", err)
+		}
+		runtime.ReadMemStats(&after)
+		return after.TotalAlloc - before.TotalAlloc
 	}
-	if s := parse(t, "nodes n1 n2\nuntil 9s\n"+many.String()); len(s.Events) != 50_000 {
-		t.Errorf("%d events", len(s.Events))
-	}
-	names := "nodes " + strings.ReplaceAll(many.String(), "\n", " ")
-	if _, err := Parse(names + "\nuntil 9s"); err == nil || !strings.Contains(err.Error(), "up to 10000") || len(err.Error()) > 200 {
-		t.Errorf("%.200v", err)
-	}
-	if took := time.Since(begun); took > 5*time.Second {
-		t.Errorf("parsing took %v", took)
+	if short, long := allocated(5000), allocated(50_000); long > 20*short {
+		t.Errorf("ten times the lines need %d bytes instead of %d", long, short)
 	}
 }
 
@@ -197,7 +210,10 @@ func TestParseExplainsWhyLineIsInvalid(t *testing.T) {
 		{"at 5s turn ann evil", `"evil" is not a behaviour`},
 		{"at 5s turn ann following", "no rows"},
 		{"at 5s turn ann following my.strategy", "write the rows here, as in `following 0 w m / 1 w o / 2 w m`"},
-		{"at 5s turn ann following 0 w / 1 publish", `unknown move "publish" in the column for 0 honest blocks: write adopt, override, match or wait`},
+		{
+			"at 5s turn ann following 0 w / 1 publish",
+			`unknown move "publish" in the column for 0 honest blocks: write adopt, override, match or wait`,
+		},
 		{"at 5s lose 130%", "from 1% to 100%"},
 		{"every 0s from 1s until 2s kill ann", "never end"},
 		{"at 5s kill dora", `unknown node "dora"`},
@@ -256,9 +272,11 @@ func TestParseWarnsAboutLikelyMistakes(t *testing.T) {
 		"at 5s kill ann\nat 9s pause ann":                                         "ann is not running at 9s",
 		"at 5s pause ann\nat 6s wipe ann\nat 9s resume ann":                       "ann is already running at 9s",
 		"at 5s ann pays ben 5 as A\nat 5s ann pays cat 5 as B with the coin of A": "ann rejects it, because it already has A",
-		"at 5s ann pays ben 5 as A\nat 5s ann pays cat 5 as B with the coin of A via ann":                            "ann rejects it, because it already has A",
-		"at 5s ann pays ben 5 as A\nat 5s ann pays cat 5 as B with the coin of A via cat":                            "",
-		"at 5s ann pays ben 5 as A\nat 9s ann pays cat 5 as B with the coin of A via cat":                            "cat rejects it, because A",
+		"at 5s ann pays ben 5 as A\nat 5s ann pays cat 5 as B with the coin of A via ann": "ann rejects it, because it " +
+			"already has A",
+		"at 5s ann pays ben 5 as A\nat 5s ann pays cat 5 as B with the coin of A via cat": "",
+		"at 5s ann pays ben 5 as A\nat 9s ann pays cat 5 as B with the coin of A via cat": "cat rejects it, " +
+			"because A",
 		"at 2s cut cat\nat 5s ann pays ben 5 as A\nat 9s ann pays cat 5 as B with the coin of A via cat\nat 9s heal": "",
 		"at 5s ann pays ben 5 as A\nat 5s ann pays cat 5 fee 1 as B with the coin of A":                              "",
 		"at 0s turn ann equivocating\nat 5s ann pays ben 5 as A\nat 5s ann pays cat 5 as B with the coin of A":       "",
@@ -287,7 +305,8 @@ func TestParseWarnsAboutLikelyMistakes(t *testing.T) {
 
 // A file that repeats a run keeps the original text, except for the end and the seed.
 func TestReplayFileKeepsOriginalText(t *testing.T) {
-	s := parse(t, "title \"x\" # a comment\nnodes ann ben\nuntil 60s\npurses 2\nseed 3\nat 9s ann pays ben 1 as ONE\n\nexpect ONE is confirmed\n")
+	s := parse(t,
+		"title \"x\" # a comment\nnodes ann ben\nuntil 60s\npurses 2\nseed 3\nat 9s ann pays ben 1 as ONE\n\nexpect ONE is confirmed\n")
 	e, err := s.Event("ann  pays ben 2 as OTHER with the coin of ONE via ben", nil)
 	if err != nil {
 		t.Fatal(err)

@@ -124,7 +124,8 @@ func (s *Strategy) add(cells []string) (problem string) {
 	if cells[0] == "lead" {
 		for i, honest := range cells[1:] {
 			if strings.TrimPrefix(honest, "x") != strconv.Itoa(i) { // R turns the title 0 into X0
-				return fmt.Sprintf("the title of column %d is %q, but must be %d: the columns are for 0, 1, 2 and more honest blocks", i+1, honest, i)
+				return fmt.Sprintf("the title of column %d is %q, but must be %d: the columns are for 0, 1, 2 and more honest blocks",
+					i+1, honest, i)
 			}
 		}
 		return ""
@@ -144,7 +145,8 @@ func (s *Strategy) add(cells []string) (problem string) {
 			cell = string(m)
 		}
 		if len(cell) == 2 || len(cell) > 3 || strings.Trim(cell, "aomw") != "" {
-			return fmt.Sprintf("unknown move %q in the column for %s: write adopt, override, match or wait, or one or three of their first letters", cell, honestBlocks(honest))
+			return fmt.Sprintf("unknown move %q in the column for %s: "+
+				"write adopt, override, match or wait, or one or three of their first letters", cell, honestBlocks(honest))
 		}
 		row.cells = append(row.cells, cell)
 	}
@@ -161,7 +163,8 @@ func (s *Strategy) fillEmptyCells(i int) (problem string) {
 			continue
 		}
 		if lead := max(row.lead, -honest); i == len(s.rows)-1 || lead < s.rows[i+1].lead {
-			return fmt.Sprintf("the cell in the column for %s is empty, but the miner needs it with a lead of %d: write adopt, override, match or wait", honestBlocks(honest), lead)
+			return fmt.Sprintf("the cell in the column for %s is empty, but the miner needs it with a lead of %d: "+
+				"write adopt, override, match or wait", honestBlocks(honest), lead)
 		}
 		row.cells[honest] = string(Adopt)
 	}
@@ -181,7 +184,8 @@ func (w *words) strategy() *Strategy {
 		return nil
 	}
 	if len(w.left) == 1 {
-		w.fail("%q is not a strategy: only the program cairn reads strategies from files, so write the rows here, as in `following %v`", w.left[0], SelfishMining())
+		w.fail("%q is not a strategy: only the program cairn reads strategies from files, so write the rows here, as in `following %v`",
+			w.left[0], SelfishMining())
 		return nil
 	}
 	s, err := ParseStrategy(strings.Join(w.left, " "))

@@ -73,18 +73,20 @@ func TestStrategyLooksUpMoveInNearestTableCell(t *testing.T) {
 
 func TestParseStrategyRejectsInvalidTables(t *testing.T) {
 	for text, want := range map[string]string{
-		"":                                      "no rows",
-		"# nothing":                             "no rows",
-		"0 wait\n\n1 publish":                   `line 3: unknown move "publish" in the column for 0 honest blocks: write adopt, override, match or wait`,
-		"0 wait\nwait":                          "line 2: a row must start with the miner's lead",
-		"0 wait\n0 match":                       "line 2: the row for a lead of 0",
-		"1":                                     "has no moves",
-		"lead 1 2\n0 w m":                       `the title of column 1 is "1", but must be 0`,
-		"0,w,,m\n1,w,w,o":                       "line 1: the cell in the column for 1 honest block is empty, but the miner needs it with a lead of 0",
-		"lead,0,1,2,3\n-2,,,wait,adopt\n0,wait": "line 2: the cell in the column for 1 honest block is empty, but the miner needs it with a lead of -1",
-		"0,w\n,m":                               `line 2: a row must start with the miner's lead`,
-		"0 wm":                                  `unknown move "wm"`,
-		"99999999999999999999":                  "a row must start with",
+		"":                    "no rows",
+		"# nothing":           "no rows",
+		"0 wait\n\n1 publish": `line 3: unknown move "publish" in the column for 0 honest blocks: write adopt, override, match or wait`,
+		"0 wait\nwait":        "line 2: a row must start with the miner's lead",
+		"0 wait\n0 match":     "line 2: the row for a lead of 0",
+		"1":                   "has no moves",
+		"lead 1 2\n0 w m":     `the title of column 1 is "1", but must be 0`,
+		"0,w,,m\n1,w,w,o": "line 1: the cell in the column for 1 honest block is empty, " +
+			"but the miner needs it with a lead of 0",
+		"lead,0,1,2,3\n-2,,,wait,adopt\n0,wait": "line 2: the cell in the column for 1 honest block is empty, " +
+			"but the miner needs it with a lead of -1",
+		"0,w\n,m":              `line 2: a row must start with the miner's lead`,
+		"0 wm":                 `unknown move "wm"`,
+		"99999999999999999999": "a row must start with",
 	} {
 		_, err := ParseStrategy(text)
 		if at := new(Error); !errors.As(err, &at) || !strings.Contains(err.Error(), want) {

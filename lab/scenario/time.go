@@ -66,7 +66,8 @@ func (c *Expectation) Quantifier() Quantifier {
 		return LastMoment
 	case form == Occurrence:
 		return Sometime
-	case c.Span == Throughout && forms[c.Kind].usual == Throughout: // no node is banned from the start, so `always` only selects the whole run
+	// no node is banned from the start, so `always` only selects the whole run
+	case c.Span == Throughout && forms[c.Kind].usual == Throughout:
 		return Sometime
 	case c.Span == Throughout || c.Span == After:
 		return EveryMoment
@@ -89,15 +90,18 @@ func (c *checker) wording(claim *Expectation) {
 	case claim.Kind == EachSideGrow && (throughout || claim.Span == AtEnd):
 		c.warn(line, "only a cut has sides, and one block on each is enough: write `expect during the cut: %s`", what)
 	case claim.Kind == AllAgree && claim.Span == By && c.cutBefore(claim.Within):
-		c.warn(line, "one common block from before the cut is enough for `%s`: write `expect at the end: %s`, or `after` with a time after the heal", when, what)
+		c.warn(line, "one common block from before the cut is enough for `%s`: write `expect at the end: "+
+			"%s`, or `after` with a time after the heal", when, what)
 	case claim.Span == Throughout && claim.Quantifier() == Sometime:
 		c.warn(line, "this cannot be true throughout the run, so once is enough: write `expect %s`", what)
 	case claim.Span == Throughout && form == Proportion:
 		c.warn(line, "a share is measured once, over the whole run: write `expect at the end: %s`", what)
 	case claim.Span == AtEnd && (form == Absence || form == Occurrence):
-		c.warn(line, "`at the end` counts all that has happened until then: write `expect %s` or, for only the last part of the run, `expect after %v: %s`", what, c.s.Until/2, what)
+		c.warn(line, "`at the end` counts all that has happened until then: "+
+			"write `expect %s` or, for only the last part of the run, `expect after %v: %s`", what, c.s.Until/2, what)
 	case throughout && form == State && known && paid >= claim.Within:
-		c.warn(line, "`%s` means at every moment from %v on, but the payment is only made at %v: write `expect at the end: %s`, or `after` with a later time", when, claim.Within, paid, what)
+		c.warn(line, "`%s` means at every moment from %v on, but the payment is only made at %v: write `expect at the end: "+
+			"%s`, or `after` with a later time", when, claim.Within, paid, what)
 	}
 }
 

@@ -31,7 +31,8 @@ func (p *parser) validators(w *words) {
 		}
 		return
 	}
-	if s.Validators = w.nodes(s.Names()); len(s.Validators) > chain.MaxValidators {
+	s.Validators = w.nodes(s.Names())
+	if len(s.Validators) > chain.MaxValidators {
 		w.fail("%d validators are too many: a scenario can have up to %d", len(s.Validators), chain.MaxValidators)
 	}
 }
@@ -41,7 +42,8 @@ func (p *parser) checkpoints(w *words) {
 	c.Depth = int(w.number("a depth", "", 1, 1000))
 	w.expect("deep every")
 	const minEpoch = time.Duration(chain.MinEpoch) * time.Millisecond
-	if c.Epoch = w.duration(p.s.Interval); w.err == nil && (c.Epoch < minEpoch || c.Epoch > maxInterval) {
+	c.Epoch = w.duration(p.s.Interval)
+	if w.err == nil && (c.Epoch < minEpoch || c.Epoch > maxInterval) {
 		w.fail("an epoch must last from %v to %.0fh, not %v", minEpoch, maxInterval.Hours(), c.Epoch)
 	}
 }

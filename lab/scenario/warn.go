@@ -141,9 +141,11 @@ func (c *checker) pays(e Event) {
 	}
 	switch relayed := time.Second + 10*c.s.Links.Delay; {
 	case rival.Payment.Via == pay.Via:
-		c.warn(e, "%s rejects it, because it already has %s, which spends the same coin: submit it to another node with `via`", via, pay.CoinOf)
+		c.warn(e, "%s rejects it, because it already has %s, which spends the same coin: submit it to another node with `via`",
+			via, pay.CoinOf)
 	case !c.faults && e.At > rival.At+relayed:
-		c.warn(e, "%s rejects it, because %s, which spends the same coin, has reached it by then: make both payments at the same time, or cut the network first", via, pay.CoinOf)
+		c.warn(e, "%s rejects it, because %s, which spends the same coin, has reached it by then: "+
+			"make both payments at the same time, or cut the network first", via, pay.CoinOf)
 	}
 }
 
@@ -154,7 +156,8 @@ func (c *checker) turns(e Event) {
 		c.warn(e, "%s is already honest at %v", c.s.Nodes[n].Name, e.At)
 	}
 	if e.Behaviour == DoubleSpending && e.Deep == 0 && c.s.Confirmed != ShopWaits {
-		c.warn(e, "%s attacks a seller who waits for depth %d, whatever `confirmed` says: write `double-spending %d deep`", c.s.Nodes[n].Name, ShopWaits, c.s.Confirmed)
+		c.warn(e, "%s attacks a seller who waits for depth %d, whatever `confirmed` says: write `double-spending %d deep`",
+			c.s.Nodes[n].Name, ShopWaits, c.s.Confirmed)
 	}
 	c.turned[n] = e.Behaviour
 }
@@ -213,5 +216,6 @@ func (c *checker) bridges(e Event) {
 	if len(join) == 1 {
 		verb = "joins"
 	}
-	c.warn(e, "%s still %s %s and %s: a node that is not in the cut keeps all its links", strings.Join(join, " and "), verb, c.s.Nodes[e.Groups[0][0]].Name, c.s.Nodes[e.Groups[1][0]].Name)
+	c.warn(e, "%s still %s %s and %s: a node that is not in the cut keeps all its links",
+		strings.Join(join, " and "), verb, c.s.Nodes[e.Groups[0][0]].Name, c.s.Nodes[e.Groups[1][0]].Name)
 }

@@ -156,14 +156,15 @@ func invent(cfg CheckConfig, r *rand.Rand, lossy bool) string {
 			lines = append(lines, fmt.Sprintf("at %v %s", at, event))
 		}
 	}
-	for _, event := range i.calm() {
+	for _, event := range i.endAllFaults() {
 		lines = append(lines, fmt.Sprintf("at %v %s", faults, event))
 	}
 	end := faults + calmFor
 	if lossy {
 		lines, end = append(lines, fmt.Sprintf("at %v lose %d%%", faults, mostLoss-r.IntN(26))), faults+lossyFor
 	}
-	if lines = append(lines, fmt.Sprintf("until %v", end)); i.traitors == 0 {
+	lines = append(lines, fmt.Sprintf("until %v", end))
+	if i.traitors == 0 {
 		lines = append(lines, "expect all agree")
 	}
 	return strings.Join(lines, "\n") + "\n"
@@ -196,9 +197,9 @@ func (i *generator) event() string {
 	case kind < 68:
 		return i.cutOrHeal()
 	case kind < 80:
-		return i.toggle(a, i.down, "start", []string{"kill", "kill", "stop"}[i.r.IntN(3)])
+		return i.toggleFault(a, i.down, "start", []string{"kill", "kill", "stop"}[i.r.IntN(3)])
 	case kind < 86:
-		return i.toggle(a, i.still, "resume", "pause")
+		return i.toggleFault(a, i.still, "resume", "pause")
 	case kind < 88 && !i.down[a] && !i.still[a]:
 		return "wipe " + name(a)
 	case kind < 91:
@@ -229,7 +230,8 @@ func (i *generator) pay(a, b int) string {
 }
 
 func (i *generator) cutOrHeal() string {
-	if i.cut = !i.cut; !i.cut {
+	i.cut = !i.cut
+	if !i.cut {
 		return "heal"
 	}
 	var sides [2][]string
@@ -243,18 +245,19 @@ func (i *generator) cutOrHeal() string {
 	return "cut " + strings.Join(sides[0], " ") + " | " + strings.Join(sides[1], " ")
 }
 
-func (i *generator) toggle(n int, wrong map[int]bool, right, fault string) string {
+func (i *generator) toggleFault(n int, wrong map[int]bool, right, fault string) string {
 	if i.down[n] != i.still[n] && !wrong[n] {
 		return "" // a node must not be both stopped and paused
 	}
-	if wrong[n] = !wrong[n]; wrong[n] {
+	wrong[n] = !wrong[n]
+	if wrong[n] {
 		return fault + " " + name(n)
 	}
 	return right + " " + name(n)
 }
 
-// i.calm() returns the events that end all active faults.
-func (i *generator) calm() []string {
+// endAllFaults returns the events that end all active faults.
+func (i *generator) endAllFaults() []string {
 	events := []string{"heal"}
 	for n := range i.nodes {
 		if i.down[n] {
@@ -281,26 +284,28 @@ func (p *play) audit() (violations []string) {
 			continue
 		}
 		tips[h.disk.tip] = true
-		if err := p.replay(h.disk.tip); err != nil {
+		if err := p.revalidateChain(h.disk.tip); err != nil {
 			violations = append(violations, fmt.Sprintf("%s follows a chain that cannot be: %v", h.Name, err))
 		}
 	}
-	best := p.heaviest()
+	best := p.heaviestTip()
 	lossy := slices.ContainsFunc(p.n.edges, func(l *link) bool { return l.ways[0].lose > 0 }) // if so, a node may lag behind for a while
 	for i, h := range p.n.hosts {
-		violations = append(violations, p.wavered(i)...)
-		if h.up && !lossy && best.has(h.final()) && h.disk.tip.height()+2 < best.height() && p.weights.of(h.disk.tip).Cmp(p.weights.of(best)) < 0 {
-			violations = append(violations, fmt.Sprintf("%s stands at height %d, and %d is known", h.Name, h.disk.tip.height(), best.height()))
+		violations = append(violations, p.reorgsWithoutMoreWork(i)...)
+		if h.up && !lossy && best.has(h.final()) && h.disk.tip.height()+2 < best.height() &&
+			p.weights.of(h.disk.tip).Cmp(p.weights.of(best)) < 0 {
+			violations = append(violations,
+				fmt.Sprintf("%s stands at height %d, and %d is known", h.Name, h.disk.tip.height(), best.height()))
 		}
-		violations = append(violations, p.lost(h)...)
+		violations = append(violations, p.lostPayments(h)...)
 	}
 	return violations
 }
 
-// p.wavered(host) returns a violation for each reorganisation of a host to a branch that does not have more work. It
+// reorgsWithoutMoreWork returns a violation for each reorganisation of a host to a branch that does not have more work. It
 // ignores the last reorganisation before a crash, because the crash may have interrupted it, and those that lead
 // to a final block.
-func (p *play) wavered(host int) (violations []string) {
+func (p *play) reorgsWithoutMoreWork(host int) (violations []string) {
 	var from, to *block
 	undone := false
 	for i, l := range p.rec.lines[host] {
@@ -311,7 +316,7 @@ func (p *play) wavered(host int) (violations []string) {
 			violations = append(violations, fmt.Sprintf("%s left block %s at height %d for %s at height %d, which has no more work",
 				p.n.hosts[host].Name, from.id.Short(), from.height(), to.id.Short(), to.height()))
 		}
-		from, undone = to, len(l.Undo) > 0 && !p.forced(p.rec.lines[host][i:])
+		from, undone = to, len(l.Undo) > 0 && !p.reorgForcedByFinality(p.rec.lines[host][i:])
 		switch {
 		case l.Kind == history.Start:
 			to = p.n.world.blocks[*l.Tip]
@@ -324,8 +329,8 @@ func (p *play) wavered(host int) (violations []string) {
 	return violations
 }
 
-// heaviest returns the tip with the most work among the tips of all running hosts.
-func (p *play) heaviest() *block {
+// heaviestTip returns the tip with the most work among the tips of all running hosts.
+func (p *play) heaviestTip() *block {
 	best := p.n.world.genesis
 	for _, h := range p.n.hosts {
 		if h.up && p.weights.of(h.disk.tip).Cmp(p.weights.of(best)) > 0 {
@@ -335,7 +340,7 @@ func (p *play) heaviest() *block {
 	return best
 }
 
-func (p *play) replay(tip *block) error {
+func (p *play) revalidateChain(tip *block) error {
 	l := newLedger(p.params)
 	for height := uint64(1); height <= tip.height(); height++ {
 		b := tip.at(height)
@@ -346,9 +351,9 @@ func (p *play) replay(tip *block) error {
 	return nil
 }
 
-// p.lost(h) returns a violation for each payment that a host acknowledged and then lost. A payment is lost if it is
+// lostPayments returns a violation for each payment that a host acknowledged and then lost. A payment is lost if it is
 // neither confirmed nor in the host's mempool, although it was not replaced and is still valid on the host's chain.
-func (p *play) lost(h *host) (violations []string) {
+func (p *play) lostPayments(h *host) (violations []string) {
 	if !h.up {
 		return nil
 	}
@@ -358,7 +363,8 @@ func (p *play) lost(h *host) (violations []string) {
 		if pool.Has(id) || h.node.Awaits(id) || p.confirmed(h.disk.tip, id) || p.ruledOut(h.disk.tip, tx) {
 			continue
 		}
-		if p.dismissed(h.id, id) || slices.ContainsFunc(tx.Inputs, func(in chain.Input) bool { _, spent := pool.Spender(in.Prev); return spent }) {
+		if p.leftMempoolForGood(h.id, id) ||
+			slices.ContainsFunc(tx.Inputs, func(in chain.Input) bool { _, spent := pool.Spender(in.Prev); return spent }) {
 			continue
 		}
 		violations = append(violations, fmt.Sprintf("%s acknowledged payment %s and lost it", h.Name, id.Short()))
@@ -366,9 +372,9 @@ func (p *play) lost(h *host) (violations []string) {
 	return violations
 }
 
-// p.dismissed(host, payment) reports whether a payment left a node's mempool for good, according to the node's
+// leftMempoolForGood reports whether a payment left a node's mempool for good, according to the node's
 // history. The mempool itself forgets this when the node restarts.
-func (p *play) dismissed(host int32, payment chain.Hash) bool {
+func (p *play) leftMempoolForGood(host int32, payment chain.Hash) bool {
 	for _, l := range slices.Backward(p.rec.lines[host]) {
 		if l.Kind == history.Pool && *l.ID == payment {
 			return !slices.Contains([]mempool.Reason{mempool.Added, mempool.Returned, mempool.Confirmed}, mempool.Reason(l.Why))

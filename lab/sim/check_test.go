@@ -22,7 +22,8 @@ func TestInvariantsHoldOnRandomNetworksWithFaults(t *testing.T) {
 		all.Add(r.Coverage)
 	}
 	t.Logf("%+v", all)
-	if !testing.Short() && slices.Contains([]int{all.Reorgs3, all.Reorgs10, all.Orphans, all.BothSides, all.TornReorgs, all.Evictions, all.Replaced}, 0) {
+	if !testing.Short() &&
+		slices.Contains([]int{all.Reorgs3, all.Reorgs10, all.Orphans, all.BothSides, all.TornReorgs, all.Evictions, all.Replaced}, 0) {
 		t.Errorf("the faults did too little: %+v", all)
 	}
 }

@@ -23,7 +23,8 @@ func (i *generator) committee(most int, r *rand.Rand) []string {
 	for t := range i.traitors {
 		lines = append(lines, fmt.Sprintf("at 0s turn %s %s", name(t), scenario.DoubleVoting), "at 0s power "+name(t)+" 0")
 	}
-	if i.cut = i.traitors > 0 && i.nodes-i.traitors > 1; i.cut { // random cuts rarely give the traitors two useful sides
+	i.cut = i.traitors > 0 && i.nodes-i.traitors > 1
+	if i.cut { // random cuts rarely give the traitors two useful sides
 		var sides [2]string
 		for h := i.traitors; h < i.nodes; h++ {
 			sides[h%2] += " " + name(h)
@@ -41,17 +42,19 @@ func (h *host) final() *block {
 	return h.n.world.blocks[h.gadget.Final().Block]
 }
 
-// traitor reports whether a node was ever Byzantine.
-func (p *play) traitor(node string) bool {
-	return slices.ContainsFunc(p.s.Events, func(e scenario.Event) bool { return e.Action == scenario.Turn && p.s.Nodes[e.Nodes[0]].Name == node })
+// wasByzantine reports whether a node was ever Byzantine.
+func (p *play) wasByzantine(node string) bool {
+	return slices.ContainsFunc(p.s.Events, func(e scenario.Event) bool {
+		return e.Action == scenario.Turn && p.s.Nodes[e.Nodes[0]].Name == node
+	})
 }
 
-// conflict reports whether conflicting blocks are final on honest hosts.
-func (p *play) conflict() bool {
+// finalBlocksConflict reports whether conflicting blocks are final on honest hosts.
+func (p *play) finalBlocksConflict() bool {
 	top := p.n.world.genesis
 	for _, h := range p.n.hosts {
 		switch final := h.final(); {
-		case p.traitor(h.Name):
+		case p.wasByzantine(h.Name):
 		case final.has(top):
 			top = final
 		case !top.has(final):
@@ -64,9 +67,9 @@ func (p *play) conflict() bool {
 // auditFinality checks the evidence of each host from its bytes alone, and that finality has resumed after the faults.
 // The judge checks that conflicts need enough traitors.
 func (p *play) auditFinality() (violations []string) {
-	conflict := p.conflict()
+	conflict := p.finalBlocksConflict()
 	for _, h := range p.n.hosts {
-		if !h.up || h.gadget == nil || p.traitor(h.Name) {
+		if !h.up || h.gadget == nil || p.wasByzantine(h.Name) {
 			continue
 		}
 		found, err := new(h.gadget.Evidence()).Verify()
@@ -74,23 +77,25 @@ func (p *play) auditFinality() (violations []string) {
 			violations = append(violations, fmt.Sprintf("evidence: that of %s is invalid: %v", h.Name, err))
 		}
 		for _, c := range found.Convicted {
-			if !p.traitor(c.Validator) {
+			if !p.wasByzantine(c.Validator) {
 				violations = append(violations, fmt.Sprintf("evidence: that of %s convicts %s, which is honest", h.Name, c.Validator))
 			}
 		}
 		switch {
 		case conflict && 3*len(found.Convicted) < len(p.s.Validators):
-			violations = append(violations, fmt.Sprintf("evidence: after a conflict, that of %s convicts only %d validators", h.Name, len(found.Convicted)))
-		case int64(h.final().entry.Header.Time) < p.n.now.Seconds()-int64(calmFor.Seconds()) && !p.excused():
-			violations = append(violations, fmt.Sprintf("finality: it stands at height %d on %s: %s", h.final().height(), h.Name, h.finality().Stall))
+			violations = append(violations,
+				fmt.Sprintf("evidence: after a conflict, that of %s convicts only %d validators", h.Name, len(found.Convicted)))
+		case int64(h.final().entry.Header.Time) < p.n.now.Seconds()-int64(calmFor.Seconds()) && !p.finalityMayStall():
+			violations = append(violations,
+				fmt.Sprintf("finality: it stands at height %d on %s: %s", h.final().height(), h.Name, h.finality().Stall))
 		}
 	}
 	return violations
 }
 
-// excused reports whether finality may stall for good: a node is still Byzantine, a node has seen a conflict, or wipes
+// finalityMayStall reports whether finality may stall for good: a node is still Byzantine, a node has seen a conflict, or wipes
 // have destroyed every copy of a final block.
-func (p *play) excused() bool {
+func (p *play) finalityMayStall() bool {
 	return slices.ContainsFunc(p.n.hosts, func(h *host) bool {
 		if !h.up {
 			return false
@@ -106,7 +111,7 @@ func (p *play) excused() bool {
 
 // coverFinality counts the rare events of finality.
 func (p *play) coverFinality(c *Coverage) {
-	if p.conflict() {
+	if p.finalBlocksConflict() {
 		c.Conflicts++
 	}
 	convicted := map[string]bool{}
@@ -115,7 +120,7 @@ func (p *play) coverFinality(c *Coverage) {
 			if l.Kind == history.Convicted {
 				convicted[l.Who] = true
 			}
-			if p.forced(lines[i:]) {
+			if p.reorgForcedByFinality(lines[i:]) {
 				c.FinalReorgs++
 			}
 		}
@@ -123,9 +128,9 @@ func (p *play) coverFinality(c *Coverage) {
 	c.Convicted = len(convicted)
 }
 
-// forced reports whether the first of a host's records is a reorganisation that left a branch without a final block.
+// reorgForcedByFinality reports whether the first of a host's records is a reorganisation that left a branch without a final block.
 // The record of that block follows in the same millisecond.
-func (p *play) forced(lines []history.Entry) bool {
+func (p *play) reorgForcedByFinality(lines []history.Entry) bool {
 	move := lines[0]
 	for i := 1; len(move.Undo) > 0 && i < len(lines) && lines[i].Time == move.Time; i++ {
 		if lines[i].Kind == history.Final && !p.n.world.blocks[move.Undo[0]].has(p.n.world.blocks[*lines[i].ID]) {

@@ -27,15 +27,16 @@ func newExperiment(seed uint64, shape scenario.Shape, like *chain.Params, nodes 
 
 func experimentRules(like *chain.Params) (*chain.Params, error) {
 	p := chain.DevLike("experiment", chain.NewGenesis(born, usualBits, "", nil))
-	if p.OnDemand = like == nil; !p.OnDemand {
+	p.OnDemand = like == nil
+	if !p.OnDemand {
 		p.Spacing, p.HalfLife, p.Ahead = like.Spacing, like.HalfLife, like.Ahead
 	}
 	p.Proof = func(chain.Header) bool { return true }
 	return chain.NewParams(p)
 }
 
-// n.found() returns the number of blocks that were found so far, without the genesis block.
-func (n *Network) found() int { return len(n.world.blocks) - 1 }
+// blocksFound returns the number of blocks that were found so far, without the genesis block.
+func (n *Network) blocksFound() int { return len(n.world.blocks) - 1 }
 
 // Fits returns an error if a scenario is too long to be simulated.
 func Fits(s *scenario.Scenario) error {

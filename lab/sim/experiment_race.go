@@ -48,9 +48,9 @@ const RaceBatch = 250
 // Batches returns the number of batches into which the races are divided.
 func (c *RaceConfig) Batches() int { return (c.Races + RaceBatch - 1) / RaceBatch }
 
-// timed reports whether the times of blocks matter. Every race then needs a new network, so that it starts at the same
+// needsNewNetworks reports whether the times of blocks matter. Every race then needs a new network, so that it starts at the same
 // difficulty and without blocks in transit.
-func (c *RaceConfig) timed() bool { return c.Like != nil || c.Delay > 0 }
+func (c *RaceConfig) needsNewNetworks() bool { return c.Like != nil || c.Delay > 0 }
 
 // RaceResult counts the races, and those that the attacker won.
 type RaceResult struct {
@@ -82,7 +82,7 @@ func Race(c RaceConfig, batch int) (result RaceResult, err error) {
 		if c.Next != nil && !c.Next() {
 			break
 		}
-		if r == nil || c.timed() {
+		if r == nil || c.needsNewNetworks() {
 			if r, err = newRace(c, seeds.Uint64()); err != nil {
 				return result, err
 			}
@@ -121,7 +121,7 @@ func newRace(c RaceConfig, seed uint64) (*race, error) {
 	if err != nil {
 		return nil, err
 	}
-	r := &race{RaceConfig: c, n: n, attacker: n.hosts[0], honest: n.hosts[1:], hopeless: c.hopeless()}
+	r := &race{RaceConfig: c, n: n, attacker: n.hosts[0], honest: n.hosts[1:], hopeless: c.giveUpDeficit()}
 	r.attacker.backdates = c.Like != nil
 	err = n.Run(n.Now() + 1000) // the nodes connect before the links get their delay
 	for _, l := range n.edges {
@@ -132,11 +132,11 @@ func newRace(c RaceConfig, seed uint64) (*race, error) {
 	return r, err
 }
 
-// hopeless returns the number of blocks behind the public branch at which the attacker gives up. If it continued from
+// giveUpDeficit returns the number of blocks behind the public branch at which the attacker gives up. If it continued from
 // there, it would win less than 0.01 of all c.Races races on average. So giving up hardly changes the result, even if
 // a sweep repeats the races a hundred times. The probability of catching up by one block is the attacker's power
 // divided by the honest power.
-func (c *RaceConfig) hopeless() int64 {
+func (c *RaceConfig) giveUpDeficit() int64 {
 	behind := int64(0)
 	for odds := int64(one); odds*int64(c.Races)*100 >= one; behind++ {
 		odds = odds * c.Attacker / (Whole - c.Attacker)
@@ -153,14 +153,14 @@ const pause = 10
 // same network, run then waits until all nodes have the same tip.
 func (r *race) run() (undone bool, err error) {
 	from := r.attacker.disk.tip
-	r.part()
+	r.disconnectAttacker()
 	for range r.headStart() {
 		if err := r.find(r.attacker); err != nil {
 			return false, err
 		}
 	}
 	for {
-		if err := r.next(); err != nil {
+		if err := r.mineNextBlock(); err != nil {
 			return false, err
 		}
 		public := r.honest[0].disk.tip
@@ -168,16 +168,16 @@ func (r *race) run() (undone bool, err error) {
 		lead := r.lead()
 		switch deep := public.height()-from.height() >= uint64(r.Depth); {
 		case lead <= -r.hopeless:
-			return false, r.meet()
+			return false, r.reconnectAttacker()
 		case deep && lead >= 0:
 			secret := r.attacker.disk.tip
 			if err := r.publish(); err != nil {
 				return false, err
 			}
 			if r.honest[0].disk.tip == secret {
-				return true, r.meet()
+				return true, r.reconnectAttacker()
 			}
-			r.part()
+			r.disconnectAttacker()
 		}
 	}
 }
@@ -203,10 +203,10 @@ func (r *race) lead() int64 {
 	return lead.Div(lead, usual).Int64() // Div rounds down, even if lead is negative
 }
 
-// r.next() simulates the search for the next block, which either the attacker or an honest node finds. The
+// mineNextBlock simulates the search for the next block, which either the attacker or an honest node finds. The
 // probability of each side is proportional to its power and, if the difficulty adjusts, inversely proportional to the
 // difficulty of its next block.
-func (r *race) next() error {
+func (r *race) mineNextBlock() error {
 	side := r.honest[r.n.mining.IntN(len(r.honest))]
 	if r.Delay > 0 {
 		if err := r.n.Run(r.n.Now() + chain.Time(exponential(r.n.mining, int64(RaceInterval)))); err != nil {
@@ -235,18 +235,18 @@ func (r *race) next() error {
 
 // find makes a host find a block, and gives the connected hosts time to receive it.
 func (r *race) find(h *host) error {
-	had := r.n.found()
-	h.find()
+	had := r.n.blocksFound()
+	h.mineBlock()
 	if err := r.n.Run(r.n.Now() + pause); err != nil {
 		return err
 	}
-	if r.n.found() != had+1 {
+	if r.n.blocksFound() != had+1 {
 		return fmt.Errorf("%s found no block at height %d", h.Name, h.disk.tip.height()+1)
 	}
 	return nil
 }
 
-func (r *race) part() {
+func (r *race) disconnectAttacker() {
 	for _, l := range r.attacker.links {
 		r.n.disconnect(l)
 	}
@@ -263,9 +263,9 @@ func (r *race) publish() error {
 
 var errApart = errors.New("the nodes of a race do not agree after it")
 
-// r.meet() connects the attacker to the other nodes, and waits until all of them have the same tip.
-func (r *race) meet() error {
-	if r.timed() {
+// reconnectAttacker connects the attacker to the other nodes, and waits until all of them have the same tip.
+func (r *race) reconnectAttacker() error {
+	if r.needsNewNetworks() {
 		return nil // the nodes need not agree, because the next race uses a new network
 	}
 	const longest chain.Time = 120_000

@@ -37,7 +37,13 @@ const (
 // alternately.
 func Selfish(c SelfishConfig) (SelfishResult, error) {
 	own := chain.Address{1}
-	n, err := newExperiment(c.Seed, scenario.Full, nil, []Host{{Name: "attacker", Pay: own, Purse: &byzantine.Purse{}}, {Name: "near1"}, {Name: "near2"}, {Name: "far1"}, {Name: "far2"}})
+	n, err := newExperiment(c.Seed, scenario.Full, nil, []Host{
+		{Name: "attacker", Pay: own, Purse: &byzantine.Purse{}},
+		{Name: "near1"},
+		{Name: "near2"},
+		{Name: "far1"},
+		{Name: "far2"},
+	})
 	if err != nil {
 		return SelfishResult{}, err
 	}
@@ -61,10 +67,11 @@ func Selfish(c SelfishConfig) (SelfishResult, error) {
 	// As in the model, a block reaches all nodes before the next one is found, so that blocks become stale only
 	// because of withholding.
 	wait := func() chain.Time { return known + chain.Time(exponential(n.mining, 1000)) }
-	if err := n.find(c.Blocks, wait, next, c.Found); err != nil {
+	if err := n.mineBlocks(c.Blocks, wait, next, c.Found); err != nil {
 		return SelfishResult{}, err
 	}
-	turn(scenario.Conduct{Behaviour: scenario.Honest}) // makes the attacker publish the blocks that it still withholds, so that they are counted
+	// makes the attacker publish the blocks that it still withholds, so that they are counted
+	turn(scenario.Conduct{Behaviour: scenario.Honest})
 	return n.countOwn(n.hosts[3], own)
 }
 

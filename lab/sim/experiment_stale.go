@@ -42,30 +42,30 @@ func Stale(c StaleConfig) (StaleResult, error) {
 		l.from(0).delay = c.Delay
 	}
 	wait := func() chain.Time { return chain.Time(exponential(n.mining, int64(c.Interval))) }
-	if err := n.find(c.Blocks, wait, n.draw, c.Found); err != nil {
+	if err := n.mineBlocks(c.Blocks, wait, n.drawMiner, c.Found); err != nil {
 		return StaleResult{}, err
 	}
 	return n.countStale(n.hosts[0])
 }
 
-// find simulates the given number of blocks. For each block, wait() returns the time until it is found, and next()
+// mineBlocks simulates the given number of blocks. For each block, wait() returns the time until it is found, and next()
 // returns the host that finds it. If the function found is not nil, find calls it after each block, and stops early
 // if it returns false.
-func (n *Network) find(blocks int, wait func() chain.Time, next func() *host, found func() bool) error {
+func (n *Network) mineBlocks(blocks int, wait func() chain.Time, next func() *host, found func() bool) error {
 	at := n.Now() + 1000 // give the nodes time to connect
 	for i := range blocks {
 		at += wait()
 		if err := n.Run(at); err != nil {
 			return err
 		}
-		next().find()
+		next().mineBlock()
 		if found != nil && !found() {
 			blocks = i + 1
 			break
 		}
 	}
-	if n.found() != blocks {
-		return fmt.Errorf("%d blocks were found, not %d", n.found(), blocks)
+	if n.blocksFound() != blocks {
+		return fmt.Errorf("%d blocks were found, not %d", n.blocksFound(), blocks)
 	}
 	return nil
 }
@@ -78,7 +78,7 @@ func (n *Network) countStale(h *host) (StaleResult, error) {
 		return StaleResult{}, err
 	}
 	best := h.disk.tip
-	r := StaleResult{Blocks: n.found(), Heights: int(best.height())}
+	r := StaleResult{Blocks: n.blocksFound(), Heights: int(best.height())}
 	r.Stale = r.Blocks - r.Heights
 	at := make([]int, r.Heights+1)
 	for _, b := range n.world.blocks { // the random order of the map does not affect the result, because the loop only counts blocks

@@ -60,9 +60,11 @@ func TestExperimentDoubleSpendRateMatchesTheory(t *testing.T) {
 			want := converge.OfTrials(chance(q, p.depth), count)
 			got := float64(races(t, c)) / float64(count)
 			if !want.Within(got) {
-				t.Errorf("q %v, depth %d, a tie wins %v: %v of the payments undone, want %.5f ± %.5f", q, p.depth, tieWins, got, want.Mean, 4*want.Deviation)
+				t.Errorf("q %v, depth %d, a tie wins %v: %v of the payments undone, want %.5f ± %.5f",
+					q, p.depth, tieWins, got, want.Mean, 4*want.Deviation)
 			}
-			t.Logf("q %v, depth %d, a tie wins %v: %.5f, theory %.5f, %+.1f deviations", q, p.depth, tieWins, got, want.Mean, (got-want.Mean)/want.Deviation)
+			t.Logf("q %v, depth %d, a tie wins %v: %.5f, theory %.5f, %+.1f deviations",
+				q, p.depth, tieWins, got, want.Mean, (got-want.Mean)/want.Deviation)
 		}
 	}
 }
@@ -78,7 +80,8 @@ func TestExperimentGainFromFalseTimestampsMatchesTheory(t *testing.T) {
 	}
 	for _, like := range []*chain.Params{chain.Dev(), chain.Main()} {
 		for _, depth := range []int{3, 12} {
-			got := float64(races(t, RaceConfig{Attacker: 400_000, Depth: depth, TieWins: true, Races: count, Seed: 9, Like: like})) / float64(count)
+			got := float64(races(t,
+				RaceConfig{Attacker: 400_000, Depth: depth, TieWins: true, Races: count, Seed: 9, Like: like})) / float64(count)
 			rule := converge.Difficulty{Spacing: float64(like.Spacing), HalfLife: float64(like.HalfLife)}
 			want := converge.OfTrials(converge.ReversalByFalseTimes(0.4, depth, rule), count)
 			if !want.Within(got) {
@@ -108,7 +111,8 @@ func TestExperimentRetargetingDoesNotRewardWithholding(t *testing.T) {
 		if !want.Within(revenue) {
 			t.Errorf("alpha %v: revenue %v, want %.5f ± %.5f", float64(attacker)/Whole, revenue, want.Mean, 4*want.Deviation)
 		}
-		t.Logf("alpha %v: revenue %.5f, theory with fixed difficulty %.5f, %+.1f deviations", float64(attacker)/Whole, revenue, want.Mean, (revenue-want.Mean)/want.Deviation)
+		t.Logf("alpha %v: revenue %.5f, theory with fixed difficulty %.5f, %+.1f deviations",
+			float64(attacker)/Whole, revenue, want.Mean, (revenue-want.Mean)/want.Deviation)
 	}
 }
 
@@ -118,7 +122,17 @@ func TestExperimentStaleBlockRateMatchesTheory(t *testing.T) {
 		miners int
 		delay  chain.Time // with 10 s between blocks
 		blocks int
-	}{{30, 500, 2000}, {10, 2000, 2000}, {1000, 500, 2000}, {100, 100, 10_000}, {100, 1000, 10_000}, {100, 5000, 10_000}, {100, 10_000, 10_000}, {10, 1000, 50_000}, {3, 1000, 50_000}}) {
+	}{
+		{30, 500, 2000},
+		{10, 2000, 2000},
+		{1000, 500, 2000},
+		{100, 100, 10_000},
+		{100, 1000, 10_000},
+		{100, 5000, 10_000},
+		{100, 10_000, 10_000},
+		{10, 1000, 50_000},
+		{3, 1000, 50_000},
+	}) {
 		got, err := Stale(StaleConfig{Miners: p.miners, Interval: 10_000, Delay: p.delay, Blocks: p.blocks, Seed: 3})
 		if err != nil {
 			t.Fatal(err)
@@ -127,13 +141,17 @@ func TestExperimentStaleBlockRateMatchesTheory(t *testing.T) {
 		wantStale := converge.StaleFraction(float64(p.delay), 10_000, p.miners, p.blocks)
 		wantForks := converge.ForkProbability(float64(p.delay), 10_000, p.miners, p.blocks)
 		if !wantStale.Within(stale) {
-			t.Errorf("%d miners, delay %d ms: %v of the blocks stale, want %.5f ± %.5f", p.miners, p.delay, stale, wantStale.Mean, 4*wantStale.Deviation)
+			t.Errorf("%d miners, delay %d ms: %v of the blocks stale, want %.5f ± %.5f",
+				p.miners, p.delay, stale, wantStale.Mean, 4*wantStale.Deviation)
 		}
 		if !wantForks.Within(forks) {
-			t.Errorf("%d miners, delay %d ms: %v of the heights forked, want %.5f ± %.5f", p.miners, p.delay, forks, wantForks.Mean, 4*wantForks.Deviation)
+			t.Errorf("%d miners, delay %d ms: %v of the heights forked, want %.5f ± %.5f",
+				p.miners, p.delay, forks, wantForks.Mean, 4*wantForks.Deviation)
 		}
-		t.Logf("%d miners, delay %d ms: stale %.5f, theory %.5f, %+.1f deviations; forked %.5f, theory %.5f, %+.1f deviations", p.miners, p.delay,
-			stale, wantStale.Mean, (stale-wantStale.Mean)/wantStale.Deviation, forks, wantForks.Mean, (forks-wantForks.Mean)/wantForks.Deviation)
+		t.Logf("%d miners, delay %d ms: stale %.5f, theory %.5f, %+.1f deviations; forked %.5f, theory %.5f, %+.1f deviations",
+			p.miners, p.delay,
+			stale, wantStale.Mean, (stale-wantStale.Mean)/wantStale.Deviation, forks, wantForks.Mean,
+			(forks-wantForks.Mean)/wantForks.Deviation)
 	}
 }
 
@@ -163,7 +181,8 @@ func TestExperimentSelfishMiningRevenueMatchesTheory(t *testing.T) {
 			t.Errorf("alpha %v, gamma %v: %v of the blocks stale, want %.5f ± %.5f", a, g, stale, wantStale.Mean, 4*wantStale.Deviation)
 		}
 		t.Logf("alpha %v, gamma %v: revenue %.5f, theory %.5f, %+.1f deviations; stale %.5f, theory %.5f, %+.1f deviations", a, g,
-			revenue, wantRevenue.Mean, (revenue-wantRevenue.Mean)/wantRevenue.Deviation, stale, wantStale.Mean, (stale-wantStale.Mean)/wantStale.Deviation)
+			revenue, wantRevenue.Mean, (revenue-wantRevenue.Mean)/wantRevenue.Deviation, stale, wantStale.Mean,
+			(stale-wantStale.Mean)/wantStale.Deviation)
 	}
 }
 

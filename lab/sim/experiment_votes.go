@@ -46,7 +46,8 @@ func Battle(ended func() error, generals, traitors int, treachery bool, seed uin
 // he is loyal, and otherwise the last.
 func battleScenario(generals, traitors int, treachery bool) string {
 	loyal := generals - traitors
-	text := fmt.Sprintf("nodes %d\nvalidators all\nblocks every 1s\nlinks 20ms\npower%s%s\n", generals, strings.Repeat(" 1", loyal), strings.Repeat(" 0", traitors))
+	text := fmt.Sprintf("nodes %d\nvalidators all\nblocks every 1s\nlinks 20ms\npower%s%s\n",
+		generals, strings.Repeat(" 1", loyal), strings.Repeat(" 0", traitors))
 	if generals > 20 { // every vote crosses every link
 		text += "topology random 3\n"
 	}

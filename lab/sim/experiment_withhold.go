@@ -23,12 +23,12 @@ func Withhold(c WithholdConfig) (SelfishResult, error) {
 		return SelfishResult{}, err
 	}
 	r.attacker.backdates, r.attacker.Pay = false, chain.Address{1}
-	for goOn := true; goOn && r.n.found() < c.Blocks; {
-		had := r.n.found()
+	for goOn := true; goOn && r.n.blocksFound() < c.Blocks; {
+		had := r.n.blocksFound()
 		if err := r.withhold(); err != nil {
 			return SelfishResult{}, err
 		}
-		for ; c.Found != nil && had < r.n.found(); had++ {
+		for ; c.Found != nil && had < r.n.blocksFound(); had++ {
 			goOn = c.Found() && goOn
 		}
 	}
@@ -38,24 +38,24 @@ func Withhold(c WithholdConfig) (SelfishResult, error) {
 // withhold simulates one secret branch, from its start until the miner publishes it or gives up.
 func (r *race) withhold() error {
 	from := r.attacker.disk.tip
-	r.part()
+	r.disconnectAttacker()
 	for {
-		if err := r.next(); err != nil {
+		if err := r.mineNextBlock(); err != nil {
 			return err
 		}
 		own, public := r.attacker.disk.tip, r.honest[0].disk.tip
 		switch {
 		case own == from, own.height()+2 <= public.height():
 			return r.publish()
-		case public != from && r.lastMoment(own.entry.State, public.entry.State):
+		case public != from && r.mustPublishNow(own.entry.State, public.entry.State):
 			return r.publish()
 		}
 	}
 }
 
-// lastMoment reports whether honest nodes would switch to the secret branch now, but would no longer do so after
+// mustPublishNow reports whether honest nodes would switch to the secret branch now, but would no longer do so after
 // finding another block.
-func (r *race) lastMoment(own, public chain.State) bool {
+func (r *race) mustPublishNow(own, public chain.State) bool {
 	next := chain.NextBits(r.n.cfg.Params, public)
 	return own.Beats(public) && !own.Beats(chain.State{Work: public.Work.Plus(next.Work()), Bits: next})
 }

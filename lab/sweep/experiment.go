@@ -178,7 +178,10 @@ var Stale = Experiment{
 		{"blocks", 10_000, "the number of blocks to find"},
 	},
 	open: func(r *reader) Trial {
-		c := sim.StaleConfig{Miners: r.count("miners", 2, 10_000), Blocks: r.count("blocks", 1, maxBlocks), Interval: r.time("interval", 100*time.Millisecond), Delay: r.time("delay", 0)}
+		c := sim.StaleConfig{
+			Miners: r.count("miners", 2, 10_000), Blocks: r.count("blocks", 1, maxBlocks),
+			Interval: r.time("interval", 100*time.Millisecond), Delay: r.time("delay", 0),
+		}
 		if c.Delay > 10*c.Interval {
 			r.fail("delay", "more than ten times the interval: almost all blocks would be stale")
 		}
@@ -207,8 +210,14 @@ func staleResult(c sim.StaleConfig, got Counts) Result {
 		Text: fmt.Sprintf("%s, of which %d stale; %s, of which %d with a fork",
 			plural(got.Blocks, "block", "blocks"), got.Stale, plural(got.Heights, "height", "heights"), got.Forked),
 		Measured: []Measured{
-			{Name: "stale_fraction", What: "stale blocks", Value: ratio(got.Stale, got.Blocks), Theory: converge.StaleFraction(delay, interval, c.Miners, got.Blocks)},
-			{Name: "fork_probability", What: "heights with a fork", Value: ratio(got.Forked, got.Heights), Theory: converge.ForkProbability(delay, interval, c.Miners, got.Blocks)},
+			{
+				Name: "stale_fraction", What: "stale blocks", Value: ratio(got.Stale, got.Blocks),
+				Theory: converge.StaleFraction(delay, interval, c.Miners, got.Blocks),
+			},
+			{
+				Name: "fork_probability", What: "heights with a fork", Value: ratio(got.Forked, got.Heights),
+				Theory: converge.ForkProbability(delay, interval, c.Miners, got.Blocks),
+			},
 		},
 	}
 	bias := delay / interval / float64(c.Miners) // estimate of the theory's relative error

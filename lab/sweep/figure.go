@@ -38,7 +38,10 @@ var colours = []string{"#0072b2", "#d55e00", "#009e73", "#cc79a7", "#e69f00", "#
 
 // markers are the outlines of a circle, a square, a triangle and a diamond around the current point of an SVG path.
 // They distinguish lines whose points coincide, and lines that are printed in grey.
-var markers = []string{"m-3.5 0a3.5 3.5 0 0 0 7 0a3.5 3.5 0 0 0-7 0", "m-3-3h6v6h-6z", "m0-5l4.3 7.5h-8.6z", "m0-4.5l4.5 4.5l-4.5 4.5l-4.5-4.5z"}
+var markers = []string{
+	"m-3.5 0a3.5 3.5 0 0 0 7 0a3.5 3.5 0 0 0-7 0", "m-3-3h6v6h-6z", "m0-5l4.3 7.5h-8.6z",
+	"m0-4.5l4.5 4.5l-4.5 4.5l-4.5-4.5z",
+}
 
 // axisLabels describes the settings whose names are only symbols.
 var axisLabels = map[string]string{"alpha": "alpha, the selfish miner's share of the hash rate"}
@@ -241,10 +244,12 @@ func (f *Figure) SVG() string {
 	put(`<rect width="100%%" height="100%%" fill="#fff"/>`)
 	for _, t := range f.y.ticks {
 		put(`<path d="M%d %.1fH%d" stroke="%s"/><text x="%d" y="%.1f" text-anchor="end">%s</text>`,
-			left, y(t.at), width-right, map[bool]string{true: "#666", false: "#ddd"}[t.at == 0], left-8, y(t.at)+4, html.EscapeString(t.text))
+			left, y(t.at), width-right, map[bool]string{true: "#666", false: "#ddd"}[t.at == 0], left-8, y(t.at)+
+				4, html.EscapeString(t.text))
 	}
 	for _, t := range f.x.ticks {
-		put(`<path d="M%.1f %.1fv5" stroke="#666"/><text x="%.1f" y="%.1f" text-anchor="middle">%s</text>`, x(t.at), lower, x(t.at), lower+20, html.EscapeString(t.text))
+		put(`<path d="M%.1f %.1fv5" stroke="#666"/><text x="%.1f" y="%.1f" text-anchor="middle">%s</text>`,
+			x(t.at), lower, x(t.at), lower+20, html.EscapeString(t.text))
 	}
 	put(`<path d="M%d %.1fV%.1fH%d" fill="none" stroke="#666"/>`, left, upper, lower, width-right)
 	put(`<text x="%d" y="%.1f" text-anchor="middle">%s</text>`, (left+width-right)/2, lower+44, html.EscapeString(f.x.label))
@@ -254,7 +259,10 @@ func (f *Figure) SVG() string {
 		l.draw(put, x, y, lower)
 		if rows > 0 {
 			at, row := float64(left+i%f.keys*(width-left-right)/f.keys), float64(top/2+i/f.keys*legend)
-			key := line{colour: l.colour, marker: l.marker, source: l.source, joined: l.joined, dots: []dot{{at, row, row, row}, {at + 24, row, row, row}}}
+			key := line{
+				colour: l.colour, marker: l.marker, source: l.source, joined: l.joined,
+				dots: []dot{{at, row, row, row}, {at + 24, row, row, row}},
+			}
 			if !l.joined {
 				key.dots = []dot{{at + 12, row, row - 6, row + 6}}
 			}
@@ -284,6 +292,7 @@ func (l *line) draw(put func(string, ...any), x, y func(float64) float64, lower 
 	}
 	if l.joined {
 		dashes := map[string]string{"": "none", "theory": "6 4"}[l.source]
-		put(`<path d="%s" fill="none" stroke="%s" stroke-width="1.5" stroke-dasharray="%s"/>`, path.String(), l.colour, cmp.Or(dashes, "2 3"))
+		put(`<path d="%s" fill="none" stroke="%s" stroke-width="1.5" stroke-dasharray="%s"/>`,
+			path.String(), l.colour, cmp.Or(dashes, "2 3"))
 	}
 }

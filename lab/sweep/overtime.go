@@ -78,7 +78,8 @@ func minersDuring(r *judge.Report, t *judge.Trace, blocks []judge.TracedBlock, f
 	for i, n := range r.Scores {
 		if hasColumns(r, i) && mines(t, r.Scores, i) {
 			name, computed := minerSeries+"."+n.Name, r.Hashes(i, t.Zero+from.Milliseconds(), t.Zero+to.Milliseconds())
-			list = append(list, number{name + revenueColumn, inCRN(earned[i])}, number{name + ".hashes", decimal(math.Round(unit * float64(computed)))})
+			list = append(list, number{name + revenueColumn, inCRN(earned[i])},
+				number{name + ".hashes", decimal(math.Round(unit * float64(computed)))})
 		}
 	}
 	return list

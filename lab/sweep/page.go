@@ -36,7 +36,8 @@ type Section struct {
 const Mark = "<!doctype html><!-- cairn sim sweep -->"
 
 const style = `body{font:16px/1.5 sans-serif;max-width:60em;margin:2em auto;padding:0 1em;color:#222;background:#fff}
-table{border-collapse:collapse;display:block;overflow-x:auto;white-space:nowrap;font-variant-numeric:tabular-nums}td,th{padding:.2em 1em .2em 0;text-align:left;border-bottom:1px solid #ddd}
+table{border-collapse:collapse;display:block;overflow-x:auto;white-space:nowrap;font-variant-numeric:tabular-nums}
+td,th{padding:.2em 1em .2em 0;text-align:left;border-bottom:1px solid #ddd}
 pre{background:#f4f4f4;padding:1em;overflow-x:auto}svg{width:100%;height:auto}`
 
 // HTML returns the report as a single HTML file that includes the figures.
@@ -127,7 +128,10 @@ func (t *Table) verdictSection(points []PointSummary, name string) Section {
 func (t *Table) section(points []PointSummary, name string) Section {
 	const none = "–"
 	sources := t.sources(name)
-	s := Section{Label: t.label(name), Rows: [][]string{slices.Concat(t.Names, []string{"runs", "mean", "95 % interval", "5 %", "median", "95 %"}, sources)}}
+	s := Section{
+		Label: t.label(name),
+		Rows:  [][]string{slices.Concat(t.Names, []string{"runs", "mean", "95 % interval", "5 %", "median", "95 %"}, sources)},
+	}
 	note := func(text string) {
 		if !slices.Contains(s.Notes, text) {
 			s.Notes = append(s.Notes, text)
@@ -145,7 +149,8 @@ func (t *Table) section(points []PointSummary, name string) Section {
 		} else if n.Runs > 1 {
 			note("An interval is missing if all runs had the same value. Other values may be rare, not impossible.")
 		}
-		row := append(slices.Clone(p.Values), strconv.Itoa(n.Runs), format(n.Mean), interval, format(n.Quantiles[0]), format(n.Quantiles[2]), format(n.Quantiles[4]))
+		row := append(slices.Clone(p.Values), strconv.Itoa(n.Runs), format(n.Mean), interval, format(n.Quantiles[0]),
+			format(n.Quantiles[2]), format(n.Quantiles[4]))
 		for _, source := range sources {
 			if predicted, applies := p.Numbers[name+"."+source]; applies {
 				row = append(row, format(predicted.Mean))
@@ -160,7 +165,8 @@ func (t *Table) section(points []PointSummary, name string) Section {
 		note("The column " + publishedSuffix[1:] + " is the mean if the blocks that are still withheld at the end were published.")
 	}
 	if _, ofScenario := t.columns["verdict"]; ofScenario && t.version == firstVersion && slices.Contains(honestTotals, name) {
-		note("Version " + firstVersion + " included Byzantine nodes and the blocks that they withheld. Later versions count only honest nodes.")
+		note("Version " + firstVersion +
+			" included Byzantine nodes and the blocks that they withheld. Later versions count only honest nodes.")
 		if len(sources) > 0 {
 			note("Its theory assumes that all nodes have the same hash rate.")
 		}

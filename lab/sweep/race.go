@@ -21,7 +21,10 @@ var Race = Experiment{
 		difficulty,
 	},
 	open: func(r *reader) Trial {
-		c := sim.RaceConfig{Attacker: r.share("adversary", 1000, 490_000), Depth: r.count("depth", 1, 200), Races: r.count("races", 1, 10_000_000)}
+		c := sim.RaceConfig{
+			Attacker: r.share("adversary", 1000, 490_000), Depth: r.count("depth", 1, 200),
+			Races: r.count("races", 1, 10_000_000),
+		}
 		convention := r.word("convention", "tie-wins", "strictly-longer", "in-advance")
 		c.TieWins, c.InAdvance = convention != "strictly-longer", convention == "in-advance"
 		c.Like, c.Delay = r.network(), r.time("delay", 0)
@@ -60,9 +63,12 @@ func Races(c sim.RaceConfig) Trial {
 
 func raceResult(c sim.RaceConfig, got Counts) Result {
 	r := Result{
-		Text:     fmt.Sprintf("%s, the payment %d deep: undone after %d", plural(got.Races, "race", "races"), c.Depth, got.Wins),
-		Facts:    []Fact{{"wins", got.Wins}, {"races", got.Races}},
-		Measured: []Measured{{Name: "undone", What: "undone", Value: ratio(got.Wins, got.Races), Theory: converge.OfTrials(expectedWins(c), got.Races)}},
+		Text:  fmt.Sprintf("%s, the payment %d deep: undone after %d", plural(got.Races, "race", "races"), c.Depth, got.Wins),
+		Facts: []Fact{{"wins", got.Wins}, {"races", got.Races}},
+		Measured: []Measured{{
+			Name: "undone", What: "undone", Value: ratio(got.Wins, got.Races),
+			Theory: converge.OfTrials(expectedWins(c), got.Races),
+		}},
 	}
 	q, m := share(c.Attacker), &r.Measured[0]
 	if c.Like != nil {
@@ -90,7 +96,8 @@ func expectedWins(c sim.RaceConfig) float64 {
 	q := share(c.Attacker)
 	switch {
 	case c.Like != nil:
-		return converge.ReversalByFalseTimes(q, c.Depth, converge.Difficulty{Spacing: float64(c.Like.Spacing), HalfLife: float64(c.Like.HalfLife)})
+		return converge.ReversalByFalseTimes(q, c.Depth,
+			converge.Difficulty{Spacing: float64(c.Like.Spacing), HalfLife: float64(c.Like.HalfLife)})
 	case c.InAdvance:
 		return converge.ReversalInAdvance(q, c.Depth)
 	case c.TieWins:

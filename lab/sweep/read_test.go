@@ -73,7 +73,8 @@ func TestRestoreReadsTablesOfEarlierVersions(t *testing.T) {
 		for _, table := range []*Table{read(t, text), restore(t, c.sweep, text)} {
 			points := table.Summarise()
 			means := fmt.Sprintf("%.4g %.4g", points[0].Numbers[c.number].Mean, points[1].Numbers[c.number].Mean)
-			if !strings.HasPrefix(c.file, table.Version()+"/") || means != c.means || table.Figure(c.number, points) == nil || written(t, table) != text {
+			if !strings.HasPrefix(c.file, table.Version()+"/") || means != c.means || table.Figure(c.number, points) == nil ||
+				written(t, table) != text {
 				t.Errorf("%s: version %s, means %s\n%s", c.file, table.Version(), means, written(t, table))
 			}
 		}
@@ -117,7 +118,8 @@ func TestRestoreReadsTablesSavedByOtherPrograms(t *testing.T) {
 			t.Errorf("%s:\n%s\nis read as\n%s", name, changed, got)
 		}
 	}
-	if points := read(t, edit(text, `^(.*\n)(.*\n)((?s).*)`, "$1$3$2")).Summarise(); len(points) != 2 || points[0].Numbers["undone"].Runs != 2 {
+	if points := read(t, edit(text, `^(.*\n)(.*\n)((?s).*)`, "$1$3$2")).Summarise(); len(points) != 2 ||
+		points[0].Numbers["undone"].Runs != 2 {
 		t.Errorf("a point whose rows are apart: %+v", points)
 	}
 }
@@ -130,7 +132,8 @@ func TestRestoreKeepsUserColumns(t *testing.T) {
 	if err := table.Take(read(t, saved(t, "0.3.0/race.part-2-of-2.csv"))); err != nil {
 		t.Fatal(err)
 	}
-	want := "My title\n" + edit(saved(t, "0.3.0/race.csv"), `^(0.*0000(\d\d),.*)$`, "$1,laptop,$2,\"a,b\",$2", "^(adversary.*)$", "$1,machine,,note,note")
+	want := "My title\n" +
+		edit(saved(t, "0.3.0/race.csv"), `^(0.*0000(\d\d),.*)$`, "$1,laptop,$2,\"a,b\",$2", "^(adversary.*)$", "$1,machine,,note,note")
 	for range 2 {
 		if got := written(t, table); got != want {
 			t.Fatalf("got\n%swant\n%s", got, want)
@@ -182,7 +185,8 @@ func TestReadKeepsResultsIfExcelRoundedTheSeeds(t *testing.T) {
 		t.Errorf("got %s, want %s", got, want)
 	}
 	_, err := raceSweep(t).Restore(table)
-	if !errors.Is(err, ErrRoundedSeed) || !strings.HasPrefix(err.Error(), "line 2, column D (seed): ") || table.Write(&strings.Builder{}) == nil {
+	if !errors.Is(err, ErrRoundedSeed) || !strings.HasPrefix(err.Error(), "line 2, column D (seed): ") ||
+		table.Write(&strings.Builder{}) == nil {
 		t.Errorf("the table can be continued or written: %v", err)
 	}
 }

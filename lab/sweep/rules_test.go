@@ -36,7 +36,8 @@ func asertTheory(t *testing.T, halfLife, column string) float64 {
 }
 
 func TestSeriesFollowTheoryAfterHalfOfHashRateLeaves(t *testing.T) {
-	table, points := swept(t, "nodes 1\nblocks every 10s\nuntil 440 blocks\nat 20 blocks hashrate 50%\n", 20, "half-life=20 blocks,60 blocks")
+	table, points := swept(t, "nodes 1\nblocks every 10s\nuntil 440 blocks\nat 20 blocks hashrate 50%\n",
+		20, "half-life=20 blocks,60 blocks")
 	for _, p := range points {
 		missing := asertTheory(t, strings.Fields(p.Values[0])[0], "excess_blocks_x2")
 		if got := p.Numbers["blocks"]; !near(got, 440-missing) {
@@ -45,7 +46,8 @@ func TestSeriesFollowTheoryAfterHalfOfHashRateLeaves(t *testing.T) {
 		periods, predicted := table.periods(intervalSeries), 0.0
 		for _, during := range periods {
 			got, want := p.Numbers[during.column], p.Numbers[during.column+".theory"].Mean
-			if predicted += float64(during.to-during.from) / want; !near(got, want) {
+			predicted += float64(during.to-during.from) / want
+			if !near(got, want) {
 				t.Errorf("%s: %s is %+v, want %v", p.Values, during.column, got, want)
 			}
 		}

@@ -28,7 +28,10 @@ var Selfish = Experiment{
 }
 
 func openSelfish(r *reader) Trial {
-	c := sim.SelfishConfig{Attacker: r.share("alpha", 0, 490_000), Near: r.share("gamma", 0, sim.Whole), Blocks: r.count("blocks", 1, maxBlocks)}
+	c := sim.SelfishConfig{
+		Attacker: r.share("alpha", 0, 490_000), Near: r.share("gamma", 0, sim.Whole),
+		Blocks: r.count("blocks", 1, maxBlocks),
+	}
 	c.RandomTies, c.Strategy = r.word("ties", "first", "random") == "random", r.strategy("strategy")
 	like := r.network()
 	if like != nil {
@@ -58,7 +61,10 @@ func openSelfish(r *reader) Trial {
 			if like == nil {
 				got.SelfishResult, err = sim.Selfish(c)
 			} else {
-				got.SelfishResult, err = sim.Withhold(sim.WithholdConfig{Attacker: c.Attacker, Like: like, Blocks: c.Blocks, Seed: c.Seed, Found: c.Found})
+				got.SelfishResult, err = sim.Withhold(sim.WithholdConfig{
+					Attacker: c.Attacker, Like: like,
+					Blocks: c.Blocks, Seed: c.Seed, Found: c.Found,
+				})
 			}
 			return got, err
 		},
@@ -110,7 +116,8 @@ func selfishResult(c sim.SelfishConfig, strategy string, got Counts) Result {
 		miner = "the miner following " + strategy
 	}
 	return Result{
-		Text: fmt.Sprintf("with %.4g %% of the hash rate, %s found %d of %s on the best chain", 100*alpha, miner, got.Own, plural(got.Heights, "block", "blocks")),
+		Text: fmt.Sprintf("with %.4g %% of the hash rate, %s found %d of %s on the best chain",
+			100*alpha, miner, got.Own, plural(got.Heights, "block", "blocks")),
 		Measured: []Measured{
 			{Name: "revenue", What: "revenue", Value: revenue, Theory: income, NoTheory: own},
 			{Name: "gain", What: "gain over honest mining", Value: revenue - alpha, Theory: gain, Least: -1, NoTheory: own},

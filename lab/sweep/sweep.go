@@ -160,7 +160,8 @@ func parameters(text string) (e *Experiment, values map[string]string, err error
 	if !found {
 		return nil, nil, nil
 	}
-	if e = find(name); e == nil {
+	e = find(name)
+	if e == nil {
 		return nil, nil, fmt.Errorf("experiment %q: write race, stale or selfish", name)
 	}
 	allowed := []string{"experiment", "title"}
@@ -169,7 +170,8 @@ func parameters(text string) (e *Experiment, values map[string]string, err error
 	}
 	for i, name := range names {
 		if !slices.Contains(allowed, name) || slices.Contains(names[:i], name) {
-			return nil, nil, fmt.Errorf("unexpected statement %q: the experiment %s has one of each of %s", name, e.Name, strings.Join(allowed[2:], ", "))
+			return nil, nil, fmt.Errorf("unexpected statement %q: the experiment %s has one of each of %s",
+				name, e.Name, strings.Join(allowed[2:], ", "))
 		}
 	}
 	delete(values, "experiment")

@@ -79,7 +79,8 @@ func TestInvalidSettingsAreRejectedBeforeFirstRun(t *testing.T) {
 			t.Errorf("%s: %v, want %s", set, err, want)
 		}
 	}
-	if _, err := New("", "experiment race\ndifficulty dev", axes(t, "convention=in-advance"), 1, 1); err == nil || !strings.Contains(err.Error(), "needs a fixed difficulty") {
+	if _, err := New("", "experiment race\ndifficulty dev", axes(t, "convention=in-advance"), 1, 1); err == nil ||
+		!strings.Contains(err.Error(), "needs a fixed difficulty") {
 		t.Errorf("mining in advance with a difficulty that adjusts: %v", err)
 	}
 	for _, set := range []string{"links", "links=", "=5", "links=1s,,2s", "links=1s,1s", "seed=1,2", "at _ slow _=1s"} {
@@ -87,7 +88,8 @@ func TestInvalidSettingsAreRejectedBeforeFirstRun(t *testing.T) {
 			t.Errorf("%q: %+v", set, a)
 		}
 	}
-	if _, err := New("", small, axes(t, "blocks every=2s,4s", "blocks=every 6s,every 8s"), 1, 1); err == nil || !strings.Contains(err.Error(), `blocks: this is the same statement as in "blocks every"`) {
+	if _, err := New("", small, axes(t, "blocks every=2s,4s", "blocks=every 6s,every 8s"), 1, 1); err == nil ||
+		!strings.Contains(err.Error(), `blocks: this is the same statement as in "blocks every"`) {
 		t.Errorf("two settings for one statement: %v", err)
 	}
 	for _, last := range []uint64{maxRuns + 1, math.MaxUint64 - 1, math.MaxUint64} {
@@ -177,7 +179,8 @@ func TestMergedPartsEqualWholeSweep(t *testing.T) {
 			t.Errorf("after part %d, the table is complete: %v", part, done)
 		}
 	}
-	if !strings.Contains(whole, ",checks.expect something _ deep is undone,") || !strings.Contains(whole, ",cuts.1.sides.2.served,") || !strings.Contains(whole, ",nodes.dan.blocks,") {
+	if !strings.Contains(whole, ",checks.expect something _ deep is undone,") || !strings.Contains(whole, ",cuts.1.sides.2.served,") ||
+		!strings.Contains(whole, ",nodes.dan.blocks,") {
 		t.Error(whole)
 	}
 }
@@ -197,7 +200,8 @@ func TestMergeRejectsRunsOfDifferentSweep(t *testing.T) {
 	one := table("1", small, 2, "links=1ms")
 	for name, other := range map[string]*Table{
 		"other settings": table("1", small, 2, "links=2ms"), "other seeds": table("1", small, 3, "links=1ms"),
-		"other axis": table("1", small, 2, "until=30s"), "other text": table("1", small+"\n", 2, "links=1ms"), "other version": table("2", small, 2, "links=1ms"),
+		"other axis": table("1", small, 2, "until=30s"), "other text": table("1", small+"\n", 2, "links=1ms"),
+		"other version": table("2", small, 2, "links=1ms"),
 	} {
 		if err := one.Take(other); (err == nil) != (name == "other text") { // the end of the file does not matter
 			t.Errorf("%s: %v", name, err)
@@ -263,12 +267,14 @@ func TestReportPlotsEveryResultAndEscapesText(t *testing.T) {
 	points := table.Summarise()
 	f := table.Figure("undone", points)
 	svg := f.SVG()
-	if strings.Count(svg, `class="dot"`) != 4+2 || strings.Count(svg, "stroke-dasharray") != 2*4 || !strings.Contains(svg, ">adversary 0.1, theory<") {
+	if strings.Count(svg, `class="dot"`) != 4+2 || strings.Count(svg, "stroke-dasharray") != 2*4 ||
+		!strings.Contains(svg, ">adversary 0.1, theory<") {
 		t.Errorf("the figure has %d dots:\n%s", strings.Count(svg, `class="dot"`), svg)
 	}
 	p := s.Page()
 	p.Tables, p.Figures = table.Sections(points, []string{"undone"}), []*Figure{f}
-	if html := p.HTML(); !strings.HasPrefix(html, Mark) || strings.Contains(html, "<b>") || !strings.Contains(html, svg) || !strings.Contains(html, "<td>adversary") && !strings.Contains(html, "<th>adversary") {
+	if html := p.HTML(); !strings.HasPrefix(html, Mark) || strings.Contains(html, "<b>") || !strings.Contains(html, svg) ||
+		!strings.Contains(html, "<td>adversary") && !strings.Contains(html, "<th>adversary") {
 		t.Error(html)
 	}
 	if table.Figure("nothing", points) != nil {

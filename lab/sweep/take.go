@@ -123,7 +123,8 @@ func (r *Row) takeNotes(cells []string, to []int) {
 		if to[i] < 0 || cell == "" {
 			continue
 		}
-		if r.notes = padded(r.notes, to[i]+1); sheet.Missing(r.notes[to[i]]) {
+		r.notes = padded(r.notes, to[i]+1)
+		if sheet.Missing(r.notes[to[i]]) {
 			r.notes[to[i]] = cell
 		}
 	}

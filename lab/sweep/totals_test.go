@@ -80,7 +80,8 @@ func TestStaleTheoryIsMissingIfDelayIsTooLong(t *testing.T) {
 
 func TestApproximateTheoryHasItsOwnColumn(t *testing.T) {
 	table, _ := swept(t, "experiment stale\nminers 2\ninterval 1s\nblocks 50\n", 1)
-	if names := table.Numbers(); slices.Contains(names, "fork_probability.theory") || !slices.Contains(names, "fork_probability.approximation") {
+	if names := table.Numbers(); slices.Contains(names, "fork_probability.theory") ||
+		!slices.Contains(names, "fork_probability.approximation") {
 		t.Errorf("results: %q", names)
 	}
 }

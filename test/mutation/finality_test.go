@@ -27,7 +27,10 @@ var missingRules = []struct {
 	{"a new block is deep", "TestActVotes", edit{"finality/vote.go", " && l.Height+g.Depth <= on.Best().Height+1", ""}},
 	{"the leader votes second", "TestActLetsLeader", edit{"finality/vote.go", "g.Quorum() > 1", "false"}},
 	{"save the vote first", "TestActSaves", edit{"finality/vote.go", "err := g.saveVote(); err != nil", "err != nil"}},
-	{"save it before the archive", "TestActSurvives", edit{"finality/gadget.go", "err := g.saveVote(); err != nil", "err := error(nil); err != nil"}},
+	{
+		"save it before the archive", "TestActSurvives",
+		edit{"finality/gadget.go", "err := g.saveVote(); err != nil", "err := error(nil); err != nil"},
+	},
 	{"do not serve an unsaved vote", "TestActSurvives", edit{"finality/gadget.go", "if g.unsaved {", "if false {"}},
 	{"listen after losing votes", "TestOpenGuarded", edit{"finality/vote.go", " && !g.listens()", ""}},
 	{"listen for current rounds", "TestListenNeedsCurrent", edit{"finality/guard.go", " && (at == epoch || at+1 == epoch)", ""}},
@@ -36,7 +39,10 @@ var missingRules = []struct {
 	{"save the best link", "TestActKeeps", edit{"finality/store.go", "g.best.id[:]", "g.root.id[:]"}},
 	{"a proof has three links", "TestHearFinalises", edit{"finality/proof.go", "p != nil && c.notarised(p) &&", "p != nil &&"}},
 	{"their epochs are consecutive", "TestHearFinalises", edit{"finality/proof.go", " && p.Epoch+1 == t.Epoch", ""}},
-	{"two votes of one epoch convict", "TestVerifyRefuses|TestHearIsBounded", edit{"finality/link.go", "a.Epoch == b.Epoch && *a != *b || ", ""}},
+	{
+		"two votes of one epoch convict", "TestVerifyRefuses|TestHearIsBounded",
+		edit{"finality/link.go", "a.Epoch == b.Epoch && *a != *b || ", ""},
+	},
 	{"a vote for a shorter chain convicts", "TestConflict", edit{"finality/link.go", " || a.Length > b.Length", ""}},
 	{"validators keep an archive", "TestArchiveConvicts", edit{"finality/store.go", "g.convictions.compare(t, list)", ""}},
 	{"stop voting after a conflict", "TestConflict", edit{"finality/vote.go", " || g.Halted()", ""}},
@@ -55,7 +61,8 @@ func TestFinalityTestsDetectMissingRules(t *testing.T) {
 			if !*finalityFlag {
 				return
 			}
-			out, _ := exec.CommandContext(t.Context(), "go", "test", "-trimpath", "-vet=off", "-overlay", overlay, "-run", m.test, "cairn/"+path.Dir(m.file)).CombinedOutput()
+			out, _ := exec.CommandContext(t.Context(), "go", "test", "-trimpath", "-vet=off", "-overlay",
+				overlay, "-run", m.test, "cairn/"+path.Dir(m.file)).CombinedOutput()
 			if !strings.Contains(string(out), "--- FAIL: ") {
 				t.Errorf("%s does not fail:\n%s", m.test, out)
 			}

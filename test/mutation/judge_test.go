@@ -47,7 +47,8 @@ var faultyNodes = []faultyNode{
 		bug{"never leaves its branch", []edit{{
 			"node/forkchoice.go",
 			"\tslices.Reverse(p.undone)\n",
-			"\tslices.Reverse(p.undone)\n\tif len(p.undone) > 0 {\n\t\tn.candidates = slices.DeleteFunc(n.candidates, func(e *entry) bool { return e == target })\n\t\treturn p, false, nil\n\t}\n",
+			"\tslices.Reverse(p.undone)\n\tif len(p.undone) > 0 {\n\t\tn.candidates = slices.DeleteFunc(n.candidates, " +
+				"func(e *entry) bool { return e == target })\n\t\treturn p, false, nil\n\t}\n",
 		}}},
 		"rule: each node follows the heaviest", "partition", judgedByOriginal,
 	},

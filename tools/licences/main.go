@@ -76,7 +76,8 @@ func goParts(root string, targets []string) ([]part, error) {
 	dirs := map[string][]string{}
 	for _, target := range targets {
 		system, processor, _ := strings.Cut(target, "/")
-		list := exec.Command("go", "list", "-deps", "-f", "{{with .Module}}{{if not .Main}}{{.Path}}\t{{.Dir}}\t{{$.Dir}}{{end}}{{end}}", "./cmd/cairn")
+		list := exec.Command("go", "list", "-deps", "-f", "{{with .Module}}{{if not .Main}}{{.Path}}\t{{.Dir}}\t{{$.Dir}}{{end}}{{end}}",
+			"./cmd/cairn")
 		list.Dir, list.Env = root, append(os.Environ(), "CGO_ENABLED=0", "GOOS="+system, "GOARCH="+processor)
 		out, err := list.Output()
 		if err != nil {

@@ -33,8 +33,9 @@ func labJudgeCommand() *cobra.Command {
 			"recorded with `cairn node --record`. While a scenario is running, checks without a\n" +
 			"final result are open. Exit codes: 0 pass, 1 fail, 2 unknown or open, 64 no\n" +
 			"readable history.",
-		Example: "  cairn lab judge ~/.cairn/runs/partition-1\n  cairn lab judge ~/.cairn/lab --report lab.html", Args: cmdutil.ExactArgs("DIRECTORY or FILE"),
-		RunE: cmdutil.RunE(o.run),
+		Example: "  cairn lab judge ~/.cairn/runs/partition-1\n  cairn lab judge ~/.cairn/lab --report lab.html",
+		Args:    cmdutil.ExactArgs("DIRECTORY or FILE"),
+		RunE:    cmdutil.RunE(o.run),
 	}
 	cmd.Flags().StringVar(&o.report, "report", "", "write a report to `FILE.html`, which opens in a browser without a network")
 	return cmd
@@ -199,7 +200,8 @@ func writePartition(w io.Writer, p *judge.Partition) {
 	var t cmdutil.Table
 	t.Row("side", "payments served", "refused", "median answer", "slowest", "confirmed there", "undone later", "lost for good")
 	for _, s := range p.Sides {
-		t.Row(strings.Join(s.Nodes, " "), s.Served, s.Refused, fmt.Sprintf("%d ms", s.Median), fmt.Sprintf("%d ms", s.Slowest), s.Confirmed, s.EverUndone, s.Undone)
+		t.Row(strings.Join(s.Nodes, " "), s.Served, s.Refused, fmt.Sprintf("%d ms", s.Median),
+			fmt.Sprintf("%d ms", s.Slowest), s.Confirmed, s.EverUndone, s.Undone)
 	}
 	t.Print(w, "  ")
 	t = cmdutil.Table{{"side", "a shop waits for", "served in the cut", "kept waiting", "median wait", "longest", "undone later"}}
@@ -217,6 +219,7 @@ func writePartition(w io.Writer, p *judge.Partition) {
 		t.Print(w, "  ")
 	}
 	if p.Healed != nil {
-		fmt.Fprintf(w, "  all nodes agreed again %s after the heal; the deepest reorganisation undid %s\n", seconds(*p.Healed), cmdutil.Plural(p.Deepest, "block", "blocks"))
+		fmt.Fprintf(w, "  all nodes agreed again %s after the heal; the deepest reorganisation undid %s\n",
+			seconds(*p.Healed), cmdutil.Plural(p.Deepest, "block", "blocks"))
 	}
 }

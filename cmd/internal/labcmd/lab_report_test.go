@@ -11,7 +11,8 @@ import (
 
 func TestSimWritesReport(t *testing.T) {
 	t.Chdir(t.TempDir())
-	cmdtest.Run(t, "sim", "run", "partition", "--seeds", "7", "--report", "run.html").Expect(t, cmdutil.ExitOK, "verdict: pass", "payments undone")
+	cmdtest.Run(t, "sim", "run", "partition", "--seeds", "7", "--report", "run.html").Expect(t, cmdutil.ExitOK,
+		"verdict: pass", "payments undone")
 	for _, file := range []string{"run.html", "run.json", "run.csv"} {
 		text, err := os.ReadFile(file)
 		if err != nil || len(text) == 0 {

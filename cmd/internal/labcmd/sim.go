@@ -52,7 +52,8 @@ func simRunCommand() *cobra.Command {
 	cmd.Flags().StringVar(&o.seeds, "seeds", "1..10", "the `SEEDS`, such as 7 or 1..1000")
 	cmd.Flags().StringArrayVar(&o.set, "set", nil, "replace a statement of the scenario, such as `links=50ms`")
 	jobsFlag(cmd, &o.jobs, "the number of concurrent runs")
-	cmd.Flags().StringVar(&o.report, "report", "", "write a report to `FILE.html`, which opens in a browser without a network; requires a single seed")
+	cmd.Flags().StringVar(&o.report, "report", "",
+		"write a report to `FILE.html`, which opens in a browser without a network; requires a single seed")
 	return cmd
 }
 
@@ -64,10 +65,11 @@ func jobsFlag(cmd *cobra.Command, jobs *uint, what string) {
 // seedRange parses a single seed, such as 7, or a range of seeds, such as 1..100.
 func seedRange(s string) (from, to uint64, err error) {
 	first, last, isRange := strings.Cut(s, "..")
+	if !isRange {
+		last = first
+	}
 	if from, err = strconv.ParseUint(first, 10, 64); err == nil {
-		if to = from; isRange {
-			to, err = strconv.ParseUint(last, 10, 64)
-		}
+		to, err = strconv.ParseUint(last, 10, 64)
 	}
 	if err != nil || to < from {
 		return 0, 0, fmt.Errorf("--seeds %q: write one number, or a range such as 1..1000", s)
@@ -195,7 +197,9 @@ func (o *simRunOptions) runSeeds(env *cmdutil.Env, s *scenario.Scenario, from, t
 // eachSeed calls do for each seed, and returns the results in the order of the seeds. Up to jobs calls run
 // concurrently; 0 means one per core. do can report its progress through its last argument, as a number from 0 to
 // wholeRun. After an error or an interruption, eachSeed returns the results of the completed calls, and the error.
-func eachSeed[T any](env *cmdutil.Env, jobs uint, from, to uint64, do func(ctx context.Context, seed uint64, reached func(int)) (T, error)) ([]T, error) {
+func eachSeed[T any](env *cmdutil.Env, jobs uint, from, to uint64,
+	do func(ctx context.Context, seed uint64, reached func(int)) (T, error),
+) ([]T, error) {
 	collectLess()
 	cores := uint(runtime.GOMAXPROCS(0))
 	shows := showSimulations(env, to-from+1)
@@ -221,7 +225,8 @@ func eachSeed[T any](env *cmdutil.Env, jobs uint, from, to uint64, do func(ctx c
 	}
 	err := g.Wait()
 	if uint64(len(results)) < to-from+1 {
-		err = cmp.Or(err, env.Context().Err()) // if the user interrupts the command between two runs, no run returns an error, so use the error of the context
+		// if the user interrupts the command between two runs, no run returns an error, so use the error of the context
+		err = cmp.Or(err, env.Context().Err())
 	}
 	list := make([]T, 0, len(results))
 	for _, seed := range slices.Sorted(maps.Keys(results)) {
@@ -263,7 +268,8 @@ func writeRuns(w io.Writer, sum *simSummary) {
 	}
 	t.Print(w, "")
 	writeAllPayments(w, sum.Runs)
-	fmt.Fprintf(w, "%s: %d pass, %d fail, %d unknown\n", cmdutil.Plural(len(sum.Runs), "run", "runs"), sum.Counts[judge.Pass], sum.Counts[judge.Fail], sum.Counts[judge.Unknown])
+	fmt.Fprintf(w, "%s: %d pass, %d fail, %d unknown\n",
+		cmdutil.Plural(len(sum.Runs), "run", "runs"), sum.Counts[judge.Pass], sum.Counts[judge.Fail], sum.Counts[judge.Unknown])
 	if shown > 0 {
 		fmt.Fprintf(w, "for all checks of one run: `cairn sim run SCENARIO --seeds NUMBER`\n")
 	}
@@ -274,12 +280,14 @@ func writeAllPayments(w io.Writer, runs []simRun) {
 	var all judge.Payments
 	var idle []simRun
 	for _, r := range runs {
-		if all = all.Plus(r.Payments); len(r.Idle) > 0 {
+		all = all.Plus(r.Payments)
+		if len(r.Idle) > 0 {
 			idle = append(idle, r)
 		}
 	}
 	fmt.Fprintf(w, "payments in all runs: %v\n", all)
 	if len(idle) > 0 {
-		fmt.Fprintf(w, "events did nothing in %s; with seed %d, %v\n", cmdutil.Plural(len(idle), "run", "runs"), idle[0].Seed, idle[0].Idle[0])
+		fmt.Fprintf(w, "events did nothing in %s; with seed %d, %v\n",
+			cmdutil.Plural(len(idle), "run", "runs"), idle[0].Seed, idle[0].Idle[0])
 	}
 }

@@ -48,7 +48,8 @@ func simCheckCommand() *cobra.Command {
 func networkSizeFlags(cmd *cobra.Command, cfg *sim.CheckConfig) {
 	cmd.Flags().IntVar(&cfg.Nodes, "nodes", 20, "the maximum number of nodes in a network")
 	cmd.Flags().IntVar(&cfg.Blocks, "blocks", 200, "the number of blocks with faults")
-	cmd.Flags().IntVar(&cfg.Validators, "validators", 0, "the maximum number of validators in a network; in half of the networks, some are traitors")
+	cmd.Flags().IntVar(&cfg.Validators, "validators", 0,
+		"the maximum number of validators in a network; in half of the networks, some are traitors")
 }
 
 func checkNetworkSize(cfg sim.CheckConfig) error {
@@ -119,7 +120,8 @@ func writeChecks(w io.Writer, sum *checkSummary, validators bool) {
 		}
 	}
 	c := sum.Coverage
-	fmt.Fprintf(w, "%s, %s\n", cmdutil.Plural(sum.Seeds, "network", "networks"), cmdutil.Plural(len(sum.Violations), "violation", "violations"))
+	fmt.Fprintf(w, "%s, %s\n",
+		cmdutil.Plural(sum.Seeds, "network", "networks"), cmdutil.Plural(len(sum.Violations), "violation", "violations"))
 	var t cmdutil.Table
 	t.Row("reorganisations at least 3 deep", c.Reorgs3)
 	t.Row("                 at least 10 deep", c.Reorgs10)
@@ -249,7 +251,8 @@ func followHistory(env *cmdutil.Env, path string) error {
 		for _, d := range f.Differs {
 			fmt.Fprintln(w, d)
 		}
-		fmt.Fprintf(w, "%s, %s: %d differences from the real node\n", cmdutil.Plural(f.Blocks, "block", "blocks"), cmdutil.Plural(f.Moves, "move", "moves"), len(f.Differs))
+		fmt.Fprintf(w, "%s, %s: %d differences from the real node\n",
+			cmdutil.Plural(f.Blocks, "block", "blocks"), cmdutil.Plural(f.Moves, "move", "moves"), len(f.Differs))
 	})
 	if err == nil && len(f.Differs) > 0 {
 		return cmdutil.Exit(cmdutil.ExitFailure)

@@ -46,7 +46,8 @@ func simStaleCommand() *cobra.Command {
 			"the previous one; its height then has a fork. The difficulty is fixed. The measured\n" +
 			"values are compared with the theory for many miners, corrected for blocks of the\n" +
 			"same miner, which never compete.",
-		Example: "  cairn sim stale --interval 10m --delay 10s\n  cairn sim stale --miners 20 --interval 2s --delay 100ms --blocks 50000 --json",
+		Example: "  cairn sim stale --interval 10m --delay 10s\n" +
+			"  cairn sim stale --miners 20 --interval 2s --delay 100ms --blocks 50000 --json",
 	})
 }
 
@@ -140,14 +141,15 @@ func (o *experimentOptions) run(env *cmdutil.Env) error {
 // runTrial runs an experiment. If the experiment consists of several batches, they run on several cores. If the user
 // interrupts the command, runTrial returns the total of the completed steps, and an error.
 func runTrial(env *cmdutil.Env, jobs uint, t sweep.Trial, seed uint64) (all sweep.Counts, err error) {
-	batches, err := eachSeed(env, jobs, 0, uint64(t.Batches-1), func(_ context.Context, batch uint64, reached func(int)) (sweep.Counts, error) {
-		did, steps := 0, max(1, t.Steps/t.Batches)
-		return t.Run(seed, int(batch), func() bool {
-			did++
-			reached(min(wholeRun-1, wholeRun*did/steps))
-			return env.Context().Err() == nil
+	batches, err := eachSeed(env, jobs, 0, uint64(t.Batches-1),
+		func(_ context.Context, batch uint64, reached func(int)) (sweep.Counts, error) {
+			did, steps := 0, max(1, t.Steps/t.Batches)
+			return t.Run(seed, int(batch), func() bool {
+				did++
+				reached(min(wholeRun-1, wholeRun*did/steps))
+				return env.Context().Err() == nil
+			})
 		})
-	})
 	for _, b := range batches {
 		all.Add(b)
 	}

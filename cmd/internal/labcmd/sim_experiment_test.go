@@ -78,8 +78,10 @@ func TestSimSelfishReportsSelfishMiningRevenue(t *testing.T) {
 
 // With a variable difficulty, other formulas apply.
 func TestExperimentsAdaptTheoryToVariableDifficulty(t *testing.T) {
-	cmdtest.Run(t, "sim", "race", "--adversary", "0.4", "--depth", "3", "--races", "20", "--difficulty", "dev").Expect(t, cmdutil.ExitOK, "20 races", "theory")
-	cmdtest.Run(t, "sim", "selfish", "--alpha", "0.4", "--blocks", "200", "--difficulty", "main").Expect(t, cmdutil.ExitOK, "40 % of the hash rate", "revenue")
+	cmdtest.Run(t, "sim", "race", "--adversary", "0.4", "--depth", "3", "--races", "20", "--difficulty",
+		"dev").Expect(t, cmdutil.ExitOK, "20 races", "theory")
+	cmdtest.Run(t, "sim", "selfish", "--alpha", "0.4", "--blocks", "200", "--difficulty", "main").Expect(t,
+		cmdutil.ExitOK, "40 % of the hash rate", "revenue")
 	cmdtest.Run(t, "sim", "selfish", "--gamma", "0.3", "--difficulty", "dev").Expect(t, cmdutil.ExitUsage, "must be 0")
 	cmdtest.Run(t, "sim", "race", "--difficulty", "regtest").Expect(t, cmdutil.ExitUsage, "write fixed, main, test or dev")
 }
@@ -87,9 +89,12 @@ func TestExperimentsAdaptTheoryToVariableDifficulty(t *testing.T) {
 // The JSON contains the parameters, and the expected value of each result.
 func TestExperimentsPrintJSON(t *testing.T) {
 	for args, want := range map[string]string{
-		"race --adversary 10% --depth 2 --races 300 --seed 4":                 `{"adversary":0.1,"convention":"tie-wins","depth":2,"difficulty":"fixed","races":300}`,
-		"stale --miners 20 --interval 2s --delay 100ms --blocks 300 --seed 4": `{"blocks":300,"delay_ms":100,"interval_ms":2000,"miners":20}`,
-		"selfish --alpha 0.4 --blocks 300 --difficulty dev --seed 4":          `{"alpha":0.4,"blocks":300,"difficulty":"dev","gamma":0,"strategy":"selfish","ties":"first"}`,
+		"race --adversary 10% --depth 2 --races 300 --seed 4": `{"adversary":0.1,"convention":"tie-wins","depth":2,` +
+			`"difficulty":"fixed","races":300}`,
+		"stale --miners 20 --interval 2s --delay 100ms --blocks 300 --seed 4": `{"blocks":300,` +
+			`"delay_ms":100,"interval_ms":2000,"miners":20}`,
+		"selfish --alpha 0.4 --blocks 300 --difficulty dev --seed 4": `{"alpha":0.4,"blocks":300,` +
+			`"difficulty":"dev","gamma":0,"strategy":"selfish","ties":"first"}`,
 	} {
 		got := cmdtest.Decode[map[string]any](t, cmdtest.Run(t, append([]string{"sim", "--json"}, strings.Fields(args)...)...))
 		if parameters, _ := json.Marshal(got["parameters"]); string(parameters) != want {
@@ -141,7 +146,8 @@ func TestInterruptedExperimentsReportPartialResults(t *testing.T) {
 		user := &impatient{Context: ctx, end: end}
 		user.patience.Store(100)
 		got := cmdtest.RunContext(t, user, append([]string{"sim"}, c.args...)...)
-		if got.Code == cmdutil.ExitOK || !strings.Contains(got.Out, c.says) || !strings.Contains(got.Out, "theory") || !strings.Contains(got.Err, context.Canceled.Error()) {
+		if got.Code == cmdutil.ExitOK || !strings.Contains(got.Out, c.says) || !strings.Contains(got.Out, "theory") ||
+			!strings.Contains(got.Err, context.Canceled.Error()) {
 			t.Errorf("cairn sim %v: exit code %d: %s%s", c.args, got.Code, got.Out, got.Err)
 		}
 	}
@@ -170,14 +176,16 @@ func TestSimRaceShowsNoTheoryForDelay(t *testing.T) {
 // If 0.02 wins are expected, one win is more than four standard deviations away, but happens in 2 % of the trials.
 func TestExpectedRangeAllowsOneRareEvent(t *testing.T) {
 	rare := converge.OfTrials(2e-5, 1000)
-	if one, five := expected(sweep.Measured{Value: 0.001, Theory: rare}, 1000), expected(sweep.Measured{Value: 0.005, Theory: rare}, 1000); !one.Within || five.Within {
+	if one, five := expected(sweep.Measured{Value: 0.001, Theory: rare}, 1000),
+		expected(sweep.Measured{Value: 0.005, Theory: rare}, 1000); !one.Within || five.Within {
 		t.Errorf("one win: %+v, five wins: %+v", one, five)
 	}
 }
 
 // With 30 % of the hash rate, an attacker undoes depth 1 in 60 % of the races without mining in advance, and in 77 % with it.
 func TestSimRaceAttackerGainsFromMiningInAdvance(t *testing.T) {
-	got := cmdtest.Decode[experimentJSON](t, cmdtest.Run(t, "sim", "race", "--depth", "1", "--races", "500", "--convention", "in-advance", "--json"))
+	got := cmdtest.Decode[experimentJSON](t,
+		cmdtest.Run(t, "sim", "race", "--depth", "1", "--races", "500", "--convention", "in-advance", "--json"))
 	if !converge.OfTrials(converge.ReversalInAdvance(0.3, 1), got.Races).Within(got.Undone) {
 		t.Errorf("%+v", got)
 	}

@@ -32,7 +32,8 @@ func TestSimSelfishFollowsStrategyFile(t *testing.T) {
 	}
 	cmdtest.Run(t, append(args, "b.strategy")...).Expect(t, cmdutil.ExitOK, "the miner following b.strategy")
 	cmdtest.Run(t, append(args, "c.strategy")...).Expect(t, cmdutil.ExitUsage, "--strategy c.strategy")
-	cmdtest.Run(t, "sim", "selfish", "--strategy", "b.strategy", "--difficulty", "dev").Expect(t, cmdutil.ExitUsage, "needs a fixed difficulty")
+	cmdtest.Run(t, "sim", "selfish", "--strategy", "b.strategy", "--difficulty", "dev").Expect(t, cmdutil.ExitUsage,
+		"needs a fixed difficulty")
 }
 
 func TestSweepLabelsFilesByName(t *testing.T) {
@@ -42,16 +43,21 @@ func TestSweepLabelsFilesByName(t *testing.T) {
 	cmdtest.WriteFile(t, "short.scenario", "experiment selfish\nblocks 50\nstrategy b.strategy\n")
 	for _, c := range []struct{ scenario, set, show, label, contents string }{
 		{"short.scenario", "strategy=a.strategy,b.strategy", "revenue", "b.strategy", "1 override"},
-		{"my.scenario", "at 0s turn eve=following a.strategy,following b.strategy", "nodes.eve.revenue_crn", "following b.strategy", "1 override"},
+		{
+			"my.scenario", "at 0s turn eve=following a.strategy,following b.strategy", "nodes.eve.revenue_crn",
+			"following b.strategy", "1 override",
+		},
 		{"my.scenario", "at 0s turn eve=selfish", "interval_s", "selfish", "turn eve selfish"},
 		{"my.scenario", "topology=ring,path.edgelist", "stale_fraction", "path.edgelist", "1 2 {}"},
 	} {
 		if err := os.RemoveAll("t.csv"); err != nil {
 			t.Fatal(err)
 		}
-		r := cmdtest.Run(t, "sim", "sweep", c.scenario, "--set", c.set, "--seeds", "1..2", "--show", c.show, "--csv", "t.csv", "--report", "r.html")
+		r := cmdtest.Run(t, "sim", "sweep", c.scenario, "--set", c.set, "--seeds", "1..2", "--show", c.show,
+			"--csv", "t.csv", "--report", "r.html")
 		r.Expect(t, cmdutil.ExitOK, "  "+c.label+" ")
-		if table, page := readAll(t, "t.csv"), readAll(t, "r.html"); !strings.Contains(table, "\n"+c.label+",") || !strings.Contains(page, c.contents) {
+		if table, page := readAll(t, "t.csv"), readAll(t, "r.html"); !strings.Contains(table, "\n"+c.label+",") ||
+			!strings.Contains(page, c.contents) {
 			t.Errorf("%s:\n%s\n%s", c.set, table, page)
 		}
 	}
@@ -70,7 +76,8 @@ func TestSweepLabelsFilesByName(t *testing.T) {
 func TestLabRunRefusesFullBlocks(t *testing.T) {
 	t.Chdir(t.TempDir())
 	cmdtest.WriteFile(t, "full.scenario", "nodes 2\nuntil 10s\nblock-size 20kB full\n")
-	if r := cmdtest.Run(t, "lab", "run", "full.scenario", "--dir", "lab"); r.Code == cmdutil.ExitOK || !strings.Contains(r.Err, "only simulated nodes fill their blocks") {
+	if r := cmdtest.Run(t, "lab", "run", "full.scenario", "--dir", "lab"); r.Code == cmdutil.ExitOK ||
+		!strings.Contains(r.Err, "only simulated nodes fill their blocks") {
 		t.Errorf("%+v", r)
 	}
 }

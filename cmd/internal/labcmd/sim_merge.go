@@ -37,7 +37,8 @@ func parsePart(text string, env func(string) string) (p part, err error) {
 		}
 	}
 	if number == "i" {
-		return p, fmt.Errorf("--part %s: this is no task of a cluster, because neither %s is set: write a number, such as 3/10", text, strings.Join(taskNumbers, " nor "))
+		return p, fmt.Errorf("--part %s: this is no task of a cluster, because neither %s is set: write a number, such as 3/10",
+			text, strings.Join(taskNumbers, " nor "))
 	}
 	p.number, err = strconv.Atoi(number)
 	if err == nil {
@@ -155,11 +156,13 @@ func findParts(whole string) (parts []part, err error) {
 	for _, e := range entries {
 		var p part
 		rest := strings.TrimPrefix(e.Name(), strings.TrimSuffix(base, ".csv"))
-		if _, err := fmt.Sscanf(rest, ".part-%d-of-%d", &p.number, &p.of); err != nil || p.number < 1 || p.number > p.of || e.Name() != p.file(base) {
+		if _, err := fmt.Sscanf(rest, ".part-%d-of-%d", &p.number, &p.of); err != nil || p.number < 1 ||
+			p.number > p.of || e.Name() != p.file(base) {
 			continue
 		}
 		if len(parts) > 0 && p.of != parts[0].of {
-			return nil, fmt.Errorf("there are parts of %d and of %d: delete those of the earlier division", min(parts[0].of, p.of), max(parts[0].of, p.of))
+			return nil, fmt.Errorf("there are parts of %d and of %d: delete those of the earlier division",
+				min(parts[0].of, p.of), max(parts[0].of, p.of))
 		}
 		parts = append(parts, p)
 	}
@@ -190,7 +193,8 @@ func merge(whole string, parts []part) (all *sweep.Table, err error) {
 			all, first = t.Blank(), path
 		}
 		inOrder := p.of > 0 && p.ranIn(t)
-		if more := len(t.Rows) - len(all.Rows); more > 0 || more == 0 && inOrder && !ordered { // a table is longer if the sweep was extended
+		// a table is longer if the sweep was extended
+		if more := len(t.Rows) - len(all.Rows); more > 0 || more == 0 && inOrder && !ordered {
 			if next := t.Blank(); next.Take(all) == nil {
 				all, ordered = next, inOrder
 			}

@@ -65,7 +65,8 @@ func TestInterruptedSimulationDoesNotReportSuccess(t *testing.T) {
 func TestSimCheckSeedRangeEndsAtMaxUint64(t *testing.T) {
 	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 	defer cancel()
-	sum := cmdtest.Decode[checkSummary](t, cmdtest.RunContext(t, ctx, "sim", "check", "--seeds", "18446744073709551614..18446744073709551615", "--nodes", "3", "--blocks", "2", "--json"))
+	sum := cmdtest.Decode[checkSummary](t, cmdtest.RunContext(t, ctx, "sim", "check", "--seeds",
+		"18446744073709551614..18446744073709551615", "--nodes", "3", "--blocks", "2", "--json"))
 	if sum.Interrupted || sum.Seeds != 2 {
 		t.Errorf("%+v", sum)
 	}
@@ -87,5 +88,6 @@ func TestSimRejectsInvalidNumbers(t *testing.T) {
 
 func TestSimRunReportsFullDiskAsUnknownOutcome(t *testing.T) {
 	f := cmdtest.NewFakeNode(t)
-	f.RunOnFullDisk(t, "sim", "run", "partition", "--seeds", "1").Expect(t, cmdutil.ExitUnknown, "no space left") // exit code 1 would mean that the run has failed
+	// exit code 1 would mean that the run has failed
+	f.RunOnFullDisk(t, "sim", "run", "partition", "--seeds", "1").Expect(t, cmdutil.ExitUnknown, "no space left")
 }

@@ -38,7 +38,8 @@ func simShowCommand() *cobra.Command {
 type sweepView struct{ numbers, report string }
 
 func (v *sweepView) addFlags(cmd *cobra.Command) {
-	cmd.Flags().StringVar(&v.numbers, "show", "", "the `NUMBERS` to show, separated by commas: columns of the CSV file, or series over time, such as interval_s and miners.ann.hashes (default those of the whole network)")
+	cmd.Flags().StringVar(&v.numbers, "show", "", "the `NUMBERS` to show, separated by commas: "+
+		"columns of the CSV file, or series over time, such as interval_s and miners.ann.hashes (default those of the whole network)")
 	cmd.Flags().StringVar(&v.report, "report", "", "write tables and figures to `FILE.html`, and each figure to an SVG file")
 }
 
@@ -116,7 +117,8 @@ func (v *sweepView) show(env *cmdutil.Env, t *sweep.Table, page *sweep.Page, int
 // name, it prints a message instead of returning an error, so that the results of a long sweep are still shown.
 func (v *sweepView) selected(env *cmdutil.Env, t *sweep.Table) (names []string) {
 	for name := range strings.SplitSeq(v.numbers, ",") {
-		if name = strings.TrimSpace(name); slices.Contains(t.Numbers(), name) || slices.Contains(t.Selectable(), name) {
+		name = strings.TrimSpace(name)
+		if slices.Contains(t.Numbers(), name) || slices.Contains(t.Selectable(), name) {
 			names = append(names, name)
 		} else if name != "" {
 			fmt.Fprintf(env.Err, "--show: there is no number %q, only %s\n", name, strings.Join(t.Selectable(), ", "))

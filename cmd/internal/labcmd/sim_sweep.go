@@ -93,7 +93,8 @@ func (o *sweepOptions) run(env *cmdutil.Env, args []string) (err error) {
 		fmt.Fprintln(env.Err, "the same command continues with the missing runs")
 	}
 	if j.part.of > 0 {
-		fmt.Fprintf(env.Err, "part %d/%d: %s finished, saved in %s\n", j.part.number, j.part.of, finishedOf(j.part.rows(j.table)), tilde(j.file))
+		fmt.Fprintf(env.Err, "part %d/%d: %s finished, saved in %s\n",
+			j.part.number, j.part.of, finishedOf(j.part.rows(j.table)), tilde(j.file))
 		return stopped
 	}
 	page := plan.Page()
@@ -191,16 +192,17 @@ func (j *sweepJob) run() error {
 	if len(rows) == 0 {
 		return nil
 	}
-	_, err := eachSeed(j.env, j.jobs, 0, uint64(len(rows)-1), func(ctx context.Context, i uint64, reached func(int)) (none struct{}, err error) {
-		if err := ctx.Err(); err != nil {
-			return none, err
-		}
-		numbers, err := rows[i].Run(j.env.Context().Err, func(part float64) { reached(int(part * (wholeRun - 1))) })
-		if err != nil {
-			return none, err
-		}
-		return none, j.finish(rows[i], numbers)
-	})
+	_, err := eachSeed(j.env, j.jobs, 0, uint64(len(rows)-1),
+		func(ctx context.Context, i uint64, reached func(int)) (none struct{}, err error) {
+			if err := ctx.Err(); err != nil {
+				return none, err
+			}
+			numbers, err := rows[i].Run(j.env.Context().Err, func(part float64) { reached(int(part * (wholeRun - 1))) })
+			if err != nil {
+				return none, err
+			}
+			return none, j.finish(rows[i], numbers)
+		})
 	return err
 }
 

@@ -27,7 +27,10 @@ func readAll(t *testing.T, path string) string {
 func TestInterruptedSweepResumesUnfinishedRuns(t *testing.T) {
 	dir := t.TempDir()
 	args := func(file string) []string {
-		return []string{"sim", "sweep", "race", "--set", "depth=1,2", "--set", "races=20", "--seeds", "1..10", "--jobs", "1", "--csv", filepath.Join(dir, file)}
+		return []string{
+			"sim", "sweep", "race", "--set", "depth=1,2", "--set", "races=20", "--seeds", "1..10",
+			"--jobs", "1", "--csv", filepath.Join(dir, file),
+		}
 	}
 	cmdtest.Run(t, args("whole.csv")...).Expect(t, cmdutil.ExitOK, "probability that the payment is undone", "20 of 20 runs finished")
 	ctx, end := context.WithCancel(t.Context())
@@ -64,7 +67,8 @@ func TestShardedSweepMatchesSingleMachineSweep(t *testing.T) {
 	args := []string{"sim", "sweep", "selfish", "--set", "alpha=0.2,0.4", "--set", "blocks=50", "--seeds", "1..5", "--csv"}
 	cmdtest.Run(t, append(args, whole)...).Expect(t, cmdutil.ExitOK, "10 of 10 runs finished")
 	cmdtest.Run(t, "sim", "merge", merged).Expect(t, cmdutil.ExitUsage, "run the parts first")
-	cmdtest.Run(t, append(args, merged, "--part", "i/3")...).Expect(t, cmdutil.ExitUsage, "neither SLURM_ARRAY_TASK_ID nor JOB_COMPLETION_INDEX")
+	cmdtest.Run(t, append(args, merged, "--part", "i/3")...).Expect(t, cmdutil.ExitUsage,
+		"neither SLURM_ARRAY_TASK_ID nor JOB_COMPLETION_INDEX")
 	t.Setenv("SLURM_ARRAY_TASK_ID", "1")
 	cmdtest.Run(t, append(args, merged, "--part", "i/3")...).Expect(t, cmdutil.ExitOK)
 	cmdtest.Run(t, append(args, merged, "--part", "3/3")...).Expect(t, cmdutil.ExitOK)
@@ -79,7 +83,9 @@ func TestShardedSweepMatchesSingleMachineSweep(t *testing.T) {
 
 func TestParsePart(t *testing.T) {
 	for text, want := range map[string]part{"": {}, "3/10": {3, 10}, "i/10": {10, 10}, "1/1": {1, 1}} {
-		if p, err := parsePart(text, func(name string) string { return map[string]string{"JOB_COMPLETION_INDEX": "0"}[name] }); err != nil || p != want {
+		if p, err := parsePart(text, func(name string) string {
+			return map[string]string{"JOB_COMPLETION_INDEX": "0"}[name]
+		}); err != nil || p != want {
 			t.Errorf("%q: %+v, %v", text, p, err)
 		}
 	}
@@ -96,7 +102,8 @@ func TestSweepWritesReport(t *testing.T) {
 	args := []string{"sim", "sweep", "stale", "--set", "delay=100ms,1s", "--set", "blocks=50", "--seeds", "1..2", "--report", page}
 	cmdtest.Run(t, append(args, "--show", "stale_fraction")...).Expect(t, cmdutil.ExitOK, "stale blocks, share of all blocks")
 	cmdtest.Run(t, args...).Expect(t, cmdutil.ExitOK, "heights with a fork")
-	if text := readAll(t, page); !strings.Contains(text, "cairn sim sweep stale --set delay=100ms,1s --set blocks=50 --seeds 1..2") || strings.Count(text, "<svg") != 2 {
+	if text := readAll(t, page); !strings.Contains(text, "cairn sim sweep stale --set delay=100ms,1s --set blocks=50 --seeds 1..2") ||
+		strings.Count(text, "<svg") != 2 {
 		t.Error(text)
 	}
 	if svg := readAll(t, filepath.Join(dir, "r-stale_fraction.svg")); !strings.Contains(svg, "delay, s") {

@@ -43,7 +43,8 @@ func TestSweepFromOlderVersionIsPlottedButNotResumed(t *testing.T) {
 		"show":  cmdtest.Run(t, "sim", "show", "race.csv", "--report", "show.html"),
 	} {
 		got.Expect(t, cmdutil.ExitOK, "0.4667", "6 of 6 runs finished, by cairn 0.3.0")
-		if !strings.Contains(readAll(t, file+".html"), "version 0.3.0 ") || !strings.Contains(readAll(t, file+"-undone.svg"), `class="dot"`) {
+		if !strings.Contains(readAll(t, file+".html"), "version 0.3.0 ") ||
+			!strings.Contains(readAll(t, file+"-undone.svg"), `class="dot"`) {
 			t.Errorf("the report of %s lacks the version or the figure", file)
 		}
 	}
@@ -73,7 +74,10 @@ func TestSimMergeNeverMixesResultsOfDifferentVersions(t *testing.T) {
 
 func TestSimMergeIgnoresFilesThatAreNotSweepParts(t *testing.T) {
 	inFolderOfRelease(t)
-	for _, name := range []string{"race.part-1-of-2.csv.new-123", "race.part-1-of-3.csv.bak", "race.part-1-of-2 (copy).csv", "race.part-3-of-2.csv"} {
+	for _, name := range []string{
+		"race.part-1-of-2.csv.new-123", "race.part-1-of-3.csv.bak", "race.part-1-of-2 (copy).csv",
+		"race.part-3-of-2.csv",
+	} {
 		cmdtest.WriteFile(t, name, "no table")
 	}
 	cmdtest.Run(t, "sim", "merge", "race.csv").Expect(t, cmdutil.ExitOK, "6 of 6 runs finished")
@@ -118,7 +122,8 @@ func TestSweepKeepsFileSavedBySpreadsheet(t *testing.T) {
 		t.Error("a complete file was written again")
 	}
 	rewrite(t, "race.csv", `;(\d)(\d{5})\d{8,9};`, ";$1,${2}E+14;")
-	sweepRace(t, "race.csv").Expect(t, cmdutil.ExitUsage, "line 2, column D (seed): a spreadsheet program has rounded", "cairn sim show race.csv")
+	sweepRace(t, "race.csv").Expect(t, cmdutil.ExitUsage, "line 2, column D (seed): a spreadsheet program has rounded",
+		"cairn sim show race.csv")
 	cmdtest.Run(t, "sim", "merge", "race.csv").Expect(t, cmdutil.ExitUsage, "race.csv: line 2, column D (seed)")
 	cmdtest.Run(t, "sim", "show", "race.csv").Expect(t, cmdutil.ExitOK, "0.4667")
 }

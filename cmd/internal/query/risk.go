@@ -49,7 +49,8 @@ func RiskCommand() *cobra.Command {
 	})
 	f := cmd.Flags()
 	f.StringVar(&o.depth, "depth", "1,2,3,4,5,6,8,10,15,20,30,60", "the payment's number of `CONFIRMATIONS`; separate several with commas")
-	f.StringVar(&o.adversary, "adversary", "0.1,0.25,0.4", "the attacker's `SHARE` of all work, like 0.1 or 10%; separate several with commas")
+	f.StringVar(&o.adversary, "adversary", "0.1,0.25,0.4",
+		"the attacker's `SHARE` of all work, like 0.1 or 10%; separate several with commas")
 	f.StringVar(&o.risk, "risk", "0.001", "the `PROBABILITY` that you accept, like 0.001 or 0.1%")
 	f.DurationVar(&o.delay, "delay", 0, "the longest `TIME` that a block takes to reach all miners (default estimated)")
 	return cmd
@@ -85,10 +86,12 @@ func (o *riskOptions) run(env *cmdutil.Env, args []string) error {
 	delay := riskDelay{Interval: float64(network.Spacing), Source: delayUnknown}
 	switch {
 	case delay.Interval == 0 && o.delay > 0:
-		return cmdutil.Usagef("--delay %v: %s has no block interval to compare it with: omit it, or choose another --network", o.delay, network.Name)
+		return cmdutil.Usagef("--delay %v: %s has no block interval to compare it with: omit it, or choose another --network",
+			o.delay, network.Name)
 	case env.IsSet("delay"):
 		delay.Seconds, delay.Source = o.delay.Seconds(), delayGiven
-	case delay.Interval > 0 && stale != nil && stale.Window > 0: // on average, delay/interval blocks become stale for each block of the best chain
+	// on average, delay/interval blocks become stale for each block of the best chain
+	case delay.Interval > 0 && stale != nil && stale.Window > 0:
 		delay.Seconds, delay.Source = delay.Interval*float64(stale.Stale-stale.Ignored)/float64(stale.Window), delayEstimated
 	}
 	r := newRisk(depths, shares, bear, delay)
@@ -201,8 +204,10 @@ type riskWait struct {
 // probabilities are meaningless without them.
 var assumptions = []string{
 	"the attacker permanently has this share of all work; the other miners have the rest and follow the branch with the most work",
-	"difficulty is constant, and block times are exponentially distributed; false times change the difficulty by the rules of the network, so the bound does not cover them",
-	"the plain attack starts when miners start on the payment's block; a branch of equal work is enough, which is equivalent to one block mined in advance and a strict lead",
+	"difficulty is constant, and block times are exponentially distributed; false times change the difficulty by the rules of " +
+		"the network, so the bound does not cover them",
+	"the plain attack starts when miners start on the payment's block; a branch of equal work is enough, " +
+		"which is equivalent to one block mined in advance and a strict lead",
 	"the attacker never gives up, and always wins with a share of one half or more",
 	"for the bound, every block reaches all miners within the delay, so the network is never split; the other values assume no delay",
 }
@@ -214,7 +219,8 @@ func newRisk(depths []int, shares []float64, wanted float64, delay riskDelay) *r
 			exact := round(converge.Reversal(q, z), exactDigits)
 			r.Rows = append(r.Rows, Odds{
 				Depth: z, Adversary: q, Probability: exact, Nakamoto: round(converge.Nakamoto(q, z), exactDigits), Rosenfeld: exact,
-				InAdvance: round(converge.ReversalInAdvance(q, z), boundDigits), Bound: round(converge.ReversalBound(q, intervals, z), boundDigits),
+				InAdvance: round(converge.ReversalInAdvance(q, z), boundDigits),
+				Bound:     round(converge.ReversalBound(q, intervals, z), boundDigits),
 			})
 		}
 		w := riskWait{Adversary: q}
@@ -286,7 +292,8 @@ func (r *risk) say(out io.Writer) {
 	for _, w := range r.Wait {
 		fmt.Fprintf(out, "  with %s of the work: %s\n", FormatChance(w.Adversary), w.words())
 		if w.SafeFalseTimes != nil {
-			fmt.Fprintf(out, "    with false block times, the plain attack undoes depth %d on %s with probability %s\n", *w.Safe, r.network, FormatChance(round(*w.SafeFalseTimes, 2)))
+			fmt.Fprintf(out, "    with false block times, the plain attack undoes depth %d on %s with probability %s\n",
+				*w.Safe, r.network, FormatChance(round(*w.SafeFalseTimes, 2)))
 			if w.Resisting == nil {
 				fmt.Fprintf(out, "    against that attack, even depth %d is not enough\n", farthestFalseTimes)
 			} else if *w.Resisting > *w.Safe {
@@ -314,7 +321,8 @@ func (r *risk) sayOne(out io.Writer) {
 	t.Row("any attack, at most", exactly(r.Bound), FormatChance(r.Bound))
 	t.Print(out, "  ")
 	if r.FalseTimes != nil {
-		fmt.Fprintf(out, "With false block times, the plain attack reaches about %s on %s.\n", FormatChance(round(*r.FalseTimes, 2)), r.network)
+		fmt.Fprintf(out, "With false block times, the plain attack reaches about %s on %s.\n",
+			FormatChance(round(*r.FalseTimes, 2)), r.network)
 	}
 }
 

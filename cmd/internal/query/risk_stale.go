@@ -33,7 +33,8 @@ func (s *staleRate) words() string {
 	text := fmt.Sprintf("%d, for the last %d blocks of the best chain (%s of all)", s.Stale, s.Window, FormatChance(round(s.Rate, 3)))
 	if s.Ignored > 0 {
 		text += fmt.Sprintf(". %d of them do not count for the delay, because their branches are so long that a partition or an attack "+
-			"must have caused them: the longest has %d blocks, up to height %d. No depth is safe during a partition", s.Ignored, s.Longest, s.Ends)
+			"must have caused them: the longest has %d blocks, up to height %d. No depth is safe during a partition",
+			s.Ignored, s.Longest, s.Ends)
 	}
 	return text
 }
@@ -73,7 +74,8 @@ func countStale(ctx context.Context, node *rpc.Client) (*staleRate, error) {
 	window := min(height, staleWindow)
 	off := map[chain.Hash]bool{}
 	var branches []staleBranch
-	slices.SortStableFunc(tips, func(a, b rpc.Tip) int { return cmp.Compare(b.Branch, a.Branch) }) // shared blocks count for the longer branch
+	// shared blocks count for the longer branch
+	slices.SortStableFunc(tips, func(a, b rpc.Tip) int { return cmp.Compare(b.Branch, a.Branch) })
 	for _, t := range tips {
 		if t.Status == "invalid" {
 			continue

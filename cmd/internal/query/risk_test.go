@@ -68,7 +68,8 @@ func TestDoubleSpendRiskMatchesPublishedTables(t *testing.T) {
 	}
 	for _, row := range publishedTable(t, "nakamoto2008_section11.csv") {
 		got := ask(row["q"], row["z"])
-		if !sameNineDigits(got.Probability, float(t, row["P_exact_gpm"])) || !sameNineDigits(got.Nakamoto, float(t, row["P_computed"])) || fmt.Sprintf("%.7f", got.Nakamoto) != row["P_printed"] {
+		if !sameNineDigits(got.Probability, float(t, row["P_exact_gpm"])) || !sameNineDigits(got.Nakamoto, float(t, row["P_computed"])) ||
+			fmt.Sprintf("%.7f", got.Nakamoto) != row["P_printed"] {
 			t.Errorf("q = %s, z = %s: %+v, want %v", row["q"], row["z"], got.Odds, row)
 		}
 	}
@@ -99,7 +100,8 @@ func TestRiskAdvisesDepthThatIsSafeAgainstEveryAttack(t *testing.T) {
 	}
 	for _, row := range publishedTable(t, "guo_ren2022_alpha_10.csv") {
 		delay := float(t, row["lambda_Delta"]) * float64(main.Spacing)
-		got := cmdtest.Decode[risk](t, cmdtest.Run(t, "risk", row["k"], "--data-dir", dir, "--network", "main", "--adversary", row["alpha"], "--delay", fmt.Sprintf("%.9fs", delay), "--json"))
+		got := cmdtest.Decode[risk](t, cmdtest.Run(t, "risk", row["k"], "--data-dir", dir, "--network", "main",
+			"--adversary", row["alpha"], "--delay", fmt.Sprintf("%.9fs", delay), "--json"))
 		if got.InAdvance != round(float(t, row["lower"]), boundDigits) || got.Bound != round(float(t, row["upper"]), boundDigits) {
 			t.Errorf("%+v, want %v", got.Odds, row)
 		}
@@ -133,13 +135,16 @@ func TestRiskCommandPrintsReadableText(t *testing.T) {
 	dir := dirWithoutNode(t)
 	s := cmdtest.Run(t, "risk", "--data-dir", dir)
 	s.Expect(t, cmdutil.ExitOK, "q = 10 %", "q = 25 %", "q = 40 %", "6      0.059141 %", "≤ 0.168 %", "below 0.1 % from any attack",
-		"with 10 % of the work: wait for depth 7 (6 against the plain attack)\n", "(20 against the plain attack)\n", "(133 against the plain attack)\n", "delay: unknown",
+		"with 10 % of the work: wait for depth 7 (6 against the plain attack)\n",
+		"(20 against the plain attack)\n", "(133 against the plain attack)\n", "delay: unknown",
 		"no node answers", "Assumptions:", "a branch of equal work is enough", "Grunspan")
 	s = cmdtest.Run(t, "risk", "--data-dir", dir, "--adversary", "0.1", "--depth", "6")
-	s.Expect(t, cmdutil.ExitOK, "with 10 % of the work ever undoes a payment 6 blocks deep", "0.00059141216", "Nakamoto's approximation  0.000242802", "0.00106933", "0.00168109", "Assumptions:")
+	s.Expect(t, cmdutil.ExitOK, "with 10 % of the work ever undoes a payment 6 blocks deep",
+		"0.00059141216", "Nakamoto's approximation  0.000242802", "0.00106933", "0.00168109", "Assumptions:")
 	s = cmdtest.Run(t, "risk", "--data-dir", dir, "--adversary", "0.6", "--depth", "1000")
 	s.Expect(t, cmdutil.ExitOK, "100 %", "no number of confirmations is enough")
-	if got := cmdtest.Decode[risk](t, cmdtest.Run(t, "risk", "--data-dir", dir, "--json")); got.Odds != nil || len(got.Rows) != 36 || len(got.Wait) != 3 || len(got.Assumes) == 0 {
+	if got := cmdtest.Decode[risk](t, cmdtest.Run(t, "risk", "--data-dir", dir, "--json")); got.Odds != nil ||
+		len(got.Rows) != 36 || len(got.Wait) != 3 || len(got.Assumes) == 0 {
 		t.Errorf("%+v", got)
 	}
 }
@@ -182,7 +187,8 @@ func TestRiskRejectsInvalidArguments(t *testing.T) {
 		{"6", "7"},
 		{"6", "--depth", "7"},
 	} {
-		cmdtest.Run(t, append([]string{"risk", "--data-dir", dir}, args...)...).Expect(t, cmdutil.ExitFailure, "Usage: cairn risk", "`cairn risk --help`")
+		cmdtest.Run(t, append([]string{"risk", "--data-dir", dir}, args...)...).Expect(t, cmdutil.ExitFailure,
+			"Usage: cairn risk", "`cairn risk --help`")
 	}
 }
 
@@ -204,7 +210,8 @@ func TestRiskCountsStaleBlocks(t *testing.T) {
 	if d := got.Delay; d.Source != delayEstimated || !sameNineDigits(d.Seconds/d.Interval, 3./9) {
 		t.Errorf("delay: %+v", d)
 	}
-	f.Run(t, "risk").Expect(t, cmdutil.ExitOK, "stale blocks: 3, for the last 9 blocks of the best chain (25 % of all)", "no depth is known to be enough")
+	f.Run(t, "risk").Expect(t, cmdutil.ExitOK, "stale blocks: 3, for the last 9 blocks of the best chain (25 % of all)",
+		"no depth is known to be enough")
 	f.Answer("getchaintips", rpc.Errorf(rpc.Misc, "the disk is full"))
 	f.Run(t, "risk").Expect(t, cmdutil.ExitFailure, "the disk is full")
 }
