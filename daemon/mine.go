@@ -165,7 +165,8 @@ func try(ctx context.Context, b *chain.Block, left *uint64) (*chain.Block, error
 			return nil, context.Cause(ctx)
 		}
 		*left--
-		if b.Header.Nonce = uint32(nonce); target.Met(b.ID()) {
+		b.Header.Nonce = uint32(nonce)
+		if target.Met(b.ID()) {
 			return b, nil
 		}
 	}

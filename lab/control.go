@@ -61,7 +61,8 @@ func (r *Running) listen() (*control, error) {
 	})
 	mux.HandleFunc("POST /down", r.guarded(func(w http.ResponseWriter, _ *http.Request) {
 		w.WriteHeader(http.StatusNoContent)
-		_ = http.NewResponseController(w).Flush() // send the answer before the shutdown closes this connection; an error means that the client has disconnected
+		// Send the answer before the shutdown closes this connection; an error means that the client has disconnected.
+		_ = http.NewResponseController(w).Flush()
 		select {
 		case c.down <- struct{}{}:
 		default:
@@ -144,7 +145,8 @@ func (r *Running) processes() []*process {
 func (r *Running) awaitAnswer(ctx context.Context, i int, p *process) error {
 	n := &r.Nodes[i]
 	log := filepath.Join(n.Dir, datadir.Log)
-	ctx, cancel := context.WithTimeoutCause(ctx, startup, fmt.Errorf("%s was started, but did not answer within %v: see %s", n.Name, startup, log))
+	ctx, cancel := context.WithTimeoutCause(ctx, startup,
+		fmt.Errorf("%s was started, but did not answer within %v: see %s", n.Name, startup, log))
 	defer cancel()
 	for {
 		if _, err := r.status(ctx, i); err == nil {

@@ -10,10 +10,11 @@ import (
 
 // State lists all active faults of a lab. It identifies nodes by name.
 type State struct {
-	Links      []LinkState       `json:"links"`      // links with a fault
-	Down       []string          `json:"down"`       // nodes that are not running
-	Paused     []string          `json:"paused"`     // nodes whose process is suspended
-	Skew       map[string]int64  `json:"skew_ms"`    // for each node whose clock is wrong, by name, the clock offset in milliseconds; positive if the clock is ahead
+	Links  []LinkState `json:"links"`  // links with a fault
+	Down   []string    `json:"down"`   // nodes that are not running
+	Paused []string    `json:"paused"` // nodes whose process is suspended
+	// For each node whose clock is wrong, by name, the clock offset in milliseconds; positive if the clock is ahead.
+	Skew       map[string]int64  `json:"skew_ms"`
 	Behaviours map[string]string `json:"behaviours"` // for each Byzantine node, by name, its behaviour, such as "censoring node1"
 }
 
@@ -68,7 +69,9 @@ func (r *Running) linkStates() []LinkState {
 			way := [2]int{i, j}
 			f, lost := held[way], r.lost[way]
 			if f.Cut || f.Extra > 0 || lost > 0 {
-				list = append(list, LinkState{From: from.Name, To: to.Name, Cut: f.Cut || lost == 100, Slow: f.Extra.Milliseconds(), Lost: lost})
+				list = append(list, LinkState{
+					From: from.Name, To: to.Name, Cut: f.Cut || lost == 100, Slow: f.Extra.Milliseconds(), Lost: lost,
+				})
 			}
 		}
 	}

@@ -145,7 +145,8 @@ func (l *Lab) awaitNodes() error {
 			return nil
 		}
 		if time.Now().After(end) {
-			return fmt.Errorf("%s of the previous lab in %s is still running (process %d): stop it, or choose another folder with --dir", node, l.Dir, pid)
+			return fmt.Errorf("%s of the previous lab in %s is still running (process %d): stop it, or choose another folder with --dir",
+				node, l.Dir, pid)
 		}
 	}
 }
@@ -247,7 +248,8 @@ func (l *Lab) moveTo(dir string) error {
 		}
 		there = append(there, name)
 		if _, err := os.Lstat(filepath.Join(dir, name)); err == nil {
-			return fmt.Errorf("%s already exists, so the lab in %s cannot be kept: move it away, or choose another folder with --dir", filepath.Join(dir, name), l.Dir)
+			return fmt.Errorf("%s already exists, so the lab in %s cannot be kept: move it away, or choose another folder with --dir",
+				filepath.Join(dir, name), l.Dir)
 		}
 	}
 	moved := *l
@@ -271,7 +273,8 @@ func (l *Lab) remove() error {
 		if name, err := store.Foreign(n.Dir, DataFiles); err != nil {
 			return err
 		} else if name != "" {
-			return fmt.Errorf("%s would be deleted, but no lab created it: move it away, or choose another folder with --dir", filepath.Join(n.Dir, name))
+			return fmt.Errorf("%s would be deleted, but no lab created it: move it away, or choose another folder with --dir",
+				filepath.Join(n.Dir, name))
 		}
 	}
 	for _, name := range append(l.entries(), planFile) {

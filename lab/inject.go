@@ -304,7 +304,8 @@ func (r *Running) updatePurse(ctx context.Context, p *scenario.Payment) error {
 	var unspent []chain.Coin
 	for _, c := range found {
 		if c.SpentBy == nil {
-			unspent = append(unspent, chain.Coin{OutPoint: chain.OutPoint{Tx: c.Tx, Index: c.Index}, Value: chain.Amount(c.Amount), Height: c.Height})
+			unspent = append(unspent,
+				chain.Coin{OutPoint: chain.OutPoint{Tx: c.Tx, Index: c.Index}, Value: chain.Amount(c.Amount), Height: c.Height})
 		}
 	}
 	r.mu.Lock()
@@ -323,7 +324,9 @@ func (r *Running) payment(e *scenario.Event) (*chain.Tx, *history.Record, error)
 	if err == nil && p.Name != "" {
 		r.made = append(r.made, p)
 	}
-	return tx, &history.Record{Kind: history.Pay, Text: e.Text, Name: p.Name, From: r.Nodes[p.From].Name, To: r.Nodes[p.To].Name, Hand: r.byHand(e)}, err
+	return tx, &history.Record{
+		Kind: history.Pay, Text: e.Text, Name: p.Name, From: r.Nodes[p.From].Name, To: r.Nodes[p.To].Name, Hand: r.byHand(e),
+	}, err
 }
 
 // submit sends a transaction to a node, adds the node's answer to the given record, and appends the record to the

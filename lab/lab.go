@@ -21,9 +21,10 @@ import (
 
 // Config configures a lab.
 type Config struct {
-	Dir      string             // folder of the lab; created if missing; must not contain a running lab
-	Nodes    int                // number of nodes, 1 to MaxNodes; ignored if Scenario is set
-	HashRate float64            // hash rate of all nodes together, in hashes per second; 0 means the rate that suits the scenario's block interval
+	Dir   string // folder of the lab; created if missing; must not contain a running lab
+	Nodes int    // number of nodes, 1 to MaxNodes; ignored if Scenario is set
+	// Hash rate of all nodes together, in hashes per second; 0 means the rate that suits the scenario's block interval.
+	HashRate float64
 	Program  []string           // command that starts a node, such as `cairn lab node`; the lab appends the node's flags
 	Scenario *scenario.Scenario // scenario to run; nil for a lab without one
 	Seed     uint64             // seed of the run, which is only recorded in the lab's history
@@ -169,7 +170,9 @@ func Plan(ctx context.Context, cfg Config) (*Lab, error) {
 	if last != nil {
 		err = last.makeRoom()
 	}
-	l := &Lab{Dir: cfg.Dir, Network: filepath.Join(cfg.Dir, networkFile), Scenario: s.Text, Seed: cfg.Seed, HashRate: cfg.HashRate, lock: lock}
+	l := &Lab{
+		Dir: cfg.Dir, Network: filepath.Join(cfg.Dir, networkFile), Scenario: s.Text, Seed: cfg.Seed, HashRate: cfg.HashRate, lock: lock,
+	}
 	if l.HashRate == 0 {
 		l.HashRate = hashRate(s)
 	}
@@ -242,7 +245,8 @@ func (l *Lab) settle(dir string) {
 func (c *Config) plan() (*scenario.Scenario, error) {
 	if c.Scenario != nil {
 		if len(c.Scenario.Nodes) > MaxNodes {
-			return nil, fmt.Errorf("a lab can have 1 to %d nodes, not %d: simulate more with `cairn sim run`", MaxNodes, len(c.Scenario.Nodes))
+			return nil, fmt.Errorf("a lab can have 1 to %d nodes, not %d: simulate more with `cairn sim run`",
+				MaxNodes, len(c.Scenario.Nodes))
 		}
 		if c.Scenario.FullBlocks {
 			return nil, errors.New("only simulated nodes fill their blocks: remove `full` from the block size, or use `cairn sim run`")
@@ -252,7 +256,8 @@ func (c *Config) plan() (*scenario.Scenario, error) {
 	if c.Nodes < 1 || c.Nodes > MaxNodes {
 		return nil, fmt.Errorf("a lab can have 1 to %d nodes, not %d", MaxNodes, c.Nodes)
 	}
-	purses := min(8, scenario.MaxCoins/c.Nodes) // number of coins per node, for payments and Byzantine behaviour that the user requests while the lab is running
+	// Number of coins per node, for payments and Byzantine behaviour that the user requests while the lab is running.
+	purses := min(8, scenario.MaxCoins/c.Nodes)
 	text := fmt.Sprintf("nodes %d\npurses %d\nuntil 10000h\n", c.Nodes, purses)
 	if c.Validators < 0 || c.Validators > c.Nodes {
 		return nil, fmt.Errorf("a lab of %d nodes can have up to %d validators, not %d", c.Nodes, c.Nodes, c.Validators)

@@ -36,7 +36,8 @@ const (
 
 // PageLink returns the link that opens the lab's page in a browser.
 func (l *Lab) PageLink() string {
-	link, _ := rpc.PageLink(l.Control.Addr, rpc.Password("lab", l.Control.Token)) // ignore the error: only reading a cookie file can fail, and this call passes a password instead
+	// Ignore the error: only reading a cookie file can fail, and this call passes a password instead.
+	link, _ := rpc.PageLink(l.Control.Addr, rpc.Password("lab", l.Control.Token))
 	return link
 }
 
@@ -83,7 +84,8 @@ func (p *page) known(do http.HandlerFunc) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, req *http.Request) {
 		web.Guard(w.Header())
 		if !p.session(req) {
-			http.Error(w, "Open the link with ?token=… that `cairn lab status` prints. The token changes with each lab.", http.StatusUnauthorized)
+			http.Error(w, "Open the link with ?token=… that `cairn lab status` prints. The token changes with each lab.",
+				http.StatusUnauthorized)
 			return
 		}
 		p.asked.Store(time.Now().UnixMilli())
@@ -139,7 +141,10 @@ type NetworkNode struct {
 // network returns the description of the lab for its page. It includes the changes of the faults after the given
 // time, in Unix milliseconds.
 func (p *page) network(since int64) Network {
-	n := Network{Nodes: []NetworkNode{}, Links: [][2]int{}, Faults: p.lab.State(), Past: p.lab.Past(since), Labels: p.labels, Behaviours: scenario.Misbehaviours}
+	n := Network{
+		Nodes: []NetworkNode{}, Links: [][2]int{}, Faults: p.lab.State(),
+		Past: p.lab.Past(since), Labels: p.labels, Behaviours: scenario.Misbehaviours,
+	}
 	p.lab.mu.Lock()
 	for _, node := range p.lab.Nodes {
 		n.Nodes = append(n.Nodes, NetworkNode{Name: node.Name, Peer: node.Peer, Power: node.Power})
@@ -153,7 +158,8 @@ func (p *page) network(since int64) Network {
 			n.Scenario.Report = r.path
 		}
 	}
-	n.Told, _, _ = p.lab.summary.sentences() // ignore errors: if a node's history cannot be read, only sentences about its latest records are missing
+	// Ignore errors: if a node's history cannot be read, only sentences about its latest records are missing.
+	n.Told, _, _ = p.lab.summary.sentences()
 	for link := range p.lab.ports {
 		n.Links = append(n.Links, link)
 	}
@@ -162,7 +168,8 @@ func (p *page) network(since int64) Network {
 }
 
 func (p *page) serveNetwork(w http.ResponseWriter, req *http.Request) {
-	since, _ := strconv.ParseInt(req.URL.Query().Get("since"), 10, 64) // if the parameter is missing or malformed, since is 0, which selects all changes
+	// If the parameter is missing or malformed, since is 0, which selects all changes.
+	since, _ := strconv.ParseInt(req.URL.Query().Get("since"), 10, 64)
 	answer(w, p.network(since))
 }
 

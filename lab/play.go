@@ -29,7 +29,8 @@ const (
 
 // awaitReady waits until all running nodes are connected and can spend their genesis coins.
 func (r *Running) awaitReady(ctx context.Context) error {
-	ctx, cancel := context.WithTimeoutCause(ctx, startup, fmt.Errorf("the nodes were not ready within %v: see their logs in %s", startup, r.Dir))
+	ctx, cancel := context.WithTimeoutCause(ctx, startup,
+		fmt.Errorf("the nodes were not ready within %v: see their logs in %s", startup, r.Dir))
 	defer cancel()
 	for !r.ready(ctx) {
 		select {
@@ -84,7 +85,8 @@ func (r *Running) Play(ctx context.Context, s *scenario.Scenario, show Playing) 
 	if err := r.note(&history.Record{Kind: history.Zero}); err != nil {
 		return err
 	}
-	var payments sync.WaitGroup // payments are submitted in the background, so that a node that does not answer cannot delay the next events
+	// Payments are submitted in the background, so that a node that does not answer cannot delay the next events.
+	var payments sync.WaitGroup
 	defer payments.Wait()
 	p := &play{r: r, zero: time.Now(), show: show, payments: &payments}
 	r.mu.Lock()

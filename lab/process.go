@@ -58,7 +58,8 @@ func (r *Running) start(i int) error {
 func (r *Running) arguments(i int) []string {
 	n := r.Nodes[i]
 	args := append(r.cfg.Program[1:len(r.cfg.Program):len(r.cfg.Program)],
-		"--network-file", r.Network, "--metrics", "", "--stratum", "", // override environment variables that the user may have set for a node outside the lab
+		// Override environment variables that the user may have set for a node outside the lab.
+		"--network-file", r.Network, "--metrics", "", "--stratum", "",
 		"--data-dir", n.Dir, "--name", n.Name, "--rpc", n.RPC,
 		"--listen", fmt.Sprintf("/ip4/127.0.0.1/tcp/%d", n.P2P), "--discover", "none", "--nat", "off",
 		"--record", filepath.Join(n.Dir, NodeHistory),

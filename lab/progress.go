@@ -76,10 +76,13 @@ func (d *liveScenario) plot(now time.Time) *Progress {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	if now.After(d.next) {
-		d.next = now.Add(time.Hour) // prevents a second evaluation while this one is running; judge sets the actual time when it has finished
+		// Prevents a second evaluation while this one is running; judge sets the actual time when it has finished.
+		d.next = now.Add(time.Hour)
 		go d.judge(now)
 	}
-	p := &Progress{Title: d.plan.Title, Zero: d.zero.UnixMilli(), Until: d.zero.Add(d.plan.Until).UnixMilli(), Claims: slices.Clone(d.claims)}
+	p := &Progress{
+		Title: d.plan.Title, Zero: d.zero.UnixMilli(), Until: d.zero.Add(d.plan.Until).UnixMilli(), Claims: slices.Clone(d.claims),
+	}
 	for i := range d.plan.Events {
 		if at := d.zero.Add(d.plan.Events[i].At); at.After(now) {
 			p.Next = &Planned{at.UnixMilli(), d.plan.Events[i].Text}

@@ -54,7 +54,8 @@ func (l *Lab) Up(cfg Config) (*Running, error) {
 	}
 	l.PID, l.Ready = os.Getpid(), false
 	r := &Running{
-		Lab: l, cfg: cfg, percent: 100, ports: map[[2]int]int{}, procs: make([]*process, len(l.Nodes)), ended: make(chan error, 10*len(l.Nodes)),
+		Lab: l, cfg: cfg, percent: 100, ports: map[[2]int]int{},
+		procs: make([]*process, len(l.Nodes)), ended: make(chan error, 10*len(l.Nodes)),
 		skew: map[int]time.Duration{}, lost: map[[2]int]int64{}, lent: map[int][]uint32{}, summary: newLiveSummary(l.Nodes),
 		fabric: links.New(len(l.Nodes), s.Links.Delay, s.Links.Jitter, s.Links.Rate),
 	}

@@ -148,7 +148,8 @@ func (n *Node) begin() (err error) {
 	}
 	n.listen, _, _ = strings.Cut(n.daemon.Network().Addrs()[0], "/p2p/")
 	go func(d *daemon.Daemon) {
-		if <-d.Done(); d.Err() != nil {
+		<-d.Done()
+		if d.Err() != nil {
 			n.end()
 		}
 	}(n.daemon)

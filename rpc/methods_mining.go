@@ -9,11 +9,13 @@ import (
 func miningMethods() []method {
 	return []method{
 		onChain("getmininginfo", "Returns the state of this node's miner and the difficulty and hash rate of the network.", getMiningInfo),
-		onChain("getnetworkhashps", "Estimates the network's hash rate in hashes per second from the work and times of recent blocks.", getNetworkHashPS,
+		onChain("getnetworkhashps",
+			"Estimates the network's hash rate in hashes per second from the work and times of recent blocks.", getNetworkHashPS,
 			param{name: "nblocks", kind: number, optional: true, doc: "number of blocks; -1 is the default; default 120"},
 			param{name: "height", kind: number, optional: true, doc: "height of the last of these blocks; default -1, the tip"}),
 		define("getgenerate", "Returns whether this node is mining.", func(c *call) (bool, error) { return c.Node.MiningStatus().On, nil }),
-		define("gethashespersec", "Returns the hash rate of this node's miner.", func(c *call) (uint64, error) { return c.Node.MiningStatus().Hashrate, nil }),
+		define("gethashespersec", "Returns the hash rate of this node's miner.",
+			func(c *call) (uint64, error) { return c.Node.MiningStatus().Hashrate, nil }),
 		blocking(define("setgenerate", "Starts or stops mining on this node.", setGenerate,
 			param{name: "generate", kind: boolean, doc: "whether to mine"},
 			param{name: "genproclimit", kind: number, optional: true, doc: "number of threads; default: unchanged"})),

@@ -41,7 +41,8 @@ func Decode(data []byte) (string, error) {
 	text := strings.NewReplacer("\r\n", "\n", "\r", "\n").Replace(string(data))
 	number := 0
 	for line := range strings.Lines(text) {
-		if number++; !utf8.ValidString(line) {
+		number++
+		if !utf8.ValidString(line) {
 			return "", fmt.Errorf("line %d is not in UTF-8: save the file as UTF-8", number)
 		}
 	}

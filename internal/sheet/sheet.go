@@ -74,7 +74,8 @@ func (s *Sheet) readRows(r *csv.Reader) error {
 			return nil
 		}
 		if bad, ok := errors.AsType[*csv.ParseError](err); ok {
-			return fmt.Errorf("line %d: a quotation mark is missing or misplaced: put the cell in quotation marks, and double those inside it", bad.StartLine)
+			return fmt.Errorf("line %d: a quotation mark is missing or misplaced: put the cell in quotation marks, "+
+				"and double those inside it", bad.StartLine)
 		}
 		if err != nil {
 			return err

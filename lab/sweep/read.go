@@ -109,12 +109,14 @@ func (f *file) readHeader() error {
 		case repeated:
 			return f.Errorf(f.Header, i, "an earlier column has the same title: rename or delete one of them")
 		case strings.HasPrefix(title, "checks.rule.."):
-			return f.Errorf(f.Header, i, "R has replaced characters of the titles by points: read the original file with check.names = FALSE")
+			return f.Errorf(f.Header, i,
+				"R has replaced characters of the titles by points: read the original file with check.names = FALSE")
 		default:
 			t.columns[title], f.results = len(f.results), append(f.results, i)
 		}
 	}
-	if i := slices.IndexFunc(f.Header.Cells, func(title string) bool { return isResult(strings.ToLower(title)) }); i > f.source && len(f.results) == 0 {
+	i := slices.IndexFunc(f.Header.Cells, func(title string) bool { return isResult(strings.ToLower(title)) })
+	if i > f.source && len(f.results) == 0 {
 		return f.Errorf(f.Header, i, "the titles of results have been changed: restore their lower-case letters")
 	}
 	f.mark = f.DecimalMark(f.results)
@@ -142,7 +144,8 @@ func (f *file) isSetting(column int) bool {
 			f.uneven = f.Errorf(row, column, "the setting is missing: fill it in")
 			return false
 		case value != first.Cells[column]:
-			f.uneven = f.Errorf(row, column, "the setting is %q, but %q in line %d, which has the same source: correct one of them", value, first.Cells[column], first.Line)
+			f.uneven = f.Errorf(row, column, "the setting is %q, but %q in line %d, which has the same source: correct one of them",
+				value, first.Cells[column], first.Line)
 			return false
 		}
 	}
@@ -161,7 +164,8 @@ func (f *file) readRows() error {
 		}
 		lines[r.run] = row.Line
 		for _, i := range f.settings {
-			r.Values = append(r.Values, strings.ReplaceAll(row.Cells[i], ",", ".")) // the values of an axis have no commas, so this is a decimal comma
+			// The values of an axis have no commas, so this is a decimal comma.
+			r.Values = append(r.Values, strings.ReplaceAll(row.Cells[i], ",", "."))
 		}
 		for _, i := range f.added {
 			r.notes = append(r.notes, row.Cells[i])
@@ -181,7 +185,8 @@ func (f *file) readRun(row sheet.Row, r *Row) error {
 	case !ok:
 		return f.Errorf(row, f.source, "%q is not what cairn wrote: another program has changed it; use the original file", source)
 	case len(t.Rows) > 0 && version != t.version:
-		return f.Errorf(row, f.source, "this run is from cairn %s, but the first one from cairn %s: keep them in separate files", version, t.version)
+		return f.Errorf(row, f.source, "this run is from cairn %s, but the first one from cairn %s: keep them in separate files",
+			version, t.version)
 	}
 	t.version, r.text = version, text
 	var exact bool
@@ -266,7 +271,8 @@ func (f *file) sortRows() error {
 		}
 		settings := strings.Join(r.Values, "\n")
 		if other := lines[settings]; other > 0 {
-			return cmp.Or(f.uneven, fmt.Errorf("lines %d and %d have the same settings, but different sources: keep all settings to the left of the column seed, and different sweeps in different files", other, r.line))
+			return cmp.Or(f.uneven, fmt.Errorf("lines %d and %d have the same settings, but different sources: "+
+				"keep all settings to the left of the column seed, and different sweeps in different files", other, r.line))
 		}
 		first[r.text], lines[settings] = r.line, r.line
 	}

@@ -77,7 +77,8 @@ func (env *Env) NodeAddress(dir string) (string, error) {
 	case given != "":
 		return ConnectableAddress(given), nil
 	case env.flag("data-dir") != "":
-		return "", fmt.Errorf("%w in %s: start one with `cairn node --data-dir %s`, or give its address with --rpc", rpc.ErrNoNode, dir, ShellQuote(dir))
+		return "", fmt.Errorf("%w in %s: start one with `cairn node --data-dir %s`, or give its address with --rpc",
+			rpc.ErrNoNode, dir, ShellQuote(dir))
 	}
 	p, err := env.Params()
 	if err != nil {
@@ -157,7 +158,8 @@ func WithAnswerTimeout(run func(*Env, *rpc.Client, []string) error) func(*Env, *
 		defer cancel()
 		err := run(env.WithContext(ctx), node, args)
 		if errors.Is(ctx.Err(), context.DeadlineExceeded) && err != nil {
-			return Unknown(fmt.Errorf("the node accepted the call but did not answer within %v: its process may be suspended, or its machine overloaded", answerTimeout))
+			return Unknown(fmt.Errorf("the node accepted the call but did not answer within %v: its process may be suspended, "+
+				"or its machine overloaded", answerTimeout))
 		}
 		return err
 	}

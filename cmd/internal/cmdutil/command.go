@@ -57,7 +57,8 @@ func Execute(root *cobra.Command, args []string) int {
 	root.SetOut(out.results(os.Stdout))
 	root.SetErr(out.messages(os.Stderr))
 	cmd, err := root.ExecuteContextC(ctx)
-	if ctx.Err() != nil && errors.Is(err, context.Canceled) && !isUnknown(err) { // keep an error that says that a payment may have been sent
+	// Keep an error that says that a payment may have been sent.
+	if ctx.Err() != nil && errors.Is(err, context.Canceled) && !isUnknown(err) {
 		err = Unknown(errors.New("interrupted before it was done"))
 	}
 	if errors.Is(err, errPipe) && !isUnknown(err) {

@@ -30,7 +30,9 @@ import (
 
 const (
 	EnvPrefix = "CAIRN_"
-	comesFrom = "comes-from" // key of a flag annotation, which contains the source of the flag's value; not set for values from the command line
+	// comesFrom is the key of a flag annotation, which contains the source of the flag's value. It is not set for values
+	// from the command line.
+	comesFrom = "comes-from"
 )
 
 // Possible sources of a flag's value.
@@ -190,7 +192,9 @@ func fill(cmd *cobra.Command, from string, value func(key string) any, name func
 		for _, key := range keysOf(cmd, f) {
 			v := value(key)
 			if _, section := v.(map[string]any); section || v == nil {
-				continue // not a value for this flag, but possibly a section with the same name: `cairn send` has a flag named wait, and [wait] is the section of `cairn wait`
+				// Not a value for this flag, but possibly a section with the same name: `cairn send` has a flag named
+				// wait, and [wait] is the section of `cairn wait`.
+				continue
 			}
 			if err := set(f, v, from); err != nil {
 				wrong = fmt.Errorf("%s = %v: %w", name(key), v, err)

@@ -125,7 +125,8 @@ func sameRules(dir string, held, asked *chain.Params) error {
 	before, now := RulesOf(held), RulesOf(asked)
 	for _, rule := range slices.Sorted(maps.Keys(now)) {
 		if !reflect.DeepEqual(before[rule], now[rule]) {
-			return fmt.Errorf("the chain in %s was made under other rules: %s was %v and is now %v; use the old rules, or another directory", dir, rule, before[rule], now[rule])
+			return fmt.Errorf("the chain in %s was made under other rules: %s was %v and is now %v; use the old rules, "+
+				"or another directory", dir, rule, before[rule], now[rule])
 		}
 	}
 	return nil

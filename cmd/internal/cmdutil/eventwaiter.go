@@ -12,8 +12,9 @@ import (
 )
 
 const (
-	followRetry = 3 * time.Second        // time between two attempts to subscribe to a node's events
-	eventGap    = 100 * time.Millisecond // time to wait after an event before the caller queries the nodes, so that a burst of events causes only one query
+	followRetry = 3 * time.Second // time between two attempts to subscribe to a node's events
+	// eventGap is the time between an event and the next query, so that a burst of events causes only one query.
+	eventGap = 100 * time.Millisecond
 )
 
 // EventWaiter waits until one of several nodes reports an event. With it, the caller need not poll the nodes so

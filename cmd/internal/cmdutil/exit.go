@@ -98,7 +98,8 @@ func PrintError(cmd *cobra.Command, err error) int {
 // error prevents a result.
 func answersByCode(cmd *cobra.Command) bool {
 	switch path := cmd.CommandPath(); path {
-	case "cairn wait", "cairn verify-proof", "cairn finality verify", "cairn db verify", "cairn lab run", "cairn lab judge", "cairn lab check":
+	case "cairn wait", "cairn verify-proof", "cairn finality verify",
+		"cairn db verify", "cairn lab run", "cairn lab judge", "cairn lab check":
 		return true
 	default:
 		return strings.HasPrefix(path+" ", "cairn sim ")

@@ -38,7 +38,8 @@ func FlagError(cmd *cobra.Command, err error) error {
 		err = badValue("--"+value.GetFlag().Name, value.GetFlag(), value.GetValue())
 	case errors.As(err, &missing):
 		err = fmt.Errorf("--%s needs a value: %s", missing.GetFlag().Name, flagFormat(missing.GetFlag()))
-	case errors.As(err, &strange) && cmd.HasSubCommands() && cmd.Flags().NArg() > 0: // report the unknown subcommand instead, because the flag may belong to it
+	// Report the unknown subcommand instead, because the flag may belong to it.
+	case errors.As(err, &strange) && cmd.HasSubCommands() && cmd.Flags().NArg() > 0:
 		err = NoArgs(cmd, cmd.Flags().Args())
 	case errors.As(err, &strange):
 		err = noFlag(cmd, strange)
@@ -67,7 +68,8 @@ func flagFormat(f *pflag.Flag) string {
 func noFlag(cmd *cobra.Command, err *pflag.NotExistError) error {
 	letters := err.GetSpecifiedShortnames()
 	if letters == "" {
-		return fmt.Errorf("%s has no flag --%s%s", cmd.CommandPath(), err.GetSpecifiedName(), didYouMean(err.GetSpecifiedName(), flagNames(cmd), "--"))
+		return fmt.Errorf("%s has no flag --%s%s", cmd.CommandPath(),
+			err.GetSpecifiedName(), didYouMean(err.GetSpecifiedName(), flagNames(cmd), "--"))
 	}
 	if strings.Trim(letters, ".0123456789") != "" {
 		return fmt.Errorf("%s has no flag -%s; to pass it as an argument, put -- before it", cmd.CommandPath(), letters)

@@ -25,7 +25,8 @@ func chooseNode(cmd *cobra.Command) error {
 		return nil
 	}
 	if ofWholeLab(cmd) {
-		return Usagef("%s does not accept --node: only commands that query a node do, like `cairn status --node %s`", cmd.CommandPath(), name)
+		return Usagef("%s does not accept --node: only commands that query a node do, like `cairn status --node %s`",
+			cmd.CommandPath(), name)
 	}
 	for _, other := range []string{"data-dir", "network", "network-file", "rpc", "cookie"} {
 		if NewEnv(cmd).Origin(other) == FromCommandLine {

@@ -64,7 +64,8 @@ func LimitStop(ctx context.Context) (done func()) {
 		select {
 		case <-stopped:
 		case <-time.After(stopLimit):
-			fmt.Fprintf(os.Stderr, "cairn: exiting, because stopping took longer than %v; the next start recovers unwritten data\n", stopLimit)
+			fmt.Fprintf(os.Stderr, "cairn: exiting, because stopping took longer than %v; the next start recovers unwritten data\n",
+				stopLimit)
 			os.Exit(ExitFailure)
 		}
 	})

@@ -25,12 +25,14 @@ type printer struct {
 	ctx context.Context // cancelled when a signal stops the program
 
 	mu      sync.Mutex
-	queue   []chunk       // text that has not been written yet; guarded by mu
-	size    int           // total size of the queued messages in bytes; guarded by mu
-	dropped int           // number of lines that were dropped since the last report; guarded by mu
-	report  func(int)     // called with the number of dropped lines once the queue is empty; guarded by mu
-	brief   bool          // whether flush waits no longer than LastWrite even if no signal has stopped the program (see Env.Unblock); guarded by mu
-	idle    chan struct{} // closed when the queue becomes empty; nil if it is empty; guarded by mu
+	queue   []chunk   // text that has not been written yet; guarded by mu
+	size    int       // total size of the queued messages in bytes; guarded by mu
+	dropped int       // number of lines that were dropped since the last report; guarded by mu
+	report  func(int) // called with the number of dropped lines once the queue is empty; guarded by mu
+	// Whether flush waits no longer than LastWrite even if no signal has stopped the program (see Env.Unblock); guarded
+	// by mu.
+	brief bool
+	idle  chan struct{} // closed when the queue becomes empty; nil if it is empty; guarded by mu
 }
 
 // chunk is a text in the printer's queue.

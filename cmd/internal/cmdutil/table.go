@@ -27,8 +27,9 @@ func (t Table) Print(w io.Writer, indent string) {
 	for _, line := range t {
 		fmt.Fprintln(tabs, strings.Join(line, "\t"))
 	}
-	_ = tabs.Flush()                                          // writing to a buffer does not fail
-	simple, i := strings.Count(b.String(), "\n") == len(t), 0 // simple means that no cell contains a line break, so that each line is one row
+	_ = tabs.Flush() // writing to a buffer does not fail
+	// simple means that no cell contains a line break, so that each line is one row.
+	simple, i := strings.Count(b.String(), "\n") == len(t), 0
 	for line := range strings.Lines(b.String()) {
 		before, last := strings.TrimRight(indent+line, " \n"), ""
 		if simple && len(t[i]) > 0 {

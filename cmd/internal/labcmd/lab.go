@@ -76,7 +76,8 @@ func labUpCommand(send sender) *cobra.Command {
 	})
 	f := cmd.Flags()
 	f.IntVar(&o.nodes, "nodes", 3, "the number of nodes")
-	f.IntVar(&o.validators, "validators", 0, "make this `NUMBER` of nodes validators, whose votes make blocks final; by default, the lab has at least that many nodes")
+	f.IntVar(&o.validators, "validators", 0,
+		"make this `NUMBER` of nodes validators, whose votes make blocks final; by default, the lab has at least that many nodes")
 	f.StringVar(&o.hashrate, "hashrate", "1M", "the total hashes per second of all nodes")
 	f.BoolVar(&o.noWatch, "no-watch", false, "run the nodes until Ctrl-C, without showing them")
 	f.BoolVar(&o.detach, "detach", false, "run the nodes in the background until `cairn lab down`")
@@ -196,7 +197,9 @@ func (o *upOptions) config(env *cmdutil.Env) (lab.Config, error) {
 		o.nodes = max(o.nodes, o.validators)
 	}
 	program, err := os.Executable()
-	return lab.Config{Dir: dir, Nodes: o.nodes, Validators: o.validators, HashRate: hashrate, Program: []string{program, "lab", "node"}}, err
+	return lab.Config{
+		Dir: dir, Nodes: o.nodes, Validators: o.validators, HashRate: hashrate, Program: []string{program, "lab", "node"},
+	}, err
 }
 
 // untilNodeEnds calls a function and returns its error. If a node exits unexpectedly, or if another command shuts
@@ -353,7 +356,10 @@ func runDemo(ctx context.Context, env *cmdutil.Env, v *labView) error {
 		return err
 	}
 	for i, n := range v.Lab.Nodes {
-		w := query.Waiter{Dial: cmdutil.FixedNode(v.Clients[i]), ID: id, Depth: labDepth, Final: p.Validators != nil, Timeout: labPatience, Note: func(s string) { say("  %s: %s", n.Name, s) }}
+		w := query.Waiter{
+			Dial: cmdutil.FixedNode(v.Clients[i]), ID: id, Depth: labDepth, Final: p.Validators != nil,
+			Timeout: labPatience, Note: func(s string) { say("  %s: %s", n.Name, s) },
+		}
 		result, err := w.Run(ctx)
 		if err != nil {
 			return err

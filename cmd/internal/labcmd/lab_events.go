@@ -20,20 +20,30 @@ import (
 // scenario files.
 func eventCommands() []*cobra.Command {
 	return []*cobra.Command{
-		eventCommand("cut", "GROUP '|' GROUP", "Split the network, cut off a node, or cut one direction: 'node1 > node2' drops messages from node1 to node2", "  cairn lab cut node3\n  cairn lab cut node1 node2 '|' node3 node4\n  cairn lab cut 'node1 > node2'", true),
+		eventCommand("cut", "GROUP '|' GROUP",
+			"Split the network, cut off a node, or cut one direction: 'node1 > node2' drops messages from node1 to node2",
+			"  cairn lab cut node3\n  cairn lab cut node1 node2 '|' node3 node4\n  cairn lab cut 'node1 > node2'", true),
 		healCommand(),
-		eventCommand("lose", "PERCENT% [NODE > NODE]", "Drop a percentage of the messages", "  cairn lab lose 30%\n  cairn lab lose 50% 'node1 > node2'", true),
-		eventCommand("slow", "NODE > NODE by TIME", "Delay the messages from some nodes to others", "  cairn lab slow 'node1 > node2 by 3s'", true),
-		eventCommand("stop", "NODE ...", "Shut down nodes cleanly; `cairn lab down` shuts down the whole lab", "  cairn lab stop node2", true),
+		eventCommand("lose", "PERCENT% [NODE > NODE]", "Drop a percentage of the messages",
+			"  cairn lab lose 30%\n  cairn lab lose 50% 'node1 > node2'", true),
+		eventCommand("slow", "NODE > NODE by TIME", "Delay the messages from some nodes to others",
+			"  cairn lab slow 'node1 > node2 by 3s'", true),
+		eventCommand("stop", "NODE ...", "Shut down nodes cleanly; `cairn lab down` shuts down the whole lab",
+			"  cairn lab stop node2", true),
 		eventCommand("kill", "NODE ...", "Kill nodes without a clean shutdown (kill -9)", "  cairn lab kill node2", true),
 		eventCommand("start", "NODE ...", "Start stopped or killed nodes, and wait until they answer", "  cairn lab start node2", true),
 		eventCommand("pause", "NODE ...", "Suspend nodes", "  cairn lab pause node2", true),
 		eventCommand("resume", "NODE ...", "Resume paused nodes", "  cairn lab resume node2", true),
-		eventCommand("wipe", "NODE ...", "Delete the chains of nodes, restart them and wait until they answer; they keep their wallets", "  cairn lab wipe node2", true),
-		eventCommand("skew", "NODE by TIME", "Set a node's clock ahead (+40s) or back (-40s); 0s corrects it", "  cairn lab skew node2 by +40s\n  cairn lab skew node2 by -40s", true),
-		eventCommand("turn", "NODE BEHAVIOUR [VICTIM | FILE | DEPTH deep]", "Make a node Byzantine: "+behaviourWords()+"; `honest` ends it", "  cairn lab turn node3 selfish\n  cairn lab turn node3 censoring node1\n  cairn lab turn node3 following my.strategy\n  cairn lab turn node3 double-spending 3 deep", true),
+		eventCommand("wipe", "NODE ...", "Delete the chains of nodes, restart them and wait until they answer; they keep their wallets",
+			"  cairn lab wipe node2", true),
+		eventCommand("skew", "NODE by TIME", "Set a node's clock ahead (+40s) or back (-40s); 0s corrects it",
+			"  cairn lab skew node2 by +40s\n  cairn lab skew node2 by -40s", true),
+		eventCommand("turn", "NODE BEHAVIOUR [VICTIM | FILE | DEPTH deep]", "Make a node Byzantine: "+behaviourWords()+"; `honest` ends it",
+			"  cairn lab turn node3 selfish\n  cairn lab turn node3 censoring node1\n"+
+				"  cairn lab turn node3 following my.strategy\n  cairn lab turn node3 double-spending 3 deep", true),
 		eventCommand("power", "NODE SHARE", "Change a node's share of the hash rate", "  cairn lab power node2 3", true),
-		eventCommand("hashrate", "PERCENT%", "Set the total hash rate to a percentage of what it was at the start", "  cairn lab hashrate 50%", true),
+		eventCommand("hashrate", "PERCENT%", "Set the total hash rate to a percentage of what it was at the start",
+			"  cairn lab hashrate 50%", true),
 	}
 }
 
@@ -120,7 +130,8 @@ func (o *eventOptions) run(env *cmdutil.Env, args []string) error {
 }
 
 func waitForOneChain(env *cmdutil.Env, v *labView) error {
-	ctx, cancel := context.WithTimeoutCause(env.Context(), labPatience, fmt.Errorf("after %v, the nodes still have different best chains, or have not heard each other's tips", labPatience))
+	ctx, cancel := context.WithTimeoutCause(env.Context(), labPatience,
+		fmt.Errorf("after %v, the nodes still have different best chains, or have not heard each other's tips", labPatience))
 	defer cancel()
 	height, err := v.WaitForOneChain(ctx)
 	if err != nil {

@@ -59,8 +59,10 @@ type generalsResult struct {
 // ordersResult is the outcome of an algorithm that runs twice: first with a loyal commander, then with a traitorous
 // one.
 type ordersResult struct {
-	Holds   bool     `json:"holds"`
-	Loyal   []string `json:"loyal_commander"` // order that each loyal lieutenant carries out if the commander is loyal: "attack", "retreat" or, with finality, "undecided"
+	Holds bool `json:"holds"`
+	// Order that each loyal lieutenant carries out if the commander is loyal: "attack", "retreat" or, with finality,
+	// "undecided".
+	Loyal   []string `json:"loyal_commander"`
 	Traitor []string `json:"traitorous_commander"`
 }
 
@@ -76,7 +78,9 @@ type workResult struct {
 	Share float64 `json:"traitors_share"`
 	Depth int     `json:"depth"`
 	Risk  float64 `json:"probability"` // probability that an order with Depth confirmations is ever undone
-	Safe  *int    `json:"safe_depth"`  // smallest number of confirmations with which the probability that an order is undone is below 0.1 %; null if there is none
+	// Smallest number of confirmations with which the probability that an order is undone is below 0.1 %; null if there
+	// is none.
+	Safe *int `json:"safe_depth"`
 	sim.RaceResult
 }
 
@@ -132,7 +136,8 @@ func playBoth(b generals.Battle, play func(generals.Battle) (generals.Result, er
 	}
 	b.Treachery = true
 	traitor, err := play(b)
-	return messageResult{ordersResult{loyal.Holds && traitor.Holds, words(loyal.Orders), words(traitor.Orders)}, loyal.Messages + traitor.Messages}, err
+	orders := ordersResult{loyal.Holds && traitor.Holds, words(loyal.Orders), words(traitor.Orders)}
+	return messageResult{orders, loyal.Messages + traitor.Messages}, err
 }
 
 // longRaces is the largest share of traitors, in millionths, for which the command simulates races. In a race, the
@@ -158,11 +163,13 @@ func (o *generalsOptions) workOfTraitors(env *cmdutil.Env, b generals.Battle) (w
 }
 
 func (r *generalsResult) say(w io.Writer) {
-	fmt.Fprintf(w, "%s, %s among them; the order is to attack\n\n", cmdutil.Plural(r.Generals, "general", "generals"), cmdutil.Plural(r.Traitors, "traitor", "traitors"))
+	fmt.Fprintf(w, "%s, %s among them; the order is to attack\n\n",
+		cmdutil.Plural(r.Generals, "general", "generals"), cmdutil.Plural(r.Traitors, "traitor", "traitors"))
 	t := cmdutil.Table{{"", "oral messages", "signed messages", "proof of work", "finality"}}
 	undone, safe := "undone eventually", "FAILS"
 	if r.Work.Safe != nil {
-		undone, safe = fmt.Sprintf("undone %d deep: %.2g %%", r.Work.Depth, 100*r.Work.Risk), fmt.Sprintf("below 0.1 %% from %d deep", *r.Work.Safe)
+		undone = fmt.Sprintf("undone %d deep: %.2g %%", r.Work.Depth, 100*r.Work.Risk)
+		safe = fmt.Sprintf("below 0.1 %% from %d deep", *r.Work.Safe)
 	}
 	t.Row("loyal commander", countOrders(r.Oral.Loyal), countOrders(r.Signed.Loyal), undone, countOrders(r.Votes.Loyal))
 	t.Row("traitorous commander", countOrders(r.Oral.Traitor), countOrders(r.Signed.Traitor), undone, countOrders(r.Votes.Traitor))

@@ -40,7 +40,8 @@ func labMarkCommand() *cobra.Command {
 			"The command also writes the list to a CSV file. If that file exists, your changes\n" +
 			"to it are kept, and new results are added at its end. Beside it, class.html shows\n" +
 			"a row for each student, the first bets of the class, and its attacks.\n\n" +
-			fmt.Sprintf("Limits: %d files of up to %d MB each, and %d links. ZIP archives may be larger.", submission.MaxFiles, submission.MaxFileSize>>20, submission.MaxLinks),
+			fmt.Sprintf("Limits: %d files of up to %d MB each, and %d links. ZIP archives may be larger.",
+				submission.MaxFiles, submission.MaxFileSize>>20, submission.MaxLinks),
 		Example: "  cairn lab mark submissions\n  cairn lab mark submissions.zip --csv marks-monday.csv",
 		Args:    cmdutil.ExactArgs("FOLDER|FILE"), RunE: cmdutil.RunE(o.run),
 	}
@@ -74,7 +75,8 @@ func (o *markOptions) run(env *cmdutil.Env, args []string) error {
 	}
 	fmt.Fprintf(env.Err, "the list is also in %s\n", tilde(target))
 	if kept > 0 {
-		fmt.Fprintf(env.Err, "that file keeps your changes and earlier marks, so it differs from these results in %s\n", cmdutil.Plural(kept, "row", "rows"))
+		fmt.Fprintf(env.Err, "that file keeps your changes and earlier marks, so it differs from these results in %s\n",
+			cmdutil.Plural(kept, "row", "rows"))
 	}
 	if err := writeClassPage(env, rows, target); err != nil {
 		return err
@@ -87,7 +89,8 @@ func writeClassPage(env *cmdutil.Env, rows []marks.Row, list string) error {
 	target := filepath.Join(filepath.Dir(list), "class.html")
 	old, err := readAtMost(target, submission.MaxFileSize)
 	if !errors.Is(err, fs.ErrNotExist) && !classpage.IsPage(old) {
-		fmt.Fprintf(env.Err, "%s holds other data and was not changed: rename it, and mark again to get the page of the class\n", tilde(target))
+		fmt.Fprintf(env.Err, "%s holds other data and was not changed: rename it, and mark again to get the page of the class\n",
+			tilde(target))
 		return nil
 	}
 	page, err := classpage.Render(rows, filepath.Base(list))
@@ -143,7 +146,8 @@ func markAll(env *cmdutil.Env, place string) ([]marks.Row, error) {
 		return nil, cmdutil.BadInput(fmt.Errorf("%s contains no files to mark", place))
 	}
 	marked, err := eachSeed(env, 0, 0, uint64(len(entries)-1), func(ctx context.Context, i uint64, _ func(int)) ([]marks.Row, error) {
-		limited, cancel := context.WithTimeoutCause(ctx, markTimeout, fmt.Errorf("repeating the run takes more than %.0f minutes", markTimeout.Minutes()))
+		limited, cancel := context.WithTimeoutCause(ctx, markTimeout,
+			fmt.Errorf("repeating the run takes more than %.0f minutes", markTimeout.Minutes()))
 		defer cancel()
 		return marks.Mark(entries[i], env.Version, func() error { return context.Cause(limited) }), ctx.Err()
 	})
@@ -167,7 +171,8 @@ func writeMarks(w io.Writer, rows []marks.Row) {
 		}
 	}
 	t.Print(w, "")
-	fmt.Fprintf(w, "%d solved, %d not solved, %d tampered with, %d unreadable", count[exercise.Solved], count[exercise.NotSolved], count[exercise.Tampered], count[exercise.Unreadable])
+	fmt.Fprintf(w, "%d solved, %d not solved, %d tampered with, %d unreadable",
+		count[exercise.Solved], count[exercise.NotSolved], count[exercise.Tampered], count[exercise.Unreadable])
 	if n := count[exercise.Uncheckable]; n > 0 {
 		fmt.Fprintf(w, ", %d cannot be checked", n)
 	}

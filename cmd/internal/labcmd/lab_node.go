@@ -45,7 +45,8 @@ type faults struct {
 
 // Wrap wraps the node, so that the lab can later order it to behave like a Byzantine node.
 func (f *faults) Wrap(n *node.Node) node.Behaviour {
-	f.player = byzantine.New(n, func(line *history.Record) { f.record.Write(line) }) // Start sets f.record later, but before there is anything to record
+	// Start sets f.record later, but before there is anything to record.
+	f.player = byzantine.New(n, func(line *history.Record) { f.record.Write(line) })
 	return f.player
 }
 

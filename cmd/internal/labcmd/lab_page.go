@@ -207,7 +207,8 @@ func simulation(env *cmdutil.Env, seed uint64, args []string) (web.Simulation, e
 		return web.Simulation{}, err
 	}
 	if !env.IsSet("seed") {
-		if seed = 7; s.Seeded {
+		seed = 7
+		if s.Seeded {
 			seed = s.Seed
 		}
 	}

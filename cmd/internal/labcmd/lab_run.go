@@ -46,7 +46,8 @@ func labRunCommand() *cobra.Command {
 	f.BoolVar(&o.all, "all", false, "run all built-in scenarios")
 	jobsFlag(cmd, &o.jobs, "the number of concurrent runs with --all")
 	f.StringVar(&o.dir, "dir", "", "the `DIRECTORY` for nodes and histories (default a new one in ~/.cairn/runs)")
-	f.Uint64Var(&o.seed, "seed", 0, "the `NUMBER` in the name of the run (default random); it does not make runs of real nodes reproducible")
+	f.Uint64Var(&o.seed, "seed", 0,
+		"the `NUMBER` in the name of the run (default random); it does not make runs of real nodes reproducible")
 	f.StringVar(&o.report, "report", "", "write the report to `FILE.html` (default report.html in the run's folder)")
 	return cmd
 }
@@ -79,7 +80,8 @@ func (o *labRunOptions) run(env *cmdutil.Env, args []string) error {
 	}
 	say := env.Err
 	if s.Links.Delays != scenario.Constant {
-		fmt.Fprintf(say, "real nodes do not support random delays of `links`: each message takes %v; `cairn sim run` supports them\n", s.Links.Delay)
+		fmt.Fprintf(say, "real nodes do not support random delays of `links`: each message takes %v; `cairn sim run` supports them\n",
+			s.Links.Delay)
 	}
 	run, err := runScenario(env.Context(), s, dir, seed, &narrator{out: say, until: s.Until})
 	if err != nil {

@@ -34,7 +34,8 @@ func openWith(env *cmdutil.Env, name string, settings []string) (*scenario.Scena
 		return nil, cmdutil.BadInput(err)
 	}
 	if sweep.IsExperiment(text) {
-		return nil, cmdutil.BadInput(fmt.Errorf("%s is no scenario, but an experiment with a known result: run `cairn sim sweep %s`", name, name))
+		return nil, cmdutil.BadInput(fmt.Errorf("%s is no scenario, but an experiment with a known result: run `cairn sim sweep %s`",
+			name, name))
 	}
 	if text, err = sweep.Set(text, settings); err != nil {
 		return nil, cmdutil.BadInput(fmt.Errorf("--set %w", err))
@@ -187,7 +188,8 @@ func explainName(env *cmdutil.Env, name string) error {
 	t, found := terms.Find(name)
 	if !found {
 		hint := "`cairn lab explain --help` lists the terms, `cairn lab list` the scenarios"
-		if nearest := spelling.Nearest(strings.ToLower(name), append(terms.Names(), scenario.Builtin()...), max(1, len(name)/3)); nearest != "" {
+		nearest := spelling.Nearest(strings.ToLower(name), append(terms.Names(), scenario.Builtin()...), max(1, len(name)/3))
+		if nearest != "" {
 			hint = fmt.Sprintf("did you mean %q?", nearest)
 		}
 		return cmdutil.BadInput(fmt.Errorf("unknown term or scenario %q: %s", name, hint))
@@ -205,7 +207,8 @@ func explainName(env *cmdutil.Env, name string) error {
 
 // needsLab reports whether a command that demonstrates a term works only while a lab is running.
 func needsLab(command string) bool {
-	return !slices.ContainsFunc([]string{"cairn lab run ", "cairn lab generals ", "cairn sim ", "cairn risk "}, func(p string) bool { return strings.HasPrefix(command, p) })
+	standalone := []string{"cairn lab run ", "cairn lab generals ", "cairn sim ", "cairn risk "}
+	return !slices.ContainsFunc(standalone, func(p string) bool { return strings.HasPrefix(command, p) })
 }
 
 func completeScenarios(*cobra.Command, []string, string) ([]string, cobra.ShellCompDirective) {

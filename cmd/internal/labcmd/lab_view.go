@@ -78,7 +78,8 @@ func nodesTable(views []labview.Node) cmdutil.Table {
 		if n.FinalHeight != nil {
 			height += fmt.Sprintf(" (final %d)", *n.FinalHeight)
 		}
-		t.Row(n.Name, n.PID, n.RPC, height, cmdutil.Short(n.Tip), n.Peers, n.Pool, cmdutil.FormatHashRate(n.Rate), n.Found, reorgs, n.Notes(n.Away))
+		t.Row(n.Name, n.PID, n.RPC, height, cmdutil.Short(n.Tip), n.Peers, n.Pool,
+			cmdutil.FormatHashRate(n.Rate), n.Found, reorgs, n.Notes(n.Away))
 	}
 	return t
 }

@@ -26,7 +26,9 @@ type joinCode struct {
 
 const (
 	codeDigits = "0123456789ABCDEFGHJKMNPQRSTVWXYZ" // Crockford's base 32, which omits letters that are easily confused with digits
-	codePrime  = 1021                               // prime number that detects typing errors: it divides every valid code, but no code with one wrong digit or two swapped digits
+	// codePrime detects typing errors: it divides every valid code, but no code with one wrong digit or two
+	// swapped digits.
+	codePrime = 1021
 
 	shortCode = 10 // number of digits if the node uses the network's default port
 	longCode  = 14
@@ -86,7 +88,8 @@ func parseJoinCode(text string) (c joinCode, err error) {
 		n >>= 16
 	}
 	c.network = byte(n >> 32)
-	if p := networkOf(c.network); len(digits) == shortCode {
+	p := networkOf(c.network)
+	if len(digits) == shortCode {
 		if p == nil {
 			return c, errors.New("this code is for a network that this version does not know: upgrade the program")
 		}

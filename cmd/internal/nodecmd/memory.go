@@ -27,8 +27,9 @@ func collectSooner() {
 type memoryReleaser struct{ lastAllocated, releasedAt uint64 }
 
 const (
-	minBurst      = 64 << 20 // minimum size of a burst in bytes; after a smaller one, returning memory is not worth a full garbage collection
-	burstFraction = 16       // a burst is over if the program has allocated at most 1/burstFraction of the burst's bytes since the last check
+	// minBurst is in bytes. After a smaller burst, returning memory is not worth a full garbage collection.
+	minBurst      = 64 << 20
+	burstFraction = 16 // a burst is over if the program has allocated at most 1/burstFraction of the burst's bytes since the last check
 )
 
 // due reports whether a burst of allocations is over, so that the program should return memory. Call it at intervals

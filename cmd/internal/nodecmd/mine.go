@@ -73,7 +73,8 @@ func mineStatus(env *cmdutil.Env, node *rpc.Client, _ []string) error {
 		}
 		t.Row("pays", cmp.Or(m.Pay, "no address: start the node with --mine-to ADDRESS"))
 		t.Row("network", fmt.Sprintf("%s in total, estimated from the latest blocks", cmdutil.FormatHashRate(uint64(m.NetworkRate))))
-		t.Row("next", fmt.Sprintf("height %d, bits %v, %s", m.Next.Height, m.Next.Bits, cmdutil.Plural(m.Pooled, "transaction in the mempool", "transactions in the mempool")))
+		t.Row("next", fmt.Sprintf("height %d, bits %v, %s", m.Next.Height, m.Next.Bits,
+			cmdutil.Plural(m.Pooled, "transaction in the mempool", "transactions in the mempool")))
 		t.Print(out, "")
 	})
 }
@@ -98,7 +99,8 @@ func mineGenerateCommand() *cobra.Command {
 	cmd := cmdutil.ClientCommand("generate N", "Mine N blocks now", cmdutil.ExactArgs("N"), o.run)
 	o.wallet.AddFlag(cmd)
 	cmdutil.RefuseNegative(cmd, "%q is not a valid number of blocks: give 1 or more")
-	cmd.Flags().StringVar(&o.to, "to", "", "pay the rewards to this `ADDRESS` (default the wallet's; without a wallet, the first prefunded address if the network has one)")
+	cmd.Flags().StringVar(&o.to, "to", "",
+		"pay the rewards to this `ADDRESS` (default the wallet's; without a wallet, the first prefunded address if the network has one)")
 	return cmd
 }
 

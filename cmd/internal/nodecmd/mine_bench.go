@@ -79,7 +79,8 @@ func (o *benchOptions) run(env *cmdutil.Env, _ []string) error {
 			t.Row(k.Name, k.Threads, fmt.Sprintf("%.2f", k.Rate))
 		}
 		t.Print(out, "")
-		fmt.Fprintf(out, "processor: %s (%s)\n", cmp.Or(result.Processor, runtime.GOARCH), cmp.Or(strings.Join(result.Features, ", "), "no CPU features that the kernels use"))
+		fmt.Fprintf(out, "processor: %s (%s)\n", cmp.Or(result.Processor, runtime.GOARCH),
+			cmp.Or(strings.Join(result.Features, ", "), "no CPU features that the kernels use"))
 	})
 }
 
@@ -89,7 +90,8 @@ func (o *benchOptions) plan() (threads []int, list []hashMethod, err error) {
 		return nil, nil, cmdutil.Usagef("--seconds %v: must be above 0 and at most 3600", o.seconds)
 	}
 	if o.threads < 0 || o.threads > miner.MaxThreads {
-		return nil, nil, cmdutil.Usagef("--threads %d: give a number from 1 to %d, or 0 for one thread and one per core", o.threads, miner.MaxThreads)
+		return nil, nil, cmdutil.Usagef("--threads %d: give a number from 1 to %d, or 0 for one thread and one per core",
+			o.threads, miner.MaxThreads)
 	}
 	if threads = []int{o.threads}; o.threads == 0 {
 		threads = slices.Compact([]int{1, runtime.GOMAXPROCS(0)})

@@ -80,26 +80,34 @@ func NodeCommand(faults FaultInjector) *cobra.Command {
 		RunE: cmdutil.RunE(o.run),
 	}
 	f := c.Flags()
-	f.StringArrayVar(&o.listen, "listen", nil, "accept peers at this `MULTIADDR` (default TCP and QUIC on the network's port: on all interfaces on main and test, and with --invite or --join; otherwise on loopback)")
+	f.StringArrayVar(&o.listen, "listen", nil, "accept peers at this `MULTIADDR` (default TCP and QUIC on the network's port: "+
+		"on all interfaces on main and test, and with --invite or --join; otherwise on loopback)")
 	f.StringArrayVar(&o.peers, "peer", nil, "stay connected to the peer at this `MULTIADDR` or HOST:PORT")
 	f.BoolVar(&o.invite, "invite", false, "accept peers from other computers, and print a short code with which they can join")
 	f.StringVar(&o.join, "join", "", "join the network of the node that printed this `CODE` for --invite")
 	f.StringVar(&o.name, "name", "", "display name, sent to peers (not verified)")
 	f.IntVar(&o.maxPeers, "max-peers", p2p.DefaultMaxPeers, "the maximum number of peers")
-	f.StringSliceVar(&o.discover, "discover", nil, "`HOW` to find more peers: lan (mDNS), dht (ask known peers) or none (default lan,dht on main and test, dht with --invite or --join, otherwise none)")
-	f.StringVar(&o.nat, "nat", "auto", "map a port on the router, and ask peers whether they can reach this node: on, off, or auto (only on main)")
-	f.IntVar(&o.dbCache, "db-cache", store.DefaultCache>>20, "`MB` of index updates to cache in memory: more makes sync faster, 0 writes each update immediately")
+	f.StringSliceVar(&o.discover, "discover", nil, "`HOW` to find more peers: lan (mDNS), "+
+		"dht (ask known peers) or none (default lan,dht on main and test, dht with --invite or --join, otherwise none)")
+	f.StringVar(&o.nat, "nat", "auto",
+		"map a port on the router, and ask peers whether they can reach this node: on, off, or auto (only on main)")
+	f.IntVar(&o.dbCache, "db-cache", store.DefaultCache>>20,
+		"`MB` of index updates to cache in memory: more makes sync faster, 0 writes each update immediately")
 	f.BoolVar(&o.mine, "mine", false, "mine blocks")
 	f.StringArrayVar(&o.labels, "label", nil, "show an address under this name on the node's page: `NAME=ADDRESS`")
-	f.StringVar(&o.mineTo, "mine-to", "", "pay mining rewards to this `ADDRESS` (default a new address at each start, from the wallet in the data directory; without a wallet, on dev and regtest, the first prefunded address)")
+	f.StringVar(&o.mineTo, "mine-to", "", "pay mining rewards to this `ADDRESS` (default a new address at each start, "+
+		"from the wallet in the data directory; without a wallet, on dev and regtest, the first prefunded address)")
 	f.IntVar(&o.threads, "threads", 0, "mining threads (default one per core)")
 	f.IntVar(&o.nice, "nice", 5, "priority of the mining threads: 0 is normal, 19 the lowest (Linux only)")
-	f.StringVar(&o.hashrate, "hashrate", "", "`LIMIT` mining to this many hashes per second, like 500k or 1M; 0 is unlimited (default 1M on dev, otherwise 0)")
+	f.StringVar(&o.hashrate, "hashrate", "",
+		"`LIMIT` mining to this many hashes per second, like 500k or 1M; 0 is unlimited (default 1M on dev, otherwise 0)")
 	f.StringVar(&o.rpc, "rpc", "", "serve RPC at `HOST:PORT` (default the network's port on loopback)")
 	f.StringVar(&o.rpcUser, "rpc-user", "", "accept this user name for RPC, in addition to the cookie")
-	f.StringVar(&o.rpcPassword, "rpc-password", "", "the password for --rpc-user; setting the environment variable CAIRN_RPC_PASSWORD is safer")
+	f.StringVar(&o.rpcPassword, "rpc-password", "",
+		"the password for --rpc-user; setting the environment variable CAIRN_RPC_PASSWORD is safer")
 	f.StringVar(&o.stratum, "stratum", "", "accept external miners (Stratum) at `HOST:PORT`, or at a port on loopback; default none")
-	f.StringVar(&o.metrics, "metrics", "", "serve Prometheus metrics without a password at `HOST:PORT`/metrics, on loopback only; default none. The RPC port always serves them, with its password")
+	f.StringVar(&o.metrics, "metrics", "", "serve Prometheus metrics without a password at `HOST:PORT`/metrics, on loopback only; "+
+		"default none. The RPC port always serves them, with its password")
 	f.StringVar(&o.record, "record", "", "append the node's history to this `FILE`, for `cairn lab judge` and `cairn sim replay`")
 	f.StringVar(&o.logLevel, "log-level", "info", "debug, info, warn or error")
 	f.StringVar(&o.logFormat, "log-format", "text", "text or json")
@@ -125,14 +133,16 @@ func (o *nodeOptions) check(env *cmdutil.Env) error {
 		return cmdutil.Usagef("--nice %d: give a number from 0 to 19", o.nice)
 	}
 	if (o.rpcUser == "") != (o.rpcPassword == "") {
-		return cmdutil.Usagef("--rpc-user and --rpc-password, or CAIRN_RPC_PASSWORD, belong together: set both, or neither to accept only the cookie")
+		return cmdutil.Usagef("--rpc-user and --rpc-password, or CAIRN_RPC_PASSWORD, belong together: set both, " +
+			"or neither to accept only the cookie")
 	}
 	if _, err := strconv.ParseUint(o.stratum, 10, 16); err != nil { // a port alone is valid, too
 		if err := cmdutil.CheckHostPort("stratum", o.stratum); err != nil {
 			return err
 		}
 	}
-	return cmp.Or(checkThreads(o.threads), cmdutil.CheckHostPort("rpc", o.rpc), cmdutil.CheckHostPort("metrics", o.metrics), o.selectJoined(env))
+	return cmp.Or(checkThreads(o.threads), cmdutil.CheckHostPort("rpc", o.rpc),
+		cmdutil.CheckHostPort("metrics", o.metrics), o.selectJoined(env))
 }
 
 // checkThreads returns an error if n is not a valid number of mining threads.
@@ -237,7 +247,8 @@ func serveNode(ctx context.Context, env *cmdutil.Env, o nodeOptions, dir string,
 	if o.invite {
 		sayInvitation(&others, cfg.Params, cmp.Or(env.NetworkFile(), cmdutil.NetworkFile), d.Network().Addrs())
 	}
-	if link, err := rpc.PageLink(cmdutil.ConnectableAddress(server.Addr()), rpc.Cookie(filepath.Join(dir, cmdutil.CookieFile))); err == nil {
+	link, err := rpc.PageLink(cmdutil.ConnectableAddress(server.Addr()), rpc.Cookie(filepath.Join(dir, cmdutil.CookieFile)))
+	if err == nil {
 		fmt.Fprintf(&others, "  page     %s\n", link)
 	}
 	miners.printAddress(&others)
@@ -298,7 +309,8 @@ func showMetrics(w io.Writer, addr string, d *daemon.Daemon, log *slog.Logger) (
 func warnIfRPCIsRemote(log *slog.Logger, addr string) {
 	host, _, err := net.SplitHostPort(addr)
 	if ip, bad := netip.ParseAddr(host); err == nil && bad == nil && !ip.IsLoopback() {
-		log.Warn("RPC is reachable from other machines, and its password is sent unencrypted: use --rpc 127.0.0.1:PORT and a tunnel", "addr", addr)
+		log.Warn("RPC is reachable from other machines, and its password is sent unencrypted: use --rpc 127.0.0.1:PORT and a tunnel",
+			"addr", addr)
 	}
 }
 
@@ -309,7 +321,8 @@ func makeDataDir(env *cmdutil.Env) (string, error) {
 		err = os.MkdirAll(dir, 0o700)
 	}
 	if to, linked := os.Readlink(dir); err != nil && linked == nil {
-		return "", fmt.Errorf("data directory: %s is a link to %s, which does not exist: create that directory, or name another one with --data-dir", dir, to)
+		return "", fmt.Errorf("data directory: %s is a link to %s, which does not exist: create that directory, "+
+			"or name another one with --data-dir", dir, to)
 	}
 	if err != nil {
 		return "", fmt.Errorf("data directory: %w", err)
@@ -442,7 +455,8 @@ func (o nodeOptions) setMiningAddress(cfg *daemon.Config, dir string) (w *wallet
 		cfg.Pay = chain.Prefunded()[0]
 		return nil, nil
 	case o.mine:
-		return nil, fmt.Errorf("--mine needs an address for the rewards: create a wallet with `cairn wallet create %s`, or name an address with --mine-to", cmdutil.DataDirFlags(p, dir))
+		return nil, fmt.Errorf("--mine needs an address for the rewards: create a wallet with `cairn wallet create %s`, "+
+			"or name an address with --mine-to", cmdutil.DataDirFlags(p, dir))
 	default:
 		cfg.HasPay = false
 		return nil, nil
@@ -463,7 +477,8 @@ func ParseHashrate(s string) (float64, error) {
 	digits := strings.TrimRight(s, "kmgKMG")
 	unit, known := units[strings.ToLower(strings.TrimPrefix(s, digits))]
 	rate, err := strconv.ParseFloat(digits, 64)
-	if rate *= unit; err != nil || !known || !(rate >= 0 && rate < 1e15) {
+	rate *= unit
+	if err != nil || !known || !(rate >= 0 && rate < 1e15) {
 		return 0, fmt.Errorf("--hashrate %q: give hashes per second, like 250000, 250k or 1M; 0 is unlimited", s)
 	}
 	return rate, nil
@@ -473,7 +488,8 @@ func (o nodeOptions) server(p *chain.Params, dir string) rpc.Config {
 	listen, ifFree := o.rpc, []string(nil)
 	if listen == "" {
 		listen = fmt.Sprintf("127.0.0.1:%d", p.Ports.RPC)
-		ifFree = []string{fmt.Sprintf("[::1]:%d", p.Ports.RPC)} // also listen on ::1, because some programs that connect to localhost try only this address
+		// Also listen on ::1, because some programs that connect to localhost try only this address.
+		ifFree = []string{fmt.Sprintf("[::1]:%d", p.Ports.RPC)}
 		if former, ok := p.FormerPorts(); ok {
 			ifFree = append(ifFree, fmt.Sprintf("127.0.0.1:%d", former.RPC))
 		}
@@ -504,13 +520,15 @@ func printStartup(w io.Writer, p *chain.Params, cfg daemon.Config, dir string, a
 	}
 	sayRole(w, cfg)
 	if cfg.Mine {
-		fmt.Fprintf(w, "  mining   to %s%s\n", p.FormatAddress(cfg.Pay), cmdutil.Unless(cfg.HashRate == 0, fmt.Sprintf(", limited to %s: --hashrate 0 removes the limit", cmdutil.FormatHashRate(uint64(cfg.HashRate)))))
+		fmt.Fprintf(w, "  mining   to %s%s\n", p.FormatAddress(cfg.Pay), cmdutil.Unless(cfg.HashRate == 0,
+			fmt.Sprintf(", limited to %s: --hashrate 0 removes the limit", cmdutil.FormatHashRate(uint64(cfg.HashRate)))))
 	}
 	if hasPrefundedCoins(p) {
 		fmt.Fprintf(w, "\nPrefunded with 10000 CRN each, with publicly known keys:\n")
 		for i, a := range chain.Prefunded() {
 			fmt.Fprintf(w, "  %d  %s\n", i, p.FormatAddress(a))
 		}
-		fmt.Fprintf(w, "  mnemonic: %s\n  spend them: cairn wallet restore %s --wallet %s\n\n", wallet.PrefundedMnemonic, cmdutil.DataDirFlags(p, dir), cmdutil.ShellQuote(filepath.Join(dir, "prefunded.json")))
+		fmt.Fprintf(w, "  mnemonic: %s\n  spend them: cairn wallet restore %s --wallet %s\n\n",
+			wallet.PrefundedMnemonic, cmdutil.DataDirFlags(p, dir), cmdutil.ShellQuote(filepath.Join(dir, "prefunded.json")))
 	}
 }

@@ -57,7 +57,8 @@ func (c *catchUp) show(height, all uint64, txs float64, now time.Time) {
 	}
 	_ = c.bar.Finish()
 	c.bar = nil
-	fmt.Fprintf(c.out, "caught up: height %d, %s in %s\n", height, cmdutil.Plural(int(height-min(height, c.first)), "block", "blocks"), cmdutil.FormatDuration(now.Sub(c.since)))
+	fmt.Fprintf(c.out, "caught up: height %d, %s in %s\n",
+		height, cmdutil.Plural(int(height-min(height, c.first)), "block", "blocks"), cmdutil.FormatDuration(now.Sub(c.since)))
 }
 
 // look reads the progress of the sync from the node, and updates the bar. It ignores errors, because the node logs

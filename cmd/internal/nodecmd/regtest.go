@@ -95,7 +95,8 @@ func useRegtest(env *cmdutil.Env, n *regtest.Node, args []string) error {
 	}
 	ready := readyNode{
 		Network: "regtest", URL: fmt.Sprintf("http://%s@%s/", password, n.Addr()), RPC: n.Addr(), Cookie: cookie,
-		Dir: n.Dir(), Wallet: filepath.Join(n.Dir(), cmdutil.WalletFile), Mnemonic: wallet.PrefundedMnemonic, Peer: n.Peer(), PID: os.Getpid(),
+		Dir: n.Dir(), Wallet: filepath.Join(n.Dir(), cmdutil.WalletFile),
+		Mnemonic: wallet.PrefundedMnemonic, Peer: n.Peer(), PID: os.Getpid(),
 	}
 	if env.JSON {
 		err = json.NewEncoder(env.Out).Encode(ready)
@@ -117,7 +118,8 @@ func (r *readyNode) say(out io.Writer) error {
 	if err != nil {
 		return err
 	}
-	_, err = fmt.Fprintf(out, "a regtest node is running\n  rpc    %s\n  peer   %s\n  page   %s\nto use it in another terminal:\n  export CAIRN_DATA_DIR=%s\nCtrl-C or `cairn rpc stop` stops it\n",
+	_, err = fmt.Fprintf(out, "a regtest node is running\n  rpc    %s\n  peer   %s\n  page   %s\nto use it in another terminal:\n"+
+		"  export CAIRN_DATA_DIR=%s\nCtrl-C or `cairn rpc stop` stops it\n",
 		r.URL, r.Peer, page, cmdutil.ShellQuote(r.Dir))
 	return err
 }
@@ -139,7 +141,8 @@ func (r *readyNode) run(env *cmdutil.Env, args []string) error {
 	test.Stdin, test.Stdout, test.Stderr = env.In, env.Out, cmdutil.Verbatim(env.Err)
 	test.Env = append(os.Environ(), cmdutil.EnvPrefix+"DATA_DIR="+r.Dir, cmdutil.EnvPrefix+"URL="+r.URL)
 	for _, place := range []string{"network", "network-file", "config", "wallet", "rpc", "rpc-user", "cookie"} {
-		test.Env = append(test.Env, cmdutil.EnvName(place)+"=") // clear the variable, because the user may have set it to select another node
+		// Clear the variable, because the user may have set it to select another node.
+		test.Env = append(test.Env, cmdutil.EnvName(place)+"=")
 	}
 	err := test.Run()
 	if ended := (*exec.ExitError)(nil); errors.As(err, &ended) {

@@ -49,7 +49,8 @@ func depthsOf(students []*student) (d depths) {
 		cells := d.Rows[i].Cells
 		c := &cells[min(shop.Bet, len(cells))-1]
 		c.Bets++
-		if d.Bets++; c.Early {
+		d.Bets++
+		if c.Early {
 			d.Early++
 		}
 	}

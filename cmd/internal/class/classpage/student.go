@@ -114,7 +114,8 @@ func (s *student) Notes() (notes []string) {
 			notes = append(notes, strings.TrimPrefix(fmt.Sprintf("%s %s: %s", r.Exercise, r.Result, r.Why), " "))
 		}
 	}
-	if slices.Sort(copies); len(copies) > 0 {
+	slices.Sort(copies)
+	if len(copies) > 0 {
 		notes = append(notes, "versions of the same work are in "+strings.Join(slices.Compact(copies), " and "))
 	}
 	return notes
@@ -132,7 +133,10 @@ func (s *student) Cells() []cell {
 	cells := make([]cell, len(columns))
 	for i, c := range columns {
 		if r := s.best(c.exercise); r != nil {
-			cells[i] = cell{Solved: r.Result == exercise.Solved, Failed: r.Result == exercise.NotSolved, Flagged: !r.HasMark(), Text: summary(r), Why: r.Why}
+			cells[i] = cell{
+				Solved: r.Result == exercise.Solved, Failed: r.Result == exercise.NotSolved,
+				Flagged: !r.HasMark(), Text: summary(r), Why: r.Why,
+			}
 		}
 	}
 	return cells

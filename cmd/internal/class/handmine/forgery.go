@@ -64,7 +64,9 @@ func (f *Forgery) State(r ForgeryRequest) (*ForgeryState, error) {
 		*f = Forgery{Yield: f.Yield}
 		return nil, err
 	}
-	state := &ForgeryState{Payments: payments, Mined: f.mined, Tries: f.tries, Others: len(f.n.names) - 1, Height: f.n.Tip(f.n.index("ben")).Height}
+	state := &ForgeryState{
+		Payments: payments, Mined: f.mined, Tries: f.tries, Others: len(f.n.names) - 1, Height: f.n.Tip(f.n.index("ben")).Height,
+	}
 	for i := range f.original {
 		state.Original = append(state.Original, f.n.describe(f.original[i]))
 		state.Copy = append(state.Copy, f.n.describe(f.copied[i]))
@@ -169,7 +171,8 @@ func (f *Forgery) round() error {
 		if b == nil {
 			continue
 		}
-		if b.Header.Nonce++; f.n.counts(b) {
+		b.Header.Nonce++
+		if f.n.counts(b) {
 			if err := f.extend(i, b); err != nil {
 				return err
 			}
@@ -178,7 +181,8 @@ func (f *Forgery) round() error {
 	b := f.copied[f.broken]
 	b.Header.Nonce = uint32(f.tries - f.started)
 	won := f.n.counts(b)
-	if f.relink(); won {
+	f.relink()
+	if won {
 		f.mined, f.started = f.mined+1, f.tries
 	}
 	return nil

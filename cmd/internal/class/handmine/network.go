@@ -79,7 +79,8 @@ func (n *network) mine(node int) (*chain.Block, error) {
 
 // counts reports whether the header of a block passes the check that every node makes.
 func (n *network) counts(b *chain.Block) bool {
-	if n.checks++; n.checks%256 == 0 && n.yield != nil {
+	n.checks++
+	if n.checks%256 == 0 && n.yield != nil {
 		n.yield()
 	}
 	target, _ := bits.Target()

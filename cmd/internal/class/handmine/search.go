@@ -59,7 +59,9 @@ func (s *Search) State(r SearchRequest) (*SearchState, error) {
 		return nil, err
 	}
 	target, _ := bits.Target()
-	state := &SearchState{Target: target.String(), Hashes: []chain.Hash{}, Names: s.n.names, Links: s.n.Links(), Have: []string{}, Trips: []Trip{}}
+	state := &SearchState{
+		Target: target.String(), Hashes: []chain.Hash{}, Names: s.n.names, Links: s.n.Links(), Have: []string{}, Trips: []Trip{},
+	}
 	b, tries := *s.block, min(r.Tries, s.block.Header.Nonce)
 	for b.Header.Nonce = min(r.Known, tries); b.Header.Nonce < tries; {
 		b.Header.Nonce++

@@ -70,7 +70,8 @@ func Races(student uint64, depth int) (*Trial, error) {
 		if err != nil {
 			return nil, err
 		}
-		if t.Races = append(t.Races, score); score.Undone {
+		t.Races = append(t.Races, score)
+		if score.Undone {
 			t.Wins++
 		}
 	}

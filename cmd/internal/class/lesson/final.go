@@ -75,14 +75,16 @@ var Traitors = &Chapter{
 				return r.finalSinceCut(farEast...) == len(farEast) && r.Grown("ann") >= 2 && r.Agree(west...) && r.Agree(farEast...)
 			},
 			Holds: func(r *Run) bool {
-				return r.finalSinceCut(west...) == 0 && r.votes("ann").Stall == "2 of 4 votes, 3 needed" && max(r.Grown("ann"), r.Grown("joe")) <= 4
+				return r.finalSinceCut(west...) == 0 && r.votes("ann").Stall == "2 of 4 votes, 3 needed" &&
+					max(r.Grown("ann"), r.Grown("joe")) <= 4
 			},
 		},
 		{
 			Events: []string{"turn fay double-voting", "heal dan | fay"},
 			Until:  func(r *Run) bool { return r.finalSinceCut(west...) == len(west) || r.Grown("ann") > giveUp },
 			Holds: func(r *Run) bool {
-				return r.finalSinceCut(west...) == len(west) && !slices.ContainsFunc(honest, func(node string) bool { return r.votes(node).Rival != nil })
+				return r.finalSinceCut(west...) == len(west) &&
+					!slices.ContainsFunc(honest, func(node string) bool { return r.votes(node).Rival != nil })
 			},
 		},
 		{

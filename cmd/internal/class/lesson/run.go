@@ -89,7 +89,8 @@ func (r *Run) Advance(until int64) error {
 			return fmt.Errorf("step %d of the chapter %s does not end", r.Step, r.chapter.Name)
 		}
 		moved := r.moved()
-		if r.Waiting = r.chapter.Steps[r.Step].Until(r); moved {
+		r.Waiting = r.chapter.Steps[r.Step].Until(r)
+		if moved {
 			break
 		}
 	}
@@ -102,7 +103,8 @@ func (r *Run) moved() (changed bool) {
 		if r.tips[i], _ = r.Tip(i); r.tips[i] == before {
 			continue
 		}
-		if changed = true; r.first == "" {
+		changed = true
+		if r.first == "" {
 			r.first = r.names[i]
 		}
 	}

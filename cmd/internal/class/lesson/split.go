@@ -10,7 +10,8 @@ var (
 var Split = &Chapter{
 	Name: "split", Title: "Cut the network",
 	Sentence: "A cut, or partition, lets no message through. Each side mines on alone.",
-	Question: "Which branch survives the heal?", Choices: []string{"the one with more nodes", "the one with more blocks", "both"}, Answer: 1,
+	Question: "Which branch survives the heal?",
+	Choices:  []string{"the one with more nodes", "the one with more blocks", "both"}, Answer: 1,
 	Learnt: "Work decides, not a head count. In the end all agree: that is eventual consistency.",
 	Staged: "We chose a run in which the smaller side was lucky. More miners usually find more blocks.",
 	Seed:   13,

@@ -47,7 +47,9 @@ func markLesson(e submission.Entry, version string, ended func() error) []Row {
 		w.add(Row{Exercise: Lesson, Result: exercise.Uncheckable, Why: "the file is from a newer version: mark it with cairn " + w.Version})
 		return w.rows
 	case err != nil || w.Format < 1:
-		return []Row{{File: e.Path, Result: exercise.Unreadable, Why: "the lesson in the file is damaged: ask for it again", id: digest(e.Path)}}
+		return []Row{{
+			File: e.Path, Result: exercise.Unreadable, Why: "the lesson in the file is damaged: ask for it again", id: digest(e.Path),
+		}}
 	}
 	checked := map[*lesson.Chapter]exercise.Outcome{
 		lesson.Mine: w.checkNonce(),
@@ -80,7 +82,8 @@ func dataOf[T any](w *work, c *lesson.Chapter) (data T) {
 
 // notRepeated explains that a result in the file differs from that of the repeated run.
 func (w *work) notRepeated(result string) string {
-	return fmt.Sprintf("this version does not repeat %s: the file was edited, or needs cairn %s", result, cmp.Or(w.Version, "of another version"))
+	return fmt.Sprintf("this version does not repeat %s: the file was edited, or needs cairn %s",
+		result, cmp.Or(w.Version, "of another version"))
 }
 
 // checkNonce checks that the student's last try is the first whose block the nodes accept.

@@ -73,7 +73,8 @@ func (l *List) read(row []string) savedRow {
 // result.
 func (l *List) update(s *savedRow) (differs bool) {
 	replace := s.intact || s.was[fingerprint] == "" && repeats(&s.was, s.now)
-	if s.now[result] == string(exercise.Uncheckable) && slices.Contains([]exercise.Outcome{exercise.Solved, exercise.NotSolved}, exercise.Outcome(s.was[result])) {
+	if s.now[result] == string(exercise.Uncheckable) &&
+		slices.Contains([]exercise.Outcome{exercise.Solved, exercise.NotSolved}, exercise.Outcome(s.was[result])) {
 		replace = false
 	}
 	for i, column := range l.columns {

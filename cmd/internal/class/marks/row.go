@@ -96,7 +96,8 @@ func Arrange(rows []Row) {
 		r.Why = strings.TrimSuffix(remark+"; "+r.Why, "; ")
 	}
 	slices.SortStableFunc(rows, func(a, b Row) int {
-		return cmp.Or(strings.Compare(strings.ToLower(a.Student), strings.ToLower(b.Student)), strings.Compare(a.Exercise, b.Exercise), cmp.Compare(a.Try, b.Try))
+		return cmp.Or(strings.Compare(strings.ToLower(a.Student), strings.ToLower(b.Student)),
+			strings.Compare(a.Exercise, b.Exercise), cmp.Compare(a.Try, b.Try))
 	})
 }
 

@@ -59,7 +59,8 @@ func (w *work) markShop() exercise.Outcome {
 	case shop.Answer == 0:
 		row.Why = "not met: no depth was answered"
 	case shop.Answer != shop.Safe:
-		row.Why = fmt.Sprintf("not met: against %d %% of the hash rate, the smallest safe depth is %d, not %d", shop.Attacker, shop.Safe, shop.Answer)
+		row.Why = fmt.Sprintf("not met: against %d %% of the hash rate, the smallest safe depth is %d, not %d",
+			shop.Attacker, shop.Safe, shop.Answer)
 	default:
 		row.Result = exercise.Solved
 	}

@@ -145,7 +145,8 @@ var beforeHeader = regexp.MustCompile(`^\s*(?:\d+ *\n|From .*\n)?`)
 // searchMail searches a text if it is an e-mail or a mailbox. Each message of a mailbox is a submission of its own.
 func (s *submission) searchMail(text string, depth int) (isMail bool, err error) {
 	message, err := mail.ReadMessage(strings.NewReader(text[len(beforeHeader.FindString(text)):]))
-	if err != nil || message.Header.Get("Content-Type")+message.Header.Get("Content-Transfer-Encoding")+message.Header.Get("Message-Id") == "" {
+	if err != nil ||
+		message.Header.Get("Content-Type")+message.Header.Get("Content-Transfer-Encoding")+message.Header.Get("Message-Id") == "" {
 		return false, nil //nolint:nilerr // the error means that the text is no e-mail
 	}
 	const next = "\n\nFrom " // a mailbox escapes such lines inside its messages
@@ -155,7 +156,8 @@ func (s *submission) searchMail(text string, depth int) (isMail bool, err error)
 	s.wrapper = true
 	number := 0
 	for one := range strings.SplitSeq(strings.TrimPrefix(text, "From "), next) {
-		if number++; s.ctx.Err() != nil {
+		number++
+		if s.ctx.Err() != nil {
 			break
 		}
 		s.read(fmt.Sprintf("%s/message %d", s.path, number), s.left, func(inner *submission) error {

@@ -86,7 +86,8 @@ type reader struct {
 
 // count adds n to one of the reader's amounts, and stops the reader if the amount exceeds its limit.
 func (r *reader) count(amount *int64, n, limit int64, unit, at string) {
-	if *amount += n; *amount > limit {
+	*amount += n
+	if *amount > limit {
 		r.stop(fmt.Errorf("%s reaches the limit of %d %s at %q: %w", r.root, limit, unit, at, ErrLimit))
 	}
 }
@@ -151,7 +152,8 @@ func (s *submission) fail(err error) {
 // spend counts bytes that are about to be searched. It returns an error if the search must end.
 func (s *submission) spend(bytes int) error {
 	s.count(&s.unpacked, int64(bytes), maxUnpacked, "unpacked bytes", s.path)
-	if *s.left -= int64(bytes); *s.left < 0 {
+	*s.left -= int64(bytes)
+	if *s.left < 0 {
 		return errContents
 	}
 	return s.ctx.Err()

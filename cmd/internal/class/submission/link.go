@@ -150,7 +150,8 @@ func repair(pairs ...string) *strings.Replacer {
 func unpack(packed string) (content []byte, repaired string, err error) {
 	for _, r := range repairs {
 		repaired = r.Replace(packed)
-		raw, _ := base64.RawURLEncoding.DecodeString(repaired) // only the last character can be invalid, and all bytes before it are returned
+		// Only the last character can be invalid, and all bytes before it are returned.
+		raw, _ := base64.RawURLEncoding.DecodeString(repaired)
 		z, err := gzip.NewReader(bytes.NewReader(raw))
 		if err != nil {
 			continue

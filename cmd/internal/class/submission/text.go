@@ -36,7 +36,8 @@ func inBinary(data []byte) (texts []string) {
 	}
 	if bytes.Contains(data, []byte("r\x00u\x00n\x00=")) || bytes.Contains(data, []byte("H\x004\x00s\x00I")) {
 		for offset := range 2 {
-			text, _ := unicode.UTF16(unicode.LittleEndian, unicode.IgnoreBOM).NewDecoder().Bytes(data[offset:]) // invalid bytes become U+FFFD
+			// Invalid bytes become U+FFFD.
+			text, _ := unicode.UTF16(unicode.LittleEndian, unicode.IgnoreBOM).NewDecoder().Bytes(data[offset:])
 			texts = append(texts, string(text))
 		}
 	}
