@@ -109,7 +109,7 @@ func (s *fixture) questions() []question {
 var own = []string{
 	"dismisspeer", "getaddresscoins", "getaddresshistory", "getchangedaddresses", "getconvergence", "getdepths",
 	"getevidence", "getload", "getnetworkparams", "getreorgs", "getrisk", "getstatus", "getstory", "gettimeline",
-	"revertstate", "savestate",
+	"resumevoting", "revertstate", "savestate",
 }
 
 // TestSuiteCoversEveryMethodSharedWithBitcoinCore checks that questions contains every method of the node that Bitcoin Core also has.
