@@ -120,6 +120,7 @@ func (o *eventOptions) run(env *cmdutil.Env, args []string) error {
 	if err != nil {
 		return cmdutil.BadInput(err)
 	}
+	warnOfWipe(env, l, event)
 	if err := l.Ask(env.Context(), event); err != nil {
 		return err
 	}
@@ -127,6 +128,18 @@ func (o *eventOptions) run(env *cmdutil.Env, args []string) error {
 		return err
 	}
 	return waitForOneChain(env, newView(l))
+}
+
+// warnOfWipe warns if an event may stall finality for good. It leaves errors in the event to the lab.
+func warnOfWipe(env *cmdutil.Env, l *lab.Lab, event string) {
+	s, err := scenario.Parse(l.Scenario)
+	if err != nil {
+		return
+	}
+	e, err := s.Event(event, nil)
+	if warning := s.WipeWarning(e); err == nil && warning != "" {
+		cmdutil.Wrap(env.Err, "", "warning: "+warning)
+	}
 }
 
 func waitForOneChain(env *cmdutil.Env, v *labView) error {
