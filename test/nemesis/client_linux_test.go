@@ -21,9 +21,9 @@ type client struct {
 
 // work runs commands at random times, until the client's context ends.
 func (c *client) work() {
-	for pause(c.ctx, c.seconds(1, 2*len(c.run.nodes))) {
+	for pause(c.ctx, c.seconds(1, len(c.run.nodes)+1)) {
 		if c.awake.Load() {
-			pick(c.rand, c.pay, c.pay, c.askAboutPayment, c.askAboutBlock, c.askAboutBlock, c.askWallet)()
+			pick(c.rand, c.pay, c.pay, c.askWallet, c.askAboutPayment, c.askAboutPayment, c.askAboutBlock, c.askAboutBlock, c.askAboutBlock)()
 		}
 	}
 }

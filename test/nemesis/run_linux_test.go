@@ -14,7 +14,7 @@ import (
 
 const (
 	patience     = 2 * time.Minute        // what takes longer is assumed never to happen
-	blockSpacing = 700 * time.Millisecond // on average, while all nodes mine
+	blockSpacing = 500 * time.Millisecond // on average, while all nodes mine
 )
 
 // A run carries out one plan.

@@ -89,10 +89,10 @@ func (n *Namespace) do(f func() error) error {
 	}
 }
 
-// Start starts a command in the namespace. The command gets its own process group, because the kernel sends SIGHUP to a
-// group with a suspended process when the group's shell ends.
+// Start starts a command in the namespace. The command gets its own session: the signals of the test's terminal do not
+// reach it, and Linux, which shares the processors among sessions, does not let other commands starve it.
 func (n *Namespace) Start(c *exec.Cmd) error {
-	c.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL, Setpgid: true}
+	c.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL, Setsid: true}
 	return n.do(c.Start)
 }
 
