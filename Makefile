@@ -26,6 +26,8 @@ DISK     ?= 1030
 DURATION ?= 3m
 REPORTS  ?= bin/reports
 BENCH    ?= .
+SEEDS    ?= 1..40
+JOBS     ?= 8
 export CHROMIUM ?= /usr/bin/chromium
 
 # make race tests the packages that match CONCURRENT, except those that match SEQUENTIAL, which start no goroutines.
@@ -83,7 +85,7 @@ dist: build package-tools ## build archives, packages and container images, in b
 
 test: lint test-short test-modules web-check web-test-short ## run the linters and the short tests
 
-test-long: test-rest race web-test-long cross-check vuln ## run all other checks that a change must pass
+test-long: test-rest race nemesis-short web-test-long cross-check vuln ## run all other checks that a change must pass
 
 lint: format vet staticcheck web-lint ## run gofumpt -extra, go vet, staticcheck, prettier, eslint and tsc
 
@@ -164,6 +166,12 @@ test-modules: go
 	go -C miner/sha256d/gen test ./...
 	go test -tags purego ./miner/sha256d
 
+nemesis-short: build
+	$(call say,real nodes under faults of the kernel)
+	@# without root or these tools, the test skips itself
+	@scripts/require.sh netns || true
+	$(TEST) -v -run '^TestNemesis$$' ./test/nemesis -ci -seeds 12,21 -program '$(CURDIR)/bin/cairn' $(OUT)
+
 web-test-short web-test-long: build npm chromium
 	$(call say,the page in a browser)
 	$(NPM) test:$(@:web-test-%=%)
@@ -191,8 +199,14 @@ mutation-judge: go ## check that the judge detects a faulty node for each of its
 mutation-finality: go ## check that a test notices the removal of each rule of finality
 	$(UNTIMED) -v -run '^TestFinality' ./test/mutation -finality
 
-netns: go ## test in network namespaces: a link that is really down, and ten computers that join each other (root, iproute2)
+netns: go ## test in network namespaces: links that are down, slow or reset, and ten computers that join each other (root)
+	@scripts/require.sh netns
 	$(TEST) -v -run Namespaces ./test/lab -netns
+
+nemesis: go ## check all answers of real nodes under random faults: SEEDS=1..40, JOBS=8 at a time; PROGRAM=FILE tests another cairn, OLD=FILE mixes one in (root)
+	@scripts/require.sh netns
+	$(UNTIMED) -v -run '^TestNemesis$$' ./test/nemesis -seeds '$(SEEDS)' -jobs '$(JOBS)' $(OUT) \
+		-program '$(abspath $(PROGRAM))' -old '$(abspath $(OLD))'
 
 slurm: build ## run a sweep as ten tasks of a real Slurm, one of which is killed (root, slurm-wlm)
 	@scripts/require.sh slurm

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Usage: require.sh go|compiler|npm|chromium|slurm|wine|clients|recorders|kubernetes|prometheus
+# Usage: require.sh go|compiler|npm|chromium|netns|slurm|wine|clients|recorders|kubernetes|prometheus
 # Checks for a prerequisite of the Makefile. As root on a system with apt, it installs a missing one, except Go.
 set -euo pipefail
 
@@ -28,6 +28,7 @@ has_npm() { has npm; }
 has_node() { has npm && node -e "process.exit(process.versions.node.localeCompare('$node_version', 'en', {numeric: true}) < 0 ? 1 : 0)"; }
 has_chromium() { [ -x "$CHROMIUM" ]; }
 has_prometheus() { has prometheus && has promtool; }
+has_netns() { has ip && has tc && has nft && has conntrack && has vde_switch && has wirefilter; }
 has_slurm() { has slurmctld; }
 has_recorders() { has ffmpeg && has tmux; }
 has_kubernetes() { PATH=$PATH:bin/kubernetes/bin type etcd kube-apiserver kube-controller-manager kubectl >/dev/null 2>&1; }
@@ -66,6 +67,10 @@ prometheus)
 	fi
 	RUNLEVEL=1 provide has_prometheus --no-install-recommends prometheus ||
 		fail 'missing: Prometheus and its promtool, which test the alert rules (Debian: apt-get install prometheus)'
+	;;
+netns)
+	provide has_netns --no-install-recommends iproute2 nftables conntrack vde-switch vde-wirefilter ||
+		fail 'missing: tools for network namespaces, which need Linux and root (Debian: apt-get install iproute2 nftables conntrack vde-switch vde-wirefilter)'
 	;;
 slurm)
 	provide has_slurm --no-install-recommends slurm-wlm || fail 'missing: Slurm (Debian: apt-get install slurm-wlm)'
