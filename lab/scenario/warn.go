@@ -175,6 +175,9 @@ func (c *checker) lives(e Event) {
 	if e.Action != Start {
 		c.needsRunning(e)
 	}
+	if text := c.s.WipeWarning(e); text != "" {
+		c.warn(e, "%s", text)
+	}
 	for _, n := range e.Nodes {
 		if e.Action == Start && !c.down[n] {
 			c.warn(e, "%s is already running at %v", c.s.Nodes[n].Name, e.At)
