@@ -75,6 +75,20 @@ func (d *Daemon) openFinality() (final chain.Hash, err error) {
 	return d.gadget.Final().Block, nil
 }
 
+// FinalBlock returns the block that was final when a node last ran, given its Config.Votes. It returns the zero hash on
+// a network without validators, and changes no files.
+func FinalBlock(p *chain.Params, votes string) (chain.Hash, error) {
+	committee := finality.New(p)
+	if committee == nil {
+		return chain.Hash{}, nil
+	}
+	g, err := finality.Open(committee, nil, voteFolder(votes))
+	if err != nil {
+		return chain.Hash{}, fmt.Errorf("votes in %s: %w. If they are damaged, move this folder away", votes, err)
+	}
+	return g.Final().Block, nil
+}
+
 // adviseOnVotes adds the next step to an error from finality.Open.
 func (d *Daemon) adviseOnVotes(err error) error {
 	switch {

@@ -252,3 +252,37 @@ func TestStatusReportsValidatorWithWrongClock(t *testing.T) {
 	c.until("node4 warns of its clock", func() bool { return c.warns("lab/node4", "votes need clocks within 0.5 s") })
 	c.until("node1 names node4", func() bool { return strings.Contains(c.status("lab/node1").FinalityNote, "node4 is not voting") })
 }
+
+// genesis ── 1 ── 2 ── 3 ── 4 (final) ── 5
+//
+//	╰── 20 blocks of max
+func TestDBCommandsKeepToFinalBlock(t *testing.T) {
+	c := newClub(t, "ann")
+	alone := c.up("max")
+	c.generate("max", "20")
+	alone.interrupt(c.user)
+	c.on("max", "db", "export", c.path("heavy"))
+	ann := c.up("ann")
+	c.generate("ann", "5")
+	c.waitFinal("ann", 4)
+	observer := c.up("max", "ann")
+	c.until("max has ann's tip", func() bool { return c.status("max").Height == 5 })
+	ann.interrupt(c.user)
+	observer.interrupt(c.user)
+	expect := func(height uint64, name string, args ...string) {
+		t.Helper()
+		got := ask[struct{ Height uint64 }](c.user, slices.Concat([]string{"db"}, args, []string{"--data-dir", c.path(name)})...)
+		if got.Height != height {
+			t.Errorf("db %s on %s ends at height %d, want %d", args[0], name, got.Height, height)
+		}
+	}
+	expect(5, "max", "reindex")
+	expect(5, "max", "export", c.path("first"))
+	expect(5, "ann", "import", c.path("heavy"))
+
+	c.must(os.Rename(c.path("max", validatorkey.Votes), c.path("aside"))) // leads to what version 0.4.0 did
+	expect(20, "max", "import", c.path("heavy"))
+	c.must(os.Rename(c.path("aside"), c.path("max", validatorkey.Votes)))
+	expect(5, "max", "export", c.path("second"))
+	expect(5, "max", "verify")
+}

@@ -5,11 +5,16 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"path/filepath"
+	"time"
 
 	"github.com/spf13/cobra"
 
 	"cairn/chain"
 	"cairn/cmd/internal/cmdutil"
+	"cairn/daemon"
+	"cairn/internal/validatorkey"
+	"cairn/node"
 	"cairn/store"
 )
 
@@ -48,6 +53,36 @@ func storeConfig(env *cmdutil.Env, p *chain.Params, dir string) (store.Config, e
 		return store.Config{}, err
 	}
 	return storeIn(dir, p, log.logger(logDatabase)), nil
+}
+
+// newBuilder returns a Builder whose fork choice obeys the final block of the node in a data directory.
+func newBuilder(p *chain.Params, dir string, s node.Store) (*daemon.Builder, error) {
+	final, err := daemon.FinalBlock(p, filepath.Join(dir, validatorkey.Votes))
+	if err != nil {
+		return nil, err
+	}
+	return daemon.NewFinalBuilder(chain.Time(time.Now().UnixMilli()), p, s, final)
+}
+
+// returnToFinal switches to the branch of the node's final block if the best chain has left it, as the node's next
+// start would. Version 0.4.0 could leave a database in that state.
+func returnToFinal(p *chain.Params, dir string, s node.Store) error {
+	id, err := daemon.FinalBlock(p, filepath.Join(dir, validatorkey.Votes))
+	if err != nil {
+		return err
+	}
+	final, err := s.Entry(id)
+	if errors.Is(err, node.ErrUnknown) {
+		return nil
+	}
+	if err != nil {
+		return err
+	}
+	at, err := s.At(final.State.Height)
+	if errors.Is(err, node.ErrUnknown) || err == nil && at != id {
+		_, err = newBuilder(p, dir, s)
+	}
+	return err
 }
 
 // withStore opens a store, passes it to the given function, and closes it.

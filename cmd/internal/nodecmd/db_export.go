@@ -66,6 +66,9 @@ func (o *exportOptions) run(env *cmdutil.Env, args []string) error {
 		return err
 	}
 	err = withStore(c, func(s *store.Badger) error {
+		if err := returnToFinal(p, c.Dir, s); err != nil {
+			return err
+		}
 		tip, err := s.Tip()
 		if err != nil {
 			return err

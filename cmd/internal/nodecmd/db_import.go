@@ -7,7 +7,6 @@ import (
 	"io"
 	"iter"
 	"os"
-	"time"
 
 	"github.com/spf13/cobra"
 
@@ -24,7 +23,7 @@ func dbImportCommand() *cobra.Command {
 		Long: "Verifies the checksums of the whole file, and then validates every block like one from\n" +
 			"an untrusted peer. Blocks that the node already has are skipped, so an interrupted import\n" +
 			"continues where it stopped. The chain with the most work wins, whether it comes from the\n" +
-			"file or was in the database before.",
+			"file or was in the database before, unless it lacks the node's final block.",
 		Example: "  cairn db import chain.cairn\n  cairn db import chain.cairn --network test --data-dir third",
 		Args:    cmdutil.ExactArgs("FILE"),
 		RunE:    cmdutil.RunE(dbImport),
@@ -62,7 +61,7 @@ func dbImport(env *cmdutil.Env, args []string) error {
 	if err != nil {
 		return err
 	}
-	err = withStore(c, func(s *store.Badger) error { return x.read(env, p, s, f) })
+	err = withStore(c, func(s *store.Badger) error { return x.read(env, p, dir, s, f) })
 	if err = explainInterrupt(env.Context(), err, "the imported blocks are kept; run the same command again to continue"); err != nil {
 		return err
 	}
@@ -102,7 +101,7 @@ func checkArchive(env *cmdutil.Env, p *chain.Params, f *os.File) (blocks uint64,
 }
 
 // read imports those blocks of a checked file that are not in the store yet.
-func (x *importResult) read(env *cmdutil.Env, p *chain.Params, s *store.Badger, f *os.File) error {
+func (x *importResult) read(env *cmdutil.Env, p *chain.Params, dir string, s *store.Badger, f *os.File) error {
 	if _, err := f.Seek(0, io.SeekStart); err != nil {
 		return err
 	}
@@ -110,7 +109,7 @@ func (x *importResult) read(env *cmdutil.Env, p *chain.Params, s *store.Badger, 
 	if err != nil {
 		return err
 	}
-	b, err := daemon.NewBuilder(chain.Time(time.Now().UnixMilli()), p, s)
+	b, err := newBuilder(p, dir, s)
 	if err != nil {
 		return err
 	}

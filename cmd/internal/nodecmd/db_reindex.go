@@ -57,7 +57,7 @@ type reindexResult struct {
 }
 
 func reindex(env *cmdutil.Env, p *chain.Params, dir string, r *store.Rebuild) (x reindexResult, err error) {
-	b, err := daemon.NewBuilder(chain.Time(time.Now().UnixMilli()), p, r.Store())
+	b, err := newBuilder(p, dir, r.Store())
 	if err != nil {
 		return x, err
 	}
