@@ -2,11 +2,14 @@ package metrics_test
 
 import (
 	"encoding/json"
+	"errors"
+	"fmt"
 	"io"
 	"log/slog"
 	"net/http"
 	"os"
 	"os/exec"
+	"path/filepath"
 	"regexp"
 	"strings"
 	"testing"
@@ -127,11 +130,73 @@ func rules(t *testing.T) string {
 	return string(raw)
 }
 
-func TestAlertRulesPassPromtool(t *testing.T) {
+// promtool returns the path of that program. `make test` does not start without it.
+func promtool(t *testing.T) string {
+	t.Helper()
 	tool, err := exec.LookPath("promtool")
 	if err != nil {
-		t.Skip("promtool is not here: apt-get install prometheus")
+		t.Skip("promtool is missing: make prometheus")
 	}
+	return tool
+}
+
+// recording is the content of rules/recorded.json: what a real Prometheus scraped from a lab during `make alerts`.
+type recording struct {
+	Interval int // seconds
+	Series   json.RawMessage
+	Phases   []struct {
+		Name, Never     string
+		From, To        int // seconds
+		Fires, Resolved []string
+	}
+}
+
+// expectations returns promtool's tests for all phases.
+func (r recording) expectations() (tests []map[string]any) {
+	expect := func(phase string, at int, series string, want ...any) {
+		tests = append(tests, map[string]any{
+			"expr": fmt.Sprintf("max(%s) # %s", series, phase), "eval_time": fmt.Sprint(at, "s"), "exp_samples": want,
+		})
+	}
+	firing := func(names string) string { return `ALERTS{alertstate="firing", alertname=~"` + names + `"}` }
+	for _, p := range r.Phases {
+		for _, name := range p.Fires {
+			expect(p.Name, p.To, firing(name), map[string]any{"labels": "{}", "value": 1})
+		}
+		for _, name := range p.Resolved {
+			expect(p.Name, p.To, firing(name))
+		}
+		expect(p.Name, p.To, fmt.Sprintf("max_over_time(%s[%ds])", firing(p.Never), p.To-p.From))
+	}
+	return tests
+}
+
+func TestAlertRulesFitRecordedFaults(t *testing.T) {
+	var r recording
+	raw, err := os.ReadFile("rules/recorded.json")
+	if err == nil {
+		err = json.Unmarshal(raw, &r)
+	}
+	if err != nil || len(r.Phases) == 0 {
+		t.Fatal("no phases: ", err)
+	}
+	dir, every := t.TempDir(), fmt.Sprint(r.Interval, "s")
+	file, err := json.Marshal(map[string]any{ // JSON is YAML
+		"rule_files": []string{"cairn.yml"}, "evaluation_interval": every,
+		"tests": []map[string]any{{"interval": every, "input_series": r.Series, "promql_expr_test": r.expectations()}},
+	})
+	test := filepath.Join(dir, "test.yml")
+	err = errors.Join(err, os.WriteFile(test, file, 0o600), os.WriteFile(filepath.Join(dir, "cairn.yml"), []byte(rules(t)), 0o600))
+	if err != nil {
+		t.Fatal(err)
+	}
+	if out, err := exec.Command(promtool(t), "test", "rules", test).CombinedOutput(); err != nil {
+		t.Errorf("%v\n%s", err, out)
+	}
+}
+
+func TestAlertRulesPassPromtool(t *testing.T) {
+	tool := promtool(t)
 	if out, err := exec.Command(tool, "check", "rules", "rules/cairn.yml").CombinedOutput(); err != nil {
 		t.Errorf("rules: %v\n%s", err, out)
 	}

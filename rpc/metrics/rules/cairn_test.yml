@@ -1,4 +1,4 @@
-# Stories for promtool: when each alert fires, and that a network that is well stays silent.
+# Cases for promtool that a lab does not produce, such as other networks and labels. recorded.json contains real faults.
 rule_files: [cairn.yml]
 evaluation_interval: 15s
 tests:
