@@ -87,6 +87,9 @@ func (g *Gadget) Hear(now chain.Time, on Chain, m Checked) (news bool, err error
 		}
 	}
 	g.prune(g.EpochAt(now))
+	if err := g.checkOwnConviction(g.convictions[convicted:]); err != nil {
+		return false, err
+	}
 	if len(g.convictions) > convicted || g.Halted() != halted {
 		return true, g.save()
 	}

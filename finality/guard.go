@@ -114,6 +114,19 @@ func (g *Gadget) checkOwnVote(now chain.Time, t *Tally) error {
 	return g.startListening()
 }
 
+// checkOwnConviction looks among new convictions for one of our key. It proves a vote that the Gadget did not cast, even
+// if that vote is older than our last one.
+func (g *Gadget) checkOwnConviction(fresh convictions) error {
+	for _, c := range fresh {
+		if g.guard == nil || c.seat() != g.signer.Seat || c[0].Epoch <= g.signer.unrecorded {
+			continue
+		}
+		g.guard.twin = g.guard.twin || c[0].Epoch > g.EpochAt(g.guard.started)+1
+		return g.startListening()
+	}
+	return nil
+}
+
 // listen lets a listening validator vote again once that is safe. Let its last lost vote be for a child of link P. A
 // new vote cannot clash with it if it is for a later epoch, and extends a notarised link that is as long as P. There
 // are two ways to know such a link:

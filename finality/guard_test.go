@@ -260,6 +260,21 @@ func TestHearStopsValidatorWhoseKeyVotesElsewhere(t *testing.T) {
 	}
 }
 
+func TestHearStopsValidatorThatIsConvictedForAnOlderVote(t *testing.T) {
+	h, _ := newGuarded(t, recordUnused)
+	h.act()
+	h.epoch = 10
+	h.nextFollowed()
+	rival := h.link(h.root, h.epoch, ours, 8, h.seat)
+	for range 2 {
+		h.votesAfter(h.link(h.root, h.epoch, ours, 9))
+		h.nextFollowed()
+	}
+	if h.hear(rival); !h.hasTwin() {
+		t.Errorf("the warning is %q", h.Abstains(h.now()))
+	}
+}
+
 func TestHearRecognisesVotesOfFormerTraitor(t *testing.T) {
 	h, _ := newGuarded(t, recordUnused)
 	vote, err := h.Signer().Vote(h.link(h.root, 5, ours, 9))

@@ -414,3 +414,13 @@ func TestReplayHistoryFollowsFinalBlocks(t *testing.T) {
 		t.Errorf("%+v, %v", f, err)
 	}
 }
+
+func TestStallNamesVotesOfClocksThatWereAhead(t *testing.T) {
+	const skews = "until 60s\nat 5s skew cat by +1h\nat 5s skew dan by +1h\nat 35s skew cat by 0s\nat 35s skew dan by 0s"
+	v := newVoted(t, fourValidators+skews, 1).to(60)
+	for _, h := range v.n.hosts {
+		if s := h.finality(); !strings.HasSuffix(s.Stall, "voted in a future epoch") {
+			t.Errorf("on %s: %q", h.Name, s.Stall)
+		}
+	}
+}

@@ -168,7 +168,7 @@ func sayRole(w io.Writer, cfg daemon.Config) {
 	}
 	role := "observes"
 	if seat := seatOf(cfg); seat >= 0 {
-		role = "votes as " + v.Members[seat].Name
+		role = "is validator " + v.Members[seat].Name
 	}
 	fmt.Fprintf(w, "  finality %s; %d of %d validators must agree\n", role, finality.New(cfg.Params).Quorum(), len(v.Members))
 }
