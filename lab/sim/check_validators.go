@@ -93,10 +93,16 @@ func (p *play) auditFinality() (violations []string) {
 	return violations
 }
 
-// finalityMayStall reports whether finality may stall for good: a node is still Byzantine, a node has seen a conflict, or wipes
-// have destroyed every copy of a final block.
+// finalityMayStall reports whether finality may stall for good: too few validators follow the protocol, a node has seen a
+// conflict, or wipes have destroyed every copy of a final block.
 func (p *play) finalityMayStall() bool {
-	return slices.ContainsFunc(p.n.hosts, func(h *host) bool {
+	honest := 0
+	for _, i := range p.s.Validators {
+		if h := p.n.hosts[i]; h.player == nil || !h.player.Betrays() {
+			honest++
+		}
+	}
+	return 3*honest <= 2*len(p.s.Validators) || slices.ContainsFunc(p.n.hosts, func(h *host) bool {
 		if !h.up {
 			return false
 		}
@@ -105,7 +111,7 @@ func (p *play) finalityMayStall() bool {
 			wanted = p.n.world.blocks[next.Block]
 		}
 		lost := !slices.ContainsFunc(p.n.hosts, func(o *host) bool { return o.disk.holds(wanted) })
-		return lost || h.gadget.Halted() || h.player != nil && h.player.Betrays()
+		return lost || h.gadget.Halted()
 	})
 }
 
