@@ -23,6 +23,10 @@ type Tree interface {
 type Where struct {
 	Blocks    []chain.Hash // blocks that contain the transaction
 	Conflicts []Conflict   // confirmed transactions that spend the same coin as the transaction, or the same coin as one of its unconfirmed ancestors
+
+	// Rewards lists, for each block reward that the transaction is or descends from, the blocks that contain the
+	// reward; there is at least one. Rewards that all branches contain may be omitted.
+	Rewards [][]chain.Hash
 }
 
 // Conflict describes a confirmed transaction that conflicts with the one in question.
@@ -40,7 +44,7 @@ type Depth struct {
 	N     int64      // number of confirmations, which is 1 in the branch's last block; 0 if the branch does not include the block or transaction yet; Off if it cannot include it
 	Known bool       // whether N is known; false if the header of the branch's last block is unknown, or if a missing block body could contain the transaction
 	Block chain.Hash // block that contains the transaction or, if N is Off, the conflicting transaction
-	By    chain.Hash // id of the conflicting transaction, if N is Off
+	By    chain.Hash // id of the conflicting transaction, if N is Off and there is one
 }
 
 // String returns the number of confirmations, or "?" if it is unknown.
@@ -76,8 +80,9 @@ func (d *Depth) UnmarshalJSON(b []byte) error {
 func (d Depth) Reaches(n int64) bool { return d.Known && d.N >= n }
 
 // OfTx returns the depth of a transaction on the branch that ends at tip: its number of confirmations, 0 if the
-// branch can still confirm it, or Off if the branch confirms a conflicting transaction. The depth is unknown if the
-// header of tip is unknown, or if a missing block body on the branch could contain either transaction.
+// branch can still confirm it, or Off if the branch confirms a conflicting transaction or excludes a reward that the
+// transaction needs. The depth is unknown if the header of tip is unknown, or if a missing block body on the branch
+// could contain either transaction.
 func OfTx(t Tree, tip chain.Hash, w Where) Depth {
 	_, height, complete, ok := t.Header(tip)
 	if !ok {
@@ -92,6 +97,9 @@ func OfTx(t Tree, tip chain.Hash, w Where) Depth {
 		if confirmations(t, tip, height, c.Block) > 0 {
 			return Depth{N: Off, Known: true, Block: c.Block, By: c.By}
 		}
+	}
+	if complete && TxAgainst(t, tip, w) > 0 {
+		return Depth{N: Off, Known: true}
 	}
 	return Depth{Known: complete}
 }

@@ -171,7 +171,13 @@ func (s *conflictSearch) read(txs []relatedTx) error {
 // returns the parents of the given transactions, except for those that have been searched already.
 func (s *conflictSearch) rivals(level []relatedTx) (parents []chain.Hash, err error) {
 	for _, k := range level {
-		if k.held || k.tx == nil {
+		if k.held {
+			continue
+		}
+		if k.tx == nil {
+			if len(k.blocks) > 0 && !s.cut { // after a cut, the transaction may be a payment that was not read
+				s.w.Rewards = append(s.w.Rewards, k.blocks)
+			}
 			continue
 		}
 		for i := range k.tx.Inputs {
@@ -226,6 +232,11 @@ func (s *conflictSearch) depth(n *node.Node, tip chain.Hash) converge.Depth {
 		return converge.Depth{}
 	}
 	return d
+}
+
+// against returns the depth of the transaction's rival below a tip. It runs in the event loop.
+func (s *conflictSearch) against(n *node.Node, tip chain.Hash) int64 {
+	return converge.TxAgainst(n, tip, s.w)
 }
 
 // indexed is the header tree at the time of the store's snapshot. If the body of a block arrived after the snapshot,

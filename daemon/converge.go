@@ -7,14 +7,29 @@ import (
 	"cairn/chain"
 	"cairn/converge"
 	"cairn/internal/txstate"
+	"cairn/internal/verdict"
 	"cairn/node"
 	"cairn/p2p"
 	"cairn/rpc"
 	"cairn/store"
 )
 
-// depthOf returns how deep a transaction or block is buried below a tip. It runs in the event loop.
-type depthOf func(n *node.Node, tip chain.Hash) converge.Depth
+// subject is a transaction or block whose agreement is requested. Its methods run in the event loop.
+type subject interface {
+	depth(n *node.Node, tip chain.Hash) converge.Depth
+	against(n *node.Node, tip chain.Hash) int64 // returns the depth of its rival
+}
+
+// blockSubject is the id of a block.
+type blockSubject chain.Hash
+
+func (b blockSubject) depth(n *node.Node, tip chain.Hash) converge.Depth {
+	return converge.OfBlock(n, tip, chain.Hash(b))
+}
+
+func (b blockSubject) against(n *node.Node, tip chain.Hash) int64 {
+	return converge.BlockAgainst(n, tip, chain.Hash(b))
+}
 
 // TxAgreement returns how deep a transaction is buried on each node whose tip is known here. It also lists the nodes
 // whose tip is unknown.
@@ -29,16 +44,17 @@ func (a nodeBackend) TxAgreement(id chain.Hash) (rpc.Agreement, error) {
 		return rpc.Agreement{}, err
 	}
 	v := a.newView()
-	if err := a.look(now, &v, s.depth, func(*node.Node) {}); err != nil {
+	if err := a.look(now, &v, s, func(*node.Node) {}); err != nil {
 		return rpc.Agreement{}, err
 	}
 	state, err := a.d.txState(now, id)
 	if err != nil {
 		return rpc.Agreement{}, err
 	}
-	v.explain(state)
 	err = a.milestones(s, id, &v)
-	return a.named(v.summary()), err
+	v.summarize()
+	v.explain(state)
+	return a.named(v.out), err
 }
 
 // BlockAgreement returns how deep a block is buried on each node whose tip is known here. It also lists the nodes
@@ -50,15 +66,15 @@ func (a nodeBackend) BlockAgreement(id chain.Hash) (rpc.Agreement, error) {
 	}
 	defer now.Close()
 	v, found := a.newView(), false
-	depth := func(n *node.Node, tip chain.Hash) converge.Depth { return converge.OfBlock(n, tip, id) }
-	err = a.look(now, &v, depth, func(n *node.Node) { _, found = n.Entry(id) })
+	err = a.look(now, &v, blockSubject(id), func(n *node.Node) { _, found = n.Entry(id) })
 	if err == nil && !found {
 		err = node.ErrUnknown
 	}
 	if err != nil {
 		return rpc.Agreement{}, err
 	}
-	return a.named(v.summary()), nil
+	v.summarize()
+	return a.named(v.out), nil
 }
 
 // named adds the user agents of peers that have disconnected, if the timeline contains them, and returns the result.
@@ -74,21 +90,49 @@ func (a nodeBackend) named(out rpc.Agreement) rpc.Agreement {
 	return out
 }
 
-// look adds depths to the view, one for each node whose tip is known. The first function returns the depth for a
-// given tip. After adding all depths, look calls the second function. Both functions run in the event loop.
-func (a nodeBackend) look(at *store.Reader, v *view, depth depthOf, then func(*node.Node)) error {
+// look adds the subject's depth on each node whose tip is known to the view, and the basis of its verdict. It then calls
+// the given function, which runs in the event loop.
+func (a nodeBackend) look(at *store.Reader, v *view, s subject, then func(*node.Node)) error {
 	tip, err := at.Tip()
 	if err != nil {
 		return err
 	}
 	return a.d.loop.look(a.d.life, func(now chain.Time) {
 		n := a.d.loop.node
-		v.addSelf(tip.State, depth(n, tip.State.ID))
+		v.addSelf(tip.State, s.depth(n, tip.State.ID), s.against(n, tip.State.ID))
 		for _, c := range n.Claims() {
-			v.addPeer(c, now, depth(n, c.Header.ID()))
+			id := c.Header.ID()
+			v.addPeer(c, now, s.depth(n, id), s.against(n, id))
 		}
+		v.out.Basis = a.d.basis(tip.State, max(v.own.N, v.out.Self.Against))
 		then(n)
 	})
+}
+
+// basis describes the deciding block, which has the given depth below a tip. The depth is 0 if there is no such block.
+// basis runs in the event loop.
+func (d *Daemon) basis(tip chain.State, depth int64) *verdict.Basis {
+	n, b := d.loop.node, &verdict.Basis{}
+	if d.gadget != nil {
+		b.Halted, b.Betrayed = d.gadget.Halted(), d.gadget.Betrayed()
+	}
+	if depth < 1 {
+		return b
+	}
+	deciding, _ := n.Ancestor(tip.ID, tip.Height+1-uint64(depth))
+	if _, behind := n.Syncing(); behind {
+		b.Outweighed = slices.ContainsFunc(n.Leaves(), func(e node.Entry) bool {
+			wins := e.Status != node.Condemned && e.State.Beats(tip) && n.Allowed(e.State.ID)
+			return wins && !converge.OfBlock(n, e.State.ID, deciding).Reaches(1)
+		})
+	}
+	if d.gadget != nil {
+		b.Final = converge.OfBlock(n, n.Final().ID, deciding).Reaches(1)
+		b.Outvoted = slices.ContainsFunc(d.gadget.Chosen(), func(chosen chain.Hash) bool {
+			return !converge.OfBlock(n, chosen, deciding).Reaches(0)
+		})
+	}
+	return b
 }
 
 // view collects how deep one transaction or block is buried on each node.
@@ -110,16 +154,19 @@ func (a nodeBackend) newView() view {
 	return v
 }
 
-func (v *view) addSelf(tip chain.State, d converge.Depth) {
-	v.own = d
+func (v *view) addSelf(tip chain.State, d converge.Depth, against int64) {
+	v.own, v.out.Self.Against = d, against
 	v.out.Self.Tip, v.out.Self.Height, v.out.Self.Depth = &tip.ID, tip.Height, number(d)
 	v.rows = append(v.rows, converge.Row{Name: v.out.Self.Peer, Fresh: true, Depth: d})
 }
 
-func (v *view) addPeer(c node.Claim, now chain.Time, d converge.Depth) {
+func (v *view) addPeer(c node.Claim, now chain.Time, d converge.Depth, against int64) {
 	o := v.who[c.Peer]
 	delete(v.who, c.Peer)
 	o.Peer = p2p.Name(c.Peer)
+	if d.N == converge.Off {
+		o.Against = against
+	}
 	o.Tip, o.Height, o.Depth, o.Age = new(c.Header.ID()), c.Height, number(d), seconds(now-c.Made)
 	v.out.Peers = append(v.out.Peers, o)
 	if o.Counted {
@@ -127,9 +174,9 @@ func (v *view) addPeer(c node.Claim, now chain.Time, d converge.Depth) {
 	}
 }
 
-// summary adds the peers without a current claim, and returns a summary of the view. The depth on these peers is
-// unknown.
-func (v *view) summary() rpc.Agreement {
+// summarize adds the peers without a current claim, on which the depth is unknown. It then adds the totals and the
+// verdict.
+func (v *view) summarize() {
 	for _, o := range v.who {
 		v.out.Peers = append(v.out.Peers, o)
 		if o.Counted {
@@ -139,8 +186,7 @@ func (v *view) summary() rpc.Agreement {
 	slices.SortFunc(v.out.Peers, func(a, b rpc.Opinion) int { return cmp.Compare(a.Peer, b.Peer) })
 	sum := converge.Summarize(v.rows)
 	v.out.Counted, v.out.All, v.out.Quorum = len(v.rows), number(sum.All), number(sum.Quorum)
-	v.out.Reason = cmp.Or(v.out.Reason, sum.Note)
-	return v.out
+	v.out.Reason, v.out.Verdict = sum.Note, new(verdict.Of(v.out.Facts(rpc.Clean), verdict.Usual))
 }
 
 func number(d converge.Depth) *int64 {
@@ -150,11 +196,14 @@ func number(d converge.Depth) *int64 {
 	return &d.N
 }
 
-// explain adds the transaction's state to the view.
+// explain adds the transaction's state to a view that has a verdict.
 func (v *view) explain(s txstate.State) {
+	if v.out.Verdict.Dead {
+		s = s.Dead()
+	}
 	v.out.State, v.out.By = s.Name, s.By
 	if v.own.Known && v.own.N == converge.Off {
-		v.out.Conflict = &v.own.By
+		v.out.Conflict = hashOrNil(v.own.By)
 	}
 	if !s.Live() {
 		v.out.Reason = s.String()

@@ -109,8 +109,9 @@ func getBlockHash(c *call, v *view) (chain.Hash, error) {
 // Header is the result of getblockheader.
 type Header struct {
 	Hash          chain.Hash  `json:"hash"`
-	Confirmations int64       `json:"confirmations"`   // −1 if the block is not on the best chain
-	Final         *bool       `json:"final,omitempty"` // whether the block is final on this node; absent on a network without validators
+	Confirmations int64       `json:"confirmations"`           // −1 if the block is not on the best chain
+	Final         *bool       `json:"final,omitempty"`         // whether the block is final on this node, and final blocks can be trusted; absent on a network without validators
+	Void          bool        `json:"finality_void,omitempty"` // whether final blocks can no longer be trusted, because two of them conflict or too many validators are convicted
 	Height        uint64      `json:"height"`
 	Version       uint32      `json:"version"`
 	VersionHex    chain.Bits  `json:"versionHex"`
@@ -167,6 +168,9 @@ func (v *view) header(e node.Entry) (*Header, error) {
 		Version: e.Header.Version, VersionHex: chain.Bits(e.Header.Version), Root: e.Header.Root,
 		Time: e.Header.Time, MedianTime: median, Nonce: e.Header.Nonce,
 		Bits: e.Header.Bits, Target: target(e.Header.Bits), Difficulty: Difficulty(e.Header.Bits), Work: e.State.Work,
+	}
+	if h.Final != nil && v.void() {
+		h.Final, h.Void = new(false), true
 	}
 	if e.State.Height > 0 {
 		h.Previous = &e.Header.Prev

@@ -4,6 +4,7 @@ import (
 	"errors"
 
 	"cairn/chain"
+	"cairn/internal/verdict"
 	"cairn/node"
 )
 
@@ -27,7 +28,7 @@ type ConvergenceInfo struct {
 	ID   chain.Hash `json:"id"`
 	Kind string     `json:"kind"` // tx or block
 	Agreement
-	Final *bool `json:"final,omitempty"` // whether the transaction or block is final on this node; absent on a network without validators
+	Final *bool `json:"final,omitempty"` // whether the transaction or block is final on this node, and final blocks can be trusted; absent on a network without validators
 	FinalityInfo
 }
 
@@ -41,6 +42,9 @@ func getConvergence(c *call, v *view) (*ConvergenceInfo, error) {
 		depth = *info.Self.Depth
 	}
 	info.Final = v.isFinal(info.Self.Height, depth)
+	if info.Final != nil && info.Verdict != nil {
+		info.Final = new(info.Verdict.Outcome == verdict.Final)
+	}
 	_, info.FinalityInfo = c.finality(v)
 	return info, nil
 }

@@ -24,18 +24,19 @@ const KindFork = "fork"
 // earlier events only if they were reorganisations or are evident from the chain.
 type Story struct {
 	ID       *chain.Hash  `json:"id,omitempty"`
-	Kind     string       `json:"kind"`             // tx, block or fork
-	Tip      BlockName    `json:"tip"`              // tip of the best chain
-	Seen     *Sighting    `json:"seen"`             // when this node first received the transaction or block; null if the node does not remember it
-	Waits    bool         `json:"waits"`            // whether the transaction is in the mempool
-	Depth    *int64       `json:"depth"`            // number of confirmations on this node; −1 if the transaction or block conflicts with the best chain; null if unknown, or if kind is fork
-	Blocks   []StoryBlock `json:"blocks"`           // for a transaction, the blocks that contain it, by height; for a block, the block itself; for a fork, the tips of the side branches
-	Conflict *StoryRival  `json:"conflict"`         // conflicting transaction on the best chain; null if there is none
-	Left     *StoryFate   `json:"left"`             // why and when the transaction last left the mempool; null if the node does not remember it
-	Reorgs   []StoryReorg `json:"reorganisations"`  // reorganisations, oldest first: for a block, those that connected or disconnected it; for a transaction, those that connected or disconnected a block containing it; for a fork, only the latest reorganisation
-	Nodes    *StoryNodes  `json:"nodes,omitempty"`  // number of nodes on which the transaction or block is confirmed, and of nodes whose branch conflicts with it
-	State    string       `json:"state,omitempty"`  // current state of a transaction on this node, as in getconvergence
-	Reason   string       `json:"reason,omitempty"` // description of the state if the transaction is neither confirmed nor in the mempool
+	Kind     string       `json:"kind"`              // tx, block or fork
+	Tip      BlockName    `json:"tip"`               // tip of the best chain
+	Seen     *Sighting    `json:"seen"`              // when this node first received the transaction or block; null if the node does not remember it
+	Waits    bool         `json:"waits"`             // whether the transaction is in the mempool
+	Depth    *int64       `json:"depth"`             // number of confirmations on this node; −1 if the transaction or block conflicts with the best chain; null if unknown, or if kind is fork
+	Blocks   []StoryBlock `json:"blocks"`            // for a transaction, the blocks that contain it, by height; for a block, the block itself; for a fork, the tips of the side branches
+	Conflict *StoryRival  `json:"conflict"`          // conflicting transaction on the best chain; null if there is none
+	Left     *StoryFate   `json:"left"`              // why and when the transaction last left the mempool; null if the node does not remember it
+	Reorgs   []StoryReorg `json:"reorganisations"`   // reorganisations, oldest first: for a block, those that connected or disconnected it; for a transaction, those that connected or disconnected a block containing it; for a fork, only the latest reorganisation
+	Nodes    *StoryNodes  `json:"nodes,omitempty"`   // number of nodes on which the transaction or block is confirmed, and of nodes whose branch conflicts with it
+	State    string       `json:"state,omitempty"`   // current state of a transaction on this node, as in getconvergence
+	Reason   string       `json:"reason,omitempty"`  // description of the state if the transaction is neither confirmed nor in the mempool
+	Verdict  *Verdict     `json:"verdict,omitempty"` // verdict on the transaction or block, as in getconvergence
 }
 
 // Sighting says when this node first received a transaction or block, and from which peer.
@@ -208,7 +209,7 @@ func (t *storyBuilder) agreement(a Agreement, err error) error {
 	if err != nil {
 		return err
 	}
-	t.Depth, t.Nodes = a.Self.Depth, &StoryNodes{Counted: a.Counted}
+	t.Depth, t.Nodes, t.Verdict = a.Self.Depth, &StoryNodes{Counted: a.Counted}, a.Verdict
 	for _, o := range append(a.Peers, a.Self) {
 		switch {
 		case !o.Counted || o.Depth == nil || o.Peer != a.Self.Peer && !o.Recent():

@@ -209,6 +209,7 @@ type Opinion struct {
 	Depth     *int64      `json:"depth"` // number of confirmations on that node; 0 if the transaction or block can still be confirmed there, −1 if it conflicts with the node's branch, null if unknown
 	Age       Seconds     `json:"age"`   // time since the node last announced a tip, in seconds; 0 if unknown
 
+	Against int64   `json:"against,omitempty"` // if depth is −1, the depth on that node of the rival: the block that excludes the transaction or block
 	Expires Seconds `json:"expires,omitempty"` // for a vanished peer, the time in seconds until it no longer counts; absent for peers added with --peer or addnode
 }
 
@@ -229,6 +230,9 @@ type Agreement struct {
 	Reason   string      `json:"reason,omitempty"`   // description of the state if the transaction is neither confirmed nor in the mempool; otherwise a remark about the counted nodes, if there is one
 	State    string      `json:"state,omitempty"`    // state of a transaction on this node: confirmed, waiting, returned, replaced, conflicted, undone, held, lost or unknown
 	By       *chain.Hash `json:"by,omitempty"`       // transaction on the best chain or in the mempool that spends the same coin as this one or one of its ancestors
+
+	Basis   *Basis   `json:"basis,omitempty"`   // what else the verdict depends on; the deciding block is the one on the best chain that confirms or excludes the transaction or block
+	Verdict *Verdict `json:"verdict,omitempty"` // verdict for 6 confirmations on all counted nodes; its sentences name peers by their ids
 
 	Seen      *int64      `json:"seen,omitempty"`       // when this node received the transaction, milliseconds since 1970
 	SinceSeen Seconds     `json:"since_seen,omitempty"` // time since this node received the transaction, in seconds

@@ -8,6 +8,7 @@ import (
 	"reflect"
 	"slices"
 	"strings"
+	"sync"
 )
 
 // method is a row in the table of methods. It is used to dispatch calls, to write help texts and to parse command
@@ -125,7 +126,7 @@ func (c *call) view() (_ *view, err error) {
 		final = new(f.FinalHeight()) // read before the snapshot, which therefore contains the final block
 	}
 	if c.open, err = openView(c.Open); err == nil {
-		c.open.final = final
+		c.open.final, c.open.void = final, sync.OnceValue(c.finalityIsVoid)
 	}
 	return c.open, err
 }

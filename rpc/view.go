@@ -13,6 +13,8 @@ type view struct {
 	Snapshot
 	tip   node.Entry
 	final *uint64 // height up to which the best chain is final; nil if the network has no validators
+
+	void func() bool // reports whether final blocks can no longer be trusted; set together with final
 }
 
 func openView(open func() (Snapshot, error)) (*view, error) {

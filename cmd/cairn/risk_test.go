@@ -19,7 +19,7 @@ func TestReversalRiskIsShownWithConfirmationDepth(t *testing.T) {
 	f, _ := cmdtest.NewFakeNodeWithCoins(t)
 	tx := cmdtest.IncomingTx("")
 	for depth, word := range map[int64]string{0: "–", 1: "20 %", 3: "1.7 %", 30: "<0.001 %"} {
-		f.AnswerDepths(fmt.Sprintf("%d %d ?", depth, depth))
+		f.AnswerDepths(fmt.Sprintf("%d %d", depth, depth))
 		told := rpc.Tx{ID: tx.ID(), Hex: tx.Bytes(), Confirmations: &depth}
 		past := rpc.Account{Tx: tx.ID(), Received: 7}
 		if depth > 0 {
@@ -47,8 +47,8 @@ func TestReversalRiskIsShownWithConfirmationDepth(t *testing.T) {
 	}
 }
 
-// If only this node has confirmed a payment, no command shows a risk, and each explains why.
-func TestReversalRiskIsHiddenIfOnlyThisNodeConfirms(t *testing.T) {
+// Unless all nodes have confirmed a payment, no command shows a risk, and each explains why.
+func TestReversalRiskIsHiddenUnlessAllNodesConfirm(t *testing.T) {
 	f, _ := cmdtest.NewFakeNodeWithCoins(t)
 	tx := cmdtest.IncomingTx("")
 	f.Answer("getrawtransaction", rpc.Tx{ID: tx.ID(), Hex: tx.Bytes()})
@@ -62,7 +62,8 @@ func TestReversalRiskIsHiddenIfOnlyThisNodeConfirms(t *testing.T) {
 		"30 !9 !9":  "no recent word from …ooWpeerB and …ooWpeerC",
 		"30 -1 0":   "…ooWpeerB and …ooWpeerC did not confirm it",
 		"30 30 ? 0": "no recent word from …ooWpeerC, and …ooWpeerD did not confirm it",
-		"30 30 ?":   "",
+		"30 30 ?":   "no recent word from …ooWpeerC",
+		"30 30 1":   "",
 		"30":        "",
 	} {
 		f.AnswerDepths(depths)

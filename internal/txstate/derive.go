@@ -1,6 +1,7 @@
 package txstate
 
 import (
+	"cmp"
 	"slices"
 
 	"cairn/chain"
@@ -72,20 +73,23 @@ func (s *search) derive(id chain.Hash) (State, error) {
 	case err != nil:
 		return State{}, err
 	case tx == nil && place.Abandoned:
-		return State{Name: Undone, Obstacle: Abandoned}, nil
+		return State{Name: Undone, Reward: &id}, nil
 	case tx == nil:
 		return State{Name: Lost, Obstacle: Missing}, nil
 	}
 	var worst State
+	var reward *chain.Hash
 	for _, in := range tx.Inputs {
 		state, err := s.input(id, tx, in)
 		if err != nil || state.Live() {
 			return state, err
 		}
+		reward = cmp.Or(reward, state.Reward)
 		if state.severity() > worst.severity() {
 			worst = state
 		}
 	}
+	worst.Reward = reward
 	return worst.named(place), nil
 }
 
@@ -118,7 +122,10 @@ func (s *search) input(id chain.Hash, tx *chain.Tx, in chain.Input) (State, erro
 	case err != nil, parent.Live():
 		return State{}, err
 	case parent.By != nil:
-		return State{Name: Undone, By: parent.By, RuledOut: parent.RuledOut}, nil
+		return State{Name: Undone, By: parent.By, RivalConfirmed: parent.RivalConfirmed, Reward: parent.Reward}, nil
+	}
+	if parent.Reward != nil {
+		return State{Obstacle: max(parent.Obstacle, Abandoned), Reward: parent.Reward}, nil
 	}
 	place, err := s.Place(in.Prev.Tx)
 	if place.Abandoned {
@@ -129,7 +136,7 @@ func (s *search) input(id chain.Hash, tx *chain.Tx, in chain.Input) (State, erro
 
 // displaced returns the state of a transaction whose coin another transaction spends.
 func (s *search) displaced(tx *chain.Tx, coin Coin) (State, error) {
-	state := State{Name: Replaced, By: coin.Spender, RuledOut: coin.Confirmed}
+	state := State{Name: Replaced, By: coin.Spender, RivalConfirmed: coin.Confirmed}
 	rival, err := s.Tx(*coin.Spender)
 	sent := s.Owns(tx.Inputs[0].Owner)
 	switch {
@@ -195,7 +202,7 @@ func (s State) severity() int {
 		return int(s.Obstacle)
 	}
 	n := int(TooDeep) + 1
-	if s.RuledOut {
+	if s.RivalConfirmed {
 		n += 2
 	}
 	if s.Name != Undone {

@@ -101,12 +101,17 @@ func TestStateIsConflictedIfRivalPaysRecipientLess(t *testing.T) {
 	}
 }
 
-func TestStateWarnsOfPayingTwiceUntilRivalIsConfirmed(t *testing.T) {
-	for _, name := range []Name{Replaced, Canceled, Undone} {
-		for _, ruledOut := range []bool{false, true} {
-			if s := (State{Name: name, By: &chain.Hash{1}, RuledOut: ruledOut}); strings.Contains(s.String(), "may pay twice") == ruledOut {
-				t.Error(s)
-			}
+func TestStateWarnsOfPayingTwiceUntilPaymentIsDead(t *testing.T) {
+	rival := &chain.Hash{1}
+	for _, s := range []State{
+		{Name: Canceled, By: rival},
+		{Name: Canceled, By: rival, RivalConfirmed: true},
+		{Name: Conflicted, By: rival, RivalConfirmed: true},
+		{Name: Undone, By: rival, RivalConfirmed: true},
+		{Name: Held, Obstacle: Abandoned, Reward: rival},
+	} {
+		if dead := s.Dead(); !strings.Contains(s.String(), "may pay twice") || strings.Contains(dead.String(), "may") || dead.Name == Held {
+			t.Errorf("%q, and once it is dead, %q", s, dead)
 		}
 	}
 }
@@ -115,7 +120,7 @@ func TestStateDistinguishesReorgedFromMissingInputs(t *testing.T) {
 	f := newFacts()
 	lost := f.add(Place{}, []chain.Hash{{1}})
 	held := f.add(Place{}, []chain.Hash{{2}})
-	f.wants(t, "reward", chain.Hash{2}, Undone, Abandoned)
+	f.wants(t, "reward", chain.Hash{2}, Undone, None)
 	f.wants(t, "spends the reward", held, Held, Abandoned)
 	f.wants(t, "its child", f.add(Place{}, []chain.Hash{lost, held}), Held, Abandoned)
 	f.wants(t, "forgotten", lost, Lost, None)

@@ -17,7 +17,7 @@ const (
 	Replaced   Name = "replaced"   // its coin is spent by a payment in the mempool, or by one that may differ only in its fee
 	Canceled   Name = "canceled"   // its coin is spent by a payment to the sender's own wallet
 	Conflicted Name = "conflicted" // its coin is spent by another payment on the best chain
-	Undone     Name = "undone"     // an ancestor is replaced, canceled or conflicted; or it is the reward of an abandoned block
+	Undone     Name = "undone"     // an ancestor is replaced, canceled or conflicted; or it is the reward of an abandoned block, or dead because it needs one
 	Held       Name = "held"       // it cannot enter the mempool now, but may be confirmed later without any action by the user
 	Lost       Name = "lost"       // nothing conflicts with it, but the node will not send it again
 	Unknown    Name = "unknown"    // the node is behind, or the payment has too many unconfirmed ancestors to examine
@@ -25,10 +25,23 @@ const (
 
 // State is the state of a payment or a block reward on one node.
 type State struct {
-	Name     Name
-	By       *chain.Hash // transaction that spends the same coin as the payment or one of its ancestors; nil if there is none
-	RuledOut bool        // whether By is on the best chain
-	Obstacle Obstacle
+	Name           Name
+	By             *chain.Hash // transaction that spends the same coin as the payment or one of its ancestors; nil if there is none
+	RivalConfirmed bool        // whether By is on the best chain
+	Obstacle       Obstacle
+	Reward         *chain.Hash // reward of an abandoned block that the payment is or descends from; nil if there is none
+
+	dead bool // see Dead
+}
+
+// Dead returns the state of a payment that can safely be paid again. The chain of one node cannot show that: package
+// verdict decides it.
+func (s State) Dead() State {
+	s.dead = true
+	if s.Name == Held {
+		s.Name = Undone
+	}
+	return s
 }
 
 // Obstacle is the reason why a coin cannot be spent at present, although no other payment spends it.
@@ -46,7 +59,10 @@ const (
 // Live reports whether the payment is on the best chain or in the mempool.
 func (s State) Live() bool { return s.Name == Confirmed || s.Name == Waiting || s.Name == Returned }
 
-const payTwice = " may still be confirmed, so paying again may pay twice"
+const (
+	payTwice = " may still be confirmed, so paying again may pay twice"
+	payAgain = "; paying again is safe"
+)
 
 // String returns the sentence that describes the state to users.
 func (s State) String() string {
@@ -59,8 +75,10 @@ func (s State) String() string {
 		return "unconfirmed"
 	case s.Name == Returned:
 		return "unconfirmed again: its block is not on the best chain"
-	case s.Name == Undone:
+	case s.Name == Undone && s.Obstacle == None:
 		return "undone: it is the reward of a block on an abandoned branch"
+	case s.dead:
+		return s.Name + ": " + s.hindrance() + payAgain
 	}
 	return s.Name + ": " + s.hindrance() + "; it" + payTwice
 }
@@ -69,15 +87,18 @@ func (s State) String() string {
 func (s State) rivalry() string {
 	rival := fmt.Sprintf("the unconfirmed payment %v", s.By)
 	end := "; this payment" + payTwice
-	if s.RuledOut {
-		rival, end = fmt.Sprintf("the confirmed payment %v", s.By), ""
+	if s.RivalConfirmed {
+		rival = fmt.Sprintf("the confirmed payment %v", s.By)
+	}
+	if s.dead {
+		end = "" // do not invite another payment: the rival may pay the same recipient
 	}
 	switch {
 	case s.Name == Undone:
 		return rival + " spends the same coin as a payment that this one depends on" + end
 	case s.Name == Canceled:
 		return rival + " returns the coin to this wallet" + end
-	case s.Name == Replaced && s.RuledOut:
+	case s.Name == Replaced && s.RivalConfirmed:
 		return rival + " spends the same coin, and may differ only in its fee; check that it pays the recipient in full"
 	}
 	return rival + " spends the same coin" + end

@@ -85,7 +85,7 @@ const HangUp = "hang up"
 
 // Agreement parses the depths of nodes. "2 1 ? -1 !5 (4)" means this node and five peers, where
 // ? is unknown, ! is a node without recent messages, and (…) is not counted. The word "vanished" stands
-// for a peer whose connection was lost.
+// for a peer whose connection was lost. -3 is the depth -1, with a rival that is 3 deep.
 func Agreement(words string) rpc.Agreement {
 	var list []rpc.Opinion
 	for i, w := range strings.Fields(words) {
@@ -102,6 +102,9 @@ func Agreement(words string) rpc.Agreement {
 		var d converge.Depth
 		if err := d.UnmarshalJSON([]byte(strings.ReplaceAll(w, "?", "null"))); err != nil {
 			panic(err)
+		}
+		if d.N < 0 {
+			o.Against, d.N = -d.N, converge.Off
 		}
 		if d.Known {
 			o.Depth = &d.N
@@ -132,7 +135,8 @@ func (f *FakeNode) AnswerDepths(answers ...string) {
 			return HangUp
 		}
 		info := rpc.ConvergenceInfo{ID: of, Kind: rpc.KindTx, Agreement: Agreement(now)}
-		if strings.HasPrefix(now, "-1") {
+		info.Basis = &rpc.Basis{}
+		if strings.HasPrefix(now, "-") {
 			info.Conflict, info.Reason = new(ID("rival")), "block b confirms rival\x1b[2J, which spends the same coin"
 		}
 		return info

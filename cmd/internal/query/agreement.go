@@ -9,19 +9,22 @@ import (
 
 	"cairn/cmd/internal/cmdutil"
 	"cairn/converge"
+	"cairn/internal/verdict"
 	"cairn/rpc"
 )
 
-// sayAgreement prints a table that shows the transaction's depth and risk on each node. The last argument is the
-// reason why the risk is unknown, or "" if it is known.
-func sayAgreement(out io.Writer, info *rpc.ConvergenceInfo, why string) {
+// sayAgreement prints a table that shows the transaction's depth and risk on each node, and the verdict.
+func sayAgreement(out io.Writer, info *rpc.ConvergenceInfo, v verdict.Verdict) {
 	var t cmdutil.Table
-	a, note := &info.Agreement, cmp.Or(why, RiskNote)
+	a := &info.Agreement
 	names := cmdutil.NamesOf(a)
-	risk := func(depth *int64) string { return FormatRisk(DepthOf(depth), UsualShare, why) }
-	own := risk(a.Self.Depth)
-	if IsFinal(info.Final) && why == "" { // peers do not report what is final on them, and the risks of their depths would mislead
-		own, note, risk = FinalMark, FinalNote, func(*int64) string { return "" }
+	risk := func(depth *int64) string { return FormatRisk(v, DepthOf(depth), UsualShare) }
+	own, note := risk(a.Self.Depth), cmp.Or(v.Doubt, v.Note)
+	switch {
+	case v.Outcome == verdict.Final: // peers do not report what is final on them, and the risks of their depths would mislead
+		note, risk = FinalNote, func(*int64) string { return "" }
+	case v.Risk != nil:
+		note = RiskNote
 	}
 	t.Row("NODE", "DEPTH", "RISK", "HEIGHT", "TIP", "HEARD", "")
 	t.Row(names.SelfLabel(a.Self.Peer), cmdutil.FormatDepth(a.Self.Depth), own, a.Self.Height, cmdutil.ShortOr(a.Self.Tip, "?"), "now", "")
@@ -37,8 +40,8 @@ func sayAgreement(out io.Writer, info *rpc.ConvergenceInfo, why string) {
 	}
 	t.Print(out, "")
 	fmt.Fprintln(out, tally(CountedRows(*a)))
-	cmdutil.Wrap(out, "", note)
-	if info.FinalHeight != nil && !IsFinal(info.Final) {
+	printNote(out, "", note)
+	if info.FinalHeight != nil && !info.Basis.Final && !info.Basis.Void() {
 		fmt.Fprintf(out, "not final: the best chain is final up to height %d\n", *info.FinalHeight)
 	}
 }
@@ -57,7 +60,10 @@ func standing(o rpc.Opinion) string {
 	return ""
 }
 
-// tally says on how many nodes a transaction is confirmed, unconfirmed, ruled out or unknown.
+// excluded describes a transaction at depth −1 on one node. Only a verdict can say that it is ruled out.
+const excluded = "excluded"
+
+// tally says on how many nodes a transaction is confirmed, unconfirmed, excluded or unknown.
 func tally(rows []converge.Row) string {
 	everywhere := fmt.Sprintf("all %d nodes", len(rows))
 	if len(rows) == 1 {
@@ -71,7 +77,7 @@ func tally(rows []converge.Row) string {
 		counts[depthState(r)]++
 	}
 	var parts []string
-	for _, state := range []string{"confirmed", "unconfirmed", ruledOut, unseen} {
+	for _, state := range []string{"confirmed", "unconfirmed", excluded, unseen} {
 		switch n := counts[state]; {
 		case n == len(rows):
 			return state + " on " + everywhere
@@ -89,7 +95,7 @@ func depthState(r converge.Row) string {
 	case !r.Fresh || !r.Depth.Known:
 		return unseen
 	case r.Depth.N == converge.Off:
-		return ruledOut
+		return excluded
 	case r.Depth.N == 0:
 		return "unconfirmed"
 	}

@@ -10,9 +10,9 @@ func TestTallySaysAllOnlyIfEveryNodeAgrees(t *testing.T) {
 	for depths, want := range map[string]string{
 		"4 5 6":        "depth at least 4 on all 3 nodes",
 		"4":            "depth at least 4 on this node",
-		"4 -1 -1":      "confirmed on 1 of 3 nodes, ruled out on 2",
-		"-1 -1 -1":     "ruled out on all 3 nodes",
-		"-1 -1 !-1":    "ruled out on 2 of 3 nodes, unknown on 1",
+		"4 -1 -1":      "confirmed on 1 of 3 nodes, excluded on 2",
+		"-1 -1 -1":     "excluded on all 3 nodes",
+		"-1 -1 !-1":    "excluded on 2 of 3 nodes, unknown on 1",
 		"0 0":          "unconfirmed on all 2 nodes",
 		"4 0 vanished": "confirmed on 1 of 3 nodes, unconfirmed on 1, unknown on 1",
 		"4 4 (0)":      "depth at least 4 on all 2 nodes",

@@ -13,6 +13,7 @@ import (
 	"cairn/chain"
 	"cairn/cmd/internal/cmdutil"
 	"cairn/internal/txstate"
+	"cairn/internal/verdict"
 	"cairn/rpc"
 )
 
@@ -30,19 +31,16 @@ func BlockCommand() *cobra.Command {
 		if err != nil {
 			return err
 		}
-		why, err := FetchDoubt(env.Context(), node, b.Hash)
+		k, err := cmdutil.FetchKnowledge(env.Context(), node, b.Hash)
 		if err != nil {
 			return err
 		}
-		risk := RiskAt(&b.Confirmations)
-		if IsFinal(b.Final) && why == "" {
-			risk = new(0.0)
-		}
-		if raw, err = withRisk(raw, risk, why); err != nil {
+		v := k.Judge(verdict.Usual)
+		if raw, err = withVerdict(raw, v); err != nil {
 			return err
 		}
 		return env.Show(raw, func(out io.Writer) {
-			sayBlock(out, &b, why)
+			sayBlock(out, &b, v)
 			PrintMissing(env, node, out)
 		})
 	})
@@ -69,14 +67,15 @@ func blockID(env *cmdutil.Env, node *rpc.Client, s string) (chain.Hash, error) {
 	return h, err
 }
 
-func sayBlock(out io.Writer, b *rpc.FullBlock, why string) {
+func sayBlock(out io.Writer, b *rpc.FullBlock, v verdict.Verdict) {
 	var t cmdutil.Table
 	t.Row("block", b.Hash)
 	t.Row("height", fmt.Sprintf("%d, %s", b.Height, depthWords(b.Confirmations)))
-	if IsFinal(b.Final) && why == "" {
+	if v.Outcome == verdict.Final {
 		t.Row("risk", FinalNote)
-	} else if b.Confirmations > 0 && why == "" {
-		t.Row("risk", fmt.Sprintf("%s, the probability that an attacker with %s of the work ever undoes it", FormatRisk(DepthOf(&b.Confirmations), UsualShare, ""), FormatChance(UsualShare)))
+	} else if v.Risk != nil && b.Confirmations > 0 {
+		risk := FormatRisk(v, DepthOf(&b.Confirmations), UsualShare)
+		t.Row("risk", fmt.Sprintf("%s, the probability that an attacker with %s of the work ever undoes it", risk, FormatChance(UsualShare)))
 		t.Row("", "if he starts at this block's parent; `cairn risk` covers every attack")
 	}
 	t.Row("time", cmdutil.FormatTime(b.Time))
@@ -88,9 +87,7 @@ func sayBlock(out io.Writer, b *rpc.FullBlock, why string) {
 		t.Row("tag", rpc.Clean(b.Coinbase.Text))
 	}
 	t.Print(out, "")
-	if why != "" {
-		cmdutil.Wrap(out, "", why)
-	}
+	printNote(out, "", cmp.Or(v.Doubt, v.Note))
 	var txs cmdutil.Table
 	txs.Row("TRANSACTION", "PAYS", "FEE", "MEMO")
 	for i, tx := range b.Body {
@@ -138,12 +135,11 @@ func TxCommand() *cobra.Command {
 
 // txView is the result of `cairn tx`.
 type txView struct {
-	ID          chain.Hash           `json:"txid"`
-	Depth       *int64               `json:"depth"`           // number of confirmations on the queried node
-	Final       *bool                `json:"final,omitempty"` // whether it is final on the queried node; absent on a network without validators
-	Risk        *float64             `json:"risk"`            // probability that an attacker with 10 % of all work (UsualShare) ever undoes the transaction; null if it is unconfirmed
-	Doubt       string               `json:"doubt,omitempty"` // why the risk is unknown; "" if it is known
-	Tx          *rpc.Tx              `json:"tx"`              // the transaction itself; null if neither a block nor the mempool contains it
+	ID    chain.Hash `json:"txid"`
+	Depth *int64     `json:"depth"`           // number of confirmations on the queried node
+	Final *bool      `json:"final,omitempty"` // whether it is final on the queried node; absent on a network without validators
+	Judged
+	Tx          *rpc.Tx              `json:"tx"` // the transaction itself; null if neither a block nor the mempool contains it
 	Convergence *rpc.ConvergenceInfo `json:"convergence"`
 
 	missing string // see MissingNote
@@ -156,20 +152,20 @@ func findTx(env *cmdutil.Env, node *rpc.Client, id chain.Hash) (*txView, error) 
 	if err != nil && !cmdutil.IsNotFound(err) {
 		return nil, err
 	}
-	info, err := cmdutil.Call[*rpc.ConvergenceInfo](env.Context(), node, "getconvergence", id)
+	info, err := cmdutil.FetchKnowledge(env.Context(), node, id)
 	if cmdutil.IsNotFound(err) && tx == nil {
 		return nil, cmdutil.Unknown(errors.New(notKnown(id, historyCommandLine(env))))
 	}
 	if err != nil && !cmdutil.IsNotFound(err) {
 		return nil, err
 	}
-	s := &txView{ID: id, Tx: tx, Convergence: info}
+	s := &txView{ID: id, Tx: tx}
 	if info != nil {
 		if info.Kind == rpc.KindBlock {
 			return nil, cmdutil.Usagef("%v is a block: `cairn block %v` shows it", id, id)
 		}
-		s.Depth, s.Final = info.Self.Depth, info.Final
-		s.Risk, s.Doubt = RiskIn(info)
+		s.Depth, s.Final, s.Convergence = info.Self.Depth, info.Final, &info.ConvergenceInfo
+		s.Judged = JudgedBy(info.Judge(verdict.Usual))
 		s.missing = MissingNote(&info.Agreement, DismissCommandLine(env))
 	}
 	return s, nil
@@ -192,7 +188,7 @@ func (s *txView) say(out io.Writer) {
 		cmdutil.Wrap(out, "  ", cmdutil.ShortIDs(rpc.Clean(s.Convergence.Reason)))
 	}
 	fmt.Fprintln(out)
-	sayAgreement(out, s.Convergence, s.Doubt)
+	sayAgreement(out, s.Convergence, *s.Verdict)
 	printNote(out, "", s.missing)
 	printNote(out, "", s.Convergence.FinalityNote)
 }

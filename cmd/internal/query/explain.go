@@ -12,6 +12,7 @@ import (
 
 	"cairn/chain"
 	"cairn/cmd/internal/cmdutil"
+	"cairn/internal/verdict"
 	"cairn/rpc"
 )
 
@@ -45,6 +46,11 @@ func runExplain(env *cmdutil.Env, node *rpc.Client, args []string) error {
 	}
 	if s.Seen != nil && s.Seen.From != "" {
 		s.Seen.From = cmdutil.FetchNames(env.Context(), node).Label(s.Seen.From)
+	}
+	if s.Nodes != nil && !env.JSON { // the story's verdict names peers by their ids, and older nodes omit it
+		if k, err := cmdutil.FetchKnowledge(env.Context(), node, *s.ID); err == nil {
+			s.Verdict = new(k.Judge(verdict.Usual))
+		}
 	}
 	return env.Show(raw, func(out io.Writer) {
 		for _, sentence := range narrate(&s) {
@@ -229,10 +235,24 @@ func tellNow(s *rpc.Story) (said []string) {
 		said = append(said, fmt.Sprintf("It is now %s.", cmdutil.ShortIDs(rpc.Clean(s.Reason))))
 	}
 	if n := s.Nodes; n != nil {
-		said = append(said, fmt.Sprintf("Of %s counted, %d have it on their best chain, and %d have a chain that rules it out.",
+		said = append(said, fmt.Sprintf("Of %s counted, %d have it on their best chain, and %d have a chain that excludes it.",
 			cmdutil.Plural(n.Counted, "node", "nodes"), n.Have, n.Against))
 	}
-	return said
+	return append(said, tellVerdict(s.Verdict)...)
+}
+
+// tellVerdict returns a sentence if the verdict says more than the depth does.
+func tellVerdict(v *verdict.Verdict) []string {
+	switch {
+	case v == nil:
+	case v.Outcome == verdict.Final:
+		return []string{"It is " + FinalNote + "."}
+	case v.Doubt != "":
+		return []string{strings.ToUpper(v.Doubt[:1]) + v.Doubt[1:] + "."}
+	case v.Note != "":
+		return []string{"It is " + v.Note + "."}
+	}
+	return nil
 }
 
 func tellFork(s *rpc.Story) (said []string) {

@@ -25,6 +25,7 @@ func StatusCommand() *cobra.Command {
 			sayStatus(out, &s, env.ToSameNode("cairn peers on"))
 			sayDoors(env, out)
 			PrintMissing(env, node, out)
+			env.WarnOfPublicRewards()
 		})
 	}))
 }

@@ -1,6 +1,7 @@
 package query
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"io"
@@ -13,6 +14,7 @@ import (
 	"cairn/chain"
 	"cairn/cmd/internal/cmdutil"
 	"cairn/converge"
+	"cairn/internal/verdict"
 	"cairn/rpc"
 )
 
@@ -20,7 +22,7 @@ const (
 	waitEvery    = 200 * time.Millisecond // time between two polls of a node that does not report events
 	waitSeldom   = 2 * time.Second        // time between two polls of a node that reports events
 	WaitTimeout  = 10 * time.Minute
-	SettledDepth = 6 // default of --confirmations
+	SettledDepth = verdict.UsualDepth // default of --confirmations
 )
 
 // WaitOptions are the flags with which `cairn wait` and `cairn send` wait for a transaction.
@@ -41,9 +43,12 @@ func WaitCommand() *cobra.Command {
 			"connected peers that report a tip, and the peers that it is configured to stay connected\n" +
 			"to. A node without recent messages counts as not confirmed. A peer whose connection was\n" +
 			"lost still counts for 30 minutes, unless `cairn peers dismiss` removes it.\n\n" +
-			"With --final, waits until the validators have made it final, or a conflicting transaction.\n\n" +
-			"Exit codes: 0 the nodes agree, 1 a conflicting transaction is confirmed, 2 timed out or\n" +
-			"unknown, 64 usage error.",
+			"It is ruled out once its rival, such as a payment of the same coin, has that many\n" +
+			"confirmations on that many nodes, or is final. Neither result is given while the queried\n" +
+			"node knows of a heavier branch, or of votes for another one.\n\n" +
+			"With --final, waits until the validators have made it final, or its rival.\n\n" +
+			"Exit codes: 0 the nodes agree, 1 it is ruled out, 2 timed out, interrupted or unknown,\n" +
+			"64 usage error.",
 		Example: "  cairn wait TXID --confirmations 3 --nodes all --timeout 1m\n  cairn wait TXID --final",
 		Args:    cmdutil.ExactArgs("TXID"),
 		RunE:    cmdutil.RunE(o.run),
@@ -125,26 +130,29 @@ const (
 	ruledOut = "ruled out"
 	pending  = "pending" // the transaction was neither agreed nor ruled out when the wait ended
 	unseen   = "unknown" // the node does not know the transaction
-	halted   = "halted"  // the user waits for finality, but two conflicting blocks are final
+	halted   = "halted"  // the user waits for finality, but final blocks can no longer be trusted
 )
+
+// count says how many nodes have the requested depth.
+type count = converge.Verdict
 
 // WaitResult contains the state of a transaction at the last query. It is also the result of the wait.
 type WaitResult struct {
 	ID            chain.Hash `json:"txid"`
 	Result        string     `json:"result"`
 	Confirmations int64      `json:"confirmations"` // requested number of confirmations
-	converge.Verdict
-	Depths   []converge.Row `json:"depths"`            // depth on each node that counts towards agreement
-	Depth    *int64         `json:"depth"`             // depth on the queried node
-	Risk     *float64       `json:"risk"`              // probability that an attacker with 10 % of all work (UsualShare) ever undoes the transaction; null if it is unconfirmed
-	Doubt    string         `json:"doubt,omitempty"`   // why the risk is unknown; "" if it is known
-	Missing  []string       `json:"missing,omitempty"` // peers that count although they are not connected
-	Conflict *chain.Hash    `json:"conflict,omitempty"`
-	State    string         `json:"state,omitempty"` // state of a transaction on the queried node
-	Reason   string         `json:"reason,omitempty"`
-	Seconds  rpc.Seconds    `json:"seconds"`
-	Stopped  bool           `json:"interrupted,omitempty"` // whether the user interrupted the wait
-	Final    *bool          `json:"final,omitempty"`       // whether it is final on the queried node; absent on a network without validators
+	count
+	Depths []converge.Row `json:"depths"` // depth on each node that counts towards agreement
+	Depth  *int64         `json:"depth"`  // depth on the queried node
+	Judged
+	Missing  []string    `json:"missing,omitempty"` // peers that count although they are not connected
+	Conflict *chain.Hash `json:"conflict,omitempty"`
+	State    string      `json:"state,omitempty"` // state of a transaction on the queried node
+	Reason   string      `json:"reason,omitempty"`
+	Seconds  rpc.Seconds `json:"seconds"`
+	Stopped  bool        `json:"interrupted,omitempty"` // whether the user interrupted the wait
+	Trouble  string      `json:"trouble,omitempty"`     // why the last query failed; the depths are then those of an earlier one
+	Final    *bool       `json:"final,omitempty"`       // whether it is final on the queried node; absent on a network without validators
 	rpc.FinalityInfo
 
 	forFinal    bool // whether the user waits for finality
@@ -166,6 +174,7 @@ func (w *Waiter) Run(ctx context.Context) (end WaitResult, err error) {
 		end.Stopped = user.Err() != nil && (end.Result == pending || end.Result == unseen)
 	}()
 	for asked := false; ; {
+		sent := time.Now()
 		now, err := w.look(ctx)
 		switch {
 		case err == nil:
@@ -173,6 +182,10 @@ func (w *Waiter) Run(ctx context.Context) (end WaitResult, err error) {
 			last, asked = now, true
 		case cmdutil.IsRefusal(err), !asked && ctx.Err() == nil:
 			return last, err
+		case ctx.Err() == nil:
+			last.outdate(err.Error())
+		case !asked || time.Since(sent) > waitSeldom: // otherwise, the wait has merely ended during a query
+			last.outdate("no answer for " + cmdutil.FormatDuration(time.Since(sent)))
 		}
 		if last.Result == Agreed || last.Result == ruledOut || last.Result == halted {
 			return last, nil
@@ -189,6 +202,18 @@ func (w *Waiter) Run(ctx context.Context) (end WaitResult, err error) {
 			return last, nil
 		}
 	}
+}
+
+// outdate records that a query has failed. The earlier depths remain, but they support no verdict.
+func (w *WaitResult) outdate(trouble string) {
+	w.Trouble = rpc.Clean(trouble)
+	if w.Result == unseen {
+		return
+	}
+	for i := range w.Depths {
+		w.Depths[i].Fresh = false
+	}
+	w.Have, w.Judged = 0, JudgedBy(verdict.Of(verdict.Facts{}, verdict.Usual))
 }
 
 // limited returns a context that ends after the time limit, if there is one.
@@ -234,38 +259,42 @@ func (w *Waiter) look(ctx context.Context) (WaitResult, error) {
 	if err != nil {
 		return WaitResult{}, err
 	}
-	info, err := cmdutil.Call[rpc.ConvergenceInfo](ctx, node, "getconvergence", w.ID)
+	k, err := cmdutil.FetchKnowledge(ctx, node, w.ID)
 	if cmdutil.IsNotFound(err) {
 		return WaitResult{ID: w.ID, Result: unseen, Confirmations: w.Depth}, nil
 	}
-	result := judgeWait(info, w.Depth, w.who)
-	result.Missing, result.missingNote = MissingPeers(&info.Agreement), MissingNote(&info.Agreement, w.dismiss)
-	if result.forFinal = w.Final; w.Final && err == nil {
-		err = result.judgeFinal(ctx, node, &info)
+	if err != nil {
+		return WaitResult{}, err
 	}
-	return result, err
+	return w.result(k), nil
 }
 
-// judgeWait decides, from the node's answer, whether a transaction is agreed, ruled out or still pending.
-func judgeWait(info rpc.ConvergenceInfo, depth int64, who converge.Who) WaitResult {
-	rows := CountedRows(info.Agreement)
-	w := WaitResult{
-		ID: info.ID, Result: pending, Confirmations: depth, Verdict: converge.Agreed(rows, depth, who),
-		Depths: rows, Depth: info.Self.Depth, Conflict: info.Conflict,
-		State: rpc.Clean(info.State), Reason: rpc.Clean(info.Reason), names: cmdutil.NamesOf(&info.Agreement),
-		Final: info.Final, FinalityInfo: info.FinalityInfo,
+// result presents the verdict on the node's answer.
+func (w *Waiter) result(k *cmdutil.Knowledge) WaitResult {
+	v, rows := k.Judge(verdict.Goal{Depth: w.Depth, Who: w.who, Final: w.Final}), CountedRows(k.Agreement)
+	r := WaitResult{
+		ID: k.ID, Result: pending, Confirmations: w.Depth, count: v.Count, Judged: JudgedBy(v),
+		Depths: rows, Depth: k.Self.Depth, Conflict: k.Conflict, State: rpc.Clean(k.State), Reason: rpc.Clean(k.Reason),
+		Final: k.Final, FinalityInfo: k.FinalityInfo, forFinal: w.Final, names: cmdutil.NamesOf(&k.Agreement),
 	}
-	w.Risk, w.Doubt = RiskIn(&info)
-	if w.Reason == w.Note {
-		w.Reason = "" // omit the reason, because Note already contains it
+	r.Yes, r.Nodes = v.Met, converge.Summarize(rows).Nodes
+	if r.Reason == r.Note {
+		r.Reason = "" // omit the reason, because Note already contains it
+	}
+	if w.Final { // votes prove a block final to every node, so the peers do not matter
+		r.Note = ""
+	} else {
+		r.Missing, r.missingNote = MissingPeers(&k.Agreement), MissingNote(&k.Agreement, w.dismiss)
 	}
 	switch {
-	case w.Depth != nil && *w.Depth == converge.Off:
-		w.Result, w.Yes = ruledOut, false
-	case w.Yes:
-		w.Result = Agreed
+	case v.Met:
+		r.Result = Agreed
+	case v.Outcome == verdict.RuledOut:
+		r.Result = ruledOut
+	case w.Final && k.Facts.Void():
+		r.Result = halted
 	}
-	return w
+	return r
 }
 
 // CountedRows returns the depth on each node that counts towards agreement. The queried node comes first.
@@ -314,6 +343,12 @@ func (w *WaitResult) news(trouble error) string {
 	if w.Reason != "" {
 		s += "\n  " + cmdutil.ShortIDs(w.Reason)
 	}
+	if w.Verdict != nil && w.Verdict.Note != "" {
+		s += "\n  " + w.Verdict.Note
+	}
+	if !w.forFinal && w.Have >= w.Need && w.Doubt != "" { // the depths alone do not explain why the wait continues
+		s += "\n  " + w.Doubt
+	}
 	return s
 }
 
@@ -335,6 +370,11 @@ func (w *WaitResult) Print(out io.Writer) {
 		over = "interrupted"
 	}
 	switch {
+	case w.Trouble != "":
+		cmdutil.Wrap(out, "", fmt.Sprintf("%s %s: the node does not answer: %s", over, after, w.Trouble))
+		if w.Result == pending {
+			fmt.Fprintf(out, "  at its last answer, the depth on it was %s\n", cmdutil.FormatDepth(w.Depth))
+		}
 	case w.Result == unseen:
 		fmt.Fprintf(out, "%s %s: %s\n", over, after, notKnown(w.ID, w.history))
 	case w.forFinal:
@@ -352,24 +392,24 @@ func (w *WaitResult) Print(out io.Writer) {
 func (w *WaitResult) printDepths(out io.Writer, over, after string) {
 	switch w.Result {
 	case ruledOut:
-		cmdutil.Wrap(out, "", fmt.Sprintf("ruled out %s: %s", after, cmdutil.ShortIDs(w.Reason)))
+		fmt.Fprintf(out, "ruled out %s\n", after)
 	case Agreed:
 		fmt.Fprintf(out, "%s %s\n", w.progress(nil), after)
 	case pending:
 		fmt.Fprintf(out, "%s %s: %s, %d needed\n", over, after, w.progress(nil), w.Need)
-		if w.Reason != "" {
-			cmdutil.Wrap(out, "  ", cmdutil.ShortIDs(w.Reason))
-		}
+	}
+	if w.Result != Agreed {
+		printNote(out, "  ", cmdutil.ShortIDs(w.Reason))
 	}
 	fmt.Fprintf(out, "  counted: %s\n", strings.Join(DepthLabels(w.names, w.Depths), ", "))
-	switch {
-	case w.Doubt != "":
-		cmdutil.Wrap(out, "  ", w.Doubt)
-	case IsFinal(w.Final):
+	switch v := *w.Verdict; {
+	case v.Outcome == verdict.Final:
 		cmdutil.Wrap(out, "  ", FinalNote)
-	case w.Risk != nil:
+	case v.Risk != nil:
 		cmdutil.Wrap(out, "  ", fmt.Sprintf("at depth %d on this node, an attacker with %s of the work ever undoes it with probability %s, %s",
-			*w.Depth, FormatChance(UsualShare), FormatRisk(DepthOf(w.Depth), UsualShare, ""), PlainAttack))
+			*w.Depth, FormatChance(UsualShare), FormatRisk(v, DepthOf(w.Depth), UsualShare), PlainAttack))
+	default:
+		printNote(out, "  ", cmp.Or(v.Doubt, v.Note))
 	}
 	printNote(out, "  ", w.missingNote)
 	if w.Note != "" {

@@ -70,39 +70,6 @@ func (w *Waiter) CheckFinal(ctx context.Context) error {
 		"which `cairn risk` helps to choose; or try validators with `cairn lab up --validators 4`", rpc.Clean(s.Network)))
 }
 
-// judgeFinal replaces the outcome of judgeWait for a user who waits for finality. Votes prove a block final to every
-// node, so only the queried node matters. A conflict ends the wait only once it is final too.
-func (w *WaitResult) judgeFinal(ctx context.Context, node *rpc.Client, info *rpc.ConvergenceInfo) (err error) {
-	lost := w.Result == ruledOut
-	if lost {
-		lost, err = lostForGood(ctx, node, info)
-	}
-	w.Result, w.Missing, w.missingNote, w.Note = pending, nil, "", ""
-	switch {
-	case info.Halted:
-		w.Result = halted
-	case IsFinal(info.Final):
-		w.Result = Agreed
-	case lost:
-		w.Result = ruledOut
-	}
-	w.Yes = w.Result == Agreed
-	return err
-}
-
-// lostForGood reports whether a final block rules out a transaction or block that conflicts with the best chain.
-func lostForGood(ctx context.Context, node *rpc.Client, info *rpc.ConvergenceInfo) (bool, error) {
-	if info.Kind == rpc.KindBlock {
-		h, err := cmdutil.Call[rpc.Header](ctx, node, "getblockheader", info.ID)
-		return err == nil && info.IsFinal(h.Height), err
-	}
-	rival, err := cmdutil.Call[rpc.ConvergenceInfo](ctx, node, "getconvergence", info.Conflict)
-	if cmdutil.IsNotFound(err) {
-		return false, nil
-	}
-	return IsFinal(rival.Final), err
-}
-
 // finalProgress describes the state of a wait for finality in a few words.
 func (w *WaitResult) finalProgress() string {
 	if w.Result == Agreed {
@@ -122,6 +89,7 @@ func (w *WaitResult) printFinal(out io.Writer, over, after string) {
 		fmt.Fprintf(out, "gave up %s: on this network, final blocks can no longer be trusted\n", after)
 	default:
 		fmt.Fprintf(out, "%s %s: %s\n", over, after, w.finalProgress())
+		printNote(out, "  ", w.Verdict.Note)
 	}
 	printNote(out, "  ", cmdutil.ShortIDs(w.Reason))
 }

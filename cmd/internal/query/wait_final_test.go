@@ -9,6 +9,7 @@ import (
 	"cairn/chain"
 	"cairn/cmd/internal/cmdtest"
 	"cairn/cmd/internal/cmdutil"
+	"cairn/finality"
 	"cairn/rpc"
 )
 
@@ -42,6 +43,9 @@ func TestWaitForFinalityEndsOnlyWithAFinalAnswer(t *testing.T) {
 				if info.Final = new(info.ID == c.final); *info.Self.Depth < 0 {
 					info.Conflict = new(cmdtest.ID("rival"))
 				}
+				if info.ID == cmdtest.ID("rival") {
+					info.Agreement = cmdtest.Agreement(map[bool]string{true: "2 -1", false: "1 -1"}[*info.Final])
+				}
 				return info
 			}
 			f.Answer("getstatus", rpc.Status{FinalityInfo: c.info})
@@ -56,17 +60,29 @@ func TestWaitForFinalityExplainsThatThereAreNoValidators(t *testing.T) {
 	f.Run(t, "wait", cmdtest.ID("tx").String(), "--final").Expect(t, cmdutil.ExitUsage, "network dev has no validators", "`cairn lab up --validators 4`")
 }
 
-func TestRiskOfFinalPaymentIsUnknownAfterAHalt(t *testing.T) {
-	info := rpc.ConvergenceInfo{Agreement: cmdtest.Agreement("3 3"), Final: new(true)}
-	if risk, doubt := RiskIn(&info); *risk != 0 || doubt != "" {
-		t.Errorf("final: risk %v, doubt %q", *risk, doubt)
-	}
-	info.Halted = true
-	if risk, doubt := RiskIn(&info); *risk == 0 || doubt != HaltedDoubt {
-		t.Errorf("halted: risk %v, doubt %q", *risk, doubt)
-	}
-	var table strings.Builder
-	if sayAgreement(&table, &info, HaltedDoubt); strings.Contains(table.String(), "  "+FinalMark+"  ") {
-		t.Errorf("the table shows no risk:\n%s", &table)
+// The node is of version 0.4.0, which calls blocks final whatever it knows about the validators.
+func TestCommandsDoNotVouchForFinalityThatIsVoid(t *testing.T) {
+	votes := &finality.Status{Validators: []string{"ann", "ben", "eve", "fay"}, Quorum: 3}
+	for why, c := range map[string]struct {
+		halted    bool
+		convicted int
+	}{"": {false, 1}, "two conflicting blocks are final": {true, 0}, "so many validators are convicted": {false, 2}} {
+		f, id := cmdtest.NewFakeNode(t), cmdtest.ID("tx")
+		info := rpc.FinalityInfo{FinalHeight: new(uint64(8)), FinalityNote: "eve is convicted", Halted: c.halted}
+		votes.Convicted = make([]finality.Conviction, c.convicted)
+		f.Answer("getconvergence", rpc.ConvergenceInfo{ID: id, Agreement: cmdtest.Agreement("3 3"), Final: new(true), FinalityInfo: info})
+		f.Answer("getstatus", rpc.Status{Finality: votes, FinalityInfo: info})
+		f.Answer("getrawtransaction", rpc.Tx{})
+		tx, wait := f.Run(t, "tx", id.String()), f.Run(t, "wait", id.String(), "--final")
+		tx.Expect(t, cmdutil.ExitOK, why)
+		got := cmdtest.Decode[txView](t, f.Run(t, "tx", id.String(), "--json"))
+		for what, vouches := range map[string]bool{
+			"tx": strings.Contains(tx.Out, "no amount of mining"), "wait": wait.Code != cmdutil.ExitUnknown,
+			"final": *got.Final, "risk": got.Risk != nil,
+		} {
+			if vouches != (why == "") {
+				t.Errorf("%q: %s vouches for it: %v", why, what, vouches)
+			}
+		}
 	}
 }

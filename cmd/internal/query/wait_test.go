@@ -1,6 +1,9 @@
 package query
 
 import (
+	"context"
+	"encoding/json"
+	"strings"
 	"testing"
 
 	"cairn/cmd/internal/cmdtest"
@@ -28,7 +31,9 @@ func TestWaitOutcomeFollowsFromConfirmationDepths(t *testing.T) {
 		{"3", 3, "all", Agreed, 1, 1},
 		{"3 3", 3, "3", pending, 2, 2},
 		{"0 0", 0, "all", Agreed, 2, 2},
-		{"-1 5 5", 3, "quorum", ruledOut, 2, 3},
+		{"-1 5 5", 3, "quorum", pending, 2, 3},
+		{"-3 -3 5", 3, "quorum", ruledOut, 1, 3},
+		{"-3 -3 -2", 3, "all", pending, 0, 3},
 		{"2 -1", 2, "all", pending, 1, 2},
 		{"? ?", 0, "all", pending, 0, 2},
 	} {
@@ -36,7 +41,9 @@ func TestWaitOutcomeFollowsFromConfirmationDepths(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		got := judgeWait(rpc.ConvergenceInfo{ID: cmdtest.ID("tx"), Agreement: cmdtest.Agreement(c.depths)}, c.depth, who)
+		k := &cmdutil.Knowledge{ConvergenceInfo: rpc.ConvergenceInfo{ID: cmdtest.ID("tx"), Agreement: cmdtest.Agreement(c.depths)}}
+		k.Facts = k.Agreement.Facts(rpc.Clean)
+		got := (&Waiter{Depth: c.depth, who: who}).result(k)
 		if got.Result != c.want || got.Have != c.have || len(got.Nodes) != c.of || got.Yes != (c.want == Agreed) {
 			t.Errorf("%+v: %+v", c, got)
 		}
@@ -74,12 +81,58 @@ func TestWaitPrintsResultAsJSON(t *testing.T) {
 
 func TestWaitFailsOnConflictingTransaction(t *testing.T) {
 	f := cmdtest.NewFakeNode(t)
-	f.AnswerDepths("0 0", "-1 0")
-	f.Run(t, "wait", cmdtest.ID("tx").String()).Expect(t, cmdutil.ExitFailure, "ruled out", `rival\x1b[2J, which spends`)
+	f.AnswerDepths("0 0", "-1 0", "-6 0", "-6 -6")
+	f.Run(t, "wait", cmdtest.ID("tx").String()).Expect(t, cmdutil.ExitFailure, "not ruled out yet", "at least 6 deep on all 2 nodes", `rival\x1b[2J, which spends`)
 	f.AnswerDepths("1 0")
 	f.Run(t, "wait", cmdtest.ID("tx").String(), "--timeout", "1ms").Expect(t, cmdutil.ExitUnknown)
 	f.AnswerDepths("never seen")
-	f.Run(t, "wait", cmdtest.ID("tx").String(), "--timeout", "1ms").Expect(t, cmdutil.ExitUnknown, "does not know "+cmdtest.ID("tx").String(), "forgotten", "`cairn wallet history --data-dir")
+	interruptWait(t, f, 2).Expect(t, cmdutil.ExitUnknown, "does not know "+cmdtest.ID("tx").String(), "forgotten", "`cairn wallet history --data-dir")
+}
+
+// interruptWait runs `cairn wait`, and interrupts it during the query with the given number.
+func interruptWait(t *testing.T, f *cmdtest.FakeNode, query int, flags ...string) cmdtest.Result {
+	ctx, interrupt := context.WithCancel(t.Context())
+	defer interrupt()
+	answer := f.Answers["getconvergence"]
+	f.Answers["getconvergence"] = func(params []json.RawMessage) any {
+		if query--; query == 0 {
+			interrupt()
+		}
+		return answer(params)
+	}
+	return cmdtest.RunContext(t, ctx, append([]string{"--data-dir", f.Dir, "wait", cmdtest.ID("tx").String()}, flags...)...)
+}
+
+func TestWaitSaysThatTheLastQueryFailed(t *testing.T) {
+	f := cmdtest.NewFakeNode(t)
+	f.AnswerDepths("5 5", cmdtest.HangUp)
+	if s := interruptWait(t, f, 5); s.Code != cmdutil.ExitUnknown || !strings.Contains(s.Out, "does not answer") || strings.Contains(s.Out, "%") {
+		t.Errorf("exit code %d:\n%s", s.Code, s.Out)
+	}
+	f = cmdtest.NewFakeNode(t)
+	f.AnswerDepths("5 5", cmdtest.HangUp)
+	got := cmdtest.Decode[WaitResult](t, interruptWait(t, f, 5, "--json"))
+	if got.Trouble == "" || got.Risk != nil || got.Depths[0].Fresh || got.Depths[1].Fresh {
+		t.Errorf("%+v", got)
+	}
+}
+
+// Nodes before version 0.5.0 do not report the depth of the rival.
+func TestWaitAsksOldNodeAboutTheRival(t *testing.T) {
+	for rivalDepths, want := range map[string]string{"6 6": ruledOut, "6 5": pending} {
+		f := cmdtest.NewFakeNode(t)
+		f.Answers["getconvergence"] = func(params []json.RawMessage) any {
+			if string(params[0]) == cmdtest.QuotedJSON(t, cmdtest.ID("rival")) {
+				return rpc.ConvergenceInfo{Agreement: cmdtest.Agreement(rivalDepths)}
+			}
+			info := rpc.ConvergenceInfo{Agreement: cmdtest.Agreement("-1 -1")}
+			info.Conflict, info.Self.Against, info.Peers[0].Against = new(cmdtest.ID("rival")), 0, 0
+			return info
+		}
+		if got := cmdtest.Decode[WaitResult](t, interruptWait(t, f, 3, "--json")); got.Result != want {
+			t.Errorf("rival at depths %s: %s", rivalDepths, got.Result)
+		}
+	}
 }
 
 func TestWaitTimesOut(t *testing.T) {

@@ -9,6 +9,7 @@ import (
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/query"
 	"cairn/converge"
+	"cairn/internal/verdict"
 )
 
 // maxEvents is the maximum number of events in the screen's event log.
@@ -155,7 +156,7 @@ func find(txs []sceneTx, id chain.Hash) *sceneTx {
 func firstWords(tx *sceneTx) string {
 	switch d := tx.depthHere(); {
 	case d.N == converge.Off:
-		return ruledWords(tx)
+		return excludedWords(tx)
 	case d.N == 0:
 		return "accepted, unconfirmed"
 	default:
@@ -163,13 +164,13 @@ func firstWords(tx *sceneTx) string {
 	}
 }
 
-// ruledWords says in a few words why a transaction can no longer be confirmed. The page with the transaction's
-// details shows the full reason.
-func ruledWords(tx *sceneTx) string {
+// excludedWords says in a few words why the queried node's chain excludes a transaction. The page with the
+// transaction's details shows the full reason.
+func excludedWords(tx *sceneTx) string {
 	if tx.Conflict == nil {
-		return "ruled out: " + cmdutil.ShortIDs(tx.Reason)
+		return "excluded here: it needs the reward of an abandoned block"
 	}
-	return fmt.Sprintf("ruled out by %s, which is confirmed", cmdutil.Short(*tx.Conflict))
+	return fmt.Sprintf("excluded here by %s, which is confirmed", cmdutil.Short(*tx.Conflict))
 }
 
 func txNews(after *scene, was, now *sceneTx, add adder) {
@@ -177,7 +178,7 @@ func txNews(after *scene, was, now *sceneTx, add adder) {
 	switch {
 	case a == b || !b.Known:
 	case b.N == converge.Off:
-		add(badStyle, "tx %s: %s", cmdutil.Short(now.ID), ruledWords(now))
+		add(badStyle, "tx %s: %s", cmdutil.Short(now.ID), excludedWords(now))
 	case !a.Known && b.N == 0:
 		add(plainStyle, "tx %s: accepted, unconfirmed", cmdutil.Short(now.ID))
 	case b.N > 0 && !a.Reaches(1):
@@ -185,9 +186,13 @@ func txNews(after *scene, was, now *sceneTx, add adder) {
 	case b.N == 0 && a.Reaches(1):
 		add(badStyle, "tx %s: its block was undone, unconfirmed again", cmdutil.Short(now.ID))
 	case b.N == 0:
-		add(warnStyle, "tx %s: no longer ruled out, unconfirmed", cmdutil.Short(now.ID))
+		add(warnStyle, "tx %s: no longer excluded, unconfirmed", cmdutil.Short(now.ID))
 	}
-	if now.finalHere() && !was.finalHere() {
-		add(goodStyle, "tx %s: final", cmdutil.Short(now.ID))
+	switch outcome := now.verdict().Outcome; {
+	case outcome == was.verdict().Outcome:
+	case outcome == verdict.Final:
+		add(goodStyle, "tx %s: %s", cmdutil.Short(now.ID), outcome)
+	case outcome == verdict.RuledOut:
+		add(badStyle, "tx %s: %s", cmdutil.Short(now.ID), outcome)
 	}
 }

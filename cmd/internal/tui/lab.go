@@ -15,6 +15,7 @@ import (
 	"cairn/cmd/internal/labview"
 	"cairn/cmd/internal/query"
 	"cairn/converge"
+	"cairn/internal/verdict"
 	"cairn/rpc"
 )
 
@@ -136,10 +137,10 @@ func (l *labSource) txs(ctx context.Context, views []labview.Node, also []chain.
 // node that has never seen the payment, it is unconfirmed.
 func labDepths(ctx context.Context, v *labview.Poller, views []labview.Node, id chain.Hash) sceneTx {
 	tx := sceneTx{ID: id, Depths: make([]converge.Row, len(views))}
-	known := make([]rpc.ConvergenceInfo, len(views))
+	known := make([]*cmdutil.Knowledge, len(views))
 	v.Each(ctx, func(ctx context.Context, i int) {
 		if views[i].Trouble == "" {
-			info, err := cmdutil.Call[rpc.ConvergenceInfo](ctx, v.Clients[i], "getconvergence", id)
+			info, err := cmdutil.FetchKnowledge(ctx, v.Clients[i], id)
 			switch {
 			case err == nil:
 				known[i], tx.Depths[i] = info, query.DepthRow(info.Self, true)
@@ -149,16 +150,31 @@ func labDepths(ctx context.Context, v *labview.Poller, views []labview.Node, id 
 		}
 		tx.Depths[i].Name = views[i].Name
 	})
-	for i := range known {
-		if query.IsFinal(known[i].Final) {
-			tx.FinalOn = append(tx.FinalOn, views[i].Name)
+	for i, k := range known {
+		tx.Facts.Nodes = append(tx.Facts.Nodes, verdict.Node{Row: tx.Depths[i]})
+		if k != nil {
+			tx.addLabAnswer(i, k)
 		}
+		tx.Facts.Halted = tx.Facts.Halted || views[i].Halted
 	}
-	for i := range known {
-		if tx.Reason = ruledOutReason(&known[i]); tx.Reason != "" {
-			tx.Conflict = known[i].Conflict
-			break
-		}
+	if tx.Facts.Void() {
+		tx.FinalOn = nil
 	}
 	return tx
+}
+
+// addLabAnswer adds what the node with the given index knows. The verdict is that of the first node, but proof against
+// the validators counts from any node.
+func (tx *sceneTx) addLabAnswer(i int, k *cmdutil.Knowledge) {
+	if i == 0 {
+		tx.Facts.Basis = k.Facts.Basis
+	}
+	tx.Facts.Nodes[i].Against = k.Self.Against
+	tx.Facts.Betrayed = tx.Facts.Betrayed || k.Facts.Betrayed
+	if query.IsFinal(k.Final) {
+		tx.FinalOn = append(tx.FinalOn, tx.Depths[i].Name)
+	}
+	if why := exclusion(k); why != "" && tx.Reason == "" {
+		tx.Reason, tx.Conflict = "on "+tx.Depths[i].Name+", it is "+why, k.Conflict
+	}
 }

@@ -8,6 +8,7 @@ import (
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/query"
 	"cairn/converge"
+	"cairn/internal/verdict"
 )
 
 // pageLines returns the lines of the current page. It must not be called for the main page, which consists of panels.
@@ -36,15 +37,15 @@ KEYS
 
 THE MATRIX
   A number is a transaction's depth on a node: 1 means in its latest block.
-  0   unconfirmed on that node        -1  ruled out by a conflicting payment
+  0   unconfirmed on that node        -1  excluded there by a rival payment
   ?   unknown                         (3) no recent message from that node
   ■   final on that node, by the votes of the network's validators
   MIN is the lowest depth on any node.
   RISK is the probability that an attacker with 10 % of the hash rate ever
   undoes it, if he starts when it is made. cairn risk covers every attack.
   Colours show it too: yellow 5 % or more, cyan less, green below 0.1 %, and
-  red if ruled out. RISK is unknown unless more than half of the nodes confirm
-  the transaction.
+  red if excluded. RISK is unknown unless all nodes confirm the transaction.
+  It is ruled out once its rival is 6 deep on all nodes, or final.
 
 THE NODES
   same      its tip is our tip          behind 2  its tip is 2 blocks below ours
@@ -65,7 +66,9 @@ func (s *screen) txLines() []string {
 	}
 	lines := []string{strongStyle.paint("TRANSACTION ") + tx.ID.String()}
 	if tx.Reason != "" {
-		lines = append(lines, badStyle.paint("  ruled out here: "+cmdutil.ShortIDs(tx.Reason)))
+		for _, line := range s.wrap("  ", cmdutil.ShortIDs(tx.Reason)) {
+			lines = append(lines, badStyle.paint(line))
+		}
 	}
 	if tx.Conflict != nil {
 		lines = append(lines, "  by "+tx.Conflict.String())
@@ -76,12 +79,12 @@ func (s *screen) txLines() []string {
 }
 
 func (s *screen) riskLines(tx *sceneTx) []string {
-	d := tx.depthHere()
-	if !d.Reaches(1) {
-		return nil
-	}
-	if why := s.doubt(tx); why != "" || tx.finalHere() {
-		return s.wrap("  ", cmp.Or(why, query.FinalNote))
+	d, v := tx.depthHere(), tx.verdict()
+	switch {
+	case v.Outcome == verdict.Final:
+		return s.wrap("  ", query.FinalNote)
+	case v.Risk == nil:
+		return s.wrap("  ", cmp.Or(v.Doubt, v.Note))
 	}
 	lines := []string{fmt.Sprintf("  probability of a reversal, at depth %v on this node:", d)}
 	for _, q := range query.Adversaries {
@@ -97,7 +100,7 @@ func (s *screen) riskLines(tx *sceneTx) []string {
 // whereLines lists, for each node, the transaction's depth and the block that contains the transaction.
 func (s *screen) whereLines(tx *sceneTx) []string {
 	const name, depth, at = 11, 7, 24
-	why := s.doubt(tx)
+	v := tx.verdict()
 	lines := []string{strongStyle.paint("  " + left("NODE", name) + right("DEPTH", depth) + "  " + left("IN BLOCK", at) + "NODE'S TIP")}
 	for i := range s.now.Nodes {
 		n := &s.now.Nodes[i]
@@ -109,7 +112,7 @@ func (s *screen) whereLines(tx *sceneTx) []string {
 				block += " " + cmdutil.Short(id)
 			}
 		}
-		line := "  " + left(n.Name, name) + depthTone(d, fresh, why).paint(right(depthCell(d, fresh), depth)) + "  " + left(block, at) + cmdutil.ShortOr(n.Tip, "?")
+		line := "  " + left(n.Name, name) + depthTone(d, fresh, v).paint(right(depthCell(d, fresh), depth)) + "  " + left(block, at) + cmdutil.ShortOr(n.Tip, "?")
 		if n.Tip != nil {
 			line += fmt.Sprintf(" at %d, %s", n.Height, s.now.Tree.stance(n.Tip).words())
 		}

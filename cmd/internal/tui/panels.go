@@ -12,16 +12,17 @@ import (
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/query"
 	"cairn/converge"
+	"cairn/internal/verdict"
 	"cairn/rpc"
 )
 
-// depthTone returns the tone in which the screen shows a transaction's depth. It depends on the risk at this depth.
-// The last argument is the reason why the risk is unknown, or "" if it is known.
-func depthTone(d converge.Depth, fresh bool, why string) style {
+// depthTone returns the tone in which the screen shows a transaction's depth. It depends on the risk at this depth,
+// if the verdict gives one.
+func depthTone(d converge.Depth, fresh bool, v verdict.Verdict) style {
 	switch {
 	case !d.Known || !fresh:
 		return faintStyle
-	case why != "" && d.N > 0:
+	case v.Risk == nil && d.N > 0:
 		return warnStyle
 	case d.N == converge.Off:
 		return badStyle
@@ -122,11 +123,14 @@ func (s *screen) matrix(width int) panel {
 
 func (s *screen) matrixRow(row int, g grid) string {
 	tx := &s.now.Txs[row]
-	why := s.doubt(tx)
+	v := tx.verdict()
 	var b strings.Builder
 	b.WriteString(pointer(row == s.cursor && s.focus == matrixPanel) + left(cmdutil.Short(tx.ID), idWidth))
 	cell := func(d converge.Depth, fresh bool, width int) {
-		b.WriteString(depthTone(d, fresh, why).paint(right(depthCell(d, fresh), width)))
+		b.WriteString(depthTone(d, fresh, v).paint(right(depthCell(d, fresh), width)))
+	}
+	if tx.Unknown {
+		return b.String() + warnStyle.paint("  the node does not know it: check the id and the network")
 	}
 	for i := g.from; i < g.to; i++ {
 		d, fresh := tx.depthOn(s.now.Nodes[i].Key)
@@ -141,28 +145,9 @@ func (s *screen) matrixRow(row int, g grid) string {
 	}
 	cell(converge.Summarize(tx.Depths).All, true, minWidth)
 	for _, q := range g.shares {
-		risk := query.FinalMark
-		if why != "" || !tx.finalHere() {
-			risk = query.FormatRisk(tx.depthHere(), q, why)
-		}
-		b.WriteString(right(risk, riskWidth))
+		b.WriteString(right(query.FormatRisk(v, tx.depthHere(), q), riskWidth))
 	}
 	return b.String()
-}
-
-// doubt returns the reason why the risk of a transaction is unknown, or "" if it is known.
-func (s *screen) doubt(tx *sceneTx) string {
-	switch {
-	case s.now.Halted && tx.depthHere().Reaches(1):
-		return query.HaltedDoubt
-	case tx.finalHere():
-		return ""
-	}
-	names := cmdutil.PeerNames{}
-	for i := range s.now.Nodes {
-		names[s.now.Nodes[i].Key] = s.now.Nodes[i].Name
-	}
-	return query.Doubt(tx.Depths, names)
 }
 
 func pointer(is bool) string {

@@ -9,6 +9,7 @@ import (
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/query"
 	"cairn/converge"
+	"cairn/internal/verdict"
 	"cairn/rpc"
 )
 
@@ -38,10 +39,13 @@ type scene struct {
 	rpc.FinalityInfo          // finality on the queried node; in a lab, the note covers all nodes
 }
 
-// depths returns, for each transaction, its depth on all nodes.
-func (s *scene) depths() (list [][]converge.Row) {
+// facts returns what is known about each transaction, or nothing if the scene is nil.
+func (s *scene) facts() (list []verdict.Facts) {
+	if s == nil {
+		return nil
+	}
 	for _, tx := range s.Txs {
-		list = append(list, tx.Depths)
+		list = append(list, tx.Facts)
 	}
 	return list
 }
@@ -65,12 +69,12 @@ type sceneTx struct {
 	Reason   string
 	Conflict *chain.Hash
 	FinalOn  []string // keys of the nodes on which the transaction is known to be final
+	Facts    verdict.Facts
+	Unknown  bool // whether the user has specified it, but the queried node does not know it
 }
 
-// finalHere reports whether the transaction is final on the queried node.
-func (tx *sceneTx) finalHere() bool {
-	return len(tx.Depths) > 0 && slices.Contains(tx.FinalOn, tx.Depths[0].Name)
-}
+// verdict returns the verdict that the screen shows.
+func (tx *sceneTx) verdict() verdict.Verdict { return verdict.Of(tx.Facts, verdict.Usual) }
 
 // depthOn returns the transaction's depth on the node with the given key, and whether this depth is up to date.
 func (tx *sceneTx) depthOn(key string) (d converge.Depth, fresh bool) {
@@ -90,10 +94,9 @@ func (tx *sceneTx) depthHere() converge.Depth {
 	return tx.Depths[0].Depth
 }
 
-// settled reports whether the transaction's state will probably not change any more, because it has enough
-// confirmations on all nodes, or can no longer be confirmed.
+// settled reports whether the transaction's state will probably not change any more.
 func (tx *sceneTx) settled() bool {
-	return converge.Agreed(tx.Depths, query.SettledDepth, converge.All).Yes || tx.depthHere() == converge.Depth{N: converge.Off, Known: true}
+	return tx.verdict().Outcome != verdict.NotYet || tx.depthHere().N == converge.Off
 }
 
 // sceneSource provides the data for the live screen. Each call of the method next polls the nodes once. next selects
@@ -238,7 +241,7 @@ func (l *nodeSource) txs(ctx context.Context, s *scene, also []chain.Hash) (list
 		case err != nil && !cmdutil.IsNotFound(err):
 			return nil, err
 		case err != nil && l.pool.named:
-			list = append(list, sceneTx{ID: id, Depths: unknownRows(s.Nodes)})
+			list = append(list, sceneTx{ID: id, Depths: unknownRows(s.Nodes), Unknown: true})
 		case err == nil:
 			list = append(list, *tx)
 		}
@@ -256,11 +259,11 @@ func unknownRows(nodes []sceneNode) []converge.Row {
 }
 
 func txThrough(ctx context.Context, node *rpc.Client, id chain.Hash) (*sceneTx, error) {
-	info, err := cmdutil.Call[rpc.ConvergenceInfo](ctx, node, "getconvergence", id)
+	info, err := cmdutil.FetchKnowledge(ctx, node, id)
 	if err != nil {
 		return nil, err
 	}
-	tx := &sceneTx{ID: id, Depths: query.CountedRows(info.Agreement), Reason: ruledOutReason(&info), Conflict: info.Conflict}
+	tx := &sceneTx{ID: id, Depths: query.CountedRows(info.Agreement), Reason: exclusion(info), Conflict: info.Conflict, Facts: info.Facts}
 	if query.IsFinal(info.Final) {
 		tx.FinalOn = []string{tx.Depths[0].Name}
 	}

@@ -41,7 +41,7 @@ type screen struct {
 	ctx     context.Context
 	source  sceneSource
 	updates *cmdutil.EventWaiter       // wakes the screen when a node reports an event; nil if the nodes report none
-	until   int64                      // depth that all transactions must have before the screen closes; 0 means that it never does
+	until   condition                  // closes the screen
 	title   string                     // text after the program's name in the heading
 	link    string                     // link to a web page that shows the same; "" if there is none
 	pay     func() tea.Msg             // makes a payment in the lab; nil outside a lab
@@ -64,7 +64,6 @@ type screen struct {
 	page, focus, column, cursor int
 	scroll                      [panels]int
 	pageScroll                  int
-	end                         error // error to return after the screen has closed because of --until
 }
 
 type (
@@ -147,11 +146,8 @@ func (s *screen) looked(m lookedMsg) tea.Cmd {
 	} else {
 		s.show(m.scene)
 	}
-	if s.now != nil && m.err == nil {
-		if over, err := allSettled(s.until, s.now.depths()); over {
-			s.end = err
-			return tea.Quit
-		}
+	if s.until.check(m.scene.facts(), m.err) {
+		return tea.Quit
 	}
 	if s.paused {
 		return nil
@@ -379,19 +375,18 @@ func live(ctx context.Context, s *screen, options ...tea.ProgramOption) error {
 		_, err := tea.NewProgram(s, options...).Run()
 		ended <- err
 	}()
+	var err error
 	select {
-	case err := <-ended:
-		if err != nil && ctx.Err() == nil {
-			return err
-		}
+	case err = <-ended:
 	case <-ctx.Done():
 		select {
 		case <-ended:
 		case <-time.After(cmdutil.LastWrite): // Bubble Tea cannot write to the terminal, for example because the user has paused it
+			return s.until.abandoned() // the event loop may still be running
 		}
 	}
 	if ctx.Err() != nil {
-		return nil // the caller reports why the context was cancelled
+		err = nil // the caller reports why the context was cancelled
 	}
-	return s.end
+	return s.until.exit(err)
 }

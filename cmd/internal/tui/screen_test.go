@@ -6,6 +6,7 @@ import (
 	"errors"
 	"flag"
 	"fmt"
+	"io"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -21,7 +22,6 @@ import (
 	"cairn/cmd/internal/cmdtest"
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/query"
-	"cairn/converge"
 	"cairn/rpc"
 )
 
@@ -81,8 +81,9 @@ func newScene(at time.Duration, t forkTree, on string, txs ...string) *scene {
 	}
 	for _, words := range txs {
 		name, depths, _ := strings.Cut(words, ": ")
-		tx := sceneTx{ID: cmdtest.ID(name), Depths: query.CountedRows(cmdtest.Agreement(depths))}
-		if strings.HasPrefix(depths, "-1") {
+		a := cmdtest.Agreement(depths)
+		tx := sceneTx{ID: cmdtest.ID(name), Depths: query.CountedRows(a), Facts: a.Facts(cmdutil.ShortPeer)}
+		if strings.HasPrefix(depths, "-") {
 			tx.Reason, tx.Conflict = "a block confirms another spend of one of its coins", new(cmdtest.ID("rival"))
 		}
 		s.Txs = append(s.Txs, tx)
@@ -112,10 +113,10 @@ func stripColours(s string) string { return sgr.ReplaceAllString(s, "") }
 func TestScreenShowsUnknownRiskOfFinalPaymentAfterHalt(t *testing.T) {
 	s := healedScreen(160, 50)
 	next := newScene(10*time.Second, s.now.Tree, "b14 b13 b14 b14", "old: 10 9 10 10")
-	next.Halted, next.Txs[0].FinalOn = true, []string{next.Nodes[0].Key}
+	next.Txs[0].Facts.Basis = rpc.Basis{Final: true, Halted: true}
 	s.show(next)
 	row, details := s.matrixRow(0, grid{shares: query.Adversaries[:]}), strings.Join(s.riskLines(&s.now.Txs[0]), "\n")
-	if !strings.Contains(row, query.UnknownRisk) || !strings.Contains(details, query.HaltedDoubt) {
+	if !strings.Contains(row, query.UnknownRisk) || !strings.Contains(details, "two conflicting blocks are final") {
 		t.Errorf("%s\n%s", row, details)
 	}
 }
@@ -133,7 +134,7 @@ func TestScreenMatchesGoldenFiles(t *testing.T) {
 		"final": func(s *screen) {
 			next := newScene(10*time.Second, s.now.Tree, "b14 b13 b14 b14", "new: 1 0 1 1", "old: 10 9 10 10")
 			next.FinalityInfo = rpc.FinalityInfo{FinalHeight: new(uint64(111)), FinalityNote: "finality is stalled: 2 of 4 votes, 3 needed"}
-			next.Txs[1].FinalOn = []string{next.Nodes[0].Key}
+			next.Txs[1].FinalOn, next.Txs[1].Facts.Final = []string{next.Nodes[0].Key}, true
 			s.show(next)
 		},
 		"many": func(s *screen) {
@@ -179,6 +180,8 @@ func press(s *screen, keys ...string) (last tea.Cmd) {
 func TestScreenUsesExpectedColours(t *testing.T) {
 	s := healedScreen(160, 50)
 	colourful := s.draw()
+	s.show(newScene(10*time.Second, s.now.Tree, "b14 b14", "late: 3 3"))
+	colourful += s.draw()
 	for _, want := range []string{
 		goodStyle.paint(right("10", depthWidth)), fairStyle.paint(right("3", depthWidth)), warnStyle.paint(right("1", depthWidth)),
 		badStyle.paint(right("-1", depthWidth)), goodStyle.paint(left("same", 11)),
@@ -394,17 +397,21 @@ func TestScreenTracksPaymentsItSends(t *testing.T) {
 }
 
 func TestScreenClosesAtRequestedConfirmationDepth(t *testing.T) {
-	for depths, want := range map[string]error{"2 2": nil, "-1 2": cmdutil.Exit(cmdutil.ExitFailure)} {
+	for depths, want := range map[string]string{"2 2": "<nil>", "-2 -2": "is ruled out", "-2 2": "interrupted before"} {
 		tree := parseTree("r 1 2 3")
 		scenes := []*scene{newScene(0, tree, "3 3", "tx: 0 1"), newScene(1, tree, "3 3", "tx: "+depths)}
-		s := &screen{title: "watch", until: 2, source: fakeSource(func([]chain.Hash) (*scene, error) {
+		s := &screen{title: "watch", until: condition{depth: 2}, source: fakeSource(func([]chain.Hash) (*scene, error) {
 			now := scenes[0]
 			scenes = scenes[min(1, len(scenes)-1):]
 			return now, nil
 		})}
 		var out strings.Builder
-		err := live(t.Context(), s, tea.WithInput(nil), tea.WithOutput(&out), tea.WithWindowSize(80, 24), tea.WithEnvironment([]string{"TERM=xterm"}))
-		if fmt.Sprint(err) != fmt.Sprint(want) {
+		var keys io.Reader
+		if want == "interrupted before" {
+			keys = strings.NewReader("q")
+		}
+		err := live(t.Context(), s, tea.WithInput(keys), tea.WithOutput(&out), tea.WithWindowSize(80, 24), tea.WithEnvironment([]string{"TERM=xterm"}))
+		if !strings.Contains(fmt.Sprint(err), want) {
 			t.Errorf("%s: %v, want %v", depths, err, want)
 		}
 		if !strings.Contains(out.String(), "cairn watch") {
@@ -576,7 +583,7 @@ func TestTxSelectionEvictsSettledTransactions(t *testing.T) {
 	var txs []sceneTx
 	for i := range maxShown {
 		waiting = append(waiting, cmdtest.ID(fmt.Sprint(i)))
-		txs = append(txs, sceneTx{ID: waiting[i], Depths: query.CountedRows(cmdtest.Agreement("5 5"))})
+		txs = append(txs, sceneTx{ID: waiting[i], Facts: new(cmdtest.Agreement("5 5")).Facts(rpc.Clean)})
 	}
 	f.follow(waiting, nil)
 	f.update(txs)
@@ -584,7 +591,7 @@ func TestTxSelectionEvictsSettledTransactions(t *testing.T) {
 		t.Error("it replaced a transaction that is not settled")
 	}
 	slices.Reverse(txs)
-	txs[3].Depths = query.CountedRows(cmdtest.Agreement("6 7"))
+	txs[3].Facts = new(cmdtest.Agreement("6 7")).Facts(rpc.Clean)
 	f.update(txs)
 	got := f.follow([]chain.Hash{cmdtest.ID("one more")}, nil)
 	if len(got) != maxShown || !slices.Contains(got, cmdtest.ID("one more")) || slices.Contains(got, cmdtest.ID("3")) {
@@ -616,12 +623,7 @@ func TestTruncationToWidthDropsWholeWords(t *testing.T) {
 // The screen of watch also shows no risk then.
 func TestScreenHidesReversalRiskIfOnlyThisNodeConfirms(t *testing.T) {
 	s := healedScreen(160, 50)
-	for i := range s.now.Txs {
-		for k := range s.now.Txs[i].Depths {
-			d := &s.now.Txs[i].Depths[k]
-			d.Fresh, d.Depth = k == 0, converge.Depth{N: 30, Known: k == 0}
-		}
-	}
+	s.show(newScene(10*time.Second, s.now.Tree, "b14 - - -", "old: 30 ? ? ?"))
 	matrix := stripColours(s.draw())
 	press(s, "enter")
 	if page := stripColours(s.draw()); strings.Contains(matrix+page, "<0.001 %") || !strings.Contains(matrix, query.UnknownRisk) || !strings.Contains(page, "no recent word from") {

@@ -17,6 +17,7 @@ import (
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/query"
 	"cairn/converge"
+	"cairn/internal/verdict"
 	"cairn/rpc"
 )
 
@@ -40,10 +41,12 @@ func WatchCommand() *cobra.Command {
 			"the nodes' tips, the fork tree of recent blocks, events, and the chain's statistics.\n" +
 			"Press ? for help, q to quit. Otherwise, and with --lines, prints a line for each\n" +
 			"change of a tip, followed by the depths; with --json, an object for each change.\n\n" +
-			"A depth is ? if unknown, 0 if unconfirmed on that node, and -1 if ruled out there by\n" +
+			"A depth is ? if unknown, 0 if unconfirmed on that node, and -1 if excluded there by\n" +
 			"a conflicting transaction. Without a TXID, the command follows the transactions in\n" +
 			"the mempool. It ends on Ctrl-C, or at the depth given by --until. Set NO_COLOR to\n" +
-			"turn off colours.",
+			"turn off colours.\n\n" +
+			"Exit codes with --until: 0 all transactions have the depth, 1 one is ruled out as in\n" +
+			"`cairn wait`, 2 the command ended before that.",
 		Example: "  cairn watch\n  cairn watch TXID --until 6\n  cairn watch --json | jq .txs",
 		RunE:    cmdutil.RunE(o.run),
 	})
@@ -53,7 +56,7 @@ func WatchCommand() *cobra.Command {
 }
 
 func (o *watchOptions) run(env *cmdutil.Env, args []string) error {
-	w := watcher{named: len(args) > 0, until: o.until, dial: env.Dial, dismiss: query.DismissCommandLine(env)}
+	w := watcher{named: len(args) > 0, until: condition{depth: o.until}, dial: env.Dial, dismiss: query.DismissCommandLine(env)}
 	for _, arg := range args {
 		id, err := env.ResolveID(arg)
 		if err != nil {
@@ -61,8 +64,8 @@ func (o *watchOptions) run(env *cmdutil.Env, args []string) error {
 		}
 		w.ids = append(w.ids, id)
 	}
-	if w.until < 0 {
-		return cmdutil.Usagef("--until %d: give a depth of 0 or more; 0 never exits", w.until)
+	if o.until < 0 {
+		return cmdutil.Usagef("--until %d: give a depth of 0 or more; 0 never exits", o.until)
 	}
 	if !o.lines && onScreen(env) {
 		return watchLive(env, &w)
@@ -70,7 +73,7 @@ func (o *watchOptions) run(env *cmdutil.Env, args []string) error {
 	var down func()
 	w.updates, down = cmdutil.WaitForEvents(env.Context(), w.dial)
 	defer down()
-	return w.run(env.Context(), watchEvery, func(c *change) error {
+	err := w.run(env.Context(), watchEvery, func(c *change) error {
 		if env.JSON {
 			return cmdutil.WriteJSON(env.Out, c, "")
 		}
@@ -79,6 +82,7 @@ func (o *watchOptions) run(env *cmdutil.Env, args []string) error {
 		_, err := io.WriteString(env.Out, cmdutil.Printable(b.String()))
 		return err
 	})
+	return w.until.exit(err)
 }
 
 // onScreen reports whether the command shows the live screen, which requires an interactive terminal.
@@ -96,7 +100,7 @@ func watchLive(env *cmdutil.Env, w *watcher) error {
 	defer down()
 	first, err := source.next(env.Context(), nil)
 	if err != nil {
-		return err
+		return s.until.exit(err)
 	}
 	s.show(first)
 	return live(env.Context(), s)
@@ -108,7 +112,7 @@ type watcher struct {
 	node    *rpc.Client  // replaced before each poll, because a node may use another port after a restart
 	ids     []chain.Hash // transactions to follow, oldest first
 	named   bool         // whether the user has specified these transactions, so that no others are added
-	until   int64        // depth that all transactions must have before the command ends; 0 means that it never does
+	until   condition
 	updates *cmdutil.EventWaiter
 	dismiss string // command line that dismisses missing peers
 
@@ -121,18 +125,20 @@ type watcher struct {
 
 // change contains the state of the network at one poll, and the difference from the previous poll.
 type change struct {
-	Time    time.Time  `json:"time,omitzero"`
-	Height  uint64     `json:"height"`
-	Tip     chain.Hash `json:"tip"`
-	Undone  int        `json:"undone"` // number of blocks that left the best chain since the previous poll
-	Came    int        `json:"came"`   // number of blocks that were added to the best chain since the previous poll
-	Waiting int        `json:"waiting"`
-	Nodes   []nodeTip  `json:"nodes"` // tips of the nodes, beginning with the queried node
-	Txs     []watched  `json:"txs"`
-	Missing []string   `json:"missing,omitempty"` // peers that count although they are not connected
-	Trouble string     `json:"trouble,omitempty"`
+	Time    time.Time    `json:"time,omitzero"`
+	Height  uint64       `json:"height"`
+	Tip     chain.Hash   `json:"tip"`
+	Undone  int          `json:"undone"` // number of blocks that left the best chain since the previous poll
+	Came    int          `json:"came"`   // number of blocks that were added to the best chain since the previous poll
+	Waiting int          `json:"waiting"`
+	Nodes   []nodeTip    `json:"nodes"` // tips of the nodes, beginning with the queried node
+	Txs     []watched    `json:"txs"`
+	Unknown []chain.Hash `json:"unknown,omitempty"` // transactions that the user has specified, but that the node does not know
+	Missing []string     `json:"missing,omitempty"` // peers that count although they are not connected
+	Trouble string       `json:"trouble,omitempty"`
 	rpc.FinalityInfo
 
+	facts        []verdict.Facts // for each followed transaction, also for the unknown ones
 	names        cmdutil.PeerNames
 	missingNote  string // set only if Missing differs from the previous poll
 	finalityNews string // set only if FinalityNote differs from the previous poll
@@ -147,12 +153,13 @@ type nodeTip struct {
 
 // watched contains the depth of a transaction on each node.
 type watched struct {
-	ID     chain.Hash     `json:"txid"`
-	Depths []converge.Row `json:"depths"`
-	Risk   *float64       `json:"risk,omitempty"`  // probability that an attacker with 10 % of all work (UsualShare) ever undoes the transaction; nil if it is unconfirmed
-	Doubt  string         `json:"doubt,omitempty"` // why the risk is unknown; "" if it is known
-	Reason string         `json:"reason,omitempty"`
-	Final  *bool          `json:"final,omitempty"` // whether it is final on the queried node; absent on a network without validators
+	ID      chain.Hash      `json:"txid"`
+	Depths  []converge.Row  `json:"depths"`
+	Verdict verdict.Verdict `json:"verdict"`
+	Risk    *float64        `json:"risk,omitempty"`  // as in Verdict
+	Doubt   string          `json:"doubt,omitempty"` // as in Verdict
+	Reason  string          `json:"reason,omitempty"`
+	Final   *bool           `json:"final,omitempty"` // whether it is final on the queried node; absent on a network without validators
 }
 
 // run polls the node, and calls the given function for each change. It returns when ctx ends, or when all
@@ -171,10 +178,7 @@ func (w *watcher) run(ctx context.Context, every time.Duration, tell func(*chang
 		if err := w.reportNew(c, tell); err != nil {
 			return err
 		}
-		if over, err := w.settled(c); over {
-			return err
-		}
-		if !w.updates.Wait(ctx, every, watchSeldom) {
+		if w.until.check(c.facts, err) || !w.updates.Wait(ctx, every, watchSeldom) {
 			return nil
 		}
 	}
@@ -199,37 +203,6 @@ func (w *watcher) reportNew(c *change, tell func(*change) error) error {
 		}
 	}
 	return tell(c)
-}
-
-// settled reports whether the command should end, because all followed transactions are settled (see
-// allSettled). The result is false until the depths of all of them are known.
-func (w *watcher) settled(c *change) (bool, error) {
-	if len(c.Txs) < len(w.ids) {
-		return false, nil
-	}
-	var depths [][]converge.Row
-	for _, tx := range c.Txs {
-		depths = append(depths, tx.Depths)
-	}
-	return allSettled(w.until, depths)
-}
-
-// allSettled reports whether all transactions are settled. A transaction is settled if it has the required number of
-// confirmations on all nodes, or if it can no longer be confirmed on the queried node. In the second case, allSettled
-// also returns an error with the exit code.
-func allSettled(until int64, txs [][]converge.Row) (is bool, ruled error) {
-	if until <= 0 || len(txs) == 0 {
-		return false, nil
-	}
-	for _, rows := range txs {
-		switch here := rows[0].Depth; {
-		case here.Known && here.N == converge.Off:
-			ruled = cmdutil.Exit(cmdutil.ExitFailure)
-		case !converge.Agreed(rows, until, converge.All).Yes:
-			return false, nil
-		}
-	}
-	return true, ruled
 }
 
 func (w *watcher) look(ctx context.Context) (c *change, err error) {
@@ -312,25 +285,28 @@ func (w *watcher) follow(waiting []chain.Hash) {
 	}
 }
 
-// depths adds the depths of all followed transactions to the change. When a transaction is settled on all nodes, and
-// final if there are validators, the command reports it one last time, and then stops following it, unless the user has specified it.
+// depths adds the depths of all followed transactions to the change. When a transaction is settled, and final if there
+// are validators, the command reports it one last time. It then stops following it, unless the user has specified it.
 func (w *watcher) depths(ctx context.Context, c *change) error {
 	var on []chain.Hash
 	for _, id := range w.ids {
-		info, err := cmdutil.Call[rpc.ConvergenceInfo](ctx, w.node, "getconvergence", id)
+		k, err := cmdutil.FetchKnowledge(ctx, w.node, id)
 		if cmdutil.IsNotFound(err) {
 			if w.named {
-				on = append(on, id)
+				on, c.Unknown, c.facts = append(on, id), append(c.Unknown, id), append(c.facts, verdict.Facts{})
 			}
 			continue
 		}
 		if err != nil {
 			return err
 		}
-		rows := query.CountedRows(info.Agreement)
-		risk, doubt := query.RiskIn(&info)
-		c.Txs = append(c.Txs, watched{ID: id, Depths: rows, Risk: risk, Doubt: doubt, Reason: ruledOutReason(&info), Final: info.Final})
-		if w.named || info.Final != nil && !*info.Final || !converge.Agreed(rows, max(w.until, query.SettledDepth), converge.All).Yes {
+		v := k.Judge(w.until.goal())
+		c.facts = append(c.facts, k.Facts)
+		c.Txs = append(c.Txs, watched{
+			ID: id, Depths: query.CountedRows(k.Agreement), Verdict: v, Risk: v.Risk, Doubt: v.Doubt, Reason: exclusion(k), Final: k.Final,
+		})
+		last := k.Judge(verdict.Goal{Depth: max(w.until.depth, verdict.UsualDepth), Final: k.Final != nil})
+		if done := last.Met && v.Met || last.Dead && w.until.depth == 0; w.named || !done {
 			on = append(on, id)
 		}
 	}
@@ -338,10 +314,10 @@ func (w *watcher) depths(ctx context.Context, c *change) error {
 	return nil
 }
 
-// ruledOutReason explains why a transaction can no longer be confirmed on the queried node. If it still can, ruledOutReason returns "".
-func ruledOutReason(info *rpc.ConvergenceInfo) string {
-	if d := info.Self.Depth; d != nil && *d == converge.Off {
-		return rpc.Clean(info.Reason)
+// exclusion says why the queried node's chain excludes a transaction. If it does not, exclusion returns "".
+func exclusion(k *cmdutil.Knowledge) string {
+	if d := k.Self.Depth; d != nil && *d == converge.Off {
+		return rpc.Clean(k.Reason)
 	}
 	return ""
 }
@@ -366,20 +342,27 @@ func (c *change) say(out io.Writer) {
 	if c.Undone > 0 {
 		fmt.Fprintf(out, "%s  reorganisation: %s undone, %d applied\n", indent, cmdutil.Plural(c.Undone, "block", "blocks"), c.Came)
 	}
+	for _, id := range c.Unknown {
+		fmt.Fprintf(out, "%s  tx %s  the node does not know it: check the id and the network\n", indent, cmdutil.Short(id))
+	}
 	for _, tx := range c.Txs {
-		risk := ""
-		switch {
-		case tx.Risk == nil || tx.Doubt != "":
-		case query.IsFinal(tx.Final):
-			risk = "  " + query.FinalMark
-		default:
-			risk = fmt.Sprintf("  risk %s with %s of the hash rate, without mining in advance", query.FormatRisk(tx.Depths[0].Depth, query.UsualShare, ""), query.FormatChance(query.UsualShare))
-		}
-		fmt.Fprintf(out, "%s  tx %s  depth %s%s\n", indent, cmdutil.Short(tx.ID), strings.Join(query.DepthLabels(c.names, tx.Depths), ", "), risk)
-		for _, more := range []string{tx.Reason, tx.Doubt} {
-			if more != "" {
-				fmt.Fprintf(out, "%s    %s\n", indent, cmdutil.ShortIDs(more))
-			}
+		tx.say(out, indent, c.names)
+	}
+}
+
+func (tx *watched) say(out io.Writer, indent string, names cmdutil.PeerNames) {
+	risk := ""
+	switch {
+	case tx.Verdict.Outcome == verdict.Final:
+		risk = "  " + query.FinalMark
+	case tx.Risk != nil:
+		risk = fmt.Sprintf("  risk %s with %s of the hash rate, without mining in advance",
+			query.FormatRisk(tx.Verdict, tx.Depths[0].Depth, query.UsualShare), query.FormatChance(query.UsualShare))
+	}
+	fmt.Fprintf(out, "%s  tx %s  depth %s%s\n", indent, cmdutil.Short(tx.ID), strings.Join(query.DepthLabels(names, tx.Depths), ", "), risk)
+	for _, more := range []string{cmdutil.ShortIDs(tx.Reason), tx.Doubt, tx.Verdict.Note} {
+		if more != "" {
+			fmt.Fprintf(out, "%s    %s\n", indent, more)
 		}
 	}
 }

@@ -1,7 +1,9 @@
 package tui
 
 import (
+	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"strings"
 	"testing"
@@ -9,6 +11,7 @@ import (
 	"cairn/chain"
 	"cairn/cmd/internal/cmdtest"
 	"cairn/cmd/internal/cmdutil"
+	"cairn/internal/verdict"
 	"cairn/rpc"
 )
 
@@ -82,9 +85,43 @@ func TestWatchSurvivesDeletedChain(t *testing.T) {
 func TestWatchExitsOnConflictingTransaction(t *testing.T) {
 	f := cmdtest.NewFakeNode(t)
 	f.Answer("getrawmempool", []chain.Hash{})
-	f.AnswerDepths("-1 0")
-	f.Answers["getconvergence"] = func(params []json.RawMessage) any {
-		return rpc.ConvergenceInfo{ID: cmdtest.ID("tip"), Agreement: cmdtest.Agreement("-1 -1")}
+	f.Answer("getblockheader", rpc.Header{Confirmations: 1})
+	f.AnswerDepths("1 1", "-3 0", "1 1", "-3 -3") // the tip and the transaction, in turns
+	f.Run(t, "watch", cmdtest.ID("tx").String(), "--until", "3").Expect(t, cmdutil.ExitFailure,
+		"…ooWpeerA) -1", "not ruled out yet", "at least 3 deep on all 2 nodes")
+}
+
+func TestWatchFailsIfInterruptedBeforeItsConditionHolds(t *testing.T) {
+	for _, c := range []struct {
+		depths, until string
+		code          int
+		says          string
+	}{
+		{"2 2", "6", cmdutil.ExitUnknown, "interrupted before all transactions had depth 6"},
+		{"never seen", "6", cmdutil.ExitUnknown, "the node does not know it"},
+		{"2 2", "0", cmdutil.ExitOK, "risk 5.6 %"},
+	} {
+		f := cmdtest.NewFakeNode(t)
+		ctx, interrupt := context.WithCancel(t.Context())
+		f.AnswerDepths("1 1", c.depths, "1 1")
+		f.Answers["getrawmempool"] = func([]json.RawMessage) any {
+			if f.Calls["getrawmempool"] > 1 {
+				interrupt()
+			}
+			return []chain.Hash{}
+		}
+		cmdtest.RunContext(t, ctx, "--data-dir", f.Dir, "watch", cmdtest.ID("tx").String(), "--until", c.until).Expect(t, c.code, c.says)
+		interrupt()
 	}
-	f.Run(t, "watch", cmdtest.ID("tx").String(), "--until", "3").Expect(t, cmdutil.ExitFailure, "…ooWpeerA) -1")
+}
+
+func TestConditionFailsIfTheLastPollFailed(t *testing.T) {
+	a, c := cmdtest.Agreement("6 6"), condition{depth: 6}
+	deep := []verdict.Facts{a.Facts(rpc.Clean)}
+	if c.check(deep, errors.New("connection refused")) || !strings.Contains(fmt.Sprint(c.exit(nil)), "does not answer") {
+		t.Errorf("after a failed poll: %v", c.exit(nil))
+	}
+	if !c.check(deep, nil) || c.exit(nil) != nil {
+		t.Errorf("after a successful poll: %v", c.exit(nil))
+	}
 }

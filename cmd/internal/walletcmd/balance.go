@@ -25,7 +25,7 @@ func walletBalanceCommand() *cobra.Command {
 		RunE: cmdutil.RunE(o.run),
 	})
 	o.AddFlag(cmd)
-	o.gap.addFlag(cmd, wallet.Gap)
+	o.gap.addFlag(cmd, wallet.RestoreGap)
 	return cmd
 }
 
@@ -40,7 +40,8 @@ type balance struct {
 	Coins       int         `json:"coins"` // number of coins that no unconfirmed payment spends
 	Height      uint64      `json:"height"`
 	Network     string      `json:"network"`
-	Syncing     bool        `json:"syncing,omitempty"` // whether the node is behind, so that the amounts may be out of date
+	Syncing     bool        `json:"syncing,omitempty"`    // whether the node is behind, so that the amounts may be out of date
+	Incomplete  string      `json:"incomplete,omitempty"` // why the amounts may be incomplete or out of date
 	rpc.FinalityInfo
 
 	dust wallet.Dust
@@ -66,13 +67,16 @@ func (o *balanceOptions) run(env *cmdutil.Env, _ []string) error {
 		fmt.Fprintf(env.Err, "warning: some coins follow %d unused addresses, so the words restore them only with --gap %d: write that down with the words\n", needed-1, needed)
 	}
 	b := balanceOf(v, rate)
+	if gap != 0 && gap < wallet.RestoreGap && b.Incomplete == "" {
+		b.Incomplete = fmt.Sprintf("the search ended after %d unused addresses", gap)
+	}
 	return env.Show(b, b.say)
 }
 
 // balanceOf adds up the wallet's coins. It ignores coins that an unconfirmed payment spends. The change from that
 // payment is a separate coin, which counts as unconfirmed. The fee rate determines which coins are dust.
 func balanceOf(v *walletview.View, rate chain.Amount) *balance {
-	b := &balance{Network: v.Params.Name, Height: v.Height, Syncing: v.Behind, FinalityInfo: v.FinalityInfo}
+	b := &balance{Network: v.Params.Name, Height: v.Height, Syncing: v.Behind, Incomplete: v.Incomplete, FinalityInfo: v.FinalityInfo}
 	if v.FinalHeight != nil {
 		b.Final = new(rpc.Amount)
 	}
@@ -88,7 +92,7 @@ func balanceOf(v *walletview.View, rate chain.Amount) *balance {
 		default:
 			b.Confirmed += rpc.Amount(c.Value)
 			spendable = append(spendable, c.Coin)
-			if v.IsFinal(c.Height) {
+			if v.Vouches(c.Height) {
 				*b.Final += rpc.Amount(c.Value)
 			}
 		}
@@ -103,8 +107,8 @@ func balanceOf(v *walletview.View, rate chain.Amount) *balance {
 func (b *balance) say(out io.Writer) {
 	var t cmdutil.Table
 	spendable := "can be spent now"
-	if b.Syncing {
-		spendable = "may be out of date: the node is behind"
+	if b.Incomplete != "" {
+		spendable = "may be out of date or incomplete: " + b.Incomplete
 	}
 	t.Row("confirmed", b.Confirmed, "CRN", spendable)
 	if b.Final != nil {

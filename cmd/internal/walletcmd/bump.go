@@ -122,7 +122,8 @@ func (s *spender) replaceable(id chain.Hash) (tx *chain.Tx, state txstate.State,
 	if err != nil {
 		return nil, state, err
 	}
-	if state, err = txstate.Of(ledger, id); err != nil {
+	state, v, err := ledger.StateOf(id)
+	if err != nil {
 		return nil, state, err
 	}
 	tx, err = ledger.Tx(id)
@@ -132,7 +133,9 @@ func (s *spender) replaceable(id chain.Hash) (tx *chain.Tx, state txstate.State,
 		err = fmt.Errorf("%v already has %d confirmations and cannot be replaced", id, ledger.Confirmations(id))
 	case tx == nil && state.Name != txstate.Undone:
 		err = fmt.Errorf("neither the node nor this wallet's journal has transaction %v: `%s` lists the known payments", id, s.suggest(s.env, "cairn wallet history"))
-	case state.By != nil, state.Obstacle != txstate.None:
+	case v.Note != "":
+		err = fmt.Errorf("%v cannot be bumped or canceled; it is %v. It is %s", id, state, v.Note)
+	case state.By != nil, state.Obstacle != txstate.None, state.Name == txstate.Undone:
 		err = fmt.Errorf("%v cannot be bumped or canceled; it is %v", id, state)
 	default:
 		if i := slices.IndexFunc(tx.Inputs, func(in chain.Input) bool { return !s.Owns(in.Owner) }); i >= 0 {
@@ -245,6 +248,9 @@ func (s *replacementResult) say(out io.Writer) {
 	t.Row("change", s.Change, "CRN back to this wallet")
 	t.Print(out, "  ")
 	fmt.Fprint(out, s.dropsNote())
+	if s.Canceled && !s.DryRun {
+		fmt.Fprintln(out, "Until the wait below succeeds, the original may still be confirmed, so paying again may pay twice.")
+	}
 	if !s.DryRun {
 		fmt.Fprintf(out, "To wait for confirmations: %s\n", s.next)
 	}

@@ -98,6 +98,8 @@ type foundCoins struct {
 	Coins     int        `json:"coins"`
 	Total     rpc.Amount `json:"total"`
 
+	Incomplete string `json:"incomplete,omitempty"` // why the node may lack some of the coins
+
 	gap  uint32 // number of consecutive unused addresses after which the search for used ones ended
 	more string // command line that searches further
 }
@@ -170,8 +172,8 @@ func (o *createOptions) findUsedAddresses(env *cmdutil.Env, w *wallet.Wallet) *f
 		return nil
 	}
 	f := &foundCoins{
-		Addresses: int(w.Next(wallet.Receive) + w.Next(wallet.Change)),
-		gap:       o.gap, more: o.suggest(env, fmt.Sprint("cairn wallet balance --gap ", min(10*o.gap, maxGap))),
+		Addresses: int(w.Next(wallet.Receive) + w.Next(wallet.Change)), Incomplete: v.Incomplete,
+		gap: o.gap, more: o.suggest(env, fmt.Sprint("cairn wallet balance --gap ", min(10*o.gap, maxGap))),
 	}
 	for _, c := range v.Coins {
 		if c.SpentBy == nil {
@@ -189,6 +191,9 @@ func (m *createdWallet) say(out io.Writer, fresh bool) {
 	fmt.Fprintf(out, "  address  %s\n", m.Address)
 	if f := m.Found; f != nil {
 		fmt.Fprintf(out, "  found    %v CRN in %s; %s used\n", f.Total, cmdutil.Plural(f.Coins, "coin", "coins"), cmdutil.Plural(f.Addresses, "address", "addresses"))
+		if f.Incomplete != "" {
+			fmt.Fprintf(out, "           there may be more: %s\n", f.Incomplete)
+		}
 		fmt.Fprintf(out, "           searched %d addresses after the last used one; to search more: %s\n", f.gap, f.more)
 	}
 	if fresh {

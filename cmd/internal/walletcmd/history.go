@@ -2,11 +2,8 @@ package walletcmd
 
 import (
 	"cmp"
-	"context"
 	"fmt"
 	"io"
-	"slices"
-	"sort"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -16,6 +13,7 @@ import (
 	"cairn/cmd/internal/query"
 	"cairn/cmd/internal/walletview"
 	"cairn/internal/txstate"
+	"cairn/internal/verdict"
 	"cairn/rpc"
 )
 
@@ -44,8 +42,8 @@ func walletHistoryCommand() *cobra.Command {
 			"conflicted if another payment spends its coin; undone if that happened to a payment that\n" +
 			"it depends on, or if it is the reward of an abandoned block; held if it cannot enter the\n" +
 			"mempool at present; lost if the node will not send it again; and unknown if the node is\n" +
-			"behind. Until a confirmed payment rules it out, a payment in any of these states may still\n" +
-			"be confirmed, so paying again may pay twice.",
+			"behind. A payment in any of these states may still be confirmed, so paying again may pay\n" +
+			"twice, until it is ruled out: its rival is 6 deep on all nodes, or final.",
 		RunE: cmdutil.RunE(o.run),
 	})
 	o.AddFlag(cmd)
@@ -58,10 +56,12 @@ type historyEntry struct {
 	ID            chain.Hash  `json:"txid"`
 	Kind          string      `json:"kind"`
 	Fate          string      `json:"fate"`          // name of the state
-	Confirmations int64       `json:"confirmations"` // 0 if the transaction is unconfirmed, −1 if a confirmed transaction rules it out
+	Confirmations int64       `json:"confirmations"` // 0 if the transaction is unconfirmed, −1 if a confirmed transaction conflicts with it
 	Final         bool        `json:"final,omitempty"`
-	Risk          *float64    `json:"risk"`            // probability that an attacker with 10 % of all work (UsualShare) ever undoes the payment; null if it is unconfirmed
+	Risk          *float64    `json:"risk"`            // probability that an attacker with 10 % of all work (UsualShare) ever undoes the payment; null if it is unconfirmed, or if there is a doubt
 	Doubt         string      `json:"doubt,omitempty"` // why the risk is unknown; "" if it is known
+	Note          string      `json:"note,omitempty"`  // if the best chain excludes the payment, how firmly
+	Dead          bool        `json:"dead,omitempty"`  // whether it is ruled out beyond doubt, so that paying again is safe
 	Received      rpc.Amount  `json:"received"`
 	Spent         rpc.Amount  `json:"spent"`
 	Fee           *rpc.Amount `json:"fee,omitempty"` // fee of the payment; nil if another wallet sent it
@@ -73,8 +73,9 @@ type historyEntry struct {
 	Memo          string      `json:"memo,omitempty"`
 	Undone        int         `json:"undone,omitempty"` // number of blocks on side branches that contain the transaction
 
-	state  txstate.State
-	advice string // how to send a lost payment again
+	state   txstate.State
+	verdict verdict.Verdict
+	advice  string // how to send a lost payment again
 }
 
 func (o *historyOptions) run(env *cmdutil.Env, _ []string) error {
@@ -98,11 +99,10 @@ func (o *historyOptions) run(env *cmdutil.Env, _ []string) error {
 		list[i] = describeEntry(v, e)
 		list[i].advice = o.advice(env, v, e)
 	}
-	if err := askDoubts(env.Context(), v.Node, list); err != nil {
-		return err
-	}
 	return env.Show(list, func(out io.Writer) {
-		if len(list) == 0 {
+		if len(list) == 0 && v.Incomplete != "" {
+			fmt.Fprintln(out, "this node knows of no payments, but it may lack some")
+		} else if len(list) == 0 {
 			fmt.Fprintf(out, "no payments yet: `%s` makes a payment request\n", o.suggest(env, "cairn wallet request"))
 		}
 		sayHistory(out, list)
@@ -112,15 +112,10 @@ func (o *historyOptions) run(env *cmdutil.Env, _ []string) error {
 
 func describeEntry(v *walletview.View, e *walletview.Entry) *historyEntry {
 	d := &historyEntry{
-		ID: e.Tx, Kind: kindReceived, Fate: e.State.Name, Confirmations: e.Confirmations, Risk: query.RiskAt(&e.Confirmations),
+		ID: e.Tx, Kind: kindReceived, Fate: e.State.Name, Confirmations: e.Confirmations,
 		Received: e.Received, Spent: e.Spent, Height: e.Height, Block: e.Block, Time: e.Time, By: e.State.By, Undone: e.SideBlocks,
-		state: e.State,
-	}
-	switch d.Final = e.Confirmations > 0 && v.IsFinal(*e.Height); {
-	case d.Risk != nil && v.Halted:
-		d.Doubt = query.HaltedDoubt
-	case d.Final:
-		d.Risk = new(0.0)
+		Final: e.Verdict.Outcome == verdict.Final, Risk: e.Verdict.Risk, Doubt: e.Verdict.Doubt, Note: e.Verdict.Note, Dead: e.Verdict.Dead,
+		state: e.State, verdict: e.Verdict,
 	}
 	if e.IsReward() {
 		d.Kind = kindMined
@@ -151,36 +146,10 @@ func (o *historyOptions) advice(env *cmdutil.Env, v *walletview.View, e *walletv
 	return "to send it again: " + o.suggest(env, fmt.Sprint("cairn bump ", e.Tx))
 }
 
-// askDoubts finds the confirmed payments whose risk is unknown, and sets their field Doubt. A node that has confirmed
-// a payment has also confirmed all older ones. Therefore a binary search with a few queries is enough.
-func askDoubts(ctx context.Context, node *rpc.Client, list []*historyEntry) error {
-	confirmed := slices.DeleteFunc(slices.Clone(list), func(d *historyEntry) bool { return d.Risk == nil || d.Final })
-	if len(confirmed) == 0 {
-		return nil
-	}
-	slices.SortStableFunc(confirmed, func(a, b *historyEntry) int { return cmp.Compare(*b.Height, *a.Height) })
-	why, err := query.FetchDoubt(ctx, node, confirmed[0].ID)
-	if why == "" || err != nil {
-		return err
-	}
-	sure := sort.Search(len(confirmed), func(i int) bool {
-		if err != nil {
-			return false
-		}
-		var doubtful string
-		doubtful, err = query.FetchDoubt(ctx, node, confirmed[i].ID)
-		return doubtful == ""
-	})
-	for _, d := range confirmed[:sure] {
-		d.Doubt = why
-	}
-	return err
-}
-
 func sayHistory(out io.Writer, list []*historyEntry) {
 	width, risky, why := 0, false, ""
 	for _, d := range list {
-		width, risky, why = max(width, len(d.net())), risky || d.Risk != nil && d.Doubt == "" && !d.Final, cmp.Or(why, d.Doubt)
+		width, risky, why = max(width, len(d.net())), risky || d.Risk != nil && !d.Final, cmp.Or(why, d.Doubt)
 	}
 	for _, d := range list {
 		d.say(out, width)
@@ -200,6 +169,9 @@ func (d *historyEntry) say(out io.Writer, width int) {
 	fmt.Fprintf(out, "  %v\n", d.ID)
 	if d.By != nil {
 		fmt.Fprintf(out, "  by %v\n", d.By)
+	}
+	if d.Note != "" && !d.Dead {
+		cmdutil.Wrap(out, "  ", d.Note)
 	}
 	for _, to := range d.To {
 		fmt.Fprintf(out, "  to %s\n", to)
@@ -225,9 +197,9 @@ func (d *historyEntry) sentence() string {
 	if d.Fate != txstate.Confirmed {
 		return cmdutil.ShortIDs(d.state.String())
 	}
-	risk := query.FinalMark
-	if !d.Final || d.Doubt != "" {
-		risk = "risk " + query.FormatRisk(query.DepthOf(&d.Confirmations), query.UsualShare, d.Doubt)
+	risk := query.FormatRisk(d.verdict, query.DepthOf(&d.Confirmations), query.UsualShare)
+	if !d.Final {
+		risk = "risk " + risk
 	}
 	s := fmt.Sprintf("%v, %d deep at height %d, %s", d.state, d.Confirmations, *d.Height, risk)
 	if d.Undone > 0 {

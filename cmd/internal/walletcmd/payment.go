@@ -26,6 +26,8 @@ type payment struct {
 	Parts   []paymentTx       `json:"payments,omitempty"`
 	Waited  *query.WaitResult `json:"waited,omitempty"`
 
+	Incomplete string `json:"incomplete,omitempty"` // with --all, why the wallet may have further coins
+
 	txs   []*chain.Tx
 	sent  bool
 	dust  wallet.Dust // number and total value of the coins that were not spent, because they cost more to spend than they are worth
@@ -129,6 +131,9 @@ func (p *payment) say(out io.Writer) {
 	}
 	if p.dust.Coins > 0 {
 		fmt.Fprintf(out, "  not spent: %v\n", p.dust)
+	}
+	if p.Incomplete != "" {
+		fmt.Fprintf(out, "  the wallet may have further coins: %s\n", p.Incomplete)
 	}
 	if p.Waited != nil {
 		p.Waited.Print(out)

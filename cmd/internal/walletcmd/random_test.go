@@ -301,6 +301,9 @@ func (u *user) checkHistory() []historyEntry {
 		}
 		received, spent := u.amounts(e.ID)
 		confirmations, states := u.state(e.ID)
+		if states[0] == "held" && u.rewardLostBy(e.ID) >= query.SettledDepth {
+			states = []string{"undone"}
+		}
 		if !slices.Contains(states, e.Fate) || e.Confirmations != confirmations {
 			u.fault("state "+states[0], "the history says that %s is %s at depth %d, want depth %d", e.ID.Short(), e.Fate, e.Confirmations, confirmations)
 		}
@@ -329,6 +332,22 @@ func (u *user) checkHistory() []historyEntry {
 	return list
 }
 
+// rewardLostBy returns how many blocks the best chain has added since it left the branch of a reward that a transaction
+// needs, or 0 if it needs none.
+func (u *user) rewardLostBy(id chain.Hash) (most int64) {
+	ancestry, height := u.ancestry(id), call[int64](u.network, "getblockcount")
+	for _, b := range u.blocks {
+		if !ancestry[b.Coinbase.ID()] || u.live(b.Coinbase.ID()) {
+			continue
+		}
+		for u.blocks[b.Header.Prev] != nil && !u.live(u.blocks[b.Header.Prev].Coinbase.ID()) {
+			b = u.blocks[b.Header.Prev]
+		}
+		most = max(most, height-int64(b.Coinbase.Height)+1)
+	}
+	return most
+}
+
 // checkWait checks that wait agrees with the history on one of the entries that the node knows.
 func (u *user) checkWait(list []historyEntry) {
 	list = slices.DeleteFunc(list, func(e historyEntry) bool { return !u.accepted[e.ID] && !u.mined[e.ID] || e.Confirmations > 1 })
@@ -337,6 +356,9 @@ func (u *user) checkWait(list []historyEntry) {
 	}
 	e := pick(u, list)
 	depth, _ := u.state(e.ID)
+	if u.rewardLostBy(e.ID) > 0 {
+		depth = -1
+	}
 	r := u.run("wait", e.ID.String(), "--confirmations", fmt.Sprint(max(depth, 0)), "--timeout", "5s", "--json")
 	got := decoded[query.WaitResult](u.network, r)
 	if got.Depth == nil || *got.Depth != depth || (r.Code == cmdutil.ExitOK) != (depth >= 0) {

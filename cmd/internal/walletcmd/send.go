@@ -181,6 +181,9 @@ func (o *sendOptions) pay(s *spender, args []string) (*payment, error) {
 	}
 	pay := &payment{To: order.Address, Label: rpc.Clean(order.Label), FeeRate: uint64(request.FeeRate), Memo: o.memo, Network: s.Params.Name}
 	pay.add(list)
+	if o.all {
+		pay.Incomplete = s.Incomplete
+	}
 	return pay, s.placeChange(list[0].Tx, request.Change, list[0].Change) // several payments have no change
 }
 

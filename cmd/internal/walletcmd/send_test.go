@@ -270,7 +270,7 @@ func TestSendWithWaitFlagWaitsForConfirmations(t *testing.T) {
 	if got := cmdtest.Decode[payment](t, s); got.Waited == nil || got.Waited.Result != query.Agreed || got.Waited.ID != tx.ID() {
 		t.Error(s.Out)
 	}
-	f.AnswerDepths("0 0", "-1 0")
+	f.AnswerDepths("0 0", "-2 -2")
 	f.Run(t, "send", cmdtest.OtherAddress(), "1", "--wait", "2").Expect(t, cmdutil.ExitFailure, "sent ", "ruled out")
 	f.AnswerDepths("0 0")
 	f.Run(t, "send", cmdtest.OtherAddress(), "1", "--wait", "2", "--nodes", "quorum", "--timeout", "300ms").

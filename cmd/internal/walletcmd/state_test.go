@@ -2,6 +2,8 @@ package walletcmd
 
 import (
 	"encoding/hex"
+	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
@@ -10,6 +12,7 @@ import (
 	"cairn/chain/chaintest"
 	"cairn/cmd/internal/cmdtest"
 	"cairn/cmd/internal/cmdutil"
+	"cairn/wallet"
 )
 
 var other = chaintest.Address(stranger)
@@ -138,5 +141,64 @@ func TestBumpNamesDependentPaymentsThatItDrops(t *testing.T) {
 	n.mine(other, parent)
 	if got := n.entry(child); got.Fate != "waiting" {
 		t.Errorf("%+v", got)
+	}
+}
+
+func TestHistoryEndsWarningOnceRewardHasLostForGood(t *testing.T) {
+	n := newNetwork(t)
+	b := n.mine(n.address())
+	id := n.pay(deliver, "10").ID()
+	call[any](n, "invalidateblock", b.ID())
+	for range 5 {
+		n.mine(other)
+	}
+	call[any](n, "reconsiderblock", b.ID())
+	for _, args := range [][]string{{"wallet", "history"}, {"cancel", id.String()}} {
+		r := n.use(args...)
+		r.Out += r.Err
+		unwrapped(r).Expect(t, r.Code, "may pay twice", "its rival is 5 deep on this node, and must be 6 deep")
+	}
+	n.mine(other)
+	const safe = "undone: its coin is on an abandoned branch; paying again is safe"
+	for range 2 {
+		unwrapped(n.use("wallet", "history")).Expect(t, cmdutil.ExitOK, safe)
+		unwrapped(n.run("tx", id.String())).Expect(t, cmdutil.ExitOK, safe)
+		n.use("cancel", id.String()).Expect(t, cmdutil.ExitFailure, safe)
+		n.run("wait", id.String()).Expect(t, cmdutil.ExitFailure, "ruled out")
+		n.restart()
+	}
+}
+
+// The node has the headers of a heavier branch, but not its blocks.
+func TestCommandsGiveNoRiskWhileHeavierBranchIsArriving(t *testing.T) {
+	n := newNetwork(t)
+	common := n.mine(other)
+	state := call[int64](n, "savestate")
+	rival := []*chain.Block{n.mine(other), n.mine(other), n.mine(other)}
+	call[any](n, "revertstate", state)
+	own := n.mine(n.address())
+	for _, b := range rival {
+		header := b.Header.Bytes()
+		call[any](n, "submitheader", hex.EncodeToString(header[:]))
+	}
+	const why = "risk unknown: this node is downloading a branch with more work"
+	unwrapped(n.run("block", own.ID().String())).Expect(t, cmdutil.ExitOK, why)
+	unwrapped(n.use("wallet", "history")).Expect(t, cmdutil.ExitOK, why)
+	n.run("block", common.ID().String()).Expect(t, cmdutil.ExitOK, "5.6 %")
+}
+
+func TestBalanceOfCopiedWalletFindsAllThatTheOriginalHandedOut(t *testing.T) {
+	n := newNetwork(t)
+	original, err := os.ReadFile(n.wallet)
+	n.must(err)
+	w, err := wallet.Open(n.wallet)
+	n.must(err)
+	last, err := w.Address(wallet.Receive, w.ReceiveLimit()-1)
+	n.must(err)
+	n.mine(last)
+	n.wallet = filepath.Join(t.TempDir(), "backup.json")
+	cmdtest.WriteFile(t, n.wallet, string(original))
+	if b := result[balance](n, "wallet", "balance"); b.Total == 0 || b.Incomplete != "" {
+		t.Errorf("%+v", b)
 	}
 }

@@ -16,10 +16,13 @@ func (s *Selection) openView(env *cmdutil.Env, gap uint32) (*walletview.View, er
 	if err != nil {
 		return nil, err
 	}
+	if s.Path == "" {
+		defer env.WarnOfPublicRewards()
+	}
 	return loadView(env, w, gap)
 }
 
-// loadView requests the wallet's coins from the node, and warns if the node is behind. For gap, see
+// loadView requests the wallet's coins from the node, and warns if the node may lack some. For gap, see
 // walletview.Options.
 func loadView(env *cmdutil.Env, w *wallet.Wallet, gap uint32) (*walletview.View, error) {
 	node, err := env.Dial()
@@ -29,8 +32,8 @@ func loadView(env *cmdutil.Env, w *wallet.Wallet, gap uint32) (*walletview.View,
 	step, finish := env.Progress(-1, "checking the wallet's addresses", "addresses")
 	v, err := walletview.Load(env.Context(), node, w, walletview.Options{Gap: gap, Step: step})
 	finish()
-	if err == nil && v.Behind {
-		fmt.Fprintf(env.Err, "warning: the node is behind, at height %d of %d: coins and payments may be missing or out of date\n", v.Height, v.Target)
+	if err == nil && v.Incomplete != "" {
+		fmt.Fprintf(env.Err, "warning: %s: coins and payments may be missing or out of date\n", v.Incomplete)
 	}
 	return v, err
 }

@@ -79,7 +79,7 @@ func (v *View) save() {
 	}
 	var lists [4][]byte
 	for _, b := range branches {
-		row := v.addresses[b][:min(len(v.addresses[b]), int(v.Wallet.Next(b)+v.Wallet.Gap()))]
+		row := v.addresses[b][:min(len(v.addresses[b]), int(v.Wallet.Next(b)+v.usualGap(b)))]
 		lists[b] = make([]byte, 0, len(row)*addressSize)
 		for i := range row {
 			lists[b] = row[i].append(lists[b])

@@ -11,6 +11,15 @@ import (
 // buriedDepth is the number of confirmations from which no reorganisation is expected to undo a transaction.
 const buriedDepth = 100
 
+// usualGap returns the number of unused addresses that a search covers on a branch. It is as many as any copy of the
+// wallet may hand out, because a wallet cannot tell whether it is an old copy.
+func (v *View) usualGap(b wallet.Branch) uint32 {
+	if b == wallet.Receive {
+		return wallet.RestoreGap
+	}
+	return v.Wallet.Gap()
+}
+
 // usedEnd returns the index after the last used address on a branch.
 func (v *View) usedEnd(b wallet.Branch) uint32 {
 	end := len(v.addresses[b])

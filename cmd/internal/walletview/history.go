@@ -9,6 +9,7 @@ import (
 	"cairn/chain"
 	"cairn/cmd/internal/cmdutil"
 	"cairn/internal/txstate"
+	"cairn/internal/verdict"
 	"cairn/rpc"
 	"cairn/wallet"
 )
@@ -17,6 +18,7 @@ import (
 type Entry struct {
 	rpc.Account // with the totals of all of the wallet's addresses
 	State       txstate.State
+	Verdict     verdict.Verdict
 	Payment     *chain.Tx // nil for a reward
 	SideBlocks  int       // number of blocks outside the best chain that contain the payment
 }
@@ -43,6 +45,9 @@ func (l *Ledger) History(limit int) ([]*Entry, error) {
 	}
 	list, err := l.complete(slices.SortedFunc(maps.Values(entries), newestFirst), cmp.Or(limit, len(entries)))
 	if err != nil {
+		return nil, err
+	}
+	if err := l.judgeConfirmed(list); err != nil {
 		return nil, err
 	}
 	var fresh []wallet.Record
@@ -195,7 +200,8 @@ func (l *Ledger) detail(e *Entry) (err error) {
 	case txstate.Waiting:
 		e.State = txstate.Place{Pooled: true, Abandoned: e.SideBlocks > 0 && l.Confirmations(e.Tx) < 1}.State()
 	default:
-		if e.State, err = txstate.Of(l, e.Tx); e.State.RuledOut {
+		e.State, e.Verdict, err = l.StateOf(e.Tx)
+		if e.State.RivalConfirmed {
 			e.Confirmations = -1
 		}
 	}

@@ -7,6 +7,7 @@ import (
 	"cairn/chain"
 	"cairn/cmd/internal/cmdutil"
 	"cairn/internal/txstate"
+	"cairn/internal/verdict"
 	"cairn/rpc"
 	"cairn/wallet"
 )
@@ -20,12 +21,16 @@ type Ledger struct {
 	fetched map[chain.Hash]*rpc.Tx        // results of getrawtransaction; nil for unknown transactions
 	spends  map[chain.OutPoint]chain.Hash // for each coin, the confirmed transaction in fetched that spends it
 	scanned map[chain.Address]rpc.Place   // for each address, the place down to which its payments are in spends
+	known   map[chain.Hash]verdict.Facts  // results of facts
 }
 
 // Ledger reads the wallet's journal, and returns a Ledger whose calls use ctx.
 func (v *View) Ledger(ctx context.Context) (*Ledger, error) {
 	journal, err := v.Wallet.Journal()
-	return &Ledger{v, ctx, journal, map[chain.Hash]*rpc.Tx{}, map[chain.OutPoint]chain.Hash{}, map[chain.Address]rpc.Place{}}, err
+	return &Ledger{
+		view: v, ctx: ctx, journal: journal, fetched: map[chain.Hash]*rpc.Tx{}, spends: map[chain.OutPoint]chain.Hash{},
+		scanned: map[chain.Address]rpc.Place{}, known: map[chain.Hash]verdict.Facts{},
+	}, err
 }
 
 // fetch requests those of the given transactions that it has not requested before.

@@ -7,6 +7,7 @@ import (
 
 	"cairn/chain"
 	"cairn/cmd/internal/cmdutil"
+	"cairn/internal/verdict"
 	"cairn/rpc"
 	"cairn/wallet"
 )
@@ -21,7 +22,11 @@ type View struct {
 	Behind bool   // whether that branch has more work than the best chain
 	Coins  []Coin
 
+	// Incomplete says why the node may lack coins and payments, or is "" if it has no reason to think so.
+	Incomplete string
+
 	rpc.FinalityInfo
+	trust verdict.Basis // only the fields that apply to all blocks
 
 	cache
 	positions map[chain.Address]wallet.Position
@@ -57,7 +62,10 @@ func Load(ctx context.Context, node *rpc.Client, w *wallet.Wallet, o Options) (v
 		return nil, err
 	}
 	v.Height, v.Target, v.Behind = status.Height, status.Headers, status.Syncing
-	v.FinalityInfo = status.FinalityInfo
+	v.FinalityInfo, v.trust = status.FinalityInfo, verdict.Basis{Halted: status.Halted, Betrayed: status.Finality.Betrayed()}
+	if v.Incomplete, err = v.blindness(ctx); err != nil {
+		return nil, err
+	}
 	if o.Gap == 0 {
 		v.cache, v.Coins = readCache(w)
 	}
@@ -66,7 +74,7 @@ func Load(ctx context.Context, node *rpc.Client, w *wallet.Wallet, o Options) (v
 	if err := v.markChanged(ctx); err != nil {
 		return nil, err
 	}
-	if err := v.search(ctx, cmp.Or(o.Gap, w.Gap()), o.Step); err != nil {
+	if err := v.search(ctx, o.Gap, o.Step); err != nil {
 		return nil, err
 	}
 	if err := w.Advance(v.usage()); err != nil {
@@ -140,7 +148,8 @@ func (v *View) markChanged(ctx context.Context) error {
 	return nil
 }
 
-// search queries the stale addresses, and further ones until gap addresses in a row are unused on each branch.
+// search queries the stale addresses, and further ones until gap addresses in a row are unused on each branch. If gap
+// is 0, it uses that of usualGap.
 func (v *View) search(ctx context.Context, gap uint32, step func(int)) error {
 	stale := slices.DeleteFunc(v.all(), func(a *address) bool { return !a.stale })
 	v.Coins = slices.DeleteFunc(v.Coins, func(c Coin) bool {
@@ -167,7 +176,7 @@ func (v *View) search(ctx context.Context, gap uint32, step func(int)) error {
 func (v *View) extend(gap uint32) (added []*address, err error) {
 	for _, b := range branches {
 		first := len(v.addresses[b])
-		for i, end := uint32(first), max(v.Wallet.Next(b), v.usedEnd(b))+gap; i < end; i++ {
+		for i, end := uint32(first), max(v.Wallet.Next(b), v.usedEnd(b))+cmp.Or(gap, v.usualGap(b)); i < end; i++ {
 			key, err := v.Wallet.Address(b, i)
 			if err != nil {
 				return nil, err

@@ -1,0 +1,118 @@
+package walletview
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+	"sort"
+
+	"cairn/chain"
+	"cairn/cmd/internal/cmdutil"
+	"cairn/converge"
+	"cairn/internal/txstate"
+	"cairn/internal/verdict"
+)
+
+// blindness returns the reason why the node may lack coins and payments, or "". It asks about a block below the tip,
+// because peers also differ about the last few blocks on a healthy network.
+func (v *View) blindness(ctx context.Context) (string, error) {
+	if v.Behind {
+		return fmt.Sprintf("the node is behind, at height %d of %d", v.Height, v.Target), nil
+	}
+	id, err := cmdutil.Call[chain.Hash](ctx, v.Node, "getblockhash", v.Height-min(v.Height, verdict.UsualDepth-1))
+	if cmdutil.IsRefusal(err) { // the chain has just become shorter
+		return "", nil
+	}
+	if err != nil {
+		return "", err
+	}
+	k, err := cmdutil.FetchKnowledge(ctx, v.Node, id)
+	if err != nil {
+		return "", err
+	}
+	return k.Facts.Blindness("this node's recent blocks"), nil
+}
+
+// ownVerdict returns the verdict on the best chain's block at a height, if no peer gives a reason for doubt.
+func (v *View) ownVerdict(height uint64, depth int64) verdict.Verdict {
+	own := verdict.Node{Row: converge.Row{Fresh: true, Depth: converge.Depth{N: depth, Known: true}}}
+	f := verdict.Facts{Nodes: []verdict.Node{own}, Basis: v.trust}
+	f.Final = v.IsFinal(height)
+	return verdict.Of(f, verdict.Usual)
+}
+
+// Vouches reports whether the verdict on the best chain's block at a height is that it is final.
+func (v *View) Vouches(height uint64) bool {
+	return v.IsFinal(height) && v.ownVerdict(height, 1).Outcome == verdict.Final
+}
+
+// facts returns what the node knows about a transaction, which is nothing if it has forgotten it.
+func (l *Ledger) facts(id chain.Hash) (verdict.Facts, error) {
+	if f, asked := l.known[id]; asked {
+		return f, nil
+	}
+	k, err := cmdutil.FetchKnowledge(l.ctx, l.view.Node, id)
+	if cmdutil.IsNotFound(err) {
+		return verdict.Facts{}, nil
+	}
+	if err != nil {
+		return verdict.Facts{}, err
+	}
+	l.known[id] = k.Facts
+	return k.Facts, nil
+}
+
+// StateOf returns the state of a payment and, if the best chain excludes it, its verdict. The node may have forgotten
+// the payment, so StateOf asks about its rival, or about the reward that it needs.
+func (l *Ledger) StateOf(id chain.Hash) (s txstate.State, v verdict.Verdict, err error) {
+	s, err = txstate.Of(l, id)
+	var f verdict.Facts
+	switch {
+	case err != nil:
+	case s.RivalConfirmed:
+		f, err = l.facts(*s.By)
+		f = f.Opposite()
+	case s.Reward != nil && *s.Reward != id:
+		f, err = l.facts(*s.Reward)
+	}
+	if judged := verdict.Of(f, verdict.Usual); judged.Note != "" {
+		v = judged
+	}
+	if v.Dead {
+		s = s.Dead()
+	}
+	return s, v, err
+}
+
+// judgeConfirmed adds the verdicts of the confirmed entries. If a payment is beyond doubt, so are all older ones.
+// Therefore a binary search with a few queries is enough.
+func (l *Ledger) judgeConfirmed(list []*Entry) (err error) {
+	var open []*Entry // entries whose risk depends on the peers
+	for _, e := range list {
+		if e.State.Name != txstate.Confirmed || e.Height == nil {
+			continue
+		}
+		e.Verdict = l.view.ownVerdict(*e.Height, e.Confirmations)
+		if e.Verdict.Outcome != verdict.Final && e.Verdict.Risk != nil {
+			open = append(open, e)
+		}
+	}
+	slices.SortStableFunc(open, func(a, b *Entry) int { return cmp.Compare(*b.Height, *a.Height) })
+	doubt := func(i int) string {
+		f, failed := l.facts(open[i].Tx)
+		err = cmp.Or(err, failed)
+		if v := verdict.Of(f, verdict.Usual); v.Risk != nil || v.Doubt != "" {
+			return v.Doubt
+		}
+		return "risk unknown: the node has just changed its best chain"
+	}
+	if len(open) == 0 || doubt(0) == "" {
+		return err
+	}
+	why := doubt(0)
+	for _, e := range open[:sort.Search(len(open), func(i int) bool { return doubt(i) == "" })] {
+		e.Verdict = verdict.Verdict{Outcome: verdict.NotYet, Doubt: why}
+	}
+	return err
+}

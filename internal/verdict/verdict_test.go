@@ -1,0 +1,180 @@
+package verdict
+
+import (
+	"encoding/json"
+	"fmt"
+	"math/rand/v2"
+	"os"
+	"slices"
+	"strconv"
+	"strings"
+	"testing"
+
+	"cairn/converge"
+)
+
+// parse reads the depths on the nodes a, b, c and so on. -3 is a rival that is 3 deep, ? an unknown depth, and ! marks
+// an outdated claim.
+func parse(depths string, b Basis) Facts {
+	f := Facts{Basis: b}
+	for i, word := range strings.Fields(depths) {
+		word, stale := strings.CutPrefix(word, "!")
+		depth, err := strconv.ParseInt(word, 10, 64)
+		n := Node{Row: converge.Row{Name: string(rune('a' + i)), Fresh: !stale, Depth: converge.Depth{N: depth, Known: err == nil}}}
+		if depth < 0 {
+			n.Depth.N, n.Against = converge.Off, -depth
+		}
+		f.Nodes = append(f.Nodes, n)
+	}
+	return f
+}
+
+func TestOfJudgesKnownSituations(t *testing.T) {
+	two, one, final := Goal{Depth: 6, Who: 2}, Goal{Depth: 1, Who: 1}, Goal{Final: true}
+	for _, c := range []struct {
+		name, depths  string
+		basis         Basis
+		goal          Goal
+		outcome, says string
+	}{
+		{"healthy", "6 7 6", Basis{}, Usual, Confirmed, "risk 0.0005914"},
+		{"shallow", "1 1 1", Basis{}, Usual, NotYet, "risk 0.2"},
+		{"alone", "6", Basis{}, Usual, Confirmed, "risk 0.0005914"},
+		{"a minority is silent", "10 10 !0", Basis{}, two, Confirmed, "no recent word from c"},
+		{"a minority was just cut off", "10 10 0", Basis{}, two, Confirmed, "c did not confirm it"},
+		{"a peer has unknown blocks", "10 ?", Basis{}, Usual, NotYet, "has not received the latest blocks of b"},
+		{"only peers confirm it", "0 9 9", Basis{}, two, NotYet, ""},
+		{"a heavier branch is arriving", "10", Basis{Outweighed: true}, Usual, NotYet, "downloading a branch with more work"},
+		{"the votes doom it", "100 100", Basis{Outvoted: true}, Usual, NotYet, "validators have voted for a block"},
+		{"a rival on one node", "-1 0 0", Basis{}, Usual, NotYet, "1 deep on this node, and must be 6 deep on all 3 nodes; b and c did not"},
+		{"a shallow rival everywhere", "-5 -5", Basis{}, Usual, NotYet, "5 deep on this node"},
+		{"a deep rival everywhere", "-6 -7", Basis{}, Usual, RuledOut, "at least 6 deep on all 2 nodes dead"},
+		{"a rival that suffices for the user", "-1 5", Basis{}, one, RuledOut, "on 1 of 2 nodes; b did not confirm the rival"},
+		{"a rival that the votes doom", "-9 -9", Basis{Outvoted: true}, Usual, NotYet, "validators have voted"},
+		{"final without peers", "2 !0", Basis{Final: true}, final, Final, "risk 0"},
+		{"a final rival", "-1 !5", Basis{Final: true}, Usual, RuledOut, "by a final block dead"},
+		{"a deep rival that is not final", "-9 -9", Basis{}, final, NotYet, "must be final"},
+		{"final after a halt", "2 2", Basis{Final: true, Halted: true}, final, NotYet, "two conflicting blocks"},
+		{"final by traitors", "2 2", Basis{Final: true, Betrayed: true}, final, NotYet, "validators are convicted"},
+		{"a rival that is final by traitors", "-2 -2", Basis{Final: true, Betrayed: true}, Usual, NotYet, "validators are convicted"},
+	} {
+		v := Of(parse(c.depths, c.basis), c.goal)
+		said := v.Doubt + v.Note
+		if v.Risk != nil {
+			said += fmt.Sprint("risk ", *v.Risk)
+		}
+		if v.Dead {
+			said += " dead"
+		}
+		if v.Outcome != c.outcome || !strings.Contains(said, c.says) || v.Dead != strings.HasSuffix(c.says, "dead") {
+			t.Errorf("%s: %s, %q; want %s, %q", c.name, v.Outcome, said, c.outcome, c.says)
+		}
+	}
+}
+
+func TestOfMatchesTheCasesSharedWithThePage(t *testing.T) {
+	var cases []struct {
+		Depths                       []json.RawMessage
+		Final, Losing, Void, HasRisk bool
+		Outcome                      string
+	}
+	text, err := os.ReadFile("testdata/usual.json")
+	if err == nil {
+		err = json.Unmarshal(text, &cases)
+	}
+	if err != nil || len(cases) == 0 {
+		t.Fatalf("no cases: %v", err)
+	}
+	for _, c := range cases {
+		depths := strings.Trim(fmt.Sprintf("%s", c.Depths), "[]")
+		for _, b := range []Basis{{Final: c.Final, Outweighed: c.Losing, Halted: c.Void}, {Final: c.Final, Outvoted: c.Losing, Betrayed: c.Void}} {
+			if v := Of(parse(depths, b), Usual); v.Outcome != c.Outcome || (v.Risk != nil) != c.HasRisk {
+				t.Errorf("depths %s, %+v: %+v", depths, b, v)
+			}
+		}
+	}
+}
+
+// eachCase calls check with random facts and goals. Most of the facts are close to agreement.
+func eachCase(t *testing.T, check func(r *rand.Rand, f Facts, g Goal) (ok bool)) {
+	seed := rand.Uint64()
+	r := rand.New(rand.NewPCG(seed, 0))
+	rarely := func() bool { return r.IntN(8) == 0 }
+	for range 20_000 {
+		var words []string
+		common := r.IntN(19) - 9
+		for range 1 + r.IntN(4) {
+			word := fmt.Sprint(common)
+			switch r.IntN(12) {
+			case 0:
+				word = "?"
+			case 1:
+				word = "!" + word
+			case 2, 3:
+				word = fmt.Sprint(r.IntN(19) - 9)
+			}
+			words = append(words, word)
+		}
+		f := parse(strings.Join(words, " "), Basis{rarely(), rarely(), rarely(), rarely(), rarely()})
+		g := Goal{Depth: r.Int64N(9), Who: converge.Who(r.IntN(5) - 1), Final: rarely()}
+		if !check(r, f, g) {
+			t.Fatalf("seed %d: depths %v, %+v, goal %+v: %+v", seed, words, f.Basis, g, Of(f, g))
+		}
+	}
+}
+
+// claimsNoMore reports whether b makes every claim that a makes.
+func claimsNoMore(a, b Verdict) bool {
+	outcome := a.Outcome == NotYet || a.Outcome == b.Outcome || a.Outcome == Confirmed && b.Outcome == Final
+	return outcome && (!a.Met || b.Met) && (!a.Dead || b.Dead) && (a.Risk == nil || b.Risk != nil && *b.Risk <= *a.Risk)
+}
+
+func TestOfClaimsNoMoreWithLessKnowledge(t *testing.T) {
+	eachCase(t, func(r *rand.Rand, f Facts, g Goal) bool {
+		less := Facts{slices.Clone(f.Nodes), f.Basis}
+		switch n := &less.Nodes[r.IntN(len(f.Nodes))]; r.IntN(4) {
+		case 0:
+			n.Fresh = false
+		case 1:
+			n.Depth = converge.Depth{}
+		case 2:
+			n.Against = 0
+		case 3:
+			less.Final = false
+		}
+		return claimsNoMore(Of(less, g), Of(f, g))
+	})
+}
+
+func TestOfClaimsNoMoreAfterBadNews(t *testing.T) {
+	eachCase(t, func(r *rand.Rand, f Facts, g Goal) bool {
+		worse := Facts{slices.Clone(f.Nodes), f.Basis}
+		news := []*bool{&worse.Outweighed, &worse.Outvoted, &worse.Halted, &worse.Betrayed}
+		if i := r.IntN(len(news) + 1); i < len(news) {
+			*news[i] = true
+		} else {
+			worse.Nodes = append(worse.Nodes, Node{Row: converge.Row{Name: "silent"}})
+		}
+		return claimsNoMore(Of(worse, g), Of(f, g))
+	})
+}
+
+func TestOfNeedsTheSameEvidenceForNoAsForYes(t *testing.T) {
+	eachCase(t, func(_ *rand.Rand, f Facts, g Goal) bool {
+		g.Depth = max(g.Depth, 1)
+		yes, no := Of(f, g), Of(f.Opposite(), g)
+		stands := yes.Outcome == Confirmed || yes.Outcome == Final
+		return stands == (no.Outcome == RuledOut) && (!no.Dead || yes.Risk != nil)
+	})
+}
+
+func TestOfGivesRiskOrDoubt(t *testing.T) {
+	eachCase(t, func(_ *rand.Rand, f Facts, g Goal) bool {
+		v := Of(f, g)
+		if !f.own().Reaches(1) {
+			return v.Risk == nil && v.Doubt == "" && v.Outcome != Confirmed && v.Outcome != Final
+		}
+		everywhere := converge.Agreed(f.rows(false), 1, converge.All).Yes && f.Basis == Basis{}
+		return (v.Risk != nil) == (v.Doubt == "") && (v.Risk != nil) == (everywhere || f.Final && !f.Void())
+	})
+}
