@@ -409,7 +409,7 @@ func (c controlBackend) Warnings() (list []string) {
 	if c.d.off.Load() {
 		list = append(list, "the network is switched off: `cairn peers on` (setnetworkactive true) switches it on")
 	}
-	return slices.Concat(list, c.d.treason(), c.d.uselessPeers())
+	return slices.Concat(list, c.d.treason(), c.d.uselessPeers(), c.d.gossipWarnings())
 }
 
 // uselessPeers returns a warning for each persistent peer that answers, but cannot be used, for example because it
