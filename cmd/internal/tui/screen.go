@@ -360,7 +360,7 @@ func (s *screen) columns() int {
 
 // View implements tea.Model. It draws the screen.
 func (s *screen) View() tea.View {
-	v := tea.NewView(s.draw())
+	v := tea.NewView(cmdutil.ScreenForLocale(s.draw()))
 	v.AltScreen = true
 	v.WindowTitle = "cairn " + s.title
 	return v

@@ -140,7 +140,8 @@ func (o *requestOptions) run(env *cmdutil.Env, args []string) (err error) {
 		URI string `json:"uri"`
 		invoice
 	}{v.uri(), v}
-	return env.ShowDone(result, func(out io.Writer) { v.say(out, o.qr || cmdutil.IsTerminal(env.Out)) })
+	qr := o.qr || cmdutil.IsTerminal(env.Out) && !cmdutil.LegacyLocale() // the code is drawn in UTF-8
+	return env.ShowDone(result, func(out io.Writer) { v.say(out, qr) })
 }
 
 // ParseAmount parses an amount, and returns an error if it is 0.
