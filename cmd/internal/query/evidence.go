@@ -45,7 +45,11 @@ func verifyEvidence(env *cmdutil.Env, args []string) error {
 	}
 	var e finality.Evidence
 	var v evidenceVerdict
-	if err = json.Unmarshal([]byte(text), &e); err == nil {
+	err = json.Unmarshal([]byte(text), &e) // sets Format even if another field has an unknown type
+	if isNewerEvidence(e.Format) {
+		return cmdutil.Unknown(fmt.Errorf("%s has the format %q, which this version cannot check: use a newer version", args[0], e.Format))
+	}
+	if err == nil {
 		v.Findings, err = e.Verify()
 	}
 	if err != nil {
@@ -58,6 +62,13 @@ func verifyEvidence(env *cmdutil.Env, args []string) error {
 		}
 	}
 	return env.Show(v, v.say)
+}
+
+// isNewerEvidence reports whether a format is a later version of the one that package finality reads.
+func isNewerEvidence(format string) bool {
+	var version int
+	_, err := fmt.Sscanf(format, "cairn-evidence/%d", &version)
+	return err == nil && version > 1
 }
 
 // networkOf returns the name of the network that the user has selected, or an error if the evidence is about another.
