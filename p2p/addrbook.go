@@ -314,14 +314,24 @@ func (m *addrBook) noteDial(addr string, worked bool) {
 	}
 }
 
+// yieldFailures is the number of failures at which the addresses of a peer start when its connection is lost. The
+// resulting delay lets a node that has named the other dial first. Otherwise, the two would open two connections.
+const yieldFailures = 2
+
+// connectionLost schedules the next dial of a peer's addresses.
+func (m *addrBook) connectionLost(id peer.ID) { m.delay(id, yieldFailures) }
+
 // postpone delays the next dial of a peer's addresses as long as possible, because the peer belongs to another
 // network.
-func (m *addrBook) postpone(id peer.ID) {
+func (m *addrBook) postpone(id peer.ID) { m.delay(id, steadyRedials+1) }
+
+// delay treats the addresses of a peer as if at least the given number of dials had failed, the last one just now.
+func (m *addrBook) delay(id peer.ID, failures int) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	for _, p := range m.entries {
 		if p.id == id {
-			p.Tried, p.Fails = time.Now(), max(p.Fails, steadyRedials+1)
+			p.Tried, p.Fails = time.Now(), max(p.Fails, failures)
 		}
 	}
 }

@@ -363,6 +363,7 @@ func (n *Network) closed(_ network.Network, c network.Conn) {
 	}
 	if last {
 		n.addrBook.touch(outboundAddr(c))
+		n.addrBook.connectionLost(p)
 		n.dialer.connectionLost(p, settled)
 	}
 }

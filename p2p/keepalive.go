@@ -28,7 +28,7 @@ import (
 // Reasons to replace the connections to a peer.
 var (
 	errSilent      = errors.New("nothing arrives from it")
-	errSuperseded  = errors.New("it has opened a new connection, and the old one is dead")
+	errSuperseded  = errors.New("one of its connections is dead, although another works")
 	errGossipStuck = errors.New("gossipsub no longer sends to it")
 )
 
@@ -71,12 +71,16 @@ func (h *health) pinged(c network.Conn, took time.Duration) {
 // whether gossipsub sends to the peer.
 func (h *health) check(received time.Time, gossips bool) error {
 	limit := duration(timeouts.Silence(h.timeoutBase()))
-	silence, local := age(received), false
+	shortest, longest, local := age(h.newest), time.Duration(0), false
 	for c, answered := range h.answered {
 		if answered.Before(h.newest) && age(answered) > limit {
 			return errSuperseded
 		}
-		silence, local = min(silence, age(answered)), manet.IsIPLoopback(c.RemoteMultiaddr())
+		shortest, longest = min(shortest, age(answered)), max(longest, age(answered))
+		local = manet.IsIPLoopback(c.RemoteMultiaddr())
+	}
+	if longest-shortest > limit {
+		return errSuperseded
 	}
 	if local {
 		limit = duration(timeouts.LocalSilence())
@@ -86,7 +90,7 @@ func (h *health) check(received time.Time, gossips bool) error {
 		h.gossipMisses = 0
 	}
 	switch {
-	case silence > limit:
+	case min(shortest, age(received)) > limit:
 		return errSilent
 	case h.gossipMisses > maxGossipMisses:
 		return errGossipStuck

@@ -35,6 +35,7 @@ func TestHealthCheckFindsDeadConnections(t *testing.T) {
 		"cut in a lab":                {answers{local: ago(25)}, ago(99), ago(25), fast, nil},
 		"long cut in a lab":           {answers{local: ago(40)}, ago(99), ago(40), fast, errSilent},
 		"both dialled":                {answers{far: ago(20), second: ago(20)}, ago(99), ago(1), fast, nil},
+		"one of two is forgotten":     {answers{far: ago(16), second: ago(1)}, ago(99), ago(1), fast, errSuperseded},
 		"returned from a new address": {answers{far: ago(12), second: ago(1)}, ago(6), ago(1), fast, errSuperseded},
 	} {
 		h := health{answered: c.answered, newest: c.opened, roundTrips: [2]time.Duration{c.roundTrip, c.roundTrip}}
