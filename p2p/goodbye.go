@@ -2,7 +2,7 @@ package p2p
 
 import (
 	"context"
-	"io"
+	"slices"
 	"sync"
 	"time"
 
@@ -24,7 +24,8 @@ type VanishWatcher interface {
 	Vanished(p node.Peer)
 }
 
-// goodbye is the only byte of a goodbye message.
+// goodbye is the first byte of a goodbye message. After shuttingDown, the sender's last tip claim may follow, which the
+// receiver publishes for the nodes that are not connected to the sender.
 type goodbye byte
 
 const (
@@ -39,16 +40,20 @@ func goodbyeProtocol(genesis chain.Hash) protocol.ID { return protocol.ID(topic(
 
 // sayGoodbyeToAll tells all peers that we are shutting down.
 func (n *Network) sayGoodbyeToAll() {
+	var signed []byte
+	if last := n.lastClaim.Load(); last != nil {
+		signed, _ = signTip(n.key, n.cfg.Genesis, last.Farewell()) // without it, distant nodes treat us as vanished
+	}
 	var all sync.WaitGroup
 	for p := range n.connected.joined() {
-		all.Go(func() { n.sayGoodbye(p, shuttingDown) })
+		all.Go(func() { n.sayGoodbye(p, shuttingDown, signed) })
 	}
 	all.Wait()
 }
 
 // sayGoodbye sends a goodbye, and waits until the peer closes the connection in reply. If we closed it first, the
 // system could discard the message. A peer that misses the goodbye treats us as vanished, which is safe.
-func (n *Network) sayGoodbye(p peer.ID, why goodbye) {
+func (n *Network) sayGoodbye(p peer.ID, why goodbye, lastClaim []byte) {
 	id := goodbyeProtocol(n.cfg.Genesis)
 	if !n.supports(p, id) {
 		return
@@ -61,7 +66,7 @@ func (n *Network) sayGoodbye(p peer.ID, why goodbye) {
 	}
 	defer s.Reset()
 	defer context.AfterFunc(ctx, func() { _ = s.Reset() })()
-	if _, err := s.Write([]byte{byte(why)}); err == nil {
+	if n.wire(s).send(slices.Concat(newFrame(), []byte{byte(why)}, lastClaim)) == nil {
 		_, _ = s.Read(make([]byte, 1)) // fails once the peer has closed the connection
 	}
 }
@@ -69,19 +74,20 @@ func (n *Network) sayGoodbye(p peer.ID, why goodbye) {
 // receiveGoodbye reads a goodbye, and closes the connections to its sender.
 func (n *Network) receiveGoodbye(s network.Stream) {
 	defer s.Reset()
-	var why [1]byte
-	if s.SetReadDeadline(n.wire(s).allow(1)) != nil {
-		return
-	}
-	if _, err := io.ReadFull(s, why[:]); err != nil {
+	message, err := n.wire(s).receive(maxHello, nil)
+	if err != nil || len(message) == 0 {
 		return
 	}
 	p := s.Conn().RemotePeer()
-	if goodbye(why[0]) == shuttingDown {
+	if goodbye(message[0]) == shuttingDown {
 		n.connected.dismiss(p)
 	}
 	n.addrBook.setInbound(p, nil)
 	n.closePeer(p)
+	claim, err := verifyTip(n.cfg.Genesis, message[1:])
+	if err == nil && claim.Peer == node.Peer(p) && claim.IsFarewell() {
+		_ = n.publish(n.gossip.tip, message[1:]) // fails only while the network is closing
+	}
 }
 
 // dismiss records that p has not vanished when its connections end: it is shutting down, or we do not want it.

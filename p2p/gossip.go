@@ -205,6 +205,7 @@ func (n *Network) PublishBlock(b *chain.CompactBlock) error {
 // never blocks. Other nodes accept one claim per Pace.Claim, with a burst of two.
 func (n *Network) PublishTip(t node.TipClaim) error {
 	t.Peer = n.ID()
+	n.lastClaim.Store(&t)
 	data, err := signTip(n.key, n.cfg.Genesis, t)
 	if err != nil {
 		return err

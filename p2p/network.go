@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	dht "github.com/libp2p/go-libp2p-kad-dht"
@@ -40,6 +41,7 @@ type Network struct {
 	gossip       gossip
 	losses       losses
 	tipClaims    *tipClaimLimits
+	lastClaim    atomic.Pointer[node.TipClaim] // our latest published claim
 	misbehaviour *misbehaviourScores
 	limits       *rateLimits
 
@@ -314,7 +316,7 @@ func (n *Network) Disconnect(idOrAddr string) error {
 		n.gater.setNamed(p, false)
 		n.addrBook.forget("/p2p/" + p.String())
 		n.connected.dismiss(p)
-		n.sayGoodbye(p, dropping)
+		n.sayGoodbye(p, dropping, nil)
 		n.closePeer(p)
 	}
 	if !found {
