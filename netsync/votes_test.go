@@ -27,6 +27,7 @@ type observer struct {
 	signers  []*finality.Signer
 	budget   sharedBudget
 	verified int
+	full     error // the reason why the disk is full
 }
 
 func newObserver(t *testing.T) *observer {
@@ -52,6 +53,7 @@ func newObserver(t *testing.T) *observer {
 	o.signers = []*finality.Signer{gadgets[1].Signer(), gadgets[2].Signer()}
 	o.harness = newHarness(t, func(cfg *netsync.Config) {
 		cfg.Finality, cfg.Budget = gadgets[0], &o.budget
+		cfg.Full = func() error { return o.full }
 		cfg.Verify = func(all []schnorr.Signed) int {
 			o.verified += len(all)
 			return schnorr.FirstFalse(all)
@@ -141,5 +143,20 @@ func TestMachineRequestsMissedVotes(t *testing.T) {
 	o.answer(requests()[0], node.Answer{Votes: []byte{1}}, nil)
 	if got := take[netsync.Penalise](o.harness); len(got) != 2 || !errors.Is(got[0].Why, finality.ErrSignature) {
 		t.Errorf("a forged and a malformed answer led to %v", got)
+	}
+}
+
+func TestMachineBlamesFullDiskForStall(t *testing.T) {
+	o := newObserver(t)
+	o.do(o.m.Start(o.now))
+	for _, c := range []struct {
+		full error
+		want string
+	}{{errors.New("no room"), "this node ignores votes, because its disk is full"}, {nil, "no proposal yet"}} {
+		o.full = c.full
+		o.pass(250)
+		if got := take[netsync.FinalityChanged](o.harness); len(got) == 0 || got[len(got)-1].Why != c.want {
+			t.Errorf("got %+v, want %q", got, c.want)
+		}
 	}
 }
