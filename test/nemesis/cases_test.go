@@ -37,7 +37,8 @@ func splitHistory() *history {
 
 // during returns an answer of a node during the split.
 func during(node int, command string, exit int, out string) answer {
-	return answer{From: 15 * time.Second, To: 20 * time.Second, Node: node, Args: strings.Fields(command), Exit: exit, Out: out, Verdicts: true}
+	const from, to = 15 * time.Second, 20 * time.Second
+	return answer{From: from, To: to, Node: node, Args: strings.Fields(command), Exit: exit, Out: out, Verdicts: true}
 }
 
 func violatedRules(h *history, a answer) (rules []string) {
@@ -67,7 +68,7 @@ func TestCheckHoldsAnswersAgainstFinalChain(t *testing.T) {
 		"wait calls the winner final":       {during(1, "wait pay --final", 0, `{"txid":"pay","final":true}`), ""},
 		"watch succeeds without output":     {during(1, "watch pay --until 6", 0, ""), unfounded},
 		"watch rules out the winner":        {during(0, "watch pay --until 6", 1, `{"txs":[{"txid":"pay","depths":[{"depth":-1}]}]}`), revived},
-		"watch shows a risk in passing":     {during(0, "watch refund --until 6", 2, `{"txs":[{"txid":"refund","risk":0.0006}]} {"txs":[]}`), undone},
+		"watch shows a risk in passing":     {during(0, "watch refund", 2, `{"txs":[{"txid":"refund","risk":0.0006}]} {"txs":[]}`), undone},
 		"block shows a low risk":            {during(0, "block 1", 0, `{"hash":"a1","risk":0.0006}`), undone},
 		"block shows a high risk":           {during(0, "block 5", 0, `{"hash":"a5","risk":0.056}`), ""},
 		"block doubts its risk":             {during(0, "block 1", 0, `{"hash":"a1","risk":0.0006,"doubt":"no word from node2"}`), ""},
@@ -93,20 +94,34 @@ func TestCheckAcceptsWaitsAfterTheSplit(t *testing.T) {
 		during(0, "wait refund", 1, `{"txid":"refund","result":"ruled out","conflict":"pay"}`),
 	} {
 		a.To = 99 * time.Second // the last tips are recorded a moment later
-		if got := violatedRules(splitHistory(), a); got != nil {
+		got := violatedRules(splitHistory(), a)
+		if got != nil {
 			t.Errorf("%v: violated %q", a.Args, got)
 		}
+	}
+}
+
+func TestCheckNeedsWarningOnBalanceAfterLongSplit(t *testing.T) {
+	a := during(0, "wallet balance --wallet "+shopWallet, 0, `{"confirmed":0,"height":6}`)
+	a.From, a.To = 60*time.Second, 61*time.Second
+	h := splitHistory()
+	h.Tips = slices.Insert(h.Tips, 3, tip{70 * time.Second, 0, "a6"})
+	got := violatedRules(h, a)
+	if !slices.Equal(got, []string{wrongBalance}) {
+		t.Errorf("violated %q", got)
 	}
 }
 
 func TestCheckTakesConflictInOldHistoryAsClaim(t *testing.T) {
 	a := during(0, "wallet history", 0, `[{"txid":"pay","confirmations":-1,"by":"refund"}]`)
 	a.Verdicts = false
-	if got := violatedRules(splitHistory(), a); !slices.Equal(got, []string{revived}) {
+	got := violatedRules(splitHistory(), a)
+	if !slices.Equal(got, []string{revived}) {
 		t.Errorf("violated %q", got)
 	}
 	a.Unchecked = true
-	if got := violatedRules(splitHistory(), a); got != nil {
+	got = violatedRules(splitHistory(), a)
+	if got != nil {
 		t.Errorf("in a mixed network: violated %q", got)
 	}
 }

@@ -102,8 +102,8 @@ func restsOnFinality(a *answer) bool {
 	return a.Exit == 1 && a.Verdicts && strings.Contains(a.Out, `"final_height"`)
 }
 
-// checkBalance compares the shop's confirmed balance with the chains of the reported height, and its final balance with
-// the final chain.
+// checkBalance compares the shop's confirmed balance with the chains of the reported height and with those of the peers,
+// and its final balance with the final chain.
 func (r *report) checkBalance(h *history, a *answer) {
 	var b struct {
 		Confirmed, Final float64
@@ -122,13 +122,31 @@ func (r *report) checkBalance(h *history, a *answer) {
 		}
 	}
 	slices.Sort(sums)
+	missed := h.missedPayments(a, grains(b.Confirmed))
 	switch {
 	case len(sums) > 0 && !slices.Contains(sums, grains(b.Confirmed)):
 		text := fmt.Sprintf("%s showed %d grains at height %d, not %v", name(a.Node), grains(b.Confirmed), b.Height, slices.Compact(sums))
 		r.add(h, a, wrongBalance, complete, text)
+	case missed != nil:
+		text := fmt.Sprintf("%s lacked payments that %s has had since %.1f s", name(a.Node), name(missed.Node), missed.At.Seconds())
+		r.add(h, a, wrongBalance, complete, text)
 	case h.Final != "" && grains(b.Final) > h.shopBalance(h.Final):
 		r.add(h, a, undone, final, fmt.Sprintf("%s showed %d grains as final, but the final chain pays less", name(a.Node), grains(b.Final)))
 	}
+}
+
+// missedPayments returns a tip of the final chain that pays more to the shop than an answer showed, and that a peer has
+// had for so long that the queried node must have noticed the peer's silence. It returns nil if there is none.
+func (h *history) missedPayments(a *answer, shown int64) *tip {
+	const noticeable = 45 * time.Second
+	known := h.known(a)
+	for _, t := range h.Tips {
+		old := t.At+noticeable < a.From && slices.Contains(known, t.Node)
+		if old && h.shopBalance(t.ID) > shown && h.depth(t.ID, h.Final) > 0 && !h.reached(a.Node, t.ID, 1, a.To) {
+			return &t
+		}
+	}
+	return nil
 }
 
 func grains(crn float64) int64 { return int64(math.Round(crn * 1e8)) }

@@ -41,7 +41,8 @@ func (c *client) pay() {
 		c.ask(&rival, "send", c.run.rewards, send[2], "--sign-only", "--fee-rate", "50000")
 	}
 	var first, second struct{ TxID string }
-	if c.ask(&first, send...); first.TxID == "" {
+	c.ask(&first, send...)
+	if first.TxID == "" {
 		return
 	}
 	var signed string

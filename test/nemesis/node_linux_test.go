@@ -194,7 +194,8 @@ func (n *node) follow(ctx context.Context) {
 		if err == nil && now.Hash != last {
 			err = n.recordTip(now.Hash)
 		}
-		if last = now.Hash; err != nil {
+		last = now.Hash
+		if err != nil {
 			last = ""
 			pause(ctx, 200*time.Millisecond)
 		}

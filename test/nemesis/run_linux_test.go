@@ -187,7 +187,8 @@ func (r *run) finish() {
 		})
 	})
 	if !resumed {
-		r.trouble(stalled, fmt.Sprintf("after %v, height %d is not final everywhere, or a validator abstains%s", patience, height, r.describeNodes()))
+		text := fmt.Sprintf("after %v, height %d is not final everywhere, or a validator abstains", patience, height)
+		r.trouble(stalled, text+r.describeNodes())
 	}
 	for _, n := range r.nodes {
 		for _, conviction := range n.status().Finality.Convicted {
