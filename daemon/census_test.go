@@ -18,18 +18,22 @@ type classroom struct {
 	*virtual
 	teacher, student *testNode
 	teacherConfig    daemon.Config
+	studentConfig    daemon.Config
 	first            chain.Hash
 }
 
 func inClassroom(t *testing.T, test func(*classroom)) {
 	inBubble(t, func(t *testing.T) {
 		c := &classroom{virtual: newVirtual(t, chain.Regtest())}
-		c.teacher = c.join(func(cfg daemon.Config) daemon.Config {
-			cfg.Network.AddrBook = p2p.FileStorage(filepath.Join(t.TempDir(), "peers.json"))
-			c.teacherConfig = cfg
-			return cfg
-		})
-		c.student = c.join(nil)
+		keep := func(kept *daemon.Config) func(daemon.Config) daemon.Config {
+			return func(cfg daemon.Config) daemon.Config {
+				cfg.Network.AddrBook = p2p.FileStorage(filepath.Join(t.TempDir(), "peers.json"))
+				*kept = cfg
+				return cfg
+			}
+		}
+		c.teacher = c.join(keep(&c.teacherConfig))
+		c.student = c.join(keep(&c.studentConfig))
 		c.first = c.teacher.generate(1)[0]
 		c.awaitAgreement(c.first)
 		test(c)

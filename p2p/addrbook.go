@@ -18,6 +18,7 @@ import (
 	"github.com/libp2p/go-libp2p/core/network"
 	"github.com/libp2p/go-libp2p/core/peer"
 	ma "github.com/multiformats/go-multiaddr"
+	manet "github.com/multiformats/go-multiaddr/net"
 
 	"cairn/atomicfile"
 )
@@ -250,6 +251,19 @@ func (m *addrBook) forget(ending string) {
 	maps.DeleteFunc(m.entries, func(a string, _ *addrEntry) bool { return strings.HasSuffix(a, ending) })
 }
 
+// lastPeerAt returns the peer that we last reached at an address, or "" if there is none.
+func (m *addrBook) lastPeerAt(addr ma.Multiaddr) (id peer.ID) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	var seen time.Time
+	for _, p := range m.entries {
+		if p.addr.Equal(addr) && p.Seen.After(seen) {
+			id, seen = p.id, p.Seen
+		}
+	}
+	return id
+}
+
 // pick returns the matching address to dial next, and marks it as being dialled. It returns nil if no address is due.
 // Addresses with the fewest failures come first, then those at which we have reached a peer. Ties are broken at
 // random, so that an attacker who fills the address book cannot predict which peers we dial.
@@ -419,17 +433,21 @@ func outboundAddr(c network.Conn) []string {
 	return []string{fullAddr(c.RemoteMultiaddr(), c.RemotePeer())}
 }
 
-// inboundAddrs returns the addresses at which we can dial back a peer that has dialled us. It accepts only those
-// listening addresses that have the IP address of the connection, so that a peer cannot make us dial other computers.
-// Loopback addresses never change, and dialling them would bypass the links of a lab.
+// inboundAddrs returns the addresses at which we can dial back a peer that has dialled us: its listening ports, at the
+// IP address of the connection. The IP addresses that the peer reports may be a minute old, or belong to other
+// computers. Loopback addresses never change, and dialling them would bypass the links of a lab.
 func inboundAddrs(c network.Conn, listens []ma.Multiaddr) (addrs []string) {
-	from, ok := ipOf(c.RemoteMultiaddr())
-	if !ok || from.IsLoopback() || c.Stat().Direction != network.DirInbound {
+	from := c.RemoteMultiaddr()
+	if _, ok := ipOf(from); !ok || manet.IsIPLoopback(from) || c.Stat().Direction != network.DirInbound {
 		return nil
 	}
 	for _, a := range listens {
-		if ip, _ := ipOf(a); ip == from && len(addrs) < maxAddrsEach {
-			addrs = append(addrs, fullAddr(a, c.RemotePeer()))
+		if len(a) < 2 || a[0].Code() != from[0].Code() || manet.IsIPLoopback(a) {
+			continue
+		}
+		addr := fullAddr(slices.Concat(from[:1], a[1:]), c.RemotePeer())
+		if len(addrs) < maxAddrsEach && !slices.Contains(addrs, addr) {
+			addrs = append(addrs, addr)
 		}
 	}
 	return addrs

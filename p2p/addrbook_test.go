@@ -3,9 +3,14 @@ package p2p
 import (
 	"encoding/json"
 	"fmt"
+	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/libp2p/go-libp2p/core/network"
+	ma "github.com/multiformats/go-multiaddr"
 )
 
 const somebody = "12D3KooWD3eckifWpRn9wQpMG9R9hX3sD158z7EqHWmweQAJU5SA"
@@ -147,5 +152,33 @@ func TestAddressIsRetriedAfterClockIsSetBack(t *testing.T) {
 	}
 	if seen := m.list()[0].Seen; seen.After(time.Now()) {
 		t.Errorf("it was seen at %v", seen)
+	}
+}
+
+func TestInboundPeerIsDialledBackOnlyAtItsOwnIPAddress(t *testing.T) {
+	var listens []ma.Multiaddr
+	for _, a := range []string{"/ip4/192.0.2.1/tcp/7", "/ip4/10.0.0.1/tcp/7", "/ip4/127.0.0.1/tcp/8", "/ip6/2001:db8::1/tcp/9"} {
+		listens = append(listens, ma.StringCast(a))
+	}
+	want := []string{fullAddr(ma.StringCast("/ip4/192.0.2.2/tcp/7"), "p")}
+	if got := inboundAddrs(&oneWay{dir: network.DirInbound, from: "192.0.2.2"}, listens); !slices.Equal(got, want) {
+		t.Errorf("got %v, want %v", got, want)
+	}
+	if got := inboundAddrs(&oneWay{dir: network.DirInbound, from: "127.0.0.1"}, listens); got != nil {
+		t.Errorf("a local peer is dialled at %v", got)
+	}
+}
+
+func TestMovedPeerIsRecognisedAfterRestart(t *testing.T) {
+	old, b := "/ip4/127.0.0.1/tcp/1", startPeer(t, dev())
+	cfg := dev()
+	cfg.Peers, cfg.AddrBook = []string{old}, FileStorage(filepath.Join(t.TempDir(), "peers.json"))
+	if err := cfg.AddrBook.Save(fmt.Appendf(nil, `[{"addr":"%s/p2p/%s","seen":"2020-01-01T00:00:00Z"}]`, old, Name(b.ID()))); err != nil {
+		t.Fatal(err)
+	}
+	a := startPeer(t, cfg)
+	link(t, b, a)
+	if named := a.PersistentPeers(); len(named) != 1 || !named[0].Connected {
+		t.Errorf("%+v", named)
 	}
 }

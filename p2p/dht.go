@@ -94,28 +94,32 @@ func usefulAddrs(addrs []ma.Multiaddr) []ma.Multiaddr {
 
 // searchDHT periodically looks up a random key, because each answer contains addresses of other peers.
 func (n *Network) searchDHT() {
-	wait := n.cfg.Pace.DHTSearch / 8 // start the first look-up sooner than the later ones
-	for {
+	for succeeded := false; ; succeeded = n.walkDHT() {
+		wait := n.cfg.Pace.DHTSearch
+		if !succeeded {
+			wait /= 8
+		}
 		select {
 		case <-n.ctx.Done():
 			return
 		case <-time.After(wait):
 		}
-		wait = n.cfg.Pace.DHTSearch
-		n.walkDHT()
 	}
 }
 
-func (n *Network) walkDHT() {
+// walkDHT looks up a random key, and reports whether a peer answered.
+func (n *Network) walkDHT() bool {
 	ctx, cancel := context.WithTimeout(n.ctx, n.cfg.Pace.Whole)
 	defer cancel()
 	ctx, told := routing.RegisterForQueryEvents(ctx)
 	if !n.tasks.run(func() { n.readDHTAnswers(told) }) {
-		return
+		return false
 	}
-	if _, err := n.dht.GetClosestPeers(ctx, rand.Text()); err != nil && n.ctx.Err() == nil {
+	closest, err := n.dht.GetClosestPeers(ctx, rand.Text())
+	if err != nil && n.ctx.Err() == nil {
 		n.log.Debug("a look-up in the distributed hash table failed", "error", err)
 	}
+	return len(closest) > 0
 }
 
 func (n *Network) closeDHT() {

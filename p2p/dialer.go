@@ -70,6 +70,7 @@ type dialer struct {
 
 // add adds the address of a persistent peer, unless it was already added.
 func (d *dialer) add(t target) {
+	t.claimedBy = d.addrBook.lastPeerAt(t.addr) // lets us recognise the peer if it connects from another address
 	d.mu.Lock()
 	if d.targets[t.key()] == nil {
 		d.targets[t.key()] = &t
@@ -224,7 +225,7 @@ func (d *dialer) chooseOutbound(free int, groups []string) (now []target) {
 	groups = append(groups, connected.netGroups...)
 	for range min(free, open) {
 		p := d.addrBook.pick(time.Now(), func(p *addrEntry) bool {
-			return d.gater.check(p.id, p.addr) == nil && !d.connected.connected(p.id) && !d.isPersistent(p.id) &&
+			return d.gater.check(p.id, p.addr) == nil && !d.connected.connected(p.id) && !d.covers(p) &&
 				d.roomInRange(p.netGroup, groups)
 		})
 		if p == nil {
@@ -255,6 +256,18 @@ func (d *dialer) roomInRange(group string, taken []string) bool {
 		}
 	}
 	return room > 0
+}
+
+// covers reports whether an entry of the address book need not be dialled, because it belongs to a persistent peer.
+// Other addresses of such a peer are dialled, because it may have moved, unless they are on the loopback interface.
+// The caller must hold mu.
+func (d *dialer) covers(p *addrEntry) bool {
+	for _, t := range d.targets {
+		if t.id == p.id && (t.addr.Equal(p.addr) || manet.IsIPLoopback(p.addr)) {
+			return true
+		}
+	}
+	return false
 }
 
 // isPersistent reports whether p is a persistent peer. The caller must hold mu.

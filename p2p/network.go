@@ -112,6 +112,7 @@ func (n *Network) start(ctx context.Context) (*Network, error) {
 }
 
 func (n *Network) prepare(ctx context.Context) error {
+	n.load(n.cfg.AddrBook, n.addrBook.load, "starting with an empty address book")
 	for _, text := range n.cfg.Peers {
 		addr, id, err := parseAddr(text)
 		if err != nil {
@@ -119,7 +120,6 @@ func (n *Network) prepare(ctx context.Context) error {
 		}
 		n.dialer.add(target{addr: addr, id: id, named: id != ""})
 	}
-	n.load(n.cfg.AddrBook, n.addrBook.load, "starting with an empty address book")
 	n.load(n.cfg.Bans, n.bans.load, "not all bans could be restored")
 	n.ctx, n.cancel = context.WithCancel(ctx)
 	err := n.openProtocols()
