@@ -3,6 +3,7 @@ package cmdtest
 import (
 	"bytes"
 	"encoding/json"
+	"io"
 	"net/http"
 	"net/http/httptest"
 	"os"
@@ -49,21 +50,40 @@ func (f *FakeNode) Run(t *testing.T, args ...string) Result {
 	return Run(t, append([]string{"--data-dir", f.Dir}, args...)...)
 }
 
-// ServeHTTP answers one JSON-RPC call.
+// ServeHTTP answers a JSON-RPC call, or a batch of calls.
 func (f *FakeNode) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	if user, password, _ := r.BasicAuth(); user != "__cookie__" || password != "secret" {
 		http.Error(w, "wrong password", http.StatusUnauthorized)
 		return
 	}
-	var call struct {
-		Method string
-		Params []json.RawMessage
-		ID     json.RawMessage
-	}
-	if err := json.NewDecoder(r.Body).Decode(&call); err != nil {
-		http.Error(w, err.Error(), http.StatusBadRequest)
+	body, _ := io.ReadAll(r.Body)
+	var one fakeCall
+	var batch []fakeCall
+	var reply any
+	switch {
+	case json.Unmarshal(body, &batch) == nil:
+		replies := make([]any, len(batch))
+		for i, call := range batch {
+			replies[i] = f.reply(call)
+		}
+		reply = replies
+	case json.Unmarshal(body, &one) == nil:
+		reply = f.reply(one)
+	default:
+		http.Error(w, "not a JSON-RPC call", http.StatusBadRequest)
 		return
 	}
+	w.Header().Set("Content-Type", "application/json")
+	_ = json.NewEncoder(w).Encode(reply)
+}
+
+type fakeCall struct {
+	Method string
+	Params []json.RawMessage
+	ID     json.RawMessage
+}
+
+func (f *FakeNode) reply(call fakeCall) map[string]any {
 	f.Calls[call.Method]++
 	reply := map[string]any{"jsonrpc": "2.0", "id": call.ID}
 	answer, known := f.Answers[call.Method]
@@ -76,8 +96,7 @@ func (f *FakeNode) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	} else {
 		reply["result"] = result
 	}
-	w.Header().Set("Content-Type", "application/json")
-	_ = json.NewEncoder(w).Encode(reply)
+	return reply
 }
 
 // HangUp closes the connection without an answer, like a node that exits during a call.

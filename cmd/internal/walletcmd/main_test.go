@@ -11,6 +11,7 @@ import (
 
 func TestMain(m *testing.M) {
 	cmdtest.Main(m, func() *cobra.Command {
-		return cmdtest.Tree(WalletCommand(), SendCommand(), BumpCommand(), CancelCommand(), query.WaitCommand(), query.TxCommand(), query.ExplainCommand())
+		return cmdtest.Tree(WalletCommand(), SendCommand(), BumpCommand(), CancelCommand(),
+			query.WaitCommand(), query.TxCommand(), query.BlockCommand(), query.ExplainCommand())
 	})
 }

@@ -322,6 +322,12 @@ func TestBalanceDiscoversUsedAddresses(t *testing.T) {
 		}
 		return []rpc.Coin{}
 	}
+	f.Answers["getaddresshistory"] = func(params []json.RawMessage) any {
+		if len(f.Answers["getaddresscoins"](params).([]rpc.Coin)) == 0 {
+			return []rpc.Account{}
+		}
+		return []rpc.Account{{Height: new(uint64(7)), Position: new(uint32(1))}}
+	}
 	s := f.Run(t, "wallet", "balance", "--json")
 	s.Expect(t, cmdutil.ExitOK)
 	if got := cmdtest.Decode[balance](t, s); got.Confirmed != rpc.Amount(3*chain.CRN) || got.Coins != 2 {

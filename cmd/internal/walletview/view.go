@@ -158,7 +158,11 @@ func (v *View) search(ctx context.Context, gap uint32, step func(int)) error {
 	})
 	for {
 		for part := range slices.Chunk(stale, rpc.MaxBatch/2) {
-			if err := v.query(ctx, part); err != nil {
+			likely, err := v.withoutSpare(ctx, part)
+			if err != nil {
+				return err
+			}
+			if err := v.query(ctx, likely); err != nil {
 				return err
 			}
 			if step != nil {
@@ -188,6 +192,31 @@ func (v *View) extend(gap uint32) (added []*address, err error) {
 		}
 	}
 	return added, nil
+}
+
+// withoutSpare returns the addresses that need a full query. Most are far beyond those that this wallet has handed out,
+// and one call for each shows that they are unused.
+func (v *View) withoutSpare(ctx context.Context, list []*address) (likely []*address, err error) {
+	var spare []*address
+	var calls []rpc.BatchCall
+	for _, a := range list {
+		if at := v.positions[a.key]; at.Index < v.Wallet.Next(at.Branch)+wallet.Gap {
+			likely = append(likely, a)
+			continue
+		}
+		spare = append(spare, a)
+		calls = append(calls, rpc.BatchCall{Method: "getaddresshistory", Params: []any{v.Params.FormatAddress(a.key), 1}, Out: new([]rpc.Account)})
+	}
+	if err := callAll(ctx, v.Node, calls); err != nil {
+		return nil, err
+	}
+	for i, a := range spare {
+		*a = address{key: a.key}
+		if len(*calls[i].Out.(*[]rpc.Account)) > 0 {
+			likely = append(likely, a)
+		}
+	}
+	return likely, nil
 }
 
 // query requests the coins and the newest transactions of addresses. It requests the transactions last, so that they
