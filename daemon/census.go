@@ -13,7 +13,7 @@ import (
 	"cairn/rpc"
 )
 
-// member is a connected peer, or a peer that counts towards agreement although it is not connected.
+// member is a connected peer, a peer that counts towards agreement although it is not connected, or a distant node.
 type member struct {
 	rpc.Opinion               // lacks the tip and the depth
 	id          node.Peer     // equal to the field Peer if the peer's id is unknown
@@ -22,7 +22,7 @@ type member struct {
 }
 
 // census returns the members, sorted by name. It is the only definition of which peers count towards agreement: those
-// in the roster, and the persistent peers. Other connected peers have never claimed a tip, and are observers.
+// in the roster that are not distant, and the persistent peers. Other connected peers have never claimed a tip.
 func (d *Daemon) census() []member {
 	now := d.now()
 	_ = d.loop.look(d.life, d.updateRoster)
@@ -30,7 +30,8 @@ func (d *Daemon) census() []member {
 	d.roster.describe(connected)
 	all := map[node.Peer]member{}
 	for id, e := range d.roster.entries() {
-		m := member{id: id, Opinion: rpc.Opinion{Peer: e.Name, Agent: e.Agent, Counted: true, Age: seconds(max(now-e.Heard, 1))}}
+		m := member{id: id, Opinion: rpc.Opinion{Peer: e.Name, Agent: e.Agent, Age: seconds(max(now-e.Heard, 1))}}
+		m.Counted, m.Distant = !e.Distant, e.Distant
 		if e.Lost != 0 {
 			m.Expires = seconds(max(vanishedLife-e.Absent, 1))
 		}
@@ -41,7 +42,7 @@ func (d *Daemon) census() []member {
 		if w.Peer == "" {
 			m = member{id: node.Peer(w.Addr), Opinion: rpc.Opinion{Peer: w.Addr}}
 		}
-		m.Counted, m.Expires, m.addrs = true, 0, append(m.addrs, w.Addr)
+		m.Counted, m.Distant, m.Expires, m.addrs = true, false, 0, append(m.addrs, w.Addr)
 		all[m.id] = m
 	}
 	for _, p := range connected {

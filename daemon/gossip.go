@@ -112,10 +112,7 @@ func (d *Daemon) Left(p node.Peer) {
 
 // Vanished is called when the connection to a peer was lost. The peer still counts towards agreement.
 func (d *Daemon) Vanished(p node.Peer) {
-	d.disconnected(p, func(now chain.Time) {
-		d.updateRoster(now)
-		d.roster.vanish(now, p)
-	})
+	d.disconnected(p, func(now chain.Time) { d.roster.vanish(now, p) })
 }
 
 // disconnected ends the session with a peer. It first calls the given function in the event loop.
@@ -123,6 +120,7 @@ func (d *Daemon) disconnected(p node.Peer, first func(now chain.Time)) {
 	d.cfg.Record.Peer(p2p.Name(p), history.Left)
 	d.contributions.left(p)
 	d.run(func(m *netsync.Machine, now chain.Time) ([]netsync.Action, error) {
+		d.updateRoster(now)
 		first(now)
 		d.timeline.disconnected(now, p)
 		return m.Left(now, p)

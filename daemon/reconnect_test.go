@@ -3,6 +3,9 @@ package daemon_test
 import (
 	"testing"
 	"time"
+
+	"cairn/chain"
+	"cairn/daemon"
 )
 
 // The times are virtual, so they do not depend on the machine.
@@ -60,4 +63,37 @@ func TestDroppedPeerDoesNotDialBack(t *testing.T) {
 		c.wantCounted(c.student, 1)
 		c.wantCounted(c.teacher, 2) // the student may be mining another branch
 	})
+}
+
+// The far node is connected only to the student, so the teacher knows it from relayed claims.
+func TestSilenceOfDistantNodeMakesRiskUnknown(t *testing.T) {
+	for name, leaves := range map[string]bool{"it shuts down": true, "it is cut off": false} {
+		t.Run(name, func(t *testing.T) {
+			inClassroom(t, func(c *classroom) {
+				far := c.join(func(cfg daemon.Config) daemon.Config {
+					cfg.Network.Peers = []string{c.student.addr()}
+					return cfg
+				})
+				riskIsKnown := func(block chain.Hash, want bool) {
+					c.Helper()
+					time.Sleep(time.Minute)
+					if a := c.agreement(c.teacher, block); a.Counted != 2 || (a.Verdict.Risk != nil) != want {
+						c.Errorf("%d nodes count, and the verdict is %+v", a.Counted, a.Verdict)
+					}
+				}
+				riskIsKnown(c.first, true)
+				if leaves {
+					far.Close()
+				} else {
+					far.online(false)
+				}
+				block := c.teacher.generate(10)[0]
+				riskIsKnown(block, leaves)
+				if dismissed := dismiss(c.teacher, ""); (len(dismissed) == 0) != leaves {
+					c.Errorf("dismissed %v", dismissed)
+				}
+				riskIsKnown(block, true)
+			})
+		})
+	}
 }

@@ -5,8 +5,10 @@ import (
 	"encoding/json"
 	"maps"
 	"sync"
+	"time"
 
 	"cairn/chain"
+	"cairn/converge"
 	"cairn/netsync"
 	"cairn/node"
 	"cairn/p2p"
@@ -26,6 +28,9 @@ const (
 // even if it falls silent, because it may be extending another branch. It is removed when it says goodbye, when the
 // user dismisses it, or when this node has run for vanishedLife without it.
 //
+// The roster also remembers distant nodes, whose claims only peers have relayed. They do not count towards agreement,
+// but no risk is known while one of them is silent.
+//
 // The roster is saved in the store. After a restart, its peers count as vanished until they return: a restart does
 // not end a partition.
 type roster struct {
@@ -42,29 +47,48 @@ type rosterEntry struct {
 	Heard chain.Time `json:"heard"` // time of the peer's latest claim
 	Lost  chain.Time `json:"lost"`  // when the peer vanished; 0 while it is connected
 
-	Absent chain.Time `json:"absent,omitempty"` // for how long this node has run since then, in milliseconds
+	Absent  chain.Time `json:"absent,omitempty"`  // for how long this node has run since then, in milliseconds
+	Distant bool       `json:"distant,omitempty"` // whether it is not a peer; it then vanishes when its claims stop
 }
 
-// update records the claims of connected peers, and removes the vanished peers whose time is over. It runs in the
-// event loop.
+// update records the latest claims, and removes the vanished peers whose time is over. It runs in the event loop.
 func (r *roster) update(now chain.Time, claims []node.Claim, m *netsync.Machine) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	for _, c := range claims {
-		e, known := r.peers[c.Peer]
-		if session, _ := m.Session(c.Peer); session != 0 {
-			r.changed = r.changed || !known || e.Lost != 0
-			if !known {
-				e.Name = p2p.Name(c.Peer)
-			}
-			e.Lost, e.Absent, known = 0, 0, true
-		}
-		if known {
-			e.Heard = c.Made
-			r.peers[c.Peer] = e
+		session, _ := m.Session(c.Peer)
+		r.record(c, session != 0)
+	}
+	for p, e := range r.peers {
+		if e.Distant && e.Lost == 0 && time.Duration(now-e.Heard)*time.Millisecond >= converge.Fresh {
+			e.Lost, r.changed = now, true
+			r.addVanished(p, e)
 		}
 	}
 	r.age(now)
+}
+
+// record updates the entry of a claim's author. The caller must hold mu.
+func (r *roster) record(c node.Claim, connected bool) {
+	e, known := r.peers[c.Peer]
+	switch {
+	case !connected && c.IsFarewell():
+		delete(r.peers, c.Peer)
+		r.changed = r.changed || known
+		return
+	case !connected && known && c.Made <= e.Heard:
+		return
+	case !connected && !known && c.Seen <= r.updated: // an old claim must not bring back a peer that was removed
+		return
+	case !known:
+		e = rosterEntry{Name: p2p.Name(c.Peer), Distant: true}
+	}
+	if connected || e.Distant {
+		r.changed = r.changed || !known || e.Lost != 0 || e.Distant == connected
+		e.Lost, e.Absent, e.Distant = 0, 0, !connected
+	}
+	e.Heard = c.Made
+	r.peers[c.Peer] = e
 }
 
 // age adds the time since the last update to the absence of the vanished peers. The caller must hold mu.
@@ -120,7 +144,7 @@ func (r *roster) addVanished(p node.Peer, e rosterEntry) {
 		}
 	}
 	if vanished >= maxVanished {
-		if others, known := r.peers[otherPeers]; known && others.Absent < e.Absent {
+		if others, known := r.peers[otherPeers]; e.Distant || known && others.Absent < e.Absent {
 			return
 		}
 		p, e.Name, e.Agent = otherPeers, string(otherPeers), ""

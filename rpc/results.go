@@ -210,14 +210,15 @@ type Opinion struct {
 	Age       Seconds     `json:"age"`   // time since the node last announced a tip, in seconds; 0 if unknown
 
 	Against int64   `json:"against,omitempty"` // if depth is −1, the depth on that node of the rival: the block that excludes the transaction or block
+	Distant bool    `json:"distant,omitempty"` // whether only peers relay its tip; it is not counted, but can make a risk unknown
 	Expires Seconds `json:"expires,omitempty"` // for a vanished peer, the time in seconds until it no longer counts; absent for peers added with --peer or addnode
 }
 
 // Recent reports whether the peer's tip is recent enough to count. Otherwise, the peer counts as not confirmed.
 func (o Opinion) Recent() bool { return o.Tip != nil && time.Duration(o.Age) < converge.Fresh }
 
-// Missing reports whether the node counts although it is not connected.
-func (o Opinion) Missing() bool { return o.Counted && !o.Connected }
+// Missing reports whether the node counts although it is not connected, or is a distant node that has fallen silent.
+func (o Opinion) Missing() bool { return !o.Connected && (o.Counted || o.Expires != 0) }
 
 // Agreement is the state of a transaction or block on all known nodes.
 type Agreement struct {

@@ -17,17 +17,20 @@ func (a *Agreement) Facts(label func(peer string) string) verdict.Facts {
 	if a.Basis != nil {
 		f.Basis = *a.Basis
 	}
-	add := func(o Opinion, fresh bool) {
+	node := func(o Opinion, fresh bool) verdict.Node {
 		n := verdict.Node{Row: converge.Row{Name: label(o.Peer), Fresh: fresh}, Against: o.Against}
 		if o.Depth != nil {
 			n.Depth = converge.Depth{N: *o.Depth, Known: true}
 		}
-		f.Nodes = append(f.Nodes, n)
+		return n
 	}
-	add(a.Self, true)
+	f.Nodes = append(f.Nodes, node(a.Self, true))
 	for _, o := range a.Peers {
-		if o.Counted {
-			add(o, o.Recent())
+		switch {
+		case o.Counted:
+			f.Nodes = append(f.Nodes, node(o, o.Recent()))
+		case o.Distant:
+			f.Distant = append(f.Distant, node(o, o.Recent()))
 		}
 	}
 	return f

@@ -2,6 +2,7 @@ package verdict
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	"cairn/converge"
@@ -33,7 +34,8 @@ func (f Facts) Doubt() string {
 // the deciding block confirms.
 func (f Facts) Blindness(subject string) string {
 	var silent, unseen, apart []string
-	for i, r := range f.rows(f.own().N == converge.Off) {
+	all := Facts{Nodes: slices.Concat(f.Nodes, f.Distant)}
+	for i, r := range all.rows(f.own().N == converge.Off) {
 		switch {
 		case i == 0:
 		case !r.Fresh:

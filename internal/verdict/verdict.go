@@ -8,7 +8,8 @@ import (
 
 // Facts contains all that a node knows about one payment or block.
 type Facts struct {
-	Nodes []Node // counted nodes, beginning with the node itself
+	Nodes   []Node // counted nodes, beginning with the node itself
+	Distant []Node // nodes whose tips only peers relay; they cannot confirm anything, but can raise a doubt
 	Basis
 }
 
@@ -152,13 +153,16 @@ func risk(depth int64) float64 {
 // Opposite returns the facts about a payment whose rival is described by f. The
 // payment's depth on a node that has not confirmed the rival is taken to be 0.
 func (f Facts) Opposite() Facts {
-	other := Facts{Basis: f.Basis}
-	for _, n := range f.Nodes {
+	return Facts{opposite(f.Nodes), opposite(f.Distant), f.Basis}
+}
+
+func opposite(nodes []Node) (others []Node) {
+	for _, n := range nodes {
 		n.Against, n.Depth.N = max(n.Depth.N, 0), 0
 		if n.Against > 0 {
 			n.Depth.N = converge.Off
 		}
-		other.Nodes = append(other.Nodes, n)
+		others = append(others, n)
 	}
-	return other
+	return others
 }

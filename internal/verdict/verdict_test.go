@@ -131,7 +131,7 @@ func claimsNoMore(a, b Verdict) bool {
 
 func TestOfClaimsNoMoreWithLessKnowledge(t *testing.T) {
 	eachCase(t, func(r *rand.Rand, f Facts, g Goal) bool {
-		less := Facts{slices.Clone(f.Nodes), f.Basis}
+		less := Facts{Nodes: slices.Clone(f.Nodes), Basis: f.Basis}
 		switch n := &less.Nodes[r.IntN(len(f.Nodes))]; r.IntN(4) {
 		case 0:
 			n.Fresh = false
@@ -148,7 +148,7 @@ func TestOfClaimsNoMoreWithLessKnowledge(t *testing.T) {
 
 func TestOfClaimsNoMoreAfterBadNews(t *testing.T) {
 	eachCase(t, func(r *rand.Rand, f Facts, g Goal) bool {
-		worse := Facts{slices.Clone(f.Nodes), f.Basis}
+		worse := Facts{Nodes: slices.Clone(f.Nodes), Basis: f.Basis}
 		news := []*bool{&worse.Outweighed, &worse.Outvoted, &worse.Halted, &worse.Betrayed}
 		if i := r.IntN(len(news) + 1); i < len(news) {
 			*news[i] = true
