@@ -19,7 +19,8 @@ type guide struct{ long, example string }
 var guides = map[string]guide{
 	"cairn": {example: "  cairn lab up\n  cairn node --mine\n  cairn watch"},
 	"cairn block": {
-		"Shows a block by its id or its height on the best chain: its header, its confirmations,\nthe risk that it is undone, and its transactions with their memos.",
+		"Shows a block by its id or its height on the best chain: its header, its confirmations,\n" +
+			"the risk that it is undone, and its transactions with their memos.",
 		"  cairn block 0\n  cairn block 120 --json",
 	},
 	"cairn config":      {example: "  cairn config init"},
@@ -30,7 +31,8 @@ var guides = map[string]guide{
 	"cairn lab list":    {example: "  cairn lab list"},
 	"cairn lab status":  {example: "  cairn lab status\n  cairn lab status --json"},
 	"cairn mempool": {
-		"Lists the unconfirmed transactions by fee rate, highest first, with the fee, the fee rate\nin grains per 1000 bytes, and the time in the pool.",
+		"Lists the unconfirmed transactions by fee rate, highest first, with the fee, the fee rate\n" +
+			"in grains per 1000 bytes, and the time in the pool.",
 		"  cairn mempool\n  cairn mempool --json",
 	},
 	"cairn mine":          {example: "  cairn mine start --threads 2\n  cairn mine status\n  cairn mine bench"},
@@ -39,18 +41,21 @@ var guides = map[string]guide{
 	"cairn mine status":   {example: "  cairn mine status"},
 	"cairn mine stop":     {example: "  cairn mine stop"},
 	"cairn peers": {
-		"Lists the peers that the node is connected to, the tip that each one reported, and the\ntime since then. Its subcommands add and drop peers, and disconnect the node.",
+		"Lists the peers that the node is connected to, the tip that each one reported, and the\n" +
+			"time since then. Its subcommands add and drop peers, and disconnect the node.",
 		"  cairn peers\n  cairn peers add /ip4/192.0.2.1/tcp/29421\n  cairn peers off",
 	},
 	"cairn peers add": {
-		"Connects to a peer, and reconnects whenever the connection is lost, until the node stops.\nTo connect at every start, set `cairn node --peer`, or peer in cairn.toml.",
+		"Connects to a peer, and reconnects whenever the connection is lost, until the node stops.\n" +
+			"To connect at every start, set `cairn node --peer`, or peer in cairn.toml.",
 		"  cairn peers add /ip4/192.0.2.1/tcp/29421\n  cairn peers add /ip4/192.0.2.1/udp/29421/quic-v1/p2p/12D3KooW…",
 	},
 	"cairn peers banned": {example: "  cairn peers banned"},
 	"cairn peers drop":   {example: "  cairn peers drop 12D3KooW…"},
 	"cairn peers forget": {example: "  cairn peers forget /ip4/192.0.2.1/tcp/29421"},
 	"cairn peers off": {
-		"Closes all connections and opens no new ones until `cairn peers on`. The node continues\nto mine and to accept payments, like a node that a network partition has isolated.",
+		"Closes all connections and opens no new ones until `cairn peers on`. The node continues\n" +
+			"to mine and to accept payments, like a node that a network partition has isolated.",
 		"  cairn peers off && sleep 60 && cairn peers on",
 	},
 	"cairn peers on":    {example: "  cairn peers on"},
@@ -61,18 +66,28 @@ var guides = map[string]guide{
 	},
 	"cairn sim": {example: "  cairn sim run partition"},
 	"cairn tips": {
-		"Lists the tip of every branch: the best chain (active), other valid branches (valid-fork,\nvalid-headers), branches without block bodies (headers-only), and branches that break a\nrule (invalid). BRANCH is the number of blocks that are not on the best chain.",
+		"Lists the tip of every branch: the best chain (active), other valid branches (valid-fork,\n" +
+			"valid-headers), branches without block bodies (headers-only), and branches that break a\n" +
+			"rule (invalid). BRANCH is the number of blocks that are not on the best chain.",
 		"  cairn tips",
 	},
 	"cairn tx": {
-		"Shows a transaction and its confirmations on each known node, computed from the tips that\nthe nodes report: ? is unknown, 0 is unconfirmed, and -1 means that a conflicting\ntransaction is confirmed there. RISK is the probability that an attacker ever undoes the\ntransaction, if he starts when it is made; `cairn risk` covers every attack. It is unknown\nunless more than half of the nodes confirm the transaction, and final once the network's\nvalidators have voted for its block.",
+		"Shows a transaction and its confirmations on each known node, computed from the tips that\n" +
+			"the nodes report: ? is unknown, 0 is unconfirmed, and -1 means that a conflicting\n" +
+			"transaction is confirmed there. RISK is the probability that an attacker ever undoes the\n" +
+			"transaction, if he starts when it is made; `cairn risk` covers every attack. It is unknown\n" +
+			"unless all these nodes have recently confirmed the transaction, and final once the network's\n" +
+			"validators have voted for its block.",
 		"  cairn tx TXID\n  cairn tx TXID --json",
 	},
 	"cairn version":        {example: "  cairn version --json\n  cairn version --licences"},
 	"cairn wallet":         {example: "  cairn wallet create\n  cairn wallet balance\n  cairn wallet request 12.5 --label Rosa"},
 	"cairn wallet address": {example: "  cairn wallet address\n  cairn wallet address --new"},
 	"cairn wallet balance": {
-		"Asks a node for the coins of every address of the wallet. Confirmed coins can be spent\nnow. Immature coins were mined, and can be spent after some more blocks. Unconfirmed\ncoins are not in a block yet; `cairn send` spends those that are your own change if the\nconfirmed coins do not suffice.",
+		"Asks a node for the coins of every address of the wallet. Confirmed coins can be spent\n" +
+			"now. Immature coins were mined, and can be spent after some more blocks. Unconfirmed\n" +
+			"coins are not in a block yet; `cairn send` spends those that are your own change if the\n" +
+			"confirmed coins do not suffice.",
 		"  cairn wallet balance\n  cairn wallet balance --wallet savings.json --json",
 	},
 	"cairn wallet create":  {example: "  cairn wallet create\n  cairn wallet create --network regtest --wallet play.json --no-passphrase"},
