@@ -113,7 +113,9 @@ func addMoves(t *rpc.Timeline, moves []moveRecord, tips []int64) {
 func (r nodeBackend) nodes() []rpc.TimelineNode {
 	list := []rpc.TimelineNode{{ID: p2p.Name(r.d.net.ID()), Agent: r.d.cfg.Network.Agent, Connected: true, Counted: true}}
 	for _, m := range r.d.census() {
-		list = append(list, rpc.TimelineNode{ID: m.Peer, Agent: m.Agent, Connected: m.Connected, Counted: m.Counted, Ping: rpc.Seconds(m.ping)})
+		list = append(list, rpc.TimelineNode{
+			ID: m.Peer, Agent: m.Agent, Connected: m.Connected, Counted: m.Counted, Ping: rpc.Seconds(m.ping), Distant: m.Distant,
+		})
 	}
 	return list
 }

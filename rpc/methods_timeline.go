@@ -43,6 +43,8 @@ type TimelineNode struct {
 	Connected bool    `json:"connected"`
 	Counted   bool    `json:"counted"` // whether this is one of the nodes that getconvergence counts
 	Ping      Seconds `json:"ping"`
+
+	Distant bool `json:"distant,omitempty"` // as in getconvergence
 }
 
 // TimelineBlock is a block on any branch.

@@ -150,8 +150,8 @@ func risk(depth int64) float64 {
 	return p
 }
 
-// Opposite returns the facts about a payment whose rival is described by f. The
-// payment's depth on a node that has not confirmed the rival is taken to be 0.
+// Opposite returns the facts about a payment whose rival is described by f. The payment's depth on a node that has not
+// confirmed the rival is taken to be 0.
 func (f Facts) Opposite() Facts {
 	return Facts{opposite(f.Nodes), opposite(f.Distant), f.Basis}
 }

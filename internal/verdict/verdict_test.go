@@ -74,7 +74,7 @@ func TestOfJudgesKnownSituations(t *testing.T) {
 
 func TestOfMatchesTheCasesSharedWithThePage(t *testing.T) {
 	var cases []struct {
-		Depths                       []json.RawMessage
+		Depths, Distant              []json.RawMessage
 		Final, Losing, Void, HasRisk bool
 		Outcome                      string
 	}
@@ -88,7 +88,9 @@ func TestOfMatchesTheCasesSharedWithThePage(t *testing.T) {
 	for _, c := range cases {
 		depths := strings.Trim(fmt.Sprintf("%s", c.Depths), "[]")
 		for _, b := range []Basis{{Final: c.Final, Outweighed: c.Losing, Halted: c.Void}, {Final: c.Final, Outvoted: c.Losing, Betrayed: c.Void}} {
-			if v := Of(parse(depths, b), Usual); v.Outcome != c.Outcome || (v.Risk != nil) != c.HasRisk {
+			f := parse(depths, b)
+			f.Distant = parse(strings.Trim(fmt.Sprintf("%s", c.Distant), "[]"), b).Nodes
+			if v := Of(f, Usual); v.Outcome != c.Outcome || (v.Risk != nil) != c.HasRisk {
 				t.Errorf("depths %s, %+v: %+v", depths, b, v)
 			}
 		}

@@ -2,8 +2,9 @@
 import { useStore } from '../hooks/common'
 import { faceOf, type Beliefs } from '../model/beliefs'
 import type { Store } from '../model/store'
-import { agreedDepths, finalDepth, type Payment, type Peer } from '../model/timeline'
+import { agreedDepths, type Depth, type Payment, type Peer } from '../model/timeline'
 import { transferOf } from '../model/transaction'
+import { paymentVerdict } from '../model/verdict'
 import type { RiskCurve } from '../sources/rpcTypes'
 import {
   describeDepth,
@@ -77,7 +78,7 @@ export function DepthMatrix({ payments, peers, beliefs, width, risk }: Props) {
           <th
             scope="col"
             class="sum risk"
-            title="How likely an attacker with a tenth of all work ever undoes it, if he starts when the payment is made"
+            title="How likely an attacker with a tenth of all work ever undoes it, if he starts when the payment is made. Unknown unless all nodes confirm it"
           >
             risk
           </th>
@@ -102,7 +103,7 @@ export const gridAttributes = (nodes: number) => ({
 function Scale({ final }: { final: boolean }) {
   return (
     <span class="scale" aria-hidden="true">
-      <i class="doff">−1</i> ruled out
+      <i class="doff">−1</i> excluded
       <i class="d0">0</i> not yet
       {[1, 2, 3, 4, 5, 6].map((d) => (
         <i key={d} class={'d' + d}>
@@ -170,13 +171,20 @@ interface RowProps {
   risk?: RiskCurve[]
 }
 
+/** Returns the verdict on a payment for the column "risk". A figure is that at the lowest depth on any node. */
+function riskText(store: Store, id: string, depths: Depth[], odds?: number[]): string {
+  const { outcome, hasRisk } = paymentVerdict(store, id)
+  if (outcome === 'final' || outcome === 'ruled out') return outcome
+  if (!odds || !depths.some((d) => (d ?? 0) > 0)) return ''
+  return hasRisk ? formatRisk(odds[Math.min(agreedDepths(depths).all ?? 0, odds.length - 1)]) : 'unknown'
+}
+
 function Row({ store, payment, peers, width, risk }: RowProps) {
   const { timeline } = store
   const at = store.time()
   const states = peers.map((n) => timeline.stateAt(n, at))
   const depths = peers.map((p) => timeline.depthOn(payment.id, p, at))
   const { all } = agreedDepths(depths)
-  const odds = all != null && all > 0 ? risk?.[0]?.odds[Math.min(all, 60)] : undefined
   const picked = store.picked === payment.id
   return (
     <tr class={picked ? 'picked' : ''}>
@@ -198,7 +206,7 @@ function Row({ store, payment, peers, width, risk }: RowProps) {
         )
       })}
       <td class="sum">{formatDepth(all)}</td>
-      <td class="sum risk">{all === finalDepth ? 'final' : odds === undefined ? '' : formatRisk(odds)}</td>
+      <td class="sum risk">{riskText(store, payment.id, depths, risk?.[0]?.odds)}</td>
     </tr>
   )
 }

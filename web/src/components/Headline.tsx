@@ -5,6 +5,7 @@ import type { Beliefs } from '../model/beliefs'
 import { conflictedBy, findReorgs, wonByVote, type Reorg } from '../model/reorg'
 import type { Store } from '../model/store'
 import { transferOf } from '../model/transaction'
+import { paymentVerdict } from '../model/verdict'
 import { formatAmount, formatDuration, formatHashRate, formatList, formatTime, plural, shortId } from '../text/format'
 import { chainStatus } from '../text/status'
 import { Votes } from './Votes'
@@ -96,7 +97,7 @@ function ReorgNotice({ store, reorg }: { store: Store; reorg: Reorg }) {
             <a class="id" href={'#/payment/' + id}>
               {shortId(id)}
             </a>
-            ) is ruled out.{' '}
+            ) is {paymentVerdict(store, id).outcome === 'ruled out' ? 'ruled out' : 'excluded for now'}.{' '}
           </span>
         )
       })}

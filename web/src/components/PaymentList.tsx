@@ -7,6 +7,7 @@ import { contains } from '../model/moment'
 import { latestDoubleSpend, paymentName, paymentText, userPayments } from '../model/payments'
 import type { Store } from '../model/store'
 import { finalDepth, type Depth, type Payment, type Peer } from '../model/timeline'
+import { paymentVerdict } from '../model/verdict'
 import { describeDepth, formatDepth, formatList } from '../text/format'
 import { depthClass } from './colour'
 import { NodeName } from './Face'
@@ -157,14 +158,16 @@ function PaymentStatus({ id, depths }: { id: string; depths: Depth[] }) {
   const { timeline } = store
   const tips = timeline.nodes().map((p) => timeline.tip(p, store.time()))
   const blocks = timeline.placement(id).blocks.flatMap((b) => timeline.byID.get(b) ?? [])
+  const { outcome } = paymentVerdict(store, id)
+  if (outcome === 'ruled out') return <>{outcome}</>
   if (depths.length > 0 && depths.every((d) => (d ?? -1) < 0))
-    return <>{depths.every((d) => d != null) ? 'ruled out' : 'on its way'}</>
+    return <>{depths.includes(-1) ? 'excluded for now' : 'on its way'}</>
   const block = blocks.findLast((b) => tips.some((tip) => contains(tip, b)))
   if (!block) return <>waiting</>
   const finder = timeline.finder(block)
   return (
     <>
-      {depths.every((d) => d === finalDepth) && <b>final, </b>}
+      {outcome === 'final' && <b>final, </b>}
       {finder ? `found by ${finder} in` : 'in'} <a href={`#/block/${block.id}`}>block {block.height}</a>
     </>
   )
@@ -237,7 +240,7 @@ function GroupedDepths({ depths }: { depths: Depth[] }) {
           <button key={String(d)} class={`deep d${depthClass(d)}`} onClick={() => setOpen(!open)}>
             {open
               ? formatList(names)
-              : `${d == null ? 'not heard of' : d < 0 ? 'ruled out' : d === 0 ? 'waiting' : howDeep(d)} on ${names.length}`}
+              : `${d == null ? 'not heard of' : d < 0 ? 'excluded' : d === 0 ? 'waiting' : howDeep(d)} on ${names.length}`}
           </button>
         ))}
     </div>
@@ -377,7 +380,7 @@ function rowsOf(peers: Peer[], sides: Peer[][], depths: Depth[][], grouped: bool
 }
 
 function DepthBar({ depth: d, side }: { depth: Depth; side: 'l' | 'r' }) {
-  if (d != null && d < 0) return <span class={`${side} out`}>✕ ruled out</span>
+  if (d != null && d < 0) return <span class={`${side} out`}>✕ excluded</span>
   if (d == null) return <span class={`${side} soft`}>not heard of</span>
   if (d === 0) return <span class={`${side} soft`}>waiting</span>
   return (

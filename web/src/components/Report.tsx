@@ -204,6 +204,14 @@ function Scores({ run }: { run: RunReport }) {
           ))}
         </Table>
       )}
+      {run.nodes
+        .filter((n) => n.withheld > 0)
+        .map((n) => (
+          <p key={n.name}>
+            {n.name} still withholds a branch with {plural(n.withheld, 'block', 'blocks')} of its own, which the table
+            does not count.
+          </p>
+        ))}
       {run.others && <p>{run.others}.</p>}
     </>
   )

@@ -2,6 +2,7 @@
 import type { ComponentChildren } from 'preact'
 import { useStore, useTitle } from '../hooks/common'
 import { finalDepth, type Timeline } from '../model/timeline'
+import { isVoid } from '../model/verdict'
 import type { Convergence, NodeDepth, Tx } from '../sources/rpcTypes'
 import { describeDepth, formatCoins, formatDepth, formatDuration, shortId } from '../text/format'
 import { depthClass } from './colour'
@@ -35,7 +36,9 @@ const maxClaimAge = 30 // seconds after which a peer's tip no longer counts; see
 
 function isFinal(timeline: Timeline, { peer, depth, tip }: NodeDepth): boolean {
   const node = timeline.peers.find((p) => p.id === peer)
-  return !!node && timeline.markFinal(depth, node, timeline.now(), timeline.byID.get(tip ?? '')) === finalDepth
+  const votes = node && timeline.finalityAt(node, timeline.now())
+  if (!node || !votes || isVoid(votes)) return false
+  return timeline.markFinal(depth, node, timeline.now(), timeline.byID.get(tip ?? '')) === finalDepth
 }
 
 /** Shows the depth of a payment or block on each node, and how long the nodes took to reach each depth. */
@@ -46,6 +49,7 @@ export function NodeDepths({ c }: { c: Convergence }) {
   const peers = [c.self, ...c.peers]
     .filter((o) => o.counted)
     .sort((a, b) => order.indexOf(a.peer) - order.indexOf(b.peer))
+  const remark = c.verdict?.doubt ?? c.verdict?.note
   return (
     <>
       <ul class="depths" aria-label="Depth on every node">
@@ -74,6 +78,7 @@ export function NodeDepths({ c }: { c: Convergence }) {
           )}
         </p>
       )}
+      {remark && <p class="reason">{peers.reduce((text, o) => text.replaceAll(o.peer, name(o.peer)), remark)}</p>}
       {c.reached && c.reached.length > 0 && (
         <table class="plain">
           <caption>When the nodes came to agree, in time since this node saw it</caption>

@@ -21,6 +21,7 @@ export interface Peer {
   agent: string
   connected: boolean
   counted: boolean
+  distant?: boolean // true if only peers relay its tip; it does not count, but can make a risk unknown
   ping: number // round-trip time in seconds
   own: boolean // true if the source gets this node's tip from the node itself, so it is never stale
   tipChanges: TipChange[] // oldest first
@@ -132,7 +133,7 @@ export class Timeline {
     this.ahead = update.now - this.source.now()
     update.blocks.forEach((b, i) => this.addBlock(update.first + i, b))
     const index = update.nodes.map((n, i) => this.updatePeer(n, i === 0))
-    for (const p of this.peers) if (!index.includes(p)) p.counted = p.connected = false
+    for (const p of this.peers) if (!index.includes(p)) p.counted = p.connected = p.distant = false
     for (const [at, node, tip] of update.moves) index[node].tipChanges.push({ at, tip })
     const own = this.status?.finality
     for (const [at, node, status] of update.finality ?? (own ? [[update.now, 0, own] as const] : []))
@@ -215,7 +216,13 @@ export class Timeline {
       }
       this.peers.push(p)
     }
-    Object.assign(p, { connected: n.connected, counted: n.counted, ping: n.ping, own: n.own ?? self })
+    Object.assign(p, {
+      connected: n.connected,
+      counted: n.counted,
+      distant: n.distant,
+      ping: n.ping,
+      own: n.own ?? self,
+    })
     if (n.agent || !p.name) Object.assign(p, { agent: n.agent ?? '', name: displayName(n.id, n.agent, self) })
     return p
   }

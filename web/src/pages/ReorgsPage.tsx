@@ -22,7 +22,7 @@ interface ReorgLogEntry {
 const fates: { [fate: string]: string } = {
   confirmed: 'confirmed again',
   returned: 'waits again',
-  conflicted: 'ruled out',
+  conflicted: 'excluded',
   replaced: 'replaced',
   dropped: 'dropped',
   evicted: 'pushed out',

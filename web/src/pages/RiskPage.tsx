@@ -55,7 +55,7 @@ function RiskTable({ curves }: { curves: RiskCurve[] }) {
           <tr key={d}>
             <th scope="row">{d}</th>
             {curves.map((c) => (
-              <td key={c.adversary} class={c.enough !== undefined && d >= c.enough ? 'enough' : ''}>
+              <td key={c.adversary} class={c.enough != null && d >= c.enough ? 'enough' : ''}>
                 {formatProbability(c.odds[d])}
               </td>
             ))}

@@ -1,6 +1,7 @@
 // Drives the run of a chapter. The lesson's networks are small, so they run on the main thread, and every call is
 // synchronous. Package cmd/internal/class/lesson defines the steps.
-import type { ScenarioInfo, SimUpdate } from './driver'
+import type { SimUpdate } from '../sources/goTypes'
+import type { ScenarioInfo } from './driver'
 import type { Engine } from './engine'
 import { Scene, type SceneBlock } from './scene'
 

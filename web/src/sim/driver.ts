@@ -1,5 +1,5 @@
 // Runs the simulator inside the worker: advances virtual time in slices, and executes the page's commands in between.
-import type { Finality } from '../sources/rpcTypes'
+import type { SimTimedEvent, SimUpdate } from '../sources/goTypes'
 import type { Check } from '../sources/runReport'
 import type { Exercise } from '../sources/source'
 import { compressSnapshot, Engine, free, type Snapshot } from './engine'
@@ -18,46 +18,7 @@ export interface ScenarioInfo {
   exercise?: Exercise
 }
 
-/** The changes since the previous update. Package lab/sim documents the fields. */
-export interface SimUpdate {
-  now: number
-  blocks: { hash: string; prev: string; height: number; time: number; seen: number; finder: number }[]
-  moves: [number, number, number][]
-  txs: { txid: string; seen: number; memo_text?: string; size: number; fee: number; vin: Coin[]; vout: Coin[] }[]
-  holds: [string, string][]
-  done: TimedEvent[]
-  nodes: SimNode[]
-  links: {
-    ends: [number, number]
-    on: boolean
-    ways?: { from: number; cut?: boolean; slow_ms?: number; lost_percent?: number }[]
-  }[]
-}
-
-export interface Coin {
-  txid?: string
-  n: number
-  value: number
-  owner: number
-}
-export interface TimedEvent {
-  at: number
-  text: string
-}
-export interface SimNode {
-  up: boolean
-  paused?: boolean
-  behaviour?: string
-  skew_ms?: number
-  power: number
-  tip: number
-  height: number
-  waiting: number
-  peers: number
-  reorgs: number
-  deepest: number
-  finality?: Finality
-}
+export type TimedEvent = SimTimedEvent
 
 /** The number of entries of each list that have been sent to the page. */
 export type SentCounts = { [list in 'blocks' | 'moves' | 'txs' | 'holds' | 'done']: number }

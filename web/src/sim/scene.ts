@@ -2,7 +2,8 @@
 import type { Moment } from '../model/moment'
 import type { Finality } from '../sources/rpcTypes'
 import type { Hop } from '../sources/source'
-import type { ScenarioInfo, SimUpdate } from './driver'
+import type { SimUpdate } from '../sources/goTypes'
+import type { ScenarioInfo } from './driver'
 
 export interface SceneBlock {
   id: string

@@ -1,7 +1,9 @@
 // The Source for a simulated network. A worker runs the node code in virtual time. This class stores the worker's
 // updates, and answers the page's RPC calls from them.
+import { blockDepth, paymentDepth, type Ledger } from '../model/depth'
 import { logFinality, type FinalityLog } from '../model/finalityLog'
 import { agreedDepths } from '../model/timeline'
+import type { SimBlockUpdate, SimTrip, SimTxUpdate, SimUpdate, SimView } from '../sources/goTypes'
 import type { Finality, TimelineUpdate } from '../sources/rpcTypes'
 import type { Check } from '../sources/runReport'
 import {
@@ -18,30 +20,17 @@ import {
   type Source,
   type TimeControl,
 } from '../sources/source'
-import type { Coin, Command, Commands, ScenarioInfo, SentCounts, SimUpdate, TimedEvent, WorkerMessage } from './driver'
+import type { Command, Commands, ScenarioInfo, SentCounts, TimedEvent, WorkerMessage } from './driver'
 import { SimExercises } from './exercises'
 import { linkTo, type SharedRun } from './runLink'
 
-interface Block {
+interface Block extends SimBlockUpdate {
   index: number
-  hash: string
-  prev: string
-  height: number
-  time: number // header timestamp, in seconds
-  seen: number // in ms since 1970
-  finder: number
   parent?: Block
   skip?: Block // skip-list pointer to an earlier ancestor, for fast ancestor lookups
 }
 
-interface Payment {
-  txid: string
-  seen: number
-  memo_text?: string
-  size: number
-  fee: number
-  vin: Coin[]
-  vout: Coin[]
+interface Payment extends SimTxUpdate {
   blocks: Block[]
 }
 
@@ -280,7 +269,7 @@ export class SimSource implements Source {
       this.hopCache.set(id, { hops: known?.hops ?? [], receivedAt: performance.now() })
       void this.send('ask', { name: 'trips', text: id }).then((list) => {
         const { names } = this.info!
-        const hops = (list as { from: number; to: number; sent: number; arrives: number }[]).map((t) => ({
+        const hops = (list as SimTrip[]).map((t) => ({
           ...t,
           from: names[t.from],
           to: names[t.to],
@@ -387,7 +376,7 @@ export class SimSource implements Source {
                 seen: p.seen,
                 blocks: p.blocks.map((b) => b.hash),
                 depths: tips.map((t) => this.depth(id, this.byHash.get(t))),
-                conflict: this.conflicts(p)[0]?.txid,
+                conflict: this.conflicts(id)[0],
               },
             ]
           : []
@@ -412,27 +401,18 @@ export class SimSource implements Source {
     getblockhash: (height: number) => ancestor(this.tip(this.viewpointIndex()), height)?.hash,
     getconvergence: (id: string) => this.convergence(id),
     getrawmempool: async () => {
-      const view = await this.query<{
-        waiting: { txid: string; timelineSince: number; own: boolean; ancestors: number }[]
-      }>({ name: 'view', node: this.viewpointIndex() })
+      const view = await this.query<SimView>({ name: 'view', node: this.viewpointIndex() })
       return Object.fromEntries(
         view.waiting.flatMap((w) => {
           const p = this.payments.get(w.txid)
           return p
-            ? [
-                [
-                  w.txid,
-                  { vsize: p.size, fee: p.fee, time: w.timelineSince / 1000, ancestorcount: w.ancestors, own: w.own },
-                ],
-              ]
+            ? [[w.txid, { vsize: p.size, fee: p.fee, time: w.since / 1000, ancestorcount: w.ancestors, own: w.own }]]
             : []
         }),
       )
     },
     getpeerinfo: async () => {
-      const view = await this.query<{
-        peers: { peer: number; tip: string; height: number; heard: number; on: boolean }[]
-      }>({ name: 'view', node: this.viewpointIndex() })
+      const view = await this.query<SimView>({ name: 'view', node: this.viewpointIndex() })
       const { names, zero } = this.info!
       return view.peers
         .filter((p) => p.on)
@@ -502,36 +482,26 @@ export class SimSource implements Source {
   }
 
   /** Returns the other payments that spend one of this payment's coins. */
-  private conflicts(p: Payment): Payment[] {
-    return p.vin.flatMap((coin) =>
+  private conflicts(id: string): string[] {
+    return (this.payments.get(id)?.vin ?? []).flatMap((coin) =>
       this.spenders
         .get(coin.txid!)!
-        .filter((other) => other !== p && other.vin.some((c) => c.txid === coin.txid && c.n === coin.n)),
+        .filter((other) => other.txid !== id && other.vin.some((c) => c.txid === coin.txid && c.n === coin.n))
+        .map((other) => other.txid),
     )
   }
 
-  /**
-   * Returns the depth of a payment or block on the branch that ends at `tip`, or -1 if it conflicts with the branch.
-   */
+  private readonly ledger: Ledger<Block> = {
+    ancestor,
+    blocksWith: (id) => this.payments.get(id)?.blocks ?? [],
+    rivals: (id) => this.conflicts(id),
+    parents: (id) => this.payments.get(id)?.vin.map((coin) => coin.txid!) ?? [],
+  }
+
   private depth(id: string, tip: Block | undefined): number | null {
-    if (!tip) return null
-    const [p, b] = [this.payments.get(id), this.byHash.get(id)]
-    if (b) return onBranch(tip, b) ? tip.height - b.height + 1 : b.height <= tip.height ? -1 : 0
-    if (!p) return null
-    const own = p.blocks.find((x) => onBranch(tip, x))
-    if (own) return tip.height - own.height + 1
-    return this.isConflicted(p, tip) ? -1 : 0
-  }
-
-  private isConflicted(p: Payment, tip: Block): boolean {
-    return (
-      this.conflicts(p).some((r) => r.blocks.some((b) => onBranch(tip, b))) ||
-      p.vin.some((c) => {
-        // A payment is also conflicted if one of its unconfirmed parents is.
-        const source = this.payments.get(c.txid!)
-        return source !== undefined && !source.blocks.some((b) => onBranch(tip, b)) && this.isConflicted(source, tip)
-      })
-    )
+    const block = this.byHash.get(id)
+    if (tip && block) return blockDepth(this.ledger, block, tip)
+    return tip && this.payments.has(id) ? paymentDepth(this.ledger, id, tip) : null
   }
 
   private convergence(id: string): object | undefined {
@@ -581,5 +551,3 @@ function ancestor(b: Block | undefined, height: number): Block | undefined {
   while (b && b.height > height) b = b.skip && b.skip.height >= height ? b.skip : b.parent
   return b
 }
-
-const onBranch = (tip: Block, b: Block): boolean => ancestor(tip, b.height) === b

@@ -181,7 +181,9 @@ export function mergeDepths(answers: TxDepths[][]): TxDepths[] {
 /** Merges getconvergence results, using each node's own depth rather than its peers' view of it. */
 export function mergeConvergence(answers: Convergence[]): Convergence {
   const [one, ...others] = answers
-  const all = answers.map((a) => ({ ...a.self, counted: true }))
+  const answered = answers.map((a) => ({ ...a.self, counted: true }))
+  // A node that is down, or has never seen the payment, still counts.
+  const all = [...answered, ...one.peers.filter((p) => p.counted && !answered.some((a) => a.peer === p.peer))]
   return {
     ...one,
     ...agreedDepths(all.map((o) => o.depth)),

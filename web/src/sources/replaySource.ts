@@ -1,5 +1,6 @@
 // The Source for a recording, which answers RPC calls from a JSON file. Package lab/report records whole runs, and
 // web/scripts/record.ts records a single node.
+import { blockDepth, paymentDepth, type Ledger } from '../model/depth'
 import { agreedDepths } from '../model/timeline'
 import type { Convergence, Finality, NodeDepth, TimelineUpdate, Tx, TxDepths } from './rpcTypes'
 import type { PaymentRelay, RunReport } from './runReport'
@@ -99,34 +100,39 @@ function finalityOf({ validators = [], finality = [] }: RunReport): NonNullable<
   })
 }
 
-/**
- * Returns a function that computes the depth of a payment or block by walking back from a tip until it finds either
- * that item or a conflicting payment. The depth is null if the recording does not reach back far enough.
- */
+/** Returns a function that computes the depth of a payment or block, or null if the recording starts too late. */
 function depthFunction(file: Recording): (id: string, tip: string) => number | null {
+  type Block = TimelineUpdate['blocks'][0]
   const blocks = new Map(file.timeline.blocks.map((b) => [b.hash, b]))
   const txs = new Map(file.txs.map((t) => [t.txid, t]))
-  const coins = (t: Recording['txs'][0] | undefined): string[] => t?.tx?.vin.map((i) => `${i.txid}:${i.vout}`) ?? []
-  const rivals = (id: string): string[] => {
-    const [own, spent] = [txs.get(id), coins(txs.get(id))]
-    return file.txs
-      .filter(
-        (t) =>
-          t.txid !== id && (t.txid === own?.conflict || t.conflict === id || coins(t).some((c) => spent.includes(c))),
-      )
-      .flatMap((t) => t.blocks)
+  const coins = (id: string): string[] => txs.get(id)?.tx?.vin.map((i) => `${i.txid}:${i.vout}`) ?? []
+  const rivals = new Map<string, string[]>()
+  const ledger: Ledger<Block> = {
+    ancestor(tip, height) {
+      let b: Block | undefined = tip
+      while (b && b.height > height) b = blocks.get(b.prev)
+      return b
+    },
+    blocksWith: (id) => txs.get(id)?.blocks.flatMap((b) => blocks.get(b) ?? []) ?? [],
+    rivals(id) {
+      const [own, spent] = [txs.get(id), coins(id)]
+      const isRival = ({ txid, conflict }: TxDepths) =>
+        txid !== id && (txid === own?.conflict || conflict === id || coins(txid).some((c) => spent.includes(c)))
+      if (!rivals.has(id))
+        rivals.set(
+          id,
+          file.txs.filter(isRival).map((t) => t.txid),
+        )
+      return rivals.get(id)!
+    },
+    parents: (id) => txs.get(id)?.tx?.vin.flatMap((i) => i.txid ?? []) ?? [],
   }
-  return (id, tip) => {
-    const [own, rival, top] = [txs.get(id)?.blocks ?? [id], rivals(id), blocks.get(tip)]
-    if (!top) return null
-    let last = top
-    for (let b: typeof top | undefined = top; b; b = blocks.get(b.prev)) {
-      if (own.includes(b.hash)) return top.height - b.height + 1
-      if (rival.includes(b.hash)) return -1
-      last = b
-    }
-    if (blocks.has(id)) return blocks.get(id)!.height <= top.height ? -1 : 0
-    return last.height === 0 || own.length === 0 ? 0 : null
+  return (id, tipID) => {
+    const [tip, block] = [blocks.get(tipID), blocks.get(id)]
+    if (!tip) return null
+    if (block) return blockDepth(ledger, block, tip)
+    const depth = paymentDepth(ledger, id, tip)
+    return depth !== 0 || txs.get(id)?.blocks.length === 0 || ledger.ancestor(tip, 0) ? depth : null
   }
 }
 

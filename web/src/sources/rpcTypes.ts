@@ -1,101 +1,36 @@
-// Results of the RPC methods that several parts of the page use. docs/rpc.md describes their fields.
+// The parts of RPC results that the page uses, and that every source must therefore provide. docs/rpc.md describes their
+// fields.
+import type * as Go from './goTypes'
 
-export interface RiskCurve {
-  adversary: number
-  odds: number[]
-  enough?: number
-  safe?: number
+export type RiskCurve = Go.RpcRiskCurve
+export type TxDepths = Go.RpcTxDepths
+export type MiningInfo = Pick<Go.RpcMiningInfo, 'difficulty' | 'networkhashps'>
+export type NodeDepth = Omit<Go.RpcOpinion, 'connected'>
+
+export type Convergence = Omit<Go.RpcConvergenceInfo, 'id' | 'self' | 'peers'> & { self: NodeDepth; peers: NodeDepth[] }
+
+export type Tx = Pick<Go.RpcTx, 'txid' | 'size' | 'fee' | 'memo_text' | 'blocks' | 'blockhash' | 'blocktime'> & {
+  vin: Pick<Go.RpcInput, 'coinbase' | 'txid' | 'vout' | 'value' | 'address'>[]
+  vout: (Pick<Go.RpcOutput, 'value' | 'n'> & { scriptPubKey: Pick<Go.RpcScript, 'address'> })[]
 }
 
-export interface NodeDepth {
-  peer: string
-  agent?: string
-  height: number
-  tip: string | null
-  depth: number | null
-  counted: boolean
-  age: number
-}
-
-export interface Convergence {
-  kind: 'tx' | 'block'
-  self: NodeDepth
-  peers: NodeDepth[]
-  counted: number
-  all: number | null
-  quorum: number | null
-  conflict?: string
-  reason?: string
-  seen?: number
-  since_seen?: number
-  reached?: { depth: number; all: number | null; quorum: number | null }[]
-}
-export interface Tx {
-  txid: string
-  size: number
-  fee?: number
-  memo_text?: string
-  vin: { coinbase?: string; txid?: string; vout?: number; value?: number; address?: string }[]
-  vout: { value: number; n: number; scriptPubKey: { address: string } }[]
-  blocks?: string[]
-  blockhash?: string
-  blocktime?: number
-}
-
-export interface TimelineUpdate {
-  cursor: string
-  whole: boolean
-  now: number
-  first: number
-  // `own` defaults to true for the first node, and to false for the others.
-  nodes: { id: string; agent?: string; connected: boolean; counted: boolean; ping: number; own?: boolean }[]
-  blocks: { hash: string; prev: string; height: number; time: number; seen: number }[]
-  moves: [number, number, number][]
-  txs: { txid: string; seen: number }[]
-  labels?: { [address: string]: string }
+export interface TimelineUpdate extends Go.RpcTimeline {
+  nodes: (Go.RpcTimelineNode & { own?: boolean })[] // `own` defaults to true for the first node only
   finality?: [at: number, node: number, status: Finality][] // added by the sources that know several nodes
 }
 
-export interface TxDepths {
-  txid: string
-  seen: number
-  blocks: string[]
-  depths: (number | null)[]
-  conflict?: string
-}
-
 /** A block that validators have voted for. */
-export interface Ballot {
-  height: number
-  hash: string
-  voters: string[]
-}
+export type Ballot = Pick<Go.FinalityBallot, 'height' | 'hash' | 'voters'>
 
-/** What one node knows about the votes. Package finality documents the fields. */
-export interface Finality {
-  validators: string[]
+/** What one node knows about the votes. */
+export interface Finality extends Pick<Go.FinalityStatus, 'validators' | 'stall'> {
+  convicted?: (Omit<Go.FinalityConviction, 'votes'> & { votes: Omit<Go.FinalityVote, 'length'>[] })[]
   final: Ballot
   votes?: Ballot
-  stall?: string
   rival?: Ballot
-  convicted?: { validator: string; why: string; votes: (Ballot & { epoch: number; signature: string })[] }[]
 }
 
-export interface Status {
-  network: string
-  version: string
-  height: number
-  peers: number
-  syncing: boolean
-  headers: number
-  mempool: { count: number; bytes: number }
-  mining: { on: boolean; hashrate: number }
-  reorgs: { count: number; deepest: number; last?: number }
-  warnings: string[]
-  finality?: Finality
-}
-
-export interface MiningInfo {
-  difficulty: number
-  networkhashps: number
-}
+export type Status = Pick<
+  Go.RpcStatus,
+  'network' | 'version' | 'height' | 'peers' | 'syncing' | 'headers' | 'mempool' | 'reorgs' | 'warnings' | 'finality'
+> & { mining: Pick<Go.RpcMiningStatus, 'on' | 'hashrate'> }

@@ -84,7 +84,7 @@ export const formatDepth = (d: number | null | undefined): string =>
 
 export function describeDepth(d: number | null | undefined): string {
   if (d == null) return 'unknown'
-  if (d < 0) return 'ruled out'
+  if (d < 0) return 'excluded'
   if (d === Infinity) return 'final'
   return d === 0 ? 'not confirmed' : `depth ${d}`
 }

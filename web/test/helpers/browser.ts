@@ -34,6 +34,29 @@ export interface TestPage extends Page {
   externalRequests: string[] // URLs on hosts other than 127.0.0.1
 }
 
+/** Runs in the browser, and logs an error whenever the page shows "NaN" or "undefined", also in a tooltip or label. */
+function reportBrokenValues(): void {
+  new MutationObserver((changes) => {
+    for (const { target, attributeName, addedNodes, type } of changes) {
+      const shown = [...(type === 'characterData' ? [target] : addedNodes)].filter(
+        (n) =>
+          !n.parentElement?.closest('script, style') &&
+          !(n instanceof Element && n.matches('html, head, body, script, style')),
+      )
+      const texts = attributeName ? [(target as Element).getAttribute(attributeName)] : shown.map((n) => n.textContent)
+      for (const text of texts) {
+        const broken = /.{0,40}(NaN|undefined).{0,40}/.exec(text ?? '')
+        if (broken) console.error(`the page shows "${broken[0]}"`)
+      }
+    }
+  }).observe(document, {
+    subtree: true,
+    childList: true,
+    characterData: true,
+    attributeFilter: ['title', 'aria-label'],
+  })
+}
+
 /** Opens a page in a new browser context, and records its errors and external requests. */
 export async function open(browser: Browser, options: BrowserContextOptions = {}): Promise<TestPage> {
   const context = await browser.newContext({
@@ -43,6 +66,8 @@ export async function open(browser: Browser, options: BrowserContextOptions = {}
   })
   // tsx wraps named functions in __name(), including those inside callbacks that are evaluated in the browser.
   await context.addInitScript('window.__name = (f) => f')
+  await context.addInitScript(reportBrokenValues)
+  context.on('console', (m) => assert.doesNotMatch(m.text(), /^the page shows/)) // an uncaught error fails any test
   const page: TestPage = Object.assign(await context.newPage(), { errors: [], externalRequests: [] })
   page.on('console', (m) => ['error', 'warning'].includes(m.type()) && page.errors.push(m.text()))
   page.on('pageerror', (e) => page.errors.push(e.stack ?? e.message))

@@ -168,7 +168,7 @@ test('the reorganisation log lists the conflicted payment', async () => {
   await page.getByRole('link', { name: 'Details', exact: true }).click()
   await page.getByRole('link', { name: 'Reorganisations', exact: true }).click()
   const entry = page.locator('.reorg', { hasText: short(second) })
-  await entry.getByText('ruled out').waitFor()
+  await entry.getByText('excluded').waitFor()
   await entry
     .getByRole('link', { name: short(first) })
     .first()

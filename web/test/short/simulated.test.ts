@@ -74,6 +74,15 @@ test('a simulation can be cut, healed, saved and rewound by keyboard', async () 
     location.hash = '#/nodes'
   })
   await page.getByRole('row', { name: /^ann .* and .* honest$/ }).waitFor()
+  await page.evaluate(async () => {
+    await window.sim.time.setSpeed(0.02) // slow enough that no block confirms the payment
+    await window.sim.applyEvent('ann pays ben 1')
+    location.hash = '#/waiting'
+  })
+  await page
+    .getByRole('cell', { name: /^[\d.]+ m?s$/ })
+    .first()
+    .waitFor()
 })
 
 test('a simulation can be cut, healed, saved and rewound by touch on a phone', async () => {

@@ -1,0 +1,50 @@
+// Tests the rules that both Go and the page implement, with the cases that Go's tests read too.
+import assert from 'node:assert/strict'
+import { readFile } from 'node:fs/promises'
+import { test } from 'node:test'
+import { blockDepth, paymentDepth, type Ledger } from '../../src/model/depth'
+import { verdictOf, type Facts, type Verdict } from '../../src/model/verdict'
+
+const read = async <T>(path: string) =>
+  JSON.parse(await readFile(new URL('../../../' + path, import.meta.url), 'utf8')) as T
+
+interface DepthCases {
+  blocks: { name: string; parent: string; payments: string[] }[]
+  payments: { [name: string]: string[] }
+  tips: string[]
+  depths: { [name: string]: number[] }
+}
+
+interface Block {
+  height: number
+  parent?: Block
+  payments: string[]
+}
+
+test('depths are those of package converge', async () => {
+  const cases = await read<DepthCases>('converge/testdata/depths.json')
+  const blocks = new Map<string, Block>([['root', { height: 0, payments: [] }]])
+  for (const { name, parent, payments } of cases.blocks)
+    blocks.set(name, { height: blocks.get(parent)!.height + 1, parent: blocks.get(parent), payments })
+  const coins = (id: string) => cases.payments[id] ?? []
+  const ledger: Ledger<Block> = {
+    ancestor: (tip, height) => (tip.height > height ? ledger.ancestor(tip.parent!, height) : tip),
+    blocksWith: (id) => [...blocks.values()].filter((b) => b.payments.includes(id)),
+    rivals: (id) => Object.keys(cases.payments).filter((o) => o !== id && coins(o).some((c) => coins(id).includes(c))),
+    parents: coins,
+  }
+  for (const [name, expected] of Object.entries(cases.depths)) {
+    const block = blocks.get(name)
+    const depthAt = (tip: Block) => (block ? blockDepth(ledger, block, tip) : paymentDepth(ledger, name, tip))
+    assert.deepEqual(
+      cases.tips.map((tip) => depthAt(blocks.get(tip)!)),
+      expected,
+      name,
+    )
+  }
+})
+
+test('verdicts are those of package verdict', async () => {
+  for (const { outcome, hasRisk, ...facts } of await read<(Facts & Verdict)[]>('internal/verdict/testdata/usual.json'))
+    assert.deepEqual(verdictOf(facts), { outcome, hasRisk }, JSON.stringify(facts))
+})
