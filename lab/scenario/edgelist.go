@@ -17,7 +17,7 @@ type edgeRow = sheet.Row
 // inlineEdges converts an edge list to the words that follow `topology`. The list is either a table whose header names
 // the columns of the nodes, or has two nodes at the start of each line, as write_edgelist of NetworkX writes it.
 func inlineEdges(text string) (string, error) {
-	text = commentLine.ReplaceAllString(strings.ToLower(strings.TrimPrefix(text, "\ufeff")), "")
+	text = regexp.MustCompile(commentLine).ReplaceAllString(strings.ToLower(strings.TrimPrefix(text, "\ufeff")), "")
 	rows, err := edgeTable(text)
 	if errors.Is(err, sheet.ErrNoHeader) {
 		rows, err = edgeLines(text)
@@ -35,13 +35,15 @@ func inlineEdges(text string) (string, error) {
 	return strings.Join(list, " "), nil
 }
 
-var (
-	commentLine = regexp.MustCompile(`(?m)^[ \t]*[#%].*|^sep=.$`) // sep= names the separator for Excel
+// These patterns are compiled where they are used. As global variables, they would add the package regexp to the
+// simulator that browsers download.
+const (
+	commentLine = `(?m)^[ \t]*[#%].*|^sep=.$` // sep= names the separator for Excel
 	// cellOrRest matches a cell, which may be in quotation marks, or the rest of a line after a comment or a dictionary
 	// of NetworkX has begun.
-	cellOrRest = regexp.MustCompile(`"?\{.*|#.*|"[^"]*"|[^\s\pZ,;"#]+`)
+	cellOrRest = `"?\{.*|#.*|"[^"]*"|[^\s\pZ,;"#]+`
 	// commaWeight matches a line whose nodes are not separated by commas, up to the decimal comma of its weight.
-	commaWeight = regexp.MustCompile(`^((?:[^,;\s]+[;\s]+){2}-?\d+),`)
+	commaWeight = `^((?:[^,;\s]+[;\s]+){2}-?\d+),`
 )
 
 // nodeTitles lists the titles that NetworkX, Gephi, igraph and Spark give the two columns of the nodes.
@@ -94,8 +96,9 @@ func edgesIn(s *sheet.Sheet, titles [2]string, untitled bool) (rows []edgeRow, e
 
 // edgeLines reads a list without a known header.
 func edgeLines(text string) (rows []edgeRow, err error) {
+	cell, weight := regexp.MustCompile(cellOrRest), regexp.MustCompile(commaWeight)
 	for i, line := range strings.Split(text, "\n") {
-		if cells := edgeCells(line); len(cells) > 0 {
+		if cells := edgeCells(cell.FindAllString(weight.ReplaceAllString(line, "$1."), -1)); len(cells) > 0 {
 			rows = append(rows, edgeRow{Line: i + 1, Cells: cells})
 		}
 	}
@@ -113,9 +116,9 @@ func edgeLines(text string) (rows []edgeRow, err error) {
 	return rows, checkUnambiguous(rows)
 }
 
-// edgeCells splits a line into its cells, without a comment or a dictionary at its end.
-func edgeCells(line string) (cells []string) {
-	for _, cell := range cellOrRest.FindAllString(commaWeight.ReplaceAllString(line, "$1."), -1) {
+// edgeCells turns the matches of cellOrRest in a line into its cells, without a comment or a dictionary at its end.
+func edgeCells(matches []string) (cells []string) {
+	for _, cell := range matches {
 		text := strings.TrimSpace(strings.Trim(cell, `"`))
 		if text != "" && text[0] != '{' && cell[0] != '#' {
 			cells = append(cells, text)

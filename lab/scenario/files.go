@@ -13,6 +13,9 @@ func WithFiles(text string, read func(file string) (string, error)) (string, err
 	if err != nil {
 		return "", err
 	}
+	// inliners maps each statement whose value can be a file to the function that converts the file to words. As a global
+	// variable, it would add the packages regexp and csv to the simulator that browsers download.
+	inliners := map[string]func(text string) (string, error){"topology": inlineEdges, "strategy": inlineStrategy}
 	var all strings.Builder
 	for line := range strings.Lines(text) {
 		if words := strings.Fields(withoutComment(line)); len(words) == 2 && inliners[words[0]] != nil && isFile(words[1]) {
@@ -29,9 +32,6 @@ func WithFiles(text string, read func(file string) (string, error)) (string, err
 
 // isFile reports whether the value of a statement is the name of a file, because it has a dot or a slash.
 func isFile(word string) bool { return strings.ContainsAny(word, `./\`) }
-
-// inliners maps each statement whose value can be a file to the function that converts the file to words.
-var inliners = map[string]func(text string) (string, error){"topology": inlineEdges, "strategy": inlineStrategy}
 
 func inline(file string, read, convert func(string) (string, error)) (string, error) {
 	text, err := read(file)

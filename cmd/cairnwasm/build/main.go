@@ -31,11 +31,13 @@ func main() {
 // name begins with a dot.
 const work = "bin/.simulator"
 
-// small lists packages that are compiled without inlining. This makes the download 3 % smaller. It hardly slows the
+// small lists packages that are compiled without inlining. This makes the download 4 % smaller. It hardly slows the
 // simulator, which spends little time in these packages.
 var small = []string{
-	"cairn/lab/judge", "cairn/lab/scenario", "cairn/spelling",
-	"encoding/json", "fmt", "internal/strconv", "math/big", "os", "reflect", "strconv", "syscall", "time",
+	"cairn/cmd/cairnwasm", "cairn/cmd/internal/class/lesson", "cairn/converge", "cairn/finality", "cairn/lab/byzantine",
+	"cairn/lab/exercise", "cairn/lab/history", "cairn/lab/judge", "cairn/lab/purse", "cairn/lab/scenario", "cairn/netsync", "cairn/spelling",
+	"bufio", "bytes", "encoding/base64", "encoding/json", "fmt", "internal/poll", "internal/strconv", "io", "math/big",
+	"os", "reflect", "sort", "strconv", "strings", "sync", "syscall", "time",
 }
 
 func build(file string) error {
