@@ -79,30 +79,32 @@ export function NodeDepths({ c }: { c: Convergence }) {
         </p>
       )}
       {remark && <p class="reason">{peers.reduce((text, o) => text.replaceAll(o.peer, name(o.peer)), remark)}</p>}
-      {c.reached && c.reached.length > 0 && (
-        <table class="plain">
-          <caption>When the nodes came to agree, in time since this node saw it</caption>
-          <thead>
-            <tr>
-              <th scope="col">depth</th>
-              <th scope="col">on more than half</th>
-              <th scope="col">on all {c.counted}</th>
-            </tr>
-          </thead>
-          <tbody>
-            {c.reached.map((m) => (
-              <tr key={m.depth}>
-                <th scope="row">{m.depth}</th>
-                <td>{m.quorum == null ? 'not yet' : formatDuration(m.quorum * 1000)}</td>
-                <td>{m.all == null ? 'not yet' : formatDuration(m.all * 1000)}</td>
-              </tr>
-            ))}
-          </tbody>
-        </table>
-      )}
+      {c.reached && c.reached.length > 0 && <Milestones c={c} />}
     </>
   )
 }
+
+const Milestones = ({ c }: { c: Convergence }) => (
+  <table class="plain">
+    <caption>When the nodes came to agree, in time since this node saw it</caption>
+    <thead>
+      <tr>
+        <th scope="col">depth</th>
+        <th scope="col">on more than half</th>
+        <th scope="col">on all {c.counted}</th>
+      </tr>
+    </thead>
+    <tbody>
+      {c.reached!.map((m) => (
+        <tr key={m.depth}>
+          <th scope="row">{m.depth}</th>
+          <td>{m.quorum == null ? 'not yet' : formatDuration(m.quorum * 1000)}</td>
+          <td>{m.all == null ? 'not yet' : formatDuration(m.all * 1000)}</td>
+        </tr>
+      ))}
+    </tbody>
+  </table>
+)
 
 /** Shows a transaction's inputs and outputs. */
 export function TxFlow({ tx }: { tx: Tx }) {
