@@ -255,7 +255,8 @@ func TestStatusWarnsAboutWrongClock(t *testing.T) {
 // command.
 func TestOutputEscapesControlCharacters(t *testing.T) {
 	f := cmdtest.NewFakeNode(t)
-	ruledOut := rpc.ConvergenceInfo{ID: cmdtest.ID("old"), Kind: rpc.KindTx, Agreement: cmdtest.Agreement("-1 -1")}
+	ruledOut := rpc.ConvergenceInfo{ID: cmdtest.ID("old"), Kind: rpc.KindTx, Agreement: cmdtest.Agreement("-6 -6")}
+	ruledOut.Basis = &rpc.Basis{}
 	ruledOut.Reason, ruledOut.Conflict = cmdtest.Hostile, new(cmdtest.ID("rival"))
 	ruledOut.Self.Agent, ruledOut.Peers[0].Agent = cmdtest.Hostile, cmdtest.Hostile
 	f.Answer("getconvergence", ruledOut)
