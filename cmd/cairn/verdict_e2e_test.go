@@ -121,7 +121,8 @@ func TestVerdictGivesNoRiskWhileOneNodeIsMissing(t *testing.T) {
 	far.mine(20)
 	paid := own.do("send", own.do("wallet", "address"), "7", "--quiet")
 	block := own.mine(10)
-	for _, line := range []string{"wait " + paid + " --nodes 2", "tx " + paid, "block " + block, "explain " + paid, "wallet history --limit 11"} {
+	lines := []string{"wait " + paid + " --nodes 2", "tx " + paid, "block " + block, "explain " + paid, "wallet history --limit 11"}
+	for _, line := range lines {
 		own.expect(line, cmdutil.ExitOK, "isk unknown: ", "!<0.001 %", "!20 %")
 	}
 	if v := ask[rpc.ConvergenceInfo](u, own.on("rpc", "getconvergence", paid)...).Verdict; v.Risk != nil || v.Doubt == "" {
@@ -193,7 +194,8 @@ func TestVerdictDoesNotTrustConvictedValidators(t *testing.T) {
 	obs.until("the votes are copied between two writes", func() bool {
 		return os.RemoveAll(dir) == nil && os.CopyFS(filepath.Join(dir, "votes"), os.DirFS(filepath.Join(ann.dir, "votes"))) == nil
 	})
-	if err := os.WriteFile(filepath.Join(dir, "validator.key"), []byte(readFile(t, filepath.Join(ann.dir, "validator.key"))), 0o600); err != nil {
+	key := readFile(t, filepath.Join(ann.dir, "validator.key"))
+	if err := os.WriteFile(filepath.Join(dir, "validator.key"), []byte(key), 0o600); err != nil {
 		t.Fatal(err)
 	}
 	ann.mine(2)

@@ -17,7 +17,7 @@ const (
 	Replaced   Name = "replaced"   // its coin is spent by a payment in the mempool, or by one that may differ only in its fee
 	Canceled   Name = "canceled"   // its coin is spent by a payment to the sender's own wallet
 	Conflicted Name = "conflicted" // its coin is spent by another payment on the best chain
-	Undone     Name = "undone"     // an ancestor is replaced, canceled or conflicted; or it is the reward of an abandoned block, or dead because it needs one
+	Undone     Name = "undone"     // an ancestor is displaced; or it is an abandoned reward, or dead because it needs one
 	Held       Name = "held"       // it cannot enter the mempool now, but may be confirmed later without any action by the user
 	Lost       Name = "lost"       // nothing conflicts with it, but the node will not send it again
 	Unknown    Name = "unknown"    // the node is behind, or the payment has too many unconfirmed ancestors to examine

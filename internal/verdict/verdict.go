@@ -22,11 +22,14 @@ type Node struct {
 // Basis describes the deciding block: the block of the node's best chain that confirms the payment or block, or that
 // excludes it.
 type Basis struct {
-	Final      bool `json:"final,omitempty"`      // whether the votes have made the deciding block final on this node
-	Outweighed bool `json:"outweighed,omitempty"` // whether the node has the headers of a branch with more work that lacks the deciding block
-	Outvoted   bool `json:"outvoted,omitempty"`   // whether the validators have chosen a block on a branch that lacks the deciding block, or that the node has not received
-	Halted     bool `json:"halted,omitempty"`     // whether two conflicting blocks are final
-	Betrayed   bool `json:"betrayed,omitempty"`   // whether enough validators are convicted to make conflicting blocks final
+	Final bool `json:"final,omitempty"` // whether the votes have made the deciding block final on this node
+	// whether the node has the headers of a branch with more work that lacks the deciding block
+	Outweighed bool `json:"outweighed,omitempty"`
+	// whether the validators have chosen a block on a branch that lacks the deciding block, or that the node has not
+	// received
+	Outvoted bool `json:"outvoted,omitempty"`
+	Halted   bool `json:"halted,omitempty"`   // whether two conflicting blocks are final
+	Betrayed bool `json:"betrayed,omitempty"` // whether enough validators are convicted to make conflicting blocks final
 }
 
 // Void reports whether the node has proof that final blocks cannot be trusted.
@@ -59,11 +62,15 @@ const (
 
 // Verdict is what a node may claim about a payment or block.
 type Verdict struct {
-	Outcome string   `json:"outcome"`         // final, confirmed, not yet or ruled out
-	Risk    *float64 `json:"risk"`            // probability that an attacker with 10 % of all work ever undoes it; 0 if it is final; null if it is not on the best chain, or if there is a doubt
-	Doubt   string   `json:"doubt,omitempty"` // if it is on the best chain, why its risk is unknown
-	Note    string   `json:"note,omitempty"`  // if the best chain excludes it, how firmly, and what is missing to rule it out
-	Dead    bool     `json:"dead,omitempty"`  // whether paying again is safe: it is ruled out by a final block, or by at least 6 confirmations on all nodes and without a doubt
+	Outcome string `json:"outcome"` // final, confirmed, not yet or ruled out
+	// probability that an attacker with 10 % of all work ever undoes it; 0 if it is final; null if it is not on the
+	// best chain, or if there is a doubt
+	Risk  *float64 `json:"risk"`
+	Doubt string   `json:"doubt,omitempty"` // if it is on the best chain, why its risk is unknown
+	Note  string   `json:"note,omitempty"`  // if the best chain excludes it, how firmly, and what is missing to rule it out
+	// whether paying again is safe: it is ruled out by a final block, or by at least 6 confirmations on all nodes and
+	// without a doubt
+	Dead bool `json:"dead,omitempty"`
 
 	Met   bool             `json:"-"` // whether the goal is reached; a final payment may still lack the requested confirmations
 	Count converge.Verdict `json:"-"` // how many nodes have the requested confirmations

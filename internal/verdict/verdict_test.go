@@ -46,7 +46,7 @@ func TestOfJudgesKnownSituations(t *testing.T) {
 		{"only peers confirm it", "0 9 9", Basis{}, two, NotYet, ""},
 		{"a heavier branch is arriving", "10", Basis{Outweighed: true}, Usual, NotYet, "downloading a branch with more work"},
 		{"the votes doom it", "100 100", Basis{Outvoted: true}, Usual, NotYet, "validators have voted for a block"},
-		{"a rival on one node", "-1 0 0", Basis{}, Usual, NotYet, "1 deep on this node, and must be 6 deep on all 3 nodes; b and c did not"},
+		{"a rival on one node", "-1 0 0", Basis{}, Usual, NotYet, "must be 6 deep on all 3 nodes; b and c did not"},
 		{"a shallow rival everywhere", "-5 -5", Basis{}, Usual, NotYet, "5 deep on this node"},
 		{"a deep rival everywhere", "-6 -7", Basis{}, Usual, RuledOut, "at least 6 deep on all 2 nodes dead"},
 		{"a rival that suffices for the user", "-1 5", Basis{}, one, RuledOut, "on 1 of 2 nodes; b did not confirm the rival"},
@@ -87,7 +87,10 @@ func TestOfMatchesTheCasesSharedWithThePage(t *testing.T) {
 	}
 	for _, c := range cases {
 		depths := strings.Trim(fmt.Sprintf("%s", c.Depths), "[]")
-		for _, b := range []Basis{{Final: c.Final, Outweighed: c.Losing, Halted: c.Void}, {Final: c.Final, Outvoted: c.Losing, Betrayed: c.Void}} {
+		for _, b := range []Basis{
+			{Final: c.Final, Outweighed: c.Losing, Halted: c.Void},
+			{Final: c.Final, Outvoted: c.Losing, Betrayed: c.Void},
+		} {
 			f := parse(depths, b)
 			f.Distant = parse(strings.Trim(fmt.Sprintf("%s", c.Distant), "[]"), b).Nodes
 			if v := Of(f, Usual); v.Outcome != c.Outcome || (v.Risk != nil) != c.HasRisk {

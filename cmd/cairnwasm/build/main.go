@@ -35,7 +35,8 @@ const work = "bin/.simulator"
 // simulator, which spends little time in these packages.
 var small = []string{
 	"cairn/cmd/cairnwasm", "cairn/cmd/internal/class/lesson", "cairn/converge", "cairn/finality", "cairn/lab/byzantine",
-	"cairn/lab/exercise", "cairn/lab/history", "cairn/lab/judge", "cairn/lab/purse", "cairn/lab/scenario", "cairn/netsync", "cairn/spelling",
+	"cairn/lab/exercise", "cairn/lab/history", "cairn/lab/judge", "cairn/lab/purse", "cairn/lab/scenario",
+	"cairn/netsync", "cairn/spelling",
 	"bufio", "bytes", "encoding/base64", "encoding/json", "fmt", "internal/poll", "internal/strconv", "io", "math/big",
 	"os", "reflect", "sort", "strconv", "strings", "sync", "syscall", "time",
 }

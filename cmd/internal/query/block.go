@@ -75,7 +75,8 @@ func sayBlock(out io.Writer, b *rpc.FullBlock, v verdict.Verdict) {
 		t.Row("risk", FinalNote)
 	} else if v.Risk != nil && b.Confirmations > 0 {
 		risk := FormatRisk(v, DepthOf(&b.Confirmations), UsualShare)
-		t.Row("risk", fmt.Sprintf("%s, the probability that an attacker with %s of the work ever undoes it", risk, FormatChance(UsualShare)))
+		t.Row("risk", fmt.Sprintf("%s, the probability that an attacker with %s of the work ever undoes it",
+			risk, FormatChance(UsualShare)))
 		t.Row("", "if he starts at this block's parent; `cairn risk` covers every attack")
 	}
 	t.Row("time", cmdutil.FormatTime(b.Time))

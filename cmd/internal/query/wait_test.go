@@ -82,11 +82,13 @@ func TestWaitPrintsResultAsJSON(t *testing.T) {
 func TestWaitFailsOnConflictingTransaction(t *testing.T) {
 	f := cmdtest.NewFakeNode(t)
 	f.AnswerDepths("0 0", "-1 0", "-6 0", "-6 -6")
-	f.Run(t, "wait", cmdtest.ID("tx").String()).Expect(t, cmdutil.ExitFailure, "not ruled out yet", "at least 6 deep on all 2 nodes", `rival\x1b[2J, which spends`)
+	f.Run(t, "wait", cmdtest.ID("tx").String()).Expect(t, cmdutil.ExitFailure,
+		"not ruled out yet", "at least 6 deep on all 2 nodes", `rival\x1b[2J, which spends`)
 	f.AnswerDepths("1 0")
 	f.Run(t, "wait", cmdtest.ID("tx").String(), "--timeout", "1ms").Expect(t, cmdutil.ExitUnknown)
 	f.AnswerDepths("never seen")
-	interruptWait(t, f, 2).Expect(t, cmdutil.ExitUnknown, "does not know "+cmdtest.ID("tx").String(), "forgotten", "`cairn wallet history --data-dir")
+	interruptWait(t, f, 2).Expect(t, cmdutil.ExitUnknown,
+		"does not know "+cmdtest.ID("tx").String(), "forgotten", "`cairn wallet history --data-dir")
 }
 
 // interruptWait runs `cairn wait`, and interrupts it during the query with the given number.
@@ -106,7 +108,8 @@ func interruptWait(t *testing.T, f *cmdtest.FakeNode, query int, flags ...string
 func TestWaitSaysThatTheLastQueryFailed(t *testing.T) {
 	f := cmdtest.NewFakeNode(t)
 	f.AnswerDepths("5 5", cmdtest.HangUp)
-	if s := interruptWait(t, f, 5); s.Code != cmdutil.ExitUnknown || !strings.Contains(s.Out, "does not answer") || strings.Contains(s.Out, "%") {
+	s := interruptWait(t, f, 5)
+	if s.Code != cmdutil.ExitUnknown || !strings.Contains(s.Out, "does not answer") || strings.Contains(s.Out, "%") {
 		t.Errorf("exit code %d:\n%s", s.Code, s.Out)
 	}
 	f = cmdtest.NewFakeNode(t)

@@ -112,7 +112,8 @@ func (s *screen) whereLines(tx *sceneTx) []string {
 				block += " " + cmdutil.Short(id)
 			}
 		}
-		line := "  " + left(n.Name, name) + depthTone(d, fresh, v).paint(right(depthCell(d, fresh), depth)) + "  " + left(block, at) + cmdutil.ShortOr(n.Tip, "?")
+		line := "  " + left(n.Name, name) + depthTone(d, fresh, v).paint(right(depthCell(d, fresh), depth)) +
+			"  " + left(block, at) + cmdutil.ShortOr(n.Tip, "?")
 		if n.Tip != nil {
 			line += fmt.Sprintf(" at %d, %s", n.Height, s.now.Tree.stance(n.Tip).words())
 		}

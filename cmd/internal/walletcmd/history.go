@@ -53,25 +53,28 @@ func walletHistoryCommand() *cobra.Command {
 
 // historyEntry describes a transaction in the wallet's history.
 type historyEntry struct {
-	ID            chain.Hash  `json:"txid"`
-	Kind          string      `json:"kind"`
-	Fate          string      `json:"fate"`          // name of the state
-	Confirmations int64       `json:"confirmations"` // 0 if the transaction is unconfirmed, −1 if a confirmed transaction conflicts with it
-	Final         bool        `json:"final,omitempty"`
-	Risk          *float64    `json:"risk"`            // probability that an attacker with 10 % of all work (UsualShare) ever undoes the payment; null if it is unconfirmed, or if there is a doubt
-	Doubt         string      `json:"doubt,omitempty"` // why the risk is unknown; "" if it is known
-	Note          string      `json:"note,omitempty"`  // if the best chain excludes the payment, how firmly
-	Dead          bool        `json:"dead,omitempty"`  // whether it is ruled out beyond doubt, so that paying again is safe
-	Received      rpc.Amount  `json:"received"`
-	Spent         rpc.Amount  `json:"spent"`
-	Fee           *rpc.Amount `json:"fee,omitempty"` // fee of the payment; nil if another wallet sent it
-	Height        *uint64     `json:"height,omitempty"`
-	Block         *chain.Hash `json:"blockhash,omitempty"`
-	Time          int64       `json:"time"`         // time in seconds since 1970
-	By            *chain.Hash `json:"by,omitempty"` // id of the transaction that replaced this one, or conflicts with it
-	To            []string    `json:"to,omitempty"` // addresses of the recipients, except for this wallet's own
-	Memo          string      `json:"memo,omitempty"`
-	Undone        int         `json:"undone,omitempty"` // number of blocks on side branches that contain the transaction
+	ID   chain.Hash `json:"txid"`
+	Kind string     `json:"kind"`
+	Fate string     `json:"fate"` // name of the state
+	// 0 if the transaction is unconfirmed, −1 if a confirmed transaction conflicts with it
+	Confirmations int64 `json:"confirmations"`
+	Final         bool  `json:"final,omitempty"`
+	// probability that an attacker with 10 % of all work (UsualShare) ever undoes the payment; null if it is
+	// unconfirmed, or if there is a doubt
+	Risk     *float64    `json:"risk"`
+	Doubt    string      `json:"doubt,omitempty"` // why the risk is unknown; "" if it is known
+	Note     string      `json:"note,omitempty"`  // if the best chain excludes the payment, how firmly
+	Dead     bool        `json:"dead,omitempty"`  // whether it is ruled out beyond doubt, so that paying again is safe
+	Received rpc.Amount  `json:"received"`
+	Spent    rpc.Amount  `json:"spent"`
+	Fee      *rpc.Amount `json:"fee,omitempty"` // fee of the payment; nil if another wallet sent it
+	Height   *uint64     `json:"height,omitempty"`
+	Block    *chain.Hash `json:"blockhash,omitempty"`
+	Time     int64       `json:"time"`         // time in seconds since 1970
+	By       *chain.Hash `json:"by,omitempty"` // id of the transaction that replaced this one, or conflicts with it
+	To       []string    `json:"to,omitempty"` // addresses of the recipients, except for this wallet's own
+	Memo     string      `json:"memo,omitempty"`
+	Undone   int         `json:"undone,omitempty"` // number of blocks on side branches that contain the transaction
 
 	state   txstate.State
 	verdict verdict.Verdict

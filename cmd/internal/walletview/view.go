@@ -205,7 +205,8 @@ func (v *View) withoutSpare(ctx context.Context, list []*address) (likely []*add
 			continue
 		}
 		spare = append(spare, a)
-		calls = append(calls, rpc.BatchCall{Method: "getaddresshistory", Params: []any{v.Params.FormatAddress(a.key), 1}, Out: new([]rpc.Account)})
+		text := v.Params.FormatAddress(a.key)
+		calls = append(calls, rpc.BatchCall{Method: "getaddresshistory", Params: []any{text, 1}, Out: new([]rpc.Account)})
 	}
 	if err := callAll(ctx, v.Node, calls); err != nil {
 		return nil, err
