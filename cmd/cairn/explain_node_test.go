@@ -90,7 +90,7 @@ func TestExplainDescribesDoubleSpendOnBothNodes(t *testing.T) {
 	})
 	u.until("each node knows the other's tip", func() bool {
 		for _, s := range []side{a, b} {
-			if !strings.Contains(s.explain(left.ID().String()), "2 have a chain that rules it out") {
+			if !strings.Contains(s.explain(left.ID().String()), "2 have a chain that excludes it") {
 				return false
 			}
 		}
@@ -109,16 +109,20 @@ func TestExplainDescribesDoubleSpendOnBothNodes(t *testing.T) {
 			"At TIME a reorganisation undid 2 blocks after block BASE2 at height 2: 3 blocks with 6 hashes of work replaced 2 blocks with 4 hashes, because the branch with more work wins.",
 			"That removed its block from the best chain. Block B3 then confirmed RIGHT, which conflicts with it or with a transaction that it depends on.",
 			"Block B3 at height 3 confirms RIGHT, which conflicts with it or with a transaction that it depends on.",
-			"It is now conflicted: the confirmed payment RIGHT spends the same coin.",
-			"Of 2 nodes counted, 0 have it on their best chain, and 2 have a chain that rules it out.",
+			"It is now conflicted: the confirmed payment RIGHT spends the same coin; " +
+				"this payment may still be confirmed, so paying again may pay twice.",
+			"Of 2 nodes counted, 0 have it on their best chain, and 2 have a chain that excludes it.",
+			"It is not ruled out yet: its rival is 3 deep on this node, and must be 6 deep on all 2 nodes.",
 		}},
 		{b, left.ID().String(), []string{
 			"Transaction LEFT.",
 			"This node first received it in a block, at TIME.",
 			"Block A3 at height 3 contains it; that block is on a side branch, which was never this node's best chain: after block BASE2 at height 2, where the two diverge, the best chain has 3 blocks with 6 hashes of work, and the side branch 2 blocks with 4 hashes. The branch with more work wins.",
 			"Block B3 at height 3 confirms RIGHT, which conflicts with it or with a transaction that it depends on.",
-			"It is now conflicted: the confirmed payment RIGHT spends the same coin.",
-			"Of 2 nodes counted, 0 have it on their best chain, and 2 have a chain that rules it out.",
+			"It is now conflicted: the confirmed payment RIGHT spends the same coin; " +
+				"this payment may still be confirmed, so paying again may pay twice.",
+			"Of 2 nodes counted, 0 have it on their best chain, and 2 have a chain that excludes it.",
+			"It is not ruled out yet: its rival is 3 deep on this node, and must be 6 deep on all 2 nodes.",
 		}},
 		{a, both.ID().String(), []string{
 			"Transaction BYSTANDER.",
@@ -127,13 +131,13 @@ func TestExplainDescribesDoubleSpendOnBothNodes(t *testing.T) {
 			"At TIME a reorganisation undid 2 blocks after block BASE2 at height 2: 3 blocks with 6 hashes of work replaced 2 blocks with 4 hashes, because the branch with more work wins.",
 			"That removed its block from the best chain. The transaction returned to the mempool.",
 			"It is now in the mempool, unconfirmed.",
-			"Of 2 nodes counted, 0 have it on their best chain, and 0 have a chain that rules it out.",
+			"Of 2 nodes counted, 0 have it on their best chain, and 0 have a chain that excludes it.",
 		}},
 		{b, "3", []string{
 			"Block B3 at height 3.",
 			"This node, or a miner connected to it, found it at TIME.",
 			"It is on the best chain, 3 blocks deep.",
-			"Of 2 nodes counted, 2 have it on their best chain, and 0 have a chain that rules it out.",
+			"Of 2 nodes counted, 2 have it on their best chain, and 0 have a chain that excludes it.",
 		}},
 		{a, "3", []string{
 			"Block B3 at height 3.",
@@ -141,7 +145,7 @@ func TestExplainDescribesDoubleSpendOnBothNodes(t *testing.T) {
 			"It is on the best chain, 3 blocks deep.",
 			"At TIME a reorganisation undid 2 blocks after block BASE2 at height 2: 3 blocks with 6 hashes of work replaced 2 blocks with 4 hashes, because the branch with more work wins.",
 			"This block was among those that replaced them.",
-			"Of 2 nodes counted, 2 have it on their best chain, and 0 have a chain that rules it out.",
+			"Of 2 nodes counted, 2 have it on their best chain, and 0 have a chain that excludes it.",
 		}},
 		{a, "fork", []string{
 			"At TIME a reorganisation undid 2 blocks after block BASE2 at height 2: 3 blocks with 6 hashes of work replaced 2 blocks with 4 hashes, because the branch with more work wins.",
