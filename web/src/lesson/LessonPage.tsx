@@ -44,9 +44,11 @@ function ChapterScreen({ chapter }: { chapter: Chapter }) {
         <Screen />
       </ChapterContext.Provider>
     )
+  // The message of a TypeError names only the program's variables.
+  const reason = error instanceof TypeError ? 'Its saved work may be damaged.' : `The reason is: ${error.message}`
   return (
     <div class="lesson">
-      <Headline mood="alarm" headline="This chapter cannot continue." detail={`The reason is: ${error.message}`} />
+      <Headline mood="alarm" headline="This chapter cannot continue." detail={reason} />
       <p>
         <button onClick={restart}>Start the chapter again</button>
       </p>
