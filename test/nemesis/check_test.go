@@ -44,7 +44,7 @@ func (v violation) title() string {
 type report struct {
 	Violations []violation
 	Claims     map[string]int // number of checked claims of each kind
-	Excused    int            // number of false claims that only a node beyond the queried node's peers could have refuted
+	Excused    int            // number of false claims that only a node that the command need not count could have refuted
 }
 
 func check(h *history) report {
@@ -78,7 +78,11 @@ func (r *report) checkClaim(h *history, a *answer, c claim) {
 	if c.Kind == ruledOut {
 		rule, evidence, holds = revived, c.Rival, !holds
 	}
-	known := h.known(a)
+	links := h.Links
+	if c.Depth == 0 { // distant nodes do not count for --nodes, but they must raise a doubt
+		links = slices.Concat(links, h.Relayed)
+	}
+	known := h.known(a, links)
 	lacking := func(depth int) []int {
 		return slices.DeleteFunc(slices.Clone(known), func(node int) bool { return h.reached(node, evidence, depth, a.To) })
 	}
@@ -139,7 +143,7 @@ func (r *report) checkBalance(h *history, a *answer) {
 // had for so long that the queried node must have noticed the peer's silence. It returns nil if there is none.
 func (h *history) missedPayments(a *answer, shown int64) *tip {
 	const noticeable = 45 * time.Second
-	known := h.known(a)
+	known := h.known(a, h.Links)
 	for _, t := range h.Tips {
 		old := t.At+noticeable < a.From && slices.Contains(known, t.Node)
 		if old && h.shopBalance(t.ID) > shown && h.depth(t.ID, h.Final) > 0 && !h.reached(a.Node, t.ID, 1, a.To) {

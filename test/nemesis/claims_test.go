@@ -3,6 +3,7 @@ package nemesis_test
 import (
 	"cmp"
 	"encoding/json"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -40,6 +41,7 @@ type statement struct {
 	Confirmations int
 	Result        string
 	Conflict, By  string
+	Reason        string
 	Depths        []struct{ Depth *int }
 	Verdict       *statement
 	Outcome       string
@@ -85,7 +87,12 @@ func statementsOf(a *answer) (all []statement) {
 	}
 }
 
-func (s *statement) rival() string { return cmp.Or(s.Conflict, s.By, s.Convergence.Conflict) }
+var anyID = regexp.MustCompile(`[0-9a-f]{64}`)
+
+// rival returns the transaction that spends the same coin. `watch` names it only in a sentence.
+func (s *statement) rival() string {
+	return cmp.Or(s.Conflict, s.By, s.Convergence.Conflict, anyID.FindString(s.Reason))
+}
 
 func (s *statement) claims(a *answer) (claims []claim) {
 	id, verdict := cmp.Or(s.TxID, s.Hash), cmp.Or(s.Verdict, s)

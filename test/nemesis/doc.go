@@ -13,8 +13,9 @@
 //   - A balance without a warning contains all confirmed payments.
 //   - The nodes agreed after each repair, none crashed, finality resumed, and no validator was convicted.
 //
-// A node knows only its own peers. In a chain or star, a miner beyond them can therefore undo what all of them had
-// confirmed. Such answers are counted, but do not fail the test, unless they spoke of finality.
+// A wait counts only the node's own peers. In a chain or star, a miner beyond them can therefore undo what all of them
+// had confirmed. Such exit codes are counted, but do not fail the test. A low risk does, if that miner's tips had
+// reached the node.
 //
 // A seed determines the plan and the clients' choices, but not the timing of real processes. So a failure may need
 // several runs of its seed to appear again.

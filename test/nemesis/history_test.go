@@ -11,7 +11,8 @@ type history struct {
 	Nodes    int
 	Blocks   map[string]block // every block that was on a node's best chain, by id
 	Tips     []tip
-	Links    []link
+	Links    []link // between connected nodes
+	Relayed  []link // through other nodes
 	Goodbyes []goodbye
 	Faults   []period
 	Answers  []answer
@@ -34,7 +35,7 @@ type tip struct {
 	ID   string
 }
 
-// A link records that Node was connected to Peer while the network was healthy.
+// A link records that Node received the tips of Peer while the network was healthy.
 type link struct {
 	At         time.Duration
 	Node, Peer int
@@ -108,11 +109,11 @@ func (h *history) reached(node int, id string, depth int, by time.Duration) bool
 	return false
 }
 
-// known returns the nodes that an answer must take into account: the queried one, and each peer to which it was
-// connected before the command began, unless that peer has since said goodbye, or the node has lost its disk.
-func (h *history) known(a *answer) []int {
+// known returns the nodes that an answer must take into account: the queried one, and each peer that it had
+// among the links before the command began, unless that peer has since said goodbye, or the node has lost its disk.
+func (h *history) known(a *answer, links []link) []int {
 	nodes := []int{a.Node}
-	for _, l := range h.Links {
+	for _, l := range links {
 		left := slices.ContainsFunc(h.Goodbyes, func(g goodbye) bool {
 			return (g.Node == l.Peer || g.Node == l.Node && g.Wiped) && l.At <= g.At && g.At <= a.To
 		})

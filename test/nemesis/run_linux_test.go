@@ -160,6 +160,24 @@ func (r *run) recordLinks() {
 				r.record(func(h *history) { h.Links = append(h.Links, link{r.now(), n.number, i}) })
 			}
 		}
+		r.recordRelayed(n)
+	}
+}
+
+// recordRelayed records the nodes whose tips a node receives through its peers.
+func (r *run) recordRelayed(n *node) {
+	var view struct {
+		Peers []struct {
+			Peer, Tip string
+			Distant   bool
+		}
+	}
+	_ = n.call(&view, "getconvergence")
+	for _, p := range view.Peers {
+		i := slices.IndexFunc(r.nodes, func(other *node) bool { return other.id == p.Peer })
+		if i >= 0 && p.Distant && p.Tip != "" {
+			r.record(func(h *history) { h.Relayed = append(h.Relayed, link{r.now(), n.number, i}) })
+		}
 	}
 }
 
