@@ -71,6 +71,11 @@ func TestTenNodesInNetworkNamespacesJoinAndConverge(t *testing.T) {
 	c.stop[5]()
 	c.all[5].Move(51)
 	c.writeNames()
+	// Without its address book, the node cannot dial the others back, so they must look up its name again.
+	err := os.Remove(filepath.Join(c.home(5), "peers.json"))
+	if err != nil {
+		t.Fatal(err)
+	}
 	c.node(5, named...)
 	for i := 6; i < 10; i++ {
 		c.until("the moved node is found", func() bool {
