@@ -78,6 +78,8 @@ func TestCheckHoldsAnswersAgainstFinalChain(t *testing.T) {
 		"history does not warn":             {during(0, "wallet history", 0, `[{"txid":"pay","confirmations":-1,"dead":true}]`), revived},
 		"balance of the losing branch":      {during(0, shop, 0, `{"confirmed":0,"height":6}`), ""},
 		"balance misses a payment":          {during(1, shop, 0, `{"confirmed":0,"height":7}`), wrongBalance},
+		"balance includes a new block":      {during(1, shop, 0, `{"confirmed":5,"height":0}`), ""},
+		"balance includes a foreign block":  {during(0, shop, 0, `{"confirmed":5,"height":0}`), wrongBalance},
 		"balance warns":                     {during(1, shop, 0, `{"confirmed":0,"height":7,"incomplete":"a peer is missing"}`), ""},
 		"balance has too much that's final": {during(1, shop, 0, `{"confirmed":5,"final":6,"height":7}`), undone},
 	} {
@@ -173,6 +175,20 @@ func TestCheckHoldsRiskButNotExitCodeAgainstDistantNode(t *testing.T) {
 		got := strings.Join(violatedRules(h, a), ", ")
 		if got != want {
 			t.Errorf("%v: violated %q, want %q", a.Args, got, want)
+		}
+	}
+}
+
+// The payment "late" spends the change of "pay". It loses to "bump" on one branch, and with its parent on the other.
+func TestCheckAcceptsAnotherRivalOnEachBranch(t *testing.T) {
+	h := splitHistory()
+	a := during(1, "wait late", 1, `{"txid":"late","result":"ruled out","conflict":"bump"}`)
+	h.Blocks["b1"] = block{Parent: "root", Txs: []string{"pay", "bump"}, Spends: []spend{{"pay", coin{"funds", 0}}, {"bump", coin{"pay", 1}}}}
+	for output, want := range []string{"", unfounded} {
+		h.Blocks["a1"] = block{Parent: "root", Txs: []string{"refund"}, Spends: []spend{{"refund", coin{"funds", output}}}}
+		got := strings.Join(violatedRules(h, a), ", ")
+		if got != want {
+			t.Errorf("the refund spends output %d: violated %q, want %q", output, got, want)
 		}
 	}
 }

@@ -74,9 +74,9 @@ func (r *report) add(h *history, a *answer, rule, claim, text string) {
 func (r *report) checkClaim(h *history, a *answer, c claim) {
 	r.Claims[c.Kind]++
 	said := fmt.Sprintf("%s said that %s %s", name(a.Node), c.ID, c.Kind)
-	rule, evidence, holds := undone, c.ID, h.depth(c.ID, h.Final) > 0
+	rule, evidence, holds := undone, []string{c.ID}, h.depth(c.ID, h.Final) > 0
 	if c.Kind == ruledOut {
-		rule, evidence, holds = revived, c.Rival, !holds
+		rule, evidence, holds = revived, h.rivals(c.ID, c.Rival), !holds
 	}
 	links := h.Links
 	if c.Depth == 0 { // distant nodes do not count for --nodes, but they must raise a doubt
@@ -84,7 +84,9 @@ func (r *report) checkClaim(h *history, a *answer, c claim) {
 	}
 	known := h.known(a, links)
 	lacking := func(depth int) []int {
-		return slices.DeleteFunc(slices.Clone(known), func(node int) bool { return h.reached(node, evidence, depth, a.To) })
+		return slices.DeleteFunc(slices.Clone(known), func(node int) bool {
+			return slices.ContainsFunc(evidence, func(id string) bool { return h.reached(node, id, depth, a.To) })
+		})
 	}
 	switch {
 	case holds || h.Final == "":
@@ -95,8 +97,8 @@ func (r *report) checkClaim(h *history, a *answer, c claim) {
 		return
 	}
 	// Finality overrides the depth that the user asked for.
-	if c.Depth > 0 && evidence != "" && !restsOnFinality(a) && len(lacking(c.Depth)) > 0 {
-		r.add(h, a, unfounded, c.Kind, fmt.Sprintf("%s, but %s never had %s at depth %d", said, names(lacking(c.Depth)), evidence, c.Depth))
+	if c.Depth > 0 && evidence[0] != "" && !restsOnFinality(a) && len(lacking(c.Depth)) > 0 {
+		r.add(h, a, unfounded, c.Kind, fmt.Sprintf("%s, but %s never had %s at depth %d", said, names(lacking(c.Depth)), evidence[0], c.Depth))
 	}
 }
 
@@ -107,7 +109,7 @@ func restsOnFinality(a *answer) bool {
 }
 
 // checkBalance compares the shop's confirmed balance with the chains of the reported height and with those of the peers,
-// and its final balance with the final chain.
+// and its final balance with the final chain. The amount may include blocks that arrived while the command ran.
 func (r *report) checkBalance(h *history, a *answer) {
 	var b struct {
 		Confirmed, Final float64
@@ -121,7 +123,7 @@ func (r *report) checkBalance(h *history, a *answer) {
 	r.Claims[complete]++
 	var sums []int64
 	for id, block := range h.Blocks {
-		if block.Height == b.Height {
+		if block.Height == b.Height || block.Height > b.Height && h.reached(a.Node, id, 1, a.To) {
 			sums = append(sums, h.shopBalance(id))
 		}
 	}

@@ -25,7 +25,19 @@ type block struct {
 	Parent string
 	Height int
 	Txs    []string
+	Spends []spend
 	ToShop int64 // sum that the block pays to the shop, in grains
+}
+
+// A spend is an input of the transaction By.
+type spend struct {
+	By   string
+	Coin coin
+}
+
+type coin struct {
+	TxID string
+	Vout int
 }
 
 // A tip records that a node's best chain changed.
@@ -107,6 +119,28 @@ func (h *history) reached(node int, id string, depth int, by time.Duration) bool
 		}
 	}
 	return false
+}
+
+// rivals returns the transactions that may exclude a payment, given one of them. On another branch, the payment may
+// have lost to a third spender of its coin, or because an ancestor of that coin was replaced.
+func (h *history) rivals(payment, named string) []string {
+	coins, spenders := map[string][]coin{}, map[coin][]string{}
+	for _, b := range h.Blocks {
+		for _, s := range b.Spends {
+			coins[s.By], spenders[s.Coin] = append(coins[s.By], s.Coin), append(spenders[s.Coin], s.By)
+		}
+	}
+	rivals, line := []string{named}, []string{named}
+	for i := 0; i < len(line); i++ {
+		for _, c := range coins[line[i]] {
+			others := slices.DeleteFunc(slices.Clone(spenders[c]), func(id string) bool { return id == line[i] || id == payment })
+			rivals = append(rivals, others...)
+			if !slices.Contains(line, c.TxID) {
+				line = append(line, c.TxID)
+			}
+		}
+	}
+	return rivals
 }
 
 // known returns the nodes that an answer must take into account: the queried one, and each peer that it had

@@ -228,6 +228,7 @@ func (n *node) block(id string) (block, error) {
 		Height int
 		Tx     []struct {
 			TxID string
+			Vin  []coin
 			Vout []struct {
 				Value        float64
 				ScriptPubKey struct{ Address string }
@@ -238,6 +239,11 @@ func (n *node) block(id string) (block, error) {
 	b := block{Parent: raw.Parent, Height: raw.Height}
 	for _, tx := range raw.Tx {
 		b.Txs = append(b.Txs, tx.TxID)
+		for _, in := range tx.Vin {
+			if in.TxID != "" { // a reward spends no coin
+				b.Spends = append(b.Spends, spend{tx.TxID, in})
+			}
+		}
 		for _, out := range tx.Vout {
 			if out.ScriptPubKey.Address == n.run.shop {
 				b.ToShop += grains(out.Value)
