@@ -107,15 +107,18 @@ func (h *history) depth(id, top string) int {
 }
 
 // reached reports whether a transaction or block ever had a depth on a node, up to the given time. Tips are recorded
-// with a delay, so the first tip after that time counts too.
+// with a delay, so those of the first record after that time count too.
 func (h *history) reached(node int, id string, depth int, by time.Duration) bool {
+	late := false
 	for _, t := range h.Tips {
 		switch {
 		case t.Node != node:
+		case late && t.At > by:
+			return false
 		case h.depth(id, t.ID) >= depth:
 			return true
 		case t.At > by:
-			return false
+			late, by = true, t.At
 		}
 	}
 	return false

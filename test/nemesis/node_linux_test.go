@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"maps"
 	"net/http"
 	"os"
 	"os/exec"
@@ -35,6 +36,8 @@ type node struct {
 	home     string // working directory, which contains the wallets and the data directory
 	client   *http.Client
 	awake    atomic.Bool // whether the node is running, and not suspended
+
+	abandoned map[string]bool // recorded tips of abandoned branches; only follow uses it
 
 	// Only the test's goroutine uses these.
 	args    []string
@@ -183,6 +186,7 @@ func (n *node) generate(blocks int, to string) string {
 
 // follow records each tip of the node, until ctx ends.
 func (n *node) follow(ctx context.Context) {
+	n.abandoned = map[string]bool{}
 	for last := ""; ctx.Err() == nil; {
 		var now struct{ Hash string }
 		var err error
@@ -202,22 +206,37 @@ func (n *node) follow(ctx context.Context) {
 	}
 }
 
-// recordTip records a tip, and the blocks of its chain that the history lacks.
+// recordTip records a tip, and the blocks of its chain that the history lacks. A node can adopt a branch and abandon it
+// between two calls, so the tips of abandoned branches are recorded first.
 func (n *node) recordTip(id string) error {
 	at := n.run.now()
-	blocks := map[string]block{}
-	for next := id; next != "" && !n.run.hasBlock(next); next = blocks[next].Parent {
-		b, err := n.block(next)
-		if err != nil {
-			return err
+	var branches []struct{ Hash, Status string }
+	err := n.call(&branches, "getchaintips")
+	if err != nil {
+		return err
+	}
+	var tips []tip
+	for _, b := range branches {
+		if b.Status == "valid-fork" && !n.abandoned[b.Hash] {
+			tips = append(tips, tip{at, n.number, b.Hash})
 		}
-		blocks[next] = b
+	}
+	tips = append(tips, tip{at, n.number, id})
+	blocks := map[string]block{}
+	for _, t := range tips {
+		for next := t.ID; next != "" && !n.run.hasBlock(next); next = blocks[next].Parent {
+			blocks[next], err = n.block(next)
+			if err != nil {
+				return err
+			}
+		}
+	}
+	for _, t := range tips[:len(tips)-1] {
+		n.abandoned[t.ID] = true
 	}
 	n.run.record(func(h *history) {
-		for id, b := range blocks {
-			h.Blocks[id] = b
-		}
-		h.Tips = append(h.Tips, tip{at, n.number, id})
+		maps.Copy(h.Blocks, blocks)
+		h.Tips = append(h.Tips, tips...)
 	})
 	return nil
 }
