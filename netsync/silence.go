@@ -84,12 +84,12 @@ func (m *Machine) polled(now chain.Time, p node.Peer, s *session, h node.Hello) 
 	}
 }
 
-// SilentPeers returns the connected peers whose tip claims have stopped arriving by gossip. It requires
+// SilentPeers returns the peers that answer requests, but whose tip claims have stopped arriving by gossip. It requires
 // Config.WatchClaims.
 func (m *Machine) SilentPeers(now chain.Time) (silent []node.Peer) {
 	for _, p := range m.peers() {
 		s := m.sessions[p]
-		if m.cfg.WatchClaims && m.silence(now, p, s) >= pollAfter+pollEvery && m.expectsClaims(p, s) {
+		if m.cfg.WatchClaims && s.claims.answers > 0 && m.silence(now, p, s) >= pollAfter+pollEvery && m.expectsClaims(p, s) {
 			silent = append(silent, p)
 		}
 	}
