@@ -84,6 +84,9 @@ func TestPeerThatAnswersNothingIsReconnectedLate(t *testing.T) {
 	if ran := w.untilReconnect(300, func(int) { w.answers = false }); ran != 53 {
 		t.Errorf("reconnected after %d s", ran)
 	}
+	if silent := w.m.SilentPeers(w.now); silent != nil {
+		t.Errorf("a cut is taken for broken gossip from %v", silent)
+	}
 }
 
 func TestInboundClientWithoutClaimsStaysConnected(t *testing.T) {
