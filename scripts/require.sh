@@ -63,7 +63,7 @@ recorders)
 prometheus)
 	# Debian's package would start a server that listens on all interfaces, now and at every boot.
 	if ! has prometheus && [ "$(id -u)" -eq 0 ] && has apt-get && has systemctl; then
-		systemctl mask prometheus.service
+		systemctl mask prometheus.service || true # fails in containers without systemd, where no service starts
 	fi
 	RUNLEVEL=1 provide has_prometheus --no-install-recommends prometheus ||
 		fail 'missing: Prometheus and its promtool, which test the alert rules (Debian: apt-get install prometheus)'
