@@ -13,7 +13,7 @@ import (
 // Answer returns the answer to a peer's request. It reads from disk outside the event loop, so the loop does not have
 // to wait for the disk.
 func (d *Daemon) Answer(ctx context.Context, from node.Peer, q node.Request) (node.Answer, error) {
-	if txs, shared := d.share(ctx, from, q); shared {
+	if txs, shared := d.answerFromMemory(ctx, from, q); shared {
 		return node.Answer{Txs: txs}, nil
 	}
 	var a node.Answer
@@ -21,7 +21,7 @@ func (d *Daemon) Answer(ctx context.Context, from node.Peer, q node.Request) (no
 		a, err = m.Answer(now, from, q)
 		return nil, err
 	})
-	if err == nil && a.After > 0 && !d.pause(time.Duration(a.After)*time.Millisecond) {
+	if err == nil && a.After > 0 && !d.sleep(time.Duration(a.After)*time.Millisecond) {
 		err = ErrStopped
 	}
 	if err == nil && a.Way != (node.BlockRange{}) {
@@ -30,7 +30,7 @@ func (d *Daemon) Answer(ctx context.Context, from node.Peer, q node.Request) (no
 	if err != nil || len(a.Load) == 0 {
 		return a, err
 	}
-	bodies, err := d.load(ctx, a.Load)
+	bodies, err := d.loadBodies(ctx, a.Load)
 	if err != nil {
 		return node.Answer{}, err
 	}
@@ -39,18 +39,18 @@ func (d *Daemon) Answer(ctx context.Context, from node.Peer, q node.Request) (no
 		return node.Answer{}, err
 	}
 	if netsync.Many(q) && len(bodies) > 0 {
-		d.keepAtHand(ctx, bodies[0])
-		if txs, shared := d.share(ctx, from, q); shared {
+		d.cacheBlock(ctx, bodies[0])
+		if txs, shared := d.answerFromMemory(ctx, from, q); shared {
 			a.Txs = txs
 		}
 	}
 	return a, nil
 }
 
-// share answers a request for transactions of a block without reading from disk. That is possible if the node is
+// answerFromMemory answers a request for transactions of a block without reading from disk. That is possible if the node is
 // downloading the block, or has served it recently. It works even during a commit, so peers that download the same
 // block need not wait for the disk.
-func (d *Daemon) share(ctx context.Context, from node.Peer, q node.Request) (txs []*chain.Tx, shared bool) {
+func (d *Daemon) answerFromMemory(ctx context.Context, from node.Peer, q node.Request) (txs []*chain.Tx, shared bool) {
 	if q.Want != node.WantTxs {
 		return nil, false
 	}
@@ -58,7 +58,7 @@ func (d *Daemon) share(ctx context.Context, from node.Peer, q node.Request) (txs
 	err := d.loop.look(ctx, func(now chain.Time) {
 		var actions []netsync.Action
 		actions, shared = d.loop.sync.Share(now, from, q, func(txs []*chain.Tx) { reply <- txs })
-		d.begin(now, actions)
+		d.startActions(now, actions)
 	})
 	if err != nil || !shared {
 		return nil, false
@@ -71,8 +71,8 @@ func (d *Daemon) share(ctx context.Context, from node.Peer, q node.Request) (txs
 	return txs, true
 }
 
-// keepAtHand keeps a block in memory, because other peers will probably request its transactions as well.
-func (d *Daemon) keepAtHand(ctx context.Context, raw chain.RawBlock) {
+// cacheBlock keeps a block in memory, because other peers will probably request its transactions as well.
+func (d *Daemon) cacheBlock(ctx context.Context, raw chain.RawBlock) {
 	if b, err := chain.DecodeBlock(raw); err == nil {
 		_ = d.loop.look(ctx, func(chain.Time) { d.loop.sync.Keep(b) })
 	}
@@ -100,16 +100,16 @@ func (d *Daemon) readHeaders(ctx context.Context, a *node.Answer) error {
 // of them is finished. The caller must call the returned function after reading.
 func (d *Daemon) readSlot(ctx context.Context) (done func(), err error) {
 	select {
-	case d.loads <- struct{}{}:
-		return func() { <-d.loads }, nil
+	case d.readSlots <- struct{}{}:
+		return func() { <-d.readSlots }, nil
 	case <-ctx.Done():
 		return nil, context.Cause(ctx)
 	}
 }
 
-// load reads block bodies from disk until their total size reaches node.MaxBodyBytes. It skips invalid and unreadable
+// loadBodies reads block bodies from disk until their total size reaches node.MaxBodyBytes. It skips invalid and unreadable
 // blocks.
-func (d *Daemon) load(ctx context.Context, ids []chain.Hash) (bodies []chain.RawBlock, err error) {
+func (d *Daemon) loadBodies(ctx context.Context, ids []chain.Hash) (bodies []chain.RawBlock, err error) {
 	done, err := d.readSlot(ctx)
 	if err != nil {
 		return nil, err

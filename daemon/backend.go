@@ -22,7 +22,7 @@ import (
 func (d *Daemon) Backend() rpc.Backend {
 	return rpc.Backend{
 		Params: d.p, Open: d.snapshot, Node: nodeBackend{d}, Network: networkBackend{d}, Control: controlBackend{d},
-		Work: d.cfg.HasPay, Events: d.told,
+		Work: d.cfg.HasPay, Events: d.feed,
 	}
 }
 
@@ -71,7 +71,8 @@ func (m *moment) Entry(id chain.Hash) (node.Entry, error) {
 	if err := m.d.loop.look(m.d.life, func(chain.Time) {
 		e, ok = m.d.loop.node.Entry(id)
 		m.headers = map[chain.Hash]node.Entry{}
-		for h, found := e, ok; found && h.Status == node.HeaderOnly && len(m.headers) < headersAhead; h, found = m.d.loop.node.Entry(h.Header.Prev) {
+		for h, found := e, ok; found && h.Status == node.HeaderOnly &&
+			len(m.headers) < headersAhead; h, found = m.d.loop.node.Entry(h.Header.Prev) {
 			m.headers[h.State.ID] = h
 		}
 	}); err != nil {
@@ -111,14 +112,17 @@ func (m *moment) Tips() ([]rpc.Branch, error) {
 	for _, l := range leaves {
 		if best, err := m.onBest(l); err != nil {
 			return nil, err
-		} else if best { // skip this leaf, because it is not on a side branch: it is the tip or, if the store is ahead of the event loop, the tip's parent
+			// skip this leaf, because it is not on a side branch: it is the tip or, if the store is ahead of the event loop, the
+			// tip's parent
+		} else if best {
 			continue
 		}
 		if l.Status, err = m.statusOf(l); err != nil {
 			return nil, err
 		}
 		undone := func(r rpc.ReorgRecord) bool { return slices.Contains(r.Undone, l.State.ID) }
-		tips = append(tips, rpc.Branch{Entry: l, Connected: l.State.ID == best || slices.ContainsFunc(lived, undone), Excluded: excluded[l.State.ID]})
+		tips = append(tips,
+			rpc.Branch{Entry: l, Connected: l.State.ID == best || slices.ContainsFunc(lived, undone), Excluded: excluded[l.State.ID]})
 	}
 	return tips, nil
 }
@@ -129,7 +133,9 @@ func (m *moment) statusOf(l node.Entry) (node.Status, error) {
 	switch {
 	case err == nil && l.Status != node.Condemned:
 		return e.Status, nil
-	case err == nil: // use the status in memory: the block became invalid after the snapshot, or the operator invalidated it, which does not change its entry in the store
+	// use the status in memory: the block became invalid after the snapshot, or the operator invalidated it, which does
+	// not change its entry in the store
+	case err == nil:
 		return l.Status, nil
 	case !errors.Is(err, node.ErrUnknown):
 		return l.Status, err
@@ -169,14 +175,14 @@ func (p nodeBackend) SubmitTx(ctx context.Context, tx *chain.Tx) error {
 		return err
 	}
 	if out.Verdict != node.Accept && !p.promised(checked.ID()) {
-		p.d.follow(beside)
+		p.d.finishActions(beside)
 		return out.Why
 	}
 	if err := p.d.saveOwn(ctx, checked); err != nil {
 		return err
 	}
 	p.d.cfg.Record.Ack(checked.ID())
-	p.d.follow(p.d.publishNow(beside, "a transaction was not published; it will be resent later"))
+	p.d.finishActions(p.d.publishNow(beside, "a transaction was not published; it will be resent later"))
 	return nil
 }
 
@@ -328,7 +334,7 @@ func (n networkBackend) Local() rpc.Local {
 	all := n.d.net.Traffic()
 	return rpc.Local{
 		ID: p2p.Name(n.d.net.ID()), Agent: n.d.cfg.Network.Agent, Listen: n.d.net.Addrs(),
-		Active: !n.d.off.Load(), Offset: seconds(read(n.d, (*node.Node).Behind)), Sent: uint64(all.Out), Received: uint64(all.In),
+		Active: !n.d.networkDisabled.Load(), Offset: seconds(read(n.d, (*node.Node).Behind)), Sent: uint64(all.Out), Received: uint64(all.In),
 	}
 }
 
@@ -339,7 +345,7 @@ func (n networkBackend) Connect(ctx context.Context, address string) error {
 func (n networkBackend) Disconnect(peer string) error { return n.d.net.Disconnect(peer) }
 
 func (n networkBackend) SetActive(_ context.Context, on bool) error {
-	if n.d.off.Swap(!on) == on {
+	if n.d.networkDisabled.Swap(!on) == on {
 		n.d.log.Info(map[bool]string{true: "the network is switched on", false: "the network is switched off"}[on])
 	}
 	n.d.net.SetActive(on)
@@ -395,21 +401,23 @@ func (c controlBackend) Warnings() (list []string) {
 		list = append(list, off.String())
 	}
 	if ahead := c.d.tipAhead(); ahead > 0 {
-		list = append(list, fmt.Sprintf("the best block is %d s in the future: a clock was ahead when it was accepted; this node finds no blocks until then, unless peers have a heavier chain", ahead))
+		list = append(list, fmt.Sprintf("the best block is %d s in the future: a clock was ahead when it was accepted; "+
+			"this node finds no blocks until then, unless peers have a heavier chain", ahead))
 	}
 	if back := c.d.clockLag(); back > jump {
 		list = append(list, fmt.Sprintf("the clock went back by %d s: restart the node to use the new time immediately", back.Seconds()))
 	}
 	if n := c.d.unreadable.count(); n > 0 {
-		list = append(list, fmt.Sprintf("%d blocks cannot be read from disk, so peers do not get them: stop the node and run `cairn db verify`", n))
+		list = append(list,
+			fmt.Sprintf("%d blocks cannot be read from disk, so peers do not get them: stop the node and run `cairn db verify`", n))
 	}
-	if why := c.d.noRoom(); why != nil {
+	if why := c.d.diskFullError(); why != nil {
 		list = append(list, why.Error())
 	}
-	if c.d.off.Load() {
+	if c.d.networkDisabled.Load() {
 		list = append(list, "the network is switched off: `cairn peers on` (setnetworkactive true) switches it on")
 	}
-	return slices.Concat(list, c.d.treason(), c.d.uselessPeers(), c.d.gossipWarnings())
+	return slices.Concat(list, c.d.validatorWarnings(), c.d.uselessPeers(), c.d.gossipWarnings())
 }
 
 // uselessPeers returns a warning for each persistent peer that answers, but cannot be used, for example because it
@@ -421,7 +429,8 @@ func (d *Daemon) uselessPeers() (list []string) {
 	for _, w := range d.net.PersistentPeers() {
 		switch {
 		case errors.Is(w.Trouble, p2p.ErrOtherNetwork):
-			list = append(list, fmt.Sprintf("%s belongs to another network than this node, which is on %s: start the node with that network's --network, or drop the peer with `cairn peers forget`", w.Addr, d.p.Name))
+			list = append(list, fmt.Sprintf("%s belongs to another network than this node, which is on %s: "+
+				"start the node with that network's --network, or drop the peer with `cairn peers forget`", w.Addr, d.p.Name))
 		case w.Trouble != nil:
 			list = append(list, fmt.Sprintf("%s: %v", w.Addr, w.Trouble))
 		}

@@ -23,7 +23,9 @@ func (b networkBackend) ForgetNode(address string) error {
 	before := b.d.census()
 	err := b.d.net.RemovePersistent(address)
 	for _, m := range before {
-		if m.Missing() && len(m.addrs) > 0 && !slices.ContainsFunc(b.d.net.PersistentPeers(), func(w p2p.PersistentPeer) bool { return w.Peer == m.id }) {
+		if m.Missing() && len(m.addrs) > 0 && !slices.ContainsFunc(b.d.net.PersistentPeers(), func(w p2p.PersistentPeer) bool {
+			return w.Peer == m.id
+		}) {
 			b.d.roster.remove(m.id)
 		}
 	}

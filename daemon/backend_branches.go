@@ -49,7 +49,9 @@ func (b nodeBackend) Reconsider(ctx context.Context, id chain.Hash) error {
 // behaviour. If the program crashes after the node has switched chains, but before rememberRuledOut has saved the
 // change, the next start returns to the previous chain. That is acceptable, because the caller has not yet been told
 // that the change succeeded.
-func (b nodeBackend) judge(ctx context.Context, id chain.Hash, order string, f func(*node.Node, chain.Time, chain.Hash) (node.Outcome, error)) error {
+func (b nodeBackend) judge(
+	ctx context.Context, id chain.Hash, order string, f func(*node.Node, chain.Time, chain.Hash) (node.Outcome, error),
+) error {
 	out, err := b.d.call(ctx, func(_ node.Behaviour, now chain.Time) (node.Outcome, error) {
 		n := b.d.loop.node
 		b.d.cfg.Record.Order(order, id)

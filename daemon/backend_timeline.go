@@ -162,7 +162,7 @@ func (r nodeBackend) Past(id chain.Hash) (p rpc.Past) {
 	_ = r.d.loop.look(r.d.life, func(chain.Time) {
 		n := r.d.loop.node
 		p.Invalid = n.Invalid(id)
-		if s, ok := n.Sight(id); ok && s.Time > r.d.revived {
+		if s, ok := n.Sight(id); ok && s.Time > r.d.loadedAt {
 			p.Seen = sighting(s)
 		}
 		if f, ok := n.Mempool().Fate(id); ok {
@@ -192,8 +192,11 @@ func sighting(s node.Sight) *rpc.Sighting {
 // certain depth on all nodes, or on more than half of them.
 const (
 	milestones  = 6
-	mostReplays = 64  // maximum number of different tips to examine among those that nodes adopted after the transaction had arrived
-	mostBack    = 256 // maximum number of tip changes to examine from before the transaction's arrival, which show the tip of each node at that time
+	mostReplays = 64 // maximum number of different tips to examine among those that nodes adopted after the transaction had arrived
+
+	// maximum number of tip changes to examine from before the transaction's arrival, which show the tip of each node at
+	// that time
+	mostBack = 256
 )
 
 // milestones determines when the transaction reached each depth on all nodes, and on more than half of them. If a
@@ -208,7 +211,9 @@ func (a nodeBackend) milestones(s *conflictSearch, id chain.Hash, v *view) error
 	err := a.d.loop.look(a.d.life, func(chain.Time) {
 		for _, m := range moves {
 			if _, known := depths[m.Tip]; !known {
-				s.tips[m.Tip] = true // mark the tip as searched, so that the depth of a transaction that is not on its branch is 0, and not unknown; conflicts on that branch make no difference here
+				// mark the tip as searched, so that the depth of a transaction that is not on its branch is 0, and not unknown;
+				// conflicts on that branch make no difference here
+				s.tips[m.Tip] = true
 				depths[m.Tip] = s.depth(a.d.loop.node, m.Tip)
 			}
 		}
@@ -216,7 +221,7 @@ func (a nodeBackend) milestones(s *conflictSearch, id chain.Hash, v *view) error
 	if err != nil {
 		return err
 	}
-	p := replay(moves, since, append(a.d.counted(), node.Self), depths)
+	p := replay(moves, since, append(a.d.countedPeers(), node.Self), depths)
 	p.look(0, v.rows) // remove the depths that the transaction no longer has
 	v.out.Reached = p.list(since)
 	return nil

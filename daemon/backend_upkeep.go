@@ -34,11 +34,11 @@ func (u controlBackend) Refuses() error {
 	if u.d.life.Err() != nil {
 		return context.Cause(u.d.life)
 	}
-	return u.d.noRoom()
+	return u.d.diskFullError()
 }
 
 func (u controlBackend) Due() *rpc.Due {
-	s, ok := u.d.stored().(due)
+	s, ok := u.d.unwrappedStore().(due)
 	if !ok {
 		return nil
 	}
@@ -47,7 +47,7 @@ func (u controlBackend) Due() *rpc.Due {
 }
 
 func (u controlBackend) DiskBytes() int64 {
-	s, ok := u.d.stored().(interface{ Stats() store.Stats })
+	s, ok := u.d.unwrappedStore().(interface{ Stats() store.Stats })
 	if !ok {
 		return 0
 	}

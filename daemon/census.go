@@ -61,8 +61,8 @@ func memberOf(all map[node.Peer]member, id node.Peer) member {
 	return member{id: id, Opinion: rpc.Opinion{Peer: p2p.Name(id)}}
 }
 
-// counted returns the peers that count towards agreement.
-func (d *Daemon) counted() (list []node.Peer) {
+// countedPeers returns the peers that count towards agreement.
+func (d *Daemon) countedPeers() (list []node.Peer) {
 	for _, m := range d.census() {
 		if m.Counted {
 			list = append(list, m.id)
@@ -85,7 +85,7 @@ func (b networkBackend) Dismiss(peer string) (names []string) {
 			names = append(names, m.Peer)
 		}
 	}
-	signal(b.d.news)
+	signal(b.d.eventsPending)
 	return names
 }
 

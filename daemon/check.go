@@ -41,7 +41,8 @@ func (d allCores) Stored(id chain.Hash) (*chain.Announcement, error) {
 	}
 	b, err := chain.DecodeBlock(raw)
 	if err != nil {
-		return nil, errors.New("a stored block cannot be read") // replace the original error: if it were a chain error, the peer that announced the block would be blamed
+		// replace the original error: if it were a chain error, the peer that announced the block would be blamed
+		return nil, errors.New("a stored block cannot be read")
 	}
 	return b.Announce(), nil
 }
@@ -71,7 +72,7 @@ func (d allCores) Bodies(bodies []chain.Body) ([]netsync.CheckedBody, error) {
 		lists[i] = b.Txs()
 	}
 	all := slices.Concat(lists...)
-	known, err := d.recall(d.life, all)
+	known, err := d.checkedInMempool(d.life, all)
 	if err != nil {
 		return nil, err
 	}
@@ -94,10 +95,10 @@ func (d allCores) Bodies(bodies []chain.Body) ([]netsync.CheckedBody, error) {
 	return out, nil
 }
 
-// recall returns the transactions that are also in the mempool, where their signatures have been verified already.
+// checkedInMempool returns the transactions that are also in the mempool, where their signatures have been verified already.
 // The result has one element for each of the given transactions. The element is zero if the transaction is not in the
 // mempool.
-func (d *Daemon) recall(ctx context.Context, txs []chain.NamedTx) ([]chain.CheckedTx, error) {
+func (d *Daemon) checkedInMempool(ctx context.Context, txs []chain.NamedTx) ([]chain.CheckedTx, error) {
 	checked := make([]chain.CheckedTx, len(txs))
 	err := d.loop.look(ctx, func(chain.Time) {
 		pool := d.loop.node.Mempool()
@@ -157,11 +158,11 @@ func (d *Daemon) checkNamed(txs []chain.NamedTx) ([]chain.CheckedTx, error) {
 // concurrent callers, so they do not slow each other down.
 func (d *Daemon) checkPiece(txs []chain.NamedTx) ([]chain.CheckedTx, error) {
 	select {
-	case d.cores <- struct{}{}:
+	case d.checkSlots <- struct{}{}:
 	case <-d.life.Done():
 		return nil, context.Cause(d.life)
 	}
-	defer func() { <-d.cores }()
+	defer func() { <-d.checkSlots }()
 	defer d.counters.check("bodies", time.Now())
 	return chain.CheckNamed(d.p, txs)
 }

@@ -53,14 +53,27 @@ type Config struct {
 	Version  string
 	Labels   map[string]string // names that the web page shows instead of addresses, by address
 	Logger   *slog.Logger
-	Logs     Logs                                                                 // enables and disables log categories at run time; nil if there are none
-	Place    string                                                               // path of the data directory, which is shown in messages; may be empty
-	Clock    func() time.Time                                                     // returns the current time; nil means time.Now
-	Player   func(*node.Node) node.Behaviour                                      // wraps the node to simulate Byzantine behaviour; nil for an honest node
-	Open     func(context.Context, p2p.Config, p2p.Handler) (*p2p.Network, error) // opens the network; nil means p2p.New; replaced in tests
-	Room     func() error                                                         // returns an error if the disk is too full to accept blocks; nil disables this check
-	Record   *recorder.Recorder                                                   // records the node's history; nil disables recording
-	Stop     func()                                                               // called when an RPC client requests a shutdown; nil disables such requests
+
+	// enables and disables log categories at run time; nil if there are none
+	Logs Logs
+
+	// path of the data directory, which is shown in messages; may be empty
+	Place string
+
+	Clock func() time.Time // returns the current time; nil means time.Now
+
+	// wraps the node to simulate Byzantine behaviour; nil for an honest node
+	Player func(*node.Node) node.Behaviour
+
+	Open func(context.Context, p2p.Config, p2p.Handler) (*p2p.Network, error) // opens the network; nil means p2p.New; replaced in tests
+
+	// returns an error if the disk is too full to accept blocks; nil disables this check
+	Room func() error
+
+	Record *recorder.Recorder // records the node's history; nil disables recording
+
+	// called when an RPC client requests a shutdown; nil disables such requests
+	Stop func()
 
 	Votes     string              // folder for the votes; required on a network with validators, and must outlive the chain in Store
 	Validator *schnorr.PrivateKey // key with which the node votes; nil if it is not a validator
@@ -80,31 +93,34 @@ type Daemon struct {
 	all     sync.WaitGroup // waits for all goroutines of the daemon
 	mu      sync.Mutex
 	closed  bool          // whether Close was called, after which no goroutine may be started; guarded by mu
-	closes  chan struct{} // closed when the node is shutting down
+	closing chan struct{} // closed when the node is shutting down
 	stratum StratumServer // the Stratum server, or nil if there is none; guarded by mu
 
-	linked     chan struct{}                       // closed once the network is ready; calls from peers can arrive earlier
-	asks       map[*netsync.Ask]context.CancelFunc // requests in flight; owned by the event loop
-	outbox     outbox
-	saver      mempoolSaver
-	events     eventPublisher
-	reorgs     reorgLog
-	revived    chain.Time // time at which the node finished loading; blocks and transactions seen earlier came from disk
-	timeline   *timeline
-	counters   *counters
-	unreadable unreadableBlocks
-	pace       pace
-	told       *rpc.Feed
-	news       chan struct{} // signals that there may be new events for clients of /events
-	loads      chan struct{} // semaphore that limits how many answers are read from disk at the same time
-	cores      chan struct{} // semaphore that limits how many batches of transactions are checked at the same time
-	fees       chan struct{} // signals that the mempool changed
-	joins      atomic.Bool   // whether an initial sync is running, during which gossiped transactions are dropped unchecked
-	off        atomic.Bool   // whether the operator has disabled the network with setnetworkactive
-	full       bool          // whether the last log message said that the disk is full; used only by the function open and, after it, by tick
-	verified   atomic.Uint64 // number of transactions whose signatures were verified
-	skewed     clockKind     // whose clock was wrong according to the last log message; owned by tick
-	jumped     bool          // whether the last log message said that the machine's clock went back; owned by tick
+	networkUp       chan struct{}                       // closed once the network is ready; calls from peers can arrive earlier
+	asks            map[*netsync.Ask]context.CancelFunc // requests in flight; owned by the event loop
+	outbox          outbox
+	saver           mempoolSaver
+	events          eventPublisher
+	reorgs          reorgLog
+	loadedAt        chain.Time // time at which the node finished loading; blocks and transactions seen earlier came from disk
+	timeline        *timeline
+	counters        *counters
+	unreadable      unreadableBlocks
+	pace            pace
+	feed            *rpc.Feed
+	eventsPending   chan struct{} // signals that there may be new events for clients of /events
+	readSlots       chan struct{} // semaphore that limits how many answers are read from disk at the same time
+	checkSlots      chan struct{} // semaphore that limits how many batches of transactions are checked at the same time
+	feesChanged     chan struct{} // signals that the mempool changed
+	initialSync     atomic.Bool   // whether an initial sync is running, during which gossiped transactions are dropped unchecked
+	networkDisabled atomic.Bool   // whether the operator has disabled the network with setnetworkactive
+
+	// whether the last log message said that the disk is full; used only by the function open and, after it, by tick
+	loggedDiskFull bool
+
+	verified        atomic.Uint64 // number of transactions whose signatures were verified
+	loggedClockKind clockKind     // whose clock was wrong according to the last log message; owned by tick
+	loggedClockJump bool          // whether the last log message said that the machine's clock went back; owned by tick
 
 	gadget      *finality.Gadget // state of the votes, owned by the event loop; nil if the network has no validators
 	finalHeight atomic.Uint64    // height up to which the best chain in the store is final
@@ -130,15 +146,17 @@ func New(cfg Config) (*Daemon, error) {
 	if cfg.Open == nil {
 		cfg.Open = p2p.New
 	}
-	cfg.Network.Genesis, cfg.Network.MaxBlock, cfg.Network.Validators = cfg.Params.GenesisID(), cfg.Params.MaxBlock, cfg.Params.Validators != nil
+	cfg.Network.Genesis, cfg.Network.MaxBlock = cfg.Params.GenesisID(), cfg.Params.MaxBlock
+	cfg.Network.Validators = cfg.Params.Validators != nil
 	cfg.Network.Agent = p2p.CutAgent(cfg.Network.Agent) // peers ban a node whose hello contains a longer one
 	d := &Daemon{
 		cfg: cfg, p: cfg.Params, log: cfg.Logger, start: time.Now(),
-		linked: make(chan struct{}), closes: make(chan struct{}), asks: map[*netsync.Ask]context.CancelFunc{}, outbox: newOutbox(), saver: newMempoolSaver(), unreadable: unreadableBlocks{of: map[chain.Hash]bool{}},
-		told: rpc.NewFeed(), timeline: newTimeline(cfg.Params), counters: newCounters(),
-		news:  make(chan struct{}, 1),
-		loads: make(chan struct{}, maxLoads), cores: make(chan struct{}, runtime.GOMAXPROCS(0)),
-		fees: make(chan struct{}, 1), roster: roster{peers: map[node.Peer]rosterEntry{}},
+		networkUp: make(chan struct{}), closing: make(chan struct{}), asks: map[*netsync.Ask]context.CancelFunc{},
+		outbox: newOutbox(), saver: newMempoolSaver(), unreadable: unreadableBlocks{of: map[chain.Hash]bool{}},
+		feed: rpc.NewFeed(), timeline: newTimeline(cfg.Params), counters: newCounters(),
+		eventsPending: make(chan struct{}, 1),
+		readSlots:     make(chan struct{}, maxLoads), checkSlots: make(chan struct{}, runtime.GOMAXPROCS(0)),
+		feesChanged: make(chan struct{}, 1), roster: roster{peers: map[node.Peer]rosterEntry{}},
 	}
 	disk, _ := cfg.Store.(interface{ Stats() store.Stats })
 	d.counters.registry.MustRegister(gauges{d, disk})
@@ -171,13 +189,13 @@ func (d *Daemon) open() (err error) {
 	if d.net, err = d.cfg.Open(d.life, d.cfg.Network, d); err != nil {
 		return err
 	}
-	close(d.linked)
+	close(d.networkUp)
 	for _, f := range []func(){d.tick, d.renewOnFees, d.publishBlocks, d.publishTxs, d.saveMempools, d.publishEvents} {
 		d.all.Go(f)
 	}
 	d.run((*netsync.Machine).Start)
-	if s, ok := d.stored().(asyncStore); ok {
-		d.all.Go(func() { d.heedStore(s) })
+	if s, ok := d.unwrappedStore().(asyncStore); ok {
+		d.all.Go(func() { d.watchStoreErrors(s) })
 	}
 	if d.cfg.Mine {
 		d.miner.Start()
@@ -200,7 +218,10 @@ func (d *Daemon) newLoop() (*loop, error) {
 	}
 	l := newLoop(d.cfg.Clock)
 	n, err := node.New(chain.Time(d.cfg.Clock().UnixMilli()), node.Config{
-		Params: d.p, Store: &loopStore{chainReader: d.cfg.Store, disk: d.cfg.Store, loop: l, room: d.noRoom, closes: d.closes, record: d.cfg.Record}, Pool: d.cfg.Pool,
+		Params: d.p, Store: &loopStore{
+			chainReader: d.cfg.Store, disk: d.cfg.Store, loop: l, room: d.diskFullError,
+			closes: d.closing, record: d.cfg.Record,
+		}, Pool: d.cfg.Pool,
 		Peer: node.Peer(name), Agent: d.cfg.Network.Agent, Salt: rand.Uint64(), TieSeed: rand.Uint64(), RuledOut: ruledOut, Final: final,
 	})
 	if err != nil {
@@ -214,11 +235,11 @@ func (d *Daemon) newLoop() (*loop, error) {
 			return nil, err
 		}
 	}
-	d.revived = chain.Time(d.cfg.Clock().UnixMilli())
+	d.loadedAt = chain.Time(d.cfg.Clock().UnixMilli())
 	d.events = newEventPublisher(n)
 	d.events.record = d.cfg.Record
 	d.finalHeight.Store(n.Final().Height)
-	d.timeline.begin(n)
+	d.timeline.recordStoredBlocks(n)
 	d.loadRoster()
 	if err := d.reorgs.load(d.cfg.Store); err != nil {
 		return nil, err
@@ -229,7 +250,7 @@ func (d *Daemon) newLoop() (*loop, error) {
 	}
 	l.sync = netsync.New(netsync.Config{
 		Repeat: true, WatchClaims: true, RoundTrip: d.roundTrip,
-		Node: n, Player: l.player, Budget: budget{d}, Seed: rand.Uint64(), Full: d.noRoom, Finality: d.gadget,
+		Node: n, Player: l.player, Budget: budget{d}, Seed: rand.Uint64(), Full: d.diskFullError, Finality: d.gadget,
 		Outbound: func(p node.Peer) bool { return d.networkReady() && d.net.Chose(p) },
 	})
 	return l, nil
@@ -241,7 +262,7 @@ func (d *Daemon) Close() {
 	d.mu.Lock()
 	if !d.closed {
 		d.closed = true
-		close(d.closes) // end a commit that waits for free disk space, so that it does not delay the shutdown
+		close(d.closing) // end a commit that waits for free disk space, so that it does not delay the shutdown
 	}
 	d.mu.Unlock()
 	if d.miner != nil {
@@ -293,7 +314,7 @@ func (d *Daemon) spawn(f func()) {
 // networkReady reports whether the network is ready. Calls from peers can arrive earlier.
 func (d *Daemon) networkReady() bool {
 	select {
-	case <-d.linked:
+	case <-d.networkUp:
 		return true
 	default:
 		return false
@@ -303,7 +324,7 @@ func (d *Daemon) networkReady() bool {
 // waitForNetwork waits until the network is ready, and reports whether the node is still running.
 func (d *Daemon) waitForNetwork() bool {
 	select {
-	case <-d.linked:
+	case <-d.networkUp:
 		return d.life.Err() == nil
 	case <-d.life.Done():
 		return false

@@ -4,9 +4,9 @@ package daemon
 // still answers peers and queries. As soon as there is enough space, the node continues, and requests the blocks that
 // it missed from its peers.
 
-// noRoom returns an error if the disk is too full to accept blocks or payments. It checks the disk on each call,
+// diskFullError returns an error if the disk is too full to accept blocks or payments. It checks the disk on each call,
 // because other programs can fill the disk in less than a second.
-func (d *Daemon) noRoom() error {
+func (d *Daemon) diskFullError() error {
 	if d.cfg.Room == nil {
 		return nil
 	}
@@ -18,11 +18,11 @@ func (d *Daemon) watchDisk() {
 	if d.life.Err() != nil {
 		return
 	}
-	why := d.noRoom()
-	if full := why != nil; full == d.full {
+	why := d.diskFullError()
+	if full := why != nil; full == d.loggedDiskFull {
 		return
 	}
-	if d.full = why != nil; d.full {
+	if d.loggedDiskFull = why != nil; d.loggedDiskFull {
 		d.log.Warn("no room: this node accepts no blocks or payments and does not mine until there is disk space", "why", why)
 	} else {
 		d.log.Info("there is room on the disk again: this node continues")
@@ -30,8 +30,8 @@ func (d *Daemon) watchDisk() {
 	d.miner.Renew()
 }
 
-// stored returns the store that was passed to New, without the wrapper that measures commits.
-func (d *Daemon) stored() Store { return d.cfg.Store.(timed).Store }
+// unwrappedStore returns the store that was passed to New, without the wrapper that measures commits.
+func (d *Daemon) unwrappedStore() Store { return d.cfg.Store.(timed).Store }
 
 // asyncStore is a store that writes in the background, so a write can fail even if no commit is running.
 type asyncStore interface {
@@ -39,9 +39,9 @@ type asyncStore interface {
 	Why() error              // returns the reason why the store can no longer write
 }
 
-// heedStore stops the node as soon as the store can no longer write. Without it, the node would notice this only at
+// watchStoreErrors stops the node as soon as the store can no longer write. Without it, the node would notice this only at
 // the next commit, which may be hours later.
-func (d *Daemon) heedStore(s asyncStore) {
+func (d *Daemon) watchStoreErrors(s asyncStore) {
 	select {
 	case <-d.life.Done():
 	case <-s.Broken():

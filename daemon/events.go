@@ -25,7 +25,7 @@ type eventPublisher struct {
 	reorgs  uint64     // number of the next reorganisation to publish
 	changes uint64     // number of the next mempool change to publish
 	claims  map[node.Peer]chain.Hash
-	lived   []node.Reorg // new reorganisations that the method look found in its last call
+	lived   []node.Reorg // new reorganisations that nextEvents found in its last call
 	record  *recorder.Recorder
 
 	finality []rpc.Event // changes of finality that are not published yet; owned by the event loop
@@ -42,22 +42,22 @@ func (d *Daemon) publishEvents() {
 		select {
 		case <-d.life.Done():
 			return
-		case <-d.news:
+		case <-d.eventsPending:
 		}
-		if !d.pause(newsDelay) {
+		if !d.sleep(newsDelay) {
 			return
 		}
 		var list []rpc.Event
 		var more bool
 		var at chain.Time
 		var gone, fresh []reorgRecord
-		counted := d.counted()
+		counted := d.countedPeers()
 		d.timeline.storeAgents(d.net.Peers())
 		err := d.loop.do(d.life, func(now chain.Time) {
 			at = now
-			list, more = d.events.look(d.loop.node)
-			d.timeline.watch(now, d.loop.node, counted)
-			gone, fresh = d.reorgs.note(d.events.lived)
+			list, more = d.events.nextEvents(d.loop.node)
+			d.timeline.recordChanges(now, d.loop.node, counted)
+			gone, fresh = d.reorgs.addNew(d.events.lived)
 		})
 		if err != nil {
 			return
@@ -65,20 +65,20 @@ func (d *Daemon) publishEvents() {
 		for _, r := range d.events.lived {
 			d.log.Info("switched to another branch", "undone", len(r.Undone), "applied", len(r.Applied), "above", r.Fork.Height)
 		}
-		d.remember(at, list)
+		d.recordPaymentEvents(at, list)
 		d.writeReorgs(gone, fresh)
 		d.counters.tell(list)
-		d.told.Tell(list...)
+		d.feed.Tell(list...)
 		if more {
-			signal(d.news)
+			signal(d.eventsPending)
 		}
 	}
 }
 
-// look returns the new events, and reports whether there are more for a later call. Events for blocks precede those
+// nextEvents returns the new events, and reports whether there are more for a later call. Events for blocks precede those
 // for finality and the mempool, which refer to these blocks. If there are too many blocks for one call, the other
 // events follow in a later one.
-func (h *eventPublisher) look(n *node.Node) (list []rpc.Event, more bool) {
+func (h *eventPublisher) nextEvents(n *node.Node) (list []rpc.Event, more bool) {
 	list = h.reorgEvents(n, list)
 	list, more = h.blockEvents(n, list)
 	if more {
@@ -108,7 +108,7 @@ func (h *eventPublisher) reorgEvents(n *node.Node, list []rpc.Event) []rpc.Event
 	reorgs, next := n.Reorgs(h.reorgs)
 	h.reorgs, h.lived = next, reorgs
 	for _, r := range reorgs {
-		if way, ok := h.way(n, r.From.ID); ok {
+		if way, ok := h.blocksSinceLastTip(n, r.From.ID); ok {
 			list = blockEvents(n, list, rpc.EventConnected, way)
 			list = blockEvents(n, list, rpc.EventDisconnected, r.Undone)
 			list = blockEvents(n, list, rpc.EventConnected, r.Applied)
@@ -119,9 +119,9 @@ func (h *eventPublisher) reorgEvents(n *node.Node, list []rpc.Event) []rpc.Event
 	return list
 }
 
-// way returns the blocks after the last published tip, up to and including the given block, oldest first. If the
+// blocksSinceLastTip returns the blocks after the last published tip, up to and including the given block, oldest first. If the
 // published tip is not an ancestor of that block, or is too far back, ok is false.
-func (h *eventPublisher) way(n *node.Node, to chain.Hash) (way []chain.Hash, ok bool) {
+func (h *eventPublisher) blocksSinceLastTip(n *node.Node, to chain.Hash) (way []chain.Hash, ok bool) {
 	for at := to; len(way) < maxWalk; {
 		if at == h.tip {
 			slices.Reverse(way)
@@ -152,7 +152,8 @@ func (h *eventPublisher) blockEvents(n *node.Node, list []rpc.Event) ([]rpc.Even
 func blockEvents(n *node.Node, list []rpc.Event, name string, ids []chain.Hash) []rpc.Event {
 	for _, id := range ids {
 		if e, ok := n.Entry(id); ok {
-			list = append(list, rpc.Event{Name: name, Value: rpc.BlockEvent{ID: id, Height: e.State.Height, Prev: e.Header.Prev, Time: e.State.Time}})
+			list = append(list,
+				rpc.Event{Name: name, Value: rpc.BlockEvent{ID: id, Height: e.State.Height, Prev: e.Header.Prev, Time: e.State.Time}})
 		}
 	}
 	return list
@@ -179,7 +180,8 @@ func reorgOf(r node.Reorg) rpc.ReorgEvent {
 		Undone: r.Undone, Applied: r.Applied, More: max(0, len(r.Fates)-rpc.MaxFates),
 	}
 	if e.Applied == nil {
-		e.Applied = []chain.Hash{} // not nil, so that it becomes [] in JSON; it is empty if the operator invalidated a branch and no blocks replaced it
+		// not nil, so that it becomes [] in JSON; it is empty if the operator invalidated a branch and no blocks replaced it
+		e.Applied = []chain.Hash{}
 	}
 	e.Txs = fatesOf(r.Fates[:len(r.Fates)-e.More])
 	return e

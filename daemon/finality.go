@@ -107,17 +107,18 @@ func (d *Daemon) adviseOnVotes(err error) error {
 func (d *Daemon) GossipVotes(ctx context.Context, from node.Peer, raw []byte) node.Verdict {
 	votes, err := d.gadget.Decode(raw)
 	if err != nil {
-		return d.judged("votes", netsync.Refusal(err))
+		return d.countVerdict("votes", netsync.Refusal(err))
 	}
-	_, v := d.hear(ctx, "votes", chain.SumHash(raw), from, func(m *netsync.Machine, now chain.Time, msg *netsync.Message) ([]netsync.Action, error) {
-		return m.GossipVotes(now, msg, votes)
-	})
+	_, v := d.validateGossip(ctx, "votes", chain.SumHash(raw), from,
+		func(m *netsync.Machine, now chain.Time, msg *netsync.Message) ([]netsync.Action, error) {
+			return m.GossipVotes(now, msg, votes)
+		})
 	return v
 }
 
-// sayVotes sends the votes of a simulated traitor to the peers that it has chosen. It does not wait for them, because
+// publishByzantineVotes sends the votes of a simulated traitor to the peers that it has chosen. It does not wait for them, because
 // their links may be cut.
-func (d *Daemon) sayVotes(m node.Message) error {
+func (d *Daemon) publishByzantineVotes(m node.Message) error {
 	if m.To == nil {
 		return d.net.PublishVotes(m.Votes)
 	}
@@ -171,8 +172,8 @@ func (d *Daemon) finality() (s *finality.Status) {
 	return s
 }
 
-// treason returns warnings if the node has evidence against validators, or if its own validator abstains to avoid that.
-func (d *Daemon) treason() (list []string) {
+// validatorWarnings returns warnings if the node has evidence against validators, or if its own validator abstains to avoid that.
+func (d *Daemon) validatorWarnings() (list []string) {
 	s := d.finality()
 	if s == nil {
 		return nil

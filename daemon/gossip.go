@@ -14,18 +14,19 @@ import (
 
 // GossipTx processes a transaction that a peer published by gossip.
 func (d *Daemon) GossipTx(ctx context.Context, from node.Peer, tx *chain.Tx) node.Verdict {
-	if d.joins.Load() {
+	if d.initialSync.Load() {
 		return node.Ignore
 	}
 	began := time.Now()
 	checked, err := chain.CheckTx(d.p, tx)
 	d.counters.check("transaction", began)
 	if err != nil {
-		return d.judged("transaction", netsync.Refusal(err))
+		return d.countVerdict("transaction", netsync.Refusal(err))
 	}
-	_, v := d.hear(ctx, "transaction", checked.ID(), from, func(m *netsync.Machine, now chain.Time, msg *netsync.Message) ([]netsync.Action, error) {
-		return m.GossipTx(now, msg, checked)
-	})
+	_, v := d.validateGossip(ctx, "transaction", checked.ID(), from,
+		func(m *netsync.Machine, now chain.Time, msg *netsync.Message) ([]netsync.Action, error) {
+			return m.GossipTx(now, msg, checked)
+		})
 	return v
 }
 
@@ -33,11 +34,12 @@ func (d *Daemon) GossipTx(ctx context.Context, from node.Peer, tx *chain.Tx) nod
 // the block's transactions.
 func (d *Daemon) GossipBlock(ctx context.Context, from node.Peer, b *chain.CompactBlock) node.Verdict {
 	if err := chain.CheckCompactBlock(d.p, b); err != nil {
-		return d.judged("block", netsync.Refusal(err))
+		return d.countVerdict("block", netsync.Refusal(err))
 	}
-	msg, v := d.hear(ctx, "block", b.Header.ID(), from, func(m *netsync.Machine, now chain.Time, msg *netsync.Message) ([]netsync.Action, error) {
-		return m.GossipBlock(now, msg, b)
-	})
+	msg, v := d.validateGossip(ctx, "block", b.Header.ID(), from,
+		func(m *netsync.Machine, now chain.Time, msg *netsync.Message) ([]netsync.Action, error) {
+			return m.GossipBlock(now, msg, b)
+		})
 	if v == node.Accept {
 		a := msg.Announcement.Announcement()
 		d.counters.travel.Observe(max(0, d.cfg.Clock().Sub(time.Unix(int64(a.Header.Time), 0)).Seconds()))
@@ -47,22 +49,26 @@ func (d *Daemon) GossipBlock(ctx context.Context, from node.Peer, b *chain.Compa
 
 // GossipTip processes a peer's claim that a certain block is its tip.
 func (d *Daemon) GossipTip(ctx context.Context, from node.Peer, t node.TipClaim) node.Verdict {
-	_, v := d.hear(ctx, "tip", t.Header.ID(), from, func(m *netsync.Machine, now chain.Time, msg *netsync.Message) ([]netsync.Action, error) {
-		return m.GossipTip(now, msg, t)
-	})
+	_, v := d.validateGossip(ctx, "tip", t.Header.ID(), from,
+		func(m *netsync.Machine, now chain.Time, msg *netsync.Message) ([]netsync.Action, error) {
+			return m.GossipTip(now, msg, t)
+		})
 	return v
 }
 
-// hear passes a gossip message to the sync protocol, and waits for the verdict on this message. If ctx ends first,
+// validateGossip passes a gossip message to the sync protocol, and waits for the verdict on this message. If ctx ends first,
 // the verdict is node.Ignore.
-func (d *Daemon) hear(ctx context.Context, what string, id chain.Hash, from node.Peer, f func(*netsync.Machine, chain.Time, *netsync.Message) ([]netsync.Action, error)) (*netsync.Message, node.Verdict) {
+func (d *Daemon) validateGossip(
+	ctx context.Context, what string, id chain.Hash, from node.Peer,
+	f func(*netsync.Machine, chain.Time, *netsync.Message) ([]netsync.Action, error),
+) (*netsync.Message, node.Verdict) {
 	verdict := make(chan node.Outcome, 1)
 	msg := &netsync.Message{From: from, Judge: func(out node.Outcome) { verdict <- out }}
 	beside, err := d.sync(ctx, func(m *netsync.Machine, now chain.Time) ([]netsync.Action, error) { return f(m, now, msg) })
 	if err != nil {
 		return msg, node.Ignore
 	}
-	d.follow(beside)
+	d.finishActions(beside)
 	var out node.Outcome
 	select {
 	case out = <-verdict:
@@ -82,11 +88,11 @@ func (d *Daemon) hear(ctx context.Context, what string, id chain.Hash, from node
 	if out.Verdict == node.Accept {
 		d.contributions.note(from, what)
 	}
-	return msg, d.judged(what, out)
+	return msg, d.countVerdict(what, out)
 }
 
-// judged adds a verdict to the metrics and returns it.
-func (d *Daemon) judged(what string, out node.Outcome) node.Verdict {
+// countVerdict adds a verdict to the metrics and returns it.
+func (d *Daemon) countVerdict(what string, out node.Outcome) node.Verdict {
 	d.counters.judged(what, out)
 	return out.Verdict
 }
@@ -107,16 +113,16 @@ func (d *Daemon) Settled(p node.Peer) {
 // Left is called when a peer has said goodbye as it shut down, or when we have dropped it. It then no longer counts
 // towards agreement, unless it is a persistent peer.
 func (d *Daemon) Left(p node.Peer) {
-	d.disconnected(p, func(chain.Time) { d.roster.remove(p) })
+	d.endSession(p, func(chain.Time) { d.roster.remove(p) })
 }
 
 // Vanished is called when the connection to a peer was lost. The peer still counts towards agreement.
 func (d *Daemon) Vanished(p node.Peer) {
-	d.disconnected(p, func(now chain.Time) { d.roster.vanish(now, p) })
+	d.endSession(p, func(now chain.Time) { d.roster.vanish(now, p) })
 }
 
-// disconnected ends the session with a peer. It first calls the given function in the event loop.
-func (d *Daemon) disconnected(p node.Peer, first func(now chain.Time)) {
+// endSession ends the session with a peer. It first calls the given function in the event loop.
+func (d *Daemon) endSession(p node.Peer, first func(now chain.Time)) {
 	d.cfg.Record.Peer(p2p.Name(p), history.Left)
 	d.contributions.left(p)
 	d.run(func(m *netsync.Machine, now chain.Time) ([]netsync.Action, error) {

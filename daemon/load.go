@@ -18,11 +18,11 @@ type steps struct {
 	last   time.Duration // duration of the longest call that ended in the previous minute; guarded by mu
 }
 
-// took records the duration of a call in the event loop, and the time at which the call ended.
-func (s *steps) took(long time.Duration, end time.Time) {
+// recordCall records the duration of a call in the event loop, and the time at which the call ended.
+func (s *steps) recordCall(long time.Duration, end time.Time) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.turn(end)
+	s.rotateMinute(end)
 	s.now = max(s.now, long)
 }
 
@@ -30,17 +30,18 @@ func (s *steps) took(long time.Duration, end time.Time) {
 func (s *steps) longest(at time.Time) time.Duration {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.turn(at)
+	s.rotateMinute(at)
 	return max(s.now, s.last)
 }
 
-// turn starts a new minute if the current one is over. The old one then becomes the previous minute.
-func (s *steps) turn(at time.Time) {
+// rotateMinute starts a new minute if the current one is over. The old one then becomes the previous minute.
+func (s *steps) rotateMinute(at time.Time) {
 	past := at.Sub(s.minute)
 	if past < time.Minute {
 		return
 	}
-	if s.last = s.now; past >= 2*time.Minute {
+	s.last = s.now
+	if past >= 2*time.Minute {
 		s.last = 0
 	}
 	s.minute, s.now = at, 0

@@ -18,7 +18,7 @@ func TestLongestStepDurationExpiresAfterTwoMinutes(t *testing.T) {
 		{122, 4, 4}, // in the third minute, only the second still counts, whose longest was 3
 		{400, 1, 1}, // after a longer pause
 	} {
-		s.took(c.took, at(c.second))
+		s.recordCall(c.took, at(c.second))
 		if got := s.longest(at(c.second)); got != c.want {
 			t.Errorf("second %d: the longest is %d, want %d", c.second, got, c.want)
 		}

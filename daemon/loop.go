@@ -19,9 +19,12 @@ var ErrStopped = errors.New("the node is stopping")
 
 // loop is the event loop. Its goroutine owns the node, and runs the functions that other goroutines send to it.
 type loop struct {
-	player node.Behaviour   // processes messages from peers, the miner and users; either the node itself, or a wrapper that simulates Byzantine behaviour
-	node   *node.Node       // accessed only in the event loop
-	sync   *netsync.Machine // runs the sync protocol with the peers; accessed only in the event loop
+	// processes messages from peers, the miner and users; either the node itself, or a wrapper that simulates Byzantine
+	// behaviour
+	player node.Behaviour
+
+	node *node.Node       // accessed only in the event loop
+	sync *netsync.Machine // runs the sync protocol with the peers; accessed only in the event loop
 
 	calls chan func(now chain.Time)
 	looks chan func(now chain.Time) // functions that only read the node's state, and can therefore run even during a commit
@@ -68,13 +71,13 @@ func (l *loop) serve(call func(chain.Time)) {
 	began := time.Now()
 	call(l.now())
 	end := time.Now()
-	l.steps.took(end.Sub(began), end)
+	l.steps.recordCall(end.Sub(began), end)
 }
 
-// meanwhile calls a function in another goroutine, and returns its error. Until the function returns, the event loop
+// serveReadsDuring calls a function in another goroutine, and returns its error. Until the function returns, the event loop
 // continues with functions that only read. meanwhile must be called in the event loop, and the function must not
 // access the node.
-func (l *loop) meanwhile(work func() error) error {
+func (l *loop) serveReadsDuring(work func() error) error {
 	done := make(chan error, 1)
 	go func() { done <- work() }()
 	for {
@@ -120,7 +123,7 @@ func (s *loopStore) Commit(steps ...node.Step) error {
 		s.chainReader = s.disk
 		before.Close()
 	}()
-	if err := s.loop.meanwhile(func() error { return s.commitWithRoom(steps) }); err != nil {
+	if err := s.loop.serveReadsDuring(func() error { return s.commitWithRoom(steps) }); err != nil {
 		return err
 	}
 	s.record.Committed(steps)
@@ -177,7 +180,9 @@ func (l *loop) look(ctx context.Context, f func(now chain.Time)) error {
 }
 
 func (l *loop) post(ctx context.Context, line chan<- func(chain.Time), f func(now chain.Time)) error {
-	var taken atomic.Bool // set by the event loop when it starts f, or by the caller when it gives up because ctx has ended, whichever happens first
+	// set by the event loop when it starts f, or by the caller when it gives up because ctx has ended, whichever happens
+	// first
+	var taken atomic.Bool
 	done := make(chan struct{})
 	call := func(now chain.Time) {
 		if !taken.Swap(true) {
@@ -201,12 +206,12 @@ func (l *loop) post(ctx context.Context, line chan<- func(chain.Time), f func(no
 			return context.Cause(ctx)
 		}
 	}
-	return l.outcome(done)
+	return l.awaitResult(done)
 }
 
-// outcome waits until the given channel is closed, which means that the event loop has run a function. If the loop
-// ends without having started the function, outcome returns ErrStopped.
-func (l *loop) outcome(done <-chan struct{}) error {
+// awaitResult waits until the given channel is closed, which means that the event loop has run a function. If the loop
+// ends without having started the function, awaitResult returns ErrStopped.
+func (l *loop) awaitResult(done <-chan struct{}) error {
 	select {
 	case <-done:
 		return nil

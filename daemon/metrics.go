@@ -39,15 +39,27 @@ var (
 func newCounters() *counters {
 	m := &counters{
 		registry: prometheus.NewRegistry(),
-		verdicts: prometheus.NewCounterVec(prometheus.CounterOpts{Name: "cairn_verdicts_total", Help: "Verdicts on gossip: accepted, ignored (no peer's fault) or rejected (the sender's fault)."}, []string{"what", "verdict", "reason"}),
-		checks:   histogram("cairn_validation_seconds", "Checks that need no context: signatures, sizes, proof of work.", brief, "what"),
-		commits:  histogram("cairn_commit_seconds", "Time to write a change of the best chain to disk durably.", brief).WithLabelValues().(prometheus.Histogram),
-		travel:   histogram("cairn_block_propagation_seconds", "From the time in a block's header, which has a resolution of one second, until gossip delivered the block.", long).WithLabelValues().(prometheus.Histogram),
-		interval: histogram("cairn_block_interval_seconds", "Difference between the header times of a block of the best chain and its parent.", long).WithLabelValues().(prometheus.Histogram),
-		agreement: histogram("cairn_agreement_seconds", "From the arrival of a block until all counted nodes, or more than half of them, have it.",
+		verdicts: prometheus.NewCounterVec(prometheus.CounterOpts{
+			Name: "cairn_verdicts_total",
+			Help: "Verdicts on gossip: accepted, ignored (no peer's fault) or rejected (the sender's fault).",
+		},
+			[]string{"what", "verdict", "reason"}),
+		checks: histogram("cairn_validation_seconds", "Checks that need no context: signatures, sizes, proof of work.", brief, "what"),
+		commits: histogram("cairn_commit_seconds", "Time to write a change of the best chain to disk durably.",
+			brief).WithLabelValues().(prometheus.Histogram),
+		travel: histogram("cairn_block_propagation_seconds", "From the time in a block's header, "+
+			"which has a resolution of one second, until gossip delivered the block.", long).WithLabelValues().(prometheus.Histogram),
+		interval: histogram("cairn_block_interval_seconds",
+			"Difference between the header times of a block of the best chain and its parent.", long).WithLabelValues().(prometheus.Histogram),
+		agreement: histogram("cairn_agreement_seconds",
+			"From the arrival of a block until all counted nodes, or more than half of them, have it.",
 			long, "who"),
-		reorgs: histogram("cairn_reorganisation_depth_blocks", "Blocks undone by each reorganisation.", []float64{1, 2, 3, 4, 6, 10, 20, 50, 100, 288}).WithLabelValues().(prometheus.Histogram),
-		pool:   prometheus.NewCounterVec(prometheus.CounterOpts{Name: "cairn_mempool_changes_total", Help: "Transactions that entered or left the mempool."}, []string{"reason"}),
+		reorgs: histogram("cairn_reorganisation_depth_blocks", "Blocks undone by each reorganisation.",
+			[]float64{1, 2, 3, 4, 6, 10, 20, 50, 100, 288}).WithLabelValues().(prometheus.Histogram),
+		pool: prometheus.NewCounterVec(prometheus.CounterOpts{
+			Name: "cairn_mempool_changes_total",
+			Help: "Transactions that entered or left the mempool.",
+		}, []string{"reason"}),
 	}
 	m.registry.MustRegister(
 		collectors.NewGoCollector(), collectors.NewProcessCollector(collectors.ProcessCollectorOpts{}),
@@ -217,7 +229,8 @@ func (g gauges) chain(tell teller) {
 	})
 	tell.gauge("chain_info", "Always 1. The genesis block's id tells networks apart.", 1, "genesis", g.d.p.GenesisID().String())
 	tell.gauge("chain_height", "Height of the best chain.", float64(best.Height))
-	tell.gauge("chain_headers_height", "Height of the branch with the most work, including branches of which only the headers are known.", float64(headers))
+	tell.gauge("chain_headers_height",
+		"Height of the branch with the most work, including branches of which only the headers are known.", float64(headers))
 	tell.counter("chain_connected_blocks_total", "Blocks connected to the tip since the start.", float64(blocks))
 	tell.counter("chain_connected_transactions_total", "Transactions in connected blocks, without coinbases.", float64(txs))
 	tell.gauge("chain_work_hashes", "Work of the best chain: the expected number of hashes.", float(best.Work.Big()))
@@ -226,10 +239,12 @@ func (g gauges) chain(tell teller) {
 	tell.gauge("chain_spacing_seconds", "Target time between blocks.", float64(g.d.p.Spacing))
 	tell.gauge("network_hashes_per_second", "Estimated hash rate of all miners, from the last 120 blocks.", rate)
 	for _, status := range []string{"active", "complete", "headed", "condemned"} {
-		tell.gauge("chain_tips", "Ends of branches: of the best chain (active), with all bodies (complete), with headers only (headed) and invalid (condemned).", float64(tips[status]), "status", status)
+		tell.gauge("chain_tips", "Ends of branches: of the best chain (active), with all bodies (complete), "+
+			"with headers only (headed) and invalid (condemned).", float64(tips[status]), "status", status)
 	}
 	tell.gauge("chain_stale_blocks", "Stale blocks at the last thousand heights.", float64(stale))
-	tell.gauge("chain_stale_ratio", "Stale blocks as a share of all blocks at the last thousand heights.", float64(stale)/max(1, float64(stale)+float64(min(best.Height, staleWindow))))
+	tell.gauge("chain_stale_ratio", "Stale blocks as a share of all blocks at the last thousand heights.",
+		float64(stale)/max(1, float64(stale)+float64(min(best.Height, staleWindow))))
 	tell.gauge("mempool_transactions", "Unconfirmed transactions in the mempool.", float64(waiting))
 	tell.gauge("mempool_bytes", "Total size of the transactions in the mempool.", float64(poolBytes))
 	tell.gauge("mempool_fees_grains", "Total fees of the transactions in the mempool.", float64(fees))
@@ -274,7 +289,8 @@ func (g gauges) landmarks(tell teller) {
 // rateWindow blocks by the time between their timestamps.
 func hashRate(n *node.Node) float64 {
 	best := n.Best()
-	id, ok := n.Ancestor(best.ID, max(best.Height, rateWindow+1)-rateWindow) // exclude the genesis block, because it can be years older than the next one
+	// exclude the genesis block, because it can be years older than the next one
+	id, ok := n.Ancestor(best.ID, max(best.Height, rateWindow+1)-rateWindow)
 	first, known := n.Entry(id)
 	if !ok || !known || first.State.Time >= best.Time {
 		return 0
@@ -330,13 +346,15 @@ func (g gauges) peers(tell teller) {
 	}
 	behind := float64(read(g.d, (*node.Node).Behind)) / 1000
 	tell.gauge("clock_behind_seconds", "How far the clock is behind those of most peers; negative if it is ahead.", behind)
-	counted := g.d.counted()
-	tell.gauge("nodes_counted", "Nodes counted for all and quorum: this one, connected or vanished peers that have claimed a tip, and persistent peers.", float64(1+len(counted)))
+	counted := g.d.countedPeers()
+	tell.gauge("nodes_counted", "Nodes counted for all and quorum: this one, "+
+		"connected or vanished peers that have claimed a tip, and persistent peers.", float64(1+len(counted)))
 	stances, lowest := g.stances(counted)
 	for _, s := range []string{"same", "behind", "ahead", "fork", "unknown"} {
 		tell.gauge("peer_tips", "Tips of the counted peers, relative to ours.", float64(stances[s]), "stance", s)
 	}
-	tell.gauge("agreed_height", "Height up to which every counted node has our best chain; 0 while the tip of one is unknown.", float64(lowest))
+	tell.gauge("agreed_height", "Height up to which every counted node has our best chain; 0 while the tip of one is unknown.",
+		float64(lowest))
 }
 
 // stances counts the peers by the position of their tip: equal to ours, behind it, ahead of it, on another branch, or
@@ -378,7 +396,8 @@ func (g gauges) traffic(tell teller) {
 	}
 	for topic, t := range g.d.net.ByTopic() {
 		tell.counter("gossip_bytes_total", "Payload of gossip messages, including duplicates.", float64(t.In), "topic", topic, "direction", "in")
-		tell.counter("gossip_bytes_total", "Payload of gossip messages, including duplicates.", float64(t.Out), "topic", topic, "direction", "out")
+		tell.counter("gossip_bytes_total", "Payload of gossip messages, including duplicates.", float64(t.Out),
+			"topic", topic, "direction", "out")
 	}
 }
 
@@ -415,7 +434,7 @@ func (g gauges) stratum(tell teller, s rpc.StratumStatus) {
 type due interface{ Due() store.FlushStats }
 
 func (g gauges) disk(tell teller) {
-	if s, ok := g.d.stored().(due); ok {
+	if s, ok := g.d.unwrappedStore().(due); ok {
 		g.due(tell, s.Due())
 	}
 	if g.store == nil {

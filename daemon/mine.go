@@ -24,7 +24,7 @@ func (s source) Template(ctx context.Context) (*chain.Block, error) {
 }
 
 func (d *Daemon) template(ctx context.Context, pay chain.Address) (*chain.Block, error) {
-	if err := d.noRoom(); err != nil {
+	if err := d.diskFullError(); err != nil {
 		return nil, err
 	}
 	var b *chain.Block
@@ -55,7 +55,7 @@ var errTipMoved = errors.New("the tip has moved")
 // returns errTipMoved.
 func (d *Daemon) submitAt(ctx context.Context, b *chain.Block, tip *chain.Hash) error {
 	named := chain.Names(b.Txs)
-	txs, err := d.recall(ctx, named)
+	txs, err := d.checkedInMempool(ctx, named)
 	if err != nil {
 		return err
 	}
@@ -78,7 +78,7 @@ func (d *Daemon) submitAt(ctx context.Context, b *chain.Block, tip *chain.Hash) 
 	if err != nil {
 		return err
 	}
-	d.follow(d.publishNow(beside, "a block was not published"))
+	d.finishActions(d.publishNow(beside, "a block was not published"))
 	if moved {
 		return errTipMoved
 	}

@@ -10,7 +10,7 @@ import (
 
 // call runs f in the event loop, on behalf of the local user or a timer, and carries out the resulting actions.
 func (d *Daemon) call(ctx context.Context, f func(p node.Behaviour, now chain.Time) (node.Outcome, error)) (out node.Outcome, err error) {
-	if err := d.noRoom(); err != nil {
+	if err := d.diskFullError(); err != nil {
 		return node.Outcome{Verdict: node.Ignore, Why: err}, err
 	}
 	beside, err := d.sync(ctx, func(m *netsync.Machine, now chain.Time) (actions []netsync.Action, err error) {
@@ -20,7 +20,7 @@ func (d *Daemon) call(ctx context.Context, f func(p node.Behaviour, now chain.Ti
 	if err != nil {
 		return node.Outcome{Verdict: node.Ignore, Why: err}, err
 	}
-	d.follow(beside)
+	d.finishActions(beside)
 	return out, nil
 }
 

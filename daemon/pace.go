@@ -20,8 +20,8 @@ type paceSample struct {
 
 const paceSamples = 11 // number of samples that are kept; the oldest and the newest are ten ticks apart
 
-// measure records how many blocks and transactions the node has connected so far.
-func (d *Daemon) measure() {
+// samplePace records how many blocks and transactions the node has connected so far.
+func (d *Daemon) samplePace() {
 	var s paceSample
 	err := d.loop.look(d.life, func(now chain.Time) {
 		s.at = now

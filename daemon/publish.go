@@ -77,16 +77,16 @@ func (d *Daemon) publish(a netsync.Action) error {
 	case netsync.PublishVotes:
 		return d.net.PublishVotes(a.Raw)
 	case netsync.PublishRaw:
-		return d.say(a.Message)
+		return d.publishByzantine(a.Message)
 	}
 	return nil
 }
 
-// say publishes a message that simulates Byzantine behaviour.
-func (d *Daemon) say(m node.Message) error {
+// publishByzantine publishes a message that simulates Byzantine behaviour.
+func (d *Daemon) publishByzantine(m node.Message) error {
 	switch {
 	case m.Votes != nil:
-		return d.sayVotes(m)
+		return d.publishByzantineVotes(m)
 	case m.To != nil:
 		return errors.New("gossip reaches all peers: a message to some of them is not sent")
 	case m.Block != nil:

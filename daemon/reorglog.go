@@ -46,7 +46,8 @@ func (s *reorgLog) load(from Store) error {
 			return fmt.Errorf("read the earlier reorganisations: %w", err)
 		}
 		if json.Unmarshal(raw, &t) != nil || t.Number%maxReorgs != slot {
-			_ = reorgRecord{Number: slot}.erase(from) // ignore the error, so that the node can start on a full disk; the next start tries again
+			// ignore the error, so that the node can start on a full disk; the next start tries again
+			_ = reorgRecord{Number: slot}.deletePieces(from)
 			continue
 		}
 		s.list = append(s.list, t)
@@ -56,9 +57,9 @@ func (s *reorgLog) load(from Store) error {
 	return nil
 }
 
-// note adds records for new reorganisations. If there are too many records, it removes the oldest. It returns the
+// addNew adds records for new reorganisations. If there are too many records, it removes the oldest. It returns the
 // records that must be deleted from disk, and those that must be written.
-func (s *reorgLog) note(lived []node.Reorg) (gone, fresh []reorgRecord) {
+func (s *reorgLog) addNew(lived []node.Reorg) (gone, fresh []reorgRecord) {
 	for _, r := range lived {
 		s.list = append(s.list, reorgRecord{s.next, recordOf(r)})
 		s.next++
@@ -77,7 +78,7 @@ func (s *reorgLog) note(lived []node.Reorg) (gone, fresh []reorgRecord) {
 // writeReorgs deletes old records from disk, and then writes new ones.
 func (d *Daemon) writeReorgs(gone, fresh []reorgRecord) {
 	for _, t := range gone {
-		if err := t.erase(d.cfg.Store); err != nil {
+		if err := t.deletePieces(d.cfg.Store); err != nil {
 			d.log.Warn("an old reorganisation was not deleted from disk", "err", err)
 		}
 	}
@@ -115,9 +116,9 @@ func (t reorgRecord) write(to Store) error {
 	return nil
 }
 
-// erase deletes the pieces of a record from disk, beginning with the last. If a crash interrupts it, the remaining
+// deletePieces deletes the pieces of a record from disk, beginning with the last. If a crash interrupts it, the remaining
 // pieces are still numbered consecutively, so load can find and delete them.
-func (t reorgRecord) erase(in Store) error {
+func (t reorgRecord) deletePieces(in Store) error {
 	_, pieces, err := t.read(in)
 	for ; err == nil && pieces > 0; pieces-- {
 		err = in.Put(t.key(pieces-1), nil)

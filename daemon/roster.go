@@ -212,7 +212,7 @@ func peerOf(name string) node.Peer {
 func (d *Daemon) loadRoster() {
 	raw, found, err := d.cfg.Store.Get(keyRoster)
 	if err == nil && found {
-		err = d.roster.restore(d.revived, raw)
+		err = d.roster.restore(d.loadedAt, raw)
 	}
 	if err != nil {
 		d.log.Warn("the peers from before the restart cannot be read, so they count only once they reconnect", "err", err)
@@ -222,7 +222,7 @@ func (d *Daemon) loadRoster() {
 // saveRoster updates the roster, and writes it to the store if necessary. A crash loses the changes since the last call.
 func (d *Daemon) saveRoster() {
 	_ = d.loop.look(d.life, d.updateRoster) // fails only while the node is stopping
-	if d.noRoom() != nil {
+	if d.diskFullError() != nil {
 		return
 	}
 	saved := d.roster.toSave(d.now())

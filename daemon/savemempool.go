@@ -22,10 +22,13 @@ const (
 	keyOwn  = "daemon/own/%d"
 	keyPool = "daemon/pool/%d" // key of the database values in which older versions saved the mempool, before there was a file for it
 
-	saveEvery   = 10 * time.Minute // time between two writes of the mempool's file
-	maxValue    = 32 << 10         // size in bytes at which a value is full; Badger would store larger values in its value log, which never shrinks
-	maxValues   = 1 << 16          // maximum number of database values for each of the two keys above
-	maxOwnGroup = 64               // maximum number of payments in one value
+	saveEvery = 10 * time.Minute // time between two writes of the mempool's file
+
+	// size in bytes at which a value is full; Badger would store larger values in its value log, which never shrinks
+	maxValue = 32 << 10
+
+	maxValues   = 1 << 16 // maximum number of database values for each of the two keys above
+	maxOwnGroup = 64      // maximum number of payments in one value
 	savedFormat = 1
 	reuseDepth  = 100 // number of blocks after which a confirmed payment no longer has to be on disk, so that its slot can be reused
 )
@@ -68,7 +71,9 @@ func (d *Daemon) saveMempools() {
 	always := make(chan struct{})
 	close(always)
 	for {
-		var check chan struct{} // always ready while some slots are unchecked; only one slot is checked at a time, so that new payments do not have to wait for all of them
+		// always ready while some slots are unchecked; only one slot is checked at a time, so that new payments do not have
+		// to wait for all of them
+		var check chan struct{}
 		if d.saver.unchecked > 0 {
 			check = always
 		}

@@ -143,9 +143,13 @@ func (d *Daemon) forgetSettled() {
 type slotState int
 
 const (
-	slotSettled slotState = iota // no payment needs to stay on disk: each is deeply buried in the chain, or conflicts with a transaction that is
-	slotAbsent                   // some payments are neither in the chain nor in the mempool, but the node may accept them if they are submitted again
-	slotNeeded                   // some payments are unconfirmed, or have so few confirmations that a reorganisation could undo them
+	// no payment needs to stay on disk: each is deeply buried in the chain, or conflicts with a transaction that is
+	slotSettled slotState = iota
+
+	// some payments are neither in the chain nor in the mempool, but the node may accept them if they are submitted again
+	slotAbsent
+
+	slotNeeded // some payments are unconfirmed, or have so few confirmations that a reorganisation could undo them
 )
 
 // lookAtSlot returns the state of a slot, and makes the node forget the settled payments in it.

@@ -29,9 +29,12 @@ const (
 // that a payment has on a node depends only on the payment and the node's tip, so these records suffice to
 // reconstruct past states of the network. The timeline exists only in memory, so it is empty when the node starts.
 type timeline struct {
-	p     *chain.Params
-	life  string                              // random id, which is new at each start of the node; part of every cursor
-	agree func(quorum bool, after chain.Time) // called when more than half of the nodes have adopted a block, and again when all have, with the time since the block arrived at this node
+	p    *chain.Params
+	life string // random id, which is new at each start of the node; part of every cursor
+
+	// called when more than half of the nodes have adopted a block, and again when all have, with the time since the block
+	// arrived at this node
+	agree func(quorum bool, after chain.Time)
 
 	mu      sync.Mutex // guards the fields below; never held during I/O, except to read headers
 	blocks  ring[blockRecord]
@@ -81,7 +84,8 @@ func newTimeline(p *chain.Params) *timeline {
 		p:    p,
 		life: strings.ToLower(rand.Text()[:8]), agree: func(bool, chain.Time) {},
 		blocks: ring[blockRecord]{most: keptBlocks}, moves: ring[moveRecord]{most: keptMoves}, txs: ring[txRecord]{most: keptTxs},
-		numbers: map[chain.Hash]uint64{}, seen: map[chain.Hash]chain.Time{}, follows: map[node.Peer]chain.Hash{}, lost: map[node.Peer]chain.Time{}, agents: map[string]string{},
+		numbers: map[chain.Hash]uint64{}, seen: map[chain.Hash]chain.Time{}, follows: map[node.Peer]chain.Hash{},
+		lost: map[node.Peer]chain.Time{}, agents: map[string]string{},
 	}
 }
 
@@ -113,49 +117,49 @@ func (r *ring[T]) elementsFrom(seq uint64) []T {
 	return r.list[seq-r.first:]
 }
 
-// begin records the blocks that were in the store when the node started. Their arrival times are unknown.
-func (c *timeline) begin(n *node.Node) {
+// recordStoredBlocks records the blocks that were in the store when the node started. Their arrival times are unknown.
+func (c *timeline) recordStoredBlocks(n *node.Node) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.walk(n, n.Best().ID, 0)
+	c.recordBranch(n, n.Best().ID, 0)
 	c.walkBranches(n, 0)
 }
 
-// watch records new blocks and tip changes. It runs in the event loop. The last argument lists the peers that count
+// recordChanges records new blocks and tip changes. It runs in the event loop. The last argument lists the peers that count
 // towards agreement.
-func (c *timeline) watch(now chain.Time, n *node.Node, counted []node.Peer) {
+func (c *timeline) recordChanges(now chain.Time, n *node.Node, counted []node.Peer) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.walk(n, n.Best().ID, now)
+	c.recordBranch(n, n.Best().ID, now)
 	if now-c.leaves >= leavesWait {
 		c.leaves = now
 		c.walkBranches(n, now)
 	}
-	moved := c.move(now, node.Self, n.Best().ID)
+	moved := c.recordTipChange(now, node.Self, n.Best().ID)
 	for _, claim := range n.Claims() {
-		if h := claim.Header; c.likely(h, n.Best()) {
+		if h := claim.Header; c.plausibleHeader(h, n.Best()) {
 			c.noteBlock(blockRecord{ID: h.ID(), Prev: h.Prev, Height: claim.Height, Time: h.Time, Seen: now})
 		}
 	}
 	tips := c.currentTips(n, now)
 	for who, tip := range tips {
-		moved = c.move(now, who, tip) || moved
+		moved = c.recordTipChange(now, who, tip) || moved
 	}
 	for who := range c.follows {
 		if _, fresh := tips[who]; !fresh && who != node.Self {
-			moved = c.move(now, who, chain.Hash{}) || moved
+			moved = c.recordTipChange(now, who, chain.Hash{}) || moved
 			delete(c.follows, who)
 		}
 	}
 	if moved {
-		c.settle(now, n, counted, tips)
+		c.recordAdoptions(now, n, counted, tips)
 	}
 }
 
-// likely reports whether a block probably exists, given the header that a peer claims as its tip. To prevent false
+// plausibleHeader reports whether a block probably exists, given the header that a peer claims as its tip. To prevent false
 // claims from filling the timeline, the header must have a valid proof of work, with at least a sixteenth of the
 // best block's difficulty.
-func (c *timeline) likely(h chain.Header, best chain.State) bool {
+func (c *timeline) plausibleHeader(h chain.Header, best chain.State) bool {
 	return chain.CheckHeader(c.p, h) == nil && h.Bits.Work().Times(16).Cmp(best.Bits.Work()) >= 0
 }
 
@@ -277,7 +281,7 @@ func (c *timeline) noteBlock(b blockRecord) {
 	}
 }
 
-func (c *timeline) move(now chain.Time, who node.Peer, tip chain.Hash) bool {
+func (c *timeline) recordTipChange(now chain.Time, who node.Peer, tip chain.Hash) bool {
 	if at, known := c.follows[who]; known && at == tip {
 		return false
 	}
@@ -286,9 +290,9 @@ func (c *timeline) move(now chain.Time, who node.Peer, tip chain.Hash) bool {
 	return true
 }
 
-// walk records the blocks of the branch with the given tip. It starts at the tip, and stops at the first block that
+// recordBranch records the blocks of the branch with the given tip. It starts at the tip, and stops at the first block that
 // is already recorded.
-func (c *timeline) walk(n *node.Node, tip chain.Hash, now chain.Time) {
+func (c *timeline) recordBranch(n *node.Node, tip chain.Hash, now chain.Time) {
 	var way []blockRecord
 	for id := tip; len(way) < firstLook; {
 		e, ok := n.Entry(id)
@@ -307,14 +311,14 @@ func (c *timeline) walk(n *node.Node, tip chain.Hash, now chain.Time) {
 func (c *timeline) walkBranches(n *node.Node, now chain.Time) {
 	for _, e := range n.Leaves() {
 		if n.Best().Height-min(n.Best().Height, e.State.Height) < keptBlocks/4 {
-			c.walk(n, e.State.ID, now)
+			c.recordBranch(n, e.State.ID, now)
 		}
 	}
 }
 
-// settle records which blocks of this node's best chain have now been adopted by more than half of the nodes, or by
+// recordAdoptions records which blocks of this node's best chain have now been adopted by more than half of the nodes, or by
 // all of them.
-func (c *timeline) settle(now chain.Time, n *node.Node, counted []node.Peer, tips map[node.Peer]chain.Hash) {
+func (c *timeline) recordAdoptions(now chain.Time, n *node.Node, counted []node.Peer, tips map[node.Peer]chain.Hash) {
 	best := n.Best()
 	shared := []uint64{best.Height} // for each node that counts towards agreement, the height up to which its chain is the same as ours
 	known := map[chain.Hash]uint64{}
@@ -323,8 +327,8 @@ func (c *timeline) settle(now chain.Time, n *node.Node, counted []node.Peer, tip
 	}
 	slices.Sort(shared)
 	slices.Reverse(shared)
-	c.reached(n, best.ID, shared[len(shared)/2], func(b *blockRecord) *chain.Time { return &b.Quorum }, now)
-	c.reached(n, best.ID, shared[len(shared)-1], func(b *blockRecord) *chain.Time { return &b.All }, now)
+	c.recordMilestone(n, best.ID, shared[len(shared)/2], func(b *blockRecord) *chain.Time { return &b.Quorum }, now)
+	c.recordMilestone(n, best.ID, shared[len(shared)-1], func(b *blockRecord) *chain.Time { return &b.All }, now)
 }
 
 // sharedHeight returns the height up to which our best chain and the chain that ends in tip are the same, or 0 if
@@ -347,7 +351,9 @@ func sharedHeight(n *node.Node, best chain.State, tip chain.Hash, known map[chai
 		}
 		way, tip = append(way, tip), e.Header.Prev
 	}
-	if len(way) == firstLook { // the search reached its limit: cache the result only for the tip, because a search that starts at an ancestor may succeed
+	// the search reached its limit: cache the result only for the tip, because a search that starts at an ancestor may
+	// succeed
+	if len(way) == firstLook {
 		way = way[:1]
 	}
 	for _, id := range way {
@@ -356,10 +362,10 @@ func sharedHeight(n *node.Node, best chain.State, tip chain.Hash, known map[chai
 	return height
 }
 
-// reached records that more than half of the nodes, or all of them, have adopted the block at the given height. They
+// recordMilestone records that more than half of the nodes, or all of them, have adopted the block at the given height. They
 // have then adopted its ancestors as well. The given function selects the field in which reached stores the time:
-// Quorum or All. reached stops at the first block that already has a time in this field.
-func (c *timeline) reached(n *node.Node, best chain.Hash, height uint64, when func(*blockRecord) *chain.Time, now chain.Time) {
+// Quorum or All. recordMilestone stops at the first block that already has a time in this field.
+func (c *timeline) recordMilestone(n *node.Node, best chain.Hash, height uint64, when func(*blockRecord) *chain.Time, now chain.Time) {
 	id, ok := n.Ancestor(best, height)
 	for ok {
 		number, known := c.numbers[id]
@@ -379,9 +385,9 @@ func (c *timeline) reached(n *node.Node, best chain.Hash, height uint64, when fu
 	}
 }
 
-// remember records the payments that the given events contain. Their arrival time must be the time at which the
+// recordPaymentEvents records the payments that the given events contain. Their arrival time must be the time at which the
 // events were collected. With a later time, a block could seem to have arrived before its payments.
-func (d *Daemon) remember(now chain.Time, events []rpc.Event) {
+func (d *Daemon) recordPaymentEvents(now chain.Time, events []rpc.Event) {
 	for _, e := range events {
 		if tx, ok := e.Value.(rpc.TxEvent); ok {
 			d.timeline.addTx(now, tx.ID)

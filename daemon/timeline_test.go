@@ -20,7 +20,7 @@ func TestTimelineIgnoresTipsWithoutProofOfWork(t *testing.T) {
 		t.Fatal(err)
 	}
 	c := newTimeline(p)
-	c.begin(n)
+	c.recordStoredBlocks(n)
 	mined := chaintest.Block(p, p.GenesisState(), chaintest.Plan{}).Header
 	hard := mined
 	hard.Bits = 0x1d00ffff
@@ -34,7 +34,7 @@ func TestTimelineIgnoresTipsWithoutProofOfWork(t *testing.T) {
 		if _, err := n.Tip(now, "liar", node.TipClaim{Peer: "liar", Header: h, Height: 7, Counter: uint64(i + 1)}); err != nil {
 			t.Fatal(err)
 		}
-		c.watch(now, n, nil)
+		c.recordChanges(now, n, nil)
 	}
 	if list := c.blocks.list; len(list) != 2 || list[1].ID != mined.ID() {
 		t.Errorf("noted: %+v", list)
@@ -58,7 +58,7 @@ func TestTimelineRecordsArrivalsWithinStepOfEventLoop(t *testing.T) {
 		"gossiped and rejected": {netsync.Judged{Message: gossip, Outcome: node.Outcome{Verdict: node.Reject}}, 0},
 	} {
 		d := &Daemon{timeline: newTimeline(p)}
-		d.begin(now, []netsync.Action{c.action})
+		d.startActions(now, []netsync.Action{c.action})
 		if seen, _ := d.timeline.movesSince(tx.ID()); seen != c.want {
 			t.Errorf("%s: the payment arrived at %d, want %d", name, seen, c.want)
 		}
@@ -100,7 +100,7 @@ func TestPeersOnSameBranchShareBlockLookups(t *testing.T) {
 	grow("ours", long+1)
 	side := grow("theirs", long)
 	c := newTimeline(p)
-	c.begin(n)
+	c.recordStoredBlocks(n)
 	var counted []node.Peer
 	asks := func(claims int) int {
 		for i := range claims {
@@ -112,7 +112,7 @@ func TestPeersOnSameBranchShareBlockLookups(t *testing.T) {
 			}
 		}
 		before := s.asked
-		c.watch(now, n, counted)
+		c.recordChanges(now, n, counted)
 		return s.asked - before
 	}
 	one := asks(1)

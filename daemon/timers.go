@@ -9,7 +9,9 @@ import (
 	"cairn/node"
 )
 
-const feeDelay = 100 * time.Millisecond // time to wait after a change of the mempool before the miner gets a new template, so that the template includes further transactions
+// time to wait after a change of the mempool before the miner gets a new template, so that the template includes
+// further transactions
+const feeDelay = 100 * time.Millisecond
 
 // compareClocksEvery is the number of seconds after which a network with validators repeats its handshakes, which
 // compare the clocks. A clock that only drifts would otherwise go unnoticed for as long as the connections last.
@@ -19,7 +21,7 @@ const compareClocksEvery = 600
 func (d *Daemon) tick() {
 	t := time.NewTicker(time.Second)
 	defer t.Stop()
-	d.measure()
+	d.samplePace()
 	var absences absenceLog
 	for ticks := 1; ; ticks++ {
 		select {
@@ -29,14 +31,14 @@ func (d *Daemon) tick() {
 		}
 		d.watchDisk()
 		d.run((*netsync.Machine).Tick)
-		_ = d.loop.look(d.life, func(chain.Time) { d.joins.Store(d.loop.node.Joining()) })
+		_ = d.loop.look(d.life, func(chain.Time) { d.initialSync.Store(d.loop.node.Joining()) })
 		d.watchClock()
 		if d.gadget != nil && ticks%compareClocksEvery == 0 {
 			d.run((*netsync.Machine).Greet)
 		}
 		absences.update(d.log, d.finality())
 		d.saveRoster()
-		d.measure()
+		d.samplePace()
 	}
 }
 
@@ -48,10 +50,10 @@ func (d *Daemon) watchClock() {
 		d.run((*netsync.Machine).Greet)
 	}
 	off := d.clockOff()
-	if off.kind == d.skewed || d.life.Err() != nil {
+	if off.kind == d.loggedClockKind || d.life.Err() != nil {
 		return
 	}
-	d.skewed = off.kind
+	d.loggedClockKind = off.kind
 	if off.kind == clockAgrees {
 		d.log.Info("the clock agrees with the peers' clocks again")
 	} else {
@@ -66,9 +68,11 @@ const jump = chain.Time(10_000)
 // with the node's time.
 func (d *Daemon) watchJump() {
 	back := d.clockLag()
-	if far := back > jump; far != d.jumped {
-		if d.jumped = far; far {
-			d.log.Warn("the clock went back: this node's time runs at half speed until the clock has caught up; restart the node to use the new time immediately", "seconds", back.Seconds())
+	if far := back > jump; far != d.loggedClockJump {
+		d.loggedClockJump = far
+		if far {
+			d.log.Warn("the clock went back: this node's time runs at half speed until the clock has caught up; "+
+				"restart the node to use the new time immediately", "seconds", back.Seconds())
 		} else {
 			d.log.Info("the node's time agrees with the clock again")
 		}
@@ -161,17 +165,17 @@ func (d *Daemon) renewOnFees() {
 		select {
 		case <-d.life.Done():
 			return
-		case <-d.fees:
+		case <-d.feesChanged:
 		}
-		if !d.pause(feeDelay) {
+		if !d.sleep(feeDelay) {
 			return
 		}
 		d.miner.Renew()
 	}
 }
 
-// pause waits for the given duration. If the node stops in the meantime, pause returns false immediately.
-func (d *Daemon) pause(t time.Duration) bool {
+// sleep waits for the given duration. If the node stops in the meantime, sleep returns false immediately.
+func (d *Daemon) sleep(t time.Duration) bool {
 	select {
 	case <-d.life.Done():
 		return false

@@ -33,7 +33,8 @@ func (l ledger) Place(id chain.Hash) (p txstate.Place, err error) {
 		n := l.d.loop.node
 		_, p.Kept = n.OwnTx(id)
 		f, _ := n.Mempool().Fate(id)
-		p.Pooled = n.Mempool().Has(id) || f.Reason == mempool.Confirmed // if it was confirmed after the snapshot, it was in the mempool at that time
+		// if it was confirmed after the snapshot, it was in the mempool at that time
+		p.Pooled = n.Mempool().Has(id) || f.Reason == mempool.Confirmed
 	})
 	return p, err
 }

@@ -22,9 +22,9 @@ type unreadableBlocks struct {
 	of map[chain.Hash]bool // for each body that could not be read, whether it is still unreadable; guarded by mu
 }
 
-// note records whether reading a block body failed. It returns whether this is the first failure for this body, and
+// recordRead records whether reading a block body failed. It returns whether this is the first failure for this body, and
 // how many bodies are unreadable now.
-func (h *unreadableBlocks) note(id chain.Hash, lost bool) (first bool, n int) {
+func (h *unreadableBlocks) recordRead(id chain.Hash, lost bool) (first bool, n int) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	if _, before := h.of[id]; lost || before {
@@ -53,7 +53,7 @@ func (h *unreadableBlocks) count() int {
 // noteBodyRead records whether a body that a peer requested could be read. If too many bodies are unreadable, it
 // stops the node.
 func (d *Daemon) noteBodyRead(id chain.Hash, err error) {
-	first, n := d.unreadable.note(id, err != nil)
+	first, n := d.unreadable.recordRead(id, err != nil)
 	if first {
 		d.log.Error("a block cannot be read from disk: it is not served to peers", "id", id, "err", err)
 	}

@@ -296,7 +296,7 @@ func (n *Network) notifyBan(p peer.ID, why string, lasts time.Duration) {
 
 // ban bans a peer for violating the protocol. A persistent peer gets a cooldown instead.
 func (n *Network) ban(p peer.ID, why string) {
-	if n.gater.isNamed(p) {
+	if n.gater.isPersistent(p) {
 		n.disconnectForAWhile(p, why)
 		return
 	}

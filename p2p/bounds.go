@@ -17,17 +17,33 @@ const (
 
 // Limits on requests and answers.
 const (
-	maxServed     = 128       // maximum number of requests that we serve at a time, for all peers together; servedEach is added for every peer that Config.MaxPeers allows
-	servedEach    = 4         // added to maxServed for every peer that Config.MaxPeers allows
-	maxServedEach = 16        // maximum number of requests that we serve at a time for one peer
-	maxAsksEach   = 12        // maximum number of our unanswered requests to one peer; below maxServedEach, because the peer counts a request as open until shortly after we receive the answer
-	maxFlight     = 128 << 20 // maximum total size in bytes of the large answers that we are sending; the same limit applies to those that we are receiving
-	maxFlightEach = 24 << 20  // bytes in flight for one peer, from which the limits of libp2p's resource manager are computed; enough for four of the largest answers
-	smallAnswer   = 256 << 10 // answers of up to this many bytes do not count towards maxFlight
-	maxRequest    = 256 << 10 // maximum size of a request in bytes
-	maxHello      = 1 << 10   // maximum size of a hello in bytes
-	maxVotes      = 512 << 10 // maximum size in bytes of an answer with votes
-	maxPoolTxs    = 2 << 20   // an answer with mempool transactions ends once it reaches this size in bytes; its last transaction may exceed it by up to the size of a block
+	// maximum number of requests that we serve at a time, for all peers together; servedEach is added for every peer that
+	// Config.MaxPeers allows
+	maxServed = 128
+
+	servedEach    = 4  // added to maxServed for every peer that Config.MaxPeers allows
+	maxServedEach = 16 // maximum number of requests that we serve at a time for one peer
+
+	// maximum number of our unanswered requests to one peer; below maxServedEach, because the peer counts a request as
+	// open until shortly after we receive the answer
+	maxAsksEach = 12
+
+	// maximum total size in bytes of the large answers that we are sending; the same limit applies to those that we are
+	// receiving
+	maxFlight = 128 << 20
+
+	// bytes in flight for one peer, from which the limits of libp2p's resource manager are computed; enough for four of
+	// the largest answers
+	maxFlightEach = 24 << 20
+
+	smallAnswer = 256 << 10 // answers of up to this many bytes do not count towards maxFlight
+	maxRequest  = 256 << 10 // maximum size of a request in bytes
+	maxHello    = 1 << 10   // maximum size of a hello in bytes
+	maxVotes    = 512 << 10 // maximum size in bytes of an answer with votes
+
+	// an answer with mempool transactions ends once it reaches this size in bytes; its last transaction may exceed it by
+	// up to the size of a block
+	maxPoolTxs = 2 << 20
 )
 
 // Rate limit for each peer, in microseconds of processor time.
@@ -41,14 +57,21 @@ const (
 
 // Limits on gossip.
 const (
-	maxGossip      = 512 << 10 // maximum size of a message in bytes
-	gossipQueue    = 512       // maximum number of messages in the queue of each peer, and in the validation queue; libp2p silently drops messages beyond it, and its default of 32 is too low
-	txsAtOnce      = 512       // maximum number of transactions that are validated at the same time
-	blocksAtOnce   = 64
-	tipsAtOnce     = 256
-	votesAtOnce    = 256
-	publishRate    = 1000            // maximum number of our own transactions published per second
-	publishBurst   = gossipQueue / 4 // maximum number of our own transactions published at once; leaves room in each peer's queue for relayed messages
-	maxGossipVotes = 20 << 10        // maximum size in bytes of a proposal or vote; enough for two links with the votes of chain.MaxValidators
-	maxClaimers    = 256             // maximum number of peers whose tip claims are accepted
+	maxGossip = 512 << 10 // maximum size of a message in bytes
+
+	// maximum number of messages in the queue of each peer, and in the validation queue; libp2p silently drops messages
+	// beyond it, and its default of 32 is too low
+	gossipQueue = 512
+
+	txsAtOnce    = 512 // maximum number of transactions that are validated at the same time
+	blocksAtOnce = 64
+	tipsAtOnce   = 256
+	votesAtOnce  = 256
+	publishRate  = 1000 // maximum number of our own transactions published per second
+
+	// maximum number of our own transactions published at once; leaves room in each peer's queue for relayed messages
+	publishBurst = gossipQueue / 4
+
+	maxGossipVotes = 20 << 10 // maximum size in bytes of a proposal or vote; enough for two links with the votes of chain.MaxValidators
+	maxClaimers    = 256      // maximum number of peers whose tip claims are accepted
 )

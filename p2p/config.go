@@ -40,22 +40,30 @@ type Handler interface {
 
 // Config configures a Network.
 type Config struct {
-	Genesis  chain.Hash            // id of the genesis block; its first digits are part of every topic and protocol name
-	MaxBlock int                   // maximum size of a block in bytes; also limits the size of answers
-	Key      crypto.PrivKey        // Ed25519 key that identifies the host; ignored by NewOn
-	Listen   []string              // multiaddresses to listen on; if the list is empty, no peer can dial us
-	IfFree   []string              // optional multiaddresses to listen on; errors are only logged
-	Peers    []string              // multiaddresses of persistent peers
-	MaxPeers int                   // maximum number of connected peers; once it is reached, a new peer can only replace an inbound one; 0 means DefaultMaxPeers
-	LAN      bool                  // find peers on the local network with mDNS, and be found by them
-	DHT      bool                  // find peers through a distributed hash table
-	NAT      bool                  // ask the router to map a port, and ask peers whether they can reach us
-	AddrBook Storage               // stores the address book; if nil, the address book is empty after a restart
-	Bans     Storage               // stores the bans; if nil, a restart ends them
-	Agent    string                // name and version of our program, sent to peers
-	Logger   *slog.Logger          // receives log messages; nil disables logging; libp2p's warnings go to the logger of the first Network in the process, at debug level
-	Metrics  prometheus.Registerer // registry for libp2p's metrics; nil disables them
-	Pace     Pace                  // timeouts, delays and rates; zero fields have default values
+	Genesis  chain.Hash     // id of the genesis block; its first digits are part of every topic and protocol name
+	MaxBlock int            // maximum size of a block in bytes; also limits the size of answers
+	Key      crypto.PrivKey // Ed25519 key that identifies the host; ignored by NewOn
+	Listen   []string       // multiaddresses to listen on; if the list is empty, no peer can dial us
+	IfFree   []string       // optional multiaddresses to listen on; errors are only logged
+	Peers    []string       // multiaddresses of persistent peers
+
+	// maximum number of connected peers; once it is reached, a new peer can only replace an inbound one; 0 means
+	// DefaultMaxPeers
+	MaxPeers int
+
+	LAN      bool    // find peers on the local network with mDNS, and be found by them
+	DHT      bool    // find peers through a distributed hash table
+	NAT      bool    // ask the router to map a port, and ask peers whether they can reach us
+	AddrBook Storage // stores the address book; if nil, the address book is empty after a restart
+	Bans     Storage // stores the bans; if nil, a restart ends them
+	Agent    string  // name and version of our program, sent to peers
+
+	// receives log messages; nil disables logging; libp2p's warnings go to the logger of the first Network in the process,
+	// at debug level
+	Logger *slog.Logger
+
+	Metrics prometheus.Registerer // registry for libp2p's metrics; nil disables them
+	Pace    Pace                  // timeouts, delays and rates; zero fields have default values
 
 	Validators bool // whether the network has validators; the Handler must then be a VoteHandler
 }

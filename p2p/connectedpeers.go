@@ -149,21 +149,21 @@ func (r *connectedPeers) closed(c network.Conn) (last, settled bool, useless err
 		r.notify(notification{p, hasLeft})
 	}
 	if m.identified && !m.speaks {
-		useless = m.useless()
+		useless = m.uselessReason()
 	}
 	return true, m.settled, useless
 }
 
-// useless returns the reason why a peer that does not speak our protocol is of no use to us.
-func (m *connectedPeer) useless() error {
+// uselessReason returns the reason why a peer that does not speak our protocol is of no use to us.
+func (m *connectedPeer) uselessReason() error {
 	if len(m.meshes) > 0 {
 		return ErrNoSync
 	}
 	return ErrOtherNetwork
 }
 
-// signed records that a peer signs its gossip messages. It returns false if we already knew that.
-func (r *connectedPeers) signed(p peer.ID) bool {
+// markSigning records that a peer signs its gossip messages. It returns false if we already knew that.
+func (r *connectedPeers) markSigning(p peer.ID) bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	m := r.peers[p]
@@ -186,8 +186,8 @@ func (r *connectedPeers) identified(c network.Conn, speaks bool) {
 	}
 }
 
-// learned records whether a connected peer speaks our protocol, as reported by libp2p.
-func (r *connectedPeers) learned(p peer.ID, speaks bool) {
+// protocolsUpdated records whether a connected peer speaks our protocol, as reported by libp2p.
+func (r *connectedPeers) protocolsUpdated(p peer.ID, speaks bool) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if m := r.peers[p]; m != nil {
@@ -217,9 +217,9 @@ func (r *connectedPeers) grafted(p peer.ID, topic string) {
 	}
 }
 
-// waited records that a peer's time for joining the gossip meshes is over. The peer then settles even if it is not in
+// settleTimedOut records that a peer's time for joining the gossip meshes is over. The peer then settles even if it is not in
 // all of them, because they may be full. It receives our messages a little later, from other peers.
-func (r *connectedPeers) waited(p peer.ID, m *connectedPeer) {
+func (r *connectedPeers) settleTimedOut(p peer.ID, m *connectedPeer) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if r.peers[p] == m {
@@ -234,7 +234,7 @@ func (r *connectedPeers) update(p peer.ID, m *connectedPeer) {
 	if !m.joined && m.speaks && m.hasSlot {
 		m.joined = true
 		r.notify(notification{p, hasJoined})
-		time.AfterFunc(r.settle, func() { r.waited(p, m) })
+		time.AfterFunc(r.settle, func() { r.settleTimedOut(p, m) })
 	}
 	if m.joined && !m.settled && (m.waited || len(m.meshes) >= r.topics) {
 		m.settled = true
@@ -242,9 +242,9 @@ func (r *connectedPeers) update(p peer.ID, m *connectedPeer) {
 	}
 }
 
-// missed notifies the Handler that transactions from p were dropped unread. It does nothing if an earlier
+// notifyMissedTxs notifies the Handler that transactions from p were dropped unread. It does nothing if an earlier
 // notification is still in the queue.
-func (r *connectedPeers) missed(p peer.ID) {
+func (r *connectedPeers) notifyMissedTxs(p peer.ID) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if m := r.peers[p]; m != nil && m.joined && !m.missed {
@@ -310,7 +310,7 @@ func (r *connectedPeers) strangers(patience time.Duration) map[peer.ID]error {
 	all := map[peer.ID]error{}
 	for p, m := range r.peers {
 		if !m.speaks && !m.silentSince.IsZero() && time.Since(m.silentSince) >= patience {
-			all[p] = m.useless()
+			all[p] = m.uselessReason()
 		}
 	}
 	return all
@@ -348,7 +348,7 @@ func (n *Network) watchConnections() error {
 	n.host.Network().Notify(&network.NotifyBundle{ConnectedF: n.opened, DisconnectedF: n.closed})
 	for _, c := range n.host.Network().Conns() { // connections that were opened before NewOn was called
 		n.opened(n.host.Network(), c)
-		n.connected.learned(c.RemotePeer(), n.speaks(c.RemotePeer()))
+		n.connected.protocolsUpdated(c.RemotePeer(), n.speaks(c.RemotePeer()))
 	}
 	n.tasks.run(func() { n.readEvents(sub) })
 	n.tasks.run(n.runNotifications)

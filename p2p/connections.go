@@ -53,11 +53,11 @@ func outboundConn(conns []network.Conn) network.Conn {
 
 // Chose reports whether this node or its user chose to connect to p: either we dialled p, or p is a persistent peer.
 func (n *Network) Chose(p node.Peer) bool {
-	return n.gater.isNamed(peer.ID(p)) || outboundConn(n.host.Network().ConnsToPeer(peer.ID(p))) != nil
+	return n.gater.isPersistent(peer.ID(p)) || outboundConn(n.host.Network().ConnsToPeer(peer.ID(p))) != nil
 }
 
-// full reports whether an inbound connection from p must be refused because no slot is free.
-func (n *Network) full(p peer.ID) bool {
+// inboundFull reports whether an inbound connection from p must be refused because no slot is free.
+func (n *Network) inboundFull(p peer.ID) bool {
 	_, err := n.findSlot(p, network.DirInbound)
 	return err != nil
 }
@@ -72,8 +72,8 @@ func (n *Network) findSlot(p peer.ID, d network.Direction) (evict peer.ID, err e
 		}
 		return "", nil
 	}
-	counts, grace := n.connected.counts(n.gater.isNamed), n.cfg.Pace.Grace
-	chosen := !inbound || n.gater.isNamed(p)
+	counts, grace := n.connected.counts(n.gater.isPersistent), n.cfg.Pace.Grace
+	chosen := !inbound || n.gater.isPersistent(p)
 	switch {
 	case chosen && counts.all < n.slots.all, !chosen && n.slots.roomInbound(counts):
 		return "", nil
@@ -82,7 +82,7 @@ func (n *Network) findSlot(p peer.ID, d network.Direction) (evict peer.ID, err e
 	case n.connected.evictedWithin(n.cfg.Pace.Return, p):
 		return "", ErrFull
 	}
-	evict = n.connected.leastUseful(grace, n.gater.isNamed, n.misbehaviour.gossipScore)
+	evict = n.connected.leastUseful(grace, n.gater.isPersistent, n.misbehaviour.gossipScore)
 	if evict == "" && !chosen {
 		return "", ErrFull
 	}

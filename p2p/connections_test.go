@@ -50,7 +50,7 @@ func TestNodeAtPeerLimitEvictsIdleInboundPeerForNewOne(t *testing.T) {
 			link(t, startPeer(t, eager()), a)
 		}
 		if grace == time.Hour {
-			if !a.full("new") {
+			if !a.inboundFull("new") {
 				t.Error("a peer can be evicted as soon as it is connected")
 			}
 			continue
@@ -59,7 +59,7 @@ func TestNodeAtPeerLimitEvictsIdleInboundPeerForNewOne(t *testing.T) {
 		expect(t, late.joined, a.ID())
 		evicted := next(t, a.left)
 		expect(t, a.joined, late.ID())
-		if evicted == late.ID() || !a.full(peer.ID(evicted)) || a.full("new") {
+		if evicted == late.ID() || !a.inboundFull(peer.ID(evicted)) || a.inboundFull("new") {
 			t.Error("the evicted peer can evict another, or a new one cannot")
 		}
 	}
@@ -148,7 +148,7 @@ func TestInboundFloodDoesNotDisplaceOutboundPeers(t *testing.T) {
 		for range n {
 			_ = bare(t).Connect(context.WithoutCancel(t.Context()), infoOf(victim.host))
 		}
-		eventually(t, "the attackers have all slots for inbound peers", func() bool { return victim.connected.counts(victim.gater.isNamed).inbound == room })
+		eventually(t, "the attackers have all slots for inbound peers", func() bool { return victim.connected.counts(victim.gater.isPersistent).inbound == room })
 	}
 	flood(attackers)
 	for _, h := range honest {
@@ -164,7 +164,7 @@ func TestInboundFloodDoesNotDisplaceOutboundPeers(t *testing.T) {
 		h.ClearBans()
 	}
 	meet()
-	if n := victim.connected.counts(victim.gater.isNamed).all; n > cfg.MaxPeers {
+	if n := victim.connected.counts(victim.gater.isPersistent).all; n > cfg.MaxPeers {
 		t.Errorf("%d peers where %d are allowed", n, cfg.MaxPeers)
 	}
 	expectNone(t, victim.left)

@@ -61,7 +61,9 @@ func newConnGater() *connGater {
 }
 
 // check returns an error if p may not connect. The address may be nil.
-func (g *connGater) check(p peer.ID, at ma.Multiaddr) error { return g.checkAs(p, at, g.isNamed(p)) }
+func (g *connGater) check(p peer.ID, at ma.Multiaddr) error {
+	return g.checkAs(p, at, g.isPersistent(p))
+}
 
 // checkAs is like check, but the parameter named says whether the peer is persistent. Automatic bans do not apply to
 // persistent peers.
@@ -84,7 +86,7 @@ func (g *connGater) checkAs(p peer.ID, at ma.Multiaddr, named bool) error {
 
 // banned reports whether a ban applies to p.
 func (g *connGater) banned(p peer.ID, at ma.Multiaddr) bool {
-	return g.bans.match(p, at, g.isNamed(p))
+	return g.bans.match(p, at, g.isPersistent(p))
 }
 
 // onCooldown returns the cooldown of p, if there is one. The caller must hold mu.
@@ -142,8 +144,8 @@ func (g *connGater) checkDial(p peer.ID, at ma.Multiaddr) error {
 	return nil
 }
 
-// isNamed reports whether p is a persistent peer, or is being dialled as one.
-func (g *connGater) isNamed(p peer.ID) bool {
+// isPersistent reports whether p is a persistent peer, or is being dialled as one.
+func (g *connGater) isPersistent(p peer.ID) bool {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	return g.named[p] || slices.ContainsFunc(g.allowedDials, func(c allowedDial) bool { return c.named && c.id == p })
@@ -151,8 +153,8 @@ func (g *connGater) isNamed(p peer.ID) bool {
 
 func (g *connGater) setActive(on bool) { g.locked(func() { g.inactive = !on }) }
 
-// setNamed sets whether p is a persistent peer.
-func (g *connGater) setNamed(p peer.ID, yes bool) {
+// setPersistent sets whether p is a persistent peer.
+func (g *connGater) setPersistent(p peer.ID, yes bool) {
 	g.locked(func() {
 		if yes {
 			g.named[p] = true

@@ -20,18 +20,18 @@ func (addresslessConn) RemoteMultiaddr() ma.Multiaddr { return nil }
 
 func TestConnectionGaterAdmitsOutboundPeersAtPeerLimit(t *testing.T) {
 	g := newConnGater()
-	g.full = func(p peer.ID) bool { return !g.isNamed(p) }
+	g.full = func(p peer.ID) bool { return !g.isPersistent(p) }
 	if g.InterceptSecured(network.DirInbound, "a", addresslessConn{}) {
 		t.Error("an inbound peer is accepted without a slot")
 	}
 	if !g.InterceptSecured(network.DirOutbound, "a", addresslessConn{}) {
 		t.Error("an outbound peer is refused without a slot")
 	}
-	g.setNamed("a", true)
+	g.setPersistent("a", true)
 	if !g.InterceptSecured(network.DirInbound, "a", addresslessConn{}) {
 		t.Error("a named peer is refused")
 	}
-	g.setNamed("a", false)
+	g.setPersistent("a", false)
 	if g.InterceptSecured(network.DirInbound, "a", addresslessConn{}) {
 		t.Error("a peer that is no longer named is accepted")
 	}
@@ -66,7 +66,7 @@ func TestPeerMisbehaviourScoresDecay(t *testing.T) {
 	}
 	old := l.faults["a"]
 	l.faults["a"] = fault{old.count, old.at.Add(-faultHalf)}
-	if got := l.faults["a"].now(); got < 1.99 || got > 2.01 {
+	if got := l.faults["a"].decayedCount(); got < 1.99 || got > 2.01 {
 		t.Errorf("%v faults are left of 4 after a half-life", got)
 	}
 	if l.addFault("a") {
@@ -75,8 +75,8 @@ func TestPeerMisbehaviourScoresDecay(t *testing.T) {
 	for i := range 2 * maxFaulty {
 		l.addFault(peer.ID(fmt.Sprint(i)))
 	}
-	if len(l.faults) > maxFaulty || l.faults["a"].now() < 2.9 {
-		t.Errorf("%d peers with faults are stored, the worst with %v", len(l.faults), l.faults["a"].now())
+	if len(l.faults) > maxFaulty || l.faults["a"].decayedCount() < 2.9 {
+		t.Errorf("%d peers with faults are stored, the worst with %v", len(l.faults), l.faults["a"].decayedCount())
 	}
 }
 

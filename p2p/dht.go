@@ -79,7 +79,9 @@ func (n *Network) addHearsay(peers []*peer.AddrInfo, teller ma.Multiaddr) {
 // usefulAddrs returns up to maxAddrsEach of a peer's addresses. It omits local IPv4 addresses if the peer has a
 // public IPv4 address, and likewise for IPv6.
 func usefulAddrs(addrs []ma.Multiaddr) []ma.Multiaddr {
-	public := map[int]bool{} // whether the peer has a public IPv4 address (key 32) or a public IPv6 address (key 128); the keys are the lengths of the addresses in bits
+	// whether the peer has a public IPv4 address (key 32) or a public IPv6 address (key 128); the keys are the lengths of
+	// the addresses in bits
+	public := map[int]bool{}
 	for _, a := range addrs {
 		if ip, ok := ipOf(a); ok && !isLocal(ip) {
 			public[ip.BitLen()] = true

@@ -54,14 +54,17 @@ func fullAddr(addr ma.Multiaddr, id peer.ID) string { return addr.String() + "/p
 // dialer keeps the node connected to persistent peers: it redials them with exponential backoff, which libp2p does
 // not do. It also dials peers from the address book while there are free slots for outbound peers.
 type dialer struct {
-	pace       Pace
-	gater      *connGater
-	connected  *connectedPeers
-	addrBook   *addrBook
-	slots      slots
-	dial       func(target) (peer.ID, error) // dials the target and returns the id of the peer that answered
-	keep       func(peer.ID)                 // marks a peer as persistent
-	drop       func(peer.ID, time.Time)      // marks a peer as no longer persistent, and closes the connections that we have dialled to it since the given time
+	pace      Pace
+	gater     *connGater
+	connected *connectedPeers
+	addrBook  *addrBook
+	slots     slots
+	dial      func(target) (peer.ID, error) // dials the target and returns the id of the peer that answered
+	keep      func(peer.ID)                 // marks a peer as persistent
+
+	// marks a peer as no longer persistent, and closes the connections that we have dialled to it since the given time
+	drop func(peer.ID, time.Time)
+
 	wakeSignal chan struct{}
 
 	mu      sync.Mutex
@@ -220,7 +223,7 @@ func (d *dialer) takeDue() (now []target) {
 // chooseOutbound chooses addresses from the address book to dial; free is their maximum number. The parameter groups
 // lists the address ranges that are being dialled. The caller must hold mu.
 func (d *dialer) chooseOutbound(free int, groups []string) (now []target) {
-	connected := d.connected.counts(d.gater.isNamed)
+	connected := d.connected.counts(d.gater.isPersistent)
 	open := d.slots.freeOutbound(connected) - len(groups)
 	groups = append(groups, connected.netGroups...)
 	for range min(free, open) {
@@ -370,7 +373,7 @@ func (n *Network) connect(ctx context.Context, t target) (id peer.ID, err error)
 		return id, explainDial(t.addr, err)
 	}
 	if t.bookEntry == "" {
-		n.gater.setNamed(id, true) // make the peer persistent before allowDial's deferred end, because the peer could be evicted in between
+		n.gater.setPersistent(id, true) // make the peer persistent before allowDial's deferred end, because the peer could be evicted in between
 	}
 	return id, nil
 }
@@ -413,7 +416,8 @@ func (n *Network) reportOwnID(addr ma.Multiaddr) {
 		n.log.Debug("a peer address is our own", "addr", addr)
 		return
 	}
-	n.log.Warn("a peer has the id of this node: either the address leads back here, or one data folder is a copy of the other; then delete node.key in one of them and start it again", "addr", addr)
+	n.log.Warn("a peer has the id of this node: either the address leads back here, "+
+		"or one data folder is a copy of the other; then delete node.key in one of them and start it again", "addr", addr)
 }
 
 var errStranger = errors.New("the peer is of another network")

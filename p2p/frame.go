@@ -61,8 +61,8 @@ type wire struct {
 	lost     func() bool // decides whether a message that has arrived is dropped; see Network.Lose
 }
 
-// allow returns the deadline for sending or receiving n more bytes.
-func (w wire) allow(n int) time.Time {
+// deadlineFor returns the deadline for sending or receiving n more bytes.
+func (w wire) deadlineFor(n int) time.Time {
 	t := time.Now().Add(w.pace.First + time.Duration(n)*time.Second/time.Duration(w.pace.Rate))
 	if t.After(w.end) {
 		return w.end
@@ -93,7 +93,7 @@ func (w wire) send(f frame) error { return w.write(f.bytes(0), nil) }
 
 // write sends the beginning of a frame, and then the blocks with which it ends.
 func (w wire) write(head []byte, blocks []chain.RawBlock) error {
-	if err := w.stream.SetWriteDeadline(w.allow(len(head) + bytesOf(blocks))); err != nil {
+	if err := w.stream.SetWriteDeadline(w.deadlineFor(len(head) + bytesOf(blocks))); err != nil {
 		return err
 	}
 	if _, err := w.stream.Write(head); err != nil {
@@ -118,7 +118,7 @@ func bytesOf(blocks []chain.RawBlock) (sum int) {
 // passes the size to the function room, which may block until there is enough memory. room may be nil. receive also
 // reserves the memory with libp2p's resource manager until the stream ends.
 func (w wire) receive(limit int, room func(size int) error) ([]byte, error) {
-	if err := w.stream.SetReadDeadline(w.allow(0)); err != nil {
+	if err := w.stream.SetReadDeadline(w.deadlineFor(0)); err != nil {
 		return nil, err
 	}
 	size, err := readSize(w.in)
@@ -136,7 +136,7 @@ func (w wire) receive(limit int, room func(size int) error) ([]byte, error) {
 	if err := w.stream.Scope().ReserveMemory(int(size), network.ReservationPriorityHigh); err != nil {
 		return nil, err
 	}
-	if err := w.stream.SetReadDeadline(w.allow(int(size))); err != nil {
+	if err := w.stream.SetReadDeadline(w.deadlineFor(int(size))); err != nil {
 		return nil, err
 	}
 	payload := make([]byte, size)

@@ -70,13 +70,13 @@ func (n *Network) openGossip() error {
 		return fmt.Errorf("p2p: gossip: %w", err)
 	}
 	n.gossip.ps = ps
-	if n.gossip.tx, err = n.join(names[0], n.validateTx, txsAtOnce); err != nil {
+	if n.gossip.tx, err = n.joinTopic(names[0], n.validateTx, txsAtOnce); err != nil {
 		return err
 	}
-	if n.gossip.block, err = n.join(names[1], n.validateBlock, blocksAtOnce); err != nil {
+	if n.gossip.block, err = n.joinTopic(names[1], n.validateBlock, blocksAtOnce); err != nil {
 		return err
 	}
-	if n.gossip.tip, err = n.join(names[2], n.validateTip, tipsAtOnce); err != nil || !n.cfg.Validators {
+	if n.gossip.tip, err = n.joinTopic(names[2], n.validateTip, tipsAtOnce); err != nil || !n.cfg.Validators {
 		return err
 	}
 	return n.openVotes()
@@ -85,9 +85,9 @@ func (n *Network) openGossip() error {
 // validator judges one message. If the verdict is node.Reject, the error is the reason.
 type validator func(ctx context.Context, from peer.ID, data []byte) (node.Verdict, error)
 
-// join joins a topic and relays the messages that the validator accepts. It does not subscribe to the topic: the
+// joinTopic joins a topic and relays the messages that the validator accepts. It does not subscribe to the topic: the
 // validator already receives every message, and the queue of a subscription could overflow.
-func (n *Network) join(name string, hear validator, atOnce int) (*pubsub.Topic, error) {
+func (n *Network) joinTopic(name string, hear validator, atOnce int) (*pubsub.Topic, error) {
 	validator := func(ctx context.Context, from peer.ID, m *pubsub.Message) pubsub.ValidationResult {
 		if from == n.host.ID() {
 			return pubsub.ValidationAccept // we checked our own message before publishing it
@@ -247,8 +247,8 @@ func (n *Network) gossipOptions(names []string) []pubsub.Option {
 		pubsub.WithFloodPublish(false),
 		pubsub.WithPeerOutboundQueueSize(gossipQueue),
 		pubsub.WithValidateQueueSize(gossipQueue),
-		pubsub.WithPeerScore(n.scoring(names), scores),
-		pubsub.WithPeerScoreInspect(n.inspect, inspection),
+		pubsub.WithPeerScore(n.scoreParams(names), scores),
+		pubsub.WithPeerScoreInspect(n.storeGossipScores, inspection),
 		pubsub.WithRawTracer(n.tracer),
 		pubsub.WithAppSpecificRpcInspector(func(from peer.ID, packet *pubsub.RPC) error {
 			n.noteSubscription(from, packet)
@@ -266,7 +266,7 @@ func messageID(m *pb.Message) string {
 	return string(h.Sum(nil)[:idBytes])
 }
 
-// scoring configures gossipsub's peer scores; see "Peer Scoring" in the gossipsub v1.1 specification. The score
+// scoreParams configures gossipsub's peer scores; see "Peer Scoring" in the gossipsub v1.1 specification. The score
 // decides which peers are in our mesh and which peer is evicted, but never leads to a ban.
 //
 // Peers gain score when they are the first to deliver a message (P2), and lose score through faults, such as invalid
@@ -276,7 +276,7 @@ func messageID(m *pb.Message) string {
 // for a long time, so the number of messages delivered in the mesh means little (P3). Peers with gossipsub's defaults
 // sign their messages, which makes these invalid in our protocol (P4). Many peers may share an address, for example
 // in a classroom (P6). A restart can break promises and cause early grafts (P7).
-func (n *Network) scoring(names []string) *pubsub.PeerScoreParams {
+func (n *Network) scoreParams(names []string) *pubsub.PeerScoreParams {
 	params := &pubsub.PeerScoreParams{
 		Topics:            map[string]*pubsub.TopicScoreParams{},
 		TopicScoreCap:     20,
@@ -302,8 +302,8 @@ func (n *Network) scoring(names []string) *pubsub.PeerScoreParams {
 	return params
 }
 
-// inspect receives gossipsub's scores, and stores them for eviction and for PeerInfo.
-func (n *Network) inspect(all map[peer.ID]*pubsub.PeerScoreSnapshot) {
+// storeGossipScores receives gossipsub's scores, and stores them for eviction and for PeerInfo.
+func (n *Network) storeGossipScores(all map[peer.ID]*pubsub.PeerScoreSnapshot) {
 	scores := make(map[peer.ID]float64, len(all))
 	for p, s := range all {
 		scores[p] = s.Score

@@ -161,7 +161,8 @@ func resources(cfg Config) (network.ResourceManager, error) {
 	scaling := rcmgr.DefaultLimits
 	libp2p.SetDefaultServiceLimits(&scaling)
 	allowPeers(&scaling.SystemBaseLimit, cfg.MaxPeers)
-	allowPeers(&scaling.TransientBaseLimit, cfg.MaxPeers) // limits for connections that are still in their handshake; all peers may redial at once
+	// limits for connections that are still in their handshake; all peers may redial at once
+	allowPeers(&scaling.TransientBaseLimit, cfg.MaxPeers)
 	// libp2p keeps a fifth of each limit in reserve, so the limit for a stream is twice the size of the largest
 	// answer.
 	largest := int64(largestAnswer(cfg.MaxBlock) + maxRequest)
@@ -197,7 +198,8 @@ func allowPeers(l *rcmgr.BaseLimit, maxPeers int) {
 	l.Conns, l.ConnsInbound, l.ConnsOutbound = max(l.Conns, conns), max(l.ConnsInbound, conns), max(l.ConnsOutbound, conns)
 	l.FD = max(l.FD, conns)
 	each := 16 // maximum number of streams per connection, as in libp2p's defaults
-	l.Streams, l.StreamsInbound, l.StreamsOutbound = max(l.Streams, each*conns), max(l.StreamsInbound, each*conns), max(l.StreamsOutbound, each*conns)
+	l.Streams, l.StreamsInbound, l.StreamsOutbound = max(l.Streams, each*conns), max(l.StreamsInbound,
+		each*conns), max(l.StreamsOutbound, each*conns)
 }
 
 func streams(in, out int, memory int64) rcmgr.BaseLimit {

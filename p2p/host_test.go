@@ -122,7 +122,7 @@ func (l *links) Connectedness(peer.ID) network.Connectedness {
 func TestRequestReturnsErrGoneIfPeerDisconnects(t *testing.T) {
 	a := startPeer(t, dev())
 	n := &Network{cfg: a.cfg, host: &disconnectingHost{Host: a.host}, connected: a.connected, protocol: a.protocol}
-	if _, err := n.open(t.Context(), bare(t).ID()); !errors.Is(err, ErrGone) {
+	if _, err := n.openStream(t.Context(), bare(t).ID()); !errors.Is(err, ErrGone) {
 		t.Errorf("got %v, want ErrGone", err)
 	}
 }

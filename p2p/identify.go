@@ -28,7 +28,7 @@ func (n *Network) handleEvent(e any) {
 	case event.EvtPeerIdentificationFailed:
 		n.tasks.run(func() { n.identifyAgain(e.Peer) })
 	case event.EvtPeerProtocolsUpdated:
-		n.connected.learned(e.Peer, slices.Contains(e.Added, n.protocol))
+		n.connected.protocolsUpdated(e.Peer, slices.Contains(e.Added, n.protocol))
 	}
 }
 

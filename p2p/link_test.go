@@ -196,7 +196,7 @@ func TestRefusedPeerNeverJoins(t *testing.T) {
 	heard(hasJoined, hasSettled)
 	r.closed(refused)
 	r.grafted("p", "again")
-	r.learned("p", true)
+	r.protocolsUpdated("p", true)
 	heard()
 	r.closed(welcome)
 	heard(hasVanished)

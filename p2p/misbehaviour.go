@@ -9,9 +9,13 @@ import (
 )
 
 const (
-	faultWeight = -1  // change of the gossip score for each fault; small, so that a useful peer stays in the mesh until it is banned
-	forgiven    = 0.1 // tolerance for the decay of fault counts: a peer is banned when its count exceeds maxFaults-forgiven, and a count below forgiven is treated as zero
-	faultHalf   = 10 * time.Minute
+	faultWeight = -1 // change of the gossip score for each fault; small, so that a useful peer stays in the mesh until it is banned
+
+	// tolerance for the decay of fault counts: a peer is banned when its count exceeds maxFaults-forgiven, and a count
+	// below forgiven is treated as zero
+	forgiven = 0.1
+
+	faultHalf = 10 * time.Minute
 )
 
 // misbehaviourScores counts the faults of each peer, and stores gossipsub's latest scores. The number of faults
@@ -44,7 +48,7 @@ type fault struct {
 	at    time.Time
 }
 
-func (f fault) now() float64 {
+func (f fault) decayedCount() float64 {
 	return f.count * math.Exp2(-float64(time.Since(f.at))/float64(faultHalf))
 }
 
@@ -55,7 +59,7 @@ func (l *misbehaviourScores) addFault(p peer.ID) (tooMany bool) {
 	if len(l.faults) >= maxFaulty {
 		l.dropLeast()
 	}
-	f := fault{count: l.faults[p].now() + 1, at: time.Now()}
+	f := fault{count: l.faults[p].decayedCount() + 1, at: time.Now()}
 	l.faults[p] = f
 	return f.count > maxFaults-forgiven
 }
@@ -66,7 +70,7 @@ func (l *misbehaviourScores) dropLeast() {
 	var least peer.ID
 	count := math.Inf(1)
 	for p, f := range l.faults {
-		if n := f.now(); n < forgiven {
+		if n := f.decayedCount(); n < forgiven {
 			delete(l.faults, p)
 		} else if n < count {
 			least, count = p, n
@@ -81,7 +85,7 @@ func (l *misbehaviourScores) dropLeast() {
 func (l *misbehaviourScores) faultScore(p peer.ID) float64 {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	return faultWeight * l.faults[p].now()
+	return faultWeight * l.faults[p].decayedCount()
 }
 
 // forgive deletes p's faults.

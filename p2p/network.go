@@ -149,10 +149,10 @@ func assemble(cfg Config, h Handler, on host.Host, g *connGater, libp2pLog *slog
 	n.slots = newSlots(cfg.MaxPeers)
 	n.dialer = &dialer{
 		pace: cfg.Pace, gater: g, connected: n.connected, addrBook: n.addrBook, slots: n.slots,
-		dial: n.dialAndLog, keep: func(p peer.ID) { g.setNamed(p, true) }, drop: n.unname,
+		dial: n.dialAndLog, keep: func(p peer.ID) { g.setPersistent(p, true) }, drop: n.undoPersistentDial,
 		wakeSignal: make(chan struct{}, 1), targets: map[string]*target{},
 	}
-	g.full = n.full
+	g.full = n.inboundFull
 	if cfg.NAT {
 		// AutoNAT uses a separate host to dial peers back, and may dial only peers that are connected to us. Our main
 		// host is not affected by this permission, because it never dials a peer that is already connected.
@@ -239,7 +239,7 @@ type PeerInfo struct {
 func (n *Network) Peers() []PeerInfo {
 	var all []PeerInfo
 	for p, s := range n.connected.joined() {
-		all = append(all, n.describe(p, s))
+		all = append(all, n.peerInfo(p, s))
 	}
 	slices.SortFunc(all, func(a, b PeerInfo) int {
 		return cmp.Or(a.Since.Compare(b.Since), cmp.Compare(a.Peer, b.Peer))
@@ -247,7 +247,7 @@ func (n *Network) Peers() []PeerInfo {
 	return all
 }
 
-func (n *Network) describe(p peer.ID, s peerConn) PeerInfo {
+func (n *Network) peerInfo(p peer.ID, s peerConn) PeerInfo {
 	info := PeerInfo{
 		Peer:    node.Peer(p),
 		Addr:    fullAddr(s.conn.RemoteMultiaddr(), p),
@@ -277,13 +277,13 @@ func (n *Network) Connect(ctx context.Context, text string) error {
 	}
 	defer n.tasks.leave()
 	id, err = n.connect(ctx, target{addr: addr, id: id, named: id != ""})
-	n.updateNamed(id)
+	n.updatePersistent(id)
 	return err
 }
 
-// updateNamed makes p an ordinary peer unless the dialer has an address of it.
-func (n *Network) updateNamed(p peer.ID) {
-	n.gater.setNamed(p, n.dialer.has(func(t *target) bool { return p != "" && t.id == p }))
+// updatePersistent makes p an ordinary peer unless the dialer has an address of it.
+func (n *Network) updatePersistent(p peer.ID) {
+	n.gater.setPersistent(p, n.dialer.has(func(t *target) bool { return p != "" && t.id == p }))
 }
 
 // Disconnect disconnects a peer and stops dialling it. It accepts the peer's id, or an address at which the
@@ -313,7 +313,7 @@ func (n *Network) Disconnect(idOrAddr string) error {
 	found := len(gone) > 0
 	for p := range ids {
 		found = n.connected.connected(p) || found
-		n.gater.setNamed(p, false)
+		n.gater.setPersistent(p, false)
 		n.addrBook.forget("/p2p/" + p.String())
 		n.connected.dismiss(p)
 		n.sayGoodbye(p, dropping, nil)
@@ -325,11 +325,11 @@ func (n *Network) Disconnect(idOrAddr string) error {
 	return nil
 }
 
-// unname makes p an ordinary peer again, because the user has removed it while we were dialling it. It closes the
+// undoPersistentDial makes p an ordinary peer again, because the user has removed it while we were dialling it. It closes the
 // connections to p that we have dialled since the given time. Older connections stay open, because they were not made
 // for the user.
-func (n *Network) unname(p peer.ID, since time.Time) {
-	n.gater.setNamed(p, false)
+func (n *Network) undoPersistentDial(p peer.ID, since time.Time) {
+	n.gater.setPersistent(p, false)
 	conns := n.host.Network().ConnsToPeer(p)
 	for _, c := range conns {
 		if s := c.Stat(); s.Direction == network.DirOutbound && !s.Opened.Before(since) {
@@ -398,7 +398,7 @@ func (n *Network) maintain() {
 			n.refreshBans()
 		}
 		if i%forgetEvery == 1 {
-			n.forgetGone()
+			n.pruneDisconnected()
 		}
 	}
 }
@@ -435,13 +435,13 @@ type loggedPeers struct {
 	of map[peer.ID]bool // peers that were logged; guarded by Mutex
 }
 
-// forgetGone deletes the rate limits, traffic counters and addresses of disconnected peers. libp2p would keep the
+// pruneDisconnected deletes the rate limits, traffic counters and addresses of disconnected peers. libp2p would keep the
 // addresses for minutes, and an attacker with many identities could fill the memory.
-func (n *Network) forgetGone() {
+func (n *Network) pruneDisconnected() {
 	here := func(p peer.ID) bool { return n.host.Network().Connectedness(p) == network.Connected }
-	n.limits.keep(here)
+	n.limits.retainOnly(here)
 	if n.traffic != nil {
-		n.traffic.keep(here)
+		n.traffic.retainOnly(here)
 	}
 	known := n.host.Peerstore()
 	for _, p := range known.PeersWithAddrs() {

@@ -82,7 +82,7 @@ func TestOnlyManualAddressBansApplyToPersistentPeers(t *testing.T) {
 	if err := g.bans.add(ban); err != nil {
 		t.Fatal(err)
 	}
-	g.setNamed("named", true)
+	g.setPersistent("named", true)
 	if err := g.check("named", addr); err != nil {
 		t.Errorf("a named peer at a banned address: %v", err)
 	}
@@ -130,18 +130,18 @@ func TestFailedDialKeepsPersistentPeer(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if !a.gater.isNamed(p) {
+		if !a.gater.isPersistent(p) {
 			t.Error("a peer being dialled does not count as named")
 		}
 		if given {
-			a.gater.setNamed(p, true) // as if the user named it
+			a.gater.setPersistent(p, true) // as if the user named it
 		}
 		cancel()
 		if err := next(t, failed); err == nil {
 			t.Error("a dial to a silent listener succeeded")
 		}
 		_ = c.Close()
-		if a.gater.isNamed(p) != given {
+		if a.gater.isPersistent(p) != given {
 			t.Errorf("named meanwhile: %v, named afterwards: %v", given, !given)
 		}
 	}
@@ -258,7 +258,7 @@ func TestPeerDisconnectedDuringDialStaysDisconnected(t *testing.T) {
 	}
 	close(proceed)
 	expect(t, reached, nil)
-	eventually(t, "it is disconnected", func() bool { return !a.gater.isNamed(b.host.ID()) && !a.connected.connected(b.host.ID()) })
+	eventually(t, "it is disconnected", func() bool { return !a.gater.isPersistent(b.host.ID()) && !a.connected.connected(b.host.ID()) })
 	if w := a.PersistentPeers(); len(w) != 0 {
 		t.Errorf("still persistent: %+v", w)
 	}
@@ -284,7 +284,7 @@ func TestCancelledDialKeepsExistingConnection(t *testing.T) {
 		t.Fatal(err)
 	}
 	next(t, dropped)
-	if a.gater.isNamed(b.host.ID()) || !a.connected.connected(b.host.ID()) {
+	if a.gater.isPersistent(b.host.ID()) || !a.connected.connected(b.host.ID()) {
 		t.Error("it is still named, or was disconnected")
 	}
 	expectNone(t, a.left)

@@ -114,7 +114,7 @@ func (n *Network) RemovePersistent(text string) error {
 		return fmt.Errorf("%s: %w", text, ErrGone)
 	}
 	for _, t := range gone {
-		n.updateNamed(t.id)
+		n.updatePersistent(t.id)
 		n.addrBook.forget(fullAddr(t.addr, t.id))
 	}
 	return nil

@@ -168,12 +168,12 @@ func TestPeerStaysPersistentIfOneOfTwoAddressesIsRemoved(t *testing.T) {
 		}
 	}
 	for _, addr := range []string{full, name} {
-		if !a.gater.isNamed(b.host.ID()) {
+		if !a.gater.isPersistent(b.host.ID()) {
 			t.Errorf("it is no longer persistent before %s is removed", addr)
 		}
 		if err := a.RemovePersistent(addr); err != nil {
 			t.Fatal(err)
 		}
 	}
-	eventually(t, "it is an ordinary peer", func() bool { return !a.gater.isNamed(b.host.ID()) })
+	eventually(t, "it is an ordinary peer", func() bool { return !a.gater.isPersistent(b.host.ID()) })
 }

@@ -52,9 +52,9 @@ func (l *rateLimits) get(p peer.ID) *rateLimit {
 	return one
 }
 
-// keep retains the rate limits of connected peers. It deletes those of other peers once their buckets are full again,
+// retainOnly retains the rate limits of connected peers. It deletes those of other peers once their buckets are full again,
 // so that a peer cannot reset its limit by reconnecting.
-func (l *rateLimits) keep(connected func(peer.ID) bool) {
+func (l *rateLimits) retainOnly(connected func(peer.ID) bool) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	maps.DeleteFunc(l.of, func(p peer.ID, one *rateLimit) bool {

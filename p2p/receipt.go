@@ -26,7 +26,7 @@ const receiptAfter = 25 * time.Millisecond
 // awaitAnswer blocks until the answer to our request begins, and reports the peer's progress. A receipt does not
 // extend the deadline.
 func (w wire) awaitAnswer(ctx context.Context, report func(Progress)) error {
-	deadline := w.allow(0)
+	deadline := w.deadlineFor(0)
 	if err := w.stream.SetReadDeadline(deadline); err != nil {
 		return err
 	}
@@ -67,7 +67,7 @@ func (w wire) acknowledgeLater() (stop func()) {
 	sent := make(chan struct{})
 	timer := time.AfterFunc(receiptAfter, func() {
 		defer close(sent)
-		if w.stream.SetWriteDeadline(w.allow(1)) == nil {
+		if w.stream.SetWriteDeadline(w.deadlineFor(1)) == nil {
 			_, _ = w.stream.Write([]byte{byte(Received)}) // if the stream is broken, sending the answer fails too
 		}
 	})
@@ -88,9 +88,9 @@ func (w wire) sendAnswer(f frame, blocks ...chain.RawBlock) error {
 	return w.write(head, blocks)
 }
 
-// whileAsked returns a context that ends at the deadline of the exchange. In version 2, it also ends when the peer
+// requestContext returns a context that ends at the deadline of the exchange. In version 2, it also ends when the peer
 // closes or resets the stream, which it keeps open for as long as it wants the answer. The request must have been read.
-func (w wire) whileAsked(parent context.Context) (context.Context, context.CancelFunc) {
+func (w wire) requestContext(parent context.Context) (context.Context, context.CancelFunc) {
 	ctx, cancel := context.WithDeadlineCause(parent, w.end, ErrSlow)
 	if !w.receipts || w.stream.SetReadDeadline(w.end) != nil {
 		return ctx, cancel

@@ -20,10 +20,13 @@ type Traffic struct{ In, Out int64 }
 // protocols, because it never forgets a peer (TrimIdle in go-flow-metrics v0.3.0 removes nothing).
 type bandwidthReporter struct {
 	*metrics.BandwidthCounter
-	charge atomic.Pointer[func(of protocol.ID, from peer.ID, bytes int)] // charges a peer for received data, and blocks until the data may be processed; nil if there is no rate limit
-	mu     sync.Mutex
-	peers  map[peer.ID]peerTraffic // guarded by mu; traffic of the connected peers
-	all    Traffic                 // guarded by mu; total traffic, including that of disconnected peers
+
+	// charges a peer for received data, and blocks until the data may be processed; nil if there is no rate limit
+	charge atomic.Pointer[func(of protocol.ID, from peer.ID, bytes int)]
+
+	mu    sync.Mutex
+	peers map[peer.ID]peerTraffic // guarded by mu; traffic of the connected peers
+	all   Traffic                 // guarded by mu; total traffic, including that of disconnected peers
 }
 
 // peerTraffic holds the traffic with one peer, and when bytes were last received and sent.
@@ -75,8 +78,8 @@ func (s *bandwidthReporter) peer(p peer.ID) peerTraffic {
 	return s.peers[p]
 }
 
-// keep retains only the counters of connected peers.
-func (s *bandwidthReporter) keep(here func(peer.ID) bool) {
+// retainOnly retains only the counters of connected peers.
+func (s *bandwidthReporter) retainOnly(here func(peer.ID) bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	maps.DeleteFunc(s.peers, func(p peer.ID, _ peerTraffic) bool { return !here(p) })
@@ -149,10 +152,10 @@ func (t *gossipTracer) RejectMessage(m *pubsub.Message, why string) {
 	switch why {
 	case pubsub.RejectValidationQueueFull, pubsub.RejectValidationThrottled:
 		if t.topicNames[m.GetTopic()] == "tx" {
-			t.connected.missed(from)
+			t.connected.notifyMissedTxs(from)
 		}
 	case pubsub.RejectUnexpectedSignature, pubsub.RejectUnexpectedAuthInfo:
-		if t.connected.signed(from) {
+		if t.connected.markSigning(from) {
 			t.log.Warn("a peer signs its gossip messages, so all nodes drop them: it must set "+SigningCure, "peer", from)
 		}
 	}

@@ -29,7 +29,7 @@ func TestTrafficCountersAreDeletedOnDisconnect(t *testing.T) {
 		gone = append(gone, p)
 	}
 	eventually(t, "their counters are deleted", func() bool {
-		a.forgetGone()
+		a.pruneDisconnected()
 		for _, p := range gone {
 			a.limits.mu.Lock()
 			_, measured := a.limits.of[p]

@@ -47,7 +47,7 @@ func (n *Network) openVotes() (err error) {
 		return errors.New("p2p: a network with validators needs a VoteHandler")
 	}
 	id := voteProtocol(n.cfg.Genesis)
-	if n.gossip.votes, err = n.join(string(id), n.validateVotes, votesAtOnce); err == nil {
+	if n.gossip.votes, err = n.joinTopic(string(id), n.validateVotes, votesAtOnce); err == nil {
 		n.host.SetStreamHandler(id, n.receiveVotes)
 	}
 	return err

@@ -292,7 +292,7 @@ func (p *play) audit() (violations []string) {
 	lossy := slices.ContainsFunc(p.n.edges, func(l *link) bool { return l.ways[0].lose > 0 }) // if so, a node may lag behind for a while
 	for i, h := range p.n.hosts {
 		violations = append(violations, p.reorgsWithoutMoreWork(i)...)
-		if h.up && !lossy && best.has(h.final()) && h.disk.tip.height()+2 < best.height() &&
+		if h.up && !lossy && best.descendsFrom(h.final()) && h.disk.tip.height()+2 < best.height() &&
 			p.weights.of(h.disk.tip).Cmp(p.weights.of(best)) < 0 {
 			violations = append(violations,
 				fmt.Sprintf("%s stands at height %d, and %d is known", h.Name, h.disk.tip.height(), best.height()))
@@ -343,7 +343,7 @@ func (p *play) heaviestTip() *block {
 func (p *play) revalidateChain(tip *block) error {
 	l := newLedger(p.params)
 	for height := uint64(1); height <= tip.height(); height++ {
-		b := tip.at(height)
+		b := tip.ancestorAt(height)
 		if err := l.connect(b.contents().body.Block(), height); err != nil {
 			return fmt.Errorf("block %s at height %d: %w", b.id.Short(), height, err)
 		}
@@ -430,7 +430,7 @@ func (p *play) coverage() (c Coverage) {
 		spenders := life.spenders()
 		for i, a := range spenders {
 			for _, b := range spenders[:i] {
-				if !a.has(b) && !b.has(a) {
+				if !a.descendsFrom(b) && !b.descendsFrom(a) {
 					c.BothSides++
 				}
 			}

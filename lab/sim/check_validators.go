@@ -55,9 +55,9 @@ func (p *play) finalBlocksConflict() bool {
 	for _, h := range p.n.hosts {
 		switch final := h.final(); {
 		case p.wasByzantine(h.Name):
-		case final.has(top):
+		case final.descendsFrom(top):
 			top = final
-		case !top.has(final):
+		case !top.descendsFrom(final):
 			return true
 		}
 	}
@@ -139,7 +139,7 @@ func (p *play) coverFinality(c *Coverage) {
 func (p *play) reorgForcedByFinality(lines []history.Entry) bool {
 	move := lines[0]
 	for i := 1; len(move.Undo) > 0 && i < len(lines) && lines[i].Time == move.Time; i++ {
-		if lines[i].Kind == history.Final && !p.n.world.blocks[move.Undo[0]].has(p.n.world.blocks[*lines[i].ID]) {
+		if lines[i].Kind == history.Final && !p.n.world.blocks[move.Undo[0]].descendsFrom(p.n.world.blocks[*lines[i].ID]) {
 			return true
 		}
 	}

@@ -41,7 +41,7 @@ func (c coinLives) connect(b *block, d chain.Diff) {
 
 func (l *coinLife) spentOn(tip *block) bool {
 	for ; l != nil; l = l.also {
-		if l.by != nil && tip.has(l.by) {
+		if l.by != nil && tip.descendsFrom(l.by) {
 			return true
 		}
 	}
@@ -51,7 +51,7 @@ func (l *coinLife) spentOn(tip *block) bool {
 // coinOn returns the coin if the branch that ends in tip created it, and nil otherwise. at is the coin's outpoint.
 func (l *coinLife) coinOn(tip *block, at chain.OutPoint) *chain.Coin {
 	for ; l != nil; l = l.also {
-		if l.in == nil || !tip.has(l.in) {
+		if l.in == nil || !tip.descendsFrom(l.in) {
 			continue
 		}
 		if l.coin != nil {
@@ -63,8 +63,8 @@ func (l *coinLife) coinOn(tip *block, at chain.OutPoint) *chain.Coin {
 	return nil
 }
 
-// maker returns a block that created the coin at an outpoint.
-func (c coinLives) maker(at chain.OutPoint) *block {
+// creatingBlock returns a block that created the coin at an outpoint.
+func (c coinLives) creatingBlock(at chain.OutPoint) *block {
 	life := c[at]
 	l := &life
 	for l.in == nil {

@@ -26,7 +26,7 @@ var errPower = errors.New("the power failed")
 // Tip returns the last block of the best chain.
 func (d *disk) Tip() (node.Entry, error) { return d.tip.entry, nil }
 
-func (d *disk) holds(b *block) bool { return b != nil && (d.tip.has(b) || d.beside[b]) }
+func (d *disk) holds(b *block) bool { return b != nil && (d.tip.descendsFrom(b) || d.beside[b]) }
 
 // Entry returns the entry of a block that this host has stored or found invalid.
 func (d *disk) Entry(id chain.Hash) (node.Entry, error) {
@@ -44,7 +44,7 @@ func (d *disk) At(height uint64) (chain.Hash, error) {
 	if height > d.tip.height() {
 		return chain.Hash{}, node.ErrUnknown
 	}
-	return d.tip.at(height).id, nil
+	return d.tip.ancestorAt(height).id, nil
 }
 
 // Recent returns the entries of the blocks at the n highest heights that this host knows, on all branches, sorted by
@@ -91,7 +91,7 @@ func (d *disk) Body(id chain.Hash) (chain.CheckedBlock, error) {
 
 // Diff returns the changes that a block of the best chain made to the UTXO set.
 func (d *disk) Diff(of chain.CheckedBlock) (chain.Diff, error) {
-	if b := d.world.blocks[of.ID()]; b != nil && d.tip.has(b) {
+	if b := d.world.blocks[of.ID()]; b != nil && d.tip.descendsFrom(b) {
 		return b.contents().step.Diff, nil
 	}
 	return chain.Diff{}, node.ErrUnknown

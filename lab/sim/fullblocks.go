@@ -17,18 +17,18 @@ const (
 	longCount  = 2 // bytes by which the encoded number of outputs or payments can grow
 )
 
-// fill adds large payments to a template, until the block has almost the maximum size. No other node has seen them, so
+// fillBlock adds large payments to a template, until the block has almost the maximum size. No other node has seen them, so
 // every node must download them before it can relay the block.
 //
 // The payments spend the reward that matures with this block, which no earlier block of the branch can have spent. Each
 // reward has one output for each payment, because mempools refuse large payments that depend on each other.
-func (p *play) fill(b *chain.Block) error {
+func (p *play) fillBlock(b *chain.Block) error {
 	cb, parts := b.Coinbase, chain.Amount((p.params.MaxBlock+maxFiller-1)/maxFiller)
 	reward := cb.Outputs[0]
 	cb.Outputs = slices.Repeat([]chain.Output{{Value: reward.Value / parts, To: reward.To}}, int(parts))
 	cb.Outputs[0].Value += reward.Value % parts
 	room := p.params.MaxBlock - len(b.Bytes()) - longCount
-	for _, coin := range p.maturing(b) {
+	for _, coin := range p.maturingCoins(b) {
 		tx := filler(coin, min(room, maxFiller), b.Header.Root)
 		if tx == nil {
 			break
@@ -43,13 +43,13 @@ func (p *play) fill(b *chain.Block) error {
 	return nil
 }
 
-// maturing returns the coins of the reward that matures with a block. It omits those that the block already spends,
+// maturingCoins returns the coins of the reward that matures with a block. It omits those that the block already spends,
 // because its miner has received payments of a competing block.
-func (p *play) maturing(b *chain.Block) (coins []chain.Coin) {
+func (p *play) maturingCoins(b *chain.Block) (coins []chain.Coin) {
 	if b.Coinbase.Height <= p.params.Maturity {
 		return nil
 	}
-	reward := p.n.world.blocks[b.Header.Prev].at(b.Coinbase.Height - p.params.Maturity).contents().body.Block().Coinbase
+	reward := p.n.world.blocks[b.Header.Prev].ancestorAt(b.Coinbase.Height - p.params.Maturity).contents().body.Block().Coinbase
 	for i := range reward.Outputs {
 		coin := reward.Out(reward.ID(), i)
 		if !slices.ContainsFunc(b.Txs, func(tx *chain.Tx) bool { return tx.Inputs[0].Prev == coin.OutPoint }) {

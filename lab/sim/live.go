@@ -27,7 +27,7 @@ func NewLive(s *scenario.Scenario, seed uint64) (*Live, error) {
 	}
 	p.rec.short, p.n.world.packs = true, true
 	l := &Live{p: p, updateState: newUpdateState(len(s.Nodes))}
-	p.n.sent = l.travels
+	p.n.sent = l.recordTrip
 	if err := p.begin(never); err != nil {
 		return nil, err
 	}
@@ -57,7 +57,7 @@ func (l *Live) Do(text string) error {
 	p := l.p
 	e, err := p.s.Event(text, l.byHand)
 	if err == nil {
-		err = l.possible(&e)
+		err = l.checkEvent(&e)
 	}
 	if err != nil {
 		return err
@@ -70,9 +70,9 @@ func (l *Live) Do(text string) error {
 	return nil
 }
 
-// possible returns an error if an added event cannot have an effect, such as the start of a running node. In a
+// checkEvent returns an error if an added event cannot have an effect, such as the start of a running node. In a
 // scenario file, the same event can have a meaning: a node whose first event is `start` is absent until then.
-func (l *Live) possible(e *scenario.Event) error {
+func (l *Live) checkEvent(e *scenario.Event) error {
 	if l.Now() >= l.p.s.Until.Milliseconds() {
 		return errors.New("the scenario has ended")
 	}
@@ -117,7 +117,7 @@ func (h *host) state() string {
 
 // Claims returns the judge's verdicts on the claims of the scenario so far.
 func (l *Live) Claims() ([]judge.Check, error) {
-	j := l.p.histories()
+	j := l.p.loadJudge()
 	w := l.p.n.world
 	holds := map[*block]bool{} // blocks that contain a payment to which a claim refers, or a conflicting payment
 	for id := range l.p.rec.claimed {
@@ -192,7 +192,10 @@ type About struct {
 // About returns the properties that do not change during the run.
 func (l *Live) About() *About {
 	s, n := l.p.s, l.p.n
-	a := &About{Title: s.Title, Names: s.Names(), Zero: int64(n.start + l.p.zero), Until: s.Until.Milliseconds(), Spacing: l.p.params.Spacing, Confirmed: s.Confirmed, Scenario: s.Text, Misbehaviours: scenario.Misbehaviours}
+	a := &About{
+		Title: s.Title, Names: s.Names(), Zero: int64(n.start + l.p.zero), Until: s.Until.Milliseconds(),
+		Spacing: l.p.params.Spacing, Confirmed: s.Confirmed, Scenario: s.Text, Misbehaviours: scenario.Misbehaviours,
+	}
 	a.Validators, a.Plan = s.Validators, []TimedEvent{}
 	for i := range s.Events {
 		a.Plan = append(a.Plan, TimedEvent{s.Events[i].At.Milliseconds(), s.Events[i].Text})

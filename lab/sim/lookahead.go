@@ -28,7 +28,9 @@ type judgement struct {
 	from int32
 	at   chain.Time
 	verdict
-	commits [][]node.Step // steps that the host's disk stored during the computation; reported to the network's watcher when the message arrives
+
+	// steps that the host's disk stored during the computation; reported to the network's watcher when the message arrives
+	commits [][]node.Step
 }
 
 // newLookahead returns nil if the network may use only one core, or if looking ahead is impossible. Looking ahead is
@@ -39,7 +41,7 @@ func newLookahead(n *Network) *lookahead {
 		return nil
 	}
 	n.queue.coming = make([]uint32, len(n.cfg.Nodes))
-	return &lookahead{n, min(max(n.leastDelay(), 1), halfTurn), ahead.New(n.cfg.Cores-1, (*judgement).make), 0}
+	return &lookahead{n, min(max(n.leastDelay(), 1), halfTurn), ahead.New(n.cfg.Cores-1, (*judgement).compute), 0}
 }
 
 func (n *Network) leastDelay() chain.Time {
@@ -53,16 +55,16 @@ func (n *Network) leastDelay() chain.Time {
 	}
 }
 
-// look finds messages that are certain to arrive by the given time, and lets other cores compute the verdicts on
+// startWork finds messages that are certain to arrive by the given time, and lets other cores compute the verdicts on
 // them.
-func (a *lookahead) look(end chain.Time) {
+func (a *lookahead) startWork(end chain.Time) {
 	q := &a.n.queue
 	if a.n.parted || a.n.asleep > 0 { // it is uncertain whether the messages in the queue will arrive
 		return
 	}
-	q.look(min(end, q.now+a.reach-1), func(e *event, next bool) bool {
+	q.examineUntil(min(end, q.now+a.reach-1), func(e *event, next bool) bool {
 		m, gossip := e.what.(*message)
-		if !next || !gossip || m.tx == nil && !m.expanded() || m.heard(e.host) || !a.n.hosts[e.host].node.Settled() {
+		if !next || !gossip || m.tx == nil && !m.hasAnnouncement() || m.receivedBy(e.host) || !a.n.hosts[e.host].node.Settled() {
 			return true
 		}
 		if a.line.Full() {
@@ -73,9 +75,9 @@ func (a *lookahead) look(end chain.Time) {
 	})
 }
 
-func (j *judgement) make() {
+func (j *judgement) compute() {
 	j.host.early = j
-	j.verdict = j.host.weigh(j.at, j.of, j.from)
+	j.verdict = j.host.evaluate(j.at, j.of, j.from)
 	j.host.early = nil
 }
 
@@ -88,7 +90,7 @@ func (a *lookahead) result(h *host, m *message, from int32) verdict {
 	}
 	if j == nil || j.host != h || j.of != m {
 		h.catchUp()
-		return h.weigh(h.n.now, m, from)
+		return h.evaluate(h.n.now, m, from)
 	}
 	j = a.line.Take()
 	a.used++
@@ -98,10 +100,11 @@ func (a *lookahead) result(h *host, m *message, from int32) verdict {
 	return j.verdict
 }
 
-// a.rest() stops the goroutines that compute verdicts. It returns an error if a computed verdict was never used,
+// stopWorkers stops the goroutines that compute verdicts. It returns an error if a computed verdict was never used,
 // because the history may then be wrong.
-func (a *lookahead) rest() error {
-	if a.line.Rest(); a.line.First() != nil {
+func (a *lookahead) stopWorkers() error {
+	a.line.Rest()
+	if a.line.First() != nil {
 		return errUnheard
 	}
 	return nil

@@ -140,7 +140,7 @@ func sixDeepAfter(p *play) (seconds []float64) {
 		if l.Kind != history.Pay {
 			continue
 		}
-		shallow := func(tip *block) bool { return tip.height() < 6 || !p.confirmed(tip.at(tip.height()-5), *l.ID) }
+		shallow := func(tip *block) bool { return tip.height() < 6 || !p.confirmed(tip.ancestorAt(tip.height()-5), *l.ID) }
 		seconds = append(seconds, p.secondsUntil(p.seconds(l.Time), func(tips []*block) bool { return !slices.ContainsFunc(tips, shallow) }))
 	}
 	return seconds
@@ -227,8 +227,8 @@ func judgedReport(t testing.TB, p *play) *judge.Report {
 func withoutRepeats(p *play) {
 	p.n.repeats = false
 	for _, h := range p.n.hosts {
-		h.end()
-		p.n.revive(h)
+		h.stopProcess()
+		p.n.restartHost(h)
 	}
 }
 

@@ -19,9 +19,9 @@ func (c *Config) omits() bool {
 	return c.Omit && c.Links.Rate == 0 && c.HopClaims && c.Params.Validators == nil
 }
 
-// n.certain(at) reports whether a message that arrives at the given time is certain to be processed, because no fault
+// deliveryIsCertain reports whether a message that arrives at the given time is certain to be processed, because no fault
 // can occur before that time. The receiver will then ignore all later duplicates.
-func (n *Network) certain(at chain.Time) bool {
+func (n *Network) deliveryIsCertain(at chain.Time) bool {
 	return n.cfg.Lossless || n.omits && at <= n.end && !n.parted && n.asleep == 0
 }
 
@@ -34,30 +34,31 @@ type silentClaim struct {
 	place int32          // position of the arrival among the events of the same millisecond
 }
 
-// silence stores a claim in w instead of scheduling its arrival. It returns false if the claim must be scheduled as
+// omitClaim stores a claim in w instead of scheduling its arrival. It returns false if the claim must be scheduled as
 // usual, because a fault may prevent its arrival, or because an earlier silent claim is still in transit.
-func (n *Network) silence(w *way, at chain.Time, t *node.TipClaim) bool {
+func (n *Network) omitClaim(w *way, at chain.Time, t *node.TipClaim) bool {
 	last := &w.silent[1]
-	if !n.omits || n.repeats || w.cut || n.asleep > 0 || at >= n.now+halfTurn || last.claim != nil && !n.queue.passed(last.at, last.place) {
+	if !n.omits || n.repeats || w.cut || n.asleep > 0 || at >= n.now+halfTurn ||
+		last.claim != nil && !n.queue.isProcessed(last.at, last.place) {
 		return false
 	}
-	w.silent[0], *last = *last, silentClaim{t, at, n.queue.place(at)}
+	w.silent[0], *last = *last, silentClaim{t, at, n.queue.nextPosition(at)}
 	return true
 }
 
-// unsilence schedules the arrival of the silent claims that are in transit. It is called before a fault that may
+// scheduleOmittedClaims schedules the arrival of the silent claims that are in transit. It is called before a fault that may
 // prevent their arrival.
-func (n *Network) unsilence(w *way) {
+func (n *Network) scheduleOmittedClaims(w *way) {
 	for i := range w.silent {
-		if c := &w.silent[i]; c.claim != nil && !n.queue.passed(c.at, c.place) {
+		if c := &w.silent[i]; c.claim != nil && !n.queue.isProcessed(c.at, c.place) {
 			n.queue.push(event{at: c.at, kind: evGossip, host: w.to, link: w.link, life: w.epoch, what: &message{tip: c.claim}})
 			c.claim = nil
 		}
 	}
 }
 
-// listen passes the silent claims that have arrived to the host's node.
-func (h *host) listen() {
+// deliverSilentClaims passes the silent claims that have arrived to the host's node.
+func (h *host) deliverSilentClaims() {
 	if !h.n.omits {
 		return
 	}
@@ -66,7 +67,7 @@ func (h *host) listen() {
 			w := l.from(l.other(h.id))
 			for i := range w.silent {
 				c := &w.silent[i]
-				if c.claim == nil || !h.n.queue.passed(c.at, c.place) {
+				if c.claim == nil || !h.n.queue.isProcessed(c.at, c.place) {
 					continue
 				}
 				out, err := p.Tip(h.clock.at(c.at), c.claim.Peer, *c.claim)
@@ -79,24 +80,24 @@ func (h *host) listen() {
 		}
 		return all, nil
 	})
-	h.do(actions, err)
+	h.performActions(actions, err)
 }
 
 // catchUp calls listen if silent claims can influence what the host's node does next.
 func (h *host) catchUp() {
 	if h.n.omits && !h.node.Settled() {
-		h.listen()
+		h.deliverSilentClaims()
 	}
 }
 
-// look omits a request for the ids in a peer's mempool if the answer is certain to be empty, and reports whether it
+// omitPoolRequest omits a request for the ids in a peer's mempool if the answer is certain to be empty, and reports whether it
 // did. It implements node.Config.Look. The node must have nothing else to request, because requests to a peer share a
 // queue and can delay each other. If the node repeats requests, it needs every answer to measure the round trip.
-func (h *host) look(p node.Peer) bool {
+func (h *host) omitPoolRequest(p node.Peer) bool {
 	if !h.n.omits || h.n.repeats || h.n.world.paid || !h.node.Settled() {
 		return false
 	}
 	i := slices.Index(h.near, h.n.names[p])
-	at, _ := h.n.travel(&h.ways[i], h.id, 0, polled, uint64(h.n.now))
-	return h.n.certain(at)
+	at, _ := h.n.arrivalTime(&h.ways[i], h.id, 0, polled, uint64(h.n.now))
+	return h.n.deliveryIsCertain(at)
 }

@@ -6,9 +6,9 @@ import (
 	"cairn/chain"
 )
 
-// h.orphaned(block) handles a block that arrived before its parent. In runs of Check, it makes sure that the node
+// trackOrphan handles a block that arrived before its parent. In runs of Check, it makes sure that the node
 // connects the block once the parent has arrived.
-func (h *host) orphaned(block chain.Header) {
+func (h *host) trackOrphan(block chain.Header) {
 	if h.n.tear == nil {
 		return
 	}
@@ -26,7 +26,7 @@ func (h *host) orphaned(block chain.Header) {
 // and the orphan's timestamp has passed. due is true if both conditions were already met one second ago.
 func (h *host) followOrphan(block chain.Header, due bool) {
 	life := h.life
-	h.n.later(1000, func() {
+	h.n.scheduleAfter(1000, func() {
 		if h.life != life || !h.up {
 			return
 		}

@@ -57,13 +57,13 @@ func (b *block) contents() *contents {
 		if err != nil {
 			panic(fmt.Sprintf("coins of packed block %s: %v", b.id.Short(), err))
 		}
-		c.connects(b, d)
+		c.setConnectStep(b, d)
 	}
 	return c
 }
 
-// connects sets the step that connects the block b, which changes the UTXO set by d.
-func (c *contents) connects(b *block, d chain.Diff) {
+// setConnectStep sets the step that connects the block b, which changes the UTXO set by d.
+func (c *contents) setConnectStep(b *block, d chain.Diff) {
 	c.step = node.Step{Entries: []node.Entry{b.entry}, Bodies: []chain.CheckedBlock{c.body}, Tip: b.id, Diff: d}
 }
 
@@ -72,6 +72,6 @@ func (w *World) payment(id chain.Hash) chain.CheckedTx {
 	if tx, known := w.txs[id]; known {
 		return tx
 	}
-	txs := w.coins.maker(chain.OutPoint{Tx: id}).contents().body.Txs()
+	txs := w.coins.creatingBlock(chain.OutPoint{Tx: id}).contents().body.Txs()
 	return txs[slices.IndexFunc(txs, func(tx chain.CheckedTx) bool { return tx.ID() == id })]
 }

@@ -84,17 +84,17 @@ func (q *queue) put(e event) {
 	q.used[at/64] |= 1 << (at % 64)
 }
 
-// place returns the position that an event would have among the events at the given time if it were added now.
-func (q *queue) place(at chain.Time) int32 { return int32(len(q.slots[at%wheelSize])) }
+// nextPosition returns the position that an event would have among the events at the given time if it were added now.
+func (q *queue) nextPosition(at chain.Time) int32 { return int32(len(q.slots[at%wheelSize])) }
 
-// q.passed(at, place) reports whether an event with the given time and position would already have been processed.
-func (q *queue) passed(at chain.Time, place int32) bool {
+// isProcessed reports whether an event with the given time and position would already have been processed.
+func (q *queue) isProcessed(at chain.Time, place int32) bool {
 	return at < q.now || at == q.now && (int(place) < q.next || q.idle)
 }
 
-// q.later() returns the time of the next event after the current time, or the start of the wheel's next half turn if
+// nextEventTime returns the time of the next event after the current time, or the start of the wheel's next half turn if
 // that is earlier.
-func (q *queue) later() chain.Time {
+func (q *queue) nextEventTime() chain.Time {
 	at := q.now + 1
 	for turn := (q.now/halfTurn + 1) * halfTurn; at < turn; at = (at/64 + 1) * 64 {
 		if rest := q.used[at%wheelSize/64] >> (at % 64); rest != 0 {
@@ -115,7 +115,7 @@ func (q *queue) pop(end chain.Time) (event, bool) {
 		if q.next < len(*slot) {
 			e := (*slot)[q.next]
 			(*slot)[q.next].what = nil
-			if q.counted() {
+			if q.nextIsExamined() {
 				q.coming[e.host]--
 			}
 			q.next++
@@ -132,7 +132,7 @@ func (q *queue) pop(end chain.Time) (event, bool) {
 			q.used[at/64] &^= 1 << (at % 64)
 		}
 		q.next = 0
-		if q.now = min(q.later(), end); q.now%halfTurn == 0 {
+		if q.now = min(q.nextEventTime(), end); q.now%halfTurn == 0 {
 			turn := q.now/halfTurn + 1 // this half turn now fits into the wheel: move its events from far to their slots
 			for _, e := range q.far[turn] {
 				q.put(e)
@@ -142,15 +142,15 @@ func (q *queue) pop(end chain.Time) (event, bool) {
 	}
 }
 
-// q.counted() reports whether the lookahead has already examined the next event. If so, the field coming includes the
+// nextIsExamined reports whether the lookahead has already examined the next event. If so, the field coming includes the
 // event.
-func (q *queue) counted() bool { return q.now < q.seen || q.now == q.seen && q.next < q.looked }
+func (q *queue) nextIsExamined() bool { return q.now < q.seen || q.now == q.seen && q.next < q.looked }
 
-// look calls show(e, next) for each event up to the given time that it has not examined yet. The argument next is
-// true if the event is the first one that its host will process. look stops at an event for which show returns false,
+// examineUntil calls show(e, next) for each event up to the given time that it has not examined yet. The argument next is
+// true if the event is the first one that its host will process. examineUntil stops at an event for which show returns false,
 // and at a scheduled function call, because the function may change anything. The next call of look continues at that
 // event.
-func (q *queue) look(until chain.Time, show func(e *event, next bool) bool) {
+func (q *queue) examineUntil(until chain.Time, show func(e *event, next bool) bool) {
 	if q.seen < q.now || q.seen == q.now && q.looked < q.next {
 		q.seen, q.looked = q.now, q.next
 	}

@@ -45,7 +45,7 @@ func mix(z uint64) uint64 {
 	return z ^ z>>31
 }
 
-// below(r, n) returns a random number from 0 to n−1.
+// below returns a random number from 0 to n−1.
 func below(r rand.Source, n int64) int64 {
 	high, _ := bits.Mul64(r.Uint64(), uint64(n))
 	return int64(high)

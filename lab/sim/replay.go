@@ -114,6 +114,7 @@ func (f *Followed) compare(d *disk, l *history.Record) {
 	}
 	f.Moves++
 	if want := l.Apply[len(l.Apply)-1]; d.tip.id != want {
-		f.Differs = append(f.Differs, fmt.Sprintf("the real node stands on %s, the simulated one on %s at height %d", want.Short(), d.tip.id.Short(), d.tip.height()))
+		f.Differs = append(f.Differs,
+			fmt.Sprintf("the real node stands on %s, the simulated one on %s at height %d", want.Short(), d.tip.id.Short(), d.tip.height()))
 	}
 }

@@ -21,7 +21,7 @@ func (p *play) spendReward() {
 	if !h.up || h.paused || h.disk.tip.height() <= back {
 		return
 	}
-	cb := h.disk.tip.at(h.disk.tip.height() - back).contents().body.Block().Coinbase
+	cb := h.disk.tip.ancestorAt(h.disk.tip.height() - back).contents().body.Block().Coinbase
 	coin := cb.Out(cb.ID(), 0)
 	tx := &chain.Tx{
 		Inputs:  []chain.Input{{Prev: coin.OutPoint, Value: coin.Value, Owner: coin.Owner}},

@@ -15,12 +15,16 @@ import (
 type Update struct {
 	Now    int64         `json:"now"`
 	Blocks []BlockUpdate `json:"blocks"` // new blocks of all branches; blocks are numbered from 0 in this order, across all calls of News
-	Moves  [][3]int64    `json:"moves"`  // changes of nodes' tips, each with its time, the index of the node, and the number of the new tip, or −1 if the node stopped
-	Txs    []TxUpdate    `json:"txs"`
-	Holds  [][2]string   `json:"holds"` // pairs of a payment's txid and the id of a block that contains the payment
-	Nodes  []NodeUpdate  `json:"nodes"` // current state of every node
-	Links  []LinkUpdate  `json:"links"` // current state of every link
-	Done   []TimedEvent  `json:"done"`  // events that were applied, except payments
+
+	// changes of nodes' tips, each with its time, the index of the node, and the number of the new tip, or −1 if the node
+	// stopped
+	Moves [][3]int64 `json:"moves"`
+
+	Txs   []TxUpdate   `json:"txs"`
+	Holds [][2]string  `json:"holds"` // pairs of a payment's txid and the id of a block that contains the payment
+	Nodes []NodeUpdate `json:"nodes"` // current state of every node
+	Links []LinkUpdate `json:"links"` // current state of every link
+	Done  []TimedEvent `json:"done"`  // events that were applied, except payments
 }
 
 // NodeUpdate is the state of a node.
@@ -116,15 +120,15 @@ type Trip struct {
 // maxTravelled is the number of blocks and payments whose trips are kept. Older trips are deleted.
 const maxTravelled = 300
 
-// travels stores the trip of a gossip message that contains a block or payment.
-func (l *Live) travels(from int32, e *event) {
+// recordTrip stores the trip of a gossip message that contains a block or payment.
+func (l *Live) recordTrip(from int32, e *event) {
 	switch m, gossip := e.what.(*message); {
 	case !gossip:
 	case m.tx != nil:
 		l.addTrip(m.tx.ID(), from, e)
 	case m.raw != nil: // a payment from a Byzantine node
 		l.addTrip(m.raw.ID(), from, e)
-	case m.expanded():
+	case m.hasAnnouncement():
 		l.addTrip(m.whole.ID(), from, e)
 	}
 }
@@ -132,7 +136,7 @@ func (l *Live) travels(from int32, e *event) {
 // TraceFetches makes Trips also report blocks that are sent in answer to a request, as they are after a heal.
 func (l *Live) TraceFetches() {
 	l.p.n.sent = func(from int32, e *event) {
-		l.travels(from, e)
+		l.recordTrip(from, e)
 		if x, ok := e.what.(*exchange); ok && e.kind == evAnswer {
 			for _, b := range x.got.Blocks {
 				l.addTrip(b.ID(), from, e)
@@ -168,7 +172,10 @@ func (l *Live) Trips(id chain.Hash) []Trip { return append([]Trip{}, l.trips[id]
 
 // News returns what has changed since its last call.
 func (l *Live) News() *Update {
-	t := &Update{Now: int64(l.p.n.now), Blocks: []BlockUpdate{}, Moves: [][3]int64{}, Txs: []TxUpdate{}, Holds: [][2]string{}, Done: []TimedEvent{}}
+	t := &Update{
+		Now: int64(l.p.n.now), Blocks: []BlockUpdate{}, Moves: [][3]int64{}, Txs: []TxUpdate{},
+		Holds: [][2]string{}, Done: []TimedEvent{},
+	}
 	if len(l.places) == 0 {
 		l.block(t, l.p.n.world.genesis.id, int64(l.p.n.world.genesis.entry.Header.Time)*1000)
 	}
@@ -180,10 +187,10 @@ func (l *Live) News() *Update {
 			t.Done = append(t.Done, TimedEvent{r.Time, r.Text})
 		}
 	}
-	l.found(t)
+	l.addFoundBlocks(t)
 	for i, h := range l.p.n.hosts {
 		for _, r := range l.p.rec.lines[i][l.read[i]:] {
-			l.line(t, i, r)
+			l.applyRecord(t, i, r)
 		}
 		if !h.up && l.tips[i] >= 0 {
 			l.tips[i] = -1
@@ -195,13 +202,13 @@ func (l *Live) News() *Update {
 	for _, e := range l.p.n.edges {
 		t.Links = append(t.Links, linkUpdate(e))
 	}
-	l.forget()
+	l.dropPaymentRecords()
 	return t
 }
 
-// forget deletes the new records of payments, except those to which a claim of the scenario refers. Otherwise the
+// dropPaymentRecords deletes the new records of payments, except those to which a claim of the scenario refers. Otherwise the
 // memory of a long run would mainly contain such records.
-func (l *Live) forget() {
+func (l *Live) dropPaymentRecords() {
 	r := l.p.rec
 	lab := slices.DeleteFunc(r.labLines[l.lab:], func(e history.Entry) bool {
 		return e.Kind == history.Pay && !r.claims[e.Name]
@@ -217,8 +224,8 @@ func (l *Live) forget() {
 	}
 }
 
-// l.found(t) adds new blocks to t in the order in which they were found, so that parents come before their children.
-func (l *Live) found(t *Update) {
+// addFoundBlocks adds new blocks to t in the order in which they were found, so that parents come before their children.
+func (l *Live) addFoundBlocks(t *Update) {
 	var blocks []history.Entry
 	for i, lines := range l.p.rec.lines {
 		for _, r := range lines[l.read[i]:] {
@@ -235,8 +242,8 @@ func (l *Live) found(t *Update) {
 	}
 }
 
-// l.line(t, node, r) adds to the Update t the change that is described by a record of the node's history.
-func (l *Live) line(t *Update, node int, r history.Entry) {
+// applyRecord adds to the Update t the change that is described by a record of the node's history.
+func (l *Live) applyRecord(t *Update, node int, r history.Entry) {
 	switch {
 	case r.Kind == history.Start:
 		l.move(t, r.Time, node, *r.Tip)
@@ -261,7 +268,8 @@ func (l *Live) block(t *Update, id chain.Hash, at int64) {
 	finder := slices.IndexFunc(l.p.n.hosts, func(h *host) bool { return b.parent != nil && h.Pay == b.miner })
 	t.Blocks = append(t.Blocks, BlockUpdate{id, b.entry.Header.Prev, b.height(), int64(b.entry.Header.Time), at, finder})
 	for _, tx := range b.contents().body.Txs() {
-		if l.pay(t, tx.ID(), at); !l.probes[tx.ID()] {
+		l.pay(t, tx.ID(), at)
+		if !l.probes[tx.ID()] {
 			t.Holds = append(t.Holds, [2]string{tx.ID().String(), id.String()})
 		}
 	}
@@ -295,7 +303,10 @@ func (l *Live) owner(a chain.Address) int {
 }
 
 func (l *Live) node(h *host) NodeUpdate {
-	n := NodeUpdate{Up: h.up, Paused: h.paused, Skew: int64(h.clock.offset), Power: h.Power, Tip: l.places[h.disk.tip.id], Height: h.disk.tip.height()}
+	n := NodeUpdate{
+		Up: h.up, Paused: h.paused, Skew: int64(h.clock.offset), Power: h.Power,
+		Tip: l.places[h.disk.tip.id], Height: h.disk.tip.height(),
+	}
 	if !h.up {
 		return n
 	}
