@@ -28,7 +28,7 @@ func splitHistory() *history {
 	grow("b", 7, block{Txs: []string{"pay"}, ToShop: 5e8})
 	for node, own := range []string{"a6", "b6", "b6"} {
 		h.Tips = append(h.Tips, tip{0, node, "root"}, tip{10 * time.Second, node, own}, tip{30 * time.Second, node, own})
-		h.Tips = append(h.Tips, tip{100 * time.Second, node, "b7"})
+		h.Tips = append(h.Tips, tip{40 * time.Second, node, own}, tip{100 * time.Second, node, "b7"})
 	}
 	h.Links = []link{{0, 0, 1}, {0, 0, 2}, {0, 1, 0}, {0, 1, 2}}
 	h.Faults = []period{{5 * time.Second, 90 * time.Second, "split of node1"}}
@@ -107,7 +107,7 @@ func TestCheckNeedsWarningOnBalanceAfterLongSplit(t *testing.T) {
 	a := during(0, "wallet balance --wallet "+shopWallet, 0, `{"confirmed":0,"height":6}`)
 	a.From, a.To = 60*time.Second, 61*time.Second
 	h := splitHistory()
-	h.Tips = slices.Insert(h.Tips, 3, tip{70 * time.Second, 0, "a6"})
+	h.Tips = slices.Insert(h.Tips, 4, tip{70 * time.Second, 0, "a6"}, tip{80 * time.Second, 0, "a6"})
 	got := violatedRules(h, a)
 	if !slices.Equal(got, []string{wrongBalance}) {
 		t.Errorf("violated %q", got)
@@ -131,7 +131,7 @@ func TestCheckTakesConflictInOldHistoryAsClaim(t *testing.T) {
 func TestCheckExcusesOnlyWhatNodeCouldNotKnow(t *testing.T) {
 	chain := func(h *history) { // node1 knows only node2, which shares its branch
 		h.Links = []link{{0, 0, 1}}
-		h.Tips[5].ID = "a6"
+		h.Tips[6].ID = "a6"
 	}
 	goodbyes := func(at time.Duration) func(*history) {
 		return func(h *history) { h.Goodbyes = []goodbye{{at, 1, false}, {at, 2, false}} }
@@ -166,7 +166,7 @@ func TestCheckHoldsRiskButNotExitCodeAgainstDistantNode(t *testing.T) {
 	rival := strings.Repeat("a", 64)
 	h := splitHistory()
 	h.Blocks["a1"] = block{Parent: "root", Height: 1, Txs: []string{rival}}
-	h.Links, h.Relayed, h.Tips[5].ID = []link{{0, 0, 1}}, []link{{0, 0, 2}}, "a6"
+	h.Links, h.Relayed, h.Tips[6].ID = []link{{0, 0, 1}}, []link{{0, 0, 2}}, "a6"
 	for want, a := range map[string]answer{
 		undone:  during(0, "block 1", 0, `{"hash":"a1","risk":0.0006}`),
 		revived: during(0, "tx pay", 0, `{"txid":"pay","verdict":{"dead":true},"convergence":{"conflict":"`+rival+`"}}`),

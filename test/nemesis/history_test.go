@@ -107,18 +107,18 @@ func (h *history) depth(id, top string) int {
 }
 
 // reached reports whether a transaction or block ever had a depth on a node, up to the given time. Tips are recorded
-// with a delay, so those of the first record after that time count too.
+// with a delay, so two records after that time count too: only the second is sure to have been requested later.
 func (h *history) reached(node int, id string, depth int, by time.Duration) bool {
-	late := false
+	late := 0
 	for _, t := range h.Tips {
 		switch {
 		case t.Node != node:
-		case late && t.At > by:
+		case late == 2 && t.At > by:
 			return false
 		case h.depth(id, t.ID) >= depth:
 			return true
 		case t.At > by:
-			late, by = true, t.At
+			late, by = late+1, t.At
 		}
 	}
 	return false
