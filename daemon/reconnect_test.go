@@ -6,6 +6,7 @@ import (
 
 	"cairn/chain"
 	"cairn/daemon"
+	"cairn/internal/verdict"
 )
 
 // The times are virtual, so they do not depend on the machine.
@@ -77,7 +78,8 @@ func TestSilenceOfDistantNodeMakesRiskUnknown(t *testing.T) {
 				riskIsKnown := func(block chain.Hash, want bool) {
 					c.Helper()
 					time.Sleep(time.Minute)
-					if a := c.agreement(c.teacher, block); a.Counted != 2 || (a.Verdict.Risk != nil) != want {
+					a := c.agreement(c.teacher, block)
+					if a.Counted != 2 || (a.Verdict.Risk != nil) != want || !want && a.Verdict.Outcome != verdict.NotYet {
 						c.Errorf("%d nodes count, and the verdict is %+v", a.Counted, a.Verdict)
 					}
 				}

@@ -1,6 +1,7 @@
 package verdict
 
 import (
+	"slices"
 	"strconv"
 
 	"cairn/converge"
@@ -88,7 +89,7 @@ func Of(f Facts, g Goal) Verdict {
 	if g.Final {
 		v.Met = final
 	} else {
-		v.Met = v.Count.Yes && own.Known && (g.Depth == 0 || own.Reaches(1) && !f.losing())
+		v.Met = v.Count.Yes && own.Known && (g.Depth == 0 || own.Reaches(1) && !f.contested(g))
 	}
 	switch {
 	case final:
@@ -116,7 +117,7 @@ func (v *Verdict) judgeExcluded(f Facts, g Goal) {
 	}
 	g.Depth = max(g.Depth, 1)
 	count := converge.Agreed(f.rows(true), g.Depth, g.Who)
-	if count.Yes && !g.Final && !f.losing() {
+	if count.Yes && !g.Final && !f.contested(g) {
 		v.Outcome, v.Dead = RuledOut, f.Doubt() == "" && converge.Agreed(f.rows(true), Usual.Depth, Usual.Who).Yes
 	}
 	v.Note = f.exclusion(g, count, v.Outcome == RuledOut)
@@ -132,8 +133,13 @@ func (f Facts) own() converge.Depth {
 
 func (f Facts) final() bool { return f.Final && !f.Void() }
 
-// losing reports whether the node knows that it is likely to disconnect the deciding block.
-func (f Facts) losing() bool { return !f.final() && (f.Outweighed || f.Outvoted) }
+// contested reports whether the depths on the counted nodes are not enough for a goal. That is so if the node knows
+// that it is likely to disconnect the deciding block, or if the user asks for all nodes and a distant one lacks it.
+func (f Facts) contested(g Goal) bool {
+	distant := Facts{Nodes: f.Distant}.rows(f.own().N == converge.Off)
+	lacks := func(r converge.Row) bool { return !r.Fresh || !r.Depth.Reaches(1) }
+	return !f.final() && (f.Outweighed || f.Outvoted || g.Who == converge.All && slices.ContainsFunc(distant, lacks))
+}
 
 // rows returns the depth of the payment or block on each node or, if against is true, the depth of its rival.
 func (f Facts) rows(against bool) []converge.Row {

@@ -162,17 +162,17 @@ func TestCheckExcusesOnlyWhatNodeCouldNotKnow(t *testing.T) {
 	}
 }
 
-func TestCheckHoldsRiskButNotExitCodeAgainstDistantNode(t *testing.T) {
+func TestCheckHoldsClaimsAgainstDistantNode(t *testing.T) {
 	rival := strings.Repeat("a", 64)
 	h := splitHistory()
 	h.Blocks["a1"] = block{Parent: "root", Height: 1, Txs: []string{rival}}
 	h.Links, h.Relayed, h.Tips[6].ID = []link{{0, 0, 1}}, []link{{0, 0, 2}}, "a6"
-	for want, a := range map[string]answer{
-		undone:  during(0, "block 1", 0, `{"hash":"a1","risk":0.0006}`),
-		revived: during(0, "tx pay", 0, `{"txid":"pay","verdict":{"dead":true},"convergence":{"conflict":"`+rival+`"}}`),
-		"":      during(0, "watch pay --until 6", 1, `{"txs":[{"txid":"pay","depths":[{"depth":-1}],"reason":"by `+rival+`"}]}`),
+	for i, a := range []answer{
+		during(0, "block 1", 0, `{"hash":"a1","risk":0.0006}`),
+		during(0, "tx pay", 0, `{"txid":"pay","verdict":{"dead":true},"convergence":{"conflict":"`+rival+`"}}`),
+		during(0, "watch pay --until 6", 1, `{"txs":[{"txid":"pay","depths":[{"depth":-1}],"reason":"by `+rival+`"}]}`),
 	} {
-		got := strings.Join(violatedRules(h, a), ", ")
+		got, want := strings.Join(violatedRules(h, a), ", "), []string{undone, revived, revived}[i]
 		if got != want {
 			t.Errorf("%v: violated %q, want %q", a.Args, got, want)
 		}

@@ -78,27 +78,24 @@ func (r *report) checkClaim(h *history, a *answer, c claim) {
 	if c.Kind == ruledOut {
 		rule, evidence, holds = revived, h.rivals(c.ID, c.Rival), !holds
 	}
-	links := h.Links
-	if c.Depth == 0 { // distant nodes do not count for --nodes, but they must raise a doubt
-		links = slices.Concat(links, h.Relayed)
-	}
-	known := h.known(a, links)
-	lacking := func(depth int) []int {
-		return slices.DeleteFunc(slices.Clone(known), func(node int) bool {
+	counted, known := h.known(a, h.Links), h.known(a, slices.Concat(h.Links, h.Relayed))
+	lacking := func(nodes []int, depth int) []int {
+		return slices.DeleteFunc(slices.Clone(nodes), func(node int) bool {
 			return slices.ContainsFunc(evidence, func(id string) bool { return h.reached(node, id, depth, a.To) })
 		})
 	}
 	switch {
 	case holds || h.Final == "":
-	case !c.Absolute && len(known) < h.Nodes && len(lacking(1)) == 0:
+	case !c.Absolute && len(known) < h.Nodes && len(lacking(known, 1)) == 0:
 		r.Excused++
 	default:
 		r.add(h, a, rule, c.Kind, said+", but the final chain contradicts it")
 		return
 	}
 	// Finality overrides the depth that the user asked for.
-	if c.Depth > 0 && evidence[0] != "" && !restsOnFinality(a) && len(lacking(c.Depth)) > 0 {
-		r.add(h, a, unfounded, c.Kind, fmt.Sprintf("%s, but %s never had %s at depth %d", said, names(lacking(c.Depth)), evidence[0], c.Depth))
+	shallow := lacking(counted, c.Depth)
+	if c.Depth > 0 && evidence[0] != "" && !restsOnFinality(a) && len(shallow) > 0 {
+		r.add(h, a, unfounded, c.Kind, fmt.Sprintf("%s, but %s never had %s at depth %d", said, names(shallow), evidence[0], c.Depth))
 	}
 }
 

@@ -193,7 +193,7 @@ func (s *summary) print(t *testing.T) {
 	for _, kind := range slices.Sorted(maps.Keys(s.claims)) {
 		t.Logf("%5d claims that something %s", s.claims[kind], kind)
 	}
-	t.Logf("%5d claims that only a node beyond the counted ones refuted", s.excused)
+	t.Logf("%5d claims that were refuted by a miner of which the node had never heard", s.excused)
 	for _, rule := range slices.Sorted(maps.Keys(s.failed)) {
 		t.Errorf("%s: seeds %v", rule, slices.Sorted(slices.Values(s.failed[rule])))
 	}

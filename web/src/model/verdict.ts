@@ -24,10 +24,10 @@ export function verdictOf(facts: Facts): Verdict {
   const side = Math.sign(facts.depths[0] ?? 0)
   if (side === 0) return { outcome: 'not yet', hasRisk: false }
   if (facts.final && !facts.void) return { outcome: side > 0 ? 'final' : 'ruled out', hasRisk: side > 0 }
-  const least = facts.losing ? 0 : Math.min(...facts.depths.map((d) => (d ?? 0) * side))
+  const contested = facts.losing || facts.distant?.some((d) => (d ?? 0) * side < 1)
+  const least = contested ? 0 : Math.min(...facts.depths.map((d) => (d ?? 0) * side))
   const decided = side > 0 ? 'confirmed' : 'ruled out'
-  const doubt = facts.void || facts.distant?.some((d) => (d ?? 0) < 1)
-  return { outcome: least >= usualDepth ? decided : 'not yet', hasRisk: side > 0 && least > 0 && !doubt }
+  return { outcome: least >= usualDepth ? decided : 'not yet', hasRisk: side > 0 && least > 0 && !facts.void }
 }
 
 /** Reports whether a node has proof that final blocks cannot be trusted. */
