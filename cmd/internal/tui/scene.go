@@ -39,7 +39,7 @@ type scene struct {
 	rpc.FinalityInfo          // finality on the queried node; in a lab, the note covers all nodes
 }
 
-// facts returns what is known about each transaction, or nothing if the scene is nil.
+// facts returns the input of the verdict on each transaction, or nil if the scene is nil.
 func (s *scene) facts() (list []verdict.Facts) {
 	if s == nil {
 		return nil
