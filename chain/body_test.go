@@ -55,8 +55,9 @@ func TestCheckFilledAcceptsOnlyAnnouncedTransactions(t *testing.T) {
 		t.Errorf("%+v, want %+v: %v", got, want, err)
 	}
 	for name, txs := range map[string][]chain.CheckedTx{
-		"one is missing":         want.Txs()[1:],
-		"one is another":         append(slices.Clone(want.Txs()[1:]), chaintest.CheckTx(p, chaintest.Pay(p, chaintest.Funds(p, 0), chaintest.Key(0), 7))),
+		"one is missing": want.Txs()[1:],
+		"one is another": append(slices.Clone(want.Txs()[1:]),
+			chaintest.CheckTx(p, chaintest.Pay(p, chaintest.Funds(p, 0), chaintest.Key(0), 7))),
 		"one that is not filled": append([]chain.CheckedTx{{}}, want.Txs()[1:]...),
 	} {
 		if _, err := chain.CheckFilled(p, a, txs); chain.KindOf(err) != chain.BadRoot {

@@ -22,7 +22,8 @@ func TestMaturityZeroAllowsSpendingCoinbaseInSameBlock(t *testing.T) {
 		b := chaintest.Next(p, l.State, chaintest.Address(1))
 		reward := b.Coinbase.Out(b.Coinbase.ID(), 0)
 		for i := range c.spends {
-			b.Txs = append(b.Txs, chaintest.Pay(p, reward, chaintest.Key(1), chain.Amount(i), chain.Output{Value: reward.Value - 10, To: chaintest.Address(2)}))
+			b.Txs = append(b.Txs,
+				chaintest.Pay(p, reward, chaintest.Key(1), chain.Amount(i), chain.Output{Value: reward.Value - 10, To: chaintest.Address(2)}))
 		}
 		block := chaintest.Check(p, chaintest.Seal(p, b))
 		_, diff, err := chain.Connect(p, l.State, block, l.Coins.Find(block.Needs()))

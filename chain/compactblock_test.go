@@ -126,7 +126,10 @@ func TestLargestCompactBlockFitsGossipLimit(t *testing.T) {
 	p := chain.Main()
 	tx, _ := samples()
 	tx.Inputs, tx.Outputs, tx.Memo = tx.Inputs[:1], tx.Outputs[:1], nil
-	b := &chain.CompactBlock{Coinbase: &chain.Coinbase{Extra: make([]byte, 9_800)}, Width: 6, Short: make([]uint64, p.MaxBlock/len(tx.Bytes()))}
+	b := &chain.CompactBlock{
+		Coinbase: &chain.Coinbase{Extra: make([]byte, 9_800)}, Width: 6,
+		Short: make([]uint64, p.MaxBlock/len(tx.Bytes())),
+	}
 	if n, most := len(b.Bytes()), chain.LargestCompactBlock(p.MaxBlock); n > most || n < most-500 {
 		t.Errorf("a brief has %d bytes, allowed are %d", n, most)
 	}

@@ -39,7 +39,8 @@ func (o *Overlay) Find(want []OutPoint, below func([]OutPoint) ([]*Coin, error))
 	var places []int // indices of the requested coins that no diff has changed
 	for i, at := range want {
 		c, touched := o.changed[at]
-		if found[i] = c; !touched {
+		found[i] = c
+		if !touched {
 			places = append(places, i)
 		}
 	}

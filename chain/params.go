@@ -20,9 +20,10 @@ type Params struct {
 	Easiest  Bits   `json:"easiest"`   // the easiest target that a block may have
 	Maturity uint64 `json:"maturity"`  // number of blocks after which a coinbase can be spent
 	MaxBlock int    `json:"max_block"` // maximum size of a block in bytes
-	Ahead    int64  `json:"ahead"`     // how far a block's timestamp may be ahead of a node's clock, in seconds; a node policy, not a consensus rule
-	Ports    Ports  `json:"ports"`
-	Genesis  *Block `json:"genesis"`
+	// how far a block's timestamp may be ahead of a node's clock, in seconds; a node policy, not a consensus rule
+	Ahead   int64  `json:"ahead"`
+	Ports   Ports  `json:"ports"`
+	Genesis *Block `json:"genesis"`
 
 	// NeedsFinality is set by NewParams if the network has validators. Older versions refuse a network file at its first
 	// unknown key, and quote this key in their error, so it tells their users what to do.

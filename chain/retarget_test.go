@@ -206,7 +206,8 @@ func TestDifficultyFollowsTheHashRate(t *testing.T) {
 				w.rate = rate
 				w.run(t, settle)
 				mean, level, spread := w.run(t, n)
-				t.Logf("%.0e hashes/s, after %d blocks: interval %.4f ± %.4f spacings, level %+.4f, spread %.4f, theory %.4f", rate, settle, mean, bound, level, spread, noise)
+				t.Logf("%.0e hashes/s, after %d blocks: interval %.4f ± %.4f spacings, level %+.4f, spread %.4f, theory %.4f",
+					rate, settle, mean, bound, level, spread, noise)
 				if math.Abs(mean-1) > bound {
 					t.Errorf("at %.0e hashes/s the interval is %.4f spacings, allowed 1 ± %.4f", rate, mean, bound)
 				}
@@ -242,7 +243,8 @@ func TestRetargetAdaptsToSuddenHashRateChange(t *testing.T) {
 				after += float64(settle) * (1 - mean) / runs
 			}
 			want := lives * math.Log2(100)
-			t.Logf("100 times the rate: %.1f blocks in excess, theory %.1f; a hundredth: 12 blocks in %.1f spacings, then %+.1f blocks in excess", up, want, slow, after)
+			t.Logf("100 times the rate: %.1f blocks in excess, theory %.1f; a hundredth: 12 blocks in %.1f spacings, "+
+				"then %+.1f blocks in excess", up, want, slow, after)
 			if math.Abs(up/want-1) > 0.05 {
 				t.Errorf("%.1f blocks in excess, want %.1f", up, want)
 			}
@@ -351,7 +353,8 @@ func TestBranchWorkIsProportionalToHashRate(t *testing.T) {
 			blocks := w.tip.Height - fork.Height
 			gained, _ := new(big.Float).SetInt(w.tip.Work.Minus(fork.Work).Big()).Float64()
 			share := gained / ((w.clock - began) * 100e6)
-			t.Logf("%s, %s: %d blocks in %.0f spacings hold %.3f of what the network could do", p.Name, name, blocks, (w.clock-began)/float64(p.Spacing), share)
+			t.Logf("%s, %s: %d blocks in %.0f spacings hold %.3f of what the network could do", p.Name, name, blocks,
+				(w.clock-began)/float64(p.Spacing), share)
 			if share > 0.14 {
 				t.Errorf("%s, %s: a tenth of the rate got %.3f of the work", p.Name, name, share)
 			}

@@ -13,9 +13,13 @@ type spends struct {
 	needs       []OutPoint // outpoints of those spent coins that come from earlier blocks, in the order of the inputs
 	doubleSpent []bool     // by index in needs: whether an earlier input spends the same coin; nil if there are no double spends
 	needOrder   []int32    // indices of all elements of needs, sorted by outpoint
-	makers      []int32    // for each input, the index of the earlier transaction in this block that created the coin; -1 if the coin is from an earlier block
-	firstOutput []int32    // for each transaction, the index of its first output among all outputs of the block; the last element is the total number of outputs
-	leafOrder   []int32    // indices of the block's transactions, sorted by id
+	// for each input, the index of the earlier transaction in this block that created the coin; -1 if the coin is from an
+	// earlier block
+	makers []int32
+	// for each transaction, the index of its first output among all outputs of the block; the last element is the total
+	// number of outputs
+	firstOutput []int32
+	leafOrder   []int32 // indices of the block's transactions, sorted by id
 }
 
 // spendsOf computes the spends of a block. leaves are the ids of all transactions, sorted contains the indices of the

@@ -64,7 +64,8 @@ func TestASERTSpreadAndExcessBlocksMatchTheory(t *testing.T) {
 			mean, _, _ := w.run(t, settle)
 			excess += float64(settle) * (1 - mean) / runs
 		}
-		t.Logf("half-life %v: spread %.4f, theory %.4f; excess %.1f, theory %.1f", lives, spread, row["sd_ln_target"], excess, row["excess_blocks_x100"])
+		t.Logf("half-life %v: spread %.4f, theory %.4f; excess %.1f, theory %.1f", lives, spread, row["sd_ln_target"],
+			excess, row["excess_blocks_x100"])
 		if math.Abs(spread/row["sd_ln_target"]-1) > 0.08 {
 			t.Errorf("half-life %v: spread %.4f, theory %.4f", lives, spread, row["sd_ln_target"])
 		}

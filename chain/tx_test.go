@@ -67,7 +67,10 @@ func TestOutPointRoundTrip(t *testing.T) {
 	if got, err := chain.ParseOutPoint(o.String()); err != nil || got != o {
 		t.Errorf("%v reads as %v, %v", o, got, err)
 	}
-	for _, bad := range []string{"", ":", "1", o.Tx.String(), o.Tx.String() + ":", o.Tx.String() + ":4294967296", "ab:1", o.Tx.String() + ":-1"} {
+	for _, bad := range []string{
+		"", ":", "1", o.Tx.String(), o.Tx.String() + ":", o.Tx.String() + ":4294967296",
+		"ab:1", o.Tx.String() + ":-1",
+	} {
 		if _, err := chain.ParseOutPoint(bad); err == nil {
 			t.Errorf("%q is read", bad)
 		}

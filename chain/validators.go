@@ -77,7 +77,8 @@ func (p *Params) checkValidators() error {
 		return err
 	}
 	if memo != p.Validators.Memo() {
-		return errors.New("its genesis block was not created for these validators: use the original network file, or create another network with `cairn finality network`")
+		return errors.New("its genesis block was not created for these validators: use the original network file, " +
+			"or create another network with `cairn finality network`")
 	}
 	return nil
 }

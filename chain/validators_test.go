@@ -11,7 +11,10 @@ import (
 // fileWithValidators returns a network file with two validators.
 func fileWithValidators(t *testing.T) string {
 	t.Helper()
-	v := &chain.Validators{Depth: 2, Epoch: 2000, Members: []chain.Validator{{Name: "ann", Key: chain.PublicKey{0xaa}}, {Name: "ben", Key: chain.PublicKey{0xbb}}}}
+	v := &chain.Validators{
+		Depth: 2, Epoch: 2000,
+		Members: []chain.Validator{{Name: "ann", Key: chain.PublicKey{0xaa}}, {Name: "ben", Key: chain.PublicKey{0xbb}}},
+	}
 	g := chain.NewGenesis(1_800_000_000, 0x207fffff, v.Memo(), chain.PrefundedOutputs())
 	for easy, _ := g.Header.Bits.Target(); !easy.Met(g.ID()); {
 		g.Header.Nonce++
@@ -37,7 +40,8 @@ func TestValidatorsSurviveTheNetworkFile(t *testing.T) {
 	if again, _ := json.Marshal(p); string(again) != file {
 		t.Errorf("the file changes:\n%s\n%s", file, again)
 	}
-	if hint, list := strings.Index(file, `"validators need cairn 0.4.0 or later"`), strings.Index(file, `"validators"`); hint < 0 || hint > list {
+	hint, list := strings.Index(file, `"validators need cairn 0.4.0 or later"`), strings.Index(file, `"validators"`)
+	if hint < 0 || hint > list {
 		t.Errorf("older versions do not meet the hint first: %s", file)
 	}
 }

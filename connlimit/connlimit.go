@@ -74,7 +74,8 @@ func (l *Limiter) take() {
 		if cap(l.open) == openFiles()/share {
 			cure = raise
 		}
-		l.warn("the server has reached its limit of open connections: other clients wait until one is closed", "connections", cap(l.open), "cure", cure)
+		l.warn("the server has reached its limit of open connections: other clients wait until one is closed",
+			"connections", cap(l.open), "cure", cure)
 		l.open <- struct{}{}
 	}
 }

@@ -30,11 +30,13 @@ func (r Row) depth() Depth {
 
 // Summary combines the depths of one block or transaction on several nodes.
 type Summary struct {
-	Nodes  []string `json:"nodes"`  // names of the counted nodes
-	Known  int      `json:"known"`  // number of counted nodes whose claim about their tip is still valid and whose depth is known
-	All    Depth    `json:"all"`    // depth that every counted node has reached; unknown if it is unknown on any of them
-	Quorum Depth    `json:"quorum"` // depth that more than half of the counted nodes have reached; a node whose depth is unknown counts as not having reached it
-	Note   string   `json:"note,omitempty"`
+	Nodes []string `json:"nodes"` // names of the counted nodes
+	Known int      `json:"known"` // number of counted nodes whose claim about their tip is still valid and whose depth is known
+	All   Depth    `json:"all"`   // depth that every counted node has reached; unknown if it is unknown on any of them
+	// depth that more than half of the counted nodes have reached; a node whose depth is unknown counts as not having
+	// reached it
+	Quorum Depth  `json:"quorum"`
+	Note   string `json:"note,omitempty"`
 }
 
 // Summarize combines the depths of all rows.

@@ -21,8 +21,10 @@ type Tree interface {
 
 // Where lists the blocks, on all branches, that contain a transaction or one that conflicts with it.
 type Where struct {
-	Blocks    []chain.Hash // blocks that contain the transaction
-	Conflicts []Conflict   // confirmed transactions that spend the same coin as the transaction, or the same coin as one of its unconfirmed ancestors
+	Blocks []chain.Hash // blocks that contain the transaction
+	// confirmed transactions that spend the same coin as the transaction, or the same coin as one of its unconfirmed
+	// ancestors
+	Conflicts []Conflict
 
 	// Rewards lists, for each block reward that the transaction is or descends from, the blocks that contain the
 	// reward; there is at least one. Rewards that all branches contain may be omitted.
@@ -41,8 +43,12 @@ const Off = -1
 // Depth is the number of confirmations that a block or transaction has on one branch. The zero value means that the
 // number is unknown.
 type Depth struct {
-	N     int64      // number of confirmations, which is 1 in the branch's last block; 0 if the branch does not include the block or transaction yet; Off if it cannot include it
-	Known bool       // whether N is known; false if the header of the branch's last block is unknown, or if a missing block body could contain the transaction
+	// number of confirmations, which is 1 in the branch's last block; 0 if the branch does not include the block or
+	// transaction yet; Off if it cannot include it
+	N int64
+	// whether N is known; false if the header of the branch's last block is unknown, or if a missing block body could
+	// contain the transaction
+	Known bool
 	Block chain.Hash // block that contains the transaction or, if N is Off, the conflicting transaction
 	By    chain.Hash // id of the conflicting transaction, if N is Off and there is one
 }

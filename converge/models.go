@@ -73,8 +73,9 @@ func ForkProbability(delay, interval float64, n, blocks int) Expected {
 // process starts afresh, independently of the past, whenever the selfish miner and the others agree on a chain.
 func SelfishMining(a, g float64, blocks int) (revenue, stale Expected) {
 	p := 1 - a
-	ahead := a * a                     // probability that the selfish miner gains a lead of two blocks, and so wins the whole branch
-	walk := a / (p - a)                // mean number of blocks that the selfish miner then finds until its lead has shrunk from two blocks to one
+	ahead := a * a // probability that the selfish miner gains a lead of two blocks, and so wins the whole branch
+	// mean number of blocks that the selfish miner then finds until its lead has shrunk from two blocks to one
+	walk := a / (p - a)
 	spread := p * a / math.Pow(p-a, 3) // variance of the number of blocks whose mean is in walk (W. Feller 1968, XIV.3)
 	ways := []struct{ odds, own, others, stale float64 }{
 		{p, 0, 1, 0},

@@ -89,7 +89,8 @@ func Nakamoto(q float64, z int) float64 {
 	// the probability of exactly z blocks is factored out of that sum. The remaining terms are positive products of
 	// ratios, so no precision is lost to cancellation.
 	all := 1.0
-	for t, k := 1.0, n; k > 0 && t > all*1e-18; k-- { // cases in which the attacker has found only k−1 blocks, fewer than z, but catches up later
+	// cases in which the attacker has found only k−1 blocks, fewer than z, but catches up later
+	for t, k := 1.0, n; k > 0 && t > all*1e-18; k-- {
 		t *= k / n
 		all += t
 	}

@@ -136,7 +136,8 @@ func TestSnapshotIsUnaffectedByLaterBlocks(t *testing.T) {
 		t.Errorf("the moment's set became %+v, %v", again, err)
 	}
 	deeds, err := s.History(chaintest.Address(1), node.Newest, 10)
-	if err != nil || len(deeds) != 2 || deeds[0].Tx != tx.ID() || deeds[0].Place != (rpc.Place{Height: 1, Position: 1}) || deeds[0].Received == 0 {
+	if err != nil || len(deeds) != 2 || deeds[0].Tx != tx.ID() || deeds[0].Place != (rpc.Place{Height: 1, Position: 1}) ||
+		deeds[0].Received == 0 {
 		t.Fatalf("deeds %+v, %v", deeds, err)
 	}
 	if rest, err := s.History(chaintest.Address(1), deeds[0].Place, 10); err != nil || !slices.Equal(rest, deeds[1:]) {

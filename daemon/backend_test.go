@@ -248,7 +248,8 @@ func TestNodeWarnsAboutPersistentPeerOnOtherNetwork(t *testing.T) {
 	other := start(t, chain.Dev())
 	a := start(t, chain.Regtest(), other)
 	until(t, "a warning appears", func() bool { return len(a.Control.Warnings()) == 1 })
-	if w := a.Control.Warnings()[0]; !strings.Contains(w, other.addr()) || !strings.Contains(w, "regtest") || !strings.Contains(w, "--network") {
+	if w := a.Control.Warnings()[0]; !strings.Contains(w, other.addr()) || !strings.Contains(w, "regtest") ||
+		!strings.Contains(w, "--network") {
 		t.Errorf("warnings: %q", w)
 	}
 	if list := a.Backend.Network.AddedNodes(); len(list) != 1 || !strings.Contains(list[0].Reason, "another network") {

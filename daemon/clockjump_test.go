@@ -112,7 +112,10 @@ func TestTwoNodesWithClockSkewWarnAndKeepMining(t *testing.T) {
 // If most of several peers disagree with a node's clock, the node warns and does not mine, while the others do.
 // Once the clock is corrected, the node mines again, with the same peers.
 func TestMiningPausesWhileClockDiffersFromMostPeers(t *testing.T) {
-	for text, off := range map[string]time.Duration{"your clock is 1800 s ahead of your peers': set it": 30 * time.Minute, "your clock is 1800 s behind your peers': set it": -30 * time.Minute} {
+	for text, off := range map[string]time.Duration{
+		"your clock is 1800 s ahead of your peers': set it": 30 * time.Minute,
+		"your clock is 1800 s behind your peers': set it":   -30 * time.Minute,
+	} {
 		p := chain.Dev()
 		clock := &settableClock{}
 		clock.off.Store(int64(off))

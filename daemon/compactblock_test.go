@@ -20,7 +20,8 @@ import (
 func TestIncompleteCompactBlockCausesOneRequestToPeer(t *testing.T) {
 	p := chain.Regtest()
 	secret := chaintest.Block(p, p.GenesisState(), chaintest.Plan{Pay: chaintest.Address(1), Txs: []*chain.Tx{pay(p, 0, 1000, 1)}})
-	other := chaintest.Block(p, p.GenesisState(), chaintest.Plan{Name: "another", Pay: chaintest.Address(3), Txs: []*chain.Tx{pay(p, 1, 1000, 1)}})
+	other := chaintest.Block(p, p.GenesisState(),
+		chaintest.Plan{Name: "another", Pay: chaintest.Address(3), Txs: []*chain.Tx{pay(p, 1, 1000, 1)}})
 	forged := secret.Announce().Brief(1)
 	forged.Short[0] ^= 1
 	bent := secret.Announce()
@@ -120,7 +121,11 @@ func TestCompactBlockArrivingAfterFullBlockIsRelayedOnce(t *testing.T) {
 		name  string
 		brief *chain.CompactBlock
 		want  node.Verdict
-	}{{"forged", forged, node.Reject}, {"true", found.Announce().Brief(1), node.Accept}, {"repeated", found.Announce().Brief(1), node.Ignore}} {
+	}{
+		{"forged", forged, node.Reject},
+		{"true", found.Announce().Brief(1), node.Accept},
+		{"repeated", found.Announce().Brief(1), node.Ignore},
+	} {
 		if v := b.GossipBlock(t.Context(), a.self, c.brief); v != c.want {
 			t.Errorf("%s: verdict %v, want %v", c.name, v, c.want)
 		}

@@ -118,7 +118,10 @@ func TestDepthQueryFindsBlocksAndRejectsUnknownIDs(t *testing.T) {
 			t.Errorf("block %d: %+v, %v", i+1, got, err)
 		}
 	}
-	for name, ask := range map[string]func(chain.Hash) (rpc.Agreement, error){"a transaction": a.Node.TxAgreement, "a block": a.Node.BlockAgreement} {
+	for name, ask := range map[string]func(chain.Hash) (rpc.Agreement, error){
+		"a transaction": a.Node.TxAgreement,
+		"a block":       a.Node.BlockAgreement,
+	} {
 		if _, err := ask(chain.Hash{1}); !errors.Is(err, node.ErrUnknown) {
 			t.Errorf("unknown %s: %v", name, err)
 		}

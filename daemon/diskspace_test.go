@@ -240,11 +240,13 @@ func TestQueriesAreAnsweredDuringCommit(t *testing.T) {
 			t.Errorf("during the first commit: height %d, %d transactions in the mempool", status.Height, status.Pool.Count)
 		}
 		var height int
-		if ask(&height, "getblockcount"); height != 0 {
+		ask(&height, "getblockcount")
+		if height != 0 {
 			t.Errorf("height %d", height)
 		}
 		var raw string
-		if ask(&raw, "getrawtransaction", tx.ID()); raw == "" {
+		ask(&raw, "getrawtransaction", tx.ID())
+		if raw == "" {
 			t.Error("the payment is not there")
 		}
 		for _, method := range []string{

@@ -161,7 +161,8 @@ func TestReorgPublishesBlockAndPaymentEvents(t *testing.T) {
 	b.submit(right)
 	lost := a.generate(2)
 	middle := w.until(about(rpc.EventRemoved, bystander.ID()))
-	if got := decode[rpc.TxEvent](t, middle); got.Reason != string(mempool.Confirmed) || got.Block == nil || *got.Block != lost[0] || got.Fee != 1000 {
+	got := decode[rpc.TxEvent](t, middle)
+	if got.Reason != string(mempool.Confirmed) || got.Block == nil || *got.Block != lost[0] || got.Fee != 1000 {
 		t.Errorf("the event of the confirmed payment is %s", middle.data)
 	}
 	won := b.generate(3)
@@ -192,7 +193,8 @@ func checkReorg(t *testing.T, got rpc.ReorgEvent, ancestor chain.Hash, lost, won
 	t.Helper()
 	undone := slices.Clone(lost)
 	slices.Reverse(undone)
-	if got.Depth != 2 || got.Ancestor != (rpc.BlockName{ID: ancestor, Height: 2}) || !slices.Equal(got.Undone, undone) || !slices.Equal(got.Applied, won) {
+	if got.Depth != 2 || got.Ancestor != (rpc.BlockName{ID: ancestor, Height: 2}) || !slices.Equal(got.Undone, undone) ||
+		!slices.Equal(got.Applied, won) {
 		t.Errorf("the event of the reorganisation is %+v", got)
 	}
 }
@@ -204,7 +206,8 @@ func checkFates(t *testing.T, got rpc.ReorgEvent, loser, winner, bystander chain
 		fates[f.ID] = f
 	}
 	f := fates[loser]
-	if len(fates) != 2 || f.Fate != string(mempool.Conflicted) || f.By == nil || *f.By != winner || f.Block == nil || !slices.Contains(won, *f.Block) {
+	if len(fates) != 2 || f.Fate != string(mempool.Conflicted) || f.By == nil || *f.By != winner ||
+		f.Block == nil || !slices.Contains(won, *f.Block) {
 		t.Errorf("the fate of the ruled out payment is %+v", got.Txs)
 	}
 	if f := fates[bystander]; f.Fate != string(mempool.Returned) {

@@ -58,18 +58,21 @@ func TestFinalBlockReachesObserverAndOutweighsWork(t *testing.T) {
 		_ = observer.Node.SubmitBlock(t.Context(), b.Block()) // getstory below shows that the node has stored them
 	}
 	var status rpc.Status
-	if ask(&status, "getstatus"); status.Tip != ids[2] || status.Syncing || status.Headers != 3 || status.Finality.Final.Block != ids[1] || *status.FinalHeight != 2 {
+	ask(&status, "getstatus")
+	if status.Tip != ids[2] || status.Syncing || status.Headers != 3 || status.Finality.Final.Block != ids[1] || *status.FinalHeight != 2 {
 		t.Errorf("%+v", status)
 	}
 	var story rpc.Story
-	if ask(&story, "getstory"); len(story.Blocks) != 1 || story.Blocks[0].Height != 5 || !story.Blocks[0].Duel.Final {
+	ask(&story, "getstory")
+	if len(story.Blocks) != 1 || story.Blocks[0].Height != 5 || !story.Blocks[0].Duel.Final {
 		t.Errorf("%+v", story)
 	}
 	for id, want := range map[chain.Hash]bool{ids[0]: true, ids[1]: true, ids[2]: false, rival[0].ID(): false} {
 		var header rpc.Header
 		var info rpc.ConvergenceInfo
 		ask(&header, "getblockheader", id)
-		if ask(&info, "getconvergence", id); *header.Final != want || *info.Final != want {
+		ask(&info, "getconvergence", id)
+		if *header.Final != want || *info.Final != want {
 			t.Errorf("block %d: final is %v and %v, want %v", header.Height, *header.Final, *info.Final, want)
 		}
 	}

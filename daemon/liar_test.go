@@ -323,7 +323,8 @@ func TestMissingTransactionIsRequested(t *testing.T) {
 	linked(t, 1, a, b)
 	// Each node repeats its hello once the other has settled. A hello that named the new block would make b download it.
 	until(t, "both said hello twice", func() bool {
-		return miser.count(node.WantHello) >= 2 && deaf.count(node.WantHello) >= 2 && miser.count(node.WantPool) > 0 && deaf.count(node.WantPool) > 0
+		return miser.count(node.WantHello) >= 2 && deaf.count(node.WantHello) >= 2 && miser.count(node.WantPool) > 0 &&
+			deaf.count(node.WantPool) > 0
 	})
 	both := []*chain.Tx{pay(p, 0, 1000, 1), pay(p, 1, 1000, 2)}
 	a.submit(both[0])

@@ -65,7 +65,10 @@ func TestNodesInOneProcessReportSeparateMetrics(t *testing.T) {
 	expect(a, "cairn_agreed_height", 5)
 	expect(a, "cairn_chain_stale_blocks", 1)
 	expect(a, "cairn_chain_tips", 1, "status", "complete")
-	for _, name := range []string{"cairn_commit_seconds", "cairn_block_propagation_seconds", "cairn_agreement_seconds", "cairn_block_interval_seconds"} {
+	for _, name := range []string{
+		"cairn_commit_seconds", "cairn_block_propagation_seconds",
+		"cairn_agreement_seconds", "cairn_block_interval_seconds",
+	} {
 		until(t, name, func() bool { v, _ := b.counts(name); return v > 0 })
 	}
 	if v, _ := b.counts("cairn_gossip_bytes_total", "topic", "block", "direction", "in"); v == 0 {

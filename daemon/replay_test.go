@@ -183,7 +183,8 @@ func TestBuilderRejectsInvalidBlockAndItsDescendants(t *testing.T) {
 		}
 		s := store.NewMemory(p)
 		tip, refused := build(t, p, s, best)
-		if tip.Height != 8 || len(refused) != 4 || chain.KindOf(refused[best[8].ID()]) != c.kind || !errors.Is(refused[best[9].ID()], daemon.ErrNoParent) {
+		if tip.Height != 8 || len(refused) != 4 || chain.KindOf(refused[best[8].ID()]) != c.kind ||
+			!errors.Is(refused[best[9].ID()], daemon.ErrNoParent) {
 			t.Errorf("%s: it ends at height %d, refused %v", name, tip.Height, refused)
 		}
 		soundStore(t, p, s)
@@ -203,7 +204,8 @@ func TestReplayKeepsBlockOrderAndStopsOnError(t *testing.T) {
 		t.Errorf("out of order: %v", err)
 	}
 	why := errors.New("enough")
-	if err := daemon.Replay(context.Background(), p, raws(best...), func(store.Raw, chain.CheckedBlock, error) error { return why }); !errors.Is(err, why) {
+	if err := daemon.Replay(context.Background(), p, raws(best...),
+		func(store.Raw, chain.CheckedBlock, error) error { return why }); !errors.Is(err, why) {
 		t.Errorf("the taker's error: %v", err)
 	}
 	broken := func(yield func(store.Raw, error) bool) { yield(store.Raw{}, why) }

@@ -283,7 +283,14 @@ func TestDamagedMempoolIsIgnored(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for i, bad := range [][]byte{raw[:len(raw)-1], {}, {1}, append([]byte{9}, raw[1:]...), {1, 0, 0, 0, 0}, append(raw[:len(raw):len(raw)], 0)} {
+	for i, bad := range [][]byte{
+		raw[:len(raw)-1],
+		{},
+		{1},
+		append([]byte{9}, raw[1:]...),
+		{1, 0, 0, 0, 0},
+		append(raw[:len(raw):len(raw)], 0),
+	} {
 		if err := cfg.Store.Put("daemon/own/0", bad); err != nil {
 			t.Fatal(err)
 		}

@@ -721,7 +721,10 @@ func (l *benchChain) copyTo(b *testing.B, s *store.Badger, blocks uint64) uint64
 		block := l.body(b, h)
 		diff := ledger.Connect(block)
 		e := node.Entry{Header: block.Header(), State: ledger.State, Status: node.Complete}
-		if err := s.Commit(node.Step{Entries: []node.Entry{e}, Bodies: []chain.CheckedBlock{block}, Tip: ledger.State.ID, Diff: diff}); err != nil {
+		if err := s.Commit(node.Step{
+			Entries: []node.Entry{e}, Bodies: []chain.CheckedBlock{block},
+			Tip: ledger.State.ID, Diff: diff,
+		}); err != nil {
 			b.Fatal(err)
 		}
 	}

@@ -45,7 +45,8 @@ func TestTimelineIgnoresTipsWithoutProofOfWork(t *testing.T) {
 // step of the event loop, it could be later than the change that confirmed the payment.
 func TestTimelineRecordsArrivalsWithinStepOfEventLoop(t *testing.T) {
 	p := chain.Regtest()
-	tx := chaintest.Pay(p, chaintest.Funds(p, 0), chaintest.Key(0), 1000, chain.Output{Value: chaintest.Funds(p, 0).Value - 1000, To: chaintest.Address(1)})
+	tx := chaintest.Pay(p, chaintest.Funds(p, 0), chaintest.Key(0), 1000,
+		chain.Output{Value: chaintest.Funds(p, 0).Value - 1000, To: chaintest.Address(1)})
 	block := chaintest.Check(p, chaintest.Next(p, p.GenesisState(), chaintest.Address(2), tx))
 	gossip := &netsync.Message{Announcement: block.Announce(), Judge: func(node.Outcome) {}}
 	const now = 1_900_000_000_000

@@ -60,7 +60,8 @@ func (c *signatureCounter) Tx(now chain.Time, from node.Peer, tx chain.CheckedTx
 func fromNothing(p *chain.Params, inputs int, mark byte) *chain.Tx {
 	tx := &chain.Tx{Outputs: []chain.Output{{Value: 1, To: chaintest.Address(1)}}, Memo: []byte{mark}}
 	for i := range inputs {
-		tx.Inputs = append(tx.Inputs, chain.Input{Prev: chain.OutPoint{Tx: chain.Hash{mark, 1}, Index: uint32(i)}, Value: 1000, Owner: chaintest.Address(1)})
+		tx.Inputs = append(tx.Inputs,
+			chain.Input{Prev: chain.OutPoint{Tx: chain.Hash{mark, 1}, Index: uint32(i)}, Value: 1000, Owner: chaintest.Address(1)})
 	}
 	return chaintest.Sign(p, tx, chaintest.Key(1))
 }

@@ -87,7 +87,10 @@ func TestPaymentConflictEndsWhenRivalBlockIsDisconnected(t *testing.T) {
 		r.submit(payment)
 		b, reward := r.add("B")
 		r.add("C", chaintest.Sign(p, &chain.Tx{
-			Inputs:  []chain.Input{{Prev: funds.OutPoint, Value: funds.Value, Owner: funds.Owner}, {Prev: reward.OutPoint, Value: reward.Value, Owner: reward.Owner}},
+			Inputs: []chain.Input{
+				{Prev: funds.OutPoint, Value: funds.Value, Owner: funds.Owner},
+				{Prev: reward.OutPoint, Value: reward.Value, Owner: reward.Owner},
+			},
 			Outputs: []chain.Output{{Value: funds.Value, To: chaintest.Address(3)}},
 		}, chaintest.Key(0), chaintest.Key(7)))
 		if restart {

@@ -17,7 +17,8 @@ import (
 	"cairn/p2p"
 )
 
-// TestVirtualNetworkMeasuresGossipTimePerBlockEncoding compares the encodings in which a block of 2,000 payments can be announced, by the time that
+// TestVirtualNetworkMeasuresGossipTimePerBlockEncoding compares the encodings in which a block of 2,000 payments can be
+// announced, by the time that
 // gossip takes to spread them from any node in five simulated networks. It assumes that nodes check blocks in no
 // time and have everything that the encoding omits. It only measures, and runs only with CAIRN_VIRTUAL_NODES=100.
 func TestVirtualNetworkMeasuresGossipTimePerBlockEncoding(t *testing.T) {

@@ -250,7 +250,9 @@ func (v *virtual) comeAndGo() {
 		}
 		return h
 	}
-	took := v.within(5*time.Minute, "all are equally high while nodes come and go", all(v.nodes, func(p *testNode) bool { return p.tip().Height == high() }))
+	took := v.within(5*time.Minute, "all are equally high while nodes come and go", all(v.nodes, func(p *testNode) bool {
+		return p.tip().Height == high()
+	}))
 	v.nodes[0].generate(1) // there may be two blocks at the same height
 	took += v.within(time.Minute, "all agree", sameTip(v.nodes...))
 	v.Logf("%v after the last came all agree", took)
@@ -290,7 +292,9 @@ func TestVirtualNetworkMeasuresLargeBlockPropagation(t *testing.T) {
 		for _, tx := range warm {
 			v.nodes[0].submit(tx)
 		}
-		took := v.within(time.Hour, "all nodes have the payments", all(v.nodes, func(p *testNode) bool { return p.Node.PoolInfo().Count == len(warm) }))
+		took := v.within(time.Hour, "all nodes have the payments", all(v.nodes, func(p *testNode) bool {
+			return p.Node.PoolInfo().Count == len(warm)
+		}))
 		v.Logf("%d payments reach %d nodes in %v", len(warm), len(v.nodes), took)
 		v.announce("warm", warm)
 		v.announce("cold", cold)

@@ -54,7 +54,8 @@ func TestStatusNamesAbsentValidatorBeforeStall(t *testing.T) {
 		if got := h.report(ours); got != want+"; finality stalls if one more validator fails" {
 			t.Errorf("got %q, want %q", got, want)
 		}
-		if h.rounds(3, false, 0, ann, ben, cat, dan); len(h.Status(h.now(), ours).Absent) > 0 {
+		h.rounds(3, false, 0, ann, ben, cat, dan)
+		if len(h.Status(h.now(), ours).Absent) > 0 {
 			t.Errorf("after dan's return: %q", h.report(ours))
 		}
 	}

@@ -132,7 +132,8 @@ func TestListenSurvivesFailureOfEachWrite(t *testing.T) {
 			disk := &crashing{h.disk, write, persisted}
 			err := h.reopen(disk)
 			for _, link := range h.series(h.root, 5, 8, ours, 3, others...) {
-				if h.epoch = link.Epoch; err == nil {
+				h.epoch = link.Epoch
+				if err == nil {
 					_, err = h.Hear(h.now(), ours, Checked{[]*Tally{link}})
 				}
 				if err == nil {
@@ -187,7 +188,8 @@ func TestListenNeedsCurrentRounds(t *testing.T) {
 	h, others := newGuarded(t, "")
 	h.epoch = 50
 	for _, link := range h.series(h.root, 1, 20, ours, 3, others...) {
-		if h.votesAfter(link); !h.listens() {
+		h.votesAfter(link)
+		if !h.listens() {
 			t.Fatalf("the link of epoch %d ended the wait in epoch 50", link.Epoch)
 		}
 	}
@@ -197,7 +199,8 @@ func TestListenNeedsCurrentRounds(t *testing.T) {
 			t.Errorf("voted in epoch %d", h.epoch)
 		}
 	}
-	if h.nextFollowed(); !h.votesAfter(h.link(h.best, h.epoch, ours, 9)) {
+	h.nextFollowed()
+	if !h.votesAfter(h.link(h.best, h.epoch, ours, 9)) {
 		t.Error("did not vote again")
 	}
 }
@@ -244,7 +247,8 @@ func TestHearStopsValidatorWhoseKeyVotesElsewhere(t *testing.T) {
 		h, others := newGuarded(t, recordUnused)
 		h.act()
 		h.epoch = 10
-		if h.nextFollowed(); votedToo {
+		h.nextFollowed()
+		if votedToo {
 			h.votesAfter(h.link(h.root, h.epoch, ours, 8))
 		}
 		h.hear(h.link(h.root, h.epoch, ours, 9, h.seat))
@@ -270,7 +274,8 @@ func TestHearStopsValidatorThatIsConvictedForAnOlderVote(t *testing.T) {
 		h.votesAfter(h.link(h.root, h.epoch, ours, 9))
 		h.nextFollowed()
 	}
-	if h.hear(rival); !h.hasTwin() {
+	h.hear(rival)
+	if !h.hasTwin() {
 		t.Errorf("the warning is %q", h.Abstains(h.now()))
 	}
 }
@@ -278,7 +283,8 @@ func TestHearStopsValidatorThatIsConvictedForAnOlderVote(t *testing.T) {
 func TestHearRecognisesVotesOfFormerTraitor(t *testing.T) {
 	h, _ := newGuarded(t, recordUnused)
 	vote, err := h.Signer().Vote(h.link(h.root, 5, ours, 9))
-	if h.hear(vote); err != nil || h.listens() {
+	h.hear(vote)
+	if err != nil || h.listens() {
 		t.Errorf("the vote was taken for that of another node: %v", err)
 	}
 }
@@ -338,7 +344,8 @@ func (c *club) round(epoch uint64, r *rand.Rand) {
 				c.votes = append(c.votes, t.only(from))
 			}
 			for to, peer := range c.members {
-				if peer.epoch = epoch; c.sides[to] == c.sides[from] && r.IntN(10) > 0 {
+				peer.epoch = epoch
+				if c.sides[to] == c.sides[from] && r.IntN(10) > 0 {
 					peer.hear(m.list...)
 				}
 			}
@@ -367,7 +374,8 @@ func loseVotes(t *testing.T, seed uint64, restart func(*harness)) convictions {
 			}
 		}
 		c.round(epoch, r)
-		if h := c.members[r.IntN(4)]; r.IntN(12) == 0 && !slices.ContainsFunc(c.members, (*harness).listens) {
+		h := c.members[r.IntN(4)]
+		if r.IntN(12) == 0 && !slices.ContainsFunc(c.members, (*harness).listens) {
 			stale := slices.MinFunc(c.members, func(a, b *harness) int { return cmp.Compare(a.best.Length, b.best.Length) })
 			c.sides = [4]int{}
 			c.sides[h.seat], c.sides[stale.seat] = 1, 1
@@ -389,7 +397,8 @@ func TestLostVotesClashOnlyWithoutGuard(t *testing.T) {
 			unguarded++
 		}
 	}
-	if t.Logf("without the guard, votes clash in %d runs", unguarded); unguarded == 0 {
+	t.Logf("without the guard, votes clash in %d runs", unguarded)
+	if unguarded == 0 {
 		t.Error("the runs are harmless")
 	}
 }

@@ -185,7 +185,8 @@ func TestInterruptedFolderMoveIsCompletedOnNextStart(t *testing.T) {
 	l := played(t, dir, 2)
 	half := *l
 	half.Dir = dir + oldTail
-	if err := errors.Join(os.Mkdir(half.Dir, 0o700), half.write(planFile), os.Rename(l.Nodes[1].Dir, filepath.Join(half.Dir, "node2"))); err != nil {
+	if err := errors.Join(os.Mkdir(half.Dir, 0o700), half.write(planFile),
+		os.Rename(l.Nodes[1].Dir, filepath.Join(half.Dir, "node2"))); err != nil {
 		t.Fatal(err)
 	}
 	plan(t, dir, 1)
@@ -334,7 +335,10 @@ func TestResumeRestoresLabFromMovedFolder(t *testing.T) {
 func TestWipeDeletesOnlyChainAndPeerData(t *testing.T) {
 	dir := t.TempDir()
 	chain := []string{"store.json", "chain/MANIFEST", store.MempoolFile, datadir.Peers, datadir.Bans}
-	stays := []string{datadir.Wallet, datadir.Wallet + ".journal", "second.json", "cairn.toml", datadir.HostKey, datadir.Log, NodeHistory, "notes.txt"}
+	stays := []string{
+		datadir.Wallet, datadir.Wallet + ".journal", "second.json", "cairn.toml", datadir.HostKey,
+		datadir.Log, NodeHistory, "notes.txt",
+	}
 	for _, name := range append(chain, stays...) {
 		put(t, filepath.Join(dir, name))
 	}

@@ -160,7 +160,8 @@ func awaitOrders(t *testing.T, r *Running, i int, want string) {
 	log := ""
 	for look := time.NewTicker(10 * time.Millisecond); !strings.HasSuffix(log, want); <-look.C {
 		raw, err := os.ReadFile(filepath.Join(r.Nodes[i].Dir, datadir.Log))
-		if log = string(raw); err != nil || t.Context().Err() != nil || r.procs[i].exited() {
+		log = string(raw)
+		if err != nil || t.Context().Err() != nil || r.procs[i].exited() {
 			t.Fatalf("orders to %s:\n%s, want at the end\n%s (%v)", r.Nodes[i].Name, log, want, err)
 		}
 	}

@@ -64,7 +64,10 @@ func serveLab(t *testing.T) *Running {
 	if err != nil {
 		t.Fatal(err)
 	}
-	r := &Running{Lab: l, purses: purses, summary: newLiveSummary(l.Nodes), fabric: links.New(2, 0, 0, 0), ports: map[[2]int]int{{1, 0}: 1, {0, 1}: 2}, procs: make([]*process, 2), record: record}
+	r := &Running{
+		Lab: l, purses: purses, summary: newLiveSummary(l.Nodes), fabric: links.New(2, 0, 0, 0),
+		ports: map[[2]int]int{{1, 0}: 1, {0, 1}: 2}, procs: make([]*process, 2), record: record,
+	}
 	r.lost, r.skew = map[[2]int]int64{}, map[int]time.Duration{}
 	if r.control, err = r.listen(); err != nil {
 		t.Fatal(err)
@@ -84,7 +87,8 @@ func openPage(t *testing.T, r *Running) *browser {
 	if b.cookies = resp.Cookies(); resp.StatusCode != http.StatusSeeOther || len(b.cookies) != 1 || !b.cookies[0].HttpOnly {
 		t.Fatalf("the link: %s, cookies %v", resp.Status, b.cookies)
 	}
-	if resp, text := b.fetch(http.MethodGet, resp.Header.Get("Location"), ""); resp.StatusCode != http.StatusOK || !strings.Contains(text, "<html") {
+	if resp, text := b.fetch(http.MethodGet, resp.Header.Get("Location"), ""); resp.StatusCode != http.StatusOK ||
+		!strings.Contains(text, "<html") {
 		t.Fatalf("the page: %s", resp.Status)
 	}
 	return b
@@ -97,7 +101,13 @@ func TestWebPageRejectsUnauthorisedRequests(t *testing.T) {
 		t.Error("the link contains the token that can shut down the lab")
 	}
 	for _, c := range []struct{ method, path, body string }{
-		{"GET", "/", ""}, {"GET", "/?lab", ""}, {"GET", "/?token=guess", ""}, {"GET", "/network", ""}, {"POST", "/ask", "{}"}, {"POST", "/do", "heal"}, {"POST", "/down", ""},
+		{"GET", "/", ""},
+		{"GET", "/?lab", ""},
+		{"GET", "/?token=guess", ""},
+		{"GET", "/network", ""},
+		{"POST", "/ask", "{}"},
+		{"POST", "/do", "heal"},
+		{"POST", "/down", ""},
 	} {
 		if resp, _ := stranger.fetch(c.method, c.path, c.body, pageHeader, "1"); resp.StatusCode != http.StatusUnauthorized {
 			t.Errorf("%s %s without the cookie: %s", c.method, c.path, resp.Status)
@@ -108,7 +118,8 @@ func TestWebPageRejectsUnauthorisedRequests(t *testing.T) {
 		if resp, _ := page.fetch(c.method, c.path, c.body); resp.StatusCode != http.StatusUnauthorized {
 			t.Errorf("%s %s by a form: %s", c.method, c.path, resp.Status)
 		}
-		if resp, _ := page.fetch(c.method, c.path, c.body, pageHeader, "1", "Sec-Fetch-Site", "same-site"); resp.StatusCode != http.StatusForbidden {
+		if resp, _ := page.fetch(c.method, c.path, c.body, pageHeader, "1", "Sec-Fetch-Site",
+			"same-site"); resp.StatusCode != http.StatusForbidden {
 			t.Errorf("%s %s from a page on another port: %s", c.method, c.path, resp.Status)
 		}
 	}
@@ -120,14 +131,18 @@ func TestWebPageRejectsUnauthorisedRequests(t *testing.T) {
 func TestWebPageCanQueryNodesAndPartitionNetwork(t *testing.T) {
 	r := serveLab(t)
 	page := openPage(t, r)
-	if _, text := page.fetch("POST", "/ask", `{"node1":[1,"a"],"node2":[2],"node9":[3]}`, pageHeader, "1"); strings.TrimSpace(text) != `{"node1":[1,"a"]}` {
+	if _, text := page.fetch("POST", "/ask", `{"node1":[1,"a"],"node2":[2],"node9":[3]}`, pageHeader,
+		"1"); strings.TrimSpace(text) != `{"node1":[1,"a"]}` {
 		t.Errorf("answers with one of two nodes running: %s", text)
 	}
 	if resp, text := page.fetch("POST", "/do", "cut node2", pageHeader, "1"); resp.StatusCode != http.StatusNoContent {
 		t.Fatalf("cut node2: %s: %s", resp.Status, text)
 	}
 	_, text := page.fetch("GET", "/network", "")
-	for _, want := range []string{`"links":[[0,1],[1,0]]`, `{"from":"node1","to":"node2","cut":true,"slow_ms":0,"lost_percent":0}`, `"down":["node1","node2"]`} {
+	for _, want := range []string{
+		`"links":[[0,1],[1,0]]`,
+		`{"from":"node1","to":"node2","cut":true,"slow_ms":0,"lost_percent":0}`, `"down":["node1","node2"]`,
+	} {
 		if !strings.Contains(text, want) {
 			t.Errorf("no %s in %s", want, text)
 		}
@@ -136,7 +151,8 @@ func TestWebPageCanQueryNodesAndPartitionNetwork(t *testing.T) {
 	if _, text := page.fetch("POST", "/do", long, pageHeader, "1"); !strings.Contains(text, "the row for a lead of 0") {
 		t.Errorf("a long strategy: %s", text)
 	}
-	if resp, text := page.fetch("POST", "/do", "cut node7", pageHeader, "1"); resp.StatusCode != http.StatusUnprocessableEntity || !strings.Contains(text, "node7") {
+	if resp, text := page.fetch("POST", "/do", "cut node7", pageHeader, "1"); resp.StatusCode != http.StatusUnprocessableEntity ||
+		!strings.Contains(text, "node7") {
 		t.Errorf("cut node7: %s: %s", resp.Status, text)
 	}
 }

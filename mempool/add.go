@@ -47,7 +47,8 @@ func (p *Pool) admit(e *entry) (replaced []chain.CheckedTx, err error) {
 	}
 	early := p.withDescendants(p.spendersOf(e.tx.ID(), len(e.tx.Tx().Outputs))...)
 	replaced = p.drop(s.replaced, Fate{Reason: Replaced, By: e.tx.ID()})
-	if p.drop(s.evicted, Fate{Reason: Evicted}); len(s.evicted) > 0 {
+	p.drop(s.evicted, Fate{Reason: Evicted})
+	if len(s.evicted) > 0 {
 		p.raiseMinFee(s.evictedRate)
 	}
 	early = p.detach(early)
@@ -76,7 +77,8 @@ func (p *Pool) plan(tx chain.CheckedTx) (s admissionPlan, err error) {
 	}
 	s.parents = p.parents(tx)
 	if len(s.parents) >= p.cfg.MaxAncestors {
-		return admissionPlan{}, refused(LongChain, "%d unconfirmed parents, allowed %d ancestors; it can be sent when a block confirms some of them", len(s.parents), p.cfg.MaxAncestors-1)
+		return admissionPlan{}, refused(LongChain,
+			"%d unconfirmed parents, allowed %d ancestors; it can be sent when a block confirms some of them", len(s.parents), p.cfg.MaxAncestors-1)
 	}
 	ancestors := p.closure(s.parents, parentsOf)
 	if s.replaced, err = p.replaceable(tx, ancestors); err != nil {
@@ -159,9 +161,11 @@ func (p *Pool) checkPackageLimits(tx chain.CheckedTx, ancestors, leaving []*entr
 	all := sum(ancestors).plus(single(tx))
 	switch {
 	case all.Count > p.cfg.MaxAncestors:
-		return refused(LongChain, "%d with its ancestors, allowed %d; it can be sent when a block confirms some of them", all.Count, p.cfg.MaxAncestors)
+		return refused(LongChain, "%d with its ancestors, allowed %d; it can be sent when a block confirms some of them",
+			all.Count, p.cfg.MaxAncestors)
 	case all.Bytes > p.cfg.MaxFamily:
-		return refused(LongChain, "%d bytes with its ancestors, allowed %d; it can be sent when a block confirms some of them", all.Bytes, p.cfg.MaxFamily)
+		return refused(LongChain, "%d bytes with its ancestors, allowed %d; it can be sent when a block confirms some of them",
+			all.Bytes, p.cfg.MaxFamily)
 	}
 	fewer := map[*entry]Package{}
 	for _, e := range leaving {
@@ -173,9 +177,11 @@ func (p *Pool) checkPackageLimits(tx chain.CheckedTx, ancestors, leaving []*entr
 		down := a.descendants.minus(fewer[a]).plus(single(tx))
 		switch {
 		case down.Count > p.cfg.MaxDescendants:
-			return refused(LongChain, "%v would have %d descendants, allowed %d; it can be sent when a block confirms some of them", a.tx.ID(), down.Count, p.cfg.MaxDescendants)
+			return refused(LongChain, "%v would have %d descendants, allowed %d; it can be sent when a block confirms some of them",
+				a.tx.ID(), down.Count, p.cfg.MaxDescendants)
 		case down.Bytes > p.cfg.MaxFamily:
-			return refused(LongChain, "%v would have %d bytes with its descendants, allowed %d; it can be sent when a block confirms some of them", a.tx.ID(), down.Bytes, p.cfg.MaxFamily)
+			return refused(LongChain, "%v would have %d bytes with its descendants, allowed %d; "+
+				"it can be sent when a block confirms some of them", a.tx.ID(), down.Bytes, p.cfg.MaxFamily)
 		}
 	}
 	return nil

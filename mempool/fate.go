@@ -8,14 +8,16 @@ type Reason string
 // Added and Returned are reasons for adding a transaction, and the others are reasons for removing one. After a
 // removal, the fields By, Block and Why of Fate contain the details.
 const (
-	Added      Reason = "added"
-	Returned   Reason = "returned"   // a reorg disconnected the block that contained the transaction
-	Confirmed  Reason = "confirmed"  // a block contains the transaction; Fate.Block is its id
-	Replaced   Reason = "replaced"   // another transaction (Fate.By) pays more and spends the same coin as this one or one of its ancestors
-	Conflicted Reason = "conflicted" // a block (Fate.Block) contains another transaction (Fate.By) that spends the same coin as this one or one of its ancestors
-	Evicted    Reason = "evicted"    // the pool was full, and other transactions pay a higher fee rate
-	Expired    Reason = "expired"    // the transaction was unconfirmed for longer than Config.Expiry
-	Dropped    Reason = "dropped"    // after a reorg, the transaction was invalid or the pool rejected it; Fate.Why is the error
+	Added     Reason = "added"
+	Returned  Reason = "returned"  // a reorg disconnected the block that contained the transaction
+	Confirmed Reason = "confirmed" // a block contains the transaction; Fate.Block is its id
+	Replaced  Reason = "replaced"  // another transaction (Fate.By) pays more and spends the same coin as this one or one of its ancestors
+	// a block (Fate.Block) contains another transaction (Fate.By) that spends the same coin as this one or one of its
+	// ancestors
+	Conflicted Reason = "conflicted"
+	Evicted    Reason = "evicted" // the pool was full, and other transactions pay a higher fee rate
+	Expired    Reason = "expired" // the transaction was unconfirmed for longer than Config.Expiry
+	Dropped    Reason = "dropped" // after a reorg, the transaction was invalid or the pool rejected it; Fate.Why is the error
 )
 
 // Fate records why and when a transaction left the pool.

@@ -36,7 +36,8 @@ func TestRemovedTransactionCacheMatchesNaiveList(t *testing.T) {
 		case step%2000 >= 1000 || len(list) < 3:
 			f := Fate{Tx: tx, Time: chain.Time(step)}
 			before, first := m.indexed, m.first
-			if m.put(f); before == first && m.first > first {
+			m.put(f)
+			if before == first && m.first > first {
 				unasked++
 			}
 			list = append(list, f)

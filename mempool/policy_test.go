@@ -561,7 +561,8 @@ func TestChangeJournalReportsWhenEntriesWereDiscarded(t *testing.T) {
 	if _, next, gap = p.Since(6, 0); next != 5 || !gap {
 		t.Errorf("change 6 does not exist yet: %d, %v", next, gap)
 	}
-	if p.Remove(all[0].ID(), mempool.Dropped); p.Seq() != 6 {
+	p.Remove(all[0].ID(), mempool.Dropped)
+	if p.Seq() != 6 {
 		t.Errorf("the next change is number %d", p.Seq())
 	}
 	if gone := p.Remove(all[0].ID(), mempool.Dropped); gone != nil || p.Seq() != 6 {
@@ -602,7 +603,16 @@ func TestFeeAndFeeRateConversionsRoundAndSaturate(t *testing.T) {
 		rate  mempool.FeeRate
 		bytes int
 		fee   chain.Amount
-	}{{1000, 183, 183}, {1, 1, 1}, {1, 1000, 1}, {1, 1001, 2}, {0, 500, 0}, {1500, 3, 5}, {1 << 63, 100_000, chain.MaxAmount}, {1<<64 - 1, 1 << 40, chain.MaxAmount}} {
+	}{
+		{1000, 183, 183},
+		{1, 1, 1},
+		{1, 1000, 1},
+		{1, 1001, 2},
+		{0, 500, 0},
+		{1500, 3, 5},
+		{1 << 63, 100_000, chain.MaxAmount},
+		{1<<64 - 1, 1 << 40, chain.MaxAmount},
+	} {
 		if got := c.rate.Fee(c.bytes); got != c.fee {
 			t.Errorf("%d bytes at %d cost %d, want %d", c.bytes, c.rate, got, c.fee)
 		}

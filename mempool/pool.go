@@ -32,18 +32,26 @@ const (
 
 // Config contains the limits of a pool. Fields that are zero have default values.
 type Config struct {
-	MaxBytes       int        // maximum total size of all transactions in bytes; default 20,000,000
-	MaxTxSize      int        // maximum size of a transaction in bytes; default 100,000
-	MinFeeRate     FeeRate    // minimum fee rate of a transaction; default 1000 grains per 1000 bytes
-	MaxAncestors   int        // maximum number of unconfirmed ancestors, including the transaction itself; default 25
-	MaxDescendants int        // maximum number of descendants, including the transaction itself; default 25
-	MaxFamily      int        // maximum total size in bytes of a transaction and its ancestors, and of a transaction and its descendants; default 101,000
-	Halving        chain.Time // time in milliseconds after which the temporary minimum fee rate is halved; default 20 min, the time for 72 blocks, as in Bitcoin Core
-	Expiry         chain.Time // time in milliseconds after which other nodes' transactions expire; default two weeks
-	Republish      chain.Time // time in milliseconds until one of the node's own transactions is rebroadcast; doubles each time; default RepublishAfter
-	RepublishMax   chain.Time // maximum time in milliseconds between two broadcasts of a transaction; default 10 min
-	Journal        int        // number of changes remembered for Since; default 10,000
-	Memory         int        // maximum total size in bytes of the confirmed transactions remembered for Fate, and of the other removed ones; default 10,000,000 each
+	MaxBytes       int     // maximum total size of all transactions in bytes; default 20,000,000
+	MaxTxSize      int     // maximum size of a transaction in bytes; default 100,000
+	MinFeeRate     FeeRate // minimum fee rate of a transaction; default 1000 grains per 1000 bytes
+	MaxAncestors   int     // maximum number of unconfirmed ancestors, including the transaction itself; default 25
+	MaxDescendants int     // maximum number of descendants, including the transaction itself; default 25
+	// maximum total size in bytes of a transaction and its ancestors, and of a transaction and its descendants; default
+	// 101,000
+	MaxFamily int
+	// time in milliseconds after which the temporary minimum fee rate is halved; default 20 min, the time for 72 blocks,
+	// as in Bitcoin Core
+	Halving chain.Time
+	Expiry  chain.Time // time in milliseconds after which other nodes' transactions expire; default two weeks
+	// time in milliseconds until one of the node's own transactions is rebroadcast; doubles each time; default
+	// RepublishAfter
+	Republish    chain.Time
+	RepublishMax chain.Time // maximum time in milliseconds between two broadcasts of a transaction; default 10 min
+	Journal      int        // number of changes remembered for Since; default 10,000
+	// maximum total size in bytes of the confirmed transactions remembered for Fate, and of the other removed ones;
+	// default 10,000,000 each
+	Memory int
 }
 
 const (
@@ -85,13 +93,14 @@ func (c Config) Check() error {
 // Pool holds unconfirmed transactions. No two of them spend the same coin.
 type Pool struct {
 	cfg     Config
-	now     chain.Time               // latest time that was passed to the pool
-	entries map[chain.Hash]*entry    // transactions in the pool, by id; nil until the first one, to save memory in simulations
-	spends  map[chain.OutPoint]spend // inputs of the transactions in the pool, keyed by the coin that they spend; use the method spender to read it
-	removed int                      // number of removed entries that are still in the queues, spends and byAddress
-	bytes   int                      // total size of all entries in bytes
-	fees    chain.Amount             // total fees of all entries
-	visits  uint64                   // number of graph traversals so far
+	now     chain.Time            // latest time that was passed to the pool
+	entries map[chain.Hash]*entry // transactions in the pool, by id; nil until the first one, to save memory in simulations
+	// inputs of the transactions in the pool, keyed by the coin that they spend; use the method spender to read it
+	spends  map[chain.OutPoint]spend
+	removed int          // number of removed entries that are still in the queues, spends and byAddress
+	bytes   int          // total size of all entries in bytes
+	fees    chain.Amount // total fees of all entries
+	visits  uint64       // number of graph traversals so far
 	minFee  rollingMinFee
 
 	byAddress map[chain.Address][]*entry // index for ByAddress; nil until that is first called
@@ -300,7 +309,8 @@ func (p *Pool) Expire(now chain.Time) (out []chain.CheckedTx) {
 		if e == nil || e.protected() {
 			break
 		}
-		if p.oldest = e.added; e.added < now-p.cfg.Expiry {
+		p.oldest = e.added
+		if e.added < now-p.cfg.Expiry {
 			out = append(out, p.drop(p.withDescendants(e), Fate{Reason: Expired})...)
 		}
 	}

@@ -111,8 +111,9 @@ func TestReplacementRemovesDescendants(t *testing.T) {
 
 	refuse(t, p, a, mempool.Known)
 	refuse(t, p, pay(1000, 1, coin(1), coin(2)), mempool.Conflict)
-	refuse(t, p, pay(1100, 1, coin(1), coin(2)), mempool.LowReplacement)                    // higher fee, lower rate
-	refuse(t, p, pay(2000, 1, coin(1)), mempool.LowReplacement)                             // higher rate, but the fee does not cover its own bytes
+	refuse(t, p, pay(1100, 1, coin(1), coin(2)), mempool.LowReplacement) // higher fee, lower rate
+	// higher rate, but the fee does not cover its own bytes
+	refuse(t, p, pay(2000, 1, coin(1)), mempool.LowReplacement)
 	refuse(t, p, pay(2000+chain.Amount(a.Size())-1-40, 1, coin(1)), mempool.LowReplacement) // one grain too little
 	refuse(t, p, pay(worth, 1, coin(1), out(a, 1)), mempool.SpendsConflict)                 // spends an output of what it replaces
 	best := pay(2000+chain.Amount(a.Size())-40, 1, coin(1))                                 // 40 bytes smaller, with one output less

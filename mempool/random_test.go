@@ -278,7 +278,8 @@ func (w *harness) invariants(t *rapid.T) {
 	before, spender := map[chain.Hash]bool{}, map[chain.OutPoint]bool{}
 	free := w.coins()
 	for _, e := range w.p.All() {
-		if e.Ancestors.Count > small.MaxAncestors || e.Descendants.Count > small.MaxDescendants || max(e.Ancestors.Bytes, e.Descendants.Bytes) > small.MaxFamily {
+		if e.Ancestors.Count > small.MaxAncestors || e.Descendants.Count > small.MaxDescendants ||
+			max(e.Ancestors.Bytes, e.Descendants.Bytes) > small.MaxFamily {
 			t.Fatalf("a package of %v up, %v down", e.Ancestors, e.Descendants)
 		}
 		for _, in := range e.Tx.Tx().Inputs {

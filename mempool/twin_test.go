@@ -257,7 +257,8 @@ func (w *twin) evicted(me mempool.Package, rest *twin, up []modelTx) (out []mode
 	score := map[chain.Hash]mempool.Package{}
 	for _, g := range w.list {
 		own, all := total([]modelTx{g}), total(w.withDescendants(g))
-		if score[g.id()] = all; rate(own, all) > 0 {
+		score[g.id()] = all
+		if rate(own, all) > 0 {
 			score[g.id()] = own
 		}
 	}

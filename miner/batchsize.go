@@ -6,7 +6,9 @@ const (
 	searchTime  = time.Millisecond      // intended duration of a batch, after which a thread checks for a new template
 	measureTime = 10 * time.Millisecond // how long a thread searches between two adjustments of its batch size
 	firstBatch  = 1 << 10
-	maxBatch    = 1 << 18 // maximum number of hashes in a batch; limits the memory for hits, because every second hash is a hit with the easiest targets
+	// maximum number of hashes in a batch; limits the memory for hits, because every second hash is a hit with the easiest
+	// targets
+	maxBatch = 1 << 18
 )
 
 // batchSize adjusts the number of hashes in a batch, so that a thread computes a batch in about searchTime.

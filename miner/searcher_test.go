@@ -57,7 +57,8 @@ func TestNonceSpaceIsSearchedCompletely(t *testing.T) {
 		if sum != nonceSpace || at != begin {
 			t.Fatalf("claimed %d nonces", sum)
 		}
-		if d.claimNonces(job, 0); d.headers[0].Root == root {
+		d.claimNonces(job, 0)
+		if d.headers[0].Root == root {
 			t.Fatal("the next space has the same root")
 		}
 	}

@@ -34,7 +34,8 @@ func TestUselessTransactionsExhaustPeerVerificationBudget(t *testing.T) {
 	for mark := range byte(10) {
 		tx := &chain.Tx{Outputs: []chain.Output{{Value: 1, To: chaintest.Address(1)}}}
 		for i := range uint32(inputs) {
-			tx.Inputs = append(tx.Inputs, chain.Input{Prev: chain.OutPoint{Tx: chain.Hash{mark, 1}, Index: i}, Value: 1000, Owner: chaintest.Address(1)})
+			tx.Inputs = append(tx.Inputs,
+				chain.Input{Prev: chain.OutPoint{Tx: chain.Hash{mark, 1}, Index: i}, Value: 1000, Owner: chaintest.Address(1)})
 		}
 		chaintest.Sign(b.p, tx, chaintest.Key(1))
 		answer.Txs, look.IDs = append(answer.Txs, tx), append(look.IDs, tx.ID())

@@ -59,7 +59,8 @@ func TestByzantineNodeCanForgeCensorAndWithholdMessages(t *testing.T) {
 	}
 	tx := chaintest.CheckTx(b.p, chaintest.Pay(b.p, chaintest.Funds(b.p, 0), chaintest.Key(0), 1000))
 	out, actions, err := b.m.SubmitTx(b.now, tx)
-	if b.do(actions, err); out.Verdict != node.Accept || !b.n.Mempool().Has(tx.ID()) || len(take[netsync.PublishTx](b)) != 0 {
+	b.do(actions, err)
+	if out.Verdict != node.Accept || !b.n.Mempool().Has(tx.ID()) || len(take[netsync.PublishTx](b)) != 0 {
 		t.Errorf("a withheld payment was published, or is not in the pool: %v", out.Why)
 	}
 	var verdict node.Outcome
@@ -73,7 +74,8 @@ func TestByzantineNodeCanForgeCensorAndWithholdMessages(t *testing.T) {
 	}
 	block := chaintest.Block(b.p, b.n.Best(), chaintest.Plan{})
 	out, actions, err = b.m.SubmitBlock(b.now, chaintest.Check(b.p, block))
-	if b.do(actions, err); out.Verdict != node.Accept || b.n.Best().Height != height+1 || len(take[netsync.PublishBlock](b)) != 0 {
+	b.do(actions, err)
+	if out.Verdict != node.Accept || b.n.Best().Height != height+1 || len(take[netsync.PublishBlock](b)) != 0 {
 		t.Error("a withheld block was published, or is not the tip")
 	}
 	if said := take[netsync.PublishRaw](b); len(said) != 1 || said[0].Message.Tx != forged || len(said[0].Message.To) != 1 {
@@ -86,7 +88,8 @@ func TestByzantineNodeCanForgeCensorAndWithholdMessages(t *testing.T) {
 	b.m.Keep(&chain.Block{Header: block.Header, Coinbase: block.Coinbase, Txs: []*chain.Tx{forged}})
 	q := node.Request{Want: node.WantTxs, IDs: []chain.Hash{block.ID()}, Index: []uint32{0}}
 	actions, shared := b.m.Share(b.now, "a", q, func([]*chain.Tx) {})
-	if b.do(actions, nil); !shared || len(take[netsync.Reply](b)[0].Txs) != 0 {
+	b.do(actions, nil)
+	if !shared || len(take[netsync.Reply](b)[0].Txs) != 0 {
 		t.Error("withheld transactions were served")
 	}
 }

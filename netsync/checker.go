@@ -81,7 +81,9 @@ func (Checks) Confirmed(txs []chain.Hash) []bool { return make([]bool, len(txs))
 
 // LoadAnswer adds the headers and bodies that an answer lists but does not contain yet. It reads them from the store
 // with the functions stored and body.
-func LoadAnswer(a *node.Answer, w node.Want, stored func(chain.Hash) (node.Entry, error), body func(chain.Hash) (chain.RawBlock, error)) error {
+func LoadAnswer(
+	a *node.Answer, w node.Want, stored func(chain.Hash) (node.Entry, error), body func(chain.Hash) (chain.RawBlock, error),
+) error {
 	if err := a.Follow(stored); err != nil {
 		return err
 	}

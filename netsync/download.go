@@ -125,7 +125,8 @@ func (m *Machine) download(now chain.Time, r *request) bool {
 			d.end(now, errShort)
 		}
 	})
-	sources := append(m.sources(r.From), r.From) // list the peer that announced the block twice, so that it gets two requests at a time: it has most of the block
+	// list the peer that announced the block twice, so that it gets two requests at a time: it has most of the block
+	sources := append(m.sources(r.From), r.From)
 	d.sources = len(sources)
 	for _, p := range sources {
 		m.requestPart(now, r, d, &source{peer: p})
@@ -184,7 +185,8 @@ func (m *Machine) partReceived(now chain.Time, r *request, d *download, s *sourc
 	for _, other := range idle {
 		m.requestPart(now, r, d, other)
 	}
-	if s.empty++; some {
+	s.empty++
+	if some {
 		s.empty = 0
 	}
 	switch {

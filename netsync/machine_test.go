@@ -151,7 +151,8 @@ func TestOwnTipIsAnnouncedPeriodically(t *testing.T) {
 	for range 5 {
 		c := chaintest.Check(b.p, chaintest.Block(b.p, b.n.Best(), chaintest.Plan{}))
 		out, actions, err := b.m.SubmitBlock(b.now, c)
-		if b.do(actions, err); out.Verdict != node.Accept {
+		b.do(actions, err)
+		if out.Verdict != node.Accept {
 			t.Fatal(out.Why)
 		}
 		b.pass(50)

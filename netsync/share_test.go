@@ -25,7 +25,8 @@ func TestTransactionsBeingDownloadedAreServedOnArrival(t *testing.T) {
 	given, replies := 0, 0
 	look := func() {
 		actions, shared := b.m.Share(b.now, "peer", q, func(txs []*chain.Tx) { given, replies = len(txs), replies+1 })
-		if b.do(actions, nil); !shared {
+		b.do(actions, nil)
+		if !shared {
 			t.Fatal("the request for transactions in flight was left to the node")
 		}
 	}
@@ -35,16 +36,19 @@ func TestTransactionsBeingDownloadedAreServedOnArrival(t *testing.T) {
 		}
 	}
 	look()
-	if send(); replies != 0 {
+	send()
+	if replies != 0 {
 		t.Error("an empty answer was sent immediately")
 	}
 	b.pass(500)
-	if send(); replies != 1 || given != 0 {
+	send()
+	if replies != 1 || given != 0 {
 		t.Errorf("after half a second: %d replies, %d transactions", replies, given)
 	}
 	look()
 	b.answer(take[*netsync.Ask](b)[0], node.Answer{Txs: txs[5:6]}, nil)
-	if send(); replies != 2 || given != 1 {
+	send()
+	if replies != 2 || given != 1 {
 		t.Errorf("after the first transaction: %d replies, %d transactions", replies, given)
 	}
 }

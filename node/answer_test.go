@@ -38,7 +38,8 @@ func TestInvalidBodyInResponseDoesNotDiscardValidOnes(t *testing.T) {
 	s.done(s.n.Headers(s.now, "peer", s.headers("b2", "b3")))
 	s.giveTogether("a1", "a2", "a3", "a4", "b2", "b3")
 	s.tip("b3")
-	if s.verdict(node.Ignore, s.out.Why); chain.KindOf(s.out.Why) != chain.BadReward {
+	s.verdict(node.Ignore, s.out.Why)
+	if chain.KindOf(s.out.Why) != chain.BadReward {
 		t.Errorf("the answer is ignored because %v", s.out.Why)
 	}
 	for _, name := range []string{"a3", "a4"} {

@@ -10,22 +10,28 @@ const (
 	maxHeldBytes = 64 << 20 // maximum total size in bytes of the bodies in memory whose parent's body is missing
 	maxSide      = 1 << 30  // maximum total size in bytes of side branch bodies stored since the start
 	maxInFlight  = 256      // maximum number of bodies requested at a time; lower if they are large
-	severalTries = 3        // once more than this many requests for the first missing body of a branch have failed, later bodies are not requested
-	maxPerPeer   = 256      // maximum number of bodies requested from one peer at a time
-	minBatch     = 16       // number of bodies that one request may always contain, even if they are large
-	maxLeft      = 16       // maximum number of abandoned branches whose tips will be announced again
-	maxClaims    = 256      // maximum number of peers whose claims are stored; also limits the list of peers that failed to send a block's body
-	maxReorgs    = 256      // maximum number of reorgs that are remembered; default of Config.Reorgs
-	maxFates     = 10_000   // maximum number of transactions in remembered reorgs; default of Config.Fates
-	maxSights    = 1 << 15  // maximum number of transactions and blocks whose first arrival is remembered; default of Config.Sights
-	poolEvery    = 30_000   // interval in milliseconds between requests for a peer's mempool; default of Config.PoolEvery
+	// once more than this many requests for the first missing body of a branch have failed, later bodies are not requested
+	severalTries = 3
+	maxPerPeer   = 256 // maximum number of bodies requested from one peer at a time
+	minBatch     = 16  // number of bodies that one request may always contain, even if they are large
+	maxLeft      = 16  // maximum number of abandoned branches whose tips will be announced again
+	// maximum number of peers whose claims are stored; also limits the list of peers that failed to send a block's body
+	maxClaims = 256
+	maxReorgs = 256     // maximum number of reorgs that are remembered; default of Config.Reorgs
+	maxFates  = 10_000  // maximum number of transactions in remembered reorgs; default of Config.Fates
+	maxSights = 1 << 15 // maximum number of transactions and blocks whose first arrival is remembered; default of Config.Sights
+	poolEvery = 30_000  // interval in milliseconds between requests for a peer's mempool; default of Config.PoolEvery
 
-	maxOrphans     = 256             // maximum number of queued orphan blocks; also limits the blocks with a timestamp in the future
-	maxOrphanBytes = 16 << 20        // maximum total size in bytes of the queued orphan blocks; also limits the blocks with a timestamp in the future
+	maxOrphans = 256 // maximum number of queued orphan blocks; also limits the blocks with a timestamp in the future
+	// maximum total size in bytes of the queued orphan blocks; also limits the blocks with a timestamp in the future
+	maxOrphanBytes = 16 << 20
 	maxPath        = 8 * maxInFlight // maximum number of missing blocks cached for each branch
-	listedPerMilli = 50              // a cached list of mempool ids is reused for 1 ms per this many ids; creating the list takes about a fiftieth of that time
-	walkedPerMilli = 1000            // the cached list of side branch tips is reused for 1 ms per this many tree entries in memory
-	maxWalk        = 1 << 14         // maximum number of steps on side branches that one walk may take to answer a request for headers
-	maxSkips       = 1 << 16         // maximum number of cached skips, which are jumps across many blocks of a side branch; default of Config.Skips
-	maxPoolTxs     = 2 << 20         // maximum size in bytes of an answer to WantPoolTxs, not counting its last transaction
+	// a cached list of mempool ids is reused for 1 ms per this many ids; creating the list takes about a fiftieth of that
+	// time
+	listedPerMilli = 50
+	walkedPerMilli = 1000    // the cached list of side branch tips is reused for 1 ms per this many tree entries in memory
+	maxWalk        = 1 << 14 // maximum number of steps on side branches that one walk may take to answer a request for headers
+	// maximum number of cached skips, which are jumps across many blocks of a side branch; default of Config.Skips
+	maxSkips   = 1 << 16
+	maxPoolTxs = 2 << 20 // maximum size in bytes of an answer to WantPoolTxs, not counting its last transaction
 )

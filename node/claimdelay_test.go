@@ -25,7 +25,8 @@ func TestTipAnnouncementDelayIsEstimatedFromPeerClock(t *testing.T) {
 	} {
 		var d claimDelay
 		d.hello(start, c.hello)
-		if d.claim(start+c.arrival, uint64(start+ahead+c.made), c.connected); d.latest != c.want {
+		d.claim(start+c.arrival, uint64(start+ahead+c.made), c.connected)
+		if d.latest != c.want {
 			t.Errorf("%s: delay %d ms, want %d", c.name, d.latest, c.want)
 		}
 	}

@@ -131,7 +131,8 @@ func TestHeaderPrecheckAgreesWithAnnouncementHandling(t *testing.T) {
 		}
 	}
 	had := s.n.InMemory()
-	if foresee("a1", as); s.n.InMemory() != had {
+	foresee("a1", as)
+	if s.n.InMemory() != had {
 		t.Error("Foresee stores the header")
 	}
 	s.done(s.n.Headers(s.now, "peer", []chain.Header{s.blocks["a1"].Header()}))
@@ -312,7 +313,8 @@ func TestBlockBodiesAreDownloadedFromSeveralPeers(t *testing.T) {
 		t.Errorf("%d requests follow an answer", n)
 	}
 	for at := 17; at < 280 && s.n.Flying() < node.MaxInFlight; at += 16 {
-		if s.giveTogether(numbered("a", at, at+15)...); s.n.Flying() > node.MaxInFlight {
+		s.giveTogether(numbered("a", at, at+15)...)
+		if s.n.Flying() > node.MaxInFlight {
 			t.Fatalf("%d in flight", s.n.Flying())
 		}
 		for _, a := range s.out.Ask {

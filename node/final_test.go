@@ -55,7 +55,8 @@ func TestFinalizeRefusesInvalidBlock(t *testing.T) {
 	s.Greedy("0", "b1")
 	s.give("a1", "a2", "b1")
 	s.finalize("b1")
-	if s.tip("a2"); s.n.Final().Height != 0 {
+	s.tip("a2")
+	if s.n.Final().Height != 0 {
 		t.Error("an invalid block is final")
 	}
 }
@@ -72,7 +73,8 @@ func TestFinalizeDownloadsBranchFarBehind(t *testing.T) {
 	s.meet("peer", "b2")
 	s.done(s.n.Headers(s.now, "peer", s.headers("b1", "b2")))
 	s.now += 60_000
-	if s.finalize("b1"); len(s.asked(node.WantHeaders)) == 0 {
+	s.finalize("b1")
+	if len(s.asked(node.WantHeaders)) == 0 {
 		t.Fatal("no headers were requested")
 	}
 	s.done(s.n.Headers(s.now, "peer", s.headers("b1", "b2")))

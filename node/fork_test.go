@@ -38,7 +38,11 @@ func TestHeavierSideBranchBecomesTheBestChain(t *testing.T) {
 		t.Fatalf("a3 is %+v", e)
 	}
 	left := s.now
-	for _, c := range []struct{ after, ends chain.Time }{{mempool.RepublishAfter - 1, 0}, {mempool.RepublishAfter, 1}, {2 * mempool.RepublishAfter, 0}} {
+	for _, c := range []struct{ after, ends chain.Time }{
+		{mempool.RepublishAfter - 1, 0},
+		{mempool.RepublishAfter, 1},
+		{2 * mempool.RepublishAfter, 0},
+	} {
 		s.now = left + c.after
 		if out := s.done(s.n.Tick(s.now)); len(out.Announce) != int(c.ends) {
 			t.Errorf("after %d ms, %d ends are announced again, want %d", c.after, len(out.Announce), c.ends)

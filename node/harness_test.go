@@ -428,7 +428,8 @@ func (s *harness) checkPool(l *chaintest.Ledger, confirmed map[chain.Hash]bool) 
 			}
 			spent[in.Prev] = true
 			if c, ok := s.n.Mempool().Recall(in.Prev); ok {
-				if s.recalled++; c != l.Coins[in.Prev] {
+				s.recalled++
+				if c != l.Coins[in.Prev] {
 					s.Fatalf("the pool recalls %v, replay says %v", c, l.Coins[in.Prev])
 				}
 			}

@@ -271,7 +271,8 @@ func TestNewPeersGetRequestsForWithheldBodies(t *testing.T) {
 func TestEndlessReorgsUseBoundedMemory(t *testing.T) {
 	p := chain.Regtest()
 	coin := chaintest.Funds(p, 0)
-	txs := []*chain.Tx{chaintest.Pay(p, coin, chaintest.Key(0), 0, slices.Repeat([]chain.Output{{Value: 1000, To: chaintest.Address(0)}}, 99)...)}
+	txs := []*chain.Tx{chaintest.Pay(p, coin, chaintest.Key(0), 0,
+		slices.Repeat([]chain.Output{{Value: 1000, To: chaintest.Address(0)}}, 99)...)}
 	for _, c := range chaintest.Outs(txs[0], 1)[:99] {
 		txs = append(txs, chaintest.Pay(p, c, chaintest.Key(0), 1))
 	}

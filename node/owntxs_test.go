@@ -70,7 +70,8 @@ func TestReorgKeepsAllOwnPayments(t *testing.T) {
 	s.Fork("0", "r1", "r2", "r3")
 	s.give("r1", "r2", "r3")
 	const many = 100
-	payout := chaintest.Pay(s.p, chaintest.Funds(s.p, 0), chaintest.Key(0), 100_000, slices.Repeat([]chain.Output{{Value: chain.CRN, To: chaintest.Address(1)}}, many)...)
+	payout := chaintest.Pay(s.p, chaintest.Funds(s.p, 0), chaintest.Key(0), 100_000,
+		slices.Repeat([]chain.Output{{Value: chain.CRN, To: chaintest.Address(1)}}, many)...)
 	s.tx(node.Self, chaintest.CheckTx(s.p, payout))
 	s.Block("r3", chaintest.Plan{Name: "a4", Txs: []*chain.Tx{payout}})
 	s.give("a4")
@@ -117,7 +118,8 @@ func TestOwnPaymentsAreKeptUntilTheirInputsAreKnown(t *testing.T) {
 	if s.n.Awaits(known.ID()) {
 		t.Error("a payment in the mempool is also kept for later")
 	}
-	payout := chaintest.Pay(s.p, chaintest.Funds(s.p, 2), chaintest.Key(2), 100_000, slices.Repeat([]chain.Output{{Value: chain.CRN, To: chaintest.Address(1)}}, 200)...)
+	payout := chaintest.Pay(s.p, chaintest.Funds(s.p, 2), chaintest.Key(2), 100_000,
+		slices.Repeat([]chain.Output{{Value: chain.CRN, To: chaintest.Address(1)}}, 200)...)
 	var own []chain.CheckedTx
 	for _, coin := range chaintest.Outs(payout, 4)[:200] {
 		own = append(own, chaintest.CheckTx(s.p, chaintest.Pay(s.p, coin, chaintest.Key(1), 500)))

@@ -8,17 +8,20 @@ import (
 )
 
 const (
-	claimLife       = 60_000  // time in milliseconds after which a claim expires
-	headerWait      = 10_000  // timeout in milliseconds of a request for headers
-	bodyWait        = 70_000  // timeout in milliseconds of a request for a body
-	maxBackoff      = 60_000  // maximum delay in milliseconds between attempts, after repeated failures of a peer or of a request
-	firstEarlyRetry = 125     // initial interval in milliseconds between early retries, which request a body again because a peer announced the block; doubles with each retry
+	claimLife  = 60_000 // time in milliseconds after which a claim expires
+	headerWait = 10_000 // timeout in milliseconds of a request for headers
+	bodyWait   = 70_000 // timeout in milliseconds of a request for a body
+	maxBackoff = 60_000 // maximum delay in milliseconds between attempts, after repeated failures of a peer or of a request
+	// initial interval in milliseconds between early retries, which request a body again because a peer announced the
+	// block; doubles with each retry
+	firstEarlyRetry = 125
 	maxEarlyRetry   = 8_000   // maximum interval in milliseconds between early retries
 	fullWait        = 5_000   // time in milliseconds before a body that was dropped for lack of room is requested again
 	maxSkew         = 1 << 42 // maximum clock offset in milliseconds; larger ones are truncated
 	parentEvery     = 60_000  // interval in milliseconds at which peers are asked for the missing parents of blocks from our own users
 	poolSoon        = 2_000   // time in milliseconds between a peer's hello and the second request for its mempool
-	poolAgain       = 5_000   // minimum time in milliseconds between requests for a peer's mempool after transactions from that peer were dropped
+	// minimum time in milliseconds between requests for a peer's mempool after transactions from that peer were dropped
+	poolAgain = 5_000
 )
 
 // peer is a connected peer, or another node whose tip claim was relayed to us.
@@ -99,7 +102,8 @@ func (n *Node) Hello(now chain.Time, from Peer, h Hello) (Outcome, error) {
 		p.nextPoolLook = never
 		return out, err
 	}
-	if p.nextPoolLook = now + poolSoon; !n.Joining() && p.claim.Work.Cmp(n.tip.State.Work) >= 0 {
+	p.nextPoolLook = now + poolSoon
+	if !n.Joining() && p.claim.Work.Cmp(n.tip.State.Work) >= 0 {
 		// Request the ids now. Peers that are behind us are asked after poolSoon instead, because they are about to
 		// fetch blocks, which contain many of the transactions in their mempools.
 		p.lastPoolLook = now

@@ -39,7 +39,8 @@ func TestTipAnnouncementsAreDeduplicatedAndExpire(t *testing.T) {
 	s.verdict(node.Ignore, node.ErrKnown)
 	s.claims("direct", node.Self, "a2", 99)
 	s.verdict(node.Ignore, node.ErrKnown)
-	if c := s.n.Claims(); len(c) != 2 || c[0].Peer != "direct" || !c[0].Direct || c[1].Peer != "far" || c[1].Height != 2 || c[1].Seen != s.now {
+	if c := s.n.Claims(); len(c) != 2 || c[0].Peer != "direct" || !c[0].Direct || c[1].Peer != "far" ||
+		c[1].Height != 2 || c[1].Seen != s.now {
 		t.Errorf("claims %+v", c)
 	}
 	s.now += node.ClaimLife + 1
@@ -461,7 +462,8 @@ func TestMempoolListIsCached(t *testing.T) {
 		t.Errorf("renewed immediately: %d ids", n)
 	}
 	s.now += chain.Time(len(txs)/node.ListedPerMilli + 1)
-	if a, err := s.n.Answer(s.now, "peer", node.Request{Want: node.WantPool}); err != nil || len(a.IDs) != len(txs)+1 || !slices.Contains(a.IDs, late.ID()) {
+	if a, err := s.n.Answer(s.now, "peer", node.Request{Want: node.WantPool}); err != nil ||
+		len(a.IDs) != len(txs)+1 || !slices.Contains(a.IDs, late.ID()) {
 		t.Errorf("a while later, it has %d ids, %v", len(a.IDs), err)
 	}
 }

@@ -10,8 +10,10 @@ import (
 // A peer's window is the maximum number of bodies requested from it at a time. It grows by one with each body
 // received and shrinks with each failure, so faster peers get more requests.
 const (
-	firstWindow   = minBatch
-	slowPeerWait  = 2_000 // minimum time in milliseconds that a slow peer has for the first missing body, before its requests may move to other peers
+	firstWindow = minBatch
+	// minimum time in milliseconds that a slow peer has for the first missing body, before its requests may move to other
+	// peers
+	slowPeerWait  = 2_000
 	firstBodyTime = 2_500 // assumed time in milliseconds that a peer needs for a body if it has not sent any yet
 )
 

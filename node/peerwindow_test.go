@@ -21,7 +21,8 @@ func catchUp(t *testing.T, blocks int, paces ...chain.Time) (took chain.Time, gi
 		first.mine()
 	}
 	for range 600 {
-		if w.run(1000); first.n.Best().Height == w.hosts[len(w.hosts)-1].n.Best().Height {
+		w.run(1000)
+		if first.n.Best().Height == w.hosts[len(w.hosts)-1].n.Best().Height {
 			break
 		}
 	}
@@ -35,7 +36,8 @@ func catchUp(t *testing.T, blocks int, paces ...chain.Time) (took chain.Time, gi
 		w.link(fresh, h)
 	}
 	for start := w.now; fresh.n.Best().ID != first.n.Best().ID; took = w.now - start {
-		if w.run(10); w.now-start > 3_600_000 {
+		w.run(10)
+		if w.now-start > 3_600_000 {
 			t.Fatalf("after an hour, the new node is at height %d", fresh.n.Best().Height)
 		}
 	}

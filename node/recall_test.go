@@ -98,7 +98,8 @@ func (b *paymentTree) mine() {
 	b.know = append(b.know, name)
 	b.at[name] = b.at[parent] // no valid block builds on an invalid one, but payments on its branch continue
 	_, d, err := chain.Connect(b.p, b.states[parent], block, b.at[parent].Find(block.Needs()))
-	if b.wrong[block.ID()] = err != nil; err == nil {
+	b.wrong[block.ID()] = err != nil
+	if err == nil {
 		b.at[name] = maps.Clone(b.at[parent])
 		b.at[name].Apply(d)
 	}

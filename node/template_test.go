@@ -134,7 +134,8 @@ func TestBlockTemplateIsRefusedAfterYear2106(t *testing.T) {
 	if b, err := s.n.Template(last, chain.Address{}); err != nil || b.Header.Time != math.MaxUint32 {
 		t.Errorf("at the last second: %v, %v", b, err)
 	}
-	if _, err := s.n.Template(last+1000, chain.Address{}); err == nil || !strings.Contains(err.Error(), "headers can hold at most 4294967295 s") {
+	if _, err := s.n.Template(last+1000, chain.Address{}); err == nil ||
+		!strings.Contains(err.Error(), "headers can hold at most 4294967295 s") {
 		t.Errorf("a second later: %v", err)
 	}
 }

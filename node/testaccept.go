@@ -47,7 +47,8 @@ func (n *Node) scratch(txs []chain.CheckedTx) *mempool.Pool {
 		waiting = n.pool.All()
 	}
 	for _, w := range waiting {
-		_, _ = scratch.Add(w.Time, w.Tx, w.Own) // no error is expected, because the mempool has already accepted these transactions, and parents come first
+		// no error is expected, because the mempool has already accepted these transactions, and parents come first
+		_, _ = scratch.Add(w.Time, w.Tx, w.Own)
 	}
 	return scratch
 }

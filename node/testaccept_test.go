@@ -62,7 +62,8 @@ func TestDryRunAcceptanceMatchesRealTransactionSubmission(t *testing.T) {
 		owners := map[chain.OutPoint]int{coins[0].OutPoint: 0, coins[1].OutPoint: 1, coins[2].OutPoint: 2, coins[3].OutPoint: 3}
 		draw := func() chain.CheckedTx {
 			c, to := coins[r.IntN(len(coins))], r.IntN(9)
-			tx := chaintest.Pay(s.p, c, chaintest.Key(owners[c.OutPoint]), chain.Amount(r.IntN(2000)), chain.Output{Value: chain.Amount(1 + r.IntN(1000)), To: chaintest.Address(to)})
+			tx := chaintest.Pay(s.p, c, chaintest.Key(owners[c.OutPoint]), chain.Amount(r.IntN(2000)),
+				chain.Output{Value: chain.Amount(1 + r.IntN(1000)), To: chaintest.Address(to)})
 			for _, o := range chaintest.Outs(tx, mempool.Height) {
 				if o.Value < 10_000 {
 					continue

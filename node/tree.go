@@ -15,15 +15,17 @@ type entry struct {
 
 	Status      Status // status on this node, which may differ from the status in the shared Entry
 	stored      bool
-	invalidated bool                // whether the user invalidated this block or an ancestor
-	announced   bool                // whether the block's announcement was relayed, or the block was loaded from the store
-	wanted      bool                // whether the node has decided to request the body; it then accepts the body even if the disk space for side branches is used up
-	head        int32               // index in the tree's heads plus 1; 0 if the entry is not a head
-	body        *chain.CheckedBlock // the block's body, if it has arrived and is not stored yet
-	seq         uint64              // order in which entries became complete; among entries with the same work, the lowest wins
-	children    []*entry            // child entries that are in memory
-	reason      error               // why the block is invalid; nil if it was already marked as invalid when the node started
-	source      Peer                // the last peer that announced the block
+	invalidated bool // whether the user invalidated this block or an ancestor
+	announced   bool // whether the block's announcement was relayed, or the block was loaded from the store
+	// whether the node has decided to request the body; it then accepts the body even if the disk space for side branches
+	// is used up
+	wanted   bool
+	head     int32               // index in the tree's heads plus 1; 0 if the entry is not a head
+	body     *chain.CheckedBlock // the block's body, if it has arrived and is not stored yet
+	seq      uint64              // order in which entries became complete; among entries with the same work, the lowest wins
+	children []*entry            // child entries that are in memory
+	reason   error               // why the block is invalid; nil if it was already marked as invalid when the node started
+	source   Peer                // the last peer that announced the block
 }
 
 // bodyRequests is the state of the requests for a block's body.

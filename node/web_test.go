@@ -344,7 +344,8 @@ func (h *host) mine() {
 	}
 	chaintest.Mine(h.p, b)
 	out, actions, err := h.sync.SubmitBlock(h.now, chaintest.Check(h.p, b))
-	if h.do(actions, err); out.Verdict != node.Accept {
+	h.do(actions, err)
+	if out.Verdict != node.Accept {
 		h.Fatalf("our own block: %v", out.Why)
 	}
 }
@@ -412,7 +413,8 @@ func TestSyncContinuesAfterFullDisk(t *testing.T) {
 	w.run(600_000)
 	b.full = nil
 	w.run(120_000)
-	if w.check(); !w.agree() {
+	w.check()
+	if !w.agree() {
 		t.Errorf("the node is at height %d", b.n.Best().Height)
 	}
 }
@@ -431,7 +433,8 @@ func TestSyncCompletesOverUnreliableLinks(t *testing.T) {
 			break
 		}
 	}
-	if w.check(); !w.agree() {
+	w.check()
+	if !w.agree() {
 		t.Fatalf("heights %d, %d, %d", w.hosts[0].n.Best().Height, w.hosts[1].n.Best().Height, w.hosts[2].n.Best().Height)
 	}
 }

@@ -68,7 +68,10 @@ func TestAddressFloodDoesNotEvictVerifiedPeers(t *testing.T) {
 // count as an address range of its own.
 func TestAddressBookRejectsRelayedDNSNames(t *testing.T) {
 	m := newAddrBook(Pace{}.orDefaults())
-	for i, form := range []string{"/dns/n%d.example/tcp/9421", "/dns4/n%d.example/tcp/9421", "/dns6/n%d.example/udp/9421/quic-v1", "/dnsaddr/n%d.example"} {
+	for i, form := range []string{
+		"/dns/n%d.example/tcp/9421", "/dns4/n%d.example/tcp/9421",
+		"/dns6/n%d.example/udp/9421/quic-v1", "/dnsaddr/n%d.example",
+	} {
 		if m.addHearsay(at(form, i), nil) {
 			t.Errorf("accepted %s", form)
 		}

@@ -222,7 +222,8 @@ func TestBanDurationSurvivesClockChange(t *testing.T) {
 	holds := func(b *banList, what string) {
 		t.Helper()
 		hit := b.match(id, nil, false)
-		if list := b.list(); !hit || len(list) != 1 || time.Until(list[0].Until.Round(0)) > 10*time.Minute || time.Until(list[0].Until.Round(0)) < 9*time.Minute {
+		if list := b.list(); !hit || len(list) != 1 || time.Until(list[0].Until.Round(0)) > 10*time.Minute ||
+			time.Until(list[0].Until.Round(0)) < 9*time.Minute {
 			t.Errorf("%s: %v, %+v", what, hit, list)
 		}
 	}

@@ -148,7 +148,9 @@ func TestInboundFloodDoesNotDisplaceOutboundPeers(t *testing.T) {
 		for range n {
 			_ = bare(t).Connect(context.WithoutCancel(t.Context()), infoOf(victim.host))
 		}
-		eventually(t, "the attackers have all slots for inbound peers", func() bool { return victim.connected.counts(victim.gater.isPersistent).inbound == room })
+		eventually(t, "the attackers have all slots for inbound peers", func() bool {
+			return victim.connected.counts(victim.gater.isPersistent).inbound == room
+		})
 	}
 	flood(attackers)
 	for _, h := range honest {

@@ -212,7 +212,8 @@ func TestTipAnnouncementsAreRateLimited(t *testing.T) {
 		}
 	}
 	c.claimers["a"].last = c.claimers["a"].last.Add(-2 * claimerGone)
-	if c.claimers["a"].rate = rate.NewLimiter(rate.Inf, 1); !c.wouldAllow(claimOf("a", 1), nobody) || !c.allow(claimOf("a", 1), nobody) {
+	c.claimers["a"].rate = rate.NewLimiter(rate.Inf, 1)
+	if !c.wouldAllow(claimOf("a", 1), nobody) || !c.allow(claimOf("a", 1), nobody) {
 		t.Error("a restarted with its clock set back, and its claims are ignored")
 	}
 	if !c.allow(claimOf("b", 1), nobody) {

@@ -38,10 +38,12 @@ func TestPersistentPeersAreDisconnectedNotBanned(t *testing.T) {
 	if bans := a.Bans(); len(bans) != 0 {
 		t.Errorf("banned: %+v", bans)
 	}
-	if out := a.KeptOut(); len(out) != 1 || out[0].Who != Name(b.ID()) || out[0].Until.Sub(out[0].Since).Round(time.Second) != time.Hour || out[0].Why != errFault.Error() {
+	if out := a.KeptOut(); len(out) != 1 || out[0].Who != Name(b.ID()) ||
+		out[0].Until.Sub(out[0].Since).Round(time.Second) != time.Hour || out[0].Why != errFault.Error() {
 		t.Errorf("KeptOut returns %+v", out)
 	}
-	if w := a.PersistentPeers(); len(w) != 1 || w[0].Connected || time.Until(w[0].CooldownEnd) < 50*time.Minute || !strings.Contains(w[0].Why, errFault.Error()) {
+	if w := a.PersistentPeers(); len(w) != 1 || w[0].Connected || time.Until(w[0].CooldownEnd) < 50*time.Minute ||
+		!strings.Contains(w[0].Why, errFault.Error()) {
 		t.Errorf("PersistentPeers reports %+v", w)
 	}
 	if n := log.count("a peer that you named"); n != 1 {

@@ -32,7 +32,8 @@ func TestPersistentPeersAreListedWhileDown(t *testing.T) {
 
 	expect(t, a.joined, b.ID())
 	eventually(t, "a knows who answered", func() bool {
-		return slices.Equal(a.PersistentPeers(), []PersistentPeer{{Addr: nobody, Unreached: refused}, {Addr: bare, Peer: b.ID(), Connected: true}})
+		return slices.Equal(a.PersistentPeers(),
+			[]PersistentPeer{{Addr: nobody, Unreached: refused}, {Addr: bare, Peer: b.ID(), Connected: true}})
 	})
 	if list := b.PersistentPeers(); len(list) != 0 {
 		t.Errorf("b has persistent peers: %v", list)

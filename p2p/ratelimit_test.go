@@ -47,7 +47,8 @@ func TestUselessTransactionsAreRateLimited(t *testing.T) {
 		if n := u.checked.Load(); n != most {
 			t.Errorf("%d were checked, want %d", n, most)
 		}
-		if a.validate(t.Context(), a.validateTx, "another", raw); u.checked.Load() != most+1 {
+		a.validate(t.Context(), a.validateTx, "another", raw)
+		if u.checked.Load() != most+1 {
 			t.Error("another peer was charged for it")
 		}
 	})

@@ -29,7 +29,8 @@ func TestSlowRequestIsAcknowledgedBeforeItIsAnswered(t *testing.T) {
 		})
 		var reported []Progress
 		_, err := a.AskWithProgress(t.Context(), b.ID(), poolRequest, func(p Progress) {
-			if reported = append(reported, p); p == Received {
+			reported = append(reported, p)
+			if p == Received {
 				close(acknowledged)
 			}
 		})

@@ -32,10 +32,19 @@ func exchanges() map[string]struct {
 		q node.Request
 		a node.Answer
 	}{
-		"hello":        {node.Request{Want: node.WantHello, Hello: hello}, node.Answer{Hello: hello}},
-		"headers":      {node.Request{Want: node.WantHeaders, Locator: []chain.Hash{id}}, node.Answer{Headers: make([]chain.Header, node.MaxHeaders)}},
-		"bodies":       {node.Request{Want: node.WantBodies, IDs: []chain.Hash{id, {1}}}, node.Answer{Blocks: []chain.RawBlock{block.Bytes(), two.Bytes()}}},
-		"txs":          {node.Request{Want: node.WantTxs, IDs: []chain.Hash{id}, Index: []uint32{0, 7}}, node.Answer{Txs: []*chain.Tx{tx("a"), tx("b")}}},
+		"hello": {node.Request{Want: node.WantHello, Hello: hello}, node.Answer{Hello: hello}},
+		"headers": {
+			node.Request{Want: node.WantHeaders, Locator: []chain.Hash{id}},
+			node.Answer{Headers: make([]chain.Header, node.MaxHeaders)},
+		},
+		"bodies": {
+			node.Request{Want: node.WantBodies, IDs: []chain.Hash{id, {1}}},
+			node.Answer{Blocks: []chain.RawBlock{block.Bytes(), two.Bytes()}},
+		},
+		"txs": {
+			node.Request{Want: node.WantTxs, IDs: []chain.Hash{id}, Index: []uint32{0, 7}},
+			node.Answer{Txs: []*chain.Tx{tx("a"), tx("b")}},
+		},
 		"announcement": {node.Request{Want: node.WantAnnouncement, IDs: []chain.Hash{id}}, node.Answer{Announcement: block.Announce()}},
 		"no such":      {node.Request{Want: node.WantAnnouncement, IDs: []chain.Hash{{9}}}, node.Answer{}},
 		"pool":         {node.Request{Want: node.WantPool}, node.Answer{IDs: make([]chain.Hash, node.MaxPoolIDs)}},

@@ -60,7 +60,10 @@ func (i image) write(w io.Writer) error {
 	manifest := blob("manifest.v1+json", encode(object{
 		"schemaVersion": 2, "mediaType": "application/vnd.oci.image.manifest.v1+json", "config": config, "layers": layers,
 	}))
-	manifest.Annotations = map[string]string{"org.opencontainers.image.ref.name": "latest", "io.containerd.image.name": "docker.io/library/cairn:latest"}
+	manifest.Annotations = map[string]string{
+		"org.opencontainers.image.ref.name": "latest",
+		"io.containerd.image.name":          "docker.io/library/cairn:latest",
+	}
 	add("index.json", encode(object{"schemaVersion": 2, "manifests": []descriptor{manifest}}))
 	add("oci-layout", encode(object{"imageLayoutVersion": "1.0.0"}))
 	path := func(d descriptor) string { return "blobs/" + strings.Replace(d.Digest, ":", "/", 1) }

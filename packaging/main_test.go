@@ -106,7 +106,8 @@ func TestContainerImageHasValidDigestsAndWritableDataDir(t *testing.T) {
 			DiffIDs []string `json:"diff_ids"`
 		}
 	}
-	err := errors.Join(json.Unmarshal(files["index.json"], &index), json.Unmarshal(find(index.Manifests[0]), &manifest), json.Unmarshal(find(manifest.Config), &config))
+	err := errors.Join(json.Unmarshal(files["index.json"], &index), json.Unmarshal(find(index.Manifests[0]), &manifest),
+		json.Unmarshal(find(manifest.Config), &config))
 	if err != nil {
 		t.Fatal(err)
 	}

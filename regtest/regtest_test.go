@@ -57,7 +57,10 @@ func pay(t *testing.T, n *Node, node *rpc.Client) chain.Hash {
 			break
 		}
 	}
-	coin := chain.Coin{OutPoint: chain.OutPoint{Tx: c.Tx, Index: c.Index}, Value: chain.Amount(c.Amount), Owner: from, Height: c.Height, Coinbase: c.Coinbase}
+	coin := chain.Coin{
+		OutPoint: chain.OutPoint{Tx: c.Tx, Index: c.Index}, Value: chain.Amount(c.Amount),
+		Owner: from, Height: c.Height, Coinbase: c.Coinbase,
+	}
 	tx, _, err := wallet.Build(wallet.Request{
 		Coins: []chain.Coin{coin}, Params: n.params, Height: 100,
 		To: []chain.Output{{Value: 100_000_000, To: chain.Prefunded()[1]}}, Change: from, FeeRate: 2000,
@@ -178,7 +181,8 @@ func TestMockClockSetsTimestampOfGeneratedBlocks(t *testing.T) {
 	earlier := later.Add(-time.Hour)
 	call[any](t, node, "setmocktime", earlier.Unix())
 	near(generated(), earlier)
-	if err := n.Client().Call(t.Context(), "setmocktime", nil, earlier.UnixMilli()); err == nil || !strings.Contains(err.Error(), "seconds, not milliseconds") {
+	if err := n.Client().Call(t.Context(), "setmocktime", nil, earlier.UnixMilli()); err == nil ||
+		!strings.Contains(err.Error(), "seconds, not milliseconds") {
 		t.Errorf("a time in milliseconds: %v", err)
 	}
 }

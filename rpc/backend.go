@@ -71,8 +71,9 @@ type Chain interface {
 	Entry(chain.Hash) (node.Entry, error)        // returns the entry of a block on any branch, or node.ErrUnknown
 	At(height uint64) (chain.Hash, error)        // returns the id of the best chain's block at this height, or node.ErrUnknown
 	Body(chain.Hash) (chain.CheckedBlock, error) // returns a block with its transactions, or node.ErrUnknown if they are not stored
-	Diff(chain.CheckedBlock) (chain.Diff, error) // returns the changes that a block on the best chain made to the UTXO set; node.ErrUnknown for other blocks
-	Tips() ([]Branch, error)                     // returns the tips of all branches, including branches with missing or invalid blocks
+	// returns the changes that a block on the best chain made to the UTXO set; node.ErrUnknown for other blocks
+	Diff(chain.CheckedBlock) (chain.Diff, error)
+	Tips() ([]Branch, error) // returns the tips of all branches, including branches with missing or invalid blocks
 }
 
 // Branch is a branch of the block tree, identified by its last block.
@@ -89,9 +90,11 @@ func (b Branch) Beats(tip chain.State) bool {
 
 // Index looks up transactions and coins, by id or by address.
 type Index interface {
-	TxBlocks(chain.Hash) ([]chain.Hash, error)     // returns all blocks on any branch that contain a transaction; none if the transaction is unknown
-	Coins([]chain.OutPoint) ([]*chain.Coin, error) // returns the coins at these outpoints, in the same order; nil for a coin that is not in the UTXO set
-	Owned(chain.Address) ([]chain.Coin, error)     // returns the unspent coins of an address, in any order
+	// returns all blocks on any branch that contain a transaction; none if the transaction is unknown
+	TxBlocks(chain.Hash) ([]chain.Hash, error)
+	// returns the coins at these outpoints, in the same order; nil for a coin that is not in the UTXO set
+	Coins([]chain.OutPoint) ([]*chain.Coin, error)
+	Owned(chain.Address) ([]chain.Coin, error) // returns the unspent coins of an address, in any order
 	// History returns transactions on the best chain that pay to an address or spend from it, newest first. It
 	// returns only transactions before the given place, and at most the given number.
 	History(a chain.Address, below Place, most int) ([]node.HistoryItem, error)
@@ -111,9 +114,11 @@ type Node interface {
 	// TryTxs does not change the mempool.
 	TryTxs(context.Context, []*chain.Tx) []error
 	PoolTx(chain.Hash) (mempool.Entry, bool)
-	OwnTx(chain.Hash) (chain.CheckedTx, bool) // returns a payment by this node's user that is currently missing from the mempool, but that the node will add again
-	PoolTxs() []mempool.Entry                 // returns all transactions in the mempool, in any order
-	PoolTxsOf(chain.Address) []mempool.Entry  // returns the transactions in the mempool that pay to an address or spend from it, parents before children
+	// returns a payment by this node's user that is currently missing from the mempool, but that the node will add again
+	OwnTx(chain.Hash) (chain.CheckedTx, bool)
+	PoolTxs() []mempool.Entry // returns all transactions in the mempool, in any order
+	// returns the transactions in the mempool that pay to an address or spend from it, parents before children
+	PoolTxsOf(chain.Address) []mempool.Entry
 	PoolInfo() PoolInfo
 	PoolSpender(chain.OutPoint) (tx chain.Hash, spent bool) // returns the id of the transaction in the mempool that spends this output
 
@@ -176,10 +181,13 @@ type Network interface {
 	Disconnect(peer string) error                      // disconnects the peer with this id
 	SetActive(context.Context, bool) error             // false closes all connections and prevents new ones; true allows connections again
 
-	AddNode(address string) error    // dials a peer, and redials it whenever the connection is lost; the error code is AlreadyAdded if the address was already added
-	ForgetNode(address string) error // stops redialling a peer, but does not close its connection; the error code is NotAdded if the address was not added
-	AddedNodes() []AddedNode         // returns the addresses added with AddNode or --peer, in order
-	KnownNodes() []KnownNode         // returns the addresses in the address book, newest first
+	// dials a peer, and redials it whenever the connection is lost; the error code is AlreadyAdded if the address was
+	// already added
+	AddNode(address string) error
+	// stops redialling a peer, but does not close its connection; the error code is NotAdded if the address was not added
+	ForgetNode(address string) error
+	AddedNodes() []AddedNode // returns the addresses added with AddNode or --peer, in order
+	KnownNodes() []KnownNode // returns the addresses in the address book, newest first
 
 	Bans() []Ban
 	Ban(subject string, until time.Time) error
@@ -209,9 +217,12 @@ type Control interface {
 	Load() Load
 
 	SavePool(context.Context) (path string, err error) // writes the mempool to a file
-	Refuses() error                                    // returns the reason why the node accepts neither blocks nor payments at the moment, or nil if it accepts them
-	Due() *Due                                         // returns the state of the write-back cache; nil if index entries are written immediately
+	// returns the reason why the node accepts neither blocks nor payments at the moment, or nil if it accepts them
+	Refuses() error
+	// returns the state of the write-back cache; nil if index entries are written immediately
+	Due() *Due
 	// Logged reports for each part of the program whether its debug log is enabled.
 	Logged() map[string]bool
-	SetLogged(part string, on bool) error // enables or disables the debug log of one part of the program; Logged returns the names of the parts
+	// enables or disables the debug log of one part of the program; Logged returns the names of the parts
+	SetLogged(part string, on bool) error
 }

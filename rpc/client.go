@@ -172,7 +172,8 @@ func (c *Client) unreachable(err error) error {
 		if c.advice != nil {
 			advice = c.advice()
 		}
-		return fmt.Errorf("%w at %s: %s (%v)", ErrNoNode, c.addr, cmp.Or(advice, "start one with `cairn node`, or name another with --rpc"), cause(err))
+		return fmt.Errorf("%w at %s: %s (%v)", ErrNoNode, c.addr,
+			cmp.Or(advice, "start one with `cairn node`, or name another with --rpc"), cause(err))
 	}
 	if errors.Is(err, errPeerPort) {
 		return fmt.Errorf("%s is a node's port for peers: use its RPC port, which `cairn node` prints when it starts", c.addr)
@@ -217,7 +218,8 @@ func (c *Client) Network(ctx context.Context) (*chain.Params, error) {
 	}
 	known, err := chain.Network(p.Name)
 	if err == nil && known.GenesisID() != p.GenesisID() {
-		return nil, fmt.Errorf("the node at %s claims to be on %q, but has another genesis block (%v): do not trust it", c.addr, p.Name, p.GenesisID())
+		return nil,
+			fmt.Errorf("the node at %s claims to be on %q, but has another genesis block (%v): do not trust it", c.addr, p.Name, p.GenesisID())
 	}
 	return p, nil
 }

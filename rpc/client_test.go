@@ -197,7 +197,8 @@ func TestClientFetchesAndVerifiesNetworkParameters(t *testing.T) {
 	b := w.backend()
 	b.Params = &liar
 	s.setBackend(b)
-	if _, err = Dial(s.Addr(), Cookie(s.cfg.Cookie)).Network(context.Background()); err == nil || !strings.Contains(err.Error(), "do not trust it") {
+	_, err = Dial(s.Addr(), Cookie(s.cfg.Cookie)).Network(context.Background())
+	if err == nil || !strings.Contains(err.Error(), "do not trust it") {
 		t.Errorf("a false main network: %v", err)
 	}
 }
@@ -241,7 +242,10 @@ func TestAmountParsesValidAndRejectsInvalidJSON(t *testing.T) {
 			t.Errorf("%s reads as %v, %v", text, a, err)
 		}
 	}
-	for _, text := range []string{"-1", "-1e-8", "1e-9", "0.000000001", "92233720368.54775808", "1e31", "1e999999999", `"e5"`, `"1e"`, `""`, `"1/2e0"`, `"0x1e0"`, "true"} {
+	for _, text := range []string{
+		"-1", "-1e-8", "1e-9", "0.000000001", "92233720368.54775808", "1e31",
+		"1e999999999", `"e5"`, `"1e"`, `""`, `"1/2e0"`, `"0x1e0"`, "true",
+	} {
 		var a Amount
 		if err := json.Unmarshal([]byte(text), &a); err == nil {
 			t.Errorf("%s reads as %v", text, a)

@@ -35,7 +35,8 @@ var coreFields = map[string]string{
 		fees.base:n fees.modified:n fees.ancestor:n fees.descendant:n depends:a spentby:a bip125-replaceable:b unbroadcast:b`,
 	"getmempoolinfo": `loaded:b size:n bytes:n usage:n total_fee:n maxmempool:n mempoolminfee:n minrelaytxfee:n incrementalrelayfee:n
 		unbroadcastcount:n fullrbf:b`,
-	"gettxout":        `bestblock:s confirmations:n value:n scriptPubKey.asm:s scriptPubKey.desc:s scriptPubKey.hex:s scriptPubKey.type:s coinbase:b`,
+	"gettxout": `bestblock:s confirmations:n value:n scriptPubKey.asm:s scriptPubKey.desc:s ` +
+		`scriptPubKey.hex:s scriptPubKey.type:s coinbase:b`,
 	"gettxoutsetinfo": `height:n bestblock:s txouts:n bogosize:n hash_serialized_3:s transactions:n disk_size:n total_amount:n`,
 	"getpeerinfo": `id:n addr:s network:s services:s servicesnames:a relaytxes:b lastsend:n lastrecv:n last_transaction:n last_block:n
 		bytessent:n bytesrecv:n conntime:n timeoffset:n version:n subver:s inbound:b bip152_hb_to:b bip152_hb_from:b startingheight:n
@@ -44,7 +45,8 @@ var coreFields = map[string]string{
 	"getnetworkinfo": `version:n subversion:s protocolversion:n localservices:s localservicesnames:a localrelay:b timeoffset:n
 		connections:n connections_in:n connections_out:n networkactive:b networks:a relayfee:n incrementalfee:n localaddresses:a warnings:s`,
 	"getnettotals": `totalbytesrecv:n totalbytessent:n timemillis:n uploadtarget.timeframe:n uploadtarget.target:n
-		uploadtarget.target_reached:b uploadtarget.serve_historical_blocks:b uploadtarget.bytes_left_in_cycle:n uploadtarget.time_left_in_cycle:n`,
+		uploadtarget.target_reached:b uploadtarget.serve_historical_blocks:b uploadtarget.bytes_left_in_cycle:n
+		uploadtarget.time_left_in_cycle:n`,
 	"getmininginfo": `blocks:n difficulty:n networkhashps:n pooledtx:n chain:s warnings:s`,
 	"getblocktemplate": `version:n rules:a vbavailable:o capabilities:a vbrequired:n previousblockhash:s transactions.data:s
 		transactions.txid:s transactions.hash:s transactions.depends:a transactions.fee:n transactions.sigops:n transactions.weight:n

@@ -96,8 +96,9 @@ func TestResultsMatchOpenRPCSchemas(t *testing.T) {
 		"getmempoolentry": {w.first.ID()}, "getmempoolancestors": {w.second.ID(), true}, "getmempooldescendants": {w.first.ID()},
 		"gettxout": {w.first.ID(), 1}, "getaddresscoins": {address, 0}, "getaddresshistory": {address}, "validateaddress": {address},
 		"gettxspendingprevout": {[]any{map[string]any{"txid": w.first.ID(), "vout": 0}}}, "estimatesmartfee": {6},
-		"decoderawtransaction": {Hex(w.paid.Bytes())}, "testmempoolaccept": {[]Hex{w.rival.Bytes()}}, "gettxoutproof": {[]chain.Hash{w.paid.ID()}},
-		"getheaders": {[]chain.Hash{}}, "getconvergence": {w.paid.ID()}, "waitforblockheight": {1}, "help": {"help"},
+		"decoderawtransaction": {Hex(w.paid.Bytes())}, "testmempoolaccept": {[]Hex{w.rival.Bytes()}},
+		"gettxoutproof": {[]chain.Hash{w.paid.ID()}},
+		"getheaders":    {[]chain.Hash{}}, "getconvergence": {w.paid.ID()}, "waitforblockheight": {1}, "help": {"help"},
 		"scantxoutset": {"start", []string{"addr(" + address + ")"}}, "preciousblock": {a3},
 	}
 	doc := readAny(t, raw).(map[string]any)
@@ -113,7 +114,10 @@ func TestResultsMatchOpenRPCSchemas(t *testing.T) {
 			continue
 		}
 		shown++
-		one := map[string]any{"components": doc["components"], "$ref": "#/result", "result": doc["methods"].([]any)[i].(map[string]any)["result"].(map[string]any)["schema"]}
+		one := map[string]any{
+			"components": doc["components"], "$ref": "#/result",
+			"result": doc["methods"].([]any)[i].(map[string]any)["result"].(map[string]any)["schema"],
+		}
 		c := jsonschema.NewCompiler()
 		c.DefaultDraft(jsonschema.Draft2020)
 		if err := c.AddResource("mem:///"+m.name, one); err != nil {

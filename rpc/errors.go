@@ -22,9 +22,11 @@ const (
 
 	InvalidRequest Code = -32600 // valid JSON, but not a valid request
 	UnknownMethod  Code = -32601 // unknown method; the message names an alternative if there is one
-	InvalidParams  Code = -32602 // disconnectnode was called with both address and nodeid, or with neither; a wrong number of parameters has code -1, as in Bitcoin Core
-	Internal       Code = -32603 // internal error; see the node's log
-	ParseError     Code = -32700 // invalid JSON
+	// disconnectnode was called with both address and nodeid, or with neither; a wrong number of parameters has code -1,
+	// as in Bitcoin Core
+	InvalidParams Code = -32602
+	Internal      Code = -32603 // internal error; see the node's log
+	ParseError    Code = -32700 // invalid JSON
 )
 
 // Error is the error object of a JSON-RPC response.

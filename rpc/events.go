@@ -36,7 +36,8 @@ const (
 	EventRemoved      = "tx_removed"         // data: TxEvent
 	EventTip          = "tip"                // data: TipEvent
 	EventFinality     = "finality"           // data: FinalityEvent; only on networks with validators
-	EventGap          = "gap"                // data: GapEvent; replaces events that are no longer available, so the client must read the current state
+	// data: GapEvent; replaces events that are no longer available, so the client must read the current state
+	EventGap = "gap"
 )
 
 // BlockEvent reports that a block was connected to the best chain or disconnected from it.
@@ -78,10 +79,12 @@ type TxFate struct {
 
 // TxEvent reports that a transaction entered or left the mempool.
 type TxEvent struct {
-	ID     chain.Hash  `json:"txid"`
-	Size   int         `json:"size"`   // size in bytes
-	Fee    Amount      `json:"fee"`    // fee in CRN
-	Reason string      `json:"reason"` // added or returned if the transaction entered the mempool; confirmed, replaced, conflicted, evicted, expired or dropped if it left
+	ID   chain.Hash `json:"txid"`
+	Size int        `json:"size"` // size in bytes
+	Fee  Amount     `json:"fee"`  // fee in CRN
+	// added or returned if the transaction entered the mempool; confirmed, replaced, conflicted, evicted, expired or
+	// dropped if it left
+	Reason string      `json:"reason"`
 	By     *chain.Hash `json:"by,omitempty"`
 	Block  *chain.Hash `json:"block,omitempty"`
 }
@@ -289,7 +292,8 @@ func (s *Server) events(w http.ResponseWriter, r *http.Request) {
 		refuse(w, http.StatusServiceUnavailable, "The event stream has too many clients: close one, or try again later.")
 		return
 	}
-	_ = http.NewResponseController(w).SetReadDeadline(time.Time{}) // without this, the deadline for reading the request would also end the request's context
+	// without this, the deadline for reading the request would also end the request's context
+	_ = http.NewResponseController(w).SetReadDeadline(time.Time{})
 	w.Header().Set("Content-Type", "text/event-stream")
 	w.Header().Set("Cache-Control", "no-store")
 	w.Header().Set("X-Content-Type-Options", "nosniff")

@@ -40,7 +40,8 @@ func (h hosts) guard(next http.Handler) http.Handler {
 	origin := http.NewCrossOriginProtection()
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if !h.allow(r.Host) {
-			refuse(w, http.StatusForbidden, "The Host header must be the node's own address: call localhost or 127.0.0.1, or let the node listen on the host name that you use.")
+			refuse(w, http.StatusForbidden,
+				"The Host header must be the node's own address: call localhost or 127.0.0.1, or let the node listen on the host name that you use.")
 			return
 		}
 		if err := origin.Check(r); err != nil {

@@ -73,7 +73,8 @@ func (m *method) examples() string {
 	for _, w := range words {
 		line += " " + shellWord(w)
 	}
-	return fmt.Sprintf("%s\n> curl -u \"$(cat .cookie)\" -d '{\"id\": 1, \"method\": %q, \"params\": %s}' http://127.0.0.1:29422/\n", line, m.name, params)
+	return fmt.Sprintf("%s\n> curl -u \"$(cat .cookie)\" -d '{\"id\": 1, \"method\": %q, \"params\": %s}' http://127.0.0.1:29422/\n",
+		line, m.name, params)
 }
 
 // exampleWords returns the arguments for the example call. It includes optional parameters only if the table contains

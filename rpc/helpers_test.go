@@ -84,7 +84,10 @@ func newFakeNode(t testing.TB) *fakeNode {
 	w.fill()
 	w.peers = []Peer{
 		{Number: 4, ID: "12D3KooWalice", Address: "/ip4/127.0.0.1/tcp/29421", Agent: "cairn\x1b[2J", Inbound: true},
-		{Number: 7, ID: "12D3KooWbob", Address: "/ip4/127.0.0.1/udp/29422/quic-v1", Agent: "cairn/1.2.3", Offset: Seconds(-2500 * time.Millisecond)},
+		{
+			Number: 7, ID: "12D3KooWbob", Address: "/ip4/127.0.0.1/udp/29422/quic-v1", Agent: "cairn/1.2.3",
+			Offset: Seconds(-2500 * time.Millisecond),
+		},
 	}
 	return w
 }
@@ -442,7 +445,10 @@ func (w *fakeNode) Peers() []Peer {
 func (w *fakeNode) Local() Local {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	return Local{ID: "12D3KooWself", Agent: "cairn/1.2.3", Listen: []string{"/ip4/127.0.0.1/tcp/29421", "/dns4/example.org/tcp/1"}, Active: w.active, Offset: Seconds(2 * time.Second), Sent: 7, Received: 5}
+	return Local{
+		ID: "12D3KooWself", Agent: "cairn/1.2.3", Listen: []string{"/ip4/127.0.0.1/tcp/29421", "/dns4/example.org/tcp/1"},
+		Active: w.active, Offset: Seconds(2 * time.Second), Sent: 7, Received: 5,
+	}
 }
 
 func (w *fakeNode) Connect(_ context.Context, address string) error {
@@ -577,7 +583,10 @@ func (v *fakeNode) TxAgreement(id chain.Hash) (Agreement, error) {
 	paid := v.paid.ID()
 	return Agreement{
 		Self: Opinion{Peer: "12D3KooWself", Counted: true, Depth: &self}, Counted: 2,
-		Peers:    []Opinion{{Peer: "12D3KooWbob", Agent: "\x1b[2Jbob", Connected: true, Counted: true, Depth: &other, Age: Seconds(1500 * time.Millisecond)}},
+		Peers: []Opinion{{
+			Peer: "12D3KooWbob", Agent: "\x1b[2Jbob", Connected: true, Counted: true, Depth: &other,
+			Age: Seconds(1500 * time.Millisecond),
+		}},
 		Conflict: &paid, Reason: "spent by another",
 	}, nil
 }

@@ -141,7 +141,9 @@ func TestHealthReportsFailureReasons(t *testing.T) {
 // Additional handlers have the same checks of Host and Origin as calls.
 func TestCustomHandlersCheckHostAndOrigin(t *testing.T) {
 	s := serve(t, newFakeNode(t), func(c *Config) {
-		c.Handle = map[string]http.Handler{"/metrics": http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { io.WriteString(w, "cairn_height 4") })}
+		c.Handle = map[string]http.Handler{"/metrics": http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+			io.WriteString(w, "cairn_height 4")
+		})}
 	})
 	path := func(r *http.Request) { r.URL.Path = "/metrics"; r.Header.Del("Authorization") }
 	if status, body, _ := post(t, s, "", path); status != 200 || body != "cairn_height 4" {
@@ -161,7 +163,8 @@ func TestCallsToWalletURLPathAreServedNormally(t *testing.T) {
 			t.Errorf("%s: %d %s", path, status, answer)
 		}
 	}
-	if status, _, _ := post(t, s, `{"method":"stop"}`, at("/wallet/x"), func(r *http.Request) { r.Header.Del("Authorization") }); status != 401 {
+	if status, _, _ := post(t, s, `{"method":"stop"}`, at("/wallet/x"),
+		func(r *http.Request) { r.Header.Del("Authorization") }); status != 401 {
 		t.Errorf("without a password: %d", status)
 	}
 }
@@ -184,28 +187,50 @@ func TestResponseMatchesJSONRPCVersion(t *testing.T) {
 		{`{"jsonrpc":"2.0","method":"gettxout","params":["` + zeros + `",0],"id":1}`, 200, `{"jsonrpc":"2.0","result":null,"id":1}`},
 		{`{"jsonrpc":"2.0","method":"nothing","id":1}`, 200, `{"jsonrpc":"2.0","error":{"code":-32601,"message":"Method not found"},"id":1}`},
 		{`{"method":"nothing","id":1}`, 404, `{"result":null,"error":{"code":-32601,"message":"Method not found"},"id":1}`},
-		{`{"method":"getblockhash","params":[-1],"id":1}`, 500, `{"result":null,"error":{"code":-8,"message":"Block height out of range"},"id":1}`},
-		{`{"jsonrpc":"2.0","method":"getblockhash","params":[-1],"id":1}`, 200, `{"jsonrpc":"2.0","error":{"code":-8,"message":"Block height out of range"},"id":1}`},
+		{
+			`{"method":"getblockhash","params":[-1],"id":1}`, 500,
+			`{"result":null,"error":{"code":-8,"message":"Block height out of range"},"id":1}`,
+		},
+		{
+			`{"jsonrpc":"2.0","method":"getblockhash","params":[-1],"id":1}`, 200,
+			`{"jsonrpc":"2.0","error":{"code":-8,"message":"Block height out of range"},"id":1}`,
+		},
 		{`{"method":7,"id":1}`, 400, `{"result":null,"error":{"code":-32600,"message":"Method must be a string"},"id":1}`},
 		{`{"method":null,"id":1}`, 400, `{"result":null,"error":{"code":-32600,"message":"Method must be a string"},"id":1}`},
 		{`{"id":1}`, 400, `{"result":null,"error":{"code":-32600,"message":"Missing method"},"id":1}`},
 		{`{"jsonrpc":"2.0"}`, 200, `{"jsonrpc":"2.0","error":{"code":-32600,"message":"Missing method"},"id":null}`},
-		{`{"jsonrpc":"3.0","method":"uptime","id":1}`, 400, `{"result":null,"error":{"code":-32600,"message":"JSON-RPC version not supported"},"id":1}`},
+		{
+			`{"jsonrpc":"3.0","method":"uptime","id":1}`, 400,
+			`{"result":null,"error":{"code":-32600,"message":"JSON-RPC version not supported"},"id":1}`,
+		},
 		{`{"jsonrpc":1,"method":"getblockcount","id":1}`, 200, `{"result":5,"error":null,"id":1}`},
 		{`{"jsonrpc":1.0,"method":"getblockcount","id":1}`, 200, `{"result":5,"error":null,"id":1}`},
 		{`{"jsonrpc":2,"method":"getblockcount","id":1}`, 200, `{"jsonrpc":"2.0","result":5,"id":1}`},
-		{`{"jsonrpc":3,"method":"uptime","id":1}`, 400, `{"result":null,"error":{"code":-32600,"message":"JSON-RPC version not supported"},"id":1}`},
-		{`{"jsonrpc":true,"method":"uptime","id":1}`, 400, `{"result":null,"error":{"code":-32600,"message":"jsonrpc field must be a string"},"id":1}`},
-		{`{"method":"uptime","params":5,"id":1}`, 400, `{"result":null,"error":{"code":-32600,"message":"Params must be an array or object"},"id":1}`},
+		{
+			`{"jsonrpc":3,"method":"uptime","id":1}`, 400,
+			`{"result":null,"error":{"code":-32600,"message":"JSON-RPC version not supported"},"id":1}`,
+		},
+		{
+			`{"jsonrpc":true,"method":"uptime","id":1}`, 400,
+			`{"result":null,"error":{"code":-32600,"message":"jsonrpc field must be a string"},"id":1}`,
+		},
+		{
+			`{"method":"uptime","params":5,"id":1}`, 400,
+			`{"result":null,"error":{"code":-32600,"message":"Params must be an array or object"},"id":1}`,
+		},
 		{`{`, 500, `{"result":null,"error":{"code":-32700,"message":"Parse error"},"id":null}`},
 		{``, 500, `{"result":null,"error":{"code":-32700,"message":"Parse error"},"id":null}`},
 		{`5`, 500, `{"result":null,"error":{"code":-32700,"message":"Top-level object parse error"},"id":null}`},
 		{`{"method":"uptime"} {}`, 500, `{"result":null,"error":{"code":-32700,"message":"Parse error"},"id":null}`},
-		{" \n{\"method\" : \"getblockhash\" , \"params\" : [ 99 ] }\t", 500, `{"result":null,"error":{"code":-8,"message":"Block height out of range"},"id":null}`},
+		{
+			" \n{\"method\" : \"getblockhash\" , \"params\" : [ 99 ] }\t", 500,
+			`{"result":null,"error":{"code":-8,"message":"Block height out of range"},"id":null}`,
+		},
 		{`[]`, 200, `[]`},
 		{
 			`[{"method":"getblockcount","id":1},{"jsonrpc":"2.0","method":"uptime"},5,{"jsonrpc":"2.0","method":"uptime","id":"b"}]`, 200,
-			`[{"result":5,"error":null,"id":1},{"result":null,"error":{"code":-32600,"message":"Invalid Request object"},"id":null},{"jsonrpc":"2.0","result":90,"id":"b"}]`,
+			`[{"result":5,"error":null,"id":1},{"result":null,"error":{"code":-32600,"message":"Invalid Request ` +
+				`object"},"id":null},{"jsonrpc":"2.0","result":90,"id":"b"}]`,
 		},
 		{`[{"jsonrpc":"2.0","method":"uptime"},{"jsonrpc":"2.0","method":"uptime"}]`, 204, ``},
 		{`[[]]`, 200, `[{"result":null,"error":{"code":-32600,"message":"Invalid Request object"},"id":null}]`},
@@ -251,7 +276,8 @@ func TestParametersCanBePassedByName(t *testing.T) {
 func TestRequestSizeAndNestingLimitsAreEnforced(t *testing.T) {
 	s := serve(t, newFakeNode(t))
 	const largest = 1 << 22 // maximum size of a block in a network file, in bytes
-	if status, answer, _ := post(t, s, `{"method":"submitblock","params":["`+strings.Repeat("00", largest)+`"]}`); status == http.StatusRequestEntityTooLarge {
+	if status, answer, _ := post(t, s,
+		`{"method":"submitblock","params":["`+strings.Repeat("00", largest)+`"]}`); status == http.StatusRequestEntityTooLarge {
 		t.Errorf("the largest block is not heard: %d, %s", status, answer)
 	}
 	if status, _, _ := post(t, s, strings.Repeat(" ", MaxBody)+`{"method":"uptime"}`); status != http.StatusRequestEntityTooLarge {
@@ -269,7 +295,8 @@ func TestRequestSizeAndNestingLimitsAreEnforced(t *testing.T) {
 	if _, answer, _ := post(t, s, deep(MaxDepth-1)); !strings.Contains(answer, "not of expected type") {
 		t.Errorf("nested as deep as allowed: %s", answer)
 	}
-	if _, answer, _ := post(t, s, `{"method":"help","params":["`+strings.Repeat(`\"[{`, 100)+`"]}`); !strings.Contains(answer, "unknown command") {
+	if _, answer, _ := post(t, s, `{"method":"help","params":["`+strings.Repeat(`\"[{`, 100)+`"]}`); !strings.Contains(answer,
+		"unknown command") {
 		t.Errorf("brackets in a string: %s", answer)
 	}
 	calls := func(n int) string {
@@ -290,7 +317,8 @@ func TestBatchResponseSizeIsLimited(t *testing.T) {
 	if answer := string(s.batchItem(context.Background(), call, maxReply)); !strings.Contains(answer, `"result":90`) {
 		t.Errorf("at the limit: %s", answer)
 	}
-	if answer := string(s.batchItem(context.Background(), call, maxReply+1)); !strings.Contains(answer, "send smaller batches") || !strings.Contains(answer, `"id":3`) {
+	if answer := string(s.batchItem(context.Background(), call, maxReply+1)); !strings.Contains(answer, "send smaller batches") ||
+		!strings.Contains(answer, `"id":3`) {
 		t.Errorf("above the limit: %s", answer)
 	}
 	if answer := s.batchItem(context.Background(), json.RawMessage(`{"jsonrpc":"2.0","method":"uptime"}`), maxReply+1); answer != nil {

@@ -9,10 +9,14 @@ func addNodeMethods() []method {
 	return []method{
 		blocking(define("addnode", "Adds or removes a peer that the node stays connected to, or tries to connect once.", addNode,
 			param{name: "node", kind: text, doc: "multiaddr, such as /ip4/192.0.2.1/tcp/9421/p2p/12D3…", example: "/ip4/127.0.0.1/tcp/29421"},
-			param{name: "command", kind: text, doc: "add (the node dials the peer until it answers, and again after each disconnection), remove or onetry", example: "add"},
+			param{
+				name: "command", kind: text,
+				doc: "add (the node dials the peer until it answers, and again after each disconnection), remove or onetry", example: "add",
+			},
 			param{name: "v2transport", kind: boolean, optional: true, doc: "ignored: all connections are encrypted"})),
 		define("getaddednodeinfo", "Returns the peers that were added with addnode or --peer, and whether they are connected.", getAddedNodeInfo,
-			param{name: "node", kind: nodeOrDNS, optional: true, doc: "returns only this peer; default: all. Older clients send a boolean first: false returns only the addresses", example: "/ip4/127.0.0.1/tcp/29421"},
+			param{name: "node", kind: nodeOrDNS, optional: true, doc: "returns only this peer; default: all. " +
+				"Older clients send a boolean first: false returns only the addresses", example: "/ip4/127.0.0.1/tcp/29421"},
 			param{name: "older", kind: text, optional: true, doc: "the peer, if a boolean comes first"}),
 		define("getnodeaddresses", "Returns remembered addresses of peers, the most recently used first.", getNodeAddresses,
 			param{name: "count", kind: number, optional: true, doc: "maximum number; 0 is no limit; default 1", example: "8"},

@@ -13,7 +13,9 @@ func adminMethods() []method {
 		blocking(define("savemempool", "Writes the mempool to disk. The node also does so at intervals and when it stops.", saveMempool)),
 		onChain("getindexinfo", "Returns the node's indexes and their heights.", getIndexInfo,
 			param{name: "index_name", kind: text, optional: true, doc: "returns only this index; default: all", example: txIndex}),
-		define("getrpcinfo", "Returns the calls in progress.", func(c *call) (*RPCInfo, error) { return &RPCInfo{Active: c.running.list()}, nil }),
+		define("getrpcinfo", "Returns the calls in progress.", func(c *call) (*RPCInfo, error) {
+			return &RPCInfo{Active: c.running.list()}, nil
+		}),
 		define("logging", "Returns which parts of the program write debug logs. With arguments, it changes that first.", logging,
 			param{name: "include", kind: words, optional: true, doc: "parts to enable; \"all\" includes every part", example: `["p2p"]`},
 			param{name: "exclude", kind: words, optional: true, doc: "parts to disable, applied after include; \"all\" is possible too"}),

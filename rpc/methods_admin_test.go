@@ -56,7 +56,8 @@ func TestAdminMethodsSaveMempoolAndListIndexes(t *testing.T) {
 	a, _ := ask(t, s, "savemempool")
 	equal(t, "not saved", a.Error.Message, "disk full")
 
-	same(t, "indexes", get[map[string]IndexState](t, s, "getindexinfo"), map[string]IndexState{"txindex": {true, 5}, "addressindex": {true, 5}})
+	same(t, "indexes", get[map[string]IndexState](t, s, "getindexinfo"),
+		map[string]IndexState{"txindex": {true, 5}, "addressindex": {true, 5}})
 	equal(t, "one", len(get[map[string]IndexState](t, s, "getindexinfo", "txindex")), 1)
 	equal(t, "none", len(get[map[string]IndexState](t, s, "getindexinfo", "coinstatsindex")), 0)
 
@@ -73,7 +74,8 @@ func TestGetRPCInfoListsActiveCalls(t *testing.T) {
 	s := serve(t, w)
 	ended := make(chan error)
 	go func() {
-		ended <- Dial(s.Addr(), Password(testUser, testPassword)).Call(context.Background(), "generatetoaddress", nil, 1, w.p.FormatAddress(chaintest.Address(1)))
+		ended <- Dial(s.Addr(), Password(testUser, testPassword)).Call(context.Background(), "generatetoaddress",
+			nil, 1, w.p.FormatAddress(chaintest.Address(1)))
 	}()
 	<-w.held
 	info := get[RPCInfo](t, s, "getrpcinfo")
@@ -93,7 +95,8 @@ func TestGetRPCInfoListsActiveCalls(t *testing.T) {
 // are known to be valid.
 func TestFormerBestChainIsReportedAsValidFork(t *testing.T) {
 	w := newFakeNode(t)
-	b4 := chaintest.Check(w.p, chaintest.Block(w.p, w.entries[w.names["b3"].ID()].State, chaintest.Plan{Name: "b4", Pay: chaintest.Address(8)}))
+	b4 := chaintest.Check(w.p,
+		chaintest.Block(w.p, w.entries[w.names["b3"].ID()].State, chaintest.Plan{Name: "b4", Pay: chaintest.Address(8)}))
 	w.keep(b4, node.Complete)
 	s := serve(t, w)
 	statuses := func() string {
@@ -240,7 +243,10 @@ func TestRequestErrorsSuggestFix(t *testing.T) {
 		status int
 		says   string
 	}{
-		"no cookie":      {fine, func(r *http.Request) { r.Header.Del("Authorization") }, 401, "those in the file .cookie of the node's data directory"},
+		"no cookie": {
+			fine, func(r *http.Request) { r.Header.Del("Authorization") }, 401,
+			"those in the file .cookie of the node's data directory",
+		},
 		"a foreign host": {fine, func(r *http.Request) { r.Host = "evil.example" }, 403, "call localhost or 127.0.0.1, or let the node listen"},
 		"a foreign page": {fine, func(r *http.Request) { r.Header.Set("Origin", "https://evil.example") }, 403, "use a program"},
 		"a large body":   {strings.Repeat(" ", MaxBody) + fine, func(*http.Request) {}, 413, "send several smaller ones"},
@@ -249,8 +255,11 @@ func TestRequestErrorsSuggestFix(t *testing.T) {
 		"another verb":   {fine, func(r *http.Request) { r.Method = http.MethodPut }, 405, "only POST"},
 		"another path":   {fine, func(r *http.Request) { r.URL.Path = "/rpc" }, 404, "send calls to /"},
 		"a slip":         {`{"method":"getblockconut"}`, func(*http.Request) {}, 404, "did you mean getblockcount?"},
-		"a wrong type":   {`{"method":"getblockhash","params":["7"]}`, func(*http.Request) {}, 500, "height: JSON value of type string is not of expected type number"},
-		"too little":     {`{"method":"getblockhash"}`, func(*http.Request) {}, 500, "cairn rpc getblockhash 1"},
+		"a wrong type": {
+			`{"method":"getblockhash","params":["7"]}`, func(*http.Request) {}, 500,
+			"height: JSON value of type string is not of expected type number",
+		},
+		"too little": {`{"method":"getblockhash"}`, func(*http.Request) {}, 500, "cairn rpc getblockhash 1"},
 	} {
 		if status, answer, _ := post(t, s, c.body, c.change); status != c.status || !strings.Contains(answer, c.says) {
 			t.Errorf("%s: status %d, %s", what, status, answer)
@@ -270,7 +279,8 @@ func TestIncompleteRequestsTimeOut(t *testing.T) {
 	if got := talk(t, s, halfBody); !strings.Contains(got, "408 Request Timeout") {
 		t.Errorf("half a body is answered with %q", got)
 	}
-	if got := talk(t, s, "POST / HTTP/1.1\r\nHost: localhost\r\nX: "+strings.Repeat("x", 2*maxHeader)+"\r\n\r\n"); !strings.Contains(got, "431") {
+	if got := talk(t, s, "POST / HTTP/1.1\r\nHost: localhost\r\nX: "+strings.Repeat("x", 2*maxHeader)+"\r\n\r\n"); !strings.Contains(got,
+		"431") {
 		t.Errorf("a long header is answered with %.100q", got)
 	}
 	equal(t, "others are served", get[int](t, s, "uptime"), 90)

@@ -11,11 +11,13 @@ import (
 
 func branchMethods() []method {
 	return []method{
-		blocking(define("invalidateblock", "Excludes all branches that contain a block, as if it were invalid, until reconsiderblock is called.", invalidateBlock,
+		blocking(define("invalidateblock",
+			"Excludes all branches that contain a block, as if it were invalid, until reconsiderblock is called.", invalidateBlock,
 			param{name: "blockhash", kind: id, doc: "id of the block"})),
 		blocking(define("reconsiderblock", "Reverts invalidateblock for a block, its ancestors and its descendants.", reconsiderBlock,
 			param{name: "blockhash", kind: id, doc: "id of the block"})),
-		blocking(define("preciousblock", "Switches to the branch that ends with a block if it has as much work as the best chain, as if that block had been received first.", preciousBlock,
+		blocking(define("preciousblock", "Switches to the branch that ends with a block if it has as much work as the best chain, "+
+			"as if that block had been received first.", preciousBlock,
 			param{name: "blockhash", kind: id, doc: "id of the block"})),
 		blocking(onChain("waitfornewblock", "Waits until the tip changes, and returns the tip.", waitForNewBlock,
 			param{name: "timeout", kind: number, optional: true, doc: "in milliseconds; 0 is no limit; default 0"},

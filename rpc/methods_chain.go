@@ -12,19 +12,31 @@ import (
 func chainMethods() []method {
 	return []method{
 		onChain("getblockchaininfo", "Returns the state of the best chain and the main parameters of its network.", getBlockchainInfo),
-		define("getnetworkparams", "Returns the consensus rules and the genesis block of the network, in the format of --network-file.", func(c *call) (*chain.Params, error) { return c.Params, nil }),
-		onChain("getblockcount", "Returns the height of the best chain.", func(_ *call, v *view) (uint64, error) { return v.tip.State.Height, nil }),
-		onChain("getbestblockhash", "Returns the id of the tip, the last block of the best chain.", func(_ *call, v *view) (chain.Hash, error) { return v.tip.State.ID, nil }),
-		onChain("getdifficulty", "Returns the difficulty of the tip relative to Bitcoin's minimum difficulty.", func(_ *call, v *view) (float64, error) { return Difficulty(v.tip.State.Bits), nil }),
+		define("getnetworkparams", "Returns the consensus rules and the genesis block of the network, in the format of --network-file.",
+			func(c *call) (*chain.Params, error) {
+				return c.Params, nil
+			}),
+		onChain("getblockcount", "Returns the height of the best chain.", func(_ *call, v *view) (uint64, error) {
+			return v.tip.State.Height, nil
+		}),
+		onChain("getbestblockhash", "Returns the id of the tip, the last block of the best chain.", func(_ *call, v *view) (chain.Hash, error) {
+			return v.tip.State.ID, nil
+		}),
+		onChain("getdifficulty", "Returns the difficulty of the tip relative to Bitcoin's minimum difficulty.",
+			func(_ *call, v *view) (float64, error) {
+				return Difficulty(v.tip.State.Bits), nil
+			}),
 		onChain("getblockhash", "Returns the id of the block at a height of the best chain.", getBlockHash,
 			param{name: "height", kind: number, doc: "0 is the genesis block"}),
-		onChain("getblock", "Returns a block: as hex with verbosity 0, with transaction ids with 1, with full transactions with 2, and also with the outputs that they spend with 3.", getBlock,
+		onChain("getblock", "Returns a block: as hex with verbosity 0, with transaction ids with 1, "+
+			"with full transactions with 2, and also with the outputs that they spend with 3.", getBlock,
 			param{name: "blockhash", kind: id, doc: "id of the block"},
 			param{name: "verbosity", alias: "verbose", kind: verbosity, optional: true, doc: "0, 1, 2 or 3; default 1"}),
 		onChain("getblockheader", "Returns a block's header and its position in the chain.", getBlockHeader,
 			param{name: "blockhash", kind: id, doc: "id of the block"},
 			param{name: "verbose", kind: verbosity, optional: true, doc: "false returns the 80 bytes in hex; default true"}),
-		onChain("getblockstats", "Returns statistics of a block's transactions, with amounts in grains. The coinbase counts only in txs and outs.", getBlockStats,
+		onChain("getblockstats",
+			"Returns statistics of a block's transactions, with amounts in grains. The coinbase counts only in txs and outs.", getBlockStats,
 			param{name: "hash_or_height", kind: blockName, doc: "id of the block, or its height on the best chain"},
 			param{name: "stats", kind: words, optional: true, doc: "names of the statistics to return; default: all"}),
 		onChain("getchaintips", "Returns the last block of every known branch.", getChainTips),
@@ -108,24 +120,26 @@ func getBlockHash(c *call, v *view) (chain.Hash, error) {
 
 // Header is the result of getblockheader.
 type Header struct {
-	Hash          chain.Hash  `json:"hash"`
-	Confirmations int64       `json:"confirmations"`           // −1 if the block is not on the best chain
-	Final         *bool       `json:"final,omitempty"`         // whether the block is final on this node, and final blocks can be trusted; absent on a network without validators
-	Void          bool        `json:"finality_void,omitempty"` // whether final blocks can no longer be trusted, because two of them conflict or too many validators are convicted
-	Height        uint64      `json:"height"`
-	Version       uint32      `json:"version"`
-	VersionHex    chain.Bits  `json:"versionHex"`
-	Root          chain.Hash  `json:"merkleroot"`
-	Time          uint32      `json:"time"`
-	MedianTime    uint32      `json:"mediantime"`
-	Nonce         uint32      `json:"nonce"`
-	Bits          chain.Bits  `json:"bits"`
-	Target        string      `json:"target"`
-	Difficulty    float64     `json:"difficulty"`
-	Work          chain.Work  `json:"chainwork"`
-	Txs           int         `json:"nTx"` // number of transactions; 0 if they are not available
-	Previous      *chain.Hash `json:"previousblockhash,omitempty"`
-	Next          *chain.Hash `json:"nextblockhash,omitempty"`
+	Hash          chain.Hash `json:"hash"`
+	Confirmations int64      `json:"confirmations"` // −1 if the block is not on the best chain
+	// whether the block is final on this node, and final blocks can be trusted; absent on a network without validators
+	Final *bool `json:"final,omitempty"`
+	// whether final blocks can no longer be trusted, because two of them conflict or too many validators are convicted
+	Void       bool        `json:"finality_void,omitempty"`
+	Height     uint64      `json:"height"`
+	Version    uint32      `json:"version"`
+	VersionHex chain.Bits  `json:"versionHex"`
+	Root       chain.Hash  `json:"merkleroot"`
+	Time       uint32      `json:"time"`
+	MedianTime uint32      `json:"mediantime"`
+	Nonce      uint32      `json:"nonce"`
+	Bits       chain.Bits  `json:"bits"`
+	Target     string      `json:"target"`
+	Difficulty float64     `json:"difficulty"`
+	Work       chain.Work  `json:"chainwork"`
+	Txs        int         `json:"nTx"` // number of transactions; 0 if they are not available
+	Previous   *chain.Hash `json:"previousblockhash,omitempty"`
+	Next       *chain.Hash `json:"nextblockhash,omitempty"`
 }
 
 func getBlockHeader(c *call, v *view) (any, error) {
@@ -230,13 +244,19 @@ func getBlock(c *call, v *view) (any, error) {
 	}
 	h.Txs = 1 + len(body.Txs())
 	if level == 1 {
-		return &Block{Header: *h, Size: body.Size(), Stripped: body.Size(), Weight: perByte * body.Size(), Coinbase: coinbaseResult(body.Block().Coinbase), IDs: leaves(body)}, nil
+		return &Block{
+			Header: *h, Size: body.Size(), Stripped: body.Size(), Weight: perByte * body.Size(),
+			Coinbase: coinbaseResult(body.Block().Coinbase), IDs: leaves(body),
+		}, nil
 	}
 	txs := describeAll(c.Params, body)
 	if level > 2 {
 		err = addPrevouts(c.Params, v, body, txs...)
 	}
-	return &FullBlock{Header: *h, Size: body.Size(), Stripped: body.Size(), Weight: perByte * body.Size(), Coinbase: coinbaseResult(body.Block().Coinbase), Body: txs}, err
+	return &FullBlock{
+		Header: *h, Size: body.Size(), Stripped: body.Size(), Weight: perByte * body.Size(),
+		Coinbase: coinbaseResult(body.Block().Coinbase), Body: txs,
+	}, err
 }
 
 func coinbaseResult(cb *chain.Coinbase) Coinbase {
@@ -275,7 +295,10 @@ func getChainTips(_ *call, v *view) ([]Tip, error) {
 		if err != nil {
 			return nil, err
 		}
-		tips[i] = Tip{Height: e.State.Height, Hash: e.State.ID, Branch: length, Status: branchStatus(e, length), Work: e.State.Work, Time: e.State.Time}
+		tips[i] = Tip{
+			Height: e.State.Height, Hash: e.State.ID, Branch: length, Status: branchStatus(e, length),
+			Work: e.State.Work, Time: e.State.Time,
+		}
 	}
 	return tips, nil
 }

@@ -8,7 +8,10 @@ import (
 
 func changeMethods() []method {
 	return []method{
-		define("getchangedaddresses", "Returns the addresses whose coins may differ from those at an earlier tip: the senders and recipients in the mempool, and in all blocks that lie between that tip and the current one. The result is null if these contain too many inputs and outputs. A wallet then needs to query only these of its addresses.", getChangedAddresses,
+		define("getchangedaddresses", "Returns the addresses whose coins may differ from those at an earlier tip: "+
+			"the senders and recipients in the mempool, and in all blocks that lie between that tip and the current one. "+
+			"The result is null if these contain too many inputs and outputs. A wallet then needs to query only these of its addresses.",
+			getChangedAddresses,
 			param{name: "blockhash", kind: id, doc: "id of the earlier tip, which may be on a side branch by now"},
 			param{name: "limit", kind: number, optional: true, doc: "maximum number of inputs and outputs to read; default and maximum 100000"}),
 	}
@@ -31,7 +34,8 @@ func getChangedAddresses(c *call) ([]string, error) {
 	if int64(c.Node.PoolInfo().Count) > found.left {
 		return nil, nil
 	}
-	for _, e := range c.Node.PoolTxs() { // read the mempool before taking the snapshot: a transaction that is confirmed in between is then in the snapshot
+	// read the mempool before taking the snapshot: a transaction that is confirmed in between is then in the snapshot
+	for _, e := range c.Node.PoolTxs() {
 		found.add(e.Tx.Tx())
 	}
 	v, err := c.view()

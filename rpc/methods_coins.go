@@ -15,10 +15,15 @@ func coinMethods() []method {
 			param{name: "txid", kind: id, doc: "id of the transaction"},
 			param{name: "n", kind: number, doc: "index of the output"},
 			param{name: "include_mempool", kind: boolean, optional: true, doc: "whether to consider transactions in the mempool; default true"}),
-		define("getaddresscoins", "Returns the unspent outputs of an address, oldest first. Those spent by transactions in the mempool are marked.", getAddressCoins,
+		define("getaddresscoins",
+			"Returns the unspent outputs of an address, oldest first. Those spent by transactions in the mempool are marked.", getAddressCoins,
 			param{name: "address", kind: address, doc: "address of this network"},
-			param{name: "minconf", kind: number, optional: true, doc: "minimum number of confirmations; 0 includes outputs in the mempool; default 1"}),
-		define("getaddresshistory", "Returns the transactions that pay or spend from an address, newest first: those in the mempool, then those on the best chain.", getAddressHistory,
+			param{
+				name: "minconf", kind: number, optional: true,
+				doc: "minimum number of confirmations; 0 includes outputs in the mempool; default 1",
+			}),
+		define("getaddresshistory", "Returns the transactions that pay or spend from an address, newest first: "+
+			"those in the mempool, then those on the best chain.", getAddressHistory,
 			param{name: "address", kind: address, doc: "address of this network"},
 			param{name: "count", kind: number, optional: true, doc: "maximum number of confirmed transactions; default 100, at most 1000"},
 			param{name: "height", kind: number, optional: true, doc: "for the next page: height of the last transaction on the previous one"},
@@ -101,7 +106,8 @@ type Coin struct {
 
 func getAddressCoins(c *call) ([]Coin, error) {
 	owner, least := arg[chain.Address](c, 0), argOr(c, 1, int64(1))
-	waiting := c.Node.PoolTxsOf(owner) // read the mempool before taking the snapshot: a transaction that is confirmed in between is then in the snapshot
+	// read the mempool before taking the snapshot: a transaction that is confirmed in between is then in the snapshot
+	waiting := c.Node.PoolTxsOf(owner)
 	v, err := c.view()
 	if err != nil {
 		return nil, err
@@ -165,14 +171,15 @@ func byAge(a, b chain.Coin) int {
 // Account is an element of the result of getaddresshistory. It describes how a transaction changed the balance of the
 // address.
 type Account struct {
-	Tx            chain.Hash  `json:"txid"`
-	Received      Amount      `json:"received"` // total value of the transaction's outputs to the address
-	Spent         Amount      `json:"spent"`    // total value of the transaction's inputs from the address
-	Confirmations int64       `json:"confirmations"`
-	Time          int64       `json:"time"` // timestamp of the transaction's block, or when the transaction entered the mempool; seconds since 1970
-	Block         *chain.Hash `json:"blockhash,omitempty"`
-	Height        *uint64     `json:"height,omitempty"`
-	Position      *uint32     `json:"position,omitempty"` // position of the transaction in its block; the coinbase has position 0
+	Tx            chain.Hash `json:"txid"`
+	Received      Amount     `json:"received"` // total value of the transaction's outputs to the address
+	Spent         Amount     `json:"spent"`    // total value of the transaction's inputs from the address
+	Confirmations int64      `json:"confirmations"`
+	// timestamp of the transaction's block, or when the transaction entered the mempool; seconds since 1970
+	Time     int64       `json:"time"`
+	Block    *chain.Hash `json:"blockhash,omitempty"`
+	Height   *uint64     `json:"height,omitempty"`
+	Position *uint32     `json:"position,omitempty"` // position of the transaction in its block; the coinbase has position 0
 }
 
 const (
@@ -190,7 +197,8 @@ func getAddressHistory(c *call) ([]Account, error) {
 		return nil, err
 	}
 	accounts := []Account{}
-	if below == node.Newest { // read the mempool before taking the snapshot: a transaction that is confirmed in between is then in the snapshot
+	// read the mempool before taking the snapshot: a transaction that is confirmed in between is then in the snapshot
+	if below == node.Newest {
 		accounts = append(accounts, c.poolHistory(owner)...)
 	}
 	v, err := c.view()
@@ -262,15 +270,17 @@ func accountOf(w mempool.Entry, owner chain.Address) Account {
 
 // TxOutSet is the result of gettxoutsetinfo.
 type TxOutSet struct {
-	Height  uint64      `json:"height"`
-	Best    chain.Hash  `json:"bestblock"`
-	Outputs int         `json:"txouts"`
-	Bogo    int         `json:"bogosize"`                    // estimated size of the set in bytes, only useful for comparisons, as in Bitcoin Core
-	Hash    *chain.Hash `json:"hash_serialized_3,omitempty"` // SHA-256d hash of all coins in a fixed order; nodes with the same UTXO set have the same hash
-	Older   *chain.Hash `json:"hash_serialized_2,omitempty"` // the same as hash_serialized_3, for older clients
-	Txs     int         `json:"transactions"`                // number of transactions with unspent outputs
-	Disk    int         `json:"disk_size"`                   // the same as bogosize
-	Total   Amount      `json:"total_amount"`
+	Height  uint64     `json:"height"`
+	Best    chain.Hash `json:"bestblock"`
+	Outputs int        `json:"txouts"`
+	// estimated size of the set in bytes, only useful for comparisons, as in Bitcoin Core
+	Bogo int `json:"bogosize"`
+	// SHA-256d hash of all coins in a fixed order; nodes with the same UTXO set have the same hash
+	Hash  *chain.Hash `json:"hash_serialized_3,omitempty"`
+	Older *chain.Hash `json:"hash_serialized_2,omitempty"` // the same as hash_serialized_3, for older clients
+	Txs   int         `json:"transactions"`                // number of transactions with unspent outputs
+	Disk  int         `json:"disk_size"`                   // the same as bogosize
+	Total Amount      `json:"total_amount"`
 }
 
 // bogo is the contribution of one output to bogosize, as Bitcoin Core calculates it: 50 bytes plus the script, which
@@ -290,7 +300,8 @@ func getTxOutSetInfo(c *call, v *view) (*TxOutSet, error) {
 		return nil, err
 	}
 	info := &TxOutSet{
-		Height: set.Tip.Height, Best: set.Tip.ID, Outputs: set.Coins, Bogo: bogo * set.Coins, Disk: bogo * set.Coins, Txs: set.Txs, Total: Amount(set.Total),
+		Height: set.Tip.Height, Best: set.Tip.ID, Outputs: set.Coins, Bogo: bogo * set.Coins, Disk: bogo * set.Coins,
+		Txs: set.Txs, Total: Amount(set.Total),
 	}
 	if kind != "none" {
 		info.Hash, info.Older = &set.Digest, &set.Digest

@@ -10,8 +10,13 @@ import (
 func controlMethods() []method {
 	return []method{
 		onChain("getstatus", "Returns an overview of the node's state.", getStatus),
-		define("uptime", "Returns the seconds since the node started.", func(c *call) (int64, error) { return int64(c.Control.Uptime().Seconds()), nil }),
-		define("getload", "Returns the load of the process, and the longest time that the node was busy with a single step.", func(c *call) (Load, error) { return c.Control.Load(), nil }),
+		define("uptime", "Returns the seconds since the node started.", func(c *call) (int64, error) {
+			return int64(c.Control.Uptime().Seconds()), nil
+		}),
+		define("getload", "Returns the load of the process, and the longest time that the node was busy with a single step.",
+			func(c *call) (Load, error) {
+				return c.Control.Load(), nil
+			}),
 		define("help", "Returns the list of methods, or the full description of one.", help,
 			param{name: "command", kind: text, optional: true, doc: "name of the method", example: "getblock"}),
 		define("stop", "Stops the node.", stop),
@@ -106,9 +111,11 @@ func warning(control Control) string { return strings.Join(warnings(control), ";
 // Load is the result of getload.
 type Load struct {
 	Goroutines int     `json:"goroutines"`
-	Heap       uint64  `json:"heap"`         // size of Go's heap objects in bytes, including garbage
-	LockWait   float64 `json:"lock_wait"`    // total time that goroutines have spent waiting for locks since the start, in seconds
-	Longest    float64 `json:"longest_step"` // duration in seconds of the event loop's longest step in the current and the previous minute; the node handles nothing else during a step
+	Heap       uint64  `json:"heap"`      // size of Go's heap objects in bytes, including garbage
+	LockWait   float64 `json:"lock_wait"` // total time that goroutines have spent waiting for locks since the start, in seconds
+	// duration in seconds of the event loop's longest step in the current and the previous minute; the node handles
+	// nothing else during a step
+	Longest float64 `json:"longest_step"`
 }
 
 func stop(c *call) (string, error) {

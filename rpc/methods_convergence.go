@@ -10,10 +10,15 @@ import (
 
 func convergenceMethods() []method {
 	return []method{
-		onChain("getconvergence", "Returns the confirmations of a transaction or block on every known node. This node computes them from the tips that the others announce.", getConvergence,
+		onChain("getconvergence", "Returns the confirmations of a transaction or block on every known node. "+
+			"This node computes them from the tips that the others announce.", getConvergence,
 			param{name: "id", kind: thing, optional: true, doc: "id of a transaction or block; default: the tip"}),
-		blocking(define("dismisspeer", "Stops counting a peer that is not connected, until it returns. Returns the dismissed peers. Use it only if the peer is switched off: otherwise its branch can still undo payments.", dismissPeer,
-			param{name: "peer", kind: text, optional: true, doc: "peer id or address, as returned by getconvergence; default: all counted peers that are not connected"})),
+		blocking(define("dismisspeer", "Stops counting a peer that is not connected, until it returns. "+
+			"Returns the dismissed peers. Use it only if the peer is switched off: otherwise its branch can still undo payments.", dismissPeer,
+			param{
+				name: "peer", kind: text, optional: true,
+				doc: "peer id or address, as returned by getconvergence; default: all counted peers that are not connected",
+			})),
 	}
 }
 
@@ -28,7 +33,9 @@ type ConvergenceInfo struct {
 	ID   chain.Hash `json:"id"`
 	Kind string     `json:"kind"` // tx or block
 	Agreement
-	Final *bool `json:"final,omitempty"` // whether the transaction or block is final on this node, and final blocks can be trusted; absent on a network without validators
+	// whether the transaction or block is final on this node, and final blocks can be trusted; absent on a network without
+	// validators
+	Final *bool `json:"final,omitempty"`
 	FinalityInfo
 }
 

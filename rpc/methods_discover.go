@@ -67,7 +67,8 @@ func discover(c *call) (*OpenRPC, error) {
 	doc := &OpenRPC{Version: openVersion, Components: &components{Schemas: map[string]schema{}}}
 	doc.Info = openInfo{
 		Title: "Cairn", Version: Clean(c.Control.Version()),
-		Description: "A node of the network " + c.Params.Name + ". HTTP Basic authentication with the cookie; names, codes and shapes are Bitcoin Core's where the meaning is the same.",
+		Description: "A node of the network " + c.Params.Name +
+			". HTTP Basic authentication with the cookie; names, codes and shapes are Bitcoin Core's where the meaning is the same.",
 	}
 	doc.Info.License.Name = "MIT"
 	if host := c.httpRequest().server; host != "" {

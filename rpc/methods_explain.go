@@ -11,7 +11,10 @@ import (
 
 func explainMethods() []method {
 	return []method{
-		onChain("getstory", "Explains what happened to a transaction or block, as seen by this node: when and from which peer it was received, which blocks contain it, which reorganisations affected it, what conflicts with it, and why the winning branch won. Without an id it describes the last reorganisation and the side branches.", getStory,
+		onChain("getstory", "Explains what happened to a transaction or block, as seen by this node: "+
+			"when and from which peer it was received, which blocks contain it, which reorganisations affected it, "+
+			"what conflicts with it, and why the winning branch won. Without an id it describes the last reorganisation and the side branches.",
+			getStory,
 			param{name: "id", kind: thing, optional: true, doc: "id of a transaction or block"}),
 	}
 }
@@ -23,20 +26,29 @@ const KindFork = "fork"
 // Story is the result of getstory: what happened to a transaction or block since the node started. It includes
 // earlier events only if they were reorganisations or are evident from the chain.
 type Story struct {
-	ID       *chain.Hash  `json:"id,omitempty"`
-	Kind     string       `json:"kind"`              // tx, block or fork
-	Tip      BlockName    `json:"tip"`               // tip of the best chain
-	Seen     *Sighting    `json:"seen"`              // when this node first received the transaction or block; null if the node does not remember it
-	Waits    bool         `json:"waits"`             // whether the transaction is in the mempool
-	Depth    *int64       `json:"depth"`             // number of confirmations on this node; −1 if the transaction or block conflicts with the best chain; null if unknown, or if kind is fork
-	Blocks   []StoryBlock `json:"blocks"`            // for a transaction, the blocks that contain it, by height; for a block, the block itself; for a fork, the tips of the side branches
-	Conflict *StoryRival  `json:"conflict"`          // conflicting transaction on the best chain; null if there is none
-	Left     *StoryFate   `json:"left"`              // why and when the transaction last left the mempool; null if the node does not remember it
-	Reorgs   []StoryReorg `json:"reorganisations"`   // reorganisations, oldest first: for a block, those that connected or disconnected it; for a transaction, those that connected or disconnected a block containing it; for a fork, only the latest reorganisation
-	Nodes    *StoryNodes  `json:"nodes,omitempty"`   // number of nodes on which the transaction or block is confirmed, and of nodes whose branch conflicts with it
-	State    string       `json:"state,omitempty"`   // current state of a transaction on this node, as in getconvergence
-	Reason   string       `json:"reason,omitempty"`  // description of the state if the transaction is neither confirmed nor in the mempool
-	Verdict  *Verdict     `json:"verdict,omitempty"` // verdict on the transaction or block, as in getconvergence
+	ID   *chain.Hash `json:"id,omitempty"`
+	Kind string      `json:"kind"` // tx, block or fork
+	Tip  BlockName   `json:"tip"`  // tip of the best chain
+	// when this node first received the transaction or block; null if the node does not remember it
+	Seen  *Sighting `json:"seen"`
+	Waits bool      `json:"waits"` // whether the transaction is in the mempool
+	// number of confirmations on this node; −1 if the transaction or block conflicts with the best chain; null if unknown,
+	// or if kind is fork
+	Depth *int64 `json:"depth"`
+	// for a transaction, the blocks that contain it, by height; for a block, the block itself; for a fork, the tips of the
+	// side branches
+	Blocks   []StoryBlock `json:"blocks"`
+	Conflict *StoryRival  `json:"conflict"` // conflicting transaction on the best chain; null if there is none
+	// why and when the transaction last left the mempool; null if the node does not remember it
+	Left *StoryFate `json:"left"`
+	// reorganisations, oldest first: for a block, those that connected or disconnected it; for a transaction, those that
+	// connected or disconnected a block containing it; for a fork, only the latest reorganisation
+	Reorgs []StoryReorg `json:"reorganisations"`
+	// number of nodes on which the transaction or block is confirmed, and of nodes whose branch conflicts with it
+	Nodes   *StoryNodes `json:"nodes,omitempty"`
+	State   string      `json:"state,omitempty"`   // current state of a transaction on this node, as in getconvergence
+	Reason  string      `json:"reason,omitempty"`  // description of the state if the transaction is neither confirmed nor in the mempool
+	Verdict *Verdict    `json:"verdict,omitempty"` // verdict on the transaction or block, as in getconvergence
 }
 
 // Sighting says when this node first received a transaction or block, and from which peer.
@@ -136,7 +148,8 @@ type storyBuilder struct {
 func nameOf(e node.Entry) BlockName { return BlockName{ID: e.State.ID, Height: e.State.Height} }
 
 func (t *storyBuilder) tx(id chain.Hash) error {
-	_, waits := t.Node.PoolTx(id) // read the mempool before taking the snapshot: a transaction that is confirmed in between is then in the snapshot
+	// read the mempool before taking the snapshot: a transaction that is confirmed in between is then in the snapshot
+	_, waits := t.Node.PoolTx(id)
 	blocks, err := t.v.TxBlocks(id)
 	if err != nil {
 		return err
@@ -158,7 +171,8 @@ func (t *storyBuilder) tx(id chain.Hash) error {
 	}
 	slices.SortFunc(t.Blocks, func(a, b StoryBlock) int { return int(int64(a.Height) - int64(b.Height)) })
 	t.reorgs(id, blocks)
-	if t.State = a.State; a.State != "" && !(txstate.State{Name: a.State}).Live() {
+	t.State = a.State
+	if a.State != "" && !(txstate.State{Name: a.State}).Live() {
 		t.Reason = Clean(a.Reason)
 	}
 	return t.agreement(a, failed)

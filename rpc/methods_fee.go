@@ -11,7 +11,11 @@ import (
 
 func feeMethods() []method {
 	return []method{
-		onChain("estimatesmartfee", "Estimates the fee rate for confirmation within a number of blocks. It is the maximum of three rates: the mempool's minimum; the rate that outbids enough transactions in the mempool to leave room in those blocks; and the lowest rate accepted by one of that many successive blocks, in the most expensive stretch of the last 12. Blocks with free space count with the minimum rate.", estimateSmartFee,
+		onChain("estimatesmartfee", "Estimates the fee rate for confirmation within a number of blocks. "+
+			"It is the maximum of three rates: the mempool's minimum; "+
+			"the rate that outbids enough transactions in the mempool to leave room in those blocks; "+
+			"and the lowest rate accepted by one of that many successive blocks, in the most expensive stretch of the last 12. "+
+			"Blocks with free space count with the minimum rate.", estimateSmartFee,
 			param{name: "conf_target", kind: number, doc: "number of blocks, 1 to 1008"},
 			param{name: "estimate_mode", kind: text, optional: true, doc: "unset, economical or conservative; all give the same result"}),
 	}

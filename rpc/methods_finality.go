@@ -30,7 +30,8 @@ func (b *Backend) finalizer() Finalizer {
 
 func finalityMethods() []method {
 	return []method{
-		define("getevidence", "Returns the signed votes that prove the final block and convict traitors, as a file for `cairn finality verify`. It fails on a network without validators.", getEvidence),
+		define("getevidence", "Returns the signed votes that prove the final block and convict traitors, "+
+			"as a file for `cairn finality verify`. It fails on a network without validators.", getEvidence),
 		define("resumevoting", "Lets a validator that may have lost votes vote again without proof that this is safe. "+
 			"Call it only if too few other validators are left for that proof, and after connecting the node to all nodes that still run. "+
 			"If one of them is missing and has later votes, the validator may be convicted.", resumeVoting),
@@ -58,9 +59,11 @@ func resumeVoting(c *call) (any, error) {
 
 // FinalityInfo summarises finality on this node. Its fields are absent on a network without validators.
 type FinalityInfo struct {
-	FinalHeight  *uint64 `json:"final_height,omitempty"`    // height up to which the best chain is final
-	FinalityNote string  `json:"finality_note,omitempty"`   // why finality is stalled or has halted, and which validators are convicted or not voting; absent if all is well
-	Halted       bool    `json:"finality_halted,omitempty"` // whether two conflicting blocks are final, so that other nodes may contradict this one
+	FinalHeight *uint64 `json:"final_height,omitempty"` // height up to which the best chain is final
+	// why finality is stalled or has halted, and which validators are convicted or not voting; absent if all is well
+	FinalityNote string `json:"finality_note,omitempty"`
+	// whether two conflicting blocks are final, so that other nodes may contradict this one
+	Halted bool `json:"finality_halted,omitempty"`
 }
 
 // IsFinal reports whether the best chain's block at this height is final.
@@ -109,8 +112,9 @@ func (v *view) undoesFinal(fork uint64) bool { return v.final != nil && fork < *
 
 // FinalityEvent reports a change of finality on this node.
 type FinalityEvent struct {
-	Kind      string      `json:"kind"`                // final, stall, convicted or conflict
-	ID        *chain.Hash `json:"hash,omitempty"`      // for final, the block that became final with all its ancestors; for conflict, the final block that contradicts ours
+	Kind string `json:"kind"` // final, stall, convicted or conflict
+	// for final, the block that became final with all its ancestors; for conflict, the final block that contradicts ours
+	ID        *chain.Hash `json:"hash,omitempty"`
 	Height    uint64      `json:"height,omitempty"`    // height of that block
 	Validator string      `json:"validator,omitempty"` // for convicted, the name of the traitor
 	Why       string      `json:"why,omitempty"`       // for stall and convicted, the reason; absent if a stall has ended

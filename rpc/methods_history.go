@@ -11,22 +11,29 @@ import (
 
 func historyMethods() []method {
 	return []method{
-		blocking(onChain("getchaintxstats", "Returns the number of transactions on the best chain, in total and in recent blocks.", getChainTxStats,
-			param{name: "nblocks", kind: number, optional: true, doc: "number of recent blocks; default: a month of blocks, or all if there are fewer", example: "10"},
+		blocking(onChain("getchaintxstats", "Returns the number of transactions on the best chain, in total and in recent blocks.",
+			getChainTxStats,
+			param{
+				name: "nblocks", kind: number, optional: true,
+				doc: "number of recent blocks; default: a month of blocks, or all if there are fewer", example: "10",
+			},
 			param{name: "blockhash", kind: id, optional: true, doc: "id of the last of these blocks; default: the tip"})),
 	}
 }
 
 // ChainTxStats is the result of getchaintxstats.
 type ChainTxStats struct {
-	Time        uint32     `json:"time"`    // timestamp of the last block in the window, seconds since 1970
-	Txs         uint64     `json:"txcount"` // total number of transactions from the genesis block to the last block in the window, including coinbases
+	Time uint32 `json:"time"` // timestamp of the last block in the window, seconds since 1970
+	// total number of transactions from the genesis block to the last block in the window, including coinbases
+	Txs         uint64     `json:"txcount"`
 	Final       chain.Hash `json:"window_final_block_hash"`
 	FinalHeight uint64     `json:"window_final_block_height"`
 	Blocks      uint64     `json:"window_block_count"`
 	WindowTxs   *uint64    `json:"window_tx_count,omitempty"`
-	Interval    *int64     `json:"window_interval,omitempty"` // duration of the window in seconds: the difference between the median times of its last block and of the block before the window
-	Rate        *float64   `json:"txrate,omitempty"`          // transactions per second in the window
+	// duration of the window in seconds: the difference between the median times of its last block and of the block before
+	// the window
+	Interval *int64   `json:"window_interval,omitempty"`
+	Rate     *float64 `json:"txrate,omitempty"` // transactions per second in the window
 }
 
 // month is the length of a month in seconds.

@@ -17,7 +17,9 @@ func networkMethods() []method {
 		onChain("getpeerinfo", "Returns the connected peers.", getPeerInfo),
 		define("getconnectioncount", "Returns the number of connected peers.", func(c *call) (int, error) { return len(c.Network.Peers()), nil }),
 		define("getnettotals", "Returns the number of bytes sent to and received from peers since the start.", getNetTotals),
-		define("ping", "Does nothing: the node measures round-trip times continuously, and getpeerinfo returns them.", func(*call) (any, error) { return nil, nil }),
+		define("ping", "Does nothing: the node measures round-trip times continuously, and getpeerinfo returns them.", func(*call) (any, error) {
+			return nil, nil
+		}),
 		define("getnetworkinfo", "Returns this node's own side of the network: addresses, protocol and number of connections.", getNetworkInfo),
 		blocking(define("disconnectnode", "Closes the connection to a peer.", disconnectNode,
 			param{name: "address", kind: text, optional: true, doc: "multiaddr or peer id, as returned by getpeerinfo"},
@@ -123,7 +125,10 @@ type UploadTarget struct {
 
 func getNetTotals(c *call) (*NetTotals, error) {
 	local := c.Network.Local()
-	return &NetTotals{Received: local.Received, Sent: local.Sent, Time: time.Now().UnixMilli(), Target: UploadTarget{Timeframe: 24 * 60 * 60, Historic: true}}, nil
+	return &NetTotals{
+		Received: local.Received, Sent: local.Sent, Time: time.Now().UnixMilli(),
+		Target: UploadTarget{Timeframe: 24 * 60 * 60, Historic: true},
+	}, nil
 }
 
 const (
@@ -133,22 +138,23 @@ const (
 
 // NetworkInfo is the result of getnetworkinfo.
 type NetworkInfo struct {
-	Version   int            `json:"version"` // version of the program as a number: 10000 × major + 100 × minor + patch
-	Agent     string         `json:"subversion"`
-	Protocol  int            `json:"protocolversion"`
-	Services  string         `json:"localservices"`
-	Names     []string       `json:"localservicesnames"`
-	Relay     bool           `json:"localrelay"`
-	Offset    int64          `json:"timeoffset"` // median difference between the peers' clocks and this node's clock, in seconds
-	Active    bool           `json:"networkactive"`
-	Peers     int            `json:"connections"`
-	In        int            `json:"connections_in"`
-	Out       int            `json:"connections_out"`
-	RelayFee  Amount         `json:"relayfee"` // minimum relay fee in CRN per 1000 bytes
-	Increment Amount         `json:"incrementalfee"`
-	ID        string         `json:"peer_id"`
-	Listen    []string       `json:"listen"`   // multiaddrs at which peers can reach this node
-	Networks  []string       `json:"networks"` // always empty: Bitcoin Core lists here which kinds of network are enabled, and Cairn has no such settings
+	Version   int      `json:"version"` // version of the program as a number: 10000 × major + 100 × minor + patch
+	Agent     string   `json:"subversion"`
+	Protocol  int      `json:"protocolversion"`
+	Services  string   `json:"localservices"`
+	Names     []string `json:"localservicesnames"`
+	Relay     bool     `json:"localrelay"`
+	Offset    int64    `json:"timeoffset"` // median difference between the peers' clocks and this node's clock, in seconds
+	Active    bool     `json:"networkactive"`
+	Peers     int      `json:"connections"`
+	In        int      `json:"connections_in"`
+	Out       int      `json:"connections_out"`
+	RelayFee  Amount   `json:"relayfee"` // minimum relay fee in CRN per 1000 bytes
+	Increment Amount   `json:"incrementalfee"`
+	ID        string   `json:"peer_id"`
+	Listen    []string `json:"listen"` // multiaddrs at which peers can reach this node
+	// always empty: Bitcoin Core lists here which kinds of network are enabled, and Cairn has no such settings
+	Networks  []string       `json:"networks"`
 	Addresses []LocalAddress `json:"localaddresses"`
 	Warnings  string         `json:"warnings"`
 }

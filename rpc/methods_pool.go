@@ -11,15 +11,21 @@ import (
 
 func poolMethods() []method {
 	return []method{
-		define("getrawmempool", "Returns the ids of the transactions in the mempool, highest fee rate first, or the details of all of them.", getRawMempool,
+		define("getrawmempool", "Returns the ids of the transactions in the mempool, highest fee rate first, or the details of all of them.",
+			getRawMempool,
 			param{name: "verbose", kind: boolean, optional: true, doc: "true returns the same details as getmempoolentry; default false"},
-			param{name: "mempool_sequence", kind: boolean, optional: true, doc: "true returns an object with the ids and the number of changes to the mempool since the start; default false"}),
+			param{
+				name: "mempool_sequence", kind: boolean, optional: true,
+				doc: "true returns an object with the ids and the number of changes to the mempool since the start; default false",
+			}),
 		define("getmempoolentry", "Returns a transaction in the mempool.", getMempoolEntry,
 			param{name: "txid", kind: id, doc: "id of the transaction"}),
-		define("getmempoolancestors", "Returns the ancestors of a transaction in the mempool: unconfirmed transactions whose outputs it spends, directly or indirectly.", getKin(parents),
+		define("getmempoolancestors", "Returns the ancestors of a transaction in the mempool: "+
+			"unconfirmed transactions whose outputs it spends, directly or indirectly.", getKin(parents),
 			param{name: "txid", kind: id, doc: "id of the transaction"},
 			param{name: "verbose", kind: boolean, optional: true, doc: "true returns the same details as getmempoolentry; default false"}),
-		define("getmempooldescendants", "Returns the descendants of a transaction in the mempool: those that spend its outputs, directly or indirectly.", getKin(children),
+		define("getmempooldescendants",
+			"Returns the descendants of a transaction in the mempool: those that spend its outputs, directly or indirectly.", getKin(children),
 			param{name: "txid", kind: id, doc: "id of the transaction"},
 			param{name: "verbose", kind: boolean, optional: true, doc: "true returns the same details as getmempoolentry; default false"}),
 		define("gettxspendingprevout", "Returns the transactions in the mempool that spend given outputs.", getTxSpendingPrevout,
@@ -31,12 +37,13 @@ func poolMethods() []method {
 // PoolEntry is the result of getmempoolentry. Sizes are in bytes. The numbers and sizes of ancestors and descendants
 // cover only transactions in the mempool, and include this transaction itself.
 type PoolEntry struct {
-	VSize           int          `json:"vsize"`
-	Size            int          `json:"size"` // the same as vsize; the fields size and fee exist for older clients
-	Weight          int          `json:"weight"`
-	Fee             Amount       `json:"fee"`
-	Time            int64        `json:"time"`   // when the transaction entered the mempool, seconds since 1970
-	Height          uint64       `json:"height"` // height of the best chain when the transaction entered the mempool, estimated from block timestamps
+	VSize  int    `json:"vsize"`
+	Size   int    `json:"size"` // the same as vsize; the fields size and fee exist for older clients
+	Weight int    `json:"weight"`
+	Fee    Amount `json:"fee"`
+	Time   int64  `json:"time"` // when the transaction entered the mempool, seconds since 1970
+	// height of the best chain when the transaction entered the mempool, estimated from block timestamps
+	Height          uint64       `json:"height"`
 	DescendantCount int          `json:"descendantcount"`
 	DescendantSize  int          `json:"descendantsize"`
 	AncestorCount   int          `json:"ancestorcount"`
@@ -47,7 +54,8 @@ type PoolEntry struct {
 	SpentBy         []chain.Hash `json:"spentby"`
 	Replaceable     bool         `json:"bip125-replaceable"` // always true: any transaction can be replaced by one with a higher fee
 	Unbroadcast     bool         `json:"unbroadcast"`        // always false: gossip does not confirm whether peers have received a transaction
-	Own             bool         `json:"own"`                // whether the transaction was submitted to this node; if so, the node announces it repeatedly until it is confirmed
+	// whether the transaction was submitted to this node; if so, the node announces it repeatedly until it is confirmed
+	Own bool `json:"own"`
 }
 
 // PoolFees contains the fees in a PoolEntry, in CRN.
@@ -93,7 +101,8 @@ func getRawMempool(c *call) (any, error) {
 	if verbose {
 		return nil, Errorf(InvalidParameter, "Verbose results cannot contain mempool sequence values.")
 	}
-	sequence := c.Node.PoolInfo().Sequence // read the sequence number before the transactions: the client may then see some changes twice, but misses none
+	// read the sequence number before the transactions: the client may then see some changes twice, but misses none
+	sequence := c.Node.PoolInfo().Sequence
 	return &PoolIDs{IDs: poolIDs(c.Node.PoolTxs()), Sequence: sequence}, nil
 }
 

@@ -11,12 +11,18 @@ import (
 
 func proofMethods() []method {
 	return []method{
-		onChain("gettxoutproof", "Returns a proof that a block contains given transactions, which anyone with the block headers can verify: Bitcoin's merkleblock (BIP37) in hex.", getTxOutProof,
+		onChain("gettxoutproof", "Returns a proof that a block contains given transactions, "+
+			"which anyone with the block headers can verify: Bitcoin's merkleblock (BIP37) in hex.", getTxOutProof,
 			param{name: "txids", kind: idList, doc: "ids of transactions in the same block"},
-			param{name: "blockhash", kind: id, optional: true, doc: "id of that block, on any branch; default: the block of the best chain that contains the first transaction"}),
-		onChain("verifytxoutproof", "Returns the transactions that a proof proves, or none if the proof is invalid. Its block must be on the best chain.", verifyTxOutProof,
+			param{
+				name: "blockhash", kind: id, optional: true,
+				doc: "id of that block, on any branch; default: the block of the best chain that contains the first transaction",
+			}),
+		onChain("verifytxoutproof",
+			"Returns the transactions that a proof proves, or none if the proof is invalid. Its block must be on the best chain.", verifyTxOutProof,
 			param{name: "proof", kind: text, doc: "a result of gettxoutproof", example: "01000000..."}),
-		onChain("getheaders", "Returns headers of the best chain for light clients, in hex with 80 bytes each, as btcd does. They start after the first block of the locator that is on the best chain, or else after the genesis block.", getHeaders,
+		onChain("getheaders", "Returns headers of the best chain for light clients, in hex with 80 bytes each, "+
+			"as btcd does. They start after the first block of the locator that is on the best chain, or else after the genesis block.", getHeaders,
 			param{name: "blocklocators", kind: idList, doc: "ids of blocks that the caller knows, newest first; may be empty"},
 			param{name: "hashstop", kind: text, optional: true, doc: "id of the last block to return; default: none, up to 2000 headers"}),
 	}
@@ -63,7 +69,8 @@ func (c *call) holder(v *view, tx chain.Hash) (e node.Entry, err error) {
 	case depth == 0:
 		return e, Errorf(NotFound, "Transaction not yet in block")
 	case depth < 0:
-		return e, Errorf(NotFound, "Transaction not on the best chain, only in block %v on a side branch. For a proof of that, specify the block (--block ID)", e.State.ID)
+		return e, Errorf(NotFound,
+			"Transaction not on the best chain, only in block %v on a side branch. For a proof of that, specify the block (--block ID)", e.State.ID)
 	}
 	return e, nil
 }
@@ -126,7 +133,8 @@ func getHeaders(c *call, v *view) ([]Hex, error) {
 			return nil, err
 		}
 		raw := e.Header.Bytes()
-		if headers = append(headers, raw[:]); e.State.ID == stop {
+		headers = append(headers, raw[:])
+		if e.State.ID == stop {
 			break
 		}
 	}

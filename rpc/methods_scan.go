@@ -11,9 +11,13 @@ import (
 
 func scanMethods() []method {
 	return []method{
-		define("scantxoutset", "Returns the unspent outputs of addresses. The result comes from an index, so there is never a scan in progress.", scanTxOutSet,
+		define("scantxoutset",
+			"Returns the unspent outputs of addresses. The result comes from an index, so there is never a scan in progress.", scanTxOutSet,
 			param{name: "action", kind: text, doc: "start, abort or status", example: "start"},
-			param{name: "scanobjects", kind: descriptors, optional: true, doc: `for start: descriptors addr(ADDRESS) or raw(KEY), or objects {"desc": …}`, example: `["addr(dcrn1...)"]`}),
+			param{
+				name: "scanobjects", kind: descriptors, optional: true,
+				doc: `for start: descriptors addr(ADDRESS) or raw(KEY), or objects {"desc": …}`, example: `["addr(dcrn1...)"]`,
+			}),
 	}
 }
 

@@ -11,7 +11,8 @@ import (
 func stateMethods() []method {
 	return []method{
 		onChain("getchainstates", "Returns the state of the chain. There is always exactly one.", getChainStates),
-		onChain("getdeploymentinfo", "Returns the changes of consensus rules in progress at a block. There are none: the rules of a network never change.", getDeploymentInfo,
+		onChain("getdeploymentinfo", "Returns the changes of consensus rules in progress at a block. There are none: "+
+			"the rules of a network never change.", getDeploymentInfo,
 			param{name: "blockhash", kind: id, optional: true, doc: "id of the block; default: the tip"}),
 	}
 }
@@ -19,9 +20,13 @@ func stateMethods() []method {
 // processMethods returns the methods that describe the running process.
 func processMethods() []method {
 	return []method{
-		define("getmemoryinfo", "Returns the memory use of the process. None of the memory is locked, because the node holds no keys.", getMemoryInfo,
+		define("getmemoryinfo", "Returns the memory use of the process. None of the memory is locked, because the node holds no keys.",
+			getMemoryInfo,
 			param{name: "mode", kind: text, optional: true, doc: "stats; default stats", example: "stats"}),
-		define("getzmqnotifications", "Returns an empty list: the node has no ZeroMQ sockets, but an event stream at /events.", func(*call) ([]ZMQ, error) { return []ZMQ{}, nil }),
+		define("getzmqnotifications", "Returns an empty list: the node has no ZeroMQ sockets, but an event stream at /events.",
+			func(*call) ([]ZMQ, error) {
+				return []ZMQ{}, nil
+			}),
 	}
 }
 
@@ -48,7 +53,10 @@ func getChainStates(c *call, v *view) (*ChainStates, error) {
 		return nil, err
 	}
 	tip := v.tip.State
-	s := ChainState{Blocks: tip.Height, Best: tip.ID, Difficulty: Difficulty(tip.Bits), Progress: progress(tip.Height, best.Height), Validated: true}
+	s := ChainState{
+		Blocks: tip.Height, Best: tip.ID, Difficulty: Difficulty(tip.Bits),
+		Progress: progress(tip.Height, best.Height), Validated: true,
+	}
 	if due := c.Control.Due(); due != nil {
 		s.TipCache = due.Bytes
 	}

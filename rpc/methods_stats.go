@@ -11,37 +11,38 @@ import (
 // BlockStats is the result of getblockstats. Amounts are in grains, fee rates in grains per byte, and sizes in bytes.
 // Averages and medians are rounded down.
 type BlockStats struct {
-	Height       uint64       `json:"height"`
-	Block        chain.Hash   `json:"blockhash"`
-	Time         uint32       `json:"time"`
-	MedianTime   uint32       `json:"mediantime"`
-	Txs          int          `json:"txs"` // number of transactions, including the coinbase
-	Ins          int          `json:"ins"`
-	Outs         int          `json:"outs"` // number of outputs, including those of the coinbase
-	Subsidy      chain.Amount `json:"subsidy"`
-	TotalFee     chain.Amount `json:"totalfee"`
-	TotalOut     chain.Amount `json:"total_out"`
-	TotalSize    int          `json:"total_size"`
-	AvgFee       chain.Amount `json:"avgfee"`
-	MinFee       chain.Amount `json:"minfee"`
-	MedianFee    chain.Amount `json:"medianfee"`
-	MaxFee       chain.Amount `json:"maxfee"`
-	AvgRate      chain.Amount `json:"avgfeerate"`
-	MinRate      chain.Amount `json:"minfeerate"`
-	MaxRate      chain.Amount `json:"maxfeerate"`
-	Percentiles  [5]uint64    `json:"feerate_percentiles"` // fee rates at the 10th, 25th, 50th, 75th and 90th percentile, weighted by size
-	AvgSize      int          `json:"avgtxsize"`
-	MinSize      int          `json:"mintxsize"`
-	MedianSize   int          `json:"mediantxsize"`
-	MaxSize      int          `json:"maxtxsize"`
-	Increase     int          `json:"utxo_increase"` // number of outputs created in the block minus number of outputs spent
-	SizeIncrease int          `json:"utxo_size_inc"` // change in the size of the UTXO set, measured like bogosize in the result of gettxoutsetinfo
-	TotalWeight  int          `json:"total_weight"`  // four times total_size
-	WitnessTxs   int          `json:"swtxs"`         // always 0, like swtotal_size and swtotal_weight: there is no separate witness data
-	WitnessSize  int          `json:"swtotal_size"`
-	WitnessWt    int          `json:"swtotal_weight"`
-	Actual       int          `json:"utxo_increase_actual"` // equal to utxo_increase, because all outputs are spendable
-	ActualSize   int          `json:"utxo_size_inc_actual"`
+	Height      uint64       `json:"height"`
+	Block       chain.Hash   `json:"blockhash"`
+	Time        uint32       `json:"time"`
+	MedianTime  uint32       `json:"mediantime"`
+	Txs         int          `json:"txs"` // number of transactions, including the coinbase
+	Ins         int          `json:"ins"`
+	Outs        int          `json:"outs"` // number of outputs, including those of the coinbase
+	Subsidy     chain.Amount `json:"subsidy"`
+	TotalFee    chain.Amount `json:"totalfee"`
+	TotalOut    chain.Amount `json:"total_out"`
+	TotalSize   int          `json:"total_size"`
+	AvgFee      chain.Amount `json:"avgfee"`
+	MinFee      chain.Amount `json:"minfee"`
+	MedianFee   chain.Amount `json:"medianfee"`
+	MaxFee      chain.Amount `json:"maxfee"`
+	AvgRate     chain.Amount `json:"avgfeerate"`
+	MinRate     chain.Amount `json:"minfeerate"`
+	MaxRate     chain.Amount `json:"maxfeerate"`
+	Percentiles [5]uint64    `json:"feerate_percentiles"` // fee rates at the 10th, 25th, 50th, 75th and 90th percentile, weighted by size
+	AvgSize     int          `json:"avgtxsize"`
+	MinSize     int          `json:"mintxsize"`
+	MedianSize  int          `json:"mediantxsize"`
+	MaxSize     int          `json:"maxtxsize"`
+	Increase    int          `json:"utxo_increase"` // number of outputs created in the block minus number of outputs spent
+	// change in the size of the UTXO set, measured like bogosize in the result of gettxoutsetinfo
+	SizeIncrease int `json:"utxo_size_inc"`
+	TotalWeight  int `json:"total_weight"` // four times total_size
+	WitnessTxs   int `json:"swtxs"`        // always 0, like swtotal_size and swtotal_weight: there is no separate witness data
+	WitnessSize  int `json:"swtotal_size"`
+	WitnessWt    int `json:"swtotal_weight"`
+	Actual       int `json:"utxo_increase_actual"` // equal to utxo_increase, because all outputs are spendable
+	ActualSize   int `json:"utxo_size_inc_actual"`
 }
 
 func getBlockStats(c *call, v *view) (any, error) {

@@ -22,8 +22,9 @@ type Past struct {
 // compute how many confirmations a transaction had on any node at any time. Times are in milliseconds since 1970,
 // according to this node's clock.
 type Timeline struct {
-	Cursor string          `json:"cursor"` // argument for the next call of gettimeline, which then returns only later events
-	Whole  bool            `json:"whole"`  // whether the result contains everything that the node remembers, and not only the events since the cursor
+	Cursor string `json:"cursor"` // argument for the next call of gettimeline, which then returns only later events
+	// whether the result contains everything that the node remembers, and not only the events since the cursor
+	Whole  bool            `json:"whole"`
 	Now    int64           `json:"now"`
 	Nodes  []TimelineNode  `json:"nodes"` // nodes in this result, starting with this node
 	First  uint64          `json:"first"` // number of the first element of blocks; moves refer to blocks by number
@@ -69,11 +70,14 @@ type TimelineTx struct {
 // TxDepths is an element of the result of getdepths. It contains a transaction's number of confirmations on the
 // branch of each given tip.
 type TxDepths struct {
-	ID       chain.Hash   `json:"txid"`
-	Seen     int64        `json:"seen"`               // when this node received the transaction, milliseconds since 1970; 0 if the node does not remember it
-	Blocks   []chain.Hash `json:"blocks"`             // blocks on any branch that contain the transaction
-	Depths   []*int64     `json:"depths"`             // for each tip, the number of confirmations on the branch that ends there; 0 if the transaction can still be confirmed on that branch, −1 if it conflicts with the branch, null if unknown
-	Conflict *chain.Hash  `json:"conflict,omitempty"` // conflicting transaction on one of these branches
+	ID chain.Hash `json:"txid"`
+	// when this node received the transaction, milliseconds since 1970; 0 if the node does not remember it
+	Seen   int64        `json:"seen"`
+	Blocks []chain.Hash `json:"blocks"` // blocks on any branch that contain the transaction
+	// for each tip, the number of confirmations on the branch that ends there; 0 if the transaction can still be confirmed
+	// on that branch, −1 if it conflicts with the branch, null if unknown
+	Depths   []*int64    `json:"depths"`
+	Conflict *chain.Hash `json:"conflict,omitempty"` // conflicting transaction on one of these branches
 }
 
 // ReorgRecord is an element of the result of getreorgs.
@@ -93,13 +97,16 @@ const (
 
 func timelineMethods() []method {
 	return []method{
-		define("gettimeline", "Returns when recent blocks and transactions were received, and which node followed which tip, for the last hours.", getTimeline,
+		define("gettimeline",
+			"Returns when recent blocks and transactions were received, and which node followed which tip, for the last hours.", getTimeline,
 			param{name: "cursor", kind: text, optional: true, doc: "cursor of the previous result, to get only later events"}),
 		define("getdepths", "Returns the confirmations of transactions under current or former tips.", getDepths,
 			param{name: "txids", kind: idList, doc: "up to 64 ids; unknown ones are omitted from the result"},
 			param{name: "tips", kind: idList, doc: "up to 512 ids of blocks"}),
-		define("getreorgs", "Returns the reorganisations that this node remembers, also from before a restart, newest first, with the fate of each transaction.", getReorgs),
-		define("getrisk", "Returns the probability that an attacker ever reverses a transaction, by number of confirmations and the attacker's share of the hash rate.", getRisk,
+		define("getreorgs", "Returns the reorganisations that this node remembers, also from before a restart, "+
+			"newest first, with the fate of each transaction.", getReorgs),
+		define("getrisk", "Returns the probability that an attacker ever reverses a transaction, "+
+			"by number of confirmations and the attacker's share of the hash rate.", getRisk,
 			param{name: "depth", kind: number, optional: true, doc: "maximum number of confirmations; default 12, at most 200"}),
 	}
 }
@@ -116,7 +123,8 @@ func getTimeline(c *call) (*Timeline, error) {
 func getDepths(c *call) ([]TxDepths, error) {
 	txs, tips := arg[[]chain.Hash](c, 0), arg[[]chain.Hash](c, 1)
 	if len(txs) > maxDepthTxs || len(tips) > maxDepthTips {
-		return nil, Errorf(InvalidParameter, "%d txids and %d tips, at most %d and %d are allowed", len(txs), len(tips), maxDepthTxs, maxDepthTips)
+		return nil,
+			Errorf(InvalidParameter, "%d txids and %d tips, at most %d and %d are allowed", len(txs), len(tips), maxDepthTxs, maxDepthTips)
 	}
 	found := []TxDepths{}
 	for _, tx := range txs {
@@ -148,10 +156,14 @@ func getReorgs(c *call) ([]ReorgRecord, error) {
 // RiskCurve is an element of the result of getrisk. It describes the risk from an attacker with a given share of the
 // hash rate.
 type RiskCurve struct {
-	Share  float64   `json:"adversary"` // the attacker's share of the network's hash rate
-	Odds   []float64 `json:"odds"`      // for 0, 1, … confirmations, the probability that the attacker ever reverses the transaction, if he starts when it is made
-	Enough *int      `json:"enough"`    // lowest number of confirmations at which this probability is below 0.1 %
-	Safe   *int      `json:"safe"`      // lowest number of confirmations at which every attack, including mining in advance, stays below 0.1 %, if the difficulty is constant and blocks arrive without delay
+	Share float64 `json:"adversary"` // the attacker's share of the network's hash rate
+	// for 0, 1, … confirmations, the probability that the attacker ever reverses the transaction, if he starts when it is
+	// made
+	Odds   []float64 `json:"odds"`
+	Enough *int      `json:"enough"` // lowest number of confirmations at which this probability is below 0.1 %
+	// lowest number of confirmations at which every attack, including mining in advance, stays below 0.1 %, if the
+	// difficulty is constant and blocks arrive without delay
+	Safe *int `json:"safe"`
 }
 
 // usualShares contains the attackers' shares of the hash rate for which getrisk returns a RiskCurve.

@@ -14,16 +14,22 @@ func txMethods() []method {
 	return []method{
 		define("getrawtransaction", "Returns a transaction from the mempool or from any branch.", getRawTransaction,
 			param{name: "txid", kind: id, doc: "id of the transaction"},
-			param{name: "verbosity", alias: "verbose", kind: verbosity, optional: true, doc: "0 returns hex, 1 an object, 2 also the outputs that it spends; default 0"},
+			param{
+				name: "verbosity", alias: "verbose", kind: verbosity, optional: true,
+				doc: "0 returns hex, 1 an object, 2 also the outputs that it spends; default 0",
+			},
 			param{name: "blockhash", kind: id, optional: true, doc: "id of a block; searches only there"}),
-		define("decoderawtransaction", "Decodes a transaction.", func(c *call) (*Tx, error) { return Describe(c.Params, arg[*chain.Tx](c, 0)), nil },
+		define("decoderawtransaction", "Decodes a transaction.", func(c *call) (*Tx, error) {
+			return Describe(c.Params, arg[*chain.Tx](c, 0)), nil
+		},
 			param{name: "hexstring", kind: rawTx, doc: "the transaction in hex"},
 			param{name: "iswitness", kind: boolean, optional: true, doc: "ignored: there is only one encoding"}),
 		define("sendrawtransaction", "Submits a transaction to the mempool and relays it to peers.", sendRawTransaction,
 			param{name: "hexstring", kind: rawTx, doc: "the signed transaction in hex"},
 			param{name: "maxfeerate", kind: coins, optional: true, doc: "maximum fee rate in CRN per 1000 bytes; 0 is no limit; default 0.1"},
 			param{name: "maxburnamount", kind: coins, optional: true, doc: "ignored: all outputs are spendable"}),
-		define("testmempoolaccept", "Returns whether sendrawtransaction would accept transactions, submitted in the given order. It does not submit them.", testMempoolAccept,
+		define("testmempoolaccept", "Returns whether sendrawtransaction would accept transactions, "+
+			"submitted in the given order. It does not submit them.", testMempoolAccept,
 			param{name: "rawtxs", kind: rawTxs, doc: "1 to 25 transactions in hex"},
 			param{name: "maxfeerate", kind: coins, optional: true, doc: "as for sendrawtransaction"}),
 		define("validateaddress", "Returns whether a string is a valid address of this network.", validateAddress,
@@ -34,23 +40,25 @@ func txMethods() []method {
 // Tx is a transaction in the results of getrawtransaction, decoderawtransaction and getblock. The fields about its
 // block are absent if it is not in a block.
 type Tx struct {
-	ID            chain.Hash   `json:"txid"`
-	Hash          chain.Hash   `json:"hash"` // the same as the transaction id, because the id covers the signatures
-	Version       int          `json:"version"`
-	Size          int          `json:"size"`     // size in bytes
-	VSize         int          `json:"vsize"`    // the same as size
-	Weight        int          `json:"weight"`   // four times the size, as for Bitcoin transactions without witness data
-	LockTime      uint32       `json:"locktime"` // always 0: transactions have no lock time
-	Fee           *Amount      `json:"fee,omitempty"`
-	Inputs        []Input      `json:"vin"`
-	Outputs       []Output     `json:"vout"`
-	Memo          Hex          `json:"memo,omitempty"`
-	MemoText      string       `json:"memo_text,omitempty"` // the memo as text, if it is printable
-	Hex           Hex          `json:"hex"`
-	Active        *bool        `json:"in_active_chain,omitempty"`
-	Block         *chain.Hash  `json:"blockhash,omitempty"`
-	Height        *uint64      `json:"blockheight,omitempty"`
-	Confirmations *int64       `json:"confirmations,omitempty"` // number of confirmations on the best chain; 0 if the transaction is unconfirmed, −1 if it conflicts with the best chain
+	ID       chain.Hash  `json:"txid"`
+	Hash     chain.Hash  `json:"hash"` // the same as the transaction id, because the id covers the signatures
+	Version  int         `json:"version"`
+	Size     int         `json:"size"`     // size in bytes
+	VSize    int         `json:"vsize"`    // the same as size
+	Weight   int         `json:"weight"`   // four times the size, as for Bitcoin transactions without witness data
+	LockTime uint32      `json:"locktime"` // always 0: transactions have no lock time
+	Fee      *Amount     `json:"fee,omitempty"`
+	Inputs   []Input     `json:"vin"`
+	Outputs  []Output    `json:"vout"`
+	Memo     Hex         `json:"memo,omitempty"`
+	MemoText string      `json:"memo_text,omitempty"` // the memo as text, if it is printable
+	Hex      Hex         `json:"hex"`
+	Active   *bool       `json:"in_active_chain,omitempty"`
+	Block    *chain.Hash `json:"blockhash,omitempty"`
+	Height   *uint64     `json:"blockheight,omitempty"`
+	// number of confirmations on the best chain; 0 if the transaction is unconfirmed, −1 if it conflicts with the best
+	// chain
+	Confirmations *int64       `json:"confirmations,omitempty"`
 	Time          uint32       `json:"time,omitempty"`
 	BlockTime     uint32       `json:"blocktime,omitempty"`
 	Blocks        []chain.Hash `json:"blocks,omitempty"` // ids of all blocks on any branch that contain the transaction
@@ -67,8 +75,9 @@ type Input struct {
 	Address   string      `json:"address,omitempty"`
 	Signature Hex         `json:"signature,omitempty"`
 	ScriptSig *ScriptSig  `json:"scriptSig,omitempty"`
-	Sequence  uint32      `json:"sequence"` // 4294967293, which means in Bitcoin that the transaction can be replaced, or 4294967295 for a coinbase
-	Prevout   *Prevout    `json:"prevout,omitempty"`
+	// 4294967293, which means in Bitcoin that the transaction can be replaced, or 4294967295 for a coinbase
+	Sequence uint32   `json:"sequence"`
+	Prevout  *Prevout `json:"prevout,omitempty"`
 }
 
 // ScriptSig exists only for clients of Bitcoin Core. It is always empty, because inputs contain a signature instead

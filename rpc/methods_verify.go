@@ -11,8 +11,11 @@ import (
 
 func verifyMethods() []method {
 	return []method{
-		blocking(onChain("verifychain", "Verifies the last blocks of the best chain again. False means that the data on disk is damaged; the node's log contains the details.", verifyChain,
-			param{name: "checklevel", kind: number, optional: true, doc: "0 reads the blocks, 1 also validates each block with its signatures, 2 also reads the changes to the coins, 3 also undoes the blocks, 4 also connects them again; default 3", example: "4"},
+		blocking(onChain("verifychain", "Verifies the last blocks of the best chain again. "+
+			"False means that the data on disk is damaged; the node's log contains the details.", verifyChain,
+			param{name: "checklevel", kind: number, optional: true, doc: "0 reads the blocks, " +
+				"1 also validates each block with its signatures, 2 also reads the changes to the coins, " +
+				"3 also undoes the blocks, 4 also connects them again; default 3", example: "4"},
 			param{name: "nblocks", kind: number, optional: true, doc: "number of blocks; 0 is all; default 6", example: "100"})),
 	}
 }

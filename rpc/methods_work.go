@@ -17,14 +17,21 @@ import (
 
 func workMethods() []method {
 	return []method{
-		blocking(define("getblocktemplate", "Returns a block for miners to work on (BIP22, BIP23). Its coinbase pays to the node's own address (--mine-to). With the longpollid of an earlier template, the call waits for a new tip. In mode \"proposal\" it validates the block in data except for its proof of work: the result is null, or the reason for a rejection in the words of BIP22.", getBlockTemplate,
+		blocking(define("getblocktemplate", "Returns a block for miners to work on (BIP22, BIP23). "+
+			"Its coinbase pays to the node's own address (--mine-to). With the longpollid of an earlier template, "+
+			"the call waits for a new tip. In mode \"proposal\" it validates the block in data except for its proof of work: "+
+			"the result is null, or the reason for a rejection in the words of BIP22.", getBlockTemplate,
 			param{name: "template_request", kind: templateOptions, optional: true, doc: "mode, capabilities, longpollid and data"})),
-		blocking(define("submitblock", "Submits a block that a miner found. The result is null, or the reason for a rejection in the words of BIP22. For data that is not a block, the reason is \"malformed\".", submitBlock,
+		blocking(define("submitblock", "Submits a block that a miner found. The result is null, "+
+			"or the reason for a rejection in the words of BIP22. For data that is not a block, the reason is \"malformed\".", submitBlock,
 			param{name: "hexdata", kind: text, doc: "the block in hex"},
 			param{name: "dummy", kind: ignored, optional: true, doc: "ignored, as in Bitcoin Core"})),
-		blocking(define("submitheader", "Submits a header without its block. The result is null, or an error if the header is rejected.", submitHeader,
+		blocking(define("submitheader", "Submits a header without its block. The result is null, or an error if the header is rejected.",
+			submitHeader,
 			param{name: "hexdata", kind: text, doc: "the 80 bytes of the header in hex", example: "20000000..."})),
-		blocking(define("getwork", "Returns a header for miners to work on, from a block that pays to the node's own address (--mine-to). With data, it submits a solved header and returns whether it was accepted.", getWork,
+		blocking(define("getwork", "Returns a header for miners to work on, "+
+			"from a block that pays to the node's own address (--mine-to). With data, "+
+			"it submits a solved header and returns whether it was accepted.", getWork,
 			param{name: "data", kind: text, optional: true, doc: "the solved header, in the format returned by getwork"})),
 	}
 }
@@ -98,26 +105,30 @@ type BlockTemplate struct {
 	Aux          struct{}     `json:"coinbaseaux"`
 	Coinbase     TemplateTx   `json:"coinbasetxn"`
 	Poll         string       `json:"longpollid"`
-	Target       string       `json:"target"` // maximum value of the block's hash: the target encoded in the field bits, or a lower value on networks where blocks are mined on demand, such as regtest
-	MinTime      uint32       `json:"mintime"`
-	Mutable      []string     `json:"mutable"`
-	Nonces       string       `json:"noncerange"`
-	MaxSigOps    int          `json:"sigoplimit"` // the same as sizelimit: signatures are not limited separately, and a block has fewer signatures than bytes
-	MaxSize      int          `json:"sizelimit"`
-	MaxWeight    int          `json:"weightlimit"` // four times sizelimit
-	Time         uint32       `json:"curtime"`
-	Bits         chain.Bits   `json:"bits"`
-	Height       uint64       `json:"height"`
+	// maximum value of the block's hash: the target encoded in the field bits, or a lower value on networks where blocks
+	// are mined on demand, such as regtest
+	Target  string   `json:"target"`
+	MinTime uint32   `json:"mintime"`
+	Mutable []string `json:"mutable"`
+	Nonces  string   `json:"noncerange"`
+	// the same as sizelimit: signatures are not limited separately, and a block has fewer signatures than bytes
+	MaxSigOps int        `json:"sigoplimit"`
+	MaxSize   int        `json:"sizelimit"`
+	MaxWeight int        `json:"weightlimit"` // four times sizelimit
+	Time      uint32     `json:"curtime"`
+	Bits      chain.Bits `json:"bits"`
+	Height    uint64     `json:"height"`
 }
 
 // TemplateTx is a transaction in a BlockTemplate.
 type TemplateTx struct {
-	Data    Hex          `json:"data"`
-	ID      chain.Hash   `json:"txid"`
-	Hash    chain.Hash   `json:"hash"`    // the same as the transaction id, because the id covers the signatures
-	Depends []int        `json:"depends"` // the other transactions whose outputs this one spends, by number; the first transaction in the template has number 1
-	Fee     chain.Amount `json:"fee"`     // fee in grains; for the coinbase, the sum of the fees that it collects
-	SigOps  int          `json:"sigops"`  // number of signatures
+	Data Hex        `json:"data"`
+	ID   chain.Hash `json:"txid"`
+	Hash chain.Hash `json:"hash"` // the same as the transaction id, because the id covers the signatures
+	// the other transactions whose outputs this one spends, by number; the first transaction in the template has number 1
+	Depends []int        `json:"depends"`
+	Fee     chain.Amount `json:"fee"`    // fee in grains; for the coinbase, the sum of the fees that it collects
+	SigOps  int          `json:"sigops"` // number of signatures
 	Weight  int          `json:"weight"`
 }
 
@@ -195,7 +206,10 @@ func templateTxs(txs []*chain.Tx) []TemplateTx {
 	at := make(map[chain.Hash]int, len(txs)) // number of each transaction in the template, counted from 1
 	for i, t := range txs {
 		fee, _ := feeOf(t) // the sum cannot overflow, because the node has validated the transaction
-		row := TemplateTx{Data: t.Bytes(), ID: t.ID(), Depends: []int{}, Fee: chain.Amount(fee), SigOps: len(t.Inputs), Weight: perByte * t.Size()}
+		row := TemplateTx{
+			Data: t.Bytes(), ID: t.ID(), Depends: []int{}, Fee: chain.Amount(fee), SigOps: len(t.Inputs),
+			Weight: perByte * t.Size(),
+		}
 		row.Hash = row.ID
 		for k := range t.Inputs {
 			if n := at[t.Inputs[k].Prev.Tx]; n > 0 && !slices.Contains(row.Depends, n) {

@@ -37,7 +37,8 @@ func newMiningNode(t testing.TB) *miningNode {
 func (s *miningNode) Template(context.Context) (*chain.Block, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.asked++; s.never != nil {
+	s.asked++
+	if s.never != nil {
 		return nil, s.never
 	}
 	plan := chaintest.Plan{Name: "shop", Pay: chaintest.Address(9)}
@@ -154,7 +155,10 @@ func TestGetBlockTemplate(t *testing.T) {
 			t.Errorf("%q would make minerd leave the coinbase: %s", word, raw)
 		}
 	}
-	for _, field := range []string{`"rules":[]`, `"mutable":["time"]`, `"coinbaseaux":{}`, `"noncerange":"00000000ffffffff"`, `"bits":"207fffff"`, `"height":6}`} {
+	for _, field := range []string{
+		`"rules":[]`, `"mutable":["time"]`, `"coinbaseaux":{}`,
+		`"noncerange":"00000000ffffffff"`, `"bits":"207fffff"`, `"height":6}`,
+	} {
 		if !strings.Contains(raw, field) {
 			t.Errorf("%s is not in %s", field, raw)
 		}

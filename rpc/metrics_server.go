@@ -34,7 +34,8 @@ func ServeMetrics(addr string, g prometheus.Gatherer, log *slog.Logger) (*Metric
 		return nil, fmt.Errorf("--metrics %q: write HOST:PORT: %w", addr, err)
 	}
 	if ip := net.ParseIP(host); host != "localhost" && (ip == nil || !ip.IsLoopback()) {
-		return nil, fmt.Errorf("--metrics %s: everyone who can reach this address could read the metrics: use 127.0.0.1 with a tunnel, or /metrics on the RPC port with a password", addr)
+		return nil, fmt.Errorf("--metrics %s: everyone who can reach this address could read the metrics: "+
+			"use 127.0.0.1 with a tunnel, or /metrics on the RPC port with a password", addr)
 	}
 	l, err := net.Listen("tcp", addr)
 	if err != nil {
@@ -43,7 +44,8 @@ func ServeMetrics(addr string, g prometheus.Gatherer, log *slog.Logger) (*Metric
 	mux := http.NewServeMux()
 	mux.Handle("GET /metrics", metrics.Handler(g))
 	d := &MetricsServer{listener: l, done: make(chan struct{}), http: &http.Server{
-		Handler: newHosts(addr).guard(mux), ReadTimeout: 10 * time.Second, WriteTimeout: 30 * time.Second, IdleTimeout: 2 * time.Minute, MaxHeaderBytes: maxHeader,
+		Handler: newHosts(addr).guard(mux), ReadTimeout: 10 * time.Second, WriteTimeout: 30 * time.Second,
+		IdleTimeout: 2 * time.Minute, MaxHeaderBytes: maxHeader,
 		ErrorLog: slog.NewLogLogger(log.Handler(), slog.LevelDebug),
 	}}
 	go func() {

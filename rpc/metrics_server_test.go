@@ -39,7 +39,8 @@ func TestMetricsServerChecksHostAndOrigin(t *testing.T) {
 		{"localhost:" + port, nil, 200},
 		{"evil.example:" + port, nil, 403},
 		{"192.0.2.1", nil, 403},
-		{"localhost", map[string]string{"Origin": "http://evil.example", "Sec-Fetch-Site": "cross-site"}, 200}, // the browser does not show the response to the page
+		// the browser does not show the response to the page
+		{"localhost", map[string]string{"Origin": "http://evil.example", "Sec-Fetch-Site": "cross-site"}, 200},
 	} {
 		r, err := http.NewRequestWithContext(t.Context(), http.MethodGet, "http://"+d.Addr()+"/metrics", http.NoBody)
 		if err != nil {

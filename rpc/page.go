@@ -82,7 +82,8 @@ func (s *Server) page(w http.ResponseWriter, r *http.Request) {
 	}
 	if !s.session(r) && !s.hasPassword(r) {
 		w.Header().Set("WWW-Authenticate", pageChallenge)
-		refuse(w, http.StatusUnauthorized, "Open the link with ?token=… that this node printed when it started. It changes with each start; `cairn lab status` lists the links of a lab.")
+		refuse(w, http.StatusUnauthorized, "Open the link with ?token=… that this node printed when it started. "+
+			"It changes with each start; `cairn lab status` lists the links of a lab.")
 		return
 	}
 	s.pages.ServeHTTP(w, r)

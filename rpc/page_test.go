@@ -182,15 +182,24 @@ func TestWebPageCallsRequireSameOrigin(t *testing.T) {
 		status     int
 		change     func(*http.Request)
 	}{
-		"its own":        {countCall, `"height"`, 200, fromItself},
-		"a form":         {countCall, "", 401, func(r *http.Request) { r.Header.Set("Content-Type", "text/plain") }},
-		"other origin":   {countCall, "", 403, func(r *http.Request) { fromItself(r); r.Header.Set("Origin", "http://evil.example") }},
-		"cross-site":     {countCall, "", 403, func(r *http.Request) { fromItself(r); r.Header.Set("Sec-Fetch-Site", "cross-site") }},
-		"rebound":        {countCall, "", 403, func(r *http.Request) { fromItself(r); r.Host = "evil.example" }},
-		"stop":           {`{"jsonrpc":"2.0","id":1,"method":"stop"}`, "must not call stop", 200, fromItself},
-		"invalidate":     {`{"jsonrpc":"2.0","id":1,"method":"invalidateblock","params":["` + strings.Repeat("0", 64) + `"]}`, "must not call", 200, fromItself},
-		"in a batch":     {`[` + countCall + `,{"jsonrpc":"2.0","id":2,"method":"addnode","params":["x","add"]}]`, "must not call addnode", 200, fromItself},
-		"wrong password": {`{"jsonrpc":"2.0","id":1,"method":"stop"}`, "must not call stop", 200, func(r *http.Request) { fromItself(r); r.SetBasicAuth("x", "y") }},
+		"its own":      {countCall, `"height"`, 200, fromItself},
+		"a form":       {countCall, "", 401, func(r *http.Request) { r.Header.Set("Content-Type", "text/plain") }},
+		"other origin": {countCall, "", 403, func(r *http.Request) { fromItself(r); r.Header.Set("Origin", "http://evil.example") }},
+		"cross-site":   {countCall, "", 403, func(r *http.Request) { fromItself(r); r.Header.Set("Sec-Fetch-Site", "cross-site") }},
+		"rebound":      {countCall, "", 403, func(r *http.Request) { fromItself(r); r.Host = "evil.example" }},
+		"stop":         {`{"jsonrpc":"2.0","id":1,"method":"stop"}`, "must not call stop", 200, fromItself},
+		"invalidate": {
+			`{"jsonrpc":"2.0","id":1,"method":"invalidateblock","params":["` + strings.Repeat("0", 64) + `"]}`,
+			"must not call", 200, fromItself,
+		},
+		"in a batch": {
+			`[` + countCall + `,{"jsonrpc":"2.0","id":2,"method":"addnode","params":["x","add"]}]`,
+			"must not call addnode", 200, fromItself,
+		},
+		"wrong password": {`{"jsonrpc":"2.0","id":1,"method":"stop"}`, "must not call stop", 200, func(r *http.Request) {
+			fromItself(r)
+			r.SetBasicAuth("x", "y")
+		}},
 		"a wrong cookie": {countCall, "", 401, func(r *http.Request) { fromItself(r); r.Header.Set("Cookie", v.cookies[0].Name+"=guess") }},
 	} {
 		if answer, text := v.fetch(http.MethodPost, "/", c.body, c.change); answer.StatusCode != c.status || !strings.Contains(text, c.want) {
@@ -215,7 +224,8 @@ func TestMetricsNeedThePassword(t *testing.T) {
 	}
 	t.Cleanup(func() { _ = s.Close(t.Context()) })
 	v := &browser{t: t, base: "http://" + s.Addr()}
-	if answer, text := v.fetch(http.MethodGet, "/metrics", ""); answer.StatusCode != http.StatusUnauthorized || strings.Contains(text, "things") {
+	if answer, text := v.fetch(http.MethodGet, "/metrics", ""); answer.StatusCode != http.StatusUnauthorized ||
+		strings.Contains(text, "things") {
 		t.Errorf("a stranger: status %d", answer.StatusCode)
 	}
 	answer, text := v.fetch(http.MethodGet, "/metrics", "", func(r *http.Request) { r.SetBasicAuth(testUser, testPassword) })

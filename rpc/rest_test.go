@@ -130,7 +130,9 @@ func TestScanTxOutSet(t *testing.T) {
 		total += coin.Amount
 	}
 	for _, objects := range [][]any{
-		{"addr(" + text + ")"}, {"raw(" + Hex(owner[:]).string() + ")"}, {map[string]any{"desc": "addr(" + text + ")#abcdefgh", "range": 5}, "addr(" + text + ")"},
+		{"addr(" + text + ")"},
+		{"raw(" + Hex(owner[:]).string() + ")"},
+		{map[string]any{"desc": "addr(" + text + ")#abcdefgh", "range": 5}, "addr(" + text + ")"},
 	} {
 		found := get[Scan](t, s, "scantxoutset", "start", objects)
 		if !found.Success || len(found.Unspent) != len(want) || found.Unspent[0].Tx != want[0].Tx || found.Total != total {

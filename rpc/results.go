@@ -43,38 +43,45 @@ type Peer struct {
 // PeerFixed contains the fields of getpeerinfo that clients of Bitcoin Core require, but that a Network does not
 // provide. The server sets them. Most have the same value for every peer.
 type PeerFixed struct {
-	Network       string            `json:"network"`       // ipv4, ipv6 or not_publicly_routable
-	Services      string            `json:"services"`      // always 0: there are no service flags
-	ServiceNames  []string          `json:"servicesnames"` // always empty: there are no service flags
-	RelayTxs      bool              `json:"relaytxes"`     // always true: every node relays transactions
-	Version       int               `json:"version"`       // version of the protocol between nodes
-	CompactTo     bool              `json:"bip152_hb_to"`  // always false: gossip determines which peers receive a block first
-	CompactFrom   bool              `json:"bip152_hb_from"`
-	StartHeight   int64             `json:"startingheight"`    // always −1: the node does not record the peer's height at the start of the connection
-	Presynced     int64             `json:"presynced_headers"` // always −1: there is no presynchronisation of headers
-	SyncedHeaders int64             `json:"synced_headers"`    // height of the peer's tip; −1 if this node does not know that block
-	SyncedBlocks  int64             `json:"synced_blocks"`     // height of the last block that the peer's branch shares with the best chain; −1 if unknown
-	InFlight      []uint64          `json:"inflight"`          // heights of the blocks that this node is downloading from the peer
-	AddrRelay     bool              `json:"addr_relay_enabled"`
-	AddrProcessed int               `json:"addr_processed"`
-	AddrLimited   int               `json:"addr_rate_limited"`
-	Permissions   []string          `json:"permissions"`             // always empty: no peer has special permissions
-	MinFeeFilter  Amount            `json:"minfeefilter"`            // always 0: peers do not announce a minimum fee rate
-	SentPerType   map[string]uint64 `json:"bytessent_per_msg"`       // total number of bytes sent to the peer, as a single entry with the name *other*
-	RecvPerType   map[string]uint64 `json:"bytesrecv_per_msg"`       // total number of bytes received from the peer, as a single entry with the name *other*
-	Connection    string            `json:"connection_type"`         // inbound, manual or outbound-full-relay
-	Protocol      string            `json:"transport_protocol_type"` // always v2, Bitcoin Core's name for an encrypted connection
-	SessionID     string            `json:"session_id"`              // always empty: it only exists in Bitcoin's encrypted transport protocol (BIP324)
+	Network      string   `json:"network"`       // ipv4, ipv6 or not_publicly_routable
+	Services     string   `json:"services"`      // always 0: there are no service flags
+	ServiceNames []string `json:"servicesnames"` // always empty: there are no service flags
+	RelayTxs     bool     `json:"relaytxes"`     // always true: every node relays transactions
+	Version      int      `json:"version"`       // version of the protocol between nodes
+	CompactTo    bool     `json:"bip152_hb_to"`  // always false: gossip determines which peers receive a block first
+	CompactFrom  bool     `json:"bip152_hb_from"`
+	// always −1: the node does not record the peer's height at the start of the connection
+	StartHeight   int64 `json:"startingheight"`
+	Presynced     int64 `json:"presynced_headers"` // always −1: there is no presynchronisation of headers
+	SyncedHeaders int64 `json:"synced_headers"`    // height of the peer's tip; −1 if this node does not know that block
+	// height of the last block that the peer's branch shares with the best chain; −1 if unknown
+	SyncedBlocks  int64    `json:"synced_blocks"`
+	InFlight      []uint64 `json:"inflight"` // heights of the blocks that this node is downloading from the peer
+	AddrRelay     bool     `json:"addr_relay_enabled"`
+	AddrProcessed int      `json:"addr_processed"`
+	AddrLimited   int      `json:"addr_rate_limited"`
+	Permissions   []string `json:"permissions"`  // always empty: no peer has special permissions
+	MinFeeFilter  Amount   `json:"minfeefilter"` // always 0: peers do not announce a minimum fee rate
+	// total number of bytes sent to the peer, as a single entry with the name *other*
+	SentPerType map[string]uint64 `json:"bytessent_per_msg"`
+	// total number of bytes received from the peer, as a single entry with the name *other*
+	RecvPerType map[string]uint64 `json:"bytesrecv_per_msg"`
+	Connection  string            `json:"connection_type"`         // inbound, manual or outbound-full-relay
+	Protocol    string            `json:"transport_protocol_type"` // always v2, Bitcoin Core's name for an encrypted connection
+	// always empty: it only exists in Bitcoin's encrypted transport protocol (BIP324)
+	SessionID string `json:"session_id"`
 }
 
 // AddedNode is an element of the result of getaddednodeinfo: an address that was added with --peer or addnode, and
 // the state of its connection.
 type AddedNode struct {
-	Address   string         `json:"addednode"` // the address as passed to --peer or addnode
-	Connected bool           `json:"connected"`
-	Addresses []AddedAddress `json:"addresses"`                // the connection to the peer as the only element; empty if there is no connection
-	Until     int64          `json:"kept_out_until,omitempty"` // end of the time for which this node refuses the peer after a protocol violation, seconds since 1970
-	Reason    string         `json:"reason,omitempty"`         // why this node refuses the peer, or why the peer is not connected
+	Address   string `json:"addednode"` // the address as passed to --peer or addnode
+	Connected bool   `json:"connected"`
+	// the connection to the peer as the only element; empty if there is no connection
+	Addresses []AddedAddress `json:"addresses"`
+	// end of the time for which this node refuses the peer after a protocol violation, seconds since 1970
+	Until  int64  `json:"kept_out_until,omitempty"`
+	Reason string `json:"reason,omitempty"` // why this node refuses the peer, or why the peer is not connected
 }
 
 // AddedAddress describes the connection to an AddedNode.
@@ -116,15 +123,17 @@ type Ban struct {
 
 // PoolInfo is the result of getmempoolinfo.
 type PoolInfo struct {
-	Loaded    bool   `json:"loaded"` // always true: the node loads the saved mempool before it accepts calls
-	Count     int    `json:"size"`
-	Bytes     int    `json:"bytes"` // total size of all transactions in bytes
-	Usage     int    `json:"usage"` // the same as bytes: memory use is not measured separately
-	Fees      Amount `json:"total_fee"`
-	Max       int    `json:"maxmempool"`          // maximum total size of all transactions, in bytes
-	MinFee    Amount `json:"mempoolminfee"`       // minimum fee rate for new transactions at present, in CRN per 1000 bytes
-	RelayFee  Amount `json:"minrelaytxfee"`       // minimum fee rate for new transactions while the mempool is not full, in CRN per 1000 bytes
-	Increment Amount `json:"incrementalrelayfee"` // fee rate in CRN per 1000 bytes that a replacement must pay for its own size, in addition to the fees of the replaced transactions
+	Loaded   bool   `json:"loaded"` // always true: the node loads the saved mempool before it accepts calls
+	Count    int    `json:"size"`
+	Bytes    int    `json:"bytes"` // total size of all transactions in bytes
+	Usage    int    `json:"usage"` // the same as bytes: memory use is not measured separately
+	Fees     Amount `json:"total_fee"`
+	Max      int    `json:"maxmempool"`    // maximum total size of all transactions, in bytes
+	MinFee   Amount `json:"mempoolminfee"` // minimum fee rate for new transactions at present, in CRN per 1000 bytes
+	RelayFee Amount `json:"minrelaytxfee"` // minimum fee rate for new transactions while the mempool is not full, in CRN per 1000 bytes
+	// fee rate in CRN per 1000 bytes that a replacement must pay for its own size, in addition to the fees of the replaced
+	// transactions
+	Increment Amount `json:"incrementalrelayfee"`
 
 	Unbroadcast int  `json:"unbroadcastcount"` // always 0: gossip does not confirm whether peers have received a transaction
 	FullRBF     bool `json:"fullrbf"`          // always true: any transaction can be replaced by one with a higher fee
@@ -143,20 +152,22 @@ type MiningStatus struct {
 	Found    uint64         `json:"found"`                      // number of blocks found since the start
 	Stale    uint64         `json:"stale"`                      // number of found blocks that were stale or rejected
 	Hashes   uint64         `json:"hashes"`                     // number of hashes since the start
-	Expected float64        `json:"expected_time,omitempty"`    // average time in seconds until this miner finds a block, at its current hash rate; 0 if the hash rate is 0
-	Why      string         `json:"why,omitempty"`              // if the miner is switched on but not running, the reason
+	// average time in seconds until this miner finds a block, at its current hash rate; 0 if the hash rate is 0
+	Expected float64 `json:"expected_time,omitempty"`
+	Why      string  `json:"why,omitempty"` // if the miner is switched on but not running, the reason
 }
 
 // StratumStatus describes the state of the Stratum server, which serves external miners.
 type StratumStatus struct {
-	Listen      string          `json:"listen"`
-	Connections int             `json:"connections"`
-	Hashrate    uint64          `json:"hashrate"` // total hash rate of all workers in hashes per second, estimated from their shares
-	Shares      Shares          `json:"shares"`
-	Found       uint64          `json:"found"`                   // number of blocks that the workers found and the node accepted
-	Lost        uint64          `json:"lost"`                    // number of found blocks that were stale or rejected
-	Expected    float64         `json:"expected_time,omitempty"` // average time in seconds until one of the workers finds a block, at the current hash rate
-	Workers     []StratumWorker `json:"workers"`
+	Listen      string `json:"listen"`
+	Connections int    `json:"connections"`
+	Hashrate    uint64 `json:"hashrate"` // total hash rate of all workers in hashes per second, estimated from their shares
+	Shares      Shares `json:"shares"`
+	Found       uint64 `json:"found"` // number of blocks that the workers found and the node accepted
+	Lost        uint64 `json:"lost"`  // number of found blocks that were stale or rejected
+	// average time in seconds until one of the workers finds a block, at the current hash rate
+	Expected float64         `json:"expected_time,omitempty"`
+	Workers  []StratumWorker `json:"workers"`
 }
 
 // Shares contains the numbers of accepted and rejected shares that workers have submitted.
@@ -206,12 +217,16 @@ type Opinion struct {
 	Counted   bool        `json:"counted"` // whether this is one of the counted nodes
 	Tip       *chain.Hash `json:"tip"`     // last tip that the node announced; null if unknown
 	Height    uint64      `json:"height"`
-	Depth     *int64      `json:"depth"` // number of confirmations on that node; 0 if the transaction or block can still be confirmed there, −1 if it conflicts with the node's branch, null if unknown
-	Age       Seconds     `json:"age"`   // time since the node last announced a tip, in seconds; 0 if unknown
+	// number of confirmations on that node; 0 if the transaction or block can still be confirmed there, −1 if it conflicts
+	// with the node's branch, null if unknown
+	Depth *int64  `json:"depth"`
+	Age   Seconds `json:"age"` // time since the node last announced a tip, in seconds; 0 if unknown
 
-	Against int64   `json:"against,omitempty"` // if depth is −1, the depth on that node of the rival: the block that excludes the transaction or block
-	Distant bool    `json:"distant,omitempty"` // whether only peers relay its tip; it is not counted, but can make a risk unknown
-	Expires Seconds `json:"expires,omitempty"` // for a vanished peer, the time in seconds until it no longer counts; absent for peers added with --peer or addnode
+	// if depth is −1, the depth on that node of the rival: the block that excludes the transaction or block
+	Against int64 `json:"against,omitempty"`
+	Distant bool  `json:"distant,omitempty"` // whether only peers relay its tip; it is not counted, but can make a risk unknown
+	// for a vanished peer, the time in seconds until it no longer counts; absent for peers added with --peer or addnode
+	Expires Seconds `json:"expires,omitempty"`
 }
 
 // Recent reports whether the peer's tip is recent enough to count. Otherwise, the peer counts as not confirmed.
@@ -222,17 +237,27 @@ func (o Opinion) Missing() bool { return !o.Connected && (o.Counted || o.Expires
 
 // Agreement is the state of a transaction or block on all known nodes.
 type Agreement struct {
-	Self     Opinion     `json:"self"`
-	Peers    []Opinion   `json:"peers"`
-	Counted  int         `json:"counted"`            // number of counted nodes: this node, the peers added with --peer or addnode, and the connected or vanished peers that have announced a tip
-	All      *int64      `json:"all"`                // number of confirmations on the counted node that has the fewest; null if the number is unknown for one of them
+	Self  Opinion   `json:"self"`
+	Peers []Opinion `json:"peers"`
+	// number of counted nodes: this node, the peers added with --peer or addnode, and the connected or vanished peers that
+	// have announced a tip
+	Counted int `json:"counted"`
+	// number of confirmations on the counted node that has the fewest; null if the number is unknown for one of them
+	All      *int64      `json:"all"`
 	Quorum   *int64      `json:"quorum"`             // number of confirmations that more than half of the counted nodes have reached
 	Conflict *chain.Hash `json:"conflict,omitempty"` // conflicting transaction on the best chain
-	Reason   string      `json:"reason,omitempty"`   // description of the state if the transaction is neither confirmed nor in the mempool; otherwise a remark about the counted nodes, if there is one
-	State    string      `json:"state,omitempty"`    // state of a transaction on this node: confirmed, waiting, returned, replaced, conflicted, undone, held, lost or unknown
-	By       *chain.Hash `json:"by,omitempty"`       // transaction on the best chain or in the mempool that spends the same coin as this one or one of its ancestors
+	// description of the state if the transaction is neither confirmed nor in the mempool; otherwise a remark about the
+	// counted nodes, if there is one
+	Reason string `json:"reason,omitempty"`
+	// state of a transaction on this node: confirmed, waiting, returned, replaced, conflicted, undone, held, lost or
+	// unknown
+	State string `json:"state,omitempty"`
+	// transaction on the best chain or in the mempool that spends the same coin as this one or one of its ancestors
+	By *chain.Hash `json:"by,omitempty"`
 
-	Basis   *Basis   `json:"basis,omitempty"`   // what else the verdict depends on; the deciding block is the one on the best chain that confirms or excludes the transaction or block
+	// what else the verdict depends on; the deciding block is the one on the best chain that confirms or excludes the
+	// transaction or block
+	Basis   *Basis   `json:"basis,omitempty"`
 	Verdict *Verdict `json:"verdict,omitempty"` // verdict for 6 confirmations on all counted nodes; its sentences name peers by their ids
 
 	Seen      *int64      `json:"seen,omitempty"`       // when this node received the transaction, milliseconds since 1970

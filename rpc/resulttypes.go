@@ -17,18 +17,25 @@ func as[T any](when string) form { return form{when, reflect.TypeFor[T]()} }
 // forms lists the possible result types of each method whose result type depends on the arguments. If the handler of
 // any other method has the result type any, the result is always null.
 var forms = map[string][]form{
-	"getaddednodeinfo":      {as[[]AddedNode](""), as[[]string]("if node is false")},
-	"getblock":              {as[*Block](""), as[Hex]("for verbosity 0"), as[*FullBlock]("for verbosity 2 and 3")},
-	"getblockheader":        {as[*Header](""), as[Hex]("if verbose is false")},
-	"getblockstats":         {as[*BlockStats](""), as[map[string]any]("with stats, only those")},
-	"getblocktemplate":      {as[*BlockTemplate](""), {"in mode proposal, if the block is valid", nil}, as[string]("in mode proposal, the reason for a rejection")},
+	"getaddednodeinfo": {as[[]AddedNode](""), as[[]string]("if node is false")},
+	"getblock":         {as[*Block](""), as[Hex]("for verbosity 0"), as[*FullBlock]("for verbosity 2 and 3")},
+	"getblockheader":   {as[*Header](""), as[Hex]("if verbose is false")},
+	"getblockstats":    {as[*BlockStats](""), as[map[string]any]("with stats, only those")},
+	"getblocktemplate": {
+		as[*BlockTemplate](""),
+		{"in mode proposal, if the block is valid", nil},
+		as[string]("in mode proposal, the reason for a rejection"),
+	},
 	"getmempoolancestors":   {as[[]chain.Hash](""), as[map[string]PoolEntry]("if verbose is true, by txid")},
 	"getmempooldescendants": {as[[]chain.Hash](""), as[map[string]PoolEntry]("if verbose is true, by txid")},
-	"getrawmempool":         {as[[]chain.Hash](""), as[map[string]PoolEntry]("if verbose is true, by txid"), as[*PoolIDs]("if mempool_sequence is true")},
-	"getrawtransaction":     {as[Hex](""), as[*Tx]("for verbosity 1 and 2")},
-	"getwork":               {as[*GetWork](""), as[bool]("with data, whether the block was accepted")},
-	"scantxoutset":          {as[*Scan]("for start"), as[bool]("for abort, false"), {"for status", nil}},
-	"submitblock":           {{"if the block is on the best chain", nil}, as[string]("the reason for a rejection")},
+	"getrawmempool": {
+		as[[]chain.Hash](""), as[map[string]PoolEntry]("if verbose is true, by txid"),
+		as[*PoolIDs]("if mempool_sequence is true"),
+	},
+	"getrawtransaction": {as[Hex](""), as[*Tx]("for verbosity 1 and 2")},
+	"getwork":           {as[*GetWork](""), as[bool]("with data, whether the block was accepted")},
+	"scantxoutset":      {as[*Scan]("for start"), as[bool]("for abort, false"), {"for status", nil}},
+	"submitblock":       {{"if the block is on the best chain", nil}, as[string]("the reason for a rejection")},
 }
 
 // forms returns the types that a method's result can have. There is at least one.

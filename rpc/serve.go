@@ -97,7 +97,8 @@ func (s *Server) authorize(w http.ResponseWriter, r *http.Request) bool {
 		return true
 	}
 	w.Header().Set("WWW-Authenticate", challenge(r))
-	refuse(w, http.StatusUnauthorized, "Authenticate with the user and password of --rpc-user, or with those in the file .cookie of the node's data directory.")
+	refuse(w, http.StatusUnauthorized,
+		"Authenticate with the user and password of --rpc-user, or with those in the file .cookie of the node's data directory.")
 	return false
 }
 

@@ -30,7 +30,9 @@ type param struct {
 	kind     kind
 	optional bool
 	doc      string
-	example  string // argument for the example call; if it is empty, the example uses the default argument of the kind, or omits an optional parameter
+	// argument for the example call; if it is empty, the example uses the default argument of the kind, or omits an
+	// optional parameter
+	example string
 }
 
 // hasName reports whether name is the parameter's name or alias.

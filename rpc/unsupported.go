@@ -17,19 +17,47 @@ type unsupportedMethods struct {
 // unsupported lists all methods of Bitcoin Core 27 that this node does not support.
 var unsupported = []unsupportedMethods{
 	{"getnewaddress getrawchangeaddress", "the node holds no keys: `cairn wallet address` shows an address of yours"},
-	{"getbalance getbalances getunconfirmedbalance getwalletinfo", "the node holds no keys: `cairn wallet balance` shows the balance of yours"},
+	{
+		"getbalance getbalances getunconfirmedbalance getwalletinfo",
+		"the node holds no keys: `cairn wallet balance` shows the balance of yours",
+	},
 	{"sendtoaddress sendmany send sendall", "the node holds no keys: `cairn send ADDRESS AMOUNT` signs and submits a payment"},
-	{"listtransactions listsinceblock gettransaction", "the node holds no keys: `cairn wallet history` lists your payments, and getrawtransaction shows any transaction"},
+	{
+		"listtransactions listsinceblock gettransaction",
+		"the node holds no keys: `cairn wallet history` lists your payments, and getrawtransaction shows any transaction",
+	},
 	{"listunspent", "the node holds no keys: getaddresscoins lists the unspent outputs of an address"},
-	{"getreceivedbyaddress getreceivedbylabel listreceivedbyaddress listreceivedbylabel getaddressinfo getaddressesbylabel listaddressgroupings", "the node holds no keys: getaddresshistory works for any address"},
-	{"importaddress importdescriptors importmulti importpubkey importprunedfunds removeprunedfunds rescanblockchain abortrescan listdescriptors setlabel listlabels", "the node watches no wallet: getaddresshistory and getaddresscoins work for any address without a rescan"},
-	{"createwallet createwalletdescriptor restorewallet importwallet importprivkey sethdseed upgradewallet migratewallet", "the node holds no keys: `cairn wallet create` and `cairn wallet restore` make a wallet"},
-	{"loadwallet unloadwallet listwallets listwalletdir backupwallet dumpwallet dumpprivkey gethdkeys", "the node holds no keys: `cairn wallet list` names your wallet files"},
-	{"walletpassphrase walletpassphrasechange walletlock encryptwallet keypoolrefill newkeypool setwalletflag settxfee lockunspent listlockunspent simulaterawtransaction walletdisplayaddress enumeratesigners", "the node holds no keys: see `cairn wallet --help`"},
+	{"getreceivedbyaddress getreceivedbylabel listreceivedbyaddress listreceivedbylabel getaddressinfo " +
+		"getaddressesbylabel listaddressgroupings", "the node holds no keys: getaddresshistory works for any address"},
+	{
+		"importaddress importdescriptors importmulti importpubkey importprunedfunds removeprunedfunds rescanblockchain " +
+			"abortrescan listdescriptors setlabel listlabels",
+		"the node watches no wallet: getaddresshistory and getaddresscoins work for any address without a rescan",
+	},
+	{
+		"createwallet createwalletdescriptor restorewallet importwallet importprivkey sethdseed upgradewallet migratewallet",
+		"the node holds no keys: `cairn wallet create` and `cairn wallet restore` make a wallet",
+	},
+	{
+		"loadwallet unloadwallet listwallets listwalletdir backupwallet dumpwallet dumpprivkey gethdkeys",
+		"the node holds no keys: `cairn wallet list` names your wallet files",
+	},
+	{
+		"walletpassphrase walletpassphrasechange walletlock encryptwallet keypoolrefill newkeypool setwalletflag " +
+			"settxfee lockunspent listlockunspent simulaterawtransaction walletdisplayaddress enumeratesigners",
+		"the node holds no keys: see `cairn wallet --help`",
+	},
 	{"bumpfee psbtbumpfee prioritisetransaction getprioritisedtransactions", "only fees determine the order: `cairn bump TXID` raises one"},
 	{"abandontransaction", "`cairn cancel TXID` cancels an unconfirmed payment"},
-	{"createrawtransaction fundrawtransaction signrawtransactionwithkey signrawtransactionwithwallet combinerawtransaction", "transactions have their own format: `cairn send --sign-only` builds and signs one"},
-	{"analyzepsbt combinepsbt converttopsbt createpsbt decodepsbt descriptorprocesspsbt finalizepsbt joinpsbts utxoupdatepsbt walletcreatefundedpsbt walletprocesspsbt", "payments are signed in one place, so partially signed ones are not needed: `cairn send --sign-only` builds and signs one"},
+	{
+		"createrawtransaction fundrawtransaction signrawtransactionwithkey signrawtransactionwithwallet combinerawtransaction",
+		"transactions have their own format: `cairn send --sign-only` builds and signs one",
+	},
+	{
+		"analyzepsbt combinepsbt converttopsbt createpsbt decodepsbt descriptorprocesspsbt finalizepsbt joinpsbts " +
+			"utxoupdatepsbt walletcreatefundedpsbt walletprocesspsbt",
+		"payments are signed in one place, so partially signed ones are not needed: `cairn send --sign-only` builds and signs one",
+	},
 	{"signmessage signmessagewithprivkey verifymessage", "keys only sign payments"},
 	{"createmultisig addmultisigaddress decodescript deriveaddresses getdescriptorinfo", "there are no scripts: an address is a key"},
 	{"submitpackage", "submit the transactions one by one with sendrawtransaction, parents first"},

@@ -312,7 +312,8 @@ var kinds = map[byte]string{
 // number. Call it after Hold has checked all blocks. If there are already faults, Finish does not count keys, because
 // wrong numbers could be a consequence of those faults.
 func (a *Audit) Finish() error {
-	if a.end(); len(a.faults) > 0 {
+	a.end()
+	if len(a.faults) > 0 {
 		return nil
 	}
 	have := map[byte]int{}

@@ -283,7 +283,9 @@ func badgerOptions(c Config) badger.Options {
 		WithChecksumVerificationMode(options.OnBlockRead).
 		WithVerifyValueChecksum(true).
 		WithReadOnly(c.full != nil).
-		WithBypassLockGuard(c.full != nil). // Badger's lock guard would have to write a file, which is impossible on a full disk; our own lock protects the folder
+		// Badger's lock guard would have to write a file, which is impossible on a full disk; our own lock protects the
+		// folder
+		WithBypassLockGuard(c.full != nil).
 		WithLogger(nil)
 }
 
@@ -341,8 +343,10 @@ func (c *badgerLog) record(l slog.Level, format string, args []any) {
 
 func (c *badgerLog) Errorf(format string, args ...any)   { c.record(slog.LevelError, format, args) }
 func (c *badgerLog) Warningf(format string, args ...any) { c.record(slog.LevelWarn, format, args) }
-func (c *badgerLog) Infof(format string, args ...any)    { c.record(slog.LevelDebug, format, args) } // Badger's info messages are logged as debug messages, because they are about routine work, such as compactions
-func (c *badgerLog) Debugf(format string, args ...any)   { c.record(slog.LevelDebug, format, args) }
+
+// Badger's info messages are logged as debug messages, because they are about routine work, such as compactions
+func (c *badgerLog) Infof(format string, args ...any)  { c.record(slog.LevelDebug, format, args) }
+func (c *badgerLog) Debugf(format string, args ...any) { c.record(slog.LevelDebug, format, args) }
 
 type badgerKV struct {
 	db     *badger.DB

@@ -152,7 +152,8 @@ func (b *chainDB) commit(steps []node.Step) error {
 	if n > 0 {
 		b.record(p.moves[:p.movesUpTo[n-1]])
 	}
-	if seen := b.refreshSnapshot(); err == nil {
+	seen := b.refreshSnapshot()
+	if err == nil {
 		err = seen
 	}
 	b.scheduleFlush()

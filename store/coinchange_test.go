@@ -38,7 +38,8 @@ func TestCoinChangeListBehavesLikeMap(t *testing.T) {
 			}
 		case n < 2000 && len(order) > 0:
 			some := order[r.IntN(len(order))]
-			if f.drop(some); n%2 > 0 {
+			f.drop(some)
+			if n%2 > 0 {
 				delete(twin, some)
 			} else if is, known := twin[some]; known {
 				f.add(some, is)

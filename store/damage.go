@@ -41,7 +41,8 @@ func (e *DamageError) Error() string {
 	if e.Maybe {
 		first = "try again; if that does not help, "
 	}
-	return fmt.Sprintf("the chain in %s is damaged (%s): %s`cairn db reindex` recovers all readable blocks; if there are none, move that folder and %s away, and the node downloads the chain again",
+	return fmt.Sprintf("the chain in %s is damaged (%s): %s`cairn db reindex` recovers all readable blocks; "+
+		"if there are none, move that folder and %s away, and the node downloads the chain again",
 		filepath.Join(e.Dir, databaseFolder), what, first, filepath.Join(e.Dir, markFile))
 }
 
@@ -229,7 +230,9 @@ const wholeTables = 256 << 20
 func (l *databaseCheck) readTable(id uint64, t badger.TableManifest, total int64) (newest uint64, err error) {
 	blocks := salvage.LastBlock
 	switch {
-	case t.Compression != options.None: // the blocks cannot be checked, because their checksums are those of the uncompressed data, and CheckTable does not decompress
+	// the blocks cannot be checked, because their checksums are those of the uncompressed data, and CheckTable does not
+	// decompress
+	case t.Compression != options.None:
 		blocks = salvage.NoBlocks
 	case total <= wholeTables:
 		blocks = salvage.AllBlocks
@@ -267,7 +270,8 @@ func (l *databaseCheck) checkUnlisted(newest uint64) error {
 		}
 		l.unlistedTables = append(l.unlistedTables, salvage.TableName(id))
 		version, err := salvage.CheckTable(filepath.Join(l.folder, salvage.TableName(id)), salvage.LastBlock)
-		if err == nil && version > newest && !l.memtableVersions[version] { // if a table cannot be read, it was never completed and may be deleted
+		// if a table cannot be read, it was never completed and may be deleted
+		if err == nil && version > newest && !l.memtableVersions[version] {
 			return damage(l.dir, fmt.Sprintf("%s does not name %s", badger.ManifestFilename, salvage.TableName(id)), nil)
 		}
 	}

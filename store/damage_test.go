@@ -162,7 +162,8 @@ func refused(t *testing.T, p *chain.Params, dir string) {
 		var damage *DamageError
 		if !errors.As(err, &damage) || damage.Dir != dir {
 			t.Errorf("got %v, want a *DamageError", err)
-		} else if say := err.Error(); !strings.Contains(say, filepath.Join(dir, databaseFolder)) || !strings.Contains(say, filepath.Join(dir, markFile)) {
+		} else if say := err.Error(); !strings.Contains(say, filepath.Join(dir, databaseFolder)) ||
+			!strings.Contains(say, filepath.Join(dir, markFile)) {
 			t.Errorf("%q does not say what to move", say)
 		} else {
 			t.Log(say)

@@ -234,8 +234,9 @@ func (l *dirtyLayer) dropUnchanged(o chain.OutPoint, f *coinChange) {
 // clone returns a copy of the layer. Changes to the copy do not affect snapshots.
 func (l *dirtyLayer) clone() *dirtyLayer {
 	return &dirtyLayer{
-		coins: l.coins.clone(), disconnected: slices.Clone(l.disconnected), connected: slices.Clone(l.connected), unindexed: slices.Clone(l.unindexed),
-		tip: l.tip, filters: l.filters, weight: l.weight, counted: l.counted, recovered: l.recovered,
+		coins: l.coins.clone(), disconnected: slices.Clone(l.disconnected), connected: slices.Clone(l.connected),
+		unindexed: slices.Clone(l.unindexed),
+		tip:       l.tip, filters: l.filters, weight: l.weight, counted: l.counted, recovered: l.recovered,
 	}
 }
 

@@ -9,8 +9,10 @@ import (
 // A flush sorts its keys, because Badger inserts a key faster if it is next to the previous one. The transactions of
 // a flush are small, because a commit may have to wait until one ends.
 const (
-	flushSorted  = 100_000 // maximum number of keys that are sorted at once
-	flushEntries = 5_000   // maximum number of entries in a transaction; it is low because Badger writes the entries of one transaction in random order
+	flushSorted = 100_000 // maximum number of keys that are sorted at once
+	// maximum number of entries in a transaction; it is low because Badger writes the entries of one transaction in random
+	// order
+	flushEntries = 5_000
 	flushBytes   = 2 << 20 // maximum number of bytes in a transaction
 )
 
@@ -146,7 +148,9 @@ func (s *batchWriter) writeDerived(now snapshot, l *dirtyLayer) error {
 // height, and writes those of the connected block. The parameter off contains the disconnected blocks by height;
 // writeHistory removes the one at this height from it. The parameter on contains the items of the connected block. An
 // item that both blocks have in common is already on disk, and is written only if again is set.
-func (s *batchWriter) writeHistory(now snapshot, off map[uint64]chain.Hash, on map[historyKey]HistoryItem, height uint64, again bool) error {
+func (s *batchWriter) writeHistory(
+	now snapshot, off map[uint64]chain.Hash, on map[historyKey]HistoryItem, height uint64, again bool,
+) error {
 	var was map[historyKey]HistoryItem
 	if id, ok := off[height]; ok {
 		b, err := bodyOf(now, id)
@@ -158,7 +162,8 @@ func (s *batchWriter) writeHistory(now snapshot, off map[uint64]chain.Hash, on m
 	}
 	for key, item := range on {
 		old, there := was[key]
-		if delete(was, key); there && old == item && !again {
+		delete(was, key)
+		if there && old == item && !again {
 			continue
 		}
 		if err := s.add(keyValue{keyHistory(key.owner, key.at), encodeItem(item)}); err != nil {

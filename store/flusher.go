@@ -12,7 +12,8 @@ type flusher struct {
 }
 
 const (
-	flushPause = 2 * time.Second // time without a commit after which the cache is flushed; it is longer than the verification of several full blocks
+	// time without a commit after which the cache is flushed; it is longer than the verification of several full blocks
+	flushPause = 2 * time.Second
 	flushRetry = 5 * time.Second // time between a failed flush and the next attempt
 )
 

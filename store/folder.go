@@ -70,13 +70,16 @@ type FormatError struct {
 
 // Error describes the problem and how to solve it.
 func (e *FormatError) Error() string {
-	return fmt.Sprintf("%s has format %d, and this version supports formats up to %d: use a newer version, or another folder", e.Dir, e.Have, e.Know)
+	return fmt.Sprintf("%s has format %d, and this version supports formats up to %d: use a newer version, or another folder",
+		e.Dir, e.Have, e.Know)
 }
 
 // GenesisError is returned if a store belongs to another network.
 type GenesisError struct {
-	Dir        string
-	Network    string     // name of the store's network in the mark file; empty if the mark file names the right network, but the database has another genesis block
+	Dir string
+	// name of the store's network in the mark file; empty if the mark file names the right network, but the database has
+	// another genesis block
+	Network    string
 	Have, Want chain.Hash // ids of the store's genesis block and of the expected one
 }
 
@@ -142,7 +145,8 @@ func isSideFile(name string) bool {
 
 func isExpected(patterns []string, name string) bool {
 	switch name {
-	case "lost+found", ".DS_Store", "desktop.ini", "Thumbs.db", ".Trashes", ".Spotlight-V100", ".fseventsd", "System Volume Information", "$RECYCLE.BIN":
+	case "lost+found", ".DS_Store", "desktop.ini", "Thumbs.db", ".Trashes", ".Spotlight-V100", ".fseventsd",
+		"System Volume Information", "$RECYCLE.BIN":
 		return true // the operating system creates these files
 	}
 	if isSideFile(name) {

@@ -107,9 +107,12 @@ func childOf(t *testing.T, p *chain.Params, tx *chain.Tx, coin chain.Coin) *mode
 	parent := p.GenesisState()
 	parent.Height += p.Maturity // so that the genesis may be spent at once
 	block := &chain.Block{
-		Header:   chain.Header{Version: 1, Prev: parent.ID, Time: parent.Time + 300, Bits: parent.Bits},
-		Coinbase: &chain.Coinbase{Height: parent.Height + 1, Extra: make([]byte, 32), Outputs: []chain.Output{{Value: 5_000_000_010, To: chain.Address{3}}}},
-		Txs:      []*chain.Tx{tx},
+		Header: chain.Header{Version: 1, Prev: parent.ID, Time: parent.Time + 300, Bits: parent.Bits},
+		Coinbase: &chain.Coinbase{
+			Height: parent.Height + 1, Extra: make([]byte, 32),
+			Outputs: []chain.Output{{Value: 5_000_000_010, To: chain.Address{3}}},
+		},
+		Txs: []*chain.Tx{tx},
 	}
 	block.Header.Root, _ = chain.MerkleRoot(block.Leaves())
 	body, err := chain.DecodeTrusted(block.ID(), block.Bytes())

@@ -35,7 +35,8 @@ type FullError struct {
 
 // Error describes the problem and how to solve it.
 func (e *FullError) Error() string {
-	return fmt.Sprintf("only %d MB are free on the disk of %s, and %d MB are needed: make room there, or move the data directory to a larger disk",
+	return fmt.Sprintf("only %d MB are free on the disk of %s, and %d MB are needed: make room there, "+
+		"or move the data directory to a larger disk",
 		e.Free/1_000_000, e.Dir, e.Least/1_000_000)
 }
 

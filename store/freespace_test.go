@@ -34,7 +34,8 @@ func TestStoreStopsWritingOnLowDiskSpaceAndResumes(t *testing.T) {
 	}
 	s, w := open(), newModel(p, 3)
 	commit(t, s, w.extend(w.grow(w.tip)))
-	if left.Add(-1); !isFull(t, s.Room()) {
+	left.Add(-1)
+	if !isFull(t, s.Room()) {
 		t.Error("it sees room")
 	}
 	left.Store(keptRoom)

@@ -56,7 +56,8 @@ func (t *tree) write(b *batch) error {
 	defer t.mu.Unlock()
 	next := &treeSnapshot{*t.snapshot().Copy()}
 	_ = b.each(func(k, value []byte) error {
-		if key := string(k); value == nil {
+		key := string(k)
+		if value == nil {
 			next.Delete(key)
 		} else {
 			next.Set(key, value)

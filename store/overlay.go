@@ -19,7 +19,8 @@ type overlaySnapshot struct {
 type layerView struct {
 	*dirtyLayer
 	disconnected, connected, unindexed []unflushedBlock
-	top                                uint64 // height of the snapshot's tip; higher blocks were added to the layer later, and the snapshot ignores their changes
+	// height of the snapshot's tip; higher blocks were added to the layer later, and the snapshot ignores their changes
+	top uint64
 }
 
 // layerViews returns the views of all layers for a snapshot whose tip is at height top.

@@ -197,7 +197,8 @@ func (p *plan) condemn(id chain.Hash) error {
 	for _, key := range bodyKeys(b) {
 		p.step.remove(key)
 	}
-	if p.step.remove(keyDiff(id)); p.unflushed != nil {
+	p.step.remove(keyDiff(id))
+	if p.unflushed != nil {
 		p.step.remove(keyUnindexed(id))
 	}
 	e.Status = node.Condemned
@@ -300,7 +301,9 @@ func (p *plan) disconnectLater(old, next chain.State, d chain.Diff) error {
 	if err := p.writeFlushMarker(old.ID); err != nil {
 		return err
 	}
-	if p.unflushed.active > 0 { // mark the block: it will not be on the path from the flush marker to the tip, so recovery would not find it without the mark
+	// mark the block: it will not be on the path from the flush marker to the tip, so recovery would not find it without
+	// the mark
+	if p.unflushed.active > 0 {
 		p.unflushed.active--
 		p.step.put(keyUnindexed(old.ID), nil)
 		marked, err := p.get(keyFlushed)

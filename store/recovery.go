@@ -94,7 +94,8 @@ func (b *chainDB) interruptedFlush() (from chain.Hash, first, second chainPath, 
 			if err != nil {
 				return err
 			}
-			if copy(ends[i][:], raw); raw == nil {
+			copy(ends[i][:], raw)
+			if raw == nil {
 				ends[i] = ends[0]
 			} else if i == 2 {
 				b.flushTarget = ends[i]
@@ -193,7 +194,8 @@ func (m *move) read(s snapshot) error {
 	if m.kind == sideBranch {
 		return nil
 	}
-	if m.diff, err = diffOf(s, b); m.kind == disconnected {
+	m.diff, err = diffOf(s, b)
+	if m.kind == disconnected {
 		m.diff, m.tip = m.diff.Inverse(), b.Header().Prev
 	}
 	return err

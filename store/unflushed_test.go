@@ -26,8 +26,10 @@ func sameSpans(t *testing.T, rnd *rand.Rand, b *chainDB, want map[string]string)
 				keys = append(keys, k)
 			}
 		}
-		if n := rnd.IntN(len(keys)); rnd.IntN(2) == 0 {
-			if s.from = []byte(keys[n]); s.backward {
+		n := rnd.IntN(len(keys))
+		if rnd.IntN(2) == 0 {
+			s.from = []byte(keys[n])
+			if s.backward {
 				keys = keys[:n+1]
 			} else {
 				keys = keys[n:]
@@ -45,7 +47,8 @@ func sameSpan(t *testing.T, b *chainDB, s span, keys []string, want map[string]s
 	var got []string
 	if err := b.viewLatest(func(now snapshot) error {
 		return now.each(s, func(key, value []byte) error {
-			if got = append(got, string(key)); string(value) != want[string(key)] {
+			got = append(got, string(key))
+			if string(value) != want[string(key)] {
 				t.Errorf("key %q: got %x, want %x", key, value, want[string(key)])
 			}
 			return nil

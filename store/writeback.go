@@ -289,7 +289,8 @@ func (b *chainDB) finishFlush(l *dirtyLayer, rest *batch) error {
 func (b *chainDB) flushMarker() (marked, tip chain.Hash, err error) {
 	err = b.viewLatest(func(s snapshot) error {
 		raw, err := s.get(keyFlushed)
-		if copy(marked[:], raw); err != nil || raw == nil {
+		copy(marked[:], raw)
+		if err != nil || raw == nil {
 			return err
 		}
 		raw, err = find(s, keyTip)

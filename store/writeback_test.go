@@ -218,7 +218,8 @@ func TestOpenRecoversFromCrashDuringFlush(t *testing.T) {
 		}
 		points += crashAgain(t, p, older, want)
 	}
-	if t.Logf("%d crashes", points); points < 100 {
+	t.Logf("%d crashes", points)
+	if points < 100 {
 		t.Error("too few: nothing was tried")
 	}
 }
@@ -316,7 +317,8 @@ func TestOpenRecoversFromCrashWhileFlushingReorg(t *testing.T) {
 			w.compare(t, s)
 		}
 	}
-	if t.Logf("%d crashes", points); points < 500 {
+	t.Logf("%d crashes", points)
+	if points < 500 {
 		t.Error("too few: nothing was tried")
 	}
 }
@@ -524,11 +526,13 @@ func TestCacheGrowsDuringFlush(t *testing.T) {
 	grow(t, w, 10, s) // a full layer
 	<-d.waits
 	for n := range 9 {
-		if grow(t, w, 1, s); len(s.flusher.full) > 0 {
+		grow(t, w, 1, s)
+		if len(s.flusher.full) > 0 {
 			t.Errorf("a layer of %d blocks is to be flushed at once", n+1)
 		}
 	}
-	if grow(t, w, 1, s); len(s.flusher.full) == 0 {
+	grow(t, w, 1, s)
+	if len(s.flusher.full) == 0 {
 		t.Error("a full layer is not to be flushed")
 	}
 	close(gate)

@@ -113,7 +113,8 @@ func (r *Request) tooManyCoins(coins []chain.Coin, n int, due chain.Amount) erro
 			all = chain.MaxAmount
 			break
 		}
-		if all = sum; i < n {
+		all = sum
+		if i < n {
 			have = sum
 		}
 	}
@@ -121,7 +122,8 @@ func (r *Request) tooManyCoins(coins []chain.Coin, n int, due chain.Amount) erro
 		return &NotEnough{Have: all, Need: due + r.fee(r.size(n, len(r.To)))}
 	}
 	most := have - min(have, r.fee(r.size(n, len(r.To))))
-	return fmt.Errorf("too many coins for one transaction of %d bytes: the largest %d of them pay at most %v CRN; pay that, then the rest", MaxSize, n, most)
+	return fmt.Errorf("too many coins for one transaction of %d bytes: the largest %d of them pay at most %v CRN; "+
+		"pay that, then the rest", MaxSize, n, most)
 }
 
 // coinSearch is a branch and bound search (Erhardt 2016, "An Evaluation of Coin Selection Strategies", section 4.2).

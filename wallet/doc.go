@@ -9,7 +9,8 @@
 // "main" and 1 on all others.
 //
 // A second file, the journal, records every payment that the wallet made, received payments that a reorg may
-// still undo, and rewards that a reorg undid. A node forgets transactions that were undone by a reorg or replaced by others, but the journal keeps
+// still undo, and rewards that a reorg undid. A node forgets transactions that were undone by a reorg or replaced by
+// others, but the journal keeps
 // them. It contains no secrets. If it is lost, only this history is lost.
 //
 // Deriving keys, Build, Replace and Sign are pure functions. Create, Open, and the methods that advance a counter or

@@ -127,7 +127,8 @@ func foreignError(path string) error {
 }
 
 func damagedError(path string, why error) error {
-	return fmt.Errorf("%w: %s (%w); it was not changed: `cairn wallet restore` makes a new one, in another file, from your words", ErrDamaged, path, why)
+	return fmt.Errorf("%w: %s (%w); it was not changed: `cairn wallet restore` makes a new one, in another file, from your words",
+		ErrDamaged, path, why)
 }
 
 // create writes a new wallet file. It returns an error if the file already exists.

@@ -188,7 +188,8 @@ func (j *Journal) decodeNext() {
 	if _, newer := j.byID[id]; newer {
 		return
 	}
-	if j.byID[id] = r; !r.Refused {
+	j.byID[id] = r
+	if !r.Refused {
 		j.records = append(j.records, r)
 	}
 }

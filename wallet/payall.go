@@ -43,7 +43,8 @@ func BuildAll(r Request) ([]Payment, error) {
 
 // mostInputs returns the maximum number of inputs in a transaction that pays one address.
 func (r *Request) mostInputs() int {
-	return (MaxSize - r.size(0, len(r.To)+1) - 2) / inputSize // size counts 1 byte for the number of inputs, which can take 3 bytes, so reserve 2 more
+	// size counts 1 byte for the number of inputs, which can take 3 bytes, so reserve 2 more
+	return (MaxSize - r.size(0, len(r.To)+1) - 2) / inputSize
 }
 
 // plus returns a summary of the coins in d and of the given ones.

@@ -79,7 +79,8 @@ func (e *NotEnough) Error() string {
 		if e.Wait == 1 {
 			blocks = "block"
 		}
-		s += fmt.Sprintf("; %v CRN more are immature, the first of them until height %d, for %d more %s: wait for those", e.Immature, e.Until, e.Wait, blocks)
+		s += fmt.Sprintf("; %v CRN more are immature, the first of them until height %d, for %d more %s: wait for those",
+			e.Immature, e.Until, e.Wait, blocks)
 	}
 	if e.Dust.Coins > 0 {
 		s += fmt.Sprintf("; left out: %v", e.Dust)

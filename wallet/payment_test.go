@@ -91,7 +91,10 @@ func TestSendingEverythingSkipsCoinsNotWorthTheirFee(t *testing.T) {
 	})
 	// The coins of 100 and 140 grains are not worth more than their fee.
 	size := chain.TxSize(3, 1, 0)
-	want := wallet.Summary{Sent: 3*chain.CRN + 141 - chain.Amount(size), Fee: chain.Amount(size), Inputs: 3, Size: size, Dust: wallet.Dust{Coins: 2, Value: 240}}
+	want := wallet.Summary{
+		Sent: 3*chain.CRN + 141 - chain.Amount(size), Fee: chain.Amount(size), Inputs: 3,
+		Size: size, Dust: wallet.Dust{Coins: 2, Value: 240},
+	}
 	if s != want || tx.Outputs[0].Value != want.Sent || tx.Outputs[0].To != them {
 		t.Errorf("got %+v, want %+v", s, want)
 	}
@@ -327,7 +330,8 @@ func drawRequest(t *rapid.T) wallet.Request {
 		c.Coinbase, c.Height = i%4 == 0, rapid.Uint64Range(30, 49).Draw(t, "height")
 		r.Coins = append(r.Coins, c)
 	}
-	if r.Coins = append(r.Coins, r.Coins[:len(r.Coins)/2]...); r.All { // a node may report a coin twice
+	r.Coins = append(r.Coins, r.Coins[:len(r.Coins)/2]...)
+	if r.All { // a node may report a coin twice
 		r.To = pay(0)
 		return r
 	}

@@ -15,7 +15,9 @@ type Replacement struct {
 	Back    int          // index of the change output of Tx; negative if there is none
 	Cancel  bool         // whether to cancel the payment: its value then goes to Change, and the original outputs are omitted
 	Leaving chain.Amount // total fees of all transactions that will be replaced, including Tx and its descendants
-	Step    chain.Amount // fee rate that mempools require for the replacement's own size, in addition to the replaced fees (BIP125, rule 4); in grains per 1000 bytes
+	// fee rate that mempools require for the replacement's own size, in addition to the replaced fees (BIP125, rule 4); in
+	// grains per 1000 bytes
+	Step    chain.Amount
 	FeeRate chain.Amount // requested fee rate in grains per 1000 bytes; raised if it is too low for a replacement
 
 	Coins  []chain.Coin  // more coins owned by the wallet, which are spent if the change is not sufficient; must not include outputs of Tx
@@ -35,7 +37,8 @@ type Replacement struct {
 // higher than that of the old transaction. If the coins are not sufficient, the error is a *NotEnough.
 func Replace(r Replacement) (*chain.Tx, Summary, error) {
 	if r.FeeRate > MaxFeeRate || r.Step > MaxFeeRate {
-		return nil, Summary{}, fmt.Errorf("a fee rate of %d grains per 1000 bytes is above %d: give a lower one", max(r.FeeRate, r.Step), MaxFeeRate)
+		return nil, Summary{},
+			fmt.Errorf("a fee rate of %d grains per 1000 bytes is above %d: give a lower one", max(r.FeeRate, r.Step), MaxFeeRate)
 	}
 	if !isValidKey(r.Change) {
 		return nil, Summary{}, fmt.Errorf("the change address %v is not a valid key: the coins could never be spent", r.Change)
@@ -50,7 +53,8 @@ func Replace(r Replacement) (*chain.Tx, Summary, error) {
 	}
 	for n := range len(usable) + 1 {
 		if base.size(len(old)+n, len(base.To)+1) > MaxSize {
-			return nil, Summary{}, fmt.Errorf("a replacement would need more coins than fit into one transaction of %d bytes: wait until the payment is confirmed, or cancel it", MaxSize)
+			return nil, Summary{}, fmt.Errorf("a replacement would need more coins than fit into one transaction of %d bytes: "+
+				"wait until the payment is confirmed, or cancel it", MaxSize)
 		}
 		taken := append(slices.Clone(old), usable[:n]...)
 		if tx, change, ok := r.assemble(&base, taken); ok {

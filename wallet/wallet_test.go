@@ -362,7 +362,8 @@ func TestAddressCountersAreSharedBetweenProcesses(t *testing.T) {
 	if second := next(t, two, wallet.Receive); second == first {
 		t.Error("both returned the same address")
 	}
-	if next(t, one, wallet.Receive); one.Next(wallet.Receive) != 3 {
+	next(t, one, wallet.Receive)
+	if one.Next(wallet.Receive) != 3 {
 		t.Errorf("counter %d, want 3", one.Next(wallet.Receive))
 	}
 }

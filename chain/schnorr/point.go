@@ -97,7 +97,8 @@ func (g *groups) cast(points []point, number []int32, n int) {
 		a := max(j, -j)
 		at := &g.points[g.start[a]+g.size[a]]
 		g.size[a]++
-		if *at = points[i%len(points)]; j < 0 {
+		*at = points[i%len(points)]
+		if j < 0 {
 			at.negate()
 		}
 	}

@@ -34,7 +34,8 @@ func (h half) digits(c int, out []int16) {
 	carry := 0
 	for i := range out {
 		d := h.bits(i*c, c) + carry
-		if carry = 0; d > 1<<(c-1) {
+		carry = 0
+		if d > 1<<(c-1) {
 			d, carry = d-1<<c, 1
 		}
 		if h.negative {

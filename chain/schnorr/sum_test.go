@@ -66,7 +66,8 @@ func TestEndomorphismByLambdaMultipliesXByBeta(t *testing.T) {
 		k := randomScalar(r)
 		p, l := multiple(k), scalarOf(lambda)
 		q := multiple(k.Mul(&l))
-		if p.X.Mul(&beta).Normalize(); !p.X.Equals(&q.X) || !p.Y.Equals(&q.Y) {
+		p.X.Mul(&beta).Normalize()
+		if !p.X.Equals(&q.X) || !p.Y.Equals(&q.Y) {
 			t.Fatal("λP is not (βx, y)")
 		}
 	}
@@ -180,7 +181,8 @@ func small(n int) *point {
 		return nil
 	}
 	var k btcec.ModNScalar
-	if k.SetInt(uint32(max(n, -n))); n < 0 {
+	k.SetInt(uint32(max(n, -n)))
+	if n < 0 {
 		k.Negate()
 	}
 	j := multiple(&k)

@@ -46,7 +46,8 @@ func TestShellCompletionSuggestsWords(t *testing.T) {
 		s := f.Run(t, append([]string{"__complete"}, words...)...)
 		var got []string
 		for line := range strings.Lines(s.Out) {
-			if word, _, _ := strings.Cut(strings.TrimSpace(line), "\t"); !strings.HasPrefix(word, ":") && strings.HasPrefix(word, words[len(words)-1]) { // the shell filters by prefix
+			word, _, _ := strings.Cut(strings.TrimSpace(line), "\t")
+			if !strings.HasPrefix(word, ":") && strings.HasPrefix(word, words[len(words)-1]) { // the shell filters by prefix
 				got = append(got, word)
 			}
 		}

@@ -19,14 +19,16 @@ func TestDataDirDeterminesNetwork(t *testing.T) {
 	if err := cmdutil.RecordNetwork(dir, p); err != nil {
 		t.Fatal(err)
 	}
-	run("wallet", "create", "--no-passphrase", "--data-dir", dir).Expect(t, cmdutil.ExitOK, "A wallet for classroom: "+filepath.Join(dir, cmdutil.WalletFile))
+	run("wallet", "create", "--no-passphrase", "--data-dir", dir).Expect(t, cmdutil.ExitOK,
+		"A wallet for classroom: "+filepath.Join(dir, cmdutil.WalletFile))
 	run("wallet", "address", "--data-dir", dir).Expect(t, cmdutil.ExitOK, p.Prefix+"1")
 	for _, typed := range [][]string{{"wallet", "create", "--wallet", "other"}, {"status"}, {"db", "reindex"}, {"node"}} {
 		run(append(typed, "--data-dir", dir, "--network", "dev")...).Expect(t, cmdutil.ExitFailure, dir+` holds the chain of network "classroom"`)
 	}
 	t.Run("not the environment", func(t *testing.T) {
 		t.Setenv("CAIRN_NETWORK", "test")
-		run("wallet", "create", "--no-passphrase", "--data-dir", dir, "--wallet", "second.json").Expect(t, cmdutil.ExitOK, "A wallet for classroom: ")
+		run("wallet", "create", "--no-passphrase", "--data-dir", dir, "--wallet", "second.json").Expect(t,
+			cmdutil.ExitOK, "A wallet for classroom: ")
 	})
 	edited := *p
 	edited.Ports.RPC++ // nodes may choose their ports
@@ -42,7 +44,8 @@ func TestDataDirDeterminesNetwork(t *testing.T) {
 	t.Run("nor does it where a file is named", func(t *testing.T) {
 		t.Setenv("CAIRN_NETWORK", "test")
 		run("wallet", "create", "--no-passphrase", "--network-file", "network.json").Expect(t, cmdutil.ExitOK, "A wallet for classroom: ")
-		run("wallet", "create", "--no-passphrase", "--network-file", "network.json", "--network", "dev").Expect(t, cmdutil.ExitFailure, "omit --network")
+		run("wallet", "create", "--no-passphrase", "--network-file", "network.json", "--network", "dev").Expect(t,
+			cmdutil.ExitFailure, "omit --network")
 	})
 	t.Run("a name outranks the environment's file", func(t *testing.T) {
 		t.Setenv("CAIRN_NETWORK_FILE", "network.json")
@@ -51,8 +54,10 @@ func TestDataDirDeterminesNetwork(t *testing.T) {
 	maturity := edited.Maturity
 	edited.Maturity = 7
 	write()
-	run("node", "--data-dir", dir, "--network-file", "network.json").Expect(t, cmdutil.ExitFailure, "made under other rules: maturity was ", " and is now 7")
+	run("node", "--data-dir", dir, "--network-file", "network.json").Expect(t, cmdutil.ExitFailure,
+		"made under other rules: maturity was ", " and is now 7")
 	edited.Maturity, edited.InitialSubsidy = maturity, chain.CRN
 	write()
-	run("node", "--data-dir", dir, "--network-file", "network.json").Expect(t, cmdutil.ExitFailure, "subsidy was 50.00000000 and is now 1.00000000")
+	run("node", "--data-dir", dir, "--network-file", "network.json").Expect(t, cmdutil.ExitFailure,
+		"subsidy was 50.00000000 and is now 1.00000000")
 }

@@ -66,7 +66,8 @@ func TestDBCommandsVerifyExportImportAndReindex(t *testing.T) {
 	u.db(dir, "export", file).wants(t, 0, "30 blocks", file)
 	u.db(dir, "export", file).wants(t, 1, "already exists", "--force")
 	out := u.db(dir, "export", "-")
-	if out.wants(t, 0, "30 blocks", "to standard output"); out.out != readFile(t, file) {
+	out.wants(t, 0, "30 blocks", "to standard output")
+	if out.out != readFile(t, file) {
 		t.Errorf("%d bytes on standard output differ from the file", len(out.out))
 	}
 	u.db(dir, "export", filepath.Join(dir, "nowhere", "x")).wants(t, 1, "nowhere does not exist: create it")

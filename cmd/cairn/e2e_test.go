@@ -217,7 +217,8 @@ func TestLabDownStopsScenario(t *testing.T) {
 	played := u.background("lab", "run", plan, "--dir", dir)
 	u.until("the lab is up", func() bool { return u.try("lab", "status", "--dir", dir).code == 0 })
 	u.until("the node has begun its history", func() bool { return strings.Contains(u.try("lab", "judge", dir).out, " of one node\n") })
-	if down := ask[struct{ Dir, Next string }](u, "lab", "down", "--dir", dir); down.Dir != dir || !strings.HasPrefix(down.Next, "cairn lab up --continue") {
+	down := ask[struct{ Dir, Next string }](u, "lab", "down", "--dir", dir)
+	if down.Dir != dir || !strings.HasPrefix(down.Next, "cairn lab up --continue") {
 		t.Errorf("%+v", down)
 	}
 	<-played.ended

@@ -36,13 +36,16 @@ func TestErrorsExplainConflictsWithRunningNode(t *testing.T) {
 	const second = "node --network regtest --data-dir two --listen "
 	const any = "/ip4/127.0.0.1/tcp/0 --rpc 127.0.0.1:0"
 
-	u.refused(1, "node --network regtest --data-dir one --rpc 127.0.0.1:0", fmt.Sprintf("process %d holds the data folder", p.Process.Pid), "choose another")
+	u.refused(1, "node --network regtest --data-dir one --rpc 127.0.0.1:0",
+		fmt.Sprintf("process %d holds the data folder", p.Process.Pid), "choose another")
 	u.refused(1, "node --network dev --data-dir one --rpc 127.0.0.1:0", `one holds the chain of network "regtest"`)
-	u.refused(1, second+"/ip4/127.0.0.1/tcp/"+port+" --rpc 127.0.0.1:0", port, "another program, perhaps a node, uses that port: stop it, or choose another port with --listen")
+	u.refused(1, second+"/ip4/127.0.0.1/tcp/"+port+" --rpc 127.0.0.1:0", port,
+		"another program, perhaps a node, uses that port: stop it, or choose another port with --listen")
 	u.refused(1, second+"/ip4/127.0.0.1/tcp/0 --rpc "+rpcAddr, rpcAddr, "choose another port with --rpc")
 	u.refused(1, second+any+" --stratum "+rpcAddr, rpcAddr, "choose another port with --stratum")
 	u.refused(1, second+any+" --stratum miners", `--stratum "miners": expected HOST:PORT`)
-	u.refused(1, second+"/ip4/192.0.2.1/tcp/29421 --rpc 127.0.0.1:0", "this machine does not have that address: choose one of its own with --listen")
+	u.refused(1, second+"/ip4/192.0.2.1/tcp/29421 --rpc 127.0.0.1:0",
+		"this machine does not have that address: choose one of its own with --listen")
 	u.refused(1, second+"/ip4/192.0.2.1 --rpc 127.0.0.1:0", `listen address "/ip4/192.0.2.1": write it like /ip4/127.0.0.1/tcp/29421`)
 	u.refused(1, second+"/ip4/127.0.0.1/tcp/0 --rpc 192.0.2.1:29422", "choose one of its own with --rpc")
 	u.refused(1, second+any+" --peer nonsense", `peer address "nonsense": write it like`)
@@ -51,7 +54,8 @@ func TestErrorsExplainConflictsWithRunningNode(t *testing.T) {
 	for _, bad := range []string{"nonsense", "/ip4/127.0.0.1", "/ip4/127.0.0.1/tcp/seven"} {
 		u.refused(1, "peers add "+bad+" --data-dir one", fmt.Sprintf("peer address %q: ", bad))
 	}
-	u.refused(0, "peers add "+closed+" --data-dir one", "added "+closed, "dials it until it answers", "cairn peers") // no node listens there yet
+	// no node listens there yet
+	u.refused(0, "peers add "+closed+" --data-dir one", "added "+closed, "dials it until it answers", "cairn peers")
 	u.refused(1, "peers add "+closed+" --data-dir one", "already added")
 	u.run("peers", "forget", closed, "--data-dir", "one")
 	u.refused(1, "peers forget "+closed+" --data-dir one", "has not been added")
@@ -76,7 +80,8 @@ func TestNodeLogsPeerOfOtherNetworkOnce(t *testing.T) {
 	port, dir := cairntest.FreePort(t), filepath.Join(u.home, "one")
 	u.node(dir, port)
 	dev, stranger := filepath.Join(u.home, "dev"), "/ip4/127.0.0.1/tcp/"+port
-	p := u.background("node", "--network", "dev", "--data-dir", dev, "--rpc", "127.0.0.1:0", "--listen", "/ip4/127.0.0.1/tcp/0", "--peer", stranger)
+	p := u.background("node", "--network", "dev", "--data-dir", dev, "--rpc", "127.0.0.1:0", "--listen",
+		"/ip4/127.0.0.1/tcp/0", "--peer", stranger)
 	said := func() int { return strings.Count(p.log.String(), "another network") }
 	u.until("the foreign node is recognised", func() bool { return said() > 0 })
 	for range 3 {

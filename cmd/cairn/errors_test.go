@@ -47,7 +47,10 @@ func TestInvalidFlagsGiveClearErrors(t *testing.T) {
 		{"node --log-level loud", cmdutil.ExitFailure, []string{"choose debug, info, warn or error"}},
 		{"node --log-format xml", cmdutil.ExitFailure, []string{"choose text or json"}},
 		{"node --label node1", cmdutil.ExitFailure, []string{`--label "node1" is not NAME=ADDRESS`}},
-		{"node --network test --mine", cmdutil.ExitFailure, []string{"--mine needs an address for the rewards", "cairn wallet create --network test", "--mine-to"}},
+		{
+			"node --network test --mine", cmdutil.ExitFailure,
+			[]string{"--mine needs an address for the rewards", "cairn wallet create --network test", "--mine-to"},
+		},
 		{"mine start --threads -3 --rpc 127.0.0.1:1", cmdutil.ExitFailure, []string{"--threads -3: give a number from 1 to 1024"}},
 		{"mine generate -1", cmdutil.ExitFailure, []string{`"-1" is not a valid number of blocks`}},
 		{"mine generate --to", cmdutil.ExitFailure, []string{"--to needs a value: pay the rewards to this ADDRESS"}},
@@ -64,7 +67,10 @@ func TestInvalidFlagsGiveClearErrors(t *testing.T) {
 		{"tx " + strings.Repeat("Z", 64), cmdutil.ExitFailure, []string{"an id has hex digits only, 0 to 9 and a to f"}},
 		{"wait " + cmdtest.ID("tx").String() + " --timeout 5", cmdutil.ExitUsage, []string{`--timeout "5": expected a duration like 90s or 5m`}},
 		{"wait " + cmdtest.ID("tx").String() + " --timeout -5s", cmdutil.ExitUsage, []string{"--timeout -5s: give a duration"}},
-		{"wait " + cmdtest.ID("tx").String() + " --nodes few", cmdutil.ExitUsage, []string{`"few" is not a number of nodes: use all, quorum or a positive number`}},
+		{
+			"wait " + cmdtest.ID("tx").String() + " --nodes few", cmdutil.ExitUsage,
+			[]string{`"few" is not a number of nodes: use all, quorum or a positive number`},
+		},
 		{"wait " + cmdtest.ID("tx").String() + " --confirmations -2", cmdutil.ExitUsage, []string{"must not be negative"}},
 		{"watch --until -3 --lines", cmdutil.ExitFailure, []string{"--until -3: give a depth of 0 or more; 0 never exits"}},
 		{"watch zz --lines", cmdutil.ExitFailure, []string{`"zz" is not an id`}},
@@ -97,16 +103,29 @@ func TestInvalidConfigGivesClearErrors(t *testing.T) {
 	cmdtest.WriteFile(t, "broken.toml", "network = \"dev\"\nrpc = \n")
 	cmdtest.WriteFile(t, "network.json", "words that are no network\n")
 	cmdtest.ExpectFailures(t, run, []cmdtest.Failure{
-		{"version --config none.toml", cmdutil.ExitFailure, []string{"there is no config file none.toml: `cairn config init --config none.toml` writes one"}},
-		{"version --config name.toml", cmdutil.ExitFailure, []string{`name.toml, line 4: unknown key "wait.node" (did you mean wait.nodes?)`, "cairn config init"}},
-		{"version --config section.toml", cmdutil.ExitFailure, []string{`section.toml, line 2: unknown key "wiat.nodes" (did you mean wait.nodes?)`}},
+		{
+			"version --config none.toml", cmdutil.ExitFailure,
+			[]string{"there is no config file none.toml: `cairn config init --config none.toml` writes one"},
+		},
+		{
+			"version --config name.toml", cmdutil.ExitFailure,
+			[]string{`name.toml, line 4: unknown key "wait.node" (did you mean wait.nodes?)`, "cairn config init"},
+		},
+		{
+			"version --config section.toml", cmdutil.ExitFailure,
+			[]string{`section.toml, line 2: unknown key "wiat.nodes" (did you mean wait.nodes?)`},
+		},
 		{"version --config value.toml", cmdutil.ExitFailure, []string{"value.toml, line 2: json = perhaps: expected true or false"}},
 		{"version --config list.toml", cmdutil.ExitFailure, []string{"list.toml, line 1: json", "expected a single value, not a list"}},
-		{"version --config broken.toml", cmdutil.ExitFailure, []string{"broken.toml, line 2, column 7: ", "write KEY = VALUE, with strings in quotes"}},
+		{
+			"version --config broken.toml", cmdutil.ExitFailure,
+			[]string{"broken.toml, line 2, column 7: ", "write KEY = VALUE, with strings in quotes"},
+		},
 		{"node --network-file network.json", cmdutil.ExitFailure, []string{"network.json", "getnetworkparams"}},
 	})
 	t.Setenv("CAIRN_THREADS", "x")
-	cmdtest.ExpectFailures(t, run, []cmdtest.Failure{{"mine start", cmdutil.ExitFailure, []string{"CAIRN_THREADS = x: expected a whole number"}}})
+	cmdtest.ExpectFailures(t, run,
+		[]cmdtest.Failure{{"mine start", cmdutil.ExitFailure, []string{"CAIRN_THREADS = x: expected a whole number"}}})
 }
 
 func TestCommandsFailClearlyWhenNoNodeRuns(t *testing.T) {
@@ -114,7 +133,10 @@ func TestCommandsFailClearlyWhenNoNodeRuns(t *testing.T) {
 	cmdtest.WriteFile(t, "peers.json", "{}")
 	cmdtest.WriteFile(t, "file", "")
 	cmdtest.ExpectFailures(t, run, []cmdtest.Failure{
-		{"status --rpc 127.0.0.1:1", cmdutil.ExitFailure, []string{"no node answers at 127.0.0.1:1: start one with `cairn node`, or name another with --rpc"}},
+		{
+			"status --rpc 127.0.0.1:1", cmdutil.ExitFailure,
+			[]string{"no node answers at 127.0.0.1:1: start one with `cairn node`, or name another with --rpc"},
+		},
 		{"status --data-dir empty", cmdutil.ExitFailure, []string{"no node answers in empty: start one with `cairn node --data-dir empty`"}},
 		{"wallet balance --wallet peers.json", cmdutil.ExitFailure, []string{"not a Cairn wallet: peers.json; it was not changed"}},
 		{"status --data-dir file", cmdutil.ExitFailure, []string{"file is not a directory: name another one with --data-dir"}},
@@ -131,12 +153,24 @@ func TestInvalidWalletFilesGiveClearErrors(t *testing.T) {
 	cmdtest.WriteFile(t, "newer.json", `{"format": "cairn-wallet", "version": 9}`)
 	cmdtest.WriteFile(t, "words", "test test test test test test test test test test test jink\n")
 	cmdtest.ExpectFailures(t, run, []cmdtest.Failure{
-		{"wallet create --wallet torn.json", cmdutil.ExitFailure, []string{"the file already exists: torn.json; it was not changed: name another file with --wallet"}},
-		{"wallet restore --wallet foreign.json --mnemonic-file words", cmdutil.ExitFailure, []string{"the file already exists: foreign.json; it was not changed"}},
+		{
+			"wallet create --wallet torn.json", cmdutil.ExitFailure,
+			[]string{"the file already exists: torn.json; it was not changed: name another file with --wallet"},
+		},
+		{
+			"wallet restore --wallet foreign.json --mnemonic-file words", cmdutil.ExitFailure,
+			[]string{"the file already exists: foreign.json; it was not changed"},
+		},
 		{"wallet restore --wallet new.json --mnemonic-file words", cmdutil.ExitFailure, []string{`word 12, "jink", is not in the English list`}},
 		{"wallet restore --wallet new.json --mnemonic test", cmdutil.ExitFailure, []string{"no flag --mnemonic (did you mean --mnemonic-file?)"}},
-		{"wallet address --wallet torn.json", cmdutil.ExitFailure, []string{"wallet file damaged: torn.json", "not changed: `cairn wallet restore` makes a new one"}},
-		{"wallet address --wallet foreign.json", cmdutil.ExitFailure, []string{"not a Cairn wallet: foreign.json; it was not changed, name another file"}},
+		{
+			"wallet address --wallet torn.json", cmdutil.ExitFailure,
+			[]string{"wallet file damaged: torn.json", "not changed: `cairn wallet restore` makes a new one"},
+		},
+		{
+			"wallet address --wallet foreign.json", cmdutil.ExitFailure,
+			[]string{"not a Cairn wallet: foreign.json; it was not changed, name another file"},
+		},
 		{"wallet address --wallet newer.json", cmdutil.ExitFailure, []string{"has version 9, this program knows 1; update the program"}},
 		{"wallet request 1.123456789", cmdutil.ExitFailure, []string{"has 9 decimals: 1 CRN has 8"}},
 		{"wallet request -5", cmdutil.ExitFailure, []string{`amount "-5" is negative`}},
@@ -190,17 +224,30 @@ func TestInvalidPaymentsGiveClearErrors(t *testing.T) {
 		{"send " + to + " 1,5", cmdutil.ExitFailure, []string{"use a decimal point, as in 0.5"}},
 		{"send " + to + " 92233720368.54775808", cmdutil.ExitFailure, []string{"is too large: the maximum is 92233720368.54775807 CRN"}},
 		{"send " + to + " 50", cmdutil.ExitFailure, []string{
-			"not enough coins: 20.00000000 CRN can be spent", "1000.00000000 CRN more are immature, the first of them until height 44, for 2 more blocks",
+			"not enough coins: 20.00000000 CRN can be spent",
+			"1000.00000000 CRN more are immature, the first of them until height 44, for 2 more blocks",
 			"unconfirmed payments spend another 100.00000000 CRN",
 		}},
-		{"send " + to + " 1 --fee-rate 1000000000", cmdutil.ExitFailure, []string{"above 10 % of the 1.00000000 CRN", "lower --fee-rate", "--allow-high-fee"}},
-		{"send " + to + " 1 --fee-rate 999", cmdutil.ExitFailure, []string{"--fee-rate 999: the node's mempool currently requires at least 1000 grains per 1000 bytes"}},
+		{
+			"send " + to + " 1 --fee-rate 1000000000", cmdutil.ExitFailure,
+			[]string{"above 10 % of the 1.00000000 CRN", "lower --fee-rate", "--allow-high-fee"},
+		},
+		{
+			"send " + to + " 1 --fee-rate 999", cmdutil.ExitFailure,
+			[]string{"--fee-rate 999: the node's mempool currently requires at least 1000 grains per 1000 bytes"},
+		},
 		{"send " + to + " 1 --fee-rate cheap", cmdutil.ExitFailure, []string{`--fee-rate "cheap": expected a whole number, 0 or more`}},
 		{"send " + to + " 1 --fee-rate -5", cmdutil.ExitFailure, []string{"expected a whole number, 0 or more"}},
 		{"send " + to + " 1 --memo " + strings.Repeat("m", 81), cmdutil.ExitFailure, []string{"a memo of 81 bytes is too long: 80 are allowed"}},
 		{"send " + to[:len(to)-1] + " 1", cmdutil.ExitFailure, []string{"is mistyped or truncated: its checksum is wrong"}},
-		{"send " + chain.Main().FormatAddress(chain.Prefunded()[9]) + " 1", cmdutil.ExitFailure, []string{"belongs to another network (crn…): addresses of this network start with dcrn1"}},
-		{"send bc1qw508d6qejxtdg4y5r3zarvary0c5xw7kv8f3t4 1", cmdutil.ExitFailure, []string{"is a Bitcoin address", "addresses of this network start with dcrn1"}},
+		{
+			"send " + chain.Main().FormatAddress(chain.Prefunded()[9]) + " 1", cmdutil.ExitFailure,
+			[]string{"belongs to another network (crn…): addresses of this network start with dcrn1"},
+		},
+		{
+			"send bc1qw508d6qejxtdg4y5r3zarvary0c5xw7kv8f3t4 1", cmdutil.ExitFailure,
+			[]string{"is a Bitcoin address", "addresses of this network start with dcrn1"},
+		},
 		{"send tb1p84x2ryuyfevgnlpnxt9f39gm7r68gwtvllxqe5w2n5ru00s9aquslzggwq 1", cmdutil.ExitFailure, []string{"is a Bitcoin address"}},
 		{"send 1A1zP1eP5QGefi2DMPTfTL5SLmv7DivfNa 1", cmdutil.ExitFailure, []string{"is a Bitcoin address"}},
 		{"send Rosa 1", cmdutil.ExitFailure, []string{`"Rosa" is not an address: addresses of this network start with dcrn1`}},
@@ -223,9 +270,15 @@ func TestMissingOrWrongPassphraseGivesClearError(t *testing.T) {
 	}
 	run := func(args ...string) cmdtest.Result { return f.Run(t, args...) }
 	send := "send " + cmdtest.OtherAddress() + " 1 --wallet " + sealed
-	cmdtest.ExpectFailures(t, run, []cmdtest.Failure{{send, cmdutil.ExitFailure, []string{"no terminal to prompt for it: give --passphrase-file, or set CAIRN_PASSPHRASE"}}})
+	cmdtest.ExpectFailures(t, run, []cmdtest.Failure{{
+		send, cmdutil.ExitFailure,
+		[]string{"no terminal to prompt for it: give --passphrase-file, or set CAIRN_PASSPHRASE"},
+	}})
 	t.Setenv("CAIRN_PASSPHRASE", "wrong horse")
-	cmdtest.ExpectFailures(t, run, []cmdtest.Failure{{send, cmdutil.ExitFailure, []string{"wrong passphrase: try again", "`cairn wallet restore` makes a new wallet from your words"}}})
+	cmdtest.ExpectFailures(t, run, []cmdtest.Failure{{
+		send, cmdutil.ExitFailure,
+		[]string{"wrong passphrase: try again", "`cairn wallet restore` makes a new wallet from your words"},
+	}})
 	w, err := wallet.Open(sealed)
 	if err != nil {
 		t.Fatal(err)
@@ -265,14 +318,21 @@ func TestOutputEscapesControlCharacters(t *testing.T) {
 	now := uint32(time.Now().Unix())
 	f.Answer("getpeerinfo", []rpc.Peer{{ID: cmdtest.Hostile, Address: cmdtest.Hostile, Agent: cmdtest.Hostile, Tip: new(cmdtest.ID("tip"))}})
 	f.Answer("getaddednodeinfo", []rpc.AddedNode{{Address: cmdtest.Hostile, Until: int64(now) + 60, Reason: cmdtest.Hostile}})
-	f.Answer("getstatus", rpc.Status{Network: cmdtest.Hostile, Version: cmdtest.Hostile, ID: cmdtest.Hostile, Listen: []string{cmdtest.Hostile}, Warnings: []string{cmdtest.Hostile}, Mining: rpc.MiningStatus{On: true, Why: cmdtest.Hostile}})
+	f.Answer("getstatus", rpc.Status{
+		Network: cmdtest.Hostile, Version: cmdtest.Hostile, ID: cmdtest.Hostile,
+		Listen: []string{cmdtest.Hostile}, Warnings: []string{cmdtest.Hostile}, Mining: rpc.MiningStatus{On: true, Why: cmdtest.Hostile},
+	})
 	f.Answer("getmininginfo", rpc.MiningInfo{Pay: cmdtest.Hostile, Mining: rpc.MiningStatus{On: true, Why: cmdtest.Hostile}})
 	f.Answer("getchaintips", []rpc.Tip{{Height: 1, Hash: cmdtest.ID("a"), Status: "active"}})
 	f.Answer("getrawtransaction", rpc.Tx{
-		ID: cmdtest.ID("tx"), Memo: []byte(cmdtest.Hostile), MemoText: cmdtest.Hostile, Inputs: []rpc.Input{{Tx: new(cmdtest.ID("b")), Index: new(uint32(0)), Value: new(rpc.Amount(1)), Address: cmdtest.Hostile}},
+		ID: cmdtest.ID("tx"), Memo: []byte(cmdtest.Hostile), MemoText: cmdtest.Hostile,
+		Inputs:  []rpc.Input{{Tx: new(cmdtest.ID("b")), Index: new(uint32(0)), Value: new(rpc.Amount(1)), Address: cmdtest.Hostile}},
 		Outputs: []rpc.Output{{Script: rpc.Script{Address: cmdtest.Hostile}}},
 	})
-	f.Answer("getblock", rpc.FullBlock{Header: rpc.Header{Hash: cmdtest.ID("block"), Time: now}, Coinbase: rpc.Coinbase{Text: cmdtest.Hostile}, Body: []*rpc.Tx{{MemoText: cmdtest.Hostile}}})
+	f.Answer("getblock", rpc.FullBlock{
+		Header:   rpc.Header{Hash: cmdtest.ID("block"), Time: now},
+		Coinbase: rpc.Coinbase{Text: cmdtest.Hostile}, Body: []*rpc.Tx{{MemoText: cmdtest.Hostile}},
+	})
 	f.Answer("getblockhash", cmdtest.ID("block"))
 	f.Answer("help", cmdtest.Hostile)
 	tx := cmdtest.ID("old").String()

@@ -105,9 +105,13 @@ func TestExplainDescribesDoubleSpendOnBothNodes(t *testing.T) {
 		{a, left.ID().String(), []string{
 			"Transaction LEFT.",
 			"This node's own user submitted it at TIME.",
-			"Block A3 at height 3 contains it; that block is on a side branch, which was this node's best chain before: after block BASE2 at height 2, where the two diverge, the best chain has 3 blocks with 6 hashes of work, and the side branch 2 blocks with 4 hashes. The branch with more work wins.",
-			"At TIME a reorganisation undid 2 blocks after block BASE2 at height 2: 3 blocks with 6 hashes of work replaced 2 blocks with 4 hashes, because the branch with more work wins.",
-			"That removed its block from the best chain. Block B3 then confirmed RIGHT, which conflicts with it or with a transaction that it depends on.",
+			"Block A3 at height 3 contains it; that block is on a side branch, which was this node's best chain before: " +
+				"after block BASE2 at height 2, where the two diverge, the best chain has 3 blocks with 6 hashes of work, " +
+				"and the side branch 2 blocks with 4 hashes. The branch with more work wins.",
+			"At TIME a reorganisation undid 2 blocks after block BASE2 at height 2: " +
+				"3 blocks with 6 hashes of work replaced 2 blocks with 4 hashes, because the branch with more work wins.",
+			"That removed its block from the best chain. Block B3 then confirmed RIGHT, " +
+				"which conflicts with it or with a transaction that it depends on.",
 			"Block B3 at height 3 confirms RIGHT, which conflicts with it or with a transaction that it depends on.",
 			"It is now conflicted: the confirmed payment RIGHT spends the same coin; " +
 				"this payment may still be confirmed, so paying again may pay twice.",
@@ -117,7 +121,9 @@ func TestExplainDescribesDoubleSpendOnBothNodes(t *testing.T) {
 		{b, left.ID().String(), []string{
 			"Transaction LEFT.",
 			"This node first received it in a block, at TIME.",
-			"Block A3 at height 3 contains it; that block is on a side branch, which was never this node's best chain: after block BASE2 at height 2, where the two diverge, the best chain has 3 blocks with 6 hashes of work, and the side branch 2 blocks with 4 hashes. The branch with more work wins.",
+			"Block A3 at height 3 contains it; that block is on a side branch, which was never this node's best chain: " +
+				"after block BASE2 at height 2, where the two diverge, the best chain has 3 blocks with 6 hashes of work, " +
+				"and the side branch 2 blocks with 4 hashes. The branch with more work wins.",
 			"Block B3 at height 3 confirms RIGHT, which conflicts with it or with a transaction that it depends on.",
 			"It is now conflicted: the confirmed payment RIGHT spends the same coin; " +
 				"this payment may still be confirmed, so paying again may pay twice.",
@@ -127,8 +133,11 @@ func TestExplainDescribesDoubleSpendOnBothNodes(t *testing.T) {
 		{a, both.ID().String(), []string{
 			"Transaction BYSTANDER.",
 			"This node's own user submitted it at TIME.",
-			"Block A3 at height 3 contains it; that block is on a side branch, which was this node's best chain before: after block BASE2 at height 2, where the two diverge, the best chain has 3 blocks with 6 hashes of work, and the side branch 2 blocks with 4 hashes. The branch with more work wins.",
-			"At TIME a reorganisation undid 2 blocks after block BASE2 at height 2: 3 blocks with 6 hashes of work replaced 2 blocks with 4 hashes, because the branch with more work wins.",
+			"Block A3 at height 3 contains it; that block is on a side branch, which was this node's best chain before: " +
+				"after block BASE2 at height 2, where the two diverge, the best chain has 3 blocks with 6 hashes of work, " +
+				"and the side branch 2 blocks with 4 hashes. The branch with more work wins.",
+			"At TIME a reorganisation undid 2 blocks after block BASE2 at height 2: " +
+				"3 blocks with 6 hashes of work replaced 2 blocks with 4 hashes, because the branch with more work wins.",
 			"That removed its block from the best chain. The transaction returned to the mempool.",
 			"It is now in the mempool, unconfirmed.",
 			"Of 2 nodes counted, 0 have it on their best chain, and 0 have a chain that excludes it.",
@@ -143,18 +152,24 @@ func TestExplainDescribesDoubleSpendOnBothNodes(t *testing.T) {
 			"Block B3 at height 3.",
 			"This node first received it at TIME, from its peer PEER.",
 			"It is on the best chain, 3 blocks deep.",
-			"At TIME a reorganisation undid 2 blocks after block BASE2 at height 2: 3 blocks with 6 hashes of work replaced 2 blocks with 4 hashes, because the branch with more work wins.",
+			"At TIME a reorganisation undid 2 blocks after block BASE2 at height 2: " +
+				"3 blocks with 6 hashes of work replaced 2 blocks with 4 hashes, because the branch with more work wins.",
 			"This block was among those that replaced them.",
 			"Of 2 nodes counted, 2 have it on their best chain, and 0 have a chain that excludes it.",
 		}},
 		{a, "fork", []string{
-			"At TIME a reorganisation undid 2 blocks after block BASE2 at height 2: 3 blocks with 6 hashes of work replaced 2 blocks with 4 hashes, because the branch with more work wins.",
+			"At TIME a reorganisation undid 2 blocks after block BASE2 at height 2: " +
+				"3 blocks with 6 hashes of work replaced 2 blocks with 4 hashes, because the branch with more work wins.",
 			"It undid 2 transactions; `cairn explain TXID` explains what happened to each.",
-			"Block A4 at height 4 is on a side branch, which was this node's best chain before: after block BASE2 at height 2, where the two diverge, the best chain has 3 blocks with 6 hashes of work, and the side branch 2 blocks with 4 hashes. The branch with more work wins.",
+			"Block A4 at height 4 is on a side branch, which was this node's best chain before: " +
+				"after block BASE2 at height 2, where the two diverge, the best chain has 3 blocks with 6 hashes of work, " +
+				"and the side branch 2 blocks with 4 hashes. The branch with more work wins.",
 		}},
 		{b, "fork", []string{
 			"This node has no record of a reorganisation.",
-			"Block A4 at height 4 is on a side branch, which was never this node's best chain: after block BASE2 at height 2, where the two diverge, the best chain has 3 blocks with 6 hashes of work, and the side branch 2 blocks with 4 hashes. The branch with more work wins.",
+			"Block A4 at height 4 is on a side branch, which was never this node's best chain: after block BASE2 at height 2, " +
+				"where the two diverge, the best chain has 3 blocks with 6 hashes of work, " +
+				"and the side branch 2 blocks with 4 hashes. The branch with more work wins.",
 		}},
 	} {
 		got, want := named(c.who.explain(c.what), names), strings.Join(c.want, "\n")+"\n"

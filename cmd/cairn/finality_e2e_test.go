@@ -26,8 +26,14 @@ func TestFinalityManualExamplesSucceed(t *testing.T) {
 	t.Parallel()
 	blocks := codeBlocks(t, strings.ReplaceAll(page(t, "finality.md"), "29431", cairntest.FreePort(t)), "sh")
 	for name, c := range map[string]struct{ script, want []string }{
-		"lab":     {append([]string{"trap 'cairn lab down || true' EXIT"}, blocks[:2]...), []string{"final at depth", "finality is stalled: ", "exit code 2"}},
-		"by hand": {[]string{"trap 'kill $(jobs -p) 2>/dev/null; wait' EXIT", blocks[2]}, []string{"final at depth", "3 of these validators must vote: ann, ben, cat and dan"}},
+		"lab": {
+			append([]string{"trap 'cairn lab down || true' EXIT"}, blocks[:2]...),
+			[]string{"final at depth", "finality is stalled: ", "exit code 2"},
+		},
+		"by hand": {
+			[]string{"trap 'kill $(jobs -p) 2>/dev/null; wait' EXIT", blocks[2]},
+			[]string{"final at depth", "3 of these validators must vote: ann, ben, cat and dan"},
+		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -50,7 +56,8 @@ func TestValidatorRemembersItsVoteAfterKillAndWipe(t *testing.T) {
 	t.Parallel()
 	u := newUser(t)
 	plan, dir := filepath.Join(u.home, "vote.scenario"), filepath.Join(u.home, "lab")
-	if err := os.WriteFile(plan, []byte("nodes ann\nvalidators ann\ncheckpoints 1 deep every 1h\nblocks every 1s\nuntil 1h\nexpect all agree\n"), 0o600); err != nil {
+	if err := os.WriteFile(plan,
+		[]byte("nodes ann\nvalidators ann\ncheckpoints 1 deep every 1h\nblocks every 1s\nuntil 1h\nexpect all agree\n"), 0o600); err != nil {
 		t.Fatal(err)
 	}
 	u.background("lab", "run", plan, "--dir", dir)

@@ -63,7 +63,8 @@ func TestProtocolDocExampleMatchesTransactionEncoding(t *testing.T) {
 	signed, genesis := tx.SigHash(p.GenesisID()), p.GenesisID()
 	for what, want := range map[string]string{
 		"genesis id": genesis.String(), "genesis id as hashed": hex.EncodeToString(genesis[:]),
-		"txid": tx.ID().String(), "owner's address": chain.Main().FormatAddress(coin.Owner), "signed digest": hex.EncodeToString(signed[:]), "size": fmt.Sprintf("%d bytes", tx.Size()),
+		"txid": tx.ID().String(), "owner's address": chain.Main().FormatAddress(coin.Owner),
+		"signed digest": hex.EncodeToString(signed[:]), "size": fmt.Sprintf("%d bytes", tx.Size()),
 	} {
 		if !strings.Contains(text, want) {
 			t.Errorf("the page does not show the %s %s", what, want)

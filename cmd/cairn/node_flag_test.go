@@ -58,7 +58,8 @@ func TestNodeFlagSelectsLabNode(t *testing.T) {
 	t.Setenv("CAIRN_DATA_DIR", t.TempDir())
 	cmdtest.Run(t, "status", "--node", "node2").Expect(t, cmdutil.ExitOK, "height   41")
 	cmdtest.Run(t, "status", "--node", "node2", "--dir", l.Dir).Expect(t, cmdutil.ExitOK, "height   41")
-	cmdtest.Run(t, "wallet", "create", "--no-passphrase", "--node=node2").Expect(t, cmdutil.ExitOK, "A wallet for lab: "+filepath.Join(f.Dir, cmdutil.WalletFile))
+	cmdtest.Run(t, "wallet", "create", "--no-passphrase", "--node=node2").Expect(t, cmdutil.ExitOK,
+		"A wallet for lab: "+filepath.Join(f.Dir, cmdutil.WalletFile))
 	for typed, words := range map[string]string{
 		"status --node node9":               `no node "node9": the lab has node1, node2`,
 		"status --node node2 --dir /none":   "no lab is running in /none",
@@ -85,11 +86,13 @@ func TestNodeFlagIsSuggestedWhileLabRuns(t *testing.T) {
 	t.Setenv("CAIRN_RPC", nobody)
 	txid := cmdtest.ID("tx").String()
 	for _, typed := range []string{"status", "peers", "proof " + txid, "explain fork"} {
-		cmdtest.Run(t, strings.Fields(typed)...).Expect(t, cmdutil.ExitFailure, "no node answers at "+nobody+": a lab is running: add --node node1")
+		cmdtest.Run(t, strings.Fields(typed)...).Expect(t, cmdutil.ExitFailure,
+			"no node answers at "+nobody+": a lab is running: add --node node1")
 	}
 	cmdtest.Run(t, "wait", txid).Expect(t, cmdutil.ExitUnknown, "a lab is running: add --node node1")
 	cmdtest.Run(t, "wallet", "balance").Expect(t, cmdutil.ExitFailure, "no wallet there", "A lab is up: add --node node1")
-	cmdtest.Run(t, "status", "--node", "node1").Expect(t, cmdutil.ExitFailure, "if node1 is not running, start it with `cairn lab start node1`")
+	cmdtest.Run(t, "status", "--node", "node1").Expect(t, cmdutil.ExitFailure,
+		"if node1 is not running, start it with `cairn lab start node1`")
 	for _, typed := range []string{"status --rpc " + nobody, "wallet balance --network test"} {
 		if s := cmdtest.Run(t, strings.Fields(typed)...); s.Code != cmdutil.ExitFailure || strings.Contains(s.Err, "lab is up") {
 			t.Errorf("%s: exit code %d, %s", typed, s.Code, s.Err)
@@ -101,7 +104,8 @@ func TestNodeFlagIsSuggestedWhileLabRuns(t *testing.T) {
 func TestUsageErrorExitCodeDiffersFromResultCodes(t *testing.T) {
 	run := cmdtest.InEmptyHome(t)
 	for _, typed := range []string{
-		"wait", "wait nope", "wait --nodse all", "db verify now", "verify-proof", "verify-proof nope", "lab run", "lab judge --x", "lab check", "sim run --x",
+		"wait", "wait nope", "wait --nodse all", "db verify now", "verify-proof", "verify-proof nope", "lab run",
+		"lab judge --x", "lab check", "sim run --x",
 	} {
 		run(strings.Fields(typed)...).Expect(t, cmdutil.ExitUsage, "Usage: ")
 	}
@@ -109,7 +113,8 @@ func TestUsageErrorExitCodeDiffersFromResultCodes(t *testing.T) {
 	run("wait", cmdtest.ID("tx").String(), "--config", "cairn.toml").Expect(t, cmdutil.ExitUsage, "nodse")
 	run("status", "--config", "cairn.toml").Expect(t, cmdutil.ExitFailure, "nodse")
 	run("status", "--x").Expect(t, cmdutil.ExitFailure)
-	if got, want := run("--version"), run("version"); got.Out != want.Out || got.Code != cmdutil.ExitOK || !strings.HasPrefix(got.Out, "cairn "+version) {
+	got, want := run("--version"), run("version")
+	if got.Out != want.Out || got.Code != cmdutil.ExitOK || !strings.HasPrefix(got.Out, "cairn "+version) {
 		t.Errorf("--version prints %q, version %q", got.Out, want.Out)
 	}
 }

@@ -27,12 +27,16 @@ func TestReversalRiskIsShownWithConfirmationDepth(t *testing.T) {
 		}
 		f.Answer("getrawtransaction", told)
 		cmdtest.AnswerHistory(t, f, []rpc.Account{past})
-		f.Answer("getblock", rpc.FullBlock{Header: rpc.Header{Hash: cmdtest.ID("block"), Height: 41, Confirmations: depth}, Body: []*rpc.Tx{{ID: tx.ID()}}})
+		f.Answer("getblock",
+			rpc.FullBlock{Header: rpc.Header{Hash: cmdtest.ID("block"), Height: 41, Confirmations: depth}, Body: []*rpc.Tx{{ID: tx.ID()}}})
 		name := tx.ID().String()
 		for _, c := range []struct{ typed, says string }{
 			{"tx " + name, fmt.Sprintf("this node  %-5d  %s", depth, word)},
 			{"block " + name, "risk    " + word + ", the probability that an attacker with 10 % of the work"},
-			{"wait " + name + " --nodes 1 --confirmations 0", fmt.Sprintf("at depth %d on this node, an attacker with 10 %% of the work ever undoes it with probability %s", depth, word)},
+			{
+				"wait " + name + " --nodes 1 --confirmations 0",
+				fmt.Sprintf("at depth %d on this node, an attacker with 10 %% of the work ever undoes it with probability %s", depth, word),
+			},
 			{"wallet history", "deep at height 41, risk " + word},
 		} {
 			s := f.Run(t, strings.Fields(c.typed)...)
@@ -52,8 +56,10 @@ func TestReversalRiskIsHiddenUnlessAllNodesConfirm(t *testing.T) {
 	f, _ := cmdtest.NewFakeNodeWithCoins(t)
 	tx := cmdtest.IncomingTx("")
 	f.Answer("getrawtransaction", rpc.Tx{ID: tx.ID(), Hex: tx.Bytes()})
-	f.Answer("getblock", rpc.FullBlock{Header: rpc.Header{Hash: cmdtest.ID("block"), Height: 41, Confirmations: 30}, Body: []*rpc.Tx{{ID: tx.ID()}}})
-	cmdtest.AnswerHistory(t, f, []rpc.Account{{Tx: tx.ID(), Received: 7, Height: new(uint64(41)), Position: new(uint32(1)), Confirmations: 30}})
+	f.Answer("getblock",
+		rpc.FullBlock{Header: rpc.Header{Hash: cmdtest.ID("block"), Height: 41, Confirmations: 30}, Body: []*rpc.Tx{{ID: tx.ID()}}})
+	cmdtest.AnswerHistory(t, f,
+		[]rpc.Account{{Tx: tx.ID(), Received: 7, Height: new(uint64(41)), Position: new(uint32(1)), Confirmations: 30}})
 	f.Answer("getrawmempool", []chain.Hash{})
 	f.Answer("getblockheader", rpc.Header{Confirmations: 1})
 	name := tx.ID().String()

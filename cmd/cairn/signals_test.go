@@ -22,7 +22,8 @@ func TestNodeExitsIfDataDirIsRemoved(t *testing.T) {
 	ended := func(p *process) {
 		t.Helper()
 		<-p.ended
-		if log := p.log.String(); p.ProcessState.ExitCode() != 1 || !strings.Contains(log, "cairn: the node stopped: the data folder "+dir+" is gone") {
+		log := p.log.String()
+		if p.ProcessState.ExitCode() != 1 || !strings.Contains(log, "cairn: the node stopped: the data folder "+dir+" is gone") {
 			t.Errorf("it ended with %v:\n%s", p.ProcessState, log)
 		}
 	}

@@ -42,7 +42,10 @@ func TestStratumAcceptsMiners(t *testing.T) {
 	fmt.Fprintln(conn, `{"id": 1, "method": "mining.subscribe", "params": ["cpuminer/2.5.1"]}`)
 	fmt.Fprintln(conn, `{"id": 2, "method": "mining.authorize", "params": ["rig", ""]}`)
 	lines := bufio.NewScanner(conn)
-	for _, want := range []string{`{"id":1,"result":[[["mining.set_difficulty",`, `{"id":2,"result":true,"error":null}`, `"mining.set_difficulty","params":[0.0009765625]`, `"mining.notify"`} {
+	for _, want := range []string{
+		`{"id":1,"result":[[["mining.set_difficulty",`, `{"id":2,"result":true,"error":null}`,
+		`"mining.set_difficulty","params":[0.0009765625]`, `"mining.notify"`,
+	} {
 		if !lines.Scan() || !strings.Contains(lines.Text(), want) {
 			t.Fatalf("the node says %q, %v; want %q", lines.Text(), lines.Err(), want)
 		}

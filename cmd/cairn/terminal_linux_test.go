@@ -73,7 +73,8 @@ func openPTY() (keys, own *os.File, err error) {
 	keys = os.NewFile(uintptr(fd), "/dev/ptmx")
 	n, err := unix.IoctlGetInt(fd, unix.TIOCGPTN)
 	if err == nil {
-		err = errors.Join(unix.IoctlSetPointerInt(fd, unix.TIOCSPTLCK, 0), unix.IoctlSetWinsize(fd, unix.TIOCSWINSZ, &unix.Winsize{Row: 24, Col: 80}))
+		err = errors.Join(unix.IoctlSetPointerInt(fd, unix.TIOCSPTLCK, 0),
+			unix.IoctlSetWinsize(fd, unix.TIOCSWINSZ, &unix.Winsize{Row: 24, Col: 80}))
 	}
 	if err == nil {
 		own, err = os.OpenFile(fmt.Sprintf("/dev/pts/%d", n), os.O_RDWR|syscall.O_NOCTTY, 0)
@@ -306,7 +307,8 @@ func TestLabUpShowsNoScreenAsBackgroundJob(t *testing.T) {
 	term.sees("stop it with Ctrl-C or `cairn lab down`", 1)
 	term.press("\"$CAIRN\" lab down; wait; exit\n")
 	<-p.ended
-	if text := term.shown.String(); strings.Contains(text, "Stopped") || strings.Contains(text, "FORKS") || !strings.Contains(text, "was shut down") {
+	text := term.shown.String()
+	if strings.Contains(text, "Stopped") || strings.Contains(text, "FORKS") || !strings.Contains(text, "was shut down") {
 		t.Error("the lab did not go on behind the shell")
 	}
 }

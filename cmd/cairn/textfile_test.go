@@ -23,7 +23,8 @@ func saved(text string) map[string]string {
 		little, big = binary.LittleEndian.AppendUint16(little, unit), binary.BigEndian.AppendUint16(big, unit)
 	}
 	return map[string]string{
-		"plain": text, "crlf": crlf, "cr": strings.ReplaceAll(text, "\n", "\r"), "bom": "\ufeff" + text, "utf-16le": string(little), "utf-16be": string(big),
+		"plain": text, "crlf": crlf, "cr": strings.ReplaceAll(text, "\n", "\r"), "bom": "\ufeff" + text,
+		"utf-16le": string(little), "utf-16be": string(big),
 	}
 }
 
@@ -47,10 +48,12 @@ func TestTextFilesAreReadInCommonEncodings(t *testing.T) {
 	}
 	for how, text := range saved(wallet.PrefundedMnemonic + "\n") {
 		cmdtest.WriteFile(t, "words", text)
-		run("wallet", "restore", "--mnemonic-file", "words", "--no-passphrase", "--wallet", "again-"+how).Expect(t, cmdutil.ExitOK, chain.Dev().FormatAddress(chain.Prefunded()[0]))
+		run("wallet", "restore", "--mnemonic-file", "words", "--no-passphrase", "--wallet", "again-"+how).Expect(t,
+			cmdutil.ExitOK, chain.Dev().FormatAddress(chain.Prefunded()[0]))
 	}
 	cmdtest.WriteFile(t, "words", "p\xe4ssword")
-	run("wallet", "create", "--passphrase-file", "words").Expect(t, cmdutil.ExitFailure, "words: line 1 is not in UTF-8: save the file as UTF-8")
+	run("wallet", "create", "--passphrase-file", "words").Expect(t, cmdutil.ExitFailure,
+		"words: line 1 is not in UTF-8: save the file as UTF-8")
 }
 
 // Histories are streamed, so they may be larger than other text files.
@@ -87,15 +90,18 @@ func TestTextFilesMayContainTypographicPunctuation(t *testing.T) {
 	}
 	cmdtest.WriteFile(t, "curly.scenario", "title\u00a0“Rosa’s cut”\nnodes ann ben\nuntil 10s\nat 1s cut ann – ben\n")
 	cmdtest.WriteFile(t, "plain.scenario", "title \"Rosa's cut\"\nnodes ann ben\nuntil 10s\nat 1s cut ann - ben\n")
-	if curly, plain := run("lab", "check", "curly.scenario"), run("lab", "check", "plain.scenario"); curly.Code != plain.Code || curly.Out != plain.Out {
+	curly, plain := run("lab", "check", "curly.scenario"), run("lab", "check", "plain.scenario")
+	if curly.Code != plain.Code || curly.Out != plain.Out {
 		t.Errorf("scenario: %+v, want %+v", curly, plain)
 	}
 	cmdtest.WriteFile(t, "unknown.scenario", "title “Cut”\nnodes ann ben\nuntil 10s\nat 1s cut cat\n")
-	if got := run("lab", "check", "unknown.scenario"); !strings.Contains(got.Err, `unknown node "cat"`) || strings.Contains(got.Err, "typographic") {
+	if got := run("lab", "check", "unknown.scenario"); !strings.Contains(got.Err, `unknown node "cat"`) ||
+		strings.Contains(got.Err, "typographic") {
 		t.Errorf("an error with another cause: %s", got.Err)
 	}
 	cmdtest.WriteFile(t, "network.json", "{\n\"name\": \"x\",\n\"spacing\": \"two\"\n}")
-	run("wallet", "create", "--network-file", "network.json").Expect(t, cmdutil.ExitFailure, "network.json: network file: line 3: spacing cannot be a JSON string")
+	run("wallet", "create", "--network-file", "network.json").Expect(t, cmdutil.ExitFailure,
+		"network.json: network file: line 3: spacing cannot be a JSON string")
 }
 
 // Shells expand ~ only in some places.

@@ -199,7 +199,8 @@ func TestSoleValidatorWithoutItsVotesWaitsForOperator(t *testing.T) {
 	c.waitEpochs("ann", 7)
 	c.on("max", "peers", "on")
 	c.waitFinal("ann", 4)
-	if c.expectNoTraitors("ann", "max"); !c.warns("ann", "`cairn rpc resumevoting`") {
+	c.expectNoTraitors("ann", "max")
+	if !c.warns("ann", "`cairn rpc resumevoting`") {
 		t.Fatalf("the warnings are %q", c.status("ann").Warnings)
 	}
 	c.on("ann", "rpc", "resumevoting")

@@ -30,7 +30,10 @@ func TestHistoryContinuesAfterCrash(t *testing.T) {
 		parent := l.State
 		b := chaintest.Check(p, chaintest.Next(p, parent, chaintest.Address(1)))
 		diff := l.Connect(b)
-		step := node.Step{Entries: []node.Entry{{Header: b.Header(), State: l.State, Status: node.Complete}}, Bodies: []chain.CheckedBlock{b}, Tip: b.ID(), Diff: diff}
+		step := node.Step{
+			Entries: []node.Entry{{Header: b.Header(), State: l.State, Status: node.Complete}},
+			Bodies:  []chain.CheckedBlock{b}, Tip: b.ID(), Diff: diff,
+		}
 		if err := kept.Commit(step); err != nil {
 			t.Fatal(err)
 		}
@@ -39,7 +42,9 @@ func TestHistoryContinuesAfterCrash(t *testing.T) {
 	}
 	one := commit(first)
 	tx := chaintest.Pay(p, chaintest.Funds(p, 0), chaintest.Key(0), 9)
-	first.Pool(&mempool.Change{ID: tx.ID(), Reason: mempool.Added}, func(chain.Hash) (chain.CheckedTx, bool) { return chaintest.CheckTx(p, tx), true })
+	first.Pool(&mempool.Change{ID: tx.ID(), Reason: mempool.Added}, func(chain.Hash) (chain.CheckedTx, bool) {
+		return chaintest.CheckTx(p, tx), true
+	})
 	first.Ack(tx.ID())
 	two := commit(nil) // on disk, but missing in the history because of the crash
 	f, err := os.OpenFile(path, os.O_APPEND|os.O_WRONLY, 0)
@@ -99,7 +104,10 @@ func TestNilRecorderIsNoOp(t *testing.T) {
 
 func TestOpenRejectsFilesThatAreNotHistories(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "notes")
-	for text, continued := range map[string]bool{"": true, `{"k`: true, `{"k":"start","t":1}` + "\n" + `{"k":"st`: true, "one line of my own": false} {
+	for text, continued := range map[string]bool{
+		"": true, `{"k`: true, `{"k":"start","t":1}` + "\n" + `{"k":"st`: true,
+		"one line of my own": false,
+	} {
 		if err := os.WriteFile(path, []byte(text), 0o600); err != nil {
 			t.Fatal(err)
 		}

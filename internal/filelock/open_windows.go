@@ -17,7 +17,10 @@ type mode struct{ access, share, create uint32 }
 // attempt to open it for writing therefore shows whether the file is locked.
 var (
 	exclusive = mode{syscall.GENERIC_READ | syscall.GENERIC_WRITE, syscall.FILE_SHARE_READ, syscall.OPEN_ALWAYS}
-	shared    = mode{syscall.GENERIC_WRITE, syscall.FILE_SHARE_READ | syscall.FILE_SHARE_WRITE | syscall.FILE_SHARE_DELETE, syscall.OPEN_EXISTING}
+	shared    = mode{
+		syscall.GENERIC_WRITE, syscall.FILE_SHARE_READ | syscall.FILE_SHARE_WRITE | syscall.FILE_SHARE_DELETE,
+		syscall.OPEN_EXISTING,
+	}
 )
 
 // open opens a lock file, which also locks it. If the file is already locked, the error wraps ErrLocked.

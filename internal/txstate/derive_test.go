@@ -19,7 +19,10 @@ type facts struct {
 var mine, change, shop = chain.Address{1}, chain.Address{2}, chain.Address{3}
 
 func newFacts() *facts {
-	return &facts{places: map[chain.Hash]Place{{1}: {Confirmed: true}, {2}: {Abandoned: true}}, txs: map[chain.Hash]*chain.Tx{}, owns: []chain.Address{mine, change}}
+	return &facts{
+		places: map[chain.Hash]Place{{1}: {Confirmed: true}, {2}: {Abandoned: true}},
+		txs:    map[chain.Hash]*chain.Tx{}, owns: []chain.Address{mine, change},
+	}
 }
 
 // add adds a transaction that spends the first output, worth 100, of each parent.

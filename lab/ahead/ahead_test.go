@@ -39,7 +39,8 @@ func TestConcurrentResultsAreReturnedInOrder(t *testing.T) {
 		for l.First() != nil {
 			take()
 		}
-		if l.Rest(); took != put {
+		l.Rest()
+		if took != put {
 			t.Errorf("%d helpers: %d results of %d jobs", helpers, took, put)
 		}
 	}

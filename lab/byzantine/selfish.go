@@ -98,7 +98,8 @@ func (s *selfish) found(now chain.Time, b chain.CheckedBlock, out *node.Outcome)
 	switch {
 	case s.own.Height == s.fork: // this is the first block of a private branch
 		s.fork = e.State.Height - 1
-		if parent, _ := s.Entry(b.Header().Prev); s.public.Height < s.fork {
+		parent, _ := s.Entry(b.Header().Prev)
+		if s.public.Height < s.fork {
 			s.public = parent.State
 		}
 	case e.State.Work.Cmp(s.own.Work) <= 0:

@@ -53,13 +53,15 @@ func (b *Battle) Check() error {
 		return fmt.Errorf("invalid number of generals, %d: use 3 to %d", b.Generals, maxGenerals)
 	}
 	if b.Traitors < 1 || b.Traitors > b.Generals-2 {
-		return fmt.Errorf("invalid number of traitors, %d among %d generals: use 1 to %d, so that two are loyal", b.Traitors, b.Generals, b.Generals-2)
+		return fmt.Errorf("invalid number of traitors, %d among %d generals: use 1 to %d, so that two are loyal",
+			b.Traitors, b.Generals, b.Generals-2)
 	}
 	messages, all := 1, 0
 	for i := range b.Traitors + 1 {
 		messages *= b.Generals - 1 - i
 		if all += messages; all > maxMessages {
-			return fmt.Errorf("%d generals with %d traitors exchange more than %d oral messages: use fewer of them", b.Generals, b.Traitors, maxMessages)
+			return fmt.Errorf("%d generals with %d traitors exchange more than %d oral messages: use fewer of them",
+				b.Generals, b.Traitors, maxMessages)
 		}
 	}
 	return nil

@@ -33,7 +33,8 @@ func (d *direction) hold(cut bool) {
 	if cut == d.cut {
 		return
 	}
-	if d.cut = cut; cut {
+	d.cut = cut
+	if cut {
 		d.open = make(chan struct{})
 	} else {
 		close(d.open)

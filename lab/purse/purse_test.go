@@ -51,7 +51,8 @@ func TestScenarioPaymentsAreValid(t *testing.T) {
 		}
 		l.Add(chaintest.Plan{Name: "b", Pay: chaintest.Address(9), Txs: []*chain.Tx{tx}})
 	}
-	if one, other := made["ONE"], made["OTHER"]; one.Inputs[0].Prev != other.Inputs[0].Prev || one.ID() == other.ID() || string(one.Memo) != "ONE" {
+	one, other := made["ONE"], made["OTHER"]
+	if one.Inputs[0].Prev != other.Inputs[0].Prev || one.ID() == other.ID() || string(one.Memo) != "ONE" {
 		t.Error("the conflicting payments do not spend the same coin")
 	}
 }

@@ -92,7 +92,8 @@ func limit(s *scenario.Scenario, p *scenario.Payment) string {
 	case s.Purses > 0:
 		return fmt.Sprintf(". With `purses`, which the page always uses, a node has %d coins of %v CRN: pay less", s.Purses, chain.Amount(Worth))
 	}
-	return fmt.Sprintf(". The genesis block has room for %d coins with %v CRN in total: use fewer payers, or pay less", scenario.MaxCoins, chain.Amount(most))
+	return fmt.Sprintf(". The genesis block has room for %d coins with %v CRN in total: use fewer payers, or pay less",
+		scenario.MaxCoins, chain.Amount(most))
 }
 
 // overload warns about the first payment that mempools refuse because too many are waiting, or that full blocks delay
@@ -121,7 +122,8 @@ func overload(s *scenario.Scenario, coins []grant) []scenario.Warning {
 		}
 		waiting[from] = own
 		if room := perCoin * len(b.coins[from]); room > 0 && len(own) > room {
-			return warning(e, fmt.Sprintf("nodes accept only %d unconfirmed payments of %s, %d for each coin, but more would be waiting by %v", room, s.Nodes[from].Name, perCoin, e.At))
+			return warning(e, fmt.Sprintf("nodes accept only %d unconfirmed payments of %s, %d for each coin, but more would be waiting by %v",
+				room, s.Nodes[from].Name, perCoin, e.At))
 		}
 	}
 	return nil

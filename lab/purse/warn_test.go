@@ -34,15 +34,18 @@ func TestWarningsNameOnlyLoadsThatExceedLimits(t *testing.T) {
 		two + "every 50ms from 1s until 299s ann pays ben 1":                                                        "",
 		two + "every 1s from 1s until 200s ann pays ben 0.001\nat 250s ben pays ann 5":                              "",
 		two + "at 1s ann pays ben 99 as A\nat 1s ann pays ann 99 with the coin of A via ben\nat 9s ann pays ben 99": "",
-		payers(scenario.MaxCoins):                                                          "",
-		payers(scenario.MaxCoins + 1):                                                      "line 131: the payment at 2m9s cannot be funded",
-		two + "purses 2\nevery 1s from 1s until 20s ann pays ben 100":                      "line 4: 11 payments, the first at 10s, cannot be funded",
+		payers(scenario.MaxCoins):     "",
+		payers(scenario.MaxCoins + 1): "line 131: the payment at 2m9s cannot be funded",
+		two +
+			"purses 2\nevery 1s from 1s until 20s ann pays ben 100": "line 4: 11 payments, the first at 10s, cannot be funded",
 		two + "at 1s ann pays ben 90000000000 fee 90000000000":                             "cannot be funded",
 		two + "at 9s ann pays ben 1 as A\nat 1s ann pays ann 1 with the coin of A via ben": "A has not been made yet",
-		two + "blocks every 60s\nevery 10ms from 1s until 40s ann pays ben 1":              "line 4: nodes accept only 3325 unconfirmed payments of ann",
-		two + "block-size 11kB\nevery 20ms from 1s until 200s ann pays ben 1":              "line 4: nodes accept only 3325 unconfirmed payments of ann",
-		two + "block-size 11kB\nevery 40ms from 1s until 299s ann pays ben 1":              "line 4: the blocks until the end have no room",
-		two + "block-size 11kB\nevery 40ms from 1s until 200s ann pays ben 1":              "",
+		two + "blocks every 60s\nevery 10ms from 1s until 40s ann pays ben 1": "line 4: nodes accept " +
+			"only 3325 unconfirmed payments of ann",
+		two + "block-size 11kB\nevery 20ms from 1s until 200s ann pays ben 1": "line 4: nodes accept " +
+			"only 3325 unconfirmed payments of ann",
+		two + "block-size 11kB\nevery 40ms from 1s until 299s ann pays ben 1": "line 4: the blocks until the end have no room",
+		two + "block-size 11kB\nevery 40ms from 1s until 200s ann pays ben 1": "",
 	} {
 		got := Warnings(parse(t, text))
 		if want == "" && len(got) > 0 || want != "" && (len(got) != 1 || !strings.Contains(got[0].String(), want)) {

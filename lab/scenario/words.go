@@ -141,7 +141,8 @@ func (w *words) offset(interval time.Duration) time.Duration {
 	rest := slices.Clone(w.left)
 	rest[0] = strings.TrimLeft(rest[0], "+-−")
 	w.left = rest
-	if d := w.duration(interval); negative {
+	d := w.duration(interval)
+	if negative {
 		return -d
 	} else {
 		return d

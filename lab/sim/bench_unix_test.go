@@ -119,7 +119,8 @@ func grow(b *testing.B, n *Network, blocks, payments int) {
 			continue
 		}
 		k := i % len(coins)
-		tx := chaintest.Pay(n.cfg.Params, coins[k], chaintest.Key(k), 1000, chain.Output{Value: chain.CRN / 100, To: coins[(k+1)%len(coins)].Owner})
+		tx := chaintest.Pay(n.cfg.Params, coins[k], chaintest.Key(k), 1000,
+			chain.Output{Value: chain.CRN / 100, To: coins[(k+1)%len(coins)].Owner})
 		if err := n.Pay(k*len(n.hosts)/len(coins), tx); err != nil {
 			b.Fatal(err)
 		}

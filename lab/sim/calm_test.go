@@ -63,7 +63,8 @@ func TestOptimisationsDoNotChangeHistoryUnderCongestion(t *testing.T) {
 	for name, text := range map[string]string{
 		"rate":   "links 50ms rate 20kbit/s\nuntil 2m",
 		"jitter": "links 50ms jitter 40ms\nuntil 2m",
-		"delay":  "links 20s\nuntil 4m\nevery 300ms from 1s until 39s node2 pays node1 1 via node5\nevery 800ms from 41s until 3m node8 pays node4 1 via node6",
+		"delay": "links 20s\nuntil 4m\nevery 300ms from 1s until 39s node2 pays node1 1 via node5\n" +
+			"every 800ms from 41s until 3m node8 pays node4 1 via node6",
 		"rivals": "links 2s\nuntil 150s\n" + rivals,
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -14,7 +14,10 @@ const idleSeeds = 3
 // A scenario that passes without its fault proves nothing about the fault. For each line with events other than
 // payments, the events are recorded as done but not applied.
 func TestScenariosDoNotPassIfFaultInjectionIsDisabled(t *testing.T) {
-	for _, name := range []string{"partition", "asymmetric-partition", "flapping-partition", "lossy-messengers", "clock-skew", "crash-storm", "churn", "late-joiner"} {
+	for _, name := range []string{
+		"partition", "asymmetric-partition", "flapping-partition", "lossy-messengers",
+		"clock-skew", "crash-storm", "churn", "late-joiner",
+	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			s := builtin(t, name)

@@ -37,12 +37,28 @@ func TestShortScenariosGetExpectedVerdicts(t *testing.T) {
 		{four + "until 60s\nat 5s pause cat\nat 9s skew cat by +5s\nat 40s resume cat", "fault: pause cat", judge.Pass, "nothing was recorded"},
 		{four + "until 60s\nat 5s skew dan by +40s\nat 30s skew dan by 0s", "fault: skew dan by 0s", judge.Pass, "the clock of dan was right"},
 		{four + "until 60s\nat 5s kill dan\nat 9s turn dan lying\nat 20s start dan", "fault: kill dan", judge.Pass, "gap"},
-		{four + "until 100s\nat 5s kill dan\nat 9s ann pays ben 5 as LETTER\nexpect LETTER is confirmed", "expect LETTER is confirmed", judge.Pass, ""},
-		{four + "until 100s\nat 5s kill dan\nat 9s ann pays ben 5 as LETTER\nexpect LETTER is 1 deep on dan", "expect LETTER is 1 deep on dan", judge.Unknown, "none of these nodes was running"},
-		{four + "until 2h\npower 30 30 30 10\nat 0s power dan 90\nexpect dan earns more than its share", "expect dan earns more than its share", judge.Fail, "50% of the hash rate"},
-		{four + "until 60s\nexpect after 90s: nothing 1 deep is undone", "expect after 90s: nothing 1 deep is undone", judge.Unknown, "ended before that time"},
+		{
+			four + "until 100s\nat 5s kill dan\nat 9s ann pays ben 5 as LETTER\nexpect LETTER is confirmed",
+			"expect LETTER is confirmed", judge.Pass, "",
+		},
+		{
+			four + "until 100s\nat 5s kill dan\nat 9s ann pays ben 5 as LETTER\nexpect LETTER is 1 deep on dan",
+			"expect LETTER is 1 deep on dan", judge.Unknown, "none of these nodes was running",
+		},
+		{
+			four + "until 2h\npower 30 30 30 10\nat 0s power dan 90\nexpect dan earns more than its share",
+			"expect dan earns more than its share", judge.Fail, "50% of the hash rate",
+		},
+		{
+			four + "until 60s\nexpect after 90s: nothing 1 deep is undone", "expect after 90s: nothing 1 deep is undone",
+			judge.Unknown, "ended before that time",
+		},
 		{four + "until 80s\nat 9s cut ann ben | cat dan\nat 60s heal\nexpect each side grows", "expect each side grows", judge.Pass, "each side"},
-		{four + "until 99s\nat 20s cut ann ben | cat dan\nat 22s ann pays ben 7 as A\nat 22s ann pays dan 7 as B with the coin of A via cat\nat 60s heal\nexpect before the cut: A B are never both 2 deep", "expect before the cut: A B are never both 2 deep", judge.Unknown, "neither was ever 2 deep"},
+		{
+			four + "until 99s\nat 20s cut ann ben | cat dan\nat 22s ann pays ben 7 as A\n" +
+				"at 22s ann pays dan 7 as B with the coin of A via cat\nat 60s heal\nexpect before the cut: A B are never both 2 deep",
+			"expect before the cut: A B are never both 2 deep", judge.Unknown, "neither was ever 2 deep",
+		},
 	} {
 		got := playCheck(t, c.text, c.check)
 		if got.Verdict != c.want || !strings.Contains(got.Detail, c.says) {
@@ -84,7 +100,11 @@ func TestVerdictIsUndecidedIfRunIsTooShort(t *testing.T) {
 		{three + "until 7s\nat 5s turn eve spamming", "eve is banned", "within 2s"},
 		{three + "until 50ms", "no honest node is banned", "no honest node received a block"},
 		{three + "until 60s\nat 5s kill ben eve", "all agree", "only ann was running"},
-		{"nodes ann ben cat eve\npower 10 10 10 70\nuntil 30s\nat 0s turn eve double-spending\nat 5s eve pays ben 5 as A via ben\nat 5s eve pays eve 5 as B with the coin of A", "something 6 deep is undone", "most of the hash rate"},
+		{
+			"nodes ann ben cat eve\npower 10 10 10 70\nuntil 30s\nat 0s turn eve double-spending\n" +
+				"at 5s eve pays ben 5 as A via ben\nat 5s eve pays eve 5 as B with the coin of A", "something 6 deep is undone",
+			"most of the hash rate",
+		},
 	} {
 		got := playCheck(t, c.text+"\nexpect "+c.claim, "expect "+c.claim)
 		if got.Verdict != judge.Unknown || !strings.Contains(got.Detail, c.says) {

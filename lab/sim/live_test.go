@@ -145,7 +145,8 @@ func TestManualEventsWithoutEffectAreRejected(t *testing.T) {
 
 // The updates from many small steps add up to the update from a single call at the end.
 func TestIncrementalUpdatesMatchSingleUpdate(t *testing.T) {
-	const text = "nodes 6\npurses 2\nuntil 5m\nevery 3s from 1s until 4m node1 pays node2 1\nat 1m cut node1 | node2 node3 node4 node5 node6\nat 2m heal\nat 3m kill node4"
+	const text = "nodes 6\npurses 2\nuntil 5m\nevery 3s from 1s until 4m node1 pays node2 1\n" +
+		"at 1m cut node1 | node2 node3 node4 node5 node6\nat 2m heal\nat 3m kill node4"
 	whole, pieces := open(t, text, 3), open(t, text, 3)
 	count := func(n *Update, sum []int) {
 		for i, more := range []int{len(n.Blocks), len(n.Moves), len(n.Txs), len(n.Holds)} {
@@ -177,7 +178,11 @@ func TestDoubleSpendIsPossibleAfterLongPartition(t *testing.T) {
 	for _, step := range []struct {
 		at    int64
 		event string
-	}{{10_000, "cut ann ben | cat dan"}, {900_000, "ann pays ben 5 as ONE"}, {900_000, "ann pays cat 5 as OTHER with the coin of ONE via cat"}} {
+	}{
+		{10_000, "cut ann ben | cat dan"},
+		{900_000, "ann pays ben 5 as ONE"},
+		{900_000, "ann pays cat 5 as OTHER with the coin of ONE via cat"},
+	} {
 		l.by(t, step.at)
 		if err := l.Do(step.event); err != nil {
 			t.Errorf("%s: %v", step.event, err)

@@ -109,7 +109,8 @@ func (p *play) tipChanges() (list []tipChange) {
 func (p *play) secondsUntil(from float64, met func(tips []*block) bool) float64 {
 	tips := slices.Repeat([]*block{p.n.world.genesis}, len(p.n.hosts))
 	for _, c := range p.tipChanges() {
-		if tips[c.node] = c.tip; c.time >= from && met(tips) {
+		tips[c.node] = c.tip
+		if c.time >= from && met(tips) {
 			return c.time - from
 		}
 	}
@@ -305,14 +306,18 @@ func TestRequestsAreNotRepeatedOnReliableLinks(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, text := range []string{withholding, "nodes 8\nlinks 80ms\npurses 4\nuntil 2m\nevery 1s from 1s until 2m node1 pays node2 1\nat 60s start node8"} {
+	for _, text := range []string{
+		withholding,
+		"nodes 8\nlinks 80ms\npurses 4\nuntil 2m\nevery 1s from 1s until 2m node1 pays node2 1\nat 60s start node8",
+	} {
 		requests, repeats := 0, 0
 		runScenario(t, text, 1, func(p *play) {
 			p.n.sent = func(_ int32, e *event) {
 				if e.kind != evRequest {
 					return
 				}
-				if requests++; e.what.(*exchange).ask.Original != nil {
+				requests++
+				if e.what.(*exchange).ask.Original != nil {
 					repeats++
 				}
 			}

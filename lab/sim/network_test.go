@@ -94,7 +94,8 @@ func TestPaymentsAreConfirmed(t *testing.T) {
 	n := plain(t, 10, nil)
 	n.Mine(megahash)
 	n.run(t, 20_000)
-	tx := chaintest.Pay(n.cfg.Params, chaintest.Funds(n.cfg.Params, 0), chaintest.Key(0), 10_000, chain.Output{Value: 5, To: chaintest.Address(1)})
+	tx := chaintest.Pay(n.cfg.Params, chaintest.Funds(n.cfg.Params, 0), chaintest.Key(0), 10_000,
+		chain.Output{Value: 5, To: chaintest.Address(1)})
 	if err := n.Pay(4, tx); err != nil {
 		t.Fatal(err)
 	}

@@ -30,9 +30,11 @@ func TestSkippingRedundantMessagesDoesNotChangeHistory(t *testing.T) {
 		"loss":        large + "links 50ms\nat 1s lose 20%",
 		"much loss":   small + "links exponential 300ms\nat 1s lose 50%\nat 100s heal",
 		"partition":   large + "links exponential 50ms\nat 20s cut node1 node2 node3 > all\nat 80s heal",
-		"crashes":     small + "links exponential 100ms\nat 1s lose 20%\nat 20s kill node3\nat 30s start node3\nat 40s pause node5\nat 60s resume node5\nat 70s wipe node1\nat 80s stop node2\nat 130s start node2",
-		"clocks":      small + "links exponential 100ms\nat 10s skew node2 by +30s\nat 15s slow node3 > node4 by 3s\nat 50s skew node2 by -20s\nat 70s heal",
-		"late":        small + "links exponential 100ms\nat 1s lose 10%\nat 100s start node6",
+		"crashes": small + "links exponential 100ms\nat 1s lose 20%\nat 20s kill node3\nat 30s start node3\n" +
+			"at 40s pause node5\nat 60s resume node5\nat 70s wipe node1\nat 80s stop node2\nat 130s start node2",
+		"clocks": small +
+			"links exponential 100ms\nat 10s skew node2 by +30s\nat 15s slow node3 > node4 by 3s\nat 50s skew node2 by -20s\nat 70s heal",
+		"late": small + "links exponential 100ms\nat 1s lose 10%\nat 100s start node6",
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -54,10 +56,19 @@ func TestOmittingMessagesKeepsHistoryInKnownCases(t *testing.T) {
 		seed uint64
 		text string
 	}{
-		"mempool asked before headers": {25, "nodes 6; until 90s; topology star; links 50ms; at 2s cut node5 > all; at 62s heal; at 13s wipe node4"},
-		"the same without losses":      {299, "nodes 6; until 30s; topology ring; links 0ms; at 8s cut node1 node5 node6 | node2 node3 node4; at 10500ms wipe node3"},
-		"clock set back":               {1, "nodes 4; until 60s; blocks every 1s; links exponential 200ms; at 5s skew node1 by -20s"},
-		"hello repeated during a cut":  {503, "nodes 3; until 30s; blocks every 1s; links 3s; at 3500ms cut node1 | node2 node3; at 15500ms heal"},
+		"mempool asked before headers": {
+			25,
+			"nodes 6; until 90s; topology star; links 50ms; at 2s cut node5 > all; at 62s heal; at 13s wipe node4",
+		},
+		"the same without losses": {
+			299,
+			"nodes 6; until 30s; topology ring; links 0ms; at 8s cut node1 node5 node6 | node2 node3 node4; at 10500ms wipe node3",
+		},
+		"clock set back": {1, "nodes 4; until 60s; blocks every 1s; links exponential 200ms; at 5s skew node1 by -20s"},
+		"hello repeated during a cut": {
+			503,
+			"nodes 3; until 30s; blocks every 1s; links 3s; at 3500ms cut node1 | node2 node3; at 15500ms heal",
+		},
 	} {
 		t.Run(name, func(t *testing.T) { playTwice(t, parse(t, c.text), c.seed) })
 	}
@@ -85,7 +96,8 @@ func TestOmittingMessagesKeepsHistoryOfRandomScenarios(t *testing.T) {
 		t.Run(strconv.FormatUint(seed, 10), func(t *testing.T) {
 			t.Parallel()
 			text := randomScenario(stream(seed, "omit", 0))
-			if playTwice(t, parse(t, text), seed); t.Failed() {
+			playTwice(t, parse(t, text), seed)
+			if t.Failed() {
 				t.Log(text)
 			}
 		})

@@ -51,7 +51,8 @@ func (o *optimum) best(own, honest int, m scenario.Moment) (move scenario.Move, 
 				with = scenario.Wait
 			}
 			won := (1-o.share)*float64(honest) + *o.at(own-honest, 1, scenario.AfterHonest)
-			try(with, o.alpha**o.at(own+1, honest, scenario.Competing)+(1-o.alpha)*(o.gamma*won+(1-o.gamma)**o.at(own, honest+1, scenario.AfterHonest)))
+			try(with,
+				o.alpha**o.at(own+1, honest, scenario.Competing)+(1-o.alpha)*(o.gamma*won+(1-o.gamma)**o.at(own, honest+1, scenario.AfterHonest)))
 		}
 	}
 	if own > honest {
@@ -93,7 +94,8 @@ func (o *optimum) solve() float64 {
 	o.values = make([]float64, 3*(o.longest+1)*(o.longest+1))
 	low, high := o.alpha, 1.0
 	for high-low > 1e-6 {
-		if o.share = (low + high) / 2; o.gains() {
+		o.share = (low + high) / 2
+		if o.gains() {
 			low = o.share
 		} else {
 			high = o.share
@@ -211,7 +213,10 @@ func TestExperimentOptimalStrategyRevenueMatchesTheory(t *testing.T) {
 		var all []SelfishResult
 		var own, heights float64
 		for batch := range batches {
-			got, err := Selfish(SelfishConfig{Attacker: int64(p.alpha * Whole), Near: int64(p.gamma * Whole), Strategy: strategy, Blocks: blocks, Seed: uint64(100*i + batch)})
+			got, err := Selfish(SelfishConfig{
+				Attacker: int64(p.alpha * Whole), Near: int64(p.gamma * Whole),
+				Strategy: strategy, Blocks: blocks, Seed: uint64(100*i + batch),
+			})
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -225,6 +230,7 @@ func TestExperimentOptimalStrategyRevenueMatchesTheory(t *testing.T) {
 		if math.Abs(revenue-p.want) > 4*deviation {
 			t.Errorf("alpha %.3f, gamma %v: revenue %.5f, want %.5f ± %.5f", p.alpha, p.gamma, revenue, p.want, 4*deviation)
 		}
-		t.Logf("alpha %.3f, gamma %v: revenue %.5f, computed %.5f, want %.5f, %+.1f deviations of %.5f", p.alpha, p.gamma, revenue, computed, p.want, (revenue-p.want)/deviation, deviation)
+		t.Logf("alpha %.3f, gamma %v: revenue %.5f, computed %.5f, want %.5f, %+.1f deviations of %.5f", p.alpha,
+			p.gamma, revenue, computed, p.want, (revenue-p.want)/deviation, deviation)
 	}
 }

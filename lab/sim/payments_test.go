@@ -36,7 +36,8 @@ func TestPaymentLoadReachesTheChain(t *testing.T) {
 
 // While ben is stopped, every coin is refused once. No later payment may spend the change of a refused one.
 func TestPaymentLoadContinuesAfterRefusals(t *testing.T) {
-	r := playReport(t, "nodes ann ben\npower 1 0\nuntil 2m\nevery 100ms from 100ms until 60s ann pays ben 0.001 via ben\nat 10050ms stop ben\nat 30050ms start ben")
+	r := playReport(t, "nodes ann ben\npower 1 0\nuntil 2m\nevery 100ms from 100ms until 60s ann pays ben 0.001 via ben\n"+
+		"at 10050ms stop ben\nat 30050ms start ben")
 	if p := r.Payments; p.Planned != 600 || p.Refused < 200 || p.Refused > 220 || p.Confirmed != p.Planned-p.Refused {
 		t.Errorf("payments: %v", p)
 	}
@@ -44,7 +45,8 @@ func TestPaymentLoadContinuesAfterRefusals(t *testing.T) {
 
 func TestReportNamesEventsThatDidNothing(t *testing.T) {
 	for events, want := range map[string]string{
-		"at 5s stop ann\nevery 1s from 6s until 8s ann pays ben 1":    "ann pays ben 1 (line 4) did nothing 3 times, first at 6s: the node is not running",
+		"at 5s stop ann\nevery 1s from 6s until 8s ann pays ben 1": "ann pays ben 1 (line 4) did nothing 3 times, " +
+			"first at 6s: the node is not running",
 		"purses 1\nat 5s ann pays ben 2000":                           "did nothing at 5s: the payer has no coin",
 		"at 30s ann pays ben 1":                                       "the run ends at 30s",
 		"at 5s cut ann\nat 9s heal\nat 12s heal":                      "heal (line 5) did nothing at 12s: there was nothing to heal",
@@ -72,13 +74,15 @@ at 2s ann pays cat 5 with the coin of A via cat
 at 3s ann pays ann 5 with the coin of A
 at 20s heal
 at 95s ann pays ben 1`)
-	if got, want := r.Payments.String(), "4 planned, 1 refused, 1 confirmed, 1 accepted but not confirmed at the end, 1 not made"; got != want {
+	got, want := r.Payments.String(), "4 planned, 1 refused, 1 confirmed, 1 accepted but not confirmed at the end, 1 not made"
+	if got != want {
 		t.Errorf("got %q, want %q", got, want)
 	}
 }
 
 func TestRepeatedTransactionCountsAsOnePayment(t *testing.T) {
-	r := playReport(t, "nodes ann ben\nuntil 60s\nat 1s ann pays ben 1 as A\nevery 1ms from 1s until 1003ms ann pays ben 2 fee 0.01 with the coin of A")
+	r := playReport(t,
+		"nodes ann ben\nuntil 60s\nat 1s ann pays ben 1 as A\nevery 1ms from 1s until 1003ms ann pays ben 2 fee 0.01 with the coin of A")
 	if want := (judge.Payments{Planned: 5, Refused: 3, Confirmed: 1, Unconfirmed: 1}); r.Payments != want || len(r.Idle) != 1 {
 		t.Errorf("payments: %v, want %v; idle events: %v", r.Payments, want, r.Idle)
 	}

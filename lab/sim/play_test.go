@@ -12,7 +12,12 @@ func TestBuiltInScenariosPassWithSeveralSeeds(t *testing.T) {
 	if testing.Short() {
 		seeds = seeds[:1]
 	}
-	for _, name := range []string{"partition", "asymmetric-partition", "flapping-partition", "lossy-messengers", "clock-skew", "crash-storm", "churn", "late-joiner", "generals", "51-percent", "double-spend", "censorship", "eclipse", "equivocation", "selfish-mining", "spam", "withholding", "finality-partition", "finality-minority", "finality-51-percent", "finality-traitors"} {
+	for _, name := range []string{
+		"partition", "asymmetric-partition", "flapping-partition", "lossy-messengers",
+		"clock-skew", "crash-storm", "churn", "late-joiner", "generals", "51-percent", "double-spend", "censorship",
+		"eclipse", "equivocation", "selfish-mining", "spam", "withholding", "finality-partition", "finality-minority",
+		"finality-51-percent", "finality-traitors",
+	} {
 		text, err := scenario.Text(name)
 		if err != nil {
 			t.Fatal(err)

@@ -25,7 +25,8 @@ func playSeed(t *testing.T, text string, seed uint64) *Result {
 }
 
 func TestJudgeBlamesNoCorrectNodeUnderOtherRules(t *testing.T) {
-	const head = "nodes ann ben cat eve\nlinks 400ms\nuntil 150s\nat 5s ann pays ben 1 as LETTER\nexpect all agree\nexpect LETTER is 2 deep on all\n"
+	const head = "nodes ann ben cat eve\nlinks 400ms\nuntil 150s\nat 5s ann pays ben 1 as LETTER\nexpect all agree\n" +
+		"expect LETTER is 2 deep on all\n"
 	for _, rules := range []string{
 		"ties random\nhalf-life 5 blocks\nevery 10s from 10s until 90s kill cat\nevery 10s from 12s until 92s start cat",
 		"ties random\nat 0s turn eve selfish",
@@ -64,7 +65,8 @@ func TestBlockSizeLimitsBlocks(t *testing.T) {
 
 func TestFullBlocksCrossEachLinkOnce(t *testing.T) {
 	for _, size := range []int{11_000, 101_000} {
-		text := "nodes 3\npower 1 0 0\ntopology edges 0-1 1-2\nlinks 0s rate 8Mbit/s\nblocks every 1m\nuntil 10m\nblock-size %dkB full\nsubsidy %de-8\n"
+		text := "nodes 3\npower 1 0 0\ntopology edges 0-1 1-2\nlinks 0s rate 8Mbit/s\nblocks every 1m\nuntil 10m\n" +
+			"block-size %dkB full\nsubsidy %de-8\n"
 		r := playSeed(t, fmt.Sprintf(text, size/1000, 3*size), 1) // the lowest subsidy that Parse accepts
 		if full := sizes(r)[r.Params.Maturity:]; slices.Min(full) < size-300 || slices.Max(full) > size {
 			t.Errorf("limit %d: the blocks have %v bytes", size, full)

@@ -48,10 +48,12 @@ func TestSimulatorIsBenchmarkedAgainstSimBlock(t *testing.T) {
 		var theirs, ours []cost
 		for range rounds {
 			theirs = append(theirs, measure(t, java, "java", "-cp", "classes"+string(os.PathListSeparator)+"conf", "simblock.simulator.Main"))
-			ours = append(ours, measure(t, ".", os.Args[0], "-test.run=^TestSimulatorIsBenchmarkedAgainstSimBlock$", fmt.Sprintf("-simblock-model=%dx%d", c[0], c[1])))
+			ours = append(ours,
+				measure(t, ".", os.Args[0], "-test.run=^TestSimulatorIsBenchmarkedAgainstSimBlock$", fmt.Sprintf("-simblock-model=%dx%d", c[0], c[1])))
 		}
 		a, b := median(theirs), median(ours)
-		fmt.Printf("%d nodes x %d blocks, median of %d:\n  SimBlock  %v\n  Cairn     %v\n  SimBlock / Cairn: time %.1f, processor %.1f, memory %.1f\n",
+		fmt.Printf("%d nodes x %d blocks, median of %d:\n  SimBlock  %v\n  Cairn     %v\n  SimBlock / Cairn: "+
+			"time %.1f, processor %.1f, memory %.1f\n",
 			c[0], c[1], rounds, a, b, ratio(a.elapsed, b.elapsed), ratio(a.processor, b.processor), ratio(a.memory, b.memory))
 	}
 }

@@ -9,10 +9,11 @@ import (
 
 func TestTimeWordsMeanWhatTheySay(t *testing.T) {
 	const (
-		four    = "nodes ann ben cat dan\n"
-		split   = four + "until 5m\nat 30s cut ann ben | cat dan"
-		letter  = four + "until 120s\nat 5s ann pays ben 5 as LETTER"
-		rivals  = four + "power 1 1 4 4\nuntil 95s\nat 5s cut ann ben | cat dan\nat 7s ann pays ben 7 as LEFT\nat 7s ann pays dan 7 as RIGHT with the coin of LEFT via cat\nat 85s heal"
+		four   = "nodes ann ben cat dan\n"
+		split  = four + "until 5m\nat 30s cut ann ben | cat dan"
+		letter = four + "until 120s\nat 5s ann pays ben 5 as LETTER"
+		rivals = four + "power 1 1 4 4\nuntil 95s\nat 5s cut ann ben | cat dan\nat 7s ann pays ben 7 as LEFT\n" +
+			"at 7s ann pays dan 7 as RIGHT with the coin of LEFT via cat\nat 85s heal"
 		nowhere = "ann and cat had no path to each other"
 	)
 	for _, c := range []struct {
@@ -93,7 +94,8 @@ func TestDoubleSpenderWithoutBlockIsToldSo(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, c := range r.Report.Checks {
-		if strings.HasPrefix(c.Name, "fault:") && (c.Verdict != judge.Unknown || !strings.Contains(c.Detail, "found no block for the secret branch")) {
+		if strings.HasPrefix(c.Name, "fault:") &&
+			(c.Verdict != judge.Unknown || !strings.Contains(c.Detail, "found no block for the secret branch")) {
 			t.Errorf("%+v", c)
 		}
 	}

@@ -108,7 +108,8 @@ func TestFinalityWithstandsFaults(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			for seed := range finalitySeeds(3, 20) {
-				newVoted(t, fourValidators+events+"\nat 60s ben pays ann 1 as LETTER\nuntil 180s\nexpect LETTER is final\nexpect nothing final is undone", seed).passes()
+				newVoted(t, fourValidators+events+
+					"\nat 60s ben pays ann 1 as LETTER\nuntil 180s\nexpect LETTER is final\nexpect nothing final is undone", seed).passes()
 			}
 		})
 	}
@@ -175,7 +176,8 @@ func TestFinalityVerdictsFailWhenTheyShould(t *testing.T) {
 		"at 5s slow all > all by 5s\nuntil 300s\nexpect LETTER is final":                   "LETTER was not final",
 		"expect dan is convicted":                                                          "dan was honest",
 		"expect two conflicting blocks are final":                                          "needs 2 of the 4 validators",
-		"at 5s turn cat double-voting\nat 5s turn dan double-voting\nat 6s cut ann | ben\nuntil 150s\nexpect nothing final is undone": "conflicting block",
+		"at 5s turn cat double-voting\nat 5s turn dan double-voting\nat 6s cut ann | ben\nuntil 150s\n" +
+			"expect nothing final is undone": "conflicting block",
 	} {
 		if !strings.Contains(events, "until") {
 			events += "\nuntil 60s"
@@ -198,7 +200,8 @@ func TestJudgeCountsEpochsUntilTheHeal(t *testing.T) {
 
 // Two quorums of six validators have four members in common, so a third of them cannot cause a conflict.
 func TestJudgeKnowsHowManyTraitorsAConflictNeeds(t *testing.T) {
-	const text = "nodes 6\nvalidators all\nuntil 5s\nat 0s turn node1 double-voting\nat 0s turn node2 double-voting\nexpect two conflicting blocks are final"
+	const text = "nodes 6\nvalidators all\nuntil 5s\nat 0s turn node1 double-voting\nat 0s turn node2 double-voting\n" +
+		"expect two conflicting blocks are final"
 	checks := newVoted(t, text, 1).report().Checks
 	if c := checks[len(checks)-1]; c.Verdict != judge.Fail || !strings.Contains(c.Detail, "4 of the 6 validators as traitors, not 2") {
 		t.Errorf("%s: %s", c.Verdict, c.Detail)
@@ -276,10 +279,12 @@ func TestFinalityIsPromptUnderLoss(t *testing.T) {
 			epochs, gap := newVoted(t, fourValidators+"until 300s\nat 0s "+c.faults, seed).to(300).epochsToFinal(0)
 			all, longest = append(all, epochs...), max(longest, gap)
 		}
-		if slices.Sort(all); len(all) == 0 || all[len(all)/2] > c.median || longest > 120 {
+		slices.Sort(all)
+		if len(all) == 0 || all[len(all)/2] > c.median || longest > 120 {
 			t.Fatalf("%q: epochs %.1f, and %d s without a final block", c.faults, all, longest)
 		}
-		t.Logf("%q: median %.1f epochs, 95 %% within %.1f, at most %d s between final blocks", c.faults, all[len(all)/2], all[len(all)*95/100], longest)
+		t.Logf("%q: median %.1f epochs, 95 %% within %.1f, at most %d s between final blocks", c.faults,
+			all[len(all)/2], all[len(all)*95/100], longest)
 	}
 }
 
@@ -386,7 +391,8 @@ func TestJudgeFindsBrokenFinality(t *testing.T) {
 	} {
 		v := newVoted(t, fourValidators+"at 5s cut ann ben cat | dan\nat 50s heal\nuntil 70s", 1)
 		forge(v)
-		if checks := v.report().Checks; !slices.ContainsFunc(checks, func(c judge.Check) bool { return c.Verdict == judge.Fail && strings.Contains(c.Detail, want) }) {
+		checks := v.report().Checks
+		if !slices.ContainsFunc(checks, func(c judge.Check) bool { return c.Verdict == judge.Fail && strings.Contains(c.Detail, want) }) {
 			t.Errorf("no check says %q: %+v", want, checks)
 		}
 	}

@@ -234,7 +234,8 @@ func (t *Table) Shown() (names []string) {
 	for _, name := range totals {
 		first := map[string]string{"verdict": string(judge.Pass), "payments_refused": "0", "blocks_withheld": "0"}[name]
 		for _, r := range t.Rows {
-			if text := t.get(r, name); first == "" {
+			text := t.get(r, name)
+			if first == "" {
 				first = text
 			} else if text != "" && text != first {
 				names = append(names, name)

@@ -25,7 +25,8 @@ func TestManualMatchesDefinitions(t *testing.T) {
 		after = "\n## " + after
 	}
 	var table strings.Builder
-	table.WriteString("\n`cairn lab explain TERM` prints a definition and the commands that demonstrate it.\n\n| term | definition |\n|---|---|\n")
+	table.WriteString("\n`cairn lab explain TERM` prints a definition and the commands that demonstrate it.\n\n" +
+		"| term | definition |\n|---|---|\n")
 	for _, term := range All() {
 		fmt.Fprintf(&table, "| **%s** | %s |\n", term.Name, term.Definition)
 		for _, command := range term.Commands {
@@ -65,7 +66,10 @@ func TestDefinitionsAreOneSentence(t *testing.T) {
 }
 
 func TestFindLooksUpTermByAlternativeSpellings(t *testing.T) {
-	for name, want := range map[string]string{"CAP theorem": "CAP theorem", "proof-of-work": "proof of work", "reorg": "reorganisation", "byzantine Generals": "Byzantine generals", "forc": ""} {
+	for name, want := range map[string]string{
+		"CAP theorem": "CAP theorem", "proof-of-work": "proof of work",
+		"reorg": "reorganisation", "byzantine Generals": "Byzantine generals", "forc": "",
+	} {
 		if got, _ := Find(name); got.Name != want {
 			t.Errorf("%q finds %q, want %q", name, got.Name, want)
 		}

@@ -3,7 +3,9 @@ package sha256d
 // feed contains a job's data in the layout that the assembly code expects. The program that generates the assembly
 // has the same list of fields, in gen/feed.go.
 type feed struct {
-	kw    [64]uint32            // for each round of the header's second block: the round constant, plus the message word unless that depends on the nonce
+	// for each round of the header's second block: the round constant, plus the message word unless that depends on the
+	// nonce
+	kw    [64]uint32
 	mid   [8]uint32             // state after the header's first block
 	state [8]uint32             // state after the nonce's round, without the nonce's contribution to a and e
 	abef  [2][8]uint32          // the fields state and mid, in the order of Intel's SHA extensions

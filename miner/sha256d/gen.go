@@ -86,7 +86,10 @@ func (g *gen) first() {
 	g.v = [8]string{"a", "b", "c", "d", "e", "f", "g", "h"}
 	g.line("a, b, c, d := j.a3+w3, j.state[0], j.state[1], j.state[2]")
 	g.line("e, f, g, h := j.e3+w3, j.state[4], j.state[5], j.state[6]")
-	g.w = [64]word{0: {name: "j.block[0]"}, 1: {name: "j.block[1]"}, 2: {name: "j.block[2]"}, 3: {name: "w3"}, 4: {value: 1 << 31}, 15: {value: 640}}
+	g.w = [64]word{
+		0: {name: "j.block[0]"}, 1: {name: "j.block[1]"}, 2: {name: "j.block[2]"}, 3: {name: "w3"},
+		4: {value: 1 << 31}, 15: {value: 640},
+	}
 	for t := 4; t < 64; t++ {
 		switch {
 		case t == 16 || t == 17:
@@ -210,5 +213,6 @@ func (g *gen) round(t int, withA bool) {
 }
 
 func spin(x string, r ...int) string {
-	return fmt.Sprintf("(bits.RotateLeft32(%[1]s, -%[2]d) ^ bits.RotateLeft32(%[1]s, -%[3]d) ^ bits.RotateLeft32(%[1]s, -%[4]d))", x, r[0], r[1], r[2])
+	return fmt.Sprintf("(bits.RotateLeft32(%[1]s, -%[2]d) ^ bits.RotateLeft32(%[1]s, -%[3]d) ^ bits.RotateLeft32(%[1]s, -%[4]d))",
+		x, r[0], r[1], r[2])
 }

@@ -28,7 +28,8 @@ var trials = []trial{
 	{first: 0, n: 0, top: math.MaxUint32},
 	{first: 0, n: 1, top: math.MaxUint32},
 	{first: math.MaxUint32, n: 1, top: math.MaxUint32},
-	{first: math.MaxUint32 - 20, n: 67, top: math.MaxUint32 - 1<<29}, // a range that wraps around, and a target that would be negative as a signed number
+	// a range that wraps around, and a target that would be negative as a signed number
+	{first: math.MaxUint32 - 20, n: 67, top: math.MaxUint32 - 1<<29},
 	{first: 1<<31 - 5, n: 129, top: 0x7fffff00},
 	{first: 0x89abcdef, n: 511, top: 1 << 28},
 	{first: 12345, n: 15, top: 1 << 31},
@@ -86,7 +87,8 @@ func tryFamily(k Kernel, header *Header, t trial) error {
 		return cmp.Or(cmp.Compare(x.Header, y.Header), cmp.Compare(x.Nonce-t.first, y.Nonce-t.first))
 	})
 	if !slices.Equal(got, want) {
-		return fmt.Errorf("kernel %s is wrong: on a family, of %d nonces from %d, target word %#x, header %x", k.Name, t.n, t.first, t.top, *header)
+		return fmt.Errorf("kernel %s is wrong: on a family, of %d nonces from %d, target word %#x, header %x",
+			k.Name, t.n, t.first, t.top, *header)
 	}
 	return nil
 }

@@ -53,7 +53,8 @@ func minedSlowly() *fakeNode {
 func (w *fakeNode) Template(context.Context) (*chain.Block, error) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	if w.asked++; w.broken != nil {
+	w.asked++
+	if w.broken != nil {
 		return nil, w.broken
 	}
 	b := chaintest.Block(w.ledger.Params, w.ledger.State, chaintest.Plan{Name: "pool", Gap: 1, Txs: w.txs})

@@ -70,7 +70,8 @@ var (
 )
 
 // unreadable is the response to a line that cannot be parsed. The server then closes the connection.
-var unreadable = otherError("Unreadable message: this is Stratum v1, one JSON object a line with params in a list, at most %d bytes", maxLine)
+var unreadable = otherError("Unreadable message: this is Stratum v1, one JSON object a line with params in a list, at most %d bytes",
+	maxLine)
 
 // otherError returns an error with code 20, which Stratum uses for all errors without a code of their own.
 func otherError(format string, args ...any) *protocolError {

@@ -112,7 +112,8 @@ func TestRejectionsUseStandardStratumErrorCodes(t *testing.T) {
 	w := newFakeNode()
 	s := open(t, w)
 	early := dial(t, s)
-	if _, why := early.ask(`{"id":9,"method":"mining.submit","params":["rig","1","00000000","00000000","00000000"]}`); why != `[25,"Not subscribed",null]` {
+	const submit = `{"id":9,"method":"mining.submit","params":["rig","1","00000000","00000000","00000000"]}`
+	if _, why := early.ask(submit); why != `[25,"Not subscribed",null]` {
 		t.Errorf("before subscribing: %s", why)
 	}
 	c := dial(t, s)
@@ -121,7 +122,10 @@ func TestRejectionsUseStandardStratumErrorCodes(t *testing.T) {
 	good := dig(t, n, extra1, []byte{0, 0, 0, 0}, easiest.Difficulty(), true)
 	bad := dig(t, n, extra1, []byte{0, 0, 0, 0}, easiest.Difficulty(), false)
 	share := func(name, job, extra2, time, nonce string, more ...string) string {
-		line, err := json.Marshal(map[string]any{"id": 4, "method": "mining.submit", "params": append([]string{name, job, extra2, time, nonce}, more...)})
+		line, err := json.Marshal(map[string]any{
+			"id": 4, "method": "mining.submit",
+			"params": append([]string{name, job, extra2, time, nonce}, more...),
+		})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -138,7 +142,10 @@ func TestRejectionsUseStandardStratumErrorCodes(t *testing.T) {
 		{"a long nonce", share("rig", job, "00000000", now, good+"00"), `[20,"Invalid ntime or nonce: send 8 hex digits each",null]`},
 		{"too early", share("rig", job, "00000000", "00000001", good), `[20,"Ntime out of range",null]`},
 		{"too late", share("rig", job, "00000000", "ffffffff", good), `[20,"Ntime out of range",null]`},
-		{"a rolled version", share("rig", job, "00000000", now, good, "00002000"), `[20,"Invalid version bits: the negotiated mask is 00000000",null]`},
+		{
+			"a rolled version", share("rig", job, "00000000", now, good, "00002000"),
+			`[20,"Invalid version bits: the negotiated mask is 00000000",null]`,
+		},
 	} {
 		if x.got != x.want {
 			t.Errorf("%s is refused with %s, want %s", x.what, x.got, x.want)
@@ -276,11 +283,14 @@ func TestVersionRollingIsAllowedWithinNegotiatedMask(t *testing.T) {
 	w := newFakeNode()
 	s := open(t, w)
 	c := dial(t, s)
-	got, _ := c.ask(`{"id":1,"method":"mining.configure","params":[["version-rolling","minimum-difficulty","subscribe-extranonce"],{"version-rolling.mask":"ffffffff","version-rolling.min-bit-count":2}]}`)
-	if want := `{"minimum-difficulty":false,"subscribe-extranonce":true,"version-rolling":true,"version-rolling.mask":"1fffe000"}`; got != want {
+	got, _ := c.ask(`{"id":1,"method":"mining.configure","params":[["version-rolling","minimum-difficulty",` +
+		`"subscribe-extranonce"],{"version-rolling.mask":"ffffffff","version-rolling.min-bit-count":2}]}`)
+	if want := `{"minimum-difficulty":false,"subscribe-extranonce":true,"version-rolling":true,` +
+		`"version-rolling.mask":"1fffe000"}`; got != want {
 		t.Errorf("configure: %s", got)
 	}
-	if got, _ := c.ask(`{"id":1,"method":"mining.configure","params":[["version-rolling"],{"version-rolling.mask":"00006000"}]}`); got != `{"version-rolling":true,"version-rolling.mask":"00006000"}` {
+	if got, _ := c.ask(`{"id":1,"method":"mining.configure","params":[["version-rolling"],` +
+		`{"version-rolling.mask":"00006000"}]}`); got != `{"version-rolling":true,"version-rolling.mask":"00006000"}` {
 		t.Errorf("a smaller mask: %s", got)
 	}
 	if _, why := c.ask(`{"id":1,"method":"mining.configure","params":[7]}`); why != `[20,"Invalid parameters",null]` {
@@ -290,7 +300,8 @@ func TestVersionRollingIsAllowedWithinNegotiatedMask(t *testing.T) {
 	n := c.want("mining.notify").Params
 	n[5] = "00002001"
 	nonce := dig(t, n, extra1, make([]byte, 4), easiest.Difficulty(), true)
-	if ok, why := c.ask(`{"id":4,"method":"mining.submit","params":["rig","%s","00000000","%s","%s","00002000"]}`, n[0], n[7], nonce); ok != "true" {
+	if ok, why := c.ask(`{"id":4,"method":"mining.submit","params":["rig","%s","00000000","%s","%s","00002000"]}`,
+		n[0], n[7], nonce); ok != "true" {
 		t.Fatalf("a rolled share: %s", why)
 	}
 	c.want("mining.notify")
@@ -313,28 +324,30 @@ func TestLoginValidatesWorkerNameAndPayoutAddress(t *testing.T) {
 		t.Fatal(why)
 	}
 	for name, want := range map[string]string{
-		mine + ".b":                                      "null",
-		mine + ".a":                                      "null",
-		"rig":                                            `[24,"Unauthorized worker: one connection pays one address: open another for this one",null]`,
-		chain.Main().FormatAddress(node):                 `another network`,
-		mine[:len(mine)-1] + "q":                         `checksum`,
-		"1BvBMSEYstWetqTFn5Au4m4GFg7xJaNVN2":             `address of Bitcoin`,
-		"3J98t1WpEZ73CNmQviecrnyiWrnqRhWNLy.rig":         `address of Bitcoin`,
-		"bc1qar0srrr7xfkvy5l643lydnw9re59gtzzwf5mdq":     `address of Bitcoin`,
-		"ECRN1short":                                     `checksum`,
-		"rig." + mine:                                    `write the address first, and put a dot before the machine's name`,
-		"rig." + mine[:len(mine)-1] + "q":                `checksum`,
+		mine + ".b": "null",
+		mine + ".a": "null",
+		"rig": `[24,"Unauthorized worker: one connection pays one address: ` +
+			`open another for this one",null]`,
+		chain.Main().FormatAddress(node):             `another network`,
+		mine[:len(mine)-1] + "q":                     `checksum`,
+		"1BvBMSEYstWetqTFn5Au4m4GFg7xJaNVN2":         `address of Bitcoin`,
+		"3J98t1WpEZ73CNmQviecrnyiWrnqRhWNLy.rig":     `address of Bitcoin`,
+		"bc1qar0srrr7xfkvy5l643lydnw9re59gtzzwf5mdq": `address of Bitcoin`,
+		"ECRN1short":                      `checksum`,
+		"rig." + mine:                     `write the address first, and put a dot before the machine's name`,
+		"rig." + mine[:len(mine)-1] + "q": `checksum`,
 		"rig.bc1qar0srrr7xfkvy5l643lydnw9re59gtzzwf5mdq": `address of Bitcoin`,
-		mine + "/rig":                                    `put a dot before the machine's name`,
-		mine + ":rig":                                    `put a dot before the machine's name`,
-		mine + "_rig":                                    `put a dot before the machine's name`,
-		mine + "+rig":                                    `put a dot before the machine's name`,
-		" " + mine + " ":                                 "null",
-		mine + " .c ":                                    "null",
-		strings.Repeat("x.", 65):                         `128 printable`,
-		`rig\u001b[2J`:                                   `128 printable`,
+		mine + "/rig":            `put a dot before the machine's name`,
+		mine + ":rig":            `put a dot before the machine's name`,
+		mine + "_rig":            `put a dot before the machine's name`,
+		mine + "+rig":            `put a dot before the machine's name`,
+		" " + mine + " ":         "null",
+		mine + " .c ":            "null",
+		strings.Repeat("x.", 65): `128 printable`,
+		`rig\u001b[2J`:           `128 printable`,
 	} {
-		if why := login(name); why != want && (want[0] == '[' || want == "null" || !strings.Contains(why, want) || !strings.HasPrefix(why, "[24,")) {
+		if why := login(name); why != want &&
+			(want[0] == '[' || want == "null" || !strings.Contains(why, want) || !strings.HasPrefix(why, "[24,")) {
 			t.Errorf("login of %s: %s, want %s", name, why, want)
 		}
 	}
@@ -473,7 +486,8 @@ func TestBlockRejectedByNodeIsCountedAsLost(t *testing.T) {
 
 func TestListenAddressIsValidatedAndDefaultsToLoopback(t *testing.T) {
 	for listen, want := range map[string]string{
-		"127.0.0.1:1": "127.0.0.1:1", ":7": "127.0.0.1:7", "7": "127.0.0.1:7", "0.0.0.0:7": "0.0.0.0:7", "[::]:7": "[::]:7", "x": "", "70000": "", "a:b:c": "",
+		"127.0.0.1:1": "127.0.0.1:1", ":7": "127.0.0.1:7", "7": "127.0.0.1:7", "0.0.0.0:7": "0.0.0.0:7",
+		"[::]:7": "[::]:7", "x": "", "70000": "", "a:b:c": "",
 	} {
 		got, err := local(listen)
 		if got != want || (err == nil) != (want != "") {
@@ -489,7 +503,8 @@ func TestListenAddressIsValidatedAndDefaultsToLoopback(t *testing.T) {
 	}
 	defer taken.Close()
 	w := newFakeNode()
-	if _, err := Start(Config{Params: w.ledger.Params, Chain: w, Listen: taken.Addr().String()}); err == nil || !strings.Contains(err.Error(), "listen for miners on "+taken.Addr().String()) {
+	if _, err := Start(Config{Params: w.ledger.Params, Chain: w, Listen: taken.Addr().String()}); err == nil ||
+		!strings.Contains(err.Error(), "listen for miners on "+taken.Addr().String()) {
 		t.Errorf("on a port in use: %v", err)
 	}
 	s, err := Start(Config{Params: w.ledger.Params, Chain: w, Listen: ":0"})
@@ -511,7 +526,8 @@ func TestServerSurvivesMisbehavingClients(t *testing.T) {
 	s := open(t, w)
 	const each, goal = 100, 40
 	hostile := []string{
-		"", strings.Repeat("x", maxLine+1), "\x00\xff{]}\n", `{"id":1,"method":"mining.subscribe"}` + "\n{\"id\":", "{}\n", "[]\n", "GET / HTTP/1.1\r\n\r\n",
+		"", strings.Repeat("x", maxLine+1), "\x00\xff{]}\n", `{"id":1,"method":"mining.subscribe"}` + "\n{\"id\":",
+		"{}\n", "[]\n", "GET / HTTP/1.1\r\n\r\n",
 		`{"id":1,"method":"mining.subscribe","params":{"a":1}}` + "\n",
 		strings.Repeat(`{"id":1,"method":"mining.submit","params":["rig","1","00000000","00000000","00000000"]}`+"\n", 500),
 		strings.Repeat(`{"id":1,"method":"mining.subscribe"}`+"\n"+`{"id":2,"method":"mining.authorize","params":["rig"]}`+"\n", 200),

@@ -96,7 +96,8 @@ func TestFullSessionMatchesExpectedTranscript(t *testing.T) {
 			}
 		}()
 		for _, line := range []string{
-			`{"id":1,"method":"mining.configure","params":[["version-rolling"],{"version-rolling.mask":"1fffe000","version-rolling.min-bit-count":2}]}`,
+			`{"id":1,"method":"mining.configure","params":[["version-rolling"],{"version-rolling.mask":"1fffe000",` +
+				`"version-rolling.min-bit-count":2}]}`,
 			`{"id": 1, "method": "mining.subscribe", "params": ["cpuminer/2.5.1"]}`,
 			`{"id": 2, "method": "mining.authorize", "params": ["rig", "x"]}`,
 			`{"id": 3, "method": "mining.extranonce.subscribe", "params": []}`,

@@ -77,15 +77,17 @@ const (
 // fractions of a cycle. Between these times, the attribute has the value of the parameter on, and otherwise that of
 // off.
 func during(from, to float64, attribute, off, on string) string {
-	return fmt.Sprintf(`<animate attributeName="%s" values="%s;%s;%s" keyTimes="0;%.3f;%.3f" dur="%ds" calcMode="discrete" repeatCount="indefinite"/>`,
+	return fmt.Sprintf(`<animate attributeName="%s" values="%s;%s;%s" keyTimes="0;%.3f;%.3f" dur="%ds" `+
+		`calcMode="discrete" repeatCount="indefinite"/>`,
 		attribute, off, on, off, from, to, cycle)
 }
 
 // html returns the HTML of the animation. Its elements have the same CSS classes as those of the play page.
 func (p *Partition) html(title string) string {
 	var b strings.Builder
-	fmt.Fprintf(&b, `<header class="bar"><span class="brand">Cairn</span></header><main class="play"><header class="narration quiet"><h1>%s</h1>`+
-		`%s</header><section class="net"><svg class="net-drawing" viewBox="0 0 %g %g" aria-hidden="true">`, html.EscapeString(title),
+	fmt.Fprintf(&b,
+		`<header class="bar"><span class="brand">Cairn</span></header><main class="play"><header class="narration quiet"><h1>%s</h1>`+
+			`%s</header><section class="net"><svg class="net-drawing" viewBox="0 0 %g %g" aria-hidden="true">`, html.EscapeString(title),
 		status("This is a recording of a partition. The network starts in a moment."), wide, high)
 	at, radius := places(len(p.Names))
 	for _, ends := range p.Links {
@@ -98,7 +100,8 @@ func (p *Partition) html(title string) string {
 	}
 	for i, name := range p.Names {
 		size := min(radius*0.5, radius*2.35/float64(max(1, len(name))))
-		fmt.Fprintf(&b, `<g class="node"><circle data-face="common" cx="%.1f" cy="%.1f" r="%.1f"/><text class="name" x="%.1f" y="%.1f" font-size="%.1f">%s</text></g>`,
+		fmt.Fprintf(&b, `<g class="node"><circle data-face="common" cx="%.1f" cy="%.1f" r="%.1f"/><text class="name" `+
+			`x="%.1f" y="%.1f" font-size="%.1f">%s</text></g>`,
 			at[i].x, at[i].y, radius, at[i].x, at[i].y, size, html.EscapeString(name))
 	}
 	p.found(&b, at, radius)

@@ -78,7 +78,8 @@ func (s Simulation) Site() (map[string][]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	policy := "default-src 'self'; script-src 'self' 'wasm-unsafe-eval' " + digest(startup) + "; object-src 'none'; base-uri 'none'; form-action 'none'"
+	policy := "default-src 'self'; script-src 'self' 'wasm-unsafe-eval' " + digest(startup) +
+		"; object-src 'none'; base-uri 'none'; form-action 'none'"
 	page := titlePart.ReplaceAllLiteral(files["index.html"], []byte(meta(policy, s.Title)))
 	files["index.html"] = bodyPart.ReplaceAllLiteral(page, []byte(body(s.placeholder(), startup)+start))
 	return files, nil

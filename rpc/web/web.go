@@ -20,7 +20,8 @@ var dist embed.FS
 
 // Policy is the Content-Security-Policy of the page. It forbids content from other servers, inline scripts and
 // styles, and embedding the page in a frame. It allows WebAssembly, for the simulator.
-const Policy = "default-src 'self'; script-src 'self' 'wasm-unsafe-eval'; object-src 'none'; base-uri 'none'; form-action 'self'; frame-ancestors 'none'"
+const Policy = "default-src 'self'; script-src 'self' 'wasm-unsafe-eval'; object-src 'none'; base-uri 'none'; " +
+	"form-action 'self'; frame-ancestors 'none'"
 
 // Content types by file name extension. They are listed here because the operating system's table is wrong on some
 // systems.

@@ -45,7 +45,8 @@ var exitCodeOnly = []string{
 
 // changes lists commands with side effects, in the order in which they run.
 var changes = []string{
-	"send $a 0.25 --yes --wallet $dir/b/wallet.json --passphrase-file $dir/passphrase", "send $b 0.5 --dry-run", "bump $waiting --fee-rate 9000 --yes", "send $b 3 --memo hello --yes",
+	"send $a 0.25 --yes --wallet $dir/b/wallet.json --passphrase-file $dir/passphrase", "send $b 0.5 --dry-run",
+	"bump $waiting --fee-rate 9000 --yes", "send $b 3 --memo hello --yes",
 	"mine generate 1", "wallet balance", "mine start --threads 1", "mine stop", "peers ban 198.51.100.7 --for 1h",
 	"peers unban 198.51.100.7", "rpc savemempool", "rpc invalidateblock $tip", "rpc getblockcount",
 	"rpc reconsiderblock $tip", "rpc getblockcount", "peers off", "peers on",

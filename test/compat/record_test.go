@@ -47,7 +47,8 @@ func TestRecordBaselineOfReleaseBehaviour(t *testing.T) {
 	}
 	for run := range 16 { // some results take one of two values at random, such as the position of the change
 		for question, r := range runRecording(t, newest, program, was) {
-			if before := was.Answers[question]; run > 0 {
+			before := was.Answers[question]
+			if run > 0 {
 				if before.Code != r.Code {
 					t.Fatalf("%s: exit %d, then %d", question, before.Code, r.Code)
 				}
@@ -133,7 +134,8 @@ func createData(t *testing.T, r release) recording {
 		t.Fatalf("the lab's run ended with %d: %s%s", got.code, got.out, got.err)
 	}
 	pack := exec.Command("tar", "-czf", must(filepath.Abs(r.file("data.tar.gz"))),
-		"--exclude=*.log", "--exclude=log", "--exclude=plan.json", "--exclude=report.html", "--exclude=run/*/chain", "--exclude=reserve", "-C", root, ".")
+		"--exclude=*.log", "--exclude=log", "--exclude=plan.json", "--exclude=report.html", "--exclude=run/*/chain",
+		"--exclude=reserve", "-C", root, ".")
 	if out, err := pack.CombinedOutput(); err != nil {
 		t.Fatalf("%v: %s", err, out)
 	}

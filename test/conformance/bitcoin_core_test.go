@@ -79,7 +79,11 @@ func (s *fixture) put(c client, method, args any) (a answer) {
 
 // special tests batches, named parameters and errors.
 func (s *fixture) special(c client) {
-	batch := []map[string]any{{"method": "getblockcount"}, {"method": "getblockhash", "parameters": []any{99}}, {"method": "getblockhash", "parameters": []any{0}}}
+	batch := []map[string]any{
+		{"method": "getblockcount"},
+		{"method": "getblockhash", "parameters": []any{99}},
+		{"method": "getblockhash", "parameters": []any{0}},
+	}
 	for _, try := range []struct {
 		what         string
 		method, args any

@@ -67,7 +67,10 @@ func (s *fixture) config() string {
 
 func (s *fixture) btcctl(q question) (string, error) {
 	s.Helper()
-	args := append([]string{"--configfile=" + s.config(), "--notls", "--rpcserver=" + s.addr, "--rpcuser=" + user, "--rpcpass=" + password}, words(q)...)
+	args := append([]string{
+		"--configfile=" + s.config(), "--notls", "--rpcserver=" + s.addr, "--rpcuser=" + user,
+		"--rpcpass=" + password,
+	}, words(q)...)
 	c := exec.Command(program(s.T, "btcctl"), args...)
 	c.Env = append(os.Environ(), "HOME="+s.dir)
 	out, err := c.CombinedOutput()

@@ -55,7 +55,8 @@ func TestNobleCurvesVerifiesEvidence(t *testing.T) {
 	e := evidenceOfTraitors(t)
 	noble, ours := verdicts(t, e)
 	var found struct{ Final, Convicted []string }
-	if err := json.Unmarshal([]byte(noble), &found); err != nil || len(found.Final) != 2 || !slices.Equal(found.Convicted, []string{"eve", "fay"}) {
+	if err := json.Unmarshal([]byte(noble), &found); err != nil || len(found.Final) != 2 ||
+		!slices.Equal(found.Convicted, []string{"eve", "fay"}) {
 		t.Fatalf("@noble/curves finds %s, %v", noble, err)
 	}
 	for _, block := range found.Final {

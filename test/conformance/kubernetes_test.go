@@ -26,7 +26,8 @@ func TestKubernetesJobIsValid(t *testing.T) {
 	if err := errors.Join(yaml.UnmarshalStrict([]byte(first), &claim), yaml.UnmarshalStrict([]byte(second), &job)); err != nil {
 		t.Fatal(err)
 	}
-	if job.APIVersion != batch.SchemeGroupVersion.String() || job.Kind != "Job" || job.Spec.CompletionMode == nil || *job.Spec.CompletionMode != batch.IndexedCompletion {
+	if job.APIVersion != batch.SchemeGroupVersion.String() || job.Kind != "Job" || job.Spec.CompletionMode == nil ||
+		*job.Spec.CompletionMode != batch.IndexedCompletion {
 		t.Errorf("%s %s: this is no indexed Job", job.APIVersion, job.Kind)
 	}
 	pod := job.Spec.Template.Spec
@@ -36,7 +37,8 @@ func TestKubernetesJobIsValid(t *testing.T) {
 		t.Errorf("--part %s, but %d pods", part, *job.Spec.Completions)
 	}
 	for _, mount := range pod.Containers[0].VolumeMounts {
-		if !strings.HasPrefix(mount.MountPath, "/") || !slices.ContainsFunc(pod.Volumes, func(v core.Volume) bool { return v.Name == mount.Name }) {
+		if !strings.HasPrefix(mount.MountPath, "/") ||
+			!slices.ContainsFunc(pod.Volumes, func(v core.Volume) bool { return v.Name == mount.Name }) {
 			t.Errorf("%+v has no volume", mount)
 		}
 	}

@@ -157,7 +157,8 @@ func address(i int) string { return params.FormatAddress(chaintest.Address(i)) }
 func raw(tx *chain.Tx) string { return hex.EncodeToString(tx.Bytes()) }
 
 func pay(from int, fee chain.Amount, to int) *chain.Tx {
-	return chaintest.Pay(params, chaintest.Funds(params, from), chaintest.Key(from), fee, chain.Output{Value: chain.CRN, To: chaintest.Address(to)})
+	return chaintest.Pay(params, chaintest.Funds(params, from), chaintest.Key(from), fee,
+		chain.Output{Value: chain.CRN, To: chaintest.Address(to)})
 }
 
 func newFixture(t *testing.T) *fixture {

@@ -89,7 +89,9 @@ func (s *fixture) chainCalls() []call {
 		{"GetBlockHeaderVerbose", `"height":2`, func(c *rpcclient.Client) (any, error) { return c.GetBlockHeaderVerbose(b2) }},
 		{"GetBlockChainInfo", `"blocks":4`, func(c *rpcclient.Client) (any, error) { return c.GetBlockChainInfo() }},
 		{"GetBlockStats", `"avgfee":1000`, func(c *rpcclient.Client) (any, error) { return c.GetBlockStats(2, nil) }},
-		{"GetBlockStats, two of them", `"txs":2`, func(c *rpcclient.Client) (any, error) { return c.GetBlockStats(*b2, &[]string{"txs", "ins"}) }},
+		{"GetBlockStats, two of them", `"txs":2`, func(c *rpcclient.Client) (any, error) {
+			return c.GetBlockStats(*b2, &[]string{"txs", "ins"})
+		}},
 		{"GetChainTxStats", `"txcount":6`, func(c *rpcclient.Client) (any, error) { return c.GetChainTxStats() }},
 		{"GetChainTxStatsNBlocks", `"window_tx_count":4`, func(c *rpcclient.Client) (any, error) { return c.GetChainTxStatsNBlocks(3) }},
 		{"VerifyChain", "true", func(c *rpcclient.Client) (any, error) { return c.VerifyChain() }},

@@ -113,7 +113,8 @@ func readStore(t *testing.T, p *chain.Params, s *store.Badger) *contents {
 		t.Fatalf("replay ends at %+v, the tip is %+v", f.State, tip.State)
 	}
 	for id := range f.entries {
-		if f.body(t, s, id); f.entries[id].Status != node.Complete {
+		f.body(t, s, id)
+		if f.entries[id].Status != node.Complete {
 			t.Errorf("entry %v has status %d", id, f.entries[id].Status)
 		}
 	}
@@ -167,7 +168,8 @@ func (f *contents) commit(t *testing.T, s *store.Badger, step node.Step) {
 func dump(t *testing.T, dir string) map[string][]byte {
 	t.Helper()
 	// The memtable is as large as the node's, because Badger replays a leftover log into it.
-	db, err := badger.Open(badger.DefaultOptions(filepath.Join(dir, "chain")).WithMemTableSize(64 << 20).WithLogger(nil).WithMetricsEnabled(false))
+	db, err := badger.Open(badger.DefaultOptions(filepath.Join(dir,
+		"chain")).WithMemTableSize(64 << 20).WithLogger(nil).WithMetricsEnabled(false))
 	if err != nil {
 		t.Fatal(err)
 	}

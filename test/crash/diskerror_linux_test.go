@@ -201,7 +201,8 @@ func refusedAsDamaged(t *testing.T, dir string) bool {
 // restart starts the node again, and checks that it has the acknowledged payments.
 func (l *workload) restart(t *testing.T, v *victim) {
 	t.Helper()
-	if v.start(nil); !v.waitUp() {
+	v.start(nil)
+	if !v.waitUp() {
 		t.Fatalf("it does not start again: %s", tail(v.log()))
 	}
 	waits := ask[[]chain.Hash](v.peer, "getrawmempool")

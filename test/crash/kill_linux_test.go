@@ -405,7 +405,10 @@ func (k *killTest) stop() error {
 
 // anything mixes the other activities.
 func (k *killTest) anything() error {
-	for _, do := range []func(*killTest) error{(*killTest).mine, (*killTest).pay, (*killTest).invalidate, (*killTest).pay, (*killTest).mine, (*killTest).stop} {
+	for _, do := range []func(*killTest) error{
+		(*killTest).mine, (*killTest).pay, (*killTest).invalidate,
+		(*killTest).pay, (*killTest).mine, (*killTest).stop,
+	} {
 		if err := do(k); err != nil {
 			return err
 		}
@@ -450,5 +453,6 @@ func (k *killTest) table(out io.Writer) {
 	_ = w.Flush()
 	fmt.Fprintf(out, "inside a commit: %d, of these inside a reorganisation: %d; inside a flush: %d; in other places: %d; seed %d\n",
 		sum[inCommit]+sum[inReorganisation], sum[inReorganisation], sum[inFlush], sum[elsewhere], *seedFlag)
-	fmt.Fprintf(out, "%d blocks and %d payments were acknowledged; none is lost; height %d\n", len(k.acked), len(k.payer.acked), k.last.State.Height)
+	fmt.Fprintf(out, "%d blocks and %d payments were acknowledged; none is lost; height %d\n", len(k.acked),
+		len(k.payer.acked), k.last.State.Height)
 }

@@ -43,7 +43,8 @@ func TestKillDuringLongReorganisationRecovers(t *testing.T) {
 		l.round(n)
 	}
 	out := io.MultiWriter(os.Stdout, report(t, "reorganisation.txt"))
-	fmt.Fprintf(out, "%d kills at a sync of one reorganisation over %d full blocks, or of what follows, %d of them on time; power lost too: %d; tip where it was: %d, between the branches: %d, at the other one's end: %d\n",
+	fmt.Fprintf(out, "%d kills at a sync of one reorganisation over %d full blocks, or of what follows, "+
+		"%d of them on time; power lost too: %d; tip where it was: %d, between the branches: %d, at the other one's end: %d\n",
 		rounds, len(l.light)+len(l.heavy), l.hit, l.power, l.left["before"], l.left["between"], l.left["after"])
 }
 
@@ -63,7 +64,8 @@ func newLongReorg(t *testing.T) *longReorg {
 
 func (l *longReorg) up() {
 	l.t.Helper()
-	if l.v.start(nil); !l.v.waitUp() {
+	l.v.start(nil)
+	if !l.v.waitUp() {
 		l.t.Fatalf("the node did not start: %s", tail(l.v.log()))
 	}
 }
@@ -101,7 +103,8 @@ func (l *longReorg) round(n int) {
 	l.v.arm(tp)
 	_ = l.v.try(way, nil, l.heavy[0].ID) // the node may be killed during the call
 	l.v.pause()
-	if l.v.killNow(); tp.hit != nil {
+	l.v.killNow()
+	if tp.hit != nil {
 		l.hit++
 	}
 	if l.rnd.IntN(2) == 0 {

@@ -89,7 +89,8 @@ func newSoak(t *testing.T) *soak {
 		began: time.Now(), lives: make([]int, soakNodes), faults: map[string]int{},
 	}
 	for i := range soakNodes {
-		s.peers = append(s.peers, newPeer(t, filepath.Join(dir, fmt.Sprintf("node%d", i+1)), "dev", "--mine", "--threads", "1", "--hashrate", soakRate))
+		s.peers = append(s.peers,
+			newPeer(t, filepath.Join(dir, fmt.Sprintf("node%d", i+1)), "dev", "--mine", "--threads", "1", "--hashrate", soakRate))
 	}
 	for i, p := range s.peers {
 		for j, other := range s.peers {
@@ -195,7 +196,8 @@ func (s *soak) restart(how string, i int, signal syscall.Signal) {
 		return
 	}
 	s.faults[how]++
-	if p.end(signal); signal == syscall.SIGTERM && p.err != nil {
+	p.end(signal)
+	if signal == syscall.SIGTERM && p.err != nil {
 		s.t.Errorf("%s: SIGTERM ended it with %v", p.name, p.err)
 	}
 	s.lives[i]++

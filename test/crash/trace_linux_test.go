@@ -254,7 +254,8 @@ func (tr *tracee) read(r *syscall.PtraceRegs) (o op, ours bool) {
 	default:
 		o.path, _ = os.Readlink(fmt.Sprintf("/proc/%d/fd/%d", tr.pid, int32(r.Rdi)))
 	}
-	if o.path, ours = tr.below(o.path); o.to != "" {
+	o.path, ours = tr.below(o.path)
+	if o.to != "" {
 		o.to, ours = tr.below(o.to)
 	}
 	return o, ours

@@ -80,7 +80,8 @@ func newHosts(t *testing.T, name string) *hosts {
 	if err != nil {
 		t.Fatal(err)
 	}
-	l, err := lab.Plan(t.Context(), lab.Config{Dir: filepath.Join(t.TempDir(), "lab"), Scenario: plan, Program: []string{cairntest.Program(t)}})
+	l, err := lab.Plan(t.Context(),
+		lab.Config{Dir: filepath.Join(t.TempDir(), "lab"), Scenario: plan, Program: []string{cairntest.Program(t)}})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -5,6 +5,7 @@ import (
 	"go/ast"
 	"go/parser"
 	"go/token"
+	"go/types"
 	"io/fs"
 	"os"
 	"path"
@@ -14,6 +15,7 @@ import (
 	"strconv"
 	"strings"
 	"testing"
+	"unicode/utf8"
 )
 
 const (
@@ -21,6 +23,8 @@ const (
 	tableFile = "test/layers/table_test.go"
 	// maxLines is the maximum length of a function, from the keyword func to the closing brace.
 	maxLines = 60
+	// maxColumns is the maximum length of a line. A tab counts as one column.
+	maxColumns = 140
 )
 
 func TestSourceCodeObeysLayerRules(t *testing.T) {
@@ -30,7 +34,7 @@ func TestSourceCodeObeysLayerRules(t *testing.T) {
 }
 
 // walk checks every Go file below root, except in nested modules, test data and hidden folders. It returns the
-// violations, and the entries of the table that the files need.
+// violations.
 func walk(t *testing.T, root string) (violations []string) {
 	t.Helper()
 	err := filepath.WalkDir(root, func(name string, d fs.DirEntry, err error) error {
@@ -120,8 +124,7 @@ type source struct {
 	violations []string
 }
 
-// inspect returns the violations of one file, whose name is relative to the root. It adds the entries of the table
-// that the file needs to used.
+// inspect returns the violations of one file, whose name is relative to the root.
 func inspect(name, text string) []string {
 	files := token.NewFileSet()
 	file, err := parser.ParseFile(files, name, text, parser.ParseComments|parser.SkipObjectResolution)
@@ -139,6 +142,9 @@ func inspect(name, text string) []string {
 	}
 	s := &source{row: r, folder: folder, file: file, files: files}
 	s.imports(test)
+	if !ast.IsGenerated(file) {
+		s.layout(text)
+	}
 	if !strings.HasSuffix(name, "_test.go") && !ast.IsGenerated(file) {
 		s.lengths()
 	}
@@ -260,6 +266,47 @@ func (s *source) trustedDecoding() {
 	})
 }
 
+// layout rejects long lines, except inside a raw string of several lines, and statements hidden in an if header.
+func (s *source) layout(content string) {
+	verbatim := map[int]bool{}
+	ast.Inspect(s.file, func(n ast.Node) bool {
+		switch n := n.(type) {
+		case *ast.BasicLit:
+			for line := s.files.Position(n.Pos()).Line + 1; line < s.files.Position(n.End()).Line; line++ {
+				verbatim[line] = true
+			}
+		case *ast.IfStmt:
+			if n.Init != nil && !tests(n.Cond, n.Init) {
+				s.violation(n.Pos(), "the condition does not test the statement in the header: give the statement its own line")
+			}
+		}
+		return true
+	})
+	for i, line := range strings.Split(content, "\n") {
+		if columns := utf8.RuneCountInString(line); columns > maxColumns && !verbatim[i+1] {
+			s.violation(s.files.File(s.file.Pos()).LineStart(i+1), "%d columns, more than the limit of %d", columns, maxColumns)
+		}
+	}
+}
+
+// tests reports whether condition uses a value that statement assigns.
+func tests(condition ast.Expr, statement ast.Stmt) bool {
+	var assigned []ast.Expr
+	switch statement := statement.(type) {
+	case *ast.AssignStmt:
+		assigned = statement.Lhs
+	case *ast.IncDecStmt:
+		assigned = []ast.Expr{statement.X}
+	}
+	for n := range ast.Preorder(condition) {
+		used, ok := n.(ast.Expr)
+		if ok && slices.ContainsFunc(assigned, func(e ast.Expr) bool { return types.ExprString(e) == types.ExprString(used) }) {
+			return true
+		}
+	}
+	return false
+}
+
 func (s *source) lengths() {
 	for _, decl := range s.file.Decls {
 		switch decl := decl.(type) {
@@ -289,11 +336,14 @@ var impure = []string{
 	"syscall", "testing", "unsafe",
 }
 
+// globalRandom matches the functions that draw from the global source.
+var globalRandom = regexp.MustCompile(`^((Exp|Norm)?Float\d+|(Int|Uint)\d*[nN]?|N|Perm|Read|Seed|Shuffle)$`)
+
 // impureNames matches the names that a pure package must not use, by package.
 var impureNames = map[string]*regexp.Regexp{
 	"fmt":          regexp.MustCompile(`^(Print|Scan)`),
-	"math/rand":    regexp.MustCompile(`^(ExpFloat64|Float32|Float64|Int|Int31|Int31n|Int63|Int63n|Intn|NormFloat64|Perm|Read|Seed|Shuffle|Uint32|Uint64)$`),
-	"math/rand/v2": regexp.MustCompile(`^(ExpFloat64|Float32|Float64|Int|Int32|Int32N|Int64|Int64N|IntN|N|NormFloat64|Perm|Shuffle|Uint|Uint32|Uint32N|Uint64|Uint64N|UintN)$`),
+	"math/rand":    globalRandom,
+	"math/rand/v2": globalRandom,
 	"time":         regexp.MustCompile(`^(After|AfterFunc|LoadLocation|Local|NewTicker|NewTimer|Now|Since|Sleep|Tick|Until)$`),
 }
 

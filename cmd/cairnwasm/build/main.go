@@ -51,7 +51,10 @@ func build(file string) error {
 		return err
 	}
 	raw := filepath.Join(work, "raw.wasm")
-	args := []string{"build", "-modfile", modfile, "-trimpath", "-buildvcs=false", "-buildmode=c-shared", "-ldflags=-s -w -buildid=", "-o", raw}
+	args := []string{
+		"build", "-modfile", modfile, "-trimpath", "-buildvcs=false", "-buildmode=c-shared",
+		"-ldflags=-s -w -buildid=", "-o", raw,
+	}
 	for _, p := range small {
 		args = append(args, "-gcflags="+p+"=-l")
 	}

@@ -6,7 +6,8 @@ import (
 
 func TestFormatHashRate(t *testing.T) {
 	for hashes, want := range map[uint64]string{
-		0: "0 H/s", 999: "999 H/s", 1000: "1 kH/s", 12_345: "12.3 kH/s", 999_499: "999 kH/s", 999_500: "1 MH/s", 999_999_999: "1 GH/s", 1e18: "1e+06 TH/s",
+		0: "0 H/s", 999: "999 H/s", 1000: "1 kH/s", 12_345: "12.3 kH/s", 999_499: "999 kH/s", 999_500: "1 MH/s",
+		999_999_999: "1 GH/s", 1e18: "1e+06 TH/s",
 	} {
 		if got := FormatHashRate(hashes); got != want {
 			t.Errorf("%d is %q, want %q", hashes, got, want)

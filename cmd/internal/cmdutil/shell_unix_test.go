@@ -8,7 +8,10 @@ import (
 )
 
 func TestShellQuoteRoundTrip(t *testing.T) {
-	for _, word := range []string{"/home/rosa/dev", "Network Lab", "it's", `a"b`, "$HOME", "~/x", "a`b`", "*", "", "-x", "a\\b", "Übung", "x;y|z&", "a\nb"} {
+	for _, word := range []string{
+		"/home/rosa/dev", "Network Lab", "it's", `a"b`, "$HOME", "~/x", "a`b`", "*",
+		"", "-x", "a\\b", "Übung", "x;y|z&", "a\nb",
+	} {
 		out, err := exec.CommandContext(t.Context(), "sh", "-c", "printf %s "+ShellQuote(word)).Output()
 		if err != nil || string(out) != word {
 			t.Errorf("%q becomes %s, which the shell reads as %q: %v", word, ShellQuote(word), out, err)

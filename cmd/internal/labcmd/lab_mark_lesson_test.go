@@ -34,7 +34,10 @@ func must[T any](v T, err error) T {
 // last two chapters, with a depth that is too small.
 func scripted(n int) *lesson.Work {
 	number := uint64(1000 + 7*n)
-	w := &lesson.Work{Format: lesson.Format, Version: cmdtest.Version, Name: fmt.Sprintf("Sample %02d", n), Student: number, Chapters: map[string]lesson.Progress{}}
+	w := &lesson.Work{
+		Format: lesson.Format, Version: cmdtest.Version, Name: fmt.Sprintf("Sample %02d", n),
+		Student: number, Chapters: map[string]lesson.Progress{},
+	}
 	depths := lesson.Depths{Answer: lesson.SafeDepth(number)}
 	chapters := lesson.Chapters
 	if n%5 == 4 {
@@ -47,7 +50,10 @@ func scripted(n int) *lesson.Work {
 		attacks.Attempts = append(attacks.Attempts, must(lesson.Attack(lesson.Undo, number, len(attacks.Attempts)+1)))
 	}
 	found := must(new(handmine.Search).State(handmine.SearchRequest{Seed: number, Amount: 5, Tries: 9999}))
-	data := map[*lesson.Chapter]any{lesson.Mine: lesson.Searches{Found: &lesson.Search{Amount: 5, Tries: found.Block.Nonce}}, lesson.Undo: attacks, lesson.Deep: depths}
+	data := map[*lesson.Chapter]any{
+		lesson.Mine: lesson.Searches{Found: &lesson.Search{Amount: 5, Tries: found.Block.Nonce}},
+		lesson.Undo: attacks, lesson.Deep: depths,
+	}
 	for i, c := range chapters {
 		choice := (n + i*n/4) % len(c.Choices)
 		if c == lesson.Deep {
@@ -90,7 +96,8 @@ func TestLabMarkDrawsClassOfScriptedStudents(t *testing.T) {
 		for _, depth := range depths.Tried {
 			attacks, wins = attacks+100, wins+must(lesson.Races(w.Student, depth)).Wins
 		}
-		if name := fmt.Sprintf("cairn-sample-%02d.txt", n); n%2 == 0 {
+		name := fmt.Sprintf("cairn-sample-%02d.txt", n)
+		if n%2 == 0 {
 			saveIn(t, dir, name, handIn(t, w))
 		} else {
 			archive = append(archive, name, handIn(t, w))
@@ -145,7 +152,8 @@ func TestLabMarkRepeatsLessonInsteadOfTrustingIt(t *testing.T) {
 	for _, r := range rows {
 		got = append(got, fmt.Sprintf("%s %s: %s", r.File, r.Exercise, r.Result))
 	}
-	want := fmt.Sprintf("odd.txt : %s; edited.txt lesson: %[2]s; edited.txt safe: solved; edited.txt traitor: %s; edited.txt undo-6: %[2]s; newer.txt lesson: %[2]s", exercise.Unreadable, exercise.Uncheckable, exercise.Tampered)
+	want := fmt.Sprintf("odd.txt : %s; edited.txt lesson: %[2]s; edited.txt safe: solved; edited.txt traitor: "+
+		"%s; edited.txt undo-6: %[2]s; newer.txt lesson: %[2]s", exercise.Unreadable, exercise.Uncheckable, exercise.Tampered)
 	if strings.Join(got, "; ") != want || rows[1].Progress.Finished != 6 {
 		t.Errorf("got %q\nwant %s", got, want)
 	}

@@ -121,7 +121,8 @@ func classZip(t *testing.T, students int) (archive string, want []marks.Row) {
 		case 3:
 			content, row = content[:200], marks.Row{Result: exercise.Unreadable, Why: "damaged archive"}
 		case 6:
-			name, content, row = "file/film.mp4", strings.Repeat("\x00", submission.MaxFileSize+1), marks.Row{Result: exercise.Unreadable, Why: "larger than"}
+			name, content, row = "file/film.mp4", strings.Repeat("\x00", submission.MaxFileSize+1),
+				marks.Row{Result: exercise.Unreadable, Why: "larger than"}
 		case 9, 10:
 			row.Student, row.Why = "Student 09", "copy: the same solution is in all.zip/Student"
 		case 14:
@@ -148,7 +149,9 @@ func TestLabMarkWritesRowPerStudentAndKeepsEdits(t *testing.T) {
 	}
 	slices.SortFunc(got, func(a, b marks.Row) int { return strings.Compare(a.File, b.File) })
 	for i, w := range want {
-		if g := got[i]; g.File != w.File || g.Student != w.Student || g.Result != w.Result || !strings.HasPrefix(g.Why, w.Why) || (g.Why == "") != (w.Why == "") {
+		g := got[i]
+		if g.File != w.File || g.Student != w.Student || g.Result != w.Result || !strings.HasPrefix(g.Why, w.Why) ||
+			(g.Why == "") != (w.Why == "") {
 			t.Errorf("%+v, want %+v", g, w)
 		}
 	}

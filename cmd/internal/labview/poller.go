@@ -85,8 +85,12 @@ func (v *Poller) PollWithFaults(ctx context.Context, s *lab.State) []Node {
 	away := Unreachable(s, v.Lab.Names())
 	v.Each(ctx, func(ctx context.Context, i int) {
 		n := &v.Lab.Nodes[i]
-		views[i] = Node{Name: n.Name, PID: n.PID, RPC: n.RPC, Dir: n.Dir, Wallet: n.Wallet, Address: n.Address, PeerID: n.Peer, Away: away[n.Name], Faults: ActiveFaults(s, n.Name, len(views))}
-		views[i].Page, _ = rpc.PageLink(n.RPC, rpc.Cookie(filepath.Join(n.Dir, cmdutil.CookieFile))) // ignore the error: before a node's first start, there is no cookie file, and therefore no link to the node's page
+		views[i] = Node{
+			Name: n.Name, PID: n.PID, RPC: n.RPC, Dir: n.Dir, Wallet: n.Wallet, Address: n.Address,
+			PeerID: n.Peer, Away: away[n.Name], Faults: ActiveFaults(s, n.Name, len(views)),
+		}
+		// ignore the error: before a node's first start, there is no cookie file, and therefore no link to the node's page
+		views[i].Page, _ = rpc.PageLink(n.RPC, rpc.Cookie(filepath.Join(n.Dir, cmdutil.CookieFile)))
 		views[i].update(ctx, v.Clients[i])
 	})
 	return views
@@ -142,7 +146,8 @@ func (v *Poller) WaitUntil(ctx context.Context, holds func([]Node) bool) error {
 
 // Ready waits until every node answers and has a peer.
 func (v *Poller) Ready(ctx context.Context) error {
-	ctx, cancel := context.WithTimeoutCause(ctx, startupTimeout, fmt.Errorf("the nodes did not connect within %v: see their logs in %s", startupTimeout, v.Lab.Dir))
+	ctx, cancel := context.WithTimeoutCause(ctx, startupTimeout,
+		fmt.Errorf("the nodes did not connect within %v: see their logs in %s", startupTimeout, v.Lab.Dir))
 	defer cancel()
 	return v.WaitUntil(ctx, func(s []Node) bool {
 		for _, n := range s {

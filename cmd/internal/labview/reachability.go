@@ -26,7 +26,8 @@ func Unreachable(s *lab.State, names []string) map[string]string {
 	}
 	hears := func(name, other string) bool { return !slices.Contains(lost[other], name) }
 	alone := func(name string) bool {
-		return len(lost[name]) > 0 && len(lost[name]) == len(names)-len(s.Down)-1 && !slices.ContainsFunc(lost[name], func(other string) bool { return hears(name, other) })
+		return len(lost[name]) > 0 && len(lost[name]) == len(names)-len(s.Down)-1 &&
+			!slices.ContainsFunc(lost[name], func(other string) bool { return hears(name, other) })
 	}
 	words := map[string]string{}
 	for _, name := range names {

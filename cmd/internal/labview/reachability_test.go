@@ -30,7 +30,10 @@ func TestUnreachableNodesAreDerivedFromLabState(t *testing.T) {
 		{lab.State{}, []string{"", "", "", ""}},
 		{lab.State{Links: []lab.LinkState{{From: "node1", To: "node2", Slow: 10}}}, []string{"", "", "", ""}},
 		{lab.State{Links: cut("node3", "node1 node2 node4")}, []string{"", "", CutOff, ""}},
-		{lab.State{Links: cut("node1 node2", "node3 node4")}, []string{"cut off from node3 node4", "cut off from node3 node4", "cut off from node1 node2", "cut off from node1 node2"}},
+		{
+			lab.State{Links: cut("node1 node2", "node3 node4")},
+			[]string{"cut off from node3 node4", "cut off from node3 node4", "cut off from node1 node2", "cut off from node1 node2"},
+		},
 		{lab.State{Links: cut("node3", "node1 node2 node4"), Down: []string{"node4"}}, []string{"", "", CutOff, notRunning}},
 		{lab.State{Down: []string{"node1"}}, []string{notRunning, "", "", ""}},
 		{lab.State{Paused: []string{"node1"}}, []string{paused, "", "", ""}},
@@ -50,7 +53,8 @@ func TestActiveFaultsAreDescribedInText(t *testing.T) {
 	for _, to := range []string{"node2", "node3"} {
 		s.Links = append(s.Links, lab.LinkState{From: "node1", To: to, Lost: 30})
 	}
-	s.Links = append(s.Links, lab.LinkState{From: "node3", To: "node1", Slow: 3000}, lab.LinkState{From: "node3", To: "node2", Lost: 5, Slow: 3000})
+	s.Links = append(s.Links, lab.LinkState{From: "node3", To: "node1", Slow: 3000},
+		lab.LinkState{From: "node3", To: "node2", Lost: 5, Slow: 3000})
 	for name, want := range map[string]string{
 		"node1": "clock 40s ahead, loses 30% of messages to all",
 		"node2": "censoring node1, clock 500ms behind",

@@ -41,7 +41,8 @@ func existingChain(env *cmdutil.Env) (*chain.Params, store.Config, error) {
 		return nil, store.Config{}, err
 	}
 	if !store.Exists(dir) {
-		return nil, store.Config{}, fmt.Errorf("there is no chain in %s: select another directory with --data-dir or --network, or create a chain with `cairn node` or `cairn db import`", dir)
+		return nil, store.Config{}, fmt.Errorf("there is no chain in %s: select another directory with --data-dir or --network, "+
+			"or create a chain with `cairn node` or `cairn db import`", dir)
 	}
 	c, err := storeConfig(env, p, dir)
 	return p, c, err

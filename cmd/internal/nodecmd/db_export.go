@@ -91,7 +91,8 @@ func (o *exportOptions) run(env *cmdutil.Env, args []string) error {
 		return err
 	}
 	return env.ShowDone(x, func(out io.Writer) {
-		fmt.Fprintf(out, "exported %s up to height %d, %d bytes, to %s\n", cmdutil.Plural(int(x.Blocks), "block", "blocks"), x.Height, x.Bytes, x.destination())
+		fmt.Fprintf(out, "exported %s up to height %d, %d bytes, to %s\n", cmdutil.Plural(int(x.Blocks), "block", "blocks"),
+			x.Height, x.Bytes, x.destination())
 	})
 }
 

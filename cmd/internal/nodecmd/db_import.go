@@ -79,7 +79,8 @@ func checkArchive(env *cmdutil.Env, p *chain.Params, f *os.File) (blocks uint64,
 		return 0, err
 	}
 	if a.Genesis != p.GenesisID() {
-		return 0, fmt.Errorf("the file holds a chain of network %q with genesis %v, but the genesis of %q is %v: select the file's network with --network or --network-file",
+		return 0, fmt.Errorf("the file holds a chain of network %q with genesis %v, but the genesis of %q is %v: "+
+			"select the file's network with --network or --network-file",
 			a.Network, a.Genesis, p.Name, p.GenesisID())
 	}
 	info, err := f.Stat()
@@ -115,16 +116,18 @@ func (x *importResult) read(env *cmdutil.Env, p *chain.Params, dir string, s *st
 	}
 	step, finish := env.Progress(int64(x.Blocks), "reading", "blocks")
 	defer finish()
-	err = daemon.Replay(env.Context(), p, unknownBlocks(env.Context(), s, a, step), func(raw store.Raw, block chain.CheckedBlock, broken error) error {
-		step(1)
-		if broken == nil {
-			broken = b.Add(block)
-		}
-		if rule := (*chain.RuleError)(nil); errors.As(broken, &rule) || errors.Is(broken, daemon.ErrNoParent) {
-			return fmt.Errorf("%s: block %v is invalid: %w; the blocks before it were imported: get a valid file for the rest", x.File, raw.ID, broken)
-		}
-		return broken
-	})
+	err = daemon.Replay(env.Context(), p, unknownBlocks(env.Context(), s, a, step),
+		func(raw store.Raw, block chain.CheckedBlock, broken error) error {
+			step(1)
+			if broken == nil {
+				broken = b.Add(block)
+			}
+			if rule := (*chain.RuleError)(nil); errors.As(broken, &rule) || errors.Is(broken, daemon.ErrNoParent) {
+				return fmt.Errorf("%s: block %v is invalid: %w; the blocks before it were imported: get a valid file for the rest",
+					x.File, raw.ID, broken)
+			}
+			return broken
+		})
 	if err != nil {
 		return errors.Join(err, b.Flush())
 	}

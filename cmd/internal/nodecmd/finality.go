@@ -86,7 +86,8 @@ func finalityNetworkCommand() *cobra.Command {
 		RunE: cmdutil.RunE(o.run),
 	}
 	cmd.Flags().Uint64Var(&o.depth, "depth", 2, "the `NUMBER` of confirmations that a block needs before validators vote for it")
-	cmd.Flags().DurationVar(&o.epoch, "epoch", 2*time.Second, "the time for one round of votes; it must be several times the delay of a message")
+	cmd.Flags().DurationVar(&o.epoch, "epoch", 2*time.Second,
+		"the time for one round of votes; it must be several times the delay of a message")
 	return cmd
 }
 
@@ -109,7 +110,8 @@ func (o *networkOptions) run(env *cmdutil.Env, args []string) error {
 	}
 	return env.Show(p, func(out io.Writer) {
 		fmt.Fprintf(out, "network %s, genesis %v\n", p.Name, p.GenesisID())
-		fmt.Fprintf(out, "a block becomes final with the votes of %d of %s\n", finality.New(p).Quorum(), cmdutil.Plural(len(v.Members), "validator", "validators"))
+		fmt.Fprintf(out, "a block becomes final with the votes of %d of %s\n", finality.New(p).Quorum(),
+			cmdutil.Plural(len(v.Members), "validator", "validators"))
 		fmt.Fprintf(out, "give %s to everyone who runs a node\n", args[0])
 	})
 }
@@ -145,8 +147,10 @@ func setValidator(cfg *daemon.Config, dir string) error {
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil
 	}
-	if cfg.Validator = key; err == nil && seatOf(*cfg) < 0 {
-		err = fmt.Errorf("the key in %s is not that of a validator of network %s: give the right --network-file, or move the key away to run the node without voting",
+	cfg.Validator = key
+	if err == nil && seatOf(*cfg) < 0 {
+		err = fmt.Errorf("the key in %s is not that of a validator of network %s: give the right --network-file, "+
+			"or move the key away to run the node without voting",
 			filepath.Join(dir, validatorkey.File), cfg.Params.Name)
 	}
 	return err

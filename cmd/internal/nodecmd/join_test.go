@@ -113,14 +113,18 @@ func TestJoinCodeSelectsNetwork(t *testing.T) {
 	cmdtest.ExpectFailures(t, run, []cmdtest.Failure{
 		{"node --join " + code + " --network dev", cmdutil.ExitFailure, []string{"the code is for network test, not for dev"}},
 		{"node --join 12345-67890", cmdutil.ExitFailure, []string{"compare each character"}},
-		{"node --join " + joinCode{7, netip.MustParseAddrPort("192.168.1.20:9")}.String(), cmdutil.ExitFailure, []string{"with its own rules", "--network-file"}},
+		{
+			"node --join " + joinCode{7, netip.MustParseAddrPort("192.168.1.20:9")}.String(), cmdutil.ExitFailure,
+			[]string{"with its own rules", "--network-file"},
+		},
 	})
 	cmd, err := cmdtest.Configure(t, "node")
 	if err != nil {
 		t.Fatal(err)
 	}
 	o := &nodeOptions{join: code}
-	if err := o.selectJoined(cmdutil.NewEnv(cmd)); err != nil || cmd.Flag("network").Value.String() != "test" || !slices.Equal(o.peers, []string{"192.168.1.20:19421"}) {
+	if err := o.selectJoined(cmdutil.NewEnv(cmd)); err != nil || cmd.Flag("network").Value.String() != "test" ||
+		!slices.Equal(o.peers, []string{"192.168.1.20:19421"}) {
 		t.Errorf("network %s, peers %q, %v", cmd.Flag("network").Value.String(), o.peers, err)
 	}
 }

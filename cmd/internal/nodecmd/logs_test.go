@@ -27,7 +27,8 @@ func TestLogLevelsCanBeSetPerComponent(t *testing.T) {
 	}
 	net.Debug("unheard again")
 	net.Info("said")
-	if got := out.String(); strings.Contains(got, "unheard") || !strings.Contains(got, "msg=heard peer=x of.what=1") || !strings.Contains(got, "said") {
+	got := out.String()
+	if strings.Contains(got, "unheard") || !strings.Contains(got, "msg=heard peer=x of.what=1") || !strings.Contains(got, "said") {
 		t.Errorf("the log says %q", got)
 	}
 	if on := l.Logged(); on[logP2P] || len(on) != 4 {

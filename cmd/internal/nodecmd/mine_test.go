@@ -33,7 +33,8 @@ func TestMineSubcommandsCallMiningRPCs(t *testing.T) {
 	f.Run(t, "mine", "start").Expect(t, cmdutil.ExitOK, "mining is on")
 	f.Run(t, "mine", "start", "--threads", "3").Expect(t, cmdutil.ExitOK)
 	f.Run(t, "mine", "stop").Expect(t, cmdutil.ExitOK, "mining is off")
-	f.Run(t, "mine", "generate", "2", "--to", cmdtest.OtherAddress()).Expect(t, cmdutil.ExitOK, cmdtest.ID("block1").String(), cmdtest.ID("block2").String())
+	f.Run(t, "mine", "generate", "2", "--to", cmdtest.OtherAddress()).Expect(t, cmdutil.ExitOK,
+		cmdtest.ID("block1").String(), cmdtest.ID("block2").String())
 	f.Run(t, "mine", "generate", "1").Expect(t, cmdutil.ExitOK) // pays the wallet's address
 	f.Run(t, "mine", "generate", "0").Expect(t, cmdutil.ExitFailure, "give 1 or more")
 	first := chain.Dev().FormatAddress(chain.Prefunded()[0])
@@ -42,11 +43,13 @@ func TestMineSubcommandsCallMiningRPCs(t *testing.T) {
 		t.Errorf("%s, want %s", got, want)
 	}
 	f.Answer("getmininginfo", rpc.MiningInfo{Mining: rpc.MiningStatus{}, NetworkRate: 2.5e6, Next: rpc.NextBlock{Height: 42}, Pooled: 1})
-	f.Run(t, "mine", "status").Expect(t, cmdutil.ExitOK, "off, 0 blocks found", "no address: start the node", "2.5 MH/s", "height 42", "1 transaction in the mempool")
+	f.Run(t, "mine", "status").Expect(t, cmdutil.ExitOK, "off, 0 blocks found", "no address: start the node",
+		"2.5 MH/s", "height 42", "1 transaction in the mempool")
 	f.Answer("getmininginfo", rpc.MiningInfo{Mining: rpc.MiningStatus{
 		On: true, Hashrate: 2_100_000, Threads: 2, Rates: []uint64{1_000_000, 1_100_000}, Found: 3, Stale: 1, Expected: 75,
 	}})
-	f.Run(t, "mine", "status").Expect(t, cmdutil.ExitOK, "on, 2.1 MH/s with 2 threads, 3 blocks found and 1 stale, one in 1 min 15 s expected", "threads", "1 MH/s, 1.1 MH/s")
+	f.Run(t, "mine", "status").Expect(t, cmdutil.ExitOK,
+		"on, 2.1 MH/s with 2 threads, 3 blocks found and 1 stale, one in 1 min 15 s expected", "threads", "1 MH/s, 1.1 MH/s")
 }
 
 // Blocks that were mined before an error are printed.
@@ -59,7 +62,8 @@ func TestMineGeneratePrintsBlocksBeforeError(t *testing.T) {
 		}
 		return []chain.Hash{cmdtest.ID("one")}
 	}
-	f.Run(t, "mine", "generate", "3", "--to", cmdtest.OtherAddress()).Expect(t, cmdutil.ExitFailure, cmdtest.ID("one").String(), "the node is stopping")
+	f.Run(t, "mine", "generate", "3", "--to", cmdtest.OtherAddress()).Expect(t, cmdutil.ExitFailure,
+		cmdtest.ID("one").String(), "the node is stopping")
 }
 
 // Without a wallet, generated blocks pay the first prefunded key. On networks without one, the
@@ -80,7 +84,10 @@ func TestMineGenerateWithoutWalletPaysPrefundedKey(t *testing.T) {
 }
 
 func TestParseHashrate(t *testing.T) {
-	for typed, want := range map[string]float64{"0": 0, "250000": 250_000, "250k": 250_000, "500K": 500_000, "1m": 1e6, "1.5G": 1.5e9, "1e6": 1e6} {
+	for typed, want := range map[string]float64{
+		"0": 0, "250000": 250_000, "250k": 250_000, "500K": 500_000,
+		"1m": 1e6, "1.5G": 1.5e9, "1e6": 1e6,
+	} {
 		if got, err := ParseHashrate(typed); got != want || err != nil {
 			t.Errorf("%s is %v, want %v; %v", typed, got, want, err)
 		}

@@ -74,7 +74,9 @@ func TestSuggestedCommandsQuotePaths(t *testing.T) {
 			continue
 		}
 		words, err := exec.CommandContext(t.Context(), "sh", "-c", `printf '%s\n' `+command[1]+command[2]).Output()
-		if err != nil || !slices.ContainsFunc(strings.Split(string(words), "\n"), func(word string) bool { return strings.HasPrefix(word, dir) }) {
+		if err != nil || !slices.ContainsFunc(strings.Split(string(words), "\n"), func(word string) bool {
+			return strings.HasPrefix(word, dir)
+		}) {
 			t.Errorf("%s: the shell reads\n%s%v", command[0], words, err)
 		}
 	}

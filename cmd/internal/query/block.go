@@ -19,31 +19,32 @@ import (
 
 // BlockCommand returns the command `cairn block`.
 func BlockCommand() *cobra.Command {
-	cmd := cmdutil.ClientCommand("block {ID | HEIGHT}", "Show a block and its transactions", cmdutil.ExactArgs("ID or HEIGHT"), func(env *cmdutil.Env, node *rpc.Client, args []string) error {
-		id, err := blockID(env, node, args[0])
-		if err != nil {
-			return err
-		}
-		raw, b, err := cmdutil.CallRaw[rpc.FullBlock](env.Context(), node, "getblock", id, 2)
-		if cmdutil.IsNotFound(err) {
-			return cmdutil.Unknown(fmt.Errorf("the node has no block %v: `cairn tips` lists its branches", id))
-		}
-		if err != nil {
-			return err
-		}
-		k, err := cmdutil.FetchKnowledge(env.Context(), node, b.Hash)
-		if err != nil {
-			return err
-		}
-		v := k.Judge(verdict.Usual)
-		if raw, err = withVerdict(raw, v); err != nil {
-			return err
-		}
-		return env.Show(raw, func(out io.Writer) {
-			sayBlock(out, &b, v)
-			PrintMissing(env, node, out)
+	cmd := cmdutil.ClientCommand("block {ID | HEIGHT}", "Show a block and its transactions",
+		cmdutil.ExactArgs("ID or HEIGHT"), func(env *cmdutil.Env, node *rpc.Client, args []string) error {
+			id, err := blockID(env, node, args[0])
+			if err != nil {
+				return err
+			}
+			raw, b, err := cmdutil.CallRaw[rpc.FullBlock](env.Context(), node, "getblock", id, 2)
+			if cmdutil.IsNotFound(err) {
+				return cmdutil.Unknown(fmt.Errorf("the node has no block %v: `cairn tips` lists its branches", id))
+			}
+			if err != nil {
+				return err
+			}
+			k, err := cmdutil.FetchKnowledge(env.Context(), node, b.Hash)
+			if err != nil {
+				return err
+			}
+			v := k.Judge(verdict.Usual)
+			if raw, err = withVerdict(raw, v); err != nil {
+				return err
+			}
+			return env.Show(raw, func(out io.Writer) {
+				sayBlock(out, &b, v)
+				PrintMissing(env, node, out)
+			})
 		})
-	})
 	return cmdutil.RefuseNegative(cmd, "height %q is negative: the first block has height 0")
 }
 
@@ -121,17 +122,18 @@ func paid(tx *rpc.Tx) (sum rpc.Amount) {
 
 // TxCommand returns the command `cairn tx`.
 func TxCommand() *cobra.Command {
-	return cmdutil.ClientCommand("tx TXID", "Show a transaction and its confirmations on each node", cmdutil.ExactArgs("TXID"), func(env *cmdutil.Env, node *rpc.Client, args []string) error {
-		id, err := env.ResolveID(args[0])
-		if err != nil {
-			return err
-		}
-		s, err := findTx(env, node, id)
-		if err != nil {
-			return err
-		}
-		return env.Show(s, s.say)
-	})
+	return cmdutil.ClientCommand("tx TXID", "Show a transaction and its confirmations on each node",
+		cmdutil.ExactArgs("TXID"), func(env *cmdutil.Env, node *rpc.Client, args []string) error {
+			id, err := env.ResolveID(args[0])
+			if err != nil {
+				return err
+			}
+			s, err := findTx(env, node, id)
+			if err != nil {
+				return err
+			}
+			return env.Show(s, s.say)
+		})
 }
 
 // txView is the result of `cairn tx`.

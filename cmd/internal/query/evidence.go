@@ -82,7 +82,8 @@ func networkOf(env *cmdutil.Env, e *finality.Evidence) (string, error) {
 		return "", err
 	}
 	if p.Validators == nil || p.GenesisID() != e.Genesis || p.Validators.Memo() != e.Committee.Memo() {
-		return "", cmdutil.NegativeResult(fmt.Errorf("the signatures are valid, but they were not made on network %s with genesis %v", p.Name, p.GenesisID()))
+		return "", cmdutil.NegativeResult(fmt.Errorf("the signatures are valid, but they were not made on network %s with genesis %v",
+			p.Name, p.GenesisID()))
 	}
 	return p.Name, nil
 }
@@ -97,7 +98,8 @@ func (v *evidenceVerdict) say(out io.Writer) {
 	case v.Final[0].Height == v.Final[1].Height:
 		fmt.Fprintln(out, "these blocks conflict, because they have the same height")
 	default:
-		cmdutil.Wrap(out, "", "the file contains no chain, so it does not prove that these blocks are on different branches; a conviction needs no chain")
+		cmdutil.Wrap(out, "",
+			"the file contains no chain, so it does not prove that these blocks are on different branches; a conviction needs no chain")
 	}
 	for _, c := range v.Convicted {
 		seat := slices.IndexFunc(v.members, func(m chain.Validator) bool { return m.Name == c.Validator })

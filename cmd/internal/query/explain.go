@@ -18,7 +18,8 @@ import (
 
 // ExplainCommand returns the command `cairn explain`.
 func ExplainCommand() *cobra.Command {
-	cmd := cmdutil.ClientCommand("explain {TXID | BLOCK | fork}", "Explain what happened to a transaction, a block or a fork", cmdutil.ExactArgs("TXID, BLOCK or fork"), runExplain)
+	cmd := cmdutil.ClientCommand("explain {TXID | BLOCK | fork}", "Explain what happened to a transaction, a block or a fork",
+		cmdutil.ExactArgs("TXID, BLOCK or fork"), runExplain)
 	cmd.Long = "Explains what happened to a transaction or a block from the node's point of view: when\n" +
 		"and from which peer the node received it, which blocks on which branches contain it,\n" +
 		"which reorganisation undid it, which transaction conflicts with it, and why one branch\n" +
@@ -106,7 +107,8 @@ func tellPlaces(s *rpc.Story) (said []string) {
 		said = append(said, "No block that this node knows contains it.")
 	}
 	for i := range s.Blocks {
-		said = append(said, tellPlace(&s.Blocks[i], fmt.Sprintf("Block %s at height %d contains it; that block", cmdutil.Short(s.Blocks[i].ID), s.Blocks[i].Height)))
+		said = append(said, tellPlace(&s.Blocks[i],
+			fmt.Sprintf("Block %s at height %d contains it; that block", cmdutil.Short(s.Blocks[i].ID), s.Blocks[i].Height)))
 	}
 	return said
 }
@@ -122,7 +124,8 @@ func tellPlace(b *rpc.StoryBlock, who string) string {
 	case "valid-fork":
 		before = "which was this node's best chain before"
 	case "invalid":
-		return fmt.Sprintf("%s is invalid, whatever its work: it or one of its ancestors breaks a rule, or was marked invalid by the node's operator.", who)
+		return fmt.Sprintf("%s is invalid, whatever its work: it or one of its ancestors breaks a rule, "+
+			"or was marked invalid by the node's operator.", who)
 	case "headers-only":
 		before = "of which this node has only headers"
 	}
@@ -132,8 +135,10 @@ func tellPlace(b *rpc.StoryBlock, who string) string {
 // tellDuel explains why a node prefers the best chain to a side branch.
 func tellDuel(d *rpc.Duel) string {
 	ours, theirs := d.Ours.Height-d.Fork.Height, d.Other.Height-d.Fork.Height
-	parts := fmt.Sprintf("after block %s at height %d, where the two diverge, the best chain has %s with %s of work, and the side branch %s with %s.",
-		cmdutil.Short(d.Fork.ID), d.Fork.Height, cmdutil.Plural(int(ours), "block", "blocks"), workWords(d.OurWork), cmdutil.Plural(int(theirs), "block", "blocks"), workWords(d.OtherWork))
+	parts := fmt.Sprintf("after block %s at height %d, where the two diverge, the best chain has %s with %s of work, "+
+		"and the side branch %s with %s.",
+		cmdutil.Short(d.Fork.ID), d.Fork.Height, cmdutil.Plural(int(ours), "block", "blocks"), workWords(d.OurWork),
+		cmdutil.Plural(int(theirs), "block", "blocks"), workWords(d.OtherWork))
 	if d.Final {
 		return parts + " The side branch lacks a final block, so it cannot win with any amount of work."
 	}
@@ -194,7 +199,8 @@ func tellReorg(r *rpc.StoryReorg) string {
 	}
 	return fmt.Sprintf("At %s a reorganisation undid %s after block %s at height %d: %s with %s of work replaced %s with %s, %s.",
 		instant(r.At), cmdutil.Plural(r.Undone, "block", "blocks"), cmdutil.Short(r.Ancestor.ID), r.Ancestor.Height,
-		cmdutil.Plural(r.Applied, "block", "blocks"), workWords(r.WonWork), cmdutil.Plural(r.Undone, "block", "blocks"), workWords(r.LostWork), why)
+		cmdutil.Plural(r.Applied, "block", "blocks"), workWords(r.WonWork), cmdutil.Plural(r.Undone, "block", "blocks"),
+		workWords(r.LostWork), why)
 }
 
 // tellFate says what happened to a transaction after a reorganisation, or why it left the mempool.
@@ -209,7 +215,8 @@ func tellFate(f *rpc.TxFate) string {
 	case f.Fate == "confirmed":
 		return "The new branch confirmed it again."
 	case f.Fate == "conflicted" && f.By != nil && f.Block != nil:
-		return fmt.Sprintf("Block %s then confirmed %s, which conflicts with it or with a transaction that it depends on.", cmdutil.Short(*f.Block), cmdutil.Short(*f.By))
+		return fmt.Sprintf("Block %s then confirmed %s, which conflicts with it or with a transaction that it depends on.",
+			cmdutil.Short(*f.Block), cmdutil.Short(*f.By))
 	case f.Fate == "replaced" && f.By != nil:
 		return fmt.Sprintf("It was replaced by %s, which spends the same coin with a higher fee.", cmdutil.Short(*f.By))
 	case f.Fate == "evicted":
@@ -262,10 +269,12 @@ func tellFork(s *rpc.Story) (said []string) {
 	for i := range s.Reorgs {
 		r := &s.Reorgs[i]
 		said = append(said, tellReorg(r))
-		said = append(said, fmt.Sprintf("It undid %s; `cairn explain TXID` explains what happened to each.", cmdutil.Plural(r.Txs, "transaction", "transactions")))
+		said = append(said,
+			fmt.Sprintf("It undid %s; `cairn explain TXID` explains what happened to each.", cmdutil.Plural(r.Txs, "transaction", "transactions")))
 	}
 	if len(s.Blocks) == 0 {
-		said = append(said, fmt.Sprintf("There are no side branches. The best chain ends with block %s at height %d.", cmdutil.Short(s.Tip.ID), s.Tip.Height))
+		said = append(said,
+			fmt.Sprintf("There are no side branches. The best chain ends with block %s at height %d.", cmdutil.Short(s.Tip.ID), s.Tip.Height))
 	}
 	for i := range s.Blocks {
 		b := &s.Blocks[i]

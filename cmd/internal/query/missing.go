@@ -35,9 +35,11 @@ func MissingNote(a *rpc.Agreement, dismiss string) string {
 	}
 	who := enumerate(peerLabels(cmdutil.NamesOf(a), ids))
 	if len(ids) == 1 {
-		return fmt.Sprintf("%s is not connected, but still counts%s, because it may be on another branch. If it is switched off, run `%s`", who, timeLeft(a), dismiss)
+		return fmt.Sprintf("%s is not connected, but still counts%s, because it may be on another branch. If it is switched off, run `%s`",
+			who, timeLeft(a), dismiss)
 	}
-	return fmt.Sprintf("%s are not connected, but still count%s, because they may be on another branch. If they are switched off, run `%s`", who, timeLeft(a), dismiss)
+	return fmt.Sprintf("%s are not connected, but still count%s, because they may be on another branch. "+
+		"If they are switched off, run `%s`", who, timeLeft(a), dismiss)
 }
 
 // timeLeft says how long it takes until no missing peer counts any more. It returns "" if one of them is a persistent
@@ -60,7 +62,8 @@ func timeLeft(a *rpc.Agreement) string {
 func peerLabels(names cmdutil.PeerNames, ids []string) []string {
 	labels := make([]string, len(ids))
 	for i, id := range ids {
-		if labels[i] = id; !strings.HasPrefix(id, "/") {
+		labels[i] = id
+		if !strings.HasPrefix(id, "/") {
 			labels[i] = names.Label(id)
 		}
 	}

@@ -17,11 +17,13 @@ import (
 
 // PeersCommand returns the command `cairn peers`.
 func PeersCommand() *cobra.Command {
-	cmd := cmdutil.ClientCommand("peers", "List the node's peers, and manage its connections", cmdutil.NoArgs, cmdutil.WithAnswerTimeout(listPeers))
+	cmd := cmdutil.ClientCommand("peers", "List the node's peers, and manage its connections", cmdutil.NoArgs,
+		cmdutil.WithAnswerTimeout(listPeers))
 	cmd.AddCommand(
 		changePeers("add MULTIADDR", "Connect to a peer, and reconnect when the connection is lost", cmdutil.ExactArgs("MULTIADDR"),
 			func(_ *cmdutil.Env, args []string) (string, []any, string) {
-				return "addnode", []any{args[0], "add"}, "added " + args[0] + ": the node dials it until it answers; `cairn peers` shows whether it is connected"
+				return "addnode", []any{args[0], "add"},
+					"added " + args[0] + ": the node dials it until it answers; `cairn peers` shows whether it is connected"
 			}),
 		changePeers("forget MULTIADDR", "Stop reconnecting to a peer", cmdutil.ExactArgs("MULTIADDR"),
 			func(_ *cmdutil.Env, args []string) (string, []any, string) {
@@ -87,7 +89,8 @@ func sayUnreached(out io.Writer, added []rpc.AddedNode, names cmdutil.PeerNames)
 		case a.Connected:
 		case a.Until != 0:
 			left := time.Until(time.Unix(a.Until, 0))
-			fmt.Fprintf(out, "not connected, banned for another %s because it broke the rules (%s): %s\n", cmdutil.FormatDuration(max(left, time.Second)), rpc.Clean(a.Reason), names.AddressLabel(a.Address))
+			fmt.Fprintf(out, "not connected, banned for another %s because it broke the rules (%s): %s\n",
+				cmdutil.FormatDuration(max(left, time.Second)), rpc.Clean(a.Reason), names.AddressLabel(a.Address))
 		case a.Reason != "":
 			fmt.Fprintf(out, "not connected, because %s: %s\n", rpc.Clean(a.Reason), names.AddressLabel(a.Address))
 		default:
@@ -120,7 +123,9 @@ func sayPeers(out io.Writer, peers []rpc.Peer) {
 
 // changePeers returns a command that changes the node's peers and prints a confirmation. The given function returns
 // the RPC method to call, its parameters, and the text of the confirmation.
-func changePeers(use, short string, args cobra.PositionalArgs, change func(env *cmdutil.Env, args []string) (method string, params []any, said string)) *cobra.Command {
+func changePeers(
+	use, short string, args cobra.PositionalArgs, change func(env *cmdutil.Env, args []string) (method string, params []any, said string),
+) *cobra.Command {
 	return cmdutil.ClientCommand(use, short, args, func(env *cmdutil.Env, node *rpc.Client, args []string) error {
 		typed := slices.Clone(args)
 		for i := range args {
@@ -146,7 +151,8 @@ func changePeers(use, short string, args cobra.PositionalArgs, change func(env *
 
 func banCommand() *cobra.Command {
 	var lasts time.Duration
-	cmd := changePeers("ban {PEER-ID | ADDRESS}", "Disconnect and ban a peer, an IP address or a subnet", cmdutil.ExactArgs("PEER-ID or ADDRESS"),
+	cmd := changePeers("ban {PEER-ID | ADDRESS}", "Disconnect and ban a peer, an IP address or a subnet",
+		cmdutil.ExactArgs("PEER-ID or ADDRESS"),
 		func(_ *cmdutil.Env, args []string) (string, []any, string) {
 			lasts = max(lasts, time.Second) // setban counts in seconds, and treats 0 as its default
 			return "setban", []any{args[0], "add", int64(lasts.Seconds())}, "banned " + args[0] + " for " + cmdutil.FormatDuration(lasts)
@@ -180,7 +186,8 @@ func sayBans(out io.Writer, bans []rpc.Ban, names cmdutil.PeerNames) {
 	t.Row("BANNED", "FOR", "LEFT", "WHY")
 	for _, b := range bans {
 		why := cmp.Or(rpc.Clean(b.Reason), "manual")
-		t.Row(names.Prefixed(b.Address, b.Address), cmdutil.FormatDuration(time.Duration(b.Duration)*time.Second), cmdutil.FormatDuration(time.Duration(b.Remaining)*time.Second), why)
+		t.Row(names.Prefixed(b.Address, b.Address), cmdutil.FormatDuration(time.Duration(b.Duration)*time.Second),
+			cmdutil.FormatDuration(time.Duration(b.Remaining)*time.Second), why)
 	}
 	t.Print(out, "")
 }

@@ -23,7 +23,8 @@ type proofOptions struct{ block, headers string }
 // ProofCommand returns the command `cairn proof`.
 func ProofCommand() *cobra.Command {
 	var o proofOptions
-	cmd := cmdutil.ClientCommand("proof TXID", "Create a proof of a payment that can be checked with block headers only", cmdutil.ExactArgs("TXID"), o.run)
+	cmd := cmdutil.ClientCommand("proof TXID", "Create a proof of a payment that can be checked with block headers only",
+		cmdutil.ExactArgs("TXID"), o.run)
 	cmd.Long = "Prints a proof that a block of the best chain contains a transaction. The proof is a\n" +
 		"merkleblock message of Bitcoin (BIP37) in hex, a few hundred bytes long even for large\n" +
 		"blocks. `cairn verify-proof` checks it with block headers only, without trusting a node."
@@ -135,7 +136,8 @@ func VerifyProofCommand() *cobra.Command {
 		Args:    cmdutil.ExactArgs("FILE or HEX"),
 		RunE:    cmdutil.RunE(o.run),
 	})
-	cmd.Flags().StringVar(&o.headers, "headers", "", "read the headers from this `FILE`, written by `cairn proof --headers` (default ask a node)")
+	cmd.Flags().StringVar(&o.headers, "headers", "",
+		"read the headers from this `FILE`, written by `cairn proof --headers` (default ask a node)")
 	cmd.Flags().StringVar(&o.txid, "txid", "", "fail unless the proof includes the transaction with this `ID`")
 	return cmd
 }
@@ -238,11 +240,15 @@ func checkProof(p *chain.Params, raw []byte, proof *chain.MerkleProof, txs []cha
 		return nil, err
 	}
 	if at == nil {
-		return nil, cmdutil.Unknown(fmt.Errorf("the proof is valid, but its block %v is not among the %d headers: it is on another branch, or newer than they are", block, len(raw)/chain.HeaderSize))
+		return nil, cmdutil.Unknown(fmt.Errorf("the proof is valid, but its block %v is not among the %d headers: "+
+			"it is on another branch, or newer than they are", block, len(raw)/chain.HeaderSize))
 	}
 	v := &proofVerdict{
 		Txs: txs, Block: block, Height: *at, Depth: tip.Height - *at + 1, Tip: tip.ID, Work: tip.Work, Genesis: p.GenesisID(),
-		Assumes: []string{"no chain with more work exists than these headers", "the attacker has the given share of all work, and began when the block was found"},
+		Assumes: []string{
+			"no chain with more work exists than these headers",
+			"the attacker has the given share of all work, and began when the block was found",
+		},
 	}
 	for _, q := range Adversaries {
 		v.Risk = append(v.Risk, proofRisk{q, round(converge.Reversal(q, int(min(v.Depth, maxRisky))), exactDigits)})
@@ -286,10 +292,12 @@ func (v *proofVerdict) say(out io.Writer) {
 	if len(v.Txs) == 0 {
 		fmt.Fprintln(out, "the proof includes no transaction")
 	}
-	fmt.Fprintf(out, "  in block %v at height %d,\n  %s deep, counted from the tip %v\n", v.Block, v.Height, cmdutil.Plural(int(v.Depth), "block", "blocks"), v.Tip)
+	fmt.Fprintf(out, "  in block %v at height %d,\n  %s deep, counted from the tip %v\n", v.Block, v.Height,
+		cmdutil.Plural(int(v.Depth), "block", "blocks"), v.Tip)
 	fmt.Fprintf(out, "  all headers from the genesis %s on are valid, with %s of work in total\n", cmdutil.Short(v.Genesis), shortWork(v.Work))
 	for _, r := range v.Risk {
-		fmt.Fprintf(out, "  an attacker with %s of all work ever undoes this with probability %s\n", FormatChance(r.Adversary), FormatChance(r.Probability))
+		fmt.Fprintf(out, "  an attacker with %s of all work ever undoes this with probability %s\n",
+			FormatChance(r.Adversary), FormatChance(r.Probability))
 	}
 	fmt.Fprintf(out, "assuming that %s,\nand that %s\n", v.Assumes[0], v.Assumes[1])
 }

@@ -18,13 +18,17 @@ func TestStatusCommandPrintsNodeState(t *testing.T) {
 	f.Answer("getstatus", rpc.Status{
 		Network: "dev", Version: "v1.2.3", ID: "12D3KooWself", Uptime: 3725, Height: 41, Tip: cmdtest.ID("tip"), Headers: 50, Syncing: true,
 		Peers: 2, Active: true, Listen: []string{"/ip4/127.0.0.1/tcp/1"}, Pool: rpc.StatusPool{Count: 3, Bytes: 672},
-		Mining:   rpc.MiningStatus{On: true, Hashrate: 333_400, Threads: 2, Limit: 1_000_000, Found: 1, Expected: 120, Why: "the clock is behind"},
+		Mining: rpc.MiningStatus{
+			On: true, Hashrate: 333_400, Threads: 2, Limit: 1_000_000, Found: 1, Expected: 120,
+			Why: "the clock is behind",
+		},
 		Reorgs:   rpc.Reorgs{Count: 2, Deepest: 5},
 		Warnings: []string{"careful" + cmdtest.Hostile},
 	})
 	s := f.Run(t, "status")
 	s.Expect(t, cmdutil.ExitOK, "network  dev", "height   41 of 50, catching up", "tip      "+cmdtest.ID("tip").String(), "peers    2\n",
-		"mempool  3 transactions, 672 bytes", "mining   on, 333 kH/s with 2 threads, 1 block found, one in 2 min 0 s expected, at most 1 MH/s; paused: the clock is behind",
+		"mempool  3 transactions, 672 bytes",
+		"mining   on, 333 kH/s with 2 threads, 1 block found, one in 2 min 0 s expected, at most 1 MH/s; paused: the clock is behind",
 		"2 since the start, the deepest undid 5 blocks", "up 1 h 2 min", "listens  /ip4/127.0.0.1/tcp/1", "warning  careful")
 	s.ExpectEscaped(t)
 	var got struct {
@@ -45,7 +49,10 @@ func TestStatusCommandPrintsNodeState(t *testing.T) {
 		t.Errorf("%+v", got)
 	}
 	left := int64(90)
-	f.Answer("getstatus", rpc.Status{Height: 41, Headers: 50_000, Syncing: true, Sync: &rpc.Sync{Height: 41, Target: 50_000, Blocks: 555.1, Txs: 12_345.6, Left: &left}})
+	f.Answer("getstatus", rpc.Status{
+		Height: 41, Headers: 50_000, Syncing: true,
+		Sync: &rpc.Sync{Height: 41, Target: 50_000, Blocks: 555.1, Txs: 12_345.6, Left: &left},
+	})
 	f.Run(t, "status").Expect(t, cmdutil.ExitOK, "41 of 50000, catching up: 555 blocks/s, 12346 transactions/s, 1 min 30 s left")
 }
 
@@ -58,7 +65,10 @@ func TestPeersCommandListsConnectedPeers(t *testing.T) {
 	f.Answer("getnetworkinfo", rpc.NetworkInfo{})
 	f.Run(t, "peers").Expect(t, cmdutil.ExitOK, "no peers, because the node is disconnected: `cairn peers on")
 	f.Answer("getpeerinfo", []rpc.Peer{
-		{ID: "12D3KooWone", Address: "/ip4/127.0.0.1/tcp/1", Agent: cmdtest.Hostile, Inbound: true, Tip: new(cmdtest.ID("tip")), Height: 41, Age: rpc.Seconds(3 * time.Second), Ping: rpc.Seconds(time.Millisecond)},
+		{
+			ID: "12D3KooWone", Address: "/ip4/127.0.0.1/tcp/1", Agent: cmdtest.Hostile, Inbound: true,
+			Tip: new(cmdtest.ID("tip")), Height: 41, Age: rpc.Seconds(3 * time.Second), Ping: rpc.Seconds(time.Millisecond),
+		},
 		{ID: "12D3KooWtwo", Address: "/ip4/127.0.0.1/tcp/2", Agent: "cairn/2"},
 	})
 	f.Answer("getaddednodeinfo", []rpc.AddedNode{
@@ -68,7 +78,8 @@ func TestPeersCommandListsConnectedPeers(t *testing.T) {
 	})
 	s := f.Run(t, "peers")
 	s.Expect(t, cmdutil.ExitOK, "not connected, banned for another 59 min", "broke the rules", "the node keeps trying: /ip4/127.0.0.1/tcp/4")
-	s.Expect(t, cmdutil.ExitOK, "12D3KooWone  in   41      …"+cmdtest.ID("tip").Short()+"  3.0 s ago  1 ms", `\x1b[2J`, "12D3KooWtwo  out  ?       ?")
+	s.Expect(t, cmdutil.ExitOK, "12D3KooWone  in   41      …"+cmdtest.ID("tip").Short()+"  3.0 s ago  1 ms",
+		`\x1b[2J`, "12D3KooWtwo  out  ?       ?")
 	s.ExpectEscaped(t)
 	if got := cmdtest.Decode[[]rpc.Peer](t, f.Run(t, "peers", "--json")); len(got) != 2 || got[0].Height != 41 {
 		t.Errorf("%+v", got)
@@ -94,7 +105,9 @@ func TestPeersSubcommandsCallRPC(t *testing.T) {
 	f.Run(t, "peers", "unban", "12D3KooWone").Expect(t, cmdutil.ExitOK, "unbanned")
 	f.Run(t, "peers", "off").Expect(t, cmdutil.ExitOK, "cairn peers on")
 	f.Run(t, "peers", "on").Expect(t, cmdutil.ExitOK, "the network is on")
-	want := `addnode["/ip4/127.0.0.1/tcp/1","add"] addnode["/ip4/127.0.0.1/tcp/1","remove"] addnode["[::1]:29421","add"] disconnectnode["12D3KooWone"] setban["12D3KooWone","add",600] setban["12D3KooWone","remove"] setnetworkactive[false] setnetworkactive[true]`
+	want := `addnode["/ip4/127.0.0.1/tcp/1","add"] addnode["/ip4/127.0.0.1/tcp/1","remove"] ` +
+		`addnode["[::1]:29421","add"] disconnectnode["12D3KooWone"] setban["12D3KooWone","add",600] ` +
+		`setban["12D3KooWone","remove"] setnetworkactive[false] setnetworkactive[true]`
 	if got := strings.Join(called, " "); got != want {
 		t.Errorf("%s, want %s", got, want)
 	}
@@ -102,9 +115,11 @@ func TestPeersSubcommandsCallRPC(t *testing.T) {
 	f.Run(t, "peers", "drop", "nobody").Expect(t, cmdutil.ExitFailure, `no peer has the id or address "nobody"`, "cairn peers")
 	f.Answer("listbanned", []rpc.Ban{})
 	f.Run(t, "peers", "banned").Expect(t, cmdutil.ExitOK, "no bans")
-	f.Answer("listbanned", []rpc.Ban{{Address: "192.0.2.0/24", Duration: 86400, Remaining: 7200}, {Address: "12D3KooWone", Reason: cmdtest.Hostile}})
+	f.Answer("listbanned",
+		[]rpc.Ban{{Address: "192.0.2.0/24", Duration: 86400, Remaining: 7200}, {Address: "12D3KooWone", Reason: cmdtest.Hostile}})
 	f.Run(t, "peers", "banned").Expect(t, cmdutil.ExitOK, "192.0.2.0/24  24 h 0 min  2 h 0 min  manual", `\x1b[2J`)
-	f.Answer("getconvergence", rpc.ConvergenceInfo{Agreement: rpc.Agreement{Peers: []rpc.Opinion{{Peer: "12D3KooWone", Agent: "cairn/1(node3)"}}}})
+	f.Answer("getconvergence",
+		rpc.ConvergenceInfo{Agreement: rpc.Agreement{Peers: []rpc.Opinion{{Peer: "12D3KooWone", Agent: "cairn/1(node3)"}}}})
 	f.Run(t, "peers", "banned").Expect(t, cmdutil.ExitOK, "node3, 12D3KooWone")
 	f.Run(t, "peers", "cut").Expect(t, cmdutil.ExitFailure, `no command "cut"`)
 }
@@ -124,7 +139,8 @@ func TestStatusShowsStratumMiners(t *testing.T) {
 	}
 	f.Answer("getstatus", rpc.Status{Stratum: miners})
 	s := f.Run(t, "status")
-	s.Expect(t, cmdutil.ExitOK, "127.0.0.1:29423, 3 connections, 5 MH/s, 4 blocks found and 1 stale, one in 2.0 s expected; shares: 90 good, 2 stale, 1 above the target",
+	s.Expect(t, cmdutil.ExitOK, "127.0.0.1:29423, 3 connections, 5 MH/s, 4 blocks found and 1 stale, "+
+		"one in 2.0 s expected; shares: 90 good, 2 stale, 1 above the target",
 		"rig10", "10 kH/s, 0 blocks found; shares: 9 good, 1 duplicate, 2 invalid")
 	if strings.Contains(s.Out, "rig0") {
 		t.Error("the idlest worker is listed")
@@ -137,9 +153,11 @@ func TestTxCommandShowsDoubleSpentTransaction(t *testing.T) {
 	f.Answer("getrawtransaction", rpc.Errorf(rpc.NotFound, "No such mempool or blockchain transaction"))
 	f.AnswerDepths("-1 0 ?")
 	s := f.Run(t, "tx", cmdtest.ID("tx").String())
-	s.Expect(t, cmdutil.ExitOK, "neither a block nor the mempool contains it", "which spends the same coin", "this node  -1", "…ooWpeerB  0", "…ooWpeerC  ?")
+	s.Expect(t, cmdutil.ExitOK, "neither a block nor the mempool contains it", "which spends the same coin",
+		"this node  -1", "…ooWpeerB  0", "…ooWpeerC  ?")
 	s.ExpectEscaped(t)
-	if got := cmdtest.Decode[txView](t, f.Run(t, "tx", cmdtest.ID("tx").String(), "--json")); *got.Depth != -1 || got.Tx != nil || len(got.Convergence.Peers) != 2 {
+	got := cmdtest.Decode[txView](t, f.Run(t, "tx", cmdtest.ID("tx").String(), "--json"))
+	if *got.Depth != -1 || got.Tx != nil || len(got.Convergence.Peers) != 2 {
 		t.Errorf("%+v", got)
 	}
 	f.AnswerDepths("never seen")
@@ -159,7 +177,8 @@ func TestTxCommandShowsConfirmedTransaction(t *testing.T) {
 	})
 	f.AnswerDepths("3 2 (1)")
 	s := f.Run(t, "tx", cmdtest.ID("tx").String())
-	s.Expect(t, cmdutil.ExitOK, "block  "+cmdtest.ID("block").String()+" at height 7", "from   1.00000000 CRN of dcrn1from (…"+cmdtest.ID("before").Short()+":2)",
+	s.Expect(t, cmdutil.ExitOK, "block  "+cmdtest.ID("block").String()+" at height 7",
+		"from   1.00000000 CRN of dcrn1from (…"+cmdtest.ID("before").Short()+":2)",
 		"to     0.99999540 CRN to dcrn1to", "0.00000460 CRN for 230 bytes, 2000 grains per 1000", `memo   cairn/1.0\x1b[2J`,
 		"this node  3", "…ooWpeerC  1", "not counted")
 	s.ExpectEscaped(t)
@@ -176,14 +195,21 @@ func TestBlockCommandPrintsBlockDetails(t *testing.T) {
 	}
 	fee := rpc.Amount(5)
 	f.Answer("getblock", rpc.FullBlock{
-		Header: rpc.Header{Hash: cmdtest.ID("block"), Height: 41, Confirmations: 3, Previous: new(cmdtest.ID("parent")), Time: 1_800_000_000}, Size: 900,
+		Header: rpc.Header{
+			Hash: cmdtest.ID("block"), Height: 41, Confirmations: 3, Previous: new(cmdtest.ID("parent")),
+			Time: 1_800_000_000,
+		}, Size: 900,
 		Coinbase: rpc.Coinbase{Text: cmdtest.Hostile},
-		Body:     []*rpc.Tx{{ID: cmdtest.ID("coinbase"), Outputs: []rpc.Output{{Value: rpc.Amount(50 * chain.CRN)}}}, {ID: cmdtest.ID("tx"), Fee: &fee, MemoText: cmdtest.Hostile}},
+		Body: []*rpc.Tx{
+			{ID: cmdtest.ID("coinbase"), Outputs: []rpc.Output{{Value: rpc.Amount(50 * chain.CRN)}}},
+			{ID: cmdtest.ID("tx"), Fee: &fee, MemoText: cmdtest.Hostile},
+		},
 	})
 	for _, name := range []string{"41", cmdtest.ID("block").String()} {
 		f.AnswerDepths("3 3 3")
 		s := f.Run(t, "block", name)
-		s.Expect(t, cmdutil.ExitOK, "block   "+cmdtest.ID("block").String(), "height  41, 3 confirmations", "2027-01-15 08:00:00 UTC", "parent  …"+cmdtest.ID("parent").Short(),
+		s.Expect(t, cmdutil.ExitOK, "block   "+cmdtest.ID("block").String(), "height  41, 3 confirmations",
+			"2027-01-15 08:00:00 UTC", "parent  …"+cmdtest.ID("parent").Short(),
 			"900 bytes, 2 transactions", cmdtest.ID("coinbase").String()+"  50.00000000  mined", "0.00000005")
 		s.ExpectEscaped(t)
 	}
@@ -197,7 +223,10 @@ func TestBlockCommandPrintsBlockDetails(t *testing.T) {
 
 func TestTipsAndMempoolCommandsListTheirEntries(t *testing.T) {
 	f := cmdtest.NewFakeNode(t)
-	f.Answer("getchaintips", []rpc.Tip{{Height: 41, Hash: cmdtest.ID("a"), Status: "active"}, {Height: 39, Hash: cmdtest.ID("b"), Branch: 2, Status: "valid-headers"}})
+	f.Answer("getchaintips", []rpc.Tip{
+		{Height: 41, Hash: cmdtest.ID("a"), Status: "active"},
+		{Height: 39, Hash: cmdtest.ID("b"), Branch: 2, Status: "valid-headers"},
+	})
 	f.Run(t, "tips").Expect(t, cmdutil.ExitOK, "41      active", "39      valid-headers  2", cmdtest.ID("b").String())
 	f.Answer("getmempoolinfo", rpc.PoolInfo{Count: 2, Bytes: 460, Fees: 1000, MinFee: 1000})
 	all := map[string]rpc.PoolEntry{
@@ -215,7 +244,8 @@ func TestTipsAndMempoolCommandsListTheirEntries(t *testing.T) {
 	if strings.Index(s.Out, cmdtest.ID("good").String()) > strings.Index(s.Out, cmdtest.ID("poor").String()) {
 		t.Error("the best payer does not come first")
 	}
-	if got := cmdtest.Decode[pool](t, f.Run(t, "mempool", "--json")); got.Count != 2 || len(got.Txs) != 2 || got.Txs[0].ID != cmdtest.ID("good") {
+	got := cmdtest.Decode[pool](t, f.Run(t, "mempool", "--json"))
+	if got.Count != 2 || len(got.Txs) != 2 || got.Txs[0].ID != cmdtest.ID("good") {
 		t.Errorf("%+v", got)
 	}
 }

@@ -18,7 +18,8 @@ func TestResolveIDAcceptsAbbreviations(t *testing.T) {
 	old, recent, waits := cmdtest.ID("old").String(), cmdtest.ID("recent").String(), cmdtest.ID("waits").String()
 	twin := cmdtest.ID("recent") // differs only in its first digits
 	twin[31] ^= 1
-	f.Answer("gettimeline", rpc.Timeline{Txs: []rpc.TimelineTx{{ID: cmdtest.ID("recent")}, {ID: twin}}, Blocks: []rpc.TimelineBlock{{ID: cmdtest.ID("side block")}}})
+	f.Answer("gettimeline",
+		rpc.Timeline{Txs: []rpc.TimelineTx{{ID: cmdtest.ID("recent")}, {ID: twin}}, Blocks: []rpc.TimelineBlock{{ID: cmdtest.ID("side block")}}})
 	f.Answer("getrawmempool", []chain.Hash{cmdtest.ID("waits")})
 	f.Answer("getblockcount", 250)
 	f.Answers["getblockhash"] = func(params []json.RawMessage) any { return cmdtest.ID("block" + string(params[0])) }
@@ -34,9 +35,12 @@ func TestResolveIDAcceptsAbbreviations(t *testing.T) {
 		return map[string]any{"tx": txs}
 	}
 	for typed, want := range map[string]string{
-		waits: waits, "0x" + waits: waits, "0X" + strings.ToUpper(waits): waits, "0X" + strings.ToUpper(waits[:8]): waits, " " + waits[:20] + "\n" + waits[20:]: waits,
-		"…" + waits[56:]: waits, "..." + waits[56:]: waits, waits[56:]: waits, waits[:8]: waits, waits[:4] + "…" + waits[60:]: waits,
-		recent[:12]: recent, "…" + old[56:]: old, old[:8]: old, "…" + cmdtest.ID("side block").Short(): cmdtest.ID("side block").String(),
+		waits: waits, "0x" + waits: waits, "0X" + strings.ToUpper(waits): waits, "0X" + strings.ToUpper(waits[:8]): waits,
+		" " + waits[:20] + "\n" + waits[20:]: waits,
+		"…" + waits[56:]:                     waits, "..." + waits[56:]: waits, waits[56:]: waits, waits[:8]: waits,
+		waits[:4] + "…" + waits[60:]: waits,
+		recent[:12]:                  recent, "…" + old[56:]: old, old[:8]: old,
+		"…" + cmdtest.ID("side block").Short(): cmdtest.ID("side block").String(),
 	} {
 		cmd, err := cmdtest.Configure(t, "wait", "--data-dir", f.Dir)
 		if err != nil {
@@ -65,7 +69,8 @@ func TestResolvePeerAcceptsNames(t *testing.T) {
 	var banned string
 	f.Answers["setban"] = func(params []json.RawMessage) any { banned = string(params[0]); return nil }
 	for typed, want := range map[string]string{
-		"node3": a.Peers[1].Peer, "…" + a.Peers[0].Peer[8:]: a.Peers[0].Peer, "192.0.2.0/24": "192.0.2.0/24", "192.0.2.7": "192.0.2.7", "node9": "node9",
+		"node3": a.Peers[1].Peer, "…" + a.Peers[0].Peer[8:]: a.Peers[0].Peer, "192.0.2.0/24": "192.0.2.0/24",
+		"192.0.2.7": "192.0.2.7", "node9": "node9",
 	} {
 		f.Run(t, "peers", "ban", typed).Expect(t, cmdutil.ExitOK, "banned "+typed+" for")
 		if banned != `"`+want+`"` {

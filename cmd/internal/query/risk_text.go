@@ -51,7 +51,8 @@ func FormatRisk(v verdict.Verdict, d converge.Depth, share float64) string {
 }
 
 // RiskNote explains what a risk is. It is printed below tables that contain risks.
-var RiskNote = fmt.Sprintf("risk: the probability that an attacker with %s of the work ever undoes it, %s", FormatChance(UsualShare), PlainAttack)
+var RiskNote = fmt.Sprintf("risk: the probability that an attacker with %s of the work ever undoes it, %s",
+	FormatChance(UsualShare), PlainAttack)
 
 // Judged contains the fields with which the results of commands report a verdict.
 type Judged struct {

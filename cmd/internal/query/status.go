@@ -16,18 +16,19 @@ import (
 
 // StatusCommand returns the command `cairn status`.
 func StatusCommand() *cobra.Command {
-	return cmdutil.ClientCommand("status", "Show the node's state", cmdutil.ExactArgs(), cmdutil.WithAnswerTimeout(func(env *cmdutil.Env, node *rpc.Client, _ []string) error {
-		raw, s, err := cmdutil.CallRaw[rpc.Status](env.Context(), node, "getstatus")
-		if err != nil {
-			return err
-		}
-		return env.Show(raw, func(out io.Writer) {
-			sayStatus(out, &s, env.ToSameNode("cairn peers on"))
-			sayDoors(env, out)
-			PrintMissing(env, node, out)
-			env.WarnOfPublicRewards()
-		})
-	}))
+	return cmdutil.ClientCommand("status", "Show the node's state", cmdutil.ExactArgs(),
+		cmdutil.WithAnswerTimeout(func(env *cmdutil.Env, node *rpc.Client, _ []string) error {
+			raw, s, err := cmdutil.CallRaw[rpc.Status](env.Context(), node, "getstatus")
+			if err != nil {
+				return err
+			}
+			return env.Show(raw, func(out io.Writer) {
+				sayStatus(out, &s, env.ToSameNode("cairn peers on"))
+				sayDoors(env, out)
+				PrintMissing(env, node, out)
+				env.WarnOfPublicRewards()
+			})
+		}))
 }
 
 // sayDoors prints the node's RPC address, and the link to its web page. The link contains a secret from the cookie
@@ -57,7 +58,8 @@ func sayStatus(out io.Writer, s *rpc.Status, heal string) {
 	t.Row("height", fmt.Sprintf("%d%s", s.Height, behind(s)))
 	t.Row("tip", fmt.Sprintf("%v, of %s", s.Tip, cmdutil.FormatTime(s.Time)))
 	if f := s.Finality; f != nil {
-		t.Row("final", fmt.Sprintf("height %d, block %s; %d of these validators must vote: %s", f.Final.Height, cmdutil.Short(f.Final.Block), f.Quorum, enumerate(f.Validators)))
+		t.Row("final", fmt.Sprintf("height %d, block %s; %d of these validators must vote: %s", f.Final.Height,
+			cmdutil.Short(f.Final.Block), f.Quorum, enumerate(f.Validators)))
 	}
 	t.Row("work", shortWork(s.Work))
 	t.Row("peers", fmt.Sprintf("%d%s", s.Peers, cmdutil.Unless(s.Active, ", disconnected: `"+heal+"` reconnects it")))
@@ -65,7 +67,8 @@ func sayStatus(out io.Writer, s *rpc.Status, heal string) {
 	sayDue(&t, s.Due)
 	AddMiningRows(&t, &s.Mining, s.Stratum)
 	t.Row("reorgs", reorgWords(&s.Reorgs))
-	t.Row("node", fmt.Sprintf("%s, version %s, up %s", rpc.Clean(s.ID), rpc.Clean(s.Version), cmdutil.FormatDuration(time.Duration(s.Uptime)*time.Second)))
+	t.Row("node",
+		fmt.Sprintf("%s, version %s, up %s", rpc.Clean(s.ID), rpc.Clean(s.Version), cmdutil.FormatDuration(time.Duration(s.Uptime)*time.Second)))
 	for _, l := range s.Listen {
 		t.Row("listens", rpc.Clean(l))
 	}
@@ -93,7 +96,8 @@ const sayDueFrom = 100
 
 func sayDue(t *cmdutil.Table, due *rpc.Due) {
 	if due != nil && due.Blocks >= sayDueFrom {
-		t.Row("indexes", fmt.Sprintf("those of the last %d blocks are not on disk yet, and use %.1f MB of memory", due.Blocks, float64(due.Bytes)/1e6))
+		t.Row("indexes",
+			fmt.Sprintf("those of the last %d blocks are not on disk yet, and use %.1f MB of memory", due.Blocks, float64(due.Bytes)/1e6))
 	}
 }
 
@@ -154,7 +158,8 @@ func miningWords(m *rpc.MiningStatus) string {
 	if !m.On {
 		return "off" + foundWords(m.Found, m.Stale, 0)
 	}
-	s := fmt.Sprintf("on, %s with %s%s", cmdutil.FormatHashRate(m.Hashrate), cmdutil.Plural(m.Threads, "thread", "threads"), foundWords(m.Found, m.Stale, m.Expected))
+	s := fmt.Sprintf("on, %s with %s%s", cmdutil.FormatHashRate(m.Hashrate),
+		cmdutil.Plural(m.Threads, "thread", "threads"), foundWords(m.Found, m.Stale, m.Expected))
 	if m.Limit > 0 {
 		s += ", at most " + cmdutil.FormatHashRate(m.Limit)
 	}
@@ -173,13 +178,14 @@ func reorgWords(r *rpc.Reorgs) string {
 
 // TipsCommand returns the command `cairn tips`.
 func TipsCommand() *cobra.Command {
-	return cmdutil.ClientCommand("tips", "List the tips of all branches", cmdutil.ExactArgs(), func(env *cmdutil.Env, node *rpc.Client, _ []string) error {
-		raw, tips, err := cmdutil.CallRaw[[]rpc.Tip](env.Context(), node, "getchaintips")
-		if err != nil {
-			return err
-		}
-		return env.Show(raw, func(out io.Writer) { sayTips(out, tips) })
-	})
+	return cmdutil.ClientCommand("tips", "List the tips of all branches", cmdutil.ExactArgs(),
+		func(env *cmdutil.Env, node *rpc.Client, _ []string) error {
+			raw, tips, err := cmdutil.CallRaw[[]rpc.Tip](env.Context(), node, "getchaintips")
+			if err != nil {
+				return err
+			}
+			return env.Show(raw, func(out io.Writer) { sayTips(out, tips) })
+		})
 }
 
 func sayTips(out io.Writer, tips []rpc.Tip) {
@@ -193,27 +199,28 @@ func sayTips(out io.Writer, tips []rpc.Tip) {
 
 // MempoolCommand returns the command `cairn mempool`.
 func MempoolCommand() *cobra.Command {
-	return cmdutil.ClientCommand("mempool", "List the unconfirmed transactions", cmdutil.ExactArgs(), func(env *cmdutil.Env, node *rpc.Client, _ []string) error {
-		info, err := cmdutil.Call[rpc.PoolInfo](env.Context(), node, "getmempoolinfo")
-		if err != nil {
-			return err
-		}
-		ids, err := cmdutil.Call[[]chain.Hash](env.Context(), node, "getrawmempool")
-		if err != nil {
-			return err
-		}
-		entries, err := cmdutil.Call[map[chain.Hash]rpc.PoolEntry](env.Context(), node, "getrawmempool", true)
-		if err != nil {
-			return err
-		}
-		p := pool{PoolInfo: info, Txs: []poolTx{}}
-		for _, id := range ids { // getrawmempool returns the ids by fee rate, highest first
-			if e, here := entries[id]; here {
-				p.Txs = append(p.Txs, poolTx{id, e})
+	return cmdutil.ClientCommand("mempool", "List the unconfirmed transactions", cmdutil.ExactArgs(),
+		func(env *cmdutil.Env, node *rpc.Client, _ []string) error {
+			info, err := cmdutil.Call[rpc.PoolInfo](env.Context(), node, "getmempoolinfo")
+			if err != nil {
+				return err
 			}
-		}
-		return env.Show(p, p.say)
-	})
+			ids, err := cmdutil.Call[[]chain.Hash](env.Context(), node, "getrawmempool")
+			if err != nil {
+				return err
+			}
+			entries, err := cmdutil.Call[map[chain.Hash]rpc.PoolEntry](env.Context(), node, "getrawmempool", true)
+			if err != nil {
+				return err
+			}
+			p := pool{PoolInfo: info, Txs: []poolTx{}}
+			for _, id := range ids { // getrawmempool returns the ids by fee rate, highest first
+				if e, here := entries[id]; here {
+					p.Txs = append(p.Txs, poolTx{id, e})
+				}
+			}
+			return env.Show(p, p.say)
+		})
 }
 
 // pool is the result of `cairn mempool`.
@@ -237,7 +244,8 @@ func (p *pool) say(out io.Writer) {
 	t.Row("TRANSACTION", "BYTES", "FEE", "RATE", "WAITS", "")
 	for _, e := range p.Txs {
 		waits := time.Since(time.Unix(e.Time, 0))
-		t.Row(e.ID, e.VSize, e.Fees.Base, PerKilobyte(e.Fees.Base, e.VSize), cmdutil.FormatDuration(max(waits, 0)), cmdutil.Unless(!e.Own, "sent here"))
+		t.Row(e.ID, e.VSize, e.Fees.Base, PerKilobyte(e.Fees.Base, e.VSize), cmdutil.FormatDuration(max(waits, 0)),
+			cmdutil.Unless(!e.Own, "sent here"))
 	}
 	t.Print(out, "")
 }

@@ -112,7 +112,8 @@ func (o *WaitOptions) NewWaiter(env *cmdutil.Env, name string) (*Waiter, error) 
 
 // Waiter contains the settings with which `cairn wait` and `cairn send --wait` wait for a transaction.
 type Waiter struct {
-	Dial    func() (*rpc.Client, error) // connects to the node; called before each query, because the node may have another address after a restart
+	// connects to the node; called before each query, because the node may have another address after a restart
+	Dial    func() (*rpc.Client, error)
 	ID      chain.Hash
 	Depth   int64
 	Final   bool

@@ -66,7 +66,8 @@ func (w *Waiter) CheckFinal(ctx context.Context) error {
 	if err != nil || s.FinalHeight != nil {
 		return err
 	}
-	return cmdutil.BadInput(fmt.Errorf("network %s has no validators, so nothing on it ever becomes final: wait for a number of confirmations instead, "+
+	return cmdutil.BadInput(fmt.Errorf("network %s has no validators, so nothing on it ever becomes final: "+
+		"wait for a number of confirmations instead, "+
 		"which `cairn risk` helps to choose; or try validators with `cairn lab up --validators 4`", rpc.Clean(s.Network)))
 }
 

@@ -26,7 +26,11 @@ func TestWaitForFinalityEndsOnlyWithAFinalAnswer(t *testing.T) {
 		{"deep but not final", "50 50", chain.Hash{}, rpc.FinalityInfo{FinalityNote: stalled}, cmdutil.ExitUnknown, stalled},
 		{"the rival may still be undone", "-1 3", chain.Hash{}, rpc.FinalityInfo{}, cmdutil.ExitUnknown, "--final --data-dir"},
 		{"the rival is final", "-1 3", cmdtest.ID("rival"), rpc.FinalityInfo{}, cmdutil.ExitFailure, "ruled out by a final block"},
-		{"final here, but a conflicting block elsewhere", "9 -1", cmdtest.ID("tx"), rpc.FinalityInfo{FinalityNote: halt, Halted: true}, cmdutil.ExitUnknown, halt},
+		{
+			"final here, but a conflicting block elsewhere", "9 -1", cmdtest.ID("tx"),
+			rpc.FinalityInfo{FinalityNote: halt, Halted: true},
+			cmdutil.ExitUnknown, halt,
+		},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			f := cmdtest.NewFakeNode(t)
@@ -40,7 +44,8 @@ func TestWaitForFinalityEndsOnlyWithAFinalAnswer(t *testing.T) {
 				if asked[info.ID]++; asked[info.ID] > 1 { // the first answer has not ended the wait
 					interrupt()
 				}
-				if info.Final = new(info.ID == c.final); *info.Self.Depth < 0 {
+				info.Final = new(info.ID == c.final)
+				if *info.Self.Depth < 0 {
 					info.Conflict = new(cmdtest.ID("rival"))
 				}
 				if info.ID == cmdtest.ID("rival") {
@@ -57,7 +62,8 @@ func TestWaitForFinalityEndsOnlyWithAFinalAnswer(t *testing.T) {
 func TestWaitForFinalityExplainsThatThereAreNoValidators(t *testing.T) {
 	f := cmdtest.NewFakeNode(t)
 	f.Answer("getstatus", rpc.Status{Network: "dev"})
-	f.Run(t, "wait", cmdtest.ID("tx").String(), "--final").Expect(t, cmdutil.ExitUsage, "network dev has no validators", "`cairn lab up --validators 4`")
+	f.Run(t, "wait", cmdtest.ID("tx").String(), "--final").Expect(t, cmdutil.ExitUsage, "network dev has no validators",
+		"`cairn lab up --validators 4`")
 }
 
 // The node is of version 0.4.0, which calls blocks final whatever it knows about the validators.

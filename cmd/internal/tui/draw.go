@@ -198,7 +198,8 @@ func (n *scene) pace() []string {
 		words = append(words, fmt.Sprintf("block every %s%s", cmdutil.FormatDuration(mean), aim), fmt.Sprintf("mean of the last %d", over))
 	}
 	if n.Reorgs.Count > 0 {
-		words = append(words, fmt.Sprintf("%s, deepest %d", cmdutil.Plural(n.Reorgs.Count, "reorganisation", "reorganisations"), n.Reorgs.Deepest))
+		words = append(words,
+			fmt.Sprintf("%s, deepest %d", cmdutil.Plural(n.Reorgs.Count, "reorganisation", "reorganisations"), n.Reorgs.Deepest))
 	}
 	if n.Expected > 0 {
 		words = append(words, fmt.Sprintf("%d blocks found here, one every %s on average", n.Found, cmdutil.FormatSeconds(n.Expected)))

@@ -23,8 +23,10 @@ type event struct {
 
 // depthLog records how long it took until a transaction had reached each depth on all nodes.
 type depthLog struct {
-	Since   time.Time                             // time at which the screen first showed the transaction
-	Reached [query.SettledDepth + 1]*depthReached // for each depth, when the transaction reached it on all nodes; nil if the transaction does not have this depth on all nodes
+	Since time.Time // time at which the screen first showed the transaction
+	// for each depth, when the transaction reached it on all nodes; nil if the transaction does not have this depth on all
+	// nodes
+	Reached [query.SettledDepth + 1]*depthReached
 }
 
 // depthReached records how long it took until a transaction had a certain depth on all nodes, and the number of nodes
@@ -58,7 +60,8 @@ func (t *depthLog) record(tx *sceneTx, at time.Time) (depth int, is bool) {
 }
 
 func (m *depthReached) words(depth int) string {
-	return fmt.Sprintf("depth %d on %d of %s after %s", depth, m.Nodes, cmdutil.Plural(m.Nodes, "node", "nodes"), cmdutil.FormatDuration(m.After))
+	return fmt.Sprintf("depth %d on %d of %s after %s", depth, m.Nodes, cmdutil.Plural(m.Nodes, "node", "nodes"),
+		cmdutil.FormatDuration(m.After))
 }
 
 // eventsBetween returns an event for each difference between two scenes.

@@ -124,7 +124,8 @@ func (l *labSource) txs(ctx context.Context, views []labview.Node, also []chain.
 	waiting := make([][]chain.Hash, len(views))
 	l.v.Each(ctx, func(ctx context.Context, i int) {
 		if views[i].Trouble == "" {
-			waiting[i], _ = cmdutil.Call[[]chain.Hash](ctx, l.v.Clients[i], "getrawmempool") // ignore the error, because if the node has stopped, the next poll reports it
+			// ignore the error, because if the node has stopped, the next poll reports it
+			waiting[i], _ = cmdutil.Call[[]chain.Hash](ctx, l.v.Clients[i], "getrawmempool")
 		}
 	})
 	for _, id := range l.pool.follow(slices.Concat(waiting...), also) {

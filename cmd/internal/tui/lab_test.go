@@ -44,7 +44,8 @@ func TestLabScreenCombinesDataFromAllNodes(t *testing.T) {
 	}{{tree, "a4", 104, new(int64(3))}, {other, "b3", 103, new(int64(0))}, {tree, "a4", 104, new(int64(2))}} {
 		f := cmdtest.NewFakeNode(t)
 		answerScene(t, f, newScene(0, is.knows, is.tip, "tx: 0"))
-		f.Answer("getstatus", rpc.Status{Tip: cmdtest.ID(is.tip), Height: is.height, Peers: 2, Mining: rpc.MiningStatus{Hashrate: 1000, Found: 7}})
+		f.Answer("getstatus",
+			rpc.Status{Tip: cmdtest.ID(is.tip), Height: is.height, Peers: 2, Mining: rpc.MiningStatus{Hashrate: 1000, Found: 7}})
 		f.Answers["getconvergence"] = func(params []json.RawMessage) any {
 			return rpc.ConvergenceInfo{ID: cmdtest.ID("tx"), Kind: rpc.KindTx, Agreement: rpc.Agreement{Self: rpc.Opinion{Depth: is.depth}}}
 		}
@@ -58,7 +59,8 @@ func TestLabScreenCombinesDataFromAllNodes(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if s.Tip != cmdtest.ID("a4") || s.Height != 104 || s.Hashrate != 2000 || len(s.Nodes) != 3 || len(s.Txs) != 2 || s.Txs[0].ID != cmdtest.ID("theirs") {
+	if s.Tip != cmdtest.ID("a4") || s.Height != 104 || s.Hashrate != 2000 || len(s.Nodes) != 3 || len(s.Txs) != 2 ||
+		s.Txs[0].ID != cmdtest.ID("theirs") {
 		t.Fatalf("%+v", s)
 	}
 	for i, want := range []tipPosition{{Word: same}, {forked, 1}, {Word: astray}} {

@@ -28,11 +28,13 @@ func TestNodeNamesAppearInAllCommands(t *testing.T) {
 	f.Answer("getpeerinfo", []rpc.Peer{})
 	f.Answer("getaddednodeinfo", []rpc.AddedNode{{Address: "/ip4/127.0.0.1/tcp/3/p2p/" + a.Peers[1].Peer}})
 	tx := cmdtest.ID("tx").String()
-	f.Run(t, "tx", tx).Expect(t, cmdutil.ExitOK, "\nnode2 ", "\nnode3 ", cmdutil.Offline, "\n"+cmdutil.ShortPeer(a.Peers[2].Peer), "\n"+cmdutil.ShortPeer(a.Peers[3].Peer))
+	f.Run(t, "tx", tx).Expect(t, cmdutil.ExitOK, "\nnode2 ", "\nnode3 ", cmdutil.Offline,
+		"\n"+cmdutil.ShortPeer(a.Peers[2].Peer), "\n"+cmdutil.ShortPeer(a.Peers[3].Peer))
 	f.Run(t, "wait", tx, "--nodes", "quorum", "--confirmations", "1").Expect(t, cmdutil.ExitOK, "this node (node1) 2, node2 2, node3 0, …")
 	c := change{Nodes: nodeTips(&a), Txs: []watched{{ID: cmdtest.ID("tx"), Depths: query.CountedRows(a)}}, names: cmdutil.NamesOf(&a)}
 	var line strings.Builder
-	if c.say(&line); !strings.Contains(line.String(), "node2 2, node3 0, …") || !strings.Contains(line.String(), "node3 9 ") || c.Nodes[2].Name != "node3" {
+	c.say(&line)
+	if !strings.Contains(line.String(), "node2 2, node3 0, …") || !strings.Contains(line.String(), "node3 9 ") || c.Nodes[2].Name != "node3" {
 		t.Errorf("%s, %+v", line.String(), c.Nodes)
 	}
 	f.Answer("getnetworkinfo", rpc.NetworkInfo{Active: true})
@@ -67,7 +69,8 @@ func TestScreenKeyDisconnectsSelectedNode(t *testing.T) {
 	}
 	press(s, "3", "c")()
 	look(labview.CutOff)
-	if text := stripColours(s.draw()); !strings.Contains(text, "› node3") || !strings.Contains(text, "node3 is cut off") || !strings.Contains(text, "c heal") {
+	if text := stripColours(s.draw()); !strings.Contains(text, "› node3") || !strings.Contains(text, "node3 is cut off") ||
+		!strings.Contains(text, "c heal") {
 		t.Errorf("the screen does not show the cut:\n%s", text)
 	}
 	if !strings.Contains(s.draw(), faintStyle.paint(left("node3", 11))) {

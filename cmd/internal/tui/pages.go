@@ -92,7 +92,8 @@ func (s *screen) riskLines(tx *sceneTx) []string {
 		if z, ok := converge.DepthFor(q, query.WantedRisk); ok {
 			enough = fmt.Sprintf("; below %s at %d", query.FormatChance(query.WantedRisk), z)
 		}
-		lines = append(lines, fmt.Sprintf("  %12s by an attacker with %s of the hash rate%s", query.FormatChance(converge.Reversal(q, int(d.N))), query.FormatChance(q), enough))
+		lines = append(lines, fmt.Sprintf("  %12s by an attacker with %s of the hash rate%s",
+			query.FormatChance(converge.Reversal(q, int(d.N))), query.FormatChance(q), enough))
 	}
 	return append(lines, s.wrap("  ", query.PlainAttack)...)
 }

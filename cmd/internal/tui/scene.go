@@ -107,8 +107,10 @@ type sceneSource interface {
 
 // nodeSource provides the live screen with the state of the whole network, as far as one node knows it.
 type nodeSource struct {
-	dial  func() (*rpc.Client, error)
-	node  *rpc.Client // nil before the first poll and after a failed one; the next poll then connects again, because the node may use another port after a restart
+	dial func() (*rpc.Client, error)
+	// nil before the first poll and after a failed one; the next poll then connects again, because the node may use
+	// another port after a restart
+	node  *rpc.Client
 	rules *chain.Params
 	tree  treeReader
 	pool  txSelection

@@ -128,7 +128,8 @@ func (s *screen) Update(msg tea.Msg) (tea.Model, tea.Cmd) {
 	case paidMsg:
 		s.paid(m)
 	case didMsg:
-		if s.note = ""; m.err != nil {
+		s.note = ""
+		if m.err != nil {
 			s.note = rpc.Clean(m.err.Error())
 		}
 		return s, s.lookNow()
@@ -369,7 +370,8 @@ func (s *screen) View() tea.View {
 // live shows the screen until the user presses q, or until all transactions have the depth that --until sets.
 func live(ctx context.Context, s *screen, options ...tea.ProgramOption) error {
 	s.ctx = ctx
-	options = append(options, tea.WithContext(ctx), tea.WithoutSignalHandler()) // signals cancel ctx, so Bubble Tea must not handle them itself
+	// signals cancel ctx, so Bubble Tea must not handle them itself
+	options = append(options, tea.WithContext(ctx), tea.WithoutSignalHandler())
 	ended := make(chan error, 1)
 	go func() {
 		_, err := tea.NewProgram(s, options...).Run()

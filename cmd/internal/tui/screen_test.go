@@ -98,9 +98,11 @@ func healedScreen(width, height int) *screen {
 		"old: 7 5 ? 7", "paid: 2 0 ? 2"))
 	s.show(newScene(2*time.Second, parseTree("r 1 2 3 4 5 6 7 8 9 a10 a11", "9 b10 b11 b12"), "a11 b12 - a11",
 		"new: 0 0 ? 0", "old: 7 8 ? 7", "paid: 2 0 ? 2"))
-	s.show(newScene(4500*time.Millisecond, parseTree("r 1 2 3 4 5 6 7 8 9 b10 b11 b12 b13", "9 a10 a11", "a10 c11 !headers-only"), "b13 b13 - a11",
+	s.show(newScene(4500*time.Millisecond, parseTree("r 1 2 3 4 5 6 7 8 9 b10 b11 b12 b13", "9 a10 a11", "a10 c11 !headers-only"),
+		"b13 b13 - a11",
 		"new: 0 0 ? 0", "old: 9 9 ? 7", "paid: -1 -1 ? 2", "late: 1 1 !3 0"))
-	s.show(newScene(9*time.Second, parseTree("r 1 2 3 4 5 6 7 8 9 b10 b11 b12 b13 b14", "9 a10 a11", "a10 c11 !headers-only", "7 x8 !invalid"), "b14 b13 b14 b14",
+	s.show(newScene(9*time.Second,
+		parseTree("r 1 2 3 4 5 6 7 8 9 b10 b11 b12 b13 b14", "9 a10 a11", "a10 c11 !headers-only", "7 x8 !invalid"), "b14 b13 b14 b14",
 		"new: 1 0 1 1", "old: 10 9 10 10", "paid: -1 -1 -1 -1", "late: 3 2 !3 3"))
 	return s
 }
@@ -270,7 +272,8 @@ func TestScreenReportsDepthsAgainAfterReorg(t *testing.T) {
 	}
 	want := []string{
 		"confirmed in block 106", "depth 1 on 2 of 2 nodes after 1.0 s", "depth 3 on 2 of 2 nodes after 2.0 s",
-		"its block was undone, unconfirmed again", "confirmed in block 106", "depth 1 on 2 of 2 nodes after 5.0 s", "depth 3 on 2 of 2 nodes after 7.0 s",
+		"its block was undone, unconfirmed again", "confirmed in block 106", "depth 1 on 2 of 2 nodes after 5.0 s",
+		"depth 3 on 2 of 2 nodes after 7.0 s",
 	}
 	if !slices.Equal(got, want) {
 		t.Errorf("%q", got)
@@ -361,7 +364,8 @@ func TestScreenShowsErrorUntilNodeAnswers(t *testing.T) {
 	s := healedScreen(80, 24)
 	before := s.now
 	s.Update(lookedMsg{err: errors.New("no node\x1b[2J answers"), at: noon})
-	if text := s.draw(); !strings.Contains(text, `no node\x1b[2J answers`) || s.now != before || !strings.Contains(s.events[0].Text, "does not answer") {
+	text := s.draw()
+	if !strings.Contains(text, `no node\x1b[2J answers`) || s.now != before || !strings.Contains(s.events[0].Text, "does not answer") {
 		t.Errorf("%s", text)
 	}
 	s.Update(lookedMsg{scene: before, at: noon})
@@ -410,7 +414,8 @@ func TestScreenClosesAtRequestedConfirmationDepth(t *testing.T) {
 		if want == "interrupted before" {
 			keys = strings.NewReader("q")
 		}
-		err := live(t.Context(), s, tea.WithInput(keys), tea.WithOutput(&out), tea.WithWindowSize(80, 24), tea.WithEnvironment([]string{"TERM=xterm"}))
+		err := live(t.Context(), s, tea.WithInput(keys), tea.WithOutput(&out), tea.WithWindowSize(80, 24),
+			tea.WithEnvironment([]string{"TERM=xterm"}))
 		if !strings.Contains(fmt.Sprint(err), want) {
 			t.Errorf("%s: %v, want %v", depths, err, want)
 		}
@@ -428,7 +433,10 @@ func answerScene(t *testing.T, f *cmdtest.FakeNode, s *scene) {
 	f.Answers["getconvergence"] = func(params []json.RawMessage) any {
 		info := rpc.ConvergenceInfo{ID: s.Tip, Kind: rpc.KindBlock}
 		for i, n := range s.Nodes {
-			o := rpc.Opinion{Peer: n.Key, Agent: cmdtest.Hostile, Connected: true, Counted: true, Tip: n.Tip, Height: n.Height, Age: rpc.Seconds(n.Age)}
+			o := rpc.Opinion{
+				Peer: n.Key, Agent: cmdtest.Hostile, Connected: true, Counted: true, Tip: n.Tip,
+				Height: n.Height, Age: rpc.Seconds(n.Age),
+			}
 			if len(params) > 0 {
 				o.Depth = new(int64(-1))
 			}
@@ -626,7 +634,9 @@ func TestScreenHidesReversalRiskIfOnlyThisNodeConfirms(t *testing.T) {
 	s.show(newScene(10*time.Second, s.now.Tree, "b14 - - -", "old: 30 ? ? ?"))
 	matrix := stripColours(s.draw())
 	press(s, "enter")
-	if page := stripColours(s.draw()); strings.Contains(matrix+page, "<0.001 %") || !strings.Contains(matrix, query.UnknownRisk) || !strings.Contains(page, "no recent word from") {
+	page := stripColours(s.draw())
+	if strings.Contains(matrix+page, "<0.001 %") || !strings.Contains(matrix, query.UnknownRisk) ||
+		!strings.Contains(page, "no recent word from") {
 		t.Errorf("%s\n%s", matrix, page)
 	}
 }

@@ -188,7 +188,8 @@ func (w *watcher) run(ctx context.Context, every time.Duration, tell func(*chang
 func (w *watcher) reportNew(c *change, tell func(*change) error) error {
 	state := *c
 	if state.Trouble != "" {
-		state.Trouble = "trouble" // do not compare the error's text: it contains a different port each time, so the error would be reported constantly
+		// do not compare the error's text: it contains a different port each time, so the error would be reported constantly
+		state.Trouble = "trouble"
 	}
 	now, err := json.Marshal(&state)
 	if err != nil || bytes.Equal(now, w.said) {
@@ -217,7 +218,10 @@ func (w *watcher) look(ctx context.Context) (c *change, err error) {
 	if err != nil {
 		return nil, err
 	}
-	c = &change{Height: tips.Self.Height, Tip: tips.ID, Waiting: len(waiting), Nodes: nodeTips(&tips.Agreement), Txs: []watched{}, names: cmdutil.NamesOf(&tips.Agreement)}
+	c = &change{
+		Height: tips.Self.Height, Tip: tips.ID, Waiting: len(waiting), Nodes: nodeTips(&tips.Agreement),
+		Txs: []watched{}, names: cmdutil.NamesOf(&tips.Agreement),
+	}
 	c.FinalityInfo = tips.FinalityInfo
 	if err := w.moved(ctx, c); err != nil {
 		return nil, err

@@ -59,13 +59,18 @@ func TestWatchReportsEveryChange(t *testing.T) {
 	if got := strings.Join(undone, " "); got != "0/0 0/1 2/3 0/0" {
 		t.Errorf("undone/came: %s in\n%s", got, s.Out)
 	}
-	if want := []string{cmdtest.ID("a1").Short(), cmdtest.ID("a2").Short(), cmdtest.ID("b3").Short(), cmdtest.ID("b3").Short()}; strings.Join(tips, " ") != strings.Join(want, " ") {
+	if want := []string{
+		cmdtest.ID("a1").Short(), cmdtest.ID("a2").Short(), cmdtest.ID("b3").Short(),
+		cmdtest.ID("b3").Short(),
+	}; strings.Join(tips, " ") != strings.Join(want, " ") {
 		t.Errorf("tips %v, want %v", tips, want)
 	}
 
 	at = -1
-	f.Run(t, "watch", "--until", "2").Expect(t, cmdutil.ExitOK, "height 1 …"+cmdtest.ID("a1").Short(), "reorganisation: 2 blocks undone, 3 applied",
-		"tx …"+cmdtest.ID("tx").Short()+"  depth this node (…ooWpeerA) 2, …ooWpeerB 2  risk 5.6 % with 10 % of the hash rate, without mining in advance\n")
+	f.Run(t, "watch", "--until", "2").Expect(t, cmdutil.ExitOK, "height 1 …"+cmdtest.ID("a1").Short(),
+		"reorganisation: 2 blocks undone, 3 applied",
+		"tx …"+cmdtest.ID("tx").Short()+
+			"  depth this node (…ooWpeerA) 2, …ooWpeerB 2  risk 5.6 % with 10 % of the hash rate, without mining in advance\n")
 }
 
 func TestWatchSurvivesDeletedChain(t *testing.T) {
@@ -79,7 +84,8 @@ func TestWatchSurvivesDeletedChain(t *testing.T) {
 		}
 		return rpc.ConvergenceInfo{ID: cmdtest.ID(fmt.Sprint("tip", min(polls, 2))), Agreement: cmdtest.Agreement(fmt.Sprintf("%d 3", polls))}
 	}
-	f.Run(t, "watch", cmdtest.ID("tx").String(), "--until", "3").Expect(t, cmdutil.ExitOK, "…"+cmdtest.ID("tip1").Short(), "…"+cmdtest.ID("tip2").Short())
+	f.Run(t, "watch", cmdtest.ID("tx").String(), "--until", "3").Expect(t, cmdutil.ExitOK,
+		"…"+cmdtest.ID("tip1").Short(), "…"+cmdtest.ID("tip2").Short())
 }
 
 func TestWatchExitsOnConflictingTransaction(t *testing.T) {

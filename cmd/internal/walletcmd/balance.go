@@ -64,7 +64,8 @@ func (o *balanceOptions) run(env *cmdutil.Env, _ []string) error {
 		return err
 	}
 	if needed := v.NeededGap(); needed > wallet.RestoreGap {
-		fmt.Fprintf(env.Err, "warning: some coins follow %d unused addresses, so the words restore them only with --gap %d: write that down with the words\n", needed-1, needed)
+		fmt.Fprintf(env.Err, "warning: some coins follow %d unused addresses, so the words restore them only with --gap %d: "+
+			"write that down with the words\n", needed-1, needed)
 	}
 	b := balanceOf(v, rate)
 	if gap != 0 && gap < wallet.RestoreGap && b.Incomplete == "" {

@@ -132,14 +132,16 @@ func (s *spender) replaceable(id chain.Hash) (tx *chain.Tx, state txstate.State,
 	case state.Name == txstate.Confirmed:
 		err = fmt.Errorf("%v already has %d confirmations and cannot be replaced", id, ledger.Confirmations(id))
 	case tx == nil && state.Name != txstate.Undone:
-		err = fmt.Errorf("neither the node nor this wallet's journal has transaction %v: `%s` lists the known payments", id, s.suggest(s.env, "cairn wallet history"))
+		err = fmt.Errorf("neither the node nor this wallet's journal has transaction %v: `%s` lists the known payments",
+			id, s.suggest(s.env, "cairn wallet history"))
 	case v.Note != "":
 		err = fmt.Errorf("%v cannot be bumped or canceled; it is %v. It is %s", id, state, v.Note)
 	case state.By != nil, state.Obstacle != txstate.None, state.Name == txstate.Undone:
 		err = fmt.Errorf("%v cannot be bumped or canceled; it is %v", id, state)
 	default:
 		if i := slices.IndexFunc(tx.Inputs, func(in chain.Input) bool { return !s.Owns(in.Owner) }); i >= 0 {
-			err = fmt.Errorf("%v spends coins of %s, which is not an address of this wallet: only the sender can replace a payment", id, s.Params.FormatAddress(tx.Inputs[i].Owner))
+			err = fmt.Errorf("%v spends coins of %s, which is not an address of this wallet: only the sender can replace a payment",
+				id, s.Params.FormatAddress(tx.Inputs[i].Owner))
 		}
 	}
 	return tx, state, err
@@ -169,7 +171,8 @@ func (s *spender) replacement(old *chain.Tx, state txstate.State) (wallet.Replac
 // coins, or if the fee would be too high.
 func (s *spender) buildReplacement(r wallet.Replacement) (*chain.Tx, *replacementResult, error) {
 	tx, sum, err := wallet.Replace(r)
-	if id := r.Tx.ID(); err != nil {
+	id := r.Tx.ID()
+	if err != nil {
 		return nil, nil, s.shortfall(err, func(c walletview.Coin) bool { return c.Tx == id || c.SpentBy != nil && *c.SpentBy == id })
 	}
 	if r.Cancel || r.Back < 0 {

@@ -143,7 +143,8 @@ func TestSendSpendsOwnUnconfirmedChange(t *testing.T) {
 		}
 		return rpc.Tx{Hex: cmdtest.IncomingTx("").Bytes()}
 	}
-	f.Run(t, "send", cmdtest.OtherAddress(), "9").Expect(t, cmdutil.ExitFailure, "7.00000000 CRN can be spent", "another 50.00000000 CRN can be spent once")
+	f.Run(t, "send", cmdtest.OtherAddress(), "9").Expect(t, cmdutil.ExitFailure, "7.00000000 CRN can be spent",
+		"another 50.00000000 CRN can be spent once")
 	tx := acceptPayment(t, f)
 	f.Run(t, "send", cmdtest.OtherAddress(), "5").Expect(t, cmdutil.ExitOK)
 	if len(tx.Inputs) != 1 || tx.Inputs[0].Prev.Tx != old.ID() {

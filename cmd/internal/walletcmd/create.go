@@ -25,7 +25,8 @@ type createOptions struct {
 func (o *createOptions) addFlags(cmd *cobra.Command) {
 	o.AddFlag(cmd)
 	o.passphraseOptions.addFlags(cmd)
-	cmd.Flags().BoolVar(&o.noPassphrase, "no-passphrase", false, "store the words unencrypted: anyone who can read the file can spend the coins")
+	cmd.Flags().BoolVar(&o.noPassphrase, "no-passphrase", false,
+		"store the words unencrypted: anyone who can read the file can spend the coins")
 }
 
 func walletCreateCommand() *cobra.Command {
@@ -190,13 +191,15 @@ func (m *createdWallet) say(out io.Writer, fresh bool) {
 	}
 	fmt.Fprintf(out, "  address  %s\n", m.Address)
 	if f := m.Found; f != nil {
-		fmt.Fprintf(out, "  found    %v CRN in %s; %s used\n", f.Total, cmdutil.Plural(f.Coins, "coin", "coins"), cmdutil.Plural(f.Addresses, "address", "addresses"))
+		fmt.Fprintf(out, "  found    %v CRN in %s; %s used\n", f.Total, cmdutil.Plural(f.Coins, "coin", "coins"),
+			cmdutil.Plural(f.Addresses, "address", "addresses"))
 		if f.Incomplete != "" {
 			fmt.Fprintf(out, "           there may be more: %s\n", f.Incomplete)
 		}
 		fmt.Fprintf(out, "           searched %d addresses after the last used one; to search more: %s\n", f.gap, f.more)
 	}
 	if fresh {
-		fmt.Fprint(out, "\nWrite the words down and keep them in a safe place. Anyone who has them can spend\nall your coins. If you lose the file or the passphrase, only the words can restore\nthe wallet.\n")
+		fmt.Fprint(out, "\nWrite the words down and keep them in a safe place. Anyone who has them can spend\n"+
+			"all your coins. If you lose the file or the passphrase, only the words can restore\nthe wallet.\n")
 	}
 }

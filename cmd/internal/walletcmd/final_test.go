@@ -14,20 +14,23 @@ func TestWalletMarksOnlyFinalCoinsAndPayments(t *testing.T) {
 	old.Height, recent.Height = 39, 40
 	f, _ := cmdtest.NewFakeNodeWithCoins(t, old, recent)
 	const note = "finality is stalled: 2 of 4 votes, 3 needed"
-	f.Answer("getstatus", rpc.Status{Height: 41, Tip: cmdtest.ID("tip"), FinalityInfo: rpc.FinalityInfo{FinalHeight: &old.Height, FinalityNote: note}})
+	f.Answer("getstatus",
+		rpc.Status{Height: 41, Tip: cmdtest.ID("tip"), FinalityInfo: rpc.FinalityInfo{FinalHeight: &old.Height, FinalityNote: note}})
 	f.Run(t, "wallet", "balance").Expect(t, cmdutil.ExitOK, "confirmed    3.00000000", "  final      1.00000000", note)
 
 	var rewards []rpc.Account
 	for _, c := range []rpc.Coin{recent, old} {
 		rewards = append(rewards, rpc.Account{
-			Tx: c.Tx, Received: rpc.Amount(chain.CRN), Confirmations: int64(42 - c.Height), Height: &c.Height, Position: new(uint32(0)), Block: new(cmdtest.ID("block")),
+			Tx: c.Tx, Received: rpc.Amount(chain.CRN), Confirmations: int64(42 - c.Height), Height: &c.Height,
+			Position: new(uint32(0)), Block: new(cmdtest.ID("block")),
 		})
 	}
 	cmdtest.AnswerHistory(t, f, rewards)
 	f.AnswerDepths("2 2")
 	f.Run(t, "wallet", "history").Expect(t, cmdutil.ExitOK, "at height 40, risk", "at height 39, final")
 
-	f.Answer("getstatus", rpc.Status{Height: 41, Tip: cmdtest.ID("tip"), FinalityInfo: rpc.FinalityInfo{FinalHeight: &old.Height, Halted: true}})
+	f.Answer("getstatus",
+		rpc.Status{Height: 41, Tip: cmdtest.ID("tip"), FinalityInfo: rpc.FinalityInfo{FinalHeight: &old.Height, Halted: true}})
 	f.Run(t, "wallet", "history").Expect(t, cmdutil.ExitOK, "at height 39, risk unknown", "two conflicting blocks are final")
 }
 

@@ -126,7 +126,8 @@ func describeEntry(v *walletview.View, e *walletview.Entry) *historyEntry {
 	if e.Payment == nil {
 		return d
 	}
-	if d.Memo = rpc.Clean(string(e.Payment.Memo)); e.Spent == 0 {
+	d.Memo = rpc.Clean(string(e.Payment.Memo))
+	if e.Spent == 0 {
 		return d
 	}
 	d.Kind, d.Fee = kindMoved, new(rpc.Amount(feeOf(e.Payment)))

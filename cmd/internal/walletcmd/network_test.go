@@ -108,7 +108,8 @@ func (n *network) runExactly(args ...string) cmdtest.Result {
 	var out, errs bytes.Buffer
 	cmd := exec.CommandContext(n.Context(), *program, args...)
 	cmd.Stdout, cmd.Stderr = &out, &errs
-	if err := cmd.Run(); cmd.ProcessState == nil {
+	err := cmd.Run()
+	if cmd.ProcessState == nil {
 		n.Fatal(err)
 	}
 	return cmdtest.Result{Code: cmd.ProcessState.ExitCode(), Out: out.String(), Err: errs.String()}
@@ -147,7 +148,8 @@ func (n *network) restore(flags ...string) createdWallet {
 	dir := n.TempDir()
 	n.wallet = filepath.Join(dir, "mine.json")
 	cmdtest.WriteFile(n.T, filepath.Join(dir, "words"), words)
-	return result[createdWallet](n, append([]string{"wallet", "restore", "--no-passphrase", "--mnemonic-file", filepath.Join(dir, "words")}, flags...)...)
+	return result[createdWallet](n,
+		append([]string{"wallet", "restore", "--no-passphrase", "--mnemonic-file", filepath.Join(dir, "words")}, flags...)...)
 }
 
 // restart restarts the node, which is a side effect of savestate.
@@ -250,7 +252,8 @@ func (n *network) spend(f fault, args ...string) (r cmdtest.Result, tx *chain.Tx
 	n.proxy.with(func() { n.proxy.fault, n.proxy.payments = f, nil })
 	r = n.use(args...)
 	n.proxy.with(func() {
-		if n.proxy.fault = deliver; len(n.proxy.payments) > 0 {
+		n.proxy.fault = deliver
+		if len(n.proxy.payments) > 0 {
 			tx = n.proxy.payments[0]
 		}
 	})

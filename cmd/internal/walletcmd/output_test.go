@@ -14,7 +14,8 @@ import (
 func TestResultsGoToStderrIfStdoutFails(t *testing.T) {
 	f, _ := cmdtest.NewFakeNodeWithCoins(t, cmdtest.Coin("large", 20))
 	tx := acceptPayment(t, f)
-	f.RunOnFullDisk(t, "send", cmdtest.OtherAddress(), "2", "--json").Expect(t, cmdutil.ExitUnknown, "no space left", "the command succeeded", fmt.Sprintf(`"txid": "%v"`, tx.ID()))
+	f.RunOnFullDisk(t, "send", cmdtest.OtherAddress(), "2", "--json").Expect(t, cmdutil.ExitUnknown,
+		"no space left", "the command succeeded", fmt.Sprintf(`"txid": "%v"`, tx.ID()))
 	f.RunOnFullDisk(t, "send", cmdtest.OtherAddress(), "2", "--dry-run").Expect(t, cmdutil.ExitFailure, "no space left")
 
 	old := pendingPayment(t, f)

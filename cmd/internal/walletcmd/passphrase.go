@@ -23,7 +23,8 @@ type passphraseOptions struct {
 }
 
 func (o *passphraseOptions) addFlags(cmd *cobra.Command) {
-	cmd.Flags().StringVar(&o.passphraseFile, "passphrase-file", "", "read the passphrase from this `FILE` instead of asking (or set "+passphraseVariable+")")
+	cmd.Flags().StringVar(&o.passphraseFile, "passphrase-file", "",
+		"read the passphrase from this `FILE` instead of asking (or set "+passphraseVariable+")")
 }
 
 // passphrase returns the passphrase of a wallet. It reads the passphrase from the file that --passphrase-file names,
@@ -36,7 +37,8 @@ func (o *passphraseOptions) passphrase(env *cmdutil.Env, ask func() (string, err
 		return p, nil
 	}
 	if _, ok := env.Terminal(); !ok {
-		return "", fmt.Errorf("the wallet needs a passphrase, but there is no terminal to prompt for it: give --passphrase-file, or set %s", passphraseVariable)
+		return "", fmt.Errorf("the wallet needs a passphrase, but there is no terminal to prompt for it: give --passphrase-file, or set %s",
+			passphraseVariable)
 	}
 	typed, err := ask()
 	if err == nil {

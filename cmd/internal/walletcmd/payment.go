@@ -15,11 +15,12 @@ import (
 // the amounts are totals, and Parts contains the id and the hex of each transaction.
 type payment struct {
 	paymentTx
-	To      string            `json:"to"`
-	Label   string            `json:"label,omitempty"` // name of the recipient according to the payment request
-	Change  rpc.Amount        `json:"change"`
-	Left    rpc.Amount        `json:"left,omitempty"` // with --all, total value of the coins that were not spent, because they cost more to spend than they are worth
-	FeeRate uint64            `json:"fee_rate"`       // fee rate in grains per 1000 bytes
+	To     string     `json:"to"`
+	Label  string     `json:"label,omitempty"` // name of the recipient according to the payment request
+	Change rpc.Amount `json:"change"`
+	// with --all, total value of the coins that were not spent, because they cost more to spend than they are worth
+	Left    rpc.Amount        `json:"left,omitempty"`
+	FeeRate uint64            `json:"fee_rate"` // fee rate in grains per 1000 bytes
 	Memo    string            `json:"memo,omitempty"`
 	Network string            `json:"network"`
 	DryRun  bool              `json:"dry_run,omitempty"`

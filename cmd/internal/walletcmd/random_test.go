@@ -31,7 +31,8 @@ var (
 func TestWalletMatchesModelUnderRandomOperations(t *testing.T) {
 	count := *seedCount
 	if count == 0 {
-		if count = 12; testing.Short() {
+		count = 12
+		if testing.Short() {
 			count = 1
 		}
 	}
@@ -74,7 +75,10 @@ type user struct {
 func newUser(t *testing.T, seed uint64, keys map[chain.Address]schnorr.PrivateKey) *user {
 	u := &user{
 		network: newNetwork(t), rand: rand.New(rand.NewPCG(seed, 0)), keys: keys, recorded: map[chain.Hash]bool{}, reported: map[string]bool{},
-		model: model{own: map[chain.Address]bool{}, txs: map[chain.Hash]*chain.Tx{}, mined: map[chain.Hash]bool{}, accepted: map[chain.Hash]bool{}},
+		model: model{
+			own: map[chain.Address]bool{}, txs: map[chain.Hash]*chain.Tx{}, mined: map[chain.Hash]bool{},
+			accepted: map[chain.Hash]bool{},
+		},
 	}
 	for a := range keys {
 		u.own[a] = true
@@ -187,7 +191,9 @@ func (u *user) refusals() {
 
 // receive pays the wallet from one of the stranger's rewards.
 func (u *user) receive() {
-	coins := slices.DeleteFunc(u.coins(), func(c chain.Coin) bool { return c.Owner != chaintest.Address(stranger) || len(u.txs[c.Tx].Inputs) > 0 })
+	coins := slices.DeleteFunc(u.coins(), func(c chain.Coin) bool {
+		return c.Owner != chaintest.Address(stranger) || len(u.txs[c.Tx].Inputs) > 0
+	})
 	if len(coins) == 0 {
 		return
 	}
@@ -202,7 +208,8 @@ func (u *user) transfer(to chain.Address, coins ...chain.Coin) *chain.Tx {
 	tx, keys := &chain.Tx{Outputs: []chain.Output{{To: to}}}, []schnorr.PrivateKey{chaintest.Key(stranger)}
 	for _, c := range coins {
 		tx.Inputs = append(tx.Inputs, chain.Input{Prev: c.OutPoint, Value: c.Value, Owner: c.Owner})
-		if tx.Outputs[0].Value += c.Value; u.own[c.Owner] {
+		tx.Outputs[0].Value += c.Value
+		if u.own[c.Owner] {
 			keys = append(keys, u.keys[c.Owner])
 		}
 	}
@@ -279,7 +286,8 @@ func (u *user) checkMempool() {
 
 func (u *user) checkBalance() {
 	got := result[balance](u.network, "wallet", "balance")
-	if confirmed, unconfirmed := u.balance(); got.Confirmed != confirmed || got.Unconfirmed != unconfirmed || got.Total != confirmed+unconfirmed {
+	confirmed, unconfirmed := u.balance()
+	if got.Confirmed != confirmed || got.Unconfirmed != unconfirmed || got.Total != confirmed+unconfirmed {
 		u.fault("balance", "%v confirmed and %v unconfirmed, want %v and %v", got.Confirmed, got.Unconfirmed, confirmed, unconfirmed)
 	}
 }
@@ -295,7 +303,8 @@ func (u *user) checkHistory() []historyEntry {
 	list := result[[]historyEntry](u.network, "wallet", "history", "--limit", "0")
 	listed := map[chain.Hash]bool{}
 	for _, e := range list {
-		if listed[e.ID], u.recorded[e.ID] = true, true; u.txs[e.ID] == nil {
+		listed[e.ID], u.recorded[e.ID] = true, true
+		if u.txs[e.ID] == nil {
 			u.fault("history", "it lists a payment that the node rejected: %+v", e)
 			continue
 		}
@@ -305,14 +314,16 @@ func (u *user) checkHistory() []historyEntry {
 			states = []string{"undone"}
 		}
 		if !slices.Contains(states, e.Fate) || e.Confirmations != confirmations {
-			u.fault("state "+states[0], "the history says that %s is %s at depth %d, want depth %d", e.ID.Short(), e.Fate, e.Confirmations, confirmations)
+			u.fault("state "+states[0], "the history says that %s is %s at depth %d, want depth %d", e.ID.Short(),
+				e.Fate, e.Confirmations, confirmations)
 		}
 		if u.findable(e.ID) && (e.Received != received || e.Spent != spent || (e.Kind == kindMined) != (len(u.txs[e.ID].Inputs) == 0)) {
 			u.fault("amounts", "%s %s: +%v -%v, want +%v -%v", e.Kind, e.ID.Short(), e.Received, e.Spent, received, spent)
 		}
 	}
 	for _, id := range u.order {
-		if received, spent := u.amounts(id); received+spent > 0 && !listed[id] && (u.live(id) || u.mined[id] && u.findable(id) || u.recorded[id]) {
+		if received, spent := u.amounts(id); received+spent > 0 && !listed[id] &&
+			(u.live(id) || u.mined[id] && u.findable(id) || u.recorded[id]) {
 			_, states := u.state(id)
 			u.fault("missing "+states[0], "the history lacks %s (+%v -%v)", id.Short(), received, spent)
 		}

@@ -18,7 +18,9 @@ import (
 
 const (
 	uriScheme = "cairn"
-	maxText   = 380 // maximum length of a payment request without its address, in bytes; with a longer one, the QR code would be wider than 80 columns
+	// maximum length of a payment request without its address, in bytes; with a longer one, the QR code would be wider
+	// than 80 columns
+	maxText = 380
 )
 
 // invoice contains the data of a payment request. Its text form is a BIP21 URI with the scheme cairn.
@@ -92,7 +94,8 @@ func (v *invoice) set(key string, values []string) error {
 	case key == "message":
 		v.Message = values[0]
 	case strings.HasPrefix(key, "req-"):
-		return fmt.Errorf("the payment request requires %q, which this program does not support: nothing was paid; ask the recipient for a request without it", rpc.Clean(key))
+		return fmt.Errorf("the payment request requires %q, which this program does not support: nothing was paid; "+
+			"ask the recipient for a request without it", rpc.Clean(key))
 	}
 	return nil
 }
@@ -116,7 +119,8 @@ func walletRequestCommand() *cobra.Command {
 	o.AddFlag(cmd)
 	cmdutil.RefuseNegative(cmd, cmdutil.NegativeAmount)
 	cmd.Flags().StringVar(&o.label, "label", "", "the `NAME` of the recipient")
-	cmd.Flags().StringVar(&o.message, "message", "", "a `TEXT` that says what the payment is for; it is part of the request, but not stored in the chain")
+	cmd.Flags().StringVar(&o.message, "message", "",
+		"a `TEXT` that says what the payment is for; it is part of the request, but not stored in the chain")
 	cmd.Flags().BoolVar(&o.qr, "qr", false, "print the QR code even if standard output is not a terminal")
 	return cmd
 }
@@ -131,7 +135,8 @@ func (o *requestOptions) run(env *cmdutil.Env, args []string) (err error) {
 		v.Amount = rpc.Amount(amount)
 	}
 	if n := len(v.uri()); n > maxText {
-		return cmdutil.Usagef("the label and the message are too long for a QR code: the request has %d bytes, at most %d are allowed", n, maxText)
+		return cmdutil.Usagef("the label and the message are too long for a QR code: the request has %d bytes, at most %d are allowed",
+			n, maxText)
 	}
 	if v.Address, err = o.receiveAddress(env, true); err != nil {
 		return err

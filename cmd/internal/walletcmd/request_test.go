@@ -68,14 +68,16 @@ func TestSendPaysPaymentRequestURI(t *testing.T) {
 	uri := invoice{Address: cmdtest.OtherAddress(), Amount: rpc.Amount(7 * chain.CRN), Label: "Rosa\x1b[2J"}.uri()
 	s := f.Run(t, "send", uri, "--json")
 	s.Expect(t, cmdutil.ExitOK)
-	if got := cmdtest.Decode[payment](t, s); got.Amount != rpc.Amount(7*chain.CRN) || got.To != cmdtest.OtherAddress() || got.Label != `Rosa\x1b[2J` {
+	got := cmdtest.Decode[payment](t, s)
+	if got.Amount != rpc.Amount(7*chain.CRN) || got.To != cmdtest.OtherAddress() || got.Label != `Rosa\x1b[2J` {
 		t.Errorf("%+v of %+v", got, tx)
 	}
 	f.Run(t, "send", uri, "7", "--dry-run").Expect(t, cmdutil.ExitOK, "would send")
 	f.Run(t, "send", uri, "8").Expect(t, cmdutil.ExitFailure, "asks for 7.00000000 CRN, not for 8.00000000")
 	f.Run(t, "send", "cairn:"+cmdtest.OtherAddress()).Expect(t, cmdutil.ExitFailure, "AMOUNT is missing")
 	f.Run(t, "send", "cairn:"+cmdtest.OtherAddress(), "2", "--dry-run").Expect(t, cmdutil.ExitOK, "would send")
-	f.Run(t, "send", "cairn:"+chain.Main().FormatAddress(chain.Prefunded()[0])+"?amount=1").Expect(t, cmdutil.ExitFailure, "belongs to another network")
+	f.Run(t, "send", "cairn:"+chain.Main().FormatAddress(chain.Prefunded()[0])+"?amount=1").Expect(t,
+		cmdutil.ExitFailure, "belongs to another network")
 }
 
 // Every request has a new address, and its QR code fits into 80 columns.

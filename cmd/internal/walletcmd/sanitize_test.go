@@ -37,5 +37,6 @@ func TestRestoreAcceptsNumberedMnemonicWords(t *testing.T) {
 	}
 	run := cmdtest.InEmptyHome(t)
 	cmdtest.WriteFile(t, "paper", paper.String())
-	run("wallet", "restore", "--mnemonic-file", "paper", "--no-passphrase").Expect(t, cmdutil.ExitOK, chain.Dev().FormatAddress(chain.Prefunded()[0]))
+	run("wallet", "restore", "--mnemonic-file", "paper", "--no-passphrase").Expect(t, cmdutil.ExitOK,
+		chain.Dev().FormatAddress(chain.Prefunded()[0]))
 }

@@ -45,10 +45,12 @@ func SendCommand() *cobra.Command {
 	f := cmd.Flags()
 	f.BoolVar(&o.all, "all", false, "send all coins that can be spent, minus the fee")
 	f.StringVar(&o.memo, "memo", "", "a `TEXT` of up to 80 bytes, stored publicly and permanently in the chain")
-	f.Var(o.wait.Goal(), "wait", "wait until the payment has this `NUMBER` of confirmations on all nodes; --wait final waits until it is final")
+	f.Var(o.wait.Goal(), "wait",
+		"wait until the payment has this `NUMBER` of confirmations on all nodes; --wait final waits until it is final")
 	f.StringVar(&o.wait.Nodes, "nodes", converge.All.String(), "with --wait, the `NODES` that must agree: all, quorum or a number")
 	f.DurationVar(&o.wait.Timeout, "timeout", query.WaitTimeout, "with --wait, the maximum time to wait; 0 is unlimited")
-	f.BoolVar(&o.signOnly, "sign-only", false, "print the signed payment in hex without sending it; to send it later, use a node's page or cairn rpc sendrawtransaction")
+	f.BoolVar(&o.signOnly, "sign-only", false,
+		"print the signed payment in hex without sending it; to send it later, use a node's page or cairn rpc sendrawtransaction")
 	f.BoolVar(&o.quiet, "quiet", false, "print only the payment's id, for scripts")
 	return cmd
 }
@@ -156,7 +158,8 @@ func readOrder(p *chain.Params, args []string, all bool) (o paymentOrder, err er
 		return o, err
 	}
 	if asked > 0 && asked != o.amount {
-		return o, cmdutil.Usagef("the payment request asks for %v CRN, not for %v: omit AMOUNT, or pay to its address %s", asked, o.amount, o.Address)
+		return o,
+			cmdutil.Usagef("the payment request asks for %v CRN, not for %v: omit AMOUNT, or pay to its address %s", asked, o.amount, o.Address)
 	}
 	return o, nil
 }

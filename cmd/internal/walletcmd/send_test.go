@@ -98,7 +98,8 @@ func TestSendAllSplitsManyCoinsIntoSeveralPayments(t *testing.T) {
 	s := f.Run(t, "send", cmdtest.OtherAddress(), "--all", "--json")
 	s.Expect(t, cmdutil.ExitOK)
 	got := cmdtest.Decode[payment](t, s)
-	if len(got.Parts) != 3 || got.ID != nil || got.Inputs != 1500 || got.Amount+got.Fee != rpc.Amount(75_000*chain.CRN) || *got.Parts[2].ID != tx.ID() {
+	if len(got.Parts) != 3 || got.ID != nil || got.Inputs != 1500 || got.Amount+got.Fee != rpc.Amount(75_000*chain.CRN) ||
+		*got.Parts[2].ID != tx.ID() {
 		t.Errorf("%+v", got)
 	}
 	if list, err := w.Records(); err != nil || len(list) != 3 {
@@ -128,7 +129,8 @@ func TestSendAndBalanceReportDust(t *testing.T) {
 	}
 	f, _ := cmdtest.NewFakeNodeWithCoins(t, cmdtest.Coin("a", 1), grain("b"), grain("c"))
 	tx := acceptPayment(t, f)
-	f.Run(t, "wallet", "balance").Expect(t, cmdutil.ExitOK, "1.00000002", "`cairn send` does not spend 0.00000002 CRN in 2 coins that are not worth the fee")
+	f.Run(t, "wallet", "balance").Expect(t, cmdutil.ExitOK, "1.00000002",
+		"`cairn send` does not spend 0.00000002 CRN in 2 coins that are not worth the fee")
 	if got := cmdtest.Decode[balance](t, f.Run(t, "wallet", "balance", "--json")); got.Dust != 2 || got.Confirmed != rpc.Amount(chain.CRN)+2 {
 		t.Errorf("%+v", got)
 	}
@@ -137,7 +139,8 @@ func TestSendAndBalanceReportDust(t *testing.T) {
 		t.Errorf("it spends %d coins", len(tx.Inputs))
 	}
 	f, _ = cmdtest.NewFakeNodeWithCoins(t, grain("b"))
-	f.Run(t, "send", cmdtest.OtherAddress(), "1").Expect(t, cmdutil.ExitFailure, "0.00000000 CRN can be spent", "left out: 0.00000001 CRN in 1 coin that is not worth the fee")
+	f.Run(t, "send", cmdtest.OtherAddress(), "1").Expect(t, cmdutil.ExitFailure, "0.00000000 CRN can be spent",
+		"left out: 0.00000001 CRN in 1 coin that is not worth the fee")
 }
 
 func TestSendDryRunChangesNothing(t *testing.T) {
@@ -236,7 +239,8 @@ func TestSendDistinguishesRejectionFromLostResponse(t *testing.T) {
 	}
 	f.Run(t, "send", cmdtest.OtherAddress(), "3").Expect(t, cmdutil.ExitFailure, "give --all instead of an amount")
 	f.Answer("sendrawtransaction", cmdtest.HangUp)
-	f.Run(t, "send", cmdtest.OtherAddress(), "1").Expect(t, cmdutil.ExitUnknown, "may or may not have accepted", "cairn wallet history --data-dir")
+	f.Run(t, "send", cmdtest.OtherAddress(), "1").Expect(t, cmdutil.ExitUnknown, "may or may not have accepted",
+		"cairn wallet history --data-dir")
 	f.Answer("sendrawtransaction", cmdtest.ID("another"))
 	f.Run(t, "send", cmdtest.OtherAddress(), "1").Expect(t, cmdutil.ExitFailure, "instead of the payment's id")
 }
@@ -298,7 +302,8 @@ func TestBalanceExcludesSpentCoinsButCountsChange(t *testing.T) {
 	if got := cmdtest.Decode[balance](t, s); got != want {
 		t.Errorf("%+v, want %+v", got, want)
 	}
-	f.Run(t, "wallet", "balance").Expect(t, cmdutil.ExitOK, "confirmed    3.00000000   CRN", "unconfirmed  3.00000000", "total        10.00000000")
+	f.Run(t, "wallet", "balance").Expect(t, cmdutil.ExitOK, "confirmed    3.00000000   CRN",
+		"unconfirmed  3.00000000", "total        10.00000000")
 }
 
 // A restored wallet does not know which addresses were used.

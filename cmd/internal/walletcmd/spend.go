@@ -194,7 +194,8 @@ func (s *spender) broadcast(tx *chain.Tx) error {
 	case isRejection(err):
 		return fmt.Errorf("the node rejected the payment: %w", err)
 	case err != nil:
-		return cmdutil.Unknown(fmt.Errorf("the node may or may not have accepted the payment %v; check with `%s`: %w", tx.ID(), s.suggest(s.env, "cairn wallet history"), err))
+		return cmdutil.Unknown(fmt.Errorf("the node may or may not have accepted the payment %v; check with `%s`: %w",
+			tx.ID(), s.suggest(s.env, "cairn wallet history"), err))
 	case id != tx.ID():
 		return fmt.Errorf("the node returned id %v instead of the payment's id %v: do not trust this node", id, tx.ID())
 	}

@@ -56,7 +56,8 @@ func TestCommandsAgreeOnPaymentSpendingOrphanedReward(t *testing.T) {
 		history.Expect(t, cmdutil.ExitOK, held, "mined +50.00000000 CRN undone: it is the reward of a block on an abandoned branch")
 		explain := unwrapped(n.run("explain", id))
 		explain.Expect(t, cmdutil.ExitOK, held)
-		if strings.Contains(history.Out, "cairn bump") || strings.Contains(explain.Out, "no longer be") || strings.Contains(explain.Out, "now in the mempool") {
+		if strings.Contains(history.Out, "cairn bump") || strings.Contains(explain.Out, "no longer be") ||
+			strings.Contains(explain.Out, "now in the mempool") {
 			t.Errorf("false statements:\n%s\n%s", history.Out, explain.Out)
 		}
 		unwrapped(n.run("tx", id)).Expect(t, cmdutil.ExitOK, held)
@@ -137,7 +138,8 @@ func TestBumpNamesDependentPaymentsThatItDrops(t *testing.T) {
 	for _, args := range [][]string{{"cancel", "--dry-run"}, {"bump"}} {
 		n.use(append(args, parent.ID().String())...).Expect(t, cmdutil.ExitOK, "depend on the original:\n  "+child.String(), "may pay twice")
 	}
-	unwrapped(n.use("wallet", "history")).Expect(t, cmdutil.ExitOK, "this one depends on; this payment may still be confirmed, so paying again may pay twice")
+	unwrapped(n.use("wallet", "history")).Expect(t, cmdutil.ExitOK,
+		"this one depends on; this payment may still be confirmed, so paying again may pay twice")
 	n.mine(other, parent)
 	if got := n.entry(child); got.Fate != "waiting" {
 		t.Errorf("%+v", got)

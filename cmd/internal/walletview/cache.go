@@ -36,7 +36,8 @@ func (a *address) note(confirmed bool, at rpc.Place) {
 		a.pooled = true
 		return
 	}
-	if a.confirmed = true; comparePlaces(at, a.newest) > 0 {
+	a.confirmed = true
+	if comparePlaces(at, a.newest) > 0 {
 		a.newest = at
 	}
 }
@@ -145,7 +146,10 @@ func (a *address) append(b []byte) []byte {
 
 func readAddress(b []byte) address {
 	key, b := chain.Address(b), b[hashSize:]
-	return address{key: key, newest: rpc.Place{Height: order.Uint64(b), Position: order.Uint32(b[8:])}, confirmed: b[12] == 1, stale: b[13] == 1}
+	return address{
+		key: key, newest: rpc.Place{Height: order.Uint64(b), Position: order.Uint32(b[8:])},
+		confirmed: b[12] == 1, stale: b[13] == 1,
+	}
 }
 
 func appendCoin(b []byte, c chain.Coin) []byte {

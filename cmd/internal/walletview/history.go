@@ -39,7 +39,8 @@ func (l *Ledger) History(limit int) ([]*Entry, error) {
 	recorded := map[chain.Hash]bool{}
 	for _, r := range l.journal.Newest(limit) {
 		e := l.entryOf(r)
-		if recorded[e.Tx] = true; entries[e.Tx] == nil && e.Spent+e.Received > 0 {
+		recorded[e.Tx] = true
+		if entries[e.Tx] == nil && e.Spent+e.Received > 0 {
 			entries[e.Tx] = e
 		}
 	}
@@ -87,7 +88,8 @@ func (l *Ledger) liveEntries(limit int) (map[chain.Hash]*Entry, error) {
 		for read := size; addPage(entries, page) == size && (limit == 0 || read < limit); read += size {
 			last := placeOf(page[len(page)-1])
 			var err error
-			if page, err = cmdutil.Call[[]rpc.Account](l.ctx, v.Node, "getaddresshistory", addresses[i], size, last.Height, last.Position); err != nil {
+			page, err = cmdutil.Call[[]rpc.Account](l.ctx, v.Node, "getaddresshistory", addresses[i], size, last.Height, last.Position)
+			if err != nil {
 				return nil, err
 			}
 		}

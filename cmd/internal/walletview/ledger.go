@@ -51,7 +51,8 @@ func (l *Ledger) fetch(ids ...chain.Hash) error {
 		} else if c.Err != nil {
 			return c.Err
 		}
-		if l.fetched[id] = tx; l.Confirmations(id) < 1 {
+		l.fetched[id] = tx
+		if l.Confirmations(id) < 1 {
 			continue
 		}
 		for _, in := range tx.Inputs {
@@ -150,7 +151,8 @@ func (l *Ledger) spender(in chain.Input) (*chain.Hash, error) {
 		if !ok {
 			below.Height = math.MaxInt64
 		}
-		page, err := cmdutil.Call[[]rpc.Account](l.ctx, l.view.Node, "getaddresshistory", l.view.Params.FormatAddress(in.Owner), scanPage, below.Height, below.Position)
+		page, err := cmdutil.Call[[]rpc.Account](l.ctx, l.view.Node, "getaddresshistory",
+			l.view.Params.FormatAddress(in.Owner), scanPage, below.Height, below.Position)
 		if err != nil || len(page) == 0 || comparePlaces(placeOf(page[len(page)-1]), below) >= 0 {
 			return nil, err
 		}

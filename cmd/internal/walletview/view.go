@@ -237,7 +237,10 @@ func (v *View) query(ctx context.Context, list []*address) error {
 	for i, a := range list {
 		*a = address{key: a.key}
 		for _, c := range coins[i] {
-			coin := chain.Coin{OutPoint: chain.OutPoint{Tx: c.Tx, Index: c.Index}, Value: chain.Amount(c.Amount), Owner: a.key, Height: c.Height, Coinbase: c.Coinbase}
+			coin := chain.Coin{
+				OutPoint: chain.OutPoint{Tx: c.Tx, Index: c.Index}, Value: chain.Amount(c.Amount),
+				Owner: a.key, Height: c.Height, Coinbase: c.Coinbase,
+			}
 			v.Coins = append(v.Coins, Coin{coin, c.Confirmations > 0, c.SpentBy})
 			a.note(c.Confirmations > 0, rpc.Place{Height: c.Height})
 		}

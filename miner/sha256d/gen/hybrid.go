@@ -45,7 +45,8 @@ type mixer struct {
 	set   *zmm
 	pair  [2]op // message words plus constants of two consecutive rounds
 
-	kw     [2]operand.Mem // for each of the two hashes, the message words plus constants, in pairs for two consecutive rounds; 8 bytes per nonce
+	// for each of the two hashes, the message words plus constants, in pairs for two consecutive rounds; 8 bytes per nonce
+	kw     [2]operand.Mem
 	states [2]operand.Mem // states after the first hash: f, e, b, a and h, g, d, c of each nonce
 	last   operand.Mem    // the word that becomes the last word of the digest
 }

@@ -70,7 +70,8 @@ func TestSearchFindsBlockThatAllNodesAccept(t *testing.T) {
 
 func TestSearchNodesRejectWrongNonce(t *testing.T) {
 	var s Search
-	if state := search(t, &s, SearchRequest{Seed: 1, Amount: 5, Tries: 3}); state.Block.Counts || len(state.Have) > 0 || len(state.Hashes) != 3 {
+	state := search(t, &s, SearchRequest{Seed: 1, Amount: 5, Tries: 3})
+	if state.Block.Counts || len(state.Have) > 0 || len(state.Hashes) != 3 {
 		t.Errorf("after three tries: %+v", state)
 	}
 	wrong := *s.block
@@ -124,13 +125,28 @@ func TestForgeryBreaksLaterBlocksAndFallsBehind(t *testing.T) {
 
 func TestStatesDependOnlyOnTheirRequest(t *testing.T) {
 	var s Search
-	for _, r := range []SearchRequest{{1, 5, mostTries, 0, 250}, {1, 5, mostTries, 10, 135}, {1, 5, 7, 3, 0}, {1, 6, 7, 0, 0}, {2, 6, mostTries, 0, 9000}} {
+	for _, r := range []SearchRequest{
+		{1, 5, mostTries, 0, 250},
+		{1, 5, mostTries, 10, 135},
+		{1, 5, 7, 3, 0},
+		{1, 6, 7, 0, 0},
+		{2, 6, mostTries, 0, 9000},
+	} {
 		if got, want := search(t, &s, r), search(t, new(Search), r); !reflect.DeepEqual(got, want) {
 			t.Errorf("%+v: %+v, want %+v", r, got.Block, want.Block)
 		}
 	}
 	var f Forgery
-	for _, r := range []ForgeryRequest{{1, 2, 0, 0}, {1, 1, 1, 100}, {1, 1, 1, 0}, {1, 1, 2, 0}, {1, 1, 1, 0}, {1, 1, 1, 50}, {1, 1, 0, 0}, {2, 1, 1, 0}} {
+	for _, r := range []ForgeryRequest{
+		{1, 2, 0, 0},
+		{1, 1, 1, 100},
+		{1, 1, 1, 0},
+		{1, 1, 2, 0},
+		{1, 1, 1, 0},
+		{1, 1, 1, 50},
+		{1, 1, 0, 0},
+		{2, 1, 1, 0},
+	} {
 		if got, want := forge(t, &f, r), forge(t, new(Forgery), r); !reflect.DeepEqual(got, want) {
 			t.Errorf("%+v: %+v, want %+v", r, got, want)
 		}

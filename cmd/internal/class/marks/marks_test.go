@@ -67,7 +67,10 @@ func TestMergeKeepsTeacherEdits(t *testing.T) {
 		{"copied row", []string{anaSaved, "Dee" + anaSaved[3:] + anaSaved}, header + "Dee" + anaLine[3:] + anaLine + boLine + cyLine, 1},
 		{
 			"column, title, semicolons, line ends",
-			[]string{"\ufeffstudent", "Class 5;;\r\n\r\ngrade;student", "\nAna,", "\r\n1,5;Ana;", "\nBo,", "\r\n;Bo;", "\n,,", "\r\n\"ask\nhim\";;;", ",", ";"},
+			[]string{
+				"\ufeffstudent", "Class 5;;\r\n\r\ngrade;student", "\nAna,", "\r\n1,5;Ana;", "\nBo,", "\r\n;Bo;",
+				"\n,,", "\r\n\"ask\nhim\";;;", ",", ";",
+			},
 			"Class 5;;\ngrade;student;exercise;try;result;why;file\n1,5;Ana;safe;1;solved;;all.zip/ana.txt\n" +
 				";Bo;safe;1;not solved;too deep: 4 is enough;all.zip/bo.txt\n\"ask\nhim\";;;0;unreadable;no link;cy.txt\n;Cy;safe;1;solved;;cy.txt\n",
 			1,
@@ -93,7 +96,11 @@ func TestMergeHandlesRenamedAndRemovedSubmissions(t *testing.T) {
 		results []Row
 		want    string
 	}{
-		"renamed archive":     {edited, []Row{row("Bo", bo.Result, bo.Why, "new.zip/bo.txt"), row("Ana", ana.Result, "", "new.zip/ana.txt")}, strings.Replace(anaLine, "all", "new", 1) + strings.Replace(boLine, "not solved", "half", 1)},
+		"renamed archive": {
+			edited,
+			[]Row{row("Bo", bo.Result, bo.Why, "new.zip/bo.txt"), row("Ana", ana.Result, "", "new.zip/ana.txt")},
+			strings.Replace(anaLine, "all", "new", 1) + strings.Replace(boLine, "not solved", "half", 1),
+		},
 		"removed archive":     {first, []Row{cy}, anaLine + boLine + cyLine},
 		"no longer checkable": {first, []Row{unchecked, bo}, anaLine + boLine},
 		"checkable now":       {tooEarly, []Row{ana}, anaLine},
@@ -106,7 +113,8 @@ func TestMergeHandlesRenamedAndRemovedSubmissions(t *testing.T) {
 
 // The lists of 0.3.0 have no fingerprints, and name an archive instead of its members.
 func TestMergeKeepsTeacherEditsInOldFormatCSV(t *testing.T) {
-	const old = "\ufeff" + header + ",,0,unreadable,damaged archive,all.zip\nAna,safe,1,solved,,all.zip\nBo,safe,1,solved,oral exam,all.zip\n" +
+	const old = "\ufeff" + header +
+		",,0,unreadable,damaged archive,all.zip\nAna,safe,1,solved,,all.zip\nBo,safe,1,solved,oral exam,all.zip\n" +
 		"Cy,safe,1,not solved,too deep: 4 is enough,cy.txt\nDee,safe,1,not solved,copied,dee.txt\nEve,safe,1,solved,shown in class,\n"
 	results := []Row{row("", exercise.Unreadable, "no link", "all.zip/fay.txt"), ana, bo, cy, row("Dee", exercise.Solved, "", "dee.txt")}
 	const want = header + ",,0,unreadable,damaged archive,all.zip,\n" + anaLine + "Bo,safe,1,solved,oral exam,all.zip\n" +

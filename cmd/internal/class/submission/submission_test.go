@@ -38,7 +38,8 @@ func pack(run string) string {
 func link(student string) string { return pack(fmt.Sprintf(`{"scenario":%q}`, student)) }
 
 // adasLink contains all characters that other programs change: a hyphen, two hyphens and an underscore.
-const adasLink = "https://school.example/network.html?run=H4sIAAAAAAAAAw3HMQqAQBADwL-ktkoWETufkt0TzkbBK8W_63TzYNR--j4urNiaMaF79D9JM6j0nGqUFrKsCAddJPF-rtYZmTwAAAA"
+const adasLink = "https://school.example/network.html?run=H4sIAAAAAAAAAw3HMQqAQBADwL-ktkoWETufkt0TzkbBK8W_63TzYNR--" +
+	"j4urNiaMaF79D9JM6j0nGqUFrKsCAddJPF-rtYZmTwAAAA"
 
 // zipped returns an archive. Its arguments are pairs of a name and a content.
 func zipped(members ...string) string {
@@ -147,11 +148,13 @@ func TestReadFindsLinksInEverySupportedFormat(t *testing.T) {
 		"windows.txt":    windows,
 		"utf16.txt":      "\xff\xfe" + inUTF16(dashes),
 		"table.csv":      "\ufeffname;link\r\nAda;\"" + l + "\"\r\n",
-		"report.html":    `<script type="application/json">{"scenario":"nodes ann\n# ` + l + `\n"}</script><script id="program">H4sIAAAA</script>`,
+		"report.html": `<script type="application/json">{"scenario":"nodes ann\n# ` + l +
+			`\n"}</script><script id="program">H4sIAAAA</script>`,
 		"shortened.html": `<p><a href="` + strings.ReplaceAll(l, "=", "&#61;") + `">` + l[:70] + `…</a>`,
 		"broken.html":    "<p>1 < 2<br>" + strings.ReplaceAll(wrap(l, "<wbr>"), "-", "&#45;"),
 		"safelinks.txt":  "https://links.example/?url=" + strings.ReplaceAll(url.QueryEscape(l), "-", "%2D") + "&data=05",
-		"proofpoint2":    "https://links.example/v2/url?u=" + strings.NewReplacer("-", "-2D", "_", "-5F", "=", "-3D", "/", "_").Replace(l) + "&d=Dw",
+		"proofpoint2": "https://links.example/v2/url?u=" +
+			strings.NewReplacer("-", "-2D", "_", "-5F", "=", "-3D", "/", "_").Replace(l) + "&d=Dw",
 		"proofpoint3":    "https://links.example/v3/__" + l + "__;!!Ab$",
 		"runs.docx":      word(wrap(l, `</w:t></w:r><w:del><w:r><w:delText>x</w:delText></w:r></w:del><w:r><w:t xml:space="preserve">`)),
 		"hyphens.docx":   word(strings.ReplaceAll(l, "-", "</w:t><w:noBreakHyphen/><w:t>")),
@@ -218,7 +221,8 @@ func TestReadFollowsSymbolicLinks(t *testing.T) {
 			t.Skipf("this system has no symbolic links: %v", err)
 		}
 	}
-	expect(t, filepath.Join(folder, "today"), map[string]string{"ana.txt": "Ana.", "bo.txt": "Bo.", "late/bo.txt": "Bo.", "gone": "no such file"})
+	expect(t, filepath.Join(folder, "today"),
+		map[string]string{"ana.txt": "Ana.", "bo.txt": "Bo.", "late/bo.txt": "Bo.", "gone": "no such file"})
 }
 
 func TestOversizedSubmissionDoesNotAffectOthers(t *testing.T) {
@@ -226,7 +230,10 @@ func TestOversizedSubmissionDoesNotAffectOthers(t *testing.T) {
 	folder := folderWith(t, map[string]string{"all.zip": zipped(
 		"flood.txt", flood, "many.zip", zipped(slices.Repeat([]string{"a", ""}, maxMembers+1)...), "zoe.txt", link("Zoe"),
 	)})
-	expect(t, folder, map[string]string{"all.zip/flood.txt": "the content is too large", "all.zip/many.zip": "the archive contains more than", "all.zip/zoe.txt": "Zoe."})
+	expect(t, folder, map[string]string{
+		"all.zip/flood.txt": "the content is too large",
+		"all.zip/many.zip":  "the archive contains more than", "all.zip/zoe.txt": "Zoe.",
+	})
 }
 
 func TestReadEnforcesLimitsOnWholeFolder(t *testing.T) {
@@ -244,7 +251,8 @@ func TestReadEnforcesLimitsOnWholeFolder(t *testing.T) {
 		fmt.Fprintln(&links, "run="+base64.RawURLEncoding.EncodeToString(b.Bytes()))
 	}
 	for want, content := range map[string]string{`10000 files at "a/9999"`: zipped(members...), `5000 links at "a"`: links.String()} {
-		if _, err := Read(t.Context(), folderWith(t, map[string]string{"a": content}), isList); !errors.Is(err, ErrLimit) || !strings.Contains(err.Error(), want) {
+		_, err := Read(t.Context(), folderWith(t, map[string]string{"a": content}), isList)
+		if !errors.Is(err, ErrLimit) || !strings.Contains(err.Error(), want) {
 			t.Errorf("%v, want %s", err, want)
 		}
 	}
@@ -265,7 +273,10 @@ func TestReadStopsInsideAnArchiveWhenCancelled(t *testing.T) {
 
 // Every file gets at least one entry, unless it is an archive without files.
 func FuzzRead(f *testing.F) {
-	for _, file := range []string{link("Ada"), attached(link("Ada")), printable("x"), "<a><!--", `{\rtf1\u`, "H\x004\x00s\x00I", zipped("a.docx", zipped("b", "c"))} {
+	for _, file := range []string{
+		link("Ada"), attached(link("Ada")), printable("x"), "<a><!--", `{\rtf1\u`,
+		"H\x004\x00s\x00I", zipped("a.docx", zipped("b", "c")),
+	} {
 		f.Add(file)
 	}
 	f.Fuzz(func(t *testing.T, file string) {
