@@ -3,9 +3,10 @@ package lesson
 import (
 	"fmt"
 	"slices"
+	"strings"
 )
 
-// Chapter is a part of the lesson: a sentence, a bet, an action and a result.
+// Chapter is a part of the lesson: a sentence, a bet, an action, a result and a closing question.
 type Chapter struct {
 	Name     string   `json:"name"` // name in the page's address and in saved work; it must never change
 	Title    string   `json:"title"`
@@ -15,20 +16,31 @@ type Chapter struct {
 	Answer   int      `json:"answer"`   // index of the right choice; −1 if it depends on the student
 	Learnt   string   `json:"learnt"`   // shown with the result
 	Staged   string   `json:"staged"`   // what was arranged for the sake of the lesson; shown with the result
+	Closing  Closing  `json:"closing"`
 
-	Scenario string `json:"-"` // statements that follow Head
-	Seed     uint64 `json:"-"` // a seed with which every Step.Holds is true
-	Steps    []Step `json:"-"` // the first step prepares the network, and the student does not see it
+	Script `json:"-"`
+
+	// vary returns the script of a case. It is nil if the chapter's cases need no network.
+	vary func(Case) *Script
 
 	// seedOf returns the seed of a student's attempt. If it is nil, every run uses Seed.
 	seedOf func(c *Chapter, student uint64, attempt int) uint64
+}
+
+// Script is a scenario with the steps in which it is run.
+type Script struct {
+	Scenario string
+	Seed     uint64 // a seed with which every Step.Holds is true
+	Steps    []Step // the first step prepares the network, and the student does not see it
+
+	score func(*Run) Score // of a case that has run to its end
 }
 
 // Step applies events, and then lets time run until a condition is true.
 type Step struct {
 	Events []string
 	Until  func(*Run) bool
-	Holds  func(*Run) bool // what the page says at the end of the step, and Chapter.Seed was chosen for; may be nil
+	Holds  func(*Run) bool // what the page says at the end of the step, and Script.Seed was chosen for; may be nil
 }
 
 // Head contains the first statements of every chapter's scenario. The page draws these links without crossings.
@@ -40,6 +52,9 @@ difficulty fixed
 purses   4
 until    12h
 `
+
+// names lists the nodes of Head in its order.
+var names = strings.Fields("ann ben cat you dan eve fay gus hal ida joe kim")
 
 // Chapters lists the chapters in the order of the lesson.
 var Chapters = []*Chapter{Mine, Forge, Split, Generals, Undo, Deep, Final, Traitors}
@@ -56,9 +71,12 @@ func Find(name string) (*Chapter, error) {
 
 // Welcome is the network on the first screen, which mines until the scenario ends.
 var Welcome = &Chapter{
-	Name: "welcome", Seed: 1,
-	Steps: []Step{warmUp(6), {Until: func(r *Run) bool { return r.Elapsed() > longestStep }}},
+	Name:   "welcome",
+	Script: Script{Scenario: Head, Seed: 1, Steps: []Step{warmUp(6), {Until: func(r *Run) bool { return r.Elapsed() > longestStep }}}},
 }
+
+// atOnce is the condition of a step that only applies events.
+func atOnce(*Run) bool { return true }
 
 // warmUp returns a step that ends when all nodes have the same block of the given height. With a suitable seed, no
 // block has been abandoned by then, which would distract from the chapter.

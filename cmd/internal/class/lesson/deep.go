@@ -4,15 +4,25 @@ import (
 	"fmt"
 
 	"cairn/converge"
+	"cairn/internal/phrase"
 	"cairn/lab/sim"
 )
 
 // Deep is the chapter in which the student chooses how many confirmations a shop waits for. It has no steps: see Races.
 var Deep = &Chapter{
-	Name: "deep", Title: "How deep is safe?",
-	Sentence: "Now the shop is yours. In the long run, at most 1 payment in 100 may be undone.",
-	Question: "At least how many blocks must you wait for?", Choices: []string{"1", "2", "3", "4", "5", "6", "7", "8"}, Answer: -1,
-	Learnt: "No depth is certain. You choose the risk, and pay with time.",
+	Name: "deep", Title: phrase.Mark("How deep is safe?"),
+	Sentence: phrase.Mark("Now the shop is yours. In the long run, at most 1 payment in 100 may be undone."),
+	Question: phrase.Mark("At least how many blocks must you wait for?"),
+	Choices:  []string{"1", "2", "3", "4", "5", "6", "7", "8"},
+	Answer:   -1,
+	Learnt:   phrase.Mark("No depth is certain. You choose the risk, and pay with time."),
+	Closing: Closing{
+		Question: phrase.Mark("How long must you wait now, for the same risk of 1 %?"),
+		Choices:  []string{phrase.Mark("fewer blocks"), phrase.Mark("more blocks"), phrase.Mark("no depth is enough")},
+		Cases: []Problem{
+			{Case{Share: 3}, 0}, {Case{Share: 5}, 0}, {Case{Share: 25}, 1}, {Case{Share: 30}, 1}, {Case{Share: 55}, 2}, {Case{Share: 60}, 2},
+		},
+	},
 }
 
 const (
@@ -48,11 +58,15 @@ type Shop struct {
 
 // ShopOf returns the theory for a student's shop.
 func ShopOf(student uint64) Shop {
-	s := Shop{Share: Share(student), Safe: SafeDepth(student)}
-	for i := range Deep.Choices {
-		s.Risks = append(s.Risks, risk(student, i+1))
+	return Shop{Share: Share(student), Safe: SafeDepth(student), Risks: Risks(Share(student), len(Deep.Choices))}
+}
+
+// Risks returns the probability that an attack with a share of the mining, in percent, succeeds at each depth from 1.
+func Risks(share int64, deepest int) (risks []float64) {
+	for i := range deepest {
+		risks = append(risks, converge.Reversal(float64(share)/100, i+1))
 	}
-	return s
+	return risks
 }
 
 // Trial is the result of a hundred attacks on payments of one depth.

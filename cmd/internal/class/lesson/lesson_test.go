@@ -8,7 +8,7 @@ import (
 // failingStep returns the first step whose Holds is false with the given seed, or −1.
 func failingStep(t *testing.T, c *Chapter, seed uint64) int {
 	t.Helper()
-	r, err := start(c, seed)
+	r, err := start(&c.Script, seed)
 	for ; err == nil; err = r.Play() {
 		if holds := c.Steps[r.Step].Holds; holds != nil && !holds(r) {
 			return r.Step

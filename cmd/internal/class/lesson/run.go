@@ -14,6 +14,7 @@ import (
 const (
 	tick        = 20             // interval at which a step's condition is checked, in milliseconds
 	longestStep = 10 * 3_600_000 // milliseconds after which a step has failed; the scenario ends soon after
+	votesTraced = 11_000         // milliseconds at the start of a step in which votes are traced: two rounds
 )
 
 // Run is the simulated network of a chapter. Its time runs from one step to the next, and then waits.
@@ -22,10 +23,12 @@ type Run struct {
 	Step    int  // index of the current step
 	Waiting bool // whether the current step has ended
 
-	chapter *Chapter
+	script  *Script
+	sent    []sim.VoteTrip // see Votes
 	names   []string
 	began   int64        // when the current step began
 	heights []int        // each node's height at that time
+	starts  []chain.Hash // each node's tip at that time
 	tips    []chain.Hash // each node's tip at the last tick
 	first   string       // see First
 }
@@ -33,13 +36,13 @@ type Run struct {
 // Start returns the run of a chapter at the end of its first step. Attempts are numbered from 1.
 func Start(c *Chapter, student uint64, attempt int) (*Run, error) {
 	if c.seedOf != nil {
-		return start(c, c.seedOf(c, student, attempt))
+		return start(&c.Script, c.seedOf(c, student, attempt))
 	}
-	return start(c, c.Seed)
+	return start(&c.Script, c.Seed)
 }
 
-func start(c *Chapter, seed uint64) (*Run, error) {
-	s, err := scenario.Parse(Head + c.Scenario)
+func start(script *Script, seed uint64) (*Run, error) {
+	s, err := scenario.Parse(script.Scenario)
 	if err != nil {
 		return nil, err
 	}
@@ -49,12 +52,24 @@ func start(c *Chapter, seed uint64) (*Run, error) {
 	}
 	live.StopProbing()
 	live.TraceFetches()
-	r := &Run{Live: live, Step: -1, Waiting: true, chapter: c, names: s.Names(), tips: make([]chain.Hash, len(s.Nodes))}
+	r := &Run{Live: live, Step: -1, Waiting: true, script: script, names: s.Names(), tips: make([]chain.Hash, len(s.Nodes))}
+	live.TraceVotes(func(t sim.VoteTrip) {
+		if r.Step > 0 && r.Elapsed() < votesTraced {
+			r.sent = append(r.sent, t)
+		}
+	})
 	return r, r.Play()
 }
 
+// Votes returns the votes that nodes have sent since its last call, except those sent late in a step.
+func (r *Run) Votes() []sim.VoteTrip {
+	votes := r.sent
+	r.sent = nil
+	return votes
+}
+
 // Last reports whether no step follows the current one.
-func (r *Run) Last() bool { return r.Step+1 >= len(r.chapter.Steps) }
+func (r *Run) Last() bool { return r.Step+1 >= len(r.script.Steps) }
 
 // Next begins the next step. The current one must have ended.
 func (r *Run) Next() error {
@@ -63,11 +78,11 @@ func (r *Run) Next() error {
 	}
 	r.Step++
 	r.moved()
-	r.began, r.heights, r.first = r.Now(), nil, ""
+	r.began, r.heights, r.starts, r.first = r.Now(), nil, slices.Clone(r.tips), ""
 	for _, name := range r.names {
 		r.heights = append(r.heights, r.Height(name))
 	}
-	step := r.chapter.Steps[r.Step]
+	step := r.script.Steps[r.Step]
 	for _, event := range step.Events {
 		if err := r.Do(event); err != nil {
 			return fmt.Errorf("%s: %w", event, err)
@@ -77,20 +92,20 @@ func (r *Run) Next() error {
 	return nil
 }
 
-// Advance lets time run to the given millisecond. It returns earlier if the step ends, or if a node's tip changes, so
-// that the page can slow down. Where the step ends does not depend on the times given.
+// Advance lets time run to the given millisecond. It returns earlier if the step ends, if a node's tip changes or if
+// votes are sent, so that the page can slow down. Where the step ends does not depend on the times given.
 func (r *Run) Advance(until int64) error {
-	for !r.Waiting && r.Now() < until {
+	for known := len(r.sent); !r.Waiting && r.Now() < until; {
 		next := r.Now() - r.Elapsed()%tick + tick
 		if err := r.Pass(min(next, until)); err != nil || until < next {
 			return err
 		}
 		if r.Now() < next {
-			return fmt.Errorf("step %d of the chapter %s does not end", r.Step, r.chapter.Name)
+			return fmt.Errorf("step %d does not end", r.Step)
 		}
 		moved := r.moved()
-		r.Waiting = r.chapter.Steps[r.Step].Until(r)
-		if moved {
+		r.Waiting = r.script.Steps[r.Step].Until(r)
+		if moved || len(r.sent) > known {
 			break
 		}
 	}
@@ -136,6 +151,11 @@ func (r *Run) Height(node string) int {
 
 // Grown returns by how many blocks a node's chain has grown in the current step.
 func (r *Run) Grown(node string) int { return r.Height(node) - r.heights[r.index(node)] }
+
+// Reorganised reports whether a node has given up the tip that it had when the current step began.
+func (r *Run) Reorganised(node string) bool {
+	return !r.Follows(r.index(node), r.starts[r.index(node)])
+}
 
 // Depth returns the number of confirmations that a payment has on a node.
 func (r *Run) Depth(payment, node string) int { return r.Live.Depth(payment, r.index(node)) }

@@ -1,22 +1,37 @@
 package lesson
 
-import "math/rand/v2"
+import (
+	"math/rand/v2"
+
+	"cairn/internal/phrase"
+)
 
 // hopeless is the number of blocks behind the others at which the student's attack is lost.
 const hopeless = 5
 
 // attacker gives the node "you" 30 % of the hash rate.
-const attacker = "power 70 70 70 330 70 70 70 70 70 70 70 70\n"
+const attacker = Head + "power 70 70 70 330 70 70 70 70 70 70 70 70\n"
 
 // Undo is the chapter in which the student undoes a payment that is two blocks deep. One of each student's first three
 // attempts uses Seed, with which the attack succeeds.
 var Undo = &Chapter{
-	Name: "undo", Title: "Undo a payment",
-	Sentence: "Pay for a coffee, and mine a secret branch in which you keep the coin.",
-	Question: "How many attacks in ten win?", Choices: []string{"none", "two", "five"}, Answer: 1,
-	Learnt:   "A branch with more work undoes a payment.",
-	Staged:   "We made sure that one of your first three attempts could win. By luck alone, about two in ten do.",
-	Scenario: attacker, Seed: 6, Steps: attack(2),
+	Name: "undo", Title: phrase.Mark("Undo a payment"),
+	Sentence: phrase.Mark("Pay for a coffee, and mine a secret branch in which you keep the coin."),
+	Question: phrase.Mark("How many attacks in ten win?"),
+	Choices:  []string{phrase.Mark("none"), phrase.Mark("two"), phrase.Mark("five")},
+	Answer:   1,
+	Learnt:   phrase.Mark("A branch with more work undoes a payment."),
+	Staged:   phrase.Mark("We made sure that one of your first three attempts could win."),
+	Closing: Closing{
+		Question: phrase.Mark("How many of 20 such attacks win?"), Choices: frequencies, Runs: tallyRuns,
+		Cases: []Problem{
+			{Case{Share: 10, Depth: 4}, rarely}, {Case{Share: 25, Depth: 10}, rarely},
+			{Case{Share: 40, Depth: 1}, sometimes}, {Case{Share: 45, Depth: 6}, sometimes},
+			{Case{Share: 60, Depth: 12}, nearlyAlways}, {Case{Share: 65, Depth: 20}, nearlyAlways},
+		},
+	},
+	Script: Script{Scenario: attacker, Seed: 6, Steps: attack(2)},
+	vary:   func(k Case) *Script { return race(k, 0) },
 	seedOf: func(c *Chapter, student uint64, attempt int) uint64 {
 		if uint64(attempt) == 1+student%3 {
 			return c.Seed
@@ -25,12 +40,13 @@ var Undo = &Chapter{
 	},
 }
 
-// Six is an extra exercise: the attack of Undo against a shop that waits for six blocks, with no luck arranged.
+// Six is the attack of Undo against a shop that waits for six blocks, with no luck arranged. The page no longer offers
+// it, but saved work may contain it.
 var Six = &Chapter{
-	Name: "six", Title: "Undo it six deep",
-	Sentence: "The same attack, but now the shop waits until your payment is 6 blocks deep.",
-	Learnt:   "Each further block makes the attack harder: at 6 deep, fewer than one in ten win.",
-	Scenario: attacker, Steps: attack(6), seedOf: drawSeed,
+	Name: "six", Title: phrase.Mark("Undo it six deep"),
+	Sentence: phrase.Mark("The same attack, but now the shop waits until your payment is 6 blocks deep."),
+	Learnt:   phrase.Mark("Each further block makes the attack harder: at 6 deep, fewer than one in ten win."),
+	Script:   Script{Scenario: attacker, Steps: attack(6)}, seedOf: drawSeed,
 }
 
 func drawSeed(c *Chapter, student uint64, attempt int) uint64 {

@@ -6,7 +6,7 @@ import "encoding/json"
 const Format = 1
 
 // Work is everything that a student has done. The page saves it in the browser and in the file that the student hands
-// in. web/src/model/work.ts declares the same fields.
+// in. web/src/model/work.ts declares the same fields, and some that only the page needs.
 type Work struct {
 	Format   int                 `json:"format"`
 	Version  string              `json:"version"` // version of the program that wrote the page
@@ -22,9 +22,9 @@ type Work struct {
 type Progress struct {
 	FirstBet *int            `json:"firstBet"` // index in Chapter.Choices of the bet with which the student first went on
 	Bet      *int            `json:"bet"`      // the latest bet
+	Closing  *int            `json:"closing"`  // index in Closing.Choices of the answer; the page accepts only one
 	Step     int             `json:"step"`
-	Done     bool            `json:"done"`
-	Note     string          `json:"note"` // the result in a few words
+	Done     bool            `json:"done"` // whether the student has seen the result; the closing question follows it
 	Data     json.RawMessage `json:"data"` // depends on the chapter: Searches for Mine, Attempts for Undo and Six, Depths for Deep
 }
 

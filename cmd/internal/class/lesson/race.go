@@ -1,0 +1,44 @@
+package lesson
+
+import (
+	"fmt"
+
+	"cairn/internal/phrase"
+)
+
+// patience is the number of blocks behind the others at which the attacker of an experiment gives up. It is so large that
+// giving up hardly changes the result, unless the attacker does exactly half of the mining.
+const patience = 20
+
+// duel is the network of a race. One node stands for all honest miners, which would follow the same branch anyway.
+const duel = `nodes you ben
+blocks every 2s
+difficulty fixed
+until 12h
+`
+
+// Indexes in frequencies.
+const (
+	rarely = iota
+	sometimes
+	nearlyAlways
+)
+
+// frequencies lists the choices of the questions about a tally of races.
+var frequencies = []string{phrase.Mark("hardly any: 0 to 3"), phrase.Mark("some: 4 to 16"), phrase.Mark("nearly all: 17 to 20")}
+
+// race returns a secret attack on a block of the given depth. The others find headStart blocks before the attacker begins.
+func race(k Case, headStart int) *Script {
+	lead := func(r *Run) int { return r.Height("you") - r.Height("ben") }
+	return &Script{
+		Scenario: duel + fmt.Sprintf("power 0 %d\n", 100-k.Share),
+		Steps: []Step{
+			{Events: []string{"cut you"}, Until: func(r *Run) bool { return r.Height("ben") >= headStart }},
+			{
+				Events: []string{fmt.Sprint("power you ", k.Share)},
+				Until:  func(r *Run) bool { return lead(r) > 0 && r.Height("ben") >= k.Depth || lead(r) <= -patience },
+			},
+		},
+		score: func(r *Run) Score { return Score{[2]int{r.Height("ben"), r.Height("you")}, lead(r) > 0} },
+	}
+}
