@@ -67,10 +67,6 @@ const (
 	blocksAtOnce = 64
 	tipsAtOnce   = 256
 	votesAtOnce  = 256
-	publishRate  = 1000 // maximum number of our own transactions published per second
-
-	// maximum number of our own transactions published at once; leaves room in each peer's queue for relayed messages
-	publishBurst = gossipQueue / 4
 
 	maxGossipVotes = 20 << 10 // maximum size in bytes of a proposal or vote; enough for two links with the votes of chain.MaxValidators
 	maxClaimers    = 256      // maximum number of peers whose tip claims are accepted

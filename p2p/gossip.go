@@ -65,7 +65,7 @@ func (n *Network) openGossip() error {
 	}
 	n.connected.topics = len(names)
 	n.tracer = newGossipTracer(n.connected, names, n.log)
-	ps, err := pubsub.NewGossipSub(n.ctx, n.host, n.gossipOptions(names)...)
+	ps, err := pubsub.NewGossipSub(n.ctx, coalescingHost{n.host}, n.gossipOptions(names)...)
 	if err != nil {
 		return fmt.Errorf("p2p: gossip: %w", err)
 	}
@@ -131,23 +131,6 @@ func (n *Network) validate(ctx context.Context, hear validator, from peer.ID, da
 	return pubsub.ValidationIgnore
 }
 
-// validateTx validates a transaction. It ignores the transaction if the peer has used up its rate limit. The node
-// still gets it later, when it compares its mempool with the peer's.
-func (n *Network) validateTx(ctx context.Context, from peer.ID, data []byte) (node.Verdict, error) {
-	tx, err := chain.DecodeTx(data)
-	if err != nil {
-		return node.Reject, err
-	}
-	if !n.Charge(node.Peer(from), len(tx.Inputs)) {
-		return node.Ignore, nil
-	}
-	verdict := n.handler.GossipTx(ctx, node.Peer(from), tx)
-	if verdict == node.Accept {
-		n.Refund(node.Peer(from), len(tx.Inputs))
-	}
-	return verdict, errInvalidTx
-}
-
 func (n *Network) validateBlock(ctx context.Context, from peer.ID, data []byte) (node.Verdict, error) {
 	if len(data) > chain.LargestCompactBlock(n.cfg.MaxBlock) { // check the length first, because decoding allocates memory
 		return node.Reject, errLongBlock
@@ -184,16 +167,6 @@ func (n *Network) validateTip(ctx context.Context, from peer.ID, data []byte) (n
 		return node.Ignore, nil
 	}
 	return n.handler.GossipTip(ctx, node.Peer(from), claim), errInvalidTip
-}
-
-// PublishTx broadcasts a transaction that this node has accepted. If no peer is connected, it does nothing. PublishTx
-// blocks while it is called too often, because gossipsub silently drops messages that do not fit into a peer's queue,
-// and does not send them again. Do not call it from the goroutine that owns the node.
-func (n *Network) PublishTx(tx *chain.Tx) error {
-	if err := n.publishing.Wait(n.ctx); err != nil {
-		return ErrClosed
-	}
-	return n.publish(n.gossip.tx, tx.Bytes())
 }
 
 // PublishBlock broadcasts a compact block. Unlike PublishTx, it never blocks.
