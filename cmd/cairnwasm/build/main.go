@@ -68,7 +68,7 @@ func build(file string) error {
 	if err != nil {
 		return err
 	}
-	if program, err = exportGlobals(program); err != nil {
+	if program, err = rewrite(program); err != nil {
 		return fmt.Errorf("%s: %w", raw, err)
 	}
 	var packed bytes.Buffer
@@ -89,14 +89,13 @@ func build(file string) error {
 const (
 	sectionGlobals = 6
 	sectionExports = 7
+	sectionData    = 11
 )
 
 var errNoModule = errors.New("this is no WebAssembly module")
 
-// exportGlobals exports the global variables of a module under the names g0, g1 and so on. The Go compiler uses these
-// variables as registers. Between two calls, they and the memory are the whole state of the program. So a host that
-// can access both can save and restore the program.
-func exportGlobals(module []byte) ([]byte, error) {
+// rewrite exports the global variables of a module, and merges its data segments.
+func rewrite(module []byte) (_ []byte, err error) {
 	const header = 8 // length of the magic number and the version
 	if len(module) < header || string(module[:4]) != "\x00asm" {
 		return nil, errNoModule
@@ -115,6 +114,11 @@ func exportGlobals(module []byte) ([]byte, error) {
 			globals, _ = binary.Uvarint(body)
 		case sectionExports:
 			body = withGlobals(body, globals)
+		case sectionData:
+			body, err = mergeSegments(body)
+		}
+		if err != nil {
+			return nil, err
 		}
 		out = append(binary.AppendUvarint(append(out, rest[0]), uint64(len(body))), body...)
 		rest = rest[end:]
@@ -122,8 +126,11 @@ func exportGlobals(module []byte) ([]byte, error) {
 	return out, nil
 }
 
-// withGlobals adds exports of all global variables to the body of an export section. The body consists of the number
-// of exports, and the name, kind and index of each.
+// withGlobals exports the global variables under the names g0, g1 and so on. The Go compiler uses these variables as
+// registers. Between two calls, they and the memory are the whole state of the program. So a host that can access both
+// can save and restore the program.
+//
+// The body of an export section consists of the number of exports, and the name, kind and index of each.
 func withGlobals(exports []byte, globals uint64) []byte {
 	const kindGlobal = 3
 	count, n := binary.Uvarint(exports)
