@@ -284,6 +284,9 @@ command-docs: go ## docs/commands.md, from the help of all commands
 term-docs: go ## the definitions in docs/terms.md, from lab/terms/terms.json
 	go test ./lab/terms -run '^TestManualMatchesDefinitions$$' -write
 
+lesson-text: go ## the template for translators, from the texts in web/src and the Go sources
+	go test ./cmd/internal/class/catalogue -run '^TestTemplateIsUpToDate$$' -write
+
 licences: go npm ## THIRD-PARTY.txt, which cairn version --licences prints
 	go -C tools run ./licences '$(CURDIR)' $(TARGETS)
 

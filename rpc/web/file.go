@@ -9,6 +9,8 @@ import (
 	"io/fs"
 	"regexp"
 	"strings"
+
+	"cairn/internal/phrase"
 )
 
 const startupFile = "dist/startup.js"
@@ -30,7 +32,7 @@ func File(title string, recording []byte) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	return single(title, "", status("Loading the report …"), held, "")
+	return single(title, "", status(nil, "Loading the report …"), held, "")
 }
 
 // data returns a script element with the given id, which contains JSON for the page.
@@ -86,9 +88,10 @@ func single(title, scripts, first, before, behind string) ([]byte, error) {
 
 // status returns the element that shows whether the page is starting. Its initial text is for viewers that run no
 // scripts. The startup script replaces it with loading, or with the reason why the page did not start.
-func status(loading string) string {
-	return `<p id="startup" role="status" data-loading="` + html.EscapeString(loading) + `">` +
-		"This page cannot start, because scripts are blocked here. Download it, and open it in a browser.</p>"
+func status(t *Translation, loading string) string {
+	blocked := phrase.Mark("This page cannot start, because scripts are blocked here. Download it, and open it in a browser.")
+	return `<p id="startup" role="status" data-loading="` + html.EscapeString(t.Text(loading)) + `">` +
+		html.EscapeString(t.Text(blocked)) + "</p>"
 }
 
 // startupScript returns the script that updates the element of [status]. It is always inlined, so that it runs even

@@ -88,7 +88,7 @@ func (p *Partition) html(title string) string {
 	fmt.Fprintf(&b,
 		`<header class="bar"><span class="brand">Cairn</span></header><main class="play"><header class="narration quiet"><h1>%s</h1>`+
 			`%s</header><section class="net"><svg class="net-drawing" viewBox="0 0 %g %g" aria-hidden="true">`, html.EscapeString(title),
-		status("This is a recording of a partition. The network starts in a moment."), wide, high)
+		status(nil, "This is a recording of a partition. The network starts in a moment."), wide, high)
 	at, radius := places(len(p.Names))
 	for _, ends := range p.Links {
 		from, to := at[ends[0]], at[ends[1]]

@@ -10,6 +10,8 @@ import (
 	"fmt"
 	"io/fs"
 	"path"
+
+	"cairn/internal/phrase"
 )
 
 // Simulation describes a simulated network that the page runs and shows. web/src/sim/start.ts reads it as JSON.
@@ -26,6 +28,8 @@ type Simulation struct {
 
 	// Lesson makes the page open with the lesson instead of Scenario, unless it is nil. Partition is then not shown.
 	Lesson *Outline `json:"lesson,omitempty"`
+
+	Translation *Translation `json:"-"` // nil for English
 }
 
 // Outline is a network that the page draws while Simulation.Program is loading.
@@ -37,7 +41,7 @@ type Outline struct {
 // placeholder returns the HTML that browsers show until the page's script has started.
 func (s Simulation) placeholder() string {
 	if s.Lesson != nil {
-		return status("Loading the lesson …")
+		return status(s.Translation, phrase.Mark("Loading the lesson …"))
 	}
 	return s.Partition.html(s.Title)
 }
@@ -56,8 +60,12 @@ func (s Simulation) File() ([]byte, error) {
 	text := func(id, text string) string {
 		return `<script type="text/plain" id="` + id + `">` + text + "</script>\n"
 	}
-	return single(s.Title, " 'wasm-unsafe-eval' blob:; worker-src blob:", s.placeholder(), start+text("worker", inside.Replace(worker)),
+	page, err := single(s.Title, " 'wasm-unsafe-eval' blob:; worker-src blob:", s.placeholder(), start+text("worker", inside.Replace(worker)),
 		text("program", base64.StdEncoding.EncodeToString(s.Program)))
+	if err != nil {
+		return nil, err
+	}
+	return s.Translation.embedIn(page)
 }
 
 // Site returns the files of the page, by name. Any web server can serve them.
@@ -81,8 +89,8 @@ func (s Simulation) Site() (map[string][]byte, error) {
 	policy := "default-src 'self'; script-src 'self' 'wasm-unsafe-eval' " + digest(startup) +
 		"; object-src 'none'; base-uri 'none'; form-action 'none'"
 	page := titlePart.ReplaceAllLiteral(files["index.html"], []byte(meta(policy, s.Title)))
-	files["index.html"] = bodyPart.ReplaceAllLiteral(page, []byte(body(s.placeholder(), startup)+start))
-	return files, nil
+	files["index.html"], err = s.Translation.embedIn(bodyPart.ReplaceAllLiteral(page, []byte(body(s.placeholder(), startup)+start)))
+	return files, err
 }
 
 func (s Simulation) start() (string, error) {

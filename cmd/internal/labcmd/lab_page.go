@@ -5,21 +5,23 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"maps"
 	"net"
 	"net/http"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"runtime"
+	"slices"
 	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
 
+	"cairn/cmd/internal/class/catalogue"
 	"cairn/cmd/internal/class/lesson"
 	"cairn/cmd/internal/cmdutil"
 	"cairn/lab"
-	"cairn/lab/exercise"
 	"cairn/lab/scenario"
 	"cairn/lab/sim"
 	"cairn/rpc/web"
@@ -40,8 +42,9 @@ expect   no honest node is banned
 
 // pageOptions contains the flags of `cairn lab page`.
 type pageOptions struct {
-	seed uint64
-	open bool
+	seed     uint64
+	open     bool
+	language string
 }
 
 func labPageCommand() *cobra.Command {
@@ -53,20 +56,30 @@ func labPageCommand() *cobra.Command {
 			"payments, stop nodes and go back in time; `cairn sim run` reproduces the runs that\n" +
 			"they save. The command writes two versions to DIRECTORY: network.html, a single file\n" +
 			"to hand out, and site/, a folder for a web server, which loads faster. It also writes\n" +
-			"worksheet.html, to print for a class.",
-		Example: "  cairn lab page lesson\n  cairn lab page lesson partition --seed 7 --open",
+			"worksheet.html, to print for a class, and lesson.pot, the template for translators.\n" +
+			"With --language, texts without a usable translation stay English, and are counted.",
+		Example: "  cairn lab page lesson\n  cairn lab page lesson --language es\n  cairn lab page lesson partition --seed 7 --open",
 		Args:    cmdutil.RangeArgs(1, "DIRECTORY", "SCENARIO"), RunE: cmdutil.RunE(o.run), ValidArgsFunction: completeScenarios,
 	}
 	cmd.Flags().BoolVar(&o.open, "open", false, "open the page in the browser")
 	seedFlag(cmd, &o.seed)
+	languageFlag(cmd, &o.language)
 	return cmd
+}
+
+// writtenPage is the result of `cairn lab page`.
+type writtenPage struct {
+	File        string            `json:"file"`
+	Site        string            `json:"site"`
+	Translation *catalogue.Report `json:"translation,omitempty"`
 }
 
 // playOptions contains the flags of `cairn lab play`.
 type playOptions struct {
-	seed   uint64
-	listen string
-	noOpen bool
+	seed     uint64
+	listen   string
+	noOpen   bool
+	language string
 }
 
 func labPlayCommand() *cobra.Command {
@@ -82,6 +95,7 @@ func labPlayCommand() *cobra.Command {
 	cmd.Flags().StringVar(&o.listen, "listen", "127.0.0.1:0", "serve the page at `HOST:PORT`; port 0 selects a free port")
 	cmd.Flags().BoolVar(&o.noOpen, "no-open", false, "print the address without opening a browser")
 	seedFlag(cmd, &o.seed)
+	languageFlag(cmd, &o.language)
 	return cmd
 }
 
@@ -94,29 +108,20 @@ func (o *pageOptions) run(env *cmdutil.Env, args []string) error {
 	if err != nil {
 		return err
 	}
-	page, err := s.File()
-	if err != nil {
-		return err
-	}
-	files, err := s.Site()
-	if err != nil {
-		return err
-	}
 	dir := args[0]
-	single := filepath.Join(dir, "network.html")
-	if err := writeFile(single, page); err != nil {
+	single, site := filepath.Join(dir, "network.html"), filepath.Join(dir, "site")
+	written := writtenPage{File: single, Site: site}
+	s.Translation, written.Translation, err = openTranslation(env, o.language)
+	if err != nil {
 		return err
 	}
-	if err := writeFile(filepath.Join(dir, "worksheet.html"), exercise.Worksheet); err != nil {
+	if err := writePage(dir, s); err != nil {
 		return err
 	}
-	site := filepath.Join(dir, "site")
-	for name, content := range files {
-		if err := writeFile(filepath.Join(site, filepath.FromSlash(name)), content); err != nil {
-			return err
-		}
+	if err := writeCatalogues(env, dir, o.language); err != nil {
+		return err
 	}
-	err = env.Show(map[string]string{"file": single, "site": site}, func(w io.Writer) { fmt.Fprintln(w, tilde(single)) })
+	err = env.Show(written, func(w io.Writer) { fmt.Fprintln(w, tilde(single)) })
 	if err != nil {
 		return err
 	}
@@ -131,6 +136,28 @@ func (o *pageOptions) run(env *cmdutil.Env, args []string) error {
 	return openBrowser(env.Context(), whole)
 }
 
+// writePage writes both versions of the page, and the worksheet.
+func writePage(dir string, s web.Simulation) error {
+	page, err := s.File()
+	if err != nil {
+		return err
+	}
+	site, err := s.Site()
+	if err != nil {
+		return err
+	}
+	files := map[string][]byte{"network.html": page, "worksheet.html": catalogue.Worksheet(s.Translation)}
+	for name, content := range site {
+		files["site/"+name] = content
+	}
+	for _, name := range slices.Sorted(maps.Keys(files)) {
+		if err := writeFile(filepath.Join(dir, filepath.FromSlash(name)), files[name]); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
 func writeFile(name string, content []byte) error {
 	if err := os.MkdirAll(filepath.Dir(name), 0o755); err != nil {
 		return err
@@ -143,6 +170,10 @@ func (o *playOptions) run(env *cmdutil.Env, args []string) error {
 		return err
 	}
 	s, err := simulation(env, o.seed, args)
+	if err != nil {
+		return err
+	}
+	s.Translation, _, err = openTranslation(env, o.language)
 	if err != nil {
 		return err
 	}

@@ -1,0 +1,195 @@
+package catalogue
+
+import (
+	"cmp"
+	"flag"
+	"fmt"
+	"io/fs"
+	"os"
+	"path"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+	"testing"
+
+	"cairn/lab/exercise"
+	"cairn/lab/terms"
+)
+
+var write = flag.Bool("write", false, "write lesson.pot")
+
+// folders lists where texts are marked, in the order of the template: the most important texts come first.
+var folders = []string{"cmd/internal/class", "web/src/lesson", "lab/exercise", "rpc/web", "web/src"}
+
+const templateHeader = `# The texts of Cairn's lesson, its glossary and its worksheet.
+#
+# Open this file with a translator's tool, or copy it to a file such as pt.po, and fill in Language and each msgstr.
+# Keep the names in {braces}: the page replaces them. Then run: cairn lab page DIRECTORY --language pt.po
+#, fuzzy
+msgid ""
+msgstr ""
+"Project-Id-Version: Cairn lesson\n"
+"PO-Revision-Date: YEAR-MO-DA HO:MI+ZONE\n"
+"Last-Translator: \n"
+"Language-Team: \n"
+"Language: \n"
+"MIME-Version: 1.0\n"
+"Content-Type: text/plain; charset=UTF-8\n"
+"Content-Transfer-Encoding: 8bit\n"
+"Plural-Forms: nplurals=INTEGER; plural=EXPRESSION;\n"
+
+#. Optional: a short note on who translated the lesson, which the page and the worksheet show.
+msgid "translator-credits"
+msgstr ""
+`
+
+func TestTemplateIsUpToDate(t *testing.T) {
+	x := &extractor{t: t}
+	x.addSources(os.DirFS("../../../.."))
+	for _, match := range textPattern.FindAllString(string(exercise.Worksheet), -1) {
+		x.add(entry{id: textIn(match)}, "lab/exercise/worksheet.html", "")
+	}
+	for _, term := range terms.All() {
+		const note = "The term, then the other words that open its definition, with commas between them. List plurals and inflected forms too."
+		x.add(entry{context: "glossary", id: strings.Join(append([]string{term.Name}, term.Also...), ", ")}, "lab/terms/terms.json", note)
+		x.add(entry{id: term.Definition}, "lab/terms/terms.json", "")
+	}
+	want := templateHeader
+	for _, m := range x.messages {
+		want += "\n" + m.String()
+	}
+	switch {
+	case *write:
+		if err := os.WriteFile("lesson.pot", []byte(want), 0o644); err != nil {
+			t.Fatal(err)
+		}
+	case want != string(Template):
+		t.Error("lesson.pot does not match the sources: run `make lesson-text`")
+	}
+}
+
+// message is an entry of the template.
+type message struct {
+	entry
+	files []string
+	note  string
+}
+
+func (m *message) String() string {
+	var b strings.Builder
+	line := func(keyword, text string) {
+		if text != "" {
+			fmt.Fprintf(&b, "%s \"%s\"\n", keyword, strings.NewReplacer(`\`, `\\`, `"`, `\"`, "\n", `\n`).Replace(text))
+		}
+	}
+	if m.note != "" {
+		fmt.Fprintf(&b, "#. %s\n", m.note)
+	}
+	fmt.Fprintf(&b, "#: %s\n", strings.Join(m.files, " "))
+	if len(placeholders("", m.id, m.plural)) > 0 {
+		b.WriteString("#, python-brace-format\n") // makes translators' tools check the placeholders
+	}
+	line("msgctxt", m.context)
+	line("msgid", m.id)
+	line("msgid_plural", m.plural)
+	if m.plural == "" {
+		return b.String() + "msgstr \"\"\n"
+	}
+	return b.String() + "msgstr[0] \"\"\nmsgstr[1] \"\"\n"
+}
+
+type extractor struct {
+	t        *testing.T
+	messages []*message
+}
+
+func (x *extractor) add(e entry, file, note string) {
+	i := slices.IndexFunc(x.messages, func(m *message) bool { return m.key() == e.key() })
+	if i < 0 {
+		i, x.messages = len(x.messages), append(x.messages, &message{entry: e})
+	}
+	m := x.messages[i]
+	if m.plural != e.plural {
+		x.t.Errorf("%s: %q has another plural in %s", file, e.id, m.files[0])
+	}
+	if !slices.Contains(m.files, file) {
+		m.files = append(m.files, file)
+	}
+	m.note = cmp.Or(m.note, note)
+}
+
+func (x *extractor) addSources(root fs.FS) {
+	done := map[string]bool{"web/src/text/catalogue.ts": true}
+	for _, folder := range folders {
+		err := fs.WalkDir(root, folder, func(file string, _ fs.DirEntry, err error) error {
+			calls := callPatterns[path.Ext(file)]
+			if err != nil || calls == nil || done[file] || strings.Contains(file, "/dist/") || strings.HasSuffix(file, "_test.go") {
+				return err
+			}
+			done[file] = true
+			source, err := fs.ReadFile(root, file)
+			x.addCalls(file, string(source), calls)
+			return err
+		})
+		if err != nil {
+			x.t.Fatal(err)
+		}
+	}
+}
+
+const literal = `'(?:[^'\\\n]|\\.)*'|"(?:[^"\\\n]|\\.)*"`
+
+var (
+	scriptCall   = regexp.MustCompile(`(function |\w\.)?\b(t|tn|tc|rich)\(`)
+	callPatterns = map[string]*regexp.Regexp{
+		".go": regexp.MustCompile(`()\bphrase\.(Mark|New|Count)\(`), ".js": scriptCall, ".ts": scriptCall, ".tsx": scriptCall,
+	}
+	literalPattern  = regexp.MustCompile(literal)
+	argumentPattern = regexp.MustCompile(`^\s*(?:` + literal + `)(?:\s*\+\s*(?:` + literal + `))*\s*[,)]`)
+	notePattern     = regexp.MustCompile(`Translators: (.*?)(?: \*/\}?)?\n.*$`)
+)
+
+func (x *extractor) addCalls(file, source string, calls *regexp.Regexp) {
+	for _, at := range calls.FindAllStringSubmatchIndex(source, -1) {
+		if at[3] > at[2] { // a declaration, or a method of the same name
+			continue
+		}
+		before, rest := source[:at[0]], source[at[1]:]
+		var e entry
+		arguments := []*string{&e.id}
+		switch source[at[4]:at[5]] {
+		case "tn", "Count":
+			arguments = []*string{&e.id, &e.plural}
+		case "tc":
+			arguments = []*string{&e.context, &e.id}
+		}
+		for _, text := range arguments {
+			argument := argumentPattern.FindString(rest)
+			*text, rest = valueOf(argument), rest[len(argument):]
+			if *text == "" {
+				x.t.Fatalf("%s:%d: a text for the catalogue must be a string literal", file, 1+strings.Count(before, "\n"))
+			}
+		}
+		note := ""
+		if found := notePattern.FindStringSubmatch(before[max(0, len(before)-400):]); found != nil {
+			note = found[1]
+		}
+		x.add(e, file, note)
+	}
+}
+
+// valueOf returns the value of a sum of string literals in Go or JavaScript.
+func valueOf(sum string) (value string) {
+	for _, part := range literalPattern.FindAllString(sum, -1) {
+		if part[0] == '\'' {
+			part = `"` + strings.NewReplacer(`\'`, `'`, `"`, `\"`).Replace(part[1:len(part)-1]) + `"`
+		}
+		text, err := strconv.Unquote(part)
+		if err != nil {
+			return ""
+		}
+		value += text
+	}
+	return value
+}
