@@ -24,9 +24,10 @@ type Simulation struct {
 	Until    int64  `json:"until"` // simulated time from which the page shows the network, in milliseconds
 	Address  string `json:"program,omitempty"`
 
-	Partition Partition `json:"-"` // recording that the page shows while Program is loading
+	// Deprecated: the page ignores Partition.
+	Partition Partition `json:"-"`
 
-	// Lesson makes the page open with the lesson instead of Scenario, unless it is nil. Partition is then not shown.
+	// Lesson makes the page open with the lesson instead of Scenario, unless it is nil.
 	Lesson *Outline `json:"lesson,omitempty"`
 
 	Translation *Translation `json:"-"` // nil for English
@@ -43,7 +44,7 @@ func (s Simulation) placeholder() string {
 	if s.Lesson != nil {
 		return status(s.Translation, phrase.Mark("Loading the lesson …"))
 	}
-	return s.Partition.html(s.Title)
+	return status(s.Translation, phrase.Mark("Loading the simulator …"))
 }
 
 // File returns the page as a single HTML file that includes the simulator and needs no server.

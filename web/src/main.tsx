@@ -94,5 +94,5 @@ const root = document.getElementById('page')!
 start(root).catch((e: Error) => {
   const message = document.getElementById('startup') ?? root
   message.textContent = `The page did not start: ${e.message}`
-  root.querySelector('svg:not(.mark)')?.remove() // the placeholder's animation would look like a running network
+  root.querySelector('svg:not(.mark)')?.remove() // the lesson's first drawing would look like a running network
 })

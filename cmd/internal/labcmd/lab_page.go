@@ -13,7 +13,6 @@ import (
 	"path/filepath"
 	"runtime"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -23,7 +22,6 @@ import (
 	"cairn/cmd/internal/cmdutil"
 	"cairn/lab"
 	"cairn/lab/scenario"
-	"cairn/lab/sim"
 	"cairn/rpc/web"
 )
 
@@ -247,8 +245,6 @@ func simulation(env *cmdutil.Env, seed uint64, args []string) (web.Simulation, e
 	if len(args) == 0 {
 		page.Title = "Cairn"
 		page.Lesson, err = lessonOutline()
-	} else {
-		page.Partition, err = recordPartition(s, seed)
 	}
 	return page, err
 }
@@ -270,38 +266,4 @@ func begins(s *scenario.Scenario) int64 {
 		at = min(at, s.Events[0].At/2)
 	}
 	return at.Milliseconds()
-}
-
-// recordPartition returns a recording of a simulation in which the network of a scenario is partitioned. The page
-// shows this recording while it loads the simulator.
-func recordPartition(s *scenario.Scenario, seed uint64) (web.Partition, error) {
-	const before, long = 2, 12 // duration of the simulation before the partition, and duration of the partition, in average block intervals
-	p := web.Partition{Names: s.Names()}
-	calm := *s
-	calm.Events, calm.Until = nil, (before+long+1)*s.Interval
-	live, err := sim.NewLive(&calm, seed)
-	if err != nil {
-		return p, err
-	}
-	interval := s.Interval.Milliseconds()
-	if err := live.Pass(before * interval); err != nil {
-		return p, err
-	}
-	from := live.News().Now
-	if left, right := web.Halves(p.Names); len(left) > 0 && len(right) > 0 {
-		if err := live.Do("cut " + strings.Join(left, " ") + " | " + strings.Join(right, " ")); err != nil {
-			return p, err
-		}
-	}
-	if err := live.Pass((before + long) * interval); err != nil {
-		return p, err
-	}
-	news := live.News()
-	for _, l := range news.Links {
-		p.Links = append(p.Links, l.Ends)
-	}
-	for _, b := range news.Blocks {
-		p.Blocks = append(p.Blocks, web.Found{At: float64(b.Seen-from) / float64(long*interval), Node: b.Finder})
-	}
-	return p, nil
 }

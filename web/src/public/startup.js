@@ -22,7 +22,5 @@
   addEventListener('load', function () {
     if (document.documentElement.hasAttribute('data-started')) return
     message.textContent = reason()
-    var animation = document.querySelector('#page svg')
-    if (animation) animation.style.display = 'none'
   })
 })()
