@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"cairn/chain"
+	"cairn/internal/english"
 )
 
 // Status describes the state of finality on one node, for users.
@@ -148,11 +149,10 @@ func (g *Gadget) conflict() string {
 
 // subject returns one or more names, followed by the form of a verb that fits their number.
 func subject(names []string, singular, plural string) string {
-	last := len(names) - 1
-	if last == 0 {
+	if len(names) == 1 {
 		return names[0] + " " + singular
 	}
-	return strings.Join(names[:last], ", ") + " and " + names[last] + " " + plural
+	return english.List(names) + " " + plural
 }
 
 // Absences returns sentences that name the absent validators, one for each reason, and the margin that they leave.

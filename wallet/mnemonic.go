@@ -11,16 +11,18 @@ import (
 	"slices"
 	"strings"
 
+	"cairn/internal/english"
+
 	"golang.org/x/text/unicode/norm"
 )
 
-// english is the English word list of BIP39 (bip-0039/english.txt). It contains 2048 words in alphabetical order. The
+// wordList is the English word list of BIP39 (bip-0039/english.txt). It contains 2048 words in alphabetical order. The
 // first four letters identify a word.
 //
 //go:embed english.txt
-var english string
+var wordList string
 
-var words = strings.Fields(english)
+var words = strings.Fields(wordList)
 
 const (
 	wordBits   = 11 // bits per word, because the list has 2048 words
@@ -61,7 +63,7 @@ func Mnemonic(entropy []byte) (string, error) {
 func Entropy(mnemonic string) ([]byte, error) {
 	phrase := strings.Fields(normalize(mnemonic))
 	if n := len(phrase); n < 12 || n > 24 || n%3 != 0 {
-		return nil, fmt.Errorf("%w: it has %s; 12, 15, 18, 21 or 24 are needed", ErrMnemonic, count(n))
+		return nil, fmt.Errorf("%w: it has %s; 12, 15, 18, 21 or 24 are needed", ErrMnemonic, english.Plural(n, "word", "words"))
 	}
 	bits := make([]byte, len(phrase)/3*4+1)
 	for i, word := range phrase {
@@ -108,13 +110,6 @@ func putWord(bits []byte, i, index int) {
 		bit := i*wordBits + n
 		bits[bit/8] |= byte(index>>(wordBits-1-n)&1) << (7 - bit%8)
 	}
-}
-
-func count(n int) string {
-	if n == 1 {
-		return "1 word"
-	}
-	return fmt.Sprintf("%d words", n)
 }
 
 // suggestion returns a hint for a mistyped word if a word in the list starts with the same three or four letters.

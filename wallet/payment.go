@@ -9,6 +9,7 @@ import (
 	"github.com/btcsuite/btcd/btcec/v2"
 
 	"cairn/chain"
+	"cairn/internal/english"
 )
 
 // MaxSize is the maximum size in bytes of a transaction that Build creates. Mempools do not accept larger ones.
@@ -75,12 +76,8 @@ type NotEnough struct {
 func (e *NotEnough) Error() string {
 	s := fmt.Sprintf("%v: %v CRN can be spent, %v CRN are needed with the fee", ErrNotEnough, e.Have, e.Need)
 	if e.Immature > 0 {
-		blocks := "blocks"
-		if e.Wait == 1 {
-			blocks = "block"
-		}
-		s += fmt.Sprintf("; %v CRN more are immature, the first of them until height %d, for %d more %s: wait for those",
-			e.Immature, e.Until, e.Wait, blocks)
+		s += fmt.Sprintf("; %v CRN more are immature, the first of them until height %d, for %s: wait for those",
+			e.Immature, e.Until, english.Plural(e.Wait, "more block", "more blocks"))
 	}
 	if e.Dust.Coins > 0 {
 		s += fmt.Sprintf("; left out: %v", e.Dust)

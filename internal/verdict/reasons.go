@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"cairn/converge"
+	"cairn/internal/english"
 )
 
 // Doubt returns the reason why the deciding block may be disconnected although no miner attacks it, or "" if the node
@@ -48,13 +49,13 @@ func (f Facts) Blindness(subject string) string {
 	}
 	var why []string
 	if len(silent) > 0 {
-		why = append(why, "there is no recent word from "+Enumerate(silent))
+		why = append(why, "there is no recent word from "+english.List(silent))
 	}
 	if len(unseen) > 0 {
-		why = append(why, "this node has not received the latest blocks of "+Enumerate(unseen))
+		why = append(why, "this node has not received the latest blocks of "+english.List(unseen))
 	}
 	if len(apart) > 0 {
-		why = append(why, Enumerate(apart)+" did not confirm "+subject)
+		why = append(why, english.List(apart)+" did not confirm "+subject)
 	}
 	if len(why) == 0 && f.Outweighed {
 		return "this node is downloading a branch with more work"
@@ -92,19 +93,4 @@ func (f Facts) some(n int) string {
 	default:
 		return fmt.Sprintf("%d of %d nodes", n, all)
 	}
-}
-
-// maxNames is the maximum number of names that a sentence lists.
-const maxNames = 8
-
-// Enumerate lists the first names, and says how many others there are. There must be at least one.
-func Enumerate(names []string) string {
-	if more := len(names) - maxNames; more > 0 {
-		names = append(names[:maxNames:maxNames], fmt.Sprintf("%d more", more))
-	}
-	last := len(names) - 1
-	if last == 0 {
-		return names[0]
-	}
-	return strings.Join(names[:last], ", ") + " and " + names[last]
 }

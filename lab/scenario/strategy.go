@@ -7,6 +7,8 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+
+	"cairn/internal/english"
 )
 
 // Move is an action of a miner with a private branch. The names are those of Sapirshtein, Sompolinsky and Zohar
@@ -146,7 +148,8 @@ func (s *Strategy) add(cells []string) (problem string) {
 		}
 		if len(cell) == 2 || len(cell) > 3 || strings.Trim(cell, "aomw") != "" {
 			return fmt.Sprintf("unknown move %q in the column for %s: "+
-				"write adopt, override, match or wait, or one or three of their first letters", cell, honestBlocks(honest))
+				"write adopt, override, match or wait, or one or three of their first letters", cell,
+				english.Plural(honest, "honest block", "honest blocks"))
 		}
 		row.cells = append(row.cells, cell)
 	}
@@ -164,18 +167,11 @@ func (s *Strategy) fillEmptyCells(i int) (problem string) {
 		}
 		if lead := max(row.lead, -honest); i == len(s.rows)-1 || lead < s.rows[i+1].lead {
 			return fmt.Sprintf("the cell in the column for %s is empty, but the miner needs it with a lead of %d: "+
-				"write adopt, override, match or wait", honestBlocks(honest), lead)
+				"write adopt, override, match or wait", english.Plural(honest, "honest block", "honest blocks"), lead)
 		}
 		row.cells[honest] = string(Adopt)
 	}
 	return ""
-}
-
-func honestBlocks(n int) string {
-	if n == 1 {
-		return "1 honest block"
-	}
-	return fmt.Sprintf("%d honest blocks", n)
 }
 
 // strategy parses the strategy at the end of a `turn` event.

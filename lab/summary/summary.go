@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"cairn/chain"
+	"cairn/internal/english"
 	"cairn/lab/history"
 	"cairn/lab/scenario"
 )
@@ -165,7 +166,11 @@ func (s *Summary) describe(i int, now int64) (text string, others []string) {
 		if message, invalid := strings.CutPrefix(why, "invalid gossip: "); invalid {
 			why = "it sent " + message
 		}
-		return fmt.Sprintf("%s banned %s%s: %s.", enumerate(n.ban.by), n.name, lasts, why), n.ban.by
+		who := english.List(n.ban.by)
+		if len(n.ban.by) > 4 { // keeps the headline short
+			who = fmt.Sprintf("%d nodes", len(n.ban.by))
+		}
+		return fmt.Sprintf("%s banned %s%s: %s.", who, n.name, lasts, why), n.ban.by
 	}
 	m, byzantine := n.behaviour.Describe()
 	if !byzantine {
@@ -180,29 +185,9 @@ func (s *Summary) describe(i int, now int64) (text string, others []string) {
 	}
 	does := m.Does
 	if withheld := s.countWithheld(i); withheld > 0 && m.Withholds {
-		does = "is withholding " + blocks(withheld)
+		does = "is withholding " + english.Plural(withheld, "block", "blocks")
 	} else if n.claimed > 0 {
 		does = fmt.Sprintf("claims height %d, but has not shown the work", n.claimed)
 	}
 	return fmt.Sprintf("%s is %s: it %s.", n.name, is, does), nil
-}
-
-func blocks(n int) string {
-	if n == 1 {
-		return "1 block"
-	}
-	return fmt.Sprintf("%d blocks", n)
-}
-
-// enumerate returns a list of names as text, such as "ann, ben and cat". If there are more than four, it returns only
-// their number.
-func enumerate(names []string) string {
-	if len(names) > 4 {
-		return fmt.Sprintf("%d nodes", len(names))
-	}
-	last := len(names) - 1
-	if last < 1 {
-		return strings.Join(names, "")
-	}
-	return strings.Join(names[:last], ", ") + " and " + names[last]
 }

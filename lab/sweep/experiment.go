@@ -8,6 +8,7 @@ import (
 
 	"cairn/chain"
 	"cairn/converge"
+	"cairn/internal/english"
 	"cairn/lab/sim"
 )
 
@@ -208,7 +209,7 @@ func staleResult(c sim.StaleConfig, got Counts) Result {
 	delay, interval := float64(c.Delay), float64(c.Interval)
 	r := Result{
 		Text: fmt.Sprintf("%s, of which %d stale; %s, of which %d with a fork",
-			plural(got.Blocks, "block", "blocks"), got.Stale, plural(got.Heights, "height", "heights"), got.Forked),
+			english.Plural(got.Blocks, "block", "blocks"), got.Stale, english.Plural(got.Heights, "height", "heights"), got.Forked),
 		Measured: []Measured{
 			{
 				Name: "stale_fraction", What: "stale blocks", Value: ratio(got.Stale, got.Blocks),
@@ -227,11 +228,4 @@ func staleResult(c sim.StaleConfig, got Counts) Result {
 	}
 	r.Facts = []Fact{{"approximate", approximate}}
 	return r
-}
-
-func plural(n int, one, many string) string {
-	if n == 1 {
-		return "1 " + one
-	}
-	return fmt.Sprintf("%d %s", n, many)
 }

@@ -6,6 +6,7 @@ import (
 
 	"cairn/chain"
 	"cairn/converge"
+	"cairn/internal/english"
 	"cairn/lab/sim"
 )
 
@@ -63,7 +64,7 @@ func Races(c sim.RaceConfig) Trial {
 
 func raceResult(c sim.RaceConfig, got Counts) Result {
 	r := Result{
-		Text:  fmt.Sprintf("%s, the payment %d deep: undone after %d", plural(got.Races, "race", "races"), c.Depth, got.Wins),
+		Text:  fmt.Sprintf("%s, the payment %d deep: undone after %d", english.Plural(got.Races, "race", "races"), c.Depth, got.Wins),
 		Facts: []Fact{{"wins", got.Wins}, {"races", got.Races}},
 		Measured: []Measured{{
 			Name: "undone", What: "undone", Value: ratio(got.Wins, got.Races),

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"cairn/converge"
+	"cairn/internal/english"
 	"cairn/lab/scenario"
 	"cairn/lab/sim"
 )
@@ -117,7 +118,7 @@ func selfishResult(c sim.SelfishConfig, strategy string, got Counts) Result {
 	}
 	return Result{
 		Text: fmt.Sprintf("with %.4g %% of the hash rate, %s found %d of %s on the best chain",
-			100*alpha, miner, got.Own, plural(got.Heights, "block", "blocks")),
+			100*alpha, miner, got.Own, english.Plural(got.Heights, "block", "blocks")),
 		Measured: []Measured{
 			{Name: "revenue", What: "revenue", Value: revenue, Theory: income, NoTheory: own},
 			{Name: "gain", What: "gain over honest mining", Value: revenue - alpha, Theory: gain, Least: -1, NoTheory: own},

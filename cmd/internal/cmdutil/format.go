@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"cairn/chain"
+	"cairn/internal/english"
 	"cairn/rpc"
 )
 
@@ -46,13 +47,8 @@ func FormatDepth(d *int64) string {
 	return fmt.Sprint(*d)
 }
 
-// Plural formats a number with the matching form of a noun, such as "1 block" or "2 blocks".
-func Plural(n int, one, many string) string {
-	if n == 1 {
-		return "1 " + one
-	}
-	return fmt.Sprintf("%d %s", n, many)
-}
+// Plural is [english.Plural].
+var Plural = english.Plural[int]
 
 // FormatHashRate formats a hash rate, which is given in hashes per second.
 func FormatHashRate(hashes uint64) string {

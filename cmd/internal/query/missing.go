@@ -10,6 +10,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"cairn/cmd/internal/cmdutil"
+	"cairn/internal/english"
 	"cairn/rpc"
 )
 
@@ -33,7 +34,7 @@ func MissingNote(a *rpc.Agreement, dismiss string) string {
 	if len(ids) == 0 {
 		return ""
 	}
-	who := enumerate(peerLabels(cmdutil.NamesOf(a), ids))
+	who := english.List(peerLabels(cmdutil.NamesOf(a), ids))
 	if len(ids) == 1 {
 		return fmt.Sprintf("%s is not connected, but still counts%s, because it may be on another branch. If it is switched off, run `%s`",
 			who, timeLeft(a), dismiss)
@@ -115,5 +116,5 @@ func dismissPeers(env *cmdutil.Env, node *rpc.Client, args []string) error {
 	case len(ids) == 0:
 		return env.PrintDone("no peer is missing")
 	}
-	return env.PrintDone("dismissed " + enumerate(peerLabels(names, ids)))
+	return env.PrintDone("dismissed " + english.List(peerLabels(names, ids)))
 }

@@ -26,9 +26,6 @@ func DepthOf(d *int64) converge.Depth {
 // UnknownRisk is the text shown instead of a percentage if the risk is unknown.
 const UnknownRisk = "unknown"
 
-// enumerate lists the first names, and says how many others there are.
-func enumerate(names []string) string { return verdict.Enumerate(names) }
-
 // FormatRisk formats the risk at a depth, for use in tables. The depth may be that on a peer, and the attacker may have
 // any share of the work, but the verdict decides whether there is a figure.
 func FormatRisk(v verdict.Verdict, d converge.Depth, share float64) string {

@@ -11,6 +11,7 @@ import (
 
 	"cairn/chain"
 	"cairn/cmd/internal/cmdutil"
+	"cairn/internal/english"
 	"cairn/rpc"
 )
 
@@ -59,7 +60,7 @@ func sayStatus(out io.Writer, s *rpc.Status, heal string) {
 	t.Row("tip", fmt.Sprintf("%v, of %s", s.Tip, cmdutil.FormatTime(s.Time)))
 	if f := s.Finality; f != nil {
 		t.Row("final", fmt.Sprintf("height %d, block %s; %d of these validators must vote: %s", f.Final.Height,
-			cmdutil.Short(f.Final.Block), f.Quorum, enumerate(f.Validators)))
+			cmdutil.Short(f.Final.Block), f.Quorum, english.List(f.Validators)))
 	}
 	t.Row("work", shortWork(s.Work))
 	t.Row("peers", fmt.Sprintf("%d%s", s.Peers, cmdutil.Unless(s.Active, ", disconnected: `"+heal+"` reconnects it")))

@@ -1,0 +1,16 @@
+package english
+
+import (
+	"strings"
+	"testing"
+)
+
+func TestList(t *testing.T) {
+	for items, want := range map[string]string{
+		"": "", "a": "a", "a b c": "a, b and c", "a b c d e f g h i j": "a, b, c, d, e, f, g, h and 2 more",
+	} {
+		if got := List(strings.Fields(items)); got != want {
+			t.Errorf("%q, want %q", got, want)
+		}
+	}
+}
