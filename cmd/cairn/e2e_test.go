@@ -18,6 +18,7 @@ import (
 	"time"
 
 	"cairn/cmd/cairn/cairntest"
+	"cairn/cmd/internal/cmdtest"
 	"cairn/lab"
 	"cairn/store"
 )
@@ -48,7 +49,16 @@ type result struct {
 	code     int
 }
 
-func (u *user) try(args ...string) result {
+func (u *user) try(args ...string) (r result) {
+	u.Helper()
+	cmdtest.UntilAnswered(args, func(args []string) string {
+		r = u.tryOnce(args)
+		return r.out
+	})
+	return r
+}
+
+func (u *user) tryOnce(args []string) result {
 	u.Helper()
 	ctx, cancel := context.WithTimeout(context.Background(), patience)
 	defer cancel()

@@ -2,10 +2,13 @@ package lab_test
 
 import (
 	"bytes"
+	"context"
 	"fmt"
 	"os"
 	"path/filepath"
+	"sync"
 	"testing"
+	"time"
 
 	"cairn/chain"
 	"cairn/cmd/cairn/cairntest"
@@ -16,8 +19,7 @@ import (
 	"cairn/test/lab/labtest"
 )
 
-// otherRules sets every rule. The links are so slow that more than ten blocks compete with another. With a shorter run,
-// chance alone would too often leave no tie that makes a node switch.
+// otherRules sets every rule. The links are so slow that many blocks compete with another.
 const otherRules = `nodes ann ben cat
 blocks every 1s
 links 500ms
@@ -26,10 +28,14 @@ half-life 20s
 block-size 11kB
 subsidy 3
 ties random
-until 35s
+until 10m
 every 1ms from 0s until 120ms ann pays ben 1
-at 30s hashrate 50%
+every 1ms from 20s until 20120ms ben pays cat 1
+at 10s hashrate 50%
 `
+
+// halfRate is the hash rate of each node after the event.
+const halfRate = (1 << 21) / 3 / 2
 
 func TestRulesApplyToRealNodes(t *testing.T) {
 	if testing.Short() {
@@ -43,19 +49,31 @@ func TestRulesApplyToRealNodes(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	labtest.Run(t, cairntest.Program(t), "lab", "run", file, "--dir", folder)
+	var all observed
+	var wg sync.WaitGroup
+	ended, end := context.WithCancel(t.Context())
+	wg.Go(func() {
+		defer end()
+		labtest.Run(t, cairntest.Program(t), "lab", "run", file, "--dir", folder)
+	})
+	// Ties and full blocks take luck, so the lab runs until it has had both.
+	for tick := time.Tick(time.Second); ended.Err() == nil && (all.ties == 0 || all.largest < 10_000 || all.rate != halfRate); <-tick {
+		_ = all.read(filepath.Join(folder, "ben", lab.NodeHistory)) // the file may not exist yet
+	}
+	labtest.Run(t, cairntest.Program(t), "lab", "down", "--dir", folder)
+	wg.Wait()
 	if err := os.Remove(graph); err != nil {
 		t.Fatal(err)
 	}
 	if r := labtest.Report(t, cairntest.Program(t), "lab", "judge", folder); r.Verdict == judge.Fail {
 		t.Errorf("%+v", r.Checks)
 	}
-	var all observed
 	for name, neighbours := range map[string]int{"ann": 1, "ben": 2, "cat": 1} {
-		all.peers, all.rate = map[string]bool{}, 0
-		all.read(t, filepath.Join(folder, name, lab.NodeHistory))
-		if want := int64(1<<21) / 3 / 2; len(all.peers) != neighbours || all.rate != want {
-			t.Errorf("%s had %d peers and in the end %d hashes per second, want %d and %d", name, len(all.peers), all.rate, neighbours, want)
+		if err := all.read(filepath.Join(folder, name, lab.NodeHistory)); err != nil {
+			t.Fatal(err)
+		}
+		if len(all.peers) != neighbours || all.rate != halfRate {
+			t.Errorf("%s had %d peers and in the end %d hashes per second, want %d and %d", name, len(all.peers), all.rate, neighbours, halfRate)
 		}
 	}
 	if all.largest > 11_000 || all.largest < 10_000 {
@@ -76,15 +94,13 @@ type observed struct {
 	ties    int   // reorganisations to a branch that does not beat the old one
 }
 
-func (o *observed) read(t *testing.T, path string) {
-	t.Helper()
+func (o *observed) read(path string) error {
 	text, err := os.ReadFile(path)
-	if err == nil {
-		err = history.Read(bytes.NewReader(text), o.take)
-	}
 	if err != nil {
-		t.Fatalf("%s: %v", path, err)
+		return err
 	}
+	o.peers, o.rate = map[string]bool{}, 0
+	return history.Read(bytes.NewReader(text), o.take)
 }
 
 func (o *observed) take(r *history.Record) (err error) {

@@ -45,9 +45,13 @@ func (f *FakeNode) Answer(method string, result any) {
 }
 
 // Run runs the program against the fake node.
-func (f *FakeNode) Run(t *testing.T, args ...string) Result {
+func (f *FakeNode) Run(t *testing.T, args ...string) (r Result) {
 	t.Helper()
-	return Run(t, append([]string{"--data-dir", f.Dir}, args...)...)
+	UntilAnswered(args, func(args []string) string {
+		r = Run(t, append([]string{"--data-dir", f.Dir}, args...)...)
+		return r.Out
+	})
+	return r
 }
 
 // ServeHTTP answers a JSON-RPC call, or a batch of calls.

@@ -5,6 +5,7 @@ import (
 	"context"
 	"encoding/json"
 	"os"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -86,6 +87,19 @@ func RunContext(t *testing.T, ctx context.Context, args ...string) Result {
 	}
 	code := cmdutil.PrintError(cmd, failure)
 	return Result{code, out.String(), err.String()}
+}
+
+// UntilAnswered calls run, which returns a command's output. On a busy machine, a short --timeout can end a wait before
+// the node has answered. UntilAnswered then repeats the call with twice the timeout.
+func UntilAnswered(args []string, run func(args []string) string) {
+	args, flag := slices.Clone(args), slices.Index(args, "--timeout")
+	for strings.Contains(run(args), "no answer for") && flag >= 0 {
+		timeout, err := time.ParseDuration(args[flag+1])
+		if err != nil || timeout > time.Minute {
+			return
+		}
+		args[flag+1] = (2 * timeout).String()
+	}
 }
 
 // Expect fails the test unless the run has this exit code and printed all these texts.

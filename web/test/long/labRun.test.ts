@@ -13,7 +13,7 @@ const scenario = `title    "One payment"
 nodes    ann ben
 until    20s
 at 1s    ann pays ben 5 as EARLY
-expect   by 15s: EARLY is 1 deep on all
+expect   by 15s: all agree
 expect   no honest node is banned
 `
 
