@@ -13,6 +13,8 @@ import (
 	"strings"
 	"testing"
 
+	"cairn/lab"
+	"cairn/lab/exercise"
 	"cairn/lab/judge"
 	"cairn/lab/sim"
 	"cairn/rpc"
@@ -31,6 +33,17 @@ var roots = []any{
 	rpc.TxDepths{},
 	rpc.RiskCurve{},
 	rpc.MiningInfo{},
+	rpc.FullBlock{},
+	rpc.Account{},
+	rpc.PoolEntry{},
+	rpc.Peer{},
+	rpc.Tip{},
+	rpc.ReorgRecord{},
+	lab.Network{},
+	exercise.Exercise{},
+	exercise.Solution{},
+	exercise.Result{},
+	sim.About{},
 	sim.Update{},
 	sim.View{},
 	sim.Trip{},
@@ -103,6 +116,9 @@ func (all interfaces) declare(t reflect.Type) string {
 	var fields strings.Builder
 	for _, f := range reflect.VisibleFields(t) {
 		key, options, _ := strings.Cut(f.Tag.Get("json"), ",")
+		if len(key) > 1 && strings.Contains(key, "-") {
+			key = "'" + key + "'"
+		}
 		switch {
 		case key == "" || key == "-":
 		case strings.Contains(options, "omit"):

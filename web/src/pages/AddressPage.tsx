@@ -3,20 +3,13 @@ import { Table } from '../components/Table'
 import { depthClass } from '../components/colour'
 import { IdLink, Loading, Panel } from '../components/details'
 import { useRpc, useStore } from '../hooks/common'
+import type { RpcAccount } from '../sources/goTypes'
 import { formatCoins, formatDateTime, formatDepth, plural } from '../text/format'
-
-interface HistoryEntry {
-  txid: string
-  received: number
-  spent: number
-  confirmations: number
-  time: number
-}
 
 export function AddressPage({ id }: { id: string }) {
   const store = useStore()
   const height = store.timeline.status?.height ?? 0
-  const history = useRpc<HistoryEntry[]>(height, 'getaddresshistory', id, 200)
+  const history = useRpc<RpcAccount[]>(height, 'getaddresshistory', id, 200)
   const held = useRpc<{ value?: number; amount?: number }[] | { coins: { value: number }[] }>(
     height,
     'getaddresscoins',

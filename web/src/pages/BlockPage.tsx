@@ -3,26 +3,12 @@ import { Table } from '../components/Table'
 import { IdLink, Loading, NodeDepths, Panel } from '../components/details'
 import { useRpc, useStore } from '../hooks/common'
 import { summarizeTx, transferOf } from '../model/transaction'
+import type { RpcFullBlock } from '../sources/goTypes'
 import type { Convergence, Tx } from '../sources/rpcTypes'
 import { formatBytes, formatCoins, formatDateTime, formatNumber, plural, shortId } from '../text/format'
 
-interface BlockDetails {
-  hash: string
-  height: number
-  confirmations: number
-  time: number
-  size?: number
-  finder?: string
-  previousblockhash?: string
-  nextblockhash?: string
-  coinbase?: { text?: string }
-  version?: number
-  merkleroot?: string
-  bits?: string
-  nonce?: number
-  target?: string
-  tx: Tx[]
-}
+type BlockDetails = Pick<RpcFullBlock, 'hash' | 'height' | 'confirmations' | 'time'> &
+  Partial<Omit<RpcFullBlock, 'tx'>> & { finder?: string; tx: Tx[] }
 
 export function BlockPage({ id }: { id: string }) {
   const store = useStore()

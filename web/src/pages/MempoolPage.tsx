@@ -2,19 +2,12 @@
 import { Table } from '../components/Table'
 import { IdLink, Panel, refreshInterval } from '../components/details'
 import { useRpc, useStore, useThrottled } from '../hooks/common'
+import type { RpcPoolEntry } from '../sources/goTypes'
 import { formatBytes, formatDuration, plural } from '../text/format'
-
-interface MempoolEntry {
-  vsize: number
-  fee: number
-  time: number
-  ancestorcount: number
-  own: boolean
-}
 
 export function MempoolPage() {
   const store = useStore()
-  const pool = useRpc<{ [id: string]: MempoolEntry }>(
+  const pool = useRpc<{ [id: string]: RpcPoolEntry }>(
     useThrottled(store.timeline.version, refreshInterval),
     'getrawmempool',
     true,

@@ -2,32 +2,11 @@
 import { IdLink } from '../components/details'
 import { Table } from '../components/Table'
 import { useRpc, useStore, useThrottled, useTitle } from '../hooks/common'
+import type { RpcPeer, RpcTip } from '../sources/goTypes'
 import type { Network } from '../sources/source'
 import { formatBytes, formatDuration, formatList, formatNumber, plural } from '../text/format'
 
-interface PeerInfo {
-  peer_id: string
-  addr: string
-  subver: string
-  inbound: boolean
-  conntime: number
-  pingtime: number
-  bytessent: number
-  bytesrecv: number
-  clock_offset: number
-  tip: string | null
-  height: number
-  age: number
-}
-
-interface Tip {
-  height: number
-  hash: string
-  branchlen: number
-  status: string
-  time: number
-  node?: string // name of the reporting node; only set in a lab
-}
+type Tip = RpcTip & { node?: string } // a lab adds the name of the reporting node
 
 const statuses: { [s: string]: string } = {
   active: 'the best chain',
@@ -132,7 +111,7 @@ function LabTips() {
 
 function Peers() {
   const store = useStore()
-  const peers = useRpc<PeerInfo[]>(store.timeline.version, 'getpeerinfo')
+  const peers = useRpc<RpcPeer[]>(store.timeline.version, 'getpeerinfo')
   const name = (id: string) => store.timeline.peers.find((p) => p.id === id)?.name ?? '…' + id.slice(-5)
   const lost = store.timeline.nodes().filter((p) => !p.connected)
   const rows = peers.value ?? []

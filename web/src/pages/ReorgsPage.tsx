@@ -2,22 +2,10 @@
 import { Table } from '../components/Table'
 import { IdLink, Loading, Panel, refreshInterval } from '../components/details'
 import { useRpc, useStore, useThrottled } from '../hooks/common'
+import type { RpcReorgRecord } from '../sources/goTypes'
 import { formatList, formatNumber, formatTime, plural } from '../text/format'
 
-interface ReorgLogEntry {
-  at: number
-  depth: number
-  ancestor: { hash: string; height: number }
-  from: { hash: string; height: number }
-  to: { hash: string; height: number }
-  undone: string[]
-  applied: string[]
-  lostwork: string
-  wonwork: string
-  transactions: { txid: string; fate: string; by?: string; block?: string; why?: string }[]
-  more?: number
-  node?: string // name of the node that reorganised; only set in a lab
-}
+type ReorgLogEntry = RpcReorgRecord & { node?: string } // a lab adds the name of the node that reorganised
 
 const fates: { [fate: string]: string } = {
   confirmed: 'confirmed again',

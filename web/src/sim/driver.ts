@@ -1,22 +1,10 @@
 // Runs the simulator inside the worker: advances virtual time in slices, and executes the page's commands in between.
-import type { SimTimedEvent, SimUpdate } from '../sources/goTypes'
+import type { SimAbout, SimTimedEvent, SimUpdate } from '../sources/goTypes'
 import type { Check } from '../sources/runReport'
 import type { Exercise } from '../sources/source'
 import { compressSnapshot, Engine, free, type Snapshot } from './engine'
 
-export interface ScenarioInfo {
-  title: string
-  names: string[]
-  addresses: string[]
-  zero: number // the scenario's time 0, in ms since 1970
-  until: number // duration of the scenario, in ms
-  spacing: number // target block interval in seconds
-  confirmed: number
-  plan: TimedEvent[]
-  scenario: string // the scenario's source text
-  misbehaviours: { name: string; victim: boolean; does: string; needs: string }[] | null
-  exercise?: Exercise
-}
+export type ScenarioInfo = SimAbout & { exercise?: Exercise }
 
 export type TimedEvent = SimTimedEvent
 

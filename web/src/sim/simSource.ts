@@ -187,7 +187,7 @@ export class SimSource implements Source {
       connected: update.links.filter((l) => l.on).map(({ ends: [a, b] }) => (a < b ? [a, b] : [b, a])),
       faults,
       past: this.past,
-      behaviours: misbehaviours ?? undefined,
+      behaviours: misbehaviours,
       scenario: this.scenarioState(),
       labels: Object.fromEntries(addresses.map((a, i) => [a, names[i]])),
     }

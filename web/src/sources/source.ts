@@ -1,7 +1,8 @@
 // Source is the interface between the page and its data. It is implemented for a single node, a lab of real nodes, a
 // recording and a simulated network. Components do not check which one they have: they show a control if the source has
 // the optional member that the control needs.
-import type { PaymentRelay, RunReport } from './runReport'
+import type * as Go from './goTypes'
+import type { PaymentRelay, RunReport, Verdict } from './runReport'
 
 export type RpcCall = [method: string, ...params: unknown[]]
 
@@ -65,41 +66,20 @@ export interface ExerciseProgress {
   mark?: MarkResult
 }
 
-/** Package lab/exercise documents the fields. */
-export interface Exercise {
-  name: string
-  revision: number
-  title: string
-  task: string
-  hint: string
-  lesson: string
+export type Exercise = Omit<Go.ExerciseExercise, 'asks' | 'tools'> & {
   asks: ('depth' | 'node' | 'proof')[] | null
-  tools: { name: string; events: string[] }[] | null
-  start: number
+  tools: Go.ExerciseTool[] | null
 }
 
-export interface Answer {
-  bet?: number
-  depth?: number
-  node?: string
-  proof?: string
-}
+export type Answer = Go.ExerciseAnswer
 
-export interface MarkResult {
-  solved: boolean
-  checks: { text: string; verdict: 'open' | 'pass' | 'fail' | 'unknown'; detail: string; claim: boolean }[]
-  hint?: string // advice for the check that failed
+export interface MarkResult extends Pick<Go.ExerciseResult, 'solved' | 'hint'> {
+  checks: (Go.ExerciseCheck & { verdict: Verdict })[]
   solution: Solution
   link: string // contains the solution
 }
 
-/** A checked solution. Package lab/exercise documents these fields, and the others that it has. */
-export interface Solution {
-  scenario: string
-  seed: number
-  answer: Answer
-  solved: boolean
-}
+export type Solution = Pick<Go.ExerciseSolution, 'scenario' | 'answer' | 'solved'> & { seed: number }
 
 export interface ScenarioEditing {
   text(): string
@@ -168,65 +148,14 @@ export interface Network {
   labels?: { [address: string]: string }
 }
 
-export interface NetworkNode {
-  name: string
-  peer: string
-  power?: number // hash power, relative to the other nodes
-}
-
-export interface Faults {
-  links: LinkFault[] // one entry per faulty direction of a link
-  down: string[] // names of the stopped nodes
-  paused: string[]
-  skew_ms: { [node: string]: number } // how far each skewed clock is ahead
-  behaviours: { [node: string]: string } // by name of the Byzantine node, such as "censoring ann"
-}
-
-export interface LinkFault {
-  from: string
-  to: string
-  cut: boolean
-  slow_ms: number
-  lost_percent: number
-}
-
-export interface FaultChange {
-  at: number // in ms since 1970
-  text: string // the event that caused the change, in the syntax of scenario files
-  faults: Faults // the faults in effect after the change
-}
-
-/** A Byzantine behaviour, as defined in package lab/scenario. */
-export interface Behaviour {
-  name: string // such as "selfish"
-  victim: boolean // true if the event names a victim, as in `turn eve censoring ann`
-  strategy?: boolean // true if the event includes a mining strategy, as in `turn eve following …`
-  does: string // description; completes the phrase "a node that …"
-  needs: string // what triggers the behaviour; completes the phrase "it needs …"
-}
-
-export interface LogEntry {
-  at: number // in ms since 1970
-  text: string // one sentence
-  nodes: string[] // names of the nodes that the sentence mentions
-}
-
-export interface ScenarioState {
-  title: string
-  zero: number // the scenario's time 0, in ms since 1970
-  until: number // the scenario's end, in ms since 1970
-  next?: { at: number; text: string } // the next scheduled event
-  claims: Expectation[]
-  ended?: boolean // true once the nodes have stopped and the expectations are being evaluated
-  report?: string // path of the run's report, once it is written
-}
-
-export interface Expectation {
-  text: string // the condition, such as "all agree"
-  when: string // the deadline, such as "within 40s of the heal"; may be empty
-  verdict: 'open' | 'pass' | 'fail' | 'unknown'
-  detail?: string // the reason for the verdict
-}
+export type NetworkNode = Omit<Go.LabNetworkNode, 'power'> & { power?: number }
+export type Faults = Go.LabState
+export type LinkFault = Go.LabLinkState
+export type FaultChange = Go.LabChange
+export type Behaviour = Go.ScenarioMisbehaviour
+export type LogEntry = Go.SummarySentence
+export type ScenarioState = Omit<Go.LabProgress, 'claims' | 'ended'> & { claims: Expectation[]; ended?: boolean }
+export type Expectation = Go.LabExpectation & { verdict: Verdict }
 
 /** An error that a node returned for an RPC call. */
 export class RpcError extends Error {
