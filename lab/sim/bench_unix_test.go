@@ -96,6 +96,39 @@ func BenchmarkScenario(b *testing.B) {
 	}
 }
 
+// BenchmarkCostOfFaults compares the processor time of a calm run with that of runs in which messages get lost or
+// validators vote. The runs take turns, so that other load affects all alike.
+func BenchmarkCostOfFaults(b *testing.B) {
+	defer debug.SetGCPercent(debug.SetGCPercent(200)) // as `cairn sim` does
+	for _, c := range []struct{ name, calm, further string }{
+		{"loss", "nodes 1000; until 10m", "at 2m lose 10%; at 5m heal"},
+		{"validators", "nodes 100; until 10m", "validators 4"},
+	} {
+		b.Run(c.name, func(b *testing.B) {
+			var calm, other time.Duration
+			for seed := uint64(1); b.Loop(); seed++ {
+				calm += costOf(b, usualNetwork+c.calm, seed)
+				other += costOf(b, usualNetwork+c.calm+";"+c.further, seed)
+			}
+			b.ReportMetric(0, "ns/op")
+			b.ReportMetric(calm.Seconds()/float64(b.N), "calm-cpu-s")
+			b.ReportMetric(other.Seconds()/float64(b.N), c.name+"-cpu-s")
+			b.ReportMetric(other.Seconds()/calm.Seconds(), "ratio")
+		})
+	}
+}
+
+// costOf returns the processor time that it takes to play and judge a scenario on one core.
+func costOf(b *testing.B, text string, seed uint64) time.Duration {
+	s := parse(b, text)
+	runtime.GC()
+	begun := processorTime()
+	if _, err := Play(b.Context().Err, s, Run{Seed: seed}); err != nil {
+		b.Fatal(err)
+	}
+	return processorTime() - begun
+}
+
 // many returns a network without lost messages, whose nodes keep little history.
 func many(b *testing.B, nodes int) *Network {
 	return plain(b, nodes, func(cfg *Config) {

@@ -3,6 +3,7 @@ package sim
 import (
 	"encoding/hex"
 	"fmt"
+	"reflect"
 	"testing"
 
 	"cairn/lab/scenario"
@@ -48,6 +49,14 @@ func playTwice(t *testing.T, s *scenario.Scenario, seed uint64) (whole *play, qu
 	}
 	if hash := hex.EncodeToString(whole.rec.hash.Sum(nil)); hash != quick.Hash || whole.n.Moves == 0 {
 		t.Errorf("seed %d: another history", seed)
+	}
+	for i, lines := range whole.rec.lines {
+		if !reflect.DeepEqual(lines, quick.Record[i]) {
+			t.Errorf("seed %d: %s has other records", seed, s.Nodes[i].Name)
+		}
+	}
+	if !reflect.DeepEqual(whole.rec.labLines, quick.Lab) {
+		t.Errorf("seed %d: the lab has other records", seed)
 	}
 	return whole, quick
 }

@@ -64,7 +64,7 @@ func (a *lookahead) startWork(end chain.Time) {
 	}
 	q.examineUntil(min(end, q.now+a.reach-1), func(e *event, next bool) bool {
 		m, gossip := e.what.(*message)
-		if !next || !gossip || m.tx == nil && !m.hasAnnouncement() || m.receivedBy(e.host) || !a.n.hosts[e.host].node.Settled() {
+		if !next || !gossip || m.tx == nil && !m.hasAnnouncement() || m.receivedBy(e.host) || !a.n.hosts[e.host].isSettled() {
 			return true
 		}
 		if a.line.Full() {

@@ -50,6 +50,29 @@ func TestSkippingRedundantMessagesDoesNotChangeHistory(t *testing.T) {
 	}
 }
 
+// Each bound is about a quarter above the number of events, and far below that of a run without omissions. So a lost
+// omission fails this test on any machine.
+func TestOmittingMessagesBoundsNumberOfEvents(t *testing.T) {
+	for name, c := range map[string]struct {
+		text string
+		most uint64
+	}{
+		"calm":                {"", 2_900},
+		"loss at the end":     {"at 299s lose 1%", 10_000},
+		"loss":                {"at 1m lose 10%; at 150s heal", 15_500},
+		"validators":          {"validators 4", 22_000},
+		"validators and loss": {"validators 4; at 1m lose 10%; at 150s heal", 30_500},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			whole, quick := playTwice(t, parse(t, usualNetwork+"nodes 40; until 5m; "+c.text), 1)
+			if quick.Events > c.most {
+				t.Errorf("%d events, want at most %d; without omissions, there are %d", quick.Events, c.most, whole.n.Events)
+			}
+		})
+	}
+}
+
 // Each of these runs had another history when messages were omitted.
 func TestOmittingMessagesKeepsHistoryInKnownCases(t *testing.T) {
 	for name, c := range map[string]struct {
@@ -74,8 +97,11 @@ func TestOmittingMessagesKeepsHistoryInKnownCases(t *testing.T) {
 	}
 }
 
+// usualNetwork begins the scenarios whose cost is measured.
+const usualNetwork = "blocks every 15s; topology random 8; links 50ms; "
+
 // parse parses a scenario whose lines are separated by semicolons, and expects that all nodes agree.
-func parse(t *testing.T, text string) *scenario.Scenario {
+func parse(t testing.TB, text string) *scenario.Scenario {
 	t.Helper()
 	s, err := scenario.Parse(strings.ReplaceAll(text, ";", "\n") + "\nexpect all agree")
 	if err != nil {
@@ -105,7 +131,8 @@ func TestOmittingMessagesKeepsHistoryOfRandomScenarios(t *testing.T) {
 }
 
 // randomScenario returns a short scenario with random links, topology and events. Each kind of event is left out of
-// half of the scenarios, because payments and faults turn some of the omissions off.
+// half of the scenarios, because payments and faults turn some of the omissions off. A third of the scenarios have
+// validators, and a third lose messages from the start.
 func randomScenario(r *rand.Rand) string {
 	pick := func(choices ...string) string { return choices[r.IntN(len(choices))] }
 	g := generator{r: r, nodes: 3 + r.IntN(6), down: map[int]bool{}, still: map[int]bool{}}
@@ -129,6 +156,12 @@ func randomScenario(r *rand.Rand) string {
 			continue
 		}
 		lines = append(lines, fmt.Sprintf("at %dms %s", at, event))
+	}
+	if r.IntN(3) == 0 {
+		lines = append(lines, fmt.Sprint("validators ", 1+r.IntN(g.nodes)), "checkpoints "+pick("1", "2", "3")+" deep every 2s")
+	}
+	if r.IntN(3) == 0 {
+		lines = append(lines, "at 0s lose "+pick("5%", "20%", "50%"))
 	}
 	return strings.Join(lines, "\n")
 }
