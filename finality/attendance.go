@@ -45,8 +45,8 @@ type attendee struct {
 	age      uint64 // rounds that have begun since that proposal
 }
 
-// attend records the signatures of a tally.
-func (g *Gadget) attend(now chain.Time, t *Tally) {
+// recordAttendance records the signatures of a tally.
+func (g *Gadget) recordAttendance(now chain.Time, t *Tally) {
 	a, epoch := &g.attendance, g.EpochAt(now)
 	if a.seats == nil || a.newest > epoch+1 { // the clock may have been set back
 		*a = attendance{seats: make([]attendee, len(g.Members))}
@@ -58,7 +58,7 @@ func (g *Gadget) attend(now chain.Time, t *Tally) {
 			a.seats[i].age++
 		}
 	}
-	for _, s := range t.signatures[:t.votes()] {
+	for _, s := range t.signatures[:t.voteCount()] {
 		seat := &a.seats[s.seat]
 		if t.Epoch > epoch+1 {
 			seat.future = max(seat.future, t.Epoch)
@@ -66,7 +66,7 @@ func (g *Gadget) attend(now chain.Time, t *Tally) {
 		}
 		seat.missed = min(seat.missed, a.newest-t.Epoch)
 	}
-	if t.Proposed() && t.votes() == 0 && t.Epoch != a.seats[t.leader].proposed { // a tally with votes may come from a peer's memory
+	if t.Proposed() && t.voteCount() == 0 && t.Epoch != a.seats[t.leader].proposed { // a tally with votes may come from a peer's memory
 		g.attendProposal(now, t)
 	}
 }
@@ -97,8 +97,8 @@ func (g *Gadget) votedAhead(seat int, epoch uint64) bool {
 	return g.attendance.seats != nil && g.attendance.seats[seat].future > max(epoch, g.best.Epoch)
 }
 
-// absent returns the validators whose votes are missing, in the order of their seats.
-func (g *Gadget) absent(epoch uint64, on Chain, stalled bool) (list []Absence) {
+// absentValidators returns the validators whose votes are missing, in the order of their seats.
+func (g *Gadget) absentValidators(epoch uint64, on Chain, stalled bool) (list []Absence) {
 	if g.Halted() {
 		return nil
 	}
@@ -130,20 +130,20 @@ func (g *Gadget) otherAbsent(seat int, epoch uint64, stalled bool) (why string, 
 }
 
 func (g *Gadget) selfAbsent(epoch uint64, on Chain, missed bool) (why string, absent bool) {
-	if why, _ := g.abstention(epoch); why != "" {
+	if why, _ := g.whyAbstaining(epoch); why != "" {
 		return why, true
 	}
 	switch {
 	case g.attendance.mistimed:
 		why = whyClock
-	case !contains(on, &g.latest(epoch).Link):
+	case !contains(on, &g.latestSettledLink(epoch).Link):
 		why = whyBranch
 	}
 	return why, missed
 }
 
-// namesAhead returns the sorted names of the validators for which votedAhead is true.
-func (g *Gadget) namesAhead(epoch uint64) (names []string) {
+// validatorsAhead returns the sorted names of the validators for which votedAhead is true.
+func (g *Gadget) validatorsAhead(epoch uint64) (names []string) {
 	for seat, v := range g.Members {
 		if g.votedAhead(seat, epoch) {
 			names = append(names, v.Name)

@@ -31,7 +31,7 @@ func (all *convictions) compare(t *Tally, list []*Tally) {
 			if !other.has(seat) {
 				continue
 			}
-			c := conviction{other.only(seat), t.only(seat)}
+			c := conviction{other.withSeats(seat), t.withSeats(seat)}
 			if other.Epoch > t.Epoch {
 				c[0], c[1] = c[1], c[0]
 			}
@@ -108,8 +108,8 @@ func (e *Evidence) Verify() (Findings, error) {
 		return Findings{}, err
 	}
 	found := Findings{Final: []Ballot{}, Convicted: c.describe(convict(checked.list))}
-	for _, p := range c.proofs(checked.list) {
-		found.Final = append(found.Final, c.ballot(p.link()))
+	for _, p := range c.findProofs(checked.list) {
+		found.Final = append(found.Final, c.ballot(p.finalLink()))
 	}
 	return found, nil
 }

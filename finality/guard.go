@@ -66,7 +66,7 @@ func OpenGuarded(c *Committee, key *schnorr.PrivateKey, s Store) (*Gadget, error
 
 func (g *Gadget) listens() bool { return g.guard != nil && g.guard.listening != nil }
 
-func (g *Gadget) hasTwin() bool { return g.guard != nil && g.guard.twin }
+func (g *Gadget) keyIsUsedElsewhere() bool { return g.guard != nil && g.guard.twin }
 
 func (g *Gadget) writeRecord(word string) error {
 	value := recordValue(word, g.Members[g.signer.Seat].Key)
@@ -127,7 +127,7 @@ func (g *Gadget) checkOwnConviction(fresh convictions) error {
 	return nil
 }
 
-// listen lets a listening validator vote again once that is safe. Let its last lost vote be for a child of link P. A
+// resumeVotingIfSafe lets a listening validator vote again once that is safe. Let its last lost vote be for a child of link P. A
 // new vote cannot clash with it if it is for a later epoch, and extends a notarised link that is as long as P. There
 // are two ways to know such a link:
 //
@@ -139,7 +139,7 @@ func (g *Gadget) checkOwnConviction(fresh convictions) error {
 //     their keys starts this way.
 //
 // Both ways assume that the lost votes were not for future epochs, and that no other node has the key.
-func (g *Gadget) listen(now chain.Time) error {
+func (g *Gadget) resumeVotingIfSafe(now chain.Time) error {
 	l, epoch := g.guard.listening, g.EpochAt(now)
 	if at := g.best.Epoch; at > max(l.newest, g.voted.Epoch) && (at == epoch || at+1 == epoch) {
 		l.rounds, l.newest = l.rounds+1, at
@@ -153,15 +153,17 @@ func (g *Gadget) listen(now chain.Time) error {
 	switch others := len(g.Members) - 1; {
 	case others > 0 && (l.rounds >= listenRounds || len(l.proposers) == others):
 		return g.Resume(now)
-	case others == 0 && g.looksNew() && now >= g.guard.started+soleListens:
+	case others == 0 && g.networkLooksNew() && now >= g.guard.started+soleListens:
 		g.guard.listening = nil
 	}
 	return nil
 }
 
-// looksNew reports whether nothing shows that the network has run before. The only validator of a network has no other
+// networkLooksNew reports whether nothing shows that the network has run before. The only validator of a network has no other
 // evidence, because no other validator can vouch for its votes.
-func (g *Gadget) looksNew() bool { return !g.guard.hadChain && g.best == g.root && g.voted.Epoch == 0 }
+func (g *Gadget) networkLooksNew() bool {
+	return !g.guard.hadChain && g.best == g.root && g.voted.Epoch == 0
+}
 
 // ErrNotListening is returned by Resume if there is no wait to end.
 var ErrNotListening = errors.New("this node is not a validator that waits because it may have lost votes")
@@ -173,7 +175,7 @@ var ErrTwin = errors.New("another node has voted with this validator's key: stop
 // notarised link that any node has. Otherwise, the validator may convict itself.
 func (g *Gadget) Resume(now chain.Time) error {
 	switch {
-	case g.hasTwin():
+	case g.keyIsUsedElsewhere():
 		return ErrTwin
 	case !g.listens():
 		return ErrNotListening
@@ -185,15 +187,15 @@ func (g *Gadget) Resume(now chain.Time) error {
 	return g.save()
 }
 
-// abstention returns why the node's validator casts no votes, and what its operator can do. Both are "" if it may vote.
-func (g *Gadget) abstention(epoch uint64) (why, advice string) {
+// whyAbstaining returns why the node's validator casts no votes, and what its operator can do. Both are "" if it may vote.
+func (g *Gadget) whyAbstaining(epoch uint64) (why, advice string) {
 	const force = "connect it to all nodes that still run, and call `cairn rpc resumevoting`"
 	switch {
 	case g.signer == nil || g.Halted():
 		return "", ""
 	case g.paused != "":
 		return g.paused, ""
-	case g.hasTwin():
+	case g.keyIsUsedElsewhere():
 		return "another node has voted with its key", "Stop one of the two nodes, remove its key, and restart the other"
 	case g.voted.Epoch > epoch:
 		wait := (chain.Time(g.voted.Epoch+1-epoch)*g.Epoch + 59_999) / 60_000
@@ -203,7 +205,7 @@ func (g *Gadget) abstention(epoch uint64) (why, advice string) {
 	case len(g.Members) > 1:
 		return whyLost, fmt.Sprintf("It votes as soon as the others have completed %d rounds, or each of them has proposed. "+
 			"If too many of them are gone for good, %s", listenRounds, force)
-	case g.looksNew():
+	case g.networkLooksNew():
 		return whyLost, "It votes in a few seconds, unless a peer shows that it has voted before"
 	}
 	return whyLost, "No other validator can vouch for them: " + force

@@ -73,7 +73,7 @@ func (h *harness) traces(messages ...[]byte) (list []*Tally) {
 		}
 	}
 	for _, t := range append(list, h.held...) {
-		list = append(list, t.only(h.seat))
+		list = append(list, t.withSeats(h.seat))
 	}
 	return list
 }
@@ -275,7 +275,7 @@ func TestHearStopsValidatorThatIsConvictedForAnOlderVote(t *testing.T) {
 		h.nextFollowed()
 	}
 	h.hear(rival)
-	if !h.hasTwin() {
+	if !h.keyIsUsedElsewhere() {
 		t.Errorf("the warning is %q", h.Abstains(h.now()))
 	}
 }
@@ -341,7 +341,7 @@ func (c *club) round(epoch uint64, r *rand.Rand) {
 			raw, _ := h.Act(h.now(), ours) // the store never fails
 			m, _ := h.Decode(raw)
 			for _, t := range m.list {
-				c.votes = append(c.votes, t.only(from))
+				c.votes = append(c.votes, t.withSeats(from))
 			}
 			for to, peer := range c.members {
 				peer.epoch = epoch

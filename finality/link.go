@@ -75,41 +75,41 @@ func (t *Tally) Proposed() bool { return t.has(proposer) }
 
 // Voters returns the seats whose votes the tally contains.
 func (t *Tally) Voters() []int {
-	seats := make([]int, t.votes())
+	seats := make([]int, t.voteCount())
 	for i := range seats {
 		seats[i] = int(t.signatures[i].seat)
 	}
 	return seats
 }
 
-// votes returns the number of votes.
-func (t *Tally) votes() int {
-	n, _ := t.search(proposer)
+// voteCount returns the number of votes.
+func (t *Tally) voteCount() int {
+	n, _ := t.findSeat(proposer)
 	return n
 }
 
-func (t *Tally) search(seat int) (at int, found bool) {
+func (t *Tally) findSeat(seat int) (at int, found bool) {
 	return slices.BinarySearchFunc(t.signatures, seat, func(s signature, seat int) int { return int(s.seat) - seat })
 }
 
 func (t *Tally) has(seat int) bool {
-	_, found := t.search(seat)
+	_, found := t.findSeat(seat)
 	return found
 }
 
 // add adds a signature, unless the tally has one of that seat.
 func (t *Tally) add(s signature) {
-	if at, found := t.search(int(s.seat)); !found {
+	if at, found := t.findSeat(int(s.seat)); !found {
 		t.signatures = slices.Insert(t.signatures, at, s)
 	}
 }
 
-// only returns a copy of t that contains only the signatures of the given seats.
-func (t *Tally) only(seats ...int) *Tally {
+// withSeats returns a copy of t that contains only the signatures of the given seats.
+func (t *Tally) withSeats(seats ...int) *Tally {
 	part := *t
 	part.signatures = nil
 	for _, seat := range seats {
-		if at, found := t.search(seat); found {
+		if at, found := t.findSeat(seat); found {
 			part.add(t.signatures[at])
 		}
 	}

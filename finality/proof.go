@@ -4,13 +4,13 @@ package finality
 // links are not needed: every quorum includes an honest validator, which votes only for the child of a notarised link.
 type proof []*Tally
 
-// link returns the link that names the final block.
-func (p proof) link() *Tally { return p[1] }
+// finalLink returns the link that names the final block.
+func (p proof) finalLink() *Tally { return p[1] }
 
-func (c *Committee) notarised(t *Tally) bool { return t.votes() >= c.Quorum() }
+func (c *Committee) notarised(t *Tally) bool { return t.voteCount() >= c.Quorum() }
 
-// proofs returns all proofs that the given links form.
-func (c *Committee) proofs(list []*Tally) (found []proof) {
+// findProofs returns all proofs that the given links form.
+func (c *Committee) findProofs(list []*Tally) (found []proof) {
 	previous := func(t *Tally) *Tally {
 		if p := find(list, t.Parent); p != nil && c.notarised(p) && p.Epoch+1 == t.Epoch {
 			return p
@@ -25,13 +25,13 @@ func (c *Committee) proofs(list []*Tally) (found []proof) {
 	return found
 }
 
-// offer considers a proof that a block is final.
-func (g *Gadget) offer(on Chain, p proof) {
-	ours, l := g.Final(), &p.link().Link
+// considerProof considers a proof that a block is final.
+func (g *Gadget) considerProof(on Chain, p proof) {
+	ours, l := g.Final(), &p.finalLink().Link
 	switch {
 	case g.Halted():
 	case l.Height > ours.Height: // only the node can tell whether the block descends from ours
-		if g.next == nil || l.Length > g.next.link().Length {
+		if g.next == nil || l.Length > g.next.finalLink().Length {
 			g.next = p
 		}
 	case l.Block == ours.Block:
@@ -58,7 +58,7 @@ func (g *Gadget) finalTally() *Tally {
 	if g.final == nil {
 		return g.root
 	}
-	return g.final.link()
+	return g.final.finalLink()
 }
 
 // Next returns the link of a block that is proven final, but that the node has not adopted yet. The driver must make
@@ -67,7 +67,7 @@ func (g *Gadget) Next() (l Link, found bool) {
 	if g.next == nil {
 		return Link{}, false
 	}
-	return g.next.link().Link, true
+	return g.next.finalLink().Link, true
 }
 
 // Decide records whether the block that Next returned descends from the final block. If it does, it becomes final.

@@ -58,19 +58,19 @@ func (g *Gadget) Status(now chain.Time, on Chain) Status {
 	for _, v := range g.Members {
 		s.Validators = append(s.Validators, v.Name)
 	}
-	s.Absent, s.Abstains = g.absent(epoch, on, s.Stall != ""), g.Abstains(now)
-	if t := g.latest(epoch); t != g.root {
+	s.Absent, s.Abstains = g.absentValidators(epoch, on, s.Stall != ""), g.Abstains(now)
+	if t := g.latestSettledLink(epoch); t != g.root {
 		s.Votes = new(g.ballot(t))
 	}
 	if g.Halted() {
-		s.Rival = new(g.ballot(g.rival.link()))
+		s.Rival = new(g.ballot(g.rival.finalLink()))
 	}
 	return s
 }
 
 // Abstains returns a warning if the node's validator may not vote at the given time, and otherwise "".
 func (g *Gadget) Abstains(now chain.Time) string {
-	why, advice := g.abstention(g.EpochAt(now))
+	why, advice := g.whyAbstaining(g.EpochAt(now))
 	if why == "" {
 		return ""
 	}
@@ -100,7 +100,7 @@ func (g *Gadget) Stall(now chain.Time, on Chain) string {
 	}
 	switch {
 	case g.Halted():
-		return g.conflict()
+		return g.describeConflict()
 	case g.paused != "":
 		return "this node ignores votes, because " + g.paused
 	case !contains(on, &wanted):
@@ -116,25 +116,25 @@ func (g *Gadget) Stall(now chain.Time, on Chain) string {
 	case g.best.Epoch > epoch+1:
 		return fmt.Sprintf("the clock shows epoch %d, but validators have already voted in epoch %d", epoch, g.best.Epoch)
 	}
-	if names := g.namesAhead(epoch); len(names) > 0 {
-		return g.shortfall(epoch) + ", and " + subject(names, "has", "have") + " voted in a future epoch"
+	if names := g.validatorsAhead(epoch); len(names) > 0 {
+		return g.describeMissingVotes(epoch) + ", and " + subject(names, "has", "have") + " voted in a future epoch"
 	}
-	return g.shortfall(epoch)
+	return g.describeMissingVotes(epoch)
 }
 
-// shortfall says what the latest round lacks.
-func (g *Gadget) shortfall(epoch uint64) string {
-	switch t := g.latest(epoch); {
+// describeMissingVotes says what the latest round lacks.
+func (g *Gadget) describeMissingVotes(epoch uint64) string {
+	switch t := g.latestSettledLink(epoch); {
 	case t == g.root:
 		return "no proposal yet"
 	case g.notarised(t) || t.Epoch+maxStale < epoch:
 		return fmt.Sprintf("no proposal since epoch %d", t.Epoch)
 	default:
-		return fmt.Sprintf("%d of %d votes, %d needed", t.votes(), len(g.Members), g.Quorum())
+		return fmt.Sprintf("%d of %d votes, %d needed", t.voteCount(), len(g.Members), g.Quorum())
 	}
 }
 
-func (g *Gadget) conflict() string {
+func (g *Gadget) describeConflict() string {
 	const text = "two conflicting blocks are final"
 	var names []string
 	for _, c := range g.convictions {
@@ -175,12 +175,12 @@ func (s *Status) Absences() (sentences []string) {
 	return sentences
 }
 
-// latest returns the newest link that has a quorum or whose epoch is over, or the root if there is none. Among the
+// latestSettledLink returns the newest link that has a quorum or whose epoch is over, or the root if there is none. Among the
 // links of one epoch, it returns the one with the most votes.
-func (g *Gadget) latest(epoch uint64) *Tally {
+func (g *Gadget) latestSettledLink(epoch uint64) *Tally {
 	latest := g.expired
 	for _, t := range g.held {
-		if (t.Epoch < epoch || g.notarised(t)) && cmp.Or(cmp.Compare(t.Epoch, latest.Epoch), t.votes()-latest.votes()) > 0 {
+		if (t.Epoch < epoch || g.notarised(t)) && cmp.Or(cmp.Compare(t.Epoch, latest.Epoch), t.voteCount()-latest.voteCount()) > 0 {
 			latest = t
 		}
 	}

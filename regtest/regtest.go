@@ -97,7 +97,7 @@ func (n *Node) open() error {
 	if err := n.begin(); err != nil {
 		return err
 	}
-	if err := n.fill(); err != nil {
+	if err := n.writeDataDir(); err != nil {
 		return err
 	}
 	n.server, err = rpc.Start(rpc.Config{Listen: n.cfg.RPC, Cookie: n.path(datadir.Cookie), Log: n.cfg.Logger}, n.backend())
@@ -107,9 +107,9 @@ func (n *Node) open() error {
 	return os.WriteFile(n.path(datadir.RPCAddr), []byte(n.server.Addr()+"\n"), 0o600)
 }
 
-// fill writes the network file and a wallet to the data directory, so that the cairn commands know the network and
+// writeDataDir writes the network file and a wallet to the data directory, so that the cairn commands know the network and
 // can make payments.
-func (n *Node) fill() error {
+func (n *Node) writeDataDir() error {
 	network, err := json.MarshalIndent(n.params, "", "  ")
 	if err != nil {
 		return err
@@ -156,8 +156,8 @@ func (n *Node) begin() (err error) {
 	return nil
 }
 
-// halt stops the node, but leaves the RPC server running. The caller must hold mu.
-func (n *Node) halt() error {
+// stopDaemon stops the node, but leaves the RPC server running. The caller must hold mu.
+func (n *Node) stopDaemon() error {
 	if n.daemon == nil {
 		return nil
 	}
@@ -219,7 +219,7 @@ func (n *Node) Close() error {
 		defer cancel()
 		err = errors.Join(n.server.Close(ctx), os.RemoveAll(n.path(datadir.RPCAddr)))
 	}
-	halted := n.halt()
+	halted := n.stopDaemon()
 	if gone := (*store.GoneError)(nil); errors.As(halted, &gone) {
 		halted = nil
 	}
@@ -236,7 +236,7 @@ func (n *Node) restart(change func() error) error {
 	if n.closed {
 		return errClosed
 	}
-	changed := n.halt()
+	changed := n.stopDaemon()
 	if changed == nil {
 		changed = change()
 	}

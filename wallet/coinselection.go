@@ -9,14 +9,14 @@ import (
 // maxTries limits the number of steps in the search for a selection without change, like TOTAL_TRIES in Bitcoin Core.
 const maxTries = 100_000
 
-// choose selects the coins for a payment whose outputs total the given amount. It compares two selections: the best
+// selectCoins selects the coins for a payment whose outputs total the given amount. It compares two selections: the best
 // one without change, if branch and bound finds any, and the largest coins. It returns the one that wastes less.
-func (r *Request) choose(coins []chain.Coin, due chain.Amount) ([]chain.Coin, error) {
-	largest, err := r.largest(coins, due)
+func (r *Request) selectCoins(coins []chain.Coin, due chain.Amount) ([]chain.Coin, error) {
+	largest, err := r.selectLargestFirst(coins, due)
 	if r.All {
 		return largest, err
 	}
-	s := coinSearch{r: r, due: due, coins: r.economical(coins), tries: maxTries}
+	s := coinSearch{r: r, due: due, coins: r.economicalCoins(coins), tries: maxTries}
 	exact, found := s.run()
 	if found && (err != nil || s.waste <= r.waste(largest, due)) {
 		return exact, nil
@@ -52,9 +52,9 @@ func DustIn(coins []chain.Coin, rate chain.Amount) (d Dust) {
 // economicalCoin reports whether a coin is worth more than the fee of spending it.
 func (r *Request) economicalCoin(c chain.Coin) bool { return c.Value > r.fee(inputSize) }
 
-// economical returns the coins that are worth more than the fee of spending them. coins must be sorted by value,
+// economicalCoins returns the coins that are worth more than the fee of spending them. coins must be sorted by value,
 // largest first.
-func (r *Request) economical(coins []chain.Coin) []chain.Coin {
+func (r *Request) economicalCoins(coins []chain.Coin) []chain.Coin {
 	n := 0
 	for n < len(coins) && r.economicalCoin(coins[n]) {
 		n++
@@ -81,11 +81,11 @@ func (r *Request) changeCost(inputs int) chain.Amount {
 	return with - without + r.fee(inputSize)
 }
 
-// largest selects coins in descending order of value until they cover the payment and its fee. If All is set, it
+// selectLargestFirst selects coins in descending order of value until they cover the payment and its fee. If All is set, it
 // selects every coin that is worth more than the fee of spending it.
-func (r *Request) largest(coins []chain.Coin, due chain.Amount) ([]chain.Coin, error) {
+func (r *Request) selectLargestFirst(coins []chain.Coin, due chain.Amount) ([]chain.Coin, error) {
 	var have chain.Amount
-	coins = r.economical(coins)
+	coins = r.economicalCoins(coins)
 	for n := range coins {
 		sum, ok := have.Plus(coins[n].Value)
 		if !ok || r.size(n+1, len(r.To)+1) > MaxSize {
@@ -145,10 +145,10 @@ type coinSearch struct {
 
 // run returns the best selection of coins. If there is none, the second result is false.
 func (s *coinSearch) run() ([]chain.Coin, bool) {
-	if !s.sums() {
+	if !s.computeRemaining() {
 		return nil, false
 	}
-	s.walk(0, 0)
+	s.tryCombinations(0, 0)
 	chosen := make([]chain.Coin, len(s.best))
 	for i, at := range s.best {
 		chosen[i] = s.coins[at]
@@ -156,9 +156,9 @@ func (s *coinSearch) run() ([]chain.Coin, bool) {
 	return chosen, s.found
 }
 
-// sums computes s.remaining. It returns false if the total value of the coins overflows, which is impossible for real
+// computeRemaining computes s.remaining. It returns false if the total value of the coins overflows, which is impossible for real
 // coins.
-func (s *coinSearch) sums() (ok bool) {
+func (s *coinSearch) computeRemaining() (ok bool) {
 	s.remaining = make([]chain.Amount, len(s.coins)+1)
 	for i := len(s.coins) - 1; i >= 0; i-- {
 		if s.remaining[i], ok = s.remaining[i+1].Plus(s.coins[i].Value); !ok {
@@ -168,20 +168,20 @@ func (s *coinSearch) sums() (ok bool) {
 	return true
 }
 
-// walk tries all combinations of the remaining coins, which are those from the given index on. have is the total
+// tryCombinations tries all combinations of the remaining coins, which are those from the given index on. have is the total
 // value of the coins that are already selected.
-func (s *coinSearch) walk(at int, have chain.Amount) {
+func (s *coinSearch) tryCombinations(at int, have chain.Amount) {
 	if s.tries--; s.tries < 0 || s.tryChoice(at, have) {
 		return
 	}
 	s.taken = append(s.taken, at)
-	s.walk(at+1, have+s.coins[at].Value)
+	s.tryCombinations(at+1, have+s.coins[at].Value)
 	s.taken = s.taken[:len(s.taken)-1]
 	next := at + 1
 	for next < len(s.coins) && s.coins[next].Value == s.coins[at].Value {
 		next++ // coins of equal value are interchangeable, so if one is omitted, omit the others too
 	}
-	s.walk(next, have)
+	s.tryCombinations(next, have)
 }
 
 // tryChoice saves the current selection if it covers the payment and is the best so far. It returns true if the

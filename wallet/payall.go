@@ -19,7 +19,7 @@ type Payment struct {
 func BuildAll(r Request) ([]Payment, error) {
 	r.All = true
 	usable, later := r.sortCoins()
-	worth := r.economical(usable)
+	worth := r.economicalCoins(usable)
 	if len(worth) <= r.mostInputs() {
 		tx, sum, err := Build(r)
 		return []Payment{{tx, sum}}, err

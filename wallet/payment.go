@@ -98,7 +98,7 @@ func Build(r Request) (*chain.Tx, Summary, error) {
 		return nil, Summary{}, err
 	}
 	usable, later := r.sortCoins()
-	coins, err := r.choose(usable, due)
+	coins, err := r.selectCoins(usable, due)
 	if short := (*NotEnough)(nil); errors.As(err, &short) {
 		short.Immature, short.Wait, short.Until, short.Dust = later.Immature, later.Wait, later.Until, later.Dust
 	}
@@ -130,10 +130,10 @@ func (r *Request) check() (due chain.Amount, err error) {
 	case r.size(1, len(r.To)+1) > MaxSize:
 		return 0, fmt.Errorf("%d outputs do not fit into one transaction of %d bytes: make several payments", len(r.To), MaxSize)
 	}
-	return r.sum()
+	return r.totalDue()
 }
 
-func (r *Request) sum() (due chain.Amount, err error) {
+func (r *Request) totalDue() (due chain.Amount, err error) {
 	for i, o := range r.To {
 		var ok bool
 		if o.Value == 0 && !r.All {

@@ -46,7 +46,7 @@ func Replace(r Replacement) (*chain.Tx, Summary, error) {
 	base := r.request()
 	usable, later := base.sortCoins()
 	id := r.Tx.ID()
-	usable = slices.DeleteFunc(base.economical(usable), func(c chain.Coin) bool { return c.Tx == id || r.spends(c.OutPoint) })
+	usable = slices.DeleteFunc(base.economicalCoins(usable), func(c chain.Coin) bool { return c.Tx == id || r.spends(c.OutPoint) })
 	old, ok := inputs(r.Tx)
 	if !ok {
 		return nil, Summary{}, errors.New("the inputs of the transaction to replace overflow")

@@ -207,12 +207,12 @@ func (w *Wallet) Advance(u Usage) error {
 		return nil
 	}
 	return w.withLock(func() error {
-		f.raise(u)
+		f.raiseCounters(u)
 		return f.replace(w.path)
 	})
 }
 
-func (f *file) raise(u Usage) {
+func (f *file) raiseCounters(u Usage) {
 	f.Next = counters{max(f.Next.Receive, u.Receive), max(f.Next.Change, u.Change)}
 	f.Buried = max(f.Buried, u.Buried)
 }
@@ -256,7 +256,7 @@ func (w *Wallet) Discover(used func([]chain.Address) (map[chain.Address]bool, er
 func (w *Wallet) DiscoverBeyond(gap uint32, used func([]chain.Address) (map[chain.Address]bool, error)) error {
 	before := w.file.Next
 	for _, b := range []Branch{Receive, Change} {
-		if err := w.discover(b, gap, used); err != nil {
+		if err := w.discoverUsed(b, gap, used); err != nil {
 			return err
 		}
 	}
@@ -266,7 +266,7 @@ func (w *Wallet) DiscoverBeyond(gap uint32, used func([]chain.Address) (map[chai
 	return w.withLock(func() error { return w.file.replace(w.path) })
 }
 
-func (w *Wallet) discover(b Branch, gap uint32, used func([]chain.Address) (map[chain.Address]bool, error)) error {
+func (w *Wallet) discoverUsed(b Branch, gap uint32, used func([]chain.Address) (map[chain.Address]bool, error)) error {
 	next := w.file.Next.counter(b)
 	for seen := true; seen; {
 		seen = false
@@ -298,7 +298,7 @@ func (w *Wallet) reload() error {
 	if f.Account != w.file.Account || f.Network != w.file.Network {
 		return fmt.Errorf("%w: %s has been replaced by another wallet; run the command again", ErrForeign, w.path)
 	}
-	f.raise(Usage{w.file.Next.Receive, w.file.Next.Change, w.file.Buried})
+	f.raiseCounters(Usage{w.file.Next.Receive, w.file.Next.Change, w.file.Buried})
 	w.file = f
 	return nil
 }

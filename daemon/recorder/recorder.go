@@ -43,7 +43,7 @@ func Open(path, name string) (*Recorder, error) {
 		return nil
 	})
 	if err == nil {
-		err = r.mend()
+		err = r.trimPartialLine()
 	}
 	if err != nil {
 		return nil, errors.Join(fmt.Errorf("cannot continue %s: %w: choose another file", path, err), f.Close())
@@ -54,9 +54,9 @@ func Open(path, name string) (*Recorder, error) {
 // lineStart is the text with which every line of a history file begins.
 const lineStart = `{"k":`
 
-// mend deletes the last line if it is incomplete, because the process may have been killed while writing it. If the
+// trimPartialLine deletes the last line if it is incomplete, because the process may have been killed while writing it. If the
 // file does not begin like a history, it may belong to another program, and mend returns an error.
-func (r *Recorder) mend() error {
+func (r *Recorder) trimPartialLine() error {
 	size, err := r.file.Seek(0, 2)
 	if err != nil || size == 0 {
 		return err
@@ -120,7 +120,7 @@ func (r *Recorder) Start(self string, p *chain.Params, s node.Store, waits []cha
 	if err != nil {
 		return err
 	}
-	missing, err := r.missing(p, s, tip)
+	missing, err := r.unrecordedBlocks(p, s, tip)
 	if err != nil {
 		return err
 	}
@@ -136,14 +136,14 @@ func (r *Recorder) Start(self string, p *chain.Params, s node.Store, waits []cha
 		if err != nil {
 			return err
 		}
-		r.block(b)
+		r.recordBlock(b)
 	}
 	return nil
 }
 
-// missing returns the ids of those blocks on the best chain that are not in the file yet, newest first. The last
+// unrecordedBlocks returns the ids of those blocks on the best chain that are not in the file yet, newest first. The last
 // argument is the tip's entry in the store.
-func (r *Recorder) missing(p *chain.Params, s node.Store, at node.Entry) (ids []chain.Hash, err error) {
+func (r *Recorder) unrecordedBlocks(p *chain.Params, s node.Store, at node.Entry) (ids []chain.Hash, err error) {
 	for at.State.ID != p.GenesisID() && !r.known[at.State.ID] {
 		ids = append(ids, at.State.ID)
 		if at, err = s.Entry(at.Header.Prev); err != nil {
@@ -153,7 +153,7 @@ func (r *Recorder) missing(p *chain.Params, s node.Store, at node.Entry) (ids []
 	return ids, nil
 }
 
-func (r *Recorder) block(b chain.CheckedBlock) {
+func (r *Recorder) recordBlock(b chain.CheckedBlock) {
 	id, prev := b.ID(), b.Header().Prev
 	if r.known[id] {
 		return
@@ -175,7 +175,7 @@ func (r *Recorder) Committed(steps []node.Step) {
 	move := &history.Record{Kind: history.Tip}
 	for i := range steps {
 		for _, b := range steps[i].Bodies {
-			r.block(b)
+			r.recordBlock(b)
 		}
 		switch {
 		case steps[i].Undo:

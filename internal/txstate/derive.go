@@ -37,7 +37,7 @@ const maxAncestors = 1000
 // Of returns the state of a payment or a block reward.
 func Of(l Ledger, id chain.Hash) (State, error) {
 	s := search{Ledger: l, states: map[chain.Hash]State{}}
-	state, err := s.of(id)
+	state, err := s.stateOf(id)
 	if state.Name == Lost && l.Behind() {
 		state.Name = Unknown
 	}
@@ -51,7 +51,7 @@ type search struct {
 	examined int
 }
 
-func (s *search) of(id chain.Hash) (State, error) {
+func (s *search) stateOf(id chain.Hash) (State, error) {
 	if state, ok := s.states[id]; ok {
 		return state, nil
 	}
@@ -80,7 +80,7 @@ func (s *search) derive(id chain.Hash) (State, error) {
 	var worst State
 	var reward *chain.Hash
 	for _, in := range tx.Inputs {
-		state, err := s.input(id, tx, in)
+		state, err := s.stateFromInput(id, tx, in)
 		if err != nil || state.Live() {
 			return state, err
 		}
@@ -90,7 +90,7 @@ func (s *search) derive(id chain.Hash) (State, error) {
 		}
 	}
 	worst.Reward = reward
-	return worst.named(place), nil
+	return worst.withName(place), nil
 }
 
 // State returns the state of a transaction that is on the best chain or in the mempool.
@@ -104,8 +104,8 @@ func (p Place) State() State {
 	return State{Name: Waiting}
 }
 
-// input returns the state that one input gives its transaction. If the input has no rival, the state has no name yet.
-func (s *search) input(id chain.Hash, tx *chain.Tx, in chain.Input) (State, error) {
+// stateFromInput returns the state that one input gives its transaction. If the input has no rival, the state has no name yet.
+func (s *search) stateFromInput(id chain.Hash, tx *chain.Tx, in chain.Input) (State, error) {
 	coin, err := s.Coin(in)
 	switch {
 	case err != nil:
@@ -113,11 +113,11 @@ func (s *search) input(id chain.Hash, tx *chain.Tx, in chain.Input) (State, erro
 	case coin.Spender != nil && *coin.Spender == id: // the transaction has arrived since the call to Place
 		return Place{Confirmed: coin.Confirmed}.State(), nil
 	case coin.Spender != nil:
-		return s.displaced(tx, coin)
+		return s.stateIfDoubleSpent(tx, coin)
 	case coin.Immature:
 		return State{Obstacle: Immature}, nil
 	}
-	parent, err := s.of(in.Prev.Tx)
+	parent, err := s.stateOf(in.Prev.Tx)
 	switch {
 	case err != nil, parent.Live():
 		return State{}, err
@@ -134,13 +134,13 @@ func (s *search) input(id chain.Hash, tx *chain.Tx, in chain.Input) (State, erro
 	return State{Obstacle: max(parent.Obstacle, Missing)}, err
 }
 
-// displaced returns the state of a transaction whose coin another transaction spends.
-func (s *search) displaced(tx *chain.Tx, coin Coin) (State, error) {
+// stateIfDoubleSpent returns the state of a transaction whose coin another transaction spends.
+func (s *search) stateIfDoubleSpent(tx *chain.Tx, coin Coin) (State, error) {
 	state := State{Name: Replaced, By: coin.Spender, RivalConfirmed: coin.Confirmed}
 	rival, err := s.Tx(*coin.Spender)
 	sent := s.Owns(tx.Inputs[0].Owner)
 	switch {
-	case rival != nil && differInFee(tx, rival) && (sent || s.received(rival) >= s.received(tx)):
+	case rival != nil && differInFee(tx, rival) && (sent || s.amountReceived(rival) >= s.amountReceived(tx)):
 	case rival != nil && sent && !slices.ContainsFunc(rival.Outputs, func(o chain.Output) bool { return !s.Owns(o.To) }):
 		state.Name = Canceled
 	case coin.Confirmed:
@@ -149,8 +149,8 @@ func (s *search) displaced(tx *chain.Tx, coin Coin) (State, error) {
 	return state, err
 }
 
-// received returns the amount that a transaction pays to the user's wallet.
-func (s *search) received(tx *chain.Tx) (sum chain.Amount) {
+// amountReceived returns the amount that a transaction pays to the user's wallet.
+func (s *search) amountReceived(tx *chain.Tx) (sum chain.Amount) {
 	for _, o := range tx.Outputs {
 		if s.Owns(o.To) {
 			sum += o.Value
@@ -211,8 +211,8 @@ func (s State) severity() int {
 	return n
 }
 
-// named gives a name to the state of a transaction that has no rival.
-func (s State) named(p Place) State {
+// withName gives a name to the state of a transaction that has no rival.
+func (s State) withName(p Place) State {
 	switch {
 	case s.By != nil:
 	case s.Obstacle == TooDeep:

@@ -68,7 +68,7 @@ const (
 func (s State) String() string {
 	switch {
 	case s.By != nil:
-		return s.Name + ": " + s.rivalry()
+		return s.Name + ": " + s.describeRival()
 	case s.Name == Confirmed:
 		return s.Name
 	case s.Name == Waiting:
@@ -78,13 +78,13 @@ func (s State) String() string {
 	case s.Name == Undone && s.Obstacle == None:
 		return "undone: it is the reward of a block on an abandoned branch"
 	case s.dead:
-		return s.Name + ": " + s.hindrance() + payAgain
+		return s.Name + ": " + s.whyNotInMempool() + payAgain
 	}
-	return s.Name + ": " + s.hindrance() + "; it" + payTwice
+	return s.Name + ": " + s.whyNotInMempool() + "; it" + payTwice
 }
 
-// rivalry describes the transaction By.
-func (s State) rivalry() string {
+// describeRival describes the transaction By.
+func (s State) describeRival() string {
 	rival := fmt.Sprintf("the unconfirmed payment %v", s.By)
 	end := "; this payment" + payTwice
 	if s.RivalConfirmed {
@@ -104,8 +104,8 @@ func (s State) rivalry() string {
 	return rival + " spends the same coin" + end
 }
 
-// hindrance says why a payment without a rival is not in the mempool.
-func (s State) hindrance() string {
+// whyNotInMempool says why a payment without a rival is not in the mempool.
+func (s State) whyNotInMempool() string {
 	switch {
 	case s.Obstacle == TooDeep:
 		return "it depends on too many unconfirmed payments to tell"

@@ -21,7 +21,7 @@ func (f Facts) Doubt() string {
 		return "the validators have voted for a block that is not on this node's chain. Once it is final, this node will follow it"
 	}
 	subject := "it"
-	if f.own().N == converge.Off {
+	if f.ownDepth().N == converge.Off {
 		subject = "the rival"
 	}
 	if why := f.Blindness(subject); why != "" {
@@ -36,7 +36,7 @@ func (f Facts) Doubt() string {
 func (f Facts) Blindness(subject string) string {
 	var silent, unseen, apart []string
 	all := Facts{Nodes: slices.Concat(f.Nodes, f.Distant)}
-	for i, r := range all.rows(f.own().N == converge.Off) {
+	for i, r := range all.depthRows(f.ownDepth().N == converge.Off) {
 		switch {
 		case i == 0:
 		case !r.Fresh:
@@ -63,17 +63,17 @@ func (f Facts) Blindness(subject string) string {
 	return strings.Join(why, ", and ")
 }
 
-// exclusion describes a payment or block that the best chain excludes. count says on how many nodes its rival has the
+// describeExclusion describes a payment or block that the best chain excludes. count says on how many nodes its rival has the
 // requested depth.
-func (f Facts) exclusion(g Goal, count converge.Verdict, ruledOut bool) string {
+func (f Facts) describeExclusion(g Goal, count converge.Verdict, ruledOut bool) string {
 	s := fmt.Sprintf("not ruled out yet: its rival is %d deep on this node, and must be ", max(f.Nodes[0].Against, 1))
 	switch {
 	case ruledOut:
-		s = fmt.Sprintf("ruled out: its rival is at least %d deep on %s", g.Depth, f.some(count.Have))
+		s = fmt.Sprintf("ruled out: its rival is at least %d deep on %s", g.Depth, f.describeNodeCount(count.Have))
 	case g.Final:
 		s += "final"
 	default:
-		s += fmt.Sprintf("%d deep on %s", g.Depth, f.some(count.Need))
+		s += fmt.Sprintf("%d deep on %s", g.Depth, f.describeNodeCount(count.Need))
 	}
 	if why := f.Doubt(); why != "" && !g.Final {
 		s += "; " + why
@@ -81,8 +81,8 @@ func (f Facts) exclusion(g Goal, count converge.Verdict, ruledOut bool) string {
 	return s
 }
 
-// some describes a number of the counted nodes.
-func (f Facts) some(n int) string {
+// describeNodeCount describes a number of the counted nodes.
+func (f Facts) describeNodeCount(n int) string {
 	switch all := len(f.Nodes); {
 	case n > all:
 		return fmt.Sprintf("%d nodes", n)

@@ -79,8 +79,8 @@ type Verdict struct {
 
 // Of returns the verdict on a payment or block.
 func Of(f Facts, g Goal) Verdict {
-	v := Verdict{Outcome: NotYet, Count: converge.Agreed(f.rows(false), g.Depth, g.Who)}
-	own := f.own()
+	v := Verdict{Outcome: NotYet, Count: converge.Agreed(f.depthRows(false), g.Depth, g.Who)}
+	own := f.ownDepth()
 	if own.N == converge.Off {
 		v.judgeExcluded(f, g)
 		return v
@@ -89,7 +89,7 @@ func Of(f Facts, g Goal) Verdict {
 	if g.Final {
 		v.Met = final
 	} else {
-		v.Met = v.Count.Yes && own.Known && (g.Depth == 0 || own.Reaches(1) && !f.contested(g))
+		v.Met = v.Count.Yes && own.Known && (g.Depth == 0 || own.Reaches(1) && !f.isContested(g))
 	}
 	switch {
 	case final:
@@ -116,15 +116,15 @@ func (v *Verdict) judgeExcluded(f Facts, g Goal) {
 		return
 	}
 	g.Depth = max(g.Depth, 1)
-	count := converge.Agreed(f.rows(true), g.Depth, g.Who)
-	if count.Yes && !g.Final && !f.contested(g) {
-		v.Outcome, v.Dead = RuledOut, f.Doubt() == "" && converge.Agreed(f.rows(true), Usual.Depth, Usual.Who).Yes
+	count := converge.Agreed(f.depthRows(true), g.Depth, g.Who)
+	if count.Yes && !g.Final && !f.isContested(g) {
+		v.Outcome, v.Dead = RuledOut, f.Doubt() == "" && converge.Agreed(f.depthRows(true), Usual.Depth, Usual.Who).Yes
 	}
-	v.Note = f.exclusion(g, count, v.Outcome == RuledOut)
+	v.Note = f.describeExclusion(g, count, v.Outcome == RuledOut)
 }
 
-// own returns the depth on the node itself. If it is unknown, its number is 0.
-func (f Facts) own() converge.Depth {
+// ownDepth returns the depth on the node itself. If it is unknown, its number is 0.
+func (f Facts) ownDepth() converge.Depth {
 	if len(f.Nodes) == 0 || !f.Nodes[0].Fresh || !f.Nodes[0].Depth.Known {
 		return converge.Depth{}
 	}
@@ -133,16 +133,16 @@ func (f Facts) own() converge.Depth {
 
 func (f Facts) final() bool { return f.Final && !f.Void() }
 
-// contested reports whether the depths on the counted nodes are not enough for a goal. That is so if the node knows
+// isContested reports whether the depths on the counted nodes are not enough for a goal. That is so if the node knows
 // that it is likely to disconnect the deciding block, or if the user asks for all nodes and a distant one lacks it.
-func (f Facts) contested(g Goal) bool {
-	distant := Facts{Nodes: f.Distant}.rows(f.own().N == converge.Off)
+func (f Facts) isContested(g Goal) bool {
+	distant := Facts{Nodes: f.Distant}.depthRows(f.ownDepth().N == converge.Off)
 	lacks := func(r converge.Row) bool { return !r.Fresh || !r.Depth.Reaches(1) }
 	return !f.final() && (f.Outweighed || f.Outvoted || g.Who == converge.All && slices.ContainsFunc(distant, lacks))
 }
 
-// rows returns the depth of the payment or block on each node or, if against is true, the depth of its rival.
-func (f Facts) rows(against bool) []converge.Row {
+// depthRows returns the depth of the payment or block on each node or, if against is true, the depth of its rival.
+func (f Facts) depthRows(against bool) []converge.Row {
 	rows := make([]converge.Row, len(f.Nodes))
 	for i, n := range f.Nodes {
 		rows[i] = n.Row

@@ -20,7 +20,7 @@ func (c *censoring) censors(tx *chain.Tx) bool {
 // Tx ignores payments of the victim that arrive from peers, so that the node does not relay them.
 func (c *censoring) Tx(now chain.Time, from node.Peer, tx chain.CheckedTx) (node.Outcome, error) {
 	if from != node.Self && c.censors(tx.Tx()) {
-		c.deviates("did not relay a payment of its victim")
+		c.recordDeviation("did not relay a payment of its victim")
 		return node.Outcome{Verdict: node.Ignore, Why: node.ErrFull}, nil
 	}
 	return c.Node.Tx(now, from, tx)
@@ -32,7 +32,7 @@ func (c *censoring) Template(now chain.Time, pay chain.Address) (*chain.Block, e
 	if err != nil || !slices.ContainsFunc(b.Txs, c.censors) {
 		return b, err
 	}
-	c.deviates("left a payment of its victim out of its block")
+	c.recordDeviation("left a payment of its victim out of its block")
 	left := map[chain.Hash]bool{}
 	var kept []*chain.Tx
 	var fees chain.Amount

@@ -63,7 +63,7 @@ func (d *doubleVoting) Betray(wall chain.Time, s *finality.Signer, from node.Pee
 			return nil, err
 		}
 		if slices.ContainsFunc(d.signed, func(l finality.Link) bool { return finality.Clash(&l, &p.Link) }) {
-			d.deviates("voted for conflicting proposals")
+			d.recordDeviation("voted for conflicting proposals")
 		}
 		d.signed = append(d.signed, p.Link)
 		say = append(say, node.Message{To: []node.Peer{p.from}, Votes: finality.Encode(vote)})

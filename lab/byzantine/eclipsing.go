@@ -13,14 +13,16 @@ type eclipsing struct {
 	victim Victim
 }
 
-// deaf reports whether the node ignores messages from a peer. It ignores all peers except the victim.
-func (e *eclipsing) deaf(from node.Peer) bool { return from != node.Self && from != e.victim.Peer }
+// ignoresPeer reports whether the node ignores messages from a peer. It ignores all peers except the victim.
+func (e *eclipsing) ignoresPeer(from node.Peer) bool {
+	return from != node.Self && from != e.victim.Peer
+}
 
 var nothing = node.Outcome{Verdict: node.Ignore, Why: node.ErrKnown}
 
 // Block accepts blocks only from the victim, and sends the node's own blocks only to the victim.
 func (e *eclipsing) Block(now chain.Time, from node.Peer, bs ...chain.CheckedBlock) (node.Outcome, error) {
-	if e.deaf(from) {
+	if e.ignoresPeer(from) {
 		return nothing, nil
 	}
 	out, err := e.Node.Block(now, from, bs...)
@@ -36,8 +38,8 @@ func (e *eclipsing) Block(now chain.Time, from node.Peer, bs ...chain.CheckedBlo
 
 // Announced ignores blocks that other nodes announce, and does not relay the victim's blocks.
 func (e *eclipsing) Announced(now chain.Time, from node.Peer, a chain.CheckedAnnouncement) (node.Outcome, error) {
-	if e.deaf(from) {
-		e.deviates("did not relay a block to its victim")
+	if e.ignoresPeer(from) {
+		e.recordDeviation("did not relay a block to its victim")
 		return nothing, nil
 	}
 	out, err := e.Node.Announced(now, from, a)
@@ -47,7 +49,7 @@ func (e *eclipsing) Announced(now chain.Time, from node.Peer, a chain.CheckedAnn
 
 // Tx ignores payments from other nodes, and does not relay the victim's payments.
 func (e *eclipsing) Tx(now chain.Time, from node.Peer, tx chain.CheckedTx) (node.Outcome, error) {
-	if e.deaf(from) {
+	if e.ignoresPeer(from) {
 		return nothing, nil
 	}
 	out, err := e.Node.Tx(now, from, tx)
@@ -57,7 +59,7 @@ func (e *eclipsing) Tx(now chain.Time, from node.Peer, tx chain.CheckedTx) (node
 
 // Headers ignores headers from all peers except the victim.
 func (e *eclipsing) Headers(now chain.Time, from node.Peer, hs []chain.Header) (node.Outcome, error) {
-	if e.deaf(from) {
+	if e.ignoresPeer(from) {
 		return nothing, nil
 	}
 	return e.Node.Headers(now, from, hs)
@@ -65,7 +67,7 @@ func (e *eclipsing) Headers(now chain.Time, from node.Peer, hs []chain.Header) (
 
 // Tip ignores tip claims from all peers except the victim.
 func (e *eclipsing) Tip(now chain.Time, from node.Peer, t node.TipClaim) (node.Outcome, error) {
-	if e.deaf(from) {
+	if e.ignoresPeer(from) {
 		return nothing, nil
 	}
 	out, err := e.Node.Tip(now, from, t)
@@ -75,7 +77,7 @@ func (e *eclipsing) Tip(now chain.Time, from node.Peer, t node.TipClaim) (node.O
 
 // Pool ignores the mempools of all peers except the victim.
 func (e *eclipsing) Pool(now chain.Time, from node.Peer, ids []chain.Hash) (node.Outcome, error) {
-	if e.deaf(from) {
+	if e.ignoresPeer(from) {
 		return nothing, nil
 	}
 	return e.Node.Pool(now, from, ids)
@@ -84,7 +86,7 @@ func (e *eclipsing) Pool(now chain.Time, from node.Peer, ids []chain.Hash) (node
 // Answer leaves requests from other nodes unanswered, so that they do not learn of the victim's branch. It answers
 // only their hellos.
 func (e *eclipsing) Answer(now chain.Time, from node.Peer, q node.Request) (node.Answer, error) {
-	if e.deaf(from) && q.Want != node.WantHello {
+	if e.ignoresPeer(from) && q.Want != node.WantHello {
 		return node.Answer{After: silence}, nil
 	}
 	return e.Node.Answer(now, from, q)

@@ -20,8 +20,8 @@ func newEquivocating(h honest, _ Role) role {
 	return &equivocating{honest: h, said: map[chain.OutPoint]chain.Hash{}}
 }
 
-// halves sorts the connected peers by name, and splits them into two halves.
-func (e *equivocating) halves() (first, second []node.Peer) {
+// splitPeers sorts the connected peers by name, and splits them into two halves.
+func (e *equivocating) splitPeers() (first, second []node.Peer) {
 	var peers []node.Peer
 	for _, c := range e.Claims() {
 		if c.Direct {
@@ -38,12 +38,12 @@ func (e *equivocating) Tx(now chain.Time, from node.Peer, tx chain.CheckedTx) (n
 	if from != node.Self {
 		return e.Node.Tx(now, from, tx)
 	}
-	first, second := e.halves()
+	first, second := e.splitPeers()
 	coin := tx.Tx().Inputs[0].Prev
 	if rival, twice := e.said[coin]; twice && rival != tx.ID() {
 		e.rival = tx.Tx()
 		if len(first) > 0 && e.Mempool().Has(rival) {
-			e.deviates("sent some peers one payment, and others another that spends the same coin")
+			e.recordDeviation("sent some peers one payment, and others another that spends the same coin")
 		}
 		return node.Outcome{Verdict: node.Accept, Quiet: true, Say: []node.Message{{To: second, Tx: tx.Tx()}}}, nil
 	}
@@ -60,7 +60,7 @@ func (e *equivocating) Tx(now chain.Time, from node.Peer, tx chain.CheckedTx) (n
 // of them.
 func (e *equivocating) Answer(now chain.Time, from node.Peer, q node.Request) (node.Answer, error) {
 	a, err := e.Node.Answer(now, from, q)
-	_, second := e.halves()
+	_, second := e.splitPeers()
 	if err != nil || e.rival == nil || !slices.Contains(second, from) {
 		return a, err
 	}
@@ -85,7 +85,7 @@ func (e *equivocating) Answer(now chain.Time, from node.Peer, q node.Request) (n
 // Tick sends a false claim to the first half of the peers: that the node's tip is the parent of its actual tip.
 func (e *equivocating) Tick(now chain.Time) (node.Outcome, error) {
 	out, err := e.Node.Tick(now)
-	first, _ := e.halves()
+	first, _ := e.splitPeers()
 	claim := e.OurTip(now)
 	if before, known := e.Entry(claim.Header.Prev); known && len(first) > 0 {
 		claim.Header, claim.Height, claim.Work = before.Header, before.State.Height, before.State.Work

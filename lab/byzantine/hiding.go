@@ -25,7 +25,7 @@ func (h *hiding) OurTip(now chain.Time) node.TipClaim {
 	if len(h.private) == 0 {
 		return t
 	}
-	h.deviates(h.deed)
+	h.recordDeviation(h.deed)
 	if e, known := h.Entry(h.private[0].Header().Prev); known && h.hides(h.Best().ID) {
 		t.Header, t.Height, t.Work = e.Header, e.State.Height, e.State.Work
 	}

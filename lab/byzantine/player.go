@@ -37,11 +37,11 @@ type honest struct {
 	written map[string]bool       // deviations that the history already contains
 }
 
-// deviates records in the history that the node did something that no honest node does. It records each such deed
+// recordDeviation records in the history that the node did something that no honest node does. It records each such deed
 // only once per Turn. If the node has no peers, it records nothing, because the deed then affects no other node.
-func (h honest) deviates(deed string) { h.deviate(&history.Record{Why: deed}) }
+func (h honest) recordDeviation(deed string) { h.recordDeed(&history.Record{Why: deed}) }
 
-func (h honest) deviate(deed *history.Record) {
+func (h honest) recordDeed(deed *history.Record) {
 	if h.write == nil || h.written[deed.Why] || !slices.ContainsFunc(h.Claims(), func(c node.Claim) bool { return c.Direct }) {
 		return
 	}

@@ -47,7 +47,7 @@ func (s *selfish) Block(now chain.Time, from node.Peer, bs ...chain.CheckedBlock
 	out, err := s.Node.Block(now, from, bs...)
 	if err == nil && from == node.Self && out.Verdict == node.Accept {
 		out.Quiet, out.Moved = true, true // the miner needs a new template even if the node's best chain is another one
-		err = s.found(now, bs[0], &out)
+		err = s.onOwnBlock(now, bs[0], &out)
 	}
 	return s.respond(now, bs[len(bs)-1].ID(), out, err)
 }
@@ -84,7 +84,7 @@ func (s *selfish) Tick(now chain.Time) (node.Outcome, error) {
 func (s *selfish) respond(now chain.Time, id chain.Hash, out node.Outcome, err error) (node.Outcome, error) {
 	for _, id := range []chain.Hash{id, s.Best().ID} {
 		if err == nil {
-			err = s.heard(now, id, &out)
+			err = s.onPublicBlock(now, id, &out)
 		}
 	}
 	// When the node switches to the public chain, it announces the branch that it leaves.
@@ -92,8 +92,8 @@ func (s *selfish) respond(now chain.Time, id chain.Hash, out node.Outcome, err e
 	return out, err
 }
 
-// found is called when the node itself has found a block.
-func (s *selfish) found(now chain.Time, b chain.CheckedBlock, out *node.Outcome) error {
+// onOwnBlock is called when the node itself has found a block.
+func (s *selfish) onOwnBlock(now chain.Time, b chain.CheckedBlock, out *node.Outcome) error {
 	e, _ := s.Entry(b.ID())
 	switch {
 	case s.own.Height == s.fork: // this is the first block of a private branch
@@ -109,30 +109,30 @@ func (s *selfish) found(now chain.Time, b chain.CheckedBlock, out *node.Outcome)
 	if s.moment != scenario.Competing {
 		s.moment = scenario.AfterOwn
 	}
-	err := s.move(now, out)
+	err := s.applyStrategy(now, out)
 	if len(s.private) > 0 {
-		s.deviates(s.deed)
+		s.recordDeviation(s.deed)
 	}
 	return err
 }
 
-// heard is called when the node knows a block that other nodes may have.
-func (s *selfish) heard(now chain.Time, id chain.Hash, out *node.Outcome) error {
+// onPublicBlock is called when the node knows a block that other nodes may have.
+func (s *selfish) onPublicBlock(now chain.Time, id chain.Hash, out *node.Outcome) error {
 	e, known := s.Entry(id)
-	if !known || !e.State.Beats(s.public) || s.onOwn(id, e.State.Height) {
+	if !known || !e.State.Beats(s.public) || s.isOnOwnBranch(id, e.State.Height) {
 		return nil
 	}
 	s.public, s.moment = e.State, scenario.AfterHonest
 	for s.fork = min(s.own.Height, s.public.Height); s.fork > 0; s.fork-- {
-		if common, known := s.Ancestor(id, s.fork); !known || s.onOwn(common, s.fork) {
+		if common, known := s.Ancestor(id, s.fork); !known || s.isOnOwnBranch(common, s.fork) {
 			break
 		}
 	}
-	return s.move(now, out)
+	return s.applyStrategy(now, out)
 }
 
-// onOwn reports whether a block is on the branch on which the node mines.
-func (s *selfish) onOwn(id chain.Hash, height uint64) bool {
+// isOnOwnBranch reports whether a block is on the branch on which the node mines.
+func (s *selfish) isOnOwnBranch(id chain.Hash, height uint64) bool {
 	own, known := s.Ancestor(s.own.ID, height)
 	return known && own == id
 }
@@ -149,8 +149,8 @@ func (s *selfish) lead() int {
 	return 0
 }
 
-// move makes the move that the strategy prescribes for the current state, if it is possible.
-func (s *selfish) move(now chain.Time, out *node.Outcome) error {
+// applyStrategy makes the move that the strategy prescribes for the current state, if it is possible.
+func (s *selfish) applyStrategy(now chain.Time, out *node.Outcome) error {
 	lead, honest := s.lead(), int(s.public.Height-s.fork)
 	switch s.strategy.Move(lead, honest, s.moment) {
 	case scenario.Adopt:

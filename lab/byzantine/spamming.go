@@ -57,6 +57,6 @@ func (s *spamming) Tick(now chain.Time) (node.Outcome, error) {
 }
 
 func (s *spamming) say(out *node.Outcome, tx *chain.Tx) {
-	s.deviates("flooded its peers with payments")
+	s.recordDeviation("flooded its peers with payments")
 	out.Say = append(out.Say, node.Message{Tx: tx})
 }

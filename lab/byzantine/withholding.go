@@ -38,7 +38,7 @@ func (w *withholding) Template(now chain.Time, pay chain.Address) (*chain.Block,
 	if slices.ContainsFunc(b.Txs, func(tx *chain.Tx) bool { return w.own[tx.ID()] }) {
 		return b, nil
 	}
-	if tx := w.secret(now); tx != nil {
+	if tx := w.secretPayment(now); tx != nil {
 		w.own[tx.ID()] = true
 		b.Txs = append(slices.Clone(b.Txs), tx)
 		b.Header.Root, _ = chain.MerkleRoot(b.Leaves())
@@ -46,9 +46,9 @@ func (w *withholding) Template(now chain.Time, pay chain.Address) (*chain.Block,
 	return b, nil
 }
 
-// secret creates a payment from the node to itself that is valid in the next block. It returns nil if no coin is
+// secretPayment creates a payment from the node to itself that is valid in the next block. It returns nil if no coin is
 // available.
-func (w *withholding) secret(now chain.Time) *chain.Tx {
+func (w *withholding) secretPayment(now chain.Time) *chain.Tx {
 	w.made++
 	for _, coin := range w.purse.Coins {
 		tx := w.purse.pay(w.Params(), coin, chain.Output{Value: chain.Amount(w.made%1000) + 1, To: w.purse.Key.Public()}, usualFee)
@@ -73,7 +73,7 @@ func (w *withholding) Block(now chain.Time, from node.Peer, bs ...chain.CheckedB
 // Answer answers requests for the headers of the node's own blocks, but withholds their contents.
 func (w *withholding) Answer(now chain.Time, from node.Peer, q node.Request) (node.Answer, error) {
 	if q.Want != node.WantHeaders && slices.ContainsFunc(q.IDs, func(id chain.Hash) bool { return w.kept[id] }) {
-		w.deviates("withheld the contents of its block")
+		w.recordDeviation("withheld the contents of its block")
 		return node.Answer{After: silence}, nil
 	}
 	a, err := w.Node.Answer(now, from, q)

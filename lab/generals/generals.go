@@ -67,9 +67,9 @@ func (b *Battle) Check() error {
 	return nil
 }
 
-// traitor reports whether a general is a traitor. The traitors are the generals with the highest numbers and, if
+// isTraitor reports whether a general is a traitor. The traitors are the generals with the highest numbers and, if
 // Treachery is set, the commander, whose number is 0.
-func (b *Battle) traitor(general byte) bool {
+func (b *Battle) isTraitor(general byte) bool {
 	if general == 0 {
 		return b.Treachery
 	}
@@ -80,19 +80,19 @@ func (b *Battle) traitor(general byte) bool {
 	return int(general) >= b.Generals-among
 }
 
-func (b *Battle) command(lieutenant byte) Order {
+func (b *Battle) orderFor(lieutenant byte) Order {
 	if b.Treachery && lieutenant%2 == 0 {
 		return Retreat
 	}
 	return Attack
 }
 
-// judge returns the result of a battle. It calls decide for each loyal lieutenant, to determine the order that he
+// outcome returns the result of a battle. It calls decide for each loyal lieutenant, to determine the order that he
 // obeys.
-func (b *Battle) judge(messages int, decide func(lieutenant byte) Order) Result {
+func (b *Battle) outcome(messages int, decide func(lieutenant byte) Order) Result {
 	r := Result{Holds: true, Messages: messages}
 	for i := byte(1); int(i) < b.Generals; i++ {
-		if !b.traitor(i) {
+		if !b.isTraitor(i) {
 			r.Orders = append(r.Orders, decide(i))
 		}
 	}

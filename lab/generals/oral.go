@@ -16,7 +16,7 @@ func Oral(b Battle) Result {
 	var post []oral
 	for i := byte(1); int(i) < b.Generals; i++ {
 		heard[i] = map[string]Order{}
-		post = append(post, oral{i, "\x00", b.command(i)})
+		post = append(post, oral{i, "\x00", b.orderFor(i)})
 	}
 	messages := 0
 	for len(post) > 0 {
@@ -24,19 +24,19 @@ func Oral(b Battle) Result {
 		post = post[1:]
 		messages++
 		heard[m.to][m.path] = m.order
-		post = append(post, b.retell(m)...)
+		post = append(post, b.forward(m)...)
 	}
-	return b.judge(messages, func(i byte) Order { return b.believe(i, heard[i], "\x00") })
+	return b.outcome(messages, func(i byte) Order { return b.believedOrder(i, heard[i], "\x00") })
 }
 
-// retell returns the messages by which the receiver of m forwards the order to all generals who are not in its path.
+// forward returns the messages by which the receiver of m forwards the order to all generals who are not in its path.
 // A traitor forwards the opposite order.
-func (b *Battle) retell(m oral) (list []oral) {
+func (b *Battle) forward(m oral) (list []oral) {
 	if len(m.path) > b.Traitors {
 		return nil
 	}
 	order := m.order
-	if b.traitor(m.to) {
+	if b.isTraitor(m.to) {
 		order = order.opposite()
 	}
 	path := m.path + string([]byte{m.to})
@@ -48,10 +48,10 @@ func (b *Battle) retell(m oral) (list []oral) {
 	return list
 }
 
-// believe returns the order that a lieutenant attributes to the last general in path. The lieutenant decides by
+// believedOrder returns the order that a lieutenant attributes to the last general in path. The lieutenant decides by
 // majority: he counts the order that he received from this general, and those that the other lieutenants claim to
 // have received from him.
-func (b *Battle) believe(lieutenant byte, heard map[string]Order, path string) Order {
+func (b *Battle) believedOrder(lieutenant byte, heard map[string]Order, path string) Order {
 	order := heard[path]
 	if len(path) > b.Traitors {
 		return order
@@ -60,7 +60,7 @@ func (b *Battle) believe(lieutenant byte, heard map[string]Order, path string) O
 	for i := byte(1); int(i) < b.Generals; i++ {
 		if i != lieutenant && strings.IndexByte(path, i) < 0 {
 			votes++
-			attack += int(b.believe(lieutenant, heard, path+string([]byte{i})))
+			attack += int(b.believedOrder(lieutenant, heard, path+string([]byte{i})))
 		}
 	}
 	if 2*attack > votes {

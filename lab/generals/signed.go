@@ -36,7 +36,7 @@ func Signed(b Battle) (Result, error) {
 	known := make([][]Order, b.Generals) // for each lieutenant, the different orders that he received with valid signatures
 	var post []signed
 	for i := byte(1); int(i) < b.Generals; i++ {
-		m := signed{to: i, order: b.command(i)}
+		m := signed{to: i, order: b.orderFor(i)}
 		s.sign(&m, 0)
 		post = append(post, m)
 	}
@@ -45,15 +45,15 @@ func Signed(b Battle) (Result, error) {
 		m := post[0]
 		post = post[1:]
 		messages++
-		if slices.Contains(known[m.to], m.order) || !s.good(&m) {
+		if slices.Contains(known[m.to], m.order) || !s.hasValidSignatures(&m) {
 			continue
 		}
 		known[m.to] = append(known[m.to], m.order)
 		if len(m.signers) <= b.Traitors {
-			post = append(post, s.pass(m)...)
+			post = append(post, s.forward(m)...)
 		}
 	}
-	return b.judge(messages, func(i byte) Order {
+	return b.outcome(messages, func(i byte) Order {
 		if len(known[i]) == 1 {
 			return known[i][0]
 		}
@@ -61,11 +61,11 @@ func Signed(b Battle) (Result, error) {
 	}), s.err
 }
 
-// pass returns the messages by which the receiver of m forwards the order to all generals who have not signed it. A
+// forward returns the messages by which the receiver of m forwards the order to all generals who have not signed it. A
 // traitor forwards a forged order.
-func (s *signedBattle) pass(m signed) (list []signed) {
+func (s *signedBattle) forward(m signed) (list []signed) {
 	next := signed{order: m.order, signers: slices.Clone(m.signers), signatures: slices.Clone(m.signatures)}
-	if s.traitor(m.to) {
+	if s.isTraitor(m.to) {
 		next = s.forge(next)
 	}
 	s.sign(&next, m.to)
@@ -83,7 +83,7 @@ func (s *signedBattle) pass(m signed) (list []signed) {
 func (s *signedBattle) forge(m signed) signed {
 	forged := signed{order: m.order.opposite()}
 	for i, signer := range m.signers {
-		if s.traitor(signer) {
+		if s.isTraitor(signer) {
 			s.sign(&forged, signer)
 			continue
 		}
@@ -106,8 +106,8 @@ func (s *signedBattle) sign(m *signed, by byte) {
 	m.signers, m.signatures = append(m.signers, by), append(m.signatures, signature)
 }
 
-// good reports whether all signatures of a message are valid.
-func (s *signedBattle) good(m *signed) bool {
+// hasValidSignatures reports whether all signatures of a message are valid.
+func (s *signedBattle) hasValidSignatures(m *signed) bool {
 	for i, signer := range m.signers {
 		if !schnorr.Verify(s.keys[signer].Public(), m.digest(i), m.signatures[i]) {
 			return false

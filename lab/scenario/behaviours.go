@@ -85,22 +85,22 @@ func (b Behaviour) Describe() (m Misbehaviour, known bool) {
 	return Misbehaviour{}, false
 }
 
-// turn parses the arguments of a `turn` event: the node, its behaviour, and the behaviour's arguments.
-func (p *parser) turn(w *words, e *Event) {
+// parseTurn parses the arguments of a `turn` event: the node, its behaviour, and the behaviour's arguments.
+func (p *parser) parseTurn(w *words, e *Event) {
 	e.Nodes = []int{w.node(p.names)}
 	right := []string{string(Honest)}
 	for _, m := range Misbehaviours {
 		right = append(right, string(m.Name))
 	}
-	e.Behaviour = Behaviour(w.choose("a behaviour", right...))
+	e.Behaviour = Behaviour(w.parseOneOf("a behaviour", right...))
 	m, _ := e.Behaviour.Describe()
 	if w.err == nil && e.Behaviour == DoubleVoting && !p.typed { // a typed command is parsed without its scenario
 		p.needsValidators(w, e.Nodes...)
 	}
 	if m.Strategy {
-		e.Strategy = w.strategy()
+		e.Strategy = w.parseStrategy()
 	}
-	if e.Behaviour == DoubleSpending && w.more() {
+	if e.Behaviour == DoubleSpending && w.hasMore() {
 		e.Deep = w.number("the depth for which the seller waits", "", 1, 1000)
 		w.expect("deep")
 	}

@@ -5,14 +5,14 @@ import (
 	"strings"
 )
 
-// claim parses a line of the form `expect [WHEN:] CLAIM`.
-func (p *parser) claim(w *words, first string) {
+// parseClaim parses a line of the form `expect [WHEN:] CLAIM`.
+func (p *parser) parseClaim(w *words, first string) {
 	if first != "expect" {
 		return
 	}
 	c := Expectation{Line: w.line, Text: strings.Join(w.left, " ")}
-	timed := p.span(w, &c)
-	p.condition(w, &c)
+	timed := p.parseWhen(w, &c)
+	p.parseCondition(w, &c)
 	w.end()
 	if !timed {
 		c.Span = forms[c.Kind].usual
@@ -26,9 +26,9 @@ var spans = map[string]Span{
 	"before the cut": BeforeCut, "during the cut": DuringCut, "always": Throughout, "at the end": AtEnd,
 }
 
-// span parses the part WHEN of a claim, which states a period and ends with a colon. It returns false if the claim
+// parseWhen parses the part WHEN of a claim, which states a period and ends with a colon. It returns false if the claim
 // has no such part.
-func (p *parser) span(w *words, c *Expectation) bool {
+func (p *parser) parseWhen(w *words, c *Expectation) bool {
 	end := -1
 	for i, word := range w.left {
 		if strings.HasSuffix(word, ":") {
@@ -43,7 +43,7 @@ func (p *parser) span(w *words, c *Expectation) bool {
 	when[end] = strings.TrimSuffix(when[end], ":")
 	rest := w.left[end+1:]
 	t := &words{left: strings.Fields(strings.Join(when, " ")), line: w.line}
-	if !p.period(t, c) {
+	if !p.parsePeriod(t, c) {
 		t.fail("%q is not a valid time for a claim: write `before the cut`, `during the cut`, `within 40s of the heal`, "+
 			"`by 60s`, `after 60s`, `always` or `at the end`", strings.Join(t.left, " "))
 	}
@@ -55,22 +55,22 @@ func (p *parser) span(w *words, c *Expectation) bool {
 	return true
 }
 
-// period parses the part WHEN of a claim, without its colon. If t does not start with a valid period, it consumes no
+// parsePeriod parses the part WHEN of a claim, without its colon. If t does not start with a valid period, it consumes no
 // words and returns false.
-func (p *parser) period(t *words, c *Expectation) bool {
+func (p *parser) parsePeriod(t *words, c *Expectation) bool {
 	for phrase, span := range spans {
-		if t.takes(phrase) {
+		if t.consume(phrase) {
 			c.Span = span
 			return true
 		}
 	}
 	switch {
-	case t.takes("within"):
+	case t.consume("within"):
 		c.Span, c.Within = WithinHeal, t.duration(p.s.Interval)
 		t.expect("of the heal")
-	case t.takes("by"):
+	case t.consume("by"):
 		c.Span, c.Within = By, t.duration(p.s.Interval)
-	case t.takes("after"):
+	case t.consume("after"):
 		c.Span, c.Within = After, t.duration(p.s.Interval)
 	default:
 		return false
@@ -78,70 +78,70 @@ func (p *parser) period(t *words, c *Expectation) bool {
 	return true
 }
 
-// condition parses the condition that a claim states, which is the part after WHEN.
-func (p *parser) condition(w *words, c *Expectation) {
+// parseCondition parses the condition that a claim states, which is the part after WHEN.
+func (p *parser) parseCondition(w *words, c *Expectation) {
 	switch {
-	case w.takes("all agree"):
+	case w.consume("all agree"):
 		c.Kind = AllAgree
-	case w.takes("each side grows"):
+	case w.consume("each side grows"):
 		c.Kind = EachSideGrow
-	case w.takes("no honest node is banned"):
+	case w.consume("no honest node is banned"):
 		c.Kind = NoHonestBanned
-	case w.takes("nothing final is undone"):
+	case w.consume("nothing final is undone"):
 		c.Kind = NoFinalUndone
 		p.needsValidators(w)
-	case w.takes("two conflicting blocks are final"):
+	case w.consume("two conflicting blocks are final"):
 		c.Kind = FinalConflict
 		p.needsValidators(w)
-	case w.takes("nothing"):
+	case w.consume("nothing"):
 		c.Kind = NoneUndone
-		p.undone(w, c)
-	case w.takes("something"):
+		p.parseUndone(w, c)
+	case w.consume("something"):
 		c.Kind = SomeUndone
-		p.undone(w, c)
-	case w.takes("one of"):
+		p.parseUndone(w, c)
+	case w.consume("one of"):
 		c.Kind = OneConfirmed
-		for w.more() && w.left[0] != "is" {
-			c.Payments = append(c.Payments, w.payment(p.paid))
+		for w.hasMore() && w.left[0] != "is" {
+			c.Payments = append(c.Payments, w.parsePaymentName(p.paid))
 		}
 		if w.err == nil && len(c.Payments) < 2 {
 			w.fail("`one of` needs at least two payments")
 		}
 		w.expect("is confirmed")
-	case w.more() && paymentName.MatchString(w.left[0]):
-		p.aboutPayment(w, c)
+	case w.hasMore() && paymentName.MatchString(w.left[0]):
+		p.parsePaymentClaim(w, c)
 	default:
-		p.aboutNode(w, c)
+		p.parseNodeClaim(w, c)
 	}
 }
 
-func (p *parser) undone(w *words, c *Expectation) {
+func (p *parser) parseUndone(w *words, c *Expectation) {
 	c.Deep = w.number("a depth", "", 1, 1000)
 	w.expect("deep is undone")
 }
 
-func (p *parser) aboutPayment(w *words, c *Expectation) {
-	c.Payments = []string{w.payment(p.paid)}
+func (p *parser) parsePaymentClaim(w *words, c *Expectation) {
+	c.Payments = []string{w.parsePaymentName(p.paid)}
 	switch {
 	case w.err != nil:
-	case w.takes("is confirmed"):
+	case w.consume("is confirmed"):
 		c.Kind = IsConfirmed
-	case w.takes("is ruled out"):
+	case w.consume("is ruled out"):
 		c.Kind = IsRuledOut
-	case w.takes("is final"):
+	case w.consume("is final"):
 		c.Kind = IsFinal
 		p.needsValidators(w)
-		if w.takes("on") {
+		if w.consume("on") {
 			c.Nodes = w.nodes(p.names)
 		}
-	case w.takes("is"):
+	case w.consume("is"):
 		c.Kind = IsDeep
 		c.Deep = w.number("a depth", "", 1, 1000)
 		w.expect("deep on")
 		c.Nodes = w.nodes(p.names)
-	case w.more() && paymentName.MatchString(w.left[0]):
+	case w.hasMore() && paymentName.MatchString(w.left[0]):
 		c.Kind = NeverBoth
-		c.Payments = append(c.Payments, w.payment(p.paid))
+		c.Payments = append(c.Payments, w.parsePaymentName(p.paid))
 		w.expect("are never both")
 		c.Deep = w.number("a depth", "", 1, 1000)
 		w.expect("deep")
@@ -161,9 +161,9 @@ func (p *parser) colonMissing(w, t *words) {
 	w.fail("a colon is missing after the time: write `%s: …`", strings.Join(w.left[:len(w.left)-len(t.left)], " "))
 }
 
-func (p *parser) aboutNode(w *words, c *Expectation) {
-	if w.more() && !slices.Contains(p.names, w.left[0]) {
-		if t := (&words{left: w.left, line: w.line}); p.period(t, c) {
+func (p *parser) parseNodeClaim(w *words, c *Expectation) {
+	if w.hasMore() && !slices.Contains(p.names, w.left[0]) {
+		if t := (&words{left: w.left, line: w.line}); p.parsePeriod(t, c) {
 			p.colonMissing(w, t)
 			return
 		}
@@ -175,14 +175,14 @@ func (p *parser) aboutNode(w *words, c *Expectation) {
 	c.Nodes = []int{w.node(p.names)}
 	switch {
 	case w.err != nil:
-	case w.takes("is banned"):
+	case w.consume("is banned"):
 		c.Kind = IsBanned
-	case w.takes("is convicted"):
+	case w.consume("is convicted"):
 		c.Kind = IsConvicted
 		p.needsValidators(w, c.Nodes...)
-	case w.takes("earns more than its share"):
+	case w.consume("earns more than its share"):
 		c.Kind = EarnsMore
-	case w.takes("earns at most"):
+	case w.consume("earns at most"):
 		c.Kind = EarnsAtMost
 		c.Percent = w.number("a share of the blocks", "%", 0, 100)
 	default:

@@ -10,18 +10,18 @@ import (
 	"cairn/chain"
 )
 
-// event parses a line that starts with `at` or `every`.
-func (p *parser) event(w *words, first string) {
+// parseEvent parses a line that starts with `at` or `every`.
+func (p *parser) parseEvent(w *words, first string) {
 	var times []time.Duration
 	switch first {
 	case "at":
 		times = []time.Duration{w.duration(p.s.Interval)}
 	case "every":
-		times = p.repeated(w)
+		times = p.parseRepetition(w)
 	default:
 		return
 	}
-	e := p.action(w)
+	e := p.parseUntimedEvent(w)
 	if w.err == nil && len(p.s.Events)+len(times) > maxEvents {
 		w.fail("more than %d events", maxEvents)
 	}
@@ -43,7 +43,7 @@ func (p *parser) event(w *words, first string) {
 	}
 }
 
-func (p *parser) repeated(w *words) (times []time.Duration) {
+func (p *parser) parseRepetition(w *words) (times []time.Duration) {
 	every := w.duration(p.s.Interval)
 	w.expect("from")
 	at := w.duration(p.s.Interval)
@@ -81,7 +81,7 @@ func Command(names []string, text string, made ...*Payment) (Event, error) {
 // parseAction parses the text of a single event without its time.
 func (p *parser) parseAction(text string) (Event, error) {
 	w := &words{left: strings.Fields(text)}
-	e := p.action(w)
+	e := p.parseUntimedEvent(w)
 	if w.err != nil {
 		return Event{}, w.err
 	}
@@ -96,11 +96,11 @@ var eventWords = map[string]Action{
 	"hashrate": HashRate,
 }
 
-// action parses an event without its time.
-func (p *parser) action(w *words) Event {
+// parseUntimedEvent parses an event without its time.
+func (p *parser) parseUntimedEvent(w *words) Event {
 	e := Event{Text: strings.Join(w.left, " ")}
 	if len(w.left) > 1 && w.left[1] == "pays" {
-		p.pay(w, &e)
+		p.parsePayment(w, &e)
 		w.end()
 		return e
 	}
@@ -116,31 +116,31 @@ func (p *parser) action(w *words) Event {
 	e.Action = action
 	switch action {
 	case Cut:
-		p.cut(w, &e)
+		p.parseCut(w, &e)
 	case Lose:
 		e.Percent = w.number("a share of the messages", "%", 1, 100)
-		p.directed(w, "lose", "30%% %s > %s")
-		p.direction(w, &e, "")
+		p.requireDirection(w, "lose", "30%% %s > %s")
+		p.parseDirection(w, &e, "")
 	case Slow:
-		p.directed(w, "slow", "%s > %s by 500ms", "by")
-		p.direction(w, &e, "by")
+		p.requireDirection(w, "slow", "%s > %s by 500ms", "by")
+		p.parseDirection(w, &e, "by")
 		w.expect("by")
 		e.By = w.duration(p.s.Interval)
 	case Heal:
-		if w.more() {
-			p.sides(w, &e)
+		if w.hasMore() {
+			p.parseSides(w, &e)
 		}
 	case Skew:
 		e.Nodes = []int{w.node(p.names)}
 		w.expect("by")
-		e.By = w.offset(p.s.Interval)
+		e.By = w.parseOffset(p.s.Interval)
 	case Power:
 		e.Nodes = []int{w.node(p.names)}
 		e.Share = w.number("a share of the power", "", 0, maxPower)
 	case HashRate:
 		e.Percent = w.number("a percentage of the initial hash rate", "%", 1, 10_000)
 	case Turn:
-		p.turn(w, &e)
+		p.parseTurn(w, &e)
 	default:
 		e.Nodes = w.nodes(p.names)
 	}
@@ -148,11 +148,11 @@ func (p *parser) action(w *words) Event {
 	return e
 }
 
-// directed adds an error if the event lists nodes without a direction such as `ann > ben`. The error shows the
+// requireDirection adds an error if the event lists nodes without a direction such as `ann > ben`. The error shows the
 // correct form. If the event was typed into a shell, this form has quotes, because the shell would interpret > as a
 // redirection.
-func (p *parser) directed(w *words, verb, form string, stops ...string) {
-	if w.err != nil || !w.more() || slices.Contains(stops, w.left[0]) || slices.Contains(w.left, ">") {
+func (p *parser) requireDirection(w *words, verb, form string, stops ...string) {
+	if w.err != nil || !w.hasMore() || slices.Contains(stops, w.left[0]) || slices.Contains(w.left, ">") {
 		return
 	}
 	from, to := "ann", "ben"
@@ -168,10 +168,10 @@ func (p *parser) directed(w *words, verb, form string, stops ...string) {
 	w.fail("the direction is missing: write `%s %s`", verb, right)
 }
 
-// direction parses `A > B`, where A and B are lists of nodes. If the event has no direction, both lists contain all
+// parseDirection parses `A > B`, where A and B are lists of nodes. If the event has no direction, both lists contain all
 // nodes.
-func (p *parser) direction(w *words, e *Event, stop string) {
-	if !w.more() || w.left[0] == stop {
+func (p *parser) parseDirection(w *words, e *Event, stop string) {
+	if !w.hasMore() || w.left[0] == stop {
 		for i := range p.names {
 			e.Nodes, e.Others = append(e.Nodes, i), append(e.Others, i)
 		}
@@ -185,22 +185,22 @@ func (p *parser) direction(w *words, e *Event, stop string) {
 	}
 }
 
-// cut parses the arguments of a `cut` event: groups of nodes to separate from each other, a single group to separate
+// parseCut parses the arguments of a `cut` event: groups of nodes to separate from each other, a single group to separate
 // from all other nodes, or a direction.
-func (p *parser) cut(w *words, e *Event) {
+func (p *parser) parseCut(w *words, e *Event) {
 	if slices.Contains(w.left, ">") {
 		e.Action = Mute
-		p.direction(w, e, "")
+		p.parseDirection(w, e, "")
 		return
 	}
-	p.sides(w, e)
+	p.parseSides(w, e)
 }
 
-// sides parses groups of nodes with a | between them. If there is a single group, the second one consists of all
+// parseSides parses groups of nodes with a | between them. If there is a single group, the second one consists of all
 // other nodes.
-func (p *parser) sides(w *words, e *Event) {
+func (p *parser) parseSides(w *words, e *Event) {
 	named := map[int]bool{}
-	for do := true; do; do = w.takes("|") {
+	for do := true; do; do = w.consume("|") {
 		group := w.nodes(p.names, "|")
 		for _, n := range group {
 			if named[n] && w.err == nil {
@@ -226,8 +226,8 @@ func (p *parser) sides(w *words, e *Event) {
 	e.Groups = append(e.Groups, others)
 }
 
-// pay parses `A pays B AMOUNT [fee AMOUNT] [as NAME] [with the coin of NAME] [via C]`.
-func (p *parser) pay(w *words, e *Event) {
+// parsePayment parses `A pays B AMOUNT [fee AMOUNT] [as NAME] [with the coin of NAME] [via C]`.
+func (p *parser) parsePayment(w *words, e *Event) {
 	pay := &Payment{From: w.node(p.names)}
 	w.expect("pays")
 	pay.To, pay.Via = w.node(p.names), pay.From
@@ -241,29 +241,29 @@ func (p *parser) pay(w *words, e *Event) {
 		}
 		pay.Amount = a
 	}
-	if w.takes("fee") {
+	if w.consume("fee") {
 		fee, err := chain.ParseAmount(w.next("a fee"))
 		if err != nil {
 			w.fail("%v", err)
 		}
 		pay.Fee = fee
 	}
-	if w.takes("as") {
+	if w.consume("as") {
 		pay.Name = w.newPayment()
 		if p.paid[pay.Name] != nil && w.err == nil {
 			w.fail("two payments have the name %s", pay.Name)
 		}
 	}
-	if w.takes("with the coin of") {
-		pay.CoinOf = w.payment(p.paid)
+	if w.consume("with the coin of") {
+		pay.CoinOf = w.parsePaymentName(p.paid)
 		if rival := p.paid[pay.CoinOf]; rival != nil && w.err == nil && rival.From != pay.From {
 			w.fail("%s is paid by %s, so %s cannot spend its coin", pay.CoinOf, p.names[rival.From], p.names[pay.From])
 		}
 	}
-	if w.takes("via") {
+	if w.consume("via") {
 		pay.Via = w.node(p.names)
 	}
-	if w.more() {
+	if w.hasMore() {
 		w.fail("unexpected %q: the amount can be followed by `fee AMOUNT`, `as NAME`, `with the coin of NAME` and `via NODE`, "+
 			"in this order", w.left[0])
 	}
@@ -279,8 +279,8 @@ func (w *words) newPayment() string {
 	return word
 }
 
-// payment parses the name of a payment, which must be a key of paid.
-func (w *words) payment(paid map[string]*Payment) string {
+// parsePaymentName parses the name of a payment, which must be a key of paid.
+func (w *words) parsePaymentName(paid map[string]*Payment) string {
 	word := w.next("a payment's name")
 	if paid[word] != nil || w.err != nil {
 		return word

@@ -29,10 +29,10 @@ func (g *EdgeList) Hops(from, nodes int) []int {
 	return hops
 }
 
-// edges parses the rest of `topology edges ann-ben ben-cat` or `topology edges 0-1 1-2`.
-func (p *parser) edges(w *words) *EdgeList {
+// parseEdges parses the rest of `topology edges ann-ben ben-cat` or `topology edges 0-1 1-2`.
+func (p *parser) parseEdges(w *words) *EdgeList {
 	var labels []string // two for each edge
-	for do := true; do; do = w.more() {
+	for do := true; do; do = w.hasMore() {
 		word := w.next("an edge, such as ann-ben,")
 		a, b, _ := strings.Cut(word, "-")
 		if a == "" || b == "" {
@@ -41,7 +41,7 @@ func (p *parser) edges(w *words) *EdgeList {
 		labels = append(labels, a, b)
 	}
 	names := p.s.Names()
-	ends := w.labelled(labels, names)
+	ends := w.resolveLabels(labels, names)
 	if w.err != nil {
 		return nil
 	}
@@ -59,9 +59,9 @@ func (p *parser) edges(w *words) *EdgeList {
 	return g
 }
 
-// labelled returns the index of the node that each label of a graph stands for. The labels are either names of nodes,
+// resolveLabels returns the index of the node that each label of a graph stands for. The labels are either names of nodes,
 // or numbers. Numbers stand for the nodes in ascending order, so they may start at 0 or 1.
-func (w *words) labelled(labels, names []string) []int {
+func (w *words) resolveLabels(labels, names []string) []int {
 	if ranks, count, numeric := ranked(labels); numeric {
 		if count != len(names) {
 			w.fail("the edges connect %d nodes, but the scenario has %d: write `nodes %[1]d`, or give every node an edge",

@@ -36,21 +36,21 @@ func (s *Scenario) Params(genesis *chain.Block) *chain.Params {
 // ruleWords lists the first words of the statements that set Rules.
 var ruleWords = []string{"ties", "half-life", "block-size", "subsidy"}
 
-// rule parses a statement that begins with one of ruleWords.
-func (p *parser) rule(w *words, first string) {
+// parseRule parses a statement that begins with one of ruleWords.
+func (p *parser) parseRule(w *words, first string) {
 	r := &p.s.Rules
 	switch first {
 	case "ties":
-		r.RandomTies = !w.takes("first seen") && w.choose("a tie rule", "first", "random") == "random"
+		r.RandomTies = !w.consume("first seen") && w.parseOneOf("a tie rule", "first", "random") == "random"
 	case "half-life":
 		r.HalfLife = w.duration(p.s.Interval)
 		if w.err == nil && (r.HalfLife < p.s.Interval || r.HalfLife%time.Second != 0) {
 			w.fail("the half-life must be at least the block interval, %v, and in whole seconds, not %v", p.s.Interval, r.HalfLife)
 		}
 	case "block-size":
-		r.BlockSize, r.FullBlocks = w.blockSize(), w.takes("full")
+		r.BlockSize, r.FullBlocks = w.blockSize(), w.consume("full")
 	case "subsidy":
-		r.Subsidy = w.subsidy()
+		r.Subsidy = w.parseSubsidy()
 	}
 }
 
@@ -79,8 +79,8 @@ func (w *words) blockSize() int {
 	return int(size)
 }
 
-// subsidy parses the amount of a subsidy.
-func (w *words) subsidy() chain.Amount {
+// parseSubsidy parses the amount of a subsidy.
+func (w *words) parseSubsidy() chain.Amount {
 	a, err := chain.ParseAmount(w.next("an amount of CRN"))
 	switch {
 	case w.err != nil:

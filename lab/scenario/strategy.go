@@ -174,8 +174,8 @@ func (s *Strategy) fillEmptyCells(i int) (problem string) {
 	return ""
 }
 
-// strategy parses the strategy at the end of a `turn` event.
-func (w *words) strategy() *Strategy {
+// parseStrategy parses the strategy at the end of a `turn` event.
+func (w *words) parseStrategy() *Strategy {
 	if w.err != nil {
 		return nil
 	}

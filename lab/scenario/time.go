@@ -77,8 +77,8 @@ func (c *Expectation) Quantifier() Quantifier {
 	return Sometime
 }
 
-// wording warns about a claim whose time word does not mean what it seems to, and suggests a better wording.
-func (c *checker) wording(claim *Expectation) {
+// checkTimeWords warns about a claim whose time word does not mean what it seems to, and suggests a better wording.
+func (c *checker) checkTimeWords(claim *Expectation) {
 	when, what, timed := strings.Cut(claim.Text, ":")
 	if !timed {
 		return

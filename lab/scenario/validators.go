@@ -18,14 +18,14 @@ type Checkpoints struct {
 	Epoch time.Duration
 }
 
-// validators parses the names of the validators, or their number, which stands for the first nodes.
-func (p *parser) validators(w *words) {
+// parseValidators parses the names of the validators, or their number, which stands for the first nodes.
+func (p *parser) parseValidators(w *words) {
 	s := p.s
 	if len(s.Nodes) == 0 { // the missing nodes are reported as an error of their own
 		w.left = nil
 		return
 	}
-	if w.more() && strings.Trim(w.left[0], "0123456789") == "" {
+	if w.hasMore() && strings.Trim(w.left[0], "0123456789") == "" {
 		for i := range w.number("a number of validators", "", 1, int64(min(len(s.Nodes), chain.MaxValidators))) {
 			s.Validators = append(s.Validators, int(i))
 		}
@@ -37,7 +37,7 @@ func (p *parser) validators(w *words) {
 	}
 }
 
-func (p *parser) checkpoints(w *words) {
+func (p *parser) parseCheckpoints(w *words) {
 	c := &p.s.Checkpoints
 	c.Depth = int(w.number("a depth", "", 1, 1000))
 	w.expect("deep every")

@@ -29,15 +29,15 @@ func (s *Scenario) Warnings() []Warning {
 			c.warn(e, "the event is at %v, but the run ends at %v", e.At, s.Until)
 			continue
 		}
-		c.event(e)
+		c.checkEvent(e)
 	}
 	if c.cut != nil {
 		c.warn(*c.cut, "nothing heals this cut before the run ends")
 	}
-	c.separated()
-	c.missing()
+	c.warnIfDisconnected()
+	c.warnIfNoCutOrHeal()
 	for _, claim := range s.Claims {
-		c.wording(&claim)
+		c.checkTimeWords(&claim)
 		if late := claim.Span == After && claim.Within >= s.Until || claim.Span == By && claim.Within > s.Until; late {
 			c.warn(Event{Line: claim.Line}, "the claim refers to %v, but the run ends at %v", claim.Within, s.Until)
 		}
@@ -45,9 +45,9 @@ func (s *Scenario) Warnings() []Warning {
 	return c.found
 }
 
-// missing warns about claims that refer to a cut or a heal if the file contains no such event. This is not an error,
+// warnIfNoCutOrHeal warns about claims that refer to a cut or a heal if the file contains no such event. This is not an error,
 // because a user can enter the event during the run.
-func (c *checker) missing() {
+func (c *checker) warnIfNoCutOrHeal() {
 	has := map[Action]bool{}
 	for _, e := range c.s.Events {
 		has[e.Action] = true
@@ -86,18 +86,18 @@ func (c *checker) warn(e Event, format string, args ...any) {
 	c.found = append(c.found, Warning{e.Line, fmt.Sprintf(format, args...)})
 }
 
-func (c *checker) event(e Event) {
+func (c *checker) checkEvent(e Event) {
 	if e.Action == Stop || e.Action == Kill || e.Action == Pause {
 		c.halted = e
 	}
 	switch e.Action {
 	case Pay:
-		c.pays(e)
+		c.checkPayment(e)
 	case Turn:
 		c.needsRunning(e)
-		c.turns(e)
+		c.checkTurn(e)
 	case Cut:
-		c.bridges(e)
+		c.warnOfBridgingNodes(e)
 		c.cut, c.faults = &e, true
 	case Mute:
 		c.cut, c.faults = &e, true
@@ -112,9 +112,9 @@ func (c *checker) event(e Event) {
 		}
 		c.faults = c.faults && len(e.Groups) > 0
 	case Stop, Kill, Start, Wipe:
-		c.lives(e)
+		c.checkStartOrStop(e)
 	case Pause, Resume:
-		c.pauses(e)
+		c.checkPause(e)
 	case Skew:
 		n := e.Nodes[0]
 		if c.clocks[n] == e.By {
@@ -124,9 +124,9 @@ func (c *checker) event(e Event) {
 	}
 }
 
-// pays warns about a payment that the node will reject, because the node is not running or already has another
+// checkPayment warns about a payment that the node will reject, because the node is not running or already has another
 // payment that spends the same coin.
-func (c *checker) pays(e Event) {
+func (c *checker) checkPayment(e Event) {
 	pay := e.Payment
 	via := c.s.Nodes[pay.Via].Name
 	if c.down[pay.Via] || c.paused[pay.Via] {
@@ -149,8 +149,8 @@ func (c *checker) pays(e Event) {
 	}
 }
 
-// turns warns if a node already is honest, or if a double spender waits for another depth than the scenario's.
-func (c *checker) turns(e Event) {
+// checkTurn warns if a node already is honest, or if a double spender waits for another depth than the scenario's.
+func (c *checker) checkTurn(e Event) {
 	n := e.Nodes[0]
 	if e.Behaviour == Honest && cmp.Or(c.turned[n], Honest) == Honest {
 		c.warn(e, "%s is already honest at %v", c.s.Nodes[n].Name, e.At)
@@ -171,7 +171,7 @@ func (c *checker) needsRunning(e Event) {
 	}
 }
 
-func (c *checker) lives(e Event) {
+func (c *checker) checkStartOrStop(e Event) {
 	if e.Action != Start {
 		c.needsRunning(e)
 	}
@@ -187,7 +187,7 @@ func (c *checker) lives(e Event) {
 	}
 }
 
-func (c *checker) pauses(e Event) {
+func (c *checker) checkPause(e Event) {
 	c.needsRunning(e)
 	for _, n := range e.Nodes {
 		if !c.down[n] && c.paused[n] == (e.Action == Pause) {
@@ -197,9 +197,9 @@ func (c *checker) pauses(e Event) {
 	}
 }
 
-// bridges warns about nodes that are in no group of a cut. They keep all their links, and so still connect the
+// warnOfBridgingNodes warns about nodes that are in no group of a cut. They keep all their links, and so still connect the
 // groups, unless they relay nothing.
-func (c *checker) bridges(e Event) {
+func (c *checker) warnOfBridgingNodes(e Event) {
 	named := map[int]bool{}
 	for _, group := range e.Groups {
 		for _, n := range group {

@@ -32,7 +32,7 @@ func (w *words) fail(format string, args ...any) {
 	w.left = nil
 }
 
-func (w *words) more() bool { return len(w.left) > 0 }
+func (w *words) hasMore() bool { return len(w.left) > 0 }
 
 // next removes and returns the next word. If there is none, it adds an error in which the parameter what describes
 // the missing word.
@@ -46,8 +46,8 @@ func (w *words) next(what string) string {
 	return word
 }
 
-// takes reports whether the next words are those of phrase. If so, it removes them.
-func (w *words) takes(phrase string) bool {
+// consume reports whether the next words are those of phrase. If so, it removes them.
+func (w *words) consume(phrase string) bool {
 	want := strings.Fields(phrase)
 	if len(w.left) < len(want) {
 		return false
@@ -63,8 +63,8 @@ func (w *words) takes(phrase string) bool {
 
 // expect removes the words of phrase, or adds an error if they are not next.
 func (w *words) expect(phrase string) {
-	if w.err == nil && !w.takes(phrase) {
-		if !w.more() {
+	if w.err == nil && !w.consume(phrase) {
+		if !w.hasMore() {
 			w.fail("%q is missing at the end of the line", phrase)
 			return
 		}
@@ -74,13 +74,13 @@ func (w *words) expect(phrase string) {
 
 // end adds an error if any words are left.
 func (w *words) end() {
-	if w.more() {
+	if w.hasMore() {
 		w.fail("unexpected %q: the statement is complete without it", strings.Join(w.left, " "))
 	}
 }
 
-// choose parses a word that must be one of those in right.
-func (w *words) choose(what string, right ...string) string {
+// parseOneOf parses a word that must be one of those in right.
+func (w *words) parseOneOf(what string, right ...string) string {
 	word := w.next(what)
 	if w.err == nil && !slices.Contains(right, word) {
 		w.fail("%q is not %s: %s", word, what, suggest(word, right))
@@ -110,7 +110,7 @@ func (w *words) duration(interval time.Duration) time.Duration {
 	if w.err != nil {
 		return 0
 	}
-	if w.takes("blocks") || w.takes("block") {
+	if w.consume("blocks") || w.consume("block") {
 		n, err := strconv.ParseInt(word, 10, 64)
 		if err != nil || n < 0 || n > int64(maxTime/interval) {
 			w.fail("%q is not a valid number of blocks", word)
@@ -132,9 +132,9 @@ func (w *words) duration(interval time.Duration) time.Duration {
 	return d
 }
 
-// offset parses a duration that may have a sign, such as +40s, -2m or 0s.
-func (w *words) offset(interval time.Duration) time.Duration {
-	if !w.more() || w.left[0] == "" {
+// parseOffset parses a duration that may have a sign, such as +40s, -2m or 0s.
+func (w *words) parseOffset(interval time.Duration) time.Duration {
+	if !w.hasMore() || w.left[0] == "" {
 		return w.duration(interval)
 	}
 	negative := strings.HasPrefix(w.left[0], "-") || strings.HasPrefix(w.left[0], "−")
@@ -201,8 +201,8 @@ func (w *words) node(names []string) int {
 // The word `all` stands for all nodes.
 func (w *words) nodes(names []string, stops ...string) []int {
 	var list []int
-	for w.more() && !slices.Contains(stops, w.left[0]) {
-		if w.takes("all") {
+	for w.hasMore() && !slices.Contains(stops, w.left[0]) {
+		if w.consume("all") {
 			for i := range names {
 				list = append(list, i)
 			}

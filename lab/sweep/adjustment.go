@@ -21,7 +21,7 @@ func newAdjustment(s *scenario.Scenario) *adjustment {
 	for _, e := range s.Events {
 		switch e.Action {
 		case scenario.HashRate:
-			if gap := a.interval * a.difficulty(e.At) * 100 / float64(e.Percent); 5*gap > a.interval+a.halfLife {
+			if gap := a.interval * a.predictedDifficulty(e.At) * 100 / float64(e.Percent); 5*gap > a.interval+a.halfLife {
 				return nil
 			}
 			a.changes = append(a.changes, e)
@@ -36,8 +36,8 @@ func newAdjustment(s *scenario.Scenario) *adjustment {
 	return a
 }
 
-// difficulty returns the predicted difficulty at the given time, relative to that at the start.
-func (a *adjustment) difficulty(at time.Duration) float64 {
+// predictedDifficulty returns the predicted difficulty at the given time, relative to that at the start.
+func (a *adjustment) predictedDifficulty(at time.Duration) float64 {
 	difficulty, rate := 1.0, 1.0
 	for _, e := range a.changes {
 		if e.At < at {
@@ -48,7 +48,7 @@ func (a *adjustment) difficulty(at time.Duration) float64 {
 	return difficulty
 }
 
-// blocks returns the predicted number of blocks between two times.
-func (a *adjustment) blocks(from, to time.Duration) float64 {
-	return ((to - from).Seconds() + a.halfLife*math.Log2(a.difficulty(to)/a.difficulty(from))) / a.interval
+// predictedBlocks returns the predicted number of blocks between two times.
+func (a *adjustment) predictedBlocks(from, to time.Duration) float64 {
+	return ((to - from).Seconds() + a.halfLife*math.Log2(a.predictedDifficulty(to)/a.predictedDifficulty(from))) / a.interval
 }

@@ -41,7 +41,7 @@ func ParseAxis(text string) (a Axis, err error) {
 // ReadFiles reads the files that the values name, such as mining strategies. Runs depend only on the contents of these
 // files, while tables and figures show their names.
 func (a *Axis) ReadFiles(read func(file string) (string, error)) error {
-	before, after := a.parts()
+	before, after := a.wordsAroundValue()
 	a.complete = nil
 	for _, v := range a.Values {
 		statement, err := scenario.WithFiles(strings.Join(slices.Concat(before, []string{v}, after), " "), read)
@@ -58,16 +58,16 @@ func (a *Axis) ReadFiles(read func(file string) (string, error)) error {
 	return nil
 }
 
-// contents returns one of the values as the text of an experiment contains it.
-func (a *Axis) contents(value string) string {
+// valueText returns one of the values as the text of an experiment contains it.
+func (a *Axis) valueText(value string) string {
 	if a.complete == nil {
 		return value
 	}
 	return a.complete[slices.Index(a.Values, value)]
 }
 
-// parts returns the words of the statement that precede the value, and those that follow it.
-func (a *Axis) parts() (before, after []string) {
+// wordsAroundValue returns the words of the statement that precede the value, and those that follow it.
+func (a *Axis) wordsAroundValue() (before, after []string) {
 	words := strings.Fields(a.Name)
 	if at := slices.Index(words, "_"); at >= 0 {
 		return words[:at], words[at+1:]
@@ -79,7 +79,7 @@ func (a *Axis) parts() (before, after []string) {
 func (a *Axis) matches(line string) bool {
 	line, _, _ = strings.Cut(line, "#")
 	words := strings.Fields(line)
-	before, after := a.parts()
+	before, after := a.wordsAroundValue()
 	return len(words) >= max(1, len(before)+len(after)) &&
 		slices.Equal(words[:len(before)], before) && slices.Equal(words[len(words)-len(after):], after)
 }
@@ -97,7 +97,7 @@ func (a *Axis) set(text, value string) (changed string, line int, err error) {
 		}
 		line = i + 1
 	}
-	before, after := a.parts()
+	before, after := a.wordsAroundValue()
 	if line == 0 {
 		if len(before) == 0 || slices.Contains([]string{"at", "every", "expect"}, before[0]) {
 			return "", 0, fmt.Errorf("no statement has the form %q", a.Name)

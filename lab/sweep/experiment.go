@@ -65,8 +65,8 @@ type Result struct {
 	Measured []Measured
 }
 
-// approximate marks the theory of all measured values as approximate, for the given reason.
-func (r *Result) approximate(reason string) {
+// markApproximate marks the theory of all measured values as approximate, for the given reason.
+func (r *Result) markApproximate(reason string) {
 	for i := range r.Measured {
 		r.Measured[i].Approximate = true
 	}
@@ -181,7 +181,7 @@ var Stale = Experiment{
 	open: func(r *reader) Trial {
 		c := sim.StaleConfig{
 			Miners: r.count("miners", 2, 10_000), Blocks: r.count("blocks", 1, maxBlocks),
-			Interval: r.time("interval", 100*time.Millisecond), Delay: r.time("delay", 0),
+			Interval: r.parseDuration("interval", 100*time.Millisecond), Delay: r.parseDuration("delay", 0),
 		}
 		if c.Delay > 10*c.Interval {
 			r.fail("delay", "more than ten times the interval: almost all blocks would be stale")
@@ -224,7 +224,7 @@ func staleResult(c sim.StaleConfig, got Counts) Result {
 	bias := delay / interval / float64(c.Miners) // estimate of the theory's relative error
 	approximate := bias > 0.02 || slices.ContainsFunc(r.Measured, func(m Measured) bool { return bias*m.Theory.Mean > m.Theory.Deviation })
 	if approximate {
-		r.approximate("the theory is an approximation for so few miners with this delay")
+		r.markApproximate("the theory is an approximation for so few miners with this delay")
 	}
 	r.Facts = []Fact{{"approximate", approximate}}
 	return r

@@ -95,7 +95,7 @@ func (t *Table) Figure(name string, points []PointSummary) *Figure {
 		return nil
 	}
 	f := &Figure{Name: name, Label: t.label(name)}
-	xs, groupOf := f.horizontal(t.Names[0], points), t.groups(points)
+	xs, groupOf := f.layOutXAxis(t.Names[0], points), t.legendLabels(points)
 	var groups []string // each combination of values of the other axes
 	for _, group := range groupOf {
 		if !slices.Contains(groups, group) {
@@ -121,7 +121,7 @@ func (t *Table) Figure(name string, points []PointSummary) *Figure {
 	if len(f.lines) == 0 {
 		return nil
 	}
-	f.vertical()
+	f.layOutYAxis()
 	return f
 }
 
@@ -135,7 +135,7 @@ func (t *Table) emptyLines(name string, group int) (lines []line) {
 		}
 		return lines
 	}
-	colour, sources := colours[group%len(colours)], t.sources(name)
+	colour, sources := colours[group%len(colours)], t.predictionNames(name)
 	lines = []line{{number: name, colour: colour, marker: markers[group%len(markers)], joined: len(sources) == 0}}
 	for _, source := range sources {
 		lines = append(lines, line{name: source, number: name + "." + source, colour: colour, source: source, joined: true})
@@ -143,9 +143,9 @@ func (t *Table) emptyLines(name string, group int) (lines []line) {
 	return lines
 }
 
-// groups describes each point for the legend, by its values on all axes except the first. It omits axes that have the
+// legendLabels describes each point for the legend, by its values on all axes except the first. It omits axes that have the
 // same value at all points.
-func (t *Table) groups(points []PointSummary) []string {
+func (t *Table) legendLabels(points []PointSummary) []string {
 	names := make([]string, len(points))
 	for i := 1; i < len(t.Names); i++ {
 		if !slices.ContainsFunc(points, func(p PointSummary) bool { return p.Values[i] != points[0].Values[i] }) {
@@ -158,9 +158,9 @@ func (t *Table) groups(points []PointSummary) []string {
 	return names
 }
 
-// sources returns the names of the predictions for a number. For example, the column undone.theory contains the
+// predictionNames returns the names of the predictions for a number. For example, the column undone.theory contains the
 // prediction "theory" for the number "undone".
-func (t *Table) sources(name string) (list []string) {
+func (t *Table) predictionNames(name string) (list []string) {
 	for _, other := range t.Numbers() {
 		if source, found := strings.CutPrefix(other, name+"."); found && !strings.Contains(source, ".") {
 			list = append(list, source)
@@ -169,8 +169,8 @@ func (t *Table) sources(name string) (list []string) {
 	return list
 }
 
-// horizontal sets the scale of the horizontal axis, and returns the position of each point on it.
-func (f *Figure) horizontal(axis string, points []PointSummary) (xs []float64) {
+// layOutXAxis sets the scale of the horizontal axis, and returns the position of each point on it.
+func (f *Figure) layOutXAxis(axis string, points []PointSummary) (xs []float64) {
 	var values []string
 	for _, p := range points {
 		if !slices.Contains(values, p.Values[0]) {
@@ -192,9 +192,9 @@ func (f *Figure) horizontal(axis string, points []PointSummary) (xs []float64) {
 	return xs
 }
 
-// vertical sets the scale of the vertical axis. The scale is logarithmic if the largest value is more than 100 times
+// layOutYAxis sets the scale of the vertical axis. The scale is logarithmic if the largest value is more than 100 times
 // the smallest.
-func (f *Figure) vertical() {
+func (f *Figure) layOutYAxis() {
 	var means, all []float64
 	for _, l := range f.lines {
 		for _, d := range l.dots {
@@ -236,8 +236,8 @@ func (f *Figure) SVG() string {
 	}
 	upper := float64(top + rows*legend)
 	lower := float64(height + rows*legend - bottom)
-	x := func(v float64) float64 { return left + f.x.part(v)*(width-left-right) }
-	y := func(v float64) float64 { return lower - f.y.part(v)*(lower-upper) }
+	x := func(v float64) float64 { return left + f.x.position(v)*(width-left-right) }
+	y := func(v float64) float64 { return lower - f.y.position(v)*(lower-upper) }
 
 	put(FigureMark+`xmlns="http://www.w3.org/2000/svg" viewBox="0 0 %d %d">`, width, height+rows*legend)
 	put(`<title>%s</title>`, html.EscapeString(f.Label+", by "+f.x.label))

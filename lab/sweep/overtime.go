@@ -63,7 +63,7 @@ func chainDuring(t *judge.Trace, blocks []judge.TracedBlock, from, to time.Durat
 	}
 	list := []number{{blocksSeries, decimal(count)}, interval, difficulty}
 	if model := newAdjustment(t.Plan); model != nil {
-		list = append(list, number{intervalSeries + theorySuffix, decimal(length / model.blocks(from, to))})
+		list = append(list, number{intervalSeries + theorySuffix, decimal(length / model.predictedBlocks(from, to))})
 	}
 	return list
 }

@@ -127,7 +127,7 @@ func (t *Table) verdictSection(points []PointSummary, name string) Section {
 
 func (t *Table) section(points []PointSummary, name string) Section {
 	const none = "–"
-	sources := t.sources(name)
+	sources := t.predictionNames(name)
 	s := Section{
 		Label: t.label(name),
 		Rows:  [][]string{slices.Concat(t.Names, []string{"runs", "mean", "95 % interval", "5 %", "median", "95 %"}, sources)},

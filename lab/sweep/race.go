@@ -23,12 +23,12 @@ var Race = Experiment{
 	},
 	open: func(r *reader) Trial {
 		c := sim.RaceConfig{
-			Attacker: r.share("adversary", 1000, 490_000), Depth: r.count("depth", 1, 200),
+			Attacker: r.parseShare("adversary", 1000, 490_000), Depth: r.count("depth", 1, 200),
 			Races: r.count("races", 1, 10_000_000),
 		}
-		convention := r.word("convention", "tie-wins", "strictly-longer", "in-advance")
+		convention := r.parseOneOf("convention", "tie-wins", "strictly-longer", "in-advance")
 		c.TieWins, c.InAdvance = convention != "strictly-longer", convention == "in-advance"
-		c.Like, c.Delay = r.network(), r.time("delay", 0)
+		c.Like, c.Delay = r.network(), r.parseDuration("delay", 0)
 		if c.Delay > 0 && (c.Like != nil || c.Delay > sim.RaceInterval) {
 			r.fail("delay", "give at most the block interval, which is 10s, and leave the difficulty fixed")
 		}

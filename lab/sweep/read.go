@@ -230,7 +230,7 @@ func (f *file) readResults(row sheet.Row, r *Row) error {
 	if !r.done {
 		return nil
 	}
-	name := f.table.lacks(r)
+	name := f.table.missingResult(r)
 	if k, known := f.table.columns[name]; known {
 		return f.Errorf(row, f.results[k], "the run has other results, but not this one: %s", correctOrClear)
 	}

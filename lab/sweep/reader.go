@@ -35,8 +35,8 @@ func (r *reader) fail(name, allowed string) {
 	}
 }
 
-// share parses a share of the hash rate. The result and the limits, least and most, are in millionths.
-func (r *reader) share(name string, least, most int64) int64 {
+// parseShare parses a share of the hash rate. The result and the limits, least and most, are in millionths.
+func (r *reader) parseShare(name string, least, most int64) int64 {
 	f, err := converge.ParseShare(r.values[name])
 	n := int64(math.Round(f * sim.Whole))
 	if err != nil || n < least || n > most {
@@ -53,9 +53,9 @@ func (r *reader) count(name string, least, most int) int {
 	return n
 }
 
-// time parses a duration. It must be a whole number of milliseconds, the simulator's unit of time. The parameter
+// parseDuration parses a duration. It must be a whole number of milliseconds, the simulator's unit of time. The parameter
 // least is the minimum; the maximum is 24 hours.
-func (r *reader) time(name string, least time.Duration) chain.Time {
+func (r *reader) parseDuration(name string, least time.Duration) chain.Time {
 	const most = 24 * time.Hour
 	d, err := time.ParseDuration(r.values[name])
 	if err != nil || d < least || d > most || d%time.Millisecond != 0 {
@@ -64,7 +64,7 @@ func (r *reader) time(name string, least time.Duration) chain.Time {
 	return chain.Time(d.Milliseconds())
 }
 
-func (r *reader) word(name string, allowed ...string) string {
+func (r *reader) parseOneOf(name string, allowed ...string) string {
 	if !slices.Contains(allowed, r.values[name]) {
 		last := len(allowed) - 1
 		r.fail(name, "write "+strings.Join(allowed[:last], ", ")+" or "+allowed[last])
@@ -74,7 +74,7 @@ func (r *reader) word(name string, allowed ...string) string {
 
 // network returns the network whose difficulty adjustment the experiment uses, or nil if the difficulty is fixed.
 func (r *reader) network() *chain.Params {
-	name := r.word(difficulty.Name, "fixed", "main", "test", "dev")
+	name := r.parseOneOf(difficulty.Name, "fixed", "main", "test", "dev")
 	if name == "fixed" || r.err != nil {
 		return nil
 	}

@@ -21,8 +21,8 @@ type tick struct {
 	text string
 }
 
-// part converts a value to its position on the axis, from 0 to 1.
-func (s *scale) part(v float64) float64 {
+// position converts a value to its position on the axis, from 0 to 1.
+func (s *scale) position(v float64) float64 {
 	if s.logarithmic {
 		return math.Log(v/s.from) / math.Log(s.to/s.from)
 	}

@@ -30,10 +30,10 @@ var Selfish = Experiment{
 
 func openSelfish(r *reader) Trial {
 	c := sim.SelfishConfig{
-		Attacker: r.share("alpha", 0, 490_000), Near: r.share("gamma", 0, sim.Whole),
+		Attacker: r.parseShare("alpha", 0, 490_000), Near: r.parseShare("gamma", 0, sim.Whole),
 		Blocks: r.count("blocks", 1, maxBlocks),
 	}
-	c.RandomTies, c.Strategy = r.word("ties", "first", "random") == "random", r.strategy("strategy")
+	c.RandomTies, c.Strategy = r.parseOneOf("ties", "first", "random") == "random", r.parseStrategy("strategy")
 	like := r.network()
 	if like != nil {
 		switch _, given := r.given["gamma"]; {
@@ -72,16 +72,16 @@ func openSelfish(r *reader) Trial {
 		Result: func(got Counts) Result {
 			result := selfishResult(c, r.values["strategy"], got)
 			if like != nil {
-				result.approximate("the theory assumes a fixed difficulty")
+				result.markApproximate("the theory assumes a fixed difficulty")
 			}
 			return result
 		},
 	}
 }
 
-// strategy parses a mining strategy, which is the name of a file or the rows of its table. It returns nil for the
+// parseStrategy parses a mining strategy, which is the name of a file or the rows of its table. It returns nil for the
 // strategy of Eyal and Sirer.
-func (r *reader) strategy(name string) *scenario.Strategy {
+func (r *reader) parseStrategy(name string) *scenario.Strategy {
 	text := r.values[name]
 	if text == eyalSirer {
 		return nil

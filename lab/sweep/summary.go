@@ -118,7 +118,7 @@ func (t *Table) summary(rows []*Row, name string) Summary {
 		return pooled(list, rows)
 	}
 	s := summarise(list, false)
-	if trials := t.trials(rows, name); trials > 0 && s.Runs > 1 && (s.Low <= 0 || s.High >= 1 || s.Low == s.High) {
+	if trials := t.trialCount(rows, name); trials > 0 && s.Runs > 1 && (s.Low <= 0 || s.High >= 1 || s.Low == s.High) {
 		low, high := wilson(s.Mean, trials) // the event is so rare, or so certain, that the runs do not show its variance
 		s.Low, s.High = min(s.Low, low), max(s.High, high)
 	}
@@ -130,9 +130,9 @@ func (t *Table) summary(rows []*Row, name string) Summary {
 // shares lists the results that are a share of a run's blocks or races.
 var shares = []string{"stale_fraction", "undone", "fork_probability", "revenue"}
 
-// trials returns the total number of blocks or races of which the named result is a share. It returns 0 for other
+// trialCount returns the total number of blocks or races of which the named result is a share. It returns 0 for other
 // results, and if the table does not contain this number.
-func (t *Table) trials(rows []*Row, name string) (sum float64) {
+func (t *Table) trialCount(rows []*Row, name string) (sum float64) {
 	if !slices.Contains(shares, name) {
 		return 0
 	}

@@ -53,7 +53,7 @@ func New(version, text string, axes []Axis, from, to uint64) (*Sweep, error) {
 	if runs > maxRuns {
 		return nil, fmt.Errorf("the sweep would have more than %d runs: choose fewer seeds or values", maxRuns)
 	}
-	if err := s.combine(nil); err != nil {
+	if err := s.addCombinations(nil); err != nil {
 		return nil, err
 	}
 	for _, p := range s.Points {
@@ -61,7 +61,7 @@ func New(version, text string, axes []Axis, from, to uint64) (*Sweep, error) {
 		if len(axes) > 0 { // without axes, keep the seed, so that the results are the same as those of `cairn sim run`
 			values := make([]string, len(axes))
 			for i := range axes {
-				values[i] = axes[i].contents(p.Values[i])
+				values[i] = axes[i].valueText(p.Values[i])
 			}
 			sum := sha256.Sum256([]byte(strings.Join(values, "\n")))
 			p.first += binary.BigEndian.Uint64(sum[:]) % 1_000_000_000 * seedsApart
@@ -70,11 +70,11 @@ func New(version, text string, axes []Axis, from, to uint64) (*Sweep, error) {
 	return s, nil
 }
 
-// combine adds a point for each combination of settings that begins with the given values.
-func (s *Sweep) combine(values []string) error {
+// addCombinations adds a point for each combination of settings that begins with the given values.
+func (s *Sweep) addCombinations(values []string) error {
 	if len(values) < len(s.Axes) {
 		for _, v := range s.Axes[len(values)].Values {
-			if err := s.combine(append(values[:len(values):len(values)], v)); err != nil {
+			if err := s.addCombinations(append(values[:len(values):len(values)], v)); err != nil {
 				return err
 			}
 		}
@@ -83,7 +83,7 @@ func (s *Sweep) combine(values []string) error {
 	p := &Point{Values: values, Text: s.Text}
 	changed := map[int]*Axis{}
 	for i := range s.Axes {
-		text, line, err := s.Axes[i].set(p.Text, s.Axes[i].contents(values[i]))
+		text, line, err := s.Axes[i].set(p.Text, s.Axes[i].valueText(values[i]))
 		if other := changed[line]; other != nil {
 			err = fmt.Errorf("this is the same statement as in %q: vary it only once", other.Name)
 		}
@@ -94,14 +94,14 @@ func (s *Sweep) combine(values []string) error {
 	}
 	var err error
 	if p.play, err = open(p.Text, changed); err != nil {
-		return s.blame(err, changed, values)
+		return s.errorWithSettings(err, changed, values)
 	}
 	s.Points = append(s.Points, p)
 	return nil
 }
 
-// blame prefixes an error in a point's text with the settings that caused it.
-func (s *Sweep) blame(err error, changed map[int]*Axis, values []string) error {
+// errorWithSettings prefixes an error in a point's text with the settings that caused it.
+func (s *Sweep) errorWithSettings(err error, changed map[int]*Axis, values []string) error {
 	var lines scenario.Errors
 	value := (*valueError)(nil)
 	switch {

@@ -64,12 +64,12 @@ func (t *Table) Take(other *Table) error {
 	for _, from := range other.Rows {
 		r, own := rows[from.run], slices.Concat(from.Values, from.notes)
 		if r == nil && (from.done || hasNotes(own, notes)) {
-			return t.foreign(from)
+			return t.foreignRowError(from)
 		}
 		if r == nil {
 			continue
 		}
-		r.takeNotes(own, notes)
+		r.copyNotes(own, notes)
 		if from.done {
 			r.done = true
 			for _, name := range names {
@@ -117,8 +117,8 @@ func hasNotes(cells []string, to []int) bool {
 	return false
 }
 
-// takeNotes copies cells[i] to r.notes[to[i]], unless there already is a value.
-func (r *Row) takeNotes(cells []string, to []int) {
+// copyNotes copies cells[i] to r.notes[to[i]], unless there already is a value.
+func (r *Row) copyNotes(cells []string, to []int) {
 	for i, cell := range cells {
 		if to[i] < 0 || cell == "" {
 			continue
@@ -130,8 +130,8 @@ func (r *Row) takeNotes(cells []string, to []int) {
 	}
 }
 
-// foreign returns the error for a row of another table for which t has no row.
-func (t *Table) foreign(from *Row) error {
+// foreignRowError returns the error for a row of another table for which t has no row.
+func (t *Table) foreignRowError(from *Row) error {
 	switch {
 	case !slices.ContainsFunc(t.Rows, func(r *Row) bool { return r.seed == from.seed }):
 		return fmt.Errorf("line %d is a run of another sweep, with other settings or seeds", from.line)

@@ -32,16 +32,16 @@ func (l Level) Difficulty() float64 {
 	return math.Ldexp(1, int(l))
 }
 
-// hashes returns the expected number of hashes per share.
-func (l Level) hashes() float64 { return math.Ldexp(1/float64(0xFFFF), int(l)+48) }
+// hashesPerShare returns the expected number of hashes per share.
+func (l Level) hashesPerShare() float64 { return math.Ldexp(1/float64(0xFFFF), int(l)+48) }
 
 // target returns the highest hash that counts as a share, without slack.
 func (l Level) target() *big.Int {
 	return new(big.Int).Lsh(big.NewInt(0xFFFF), uint(208-int(l)))
 }
 
-// limit returns the highest hash that is accepted as a share, as big-endian bytes. It is the target plus slack.
-func (l Level) limit() (b [32]byte) {
+// acceptLimit returns the highest hash that is accepted as a share, as big-endian bytes. It is the target plus slack.
+func (l Level) acceptLimit() (b [32]byte) {
 	t := l.target()
 	t.Add(t, new(big.Int).Rsh(t, slack))
 	t.FillBytes(b[:])

@@ -10,17 +10,17 @@ import (
 // minAddress is the length from which a word in a login name is treated as a mistyped address.
 const minAddress = 40
 
-// payee returns the payout address for a miner's blocks, given its login name. The name is an address, optionally
+// payoutAddress returns the payout address for a miner's blocks, given its login name. The name is an address, optionally
 // followed by a dot and a name for the machine. With any other name, the blocks pay the node's own address. A name
 // with a misplaced or mistyped address is rejected.
-func (s *Server) payee(name string) (pay chain.Address, why *protocolError) {
+func (s *Server) payoutAddress(name string) (pay chain.Address, why *protocolError) {
 	refuse := func(reason string) (chain.Address, *protocolError) {
 		return chain.Address{}, &protocolError{unauthorized.code, unauthorized.reason + ": " + reason}
 	}
 	if len(name) > maxName || strings.ContainsFunc(name, func(r rune) bool { return !unicode.IsPrint(r) || r == unicode.ReplacementChar }) {
 		return refuse("a name has at most 128 printable characters")
 	}
-	owner := s.owner(strings.TrimSpace(name))
+	owner := s.addressOfLogin(strings.TrimSpace(name))
 	if pay, err := s.cfg.Params.ParseAddress(owner); err == nil {
 		return pay, nil
 	}
@@ -33,9 +33,9 @@ func (s *Server) payee(name string) (pay chain.Address, why *protocolError) {
 	return *s.cfg.Pay, nil
 }
 
-// owner returns the part of a login name before the first dot, which should be an address. The machine's name follows
+// addressOfLogin returns the part of a login name before the first dot, which should be an address. The machine's name follows
 // the dot. Dots in the network's address prefix do not count.
-func (s *Server) owner(name string) string {
+func (s *Server) addressOfLogin(name string) string {
 	prefix := 0
 	if p := s.cfg.Params.Prefix; strings.HasPrefix(strings.ToLower(name), p+"1") {
 		prefix = len(p)

@@ -15,7 +15,7 @@ func TestLoginAcceptsAddressWithDotInPrefix(t *testing.T) {
 		"MY.CLUB1QXYZ.a.b": "MY.CLUB1QXYZ",
 		"rig.left":         "rig",
 	} {
-		if got := s.owner(name); got != want {
+		if got := s.addressOfLogin(name); got != want {
 			t.Errorf("%q belongs to %q, want %q", name, got, want)
 		}
 	}

@@ -187,20 +187,20 @@ func (s *Server) admit(conn net.Conn) {
 		_ = conn.Close()
 		return
 	}
-	c := newSession(s, conn, s.extra1())
+	c := newSession(s, conn, s.newExtraNonce1())
 	s.open[c] = struct{}{}
 	s.all.Go(c.read)
 	s.all.Go(c.write)
 }
 
-// extra1 returns the extranonce1 for a new session: the number of the session, with the top bit set.
-func (s *Server) extra1() (b [sizeOfExtra1]byte) {
+// newExtraNonce1 returns the extranonce1 for a new session: the number of the session, with the top bit set.
+func (s *Server) newExtraNonce1() (b [sizeOfExtra1]byte) {
 	binary.LittleEndian.PutUint32(b[:], s.sessions.Add(1)|1<<31)
 	return b
 }
 
-// forget removes a closed session from the open ones.
-func (s *Server) forget(c *session) {
+// removeSession removes a closed session from the open ones.
+func (s *Server) removeSession(c *session) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	delete(s.open, c)
@@ -239,12 +239,12 @@ func (s *Server) fetchTemplate(number uint64, over <-chan struct{}) error {
 	if err != nil {
 		return err
 	}
-	s.publish(w)
+	s.broadcastWork(w)
 	return nil
 }
 
-// publish sends new work to every session.
-func (s *Server) publish(w *work) {
+// broadcastWork sends new work to every session.
+func (s *Server) broadcastWork(w *work) {
 	s.work.Store(w)
 	s.mu.Lock()
 	list := make([]*session, 0, len(s.open))

@@ -212,7 +212,7 @@ func mainJob(t testing.TB, s *Server, id string) *job {
 	for c := range s.open {
 		c.mu.Lock()
 		defer c.mu.Unlock()
-		if j, _ := c.job(id, time.Now()); j != nil {
+		if j, _ := c.findJob(id, time.Now()); j != nil {
 			own := *j.work
 			j.work = &own
 			return j
@@ -256,7 +256,7 @@ func TestJobsStayValidInOwnSessionUntilDisplaced(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		s.publish(w)
+		s.broadcastWork(w)
 		n := c.want("mining.notify").Params
 		if n[8] != false {
 			t.Error("a job of the same tip is clean")
@@ -428,10 +428,10 @@ func TestDifficultyRisesWithShareRate(t *testing.T) {
 		sess.mu.Lock()
 		j := sess.jobs[0]
 		for range fewShares {
-			sess.vardiff.share(20)
+			sess.vardiff.countShare(20)
 		}
 		sess.mu.Unlock()
-		sess.follow(j, sess.opened.Add(1))
+		sess.adjustDifficulty(j, sess.opened.Add(1))
 	}
 	d := c.next()
 	n := c.next()

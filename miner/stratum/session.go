@@ -121,7 +121,7 @@ func (c *session) waitForQueue() bool {
 // logout closes the session and logs its workers out.
 func (c *session) logout() {
 	c.close()
-	c.s.forget(c)
+	c.s.removeSession(c)
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	for name := range c.names {
@@ -207,7 +207,7 @@ func (c *session) subscribe(m message) {
 // authorize logs a worker in. It ignores the password.
 func (c *session) authorize(m message) {
 	name := m.name()
-	pay, why := c.s.payee(name)
+	pay, why := c.s.payoutAddress(name)
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if why == nil {
@@ -339,17 +339,17 @@ func (c *session) submit(m message) {
 	j, s, why := c.checkShare(m, name, now)
 	if why != nil {
 		if why != notSubscribed && why != unauthorized { // a share from a miner without a login belongs to no worker
-			c.s.workers.refused(name, now, why)
+			c.s.workers.countRefused(name, now, why)
 		}
 		c.send(reply{ID: m.ID, Error: why})
 		return
 	}
-	c.s.workers.accepted(name, now, j.level)
+	c.s.workers.countAccepted(name, now, j.level)
 	c.send(reply{ID: m.ID, Result: true})
-	if c.found(j, s) {
+	if c.meetsBlockTarget(j, s) {
 		c.s.queueBlock(foundBlock{name: name, job: j, extra1: c.extra1, share: s})
 	}
-	c.follow(j, now)
+	c.adjustDifficulty(j, now)
 }
 
 // checkShare finds the job to which a share belongs, and validates the share. A job stays valid until the session
@@ -363,11 +363,11 @@ func (c *session) checkShare(m message, name string, now time.Time) (*job, share
 	case !c.names[name]:
 		return nil, share{}, unauthorized
 	}
-	j, late := c.job(m.text(1), now)
+	j, late := c.findJob(m.text(1), now)
 	if j == nil {
 		return nil, share{}, jobNotFound
 	}
-	s, why := c.share(m, j)
+	s, why := c.parseShare(m, j)
 	if why == nil {
 		why = c.acceptShare(j, s, now)
 	}
@@ -377,9 +377,9 @@ func (c *session) checkShare(m message, name string, now time.Time) (*job, share
 	return j, s, why
 }
 
-// job returns the job with the given id, or nil. late reports whether the job is in its grace period. The caller must
+// findJob returns the job with the given id, or nil. late reports whether the job is in its grace period. The caller must
 // hold c.mu.
-func (c *session) job(id string, now time.Time) (j *job, late bool) {
+func (c *session) findJob(id string, now time.Time) (j *job, late bool) {
 	for _, j := range c.jobs {
 		if j.id == id {
 			return j, false
@@ -393,9 +393,9 @@ func (c *session) job(id string, now time.Time) (j *job, late bool) {
 	return nil, false
 }
 
-// found reports whether an accepted share meets the block target. If so, it also adds the block's id to
+// meetsBlockTarget reports whether an accepted share meets the block target. If so, it also adds the block's id to
 // c.foundBlocks.
-func (c *session) found(j *job, s share) bool {
+func (c *session) meetsBlockTarget(j *job, s share) bool {
 	h := j.header(c.extra1, s)
 	id := h.ID()
 	if !j.work.target.Met(id) {
@@ -409,8 +409,8 @@ func (c *session) found(j *job, s share) bool {
 	return true
 }
 
-// share parses the parameters of a mining.submit request. The caller must hold c.mu.
-func (c *session) share(m message, j *job) (s share, why *protocolError) {
+// parseShare parses the parameters of a mining.submit request. The caller must hold c.mu.
+func (c *session) parseShare(m message, j *job) (s share, why *protocolError) {
 	extra, err := hex.DecodeString(m.text(2))
 	if err != nil || len(extra) != sizeOfExtra2 {
 		return s, otherError("Invalid extranonce2: send %d bytes in hex", sizeOfExtra2)
@@ -443,20 +443,20 @@ func (c *session) acceptShare(j *job, s share, now time.Time) *protocolError {
 	if _, known := j.seen[s]; known {
 		return duplicateShare
 	}
-	if h := j.header(c.extra1, s); !j.met(h.ID()) {
+	if h := j.header(c.extra1, s); !j.meetsShareTarget(h.ID()) {
 		return lowDifficulty
 	}
 	if len(j.seen) >= maxSeen {
 		return jobNotFound
 	}
 	j.seen[s] = struct{}{}
-	c.vardiff.share(j.level)
+	c.vardiff.countShare(j.level)
 	return nil
 }
 
-// follow adjusts the difficulty to the miner's hash rate. If the level changes, follow sends a new job, because a new
+// adjustDifficulty adjusts the difficulty to the miner's hash rate. If the level changes, adjustDifficulty sends a new job, because a new
 // difficulty applies only to later jobs.
-func (c *session) follow(j *job, now time.Time) {
+func (c *session) adjustDifficulty(j *job, now time.Time) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	w := c.s.work.Load()

@@ -310,7 +310,7 @@ func TestFailedTemplateRequestsAreRetried(t *testing.T) {
 // one second. After another miner's block they are not.
 func TestStaleSharesAreAcceptedBrieflyAfterMinersOwnBlock(t *testing.T) {
 	withVirtualServer(t, empty, func(t *testing.T, w *fakeNode, s *Server, _ *pipes) {
-		c := newSession(s, nil, s.extra1())
+		c := newSession(s, nil, s.newExtraNonce1())
 		c.names, c.subscribed = map[string]bool{"rig": true}, true
 		give := func(tip chain.Hash, number uint64) *job {
 			b := chaintest.Block(w.ledger.Params, w.ledger.State, chaintest.Plan{})
@@ -323,12 +323,12 @@ func TestStaleSharesAreAcceptedBrieflyAfterMinersOwnBlock(t *testing.T) {
 			return c.jobs[len(c.jobs)-1]
 		}
 		knows := func(j *job) (known, late bool) {
-			got, late := c.job(j.id, time.Now())
+			got, late := c.findJob(j.id, time.Now())
 			return got == j, late
 		}
 		first := give(chain.Hash{1}, 1)
 		hit := share{time: first.time, version: 1}
-		for !c.found(first, hit) {
+		for !c.meetsBlockTarget(first, hit) {
 			hit.nonce++
 		}
 		h := first.header(c.extra1, hit)

@@ -27,8 +27,8 @@ func newVardiff(every float64, wish Level, now time.Time) vardiff {
 	return vardiff{every: every, level: wish, since: now}
 }
 
-// share counts an accepted share and its difficulty.
-func (p *vardiff) share(at Level) {
+// countShare counts an accepted share and its difficulty.
+func (p *vardiff) countShare(at Level) {
 	p.shares++
 	p.sum += at.Difficulty()
 }
@@ -41,7 +41,7 @@ func (p *vardiff) adjust(now time.Time, handed Level) bool {
 	if p.shares < fewShares && elapsed < firstAdjustTime {
 		return false
 	}
-	step := p.step(elapsed, handed)
+	step := p.levelChange(elapsed, handed)
 	if max(step, -step) < 2 && p.shares < manyShares && elapsed < adjustTime {
 		return false
 	}
@@ -51,9 +51,9 @@ func (p *vardiff) adjust(now time.Time, handed Level) bool {
 	return p.level != old
 }
 
-// step returns the number of levels by which the difficulty should change. If there were no shares, it assumes half a
+// levelChange returns the number of levels by which the difficulty should change. If there were no shares, it assumes half a
 // share at the level of the current job, because a short silence does not show that the worker is slow.
-func (p *vardiff) step(elapsed time.Duration, handed Level) Level {
+func (p *vardiff) levelChange(elapsed time.Duration, handed Level) Level {
 	sum := max(p.sum, handed.Difficulty()/2)
 	seconds := max(elapsed, time.Millisecond).Seconds()
 	return Level(math.Log2(sum/seconds*p.every) - float64(p.level)) // the conversion rounds toward zero
@@ -65,10 +65,10 @@ type hashrate struct {
 	sum         float64 // expected number of hashes for all shares, each weighted by its age at the time in the field last
 }
 
-// share adds an accepted share to the estimate.
-func (s *hashrate) share(now time.Time, at Level) {
+// addShare adds an accepted share to the estimate.
+func (s *hashrate) addShare(now time.Time, at Level) {
 	s.decay(now)
-	s.sum += at.hashes()
+	s.sum += at.hashesPerShare()
 }
 
 // decay applies the exponential decay since s.last to s.sum, and then sets s.last to the given time.

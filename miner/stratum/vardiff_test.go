@@ -14,13 +14,13 @@ func run(p *vardiff, r *rand.Rand, now *time.Time, hashrate float64, d time.Dura
 	tick := now.Add(30 * time.Second)
 	for now.Before(end) {
 		at := p.level
-		wait := time.Duration(r.ExpFloat64() * at.hashes() / hashrate * 1e9)
+		wait := time.Duration(r.ExpFloat64() * at.hashesPerShare() / hashrate * 1e9)
 		if wait < 0 || now.Add(wait).After(tick) {
 			*now = tick
 			tick = tick.Add(30 * time.Second)
 		} else {
 			*now = now.Add(wait)
-			p.share(at)
+			p.countShare(at)
 			shares++
 		}
 		if p.adjust(*now, at) {
@@ -72,23 +72,23 @@ func TestVardiffWaitsForEnoughSharesBeforeAdjusting(t *testing.T) {
 	start := time.Unix(1_800_000_000, 0)
 	p := newVardiff(5, 0, start)
 	for range fewShares - 1 {
-		p.share(0)
+		p.countShare(0)
 	}
 	if p.adjust(start.Add(time.Second), 0) {
 		t.Error("seven shares were enough")
 	}
-	p.share(0)
+	p.countShare(0)
 	if !p.adjust(start.Add(time.Second), 0) || p.level != 5 { // 8 shares a second at a goal of 0.2 a second: 2^5.3
 		t.Errorf("eight shares in a second lead to level %d", p.level)
 	}
 	for range 2 * fewShares {
-		p.share(5)
+		p.countShare(5)
 	}
 	if p.adjust(start.Add(31*time.Second), 5) { // 16 shares in 30 s at a goal of 6: not yet significant
 		t.Errorf("a factor of less than four leads to level %d", p.level)
 	}
 	for range 2 * fewShares {
-		p.share(5)
+		p.countShare(5)
 	}
 	if !p.adjust(start.Add(61*time.Second), 5) || p.level != 6 {
 		t.Errorf("32 in a minute lead to level %d", p.level)
@@ -109,10 +109,10 @@ func TestHashRateEstimateFollowsSharesAndDecays(t *testing.T) {
 	start := time.Unix(1_800_000_000, 0)
 	var s hashrate
 	s.decay(start)
-	want := Level(3).hashes() / 2 // one share every two seconds
+	want := Level(3).hashesPerShare() / 2 // one share every two seconds
 	for i := 1; i <= 600; i++ {
 		now := start.Add(time.Duration(2*i) * time.Second)
-		s.share(now, 3)
+		s.addShare(now, 3)
 		if got := s.rate(now); i >= 20 && math.Abs(got/want-1) > 0.06 {
 			t.Fatalf("after %d shares %g H/s, want %g", i, got, want)
 		}

@@ -142,16 +142,16 @@ type job struct {
 	id    string
 	work  *work
 	level Level
-	limit [32]byte           // highest hash that is accepted as a share; see Level.limit
+	limit [32]byte           // highest hash that is accepted as a share; see Level.acceptLimit
 	seen  map[share]struct{} // accepted shares, to reject duplicates
 }
 
 func newJob(id string, w *work, pay chain.Address, level Level) *job {
-	return &job{notifyFields: w.notifyFields(pay), id: id, work: w, level: level, limit: level.limit(), seen: map[share]struct{}{}}
+	return &job{notifyFields: w.notifyFields(pay), id: id, work: w, level: level, limit: level.acceptLimit(), seen: map[share]struct{}{}}
 }
 
-// met reports whether a header's id is low enough for a share.
-func (j *job) met(id chain.Hash) bool {
+// meetsShareTarget reports whether a header's id is low enough for a share.
+func (j *job) meetsShareTarget(id chain.Hash) bool {
 	slices.Reverse(id[:])
 	return bytes.Compare(id[:], j.limit[:]) <= 0
 }

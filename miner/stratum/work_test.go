@@ -90,10 +90,10 @@ func TestJobAndShareReproduceFirstBitcoinBlock(t *testing.T) {
 	if !bytes.Equal(f.coinbase([4]byte(raw[42:46]), s), raw) {
 		t.Error("the coinbase does not come together again")
 	}
-	if l := Level(0).limit(); bytes.Compare(l[:], slices.Repeat([]byte{0}, 4)) < 0 || !(&job{limit: l}).met(h.ID()) {
+	if l := Level(0).acceptLimit(); bytes.Compare(l[:], slices.Repeat([]byte{0}, 4)) < 0 || !(&job{limit: l}).meetsShareTarget(h.ID()) {
 		t.Error("the block is no share of difficulty 1")
 	}
-	if (&job{limit: Level(12).limit()}).met(h.ID()) { // its difficulty is about 1990: 0xFFFF·2²⁰⁸ divided by its hash
+	if (&job{limit: Level(12).acceptLimit()}).meetsShareTarget(h.ID()) { // its difficulty is about 1990: 0xFFFF·2²⁰⁸ divided by its hash
 		t.Error("the block is a share of difficulty 4096")
 	}
 }
@@ -166,7 +166,7 @@ func TestShareDifficultyMapsToExpectedLevel(t *testing.T) {
 	if d := first.Difficulty(); d != 1.0/1024 {
 		t.Errorf("the first level has difficulty %v", d)
 	}
-	if h := Level(0).hashes(); math.Abs(h-4295032833) > 1 { // 2⁴⁸/0xFFFF
+	if h := Level(0).hashesPerShare(); math.Abs(h-4295032833) > 1 { // 2⁴⁸/0xFFFF
 		t.Errorf("difficulty 1 takes %v hashes", h)
 	}
 }
@@ -189,9 +189,9 @@ func TestEveryBlockMeetsShareTarget(t *testing.T) {
 		if l < hardest && (l+1).target().Cmp(block) >= 0 {
 			t.Fatalf("%v: level %d is too easy", bits, l)
 		}
-		j := &job{limit: l.limit()}
+		j := &job{limit: l.acceptLimit()}
 		id := target.LittleEndian()
-		if !j.met(chain.Hash(id)) {
+		if !j.meetsShareTarget(chain.Hash(id)) {
 			t.Fatalf("%v: a block at the very target is no share", bits)
 		}
 	}
@@ -201,13 +201,13 @@ func TestEveryBlockMeetsShareTarget(t *testing.T) {
 // accepted.
 func TestShareSlightlyAboveTargetIsAccepted(t *testing.T) {
 	for l := easiest; l <= hardest; l++ {
-		j := &job{limit: l.limit()}
+		j := &job{limit: l.acceptLimit()}
 		var theirs, over [32]byte
 		new(big.Int).Lsh(big.NewInt(1), uint(224-int(l))).FillBytes(theirs[:]) // at level −31 this is 2²⁵⁵, which fits
 		new(big.Int).Lsh(big.NewInt(0x10001), uint(208-int(l))).FillBytes(over[:])
 		slices.Reverse(theirs[:])
 		slices.Reverse(over[:])
-		if !j.met(chain.Hash(theirs)) || j.met(chain.Hash(over)) {
+		if !j.meetsShareTarget(chain.Hash(theirs)) || j.meetsShareTarget(chain.Hash(over)) {
 			t.Errorf("level %d: limit %x", l, j.limit)
 		}
 	}

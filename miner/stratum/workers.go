@@ -49,7 +49,7 @@ func (ws *workers) login(name string, pay chain.Address, now time.Time) bool {
 	defer ws.mu.Unlock()
 	r, ok := ws.m[name]
 	if !ok {
-		if len(ws.m) >= maxWorkers && !ws.forget() {
+		if len(ws.m) >= maxWorkers && !ws.evictOldest() {
 			return false
 		}
 		r = &workerRecord{Worker: Worker{Name: name}}
@@ -61,8 +61,8 @@ func (ws *workers) login(name string, pay chain.Address, now time.Time) bool {
 	return true
 }
 
-// forget evicts the login name that has been disconnected longest. It returns false if all names are connected.
-func (ws *workers) forget() bool {
+// evictOldest evicts the login name that has been disconnected longest. It returns false if all names are connected.
+func (ws *workers) evictOldest() bool {
 	var oldest *workerRecord
 	for _, r := range ws.m {
 		if r.Connections == 0 && (oldest == nil || r.seen.Before(oldest.seen)) {
@@ -91,17 +91,17 @@ func (ws *workers) count(name string, now time.Time, change func(*workerRecord))
 	}
 }
 
-// accepted counts an accepted share.
-func (ws *workers) accepted(name string, now time.Time, at Level) {
+// countAccepted counts an accepted share.
+func (ws *workers) countAccepted(name string, now time.Time, at Level) {
 	ws.count(name, now, func(r *workerRecord) {
 		r.Accepted++
 		r.Last, r.Difficulty = now, at.Difficulty()
-		r.hashrate.share(now, at)
+		r.hashrate.addShare(now, at)
 	})
 }
 
-// refused counts a rejected share under the reason for the rejection.
-func (ws *workers) refused(name string, now time.Time, why *protocolError) {
+// countRefused counts a rejected share under the reason for the rejection.
+func (ws *workers) countRefused(name string, now time.Time, why *protocolError) {
 	ws.count(name, now, func(r *workerRecord) {
 		switch why {
 		case jobNotFound:

@@ -33,7 +33,7 @@ func WithNodeFlags(cmd *cobra.Command) *cobra.Command {
 
 // Dial returns an RPC client for the node that the command's flags select.
 func (env *Env) Dial() (*rpc.Client, error) {
-	if err := CheckHostPort("rpc", env.flag("rpc")); err != nil {
+	if err := CheckHostPort("rpc", env.flagValue("rpc")); err != nil {
 		return nil, err
 	}
 	if env.Origin("network") == FromCommandLine || env.Origin("network-file") == FromCommandLine {
@@ -64,7 +64,7 @@ func FixedNode(node *rpc.Client) func() (*rpc.Client, error) {
 // from the file that a running node keeps in its data directory. If there is neither, NodeAddress returns the
 // network's default port on this machine.
 func (env *Env) NodeAddress(dir string) (string, error) {
-	given := env.flag("rpc")
+	given := env.flagValue("rpc")
 	if from := env.Origin("rpc"); given != "" && from != FromFile {
 		return ConnectableAddress(given), nil
 	}
@@ -76,7 +76,7 @@ func (env *Env) NodeAddress(dir string) (string, error) {
 		return "", err
 	case given != "":
 		return ConnectableAddress(given), nil
-	case env.flag("data-dir") != "":
+	case env.flagValue("data-dir") != "":
 		return "", fmt.Errorf("%w in %s: start one with `cairn node --data-dir %s`, or give its address with --rpc",
 			rpc.ErrNoNode, dir, ShellQuote(dir))
 	}
@@ -112,10 +112,10 @@ func ConnectableAddress(addr string) string {
 
 // Auth returns the credentials that the flags select. The default is the cookie in the given data directory.
 func (env *Env) Auth(dir string) rpc.Auth {
-	if user := env.flag("rpc-user"); user != "" {
-		return rpc.Password(user, env.flag("rpc-password"))
+	if user := env.flagValue("rpc-user"); user != "" {
+		return rpc.Password(user, env.flagValue("rpc-password"))
 	}
-	if path := env.flag("cookie"); path != "" {
+	if path := env.flagValue("cookie"); path != "" {
 		return rpc.Cookie(path)
 	}
 	return rpc.Cookie(filepath.Join(dir, CookieFile))

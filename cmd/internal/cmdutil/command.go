@@ -54,8 +54,8 @@ func Execute(root *cobra.Command, args []string) int {
 	out := newPrinter(ctx)
 	defer out.flush()
 	root.SetArgs(args)
-	root.SetOut(out.results(os.Stdout))
-	root.SetErr(out.messages(os.Stderr))
+	root.SetOut(out.resultWriter(os.Stdout))
+	root.SetErr(out.messageWriter(os.Stderr))
 	cmd, err := root.ExecuteContextC(ctx)
 	// Keep an error that says that a payment may have been sent.
 	if ctx.Err() != nil && errors.Is(err, context.Canceled) && !isUnknown(err) {

@@ -275,7 +275,7 @@ func (env *Env) Origin(name string) string {
 
 // configPath returns the path of the config file, or "" if there is none.
 func (env *Env) configPath() (string, error) {
-	if path := env.flag("config"); path != "" {
+	if path := env.flagValue("config"); path != "" {
 		return path, nil
 	}
 	dir, err := env.DataDir()

@@ -29,7 +29,7 @@ func (env *Env) Params() (*chain.Params, error) {
 	if err != nil {
 		return nil, err
 	}
-	dir, err := resolveDataDir(env.flag("data-dir"), asked.Name)
+	dir, err := resolveDataDir(env.flagValue("data-dir"), asked.Name)
 	if err != nil {
 		return asked, nil //nolint:nilerr // ignore the error, because commands that need the data directory report it
 	}
@@ -40,21 +40,21 @@ func (env *Env) Params() (*chain.Params, error) {
 	case held == nil:
 		return asked, nil
 	}
-	named := max(env.precedence("network"), env.precedence("network-file"))
-	if held.Name != asked.Name && (named == 0 || named < env.precedence("data-dir")) {
+	named := max(env.flagPrecedence("network"), env.flagPrecedence("network-file"))
+	if held.Name != asked.Name && (named == 0 || named < env.flagPrecedence("data-dir")) {
 		return held, nil
 	}
 	return asked, sameRules(dir, held, asked)
 }
 
-// precedence returns the precedence of the source that set a flag. The sources are, from lowest to highest precedence:
+// flagPrecedence returns the precedence of the source that set a flag. The sources are, from lowest to highest precedence:
 // default, config file, environment, command line, --node.
-func (env *Env) precedence(flag string) int {
+func (env *Env) flagPrecedence(flag string) int {
 	return max(0, slices.Index([]string{FromDefault, FromFile, FromEnvironment, FromCommandLine, fromNodeFlag}, env.Origin(flag)))
 }
 
 // NetworkFile returns the value of --network-file.
-func (env *Env) NetworkFile() string { return env.flag("network-file") }
+func (env *Env) NetworkFile() string { return env.flagValue("network-file") }
 
 // SelectNetwork selects a built-in network, as if the user had typed --network.
 func (env *Env) SelectNetwork(name string) error { return env.flags.Set("network", name) }
@@ -62,8 +62,8 @@ func (env *Env) SelectNetwork(name string) error { return env.flags.Set("network
 // NamedNetwork returns the network that --network or --network-file selects. Without these flags, it returns the
 // default network.
 func (env *Env) NamedNetwork() (*chain.Params, error) {
-	path, name := env.flag("network-file"), env.flag("network")
-	byName, byFile := env.precedence("network"), env.precedence("network-file")
+	path, name := env.flagValue("network-file"), env.flagValue("network")
+	byName, byFile := env.flagPrecedence("network"), env.flagPrecedence("network-file")
 	if path == "" || byName > byFile {
 		p, err := chain.Network(name)
 		if err != nil {
@@ -147,26 +147,26 @@ func RulesOf(p *chain.Params) map[string]any {
 
 // DataDir returns the path of the data directory that the command's flags select.
 func (env *Env) DataDir() (string, error) {
-	network := env.flag("network")
-	if env.flag("data-dir") == "" && env.flag("network-file") != "" {
+	network := env.flagValue("network")
+	if env.flagValue("data-dir") == "" && env.flagValue("network-file") != "" {
 		p, err := env.NamedNetwork()
 		if err != nil {
 			return "", err
 		}
 		network = p.Name
 	}
-	return resolveDataDir(env.flag("data-dir"), network)
+	return resolveDataDir(env.flagValue("data-dir"), network)
 }
 
 // GivenFiles returns the files that the flags --config and --network-file name. Either may be "".
-func (env *Env) GivenFiles() []string { return []string{env.flag("config"), env.NetworkFile()} }
+func (env *Env) GivenFiles() []string { return []string{env.flagValue("config"), env.NetworkFile()} }
 
 // DataDirOnCommandLine returns the value of --data-dir if that flag is on the command line, and otherwise "".
 func (env *Env) DataDirOnCommandLine() string {
 	if env.Origin("data-dir") != FromCommandLine {
 		return ""
 	}
-	return env.flag("data-dir")
+	return env.flagValue("data-dir")
 }
 
 // resolveDataDir returns the path of a data directory: dir or, if dir is empty, the default directory of the network.

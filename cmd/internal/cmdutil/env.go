@@ -27,7 +27,7 @@ func NewEnv(cmd *cobra.Command) *Env {
 		In: cmd.InOrStdin(), Out: Verbatim(cmd.OutOrStdout()), Err: cmd.ErrOrStderr(),
 		Version: cmd.Root().Version, ctx: cmd.Context(), flags: cmd.Flags(),
 	}
-	env.JSON = env.flag("json") == "true"
+	env.JSON = env.flagValue("json") == "true"
 	return env
 }
 
@@ -46,8 +46,8 @@ func (env *Env) WithContext(ctx context.Context) *Env {
 	return &derived
 }
 
-// flag returns the value of a flag as text, or "" if the command has no such flag.
-func (env *Env) flag(name string) string {
+// flagValue returns the value of a flag as text, or "" if the command has no such flag.
+func (env *Env) flagValue(name string) string {
 	if f := env.flags.Lookup(name); f != nil {
 		return f.Value.String()
 	}

@@ -32,7 +32,7 @@ func WaitForEvents(ctx context.Context, nodes ...func() (*rpc.Client, error)) (b
 	var all errgroup.Group
 	for _, dial := range nodes {
 		all.Go(func() error {
-			b.follow(ctx, dial)
+			b.subscribe(ctx, dial)
 			return nil
 		})
 	}
@@ -42,8 +42,8 @@ func WaitForEvents(ctx context.Context, nodes ...func() (*rpc.Client, error)) (b
 	}
 }
 
-// follow subscribes to the events of one node. Whenever the connection is lost, it subscribes again.
-func (w *EventWaiter) follow(ctx context.Context, dial func() (*rpc.Client, error)) {
+// subscribe follows the events of one node. Whenever the connection is lost, it subscribes again.
+func (w *EventWaiter) subscribe(ctx context.Context, dial func() (*rpc.Client, error)) {
 	for ok := true; ok; ok = Sleep(ctx, followRetry) {
 		node, err := dial()
 		if err != nil {

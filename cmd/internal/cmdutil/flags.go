@@ -138,7 +138,7 @@ const typoDistance = 2
 func (env *Env) ToSameNode(line string) string {
 	for _, flag := range []string{"network", "network-file", "data-dir", "rpc", "cookie", "node", "dir"} {
 		if env.Origin(flag) == FromCommandLine {
-			line += fmt.Sprintf(" --%s %s", flag, ShellQuote(env.flag(flag)))
+			line += fmt.Sprintf(" --%s %s", flag, ShellQuote(env.flagValue(flag)))
 		}
 	}
 	return line

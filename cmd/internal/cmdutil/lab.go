@@ -17,7 +17,7 @@ const fromNodeFlag = "node"
 // chooseNode applies the flag --node, which selects a node of the running lab. It sets the flags for the data
 // directory, the network and the RPC address to the values of this node.
 func chooseNode(cmd *cobra.Command) error {
-	name := NewEnv(cmd).flag("node")
+	name := NewEnv(cmd).flagValue("node")
 	if name == "" {
 		if NewEnv(cmd).Origin("dir") == FromCommandLine && cmd.LocalNonPersistentFlags().Lookup("dir") == nil {
 			return Usagef("--dir selects a lab: select one of its nodes with --node")
@@ -73,10 +73,10 @@ func pin(cmd *cobra.Command, l *lab.Lab, n *lab.Node) error {
 // adviceWithoutNode returns advice for a command that cannot reach its node: start the node, or query a node of the
 // running lab.
 func (env *Env) adviceWithoutNode() string {
-	if name := env.flag("node"); name != "" {
+	if name := env.flagValue("node"); name != "" {
 		start := "cairn lab start " + name
 		if env.Origin("dir") == FromCommandLine {
-			start += LabFlag(env.flag("dir"))
+			start += LabFlag(env.flagValue("dir"))
 		}
 		return fmt.Sprintf("if %s is not running, start it with `%s`", name, start)
 	}
@@ -112,11 +112,11 @@ func CompleteLabNodes(cmd *cobra.Command, _ []string, _ string) (names []cobra.C
 // LabDir returns the lab's folder, which --dir sets. It also accepts --data-dir, because every command has that flag:
 // if `cairn lab up` ignored it, the command would replace the lab in the default folder.
 func (env *Env) LabDir() (string, error) {
-	if dir := env.flag("dir"); dir != "" {
+	if dir := env.flagValue("dir"); dir != "" {
 		return dir, nil
 	}
 	if env.Origin("data-dir") == FromCommandLine {
-		return env.flag("data-dir"), nil
+		return env.flagValue("data-dir"), nil
 	}
 	return lab.DefaultDir()
 }

@@ -36,7 +36,7 @@ func readShort(s string) (id shortID, ok bool) {
 	return shortID{first, last, !marked}, ok
 }
 
-func (s shortID) fits(id string) bool {
+func (s shortID) matches(id string) bool {
 	return strings.HasPrefix(id, s.first) && strings.HasSuffix(id, s.last) || s.either && strings.HasSuffix(id, s.first)
 }
 
@@ -90,7 +90,7 @@ func findShort(ctx context.Context, node *rpc.Client, short shortID) ([]string, 
 	}
 	var found []string
 	note := func(id chain.Hash) {
-		if text := id.String(); short.fits(text) && !slices.Contains(found, text) {
+		if text := id.String(); short.matches(text) && !slices.Contains(found, text) {
 			found = append(found, text)
 		}
 	}

@@ -54,18 +54,18 @@ type stream struct {
 func newPrinter(ctx context.Context) *printer {
 	p := &printer{ctx: ctx}
 	p.report = func(lines int) {
-		_, _ = fmt.Fprintf(p.messages(os.Stderr), "%s dropped, because output was blocked\n", Plural(lines, "line was", "lines were"))
+		_, _ = fmt.Fprintf(p.messageWriter(os.Stderr), "%s dropped, because output was blocked\n", Plural(lines, "line was", "lines were"))
 	}
 	return p
 }
 
-// messages returns a stream for messages to the user, such as log messages. Writing to it never blocks: if the queue
+// messageWriter returns a stream for messages to the user, such as log messages. Writing to it never blocks: if the queue
 // is full, the text is dropped, and the dropped lines are counted.
-func (p *printer) messages(w io.Writer) *stream { return &stream{Writer: w, by: p} }
+func (p *printer) messageWriter(w io.Writer) *stream { return &stream{Writer: w, by: p} }
 
-// results returns a stream for the results of commands. Writing to it blocks until the text has been written, and
+// resultWriter returns a stream for the results of commands. Writing to it blocks until the text has been written, and
 // returns any error.
-func (p *printer) results(w io.Writer) *stream { return &stream{Writer: w, by: p, waits: true} }
+func (p *printer) resultWriter(w io.Writer) *stream { return &stream{Writer: w, by: p, waits: true} }
 
 // errPipe is returned if a result cannot be written because the program that reads it has exited, as head does.
 var errPipe = errors.New("the reader of the output has exited")
@@ -83,7 +83,7 @@ func (s *stream) Write(text []byte) (int, error) {
 	if !s.waits {
 		return len(text), nil
 	}
-	err := s.by.await(c.done)
+	err := s.by.awaitWritten(c.done)
 	if errors.Is(err, syscall.EPIPE) {
 		err = errPipe
 	}
@@ -145,9 +145,9 @@ func (p *printer) next() (c chunk, ok bool) {
 	return c, true
 }
 
-// await waits until a result has been written, and returns any error. After a signal has stopped the program, await
+// awaitWritten waits until a result has been written, and returns any error. After a signal has stopped the program, await
 // waits no longer than LastWrite.
-func (p *printer) await(done <-chan error) error {
+func (p *printer) awaitWritten(done <-chan error) error {
 	select {
 	case err := <-done:
 		return err
@@ -187,7 +187,7 @@ func (p *printer) flush() {
 // are queued like messages, and when the program exits, it waits for blocked output no longer than LastWrite.
 func (env *Env) Unblock() {
 	if s, ok := env.Out.(*stream); ok {
-		env.Out = s.by.messages(s.Writer)
+		env.Out = s.by.messageWriter(s.Writer)
 		s.by.mu.Lock()
 		defer s.by.mu.Unlock()
 		s.by.brief = true

@@ -25,7 +25,7 @@ func TestPrinterDropsMessagesWhenBlocked(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		out := &paused{resumed: make(chan struct{})}
 		by := newPrinter(t.Context())
-		log := slog.New(slog.NewTextHandler(by.messages(out), nil))
+		log := slog.New(slog.NewTextHandler(by.messageWriter(out), nil))
 		by.report = func(lines int) { log.Warn("dropped", "lines", lines) }
 		const all = 3 * maxQueued / 100
 		for i := range all {
@@ -51,9 +51,9 @@ func TestPrinterFlushTimesOutAfterSignal(t *testing.T) {
 		ctx, signal := context.WithCancel(t.Context())
 		out := &paused{resumed: make(chan struct{})}
 		by := newPrinter(ctx)
-		fmt.Fprintln(by.messages(out), "stopping")
+		fmt.Fprintln(by.messageWriter(out), "stopping")
 		signal()
-		if _, err := fmt.Fprintln(by.results(out), "a result"); err == nil {
+		if _, err := fmt.Fprintln(by.resultWriter(out), "a result"); err == nil {
 			t.Error("no error for a result that was not written")
 		}
 		by.flush()

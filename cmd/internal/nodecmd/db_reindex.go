@@ -39,7 +39,7 @@ func dbReindexCommand() *cobra.Command {
 			if err = explainInterrupt(env.Context(), err, "the old database is unchanged; run `cairn db reindex` again to continue"); err != nil {
 				return err
 			}
-			return env.ShowDone(x, x.say)
+			return env.ShowDone(x, x.print)
 		}),
 	}
 }
@@ -94,7 +94,7 @@ func reindex(env *cmdutil.Env, p *chain.Params, dir string, r *store.Rebuild) (x
 	return x, err
 }
 
-func (x *reindexResult) say(out io.Writer) {
+func (x *reindexResult) print(out io.Writer) {
 	fmt.Fprintf(out, "rebuilt %s up to height %d, tip %v\n", cmdutil.Plural(x.Blocks, "block", "blocks"), x.Height, x.Tip)
 	if len(x.Broken) > 0 {
 		fmt.Fprintln(out, "These parts could not be recovered:")

@@ -42,7 +42,7 @@ func dbVerifyCommand() *cobra.Command {
 			if err = explainInterrupt(env.Context(), err, "nothing was changed; run `cairn db verify` to start again"); err != nil {
 				return err
 			}
-			if err := env.Show(v, v.say); err != nil || v.Sound {
+			if err := env.Show(v, v.print); err != nil || v.Sound {
 				return err
 			}
 			return cmdutil.Exit(cmdutil.ExitFailure)
@@ -95,7 +95,7 @@ func verify(env *cmdutil.Env, p *chain.Params, s *store.Badger) (v verifyResult,
 	return v, nil
 }
 
-func (v *verifyResult) say(out io.Writer) {
+func (v *verifyResult) print(out io.Writer) {
 	if v.Sound {
 		fmt.Fprintf(out, "no faults: %s up to height %d, tip %v, checked in %s\n",
 			cmdutil.Plural(v.Blocks, "block", "blocks"), v.Height, v.Tip, cmdutil.FormatDuration(time.Duration(v.Seconds)))

@@ -32,9 +32,9 @@ const (
 	burstFraction = 16 // a burst is over if the program has allocated at most 1/burstFraction of the burst's bytes since the last check
 )
 
-// due reports whether a burst of allocations is over, so that the program should return memory. Call it at intervals
+// isReleaseDue reports whether a burst of allocations is over, so that the program should return memory. Call it at intervals
 // of releaseEvery, with the total number of bytes allocated so far.
-func (r *memoryReleaser) due(allocated uint64) bool {
+func (r *memoryReleaser) isReleaseDue(allocated uint64) bool {
 	all, last := allocated-r.releasedAt, allocated-r.lastAllocated
 	r.lastAllocated = allocated
 	if all < minBurst || last > all/burstFraction {
@@ -47,7 +47,7 @@ func (r *memoryReleaser) due(allocated uint64) bool {
 func (r *memoryReleaser) check() {
 	s := []metrics.Sample{{Name: "/gc/heap/allocs:bytes"}}
 	metrics.Read(s)
-	if r.due(s[0].Value.Uint64()) {
+	if r.isReleaseDue(s[0].Value.Uint64()) {
 		debug.FreeOSMemory()
 	}
 }

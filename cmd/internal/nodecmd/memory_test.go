@@ -19,7 +19,7 @@ func TestMemoryIsReleasedAfterAllocationBurst(t *testing.T) {
 		{40, false},
 		{1, true},
 	} {
-		if got := r.due(r.lastAllocated + step.took*mib); got != step.due {
+		if got := r.isReleaseDue(r.lastAllocated + step.took*mib); got != step.due {
 			t.Fatalf("minute %d: due is %v, want %v", minute, got, step.due)
 		}
 	}
@@ -30,7 +30,7 @@ func TestMemoryIsReleasedOccasionallyUnderConstantLoad(t *testing.T) {
 	var r memoryReleaser
 	times := 0
 	for range 100 {
-		if r.due(r.lastAllocated + minBurst) {
+		if r.isReleaseDue(r.lastAllocated + minBurst) {
 			times++
 		}
 	}

@@ -230,7 +230,7 @@ func serveNode(ctx context.Context, env *cmdutil.Env, o nodeOptions, dir string,
 		return cmdutil.AdviseOnListenError(err, "--stratum")
 	}
 	defer miners.close()
-	rpcConfig := o.server(cfg.Params, dir)
+	rpcConfig := o.rpcConfig(cfg.Params, dir)
 	rpcConfig.Metrics = d.Metrics()
 	server, err := rpc.Start(rpcConfig, d.Backend())
 	if err != nil {
@@ -284,7 +284,7 @@ func runUntilStopped(ctx context.Context, d *daemon.Daemon, log *slog.Logger, ba
 		case <-d.Done():
 			return d.Err()
 		case <-ticks:
-			bar.look(d.Backend())
+			bar.pollProgress(d.Backend())
 		case <-releases.C:
 			releaser.check()
 		}
@@ -382,12 +382,12 @@ func (o nodeOptions) config(p *chain.Params, dir string) (daemon.Config, *wallet
 		Params: p, Mine: o.mine, Threads: o.threads, Nice: o.nice, HashRate: rate, Version: o.version,
 		Logger: o.logs.logger(logNode), Logs: o.logs, Place: dir,
 	}
-	if cfg.Network, err = o.network(p, dir); err != nil {
+	if cfg.Network, err = o.p2pConfig(p, dir); err != nil {
 		return cfg, nil, err
 	}
 	cfg.Network.Logger = o.logs.logger(logP2P)
 	redirectStandardLog(cfg.Network.Logger)
-	if cfg.Labels, err = o.labelled(p); err != nil {
+	if cfg.Labels, err = o.addressLabels(p); err != nil {
 		return cfg, nil, err
 	}
 	if err := setValidator(&cfg, dir); err != nil {
@@ -410,8 +410,8 @@ func prepareDataDir(cfg *daemon.Config, dir string, w *wallet.Wallet) (err error
 	return err
 }
 
-// labelled returns the names that --label assigns to addresses, by address.
-func (o nodeOptions) labelled(p *chain.Params) (map[string]string, error) {
+// addressLabels returns the names that --label assigns to addresses, by address.
+func (o nodeOptions) addressLabels(p *chain.Params) (map[string]string, error) {
 	names := map[string]string{}
 	for _, l := range o.labels {
 		name, text, _ := strings.Cut(l, "=")
@@ -427,9 +427,9 @@ func (o nodeOptions) labelled(p *chain.Params) (map[string]string, error) {
 	return names, nil
 }
 
-// agent returns the user agent that the node sends to its peers. It consists of the program and its version, followed
+// userAgent returns the user agent that the node sends to its peers. It consists of the program and its version, followed
 // by the node's name in parentheses, as in BIP14.
-func (o nodeOptions) agent() string {
+func (o nodeOptions) userAgent() string {
 	if o.name == "" {
 		return "cairn/" + o.version
 	}
@@ -484,7 +484,7 @@ func ParseHashrate(s string) (float64, error) {
 	return rate, nil
 }
 
-func (o nodeOptions) server(p *chain.Params, dir string) rpc.Config {
+func (o nodeOptions) rpcConfig(p *chain.Params, dir string) rpc.Config {
 	listen, ifFree := o.rpc, []string(nil)
 	if listen == "" {
 		listen = fmt.Sprintf("127.0.0.1:%d", p.Ports.RPC)

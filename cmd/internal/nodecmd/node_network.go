@@ -18,16 +18,16 @@ const (
 	discoverNone = "none"
 )
 
-// network returns the configuration of the peer-to-peer network that the flags specify. The caller must add the
+// p2pConfig returns the configuration of the peer-to-peer network that the flags specify. The caller must add the
 // node's key.
-func (o nodeOptions) network(p *chain.Params, dir string) (p2p.Config, error) {
+func (o nodeOptions) p2pConfig(p *chain.Params, dir string) (p2p.Config, error) {
 	cfg := p2p.Config{
 		Listen: o.listen, Peers: o.peers, MaxPeers: o.maxPeers,
-		Agent:    o.agent(),
+		Agent:    o.userAgent(),
 		AddrBook: p2p.FileStorage(filepath.Join(dir, cmdutil.PeersFile)), Bans: p2p.FileStorage(filepath.Join(dir, cmdutil.BansFile)),
 	}
 	if len(cfg.Listen) == 0 {
-		cfg.Listen, cfg.IfFree = defaultListen(p, o.meets())
+		cfg.Listen, cfg.IfFree = defaultListen(p, o.invitesOrJoins())
 	}
 	switch o.nat {
 	case "auto":
@@ -40,8 +40,8 @@ func (o nodeOptions) network(p *chain.Params, dir string) (p2p.Config, error) {
 	return cfg, cmp.Or(o.setDiscovery(p, &cfg), cfg.Check())
 }
 
-// meets reports whether the node invites nodes on other computers, or joins one.
-func (o nodeOptions) meets() bool { return o.invite || o.join != "" }
+// invitesOrJoins reports whether the node invites nodes on other computers, or joins one.
+func (o nodeOptions) invitesOrJoins() bool { return o.invite || o.join != "" }
 
 // public reports whether a network is meant for the internet. On other networks, nodes by default listen only on
 // loopback, and do not search for peers.
@@ -71,7 +71,7 @@ func (o nodeOptions) setDiscovery(p *chain.Params, cfg *p2p.Config) error {
 	case len(places) > 0:
 	case public(p):
 		places = []string{discoverLAN, discoverDHT}
-	case o.meets(): // use the DHT, so that nodes that have joined still find each other after the inviting node has stopped
+	case o.invitesOrJoins(): // use the DHT, so that nodes that have joined still find each other after the inviting node has stopped
 		places = []string{discoverDHT}
 	}
 	for _, place := range places {

@@ -17,7 +17,7 @@ func TestPeerDiscoveryDefaultsToOnOnlyForPublicNetworks(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		cfg, err := nodeOptions{nat: "auto"}.network(p, t.TempDir())
+		cfg, err := nodeOptions{nat: "auto"}.p2pConfig(p, t.TempDir())
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -27,19 +27,20 @@ func TestPeerDiscoveryDefaultsToOnOnlyForPublicNetworks(t *testing.T) {
 			t.Errorf("%s: %+v", name, cfg)
 		}
 		for said, want := range map[string][2]bool{"lan": {true, false}, "dht": {false, true}, "dht,lan": {true, true}, "none": {}} {
-			cfg, err := nodeOptions{nat: "off", discover: strings.Split(said, ",")}.network(p, t.TempDir())
+			cfg, err := nodeOptions{nat: "off", discover: strings.Split(said, ",")}.p2pConfig(p, t.TempDir())
 			if got := [2]bool{cfg.LAN, cfg.DHT}; err != nil || got != want || cfg.NAT {
 				t.Errorf("%s --discover %s: %v %v", name, said, got, err)
 			}
 		}
 	}
 	for said, words := range map[string]string{"moon": "choose lan", "none,lan": "cannot be combined"} {
-		_, err := nodeOptions{nat: "auto", discover: strings.Split(said, ",")}.network(chain.Dev(), t.TempDir())
+		_, err := nodeOptions{nat: "auto", discover: strings.Split(said, ",")}.p2pConfig(chain.Dev(), t.TempDir())
 		if err == nil || !strings.Contains(err.Error(), words) {
 			t.Errorf("--discover %s: %v", said, err)
 		}
 	}
-	if _, err := (nodeOptions{nat: "perhaps"}).network(chain.Dev(), t.TempDir()); err == nil || !strings.Contains(err.Error(), "choose auto") {
+	if _, err := (nodeOptions{nat: "perhaps"}).p2pConfig(chain.Dev(), t.TempDir()); err == nil ||
+		!strings.Contains(err.Error(), "choose auto") {
 		t.Errorf("--nat perhaps: %v", err)
 	}
 }
@@ -58,14 +59,14 @@ func TestNodeAlsoListensOnLegacyRegtestPorts(t *testing.T) {
 		{typed, chain.Regtest(), nil, 0},
 	} {
 		c.o.logs = &logs{}
-		cfg, err := c.o.network(c.p, t.TempDir())
+		cfg, err := c.o.p2pConfig(c.p, t.TempDir())
 		if err != nil {
 			t.Fatal(err)
 		}
 		if len(cfg.IfFree) != c.peers || c.peers > 0 && cfg.IfFree[0] != "/ip4/127.0.0.1/tcp/39421" {
 			t.Errorf("%s: peers may use %q", c.p.Name, cfg.IfFree)
 		}
-		if got := c.o.server(c.p, t.TempDir()).IfFree; !slices.Equal(got, c.rpc) {
+		if got := c.o.rpcConfig(c.p, t.TempDir()).IfFree; !slices.Equal(got, c.rpc) {
 			t.Errorf("%s: callers may use %q, want %q", c.p.Name, got, c.rpc)
 		}
 	}

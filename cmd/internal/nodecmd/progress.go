@@ -61,9 +61,9 @@ func (c *catchUp) show(height, all uint64, txs float64, now time.Time) {
 		height, cmdutil.Plural(int(height-min(height, c.first)), "block", "blocks"), cmdutil.FormatDuration(now.Sub(c.since)))
 }
 
-// look reads the progress of the sync from the node, and updates the bar. It ignores errors, because the node logs
+// pollProgress reads the progress of the sync from the node, and updates the bar. It ignores errors, because the node logs
 // them.
-func (c *catchUp) look(at rpc.Backend) {
+func (c *catchUp) pollProgress(at rpc.Backend) {
 	v, err := at.Open()
 	if err != nil {
 		return

@@ -101,7 +101,7 @@ func useRegtest(env *cmdutil.Env, n *regtest.Node, args []string) error {
 	if env.JSON {
 		err = json.NewEncoder(env.Out).Encode(ready)
 	} else if len(args) == 0 {
-		err = ready.say(env.Out)
+		err = ready.print(env.Out)
 	}
 	if err != nil || len(args) > 0 {
 		return errors.Join(err, ready.run(env, args))
@@ -113,7 +113,7 @@ func useRegtest(env *cmdutil.Env, n *regtest.Node, args []string) error {
 	return n.Err()
 }
 
-func (r *readyNode) say(out io.Writer) error {
+func (r *readyNode) print(out io.Writer) error {
 	page, err := rpc.PageLink(r.RPC, rpc.Cookie(r.Cookie))
 	if err != nil {
 		return err

@@ -57,7 +57,7 @@ func TestSuggestedCommandsQuotePaths(t *testing.T) {
 	var ready bytes.Buffer
 	cookie := filepath.Join(dir, cmdutil.CookieFile)
 	cmdtest.WriteFile(t, cookie, "name:word")
-	if err := (&readyNode{Dir: dir, Cookie: cookie}).say(&ready); err != nil {
+	if err := (&readyNode{Dir: dir, Cookie: cookie}).print(&ready); err != nil {
 		t.Fatal(err)
 	}
 	for _, said := range []string{

@@ -56,7 +56,7 @@ func (d *stratumServer) Status() rpc.StratumStatus {
 	s := d.server.Status()
 	sum := rpc.StratumStatus{Listen: s.Listen, Connections: s.Connections, Workers: make([]rpc.StratumWorker, len(s.Workers))}
 	for i := range s.Workers {
-		w := d.worker(&s.Workers[i])
+		w := d.workerInfo(&s.Workers[i])
 		sum.Workers[i] = w
 		sum.Hashrate += w.Hashrate
 		sum.Found += w.Found
@@ -66,7 +66,7 @@ func (d *stratumServer) Status() rpc.StratumStatus {
 	return sum
 }
 
-func (d *stratumServer) worker(w *stratum.Worker) rpc.StratumWorker {
+func (d *stratumServer) workerInfo(w *stratum.Worker) rpc.StratumWorker {
 	return rpc.StratumWorker{
 		Name: w.Name, Pay: d.cfg.Params.FormatAddress(w.Pay), Connections: w.Connections, Hashrate: uint64(w.HashRate),
 		Shares: rpc.Shares{Accepted: w.Accepted, Stale: w.Stale, Duplicate: w.Duplicate, Low: w.Low, Invalid: w.Invalid},

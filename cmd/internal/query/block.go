@@ -132,7 +132,7 @@ func TxCommand() *cobra.Command {
 			if err != nil {
 				return err
 			}
-			return env.Show(s, s.say)
+			return env.Show(s, s.print)
 		})
 }
 
@@ -174,7 +174,7 @@ func findTx(env *cmdutil.Env, node *rpc.Client, id chain.Hash) (*txView, error) 
 	return s, nil
 }
 
-func (s *txView) say(out io.Writer) {
+func (s *txView) print(out io.Writer) {
 	fmt.Fprintf(out, "transaction %v\n", s.ID)
 	if s.Tx != nil {
 		sayTx(out, s.Tx)

@@ -61,7 +61,7 @@ func verifyEvidence(env *cmdutil.Env, args []string) error {
 			return err
 		}
 	}
-	return env.Show(v, v.say)
+	return env.Show(v, v.print)
 }
 
 // isNewerEvidence reports whether a format is a later version of the one that package finality reads.
@@ -88,7 +88,7 @@ func networkOf(env *cmdutil.Env, e *finality.Evidence) (string, error) {
 	return p.Name, nil
 }
 
-func (v *evidenceVerdict) say(out io.Writer) {
+func (v *evidenceVerdict) print(out io.Writer) {
 	fmt.Fprintln(out, "all signatures are valid")
 	for _, b := range v.Final {
 		fmt.Fprintf(out, "block %s at height %d is final, by the votes of %s\n", cmdutil.Short(b.Block), b.Height, strings.Join(b.Voters, ", "))

@@ -168,7 +168,7 @@ func (o *verifyProofOptions) run(env *cmdutil.Env, args []string) error {
 	if err != nil {
 		return err
 	}
-	return env.Show(v, v.say)
+	return env.Show(v, v.print)
 }
 
 // readProof reads a proof from the given file, or from standard input if the argument is "-". The argument may also
@@ -285,7 +285,7 @@ func walkHeaders(p *chain.Params, raw []byte, block chain.Hash) (tip chain.State
 	return tip, at, nil
 }
 
-func (v *proofVerdict) say(out io.Writer) {
+func (v *proofVerdict) print(out io.Writer) {
 	for _, id := range v.Txs {
 		fmt.Fprintf(out, "transaction %v\n", id)
 	}

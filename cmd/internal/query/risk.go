@@ -60,11 +60,11 @@ func (o *riskOptions) run(env *cmdutil.Env, args []string) error {
 	if err := env.ArgumentFor("depth", args); err != nil {
 		return err
 	}
-	depths, err := o.depths()
+	depths, err := o.parseDepths()
 	if err != nil {
 		return err
 	}
-	shares, err := o.shares()
+	shares, err := o.parseShares()
 	if err != nil {
 		return err
 	}
@@ -97,10 +97,10 @@ func (o *riskOptions) run(env *cmdutil.Env, args []string) error {
 	r := newRisk(depths, shares, bear, delay)
 	r.Stale = stale
 	r.considerFalseTimes(network)
-	return env.Show(r, r.say)
+	return env.Show(r, r.print)
 }
 
-func (o *riskOptions) depths() (list []int, err error) {
+func (o *riskOptions) parseDepths() (list []int, err error) {
 	for s := range strings.SplitSeq(o.depth, ",") {
 		z, err := strconv.Atoi(strings.TrimSpace(s))
 		if err != nil || z < 0 || z > maxRisky {
@@ -111,7 +111,7 @@ func (o *riskOptions) depths() (list []int, err error) {
 	return list, nil
 }
 
-func (o *riskOptions) shares() (list []float64, err error) {
+func (o *riskOptions) parseShares() (list []float64, err error) {
 	for s := range strings.SplitSeq(o.adversary, ",") {
 		q, err := converge.ParseShare(s)
 		if err != nil {
@@ -149,15 +149,15 @@ const (
 	delayUnknown   = "unknown"
 )
 
-// intervals returns the delay in block intervals.
-func (d riskDelay) intervals() float64 {
+// inBlockIntervals returns the delay in block intervals.
+func (d riskDelay) inBlockIntervals() float64 {
 	if d.Interval == 0 {
 		return 0
 	}
 	return d.Seconds / d.Interval
 }
 
-func (d riskDelay) words() string {
+func (d riskDelay) describe() string {
 	if d.Interval == 0 {
 		return "none is assumed, because this network has no block interval"
 	}
@@ -213,7 +213,7 @@ var assumptions = []string{
 }
 
 func newRisk(depths []int, shares []float64, wanted float64, delay riskDelay) *risk {
-	r, intervals := &risk{Wanted: wanted, Delay: delay, Assumes: assumptions}, delay.intervals()
+	r, intervals := &risk{Wanted: wanted, Delay: delay, Assumes: assumptions}, delay.inBlockIntervals()
 	for _, q := range shares {
 		for _, z := range depths {
 			exact := round(converge.Reversal(q, z), exactDigits)
@@ -282,15 +282,15 @@ func firstDepth(least int, enough func(z int) bool) *int {
 	return new(least + sort.Search(most-least, func(i int) bool { return enough(least + i) }))
 }
 
-func (r *risk) say(out io.Writer) {
+func (r *risk) print(out io.Writer) {
 	if r.Odds != nil {
-		r.sayOne(out)
+		r.printSingle(out)
 	} else {
 		r.table().Print(out, "")
 	}
 	fmt.Fprintf(out, "\nFor a risk below %s from any attack at a constant difficulty:\n", FormatChance(r.Wanted))
 	for _, w := range r.Wait {
-		fmt.Fprintf(out, "  with %s of the work: %s\n", FormatChance(w.Adversary), w.words())
+		fmt.Fprintf(out, "  with %s of the work: %s\n", FormatChance(w.Adversary), w.describe())
 		if w.SafeFalseTimes != nil {
 			fmt.Fprintf(out, "    with false block times, the plain attack undoes depth %d on %s with probability %s\n",
 				*w.Safe, r.network, FormatChance(round(*w.SafeFalseTimes, 2)))
@@ -301,8 +301,8 @@ func (r *risk) say(out io.Writer) {
 			}
 		}
 	}
-	cmdutil.Wrap(out, "stale blocks: ", r.Stale.words())
-	cmdutil.Wrap(out, "delay: ", r.Delay.words())
+	cmdutil.Wrap(out, "stale blocks: ", r.Stale.describe())
+	cmdutil.Wrap(out, "delay: ", r.Delay.describe())
 	fmt.Fprintf(out, "\nThe plain attack succeeds with I_4pq(z, 1/2), p = 1 − q (Grunspan and Pérez-Marco, 2018;\n"+
 		"Rosenfeld, 2014), which Nakamoto (2008) approximates. The bound for any attack, including\n"+
 		"mining in advance, is Theorem 2 of Guo and Ren (2022).\nAssumptions:\n")
@@ -311,7 +311,7 @@ func (r *risk) say(out io.Writer) {
 	}
 }
 
-func (r *risk) sayOne(out io.Writer) {
+func (r *risk) printSingle(out io.Writer) {
 	fmt.Fprintf(out, "An attacker with %s of the work ever undoes a payment %s deep with probability\n",
 		FormatChance(r.Adversary), cmdutil.Plural(r.Depth, "block", "blocks"))
 	var t cmdutil.Table
@@ -347,7 +347,7 @@ func (r *risk) table() cmdutil.Table {
 	return t
 }
 
-func (w riskWait) words() string {
+func (w riskWait) describe() string {
 	switch {
 	case w.Depth == nil:
 		return "no number of confirmations is enough"

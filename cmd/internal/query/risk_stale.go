@@ -26,7 +26,7 @@ type staleRate struct {
 	Ends    uint64 `json:"longest_branch_height,omitempty"`
 }
 
-func (s *staleRate) words() string {
+func (s *staleRate) describe() string {
 	if s == nil {
 		return "unknown, because no node answers"
 	}

@@ -220,7 +220,7 @@ func MempoolCommand() *cobra.Command {
 					p.Txs = append(p.Txs, poolTx{id, e})
 				}
 			}
-			return env.Show(p, p.say)
+			return env.Show(p, p.print)
 		})
 }
 
@@ -235,7 +235,7 @@ type poolTx struct {
 	rpc.PoolEntry
 }
 
-func (p *pool) say(out io.Writer) {
+func (p *pool) print(out io.Writer) {
 	fmt.Fprintf(out, "%s, %d bytes, %v CRN of fees; minimum fee rate %v CRN per 1000 bytes\n",
 		cmdutil.Plural(p.Count, "transaction", "transactions"), p.Bytes, p.Fees, p.MinFee)
 	if len(p.Txs) == 0 {

@@ -167,7 +167,7 @@ type WaitResult struct {
 // query fails, Run returns an error. If a later query fails, run tries again, unless the node answered with an error.
 func (w *Waiter) Run(ctx context.Context) (end WaitResult, err error) {
 	began, user := time.Now(), ctx
-	ctx, cancel := w.limited(ctx)
+	ctx, cancel := w.withTimeLimit(ctx)
 	defer cancel()
 	last, said := WaitResult{ID: w.ID, Result: unseen, Confirmations: w.Depth}, ""
 	defer func() {
@@ -176,7 +176,7 @@ func (w *Waiter) Run(ctx context.Context) (end WaitResult, err error) {
 	}()
 	for asked := false; ; {
 		sent := time.Now()
-		now, err := w.look(ctx)
+		now, err := w.queryNode(ctx)
 		switch {
 		case err == nil:
 			w.noteChanges(&last, &now)
@@ -184,19 +184,19 @@ func (w *Waiter) Run(ctx context.Context) (end WaitResult, err error) {
 		case cmdutil.IsRefusal(err), !asked && ctx.Err() == nil:
 			return last, err
 		case ctx.Err() == nil:
-			last.outdate(err.Error())
+			last.markStale(err.Error())
 		case !asked || time.Since(sent) > waitSeldom: // otherwise, the wait has merely ended during a query
-			last.outdate("no answer for " + cmdutil.FormatDuration(time.Since(sent)))
+			last.markStale("no answer for " + cmdutil.FormatDuration(time.Since(sent)))
 		}
 		if last.Result == Agreed || last.Result == ruledOut || last.Result == halted {
 			return last, nil
 		}
-		news := last.news(nil)
+		news := last.progressMessage(nil)
 		if err != nil {
 			news = "trouble" // do not compare the error's text: it contains a different port each time, so the message would be repeated constantly
 		}
 		if news != said && ctx.Err() == nil {
-			w.Note(last.news(err))
+			w.Note(last.progressMessage(err))
 			said = news
 		}
 		if !w.updates.Wait(ctx, waitEvery, waitSeldom) {
@@ -205,8 +205,8 @@ func (w *Waiter) Run(ctx context.Context) (end WaitResult, err error) {
 	}
 }
 
-// outdate records that a query has failed. The earlier depths remain, but they support no verdict.
-func (w *WaitResult) outdate(trouble string) {
+// markStale records that a query has failed. The earlier depths remain, but they support no verdict.
+func (w *WaitResult) markStale(trouble string) {
 	w.Trouble = rpc.Clean(trouble)
 	if w.Result == unseen {
 		return
@@ -217,8 +217,8 @@ func (w *WaitResult) outdate(trouble string) {
 	w.Have, w.Judged = 0, JudgedBy(verdict.Of(verdict.Facts{}, verdict.Usual))
 }
 
-// limited returns a context that ends after the time limit, if there is one.
-func (w *Waiter) limited(ctx context.Context) (context.Context, context.CancelFunc) {
+// withTimeLimit returns a context that ends after the time limit, if there is one.
+func (w *Waiter) withTimeLimit(ctx context.Context) (context.Context, context.CancelFunc) {
 	if w.Timeout == 0 {
 		return context.WithCancel(ctx)
 	}
@@ -255,7 +255,7 @@ func (w *Waiter) RunEach(ctx context.Context, txs []*chain.Tx) (end WaitResult, 
 	return end, err
 }
 
-func (w *Waiter) look(ctx context.Context) (WaitResult, error) {
+func (w *Waiter) queryNode(ctx context.Context) (WaitResult, error) {
 	node, err := w.Dial()
 	if err != nil {
 		return WaitResult{}, err
@@ -331,9 +331,9 @@ func (w *WaitResult) progress(trouble error) string {
 // fewNodes is the maximum number of nodes that a progress message lists.
 const fewNodes = 8
 
-// news returns the progress message for the user: the text from progress and, unless there are too many nodes, the
+// progressMessage returns the progress message for the user: the text from progress and, unless there are too many nodes, the
 // transaction's depth on each of them. A second line describes a state in which it cannot be confirmed at present.
-func (w *WaitResult) news(trouble error) string {
+func (w *WaitResult) progressMessage(trouble error) string {
 	s := w.progress(trouble)
 	if trouble != nil {
 		return s

@@ -60,7 +60,7 @@ func (w *Waiter) CheckFinal(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	ctx, cancel := w.limited(ctx)
+	ctx, cancel := w.withTimeLimit(ctx)
 	defer cancel()
 	s, err := cmdutil.Call[rpc.Status](ctx, node, "getstatus")
 	if err != nil || s.FinalHeight != nil {

@@ -71,7 +71,7 @@ func (o *balanceOptions) run(env *cmdutil.Env, _ []string) error {
 	if gap != 0 && gap < wallet.RestoreGap && b.Incomplete == "" {
 		b.Incomplete = fmt.Sprintf("the search ended after %d unused addresses", gap)
 	}
-	return env.Show(b, b.say)
+	return env.Show(b, b.print)
 }
 
 // balanceOf adds up the wallet's coins. It ignores coins that an unconfirmed payment spends. The change from that
@@ -105,7 +105,7 @@ func balanceOf(v *walletview.View, rate chain.Amount) *balance {
 	return b
 }
 
-func (b *balance) say(out io.Writer) {
+func (b *balance) print(out io.Writer) {
 	var t cmdutil.Table
 	spendable := "can be spent now"
 	if b.Incomplete != "" {

@@ -76,25 +76,25 @@ func (o *replaceOptions) run(env *cmdutil.Env, args []string) error {
 		return err
 	}
 	if result.ID == nil {
-		return env.Show(result, result.say)
+		return env.Show(result, result.print)
 	}
 	result.next = new(query.WaitOptions).CommandLine(env, *result.ID)
-	return env.ShowDone(result, result.say)
+	return env.ShowDone(result, result.print)
 }
 
 func (o *replaceOptions) replace(s *spender, id chain.Hash) (*replacementResult, error) {
-	old, state, err := s.replaceable(id)
+	old, state, err := s.findReplaceable(id)
 	if err != nil {
 		return nil, err
 	}
-	r, err := s.replacement(old, state)
+	r, err := s.replacementParams(old, state)
 	if err != nil {
 		return nil, err
 	}
 	r.Cancel = o.cancel
 	tx, result, err := s.buildReplacement(r)
 	if err != nil && state.Name == txstate.Lost && !o.cancel {
-		tx, result, err = old, s.unchanged(r), nil
+		tx, result, err = old, s.describeUnchanged(r), nil
 	}
 	if err == nil && state.Live() {
 		result.Drops, err = cmdutil.Call[[]chain.Hash](s.env.Context(), s.Node, "getmempooldescendants", id)
@@ -102,10 +102,10 @@ func (o *replaceOptions) replace(s *spender, id chain.Hash) (*replacementResult,
 	if err != nil || o.dryRun {
 		return result, err
 	}
-	if err := s.confirm(result.question()); err != nil {
+	if err := s.askToConfirm(result.confirmationPrompt()); err != nil {
 		return nil, err
 	}
-	if result.unchanged() {
+	if result.isUnchanged() {
 		result.ID = &id
 		return result, s.broadcast(tx)
 	}
@@ -113,11 +113,11 @@ func (o *replaceOptions) replace(s *spender, id chain.Hash) (*replacementResult,
 		return nil, err
 	}
 	result.ID = new(tx.ID())
-	return result, s.submit(tx, &id)
+	return result, s.journalAndBroadcast(tx, &id)
 }
 
-// replaceable returns the payment with the given id and its state, or an error if this wallet cannot replace it.
-func (s *spender) replaceable(id chain.Hash) (tx *chain.Tx, state txstate.State, err error) {
+// findReplaceable returns the payment with the given id and its state, or an error if this wallet cannot replace it.
+func (s *spender) findReplaceable(id chain.Hash) (tx *chain.Tx, state txstate.State, err error) {
 	ledger, err := s.Ledger(s.env.Context())
 	if err != nil {
 		return nil, state, err
@@ -133,7 +133,7 @@ func (s *spender) replaceable(id chain.Hash) (tx *chain.Tx, state txstate.State,
 		err = fmt.Errorf("%v already has %d confirmations and cannot be replaced", id, ledger.Confirmations(id))
 	case tx == nil && state.Name != txstate.Undone:
 		err = fmt.Errorf("neither the node nor this wallet's journal has transaction %v: `%s` lists the known payments",
-			id, s.suggest(s.env, "cairn wallet history"))
+			id, s.suggestedCommand(s.env, "cairn wallet history"))
 	case v.Note != "":
 		err = fmt.Errorf("%v cannot be bumped or canceled; it is %v. It is %s", id, state, v.Note)
 	case state.By != nil, state.Obstacle != txstate.None, state.Name == txstate.Undone:
@@ -147,8 +147,8 @@ func (s *spender) replaceable(id chain.Hash) (tx *chain.Tx, state txstate.State,
 	return tx, state, err
 }
 
-// replacement returns the parameters with which wallet.Replace replaces a payment.
-func (s *spender) replacement(old *chain.Tx, state txstate.State) (wallet.Replacement, error) {
+// replacementParams returns the parameters with which wallet.Replace replaces a payment.
+func (s *spender) replacementParams(old *chain.Tx, state txstate.State) (wallet.Replacement, error) {
 	var entry rpc.PoolEntry // its fees stay 0 if the replacement removes no transaction from the mempool
 	if state.Live() {
 		if err := s.Node.Call(s.env.Context(), "getmempoolentry", &entry, old.ID()); err != nil {
@@ -173,7 +173,7 @@ func (s *spender) buildReplacement(r wallet.Replacement) (*chain.Tx, *replacemen
 	tx, sum, err := wallet.Replace(r)
 	id := r.Tx.ID()
 	if err != nil {
-		return nil, nil, s.shortfall(err, func(c walletview.Coin) bool { return c.Tx == id || c.SpentBy != nil && *c.SpentBy == id })
+		return nil, nil, s.explainShortfall(err, func(c walletview.Coin) bool { return c.Tx == id || c.SpentBy != nil && *c.SpentBy == id })
 	}
 	if r.Cancel || r.Back < 0 {
 		if err := s.placeChange(tx, r.Change, sum.Change); err != nil {
@@ -184,8 +184,8 @@ func (s *spender) buildReplacement(r wallet.Replacement) (*chain.Tx, *replacemen
 	return tx, result, s.checkFee(result.Fee, cmp.Or(result.Amount, result.Change)) // a cancellation pays only change
 }
 
-// unchanged describes the payment that r would replace, as a replacement of itself.
-func (s *spender) unchanged(r wallet.Replacement) *replacementResult {
+// describeUnchanged describes the payment that r would replace, as a replacement of itself.
+func (s *spender) describeUnchanged(r wallet.Replacement) *replacementResult {
 	sum := wallet.Summary{Fee: feeOf(r.Tx), Inputs: len(r.Tx.Inputs), Size: r.Tx.Size()}
 	for i, o := range r.Tx.Outputs {
 		if i == r.Back {
@@ -205,11 +205,11 @@ func (s *spender) describe(r wallet.Replacement, sum wallet.Summary) *replacemen
 	}
 }
 
-// unchanged reports whether the result is the old payment itself.
-func (s *replacementResult) unchanged() bool { return !s.Canceled && s.Fee == s.Before }
+// isUnchanged reports whether the result is the old payment itself.
+func (s *replacementResult) isUnchanged() bool { return !s.Canceled && s.Fee == s.Before }
 
-func (s *replacementResult) question() string {
-	if s.unchanged() {
+func (s *replacementResult) confirmationPrompt() string {
+	if s.isUnchanged() {
 		return fmt.Sprintf("Send %v again?", s.Replaces)
 	}
 	if s.Canceled {
@@ -230,15 +230,15 @@ func (s *replacementResult) dropsNote() string {
 	return note + "Until the replacement is confirmed, paying them again may pay twice.\n"
 }
 
-func (s *replacementResult) say(out io.Writer) {
+func (s *replacementResult) print(out io.Writer) {
 	action := "bumped"
 	if s.Canceled {
 		action = "canceled"
 	}
 	switch {
-	case s.unchanged() && s.DryRun:
+	case s.isUnchanged() && s.DryRun:
 		fmt.Fprintf(out, "would send %v again, unchanged (--dry-run)\n", s.Replaces)
-	case s.unchanged():
+	case s.isUnchanged():
 		fmt.Fprintf(out, "sent %v again, unchanged\n", s.Replaces)
 	case s.DryRun:
 		fmt.Fprintf(out, "would replace %v (--dry-run)\n", s.Replaces)

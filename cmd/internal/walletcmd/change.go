@@ -22,13 +22,13 @@ func (s *spender) buildWithChange(r wallet.Request) ([]wallet.Payment, error) {
 	if err != nil {
 		return nil, err
 	}
-	pool, err := s.ancestry(change)
+	pool, err := s.fetchAncestors(change)
 	if err != nil {
 		return nil, err
 	}
 	search := changeSearch{request: r, pool: pool, tries: maxChangeTries}
 	list, offered, err := search.run(change)
-	err = s.shortfall(err, func(c walletview.Coin) bool {
+	err = s.explainShortfall(err, func(c walletview.Coin) bool {
 		return slices.ContainsFunc(offered, func(o chain.Coin) bool { return o.OutPoint == c.OutPoint })
 	})
 	if errors.Is(err, wallet.ErrNotEnough) && len(offered) < len(change) {
@@ -64,8 +64,8 @@ func (s *spender) ownChange(next uint64) (change []chain.Coin, err error) {
 	return change, nil
 }
 
-// ancestry requests the mempool entries of the payments that created the coins, and of all their ancestors.
-func (s *spender) ancestry(coins []chain.Coin) (poolEntries, error) {
+// fetchAncestors requests the mempool entries of the payments that created the coins, and of all their ancestors.
+func (s *spender) fetchAncestors(coins []chain.Coin) (poolEntries, error) {
 	pool := poolEntries{}
 	var calls []rpc.BatchCall
 	own, ancestors := make([]rpc.PoolEntry, len(coins)), make([]poolEntries, len(coins))
@@ -94,9 +94,9 @@ func (s *spender) ancestry(coins []chain.Coin) (poolEntries, error) {
 // poolEntries is a part of a node's mempool, by transaction id.
 type poolEntries map[chain.Hash]rpc.PoolEntry
 
-// admits reports whether the mempool's limits allow new transactions, with the given number and total size, to spend
+// withinLimits reports whether the mempool's limits allow new transactions, with the given number and total size, to spend
 // outputs of the given transactions.
-func (p poolEntries) admits(parents []chain.Hash, count, size int) bool {
+func (p poolEntries) withinLimits(parents []chain.Hash, count, size int) bool {
 	seen, bytes := map[chain.Hash]bool{}, size
 	for queue := slices.Clone(parents); len(queue) > 0; queue = queue[1:] {
 		e, pooled := p[queue[0]]
@@ -137,42 +137,42 @@ func (s *changeSearch) run(change []chain.Coin) (list []wallet.Payment, offered 
 		return list, offered, err
 	}
 	usable := slices.DeleteFunc(slices.Clone(change), func(c chain.Coin) bool { return !s.canSpend([]chain.Coin{c}) })
-	_, impossible := buildPayments(s.with(usable))
+	_, impossible := buildPayments(s.requestWith(usable))
 	if errors.Is(impossible, wallet.ErrNotEnough) {
 		return nil, offered, err
 	}
-	if list, taken := s.walk(nil, usable); list != nil {
+	if list, taken := s.tryCombinations(nil, usable); list != nil {
 		return list, taken, nil
 	}
 	return nil, offered, err
 }
 
-// walk adds combinations of the remaining coins to the taken ones, and returns the first that pays.
-func (s *changeSearch) walk(taken, remaining []chain.Coin) ([]wallet.Payment, []chain.Coin) {
+// tryCombinations adds combinations of the remaining coins to the taken ones, and returns the first that pays.
+func (s *changeSearch) tryCombinations(taken, remaining []chain.Coin) ([]wallet.Payment, []chain.Coin) {
 	for i, c := range remaining {
 		s.tries--
-		if s.tries < 0 || !s.covers(taken, remaining[i:]) {
+		if s.tries < 0 || !s.coversPayment(taken, remaining[i:]) {
 			break
 		}
 		more := append(slices.Clip(taken), c)
 		if !s.canSpend(more) {
 			continue
 		}
-		if s.covers(more, nil) {
+		if s.coversPayment(more, nil) {
 			list, err := s.build(more)
 			if err == nil {
 				return list, more
 			}
 		}
-		if list, all := s.walk(more, remaining[i+1:]); list != nil {
+		if list, all := s.tryCombinations(more, remaining[i+1:]); list != nil {
 			return list, all
 		}
 	}
 	return nil, nil
 }
 
-// covers reports whether the confirmed coins and the given ones are worth more than the payment without its fee.
-func (s *changeSearch) covers(taken, more []chain.Coin) bool {
+// coversPayment reports whether the confirmed coins and the given ones are worth more than the payment without its fee.
+func (s *changeSearch) coversPayment(taken, more []chain.Coin) bool {
 	var have chain.Amount
 	for _, coins := range [][]chain.Coin{s.request.Coins, taken, more} {
 		for _, c := range coins {
@@ -188,11 +188,11 @@ func (s *changeSearch) canSpend(coins []chain.Coin) bool {
 	for i, c := range coins {
 		parents[i] = c.Tx
 	}
-	return s.pool.admits(parents, 1, chain.TxSize(len(coins), 1, len(s.request.Memo)))
+	return s.pool.withinLimits(parents, 1, chain.TxSize(len(coins), 1, len(s.request.Memo)))
 }
 
-// with returns the request with further coins.
-func (s *changeSearch) with(change []chain.Coin) wallet.Request {
+// requestWith returns the request with further coins.
+func (s *changeSearch) requestWith(change []chain.Coin) wallet.Request {
 	r := s.request
 	r.Coins = slices.Concat(r.Coins, change)
 	return r
@@ -201,7 +201,7 @@ func (s *changeSearch) with(change []chain.Coin) wallet.Request {
 // build builds the payments from the confirmed coins and the given ones. It returns errLongChain if the mempool would
 // refuse them.
 func (s *changeSearch) build(change []chain.Coin) ([]wallet.Payment, error) {
-	list, err := buildPayments(s.with(change))
+	list, err := buildPayments(s.requestWith(change))
 	if err != nil {
 		return nil, err
 	}
@@ -213,7 +213,7 @@ func (s *changeSearch) build(change []chain.Coin) ([]wallet.Payment, error) {
 			parents = append(parents, in.Prev.Tx)
 		}
 	}
-	if !s.pool.admits(parents, len(list), size) {
+	if !s.pool.withinLimits(parents, len(list), size) {
 		return nil, errLongChain
 	}
 	return list, nil

@@ -58,7 +58,7 @@ func walletRestoreCommand() *cobra.Command {
 			if o.gap, err = gap.value(); err != nil {
 				return err
 			}
-			return o.run(env, o.mnemonic)
+			return o.run(env, o.readMnemonic)
 		}),
 	})
 	o.addFlags(cmd)
@@ -67,9 +67,9 @@ func walletRestoreCommand() *cobra.Command {
 	return cmd
 }
 
-// mnemonic reads the words from which the user restores a wallet. It checks them immediately, so that the user learns
+// readMnemonic reads the words from which the user restores a wallet. It checks them immediately, so that the user learns
 // of a mistake before the prompt for a passphrase.
-func (o *createOptions) mnemonic(env *cmdutil.Env) (words string, err error) {
+func (o *createOptions) readMnemonic(env *cmdutil.Env) (words string, err error) {
 	if o.mnemonicFile != "" {
 		words, err = secretFile(env, o.mnemonicFile)
 	} else if _, ok := env.Terminal(); ok {
@@ -144,7 +144,7 @@ func (o *createOptions) run(env *cmdutil.Env, words func(*cmdutil.Env) (string, 
 	if o.Path == "" {
 		defer env.WarnOfPublicRewards()
 	}
-	return env.ShowDone(m, func(out io.Writer) { m.say(out, fresh) })
+	return env.ShowDone(m, func(out io.Writer) { m.print(out, fresh) })
 }
 
 func (o *createOptions) create(env *cmdutil.Env, path, network, phrase string) (w *wallet.Wallet, err error) {
@@ -169,12 +169,12 @@ func (o *createOptions) findUsedAddresses(env *cmdutil.Env, w *wallet.Wallet) *f
 		if o.gap > wallet.RestoreGap {
 			again += fmt.Sprint(" --gap ", o.gap)
 		}
-		fmt.Fprintf(env.Err, "could not search for used addresses; `%s` searches again: %v\n", o.suggest(env, again), err)
+		fmt.Fprintf(env.Err, "could not search for used addresses; `%s` searches again: %v\n", o.suggestedCommand(env, again), err)
 		return nil
 	}
 	f := &foundCoins{
 		Addresses: int(w.Next(wallet.Receive) + w.Next(wallet.Change)), Incomplete: v.Incomplete,
-		gap: o.gap, more: o.suggest(env, fmt.Sprint("cairn wallet balance --gap ", min(10*o.gap, maxGap))),
+		gap: o.gap, more: o.suggestedCommand(env, fmt.Sprint("cairn wallet balance --gap ", min(10*o.gap, maxGap))),
 	}
 	for _, c := range v.Coins {
 		if c.SpentBy == nil {
@@ -184,7 +184,7 @@ func (o *createOptions) findUsedAddresses(env *cmdutil.Env, w *wallet.Wallet) *f
 	return f
 }
 
-func (m *createdWallet) say(out io.Writer, fresh bool) {
+func (m *createdWallet) print(out io.Writer, fresh bool) {
 	fmt.Fprintf(out, "A wallet for %s: %s\n\n", m.Network, m.Wallet)
 	if fresh {
 		fmt.Fprintf(out, "  words    %s\n", m.Mnemonic)

@@ -100,13 +100,13 @@ func (o *historyOptions) run(env *cmdutil.Env, _ []string) error {
 	list := make([]*historyEntry, len(entries))
 	for i, e := range entries {
 		list[i] = describeEntry(v, e)
-		list[i].advice = o.advice(env, v, e)
+		list[i].advice = o.resendAdvice(env, v, e)
 	}
 	return env.Show(list, func(out io.Writer) {
 		if len(list) == 0 && v.Incomplete != "" {
 			fmt.Fprintln(out, "this node knows of no payments, but it may lack some")
 		} else if len(list) == 0 {
-			fmt.Fprintf(out, "no payments yet: `%s` makes a payment request\n", o.suggest(env, "cairn wallet request"))
+			fmt.Fprintf(out, "no payments yet: `%s` makes a payment request\n", o.suggestedCommand(env, "cairn wallet request"))
 		}
 		sayHistory(out, list)
 		query.PrintMissing(env, v.Node, out)
@@ -139,24 +139,24 @@ func describeEntry(v *walletview.View, e *walletview.Entry) *historyEntry {
 	return d
 }
 
-// advice says how to send a lost payment again. It returns "" for other payments, and if a coin is not available.
-func (o *historyOptions) advice(env *cmdutil.Env, v *walletview.View, e *walletview.Entry) string {
+// resendAdvice says how to send a lost payment again. It returns "" for other payments, and if a coin is not available.
+func (o *historyOptions) resendAdvice(env *cmdutil.Env, v *walletview.View, e *walletview.Entry) string {
 	switch {
 	case e.State.Name != txstate.Lost || e.State.Obstacle != txstate.None:
 		return ""
 	case !v.Made(e.Payment):
 		return "the sender can send it again"
 	}
-	return "to send it again: " + o.suggest(env, fmt.Sprint("cairn bump ", e.Tx))
+	return "to send it again: " + o.suggestedCommand(env, fmt.Sprint("cairn bump ", e.Tx))
 }
 
 func sayHistory(out io.Writer, list []*historyEntry) {
 	width, risky, why := 0, false, ""
 	for _, d := range list {
-		width, risky, why = max(width, len(d.net())), risky || d.Risk != nil && !d.Final, cmp.Or(why, d.Doubt)
+		width, risky, why = max(width, len(d.netAmount())), risky || d.Risk != nil && !d.Final, cmp.Or(why, d.Doubt)
 	}
 	for _, d := range list {
-		d.say(out, width)
+		d.print(out, width)
 	}
 	if why != "" {
 		cmdutil.Wrap(out, "", why)
@@ -166,10 +166,10 @@ func sayHistory(out io.Writer, list []*historyEntry) {
 	}
 }
 
-// say prints an entry. The column for the amount has the given width.
-func (d *historyEntry) say(out io.Writer, width int) {
+// print prints an entry. The column for the amount has the given width.
+func (d *historyEntry) print(out io.Writer, width int) {
 	when := cmdutil.LocalTime("2006-01-02 15:04:05", time.Unix(d.Time, 0))
-	cmdutil.Wrap(out, fmt.Sprintf("%s  %-8s  %*s CRN  ", when, d.Kind, width, d.net()), d.sentence())
+	cmdutil.Wrap(out, fmt.Sprintf("%s  %-8s  %*s CRN  ", when, d.Kind, width, d.netAmount()), d.describeState())
 	fmt.Fprintf(out, "  %v\n", d.ID)
 	if d.By != nil {
 		fmt.Fprintf(out, "  by %v\n", d.By)
@@ -188,16 +188,16 @@ func (d *historyEntry) say(out io.Writer, width int) {
 	}
 }
 
-// net returns the amount by which the transaction changes the wallet's balance, with a sign.
-func (d *historyEntry) net() string {
+// netAmount returns the amount by which the transaction changes the wallet's balance, with a sign.
+func (d *historyEntry) netAmount() string {
 	if d.Received >= d.Spent {
 		return "+" + (d.Received - d.Spent).String()
 	}
 	return "-" + (d.Spent - d.Received).String()
 }
 
-// sentence describes the state of the payment.
-func (d *historyEntry) sentence() string {
+// describeState describes the state of the payment.
+func (d *historyEntry) describeState() string {
 	if d.Fate != txstate.Confirmed {
 		return cmdutil.ShortIDs(d.state.String())
 	}

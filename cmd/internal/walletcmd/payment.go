@@ -94,7 +94,7 @@ func (p *payment) stoppedAt(i int, history string, err error) error {
 	return fmt.Errorf("sent %d of %d payments, which `%s` lists; run the same command again to send the rest: %w", i, len(p.txs), history, err)
 }
 
-func (p *payment) question() string {
+func (p *payment) confirmationPrompt() string {
 	to := p.To
 	if p.Label != "" {
 		to = fmt.Sprintf("%s (%s)", to, p.Label)
@@ -105,7 +105,7 @@ func (p *payment) question() string {
 	return fmt.Sprintf("Send %v CRN to %s, fee %v CRN?", p.Amount, to, p.Fee)
 }
 
-func (p *payment) say(out io.Writer) {
+func (p *payment) print(out io.Writer) {
 	if p.quiet && p.sent {
 		for _, tx := range p.txs {
 			fmt.Fprintln(out, tx.ID())

@@ -146,7 +146,7 @@ func (o *requestOptions) run(env *cmdutil.Env, args []string) (err error) {
 		invoice
 	}{v.uri(), v}
 	qr := o.qr || cmdutil.IsTerminal(env.Out) && !cmdutil.LegacyLocale() // the code is drawn in UTF-8
-	return env.ShowDone(result, func(out io.Writer) { v.say(out, qr) })
+	return env.ShowDone(result, func(out io.Writer) { v.print(out, qr) })
 }
 
 // ParseAmount parses an amount, and returns an error if it is 0.
@@ -161,7 +161,7 @@ func ParseAmount(s string) (chain.Amount, error) {
 	return amount, nil
 }
 
-func (v invoice) say(out io.Writer, draw bool) {
+func (v invoice) print(out io.Writer, draw bool) {
 	uri := v.uri()
 	if draw {
 		v.draw(out)

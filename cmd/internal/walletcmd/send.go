@@ -80,9 +80,9 @@ func (o *sendOptions) run(env *cmdutil.Env, args []string) error {
 	case pay.sent && wait.Depth > 0:
 		return waitForDepth(env, wait, pay)
 	case pay.sent:
-		return env.ShowDone(pay, pay.say)
+		return env.ShowDone(pay, pay.print)
 	case !pay.DryRun && !env.JSON: // print only the hex to standard output, so that another program can read it
-		pay.say(env.Err)
+		pay.print(env.Err)
 		for _, tx := range pay.txs {
 			if _, err := fmt.Fprintf(env.Out, "%x\n", tx.Bytes()); err != nil {
 				return err
@@ -90,11 +90,11 @@ func (o *sendOptions) run(env *cmdutil.Env, args []string) error {
 		}
 		return nil
 	}
-	return env.Show(pay, pay.say)
+	return env.Show(pay, pay.print)
 }
 
 func (o *sendOptions) send(s *spender, args []string) (*payment, error) {
-	pay, err := o.pay(s, args)
+	pay, err := o.buildPayment(s, args)
 	if err != nil {
 		return nil, err
 	}
@@ -110,15 +110,15 @@ func (o *sendOptions) send(s *spender, args []string) (*payment, error) {
 		pay.markSigned()
 		return pay, err
 	}
-	if err := s.confirm(pay.question()); err != nil {
+	if err := s.askToConfirm(pay.confirmationPrompt()); err != nil {
 		return nil, err
 	}
 	if err := s.sign(pay.txs...); err != nil {
 		return nil, err
 	}
 	for i, tx := range pay.txs {
-		if err := s.submit(tx, nil); err != nil {
-			return nil, pay.stoppedAt(i, o.suggest(s.env, "cairn wallet history"), err)
+		if err := s.journalAndBroadcast(tx, nil); err != nil {
+			return nil, pay.stoppedAt(i, o.suggestedCommand(s.env, "cairn wallet history"), err)
 		}
 	}
 	pay.markSent()
@@ -164,8 +164,8 @@ func readOrder(p *chain.Params, args []string, all bool) (o paymentOrder, err er
 	return o, nil
 }
 
-// pay builds the payment without signing it.
-func (o *sendOptions) pay(s *spender, args []string) (*payment, error) {
+// buildPayment builds the payment without signing it.
+func (o *sendOptions) buildPayment(s *spender, args []string) (*payment, error) {
 	order, err := readOrder(s.Params, args, o.all)
 	if err != nil {
 		return nil, err
@@ -219,7 +219,7 @@ func waitForDepth(env *cmdutil.Env, w *query.Waiter, pay *payment) error {
 	}
 	result.NextCommand = pay.next
 	pay.Waited = &result
-	if err := env.ShowDone(pay, pay.say); err != nil {
+	if err := env.ShowDone(pay, pay.print); err != nil {
 		return err
 	}
 	return result.ExitError()

@@ -102,9 +102,9 @@ func (s *spender) placeChange(tx *chain.Tx, provisional chain.Address, change ch
 	return err
 }
 
-// shortfall completes the error that is returned if the wallet does not have enough coins for a payment. It adds how
+// explainShortfall completes the error that is returned if the wallet does not have enough coins for a payment. It adds how
 // much the wallet can spend later, without the coins for which counted returns true.
-func (s *spender) shortfall(err error, counted func(walletview.Coin) bool) error {
+func (s *spender) explainShortfall(err error, counted func(walletview.Coin) bool) error {
 	if !errors.Is(err, wallet.ErrNotEnough) {
 		return err
 	}
@@ -119,7 +119,8 @@ func (s *spender) shortfall(err error, counted func(walletview.Coin) bool) error
 		}
 	}
 	if busy > 0 {
-		err = fmt.Errorf("%w; unconfirmed payments spend another %v CRN: `%s` shows them", err, busy, s.suggest(s.env, "cairn wallet history"))
+		err = fmt.Errorf("%w; unconfirmed payments spend another %v CRN: `%s` shows them", err, busy,
+			s.suggestedCommand(s.env, "cairn wallet history"))
 	}
 	if coming > 0 {
 		err = fmt.Errorf("%w; another %v CRN can be spent once they are confirmed", err, coming)
@@ -127,9 +128,9 @@ func (s *spender) shortfall(err error, counted func(walletview.Coin) bool) error
 	return err
 }
 
-// confirm asks the user a yes-or-no question. If the answer is not yes, confirm returns an error. With --yes or
+// askToConfirm asks the user a yes-or-no question. If the answer is not yes, askToConfirm returns an error. With --yes or
 // without a terminal, it returns nil without asking.
-func (s *spender) confirm(question string) error {
+func (s *spender) askToConfirm(question string) error {
 	if _, ok := s.env.Terminal(); !ok || s.yes {
 		return nil
 	}
@@ -170,9 +171,9 @@ func (s *spender) changeOf(tx *chain.Tx) (output int, address uint32) {
 	return -1, 0
 }
 
-// submit records a payment in the wallet's journal, and then sends it to the node. If the program crashes in between,
+// journalAndBroadcast records a payment in the wallet's journal, and then sends it to the node. If the program crashes in between,
 // the history shows the payment as lost, which is correct.
-func (s *spender) submit(tx *chain.Tx, replaces *chain.Hash) error {
+func (s *spender) journalAndBroadcast(tx *chain.Tx, replaces *chain.Hash) error {
 	note := wallet.Record{Tx: tx, Time: time.Now().Unix(), Made: true, Replaces: replaces}
 	if err := s.Wallet.Record(note); err != nil {
 		return err
@@ -195,7 +196,7 @@ func (s *spender) broadcast(tx *chain.Tx) error {
 		return fmt.Errorf("the node rejected the payment: %w", err)
 	case err != nil:
 		return cmdutil.Unknown(fmt.Errorf("the node may or may not have accepted the payment %v; check with `%s`: %w",
-			tx.ID(), s.suggest(s.env, "cairn wallet history"), err))
+			tx.ID(), s.suggestedCommand(s.env, "cairn wallet history"), err))
 	case id != tx.ID():
 		return fmt.Errorf("the node returned id %v instead of the payment's id %v: do not trust this node", id, tx.ID())
 	}

@@ -30,8 +30,8 @@ type address struct {
 
 func (a *address) used() bool { return a.confirmed || a.pooled }
 
-// note records that a transaction pays to the address or spends from it.
-func (a *address) note(confirmed bool, at rpc.Place) {
+// recordUse records that a transaction pays to the address or spends from it.
+func (a *address) recordUse(confirmed bool, at rpc.Place) {
 	if !confirmed {
 		a.pooled = true
 		return
@@ -46,8 +46,8 @@ func (c *cache) count() int {
 	return len(c.addresses[wallet.Receive]) + len(c.addresses[wallet.Change])
 }
 
-// all returns the addresses of both branches.
-func (c *cache) all() []*address {
+// allAddresses returns the addresses of both branches.
+func (c *cache) allAddresses() []*address {
 	list := make([]*address, 0, c.count())
 	for _, row := range &c.addresses {
 		for i := range row {

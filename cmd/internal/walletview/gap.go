@@ -29,9 +29,9 @@ func (v *View) usedEnd(b wallet.Branch) uint32 {
 	return uint32(end)
 }
 
-// reach simulates the search of a restored wallet. It returns the index after the last used address that it finds, and
+// simulateRestore simulates the search of a restored wallet. It returns the index after the last used address that it finds, and
 // the index after the last of these whose transactions are buried.
-func (v *View) reach(b wallet.Branch, gap uint32) (found, buried uint32) {
+func (v *View) simulateRestore(b wallet.Branch, gap uint32) (found, buried uint32) {
 	for i := uint32(0); i < found+gap && int(i) < len(v.addresses[b]); i++ {
 		a := &v.addresses[b][i]
 		if a.used() {
@@ -50,12 +50,12 @@ func LowOnAddresses(w *wallet.Wallet) bool {
 	return w.Next(wallet.Receive)+wallet.RestoreGap/2 >= w.ReceiveLimit()
 }
 
-// usage returns the values to which the wallet's counters must be raised. It includes Buried only if the wallet needs
+// requiredCounters returns the values to which the wallet's counters must be raised. It includes Buried only if the wallet needs
 // it or is written anyway, so that commands that only read rarely need the wallet's lock.
-func (v *View) usage() wallet.Usage {
+func (v *View) requiredCounters() wallet.Usage {
 	u := wallet.Usage{Receive: v.usedEnd(wallet.Receive), Change: v.usedEnd(wallet.Change)}
 	if LowOnAddresses(v.Wallet) || u.Receive > v.Wallet.Next(wallet.Receive) {
-		_, u.Buried = v.reach(wallet.Receive, wallet.RestoreGap)
+		_, u.Buried = v.simulateRestore(wallet.Receive, wallet.RestoreGap)
 	}
 	return u
 }
@@ -64,7 +64,7 @@ func (v *View) usage() wallet.Usage {
 // or the owner of an input. If all addresses within wallet.Gap of the anchor were handed out, it reuses one of them,
 // preferably one that nothing has paid.
 func (v *View) ChangeAddress(inputs []chain.Input) (chain.Address, error) {
-	found, anchor := v.reach(wallet.Change, wallet.Gap)
+	found, anchor := v.simulateRestore(wallet.Change, wallet.Gap)
 	for _, in := range inputs {
 		if at, ok := v.positions[in.Owner]; ok && at.Branch == wallet.Change && at.Index < found {
 			anchor = max(anchor, at.Index+1)

@@ -44,7 +44,7 @@ func (l *Ledger) History(limit int) ([]*Entry, error) {
 			entries[e.Tx] = e
 		}
 	}
-	list, err := l.complete(slices.SortedFunc(maps.Values(entries), newestFirst), cmp.Or(limit, len(entries)))
+	list, err := l.completeEntries(slices.SortedFunc(maps.Values(entries), newestFirst), cmp.Or(limit, len(entries)))
 	if err != nil {
 		return nil, err
 	}
@@ -100,7 +100,7 @@ func (l *Ledger) liveEntries(limit int) (map[chain.Hash]*Entry, error) {
 // recentAddresses returns the addresses that the transactions in the mempool and the newest n confirmed ones can
 // involve; all used addresses if n is 0.
 func (v *View) recentAddresses(n int) (list []string) {
-	used := slices.DeleteFunc(v.all(), func(a *address) bool { return !a.used() })
+	used := slices.DeleteFunc(v.allAddresses(), func(a *address) bool { return !a.used() })
 	slices.SortFunc(used, func(a, b *address) int { return comparePlaces(b.newest, a.newest) })
 	places := 0
 	for i, a := range used {
@@ -152,9 +152,9 @@ func (l *Ledger) entryOf(r wallet.Record) *Entry {
 	return e
 }
 
-// complete returns the first limit entries of a sorted list, with all their fields set. It omits entries from the
+// completeEntries returns the first limit entries of a sorted list, with all their fields set. It omits entries from the
 // journal that turn out to be confirmed: their blocks are older than those of the other entries.
-func (l *Ledger) complete(sorted []*Entry, limit int) (list []*Entry, err error) {
+func (l *Ledger) completeEntries(sorted []*Entry, limit int) (list []*Entry, err error) {
 	var ids []chain.Hash
 	for _, e := range sorted[:min(limit, len(sorted))] {
 		if !e.confirmedReward() {
@@ -169,7 +169,7 @@ func (l *Ledger) complete(sorted []*Entry, limit int) (list []*Entry, err error)
 			break
 		}
 		fromJournal := e.State.Name == ""
-		if err := l.detail(e); err != nil {
+		if err := l.fillDetails(e); err != nil {
 			return nil, err
 		}
 		if !fromJournal || e.State.Name != txstate.Confirmed {
@@ -186,7 +186,7 @@ func (e *Entry) IsReward() bool {
 	return e.confirmedReward() || e.Payment == nil && e.State.Name == txstate.Undone
 }
 
-func (l *Ledger) detail(e *Entry) (err error) {
+func (l *Ledger) fillDetails(e *Entry) (err error) {
 	if e.confirmedReward() {
 		return nil
 	}
@@ -233,7 +233,7 @@ func (l *Ledger) recordUndone() error {
 			if err != nil {
 				return err
 			}
-			examined[id], read, fresh = true, true, append(fresh, l.unrecorded(b)...)
+			examined[id], read, fresh = true, true, append(fresh, l.unrecordedTxs(b)...)
 		}
 	}
 	if err := v.Wallet.Record(fresh...); err != nil || !read {
@@ -244,8 +244,8 @@ func (l *Ledger) recordUndone() error {
 	return err
 }
 
-// unrecorded returns records for the transactions in a block that concern the wallet, and are not in its journal.
-func (l *Ledger) unrecorded(b *chain.Block) []wallet.Record {
+// unrecordedTxs returns records for the transactions in a block that concern the wallet, and are not in its journal.
+func (l *Ledger) unrecordedTxs(b *chain.Block) []wallet.Record {
 	list := []wallet.Record{{Reward: b.Coinbase, Time: int64(b.Header.Time)}}
 	for _, tx := range b.Txs {
 		list = append(list, wallet.Record{Tx: tx, Time: int64(b.Header.Time)})

@@ -132,7 +132,7 @@ func (l *Ledger) Coin(in chain.Input) (c txstate.Coin, err error) {
 	if err := l.fetch(in.Prev.Tx); err != nil || l.Confirmations(in.Prev.Tx) < 1 {
 		return c, err
 	}
-	c.Spender, err = l.spender(in)
+	c.Spender, err = l.confirmedSpender(in)
 	c.Confirmed = c.Spender != nil
 	return c, err
 }
@@ -140,9 +140,9 @@ func (l *Ledger) Coin(in chain.Input) (c txstate.Coin, err error) {
 // scanPage is the number of transactions that spender requests at a time.
 const scanPage = 20
 
-// spender returns the confirmed transaction that spends the same coin as an input, or nil if there is none. It reads
+// confirmedSpender returns the confirmed transaction that spends the same coin as an input, or nil if there is none. It reads
 // the history of the coin's owner, newest first.
-func (l *Ledger) spender(in chain.Input) (*chain.Hash, error) {
+func (l *Ledger) confirmedSpender(in chain.Input) (*chain.Hash, error) {
 	for {
 		if by, ok := l.spends[in.Prev]; ok {
 			return &by, nil

@@ -14,9 +14,9 @@ import (
 	"cairn/internal/verdict"
 )
 
-// blindness returns the reason why the node may lack coins and payments, or "". It asks about a block below the tip,
+// whyIncomplete returns the reason why the node may lack coins and payments, or "". It asks about a block below the tip,
 // because peers also differ about the last few blocks on a healthy network.
-func (v *View) blindness(ctx context.Context) (string, error) {
+func (v *View) whyIncomplete(ctx context.Context) (string, error) {
 	if v.Behind {
 		return fmt.Sprintf("the node is behind, at height %d of %d", v.Height, v.Target), nil
 	}
@@ -47,8 +47,8 @@ func (v *View) Vouches(height uint64) bool {
 	return v.IsFinal(height) && v.ownVerdict(height, 1).Outcome == verdict.Final
 }
 
-// facts returns what the node knows about a transaction, which is nothing if it has forgotten it.
-func (l *Ledger) facts(id chain.Hash) (verdict.Facts, error) {
+// nodeFactsOf returns what the node knows about a transaction, which is nothing if it has forgotten it.
+func (l *Ledger) nodeFactsOf(id chain.Hash) (verdict.Facts, error) {
 	if f, asked := l.known[id]; asked {
 		return f, nil
 	}
@@ -71,10 +71,10 @@ func (l *Ledger) StateOf(id chain.Hash) (s txstate.State, v verdict.Verdict, err
 	switch {
 	case err != nil:
 	case s.RivalConfirmed:
-		f, err = l.facts(*s.By)
+		f, err = l.nodeFactsOf(*s.By)
 		f = f.Opposite()
 	case s.Reward != nil && *s.Reward != id:
-		f, err = l.facts(*s.Reward)
+		f, err = l.nodeFactsOf(*s.Reward)
 	}
 	if judged := verdict.Of(f, verdict.Usual); judged.Note != "" {
 		v = judged
@@ -100,7 +100,7 @@ func (l *Ledger) judgeConfirmed(list []*Entry) (err error) {
 	}
 	slices.SortStableFunc(open, func(a, b *Entry) int { return cmp.Compare(*b.Height, *a.Height) })
 	doubt := func(i int) string {
-		f, failed := l.facts(open[i].Tx)
+		f, failed := l.nodeFactsOf(open[i].Tx)
 		err = cmp.Or(err, failed)
 		if v := verdict.Of(f, verdict.Usual); v.Risk != nil || v.Doubt != "" {
 			return v.Doubt

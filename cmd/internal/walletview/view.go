@@ -63,21 +63,21 @@ func Load(ctx context.Context, node *rpc.Client, w *wallet.Wallet, o Options) (v
 	}
 	v.Height, v.Target, v.Behind = status.Height, status.Headers, status.Syncing
 	v.FinalityInfo, v.trust = status.FinalityInfo, verdict.Basis{Halted: status.Halted, Betrayed: status.Finality.Betrayed()}
-	if v.Incomplete, err = v.blindness(ctx); err != nil {
+	if v.Incomplete, err = v.whyIncomplete(ctx); err != nil {
 		return nil, err
 	}
 	if o.Gap == 0 {
 		v.cache, v.Coins = readCache(w)
 	}
 	cached := v.count()
-	v.index()
+	v.indexAddresses()
 	if err := v.markChanged(ctx); err != nil {
 		return nil, err
 	}
-	if err := v.search(ctx, o.Gap, o.Step); err != nil {
+	if err := v.scanToGap(ctx, o.Gap, o.Step); err != nil {
 		return nil, err
 	}
-	if err := w.Advance(v.usage()); err != nil {
+	if err := w.Advance(v.requiredCounters()); err != nil {
 		return nil, err
 	}
 	still, err := cmdutil.Call[chain.Hash](ctx, node, "getblockhash", v.Height)
@@ -89,7 +89,7 @@ func Load(ctx context.Context, node *rpc.Client, w *wallet.Wallet, o Options) (v
 	return v, nil
 }
 
-func (v *View) index() {
+func (v *View) indexAddresses() {
 	v.positions = make(map[chain.Address]wallet.Position, v.count())
 	for _, b := range branches {
 		for i := range v.addresses[b] {
@@ -141,17 +141,17 @@ func (v *View) markChanged(ctx context.Context) error {
 		}
 	}
 	if changed == nil {
-		for _, a := range v.all() {
+		for _, a := range v.allAddresses() {
 			a.stale = true
 		}
 	}
 	return nil
 }
 
-// search queries the stale addresses, and further ones until gap addresses in a row are unused on each branch. If gap
+// scanToGap queries the stale addresses, and further ones until gap addresses in a row are unused on each branch. If gap
 // is 0, it uses that of usualGap.
-func (v *View) search(ctx context.Context, gap uint32, step func(int)) error {
-	stale := slices.DeleteFunc(v.all(), func(a *address) bool { return !a.stale })
+func (v *View) scanToGap(ctx context.Context, gap uint32, step func(int)) error {
+	stale := slices.DeleteFunc(v.allAddresses(), func(a *address) bool { return !a.stale })
 	v.Coins = slices.DeleteFunc(v.Coins, func(c Coin) bool {
 		at, ok := v.positions[c.Owner]
 		return !ok || v.addresses[at.Branch][at.Index].stale
@@ -162,7 +162,7 @@ func (v *View) search(ctx context.Context, gap uint32, step func(int)) error {
 			if err != nil {
 				return err
 			}
-			if err := v.query(ctx, likely); err != nil {
+			if err := v.queryAddresses(ctx, likely); err != nil {
 				return err
 			}
 			if step != nil {
@@ -170,14 +170,14 @@ func (v *View) search(ctx context.Context, gap uint32, step func(int)) error {
 			}
 		}
 		var err error
-		if stale, err = v.extend(gap); err != nil || len(stale) == 0 {
+		if stale, err = v.deriveToGap(gap); err != nil || len(stale) == 0 {
 			return err
 		}
 	}
 }
 
-// extend derives the missing addresses up to gap addresses after the last known one, and returns them.
-func (v *View) extend(gap uint32) (added []*address, err error) {
+// deriveToGap derives the missing addresses up to gap addresses after the last known one, and returns them.
+func (v *View) deriveToGap(gap uint32) (added []*address, err error) {
 	for _, b := range branches {
 		first := len(v.addresses[b])
 		for i, end := uint32(first), max(v.Wallet.Next(b), v.usedEnd(b))+cmp.Or(gap, v.usualGap(b)); i < end; i++ {
@@ -220,9 +220,9 @@ func (v *View) withoutSpare(ctx context.Context, list []*address) (likely []*add
 	return likely, nil
 }
 
-// query requests the coins and the newest transactions of addresses. It requests the transactions last, so that they
+// queryAddresses requests the coins and the newest transactions of addresses. It requests the transactions last, so that they
 // reveal any block that arrived in the meantime and changed the coins.
-func (v *View) query(ctx context.Context, list []*address) error {
+func (v *View) queryAddresses(ctx context.Context, list []*address) error {
 	coins, past := make([][]rpc.Coin, len(list)), make([][]rpc.Account, len(list))
 	calls := make([]rpc.BatchCall, 0, 2*len(list))
 	for i, a := range list {
@@ -242,10 +242,10 @@ func (v *View) query(ctx context.Context, list []*address) error {
 				Owner: a.key, Height: c.Height, Coinbase: c.Coinbase,
 			}
 			v.Coins = append(v.Coins, Coin{coin, c.Confirmations > 0, c.SpentBy})
-			a.note(c.Confirmations > 0, rpc.Place{Height: c.Height})
+			a.recordUse(c.Confirmations > 0, rpc.Place{Height: c.Height})
 		}
 		for _, item := range past[i] {
-			a.note(item.Height != nil, placeOf(item))
+			a.recordUse(item.Height != nil, placeOf(item))
 		}
 		a.stale = a.newest.Height > v.Height
 	}
