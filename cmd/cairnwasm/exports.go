@@ -117,9 +117,9 @@ func beginExercise(ref string) int64 {
 		*sim.About
 		Exercise exercise.Exercise `json:"exercise"`
 	}{live.About(), i.Exercise}
-	about.Scenario = ref
+	about.Scenario, about.Misbehaviours = ref, nil // no exercise needs a node to be turned Byzantine
 	if secret = i.Secret; secret {
-		about.Plan, about.Misbehaviours = []sim.TimedEvent{}, nil
+		about.Plan = []sim.TimedEvent{}
 	}
 	return result(about, nil)
 }
@@ -128,6 +128,17 @@ func beginExercise(ref string) int64 {
 //
 //go:wasmexport exercises
 func exercises() int64 { return result(exercise.All, nil) }
+
+// opening returns the time at which the page first shows the exercise whose reference is in the buffer input.
+//
+//go:wasmexport opening
+func opening() int64 {
+	i, err := exercise.Open(string(input))
+	if err != nil {
+		return result(nil, err)
+	}
+	return result(i.Opening())
+}
 
 // mark checks a student's solution, which is in the buffer input, and returns the result.
 //

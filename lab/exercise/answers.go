@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"cairn/converge"
+	"cairn/internal/phrase"
 	"cairn/lab/judge"
 	"cairn/lab/scenario"
 	"cairn/lab/sim"
@@ -21,17 +22,19 @@ const late = 2000
 func (a *attempt) checkProof() Check {
 	said := strings.ToUpper(strings.Trim(a.answer.Proof, " #.,"))
 	if said == "" {
-		return check("a block or payment proves it", false, "no answer")
+		return worded(phrase.New("a block or payment proves it"), false, phrase.New("no answer"))
 	}
-	proves, otherwise := a.isSpentTwice(said), "its coin was spent only once"
+	text := phrase.New("{payment} proves it", "payment", said)
+	proves, otherwise := a.isSpentTwice(said), phrase.New("its coin was spent only once")
 	number := strings.TrimSpace(strings.TrimPrefix(said, "BLOCK"))
 	if height, err := strconv.ParseUint(number, 10, 64); err == nil {
-		said, proves, otherwise = fmt.Sprintf("block %d", height), a.isWithheld(height), "no node withheld a block of that height"
+		text = phrase.New("block {height} proves it", "height", height)
+		proves, otherwise = a.isWithheld(height), phrase.New("no node withheld a block of that height")
 	}
 	if a.accused() != a.first {
-		proves, otherwise = false, "it is no evidence against the node that you named"
+		proves, otherwise = false, phrase.New("it is no evidence against the node that you named")
 	}
-	return check(said+" proves it", proves, "%s", otherwise)
+	return worded(text, proves, otherwise)
 }
 
 // undoAdvice returns advice for an attack that failed for another reason than bad luck, and otherwise "".

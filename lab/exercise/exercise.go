@@ -8,6 +8,7 @@ import (
 	"strconv"
 	"strings"
 
+	"cairn/internal/phrase"
 	"cairn/lab/scenario"
 )
 
@@ -25,6 +26,9 @@ type Exercise struct {
 	Tools    []Tool  `json:"tools"`  // buttons that the page offers to the student
 	Start    int64   `json:"start"`  // earliest time at which the student can act, in milliseconds since the start of the scenario
 	Secret   bool    `json:"-"`      // whether the page hides the events of the scenario and the behaviours of the nodes
+
+	// Wording is Task in the form that the page translates. It is nil if Task has no placeholders, or is not translated.
+	Wording *phrase.Phrase `json:"wording,omitempty"`
 
 	scenarios []string               // variants of the scenario, without the statements in head, which all variants share
 	shares    []int64                // possible values of $%
@@ -100,6 +104,12 @@ func Open(ref string) (*Instance, error) {
 	chance := rand.New(rand.NewPCG(i.Seed, 0))
 	named := i.cast(chance)
 	i.Task, i.Tools = named.Replace(e.Task), make([]Tool, len(e.Tools))
+	if e.Wording != nil {
+		i.Wording = &phrase.Phrase{Text: e.Wording.Text, Values: map[string]any{}}
+		for role, node := range e.Wording.Values {
+			i.Wording.Values[role] = named.Replace(node.(string))
+		}
+	}
 	for k, tool := range e.Tools {
 		i.Tools[k].Name = tool.Name
 		for _, event := range tool.Events {

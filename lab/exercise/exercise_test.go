@@ -1,6 +1,7 @@
 package exercise
 
 import (
+	"fmt"
 	"maps"
 	"slices"
 	"strings"
@@ -240,4 +241,36 @@ func secretBlock(t *testing.T, i *Instance) string {
 	}
 	t.Fatal("no node withheld a block")
 	return ""
+}
+
+// At 300 s, the Byzantine node of student 4 is one block ahead, which would be the answer.
+func TestTraitorExerciseOpensWhenAllAgree(t *testing.T) {
+	later := 0
+	for student := range 6 {
+		i := open(t, fmt.Sprintf("exercise traitor@2 1 #%d", student))
+		opening, err := i.Opening()
+		if err != nil {
+			t.Fatal(err)
+		}
+		if opening > i.Start {
+			later++
+		}
+		live := begin(t, i.Ref.String(), 0)
+		if err := live.Pass(opening); err != nil {
+			t.Fatal(err)
+		}
+		news := live.News()
+		for node, n := range news.Nodes {
+			if n.Height != news.Nodes[0].Height {
+				t.Errorf("student %d: at %d ms, %s is at block %d, and ann at %d", student, opening, nodes[node], n.Height, news.Nodes[0].Height)
+			}
+		}
+		if last := news.Moves[len(news.Moves)-1][0]; news.Now-last < calm {
+			t.Errorf("student %d: a node changed its tip %d ms before the opening", student, news.Now-last)
+		}
+		secretBlock(t, i) // the evidence is in the past
+	}
+	if later == 0 {
+		t.Error("no opening was delayed")
+	}
 }

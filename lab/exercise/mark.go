@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"cairn/internal/phrase"
 	"cairn/lab/judge"
 	"cairn/lab/scenario"
 	"cairn/lab/sim"
@@ -52,6 +53,14 @@ type Check struct {
 	Detail  string        `json:"detail"`
 	// whether the check is an `expect` statement of the scenario; if so, Detail is the judge's explanation
 	Claim bool `json:"claim"`
+
+	Wording *Wording `json:"wording,omitempty"` // nil if the page does not translate the check
+}
+
+// Wording contains the texts of a Check in the form that the page translates.
+type Wording struct {
+	Text   phrase.Phrase `json:"text"`
+	Detail phrase.Phrase `json:"detail"`
 }
 
 const maxActs = 500
@@ -78,7 +87,7 @@ func mark(s *Solution, ended func() error) (*Result, error) {
 	}
 	r := &Result{Solved: true, Hash: a.live.Hash()[:hashDigits]}
 	for _, c := range a.claims {
-		r.Checks = append(r.Checks, Check{strings.TrimPrefix(c.Name, "expect "), c.Verdict, c.Detail, true})
+		r.Checks = append(r.Checks, Check{Text: strings.TrimPrefix(c.Name, "expect "), Verdict: c.Verdict, Detail: c.Detail, Claim: true})
 	}
 	r.Checks = append(r.Checks, i.rules(a)...)
 	for _, c := range r.Checks {
@@ -164,23 +173,32 @@ func check(text string, ok bool, detail string, args ...any) Check {
 	return Check{Text: text, Verdict: judge.Fail, Detail: fmt.Sprintf(detail, args...)}
 }
 
+// worded is like check, for a Check that the page translates.
+func worded(text phrase.Phrase, ok bool, detail phrase.Phrase) Check {
+	c := check(text.String(), ok, "%v", detail)
+	c.Wording = &Wording{text, detail}
+	return c
+}
+
 // checkRepaired checks that all nodes are running and their clocks are correct.
 func (a *attempt) checkRepaired() Check {
-	const text = "all nodes run, and their clocks are right"
+	text := phrase.New("all nodes run, and their clocks are right")
 	for i, n := range a.live.News().Nodes {
 		switch name := nodes[i]; {
 		case !n.Up || n.Paused:
-			return check(text, false, "%s does not run", name)
+			return worded(text, false, phrase.New("{node} does not run", "node", name))
 		case n.Skew != 0:
-			return check(text, false, "%s’s clock is wrong by %v", name, time.Duration(n.Skew)*time.Millisecond)
+			skew := time.Duration(n.Skew) * time.Millisecond
+			return worded(text, false, phrase.New("{node}’s clock is wrong by {time}", "node", name, "time", skew.String()))
 		}
 	}
-	return check(text, true, "")
+	return worded(text, true, phrase.Phrase{})
 }
 
 // checkFewest checks that the student applied at most n events.
 func (a *attempt) checkFewest(n int) Check {
-	return check(fmt.Sprintf("at most %d actions", n), len(a.acts) <= n, "%d actions", len(a.acts))
+	return worded(phrase.Count("at most {n} action", "at most {n} actions", n), len(a.acts) <= n,
+		phrase.Count("{n} action", "{n} actions", len(a.acts)))
 }
 
 // checkAlone checks that the student applied only events that the attacker can cause without the help of other nodes:
@@ -224,7 +242,8 @@ func (a *attempt) isPossibleAlone(e *scenario.Event) bool {
 
 // checkOnlyWatched checks that the student applied no events, because these could create false evidence.
 func (a *attempt) checkOnlyWatched() Check {
-	return check("you only watched", len(a.acts) == 0, "%d actions could have created false evidence", len(a.acts))
+	return worded(phrase.New("you only watched"), len(a.acts) == 0,
+		phrase.Count("{n} action could have created false evidence", "{n} actions could have created false evidence", len(a.acts)))
 }
 
 // accused returns the name of the node that the student calls Byzantine.
@@ -235,9 +254,9 @@ func (a *attempt) accused() string { return strings.ToLower(strings.TrimSpace(a.
 func (a *attempt) checkCulprit() Check {
 	said := a.accused()
 	if said == "" {
-		return check("the Byzantine node is named", false, "no answer")
+		return worded(phrase.New("the Byzantine node is named"), false, phrase.New("no answer"))
 	}
-	return check(said+" is Byzantine", said == a.first, "%s follows the rules", said)
+	return worded(phrase.New("{node} is Byzantine", "node", said), said == a.first, phrase.New("{node} follows the rules", "node", said))
 }
 
 // Altered reports whether the result in a solution differs from r, the result that Mark returned for it. The cause may

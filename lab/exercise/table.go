@@ -3,6 +3,8 @@ package exercise
 import (
 	_ "embed"
 	"fmt"
+
+	"cairn/internal/phrase"
 )
 
 // Worksheet is a printable web page with questions about the lesson.
@@ -16,17 +18,16 @@ var Worksheet []byte
 // changed exercise in All the next number.
 var superseded = []Exercise{firstTraitor}
 
-// All lists the latest revisions of the exercises, in the order in which a lesson uses them.
+// All lists the latest revisions of the exercises. The lesson offers heal and traitor, so only these are translated.
+// The others open from links.
 var All = []Exercise{
 	{
-		Name: "heal", Revision: 1, Title: "Heal the network",
-		Task: "The network is cut in two, $3 has crashed, and $4’s clock is wrong. In five minutes, " +
-			"$3 will send $1 the payment NEWS. Repair everything before that, with as few actions as possible. " +
-			"“Check” simulates what follows.",
-		Hint: "Something is still broken, or you did more than necessary. " +
-			"Words next to the nodes say what is wrong with them, and a click on a node opens its menu.",
-		Lesson: "Cut links, crashes and wrong clocks are faults, but no node lied. " +
-			"Once they are repaired, all nodes agree again without a leader: that is eventual consistency.",
+		Name: "heal", Revision: 1, Title: phrase.Mark("Heal the network"),
+		Task: healTask.String(), Wording: &healTask,
+		Hint: phrase.Mark("Something is still broken, or you did more than necessary. " +
+			"Words next to the nodes say what is wrong with them, and a click on a node opens its menu."),
+		Lesson: phrase.Mark("Cut links, crashes and wrong clocks are faults, but no node lied. " +
+			"Once they are repaired, all nodes agree again without a leader: that is eventual consistency."),
 		Solution: "Three actions are enough: heal all links, start the crashed node, and correct the wrong clock (the last two " +
 			"in the nodes’ menus). The nodes fetch what they have missed on their own.",
 		Start: 30_000,
@@ -36,9 +37,8 @@ at 10s   cut $1 $2 | $3 $4 $5 $6
 at 15s   kill $3
 at 20s   skew $4 by +10m
 at 330s  $3 pays $1 5 as NEWS
-expect   all agree
-expect   NEWS is 2 deep on all
-`},
+expect   ` + phrase.Mark("all agree") + `
+expect   ` + phrase.Mark("NEWS is 2 deep on all") + "\n"},
 		rules: func(a *attempt) []Check { return []Check{a.checkRepaired(), a.checkFewest(3)} },
 	},
 	undo("undo-2", "Undo a payment", "two", 2, 5),
@@ -64,13 +64,13 @@ until    60m
 		rules:  func(a *attempt) []Check { return a.safeDepth() },
 	},
 	{
-		Name: "traitor", Revision: 2, Title: "Find the Byzantine node",
-		Task: "One node is Byzantine: it keeps its blocks secret for a while. Which one, " +
-			"and which block proves it? Drag the time line into the past: was one node’s block number ahead of all others for long?",
-		Hint: "Drag the time line into the past, and compare the block numbers. " +
-			"A node that is behind may only have crashed: look for one that is ahead.",
-		Lesson: "A crashed node falls silent. A Byzantine node may break any rule, and still look as if it worked. " +
-			"Only its behaviour over time gives it away.",
+		Name: "traitor", Revision: 2, Title: phrase.Mark("Find the Byzantine node"),
+		Task: phrase.Mark("One node is Byzantine: it keeps its blocks secret for a while. Which one, " +
+			"and which block proves it? Drag the time line into the past: was one node’s block number ahead of all others for long?"),
+		Hint: phrase.Mark("Drag the time line into the past, and compare the block numbers. " +
+			"A node that is behind may only have crashed: look for one that is ahead."),
+		Lesson: phrase.Mark("A crashed node falls silent. A Byzantine node may break any rule, and still look as if it worked. " +
+			"Only its behaviour over time gives it away."),
 		Solution: "Look for a block that its finder kept secret. " +
 			"In the past, the finder then has a higher block number than all others for many seconds.",
 		Asks: []Field{Node, Proof}, Start: 300_000, Secret: true,
@@ -78,6 +78,10 @@ until    60m
 		rules:     traitorRules,
 	},
 }
+
+var healTask = phrase.New("The network is cut in two, {crashed} has crashed, and {skewed}’s clock is wrong. In five minutes, "+
+	"{crashed} will send {payee} the payment NEWS. Repair everything before that, with as few actions as possible. "+
+	"“Check” simulates what follows.", "crashed", "$3", "skewed", "$4", "payee", "$1")
 
 // firstTraitor is revision 1 of the exercise traitor. In its variant with a double spend, the page shows the answer.
 var firstTraitor = Exercise{

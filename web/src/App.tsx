@@ -22,6 +22,7 @@ import { ReorgsPage } from './pages/ReorgsPage'
 import { RiskPage } from './pages/RiskPage'
 import { SendPage } from './pages/SendPage'
 import type { Source } from './sources/source'
+import { t, tc } from './text/catalogue'
 
 function useRoute(): string[] {
   const [hash, set] = useState(location.hash)
@@ -58,23 +59,30 @@ export function App() {
   const { source, timeline } = useStore()
   const hasLesson = useContext(LessonContext) !== undefined
   const inLesson = hasLesson && isLessonRoute(page)
+  const isDetail = page !== '' && !inLesson // these pages are not translated
   const details = detailPages.filter(
     ([to, , method]) => (source.supports?.(method) ?? true) && !(to === 'send' && source.applyEvent),
   )
-  const home = source.applyEvent ? 'Play' : source.run ? 'Report' : 'Agreement'
-  const kind = source.run ? 'report' : source.time ? 'in this tab' : source.network ? 'lab' : timeline.status?.network
+  const home = source.applyEvent ? tc('page', 'Play') : source.run ? 'Report' : 'Agreement'
+  const kind = source.run
+    ? 'report'
+    : source.time
+      ? t('in this tab')
+      : source.network
+        ? 'lab'
+        : timeline.status?.network
   useSearchShortcut()
   return (
     <>
       <SkipLink />
       <header class="bar">
         <Brand href={hasLesson ? '#/welcome' : '#/'}>{!inLesson && <small>{kind}</small>}</Brand>
-        <nav aria-label="Pages">
+        <nav aria-label={t('Pages')}>
           {page !== 'welcome' && (
             <>
-              {hasLesson && <NavLink to="lesson" name="Lesson" current={inLesson} />}
+              {hasLesson && <NavLink to="lesson" name={t('Lesson')} current={inLesson} />}
               <NavLink to="" name={home} current={page === ''} />
-              {!inLesson && <NavLink to={details[0]?.[0]} name="Details" current={page !== ''} />}
+              {!inLesson && <NavLink to={details[0]?.[0]} name={t('Details')} current={page !== ''} />}
             </>
           )}
         </nav>
@@ -83,8 +91,8 @@ export function App() {
         <ThemeToggle />
       </header>
       {!inLesson && (timeline.lost ? <ConnectionBanner /> : <MissingPeersBanner />)}
-      <main id="content" tabIndex={-1}>
-        {page !== '' && !inLesson && (
+      <main id="content" tabIndex={-1} {...(isDetail && { lang: 'en', dir: 'ltr' })}>
+        {isDetail && (
           <div class="details">
             <nav aria-label="Details">
               {details.map(([to, name]) => (
@@ -107,7 +115,7 @@ function SkipLink() {
   }
   return (
     <a class="skip" href="#content" onClick={skip}>
-      skip to the content
+      {t('skip to the content')}
     </a>
   )
 }

@@ -14,6 +14,7 @@ import { LabSource } from './sources/labSource'
 import { nodeSource } from './sources/nodeSource'
 import { replaySource, type Recording } from './sources/replaySource'
 import type { Source } from './sources/source'
+import { t } from './text/catalogue'
 import { setTimeOrigin } from './text/format'
 
 /**
@@ -61,7 +62,7 @@ function painted(): Promise<void> {
 async function start(root: HTMLElement): Promise<void> {
   // These are the newest features that the page cannot work without.
   if (!('toReversed' in Array.prototype) || !('DecompressionStream' in window))
-    throw new Error('this browser is too old. Use a current version of Chrome, Edge, Firefox or Safari.')
+    throw new Error(t('this browser is too old. Use a current version of Chrome, Edge, Firefox or Safari.'))
   const config = pageConfig()
   if (config?.lesson) {
     welcome(root, config.lesson)
@@ -93,6 +94,6 @@ document.documentElement.dataset.started = '' // tells public/startup.js that th
 const root = document.getElementById('page')!
 start(root).catch((e: Error) => {
   const message = document.getElementById('startup') ?? root
-  message.textContent = `The page did not start: ${e.message}`
+  message.textContent = t('The page did not start: {reason}', { reason: e.message })
   root.querySelector('svg:not(.mark)')?.remove() // the lesson's first drawing would look like a running network
 })

@@ -20,22 +20,20 @@ import (
 	"cairn/cmd/internal/class/catalogue"
 	"cairn/cmd/internal/class/lesson"
 	"cairn/cmd/internal/cmdutil"
+	"cairn/internal/phrase"
 	"cairn/lab"
 	"cairn/lab/scenario"
 	"cairn/rpc/web"
 )
 
 // defaultScenario is the scenario that the page simulates if the user specifies none.
-const defaultScenario = `title    "Twenty nodes"
+var defaultScenario = `title    "` + phrase.Mark("Twenty nodes") + `"
 nodes    ann ben cat dan eve fay gus hal ida joe kim leo mia ned ola pia quy ray sue tom
 purses   6
 blocks   every 15s
 links    50ms
 topology random 2
 until    12h
-
-expect   always: nothing 6 deep is undone
-expect   no honest node is banned
 `
 
 // pageOptions contains the flags of `cairn lab page`.

@@ -4,6 +4,7 @@ import { useFocusRecovery } from '../hooks/common'
 import { type Controls, type PendingPayment } from '../hooks/useControls'
 import { sidesOf, splitInHalves } from '../model/topology'
 import type { Network } from '../sources/source'
+import { t } from '../text/catalogue'
 import { ErrorMessage } from './ErrorMessage'
 
 export const cutInTwo = (network: Network): string =>
@@ -35,7 +36,7 @@ function PaymentOptions({ network, controls, paying }: Props & { paying: Pending
     <>
       {!paying.again && (
         <label>
-          <span class="hidden">Who pays</span>
+          <span class="hidden">{t('Who pays')}</span>
           <select value={paying.from} onChange={(e) => startPayment(e.currentTarget.value)}>
             {network.nodes.map((n) => (
               <option key={n.name}>{n.name}</option>
@@ -44,7 +45,7 @@ function PaymentOptions({ network, controls, paying }: Props & { paying: Pending
         </label>
       )}
       <label>
-        <span class="hidden">Amount in CRN</span>
+        <span class="hidden">{t('Amount in CRN')}</span>
         <select value={amount} onChange={(e) => setAmount(e.currentTarget.value)}>
           {['1', '2', '5', '9'].map((a) => (
             <option key={a} value={a}>
@@ -54,7 +55,7 @@ function PaymentOptions({ network, controls, paying }: Props & { paying: Pending
         </select>
       </label>
       <button key="cancel" onClick={cancelPayment}>
-        Cancel
+        {t('Cancel')}
       </button>
     </>
   )
@@ -72,25 +73,26 @@ function Actions({ network, controls: { faults, startPayment, run, error } }: Pr
         aria-keyshortcuts="s"
         onClick={() => startPayment()}
       >
-        <span class="desk">Send a payment</span>
-        <span class="phone">Pay</span>
+        <span class="desk">{t('Send a payment')}</span>
+        <span class="phone">{t('Pay')}</span>
       </button>
       {!partitioned && network.nodes.length > 1 && (
         <button key="cut" aria-keyshortcuts="x" onClick={() => run(cutInTwo(network))}>
-          Cut <span class="desk">the network</span> in two
+          <span class="desk">{t('Cut the network in two')}</span>
+          <span class="phone">{t('Cut in two')}</span>
         </button>
       )}
       {broken && (
         <button key="heal" class="strong" aria-keyshortcuts="h" onClick={() => run('heal')}>
-          Heal all
+          {t('Heal all')}
         </button>
       )}
       {!broken && byzantineNodes.length > 0 && (
-        <button key="honest" class="strong" onClick={() => run(...byzantineNodes.map((t) => `turn ${t} honest`))}>
-          Make {byzantineNodes.length === 1 ? byzantineNodes[0] : 'all'} honest
+        <button key="honest" class="strong" onClick={() => run(...byzantineNodes.map((n) => `turn ${n} honest`))}>
+          {byzantineNodes.length === 1 ? t('Make {node} honest', { node: byzantineNodes[0] }) : t('Make all honest')}
         </button>
       )}
-      {!error && <span class="soft desk">or click any node or link</span>}
+      {!error && <span class="soft desk">{t('or click any node or link')}</span>}
     </>
   )
 }

@@ -1,5 +1,6 @@
 // Copying text, with fallbacks for pages that have no access to the clipboard.
 import { useEffect, useRef, useState } from 'preact/hooks'
+import { t } from '../text/catalogue'
 
 /** Copies text to the clipboard, and reports whether that worked. */
 export async function copyText(text: string): Promise<boolean> {
@@ -33,7 +34,7 @@ export function CopyField({ label, text, strong }: Props) {
   useEffect(() => void row.current?.scrollIntoView({ block: 'nearest' }), [])
   const copy = async () => {
     row.current?.querySelector<HTMLInputElement>('input, textarea')?.select()
-    setMessage((await copyText(text)) ? 'Copied.' : 'Copy the selected text.')
+    setMessage((await copyText(text)) ? t('Copied.') : t('Copy the selected text.'))
   }
   const field = { readOnly: true, value: text, onFocus: (e: Event) => (e.target as HTMLInputElement).select() }
   return (
@@ -42,7 +43,7 @@ export function CopyField({ label, text, strong }: Props) {
         {label} {text.includes('\n') ? <textarea rows={4} {...field} /> : <input {...field} />}
       </label>{' '}
       <button type="button" class={strong ? 'strong' : ''} onClick={() => void copy()}>
-        Copy
+        {t('Copy')}
       </button>{' '}
       <span role="status">{message}</span>
     </p>

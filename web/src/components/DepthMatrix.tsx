@@ -51,7 +51,7 @@ export function DepthMatrix({ payments, peers, beliefs, width, risk }: Props) {
       <p class="empty">
         {store.source.run
           ? 'No payment was made until then.'
-          : 'No payment was seen yet. Each that comes gets a row here: its depth on every node, as it grows.'}
+          : 'No payments yet. Send one, and see how many blocks deep it lies on each node.'}
       </p>
     )
   return (

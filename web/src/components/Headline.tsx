@@ -16,11 +16,11 @@ export function Headline({ beliefs }: { beliefs: Beliefs }) {
   const store = useStore()
   const { timeline } = store
   const { status, mining } = timeline
-  const { text, detail, severity } = chainStatus(store)
+  const { text, brief, detail, severity } = chainStatus(store)
   const live = store.view.at === 'live'
   // Screen readers announce only changes of severity, not every new block.
   // eslint-disable-next-line react-hooks/exhaustive-deps
-  const spoken = useMemo(() => text.replace(/( up to block|[.:]).*/, '.'), [severity])
+  const spoken = useMemo(() => brief ?? text.replace(/[.:].*/, '.'), [severity])
   const at = store.time()
   const { run } = timeline.source
   const Title = run ? 'h2' : 'h1' // a report has its own h1

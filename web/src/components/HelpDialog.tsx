@@ -3,28 +3,29 @@ import { useRef, useState } from 'preact/hooks'
 import { useStore } from '../hooks/common'
 import type { Face } from '../model/beliefs'
 import { getSetting, setSetting } from '../model/storage'
-import { terms } from './TextWithTerms'
+import { t } from '../text/catalogue'
+import { glossary } from './TextWithTerms'
 import { Glyph } from './Face'
 
 const shortcuts: [string, string][] = [
-  ['s', 'send a payment'],
-  ['x', 'cut the network in two'],
-  ['h', 'heal all links'],
-  ['w', 'watch the last block travel'],
-  ['p', 'pause, or play the past'],
-  ['l', 'back to live'],
-  ['← →', 'in the tree: through time; in the network: from node to node'],
-  ['+ −', 'in the tree: less and more time'],
-  ['/', 'search'],
+  ['s', t('send a payment')],
+  ['x', t('cut the network in two')],
+  ['h', t('heal all links')],
+  ['w', t('watch the last block travel')],
+  ['p', t('pause, or play the past')],
+  ['l', t('back to live')],
+  ['← →', t('in the tree: through time; in the network: from node to node')],
+  ['+ −', t('in the tree: less and more time')],
+  ['/', t('search')],
 ]
 
 const faces: [Face, string][] = [
-  ['common', 'on the common branch'],
-  ['behind', 'the same, but behind'],
-  ['rival', 'holds a rival branch or payment'],
-  ['rival-behind', 'on a rival branch, but behind'],
-  ['traitor', 'Byzantine: it shows both faces'],
-  ['silent', 'stopped, or not heard from'],
+  ['common', t('on the common branch')],
+  ['behind', t('the same, but behind')],
+  ['rival', t('holds a rival branch or payment')],
+  ['rival-behind', t('on a rival branch, but behind')],
+  ['traitor', t('Byzantine: it shows both faces')],
+  ['silent', t('stopped, or not heard from')],
 ]
 
 export function HelpDialog() {
@@ -37,20 +38,20 @@ export function HelpDialog() {
   }
   return (
     <>
-      <button class="icon" aria-label="Keys and terms" onClick={() => dialog.current?.showModal()}>
+      <button class="icon" aria-label={t('Keys and terms')} onClick={() => dialog.current?.showModal()}>
         ?
       </button>
       <dialog
         ref={dialog}
         class="help"
-        aria-label="Keys and terms"
+        aria-label={t('Keys and terms')}
         onClick={(e) => e.target === dialog.current && dialog.current?.close()}
       >
-        <button class="bare close" aria-label="Close" onClick={() => dialog.current?.close()}>
+        <button class="bare close" aria-label={t('Close')} onClick={() => dialog.current?.close()}>
           ×
         </button>
 
-        <h2>A node looks like what it believes</h2>
+        <h2>{t('A node looks like what it believes')}</h2>
         <ul class="faces">
           {faces.map(([face, meaning]) => (
             <li key={face}>
@@ -58,16 +59,16 @@ export function HelpDialog() {
             </li>
           ))}
         </ul>
-        <h2>Terms</h2>
+        <h2>{t('Terms')}</h2>
         <dl>
-          {terms.map(({ term, is }) => (
+          {glossary.map(({ names: [term], definition }) => (
             <>
               <dt key={term}>{term}</dt>
-              <dd key={is}>{is}</dd>
+              <dd key={definition}>{definition}</dd>
             </>
           ))}
         </dl>
-        <h2>{source.exercises ? 'Keys in Play' : 'Keys'}</h2>
+        <h2>{source.exercises ? t('Keys in Play') : t('Keys')}</h2>
         <dl class="keys">
           {shortcuts.slice(source.applyEvent ? 0 : 4).map(([k, d]) => (
             <>
@@ -80,7 +81,7 @@ export function HelpDialog() {
         </dl>
         {source.applyEvent && (
           <label>
-            <input type="checkbox" checked={on} onChange={toggle} /> Single letters act
+            <input type="checkbox" checked={on} onChange={toggle} /> {t('Single letters act')}
           </label>
         )}
       </dialog>

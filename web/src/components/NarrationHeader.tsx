@@ -1,6 +1,7 @@
 // The heading of the play page, which describes the latest event in the network.
 import { useRef } from 'preact/hooks'
 import { useFocusRecovery, useStore, useTitle } from '../hooks/common'
+import { t } from '../text/catalogue'
 import { formatTime } from '../text/format'
 import type { Narration } from '../text/narration'
 import { describeReplay, type Replay } from '../hooks/useReplay'
@@ -13,39 +14,37 @@ interface Props {
   replayBlock?: (block: string) => void
 }
 
-export function NarrationHeader({ narration: { text, detail, severity, action }, run, replay, replayBlock }: Props) {
+export function NarrationHeader({
+  narration: { text, brief, detail, severity, action },
+  run,
+  replay,
+  replayBlock,
+}: Props) {
   const store = useStore()
   const { timeline, view } = store
   const box = useRef<HTMLElement>(null)
   useFocusRecovery(box)
   useTitle(text)
   // Screen readers get the sentence without the block height, so that they do not announce every block.
-  const spoken = text.replace(/( up to block|[.:]).*/, '.')
+  const spoken = brief ?? text.replace(/[.:].*/, '.')
   const name = (peer: string) => timeline.peers.find((p) => p.id === peer)?.name ?? peer
   return (
     <header ref={box} tabIndex={-1} class={`narration ${timeline.lost ? 'quiet' : severity}`}>
-      <h1>
-        {timeline.lost && 'Last known: '}
-        {text}
-      </h1>
+      <h1>{timeline.lost ? `Last known: ${text}` : text}</h1>
       <p class="hidden" role="status">
         {spoken}
       </p>
       <p>
-        {view.at !== 'live' && <strong>At {formatTime(store.time())}. </strong>}
-        {replay ? (
-          `Block ${replay.height} reached ${describeReplay(replay, name)}`
-        ) : (
-          <TextWithTerms text={detail} />
-        )}{' '}
+        {view.at !== 'live' && <strong>{t('At {time}.', { time: formatTime(store.time()) })} </strong>}
+        {replay ? describeReplay(replay, name) : <TextWithTerms text={detail} />}{' '}
         {action?.kind === 'travel' && replayBlock && !replay && view.at === 'live' && (
           <button class="link-like" onClick={() => replayBlock(action.block)}>
-            Watch it travel
+            {t('Watch it travel')}
           </button>
         )}
         {action?.kind === 'again' && view.at === 'live' && (
           <button class="link-like" onClick={() => store.seekExact(action.at)}>
-            See it again
+            {t('See it again')}
           </button>
         )}
         {action?.kind === 'do' && (
@@ -55,7 +54,7 @@ export function NarrationHeader({ narration: { text, detail, severity, action },
         )}
         {action?.kind === 'from' && (
           <button class="link-like" onClick={() => store.setViewpoint(action.peer.id)}>
-            See what {action.peer.name} sees
+            {t('See what {node} sees', { node: action.peer.name })}
           </button>
         )}
       </p>

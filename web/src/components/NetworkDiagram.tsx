@@ -5,7 +5,8 @@ import type { Target } from '../hooks/useControls'
 import { countOf, isRival, type Beliefs, type Face } from '../model/beliefs'
 import type { Layout } from '../model/layout'
 import { convexHull, hullDistance, type Link } from '../model/topology'
-import { formatDuration, plural } from '../text/format'
+import { t, tc, tn } from '../text/catalogue'
+import { formatDuration } from '../text/format'
 import { diagramInput, type Focus } from './diagramInput'
 import { NodeCaption, NodeMarker } from './NodeMarker'
 import { Arrows, Flights, Halos, wavesOf, type Wave } from './Propagation'
@@ -32,7 +33,7 @@ export function NetworkDiagram(props: NetworkDiagramProps) {
   const waves = wavesOf(beliefs)
   const ringed = [props.you, picked && 'node' in picked && picked.node]
   const ringOf = (name: string) => (ringed.includes(name) ? 'ring' : name === props.viewpoint ? 'ring from' : undefined)
-  const keys = ' Left and right go from node to node, down to its links, Enter opens a menu.'
+  const keys = ' ' + t('Left and right go from node to node, down to its links, Enter opens a menu.')
   return (
     <svg
       class={mini ? 'net-drawing mini' : 'net-drawing'}
@@ -68,18 +69,17 @@ export function NetworkDiagram(props: NetworkDiagramProps) {
 /** Summarises the diagram for screen readers. */
 function describe(beliefs: Beliefs): string {
   const cut = beliefs.moment.links.filter((l) => l.state === 'cut').length
-  const counts: [Face[], string][] = [
-    [['behind'], 'behind'],
-    [['rival', 'rival-behind'], 'with a rival belief'],
-    [['traitor'], 'Byzantine'],
-    [['silent'], 'silent'],
+  const count = (...faces: Face[]) => faces.reduce((sum, face) => sum + countOf(beliefs, face), 0)
+  const [behind, rival] = [count('behind'), count('rival', 'rival-behind')]
+  const parts = [
+    tn('{n} node', '{n} nodes', beliefs.nodes.length),
+    cut ? tn('{n} link cut', '{n} links cut', cut) : t('no link cut'),
+    behind && tn('{n} behind', '{n} behind', behind),
+    rival && tn('{n} with a rival belief', '{n} with a rival belief', rival),
+    count('traitor') && tn('{n} Byzantine', '{n} Byzantine', count('traitor')),
+    count('silent') && tn('{n} silent', '{n} silent', count('silent')),
   ]
-  const others = counts.flatMap(([faces, text]) => {
-    const n = faces.reduce((sum, face) => sum + countOf(beliefs, face), 0)
-    return n ? `${n} ${text}` : []
-  })
-  const links = cut ? `${plural(cut, 'link', 'links')} cut` : 'no link cut'
-  return `${[plural(beliefs.nodes.length, 'node', 'nodes'), links, ...others].join(', ')}.`
+  return `${parts.filter(Boolean).join(', ')}.`
 }
 
 /** Draws the traces of cut links, and over them the ground of each side, unless the sides overlap. */
@@ -123,10 +123,12 @@ function LinkLine({ link, beliefs, layout: { places, radius }, waves, picked, fo
   const lost = Math.max(0, ...directions.map((w) => w.lost_percent))
   const deaf = directions.filter((w) => w.cut).length === 1 ? directions.find((w) => w.cut)!.to : undefined
   const status = {
-    off: 'not connected',
-    cut: deaf ? `cut in one direction: ${deaf} does not hear the other` : 'cut',
-    slow: [slow && `${formatDuration(slow)} slower`, lost && `${lost} % lost`].filter(Boolean).join(', '),
-    whole: 'connected',
+    off: t('not connected'),
+    cut: deaf ? t('cut in one direction: {node} does not hear the other', { node: deaf }) : tc('link', 'cut'),
+    slow: [slow && t('{time} slower', { time: formatDuration(slow) }), lost && t('{percent} % lost', { percent: lost })]
+      .filter(Boolean)
+      .join(', '),
+    whole: t('connected'),
   }[link.state]
   const reached = waves.some((w) => ends.every((n) => n.tip === w.block))
   const tint = ends.every((n) => isRival(n.face)) ? ' other' : reached ? ' reached' : ''

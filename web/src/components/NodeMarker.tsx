@@ -2,6 +2,7 @@
 import { isRival, type Beliefs, type Face } from '../model/beliefs'
 import type { Layout, Point } from '../model/layout'
 import { convictionsOf, withheldBy, withholdsBlocks, type NodeMoment } from '../model/moment'
+import { t, tn } from '../text/catalogue'
 import { formatDuration, formatNumber } from '../text/format'
 import type { Focus } from './diagramInput'
 import { FaceShape, Shield } from './Face'
@@ -13,15 +14,17 @@ interface Props {
 }
 
 const spoken: { [face in Face]?: string } = {
-  behind: 'behind',
-  rival: 'with a rival belief',
-  'rival-behind': 'behind on a rival branch',
+  behind: t('behind'),
+  rival: t('with a rival belief'),
+  'rival-behind': t('behind on a rival branch'),
 }
 
 /** Describes why a node is stopped, or its Byzantine behaviour and clock skew. */
 function conditionOf({ stopped, behaviour, skew }: NodeMoment): string {
-  const clock = skew && `clock ${formatDuration(Math.abs(skew))} ${skew > 0 ? 'ahead' : 'behind'}`
-  return stopped ?? [behaviour, clock].filter(Boolean).join(', ')
+  if (stopped) return { stopped: t('stopped'), paused: t('paused'), silent: t('silent') }[stopped]
+  const time = formatDuration(Math.abs(skew ?? 0))
+  const clock = skew && (skew > 0 ? t('clock {time} ahead', { time }) : t('clock {time} behind', { time }))
+  return [behaviour, clock].filter(Boolean).join(', ')
 }
 
 export function NodeMarker({ index, beliefs, layout, focus, ring }: Props & { focus?: Focus; ring?: string }) {
@@ -29,7 +32,12 @@ export function NodeMarker({ index, beliefs, layout, focus, ring }: Props & { fo
   const { x, y } = layout.places[index]
   const r = layout.radius * (face === 'traitor' ? 1.1 : 1)
   const size = Math.min(Math.max(r * 0.54, r > 16 ? 11.5 : 8), (r * 2.35) / name.length)
-  const state = [tip && `block ${tip.height}`, order, spoken[face], conditionOf(beliefs.moment.nodes[index])]
+  const state = [
+    tip && t('block {height}', { height: tip.height }),
+    order,
+    spoken[face],
+    conditionOf(beliefs.moment.nodes[index]),
+  ]
   return (
     <g
       class={face === 'silent' ? 'node down' : 'node'}
@@ -39,7 +47,7 @@ export function NodeMarker({ index, beliefs, layout, focus, ring }: Props & { fo
         tabindex: focus.tabStop === name ? 0 : -1,
         onFocus: () => focus.setTabStop(name),
         'data-at': name,
-        'aria-label': [name, ...state, ring === 'ring from' && 'the chain is viewed from here']
+        'aria-label': [name, ...state, ring === 'ring from' && t('the chain is viewed from here')]
           .filter(Boolean)
           .join(', '),
       })}
@@ -75,6 +83,7 @@ const Outline = ({ kind, x, y, r, square }: Point & { kind: string; r: number; s
   />
 )
 
+const changedItsMind = t('changed its mind')
 const minCaptioned = 16 // smaller nodes have no room for their tips
 
 /** Draws a node's tip or order, its shield, and the label of its fault. `above` puts an accusation above the node. */
@@ -87,9 +96,12 @@ export function NodeCaption({ index, beliefs, layout, tag, above }: Props & { ta
   const size = Math.max(r * 0.46, r > minCaptioned ? 10.5 : 8)
   const withheld = withholdsBlocks(node.behaviour) ? withheldBy(moment, name).length : 0
   const why = convictionsOf(moment).find((c) => c.validator === name)?.why
-  const accusation = tag ?? (why && (why.startsWith('voted twice') ? 'voted twice' : 'convicted'))
-  const condition = [conditionOf(node), withheld && `${withheld} withheld`].filter(Boolean).join(': ')
+  const accusation = tag ?? (why && (why.startsWith('voted twice') ? t('voted twice') : t('convicted')))
+  const condition = [conditionOf(node), withheld && tn('{n} withheld', '{n} withheld', withheld)]
+    .filter(Boolean)
+    .join(': ')
   const token = !accusation && r > minCaptioned && (order ?? (tip && formatNumber(tip.height)))
+  const margin = size * 0.29 * changedItsMind.length
   const firstTurned = turned && beliefs.nodes.findIndex((n) => n.turned) === index
   return (
     <g class="on" data-on={name} aria-hidden="true">
@@ -108,11 +120,11 @@ export function NodeCaption({ index, beliefs, layout, tag, above }: Props & { ta
       {turned && (firstTurned || (r > 24 && beliefs.nodes.filter((n) => n.turned).length <= 4)) && (
         <text
           class="turned"
-          x={Math.max(size * 4.6, Math.min(layout.width - size * 4.6, x))}
+          x={Math.max(margin, Math.min(layout.width - margin, x))}
           y={y - r * 1.27 - size}
           font-size={size * 1.08}
         >
-          changed its mind
+          {changedItsMind}
         </text>
       )}
     </g>

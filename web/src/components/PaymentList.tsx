@@ -8,6 +8,7 @@ import { latestDoubleSpend, paymentName, paymentText, userPayments } from '../mo
 import type { Store } from '../model/store'
 import { finalDepth, type Depth, type Payment, type Peer } from '../model/timeline'
 import { paymentVerdict } from '../model/verdict'
+import { rich, t, tn } from '../text/catalogue'
 import { describeDepth, formatDepth, formatList } from '../text/format'
 import { depthClass } from './colour'
 import { NodeName } from './Face'
@@ -56,26 +57,28 @@ export function PaymentList({ peers, beliefs, sides, respend, children }: Props)
   const rows = useRowCount(box, others.length, peers.length)
   const room = Math.max(pair ? 0 : 1, rows)
   const newest = payments.find((p) => paymentName(store.timeline, p.id))
-  const all = others.length > room && <a href="#/payments">All {payments.length} payments</a>
+  const all = others.length > room && <a href="#/payments">{t('All payments ({count})', { count: payments.length })}</a>
   return (
-    <section ref={box} class="pay" aria-label="Payments">
+    <section ref={box} class="pay" aria-label={t('Payments')}>
       {children(rows === cramped)}
       {pair ? (
         <DoubleSpend {...{ pair, peers, beliefs, sides, respend }} tight={rows < 0} />
       ) : (
         <header>
-          <h2>Payments</h2>
+          <h2>{t('Payments')}</h2>
           {all}
         </header>
       )}
       {others.length === 0 && !pair && (
-        <p class="soft">None yet.{respend && ' Send one, and see how many blocks deep it lies on each node.'}</p>
+        <p class="soft">
+          {respend ? t('None yet. Send one, and see how many blocks deep it lies on each node.') : t('None yet.')}
+        </p>
       )}
       {others.length > 0 && room > 0 && (
         <div
           class={peers.length > maxColumns ? 'rows many' : 'rows'}
           role="table"
-          aria-label="Blocks deep on each node"
+          aria-label={t('Blocks deep on each node')}
           style={{ '--nodes': Math.min(peers.length, maxColumns) }}
         >
           {peers.length <= maxColumns && <Header peers={peers} beliefs={beliefs} />}
@@ -86,8 +89,8 @@ export function PaymentList({ peers, beliefs, sides, respend, children }: Props)
       )}
       {others.length > 0 && rows > 0 && (
         <p class="key">
-          The deeper a payment lies, the harder it is to undo.{store.timeline.hasValidators() && ' ✓ means final.'}{' '}
-          {pair && all}
+          {t('The deeper a payment lies, the harder it is to undo.')}{' '}
+          {store.timeline.hasValidators() && t('✓ means final.')} {pair && all}
         </p>
       )}
     </section>
@@ -110,7 +113,7 @@ function shownDoubleSpend(store: Store, payments: Payment[], peers: Peer[]): [st
 const Header = ({ peers, beliefs }: { peers: Peer[]; beliefs: Beliefs }) => (
   <div class="row" role="row">
     <span class="soft" role="columnheader">
-      blocks deep on
+      {t('blocks deep on')}
     </span>
     {peers.map((p) => (
       <span key={p.id} role="columnheader" class="column">
@@ -159,16 +162,17 @@ function PaymentStatus({ id, depths }: { id: string; depths: Depth[] }) {
   const tips = timeline.nodes().map((p) => timeline.tip(p, store.time()))
   const blocks = timeline.placement(id).blocks.flatMap((b) => timeline.byID.get(b) ?? [])
   const { outcome } = paymentVerdict(store, id)
-  if (outcome === 'ruled out') return <>{outcome}</>
+  if (outcome === 'ruled out') return <>{t('ruled out')}</>
   if (depths.length > 0 && depths.every((d) => (d ?? -1) < 0))
-    return <>{depths.includes(-1) ? 'excluded for now' : 'on its way'}</>
+    return <>{depths.includes(-1) ? t('excluded for now') : t('on its way')}</>
   const block = blocks.findLast((b) => tips.some((tip) => contains(tip, b)))
-  if (!block) return <>waiting</>
+  if (!block) return <>{t('waiting')}</>
   const finder = timeline.finder(block)
+  const link = <a href={`#/block/${block.id}`}>{t('block {height}', { height: block.height })}</a>
   return (
     <>
-      {outcome === 'final' && <b>final, </b>}
-      {finder ? `found by ${finder} in` : 'in'} <a href={`#/block/${block.id}`}>block {block.height}</a>
+      {outcome === 'final' && <b>{t('final')}, </b>}
+      {finder ? rich('found by {node} in {block}', { node: finder, block: link }) : rich('in {block}', { block: link })}
     </>
   )
 }
@@ -199,7 +203,7 @@ function Row({ payment: { id }, peers, respend }: RowProps) {
               {' '}
               ·{' '}
               <button class="link-like" onClick={() => respend(id)}>
-                spend the coin again
+                {t('spend the coin again')}
               </button>
             </>
           )}
@@ -213,7 +217,7 @@ function Row({ payment: { id }, peers, respend }: RowProps) {
             key={peers[i].id}
             role="cell"
             class={`deep d${depthClass(d)}`}
-            title={`${peers[i].name}: ${d == null ? 'has not heard of it' : describeDepth(d)}`}
+            title={`${peers[i].name}: ${d == null ? t('has not heard of it') : describeDepth(d)}`}
           >
             {d === undefined ? '' : d === null ? '–' : formatDepth(d)}
           </span>
@@ -223,7 +227,10 @@ function Row({ payment: { id }, peers, respend }: RowProps) {
   )
 }
 
-const howDeep = (d: number): string => (d === finalDepth ? '✓ final' : `${d} deep`)
+const howDeep = (d: number): string => (d === finalDepth ? `✓ ${t('final')}` : tn('{n} deep', '{n} deep', d))
+
+const stateOf = (d: Depth): string =>
+  d == null ? t('not heard of') : d < 0 ? t('excluded') : d === 0 ? t('waiting') : howDeep(d)
 
 /** Shows one cell per distinct depth, with the number of nodes. Clicking a cell shows their names. */
 function GroupedDepths({ depths }: { depths: Depth[] }) {
@@ -238,9 +245,7 @@ function GroupedDepths({ depths }: { depths: Depth[] }) {
         .slice(0, 4)
         .map(([d, names]) => (
           <button key={String(d)} class={`deep d${depthClass(d)}`} onClick={() => setOpen(!open)}>
-            {open
-              ? formatList(names)
-              : `${d == null ? 'not heard of' : d < 0 ? 'excluded' : d === 0 ? 'waiting' : howDeep(d)} on ${names.length}`}
+            {open ? formatList(names) : t('{state} on {count}', { state: stateOf(d), count: names.length })}
           </button>
         ))}
     </div>
@@ -263,12 +268,12 @@ function DoubleSpend({ pair, peers, beliefs, sides, tight, respend }: DoubleSpen
   const lost = depths.map((d) => d.every((n) => n === -1))
   const both = depths.every((d) => d.some((n) => (n ?? 0) > 0))
   const bet = store.betOn(pair)
-  const result = bet && lost.some(Boolean) ? (lost[bet === a ? 0 : 1] ? '✕ your bet lost' : '✓ your bet won') : ''
+  const result = bet && lost.some(Boolean) ? (lost[bet === a ? 0 : 1] ? t('✕ your bet lost') : t('✓ your bet won')) : ''
   const groups = rowsOf(peers, sides, depths, tight || peers.length > maxColumns)
   return (
     <>
       <header>
-        <h2>One coin, two payments</h2>
+        <h2>{t('One coin, two payments')}</h2>
         {result && (
           <span class="soft" role="status">
             {result}
@@ -277,7 +282,7 @@ function DoubleSpend({ pair, peers, beliefs, sides, tight, respend }: DoubleSpen
       </header>
       <div class={peers.length > maxColumns ? 'double-spend many' : 'double-spend'}>
         <Contender id={a} side="l" lost={lost[0]} />
-        <span class="soft or">or</span>
+        <span class="soft or">{t('or')}</span>
         <Contender id={b} side="r" lost={lost[1]} />
         {groups.map((g, n) => (
           <>
@@ -291,16 +296,20 @@ function DoubleSpend({ pair, peers, beliefs, sides, tight, respend }: DoubleSpen
       {both && sides.length > 1 && !tight && <Bet pair={pair} />}
       {respend && !tight && lost.some(Boolean) && paymentName(store.timeline, lost[0] ? b : a) && (
         <p class="key">
-          At most one payment of a coin can last: the one{' '}
-          {store.timeline.hasValidators() ? 'that becomes final' : 'on the branch with more work'}.{' '}
+          {whichLasts(store)}{' '}
           <button class="link-like" onClick={() => respend(lost[0] ? b : a)}>
-            Spend it once more
+            {t('Spend it once more')}
           </button>
         </p>
       )}
     </>
   )
 }
+
+const whichLasts = (store: Store): string =>
+  store.timeline.hasValidators()
+    ? t('At most one payment of a coin can last: the one that becomes final.')
+    : t('At most one payment of a coin can last: the one on the branch with more work.')
 
 /** The column heading for one payment of a double spend. It is struck through once the payment has lost. */
 function Contender({ id, side, lost }: { id: string; side: 'l' | 'r'; lost: boolean }) {
@@ -323,7 +332,9 @@ function RowNames({ row, beliefs }: { row: DoubleSpendRow; beliefs: Beliefs }) {
   return (
     <span class="node-names" title={row.names}>
       {row.peers.length > 3 ? (
-        <NodeName face={faces.find((f) => f === 'common' || f === 'rival') ?? faces[0]}>{faces.length} nodes</NodeName>
+        <NodeName face={faces.find((f) => f === 'common' || f === 'rival') ?? faces[0]}>
+          {tn('{n} node', '{n} nodes', faces.length)}
+        </NodeName>
       ) : (
         row.peers.map((p, i) => (
           <NodeName key={p.id} face={faces[i]}>
@@ -348,9 +359,9 @@ function Bet({ pair }: { pair: [string, string] }) {
   }
   return (
     <div class="bet" role="group" aria-labelledby="bet">
-      <p id="bet">Which one will last?</p>
+      <p id="bet">{t('Which one will last?')}</p>
       {button(pair[0])}
-      <span class="soft">or</span>
+      <span class="soft">{t('or')}</span>
       {button(pair[1])}
     </div>
   )
@@ -380,9 +391,9 @@ function rowsOf(peers: Peer[], sides: Peer[][], depths: Depth[][], grouped: bool
 }
 
 function DepthBar({ depth: d, side }: { depth: Depth; side: 'l' | 'r' }) {
-  if (d != null && d < 0) return <span class={`${side} out`}>✕ excluded</span>
-  if (d == null) return <span class={`${side} soft`}>not heard of</span>
-  if (d === 0) return <span class={`${side} soft`}>waiting</span>
+  if (d != null && d < 0) return <span class={`${side} out`}>✕ {t('excluded')}</span>
+  if (d == null) return <span class={`${side} soft`}>{t('not heard of')}</span>
+  if (d === 0) return <span class={`${side} soft`}>{t('waiting')}</span>
   return (
     <span class={`${side} depth-bar d${depthClass(d)}`} style={{ '--n': Math.min(d, 7) }}>
       {howDeep(d)}

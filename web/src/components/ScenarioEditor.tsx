@@ -1,6 +1,7 @@
 // A dialog for editing the simulated network's scenario and restarting it.
 import { useEffect, useRef, useState } from 'preact/hooks'
 import type { Diagnostic, Diagnostics, ScenarioEditing } from '../sources/source'
+import { t } from '../text/catalogue'
 import { Form } from './Form'
 
 const checkDelay = 250 // debounce delay for validating the text, in ms
@@ -14,9 +15,9 @@ export function ScenarioEditor({ edit }: { edit: ScenarioEditing }) {
   return (
     <>
       <button class="bare" onClick={() => setOpen(true)}>
-        Edit
+        {t('Edit')}
       </button>
-      <dialog class="editor" ref={box} aria-label="Scenario" onClose={() => setOpen(false)}>
+      <dialog class="editor" ref={box} lang="en" dir="ltr" aria-label="Scenario" onClose={() => setOpen(false)}>
         {open && <EditorForm edit={edit} close={() => box.current?.close()} />}
       </dialog>
     </>

@@ -1,6 +1,7 @@
 // The progress of the running scenario: its title, the next event, and the verdict of each expectation.
 import { useStore } from '../hooks/common'
 import type { Expectation, ScenarioState } from '../sources/source'
+import { say, t } from '../text/catalogue'
 import { formatDuration, formatTime } from '../text/format'
 import { ScenarioEditor } from './ScenarioEditor'
 
@@ -21,11 +22,9 @@ export function ScenarioProgress({ scenario, folded }: { scenario: ScenarioState
   return (
     <div class="plot">
       <header>
-        <h2>{title}</h2>
+        <h2>{say(title)}</h2>
         {store.source.editing && <ScenarioEditor edit={store.source.editing} />}
-        <span class="soft">
-          {since(now)} of {since(until)}
-        </span>
+        <span class="soft">{t('{time} of {end}', { time: since(now), end: since(until) })}</span>
       </header>
       {next && next.at > now && (
         <p class="next">

@@ -1,10 +1,13 @@
 // The menu for copying a link to the run and for downloading its scenario.
 import { useRef, useState } from 'preact/hooks'
 import { useStore } from '../hooks/common'
+import { t } from '../text/catalogue'
 import { CopyField, copyText } from './CopyField'
 import { saveFile } from './saveFile'
 
-const localLink = 'Copied. The link names a file on this computer. Others must add its part from "?" to their own copy.'
+const localLink = t(
+  'Copied. The link names a file on this computer. Others must add its part from "?" to their own copy.',
+)
 
 export function ShareMenu() {
   const { source, view } = useStore()
@@ -20,19 +23,19 @@ export function ShareMenu() {
   }
   const copyLink = async () => {
     const text = await share.link!(view.at === 'live' ? undefined : view.at)
-    if (await copyText(text)) setMessage(location.protocol === 'file:' ? localLink : 'Copied.')
-    else setFallback({ label: 'Copy this link', text })
+    if (await copyText(text)) setMessage(location.protocol === 'file:' ? localLink : t('Copied.'))
+    else setFallback({ label: t('Copy this link'), text })
   }
   const download = async (file: File) => {
-    if (saveFile(file)) setMessage('Saved.')
-    else setFallback({ label: 'If no download starts, copy this text', text: await file.text() })
+    if (saveFile(file)) setMessage(t('Saved.'))
+    else setFallback({ label: t('If no download starts, copy this text'), text: await file.text() })
   }
   return (
     <details class="drop" ref={box} onKeyDown={(e) => e.key === 'Escape' && box.current?.removeAttribute('open')}>
-      <summary>Share</summary>
+      <summary>{t('Share')}</summary>
       <div class="sheet">
-        {share.link && <button onClick={run(copyLink)}>Copy link</button>}
-        {share.scenario && <button onClick={run(() => share.scenario!().then(download))}>Save scenario</button>}
+        {share.link && <button onClick={run(copyLink)}>{t('Copy link')}</button>}
+        {share.scenario && <button onClick={run(() => share.scenario!().then(download))}>{t('Save scenario')}</button>}
         {fallback && <CopyField {...fallback} />}
         <p role="status">{message}</p>
       </div>

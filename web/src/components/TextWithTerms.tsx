@@ -1,47 +1,54 @@
 // Turns glossary terms in a text into buttons that show the definition. The CLI and the manual share the glossary.
+import type { ComponentChildren } from 'preact'
 import { useId } from 'preact/hooks'
 import terms from '../../../lab/terms/terms.json'
+import { language, say } from '../text/catalogue'
 
-export { terms }
+/** The terms in the page's language. The first name is the term itself, and the others are its synonyms and forms. */
+export const glossary = terms.map(({ term, also = [], is }) => ({
+  names: say([term, ...also].join(', '), 'glossary')
+    .split(/[,،、，]/)
+    .map((name) => name.trim())
+    .filter(Boolean),
+  definition: say(is),
+}))
 
-const defined = new Map(
-  terms.flatMap((t) => [t.term, ...(t.also ?? [])].map((name) => [name.toLowerCase(), t] as const)),
-)
+const lowerCase = (text: string): string => text.toLocaleLowerCase(language)
 
-/** Matches any term. Longer terms come first, so that "Byzantine generals" does not match as "Byzantine". */
-const names = new RegExp(
-  `\\b(${[...defined.keys()].sort((a, b) => b.length - a.length).join('|')})s?\\b([.,:;?!)]*)`,
-  'gi',
-)
+const definitions = new Map(glossary.flatMap((term) => term.names.map((name) => [lowerCase(name), term.definition])))
 
-/** Renders a text in which the first occurrence of each term is clickable. */
+/** Longer names come first, so that "Byzantine generals" does not match as "Byzantine". */
+const alternatives = [...definitions.keys()]
+  .sort((a, b) => b.length - a.length)
+  .map((name) => name.replace(/[\\^$.*+?()[\]{}|/]/g, '\\$&'))
+
+/** A letter that continues a word. The scripts that are written without spaces have none. */
+const letter = String.raw`(?![\p{sc=Han}\p{sc=Hiragana}\p{sc=Katakana}\p{sc=Thai}])[\p{L}\p{M}\p{N}]`
+
+/** Matches a word that is a term, the term's name in it, and the punctuation after it. */
+const termPattern = new RegExp(`(?<!${letter})((${alternatives.join('|')})s?)(?!${letter})([.,:;?!)]*)`, 'giu')
+
+/** Renders a translated text in which the first occurrence of each term is clickable. */
 export function TextWithTerms({ text }: { text: string }) {
   const seen = new Set<string>()
-  const parts: (string | [word: string, term: string, mark: string])[] = []
+  const parts: ComponentChildren[] = []
   let end = 0
-  for (const found of text.matchAll(names)) {
-    const { term } = defined.get(found[1].toLowerCase())!
-    if (seen.has(term)) continue
-    seen.add(term)
-    parts.push(text.slice(end, found.index), [found[0].slice(0, found[0].length - found[2].length), term, found[2]])
-    end = found.index + found[0].length
+  for (const { 0: all, 1: word, 2: name, 3: mark, index } of text.matchAll(termPattern)) {
+    const definition = definitions.get(lowerCase(name))
+    if (!definition || seen.has(definition)) continue
+    seen.add(definition)
+    parts.push(text.slice(end, index), <Term key={definition} {...{ word, definition, mark }} />)
+    end = index + all.length
   }
-  return (
-    <>
-      {[...parts, text.slice(end)].map((p) =>
-        typeof p === 'string' ? p : <Term key={p[1]} word={p[0]} term={p[1]} mark={p[2]} />,
-      )}
-    </>
-  )
+  return <>{[...parts, text.slice(end)]}</>
 }
 
 /**
  * Renders a term with its definition in a popover. `mark` is the punctuation after the term, which must not wrap onto
  * the next line.
  */
-function Term({ word, term, mark }: { word: string; term: string; mark: string }) {
+function Term({ word, definition, mark }: { word: string; definition: string; mark: string }) {
   const id = useId()
-  const { is } = defined.get(term.toLowerCase())!
   const place = (e: Event) => {
     const note = e.currentTarget as HTMLElement
     const at = note.previousElementSibling!.firstElementChild!.getBoundingClientRect()
@@ -57,7 +64,7 @@ function Term({ word, term, mark }: { word: string; term: string; mark: string }
         {mark}
       </span>
       <span id={id} class="meaning" popover="auto" role="note" onToggle={place}>
-        {is}
+        {definition}
       </span>
     </>
   )

@@ -2,6 +2,7 @@
 import { useEffect, useState } from 'preact/hooks'
 import { useStore } from '../hooks/common'
 import { getSetting, setSetting } from '../model/storage'
+import { t } from '../text/catalogue'
 import { clearColourCache } from './colour'
 
 export function ThemeToggle() {
@@ -20,7 +21,7 @@ export function ThemeToggle() {
     set(to)
   }
   return (
-    <button class="theme" onClick={toggle} aria-label={dark ? 'Use light colours' : 'Use dark colours'}>
+    <button class="theme" onClick={toggle} aria-label={dark ? t('Use light colours') : t('Use dark colours')}>
       {dark ? '☀' : '☾'}
     </button>
   )

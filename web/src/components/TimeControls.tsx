@@ -1,30 +1,79 @@
-// The time slider of the agreement page, with its playback and zoom buttons and keyboard shortcuts.
+// The controls of time: the buttons that all pages share, the slider of the agreement page, and keyboard shortcuts.
 import { useStore } from '../hooks/common'
 import { replaySpeeds, type Store } from '../model/store'
+import { t, tc } from '../text/catalogue'
 import { formatDuration, formatTime } from '../text/format'
 
+/** Controls the speed of a live simulation. In all other cases, it controls the replay of the past. */
+export function PlayButton() {
+  const store = useStore()
+  const {
+    view,
+    source: { time, run },
+  } = store
+  const live = view.at === 'live'
+  const own = live ? time : undefined
+  const paused = own ? own.speed === 0 : live ? !!run : view.playing === 0
+  const speed = own ? own.speed : view.playing
+  const list = own ? own.speeds : replaySpeeds
+  const setSpeed = (speed: number) => {
+    if (own) return void own.setSpeed(speed)
+    if (live && run) store.seek(0) // a report that is at its end plays from the start
+    store.play(speed)
+  }
+  return (
+    <div>
+      <button onClick={() => setSpeed(paused ? 1 : 0)}>{paused ? tc('time', 'Play') : t('Pause')}</button>
+      {(own || !live) && (
+        <select aria-label={t('Speed')} value={speed || 1} onChange={(e) => setSpeed(Number(e.currentTarget.value))}>
+          {list.map((s) => (
+            <option key={s} value={s}>
+              {s}×
+            </option>
+          ))}
+        </select>
+      )}
+    </div>
+  )
+}
+
+export function LiveButton() {
+  const store = useStore()
+  if (store.timeline.lost)
+    return (
+      <div>
+        <span class="soft">no answer</span>
+      </div>
+    )
+  const live = store.view.at === 'live'
+  const [latest, back] = store.source.run ? ['the end', 'back to the end'] : [t('live'), t('back to live')]
+  return (
+    <div>
+      <button class="bare live" aria-pressed={live} onClick={() => store.goLive()}>
+        {live ? `● ${latest}` : back}
+      </button>
+    </div>
+  )
+}
+
+/** Describes the selected time for screen readers. */
+export function describeTime(store: Store): string {
+  const time = formatTime(store.time())
+  if (store.view.at === 'live') return store.source.run ? `${time}, the end` : t('{time}, live', { time })
+  const duration = formatDuration(store.timeline.now() - store.time())
+  return store.source.run ? `${time}, ${duration} before the end` : t('{time}, {duration} ago', { time, duration })
+}
+
+/** The controls of Play, with a slider for the whole history, and zoom buttons. */
 export function TimeControls() {
   const store = useStore()
   const { timeline, view } = store
   const now = timeline.now()
   const first = Math.min(timeline.startTime || now, now)
   const live = view.at === 'live'
-  const end = store.source.run ? 'the end' : 'now'
   return (
     <div class="controls" role="group" aria-label="Time">
-      <button class="hold" onClick={() => store.play(view.playing ? 0 : 1)} aria-pressed={view.playing > 0}>
-        {live ? 'hold' : view.playing ? 'pause' : 'play'}
-      </button>
-      <label class="speed">
-        <span class="hidden">speed</span>
-        <select value={view.playing || 1} disabled={live} onChange={(e) => store.play(Number(e.currentTarget.value))}>
-          {replaySpeeds.map((s) => (
-            <option key={s} value={s}>
-              {s}×
-            </option>
-          ))}
-        </select>
-      </label>
+      <PlayButton />
       <input
         type="range"
         min={Math.floor(first / 1000)}
@@ -32,16 +81,10 @@ export function TimeControls() {
         step={1}
         value={live ? Math.ceil(now / 1000) : Math.floor(store.time() / 1000)}
         aria-label="The moment looked at"
-        aria-valuetext={live ? end : `${formatTime(store.time())}, ${formatDuration(now - store.time())} before ${end}`}
+        aria-valuetext={describeTime(store)}
         onInput={(e) => store.seek(Number(e.currentTarget.value) * 1000)}
       />
-      {timeline.lost ? (
-        <span class="live">no answer</span>
-      ) : (
-        <button class={live ? 'live on' : 'live'} aria-pressed={live} onClick={() => store.goLive()}>
-          {live ? (store.source.run ? end : 'live') : `back to ${end}`}
-        </button>
-      )}
+      <LiveButton />
       <span class="zoom">
         <button aria-label="Show less time" onClick={() => store.zoom(1 / 1.6)}>
           +

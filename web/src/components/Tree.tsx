@@ -4,7 +4,8 @@ import { useState } from 'preact/hooks'
 import { pageScale, useNarrow, useWidth } from '../hooks/common'
 import type { Branch, Stone } from '../model/branches'
 import { layOutTree, type PlacedBranch, type TreeLayout } from '../model/treeLayout'
-import { formatNumber, plural, shortId } from '../text/format'
+import { t, tn } from '../text/catalogue'
+import { formatNumber, shortId } from '../text/format'
 import { depthClass } from './colour'
 import { FaceShape } from './Face'
 
@@ -79,7 +80,7 @@ function Svg({ branches, since, links, pixels, narrow }: DrawingProps) {
       class={grid.size < 0.45 ? 'tree dense' : 'tree'}
       viewBox={`0 0 ${width} ${height}`}
       role={links ? 'group' : 'img'}
-      aria-label={describe(layout) + (links ? ' Arrows go from block to block.' : '')}
+      aria-label={describe(layout) + (links ? ` ${t('Arrows go from block to block.')}` : '')}
       onKeyDown={(e) => onArrowKey(e, layout)}
       onFocusIn={(e) => focus(blockOf(e.target))}
       onFocusOut={(e) => focus(blockOf(e.relatedTarget))}
@@ -107,11 +108,20 @@ function Svg({ branches, since, links, pixels, narrow }: DrawingProps) {
 function describe({ branches }: TreeLayout): string {
   const sentences = branches.flatMap(({ stones, label, lane }) => {
     const final = stones.findLast((s) => s.final)
-    const what = lane ? `A branch of ${plural(stones.length, 'block', 'blocks')}` : 'The chain'
-    const end = `${what} ends at block ${stones.at(-1)!.height}`
-    return label || !lane ? `${end}${final ? `, final up to ${final.height}` : ''}${label ? `: ${label}` : ''}.` : []
+    if (lane && !label) return []
+    const { height } = stones.at(-1)!
+    const end = lane
+      ? tn(
+          'A branch of {n} block ends at block {height}',
+          'A branch of {n} blocks ends at block {height}',
+          stones.length,
+          { height },
+        )
+      : t('The chain ends at block {height}', { height })
+    const facts = final ? `${end}, ${t('final up to block {height}', { height: final.height })}` : end
+    return label ? `${facts}: ${label}.` : `${facts}.`
   })
-  return sentences.join(' ') || 'No block yet.'
+  return sentences.join(' ') || t('No block yet.')
 }
 
 interface BranchProps {
@@ -144,7 +154,7 @@ function FinalBand({ branch: { stones, lane }, others, grid }: BranchProps & { o
   const [across, up] = [Math.max(5, (narrow ? 24 : 27) * size), Math.max(7, 20 * size)]
   const conflicts = lane > 0 && others.some((b) => b.lane < lane && lastFinal(b.stones) >= first)
   const continued = !lane && others.some((b) => b.lane > 0 && b.stones[0].height > last)
-  const text = conflicts ? 'final too' : `final up to block ${formatNumber(last)}`
+  const text = conflicts ? t('final too') : t('final up to block {height}', { height: last })
   return (
     <g class={lane ? 'band other' : 'band'}>
       <rect
@@ -175,8 +185,7 @@ function Stones({ branch: { stones, lane }, grid, tabStop }: BranchProps & { tab
         const depth = (tip?.height ?? 0) - stone.height + 1
         const shape = <StoneShape key={stone.height} stone={stone} depth={depth} lane={lane} grid={grid} />
         if (!tabStop || !stone.id) return shape
-        const state = stone.look === 'lost' ? 'given up' : `depth ${depth}${lane ? ' on another branch' : ''}`
-        const title = `Block ${stone.height}, ${shortId(stone.id)}, ${state}${stone.final ? ', final' : ''}`
+        const title = describeStone(stone, depth, lane)
         return (
           <a
             key={stone.id}
@@ -192,6 +201,12 @@ function Stones({ branch: { stones, lane }, grid, tabStop }: BranchProps & { tab
       })}
     </>
   )
+}
+
+function describeStone({ height, id, look, final }: Stone, depth: number, lane: number): string {
+  const place = lane ? t('depth {depth} on another branch', { depth }) : t('depth {depth}', { depth })
+  const facts = [t('Block {height}', { height }), shortId(id!), look === 'lost' ? t('given up') : place]
+  return [...facts, ...(final ? [t('final')] : [])].join(', ')
 }
 
 function StoneShape({ stone, depth, lane, grid }: { stone: Stone; depth: number; lane: number; grid: Grid }) {

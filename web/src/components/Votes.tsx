@@ -2,7 +2,8 @@
 import type { Beliefs } from '../model/beliefs'
 import { convictionsOf } from '../model/moment'
 import type { Finality } from '../sources/rpcTypes'
-import { capitalise, formatNumber } from '../text/format'
+import { rich, t } from '../text/catalogue'
+import { capitalise, listParts } from '../text/format'
 import { Caption, Shield } from './Face'
 
 type View = Finality & { node: string }
@@ -46,15 +47,15 @@ function Tally({ view, accused }: { view: View; accused: string[] }) {
   const { node, validators, final, votes, stall, rival } = view
   const { voters } = rival ? final : (votes ?? final)
   const few = validators.length <= maxShields
-  const count = `${voters.length} of ${validators.length} votes`
-  const height = formatNumber(final.height)
-  const progress = final.height > 0 ? `final up to block ${height}` : 'no block is final yet'
-  const title = rival ? `block ${height} is final` : stall || progress
-  const counted = title.startsWith(count)
-  const names = voters.flatMap((name, i) => [
-    i === 0 ? '' : i === voters.length - 1 ? ' and ' : ', ',
-    accused.includes(name) ? <em key={name}>{name}</em> : name,
-  ])
+  const { height } = final
+  const numbers = { count: voters.length, all: validators.length }
+  const progress = height > 0 ? t('final up to block {height}', { height }) : t('no block is final yet')
+  const counted = !rival && !!stall?.startsWith(`${voters.length} of ${validators.length} votes`)
+  // The node explains a stall in English. Only the usual reason is translated.
+  const quorum = counted && /votes, (\d+) needed$/.exec(stall!)?.[1]
+  const reason = quorum ? t('{count} of {all} votes, {quorum} needed', { ...numbers, quorum }) : stall
+  const title = rival ? t('block {height} is final', { height }) : reason || progress
+  const names = listParts(voters).map((part) => (accused.includes(part) ? <em key={part}>{part}</em> : part))
   const shields = (
     <svg class="shields" viewBox={`0 0 ${24 * validators.length} 28`} aria-hidden="true">
       {validators.map((name, i) => (
@@ -63,7 +64,8 @@ function Tally({ view, accused }: { view: View; accused: string[] }) {
     </svg>
   )
   const known = voters.length > 0 // a report does not know who voted
-  const without = known ? count : `${stall && !rival ? progress : ''} on ${node}`
-  const detail = known && few ? [counted ? 'from ' : 'votes from ', names] : without
+  const without = known ? t('{count} of {all} votes', numbers) : `${stall && !rival ? progress : ''} on ${node}`
+  const from = counted ? rich('from {names}', { names }) : rich('votes from {names}', { names })
+  const detail = known && few ? from : without
   return <Caption sign={known && few && shields} title={capitalise(title)} detail={detail} />
 }

@@ -7,6 +7,7 @@ import type { Belief } from '../model/beliefs'
 import type { Point } from '../model/layout'
 import { behaviourOf, faultOf } from '../model/topology'
 import type { Behaviour, Faults, LinkFault, Network, NetworkNode } from '../sources/source'
+import { t, tc } from '../text/catalogue'
 import { formatDuration, formatNumber } from '../text/format'
 import { ErrorMessage } from './ErrorMessage'
 import { NodeName } from './Face'
@@ -36,7 +37,7 @@ function Menu({ label, class: kind, style, close, children }: MenuProps) {
       tabIndex={-1}
       onKeyDown={(e) => e.key === 'Escape' && (e.stopPropagation(), close())}
     >
-      <button class="bare close" aria-label="Close" onClick={close}>
+      <button class="bare close" aria-label={t('Close')} onClick={close}>
         ×
       </button>
       {children}
@@ -68,7 +69,7 @@ export function NodeMenu({ node, network, faults, applyEvents, pay, close }: Nod
   const share = power === undefined || all === 0 ? '' : `${Math.round((100 * power) / all)} %`
   const behaviour = faults?.behaviours[name] ?? 'honest'
   const skew = faults?.skew_ms[name] ?? 0
-  const state = { stopped: 'It does not run.', paused: 'It stands still.', '': describeRunning(behaviour, share) }
+  const state = { stopped: t('It does not run.'), paused: t('It stands still.'), '': describeRunning(behaviour, share) }
   const run = (...events: string[]) => void applyEvents?.(...events).then(setError)
   const from = () => {
     store.setViewpoint(store.view.from === node.peer ? '' : node.peer)
@@ -77,17 +78,18 @@ export function NodeMenu({ node, network, faults, applyEvents, pay, close }: Nod
   return (
     <Menu label={name} class="node-menu" close={close}>
       <h2>
-        <NodeName face={node.face}>{node.name}</NodeName> {node.tip ? `at block ${formatNumber(node.tip.height)}` : ''}
+        <NodeName face={node.face}>{node.name}</NodeName>{' '}
+        {node.tip ? t('at block {height}', { height: node.tip.height }) : ''}
       </h2>
       <p>{state[node.stopped]}</p>
       <div class="pair">
         {applyEvents && (
           <button class={skew ? '' : 'strong'} disabled={node.stopped !== ''} onClick={pay}>
-            Pay from {name}
+            {t('Pay from {node}', { node: name })}
           </button>
         )}
         <button aria-pressed={store.view.from !== '' && store.view.from === node.peer} onClick={from}>
-          View the chain from {name}
+          {t('View the chain from {node}', { node: name })}
         </button>
         {applyEvents && share && (
           <PowerStepper
@@ -98,13 +100,13 @@ export function NodeMenu({ node, network, faults, applyEvents, pay, close }: Nod
         )}
         {applyEvents && (
           <div>
-            <h3>{node.stopped ? 'Continue' : 'Interrupt'}</h3>
+            <h3>{node.stopped ? t('Continue') : t('Interrupt')}</h3>
             <LifecycleButtons node={node} run={run} />
           </div>
         )}
         {applyEvents && skew !== 0 && (
-          <button class="strong clock" aria-label={`skew ${name} by 0s`} onClick={() => run(`skew ${name} by 0s`)}>
-            Correct its clock, {formatDuration(Math.abs(skew))} {skew > 0 ? 'ahead' : 'behind'}
+          <button class="strong clock" onClick={() => run(`skew ${name} by 0s`)}>
+            {clockLabel(skew)}
           </button>
         )}
       </div>
@@ -116,19 +118,27 @@ export function NodeMenu({ node, network, faults, applyEvents, pay, close }: Nod
   )
 }
 
-const describeRunning = (behaviour: string, share: string): string =>
-  `${behaviour === 'honest' ? 'honest' : `Byzantine: ${behaviour}`}${share && `, with ${share} of the hash power`}`
+function describeRunning(behaviour: string, share: string): string {
+  const kind = behaviour === 'honest' ? t('honest') : t('Byzantine: {behaviour}', { behaviour })
+  // Translators: {kind} is "honest" or "Byzantine: …", and {share} is a percentage.
+  return share ? t('{kind}, with {share} of the hash power', { kind, share }) : kind
+}
+
+function clockLabel(skew: number): string {
+  const time = formatDuration(Math.abs(skew))
+  return skew > 0 ? t('Correct its clock, {time} ahead', { time }) : t('Correct its clock, {time} behind', { time })
+}
 
 function PowerStepper({ share, atZero, step }: { share: string; atZero: boolean; step: (direction: number) => void }) {
   return (
     <div>
-      <h3>Hash power</h3>
+      <h3>{t('Hash power')}</h3>
       <div class="step">
-        <button aria-label="Less hash power" disabled={atZero} onClick={() => step(-1)}>
+        <button aria-label={t('Less hash power')} disabled={atZero} onClick={() => step(-1)}>
           −
         </button>
         <b role="status">{share}</b>
-        <button aria-label="More hash power" onClick={() => step(1)}>
+        <button aria-label={t('More hash power')} onClick={() => step(1)}>
           +
         </button>
       </div>
@@ -168,7 +178,7 @@ const EventButton = ({
   title?: string
   children: string
 }) => (
-  <button onClick={() => run(event)} title={title} aria-label={event}>
+  <button onClick={() => run(event)} title={title}>
     {children}
   </button>
 )
@@ -180,22 +190,22 @@ function LifecycleButtons({ node: { name, stopped }, run }: { node: MenuNode; ru
     <div class="three" ref={row}>
       {stopped === 'paused' ? (
         <EventButton key="resume" event={`resume ${name}`} run={run}>
-          Resume
+          {t('Resume')}
         </EventButton>
       ) : stopped ? (
         <EventButton key="start" event={`start ${name}`} run={run}>
-          Start
+          {tc('node', 'Start')}
         </EventButton>
       ) : (
         <>
-          <EventButton key="pause" event={`pause ${name}`} run={run} title="It stands still, and continues later">
-            Pause
+          <EventButton key="pause" event={`pause ${name}`} run={run} title={t('It stands still, and continues later')}>
+            {t('Pause')}
           </EventButton>
-          <EventButton key="stop" event={`stop ${name}`} run={run} title="It says goodbye and ends">
-            Stop
+          <EventButton key="stop" event={`stop ${name}`} run={run} title={t('It says goodbye and ends')}>
+            {t('Stop')}
           </EventButton>
-          <EventButton key="kill" event={`kill ${name}`} run={run} title="As in a power failure">
-            Kill
+          <EventButton key="kill" event={`kill ${name}`} run={run} title={t('As in a power failure')}>
+            {t('Kill')}
           </EventButton>
         </>
       )}
@@ -238,9 +248,9 @@ function BehaviourPicker({ network, name, behaviour, run }: BehaviourPickerProps
   return (
     <>
       <button class="fold" aria-expanded={open} onClick={() => setOpen(!open)}>
-        Behaviour <span>{behaviour} ›</span>
+        {t('Behaviour')} <span>{behaviour} ›</span>
       </button>
-      <h3 id="behaviour">Behaviour</h3>
+      <h3 id="behaviour">{t('Behaviour')}</h3>
       <div
         ref={group}
         class={open ? 'behaviours open' : 'behaviours'}
@@ -325,13 +335,13 @@ export function LinkMenu({ ends: [a, b], faults, applyEvents, close }: LinkMenuP
     void applyEvents(...linkEvents(a.name, b.name, next)).then(setError)
   }
   const labels: { [w in Direction]: string } = {
-    both: 'both directions',
-    there: `only from ${a.name} to ${b.name}`,
-    back: `only from ${b.name} to ${a.name}`,
+    both: t('both directions'),
+    there: t('only from {from} to {to}', { from: a.name, to: b.name }),
+    back: t('only from {from} to {to}', { from: b.name, to: a.name }),
   }
   return (
     <Menu
-      label={`Link between ${a.name} and ${b.name}`}
+      label={t('Link between {one} and {other}', { one: a.name, other: b.name })}
       class="link-menu at"
       style={{ '--x': (a.x + b.x) / 2, '--y': (a.y + b.y) / 2 }}
       close={close}
@@ -340,8 +350,8 @@ export function LinkMenu({ ends: [a, b], faults, applyEvents, close }: LinkMenuP
         <NodeName face={a.face}>{a.name}</NodeName>
         <button
           class="bare way"
-          aria-label={`Direction: ${labels[direction]}`}
-          title={`Now: ${labels[direction]}. A click changes it.`}
+          aria-label={t('Direction: {direction}', { direction: labels[direction] })}
+          title={t('Now: {direction}. A click changes it.', { direction: labels[direction] })}
           onClick={() => setDirection(direction === 'both' ? 'there' : direction === 'there' ? 'back' : 'both')}
         >
           {{ both: '⇄', there: '→', back: '←' }[direction]}
@@ -366,32 +376,32 @@ function FaultButtons({ chosen, change }: { chosen: LinkFault[]; change: (to: Pa
         aria-pressed={all((f) => f.cut)}
         onClick={() => change({ cut: true })}
       >
-        Cut
+        {tc('link', 'Cut')}
       </button>
       <button
         class={all((f) => f.cut) ? 'half strong' : 'half'}
         disabled={healthy}
         onClick={() => change({ cut: false, slow_ms: 0, lost_percent: 0 })}
       >
-        Heal
+        {t('Heal')}
       </button>
-      <span>Slow</span>
+      <span>{t('Slow')}</span>
       {delays.map((ms) => (
         <button
           key={ms}
           aria-pressed={all((f) => !f.cut && f.slow_ms === ms)}
-          aria-label={`${ms / 1000} s slower`}
+          aria-label={t('{time} slower', { time: `${formatNumber(ms / 1000)} s` })}
           onClick={() => change({ slow_ms: ms })}
         >
-          {ms / 1000} s
+          {formatNumber(ms / 1000)} s
         </button>
       ))}
-      <span>Lossy</span>
+      <span>{t('Lossy')}</span>
       {lossRates.map((p) => (
         <button
           key={p}
           aria-pressed={all((f) => !f.cut && f.lost_percent === p)}
-          aria-label={`${p} % of the messages lost`}
+          aria-label={t('{percent} % of the messages lost', { percent: p })}
           onClick={() => change({ lost_percent: p })}
         >
           {p} %

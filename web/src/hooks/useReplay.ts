@@ -2,7 +2,8 @@
 import { useEffect, useLayoutEffect, useState } from 'preact/hooks'
 import type { Store } from '../model/store'
 import type { Hop } from '../sources/source'
-import { formatDuration } from '../text/format'
+import { t, tn } from '../text/catalogue'
+import { formatDuration, formatList } from '../text/format'
 import { useLatest } from './common'
 
 /** A slow-motion replay of how a block spread. */
@@ -18,10 +19,14 @@ const restDuration = 1200 // how long the end of a replay stays, in ms
 const startOf = (hops: Hop[]): number => Math.min(...hops.map((h) => h.sent))
 
 /** Lists when each node received the block, as a sentence. */
-export function describeReplay({ hops }: Replay, name: (peer: string) => string): string {
+export function describeReplay({ height, hops }: Replay, name: (peer: string) => string): string {
   const order = [...hops].sort((a, b) => a.arrives - b.arrives)
-  const shown = order.slice(0, 6).map((h) => `${name(h.to)} after ${formatDuration(h.arrives - startOf(hops))}`)
-  return `${shown.join(', ')}${order.length > 6 ? ` and ${order.length - 6} more` : ''}.`
+  const arrivals = order
+    .slice(0, 6)
+    .map((h) => t('{node} after {time}', { node: name(h.to), time: formatDuration(h.arrives - startOf(hops)) }))
+  if (order.length > 6) arrivals.push(tn('{n} more node', '{n} more nodes', order.length - 6))
+  // Translators: {arrivals} is a list such as "ann after 0.1 s and ben after 0.2 s".
+  return t('Block {height} reached {arrivals}.', { height, arrivals: formatList(arrivals) })
 }
 
 /** Returns the time of a running replay, or else the store's. It calls `done` when the replay has ended. */

@@ -8,6 +8,7 @@ import { TextWithTerms } from '../components/TextWithTerms'
 import { useStore } from '../hooks/common'
 import type { ApplyEvents } from '../hooks/useControls'
 import type { Answer, Exercise, ExerciseProgress, ExerciseSource, MarkResult, Network } from '../sources/source'
+import { say, t } from '../text/catalogue'
 import { useLesson } from './useChapter'
 
 const speedAfterTool = 10 // simulation speed after the student has used a tool, such as starting an attack
@@ -39,7 +40,8 @@ interface ExerciseCardProps {
 }
 
 function ExerciseCard({ exercises, exercise, student, attempt, progress, network, applyEvents }: ExerciseCardProps) {
-  const { name, title, task, hint, lesson, asks, tools } = exercise
+  const { name, hint, lesson, asks, tools } = exercise
+  const title = say(exercise.title)
   const store = useStore()
   const [error, setError] = useState('')
   const { answer, mark, toolsUsed } = progress
@@ -62,33 +64,36 @@ function ExerciseCard({ exercises, exercise, student, attempt, progress, network
   const another = () => void exercises.start(name, student, attempt + 1).catch(fail)
   const leave = () => void exercises.leave().then(() => isExtra && (location.hash = '#/lesson'), fail)
   return (
-    <section ref={card} class="exercise" tabIndex={-1} aria-label={`Exercise: ${title}`}>
+    <section ref={card} class="exercise" tabIndex={-1} aria-label={t('Exercise: {title}', { title })}>
       <h2>
-        {title} <small>{[!isExtra && student, attempt > 1 && `attempt ${attempt}`].filter(Boolean).join(', ')}</small>
+        {title}{' '}
+        <small>
+          {[!isExtra && student, attempt > 1 && t('attempt {number}', { number: attempt })].filter(Boolean).join(', ')}
+        </small>
       </h2>
       <p>
-        <TextWithTerms text={task} />
+        <TextWithTerms text={say(exercise.wording ?? exercise.task)} />
       </p>
       <Form onSubmit={check}>
         <Tools tools={tools} used={toolsUsed} run={runTool} />
         <AnswerFields asks={asks} answer={answer} network={network} update={edit} />
         <div role="status">
-          {mark && <Result mark={mark} more={mark.solved ? lesson : (mark.hint ?? hint)} saved={isExtra} />}
+          {mark && <Result mark={mark} more={say(mark.solved ? lesson : (mark.hint ?? hint))} saved={isExtra} />}
         </div>
         <ErrorMessage text={error} />
         <footer>
           <button type="button" class="bare" onClick={leave}>
-            Leave
+            {t('Leave')}
           </button>
           <button type="button" onClick={another}>
-            {mark?.solved ? 'Once more' : 'Try again'}
+            {mark?.solved ? t('Once more') : t('Try again')}
           </button>
           <button
             type="submit"
             class={mark?.solved || toolsUsed < (tools?.length ?? 0) ? '' : 'strong'}
             disabled={busy}
           >
-            {busy ? 'Checking …' : asks?.includes('depth') ? 'Simulate attacks' : 'Check'}
+            {busy ? t('Checking …') : asks?.includes('depth') ? 'Simulate attacks' : t('Check')}
           </button>
         </footer>
       </Form>
@@ -139,9 +144,9 @@ function Tools({
 }) {
   return (
     <>
-      {tools?.map((t, i) => (
-        <button key={t.name} type="button" class={i + used === 0 ? 'strong' : ''} onClick={() => run(t.events, i)}>
-          {t.name}
+      {tools?.map(({ name, events }, i) => (
+        <button key={name} type="button" class={i + used === 0 ? 'strong' : ''} onClick={() => run(events, i)}>
+          {name}
         </button>
       ))}
     </>
@@ -161,7 +166,7 @@ function AnswerFields({ asks, answer, network, update }: AnswerFieldsProps) {
       {' '}
       {asks?.includes('node') && (
         <label>
-          Node{' '}
+          {t('Node')}{' '}
           <select required value={answer.node ?? ''} onChange={(e) => update({ node: e.currentTarget.value })}>
             <option value="" />
             {network.nodes.map((n) => (
@@ -172,12 +177,12 @@ function AnswerFields({ asks, answer, network, update }: AnswerFieldsProps) {
       )}
       {asks?.includes('proof') && (
         <label>
-          Proof{' '}
+          {t('Proof')}{' '}
           <input
             required
             size={12}
             value={answer.proof ?? ''}
-            placeholder="such as 17"
+            placeholder={t('such as 17')}
             onInput={(e) => update({ proof: e.currentTarget.value })}
           />
         </label>
@@ -202,12 +207,12 @@ function AnswerFields({ asks, answer, network, update }: AnswerFieldsProps) {
 function Result({ mark: { solved, checks, link }, more, saved }: { mark: MarkResult; more: string; saved: boolean }) {
   return (
     <>
-      <h3>{solved ? 'Solved' : 'Not solved yet'}</h3>
+      <h3>{solved ? t('Solved') : t('Not solved yet')}</h3>
       <ul class="checks">
         {checks.map((c) => (
           <li key={c.text} class={c.verdict}>
-            <b>{c.verdict === 'pass' ? '✓' : '✕'}</b> {c.text.replace(/^by \w+: /, '')}
-            {c.detail && !c.claim && <small>: {c.detail}</small>}
+            <b>{c.verdict === 'pass' ? '✓' : '✕'}</b> {say(c.wording?.text ?? c.text.replace(/^by \w+: /, ''))}
+            {c.detail && !c.claim && <small>: {say(c.wording?.detail ?? c.detail)}</small>}
           </li>
         ))}
       </ul>
@@ -215,9 +220,9 @@ function Result({ mark: { solved, checks, link }, more, saved }: { mark: MarkRes
         <TextWithTerms text={more} />
       </p>
       {saved ? (
-        <p class="soft">{solved && 'This result is saved with your lesson.'}</p>
+        <p class="soft">{solved && t('This result is saved with your lesson.')}</p>
       ) : (
-        <CopyField label="Hand in this link" text={link} strong={solved} />
+        <CopyField label={t('Hand in this link')} text={link} strong={solved} />
       )}
     </>
   )

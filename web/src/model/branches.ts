@@ -1,5 +1,6 @@
 // Turns the blocks of a moment into the branches that the tree draws.
-import { formatList, plural } from '../text/format'
+import { t, tn } from '../text/catalogue'
+import { formatList } from '../text/format'
 import { leavesOf, type Beliefs, type Face } from './beliefs'
 import { contains, withholdsBlocks, type ChainBlock, type NodeMoment } from './moment'
 
@@ -74,15 +75,18 @@ const maxLabel = 16 // in characters; longer lists of names are replaced by thei
 
 /** Names or counts the nodes whose tip ends a branch. */
 function labelOf(nodes: NodeMoment[], tip: ChainBlock, look: Stone['look'], length: number): Partial<Branch> {
-  if (look === 'lost') return length > 1 ? { label: 'abandoned' } : {}
+  if (look === 'lost') return length > 1 ? { label: t('abandoned') } : {}
   const all = nodes.filter((n) => n.tip === tip)
   const heard = all.filter((n) => !n.stopped)
   const honest = heard.filter((n) => !n.behaviour)
   const shown = [honest, heard, all].find((list) => list.length > 0) ?? []
   const names = formatList(shown.map((n) => n.name))
-  const kind = shown === honest && nodes.some((n) => n.behaviour) ? 'honest node' : 'node'
-  const who = names.length <= maxLabel && shown.length <= 2 ? names : plural(shown.length, kind, kind + 's')
-  if (shown === all) return { label: `${who}, silent`, face: 'silent' }
-  if (look === 'secret') return { label: `${who}, in secret`, face: 'traitor' }
+  const count =
+    shown === honest && nodes.some((n) => n.behaviour)
+      ? tn('{n} honest node', '{n} honest nodes', shown.length)
+      : tn('{n} node', '{n} nodes', shown.length)
+  const who = names.length <= maxLabel && shown.length <= 2 ? names : count
+  if (shown === all) return { label: t('{nodes}, silent', { nodes: who }), face: 'silent' }
+  if (look === 'secret') return { label: t('{nodes}, in secret', { nodes: who }), face: 'traitor' }
   return { label: who, face: look === 'common' ? 'common' : 'rival' }
 }

@@ -55,11 +55,7 @@ export function AgreementPage() {
             older payments
           </button>
         )}
-        <p class="hint">
-          Drag the tree, or use <kbd>←</kbd> <kbd>→</kbd>, to go through time; <kbd>+</kbd> <kbd>−</kbd> show less and
-          more of it, <kbd>p</kbd> holds the picture and plays, <kbd>l</kbd> is now, <kbd>/</kbd> searches. Hatched:
-          nothing was heard of the node then.
-        </p>
+        <p class="hint">Drag the tree to go through time. Hatched: nothing was heard from the node then.</p>
       </section>
       {store.source.run && <ReportDetails run={store.source.run} />}
     </>

@@ -22,6 +22,7 @@ import type { Store } from '../model/store'
 import { currentBeliefs } from '../model/storeMoment'
 import { partitionPeriods, sidesOf } from '../model/topology'
 import type { Network } from '../sources/source'
+import { t } from '../text/catalogue'
 import { narrate, type Narration } from '../text/narration'
 
 export function PlayPage() {
@@ -109,7 +110,7 @@ function NetworkPanel(props: DiagramProps) {
   }
   return (
     <>
-      <section class="net" aria-label="Network">
+      <section class="net" aria-label={t('Network')}>
         <Diagram {...props} />
         {applyEvents && <ActionBar network={network} controls={controls} />}
         {selected && 'link' in selected && applyEvents && faults && (
@@ -165,8 +166,12 @@ function SidePanel({
 }
 
 const paymentPrompt = ({ from, again }: PendingPayment): Narration => ({
-  text: `Whom does ${from} pay${again ? ' with the same coin' : ''}? Click a node.`,
-  detail: again ? 'Only one of the two payments can last.' : 'A payment takes two clicks: who pays, and who is paid.',
+  text: again
+    ? t('Whom does {from} pay with the same coin? Click a node.', { from })
+    : t('Whom does {from} pay? Click a node.', { from }),
+  detail: again
+    ? t('Only one of the two payments can last.')
+    : t('A payment takes two clicks: who pays, and who is paid.'),
   severity: 'calm',
 })
 

@@ -28,7 +28,7 @@ export interface Commands {
   act: { event: string }
   back: { at: number }
   ask: {
-    name: 'trips' | 'view' | 'file' | 'check' | 'acts' | 'builtins' | 'exercises' | 'mark'
+    name: 'trips' | 'view' | 'file' | 'check' | 'acts' | 'builtins' | 'exercises' | 'opening' | 'mark'
     text?: string
     node?: number
   }

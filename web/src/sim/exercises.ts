@@ -46,10 +46,12 @@ export class SimExercises implements ExerciseSource {
 
   async start(name: string, student: string, attempt: number): Promise<void> {
     const list = await this.sim.query<Exercise[]>({ name: 'exercises' })
-    const { revision, start, tools } = list.find((e) => e.name === name)!
-    // Exercises with tools start paused, so that the student can read the task before attacking.
-    this.sim.time.speed = tools?.length ? 0 : 1
-    await this.open({ scenario: `exercise ${name}@${revision} ${attempt} ${student}`, seed: 0, until: start })
+    const { revision, asks, tools } = list.find((e) => e.name === name)!
+    const scenario = `exercise ${name}@${revision} ${attempt} ${student}`
+    const until = await this.sim.query<number>({ name: 'opening', text: scenario })
+    // Exercises with questions or tools start paused, so that nothing happens while the student reads the task.
+    this.sim.time.speed = asks?.length || tools?.length ? 0 : 1
+    await this.open({ scenario, seed: 0, until })
   }
 
   async resume(name: string, student: string, solution?: Solution): Promise<void> {

@@ -1,4 +1,5 @@
 // Links to simulated runs. The URL parameter `run` contains the run as gzipped JSON in base64url.
+import { t } from '../text/catalogue'
 import type { TimedEvent } from './driver'
 import { decodeBase64, pipeBytes } from './engine'
 
@@ -42,8 +43,11 @@ export async function unpack(text: string): Promise<unknown> {
 export async function decodeRun(text: string): Promise<SharedRun> {
   const run = (await unpack(text)) as (SharedRun & { lesson?: unknown }) | undefined
   if (typeof run?.scenario === 'string') return run
-  const advice = 'remove the part that begins with "?"'
-  if (run?.lesson)
-    throw new Error(`the link contains work on the lesson. To restore it, ${advice}, and use “Continue from a file”.`)
-  throw new Error(`the link is incomplete or damaged. Copy all of it again, or ${advice}.`)
+  throw new Error(
+    run?.lesson
+      ? t(
+          'the link contains work on the lesson. To restore it, remove the part that begins with "?", and use “Continue from a file”.',
+        )
+      : t('the link is incomplete or damaged. Copy all of it again, or remove the part that begins with "?".'),
+  )
 }

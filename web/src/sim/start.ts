@@ -1,5 +1,6 @@
 // Loads and starts the simulator on a page written by `cairn lab page`.
 import { Workbook } from '../model/work'
+import { t } from '../text/catalogue'
 import type { Chapter } from './chapterRun'
 import { compile, Engine, type Program } from './engine'
 import { decodeRun, type SharedRun } from './runLink'
@@ -36,7 +37,7 @@ export function pageConfig(): PageConfig | undefined {
 
 export async function startSimulation(config: PageConfig): Promise<{ source: SimSource; lesson: Lesson }> {
   if (typeof WebAssembly === 'undefined')
-    throw new Error('WebAssembly is turned off in this browser. Turn it on, or use another browser.')
+    throw new Error(t('WebAssembly is turned off in this browser. Turn it on, or use another browser.'))
   const link = new URLSearchParams(location.search).get('run')
   const sim = Object.assign(new SimSource(createWorker()), { version: config.version, initialRun: config })
   const [run, program] = await Promise.all([link ? decodeRun(link) : config, loadProgram(config).then(compile)])
@@ -61,9 +62,15 @@ function createWorker(): Worker {
 async function loadProgram({ program }: PageConfig): Promise<Program> {
   if (program) {
     const response = await fetch(program).catch(() => undefined)
-    if (!response) throw new Error('the simulator could not be downloaded. Check the connection, and reload the page.')
+    if (!response)
+      throw new Error(t('the simulator could not be downloaded. Check the connection, and reload the page.'))
     if (!response.ok)
-      throw new Error(`the server answers ${response.status} for ${program}. Upload the whole folder site again.`)
+      throw new Error(
+        t('the server answers {status} for {file}. Upload the whole folder site again.', {
+          status: response.status,
+          file: program,
+        }),
+      )
     return response.arrayBuffer()
   }
   if (document.readyState === 'loading')

@@ -12,6 +12,7 @@ export interface ExerciseCheck {
   verdict: string
   detail: string
   claim: boolean
+  wording?: ExerciseWording
 }
 
 export interface ExerciseExercise {
@@ -24,6 +25,7 @@ export interface ExerciseExercise {
   asks: string[]
   tools: ExerciseTool[]
   start: number
+  wording?: PhrasePhrase
 }
 
 export interface ExerciseResult {
@@ -48,6 +50,11 @@ export interface ExerciseSolution {
 export interface ExerciseTool {
   name: string
   events: string[]
+}
+
+export interface ExerciseWording {
+  text: PhrasePhrase
+  detail: PhrasePhrase
 }
 
 export interface FinalityAbsence {
@@ -231,6 +238,12 @@ export interface LabState {
   paused: string[]
   skew_ms: { [key: string]: number }
   behaviours: { [key: string]: string }
+}
+
+export interface PhrasePhrase {
+  text: string
+  plural?: string
+  values?: { [key: string]: unknown }
 }
 
 export interface RpcAccount {

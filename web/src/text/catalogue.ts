@@ -13,7 +13,7 @@ interface Translation {
 export interface Phrase {
   text: string
   plural?: string
-  values?: Values | null
+  values?: Record<string, unknown> | null
 }
 
 export type Values = { [placeholder: string]: string | number | Phrase }
@@ -48,7 +48,8 @@ const fillText = (text: string, values: Values = {}): string =>
     .map((part) => (typeof part === 'object' ? say(part) : part))
     .join('')
 
-const lookUp = (text: string): string => texts.get(text)?.[0] ?? text
+const lookUp = (text: string, context?: string): string =>
+  texts.get(context ? `${context}\u0004${text}` : text)?.[0] ?? text
 
 /** Translates a text, and replaces each {name} with its value. */
 export const t = (text: string, values?: Values): string => fillText(lookUp(text), values)
@@ -61,16 +62,15 @@ export function tn(one: string, many: string, n: number, values?: Values): strin
 }
 
 /** Translates a short text that has several meanings. The context tells translators which one it is. */
-export const tc = (context: string, text: string, values?: Values): string =>
-  fillText(texts.get(`${context}\u0004${text}`)?.[0] ?? text, values)
+export const tc = (context: string, text: string, values?: Values): string => fillText(lookUp(text, context), values)
 
 /** Translates a text whose values include elements, and returns children for JSX. */
 export const rich = <T>(text: string, values: Record<string, T | string | number>): (string | T)[] =>
   fill<T | string>(lookUp(text), values)
 
 /** Translates a text that comes from the simulator or the glossary. Any other text is returned unchanged. */
-export function say(phrase: Phrase | string): string {
-  if (typeof phrase === 'string') return lookUp(phrase)
-  const values = phrase.values ?? {}
+export function say(phrase: Phrase | string, context?: string): string {
+  if (typeof phrase === 'string') return lookUp(phrase, context)
+  const values = (phrase.values ?? {}) as Values
   return phrase.plural ? tn(phrase.text, phrase.plural, Number(values.n), values) : t(phrase.text, values)
 }

@@ -1,22 +1,27 @@
 // Formats numbers, amounts, times and IDs for display.
+import { formatNumber, language, t, tn } from './catalogue'
+
+export { formatNumber }
 
 /** Shortens an ID as the CLI does. It keeps the end, because block IDs begin with zeros. */
 export const shortId = (id: string): string => '…' + id.slice(-8)
 
-export const formatNumber = (n: number): string => n.toLocaleString('en').replaceAll(',', '\u2009')
+/** Replaces the point of a formatted number with the language's decimal mark. */
+const localised = (number: string | number): string => String(number).replace('.', formatNumber(0.5)[1])
 
+/** Counts things in English. Texts that are translated use `tn` instead. */
 export const plural = (n: number, one: string, many: string): string => `${formatNumber(n)} ${n === 1 ? one : many}`
 
 export const capitalise = (text: string): string => text[0].toUpperCase() + text.slice(1)
 
 export function formatDuration(ms: number): string {
   const s = Math.max(0, ms) / 1000
-  if (s > 0 && s < 0.1) return `${(s * 1000).toPrecision(2)} ms`
-  if (s < 10) return `${s.toFixed(1)} s`
+  if (s > 0 && s < 0.1) return `${localised((s * 1000).toPrecision(2))} ms`
+  if (s < 10) return `${localised(s.toFixed(1))} s`
   if (s < 100) return `${Math.round(s)} s`
   if (s < 6000) return `${Math.round(s / 60)} min`
-  if (s < 172_800) return `${(s / 3600).toFixed(1)} h`
-  return `${Math.round(s / 86_400)} days`
+  if (s < 172_800) return `${localised((s / 3600).toFixed(1))} h`
+  return tn('{n} day', '{n} days', Math.round(s / 86_400))
 }
 
 /** Times are formatted relative to this time (ms since 1970). If it is 0, they are formatted as time of day. */
@@ -44,8 +49,7 @@ export const formatDateTime = (ms: number): string =>
 export const formatCoins = (n: number): string => `${n.toFixed(8).replace(/\.?0+$/, '')} CRN`
 
 /** Formats an amount rounded to four decimals, or to two from 100 CRN upwards. */
-export const formatAmount = (n: number): string =>
-  `${n < 100 ? Number(n.toFixed(4)) : formatNumber(Math.round(n * 100) / 100)} CRN`
+export const formatAmount = (n: number): string => `${formatNumber(Number(n.toFixed(n < 100 ? 4 : 2)))} CRN`
 
 export function formatHashRate(n: number): string {
   for (const [unit, size] of [
@@ -66,25 +70,27 @@ export function formatBytes(n: number): string {
 /** Formats a probability as a percentage, using powers of ten for tiny values. */
 export function formatProbability(p: number): string {
   if (p >= 1) return '100 %'
-  if (p >= 0.00001 || p === 0) return `${Number((p * 100).toPrecision(2))} %`
+  if (p >= 0.00001 || p === 0) return `${localised(Number((p * 100).toPrecision(2)))} %`
   const [digit, power] = (p * 100).toExponential(0).split('e-')
   return `${digit === '1' ? '' : digit + ' · '}10⁻${[...power].map((c) => '⁰¹²³⁴⁵⁶⁷⁸⁹'[+c]).join('')} %`
 }
 
 /** Formats a probability as a percentage, showing tiny values as "<0.001 %". */
-export const formatRisk = (p: number): string => (p < 0.00001 ? '<0.001 %' : formatProbability(p))
+export const formatRisk = (p: number): string => (p < 0.00001 ? `<${localised(0.001)} %` : formatProbability(p))
 
-export function formatList(words: string[]): string {
-  if (words.length < 2) return words.join('')
-  return `${words.slice(0, -1).join(', ')} and ${words[words.length - 1]}`
-}
+const lists = new Intl.ListFormat(language === 'en' ? 'en-GB' : language)
+
+export const formatList = (words: string[]): string => lists.format(words)
+
+/** Like formatList, but returns the words and the text between them separately. */
+export const listParts = (words: string[]): string[] => lists.formatToParts(words).map((part) => part.value)
 
 export const formatDepth = (d: number | null | undefined): string =>
   d == null ? '?' : d < 0 ? '−1' : d === Infinity ? '✓' : String(d)
 
 export function describeDepth(d: number | null | undefined): string {
-  if (d == null) return 'unknown'
-  if (d < 0) return 'excluded'
-  if (d === Infinity) return 'final'
-  return d === 0 ? 'not confirmed' : `depth ${d}`
+  if (d == null) return t('unknown')
+  if (d < 0) return t('excluded')
+  if (d === Infinity) return t('final')
+  return d === 0 ? t('not confirmed') : t('depth {depth}', { depth: d })
 }

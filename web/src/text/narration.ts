@@ -8,11 +8,13 @@ import { ancestor, forkPoint, type Block, type Peer } from '../model/timeline'
 import { behaviourOf, faultsAt, partitionPeriods, sidesOf } from '../model/topology'
 import { triggerFor, type Trigger } from '../model/triggers'
 import type { Faults, Network } from '../sources/source'
-import { formatList, formatNumber, plural } from './format'
-import { chainStatus, conflictStatus } from './status'
+import { t, tn } from './catalogue'
+import { formatNumber, plural } from './format'
+import { chainStatus, conflictStatus, names, sharedBlocks } from './status'
 
 export interface Narration {
   text: string
+  brief?: string // see ChainStatus
   detail: string
   severity: 'calm' | 'fork' | 'split' | 'quiet' | 'watch'
   /** A button to show after the explanation. */
@@ -27,7 +29,15 @@ const logEntryLifetime = 30_000 // how long an entry of the source's log stays i
 const reorgWindow = 5000 // reorganisations within this many ms are described as one
 const reorgLifetime = 45_000 // how long a reorganisation stays in the heading, in ms
 
+/** Replaces all narration while the student looks for the Byzantine node, because it would name that node. */
+const mystery: Narration = {
+  text: t('Which node is Byzantine?'),
+  detail: t('Nobody tells you what happened. Go back in time, and compare the block numbers of the nodes.'),
+  severity: 'watch',
+}
+
 export function narrate(store: Store, network: Network): Narration {
+  if (store.source.exercises?.current()?.exercise.asks?.includes('node')) return mystery
   const conflict = conflictStatus(store)
   if (conflict) return conflict
   const at = store.time()
@@ -41,7 +51,13 @@ export function narrate(store: Store, network: Network): Narration {
   const entry = network.told?.findLast((t) => t.at <= at && t.at > at - logEntryLifetime)
   if (!entry || (now === byzantineNode && faults?.behaviours[entry.nodes[0]])) return now
   if (entry.text === now.text) return now
-  return { ...now, text: entry.text, detail: now.text, severity: now.severity === 'calm' ? 'watch' : now.severity }
+  return {
+    ...now,
+    text: entry.text,
+    brief: undefined,
+    detail: now.text,
+    severity: now.severity === 'calm' ? 'watch' : now.severity,
+  }
 }
 
 /** Describes a partition: the length of each side's branch, or a coin that is spent on both sides. */
@@ -60,28 +76,35 @@ function narratePartition(store: Store, network: Network, faults: Faults): Narra
   const held = rivals?.map((id) => tips.some((t) => (timeline.depth(id, t) ?? 0) > 0))
   if (rivals && held?.every(Boolean)) {
     return {
-      text: `The network is split, and ${paymentText(timeline, rivals[0]).from}’s coin is spent on both sides.`,
-      detail: 'Neither side hears the other, so each believes its own payment.',
+      text: t('The network is split, and {node}’s coin is spent on both sides.', {
+        node: paymentText(timeline, rivals[0]).from,
+      }),
+      detail: t('Neither side hears the other, so each believes its own payment.'),
       severity: 'split',
     }
   }
-  const where = root ? `They share the blocks up to ${formatNumber(root.height)}.` : ''
+  const where = sharedBlocks(root)
   if (groups.length > 2)
     return {
-      text: `The network is in ${groups.length} parts.`,
-      detail: `None hears the others. ${where}`,
+      text: tn('The network is in {n} part.', 'The network is in {n} parts.', groups.length),
+      detail: `${t('None hears the others.')} ${where}`,
       severity: 'split',
     }
   if (Math.max(...built) === 0)
     return {
-      text: 'The network is cut in two.',
-      detail: 'Neither side hears the other. Each goes on alone with its next block.',
+      text: t('The network is cut in two.'),
+      detail: t('Neither side hears the other. Each goes on alone with its next block.'),
       severity: 'split',
     }
   const [one, other] = built
   return {
-    text: `The network is split: ${one === 0 ? 'no block' : plural(one, 'block', 'blocks')} on one side, ${other || 'none'} on the other.`,
-    detail: `${where} Payments on one side are unknown on the other.`.trim(),
+    text: tn(
+      'The network is split: {n} block on one side, {other} on the other.',
+      'The network is split: {n} blocks on one side, {other} on the other.',
+      one,
+      { other },
+    ),
+    detail: `${where} ${t('Payments on one side are unknown on the other.')}`.trim(),
     severity: 'split',
   }
 }
@@ -170,17 +193,28 @@ function narrateReorg(store: Store, network: Network, at: number): Narration | u
   ]
   const [lost] = conflictedBy(store, deepest).map((id) => paymentText(timeline, id))
   if (undone < 2 && !lost) return undefined // one-block forks are routine
-  const who = peers.length > 3 ? plural(peers.length, 'node', 'nodes') : formatList(peers.map((p) => p.name))
+  const who = names(peers, 3)
   const healed = partitionPeriods(network).findLast(
     (p) => p.until && p.until <= deepest.at && p.until > deepest.at - reorgLifetime,
   )?.until
   const voted = wonByVote(store, deepest)
   const status = chainStatus(store)
-  const others = status.severity === 'split' ? 'The others follow as soon as they hear.' : status.text
-  const harder = applied <= undone && !voted ? ', which were harder to find' : ''
+  const others = status.severity === 'split' ? t('The others follow as soon as they hear.') : status.text
+  const won = voted
+    ? t('The branch with the final block won, {applied} blocks to {undone}.', { applied, undone })
+    : t('The branch with more work won, {applied} blocks to {undone}.', { applied, undone })
+  const loss = lost && t('{from}’s payment to {to} is undone.', { from: lost.from, to: lost.to })
+  const blocks = tn('{n} block', '{n} blocks', undone)
+  const change = tn(
+    '{who} gave up {blocks} and took over the other {applied}.',
+    '{who} gave up {blocks} and took over the other {applied}.',
+    peers.length,
+    { who, blocks, applied },
+  )
+  const harder = applied <= undone && !voted && t('Those were harder to find.')
   return {
-    text: `The branch with ${voted ? 'the final block' : 'more work'} won, ${applied} blocks to ${undone}${lost ? `: ${lost.from}’s payment to ${lost.to} is undone` : ''}.`,
-    detail: `${who} gave up ${plural(undone, 'block', 'blocks')} and took over the other ${applied}${harder}. ${others}`,
+    text: loss ? `${won} ${loss}` : won,
+    detail: [change, harder, others].filter(Boolean).join(' '),
     severity: 'calm',
     action: { kind: 'again', at: Math.min(deepest.at, healed ?? Infinity) - 1 },
   }
@@ -195,12 +229,18 @@ function narrateLag(store: Store, base: Narration): Narration | undefined {
   const lower = nodes.filter((p) => ancestor(top, store.timeline.tip(p, at)?.height ?? 0) !== store.timeline.tip(p, at))
   if (!top || lower.length === 0) return undefined
   const few = lower.length * 2 > nodes.length ? nodes.filter((p) => !lower.includes(p)) : lower
-  const who = few.length > 4 ? plural(few.length, 'node', 'nodes') : formatList(few.map((p) => p.name))
   return {
-    text: `${who} ${few.length === 1 ? 'follows' : 'follow'} another branch than the others.`,
+    text: tn(
+      '{nodes} follows another branch than the others.',
+      '{nodes} follow another branch than the others.',
+      few.length,
+      { nodes: names(few) },
+    ),
     detail: store.timeline.hasValidators()
-      ? 'Each node follows the branch with the most work that contains its final block.'
-      : `The links are whole, so all will follow the branch with more work, now at block ${formatNumber(top.height)}.`,
+      ? t('Each node follows the branch with the most work that contains its final block.')
+      : t('The links are whole, so all will follow the branch with more work, now at block {height}.', {
+          height: top.height,
+        }),
     severity: 'fork',
   }
 }
@@ -219,15 +259,13 @@ function narrateAgreement(store: Store, base: Narration): Narration {
   )
   const all = reached.length >= nodes.length - 1
   const where = all
-    ? 'all others'
+    ? t('It has reached all others.')
     : reached.length === 0
-      ? 'nobody else yet'
-      : reached.length > 4
-        ? `${reached.length} others`
-        : formatList(reached.map((p) => p.name))
+      ? t('It has reached nobody else yet.')
+      : t('It has reached {nodes}.', { nodes: names(reached) })
   return {
     ...base,
-    detail: `${finder} has found block ${formatNumber(newest.height)}. It has reached ${where}.`,
+    detail: `${t('{node} has found block {height}.', { node: finder, height: newest.height })} ${where}`,
     action: { kind: 'travel', block: newest.id },
   }
 }

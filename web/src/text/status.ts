@@ -1,10 +1,12 @@
 // Generates a sentence that says whether the nodes agree at the selected time.
 import type { Store } from '../model/store'
 import { ancestor, forkPoint, type Block, type NodeState, type Peer } from '../model/timeline'
+import { t, tn } from './catalogue'
 import { capitalise, formatList, formatNumber, plural } from './format'
 
 export interface ChainStatus {
   text: string
+  brief?: string // the text without the height that changes with every block, for screen readers
   detail: string
   severity: 'calm' | 'fork' | 'split' | 'quiet'
 }
@@ -27,9 +29,12 @@ function groupByBranch(states: Side[]): Side[] {
   return list.sort((a, b) => b.peers.length - a.peers.length || b.tip.height - a.tip.height)
 }
 
-const names = (peers: Peer[]): string =>
-  peers.length > 4 ? plural(peers.length, 'node', 'nodes') : formatList(peers.map((p) => p.name))
+/** Lists the names of a few nodes, or counts many. */
+export const names = (peers: Peer[], most = 4): string =>
+  peers.length > most ? tn('{n} node', '{n} nodes', peers.length) : formatList(peers.map((p) => p.name))
 const verb = (peers: Peer[], one: string, many: string): string => (peers.length === 1 ? one : many)
+export const sharedBlocks = (root?: Block): string =>
+  root ? t('They share the blocks up to {height}.', { height: root.height }) : ''
 const peersOf = (states: PeerState[]): Peer[] => states.map((s) => s.peer)
 
 /** Describes a conflict of final blocks, in the words of the node that has convicted the most validators. */
@@ -60,11 +65,11 @@ function tipStatus(store: Store): ChainStatus {
   const silent = all.filter((s) => !s.known && !s.peer.own && s.lastReported)
   const unknown = all.filter((s) => !s.lastReported && !s.peer.own)
   const note = unknown.length
-    ? `Nothing was heard of ${names(peersOf(unknown))} yet.`
+    ? t('Nothing was heard of {nodes} yet.', { nodes: names(peersOf(unknown)) })
     : down.length
-      ? `${names(peersOf(down))} ${verb(peersOf(down), 'does', 'do')} not answer.`
+      ? tn('{nodes} does not answer.', '{nodes} do not answer.', down.length, { nodes: names(peersOf(down)) })
       : ''
-  if (reporting.length === 0) return { text: 'Nothing is known of that time.', detail: '', severity: 'quiet' }
+  if (reporting.length === 0) return { text: t('Nothing is known of that time.'), detail: '', severity: 'quiet' }
   const first = reporting[0]
   if (all.length === 1)
     return {
@@ -75,26 +80,38 @@ function tipStatus(store: Store): ChainStatus {
   if (silent.length > 0) return isolationStatus(reporting, silent, note)
   if (reporting.length === 1)
     return {
-      text: `Only ${first.peer.name} is heard of, at block ${formatNumber(first.tip!.height)}.`,
+      text: t('Only {node} is heard of, at block {height}.', { node: first.peer.name, height: first.tip!.height }),
       detail: note,
       severity: 'quiet',
     }
   const parts = groupByBranch(reporting.map((s) => ({ tip: s.tip!, peers: [s.peer] })))
   if (parts.length > 1) return forkStatus(parts, note)
-  return agreementStatus(reporting, all.length, note, timeline.source.run?.left_out ? 'drawn nodes' : 'nodes')
+  return agreementStatus(reporting, all.length, note, !!timeline.source.run?.left_out)
 }
 
-function agreementStatus(reporting: PeerState[], all: number, note: string, nodes: string): ChainStatus {
+function agreementStatus(reporting: PeerState[], all: number, note: string, partial: boolean): ChainStatus {
   const heights = reporting.map((s) => s.tip!.height)
   const [low, top] = [Math.min(...heights), Math.max(...heights)]
   const reach = heights.filter((h) => h === top).length
-  const who =
-    reporting.length < all
-      ? `${plural(reporting.length, 'node', 'nodes')} of ${all} agree`
-      : `All ${all} ${nodes} agree`
+  const n = reporting.length
+  const [text, brief] =
+    n < all
+      ? [
+          tn('{n} node of {all} agrees up to block {height}.', '{n} nodes of {all} agree up to block {height}.', n, {
+            all,
+            height: low,
+          }),
+          t('Not all nodes answer.'),
+        ]
+      : [
+          tn('The node is at block {height}.', 'All {n} nodes agree up to block {height}.', n, { height: low }),
+          t('All nodes agree.'),
+        ]
   return {
-    text: `${who} up to block ${formatNumber(low)}.`,
-    detail: note || (top > low ? `Block ${formatNumber(top)} has reached ${reach} of ${all}.` : ''),
+    text: partial ? `${n < all ? `${n} of` : 'All'} ${all} drawn nodes agree up to block ${formatNumber(low)}.` : text,
+    brief,
+    detail:
+      note || (top > low ? t('Block {height} has reached {count} of {all}.', { height: top, count: reach, all }) : ''),
     severity: note ? 'quiet' : 'calm',
   }
 }
@@ -102,22 +119,24 @@ function agreementStatus(reporting: PeerState[], all: number, note: string, node
 function forkStatus(parts: Side[], note: string): ChainStatus {
   const root = parts.map((s) => s.tip).reduce((a: Block | undefined, b) => forkPoint(a, b), parts[0].tip)
   const over = parts.map((s) => s.tip.height - (root?.height ?? 0))
-  const where = root ? `They share the blocks up to ${formatNumber(root.height)}.` : ''
+  const where = sharedBlocks(root)
   if (Math.max(...over) <= 1) {
     return {
-      text: `Two blocks stand at height ${formatNumber(parts[0].tip.height)}. The next block decides.`,
+      text: t('Two blocks stand at height {height}. The next block decides.', { height: parts[0].tip.height }),
       detail: note || where,
       severity: 'fork',
     }
   }
   const branches = parts
     .slice(0, 3)
-    .map(
-      (s, i) =>
-        `${names(s.peers)} ${verb(s.peers, 'follows', 'follow')} a branch of ${plural(over[i], 'block', 'blocks')}`,
+    .map((s, i) =>
+      tn('{nodes} follows a branch of {blocks}', '{nodes} follow a branch of {blocks}', s.peers.length, {
+        nodes: names(s.peers),
+        blocks: tn('{n} block', '{n} blocks', over[i]),
+      }),
     )
   return {
-    text: `The network is split: ${formatList(branches)}.`,
+    text: t('The network is split: {branches}.', { branches: formatList(branches) }),
     detail: [where, note].filter(Boolean).join(' '),
     severity: 'split',
   }

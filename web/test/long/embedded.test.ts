@@ -45,13 +45,13 @@ async function startExercise(frame: Frame): Promise<void> {
 /** Repairs the nodes of "Heal the network", and checks the solution. */
 async function solve(frame: Frame): Promise<void> {
   const [, crashed, skewed] = /(\w+) has crashed, and (\w+)’s clock/.exec(await frame.locator('.exercise').innerText())!
-  for (const [node, event] of [
-    [crashed, `start ${crashed}`],
-    [skewed, `skew ${skewed} by 0s`],
+  for (const [node, repair] of [
+    [crashed, 'Start'],
+    [skewed, 'Correct its clock, 10 min ahead'],
   ]) {
     await frame.locator(`.node[data-at="${node}"] .disc`).click()
-    await button(frame, event).click()
-    await button(frame, event).waitFor({ state: 'detached' })
+    await button(frame, repair).click()
+    await button(frame, repair).waitFor({ state: 'detached' })
     await button(frame, 'Close').click()
   }
   await button(frame, 'Check').click()

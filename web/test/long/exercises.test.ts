@@ -32,12 +32,12 @@ test('the exercise "Heal the network" can be solved by keyboard', async () => {
   // The heal rewinds the simulation first. During the replay, the menus show the nodes before their faults.
   await page.getByRole('button', { name: 'live', pressed: true }).waitFor()
   await page.getByRole('button', { name: 'Heal all' }).waitFor({ state: 'detached' })
-  for (const [node, event] of [
-    [crashed, `start ${crashed}`],
-    [skewed, `skew ${skewed} by 0s`],
+  for (const [node, repair] of [
+    [crashed, '.three button'],
+    [skewed, '.clock'],
   ]) {
     await page.locator(`.node[data-at="${node}"]`).press('Enter')
-    await tabTo(page, `[aria-label="${event}"]`)
+    await tabTo(page, `.node-menu ${repair}`)
     await page.keyboard.press('Enter')
     await page.keyboard.press('Escape')
   }

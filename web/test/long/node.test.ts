@@ -214,7 +214,7 @@ test('a payment row shows payer, recipient and the conflicting payment', async (
 test('the fork tree is a single tab stop, with arrow keys between blocks', async () => {
   const block = () => page.evaluate(() => document.activeElement?.getAttribute('aria-label') ?? '')
   assert.equal(await page.locator('.tree [tabindex="0"]').count(), 1)
-  await page.getByRole('button', { name: 'hold' }).click()
+  await page.getByRole('button', { name: 'Pause' }).click()
   await page.locator('.tree [tabindex="0"]').focus()
   const [, tip] = /^Block (\d+), /.exec(await block())!
   await page.keyboard.press('ArrowLeft')
@@ -224,7 +224,7 @@ test('the fork tree is a single tab stop, with arrow keys between blocks', async
   )
   await page.keyboard.press('Tab')
   assert.ok(await page.evaluate(() => !document.activeElement!.closest('.tree')))
-  await page.getByRole('button', { name: 'back to now' }).click()
+  await page.getByRole('button', { name: 'back to live' }).click()
 })
 
 test('the payment page explains a conflict, and shows the time to agreement', async () => {

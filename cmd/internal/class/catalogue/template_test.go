@@ -20,7 +20,7 @@ import (
 var write = flag.Bool("write", false, "write lesson.pot")
 
 // folders lists where texts are marked, in the order of the template: the most important texts come first.
-var folders = []string{"cmd/internal/class", "web/src/lesson", "lab/exercise", "rpc/web", "web/src"}
+var folders = []string{"cmd/internal/class", "web/src/lesson", "lab/exercise", "cmd/internal/labcmd", "rpc/web", "web/src"}
 
 const templateHeader = `# The texts of Cairn's lesson, its glossary and its worksheet.
 #
