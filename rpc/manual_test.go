@@ -235,7 +235,7 @@ func errorCodes(t *testing.T) (rows []string) {
 	}
 	ast.Inspect(file, func(n ast.Node) bool {
 		if spec, ok := n.(*ast.ValueSpec); ok {
-			about := strings.TrimSpace(spec.Comment.Text())
+			about := strings.Join(strings.Fields(cmp.Or(spec.Comment.Text(), spec.Doc.Text())), " ")
 			if about == "" {
 				t.Errorf("%s has no comment", spec.Names[0].Name)
 			}
