@@ -93,3 +93,29 @@ func oneByOne(p *chain.Params, txs []*chain.Tx) error {
 	}
 	return nil
 }
+
+// Every subset of the transactions is invalid once: forged, or without outputs.
+func TestCheckEachAgreesWithCheckTx(t *testing.T) {
+	p := chaintest.Easy()
+	good := payments(p)
+	for subset := range 1 << len(good) {
+		txs := slices.Clone(good)
+		for i, tx := range good {
+			if subset>>i&1 == 0 {
+				continue
+			}
+			txs[i] = &chain.Tx{Inputs: slices.Clone(tx.Inputs)}
+			if i != 2 {
+				txs[i].Outputs = tx.Outputs
+				txs[i].Inputs[len(tx.Inputs)-1].Sig[40]++
+			}
+		}
+		checked, errs := chain.CheckEach(p, txs)
+		for i, tx := range txs {
+			want, err := chain.CheckTx(p, tx)
+			if checked[i] != want || fmt.Sprint(errs[i]) != fmt.Sprint(err) || (err != nil) != (subset>>i&1 == 1) {
+				t.Errorf("subset %b, transaction %d: %v, but alone %v", subset, i, errs[i], err)
+			}
+		}
+	}
+}

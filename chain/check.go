@@ -8,8 +8,8 @@ import (
 )
 
 // CheckedTx is a transaction that satisfies all rules that do not depend on the chain. It is created by CheckTxs,
-// CheckTx and CheckNamed, which check these rules, and by DecodeTrusted, which reads blocks that were checked before
-// they were saved.
+// CheckTx, CheckEach and CheckNamed, which check these rules, and by DecodeTrusted, which reads blocks that were
+// checked before they were saved.
 type CheckedTx struct {
 	tx   *Tx
 	id   Hash
@@ -64,6 +64,32 @@ func CheckTx(p *Params, t *Tx) (CheckedTx, error) {
 		return CheckedTx{}, err
 	}
 	return c[0], nil
+}
+
+// CheckEach returns what CheckTx returns for each of the transactions. It first verifies all signatures as one batch.
+// If that fails, it verifies each transaction separately and does not bisect the batch, so that any number of forged
+// signatures adds at most the cost of one batch to that of CheckTx.
+func CheckEach(p *Params, txs []*Tx) ([]CheckedTx, []error) {
+	checked, errs := make([]CheckedTx, len(txs)), make([]error, len(txs))
+	wellFormed := make([]CheckedTx, 0, len(txs))
+	for i, t := range Names(txs) {
+		checked[i], errs[i] = checkFields(t)
+		if errs[i] == nil {
+			wellFormed = append(wellFormed, checked[i])
+		}
+	}
+	if len(wellFormed) > 1 && schnorr.VerifyBatch(signaturesOf(p, wellFormed)) {
+		return checked, errs
+	}
+	for i := range checked {
+		if errs[i] == nil {
+			errs[i] = checkSignatures(p, checked[i:i+1])
+		}
+		if errs[i] != nil {
+			checked[i] = CheckedTx{}
+		}
+	}
+	return checked, errs
 }
 
 // checkFields performs all checks of CheckTxs except for the signatures.
@@ -121,7 +147,8 @@ func sumOutputs(outs []Output) (sum Amount, err error) {
 	return sum, nil
 }
 
-func checkSignatures(p *Params, txs []CheckedTx) error {
+// signaturesOf returns the signatures of all inputs, in order.
+func signaturesOf(p *Params, txs []CheckedTx) []schnorr.Signed {
 	count := 0
 	for _, t := range txs {
 		count += len(t.tx.Inputs)
@@ -136,7 +163,11 @@ func checkSignatures(p *Params, txs []CheckedTx) error {
 			all = append(all, schnorr.Signed{Key: in.Owner, Digest: digest, Sig: in.Sig})
 		}
 	}
-	bad := schnorr.FirstFalse(all)
+	return all
+}
+
+func checkSignatures(p *Params, txs []CheckedTx) error {
+	bad := schnorr.FirstFalse(signaturesOf(p, txs))
 	for _, t := range txs {
 		if n := len(t.tx.Inputs); bad >= n {
 			bad -= n

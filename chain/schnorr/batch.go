@@ -21,13 +21,13 @@ func (s *Signed) verify() bool { return Verify(s.Key, s.Digest, s.Sig) }
 // same as for guessing a valid one. If the batch fails, FirstFalse finds the first invalid signature by bisection,
 // which takes two or three times as long as verifying a valid batch.
 func FirstFalse(all []Signed) int {
-	if holds(all) {
+	if VerifyBatch(all) {
 		return -1
 	}
 	from, to := 0, len(all)
 	for to-from > fewest {
 		middle := (from + to) / 2
-		if holds(all[from:middle]) {
+		if VerifyBatch(all[from:middle]) {
 			from = middle
 		} else {
 			to = middle
@@ -51,7 +51,8 @@ func firstOneByOne(all []Signed, from int) int {
 // fewest is the number of signatures up to which separate verification is at least as fast as a batch.
 const fewest = 4
 
-func holds(all []Signed) bool {
+// VerifyBatch reports whether all signatures are valid. It is like FirstFalse, but does not search for an invalid one.
+func VerifyBatch(all []Signed) bool {
 	if len(all) <= fewest {
 		return firstOneByOne(all, 0) < 0
 	}

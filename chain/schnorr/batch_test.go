@@ -359,7 +359,7 @@ func BenchmarkFirstFalseOfABadBatch(b *testing.B) {
 			b.Fatal("the bad one was not found")
 		}
 		middle := time.Now()
-		holds(all[:1999])
+		VerifyBatch(all[:1999])
 		bad += middle.Sub(start)
 		good += time.Since(middle)
 	}
