@@ -165,6 +165,12 @@ type Chooser interface {
 	Prefer(context.Context, chain.Hash) error
 }
 
+// GroupSubmitter is an optional interface for a Node that can submit several transactions together, which is cheaper.
+// SubmitTxs has the same effect as a call of SubmitTx for each transaction, in order, and returns an error for each.
+type GroupSubmitter interface {
+	SubmitTxs(context.Context, []*chain.Tx) []error
+}
+
 // HeaderTaker is an optional interface for a Node that accepts headers without their blocks. If a header is rejected,
 // the error is a *chain.RuleError or one of package node's errors.
 type HeaderTaker interface {

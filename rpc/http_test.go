@@ -313,15 +313,18 @@ func TestRequestSizeAndNestingLimitsAreEnforced(t *testing.T) {
 // The total size of a batch's responses is limited.
 func TestBatchResponseSizeIsLimited(t *testing.T) {
 	s := serve(t, newFakeNode(t))
-	call := json.RawMessage(`{"method":"uptime","id":3}`)
-	if answer := string(s.batchItem(context.Background(), call, maxReply)); !strings.Contains(answer, `"result":90`) {
+	after := func(used int, call string) string {
+		group := []*job{newJob(t.Context(), json.RawMessage(call))}
+		return string(s.appendResponses(t.Context(), make([]byte, used), group)[used:])
+	}
+	const call = `{"method":"uptime","id":3}`
+	if answer := after(maxReply, call); !strings.Contains(answer, `"result":90`) {
 		t.Errorf("at the limit: %s", answer)
 	}
-	if answer := string(s.batchItem(context.Background(), call, maxReply+1)); !strings.Contains(answer, "send smaller batches") ||
-		!strings.Contains(answer, `"id":3`) {
+	if answer := after(maxReply+1, call); !strings.Contains(answer, "send smaller batches") || !strings.Contains(answer, `"id":3`) {
 		t.Errorf("above the limit: %s", answer)
 	}
-	if answer := s.batchItem(context.Background(), json.RawMessage(`{"jsonrpc":"2.0","method":"uptime"}`), maxReply+1); answer != nil {
+	if answer := after(maxReply+1, `{"jsonrpc":"2.0","method":"uptime"}`); answer != "" {
 		t.Errorf("a notification above the limit: %s", answer)
 	}
 }

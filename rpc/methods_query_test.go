@@ -109,8 +109,7 @@ func TestWaitMethodsEndOnBlockTimeoutOrDisconnect(t *testing.T) {
 		w.listen(asked)
 		got := make(chan any)
 		go func() {
-			result, _ := b.invoke(ctx, byName[method], json.RawMessage(params))
-			got <- result
+			got <- b.invoke(ctx, byName[method], json.RawMessage(params))[0].result
 		}()
 		equal(t, "snapshots open while "+method+" waits", <-asked, 0)
 		then()

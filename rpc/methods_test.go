@@ -708,8 +708,8 @@ func TestMethodTableIsConsistent(t *testing.T) {
 		}
 	}
 	b := w.backend()
-	got, failure := b.invoke(context.Background(), byName["getstatus"], nil)
-	if failure != nil || reflect.TypeOf(got) != byName["getstatus"].result {
-		t.Errorf("getstatus gives %T, the table says %v", got, byName["getstatus"].result)
+	c := b.invoke(context.Background(), byName["getstatus"], nil)[0]
+	if c.err != nil || reflect.TypeOf(c.result) != byName["getstatus"].result {
+		t.Errorf("getstatus gives %T, the table says %v", c.result, byName["getstatus"].result)
 	}
 }

@@ -1,6 +1,7 @@
 package rpc
 
 import (
+	"context"
 	"errors"
 	"strings"
 	"unicode/utf8"
@@ -24,7 +25,7 @@ func txMethods() []method {
 		},
 			param{name: "hexstring", kind: rawTx, doc: "the transaction in hex"},
 			param{name: "iswitness", kind: boolean, optional: true, doc: "ignored: there is only one encoding"}),
-		define("sendrawtransaction", "Submits a transaction to the mempool and relays it to peers.", sendRawTransaction,
+		defineGroup[chain.Hash]("sendrawtransaction", "Submits a transaction to the mempool and relays it to peers.", sendRawTransactions,
 			param{name: "hexstring", kind: rawTx, doc: "the signed transaction in hex"},
 			param{name: "maxfeerate", kind: coins, optional: true, doc: "maximum fee rate in CRN per 1000 bytes; 0 is no limit; default 0.1"},
 			param{name: "maxburnamount", kind: coins, optional: true, doc: "ignored: all outputs are spendable"}),
@@ -381,13 +382,40 @@ func (c *call) locate(v *view, t *Tx, e node.Entry) error {
 // is the same as in Bitcoin Core.
 const defaultMaxFeeRate = chain.CRN / 10
 
-func sendRawTransaction(c *call) (chain.Hash, error) {
-	tx := arg[*chain.Tx](c, 0)
-	if exceedsRate(tx, argOr(c, 1, defaultMaxFeeRate)) {
-		return chain.Hash{}, Errorf(TxError, "Fee exceeds maximum configured by user (maxfeerate): set a higher one, or 0 for no limit")
+func sendRawTransactions(calls []*call) {
+	var sent []*call
+	var txs []*chain.Tx
+	for _, c := range calls {
+		tx := arg[*chain.Tx](c, 0)
+		if exceedsRate(tx, argOr(c, 1, defaultMaxFeeRate)) {
+			c.err = Errorf(TxError, "Fee exceeds maximum configured by user (maxfeerate): set a higher one, or 0 for no limit")
+		} else {
+			sent, txs = append(sent, c), append(txs, tx)
+		}
 	}
-	id := tx.ID()
-	err := c.Node.SubmitTx(c.ctx, tx)
+	if len(sent) == 0 {
+		return
+	}
+	for i, err := range submitTxs(sent[0].ctx, sent[0].Node, txs) {
+		c := sent[i]
+		c.result, c.err = c.submitted(txs[i].ID(), err)
+	}
+}
+
+// submitTxs submits transactions in order, and together if the node can do that.
+func submitTxs(ctx context.Context, n Node, txs []*chain.Tx) []error {
+	if group, ok := n.(GroupSubmitter); ok {
+		return group.SubmitTxs(ctx, txs)
+	}
+	errs := make([]error, len(txs))
+	for i, tx := range txs {
+		errs[i] = n.SubmitTx(ctx, tx)
+	}
+	return errs
+}
+
+// submitted converts the node's answer to a submitted transaction to the result of sendrawtransaction.
+func (c *call) submitted(id chain.Hash, err error) (chain.Hash, error) {
 	if err == nil {
 		return id, nil
 	}

@@ -46,16 +46,18 @@ func (s *Server) rest(w http.ResponseWriter, r *http.Request) {
 	if !s.hasPassword(r) && !s.session(r) {
 		by = &s.strangers
 	}
-	result, err := s.run(r.Context(), by, q.method, marshal(q.params))
-	if err != nil {
+	j := &job{message: message{params: marshal(q.params)}, known: q.method}
+	s.run(r.Context(), by, j)
+	if j.failure != nil {
 		status := http.StatusNotFound
-		if err.Code == InvalidParameter && !q.id { // a height above the tip results in status 404 instead, because the block may exist later
+		// a height above the tip results in status 404, because the block may exist later
+		if j.failure.Code == InvalidParameter && !q.id {
 			status = http.StatusBadRequest
 		}
-		http.Error(w, err.Message, status)
+		http.Error(w, j.failure.Message, status)
 		return
 	}
-	kind, answer := q.encode(result)
+	kind, answer := q.encode(j.result)
 	by.send(w, http.StatusOK, kind, answer)
 }
 

@@ -170,14 +170,15 @@ func (s *Server) answer(ctx context.Context, body []byte) (int, []byte) {
 	if body[0] != '{' {
 		return failed(ParseError, "Top-level object parse error")
 	}
-	m, result, failure := s.call(ctx, body)
+	j := newJob(ctx, body)
+	s.run(ctx, &s.users, j)
 	switch {
-	case m.silent:
+	case j.silent:
 		return http.StatusNoContent, nil
-	case failure != nil:
-		return statusOf(m.two, failure.Code), line(encode(m, nil, failure))
+	case j.failure != nil:
+		return statusOf(j.two, j.failure.Code), line(encode(j.message, nil, j.failure))
 	}
-	return http.StatusOK, line(encode(m, result, nil))
+	return http.StatusOK, line(encode(j.message, j.result, nil))
 }
 
 func line(b []byte) []byte { return append(b, '\n') }
@@ -196,8 +197,7 @@ func statusOf(two bool, c Code) int {
 	return http.StatusInternalServerError
 }
 
-// batch executes the calls in a batch one after the other. The HTTP status is 200 even if calls fail, as in Bitcoin
-// Core.
+// batch executes the calls in a batch in order. The HTTP status is 200 even if calls fail, as in Bitcoin Core.
 func (s *Server) batch(ctx context.Context, body []byte) (int, []byte) {
 	var calls []json.RawMessage
 	if err := json.Unmarshal(body, &calls); err != nil {
@@ -207,16 +207,14 @@ func (s *Server) batch(ctx context.Context, body []byte) (int, []byte) {
 		e := Errorf(InvalidRequest, "%d calls in one request, at most %d are allowed: send several requests", len(calls), MaxBatch)
 		return http.StatusBadRequest, line(encode(message{}, nil, e))
 	}
+	jobs := make([]*job, len(calls))
+	for i, raw := range calls {
+		jobs[i] = newJob(ctx, raw)
+	}
 	out := []byte{'['}
-	for _, raw := range calls {
-		answer := s.batchItem(ctx, raw, len(out))
-		if answer == nil {
-			continue
-		}
-		if len(out) > 1 {
-			out = append(out, ',')
-		}
-		out = append(out, answer...)
+	for len(jobs) > 0 {
+		n := groupLength(jobs)
+		out, jobs = s.appendResponses(ctx, out, jobs[:n]), jobs[n:]
 	}
 	if len(calls) > 0 && len(out) == 1 {
 		return http.StatusNoContent, nil
@@ -224,42 +222,76 @@ func (s *Server) batch(ctx context.Context, body []byte) (int, []byte) {
 	return http.StatusOK, line(append(out, ']'))
 }
 
-// batchItem executes one call in a batch and returns its response, or nil for a notification. If the batch's
-// responses so far have more than maxReply bytes in total, it rejects the call to save memory.
-func (s *Server) batchItem(ctx context.Context, raw json.RawMessage, used int) []byte {
-	if used > maxReply {
-		m, err := parse(raw)
-		if err == nil && m.silent {
-			return nil
+// maxGroup is the maximum number of calls in a batch that run together. A group counts as one concurrent call, so a
+// longer one would make other callers wait longer.
+const maxGroup = 128
+
+// groupLength returns how many of the first calls in a batch run together.
+func groupLength(jobs []*job) int {
+	first, n := jobs[0].known, 1
+	for first != nil && first.grouped && n < min(len(jobs), maxGroup) && jobs[n].known == first {
+		n++
+	}
+	return n
+}
+
+// appendResponses executes a group of calls, and appends their responses to those of the batch. If these already have
+// more than maxReply bytes, it rejects the calls to save memory.
+func (s *Server) appendResponses(ctx context.Context, out []byte, group []*job) []byte {
+	if len(out) > maxReply {
+		failAll(group, Errorf(Misc, "the batch's responses exceed %d bytes: send smaller batches", maxReply))
+	} else {
+		s.run(ctx, &s.users, group...)
+	}
+	for _, j := range group {
+		if !j.silent {
+			if len(out) > 1 {
+				out = append(out, ',')
+			}
+			out = append(out, encode(j.message, j.result, j.failure)...)
 		}
-		return encode(m, nil, Errorf(Misc, "the batch's responses exceed %d bytes: send smaller batches", maxReply))
+		j.result = nil // it may be large
 	}
-	m, result, failure := s.call(ctx, raw)
-	if m.silent {
-		return nil
-	}
-	return encode(m, result, failure)
+	return out
 }
 
-// call decodes and executes a single call.
-func (s *Server) call(ctx context.Context, raw json.RawMessage) (message, json.RawMessage, *Error) {
+// job is a decoded call and its outcome.
+type job struct {
+	message
+	known   *method // nil if the call is refused; failure then says why
+	result  json.RawMessage
+	failure *Error
+}
+
+// newJob decodes a call, and looks up its method.
+func newJob(ctx context.Context, raw json.RawMessage) *job {
 	m, err := parse(raw)
-	if err != nil {
-		return m, nil, asError(err)
+	j := &job{message: m}
+	switch known := byName[m.method]; {
+	case err != nil:
+		j.failure = asError(err)
+	case known == nil:
+		j.failure = Errorf(UnknownMethod, "Method not found%s", hint(m.method))
+	case byPage(ctx) && !pageCalls[m.method]:
+		j.failure = Errorf(Misc, "the web page must not call %s: use `cairn rpc`", m.method)
+	default:
+		j.known = known
 	}
-	known, ok := byName[m.method]
-	if !ok {
-		return m, nil, Errorf(UnknownMethod, "Method not found%s", hint(m.method))
-	}
-	if byPage(ctx) && !pageCalls[m.method] {
-		return m, nil, Errorf(Misc, "the web page must not call %s: use `cairn rpc`", m.method)
-	}
-	result, failure := s.run(ctx, &s.users, known, m.params)
-	return m, result, failure
+	return j
 }
 
-// run waits until the limits on concurrent calls allow another call, and then calls the method.
-func (s *Server) run(ctx context.Context, by *quota, known *method, params json.RawMessage) (json.RawMessage, *Error) {
+func failAll(group []*job, failure *Error) {
+	for _, j := range group {
+		j.result, j.failure = nil, failure
+	}
+}
+
+// run waits until the limits on concurrent calls allow another call, and then executes a group of calls to one method.
+func (s *Server) run(ctx context.Context, by *quota, group ...*job) {
+	known := group[0].known
+	if known == nil {
+		return
+	}
 	tokens := by.working
 	if known.blocking {
 		tokens = s.blocking
@@ -268,26 +300,33 @@ func (s *Server) run(ctx context.Context, by *quota, known *method, params json.
 	case tokens <- struct{}{}:
 		defer func() { <-tokens }()
 	case <-ctx.Done():
-		return nil, Errorf(Misc, "the node is stopping, or the caller has disconnected")
+		failAll(group, Errorf(Misc, "the node is stopping, or the caller has disconnected"))
+		return
 	}
 	defer s.running.begin(known.name)()
-	return s.invoke(ctx, known, params)
+	s.invoke(ctx, known, group)
 }
 
 // invoke calls a method. It converts a panic to an error, so that a bug in one method does not stop the node.
-func (s *Server) invoke(ctx context.Context, known *method, params json.RawMessage) (result json.RawMessage, failure *Error) {
+func (s *Server) invoke(ctx context.Context, known *method, group []*job) {
 	defer func() {
 		if p := recover(); p != nil {
 			s.log.Error("RPC method panicked", "method", known.name, "panic", p, "stack", string(debug.Stack()))
-			result, failure = nil, Errorf(Internal, "Internal error")
+			failAll(group, Errorf(Internal, "Internal error"))
 		}
 	}()
 	b := s.backend.Load()
 	ctx, done := b.whileUsed(ctx)
 	defer done()
-	value, failure := b.invoke(ctx, known, params)
-	if failure != nil {
-		return nil, failure
+	params := make([]json.RawMessage, len(group))
+	for i, j := range group {
+		params[i] = j.params
 	}
-	return marshal(value), nil
+	for i, c := range b.invoke(ctx, known, params...) {
+		if c.err != nil {
+			group[i].failure = asError(c.err)
+		} else {
+			group[i].result = marshal(c.result)
+		}
+	}
 }

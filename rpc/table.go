@@ -18,9 +18,10 @@ type method struct {
 	group    string
 	doc      string
 	params   []param
-	result   reflect.Type // type of the result; an interface type if it depends on the arguments
-	blocking bool         // whether the method may wait for something other than the disk; calls to such methods have a separate limit
-	run      func(*call) (any, error)
+	result   reflect.Type  // type of the result; an interface type if it depends on the arguments
+	blocking bool          // whether the method may wait for something other than the disk; calls to such methods have a separate limit
+	grouped  bool          // whether consecutive calls in a batch run together
+	run      func([]*call) // sets the result or error of each call
 }
 
 // param describes one parameter of a method.
@@ -45,14 +46,26 @@ type call struct {
 	method *method
 	args   []any // parsed arguments by position; nil if an argument is absent
 	open   *view
+	result any
+	err    error
 }
 
 // define returns a row for the table of methods. The result type of the method is the one that its handler returns.
 func define[T any](name, doc string, run func(*call) (T, error), params ...param) method {
 	return method{
 		name: name, doc: doc, params: params, result: reflect.TypeFor[T](),
-		run: func(c *call) (any, error) { return run(c) },
+		run: func(calls []*call) {
+			for _, c := range calls {
+				c.result, c.err = run(c)
+			}
+		},
 	}
+}
+
+// defineGroup is like define, for a method whose calls are cheaper together. Its handler receives one or more calls,
+// and must set the result, of type T, or the error of each as if they ran one after the other.
+func defineGroup[T any](name, doc string, run func([]*call), params ...param) method {
+	return method{name: name, doc: doc, params: params, result: reflect.TypeFor[T](), grouped: true, run: run}
 }
 
 // onChain returns a row for the table of methods, like define. In addition to the call, its handler receives a
@@ -141,19 +154,20 @@ func (c *call) close() {
 	}
 }
 
-// invoke parses the parameters of a call and runs the method.
-func (b *Backend) invoke(ctx context.Context, m *method, params json.RawMessage) (any, *Error) {
-	args, err := m.arguments(b, params)
-	if err != nil {
-		return nil, asError(err)
+// invoke calls a method once for each list of parameters, and returns the finished calls.
+func (b *Backend) invoke(ctx context.Context, m *method, params ...json.RawMessage) []*call {
+	var calls, valid []*call
+	for _, raw := range params {
+		c := &call{Backend: b, ctx: ctx, method: m}
+		defer c.close()
+		c.args, c.err = m.arguments(b, raw)
+		calls = append(calls, c)
+		if c.err == nil {
+			valid = append(valid, c)
+		}
 	}
-	c := &call{Backend: b, ctx: ctx, method: m, args: args}
-	defer c.close()
-	result, err := m.run(c)
-	if err != nil {
-		return nil, asError(err)
-	}
-	return result, nil
+	m.run(valid)
+	return calls
 }
 
 func asError(err error) *Error {
