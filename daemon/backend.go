@@ -11,7 +11,6 @@ import (
 
 	"cairn/chain"
 	"cairn/mempool"
-	"cairn/netsync"
 	"cairn/node"
 	"cairn/p2p"
 	"cairn/rpc"
@@ -160,50 +159,9 @@ func transport(addr string) string {
 	return "tcp"
 }
 
-// SubmitTx returns nil only after the transaction has been written to disk.
-func (p nodeBackend) SubmitTx(ctx context.Context, tx *chain.Tx) error {
-	checked, err := chain.CheckTx(p.d.p, tx)
-	if err != nil {
-		return err
-	}
-	var out node.Outcome
-	beside, err := p.d.sync(ctx, func(m *netsync.Machine, now chain.Time) (actions []netsync.Action, err error) {
-		out, actions, err = m.SubmitTx(now, checked)
-		return actions, err
-	})
-	if err != nil {
-		return err
-	}
-	if out.Verdict != node.Accept && !p.promised(checked.ID()) {
-		p.d.finishActions(beside)
-		return out.Why
-	}
-	if err := p.d.saveOwn(ctx, checked); err != nil {
-		return err
-	}
-	p.d.cfg.Record.Ack(checked.ID())
-	p.d.finishActions(p.d.publishNow(beside, "a transaction was not published; it will be resent later"))
-	return nil
-}
-
-// promised reports whether the node has already accepted the payment with the given id, and will send it when it can.
-func (p nodeBackend) promised(id chain.Hash) bool {
-	if read(p.d, func(n *node.Node) bool { return n.Mempool().Has(id) }) {
-		return true
-	}
-	_, held := p.OwnTx(id)
-	return held
-}
-
 func (p nodeBackend) TryTxs(ctx context.Context, txs []*chain.Tx) []error {
-	errs := make([]error, len(txs))
-	var sound []chain.CheckedTx
-	for i, tx := range txs {
-		var checked chain.CheckedTx
-		if checked, errs[i] = chain.CheckTx(p.d.p, tx); errs[i] == nil {
-			sound = append(sound, checked)
-		}
-	}
+	sound, errs := chain.CheckEach(p.d.p, txs)
+	sound = slices.DeleteFunc(sound, func(tx chain.CheckedTx) bool { return tx.Tx() == nil })
 	var tried []error
 	err := p.d.loop.look(ctx, func(now chain.Time) { tried = p.d.loop.node.TryInOrder(now, sound) })
 	if err != nil {

@@ -1,4 +1,4 @@
-package daemon_test
+package daemon
 
 import (
 	"runtime"
@@ -9,24 +9,24 @@ import (
 	"testing/synctest"
 )
 
-// raceDetector reports whether the tests were built with -race.
-var raceDetector = sync.OnceValue(func() bool {
+// RaceDetector reports whether the tests were built with -race.
+var RaceDetector = sync.OnceValue(func() bool {
 	build, ok := debug.ReadBuildInfo()
 	return ok && slices.Contains(build.Settings, debug.BuildSetting{Key: "-race", Value: "true"})
 })
 
-// oneProcessor is held while inBubble has lowered GOMAXPROCS.
+// oneProcessor is held while InBubble has lowered GOMAXPROCS.
 var oneProcessor sync.Mutex
 
-// inBubble runs a test in virtual time, as synctest.Test does. With the race detector, it uses a single processor.
+// InBubble runs a test in virtual time, as synctest.Test does. With the race detector, it uses a single processor.
 //
 // In Go 1.26, all timers of a bubble share one state of the race detector (see timer.unlockAndRun in package runtime).
 // If two threads run timers at once, they corrupt it, and the process crashes. QUIC uses so many timers that this is
 // likely. A single processor hides no race, because the detector looks for missing synchronisation, and not for
 // simultaneous accesses. See also https://go.dev/issue/78156.
-func inBubble(t *testing.T, test func(*testing.T)) {
+func InBubble(t *testing.T, test func(*testing.T)) {
 	t.Helper()
-	if raceDetector() {
+	if RaceDetector() {
 		oneProcessor.Lock()
 		defer oneProcessor.Unlock()
 		defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(1))

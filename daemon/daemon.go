@@ -99,6 +99,8 @@ type Daemon struct {
 	networkUp       chan struct{}                       // closed once the network is ready; calls from peers can arrive earlier
 	asks            map[*netsync.Ask]context.CancelFunc // requests in flight; owned by the event loop
 	outbox          outbox
+	gossiped        *groupQueue // payments from peers
+	submitted       *groupQueue // payments from the node's own user
 	saver           mempoolSaver
 	events          eventPublisher
 	reorgs          reorgLog
@@ -158,6 +160,7 @@ func New(cfg Config) (*Daemon, error) {
 		readSlots:     make(chan struct{}, maxLoads), checkSlots: make(chan struct{}, runtime.GOMAXPROCS(0)),
 		feesChanged: make(chan struct{}, 1), roster: roster{peers: map[node.Peer]rosterEntry{}},
 	}
+	d.openQueues()
 	disk, _ := cfg.Store.(interface{ Stats() store.Stats })
 	d.counters.registry.MustRegister(gauges{d, disk})
 	d.timeline.agree = d.counters.agreed

@@ -12,24 +12,6 @@ import (
 	"cairn/p2p"
 )
 
-// GossipTx processes a transaction that a peer published by gossip.
-func (d *Daemon) GossipTx(ctx context.Context, from node.Peer, tx *chain.Tx) node.Verdict {
-	if d.initialSync.Load() {
-		return node.Ignore
-	}
-	began := time.Now()
-	checked, err := chain.CheckTx(d.p, tx)
-	d.counters.check("transaction", began)
-	if err != nil {
-		return d.countVerdict("transaction", netsync.Refusal(err))
-	}
-	_, v := d.validateGossip(ctx, "transaction", checked.ID(), from,
-		func(m *netsync.Machine, now chain.Time, msg *netsync.Message) ([]netsync.Action, error) {
-			return m.GossipTx(now, msg, checked)
-		})
-	return v
-}
-
 // GossipBlock processes a compact block that a peer published by gossip. The node relays the block once it has all of
 // the block's transactions.
 func (d *Daemon) GossipBlock(ctx context.Context, from node.Peer, b *chain.CompactBlock) node.Verdict {
@@ -82,13 +64,19 @@ func (d *Daemon) validateGossip(
 			return msg, node.Ignore
 		}
 	}
+	return msg, d.noteVerdict(what, id, from, out)
+}
+
+// noteVerdict records the verdict on a peer's gossip message in the log, the metrics and the peer's contributions, and
+// returns it.
+func (d *Daemon) noteVerdict(what string, id chain.Hash, from node.Peer, out node.Outcome) node.Verdict {
 	if out.Verdict != node.Accept && !errors.Is(out.Why, node.ErrKnown) {
 		d.log.Debug("not relayed", "what", what, "id", id, "why", out.Why, "from", p2p.Name(from))
 	}
 	if out.Verdict == node.Accept {
 		d.contributions.note(from, what)
 	}
-	return msg, d.countVerdict(what, out)
+	return d.countVerdict(what, out)
 }
 
 // countVerdict adds a verdict to the metrics and returns it.

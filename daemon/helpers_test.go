@@ -27,6 +27,9 @@ var sweepers = []goleak.Option{
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m, sweepers...) }
 
+// inBubble runs a test in virtual time.
+var inBubble = daemon.InBubble
+
 // patience limits how long a test waits for a condition. Only a failing test waits for the whole time.
 const patience = 60 * time.Second
 

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"hash/crc32"
 	"io/fs"
+	"slices"
 	"time"
 
 	"cairn/chain"
@@ -28,7 +29,6 @@ const (
 	maxValue = 32 << 10
 
 	maxValues   = 1 << 16 // maximum number of database values for each of the two keys above
-	maxOwnGroup = 64      // maximum number of payments in one value
 	savedFormat = 1
 	reuseDepth  = 100 // number of blocks after which a confirmed payment no longer has to be on disk, so that its slot can be reused
 )
@@ -42,58 +42,56 @@ type savedTx struct {
 	yields bool // whether the transaction must not replace another one in the mempool
 }
 
-// mempoolSaver writes the mempool to disk. Only its own goroutine accesses its fields, except for the channels ownTxs
-// and saveNow.
+// mempoolSaver writes the mempool to disk.
 type mempoolSaver struct {
-	ownTxs    chan ownRequest
 	saveNow   chan chan error // requests to write the mempool; each is a channel for the result, with a buffer of one
-	slots     [][]chain.Hash  // ids of the payments in each slot; slots are the numbered database values that contain the user's own payments
-	nextSlot  int             // last slot that freeSlot looked at
-	unchecked int             // number of slots that may still contain settled payments; they are checked from the last to the first
-	saved     map[chain.Hash]bool
-	oldValues int    // number of database values in which an older version saved the mempool
-	seq       uint64 // sequence number of the last mempool change that the file includes
+	oldValues int             // number of database values in which an older version saved the mempool; owned by saveMempools
+	seq       uint64          // sequence number of the last mempool change that the file includes; owned by saveMempools
+	unchecked int             // number of slots that saveMempools has yet to check, from the last to the first
+
+	lock     chan struct{} // guards the fields below; not a mutex, because it is held while waiting for the event loop
+	slots    []slot
+	nextSlot int // last slot that freeSlot looked at
+	saved    map[chain.Hash]bool
 }
 
-type ownRequest struct {
-	tx   chain.CheckedTx
-	done chan error // receives the result; has a buffer of one
+// slot describes one of the numbered database values that contain the user's own payments.
+type slot struct {
+	ids []chain.Hash
+	due uint64 // height of the best chain before which freeSlot does not look at the slot
 }
 
 func newMempoolSaver() mempoolSaver {
-	return mempoolSaver{ownTxs: make(chan ownRequest, maxOwnGroup), saveNow: make(chan chan error), saved: map[chain.Hash]bool{}}
+	return mempoolSaver{saveNow: make(chan chan error), lock: make(chan struct{}, 1), saved: map[chain.Hash]bool{}}
 }
 
 // saveMempools writes the mempool to disk periodically, and once more when the node stops.
 func (d *Daemon) saveMempools() {
 	every := time.NewTicker(saveEvery)
 	defer every.Stop()
-	always := make(chan struct{})
-	close(always)
 	for {
-		// always ready while some slots are unchecked; only one slot is checked at a time, so that new payments do not have
-		// to wait for all of them
-		var check chan struct{}
+		// only one slot is checked at a time, so that new payments do not have to wait for all of them
+		var lock chan struct{}
 		if d.saver.unchecked > 0 {
-			check = always
+			lock = d.saver.lock
 		}
 		select {
 		case <-d.life.Done():
-			<-d.loop.ended // once the event loop has ended, this goroutine may access the node
+			d.saver.lock <- struct{}{} // never released: no payment may be written once Close has returned
+			<-d.loop.ended             // once the event loop has ended, this goroutine may access the node
 			if d.Err() == nil {
 				if p := d.loop.node.Mempool(); p.Seq() != d.saver.seq {
 					_ = d.writeMempool(entriesToSave(d.loop.node), p.Seq())
 				}
 			}
 			return
-		case ask := <-d.saver.ownTxs:
-			d.saveOwnGroup(ask)
 		case done := <-d.saver.saveNow:
 			done <- d.saveMempool()
-		case <-check:
+		case lock <- struct{}{}:
 			d.forgetSettled()
+			<-lock
 		case <-every.C:
-			d.saver.unchecked = len(d.saver.slots)
+			d.saver.unchecked = maxValues // forgetSettled reduces it to the number of slots
 			_ = d.saveMempool()
 		}
 	}
@@ -207,7 +205,7 @@ func (d *Daemon) loadMempool(n *node.Node, self node.Peer) error {
 		for _, k := range list {
 			ids = append(ids, k.tx.ID())
 		}
-		d.saver.fillSlot(i, ids)
+		d.saver.fillSlot(i, slot{ids: ids})
 		all = append(all, list...)
 	}
 	all, confirmed, err := d.splitConfirmed(all)
@@ -322,22 +320,17 @@ type recheckedTx struct {
 	own, yields bool // as in savedTx
 }
 
-// recheck returns the valid transactions among the saved ones. It verifies signatures in batches. If a batch fails,
-// recheck checks each of its transactions separately.
+// recheck returns the valid transactions among the saved ones.
 func (d *Daemon) recheck(all []savedTx) (sound []recheckedTx) {
-	for len(all) > 0 {
-		part := all[:min(len(all), 256)]
-		all = all[len(part):]
+	for part := range slices.Chunk(all, maxGroup) {
 		txs := make([]*chain.Tx, len(part))
 		for i := range part {
 			txs[i] = part[i].tx
 		}
-		checked, err := chain.CheckTxs(d.p, txs)
-		for i := range part {
-			if err == nil {
-				sound = append(sound, recheckedTx{checked[i], part[i].own, part[i].yields})
-			} else if one, err := chain.CheckTx(d.p, txs[i]); err == nil {
-				sound = append(sound, recheckedTx{one, part[i].own, part[i].yields})
+		checked, errs := chain.CheckEach(d.p, txs)
+		for i, k := range part {
+			if errs[i] == nil {
+				sound = append(sound, recheckedTx{checked[i], k.own, k.yields})
 			}
 		}
 	}

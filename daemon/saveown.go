@@ -1,7 +1,6 @@
 package daemon
 
 import (
-	"context"
 	"errors"
 	"fmt"
 	"slices"
@@ -12,91 +11,77 @@ import (
 	"cairn/store"
 )
 
-// saveOwn saves a payment by the node's own user, and waits until the payment is on disk.
-func (d *Daemon) saveOwn(ctx context.Context, tx chain.CheckedTx) error {
-	ask := ownRequest{tx, make(chan error, 1)}
+// saveOwn writes payments by the node's own user to disk, in as few database values as possible. height is that of
+// the best chain. It returns the number of payments before the first one that could not be written.
+func (d *Daemon) saveOwn(txs []chain.CheckedTx, height uint64) (saved int, err error) {
 	select {
-	case d.saver.ownTxs <- ask:
+	case d.saver.lock <- struct{}{}:
+		defer func() { <-d.saver.lock }()
 	case <-d.life.Done():
-		return ErrStopped
-	case <-ctx.Done():
-		return context.Cause(ctx)
+		return 0, ErrStopped
 	}
-	select {
-	case err := <-ask.done:
-		return err
-	case <-d.life.Done():
-		return ErrStopped
+	for saved < len(txs) {
+		var raw []byte
+		var ids []chain.Hash
+		end := saved
+		for ; end < len(txs) && len(raw) < maxValue; end++ {
+			if tx := txs[end]; !d.saver.saved[tx.ID()] && !slices.Contains(ids, tx.ID()) {
+				raw, ids = appendSavedTx(raw, tx, true), append(ids, tx.ID())
+			}
+		}
+		if err := d.writeSlot(raw, ids, height); err != nil {
+			return saved, fmt.Errorf("the payment is in the mempool, but not on disk: %w", err)
+		}
+		saved = end
 	}
+	return saved, nil
 }
 
-// saveOwnGroup writes a payment to disk. If other payments are already waiting, it writes them in the same database
-// value.
-func (d *Daemon) saveOwnGroup(first ownRequest) {
-	asks, size := []ownRequest{first}, first.tx.Size()
-	for more := true; more && len(asks) < maxOwnGroup && size < maxValue; {
-		select {
-		case ask := <-d.saver.ownTxs:
-			asks, size = append(asks, ask), size+ask.tx.Size()
-		default:
-			more = false
-		}
-	}
-	err := d.saveOwnTxs(asks)
-	if err != nil {
-		err = fmt.Errorf("the payment is in the mempool, but not on disk: %w", err)
-	}
-	for _, ask := range asks {
-		ask.done <- err
-	}
-}
-
-func (d *Daemon) saveOwnTxs(asks []ownRequest) error {
-	k := &d.saver
-	var raw []byte
-	var ids []chain.Hash
-	for _, ask := range asks {
-		if !k.saved[ask.tx.ID()] {
-			raw, ids = appendSavedTx(raw, ask.tx, true), append(ids, ask.tx.ID())
-		}
-	}
+// writeSlot writes encoded payments to a free slot. None of them is confirmed at the given height.
+func (d *Daemon) writeSlot(raw []byte, ids []chain.Hash, height uint64) error {
 	if len(ids) == 0 {
 		return nil
 	}
-	i, err := d.freeSlot()
+	i, err := d.freeSlot(height)
 	if err != nil {
 		return err
 	}
 	if err := d.cfg.Store.Put(fmt.Sprintf(keyOwn, i), sealSaved(raw)); err != nil {
 		return err
 	}
-	k.fillSlot(i, ids)
+	d.saver.fillSlot(i, slot{ids, height + reuseDepth})
 	return nil
 }
 
-// fillSlot records that slot i now contains the payments with the given ids, instead of the previous ones.
-func (k *mempoolSaver) fillSlot(i int, ids []chain.Hash) {
+// fillSlot records the new content of slot i.
+func (k *mempoolSaver) fillSlot(i int, s slot) {
 	if i == len(k.slots) {
-		k.slots = append(k.slots, nil)
+		k.slots = append(k.slots, slot{})
 	}
-	for _, id := range k.slots[i] {
+	for _, id := range k.slots[i].ids {
 		delete(k.saved, id)
 	}
-	k.slots[i] = ids
-	for _, id := range ids {
+	k.slots[i] = s
+	for _, id := range s.ids {
 		k.saved[id] = true
 	}
 }
 
 // freeSlot returns a slot for a new value. It looks for a slot whose payments are all settled, but checks at most
-// eight. If it finds none, it returns a new slot.
-func (d *Daemon) freeSlot() (int, error) {
+// eight. If it finds none, it returns a new slot. Only blocks settle payments, so it skips slots that are not due at
+// the given height of the best chain.
+func (d *Daemon) freeSlot(height uint64) (int, error) {
 	k := &d.saver
 	for range min(8, len(k.slots)) {
 		k.nextSlot = (k.nextSlot + 1) % len(k.slots)
-		if s, err := d.lookAtSlot(k.nextSlot); err != nil || s == slotSettled {
+		if height < k.slots[k.nextSlot].due {
+			continue
+		}
+		state, err := d.lookAtSlot(k.nextSlot)
+		if err != nil || state == slotSettled {
 			return k.nextSlot, err
 		}
+		k.slots[k.nextSlot].due = height + 1
 	}
 	if len(k.slots) == maxValues {
 		return 0, errors.New("too many of the node's own payments are unconfirmed")
@@ -121,7 +106,7 @@ func (d *Daemon) forgetSettled() {
 		}
 	}
 	last := i == len(k.slots)-1
-	if err != nil || s == slotNeeded || len(k.slots[i]) == 0 && !last {
+	if err != nil || s == slotNeeded || len(k.slots[i].ids) == 0 && !last {
 		return // ignore read errors, because they are reported when the data is needed
 	}
 	value := sealSaved(nil)
@@ -133,7 +118,7 @@ func (d *Daemon) forgetSettled() {
 		k.unchecked = 0
 		return
 	}
-	k.fillSlot(i, nil)
+	k.fillSlot(i, slot{})
 	if last {
 		k.slots = k.slots[:i]
 	}
@@ -155,7 +140,7 @@ const (
 // lookAtSlot returns the state of a slot, and makes the node forget the settled payments in it.
 func (d *Daemon) lookAtSlot(i int) (slotState, error) {
 	state := slotSettled
-	for _, id := range slices.Backward(d.saver.slots[i]) { // children first
+	for _, id := range slices.Backward(d.saver.slots[i].ids) { // children first
 		one, err := d.stateOfPayment(id)
 		if err == nil && one == slotSettled {
 			err = d.loop.do(d.life, func(chain.Time) { d.loop.node.Forget(id) })

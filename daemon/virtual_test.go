@@ -55,7 +55,7 @@ func virtualNodes(t *testing.T) int {
 }
 
 func newVirtual(t *testing.T, p *chain.Params) *virtual {
-	if raceDetector() && runtime.GOMAXPROCS(0) > 1 {
+	if daemon.RaceDetector() && runtime.GOMAXPROCS(0) > 1 {
 		t.Fatal("the race detector would crash now and then: use inBubble instead of synctest.Test")
 	}
 	v := &virtual{T: t, p: p, r: rand.New(rand.NewPCG(1, 5))}

@@ -1,0 +1,190 @@
+package daemon
+
+import (
+	"context"
+	"slices"
+	"time"
+
+	"cairn/chain"
+	"cairn/netsync"
+	"cairn/node"
+)
+
+// Payments enter the mempool in groups, and a lone payment is a group of one. A group needs one batch of signatures,
+// one turn of the event loop and, if the payments are the user's own, one write to disk. Gossip has its own queue, so
+// that it never waits for that write, and a flood from peers does not delay the user.
+const (
+	gossipLinger = 20 * time.Millisecond
+	ownLinger    = 2 * time.Millisecond
+)
+
+func (d *Daemon) openQueues() {
+	d.gossiped = &groupQueue{process: d.admitGossip, linger: gossipLinger, turn: make(chan struct{}, 1)}
+	d.submitted = &groupQueue{process: d.admitOwn, linger: ownLinger, closedLoop: true, turn: make(chan struct{}, 1)}
+}
+
+// GossipTx processes a transaction that a peer published by gossip.
+func (d *Daemon) GossipTx(ctx context.Context, from node.Peer, tx *chain.Tx) node.Verdict {
+	if d.initialSync.Load() {
+		return node.Ignore
+	}
+	results, err := d.gossiped.admit(ctx, from, []*chain.Tx{tx})
+	if err != nil {
+		return node.Ignore
+	}
+	return d.noteVerdict("transaction", tx.ID(), from, results[0].out)
+}
+
+// SubmitTx returns nil only after the transaction has been written to disk.
+func (p nodeBackend) SubmitTx(ctx context.Context, tx *chain.Tx) error {
+	return p.SubmitTxs(ctx, []*chain.Tx{tx})[0]
+}
+
+// SubmitTxs implements rpc.GroupSubmitter. Each caller publishes its own payments, so that it does not delay the next
+// group while it waits for the rate limit.
+func (p nodeBackend) SubmitTxs(ctx context.Context, txs []*chain.Tx) []error {
+	results, err := p.d.submitted.admit(ctx, node.Self, txs)
+	if err != nil {
+		return slices.Repeat([]error{err}, len(txs))
+	}
+	errs := make([]error, len(txs))
+	var now, later []netsync.Action
+	for i, r := range results {
+		if r.out.Verdict == node.Accept {
+			p.d.cfg.Record.Ack(r.tx.ID())
+			now = append(now, r.actions...)
+		} else {
+			errs[i], later = r.out.Why, append(later, r.actions...)
+		}
+	}
+	p.d.finishActions(append(later, p.d.publishNow(now, "a transaction was not published; it will be resent later")...))
+	return errs
+}
+
+// admitGossip processes a group of payments from peers.
+func (d *Daemon) admitGossip(ctx context.Context, members []*admission) error {
+	results, _, err := d.admitGroup(ctx, members)
+	if err != nil {
+		return err
+	}
+	var actions []netsync.Action
+	for _, r := range results {
+		actions = append(actions, r.actions...)
+	}
+	d.finishActions(actions)
+	handOut(members, results)
+	return nil
+}
+
+// admitOwn processes a group of the user's own payments. A payment's verdict is node.Accept only if it is on disk.
+func (d *Daemon) admitOwn(ctx context.Context, members []*admission) error {
+	results, height, err := d.admitGroup(ctx, members)
+	if err != nil {
+		return err
+	}
+	var accepted []chain.CheckedTx
+	for i, r := range results {
+		if r.kept {
+			if _, held := (nodeBackend{d}).OwnTx(r.tx.ID()); held { // the node will send it when it can
+				results[i].out = node.Outcome{Verdict: node.Accept}
+			}
+		}
+		if results[i].out.Verdict == node.Accept {
+			accepted = append(accepted, r.tx)
+		}
+	}
+	saved, err := d.saveOwn(accepted, height)
+	for i, r := range results {
+		if r.out.Verdict != node.Accept {
+			continue
+		}
+		if saved == 0 {
+			results[i] = admitted{out: node.Outcome{Verdict: node.Ignore, Why: err}}
+		} else {
+			saved--
+		}
+	}
+	handOut(members, results)
+	return nil
+}
+
+// handOut gives each member of a group its part of the results.
+func handOut(members []*admission, results []admitted) {
+	for _, a := range members {
+		a.results, results = results[:len(a.txs)], results[len(a.txs):]
+	}
+}
+
+// admitGroup checks the payments of a group, and passes the valid ones to the node in order. It returns a result for
+// each payment, and the height of the best chain.
+func (d *Daemon) admitGroup(ctx context.Context, members []*admission) (results []admitted, height uint64, err error) {
+	if d.life.Err() != nil {
+		return nil, 0, ErrStopped
+	}
+	results = d.checkGroup(members)
+	_, err = d.sync(ctx, func(m *netsync.Machine, now chain.Time) ([]netsync.Action, error) {
+		height = d.loop.node.Best().Height
+		rest := results
+		for _, a := range members {
+			own := rest[:len(a.txs)]
+			rest = rest[len(own):]
+			if a.taken.Swap(true) {
+				continue
+			}
+			for i := range own {
+				if err := d.admitOne(m, now, a.from, &own[i]); err != nil {
+					return nil, err
+				}
+			}
+		}
+		return nil, nil
+	})
+	return results, height, err
+}
+
+// checkGroup checks the payments of a group against the rules that do not depend on the chain. The results of valid
+// payments contain only the payment.
+func (d *Daemon) checkGroup(members []*admission) []admitted {
+	var txs []*chain.Tx
+	for _, a := range members {
+		txs = append(txs, a.txs...)
+	}
+	began := time.Now()
+	checked, errs := chain.CheckEach(d.p, txs)
+	d.counters.checkEach("transaction", began, len(txs))
+	results := make([]admitted, len(txs))
+	for i, err := range errs {
+		results[i] = admitted{tx: checked[i], out: netsync.Refusal(err)}
+	}
+	return results
+}
+
+// admitOne passes a payment to the node unless it is invalid, and completes its result. It runs in the event loop.
+func (d *Daemon) admitOne(m *netsync.Machine, now chain.Time, from node.Peer, r *admitted) (err error) {
+	if r.out.Why != nil {
+		return nil
+	}
+	if from == node.Self {
+		r.out, r.actions, err = m.SubmitTx(now, r.tx)
+	} else {
+		r.out, r.actions, err = m.JudgeTx(now, from, r.tx)
+	}
+	r.actions = d.startActions(now, r.actions)
+	if from != node.Self || r.out.Verdict == node.Accept {
+		return err
+	}
+	if d.loop.node.Mempool().Has(r.tx.ID()) { // the user repeats a payment, or submits one that a peer has sent
+		r.out = node.Outcome{Verdict: node.Accept}
+	} else {
+		_, r.kept = d.loop.node.OwnTx(r.tx.ID())
+	}
+	return err
+}
+
+// checkEach records the duration of n checks that began together at the given time. Each gets an equal share.
+func (m *counters) checkEach(what string, since time.Time, n int) {
+	checks, seconds := m.checks.WithLabelValues(what), time.Since(since).Seconds()
+	for range n {
+		checks.Observe(seconds / float64(n))
+	}
+}
