@@ -105,6 +105,9 @@ func format(x float64) string {
 	if math.IsInf(x, 1) {
 		return "no block"
 	}
+	if size := math.Abs(x); size >= 1000 && size < 1e9 {
+		return strconv.FormatFloat(x, 'f', 0, 64) // without an exponent
+	}
 	return strconv.FormatFloat(x, 'g', 4, 64)
 }
 
