@@ -8,9 +8,9 @@
 // Kernels differ only in speed. Two are available on every machine: "portable", plain Go that computes only the part
 // of the hash that depends on the nonce and stops at the word that is compared, and "stdlib", which uses
 // crypto/sha256 and therefore the processor's SHA-256 instructions, if it has them. The others are assembly for one
-// type of processor each: 16 or 8 nonces in the lanes of a vector, four interleaved nonces on the SHA extensions, or
-// both units at once. A kernel is used only if Available reports true, it has passed the self-test, and it is
-// measured to be the fastest, on one header or on a family. Builds with the tag purego use no assembly.
+// type of processor each: 16 or 8 nonces in the lanes of a vector, or interleaved nonces on the SHA extensions. A
+// kernel is used only if Available reports true, it has passed the self-test, and it is measured to be the fastest, on
+// one header or on a family. Builds with the tag purego use no assembly.
 //
 // The program in folder gen generates the assembly, which is never edited by hand. Assembly writes one mask of hits
 // per 16 nonces. Go code splits long ranges, and handles ranges that wrap around or whose length is not a multiple of

@@ -201,7 +201,7 @@ func fuzzFamily(t *testing.T, h Header, target Target, first uint32, n uint64) {
 	headers[2][3] ^= 0x10
 	f := mustFamily(t, headers, &target)
 	want := naiveFamily(headers, target, first, n)
-	for _, k := range Kernels() {
+	for _, k := range tried().alone {
 		if got := sorted(f.searchWith(k, first, n, nil), first); !slices.Equal(got, want) {
 			t.Errorf("%s found %v, want %v", k.Name, got, want)
 		}
@@ -227,7 +227,7 @@ func TestMultiHeaderSearchIsSafeForConcurrentUse(t *testing.T) {
 
 // BenchmarkFamily reports a hash rate like BenchmarkSearch, counting nonces times headers.
 func BenchmarkFamily(b *testing.B) {
-	for _, k := range Kernels() {
+	for _, k := range tried().alone {
 		if k.SearchFamily == nil {
 			continue
 		}

@@ -9,7 +9,6 @@ type feed struct {
 	mid   [8]uint32             // state after the header's first block
 	state [8]uint32             // state after the nonce's round, without the nonce's contribution to a and e
 	abef  [2][8]uint32          // the fields state and mid, in the order of Intel's SHA extensions
-	early [8]uint32             // state two rounds before the one in the field state, in the order of Intel's SHA extensions
 	late  [3]uint32             // for each of the three rounds that follow the nonce's round, the sum of h and kw
 	top   uint32                // the target's most significant word
 	fixed [allMoved - 16]uint32 // sum of the terms of message word 16+i that do not depend on the nonce
@@ -30,11 +29,6 @@ func newFeed(j *Job) (f feed) {
 		f.late[i] = f.state[7-i] + f.kw[nonceWord+1+i]
 	}
 	f.abef = [2][8]uint32{paired(f.state), paired(f.mid)}
-	early := j.mid
-	for t := range nonceWord - 1 {
-		round(&early, f.kw[t])
-	}
-	f.early = paired(early)
 	return f
 }
 

@@ -63,6 +63,9 @@ func (o *benchOptions) run(env *cmdutil.Env, _ []string) error {
 	result.Processor, result.Features = sha256d.Processor()
 	note := env.Notes()
 	for _, way := range list {
+		if current := way.kernel.AliasOf; current != "" {
+			fmt.Fprintf(env.Err, "cairn: the kernel %s was removed; its name now stands for %s\n", way.name, current)
+		}
 		for _, n := range threads {
 			note(fmt.Sprintf("%s on %s …", way.name, cmdutil.Plural(n, "thread", "threads")))
 			rate := miner.Rate(env.Context(), way.kernel, way.wide, n, time.Duration(o.seconds*float64(time.Second)))
@@ -100,17 +103,20 @@ func (o *benchOptions) plan() (threads []int, list []hashMethod, err error) {
 	return threads, list, err
 }
 
-// chosenMethods returns the kernel with the given name, or all kernels if the name is empty.
+// chosenMethods returns the kernel with the given name, or all kernels except aliases if the name is empty.
 func chosenMethods(name string, all []hashMethod) ([]hashMethod, error) {
-	if name == "" {
-		return all, nil
-	}
+	var current []hashMethod
 	var names []string
 	for _, w := range all {
 		if w.name == name {
 			return []hashMethod{w}, nil
 		}
-		names = append(names, w.name)
+		if w.kernel.AliasOf == "" {
+			current, names = append(current, w), append(names, w.name)
+		}
+	}
+	if name == "" {
+		return current, nil
 	}
 	return nil, cmdutil.Usagef("--kernel %q: this machine has %s", name, strings.Join(names, ", "))
 }

@@ -9,8 +9,7 @@ const (
 	feedMid   = feedKW + 64   // [8] state after the header's first block
 	feedState = feedMid + 8   // [8] state after round 3, without the nonce's contribution to a and e
 	feedABEF  = feedState + 8 // [16] feedState, then feedMid, in the order f, e, b, a, h, g, d, c
-	feedEarly = feedABEF + 16 // [8] state after round 1, in the order f, e, b, a, h, g, d, c
-	feedLate  = feedEarly + 8 // [3] sum of h and feedKW for round 4+i
+	feedLate  = feedABEF + 16 // [3] sum of h and feedKW for round 4+i
 	feedTop   = feedLate + 3  // the target's most significant word
 	feedFixed = feedTop + 1   // [18] sum of the terms of message word 16+i that do not depend on the nonce
 	feedSize  = feedFixed + 18

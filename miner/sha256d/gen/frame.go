@@ -108,13 +108,3 @@ func (l *literals) four(a, b, c, d uint32) operand.Mem {
 	}
 	return l.vector(a, b, c, d)
 }
-
-// two returns the address of a pair of words. Equal pairs are stored only once.
-func (l *literals) two(a, b uint32) operand.Mem {
-	for i := 0; i+2 <= len(l.values); i += 2 {
-		if l.values[i] == a && l.values[i+1] == b {
-			return at(l.base, i)
-		}
-	}
-	return l.vector(a, b)
-}
