@@ -19,6 +19,7 @@ type searcher struct {
 	batch  batchSize
 	counts []*atomic.Uint64 // counters to which the number of computed hashes is added
 	hits   []sha256d.Hit
+	tuner  sha256d.Tuner
 
 	job      *job           // job to which the fields below belong
 	headers  []chain.Header // headers that are searched together; they differ only in their version
@@ -40,7 +41,7 @@ func (d *searcher) search(t *job, n uint64) *chain.Block {
 	wide := uint64(len(d.headers))
 	first, n := d.claimNonces(t, max(n/wide, 1))
 	start := time.Now()
-	d.hits = d.family.Search(first, n, d.hits[:0])
+	d.hits = d.tuner.Search(d.family, first, n, d.hits[:0])
 	d.batch.measured(n*wide, time.Since(start))
 	for _, c := range d.counts {
 		c.Add(n * wide)

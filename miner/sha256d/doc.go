@@ -3,7 +3,7 @@
 // A [Job] is a header and a target, with everything precomputed that does not depend on the nonce. [Job.Search]
 // searches a range of nonces with the fastest [Kernel] on this machine, and verifies each hit that the kernel
 // reports. A [Family] is a group of headers with the same last bytes; searching them together takes less work per
-// hash.
+// hash. A [Tuner] is for long searches: it keeps comparing the kernels while it searches.
 //
 // Kernels differ only in speed. Two are available on every machine: "portable", plain Go that computes only the part
 // of the hash that depends on the nonce and stops at the word that is compared, and "stdlib", which uses

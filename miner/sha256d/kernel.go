@@ -80,13 +80,19 @@ func Best() Kernel { return tried().fastest(1) }
 
 // fastest returns the fastest kernel for searching the given number of headers together.
 func (r ranking) fastest(wide int) Kernel {
+	ranked := r.forWidth(wide)
+	return ranked[len(ranked)-1]
+}
+
+// forWidth returns the kernels in the order of their speed on the given number of headers, fastest last.
+func (r ranking) forWidth(wide int) []Kernel {
 	if len(r.alone) == 0 {
 		panic(fmt.Sprintf("sha256d: no kernel is right: %v", errors.Join(r.rejected...)))
 	}
 	if wide == 1 {
-		return r.alone[len(r.alone)-1]
+		return r.alone
 	}
-	return r.together[len(r.together)-1]
+	return r.together
 }
 
 // usual is the number of headers in a family that Width recommends. Larger families gain little, and fill the
@@ -94,12 +100,12 @@ func (r ranking) fastest(wide int) Kernel {
 const usual = 16
 
 // Width returns how many headers to search together for the highest hash rate on this machine. The result is 1 if no
-// kernel is faster on families.
+// kernel has a form for families.
 func Width() int {
-	if tried().fastest(usual).SearchFamily == nil {
-		return 1
+	if slices.ContainsFunc(tried().together, func(k Kernel) bool { return k.SearchFamily != nil }) {
+		return usual
 	}
-	return usual
+	return 1
 }
 
 // qualify runs the self-test of each kernel that this machine can run. It returns the kernels that passed, and the
