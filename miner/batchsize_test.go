@@ -35,7 +35,8 @@ func TestHashRateCapIsRespected(t *testing.T) {
 					time.Sleep(time.Duration(c.seconds) * time.Second)
 					got, want := float64(m.Status().Hashes), c.rate*float64(c.seconds)
 					burst := max(1, c.rate*capBurst.Seconds())
-					if got < want-burst || got > want+burst {
+					saved := c.rate * longestNap.Seconds() // hashes that a sleeping thread will compute when it wakes
+					if got < want-burst-saved || got > want+burst {
 						t.Errorf("%v hashes in %d s, cap allows %v", got, c.seconds, want)
 					}
 				})
@@ -80,6 +81,27 @@ func TestHashRateCapLimitsBatchSize(t *testing.T) {
 	}
 }
 
+func TestNapLastsOnlyWhileBlockIsUnlikely(t *testing.T) {
+	const rate = 10_000
+	for blockTime, want := range map[float64]time.Duration{2: 0, 10: 100 * time.Millisecond, 128: longestNap} {
+		synctest.Test(t, func(t *testing.T) {
+			l, job := newRateLimiter(rate), &job{hashes: blockTime * rate}
+			var longest time.Duration
+			hashes, began := uint64(0), time.Now()
+			for time.Since(began) < time.Minute {
+				before := time.Now()
+				l.nap(t.Context(), job, 1000)
+				longest = max(longest, time.Since(before))
+				n, _ := l.wait(t.Context(), 1000, 1)
+				hashes += n
+			}
+			if got := float64(hashes) / time.Since(began).Seconds(); longest != want || math.Abs(got/rate-1) > 0.01 {
+				t.Errorf("a block every %v s: naps of %v, %v hashes per second", blockTime, longest, got)
+			}
+		})
+	}
+}
+
 // A thread that sleeps for a quarter of an hour reacts to a new cap immediately.
 func TestHashRateCapChangeWakesSleepingThread(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
@@ -90,8 +112,8 @@ func TestHashRateCapChangeWakesSleepingThread(t *testing.T) {
 			t.Fatalf("%d hashes", n)
 		}
 		m.SetHashRate(1000)
-		time.Sleep(10 * time.Second)
-		if st := m.Status(); st.Hashes < 9_900 || st.Hashes > 10_100 || st.Cap != 1000 {
+		time.Sleep(30 * time.Second)
+		if st := m.Status(); st.Hashes < 29_700 || st.Hashes > 30_100 || st.Cap != 1000 {
 			t.Errorf("status %+v", st)
 		}
 		m.SetHashRate(0.001)

@@ -19,6 +19,7 @@ type job struct {
 	block  *chain.Block
 	branch []chain.Hash   // merkle branch of the coinbase
 	target sha256d.Target // highest hash that is a valid proof of work, as little-endian bytes
+	hashes float64        // expected number of hashes until a block is found
 }
 
 func newJob(p *chain.Params, b *chain.Block) (*job, error) {
@@ -35,6 +36,7 @@ func newJob(p *chain.Params, b *chain.Block) (*job, error) {
 	target, _ := b.Header.Bits.Target()
 	t := &job{block: b, branch: chain.MerkleBranch(b.Leaves(), 0), target: target.Bytes()}
 	slices.Reverse(t.target[:])
+	t.hashes, _ = b.Header.Bits.Work().Big().Float64()
 	return t, nil
 }
 

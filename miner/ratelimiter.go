@@ -16,6 +16,13 @@ const (
 	capBurst = 50 * time.Millisecond
 )
 
+// Waking a thread costs more than a slow miner's batch. A thread therefore sleeps for up to longestNap, and then
+// computes several batches, as long as their chance of finding a block is at most napChance.
+const (
+	longestNap = 250 * time.Millisecond
+	napChance  = 0.01
+)
+
 // rateLimiter limits the hash rate of all threads together. A nil *rateLimiter means no limit.
 type rateLimiter struct {
 	bucket *rate.Limiter
@@ -46,6 +53,24 @@ func (l *rateLimiter) width(want int) int {
 		return 1
 	}
 	return want
+}
+
+// nap sleeps while the limit saves up hashes, unless there are enough for another batch of the given size. The job may
+// be nil.
+func (l *rateLimiter) nap(ctx context.Context, t *job, want uint64) {
+	if l == nil || t == nil || l.bucket.Tokens() >= float64(min(want, l.batch)) {
+		return
+	}
+	r := float64(l.bucket.Limit())
+	d := time.Duration(min(napChance*t.hashes/r, longestNap.Seconds()) * float64(time.Second))
+	l.bucket.SetBurst(int(min(max(r*(d+capBurst).Seconds(), 1), math.MaxInt32)))
+	if d <= capBatch {
+		return
+	}
+	select {
+	case <-time.After(d):
+	case <-ctx.Done():
+	}
 }
 
 // wait blocks until the thread may compute more hashes, and returns how many. This is at most the wanted number, and

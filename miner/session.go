@@ -145,6 +145,7 @@ func (s *session) work(ctx context.Context, limit *rateLimiter, h *thread) {
 	defer addProcessor()()
 	d := newSearcher(s.m, limit.width(s.m.width), &s.hashes, &h.hashes)
 	for {
+		limit.nap(ctx, s.shown.Load().job, d.batch.size)
 		n, err := limit.wait(ctx, d.batch.size, d.batch.wide)
 		if err != nil {
 			return
