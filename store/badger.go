@@ -8,6 +8,7 @@ import (
 	"log/slog"
 	"os"
 	"path/filepath"
+	"runtime"
 	"strings"
 	"sync/atomic"
 	"time"
@@ -41,6 +42,10 @@ type Config struct {
 	// Cache is the size of the write-back cache in bytes. Zero means DefaultCache. If it is negative, there is no
 	// cache, and every commit writes its index changes immediately.
 	Cache int64
+
+	// PauseCompactors stops Badger's compactors, and returns a function that restarts them. If it is set, they run only
+	// while they have work. If it is nil, they wake the process 40 times a second.
+	PauseCompactors func(*badger.DB) (resume func())
 
 	folder string     // name of the database folder in Dir; empty means databaseFolder
 	full   *FullError // reason why the database is opened read-only; nil if it is opened for writing
@@ -134,6 +139,11 @@ func openMarked(c Config, l *dirlock.Lock) (*Badger, error) {
 	return &Badger{b, d, c}, nil
 }
 
+// heapFence is the size in bytes of a temporary allocation that precedes Badger's memory table. That table occupies
+// memory only as it fills, unless it begins in freed pages at the end of the heap: Go then clears all of its 83 MB.
+// The fence takes those pages, which prevents that in most starts.
+const heapFence = 4 << 20
+
 // open opens the Badger database. It also prepares the checks of the folder and of the free disk space.
 func (d *badgerKV) open(c Config) (err error) {
 	folder := filepath.Join(c.Dir, cmp.Or(c.folder, databaseFolder))
@@ -143,12 +153,14 @@ func (d *badgerKV) open(c Config) (err error) {
 	if d.folder, err = holdFolder(c.Dir, folder); err != nil {
 		return err
 	}
+	defer runtime.KeepAlive(make([]byte, heapFence))
 	d.log, d.blocks = &badgerLog{log: c.Log}, newDiskBlocks(d.folder.handle)
 	if d.db, err = openDatabase(c, d.log); err != nil {
 		d.blocks.close()
 		d.folder.release()
 		return err
 	}
+	d.endPauses = compactOnDemand(d.db, c.PauseCompactors)
 	d.full, d.space = c.full, freeSpaceOf(c)
 	d.space.upkeep = d.upkeep
 	if c.full == nil {
@@ -356,6 +368,8 @@ type badgerKV struct {
 	full   *FullError // reason why the database is read-only; nil if it is not
 	space  freeSpace
 	log    *badgerLog
+
+	endPauses func() // returned by compactOnDemand
 }
 
 // report registers f, to be called when the database can no longer be written to. f may be called more than once. It
@@ -383,13 +397,13 @@ func (d *badgerKV) closeDatabase() error {
 	defer d.folder.release()
 	if d.full != nil {
 		d.blocks.close()
-		return d.db.Close()
+		return d.closeBadger()
 	}
 	if err := cmp.Or(d.folder.check(), d.space.require(0)); err != nil {
 		return err
 	}
 	closed := make(chan error, 1)
-	go func() { closed <- d.db.Close() }()
+	go func() { closed <- d.closeBadger() }()
 	for {
 		select {
 		case err := <-closed:
@@ -401,6 +415,11 @@ func (d *badgerKV) closeDatabase() error {
 			}
 		}
 	}
+}
+
+func (d *badgerKV) closeBadger() error {
+	d.endPauses()
+	return d.db.Close()
 }
 
 // verify verifies the checksums of all tables. This is necessary because Badger reports no error for a damaged part

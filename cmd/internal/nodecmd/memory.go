@@ -15,9 +15,17 @@ import (
 
 const releaseEvery = time.Minute
 
+// labGCPercent replaces daemon.GCPercent in a lab, whose nodes share one computer. The collector counts Badger's empty
+// memory table as live, so even this lets a node collect 17 MB of garbage.
+const labGCPercent = 20
+
 // collectSooner makes garbage collections more frequent than by default, unless the user has set GOGC.
-func collectSooner() {
-	if os.Getenv("GOGC") == "" {
+func collectSooner(inLab bool) {
+	switch {
+	case os.Getenv("GOGC") != "":
+	case inLab:
+		debug.SetGCPercent(labGCPercent)
+	default:
 		debug.SetGCPercent(daemon.GCPercent)
 	}
 }

@@ -22,6 +22,7 @@ import (
 
 	"cairn/chain"
 	"cairn/cmd/internal/cmdutil"
+	"cairn/cmd/internal/compactors"
 	"cairn/cmd/internal/walletcmd"
 	"cairn/daemon"
 	"cairn/daemon/recorder"
@@ -165,7 +166,7 @@ func runNode(env *cmdutil.Env, o nodeOptions) error {
 	ctx, stop := context.WithCancel(env.Context())
 	defer stop()
 	defer cmdutil.LimitStop(ctx)()
-	collectSooner()
+	collectSooner(o.faults != nil)
 	env.Unblock()
 	o.bar = &catchUp{out: env.Err}
 	logs, err := newLogs(o.logLevel, o.logFormat, o.bar)
@@ -343,7 +344,7 @@ func (o nodeOptions) openStore(env *cmdutil.Env, dir string, p *chain.Params) (*
 // that are neither Cairn's nor among the given ones.
 func storeIn(dir string, p *chain.Params, log *slog.Logger, given ...string) store.Config {
 	return store.Config{
-		Dir: dir, Params: p,
+		Dir: dir, Params: p, PauseCompactors: compactors.Pause,
 		Beside: datadir.Expected(dir, given...),
 		Log: func(level slog.Level, text string) {
 			log.Log(context.Background(), level, text, "of", "database")
