@@ -34,7 +34,7 @@ func (f Facts) Doubt() string {
 // One node is enough for that, because nodes do not know each other's hash rates. The argument names what
 // the deciding block confirms.
 func (f Facts) Blindness(subject string) string {
-	var silent, unseen, apart []string
+	var silent, unseen, late, apart []string
 	all := Facts{Nodes: slices.Concat(f.Nodes, f.Distant)}
 	for i, r := range all.depthRows(f.ownDepth().N == converge.Off) {
 		switch {
@@ -43,6 +43,8 @@ func (f Facts) Blindness(subject string) string {
 			silent = append(silent, r.Name)
 		case !r.Depth.Known:
 			unseen = append(unseen, r.Name)
+		case r.Depth.N == 0 && i >= len(f.Nodes): // in a large network, the claims of distant nodes lag
+			late = append(late, r.Name)
 		case r.Depth.N < 1:
 			apart = append(apart, r.Name)
 		}
@@ -53,6 +55,9 @@ func (f Facts) Blindness(subject string) string {
 	}
 	if len(unseen) > 0 {
 		why = append(why, "this node has not received the latest blocks of "+english.List(unseen))
+	}
+	if len(late) > 0 {
+		why = append(why, "there is no word yet that "+english.List(late)+" confirmed "+subject)
 	}
 	if len(apart) > 0 {
 		why = append(why, english.List(apart)+" did not confirm "+subject)

@@ -72,6 +72,14 @@ func TestOfJudgesKnownSituations(t *testing.T) {
 	}
 }
 
+func TestBlindnessDoesNotAccuseDistantNodeThatLags(t *testing.T) {
+	f := parse("3", Basis{})
+	f.Distant = parse("3 0 -1", Basis{}).Nodes
+	if got, want := f.Blindness("it"), "there is no word yet that b confirmed it, and c did not confirm it"; got != want {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}
+
 func TestOfMatchesTheCasesSharedWithThePage(t *testing.T) {
 	var cases []struct {
 		Depths, Distant              []json.RawMessage
