@@ -252,7 +252,7 @@ func (d *Daemon) newLoop() (*loop, error) {
 		l.player = d.cfg.Player(n)
 	}
 	l.sync = netsync.New(netsync.Config{
-		Repeat: true, WatchClaims: true, RoundTrip: d.roundTrip,
+		Repeat: true, WatchClaims: true, LimitReach: true, RoundTrip: d.roundTrip,
 		Node: n, Player: l.player, Budget: budget{d}, Seed: rand.Uint64(), Full: d.diskFullError, Finality: d.gadget,
 		Outbound: func(p node.Peer) bool { return d.networkReady() && d.net.Chose(p) },
 	})

@@ -71,7 +71,10 @@ func (d *Daemon) publish(a netsync.Action) error {
 	case netsync.PublishBlock:
 		return d.net.PublishBlock(a.Brief())
 	case netsync.PublishTip:
-		return d.net.PublishTip(a.Claim)
+		if a.Reach == netsync.AllNow {
+			return d.net.PublishTip(a.Claim)
+		}
+		return d.net.SendTip(a.Claim, a.Reach == netsync.AllSoon)
 	case netsync.PublishTx:
 		return d.net.PublishTx(a.Tx)
 	case netsync.PublishVotes:

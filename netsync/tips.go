@@ -33,8 +33,12 @@ func (m *Machine) claimSoon(now chain.Time) {
 // claimAgain repeats the claim about our tip periodically, because peers forget old claims.
 func (m *Machine) claimAgain(chain.Time) {
 	m.wait(cmp.Or(m.cfg.ClaimEvery, claimEvery), func(now chain.Time) {
-		if !m.tip.soon && now >= m.tip.rest {
+		m.relayed.due = true
+		switch {
+		case !m.tip.soon && now >= m.tip.rest:
 			m.claim(now)
+		case m.relayed.outdated:
+			m.claimSoon(now)
 		}
 		m.claimAgain(now)
 	})
@@ -42,10 +46,45 @@ func (m *Machine) claimAgain(chain.Time) {
 
 func (m *Machine) claim(now chain.Time) {
 	m.tip = tipClaims{rest: now + claimPause, made: m.tip.made + 1}
-	m.add(PublishTip{m.speaker.OurTip(now)})
+	t := m.speaker.OurTip(now)
+	m.add(PublishTip{t, m.reach(now, t)})
 	if m.lossy(now) && m.tip.made <= claimRepeats {
 		m.claimSoon(now)
 	}
+}
+
+// relayedClaim describes our last claim that was meant for all nodes.
+type relayedClaim struct {
+	tip      chain.Hash
+	height   uint64
+	outdated bool // whether we have made a later claim for our peers only
+	due      bool // whether the next claim must reach all nodes
+}
+
+// reach decides which nodes need our claim t. In a large network, distant nodes hear from us only every claimEvery,
+// as long as we extend the tip that they know: they can then only underestimate our depths. If we leave that branch,
+// they must know at once.
+func (m *Machine) reach(now chain.Time, t node.TipClaim) Reach {
+	if !m.cfg.LimitReach {
+		return AllNow
+	}
+	id, last := m.node.HeaderID(&t.Header), m.relayed
+	ancestor, known := m.node.Ancestor(id, last.height)
+	m.relayed = relayedClaim{tip: id, height: t.Height}
+	switch {
+	case len(m.node.Claims()) < largeNetwork:
+		return AllNow
+	case !known || ancestor != last.tip:
+		if id != last.tip { // repeat it once, because gossip can miss a node, and a node ignores claims that arrive in a burst
+			m.relayed.due = true
+			m.claimSoon(now)
+		}
+		return AllNow
+	case last.due || m.lossy(now):
+		return AllSoon
+	}
+	m.relayed = relayedClaim{tip: last.tip, height: last.height, outdated: true}
+	return PeersOnly
 }
 
 // heldClaim is a peer's tip claim whose compact block has not arrived or is still being validated.

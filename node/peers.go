@@ -49,6 +49,7 @@ type peer struct {
 // Claim is the latest claim by a peer about its tip.
 type Claim struct {
 	TipClaim
+	ID     chain.Hash // id of the claimed header
 	Seen   chain.Time // when the claim arrived
 	Made   chain.Time // when the peer made the claim, by our clock; earlier than Seen if the claim was delayed
 	Direct bool       // whether the peer is connected to us
@@ -57,18 +58,26 @@ type Claim struct {
 
 // Claims returns the latest claims of all peers. Connected peers come first.
 func (n *Node) Claims() []Claim {
-	var list []Claim
+	peers := make([]*peer, 0, len(n.peers))
 	for _, p := range n.peers {
 		if p.seen != 0 {
-			list = append(list, Claim{TipClaim: p.claim, Seen: p.seen, Made: p.seen - p.delay.latest, Direct: p.connected, Ahead: p.clockOffset})
+			peers = append(peers, p)
 		}
 	}
-	slices.SortFunc(list, func(a, b Claim) int {
-		if a.Direct != b.Direct {
-			return map[bool]int{true: -1, false: 1}[a.Direct]
+	slices.SortFunc(peers, func(a, b *peer) int {
+		switch {
+		case a.connected == b.connected:
+			return cmp.Compare(a.name, b.name)
+		case a.connected:
+			return -1
 		}
-		return cmp.Compare(a.Peer, b.Peer)
+		return 1
 	})
+	list := slices.Grow([]Claim(nil), len(peers))
+	for _, p := range peers {
+		made := p.seen - p.delay.latest
+		list = append(list, Claim{TipClaim: p.claim, ID: p.tip, Seen: p.seen, Made: made, Direct: p.connected, Ahead: p.clockOffset})
+	}
 	return list
 }
 
@@ -177,6 +186,7 @@ func (n *Node) Tip(now chain.Time, from Peer, t TipClaim) (Outcome, error) {
 	}
 	p.claim, p.tip, p.seen, n.claimsDue = t, n.HeaderID(&t.Header), now, 0
 	p.delay.claim(now, t.Counter, p.connected)
+	p.delay.latest = max(p.delay.latest, t.Held)
 	if n.isAhead(p) {
 		n.peersDue = 0
 	}

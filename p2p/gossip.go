@@ -54,6 +54,7 @@ func topic(genesis chain.Hash, what string) string {
 type gossip struct {
 	ps             *pubsub.PubSub
 	tx, block, tip *pubsub.Topic
+	batchedTip     *pubsub.Topic // has no mesh; see tipbatch.go
 	votes          *pubsub.Topic // nil if the network has no validators
 }
 
@@ -65,7 +66,9 @@ func (n *Network) openGossip() error {
 	}
 	n.connected.topics = len(names)
 	n.tracer = newGossipTracer(n.connected, names, n.log)
-	ps, err := pubsub.NewGossipSub(n.ctx, coalescingHost{n.host}, n.gossipOptions(names)...)
+	batched := topic(g, batchedTopic)
+	n.tracer.topicNames[batched], n.tracer.tips = "tip", n.tipQueue
+	ps, err := pubsub.NewGossipSub(n.ctx, coalescingHost{n.host}, n.gossipOptions(names, batched)...)
 	if err != nil {
 		return fmt.Errorf("p2p: gossip: %w", err)
 	}
@@ -74,6 +77,10 @@ func (n *Network) openGossip() error {
 		return err
 	}
 	if n.gossip.block, err = n.joinTopic(names[1], n.validateBlock, blocksAtOnce); err != nil {
+		return err
+	}
+	n.gossip.batchedTip, err = n.joinTopic(batched, n.validateBatchedTip, tipsAtOnce)
+	if err != nil {
 		return err
 	}
 	if n.gossip.tip, err = n.joinTopic(names[2], n.validateTip, tipsAtOnce); err != nil || !n.cfg.Validators {
@@ -150,40 +157,9 @@ var (
 	errInvalidTip   = errors.New("a tip claim that breaks the rules")
 )
 
-// validateTip validates a tip claim. It ignores a claim that follows its author's previous one too soon. The peer
-// that relayed the claim is not blamed, because it cannot know when we received the previous one.
-func (n *Network) validateTip(ctx context.Context, from peer.ID, data []byte) (node.Verdict, error) {
-	claim, _, err := readTip(data)
-	if err != nil {
-		return node.Reject, err
-	}
-	if !n.tipClaims.wouldAllow(claim, n.connected.connected) {
-		return node.Ignore, nil
-	}
-	if claim, err = verifyTip(n.cfg.Genesis, data); err != nil {
-		return node.Reject, err
-	}
-	if !n.tipClaims.allow(claim, n.connected.connected) {
-		return node.Ignore, nil
-	}
-	return n.handler.GossipTip(ctx, node.Peer(from), claim), errInvalidTip
-}
-
 // PublishBlock broadcasts a compact block. Unlike PublishTx, it never blocks.
 func (n *Network) PublishBlock(b *chain.CompactBlock) error {
 	return n.publish(n.gossip.block, b.Bytes())
-}
-
-// PublishTip signs and broadcasts a claim about our tip. It sets the claim's peer id to ours. Like PublishBlock, it
-// never blocks. Other nodes accept one claim per Pace.Claim, with a burst of two.
-func (n *Network) PublishTip(t node.TipClaim) error {
-	t.Peer = n.ID()
-	n.lastClaim.Store(&t)
-	data, err := signTip(n.key, n.cfg.Genesis, t)
-	if err != nil {
-		return err
-	}
-	return n.publish(n.gossip.tip, data)
 }
 
 func (n *Network) publish(t *pubsub.Topic, data []byte) error {
@@ -200,7 +176,8 @@ func (n *Network) publish(t *pubsub.Topic, data []byte) error {
 	return nil
 }
 
-func (n *Network) gossipOptions(names []string) []pubsub.Option {
+// gossipOptions returns the options for the named topics, and for one more topic without a mesh.
+func (n *Network) gossipOptions(names []string, meshless string) []pubsub.Option {
 	params := pubsub.DefaultGossipSubParams()
 	params.D, params.Dlo, params.Dhi = 8, 6, 12
 	fasterHeartbeat(&params)
@@ -213,7 +190,8 @@ func (n *Network) gossipOptions(names []string) []pubsub.Option {
 		pubsub.WithMessageSignaturePolicy(pubsub.StrictNoSign),
 		pubsub.WithNoAuthor(),
 		pubsub.WithMessageIdFn(messageID),
-		pubsub.WithSubscriptionFilter(pubsub.NewAllowlistSubscriptionFilter(names...)),
+		pubsub.WithSubscriptionFilter(pubsub.NewAllowlistSubscriptionFilter(append([]string{meshless}, names...)...)),
+		pubsub.WithPeerFilter(func(_ peer.ID, topic string) bool { return topic != meshless }),
 		pubsub.WithMaxMessageSize(maxGossip),
 		pubsub.WithSeenMessagesTTL(seenFor),
 		pubsub.WithGossipSubParams(params),
@@ -231,11 +209,15 @@ func (n *Network) gossipOptions(names []string) []pubsub.Option {
 }
 
 // messageID hashes the topic along with the data. Without the topic, a peer could suppress a message by sending the
-// same bytes on another topic.
+// same bytes on another topic. It omits the prefix of a batched tip claim, which every relay changes.
 func messageID(m *pb.Message) string {
+	data := m.GetData()
+	if isBatchedTip(m) {
+		data = withoutPrefix(data)
+	}
 	h := sha256.New()
 	h.Write([]byte(m.GetTopic()))
-	h.Write(m.GetData())
+	h.Write(data)
 	return string(h.Sum(nil)[:idBytes])
 }
 
@@ -284,7 +266,7 @@ func (n *Network) storeGossipScores(all map[peer.ID]*pubsub.PeerScoreSnapshot) {
 	n.misbehaviour.setGossipScores(scores)
 }
 
-// topicCount is the number of gossip topics on a network without validators.
+// topicCount is the number of gossip topics with a mesh on a network without validators.
 const topicCount = 3
 
 // heartbeat is the interval at which gossipsub maintains its meshes. It is half of gossipsub's default, because a new
@@ -305,6 +287,13 @@ func fasterHeartbeat(params *pubsub.GossipSubParams) {
 // we publish after it has joined. Once it has settled, the Handler therefore sends it another hello.
 func (t *gossipTracer) Graft(p peer.ID, topic string) { t.connected.grafted(p, topic) }
 
+// DuplicateMessage implements pubsub.RawTracer.
+func (t *gossipTracer) DuplicateMessage(m *pubsub.Message) {
+	if isBatchedTip(m.Message) {
+		t.tips.noteDuplicate(m.ReceivedFrom, m.Data)
+	}
+}
+
 // The other methods of pubsub.RawTracer do nothing.
 
 func (*gossipTracer) Join(string)                                          {}
@@ -315,7 +304,6 @@ func (*gossipTracer) DeliverMessage(*pubsub.Message)                       {}
 func (*gossipTracer) OnNewOutboundStream(peer.ID, protocol.ID)             {}
 func (*gossipTracer) OnClosedOutboundStream(peer.ID)                       {}
 func (*gossipTracer) SendRPCCompleted(*pubsub.RPC, peer.ID, time.Duration) {}
-func (*gossipTracer) DuplicateMessage(*pubsub.Message)                     {}
 func (*gossipTracer) ThrottlePeer(peer.ID)                                 {}
 func (*gossipTracer) DropRPC(*pubsub.RPC, peer.ID)                         {}
 func (*gossipTracer) UndeliverableMessage(*pubsub.Message)                 {}

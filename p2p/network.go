@@ -41,6 +41,7 @@ type Network struct {
 	gossip       gossip
 	losses       losses
 	tipClaims    *tipClaimLimits
+	tipQueue     *tipQueue
 	lastClaim    atomic.Pointer[node.TipClaim] // our latest published claim
 	misbehaviour *misbehaviourScores
 	limits       *rateLimits
@@ -136,6 +137,7 @@ func assemble(cfg Config, h Handler, on host.Host, g *connGater, libp2pLog *slog
 		cfg: cfg, host: on, handler: h, log: cfg.Logger, libp2pLog: libp2pLog, gater: g, bans: g.bans,
 		key:          on.Peerstore().PrivKey(on.ID()),
 		tipClaims:    &tipClaimLimits{every: cfg.Pace.Claim, claimers: map[peer.ID]*claimer{}},
+		tipQueue:     newTipQueue(),
 		misbehaviour: newMisbehaviourScores(),
 		limits:       newRateLimits(),
 		sending:      newAnswerMemory(cfg.MaxBlock), receiving: newAnswerMemory(cfg.MaxBlock),
@@ -169,6 +171,7 @@ func (n *Network) openProtocols() error {
 	if err := n.openDHT(); err != nil {
 		return err
 	}
+	n.tasks.run(n.sendTipBatches)
 	n.host.SetStreamHandler(n.withReceipts, n.serve)
 	n.host.SetStreamHandler(n.protocol, n.serve)
 	n.host.SetStreamHandler(goodbyeProtocol(n.cfg.Genesis), n.receiveGoodbye)
@@ -244,6 +247,16 @@ func (n *Network) Peers() []PeerInfo {
 	slices.SortFunc(all, func(a, b PeerInfo) int {
 		return cmp.Or(a.Since.Compare(b.Since), cmp.Compare(a.Peer, b.Peer))
 	})
+	return all
+}
+
+// Agents returns the field Agent of all Peers, at a fraction of their cost.
+func (n *Network) Agents() map[node.Peer]string {
+	joined := n.connected.joined()
+	all := make(map[node.Peer]string, len(joined))
+	for p := range joined {
+		all[node.Peer(p)] = n.agent(p)
+	}
 	return all
 }
 

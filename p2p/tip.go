@@ -1,6 +1,7 @@
 package p2p
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"maps"
@@ -19,6 +20,48 @@ const (
 	tipSigBytes = 64          // length of an Ed25519 signature
 	claimerGone = time.Minute // time without claims after which a peer is forgotten
 )
+
+// PublishTip signs and broadcasts a claim about our tip. It sets the claim's peer id to ours. Like PublishBlock, it
+// never blocks. Other nodes accept one claim per Pace.Claim, with a burst of two, and relay it at once.
+func (n *Network) PublishTip(t node.TipClaim) error {
+	data, err := n.signOwnTip(t)
+	if err != nil {
+		return err
+	}
+	return n.publish(n.gossip.tip, data)
+}
+
+func (n *Network) signOwnTip(t node.TipClaim) ([]byte, error) {
+	t.Peer = n.ID()
+	n.lastClaim.Store(&t)
+	return signTip(n.key, n.cfg.Genesis, t)
+}
+
+func (n *Network) validateTip(ctx context.Context, from peer.ID, data []byte) (node.Verdict, error) {
+	_, verdict, err := n.judgeTip(ctx, from, data, 0)
+	return verdict, err
+}
+
+// judgeTip validates a tip claim that relays have held for the given time. It ignores a claim that follows its
+// author's previous one too soon. The peer that relayed the claim is not blamed, because it cannot know when we
+// received the previous one.
+func (n *Network) judgeTip(ctx context.Context, from peer.ID, data []byte, held chain.Time) (node.TipClaim, node.Verdict, error) {
+	claim, _, err := readTip(data)
+	if err != nil {
+		return claim, node.Reject, err
+	}
+	if !n.tipClaims.wouldAllow(claim, n.connected.connected) {
+		return claim, node.Ignore, nil
+	}
+	if claim, err = verifyTip(n.cfg.Genesis, data); err != nil {
+		return claim, node.Reject, err
+	}
+	if !n.tipClaims.allow(claim, n.connected.connected) {
+		return claim, node.Ignore, nil
+	}
+	claim.Held = held
+	return claim, n.handler.GossipTip(ctx, node.Peer(from), claim), errInvalidTip
+}
 
 // signTip encodes a tip claim and signs it with this node's key. gossipsub cannot do that, because it signs the
 // messages on either all topics or none, and our other topics have no signatures.

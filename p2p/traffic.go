@@ -120,6 +120,7 @@ func (n *Network) ByTopic() map[string]Traffic {
 // gossipTracer counts the bytes of gossip messages, and tracks which peers sent messages that were dropped.
 type gossipTracer struct {
 	connected  *connectedPeers
+	tips       *tipQueue
 	topicNames map[string]string // maps the full name of a topic to tx, block, tip or votes
 	log        *slog.Logger
 

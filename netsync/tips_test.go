@@ -1,0 +1,87 @@
+package netsync_test
+
+import (
+	"fmt"
+	"slices"
+	"testing"
+
+	"cairn/chain"
+	"cairn/chain/chaintest"
+	"cairn/netsync"
+	"cairn/node"
+)
+
+// among returns a node that has heard of some other nodes, and has run for 3 s.
+func among(t *testing.T, others int) *harness {
+	b := newHarness(t, func(c *netsync.Config) { c.LimitReach = true })
+	for i := range others {
+		claim := b.n.OurTip(b.now)
+		claim.Peer = node.Peer(fmt.Sprint("node", i))
+		b.do(b.m.GossipTip(b.now, &netsync.Message{From: "relay"}, claim))
+	}
+	b.do(b.m.Start(b.now))
+	b.mineOn(b.n.Best(), 0)
+	for range 60 {
+		b.pass(50)
+	}
+	take[netsync.PublishTip](b)
+	return b
+}
+
+func (b *harness) mineOn(parent chain.State, miner int) chain.State {
+	b.Helper()
+	block := chaintest.Block(b.p, parent, chaintest.Plan{Pay: chaintest.Address(miner)})
+	_, actions, err := b.m.SubmitBlock(b.now, chaintest.Check(b.p, block))
+	b.do(actions, err)
+	e, _ := b.n.Entry(block.Header.ID())
+	return e.State
+}
+
+// wantReaches lets time pass, and checks the claims that the node publishes meanwhile.
+func (b *harness) wantReaches(ms chain.Time, want ...netsync.Reach) {
+	b.Helper()
+	for range ms / 50 {
+		b.pass(50)
+	}
+	var got []netsync.Reach
+	for _, p := range take[netsync.PublishTip](b) {
+		got = append(got, p.Reach)
+	}
+	if !slices.Equal(got, want) {
+		b.Errorf("claims with the reaches %v, want %v", got, want)
+	}
+}
+
+func TestReachOfClaimsInSmallNetwork(t *testing.T) {
+	b := among(t, 11)
+	b.mineOn(b.n.Best(), 0)
+	b.wantReaches(8000, netsync.AllNow, netsync.AllNow)
+}
+
+func TestReachOfClaimsInLargeNetwork(t *testing.T) {
+	b := among(t, 12)
+	b.mineOn(b.n.Best(), 0)
+	b.wantReaches(6500, netsync.PeersOnly)
+
+	// The periodic claim falls into the pause after another one, and must not be skipped.
+	b.mineOn(b.n.Best(), 0)
+	b.wantReaches(2000, netsync.PeersOnly, netsync.AllSoon)
+}
+
+func TestReachOfClaimsAfterReorganisation(t *testing.T) {
+	b := among(t, 12)
+	relayed, _ := b.n.Entry(b.n.Best().ID)
+	b.mineOn(relayed.State, 0)
+	b.wantReaches(1500, netsync.PeersOnly)
+
+	// Distant nodes never heard of the block that is undone.
+	b.mineOn(b.mineOn(relayed.State, 1), 1)
+	b.wantReaches(1500, netsync.PeersOnly)
+
+	genesis, _ := b.n.Entry(relayed.Header.Prev)
+	tip := genesis.State
+	for range 4 {
+		tip = b.mineOn(tip, 2)
+	}
+	b.wantReaches(2000, netsync.AllNow, netsync.AllSoon)
+}

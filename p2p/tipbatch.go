@@ -1,0 +1,219 @@
+package p2p
+
+import (
+	"context"
+	"errors"
+	"iter"
+	"maps"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	pubsub "github.com/libp2p/go-libp2p-pubsub"
+	pb "github.com/libp2p/go-libp2p-pubsub/pb"
+	"github.com/libp2p/go-libp2p/core/peer"
+
+	"cairn/chain"
+	"cairn/node"
+)
+
+// In a large network, most of the cost of a tip claim is that it wakes every node several times. Claims that are not
+// urgent therefore have a topic of their own, without a mesh. A node collects them, and sends them to each peer in one
+// packet. Each message consists of a prefix and a signed claim.
+
+const (
+	batchedTopic = "tip/2"
+	prefixBytes  = 2 // 1 if the receiver should relay the claim, or 0; the time that relays have held it, in units of heldUnit
+	heldUnit     = 100 * time.Millisecond
+
+	holdEach = 2 * time.Second // maximum time for which one relay holds a claim
+	holdAll  = 4 * time.Second // maximum time for which all relays together hold a claim on purpose
+	maxHeld  = 8 * time.Second // a claim that was held for longer, for example by a suspended relay, is dropped
+)
+
+var errNoPrefix = errors.New("a tip claim without a prefix")
+
+// queuedTip is a claim that waits for the next batch.
+type queuedTip struct {
+	signed  []byte
+	counter uint64
+	relay   bool
+	arrived time.Time
+	held    time.Duration // for how long earlier relays have held it
+	due     time.Time
+	holders []peer.ID // peers that already have it
+}
+
+// tipQueue contains the newest unsent claim of each author. tipClaimLimits bounds the number of authors.
+type tipQueue struct {
+	changed chan struct{} // receives an element when due has changed
+
+	mu     sync.Mutex
+	claims map[node.Peer]*queuedTip // guarded by mu
+	due    time.Time                // when the next batch must be sent; guarded by mu
+}
+
+func newTipQueue() *tipQueue {
+	return &tipQueue{changed: make(chan struct{}, 1), claims: map[node.Peer]*queuedTip{}}
+}
+
+func (q *tipQueue) add(author node.Peer, c *queuedTip) {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	if len(q.claims) == 0 || c.due.Before(q.due) {
+		q.due = c.due
+		select {
+		case q.changed <- struct{}{}:
+		default:
+		}
+	}
+	old := q.claims[author]
+	if old == nil || old.counter < c.counter {
+		c.relay = c.relay || old != nil && old.relay
+		q.claims[author] = c
+	}
+}
+
+// noteDuplicate records that a peer has sent a message again, and so does not need it.
+func (q *tipQueue) noteDuplicate(from peer.ID, data []byte) {
+	t, _, err := readTip(withoutPrefix(data))
+	if err != nil {
+		return
+	}
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	c := q.claims[t.Peer]
+	if c != nil && c.counter == t.Counter && !slices.Contains(c.holders, from) {
+		c.holders = append(c.holders, from)
+	}
+}
+
+func (q *tipQueue) untilDue() time.Duration {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	return time.Until(q.due)
+}
+
+func (q *tipQueue) take() map[node.Peer]*queuedTip {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	claims := q.claims
+	q.claims = map[node.Peer]*queuedTip{}
+	return claims
+}
+
+func isBatchedTip(m *pb.Message) bool { return strings.HasSuffix(m.GetTopic(), batchedTopic) }
+
+func withoutPrefix(data []byte) []byte { return data[min(len(data), prefixBytes):] }
+
+// SendTip signs a claim about our tip, and sends it to all peers at once. If relay is true, it reaches all other nodes
+// within a few seconds. In a large network, this costs far less than PublishTip. SendTip never blocks.
+func (n *Network) SendTip(t node.TipClaim, relay bool) error {
+	signed, err := n.signOwnTip(t)
+	if err != nil {
+		return err
+	}
+	now := time.Now()
+	n.tipQueue.add(n.ID(), &queuedTip{signed: signed, counter: t.Counter, relay: relay, arrived: now, due: now})
+	return nil
+}
+
+// validateBatchedTip validates a claim, and queues it for the next batch. It never returns node.Accept, because
+// gossipsub must not relay the message. The prefix is not signed, so all of its values must be harmless.
+func (n *Network) validateBatchedTip(ctx context.Context, from peer.ID, data []byte) (node.Verdict, error) {
+	if len(data) < prefixBytes {
+		return node.Reject, errNoPrefix
+	}
+	arrived, signed, held := time.Now(), data[prefixBytes:], min(time.Duration(data[1])*heldUnit, maxHeld)
+	t, verdict, err := n.judgeTip(ctx, from, signed, chain.Time(held.Milliseconds()))
+	if verdict != node.Accept {
+		return verdict, err
+	}
+	n.Refund(node.Peer(from), 1)
+	if data[0] != 0 || t.Peer != node.Peer(from) {
+		n.tipQueue.add(t.Peer, &queuedTip{
+			signed: signed, counter: t.Counter, relay: true, holders: []peer.ID{from, peer.ID(t.Peer)},
+			arrived: arrived, held: held, due: arrived.Add(min(holdEach, holdAll-held)),
+		})
+	}
+	return node.Ignore, nil
+}
+
+// sendTipBatches sends all queued claims whenever one of them is due, until the network closes.
+func (n *Network) sendTipBatches() {
+	var due <-chan time.Time
+	for {
+		select {
+		case <-n.ctx.Done():
+			return
+		case <-n.tipQueue.changed:
+			due = time.After(n.tipQueue.untilDue())
+		case <-due:
+			n.sendPackets(n.tipPackets(n.tipQueue.take()))
+		}
+	}
+}
+
+// tipPackets returns a packet for each peer that lacks some of the claims. A peer that does not know the topic for
+// batches gets them as ordinary gossip.
+func (n *Network) tipPackets(claims map[node.Peer]*queuedTip) map[peer.ID]*pubsub.RPC {
+	packets := map[peer.ID]*pubsub.RPC{}
+	peers, batching := n.gossip.tip.ListPeers(), n.gossip.batchedTip.ListPeers()
+	for _, c := range claims {
+		held := c.held + time.Since(c.arrived)
+		if held > maxHeld {
+			continue
+		}
+		prefix := []byte{0, byte(held.Round(heldUnit) / heldUnit)}
+		if c.relay {
+			prefix[0] = 1
+		}
+		plain := &pb.Message{Topic: new(n.gossip.tip.String()), Data: c.signed}
+		batched := &pb.Message{Topic: new(n.gossip.batchedTip.String()), Data: append(prefix, c.signed...)}
+		for _, p := range peers {
+			if slices.Contains(c.holders, p) {
+				continue
+			}
+			if packets[p] == nil {
+				packets[p] = new(pubsub.RPC)
+			}
+			m := plain
+			if slices.Contains(batching, p) {
+				m = batched
+			}
+			packets[p].Publish = append(packets[p].Publish, m)
+		}
+	}
+	return packets
+}
+
+// sendPackets sends packets on gossipsub's streams, so that claims still prove that gossip arrives from this node. It
+// waits until gossipsub has taken them: after a shutdown, PublishBatch would block forever on a second batch.
+func (n *Network) sendPackets(packets map[peer.ID]*pubsub.RPC) {
+	if len(packets) == 0 || n.ctx.Err() != nil {
+		return
+	}
+	s := fixedSchedule{packets, make(chan struct{})}
+	_ = n.gossip.ps.PublishBatch(new(pubsub.MessageBatch), func(o *pubsub.BatchPublishOptions) error { // fails only for other routers
+		o.Strategy = s
+		return nil
+	})
+	select {
+	case <-s.taken:
+	case <-n.ctx.Done():
+	}
+}
+
+// fixedSchedule is a pubsub.RPCScheduler that returns prepared packets.
+type fixedSchedule struct {
+	packets map[peer.ID]*pubsub.RPC
+	taken   chan struct{}
+}
+
+func (fixedSchedule) AddRPC(peer.ID, string, *pubsub.RPC) {}
+
+func (s fixedSchedule) All() iter.Seq2[peer.ID, *pubsub.RPC] {
+	close(s.taken)
+	return maps.All(s.packets)
+}
