@@ -61,12 +61,12 @@ const keptAgents = 1024
 
 // storeAgents stores the user agents of connected peers, so that they are still known after the peers have
 // disconnected.
-func (c *timeline) storeAgents(peers []p2p.PeerInfo) {
+func (c *timeline) storeAgents(peers []rosterEntry) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	for _, p := range peers {
-		if name := p2p.Name(p.Peer); p.Agent != "" && (c.agents[name] != "" || len(c.agents) < keptAgents) {
-			c.agents[name] = p.Agent
+		if p.Agent != "" && (c.agents[p.Name] != "" || len(c.agents) < keptAgents) {
+			c.agents[p.Name] = p.Agent
 		}
 	}
 }

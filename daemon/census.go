@@ -21,29 +21,33 @@ type member struct {
 	ping        time.Duration // average round-trip time
 }
 
-// census returns the members, sorted by name. It is the only definition of which peers count towards agreement: those
-// in the roster that are not distant, and the persistent peers. Other connected peers have never claimed a tip.
+// census returns the members, sorted by name. Connected peers that do not count have never claimed a tip.
 func (d *Daemon) census() []member {
 	now := d.now()
 	_ = d.loop.look(d.life, d.updateRoster)
-	connected := d.net.Peers()
-	d.roster.describe(connected)
+	d.describePeers()
+	connected, persistent, entries := d.net.Peers(), d.persistentPeers(), d.roster.entries()
 	all := map[node.Peer]member{}
-	for id, e := range d.roster.entries() {
+	for id, e := range entries {
 		m := member{id: id, Opinion: rpc.Opinion{Peer: e.Name, Agent: e.Agent, Age: seconds(max(now-e.Heard, 1))}}
-		m.Counted, m.Distant = !e.Distant, e.Distant
+		m.Distant = e.Distant
 		if e.Lost != 0 {
 			m.Expires = seconds(max(vanishedLife-e.Absent, 1))
 		}
 		all[id] = m
 	}
-	for _, w := range d.dismissed.without(d.net.PersistentPeers()) {
+	for _, w := range persistent {
 		m := memberOf(all, w.Peer)
 		if w.Peer == "" {
 			m = member{id: node.Peer(w.Addr), Opinion: rpc.Opinion{Peer: w.Addr}}
 		}
-		m.Counted, m.Distant, m.Expires, m.addrs = true, false, 0, append(m.addrs, w.Addr)
+		m.Distant, m.Expires, m.addrs = false, 0, append(m.addrs, w.Addr)
 		all[m.id] = m
+	}
+	for _, id := range counted(entries, persistent) {
+		m := all[id]
+		m.Counted = true
+		all[id] = m
 	}
 	for _, p := range connected {
 		m := memberOf(all, p.Peer)
@@ -61,15 +65,34 @@ func memberOf(all map[node.Peer]member, id node.Peer) member {
 	return member{id: id, Opinion: rpc.Opinion{Peer: p2p.Name(id)}}
 }
 
-// countedPeers returns the peers that count towards agreement.
-func (d *Daemon) countedPeers() (list []node.Peer) {
-	for _, m := range d.census() {
-		if m.Counted {
-			list = append(list, m.id)
+// counted is the only definition of which peers count towards agreement: those in the roster that are not distant, and
+// the persistent peers. A peer whose id is unknown is represented by its address.
+func counted(roster map[node.Peer]rosterEntry, persistent []p2p.PersistentPeer) (list []node.Peer) {
+	for id, e := range roster {
+		if !e.Distant {
+			list = append(list, id)
 		}
 	}
-	return list
+	for _, w := range persistent {
+		list = append(list, cmp.Or(w.Peer, node.Peer(w.Addr)))
+	}
+	slices.Sort(list)
+	return slices.Compact(list)
 }
+
+// countedPeers returns the peers that count towards agreement.
+func (d *Daemon) countedPeers() []node.Peer {
+	_ = d.loop.look(d.life, d.updateRoster)
+	return d.roster.counted(d.persistentPeers())
+}
+
+// persistentPeers returns the persistent peers that the user has not dismissed.
+func (d *Daemon) persistentPeers() []p2p.PersistentPeer {
+	return d.dismissed.without(d.net.PersistentPeers())
+}
+
+// describePeers records the user agents of connected peers, so that these peers can be named after they have left.
+func (d *Daemon) describePeers() { d.timeline.storeAgents(d.roster.describe(d.net.Agents())) }
 
 // updateRoster runs in the event loop.
 func (d *Daemon) updateRoster(now chain.Time) {

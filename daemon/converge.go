@@ -101,8 +101,7 @@ func (a nodeBackend) look(at *store.Reader, v *view, s subject, then func(*node.
 		n := a.d.loop.node
 		v.addSelf(tip.State, s.depth(n, tip.State.ID), s.against(n, tip.State.ID))
 		for _, c := range n.Claims() {
-			id := c.Header.ID()
-			v.addPeer(c, now, s.depth(n, id), s.against(n, id))
+			v.addPeer(c, now, s.depth(n, c.ID), s.against(n, c.ID))
 		}
 		v.out.Basis = a.d.basis(tip.State, max(v.own.N, v.out.Self.Against))
 		then(n)
@@ -167,7 +166,7 @@ func (v *view) addPeer(c node.Claim, now chain.Time, d converge.Depth, against i
 	if d.N == converge.Off {
 		o.Against = against
 	}
-	o.Tip, o.Height, o.Depth, o.Age = new(c.Header.ID()), c.Height, number(d), seconds(now-c.Made)
+	o.Tip, o.Height, o.Depth, o.Age = new(c.ID), c.Height, number(d), seconds(now-c.Made)
 	v.out.Peers = append(v.out.Peers, o)
 	if o.Counted {
 		v.rows = append(v.rows, converge.Row{Name: o.Peer, Fresh: o.Recent(), Depth: d})

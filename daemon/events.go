@@ -51,12 +51,13 @@ func (d *Daemon) publishEvents() {
 		var more bool
 		var at chain.Time
 		var gone, fresh []reorgRecord
-		counted := d.countedPeers()
-		d.timeline.storeAgents(d.net.Peers())
+		persistent := d.persistentPeers()
 		err := d.loop.do(d.life, func(now chain.Time) {
 			at = now
-			list, more = d.events.nextEvents(d.loop.node)
-			d.timeline.recordChanges(now, d.loop.node, counted)
+			claims := d.loop.node.Claims()
+			d.roster.update(now, claims, d.loop.sync)
+			list, more = d.events.nextEvents(d.loop.node, claims)
+			d.timeline.recordChanges(now, d.loop.node, claims, d.roster.counted(persistent))
 			gone, fresh = d.reorgs.addNew(d.events.lived)
 		})
 		if err != nil {
@@ -65,6 +66,7 @@ func (d *Daemon) publishEvents() {
 		for _, r := range d.events.lived {
 			d.log.Info("switched to another branch", "undone", len(r.Undone), "applied", len(r.Applied), "above", r.Fork.Height)
 		}
+		d.describePeers()
 		d.recordPaymentEvents(at, list)
 		d.writeReorgs(gone, fresh)
 		d.counters.tell(list)
@@ -78,7 +80,7 @@ func (d *Daemon) publishEvents() {
 // nextEvents returns the new events, and reports whether there are more for a later call. Events for blocks precede those
 // for finality and the mempool, which refer to these blocks. If there are too many blocks for one call, the other
 // events follow in a later one.
-func (h *eventPublisher) nextEvents(n *node.Node) (list []rpc.Event, more bool) {
+func (h *eventPublisher) nextEvents(n *node.Node, claims []node.Claim) (list []rpc.Event, more bool) {
 	list = h.reorgEvents(n, list)
 	list, more = h.blockEvents(n, list)
 	if more {
@@ -94,7 +96,7 @@ func (h *eventPublisher) nextEvents(n *node.Node) (list []rpc.Event, more bool) 
 		list = append(list, changeOf(c))
 		h.record.Pool(&c, n.Mempool().Tx)
 	}
-	return h.tipEvents(n, list), next < n.Mempool().Seq()
+	return h.tipEvents(claims, list), next < n.Mempool().Seq()
 }
 
 func gapOf(why string) rpc.Event {
@@ -138,6 +140,9 @@ func (h *eventPublisher) blocksSinceLastTip(n *node.Node, to chain.Hash) (way []
 
 // blockEvents adds events for the blocks that were disconnected or connected since the last published event.
 func (h *eventPublisher) blockEvents(n *node.Node, list []rpc.Event) ([]rpc.Event, bool) {
+	if h.tip == n.Best().ID {
+		return list, false
+	}
 	move, err := n.Since(h.tip, maxNews)
 	if err != nil {
 		h.tip = n.Best().ID
@@ -160,17 +165,19 @@ func blockEvents(n *node.Node, list []rpc.Event, name string, ids []chain.Hash) 
 }
 
 // tipEvents adds an event for each peer whose claimed tip has changed since the last call.
-func (h *eventPublisher) tipEvents(n *node.Node, list []rpc.Event) []rpc.Event {
-	claims := n.Claims()
-	known := make(map[node.Peer]chain.Hash, len(claims))
+func (h *eventPublisher) tipEvents(claims []node.Claim, list []rpc.Event) []rpc.Event {
 	for _, c := range claims {
-		id := c.Header.ID()
-		known[c.Peer] = id
-		if h.claims[c.Peer] != id {
-			list = append(list, rpc.Event{Name: rpc.EventTip, Value: rpc.TipEvent{Peer: p2p.Name(c.Peer), ID: id, Height: c.Height}})
+		if h.claims[c.Peer] != c.ID {
+			h.claims[c.Peer] = c.ID
+			list = append(list, rpc.Event{Name: rpc.EventTip, Value: rpc.TipEvent{Peer: p2p.Name(c.Peer), ID: c.ID, Height: c.Height}})
 		}
 	}
-	h.claims = known
+	if len(h.claims) > len(claims) { // some claims have expired
+		clear(h.claims)
+		for _, c := range claims {
+			h.claims[c.Peer] = c.ID
+		}
+	}
 	return list
 }
 

@@ -363,7 +363,7 @@ func (g gauges) stances(counted []node.Peer) (stances map[string]int, agreed uin
 	stances = map[string]int{}
 	_ = g.d.loop.look(g.d.life, func(now chain.Time) {
 		n := g.d.loop.node
-		best, tips, known := n.Best(), recentTips(n, now), map[chain.Hash]uint64{}
+		best, tips, known := n.Best(), recentTips(n.Claims(), now), map[chain.Hash]uint64{}
 		agreed = best.Height
 		for _, who := range counted {
 			shared := sharedHeight(n, best, tips[who], known)

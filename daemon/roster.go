@@ -111,16 +111,17 @@ func (r *roster) age(now chain.Time) {
 	}
 }
 
-// describe records the user agents of connected peers, so that these peers can be named after they have vanished.
-func (r *roster) describe(peers []p2p.PeerInfo) {
+// describe records the user agents of connected peers, and returns the entries that have changed.
+func (r *roster) describe(agents map[node.Peer]string) (changed []rosterEntry) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	for _, p := range peers {
-		if e, known := r.peers[p.Peer]; known {
-			e.Agent = p.Agent
-			r.peers[p.Peer] = e
+	for p, agent := range agents {
+		if e, known := r.peers[p]; known && e.Agent != agent {
+			e.Agent = agent
+			r.peers[p], changed = e, append(changed, e)
 		}
 	}
+	return changed
 }
 
 // vanish records that a peer has vanished.
@@ -165,6 +166,12 @@ func (r *roster) entries() map[node.Peer]rosterEntry {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	return maps.Clone(r.peers)
+}
+
+func (r *roster) counted(persistent []p2p.PersistentPeer) []node.Peer {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return counted(r.peers, persistent)
 }
 
 // restore adds the peers of a saved roster.

@@ -127,7 +127,7 @@ func (c *timeline) recordStoredBlocks(n *node.Node) {
 
 // recordChanges records new blocks and tip changes. It runs in the event loop. The last argument lists the peers that count
 // towards agreement.
-func (c *timeline) recordChanges(now chain.Time, n *node.Node, counted []node.Peer) {
+func (c *timeline) recordChanges(now chain.Time, n *node.Node, claims []node.Claim, counted []node.Peer) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.recordBranch(n, n.Best().ID, now)
@@ -136,12 +136,13 @@ func (c *timeline) recordChanges(now chain.Time, n *node.Node, counted []node.Pe
 		c.walkBranches(n, now)
 	}
 	moved := c.recordTipChange(now, node.Self, n.Best().ID)
-	for _, claim := range n.Claims() {
-		if h := claim.Header; c.plausibleHeader(h, n.Best()) {
-			c.noteBlock(blockRecord{ID: h.ID(), Prev: h.Prev, Height: claim.Height, Time: h.Time, Seen: now})
+	for _, claim := range claims {
+		_, known := c.numbers[claim.ID]
+		if h := claim.Header; !known && c.plausibleHeader(h, n.Best()) {
+			c.noteBlock(blockRecord{ID: claim.ID, Prev: h.Prev, Height: claim.Height, Time: h.Time, Seen: now})
 		}
 	}
-	tips := c.currentTips(n, now)
+	tips := c.currentTips(claims, now)
 	for who, tip := range tips {
 		moved = c.recordTipChange(now, who, tip) || moved
 	}
@@ -173,11 +174,11 @@ func (c *timeline) disconnected(now chain.Time, who node.Peer) {
 }
 
 // recentTips returns the tip of each peer that claimed one recently.
-func recentTips(n *node.Node, now chain.Time) map[node.Peer]chain.Hash {
-	tips := map[node.Peer]chain.Hash{}
-	for _, c := range n.Claims() {
+func recentTips(claims []node.Claim, now chain.Time) map[node.Peer]chain.Hash {
+	tips := make(map[node.Peer]chain.Hash, len(claims))
+	for _, c := range claims {
 		if isRecent(now, c.Made) {
-			tips[c.Peer] = c.Header.ID()
+			tips[c.Peer] = c.ID
 		}
 	}
 	return tips
@@ -189,10 +190,10 @@ func isRecent(now, at chain.Time) bool {
 
 // currentTips returns the tip of each peer that claimed one recently and has not disconnected since. The caller must
 // hold mu.
-func (c *timeline) currentTips(n *node.Node, now chain.Time) map[node.Peer]chain.Hash {
+func (c *timeline) currentTips(claims []node.Claim, now chain.Time) map[node.Peer]chain.Hash {
 	maps.DeleteFunc(c.lost, func(_ node.Peer, at chain.Time) bool { return !isRecent(now, at) })
-	tips := recentTips(n, now)
-	for _, claim := range n.Claims() {
+	tips := recentTips(claims, now)
+	for _, claim := range claims {
 		if claim.Seen <= c.lost[claim.Peer] {
 			delete(tips, claim.Peer)
 		}

@@ -34,7 +34,7 @@ func TestTimelineIgnoresTipsWithoutProofOfWork(t *testing.T) {
 		if _, err := n.Tip(now, "liar", node.TipClaim{Peer: "liar", Header: h, Height: 7, Counter: uint64(i + 1)}); err != nil {
 			t.Fatal(err)
 		}
-		c.recordChanges(now, n, nil)
+		c.recordChanges(now, n, n.Claims(), nil)
 	}
 	if list := c.blocks.list; len(list) != 2 || list[1].ID != mined.ID() {
 		t.Errorf("noted: %+v", list)
@@ -113,7 +113,7 @@ func TestPeersOnSameBranchShareBlockLookups(t *testing.T) {
 			}
 		}
 		before := s.asked
-		c.recordChanges(now, n, counted)
+		c.recordChanges(now, n, n.Claims(), counted)
 		return s.asked - before
 	}
 	one := asks(1)

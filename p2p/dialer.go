@@ -30,6 +30,7 @@ type target struct {
 	id        peer.ID      // id of the peer at this address; empty until known
 	claimedBy peer.ID      // peer that last answered at this address, or that claims to listen there; shown to users, but not trusted
 	named     bool         // whether the id was given with the address; if so, no other peer is accepted there
+	text      string       // cached result of key; set for a persistent peer
 	bookEntry string       // key in the address book; empty for a persistent peer
 
 	failures int       // number of failed dials and lost connections since the peer last settled
@@ -74,9 +75,10 @@ type dialer struct {
 // add adds the address of a persistent peer, unless it was already added.
 func (d *dialer) add(t target) {
 	t.claimedBy = d.addrBook.lastPeerAt(t.addr) // lets us recognise the peer if it connects from another address
+	t.text = t.key()
 	d.mu.Lock()
-	if d.targets[t.key()] == nil {
-		d.targets[t.key()] = &t
+	if d.targets[t.text] == nil {
+		d.targets[t.text] = &t
 	}
 	d.mu.Unlock()
 	if t.id != "" {

@@ -41,7 +41,7 @@ func (n *Network) PersistentPeers() []PersistentPeer {
 		}
 		_, connected := here[id]
 		away := n.gater.cooldownOf(id)
-		w := PersistentPeer{Addr: t.key(), Peer: node.Peer(id), Connected: connected, CooldownEnd: onClock(away.until, time.Now()), Why: away.why}
+		w := PersistentPeer{Addr: t.text, Peer: node.Peer(id), Connected: connected, CooldownEnd: onClock(away.until, time.Now()), Why: away.why}
 		if !connected {
 			w.Trouble, w.Unreached = t.trouble, t.unreached
 		}
