@@ -51,6 +51,8 @@ type TracedBlock struct {
 	Txs    []chain.Hash
 	Taken  []Arrival // when each node stored the block
 
+	Invalid error // the rule that the block or one of its ancestors breaks; nil if it is valid
+
 	BestIfPublished bool // like Best, if the Byzantine nodes published the branches that they withhold at the end
 }
 
@@ -136,6 +138,7 @@ func (j *Judge) traceBlocks(t *Trace) map[*block]int {
 		t.Blocks = append(t.Blocks, TracedBlock{
 			ID: b.id, Prev: b.header.Prev, Height: b.height, Found: b.found, Finder: j.finderIndex(b),
 			Best: best.branchContains(b), Bits: b.header.Bits, Reward: b.reward, Txs: b.txs, BestIfPublished: published.branchContains(b),
+			Invalid: b.invalid,
 		})
 	}
 	t.Blocks[0].Found = int64(j.tree.genesis.header.Time) * 1000

@@ -45,6 +45,9 @@ type run struct {
 	Cuts    []event `json:"cuts"`
 	Events  []event `json:"events"`
 	Finders []int   `json:"finders"` // for each block, the index of the node that found it; −1 if the node is unknown or not drawn
+	// for each block, the expected number of hashes that it took, so that the page can compare branches
+	Works   []float64             `json:"works"`
+	Invalid map[chain.Hash]string `json:"invalid,omitempty"` // for each invalid block, the rule that it breaks
 	// arrivals of blocks at nodes, each with the number of the block, the index of the node and the time
 	Took [][3]int64 `json:"took"`
 
@@ -99,7 +102,10 @@ func record(t *judge.Trace, about summary, short func(string) string, from int64
 			Whole: true, Now: t.End, Labels: map[string]string{}, Blocks: []rpc.TimelineBlock{},
 			Moves: []rpc.TimelineMove{}, Txs: []rpc.TimelineTx{},
 		},
-		Run: run{summary: about, Zero: t.Zero, Cuts: events(t.Cuts, short, from), Events: events(t.Events, short, from)},
+		Run: run{
+			summary: about, Zero: t.Zero, Cuts: events(t.Cuts, short, from), Events: events(t.Events, short, from),
+			Invalid: map[chain.Hash]string{},
+		},
 		Txs: []payment{},
 	}
 	for _, n := range t.Nodes {
@@ -142,6 +148,11 @@ func (r *recording) addBlocks(t *judge.Trace, from int64) map[int]int64 {
 		r.Timeline.Blocks = append(r.Timeline.Blocks,
 			rpc.TimelineBlock{ID: b.ID, Prev: b.Prev, Height: b.Height, Time: uint32(b.Found / 1000), Seen: b.Found})
 		r.Run.Finders = append(r.Run.Finders, b.Finder)
+		work, _ := b.Bits.Work().Big().Float64() // rounding does not matter
+		r.Run.Works = append(r.Run.Works, work)
+		if b.Invalid != nil {
+			r.Run.Invalid[b.ID] = b.Invalid.Error()
+		}
 		for _, a := range b.Taken {
 			if a.Node != b.Finder && a.Time >= from {
 				r.Run.Took = append(r.Run.Took, [3]int64{places[i], int64(a.Node), a.Time})
