@@ -118,24 +118,31 @@ func memberName(f *zip.File) string {
 }
 
 func (s *submission) searchMember(f *zip.File, depth int) error {
-	const encrypted = 1 // a bit of the flags
 	switch {
-	case f.Flags&encrypted != 0:
-		return errors.New("protected by a password: unpack the archive first")
+	case isEncrypted(&f.FileHeader):
+		return errEncrypted
 	case f.UncompressedSize64 > MaxFileSize:
 		return errLarge
 	case *s.left < 0:
 		return errContents
 	}
 	content, err := f.Open()
-	if errors.Is(err, zip.ErrAlgorithm) {
-		return errors.New("compressed with an unusual method: unpack the archive first")
-	}
 	if err != nil {
-		return fmt.Errorf("damaged: %w", err)
+		return explainOpenError(err)
 	}
 	defer content.Close()
 	return s.search(memberName(f), content, depth)
+}
+
+var errEncrypted = errors.New("protected by a password: unpack the archive first")
+
+func isEncrypted(f *zip.FileHeader) bool { return f.Flags&1 != 0 }
+
+func explainOpenError(err error) error {
+	if errors.Is(err, zip.ErrAlgorithm) {
+		return errors.New("compressed with an unusual method: unpack the archive first")
+	}
+	return fmt.Errorf("damaged: %w", err)
 }
 
 // beforeHeader matches what may precede the header of a saved e-mail: empty lines, the length that Apple Mail writes,

@@ -141,12 +141,16 @@ func (r *reader) read(name string, left *int64, search func(*submission) error) 
 
 // fail records an error of the submission, unless err is nil.
 func (s *submission) fail(err error) {
-	if failed, ok := errors.AsType[*fs.PathError](err); ok {
-		err = failed.Err // the entry contains the path
-	}
 	if err != nil {
-		s.errs = append(s.errs, err)
+		s.errs = append(s.errs, withoutPath(err)) // the entry contains the path
 	}
+}
+
+func withoutPath(err error) error {
+	if failed, ok := errors.AsType[*fs.PathError](err); ok {
+		return failed.Err
+	}
+	return err
 }
 
 // spend counts bytes that are about to be searched. It returns an error if the search must end.

@@ -1,0 +1,132 @@
+package submission
+
+import (
+	"archive/zip"
+	"bytes"
+	"fmt"
+	"maps"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+)
+
+type tree map[string]string
+
+func (files tree) zipped(t *testing.T) string {
+	var b bytes.Buffer
+	w := zip.NewWriter(&b)
+	for _, name := range slices.Sorted(maps.Keys(files)) {
+		header := &zip.FileHeader{Name: name, Method: zip.Deflate}
+		if strings.Contains(name, "secret") {
+			header.Flags = 1
+		}
+		f, err := w.CreateHeader(header)
+		if err != nil {
+			t.Fatal(err)
+		}
+		_, _ = f.Write([]byte(files[name]))
+	}
+	if err := w.Close(); err != nil {
+		t.Fatal(err)
+	}
+	return b.String()
+}
+
+func (files tree) onDisk(t *testing.T) string {
+	dir := filepath.Join(t.TempDir(), "class")
+	for name, content := range files {
+		name = filepath.Join(dir, name)
+		_ = os.MkdirAll(filepath.Dir(name), 0o755)
+		if err := os.WriteFile(name, []byte(content), 0o644); err != nil {
+			t.Fatal(err)
+		}
+	}
+	return dir
+}
+
+// unpackAll returns a line for each student, with the content of the marker or the error.
+func unpackAll(t *testing.T, place string) (lines []string) {
+	class, err := OpenClass(place, "run")
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer class.Close()
+	for _, s := range class.Students {
+		parent := t.TempDir()
+		_ = os.Mkdir(filepath.Join(parent, "work"), 0o755)
+		dir, err := s.Unpack(t.Context(), filepath.Join(parent, "work"))
+		text, _ := os.ReadFile(filepath.Join(dir, "run"))
+		if err != nil {
+			text = []byte(err.Error())
+		}
+		if beside, _ := os.ReadDir(parent); len(beside) != 1 {
+			t.Errorf("%s has written outside its folder: %v", s.Name, beside)
+		}
+		lines = append(lines, fmt.Sprintf("%s: %s", s.Name, text))
+	}
+	return lines
+}
+
+func TestOpenClassFindsOneProgramForEachStudent(t *testing.T) {
+	packed := func(name, content string) string { return tree{name: content}.zipped(t) }
+	for name, c := range map[string]struct {
+		files tree
+		want  []string // beginnings of the lines
+	}{
+		"folders": {
+			tree{"ann/run": "a", "ann/old/run": "x", "ben/src/node/run": "b", "cat/node.py": "", ".DS_Store": "", "__MACOSX/ann/._run": ""},
+			[]string{"ann: a", "ben: b", "cat: no run"},
+		},
+		"a folder around the class": {tree{"task 1/ann/run": "a", "task 1/ben/run": "b"}, []string{"ann: a", "ben: b"}},
+		"one student":               {tree{"ann/src/run": "a", "ann/README": ""}, []string{"ann: a"}},
+		"one program":               {tree{"run": "a", "node.py": ""}, []string{"class: a"}},
+		"two programs":              {tree{"ann/v1/run": "", "ann/v2/run": "", "ben/run": "b"}, []string{"ann: several programs", "ben: b"}},
+		"Moodle": {
+			tree{
+				"Ann Lee_12_assignsubmission_file_/n.zip": packed(`my-node\run`, "a"), "Ann Lee_12_assignsubmission_onlinetext_/t.html": "",
+				"Ann Lee_13_assignsubmission_file_/run": "b",
+			},
+			[]string{"Ann Lee_12: a", "Ann Lee_13: b"},
+		},
+		"Canvas and Blackboard": {
+			tree{
+				"leeann_LATE_12_345_n.ZIP":              packed("inner.zip", packed("run", "a")),
+				"T_ben_attempt_2026-01-02-03-04-05.txt": "", "T_ben_attempt_2026-01-02-03-04-05_n.zip": packed("run", "b"),
+			},
+			[]string{"T_ben_attempt_2026-01-02-03-04-05: b", "leeann_LATE_12: a"},
+		},
+		"odd archives": {
+			tree{"a.zip": "PK", "b.zip": packed("../../run", "b"), "c.zip": packed("secret/run", ""), "d.zip": packed("J\x81rg/run", "d")},
+			[]string{"a: a.zip: not a ZIP archive", "b: b", "c: c.zip: secret/run: protected by a password", "d: d"},
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			archive := filepath.Join(tree{"class.zip": c.files.zipped(t)}.onDisk(t), "class.zip")
+			for _, place := range []string{c.files.onDisk(t), archive} {
+				if got := unpackAll(t, place); !slices.EqualFunc(got, c.want, strings.HasPrefix) {
+					t.Errorf("%s: got %q, want %q", filepath.Base(place), got, c.want)
+				}
+			}
+		})
+	}
+}
+
+func TestUnpackLeavesOutSymbolicLinks(t *testing.T) {
+	dir := tree{"ann/node.py": "", "ben/run": "b"}.onDisk(t)
+	if err := os.Symlink(filepath.Join(dir, "ben", "run"), filepath.Join(dir, "ann", "run")); err != nil {
+		t.Skip(err)
+	}
+	if got := unpackAll(t, dir); !strings.HasPrefix(got[0], "ann: no run") {
+		t.Errorf("got %q", got)
+	}
+}
+
+func TestUnpackLimitsTheSize(t *testing.T) {
+	c := &copier{left: 1000}
+	dir := tree{"large.zip": tree{"run": strings.Repeat("0", 1001)}.zipped(t)}.onDisk(t)
+	if err := c.unpack(t.Context(), filepath.Join(dir, "large.zip")); err == nil || !strings.Contains(err.Error(), "too large") {
+		t.Errorf("got %v", err)
+	}
+}
