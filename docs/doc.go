@@ -1,10 +1,10 @@
-// Package docs embeds the pages of the manual that `cairn help` prints. It is not below internal, because a package can
-// embed only the files in its own folder.
+// Package docs embeds the pages of the manual that `cairn help` prints and `cairn course init` writes. It is not below
+// internal, because a package can embed only the files in its own folder.
 package docs
 
 import "embed"
 
 // Pages contains the pages as Markdown files. Their names and texts may change with every release.
 //
-//go:embed tutorial.md concepts.md scenarios.md verdicts.md configuration.md
+//go:embed tutorial.md concepts.md scenarios.md verdicts.md configuration.md course.md
 var Pages embed.FS

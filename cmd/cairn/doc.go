@@ -5,6 +5,7 @@
 //
 //	nodecmd    node, regtest, mine, db
 //	labcmd     lab, sim
+//	coursecmd  course
 //	walletcmd  wallet, send, bump, cancel
 //	query      status, tips, block, tx, explain, mempool, peers, proof, verify-proof, risk, rpc, wait
 //	tui        watch

@@ -99,7 +99,7 @@ func PrintError(cmd *cobra.Command, err error) int {
 func answersByCode(cmd *cobra.Command) bool {
 	switch path := cmd.CommandPath(); path {
 	case "cairn wait", "cairn verify-proof", "cairn finality verify",
-		"cairn db verify", "cairn lab run", "cairn lab judge", "cairn lab check":
+		"cairn db verify", "cairn lab run", "cairn lab judge", "cairn lab check", "cairn course test":
 		return true
 	default:
 		return strings.HasPrefix(path+" ", "cairn sim ")

@@ -55,6 +55,9 @@ func ParseTyped[T any](text string, parse func(string) (T, error)) (T, error) {
 	return v, err
 }
 
+// AsTyped replaces typographic quotes, dashes and spaces with the ASCII characters that the user has typed.
+func AsTyped(text string) string { return keyboard.Replace(text) }
+
 var keyboard = strings.NewReplacer(
 	"“", `"`, "”", `"`, "„", `"`, "«", `"`, "»", `"`, "‘", "'", "’", "'", "–", "-", "—", "-",
 	"\u00a0", " ", "\u202f", " ", "\u3000", " ", "\u200b", "", "\ufeff", "",

@@ -1,0 +1,58 @@
+package course
+
+import (
+	"slices"
+
+	"cairn/chain"
+	"cairn/lab/history"
+)
+
+// recorder records a node's history for the judge, from which the report is drawn.
+type recorder struct {
+	name    string
+	tip     *block
+	entries []history.Entry
+	stored  map[*block]bool
+}
+
+func newRecorder(name string, genesis *block, now chain.Time) recorder {
+	r := recorder{name: name, tip: genesis, stored: map[*block]bool{genesis: true}}
+	r.write(now, &history.Record{Kind: history.Start, Version: history.Version, Node: name, Peer: name, Tip: &genesis.id})
+	return r
+}
+
+func (r *recorder) write(now chain.Time, record *history.Record) {
+	r.entries = append(r.entries, history.Entry{Time: int64(now), Record: record})
+}
+
+// store records a connected block and its ancestors.
+func (r *recorder) store(b *block, now chain.Time) {
+	if r.stored[b] {
+		return
+	}
+	r.store(b.parent, now)
+	r.stored[b] = true
+	raw := b.raw
+	if b.invalid != nil { // the judge does not draw a block that it cannot decode, so give it only the header
+		raw = (&chain.Block{Header: b.header, Coinbase: &chain.Coinbase{Height: b.state.Height}}).Bytes()
+	}
+	r.write(now, &history.Record{Kind: history.Block, ID: &b.id, Prev: &b.header.Prev, Raw: raw})
+}
+
+// move records a new tip, which must be connected.
+func (r *recorder) move(to *block, now chain.Time) {
+	if to == r.tip {
+		return
+	}
+	record := &history.Record{Kind: history.Tip}
+	_, undo, apply := fork(r.tip, to)
+	for _, b := range slices.Backward(undo) {
+		record.Undo = append(record.Undo, b.id)
+	}
+	r.store(to, now)
+	for _, b := range apply {
+		record.Apply = append(record.Apply, b.id)
+	}
+	r.tip = to
+	r.write(now, record)
+}

@@ -1,0 +1,121 @@
+package coursecmd
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"time"
+
+	"cairn/cmd/internal/class/course"
+	"cairn/cmd/internal/cmdutil"
+)
+
+// bubblewrap is the command of `--sandbox bubblewrap`. It limits the memory with --data, because Go and Node.js reserve
+// far more addresses than they use.
+const bubblewrap = `bwrap --unshare-all --unshare-user --disable-userns --die-with-parent --new-session
+--ro-bind /usr /usr --ro-bind-try /bin /bin --ro-bind-try /lib /lib
+--ro-bind-try /lib64 /lib64 --ro-bind-try /etc/alternatives /etc/alternatives
+--proc /proc --dev /dev --remount-ro /dev --size 500000000 --tmpfs /tmp
+--bind {} /work --chdir /work --remount-ro /
+--clearenv --setenv HOME /tmp --setenv GOMAXPROCS 4
+--setenv PATH /usr/local/go/bin:/usr/local/bin:/usr/bin:/bin
+prlimit --cpu=600 --data=2000000000 --nproc=256 --fsize=100000000 --core=0 --`
+
+// nobody is the user and group as which bubblewrap runs if root marks, because root ignores the limit on processes.
+const nobody = 65534
+
+// sandbox confines the students' programs.
+type sandbox struct {
+	words    []string // with {} for the student's folder; nil if the teacher has chosen none
+	asNobody bool
+}
+
+func parseSandbox(text string) (sandbox, error) {
+	text = strings.TrimSpace(text)
+	switch text {
+	case "":
+		return sandbox{}, cmdutil.Usagef("this runs the students' programs, which could read or delete your files: " +
+			"set --sandbox bubblewrap, or --sandbox none on a disposable machine")
+	case "none":
+		return sandbox{}, nil
+	case "bubblewrap", "bwrap":
+		text = bubblewrap
+	}
+	words, err := splitWords(strings.ReplaceAll(text, "\\\n", " "))
+	if err != nil || len(words) == 0 {
+		return sandbox{}, cmdutil.Usagef("--sandbox: %w", errors.Join(err, errors.New("write one command")))
+	}
+	if words[0] == "bwrap" && os.Geteuid() == 0 {
+		drop := strings.Fields(fmt.Sprintf("setpriv --reuid=%d --regid=%d --clear-groups", nobody, nobody))
+		return sandbox{slices.Concat(drop, words), true}, nil
+	}
+	return sandbox{words: words}, nil
+}
+
+// confine returns the words that precede a command in the given folder, which it prepares.
+func (s sandbox) confine(dir string) ([]string, error) {
+	words := slices.Clone(s.words)
+	for i := range words {
+		words[i] = strings.ReplaceAll(words[i], "{}", dir)
+	}
+	if !s.asNobody {
+		return words, nil
+	}
+	return words, filepath.WalkDir(dir, func(path string, _ fs.DirEntry, err error) error {
+		return errors.Join(err, os.Lchown(path, nobody, nobody))
+	})
+}
+
+// check returns an error unless a command in the sandbox starts in its folder, and can use its input and output.
+func (s sandbox) check(ctx context.Context) error {
+	if s.words == nil {
+		return nil
+	}
+	dir, remove, err := s.workFolder()
+	if err != nil {
+		return err
+	}
+	defer remove()
+	if err := writeFile(dir, "probe", []byte("folder ")); err != nil {
+		return err
+	}
+	p := course.Program{Dir: dir, Timeout: 2 * time.Second}
+	if p.Sandbox, err = s.confine(dir); err != nil {
+		return err
+	}
+	output, f := p.Run(ctx, []string{"cat", "probe", "-"}, "input")
+	if f == nil && strings.Contains(output, "folder input") {
+		return nil
+	}
+	why := "it must start a command in the folder {}, and pass on its input and output"
+	if f != nil {
+		why = f.What
+	}
+	return fmt.Errorf("the sandbox does not work, so no marks were written: %s\ncorrect --sandbox; bubblewrap needs Linux with "+
+		"user namespaces, and bwrap 0.8 or newer (Debian: apt-get install bubblewrap)", strings.TrimSpace(why+"\n"+excerpt(output)))
+}
+
+// workFolder creates a temporary folder, and returns the function that removes it.
+func (s sandbox) workFolder() (dir string, remove func(), err error) {
+	if dir, err = os.MkdirTemp("", "cairn-course-"); err != nil {
+		return "", nil, err
+	}
+	remove = func() {
+		_ = filepath.WalkDir(dir, func(path string, e fs.DirEntry, _ error) error {
+			if e != nil && e.IsDir() { // a build may have made folders read-only, as Go does
+				_ = os.Chmod(path, 0o700)
+			}
+			return nil
+		})
+		_ = os.RemoveAll(dir) // the marks are more important than a leftover
+	}
+	if s.asNobody {
+		err = os.Chown(dir, nobody, nobody)
+	}
+	return dir, remove, err
+}
