@@ -28,6 +28,7 @@ REPORTS  ?= bin/reports
 BENCH    ?= .
 SEEDS    ?= 1..40
 JOBS     ?= 8
+COMMITS  ?= HEAD
 export CHROMIUM ?= /usr/bin/chromium
 
 # make race tests the packages that match CONCURRENT, except those that match SEQUENTIAL, which start no goroutines.
@@ -57,8 +58,8 @@ build: go $(SIMULATOR) ## build bin/cairn
 %/simulator.bin: go.mod go.sum $$(shell GOOS=wasip1 GOARCH=wasm scripts/sources.sh $(WASM) $(WASM)/build)
 	go run $(WASM)/build $@
 
-run: build ## start three nodes, and show them in the terminal
-	bin/cairn lab up
+run: go ## start three nodes, and show them in the terminal
+	@scripts/run.sh $(SIMULATOR)
 
 clean: ## remove everything that make has built
 	rm -rf bin $(SIMULATOR)
@@ -256,6 +257,12 @@ endif
 bench-sim: go ## compare the simulator with SimBlock, of which SIMBLOCK=DIR is a clone; needs a JDK
 	@[ -n '$(SIMBLOCK)' ] || { echo 'usage: make bench-sim SIMBLOCK=DIR, where DIR is a clone of https://github.com/dsg-titech/simblock' >&2; exit 64; }
 	$(UNTIMED) -v -run '^TestSimulatorIsBenchmarkedAgainstSimBlock$$' ./lab/sim -simblock '$(abspath $(SIMBLOCK))'
+
+bench-mine: go ## compare a mining node with its best kernel, and with cpuminer-opt if CPUMINER=FILE names it
+	$(UNTIMED) -run '^$$' -bench NodeAgainstBestKernel -benchtime 5x ./cmd/cairn -cpuminer '$(abspath $(CPUMINER))'
+
+first-run: go ## measure the CPU time of make run with an empty build cache; COMMITS='OLD HEAD' compares commits
+	@scripts/first-run.sh $(COMMITS)
 
 soak: go ## run five nodes under load for DURATION=3m, and write their use of resources to REPORTS/soak.csv
 	$(UNTIMED) -v -run '^TestSoak' ./test/crash -soak $(DURATION) $(OUT)

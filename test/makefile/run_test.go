@@ -1,0 +1,91 @@
+//go:build unix
+
+package makefile_test
+
+import (
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"testing"
+)
+
+// goForRun is a fake go command. Its programs append their build tags to the file started, and exit with LAB_STATUS. It
+// builds the simulator only after a program has started, so a make run that waits for the simulator fails.
+const goForRun = `#!/bin/sh
+case $1 in
+build)
+	for word; do
+		case $before in
+		-tags) tags=$word ;;
+		-o) printf '#!/bin/sh\necho "$* [%s]" >>started; exit $LAB_STATUS\n' "$tags" >"$word.new"; chmod +x "$word.new"; mv "$word.new" "$word" ;;
+		esac
+		before=$word
+	done ;;
+run)
+	tries=0
+	until [ -e started ]; do
+		[ $((tries += 1)) -lt 3000 ] || exit 1
+		sleep 0.02
+	done
+	[ -z "$SIMULATOR_ERROR" ] || { echo "$SIMULATOR_ERROR"; exit 1; }
+	: >"$3" ;;
+esac
+`
+
+func newRunTree(t *testing.T) tree {
+	w := newTree(t)
+	for _, name := range []string{"cat", "chmod", "mv", "nice", "sleep", "touch"} {
+		tool, err := exec.LookPath(name)
+		if err != nil {
+			t.Skipf("%s is not installed", name)
+		}
+		if err := os.Symlink(tool, filepath.Join(w.path, name)); err != nil {
+			t.Fatal(err)
+		}
+	}
+	w.write(filepath.Join(w.path, "go"), goForRun)
+	w.write(filepath.Join(w.dir, filepath.Dir(simulator), "doc.go"), "")
+	return w
+}
+
+func (w tree) read(name string) string {
+	w.Helper()
+	text, err := os.ReadFile(filepath.Join(w.dir, name))
+	if err != nil {
+		w.Fatal(err)
+	}
+	return string(text)
+}
+
+func TestRunStartsLabBeforeBuildingSimulator(t *testing.T) {
+	w := newRunTree(t)
+	for range 2 {
+		if out, err := w.make("run"); err != nil {
+			t.Fatalf("%v\n%s", err, out)
+		}
+		if program := w.read("bin/cairn"); !strings.Contains(program, "[simulator]") {
+			t.Errorf("make run leaves a program without the simulator:\n%s", program)
+		}
+	}
+	if got, want := w.read("started"), "lab up []\nlab up [simulator]\n"; got != want {
+		t.Errorf("started:\n%swant:\n%s", got, want)
+	}
+}
+
+func TestRunCompletesProgramAfterLabFails(t *testing.T) {
+	w := newRunTree(t)
+	if out, err := w.run("make", "run", "LAB_STATUS=1"); err == nil || !strings.Contains(w.read("bin/cairn"), "[simulator]") {
+		t.Errorf("want a failure and the complete program, got %v\n%s", err, out)
+	}
+}
+
+func TestRunReportsFailedBuildOfSimulator(t *testing.T) {
+	w := newRunTree(t)
+	if out, err := w.run("make", "run", "SIMULATOR_ERROR=disk-full"); err == nil || !strings.Contains(out, "disk-full") {
+		t.Fatalf("want the error of the build, got %v\n%s", err, out)
+	}
+	if program, out, err := w.install(); err != nil || !strings.Contains(program, "[simulator]") {
+		t.Errorf("make install does not complete the program: %v\n%s\n%s", err, program, out)
+	}
+}
