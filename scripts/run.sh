@@ -9,6 +9,7 @@ if make --question "$1"; then
 	exec bin/cairn lab up
 fi
 
+echo 'building bin/cairn, which takes a few minutes the first time …' >&2
 scripts/build.sh bin/cairn ''
 touch -t 200001010000 bin/cairn # so that make install does not take this program for the complete one
 
