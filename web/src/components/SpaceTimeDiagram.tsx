@@ -3,7 +3,7 @@ import { useStore } from '../hooks/common'
 import { useCanvas } from '../hooks/useCanvas'
 import type { Store } from '../model/store'
 import type { Block, Peer } from '../model/timeline'
-import type { PaymentRelay, RunReport } from '../sources/runReport'
+import { departure, type PaymentRelay, type RunReport } from '../sources/runReport'
 import { cssColour } from './colour'
 
 interface Drawing {
@@ -138,7 +138,7 @@ function line(ctx: CanvasRenderingContext2D, ...[x0, y0, x1, y1]: number[]): voi
   ctx.stroke()
 }
 
-/** Draws a line from each block's miner to every node that received the block, ending at the time of arrival. */
+/** Draws a line from each block's miner to every node that received the block, from its departure to its arrival. */
 function drawBlocks({ ctx, store, run, lasting, x, y, width, peers }: Drawing): void {
   const { timeline } = store
   const ink = (b: Block) => cssColour(lasting.has(b) ? 'd-4' : 'rival-edge')
@@ -148,7 +148,7 @@ function drawBlocks({ ctx, store, run, lasting, x, y, width, peers }: Drawing): 
     const b = timeline.blocks.get(number)
     if (!b || x(at) < 0 || x(b.seen) > width) continue
     ctx.strokeStyle = ink(b)
-    line(ctx, x(b.seen), y(run.finders[number]), x(at), y(node))
+    line(ctx, x(departure(run, b.seen, at)), y(run.finders[number]), x(at), y(node))
   }
   ctx.globalAlpha = 1
   const size = rowHeight(peers.length) > 10 ? 3.5 : 2
@@ -163,14 +163,15 @@ function drawBlocks({ ctx, store, run, lasting, x, y, width, peers }: Drawing): 
   }
 }
 
-function drawPayments({ ctx, store, paymentRelays, x, y }: Drawing): void {
+function drawPayments({ ctx, store, run, paymentRelays, x, y }: Drawing): void {
   ctx.strokeStyle = ctx.fillStyle = cssColour('ink')
   ctx.textBaseline = 'bottom'
   ctx.lineWidth = 1.5
   for (const { txid, via, took } of paymentRelays) {
-    const [from, row] = [x(store.timeline.seen.get(txid) ?? NaN), y(via)]
+    const made = store.timeline.seen.get(txid) ?? NaN
+    const [from, row] = [x(made), y(via)]
     if (Number.isNaN(from + row)) continue
-    for (const [node, at] of took) line(ctx, from, row, x(at), y(node))
+    for (const [node, at] of took) line(ctx, x(departure(run, made, at)), row, x(at), y(node))
     ctx.fill(new Path2D(`M${from} ${row - 5}l5 5l-5 5l-5-5z`))
     ctx.fillText(store.timeline.summary(txid)?.memo ?? '', from + 6, row - 1)
   }

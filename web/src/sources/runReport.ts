@@ -50,6 +50,13 @@ export interface RunReport extends Go.JudgeReport {
   finality?: FinalityChange[] // each node's changes are in the order of time
 }
 
+/**
+ * Returns the earliest time at which a message can have left for a node. A run records only when its block or payment
+ * was made and when it arrived; if a cut ended in between, the message waited for that.
+ */
+export const departure = ({ cuts }: Pick<RunReport, 'cuts'>, made: number, arrived: number): number =>
+  Math.max(made, ...cuts.flatMap(({ until = Infinity }) => (until <= arrived ? until : [])))
+
 /** When each node received a payment. */
 export interface PaymentRelay {
   txid: string
