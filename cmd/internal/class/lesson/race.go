@@ -30,15 +30,17 @@ var frequencies = []string{phrase.Mark("hardly any: 0 to 3"), phrase.Mark("some:
 // race returns a secret attack on a block of the given depth. The others find headStart blocks before the attacker begins.
 func race(k Case, headStart int) *Script {
 	lead := func(r *Run) int { return r.Height("you") - r.Height("ben") }
+	public := func(r *Run) int { return r.Grown("you") - lead(r) } // the others' blocks since the cut
 	return &Script{
 		Scenario: duel + fmt.Sprintf("power 0 %d\n", 100-k.Share),
 		Steps: []Step{
-			{Events: []string{"cut you"}, Until: func(r *Run) bool { return r.Height("ben") >= headStart }},
+			{Until: func(r *Run) bool { return r.Agree() }},
+			{Events: []string{"cut you"}, Until: func(r *Run) bool { return -lead(r) >= headStart }},
 			{
 				Events: []string{fmt.Sprint("power you ", k.Share)},
-				Until:  func(r *Run) bool { return lead(r) > 0 && r.Height("ben") >= k.Depth || lead(r) <= -patience },
+				Until:  func(r *Run) bool { return lead(r) > 0 && public(r) >= k.Depth || lead(r) <= -patience },
 			},
 		},
-		score: func(r *Run) Score { return Score{[2]int{r.Height("ben"), r.Height("you")}, lead(r) > 0} },
+		score: func(r *Run) Score { return Score{[2]int{public(r), r.Grown("you")}, lead(r) > 0} },
 	}
 }
