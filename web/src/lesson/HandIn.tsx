@@ -5,11 +5,14 @@ import { saveFile } from '../components/saveFile'
 import { useFocusRecovery } from '../hooks/common'
 import type { Work } from '../model/work'
 import { handInName, handInText, readHandIn } from '../sim/handIn'
-import { betAndResult, summaryOf } from './summary'
+import { t } from '../text/catalogue'
+import { scoreOf, statusOf, summaryOf } from './summary'
+import { Tick } from './Tick'
 import { useLesson } from './useChapter'
 
 export function HandIn() {
-  const { chapters, six, workbook } = useLesson()
+  const lesson = useLesson()
+  const { workbook } = lesson
   const { work } = workbook
   const card = useRef<HTMLElement>(null)
   useFocusRecovery(card)
@@ -17,18 +20,18 @@ export function HandIn() {
   const [fallback, setFallback] = useState<{ label: string; text: string }>() // for copying by hand
   const withText = (use: (text: string) => Promise<void> | void) => () => {
     setFallback(undefined)
-    if (work.name.trim()) return void handInText(work, summaryOf(work, chapters, six)).then(use)
-    setMessage('Write your name first.')
+    if (work.name.trim()) return void handInText(work, summaryOf(lesson)).then(use)
+    setMessage(t('Write your name first.'))
     card.current!.querySelector('input')!.focus()
   }
   const download = withText((text) => {
     const certain = saveFile(new File([text], handInName(work), { type: 'text/plain' }))
-    setMessage(certain ? 'Saved. Give the file to your teacher.' : '')
-    if (!certain) setFallback({ label: 'If no download starts, copy this text', text })
+    setMessage(certain ? t('Saved. Give the file to your teacher.') : '')
+    if (!certain) setFallback({ label: t('If no download starts, copy this text'), text })
   })
   const copy = withText(async (text) => {
-    if (await copyText(text)) setMessage('Copied. Paste it where your teacher asks.')
-    else setFallback({ label: 'Copy this text', text })
+    if (await copyText(text)) setMessage(t('Copied. Paste it where your teacher asks.'))
+    else setFallback({ label: t('Copy this text'), text })
   })
   const rename = (name: string) => {
     setMessage('')
@@ -36,23 +39,23 @@ export function HandIn() {
     workbook.change(() => ({ name }))
   }
   return (
-    <section ref={card} class="lesson-card hand-in" aria-label="Hand in">
-      <h2>One file for your teacher</h2>
+    <section ref={card} class="lesson-card hand-in" aria-label={t('Hand in')}>
+      <h2>{t('One file for your teacher')}</h2>
       <label class="student-name">
-        Your name
+        {t('Your name')}
         <input value={work.name} maxLength={100} autocomplete="name" onInput={(e) => rename(e.currentTarget.value)} />
       </label>
-      {fallback ? <CopyField {...fallback} /> : <Bets />}
+      {fallback ? <CopyField {...fallback} /> : <Marks />}
       <p class="lesson-note" role="status">
-        {message ? <b>{message}</b> : 'Bets are not marked. Unfinished work is included.'}
+        {message ? <b>{message}</b> : t('Closing questions are marked, and bets are not. Unfinished work is included.')}
       </p>
       <button class="hand-in-button" onClick={download}>
-        Hand in everything
+        {t('Hand in everything')}
       </button>
       <p class="lesson-note file-name">
-        <span>Saves {handInName(work)}</span> ·{' '}
+        <span>{t('Saves {file}', { file: handInName(work) })}</span>{' '}
         <button class="link-like" onClick={copy}>
-          Copy as text
+          {t('Copy as text')}
         </button>
       </p>
       <Replace report={setMessage} />
@@ -60,30 +63,22 @@ export function HandIn() {
   )
 }
 
-function Bets() {
-  const { chapters, workbook } = useLesson()
+/** The result of each closing question. */
+function Marks() {
+  const lesson = useLesson()
+  const statuses = lesson.chapters.map((c) => statusOf(lesson, c))
   return (
-    <table>
-      <thead>
-        <tr>
-          <td />
-          <th>first bet</th>
-          <th>result</th>
-        </tr>
-      </thead>
-      <tbody>
-        {chapters.map((c) => {
-          const [bet, result] = betAndResult(c, workbook.work.chapters[c.name])
-          return (
-            <tr key={c.name}>
-              <th scope="row">{c.title}</th>
-              <td class="soft">{bet || '…'}</td>
-              <td>{result || '…'}</td>
-            </tr>
-          )
-        })}
-      </tbody>
-    </table>
+    <div class="marks">
+      <b>{scoreOf(lesson)}</b>
+      <ol aria-hidden="true">
+        {statuses.map((status, i) => (
+          <li key={i}>
+            <Tick status={status} />
+            {i + 1}
+          </li>
+        ))}
+      </ol>
+    </div>
   )
 }
 
@@ -95,7 +90,7 @@ function Replace({ report }: { report: (message: string) => void }) {
   const replace = (work?: Work) => {
     workbook.replace(work)
     setPending(undefined)
-    report(work ? 'The work from the file is restored.' : '')
+    report(work ? t('The work from the file is restored.') : '')
   }
   const { chapters, exercises } = workbook.work
   const ask = (work?: Work) =>
@@ -108,11 +103,11 @@ function Replace({ report }: { report: (message: string) => void }) {
   if (pending)
     return (
       <div key="question" class="replace" role="alert">
-        <span>{pending.work ? 'Replace' : 'Delete'} the work in this browser?</span>
+        <span>{pending.work ? t('Replace the work in this browser?') : t('Delete the work in this browser?')}</span>
         <button class="strong" onClick={() => setPending(undefined)}>
-          No
+          {t('No')}
         </button>
-        <button onClick={() => replace(pending.work)}>Yes</button>
+        <button onClick={() => replace(pending.work)}>{t('Yes')}</button>
       </div>
     )
   return (
@@ -124,10 +119,10 @@ function Replace({ report }: { report: (message: string) => void }) {
         onChange={(e) => open(e.currentTarget).catch((e: Error) => report(e.message))}
       />
       <button class="link-like" onClick={() => picker.current!.click()}>
-        Continue from a file
+        {t('Continue from a file')}
       </button>
       <button class="link-like" onClick={() => ask()}>
-        Not you? Start afresh
+        {t('Not you? Start afresh')}
       </button>
     </div>
   )

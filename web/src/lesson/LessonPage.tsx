@@ -2,10 +2,12 @@
 import { useEffect, useErrorBoundary } from 'preact/hooks'
 import { useStore } from '../hooks/common'
 import type { Chapter } from '../sim/chapterRun'
+import { say, t } from '../text/catalogue'
 import { screens } from './chapters'
 import { Headline } from './Frame'
 import { Overview } from './Overview'
 import { ChapterContext, chapterLink, useLesson } from './useChapter'
+import { useSingleClicks } from './useSingleClicks'
 import { Welcome } from './Welcome'
 
 export const isLessonRoute = (page: string): boolean => page === 'welcome' || page === 'lesson'
@@ -23,6 +25,7 @@ export function LessonPage({ page, name }: { page: string; name?: string }) {
     void time!.setSpeed(0)
     return () => void time!.setSpeed(speed)
   }, [time])
+  useSingleClicks()
   const chapter = useNamedChapter(name)
   const { student } = useLesson().workbook.work // changes if another tab starts afresh
   if (page === 'welcome') return <Welcome />
@@ -33,9 +36,10 @@ export function LessonPage({ page, name }: { page: string; name?: string }) {
 function ChapterScreen({ chapter }: { chapter: Chapter }) {
   const { workbook } = useLesson()
   const [error, retry] = useErrorBoundary() as [Error | undefined, () => void]
-  const Screen = screens[chapter.name]
+  const parts = screens[chapter.name]
+  const Screen = parts[workbook.progress(chapter.name).part ?? 'story'] ?? parts.story
   const restart = () => {
-    workbook.saveProgress(chapter.name, { step: 0, data: undefined, done: false })
+    workbook.saveProgress(chapter.name, { step: 0, data: undefined, done: false, part: undefined, dial: undefined })
     retry()
   }
   if (!error)
@@ -45,12 +49,15 @@ function ChapterScreen({ chapter }: { chapter: Chapter }) {
       </ChapterContext.Provider>
     )
   // The message of a TypeError names only the program's variables.
-  const reason = error instanceof TypeError ? 'Its saved work may be damaged.' : `The reason is: ${error.message}`
+  const reason =
+    error instanceof TypeError
+      ? t('Its saved work may be damaged.')
+      : t('The reason is: {reason}', { reason: error.message })
   return (
     <div class="lesson">
-      <Headline mood="alarm" headline="This chapter cannot continue." detail={reason} />
+      <Headline mood="alarm" headline={t('This chapter cannot continue.')} detail={reason} />
       <p>
-        <button onClick={restart}>Start the chapter again</button>
+        <button onClick={restart}>{t('Start the chapter again')}</button>
       </p>
     </div>
   )
@@ -64,16 +71,17 @@ export function ChapterBar({ name }: { name?: string }) {
   const number = chapters.indexOf(current) + 1
   return (
     <>
-      <ol class="lesson-steps desk" aria-label="Chapters">
+      <ol class="lesson-steps desk" aria-label={t('Chapters')}>
         {chapters.map((c, i) => {
-          const done = workbook.progress(c.name).done && c !== current
+          const done = workbook.progress(c.name).closing !== undefined && c !== current
+          const values = { number: i + 1, title: say(c.title) }
           return (
             <li key={c.name}>
               <a
                 href={chapterLink(c)}
                 class={done ? 'done' : ''}
-                title={c.title}
-                aria-label={`${i + 1} ${c.title}${done ? ', finished' : ''}`}
+                title={values.title}
+                aria-label={done ? t('{number} {title}, finished', values) : `${i + 1} ${values.title}`}
                 aria-current={c === current ? 'step' : undefined}
               >
                 {done ? '✓' : i + 1}
@@ -83,8 +91,10 @@ export function ChapterBar({ name }: { name?: string }) {
         })}
       </ol>
       <a class="lesson-button" href="#/lesson">
-        <span class="desk">Hand in everything</span>
-        <span class="on-phone">{number ? `Chapter ${number} of ${chapters.length}` : 'Lesson'}</span>
+        <span class="desk">{t('Hand in everything')}</span>
+        <span class="on-phone">
+          {number ? t('Chapter {number} of {total}', { number, total: chapters.length }) : t('Lesson')}
+        </span>
       </a>
     </>
   )

@@ -3,61 +3,63 @@ import { useState } from 'preact/hooks'
 import { ErrorMessage } from '../components/ErrorMessage'
 import { useStore, useTitle } from '../hooks/common'
 import type { Chapter } from '../sim/chapterRun'
+import { say, t, translationCredit } from '../text/catalogue'
 import { Headline } from './Frame'
 import { HandIn } from './HandIn'
-import { statusOf } from './summary'
+import { exerciseTitles, statusOf, statusTexts } from './summary'
+import { Tick } from './Tick'
 import { TilePicture } from './TilePicture'
 import { chapterLink, useLesson } from './useChapter'
 import './overview.css'
 
 export function Overview() {
   const { chapters, workbook } = useLesson()
-  useTitle('Lesson')
+  useTitle(t('Lesson'))
   const finished = chapters.filter((c) => workbook.progress(c.name).done).length
-  const next = chapters.find((c) => !workbook.progress(c.name).done)
+  const next = chapters.find((c) => workbook.progress(c.name).closing === undefined)
   const [name] = workbook.work.name.trim().split(/\s+/)
-  const count = `${next ? `${finished} of` : 'all'} ${chapters.length} chapters`
+  const values = { name, n: finished, total: chapters.length }
+  const headline =
+    name && name.length < 20
+      ? t('{name}, you have finished {n} of {total} chapters.', values)
+      : t('You have finished {n} of {total} chapters.', values)
   const saved = workbook.lasting
-    ? 'Everything is saved in this browser. You can open any chapter again.'
-    : 'This browser keeps your work only until the tab is closed. Save the file before you leave.'
+    ? t('Everything is saved in this browser. You can open any chapter again.')
+    : t('This browser keeps your work only until the tab is closed. Save the file before you leave.')
   return (
     <div class="lesson overview">
-      <Headline
-        headline={`${name && name.length < 20 ? `${name}, you` : 'You'} have finished ${count}.`}
-        detail={saved}
-      />
+      <Headline headline={headline} detail={saved} />
       <div class="tiles">
         {chapters.map((c) => (
           <Tile key={c.name} chapter={c} next={c === next} />
         ))}
         <Extras />
+        {translationCredit && <p class="lesson-note">{translationCredit}</p>}
       </div>
       <HandIn />
     </div>
   )
 }
 
-function Tick({ done }: { done?: boolean }) {
-  return (
-    <span class={`tile-tick ${done ? 'done' : ''}`} role="img" aria-label={done ? 'finished' : 'not finished'}>
-      {done && '✓'}
-    </span>
-  )
-}
-
 function Tile({ chapter, next }: { chapter: Chapter; next: boolean }) {
-  const progress = useLesson().workbook.work.chapters[chapter.name]
+  const lesson = useLesson()
+  const progress = lesson.workbook.work.chapters[chapter.name]
+  const status = statusOf(lesson, chapter)
   return (
     <a class={`tile ${next ? 'upcoming' : ''}`} href={chapterLink(chapter)}>
       <TilePicture chapter={chapter.name} />
-      <b>{chapter.title}</b>
-      <span class="soft">{chapter.question}</span>
+      <b>{say(chapter.title)}</b>
+      {progress?.done ? (
+        <span class="tile-learnt">{say(chapter.learnt)}</span>
+      ) : (
+        <span class="soft">{say(chapter.question)}</span>
+      )}
       <span class="tile-status">
         {next ? (
-          <span class="lesson-button strong">{progress ? 'Continue' : 'Start'}</span>
+          <span class="lesson-button strong">{progress ? t('Continue') : t('Start')}</span>
         ) : (
           <>
-            <Tick done={progress?.done} /> {statusOf(progress)}
+            <Tick status={status} /> {statusTexts[status]}
           </>
         )}
       </span>
@@ -66,31 +68,28 @@ function Tile({ chapter, next }: { chapter: Chapter; next: boolean }) {
 }
 
 function Extras() {
-  const { six, workbook } = useLesson()
+  const { workbook } = useLesson()
   const { exercises } = useStore().source
   const [error, setError] = useState('')
   const { student, exercises: solutions } = workbook.work
-  const exercise = (name: string, title: string) => {
+  const exercise = ([name, title]: [string, string]) => {
     const open = () =>
       exercises!.resume(name, `#${student}`, solutions[name]).then(
         () => (location.hash = '#/'),
         (e: Error) => setError(e.message),
       )
     return (
-      <button class="lesson-button" onClick={() => void open()}>
-        <Tick done={solutions[name]?.solved} /> {title}
+      <button key={name} class="lesson-button" onClick={() => void open()}>
+        <Tick status={solutions[name]?.solved ? 'right' : 'open'} /> {title}
+        {solutions[name]?.solved && <span class="hidden">{t('solved')}</span>}
       </button>
     )
   }
   return (
     <div class="extras">
-      <span class="soft">Extra exercises</span>
+      <span class="soft">{t('Extra exercises')}</span>
       <ErrorMessage text={error} />
-      {exercise('heal', 'Heal the network')}
-      <a class="lesson-button" href={chapterLink(six)}>
-        <Tick done={workbook.progress(six.name).done} /> {six.title}
-      </a>
-      {exercise('traitor', 'Find the Byzantine node')}
+      {Object.entries(exerciseTitles).map(exercise)}
     </div>
   )
 }

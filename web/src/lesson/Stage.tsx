@@ -12,7 +12,7 @@ export function NetworkStage({ captions, ...diagram }: Props) {
   return (
     <>
       <div class="lesson-network">
-        <NetworkDiagram {...diagram} layout={lessonLayout(names, useNarrow())} you="you" />
+        <NetworkDiagram you="you" {...diagram} layout={lessonLayout(names, useNarrow())} />
       </div>
       <Captions>{captions}</Captions>
     </>

@@ -9,12 +9,13 @@ import { branchesOf } from '../model/branches'
 import { ChapterRun } from '../sim/chapterRun'
 import type { Scene } from '../sim/scene'
 import type { Outline } from '../sim/start'
+import { rich, t, tn, translationCredit } from '../text/catalogue'
 import { Headline, TimeStrip } from './Frame'
 import { NetworkStage } from './Stage'
 import { chapterLink, useLesson } from './useChapter'
 import { prefersStill, slowAfterChanges, useClock } from './useRun'
 
-const headline = 'A live blockchain: 12 computers agree on who paid whom, with nobody in charge.'
+const headline = t('A live blockchain: 12 computers agree on who paid whom, with nobody in charge.')
 
 export function Welcome() {
   const { engine, chapters, workbook } = useLesson()
@@ -26,23 +27,31 @@ export function Welcome() {
     return run
   }, [engine])
   const clock = useClock(run, slowAfterChanges(0.12, 200, 20), prefersStill())
-  useTitle('A live blockchain')
+  useTitle(t('A live blockchain'))
   const beliefs = beliefsOf(run.scene, { turnedFor: 200 })
   const forked = beliefs.nodes.some((n) => isRival(n.face))
   const begun = Object.keys(workbook.work.chapters).length > 0
   return (
     <div class="lesson">
-      <Headline headline={headline} detail={`Each computer is a node. ${forked ? fork : news(run.scene)}`} />
+      <Headline
+        headline={headline}
+        detail={
+          <>
+            {t('Each computer is a node.')} {forked ? fork : news(run.scene)}
+          </>
+        }
+      />
       <div class="lesson-stage">
         <NetworkStage beliefs={beliefs} captions={<Legend beliefs={beliefs} forked={forked} />} />
       </div>
       <Invitation>
         <a class="lesson-button strong" href={begun ? '#/lesson' : chapterLink(chapters[0])}>
-          {begun ? 'Continue the lesson' : 'Start: mine a block'}
+          {begun ? t('Continue the lesson') : t('Start: mine a block')}
         </a>
         <p class="lesson-note">
-          {chapters.length} short chapters, or <a href="#/">play freely</a>
+          {rich('Eight short chapters, or {play}', { play: <a href="#/">{t('play freely')}</a> })}
         </p>
+        {translationCredit && <p class="lesson-note">{translationCredit}</p>}
       </Invitation>
       <TimeStrip clock={clock}>
         <Tree branches={branchesOf(beliefs)} />
@@ -51,23 +60,35 @@ export function Welcome() {
   )
 }
 
-const fork = 'Two found a block at almost the same time, and a later block will decide between them.'
+const fork = t('Two found a block at almost the same time, and a later block will decide between them.')
 
 function news({ blocks, nodes }: Scene): string {
   const newest = nodes.map((n) => n.tip).reduce((a, b) => (b.height > a.height ? b : a), blocks[0])
   const count = nodes.filter((n) => n.tip === newest).length
-  const found = newest.finder === 'you' ? 'Yours has' : `${newest.finder} has`
-  return `${found} just found block ${newest.height}, the next page of their list, and ${count < nodes.length ? `${count} of` : 'all'} 12 ${count > 1 ? 'have' : 'has'} it.`
+  const values = { node: newest.finder ?? '', height: newest.height }
+  return newest.finder === 'you'
+    ? tn(
+        'Yours has just found block {height}, the next page of their list, and {n} of 12 has it.',
+        'Yours has just found block {height}, the next page of their list, and {n} of 12 have it.',
+        count,
+        values,
+      )
+    : tn(
+        '{node} has just found block {height}, the next page of their list, and {n} of 12 has it.',
+        '{node} has just found block {height}, the next page of their list, and {n} of 12 have it.',
+        count,
+        values,
+      )
 }
 
 function Legend({ beliefs, forked }: { beliefs: Beliefs; forked: boolean }) {
   return (
     <>
-      <Caption face="common" title={`has block ${beliefs.lead?.height}`} />
+      <Caption face="common" title={t('has block {height}', { height: beliefs.lead?.height ?? 0 })} />
       {forked ? (
-        <Caption face="rival" title="has a rival block" />
+        <Caption face="rival" title={t('has a rival block')} />
       ) : (
-        <Caption face="behind" title="has not heard yet" />
+        <Caption face="behind" title={t('has not heard yet')} />
       )}
     </>
   )
@@ -77,11 +98,11 @@ function Invitation({ children }: { children: ComponentChildren }) {
   return (
     <section class="lesson-invitation">
       <h2>
-        One of them is you.
+        {t('One of them is you.')}
         <br />
-        Can you cheat?
+        {t('Can you cheat?')}
       </h2>
-      <p class="soft">Forge the past, spend a coin twice, turn traitor. See what holds, and what breaks.</p>
+      <p class="soft">{t('Forge the past, spend a coin twice, turn traitor. See what holds, and what breaks.')}</p>
       {children}
     </section>
   )
@@ -99,7 +120,7 @@ export function LoadingWelcome({ names, links }: Outline) {
   })
   const status = (
     <span id="startup" role="status">
-      The computers are simulated in this tab, and start in a moment.
+      {t('The computers are simulated in this tab, and start in a moment.')}
     </span>
   )
   return (
@@ -109,7 +130,7 @@ export function LoadingWelcome({ names, links }: Outline) {
         <NetworkStage beliefs={beliefs} captions={null} />
       </div>
       <Invitation>
-        <span class="lesson-button strong loading">Start: mine a block</span>
+        <span class="lesson-button strong loading">{t('Start: mine a block')}</span>
         <p class="lesson-note">&nbsp;</p>
       </Invitation>
       <section class="lesson-time" />

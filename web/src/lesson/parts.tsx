@@ -1,49 +1,65 @@
 // The parts of a chapter's card.
 import type { ComponentChildren } from 'preact'
 import { TextWithTerms } from '../components/TextWithTerms'
+import type { Progress } from '../model/work'
+import { say, t } from '../text/catalogue'
 import { chapterLink, useChapter, useLesson } from './useChapter'
 
 export function Sentence() {
   return (
     <p>
-      <TextWithTerms text={useChapter().chapter.sentence} />
+      <TextWithTerms text={say(useChapter().chapter.sentence)} />
     </p>
   )
 }
 
-/** The question and its choices. */
+interface QuestionProps {
+  question: string
+  choices: string[]
+  chosen?: number
+  choose: (index: number) => void
+}
+
+const shortChoice = 8 // in characters; choices of this length fit side by side
+
+/** A question with its choices. Both come from the simulator, in English. */
+export function Question({ question, choices, chosen, choose }: QuestionProps) {
+  const labels = choices.map((choice) => say(choice))
+  return (
+    <fieldset class={`lesson-bet ${labels.every((label) => label.length <= shortChoice) ? 'short' : ''}`}>
+      <legend>{say(question)}</legend>
+      {labels.map((label, i) => (
+        <label key={i}>
+          <input type="radio" name="choice" checked={chosen === i} onChange={() => choose(i)} />
+          {label}
+        </label>
+      ))}
+    </fieldset>
+  )
+}
+
 export function Bet() {
   const { chapter, work, save } = useChapter()
-  const choices = chapter.choices ?? []
   return (
     <>
-      <fieldset class={`lesson-bet ${choices.length > 4 ? 'many' : ''}`}>
-        <legend>{chapter.question}</legend>
-        {choices.map((choice, bet) => (
-          <label key={choice}>
-            <input type="radio" name="bet" checked={work.bet === bet} onChange={() => save({ bet })} />
-            {choice}
-          </label>
-        ))}
-      </fieldset>
-      <p class="lesson-note desk">Time waits for you. Bets are not marked.</p>
+      <Question
+        question={chapter.question}
+        choices={chapter.choices ?? []}
+        chosen={work.bet}
+        choose={(bet) => save({ bet })}
+      />
+      <p class="lesson-note">{t('Time waits for you. Bets are not marked.')}</p>
     </>
   )
 }
 
-/** The student's bet, and the result once it is known. `wording` turns a choice into a phrase. */
-export function Outcome({ result, wording = (c) => c }: { result?: string; wording?: (choice: string) => string }) {
-  const { chapter, work } = useChapter()
-  const choice = (i?: number) => i !== undefined && wording(chapter.choices?.[i] ?? '')
-  const rows = [
-    ['First bet', work.firstBet !== work.bet && choice(work.firstBet)],
-    ['Your bet', choice(work.bet)],
-    ['Result', result && <b>{result}</b>],
-  ].filter(([, value]) => value)
-  if (rows.length === 0) return null
+/** A box of named values. It omits those that are empty. */
+export function Facts({ rows }: { rows: [name: string, value: ComponentChildren][] }) {
+  const filled = rows.filter(([, value]) => value)
+  if (filled.length === 0) return null
   return (
-    <dl class={`lesson-outcome ${result ? '' : 'desk'}`}>
-      {rows.map(([name, value]) => (
+    <dl class="lesson-outcome">
+      {filled.map(([name, value]) => (
         <div key={name}>
           <dt>{name}</dt>
           <dd>{value}</dd>
@@ -53,25 +69,44 @@ export function Outcome({ result, wording = (c) => c }: { result?: string; wordi
   )
 }
 
+/** The student's bet, and the result once it is known. `wording` describes the choice with an index. */
+export function Outcome({ result, wording }: { result?: string; wording?: (index: number) => string }) {
+  const { chapter, work } = useChapter()
+  const choice = (i = -1) => chapter.choices?.[i] && (wording?.(i) ?? say(chapter.choices[i]))
+  return (
+    <Facts
+      rows={[
+        [t('First bet'), work.firstBet !== work.bet && choice(work.firstBet)],
+        [t('Your bet'), choice(work.bet)],
+        [t('Result'), result && <b>{result}</b>],
+      ]}
+    />
+  )
+}
+
+export const Conclusion = ({ text }: { text: string }) => (
+  <p class="lesson-learnt">
+    <TextWithTerms text={text} />
+  </p>
+)
+
 /** Shows the chapter's conclusion, and the note on how its run was chosen. */
 export function Learnt() {
   const { learnt, staged } = useChapter().chapter
   return (
     <>
-      <p class="lesson-learnt">
-        <TextWithTerms text={learnt} />
-      </p>
-      {staged && <p class="lesson-note">{staged}</p>}
+      <Conclusion text={say(learnt)} />
+      {staged && <p class="lesson-note">{say(staged)}</p>}
     </>
   )
 }
 
 export type Row = [left: ComponentChildren, right: ComponentChildren]
 
-/** A ruled list with two columns. Phones have no room for it. */
+/** A ruled list with two columns. */
 export function Rows({ rows }: { rows: Row[] }) {
   return (
-    <ul class="lesson-rows desk">
+    <ul class="lesson-rows">
       {rows.map(([left, right], i) => (
         <li key={i}>
           <span>{left}</span> <span>{right}</span>
@@ -97,14 +132,26 @@ export function Action({ onClick, ready = true, plain, children }: ActionProps) 
   )
 }
 
+type OnwardProps = Pick<ActionProps, 'ready' | 'plain'>
+
+/** Leads to a later part of the chapter. */
+export function Onward({ to, ...props }: OnwardProps & { to: Progress['part'] }) {
+  const { save } = useChapter()
+  return (
+    <Action {...props} onClick={() => save({ part: to })}>
+      {to === 'dial' ? t('Your turn') : t('Closing question')}
+    </Action>
+  )
+}
+
 /** Leads to the next chapter, or to the overview after the last one. */
-export function NextChapter({ ready, short }: { ready?: boolean; short?: boolean }) {
+export function NextChapter(props: OnwardProps) {
   const { chapters } = useLesson()
   const index = chapters.indexOf(useChapter().chapter)
   const next = index < 0 ? undefined : chapters[index + 1]
   return (
-    <Action ready={ready} onClick={() => (location.hash = next ? chapterLink(next) : '#/lesson')}>
-      {!next ? 'Finish' : short ? 'Next' : `Next: ${next.title[0].toLowerCase()}${next.title.slice(1)}`}
+    <Action {...props} onClick={() => (location.hash = next ? chapterLink(next) : '#/lesson')}>
+      {next ? t('Next chapter') : t('Finish')}
     </Action>
   )
 }

@@ -1,21 +1,40 @@
 // Describes a student's progress in words.
-import type { Progress, Work } from '../model/work'
 import type { Chapter } from '../sim/chapterRun'
+import type { Lesson } from '../sim/start'
+import { say, t } from '../text/catalogue'
+import { problemOf } from './useChapter'
 
-export const statusOf = (p?: Progress): string => (!p ? 'not begun' : p.done ? (p.note ?? 'finished') : 'begun')
+export const statusTexts = {
+  untouched: t('not begun'),
+  begun: t('begun'),
+  open: t('question open'),
+  right: t('answered right'),
+  wrong: t('answered wrong'),
+}
 
-/** Returns the first bet, and the right answer if the chapter is finished. Both are short, to fit a table. */
-export function betAndResult({ choices, answer }: Chapter, p?: Progress): [bet: string, result: string] {
-  const short = (i = -1) => choices?.[i]?.replace(/^the (one with )?|’s$/g, '') ?? ''
-  return [short(p?.firstBet ?? p?.bet), !p?.done ? '' : answer < 0 ? (p.note ?? '') : short(answer)]
+export type Status = keyof typeof statusTexts
+
+export const exerciseTitles = { heal: t('Heal the network'), traitor: t('Find the Byzantine node') }
+
+export function statusOf(lesson: Lesson, chapter: Chapter): Status {
+  const progress = lesson.workbook.work.chapters[chapter.name]
+  if (progress?.closing !== undefined) return progress.closing === problemOf(lesson, chapter).answer ? 'right' : 'wrong'
+  return !progress ? 'untouched' : progress.done ? 'open' : 'begun'
+}
+
+export function scoreOf(lesson: Lesson): string {
+  const right = lesson.chapters.filter((c) => statusOf(lesson, c) === 'right').length
+  return t('Closing questions: {right} of {total} right', { right, total: lesson.chapters.length })
 }
 
 /** Returns a line for each chapter and for each extra exercise that the student has begun. */
-export function summaryOf(work: Work, chapters: Chapter[], six: Chapter): string[] {
-  const line = (c: Chapter) => `${c.title}: ${statusOf(work.chapters[c.name])}`
+export function summaryOf(lesson: Lesson): string[] {
+  const { exercises } = lesson.workbook.work
   return [
-    ...chapters.map((c, i) => `${i + 1}. ${line(c)}`),
-    ...(work.chapters[six.name] ? [line(six)] : []),
-    ...Object.entries(work.exercises).map(([name, s]) => `Exercise ${name}: ${s?.solved ? 'solved' : 'not solved'}`),
+    ...lesson.chapters.map((c, i) => `${i + 1}. ${say(c.title)}: ${statusTexts[statusOf(lesson, c)]}`),
+    scoreOf(lesson),
+    ...Object.entries(exerciseTitles).flatMap(([name, title]) =>
+      exercises[name] ? `${title}: ${exercises[name].solved ? t('solved') : t('not solved')}` : [],
+    ),
   ]
 }

@@ -1,7 +1,7 @@
 // Gives components the lesson, and the chapter that they are part of.
 import { createContext } from 'preact'
 import { useContext, useLayoutEffect, useState } from 'preact/hooks'
-import type { Progress } from '../model/work'
+import type { Case, Progress } from '../model/work'
 import type { Chapter } from '../sim/chapterRun'
 import type { Lesson } from '../sim/start'
 
@@ -29,11 +29,20 @@ export function useChapter<Data>() {
   }
 }
 
-/** Marks the chapter as finished once `finished` is true. `note` is the result in a few words. */
-export function useFinish(finished: boolean, note?: string): void {
+/** The case of a closing question, and the index of the right choice. */
+export interface Problem {
+  case: Case
+  answer: number
+}
+
+export const problemOf = ({ engine, workbook }: Lesson, { name }: Chapter): Problem =>
+  engine.callJson('closingProblem', JSON.stringify({ chapter: name, student: workbook.work.student }))
+
+/** Marks the chapter as finished once `finished` is true. */
+export function useFinish(finished: boolean): void {
   const { work, save } = useChapter()
   useLayoutEffect(() => {
-    if (finished && !work.done) save({ done: true, note })
+    if (finished && !work.done) save({ done: true })
   })
 }
 

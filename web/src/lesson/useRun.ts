@@ -1,6 +1,7 @@
 // Runs a chapter's network while the student watches.
 import { useEffect, useMemo, useState } from 'preact/hooks'
 import { useLatest } from '../hooks/common'
+import type { Case } from '../model/work'
 import { ChapterRun } from '../sim/chapterRun'
 import { useChapter, useLesson } from './useChapter'
 
@@ -31,6 +32,12 @@ export const slowInFlight =
     const { hops, now } = run.scene
     return hops(run.scene.node('ann').tip.id).some((h) => h.arrives > now) ? 0.15 : otherwise(run)
   }
+
+/** Returns a speed at which the eye can follow votes along a link, and that is `otherwise` at other times. */
+export const slowForVotes =
+  (otherwise: Speed): Speed =>
+  (run) =>
+    run.votes.some((v) => v.arrives > run.scene.now) ? 0.2 : otherwise(run)
 
 /** Calls `step` in every frame while `running` is true, with the ms since the previous frame. */
 export function useFrames(running: boolean, step: (ms: number) => void): void {
@@ -86,6 +93,27 @@ export function useRun({ speed, attempt = 1 }: { speed: Speed; attempt?: number 
     run.restart(run.step - 1)
     next()
   }
-  const { scene, step, waiting, last } = run
-  return { scene, step, waiting, last, tipBefore: run.tipBefore.bind(run), clock, next, goTo, again }
+  return { ...viewOf(run), clock, next, goTo, again }
+}
+
+/** The state of a run in one render. */
+export type RunView = ReturnType<typeof viewOf>
+
+function viewOf(run: ChapterRun) {
+  const { scene, step, waiting, votes } = run
+  return { scene, step, waiting, votes, tipBefore: run.tipBefore.bind(run), since: run.since.bind(run) }
+}
+
+/** Runs a case to the end of `step`. Once `go` is true, the next step follows; it has ended if `go` is true from the start. */
+export function useCaseRun(variant: Case, step: number, go: boolean, speed: Speed) {
+  const { engine } = useLesson()
+  const { chapter } = useChapter()
+  const [run] = useState(
+    () => new ChapterRun(engine, { chapter: chapter.name, case: variant, seed: 0 }, go ? step + 1 : step),
+  )
+  if (go && run.step === step) {
+    run.begin()
+    if (prefersStill()) run.finish()
+  }
+  return { clock: useClock(run, speed), ...viewOf(run), ended: run.step > step && run.waiting }
 }

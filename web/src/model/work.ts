@@ -9,8 +9,29 @@ export interface Progress<Data = unknown> {
   bet?: number
   step: number
   done?: boolean
-  note?: string
   data?: Data
+  closing?: number
+  part?: 'dial' | 'closing' // the part after the result that is on the screen; only the page uses this and `dial`
+  dial?: Dial
+}
+
+/** A variation of a chapter. Package cmd/internal/class/lesson documents the fields. */
+export interface Case {
+  prefix?: string
+  share?: number
+  depth?: number
+  left?: number
+  idle?: boolean
+  finder?: string
+  validators?: number
+  traitors?: number[]
+}
+
+export interface Dial {
+  setting: Case
+  presses: number // how many tallies the student has begun; selects the luck of the latest
+  shown: boolean // whether the latest tally is for this setting
+  wins: { [setting: string]: number } // in the latest tally of each setting
 }
 
 export interface Work {
@@ -32,7 +53,8 @@ const isCount = (value: unknown): boolean => Number.isInteger(value) && (value a
 export function isWork(value: unknown): value is Work {
   if (!isObject(value)) return false
   const { format, name, student, chapters, exercises } = value as Work
-  const isProgress = (p?: Progress) => isObject(p) && [p.step, p.bet ?? 0, p.firstBet ?? 0].every(isCount)
+  const isProgress = (p?: Progress) =>
+    isObject(p) && [p.step, p.bet ?? 0, p.firstBet ?? 0, p.closing ?? 0].every(isCount)
   return (
     format === workFormat &&
     typeof name === 'string' &&

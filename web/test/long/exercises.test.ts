@@ -4,7 +4,8 @@ import { readFile } from 'node:fs/promises'
 import { after, before, test } from 'node:test'
 import { assertNoErrors, assertNoHorizontalScroll, open, phone, screenshot, tabTo } from '../helpers/browser'
 import type { TestPage } from '../helpers/browser'
-import { attack, drawStudent, handIn, marksOf, studentAt } from '../helpers/lesson'
+import { attack } from '../helpers/walks'
+import { drawStudent, handIn, marksOf, studentAt } from '../helpers/lesson'
 import { startSite, type Site } from '../helpers/site'
 
 let site: Site
@@ -67,9 +68,11 @@ test('the exercise "Find the Byzantine node" can be solved by touch', async () =
   await press('Leave')
 })
 
-test('the exercise "Undo it six deep" can be solved by touch', async () => {
+test('the exercise "Undo it six deep" is no longer offered, but its address still works', async () => {
   const student = studentAt(page, { input: 'touch' })
-  await student.press(/Undo it six deep/)
+  await student.see(/You have finished/)
+  assert.equal(await page.getByText('Undo it six deep').count(), 0)
+  await page.evaluate("location.hash = '#/lesson/six'")
   await attack(student)
   await student.press('Finish')
   await student.see(/You have finished/) // a tap returns before its click, and the next test reloads the page

@@ -3,12 +3,15 @@ import assert from 'node:assert/strict'
 import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { after, before, test, type TestContext } from 'node:test'
+import { fileURLToPath } from 'node:url'
 import { gzipSync } from 'node:zlib'
 import type { BrowserContextOptions } from 'playwright-core'
 import { assertAccessible, assertNoErrors, open, phone, screenshot, type TestPage } from '../helpers/browser'
 import { cairn } from '../helpers/cairn'
-import { assertNothingCutOff, drawStudent, handIn, marksOf, studentAt, walks, type Student } from '../helpers/lesson'
+import { assertNothingCutOff, drawStudent, handIn, marksOf, pointer, ready, studentAt } from '../helpers/lesson'
+import { layoutFaults } from '../helpers/layout'
 import { startSite, type Site } from '../helpers/site'
+import { walkLesson } from '../helpers/walks'
 
 const laptop = { viewport: { width: 1280, height: 720 } }
 
@@ -18,20 +21,18 @@ before(async () => {
 })
 after(() => site?.close())
 
-async function visit(t: TestContext, options: BrowserContextOptions, route = '', student = 0): Promise<TestPage> {
+async function visit(
+  t: TestContext,
+  options: BrowserContextOptions,
+  route = '',
+  student = 0,
+  file = 'network.html',
+): Promise<TestPage> {
   const page = await open(site.browser, options)
   t.after(() => page.context().close())
   await drawStudent(page, student)
-  await page.goto(site.file('network.html') + route)
+  await page.goto(site.file(file) + route)
   return page
-}
-
-async function complete(student: Student): Promise<void> {
-  await student.page.getByText('has just found block').waitFor()
-  await student.see(/A live blockchain/, '01-first')
-  await student.press('Start: mine a block')
-  for (const walk of Object.values(walks)) await walk(student)
-  await student.see(/You have finished all 8 chapters/)
 }
 
 test('the lesson can be completed by mouse, survives reloads, and is marked and restored from one file', async (t) => {
@@ -41,36 +42,118 @@ test('the lesson can be completed by mouse, survives reloads, and is marked and 
     await assertNothingCutOff(page, picture)
     if (/^\d/.test(picture)) await assertAccessible(page, picture)
   }
-  const student = studentAt(page, { input: 'mouse', reload: true, inspect })
-  await complete(student)
+  const student = await walkLesson(page, { input: 'mouse', reload: true, inspect })
+  assert.equal(await page.locator('.tile-learnt').count(), 8, 'the last screen shows the conclusions')
   await student.press('Hand in everything')
   await page.getByText('Write your name first.').waitFor()
   const file = await handIn(student, 'Ada Lovelace', site.folder)
   assert.match(file, /cairn-ada-lovelace\.txt$/)
-  await student.see(/Ada, you have finished/, '11-lesson')
+  await student.see(/Ada, you have finished 8 of 8/)
   assert.deepEqual(await marksOf(file), { lesson: 'solved', 'undo-2': 'solved', safe: 'solved' })
   assertNoErrors(page)
 
   const other = await visit(t, laptop, '#/lesson')
   await other.locator('input[type=file]').setInputFiles(file)
   await other.getByText('The work from the file is restored.').waitFor()
-  for (const part of ['.tiles', '.hand-in table'])
+  for (const part of ['.tiles', '.marks'])
     assert.equal(await other.locator(part).innerText(), await page.locator(part).innerText())
 })
 
 test('the lesson can be completed by keyboard', async (t) => {
   const page = await visit(t, laptop)
-  await complete(studentAt(page, { input: 'keyboard' }))
+  await walkLesson(page, { input: 'keyboard' })
   assertNoErrors(page)
 })
 
-test('the lesson can be completed by touch on a phone', async (t) => {
-  const page = await visit(t, phone, '', 10)
-  const inspect = async (picture: string) => {
-    await screenshot(page, `phone-${picture}`)
-    await assertNothingCutOff(page, picture)
+for (const [language, input] of [
+  ['en', 'touch'],
+  ['pseudo', 'mouse'],
+] as const)
+  test(`every state of the lesson is readable in small windows, in the language ${language}, by ${input}`, async (t) => {
+    if (language !== 'en') await cairn('lab', 'page', join(site.folder, language), '--language', language)
+    const options = input === 'touch' ? { ...phone, isMobile: false, viewport: { width: 390, height: 664 } } : laptop
+    const page = await visit(t, options, '', 10, language === 'en' ? 'network.html' : `${language}/network.html`)
+    const faults: string[] = []
+    const inspect = async (picture: string) => {
+      const found = await layoutFaults(page, (size) => screenshot(page, `${language}-${size}-${picture}`, true))
+      faults.push(...found.map((fault) => `${picture} at ${fault}`))
+    }
+    await walkLesson(page, { input, inspect })
+    assert.deepEqual(faults, [])
+    assertNoErrors(page)
+  })
+
+// The package lesson marks 100 such students. STUDENTS=100 does so through the page, which takes about half an hour.
+test('pressing the filled button after random choices does not earn the closing questions', async (t) => {
+  const students = Number(process.env.STUDENTS ?? 1)
+  let [right, state] = [0, 1]
+  const draw = (n: number) => (state = (state * 48271) % 2147483647) % n
+  for (let student = 0; student < students; student++) {
+    const page = await visit(t, laptop, '#/lesson/mine', 1000 + student)
+    const point = pointer({ input: 'mouse' })
+    const choices = page.locator('.lesson input[type=radio], button.seat:enabled')
+    const filled = page.locator(`.lesson-card button.strong${ready}`)
+    while (!page.url().endsWith('#/lesson')) {
+      await filled.or(page.locator('.lesson-bet, .marks')).first().waitFor()
+      if (await choices.count()) await point(choices.nth(draw(await choices.count())))
+      if (await filled.count()) await point(filled)
+    }
+    assert.equal(await page.locator('.marks :is(.right, .wrong)').count(), 8)
+    right += await page.locator('.marks .right').count()
+    await page.context().close()
   }
-  await complete(studentAt(page, { input: 'touch', inspect }))
+  t.diagnostic(`${right} of ${8 * students} closing answers are right`)
+  assert.ok(right <= 4 * students)
+})
+
+test('a double click neither skips a conclusion nor answers a closing question twice', async (t) => {
+  const page = await visit(t, laptop, '#/lesson/deep')
+  const { press, bet, see } = studentAt(page, { input: 'mouse' })
+  const doubleClick = (name: string) => page.getByRole('button', { name }).and(page.locator(ready)).dblclick()
+  await bet('4')
+  await press('Try 4 deep')
+  await page.locator('.race-grid:not(:has(.unrun))').waitFor()
+  await doubleClick('Answer 4')
+  await see(/Depth 4 is the first/)
+  await page.getByRole('button', { name: 'Closing question' }).press('Enter')
+  await bet('more blocks')
+  await doubleClick('Give this answer')
+  await page.locator('.verdict-line').waitFor()
+  await press('Back')
+  await press('Closing question')
+  await page.locator('.verdict-line').waitFor()
+  assert.equal(await page.getByRole('radio').count(), 0)
+  assert.match(page.url(), /deep$/)
+})
+
+test('votes travel along the links, and stop at the cut', async (t) => {
+  const page = await visit(t, { ...laptop, reducedMotion: 'no-preference' }, '#/lesson/final')
+  const { press, bet, see } = studentAt(page, { input: 'mouse' })
+  await bet('A')
+  const travelling = page.waitForFunction(() => document.querySelector('.net-drawing .vote:not(.stopped)'))
+  await Promise.all([travelling, press('Cut, and open the shops')])
+  await page.locator('.net-drawing .vote.stopped').first().waitFor()
+  await screenshot(page, 'final-votes')
+  await see(/Shop A has served all 5/)
+  assertNoErrors(page)
+})
+
+test('work from before the closing questions opens in every chapter, and keeps its marks', async (t) => {
+  const old = new URL('../../../cmd/internal/class/marks/testdata/lesson-format-1.txt', import.meta.url)
+  const page = await visit(t, laptop, '#/lesson')
+  const student = studentAt(page, { input: 'mouse' })
+  await page.locator('input[type=file]').setInputFiles(fileURLToPath(old))
+  await student.see(/Ada, you have finished 8 of 8/)
+  assert.equal(await page.getByText('question open').count(), 7) // the first tile invites to continue instead
+  for (const link of await page.locator('.tile').evaluateAll((tiles) => tiles.map((a) => a.getAttribute('href')))) {
+    await page.goto(site.file('network.html') + link)
+    await page.locator('.lesson-card footer').waitFor()
+    await page.locator('svg.tree').waitFor()
+    await page.goBack()
+    await page.locator('.marks').waitFor()
+  }
+  const marks = await marksOf(await handIn(student, 'Ada Lovelace', site.folder))
+  assert.deepEqual(marks, { lesson: 'solved', 'undo-2': 'solved', safe: 'solved' })
   assertNoErrors(page)
 })
 
@@ -89,7 +172,7 @@ test('time runs until the bet and can be paused, and Back keeps the first bet', 
     () => document.querySelector('.hop') && document.body.textContent.includes('The others follow as soon as'),
   )
   await Promise.all([flying, press('Heal, and see')])
-  await press('‹ Back')
+  await press('Back')
   await bet('the one with more blocks')
   await press('Heal, and see')
   assert.match(await page.locator('.lesson-outcome').innerText(), /First bet\s+both\s+Your bet\s+the one with more b/)
@@ -105,7 +188,7 @@ test('a second tab hands in the work that the first has done since', async (t) =
   const other = studentAt(second, { input: 'mouse' })
   await other.see(/0 of 8 chapters/)
   await student.press('Cut the network')
-  await second.getByRole('link', { name: /Cut the network.* finished begun/ }).waitFor()
+  await second.getByRole('link', { name: /Cut the network.*(?<!not) begun/ }).waitFor()
   assert.match(await readFile(await handIn(other, 'Ada', site.folder), 'utf8'), /Cut the network: begun/)
 })
 
@@ -142,7 +225,7 @@ test('a bad file is explained, and work is replaced only after a question', asyn
   }
   await choose(fileOf(work))
   await student.press('No')
-  await page.getByRole('link', { name: /Cut the network.* finished begun/ }).waitFor()
+  await page.getByRole('link', { name: /Cut the network.*(?<!not) begun/ }).waitFor()
   await choose(fileOf(work).replace(/.{60}/g, '$&\r\n'))
   await student.press('Yes')
   await student.press(/^Undo a payment/)

@@ -1,7 +1,8 @@
 // Draws the others' copy of four blocks, and below it the copy that the student forges.
 import type { ComponentChildren } from 'preact'
 import { Glyph } from '../../components/Face'
-import { AmountField, firstAmount, formatCount, ShortHash, type Block } from './mining'
+import { formatNumber, rich, t, tn } from '../../text/catalogue'
+import { AmountField, firstAmount, ShortHash, type Block } from './mining'
 import type { ForgeryState } from './useForgery'
 
 interface Props {
@@ -13,37 +14,31 @@ interface Props {
 export function Copies({ state: { payments, original, copy, height }, amount, change }: Props) {
   const changed = amount !== firstAmount
   const newer = height - original.at(-1)!.height
-  const texts = payments.map(({ from, to }) => `${from} ${from === 'you' ? 'pay' : 'pays'} ${to}`)
+  const texts = payments.map((p, i) => (i ? t('{from} pays {to} {amount}', p) : t('you pay ben {amount}', p)))
+  const own = rich('you pay ben {amount}', { amount: <AmountField amount={amount} change={change} /> })
   return (
     <div class="copies">
       <p>
-        <Glyph face="common" /> <b>The others’ copy</b>
-        {newer > 0 && (
-          <b class="good">
-            and {newer} more<span class="desk"> since you began</span> →
-          </b>
-        )}
+        <Glyph face="common" /> <b>{t('The others’ copy')}</b>
+        {newer > 0 && <b class="good">{tn('and {n} more', 'and {n} more', newer)} →</b>}
       </p>
       <ol class="originals">
         {original.map((b, i) => (
           <li key={b.height}>
             <span>
-              <b>{b.height}</b>{' '}
-              <span class="desk">
-                {texts[i]} {payments[i].amount}
-              </span>
+              <b>{b.height}</b> <span class="desk">{texts[i]}</span>
             </span>
             <ShortHash hash={b.hash} />
           </li>
         ))}
       </ol>
       <p>
-        <Glyph face={changed ? 'rival' : 'common'} /> <b>Your copy</b>
+        <Glyph face={changed ? 'rival' : 'common'} /> <b>{t('Your copy')}</b>
       </p>
       <ol class="forged">
         {copy.map((b, i) => (
           <CopiedBlock key={b.height} block={b} original={original[i]} parentCounts={copy[i - 1]?.counts ?? true}>
-            {texts[i]} {i ? payments[i].amount : <AmountField amount={amount} change={change} />}
+            {i ? texts[i] : own}
           </CopiedBlock>
         ))}
       </ol>
@@ -63,24 +58,20 @@ function CopiedBlock({ block, original, parentCounts, children }: BlockProps) {
   const look = !block.counts ? 'broken' : block.hash === original.hash ? 'same' : 'changed'
   return (
     <li class={look}>
-      <b>Block {block.height}</b>
+      <b>{t('Block {height}', { height: block.height })}</b>
       <p class={parentCounts ? '' : 'bad'}>
-        <small>
-          <span class="desk">hash of </span>block {block.height - 1}
-        </small>{' '}
-        <ShortHash hash={block.prev} />
+        <small>{t('hash of block {height}', { height: block.height - 1 })}</small> <ShortHash hash={block.prev} />
       </p>
       <p>
-        <small class="desk">payment</small> <span>{children}</span>
+        <small class="desk">{t('payment')}</small> <span>{children}</span>
       </p>
       <p>
-        <small>nonce</small> <span class="nonce">{formatCount(block.nonce)}</span>
+        <small>{t('nonce')}</small> <span class="nonce">{formatNumber(block.nonce)}</span>
       </p>
       <p class="own-hash">
-        <small>hash</small> <ShortHash hash={block.hash} />{' '}
+        <small>{t('hash')}</small> <ShortHash hash={block.hash} />{' '}
         <b class="block-state">
-          {!block.counts ? '✕ broken' : mined ? '✓ mined' : '✓ counts'}
-          {block.counts && mined && <span class="desk"> again</span>}
+          {block.counts ? '✓' : '✕'} {!block.counts ? t('broken') : mined ? t('mined again') : t('counts')}
         </b>
       </p>
       <svg class="desk" viewBox="0 0 36 172" aria-hidden="true">

@@ -2,9 +2,10 @@
 import { useState } from 'preact/hooks'
 import { Tree } from '../../components/Tree'
 import { useNarrow } from '../../hooks/common'
-import { formatProbability, plural } from '../../text/format'
+import { t, tn } from '../../text/catalogue'
+import { formatProbability } from '../../text/format'
 import { Frame } from '../Frame'
-import { Action, Bet, Learnt, NextChapter, Outcome, Rows, Sentence, type Row } from '../parts'
+import { Action, Bet, Learnt, Onward, Outcome, Rows, Sentence, type Row } from '../parts'
 import { useChapter, useFinish } from '../useChapter'
 import { RaceGrid } from './RaceGrid'
 import { RiskChart } from './RiskChart'
@@ -39,7 +40,7 @@ export function Deep() {
     save({ step: 1, data: { wins, answer, tried: [...tried.filter((d) => d !== next), next] } })
   }
   const solved = answer === shop.safe && work.step > 0
-  useFinish(solved, `${answer} deep`)
+  useFinish(solved)
   const branches = scoreBranches(races[picked], picked, useNarrow())
   const counts = depth ? { ...wins, [depth]: winsOf(races) } : {}
   return (
@@ -53,82 +54,98 @@ export function Deep() {
           <RiskChart shop={shop} wins={counts} depth={depth} tryDepth={depth ? tryDepth : undefined} />
         </div>
       }
-      tree={branches ? <Tree branches={branches} /> : <p class="soft">The blocks of one race will appear here.</p>}
+      tree={
+        branches ? <Tree branches={branches} /> : <p class="soft">{t('The blocks of one race will appear here.')}</p>
+      }
       actions={
         solved ? (
-          <NextChapter />
+          <Onward to="closing" />
         ) : (
           <Choices
-            {...{ shop, depth, tried, running, tryDepth }}
+            {...{ shop, depth, answer, running, tryDepth }}
             give={() => save({ data: { tried, wins, answer: depth } })}
           />
         )
       }
     >
       {!solved && <Sentence />}
-      {depth ? <Outcome wording={(n) => blocks(Number(n))} result={solved ? blocks(answer) : undefined} /> : <Bet />}
+      {depth ? <Outcome wording={(bet) => blocks(bet + 1)} result={solved ? blocks(answer) : undefined} /> : <Bet />}
       {solved ? <Result /> : depth && <Rows rows={riskRows(shop, tried)} />}
     </Frame>
   )
 }
 
-const blocks = (n: number) => plural(n, 'block', 'blocks')
+const blocks = (n: number) => tn('{n} block', '{n} blocks', n)
 
 function narrate({ share, safe, risks }: Shop, races: Score[], depth?: number, answer?: number) {
-  const attacker = `The attacker does ${share} % of the mining`
+  const attacker = t('The attacker does {share} % of the mining, and has a head start of one block.', { share })
   if (!depth)
-    return {
-      headline: 'An attacker pays you 100 times, and tries to undo each payment.',
-      detail: `${attacker}, and starts one block ahead.`,
-    }
+    return { headline: t('An attacker pays you 100 times, and tries to undo each payment.'), detail: attacker }
   const risk = formatProbability(risks[depth - 1])
   const mood = depth < safe ? ('two' as const) : ('calm' as const)
   const won = winsOf(races)
-  const seen = `${won} of ${races.length} payments ${won === 1 ? 'was' : 'were'} undone`
-  const misleading = races.length === racesPerDepth && (depth < safe ? won <= 1 : won > 1)
-  const luck = misleading ? `You were ${depth < safe ? 'lucky' : 'unlucky'}: in` : 'In'
-  const verdict = `${luck} the long run, the risk is ${risk}, which is ${depth < safe ? 'too high' : 'safe'}.`
-  if (answer !== depth)
-    return { mood, headline: `At ${blocks(depth)} deep, ${seen}.`, detail: `${verdict} ${attacker}.` }
+  if (answer !== depth) {
+    const misleading = races.length === racesPerDepth && (depth < safe ? won <= 1 : won > 1)
+    const verdict = misleading
+      ? t('That was chance: in the long run, the risk is {risk}.', { risk })
+      : t('In the long run, the risk is {risk}.', { risk })
+    return {
+      mood,
+      headline: tn(
+        'At depth {depth}, {n} of {races} payments was undone.',
+        'At depth {depth}, {n} of {races} payments were undone.',
+        won,
+        { depth, races: races.length },
+      ),
+      detail: `${verdict} ${attacker}`,
+    }
+  }
   if (depth < safe)
     return {
       mood,
-      headline: `${blocks(depth)} deep is too early: the risk is ${risk}.`,
-      detail: `Here ${seen}. What counts is the risk in the long run, which must be at most 1 %.`,
+      headline: t('Depth {depth} is too early: the risk is {risk}.', { depth, risk }),
+      detail: t('What counts is the risk in the long run, which must be at most 1 %.'),
     }
   return {
     headline:
       depth > safe
-        ? `${blocks(depth)} deep is safe, but your customers wait longer than they need to.`
-        : `${blocks(depth)} deep is the first depth with a risk of at most 1 %.`,
-    detail: `The risk is ${risk}, and each customer waits about ${depth * blockInterval} seconds.`,
+        ? t('Depth {depth} is safe, but your customers wait longer than they need to.', { depth })
+        : t('Depth {depth} is the first with a risk of at most 1 %.', { depth }),
+    detail: t('The risk is {risk}, and each customer waits about {seconds} seconds.', {
+      risk,
+      seconds: depth * blockInterval,
+    }),
   }
 }
 
 interface ChoicesProps {
   shop: Shop
   depth?: number
-  tried: number[]
+  answer?: number
   running: boolean
   tryDepth: (depth: number) => void
   give: () => void // makes the current depth the answer
 }
 
-/** Offers to try the depth of the bet. Afterwards, it offers to answer, or to try a neighbouring depth. */
-function Choices({ shop, depth, tried, running, tryDepth, give }: ChoicesProps) {
+/**
+ * Offers to try the depth of the bet. Afterwards, it offers to answer with the depth on the screen, or to try a neighbouring
+ * one. Which button is filled does not depend on the right answer.
+ */
+function Choices({ shop: { risks, safe }, depth, answer, running, tryDepth, give }: ChoicesProps) {
   const { bet } = useChapter().work
-  const next = !depth ? (bet ?? 0) + 1 : depth < shop.safe ? depth + 1 : depth - 1
-  const settled = depth === shop.safe && tried.includes(next)
+  const refused = depth === answer
+  const deeper = depth && depth < risks.length && !(refused && depth > safe)
+  const next = !depth ? (bet ?? 0) + 1 : deeper ? depth + 1 : depth - 1
   return (
     <>
-      {depth && (
-        <Action plain={!settled} ready={!running} onClick={give}>
-          Answer {depth}
+      <Action plain={!!depth && !refused} ready={bet !== undefined && !running} onClick={() => tryDepth(next)}>
+        {bet === undefined ? t('Run 100 races') : t('Try {depth} deep', { depth: next })}
+      </Action>
+      {depth && !refused && (
+        <Action ready={!running} onClick={give}>
+          {t('Answer {depth}', { depth })}
         </Action>
       )}
-      <Action plain={settled} ready={bet !== undefined && !running} onClick={() => tryDepth(next)}>
-        {bet === undefined ? 'Run 100 races' : `Try ${next} deep`}
-      </Action>
     </>
   )
 }
@@ -137,10 +154,11 @@ function riskRows({ risks, safe }: Shop, tried: number[]): Row[] {
   const latest = tried.slice(-4).sort((a, b) => a - b)
   return latest.map((depth) => [
     <>
-      {depth} deep <span class="soft">in {depth * blockInterval} s</span>
+      {t('{depth} deep', { depth })} <span class="soft">{t('in {seconds} s', { seconds: depth * blockInterval })}</span>
     </>,
     <>
-      risk {formatProbability(risks[depth - 1])} {depth < safe ? <b class="bad">too high</b> : <b class="good">safe</b>}
+      {t('risk {risk}', { risk: formatProbability(risks[depth - 1]) })}{' '}
+      {depth < safe ? <b class="bad">{t('too high')}</b> : <b class="good">{t('safe')}</b>}
     </>,
   ])
 }
@@ -150,8 +168,7 @@ function Result() {
     <>
       <Learnt />
       <p class="lesson-note">
-        The risk is that of one attack that begins with the payment. An attacker who has more power, or mines further
-        ahead and picks the moment, wins more often.
+        {t('An attacker who mines further ahead, and picks the moment to pay, wins more often.')}
       </p>
     </>
   )

@@ -1,181 +1,202 @@
-// Chapter 7: during a cut, one shop serves at two blocks deep, and the other waits until its payment is final.
+// Chapter 7: during a cut, one shop serves at two blocks deep, and the other waits until a payment is final.
+import type { ComponentChildren } from 'preact'
 import { Cup } from '../../components/Face'
 import { Tree } from '../../components/Tree'
 import { Tallies } from '../../components/Votes'
 import { useNarrow } from '../../hooks/common'
-import { beliefsOf } from '../../model/beliefs'
+import { beliefsOf, type Beliefs } from '../../model/beliefs'
 import { branchesOf } from '../../model/branches'
 import { lessonLayout } from '../../model/layout'
-import { plural } from '../../text/format'
+import { t, tn } from '../../text/catalogue'
+import { ClosingFrame, useProblem } from '../cases/Closing'
 import { Frame } from '../Frame'
-import { Action, Bet, Learnt, NextChapter, Outcome, Sentence } from '../parts'
+import { Action, Bet, Learnt, Onward, Outcome, Sentence } from '../parts'
 import { NetworkStage } from '../Stage'
 import { useChapter, useFinish } from '../useChapter'
-import { slowAfterChanges, useRun, type Run } from '../useRun'
+import { slowAfterChanges, slowForVotes, useCaseRun, useRun, type RunView } from '../useRun'
+import { Queues, queuesOf, servedBy, type Queue } from './Queues'
+import { VoteFlights, VoteLegend } from './VoteFlights'
 import './votes.css'
 
 const [whole, cut, healed] = [0, 1, 2]
-const servedAt = 2 // the depth at which shop A serves
-const mining = slowAfterChanges(0.5, 250, 20)
-const healing = slowAfterChanges(0.7, 600, 4)
+const mining = slowForVotes(slowAfterChanges(0.5, 250, 20))
+const healing = slowForVotes(slowAfterChanges(0.9, 400, 15))
 
 export function Final() {
-  const { chapter, work } = useChapter()
+  const { work } = useChapter()
   const run = useRun({ speed: (run) => (run.step === healed ? healing : mining)(run) })
   const { scene, step, waiting } = run
   const beliefs = beliefsOf(scene, { common: ['ann'], turnedFor: 2100 })
-  const shops = shopsOf(run)
-  useFinish(step === healed && waiting)
-  const compared = waiting && step > whole
-  const decided = compared && work.done
+  const queues = queuesOf(scene, run.tipBefore(healed, 'hal'), true)
+  const finished = step === healed && waiting
+  useFinish(finished)
   const notes = {
-    [scene.payment('A2')]: 'the same coins, spent elsewhere',
-    [scene.payment('A')]: 'payments to both shops',
+    [scene.payment('A2')]: t('the cheat’s coins, spent elsewhere'),
+    [scene.payment('A')]: t('the cheat pays both shops'),
   }
   return (
     <Frame
       run={run}
-      {...narrate(run, shops)}
-      stage={
-        <NetworkStage beliefs={beliefs} captions={<Tallies beliefs={beliefs} />}>
-          <Shop run={run} node="hal" name="shop A" sign={shops.lost ? 'lost' : shops.served ? 'served' : 'open'} />
-          <Shop run={run} node="kim" name="shop B" sign={shops.refused ? 'safe' : step > whole ? 'waiting' : 'open'} />
-        </NetworkStage>
-      }
+      {...narrate(run, queues)}
+      stage={<ShopStage {...{ run, beliefs, queues }} counted={step !== cut || stalled(run)} />}
       tree={<Tree branches={branchesOf(beliefs, { notes })} />}
       actions={
-        decided ? (
-          <NextChapter />
+        finished ? (
+          <Onward to="closing" />
         ) : (
           <Action onClick={run.next} ready={waiting && work.bet !== undefined}>
-            {step === whole ? 'Cut, and pay both shops' : 'Heal, and see'}
+            {step === whole ? t('Cut, and open the shops') : t('Heal, and see')}
           </Action>
         )
       }
     >
-      {decided ? <Outcome result={`shop ${chapter.choices![chapter.answer]}`} /> : <Sentence />}
-      <Comparison run={run} rows={decided ? 2 : compared || step === healed ? 1 : 0} />
+      {finished ? (
+        <Outcome result={t('Shop A')} wording={(i) => [t('Shop A'), t('Shop B'), t('both')][i]} />
+      ) : (
+        <Sentence />
+      )}
+      <Queues queues={queues} notes={step === whole ? undefined : costsOf(run, queues)} />
       {step === whole && <Bet />}
-      {decided && <Learnt />}
+      {finished && <Learnt />}
     </Frame>
   )
 }
 
-type Shops = ReturnType<typeof shopsOf>
+/** Reports whether both sides have noticed that they lack votes. */
+const stalled = ({ scene }: RunView) => ['ann', 'kim'].every((name) => scene.node(name).finality!.stall)
 
-/** Returns the state of each shop's payment on that shop's node. */
-function shopsOf({ scene, tipBefore }: Run) {
-  const [a, b] = [scene.node('hal'), scene.node('kim')]
-  const [depth, depthB] = [scene.depth('A', tipBefore(healed, 'hal')), scene.depth('B', tipBefore(healed, 'kim'))]
-  const notFinal = b.tip.height - b.finality!.final.height
-  return {
-    depth: Math.min(depth, depthB),
-    served: depth >= servedAt,
-    lost: depth >= servedAt && scene.depth('A2', a.tip) > 0,
-    refused: scene.depth('B2', b.tip) > notFinal, // the other payment of the coin is final
-  }
+const secondsOf = ({ since }: RunView) => Math.floor(since(cut) / 1000)
+
+/** Returns what each shop has gained and lost so far. */
+function costsOf(run: RunView, [a, b]: [Queue, Queue]): [ComponentChildren, ComponentChildren] {
+  const line = (look: 'benefit' | 'cost', text: string | false) => text && <p class={look}>{text}</p>
+  return [
+    <>
+      {line('benefit', servedBy(a) > 0 && t('available: served {count} during the cut', { count: servedBy(a) }))}
+      {line('cost', a.cheat === 'undone' && t('lost a coffee to the cheat'))}
+    </>,
+    <>
+      {line('cost', t('honest customers waited {seconds} s', { seconds: secondsOf(run) }))}
+      {line('benefit', b.cheat === 'refused' && t('consistent: lost no coffee'))}
+    </>,
+  ]
 }
 
-function narrate({ step, waiting, scene }: Run, { depth, served, lost }: Shops) {
-  const final = scene.node('ann').finality!.final.height
+function narrate(run: RunView, [a]: [Queue, Queue]) {
+  const { step, waiting, scene } = run
+  const height = scene.node('ann').finality!.final.height
   if (step === whole)
     return {
-      headline: `The validators have made block ${final} final: no honest node will give it up.`,
-      detail:
-        'Next, the network is cut. A cheat buys a coffee in each shop, and spends the same coins on the other side.',
+      headline: t('The validators have made block {height} final: no honest node will give it up.', { height }),
+      detail: t(
+        'Next, a cut. Each shop gets 4 honest customers and a masked cheat, whose friend spends the same coins across the cut.',
+      ),
     }
-  const say = (headline: string, detail: string) => ({ headline, detail, mood: 'two' as const })
+  const two = (headline: string, detail: string) => ({ headline, detail, mood: 'two' as const })
+  if (step === cut && !stalled(run))
+    return two(
+      t('The network is cut, and the votes stop at the cut.'),
+      t('Two validators are on each side, and a block needs three votes.'),
+    )
   if (step === cut)
-    return say(
-      `Neither side has enough votes${served ? ': shop A serves, and shop B waits' : ', but both go on mining'}.`,
-      depth
-        ? `Both shops see their payment ${plural(depth, 'block', 'blocks')} deep. But no block found since the cut is final.`
-        : 'Two validators are on each side. The payments to the shops wait for a block.',
+    return two(
+      servedBy(a)
+        ? t('Shop A has served all 5 customers. Shop B has served none.')
+        : t('Neither side has enough votes, but both go on mining.'),
+      t('No block found since the cut is final. Neither shop can tell the cheat from an honest customer.'),
     )
   if (!waiting)
-    return say(
-      lost ? 'The branch with more work wins: shop A’s payment is undone.' : 'The links are whole again.',
-      'As soon as the validators follow one branch, they can vote for the same blocks again.',
+    return two(
+      a.cheat === 'undone'
+        ? t('The other branch wins: the cheat’s payments are undone.')
+        : t('The links are whole again, and the votes get through.'),
+      t('The honest payments are mined again. Shop B serves as soon as they are final.'),
     )
   return {
-    headline: 'The network is whole: shop A lost a coffee, and shop B lost time.',
-    detail: `Block ${final} is final. Both payments are undone, but shop B had not served.`,
+    headline: t('Shop A lost a coffee. Shop B kept its honest customers waiting for {seconds} s.', {
+      seconds: secondsOf(run),
+    }),
+    detail: t('Had the cut lasted a day, shop B would have sold nothing for a day. All honest customers have paid.'),
   }
 }
 
-interface ShopProps {
-  run: Run
-  node: string
-  name: string
-  sign: 'open' | 'served' | 'waiting' | 'lost' | 'safe'
-}
-
-/** Draws a shop's sign above its node. */
-function Shop({ run: { scene }, node, name, sign }: ShopProps) {
-  const { places, radius } = lessonLayout([node], useNarrow())
-  const scale = Math.max(0.74, radius / 26)
-  const [x, y] = [places[0].x, places[0].y - radius - 23 * scale]
-  const shift = radius < 26 && scene.info.names.at(-1) === node ? -14 : 0 // keeps the sign on a phone's screen
+export function FinalClosing() {
+  const { variant, answered } = useProblem()
+  const run = useCaseRun(variant, cut, answered, mining)
+  const { scene } = run
+  const beliefs = beliefsOf(scene, { common: ['ann'] })
+  const queues = queuesOf(scene, scene.node('hal').tip, false)
+  const side = beliefs.sides.find((s) => s.includes(scene.info.names.indexOf('kim')))!
+  const validators = side.filter((i) => scene.node('kim').finality!.validators.includes(scene.info.names[i])).length
   return (
-    <g class="shop-sign" data-sign={sign} transform={`translate(${x} ${y}) scale(${scale})`}>
-      <path d={`M${shift - 48}-17h96q6 0 6 6v22q0 6-6 6H6l-6 7l-6-7H${shift - 48}q-6 0-6-6v-22q0-6 6-6z`} />
-      <g transform={`translate(${shift - 33} 0)`}>
-        {sign === 'served' && <Cup x={-1} y={3} scale={0.5} />}
-        {sign === 'waiting' && <path d="M-7-10h14L-7 10h14z" />}
-        {sign === 'waiting' && <path class="sand" d="M-4 9h8L0 3z" />}
-        <text class="verdict-sign">{sign === 'lost' ? '✕' : sign === 'safe' ? '✓' : ''}</text>
-      </g>
-      <text class="word" x={shift + (sign === 'open' ? 0 : 14)}>
-        {name}
-      </text>
-    </g>
+    <ClosingFrame
+      brief={
+        variant.idle
+          ? tn(
+              'The shops’ side of this cut has {n} validator, and no miner.',
+              'The shops’ side of this cut has {n} validators, and no miner.',
+              validators,
+            )
+          : tn(
+              'The shops’ side of this cut has {n} validator, and goes on mining.',
+              'The shops’ side of this cut has {n} validators, and goes on mining.',
+              validators,
+            )
+      }
+      hint={t('Three of the four votes make a block final. Today, all customers are honest.')}
+      seen={
+        run.ended &&
+        t('During the cut, shop A served {a} of 4 customers, and shop B served {b}.', {
+          a: servedBy(queues[0]),
+          b: servedBy(queues[1]),
+        })
+      }
+      why={t('Shop A needs new blocks on its side. Shop B needs new blocks and three votes.')}
+      clock={run.clock}
+      stage={<ShopStage {...{ run, beliefs, queues }} counted={run.ended} />}
+      tree={<Tree branches={branchesOf(beliefs)} />}
+    >
+      <Queues queues={queues} />
+    </ClosingFrame>
   )
 }
 
-const costs = [
-  {
-    step: cut,
-    title: 'During the cut',
-    cells: [
-      ['✓ available', 'served the coffee'],
-      ['✕ kept waiting', 'for the whole cut'],
-    ],
-  },
-  {
-    step: healed,
-    title: 'After the heal',
-    cells: [
-      ['✕ undone', 'the coffee is gone'],
-      ['✓ consistent', 'never wrong'],
-    ],
-  },
-]
+interface StageProps {
+  run: RunView
+  beliefs: Beliefs
+  queues: [Queue, Queue]
+  counted: boolean // false while the nodes' counts of votes are still those from before the cut
+}
 
-/** Compares the shops. Once both rows are there, a row's title leads to its moment. */
-function Comparison({ run: { step, goTo }, rows }: { run: Run; rows: number }) {
+function ShopStage({ run, beliefs, queues: [a, b], counted }: StageProps) {
   return (
-    <div class="shops">
-      <p>
-        <b>Shop A</b> serves at {servedAt} deep
-      </p>
-      <p>
-        <b>Shop B</b> waits for final
-      </p>
-      {costs.slice(0, rows).flatMap((row) => [
-        rows > 1 ? (
-          <button key={row.title} class="link-like" aria-current={step === row.step} onClick={() => goTo(row.step)}>
-            {row.title}
-            {step === row.step && ' (shown)'}
-          </button>
-        ) : (
-          <h3 key={row.title}>{row.title}</h3>
-        ),
-        ...row.cells.map(([what, why]) => (
-          <p key={what} class={what.startsWith('✕') ? 'cost' : 'benefit'}>
-            <b>{what}</b> <span>{why}</span>
-          </p>
-        )),
-      ])}
-    </div>
+    <NetworkStage beliefs={beliefs} captions={counted ? <Tallies beliefs={beliefs} /> : <VoteLegend />}>
+      <Sign node="hal" name={t('Shop A')} state={a.honest[0]} />
+      <Sign node="kim" name={t('Shop B')} state={b.honest[0]} />
+      <VoteFlights run={run} />
+    </NetworkStage>
+  )
+}
+
+/** Draws a shop's sign above its node. */
+function Sign({ node, name, state }: { node: string; name: string; state: Queue['cheat'] }) {
+  const { places, radius, width } = lessonLayout([node], useNarrow())
+  const scale = Math.max(0.74, radius / 26)
+  const [x, y] = [places[0].x, places[0].y - radius - 23 * scale]
+  const half = 20 + 4.6 * name.length
+  const shift = Math.min(0, (width - x) / scale - half - 8) // keeps the sign inside the drawing
+  const [left, right] = [shift - half, shift + half]
+  return (
+    <g class="shop-sign" transform={`translate(${x} ${y}) scale(${scale})`}>
+      <path d={`M${left}-17H${right}q6 0 6 6v22q0 6-6 6H6l-6 7l-6-7H${left}q-6 0-6-6v-22q0-6 6-6z`} />
+      <g transform={`translate(${left + 13} 0)`}>
+        {state === 'served' && <Cup x={-1} y={3} scale={0.5} />}
+        {state === 'waiting' && <path d="M-7-10h14L-7 10h14z" />}
+        {state === 'waiting' && <path class="sand" d="M-4 9h8L0 3z" />}
+      </g>
+      <text class="word" x={shift + (state === 'away' ? 0 : 14)}>
+        {name}
+      </text>
+    </g>
   )
 }

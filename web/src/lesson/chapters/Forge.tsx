@@ -1,12 +1,12 @@
 // Chapter 2: the student changes an old payment, and mines the broken blocks again while the others mine on.
 import { Tree } from '../../components/Tree'
 import { stonesOf, type Branch, type Stone } from '../../model/branches'
-import { plural } from '../../text/format'
+import { formatNumber, t, tn } from '../../text/catalogue'
 import { Frame } from '../Frame'
-import { Action, Bet, Learnt, NextChapter, Outcome, Rows, Sentence, type Row } from '../parts'
+import { Action, Bet, Learnt, Onward, Outcome, Rows, Sentence, type Row } from '../parts'
 import { useChapter, useFinish } from '../useChapter'
 import { Copies } from './Copies'
-import { AfterMining, firstAmount, formatCount } from './mining'
+import { AfterMining, firstAmount } from './mining'
 import { useForgery, type ForgeryState } from './useForgery'
 import './mining.css'
 
@@ -24,8 +24,8 @@ function Forging() {
   const { state, amount, changed, broken, mining, change } = forgery
   const over = changed && (work.step > 0 || !broken) // step 1 means that the student has given up
   useFinish(over)
-  const result = behind(forgery) > 0 ? 'you did not catch up' : 'you caught up, by very rare luck'
-  const wording = (choice: string) => (choice === 'yes' ? 'I will catch up' : 'I will not catch up')
+  const result = behind(forgery) > 0 ? t('you did not catch up') : t('you caught up, by very rare luck')
+  const wording = (choice: number) => (choice === 0 ? t('I will catch up') : t('I will not catch up'))
   return (
     <Frame
       {...narrate(forgery, over)}
@@ -33,13 +33,12 @@ function Forging() {
       back={changed ? () => change(firstAmount) : undefined}
       stage={<Copies state={state} amount={amount} change={work.bet === undefined ? undefined : change} />}
       tree={<Tree branches={branchesOf(forgery)} />}
-      actions={over ? <NextChapter /> : <Choices {...forgery} giveUp={() => save({ step: 1 })} />}
+      actions={over ? <Onward to="dial" /> : <Choices {...forgery} giveUp={() => save({ step: 1 })} />}
     >
       {!over && <Sentence />}
       {changed ? <Outcome wording={wording} result={over ? result : undefined} /> : <Bet />}
       {over && <Learnt />}
       {changed && <Rows rows={scoreRows(forgery)} />}
-      {changed && !over && <p class="lesson-note desk">Time runs only while you mine.</p>}
     </Frame>
   )
 }
@@ -52,17 +51,17 @@ function Choices({ giveUp, ...forgery }: Forgery & { giveUp: () => void }) {
     <>
       {state.mined > 0 && behind(forgery) > state.copy.length && (
         <Action plain ready={ready} onClick={giveUp}>
-          Give up
+          {t('Give up')}
         </Action>
       )}
       <Action ready={ready} onClick={broken ? mineAgain : () => change(1)}>
-        {broken ? `Mine block ${broken.height} again` : 'Make it 1'}
+        {broken ? t('Mine block {height} again', { height: broken.height }) : t('Make it 1')}
       </Action>
     </>
   )
 }
 
-const blocks = (n: number) => plural(n, 'block', 'blocks')
+const blocks = (n: number) => tn('{n} block', '{n} blocks', n)
 
 const lastHeight = ({ original }: ForgeryState) => original.at(-1)!.height
 
@@ -70,23 +69,30 @@ const lastHeight = ({ original }: ForgeryState) => original.at(-1)!.height
 const behind = ({ state, broken }: Forgery) => state.height - (broken ? broken.height - 1 : lastHeight(state))
 
 function narrate({ state, changed, broken }: Forgery, over: boolean) {
-  const { copy, mined, tries, height } = state
+  const { copy, mined, tries } = state
   const detail = over
-    ? 'No node would switch to your copy, because it does not have more work than theirs.'
-    : 'Each block contains the hash of the one before, so one change reaches all that follow.'
-  if (!changed)
-    return {
-      headline: `Suppose you paid ben ${firstAmount}, and that payment now lies ${blocks(copy.length)} deep.`,
-      detail,
-    }
-  const done = mined ? `You mined ${blocks(mined)} again.` : `You mine block ${broken?.height} again.`
-  const damage = copy.some((b) => b.counts)
-    ? `${blocks(copy.filter((b) => !b.counts).length)}. By luck, another still counts` // about once in 1,000 changes
-    : `block ${copy[0].height}, and every block after it`
-  const headline = tries
-    ? `${done} Meanwhile, the others found ${height - lastHeight(state) || 'none'}.`
-    : `One changed number broke ${damage}.`
-  return { mood: 'two' as const, headline, detail }
+    ? t('No node would switch to your copy, because it does not have more work than theirs.')
+    : t('Each block contains the hash of the one before, so one change reaches all that follow.')
+  const two = (headline: string) => ({ mood: 'two' as const, headline, detail })
+  const found = state.height - lastHeight(state)
+  if (!changed) return { headline: t('Suppose you paid ben 5, and that payment now lies 4 blocks deep.'), detail }
+  if (mined)
+    return two(
+      tn(
+        'You mined {n} block again. Meanwhile, the others found {found}.',
+        'You mined {n} blocks again. Meanwhile, the others found {found}.',
+        mined,
+        { found },
+      ),
+    )
+  if (tries)
+    return two(
+      t('You mine block {height} again. Meanwhile, the others found {found}.', { height: broken!.height, found }),
+    )
+  if (copy.some((b) => b.counts))
+    // about once in 1,000 changes
+    return two(t('One changed number broke some blocks. By luck, another still counts.'))
+  return two(t('One changed number broke block {height}, and every block after it.', { height: copy[0].height }))
 }
 
 function scoreRows(forgery: Forgery): Row[] {
@@ -96,22 +102,22 @@ function scoreRows(forgery: Forgery): Row[] {
     <b class={tone}>{value}</b>,
   ]
   return [
-    row('Your tries', formatCount(tries)),
-    row(`Tries of the ${others} others`, formatCount(tries * others)),
-    row('Behind at the start', blocks(copy.length)),
-    row('Behind now', blocks(behind(forgery)), 'bad'),
+    row(t('Your tries'), formatNumber(tries)),
+    row(t('Tries of the 11 others'), formatNumber(tries * others)),
+    row(t('Behind at the start'), blocks(copy.length)),
+    row(t('Behind now'), blocks(behind(forgery)), 'bad'),
   ]
 }
 
 function branchesOf({ state, amount, changed }: Forgery): Branch[] {
   const { copy, height, others } = state
   const first = copy[0].height
-  const stones = stonesOf(first - 3, height, 'common', { [first]: `you pay ben ${firstAmount}` })
-  const common: Branch = { stones, face: 'common', label: `${changed ? others : others + 1} nodes` }
+  const stones = stonesOf(first - 3, height, 'common', { [first]: t('you pay ben {amount}', { amount: firstAmount }) })
+  const common: Branch = { stones, face: 'common', label: tn('{n} node', '{n} nodes', changed ? others : others + 1) }
   const forged = copy.map((b, i): Stone => ({
     height: b.height,
     look: b.counts ? 'rival' : 'broken',
-    note: i ? '' : `you pay ben ${amount}`,
+    note: i ? '' : t('you pay ben {amount}', { amount }),
   }))
-  return changed ? [common, { stones: forged, face: 'rival', label: 'you' }] : [common]
+  return changed ? [common, { stones: forged, face: 'rival', label: t('you') }] : [common]
 }

@@ -4,11 +4,11 @@ import { Tree } from '../../components/Tree'
 import { beliefsOf } from '../../model/beliefs'
 import { stonesOf, type Branch } from '../../model/branches'
 import { lessonLayout } from '../../model/layout'
-import { plural } from '../../text/format'
+import { formatNumber, rich, t, tn } from '../../text/catalogue'
 import { Frame } from '../Frame'
-import { Action, Bet, Learnt, NextChapter, Outcome, Sentence } from '../parts'
+import { Action, Bet, Learnt, Onward, Outcome, Sentence } from '../parts'
 import { useChapter } from '../useChapter'
-import { AfterMining, AmountField, formatCount, formatTries, ShortHash, type Block } from './mining'
+import { AfterMining, AmountField, ShortHash, type Block } from './mining'
 import { TryField } from './TryField'
 import { momentOf, useSearch, type SearchState } from './useSearch'
 import './mining.css'
@@ -33,7 +33,7 @@ function Search() {
       back={tries ? () => restart(amount) : undefined}
       stage={
         <div class="mine">
-          <Draft block={state.block} amount={amount} change={found ? undefined : restart} />
+          <Draft block={state.block} amount={amount} change={tries ? undefined : restart} />
           <HashAndTarget hash={state.block.hash} target={state.target} />
           <TryField hashes={state.hashes} found={found} />
         </div>
@@ -41,15 +41,15 @@ function Search() {
       tree={<Tree branches={[branchOf(state, amount)]} />}
       actions={
         found ? (
-          <NextChapter ready={!clock.speed} />
+          <Onward to="closing" ready={!clock.speed} />
         ) : (
           <>
             <Action plain={tries >= singleTries} ready={bet !== undefined} onClick={() => attempt(1)}>
-              Try a number
+              {t('Try the next nonce')}
             </Action>
-            <Action plain={tries < singleTries} ready={tries >= singleTries} onClick={() => attempt(batch)}>
-              Try {formatCount(batch)}
-            </Action>
+            {tries >= singleTries && (
+              <Action onClick={() => attempt(batch)}>{t('Try {count}', { count: batch })}</Action>
+            )}
           </>
         )
       }
@@ -60,46 +60,50 @@ function Search() {
   )
 }
 
-function narrate({ block: { height, nonce, counts }, have, names }: SearchState) {
-  const tries = formatTries(nonce)
-  const reached = have.length === names.length ? 'all' : `${have.length} of`
+function narrate({ block: { height, nonce, counts }, have }: SearchState) {
   if (counts)
     return {
-      headline: `You found block ${height}, after ${tries}.`,
-      detail: `Each node checks your work with a single hash. The block has reached ${reached} ${names.length} nodes.`,
+      headline: tn('You found block {height}, after {n} try.', 'You found block {height}, after {n} tries.', nonce, {
+        height,
+      }),
+      detail: t('Each node checks your work with a single hash. The block has reached {count} of 12 nodes.', {
+        count: have.length,
+      }),
     }
   if (nonce)
     return {
-      headline: `${tries}, and no hash starts with 000 yet.`,
-      detail: 'This search is called mining. Miners do it because the finder of a block earns new coins.',
+      headline: tn('{n} try, and no hash starts with 000 yet.', '{n} tries, and no hash starts with 000 yet.', nonce),
+      detail: t('This search is called mining. Miners do it because the finder of a block earns new coins.'),
     }
   return {
-    headline: `Block ${height} needs a hash that starts with 000.`,
-    detail: 'A hash is a fingerprint of the block. Nobody can predict it, so you have to try.',
+    headline: t('Block {height} needs a hash that starts with 000.', { height }),
+    detail: t('A hash is a fingerprint of the block. Nobody can predict it, so you have to try.'),
   }
 }
 
 function branchOf({ block: { height, counts }, have }: SearchState, amount: number): Branch {
-  if (!counts) return { stones: [...stonesOf(0, height - 1, 'common'), { height, look: 'open' }], label: 'yours' }
-  const stones = stonesOf(0, height, 'common', { [height]: `you pay ben ${amount}` })
-  return { stones, face: 'common', label: plural(have.length, 'node', 'nodes') }
+  if (!counts) return { stones: [...stonesOf(0, height - 1, 'common'), { height, look: 'open' }], label: t('yours') }
+  const stones = stonesOf(0, height, 'common', { [height]: t('you pay ben {amount}', { amount }) })
+  return { stones, face: 'common', label: tn('{n} node', '{n} nodes', have.length) }
 }
 
 function Draft({ block, amount, change }: { block: Block; amount: number; change?: (amount: number) => void }) {
   return (
     <div class={block.counts ? 'mine-block' : 'mine-block open'}>
-      <b>Block {block.height}</b>
+      <b>{t('Block {height}', { height: block.height })}</b>
       <p>
-        <small>hash of block {block.height - 1}</small> <ShortHash hash={block.prev} />
+        <small>{t('hash of block {height}', { height: block.height - 1 })}</small> <ShortHash hash={block.prev} />
       </p>
       <p>
-        <small>payment</small>{' '}
+        <small>{t('payment')}</small>{' '}
         <span>
-          you pay ben <AmountField amount={amount} change={change} /> CRN
+          {rich('you pay ben {amount} CRN', {
+            amount: change ? <AmountField amount={amount} change={change} /> : amount,
+          })}
         </span>
       </p>
       <p>
-        <small>nonce: any number</small> <b class="nonce">{formatCount(block.nonce)}</b>
+        <small>{t('nonce: counts the tries')}</small> <b class="nonce">{formatNumber(block.nonce)}</b>
       </p>
     </div>
   )
@@ -109,9 +113,9 @@ function HashAndTarget({ hash, target }: { hash: string; target: string }) {
   const places = [0, 1, 2]
   return (
     <div class="mine-hash">
-      <small>↓ SHA-256, twice</small>
+      <small>↓ {t('SHA-256, twice')}</small>
       <p>
-        <b>hash</b>
+        <b>{t('hash')}</b>
         {places.map((i) => (
           <i key={i} class={hash.startsWith('0'.repeat(i + 1)) ? 'zero' : ''}>
             {hash[i]}
@@ -120,11 +124,11 @@ function HashAndTarget({ hash, target }: { hash: string; target: string }) {
         <span>{hash.slice(places.length)}</span>
       </p>
       <p class="target">
-        target
+        <span>{t('target')}</span>
         {places.map((i) => (
           <span key={i}>{target[i]}</span>
         ))}
-        <span>← must start like this</span>
+        <span>← {t('must start like this')}</span>
       </p>
     </div>
   )
@@ -134,8 +138,8 @@ function Searching() {
   return (
     <>
       <Outcome />
-      <p class="soft desk">The nonce means nothing: a miner changes it only to get another hash.</p>
-      <p class="soft desk">About one hash in 16 starts with 0, and one in 256 with 00.</p>
+      <p class="soft">{t('The nonce means nothing: a miner changes it only to get another hash.')}</p>
+      <p class="soft">{t('About one hash in 16 starts with 0, and one in 256 with 00.')}</p>
     </>
   )
 }
@@ -144,9 +148,9 @@ function Result({ state, since }: { state: SearchState; since: number }) {
   const beliefs = beliefsOf(momentOf(state, since))
   return (
     <>
-      <Outcome result={`${formatCount(16 ** 3)} on average`} />
+      <Outcome result={tn('{n} try', '{n} tries', state.block.nonce)} />
       <Learnt />
-      <div class="lesson-network desk">
+      <div class="lesson-network">
         <NetworkDiagram beliefs={beliefs} layout={lessonLayout(state.names, false)} you="you" mini />
       </div>
     </>

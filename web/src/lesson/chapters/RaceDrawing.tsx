@@ -1,7 +1,7 @@
 // Draws an attack as two cairns on one stone. The taller one wins.
 import { Cup, FaceShape } from '../../components/Face'
 import { useNarrow } from '../../hooks/common'
-import { plural } from '../../text/format'
+import { t, tn } from '../../text/catalogue'
 import type { Race } from './race'
 import './race.css'
 
@@ -23,7 +23,12 @@ export function RaceDrawing({ race }: { race: Race }) {
   const middle = (left + right) / 2
   const thick = narrow ? 36 : 46
   return (
-    <svg class="race" viewBox={`0 0 ${width} ${height}`} role="img" aria-label={`Blocks: others ${others}, you ${you}`}>
+    <svg
+      class="race"
+      viewBox={`0 0 ${width} ${height}`}
+      role="img"
+      aria-label={t('others {others}, you {you}', { others, you })}
+    >
       <rect
         class="shared"
         x={left - radius - 8}
@@ -33,7 +38,7 @@ export function RaceDrawing({ race }: { race: Race }) {
         rx={thick / 2}
       />
       <text x={middle} y={floor + 1 + thick / 2}>
-        block {fork}, which all share
+        {t('block {height}, which all share', { height: fork })}
       </text>
       <Score x={left} name="others" blocks={others} />
       <text class="colon" x={middle} y={66}>
@@ -53,7 +58,7 @@ function Score({ x, name, blocks }: { x: number; name: string; blocks: number })
   return (
     <g class={`score of-${name}`}>
       <text class="who" x={x} y={26}>
-        {name}
+        {name === 'you' ? t('you') : t('others')}
       </text>
       <text class="count" x={x} y={68}>
         {blocks}
@@ -71,7 +76,7 @@ function Cairn({ race, size: { left, right, radius, floor, stone }, yours }: Pro
     const x = (yours ? right : left) + [0, 3, -2][i % 3]
     const y = floor - (i + 0.5) * stone
     const [rx, ry] = [radius - 3 - Math.min(i * 7, (i * 36) / count), stone / 2 - Math.min(1.5, stone / 16)]
-    const note = i + 1 === noteAt && (yours ? 'you keep the coin' : 'you pay ben')
+    const note = i + 1 === noteAt && (yours ? t('you keep the coin') : t('you pay ben'))
     const twoLines = note && stone >= 50
     return (
       <g key={i} class={`dropped ${look} deep-${Math.min(3, count - i)}`}>
@@ -107,10 +112,10 @@ function Coffee({ race: { served, depth, paidAt, others }, size, narrow }: Props
       <path d={narrow ? `M4 ${level}H${left + 80}` : `M20 ${y}H186L206 ${level}H${left + 20}`} />
       <Cup x={cup} y={y - (narrow ? 19 : 28)} scale={narrow ? 0.8 : 1.3} />
       <text class="title" x={text} y={y - (narrow ? 30 : 39)}>
-        {served ? 'Coffee served' : 'Coffee comes'}
+        {served ? t('Coffee served') : t('Coffee comes')}
       </text>
       <text class="soft" x={text} y={y - (narrow ? 13 : 18)}>
-        at {depth} blocks deep
+        {t('at {depth} blocks deep', { depth })}
       </text>
     </g>
   )
@@ -129,12 +134,16 @@ function Miners({ race: { share, convinced, secret, state } }: { race: Race }) {
           r={13}
         />
       ))}
-      <Team x={92} name="11 nodes" share={100 - share} />
+      <Team x={92} name={tn('{n} node', '{n} nodes', 11)} share={100 - share} />
       <FaceShape face={yours} x={704} y={326} r={30} />
       <text class={`height on-${yours}`} x={704} y={325}>
-        you
+        {t('you')}
       </text>
-      <Team x={704} name={secret && state !== 'ready' ? 'in secret' : '1 node'} share={share} />
+      <Team
+        x={704}
+        name={secret && state !== 'ready' ? t('in secret') : tn('{n} node', '{n} nodes', 1)}
+        share={share}
+      />
     </g>
   )
 }
@@ -146,7 +155,7 @@ function Team({ x, name, share }: { x: number; name: string; share: number }) {
         {name}
       </text>
       <text class="soft" x={x} y={400}>
-        {share} % of the mining
+        {t('{share} % of the mining', { share })}
       </text>
     </>
   )
@@ -158,7 +167,7 @@ function Lead({ race: { you, others }, size: { right, radius, floor, stone } }: 
     <g class="lead">
       <path d={`M${right + radius + 4} ${top}h8V${bottom}h-8`} />
       <text x={right + radius + 24} y={Math.min(270, (top + bottom) / 2)}>
-        {plural(you - others, 'block', 'blocks')} ahead
+        {tn('{n} block ahead', '{n} blocks ahead', you - others)}
       </text>
     </g>
   )

@@ -1,5 +1,6 @@
 // Draws a hundred races, each as two small cairns. A click or the arrow keys pick one.
 import { useNarrow } from '../../hooks/common'
+import { t } from '../../text/catalogue'
 import { racesPerDepth, type Score } from './shop'
 
 const grids = {
@@ -26,17 +27,24 @@ export function RaceGrid({ races, picked, pick }: Props) {
   return (
     <figure class="race-grid">
       <figcaption>
-        <b class="desk">100 races</b> <span class="others">others</span> <span class="attacker">attacker</span>{' '}
-        <span class="won">attacker won</span>
+        <span class="others">{t('others')}</span> <span class="attacker">{t('attacker')}</span>{' '}
+        <span class="head-start">{t('head start')}</span> <span class="won">{t('attacker won')}</span>
       </figcaption>
       <svg
         viewBox={`-1 -1 ${columns * width} ${(racesPerDepth / columns) * height}`}
         role="slider"
         tabindex={race ? 0 : -1}
-        aria-label="Race shown in the tree"
+        aria-label={t('Race shown in the tree')}
         aria-valuenow={picked + 1}
         aria-valuemin={1}
-        aria-valuetext={race && `race ${picked + 1}: others ${race.public}, attacker ${race.attacker}`}
+        aria-valuetext={
+          race &&
+          t('race {number}: others {others}, attacker {attacker}', {
+            number: picked + 1,
+            others: race.public,
+            attacker: race.attacker,
+          })
+        }
         onKeyDown={onKeyDown}
       >
         {Array.from({ length: racesPerDepth }, (_, i) => (
@@ -66,6 +74,10 @@ function Cairns({ score, grid: { width, height, radius } }: { score: Score; grid
     <>
       <path class="others" d={pile(score.public, oval)} />
       <path class="attacker" d={pile(score.attacker, slab)} />
+      <path
+        class="head-start"
+        d={`M${middle + 1.2} ${height - 6 - Math.max(stone, 3)}h${2 * radius - 1}V${height - 6}h${1 - 2 * radius}z`}
+      />
     </>
   )
 }

@@ -1,5 +1,6 @@
 // Plots the share of undone payments at each depth that the student has tried, beside the theory.
 import { useNarrow } from '../../hooks/common'
+import { t } from '../../text/catalogue'
 import type { Shop } from './shop'
 
 interface Props {
@@ -18,17 +19,17 @@ export function RiskChart({ shop: { risks }, wins, depth, tryDepth }: Props) {
   const y = (percent: number) => height - 2 - ((height - 4) * percent) / most
   const tried = Object.keys(wins).map(Number)
   const theory = (depth: number) => y(100 * risks[depth - 1])
-  const spoken = tried.map((d) => `${wins[d]} at ${d} deep`).join(', ')
+  const spoken = tried.map((d) => t('{count} at {depth} deep', { count: wins[d], depth: d })).join(', ')
   return (
     <figure class="risk-chart">
       <figcaption>
-        <b>Undone</b> <span class="seen">your races</span> <span class="theory">theory</span>
+        <b>{t('Undone')}</b> <span class="seen">{t('your races')}</span> <span class="theory">{t('theory')}</span>
       </figcaption>
       <svg
         preserveAspectRatio="xMidYMax"
         viewBox={`0 0 ${width} ${height}`}
         role="img"
-        aria-label={`Payments undone: ${spoken || 'no races yet'}`}
+        aria-label={spoken ? t('Payments undone: {counts}', { counts: spoken }) : t('No races yet')}
       >
         <rect class="safe" y={y(1)} width={width} height={y(0) - y(1)} />
         <path class="floor" d={`M0 ${y(0)}H${width}`} />
@@ -44,7 +45,7 @@ export function RiskChart({ shop: { risks }, wins, depth, tryDepth }: Props) {
           </g>
         ))}
       </svg>
-      <div role="group" aria-label="Try a depth">
+      <div role="group" aria-label={t('Try a depth')}>
         {risks.map((_, i) => (
           <button
             key={i}
@@ -58,7 +59,7 @@ export function RiskChart({ shop: { risks }, wins, depth, tryDepth }: Props) {
         ))}
       </div>
       <p>
-        blocks that you wait for <span class="safe">safe: at most 1 %</span>
+        {t('blocks that you wait for')} <span class="safe">{t('safe: at most 1 %')}</span>
       </p>
     </figure>
   )
@@ -69,7 +70,7 @@ function GridLine({ y, text }: { y: number; text: number }) {
     <g class="grid-line">
       <path d={`M0 ${y}H${width}`} />
       <text x={width} y={y - 5}>
-        {text} %
+        {t('{share} %', { share: text })}
       </text>
     </g>
   )

@@ -3,15 +3,16 @@ import { Caption, Glyph } from '../../components/Face'
 import { Tree } from '../../components/Tree'
 import { beliefsOf, type Beliefs } from '../../model/beliefs'
 import { branchesOf } from '../../model/branches'
-import { formatList, plural } from '../../text/format'
+import { say, t, tn } from '../../text/catalogue'
+import { formatList } from '../../text/format'
 import { Frame } from '../Frame'
-import { Action, Bet, Learnt, NextChapter, Outcome, Rows, Sentence } from '../parts'
+import { Action, Bet, Learnt, Onward, Outcome, Rows, Sentence } from '../parts'
 import { NetworkStage } from '../Stage'
 import { useChapter, useFinish } from '../useChapter'
 import { slowAfterChanges, slowInFlight, useRun, type Run } from '../useRun'
 
 const [whole, cut, spent, healed] = [0, 1, 2, 3]
-const buttons = ['Cut the network', 'Spend it twice', 'Heal, and see']
+const buttons = [t('Cut the network'), t('Spend it twice'), t('Heal, and see')]
 const mining = slowAfterChanges(0.4, 250)
 const healing = slowInFlight(slowAfterChanges(1, 1500, 3))
 
@@ -24,7 +25,7 @@ export function Split() {
   const betting = step === spent && waiting
   const finished = step === healed && waiting
   useFinish(finished)
-  const notes = { [scene.payment('LEFT')]: 'ann pays ben', [scene.payment('RIGHT')]: 'ann pays kim' }
+  const notes = { [scene.payment('LEFT')]: t('ann pays ben'), [scene.payment('RIGHT')]: t('ann pays kim') }
   return (
     <Frame
       run={run}
@@ -35,9 +36,9 @@ export function Split() {
         step === healed ? (
           <>
             <Action plain onClick={run.again}>
-              See it again
+              {t('See it again')}
             </Action>
-            <NextChapter short ready={finished} />
+            <Onward to="dial" ready={finished} />
           </>
         ) : (
           <Action onClick={run.next} ready={waiting && (!betting || work.bet !== undefined)}>
@@ -48,10 +49,14 @@ export function Split() {
     >
       {step < healed && <Sentence />}
       {step === cut && (
-        <p>Now ann cheats: she signs two payments that spend the same coin, and hands one to each side.</p>
+        <p>
+          {t(
+            'Now ann cheats: she signs two payments with the same coin. She sends one to ben, and walks over to kim with the other.',
+          )}
+        </p>
       )}
       {betting && <Bet />}
-      {step === healed && <Outcome result={sides.turned.length ? chapter.choices![chapter.answer] : undefined} />}
+      {step === healed && <Outcome result={sides.turned.length ? say(chapter.choices![chapter.answer]) : undefined} />}
       {step === healed && sides.turned.length > 0 && <Result run={run} />}
     </Frame>
   )
@@ -71,49 +76,63 @@ function sidesOf({ scene, tipBefore }: Run, beliefs: Beliefs) {
 function narrate({ step, waiting, scene }: Run, { left, right, forBen, forKim, turned, sizes }: Sides) {
   if (step === whole)
     return {
-      headline: `All 12 nodes agree, up to block ${scene.node('ann').tip.height}.`,
-      detail: 'They stay in step because every new block travels along the links.',
+      headline: t('All 12 nodes agree, up to block {height}.', { height: scene.node('ann').tip.height }),
+      detail: t('They stay in step because every new block travels along the links.'),
     }
-  const say = (headline: string, detail: string) => ({ headline, detail, mood: 'two' as const })
+  const two = (headline: string, detail: string) => ({ headline, detail, mood: 'two' as const })
   if (step === cut)
-    return say(
-      `The network is cut: ${sizes[0]} nodes on one side, ${sizes[1]} on the other.`,
-      'No node has crashed, and none has lied. But neither side hears the other.',
+    return two(
+      t('The network is cut: {left} nodes on one side, {right} on the other.', { left: sizes[0], right: sizes[1] }),
+      t('No node has crashed, and none has lied. But neither side hears the other.'),
     )
   if (step === spent)
-    return say(
+    return two(
       forBen.length && forKim.length
-        ? 'The network is split, and ann’s coin is spent on both sides.'
-        : 'ann pays ben on one side, and pays kim with the same coin on the other.',
-      'Neither side hears the other, so each believes its own branch.',
+        ? t('The network is split, and ann’s coin is spent on both sides.')
+        : t('ann pays ben on one side, and pays kim with the same coin on the other.'),
+      t('Neither side hears the other, so each believes its own branch.'),
     )
-  if (turned.length === 0) return say('The links are whole again.', 'The two sides tell each other about their blocks.')
-  const headline = `The branch with more work wins, ${left} blocks to ${right}: ann’s payment to kim is undone.`
-  if (waiting) return { headline, detail: `${turned.length} nodes changed their minds, and all 12 agree again.` }
-  const changed = turned.length > 1 ? 'have changed their minds' : 'has changed its mind'
-  return say(headline, `${formatList(turned)} ${changed}. The others follow as soon as they hear.`)
+  if (turned.length === 0)
+    return two(t('The links are whole again.'), t('The two sides tell each other about their blocks.'))
+  const headline = t('The branch with more work wins, {left} blocks to {right}: ann’s payment to kim is undone.', {
+    left,
+    right,
+  })
+  if (waiting)
+    return {
+      headline,
+      detail: t('{count} nodes changed their minds, and all 12 agree again.', { count: turned.length }),
+    }
+  return two(
+    headline,
+    tn(
+      '{nodes} has changed its mind. The others follow as soon as they hear.',
+      '{nodes} have changed their minds. The others follow as soon as they hear.',
+      turned.length,
+      { nodes: formatList(turned) },
+    ),
+  )
 }
 
 function SideCaptions({ run: { step }, sides }: { run: Run; sides: Sides }) {
   const { left, right, forBen, forKim, turned } = sides
-  if (step < spent) return <Caption face="common" title="believes the common branch" />
-  const since = (blocks: number) => `${plural(blocks, 'block', 'blocks')} since the cut`
+  if (step < spent) return <Caption face="common" title={t('believes the common branch')} />
+  const since = (blocks: number) => tn('{n} block since the cut', '{n} blocks since the cut', blocks)
   const believe = (nodes: string[], payee: string) =>
     nodes.length
-      ? `${plural(nodes.length, 'node believes', 'nodes believe')}: ann paid ${payee}`
-      : `The payment to ${payee} waits for a block`
+      ? tn('{n} node believes: ann paid {payee}', '{n} nodes believe: ann paid {payee}', nodes.length, { payee })
+      : t('The payment to {payee} waits for a block', { payee })
+  const gaveUp = tn('{n} of them gave up {blocks} blocks', '{n} of them gave up {blocks} blocks', turned.length, {
+    blocks: right,
+  })
   return (
     <>
-      <Caption
-        face="common"
-        title={believe(forBen, 'ben')}
-        detail={turned.length ? `${turned.length} of them gave up ${right} blocks` : since(left)}
-      />
+      <Caption face="common" title={believe(forBen, 'ben')} detail={turned.length ? gaveUp : since(left)} />
       {(step === spent || forKim.length > 0) && (
         <Caption
           face="rival"
           title={believe(forKim, 'kim')}
-          detail={step === healed ? 'the longer branch has not arrived yet' : since(right)}
+          detail={step === healed ? t('the longer branch has not arrived yet') : since(right)}
         />
       )}
     </>
@@ -121,18 +140,19 @@ function SideCaptions({ run: { step }, sides }: { run: Run; sides: Sides }) {
 }
 
 function Result({ run: { scene, tipBefore } }: { run: Run }) {
-  const kept = <b class="good">✓ {scene.depth('LEFT', scene.node('ben').tip)} deep</b>
+  const kept = <b class="good">✓ {t('{depth} deep', { depth: scene.depth('LEFT', scene.node('ben').tip) })}</b>
   const undone = (
     <>
-      <span class="soft">was {scene.depth('RIGHT', tipBefore(healed, 'kim'))} deep</span> <b class="bad">✕ undone</b>
+      <span class="soft">{t('was {depth} deep', { depth: scene.depth('RIGHT', tipBefore(healed, 'kim')) })}</span>{' '}
+      <b class="bad">✕ {t('undone')}</b>
     </>
   )
   const [toBen, toKim] = [
     <>
-      <Glyph face="common" /> ann pays ben
+      <Glyph face="common" /> {t('ann pays ben')}
     </>,
     <>
-      <Glyph face="rival" /> <s>ann pays kim</s>
+      <Glyph face="rival" /> <s>{t('ann pays kim')}</s>
     </>,
   ]
   return (

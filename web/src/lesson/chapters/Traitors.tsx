@@ -1,22 +1,25 @@
 // Chapter 8: one validator that votes on both sides of a cut achieves nothing. Two break finality, and are convicted.
 import { useState } from 'preact/hooks'
 import { CopyField } from '../../components/CopyField'
-import { Glyph } from '../../components/Face'
 import { saveFile } from '../../components/saveFile'
 import { Tree } from '../../components/Tree'
 import { Tallies } from '../../components/Votes'
 import { beliefsOf } from '../../model/beliefs'
 import { branchesOf } from '../../model/branches'
+import { t } from '../../text/catalogue'
+import { votesOf } from '../cases/betrayals'
+import { Council } from '../cases/Council'
 import { Frame } from '../Frame'
-import { Action, Bet, Learnt, NextChapter, Outcome, Rows, Sentence, type Row } from '../parts'
+import { Action, Bet, Learnt, Onward, Outcome, Sentence } from '../parts'
 import { NetworkStage } from '../Stage'
 import { useChapter, useFinish } from '../useChapter'
-import { slowAfterChanges, useRun, type Run } from '../useRun'
+import { slowAfterChanges, slowForVotes, useRun, type Run } from '../useRun'
+import { VoteFlights, VoteLegend } from './VoteFlights'
 import './votes.css'
 
 const [honest, one, two, healed] = [0, 1, 2, 3]
-const buttons = ['Cut, and let eve cheat', 'Let fay cheat too', 'Heal, and see']
-const speed = slowAfterChanges(0.5, 250, 12)
+const buttons = [t('Cut, and let eve cheat'), t('Let fay cheat too'), t('Heal, and see')]
+const speed = slowForVotes(slowAfterChanges(0.5, 250, 12))
 
 export function Traitors() {
   const { work, simulator } = useChapter()
@@ -32,25 +35,29 @@ export function Traitors() {
   }
   // The left side convicts a traitor early, for a vote on a shorter chain. The chapter shows only the later evidence.
   const traitors = finished ? undefined : ['eve', 'fay'].slice(0, step)
-  const tags = traitors && Object.fromEntries(traitors.map((name) => [name, 'traitor']))
-  const ended = waiting ? step : step - 1
-  const attempts: Row[] = [
-    ['One traitor', <b class="good">✓ one final branch</b>],
-    ['Two traitors', <b class="bad">✕ two final branches</b>],
-  ]
+  const tags = traitors && Object.fromEntries(traitors.map((name) => [name, t('traitor')]))
+  const seats = { left: ['ann'], traitors: traitors ?? [], right: step === one ? ['fay', 'joe'] : ['joe'] }
   return (
     <Frame
       run={run}
       {...narrate(run)}
-      stage={<NetworkStage beliefs={beliefs} tags={tags} captions={<Tallies beliefs={beliefs} accused={traitors} />} />}
+      stage={
+        <NetworkStage
+          beliefs={beliefs}
+          tags={tags}
+          captions={waiting ? <Tallies beliefs={beliefs} accused={traitors} /> : <VoteLegend />}
+        >
+          <VoteFlights run={run} />
+        </NetworkStage>
+      }
       tree={<Tree branches={branchesOf(beliefs)} />}
       actions={
         finished ? (
           <>
             <Action plain onClick={save}>
-              Save the evidence
+              {t('Save the evidence')}
             </Action>
-            <NextChapter />
+            <Onward to="dial" />
           </>
         ) : (
           <Action onClick={run.next} ready={waiting && work.bet !== undefined}>
@@ -59,79 +66,73 @@ export function Traitors() {
         )
       }
     >
-      {finished ? <Evidence run={run} /> : <Sentence />}
-      {step === honest ? <Bet /> : <Outcome result={finished ? 'two of four' : undefined} />}
-      {!finished && ended >= one && <Rows rows={attempts.slice(0, ended)} />}
-      {finished && (unsaved ? <CopyField label="If no download starts, copy this text" text={unsaved} /> : <Learnt />)}
+      {!finished && <Sentence />}
+      {step === honest ? <Bet /> : <Outcome result={finished ? t('two of four') : undefined} />}
+      {finished ? <Evidence run={run} /> : step > honest && <Council seats={seats} labels={votesOf(seats)} />}
+      {finished &&
+        (unsaved ? <CopyField label={t('If no download starts, copy this text')} text={unsaved} /> : <Learnt />)}
     </Frame>
   )
 }
 
 function narrate({ step, waiting, scene }: Run) {
-  const [west, east] = ['ann', 'joe'].map((name) => scene.node(name).finality!.final.height)
+  const [left, right] = ['ann', 'joe'].map((name) => scene.node(name).finality!.final.height)
   if (step === honest)
     return {
-      headline: 'An honest validator votes at most once per round. A traitor votes twice.',
-      detail: 'ann, eve, fay and joe are the validators, and three votes are needed. A round is called an epoch.',
+      headline: t('An honest validator votes at most once per round. A traitor votes twice.'),
+      detail: t('ann, eve, fay and joe are the validators, and three votes are needed.'),
     }
-  const say = (headline: string, detail: string, mood: 'two' | 'alarm' = 'two') => ({ headline, detail, mood })
+  const tense = (headline: string, detail: string, mood: 'two' | 'alarm' = 'two') => ({ headline, detail, mood })
   if (step === one)
     return waiting
-      ? say(
-          'One traitor is not enough: only one side gets three votes.',
-          `Block ${east} is final on the right. On the left, ann and eve have only two votes, so their rival blocks are not final.`,
+      ? tense(
+          t('One traitor is not enough: only one side gets three votes.'),
+          t(
+            'Block {right} is final on the right. On the left, ann and eve have only two votes, so their rival blocks are not final.',
+            { right },
+          ),
         )
-      : say('The network is cut, and eve votes on both sides.', 'She passes no block on, so each side mines alone.')
+      : tense(
+          t('The network is cut, and eve votes on both sides.'),
+          t('She passes on neither blocks nor the votes of others, so each side is alone.'),
+        )
   if (step === two)
     return waiting
-      ? say(
-          'Two traitors are enough: each side has made its own branch final.',
-          `Block ${west} is final on the left, and a rival block ${east} on the right. No honest node knows of both blocks yet.`,
+      ? tense(
+          t('Two traitors are enough: each side has made its own branch final.'),
+          t(
+            'Block {left} is final on the left, and a rival block {right} on the right. No honest node knows of both blocks yet.',
+            { left, right },
+          ),
           'alarm',
         )
-      : say('Now fay votes on both sides too.', 'With eve and fay, each honest validator has the three votes it needs.')
+      : tense(
+          t('Now fay votes on both sides too.'),
+          t('With eve and fay, each honest validator has the three votes it needs.'),
+        )
   return waiting
-    ? say(
-        'Two rival blocks are final: eve and fay voted for both.',
-        'The cut is healed, but no honest node gives up a final block. Only people can repair this split.',
+    ? tense(
+        t('Two rival blocks are final: eve and fay voted for both.'),
+        t(
+          'Two groups of three share at least two of the four validators. No honest node gives up a final block, so only people can repair this.',
+        ),
         'alarm',
       )
-    : say('The links are whole again.', 'The nodes compare the votes that they have received.', 'alarm')
+    : tense(t('The links are whole again.'), t('The nodes compare the votes that they have received.'), 'alarm')
 }
 
-/** Shows who voted for each of the two final blocks, and the signatures that convict those who voted for both. */
+/** Shows who has signed each of the two final blocks. */
 function Evidence({ run: { scene } }: { run: Run }) {
-  const { validators, final, rival, convicted } = scene.node('you').finality!
-  const ballots = [final, rival!]
+  const { final, rival } = scene.node('you').finality!
+  const both = (name: string) => final.voters.includes(name) && rival!.voters.includes(name)
+  const [left, right] = [final, rival!].map(({ voters }) => voters.filter((name) => !both(name)))
   return (
-    <table class="evidence">
-      <caption>The codes are signatures, all from epoch {convicted![0].votes[0].epoch}.</caption>
-      <thead>
-        <tr>
-          <th scope="col">votes for</th>
-          {ballots.map(({ hash, height }) => (
-            <th key={hash} scope="col">
-              <Glyph face={hash === final.hash ? 'common' : 'rival'} /> <b>block {height}</b>
-            </th>
-          ))}
-        </tr>
-      </thead>
-      <tbody>
-        {validators.map((name) => {
-          const votes = convicted!.find((c) => c.validator === name)?.votes
-          return (
-            <tr key={name} class={votes && 'convicted'}>
-              <th scope="row">{name}</th>
-              {ballots.map(({ hash, voters }) => (
-                <td key={hash}>
-                  {voters.includes(name) && '✓ '}
-                  {votes && <span class="id">{votes.find((v) => v.hash === hash)!.signature.slice(0, 8)}…</span>}
-                </td>
-              ))}
-            </tr>
-          )
-        })}
-      </tbody>
-    </table>
+    <Council
+      seats={{ left, traitors: final.voters.filter(both), right }}
+      labels={[
+        t('signed block {height}', { height: final.height }),
+        t('signed the rival block {height}', { height: rival!.height }),
+      ]}
+    />
   )
 }

@@ -1,8 +1,8 @@
 // Draws every try as a dot: the smaller its hash, the further to the right.
 import { useMemo } from 'preact/hooks'
-import { formatCount } from './mining'
+import { t, tn } from '../../text/catalogue'
 
-const zones = ['no zero', 'one zero', 'two zeros', 'three zeros']
+const zones = [t('no zero'), t('one zero'), t('two zeros'), t('three zeros')]
 
 /** Returns the place of a hash in percent of the field, and the number of its zone. */
 function dotOf(hash: string) {
@@ -22,9 +22,7 @@ export function TryField({ hashes, found }: { hashes: string[]; found: boolean }
   return (
     <div class="try-field">
       <div class="try-dots">
-        <p class="try-goal">
-          wins<span class="desk">: below the target</span>
-        </p>
+        <p class="try-goal">{t('wins')}</p>
         <svg viewBox="0 0 100 100" preserveAspectRatio="none" aria-hidden="true">
           <path class="border" d="M25 0v100M50 0v100" />
           {dots.map(({ path }, zone) => (
@@ -34,15 +32,12 @@ export function TryField({ hashes, found }: { hashes: string[]; found: boolean }
         {last ? (
           <i class={found ? 'won' : ''} style={{ left: `${last.x}%`, top: `${last.y}%` }} />
         ) : (
-          <p class="try-empty">Every try will leave a dot here.</p>
+          <p class="try-empty">{t('Every try will leave a dot here.')}</p>
         )}
       </div>
       {dots.map(({ count }, zone) => (
         <p key={zone}>
-          <b>
-            {formatCount(count)} <span class="desk">{count === 1 ? 'try' : 'tries'}</span>
-          </b>{' '}
-          {zones[zone]}
+          <b>{tn('{n} try', '{n} tries', count)}</b> {zones[zone]}
         </p>
       ))}
     </div>

@@ -1,12 +1,12 @@
-// Chapter 5, and the extra exercise "Undo it six deep": a secret branch races against that of all other nodes.
+// Chapter 5, and the exercise "Undo it six deep" of saved work: a secret branch races against that of all other nodes.
 import { useLayoutEffect } from 'preact/hooks'
 import { Tree } from '../../components/Tree'
-import { plural } from '../../text/format'
+import { t, tn } from '../../text/catalogue'
 import { Frame } from '../Frame'
-import { Action, Bet, Learnt, NextChapter, Outcome, Rows, Sentence, type Row } from '../parts'
+import { Action, Bet, Learnt, NextChapter, Onward, Outcome, Rows, Sentence, type Row } from '../parts'
 import { useChapter, useFinish } from '../useChapter'
 import { useRun, type Speed } from '../useRun'
-import { hopeless, published, raceBranches, raceOf, type Race } from './race'
+import { hopeless, inTen, published, raceBranches, raceOf, type Race } from './race'
 import { RaceDrawing } from './RaceDrawing'
 
 /** Package cmd/internal/class/lesson documents the fields. */
@@ -41,14 +41,14 @@ function Attack({ depth, speed }: { depth: number; speed: Speed }) {
     if (ended && attempts.length < attempt)
       save({ data: { attempt, attempts: [...attempts, { others, you, won: state === 'won' }] } })
   })
-  useFinish(state === 'won', `won at attempt ${attempt}`)
+  useFinish(state === 'won')
   const betting = run.step === 0 && chapter.choices !== null && attempt === 1
   const action = {
-    ready: { text: 'Pay, and mine in secret', act: run.next },
-    racing: { text: 'Publish', act: run.next },
-    ahead: { text: `Publish my ${you} blocks`, act: run.next },
-    publishing: { text: `Publish my ${you} blocks`, act: run.next },
-    lost: { text: 'Try again', act: () => save({ step: 0, data: { attempt: attempt + 1, attempts } }) },
+    ready: { text: t('Pay, and mine in secret'), act: run.next },
+    racing: { text: t('Publish'), act: run.next },
+    ahead: { text: t('Publish'), act: run.next },
+    publishing: { text: t('Publish'), act: run.next },
+    lost: { text: t('Try again'), act: () => save({ step: 0, data: { attempt: attempt + 1, attempts } }) },
     won: undefined,
   }[state]
   return (
@@ -62,66 +62,88 @@ function Attack({ depth, speed }: { depth: number; speed: Speed }) {
           <Action onClick={action.act} ready={run.waiting && (!betting || work.bet !== undefined)}>
             {action.text}
           </Action>
+        ) : chapter.choices ? (
+          <Onward to="dial" />
         ) : (
           <NextChapter />
         )
       }
     >
       {state !== 'won' && <Sentence />}
-      {betting ? <Bet /> : <Outcome wording={inTen} result={state === 'won' ? rightAnswer(chapter) : undefined} />}
+      {betting ? <Bet /> : <Outcome wording={inTen} />}
       {state === 'won' && <Learnt />}
       {!betting && <AttemptRows before={attempts.slice(0, attempt - 1)} race={race} />}
     </Frame>
   )
 }
 
-const inTen = (choice: string) => (choice === 'none' ? 'no attack wins' : `${choice} attacks in ten win`)
+function standing({ you, others }: Race): string {
+  if (you === others) return t('You are level with the others.')
+  return you > others
+    ? tn('You are {n} block ahead.', 'You are {n} blocks ahead.', you - others)
+    : tn('You are {n} block behind.', 'You are {n} blocks behind.', others - you)
+}
 
-const rightAnswer = ({ choices, answer }: { choices: string[] | null; answer: number }) =>
-  choices ? `about ${choices[answer]} in ten` : undefined
-
-function narrate({ state, others, you, served, depth, share, convinced }: Race, isPublic: boolean) {
-  const say = (headline: string, detail: string) => ({ headline, detail, mood: 'two' as const })
-  const lead = plural(Math.abs(you - others), 'block', 'blocks')
-  const standing = you === others ? 'you are level' : `you are ${lead} ${you > others ? 'ahead' : 'behind'}`
+function narrate(race: Race, isPublic: boolean) {
+  const { state, served, depth, share, convinced } = race
+  const two = (headline: string, detail: string) => ({ headline, detail, mood: 'two' as const })
   switch (state) {
     case 'ready':
       return {
-        headline: `ben serves a coffee once your payment is ${depth} blocks deep.`,
-        detail: `You do ${share} % of the mining. To get your coin back, your secret branch must become the longer one.`,
+        headline: t('ben serves a coffee once your payment is {depth} blocks deep.', { depth }),
+        detail: t(
+          'You do {share} % of the mining, with no head start. To get your coin back, your secret branch must become the longer one.',
+          { share },
+        ),
       }
     case 'racing':
-      return served
-        ? say(`The coffee is served, and ${standing}.`, `You need to get ahead. At ${hopeless} behind, you give up.`)
-        : say(`No coffee yet, and ${standing}.`, `ben waits until your payment is ${depth} blocks deep.`)
+      return two(
+        standing(race),
+        served
+          ? t('The coffee is served. You need to get ahead; at {behind} behind, you give up.', { behind: hopeless })
+          : t('No coffee yet: ben waits until your payment is {depth} blocks deep.', { depth }),
+      )
     case 'ahead':
-      return say(
-        `The coffee is served, and ${standing}.`,
-        'Publish your branch to undo your payment to ben. The race has paused for you.',
+      return two(
+        t('The coffee is served, and your branch is longer.'),
+        t('Publish your branch to undo your payment to ben. The race has paused for you.'),
       )
     case 'publishing':
-      return say('Your branch is public.', `${convinced} of the 11 other nodes follow it so far.`)
+      return two(
+        t('Your branch is public.'),
+        tn('{n} of the 11 other nodes follows it so far.', '{n} of the 11 other nodes follow it so far.', convinced),
+      )
     case 'lost':
       return isPublic
-        ? say('The others caught up while your branch was on its way.', 'Their branch won, so your payment stays.')
-        : say(
-            `You are ${lead} behind, and give up.`,
-            `You made no mistake: with ${100 - share} % of the mining, the others usually find blocks faster.`,
+        ? two(
+            t('The others caught up while your branch was on its way.'),
+            t('Their branch won, so your payment stays.'),
+          )
+        : two(
+            t('You are {behind} blocks behind, and give up.', { behind: hopeless }),
+            t('You made no mistake: with {share} % of the mining, the others usually find blocks faster.', {
+              share: 100 - share,
+            }),
           )
     case 'won':
       return {
-        headline: 'Your payment is undone: you have the coffee and the coin.',
-        detail: 'Your branch had more work, so all 11 other nodes switched to it.',
+        headline: t('Your payment is undone: you have the coffee and the coin.'),
+        detail: t('Your branch had more work, so all 11 other nodes switched to it.'),
       }
   }
 }
 
 function AttemptRows({ before, race: { state, others, you } }: { before: Attempt[]; race: Race }) {
-  const verdicts = { lost: 'bad', won: 'good', now: 'amber' }
+  const verdicts = { lost: ['bad', t('lost')], won: ['good', t('won')], now: ['amber', t('now')] }
   const row = (number: number, score: Omit<Attempt, 'won'>, verdict: keyof typeof verdicts): Row => [
-    verdict === 'now' ? <b>Attempt {number}</b> : <span class="soft">Attempt {number}</span>,
+    verdict === 'now' ? (
+      <b>{t('Attempt {number}', { number })}</b>
+    ) : (
+      <span class="soft">{t('Attempt {number}', { number })}</span>
+    ),
     <>
-      others {score.others}, you {score.you} <b class={verdicts[verdict]}>{verdict}</b>
+      {t('others {others}, you {you}', { others: score.others, you: score.you })}{' '}
+      <b class={verdicts[verdict][0]}>{verdicts[verdict][1]}</b>
     </>,
   ]
   const rows = [

@@ -1,6 +1,7 @@
 // What the chapters about mining and forging share. Package cmd/internal/class/handmine documents the fields.
 import type { ComponentChildren } from 'preact'
 import { useEffect, useState } from 'preact/hooks'
+import { t } from '../../text/catalogue'
 import { Frame } from '../Frame'
 import { Sentence } from '../parts'
 import { useChapter, useLesson } from '../useChapter'
@@ -15,11 +16,6 @@ export interface Block {
 
 /** The amount that the student pays ben at first, in CRN. */
 export const firstAmount = 5
-
-/** Separates thousands with commas, because the thin spaces of formatNumber are wide in a monospaced font. */
-export const formatCount = (n: number): string => n.toLocaleString('en')
-
-export const formatTries = (n: number): string => `${formatCount(n)} ${n === 1 ? 'try' : 'tries'}`
 
 const slice = 20 // ms for which the simulator may block the page
 
@@ -41,8 +37,8 @@ export function AfterMining({ children }: { children: ComponentChildren }) {
   if (ready) return children
   return (
     <Frame
-      headline="The nodes are mining the earlier blocks."
-      detail="This takes a moment."
+      headline={t('The nodes are mining the earlier blocks.')}
+      detail={t('This takes a moment.')}
       clock={{ speed: Infinity }}
     >
       <Sentence />
@@ -73,7 +69,7 @@ export function AmountField({ amount, change }: { amount: number; change?: (amou
   return (
     <input
       class="amount-field"
-      aria-label="amount"
+      aria-label={t('amount')}
       inputmode="numeric"
       maxlength={2}
       readonly={!change}

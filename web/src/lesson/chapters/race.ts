@@ -1,11 +1,16 @@
 // Derives the state of an attack from its run.
 import { beliefsOf } from '../../model/beliefs'
 import { branchesOf, type Branch } from '../../model/branches'
+import { t } from '../../text/catalogue'
 import type { Run } from '../useRun'
 
 const racing = 1 // the step in which both sides mine
 export const published = 2
 export const hopeless = 5 // number of blocks behind at which the simulator ends the race
+
+/** Describes the bet with an index. */
+export const inTen = (bet: number): string =>
+  [t('no attack wins'), t('two attacks in ten win'), t('five attacks in ten win')][bet]
 
 export type Race = ReturnType<typeof raceOf>
 
@@ -44,6 +49,6 @@ export function raceBranches({ scene, step }: Run): Branch[] {
   const nodes = scene.nodes.map((n) =>
     n.name === 'you' && step === racing ? { ...n, behaviour: 'double-spending' } : n,
   )
-  const notes = { [scene.payment('COFFEE')]: 'you pay ben', [scene.payment('BACK')]: 'you keep the coin' }
+  const notes = { [scene.payment('COFFEE')]: t('you pay ben'), [scene.payment('BACK')]: t('you keep the coin') }
   return branchesOf(beliefsOf({ ...scene, nodes }, { common: ['ben'] }), { notes })
 }

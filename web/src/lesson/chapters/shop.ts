@@ -2,6 +2,7 @@
 import { useEffect, useState } from 'preact/hooks'
 import { useLatest } from '../../hooks/common'
 import { stonesOf, type Branch } from '../../model/branches'
+import { t } from '../../text/catalogue'
 import { useLesson } from '../useChapter'
 import { prefersStill } from '../useRun'
 
@@ -49,13 +50,16 @@ export function useRaces(depth: number | undefined, counted: (wins: number) => v
 export function scoreBranches(score: Score | undefined, index: number, narrow: boolean): Branch[] | undefined {
   if (!score) return undefined
   const { attacker, undone } = score
-  const verdict = narrow ? '' : undone ? ': the attacker won' : ': the attacker gave up'
+  const number = index + 1
+  const verdict = undone
+    ? t('race {number}: the attacker won', { number })
+    : t('race {number}: the attacker gave up', { number })
   return [
-    { stones: stonesOf(0, score.public, 'common', { 1: 'the payment' }), face: 'common', label: 'others' },
+    { stones: stonesOf(0, score.public, 'common', { 1: t('the payment') }), face: 'common', label: t('others') },
     {
-      stones: stonesOf(1, attacker, undone ? 'rival' : 'lost'),
+      stones: stonesOf(1, attacker, undone ? 'rival' : 'lost', { 1: t('head start') }),
       face: undone ? 'rival' : undefined,
-      label: `race ${index + 1}${verdict}`,
+      label: narrow ? t('race {number}', { number }) : verdict,
     },
   ]
 }

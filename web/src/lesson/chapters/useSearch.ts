@@ -4,7 +4,7 @@ import type { ChainBlock, Moment } from '../../model/moment'
 import type { Hop } from '../../sources/source'
 import { useChapter, useLesson } from '../useChapter'
 import { prefersStill, useFrames, type Clock } from '../useRun'
-import { firstAmount, formatTries, type Block } from './mining'
+import { firstAmount, type Block } from './mining'
 
 interface Tries {
   amount: number
@@ -44,7 +44,7 @@ export function useSearch() {
   useLayoutEffect(() => {
     if (!found || (data.tries === tries && data.found?.amount === amount)) return
     setUnseen(0)
-    save({ data: { amount, tries, found: { amount, tries } }, done: true, note: formatTries(tries) })
+    save({ data: { amount, tries, found: { amount, tries } }, done: true })
   }, [found, amount, tries, data.tries, data.found, save])
   const attempt = (count: number) => {
     const more = Math.max(count, Math.ceil(unseen))
