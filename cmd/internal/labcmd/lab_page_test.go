@@ -4,9 +4,12 @@ import (
 	"bytes"
 	"os"
 	"path/filepath"
+	"strings"
 	"testing"
 
+	"cairn/cmd/internal/class/catalogue"
 	"cairn/cmd/internal/cmdtest"
+	"cairn/cmd/internal/cmdutil"
 )
 
 func TestLabPageWritesHTMLFileAndStaticSite(t *testing.T) {
@@ -23,4 +26,37 @@ func TestLabPageWritesHTMLFileAndStaticSite(t *testing.T) {
 			t.Errorf("%s does not hold the scenario and its seed: %v", name, err)
 		}
 	}
+}
+
+func TestLabPageEmbedsTranslationAsText(t *testing.T) {
+	before := simulator
+	t.Cleanup(func() { simulator = before })
+	simulator = []byte("a program")
+	dir := t.TempDir()
+	cmdtest.Run(t, "lab", "page", dir).Expect(t, cmdutil.ExitOK, "network.html")
+	if saved(t, dir, "lesson.pot") != string(catalogue.Template) {
+		t.Fatal("lesson.pot is not the template")
+	}
+
+	// The teacher translates in the template itself.
+	const markup = "</script><img src=x>"
+	po := strings.NewReplacer(`"Language: \n"`, `"Language: he\n"`,
+		"msgid \"Loading the lesson …\"\nmsgstr \"", "msgid \"Loading the lesson …\"\nmsgstr \""+markup,
+		"msgid \"Name:\"\nmsgstr \"", "msgid \"Name:\"\nmsgstr \""+markup).Replace(string(catalogue.Template))
+	saveIn(t, dir, "lesson.pot", po)
+	got := cmdtest.Run(t, "lab", "page", dir, "--language", filepath.Join(dir, "lesson.pot"), "--json")
+	got.Expect(t, cmdutil.ExitOK, `"translated": 2,`)
+	if !strings.Contains(got.Err, "the others are shown in English") || saved(t, dir, "lesson.pot") != po {
+		t.Errorf("the missing texts are not mentioned, or the translation was replaced:\n%s", got.Err)
+	}
+	for _, name := range []string{"network.html", "site/index.html", "worksheet.html"} {
+		page := saved(t, dir, name)
+		if !strings.Contains(page, `<html lang="he" dir="rtl">`) || strings.Contains(page, markup) || !strings.Contains(page, "&lt;img src=x&gt;") {
+			t.Errorf("%s lacks the language or the escaped text, or contains its markup", name)
+		}
+	}
+
+	saveIn(t, dir, "broken.po", "msgid \"\"\nmsgstr \"\"\n\"Language: de\n")
+	cmdtest.Run(t, "lab", "page", dir, "--language", filepath.Join(dir, "broken.po")).Expect(t, cmdutil.ExitUsage, "broken.po: line 3: ")
+	cmdtest.Run(t, "lab", "page", dir, "--language", "fr").Expect(t, cmdutil.ExitUsage, "use en, es, or a translated copy")
 }

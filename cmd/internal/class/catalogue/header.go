@@ -3,12 +3,9 @@ package catalogue
 import (
 	"errors"
 	"fmt"
-	"regexp"
 	"slices"
-	"strconv"
 	"strings"
 
-	"github.com/leonelquinteros/gotext/plurals"
 	"golang.org/x/text/language"
 )
 
@@ -40,43 +37,4 @@ func parseLanguage(name string) (tag string, rightToLeft bool, err error) {
 	parsed, err = language.Compose(base, script, region)
 	script, _ = parsed.Script()
 	return parsed.String(), slices.Contains(rightToLeftScripts, script.String()), err
-}
-
-// pluralRule says which form of a text belongs to a number.
-type pluralRule struct {
-	forms int
-	table []int // see web.Translation.Plurals
-}
-
-const englishPlurals = "nplurals=2; plural=(n != 1);"
-
-var pluralPattern = regexp.MustCompile(`^nplurals\s*=\s*(\d)\s*;\s*plural\s*=([\sn\d?:|&=!<>%()]{1,500});?$`)
-
-// parsePlurals evaluates the field Plural-Forms. Without one, or with the template's, the English rule applies.
-func parsePlurals(text string) (rule pluralRule, err error) {
-	if text == "" || strings.Contains(text, "INTEGER") {
-		text = englishPlurals
-	}
-	invalid := fmt.Errorf("cannot use the rule in Plural-Forms: for English, it is %q", englishPlurals)
-	match := pluralPattern.FindStringSubmatch(text)
-	if match == nil || strings.Count(text, "(") != strings.Count(text, ")") {
-		return rule, invalid
-	}
-	defer func() {
-		if recover() != nil { // the library panics on an incomplete rule, and on a division by zero
-			err = invalid
-		}
-	}()
-	expression, err := plurals.Compile(strings.Join(strings.Fields(match[2]), ""))
-	if err != nil {
-		return rule, invalid
-	}
-	rule.forms, _ = strconv.Atoi(match[1])
-	for n := range uint32(200) {
-		rule.table = append(rule.table, expression.Eval(n))
-	}
-	if slices.Max(rule.table) >= rule.forms {
-		return rule, invalid
-	}
-	return rule, nil
 }

@@ -1,0 +1,125 @@
+package catalogue
+
+import (
+	"fmt"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+)
+
+// pluralRule says which form of a text belongs to a number.
+type pluralRule struct {
+	forms int
+	table []int // see web.Translation.Plurals
+}
+
+const englishPlurals = "nplurals=2; plural=(n != 1);"
+
+var (
+	pluralPattern = regexp.MustCompile(`^nplurals\s*=\s*(\d)\s*;\s*plural\s*=([^;]{1,500});?$`)
+	tokenPattern  = regexp.MustCompile(`\d+|\|\||&&|[=!<>]=|\S`)
+)
+
+// parsePlurals evaluates the field Plural-Forms. Without one, or with the template's, the English rule applies.
+//
+// The evaluator of package gotext is not used, because it selects wrong forms for some Polish and Lithuanian rules.
+func parsePlurals(text string) (rule pluralRule, err error) {
+	if text == "" || strings.Contains(text, "INTEGER") {
+		text = englishPlurals
+	}
+	invalid := fmt.Errorf("cannot use the rule in Plural-Forms: for English, it is %q", englishPlurals)
+	match := pluralPattern.FindStringSubmatch(text)
+	if match == nil {
+		return rule, invalid
+	}
+	rule.forms, _ = strconv.Atoi(match[1])
+	tokens := tokenPattern.FindAllString(match[2], -1)
+	for n := range 200 {
+		f := formula{tokens: tokens, n: n}
+		form := f.conditional()
+		if f.invalid || len(f.tokens) > 0 || form >= rule.forms {
+			return rule, invalid
+		}
+		rule.table = append(rule.table, form)
+	}
+	return rule, nil
+}
+
+// formula evaluates an expression of C for one value of n, while it consumes the tokens.
+type formula struct {
+	tokens  []string
+	n       int
+	invalid bool
+}
+
+// accept consumes and returns the next token if it is one of those given. Otherwise it returns "".
+func (f *formula) accept(wanted ...string) (token string) {
+	if len(f.tokens) > 0 && slices.Contains(wanted, f.tokens[0]) {
+		token, f.tokens = f.tokens[0], f.tokens[1:]
+	}
+	return token
+}
+
+func (f *formula) expect(token string) { f.invalid = f.accept(token) == "" || f.invalid }
+
+func (f *formula) conditional() int {
+	condition := f.binary(0)
+	if f.accept("?") == "" {
+		return condition
+	}
+	yes := f.conditional()
+	f.expect(":")
+	no := f.conditional()
+	if condition != 0 {
+		return yes
+	}
+	return no
+}
+
+// operators lists the binary operators, from the lowest precedence to the highest.
+var operators = [][]string{{"||"}, {"&&"}, {"==", "!="}, {"<", "<=", ">", ">="}, {"%"}}
+
+func (f *formula) binary(level int) int {
+	if level == len(operators) {
+		return f.operand()
+	}
+	left := f.binary(level + 1)
+	for operator := f.accept(operators[level]...); operator != ""; operator = f.accept(operators[level]...) {
+		left = f.apply(left, operator, f.binary(level+1))
+	}
+	return left
+}
+
+func (f *formula) apply(a int, operator string, b int) int {
+	if operator == "%" {
+		f.invalid = f.invalid || b == 0
+		return a % max(1, b)
+	}
+	holds := map[string]bool{
+		"||": a != 0 || b != 0, "&&": a != 0 && b != 0, "==": a == b, "!=": a != b, "<": a < b, "<=": a <= b, ">": a > b, ">=": a >= b,
+	}
+	if holds[operator] {
+		return 1
+	}
+	return 0
+}
+
+func (f *formula) operand() int {
+	switch f.accept("n", "(", "!") {
+	case "n":
+		return f.n
+	case "!":
+		return f.apply(f.operand(), "==", 0)
+	case "(":
+		defer f.expect(")")
+		return f.conditional()
+	}
+	if len(f.tokens) == 0 {
+		f.invalid = true
+		return 0
+	}
+	number, err := strconv.Atoi(f.accept(f.tokens[0]))
+	f.invalid = f.invalid || err != nil
+	return number
+}
