@@ -1,6 +1,7 @@
 package labcmd
 
 import (
+	"bytes"
 	"cmp"
 	"context"
 	"errors"
@@ -11,6 +12,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strconv"
+	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -20,6 +22,7 @@ import (
 	"cairn/cmd/internal/class/marks"
 	"cairn/cmd/internal/class/submission"
 	"cairn/cmd/internal/cmdutil"
+	"cairn/internal/english"
 	"cairn/internal/sheet"
 	"cairn/lab/exercise"
 )
@@ -38,8 +41,9 @@ func labMarkCommand() *cobra.Command {
 			"A link is \"tampered with\" if it was edited. Work \"cannot be checked\" if this\n" +
 			"version of cairn does not repeat its result.\n\n" +
 			"The command also writes the list to a CSV file. If that file exists, your changes\n" +
-			"to it are kept, and new results are added at its end. Beside it, class.html shows\n" +
-			"a row for each student, the first bets of the class, and its attacks.\n\n" +
+			"to it are kept, and new results are added at its end. Beside it, grades.csv has\n" +
+			"one row for each student, for a grade book, and class.html compares the first bets\n" +
+			"with the closing answers. If a student hands in twice, the furthest work counts.\n\n" +
 			fmt.Sprintf("Limits: %d files of up to %d MB each, and %d links. ZIP archives may be larger.",
 				submission.MaxFiles, submission.MaxFileSize>>20, submission.MaxLinks),
 		Example: "  cairn lab mark submissions\n  cairn lab mark submissions.zip --csv marks-monday.csv",
@@ -78,27 +82,43 @@ func (o *markOptions) run(env *cmdutil.Env, args []string) error {
 		fmt.Fprintf(env.Err, "that file keeps your changes and earlier marks, so it differs from these results in %s\n",
 			cmdutil.Plural(kept, "row", "rows"))
 	}
-	if err := writeClassPage(env, rows, target); err != nil {
+	if err := writeClass(env, rows, list, target); err != nil {
 		return err
 	}
 	return env.Show(rows, func(w io.Writer) { writeMarks(w, rows) })
 }
 
-// writeClassPage writes class.html beside the list of marks, unless another file has that name.
-func writeClassPage(env *cmdutil.Env, rows []marks.Row, list string) error {
-	target := filepath.Join(filepath.Dir(list), "class.html")
-	old, err := readAtMost(target, submission.MaxFileSize)
-	if !errors.Is(err, fs.ErrNotExist) && !classpage.IsPage(old) {
+// writeClass writes grades.csv and class.html beside the list of marks. It replaces only files that it has written, and
+// the table only if the teacher has not changed it.
+func writeClass(env *cmdutil.Env, rows []marks.Row, list *marks.List, listPath string) error {
+	files := classpage.Files{List: filepath.Base(listPath), Grades: "grades.csv", GradesContent: list.Grades(marks.Students(rows))}
+	if strings.EqualFold(files.List, files.Grades) {
+		files.Grades = "grades-by-student.csv"
+	}
+	gradesPath, pagePath := filepath.Join(filepath.Dir(listPath), files.Grades), filepath.Join(filepath.Dir(listPath), "class.html")
+	oldPage, pageErr := readAtMost(pagePath, submission.MaxFileSize)
+	oldGrades, err := readAtMost(gradesPath, marks.MaxFileSize)
+	if errors.Is(err, fs.ErrNotExist) || bytes.Equal(oldGrades, files.GradesContent) || classpage.Wrote(oldPage, oldGrades) {
+		if err := atomicfile.Write(gradesPath, files.GradesContent); err != nil {
+			return err
+		}
+		fmt.Fprintf(env.Err, "%s has one row for each student\n", tilde(gradesPath))
+	} else {
+		fmt.Fprintf(env.Err, "%s may hold your changes and was not updated: rename it, and mark again to get the current grades\n",
+			tilde(gradesPath))
+		files.Grades = ""
+	}
+	if !errors.Is(pageErr, fs.ErrNotExist) && !classpage.IsPage(oldPage) {
 		fmt.Fprintf(env.Err, "%s holds other data and was not changed: rename it, and mark again to get the page of the class\n",
-			tilde(target))
+			tilde(pagePath))
 		return nil
 	}
-	page, err := classpage.Render(rows, filepath.Base(list))
+	page, err := classpage.Render(rows, files)
 	if err == nil {
-		err = atomicfile.Write(target, page)
+		err = atomicfile.Write(pagePath, page)
 	}
 	if err == nil {
-		fmt.Fprintf(env.Err, "open %s to see the whole class\n", tilde(target))
+		fmt.Fprintf(env.Err, "open %s to see the whole class\n", tilde(pagePath))
 	}
 	return err
 }
@@ -135,7 +155,7 @@ const markTimeout = 2 * time.Minute
 // markAll returns the marks of all submissions in a folder or file.
 func markAll(env *cmdutil.Env, place string) ([]marks.Row, error) {
 	entries, err := submission.Read(env.Context(), place, func(name string, content []byte) bool {
-		return marks.IsList(name, content) || classpage.IsPage(content)
+		return marks.IsList(name, content) || marks.IsGrades(name, content) || classpage.IsPage(content)
 	})
 	switch {
 	case errors.Is(err, submission.ErrLimit):
@@ -151,9 +171,7 @@ func markAll(env *cmdutil.Env, place string) ([]marks.Row, error) {
 		defer cancel()
 		return marks.Mark(entries[i], env.Version, func() error { return context.Cause(limited) }), ctx.Err()
 	})
-	rows := slices.Concat(marked...)
-	marks.Arrange(rows)
-	return rows, err
+	return marks.Arrange(slices.Concat(marked...)), err
 }
 
 func writeMarks(w io.Writer, rows []marks.Row) {
@@ -178,6 +196,9 @@ func writeMarks(w io.Writer, rows []marks.Row) {
 	}
 	if copies > 0 {
 		fmt.Fprintf(w, "; %d rows share their solution with another file", copies)
+	}
+	if _, replaced := marks.CountFiles(rows); replaced > 0 {
+		fmt.Fprintf(w, "; %s replaced by further work of the same student", english.Plural(replaced, "file is", "files are"))
 	}
 	fmt.Fprintln(w)
 }

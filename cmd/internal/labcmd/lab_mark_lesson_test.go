@@ -31,7 +31,7 @@ func must[T any](v T, err error) T {
 }
 
 // scripted returns the work of the n-th student of a class, as the page saves it. Every fifth student stops before the
-// last two chapters, with a depth that is too small.
+// last two chapters, with a depth that is too small. Every fourth closing answer is wrong.
 func scripted(n int) *lesson.Work {
 	number := uint64(1000 + 7*n)
 	w := &lesson.Work{
@@ -59,7 +59,11 @@ func scripted(n int) *lesson.Work {
 		if c == lesson.Deep {
 			choice = bet - 1
 		}
-		w.Chapters[c.Name] = lesson.Progress{FirstBet: &choice, Done: true, Data: must(json.Marshal(data[c]))}
+		closing := c.ProblemOf(number).Answer
+		if (n+i)%4 == 0 {
+			closing = (closing + 1) % len(c.Closing.Choices)
+		}
+		w.Chapters[c.Name] = lesson.Progress{FirstBet: &choice, Closing: &closing, Done: true, Data: must(json.Marshal(data[c]))}
 	}
 	return w
 }
@@ -118,7 +122,8 @@ func TestLabMarkDrawsClassOfScriptedStudents(t *testing.T) {
 		fmt.Sprintf("%d of %d would have handed over the goods too early", early, students),
 		fmt.Sprintf("%d files were handed in and %d students were marked. 2 rows need a look", students+2, students+1),
 		fmt.Sprintf("%d of %d attacks won", wins, attacks),
-		"✓ 6 deep bet 3 – – ✓ Sample 02", // the link is in the row of its student
+		"6 of 8 ✓ 8 of 8", "% of the closing answers",
+		"✓ 6 deep bet 3 – ✓ Sample 02", // the link is in the row of its student
 		"✕ 3 deep bet 6 not met: against 18 % of the hash rate the smallest safe depth is 7 not 3",
 		"the same work are in all.zip/cairn-sample-03.txt and copied.txt",
 	} {
@@ -169,5 +174,55 @@ func TestLabMarkRepeatsLessonInsteadOfTrustingIt(t *testing.T) {
 	cmdtest.Run(t, "lab", "mark", filepath.Join(dir, "newer.txt")).Expect(t, cmdutil.ExitOK, "mark it with cairn 9.0.0")
 	if text := classText(t, dir); !strings.Contains(text, "1 file was handed in") {
 		t.Error(text)
+	}
+}
+
+func TestLabMarkCountsFurthestHandInOfEachStudent(t *testing.T) {
+	dir, first, second := t.TempDir(), scripted(0), scripted(0)
+	delete(first.Chapters, "traitors")
+	second.Name = "SAMPLE  00"
+	saveIn(t, dir, "monday.txt", handIn(t, first))
+	cmdtest.Run(t, "lab", "mark", dir).Expect(t, cmdutil.ExitOK, "chapters left: 8")
+	saveIn(t, dir, "friday.txt", handIn(t, second))
+	cmdtest.Run(t, "lab", "mark", dir).Expect(t, cmdutil.ExitOK, "3 solved, 0 not solved, 0 tampered with, 0 unreadable; 1 file is replaced")
+	if list := saved(t, dir, "marks.csv"); strings.Count(list, "friday.txt") != 3 || strings.Count(list, "\n") != 4 {
+		t.Errorf("the list does not have three rows of the second file:\n%s", list)
+	}
+	const want = "\ufeffstudent,closing questions right,closing questions answered,chapters finished,question 1,question 2,question 3," +
+		"question 4,question 5,question 6,question 7,question 8,undo-2,safe,heal,traitor,undo-6,note\n" +
+		"SAMPLE 00,6,8,8,0,1,1,1,0,1,1,1,1,1,,,,\n"
+	if got := saved(t, dir, "grades.csv"); got != want {
+		t.Errorf("got %s\nwant %s", got, want)
+	}
+
+	// A second try at a closing question does not count.
+	mine := second.Chapters["mine"]
+	*mine.Closing = lesson.Mine.ProblemOf(second.Student).Answer
+	saveIn(t, dir, "saturday.txt", handIn(t, second))
+	cmdtest.Run(t, "lab", "mark", dir).Expect(t, cmdutil.ExitOK, "2 files are replaced")
+	if got := saved(t, dir, "grades.csv"); !strings.Contains(got, "00,6,8,8,") || !strings.Contains(got, "saturday.txt has other closing") {
+		t.Error(got)
+	}
+}
+
+func TestLabMarkKeepsEditedGrades(t *testing.T) {
+	dir := t.TempDir()
+	work := func(name string, number int) string {
+		return handIn(t, map[string]any{"format": 1, "name": name, "student": number})
+	}
+	saveIn(t, dir, "a.txt", work("=1+1", 1))
+	saveIn(t, dir, "b.txt", work("Bo", 2))
+	saveIn(t, dir, "c.txt", work("Bo", 3))
+	cmdtest.Run(t, "lab", "mark", dir).Expect(t, cmdutil.ExitOK, "3 not solved")
+	grades := saved(t, dir, "grades.csv")
+	if !strings.Contains(grades, "\n'=1+1,0,0,0,,") || strings.Count(grades, "shares its name with other work") != 2 {
+		t.Error(grades)
+	}
+	edited := strings.Replace(grades, "Bo,0", "Bo,5", 1)
+	saveIn(t, dir, "grades.csv", edited)
+	again := cmdtest.Run(t, "lab", "mark", dir)
+	again.Expect(t, cmdutil.ExitOK, "0 unreadable")
+	if saved(t, dir, "grades.csv") != edited || !strings.Contains(again.Err, "grades.csv may hold your changes") {
+		t.Error(again.Err)
 	}
 }

@@ -40,8 +40,7 @@ interface ExerciseCardProps {
 }
 
 function ExerciseCard({ exercises, exercise, student, attempt, progress, network, applyEvents }: ExerciseCardProps) {
-  const { name, hint, lesson, asks, tools } = exercise
-  const title = say(exercise.title)
+  const { name, title, hint, lesson, asks, tools } = exercise
   const store = useStore()
   const [error, setError] = useState('')
   const { answer, mark, toolsUsed } = progress
@@ -64,9 +63,9 @@ function ExerciseCard({ exercises, exercise, student, attempt, progress, network
   const another = () => void exercises.start(name, student, attempt + 1).catch(fail)
   const leave = () => void exercises.leave().then(() => isExtra && (location.hash = '#/lesson'), fail)
   return (
-    <section ref={card} class="exercise" tabIndex={-1} aria-label={t('Exercise: {title}', { title })}>
+    <section ref={card} class="exercise" tabIndex={-1} aria-label={t('Exercise: {title}', { title: say(title) })}>
       <h2>
-        {title}{' '}
+        {say(title)}{' '}
         <small>
           {[!isExtra && student, attempt > 1 && t('attempt {number}', { number: attempt })].filter(Boolean).join(', ')}
         </small>

@@ -2,13 +2,16 @@ package classpage
 
 import (
 	"bytes"
+	"crypto/sha256"
 	_ "embed" // needed to embed the template
 	"fmt"
 	"html/template"
 	"net/url"
 	"strconv"
+	"strings"
 
 	"cairn/cmd/internal/class/marks"
+	"cairn/internal/english"
 )
 
 //go:embed page.html
@@ -20,51 +23,57 @@ const signature = "<!doctype html>\n<html lang=\"en\" data-generator=\"cairn lab
 // IsPage reports whether Render has written a file.
 func IsPage(content []byte) bool { return bytes.HasPrefix(content, []byte(signature)) }
 
+// Wrote reports whether a table of grades is still as it was when the page was rendered.
+func Wrote(page, grades []byte) bool {
+	return IsPage(page) && bytes.Contains(page, []byte(checksum(grades)))
+}
+
+func checksum(content []byte) string { return fmt.Sprintf("%x", sha256.Sum256(content)) }
+
+// Files describes the tables beside the page.
+type Files struct {
+	List, Grades  string // their names; Grades is empty if that table was not written
+	GradesContent []byte
+}
+
 // page is the data of the template.
 type page struct {
-	List     string // URL of the list of marks
-	ListName string
-	Files    int
+	Files
+	HandedIn int // number of files
+	Replaced int // number of files of which nothing counts, because the student has handed in more
 	Students []*student
 	Marked   int // number of students who have a mark
 	Flagged  int // number of students who have a note
-	Columns  []total
+	Columns  []column
+	Learning learning
 	Depths   depths
 	Attacks  attacks
-	Polls    []poll
 }
 
-// total is a column with the number of students who have solved its exercise.
-type total struct {
-	column
-	Solved int
-}
-
-// Render returns the page for the marks of a class. list is the name of the CSV file beside the page.
-func Render(rows []marks.Row, list string) ([]byte, error) {
-	t, err := template.New("").Funcs(template.FuncMap{"number": number, "plural": plural}).Parse(source)
+// Render returns the page for the marks of a class.
+func Render(rows []marks.Row, files Files) ([]byte, error) {
+	t, err := template.New("").Funcs(template.FuncMap{
+		"number": number, "plural": english.Plural[int], "checksum": checksum, "escape": url.PathEscape, "join": strings.Join,
+	}).Parse(source)
 	if err != nil {
 		return nil, err
 	}
-	p := &page{List: "./" + url.PathEscape(list), ListName: list, Students: studentsOf(rows)}
-	p.count(rows)
+	p := &page{Files: files, Columns: columnsFor(rows)}
+	p.Students = studentsOf(rows, p.Columns)
+	p.HandedIn, p.Replaced = marks.CountFiles(rows)
+	p.count()
 	counted := withoutCopies(p.Students)
-	p.Depths, p.Attacks, p.Polls = depthsOf(counted), attacksOf(counted), pollsOf(counted)
+	p.Learning, p.Depths, p.Attacks = learningOf(counted), depthsOf(counted), attacksOf(counted)
 	b := bytes.NewBufferString(signature + "\n")
 	err = t.Execute(b, p)
 	return b.Bytes(), err
 }
 
+// Width returns the number of columns after the name, which include that of the closing questions.
+func (p *page) Width() int { return 1 + len(p.Columns) }
+
 // count calculates the totals of the table.
-func (p *page) count(rows []marks.Row) {
-	files := map[string]bool{}
-	for i := range rows {
-		files[rows[i].File] = true
-	}
-	p.Files = len(files)
-	for _, c := range columns {
-		p.Columns = append(p.Columns, total{column: c})
-	}
+func (p *page) count() {
 	for _, s := range p.Students {
 		if s.HasMarks() {
 			p.Marked++
@@ -72,7 +81,7 @@ func (p *page) count(rows []marks.Row) {
 		if len(s.Notes()) > 0 {
 			p.Flagged++
 		}
-		for i, c := range s.Cells() {
+		for i, c := range s.Cells {
 			if c.Solved {
 				p.Columns[i].Solved++
 			}
@@ -86,12 +95,4 @@ func number(n int) string {
 		return strconv.Itoa(n)
 	}
 	return fmt.Sprintf("%s,%03d", number(n/1000), n%1000)
-}
-
-// plural returns a count, followed by the words for one or for many.
-func plural(n int, one, many string) string {
-	if n == 1 {
-		return "1 " + one
-	}
-	return number(n) + " " + many
 }

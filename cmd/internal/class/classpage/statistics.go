@@ -12,7 +12,7 @@ import (
 // shopsOf returns each student's work on the question how deep a payment must be.
 func shopsOf(students []*student) (shops []*marks.Shop) {
 	for _, s := range students {
-		if r := s.best(marks.Safe); r != nil && r.Shop != nil {
+		if r := s.Best(marks.Safe); r != nil && r.Shop != nil {
 			shops = append(shops, r.Shop)
 		}
 	}
@@ -113,39 +113,4 @@ func attacksOf(students []*student) (a attacks) {
 		b.Length, b.MarkAt = float64(b.Won)*scale, b.expected*scale
 	}
 	return a
-}
-
-// poll contains the first bets in a chapter whose answer is the same for all students.
-type poll struct {
-	*lesson.Chapter
-	Options []option
-	Bets    int
-}
-
-// option is one choice of a poll.
-type option struct {
-	Text  string
-	Bets  int
-	Right bool
-}
-
-func pollsOf(students []*student) (polls []poll) {
-	for _, c := range lesson.Chapters {
-		p := poll{Chapter: c}
-		for i, text := range c.Choices {
-			p.Options = append(p.Options, option{Text: text, Right: i == c.Answer})
-		}
-		for _, s := range students {
-			if r := s.best(marks.Lesson); r != nil && r.Progress != nil {
-				if bet, found := r.Progress.Bets[c.Name]; found {
-					p.Options[bet].Bets++
-					p.Bets++
-				}
-			}
-		}
-		if p.Bets > 0 && c.Answer >= 0 {
-			polls = append(polls, p)
-		}
-	}
-	return polls
 }

@@ -1,7 +1,6 @@
 package classpage
 
 import (
-	"cmp"
 	"crypto/sha256"
 	"fmt"
 	"slices"
@@ -16,41 +15,34 @@ import (
 type column struct {
 	exercise    string
 	Top, Bottom string // the two lines of the title
+	Solved      int    // number of students
 }
 
-var columns = []column{
-	{marks.Lesson, "", "Chapters"},
-	{marks.UndoTwo, "Undo a", "payment"},
-	{marks.Safe, "How deep", "is safe?"},
-	{"heal", "Heal the", "network"},
-	{marks.UndoSix, "Undo it", "six deep"},
-	{"traitor", "Byzantine", "node"},
+// columnsFor returns the columns of the table. The lesson does not offer UndoSix, so that has one only if it is needed.
+func columnsFor(rows []marks.Row) []column {
+	columns := []column{
+		{exercise: marks.Lesson, Top: "Chapters", Bottom: "finished"},
+		{exercise: marks.UndoTwo, Top: "Undo a", Bottom: "payment"},
+		{exercise: marks.Safe, Top: "How deep", Bottom: "is safe?"},
+		{exercise: "heal", Top: "Heal the", Bottom: "network"},
+		{exercise: "traitor", Top: "Byzantine", Bottom: "node"},
+	}
+	if slices.ContainsFunc(rows, func(r marks.Row) bool { return r.Exercise == marks.UndoSix }) {
+		columns = append(columns, column{exercise: marks.UndoSix, Top: "Undo it", Bottom: "six deep"})
+	}
+	return columns
 }
 
-// student is a row of the table: a student, or a file in which no work was found.
+// student is a row of the table.
 type student struct {
-	Name   string // the student's name, or the file's if there is none
-	Alias  int    // number of the row while the names are hidden
-	number *uint64
-	rows   []marks.Row
+	*marks.Student
+	Alias int // number of the row while the names are hidden
+	Cells []cell
 }
 
-// studentsOf groups rows by student. Lessons with the same name and different numbers are from different students. A link
-// has only a name, so it belongs to the first student with that name.
-func studentsOf(rows []marks.Row) []*student {
-	var list []*student
-	byName := map[string][]*student{}
-	for _, r := range rows {
-		r = r.Plain()
-		name := cmp.Or(r.Student, r.File)
-		key := strings.ToLower(name)
-		i := slices.IndexFunc(byName[key], func(s *student) bool { return s.number == nil || r.Number == nil || *s.number == *r.Number })
-		if i < 0 {
-			list = append(list, &student{Name: name})
-			i, byName[key] = len(byName[key]), append(byName[key], list[len(list)-1])
-		}
-		s := byName[key][i]
-		s.number, s.rows = cmp.Or(s.number, r.Number), append(s.rows, r)
+func studentsOf(rows []marks.Row, columns []column) (list []*student) {
+	for _, s := range marks.Students(rows) {
+		list = append(list, &student{Student: s, Cells: cellsOf(s, columns)})
 	}
 	// Classmates could tell the names from their alphabetical order.
 	shuffled := slices.SortedStableFunc(slices.Values(list), func(a, b *student) int { return strings.Compare(a.hash(), b.hash()) })
@@ -66,59 +58,34 @@ func (s *student) hash() string { return fmt.Sprintf("%x", sha256.Sum256([]byte(
 func withoutCopies(students []*student) (list []*student) {
 	seen := map[uint64]bool{}
 	for _, s := range students {
-		if s.number != nil {
-			if seen[*s.number] {
+		if s.Number != nil {
+			if seen[*s.Number] {
 				continue
 			}
-			seen[*s.number] = true
+			seen[*s.Number] = true
 		}
 		list = append(list, s)
 	}
 	return list
 }
 
-// best returns the student's best row for an exercise, or nil. Of equal rows, it returns the first.
-func (s *student) best(name string) (best *marks.Row) {
-	for i := range s.rows {
-		if r := &s.rows[i]; r.Exercise == name && (best == nil || rank(r) > rank(best)) {
-			best = r
+// Answers returns "right", "wrong" or "unanswered" for each closing question, or nil if the student has answered none.
+func (s *student) Answers() (answers []string) {
+	p := s.Progress()
+	if p == nil || len(p.Closing) == 0 {
+		return nil
+	}
+	for _, c := range lesson.Chapters {
+		switch right, answered := p.Closing[c.Name]; {
+		case right:
+			answers = append(answers, "right")
+		case answered:
+			answers = append(answers, "wrong")
+		default:
+			answers = append(answers, "unanswered")
 		}
 	}
-	return best
-}
-
-// rank is higher for a better result.
-func rank(r *marks.Row) int {
-	switch {
-	case r.Result == exercise.Solved:
-		return 1 + len(lesson.Chapters)
-	case !r.HasMark():
-		return -1
-	case r.Progress != nil:
-		return r.Progress.Finished
-	}
-	return 0
-}
-
-// HasMarks reports whether any of the student's work could be checked.
-func (s *student) HasMarks() bool { return slices.ContainsFunc(s.rows, marks.Row.HasMark) }
-
-// Notes lists what the teacher should look at: work that got no mark, and copies.
-func (s *student) Notes() (notes []string) {
-	var copies []string
-	for _, r := range s.rows {
-		if r.SameAs != "" {
-			copies = append(copies, r.File, r.SameAs)
-		}
-		if !r.HasMark() {
-			notes = append(notes, strings.TrimPrefix(fmt.Sprintf("%s %s: %s", r.Exercise, r.Result, r.Why), " "))
-		}
-	}
-	slices.Sort(copies)
-	if len(copies) > 0 {
-		notes = append(notes, "versions of the same work are in "+strings.Join(slices.Compact(copies), " and "))
-	}
-	return notes
+	return answers
 }
 
 // cell is a student's mark for one exercise. The zero value means that the student has not begun it.
@@ -128,11 +95,10 @@ type cell struct {
 	Why                     string // the reason if Failed is set
 }
 
-// Cells returns a cell for each of the columns.
-func (s *student) Cells() []cell {
+func cellsOf(s *marks.Student, columns []column) []cell {
 	cells := make([]cell, len(columns))
 	for i, c := range columns {
-		if r := s.best(c.exercise); r != nil {
+		if r := s.Best(c.exercise); r != nil {
 			cells[i] = cell{
 				Solved: r.Result == exercise.Solved, Failed: r.Result == exercise.NotSolved,
 				Flagged: !r.HasMark(), Text: summary(r), Why: r.Why,

@@ -28,6 +28,19 @@ const (
 type Progress struct {
 	Finished int            `json:"finished"`   // number of finished chapters
 	Bets     map[string]int `json:"first_bets"` // indexes in lesson.Chapter.Choices, by the name of the chapter
+
+	// Closing says for each closing question that the student has answered, by the name of its chapter, whether the answer is right.
+	Closing map[string]bool `json:"closing_right"`
+}
+
+// Right returns the number of right closing answers.
+func (p *Progress) Right() (n int) {
+	for _, right := range p.Closing {
+		if right {
+			n++
+		}
+	}
+	return n
 }
 
 // work is a lesson that is being marked.
@@ -61,6 +74,10 @@ func markLesson(e submission.Entry, version string, ended func() error) []Row {
 		w.markExercise(name, version, ended)
 	}
 	w.markChapters(checked)
+	extent := append(w.rows[len(w.rows)-1].extent(), len(w.rows))
+	for i := range w.rows {
+		w.rows[i].fileExtent = extent
+	}
 	return w.rows
 }
 
@@ -134,12 +151,9 @@ func (w *work) markExercise(name, version string, ended func() error) {
 
 // markChapters adds the row for the whole lesson. checked contains the results of the chapters that were repeated.
 func (w *work) markChapters(checked map[*lesson.Chapter]exercise.Outcome) {
-	row := Row{Exercise: Lesson, Result: exercise.Solved, Progress: &Progress{Bets: map[string]int{}}}
+	row := Row{Exercise: Lesson, Result: exercise.Solved, Progress: w.choices()}
 	var open, unchecked []string
 	for i, c := range lesson.Chapters {
-		if bet, found := w.firstBet(c); found {
-			row.Progress.Bets[c.Name] = bet
-		}
 		switch result, repeated := checked[c]; {
 		case result == exercise.Solved || !repeated && w.Chapters[c.Name].Done:
 			row.Progress.Finished++
@@ -158,11 +172,16 @@ func (w *work) markChapters(checked map[*lesson.Chapter]exercise.Outcome) {
 	w.add(row)
 }
 
-// firstBet returns the index of the student's first choice in a chapter.
-func (w *work) firstBet(c *lesson.Chapter) (choice int, found bool) {
-	bet := w.Chapters[c.Name].FirstBet
-	if bet == nil || *bet < 0 || *bet >= len(c.Choices) {
-		return 0, false
+// choices returns the student's first bets and closing answers.
+func (w *work) choices() *Progress {
+	p := &Progress{Bets: map[string]int{}, Closing: map[string]bool{}}
+	for _, r := range w.Results() {
+		if r.FirstBet != lesson.NoChoice {
+			p.Bets[r.Chapter.Name] = r.FirstBet
+		}
+		if r.Closing != lesson.NoChoice {
+			p.Closing[r.Chapter.Name] = r.Right()
+		}
 	}
-	return *bet, true
+	return p
 }

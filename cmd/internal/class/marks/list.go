@@ -44,11 +44,13 @@ func (c cells) checksum() string { return digest(c[:fingerprint]...) }
 // that expects the other separator ignores the quotation marks around the cell, and begins a new cell there.
 var formula = regexp.MustCompile(`(^|[,;])([\s"]*[-=+@－＝＋＠])`)
 
-// guarded puts an apostrophe before each formula, so that spreadsheet programs show it instead of executing it.
+// guard puts an apostrophe before each formula, so that spreadsheet programs show it instead of executing it.
 // Guarding the result again does not change it.
+func guard(cell string) string { return formula.ReplaceAllString(cell, "$1'$2") }
+
 func (c cells) guarded() cells {
 	for i := range c {
-		c[i] = formula.ReplaceAllString(c[i], "$1'$2")
+		c[i] = guard(c[i])
 	}
 	return c
 }
@@ -108,11 +110,16 @@ func IsList(name string, data []byte) bool {
 	return err == nil
 }
 
-// CSV returns the content of the file. It begins with a byte-order mark, so that spreadsheet programs read it as UTF-8.
+// CSV returns the content of the file.
 func (l *List) CSV() []byte {
+	return encode(slices.Concat(l.above, [][]string{l.header}, l.rows), l.separator)
+}
+
+// encode returns a CSV file. It begins with a byte-order mark, so that spreadsheet programs read it as UTF-8.
+func encode(table [][]string, separator rune) []byte {
 	b := bytes.NewBufferString("\ufeff")
 	w := csv.NewWriter(b)
-	w.Comma = l.separator
-	_ = w.WriteAll(slices.Concat(l.above, [][]string{l.header}, l.rows)) // writing to a buffer cannot fail
+	w.Comma = separator
+	_ = w.WriteAll(table) // writing to a buffer cannot fail
 	return b.Bytes()
 }

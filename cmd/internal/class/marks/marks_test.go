@@ -154,7 +154,7 @@ func TestCSVContainsNoFormulas(t *testing.T) {
 
 func TestArrangeFlagsDuplicateSolutions(t *testing.T) {
 	rows := []Row{bo, ana, row("Bo", bo.Result, bo.Why, "adam.txt"), ana, row("Bo", bo.Result, "", "zoe.txt")}
-	Arrange(rows)
+	rows = Arrange(rows)
 	var got []string
 	for _, r := range rows {
 		got = append(got, r.Why)
@@ -173,5 +173,19 @@ func TestParseRejectsFilesThatAreNotMarkLists(t *testing.T) {
 		if _, err := Parse([]byte(file)); !errors.Is(err, ErrNoList) || IsList("a.csv", []byte(file)) {
 			t.Errorf("%q: %v", file, err)
 		}
+	}
+}
+
+// Version 0.4.0 listed both hand-ins of a student.
+func TestMergeRemovesRowOfReplacedHandIn(t *testing.T) {
+	handIn := func(file, chapters string) []Row {
+		work := `{"format": 1, "name": "Ana", "student": 7, "chapters": {` + chapters + `}}`
+		return Mark(submission.Entry{Path: file, Lesson: []byte(work)}, "0.4.0", t.Context().Err)
+	}
+	both := slices.Concat(handIn("1.txt", ""), handIn("2.txt", `"split": {"done": true}`))
+	old, _ := merged(t, "", both...)
+	list, kept := merged(t, old, Arrange(both)...)
+	if kept != 0 || strings.Contains(list, "1.txt") || !strings.Contains(list, "2.txt") || strings.Contains(list, "copy") {
+		t.Errorf("%d rows were kept:\n%s", kept, list)
 	}
 }

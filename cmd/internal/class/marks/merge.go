@@ -8,8 +8,9 @@ import (
 )
 
 // Merge adds new results to the list. It updates the rows that the program has written, appends the other results, and
-// removes the rows of errors that no longer occur. It never changes a row that the teacher has edited or added, or a
-// cell in another column. It keeps the marks of solutions that are no longer in the folder, or can no longer be checked.
+// removes the rows of errors that no longer occur, and of replaced hand-ins. It never changes a row that the teacher has
+// edited or added, or a cell in another column. It keeps the marks of solutions that are no longer in the folder, or can
+// no longer be checked.
 //
 // Merge returns the number of rows that it has kept, although they are not among the results.
 func (l *List) Merge(results []Row) (kept int) {
@@ -31,7 +32,7 @@ func (l *List) Merge(results []Row) (kept int) {
 			if l.update(s) {
 				kept++
 			}
-		case s.intact && !s.annotated && s.was[result] == string(exercise.Unreadable):
+		case s.intact && !s.annotated && (s.was[result] == string(exercise.Unreadable) || s.isReplaced(results)):
 			continue
 		default:
 			kept++
@@ -67,6 +68,14 @@ func (l *List) read(row []string) savedRow {
 	s.was = s.was.guarded()
 	s.intact = strings.HasSuffix(s.was[fingerprint], "-"+s.was.checksum())
 	return s
+}
+
+// isReplaced reports whether the row is from a hand-in that one of the results replaces.
+func (s *savedRow) isReplaced(results []Row) bool {
+	return slices.ContainsFunc(results, func(r Row) bool {
+		return strings.HasPrefix(s.was[fingerprint], "f"+r.id+"-") &&
+			slices.ContainsFunc(r.Replaces, func(name string) bool { return guard(oneLine(name, 1000)) == s.was[file] })
+	})
 }
 
 // update writes a result into its row, unless the row must be kept. It reports whether the row still differs from the

@@ -23,11 +23,16 @@ type Row struct {
 	File     string           `json:"file"`
 	SameAs   string           `json:"same_as,omitempty"` // another file that contains the same solution
 
+	Replaces     []string `json:"replaces,omitempty"`      // the student's other hand-ins, whose marks for this exercise do not count
+	OtherAnswers string   `json:"other_answers,omitempty"` // one of these that has other closing answers
+
 	Number   *uint64   `json:"number,omitempty"`   // lesson.Work.Student, in all rows that come from a lesson's file
 	Progress *Progress `json:"progress,omitempty"` // only in the rows of the exercise Lesson
 	Shop     *Shop     `json:"shop,omitempty"`     // only in the rows of the exercise Safe
 
 	id string // hash of the student's name, actions and answer; of Number and Exercise; or of File if there is no solution
+
+	fileExtent []int // how much work the row's whole lesson contains; see Row.extent
 }
 
 // Mark returns the rows for an entry: one for a link, and several for a lesson. The arguments version and ended are those
@@ -70,28 +75,27 @@ func digest(texts ...string) string {
 	return fmt.Sprintf("%.6x", sha256.Sum256([]byte(strings.Join(texts, "\x00"))))
 }
 
-// Arrange sorts rows by student, and adds a remark to all rows whose solution is also in another file. It cannot tell
-// which of the files is the original.
-func Arrange(rows []Row) {
-	files := map[string][]string{} // by the id of the solution
-	for _, r := range rows {
-		if !slices.Contains(files[r.id], r.File) {
-			files[r.id] = append(files[r.id], r.File)
-		}
+// Arrange returns the rows that count, sorted by student. It adds a remark to all rows whose link is also in another
+// file, or whose lesson is also in one with another name. It cannot tell which of the files is the original.
+func Arrange(rows []Row) []Row {
+	rows = withoutReplaced(rows)
+	byID := map[string][]*Row{}
+	for i := range rows {
+		byID[rows[i].id] = append(byID[rows[i].id], &rows[i])
 	}
 	for i := range rows {
 		r := &rows[i]
-		same := files[r.id]
-		if len(same) < 2 {
+		others := r.copies(byID[r.id])
+		if len(others) == 0 {
 			continue
 		}
-		r.SameAs = same[slices.IndexFunc(same, func(file string) bool { return file != r.File })]
+		r.SameAs = others[0]
 		remark := "copy: the same solution is in " + r.SameAs
 		if r.Number != nil {
 			remark = "copy: a version of this work is in " + r.SameAs
 		}
-		if len(same) > 2 {
-			remark += fmt.Sprintf(" and %d more", len(same)-2)
+		if len(others) > 1 {
+			remark += fmt.Sprintf(" and %d more", len(others)-1)
 		}
 		r.Why = strings.TrimSuffix(remark+"; "+r.Why, "; ")
 	}
@@ -99,6 +103,22 @@ func Arrange(rows []Row) {
 		return cmp.Or(strings.Compare(strings.ToLower(a.Student), strings.ToLower(b.Student)),
 			strings.Compare(a.Exercise, b.Exercise), cmp.Compare(a.Try, b.Try))
 	})
+	return rows
+}
+
+// copies returns the files of those rows with the same id that may be from another student.
+func (r *Row) copies(same []*Row) (files []string) {
+	seen := map[string]bool{}
+	for _, other := range same {
+		differs := other.File != r.File
+		if r.Number != nil {
+			differs = nameKey(other.Student) != nameKey(r.Student)
+		}
+		if differs && !seen[other.File] {
+			seen[other.File], files = true, append(files, other.File)
+		}
+	}
+	return files
 }
 
 // Plain returns the row with texts that are fit for a table. Students choose these texts, so they may be very long, or

@@ -38,7 +38,7 @@ func shopInLink(s *exercise.Solution) *Shop {
 func (w *work) markShop() exercise.Outcome {
 	data := dataOf[lesson.Depths](w, lesson.Deep)
 	shop := &Shop{Attacker: lesson.Share(w.Student), Safe: lesson.SafeDepth(w.Student), Answer: max(0, data.Answer)}
-	if choice, found := w.firstBet(lesson.Deep); found {
+	if choice, found := w.choices().Bets[lesson.Deep.Name]; found {
 		shop.Bet = choice + 1
 	}
 	if shop.Bet == 0 && shop.Answer == 0 {

@@ -1,0 +1,170 @@
+package marks
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"golang.org/x/text/unicode/norm"
+
+	"cairn/cmd/internal/class/lesson"
+	"cairn/lab/exercise"
+)
+
+// Student contains the rows of one student, or of a file in which no work was found.
+type Student struct {
+	Name   string  // the student's name, or the file's if there is none
+	Number *uint64 // see Row.Number; nil if the student has handed in only links
+	Rows   []Row
+
+	namesake bool // whether another Student has the same name
+}
+
+// nameKey is the same for all ways to type one name.
+func nameKey(name string) string { return strings.ToLower(norm.NFC.String(name)) }
+
+// Students groups rows by student. Lessons with the same name and different numbers are from different students. A link
+// has only a name, so it belongs to the first student with that name.
+func Students(rows []Row) []*Student {
+	var list []*Student
+	byName := map[string][]*Student{}
+	for _, r := range rows {
+		r = r.Plain()
+		name := cmp.Or(r.Student, r.File)
+		key := nameKey(name)
+		i := slices.IndexFunc(byName[key], func(s *Student) bool { return s.Number == nil || r.Number == nil || *s.Number == *r.Number })
+		if i < 0 {
+			list = append(list, &Student{Name: name})
+			i, byName[key] = len(byName[key]), append(byName[key], list[len(list)-1])
+		}
+		s := byName[key][i]
+		s.Number, s.Rows = cmp.Or(s.Number, r.Number), append(s.Rows, r)
+	}
+	for _, s := range list {
+		s.namesake = len(byName[nameKey(s.Name)]) > 1
+	}
+	return list
+}
+
+// Best returns the student's best row for an exercise, or nil. Of equal rows, it returns the first.
+func (s *Student) Best(name string) (best *Row) {
+	for i := range s.Rows {
+		r := &s.Rows[i]
+		if r.Exercise == name && (best == nil || compareWork(r, best) > 0) {
+			best = r
+		}
+	}
+	return best
+}
+
+// compareWork returns a positive number if row a shows more work than row b of the same exercise.
+func compareWork(a, b *Row) int { return slices.Compare(a.extent(), b.extent()) }
+
+func (r *Row) extent() []int {
+	switch {
+	case !r.HasMark():
+		return nil
+	case r.Progress != nil:
+		// The page accepts one answer to each question. If two files differ only in that, the better one is a second try.
+		return []int{r.Progress.Finished, len(r.Progress.Closing), -r.Progress.Right(), len(r.Progress.Bets)}
+	case r.Result == exercise.Solved:
+		return []int{1}
+	}
+	return []int{0, r.Try}
+}
+
+// Progress returns what the student did in the lesson, or nil if no file contains that.
+func (s *Student) Progress() *Progress {
+	if r := s.Best(Lesson); r != nil {
+		return r.Progress
+	}
+	return nil
+}
+
+// HasMarks reports whether any of the student's work could be checked.
+func (s *Student) HasMarks() bool { return slices.ContainsFunc(s.Rows, Row.HasMark) }
+
+// Notes lists what the teacher should look at: work that got no mark, copies, changed answers and shared names.
+func (s *Student) Notes() (notes []string) {
+	var copies []string
+	for _, r := range s.Rows {
+		if r.SameAs != "" {
+			copies = append(copies, r.File, oneLine(r.SameAs, 1000))
+		}
+		if !r.HasMark() {
+			notes = append(notes, strings.TrimPrefix(fmt.Sprintf("%s %s: %s", r.Exercise, r.Result, r.Why), " "))
+		}
+		if r.OtherAnswers != "" {
+			notes = append(notes, fmt.Sprintf("%s counts, but %s has other closing answers", r.File, oneLine(r.OtherAnswers, 1000)))
+		}
+	}
+	slices.Sort(copies)
+	if len(copies) > 0 {
+		notes = append(notes, "versions of the same work are in "+strings.Join(slices.Compact(copies), " and "))
+	}
+	if s.namesake {
+		notes = append(notes, s.Rows[0].File+" shares its name with other work: two students, or one who started afresh")
+	}
+	return notes
+}
+
+// withoutReplaced returns the rows that count. Of the marks that one student has for one exercise of a lesson, that is the
+// one for the furthest work. Rows without a mark always remain, because the teacher must look at them.
+func withoutReplaced(rows []Row) (counted []Row) {
+	type key struct{ id, name string }
+	places := map[key]int{}
+	for _, r := range rows {
+		k := key{r.id, nameKey(r.Student)}
+		i, found := places[k]
+		switch {
+		case r.Number == nil || !r.HasMark():
+			counted = append(counted, r)
+		case !found:
+			places[k], counted = len(counted), append(counted, r)
+		case r.supersedes(&counted[i]):
+			counted[i] = r.replacing(counted[i])
+		default:
+			counted[i] = counted[i].replacing(r)
+		}
+	}
+	return counted
+}
+
+// supersedes reports whether r counts instead of an earlier row. If both show the same work, the row from the file with
+// more progress counts, so that a student's rows name one file.
+func (r *Row) supersedes(earlier *Row) bool {
+	return cmp.Or(compareWork(r, earlier), slices.Compare(r.fileExtent, earlier.fileExtent)) >= 0
+}
+
+// replacing returns r with a record of the row that it replaces.
+func (r Row) replacing(old Row) Row {
+	r.Replaces = slices.Concat(r.Replaces, old.Replaces, []string{old.File})
+	r.OtherAnswers = cmp.Or(r.OtherAnswers, old.OtherAnswers)
+	if r.Progress == nil || old.Progress == nil {
+		return r
+	}
+	for _, c := range lesson.Chapters {
+		was, answered := old.Progress.Closing[c.Name]
+		now, again := r.Progress.Closing[c.Name]
+		if answered && (!again || was != now) {
+			r.OtherAnswers = old.File
+		}
+	}
+	return r
+}
+
+// CountFiles returns the number of files that the rows come from, and how many of them were replaced completely.
+func CountFiles(rows []Row) (all, replaced int) {
+	files := map[string]bool{}
+	for i := range rows {
+		files[rows[i].File] = true
+	}
+	counting := len(files)
+	for i := range rows {
+		for _, name := range rows[i].Replaces {
+			files[name] = true
+		}
+	}
+	return len(files), len(files) - counting
+}
