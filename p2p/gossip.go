@@ -213,7 +213,7 @@ func (n *Network) gossipOptions(names []string, meshless string) []pubsub.Option
 func messageID(m *pb.Message) string {
 	data := m.GetData()
 	if isBatchedTip(m) {
-		data = withoutPrefix(data)
+		_, data = splitTip(data)
 	}
 	h := sha256.New()
 	h.Write([]byte(m.GetTopic()))

@@ -102,6 +102,19 @@ func (h *health) check(received time.Time, gossips bool) error {
 // sleeps.
 func age(t time.Time) time.Duration { return max(time.Since(t), time.Since(t.Round(0))) }
 
+// responsive returns the peers that have answered the latest ping, and receive our gossip.
+func (r *connectedPeers) responsive() (list []peer.ID) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	for p, m := range r.peers {
+		answers := func(c network.Conn) bool { return age(m.health.answered[c]) <= duration(timeouts.Ping)+time.Second }
+		if m.settled && m.health.subscribed && m.health.gossipMisses == 0 && slices.ContainsFunc(m.conns, answers) {
+			list = append(list, p)
+		}
+	}
+	return list
+}
+
 // RoundTrip returns the measured round trip to a connected peer, or 0 if it is not known.
 func (n *Network) RoundTrip(p node.Peer) (measured time.Duration) {
 	n.connected.change(peer.ID(p), func(m *connectedPeer) { measured = m.health.roundTrip() })

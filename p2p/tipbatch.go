@@ -2,9 +2,9 @@ package p2p
 
 import (
 	"context"
-	"errors"
 	"iter"
 	"maps"
+	"math"
 	"slices"
 	"strings"
 	"sync"
@@ -24,7 +24,6 @@ import (
 
 const (
 	batchedTopic = "tip/2"
-	prefixBytes  = 2 // 1 if the receiver should relay the claim, or 0; the time that relays have held it, in units of heldUnit
 	heldUnit     = 100 * time.Millisecond
 
 	holdEach = 2 * time.Second // maximum time for which one relay holds a claim
@@ -32,17 +31,57 @@ const (
 	maxHeld  = 8 * time.Second // a claim that was held for longer, for example by a suspended relay, is dropped
 )
 
-var errNoPrefix = errors.New("a tip claim without a prefix")
+// tipPrefix precedes a signed claim. It is not signed, so a relay must not be able to do harm with it.
+type tipPrefix struct {
+	relay  bool          // whether the receiver should relay the claim; only the author may refuse
+	held   time.Duration // for how long relays have held the claim
+	served []shortPeer   // peers to which the author itself sends the claim; only the author may list any
+}
+
+// shortPeer contains the last bytes of a peer id.
+type shortPeer [8]byte
+
+func shorten(p peer.ID) (short shortPeer) {
+	copy(short[:], p[max(len(p)-len(short), 0):])
+	return short
+}
+
+func (p tipPrefix) encode() []byte {
+	served := p.served[:min(len(p.served), math.MaxUint8)]
+	b := []byte{0, byte(p.held.Round(heldUnit) / heldUnit), byte(len(served))}
+	if p.relay {
+		b[0] = 1
+	}
+	for _, short := range served {
+		b = append(b, short[:]...)
+	}
+	return b
+}
+
+// splitTip splits a message into its prefix and its claim. The claim is empty if the prefix is incomplete.
+func splitTip(data []byte) (p tipPrefix, signed []byte) {
+	const fixed, each = 3, len(shortPeer{})
+	if len(data) < fixed || len(data) < fixed+each*int(data[2]) {
+		return p, nil
+	}
+	end := fixed + each*int(data[2])
+	p = tipPrefix{relay: data[0] != 0, held: min(time.Duration(data[1])*heldUnit, maxHeld)}
+	for short := range slices.Chunk(data[fixed:end], each) {
+		p.served = append(p.served, shortPeer(short))
+	}
+	return p, data[end:]
+}
+
+func isBatchedTip(m *pb.Message) bool { return strings.HasSuffix(m.GetTopic(), batchedTopic) }
 
 // queuedTip is a claim that waits for the next batch.
 type queuedTip struct {
+	prefix  tipPrefix // its field held does not include the time since arrived
 	signed  []byte
 	counter uint64
-	relay   bool
 	arrived time.Time
-	held    time.Duration // for how long earlier relays have held it
 	due     time.Time
-	holders []peer.ID // peers that already have it
+	holders []shortPeer // peers that do not need it from us
 }
 
 // tipQueue contains the newest unsent claim of each author. tipClaimLimits bounds the number of authors.
@@ -70,22 +109,23 @@ func (q *tipQueue) add(author node.Peer, c *queuedTip) {
 	}
 	old := q.claims[author]
 	if old == nil || old.counter < c.counter {
-		c.relay = c.relay || old != nil && old.relay
+		c.prefix.relay = c.prefix.relay || old != nil && old.prefix.relay
 		q.claims[author] = c
 	}
 }
 
 // noteDuplicate records that a peer has sent a message again, and so does not need it.
 func (q *tipQueue) noteDuplicate(from peer.ID, data []byte) {
-	t, _, err := readTip(withoutPrefix(data))
+	_, signed := splitTip(data)
+	t, _, err := readTip(signed)
 	if err != nil {
 		return
 	}
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	c := q.claims[t.Peer]
-	if c != nil && c.counter == t.Counter && !slices.Contains(c.holders, from) {
-		c.holders = append(c.holders, from)
+	if c != nil && c.counter == t.Counter && !slices.Contains(c.holders, shorten(from)) {
+		c.holders = append(c.holders, shorten(from))
 	}
 }
 
@@ -103,10 +143,6 @@ func (q *tipQueue) take() map[node.Peer]*queuedTip {
 	return claims
 }
 
-func isBatchedTip(m *pb.Message) bool { return strings.HasSuffix(m.GetTopic(), batchedTopic) }
-
-func withoutPrefix(data []byte) []byte { return data[min(len(data), prefixBytes):] }
-
 // SendTip signs a claim about our tip, and sends it to all peers at once. If relay is true, it reaches all other nodes
 // within a few seconds. In a large network, this costs far less than PublishTip. SendTip never blocks.
 func (n *Network) SendTip(t node.TipClaim, relay bool) error {
@@ -114,27 +150,34 @@ func (n *Network) SendTip(t node.TipClaim, relay bool) error {
 	if err != nil {
 		return err
 	}
-	now := time.Now()
-	n.tipQueue.add(n.ID(), &queuedTip{signed: signed, counter: t.Counter, relay: relay, arrived: now, due: now})
+	prefix, now := tipPrefix{relay: relay}, time.Now()
+	if relay {
+		for _, p := range n.connected.responsive() {
+			prefix.served = append(prefix.served, shorten(p))
+		}
+	}
+	n.tipQueue.add(n.ID(), &queuedTip{prefix: prefix, signed: signed, counter: t.Counter, arrived: now, due: now})
 	return nil
 }
 
 // validateBatchedTip validates a claim, and queues it for the next batch. It never returns node.Accept, because
-// gossipsub must not relay the message. The prefix is not signed, so all of its values must be harmless.
+// gossipsub must not relay the message.
 func (n *Network) validateBatchedTip(ctx context.Context, from peer.ID, data []byte) (node.Verdict, error) {
-	if len(data) < prefixBytes {
-		return node.Reject, errNoPrefix
-	}
-	arrived, signed, held := time.Now(), data[prefixBytes:], min(time.Duration(data[1])*heldUnit, maxHeld)
-	t, verdict, err := n.judgeTip(ctx, from, signed, chain.Time(held.Milliseconds()))
+	arrived := time.Now()
+	prefix, signed := splitTip(data)
+	t, verdict, err := n.judgeTip(ctx, from, signed, chain.Time(prefix.held.Milliseconds()))
 	if verdict != node.Accept {
 		return verdict, err
 	}
 	n.Refund(node.Peer(from), 1)
-	if data[0] != 0 || t.Peer != node.Peer(from) {
+	if t.Peer != node.Peer(from) {
+		prefix.relay, prefix.served = true, nil
+	}
+	if prefix.relay {
 		n.tipQueue.add(t.Peer, &queuedTip{
-			signed: signed, counter: t.Counter, relay: true, holders: []peer.ID{from, peer.ID(t.Peer)},
-			arrived: arrived, held: held, due: arrived.Add(min(holdEach, holdAll-held)),
+			prefix: tipPrefix{relay: true, held: prefix.held}, signed: signed, counter: t.Counter,
+			arrived: arrived, due: arrived.Add(min(holdEach, holdAll-prefix.held)),
+			holders: append(prefix.served, shorten(from), shorten(peer.ID(t.Peer))),
 		})
 	}
 	return node.Ignore, nil
@@ -161,18 +204,14 @@ func (n *Network) tipPackets(claims map[node.Peer]*queuedTip) map[peer.ID]*pubsu
 	packets := map[peer.ID]*pubsub.RPC{}
 	peers, batching := n.gossip.tip.ListPeers(), n.gossip.batchedTip.ListPeers()
 	for _, c := range claims {
-		held := c.held + time.Since(c.arrived)
-		if held > maxHeld {
+		c.prefix.held += time.Since(c.arrived)
+		if c.prefix.held > maxHeld {
 			continue
 		}
-		prefix := []byte{0, byte(held.Round(heldUnit) / heldUnit)}
-		if c.relay {
-			prefix[0] = 1
-		}
 		plain := &pb.Message{Topic: new(n.gossip.tip.String()), Data: c.signed}
-		batched := &pb.Message{Topic: new(n.gossip.batchedTip.String()), Data: append(prefix, c.signed...)}
+		batched := &pb.Message{Topic: new(n.gossip.batchedTip.String()), Data: append(c.prefix.encode(), c.signed...)}
 		for _, p := range peers {
-			if slices.Contains(c.holders, p) {
+			if slices.Contains(c.holders, shorten(p)) {
 				continue
 			}
 			if packets[p] == nil {

@@ -3,6 +3,7 @@ package p2p
 import (
 	"context"
 	"errors"
+	"slices"
 	"testing"
 	"time"
 
@@ -71,37 +72,71 @@ func TestSendTipReachesPeersWithoutBatches(t *testing.T) {
 	}
 }
 
-func TestBatchedTipPrefixLimitsHolding(t *testing.T) {
-	a := startPeer(t, dev())
+func TestBatchedTipPrefixDecidesRelaying(t *testing.T) {
+	other := []shortPeer{shorten("another peer")}
 	for name, c := range map[string]struct {
-		prefix     []byte
+		fromAuthor bool
+		prefix     tipPrefix
 		held, hold time.Duration
+		skipsOther bool
 	}{
-		"fresh":                     {[]byte{1, 0}, 0, holdEach},
-		"nearly overdue":            {[]byte{1, 35}, 3500 * time.Millisecond, 500 * time.Millisecond},
-		"a relay exaggerates":       {[]byte{1, 255}, maxHeld, holdAll - maxHeld},
-		"a relay tries to suppress": {[]byte{0, 0}, 0, holdEach},
+		"the author serves a peer":  {true, tipPrefix{relay: true, served: other}, 0, holdEach, true},
+		"nearly overdue":            {false, tipPrefix{held: 3500 * time.Millisecond}, 3500 * time.Millisecond, 500 * time.Millisecond, false},
+		"a relay exaggerates":       {false, tipPrefix{held: 25 * time.Second}, maxHeld, holdAll - maxHeld, false},
+		"a relay tries to suppress": {false, tipPrefix{served: other}, 0, holdEach, false},
 	} {
+		n, h := unconnected()
 		author, data := batchedClaim(t, c.prefix)
-		if _, err := a.validateBatchedTip(t.Context(), "relay", data); err != nil {
-			t.Fatalf("%s: %v", name, err)
+		from := peer.ID("relay")
+		if c.fromAuthor {
+			from = peer.ID(author)
 		}
-		if got := next(t, a.tips).what.Held; got != chain.Time(c.held.Milliseconds()) {
+		if verdict, err := n.validateBatchedTip(t.Context(), from, data); verdict != node.Ignore {
+			t.Fatalf("%s: %v, %v", name, verdict, err)
+		}
+		if got := next(t, h.tips).what.Held; got != chain.Time(c.held.Milliseconds()) {
 			t.Errorf("%s: held for %d ms", name, got)
 		}
-		if q := a.tipQueue.take()[author]; q != nil && q.due.Sub(q.arrived) != c.hold { // nil if it is already sent
-			t.Errorf("%s: waits for %v", name, q.due.Sub(q.arrived))
-		}
-	}
-	for _, data := range [][]byte{nil, {1}, {1, 0}, {1, 0, 7}} {
-		if verdict, _ := a.validateBatchedTip(t.Context(), "relay", data); verdict != node.Reject {
-			t.Errorf("%v: %v", data, verdict)
+		q := n.tipQueue.take()[author]
+		if q == nil || q.due.Sub(q.arrived) != c.hold || slices.Contains(q.holders, other[0]) != c.skipsOther || q.prefix.served != nil {
+			t.Errorf("%s: queued %+v", name, q)
 		}
 	}
 }
 
+func FuzzBatchedTipWithoutSignatureIsRejected(f *testing.F) {
+	for _, data := range [][]byte{nil, {1}, {1, 0, 0}, {1, 0, 7}, {1, 255, 1, 1, 2, 3, 4, 5, 6, 7, 8, 9}} {
+		f.Add(data)
+	}
+	f.Fuzz(func(t *testing.T, data []byte) {
+		n, _ := unconnected()
+		if verdict, _ := n.validateBatchedTip(t.Context(), "relay", data); verdict != node.Reject {
+			t.Errorf("the verdict is %v", verdict)
+		}
+	})
+}
+
+// unconnected returns a network that can validate tip claims, but never sends them.
+func unconnected() (*Network, *testHandler) {
+	h := newTestHandler()
+	return &Network{
+		cfg: dev(), handler: h, connected: newConnectedPeers(0), limits: newRateLimits(), tipQueue: newTipQueue(),
+		tipClaims: &tipClaimLimits{claimers: map[peer.ID]*claimer{}},
+	}, h
+}
+
+func TestResponsivePeersHaveAnsweredTheLatestPing(t *testing.T) {
+	a, b := startPeer(t, dev()), startPeer(t, dev())
+	link(t, a, b)
+	eventually(t, "b is responsive", func() bool { return slices.Equal(a.connected.responsive(), []peer.ID{peer.ID(b.ID())}) })
+	eventually(t, "b is not responsive", func() bool {
+		a.connected.change(peer.ID(b.ID()), func(m *connectedPeer) { m.health.answered[m.conns[0]] = time.Now().Add(-7 * time.Second) })
+		return len(a.connected.responsive()) == 0
+	})
+}
+
 // batchedClaim returns a message of a new author.
-func batchedClaim(t *testing.T, prefix []byte) (node.Peer, []byte) {
+func batchedClaim(t *testing.T, prefix tipPrefix) (node.Peer, []byte) {
 	key, said := newKey(t), claim(1)
 	id, _ := peer.IDFromPrivateKey(key)
 	said.Peer = node.Peer(id)
@@ -109,14 +144,14 @@ func batchedClaim(t *testing.T, prefix []byte) (node.Peer, []byte) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	return said.Peer, append(prefix, signed...)
+	return said.Peer, append(prefix.encode(), signed...)
 }
 
 func TestTipPacketsOmitHoldersAndStaleClaims(t *testing.T) {
 	a, b, c := line(t)
 	q := newTipQueue()
-	author, data := batchedClaim(t, []byte{1, 0})
-	q.add(author, &queuedTip{signed: withoutPrefix(data), counter: 1, arrived: time.Now()})
+	author, data := batchedClaim(t, tipPrefix{})
+	q.add(author, &queuedTip{counter: 1, arrived: time.Now()})
 	q.noteDuplicate(peer.ID(a.ID()), data)
 	q.add("suspended", &queuedTip{arrived: time.Now().Add(-maxHeld - time.Second)})
 	packets := b.tipPackets(q.take())
