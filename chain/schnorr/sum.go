@@ -73,7 +73,7 @@ const passLength = 8192
 // digitBits returns a suitable number of bits per digit for a sum of this many points. More bits mean fewer digits,
 // and thus fewer additions of points, but more buckets to add up for each digit.
 func digitBits(points int) int {
-	return min(max(bits.Len(uint(points))-3, 2), 13)
+	return min(max(bits.Len(uint(points))-3, 4), 13)
 }
 
 // weigh computes Σ digit·point for each of several digit positions. For each position, bucket Bⱼ contains the points
