@@ -356,9 +356,11 @@ func (c *badgerLog) record(l slog.Level, format string, args []any) {
 func (c *badgerLog) Errorf(format string, args ...any)   { c.record(slog.LevelError, format, args) }
 func (c *badgerLog) Warningf(format string, args ...any) { c.record(slog.LevelWarn, format, args) }
 
-// Badger's info messages are logged as debug messages, because they are about routine work, such as compactions
-func (c *badgerLog) Infof(format string, args ...any)  { c.record(slog.LevelDebug, format, args) }
-func (c *badgerLog) Debugf(format string, args ...any) { c.record(slog.LevelDebug, format, args) }
+// Infof logs a debug message, because Badger's info messages are about routine work, such as compactions.
+func (c *badgerLog) Infof(format string, args ...any) { c.record(slog.LevelDebug, format, args) }
+
+// Debugf drops the message. Badger sends four for every write, which would cost a thirtieth of a payment's CPU time.
+func (*badgerLog) Debugf(string, ...any) {}
 
 type badgerKV struct {
 	db     *badger.DB
