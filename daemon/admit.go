@@ -15,7 +15,7 @@ import (
 // that it never waits for that write, and a flood from peers does not delay the user.
 const (
 	gossipLinger = 20 * time.Millisecond
-	ownLinger    = 2 * time.Millisecond
+	ownLinger    = 5 * time.Millisecond
 )
 
 func (d *Daemon) openQueues() {

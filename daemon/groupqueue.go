@@ -58,7 +58,7 @@ type groupQueue struct {
 
 	mu      sync.Mutex
 	open    *group    // the group that new admissions join; nil if there is none; guarded by mu, like the fields below
-	callers int       // number of members in the last group, plus those that were waiting when it ended
+	callers int       // estimated number of callers that overlap
 	ended   time.Time // when the last group ended
 }
 
@@ -153,12 +153,18 @@ func (q *groupQueue) seal(g *group) {
 	}
 }
 
+// endTurn lets the next group begin, and estimates the number of callers from those that are present. Unless there is
+// only one, the estimate falls slowly, because the others may just be late.
 func (q *groupQueue) endTurn(g *group) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
-	q.callers, q.ended = len(g.members), time.Now()
+	present := len(g.members)
 	if q.open != nil {
-		q.callers += len(q.open.members)
+		present += len(q.open.members)
 	}
+	if present > 1 {
+		present = max(present, q.callers-1-q.callers/16)
+	}
+	q.callers, q.ended = present, time.Now()
 	<-q.turn
 }
