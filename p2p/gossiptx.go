@@ -2,6 +2,7 @@ package p2p
 
 import (
 	"context"
+	"time"
 
 	"github.com/libp2p/go-libp2p/core/peer"
 
@@ -9,11 +10,17 @@ import (
 	"cairn/node"
 )
 
+// Gossip has no flow control: a peer drops the transactions that it cannot validate in time, and gets them only when
+// it compares its mempool with ours. Our own transactions are therefore published at a rate that version 0.4.0, which
+// checks each one separately, can validate and relay on one core.
 const (
-	publishRate = 1000 // maximum number of our own transactions published per second
+	publishRate = 1500 // maximum number of our own transactions published per second
 
 	// maximum number of our own transactions published at once; leaves room in each peer's queue for relayed messages
 	publishBurst = gossipQueue / 4
+
+	// additional wait once the rate is reached, in which it allows almost a burst; peers then receive and validate groups
+	publishPause = time.Second * publishBurst / publishRate * 7 / 8
 )
 
 // validateTx validates a transaction. It ignores the transaction if the peer has used up its rate limit. The node
@@ -37,8 +44,22 @@ func (n *Network) validateTx(ctx context.Context, from peer.ID, data []byte) (no
 // blocks while it is called too often, because gossipsub silently drops messages that do not fit into a peer's queue,
 // and does not send them again. Do not call it from the goroutine that owns the node.
 func (n *Network) PublishTx(tx *chain.Tx) error {
-	if err := n.publishing.Wait(n.ctx); err != nil {
-		return ErrClosed
+	if n.connected.none() && n.ctx.Err() == nil {
+		return nil
+	}
+	if delay := n.publishing.Reserve().Delay(); delay > 0 {
+		select {
+		case <-time.After(delay + publishPause):
+		case <-n.ctx.Done():
+			return ErrClosed
+		}
 	}
 	return n.publish(n.gossip.tx, tx.Bytes())
+}
+
+// none reports whether no peer is connected.
+func (r *connectedPeers) none() bool {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return len(r.peers) == 0
 }
