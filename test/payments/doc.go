@@ -1,0 +1,3 @@
+// Package payments measures how much CPU time a node spends on payments, and compares it with btcd. The package
+// contains only tests, which `make bench-btcd` runs on Linux. All nodes run on loopback.
+package payments

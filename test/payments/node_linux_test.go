@@ -1,0 +1,182 @@
+package payments
+
+import (
+	"bytes"
+	"encoding/json"
+	"io"
+	"net/http"
+	"os"
+	"os/exec"
+	"regexp"
+	"slices"
+	"strconv"
+	"syscall"
+	"testing"
+	"time"
+
+	"golang.org/x/sys/unix"
+
+	"cairn/cmd/cairn/cairntest"
+)
+
+const user, password = "user", "password-for-measuring"
+
+var client = &http.Client{Transport: &http.Transport{MaxIdleConnsPerHost: clients}, Timeout: waitLimit}
+
+// waitLimit limits how long the test waits for an event that must happen.
+const waitLimit = 3 * time.Minute
+
+// node is a running process of Cairn or btcd.
+type node struct {
+	t        *testing.T
+	pid      int
+	rpc, p2p string // ports
+}
+
+func start(t *testing.T, k kind, program string) *node {
+	t.Helper()
+	n, dir := &node{t: t, rpc: cairntest.FreePort(t), p2p: cairntest.FreePort(t)}, t.TempDir()
+	cmd := exec.Command(program, k.args(dir, n.rpc, n.p2p)...)
+	cmd.Env = append(os.Environ(), "HOME="+dir)
+	cmd.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
+	must(t, cmd.Start())
+	t.Cleanup(func() {
+		_ = cmd.Process.Kill()
+		_ = cmd.Wait()
+	})
+	n.pid = cmd.Process.Pid
+	n.until("it has started", func() bool {
+		var a answer
+		return n.post(request("getblockcount"), &a) == nil && a.Error == nil
+	})
+	return n
+}
+
+func must(t *testing.T, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
+}
+
+func (n *node) until(what string, holds func() bool) {
+	n.t.Helper()
+	for began := time.Now(); !holds(); time.Sleep(50 * time.Millisecond) {
+		if time.Since(began) > waitLimit {
+			n.t.Fatalf("a node does not report that %s", what)
+		}
+	}
+}
+
+// cpu returns the CPU time that the process has used, in the kernel too.
+func (n *node) cpu() time.Duration {
+	var used unix.Timespec
+	must(n.t, unix.ClockGettime(int32(^n.pid<<3|2), &used)) // the id that clock_getcpuclockid(3) returns
+	return time.Duration(used.Nano())
+}
+
+type answer struct {
+	Result json.RawMessage
+	Error  *struct{ Message string }
+}
+
+func request(method string, params ...any) map[string]any {
+	return map[string]any{"jsonrpc": "1.0", "id": 1, "method": method, "params": append([]any{}, params...)}
+}
+
+func (n *node) post(in, out any) error {
+	body, err := json.Marshal(in)
+	if err != nil {
+		return err
+	}
+	req, err := http.NewRequest(http.MethodPost, "http://127.0.0.1:"+n.rpc, bytes.NewReader(body))
+	if err != nil {
+		return err
+	}
+	req.SetBasicAuth(user, password)
+	res, err := client.Do(req)
+	if err != nil {
+		return err
+	}
+	defer res.Body.Close()
+	return json.NewDecoder(res.Body).Decode(out)
+}
+
+func ask[T any](n *node, method string, params ...any) (result T) {
+	n.t.Helper()
+	var a answer
+	must(n.t, n.post(request(method, params...), &a))
+	if a.Error != nil {
+		n.t.Fatalf("%s: %s", method, a.Error.Message)
+	}
+	must(n.t, json.Unmarshal(a.Result, &result))
+	return result
+}
+
+// inBatches calls a method once for each parameter. Exactly the calls whose index is refused must fail; nil means none.
+func (n *node) inBatches(method string, params []string, refused func(i int) bool) {
+	n.t.Helper()
+	var all []answer
+	for part := range slices.Chunk(params, batchSize) {
+		var calls []any
+		for _, p := range part {
+			calls = append(calls, request(method, p))
+		}
+		var got []answer
+		must(n.t, n.post(calls, &got))
+		all = append(all, got...)
+	}
+	for i := range params {
+		if failed := all[i].Error != nil; failed != (refused != nil && refused(i)) {
+			n.t.Fatalf("call %d of %s has the wrong outcome: %s, %v", i, method, all[i].Result, all[i].Error)
+		}
+	}
+}
+
+// oneByOne submits each payment after the answer to the previous one. It may run on any goroutine.
+func (n *node) oneByOne(txs []string) {
+	for _, tx := range txs {
+		var a answer
+		err := n.post(request("sendrawtransaction", tx), &a)
+		if err != nil || a.Error != nil {
+			n.t.Errorf("a payment is refused: %v, %v", err, a.Error)
+			return
+		}
+	}
+}
+
+func (n *node) pooled() int { return ask[struct{ Size int }](n, "getmempoolinfo").Size }
+
+// line starts a node of each program with the chain of n, and connects each to the previous one.
+func (n *node) line(k kind, programs ...string) (nodes []*node) {
+	var blocks []string
+	for h := range ask[int](n, "getblockcount") {
+		blocks = append(blocks, ask[string](n, "getblock", ask[string](n, "getblockhash", h+1), 0))
+	}
+	for i, program := range programs {
+		next := start(n.t, k, program)
+		next.inBatches("submitblock", blocks, nil)
+		if i > 0 {
+			ask[any](next, "addnode", "127.0.0.1:"+nodes[i-1].p2p, "add")
+			next.until("a peer is connected", func() bool { return ask[int](next, "getconnectioncount") == 1 })
+		}
+		nodes = append(nodes, next)
+	}
+	time.Sleep(3 * time.Second) // no call reports that gossip has started
+	return nodes
+}
+
+// validated returns how many transactions a Cairn node has received by gossip and not dropped.
+func (n *node) validated() (sum int) {
+	res, err := client.Get("http://" + user + ":" + password + "@127.0.0.1:" + n.rpc + "/metrics")
+	must(n.t, err)
+	defer res.Body.Close()
+	text, err := io.ReadAll(res.Body)
+	must(n.t, err)
+	for _, m := range regexp.MustCompile(`verdict="\w+",what="transaction"} (\d+)`).FindAllSubmatch(text, -1) {
+		count, err := strconv.Atoi(string(m[1]))
+		must(n.t, err)
+		sum += count
+	}
+	return sum
+}
