@@ -48,6 +48,7 @@ type page struct {
 	token  string
 	cookie string // name of the cookie that contains the token
 	labels Labels
+	guests guestList
 	files  http.Handler
 	client *http.Client
 	report atomic.Pointer[runReport] // nil until the run has ended and its report is available
@@ -68,6 +69,7 @@ func (p *page) route(mux *http.ServeMux) {
 	mux.Handle("GET /assets/", p.known(p.files.ServeHTTP))
 	mux.Handle("GET /network", p.known(p.serveNetwork))
 	mux.Handle("POST /ask", p.known(p.serveAsk))
+	p.routeGuests(mux)
 }
 
 // session reports whether the request comes from a page that was opened with the link: its cookie must contain the
@@ -128,6 +130,9 @@ type Network struct {
 	Behaviours []scenario.Misbehaviour `json:"behaviours"` // behaviours that the user can give to a node
 	Told       []summary.Sentence      `json:"told"`       // sentences that describe what Byzantine nodes do, oldest first
 	Scenario   *Progress               `json:"scenario,omitempty"`
+
+	Guests   []Guest `json:"guests,omitempty"` // with their tips since the time tips_since in the request
+	HashRate float64 `json:"hashrate"`         // usual hash rate of all nodes together, without the guests, in hashes per second
 }
 
 // NetworkNode is a node of the lab.
@@ -170,7 +175,10 @@ func (p *page) network(since int64) Network {
 func (p *page) serveNetwork(w http.ResponseWriter, req *http.Request) {
 	// If the parameter is missing or malformed, since is 0, which selects all changes.
 	since, _ := strconv.ParseInt(req.URL.Query().Get("since"), 10, 64)
-	answer(w, p.network(since))
+	tipsSince, _ := strconv.ParseInt(req.URL.Query().Get("tips_since"), 10, 64)
+	n := p.network(since)
+	n.Guests, n.HashRate = p.guests.since(tipsSince, time.Now()), p.lab.HashRate
+	answer(w, n)
 }
 
 func answer(w http.ResponseWriter, v any) {

@@ -192,6 +192,15 @@ export interface LabExpectation {
   detail?: string
 }
 
+export interface LabGuest {
+  name: string
+  via: string
+  address: string
+  hashrate: number
+  found: number
+  tips: RpcTimelineBlock[]
+}
+
 export interface LabLinkState {
   from: string
   to: string
@@ -209,6 +218,8 @@ export interface LabNetwork {
   behaviours: ScenarioMisbehaviour[]
   told: SummarySentence[]
   scenario?: LabProgress
+  guests?: LabGuest[]
+  hashrate: number
 }
 
 export interface LabNetworkNode {
