@@ -15,6 +15,9 @@ function findFaults(): string[] {
   const slack = 1.5 // in pixels
   const outside = (a: DOMRect, b: DOMRect, down = slack) =>
     a.left < b.left - slack || a.right > b.right + slack || a.top < b.top - down || a.bottom > b.bottom + down
+  const overlap = (a: DOMRect, b: DOMRect) =>
+    Math.min(a.right, b.right) - Math.max(a.left, b.left) > slack &&
+    Math.min(a.bottom, b.bottom) - Math.max(a.top, b.top) > Math.min(a.height, b.height) / 3
   const root = document.documentElement
   if (root.scrollWidth > root.clientWidth) faults.push(`the page is ${root.scrollWidth} pixels wide`)
 
@@ -46,12 +49,12 @@ function findFaults(): string[] {
         if ((overflow !== 'visible' || framed) && outside(box, e.getBoundingClientRect(), box.height / 5))
           faults.push(`"${text}" leaves its ${e.tagName}.${e.classList}`)
       }
-      if (!parent.closest('svg')) lines.push({ text, box })
+      const shapes = [...(parent.closest('svg')?.querySelectorAll('rect, ellipse, .shop-sign > path') ?? [])]
+      const above = shapes.filter((shape) => parent.compareDocumentPosition(shape) & Node.DOCUMENT_POSITION_FOLLOWING)
+      if (above.some((shape) => overlap(box, shape.getBoundingClientRect()))) faults.push(`a shape covers "${text}"`)
+      lines.push({ text, box })
     }
   }
-  const overlap = (a: DOMRect, b: DOMRect) =>
-    Math.min(a.right, b.right) - Math.max(a.left, b.left) > slack &&
-    Math.min(a.bottom, b.bottom) - Math.max(a.top, b.top) > Math.min(a.height, b.height) / 3
   lines.forEach((a, i) => {
     for (const b of lines.slice(0, i)) if (overlap(a.box, b.box)) faults.push(`"${a.text}" covers "${b.text}"`)
   })

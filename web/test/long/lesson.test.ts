@@ -59,15 +59,9 @@ test('the lesson can be completed by mouse, survives reloads, and is marked and 
     assert.equal(await other.locator(part).innerText(), await page.locator(part).innerText())
 })
 
-test('the lesson can be completed by keyboard', async (t) => {
-  const page = await visit(t, laptop)
-  await walkLesson(page, { input: 'keyboard' })
-  assertNoErrors(page)
-})
-
 for (const [language, input] of [
   ['en', 'touch'],
-  ['pseudo', 'mouse'],
+  ['pseudo', 'keyboard'],
 ] as const)
   test(`every state of the lesson is readable in small windows, in the language ${language}, by ${input}`, async (t) => {
     if (language !== 'en') await cairn('lab', 'page', join(site.folder, language), '--language', language)

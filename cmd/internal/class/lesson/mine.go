@@ -15,10 +15,10 @@ var Mine = &Chapter{
 	Choices:  []string{phrase.Mark("ten"), phrase.Mark("a hundred"), phrase.Mark("thousands")},
 	Answer:   2,
 	Learnt:   phrase.Mark("Hard to find, easy to check: that is proof of work."),
-	Staged:   phrase.Mark("We chose a block that needs 2,000 to 5,000 tries. On average, a block needs 4,096."),
+	Staged:   phrase.Mark("We chose a block that needs 2000 to 5000 tries. On average, a block needs 4096."),
 	Closing: Closing{
 		Question: phrase.Mark("How many tries does such a block need on average?"),
-		Choices:  []string{phrase.Mark("about 16"), phrase.Mark("about 250"), phrase.Mark("about 4,000")},
+		Choices:  []string{phrase.Mark("about 16"), phrase.Mark("about 250"), phrase.Mark("about 4000")},
 		Runs:     tallyRuns,
 		Cases: []Problem{
 			{Case{Prefix: "7"}, 0}, {Case{Prefix: "f"}, 0}, {Case{Prefix: "42"}, 1}, {Case{Prefix: "99"}, 1},

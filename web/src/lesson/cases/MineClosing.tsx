@@ -12,7 +12,7 @@ export function MineClosing() {
       brief={t('Suppose that a hash had to start with “{prefix}”, instead of 000.', { prefix })}
       hint={t('Each place of a hash is one of 16 signs: 0 to 9, or a to f.')}
       seen={ended && t('The 20 searches took {mean} tries on average.', { mean })}
-      why={t('Zeros are not special. Each place that must fit makes the search 16 times as long: 16, 256, 4,096.')}
+      why={t('Zeros are not special. Each place that must fit makes the search 16 times as long: 16, 256, 4096.')}
       stage={
         <div class="case">
           <p class="prefix">

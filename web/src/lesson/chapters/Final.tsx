@@ -169,10 +169,11 @@ interface StageProps {
 }
 
 function ShopStage({ run, beliefs, queues: [a, b], counted }: StageProps) {
+  const narrow = useNarrow() // a longer sign would cover the neighbours
   return (
     <NetworkStage beliefs={beliefs} captions={counted ? <Tallies beliefs={beliefs} /> : <VoteLegend />}>
-      <Sign node="hal" name={t('Shop A')} state={a.honest[0]} />
-      <Sign node="kim" name={t('Shop B')} state={b.honest[0]} />
+      <Sign node="hal" name={narrow ? t('A') : t('Shop A')} state={a.honest[0]} />
+      <Sign node="kim" name={narrow ? t('B') : t('Shop B')} state={b.honest[0]} />
       <VoteFlights run={run} />
     </NetworkStage>
   )
@@ -183,18 +184,18 @@ function Sign({ node, name, state }: { node: string; name: string; state: Queue[
   const { places, radius, width } = lessonLayout([node], useNarrow())
   const scale = Math.max(0.74, radius / 26)
   const [x, y] = [places[0].x, places[0].y - radius - 23 * scale]
-  const half = 20 + 4.6 * name.length
+  const half = 16 + 4.8 * name.length
   const shift = Math.min(0, (width - x) / scale - half - 8) // keeps the sign inside the drawing
   const [left, right] = [shift - half, shift + half]
   return (
     <g class="shop-sign" transform={`translate(${x} ${y}) scale(${scale})`}>
       <path d={`M${left}-17H${right}q6 0 6 6v22q0 6-6 6H6l-6 7l-6-7H${left}q-6 0-6-6v-22q0-6 6-6z`} />
-      <g transform={`translate(${left + 13} 0)`}>
+      <g transform={`translate(${left + 10} 0)`}>
         {state === 'served' && <Cup x={-1} y={3} scale={0.5} />}
         {state === 'waiting' && <path d="M-7-10h14L-7 10h14z" />}
         {state === 'waiting' && <path class="sand" d="M-4 9h8L0 3z" />}
       </g>
-      <text class="word" x={shift + (state === 'away' ? 0 : 14)}>
+      <text class="word" x={shift + (state === 'away' ? 0 : 13)}>
         {name}
       </text>
     </g>

@@ -54,6 +54,9 @@ export function RaceDrawing({ race }: { race: Race }) {
   )
 }
 
+/** Returns the style of a text that must fit a width, in any language. */
+const fit = (text: string, width: number, size = 14) => ({ fontSize: Math.min(size, width / (0.6 * text.length)) })
+
 function Score({ x, name, blocks }: { x: number; name: string; blocks: number }) {
   return (
     <g class={`score of-${name}`}>
@@ -91,7 +94,7 @@ function Cairn({ race, size: { left, right, radius, floor, stone }, yours }: Pro
           </text>
         )}
         {stone >= 17 && note && (
-          <text x={x} y={twoLines ? y + 11 : y}>
+          <text x={x} y={twoLines ? y + 11 : y} style={fit(note, 2 * rx)}>
             {note}
           </text>
         )}
@@ -107,15 +110,17 @@ function Coffee({ race: { served, depth, paidAt, others }, size, narrow }: Props
   const level = floor - (paidAt - 1 + depth) * stone
   const y = narrow ? Math.min(level, floor - others * stone) : Math.min(level, 240) // above the stones or the miners
   const [cup, text] = narrow ? [26, 56] : [48, 92]
+  const [title, when] = [served ? t('Coffee served') : t('Coffee comes'), t('at {depth} blocks deep', { depth })]
+  const room = (narrow ? size.right : left) - size.radius - text + (narrow ? 0 : 16)
   return (
     <g class={`coffee ${served ? 'served' : ''}`}>
       <path d={narrow ? `M4 ${level}H${left + 80}` : `M20 ${y}H186L206 ${level}H${left + 20}`} />
       <Cup x={cup} y={y - (narrow ? 19 : 28)} scale={narrow ? 0.8 : 1.3} />
-      <text class="title" x={text} y={y - (narrow ? 30 : 39)}>
-        {served ? t('Coffee served') : t('Coffee comes')}
+      <text class="title" x={text} y={y - (narrow ? 30 : 39)} style={fit(title, room * 0.9)}>
+        {title}
       </text>
-      <text class="soft" x={text} y={y - (narrow ? 13 : 18)}>
-        {t('at {depth} blocks deep', { depth })}
+      <text class="soft" x={text} y={y - (narrow ? 13 : 18)} style={fit(when, room)}>
+        {when}
       </text>
     </g>
   )
@@ -136,7 +141,7 @@ function Miners({ race: { share, convinced, secret, state } }: { race: Race }) {
       ))}
       <Team x={92} name={tn('{n} node', '{n} nodes', 11)} share={100 - share} />
       <FaceShape face={yours} x={704} y={326} r={30} />
-      <text class={`height on-${yours}`} x={704} y={325}>
+      <text class={`height on-${yours}`} x={704} y={325} style={fit(t('you'), 46, 17)}>
         {t('you')}
       </text>
       <Team
