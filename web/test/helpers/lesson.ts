@@ -127,7 +127,7 @@ export function studentAt(page: Page, options: Options): Student {
     },
     midway: async () => {
       if (!reload) return
-      const idle = page.locator('.lesson:has(.lesson-clock .waiting):has(svg.tree), .timeless:not(:has(.unrun))')
+      const idle = page.locator('.lesson:has(.lesson-clock .waiting):has(svg.tree), .tally:not(:has(.unrun))')
       await idle.waitFor()
       const before = await screen()
       await page.reload()
