@@ -1,6 +1,7 @@
 package main
 
 import (
+	"github.com/mmcloughlin/avo/attr"
 	"github.com/mmcloughlin/avo/build"
 	"github.com/mmcloughlin/avo/operand"
 	"github.com/mmcloughlin/avo/reg"
@@ -9,15 +10,7 @@ import (
 // avx2 generates the kernel with 8 lanes. Message words are on the stack.
 func avx2(c *build.Context) {
 	f := open(c, "scanAVX2", "tries 8 nonces at once.")
-	y := vectors(reg.S256)
-	s := &ymm{frame: f, temp: y[8:12], sum: y[12], xors: [2]op{y[13], y[14]}, count: f.AllocLocal(32)}
-	l := &lanes{frame: f, set: s}
-	copy(l.v[:], y[:8])
-	l.spare = y[15]
-	words := f.AllocLocal(16 * 32)
-	for i := range 16 {
-		l.w = append(l.w, words.Offset(32*i))
-	}
+	l, s := eight(f, f.AllocLocal(32), f.AllocLocal(16*32))
 	s.start()
 	f.loop(func() {
 		v := l.v
@@ -26,6 +19,9 @@ func avx2(c *build.Context) {
 		l.first()
 		l.second()
 		l.verdict(l.v[4], l.word(iv[7]), at(l.feed, feedTop))
+		f.SHLL(operand.U8(8), reg.R9L)
+		f.SHRW(operand.U8(8), reg.DI)
+		f.ORL(reg.R9L, reg.EDI)
 		l.v = v
 		f.DECL(reg.R10L)
 		f.JNZ(operand.LabelRef("half"))
@@ -34,6 +30,53 @@ func avx2(c *build.Context) {
 	})
 	f.VZEROUPPER()
 	f.close()
+}
+
+// familyAVX2 is like family, with 8 lanes. Each half of a batch is hashed for all headers, and gives one byte of each
+// header's mask.
+func familyAVX2(c *build.Context) {
+	f := open(c, "scanFamilyAVX2", "tries 8 nonces at once, on each of wide headers.", "wide")
+	f.Attributes(attr.Attribute(0)) // not NOSPLIT: the frame is too large to skip the stack check
+	kw := f.aligned(64*vector + 18*32)
+	count, w3, words := kw.Offset(64*vector), kw.Offset(64*vector+32), kw.Offset(64*vector+64)
+	l, s := eight(f, count, words)
+	feeds, wide, header, half := reg.R8, f.Load(f.Param("wide"), reg.R12), reg.R13, reg.R10
+	f.MOVQ(f.feed.Base, feeds)
+	s.start()
+	f.loop(func() {
+		f.MOVL(operand.U32(2), half.As32())
+		f.Label("half")
+		f.MOVQ(feeds, f.feed.Base)
+		f.XORQ(header, header)
+		l.keepWords(w3, kw)
+		f.Label("header")
+		l.header(w3, l.kept(kw))
+		l.second()
+		l.verdict(l.v[4], l.word(iv[7]), at(l.feed, feedTop))
+		f.MOVB(reg.R9B, f.masks.Idx(header, 2))
+		f.ADDQ(operand.U32(4*feedSize), f.feed.Base)
+		f.INCQ(header)
+		f.CMPQ(header, wide)
+		f.JNE(operand.LabelRef("header"))
+		f.INCQ(f.masks.Base)
+		f.DECL(half.As32())
+		f.JNZ(operand.LabelRef("half"))
+		f.LEAQ(f.masks.Idx(wide, 2).Offset(-2), f.masks.Base)
+	})
+	f.VZEROUPPER()
+	f.close()
+}
+
+// eight returns lanes for 8 nonces. They keep the nonces in one vector at count, and the message words in 16 at words.
+func eight(f *frame, count, words operand.Mem) (*lanes, *ymm) {
+	y := vectors(reg.S256)
+	s := &ymm{frame: f, temp: y[8:12], sum: y[12], xors: [2]op{y[13], y[14]}, count: count}
+	l := &lanes{frame: f, set: s, spare: y[15]}
+	copy(l.v[:], y[:8])
+	for i := range 16 {
+		l.w = append(l.w, words.Offset(32*i))
+	}
+	return l, s
 }
 
 // ymm implements the steps of SHA-256 with AVX2.
@@ -140,7 +183,7 @@ func (s *ymm) nonces(to op) {
 }
 
 // verdict tests whether the digest's last word is at most the target's word. AVX2 has no unsigned comparison, so
-// verdict tests whether the digest's word equals the minimum of the two.
+// verdict tests whether the digest's word equals the minimum of the two. It leaves the 8 bits of the mask in R9.
 func (s *ymm) verdict(last op, iv, top operand.Mem) {
 	t, limit := s.temp[0], s.temp[1]
 	s.addWord(iv, last, t)
@@ -149,7 +192,4 @@ func (s *ymm) verdict(last op, iv, top operand.Mem) {
 	s.VPMINUD(limit, t, limit)
 	s.VPCMPEQD(limit, t, t)
 	s.VMOVMSKPS(t, reg.R9L)
-	s.SHLL(operand.U8(8), reg.R9L)
-	s.SHRW(operand.U8(8), reg.DI)
-	s.ORL(reg.R9L, reg.EDI)
 }
