@@ -58,7 +58,6 @@ type zmm struct {
 
 	step uint32 // distance between the nonces of consecutive batches
 	sum  op     // register for computing a message word, if words are in memory
-	xors bool   // whether to use several xors instead of VPTERNLOGD, which would wait for the SHA unit
 }
 
 // start sets the nonces of the first batch. They begin at the first nonce of the search plus the given offset.
@@ -107,12 +106,7 @@ func (s *zmm) spin(x op, how spin) op {
 	} else {
 		s.VPRORD(operand.U8(how.by[2]), x, t[2])
 	}
-	if s.xors {
-		s.VPXORD(t[2], t[1], t[1])
-		s.VPXORD(t[1], t[0], t[0])
-	} else {
-		s.VPTERNLOGD(xor3, t[2], t[1], t[0])
-	}
+	s.VPTERNLOGD(xor3, t[2], t[1], t[0])
 	return t[0]
 }
 
