@@ -8,7 +8,6 @@ import (
 	"log/slog"
 	"os"
 	"path/filepath"
-	"runtime"
 	"strings"
 	"sync/atomic"
 	"time"
@@ -139,11 +138,6 @@ func openMarked(c Config, l *dirlock.Lock) (*Badger, error) {
 	return &Badger{b, d, c}, nil
 }
 
-// heapFence is the size in bytes of a temporary allocation that precedes Badger's memory table. That table occupies
-// memory only as it fills, unless it begins in freed pages at the end of the heap: Go then clears all of its 83 MB.
-// The fence takes those pages, which prevents that in most starts.
-const heapFence = 4 << 20
-
 // open opens the Badger database. It also prepares the checks of the folder and of the free disk space.
 func (d *badgerKV) open(c Config) (err error) {
 	folder := filepath.Join(c.Dir, cmp.Or(c.folder, databaseFolder))
@@ -153,7 +147,6 @@ func (d *badgerKV) open(c Config) (err error) {
 	if d.folder, err = holdFolder(c.Dir, folder); err != nil {
 		return err
 	}
-	defer runtime.KeepAlive(make([]byte, heapFence))
 	d.log, d.blocks = &badgerLog{log: c.Log}, newDiskBlocks(d.folder.handle)
 	if d.db, err = openDatabase(c, d.log); err != nil {
 		d.blocks.close()

@@ -2,6 +2,7 @@ package nodecmd
 
 import (
 	"os"
+	"runtime"
 	"runtime/debug"
 	"runtime/metrics"
 	"time"
@@ -19,15 +20,23 @@ const releaseEvery = time.Minute
 // memory table as live, so even this lets a node collect 17 MB of garbage.
 const labGCPercent = 20
 
-// collectSooner makes garbage collections more frequent than by default, unless the user has set GOGC.
+// collectSooner makes garbage collections more frequent than by default, unless the user has set GOGC. Call it before
+// the store is opened.
+//
+// It postpones the next collection until Badger has allocated its memory table. That table occupies memory only as it
+// fills, unless it begins in freed pages at the end of the heap: Go then clears all of its 83 MB. A fence takes the
+// pages that are already free, and its cleanup shows that the collection is over.
 func collectSooner(inLab bool) {
-	switch {
-	case os.Getenv("GOGC") != "":
-	case inLab:
-		debug.SetGCPercent(labGCPercent)
-	default:
-		debug.SetGCPercent(daemon.GCPercent)
+	if os.Getenv("GOGC") != "" {
+		return
 	}
+	percent := daemon.GCPercent
+	if inLab {
+		percent = labGCPercent
+	}
+	debug.SetGCPercent(800) // no collection below 32 MB
+	fence := new([4 << 20]byte)
+	runtime.AddCleanup(fence, func(percent int) { debug.SetGCPercent(percent) }, percent)
 }
 
 // memoryReleaser returns freed memory to the operating system after a burst of allocations. Its fields are values of
