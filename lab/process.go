@@ -46,7 +46,7 @@ func (r *Running) start(i int) error {
 		return errors.Join(err, log.Close())
 	}
 	newProcessGroup(p.cmd)
-	if err := p.cmd.Start(); err != nil {
+	if err := r.startProcess(p.cmd); err != nil {
 		return errors.Join(fmt.Errorf("start %s: %w", n.Name, err), log.Close())
 	}
 	n.PID = p.cmd.Process.Pid
