@@ -254,6 +254,10 @@ ifeq ($(BENCH),.)
 	CAIRN_VIRTUAL_NODES=100 $(UNTIMED) -v -run '^TestVirtual' ./daemon
 endif
 
+bench-btcd: go ## compare the CPU time of payments with btcd, whose program is BTCD=FILE; OLD=FILE adds an earlier cairn (Linux)
+	@[ -n '$(BTCD)' ] || { echo 'usage: make bench-btcd BTCD=FILE; go install github.com/btcsuite/btcd@v0.26.2 builds that file' >&2; exit 64; }
+	$(UNTIMED) -v ./test/payments -btcd '$(abspath $(BTCD))' -old '$(abspath $(OLD))'
+
 bench-sim: go ## compare the simulator with SimBlock, of which SIMBLOCK=DIR is a clone; needs a JDK
 	@[ -n '$(SIMBLOCK)' ] || { echo 'usage: make bench-sim SIMBLOCK=DIR, where DIR is a clone of https://github.com/dsg-titech/simblock' >&2; exit 64; }
 	$(UNTIMED) -v -run '^TestSimulatorIsBenchmarkedAgainstSimBlock$$' ./lab/sim -simblock '$(abspath $(SIMBLOCK))'
