@@ -81,3 +81,11 @@ func saveFailure(dir string, r *course.Result, again, version string) error {
 	}
 	return errors.Join(page.Write(filepath.Join(dir, reportFile)), writeFile(dir, eventsFile, f.Input), writeFile(dir, logFile, []byte(f.Log)))
 }
+
+// removeFailure removes the files that saveFailure has written, and then the folder unless it has others.
+func removeFailure(dir string) {
+	reports := report.Written(filepath.Join(dir, reportFile))
+	for _, name := range append(reports, filepath.Join(dir, eventsFile), filepath.Join(dir, logFile), dir) {
+		_ = os.Remove(name) // a leftover does no harm
+	}
+}

@@ -47,7 +47,9 @@ var bodyCases = []blockCase{
 	{valid, "a payment has no fee", func(d *draft) { d.alter(withoutFee) }},
 	{valid, "the coinbase pays less than it could", func(d *draft) { d.Coinbase.Outputs[0].Value /= 2 }},
 	{valid, "the coinbase has no outputs", func(d *draft) { d.Coinbase.Outputs = nil }},
-	{valid, "the block has exactly max_block bytes, and its coinbase has a memo", func(d *draft) { d.fill(d.tree.params.MaxBlock) }},
+	{valid, "the block has exactly max_block bytes, a varint of three bytes, and a memo in its coinbase", func(d *draft) {
+		d.fill(d.tree.params.MaxBlock)
+	}},
 	{chain.BadLength, "the block is one byte too large", func(d *draft) { d.fill(d.tree.params.MaxBlock + 1) }},
 	{chain.BadRoot, "the merkle root is wrong in one bit", func(d *draft) { d.rooted = func() { d.Header.Root[d.rand.IntN(32)] ^= 1 } }},
 	{chain.Mutated, "a payment appears twice", func(d *draft) {
@@ -181,6 +183,12 @@ func outputs(values ...chain.Amount) (list []chain.Output) {
 		list = append(list, chain.Output{Value: v})
 	}
 	return list
+}
+
+func withDamagedSignature(tx *chain.Tx) *chain.Tx {
+	damaged := &chain.Tx{Inputs: slices.Clone(tx.Inputs), Outputs: tx.Outputs, Memo: tx.Memo}
+	damaged.Inputs[0].Sig[41] ^= 1
+	return damaged
 }
 
 func withoutFee(tx *chain.Tx) { tx.Outputs = outputs(tx.Inputs[0].Value) }

@@ -152,7 +152,9 @@ func factsHint(b *block) string {
 	for _, tx := range b.body.Txs() {
 		fees += tx.Fee()
 	}
-	return fmt.Sprintf("log why you refuse it, and compare: time %d, bits %v, %d bytes, payments %d, fees %d, coinbase id %s",
+	const format = "log why you refuse it, and compare its header: time %d, bits %v\n" +
+		"from stage 6, also its body: %d bytes, %d payments, %d grains of fees, coinbase id %s"
+	return fmt.Sprintf(format,
 		b.header.Time, b.header.Bits, len(b.raw), len(b.body.Txs()), fees, b.body.CoinbaseID().Short())
 }
 

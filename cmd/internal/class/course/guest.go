@@ -22,13 +22,14 @@ type guest struct {
 	recorder
 	setup    setup
 	process  *process
-	event    event          // the current event
-	recent   []turn         // the last turns that the program has answered, oldest first
-	received *view          // all blocks that the program has received: it may follow these
-	required *view          // without those that came from the future: it must follow the best of these
-	arrivals map[*block]int // the turn in which each block last arrived
-	traffic  int            // see maxTraffic
-	hint     string         // explains a wrong question about a signature in this turn
+	event    event               // the current event
+	recent   []turn              // the last turns that the program has answered, oldest first
+	received *view               // all blocks that the program has received: it may follow these
+	required *view               // without those that came from the future: it must follow the best of these
+	arrivals map[*block]int      // the turn in which each block last arrived
+	senders  map[*block][]string // the peers from which each block arrived
+	traffic  int                 // see maxTraffic
+	hint     string              // explains a wrong question about a signature in this turn
 }
 
 // turn is an event, and the messages with which the program answered it.
@@ -42,7 +43,7 @@ func (r *run) startGuest(name string, address chain.Address, peers []string) *gu
 	p := r.tree.params
 	g := &guest{
 		run: r, recorder: newRecorder(name, r.tree.genesis, r.now()),
-		received: newView(r.tree), required: newView(r.tree), arrivals: map[*block]int{},
+		received: newView(r.tree), required: newView(r.tree), arrivals: map[*block]int{}, senders: map[*block][]string{},
 	}
 	g.setup = setup{
 		Protocol: Protocol, Name: name, Peers: peers, Address: address[:], Spacing: p.Spacing, HalfLife: p.HalfLife,
@@ -66,7 +67,9 @@ func (g *guest) play(e event) []message {
 	e.Turn, e.Now, e.To = g.event.Turn+1, g.now().Seconds(), ""
 	g.event, g.hint = e, ""
 	if e.Type == typeBlock {
-		g.receive(g.tree.add(e.Hex))
+		b := g.tree.add(e.Hex)
+		g.senders[b] = append(g.senders[b], e.From)
+		g.receive(b)
 	}
 	a, f := g.process.ask(g.ctx, e, g.verify)
 	if f != nil {
@@ -80,7 +83,11 @@ func (g *guest) play(e event) []message {
 		g.checkMessage(m, a.Tip)
 		sent = append(sent, m.addressed(g.name, g.setup.Peers)...)
 	}
+	before := g.tip
 	g.checkTip(a.Tip)
+	if g.gossip && g.tip != before && e.Type != typeMine {
+		g.checkRelayed(sent)
+	}
 	if e.Type == typeGet {
 		g.checkAnswered(g.received.valid[*e.ID], sent)
 	}
@@ -138,7 +145,11 @@ func (g *guest) checkTip(text string) {
 	}
 	switch root := g.received.firstUnusable(tip); {
 	case g.received.valid[id] == nil && root.invalid != nil:
-		g.fail(&Failure{What: "your node follows a chain with an invalid block", block: root, Rule: root.invalid.Error(), rival: best})
+		f := &Failure{What: "your node follows a chain with an invalid block", block: root, Rule: root.invalid.Error(), rival: best}
+		if root != tip {
+			f.Hint = "your tip descends from this block, and is therefore invalid too"
+		}
+		g.fail(f)
 	case g.received.valid[id] == nil:
 		g.fail(&Failure{What: "your node follows a block although it never received the parent", block: root})
 	case g.tooEarly(tip):
@@ -151,9 +162,19 @@ func (g *guest) checkTip(text string) {
 		_, _, missed := fork(tip, best)
 		b := missed[max(0, slices.IndexFunc(missed, func(b *block) bool { return b.note != "" }))]
 		g.fail(&Failure{
-			What: "your node does not follow a valid block", Rule: "follow the valid chain with the most work",
+			What:  "your node does not follow a valid block",
+			Rule:  "follow the best valid chain: the longest or, from stage 4, the one with the most work",
 			block: b, rival: best, Hint: cmp.Or(g.hint, factsHint(b)),
 		})
+	}
+}
+
+// checkRelayed requires that a new tip is sent to all peers, except those that the program knows to have it.
+func (g *guest) checkRelayed(sent []message) {
+	for _, peer := range g.setup.Peers {
+		if peer != g.event.From && !slices.Contains(g.senders[g.tip], peer) && !carries(sent, peer, g.tip.raw) {
+			g.fail(&Failure{What: "your node did not relay its new tip to " + peer, block: g.tip})
+		}
 	}
 }
 

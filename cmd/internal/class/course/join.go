@@ -129,6 +129,7 @@ func (b *bridge) mineBriefly() []message {
 func (b *bridge) forget() {
 	if b.failure == nil {
 		b.entries, b.traffic, b.process.spent = nil, 0, 0
+		clear(b.senders)
 		b.process.input.Reset()
 	}
 }

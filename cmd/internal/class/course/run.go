@@ -31,6 +31,7 @@ type run struct {
 	now     func() chain.Time
 	judge   func() *judge.Judge // returns a judge that has read the histories so far
 	guests  []*guest
+	gossip  bool   // whether guests must relay each new tip
 	about   string // the case that is being tested
 	failure *Failure
 }
@@ -40,7 +41,7 @@ func (s Stage) Test(ctx context.Context, p Program, seed uint64) (*Result, error
 	result, hash := &Result{Stage: s.Name, Seed: seed, Verdict: judge.Pass}, sha256.New()
 	for i, play := range s.parts {
 		random := rand.New(rand.NewChaCha8(sha256.Sum256(fmt.Append(nil, s.Name, i, seed))))
-		r := &run{ctx: ctx, program: p, seed: seed, rand: random}
+		r := &run{ctx: ctx, program: p, seed: seed, rand: random, gossip: s.Number >= gossipStage}
 		err := play(r)
 		f := r.end()
 		if err := cmp.Or(ctx.Err(), err); err != nil {

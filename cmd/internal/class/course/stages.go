@@ -3,6 +3,7 @@ package course
 import (
 	"fmt"
 	"slices"
+	"strings"
 
 	"cairn/chain"
 )
@@ -15,6 +16,8 @@ type Stage struct {
 	parts  []func(*run) error // each starts the program again
 }
 
+const gossipStage = 5
+
 // Stages returns the stages in order.
 func Stages() (list []Stage) {
 	add := func(name, goal string, parts ...func(*run) error) {
@@ -24,10 +27,10 @@ func Stages() (list []Stage) {
 	add("headers", "check proof of work", scripted(fixedDifficulty, headers))
 	add("forks", "switch to a longer branch", scripted(fixedDifficulty, forks))
 	add("difficulty", "follow work, not length", scripted(20, difficulty))
-	add("gossip", "relay blocks, and fetch missing ones", scripted(fixedDifficulty, gossip))
+	add("gossip", "relay blocks, and fetch missing ones", scripted(fixedDifficulty, gossip), scripted(20, heavyBranches))
 	add("bodies", "check merkle roots and rewards", scripted(fixedDifficulty, func(s *script) { s.try(bodyCases, true) }))
 	add("coins", "refuse double spends", scripted(fixedDifficulty, coins))
-	add("signatures", "refuse theft", scripted(fixedDifficulty, func(s *script) { s.try(signatureCases, true) }))
+	add("signatures", "refuse theft", scripted(fixedDifficulty, signatures))
 	add("undo", "give each branch its own coins", scripted(fixedDifficulty, undo))
 	add("mining", "keep payments, and mine them", scripted(600, mining))
 	add("partition", "agree again after cuts and losses", scripted(20, losses), simulated(partitionScenario))
@@ -87,8 +90,13 @@ func difficulty(s *script) {
 		}
 		s.tip = s.send(next)
 	}
+	heavyBranches(s)
+}
+
+func heavyBranches(s *script) {
 	for _, heavyFirst := range shuffled(s.rand, []bool{true, false}) {
-		s.tip = s.send(s.grow(s.tip, 1, 10)...)
+		s.test("an ordinary block")
+		s.tip = s.send(s.grow(s.tip, 2, 10)...)
 		heavy, light := s.grow(s.tip, 3, 0, 1), s.grow(s.tip, 5+s.rand.IntN(3), 30, 40)
 		s.test("one branch is longer, but the other has more work")
 		s.tip = last(heavy)
@@ -106,7 +114,7 @@ func gossip(s *script) {
 	s.extend(6)
 	s.test("a new tip arrives, and then arrives again")
 	s.tip = s.draft(s.tip).seal()
-	s.expect(carries(s.sendFrom(sender, s.tip), other, s.tip.raw), s.tip, "your node did not relay its new tip to %s", other)
+	s.sendFrom(sender, s.tip)
 	s.expect(!carries(s.sendFrom(sender, s.tip), other, s.tip.raw), s.tip, "your node relayed a block twice: two such nodes would never stop")
 	s.test("a peer asks for a block that does not exist, and for one of your chain")
 	s.deliver(message{Type: typeGet, From: other, ID: new(chain.Hash(randomBytes(s.rand, 32)))})
@@ -116,11 +124,6 @@ func gossip(s *script) {
 		s.tip = last(s.grow(s.tip.ancestor(depth), depth+2+s.rand.IntN(4)))
 		s.offer(pick(s.rand, s.peers), s.tip)
 	}
-	s.test("a parent arrives after its child, which becomes your tip")
-	next := s.grow(s.tip, 2)
-	s.tip = s.send(next[1])
-	s.expect(carries(s.sendFrom(sender, next[0]), other, s.tip.raw) || s.you.failure != nil, s.tip,
-		"your node did not relay its new tip to %s", other)
 	orphans(s)
 }
 
@@ -149,6 +152,18 @@ func coins(s *script) {
 	s.try(coinCases, true)
 }
 
+func signatures(s *script) {
+	s.try(signatureCases, true)
+	c := s.oldCoins()
+	first, second := s.spend(c[0]), s.spend(c[1])
+	s.test("a block has a valid payment, and then one with a damaged signature")
+	s.send(s.seal(s.draft(s.tip, first, withDamagedSignature(second))))
+	s.test("a payment that you have verified before comes again, with a damaged signature")
+	s.send(s.seal(s.draft(s.tip, withDamagedSignature(first))))
+	s.test("a payment that you have seen with a damaged signature comes again, with the right one")
+	s.send(s.seal(s.draft(s.tip, second)))
+}
+
 func undo(s *script) {
 	s.test("an ordinary block")
 	s.extend(5)
@@ -159,7 +174,7 @@ func undo(s *script) {
 	s.extend(5)
 	reward := s.draft(s.tip).reward(s.tree.params.Maturity)
 	s.tip = s.send(s.draft(s.tip, s.spend(reward)).seal())
-	s.test("a longer branch spends that coinbase one block earlier, which is too early")
+	s.test("your chain has spent a coinbase, and a longer branch spends it one block too early: an undo must restore a coin's maturity")
 	s.send(s.branch(s.seal(s.draft(s.tip.ancestor(2), s.spend(reward))), 2)...)
 	s.test("a branch arrives backwards; its last block is invalid, but the others are already longer than your chain")
 	good := s.grow(s.tip.ancestor(1), 2)
@@ -207,9 +222,8 @@ func mining(s *script) {
 	s.pay(b, child)
 	s.mine(a, b, child)
 	s.test("two payments spend the same coin; a third spends a spent coin, and a fourth has a wrong signature")
-	a, b, forged := s.spend(c[2]), s.spend(c[2]), s.spend(c[3])
-	forged.Inputs[0].Sig[9] ^= 1
-	s.pay(a, b, s.spend(c[0]), forged)
+	a, b = s.spend(c[2]), s.spend(c[2])
+	s.pay(a, b, s.spend(c[0]), withDamagedSignature(s.spend(c[3])))
 	s.mine()
 	s.expectOneOf(a, b)
 	mempoolAcrossBranches(s, c[3:])
@@ -223,7 +237,7 @@ func mempoolAcrossBranches(s *script, c []chain.Coin) {
 	s.pay(ruledOut, heir, loser, s.spend(firstCoin(loser)), kept)
 	s.tip = s.send(s.draft(s.tip, ruledOut, b).seal())
 	s.mine(kept, heir)
-	s.test("a longer branch has undone three blocks, and rules out one of their payments; you keep a child of another")
+	s.test("a longer branch undoes three blocks, and rules out one of their payments; the others come before the mempool, which has a child")
 	rival := s.draft(s.tip.ancestor(2), s.spend(c[0])).seal()
 	child := s.spend(firstCoin(b))
 	grandchild := s.spend(firstCoin(child))
@@ -323,8 +337,8 @@ func damagedCopies(s *script) {
 		{"with its last payment twice, which has the same merkle root", []int{0, 1, 1}},
 		{"with nothing after the header", nil},
 	}) {
-		for _, orphan := range []bool{false, true} {
-			s.test("a traitor sends a copy of a block " + damage.note + "; then the real block arrives")
+		for _, order := range [][]string{{"parent", "copy", "block"}, {"copy", "block", "parent"}, {"parent", "child", "copy", "block"}} {
+			s.test(fmt.Sprintf("a traitor sends a copy of a block %s; the order is %s", damage.note, strings.Join(order, ", ")))
 			d := s.draft(s.draft(s.tip).seal())
 			d.pay(2)
 			s.tip = s.seal(d)
@@ -336,11 +350,11 @@ func damagedCopies(s *script) {
 			if damage.indexes == nil {
 				raw = raw[:chain.HeaderSize]
 			}
-			order := []*block{d.parent, s.tree.add(raw), s.tip}
-			if orphan {
-				order = append(order[1:], d.parent)
+			blocks := map[string]*block{"parent": d.parent, "copy": s.tree.add(raw), "block": s.tip, "child": s.draft(s.tip).seal()}
+			for _, name := range order {
+				s.send(blocks[name])
 			}
-			s.send(order...)
+			s.tip = s.you.required.best
 		}
 	}
 }

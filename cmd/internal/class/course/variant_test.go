@@ -21,8 +21,17 @@ type reference struct {
 
 var (
 	pythonNode = reference{"python", "node.py", func(t *testing.T, _ string) []string { return []string{python(t), "-S", "node.py"} }}
-	references = []reference{pythonNode}
+	references = []reference{pythonNode, {"go", "main.go.txt", buildGo}}
 )
+
+func buildGo(t *testing.T, dir string) []string {
+	build := exec.Command("go", "build", "-ldflags=-s -w", "-o", "node.exe", "main.go")
+	build.Dir = dir
+	if out, err := build.CombinedOutput(); err != nil {
+		t.Fatalf("%v\n%s", err, out)
+	}
+	return []string{filepath.Join(dir, "node.exe")}
+}
 
 // findPython returns the path of the interpreter, because a launcher such as pyenv's would slow down each start.
 var findPython = sync.OnceValues(exec.Command("python3", "-c", "import sys; print(sys.executable)").Output)
