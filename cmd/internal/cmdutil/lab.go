@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
 
 	"cairn/lab"
 )
@@ -19,7 +20,8 @@ const fromNodeFlag = "node"
 func chooseNode(cmd *cobra.Command) error {
 	name := NewEnv(cmd).flagValue("node")
 	if name == "" {
-		if NewEnv(cmd).Origin("dir") == FromCommandLine && cmd.LocalNonPersistentFlags().Lookup("dir") == nil {
+		ownFlag := cmd.LocalNonPersistentFlags().Lookup("dir") != nil || cmd.CommandPath() == "cairn course join"
+		if NewEnv(cmd).Origin("dir") == FromCommandLine && !ownFlag {
 			return Usagef("--dir selects a lab: select one of its nodes with --node")
 		}
 		return nil
@@ -44,7 +46,7 @@ func chooseNode(cmd *cobra.Command) error {
 	if err != nil {
 		return err
 	}
-	return pin(cmd, l, &n)
+	return pin(cmd.Flags(), l, &n)
 }
 
 // ofWholeLab reports whether a command does not accept --node, because it concerns a whole lab or simulation, or runs
@@ -55,13 +57,13 @@ func ofWholeLab(cmd *cobra.Command) bool {
 }
 
 // pin sets the flags that locate the node. These values take precedence over the environment and the config file.
-func pin(cmd *cobra.Command, l *lab.Lab, n *lab.Node) error {
+func pin(flags *pflag.FlagSet, l *lab.Lab, n *lab.Node) error {
 	values := map[string]string{"data-dir": n.Dir, "network-file": l.Network, "rpc": n.RPC, "cookie": filepath.Join(n.Dir, CookieFile)}
 	if p, err := l.Params(); err == nil {
 		values["network"] = p.Name
 	}
 	for flag, value := range values {
-		if f := cmd.Flags().Lookup(flag); f != nil {
+		if f := flags.Lookup(flag); f != nil {
 			if err := set(f, value, fromNodeFlag); err != nil {
 				return fmt.Errorf("--%s: %w", flag, err)
 			}
@@ -98,6 +100,15 @@ func (env *Env) FirstLabNode(places ...string) string {
 		return ""
 	}
 	return l.Nodes[0].Name
+}
+
+// DefaultToLab selects the first node of the running lab, if there is one, unless the user has selected another node.
+func (env *Env) DefaultToLab() error {
+	l, err := env.OpenLab()
+	if err != nil || env.flagValue("node") != "" || env.FirstLabNode("data-dir", "network", "network-file", "rpc") == "" {
+		return nil //nolint:nilerr // without a lab, the flags select the node as usual
+	}
+	return pin(env.flags, l, &l.Nodes[0])
 }
 
 // CompleteLabNodes completes a node's name with those of the running lab's nodes.

@@ -82,6 +82,7 @@ func (l *labSource) next(ctx context.Context, also []chain.Hash) (*scene, error)
 			tips = append(tips, claim{n.Tip, l.v.Clients[i]})
 		}
 	}
+	tips = append(tips, l.addGuests(ctx, s, views)...)
 	if s.Hashrate > 0 {
 		s.Expected = hashes / float64(s.Hashrate)
 	}
@@ -96,6 +97,22 @@ func (l *labSource) next(ctx context.Context, also []chain.Hash) (*scene, error)
 	s.Halted = slices.ContainsFunc(views, func(n labview.Node) bool { return n.Halted })
 	s.At = time.Now()
 	return s, nil
+}
+
+// addGuests adds the lab's guests to the scene, and returns their tips.
+func (l *labSource) addGuests(ctx context.Context, s *scene, views []labview.Node) (tips []claim) {
+	guests, _ := l.v.Lab.Guests(ctx) // ignore the error, because if the lab has ended, the next poll reports it
+	for _, g := range guests {
+		tip, rate := g.Tips[len(g.Tips)-1], uint64(g.HashRate)
+		note := fmt.Sprintf("guest of %s, %s, %d found", g.Via, cmdutil.FormatHashRate(rate), g.Found)
+		s.Nodes = append(s.Nodes, sceneNode{Key: g.Name, Name: g.Name, Height: tip.Height, Tip: &tip.ID, Note: note, Via: g.Via})
+		s.Hashrate += rate
+		s.Found += g.Found
+		if i := slices.IndexFunc(views, func(n labview.Node) bool { return n.Name == g.Via && n.Trouble == "" }); i >= 0 {
+			tips = append(tips, claim{tip.ID, l.v.Clients[i]})
+		}
+	}
+	return tips
 }
 
 func labNode(n *labview.Node) sceneNode {

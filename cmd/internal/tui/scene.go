@@ -59,6 +59,7 @@ type sceneNode struct {
 	Age    time.Duration // time since the node's last message; 0 if the node was queried directly
 	Away   string        // why some other nodes do not receive this node's messages; "" if they all do
 	Note   string
+	Via    string // for a guest of a lab, the name of its only peer
 }
 
 // sceneTx contains the data that the screen shows about a transaction. Depths has an element for each node that

@@ -291,7 +291,10 @@ func (s *screen) cutOrHeal() string {
 	if s.do == nil || s.now == nil {
 		return ""
 	}
-	n := &s.now.Nodes[s.scroll[nodesPanel]]
+	n := &s.now.Nodes[min(s.scroll[nodesPanel], len(s.now.Nodes)-1)] // the selected guest may have left
+	if i := slices.IndexFunc(s.now.Nodes, func(peer sceneNode) bool { return peer.Name == n.Via }); i >= 0 {
+		n = &s.now.Nodes[i] // the lab can cut off a guest only together with its peer
+	}
 	if strings.HasPrefix(n.Away, labview.CutOff) {
 		return "heal"
 	}

@@ -1,0 +1,103 @@
+//go:build unix
+
+package main_test
+
+import (
+	"io"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"syscall"
+	"testing"
+
+	"cairn/lab"
+)
+
+func TestCourseTestLeavesNoProcess(t *testing.T) {
+	t.Parallel()
+	for _, end := range []string{"failure", "timeout", "interrupt"} {
+		t.Run(end, func(t *testing.T) {
+			u := newUser(t)
+			pipe := filepath.Join(u.home, "pipe")
+			if err := syscall.Mkfifo(pipe, 0o600); err != nil {
+				t.Fatal(err)
+			}
+			// The shell's child holds the pipe open for as long as it lives.
+			script, timeout := `exec 3>pipe; sleep 1000 & `, "0"
+			switch end {
+			case "failure":
+				script = `mkdir once || exit; ` + script + `echo '{"tip":""}'; `
+			case "timeout":
+				timeout = "1s"
+			}
+			p := &process{Cmd: u.command(t.Context(), "course", "test", "--timeout", timeout, "--", "sh", "-c", script+"wait")}
+			p.Dir, p.ended = u.home, make(chan struct{})
+			u.start(p)
+			held, err := os.Open(pipe)
+			if err != nil {
+				t.Fatal(err)
+			}
+			defer held.Close()
+			if end == "interrupt" {
+				_ = p.Process.Signal(os.Interrupt)
+			}
+			<-p.ended
+			closed := make(chan error, 1)
+			go func() {
+				_, err := io.Copy(io.Discard, held)
+				closed <- err
+			}()
+			u.until("all children have ended", func() bool { return len(closed) > 0 })
+		})
+	}
+}
+
+func TestCourseJoinFollowsCutAndHeal(t *testing.T) {
+	if testing.Short() {
+		t.Skip("waits for the blocks of a real lab")
+	}
+	if _, err := exec.LookPath("python3"); err != nil {
+		t.Skip(err)
+	}
+	t.Parallel()
+	u := newUser(t)
+	dir, _ := u.lab(3)
+	l, err := lab.Open(dir)
+	if err != nil {
+		t.Fatal(err)
+	}
+	join := []string{
+		"course", "join", "--dir", dir, "--name", "ada", "--timeout", "0", "--",
+		"python3", "../internal/class/course/testdata/python/node.py",
+	}
+	student := u.background(join...)
+	guest := func() (g lab.Guest, tip string) {
+		if guests, _ := l.Guests(t.Context()); len(guests) == 1 {
+			return guests[0], guests[0].Tips[len(guests[0].Tips)-1].ID.String()
+		}
+		return g, ""
+	}
+	u.until("node3 confirms a block of ada", func() bool {
+		g, _ := guest()
+		tip := u.try("rpc", "getblock", u.nodes(dir)[2].Tip, "2", "--dir", dir, "--node", "node3")
+		return g.Name == "ada" && strings.Contains(tip.out, g.Address)
+	})
+	if r := u.try(join...); r.code == 0 || !strings.Contains(r.err, `already has a node "ada"`) {
+		t.Errorf("a second guest with the same name: %+v", r)
+	}
+	onBestChainOf := func(node string) bool {
+		_, tip := guest()
+		r := u.try("block", tip, "--dir", dir, "--node", node, "--json")
+		return r.code == 0 && !strings.Contains(r.out, `"confirmations": -1`)
+	}
+	u.run("lab", "cut", "node1", "--dir", dir)
+	u.until("ada follows the branch of node1", func() bool { return !onBestChainOf("node3") && onBestChainOf("node1") })
+	u.run("lab", "heal", "--dir", dir)
+	u.until("ada and node3 agree again", func() bool { return onBestChainOf("node3") })
+	_ = student.Process.Signal(os.Interrupt)
+	<-student.ended
+	if g, _ := guest(); student.err != nil || g.Name != "" {
+		t.Errorf("after Ctrl-C: %v, and the lab lists %q", student.err, g.Name)
+	}
+}
