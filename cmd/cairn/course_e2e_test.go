@@ -62,7 +62,10 @@ func TestCourseJoinFollowsCutAndHeal(t *testing.T) {
 	}
 	t.Parallel()
 	u := newUser(t)
-	dir, _ := u.lab(3)
+	dir := filepath.Join(u.home, "lab")
+	// With so little hash power in the lab, the guest finds many of the blocks even on a busy machine.
+	u.background("lab", "up", "--nodes", "3", "--hashrate", "10000", "--dir", dir, "--no-watch")
+	u.until("the lab is up", func() bool { return u.try("status", "--dir", dir, "--node", "node1").code == 0 })
 	l, err := lab.Open(dir)
 	if err != nil {
 		t.Fatal(err)

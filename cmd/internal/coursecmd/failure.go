@@ -70,7 +70,7 @@ func saveFailure(dir string, r *course.Result, again, version string) error {
 	var details []string
 	for _, field := range []field{{"Event", f.Event}, {"Block", f.Block}, {"Rule", f.Rule}, {"Hint", f.Hint}} {
 		if field.text != "" {
-			details = append(details, field.label+": "+field.text+".")
+			details = append(details, field.label+": "+strings.ReplaceAll(field.text, "\n", "; ")+".")
 		}
 	}
 	judged.Verdict, judged.Seed = r.Verdict, r.Seed

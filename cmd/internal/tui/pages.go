@@ -105,7 +105,7 @@ func (s *screen) whereLines(tx *sceneTx) []string {
 	lines := []string{strongStyle.paint("  " + left("NODE", name) + right("DEPTH", depth) + "  " + left("IN BLOCK", at) + "NODE'S TIP")}
 	for i := range s.now.Nodes {
 		n := &s.now.Nodes[i]
-		d, fresh := tx.depthOn(n.Key)
+		d, fresh := tx.depthOn(s.now.depthKey(n))
 		block := "–"
 		if d.Reaches(1) && n.Tip != nil {
 			block = fmt.Sprint(int64(n.Height) - d.N + 1)

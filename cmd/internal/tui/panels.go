@@ -133,7 +133,7 @@ func (s *screen) matrixRow(row int, g grid) string {
 		return b.String() + warnStyle.paint("  the node does not know it: check the id and the network")
 	}
 	for i := g.from; i < g.to; i++ {
-		d, fresh := tx.depthOn(s.now.Nodes[i].Key)
+		d, fresh := tx.depthOn(s.now.depthKey(&s.now.Nodes[i]))
 		if slices.Contains(tx.FinalOn, s.now.Nodes[i].Key) {
 			b.WriteString(goodStyle.paint(right(string(finalGlyph)+" "+d.String(), depthWidth)))
 			continue
@@ -162,7 +162,7 @@ func (s *screen) leastElsewhere(tx *sceneTx, g grid) converge.Depth {
 	var rows []converge.Row
 	for i, n := range s.now.Nodes {
 		if i < g.from || i >= g.to {
-			d, fresh := tx.depthOn(n.Key)
+			d, fresh := tx.depthOn(s.now.depthKey(&n))
 			rows = append(rows, converge.Row{Name: n.Key, Fresh: fresh, Depth: d})
 		}
 	}

@@ -62,6 +62,16 @@ type sceneNode struct {
 	Via    string // for a guest of a lab, the name of its only peer
 }
 
+// depthKey returns the key under which sceneTx.Depths has the depths of a node. A guest answers no queries, but has its
+// peer's depths while both follow the same tip.
+func (s *scene) depthKey(n *sceneNode) string {
+	sameTip := func(peer sceneNode) bool { return peer.Name == n.Via && peer.Tip != nil && *peer.Tip == *n.Tip }
+	if n.Via != "" && slices.ContainsFunc(s.Nodes, sameTip) {
+		return n.Via
+	}
+	return n.Key
+}
+
 // sceneTx contains the data that the screen shows about a transaction. Depths has an element for each node that
 // counts towards agreement.
 type sceneTx struct {

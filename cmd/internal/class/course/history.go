@@ -33,7 +33,7 @@ func (r *recorder) store(b *block, now chain.Time) {
 	r.store(b.parent, now)
 	r.stored[b] = true
 	raw := b.raw
-	if b.invalid != nil { // the judge does not draw a block that it cannot decode, so give it only the header
+	if _, err := chain.DecodeBlock(raw); err != nil { // the judge would not draw the block, so give it only the header
 		raw = (&chain.Block{Header: b.header, Coinbase: &chain.Coinbase{Height: b.state.Height}}).Bytes()
 	}
 	r.write(now, &history.Record{Kind: history.Block, ID: &b.id, Prev: &b.header.Prev, Raw: raw})

@@ -7,6 +7,7 @@ import (
 
 	"cairn/chain"
 	"cairn/chain/schnorr"
+	"cairn/lab/history"
 	"cairn/lab/judge"
 )
 
@@ -75,6 +76,9 @@ func randomNetwork(r *rand.Rand, halfLife int64) (p *chain.Params, keys []schnor
 
 func (s *script) judge() *judge.Judge {
 	s.correct.move(s.you.required.best, s.clock)
+	for _, r := range []*recorder{&s.correct, &s.you.recorder} { // so that the last turn is not at the edge of the picture
+		r.write(s.clock+1000, &history.Record{Kind: history.Rate})
+	}
 	j := &judge.Judge{Params: s.tree.params}
 	j.AddNode(s.correct.name, s.correct.entries)
 	j.AddNode("yours", s.you.entries)
