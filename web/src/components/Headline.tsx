@@ -8,6 +8,7 @@ import { transferOf } from '../model/transaction'
 import { paymentVerdict } from '../model/verdict'
 import { formatAmount, formatDuration, formatHashRate, formatList, formatTime, plural, shortId } from '../text/format'
 import { chainStatus } from '../text/status'
+import { describeSwitch, invalidStatus } from '../text/validity'
 import { Votes } from './Votes'
 
 const reorgLifetime = 60_000 // how long a reorganisation stays listed, in ms
@@ -16,7 +17,7 @@ export function Headline({ beliefs }: { beliefs: Beliefs }) {
   const store = useStore()
   const { timeline } = store
   const { status, mining } = timeline
-  const { text, brief, detail, severity } = chainStatus(store)
+  const { text, brief, detail, severity } = invalidStatus(store) ?? chainStatus(store)
   const live = store.view.at === 'live'
   // Screen readers announce only changes of severity, not every new block.
   // eslint-disable-next-line react-hooks/exhaustive-deps
@@ -84,7 +85,7 @@ function ReorgNotice({ store, reorg }: { store: Store; reorg: Reorg }) {
   return (
     <p class="change">
       {formatList(reorg.peers.map((p) => p.name))} gave up {plural(reorg.undone, 'block', 'blocks')} for {reorg.applied}{' '}
-      {wonByVote(store, reorg) ? 'on the final branch' : 'with more work'}.{' '}
+      {wonByVote(store, reorg) ? 'on the final branch' : describeSwitch(reorg.from, reorg.to)}.{' '}
       {lost.map((id) => {
         const summary = store.timeline.summary(id)
         const transfer = summary && transferOf(summary, store.timeline.labels)

@@ -134,6 +134,7 @@ function Checks({ title, checks, kind }: { title: string; checks: Check[]; kind:
 /** Shows what became of the scenario's payments, and names the events that did nothing. */
 function Payments({ run }: { run: RunReport }) {
   const { planned, refused, confirmed, unconfirmed } = run.payments
+  if (!run.scenario && planned === 0) return null
   return (
     <>
       <h2>Payments</h2>
@@ -162,6 +163,7 @@ const percent = (part: number, whole: number): string => `${whole ? ((100 * part
 /** Compares each node's share of the hash power with its share of the blocks. */
 function Scores({ run }: { run: RunReport }) {
   const all = run.blocks
+  if (run.nodes.length === 0 && !run.others) return null
   return (
     <>
       <h2>Who got what</h2>

@@ -40,14 +40,14 @@ export function beliefsOf(moment: Moment, options: BeliefOptions = {}): Beliefs 
   const honest = heard.filter((n) => !n.behaviour || common?.includes(n.name))
   const counted = [honest, heard, moment.nodes].find((list) => list.length > 0) ?? []
   const sides = sidesAt(moment)
-  const leaves = leavesOf(counted.flatMap((n) => n.tip ?? []))
+  const leaves = leavesOf(counted.flatMap((n) => lastValid(n.tip) ?? []))
   const witnesses = counted.filter((n) => common?.includes(n.name))
   const lead = leadOf(moment, sides, leaves, witnesses.length ? witnesses : counted)
   const branchFace = (n: NodeMoment): Face => {
     if (n.stopped || !n.tip) return 'silent'
     if (isTraitor(n)) return 'traitor'
     if (contains(lead, n.tip)) return n.tip === lead ? 'common' : 'behind'
-    return leaves.includes(n.tip) ? 'rival' : 'rival-behind'
+    return n.tip.invalid || leaves.includes(n.tip) ? 'rival' : 'rival-behind'
   }
   const since = moment.now - turnedFor
   const nodes = moment.nodes.map((n): Belief => ({
@@ -64,6 +64,11 @@ export const countOf = ({ nodes }: Beliefs, face: Face): number => nodes.filter(
 export const faceOf = ({ nodes }: Beliefs, name: string): Face => nodes.find((n) => n.name === name)?.face ?? 'silent'
 
 export const isRival = (face: Face): boolean => face === 'rival' || face === 'rival-behind'
+
+function lastValid(tip: ChainBlock | undefined): ChainBlock | undefined {
+  while (tip?.invalid) tip = tip.parent
+  return tip
+}
 
 /** Returns the sides of a cut. A double-voter relays nothing, so it neither joins two sides nor belongs to one. */
 function sidesAt({ nodes, links }: Moment): number[][] {

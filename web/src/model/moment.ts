@@ -8,6 +8,7 @@ export interface ChainBlock {
   id: string
   height: number
   parent?: ChainBlock
+  invalid?: string // the rule that the block or an ancestor breaks
 }
 
 export interface NodeMoment {

@@ -13,6 +13,8 @@ export interface Block {
   seen: number // when the node received the block, in ms; 0 if that was before the node started
   at: number // position on the time axis, in ms
   parent?: Block
+  work?: number // expected number of hashes that this block took; only reports know it
+  invalid?: string // the rule that the block or an ancestor breaks; only reports contain invalid blocks
 }
 
 export interface Peer {
@@ -230,6 +232,8 @@ export class Timeline {
   private addBlock(number: number, b: TimelineUpdate['blocks'][0]): void {
     const block: Block = { number, id: b.hash, prev: b.prev, height: b.height, seen: b.seen, at: b.time * 1000 }
     if (b.seen && b.seen - block.at < maxLiveDelay + this.spacing * 1000) block.at = b.seen
+    block.work = this.source.run?.works?.[number]
+    block.invalid = this.source.run?.invalid?.[b.hash]
     this.blocks.set(number, block)
     this.byID.set(block.id, block)
     this.orphans.push(block)

@@ -9,6 +9,12 @@ export function splitInHalves(names: string[]): [string[], string[]] {
   return [names.filter(left), names.filter((n, i) => !left(n, i))]
 }
 
+/** Reports whether a node is a guest of a lab. Events cannot name a guest: it shares the fate of its peer. */
+export const isGuest = ({ nodes }: Network, name: string): boolean => nodes.some((n) => n.name === name && n.via)
+
+/** Returns the nodes that are not guests. */
+export const ownNodes = ({ nodes }: Network) => nodes.filter((n) => !n.via)
+
 export const noFaults: Faults = { links: [], down: [], paused: [], skew_ms: {}, behaviours: {} }
 
 /** Returns the faults in effect at a time, or undefined if the source keeps no fault history. */

@@ -2,7 +2,7 @@
 import type { Network } from '../sources/source'
 import { newPaymentName } from './payments'
 import type { Store } from './store'
-import { behaviourOf } from './topology'
+import { behaviourOf, ownNodes } from './topology'
 
 export interface Trigger {
   label: string
@@ -10,9 +10,9 @@ export interface Trigger {
 }
 
 export function triggerFor(store: Store, network: Network, name: string, behaviour: string): Trigger | undefined {
-  const { nodes, faults } = network
+  const { faults } = network
   const [kind, victim] = behaviourOf(network, name, behaviour)
-  const [a, b, ...more] = nodes
+  const [a, b, ...more] = ownNodes(network)
     .map((n) => n.name)
     .filter((n) => n !== name && n !== victim && !faults.down.includes(n) && !faults.paused.includes(n))
   const doubleSpend = (first: string, second: string) => {

@@ -32,6 +32,7 @@ export function BlockPage({ id }: { id: string }) {
         .join(' · ')}
     >
       <p class="full id whole">{block.hash}</p>
+      {known?.invalid && <p class="warning">This block is invalid: {known.invalid}.</p>}
       {convergence && <NodeDepths c={convergence} />}
       {block.merkleroot && <HeaderFields block={block} />}
       <p>

@@ -44,7 +44,7 @@ function LabNodes({ network }: { network: Network }) {
             ? 'does not run'
             : faults.paused.includes(n.name)
               ? 'stands still'
-              : (faults.behaviours[n.name] ?? 'honest')
+              : (faults.behaviours[n.name] ?? (n.via ? 'guest' : 'honest'))
           return (
             <tr key={n.peer}>
               <th scope="row" title={n.peer}>

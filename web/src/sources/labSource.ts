@@ -1,5 +1,7 @@
 // The Source for a lab of real nodes. The lab's server forwards calls to the nodes, and this class merges the results.
 import { faultOf, linkPairs } from '../model/topology'
+import type { LabGuest, LabNetwork } from './goTypes'
+import { guestTimeline, withGuests } from './guests'
 import { connections, firstSuccess, mergeConvergence, mergeDepths, TimelineMerger, type NodeTimeline } from './merge'
 import type { Convergence, Status, TimelineUpdate, TxDepths } from './rpcTypes'
 import {
@@ -56,14 +58,16 @@ export class LabSource implements Source {
   private onChange = () => {}
   private lastId = 0
   private past: FaultChange[] = []
+  private guests: LabGuest[] = []
+  private lastGuestTip = 0 // when the lab saw the newest tip of a guest that has been merged, in ms
 
   async call(calls: RpcCall[]): Promise<unknown[]> {
     const timeline = calls.find(([method]) => method === 'gettimeline')
+    if (timeline && !timeline[1]) [this.merger, this.cursors, this.lastGuestTip] = [new TimelineMerger(), new Map(), 0]
     if (!this.network || timeline) this.network = await this.fetchNetwork()
-    if (timeline && !timeline[1]) [this.merger, this.cursors] = [new TimelineMerger(), new Map()]
     const { nodes, faults } = this.network
     const up = nodes
-      .filter((n) => !stopped(faults, n.name))
+      .filter((n) => !n.via && !stopped(faults, n.name))
       .sort((a, b) => Number(b.peer === this.viewpoint) - Number(a.peer === this.viewpoint))
     const answers = await this.send(
       up.map((n, i) => [
@@ -89,10 +93,15 @@ export class LabSource implements Source {
   /** Fetches the network's state, and appends new fault changes to the stored history. */
   private async fetchNetwork(): Promise<Network> {
     const since = this.past.at(-1)?.at ?? 0
-    const network = (await (await this.fetch(`network?since=${since}`)).json()) as Network
+    const response = await this.fetch(`network?since=${since}&tips_since=${this.lastGuestTip}`)
+    const network = (await response.json()) as Network & Pick<LabNetwork, 'guests' | 'hashrate'>
     if (network.scenario?.report) location.reload() // the run has ended, and the same URL now serves its report
     if (network.past?.length) this.past = [...this.past, ...network.past].slice(-maxFaultChanges)
-    return { ...network, past: this.past, connected: this.network?.connected }
+    const before = this.guests.map((g) => g.name).join()
+    this.guests = network.guests ?? []
+    const samePlaces = before === this.guests.map((g) => g.name).join()
+    const connected = samePlaces ? this.network?.connected : undefined
+    return { ...withGuests(network, this.guests, network.hashrate), past: this.past, connected }
   }
 
   /**
@@ -128,6 +137,8 @@ export class LabSource implements Source {
     const now = this.now()
     const { nodes, faults } = this.network!
     const parts = nodes.map(({ name, peer }): NodeTimeline => {
+      const guest = this.guests.find((g) => g.name === name)
+      if (guest) return guestTimeline(guest, nodes.find((n) => n.name === guest.via && answers.has(n.name))?.peer, now)
       const answer = answers.get(name)
       const timeline = answer instanceof RpcError ? undefined : (answer as TimelineUpdate | undefined)
       if (timeline) {
@@ -138,6 +149,7 @@ export class LabSource implements Source {
       const silent = stopped(faults, name) || now - (this.lastResponse.get(name) ?? now) > silenceTimeout
       return { id: peer, name, timeline, silent, ahead: Math.abs(ahead) < clockTolerance ? 0 : ahead }
     })
+    this.lastGuestTip = Math.max(this.lastGuestTip, ...this.guests.map((g) => g.tips.at(-1)!.seen))
     this.network = { ...this.network!, connected: connections(parts) }
     const finality = nodes.flatMap(({ name }, i): NonNullable<TimelineUpdate['finality']> => {
       const status = (statuses.get(name) as Status | undefined)?.finality

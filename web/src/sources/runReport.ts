@@ -45,6 +45,8 @@ export interface RunReport extends Go.JudgeReport {
   cuts: RunEvent[]
   events: RunEvent[]
   finders: number[] // for each block, the index of its miner, or -1 if unknown
+  works?: number[] // for each block, the expected number of hashes that it took
+  invalid?: { [block: string]: string } // for each invalid block, the rule that it breaks
   took: [block: number, node: number, at: number][] | null
   validators?: string[]
   finality?: FinalityChange[] // each node's changes are in the order of time

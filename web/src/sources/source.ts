@@ -148,7 +148,10 @@ export interface Network {
   labels?: { [address: string]: string }
 }
 
-export type NetworkNode = Omit<Go.LabNetworkNode, 'power'> & { power?: number }
+export type NetworkNode = Omit<Go.LabNetworkNode, 'power'> & {
+  power?: number
+  via?: string // for a guest, which the lab shows but cannot control, the name of its only peer
+}
 export type Faults = Go.LabState
 export type LinkFault = Go.LabLinkState
 export type FaultChange = Go.LabChange
