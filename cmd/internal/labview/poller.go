@@ -19,6 +19,7 @@ import (
 const (
 	PollInterval   = 300 * time.Millisecond // time between two polls of the nodes
 	startupTimeout = 30 * time.Second       // maximum time until all nodes of a new lab answer and have a peer
+	startupPerNode = 2 * time.Second        // replaces startupTimeout in a large lab, whose nodes start at once on a few cores
 )
 
 var errSilent = fmt.Errorf("no answer within %v", cmdutil.NodeTimeout)
@@ -146,8 +147,9 @@ func (v *Poller) WaitUntil(ctx context.Context, holds func([]Node) bool) error {
 
 // Ready waits until every node answers and has a peer.
 func (v *Poller) Ready(ctx context.Context) error {
-	ctx, cancel := context.WithTimeoutCause(ctx, startupTimeout,
-		fmt.Errorf("the nodes did not connect within %v: see their logs in %s", startupTimeout, v.Lab.Dir))
+	timeout := max(startupTimeout, time.Duration(len(v.Lab.Nodes))*startupPerNode)
+	ctx, cancel := context.WithTimeoutCause(ctx, timeout,
+		fmt.Errorf("the nodes did not connect within %v: see their logs in %s", timeout, v.Lab.Dir))
 	defer cancel()
 	return v.WaitUntil(ctx, func(s []Node) bool {
 		for _, n := range s {
