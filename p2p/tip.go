@@ -38,14 +38,13 @@ func (n *Network) signOwnTip(t node.TipClaim) ([]byte, error) {
 }
 
 func (n *Network) validateTip(ctx context.Context, from peer.ID, data []byte) (node.Verdict, error) {
-	_, verdict, err := n.judgeTip(ctx, from, data, 0)
+	_, verdict, err := n.judgeTip(ctx, from, data, tipPrefix{relay: true})
 	return verdict, err
 }
 
-// judgeTip validates a tip claim that relays have held for the given time. It ignores a claim that follows its
-// author's previous one too soon. The peer that relayed the claim is not blamed, because it cannot know when we
-// received the previous one.
-func (n *Network) judgeTip(ctx context.Context, from peer.ID, data []byte, held chain.Time) (node.TipClaim, node.Verdict, error) {
+// judgeTip validates a tip claim. It ignores a claim that follows its author's previous one too soon. The peer that
+// relayed the claim is not blamed, because it cannot know when we received the previous one.
+func (n *Network) judgeTip(ctx context.Context, from peer.ID, data []byte, prefix tipPrefix) (node.TipClaim, node.Verdict, error) {
 	claim, _, err := readTip(data)
 	if err != nil {
 		return claim, node.Reject, err
@@ -53,13 +52,16 @@ func (n *Network) judgeTip(ctx context.Context, from peer.ID, data []byte, held 
 	if !n.tipClaims.wouldAllow(claim, n.connected.connected) {
 		return claim, node.Ignore, nil
 	}
-	if claim, err = verifyTip(n.cfg.Genesis, data); err != nil {
+	if prefix.relay || claim.Peer != node.Peer(from) { // otherwise, the connection authenticates it, as it does a hello
+		claim, err = verifyTip(n.cfg.Genesis, data)
+	}
+	if err != nil {
 		return claim, node.Reject, err
 	}
 	if !n.tipClaims.allow(claim, n.connected.connected) {
 		return claim, node.Ignore, nil
 	}
-	claim.Held = held
+	claim.Held = chain.Time(prefix.held.Milliseconds())
 	return claim, n.handler.GossipTip(ctx, node.Peer(from), claim), errInvalidTip
 }
 

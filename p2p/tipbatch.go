@@ -14,7 +14,6 @@ import (
 	pb "github.com/libp2p/go-libp2p-pubsub/pb"
 	"github.com/libp2p/go-libp2p/core/peer"
 
-	"cairn/chain"
 	"cairn/node"
 )
 
@@ -165,7 +164,7 @@ func (n *Network) SendTip(t node.TipClaim, relay bool) error {
 func (n *Network) validateBatchedTip(ctx context.Context, from peer.ID, data []byte) (node.Verdict, error) {
 	arrived := time.Now()
 	prefix, signed := splitTip(data)
-	t, verdict, err := n.judgeTip(ctx, from, signed, chain.Time(prefix.held.Milliseconds()))
+	t, verdict, err := n.judgeTip(ctx, from, signed, prefix)
 	if verdict != node.Accept {
 		return verdict, err
 	}

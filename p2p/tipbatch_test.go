@@ -104,6 +104,24 @@ func TestBatchedTipPrefixDecidesRelaying(t *testing.T) {
 	}
 }
 
+func TestBatchedTipNeedsSignatureUnlessItStaysWithItsAuthorsPeer(t *testing.T) {
+	for _, c := range []struct {
+		fromAuthor, relay bool
+		want              node.Verdict
+	}{{true, false, node.Ignore}, {true, true, node.Reject}, {false, false, node.Reject}, {false, true, node.Reject}} {
+		n, _ := unconnected()
+		author, data := batchedClaim(t, tipPrefix{relay: c.relay})
+		data[len(data)-1]++
+		from := peer.ID("relay")
+		if c.fromAuthor {
+			from = peer.ID(author)
+		}
+		if got, _ := n.validateBatchedTip(t.Context(), from, data); got != c.want || len(n.tipQueue.take()) > 0 {
+			t.Errorf("%+v: the verdict is %v, or the claim was queued", c, got)
+		}
+	}
+}
+
 func FuzzBatchedTipWithoutSignatureIsRejected(f *testing.F) {
 	for _, data := range [][]byte{nil, {1}, {1, 0, 0}, {1, 0, 7}, {1, 255, 1, 1, 2, 3, 4, 5, 6, 7, 8, 9}} {
 		f.Add(data)
