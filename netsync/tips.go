@@ -57,6 +57,7 @@ func (m *Machine) claim(now chain.Time) {
 type relayedClaim struct {
 	tip      chain.Hash
 	height   uint64
+	audience int  // number of other nodes that we knew of
 	outdated bool // whether we have made a later claim for our peers only
 	due      bool // whether the next claim must reach all nodes
 }
@@ -70,9 +71,10 @@ func (m *Machine) reach(now chain.Time, t node.TipClaim) Reach {
 	}
 	id, last := m.node.HeaderID(&t.Header), m.relayed
 	ancestor, known := m.node.Ancestor(id, last.height)
-	m.relayed = relayedClaim{tip: id, height: t.Height}
+	audience := len(m.node.Claims())
+	m.relayed = relayedClaim{tip: id, height: t.Height, audience: audience}
 	switch {
-	case len(m.node.Claims()) < largeNetwork:
+	case audience < largeNetwork:
 		return AllNow
 	case !known || ancestor != last.tip:
 		if id != last.tip { // repeat it once, because gossip can miss a node, and a node ignores claims that arrive in a burst
@@ -80,10 +82,10 @@ func (m *Machine) reach(now chain.Time, t node.TipClaim) Reach {
 			m.claimSoon(now)
 		}
 		return AllNow
-	case last.due || m.lossy(now):
+	case last.due || m.lossy(now) || audience > last.audience: // a new node must hear of us, or it would not miss us
 		return AllSoon
 	}
-	m.relayed = relayedClaim{tip: last.tip, height: last.height, outdated: true}
+	m.relayed = relayedClaim{tip: last.tip, height: last.height, audience: audience, outdated: true}
 	return PeersOnly
 }
 

@@ -15,9 +15,7 @@ import (
 func among(t *testing.T, others int) *harness {
 	b := newHarness(t, func(c *netsync.Config) { c.LimitReach = true })
 	for i := range others {
-		claim := b.n.OurTip(b.now)
-		claim.Peer = node.Peer(fmt.Sprint("node", i))
-		b.do(b.m.GossipTip(b.now, &netsync.Message{From: "relay"}, claim))
+		b.hearOf(node.Peer(fmt.Sprint("node", i)))
 	}
 	b.do(b.m.Start(b.now))
 	b.mineOn(b.n.Best(), 0)
@@ -26,6 +24,12 @@ func among(t *testing.T, others int) *harness {
 	}
 	take[netsync.PublishTip](b)
 	return b
+}
+
+func (b *harness) hearOf(author node.Peer) {
+	claim := b.n.OurTip(b.now)
+	claim.Peer = author
+	b.do(b.m.GossipTip(b.now, &netsync.Message{From: "relay"}, claim))
 }
 
 func (b *harness) mineOn(parent chain.State, miner int) chain.State {
@@ -66,6 +70,10 @@ func TestReachOfClaimsInLargeNetwork(t *testing.T) {
 	// The periodic claim falls into the pause after another one, and must not be skipped.
 	b.mineOn(b.n.Best(), 0)
 	b.wantReaches(2000, netsync.PeersOnly, netsync.AllSoon)
+
+	b.hearOf("newcomer")
+	b.mineOn(b.n.Best(), 0)
+	b.wantReaches(2000, netsync.AllSoon)
 }
 
 func TestReachOfClaimsAfterReorganisation(t *testing.T) {
