@@ -3,9 +3,11 @@
 package main_test
 
 import (
+	"cmp"
 	"flag"
 	"os/exec"
 	"regexp"
+	"slices"
 	"strconv"
 	"syscall"
 	"testing"
@@ -18,10 +20,9 @@ import (
 
 var cpuminer = flag.String("cpuminer", "", "path of cpuminer-opt, for BenchmarkNodeAgainstBestKernel")
 
-// BenchmarkNodeAgainstBestKernel lets a real node mine on one thread for a minute. The node then takes turns with each
-// kernel alone, and with cpuminer-opt if -cpuminer names it. The node is paused meanwhile, because a thread that is
-// stopped forgets its choice of a kernel. Rates are in wall-clock time, so the machine must be idle, except for those
-// per CPU-second.
+// BenchmarkNodeAgainstBestKernel lets a real node mine on one thread for a minute. The node then takes short turns with
+// each kernel alone, because the speed of a shared core changes within seconds. If -cpuminer names cpuminer-opt, that
+// runs after each round. Rates are in wall-clock time, so the machine must be idle, except for those per CPU-second.
 func BenchmarkNodeAgainstBestKernel(b *testing.B) {
 	w := &miningWorld{user: newUser(b), life: b.Context()}
 	w.miner = w.start("miner", cairntest.FreePort(b), "--mine", "--threads", "1", "--hashrate", "0")
@@ -29,22 +30,18 @@ func BenchmarkNodeAgainstBestKernel(b *testing.B) {
 	rates := map[string][]float64{}
 	add := func(unit string, value float64) { rates[unit] = append(rates[unit], value) }
 	for b.Loop() {
-		began, hashes, cpu := time.Now(), w.hashes(), w.cpu()
-		time.Sleep(5 * time.Second)
-		millions := float64(w.hashes()-hashes) / 1e6
-		node, perCPU := millions/time.Since(began).Seconds(), millions/(w.cpu()-cpu).Seconds()
-		add("node-MH/s", node)
-		w.whilePaused(func() {
-			best, bestPerCPU := bestKernelRate(b)
-			add("best-MH/s", best)
-			add("node/best", node/best)
-			add("node/best-per-cpu-s", perCPU/bestPerCPU)
-			if *cpuminer != "" {
+		node, best := w.takeTurns(b)
+		add("node-MH/s", node.perSecond())
+		add("best-MH/s", best.perSecond())
+		add("node/best", node.perSecond()/best.perSecond())
+		add("node/best-per-cpu-s", node.perCPUSecond()/best.perCPUSecond())
+		if *cpuminer != "" {
+			w.whilePaused(func() {
 				other := cpuminerRate(b)
 				add("cpuminer-MH/s", other)
-				add("node/cpuminer", node/other)
-			}
-		})
+				add("node/cpuminer", node.perSecond()/other)
+			})
+		}
 	}
 	b.ReportMetric(0, "ns/op")
 	for unit, values := range rates {
@@ -52,8 +49,47 @@ func BenchmarkNodeAgainstBestKernel(b *testing.B) {
 	}
 }
 
-// whilePaused calls do while the process of the mining node is paused.
-func (w *miningWorld) whilePaused(do func()) {
+// hashing is a number of hashes, in millions, and the time that they took.
+type hashing struct {
+	millions  float64
+	wall, cpu time.Duration
+}
+
+func (h hashing) perSecond() float64    { return h.millions / h.wall.Seconds() }
+func (h hashing) perCPUSecond() float64 { return h.millions / h.cpu.Seconds() }
+
+// takeTurns returns the totals of the node and of the fastest kernel, after 20 turns of each.
+func (w *miningWorld) takeTurns(b *testing.B) (node, best hashing) {
+	kernels := slices.DeleteFunc(sha256d.Kernels(), func(k sha256d.Kernel) bool { return k.AliasOf != "" })
+	totals := make([]hashing, len(kernels))
+	hashes, cpu, began, paused := w.hashes(), w.cpu(), time.Now(), time.Duration(0)
+	for range 20 {
+		time.Sleep(200 * time.Millisecond)
+		paused += w.whilePaused(func() {
+			for i, k := range kernels {
+				totals[i].run(b, k)
+			}
+		})
+	}
+	node = hashing{float64(w.hashes()-hashes) / 1e6, time.Since(began) - paused, w.cpu() - cpu}
+	return node, slices.MaxFunc(totals, func(x, y hashing) int { return cmp.Compare(x.perCPUSecond(), y.perCPUSecond()) })
+}
+
+// run adds a turn of a kernel, in its fastest form.
+func (h *hashing) run(b *testing.B, k sha256d.Kernel) {
+	wide := 1
+	if k.SearchFamily != nil {
+		wide = sha256d.Width()
+	}
+	began, cpu := time.Now(), processTime(b)
+	rate := miner.Rate(b.Context(), k, wide, 1, 50*time.Millisecond)
+	wall := time.Since(began)
+	h.millions, h.wall, h.cpu = h.millions+rate*wall.Seconds()/1e6, h.wall+wall, h.cpu+processTime(b)-cpu
+}
+
+// whilePaused calls do while the process of the mining node is paused, and returns how long that took. Turning the miner
+// off instead would make its thread forget which kernel is the fastest.
+func (w *miningWorld) whilePaused(do func()) time.Duration {
 	signal := func(s syscall.Signal) {
 		if err := w.miner.Process.Signal(s); err != nil {
 			w.Fatal(err)
@@ -61,21 +97,9 @@ func (w *miningWorld) whilePaused(do func()) {
 	}
 	signal(syscall.SIGSTOP)
 	defer signal(syscall.SIGCONT)
+	began := time.Now()
 	do()
-}
-
-// bestKernelRate returns the highest rate of any kernel, in millions of hashes per second and per CPU-second.
-func bestKernelRate(b *testing.B) (best, perCPU float64) {
-	for _, k := range sha256d.Kernels() {
-		wide := 1
-		if k.SearchFamily != nil {
-			wide = sha256d.Width()
-		}
-		began, cpu := time.Now(), processTime(b)
-		rate := miner.Rate(b.Context(), k, wide, 1, 500*time.Millisecond) / 1e6
-		best, perCPU = max(best, rate), max(perCPU, rate*time.Since(began).Seconds()/(processTime(b)-cpu).Seconds())
-	}
-	return best, perCPU
+	return time.Since(began)
 }
 
 // processTime returns the CPU time of this process.
