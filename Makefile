@@ -152,7 +152,7 @@ web-lint: npm
 	$(call say,linters of the page)
 	$(NPM) lint
 
-test-short: go prometheus
+test-short: go prometheus sandbox
 	$(call say,go test -short)
 	$(TEST) -short ./...
 
@@ -232,6 +232,9 @@ experiments: go ## compare double spends and other experiments on simulated node
 finality: go ## measure how soon blocks become final, and test finality with many seeds
 	$(UNTIMED) -v -run '^TestFinal' ./lab/sim -finality
 
+course: go sandbox ## run the reference nodes of cairn course with 100 seeds, and each of their known bugs with 5
+	$(UNTIMED) -v ./cmd/internal/class/course -reference-seeds 100 -bug-seeds 5
+
 lost-disks: go ## delete all files of a real validator except its key, 20 times, and let validators lose votes in 500 random runs
 	$(UNTIMED) -v -run '^TestValidatorVotesAgain' ./cmd/cairn -lost-disks 20
 	$(UNTIMED) -v -run '^TestLostVotes' ./finality -mishaps 500
@@ -307,7 +310,7 @@ picture: build npm chromium ## the animation and screenshots in docs, from real 
 
 # Prerequisites.
 
-go compiler npm chromium prometheus:
+go compiler npm chromium prometheus sandbox:
 	@scripts/require.sh $@
 
 # The tools have their own module, so that the program does not depend on what they need.

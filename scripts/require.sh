@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Usage: require.sh go|compiler|npm|chromium|netns|slurm|wine|clients|recorders|kubernetes|prometheus
+# Usage: require.sh go|compiler|npm|chromium|netns|slurm|wine|clients|recorders|kubernetes|prometheus|sandbox
 # Checks for a prerequisite of the Makefile. As root on a system with apt, it installs a missing one, except Go.
 set -euo pipefail
 
@@ -29,6 +29,7 @@ has_node() { has npm && node -e "process.exit(process.versions.node.localeCompar
 has_chromium() { [ -x "$CHROMIUM" ]; }
 has_prometheus() { has prometheus && has promtool; }
 has_netns() { has ip && has tc && has nft && has conntrack && has vde_switch && has wirefilter; }
+has_sandbox() { has bwrap && [ -x /usr/bin/python3 ]; }
 has_slurm() { has slurmctld; }
 has_recorders() { has ffmpeg && has tmux; }
 has_kubernetes() { PATH=$PATH:bin/kubernetes/bin type etcd kube-apiserver kube-controller-manager kubectl >/dev/null 2>&1; }
@@ -71,6 +72,10 @@ prometheus)
 netns)
 	provide has_netns --no-install-recommends iproute2 nftables conntrack vde-switch vde-wirefilter ||
 		fail 'missing: tools for network namespaces, which need Linux and root (Debian: apt-get install iproute2 nftables conntrack vde-switch vde-wirefilter)'
+	;;
+sandbox)
+	provide has_sandbox --no-install-recommends bubblewrap python3 ||
+		echo 'missing: bubblewrap or Python 3 (Debian: apt-get install bubblewrap python3). The tests of cairn course that need them are skipped.' >&2
 	;;
 slurm)
 	provide has_slurm --no-install-recommends slurm-wlm || fail 'missing: Slurm (Debian: apt-get install slurm-wlm)'

@@ -18,6 +18,7 @@ trap clean_up EXIT
 export GOOS=windows GOARCH=amd64
 go build -o "$work/cairn.exe" ./cmd/cairn
 go test -c -o "$work/test.exe" ./test/windows
+go test -c -o "$work/proctree.exe" ./cmd/internal/class/proctree
 
 wine wineboot --init
 # Go's runtime gets random numbers from a library that Wine 8 lacks. Wine has an equivalent function in another library.
@@ -27,5 +28,6 @@ if [ ! -e "$library" ]; then
 	x86_64-w64-mingw32-ld --shared --entry 0 -o "$library" "$work/forward.def"
 fi
 
+wine "$work/proctree.exe" -test.v </dev/null 2>&1 | cat
 # Wine's drive Z: is the root directory. The pipe lets Wine write to any kind of standard output.
 wine "$work/test.exe" -test.v -test.timeout 10m -program "Z:$work/cairn.exe" </dev/null 2>&1 | cat
