@@ -3,7 +3,7 @@ import { isRival, type Beliefs, type Face } from '../model/beliefs'
 import type { Layout, Point } from '../model/layout'
 import { convictionsOf, withheldBy, withholdsBlocks, type NodeMoment } from '../model/moment'
 import { t, tn } from '../text/catalogue'
-import { formatDuration, formatNumber } from '../text/format'
+import { formatDuration, formatName, formatNumber } from '../text/format'
 import type { Focus } from './diagramInput'
 import { FaceShape, Shield } from './Face'
 
@@ -66,7 +66,7 @@ export function NodeMarker({ index, beliefs, layout, focus, ring }: Props & { fo
         />
       )}
       <text class="name" x={x} y={y - (face === 'traitor' ? 0.5 : r * 0.07)} font-size={size}>
-        {name}
+        {formatName(name)}
       </text>
     </g>
   )

@@ -3,7 +3,7 @@ import type { Beliefs } from '../model/beliefs'
 import { convictionsOf } from '../model/moment'
 import type { Finality } from '../sources/rpcTypes'
 import { rich, t } from '../text/catalogue'
-import { capitalise, listParts } from '../text/format'
+import { capitalise, formatName, listParts } from '../text/format'
 import { Caption, Shield } from './Face'
 
 type View = Finality & { node: string }
@@ -64,7 +64,7 @@ function Tally({ view, accused }: { view: View; accused: string[] }) {
     </svg>
   )
   const known = voters.length > 0 // a report does not know who voted
-  const without = known ? t('{count} of {all} votes', numbers) : `${stall && !rival ? progress : ''} on ${node}`
+  const without = known ? t('{count} of {all} votes', numbers) : `${stall && !rival ? progress : ''} ${t('on {node}', { node: formatName(node) })}`
   const from = counted ? rich('from {names}', { names }) : rich('votes from {names}', { names })
   const detail = known && few ? from : without
   return <Caption sign={known && few && shields} title={capitalise(title)} detail={detail} />

@@ -8,7 +8,7 @@ import { TextWithTerms } from '../components/TextWithTerms'
 import { useStore } from '../hooks/common'
 import type { ApplyEvents } from '../hooks/useControls'
 import type { Answer, Exercise, ExerciseProgress, ExerciseSource, MarkResult, Network } from '../sources/source'
-import { say, t } from '../text/catalogue'
+import { say, t, type Phrase } from '../text/catalogue'
 import { useLesson } from './useChapter'
 
 const speedAfterTool = 10 // simulation speed after the student has used a tool, such as starting an attack
@@ -70,14 +70,12 @@ function ExerciseCard({ exercises, exercise, student, attempt, progress, network
           {[!isExtra && student, attempt > 1 && t('attempt {number}', { number: attempt })].filter(Boolean).join(', ')}
         </small>
       </h2>
-      <p>
-        <TextWithTerms text={say(exercise.wording ?? exercise.task)} />
-      </p>
+      {!mark?.solved && <Paragraph text={exercise.wording ?? exercise.task} />}
       <Form onSubmit={check}>
         <Tools tools={tools} used={toolsUsed} run={runTool} />
         <AnswerFields asks={asks} answer={answer} network={network} update={edit} />
         <div role="status">
-          {mark && <Result mark={mark} more={say(mark.solved ? lesson : (mark.hint ?? hint))} saved={isExtra} />}
+          {mark && <Result mark={mark} more={mark.solved ? lesson : (mark.hint ?? hint)} saved={isExtra} />}
         </div>
         <ErrorMessage text={error} />
         <footer>
@@ -203,10 +201,21 @@ function AnswerFields({ asks, answer, network, update }: AnswerFieldsProps) {
   )
 }
 
+const Paragraph = ({ text }: { text: Phrase | string }) => (
+  <p>
+    <TextWithTerms text={say(text)} />
+  </p>
+)
+
 function Result({ mark: { solved, checks, link }, more, saved }: { mark: MarkResult; more: string; saved: boolean }) {
+  const heading = useRef<HTMLHeadingElement>(null)
+  // On a phone, the card scrolls, and the result appears below its visible part.
+  useLayoutEffect(() => heading.current!.closest('.exercise')!.scrollTo(0, heading.current!.offsetTop - 8), [])
   return (
     <>
-      <h3>{solved ? t('Solved') : t('Not solved yet')}</h3>
+      <h3 ref={heading} class={solved ? 'solved' : ''}>
+        {solved ? t('Solved') : t('Not solved yet')}
+      </h3>
       <ul class="checks">
         {checks.map((c) => (
           <li key={c.text} class={c.verdict}>
@@ -215,9 +224,7 @@ function Result({ mark: { solved, checks, link }, more, saved }: { mark: MarkRes
           </li>
         ))}
       </ul>
-      <p>
-        <TextWithTerms text={more} />
-      </p>
+      <Paragraph text={more} />
       {saved ? (
         <p class="soft">{solved && t('This result is saved with your lesson.')}</p>
       ) : (

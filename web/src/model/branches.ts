@@ -1,6 +1,6 @@
 // Turns the blocks of a moment into the branches that the tree draws.
 import { t, tn } from '../text/catalogue'
-import { formatList } from '../text/format'
+import { formatList, formatName } from '../text/format'
 import { leavesOf, type Beliefs, type Face } from './beliefs'
 import { contains, withholdsBlocks, type ChainBlock, type NodeMoment } from './moment'
 
@@ -80,7 +80,7 @@ function labelOf(nodes: NodeMoment[], tip: ChainBlock, look: Stone['look'], leng
   const heard = all.filter((n) => !n.stopped)
   const honest = heard.filter((n) => !n.behaviour)
   const shown = [honest, heard, all].find((list) => list.length > 0) ?? []
-  const names = formatList(shown.map((n) => n.name))
+  const names = formatList(shown.map((n) => formatName(n.name)))
   const count =
     shown === honest && nodes.some((n) => n.behaviour)
       ? tn('{n} honest node', '{n} honest nodes', shown.length)

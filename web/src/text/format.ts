@@ -78,6 +78,9 @@ export function formatProbability(p: number): string {
 /** Formats a probability as a percentage, showing tiny values as "<0.001 %". */
 export const formatRisk = (p: number): string => (p < 0.00001 ? `<${localised(0.001)} %` : formatProbability(p))
 
+/** Returns a node's name for display. The lesson calls the student's node "you". */
+export const formatName = (name: string): string => (name === 'you' ? t('you') : name)
+
 const lists = new Intl.ListFormat(language === 'en' ? 'en-GB' : language)
 
 export const formatList = (words: string[]): string => lists.format(words)

@@ -127,14 +127,12 @@ function forkStatus(parts: Side[], note: string): ChainStatus {
       severity: 'fork',
     }
   }
-  const branches = parts
-    .slice(0, 3)
-    .map((s, i) =>
-      tn('{nodes} follows a branch of {blocks}', '{nodes} follow a branch of {blocks}', s.peers.length, {
-        nodes: names(s.peers),
-        blocks: tn('{n} block', '{n} blocks', over[i]),
-      }),
-    )
+  const branches = parts.slice(0, 3).map((s, i) =>
+    tn('{nodes} follows a branch of {blocks}', '{nodes} follow a branch of {blocks}', s.peers.length, {
+      nodes: names(s.peers),
+      blocks: tn('{n} block', '{n} blocks', over[i]),
+    }),
+  )
   return {
     text: t('The network is split: {branches}.', { branches: formatList(branches) }),
     detail: [where, note].filter(Boolean).join(' '),
