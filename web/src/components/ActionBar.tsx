@@ -2,13 +2,13 @@
 import { useRef } from 'preact/hooks'
 import { useFocusRecovery } from '../hooks/common'
 import { type Controls, type PendingPayment } from '../hooks/useControls'
-import { sidesOf, splitInHalves } from '../model/topology'
+import { ownNodes, sidesOf, splitInHalves } from '../model/topology'
 import type { Network } from '../sources/source'
 import { t } from '../text/catalogue'
 import { ErrorMessage } from './ErrorMessage'
 
 export const cutInTwo = (network: Network): string =>
-  `cut ${splitInHalves(network.nodes.map((n) => n.name))
+  `cut ${splitInHalves(ownNodes(network).map((n) => n.name))
     .map((h) => h.join(' '))
     .join(' | ')}`
 
@@ -38,7 +38,7 @@ function PaymentOptions({ network, controls, paying }: Props & { paying: Pending
         <label>
           <span class="hidden">{t('Who pays')}</span>
           <select value={paying.from} onChange={(e) => startPayment(e.currentTarget.value)}>
-            {network.nodes.map((n) => (
+            {ownNodes(network).map((n) => (
               <option key={n.name}>{n.name}</option>
             ))}
           </select>
@@ -76,7 +76,7 @@ function Actions({ network, controls: { faults, startPayment, run, error } }: Pr
         <span class="desk">{t('Send a payment')}</span>
         <span class="phone">{t('Pay')}</span>
       </button>
-      {!partitioned && network.nodes.length > 1 && (
+      {!partitioned && ownNodes(network).length > 1 && (
         <button key="cut" aria-keyshortcuts="x" onClick={() => run(cutInTwo(network))}>
           <span class="desk">{t('Cut the network in two')}</span>
           <span class="phone">{t('Cut in two')}</span>

@@ -205,7 +205,11 @@ function Stones({ branch: { stones, lane }, grid, tabStop }: BranchProps & { tab
 
 function describeStone({ height, id, look, final }: Stone, depth: number, lane: number): string {
   const place = lane ? t('depth {depth} on another branch', { depth }) : t('depth {depth}', { depth })
-  const facts = [t('Block {height}', { height }), shortId(id!), look === 'lost' ? t('given up') : place]
+  const facts = [
+    t('Block {height}', { height }),
+    shortId(id!),
+    look === 'broken' ? 'invalid' : look === 'lost' ? t('given up') : place,
+  ]
   return [...facts, ...(final ? [t('final')] : [])].join(', ')
 }
 

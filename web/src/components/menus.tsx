@@ -151,8 +151,9 @@ function PowerStepper({ share, atZero, step }: { share: string; atZero: boolean;
  * relative integers, so a small total is first scaled to 100.
  */
 function powerEvents(network: Network, name: string, direction: number): string[] {
-  const all = network.nodes.reduce((sum, n) => sum + (n.power ?? 0), 0) || 1
-  const fine = network.nodes.map((n) => ({
+  const nodes = network.nodes.filter((n) => !n.via)
+  const all = nodes.reduce((sum, n) => sum + (n.power ?? 0), 0) || 1
+  const fine = nodes.map((n) => ({
     name: n.name,
     power: all < 50 ? Math.round(((n.power ?? 0) * 100) / all) : (n.power ?? 0),
   }))
@@ -232,7 +233,7 @@ function BehaviourPicker({ network, name, behaviour, run }: BehaviourPickerProps
   // Mining strategies cannot be entered in a menu, so that behaviour is listed only while it is active.
   const offered = (b: Behaviour) => !b.strategy && (votes || b.name !== 'double-voting')
   const list = [honest, ...(network.behaviours ?? []).filter((b) => offered(b) || b.name === kind)]
-  const others = network.nodes.filter((n) => n.name !== name)
+  const others = network.nodes.filter((n) => n.name !== name && !n.via)
   const choose = (b: Behaviour) => {
     if (b.strategy) return
     if (b.victim) return setVictimOf(b.name)

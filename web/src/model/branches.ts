@@ -49,7 +49,7 @@ export function branchesOf(beliefs: Beliefs, { notes = {}, open, heights = 100 }
       let block: ChainBlock | undefined = tip
       for (let final = false; block && block.height > lowest && !placed.has(block); block = block.parent) {
         final ||= finals.has(block.id)
-        stones.push({ id: block.id, height: block.height, look, final, note: noted.get(block) })
+        stones.push({ id: block.id, height: block.height, look, final, note: noted.get(block), ...brokenLook(block) })
         placed.set(block, branches.length)
       }
       if (stones.length === 0) continue
@@ -67,6 +67,10 @@ export function branchesOf(beliefs: Beliefs, { notes = {}, open, heights = 100 }
 /** Returns the stones from one height to another, for a branch without a moment. `notes` contains texts by height. */
 export const stonesOf = (from: number, to: number, look: Stone['look'], notes: { [height: number]: string } = {}) =>
   Array.from({ length: to - from + 1 }, (_, i): Stone => ({ height: from + i, look, note: notes[from + i] }))
+
+/** Marks an invalid block. The first one of a branch is labelled with the name of its rule. */
+const brokenLook = ({ invalid, parent }: ChainBlock): Partial<Stone> =>
+  invalid ? { look: 'broken', note: parent?.invalid ? undefined : invalid.split(':')[0] } : {}
 
 const tipsOf = (nodes: NodeMoment[]): ChainBlock[] =>
   nodes.flatMap((n) => n.tip ?? []).sort((a, b) => b.height - a.height)

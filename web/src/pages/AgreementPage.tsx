@@ -14,6 +14,7 @@ import { currentBeliefs } from '../model/storeMoment'
 import type { Peer } from '../model/timeline'
 import type { RiskCurve } from '../sources/rpcTypes'
 import { formatDuration, formatNumber, formatTime, timeOrigin } from '../text/format'
+import { describePosition } from '../text/validity'
 
 export function AgreementPage() {
   const store = useStore()
@@ -90,19 +91,13 @@ function Legend({ peers, beliefs }: { peers: Peer[]; beliefs: Beliefs }) {
               <span class="where">{block ? formatNumber(block.height) : 'not heard of'}</span>
             </button>
             <span class="stance">
-              {known ? heightDifference(tip!.height, ours?.height) : block && `silent ${formatDuration(at - since)}`}
+              {known ? describePosition(tip!, ours) : block && `silent ${formatDuration(at - since)}`}
             </span>
           </li>
         )
       })}
     </ul>
   )
-}
-
-/** Describes how far a tip is ahead of or behind the viewpoint node's tip. */
-function heightDifference(height: number, ours: number | undefined): string {
-  if (ours === undefined || height === ours) return ''
-  return height < ours ? `${ours - height} behind` : `${height - ours} ahead`
 }
 
 function Ruler({ box, width }: { box: { current: HTMLDivElement | null }; width: number }) {

@@ -20,7 +20,7 @@ import { latestDoubleSpend, paymentText, userPayments } from '../model/payments'
 import { getSetting } from '../model/storage'
 import type { Store } from '../model/store'
 import { currentBeliefs } from '../model/storeMoment'
-import { partitionPeriods, sidesOf } from '../model/topology'
+import { partitionPeriods, isGuest, sidesOf } from '../model/topology'
 import type { Network } from '../sources/source'
 import { t } from '../text/catalogue'
 import { narrate, type Narration } from '../text/narration'
@@ -97,7 +97,15 @@ function Diagram({ controls, replay, endReplay, beliefs: latest }: DiagramProps)
 /** The network diagram with its buttons, and the menu of the selected node or link. */
 function NetworkPanel(props: DiagramProps) {
   const { network, controls, beliefs } = props
-  const { faults, applyEvents, selected, closeMenu } = controls
+  const { faults, applyEvents, closeMenu } = controls
+  const names = !controls.selected
+    ? []
+    : 'link' in controls.selected
+      ? controls.selected.link
+      : [controls.selected.node]
+  // A guest may leave while its menu is open.
+  const selected = names.every((name) => network.nodes.some((n) => n.name === name)) ? controls.selected : undefined
+  const applyToSelected = names.some((name) => isGuest(network, name)) ? undefined : applyEvents
   const node = (name: string): MenuNode => {
     const i = network.nodes.findIndex((n) => n.name === name)
     const { stopped } = beliefs.moment.nodes[i]
@@ -113,12 +121,12 @@ function NetworkPanel(props: DiagramProps) {
       <section class="net" aria-label={t('Network')}>
         <Diagram {...props} />
         {applyEvents && <ActionBar network={network} controls={controls} />}
-        {selected && 'link' in selected && applyEvents && faults && (
+        {selected && 'link' in selected && applyToSelected && faults && (
           <LinkMenu
             key={selected.link.join()}
             ends={selected.link.map(node) as [MenuNode, MenuNode]}
             faults={faults}
-            applyEvents={applyEvents}
+            applyEvents={applyToSelected}
             close={closeMenu}
           />
         )}
@@ -129,7 +137,7 @@ function NetworkPanel(props: DiagramProps) {
           node={node(selected.node)}
           network={network}
           faults={faults}
-          applyEvents={applyEvents}
+          applyEvents={applyToSelected}
           pay={() => controls.startPayment(selected.node)}
           close={closeMenu}
         />
