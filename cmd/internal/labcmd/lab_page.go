@@ -224,7 +224,8 @@ func openBrowser(ctx context.Context, target string) error {
 // seed applies only if the user has set --seed.
 func simulation(env *cmdutil.Env, seed uint64, args []string) (web.Simulation, error) {
 	if len(simulator) == 0 {
-		return web.Simulation{}, errors.New("this build of cairn does not include the browser simulator: build it with `make build`")
+		return web.Simulation{}, errors.New("this build of cairn does not include the browser simulator: " +
+			"if `make run` has just started, try again in a minute; otherwise build it with `make build`")
 	}
 	s, err := scenario.Parse(defaultScenario)
 	if err == nil && len(args) > 0 {
