@@ -34,7 +34,7 @@ func (l *List) Grades(students []*Student) []byte {
 }
 
 func (s *Student) grades() []string {
-	row := []string{guard(s.Name), "", "", ""}
+	row := []string{sheet.Guard(s.Name), "", "", ""}
 	var closing map[string]bool
 	if p := s.Progress(); p != nil {
 		row[1], row[2], row[3] = strconv.Itoa(p.Right()), strconv.Itoa(len(p.Closing)), strconv.Itoa(p.Finished)
@@ -49,7 +49,7 @@ func (s *Student) grades() []string {
 		marked := r != nil && r.HasMark()
 		row = append(row, point(marked && r.Result == exercise.Solved, marked))
 	}
-	return append(row, guard(strings.Join(s.Notes(), "; ")))
+	return append(row, sheet.Guard(strings.Join(s.Notes(), "; ")))
 }
 
 func point(right, marked bool) string {

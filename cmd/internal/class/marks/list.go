@@ -6,7 +6,6 @@ import (
 	"encoding/csv"
 	"errors"
 	"fmt"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -40,17 +39,10 @@ func (r Row) cells() cells {
 
 func (c cells) checksum() string { return digest(c[:fingerprint]...) }
 
-// formula matches the beginning of a formula, at the beginning of a cell or after a separator. A spreadsheet program
-// that expects the other separator ignores the quotation marks around the cell, and begins a new cell there.
-var formula = regexp.MustCompile(`(^|[,;])([\s"]*[-=+@－＝＋＠])`)
-
-// guard puts an apostrophe before each formula, so that spreadsheet programs show it instead of executing it.
-// Guarding the result again does not change it.
-func guard(cell string) string { return formula.ReplaceAllString(cell, "$1'$2") }
-
+// guarded keeps spreadsheet programs from executing the cells. Guarding the result again does not change it.
 func (c cells) guarded() cells {
 	for i := range c {
-		c[i] = guard(c[i])
+		c[i] = sheet.Guard(c[i])
 	}
 	return c
 }

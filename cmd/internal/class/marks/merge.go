@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"cairn/internal/sheet"
 	"cairn/lab/exercise"
 )
 
@@ -74,7 +75,7 @@ func (l *List) read(row []string) savedRow {
 func (s *savedRow) isReplaced(results []Row) bool {
 	return slices.ContainsFunc(results, func(r Row) bool {
 		return strings.HasPrefix(s.was[fingerprint], "f"+r.id+"-") &&
-			slices.ContainsFunc(r.Replaces, func(name string) bool { return guard(oneLine(name, 1000)) == s.was[file] })
+			slices.ContainsFunc(r.Replaces, func(name string) bool { return sheet.Guard(oneLine(name, 1000)) == s.was[file] })
 	})
 }
 
