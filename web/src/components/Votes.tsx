@@ -64,7 +64,9 @@ function Tally({ view, accused }: { view: View; accused: string[] }) {
     </svg>
   )
   const known = voters.length > 0 // a report does not know who voted
-  const without = known ? t('{count} of {all} votes', numbers) : `${stall && !rival ? progress : ''} ${t('on {node}', { node: formatName(node) })}`
+  const without = known
+    ? t('{count} of {all} votes', numbers)
+    : `${stall && !rival ? progress : ''} ${t('on {node}', { node: formatName(node) })}`
   const from = counted ? rich('from {names}', { names }) : rich('votes from {names}', { names })
   const detail = known && few ? from : without
   return <Caption sign={known && few && shields} title={capitalise(title)} detail={detail} />
