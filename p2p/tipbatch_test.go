@@ -81,7 +81,7 @@ func TestBatchedTipPrefixDecidesRelaying(t *testing.T) {
 		skipsOther bool
 	}{
 		"the author serves a peer":  {true, tipPrefix{relay: true, served: other}, 0, holdEach, true},
-		"nearly overdue":            {false, tipPrefix{held: 3500 * time.Millisecond}, 3500 * time.Millisecond, 500 * time.Millisecond, false},
+		"nearly overdue":            {false, tipPrefix{held: 3 * time.Second}, 3 * time.Second, time.Second, false},
 		"a relay exaggerates":       {false, tipPrefix{held: 25 * time.Second}, maxHeld, holdAll - maxHeld, false},
 		"a relay tries to suppress": {false, tipPrefix{served: other}, 0, holdEach, false},
 	} {
