@@ -8,8 +8,8 @@ import (
 func TestHabitsOfBeginners(t *testing.T) {
 	short := testing.Short()
 	for _, habit := range pythonNode.variants(t, "habits.txt") {
-		if short && habit.verdict == "unknown" && habit.name != "buffered output" {
-			continue // each waits for a timeout
+		if short && (habit.verdict == "unknown" && habit.name != "buffered output" || habit.name == "floods its peers") {
+			continue // these take seconds
 		}
 		t.Run(habit.name, func(t *testing.T) {
 			t.Parallel()

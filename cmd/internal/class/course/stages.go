@@ -354,7 +354,9 @@ func damagedCopies(s *script) {
 			for _, name := range order {
 				s.send(blocks[name])
 			}
-			s.tip = s.you.required.best
+			if slices.Contains(order, "child") {
+				s.tip = blocks["child"]
+			}
 		}
 	}
 }
