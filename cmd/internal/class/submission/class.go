@@ -101,7 +101,7 @@ func listStudents(files fs.FS, folder, marker string) (list []Student, err error
 	entries = slices.DeleteFunc(entries, func(e fs.DirEntry) bool { return isLitter(e.Name()) })
 	if len(entries) == 1 && entries[0].IsDir() {
 		only := path.Join(folder, entries[0].Name())
-		if len(shallowest(files, only, func(name string) bool { return name == marker || isArchive(name) })) > 1 {
+		if len(shallowest(files, only, func(name string) bool { return strings.EqualFold(name, marker) || isArchive(name) })) > 1 {
 			return listStudents(files, only, marker)
 		}
 	}
@@ -148,10 +148,11 @@ func (s Student) Unpack(ctx context.Context, to string) (program string, err err
 		}
 	}
 	for range maxNesting {
-		found := shallowest(os.DirFS(to), ".", func(name string) bool { return name == s.marker })
+		found := shallowest(os.DirFS(to), ".", func(name string) bool { return strings.EqualFold(name, s.marker) })
 		switch {
 		case len(found) == 1:
-			return filepath.Join(to, path.Dir(found[0])), nil
+			program = filepath.Join(to, path.Dir(found[0]))
+			return program, os.Rename(filepath.Join(to, found[0]), filepath.Join(program, s.marker)) // the student's system may ignore case
 		case len(found) > 1:
 			return "", fmt.Errorf("several programs, %s and %s: keep one, or mark this folder as a class", found[0], found[1])
 		}

@@ -76,7 +76,7 @@ func TestOpenClassFindsOneProgramForEachStudent(t *testing.T) {
 		want  []string // beginnings of the lines
 	}{
 		"folders": {
-			tree{"ann/run": "a", "ann/old/run": "x", "ben/src/node/run": "b", "cat/node.py": "", ".DS_Store": "", "__MACOSX/ann/._run": ""},
+			tree{"ann/run": "a", "ann/old/run": "x", "ben/src/node/Run": "b", "cat/node.py": "", ".DS_Store": "", "__MACOSX/ann/._run": ""},
 			[]string{"ann: a", "ben: b", "cat: no run"},
 		},
 		"a folder around the class": {tree{"task 1/ann/run": "a", "task 1/ben/run": "b"}, []string{"ann: a", "ben: b"}},
