@@ -39,7 +39,7 @@ var Final = &Chapter{
 		},
 	},
 	vary: shopping,
-	Script: Script{Scenario: committee, Seed: 1, Steps: []Step{
+	Script: Script{Scenario: committee, Seed: 12, Steps: []Step{
 		warmUpVotes,
 		{
 			Events: slices.Concat([]string{
@@ -47,12 +47,13 @@ var Final = &Chapter{
 				"ida pays hal 5 as A via hal", "ida pays dan 5 as A2 with the coin of A via dan",
 				"ida pays kim 5 as B via hal", "ida pays dan 5 as B2 with the coin of B via dan",
 			}, purchases()),
-			Until: func(r *Run) bool { return r.Grown("kim") >= 3 && r.Agree(west...) && r.Agree(farEast...) },
+			Until: func(r *Run) bool { return r.Elapsed() >= longCut && r.Agree(west...) && r.Agree(farEast...) },
 			Holds: func(r *Run) bool {
 				const stall = "2 of 4 votes, 3 needed"
 				lead := r.Grown("ann") - r.Grown("kim")
-				return r.Depth("A", "hal") == 3 && r.Depth("B", "kim") == 3 && lead >= 1 && lead <= 3 &&
-					r.votes("ann").Stall == stall && r.votes("kim").Stall == stall && r.finalSinceCut() == 0 && r.served() == [2]int{customers, 0}
+				return r.Depth("A", "hal") == r.Grown("kim") && r.Depth("B", "kim") >= 3 && lead >= 1 && lead <= 3 &&
+					r.votes("ann").Stall == stall && r.votes("kim").Stall == stall && r.finalSinceCut() == 0 &&
+					r.served() == [2]int{customers, 0}
 			},
 		},
 		{
@@ -67,6 +68,9 @@ var Final = &Chapter{
 		},
 	}},
 }
+
+// longCut is how long the cut of Final lasts, in milliseconds: much longer than the customers of shop A have to wait.
+const longCut = 150_000
 
 // customers is the number of honest customers of each shop.
 const customers = 4

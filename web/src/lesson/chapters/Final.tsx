@@ -14,7 +14,7 @@ import { Action, Bet, Learnt, Onward, Outcome, Sentence } from '../parts'
 import { NetworkStage } from '../Stage'
 import { useChapter, useFinish } from '../useChapter'
 import { slowAfterChanges, slowForVotes, useCaseRun, useRun, type RunView } from '../useRun'
-import { Queues, queuesOf, servedBy, type Queue } from './Queues'
+import { Queues, queuesOf, servedAt, servedBy, type Queue } from './Queues'
 import { VoteFlights, VoteLegend } from './VoteFlights'
 import './votes.css'
 
@@ -67,16 +67,23 @@ const stalled = ({ scene }: RunView) => ['ann', 'kim'].every((name) => scene.nod
 
 const secondsOf = ({ since }: RunView) => Math.floor(since(cut) / 1000)
 
+/** Returns the seconds from the cut until shop A served, which it must have done. */
+function waitAtA({ scene, since }: RunView): number {
+  const { at } = scene.node('hal').moves.find(({ tip }) => scene.depth('A', tip) >= servedAt)!
+  return Math.round((at - scene.now + since(cut)) / 1000)
+}
+
 /** Returns what each shop has gained and lost so far. */
 function costsOf(run: RunView, [a, b]: [Queue, Queue]): [ComponentChildren, ComponentChildren] {
+  const served = servedBy(a) > 0 // until then, the customers of both shops wait
   const line = (look: 'benefit' | 'cost', text: string | false) => text && <p class={look}>{text}</p>
   return [
     <>
-      {line('benefit', servedBy(a) > 0 && t('available: served {count} during the cut', { count: servedBy(a) }))}
+      {line('benefit', served && t('available: served all after {seconds} s', { seconds: waitAtA(run) }))}
       {line('cost', a.cheat === 'undone' && t('lost a coffee to the cheat'))}
     </>,
     <>
-      {line('cost', t('honest customers waited {seconds} s', { seconds: secondsOf(run) }))}
+      {line('cost', served && t('honest customers waited {seconds} s', { seconds: secondsOf(run) }))}
       {line('benefit', b.cheat === 'refused' && t('consistent: lost no coffee'))}
     </>,
   ]

@@ -5,7 +5,7 @@ import type { Scene, SceneBlock } from '../../sim/scene'
 import { t } from '../../text/catalogue'
 
 // Package cmd/internal/class/lesson makes the payments, and has the same numbers.
-const servedAt = 2 // the depth at which shop A serves
+export const servedAt = 2 // the depth at which shop A serves
 const honestCustomers = [0, 1, 2, 3]
 
 type State = 'away' | 'waiting' | 'served' | 'undone' | 'refused'
