@@ -89,7 +89,8 @@ test('pressing the filled button after random choices does not earn the closing 
     const filled = page.locator(`.lesson-card button.strong${ready}`)
     while (!page.url().endsWith('#/lesson')) {
       await filled.or(page.locator('.lesson-bet, .marks')).first().waitFor()
-      if (await choices.count()) await point(choices.nth(draw(await choices.count())))
+      const count = await choices.count()
+      if (count && draw(2)) await point(choices.nth(draw(count))) // a dial that is always turned is never left
       if (await filled.count()) await point(filled)
     }
     assert.equal(await page.locator('.marks :is(.right, .wrong)').count(), 8)

@@ -62,7 +62,7 @@ export function Generals() {
 export function GeneralsClosing() {
   const { variant, answered } = useProblem()
   const run = useCaseRun(variant, ordered, answered, speeds[decided])
-  const beliefs = beliefsIn(run)
+  const beliefs = beliefsIn(run, 0)
   const node = variant.finder!
   return (
     <ClosingFrame
@@ -87,9 +87,9 @@ const ordersOf = ({ scene }: RunView): [Order, Order] => [
   { name: attack, id: scene.payment('ATTACK') },
 ]
 
-function beliefsIn(run: RunView): Beliefs {
+function beliefsIn(run: RunView, turnedFor = run.step === decided ? Infinity : 0): Beliefs {
   if (run.step < ordered) return beliefsOf(run.scene, { turnedFor: 0 })
-  const beliefs = beliefsOf(run.scene, { orders: ordersOf(run), turnedFor: run.step === decided ? Infinity : 0 })
+  const beliefs = beliefsOf(run.scene, { orders: ordersOf(run), turnedFor })
   // An order keeps its colour when it has won.
   return { ...beliefs, nodes: beliefs.nodes.map((n): Belief => (n.order === attack ? { ...n, face: 'rival' } : n)) }
 }

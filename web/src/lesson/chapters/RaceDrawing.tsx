@@ -8,7 +8,7 @@ import './race.css'
 /** Sizes in SVG units. `left` and `right` are the centres of the cairns, and `room` is their greatest height. */
 const sizes = {
   wide: { width: 797, height: 430, left: 300, right: 500, radius: 88, floor: 366, room: 250, stone: 75 },
-  narrow: { width: 358, height: 378, left: 92, right: 268, radius: 78, floor: 334, room: 225, stone: 63 },
+  narrow: { width: 358, height: 378, left: 92, right: 268, radius: 78, floor: 334, room: 190, stone: 63 },
 }
 
 type Size = typeof sizes.wide
