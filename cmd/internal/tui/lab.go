@@ -26,22 +26,34 @@ type LabControls struct {
 	Pay   func() (chain.Hash, error) // makes a payment, and returns its id
 }
 
+// A large lab reports events without a pause, and following them would cost as much as running its nodes.
+const (
+	maxFollowed = 12                    // number of nodes up to which events trigger polls
+	restPerNode = 20 * time.Millisecond // additional time between two polls of a larger lab
+)
+
 // WatchLab shows the live screen for a lab until the user presses q.
 func WatchLab(ctx context.Context, v *labview.Poller, c LabControls) error {
-	nodes := make([]func() (*rpc.Client, error), len(v.Clients))
-	for i, client := range v.Clients {
-		nodes[i] = cmdutil.FixedNode(client)
-	}
-	events, down := cmdutil.WaitForEvents(ctx, nodes...)
-	defer down()
-	return live(ctx, &screen{
-		source: &labSource{v: v}, updates: events, title: c.Title, link: v.Lab.PageLink(),
+	s := &screen{
+		source: &labSource{v: v}, title: c.Title, link: v.Lab.PageLink(),
 		do: func(event string) tea.Msg { return didMsg{c.Apply(event)} },
 		pay: func() tea.Msg {
 			id, err := c.Pay()
 			return paidMsg{id, err}
 		},
-	})
+	}
+	if len(v.Clients) > maxFollowed {
+		s.rest = time.Duration(len(v.Clients)) * restPerNode
+		return live(ctx, s)
+	}
+	nodes := make([]func() (*rpc.Client, error), len(v.Clients))
+	for i, client := range v.Clients {
+		nodes[i] = cmdutil.FixedNode(client)
+	}
+	var down func()
+	s.updates, down = cmdutil.WaitForEvents(ctx, nodes...)
+	defer down()
+	return live(ctx, s)
 }
 
 // labSource provides the live screen with the state of a lab. It queries all nodes of the lab. The counterpart for a

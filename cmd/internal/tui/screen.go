@@ -41,6 +41,7 @@ type screen struct {
 	ctx     context.Context
 	source  sceneSource
 	updates *cmdutil.EventWaiter       // wakes the screen when a node reports an event; nil if the nodes report none
+	rest    time.Duration              // minimum pause after a poll
 	until   condition                  // closes the screen
 	title   string                     // text after the program's name in the heading
 	link    string                     // link to a web page that shows the same; "" if there is none
@@ -106,7 +107,8 @@ func (s *screen) lookNow() tea.Cmd {
 func (s *screen) lookSoon() tea.Cmd {
 	s.ticket++
 	mine := tickMsg(s.ticket)
-	rest := s.lookTime // wait at least as long as the last poll took; otherwise, the events of many nodes would trigger polls without a pause
+	// Wait at least as long as the last poll took. Otherwise, the events of many nodes would trigger polls without a pause.
+	rest := max(s.lookTime, s.rest)
 	return func() tea.Msg {
 		cmdutil.Sleep(s.ctx, rest)
 		s.updates.Wait(s.ctx, screenEvery, screenClock)
