@@ -5,7 +5,6 @@ import (
 	"regexp"
 	"slices"
 	"strconv"
-	"strings"
 )
 
 // pluralRule says which form of a text belongs to a number.
@@ -21,11 +20,11 @@ var (
 	tokenPattern  = regexp.MustCompile(`\d+|\|\||&&|[=!<>]=|\S`)
 )
 
-// parsePlurals evaluates the field Plural-Forms. Without one, or with the template's, the English rule applies.
+// parsePlurals evaluates the field Plural-Forms. Without one, the English rule applies.
 //
 // The evaluator of package gotext is not used, because it selects wrong forms for some Polish and Lithuanian rules.
 func parsePlurals(text string) (rule pluralRule, err error) {
-	if text == "" || strings.Contains(text, "INTEGER") {
+	if text == "" {
 		text = englishPlurals
 	}
 	invalid := fmt.Errorf("cannot use the rule in Plural-Forms: for English, it is %q", englishPlurals)
