@@ -1,6 +1,6 @@
 // The card of an exercise on Play. It marks a solution in the browser. The lesson's extra exercises are saved with the
 // student's work; an exercise that was opened from a link gives a link to hand in.
-import { useLayoutEffect, useRef, useState } from 'preact/hooks'
+import { useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks'
 import { CopyField } from '../components/CopyField'
 import { ErrorMessage } from '../components/ErrorMessage'
 import { Form } from '../components/Form'
@@ -15,8 +15,13 @@ const speedAfterTool = 10 // simulation speed after the student has used a tool,
 
 /** Shows the current exercise, if one is running. */
 export function ExercisePanel({ network, applyEvents }: { network: Network; applyEvents: ApplyEvents }) {
-  const { exercises } = useStore().source
+  const { exercises, time } = useStore().source
   const now = exercises?.current()
+  const isQuestion = !!now?.exercise.asks?.length
+  // Leaving the lesson resumes the time of Play, but a question is about the past, and new blocks could answer it.
+  useEffect(() => {
+    if (isQuestion) void time?.setSpeed(0)
+  }, [isQuestion, time])
   if (!exercises || !now) return null
   return (
     <ExerciseCard

@@ -79,6 +79,7 @@ export class SimExercises implements ExerciseSource {
 
   async leave(): Promise<void> {
     this.write(undefined)
+    this.sim.time.speed = 1
     await this.sim.begin(this.runBeforeExercises ?? this.sim.initialRun!).finally(() => this.save())
   }
 

@@ -52,7 +52,11 @@ test('the exercise "Heal the network" can be solved by keyboard', async () => {
 test('the exercise "Find the Byzantine node" can be solved by touch', async () => {
   const { press } = studentAt(page, { input: 'touch' })
   await press(/Find the Byzantine node/)
-  await page.getByLabel('Proof').waitFor()
+  await page.getByRole('heading', { name: 'Which node is Byzantine?' }).waitFor()
+  await page.getByRole('button', { name: 'Play', exact: true }).waitFor() // time is paused
+  const tips = await page.locator('.net-drawing .on text').allTextContents()
+  assert.deepEqual(tips, Array(6).fill(tips[0]), 'a node differs from the others at the start')
+  await screenshot(page, 'exercise-traitor')
   // The evidence is a block whose finder sent it late.
   const [node, height] = await page.evaluate(async () => {
     for (const { hash, seen, finder, height } of window.sim['blocks'].slice(1)) {
