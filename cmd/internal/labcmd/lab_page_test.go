@@ -51,7 +51,8 @@ func TestLabPageEmbedsTranslationAsText(t *testing.T) {
 	}
 	for _, name := range []string{"network.html", "site/index.html", "worksheet.html"} {
 		page := saved(t, dir, name)
-		if !strings.Contains(page, `<html lang="he" dir="rtl">`) || strings.Contains(page, markup) || !strings.Contains(page, "&lt;img src=x&gt;") {
+		escaped := strings.Contains(page, "&lt;img src=x&gt;") && !strings.Contains(page, markup)
+		if !escaped || !strings.Contains(page, `<html lang="he" dir="rtl">`) {
 			t.Errorf("%s lacks the language or the escaped text, or contains its markup", name)
 		}
 	}

@@ -123,7 +123,8 @@ func TestParsePluralsEvaluatesRulesOfGettext(t *testing.T) {
 }
 
 func TestParseLanguageFindsTagAndDirection(t *testing.T) {
-	for name, want := range map[string]string{"ar": "ar rtl", "fa_IR": "fa-IR rtl", "sr@latin": "sr", "zh-Hant": "zh-Hant", "es_419": "es-419"} {
+	tags := map[string]string{"ar": "ar rtl", "fa_IR": "fa-IR rtl", "sr@latin": "sr", "zh-Hant": "zh-Hant", "es_419": "es-419"}
+	for name, want := range tags {
 		got, rightToLeft, err := parseLanguage(name)
 		if rightToLeft {
 			got += " rtl"
