@@ -71,7 +71,7 @@ async function tabTo(target: Locator): Promise<void> {
 }
 
 /** Returns a function that clicks or taps. It changes the height each time, so that no two make a double click. */
-export function pointer({ input, hold }: Options) {
+function pointer({ input, hold }: Options) {
   let lastY = 0
   return async (target: Locator) => {
     await target.scrollIntoViewIfNeeded()

@@ -8,7 +8,7 @@ import { gzipSync } from 'node:zlib'
 import type { BrowserContextOptions } from 'playwright-core'
 import { assertAccessible, assertNoErrors, open, phone, screenshot, type TestPage } from '../helpers/browser'
 import { cairn } from '../helpers/cairn'
-import { assertNothingCutOff, drawStudent, handIn, marksOf, pointer, ready, studentAt } from '../helpers/lesson'
+import { assertNothingCutOff, drawStudent, handIn, marksOf, ready, studentAt } from '../helpers/lesson'
 import { layoutFaults } from '../helpers/layout'
 import { startSite, type Site } from '../helpers/site'
 import { walkLesson } from '../helpers/walks'
@@ -77,28 +77,42 @@ for (const [language, input] of [
     assertNoErrors(page)
   })
 
-// The package lesson marks 100 such students. STUDENTS=100 does so through the page, which takes about half an hour.
-test('pressing the filled button after random choices does not earn the closing questions', async (t) => {
-  const students = Number(process.env.STUDENTS ?? 1)
-  let [right, state] = [0, 1]
-  const draw = (n: number) => (state = (state * 48271) % 2147483647) % n
-  for (let student = 0; student < students; student++) {
-    const page = await visit(t, laptop, '#/lesson/mine', 1000 + student)
-    const point = pointer({ input: 'mouse' })
-    const choices = page.locator('.lesson input[type=radio], button.seat:enabled')
-    const filled = page.locator(`.lesson-card button.strong${ready}`)
-    while (!page.url().endsWith('#/lesson')) {
-      await filled.or(page.locator('.lesson-bet, .marks')).first().waitFor()
-      const count = await choices.count()
-      if (count && draw(2)) await point(choices.nth(draw(count))) // a dial that is always turned is never left
-      if (await filled.count()) await point(filled)
-    }
-    assert.equal(await page.locator('.marks :is(.right, .wrong)').count(), 8)
-    right += await page.locator('.marks .right').count()
-    await page.context().close()
+/** Runs in the browser. A new student answers every closing question with the given choices, and opens the overview. */
+async function answerBlindly({ student, choices }: { student: number; choices: number[] }): Promise<number> {
+  const names = ['mine', 'forge', 'split', 'generals', 'undo', 'deep', 'final', 'traitors']
+  const find = async (selector: string) => {
+    while (!document.querySelector(selector)) await new Promise((resolve) => setTimeout(resolve))
+    return document.querySelectorAll<HTMLElement>(selector)
   }
+  const chapters = Object.fromEntries(names.map((name) => [name, { step: 0, done: true, part: 'closing' }]))
+  localStorage['cairn lesson 1'] = JSON.stringify({ format: 1, name: '', student, chapters, exercises: {} })
+  dispatchEvent(new Event('storage'))
+  for (const [i, name] of names.entries()) {
+    location.hash = `#/lesson/${name}`
+    ;(await find('.lesson-bet:not(:has(:checked)) input'))[choices[i]].click()
+    ;(await find('.lesson-card .strong[aria-disabled=false]'))[0].click()
+  }
+  location.hash = '#/lesson'
+  const marks = [...(await find('.marks .tile-tick'))].map((tick) => tick.classList[1])
+  if (marks.includes('open')) throw new Error(`the marks are ${marks}`)
+  return marks.filter((mark) => mark === 'right').length
+}
+
+// The package lesson marks 100 such students. STUDENTS=100 does so here too.
+test('random choices and the filled button earn at most half of the closing questions', async (t) => {
+  const students = Number(process.env.STUDENTS ?? 8)
+  const page = await visit(t, laptop, '#/lesson')
+  await page.locator('.marks').waitFor()
+  let [right, state] = [0, 1]
+  const draw = () => (state = (state * 48271) % 2147483647)
+  for (let i = 0; i < students; i++)
+    right += await page.evaluate(answerBlindly, {
+      student: draw(),
+      choices: Array.from({ length: 8 }, () => draw() % 3),
+    })
   t.diagnostic(`${right} of ${8 * students} closing answers are right`)
-  assert.ok(right <= 4 * students)
+  assert.ok(right <= 4 * students, `${right} answers are right`)
+  assertNoErrors(page)
 })
 
 test('a double click neither skips a conclusion nor answers a closing question twice', async (t) => {
