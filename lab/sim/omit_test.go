@@ -87,6 +87,8 @@ func TestOmittingMessagesKeepsHistoryInKnownCases(t *testing.T) {
 			299,
 			"nodes 6; until 30s; topology ring; links 0ms; at 8s cut node1 node5 node6 | node2 node3 node4; at 10500ms wipe node3",
 		},
+		"final block on a lighter chain": {177, "nodes 7; until 70s; blocks every 1s; topology random 2; links 125ms; validators 1; " +
+			"checkpoints 1 deep every 2s; at 3500ms lose 40%; at 20s slow node1 > all by 700ms; at 63s heal"},
 		"clock set back": {1, "nodes 4; until 60s; blocks every 1s; links exponential 200ms; at 5s skew node1 by -20s"},
 		"hello repeated during a cut": {
 			503,
