@@ -18,7 +18,8 @@ build)
 	for word; do
 		case $before in
 		-tags) tags=$word ;;
-		-o) printf '#!/bin/sh\necho "$* [%s]" >>started; exit $LAB_STATUS\n' "$tags" >"$word.new"; chmod +x "$word.new"; mv "$word.new" "$word" ;;
+		-o) printf '#!/bin/sh\necho "$* [%s]" >>started; exit $LAB_STATUS\n' "$tags" >"$word.new"
+			chmod +x "$word.new"; mv "$word.new" "$word" ;;
 		esac
 		before=$word
 	done ;;
