@@ -278,6 +278,10 @@ growth: go ## measure commands and calls on data of one size and ten times that;
 	$(if $(PROGRAM),$(UNTIMED) -v -run '^TestGrowth' ./test/crash -growth -program '$(abspath $(PROGRAM))')
 	$(UNTIMED) -v -run '^TestGrowth' ./test/crash -growth
 
+network-cost: go ## measure an idle node, 24 nodes in a full mesh, and a lab of 64; PROGRAM=FILE measures another cairn (root)
+	@scripts/require.sh netns
+	$(UNTIMED) -v -run '^TestCostOf' ./test/lab -cost 40s -program '$(abspath $(PROGRAM))'
+
 web-cost: npm chromium ## measure how much data and CPU time the page uses with 20 nodes and 5,000 blocks
 	$(NPM) cost
 
