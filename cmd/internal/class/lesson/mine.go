@@ -21,8 +21,12 @@ var Mine = &Chapter{
 		Choices:  []string{phrase.Mark("about 16"), phrase.Mark("about 250"), phrase.Mark("about 4000")},
 		Runs:     tallyRuns,
 		Cases: []Problem{
-			{Case{Prefix: "7"}, 0}, {Case{Prefix: "f"}, 0}, {Case{Prefix: "42"}, 1}, {Case{Prefix: "99"}, 1},
-			{Case{Prefix: "abc"}, 2}, {Case{Prefix: "123"}, 2},
+			{Case{Prefix: "7"}, 0},
+			{Case{Prefix: "f"}, 0},
+			{Case{Prefix: "42"}, 1},
+			{Case{Prefix: "99"}, 1},
+			{Case{Prefix: "abc"}, 2},
+			{Case{Prefix: "123"}, 2},
 		},
 	},
 }
@@ -48,9 +52,12 @@ var Forge = &Chapter{
 	Closing: Closing{
 		Question: phrase.Mark("How many of 20 such forgers catch up?"), Choices: frequencies, Runs: tallyRuns,
 		Cases: []Problem{
-			{Case{Share: 15, Depth: 3}, rarely}, {Case{Share: 35, Depth: 10}, rarely},
-			{Case{Share: 40, Depth: 1}, sometimes}, {Case{Share: 45, Depth: 3}, sometimes},
-			{Case{Share: 65, Depth: 10}, nearlyAlways}, {Case{Share: 70, Depth: 8}, nearlyAlways},
+			{Case{Share: 15, Depth: 3}, rarely},
+			{Case{Share: 35, Depth: 10}, rarely},
+			{Case{Share: 40, Depth: 1}, sometimes},
+			{Case{Share: 45, Depth: 3}, sometimes},
+			{Case{Share: 65, Depth: 10}, nearlyAlways},
+			{Case{Share: 70, Depth: 8}, nearlyAlways},
 		},
 	},
 	vary: func(k Case) *Script { return race(k, k.Depth) },

@@ -25,9 +25,12 @@ var Undo = &Chapter{
 	Closing: Closing{
 		Question: phrase.Mark("How many of 20 such attacks win?"), Choices: frequencies, Runs: tallyRuns,
 		Cases: []Problem{
-			{Case{Share: 10, Depth: 4}, rarely}, {Case{Share: 25, Depth: 10}, rarely},
-			{Case{Share: 40, Depth: 1}, sometimes}, {Case{Share: 45, Depth: 6}, sometimes},
-			{Case{Share: 60, Depth: 12}, nearlyAlways}, {Case{Share: 65, Depth: 20}, nearlyAlways},
+			{Case{Share: 10, Depth: 4}, rarely},
+			{Case{Share: 25, Depth: 10}, rarely},
+			{Case{Share: 40, Depth: 1}, sometimes},
+			{Case{Share: 45, Depth: 6}, sometimes},
+			{Case{Share: 60, Depth: 12}, nearlyAlways},
+			{Case{Share: 65, Depth: 20}, nearlyAlways},
 		},
 	},
 	Script: Script{Scenario: attacker, Seed: 6, Steps: attack(2)},
