@@ -57,6 +57,7 @@ func (m *Machine) claim(now chain.Time) {
 type relayedClaim struct {
 	tip      chain.Hash
 	height   uint64
+	at       chain.Time
 	audience int  // number of other nodes that we knew of
 	outdated bool // whether we have made a later claim for our peers only
 	due      bool // whether the next claim must reach all nodes
@@ -72,7 +73,7 @@ func (m *Machine) reach(now chain.Time, t node.TipClaim) Reach {
 	id, last := m.node.HeaderID(&t.Header), m.relayed
 	ancestor, known := m.node.Ancestor(id, last.height)
 	audience := len(m.node.Claims())
-	m.relayed = relayedClaim{tip: id, height: t.Height, audience: audience}
+	m.relayed = relayedClaim{tip: id, height: t.Height, at: now, audience: audience}
 	switch {
 	case audience < largeNetwork:
 		return AllNow
@@ -82,10 +83,12 @@ func (m *Machine) reach(now chain.Time, t node.TipClaim) Reach {
 			m.claimSoon(now)
 		}
 		return AllNow
-	case last.due || m.lossy(now) || audience > last.audience: // a new node must hear of us, or it would not miss us
+	case last.due, m.lossy(now) && now-last.at >= lossyRelayEvery:
+		return AllSoon
+	case audience > last.audience: // a new node must hear of us, or it would not miss us
 		return AllSoon
 	}
-	m.relayed = relayedClaim{tip: last.tip, height: last.height, audience: audience, outdated: true}
+	m.relayed = relayedClaim{tip: last.tip, height: last.height, at: last.at, audience: audience, outdated: true}
 	return PeersOnly
 }
 

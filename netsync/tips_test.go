@@ -76,6 +76,19 @@ func TestReachOfClaimsInLargeNetwork(t *testing.T) {
 	b.wantReaches(2000, netsync.AllSoon)
 }
 
+func TestReachOfClaimsWhileMessagesGetLost(t *testing.T) {
+	b := newHarness(t, func(c *netsync.Config) { c.Repeat, c.LimitReach = true, true })
+	b.greet()
+	for i := range 12 {
+		b.hearOf(node.Peer(fmt.Sprint("node", i)))
+	}
+	b.mineOn(b.n.Best(), 0)
+	b.wantReaches(5500, netsync.AllNow, netsync.AllSoon)
+	b.loseOne()
+	b.mineOn(b.n.Best(), 0)
+	b.wantReaches(4000, netsync.AllSoon, netsync.PeersOnly, netsync.PeersOnly, netsync.PeersOnly)
+}
+
 func TestReachOfClaimsAfterReorganisation(t *testing.T) {
 	b := among(t, 12)
 	relayed, _ := b.n.Entry(b.n.Best().ID)
