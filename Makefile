@@ -7,8 +7,10 @@ MAKEFLAGS   += --no-print-directory
 
 # The program contains no C code. Only the race detector needs a C compiler.
 export CGO_ENABLED := 0
-# All go commands get the same flags, so that each package is compiled only once. The linker sets the version.
-override GOFLAGS := -buildvcs=false -trimpath $(filter-out -buildvcs=false -trimpath,$(GOFLAGS))
+# All go commands get the same flags, so that each package is compiled only once. The linker sets the version, and
+# discards debug information, so the compiler need not generate it.
+SHARED_FLAGS := -buildvcs=false -trimpath -gcflags=all=-dwarf=false
+override GOFLAGS := $(SHARED_FLAGS) $(filter-out $(SHARED_FLAGS),$(GOFLAGS))
 export GOFLAGS
 
 PREFIX  ?= /usr/local
