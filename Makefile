@@ -296,16 +296,16 @@ web-build: npm ## rpc/web/dist, from web/src
 	$(NPM) build
 
 rpc-docs: go ## docs/rpc.md, from the table of RPC methods
-	go test ./rpc -run '^TestManualIsUpToDate$$' -write
+	go test ./rpc -run '^TestManualIsUpToDate$$' -update
 
 command-docs: go ## docs/commands.md, from the help of all commands
-	go test ./cmd/cairn -run '^TestCommandReferenceMatchesHelp$$' -write
+	go test ./cmd/cairn -run '^TestCommandReferenceMatchesHelp$$' -update
 
 term-docs: go ## the definitions in docs/terms.md, from lab/terms/terms.json
-	go test ./lab/terms -run '^TestManualMatchesDefinitions$$' -write
+	go test ./lab/terms -run '^TestManualMatchesDefinitions$$' -update
 
 lesson-text: go ## the template for translators, from the texts in web/src and the Go sources
-	go test ./cmd/internal/class/catalogue -run '^TestTemplateIsUpToDate$$' -write
+	go test ./cmd/internal/class/catalogue -run '^TestTemplateIsUpToDate$$' -update
 
 licences: go npm ## THIRD-PARTY.txt, which cairn version --licences prints
 	go -C tools run ./licences '$(CURDIR)' $(TARGETS)

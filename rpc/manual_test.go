@@ -18,7 +18,7 @@ import (
 
 const manualFile = "../docs/rpc.md"
 
-var writeManual = flag.Bool("write", false, "write "+manualFile+" anew from the table of methods")
+var writeManual = flag.Bool("update", false, "write "+manualFile+" anew from the table of methods")
 
 // The manual is generated from the method table and the comments of result fields.
 func TestManualIsUpToDate(t *testing.T) {

@@ -16,7 +16,7 @@ import (
 
 const commandsFile = "../../docs/commands.md"
 
-var writeCommands = flag.Bool("write", false, "write "+commandsFile+" from the commands")
+var writeCommands = flag.Bool("update", false, "write "+commandsFile+" from the commands")
 
 // TestCommandReferenceMatchesHelp checks that docs/commands.md matches the commands' help.
 func TestCommandReferenceMatchesHelp(t *testing.T) {

@@ -11,7 +11,7 @@ import (
 	"cairn/lab/scenario"
 )
 
-var writeStrategy = flag.Bool("write", false, "write "+optimalFile+" again")
+var writeStrategy = flag.Bool("update", false, "write "+optimalFile+" again")
 
 const optimalFile = "../../docs/examples/optimal.strategy"
 
@@ -166,7 +166,7 @@ func TestExampleStrategyIsOptimal(t *testing.T) {
 	}
 	got, err := os.ReadFile(optimalFile)
 	if err != nil || strings.ReplaceAll(string(got), "\r\n", "\n") != want {
-		t.Errorf("%s is out of date (%v): run the test with -write", optimalFile, err)
+		t.Errorf("%s is out of date (%v): run the test with -update", optimalFile, err)
 	}
 }
 

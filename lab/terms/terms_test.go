@@ -10,7 +10,7 @@ import (
 
 const manual = "../../docs/terms.md"
 
-var write = flag.Bool("write", false, "write the definitions into "+manual)
+var write = flag.Bool("update", false, "write the definitions into "+manual)
 
 // The manual has the same definitions as the program, and its first table has every command, which another test runs.
 func TestManualMatchesDefinitions(t *testing.T) {

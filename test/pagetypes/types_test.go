@@ -20,7 +20,7 @@ import (
 	"cairn/rpc"
 )
 
-var write = flag.Bool("write", false, "write the generated file")
+var write = flag.Bool("update", false, "write the generated file")
 
 const generated = "../../web/src/sources/goTypes.ts"
 
@@ -66,7 +66,7 @@ func TestPageTypesAreUpToDate(t *testing.T) {
 	}
 	got, err := os.ReadFile(generated)
 	if err != nil || strings.ReplaceAll(string(got), "\r\n", "\n") != want {
-		t.Errorf("%s is outdated (%v): run go test ./test/pagetypes -write", generated, err)
+		t.Errorf("%s is outdated (%v): run go test ./test/pagetypes -update", generated, err)
 	}
 }
 

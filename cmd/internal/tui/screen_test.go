@@ -25,7 +25,7 @@ import (
 	"cairn/rpc"
 )
 
-var updateScreens = flag.Bool("update-screens", false, "update the expected screens in testdata/watch")
+var updateScreens = flag.Bool("update", false, "update the expected screens in testdata/watch")
 
 // noon is the time of the first scene in these tests.
 var noon = time.Date(2026, 11, 23, 12, 0, 0, 0, time.UTC)
@@ -167,7 +167,7 @@ func golden(t *testing.T, name, got string) {
 		t.Fatal(err)
 	}
 	if trimmed.String() != strings.ReplaceAll(string(want), "\r\n", "\n") {
-		t.Errorf("%s differs; update it with go test -update-screens. The screen is now\n%s", path, trimmed.String())
+		t.Errorf("%s differs; update it with go test -update. The screen is now\n%s", path, trimmed.String())
 	}
 }
 

@@ -17,7 +17,7 @@ import (
 	"cairn/lab/terms"
 )
 
-var write = flag.Bool("write", false, "write lesson.pot")
+var write = flag.Bool("update", false, "write lesson.pot")
 
 // folders lists where texts are marked, in the order of the template: the most important texts come first.
 var folders = []string{"cmd/internal/class", "web/src/lesson", "lab/exercise", "cmd/internal/labcmd", "rpc/web", "web/src"}
