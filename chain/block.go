@@ -65,7 +65,7 @@ func readBlock(r *Reader, each func(tx []byte)) *Block {
 	if r.err != nil {
 		return b
 	}
-	each(r.since(from))
+	each(r.bytesSince(from))
 	if n-1 > uint64(r.Left()/minReadableTx) {
 		r.Fail("%d transactions announced, %d bytes left", n-1, r.Left())
 		return b
@@ -74,7 +74,7 @@ func readBlock(r *Reader, each func(tx []byte)) *Block {
 	for i := uint64(1); i < n && r.err == nil; i++ {
 		from = r.b
 		b.Txs = append(b.Txs, ReadTx(r))
-		each(r.since(from))
+		each(r.bytesSince(from))
 	}
 	return b
 }

@@ -16,7 +16,7 @@ func ReadRawBlock(r *Reader) RawBlock {
 	for i := uint64(1); i < n && r.err == nil; i++ {
 		skipTx(r)
 	}
-	return r.since(from)
+	return r.bytesSince(from)
 }
 
 func skipTx(r *Reader) {

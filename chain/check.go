@@ -190,13 +190,13 @@ func CheckHeader(p *Params, h Header) error {
 	if !ok || target.Cmp(easiest) > 0 {
 		return broken(BadBits, "%v is not a valid target, or easier than %v", h.Bits, p.Easiest)
 	}
-	if !p.proven(h, target) {
+	if !p.hasValidWork(h, target) {
 		return broken(HighHash, "%v is above the target of %v", h.ID(), h.Bits)
 	}
 	return nil
 }
 
-func (p *Params) proven(h Header, t Target) bool {
+func (p *Params) hasValidWork(h Header, t Target) bool {
 	if p.Proof != nil {
 		return p.Proof(h)
 	}
@@ -264,7 +264,7 @@ func CheckBlock(p *Params, h Header, cb *Coinbase, txs []CheckedTx) (CheckedBloc
 		return CheckedBlock{}, err
 	}
 	b := assemble(h, h.ID(), cb, txs)
-	leaves := b.leaves()
+	leaves := b.merkleLeaves()
 	sorted, err := checkRoot(h, leaves)
 	if err != nil {
 		return CheckedBlock{}, err
@@ -298,7 +298,7 @@ func CheckFilled(p *Params, a CheckedAnnouncement, txs []CheckedTx) (CheckedBloc
 		return CheckedBlock{}, broken(BadRoot, "these are the transactions of another block")
 	}
 	b := assemble(a.a.Header, a.id, a.a.Coinbase, txs)
-	leaves := b.leaves()
+	leaves := b.merkleLeaves()
 	return b.checkSize(p, leaves, orderOf(leaves))
 }
 
@@ -334,7 +334,7 @@ func assemble(h Header, id Hash, cb *Coinbase, txs []CheckedTx) CheckedBlock {
 	return b
 }
 
-func (b CheckedBlock) leaves() []Hash {
+func (b CheckedBlock) merkleLeaves() []Hash {
 	ids := make([]Hash, 0, 1+len(b.txs))
 	ids = append(ids, b.cbID)
 	for _, t := range b.txs {
@@ -401,7 +401,7 @@ func CheckAnnouncement(p *Params, a *Announcement) (CheckedAnnouncement, error) 
 
 // Announce returns the block's announcement.
 func (b CheckedBlock) Announce() CheckedAnnouncement {
-	a := &Announcement{Header: b.block.Header, Coinbase: b.block.Coinbase, IDs: b.leaves()[1:]}
+	a := &Announcement{Header: b.block.Header, Coinbase: b.block.Coinbase, IDs: b.merkleLeaves()[1:]}
 	return CheckedAnnouncement{id: b.id, a: a}
 }
 

@@ -48,9 +48,11 @@ func (r *Reader) Take(n int) []byte {
 	return out
 }
 
-// since returns the data that has been read since an earlier moment. The argument is the value that r.b had at that
+// bytesSince returns the data that has been read since an earlier moment. The argument is the value that r.b had at that
 // moment.
-func (r *Reader) since(from []byte) []byte { return from[: len(from)-len(r.b) : len(from)-len(r.b)] }
+func (r *Reader) bytesSince(from []byte) []byte {
+	return from[: len(from)-len(r.b) : len(from)-len(r.b)]
+}
 
 // skip skips a list whose items have the given size. It reads the number of items, and then discards the items.
 func (r *Reader) skip(size int) { r.Take(r.Count(size) * size) }

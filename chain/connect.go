@@ -40,7 +40,7 @@ func (b CheckedBlock) spendsOf() *spends {
 	if b.spends != nil {
 		return b.spends
 	}
-	leaves := b.leaves()
+	leaves := b.merkleLeaves()
 	return spendsOf(leaves, orderOf(leaves), b.block.Coinbase, b.txs)
 }
 
@@ -66,7 +66,7 @@ func Connect(p *Params, parent State, b CheckedBlock, found []*Coin) (State, Dif
 			return State{}, Diff{}, broken(TooLarge, "fees sum up to more than %v", MaxAmount)
 		}
 	}
-	if err := l.reward(fees); err != nil {
+	if err := l.checkReward(fees); err != nil {
 		return State{}, Diff{}, err
 	}
 	return next, Diff{Spent: l.allSpent(), Created: l.allCreated()}, nil
@@ -131,12 +131,12 @@ func (l *coinView) spendOwnOutput(leaf int, o OutPoint) (Coin, bool) {
 		return Coin{}, false
 	}
 	*gone = true
-	return l.out(leaf, int(o.Index)), true
+	return l.outputCoin(leaf, int(o.Index)), true
 }
 
-// out returns the coin that an output of the block creates. leaf is the index of the output's transaction, which is 0
+// outputCoin returns the coin that an output of the block creates. leaf is the index of the output's transaction, which is 0
 // for the coinbase, and index is the output's index in that transaction.
-func (l *coinView) out(leaf, index int) Coin {
+func (l *coinView) outputCoin(leaf, index int) Coin {
 	if leaf == 0 {
 		return l.b.block.Coinbase.Out(l.b.cbID, index)
 	}
@@ -158,7 +158,7 @@ func (p *Params) checkInput(in *Input, c Coin, height uint64) error {
 	return nil
 }
 
-func (l *coinView) reward(fees Amount) error {
+func (l *coinView) checkReward(fees Amount) error {
 	allowed, ok := l.p.Subsidy(l.height).Plus(fees)
 	if !ok {
 		allowed = MaxAmount
@@ -189,7 +189,7 @@ func (l *coinView) allCreated() []Coin {
 		first, end := int(l.firstOutput[leaf]), int(l.firstOutput[leaf+1])
 		for i := range end - first {
 			if !l.spentHere[first+i] {
-				list = append(list, l.out(int(leaf), i))
+				list = append(list, l.outputCoin(int(leaf), i))
 			}
 		}
 	}

@@ -21,7 +21,7 @@ func (b CheckedBlock) Effect(births []Birth) (Diff, error) {
 	}
 	for _, t := range b.txs {
 		for i := range t.tx.Inputs {
-			if err := l.recall(&t.tx.Inputs[i]); err != nil {
+			if err := l.spendUnchecked(&t.tx.Inputs[i]); err != nil {
 				return Diff{}, err
 			}
 		}
@@ -33,8 +33,8 @@ func (b CheckedBlock) Effect(births []Birth) (Diff, error) {
 	return d, nil
 }
 
-// recall records that an input spends its coin, without checking the consensus rules.
-func (l *coinView) recall(in *Input) error {
+// spendUnchecked records that an input spends its coin, without checking the consensus rules.
+func (l *coinView) spendUnchecked(in *Input) error {
 	by := l.makers[l.inputs]
 	l.inputs++
 	if by < 0 {

@@ -106,7 +106,7 @@ func (p *MerkleProof) Txs() ([]Hash, error) {
 	switch {
 	case c.err != nil:
 		return nil, c.err
-	case c.used != len(p.Hashes) || (c.bits+7)/8 != len(p.Flags) || c.padded():
+	case c.used != len(p.Hashes) || (c.bits+7)/8 != len(p.Flags) || c.hasPaddingBits():
 		return nil, broken(Malformed, "unexpected data after the end of the tree")
 	case root != p.Header.Root:
 		return nil, broken(BadRoot, "the proof leads to %v, the header has %v", root, p.Header.Root)
@@ -127,7 +127,7 @@ type proofReader struct {
 }
 
 func (c *proofReader) visit(level int, i uint32) Hash {
-	yes := c.bit()
+	yes := c.readBit()
 	if level == 0 || !yes {
 		h := c.hash()
 		if yes {
@@ -145,7 +145,7 @@ func (c *proofReader) visit(level int, i uint32) Hash {
 	return pair(left, right)
 }
 
-func (c *proofReader) bit() bool {
+func (c *proofReader) readBit() bool {
 	if c.bits/8 >= len(c.p.Flags) {
 		c.fail()
 		return false
@@ -170,8 +170,8 @@ func (c *proofReader) fail() {
 	}
 }
 
-// padded reports whether any unused bit in the last byte of the flags is set. Such a proof is invalid, so that every
+// hasPaddingBits reports whether any unused bit in the last byte of the flags is set. Such a proof is invalid, so that every
 // proof has exactly one encoding.
-func (c *proofReader) padded() bool {
+func (c *proofReader) hasPaddingBits() bool {
 	return c.bits%8 != 0 && c.p.Flags[len(c.p.Flags)-1]>>(c.bits%8) != 0
 }

@@ -72,12 +72,12 @@ func (d Diff) Then(e Diff) Diff {
 	created := make(Coins, len(d.Created)+len(e.Created))
 	spent := make(Coins, len(d.Spent)+len(e.Spent))
 	for _, step := range []Diff{d, e} {
-		step.cancel(created, spent)
+		step.dropTransientCoins(created, spent)
 	}
 	return Diff{Spent: sorted(spent), Created: sorted(created)}
 }
 
-func (d Diff) cancel(created, spent Coins) {
+func (d Diff) dropTransientCoins(created, spent Coins) {
 	for _, c := range d.Spent {
 		if _, ours := created[c.OutPoint]; ours {
 			delete(created, c.OutPoint)

@@ -20,8 +20,8 @@ type Row struct {
 	Depth Depth  `json:"depth"`
 }
 
-// depth returns the field Depth, or an unknown depth if the node's claim about its tip is too old.
-func (r Row) depth() Depth {
+// freshDepth returns the field Depth, or an unknown depth if the node's claim about its tip is too old.
+func (r Row) freshDepth() Depth {
 	if !r.Fresh {
 		return Depth{}
 	}
@@ -60,7 +60,7 @@ func Summarize(rows []Row) Summary {
 func ranked(rows []Row) []Depth {
 	depths := make([]Depth, len(rows))
 	for i, r := range rows {
-		depths[i] = r.depth()
+		depths[i] = r.freshDepth()
 	}
 	slices.SortStableFunc(depths, func(a, b Depth) int { return cmp.Compare(b.rank(), a.rank()) })
 	return depths
@@ -152,7 +152,7 @@ type Verdict struct {
 func Agreed(rows []Row, n int64, who Who) Verdict {
 	v := Verdict{Need: who.needed(len(rows)), Nodes: names(rows), Note: note(rows)}
 	for _, r := range rows {
-		if r.depth().Reaches(n) {
+		if r.freshDepth().Reaches(n) {
 			v.Have++
 		}
 	}

@@ -19,7 +19,7 @@ func (p *Pool) Add(now chain.Time, tx chain.CheckedTx, own bool) (replaced []cha
 	p.advanceTime(now)
 	if e, ok := p.entries[tx.ID()]; ok {
 		if own {
-			p.adopt(e)
+			p.markOwn(e)
 		}
 		return nil, refused(Known, "in the mempool since %d", e.added)
 	}
@@ -33,7 +33,7 @@ func (p *Pool) Add(now chain.Time, tx chain.CheckedTx, own bool) (replaced []cha
 	if err == nil {
 		p.removedFates.forget(tx.ID())
 		p.confirmedFates.forget(tx.ID())
-		p.journal.add(p.change(tx, Fate{Reason: Added}))
+		p.journal.add(p.newChange(tx, Fate{Reason: Added}))
 	}
 	return replaced, err
 }
@@ -53,7 +53,7 @@ func (p *Pool) admit(e *entry) (replaced []chain.CheckedTx, err error) {
 	}
 	early = p.detach(early)
 	e.parents = s.parents
-	p.schedule(e)
+	p.enqueue(e)
 	p.link(e)
 	for _, heir := range early {
 		if _, err := p.admit(newEntry(heir.tx, heir.added, heir.own)); err != nil {
@@ -80,8 +80,8 @@ func (p *Pool) plan(tx chain.CheckedTx) (s admissionPlan, err error) {
 		return admissionPlan{}, refused(LongChain,
 			"%d unconfirmed parents, allowed %d ancestors; it can be sent when a block confirms some of them", len(s.parents), p.cfg.MaxAncestors-1)
 	}
-	ancestors := p.closure(s.parents, parentsOf)
-	if s.replaced, err = p.replaceable(tx, ancestors); err != nil {
+	ancestors := p.connectedEntries(s.parents, parentsOf)
+	if s.replaced, err = p.txsToReplace(tx, ancestors); err != nil {
 		return admissionPlan{}, err
 	}
 	if err := p.checkPackageLimits(tx, ancestors, s.replaced); err != nil {
@@ -102,9 +102,9 @@ func (p *Pool) checkSizeAndFee(tx chain.CheckedTx) error {
 	return nil
 }
 
-// replaceable returns the transactions that tx would replace. If tx may not replace them, the error names the broken
+// txsToReplace returns the transactions that tx would replace. If tx may not replace them, the error names the broken
 // rule.
-func (p *Pool) replaceable(tx chain.CheckedTx, ancestors []*entry) ([]*entry, error) {
+func (p *Pool) txsToReplace(tx chain.CheckedTx, ancestors []*entry) ([]*entry, error) {
 	rivals := p.conflicting(tx)
 	if len(rivals) == 0 {
 		return nil, nil
@@ -169,7 +169,7 @@ func (p *Pool) checkPackageLimits(tx chain.CheckedTx, ancestors, leaving []*entr
 	}
 	fewer := map[*entry]Package{}
 	for _, e := range leaving {
-		for _, a := range p.closure(e.parents, parentsOf) {
+		for _, a := range p.connectedEntries(e.parents, parentsOf) {
 			fewer[a] = fewer[a].plus(single(e.tx))
 		}
 	}
@@ -206,10 +206,10 @@ func (p *Pool) planEviction(tx chain.CheckedTx, ancestors []*entry, s *admission
 		if spared[e] {
 			continue
 		}
-		if single(tx).compare(e.score()) <= 0 {
+		if single(tx).compare(e.evictionScore()) <= 0 {
 			break
 		}
-		s.evictedRate = max(s.evictedRate, e.score().Rate())
+		s.evictedRate = max(s.evictedRate, e.evictionScore().Rate())
 		for _, d := range p.withDescendants(e) {
 			if !spared[d] {
 				spared[d] = true

@@ -40,10 +40,10 @@ func newEntry(tx chain.CheckedTx, added chain.Time, own bool) *entry {
 func parentsOf(e *entry) []*entry  { return e.parents }
 func childrenOf(e *entry) []*entry { return e.children }
 
-// score returns the package that determines when the entry is evicted: the entry alone or together with its
+// evictionScore returns the package that determines when the entry is evicted: the entry alone or together with its
 // descendants, whichever has the higher fee rate. This way, a child can pay for its parent, and a child with a low
 // fee does not cause the eviction of its parent (as in Bitcoin Core).
-func (e *entry) score() Package {
+func (e *entry) evictionScore() Package {
 	if own := single(e.tx); own.compare(e.descendants) > 0 {
 		return own
 	}
@@ -61,9 +61,9 @@ func (e *entry) ownShare() int {
 	return 0
 }
 
-// protect adds the given difference to e.ownCount, which is the number of the node's own transactions among e and its
+// adjustOwnCount adds the given difference to e.ownCount, which is the number of the node's own transactions among e and its
 // descendants. It then updates the position of e in the queues.
-func (p *Pool) protect(e *entry, more int) {
+func (p *Pool) adjustOwnCount(e *entry, more int) {
 	e.ownCount += more
 	p.evictionQueue.fix(e)
 	p.expiryQueue.fix(e)
@@ -72,21 +72,21 @@ func (p *Pool) protect(e *entry, more int) {
 	}
 }
 
-// closure returns the given entries and all their direct and indirect neighbours, without duplicates. The function
+// connectedEntries returns the given entries and all their direct and indirect neighbours, without duplicates. The function
 // next returns the direct neighbours of an entry, for example its parents.
-func (p *Pool) closure(from []*entry, next func(*entry) []*entry) []*entry {
+func (p *Pool) connectedEntries(from []*entry, next func(*entry) []*entry) []*entry {
 	if len(from) == 0 {
 		return nil
 	}
 	p.visits++
-	found := p.unseen(nil, from)
+	found := p.appendUnvisited(nil, from)
 	for i := 0; i < len(found); i++ {
-		found = p.unseen(found, next(found[i]))
+		found = p.appendUnvisited(found, next(found[i]))
 	}
 	return found
 }
 
-func (p *Pool) unseen(found, list []*entry) []*entry {
+func (p *Pool) appendUnvisited(found, list []*entry) []*entry {
 	for _, e := range list {
 		if e.visit != p.visits {
 			e.visit = p.visits
@@ -98,7 +98,7 @@ func (p *Pool) unseen(found, list []*entry) []*entry {
 
 // withDescendants returns the entries and all their descendants, parents first.
 func (p *Pool) withDescendants(of ...*entry) []*entry {
-	all := p.closure(of, childrenOf)
+	all := p.connectedEntries(of, childrenOf)
 	slices.SortFunc(all, parentsFirst)
 	return all
 }
@@ -125,10 +125,10 @@ func (p *Pool) link(e *entry) {
 		parent.children = append(parent.children, e)
 	}
 	e.ownCount = e.ownShare()
-	for _, a := range p.closure(e.parents, parentsOf) {
+	for _, a := range p.connectedEntries(e.parents, parentsOf) {
 		e.ancestors = e.ancestors.plus(single(a.tx))
 		a.descendants = a.descendants.plus(single(e.tx))
-		p.protect(a, e.ownCount)
+		p.adjustOwnCount(a, e.ownCount)
 	}
 	p.evictionQueue.add(e)
 	p.expiryQueue.add(e)
@@ -141,11 +141,11 @@ func (p *Pool) link(e *entry) {
 // unlink removes e from the pool. e must not have both ancestors and descendants in the pool, because their totals
 // would then be wrong.
 func (p *Pool) unlink(e *entry) {
-	for _, a := range p.closure(e.parents, parentsOf) {
+	for _, a := range p.connectedEntries(e.parents, parentsOf) {
 		a.descendants = a.descendants.minus(single(e.tx))
-		p.protect(a, -e.ownShare())
+		p.adjustOwnCount(a, -e.ownShare())
 	}
-	for _, d := range p.closure(e.children, childrenOf) {
+	for _, d := range p.connectedEntries(e.children, childrenOf) {
 		d.ancestors = d.ancestors.minus(single(e.tx))
 	}
 	for _, parent := range e.parents {
@@ -161,15 +161,15 @@ func (p *Pool) unlink(e *entry) {
 	p.fees -= e.tx.Fee()
 }
 
-// sweep deletes removed entries from the queues, the map spends and the address index. It waits until the number of
+// purgeRemoved deletes removed entries from the queues, the map spends and the address index. It waits until the number of
 // removed entries exceeds half the number of remaining ones: deleting each entry immediately would take more time
 // than everything else when a block is connected.
-func (p *Pool) sweep() {
+func (p *Pool) purgeRemoved() {
 	if p.removed <= len(p.entries)/2 {
 		return
 	}
 	for _, q := range []*queue{&p.evictionQueue, &p.expiryQueue, &p.republishQueue} {
-		q.sweep()
+		q.purgeRemoved()
 	}
 	maps.DeleteFunc(p.spends, func(_ chain.OutPoint, s spend) bool { return s.by.removed })
 	p.sweepAddresses()

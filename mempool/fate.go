@@ -85,7 +85,7 @@ func (p *Pool) addFate(tx chain.CheckedTx, own bool, f Fate) {
 	} else {
 		p.removedFates.put(f)
 	}
-	p.journal.add(p.change(tx, f))
+	p.journal.add(p.newChange(tx, f))
 }
 
 // TakeRemoved returns the fates of the node's own transactions that left the pool unconfirmed since the last call.
@@ -108,7 +108,7 @@ func (p *Pool) TakeDropped() (list []chain.CheckedTx) {
 	return list
 }
 
-func (p *Pool) change(tx chain.CheckedTx, f Fate) Change {
+func (p *Pool) newChange(tx chain.CheckedTx, f Fate) Change {
 	return Change{
 		ID: tx.ID(), Bytes: tx.Size(), Fee: tx.Fee(),
 		Reason: f.Reason, By: f.By, Block: f.Block, Time: p.now,

@@ -59,7 +59,7 @@ const (
 	week              = 7 * 24 * 3600 * second
 )
 
-func (c Config) complete() Config {
+func (c Config) withDefaults() Config {
 	return Config{
 		MaxBytes:       cmp.Or(c.MaxBytes, 20_000_000),
 		MaxTxSize:      cmp.Or(c.MaxTxSize, 100_000),
@@ -78,7 +78,7 @@ func (c Config) complete() Config {
 
 // Check returns an error if a field is invalid. New panics if Check returns an error.
 func (c Config) Check() error {
-	c = c.complete()
+	c = c.withDefaults()
 	lowest := min(c.MaxBytes, c.MaxTxSize, c.MaxAncestors, c.MaxDescendants, c.MaxFamily, c.Journal, c.Memory,
 		int(c.Halving), int(c.Expiry), int(c.Republish), int(c.RepublishMax))
 	if lowest < 0 {
@@ -122,7 +122,7 @@ func New(cfg Config) *Pool {
 	if err := cfg.Check(); err != nil {
 		panic(err)
 	}
-	cfg = cfg.complete()
+	cfg = cfg.withDefaults()
 	return &Pool{
 		cfg:            cfg,
 		evictionQueue:  queue{which: byEviction, before: evictedBefore},
@@ -345,26 +345,26 @@ func (p *Pool) NextDue() chain.Time {
 	return next
 }
 
-// adopt marks a transaction in the pool as the node's own.
-func (p *Pool) adopt(e *entry) {
+// markOwn marks a transaction in the pool as the node's own.
+func (p *Pool) markOwn(e *entry) {
 	if e.own {
 		return
 	}
 	e.own = true
-	for _, a := range p.closure([]*entry{e}, parentsOf) {
-		p.protect(a, 1)
+	for _, a := range p.connectedEntries([]*entry{e}, parentsOf) {
+		p.adjustOwnCount(a, 1)
 	}
-	p.schedule(e)
+	p.enqueue(e)
 	p.republishQueue.add(e)
 }
 
-func (p *Pool) schedule(e *entry) {
+func (p *Pool) enqueue(e *entry) {
 	e.wait = p.cfg.Republish
 	e.due = p.now + e.wait
 }
 
 func (p *Pool) advanceTime(now chain.Time) {
 	p.now = max(p.now, now)
-	p.sweep()
+	p.purgeRemoved()
 	p.minFee = p.decayedMinFee(p.now)
 }

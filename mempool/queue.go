@@ -55,8 +55,8 @@ func (q *queue) Pop() any {
 // add adds a new entry to the queue, but not yet to the heap.
 func (q *queue) add(e *entry) { q.fresh = append(q.fresh, e) }
 
-// order moves the new entries to the heap.
-func (q *queue) order() {
+// heapifyNew moves the new entries to the heap.
+func (q *queue) heapifyNew() {
 	for _, e := range q.fresh {
 		if !e.removed {
 			heap.Push(q, e)
@@ -68,7 +68,7 @@ func (q *queue) order() {
 
 // top returns the entry with the highest priority that is still in the pool, or nil if there is none.
 func (q *queue) top() *entry {
-	q.order()
+	q.heapifyNew()
 	for q.Len() > 0 && q.list[0].removed {
 		q.next()
 	}
@@ -80,8 +80,8 @@ func (q *queue) top() *entry {
 
 func (q *queue) next() *entry { return heap.Pop(q).(*entry) }
 
-// sweep deletes the entries that are no longer in the pool.
-func (q *queue) sweep() {
+// purgeRemoved deletes the entries that are no longer in the pool.
+func (q *queue) purgeRemoved() {
 	q.fresh = slices.DeleteFunc(q.fresh, func(e *entry) bool { return e.removed })
 	q.list = slices.DeleteFunc(q.list, func(e *entry) bool { return e.removed })
 	for i, e := range q.list {
@@ -120,7 +120,7 @@ func evictedBefore(a, b *entry) bool {
 	if a.protected() != b.protected() {
 		return b.protected()
 	}
-	if c := a.score().compare(b.score()); c != 0 {
+	if c := a.evictionScore().compare(b.evictionScore()); c != 0 {
 		return c < 0
 	}
 	return lowerID(b, a)

@@ -15,7 +15,7 @@ func (p *Pool) Confirm(b chain.CheckedBlock) {
 	}
 	for _, tx := range b.Txs() {
 		if !p.confirm(tx, b) {
-			p.conflict(tx, b.ID())
+			p.removeConflicts(tx, b.ID())
 		}
 	}
 }
@@ -27,7 +27,7 @@ func (p *Pool) confirm(tx chain.CheckedTx, b chain.CheckedBlock) bool {
 	id := tx.ID()
 	f := Fate{Reason: Confirmed, Block: b.ID()}
 	if e, ok := p.entries[id]; ok {
-		p.learnConfirmed(e, b.Block().Coinbase.Height)
+		p.recordConfirmedOrigins(e, b.Block().Coinbase.Height)
 		p.unlink(e)
 		p.addFate(tx, e.own, f)
 		return true
@@ -42,7 +42,7 @@ func (p *Pool) confirm(tx chain.CheckedTx, b chain.CheckedBlock) bool {
 	return false
 }
 
-func (p *Pool) conflict(tx chain.CheckedTx, block chain.Hash) {
+func (p *Pool) removeConflicts(tx chain.CheckedTx, block chain.Hash) {
 	f := Fate{Reason: Conflicted, By: tx.ID(), Block: block}
 	if rivals := p.conflicting(tx); len(rivals) > 0 {
 		p.drop(p.withDescendants(rivals...), f)
@@ -164,7 +164,7 @@ func (p *Pool) readmit(l *disconnectedTx, admit func(chain.CheckedTx) error) err
 	}
 	p.removedFates.forget(l.tx.ID())
 	if !l.wasPooled {
-		p.journal.add(p.change(l.tx, Fate{Reason: Returned}))
+		p.journal.add(p.newChange(l.tx, Fate{Reason: Returned}))
 	}
 	return nil
 }

@@ -28,7 +28,7 @@ func (p *Pool) IDs(most int) []chain.Hash {
 }
 
 func (p *Pool) selectPackages(room, most int) (chosen []*entry) {
-	q := p.candidates()
+	q := p.blockCandidates()
 	for misses := 0; q.Len() > 0 && len(chosen) < most && misses < maxMisses; {
 		e := q.next()
 		if e.unpicked.Bytes > room {
@@ -42,7 +42,7 @@ func (p *Pool) selectPackages(room, most int) (chosen []*entry) {
 	return chosen
 }
 
-func (p *Pool) candidates() *queue {
+func (p *Pool) blockCandidates() *queue {
 	q := &queue{which: byMining, before: minedBefore, list: make([]*entry, 0, len(p.entries))}
 	for _, e := range p.entries {
 		e.unpicked, e.picked = e.ancestors, false
@@ -55,7 +55,7 @@ func (p *Pool) candidates() *queue {
 // pickPackage selects e and its ancestors, and subtracts them from the packages of their descendants. If a
 // descendant's package did not fit before, it may fit now, so it becomes a candidate again.
 func (p *Pool) pickPackage(q *queue, e *entry) []*entry {
-	pack := append(p.closure(e.parents, parentsOf), e)
+	pack := append(p.connectedEntries(e.parents, parentsOf), e)
 	pack = slices.DeleteFunc(pack, func(a *entry) bool { return a.picked })
 	slices.SortFunc(pack, parentsFirst)
 	for _, a := range pack {
@@ -63,7 +63,7 @@ func (p *Pool) pickPackage(q *queue, e *entry) []*entry {
 		q.remove(a)
 	}
 	for _, a := range pack {
-		for _, d := range p.closure(a.children, childrenOf) {
+		for _, d := range p.connectedEntries(a.children, childrenOf) {
 			if !d.picked {
 				d.unpicked = d.unpicked.minus(single(a.tx))
 				q.update(d)

@@ -21,23 +21,23 @@ type batchSize struct {
 
 func newBatchSize(wide int) batchSize {
 	p := batchSize{wide: uint64(wide)}
-	p.size = p.multiple(firstBatch)
+	p.size = p.roundDown(firstBatch)
 	return p
 }
 
-// multiple rounds n down to a multiple of p.wide. The result is at least p.wide.
-func (p *batchSize) multiple(n uint64) uint64 { return max(n/p.wide, 1) * p.wide }
+// roundDown rounds n down to a multiple of p.wide. The result is at least p.wide.
+func (p *batchSize) roundDown(n uint64) uint64 { return max(n/p.wide, 1) * p.wide }
 
-// measured records that a search of n hashes took the time d, and adjusts the batch size. It does so only after
+// adjust records that a search of n hashes took the time d, and adjusts the batch size. It does so only after
 // several batches, because a single batch is too short for an accurate measurement with a coarse clock or on a busy
 // machine.
-func (p *batchSize) measured(n uint64, d time.Duration) {
+func (p *batchSize) adjust(n uint64, d time.Duration) {
 	p.hashes += n
 	p.busy += d
 	if p.busy < measureTime {
 		return
 	}
 	batch := float64(p.hashes) * float64(searchTime) / float64(p.busy)
-	p.size = p.multiple(uint64(min(batch, maxBatch)))
+	p.size = p.roundDown(uint64(min(batch, maxBatch)))
 	p.hashes, p.busy = 0, 0
 }

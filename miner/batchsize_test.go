@@ -187,7 +187,7 @@ func TestNonceBatchIsSizedToTakeAboutOneMillisecond(t *testing.T) {
 			for range 10_000 {
 				before := clock.Truncate(tick)
 				clock += time.Duration(float64(p.size) / perSecond * float64(time.Second))
-				p.measured(p.size, clock.Truncate(tick)-before)
+				p.adjust(p.size, clock.Truncate(tick)-before)
 			}
 			if d := float64(p.size) / perSecond; d > 5e-3 || d < 0.2e-3 {
 				t.Errorf("at %v/s a batch takes %v s", perSecond, d)
@@ -200,15 +200,15 @@ func TestNonceBatchIsSizedToTakeAboutOneMillisecond(t *testing.T) {
 func TestNonceBatchSizeIsBounded(t *testing.T) {
 	for _, wide := range []uint64{1, 3, 16} {
 		p := newBatchSize(int(wide))
-		p.measured(1, time.Hour)
+		p.adjust(1, time.Hour)
 		if p.size != wide {
 			t.Errorf("at the slowest a batch of %d on %d headers", p.size, wide)
 		}
-		p.measured(12_345, measureTime)
+		p.adjust(12_345, measureTime)
 		if p.size == 0 || p.size%wide != 0 {
 			t.Errorf("a batch of %d on %d headers", p.size, wide)
 		}
-		p.measured(math.MaxUint32, measureTime)
+		p.adjust(math.MaxUint32, measureTime)
 		if p.size > maxBatch || p.size%wide != 0 {
 			t.Errorf("at the fastest a batch of %d on %d headers", p.size, wide)
 		}

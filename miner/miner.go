@@ -109,7 +109,7 @@ func (m *Miner) Start() {
 	}
 	s := newSession(m)
 	m.session = s
-	m.all.Go(s.keep)
+	m.all.Go(s.coordinate)
 	m.startThreads()
 }
 

@@ -42,7 +42,7 @@ func (d *searcher) search(t *job, n uint64) *chain.Block {
 	first, n := d.claimNonces(t, max(n/wide, 1))
 	start := time.Now()
 	d.hits = d.tuner.Search(d.family, first, n, d.hits[:0])
-	d.batch.measured(n*wide, time.Since(start))
+	d.batch.adjust(n*wide, time.Since(start))
 	for _, c := range d.counts {
 		c.Add(n * wide)
 	}

@@ -52,9 +52,9 @@ func newSession(m *Miner) *session {
 	return s
 }
 
-// keep publishes jobs to the threads, submits the blocks that they find, and samples the hash rates, until the
+// coordinate publishes jobs to the threads, submits the blocks that they find, and samples the hash rates, until the
 // session ends. It runs in its own goroutine, the keeper.
-func (s *session) keep() {
+func (s *session) coordinate() {
 	s.again = time.NewTimer(retry)
 	defer s.again.Stop()
 	second := time.NewTicker(time.Second)
@@ -150,7 +150,7 @@ func (s *session) work(ctx context.Context, limit *rateLimiter, h *thread) {
 		if err != nil {
 			return
 		}
-		now := s.await(ctx)
+		now := s.awaitJob(ctx)
 		if now == nil {
 			return
 		}
@@ -160,8 +160,8 @@ func (s *session) work(ctx context.Context, limit *rateLimiter, h *thread) {
 	}
 }
 
-// await waits until the keeper publishes a job. It returns nil if ctx ends first.
-func (s *session) await(ctx context.Context) *show {
+// awaitJob waits until the keeper publishes a job. It returns nil if ctx ends first.
+func (s *session) awaitJob(ctx context.Context) *show {
 	for {
 		now := s.shown.Load()
 		if now.job != nil {

@@ -112,7 +112,7 @@ func (m *Machine) download(now chain.Time, r *request) bool {
 			m.finish(now, r, err)
 			return
 		}
-		m.work(func(c Checker) Step {
+		m.scheduleChecks(func(c Checker) Step {
 			fill := m.readTxs(c, r, d.txs)
 			return Step{func(now chain.Time) {
 				fill.do(now)
@@ -126,7 +126,7 @@ func (m *Machine) download(now chain.Time, r *request) bool {
 		}
 	})
 	// list the peer that announced the block twice, so that it gets two requests at a time: it has most of the block
-	sources := append(m.sources(r.From), r.From)
+	sources := append(m.downloadSources(r.From), r.From)
 	d.sources = len(sources)
 	for _, p := range sources {
 		m.requestPart(now, r, d, &source{peer: p})
@@ -134,8 +134,8 @@ func (m *Machine) download(now chain.Time, r *request) bool {
 	return true
 }
 
-// sources returns the given peer and up to maxSources-1 other connected peers, in random order.
-func (m *Machine) sources(first node.Peer) []node.Peer {
+// downloadSources returns the given peer and up to maxSources-1 other connected peers, in random order.
+func (m *Machine) downloadSources(first node.Peer) []node.Peer {
 	list, peers := []node.Peer{first}, m.peers()
 	m.rand.Shuffle(len(peers), func(i, j int) { peers[i], peers[j] = peers[j], peers[i] })
 	for _, p := range peers {
@@ -152,7 +152,7 @@ func (m *Machine) requestPart(now chain.Time, r *request, d *download, s *source
 	if d.over {
 		return
 	}
-	piece := m.choose(d)
+	piece := m.chooseTxsToRequest(d)
 	if len(piece) == 0 {
 		d.idle = append(d.idle, s)
 		return
@@ -166,7 +166,7 @@ func (m *Machine) requestPart(now chain.Time, r *request, d *download, s *source
 				return
 			}
 			d.asks = slices.DeleteFunc(d.asks, func(a *Ask) bool { return a == ask })
-			m.partReceived(now, r, d, s, len(txs) > 0, errors.Join(err, d.take(piece, txs)))
+			m.partReceived(now, r, d, s, len(txs) > 0, errors.Join(err, d.storeTxs(piece, txs)))
 		}}
 	}
 	d.asks = append(d.asks, ask)
@@ -175,7 +175,7 @@ func (m *Machine) requestPart(now chain.Time, r *request, d *download, s *source
 
 // partReceived continues the download after a source has answered a request or failed to do so.
 func (m *Machine) partReceived(now chain.Time, r *request, d *download, s *source, some bool, err error) {
-	m.share(now, d)
+	m.answerWaitingRequests(now, d)
 	if d.lacks == 0 {
 		d.end(now, nil)
 		return
@@ -212,9 +212,9 @@ func hopeless(err error) bool {
 	return errors.Is(err, ErrGone) || errors.Is(err, errUnasked) || errors.As(err, &breach)
 }
 
-// choose returns the transactions to request next: those with the fewest requests in flight, in random order, so that
+// chooseTxsToRequest returns the transactions to request next: those with the fewest requests in flight, in random order, so that
 // neighbours have different parts to exchange.
-func (m *Machine) choose(d *download) (piece []uint32) {
+func (m *Machine) chooseTxsToRequest(d *download) (piece []uint32) {
 	var list []int
 	for i, tx := range d.txs {
 		if tx == nil && d.asked[i] < maxAsked {
@@ -231,8 +231,8 @@ func (m *Machine) choose(d *download) (piece []uint32) {
 	return piece
 }
 
-// take stores the transactions from an answer. It returns an error if any of them was not requested.
-func (d *download) take(piece []uint32, txs []chain.NamedTx) error {
+// storeTxs stores the transactions from an answer. It returns an error if any of them was not requested.
+func (d *download) storeTxs(piece []uint32, txs []chain.NamedTx) error {
 	for _, at := range piece {
 		d.asked[d.at[at]]--
 	}
@@ -258,7 +258,7 @@ func (m *Machine) Share(now chain.Time, from node.Peer, q node.Request, send fun
 		return nil, false
 	}
 	d := m.downloads.blocks[q.IDs[0]]
-	txs := d.held(q.Index)
+	txs := d.availableTxs(q.Index)
 	if len(txs) > 0 || d.over {
 		return []Action{m.reply(now, &sharer{from, q, send}, txs)}, true
 	}
@@ -287,10 +287,10 @@ func (m *Machine) Keep(b *chain.Block) { m.downloads.keep(b.ID(), complete(b.Txs
 // Many reports whether a request asks for so many transactions that the block is worth retaining with Keep.
 func Many(q node.Request) bool { return q.Want == node.WantTxs && len(q.Index) > maxShared }
 
-// share answers the waiting requests whose transactions have arrived.
-func (m *Machine) share(now chain.Time, d *download) {
+// answerWaitingRequests answers the waiting requests whose transactions have arrived.
+func (m *Machine) answerWaitingRequests(now chain.Time, d *download) {
 	d.sharers = slices.DeleteFunc(d.sharers, func(s *sharer) bool {
-		txs := d.held(s.q.Index)
+		txs := d.availableTxs(s.q.Index)
 		if len(txs) > 0 {
 			m.add(m.reply(now, s, txs))
 		}
@@ -298,9 +298,9 @@ func (m *Machine) share(now chain.Time, d *download) {
 	})
 }
 
-// held returns the requested transactions that are available. If there are more than maxShared, it returns only the
+// availableTxs returns the requested transactions that are available. If there are more than maxShared, it returns only the
 // maxShared transactions that were sent least often.
-func (d *download) held(index []uint32) (txs []*chain.Tx) {
+func (d *download) availableTxs(index []uint32) (txs []*chain.Tx) {
 	var list []int
 	for k, at := range index {
 		rising := k == 0 || index[k-1] < at // skip repeated positions, so that a short request cannot lead to a long answer

@@ -20,7 +20,7 @@ func TestEveryTransactionIsServedOnceBeforeAnyTwice(t *testing.T) {
 	for round := 1; round <= 2; round++ {
 		gave := map[*chain.Tx]bool{}
 		for range n / maxShared {
-			for _, tx := range d.held(index) {
+			for _, tx := range d.availableTxs(index) {
 				gave[tx] = true
 			}
 		}
@@ -28,10 +28,10 @@ func TestEveryTransactionIsServedOnceBeforeAnyTwice(t *testing.T) {
 			t.Errorf("round %d: %d of %d transactions were served", round, len(gave), n)
 		}
 	}
-	if txs := d.held(index[7:9]); len(txs) != 2 || txs[0] != b.Txs[7] || txs[1] != b.Txs[8] {
+	if txs := d.availableTxs(index[7:9]); len(txs) != 2 || txs[0] != b.Txs[7] || txs[1] != b.Txs[8] {
 		t.Errorf("asked for two: %v", txs)
 	}
-	if txs := d.held([]uint32{3, 3, 2, n}); len(txs) != 1 {
+	if txs := d.availableTxs([]uint32{3, 3, 2, n}); len(txs) != 1 {
 		t.Errorf("a request with a repeated, an unordered and an unknown position returned %d transactions, want 1", len(txs))
 	}
 }

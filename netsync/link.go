@@ -25,9 +25,9 @@ type link struct {
 	idleSince chain.Time // when the last of those answers ended
 }
 
-// measure records the time from a request to the first byte of its reply, as RFC 6298 does. It ignores a reply that
+// recordRoundTrip records the time from a request to the first byte of its reply, as RFC 6298 does. It ignores a reply that
 // was queued behind another answer.
-func (l *link) measure(now, sent chain.Time) {
+func (l *link) recordRoundTrip(now, sent chain.Time) {
 	if l.receiving > 0 || l.idleSince > sent {
 		return
 	}
@@ -40,8 +40,8 @@ func (l *link) measure(now, sent chain.Time) {
 	l.roundTrip += (took - l.roundTrip) / 8
 }
 
-// received records that an answer of the given size began to arrive at the time began, and has now ended.
-func (l *link) received(now, began chain.Time, size int) {
+// recordTransfer records that an answer of the given size began to arrive at the time began, and has now ended.
+func (l *link) recordTransfer(now, began chain.Time, size int) {
 	l.receiving--
 	l.idleSince = now
 	if size > packetSize {
@@ -64,10 +64,10 @@ func (l *link) sendTime() chain.Time {
 	return chain.Time(max(l.unreplied-packetSize, 0)) * l.perKB / 1000
 }
 
-// interval returns the time between the latest copy of a request and the next one. If messages are known to get lost,
+// repeatInterval returns the time between the latest copy of a request and the next one. If messages are known to get lost,
 // continued silence means heavy loss, so the interval shrinks with the number of repeats. Otherwise it grows, because
 // the link is more likely to be slow or cut.
-func (l *link) interval(repeats int, lossy bool) chain.Time {
+func (l *link) repeatInterval(repeats int, lossy bool) chain.Time {
 	wait := l.replyTime()
 	if lossy {
 		return wait/chain.Time(min(1+repeats/2, maxOverlap)) + l.sendTime()
@@ -78,18 +78,18 @@ func (l *link) interval(repeats int, lossy bool) chain.Time {
 	return wait + l.sendTime()
 }
 
-// admits reports whether a request may be repeated now. Unless messages are known to get lost, one request at a time
+// mayRepeat reports whether a request may be repeated now. Unless messages are known to get lost, one request at a time
 // probes the link, because a busy peer that sends no receipts has to process every copy.
-func (l *link) admits(now chain.Time, x *exchange, lossy bool) bool {
+func (l *link) mayRepeat(now chain.Time, x *exchange, lossy bool) bool {
 	if l.probe == nil {
 		l.probe = x
 	}
-	return l.receiving == 0 && l.copies < maxActive && (lossy || l.probe == x) && l.spend(now, lossy)
+	return l.receiving == 0 && l.copies < maxActive && (lossy || l.probe == x) && l.chargeRepeat(now, lossy)
 }
 
-// spend charges one repeat against the budget, and returns false if the budget is used up. The budget is small unless
+// chargeRepeat charges one repeat against the budget, and returns false if the budget is used up. The budget is small unless
 // messages are known to get lost, so a peer that is dead, cut off or slow receives few repeats.
-func (l *link) spend(now chain.Time, lossy bool) bool {
+func (l *link) chargeRepeat(now chain.Time, lossy bool) bool {
 	budget := probeBudget
 	if lossy {
 		budget = repeatBudget

@@ -52,14 +52,14 @@ func (m *Machine) watchClaims(now chain.Time, p node.Peer, s *session) {
 		m.patience[p] = min(2*patience, reconnectLongest)
 		m.add(Reconnect{p})
 	case silence >= pollAfter && s.greeted && !s.claims.polling:
-		m.poll(now, p, s)
+		m.pollTip(now, p, s)
 	}
 	m.wait(max(pollAfter-silence, pollEvery), func(now chain.Time) { m.watchClaims(now, p, s) })
 }
 
-// poll asks a peer for its tip with a hello. The hello has no time, because the link may be cut, and the peer would
+// pollTip asks a peer for its tip with a hello. The hello has no time, because the link may be cut, and the peer would
 // mistake the delay for a difference between the clocks.
-func (m *Machine) poll(now chain.Time, p node.Peer, s *session) {
+func (m *Machine) pollTip(now chain.Time, p node.Peer, s *session) {
 	q := node.Request{Want: node.WantHello, Hello: m.speaker.OurHello(now)}
 	q.Hello.Time, s.claims.polling = 0, true
 	m.send(now, &Ask{To: p, Request: q, read: func(_ Checker, got node.Answer, err error) Step {
@@ -68,17 +68,17 @@ func (m *Machine) poll(now chain.Time, p node.Peer, s *session) {
 			if err != nil {
 				m.blameBreach(p, err)
 			} else if m.sessions[p] == s {
-				m.polled(now, p, s, got.Hello)
+				m.passPolledTip(now, p, s, got.Hello)
 			}
 		}}
 	}})
 }
 
-// polled passes the tip in a peer's hello to the player, as if gossip had delivered it.
-func (m *Machine) polled(now chain.Time, p node.Peer, s *session, h node.Hello) {
+// passPolledTip passes the tip in a peer's hello to the player, as if gossip had delivered it.
+func (m *Machine) passPolledTip(now chain.Time, p node.Peer, s *session, h node.Hello) {
 	s.claims.answers++
 	h.Tip.Peer = p
-	m.call(now, func(pl node.Behaviour) (node.Outcome, error) { return pl.Tip(now, p, h.Tip) })
+	m.callPlayer(now, func(pl node.Behaviour) (node.Outcome, error) { return pl.Tip(now, p, h.Tip) })
 	if m.expectsClaims(p, s) {
 		m.node.Missed(now, p) // the peer's transactions do not arrive either
 	}

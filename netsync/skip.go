@@ -18,7 +18,7 @@ func (m *Machine) SkipExchange(now chain.Time, p node.Peer, arrival chain.Time, 
 		return false
 	}
 	measured := s.link
-	measured.measure(arrival, now)
+	measured.recordRoundTrip(arrival, now)
 	before, after := s.link.timeout(), measured.timeout()
 	if arrival-now >= min(before, after) || before != after && !reliable {
 		return false

@@ -26,7 +26,7 @@ func (m *Machine) tipMoved(now chain.Time) {
 func (m *Machine) claimSoon(now chain.Time) {
 	if !m.tip.soon {
 		m.tip.soon = true
-		m.wait(max(m.tip.rest-now, 0)+claimDelay, m.claim)
+		m.wait(max(m.tip.rest-now, 0)+claimDelay, m.publishClaim)
 	}
 }
 
@@ -36,7 +36,7 @@ func (m *Machine) claimAgain(chain.Time) {
 		m.relayed.due = true
 		switch {
 		case !m.tip.soon && now >= m.tip.rest:
-			m.claim(now)
+			m.publishClaim(now)
 		case m.relayed.outdated:
 			m.claimSoon(now)
 		}
@@ -44,11 +44,11 @@ func (m *Machine) claimAgain(chain.Time) {
 	})
 }
 
-func (m *Machine) claim(now chain.Time) {
+func (m *Machine) publishClaim(now chain.Time) {
 	m.tip = tipClaims{rest: now + claimPause, made: m.tip.made + 1}
 	t := m.speaker.OurTip(now)
 	m.add(PublishTip{t, m.reach(now, t)})
-	if m.lossy(now) && m.tip.made <= claimRepeats {
+	if m.isLossy(now) && m.tip.made <= claimRepeats {
 		m.claimSoon(now)
 	}
 }
@@ -83,7 +83,7 @@ func (m *Machine) reach(now chain.Time, t node.TipClaim) Reach {
 			m.claimSoon(now)
 		}
 		return AllNow
-	case last.due, m.lossy(now) && now-last.at >= lossyRelayEvery:
+	case last.due, m.isLossy(now) && now-last.at >= lossyRelayEvery:
 		return AllSoon
 	case audience > last.audience: // a new node must hear of us, or it would not miss us
 		return AllSoon
@@ -105,11 +105,11 @@ func (m *Machine) GossipTip(now chain.Time, msg *Message, t node.TipClaim) ([]Ac
 	return m.Run(now, Step{func(now chain.Time) {
 		m.claimArrived(now, t.Peer)
 		c, id := &heldClaim{msg, t}, m.node.HeaderID(&t.Header)
-		if m.node.Holds(id) || m.waits >= maxClaims || m.stored(id) {
+		if m.node.Holds(id) || m.waits >= maxClaims || m.knowsHeader(id) {
 			m.judgeClaim(now, c)
 			return
 		}
-		if m.lossy(now) && t.Peer == msg.From && m.hearings[id] == 0 {
+		if m.isLossy(now) && t.Peer == msg.From && m.hearings[id] == 0 {
 			m.followClaim(now, c, id)
 			return
 		}
@@ -135,30 +135,30 @@ func (m *Machine) GossipTip(now chain.Time, msg *Message, t node.TipClaim) ([]Ac
 // followClaim processes a peer's own claim about a block whose compact block was probably lost. If the block's parent
 // is known, the header in the claim saves a request for headers.
 func (m *Machine) followClaim(now chain.Time, c *heldClaim, id chain.Hash) {
-	if !m.stored(c.claim.Header.Prev) {
+	if !m.knowsHeader(c.claim.Header.Prev) {
 		m.judgeClaim(now, c)
 		return
 	}
-	m.work(func(ck Checker) Step {
+	m.scheduleChecks(func(ck Checker) Step {
 		err := ck.Header(c.claim.Header)
 		return Step{func(now chain.Time) {
 			if err == nil {
-				m.headers(now, c.From, []chain.Header{c.claim.Header}, id)
+				m.passHeaders(now, c.From, []chain.Header{c.claim.Header}, id)
 			}
 			m.judgeClaim(now, c)
 		}}
 	})
 }
 
-// stored reports whether the header of a block is known, either in memory or in the store.
-func (m *Machine) stored(id chain.Hash) bool {
+// knowsHeader reports whether the header of a block is known, either in memory or in the store.
+func (m *Machine) knowsHeader(id chain.Hash) bool {
 	_, known := m.node.Entry(id)
 	return known
 }
 
 func (m *Machine) judgeClaim(now chain.Time, c *heldClaim) {
 	if !c.judged {
-		m.verdict(c.Message, m.call(now, func(p node.Behaviour) (node.Outcome, error) { return p.Tip(now, c.From, c.claim) }))
+		m.reportVerdict(c.Message, m.callPlayer(now, func(p node.Behaviour) (node.Outcome, error) { return p.Tip(now, c.From, c.claim) }))
 	}
 }
 

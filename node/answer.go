@@ -17,17 +17,17 @@ func (n *Node) Answer(now chain.Time, from Peer, q Request) (Answer, error) {
 	case WantHello:
 		a.Hello = n.OurHello(now)
 		if p := n.peers[from]; p != nil && p.connected && q.Hello.Time != 0 {
-			n.hearClock(now, p, q.Hello.Time) // the peer may have adjusted its clock since the handshake
-			p.delay.hello(now, q.Hello)
+			n.recordClockOffset(now, p, q.Hello.Time) // the peer may have adjusted its clock since the handshake
+			p.delay.reset(now, q.Hello)
 		}
 	case WantHeaders:
 		a.Way, a.Headers, err = n.headersAfter(q.Locator, q.Toward)
 	case WantAnnouncement:
-		if a.Announcement = n.filling(q.IDs); a.Announcement == nil {
-			a.Load, err = n.complete(q.IDs)
+		if a.Announcement = n.findPartialBlock(q.IDs); a.Announcement == nil {
+			a.Load, err = n.onlyComplete(q.IDs)
 		}
 	case WantBodies, WantTxs:
-		a.Load, err = n.complete(q.IDs)
+		a.Load, err = n.onlyComplete(q.IDs)
 		a.Index = q.Index
 	case WantPool:
 		a.IDs = n.cachedPoolList(now)
@@ -55,9 +55,9 @@ func (n *Node) cachedPoolList(now chain.Time) []chain.Hash {
 	return slices.Clone(n.poolList.ids)
 }
 
-// filling searches the given blocks for one that has been announced but still lacks some of its transactions. It
+// findPartialBlock searches the given blocks for one that has been announced but still lacks some of its transactions. It
 // returns the announcement of the first such block, or nil if there is none.
-func (n *Node) filling(ids []chain.Hash) *chain.Announcement {
+func (n *Node) findPartialBlock(ids []chain.Hash) *chain.Announcement {
 	for _, id := range ids {
 		if part := n.partial[id]; part != nil {
 			return part.a.Announcement()
@@ -98,13 +98,13 @@ func (a *Answer) Fill(w Want, bodies []chain.RawBlock) error {
 	case WantAnnouncement:
 		a.Announcement = b.Announce()
 	case WantTxs:
-		a.pick(b)
+		a.addIndexedTxs(b)
 	}
 	return nil
 }
 
-// pick adds to the answer the transactions of b whose indices are in a.Index.
-func (a *Answer) pick(b *chain.Block) {
+// addIndexedTxs adds to the answer the transactions of b whose indices are in a.Index.
+func (a *Answer) addIndexedTxs(b *chain.Block) {
 	for k, i := range a.Index {
 		rising := k == 0 || a.Index[k-1] < i // ignore repeated indices, so that a short request cannot cause a long answer
 		if rising && uint64(i) < uint64(len(b.Txs)) {
@@ -123,14 +123,14 @@ func (n *Node) OurHello(now chain.Time) Hello {
 // reused.
 func (n *Node) cachedBranchEnds(now chain.Time) []chain.Hash {
 	if now-n.branchEnds.at >= chain.Time(len(n.tree.m)/walkedPerMilli) {
-		n.branchEnds = listing{ids: n.ends(), at: now}
+		n.branchEnds = listing{ids: n.sideBranchTips(), at: now}
 	}
 	return slices.Clone(n.branchEnds.ids)
 }
 
-// ends returns the tips of side branches, heaviest first. The node lists them in its hello. Peers that were
+// sideBranchTips returns the tips of side branches, heaviest first. The node lists them in its hello. Peers that were
 // disconnected while other nodes followed these branches can then request them.
-func (n *Node) ends() []chain.Hash {
+func (n *Node) sideBranchTips() []chain.Hash {
 	var ends []*entry
 	for _, e := range n.tree.m {
 		if e.complete() && e.stored && len(e.children) == 0 && e != n.tip && !n.tooFarBehind(e) {
@@ -236,7 +236,7 @@ func (n *Node) lastCommon(locator []chain.Hash, down *walk) (*entry, error) {
 	return n.tree.mustGet(n.p.GenesisID())
 }
 
-func (n *Node) complete(ids []chain.Hash) ([]chain.Hash, error) {
+func (n *Node) onlyComplete(ids []chain.Hash) ([]chain.Hash, error) {
 	var list []chain.Hash
 	for _, id := range ids[:min(len(ids), MaxBodies)] {
 		e, err := n.tree.get(id)

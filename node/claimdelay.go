@@ -20,16 +20,16 @@ type claimDelay struct {
 	latest chain.Time // delay of the latest claim
 }
 
-// hello starts a new estimate. Peers repeat their hellos whenever a clock was set.
-func (d *claimDelay) hello(now chain.Time, h Hello) {
+// reset starts a new estimate. Peers repeat their hellos whenever a clock was set.
+func (d *claimDelay) reset(now chain.Time, h Hello) {
 	counter := chain.Time(h.Tip.Counter)
 	d.timed = h.Time > 0 && counter >= h.Time && counter-h.Time <= counterSlack
 	d.least, d.at = now-counter, now
 }
 
-// claim estimates the delay of a claim that has just arrived. Only a connected peer reports that its clock was set,
+// estimate estimates the delay of a claim that has just arrived. Only a connected peer reports that its clock was set,
 // so the claims of other peers count as not delayed.
-func (d *claimDelay) claim(now chain.Time, counter uint64, connected bool) {
+func (d *claimDelay) estimate(now chain.Time, counter uint64, connected bool) {
 	d.latest = 0
 	if !d.timed || !connected {
 		return

@@ -24,8 +24,8 @@ func TestTipAnnouncementDelayIsEstimatedFromPeerClock(t *testing.T) {
 		{"the counter is not a time", Hello{Time: start + ahead, Tip: TipClaim{Counter: 1}}, 50_000, 10_000, true, 0},
 	} {
 		var d claimDelay
-		d.hello(start, c.hello)
-		d.claim(start+c.arrival, uint64(start+ahead+c.made), c.connected)
+		d.reset(start, c.hello)
+		d.estimate(start+c.arrival, uint64(start+ahead+c.made), c.connected)
 		if d.latest != c.want {
 			t.Errorf("%s: delay %d ms, want %d", c.name, d.latest, c.want)
 		}

@@ -32,7 +32,7 @@ func (n *Node) updateInitialSync(now chain.Time) {
 	if h := n.tip.State.Height; h > j.height || j.since == 0 {
 		j.height, j.since = h, now
 	}
-	j.behind = n.heaviest().State.Height > n.tip.State.Height+maxBehind
+	j.behind = n.heaviestHeader().State.Height > n.tip.State.Height+maxBehind
 	heard := slices.ContainsFunc(n.peersByName(), func(p *peer) bool { return p.seen != 0 })
 	j.done = heard && !j.behind && !n.awaitsHeaders() || now-j.since > noProgress
 }

@@ -28,7 +28,7 @@ func (n *Node) Tx(now chain.Time, from Peer, tx chain.CheckedTx) (Outcome, error
 }
 
 func (n *Node) addToMempool(now chain.Time, from Peer, tx chain.CheckedTx, out *Outcome) error {
-	if n.pool.Has(tx.ID()) && from != Self || n.confirmed(tx.ID()) {
+	if n.pool.Has(tx.ID()) && from != Self || n.isConfirmed(tx.ID()) {
 		return ErrKnown
 	}
 	found, err := n.admit(tx)
@@ -45,12 +45,12 @@ func (n *Node) addToMempool(now chain.Time, from Peer, tx chain.CheckedTx, out *
 	n.firstSeen.note(tx.ID(), now, from, n.cfg.Sights)
 	out.Fees = true
 	if kept {
-		n.release(tx.ID())
+		n.removeOwnTx(tx.ID())
 	}
 	return n.admitFreed(now, replaced, out)
 }
 
-func (n *Node) confirmed(id chain.Hash) bool {
+func (n *Node) isConfirmed(id chain.Hash) bool {
 	f, ok := n.pool.Fate(id)
 	return ok && f.Reason == mempool.Confirmed
 }
@@ -73,9 +73,9 @@ func (n *Node) admitTo(pool *mempool.Pool, tx chain.CheckedTx) ([]*chain.Coin, e
 	return found, err
 }
 
-// coins returns those of the wanted coins that are unspent at the tip. It reads them from the store unless the
+// unspentCoins returns those of the wanted coins that are unspent at the tip. It reads them from the store unless the
 // mempool has cached them.
-func (n *Node) coins(want []chain.OutPoint) ([]*chain.Coin, error) {
+func (n *Node) unspentCoins(want []chain.OutPoint) ([]*chain.Coin, error) {
 	if n.pool.Len() == 0 {
 		return n.cfg.Store.Coins(want)
 	}
@@ -122,7 +122,7 @@ func (n *Node) Pool(now chain.Time, from Peer, ids []chain.Hash) (Outcome, error
 		switch f, known := n.pool.Fate(id); {
 		case !known:
 			missing = append(missing, id)
-		case f.Reason != mempool.Confirmed && f.Reason != mempool.Expired && len(removed) < maxOwnTries && !n.replaced(f.Tx):
+		case f.Reason != mempool.Confirmed && f.Reason != mempool.Expired && len(removed) < maxOwnTries && !n.hasMempoolConflict(f.Tx):
 			removed = append(removed, f.Tx)
 		}
 	}
@@ -175,7 +175,7 @@ func (n *Node) updateMempool(now chain.Time, p *reorgPlan, from *entry, out *Out
 	var fates []mempool.Fate
 	for _, s := range slices.Backward(p.undoSteps()) {
 		for _, tx := range s.Bodies[0].Txs() {
-			fates = append(fates, n.fate(tx))
+			fates = append(fates, n.fateOfUndoneTx(tx))
 		}
 	}
 	return fates, nil
@@ -211,8 +211,8 @@ func (n *Node) recheckMempool(now chain.Time, undone, shorter bool) error {
 	return fault
 }
 
-// fate returns what happened to a transaction from a disconnected block.
-func (n *Node) fate(tx chain.CheckedTx) mempool.Fate {
+// fateOfUndoneTx returns what happened to a transaction from a disconnected block.
+func (n *Node) fateOfUndoneTx(tx chain.CheckedTx) mempool.Fate {
 	if n.pool.Has(tx.ID()) {
 		return mempool.Fate{Tx: tx, Reason: mempool.Returned}
 	}

@@ -23,7 +23,7 @@ const maxOwnTries = 1000
 // rejects it, the node tries again later. A payment that the node already keeps does not replace a transaction in
 // the mempool.
 func (n *Node) Resubmit(now chain.Time, tx chain.CheckedTx) (out Outcome, err error) {
-	if _, kept := n.OwnTx(tx.ID()); kept && n.replaced(tx) {
+	if _, kept := n.OwnTx(tx.ID()); kept && n.hasMempoolConflict(tx) {
 		err = out.refuse(ErrKnown)
 		return out, err
 	}
@@ -70,7 +70,7 @@ func (n *Node) Adopt(id chain.Hash) {
 // block. That is not the case while a transaction in the mempool spends the same coin.
 func (n *Node) Awaits(id chain.Hash) bool {
 	tx, kept := n.OwnTx(id)
-	return kept && !n.replaced(tx)
+	return kept && !n.hasMempoolConflict(tx)
 }
 
 // OwnTxs returns the users' payments that the node keeps outside the mempool.
@@ -89,12 +89,12 @@ func (n *Node) OwnTx(id chain.Hash) (tx chain.CheckedTx, waits bool) {
 // Forget stops the node from trying a user's payment again. Call it if no reorg is expected to change whether the
 // payment is confirmed.
 func (n *Node) Forget(id chain.Hash) {
-	n.release(id)
+	n.removeOwnTx(id)
 	delete(n.adopted, id)
 }
 
-// release removes a payment from ownTxs.
-func (n *Node) release(id chain.Hash) {
+// removeOwnTx removes a payment from ownTxs.
+func (n *Node) removeOwnTx(id chain.Hash) {
 	n.ownTxs = slices.DeleteFunc(n.ownTxs, func(tx chain.CheckedTx) bool { return tx.ID() == id })
 }
 
@@ -121,8 +121,8 @@ func (n *Node) keepAdopted(now chain.Time, p *reorgPlan) {
 	}
 }
 
-// replaced reports whether another transaction in the mempool spends a coin that tx spends.
-func (n *Node) replaced(tx chain.CheckedTx) bool {
+// hasMempoolConflict reports whether another transaction in the mempool spends a coin that tx spends.
+func (n *Node) hasMempoolConflict(tx chain.CheckedTx) bool {
 	return slices.ContainsFunc(tx.Tx().Inputs, func(in chain.Input) bool {
 		by, spent := n.pool.Spender(in.Prev)
 		return spent && by != tx.ID()
@@ -159,7 +159,7 @@ func (n *Node) admitOwnTxs(now chain.Time, try func(chain.CheckedTx) bool, arriv
 	waiting := n.ownTxs
 	n.ownTxs = nil
 	for i, tx := range waiting {
-		if !try(tx) || n.replaced(tx) {
+		if !try(tx) || n.hasMempoolConflict(tx) {
 			n.ownTxs = append(n.ownTxs, tx)
 			continue
 		}

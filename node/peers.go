@@ -95,8 +95,8 @@ func (n *Node) Hello(now chain.Time, from Peer, h Hello) (Outcome, error) {
 		p.connect()
 		n.listConnected(p)
 	}
-	n.hearClock(now, p, h.Time)
-	p.delay.hello(now, h)
+	n.recordClockOffset(now, p, h.Time)
+	p.delay.reset(now, h)
 	p.branchEnds, n.parentsAskedAt, n.peersDue = h.Ends, 0, 0
 	h.Tip.Peer = from
 	out, err := n.Tip(now, from, h.Tip)
@@ -116,7 +116,7 @@ func (n *Node) Hello(now chain.Time, from Peer, h Hello) (Outcome, error) {
 		// Request the ids now. Peers that are behind us are asked after poolSoon instead, because they are about to
 		// fetch blocks, which contain many of the transactions in their mempools.
 		p.lastPoolLook = now
-		out.Ask = append(out.Ask, n.lookAtPool(from)...)
+		out.Ask = append(out.Ask, n.pollMempool(from)...)
 	}
 	return out, err
 }
@@ -130,10 +130,10 @@ func (p *peer) connect() {
 	p.claim.Counter = 0
 }
 
-// lookAtPools periodically requests the ids of the transactions in each peer's mempool. Gossip does not repeat
+// pollMempools periodically requests the ids of the transactions in each peer's mempool. Gossip does not repeat
 // messages, so without this, a node would never receive a transaction whose message was lost. Messages are lost on
 // bad links, and shortly after two nodes have connected, while gossip is still building its mesh.
-func (n *Node) lookAtPools(now chain.Time) (asks []Ask) {
+func (n *Node) pollMempools(now chain.Time) (asks []Ask) {
 	if n.Joining() {
 		return nil
 	}
@@ -142,12 +142,12 @@ func (n *Node) lookAtPools(now chain.Time) (asks []Ask) {
 			continue
 		}
 		p.nextPoolLook, p.lastPoolLook = now+n.cfg.PoolEvery, now
-		asks = append(asks, n.lookAtPool(p.name)...)
+		asks = append(asks, n.pollMempool(p.name)...)
 	}
 	return asks
 }
 
-func (n *Node) lookAtPool(p Peer) []Ask {
+func (n *Node) pollMempool(p Peer) []Ask {
 	if n.cfg.Look != nil && n.cfg.Look(p) {
 		return nil
 	}
@@ -185,7 +185,7 @@ func (n *Node) Tip(now chain.Time, from Peer, t TipClaim) (Outcome, error) {
 		return Outcome{Verdict: Ignore, Why: ErrKnown}, nil
 	}
 	p.claim, p.tip, p.seen, n.claimsDue = t, n.HeaderID(&t.Header), now, 0
-	p.delay.claim(now, t.Counter, p.connected)
+	p.delay.estimate(now, t.Counter, p.connected)
 	p.delay.latest = max(p.delay.latest, t.Held)
 	if n.isAhead(p) {
 		n.peersDue = 0
@@ -195,7 +195,7 @@ func (n *Node) Tip(now chain.Time, from Peer, t TipClaim) (Outcome, error) {
 		return out, err
 	}
 	if e == nil && n.worthFetching(t.Work) {
-		err = n.askHeaders(now, from, n.heaviest(), p.tip, &out)
+		err = n.askHeaders(now, from, n.heaviestHeader(), p.tip, &out)
 		return out, err
 	}
 	if e != nil && !e.complete() {

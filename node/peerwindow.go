@@ -17,9 +17,9 @@ const (
 	firstBodyTime = 2_500 // assumed time in milliseconds that a peer needs for a body if it has not sent any yet
 )
 
-// serves reports whether e's body can be requested from the peer now: the peer should have the body, and its window
+// canServeBody reports whether e's body can be requested from the peer now: the peer should have the body, and its window
 // must allow another request.
-func (p *peer) serves(e *entry) bool { return p.requested < p.window && p.claimsBlock(e) }
+func (p *peer) canServeBody(e *entry) bool { return p.requested < p.window && p.claimsBlock(e) }
 
 // claimsBlock reports whether the peer should have e's body, because it announced the block or claims at least as
 // much work.
@@ -68,13 +68,13 @@ type requestBatch struct {
 // Otherwise, it prefers the peer that uses the smallest share of its window, then the peer that announced the block.
 // If an earlier request for the body failed, entry.next chooses the peer instead.
 func (n *Node) choosePeer(e *entry, t *requestBatch) *peer {
-	if t.left > 0 && t.p.serves(e) && e.failures == 0 {
+	if t.left > 0 && t.p.canServeBody(e) && e.failures == 0 {
 		t.left--
 		return t.p
 	}
 	all := n.peersByName()
 	one := onlyPeer(all, e)
-	list := slices.DeleteFunc(slices.Clone(all), func(p *peer) bool { return !p.serves(e) })
+	list := slices.DeleteFunc(slices.Clone(all), func(p *peer) bool { return !p.canServeBody(e) })
 	if len(list) == 0 {
 		return one
 	}
@@ -139,7 +139,7 @@ func (n *Node) reassignSlowPeer(now chain.Time, first *entry) {
 		return
 	}
 	if !slices.ContainsFunc(n.peersByName(), func(p *peer) bool {
-		return p != slow && p.serves(first) && now-first.askedAt > max(slowPeerWait, 2*p.expectedBodyTime())
+		return p != slow && p.canServeBody(first) && now-first.askedAt > max(slowPeerWait, 2*p.expectedBodyTime())
 	}) {
 		return
 	}

@@ -14,19 +14,19 @@ func (n *Node) remove(e *entry) {
 	n.tree.remove(e)
 }
 
-// cut removes a branch that is only in memory. It removes e, the end of the branch, and then its ancestors, up to the
+// removeUnstoredBranch removes a branch that is only in memory. It removes e, the end of the branch, and then its ancestors, up to the
 // first one that has other children, is stored, or has the id keep.
-func (n *Node) cut(e *entry, keep chain.Hash) {
+func (n *Node) removeUnstoredBranch(e *entry, keep chain.Hash) {
 	for e != nil && e.prunableLeaf() && e.id() != keep {
 		n.remove(e)
 		e = n.tree.m[e.parent()]
 	}
 }
 
-// forget removes entries far below the tip from memory, once enough have accumulated. Stored entries can be read
+// evictOldEntries removes entries far below the tip from memory, once enough have accumulated. Stored entries can be read
 // again. Entries that are not stored are lost along with their branch. Branches with more work than ours are kept,
 // because they may still be syncing.
-func (n *Node) forget() {
+func (n *Node) evictOldEntries() {
 	h := n.tip.State.Height
 	if h < n.prunedBelow+2*n.cfg.Window {
 		return
@@ -38,7 +38,7 @@ func (n *Node) forget() {
 		case e.stored:
 			n.tree.remove(e)
 		case !e.valid() || !e.heavier(n.tip):
-			n.cut(e, chain.Hash{})
+			n.removeUnstoredBranch(e, chain.Hash{})
 		}
 	}
 }
@@ -61,14 +61,14 @@ func (n *Node) makeRoom(work chain.Work, entries int, parent chain.Hash) bool {
 		if len(n.tree.m)+entries <= n.maxEntries-n.maxEntries/8 { // remove more than necessary, so that not every new header causes a search
 			break
 		}
-		n.cut(end, parent)
+		n.removeUnstoredBranch(end, parent)
 	}
 	return len(n.tree.m)+entries <= n.maxEntries
 }
 
-// roomFor makes room for a chain of headers. It compares the work of the last header with other branches, because the
+// makeRoomForHeaders makes room for a chain of headers. It compares the work of the last header with other branches, because the
 // first headers of a long branch have little work.
-func (n *Node) roomFor(hs []chain.Header) error {
+func (n *Node) makeRoomForHeaders(hs []chain.Header) error {
 	if len(hs) == 0 || len(n.tree.m)+len(hs) <= n.maxEntries {
 		return nil
 	}

@@ -13,17 +13,17 @@ import (
 // mempool. TryInOrder changes nothing. If the node itself fails, for example to read from the store, the list
 // contains that error instead.
 func (n *Node) TryInOrder(now chain.Time, txs []chain.CheckedTx) []error {
-	scratch := n.scratch(txs)
+	scratch := n.scratchMempool(txs)
 	scratch.AskLike(n.pool, now)
 	errs := make([]error, len(txs))
 	for i, tx := range txs {
-		errs[i] = n.tryOn(scratch, now, tx)
+		errs[i] = n.testAdmit(scratch, now, tx)
 	}
 	return errs
 }
 
-func (n *Node) tryOn(scratch *mempool.Pool, now chain.Time, tx chain.CheckedTx) error {
-	if scratch.Has(tx.ID()) || n.confirmed(tx.ID()) {
+func (n *Node) testAdmit(scratch *mempool.Pool, now chain.Time, tx chain.CheckedTx) error {
+	if scratch.Has(tx.ID()) || n.isConfirmed(tx.ID()) {
 		return ErrKnown
 	}
 	if _, err := n.admitTo(scratch, tx); err != nil {
@@ -33,16 +33,16 @@ func (n *Node) tryOn(scratch *mempool.Pool, now chain.Time, tx chain.CheckedTx) 
 	return err
 }
 
-// scratch returns a copy of the part of the mempool that can affect the given transactions: their relatives and
-// conflicts, and the relatives of those. If the mempool is nearly full, scratch copies all of it, because then the
+// scratchMempool returns a copy of the part of the mempool that can affect the given transactions: their relatives and
+// conflicts, and the relatives of those. If the mempool is nearly full, scratchMempool copies all of it, because then the
 // other transactions determine whether there is room.
-func (n *Node) scratch(txs []chain.CheckedTx) *mempool.Pool {
+func (n *Node) scratchMempool(txs []chain.CheckedTx) *mempool.Pool {
 	scratch := mempool.New(n.pool.Config())
 	bytes := n.pool.Bytes()
 	for _, tx := range txs {
 		bytes += tx.Size()
 	}
-	waiting := n.families(txs)
+	waiting := n.relatedTxs(txs)
 	if bytes > n.pool.Config().MaxBytes {
 		waiting = n.pool.All()
 	}
@@ -53,9 +53,9 @@ func (n *Node) scratch(txs []chain.CheckedTx) *mempool.Pool {
 	return scratch
 }
 
-// families returns the transactions in the mempool that are related to txs or conflict with them, along with all of
+// relatedTxs returns the transactions in the mempool that are related to txs or conflict with them, along with all of
 // their own relatives. Parents come before children.
-func (n *Node) families(txs []chain.CheckedTx) (found []mempool.Entry) {
+func (n *Node) relatedTxs(txs []chain.CheckedTx) (found []mempool.Entry) {
 	var queue []chain.Hash
 	for _, tx := range txs {
 		queue = append(queue, tx.ID())

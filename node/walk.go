@@ -35,7 +35,7 @@ type walk struct {
 
 func (t *tree) walk(from *entry, most int) *walk {
 	w := &walk{tree: t, at: from, left: most}
-	w.note()
+	w.cacheSkips()
 	return w
 }
 
@@ -55,7 +55,7 @@ func (w *walk) descendTo(height uint64) error {
 		if w.at, err = w.tree.mustGet(w.next(height)); err != nil {
 			return err
 		}
-		w.note()
+		w.cacheSkips()
 	}
 	return nil
 }
@@ -82,9 +82,9 @@ func (w *walk) next(height uint64) chain.Hash {
 	return w.at.parent()
 }
 
-// note caches the skips that end at the current block. If the cache is full, note first deletes all skips, so that
+// cacheSkips caches the skips that end at the current block. If the cache is full, it first deletes all skips, so that
 // unused ones do not stay forever.
-func (w *walk) note() {
+func (w *walk) cacheSkips() {
 	here := w.at.State.Height
 	for i, stride := range strides {
 		if here%stride != 0 {

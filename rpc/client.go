@@ -143,7 +143,7 @@ func (c *Client) post(ctx context.Context, body []byte, repeatable bool) ([]byte
 	}
 	resp, err := by.Do(req)
 	if err != nil {
-		return nil, c.unreachable(err)
+		return nil, c.unreachableError(err)
 	}
 	defer resp.Body.Close()
 	answer, err := io.ReadAll(io.LimitReader(resp.Body, maxAnswer+1))
@@ -153,7 +153,7 @@ func (c *Client) post(ctx context.Context, body []byte, repeatable bool) ([]byte
 	case len(answer) > maxAnswer:
 		return nil, fmt.Errorf("the response of the node at %s exceeds %d bytes", c.addr, maxAnswer)
 	case resp.StatusCode == http.StatusUnauthorized:
-		return nil, c.denied(unread)
+		return nil, c.deniedError(unread)
 	case !strings.HasPrefix(resp.Header.Get("Content-Type"), "application/json"):
 		return nil, &noJSONError{fmt.Sprintf("the node at %s: %s: %.200s", c.addr, resp.Status, Clean(strings.TrimSpace(string(answer))))}
 	}
@@ -165,7 +165,7 @@ type noJSONError struct{ text string }
 
 func (e *noJSONError) Error() string { return e.text }
 
-func (c *Client) unreachable(err error) error {
+func (c *Client) unreachableError(err error) error {
 	var op *net.OpError
 	if errors.Is(err, syscall.ECONNREFUSED) || errors.As(err, &op) && op.Op == "dial" && !errors.Is(err, context.Canceled) {
 		advice := ""
@@ -192,7 +192,7 @@ func cause(err error) error {
 	}
 }
 
-func (c *Client) denied(unread error) error {
+func (c *Client) deniedError(unread error) error {
 	switch {
 	case errors.Is(unread, fs.ErrNotExist):
 		return fmt.Errorf("%w: there is no cookie at %s: use the --data-dir of the node at %s, or --rpc-user", ErrDenied, c.auth.path, c.addr)

@@ -239,8 +239,8 @@ func (f *Feed) begin(lastID string) (seq uint64, greeting []byte) {
 	return uint64(n + 1), greeting
 }
 
-// follow sends events to a client until ctx ends, or until the client disconnects or reads too slowly.
-func (f *Feed) follow(ctx context.Context, w http.ResponseWriter, lastID string) {
+// stream sends events to a client until ctx ends, or until the client disconnects or reads too slowly.
+func (f *Feed) stream(ctx context.Context, w http.ResponseWriter, lastID string) {
 	control := http.NewResponseController(w)
 	send := func(b []byte) bool {
 		deadline(control.SetWriteDeadline, f.take)
@@ -274,8 +274,8 @@ func (f *Feed) follow(ctx context.Context, w http.ResponseWriter, lastID string)
 	}
 }
 
-// events handles requests for the event stream.
-func (s *Server) events(w http.ResponseWriter, r *http.Request) {
+// serveEvents handles requests for the event stream.
+func (s *Server) serveEvents(w http.ResponseWriter, r *http.Request) {
 	if r.Method != http.MethodGet {
 		w.Header().Set("Allow", http.MethodGet)
 		refuse(w, http.StatusMethodNotAllowed, "The event stream is available with GET only.")
@@ -300,5 +300,5 @@ func (s *Server) events(w http.ResponseWriter, r *http.Request) {
 	b := s.backend.Load()
 	ctx, done := b.whileUsed(r.Context())
 	defer done()
-	b.Events.follow(ctx, w, r.Header.Get("Last-Event-ID"))
+	b.Events.stream(ctx, w, r.Header.Get("Last-Event-ID"))
 }

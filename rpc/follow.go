@@ -72,9 +72,9 @@ func (c *Client) events(ctx context.Context, last string) (*http.Response, error
 	resp, err := c.once.Do(req)
 	switch {
 	case err != nil:
-		return nil, c.unreachable(err)
+		return nil, c.unreachableError(err)
 	case resp.StatusCode == http.StatusUnauthorized:
-		err = c.denied(unread)
+		err = c.deniedError(unread)
 	case resp.StatusCode != http.StatusOK || resp.Header.Get("Content-Type") != "text/event-stream":
 		err = fmt.Errorf("the node at %s has no event stream: %s", c.addr, resp.Status)
 	default:

@@ -12,9 +12,9 @@ type health struct {
 	Warnings []string `json:"warnings,omitempty"` // the same warnings as in the result of getstatus
 }
 
-// health handles requests for /healthz. The status is 200 if the node accepts blocks and payments. If the disk is
+// serveHealth handles requests for /healthz. The status is 200 if the node accepts blocks and payments. If the disk is
 // full or has failed, the node accepts neither, and the status is 503.
-func (s *Server) health(w http.ResponseWriter, r *http.Request) {
+func (s *Server) serveHealth(w http.ResponseWriter, r *http.Request) {
 	answer, status := health{Status: "ok"}, http.StatusOK
 	control := s.backend.Load().Control
 	if control.Refuses() != nil {

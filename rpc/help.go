@@ -51,7 +51,7 @@ func (m *method) help() string {
 		}
 		fmt.Fprintf(&b, "%d. %s (%s, %s) %s\n", i+1, p.name, p.kind.name, need, p.doc)
 	}
-	for _, f := range m.forms() {
+	for _, f := range m.resultTypes() {
 		b.WriteString("\nResult")
 		if f.when != "" {
 			b.WriteString(" " + f.when)
@@ -65,7 +65,7 @@ func (m *method) help() string {
 // examples returns an example call, both as a cairn command and as an HTTP request.
 func (m *method) examples() string {
 	words := m.exampleWords()
-	params, err := m.arrange(words)
+	params, err := m.encodeArguments(words)
 	if err != nil {
 		panic(err) // cannot happen, because the example arguments in the table are valid
 	}

@@ -156,7 +156,7 @@ func (m *manual) method(row *method) {
 		m.line("")
 	}
 	var results []string
-	for _, f := range row.forms() {
+	for _, f := range row.resultTypes() {
 		word := m.typeName(f.result)
 		if f.when != "" {
 			word += " (" + f.when + ")"

@@ -71,7 +71,7 @@ func getNodeAddresses(c *call) ([]KnownNode, error) {
 	}
 	known := []KnownNode{}
 	for _, k := range c.Network.KnownNodes() {
-		k.place()
+		k.setAddressFields()
 		if network == "" || k.Network == network {
 			known = append(known, k)
 		}
@@ -82,9 +82,9 @@ func getNodeAddresses(c *call) ([]KnownNode, error) {
 	return known, nil
 }
 
-// place sets the fields Network, Address and Port from Multiaddr. It also escapes Multiaddr, because other nodes may
+// setAddressFields sets the fields Network, Address and Port from Multiaddr. It also escapes Multiaddr, because other nodes may
 // have sent that text.
-func (k *KnownNode) place() {
+func (k *KnownNode) setAddressFields() {
 	k.Multiaddr = Clean(k.Multiaddr)
 	k.Network = "dns"
 	if host, port, ok := hostPort(k.Multiaddr); ok {

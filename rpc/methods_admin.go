@@ -63,7 +63,7 @@ type ActiveCall struct {
 	Duration int64  `json:"duration"` // microseconds since the call started
 }
 
-// activeCalls tracks the method calls in progress, for getrpcinfo.
+// activeCalls tracks serveCalls in progress, for getrpcinfo.
 type activeCalls struct {
 	mu    sync.Mutex
 	next  uint64                // number of the next call; guarded by mu

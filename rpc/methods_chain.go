@@ -68,7 +68,7 @@ type ChainInfo struct {
 }
 
 func getBlockchainInfo(c *call, v *view) (*ChainInfo, error) {
-	best, err := v.heaviest()
+	best, err := v.heaviestHeader()
 	if err != nil {
 		return nil, err
 	}

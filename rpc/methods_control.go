@@ -78,19 +78,19 @@ type Due struct {
 }
 
 func getStatus(c *call, v *view) (*Status, error) {
-	best, err := v.heaviest()
+	best, err := v.heaviestHeader()
 	if err != nil {
 		return nil, err
 	}
 	s, local, pool := v.tip.State, c.Network.Local(), c.Node.PoolInfo()
-	votes, final := c.finality(v)
+	votes, final := c.finalityStatus(v)
 	return &Status{
 		Network: c.Params.Name, Version: c.Control.Version(), ID: local.ID, Uptime: int64(c.Control.Uptime().Seconds()),
 		Height: s.Height, Tip: s.ID, Work: s.Work, Time: s.Time, Bits: s.Bits,
 		Headers: best.Height, Syncing: best.ID != s.ID, Sync: c.Node.Sync(),
 		Peers: len(c.Network.Peers()), Active: local.Active, Listen: list(local.Listen),
 		Pool: StatusPool{Count: pool.Count, Bytes: pool.Bytes}, Due: c.Control.Due(),
-		Mining: c.mining(s), Stratum: c.stratum(s), Reorgs: c.Control.Reorgs(), Warnings: warnings(c.Control),
+		Mining: c.miningStatus(s), Stratum: c.stratumStatus(s), Reorgs: c.Control.Reorgs(), Warnings: warnings(c.Control),
 		Finality: votes, FinalityInfo: final,
 	}, nil
 }

@@ -52,7 +52,7 @@ func getConvergence(c *call, v *view) (*ConvergenceInfo, error) {
 	if info.Final != nil && info.Verdict != nil {
 		info.Final = new(info.Verdict.Outcome == verdict.Final)
 	}
-	_, info.FinalityInfo = c.finality(v)
+	_, info.FinalityInfo = c.finalityStatus(v)
 	return info, nil
 }
 

@@ -85,7 +85,7 @@ func (m *method) open(shared *components) openMethod {
 	for _, p := range m.params {
 		o.Params = append(o.Params, openValue{Name: p.name, Summary: p.doc, Required: !p.optional, Schema: p.kind.open()})
 	}
-	o.Result = openValue{Name: "result", Schema: shared.schemaOfForms(m.forms())}
+	o.Result = openValue{Name: "result", Schema: shared.schemaOfForms(m.resultTypes())}
 	return o
 }
 
@@ -142,7 +142,7 @@ func (c *components) schemaOf(t reflect.Type) schema {
 	case reflect.Map:
 		return schema{"type": "object", "additionalProperties": c.schemaOf(t.Elem())}
 	case reflect.Struct:
-		return c.object(t)
+		return c.structSchemaRef(t)
 	}
 	return schema{}
 }
@@ -161,20 +161,20 @@ func scalar(t reflect.Type) (schema, bool) {
 	return nil, false
 }
 
-// object returns a reference to the schema of a struct type. It adds the schema to c if it is missing.
-func (c *components) object(t reflect.Type) schema {
+// structSchemaRef returns a reference to the schema of a struct type. It adds the schema to c if it is missing.
+func (c *components) structSchemaRef(t reflect.Type) schema {
 	name := t.Name()
 	if name == "" {
-		return c.shape(t)
+		return c.schemaOfKind(t)
 	}
 	if _, made := c.Schemas[name]; !made {
 		c.Schemas[name] = schema{} // this entry prevents infinite recursion for types that contain themselves
-		c.Schemas[name] = c.shape(t)
+		c.Schemas[name] = c.schemaOfKind(t)
 	}
 	return schema{"$ref": "#/components/schemas/" + name}
 }
 
-func (c *components) shape(t reflect.Type) schema {
+func (c *components) schemaOfKind(t reflect.Type) schema {
 	properties, required := map[string]schema{}, []string{}
 	c.fields(t, properties, &required)
 	s := schema{"type": "object", "properties": properties}

@@ -122,13 +122,13 @@ func getStory(c *call, v *view) (*Story, error) {
 		Story: &Story{Tip: nameOf(v.tip), Blocks: []StoryBlock{}, Reorgs: []StoryReorg{}},
 	}
 	if c.args[0] == nil {
-		return t.Story, t.fork()
+		return t.Story, t.explainFork()
 	}
 	id := arg[chain.Hash](c, 0)
 	t.ID = &id
-	err := t.tx(id)
+	err := t.explainTx(id)
 	if errors.Is(err, node.ErrUnknown) {
-		err = t.block(id)
+		err = t.explainBlock(id)
 	}
 	if errors.Is(err, node.ErrUnknown) {
 		err = Errorf(NotFound, "No such transaction or block")
@@ -147,7 +147,7 @@ type storyBuilder struct {
 
 func nameOf(e node.Entry) BlockName { return BlockName{ID: e.State.ID, Height: e.State.Height} }
 
-func (t *storyBuilder) tx(id chain.Hash) error {
+func (t *storyBuilder) explainTx(id chain.Hash) error {
 	// read the mempool before taking the snapshot: a transaction that is confirmed in between is then in the snapshot
 	_, waits := t.Node.PoolTx(id)
 	blocks, err := t.v.TxBlocks(id)
@@ -170,15 +170,15 @@ func (t *storyBuilder) tx(id chain.Hash) error {
 		}
 	}
 	slices.SortFunc(t.Blocks, func(a, b StoryBlock) int { return int(int64(a.Height) - int64(b.Height)) })
-	t.reorgs(id, blocks)
+	t.addReorgs(id, blocks)
 	t.State = a.State
 	if a.State != "" && !(txstate.State{Name: a.State}).Live() {
 		t.Reason = Clean(a.Reason)
 	}
-	return t.agreement(a, failed)
+	return t.addAgreement(a, failed)
 }
 
-func (t *storyBuilder) block(id chain.Hash) error {
+func (t *storyBuilder) explainBlock(id chain.Hash) error {
 	e, err := t.v.Entry(id)
 	if err != nil {
 		return err
@@ -187,14 +187,14 @@ func (t *storyBuilder) block(id chain.Hash) error {
 	if err := t.addBlock(e); err != nil {
 		return err
 	}
-	t.reorgs(id, []chain.Hash{id})
-	return t.agreement(t.Node.BlockAgreement(id))
+	t.addReorgs(id, []chain.Hash{id})
+	return t.addAgreement(t.Node.BlockAgreement(id))
 }
 
 // maxSides is the maximum number of side branches in a Story.
 const maxSides = 20
 
-func (t *storyBuilder) fork() error {
+func (t *storyBuilder) explainFork() error {
 	t.Kind = KindFork
 	if len(t.past) > 0 {
 		t.Reorgs = append(t.Reorgs, t.storyOf(t.past[0]))
@@ -214,9 +214,9 @@ func (t *storyBuilder) fork() error {
 	return nil
 }
 
-// agreement adds to the Story the number of nodes on which the transaction or block is confirmed, and the transaction
+// addAgreement adds to the Story the number of nodes on which the transaction or block is confirmed, and the transaction
 // that conflicts with it.
-func (t *storyBuilder) agreement(a Agreement, err error) error {
+func (t *storyBuilder) addAgreement(a Agreement, err error) error {
 	if errors.Is(err, node.ErrUnknown) {
 		return nil // the node does not know the transaction or block at this moment, so the Story lacks these fields
 	}
@@ -256,7 +256,7 @@ func (t *storyBuilder) addBlock(e node.Entry) error {
 		if past.Invalid {
 			e.Status = node.Condemned // the snapshot does not contain invalidations by the operator
 		}
-		if b.Duel, err = t.duel(e); err != nil {
+		if b.Duel, err = t.compareBranches(e); err != nil {
 			return err
 		}
 		b.Status = branchStatus(Branch{Entry: e, Connected: t.wasConnected(e.State.ID)}, 1)
@@ -278,9 +278,9 @@ func (t *storyBuilder) branches() (ends []Branch, err error) {
 	return slices.Clone(t.ends), err
 }
 
-// duel compares the best chain with a side branch that contains the given block. If there are several such branches,
+// compareBranches compares the best chain with a side branch that contains the given block. If there are several such branches,
 // it chooses the valid one with the most work.
-func (t *storyBuilder) duel(e node.Entry) (*Duel, error) {
+func (t *storyBuilder) compareBranches(e node.Entry) (*Duel, error) {
 	ends, err := t.branches()
 	if err != nil {
 		return nil, err
@@ -326,9 +326,9 @@ func (t *storyBuilder) isOnBranch(end, block node.Entry) (bool, error) {
 	return end.State.ID == block.State.ID, nil
 }
 
-// reorgs adds past reorganisations to the Story: those that disconnected or connected one of the given blocks, and
+// addReorgs adds past reorganisations to the Story: those that disconnected or connected one of the given blocks, and
 // those that disconnected the transaction with this id.
-func (t *storyBuilder) reorgs(id chain.Hash, blocks []chain.Hash) {
+func (t *storyBuilder) addReorgs(id chain.Hash, blocks []chain.Hash) {
 	in := func(list []chain.Hash) bool {
 		return slices.ContainsFunc(blocks, func(b chain.Hash) bool { return slices.Contains(list, b) })
 	}

@@ -71,8 +71,8 @@ func (f FinalityInfo) IsFinal(height uint64) bool {
 	return f.FinalHeight != nil && height <= *f.FinalHeight
 }
 
-// finality returns the state of the votes, which is nil on a network without validators, and its summary.
-func (c *call) finality(v *view) (*finality.Status, FinalityInfo) {
+// finalityStatus returns the state of the votes, which is nil on a network without validators, and its summary.
+func (c *call) finalityStatus(v *view) (*finality.Status, FinalityInfo) {
 	f := c.finalizer()
 	if f == nil {
 		return nil, FinalityInfo{}

@@ -62,12 +62,12 @@ func getChainTxStats(c *call, v *view) (*ChainTxStats, error) {
 	if s.Txs, err = c.txCounts.countUpTo(c.ctx, v, height); err != nil || blocks == 0 {
 		return s, err
 	}
-	return s, s.window(c, v, end)
+	return s, s.setWindowStats(c, v, end)
 }
 
-// window sets the statistics about the window, which consists of the last s.Blocks blocks up to and including the
+// setWindowStats sets the statistics about the window, which consists of the last s.Blocks blocks up to and including the
 // given one.
-func (s *ChainTxStats) window(c *call, v *view, end node.Entry) error {
+func (s *ChainTxStats) setWindowStats(c *call, v *view, end node.Entry) error {
 	before, err := c.txCounts.countUpTo(c.ctx, v, s.FinalHeight-s.Blocks)
 	if err != nil {
 		return err

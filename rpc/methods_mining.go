@@ -62,11 +62,11 @@ func getMiningInfo(c *call, v *view) (*MiningInfo, error) {
 	if err != nil {
 		return nil, err
 	}
-	mining := c.mining(s)
+	mining := c.miningStatus(s)
 	info := &MiningInfo{
 		Blocks: s.Height, Bits: s.Bits, Target: target(s.Bits), Difficulty: Difficulty(s.Bits),
 		NetworkRate: rate, Pooled: c.Node.PoolInfo().Count, Chain: c.Params.Name, Next: next(c.Params, s),
-		Generate: mining.On, Threads: mining.Threads, Rate: mining.Hashrate, Mining: mining, Stratum: c.stratum(s),
+		Generate: mining.On, Threads: mining.Threads, Rate: mining.Hashrate, Mining: mining, Stratum: c.stratumStatus(s),
 		Warnings: warning(c.Control),
 	}
 	if mining.Pay != nil {
@@ -75,15 +75,15 @@ func getMiningInfo(c *call, v *view) (*MiningInfo, error) {
 	return info, nil
 }
 
-// mining returns the state of this node's miner, including the expected time until the miner finds a block.
-func (c *call) mining(tip chain.State) MiningStatus {
+// miningStatus returns the state of this node's miner, including the expected time until the miner finds a block.
+func (c *call) miningStatus(tip chain.State) MiningStatus {
 	m := c.Node.MiningStatus()
 	m.Expected = timeToBlock(chain.NextBits(c.Params, tip), m.Hashrate)
 	return m
 }
 
-// stratum returns the state of the Stratum server, or nil if there is none.
-func (c *call) stratum(tip chain.State) *StratumStatus {
+// stratumStatus returns the state of the Stratum server, or nil if there is none.
+func (c *call) stratumStatus(tip chain.State) *StratumStatus {
 	s := c.Node.StratumStatus()
 	if s != nil {
 		s.Expected = timeToBlock(chain.NextBits(c.Params, tip), s.Hashrate)

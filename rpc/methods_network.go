@@ -42,16 +42,16 @@ func getPeerInfo(c *call, v *view) ([]Peer, error) {
 		p := &peers[i]
 		p.Address, p.Bind, p.Agent = Clean(p.Address), Clean(p.Bind), Clean(p.Agent)
 		p.Whole = int64(time.Duration(p.Offset) / time.Second)
-		if err := p.complete(v); err != nil {
+		if err := p.setFixedFields(v); err != nil {
 			return nil, err
 		}
 	}
 	return peers, nil
 }
 
-// complete sets the fields in PeerFixed. Clients of Bitcoin Core require these fields, but a Network does not set
+// setFixedFields sets the fields in PeerFixed. Clients of Bitcoin Core require these fields, but a Network does not set
 // them.
-func (p *Peer) complete(v *view) (err error) {
+func (p *Peer) setFixedFields(v *view) (err error) {
 	const other = "*other*" // the name under which Bitcoin Core counts messages of unknown types
 	p.PeerFixed = PeerFixed{
 		Network: networkOf(p.Address), Services: noServices, ServiceNames: []string{}, RelayTxs: true, Version: protocolVersion,

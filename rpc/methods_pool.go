@@ -234,7 +234,7 @@ func (f *heightFinder) heightAt(seconds int64) (uint64, error) {
 	above := f.view.tip.State.Height + 1 // lowest height whose block is known to have a timestamp after the given time
 	for step := uint64(1); above > 0; step *= 2 {
 		low := above - min(step, above)
-		younger, err := f.younger(low, seconds)
+		younger, err := f.isAfterTime(low, seconds)
 		if err != nil {
 			return 0, err
 		}
@@ -252,7 +252,7 @@ func (f *heightFinder) heightAt(seconds int64) (uint64, error) {
 func (f *heightFinder) searchBetween(low, high uint64, seconds int64) (uint64, error) {
 	for high-low > 1 {
 		middle := low + (high-low)/2
-		younger, err := f.younger(middle, seconds)
+		younger, err := f.isAfterTime(middle, seconds)
 		if err != nil {
 			return 0, err
 		}
@@ -265,8 +265,8 @@ func (f *heightFinder) searchBetween(low, high uint64, seconds int64) (uint64, e
 	return low, nil
 }
 
-// younger reports whether the block at a height has a timestamp after the given time.
-func (f *heightFinder) younger(height uint64, seconds int64) (bool, error) {
+// isAfterTime reports whether the block at a height has a timestamp after the given time.
+func (f *heightFinder) isAfterTime(height uint64, seconds int64) (bool, error) {
 	time, known := f.times[height]
 	if !known {
 		e, err := f.view.blockAt(height)

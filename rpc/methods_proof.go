@@ -38,7 +38,7 @@ func getTxOutProof(c *call, v *view) (Hex, error) {
 			return nil, Errorf(InvalidParameter, "Invalid parameter, duplicated txid: %v", id)
 		}
 	}
-	e, err := c.holder(v, txs[0])
+	e, err := c.blockArgument(v, txs[0])
 	if err != nil {
 		return nil, err
 	}
@@ -56,9 +56,9 @@ func getTxOutProof(c *call, v *view) (Hex, error) {
 	return Hex(proof.Bytes()), nil
 }
 
-// holder returns the block whose id is the method's second argument. Without that argument, it returns the block on
+// blockArgument returns the block whose id is the method's second argument. Without that argument, it returns the block on
 // the best chain that contains the transaction.
-func (c *call) holder(v *view, tx chain.Hash) (e node.Entry, err error) {
+func (c *call) blockArgument(v *view, tx chain.Hash) (e node.Entry, err error) {
 	if c.args[1] != nil {
 		return v.block(arg[chain.Hash](c, 1))
 	}

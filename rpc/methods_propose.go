@@ -15,9 +15,9 @@ const (
 	duplicateInvalid = "duplicate-invalid"
 )
 
-// propose validates a proposed block, which has no proof of work yet (BIP23). The result is null if the block is
+// checkProposal validates a proposed block, which has no proof of work yet (BIP23). The result is null if the block is
 // valid, and otherwise the reason for the rejection. The block is neither stored nor relayed.
-func (c *call) propose(data string) (any, error) {
+func (c *call) checkProposal(data string) (any, error) {
 	b, err := readBlock(data)
 	if err != nil {
 		return nil, err

@@ -20,8 +20,8 @@ func regtestMethods() []method {
 	}
 }
 
-// trial returns the controls of a test node. On other nodes, it returns an error.
-func (c *call) trial() (TestControl, error) {
+// regtestControls returns the controls of a test node. On other nodes, it returns an error.
+func (c *call) regtestControls() (TestControl, error) {
 	if c.Trial == nil {
 		return nil, Errorf(Misc, "%s requires a node started by `cairn regtest`", c.method.name)
 	}
@@ -29,7 +29,7 @@ func (c *call) trial() (TestControl, error) {
 }
 
 func setMockTime(c *call) (any, error) {
-	t, err := c.trial()
+	t, err := c.regtestControls()
 	if err != nil {
 		return nil, err
 	}
@@ -48,7 +48,7 @@ func setMockTime(c *call) (any, error) {
 }
 
 func saveState(c *call) (int64, error) {
-	t, err := c.trial()
+	t, err := c.regtestControls()
 	if err != nil {
 		return 0, err
 	}
@@ -56,7 +56,7 @@ func saveState(c *call) (int64, error) {
 }
 
 func revertState(c *call) (any, error) {
-	t, err := c.trial()
+	t, err := c.regtestControls()
 	if err != nil {
 		return nil, err
 	}

@@ -88,7 +88,7 @@ func scanTxOutSet(c *call) (any, error) {
 		if err != nil {
 			return nil, err
 		}
-		return v.scan(c.Params, arg[[]chain.Address](c, 1))
+		return v.scanCoins(c.Params, arg[[]chain.Address](c, 1))
 	case "abort":
 		return false, nil
 	case "status":
@@ -97,7 +97,7 @@ func scanTxOutSet(c *call) (any, error) {
 	return nil, Errorf(InvalidParameter, "Invalid action '%s'", Clean(arg[string](c, 0)))
 }
 
-func (v *view) scan(p *chain.Params, owners []chain.Address) (*Scan, error) {
+func (v *view) scanCoins(p *chain.Params, owners []chain.Address) (*Scan, error) {
 	var found []chain.Coin
 	for i, owner := range owners {
 		if slices.Contains(owners[:i], owner) {

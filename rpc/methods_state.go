@@ -48,7 +48,7 @@ type ChainState struct {
 }
 
 func getChainStates(c *call, v *view) (*ChainStates, error) {
-	best, err := v.heaviest()
+	best, err := v.heaviestHeader()
 	if err != nil {
 		return nil, err
 	}

@@ -322,7 +322,7 @@ func (c *call) inBlock(v *view, id chain.Hash) (*Tx, error) {
 	if !ok {
 		return nil, Errorf(NotFound, "No such transaction found in the provided block")
 	}
-	return t, errors.Join(c.prevouts(v, body, t), c.locate(v, t, e))
+	return t, errors.Join(c.addPrevouts(v, body, t), c.setChainPosition(v, t, e))
 }
 
 // inChain returns a transaction from one of the blocks that contain it, preferably one on the best chain. It returns
@@ -344,19 +344,19 @@ func (c *call) inChain(v *view, blocks []chain.Hash, id chain.Hash) (*Tx, error)
 		return nil, Errorf(Misc, "the index is damaged: block %v does not contain transaction %v: run `cairn db reindex`", e.State.ID, id)
 	}
 	t.Blocks = blocks
-	return t, errors.Join(c.prevouts(v, body, t), c.locate(v, t, e))
+	return t, errors.Join(c.addPrevouts(v, body, t), c.setChainPosition(v, t, e))
 }
 
-// prevouts sets Prevout for the transaction's inputs if the caller has requested verbosity 2.
-func (c *call) prevouts(v *view, b chain.CheckedBlock, t *Tx) error {
+// addPrevouts sets Prevout for the transaction's inputs if the caller has requested verbosity 2.
+func (c *call) addPrevouts(v *view, b chain.CheckedBlock, t *Tx) error {
 	if argOr(c, 1, int64(0)) < 2 {
 		return nil
 	}
 	return addPrevouts(c.Params, v, b, t)
 }
 
-// locate sets the fields of t that describe the transaction's position in the chain. The transaction is in block e.
-func (c *call) locate(v *view, t *Tx, e node.Entry) error {
+// setChainPosition sets the fields of t that describe the transaction's position in the chain. The transaction is in block e.
+func (c *call) setChainPosition(v *view, t *Tx, e node.Entry) error {
 	depth, err := v.depth(e.State)
 	if err != nil {
 		return err

@@ -137,7 +137,7 @@ func getBlockTemplate(c *call) (any, error) {
 	case "", "template":
 		return c.blockTemplate(w.Poll)
 	case "proposal":
-		return c.propose(w.Data)
+		return c.checkProposal(w.Data)
 	}
 	return nil, Errorf(InvalidParameter, "Invalid mode")
 }
@@ -228,7 +228,7 @@ func submitBlock(c *call) (any, error) {
 	if err != nil {
 		return string(chain.Malformed), nil
 	}
-	if why := c.verdict(b); why != "" {
+	if why := c.submitBlock(b); why != "" {
 		return why, nil
 	}
 	return nil, nil
@@ -288,14 +288,14 @@ const (
 	unknownWork  = "unknown-work"
 )
 
-// verdict submits a block. It returns "" if the block is then on the best chain, and otherwise the reason why it is
+// submitBlock submits a block. It returns "" if the block is then on the best chain, and otherwise the reason why it is
 // not.
-func (c *call) verdict(b *chain.Block) string {
+func (c *call) submitBlock(b *chain.Block) string {
 	err := c.Node.SubmitBlock(c.ctx, b)
 	kind := chain.KindOf(err)
 	switch {
 	case err == nil:
-		return c.standing(b)
+		return c.submitOutcome(b)
 	case kind != "":
 		return string(kind)
 	case errors.Is(err, node.ErrKnown):
@@ -308,8 +308,8 @@ func (c *call) verdict(b *chain.Block) string {
 	return rejected
 }
 
-// standing returns "" if an accepted block is on the best chain, and inconclusive if it is on a side branch.
-func (c *call) standing(b *chain.Block) string {
+// submitOutcome returns "" if an accepted block is on the best chain, and inconclusive if it is on a side branch.
+func (c *call) submitOutcome(b *chain.Block) string {
 	v, err := c.view()
 	if err != nil {
 		return rejected
@@ -334,7 +334,7 @@ func getWork(c *call) (any, error) {
 	v := c.httpRequest()
 	v.header.Set("X-Long-Polling", longPath)
 	if c.args[0] != nil {
-		why := c.proven(d, arg[string](c, 0))
+		why := c.submitSolvedHeader(d, arg[string](c, 0))
 		if why != "" {
 			v.header.Set("X-Reject-Reason", why)
 		}
@@ -365,9 +365,9 @@ func (d *workCache) nextWork(ctx context.Context, v httpRequest) (*workTemplate,
 	return d.waitForTip(ctx, prev)
 }
 
-// proven submits a solved header in getwork's format. It returns "" if the block is on the best chain afterwards, and
+// submitSolvedHeader submits a solved header in getwork's format. It returns "" if the block is on the best chain afterwards, and
 // otherwise the reason why it is not.
-func (c *call) proven(d *workCache, data string) string {
+func (c *call) submitSolvedHeader(d *workCache, data string) string {
 	h, err := unpad(data)
 	if err != nil {
 		return string(chain.Malformed)
@@ -376,7 +376,7 @@ func (c *call) proven(d *workCache, data string) string {
 	if b == nil {
 		return unknownWork
 	}
-	return c.verdict(b)
+	return c.submitBlock(b)
 }
 
 // padded is the length in bytes of a header with the padding of SHA-256.

@@ -55,9 +55,9 @@ type fromPage struct{}
 // byPage reports whether a call comes from the web page.
 func byPage(ctx context.Context) bool { return ctx.Value(fromPage{}) != nil }
 
-// session reports whether a request comes from a browser with a valid token for the web page. Requests with a method
+// hasBrowserSession reports whether a request comes from a browser with a valid token for the web page. Requests with a method
 // other than GET and HEAD must also contain pageHeader.
-func (s *Server) session(r *http.Request) bool {
+func (s *Server) hasBrowserSession(r *http.Request) bool {
 	c, err := r.Cookie(s.cookieName())
 	if err != nil || !s.tokens.match("", c.Value) {
 		return false
@@ -70,9 +70,9 @@ func (s *Server) cookieName() string {
 	return pageCookie + port
 }
 
-// page serves the web page to browsers with a valid token and to callers with the password. If the link contains a
-// valid token, page stores the token in a cookie.
-func (s *Server) page(w http.ResponseWriter, r *http.Request) {
+// servePage serves the web page to browsers with a valid token and to callers with the password. If the link contains a
+// valid token, servePage stores the token in a cookie.
+func (s *Server) servePage(w http.ResponseWriter, r *http.Request) {
 	web.Guard(w.Header())
 	if token := r.URL.Query().Get(tokenParam); token != "" && r.URL.Path == "/" && s.tokens.match("", token) {
 		http.SetCookie(w, &http.Cookie{Name: s.cookieName(), Value: token, Path: "/", HttpOnly: true, SameSite: http.SameSiteStrictMode})
@@ -80,7 +80,7 @@ func (s *Server) page(w http.ResponseWriter, r *http.Request) {
 		http.Redirect(w, r, "/", http.StatusSeeOther)
 		return
 	}
-	if !s.session(r) && !s.hasPassword(r) {
+	if !s.hasBrowserSession(r) && !s.hasPassword(r) {
 		w.Header().Set("WWW-Authenticate", pageChallenge)
 		refuse(w, http.StatusUnauthorized, "Open the link with ?token=… that this node printed when it started. "+
 			"It changes with each start; `cairn lab status` lists the links of a lab.")

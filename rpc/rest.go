@@ -28,8 +28,8 @@ type restRequest struct {
 	id       bool   // whether the result is a block id, whose bytes are reversed in the binary format
 }
 
-// rest handles a REST request.
-func (s *Server) rest(w http.ResponseWriter, r *http.Request) {
+// serveREST handles a REST request.
+func (s *Server) serveREST(w http.ResponseWriter, r *http.Request) {
 	q, err := parseREST(r)
 	if err != nil {
 		status := http.StatusBadRequest
@@ -43,7 +43,7 @@ func (s *Server) rest(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	by := &s.users
-	if !s.hasPassword(r) && !s.session(r) {
+	if !s.hasPassword(r) && !s.hasBrowserSession(r) {
 		by = &s.strangers
 	}
 	j := &job{message: message{params: marshal(q.params)}, known: q.method}

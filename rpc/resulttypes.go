@@ -38,8 +38,8 @@ var forms = map[string][]form{
 	"submitblock":       {{"if the block is on the best chain", nil}, as[string]("the reason for a rejection")},
 }
 
-// forms returns the types that a method's result can have. There is at least one.
-func (m *method) forms() []form {
+// resultTypes returns the types that a method's result can have. There is at least one.
+func (m *method) resultTypes() []form {
 	if m.result.Kind() != reflect.Interface {
 		return []form{{"", m.result}}
 	}

@@ -38,10 +38,10 @@ func (q *quota) limit(calls int, unsent int64) {
 // has no wallets, and handles such requests like those to /.
 const walletPath = "/wallet/"
 
-// calls handles an HTTP request that contains JSON-RPC calls. The limit on concurrent calls applies only while a
+// serveCalls handles an HTTP request that contains JSON-RPC calls. The limit on concurrent calls applies only while a
 // method runs, and not while the request and response are transferred. Otherwise, slow callers could block the
 // others.
-func (s *Server) calls(w http.ResponseWriter, r *http.Request) {
+func (s *Server) serveCalls(w http.ResponseWriter, r *http.Request) {
 	s.active.Add(1)
 	defer s.active.Add(-1)
 	long := r.URL.Path == longPath && s.backend.Load().Work
@@ -93,7 +93,7 @@ func (q *quota) send(w http.ResponseWriter, status int, contentType string, answ
 // authorize reports whether the request contains the password or a valid token for the web page. Otherwise, it
 // rejects the request.
 func (s *Server) authorize(w http.ResponseWriter, r *http.Request) bool {
-	if s.hasPassword(r) || s.session(r) {
+	if s.hasPassword(r) || s.hasBrowserSession(r) {
 		return true
 	}
 	w.Header().Set("WWW-Authenticate", challenge(r))

@@ -204,13 +204,13 @@ func (s *Server) addUser(user, password string) {
 
 func (s *Server) routes(events bool) http.Handler {
 	mux := http.NewServeMux()
-	mux.HandleFunc("/healthz", s.health)
-	mux.Handle("/", s.hosts.guard(http.HandlerFunc(s.calls)))
-	mux.Handle("GET /{$}", s.hosts.guard(http.HandlerFunc(s.page)))
-	mux.Handle("GET /assets/", s.hosts.guard(http.HandlerFunc(s.page)))
-	mux.Handle("GET "+restPath, s.hosts.guard(http.HandlerFunc(s.rest)))
+	mux.HandleFunc("/healthz", s.serveHealth)
+	mux.Handle("/", s.hosts.guard(http.HandlerFunc(s.serveCalls)))
+	mux.Handle("GET /{$}", s.hosts.guard(http.HandlerFunc(s.servePage)))
+	mux.Handle("GET /assets/", s.hosts.guard(http.HandlerFunc(s.servePage)))
+	mux.Handle("GET "+restPath, s.hosts.guard(http.HandlerFunc(s.serveREST)))
 	if events {
-		mux.Handle(eventsPath, s.hosts.guard(http.HandlerFunc(s.events)))
+		mux.Handle(eventsPath, s.hosts.guard(http.HandlerFunc(s.serveEvents)))
 	}
 	if s.cfg.Metrics != nil {
 		mux.Handle("/metrics", s.hosts.guard(s.requirePassword(metrics.Handler(s.cfg.Metrics))))

@@ -180,7 +180,7 @@ func asError(err error) *Error {
 
 // arguments parses the positional or named parameters of a call.
 func (m *method) arguments(b *Backend, raw json.RawMessage) ([]any, error) {
-	given, err := m.place(raw)
+	given, err := m.orderedParams(raw)
 	if err != nil {
 		return nil, err
 	}
@@ -199,8 +199,8 @@ func (m *method) arguments(b *Backend, raw json.RawMessage) ([]any, error) {
 	return args, nil
 }
 
-// place returns the parameters of a call as a list, in the order in which the table defines them.
-func (m *method) place(raw json.RawMessage) (given []json.RawMessage, err error) {
+// orderedParams returns the parameters of a call as a list, in the order in which the table defines them.
+func (m *method) orderedParams(raw json.RawMessage) (given []json.RawMessage, err error) {
 	switch {
 	case absent(raw):
 		return nil, nil
@@ -225,7 +225,7 @@ func (m *method) placeNamed(raw json.RawMessage) ([]json.RawMessage, error) {
 	if err := json.Unmarshal(raw, &named); err != nil {
 		return nil, Errorf(ParseError, "Parse error")
 	}
-	first, err := m.place(named["args"])
+	first, err := m.orderedParams(named["args"])
 	if err != nil {
 		return nil, err
 	}
@@ -261,10 +261,10 @@ func Arguments(name string, words []string) (json.RawMessage, error) {
 	if !known {
 		return nil, fmt.Errorf("unknown method %q%s; `cairn rpc help` lists all methods", name, hint(name))
 	}
-	return m.arrange(words)
+	return m.encodeArguments(words)
 }
 
-func (m *method) arrange(words []string) (json.RawMessage, error) {
+func (m *method) encodeArguments(words []string) (json.RawMessage, error) {
 	if slices.ContainsFunc(words, m.isNamedArgument) {
 		return m.wordsByName(words)
 	}

@@ -95,9 +95,9 @@ func (v *view) chooseBlock(blocks []chain.Hash) (e node.Entry, depth int64, err 
 	return e, depth, nil
 }
 
-// heaviest returns the last header on the known branch with the most work. It differs from the tip while blocks
+// heaviestHeader returns the last header on the known branch with the most work. It differs from the tip while blocks
 // on that branch are missing.
-func (v *view) heaviest() (chain.State, error) {
+func (v *view) heaviestHeader() (chain.State, error) {
 	best := v.tip.State
 	tips, err := v.Tips()
 	for _, e := range tips {

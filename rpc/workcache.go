@@ -91,7 +91,7 @@ func (d *workCache) current(ctx context.Context) (*workTemplate, error) {
 	d.mu.Lock()
 	s := d.latest
 	d.mu.Unlock()
-	if s != nil && !s.moved() && time.Now().Before(s.expires) {
+	if s != nil && !s.hasTipMoved() && time.Now().Before(s.expires) {
 		return s, nil
 	}
 	next, err := d.fetch(ctx, s)
@@ -120,7 +120,7 @@ func (d *workCache) fetch(ctx context.Context, last *workTemplate) (*workTemplat
 	return s, nil
 }
 
-func (s *workTemplate) moved() bool {
+func (s *workTemplate) hasTipMoved() bool {
 	select {
 	case <-s.tipMoved:
 		return true

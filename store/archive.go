@@ -57,7 +57,7 @@ func WriteArchive(w io.Writer, h ArchiveHeader, blocks iter.Seq2[Raw, error]) er
 	head = append(head, h.Genesis[:]...)
 	head = binary.BigEndian.AppendUint64(head, h.Blocks)
 	head = append(append(head, byte(len(h.Network))), h.Network...)
-	a.summed(head)
+	a.writeWithChecksum(head)
 	n := uint64(0)
 	for b, err := range blocks {
 		if err != nil {
@@ -95,8 +95,8 @@ func (a *archiveWriter) write(b []byte) {
 	}
 }
 
-// summed writes b, followed by its SHA-256 checksum.
-func (a *archiveWriter) summed(b []byte) {
+// writeWithChecksum writes b, followed by its SHA-256 checksum.
+func (a *archiveWriter) writeWithChecksum(b []byte) {
 	sum := sha256.Sum256(b)
 	a.write(b)
 	a.write(sum[:])
@@ -104,7 +104,7 @@ func (a *archiveWriter) summed(b []byte) {
 
 func (a *archiveWriter) flush() {
 	if len(a.chunk) > 0 {
-		a.summed(append(binary.BigEndian.AppendUint32(nil, uint32(len(a.chunk))), a.chunk...))
+		a.writeWithChecksum(append(binary.BigEndian.AppendUint32(nil, uint32(len(a.chunk))), a.chunk...))
 		a.chunk = a.chunk[:0]
 	}
 }
@@ -139,7 +139,7 @@ func OpenArchive(r io.Reader) (*Archive, error) {
 		return nil, err
 	}
 	a.Network = string(name)
-	return a, a.sum(append(head, name...), 0, "the header's checksum")
+	return a, a.verifyChecksum(append(head, name...), 0, "the header's checksum")
 }
 
 // read fills b with the next bytes of the archive. The other parameters are for error messages: the offset and the
@@ -154,9 +154,9 @@ func (a *Archive) read(b []byte, begin int64, what string) error {
 	return err
 }
 
-// sum reads a checksum from the archive and compares it with that of b. The other parameters are for error messages:
+// verifyChecksum reads a checksum from the archive and compares it with that of b. The other parameters are for error messages:
 // the offset of b in the archive, and the name of the checksum.
-func (a *Archive) sum(b []byte, begin int64, what string) error {
+func (a *Archive) verifyChecksum(b []byte, begin int64, what string) error {
 	var have [sha256.Size]byte
 	if err := a.read(have[:], begin, what); err != nil {
 		return err
@@ -196,7 +196,7 @@ func (a *Archive) next() ([]byte, error) {
 		if err := a.read(raw[4:], begin, "a chunk"); err != nil {
 			return nil, err
 		}
-		return raw[4:], a.sum(raw, begin, "a chunk's checksum")
+		return raw[4:], a.verifyChecksum(raw, begin, "a chunk's checksum")
 	}
 	a.whole.Sum(whole[:0])
 	begin = a.At
@@ -233,12 +233,12 @@ func CutBlocks(chunk []byte) ([]Raw, error) {
 func (r queries) Chain(side bool) (n uint64, blocks iter.Seq2[Raw, error], err error) {
 	var ids []chain.Hash
 	err = r.view(func(s snapshot) error {
-		ids, err = r.chain(s, side)
+		ids, err = r.idsByHeight(s, side)
 		return err
 	})
 	return uint64(len(ids)), func(yield func(Raw, error) bool) {
 		for _, id := range ids {
-			raw, err := r.soundBytes(id)
+			raw, err := r.intactBytes(id)
 			if !yield(Raw{id, raw}, err) || err != nil {
 				return
 			}
@@ -246,8 +246,8 @@ func (r queries) Chain(side bool) (n uint64, blocks iter.Seq2[Raw, error], err e
 	}, err
 }
 
-// soundBytes returns the encoded body of a block. It returns an error if the body does not match the block's id.
-func (r queries) soundBytes(id chain.Hash) ([]byte, error) {
+// intactBytes returns the encoded body of a block. It returns an error if the body does not match the block's id.
+func (r queries) intactBytes(id chain.Hash) ([]byte, error) {
 	raw, err := r.BodyBytes(id)
 	if err != nil {
 		return nil, err
@@ -258,9 +258,9 @@ func (r queries) soundBytes(id chain.Hash) ([]byte, error) {
 	return raw, nil
 }
 
-// chain returns the ids of complete blocks by height. If side is set, it includes the blocks of all branches. At each
+// idsByHeight returns the ids of complete blocks by height. If side is set, it includes the blocks of all branches. At each
 // height, the best chain's block then comes first.
-func (r queries) chain(s snapshot, side bool) (ids []chain.Hash, err error) {
+func (r queries) idsByHeight(s snapshot, side bool) (ids []chain.Hash, err error) {
 	if !side {
 		err := s.each(span{prefix: []byte{kindHeight}, from: keyHeight(1)}, func(_, id []byte) error {
 			ids = append(ids, chain.Hash(id))

@@ -68,7 +68,7 @@ func (b *chainDB) Audit() *Audit {
 	if err := b.Settle(); err != nil {
 		a.Fault("the indexes of the newest blocks cannot be written: %v", err)
 	}
-	a.genesis()
+	a.checkGenesis()
 	return a
 }
 
@@ -95,7 +95,7 @@ func (a *Audit) Len() (n int, err error) {
 func (a *Audit) Blocks() iter.Seq2[Raw, error] {
 	return func(yield func(Raw, error) bool) {
 		for from := keysEntryAt(1); ; {
-			keys, err := a.standing(from)
+			keys, err := a.heightIndexKeys(from)
 			if err != nil {
 				yield(Raw{}, err)
 				return
@@ -118,8 +118,8 @@ func (a *Audit) Blocks() iter.Seq2[Raw, error] {
 	}
 }
 
-// standing returns up to 1,024 keys of the index of blocks by height, starting at the given key.
-func (a *Audit) standing(from []byte) (keys [][]byte, err error) {
+// heightIndexKeys returns up to 1,024 keys of the index of blocks by height, starting at the given key.
+func (a *Audit) heightIndexKeys(from []byte) (keys [][]byte, err error) {
 	err = a.view(func(s snapshot) error {
 		return enough(s.each(span{prefix: []byte{kindEntryAt}, from: from, keys: true}, func(key, _ []byte) error {
 			if len(key) == len(keysEntryAt(0))+32 { // skip keys of any other length; Finish reports them as superfluous keys
@@ -134,23 +134,23 @@ func (a *Audit) standing(from []byte) (keys [][]byte, err error) {
 	return keys, err
 }
 
-func (a *Audit) genesis() {
+func (a *Audit) checkGenesis() {
 	b, err := chain.DecodeTrusted(a.p.GenesisID(), a.p.Genesis.Bytes())
 	if err != nil {
 		a.Fault("genesis: %v", err)
 		return
 	}
 	s := a.p.GenesisState()
-	a.lookUp(b.ID(), keyEntryAt(0, b.ID()), nil)
-	a.lookUp(b.ID(), keyEntry(b.ID()), encodeEntry(node.Entry{Header: b.Header(), State: s, Status: node.Complete}))
+	a.expectValue(b.ID(), keyEntryAt(0, b.ID()), nil)
+	a.expectValue(b.ID(), keyEntry(b.ID()), encodeEntry(node.Entry{Header: b.Header(), State: s, Status: node.Complete}))
 	if raw, err := a.BodyBytes(b.ID()); err != nil || !bytes.Equal(raw, a.p.Genesis.Bytes()) {
 		a.Fault("body of the genesis %v: %v", b.ID(), differs(err))
 	}
-	a.body(b)
+	a.checkBodyKeys(b)
 	if d, err := a.diff(b); err != nil || !sameDiff(d, a.p.GenesisCoins()) {
 		a.Fault("diff of the genesis %v: %s", b.ID(), differs(err))
 	}
-	a.effects(b, s, a.p.GenesisCoins())
+	a.checkBestChainKeys(b, s, a.p.GenesisCoins())
 }
 
 // Hold checks everything that the store contains about a block. Call it for each block from Blocks. The parameter b
@@ -172,7 +172,7 @@ func (a *Audit) Hold(raw Raw, b chain.CheckedBlock, broken error) {
 		a.Fault("entry %v at height %d is not what its header and its parent say (%v)", raw.ID, e.State.Height, err)
 	}
 	a.want[kindEntry]++
-	a.lookUp(raw.ID, keyEntryAt(e.State.Height, raw.ID), nil)
+	a.expectValue(raw.ID, keyEntryAt(e.State.Height, raw.ID), nil)
 	switch {
 	case e.Status == node.Condemned:
 		return
@@ -185,14 +185,14 @@ func (a *Audit) Hold(raw Raw, b chain.CheckedBlock, broken error) {
 		a.Fault("body of block %v at height %d: %v", raw.ID, e.State.Height, broken)
 		return
 	}
-	a.body(b)
+	a.checkBodyKeys(b)
 	at, err := a.At(e.State.Height)
 	if err != nil || at != raw.ID { // the block is on a side branch, or the index of heights lacks it, which Finish reports
 		a.checkSideBlock(parent.State, b)
 		return
 	}
 	if state, diff, ok := a.connect(parent.State, b); ok {
-		a.effects(b, state, diff)
+		a.checkBestChainKeys(b, state, diff)
 	}
 }
 
@@ -205,11 +205,11 @@ func (a *Audit) checkSideBlock(parent chain.State, b chain.CheckedBlock) {
 	a.connect(parent, b)
 }
 
-// body checks the index keys that a block with a stored body must have on any branch.
-func (a *Audit) body(b chain.CheckedBlock) {
+// checkBodyKeys checks the index keys that a block with a stored body must have on any branch.
+func (a *Audit) checkBodyKeys(b chain.CheckedBlock) {
 	a.want[kindBody]++
 	for _, key := range bodyKeys(b) {
-		a.lookUp(b.ID(), key, nil)
+		a.expectValue(b.ID(), key, nil)
 	}
 }
 
@@ -245,37 +245,37 @@ func (a *Audit) diff(b chain.CheckedBlock) (chain.Diff, error) {
 	return decodeDiff(b, raw)
 }
 
-// effects checks the keys that a block must have only if it is on the best chain.
-func (a *Audit) effects(b chain.CheckedBlock, s chain.State, d chain.Diff) {
+// checkBestChainKeys checks the keys that a block must have only if it is on the best chain.
+func (a *Audit) checkBestChainKeys(b chain.CheckedBlock, s chain.State, d chain.Diff) {
 	id := b.ID()
-	a.lookUp(b.ID(), keyHeight(s.Height), id[:])
+	a.expectValue(b.ID(), keyHeight(s.Height), id[:])
 	for key, item := range historyItems(b, s.Height) {
-		a.lookUp(b.ID(), keyHistory(key.owner, key.at), encodeItem(item))
+		a.expectValue(b.ID(), keyHistory(key.owner, key.at), encodeItem(item))
 	}
 	for _, c := range d.Spent {
-		a.coin(c)
+		a.toggleCoin(c)
 		a.want[kindCoin]--
 		a.want[kindOwned]--
-		a.absent(b.ID(), keyCoin(c.OutPoint))
-		a.absent(b.ID(), keyOwned(c.Owner, c.OutPoint))
+		a.expectAbsent(b.ID(), keyCoin(c.OutPoint))
+		a.expectAbsent(b.ID(), keyOwned(c.Owner, c.OutPoint))
 	}
 	for _, c := range d.Created {
-		a.coin(c)
+		a.toggleCoin(c)
 		a.want[kindCoin]++
 		a.want[kindOwned]++
 	}
 }
 
-// coin adds a coin to the XOR of hashes or, if the coin was already added, removes it.
-func (a *Audit) coin(c chain.Coin) {
+// toggleCoin adds a coin to the XOR of hashes or, if the coin was already added, removes it.
+func (a *Audit) toggleCoin(c chain.Coin) {
 	sum := sha256.Sum256(append(keyCoin(c.OutPoint), encodeCoin(c)...))
 	for i := range sum {
 		a.coins[i] ^= sum[i]
 	}
 }
 
-// lookUp records a fault unless the key exists and has the given value. A nil value means an empty value.
-func (a *Audit) lookUp(block chain.Hash, key, value []byte) {
+// expectValue records a fault unless the key exists and has the given value. A nil value means an empty value.
+func (a *Audit) expectValue(block chain.Hash, key, value []byte) {
 	a.want[key[0]]++
 	have, err := a.valueOf(key)
 	if err != nil || !bytes.Equal(have, value) {
@@ -283,7 +283,7 @@ func (a *Audit) lookUp(block chain.Hash, key, value []byte) {
 	}
 }
 
-func (a *Audit) absent(block chain.Hash, key []byte) {
+func (a *Audit) expectAbsent(block chain.Hash, key []byte) {
 	if _, err := a.valueOf(key); !errors.Is(err, node.ErrUnknown) {
 		a.Fault("%s of block %v: still there though it is spent (%v)", kinds[key[0]], block, printed(key))
 	}
@@ -334,7 +334,7 @@ func (a *Audit) Finish() error {
 		}
 	}
 	slices.Sort(a.faults)
-	return a.sum()
+	return a.checkCoinSum()
 }
 
 // end checks that the tip is the last block of the best chain.
@@ -356,9 +356,9 @@ func (a *Audit) end() {
 	}
 }
 
-// sum removes all stored coins from the XOR of hashes, which must then be zero. It also compares each coin with its
+// checkCoinSum removes all stored coins from the XOR of hashes, which must then be zero. It also compares each coin with its
 // entry in the index of coins by address.
-func (a *Audit) sum() error {
+func (a *Audit) checkCoinSum() error {
 	err := a.view(func(s snapshot) error {
 		return s.each(span{prefix: []byte{kindCoin}}, func(key, value []byte) error {
 			c, err := decodeCoin(readOutPoint(key[1:]), value)
@@ -366,7 +366,7 @@ func (a *Audit) sum() error {
 				a.Fault("%v", err)
 				return nil
 			}
-			a.coin(c)
+			a.toggleCoin(c)
 			owned, err := s.get(keyOwned(c.Owner, c.OutPoint))
 			if err != nil || !bytes.Equal(owned, appendCoin(nil, c)) {
 				a.Fault("coin by address: that of %v is not the coin %v", printed(key), c)

@@ -200,7 +200,7 @@ func (b *chainDB) startWriteBack(c Config) error {
 		}
 		return err
 	}
-	if !b.limits.none() && b.readOnly == nil {
+	if !b.limits.isDisabled() && b.readOnly == nil {
 		b.flusher = startFlusher(b)
 	}
 	return nil

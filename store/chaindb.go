@@ -103,7 +103,7 @@ func (b *chainDB) writeGenesis() error {
 	p := newPlan(empty{}, b.kv.batchLimit())
 	p.step = newBatch()
 	p.bodies[s.ID] = genesis
-	if err := p.enter(e, s.ID); err != nil {
+	if err := p.addEntry(e, s.ID); err != nil {
 		return err
 	}
 	if err := p.writeTip(s, chain.Hash{}, b.params.GenesisCoins()); err != nil {
@@ -184,7 +184,7 @@ func (b *chainDB) write(batches []*batch) (n int, err error) {
 // flushed. In the latter case, prepare first flushes the cache, so that the commit can delete the block's index
 // entries.
 func (b *chainDB) prepare(steps []node.Step) (*unflushedState, error) {
-	if b.limits.none() {
+	if b.limits.isDisabled() {
 		return nil, b.writeFailure()
 	}
 	if err := b.waitForFlush(); err != nil {

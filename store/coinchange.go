@@ -47,8 +47,8 @@ func (f *coinChange) unchanged() bool {
 	return f.unspent() == f.onDisk && !(f.onDisk && f.heightChanged)
 }
 
-// uncreate records that the block that created the coin was disconnected.
-func (f *coinChange) uncreate() { f.uncreated, f.created, f.spentAt = true, false, 0 }
+// undoCreation records that the block that created the coin was disconnected.
+func (f *coinChange) undoCreation() { f.uncreated, f.created, f.spentAt = true, false, 0 }
 
 // recreate records that a block at the given height creates the coin again.
 func (f *coinChange) recreate(height uint64) {

@@ -213,7 +213,7 @@ func (l *dirtyLayer) change(c chain.Coin, below bool) *coinChange {
 func (l *dirtyLayer) disconnect(d chain.Diff) {
 	for _, c := range d.Spent {
 		f := l.change(c, true)
-		f.uncreate()
+		f.undoCreation()
 		l.dropUnchanged(c.OutPoint, f)
 	}
 	for _, c := range d.Created {

@@ -82,8 +82,8 @@ func (m *overlaySnapshot) each(s span, f func(key, value []byte) error) error {
 	return err
 }
 
-// order compares two keys. In a backward span, the greater key comes first.
-func (s span) order(a, b []byte) int {
+// compareKeys compares two keys. In a backward span, the greater key comes first.
+func (s span) compareKeys(a, b []byte) int {
 	if s.backward {
 		a, b = b, a
 	}
@@ -117,7 +117,7 @@ func (w *mergeIterator) emitUpTo(key []byte) (due bool, err error) {
 		}
 		next, c := w.unflushed[0], -1
 		if key != nil {
-			c = w.order(next.key, key)
+			c = w.compareKeys(next.key, key)
 		}
 		if c > 0 {
 			return false, nil

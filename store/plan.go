@@ -78,7 +78,7 @@ func (p *plan) change(s node.Step) error {
 		p.bodies[b.ID()] = b
 	}
 	for _, e := range s.Entries {
-		if err := p.enter(e, s.Tip); err != nil {
+		if err := p.addEntry(e, s.Tip); err != nil {
 			return err
 		}
 	}
@@ -87,7 +87,7 @@ func (p *plan) change(s node.Step) error {
 			return err
 		}
 	}
-	if err := p.move(s); err != nil {
+	if err := p.planTipMove(s); err != nil {
 		return err
 	}
 	for _, id := range s.Condemned {
@@ -98,8 +98,8 @@ func (p *plan) change(s node.Step) error {
 	return nil
 }
 
-// enter adds the entry of a new block to the current step and, if the entry is complete, the block's body.
-func (p *plan) enter(e node.Entry, tip chain.Hash) error {
+// addEntry adds the entry of a new block to the current step and, if the entry is complete, the block's body.
+func (p *plan) addEntry(e node.Entry, tip chain.Hash) error {
 	id := e.State.ID
 	if id != e.Header.ID() || e.State.Bits != e.Header.Bits || e.State.Time != e.Header.Time {
 		return logicError("the state of entry %v does not match its header", id)
@@ -206,9 +206,9 @@ func (p *plan) condemn(id chain.Hash) error {
 	return nil
 }
 
-// move plans the change of the tip in a step: the tip is disconnected, a child is connected to it, or it remains
+// planTipMove plans the change of the tip in a step: the tip is disconnected, a child is connected to it, or it remains
 // unchanged.
-func (p *plan) move(s node.Step) error {
+func (p *plan) planTipMove(s node.Step) error {
 	old, err := p.tip()
 	if err != nil {
 		return err

@@ -15,7 +15,7 @@ type Reader struct {
 // Reader returns a Reader for the latest snapshot. The caller must close it.
 func (b *chainDB) Reader() (*Reader, error) {
 	r := &Reader{book: b}
-	r.queries = queries{r.look}
+	r.queries = queries{r.withSnapshot}
 	if err := b.whileOpen(func() error {
 		h := b.latest.acquire()
 		r.hold, r.free = h.snapshot, func() { b.latest.release(h) }
@@ -27,7 +27,7 @@ func (b *chainDB) Reader() (*Reader, error) {
 	return r, nil
 }
 
-func (r *Reader) look(f func(snapshot) error) error {
+func (r *Reader) withSnapshot(f func(snapshot) error) error {
 	return r.book.whileOpen(func() error {
 		r.busy.RLock()
 		defer r.busy.RUnlock()

@@ -92,7 +92,7 @@ func (r *Rebuild) start() error {
 		return err
 	}
 	if r.db, err = openNew(r.cfg); err == nil {
-		err = r.room()
+		err = r.checkDiskSpace()
 	}
 	if full := (*FullError)(nil); errors.As(err, &full) {
 		err = fmt.Errorf("a new database does not fit beside the old one: %w", err)
@@ -100,9 +100,9 @@ func (r *Rebuild) start() error {
 	return err
 }
 
-// room returns a *FullError unless the disk has space for the missing part of the new database, and for running a
+// checkDiskSpace returns a *FullError unless the disk has space for the missing part of the new database, and for running a
 // node afterwards. It assumes that the new database will be as large as the keys and values in the old one.
-func (r *Rebuild) room() error {
+func (r *Rebuild) checkDiskSpace() error {
 	var all, missing int64
 	for _, b := range r.order {
 		all += int64(b.at.Size)
@@ -136,7 +136,7 @@ func (r *Rebuild) read() (err error) {
 	if err != nil {
 		return err
 	}
-	r.arrange(bodies)
+	r.sortParentsFirst(bodies)
 	return nil
 }
 
@@ -161,9 +161,9 @@ func (r *Rebuild) addBody(bodies map[chain.Hash]*bodyNode, id chain.Hash, e salv
 	return nil
 }
 
-// arrange sorts the bodies so that parents precede their children. The blocks of the best branch come first, and then
+// sortParentsFirst sorts the bodies so that parents precede their children. The blocks of the best branch come first, and then
 // all others by height. The best branch is that of the old tip, unless another one has more work.
-func (r *Rebuild) arrange(bodies map[chain.Hash]*bodyNode) {
+func (r *Rebuild) sortParentsFirst(bodies map[chain.Hash]*bodyNode) {
 	for id, f := range bodies {
 		if parent := bodies[f.header.Prev]; parent != nil {
 			parent.children = append(parent.children, id)

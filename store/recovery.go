@@ -60,7 +60,7 @@ func (b *chainDB) recoverUnflushed() error {
 		return b.readOnly // the interrupted flush may have written keys that must now be deleted, which is impossible in a read-only database
 	}
 	f := recovery{chainDB: b, within: b.limits, tip: from, all: first.len() + second.len() + len(aside)}
-	if f.within.none() {
+	if f.within.isDisabled() {
 		f.within = defaultFlushLimits
 	}
 	if f.all > 0 {
@@ -174,7 +174,7 @@ func (f *recovery) replayBlock(due unflushedBlock, kind moveKind) error {
 	}
 	l.add(m)
 	f.tip = l.tip
-	if f.done++; f.done < f.all && !f.within.full(l) {
+	if f.done++; f.done < f.all && !f.within.isHalfFull(l) {
 		return nil
 	}
 	if err := f.flushAll(); err != nil {

@@ -23,15 +23,15 @@ func (m *overlaySnapshot) unflushedEntries(s span) entrySource {
 	case kindHistory:
 		return m.unflushedHistory(s)
 	case kindTx:
-		return s.once(m.unflushedTxs)
+		return s.singleBatchSource(m.unflushedTxs)
 	default:
-		return s.once(m.unflushedSpends)
+		return s.singleBatchSource(m.unflushedSpends)
 	}
 }
 
-// once returns a source that returns all entries of the span at its first call, and none after that. It gets them from
+// singleBatchSource returns a source that returns all entries of the span at its first call, and none after that. It gets them from
 // the function derive.
-func (s span) once(derive func(prefix []byte, note func(key, value []byte)) error) entrySource {
+func (s span) singleBatchSource(derive func(prefix []byte, note func(key, value []byte)) error) entrySource {
 	done := false
 	return func() ([]keyValue, error) {
 		if done {
@@ -59,7 +59,7 @@ func (s span) gather(derive func(prefix []byte, note func(key, value []byte)) er
 	for key, value := range changes {
 		pairs = append(pairs, keyValue{[]byte(key), value})
 	}
-	slices.SortFunc(pairs, func(a, b keyValue) int { return s.order(a.key, b.key) })
+	slices.SortFunc(pairs, func(a, b keyValue) int { return s.compareKeys(a.key, b.key) })
 	return pairs, err
 }
 

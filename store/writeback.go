@@ -20,10 +20,12 @@ type flushLimits struct {
 	blocks int
 }
 
-func (g flushLimits) none() bool { return g.bytes <= 0 || g.blocks <= 0 }
+func (g flushLimits) isDisabled() bool { return g.bytes <= 0 || g.blocks <= 0 }
 
-// full reports whether a layer has reached half of a limit. It is then frozen, and further changes go to a new layer.
-func (g flushLimits) full(l *dirtyLayer) bool { return 2*l.weight >= g.bytes || 2*l.size() >= g.blocks }
+// isHalfFull reports whether a layer has reached half of a limit. It is then frozen, and further changes go to a new layer.
+func (g flushLimits) isHalfFull(l *dirtyLayer) bool {
+	return 2*l.weight >= g.bytes || 2*l.size() >= g.blocks
+}
 
 // writeBack is the write-back cache of a chainDB. It contains the index changes of committed blocks until they are
 // flushed to disk. All fields are guarded by chainDB.writing.
@@ -111,10 +113,10 @@ func (b *chainDB) refreshSnapshot() error {
 
 // waitForFlush waits until the write-back cache is within its limits.
 func (b *chainDB) waitForFlush() error {
-	if b.unflushedBlocks() > logFrom && len(b.layers) > 1 && b.limits.full(b.layers[1]) {
+	if b.unflushedBlocks() > logFrom && len(b.layers) > 1 && b.limits.isHalfFull(b.layers[1]) {
 		b.logf(slog.LevelInfo, "waiting until the indexes of the previous %d blocks are written", b.layers[0].size())
 	}
-	for len(b.layers) > 1 && b.limits.full(b.layers[1]) && b.failure == nil {
+	for len(b.layers) > 1 && b.limits.isHalfFull(b.layers[1]) && b.failure == nil {
 		if err := b.flushNext(); err != nil {
 			return cmp.Or(b.writeFailure(), err)
 		}
@@ -307,8 +309,8 @@ func (b *chainDB) scheduleFlush() {
 		return
 	}
 	newest := b.layers[len(b.layers)-1]
-	switch full := !newest.frozen && b.limits.full(newest); {
-	case b.flusher == nil && b.limits.full(b.layers[0]):
+	switch full := !newest.frozen && b.limits.isHalfFull(newest); {
+	case b.flusher == nil && b.limits.isHalfFull(b.layers[0]):
 		_ = b.flushNext() // ignore the error: if the store can no longer write, the next commit returns it
 	case b.flusher != nil && full:
 		signal(b.flusher.full)

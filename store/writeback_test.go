@@ -131,7 +131,7 @@ func tellTheSame(t *testing.T, seed uint64) {
 	}
 	w.compare(t, s)
 	for r, want := range kept {
-		sameDisks(t, visibleKeysOf(t, r.look), want)
+		sameDisks(t, visibleKeysOf(t, r.withSnapshot), want)
 		r.Close()
 	}
 }
@@ -636,7 +636,7 @@ func TestReorgOfUnflushedBlocksSkipsUndoneWrites(t *testing.T) {
 			sameDisks(t, flushedKeys(t, openWithWriteBack(t, p, again, flushLimits{}).chainDB), states[n])
 			commit(t, s, steps[n:]...)
 			sameDisks(t, flushedKeys(t, s.chainDB), states[len(steps)])
-			sameDisks(t, visibleKeysOf(t, old.look), states[0])
+			sameDisks(t, visibleKeysOf(t, old.withSnapshot), states[0])
 			old.Close()
 		}
 		if done && fail < 3 {

@@ -96,7 +96,7 @@ func read(g *Signed) (t terms, ok bool) {
 		return t, false
 	}
 	r := [32]byte(g.Sig[:32])
-	if !t.r.lift(&r) || !t.p.lift(&g.Key) {
+	if !t.r.liftX(&r) || !t.p.liftX(&g.Key) {
 		return t, false
 	}
 	e := challenge(g)

@@ -8,9 +8,9 @@ import (
 // coordinates, so point cannot represent it.
 type point struct{ x, y btcec.FieldVal }
 
-// lift sets p to the point with the given x coordinate and an even y (BIP340, lift_x). It returns false if there is
+// liftX sets p to the point with the given x coordinate and an even y (BIP340, lift_x). It returns false if there is
 // no such point, or if x is not less than the field size.
-func (p *point) lift(x *[32]byte) bool {
+func (p *point) liftX(x *[32]byte) bool {
 	return p.x.SetBytes(x) == 0 && btcec.DecompressY(&p.x, false, &p.y)
 }
 
@@ -81,13 +81,13 @@ type groups struct {
 	points      []point
 	start, size []int
 
-	denominators, products []btcec.FieldVal // scratch space of the method halve
+	denominators, products []btcec.FieldVal // scratch space of addPairs
 }
 
-// cast distributes points among n groups. number[i] is the group of points[i]: j adds the point to group j, −j adds
-// the negated point to group j, and 0 omits the point. If number is longer than points, cast starts again from the
+// distribute distributes points among n groups. number[i] is the group of points[i]: j adds the point to group j, −j adds
+// the negated point to group j, and 0 omits the point. If number is longer than points, distribute starts again from the
 // first point.
-func (g *groups) cast(points []point, number []int32, n int) {
+func (g *groups) distribute(points []point, number []int32, n int) {
 	g.start, g.size = resize(g.start, n), resize(g.size, n)
 	g.layOut(number)
 	for i, j := range number {
@@ -130,12 +130,12 @@ func resize[T any](s []T, n int) []T {
 // reduce replaces the points in each group by their sum. If the sum is the point at infinity, the group becomes
 // empty.
 func (g *groups) reduce() {
-	for g.halve() {
+	for g.addPairs() {
 	}
 }
 
-// only returns the single point that remains in group j after a call of reduce, or nil if the group is empty.
-func (g *groups) only(j int) *point {
+// remainingPoint returns the single point that remains in group j after a call of reduce, or nil if the group is empty.
+func (g *groups) remainingPoint(j int) *point {
 	if g.size[j] == 0 {
 		return nil
 	}
@@ -147,7 +147,7 @@ func (g *groups) only(j int) *point {
 func (g *groups) sums() (sums []point, number []int32) {
 	g.reduce()
 	for j := range g.size {
-		if p := g.only(j); p != nil {
+		if p := g.remainingPoint(j); p != nil {
 			sums = append(sums, *p)
 			number = append(number, int32(j))
 		}
@@ -155,9 +155,9 @@ func (g *groups) sums() (sums []point, number []int32) {
 	return sums, number
 }
 
-// halve replaces each pair of points in a group by its sum. It returns false if no group contained a pair. All
+// addPairs replaces each pair of points in a group by its sum. It returns false if no group contained a pair. All
 // additions share one field inversion. For thousands of points, this makes affine coordinates faster than any others.
-func (g *groups) halve() bool {
+func (g *groups) addPairs() bool {
 	g.denominators = g.denominators[:0]
 	for j, size := range g.size {
 		in := g.points[g.start[j]:][:size]

@@ -28,9 +28,9 @@ func halfOf(k *btcec.ModNScalar) (h half) {
 	return h
 }
 
-// digits writes h to out as signed digits of c bits, lowest digit first: h is the sum of out[i]·2^(c·i). The absolute
+// signedDigits writes h to out as signed digits of c bits, lowest digit first: h is the sum of out[i]·2^(c·i). The absolute
 // value of each digit is at most 2^(c-1).
-func (h half) digits(c int, out []int16) {
+func (h half) signedDigits(c int, out []int16) {
 	carry := 0
 	for i := range out {
 		d := h.bits(i*c, c) + carry

@@ -41,7 +41,7 @@ func (s *sum) total(out *btcec.JacobianPoint) {
 	var g groups
 	pass := len(s.points) * max(1, passLength/len(s.points))
 	for end := len(digits); end > 0; end -= pass {
-		weighed := g.weigh(s.points, digits[max(0, end-pass):end], c)
+		weighed := g.weightedSums(s.points, digits[max(0, end-pass):end], c)
 		for _, p := range slices.Backward(weighed) {
 			for range c {
 				btcec.DoubleNonConst(out, out)
@@ -58,7 +58,7 @@ func (s *sum) digits(c int) []int16 {
 	all := make([]int16, n*len(s.scalars))
 	var one [128]int16
 	for i, k := range s.scalars {
-		k.digits(c, one[:n])
+		k.signedDigits(c, one[:n])
 		for d, digit := range one[:n] {
 			all[d*len(s.scalars)+i] = digit
 		}
@@ -76,28 +76,28 @@ func digitBits(points int) int {
 	return min(max(bits.Len(uint(points))-3, 4), 13)
 }
 
-// weigh computes Σ digit·point for each of several digit positions. For each position, bucket Bⱼ contains the points
+// weightedSums computes Σ digit·point for each of several digit positions. For each position, bucket Bⱼ contains the points
 // whose digit is j, so the result is Σ j·Bⱼ. To avoid multiplying every bucket by its number, the buckets are
 // arranged in rows and columns, with j = row·2^m + column. Then Σ j·Bⱼ is 2^m·Σ row·(sum of the row) + Σ column·(sum
 // of the column), which requires far fewer multiplications.
-func (g *groups) weigh(points []point, digits []int16, c int) []btcec.JacobianPoint {
+func (g *groups) weightedSums(points []point, digits []int16, c int) []btcec.JacobianPoint {
 	n, m := len(digits)/len(points), (c-1)/2
 	buckets := table{1<<(c-1) + 1}
 	cells := make([]int32, len(digits))
 	for i, d := range digits {
-		cells[i] = buckets.cell(i/len(points), int(d))
+		cells[i] = buckets.groupIndex(i/len(points), int(d))
 	}
-	g.cast(points, cells, n*buckets.width)
+	g.distribute(points, cells, n*buckets.width)
 	sums, number := g.sums()
 
 	weighed := make([]btcec.JacobianPoint, n)
-	g.fold(sums, number, buckets, table{1<<(c-1-m) + 1}, func(j int) int { return j >> m }, weighed)
+	g.sumWeightedLines(sums, number, buckets, table{1<<(c-1-m) + 1}, func(j int) int { return j >> m }, weighed)
 	for i := range weighed {
 		for range m {
 			btcec.DoubleNonConst(&weighed[i], &weighed[i])
 		}
 	}
-	g.fold(sums, number, buckets, table{1 << m}, func(j int) int { return j & (1<<m - 1) }, weighed)
+	g.sumWeightedLines(sums, number, buckets, table{1 << m}, func(j int) int { return j & (1<<m - 1) }, weighed)
 	return weighed
 }
 
@@ -106,9 +106,9 @@ func (g *groups) weigh(points []point, digits []int16, c int) []btcec.JacobianPo
 // in a line, one for each weight.
 type table struct{ width int }
 
-// cell returns the number of the group for a weight in the given line. As the method cast expects, the number is
+// groupIndex returns the number of the group for a weight in the given line. As distribute expects, the number is
 // negative if the weight is negative, and 0 if the weight is 0.
-func (t table) cell(line, weight int) int32 {
+func (t table) groupIndex(line, weight int) int32 {
 	switch {
 	case weight < 0:
 		return -int32(line*t.width - weight)
@@ -118,20 +118,20 @@ func (t table) cell(line, weight int) int32 {
 	return 0
 }
 
-// fold adds up the points in each row or column, multiplies each of these sums by its weight, and adds the products
-// to totals, which has one element for each digit position. To avoid the multiplications, fold keeps a running sum,
+// sumWeightedLines adds up the points in each row or column, multiplies each of these sums by its weight, and adds the products
+// to totals, which has one element for each digit position. To avoid the multiplications, sumWeightedLines keeps a running sum,
 // starting at the highest weight.
-func (g *groups) fold(sums []point, number []int32, from, to table, weight func(int) int, totals []btcec.JacobianPoint) {
+func (g *groups) sumWeightedLines(sums []point, number []int32, from, to table, weight func(int) int, totals []btcec.JacobianPoint) {
 	cells := make([]int32, len(sums))
 	for i, j := range number {
-		cells[i] = to.cell(int(j)/from.width, weight(int(j)%from.width))
+		cells[i] = to.groupIndex(int(j)/from.width, weight(int(j)%from.width))
 	}
-	g.cast(sums, cells, len(totals)*to.width)
+	g.distribute(sums, cells, len(totals)*to.width)
 	g.reduce()
 	for line := range totals {
 		var running btcec.JacobianPoint
 		for w := to.width - 1; w > 0; w-- {
-			if p := g.only(line*to.width + w); p != nil {
+			if p := g.remainingPoint(line*to.width + w); p != nil {
 				affine := p.jacobian()
 				btcec.AddNonConst(&running, &affine, &running)
 			}

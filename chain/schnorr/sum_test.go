@@ -82,7 +82,7 @@ func TestScalarDigitsRecombineToOriginal(t *testing.T) {
 	for c := 1; c <= 13; c++ {
 		digits := make([]int16, 128/c+1)
 		for _, h := range halves {
-			h.digits(c, digits)
+			h.signedDigits(c, digits)
 			sum := new(big.Int)
 			for i := len(digits) - 1; i >= 0; i-- {
 				if d := digits[i]; max(d, -d) > 1<<(c-1) {

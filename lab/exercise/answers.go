@@ -31,7 +31,7 @@ func (a *attempt) checkProof() Check {
 		text = phrase.New("block {height} proves it", "height", height)
 		proves, otherwise = a.isWithheld(height), phrase.New("no node withheld a block of that height")
 	}
-	if a.accused() != a.first {
+	if a.accusedNode() != a.first {
 		proves, otherwise = false, phrase.New("it is no evidence against the node that you named")
 	}
 	return worded(text, proves, otherwise)

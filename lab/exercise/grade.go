@@ -30,14 +30,14 @@ const (
 func Grade(s *Solution, version string, ended func() error) (outcome Outcome, why string) {
 	switch {
 	case isNewer(s.Version, version):
-		return Uncheckable, "the page is from a newer version: mark the link with " + s.maker()
+		return Uncheckable, "the page is from a newer version: mark the link with " + s.programName()
 	case !IsRef(s.Ref):
 		return Unreadable, "the link shows a run, but no exercise"
 	}
 	r, err := mark(s, ended)
 	switch {
 	case errors.Is(err, errNewer):
-		return Uncheckable, fmt.Sprintf("%v: mark the link with %s", err, s.maker())
+		return Uncheckable, fmt.Sprintf("%v: mark the link with %s", err, s.programName())
 	case err != nil && ended() != nil:
 		return Uncheckable, err.Error()
 	case err != nil:
@@ -60,7 +60,7 @@ func (s *Solution) compare(r *Result) (outcome Outcome, why string) {
 	case s.Seal == "" && (s.Hash == r.Hash || s.Hash == ""):
 		return Tampered, "the link claims another result than its actions lead to"
 	default:
-		return Uncheckable, "this version does not repeat the page's result: mark the link with " + s.maker()
+		return Uncheckable, "this version does not repeat the page's result: mark the link with " + s.programName()
 	}
 	if r.Solved {
 		return Solved, remark
@@ -68,8 +68,8 @@ func (s *Solution) compare(r *Result) (outcome Outcome, why string) {
 	return NotSolved, strings.TrimSuffix("not met: "+r.Why()+"; "+remark, "; ")
 }
 
-// maker names the program that wrote the page from which a solution comes.
-func (s *Solution) maker() string {
+// programName names the program that wrote the page from which a solution comes.
+func (s *Solution) programName() string {
 	if s.Version == "" {
 		return "the version of cairn that wrote the page"
 	}

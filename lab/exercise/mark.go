@@ -79,7 +79,7 @@ func mark(s *Solution, ended func() error) (*Result, error) {
 		return nil, err
 	}
 	a := &attempt{Instance: i, acts: s.Acts, answer: s.Answer, ended: ended}
-	if err := a.repeat(); err != nil {
+	if err := a.replay(); err != nil {
 		return nil, err
 	}
 	if a.claims, err = a.live.Claims(); err != nil {
@@ -133,8 +133,8 @@ type attempt struct {
 	claims   []judge.Check // verdicts on the claims of the scenario, in their order
 }
 
-// repeat runs the scenario with the events that the student applied.
-func (a *attempt) repeat() (err error) {
+// replay runs the scenario with the events that the student applied.
+func (a *attempt) replay() (err error) {
 	if len(a.acts) > maxActs {
 		return fmt.Errorf("the solution has %d actions: the limit is %d", len(a.acts), maxActs)
 	}
@@ -145,18 +145,18 @@ func (a *attempt) repeat() (err error) {
 		if act.At < a.live.Now() || act.At < a.Start {
 			return errors.New("the actions are not in order")
 		}
-		if err := a.pass(act.At); err != nil {
+		if err := a.advanceTo(act.At); err != nil {
 			return err
 		}
 		if a.live.Do(act.Text) == nil { // otherwise a node rejected the payment, as it did when the student made it
 			a.accepted = append(a.accepted, act.Text)
 		}
 	}
-	return a.pass(a.Scenario.Until.Milliseconds())
+	return a.advanceTo(a.Scenario.Until.Milliseconds())
 }
 
-// pass advances the run to the given time, or to the end of the scenario. It calls a.ended after each simulated second.
-func (a *attempt) pass(until int64) error {
+// advanceTo advances the run to the given time, or to the end of the scenario. It calls a.ended after each simulated second.
+func (a *attempt) advanceTo(until int64) error {
 	for {
 		next := min(until, a.live.Now()+1000)
 		if err := cmp.Or(a.live.Pass(next), a.ended()); err != nil || next == until || a.live.Now() < next {
@@ -246,13 +246,13 @@ func (a *attempt) checkOnlyWatched() Check {
 		phrase.Count("{n} action could have created false evidence", "{n} actions could have created false evidence", len(a.acts)))
 }
 
-// accused returns the name of the node that the student calls Byzantine.
-func (a *attempt) accused() string { return strings.ToLower(strings.TrimSpace(a.answer.Node)) }
+// accusedNode returns the name of the node that the student calls Byzantine.
+func (a *attempt) accusedNode() string { return strings.ToLower(strings.TrimSpace(a.answer.Node)) }
 
 // checkCulprit checks whether the student named the Byzantine node. If not, the check does not reveal the correct
 // name.
 func (a *attempt) checkCulprit() Check {
-	said := a.accused()
+	said := a.accusedNode()
 	if said == "" {
 		return worded(phrase.New("the Byzantine node is named"), false, phrase.New("no answer"))
 	}

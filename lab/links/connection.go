@@ -76,10 +76,10 @@ func (c *connection) pump(to, from net.Conn, d *direction) {
 			c.end()
 			return
 		}
-		d.change(func() { d.took = time.Since(p.sent) })
+		d.updateLocked(func() { d.took = time.Since(p.sent) })
 	}
 	select { // during a cut, delay the end of the stream as well
-	case <-d.gate():
+	case <-d.whileOpen():
 	case <-c.done:
 		return
 	}
@@ -130,7 +130,7 @@ func (c *connection) wait(due time.Time, d *direction) bool {
 		}
 	}
 	select {
-	case <-d.gate():
+	case <-d.whileOpen():
 		return true
 	case <-c.done:
 		return false

@@ -26,8 +26,8 @@ func newDirection() *direction {
 	return d
 }
 
-// hold starts a cut if the parameter cut is true, and otherwise ends it.
-func (d *direction) hold(cut bool) {
+// setCut starts a cut if the parameter cut is true, and otherwise ends it.
+func (d *direction) setCut(cut bool) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	if cut == d.cut {
@@ -41,9 +41,9 @@ func (d *direction) hold(cut bool) {
 	}
 }
 
-// gate returns a channel that is closed as long as there is no cut. During a cut, the channel is open until the cut
+// whileOpen returns a channel that is closed as long as there is no cut. During a cut, the channel is open until the cut
 // ends.
-func (d *direction) gate() <-chan struct{} {
+func (d *direction) whileOpen() <-chan struct{} {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	return d.open
@@ -73,7 +73,7 @@ func (d *direction) arrivalTime(now time.Time, bytes int) time.Time {
 	return now.Add(delay)
 }
 
-func (d *direction) change(f func()) {
+func (d *direction) updateLocked(f func()) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	f()

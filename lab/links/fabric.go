@@ -63,19 +63,19 @@ func (f *Fabric) accept(l net.Listener, from, to int, target string) {
 }
 
 // Cut holds back all bytes that one node sends to another, until Restore or Heal is called.
-func (f *Fabric) Cut(from, to int) { f.directions[from][to].hold(true) }
+func (f *Fabric) Cut(from, to int) { f.directions[from][to].setCut(true) }
 
 // Slow delays all bytes that one node sends to another by an additional time. The delays of repeated calls add up.
 func (f *Fabric) Slow(from, to int, by time.Duration) {
 	d := f.directions[from][to]
-	d.change(func() { d.extra += by })
+	d.updateLocked(func() { d.extra += by })
 }
 
 // Restore ends the cut and the additional delay in the direction from one node to another.
 func (f *Fabric) Restore(from, to int) {
 	d := f.directions[from][to]
-	d.change(func() { d.extra = 0 })
-	d.hold(false)
+	d.updateLocked(func() { d.extra = 0 })
+	d.setCut(false)
 }
 
 // Heal ends all cuts and additional delays.
@@ -104,7 +104,7 @@ type State struct {
 // Faults returns the state of each direction that is cut or slowed.
 func (f *Fabric) Faults() (list []State) {
 	f.each(func(from, to int, d *direction) {
-		d.change(func() {
+		d.updateLocked(func() {
 			if d.cut || d.extra > 0 {
 				list = append(list, State{from, to, d.cut, d.extra, d.took})
 			}

@@ -74,7 +74,7 @@ func (s *Summary) Add(i int, r *history.Record) {
 	case history.Deviated:
 		n.deviated, n.claimed = true, cmp.Or(r.Height, n.claimed)
 	case history.Block, history.Heard:
-		s.hold(i, *r.ID)
+		s.recordHeldBlock(i, *r.ID)
 	case history.Tip:
 		n.best = append(n.best[:max(0, len(n.best)-len(r.Undo))], r.Apply...)
 		if len(n.best) > 2*maxKept {
@@ -90,7 +90,7 @@ func (s *Summary) Add(i int, r *history.Record) {
 	}
 }
 
-func (s *Summary) hold(i int, id chain.Hash) {
+func (s *Summary) recordHeldBlock(i int, id chain.Hash) {
 	if only, known := s.holders[id]; !known {
 		s.holders[id] = i
 	} else if only != i {

@@ -120,7 +120,7 @@ func (o *upOptions) run(env *cmdutil.Env, args []string) error {
 	if err := running.Announce(); err != nil {
 		return err
 	}
-	return o.use(env, running, v)
+	return o.runStartedLab(env, running, v)
 }
 
 // plan creates a new lab. With --continue, it resumes the previous one instead.
@@ -139,10 +139,10 @@ func (o *upOptions) plan(env *cmdutil.Env, cfg lab.Config) (*lab.Lab, error) {
 	return lab.Plan(env.Context(), cfg)
 }
 
-// use runs the rest of `cairn lab up` after the nodes have started. On a terminal, it shows the live screen.
+// runStartedLab runs the rest of `cairn lab up` after the nodes have started. On a terminal, it shows the live screen.
 // Without one, it makes a demonstration payment. With --no-watch or in the background, it only keeps the lab running.
 // It returns early if another command shuts down the lab.
-func (o *upOptions) use(env *cmdutil.Env, r *lab.Running, v *labView) error {
+func (o *upOptions) runStartedLab(env *cmdutil.Env, r *lab.Running, v *labView) error {
 	ctx, cancel := context.WithCancel(env.Context())
 	defer cancel()
 	ended := make(chan struct{})
@@ -158,7 +158,7 @@ func (o *upOptions) use(env *cmdutil.Env, r *lab.Running, v *labView) error {
 		return keepUp(ctx, env, v)
 	case cmdutil.IsTerminal(env.Out):
 		fmt.Fprintf(env.Err, "the whole lab  %s\n", v.Lab.PageLink())
-		return v.live(ctx)
+		return v.showLiveScreen(ctx)
 	}
 	return runDemo(ctx, env, v)
 }

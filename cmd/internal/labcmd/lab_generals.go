@@ -100,14 +100,14 @@ func (o *generalsOptions) run(env *cmdutil.Env) error {
 	if r.Work, err = o.workOfTraitors(env, b); err != nil {
 		return err
 	}
-	if r.Votes, err = o.votes(env, b); err != nil {
+	if r.Votes, err = o.simulateValidators(env, b); err != nil {
 		return err
 	}
-	return env.Show(r, r.say)
+	return env.Show(r, r.print)
 }
 
-// votes simulates the battle with generals that are validators.
-func (o *generalsOptions) votes(env *cmdutil.Env, b generals.Battle) (r ordersResult, err error) {
+// simulateValidators simulates the battle with generals that are validators.
+func (o *generalsOptions) simulateValidators(env *cmdutil.Env, b generals.Battle) (r ordersResult, err error) {
 	if r.Loyal, err = sim.Battle(env.Context().Err, b.Generals, b.Traitors, false, o.seed); err != nil {
 		return r, err
 	}
@@ -162,7 +162,7 @@ func (o *generalsOptions) workOfTraitors(env *cmdutil.Env, b generals.Battle) (w
 	return r, err
 }
 
-func (r *generalsResult) say(w io.Writer) {
+func (r *generalsResult) print(w io.Writer) {
 	fmt.Fprintf(w, "%s, %s among them; the order is to attack\n\n",
 		cmdutil.Plural(r.Generals, "general", "generals"), cmdutil.Plural(r.Traitors, "traitor", "traitors"))
 	t := cmdutil.Table{{"", "oral messages", "signed messages", "proof of work", "finality"}}

@@ -57,7 +57,7 @@ func (f *faults) Clock() time.Time { return time.Now().Add(time.Duration(f.offse
 func (f *faults) Start(d *daemon.Daemon, cfg daemon.Config, stop func()) {
 	f.node, f.params, f.record, f.log = d, cfg.Params, cfg.Record, cfg.Logger
 	go func() {
-		f.obey(os.Stdin)
+		f.executeOrders(os.Stdin)
 		stop()
 	}()
 	go f.count(d.Done())
@@ -80,19 +80,19 @@ func (f *faults) count(done <-chan struct{}) {
 	}
 }
 
-// obey executes the lab's orders. Each line of the input is one order.
-func (f *faults) obey(orders io.Reader) {
+// executeOrders executes the lab's orders. Each line of the input is one order.
+func (f *faults) executeOrders(orders io.Reader) {
 	lines := bufio.NewScanner(orders)
 	lines.Buffer(nil, 2*lab.MaxEvent) // an order can contain a whole mining strategy
 	for lines.Scan() {
 		verb, rest, _ := strings.Cut(lines.Text(), " ")
-		if err := f.order(verb, strings.Fields(rest)); err != nil {
+		if err := f.executeOrder(verb, strings.Fields(rest)); err != nil {
 			f.log.Warn("order of the lab failed", "order", lines.Text(), "err", err)
 		}
 	}
 }
 
-func (f *faults) order(verb string, words []string) error {
+func (f *faults) executeOrder(verb string, words []string) error {
 	switch {
 	case verb == "skew" && len(words) == 1:
 		return f.skew(words[0])

@@ -13,7 +13,7 @@ import (
 func TestLabNodeKeepsReadingAfterLongFaultCommand(t *testing.T) {
 	var log bytes.Buffer
 	f := &faults{log: slog.New(slog.NewTextHandler(&log, nil))}
-	f.obey(strings.NewReader("long " + strings.Repeat("x", lab.MaxEvent) + "\nnext\n"))
+	f.executeOrders(strings.NewReader("long " + strings.Repeat("x", lab.MaxEvent) + "\nnext\n"))
 	if !strings.Contains(log.String(), "order=next") {
 		t.Error("the order after the long one was not read")
 	}

@@ -100,8 +100,8 @@ func (v *labView) pay(ctx context.Context, amount string) (id chain.Hash, err er
 	return sent.ID, nil
 }
 
-// live shows the live screen until the user presses q.
-func (v *labView) live(ctx context.Context) error {
+// showLiveScreen shows the live screen until the user presses q.
+func (v *labView) showLiveScreen(ctx context.Context) error {
 	return tui.WatchLab(ctx, v.Poller, tui.LabControls{
 		Title: "lab " + rpc.Clean(tilde(v.Lab.Dir)),
 		Apply: func(event string) error { return v.running.Command(ctx, event) },

@@ -70,8 +70,8 @@ func (p part) ranIn(t *sweep.Table) bool {
 	return len(mine)-len(unfinished(mine)) == len(t.Rows)-len(unfinished(t.Rows))
 }
 
-// file returns the name of the CSV file for this part, given the name of the file for the whole sweep.
-func (p part) file(whole string) string {
+// fileName returns the name of the CSV file for this part, given the name of the file for the whole sweep.
+func (p part) fileName(whole string) string {
 	if p.of == 0 {
 		return whole
 	}
@@ -157,7 +157,7 @@ func findParts(whole string) (parts []part, err error) {
 		var p part
 		rest := strings.TrimPrefix(e.Name(), strings.TrimSuffix(base, ".csv"))
 		if _, err := fmt.Sscanf(rest, ".part-%d-of-%d", &p.number, &p.of); err != nil || p.number < 1 ||
-			p.number > p.of || e.Name() != p.file(base) {
+			p.number > p.of || e.Name() != p.fileName(base) {
 			continue
 		}
 		if len(parts) > 0 && p.of != parts[0].of {
@@ -172,7 +172,7 @@ func findParts(whole string) (parts []part, err error) {
 	if _, err := os.Stat(whole); err == nil {
 		return nil, fmt.Errorf("%s has no parts to merge: `cairn sim show %s` shows and draws its runs", whole, cmdutil.ShellQuote(whole))
 	}
-	return nil, fmt.Errorf("there is no file %s: run the parts first, with `cairn sim sweep --part`", part{1, 10}.file(whole))
+	return nil, fmt.Errorf("there is no file %s: run the parts first, with `cairn sim sweep --part`", part{1, 10}.fileName(whole))
 }
 
 // merge combines the files of the parts. It begins with the file for the whole sweep, which may contain runs from an
@@ -181,7 +181,7 @@ func merge(whole string, parts []part) (all *sweep.Table, err error) {
 	var first string // file that all other files must agree with
 	ordered := false // whether the rows of all are known to be in the sweep's order
 	for _, p := range slices.Insert(slices.Clone(parts), 0, part{}) {
-		path := p.file(whole)
+		path := p.fileName(whole)
 		t, err := readTable(path)
 		if isAbsent(err) {
 			continue
@@ -204,7 +204,7 @@ func merge(whole string, parts []part) (all *sweep.Table, err error) {
 		}
 	}
 	if all == nil {
-		return nil, fmt.Errorf("%s is empty: run the parts again", parts[0].file(whole))
+		return nil, fmt.Errorf("%s is empty: run the parts again", parts[0].fileName(whole))
 	}
 	return all, nil
 }

@@ -87,7 +87,7 @@ type sweepResult struct {
 
 // show prints the results. If the user has asked for a report, show adds them to the page, and writes it.
 func (v *sweepView) show(env *cmdutil.Env, t *sweep.Table, page *sweep.Page, interrupted bool) error {
-	names, missing := v.selected(env, t), len(unfinished(t.Rows))
+	names, missing := v.selectedResults(env, t), len(unfinished(t.Rows))
 	r := sweepResult{len(t.Rows), len(t.Rows) - missing, interrupted, t.Version(), t.Summarise()}
 	page.Version, page.Tables = r.Version, t.Sections(r.Points, names)
 	err := env.Show(r, func(w io.Writer) {
@@ -113,9 +113,9 @@ func (v *sweepView) show(env *cmdutil.Env, t *sweep.Table, page *sweep.Page, int
 	return v.writeReport(env, page)
 }
 
-// selected returns the names of the results that --show selects, which are columns or series. For an unknown
+// selectedResults returns the names of the results that --show selects, which are columns or series. For an unknown
 // name, it prints a message instead of returning an error, so that the results of a long sweep are still shown.
-func (v *sweepView) selected(env *cmdutil.Env, t *sweep.Table) (names []string) {
+func (v *sweepView) selectedResults(env *cmdutil.Env, t *sweep.Table) (names []string) {
 	for name := range strings.SplitSeq(v.numbers, ",") {
 		name = strings.TrimSpace(name)
 		if slices.Contains(t.Numbers(), name) || slices.Contains(t.Selectable(), name) {

@@ -71,7 +71,7 @@ func (s *screen) draw() string {
 		return ""
 	}
 	lines := s.heading()
-	foot := s.footing()
+	foot := s.footer()
 	body := max(0, s.height-len(lines)-1)
 	switch {
 	case s.page != mainPage:
@@ -117,7 +117,7 @@ func (s *screen) heading() []string {
 		title += "  " + warnStyle.paint("PAUSED")
 	}
 	n := s.now
-	words := []string{title, fmt.Sprintf("height %d %s", n.Height, cmdutil.Short(n.Tip)), n.agreement()}
+	words := []string{title, fmt.Sprintf("height %d %s", n.Height, cmdutil.Short(n.Tip)), n.describeAgreement()}
 	if n.FinalHeight != nil {
 		words = slices.Insert(words, 2, fmt.Sprintf("final %d", *n.FinalHeight))
 	}
@@ -125,7 +125,7 @@ func (s *screen) heading() []string {
 		words = append(words, warnStyle.paint(fmt.Sprintf("syncing to %d", n.Headers)))
 	}
 	words = append(words, fmt.Sprintf("%d waiting", n.Waiting), n.At.Format(time.TimeOnly), n.Network)
-	lines := []string{spread(words, s.width), spread(n.pace(), s.width)}
+	lines := []string{spread(words, s.width), spread(n.chainStats(), s.width)}
 	for _, sentence := range n.Told[:min(len(n.Told), maxTold)] {
 		lines = append(lines, warnStyle.paint(sentence))
 	}
@@ -168,11 +168,11 @@ func fitting(list string, width int) string {
 	return list
 }
 
-// agreement says how many nodes have the same tip as the queried node.
-func (n *scene) agreement() string {
+// describeAgreement says how many nodes have the same tip as the queried node.
+func (n *scene) describeAgreement() string {
 	with := 0
 	for i := range n.Nodes {
-		if n.Tree.stance(n.Nodes[i].Tip).Word == same {
+		if n.Tree.tipPosition(n.Nodes[i].Tip).Word == same {
 			with++
 		}
 	}
@@ -183,14 +183,14 @@ func (n *scene) agreement() string {
 	return warnStyle.paint(words)
 }
 
-// pace returns the statistics of the chain: the hash rate, the difficulty, the block interval and the
+// chainStats returns the statistics of the chain: the hash rate, the difficulty, the block interval and the
 // reorganisations.
-func (n *scene) pace() []string {
+func (n *scene) chainStats() []string {
 	words := []string{
 		fmt.Sprintf("%s, %s here", cmdutil.FormatHashRate(uint64(max(0, n.NetRate))), cmdutil.FormatHashRate(n.Hashrate)),
 		fmt.Sprintf("difficulty %.3g", n.Difficulty),
 	}
-	if mean, over := n.Tree.interval(); over > 0 {
+	if mean, over := n.Tree.meanBlockInterval(); over > 0 {
 		aim := ""
 		if n.Spacing > 0 {
 			aim = fmt.Sprintf(" (target %s)", brief(n.Spacing))
@@ -220,8 +220,8 @@ func brief(d time.Duration) string {
 	return fmt.Sprintf("%d d", int(d.Hours()/24))
 }
 
-// footing returns the last line of the screen. It shows the current error or, if there is none, the available keys.
-func (s *screen) footing() string {
+// footer returns the last line of the screen. It shows the current error or, if there is none, the available keys.
+func (s *screen) footer() string {
 	if s.lastError != "" {
 		return badStyle.paint(cut("! "+s.lastError, s.width))
 	}
@@ -256,12 +256,12 @@ const (
 func (s *screen) panels(width, height int) []string {
 	if width < twoColumns {
 		return stack([]panel{
-			s.matrix(width), s.nodes(width), s.forks(width), s.log(width),
+			s.matrixPanel(width), s.nodesPanel(width), s.forksPanel(width), s.logPanel(width),
 		}, height)
 	}
 	half := (width - 3) / 2
-	leftSide := fit(stack([]panel{s.matrix(half), s.nodes(half)}, height), height)
-	rightSide := stack([]panel{s.forks(width - 3 - half), s.log(width - 3 - half)}, height)
+	leftSide := fit(stack([]panel{s.matrixPanel(half), s.nodesPanel(half)}, height), height)
+	rightSide := stack([]panel{s.forksPanel(width - 3 - half), s.logPanel(width - 3 - half)}, height)
 	for i, line := range leftSide {
 		leftSide[i] = left(line, half) + faintStyle.paint(" │ ") + rightSide[i]
 	}
@@ -324,8 +324,8 @@ func (p *panel) view(height int) []string {
 	return fit(lines, height)
 }
 
-// head returns the heading of the panel with the given index. If the panel has the focus, the heading is marked.
-func (s *screen) head(of int, words string) string {
+// panelHeading returns the heading of the panel with the given index. If the panel has the focus, the heading is marked.
+func (s *screen) panelHeading(of int, words string) string {
 	mark := "  "
 	if of == s.focus {
 		mark = "▸ "

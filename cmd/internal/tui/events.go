@@ -59,7 +59,7 @@ func (t *depthLog) record(tx *sceneTx, at time.Time) (depth int, is bool) {
 	return 0, false
 }
 
-func (m *depthReached) words(depth int) string {
+func (m *depthReached) describe(depth int) string {
 	return fmt.Sprintf("depth %d on %d of %s after %s", depth, m.Nodes, cmdutil.Plural(m.Nodes, "node", "nodes"),
 		cmdutil.FormatDuration(m.After))
 }
@@ -118,7 +118,7 @@ func nodeNews(before, after *scene, add adder) {
 			add(plainStyle, "%s joined", now.Name)
 			continue
 		}
-		was, is := before.Tree.stance(before.Nodes[i].Tip), after.Tree.stance(now.Tip)
+		was, is := before.Tree.tipPosition(before.Nodes[i].Tip), after.Tree.tipPosition(now.Tip)
 		switch {
 		case is.Word == forked && was.Word != forked:
 			add(warnStyle, "%s is on a fork of %s, tip %s", now.Name, cmdutil.Plural(is.By, "block", "blocks"), cmdutil.Short(*now.Tip))

@@ -102,7 +102,7 @@ func (l *labSource) next(ctx context.Context, also []chain.Hash) (*scene, error)
 	if s.Tree, err = l.tree.read(ctx, node, tips); err != nil {
 		return nil, err
 	}
-	s.settle(first)
+	s.adoptTreeTip(first)
 	s.Txs = l.txs(ctx, views, also)
 	s.Told, _ = l.v.Lab.Told(ctx) // ignore the error, because if the lab has ended, the next poll reports it
 	s.FinalityNote = strings.Join(labview.FinalityNotes(views), ". ")

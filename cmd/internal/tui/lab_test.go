@@ -64,7 +64,7 @@ func TestLabScreenCombinesDataFromAllNodes(t *testing.T) {
 		t.Fatalf("%+v", s)
 	}
 	for i, want := range []tipPosition{{Word: same}, {forked, 1}, {Word: astray}} {
-		if got := s.Tree.stance(s.Nodes[i].Tip); got != want {
+		if got := s.Tree.tipPosition(s.Nodes[i].Tip); got != want {
 			t.Errorf("node%d: %v, want %v", i+1, got, want)
 		}
 	}

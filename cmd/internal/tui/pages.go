@@ -60,7 +60,7 @@ THE FORKS
 
 // txLines returns the lines of the page that shows the details of the selected transaction.
 func (s *screen) txLines() []string {
-	tx := s.picked()
+	tx := s.selectedTx()
 	if tx == nil {
 		return []string{"no transaction is selected"}
 	}
@@ -116,7 +116,7 @@ func (s *screen) whereLines(tx *sceneTx) []string {
 		line := "  " + left(n.Name, name) + depthTone(d, fresh, v).paint(right(depthCell(d, fresh), depth)) +
 			"  " + left(block, at) + cmdutil.ShortOr(n.Tip, "?")
 		if n.Tip != nil {
-			line += fmt.Sprintf(" at %d, %s", n.Height, s.now.Tree.stance(n.Tip).words())
+			line += fmt.Sprintf(" at %d, %s", n.Height, s.now.Tree.tipPosition(n.Tip).describe())
 		}
 		lines = append(lines, line)
 	}
@@ -136,7 +136,7 @@ func (s *screen) whenLines(tx *sceneTx) []string {
 		case m.Nodes == 0:
 			lines = append(lines, fmt.Sprintf("  depth %d on all nodes before it was shown", d))
 		default:
-			lines = append(lines, "  "+m.words(d))
+			lines = append(lines, "  "+m.describe(d))
 		}
 	}
 	return lines

@@ -92,8 +92,8 @@ func columnName(i int, n *sceneNode) string {
 	return "…" + string(name[len(name)-depthWidth+2:])
 }
 
-// matrix returns the panel that shows the depth of each transaction on each node.
-func (s *screen) matrix(width int) panel {
+// matrixPanel returns the panel that shows the depth of each transaction on each node.
+func (s *screen) matrixPanel(width int) panel {
 	g := s.grid(width)
 	var head strings.Builder
 	head.WriteString(left("TX", idWidth))
@@ -107,7 +107,7 @@ func (s *screen) matrix(width int) panel {
 	for _, q := range g.shares {
 		head.WriteString(right(fmt.Sprintf("RISK %.0f%%", 100*q), riskWidth))
 	}
-	p := panel{rows: []string{s.head(matrixPanel, head.String())}, picked: s.cursor + 1}
+	p := panel{rows: []string{s.panelHeading(matrixPanel, head.String())}, picked: s.cursor + 1}
 	for i := range s.now.Txs {
 		p.rows = append(p.rows, s.matrixRow(i, g))
 	}
@@ -169,11 +169,11 @@ func (s *screen) leastElsewhere(tx *sceneTx, g grid) converge.Depth {
 	return converge.Summarize(rows).All
 }
 
-// nodes returns the panel that lists the nodes and their tips.
-func (s *screen) nodes(width int) panel {
+// nodesPanel returns the panel that lists the nodes and their tips.
+func (s *screen) nodesPanel(width int) panel {
 	const name, height, tip, age, word = 11, 8, 10, 8, 11
 	head := left("NODE", name) + right("HEIGHT", height) + "  " + left("TIP", tip) + right("AGE", age) + "  " + left("STATE", word)
-	p := panel{rows: []string{s.head(nodesPanel, head)}, scroll: s.scroll[nodesPanel]}
+	p := panel{rows: []string{s.panelHeading(nodesPanel, head)}, scroll: s.scroll[nodesPanel]}
 	if s.do != nil { // in a lab, the user can select a node, and its row must stay visible
 		p.scroll, p.picked = 0, s.scroll[nodesPanel]+1
 	}
@@ -186,26 +186,26 @@ func (s *screen) nodes(width int) panel {
 		if n.Age >= time.Second {
 			old = brief(n.Age)
 		}
-		is := s.now.Tree.stance(n.Tip)
+		is := s.now.Tree.tipPosition(n.Tip)
 		called := left(n.Name, name)
 		if n.Away != "" {
 			called = faintStyle.paint(called)
 		}
 		line := pointer(i+1 == p.picked) + called + right(at, height) + "  " + left(cmdutil.ShortOr(n.Tip, "?"), tip) + right(old, age) + "  " +
-			is.tone().paint(left(is.words(), word))
+			is.style().paint(left(is.describe(), word))
 		p.rows = append(p.rows, line+faintStyle.paint(cut(fitting(n.Note, width-lipgloss.Width(line)), width-lipgloss.Width(line))))
 	}
 	return p
 }
 
-func (t tipPosition) words() string {
+func (t tipPosition) describe() string {
 	if t.By == 0 {
 		return t.Word
 	}
 	return fmt.Sprintf("%s %d", t.Word, t.By)
 }
 
-func (t tipPosition) tone() style {
+func (t tipPosition) style() style {
 	switch t.Word {
 	case same:
 		return goodStyle
@@ -217,9 +217,9 @@ func (t tipPosition) tone() style {
 	return faintStyle
 }
 
-// log returns the panel that lists the events, newest first.
-func (s *screen) log(width int) panel {
-	p := panel{rows: []string{s.head(eventsPanel, "EVENTS")}, scroll: s.scroll[eventsPanel], greedy: true}
+// logPanel returns the panel that lists the events, newest first.
+func (s *screen) logPanel(width int) panel {
+	p := panel{rows: []string{s.panelHeading(eventsPanel, "EVENTS")}, scroll: s.scroll[eventsPanel], greedy: true}
 	for _, e := range s.events {
 		p.rows = append(p.rows, "  "+faintStyle.paint(e.At.Format(time.TimeOnly))+"  "+e.Tone.paint(cut(e.Text, width-len("  15:04:05  "))))
 	}
@@ -235,8 +235,8 @@ const (
 	labelWidth = 40 // maximum width of the text to the right of a branch
 )
 
-// forks returns the panel that shows the recent blocks of all branches as a tree.
-func (s *screen) forks(width int) panel {
+// forksPanel returns the panel that shows the recent blocks of all branches as a tree.
+func (s *screen) forksPanel(width int) panel {
 	branches := s.now.Tree.branches()
 	drawing := canvas{tree: &s.now.Tree, to: s.now.Height, on: s.nodesByTip(), final: s.now.FinalityInfo}
 	labels := 0
@@ -290,7 +290,7 @@ func (c *canvas) add(of int, b branch) {
 		c.rowOf = map[int]int{}
 	}
 	c.rowOf[of] = len(c.rows)
-	row := canvasRow{cells: []rune(strings.Repeat(" ", int(c.to-c.from+1)*blockWidth)), tone: c.tone(of, b)}
+	row := canvasRow{cells: []rune(strings.Repeat(" ", int(c.to-c.from+1)*blockWidth)), tone: c.blockStyle(of, b)}
 	for i, id := range b.Blocks {
 		height := c.tree.Blocks[id].Height
 		if height < c.from {
@@ -303,20 +303,20 @@ func (c *canvas) add(of int, b branch) {
 		}
 		row.end = at + 1
 		if i > 0 || b.On < 0 || height > c.from {
-			c.join(&row, at)
+			c.drawEdge(&row, at)
 		}
 	}
 	row.label = c.label(b)
 	c.rows = append(c.rows, row)
 	if b.On >= 0 {
-		c.root(b)
+		c.drawForkLine(b)
 	}
 }
 
 func (c *canvas) column(height uint64) int { return int(height-c.from) * blockWidth }
 
-// join draws the line between a block and its parent, given the column of the block.
-func (c *canvas) join(row *canvasRow, at int) {
+// drawEdge draws the line between a block and its parent, given the column of the block.
+func (c *canvas) drawEdge(row *canvasRow, at int) {
 	for x := max(0, at-blockWidth+1); x < at; x++ {
 		row.cells[x] = '─'
 	}
@@ -332,7 +332,7 @@ func (c *canvas) glyph(id chain.Hash, b branch) rune {
 	return '○'
 }
 
-func (c *canvas) tone(of int, b branch) style {
+func (c *canvas) blockStyle(of int, b branch) style {
 	switch {
 	case b.Status == "invalid":
 		return badStyle
@@ -342,8 +342,8 @@ func (c *canvas) tone(of int, b branch) style {
 	return warnStyle
 }
 
-// root draws the line that connects a branch to the one from which it forks. The branch must be in the last row.
-func (c *canvas) root(b branch) {
+// drawForkLine draws the line that connects a branch to the one from which it forks. The branch must be in the last row.
+func (c *canvas) drawForkLine(b branch) {
 	first := c.tree.Blocks[b.Blocks[0]].Height
 	on, drawn := c.rowOf[b.On]
 	if first <= c.from || !drawn {

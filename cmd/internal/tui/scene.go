@@ -130,14 +130,14 @@ type nodeSource struct {
 }
 
 func (l *nodeSource) next(ctx context.Context, also []chain.Hash) (*scene, error) {
-	s, err := l.try(ctx, also)
+	s, err := l.tryPoll(ctx, also)
 	if err != nil {
 		l.node = nil
 	}
 	return s, err
 }
 
-func (l *nodeSource) try(ctx context.Context, also []chain.Hash) (s *scene, err error) {
+func (l *nodeSource) tryPoll(ctx context.Context, also []chain.Hash) (s *scene, err error) {
 	if l.node == nil {
 		if l.node, err = l.dial(); err != nil {
 			return nil, err
@@ -167,7 +167,7 @@ func (l *nodeSource) try(ctx context.Context, also []chain.Hash) (s *scene, err 
 	if s.Tree, err = l.tree.read(ctx, l.node, claimed); err != nil {
 		return nil, err
 	}
-	s.settle(0)
+	s.adoptTreeTip(0)
 	s.Txs, err = l.txs(ctx, s, also)
 	s.At = time.Now()
 	return s, err
@@ -189,9 +189,9 @@ func recentTxs(ctx context.Context, node *rpc.Client) (list []chain.Hash) {
 	return list
 }
 
-// settle replaces the scene's tip with the tip of the fork tree. The two differ if a block has arrived between the
-// queries. settle also updates the tip of the queried node, whose index is given.
-func (s *scene) settle(node int) {
+// adoptTreeTip replaces the scene's tip with the tip of the fork tree. The two differ if a block has arrived between the
+// queries. adoptTreeTip also updates the tip of the queried node, whose index is given.
+func (s *scene) adoptTreeTip(node int) {
 	best, ok := s.Tree.Blocks[s.Tree.Best]
 	if !ok {
 		return

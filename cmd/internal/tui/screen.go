@@ -83,10 +83,10 @@ type (
 )
 
 // Init implements tea.Model. It starts the first poll.
-func (s *screen) Init() tea.Cmd { return s.lookNow() }
+func (s *screen) Init() tea.Cmd { return s.pollNow() }
 
-// lookNow returns a command that polls the nodes. If a poll is already running, lookNow returns nil.
-func (s *screen) lookNow() tea.Cmd {
+// pollNow returns a command that polls the nodes. If a poll is already running, pollNow returns nil.
+func (s *screen) pollNow() tea.Cmd {
 	if s.looking {
 		return nil
 	}
@@ -102,9 +102,9 @@ func (s *screen) lookNow() tea.Cmd {
 	}
 }
 
-// lookSoon returns a command that triggers the next poll, after an event or when the polling interval is over. If
+// schedulePoll returns a command that triggers the next poll, after an event or when the polling interval is over. If
 // lookSoon is called again, the earlier command has no effect.
-func (s *screen) lookSoon() tea.Cmd {
+func (s *screen) schedulePoll() tea.Cmd {
 	s.ticket++
 	mine := tickMsg(s.ticket)
 	// Wait at least as long as the last poll took. Otherwise, the events of many nodes would trigger polls without a pause.
@@ -122,27 +122,27 @@ func (s *screen) Update(msg tea.Msg) (tea.Model, tea.Cmd) {
 	case tea.WindowSizeMsg:
 		s.width, s.height = m.Width, m.Height
 	case lookedMsg:
-		return s, s.looked(m)
+		return s, s.handlePoll(m)
 	case tickMsg:
 		if int(m) == s.ticket && !s.paused {
-			return s, s.lookNow()
+			return s, s.pollNow()
 		}
 	case paidMsg:
-		s.paid(m)
+		s.handlePayment(m)
 	case didMsg:
 		s.note = ""
 		if m.err != nil {
 			s.note = rpc.Clean(m.err.Error())
 		}
-		return s, s.lookNow()
+		return s, s.pollNow()
 	case tea.KeyPressMsg:
-		return s, s.key(m.String())
+		return s, s.handleKey(m.String())
 	}
 	return s, nil
 }
 
-// looked handles the result of a poll, and schedules the next one.
-func (s *screen) looked(m lookedMsg) tea.Cmd {
+// handlePoll handles the result of a poll, and schedules the next one.
+func (s *screen) handlePoll(m lookedMsg) tea.Cmd {
 	s.looking, s.lookTime = false, m.took
 	if m.err != nil {
 		s.fail(m)
@@ -155,14 +155,14 @@ func (s *screen) looked(m lookedMsg) tea.Cmd {
 	if s.paused {
 		return nil
 	}
-	return s.lookSoon()
+	return s.schedulePoll()
 }
 
 // fail handles a failed poll. The screen continues to show the previous scene.
 func (s *screen) fail(m lookedMsg) {
 	if s.lastError == "" {
 		s.since = m.at
-		s.remember(event{m.at, badStyle, "the node does not answer"})
+		s.logEvents(event{m.at, badStyle, "the node does not answer"})
 	}
 	s.lastError = rpc.Clean(m.err.Error())
 	if since := m.at.Sub(s.since); since >= time.Second {
@@ -174,15 +174,15 @@ func (s *screen) fail(m lookedMsg) {
 func (s *screen) show(now *scene) {
 	if s.lastError != "" {
 		s.lastError = ""
-		s.remember(event{now.At, goodStyle, "the node answers again"})
+		s.logEvents(event{now.At, goodStyle, "the node answers again"})
 	}
 	s.wanted, s.requested = s.wanted[s.requested:], 0
-	before, picked := s.now, s.picked()
+	before, picked := s.now, s.selectedTx()
 	s.now = now
 	if before != nil {
-		s.remember(eventsBetween(before, now)...)
+		s.logEvents(eventsBetween(before, now)...)
 	}
-	s.follow(now)
+	s.recordDepths(now)
 	stays := s.cursor > 0 || s.page == txPage // whether the cursor follows its transaction to another row; if not, it stays on the first row
 	s.cursor = max(0, min(s.cursor, len(now.Txs)-1))
 	for i := range now.Txs {
@@ -192,17 +192,17 @@ func (s *screen) show(now *scene) {
 	}
 }
 
-// picked returns the transaction at the cursor, or nil if there is none.
-func (s *screen) picked() *sceneTx {
+// selectedTx returns the transaction at the cursor, or nil if there is none.
+func (s *screen) selectedTx() *sceneTx {
 	if s.now == nil || s.cursor >= len(s.now.Txs) {
 		return nil
 	}
 	return &s.now.Txs[s.cursor]
 }
 
-// follow records how deep each transaction is on all nodes. When a transaction first reaches certain depths, follow
+// recordDepths records how deep each transaction is on all nodes. When a transaction first reaches certain depths, follow
 // adds an entry to the event log.
-func (s *screen) follow(now *scene) {
+func (s *screen) recordDepths(now *scene) {
 	tracks := map[chain.Hash]*depthLog{}
 	for i := range now.Txs {
 		tx := &now.Txs[i]
@@ -216,22 +216,22 @@ func (s *screen) follow(now *scene) {
 				}
 			}
 		} else if d, is := t.record(tx, now.At); is {
-			s.remember(event{now.At, goodStyle, "tx " + cmdutil.Short(tx.ID) + ": " + t.Reached[d].words(d)})
+			s.logEvents(event{now.At, goodStyle, "tx " + cmdutil.Short(tx.ID) + ": " + t.Reached[d].describe(d)})
 		}
 		tracks[tx.ID] = t
 	}
 	s.tracks = tracks
 }
 
-// remember adds events to the event log.
-func (s *screen) remember(list ...event) {
+// logEvents adds events to the event log.
+func (s *screen) logEvents(list ...event) {
 	for _, e := range list {
 		s.events = append([]event{e}, s.events...)
 	}
 	s.events = s.events[:min(len(s.events), maxEvents)]
 }
 
-func (s *screen) paid(m paidMsg) {
+func (s *screen) handlePayment(m paidMsg) {
 	s.note = ""
 	if m.err != nil {
 		s.note = rpc.Clean(m.err.Error())
@@ -240,7 +240,7 @@ func (s *screen) paid(m paidMsg) {
 	s.wanted = append(s.wanted, m.id)
 }
 
-func (s *screen) key(k string) tea.Cmd {
+func (s *screen) handleKey(k string) tea.Cmd {
 	switch k {
 	case "q", "ctrl+c":
 		return tea.Quit
@@ -270,7 +270,7 @@ func (s *screen) key(k string) tea.Cmd {
 
 // showPage shows the given page. If the screen already shows it, showPage returns to the main page.
 func (s *screen) showPage(page int) {
-	if s.page == page || page == txPage && s.picked() == nil {
+	if s.page == page || page == txPage && s.selectedTx() == nil {
 		page = mainPage
 	}
 	s.page, s.pageScroll = page, 0
@@ -284,7 +284,7 @@ func (s *screen) pauseOrPay(k string) tea.Cmd {
 	if s.paused = !s.paused; s.paused {
 		return nil
 	}
-	return s.lookNow()
+	return s.pollNow()
 }
 
 // cutOrHeal returns the lab event that the user triggers with the key c. The event cuts off the selected node or, if
@@ -389,11 +389,11 @@ func live(ctx context.Context, s *screen, options ...tea.ProgramOption) error {
 		select {
 		case <-ended:
 		case <-time.After(cmdutil.LastWrite): // Bubble Tea cannot write to the terminal, for example because the user has paused it
-			return s.until.abandoned() // the event loop may still be running
+			return s.until.undecidedError() // the event loop may still be running
 		}
 	}
 	if ctx.Err() != nil {
 		err = nil // the caller reports why the context was cancelled
 	}
-	return s.until.exit(err)
+	return s.until.exitError(err)
 }

@@ -174,7 +174,7 @@ func golden(t *testing.T, name, got string) {
 // press sends keys to the screen.
 func press(s *screen, keys ...string) (last tea.Cmd) {
 	for _, k := range keys {
-		last = s.key(k)
+		last = s.handleKey(k)
 	}
 	return last
 }
@@ -283,12 +283,12 @@ func TestScreenReportsDepthsAgainAfterReorg(t *testing.T) {
 func TestScreenRespondsToKeyPresses(t *testing.T) {
 	s := healedScreen(80, 24)
 	press(s, "j", "down", "k")
-	if s.cursor != 1 || s.picked().ID != cmdtest.ID("old") {
+	if s.cursor != 1 || s.selectedTx().ID != cmdtest.ID("old") {
 		t.Errorf("cursor %d", s.cursor)
 	}
 	// The cursor stays on its transaction when rows are inserted above.
 	s.show(newScene(20*time.Second, s.now.Tree, "b14 b14", "newest: 0 0", "new: 1 1", "old: 10 10"))
-	if s.picked().ID != cmdtest.ID("old") || s.cursor != 2 {
+	if s.selectedTx().ID != cmdtest.ID("old") || s.cursor != 2 {
 		t.Errorf("cursor %d", s.cursor)
 	}
 	press(s, "enter")
@@ -329,7 +329,7 @@ func TestScreenPollsNeverOverlap(t *testing.T) {
 	s := healedScreen(80, 24)
 	s.ctx, s.source = t.Context(), fakeSource(func([]chain.Hash) (*scene, error) { looks++; return s.now, nil })
 	look := s.Init()
-	if look == nil || s.lookNow() != nil {
+	if look == nil || s.pollNow() != nil {
 		t.Fatal("a second poll started during the first")
 	}
 	press(s, "p")
@@ -382,14 +382,14 @@ func TestScreenTracksPaymentsItSends(t *testing.T) {
 	s.pay = func() tea.Msg { return paidMsg{id: cmdtest.ID("first")} }
 	cmd := press(s, "p")
 	s.Update(cmd())
-	look := s.lookNow()
+	look := s.pollNow()
 	s.Update(paidMsg{id: cmdtest.ID("second")})
 	s.Update(look()) // fails, so the first payment is requested again
 	fail = nil
-	look = s.lookNow()
+	look = s.pollNow()
 	s.Update(paidMsg{id: cmdtest.ID("third")})
 	s.Update(look())
-	s.Update(s.lookNow()())
+	s.Update(s.pollNow()())
 	want := [][]chain.Hash{{cmdtest.ID("first")}, {cmdtest.ID("first"), cmdtest.ID("second")}, {cmdtest.ID("third")}}
 	if !slices.EqualFunc(asked, want, slices.Equal) || len(s.wanted) != 0 {
 		t.Errorf("%v, left %v", asked, s.wanted)
@@ -501,7 +501,7 @@ func TestNodeSourceLoadsScreenDataOverRPC(t *testing.T) {
 	if got.Tip != told.Tip || got.Height != told.Height || len(got.Nodes) != 4 || len(got.Txs) != 4 || got.Network != "dev" {
 		t.Errorf("%+v", got)
 	}
-	if mean, over := got.Tree.interval(); mean != 10*time.Second || over != 14 {
+	if mean, over := got.Tree.meanBlockInterval(); mean != 10*time.Second || over != 14 {
 		t.Errorf("mean interval %v over %d blocks", mean, over)
 	}
 	if len(got.Tree.Blocks) != len(told.Tree.Blocks) || len(got.Tree.Ends) != 4 {
@@ -553,7 +553,7 @@ func TestBlockIntervalIgnoresGenesis(t *testing.T) {
 		tree.Best = cmdtest.ID(fmt.Sprint(height))
 		tree.Blocks[tree.Best] = b
 	}
-	if mean, over := tree.interval(); mean != 3*time.Second || over != 2 {
+	if mean, over := tree.meanBlockInterval(); mean != 3*time.Second || over != 2 {
 		t.Errorf("%v over %d", mean, over)
 	}
 }
@@ -610,11 +610,11 @@ func TestTxSelectionEvictsSettledTransactions(t *testing.T) {
 // The statistics include our own mining only while the node is mining.
 func TestStatisticsIncludeOwnMining(t *testing.T) {
 	s := &scene{Found: 5, Expected: 4.6}
-	if words := strings.Join(s.pace(), "; "); !strings.Contains(words, "5 blocks found here, one every 4.6 s on average") {
+	if words := strings.Join(s.chainStats(), "; "); !strings.Contains(words, "5 blocks found here, one every 4.6 s on average") {
 		t.Errorf("the line is %q", words)
 	}
 	s.Expected = 0
-	if words := strings.Join(s.pace(), "; "); strings.Contains(words, "found") {
+	if words := strings.Join(s.chainStats(), "; "); strings.Contains(words, "found") {
 		t.Errorf("without mining the line is %q", words)
 	}
 }

@@ -74,9 +74,9 @@ func (t *forkTree) fork(a, b chain.Hash) (fork chain.Hash, overA, overB int, ok 
 	return a, overA, overB, ok
 }
 
-// interval returns the average time between the most recent blocks of the best chain, and the number of intervals
+// meanBlockInterval returns the average time between the most recent blocks of the best chain, and the number of intervals
 // from which it is computed.
-func (t *forkTree) interval() (mean time.Duration, over int) {
+func (t *forkTree) meanBlockInterval() (mean time.Duration, over int) {
 	at := t.Best
 	for over < meanOver {
 		prev, ok := t.parent(at)
@@ -107,7 +107,7 @@ const (
 	astray  = "?"
 )
 
-func (t *forkTree) stance(tip *chain.Hash) tipPosition {
+func (t *forkTree) tipPosition(tip *chain.Hash) tipPosition {
 	if tip == nil {
 		return tipPosition{Word: astray}
 	}
@@ -214,7 +214,7 @@ func (a *treeReader) read(ctx context.Context, node *rpc.Client, claims []claim)
 	w := walk{old: a.known, blocks: map[chain.Hash]treeBlock{}, floor: floor, fetches: treeFetches}
 	for _, root := range append(append(roots, claims...), claim{a.last, node}) {
 		// If a query to another node fails, only that node's branch is missing, and the tree is still useful.
-		if err := w.down(ctx, root.node, &root.tip); err != nil && root.node == node {
+		if err := w.collectHeaders(ctx, root.node, &root.tip); err != nil && root.node == node {
 			return t, err
 		}
 	}
@@ -249,9 +249,9 @@ type walk struct {
 	fetches     int // number of headers that may still be requested
 }
 
-// down collects the headers of a branch, beginning with its last block. It stops at the height w.floor, or at a block
+// collectHeaders collects the headers of a branch, beginning with its last block. It stops at the height w.floor, or at a block
 // that has already been collected.
-func (w *walk) down(ctx context.Context, node *rpc.Client, at *chain.Hash) error {
+func (w *walk) collectHeaders(ctx context.Context, node *rpc.Client, at *chain.Hash) error {
 	for at != nil && *at != (chain.Hash{}) {
 		if _, walked := w.blocks[*at]; walked {
 			return nil

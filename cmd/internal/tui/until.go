@@ -37,9 +37,9 @@ func (c *condition) check(txs []verdict.Facts, trouble error) bool {
 	return c.decided
 }
 
-// exit returns the error with which the command ends, given the error that has ended it, if any. If there is a
+// exitError returns the error with which the command ends, given the error that has ended it, if any. If there is a
 // condition, the result is nil only if it holds.
-func (c *condition) exit(err error) error {
+func (c *condition) exitError(err error) error {
 	switch {
 	case c.depth == 0:
 		return err
@@ -50,14 +50,14 @@ func (c *condition) exit(err error) error {
 	case c.decided:
 		return nil
 	case c.trouble != nil:
-		return fmt.Errorf("%w; the node does not answer: %v", c.abandoned(), c.trouble)
+		return fmt.Errorf("%w; the node does not answer: %v", c.undecidedError(), c.trouble)
 	}
-	return c.abandoned()
+	return c.undecidedError()
 }
 
-// abandoned returns the error for a command that ends before the condition is decided, or nil if there is no condition.
+// undecidedError returns the error for a command that ends before the condition is decided, or nil if there is no condition.
 // It reads only the field depth, which never changes.
-func (c *condition) abandoned() error {
+func (c *condition) undecidedError() error {
 	if c.depth == 0 {
 		return nil
 	}

@@ -78,11 +78,11 @@ func (o *watchOptions) run(env *cmdutil.Env, args []string) error {
 			return cmdutil.WriteJSON(env.Out, c, "")
 		}
 		var b bytes.Buffer
-		c.say(&b)
+		c.print(&b)
 		_, err := io.WriteString(env.Out, cmdutil.Printable(b.String()))
 		return err
 	})
-	return w.until.exit(err)
+	return w.until.exitError(err)
 }
 
 // onScreen reports whether the command shows the live screen, which requires an interactive terminal.
@@ -100,7 +100,7 @@ func watchLive(env *cmdutil.Env, w *watcher) error {
 	defer down()
 	first, err := source.next(env.Context(), nil)
 	if err != nil {
-		return s.until.exit(err)
+		return s.until.exitError(err)
 	}
 	s.show(first)
 	return live(env.Context(), s)
@@ -166,7 +166,7 @@ type watched struct {
 // transactions have the depth that --until sets.
 func (w *watcher) run(ctx context.Context, every time.Duration, tell func(*change) error) error {
 	for first := true; ; first = false {
-		c, err := w.look(ctx)
+		c, err := w.poll(ctx)
 		switch {
 		case cmdutil.Interrupted(ctx):
 			return nil
@@ -206,7 +206,7 @@ func (w *watcher) reportNew(c *change, tell func(*change) error) error {
 	return tell(c)
 }
 
-func (w *watcher) look(ctx context.Context) (c *change, err error) {
+func (w *watcher) poll(ctx context.Context) (c *change, err error) {
 	if w.node, err = w.dial(); err != nil {
 		return nil, err
 	}
@@ -223,11 +223,11 @@ func (w *watcher) look(ctx context.Context) (c *change, err error) {
 		Txs: []watched{}, names: cmdutil.NamesOf(&tips.Agreement),
 	}
 	c.FinalityInfo = tips.FinalityInfo
-	if err := w.moved(ctx, c); err != nil {
+	if err := w.countMovedBlocks(ctx, c); err != nil {
 		return nil, err
 	}
 	w.follow(waiting)
-	if err := w.depths(ctx, c); err != nil {
+	if err := w.addDepths(ctx, c); err != nil {
 		return nil, err
 	}
 	if c.Missing = query.MissingPeers(&tips.Agreement); !slices.Equal(c.Missing, w.missing) {
@@ -253,9 +253,9 @@ func nodeTips(a *rpc.Agreement) []nodeTip {
 	return list
 }
 
-// moved counts the blocks that left the best chain since the previous poll, and those that were added to it. Both
+// countMovedBlocks counts the blocks that left the best chain since the previous poll, and those that were added to it. Both
 // counts stay 0 if the node no longer knows the previous tip, because its chain was deleted or restored.
-func (w *watcher) moved(ctx context.Context, c *change) error {
+func (w *watcher) countMovedBlocks(ctx context.Context, c *change) error {
 	if w.tip == (chain.Hash{}) || w.tip == c.Tip {
 		return nil
 	}
@@ -289,9 +289,9 @@ func (w *watcher) follow(waiting []chain.Hash) {
 	}
 }
 
-// depths adds the depths of all followed transactions to the change. When a transaction is settled, and final if there
+// addDepths adds the depths of all followed transactions to the change. When a transaction is settled, and final if there
 // are validators, the command reports it one last time. It then stops following it, unless the user has specified it.
-func (w *watcher) depths(ctx context.Context, c *change) error {
+func (w *watcher) addDepths(ctx context.Context, c *change) error {
 	var on []chain.Hash
 	for _, id := range w.ids {
 		k, err := cmdutil.FetchKnowledge(ctx, w.node, id)
@@ -326,7 +326,7 @@ func exclusion(k *cmdutil.Knowledge) string {
 	return ""
 }
 
-func (c *change) say(out io.Writer) {
+func (c *change) print(out io.Writer) {
 	at := c.Time.Format(time.TimeOnly)
 	indent := strings.Repeat(" ", len(at))
 	if c.Trouble != "" {
@@ -350,11 +350,11 @@ func (c *change) say(out io.Writer) {
 		fmt.Fprintf(out, "%s  tx %s  the node does not know it: check the id and the network\n", indent, cmdutil.Short(id))
 	}
 	for _, tx := range c.Txs {
-		tx.say(out, indent, c.names)
+		tx.print(out, indent, c.names)
 	}
 }
 
-func (tx *watched) say(out io.Writer, indent string, names cmdutil.PeerNames) {
+func (tx *watched) print(out io.Writer, indent string, names cmdutil.PeerNames) {
 	risk := ""
 	switch {
 	case tx.Verdict.Outcome == verdict.Final:

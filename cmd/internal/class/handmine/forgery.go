@@ -123,7 +123,7 @@ func (f *Forgery) restart(seed uint64) error {
 		f.original = append(f.original, b)
 	}
 	f.began = n.Now()
-	return f.redraft()
+	return f.assignNewBlocks()
 }
 
 // confirm makes a payment, and lets its payer mine the block that contains it.
@@ -144,13 +144,13 @@ func (f *Forgery) relink() {
 	for i, b := range f.copied[1:] {
 		b.Header.Prev = f.copied[i].ID()
 	}
-	if f.broken = slices.IndexFunc(f.copied, func(b *chain.Block) bool { return !f.n.counts(b) }); f.broken < 0 {
+	if f.broken = slices.IndexFunc(f.copied, func(b *chain.Block) bool { return !f.n.hasValidHeader(b) }); f.broken < 0 {
 		f.broken = len(f.copied)
 	}
 }
 
-// redraft gives each other node a new block to mine.
-func (f *Forgery) redraft() (err error) {
+// assignNewBlocks gives each other node a new block to mine.
+func (f *Forgery) assignNewBlocks() (err error) {
 	f.drafts = make([]*chain.Block, len(f.n.names))
 	for i := range f.drafts {
 		if i == f.n.you {
@@ -172,7 +172,7 @@ func (f *Forgery) round() error {
 			continue
 		}
 		b.Header.Nonce++
-		if f.n.counts(b) {
+		if f.n.hasValidHeader(b) {
 			if err := f.extend(i, b); err != nil {
 				return err
 			}
@@ -180,7 +180,7 @@ func (f *Forgery) round() error {
 	}
 	b := f.copied[f.broken]
 	b.Header.Nonce = uint32(f.tries - f.started)
-	won := f.n.counts(b)
+	won := f.n.hasValidHeader(b)
 	f.relink()
 	if won {
 		f.mined, f.started = f.mined+1, f.tries
@@ -198,5 +198,5 @@ func (f *Forgery) extend(node int, b *chain.Block) error {
 	if err := f.n.publish(node, b); err != nil {
 		return err
 	}
-	return f.redraft()
+	return f.assignNewBlocks()
 }

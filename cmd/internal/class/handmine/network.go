@@ -71,14 +71,14 @@ func (n *network) mine(node int) (*chain.Block, error) {
 	if err != nil {
 		return nil, err
 	}
-	for b.Header.Nonce = 1; !n.counts(b); {
+	for b.Header.Nonce = 1; !n.hasValidHeader(b); {
 		b.Header.Nonce++
 	}
 	return b, n.publish(node, b)
 }
 
-// counts reports whether the header of a block passes the check that every node makes.
-func (n *network) counts(b *chain.Block) bool {
+// hasValidHeader reports whether the header of a block passes the check that every node makes.
+func (n *network) hasValidHeader(b *chain.Block) bool {
 	n.checks++
 	if n.checks%256 == 0 && n.yield != nil {
 		n.yield()
@@ -127,5 +127,5 @@ type Block struct {
 }
 
 func (n *network) describe(b *chain.Block) Block {
-	return Block{b.Coinbase.Height, b.Header.Prev, b.Header.Nonce, b.ID(), n.counts(b)}
+	return Block{b.Coinbase.Height, b.Header.Prev, b.Header.Nonce, b.ID(), n.hasValidHeader(b)}
 }

@@ -121,7 +121,7 @@ func (n *network) studentsBlock(amount int) (*chain.Block, error) {
 		return nil, err
 	}
 	for h := &b.Header; ; h.Time++ {
-		for h.Nonce = 0; h.Nonce <= mostTries && !n.counts(b); {
+		for h.Nonce = 0; h.Nonce <= mostTries && !n.hasValidHeader(b); {
 			h.Nonce++
 		}
 		if fewestTries <= h.Nonce && h.Nonce <= mostTries {
