@@ -21,17 +21,17 @@ func ReadRawBlock(r *Reader) RawBlock {
 
 func skipTx(r *Reader) {
 	r.Byte()
-	r.skip(inputSize)
-	r.skip(outputSize)
-	r.skip(1) // skip the memo
+	r.skipList(inputSize)
+	r.skipList(outputSize)
+	r.skipList(1) // skip the memo
 }
 
 func skipCoinbase(r *Reader) {
 	r.Byte()
 	r.Varint()
-	r.skip(1) // skip the field Extra
-	r.skip(outputSize)
-	r.skip(1) // skip the memo
+	r.skipList(1) // skip the field Extra
+	r.skipList(outputSize)
+	r.skipList(1) // skip the memo
 }
 
 // NamedTx is a transaction with its id, which is computed only once.

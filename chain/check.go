@@ -156,7 +156,7 @@ func signaturesOf(p *Params, txs []CheckedTx) []schnorr.Signed {
 	all := make([]schnorr.Signed, 0, count)
 	var signed []byte
 	for _, t := range txs {
-		signed = t.tx.appendSigned(signed[:0], p.genesisID)
+		signed = t.tx.appendSigHashData(signed[:0], p.genesisID)
 		digest := sha256.Sum256(signed)
 		for i := range t.tx.Inputs {
 			in := &t.tx.Inputs[i]
@@ -272,7 +272,7 @@ func CheckBlock(p *Params, h Header, cb *Coinbase, txs []CheckedTx) (CheckedBloc
 	if err := checkCoinbase(cb); err != nil {
 		return CheckedBlock{}, err
 	}
-	return b.checkSize(p, leaves, sorted)
+	return b.checkSizeAndAddSpends(p, leaves, sorted)
 }
 
 // CheckBody is like CheckBlock, but for a Body, whose merkle root has already been checked. txs are the same
@@ -288,7 +288,7 @@ func CheckBody(p *Params, body Body, txs []CheckedTx) (CheckedBlock, error) {
 	if err := checkCoinbase(body.block.Coinbase); err != nil {
 		return CheckedBlock{}, err
 	}
-	return body.withTxs(txs).checkSize(p, body.leaves, body.sorted)
+	return body.withTxs(txs).checkSizeAndAddSpends(p, body.leaves, body.sorted)
 }
 
 // CheckFilled is like CheckBlock, but for an announced block, whose header, merkle root and coinbase have already
@@ -299,7 +299,7 @@ func CheckFilled(p *Params, a CheckedAnnouncement, txs []CheckedTx) (CheckedBloc
 	}
 	b := assemble(a.a.Header, a.id, a.a.Coinbase, txs)
 	leaves := b.merkleLeaves()
-	return b.checkSize(p, leaves, orderOf(leaves))
+	return b.checkSizeAndAddSpends(p, leaves, orderOf(leaves))
 }
 
 // withTxs returns the body as a CheckedBlock. txs are the body's transactions after they have been checked, in the
@@ -311,9 +311,9 @@ func (b Body) withTxs(txs []CheckedTx) CheckedBlock {
 	return CheckedBlock{raw: b.raw, id: b.id, cbID: b.leaves[0], block: b.block, txs: txs, size: len(b.raw)}
 }
 
-// checkSize is the last step of checking a block. It returns an error if the block is too large. Otherwise it
+// checkSizeAndAddSpends is the last step of checking a block. It returns an error if the block is too large. Otherwise it
 // computes the block's spends, and returns the block with them.
-func (b CheckedBlock) checkSize(p *Params, leaves []Hash, sorted []int32) (CheckedBlock, error) {
+func (b CheckedBlock) checkSizeAndAddSpends(p *Params, leaves []Hash, sorted []int32) (CheckedBlock, error) {
 	if b.size > p.MaxBlock {
 		return CheckedBlock{}, broken(BadLength, "%d bytes, allowed %d", b.size, p.MaxBlock)
 	}

@@ -54,8 +54,8 @@ func (r *Reader) bytesSince(from []byte) []byte {
 	return from[: len(from)-len(r.b) : len(from)-len(r.b)]
 }
 
-// skip skips a list whose items have the given size. It reads the number of items, and then discards the items.
-func (r *Reader) skip(size int) { r.Take(r.Count(size) * size) }
+// skipList skips a list whose items have the given size. It reads the number of items, and then discards the items.
+func (r *Reader) skipList(size int) { r.Take(r.Count(size) * size) }
 
 // Byte reads one byte.
 func (r *Reader) Byte() byte {

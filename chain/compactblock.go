@@ -51,7 +51,7 @@ func (a *Announcement) Brief(held int) *CompactBlock {
 		width++
 	}
 	b := a.compact(width)
-	for b.Width < maxShortID && b.repeatsID() {
+	for b.Width < maxShortID && b.hasDuplicateShortID() {
 		b = a.compact(b.Width + 1)
 	}
 	return b
@@ -71,7 +71,7 @@ func (b *CompactBlock) Of(a *Announcement) bool {
 	return bytes.Equal(a.compact(b.Width).Bytes(), b.Bytes())
 }
 
-func (b *CompactBlock) repeatsID() bool {
+func (b *CompactBlock) hasDuplicateShortID() bool {
 	names := make(map[uint64]bool, len(b.Short))
 	for _, name := range b.Short {
 		names[name] = true
@@ -93,7 +93,7 @@ func CheckCompactBlock(p *Params, b *CompactBlock) error {
 	if size := len(b.Short) * minTx; size > p.MaxBlock {
 		return broken(BadLength, "%d transactions of %d bytes or more, allowed %d bytes", len(b.Short), minTx, p.MaxBlock)
 	}
-	if b.repeatsID() {
+	if b.hasDuplicateShortID() {
 		return broken(Malformed, "two transactions have the same short id")
 	}
 	return nil
@@ -157,22 +157,22 @@ func (x *Expansion) Announcement() *Announcement {
 			open = append(open, i)
 		}
 	}
-	if len(open) > 0 && !x.chooseByRoot(growMerkle(leaves), open) {
+	if len(open) > 0 && !x.resolveIDsByMerkleRoot(growMerkle(leaves), open) {
 		return nil
 	}
 	return &Announcement{Header: x.b.Header, Coinbase: x.b.Coinbase, IDs: leaves[1:]}
 }
 
-// chooseByRoot tries all combinations of the full ids that match at the open positions. It stores each combination in
+// resolveIDsByMerkleRoot tries all combinations of the full ids that match at the open positions. It stores each combination in
 // the tree, until the tree has the merkle root that the header contains. It returns false if no combination has this
 // root.
-func (x *Expansion) chooseByRoot(tree merkleTree, open []int) bool {
+func (x *Expansion) resolveIDsByMerkleRoot(tree merkleTree, open []int) bool {
 	if len(open) == 0 {
 		return tree.root() == x.b.Header.Root
 	}
 	for _, id := range x.ids[open[0]] {
-		tree.set(1+open[0], id)
-		if x.chooseByRoot(tree, open[1:]) {
+		tree.updateLeaf(1+open[0], id)
+		if x.resolveIDsByMerkleRoot(tree, open[1:]) {
 			return true
 		}
 	}

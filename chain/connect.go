@@ -34,9 +34,9 @@ func ConnectHeaderWithID(p *Params, parent State, h Header, id Hash) (State, err
 
 // Needs returns the outpoints of the coins that the block spends from earlier blocks, in the order of its inputs. The
 // slice must not be modified.
-func (b CheckedBlock) Needs() []OutPoint { return b.spendsOf().needs }
+func (b CheckedBlock) Needs() []OutPoint { return b.spendIndex().needs }
 
-func (b CheckedBlock) spendsOf() *spends {
+func (b CheckedBlock) spendIndex() *spends {
 	if b.spends != nil {
 		return b.spends
 	}
@@ -58,7 +58,7 @@ func Connect(p *Params, parent State, b CheckedBlock, found []*Coin) (State, Dif
 	l := newCoinView(p, b, next.Height)
 	var fees Amount
 	for _, t := range b.txs {
-		if err := l.spend(t, found); err != nil {
+		if err := l.checkAndSpendInputs(t, found); err != nil {
 			return State{}, Diff{}, err
 		}
 		var ok bool
@@ -84,14 +84,14 @@ type coinView struct {
 }
 
 func newCoinView(p *Params, b CheckedBlock, height uint64) *coinView {
-	f := b.spendsOf()
+	f := b.spendIndex()
 	return &coinView{
 		spends: f, p: p, b: b, height: height,
 		spent: make([]Coin, 0, len(f.needs)), spentHere: make([]bool, f.firstOutput[1+len(b.txs)]),
 	}
 }
 
-func (l *coinView) spend(t CheckedTx, found []*Coin) error {
+func (l *coinView) checkAndSpendInputs(t CheckedTx, found []*Coin) error {
 	for i := range t.tx.Inputs {
 		in := &t.tx.Inputs[i]
 		var coin Coin
@@ -99,7 +99,7 @@ func (l *coinView) spend(t CheckedTx, found []*Coin) error {
 		switch by := l.makers[l.inputs]; {
 		case by == 0 && l.p.Maturity > 0: // the input spends the coinbase of the same block, which is immature
 		case by >= 0:
-			coin, ok = l.spendOwnOutput(int(by), in.Prev)
+			coin, ok = l.spendSameBlockOutput(int(by), in.Prev)
 		default:
 			at := len(l.spent)
 			if ok = found[at] != nil && (l.doubleSpent == nil || !l.doubleSpent[at]); ok {
@@ -118,10 +118,10 @@ func (l *coinView) spend(t CheckedTx, found []*Coin) error {
 	return nil
 }
 
-// spendOwnOutput returns the coin that an earlier transaction in the same block created at the outpoint o, and marks
+// spendSameBlockOutput returns the coin that an earlier transaction in the same block created at the outpoint o, and marks
 // it as spent. leaf is the index of that transaction. The result is false if the output does not exist or is already
 // spent.
-func (l *coinView) spendOwnOutput(leaf int, o OutPoint) (Coin, bool) {
+func (l *coinView) spendSameBlockOutput(leaf int, o OutPoint) (Coin, bool) {
 	first, end := l.firstOutput[leaf], l.firstOutput[leaf+1]
 	if uint64(o.Index) >= uint64(end-first) {
 		return Coin{}, false

@@ -41,7 +41,7 @@ func (l *coinView) spendUnchecked(in *Input) error {
 		l.spent = append(l.spent, Coin{OutPoint: in.Prev, Value: in.Value, Owner: in.Owner})
 		return nil
 	}
-	if _, ok := l.spendOwnOutput(int(by), in.Prev); !ok {
+	if _, ok := l.spendSameBlockOutput(int(by), in.Prev); !ok {
 		return fmt.Errorf("%v does not exist or is already spent", in.Prev)
 	}
 	return nil

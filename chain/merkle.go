@@ -52,7 +52,7 @@ func growMerkle(leaves []Hash) (t merkleTree) {
 
 func (t merkleTree) root() Hash { return t.levels[len(t.levels)-1][0] }
 
-func (t merkleTree) set(i int, leaf Hash) {
+func (t merkleTree) updateLeaf(i int, leaf Hash) {
 	for _, level := range t.levels[:len(t.levels)-1] {
 		level[i] = leaf
 		leaf = pair(level[i&^1], level[min(i|1, len(level)-1)])

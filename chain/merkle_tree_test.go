@@ -17,7 +17,7 @@ func TestMerkleTreeRootIsUpdatedWhenLeafChanges(t *testing.T) {
 		for range 50 {
 			i := r.IntN(n)
 			binary.LittleEndian.PutUint64(leaves[i][:], r.Uint64())
-			tree.set(i, leaves[i])
+			tree.updateLeaf(i, leaves[i])
 			if want, _ := MerkleRoot(leaves); tree.root() != want || !slices.Equal(tree.levels[0], leaves) {
 				t.Fatalf("seed %d: %d leaves, after %d changed: root %v, want %v", seed, n, i, tree.root(), want)
 			}

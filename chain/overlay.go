@@ -12,7 +12,7 @@ type Overlay struct {
 // Apply adds a diff to the overlay. d must not be modified afterwards.
 func (o *Overlay) Apply(d Diff) { o.put = append(o.put, d) }
 
-func (o *Overlay) settle() {
+func (o *Overlay) applyPendingDiffs() {
 	for _, d := range o.put {
 		if o.changed == nil {
 			o.changed = make(map[OutPoint]*Coin, max(o.Expect, 2)*(len(d.Spent)+len(d.Created)))
@@ -31,7 +31,7 @@ func (o *Overlay) settle() {
 // coin that does not exist. If no diff has changed a coin, Find requests it from the given function, which returns
 // the coins as they were before the diffs.
 func (o *Overlay) Find(want []OutPoint, below func([]OutPoint) ([]*Coin, error)) ([]*Coin, error) {
-	o.settle()
+	o.applyPendingDiffs()
 	if len(o.changed) == 0 {
 		return below(want)
 	}

@@ -30,7 +30,7 @@ func ProveTxs(h Header, leaves []Hash, proven func(Hash) bool) *MerkleProof {
 			marks[i/2] = marks[i/2] || yes
 		}
 	}
-	b.visit(len(b.levels)-1, 0)
+	b.encodeSubtree(len(b.levels)-1, 0)
 	return &b.p
 }
 
@@ -42,16 +42,16 @@ type proofBuilder struct {
 	bits  int // number of flags in the proof so far
 }
 
-func (b *proofBuilder) visit(level, i int) {
+func (b *proofBuilder) encodeSubtree(level, i int) {
 	yes := b.below[level][i]
 	b.addFlag(yes)
 	if level == 0 || !yes {
 		b.p.Hashes = append(b.p.Hashes, b.levels[level][i])
 		return
 	}
-	b.visit(level-1, 2*i)
+	b.encodeSubtree(level-1, 2*i)
 	if right := 2*i + 1; right < len(b.levels[level-1]) {
-		b.visit(level-1, right)
+		b.encodeSubtree(level-1, right)
 	}
 }
 
@@ -102,7 +102,7 @@ func (p *MerkleProof) Txs() ([]Hash, error) {
 	for width(p.Total, top) > 1 {
 		top++
 	}
-	root := c.visit(top, 0)
+	root := c.readSubtreeHash(top, 0)
 	switch {
 	case c.err != nil:
 		return nil, c.err
@@ -126,19 +126,19 @@ type proofReader struct {
 	err   error
 }
 
-func (c *proofReader) visit(level int, i uint32) Hash {
+func (c *proofReader) readSubtreeHash(level int, i uint32) Hash {
 	yes := c.readBit()
 	if level == 0 || !yes {
-		h := c.hash()
+		h := c.readHash()
 		if yes {
 			c.found = append(c.found, h)
 		}
 		return h
 	}
-	left := c.visit(level-1, 2*i)
+	left := c.readSubtreeHash(level-1, 2*i)
 	right := left
 	if 2*i+1 < width(c.p.Total, level-1) {
-		if right = c.visit(level-1, 2*i+1); right == left && c.err == nil {
+		if right = c.readSubtreeHash(level-1, 2*i+1); right == left && c.err == nil {
 			c.err = broken(Mutated, "equal left and right (CVE-2012-2459)")
 		}
 	}
@@ -147,7 +147,7 @@ func (c *proofReader) visit(level int, i uint32) Hash {
 
 func (c *proofReader) readBit() bool {
 	if c.bits/8 >= len(c.p.Flags) {
-		c.fail()
+		c.failTruncated()
 		return false
 	}
 	yes := c.p.Flags[c.bits/8]>>(c.bits%8)&1 == 1
@@ -155,16 +155,16 @@ func (c *proofReader) readBit() bool {
 	return yes
 }
 
-func (c *proofReader) hash() (h Hash) {
+func (c *proofReader) readHash() (h Hash) {
 	if c.used >= len(c.p.Hashes) {
-		c.fail()
+		c.failTruncated()
 		return h
 	}
 	c.used++
 	return c.p.Hashes[c.used-1]
 }
 
-func (c *proofReader) fail() {
+func (c *proofReader) failTruncated() {
 	if c.err == nil {
 		c.err = broken(Malformed, "the proof ends too early")
 	}

@@ -32,7 +32,7 @@ func spendsOf(leaves []Hash, sorted []int32, cb *Coinbase, txs []CheckedTx) *spe
 		inputs += len(t.tx.Inputs)
 		f.firstOutput[2+i] = f.firstOutput[1+i] + int32(len(t.tx.Outputs))
 	}
-	f.findMakers(txs, inputs, func(id Hash) int {
+	f.findInBlockParents(txs, inputs, func(id Hash) int {
 		at, ok := slices.BinarySearchFunc(sorted, id, func(i int32, id Hash) int { return leaves[i].Compare(id) })
 		if !ok {
 			return -1
@@ -44,11 +44,11 @@ func spendsOf(leaves []Hash, sorted []int32, cb *Coinbase, txs []CheckedTx) *spe
 	return f
 }
 
-// findMakers determines, for each input, which earlier transaction in the block created the spent coin, if any. It
+// findInBlockParents determines, for each input, which earlier transaction in the block created the spent coin, if any. It
 // finds transactions by their ids with the function maker, which returns a transaction's index, or -1 if the block
 // does not contain it. Index 0 is the coinbase: transactions in the same block can spend it if the network has no
 // coinbase maturity.
-func (f *spends) findMakers(txs []CheckedTx, inputs int, maker func(Hash) int) {
+func (f *spends) findInBlockParents(txs []CheckedTx, inputs int, maker func(Hash) int) {
 	f.needs = make([]OutPoint, 0, inputs)
 	f.makers = make([]int32, 0, inputs)
 	for i, t := range txs {

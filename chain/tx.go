@@ -68,19 +68,19 @@ type Tx struct {
 }
 
 // Append appends the transaction's canonical encoding to b.
-func (t *Tx) Append(b []byte) []byte { return t.append(b, true) }
+func (t *Tx) Append(b []byte) []byte { return t.appendEncoding(b, true) }
 
-func (t *Tx) append(b []byte, signed bool) []byte {
+func (t *Tx) appendEncoding(b []byte, signed bool) []byte {
 	b = append(b, txVersion)
 	b = AppendVarint(b, uint64(len(t.Inputs)))
 	for i := range t.Inputs {
-		b = t.Inputs[i].append(b, signed)
+		b = t.Inputs[i].appendEncoding(b, signed)
 	}
 	b = appendOutputs(b, t.Outputs)
 	return AppendBytes(b, t.Memo)
 }
 
-func (in *Input) append(b []byte, signed bool) []byte {
+func (in *Input) appendEncoding(b []byte, signed bool) []byte {
 	b = append(b, in.Prev.Tx[:]...)
 	b = binary.LittleEndian.AppendUint32(b, in.Prev.Index)
 	b = binary.LittleEndian.AppendUint64(b, uint64(in.Value))
@@ -123,17 +123,17 @@ func (t *Tx) ID() Hash { return SumHash(t.Bytes()) }
 // genesis id and the transaction without its signatures; the tag is "cairn/tx". The genesis id prevents replay on
 // another network.
 func (t *Tx) SigHash(genesis Hash) [32]byte {
-	return sha256.Sum256(t.appendSigned(make([]byte, 0, 96+t.Size()), genesis))
+	return sha256.Sum256(t.appendSigHashData(make([]byte, 0, 96+t.Size()), genesis))
 }
 
 // sigTag is the SHA-256 hash of the tag "cairn/tx". Two copies of it precede the signed data (BIP340, "Tagged
 // hashes").
 var sigTag = sha256.Sum256([]byte("cairn/tx"))
 
-// appendSigned appends to b the data that SigHash hashes.
-func (t *Tx) appendSigned(b []byte, genesis Hash) []byte {
+// appendSigHashData appends to b the data that SigHash hashes.
+func (t *Tx) appendSigHashData(b []byte, genesis Hash) []byte {
 	b = append(append(b, sigTag[:]...), sigTag[:]...)
-	return t.append(append(b, genesis[:]...), false)
+	return t.appendEncoding(append(b, genesis[:]...), false)
 }
 
 // Out returns the coin that output i creates. id is the transaction's id, and height is the height of its block.

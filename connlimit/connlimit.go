@@ -53,17 +53,17 @@ type listener struct {
 // wait, Accept returns only after another connection has ended. This is no problem, because a stopping server closes
 // all of its connections.
 func (l *listener) Accept() (net.Conn, error) {
-	l.limit.take()
+	l.limit.acquireSlot()
 	c, err := l.Listener.Accept()
 	if err != nil {
-		l.limit.release()
-		l.limit.failed(err)
+		l.limit.releaseSlot()
+		l.limit.warnIfTooManyFiles(err)
 		return nil, err
 	}
 	return &conn{Conn: c, limit: l.limit}, nil
 }
 
-func (l *Limiter) take() {
+func (l *Limiter) acquireSlot() {
 	if l.open == nil {
 		return
 	}
@@ -74,22 +74,22 @@ func (l *Limiter) take() {
 		if cap(l.open) == openFiles()/share {
 			cure = raise
 		}
-		l.warn("the server has reached its limit of open connections: other clients wait until one is closed",
+		l.warnThrottled("the server has reached its limit of open connections: other clients wait until one is closed",
 			"connections", cap(l.open), "cure", cure)
 		l.open <- struct{}{}
 	}
 }
 
-func (l *Limiter) release() {
+func (l *Limiter) releaseSlot() {
 	if l.open != nil {
 		<-l.open
 	}
 }
 
-// failed logs a warning if err says that a connection could not be accepted because too many files are open.
-func (l *Limiter) failed(err error) {
+// warnIfTooManyFiles logs a warning if err says that a connection could not be accepted because too many files are open.
+func (l *Limiter) warnIfTooManyFiles(err error) {
 	if errors.Is(err, syscall.EMFILE) || errors.Is(err, syscall.ENFILE) {
-		l.warn("no connection can be accepted: too many files are open", "err", err, "cure", raise)
+		l.warnThrottled("no connection can be accepted: too many files are open", "err", err, "cure", raise)
 	}
 }
 
@@ -100,7 +100,7 @@ const warnEvery = 10 * time.Minute
 // raise is the advice in warnings about the limit of open files.
 const raise = "stop idle clients, or raise the limit with `ulimit -n` before the node starts"
 
-func (l *Limiter) warn(text string, args ...any) {
+func (l *Limiter) warnThrottled(text string, args ...any) {
 	l.mu.Lock()
 	again := !l.warned.IsZero() && time.Since(l.warned) < warnEvery
 	if !again {
@@ -120,6 +120,6 @@ type conn struct {
 
 // Close closes the connection, so that the server can accept another one.
 func (c *conn) Close() error {
-	c.once.Do(c.limit.release)
+	c.once.Do(c.limit.releaseSlot)
 	return c.Conn.Close()
 }

@@ -20,8 +20,8 @@ type Row struct {
 	Depth Depth  `json:"depth"`
 }
 
-// freshDepth returns the field Depth, or an unknown depth if the node's claim about its tip is too old.
-func (r Row) freshDepth() Depth {
+// depthIfClaimFresh returns the field Depth, or an unknown depth if the node's claim about its tip is too old.
+func (r Row) depthIfClaimFresh() Depth {
 	if !r.Fresh {
 		return Depth{}
 	}
@@ -52,7 +52,7 @@ func Summarize(rows []Row) Summary {
 		}
 	}
 	s.All = depths[len(depths)-1]
-	s.Quorum = depths[Quorum.needed(len(rows))-1]
+	s.Quorum = depths[Quorum.requiredNodeCount(len(rows))-1]
 	return s
 }
 
@@ -60,13 +60,13 @@ func Summarize(rows []Row) Summary {
 func ranked(rows []Row) []Depth {
 	depths := make([]Depth, len(rows))
 	for i, r := range rows {
-		depths[i] = r.freshDepth()
+		depths[i] = r.depthIfClaimFresh()
 	}
-	slices.SortStableFunc(depths, func(a, b Depth) int { return cmp.Compare(b.rank(), a.rank()) })
+	slices.SortStableFunc(depths, func(a, b Depth) int { return cmp.Compare(b.sortKey(), a.sortKey()) })
 	return depths
 }
 
-func (d Depth) rank() int64 {
+func (d Depth) sortKey() int64 {
 	if !d.Known {
 		return Off - 1
 	}
@@ -127,8 +127,8 @@ func (w Who) String() string {
 	return strconv.Itoa(int(w))
 }
 
-// needed returns how many nodes must have reached a depth if n nodes are counted. The result is at least one.
-func (w Who) needed(n int) int {
+// requiredNodeCount returns how many nodes must have reached a depth if n nodes are counted. The result is at least one.
+func (w Who) requiredNodeCount(n int) int {
 	switch w {
 	case All:
 		return max(n, 1)
@@ -150,9 +150,9 @@ type Verdict struct {
 // Agreed reports whether enough nodes have reached the depth n. The last argument says how many nodes are enough. A
 // node does not count as having reached n if its depth is unknown or its claim about its tip is too old.
 func Agreed(rows []Row, n int64, who Who) Verdict {
-	v := Verdict{Need: who.needed(len(rows)), Nodes: names(rows), Note: note(rows)}
+	v := Verdict{Need: who.requiredNodeCount(len(rows)), Nodes: names(rows), Note: note(rows)}
 	for _, r := range rows {
-		if r.freshDepth().Reaches(n) {
+		if r.depthIfClaimFresh().Reaches(n) {
 			v.Have++
 		}
 	}

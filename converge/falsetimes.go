@@ -35,7 +35,7 @@ func ReversalByFalseTimes(q float64, z int, d Difficulty) float64 {
 	sum := 0.0
 	for range falseTimesRaces {
 		r := falseTimesRace{q: q, rule: d, own: 1, theirs: 1}
-		sum += r.play(z, chance)
+		sum += r.simulateWeightedRace(z, chance)
 	}
 	return min(1, sum/falseTimesRaces)
 }
@@ -51,25 +51,25 @@ type falseTimesRace struct {
 	odds        float64 // logarithm of the weight of this race; see play
 }
 
-// play simulates a race until the attacker wins. It returns the weight of the race, which is its probability with the
+// simulateWeightedRace simulates a race until the attacker wins. It returns the weight of the race, which is its probability with the
 // real hash rates divided by its probability in the simulation.
-func (r *falseTimesRace) play(z int, chance *rand.Rand) float64 {
+func (r *falseTimesRace) simulateWeightedRace(z int, chance *rand.Rand) float64 {
 	r.lead = r.own
 	for found := 0; found < z || r.lead < r.own/2; {
 		power := 0.5 // equal hash rates, which keep the branches about equal until the payment has z confirmations
 		if found >= z {
 			power = 1 - r.q // once the payment has z confirmations, each side gets the other side's real hash rate, so that the attacker catches up
 		}
-		if r.step(power, chance) {
+		if r.simulateNextBlock(power, chance) {
 			found++
 		}
 	}
 	return math.Exp(r.odds)
 }
 
-// step simulates the search for the next block. power is the attacker's share of the hash rate in the simulation. The
+// simulateNextBlock simulates the search for the next block. power is the attacker's share of the hash rate in the simulation. The
 // result is true if another miner finds the block.
-func (r *falseTimesRace) step(power float64, chance *rand.Rand) (theirs bool) {
+func (r *falseTimesRace) simulateNextBlock(power float64, chance *rand.Rand) (theirs bool) {
 	next := r.own * math.Exp2(r.rule.Spacing/r.rule.HalfLife)
 	his, all := r.q/next, r.q/next+(1-r.q)/r.theirs
 	hisHere, allHere := power/next, power/next+(1-power)/r.theirs

@@ -18,9 +18,9 @@ const (
 	ownLinger    = 5 * time.Millisecond
 )
 
-func (d *Daemon) openQueues() {
-	d.gossiped = &groupQueue{process: d.admitGossip, linger: gossipLinger, turn: make(chan struct{}, 1)}
-	d.submitted = &groupQueue{process: d.admitOwn, linger: ownLinger, closedLoop: true, turn: make(chan struct{}, 1)}
+func (d *Daemon) initAdmissionQueues() {
+	d.gossiped = &groupQueue{process: d.admitPeerPayments, linger: gossipLinger, turn: make(chan struct{}, 1)}
+	d.submitted = &groupQueue{process: d.admitOwnPayments, linger: ownLinger, closedLoop: true, turn: make(chan struct{}, 1)}
 }
 
 // GossipTx processes a transaction that a peer published by gossip.
@@ -28,11 +28,11 @@ func (d *Daemon) GossipTx(ctx context.Context, from node.Peer, tx *chain.Tx) nod
 	if d.initialSync.Load() {
 		return node.Ignore
 	}
-	results, err := d.gossiped.admit(ctx, from, []*chain.Tx{tx})
+	results, err := d.gossiped.admitPayments(ctx, from, []*chain.Tx{tx})
 	if err != nil {
 		return node.Ignore
 	}
-	return d.noteVerdict("transaction", tx.ID(), from, results[0].out)
+	return d.recordGossipVerdict("transaction", tx.ID(), from, results[0].out)
 }
 
 // SubmitTx returns nil only after the transaction has been written to disk.
@@ -43,7 +43,7 @@ func (p nodeBackend) SubmitTx(ctx context.Context, tx *chain.Tx) error {
 // SubmitTxs implements rpc.GroupSubmitter. Each caller publishes its own payments, so that it does not delay the next
 // group while it waits for the rate limit.
 func (p nodeBackend) SubmitTxs(ctx context.Context, txs []*chain.Tx) []error {
-	results, err := p.d.submitted.admit(ctx, node.Self, txs)
+	results, err := p.d.submitted.admitPayments(ctx, node.Self, txs)
 	if err != nil {
 		return slices.Repeat([]error{err}, len(txs))
 	}
@@ -61,9 +61,9 @@ func (p nodeBackend) SubmitTxs(ctx context.Context, txs []*chain.Tx) []error {
 	return errs
 }
 
-// admitGossip processes a group of payments from peers.
-func (d *Daemon) admitGossip(ctx context.Context, members []*admission) error {
-	results, _, err := d.admitGroup(ctx, members)
+// admitPeerPayments processes a group of payments from peers.
+func (d *Daemon) admitPeerPayments(ctx context.Context, members []*admission) error {
+	results, _, err := d.admitPaymentGroup(ctx, members)
 	if err != nil {
 		return err
 	}
@@ -76,9 +76,9 @@ func (d *Daemon) admitGossip(ctx context.Context, members []*admission) error {
 	return nil
 }
 
-// admitOwn processes a group of the user's own payments. A payment's verdict is node.Accept only if it is on disk.
-func (d *Daemon) admitOwn(ctx context.Context, members []*admission) error {
-	results, height, err := d.admitGroup(ctx, members)
+// admitOwnPayments processes a group of the user's own payments. A payment's verdict is node.Accept only if it is on disk.
+func (d *Daemon) admitOwnPayments(ctx context.Context, members []*admission) error {
+	results, height, err := d.admitPaymentGroup(ctx, members)
 	if err != nil {
 		return err
 	}
@@ -93,7 +93,7 @@ func (d *Daemon) admitOwn(ctx context.Context, members []*admission) error {
 			accepted = append(accepted, r.tx)
 		}
 	}
-	saved, err := d.saveOwn(accepted, height)
+	saved, err := d.saveOwnPayments(accepted, height)
 	for i, r := range results {
 		if r.out.Verdict != node.Accept {
 			continue
@@ -115,14 +115,14 @@ func handOut(members []*admission, results []admitted) {
 	}
 }
 
-// admitGroup checks the payments of a group, and passes the valid ones to the node in order. It returns a result for
+// admitPaymentGroup checks the payments of a group, and passes the valid ones to the node in order. It returns a result for
 // each payment, and the height of the best chain.
-func (d *Daemon) admitGroup(ctx context.Context, members []*admission) (results []admitted, height uint64, err error) {
+func (d *Daemon) admitPaymentGroup(ctx context.Context, members []*admission) (results []admitted, height uint64, err error) {
 	if d.life.Err() != nil {
 		return nil, 0, ErrStopped
 	}
-	results = d.checkGroup(members)
-	_, err = d.sync(ctx, func(m *netsync.Machine, now chain.Time) ([]netsync.Action, error) {
+	results = d.checkPaymentsStateless(members)
+	_, err = d.callInLoop(ctx, func(m *netsync.Machine, now chain.Time) ([]netsync.Action, error) {
 		height = d.loop.node.Best().Height
 		rest := results
 		for _, a := range members {
@@ -132,7 +132,7 @@ func (d *Daemon) admitGroup(ctx context.Context, members []*admission) (results 
 				continue
 			}
 			for i := range own {
-				if err := d.admitOne(m, now, a.from, &own[i]); err != nil {
+				if err := d.admitPayment(m, now, a.from, &own[i]); err != nil {
 					return nil, err
 				}
 			}
@@ -142,16 +142,16 @@ func (d *Daemon) admitGroup(ctx context.Context, members []*admission) (results 
 	return results, height, err
 }
 
-// checkGroup checks the payments of a group against the rules that do not depend on the chain. The results of valid
+// checkPaymentsStateless checks the payments of a group against the rules that do not depend on the chain. The results of valid
 // payments contain only the payment.
-func (d *Daemon) checkGroup(members []*admission) []admitted {
+func (d *Daemon) checkPaymentsStateless(members []*admission) []admitted {
 	var txs []*chain.Tx
 	for _, a := range members {
 		txs = append(txs, a.txs...)
 	}
 	began := time.Now()
 	checked, errs := chain.CheckEach(d.p, txs)
-	d.counters.checkEach("transaction", began, len(txs))
+	d.counters.recordBatchCheckTime("transaction", began, len(txs))
 	results := make([]admitted, len(txs))
 	for i, err := range errs {
 		results[i] = admitted{tx: checked[i], out: netsync.Refusal(err)}
@@ -159,8 +159,8 @@ func (d *Daemon) checkGroup(members []*admission) []admitted {
 	return results
 }
 
-// admitOne passes a payment to the node unless it is invalid, and completes its result. It runs in the event loop.
-func (d *Daemon) admitOne(m *netsync.Machine, now chain.Time, from node.Peer, r *admitted) (err error) {
+// admitPayment passes a payment to the node unless it is invalid, and completes its result. It runs in the event loop.
+func (d *Daemon) admitPayment(m *netsync.Machine, now chain.Time, from node.Peer, r *admitted) (err error) {
 	if r.out.Why != nil {
 		return nil
 	}
@@ -181,8 +181,8 @@ func (d *Daemon) admitOne(m *netsync.Machine, now chain.Time, from node.Peer, r 
 	return err
 }
 
-// checkEach records the duration of n checks that began together at the given time. Each gets an equal share.
-func (m *counters) checkEach(what string, since time.Time, n int) {
+// recordBatchCheckTime records the duration of n checks that began together at the given time. Each gets an equal share.
+func (m *counters) recordBatchCheckTime(what string, since time.Time, n int) {
 	checks, seconds := m.checks.WithLabelValues(what), time.Since(since).Seconds()
 	for range n {
 		checks.Observe(seconds / float64(n))

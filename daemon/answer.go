@@ -13,11 +13,11 @@ import (
 // Answer returns the answer to a peer's request. It reads from disk outside the event loop, so the loop does not have
 // to wait for the disk.
 func (d *Daemon) Answer(ctx context.Context, from node.Peer, q node.Request) (node.Answer, error) {
-	if txs, shared := d.answerFromMemory(ctx, from, q); shared {
+	if txs, shared := d.blockTxsFromMemory(ctx, from, q); shared {
 		return node.Answer{Txs: txs}, nil
 	}
 	var a node.Answer
-	_, err := d.sync(ctx, func(m *netsync.Machine, now chain.Time) (_ []netsync.Action, err error) {
+	_, err := d.callInLoop(ctx, func(m *netsync.Machine, now chain.Time) (_ []netsync.Action, err error) {
 		a, err = m.Answer(now, from, q)
 		return nil, err
 	})
@@ -35,27 +35,27 @@ func (d *Daemon) Answer(ctx context.Context, from node.Peer, q node.Request) (no
 		return node.Answer{}, err
 	}
 	if err := a.Fill(q.Want, bodies); err != nil {
-		d.noteBodyRead(a.Load[0], err)
+		d.trackUnreadableBody(a.Load[0], err)
 		return node.Answer{}, err
 	}
 	if netsync.Many(q) && len(bodies) > 0 {
 		d.cacheBlock(ctx, bodies[0])
-		if txs, shared := d.answerFromMemory(ctx, from, q); shared {
+		if txs, shared := d.blockTxsFromMemory(ctx, from, q); shared {
 			a.Txs = txs
 		}
 	}
 	return a, nil
 }
 
-// answerFromMemory answers a request for transactions of a block without reading from disk. That is possible if the node is
+// blockTxsFromMemory answers a request for transactions of a block without reading from disk. That is possible if the node is
 // downloading the block, or has served it recently. It works even during a commit, so peers that download the same
 // block need not wait for the disk.
-func (d *Daemon) answerFromMemory(ctx context.Context, from node.Peer, q node.Request) (txs []*chain.Tx, shared bool) {
+func (d *Daemon) blockTxsFromMemory(ctx context.Context, from node.Peer, q node.Request) (txs []*chain.Tx, shared bool) {
 	if q.Want != node.WantTxs {
 		return nil, false
 	}
 	reply := make(chan []*chain.Tx, 1)
-	err := d.loop.look(ctx, func(now chain.Time) {
+	err := d.loop.callReadOnly(ctx, func(now chain.Time) {
 		var actions []netsync.Action
 		actions, shared = d.loop.sync.Share(now, from, q, func(txs []*chain.Tx) { reply <- txs })
 		d.startActions(now, actions)
@@ -74,13 +74,13 @@ func (d *Daemon) answerFromMemory(ctx context.Context, from node.Peer, q node.Re
 // cacheBlock keeps a block in memory, because other peers will probably request its transactions as well.
 func (d *Daemon) cacheBlock(ctx context.Context, raw chain.RawBlock) {
 	if b, err := chain.DecodeBlock(raw); err == nil {
-		_ = d.loop.look(ctx, func(chain.Time) { d.loop.sync.Keep(b) })
+		_ = d.loop.callReadOnly(ctx, func(chain.Time) { d.loop.sync.Keep(b) })
 	}
 }
 
 // readHeaders adds to an answer those headers that are no longer in memory and must be read from disk.
 func (d *Daemon) readHeaders(ctx context.Context, a *node.Answer) error {
-	done, err := d.readSlot(ctx)
+	done, err := d.acquireDiskReadSlot(ctx)
 	if err != nil {
 		return err
 	}
@@ -96,9 +96,9 @@ func (d *Daemon) readHeaders(ctx context.Context, a *node.Answer) error {
 	return err
 }
 
-// readSlot limits how many answers read from disk at the same time. If there are already maxLoads, it waits until one
+// acquireDiskReadSlot limits how many answers read from disk at the same time. If there are already maxLoads, it waits until one
 // of them is finished. The caller must call the returned function after reading.
-func (d *Daemon) readSlot(ctx context.Context) (done func(), err error) {
+func (d *Daemon) acquireDiskReadSlot(ctx context.Context) (done func(), err error) {
 	select {
 	case d.readSlots <- struct{}{}:
 		return func() { <-d.readSlots }, nil
@@ -110,7 +110,7 @@ func (d *Daemon) readSlot(ctx context.Context) (done func(), err error) {
 // loadBodies reads block bodies from disk until their total size reaches node.MaxBodyBytes. It skips invalid and unreadable
 // blocks.
 func (d *Daemon) loadBodies(ctx context.Context, ids []chain.Hash) (bodies []chain.RawBlock, err error) {
-	done, err := d.readSlot(ctx)
+	done, err := d.acquireDiskReadSlot(ctx)
 	if err != nil {
 		return nil, err
 	}
@@ -124,7 +124,7 @@ func (d *Daemon) loadBodies(ctx context.Context, ids []chain.Hash) (bodies []cha
 		if errors.Is(err, node.ErrUnknown) {
 			continue
 		}
-		d.noteBodyRead(id, err)
+		d.trackUnreadableBody(id, err)
 		if err != nil {
 			continue
 		}

@@ -20,7 +20,7 @@ import (
 // Backend returns the interface through which an RPC server accesses the node.
 func (d *Daemon) Backend() rpc.Backend {
 	return rpc.Backend{
-		Params: d.p, Open: d.snapshot, Node: nodeBackend{d}, Network: networkBackend{d}, Control: controlBackend{d},
+		Params: d.p, Open: d.chainSnapshot, Node: nodeBackend{d}, Network: networkBackend{d}, Control: controlBackend{d},
 		Work: d.cfg.HasPay, Events: d.feed,
 	}
 }
@@ -32,8 +32,8 @@ type (
 	controlBackend struct{ d *Daemon }
 )
 
-// snapshot returns a consistent view of the chain at the current time.
-func (d *Daemon) snapshot() (rpc.Snapshot, error) {
+// chainSnapshot returns a consistent view of the chain at the current time.
+func (d *Daemon) chainSnapshot() (rpc.Snapshot, error) {
 	r, err := d.cfg.Store.Reader()
 	if err != nil {
 		return nil, err
@@ -67,7 +67,7 @@ func (m *moment) Entry(id chain.Hash) (node.Entry, error) {
 		return e, err
 	}
 	var ok bool
-	if err := m.d.loop.look(m.d.life, func(chain.Time) {
+	if err := m.d.loop.callReadOnly(m.d.life, func(chain.Time) {
 		e, ok = m.d.loop.node.Entry(id)
 		m.headers = map[chain.Hash]node.Entry{}
 		for h, found := e, ok; found && h.Status == node.HeaderOnly &&
@@ -90,7 +90,7 @@ func (m *moment) Tips() ([]rpc.Branch, error) {
 	var leaves []node.Entry
 	var best chain.Hash // the tip in the event loop; if the store is ahead, a reorganisation may have disconnected it
 	excluded := map[chain.Hash]bool{}
-	if err := m.d.loop.look(m.d.life, func(chain.Time) {
+	if err := m.d.loop.callReadOnly(m.d.life, func(chain.Time) {
 		n := m.d.loop.node
 		leaves, best = n.Leaves(), n.Best().ID
 		for _, l := range leaves {
@@ -109,14 +109,14 @@ func (m *moment) Tips() ([]rpc.Branch, error) {
 	}
 	tips := []rpc.Branch{{Entry: tip, Connected: true}}
 	for _, l := range leaves {
-		if best, err := m.onBest(l); err != nil {
+		if best, err := m.isOnBestChain(l); err != nil {
 			return nil, err
 			// skip this leaf, because it is not on a side branch: it is the tip or, if the store is ahead of the event loop, the
 			// tip's parent
 		} else if best {
 			continue
 		}
-		if l.Status, err = m.statusOf(l); err != nil {
+		if l.Status, err = m.branchStatus(l); err != nil {
 			return nil, err
 		}
 		undone := func(r rpc.ReorgRecord) bool { return slices.Contains(r.Undone, l.State.ID) }
@@ -126,8 +126,8 @@ func (m *moment) Tips() ([]rpc.Branch, error) {
 	return tips, nil
 }
 
-// statusOf returns the status of a branch's tip at the time of the snapshot.
-func (m *moment) statusOf(l node.Entry) (node.Status, error) {
+// branchStatus returns the status of a branch's tip at the time of the snapshot.
+func (m *moment) branchStatus(l node.Entry) (node.Status, error) {
 	e, err := m.Reader.Entry(l.State.ID)
 	switch {
 	case err == nil && l.Status != node.Condemned:
@@ -144,7 +144,7 @@ func (m *moment) statusOf(l node.Entry) (node.Status, error) {
 	return l.Status, nil
 }
 
-func (m *moment) onBest(e node.Entry) (bool, error) {
+func (m *moment) isOnBestChain(e node.Entry) (bool, error) {
 	id, err := m.At(e.State.Height)
 	if errors.Is(err, node.ErrUnknown) {
 		return false, nil
@@ -163,7 +163,7 @@ func (p nodeBackend) TryTxs(ctx context.Context, txs []*chain.Tx) []error {
 	sound, errs := chain.CheckEach(p.d.p, txs)
 	sound = slices.DeleteFunc(sound, func(tx chain.CheckedTx) bool { return tx.Tx() == nil })
 	var tried []error
-	err := p.d.loop.look(ctx, func(now chain.Time) { tried = p.d.loop.node.TryInOrder(now, sound) })
+	err := p.d.loop.callReadOnly(ctx, func(now chain.Time) { tried = p.d.loop.node.TryInOrder(now, sound) })
 	if err != nil {
 		return slices.Repeat([]error{err}, len(txs))
 	}
@@ -176,13 +176,13 @@ func (p nodeBackend) TryTxs(ctx context.Context, txs []*chain.Tx) []error {
 }
 
 func (p nodeBackend) PoolTx(id chain.Hash) (e mempool.Entry, ok bool) {
-	_ = p.d.loop.look(p.d.life, func(chain.Time) { e, ok = p.d.loop.node.Mempool().Get(id) })
+	_ = p.d.loop.callReadOnly(p.d.life, func(chain.Time) { e, ok = p.d.loop.node.Mempool().Get(id) })
 	return e, ok
 }
 
 // OwnTx returns a payment by the node's own user that is held: it is not in the mempool, but nothing conflicts with it.
 func (p nodeBackend) OwnTx(id chain.Hash) (tx chain.CheckedTx, ok bool) {
-	_ = p.d.loop.look(p.d.life, func(chain.Time) { tx, ok = p.d.loop.node.OwnTx(id) })
+	_ = p.d.loop.callReadOnly(p.d.life, func(chain.Time) { tx, ok = p.d.loop.node.OwnTx(id) })
 	if !ok {
 		return tx, false
 	}
@@ -215,13 +215,13 @@ func (p nodeBackend) PoolInfo() rpc.PoolInfo {
 }
 
 func (p nodeBackend) PoolSpender(o chain.OutPoint) (tx chain.Hash, spent bool) {
-	_ = p.d.loop.look(p.d.life, func(chain.Time) { tx, spent = p.d.loop.node.Mempool().Spender(o) })
+	_ = p.d.loop.callReadOnly(p.d.life, func(chain.Time) { tx, spent = p.d.loop.node.Mempool().Spender(o) })
 	return tx, spent
 }
 
 func (n networkBackend) Peers() []rpc.Peer {
-	claims, now := n.claims()
-	numbers, inFlight := n.sessions()
+	claims, now := n.peerTipClaims()
+	numbers, inFlight := n.sessionsAndDownloads()
 	named := map[node.Peer]bool{}
 	for _, w := range n.d.net.PersistentPeers() {
 		named[w.Peer] = true
@@ -242,7 +242,7 @@ func (n networkBackend) Peers() []rpc.Peer {
 		}
 		r.InFlight = inFlight[p.Peer]
 		r.LastSend, r.LastRecv = unix(p.LastOut), unix(p.LastIn)
-		r.LastTx, r.LastBlock = n.d.contributions.last(p.Peer)
+		r.LastTx, r.LastBlock = n.d.contributions.lastDeliveryTimes(p.Peer)
 		if c, ok := claims[p.Peer]; ok {
 			r.Tip, r.Height, r.Work = new(c.Header.ID()), c.Height, c.Work
 			r.Age, r.Offset = seconds(now-c.Made), seconds(c.Ahead)
@@ -252,12 +252,12 @@ func (n networkBackend) Peers() []rpc.Peer {
 	return list
 }
 
-// sessions returns each peer's session number, and the heights of the blocks that the node is requesting from the
+// sessionsAndDownloads returns each peer's session number, and the heights of the blocks that the node is requesting from the
 // peer.
-func (n networkBackend) sessions() (numbers map[node.Peer]int, inFlight map[node.Peer][]uint64) {
+func (n networkBackend) sessionsAndDownloads() (numbers map[node.Peer]int, inFlight map[node.Peer][]uint64) {
 	numbers, inFlight = map[node.Peer]int{}, map[node.Peer][]uint64{}
 	peers := n.d.net.Peers()
-	_ = n.d.loop.look(n.d.life, func(chain.Time) {
+	_ = n.d.loop.callReadOnly(n.d.life, func(chain.Time) {
 		for _, p := range peers {
 			numbers[p.Peer], _ = n.d.loop.sync.Session(p.Peer)
 		}
@@ -275,9 +275,9 @@ func (n networkBackend) sessions() (numbers map[node.Peer]int, inFlight map[node
 	return numbers, inFlight
 }
 
-func (n networkBackend) claims() (claims map[node.Peer]node.Claim, now chain.Time) {
+func (n networkBackend) peerTipClaims() (claims map[node.Peer]node.Claim, now chain.Time) {
 	claims = map[node.Peer]node.Claim{}
-	_ = n.d.loop.look(n.d.life, func(t chain.Time) {
+	_ = n.d.loop.callReadOnly(n.d.life, func(t chain.Time) {
 		now = t
 		for _, c := range n.d.loop.node.Claims() {
 			claims[c.Peer] = c
@@ -355,14 +355,14 @@ func (c controlBackend) Warnings() (list []string) {
 	if c.d.life.Err() != nil {
 		return []string{context.Cause(c.d.life).Error()}
 	}
-	if off := c.d.clockOff(); off.kind != clockAgrees {
+	if off := c.d.measureClockSkew(); off.kind != clockAgrees {
 		list = append(list, off.String())
 	}
-	if ahead := c.d.tipAhead(); ahead > 0 {
+	if ahead := c.d.tipSecondsInFuture(); ahead > 0 {
 		list = append(list, fmt.Sprintf("the best block is %d s in the future: a clock was ahead when it was accepted; "+
 			"this node finds no blocks until then, unless peers have a heavier chain", ahead))
 	}
-	if back := c.d.clockLag(); back > jump {
+	if back := c.d.systemClockLag(); back > jump {
 		list = append(list, fmt.Sprintf("the clock went back by %d s: restart the node to use the new time immediately", back.Seconds()))
 	}
 	if n := c.d.unreadable.count(); n > 0 {
@@ -375,12 +375,12 @@ func (c controlBackend) Warnings() (list []string) {
 	if c.d.networkDisabled.Load() {
 		list = append(list, "the network is switched off: `cairn peers on` (setnetworkactive true) switches it on")
 	}
-	return slices.Concat(list, c.d.validatorWarnings(), c.d.uselessPeers(), c.d.gossipWarnings())
+	return slices.Concat(list, c.d.validatorWarnings(), c.d.unusablePeerWarnings(), c.d.stalledGossipWarnings())
 }
 
-// uselessPeers returns a warning for each persistent peer that answers, but cannot be used, for example because it
+// unusablePeerWarnings returns a warning for each persistent peer that answers, but cannot be used, for example because it
 // belongs to another network.
-func (d *Daemon) uselessPeers() (list []string) {
+func (d *Daemon) unusablePeerWarnings() (list []string) {
 	if !d.networkReady() {
 		return nil
 	}

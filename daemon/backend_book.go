@@ -20,7 +20,7 @@ func (b networkBackend) AddNode(address string) error {
 
 // ForgetNode also dismisses the peer if it has vanished.
 func (b networkBackend) ForgetNode(address string) error {
-	before := b.d.census()
+	before := b.d.agreementMembers()
 	err := b.d.net.RemovePersistent(address)
 	for _, m := range before {
 		if m.Missing() && len(m.addrs) > 0 && !slices.ContainsFunc(b.d.net.PersistentPeers(), func(w p2p.PersistentPeer) bool {

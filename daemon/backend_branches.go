@@ -13,7 +13,7 @@ import (
 // block ids.
 const keyRuledOut = "daemon/ruled-out"
 
-func (d *Daemon) ruledOut() ([]chain.Hash, error) {
+func (d *Daemon) loadRuledOutBlocks() ([]chain.Hash, error) {
 	raw, _, err := d.cfg.Store.Get(keyRuledOut)
 	if err != nil {
 		return nil, err
@@ -25,7 +25,7 @@ func (d *Daemon) ruledOut() ([]chain.Hash, error) {
 	return ids, nil
 }
 
-func (d *Daemon) rememberRuledOut(ids []chain.Hash) error {
+func (d *Daemon) saveRuledOutBlocks(ids []chain.Hash) error {
 	var raw []byte // stays nil if there are no ids; storing nil deletes the value
 	for _, id := range ids {
 		raw = append(raw, id[:]...)
@@ -38,26 +38,26 @@ func (b nodeBackend) Moved() <-chan struct{} { return b.d.Moved() }
 // Invalidate marks a block as invalid. It also records this in the store, so that the block is still invalid after a
 // restart.
 func (b nodeBackend) Invalidate(ctx context.Context, id chain.Hash) error {
-	return b.judge(ctx, id, history.Invalidate, (*node.Node).Invalidate)
+	return b.overrideBlockValidity(ctx, id, history.Invalidate, (*node.Node).Invalidate)
 }
 
 func (b nodeBackend) Reconsider(ctx context.Context, id chain.Hash) error {
-	return b.judge(ctx, id, history.Reconsider, (*node.Node).Reconsider)
+	return b.overrideBlockValidity(ctx, id, history.Reconsider, (*node.Node).Reconsider)
 }
 
-// judge calls f, which is Invalidate or Reconsider, on the node itself, even if the daemon simulates Byzantine
-// behaviour. If the program crashes after the node has switched chains, but before rememberRuledOut has saved the
+// overrideBlockValidity calls f, which is Invalidate or Reconsider, on the node itself, even if the daemon simulates Byzantine
+// behaviour. If the program crashes after the node has switched chains, but before saveRuledOutBlocks has saved the
 // change, the next start returns to the previous chain. That is acceptable, because the caller has not yet been told
 // that the change succeeded.
-func (b nodeBackend) judge(
+func (b nodeBackend) overrideBlockValidity(
 	ctx context.Context, id chain.Hash, order string, f func(*node.Node, chain.Time, chain.Hash) (node.Outcome, error),
 ) error {
-	out, err := b.d.call(ctx, func(_ node.Behaviour, now chain.Time) (node.Outcome, error) {
+	out, err := b.d.callNodeInLoop(ctx, func(_ node.Behaviour, now chain.Time) (node.Outcome, error) {
 		n := b.d.loop.node
 		b.d.cfg.Record.Order(order, id)
 		out, err := f(n, now, id)
 		if err == nil && out.Why == nil {
-			err = b.d.rememberRuledOut(n.RuledOut())
+			err = b.d.saveRuledOutBlocks(n.RuledOut())
 		}
 		return out, err
 	})
@@ -74,7 +74,7 @@ func (b nodeBackend) judge(
 // another branch is heavier by at least half a block. The choice survives a restart, because the tip is stored on
 // disk.
 func (b nodeBackend) Prefer(ctx context.Context, id chain.Hash) error {
-	out, err := b.d.call(ctx, func(_ node.Behaviour, now chain.Time) (node.Outcome, error) {
+	out, err := b.d.callNodeInLoop(ctx, func(_ node.Behaviour, now chain.Time) (node.Outcome, error) {
 		b.d.cfg.Record.Order(history.Prefer, id)
 		return b.d.loop.node.Prefer(now, id)
 	})
@@ -90,7 +90,7 @@ func (b nodeBackend) SubmitHeader(ctx context.Context, h chain.Header) error {
 	if err := chain.CheckHeader(b.d.p, h); err != nil {
 		return err
 	}
-	out, err := b.d.call(ctx, func(p node.Behaviour, now chain.Time) (node.Outcome, error) {
+	out, err := b.d.callNodeInLoop(ctx, func(p node.Behaviour, now chain.Time) (node.Outcome, error) {
 		return p.Headers(now, node.Self, []chain.Header{h})
 	})
 	if err != nil {

@@ -16,7 +16,7 @@ type contributions struct {
 
 type contribution struct{ tx, block time.Time }
 
-func (c *contributions) joined(p node.Peer) {
+func (c *contributions) addPeer(p node.Peer) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if c.peers == nil {
@@ -25,15 +25,15 @@ func (c *contributions) joined(p node.Peer) {
 	c.peers[p] = contribution{}
 }
 
-func (c *contributions) left(p node.Peer) {
+func (c *contributions) removePeer(p node.Peer) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	delete(c.peers, p)
 }
 
-// note records that a peer has just delivered a valid transaction or block. The second argument is "transaction" or
+// recordDelivery records that a peer has just delivered a valid transaction or block. The second argument is "transaction" or
 // "block". Peers that have disconnected are ignored.
-func (c *contributions) note(from node.Peer, what string) {
+func (c *contributions) recordDelivery(from node.Peer, what string) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	last, connected := c.peers[from]
@@ -49,8 +49,8 @@ func (c *contributions) note(from node.Peer, what string) {
 	c.peers[from] = last
 }
 
-// last returns when a peer last delivered a valid transaction and a valid block, in Unix time; 0 means never.
-func (c *contributions) last(p node.Peer) (tx, block int64) {
+// lastDeliveryTimes returns when a peer last delivered a valid transaction and a valid block, in Unix time; 0 means never.
+func (c *contributions) lastDeliveryTimes(p node.Peer) (tx, block int64) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	last := c.peers[p]

@@ -18,20 +18,20 @@ import (
 // given cursor.
 func (r nodeBackend) Timeline(cursor string) (rpc.Timeline, error) {
 	c := r.d.timeline
-	t := rpc.Timeline{Now: int64(r.d.now()), Nodes: r.nodes()}
+	t := rpc.Timeline{Now: int64(r.d.now()), Nodes: r.timelineNodes()}
 	var b, m, x uint64
 	read, _ := fmt.Sscanf(cursor, c.life+".%d.%d.%d", &b, &m, &x)
 	c.mu.Lock()
-	c.recordQueued()
-	if t.Whole = read != 3 || !c.keeps(b, m, x); t.Whole {
+	c.recordQueuedTxs()
+	if t.Whole = read != 3 || !c.hasAllSinceCursor(b, m, x); t.Whole {
 		b, m, x = c.blocks.first, c.moves.first, c.txs.first
 	}
-	t.Cursor = fmt.Sprintf("%s.%d.%d.%d", c.life, c.blocks.next(), c.moves.next(), c.txs.next())
+	t.Cursor = fmt.Sprintf("%s.%d.%d.%d", c.life, c.blocks.nextSeq(), c.moves.nextSeq(), c.txs.nextSeq())
 	t.First = b
 	blocks, moves, txs := slices.Clone(c.blocks.elementsFrom(b)), slices.Clone(c.moves.elementsFrom(m)), slices.Clone(c.txs.elementsFrom(x))
 	tips := make([]int64, len(moves))
 	for i, m := range moves {
-		tips[i] = c.numberOf(m.Tip)
+		tips[i] = c.blockSeq(m.Tip)
 	}
 	c.mu.Unlock() // unlock early, because the event loop needs this lock, and the rest takes some time
 	for _, n := range blocks {
@@ -41,16 +41,16 @@ func (r nodeBackend) Timeline(cursor string) (rpc.Timeline, error) {
 		t.Txs = append(t.Txs, rpc.TimelineTx{ID: n.ID, Seen: int64(n.Seen)})
 	}
 	addMoves(&t, moves, tips)
-	c.recall(t.Nodes)
+	c.fillMissingAgents(t.Nodes)
 	if t.Whole {
 		t.Labels = r.d.cfg.Labels
 	}
 	return t, nil
 }
 
-// numberOf returns the sequence number of a block, or −1 if the timeline does not contain the block. The caller must
+// blockSeq returns the sequence number of a block, or −1 if the timeline does not contain the block. The caller must
 // hold mu.
-func (c *timeline) numberOf(id chain.Hash) int64 {
+func (c *timeline) blockSeq(id chain.Hash) int64 {
 	if number, known := c.numbers[id]; known {
 		return int64(number)
 	}
@@ -71,8 +71,8 @@ func (c *timeline) storeAgents(peers []rosterEntry) {
 	}
 }
 
-// recall adds the missing user agents of nodes that are no longer connected, if the timeline contains them.
-func (c *timeline) recall(nodes []rpc.TimelineNode) {
+// fillMissingAgents adds the missing user agents of nodes that are no longer connected, if the timeline contains them.
+func (c *timeline) fillMissingAgents(nodes []rpc.TimelineNode) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	for i := range nodes {
@@ -82,10 +82,11 @@ func (c *timeline) recall(nodes []rpc.TimelineNode) {
 	}
 }
 
-// keeps reports whether the timeline still contains everything that was recorded after a cursor. The cursor consists
+// hasAllSinceCursor reports whether the timeline still contains everything that was recorded after a cursor. The cursor consists
 // of the sequence numbers of the next block, tip change and transaction.
-func (c *timeline) keeps(b, m, x uint64) bool {
-	return b >= c.blocks.first && b <= c.blocks.next() && m >= c.moves.first && m <= c.moves.next() && x >= c.txs.first && x <= c.txs.next()
+func (c *timeline) hasAllSinceCursor(b, m, x uint64) bool {
+	return b >= c.blocks.first && b <= c.blocks.nextSeq() && m >= c.moves.first && m <= c.moves.nextSeq() &&
+		x >= c.txs.first && x <= c.txs.nextSeq()
 }
 
 // addMoves adds tip changes to the timeline. For each change, tips contains the sequence number of the new tip. If a
@@ -109,10 +110,10 @@ func addMoves(t *rpc.Timeline, moves []moveRecord, tips []int64) {
 	}
 }
 
-// nodes returns this node and the members of the census.
-func (r nodeBackend) nodes() []rpc.TimelineNode {
+// timelineNodes returns this node and the members of the census.
+func (r nodeBackend) timelineNodes() []rpc.TimelineNode {
 	list := []rpc.TimelineNode{{ID: p2p.Name(r.d.net.ID()), Agent: r.d.cfg.Network.Agent, Connected: true, Counted: true}}
-	for _, m := range r.d.census() {
+	for _, m := range r.d.agreementMembers() {
 		list = append(list, rpc.TimelineNode{
 			ID: m.Peer, Agent: m.Agent, Connected: m.Connected, Counted: m.Counted, Ping: rpc.Seconds(m.ping), Distant: m.Distant,
 		})
@@ -128,12 +129,12 @@ func (r nodeBackend) Depths(id chain.Hash, tips []chain.Hash) (rpc.TxDepths, err
 		return rpc.TxDepths{}, err
 	}
 	defer now.Close()
-	s, err := r.d.find(now, id, tips...)
+	s, err := r.d.findTxAndConflicts(now, id, tips...)
 	if err != nil {
 		return rpc.TxDepths{}, err
 	}
 	out := rpc.TxDepths{ID: id, Blocks: s.w.Blocks, Depths: make([]*int64, len(tips))}
-	err = r.d.loop.look(r.d.life, func(chain.Time) {
+	err = r.d.loop.callReadOnly(r.d.life, func(chain.Time) {
 		for i, tip := range tips {
 			d := s.depth(r.d.loop.node, tip)
 			out.Depths[i] = number(d)
@@ -144,7 +145,7 @@ func (r nodeBackend) Depths(id chain.Hash, tips []chain.Hash) (rpc.TxDepths, err
 	})
 	r.d.timeline.mu.Lock()
 	defer r.d.timeline.mu.Unlock()
-	at, _ := r.d.timeline.seenAt(id)
+	at, _ := r.d.timeline.txArrivalTime(id)
 	out.Seen = int64(at)
 	return out, err
 }
@@ -159,7 +160,7 @@ func (r nodeBackend) ReorgRecords() []rpc.ReorgRecord {
 // Past returns when a block or transaction first arrived, and from which peer. If a transaction left the mempool,
 // Past also returns the reason. If a block is invalid, Past says so.
 func (r nodeBackend) Past(id chain.Hash) (p rpc.Past) {
-	_ = r.d.loop.look(r.d.life, func(chain.Time) {
+	_ = r.d.loop.callReadOnly(r.d.life, func(chain.Time) {
 		n := r.d.loop.node
 		p.Invalid = n.Invalid(id)
 		if s, ok := n.Sight(id); ok && s.Time > r.d.loadedAt {
@@ -174,7 +175,7 @@ func (r nodeBackend) Past(id chain.Hash) (p rpc.Past) {
 	}
 	r.d.timeline.mu.Lock()
 	defer r.d.timeline.mu.Unlock()
-	if at, ok := r.d.timeline.seenAt(id); ok && at > 0 { // the transaction arrived in a block, so no peer is recorded
+	if at, ok := r.d.timeline.txArrivalTime(id); ok && at > 0 { // the transaction arrived in a block, so no peer is recorded
 		p.Seen = &rpc.Sighting{At: int64(at)}
 	}
 	return p
@@ -199,16 +200,16 @@ const (
 	mostBack = 256
 )
 
-// milestones determines when the transaction reached each depth on all nodes, and on more than half of them. If a
+// addDepthMilestones determines when the transaction reached each depth on all nodes, and on more than half of them. If a
 // reorganisation has reduced the depth again, the time is omitted.
-func (a nodeBackend) milestones(s *conflictSearch, id chain.Hash, v *view) error {
-	since, moves := a.d.timeline.movesSince(id)
+func (a nodeBackend) addDepthMilestones(s *conflictSearch, id chain.Hash, v *view) error {
+	since, moves := a.d.timeline.tipChangesSinceTx(id)
 	if since == 0 {
 		return nil
 	}
 	v.out.Seen, v.out.SinceSeen = new(int64(since)), seconds(a.d.now()-since)
 	depths := map[chain.Hash]converge.Depth{{}: {}}
-	err := a.d.loop.look(a.d.life, func(chain.Time) {
+	err := a.d.loop.callReadOnly(a.d.life, func(chain.Time) {
 		for _, m := range moves {
 			if _, known := depths[m.Tip]; !known {
 				// mark the tip as searched, so that the depth of a transaction that is not on its branch is 0, and not unknown;
@@ -221,18 +222,18 @@ func (a nodeBackend) milestones(s *conflictSearch, id chain.Hash, v *view) error
 	if err != nil {
 		return err
 	}
-	p := replay(moves, since, append(a.d.countedPeers(), node.Self), depths)
-	p.look(0, v.rows) // remove the depths that the transaction no longer has
-	v.out.Reached = p.list(since)
+	p := replay(moves, since, append(a.d.agreementPeers(), node.Self), depths)
+	p.updateDepthTimes(0, v.rows) // remove the depths that the transaction no longer has
+	v.out.Reached = p.milestonesSince(since)
 	return nil
 }
 
-// movesSince returns when a transaction arrived, or 0 if that is unknown. It also returns the tip changes since that
+// tipChangesSinceTx returns when a transaction arrived, or 0 if that is unknown. It also returns the tip changes since that
 // time, and up to mostBack earlier ones.
-func (c *timeline) movesSince(id chain.Hash) (since chain.Time, moves []moveRecord) {
+func (c *timeline) tipChangesSinceTx(id chain.Hash) (since chain.Time, moves []moveRecord) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	since, known := c.seenAt(id)
+	since, known := c.txArrivalTime(id)
 	if !known {
 		return 0, nil
 	}
@@ -251,10 +252,10 @@ func (c *timeline) movesSince(id chain.Hash) (since chain.Time, moves []moveReco
 // The time is 0 if the transaction does not have that depth now.
 type progress struct{ all, quorum [milestones + 1]chain.Time }
 
-// look updates the progress. Its arguments are a time, and the transaction's depth on each node at that time. If the
-// time is 0, look only removes the times of lost depths. A depth is lost when a node switches to another branch, but
+// updateDepthTimes updates the progress. Its arguments are a time, and the transaction's depth on each node at that time. If the
+// time is 0, it only removes the times of lost depths. A depth is lost when a node switches to another branch, but
 // not when a node stops reporting its tip.
-func (p *progress) look(at chain.Time, rows []converge.Row) {
+func (p *progress) updateDepthTimes(at chain.Time, rows []converge.Row) {
 	for d := int64(1); d <= milestones; d++ {
 		lost := slices.ContainsFunc(rows, func(r converge.Row) bool { return r.Depth.Known && r.Depth.N < d })
 		updateTime(&p.all[d], at, converge.Agreed(rows, d, converge.All).Yes, lost)
@@ -271,9 +272,9 @@ func updateTime(when *chain.Time, at chain.Time, reached, lost bool) {
 	}
 }
 
-// list returns the milestones. since is the time at which the transaction arrived, and the times of the milestones are
+// milestonesSince returns the milestones. since is the time at which the transaction arrived, and the times of the milestones are
 // relative to it.
-func (p *progress) list(since chain.Time) (list []rpc.Milestone) {
+func (p *progress) milestonesSince(since chain.Time) (list []rpc.Milestone) {
 	for d := 1; d <= milestones && p.all[d]+p.quorum[d] > 0; d++ {
 		list = append(list, rpc.Milestone{Depth: d, All: secondsAfter(p.all[d], since), Quorum: secondsAfter(p.quorum[d], since)})
 	}
@@ -293,7 +294,7 @@ func replay(moves []moveRecord, since chain.Time, who []node.Peer, depths map[ch
 		for j, name := range who {
 			rows[j] = converge.Row{Fresh: true, Depth: depths[follows[name]]}
 		}
-		p.look(m.At, rows)
+		p.updateDepthTimes(m.At, rows)
 	}
 	return p
 }

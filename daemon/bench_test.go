@@ -38,7 +38,7 @@ func BenchmarkCheckTxs(b *testing.B) {
 	var ours, raw time.Duration
 	for b.Loop() {
 		begin := time.Now()
-		if _, err := d.checkNamed(chain.Names(txs)); err != nil {
+		if _, err := d.checkTxsInParallel(chain.Names(txs)); err != nil {
 			b.Fatal(err)
 		}
 		middle := time.Now()

@@ -21,11 +21,11 @@ type member struct {
 	ping        time.Duration // average round-trip time
 }
 
-// census returns the members, sorted by name. Connected peers that do not count have never claimed a tip.
-func (d *Daemon) census() []member {
+// agreementMembers returns the members, sorted by name. Connected peers that do not count have never claimed a tip.
+func (d *Daemon) agreementMembers() []member {
 	now := d.now()
-	_ = d.loop.look(d.life, d.updateRoster)
-	d.describePeers()
+	_ = d.loop.callReadOnly(d.life, d.updateRoster)
+	d.recordPeerAgents()
 	connected, persistent, entries := d.net.Peers(), d.persistentPeers(), d.roster.entries()
 	all := map[node.Peer]member{}
 	for id, e := range entries {
@@ -80,19 +80,19 @@ func counted(roster map[node.Peer]rosterEntry, persistent []p2p.PersistentPeer) 
 	return slices.Compact(list)
 }
 
-// countedPeers returns the peers that count towards agreement.
-func (d *Daemon) countedPeers() []node.Peer {
-	_ = d.loop.look(d.life, d.updateRoster)
-	return d.roster.counted(d.persistentPeers())
+// agreementPeers returns the peers that count towards agreement.
+func (d *Daemon) agreementPeers() []node.Peer {
+	_ = d.loop.callReadOnly(d.life, d.updateRoster)
+	return d.roster.agreementPeers(d.persistentPeers())
 }
 
 // persistentPeers returns the persistent peers that the user has not dismissed.
 func (d *Daemon) persistentPeers() []p2p.PersistentPeer {
-	return d.dismissed.without(d.net.PersistentPeers())
+	return d.dismissed.filterAndExpire(d.net.PersistentPeers())
 }
 
-// describePeers records the user agents of connected peers, so that these peers can be named after they have left.
-func (d *Daemon) describePeers() { d.timeline.storeAgents(d.roster.describe(d.net.Agents())) }
+// recordPeerAgents records the user agents of connected peers, so that these peers can be named after they have left.
+func (d *Daemon) recordPeerAgents() { d.timeline.storeAgents(d.roster.recordAgents(d.net.Agents())) }
 
 // updateRoster runs in the event loop.
 func (d *Daemon) updateRoster(now chain.Time) {
@@ -101,7 +101,7 @@ func (d *Daemon) updateRoster(now chain.Time) {
 
 // Dismiss implements rpc.Dismisser.
 func (b networkBackend) Dismiss(peer string) (names []string) {
-	for _, m := range b.d.census() {
+	for _, m := range b.d.agreementMembers() {
 		if m.Missing() && (peer == "" || peer == m.Peer || slices.Contains(m.addrs, peer)) {
 			b.d.roster.remove(m.id)
 			b.d.dismissed.add(m.addrs)
@@ -125,9 +125,9 @@ func (d *dismissedPeers) add(addrs []string) {
 	d.addrs = append(d.addrs, addrs...)
 }
 
-// without returns those persistent peers that are not dismissed. Its argument must list all persistent peers: it ends
+// filterAndExpire returns those persistent peers that are not dismissed. Its argument must list all persistent peers: it ends
 // the dismissal of those that are connected again, or no longer listed.
-func (d *dismissedPeers) without(all []p2p.PersistentPeer) (counted []p2p.PersistentPeer) {
+func (d *dismissedPeers) filterAndExpire(all []p2p.PersistentPeer) (counted []p2p.PersistentPeer) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	var still []string

@@ -21,12 +21,14 @@ func (d allCores) Header(h chain.Header) error { return chain.CheckHeader(d.p, h
 
 // Announcement checks the merkle root of a block announcement.
 func (d allCores) Announcement(a *chain.Announcement) (chain.CheckedAnnouncement, error) {
-	defer d.counters.check("announcement", time.Now())
+	defer d.counters.recordCheckTime("announcement", time.Now())
 	return chain.CheckAnnouncement(d.p, a)
 }
 
 // Txs checks transactions from a block.
-func (d allCores) Txs(txs []chain.NamedTx) ([]chain.CheckedTx, error) { return d.checkNamed(txs) }
+func (d allCores) Txs(txs []chain.NamedTx) ([]chain.CheckedTx, error) {
+	return d.checkTxsInParallel(txs)
+}
 
 // PoolTxs checks transactions from a peer's mempool. It uses one core, as there are only a few transactions.
 func (d allCores) PoolTxs(txs []chain.NamedTx) ([]chain.CheckedTx, error) {
@@ -76,7 +78,7 @@ func (d allCores) Bodies(bodies []chain.Body) ([]netsync.CheckedBody, error) {
 	if err != nil {
 		return nil, err
 	}
-	broken := d.checkUnknown(all, known)
+	broken := d.checkTxsNotInMempool(all, known)
 	if broken != nil && chain.KindOf(broken) == "" {
 		return nil, broken
 	}
@@ -86,7 +88,7 @@ func (d allCores) Bodies(bodies []chain.Body) ([]netsync.CheckedBody, error) {
 		mine := known[:len(b.Txs())]
 		known = known[len(b.Txs()):]
 		if broken != nil { // some transaction is invalid, so check each block separately to find out which blocks are invalid
-			out[i].Err = d.checkUnknown(b.Txs(), mine)
+			out[i].Err = d.checkTxsNotInMempool(b.Txs(), mine)
 		}
 		if out[i].Err == nil {
 			out[i].Block, out[i].Err = chain.CheckBody(d.p, b, mine)
@@ -100,7 +102,7 @@ func (d allCores) Bodies(bodies []chain.Body) ([]netsync.CheckedBody, error) {
 // mempool.
 func (d *Daemon) checkedInMempool(ctx context.Context, txs []chain.NamedTx) ([]chain.CheckedTx, error) {
 	checked := make([]chain.CheckedTx, len(txs))
-	err := d.loop.look(ctx, func(chain.Time) {
+	err := d.loop.callReadOnly(ctx, func(chain.Time) {
 		pool := d.loop.node.Mempool()
 		for i, t := range txs {
 			checked[i], _ = pool.Tx(t.ID())
@@ -109,16 +111,16 @@ func (d *Daemon) checkedInMempool(ctx context.Context, txs []chain.NamedTx) ([]c
 	return checked, err
 }
 
-// checkUnknown completes the result of recall. It checks the transactions that recall did not find in the mempool,
+// checkTxsNotInMempool completes the result of recall. It checks the transactions that recall did not find in the mempool,
 // and stores them in the elements that recall left zero.
-func (d *Daemon) checkUnknown(txs []chain.NamedTx, known []chain.CheckedTx) error {
+func (d *Daemon) checkTxsNotInMempool(txs []chain.NamedTx, known []chain.CheckedTx) error {
 	unknown, at := make([]chain.NamedTx, 0, len(txs)), make([]int, 0, len(txs))
 	for i, t := range txs {
 		if known[i].Tx() == nil {
 			unknown, at = append(unknown, t), append(at, i)
 		}
 	}
-	checked, err := d.checkNamed(unknown)
+	checked, err := d.checkTxsInParallel(unknown)
 	if err != nil {
 		return err
 	}
@@ -136,8 +138,8 @@ func (d *Daemon) Verified() uint64 { return d.verified.Load() }
 // batch is hardly faster than verifying them one by one.
 const leastPiece = 16
 
-// checkNamed divides the transactions among the CPU cores and checks them concurrently.
-func (d *Daemon) checkNamed(txs []chain.NamedTx) ([]chain.CheckedTx, error) {
+// checkTxsInParallel divides the transactions among the CPU cores and checks them concurrently.
+func (d *Daemon) checkTxsInParallel(txs []chain.NamedTx) ([]chain.CheckedTx, error) {
 	cores := runtime.GOMAXPROCS(0)
 	size := max(leastPiece, (len(txs)+cores-1)/cores)
 	checked := make([]chain.CheckedTx, len(txs))
@@ -145,7 +147,7 @@ func (d *Daemon) checkNamed(txs []chain.NamedTx) ([]chain.CheckedTx, error) {
 	for i := 0; i < len(txs); i += size {
 		end := min(i+size, len(txs))
 		g.Go(func() error {
-			part, err := d.checkPiece(txs[i:end])
+			part, err := d.checkTxsOnFreeCore(txs[i:end])
 			copy(checked[i:], part)
 			return err
 		})
@@ -154,15 +156,15 @@ func (d *Daemon) checkNamed(txs []chain.NamedTx) ([]chain.CheckedTx, error) {
 	return checked, g.Wait()
 }
 
-// checkPiece waits for a free core, and then checks the transactions. The limit of one piece per core also applies to
+// checkTxsOnFreeCore waits for a free core, and then checks the transactions. The limit of one piece per core also applies to
 // concurrent callers, so they do not slow each other down.
-func (d *Daemon) checkPiece(txs []chain.NamedTx) ([]chain.CheckedTx, error) {
+func (d *Daemon) checkTxsOnFreeCore(txs []chain.NamedTx) ([]chain.CheckedTx, error) {
 	select {
 	case d.checkSlots <- struct{}{}:
 	case <-d.life.Done():
 		return nil, context.Cause(d.life)
 	}
 	defer func() { <-d.checkSlots }()
-	defer d.counters.check("bodies", time.Now())
+	defer d.counters.recordCheckTime("bodies", time.Now())
 	return chain.CheckNamed(d.p, txs)
 }

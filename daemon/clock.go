@@ -23,16 +23,16 @@ type monotonicClock struct {
 	set   time.Duration // difference between the machine's clock and the monotonic clock, at the last call to stepped
 }
 
-// stepped reports whether the machine's clock was set or the machine slept since the last call. In both cases, the
+// detectWallClockJump reports whether the machine's clock was set or the machine slept since the last call. In both cases, the
 // wall clock and the monotonic clock have advanced by different amounts.
-func (t *monotonicClock) stepped(moment time.Time) bool {
+func (t *monotonicClock) detectWallClockJump(moment time.Time) bool {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	first := t.start.IsZero()
 	if first {
 		t.start = moment
 	}
-	set := time.Duration(t.shown())*time.Millisecond - moment.Sub(t.start)
+	set := time.Duration(t.wallTime())*time.Millisecond - moment.Sub(t.start)
 	if !first && (set-t.set).Abs() < leap {
 		return false
 	}
@@ -40,14 +40,14 @@ func (t *monotonicClock) stepped(moment time.Time) bool {
 	return !first
 }
 
-// leap is the smallest change of the machine's clock that the method stepped reports.
+// leap is the smallest change of the machine's clock that detectWallClockJump reports.
 const leap = time.Second
 
 // now returns the node's time. The argument is the current time, of which only the monotonic reading is used.
 func (t *monotonicClock) now(moment time.Time) chain.Time {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	clock := t.shown()
+	clock := t.wallTime()
 	if clock >= t.last {
 		t.last, t.slow = clock, false
 		return clock
@@ -59,17 +59,17 @@ func (t *monotonicClock) now(moment time.Time) chain.Time {
 	return t.last
 }
 
-// ahead returns how far the node's clock is ahead of the machine's clock. The result is 0 unless the machine's clock
+// leadOverWallClock returns how far the node's clock is ahead of the machine's clock. The result is 0 unless the machine's clock
 // was set back.
-func (t *monotonicClock) ahead() chain.Time {
+func (t *monotonicClock) leadOverWallClock() chain.Time {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	return max(0, t.last-t.shown())
+	return max(0, t.last-t.wallTime())
 }
 
 // now returns the node's time. All recorded events use this clock, so an event never has an earlier time than the one
 // before it, even if the machine's clock is set back.
 func (d *Daemon) now() chain.Time { return d.loop.time.now(time.Now()) }
 
-// shown returns the time of the machine's clock, which may have been set back.
-func (t *monotonicClock) shown() chain.Time { return chain.Time(t.clock().UnixMilli()) }
+// wallTime returns the time of the machine's clock, which may have been set back.
+func (t *monotonicClock) wallTime() chain.Time { return chain.Time(t.clock().UnixMilli()) }

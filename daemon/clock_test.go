@@ -28,7 +28,7 @@ func TestNodeTimeAdvancesWhenSystemClockGoesBack(t *testing.T) {
 		if got := line.now(moment); got != chain.Time(at.want) {
 			t.Errorf("the clock shows %d: the time is %d, want %d", at.clock, got, at.want)
 		}
-		if got := line.ahead(); got != chain.Time(at.ahead) {
+		if got := line.leadOverWallClock(); got != chain.Time(at.ahead) {
 			t.Errorf("the clock shows %d: it is %d behind, want %d", at.clock, got, at.ahead)
 		}
 	}

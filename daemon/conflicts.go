@@ -41,19 +41,19 @@ type relatedTx struct {
 	held   bool         // whether every branch in conflictSearch.ends contains the transaction
 }
 
-// find finds the blocks that contain a transaction, and the blocks that contain a conflicting one. It searches the
+// findTxAndConflicts finds the blocks that contain a transaction, and the blocks that contain a conflicting one. It searches the
 // branches that end in our tip, in the tip of a peer, or in one of the tips that the caller adds. If the transaction
-// is neither in a block nor in the node's memory, find returns node.ErrUnknown.
-func (d *Daemon) find(now *store.Reader, id chain.Hash, also ...chain.Hash) (*conflictSearch, error) {
+// is neither in a block nor in the node's memory, findTxAndConflicts returns node.ErrUnknown.
+func (d *Daemon) findTxAndConflicts(now *store.Reader, id chain.Hash, also ...chain.Hash) (*conflictSearch, error) {
 	s := &conflictSearch{d: d, now: now, seen: map[chain.Hash]bool{id: true}, tips: map[chain.Hash]bool{}}
 	own, err := now.Tip()
 	if err != nil {
 		return nil, err
 	}
-	if err := d.loop.look(d.life, func(chain.Time) { s.gather(own.State.ID, also) }); err != nil {
+	if err := d.loop.callReadOnly(d.life, func(chain.Time) { s.collectBranchTips(own.State.ID, also) }); err != nil {
 		return nil, err
 	}
-	first, err := s.survey([]chain.Hash{id})
+	first, err := s.locateTxs([]chain.Hash{id})
 	if err != nil {
 		return nil, err
 	}
@@ -61,12 +61,12 @@ func (d *Daemon) find(now *store.Reader, id chain.Hash, also ...chain.Hash) (*co
 		return nil, node.ErrUnknown
 	}
 	s.w.Blocks = first[0].blocks
-	return s, s.conflicts(first)
+	return s, s.findWithAncestors(first)
 }
 
-// gather collects the tips of the branches to search. It runs in the event loop. Tips whose header is unknown are
+// collectBranchTips collects the tips of the branches to search. It runs in the event loop. Tips whose header is unknown are
 // skipped. Tips on our best chain are not added to s.ends, because that chain is searched anyway.
-func (s *conflictSearch) gather(own chain.Hash, also []chain.Hash) {
+func (s *conflictSearch) collectBranchTips(own chain.Hash, also []chain.Hash) {
 	n := s.d.loop.node
 	s.tips[own] = true
 	s.ends = append(s.ends, own)
@@ -85,28 +85,28 @@ func (s *conflictSearch) gather(own chain.Hash, also []chain.Hash) {
 	}
 }
 
-// conflicts finds the transactions that conflict with a given transaction or with one of its ancestors. Conflicts
+// findWithAncestors finds the transactions that conflict with a given transaction or with one of its ancestors. Conflicts
 // with ancestors matter because a branch that excludes an ancestor excludes the transaction as well. The search ends
 // at ancestors that all known branches contain.
-func (s *conflictSearch) conflicts(level []relatedTx) error {
+func (s *conflictSearch) findWithAncestors(level []relatedTx) error {
 	for len(level) > 0 {
-		if err := s.read(level); err != nil {
+		if err := s.loadContestedTxs(level); err != nil {
 			return err
 		}
-		parents, err := s.rivals(level)
+		parents, err := s.recordDoubleSpends(level)
 		if err != nil || s.cut {
 			return err
 		}
-		if level, err = s.survey(parents); err != nil {
+		if level, err = s.locateTxs(parents); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-// survey looks up transactions by their ids, with the blocks that contain them. It also determines whether each
+// locateTxs looks up transactions by their ids, with the blocks that contain them. It also determines whether each
 // transaction is on every branch, or in the mempool.
-func (s *conflictSearch) survey(ids []chain.Hash) ([]relatedTx, error) {
+func (s *conflictSearch) locateTxs(ids []chain.Hash) ([]relatedTx, error) {
 	txs := make([]relatedTx, len(ids))
 	for i, id := range ids {
 		blocks, err := s.now.TxBlocks(id)
@@ -116,9 +116,9 @@ func (s *conflictSearch) survey(ids []chain.Hash) ([]relatedTx, error) {
 		txs[i] = relatedTx{id: id, blocks: blocks}
 	}
 	for part := range slices.Chunk(txs, atOnce) {
-		err := s.d.loop.look(s.d.life, func(chain.Time) {
+		err := s.d.loop.callReadOnly(s.d.life, func(chain.Time) {
 			for i := range part {
-				s.place(&part[i])
+				s.checkOnAllBranches(&part[i])
 			}
 		})
 		if err != nil {
@@ -128,9 +128,10 @@ func (s *conflictSearch) survey(ids []chain.Hash) ([]relatedTx, error) {
 	return txs, nil
 }
 
-// place determines whether a transaction is on every branch. If no block contains the transaction, place looks for it
+// checkOnAllBranches determines whether a transaction is on every branch. If no block contains the transaction,
+// checkOnAllBranches looks for it
 // in the node's memory instead. It stores the results in k, and runs in the event loop.
-func (s *conflictSearch) place(k *relatedTx) {
+func (s *conflictSearch) checkOnAllBranches(k *relatedTx) {
 	n := s.d.loop.node
 	if len(k.blocks) > 0 {
 		k.held = !slices.ContainsFunc(s.ends, func(tip chain.Hash) bool {
@@ -141,8 +142,8 @@ func (s *conflictSearch) place(k *relatedTx) {
 	k.tx = recall(n, k.id)
 }
 
-// read loads those transactions from disk that are missing from some branch. It reads each block at most once.
-func (s *conflictSearch) read(txs []relatedTx) error {
+// loadContestedTxs loads those transactions from disk that are missing from some branch. It reads each block at most once.
+func (s *conflictSearch) loadContestedTxs(txs []relatedTx) error {
 	wanted := map[chain.Hash][]*relatedTx{} // transactions to read, by the first block that contains them
 	for i := range txs {
 		if k := &txs[i]; !k.held && k.tx == nil && len(k.blocks) > 0 {
@@ -167,9 +168,9 @@ func (s *conflictSearch) read(txs []relatedTx) error {
 	return nil
 }
 
-// rivals records which confirmed transactions conflict with the given ones, because they spend the same coins. It
+// recordDoubleSpends records which confirmed transactions conflict with the given ones, because they spend the same coins. It
 // returns the parents of the given transactions, except for those that have been searched already.
-func (s *conflictSearch) rivals(level []relatedTx) (parents []chain.Hash, err error) {
+func (s *conflictSearch) recordDoubleSpends(level []relatedTx) (parents []chain.Hash, err error) {
 	for _, k := range level {
 		if k.held {
 			continue
@@ -188,7 +189,7 @@ func (s *conflictSearch) rivals(level []relatedTx) (parents []chain.Hash, err er
 			if s.cut {
 				return nil, nil
 			}
-			if err := s.rivalsFor(k.id, prev); err != nil {
+			if err := s.recordRivalSpenders(k.id, prev); err != nil {
 				return nil, err
 			}
 			if !s.seen[prev.Tx] {
@@ -200,7 +201,7 @@ func (s *conflictSearch) rivals(level []relatedTx) (parents []chain.Hash, err er
 	return parents, nil
 }
 
-func (s *conflictSearch) rivalsFor(id chain.Hash, coin chain.OutPoint) error {
+func (s *conflictSearch) recordRivalSpenders(id chain.Hash, coin chain.OutPoint) error {
 	spenders, err := s.now.Spenders(coin)
 	if err != nil {
 		return err

@@ -39,22 +39,22 @@ func (a nodeBackend) TxAgreement(id chain.Hash) (rpc.Agreement, error) {
 		return rpc.Agreement{}, err
 	}
 	defer now.Close()
-	s, err := a.d.find(now, id)
+	s, err := a.d.findTxAndConflicts(now, id)
 	if err != nil {
 		return rpc.Agreement{}, err
 	}
-	v := a.newView()
-	if err := a.look(now, &v, s, func(*node.Node) {}); err != nil {
+	v := a.newAgreementView()
+	if err := a.addDepthsToView(now, &v, s, func(*node.Node) {}); err != nil {
 		return rpc.Agreement{}, err
 	}
 	state, err := a.d.txState(now, id)
 	if err != nil {
 		return rpc.Agreement{}, err
 	}
-	err = a.milestones(s, id, &v)
-	v.summarize()
-	v.explain(state)
-	return a.named(v.out), err
+	err = a.addDepthMilestones(s, id, &v)
+	v.addTotalsAndVerdict()
+	v.addTxState(state)
+	return a.withPeerAgents(v.out), err
 }
 
 // BlockAgreement returns how deep a block is buried on each node whose tip is known here. It also lists the nodes
@@ -65,20 +65,20 @@ func (a nodeBackend) BlockAgreement(id chain.Hash) (rpc.Agreement, error) {
 		return rpc.Agreement{}, err
 	}
 	defer now.Close()
-	v, found := a.newView(), false
-	err = a.look(now, &v, blockSubject(id), func(n *node.Node) { _, found = n.Entry(id) })
+	v, found := a.newAgreementView(), false
+	err = a.addDepthsToView(now, &v, blockSubject(id), func(n *node.Node) { _, found = n.Entry(id) })
 	if err == nil && !found {
 		err = node.ErrUnknown
 	}
 	if err != nil {
 		return rpc.Agreement{}, err
 	}
-	v.summarize()
-	return a.named(v.out), nil
+	v.addTotalsAndVerdict()
+	return a.withPeerAgents(v.out), nil
 }
 
-// named adds the user agents of peers that have disconnected, if the timeline contains them, and returns the result.
-func (a nodeBackend) named(out rpc.Agreement) rpc.Agreement {
+// withPeerAgents adds the user agents of peers that have disconnected, if the timeline contains them, and returns the result.
+func (a nodeBackend) withPeerAgents(out rpc.Agreement) rpc.Agreement {
 	c := a.d.timeline
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -90,27 +90,27 @@ func (a nodeBackend) named(out rpc.Agreement) rpc.Agreement {
 	return out
 }
 
-// look adds the subject's depth on each node whose tip is known to the view, and the basis of its verdict. It then calls
+// addDepthsToView adds the subject's depth on each node whose tip is known to the view, and the basis of its verdict. It then calls
 // the given function, which runs in the event loop.
-func (a nodeBackend) look(at *store.Reader, v *view, s subject, then func(*node.Node)) error {
+func (a nodeBackend) addDepthsToView(at *store.Reader, v *view, s subject, then func(*node.Node)) error {
 	tip, err := at.Tip()
 	if err != nil {
 		return err
 	}
-	return a.d.loop.look(a.d.life, func(now chain.Time) {
+	return a.d.loop.callReadOnly(a.d.life, func(now chain.Time) {
 		n := a.d.loop.node
 		v.addSelf(tip.State, s.depth(n, tip.State.ID), s.against(n, tip.State.ID))
 		for _, c := range n.Claims() {
 			v.addPeer(c, now, s.depth(n, c.ID), s.against(n, c.ID))
 		}
-		v.out.Basis = a.d.basis(tip.State, max(v.own.N, v.out.Self.Against))
+		v.out.Basis = a.d.verdictBasis(tip.State, max(v.own.N, v.out.Self.Against))
 		then(n)
 	})
 }
 
-// basis describes the deciding block, which has the given depth below a tip. The depth is 0 if there is no such block.
+// verdictBasis describes the deciding block, which has the given depth below a tip. The depth is 0 if there is no such block.
 // basis runs in the event loop.
-func (d *Daemon) basis(tip chain.State, depth int64) *verdict.Basis {
+func (d *Daemon) verdictBasis(tip chain.State, depth int64) *verdict.Basis {
 	n, b := d.loop.node, &verdict.Basis{}
 	if d.gadget != nil {
 		b.Halted, b.Betrayed = d.gadget.Halted(), d.gadget.Betrayed()
@@ -142,12 +142,12 @@ type view struct {
 	who  map[node.Peer]rpc.Opinion // members of the census whose tips have not been added yet
 }
 
-// newView returns a view that contains this node and the members of the census. Their tips and depths must be added
+// newAgreementView returns a view that contains this node and the members of the census. Their tips and depths must be added
 // afterwards.
-func (a nodeBackend) newView() view {
+func (a nodeBackend) newAgreementView() view {
 	v := view{who: map[node.Peer]rpc.Opinion{}}
 	v.out.Self = rpc.Opinion{Peer: p2p.Name(a.d.net.ID()), Agent: a.d.cfg.Network.Agent, Connected: true, Counted: true}
-	for _, m := range a.d.census() {
+	for _, m := range a.d.agreementMembers() {
 		v.who[m.id] = m.Opinion
 	}
 	return v
@@ -173,9 +173,9 @@ func (v *view) addPeer(c node.Claim, now chain.Time, d converge.Depth, against i
 	}
 }
 
-// summarize adds the peers without a current claim, on which the depth is unknown. It then adds the totals and the
+// addTotalsAndVerdict adds the peers without a current claim, on which the depth is unknown. It then adds the totals and the
 // verdict.
-func (v *view) summarize() {
+func (v *view) addTotalsAndVerdict() {
 	for _, o := range v.who {
 		v.out.Peers = append(v.out.Peers, o)
 		if o.Counted {
@@ -195,8 +195,8 @@ func number(d converge.Depth) *int64 {
 	return &d.N
 }
 
-// explain adds the transaction's state to a view that has a verdict.
-func (v *view) explain(s txstate.State) {
+// addTxState adds the transaction's state to a view that has a verdict.
+func (v *view) addTxState(s txstate.State) {
 	if v.out.Verdict.Dead {
 		s = s.Dead()
 	}

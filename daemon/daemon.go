@@ -160,10 +160,10 @@ func New(cfg Config) (*Daemon, error) {
 		readSlots:     make(chan struct{}, maxLoads), checkSlots: make(chan struct{}, runtime.GOMAXPROCS(0)),
 		feesChanged: make(chan struct{}, 1), roster: roster{peers: map[node.Peer]rosterEntry{}},
 	}
-	d.openQueues()
+	d.initAdmissionQueues()
 	disk, _ := cfg.Store.(interface{ Stats() store.Stats })
 	d.counters.registry.MustRegister(gauges{d, disk})
-	d.timeline.agree = d.counters.agreed
+	d.timeline.agree = d.counters.recordAdoptionTime
 	d.cfg.Store = timed{cfg.Store, d.counters.commits}
 	if d.cfg.Network.Metrics == nil {
 		d.cfg.Network.Metrics = d.counters.registry
@@ -182,7 +182,7 @@ func (d *Daemon) open() (err error) {
 	}
 	d.all.Go(func() { d.loop.run(d.life) })
 	d.miner, err = miner.New(miner.Config{
-		Params: d.p, Source: source{d}, Found: d.found,
+		Params: d.p, Source: source{d}, Found: d.submitMinedBlock,
 		Threads: d.cfg.Threads, Nice: d.cfg.Nice, HashRate: d.cfg.HashRate, Log: d.log,
 	})
 	if err != nil {
@@ -193,10 +193,10 @@ func (d *Daemon) open() (err error) {
 		return err
 	}
 	close(d.networkUp)
-	for _, f := range []func(){d.tick, d.renewOnFees, d.publishBlocks, d.publishTxs, d.saveMempools, d.publishEvents} {
+	for _, f := range []func(){d.runPeriodicTasks, d.renewTemplateOnFees, d.publishBlocks, d.publishTxs, d.runMempoolSaver, d.publishEvents} {
 		d.all.Go(f)
 	}
-	d.run((*netsync.Machine).Start)
+	d.callAndRunActions((*netsync.Machine).Start)
 	if s, ok := d.unwrappedStore().(asyncStore); ok {
 		d.all.Go(func() { d.watchStoreErrors(s) })
 	}
@@ -211,7 +211,7 @@ func (d *Daemon) newLoop() (*loop, error) {
 	if err != nil {
 		return nil, fmt.Errorf("host key: %w", err)
 	}
-	ruledOut, err := d.ruledOut()
+	ruledOut, err := d.loadRuledOutBlocks()
 	if err != nil {
 		return nil, err
 	}
@@ -252,7 +252,7 @@ func (d *Daemon) newLoop() (*loop, error) {
 		l.player = d.cfg.Player(n)
 	}
 	l.sync = netsync.New(netsync.Config{
-		Repeat: true, WatchClaims: true, LimitReach: true, RoundTrip: d.roundTrip,
+		Repeat: true, WatchClaims: true, LimitReach: true, RoundTrip: d.roundTripTime,
 		Node: n, Player: l.player, Budget: budget{d}, Seed: rand.Uint64(), Full: d.diskFullError, Finality: d.gadget,
 		Outbound: func(p node.Peer) bool { return d.networkReady() && d.net.Chose(p) },
 	})

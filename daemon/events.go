@@ -52,12 +52,12 @@ func (d *Daemon) publishEvents() {
 		var at chain.Time
 		var gone, fresh []reorgRecord
 		persistent := d.persistentPeers()
-		err := d.loop.do(d.life, func(now chain.Time) {
+		err := d.loop.callAndWait(d.life, func(now chain.Time) {
 			at = now
 			claims := d.loop.node.Claims()
 			d.roster.update(now, claims, d.loop.sync)
 			list, more = d.events.nextEvents(d.loop.node, claims)
-			d.timeline.recordChanges(now, d.loop.node, claims, d.roster.counted(persistent))
+			d.timeline.recordChanges(now, d.loop.node, claims, d.roster.agreementPeers(persistent))
 			gone, fresh = d.reorgs.addNew(d.events.lived)
 		})
 		if err != nil {
@@ -66,10 +66,10 @@ func (d *Daemon) publishEvents() {
 		for _, r := range d.events.lived {
 			d.log.Info("switched to another branch", "undone", len(r.Undone), "applied", len(r.Applied), "above", r.Fork.Height)
 		}
-		d.describePeers()
-		d.recordPaymentEvents(at, list)
+		d.recordPeerAgents()
+		d.recordPaymentArrivals(at, list)
 		d.writeReorgs(gone, fresh)
-		d.counters.tell(list)
+		d.counters.countEvents(list)
 		d.feed.Tell(list...)
 		if more {
 			signal(d.eventsPending)

@@ -5,7 +5,7 @@ import "cairn/chain"
 // Gossiping returns the number of peers that receive our gossip.
 func (d *Daemon) Gossiping() (n int) {
 	peers := d.net.Peers()
-	_ = d.loop.look(d.life, func(chain.Time) {
+	_ = d.loop.callReadOnly(d.life, func(chain.Time) {
 		for _, p := range peers {
 			if _, settled := d.loop.sync.Session(p.Peer); settled {
 				n++

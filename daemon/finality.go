@@ -44,8 +44,8 @@ func (f voteFolder) Put(key string, value []byte) error {
 	return atomicfile.Write(filepath.Join(string(f), key), value)
 }
 
-// removeLeftovers deletes the temporary files that crashes during Put have left. One that remains does no harm.
-func (f voteFolder) removeLeftovers() {
+// removeTempFiles deletes the temporary files that crashes during Put have left. One that remains does no harm.
+func (f voteFolder) removeTempFiles() {
 	files, _ := os.ReadDir(string(f))
 	for _, file := range files {
 		if name := file.Name(); atomicfile.IsLeftover(name, strings.TrimSuffix(name, filepath.Ext(name))) {
@@ -68,9 +68,9 @@ func (d *Daemon) openFinality() (final chain.Hash, err error) {
 		return final, err
 	}
 	atomicfile.SyncDir(filepath.Dir(d.cfg.Votes))
-	voteFolder(d.cfg.Votes).removeLeftovers()
+	voteFolder(d.cfg.Votes).removeTempFiles()
 	if d.gadget, err = finality.OpenGuarded(committee, d.cfg.Validator, voteFolder(d.cfg.Votes)); err != nil {
-		return final, d.adviseOnVotes(err)
+		return final, d.addVoteErrorAdvice(err)
 	}
 	return d.gadget.Final().Block, nil
 }
@@ -89,8 +89,8 @@ func FinalBlock(p *chain.Params, votes string) (chain.Hash, error) {
 	return g.Final().Block, nil
 }
 
-// adviseOnVotes adds the next step to an error from finality.Open.
-func (d *Daemon) adviseOnVotes(err error) error {
+// addVoteErrorAdvice adds the next step to an error from finality.Open.
+func (d *Daemon) addVoteErrorAdvice(err error) error {
 	switch {
 	case errors.Is(err, finality.ErrNoSeat):
 		return fmt.Errorf("%w: use another data directory, or move the key out of this one", err)
@@ -132,8 +132,8 @@ func (d *Daemon) publishByzantineVotes(m node.Message) error {
 	return nil
 }
 
-// finalityChanged passes a change on to the history, the log and the clients. It runs in the event loop.
-func (d *Daemon) finalityChanged(a netsync.FinalityChanged) {
+// reportFinalityChange passes a change on to the history, the log and the clients. It runs in the event loop.
+func (d *Daemon) reportFinalityChange(a netsync.FinalityChanged) {
 	d.finalHeight.Store(d.loop.node.Final().Height)
 	d.cfg.Record.Write(history.Finality(a.Kind, a.Block, a.Height, a.Validator, a.Why))
 	d.events.finality = append(d.events.finality, rpc.Event{Name: rpc.EventFinality, Value: rpc.FinalityEvent{
@@ -164,17 +164,17 @@ func (d *Daemon) saveEvidence() {
 	}
 }
 
-// finality returns the state of the votes, or nil if the network has no validators.
-func (d *Daemon) finality() (s *finality.Status) {
+// finalityStatus returns the state of the votes, or nil if the network has no validators.
+func (d *Daemon) finalityStatus() (s *finality.Status) {
 	if d.gadget != nil {
-		_ = d.loop.look(d.life, func(now chain.Time) { s = new(d.gadget.Status(d.loop.node.Wall(now), d.loop.node)) })
+		_ = d.loop.callReadOnly(d.life, func(now chain.Time) { s = new(d.gadget.Status(d.loop.node.Wall(now), d.loop.node)) })
 	}
 	return s
 }
 
 // validatorWarnings returns warnings if the node has evidence against validators, or if its own validator abstains to avoid that.
 func (d *Daemon) validatorWarnings() (list []string) {
-	s := d.finality()
+	s := d.finalityStatus()
 	if s == nil {
 		return nil
 	}
@@ -193,8 +193,8 @@ type absenceLog struct {
 	absent []finality.Absence
 }
 
-// update logs how a status differs from the previous one.
-func (l *absenceLog) update(log *slog.Logger, s *finality.Status) {
+// logChanges logs how a status differs from the previous one.
+func (l *absenceLog) logChanges(log *slog.Logger, s *finality.Status) {
 	if s == nil || s.Rival != nil {
 		return
 	}
@@ -214,24 +214,24 @@ func (l *absenceLog) update(log *slog.Logger, s *finality.Status) {
 // ResumeVoting implements rpc.VoteResumer.
 func (b nodeBackend) ResumeVoting() (err error) {
 	d := b.d
-	stopped := d.loop.do(d.life, func(now chain.Time) { err = d.gadget.Resume(d.loop.node.Wall(now)) })
+	stopped := d.loop.callAndWait(d.life, func(now chain.Time) { err = d.gadget.Resume(d.loop.node.Wall(now)) })
 	return cmp.Or(stopped, err)
 }
 
 // Finality implements rpc.Finalizer.
-func (b nodeBackend) Finality() *finality.Status { return b.d.finality() }
+func (b nodeBackend) Finality() *finality.Status { return b.d.finalityStatus() }
 
 // FinalHeight implements rpc.Finalizer.
 func (b nodeBackend) FinalHeight() uint64 { return b.d.finalHeight.Load() }
 
 // Evidence implements rpc.Finalizer.
 func (b nodeBackend) Evidence() (e finality.Evidence, err error) {
-	err = b.d.loop.look(b.d.life, func(chain.Time) { e = b.d.gadget.Evidence() })
+	err = b.d.loop.callReadOnly(b.d.life, func(chain.Time) { e = b.d.gadget.Evidence() })
 	return e, err
 }
 
-func (g gauges) finality(tell teller) {
-	s := g.d.finality()
+func (g gauges) emitFinality(tell teller) {
+	s := g.d.finalityStatus()
 	if s == nil {
 		return
 	}

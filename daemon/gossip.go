@@ -46,7 +46,7 @@ func (d *Daemon) validateGossip(
 ) (*netsync.Message, node.Verdict) {
 	verdict := make(chan node.Outcome, 1)
 	msg := &netsync.Message{From: from, Judge: func(out node.Outcome) { verdict <- out }}
-	beside, err := d.sync(ctx, func(m *netsync.Machine, now chain.Time) ([]netsync.Action, error) { return f(m, now, msg) })
+	beside, err := d.callInLoop(ctx, func(m *netsync.Machine, now chain.Time) ([]netsync.Action, error) { return f(m, now, msg) })
 	if err != nil {
 		return msg, node.Ignore
 	}
@@ -57,45 +57,45 @@ func (d *Daemon) validateGossip(
 	case <-d.life.Done():
 		return msg, node.Ignore
 	case <-ctx.Done():
-		d.run(func(m *netsync.Machine, now chain.Time) ([]netsync.Action, error) { return m.GiveUp(now, msg) })
+		d.callAndRunActions(func(m *netsync.Machine, now chain.Time) ([]netsync.Action, error) { return m.GiveUp(now, msg) })
 		select {
 		case out = <-verdict: // use the verdict if it arrived at the moment when ctx ended
 		default:
 			return msg, node.Ignore
 		}
 	}
-	return msg, d.noteVerdict(what, id, from, out)
+	return msg, d.recordGossipVerdict(what, id, from, out)
 }
 
-// noteVerdict records the verdict on a peer's gossip message in the log, the metrics and the peer's contributions, and
+// recordGossipVerdict records the verdict on a peer's gossip message in the log, the metrics and the peer's contributions, and
 // returns it.
-func (d *Daemon) noteVerdict(what string, id chain.Hash, from node.Peer, out node.Outcome) node.Verdict {
+func (d *Daemon) recordGossipVerdict(what string, id chain.Hash, from node.Peer, out node.Outcome) node.Verdict {
 	if out.Verdict != node.Accept && !errors.Is(out.Why, node.ErrKnown) {
 		d.log.Debug("not relayed", "what", what, "id", id, "why", out.Why, "from", p2p.Name(from))
 	}
 	if out.Verdict == node.Accept {
-		d.contributions.note(from, what)
+		d.contributions.recordDelivery(from, what)
 	}
 	return d.countVerdict(what, out)
 }
 
 // countVerdict adds a verdict to the metrics and returns it.
 func (d *Daemon) countVerdict(what string, out node.Outcome) node.Verdict {
-	d.counters.judged(what, out)
+	d.counters.countVerdict(what, out)
 	return out.Verdict
 }
 
 // Joined is called when a peer has connected. It starts the handshake.
 func (d *Daemon) Joined(p node.Peer) {
 	d.cfg.Record.Peer(p2p.Name(p), history.Joined)
-	d.contributions.joined(p)
-	d.run(func(m *netsync.Machine, now chain.Time) ([]netsync.Action, error) { return m.Joined(now, p) })
+	d.contributions.addPeer(p)
+	d.callAndRunActions(func(m *netsync.Machine, now chain.Time) ([]netsync.Action, error) { return m.Joined(now, p) })
 }
 
 // Settled is called once a peer can receive our gossip messages. It repeats the handshake, because the peer has
 // missed all messages that were published since the first handshake.
 func (d *Daemon) Settled(p node.Peer) {
-	d.run(func(m *netsync.Machine, now chain.Time) ([]netsync.Action, error) { return m.Settled(now, p) })
+	d.callAndRunActions(func(m *netsync.Machine, now chain.Time) ([]netsync.Action, error) { return m.Settled(now, p) })
 }
 
 // Left is called when a peer has said goodbye as it shut down, or when we have dropped it. It then no longer counts
@@ -106,17 +106,17 @@ func (d *Daemon) Left(p node.Peer) {
 
 // Vanished is called when the connection to a peer was lost. The peer still counts towards agreement.
 func (d *Daemon) Vanished(p node.Peer) {
-	d.endSession(p, func(now chain.Time) { d.roster.vanish(now, p) })
+	d.endSession(p, func(now chain.Time) { d.roster.markVanished(now, p) })
 }
 
 // endSession ends the session with a peer. It first calls the given function in the event loop.
 func (d *Daemon) endSession(p node.Peer, first func(now chain.Time)) {
 	d.cfg.Record.Peer(p2p.Name(p), history.Left)
-	d.contributions.left(p)
-	d.run(func(m *netsync.Machine, now chain.Time) ([]netsync.Action, error) {
+	d.contributions.removePeer(p)
+	d.callAndRunActions(func(m *netsync.Machine, now chain.Time) ([]netsync.Action, error) {
 		d.updateRoster(now)
 		first(now)
-		d.timeline.disconnected(now, p)
+		d.timeline.recordDisconnect(now, p)
 		return m.Left(now, p)
 	})
 }
@@ -129,5 +129,5 @@ func (d *Daemon) Banned(p node.Peer, why string, lasts time.Duration) {
 // Missed is called when transactions from a peer were dropped unread, because too many arrived at once. The node then
 // requests the peer's mempool earlier than planned.
 func (d *Daemon) Missed(p node.Peer) {
-	d.run(func(m *netsync.Machine, now chain.Time) ([]netsync.Action, error) { return m.Missed(now, p) })
+	d.callAndRunActions(func(m *netsync.Machine, now chain.Time) ([]netsync.Action, error) { return m.Missed(now, p) })
 }

@@ -62,14 +62,14 @@ type groupQueue struct {
 	ended   time.Time // when the last group ended
 }
 
-// admit processes payments as part of a group, and returns a result for each. An error means that ctx has ended or
+// admitPayments processes payments as part of a group, and returns a result for each. An error means that ctx has ended or
 // the node has stopped.
-func (q *groupQueue) admit(ctx context.Context, from node.Peer, txs []*chain.Tx) ([]admitted, error) {
+func (q *groupQueue) admitPayments(ctx context.Context, from node.Peer, txs []*chain.Tx) ([]admitted, error) {
 	for ctx.Err() == nil {
 		a := &admission{from: from, txs: txs}
 		g, first := q.join(a)
 		if first {
-			err := q.lead(ctx, g)
+			err := q.awaitTurnAndProcess(ctx, g)
 			return a.results, err
 		}
 		select {
@@ -103,49 +103,49 @@ func (q *groupQueue) join(a *admission) (g *group, first bool) {
 	if g.signatures >= maxGroup {
 		q.open = nil
 	}
-	if q.complete(g) {
+	if q.isGroupComplete(g) {
 		signal(g.grown)
 	}
 	return g, first
 }
 
-// complete reports whether a group need not wait for further members. The caller must hold mu.
-func (q *groupQueue) complete(g *group) bool {
+// isGroupComplete reports whether a group need not wait for further members. The caller must hold mu.
+func (q *groupQueue) isGroupComplete(g *group) bool {
 	return g != q.open || q.callers <= 1 || q.closedLoop && len(g.members) >= q.callers
 }
 
-// lead waits for the group's turn, and processes it.
-func (q *groupQueue) lead(ctx context.Context, g *group) error {
+// awaitTurnAndProcess waits for the group's turn, and processes it.
+func (q *groupQueue) awaitTurnAndProcess(ctx context.Context, g *group) error {
 	defer close(g.done)
 	select {
 	case q.turn <- struct{}{}:
 	case <-ctx.Done():
-		q.seal(g)
+		q.closeGroup(g)
 		return context.Cause(ctx)
 	}
 	defer q.endTurn(g)
-	for rest := q.lingerFor(g); rest > 0; rest = q.lingerFor(g) {
+	for rest := q.remainingWait(g); rest > 0; rest = q.remainingWait(g) {
 		select {
 		case <-g.grown:
 		case <-time.After(rest):
 		}
 	}
-	q.seal(g)
+	q.closeGroup(g)
 	return q.process(ctx, g.members)
 }
 
-// lingerFor returns how much longer a group waits for further members.
-func (q *groupQueue) lingerFor(g *group) time.Duration {
+// remainingWait returns how much longer a group waits for further members.
+func (q *groupQueue) remainingWait(g *group) time.Duration {
 	q.mu.Lock()
 	defer q.mu.Unlock()
-	if q.complete(g) {
+	if q.isGroupComplete(g) {
 		return 0
 	}
 	return q.linger - time.Since(q.ended)
 }
 
-// seal stops further admissions from joining a group.
-func (q *groupQueue) seal(g *group) {
+// closeGroup stops further admissions from joining a group.
+func (q *groupQueue) closeGroup(g *group) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	if q.open == g {

@@ -45,7 +45,7 @@ func newTestQueue(t *testing.T) *testQueue {
 
 // send submits a payment, and checks that the result is the caller's own.
 func (q *testQueue) send(ctx context.Context, from node.Peer) error {
-	results, err := q.admit(ctx, from, []*chain.Tx{{}})
+	results, err := q.admitPayments(ctx, from, []*chain.Tx{{}})
 	if err == nil && results[0].out.Why.Error() != string(from) {
 		q.t.Errorf("%s got the result of %v", from, results[0].out.Why)
 	}

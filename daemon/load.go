@@ -26,8 +26,8 @@ func (s *steps) recordCall(long time.Duration, end time.Time) {
 	s.now = max(s.now, long)
 }
 
-// longest returns the duration of the longest call in the current minute and the previous one.
-func (s *steps) longest(at time.Time) time.Duration {
+// longestRecentCall returns the duration of the longest call in the current minute and the previous one.
+func (s *steps) longestRecentCall(at time.Time) time.Duration {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.rotateMinute(at)
@@ -60,6 +60,6 @@ func (c controlBackend) Load() rpc.Load {
 		Goroutines: runtime.NumGoroutine(),
 		Heap:       samples[0].Value.Uint64(),
 		LockWait:   samples[1].Value.Float64(),
-		Longest:    c.d.loop.steps.longest(time.Now()).Seconds(),
+		Longest:    c.d.loop.steps.longestRecentCall(time.Now()).Seconds(),
 	}
 }

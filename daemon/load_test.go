@@ -19,11 +19,11 @@ func TestLongestStepDurationExpiresAfterTwoMinutes(t *testing.T) {
 		{400, 1, 1}, // after a longer pause
 	} {
 		s.recordCall(c.took, at(c.second))
-		if got := s.longest(at(c.second)); got != c.want {
+		if got := s.longestRecentCall(at(c.second)); got != c.want {
 			t.Errorf("second %d: the longest is %d, want %d", c.second, got, c.want)
 		}
 	}
-	if got := s.longest(at(10_000)); got != 0 {
+	if got := s.longestRecentCall(at(10_000)); got != 0 {
 		t.Errorf("long after, the longest is %d", got)
 	}
 }

@@ -43,7 +43,7 @@ func newLoop(clock func() time.Time) *loop {
 		calls: make(chan func(chain.Time), 256), looks: make(chan func(chain.Time), 256),
 		ended: make(chan struct{}), moved: make(chan struct{}),
 	}
-	l.time.stepped(time.Now()) // store the current state of the clocks, because the next call of stepped compares them with it
+	l.time.detectWallClockJump(time.Now()) // store the current state of the clocks, because the next call compares them with it
 	return l
 }
 
@@ -59,15 +59,15 @@ func (l *loop) run(ctx context.Context) {
 			if ctx.Err() != nil {
 				return
 			}
-			l.serve(call)
+			l.runTimedCall(call)
 		case look := <-l.looks:
-			l.serve(look)
+			l.runTimedCall(look)
 		}
 	}
 }
 
-// serve runs a function in the event loop and records its duration.
-func (l *loop) serve(call func(chain.Time)) {
+// runTimedCall runs a function in the event loop and records its duration.
+func (l *loop) runTimedCall(call func(chain.Time)) {
 	began := time.Now()
 	call(l.now())
 	end := time.Now()
@@ -123,16 +123,16 @@ func (s *loopStore) Commit(steps ...node.Step) error {
 		s.chainReader = s.disk
 		before.Close()
 	}()
-	if err := s.loop.serveReadsDuring(func() error { return s.commitWithRoom(steps) }); err != nil {
+	if err := s.loop.serveReadsDuring(func() error { return s.commitWhenDiskHasRoom(steps) }); err != nil {
 		return err
 	}
 	s.record.Committed(steps)
 	return nil
 }
 
-// commitWithRoom commits the steps. If the disk is too full, it waits until there is enough space, and then tries
+// commitWhenDiskHasRoom commits the steps. If the disk is too full, it waits until there is enough space, and then tries
 // again. During that time, the event loop only runs functions that read.
-func (s *loopStore) commitWithRoom(steps []node.Step) error {
+func (s *loopStore) commitWhenDiskHasRoom(steps []node.Step) error {
 	retry := time.NewTicker(time.Second)
 	defer retry.Stop()
 	for {
@@ -155,31 +155,31 @@ func (s *loopStore) commitWithRoom(steps []node.Step) error {
 func (l *loop) now() chain.Time {
 	now := l.time.now(time.Now())
 	if l.node != nil {
-		l.node.ClockBehind(l.time.ahead())
+		l.node.ClockBehind(l.time.leadOverWallClock())
 	}
 	return now
 }
 
-// do runs f in the event loop and waits until f has returned. An error means that f has not run and never will. The
+// callAndWait runs f in the event loop and waits until f has returned. An error means that f has not run and never will. The
 // error is ErrStopped or, if ctx ended before f started, the cause of ctx.
-func (l *loop) do(ctx context.Context, f func(now chain.Time)) error {
-	return l.post(ctx, l.calls, f)
+func (l *loop) callAndWait(ctx context.Context, f func(now chain.Time)) error {
+	return l.enqueueAndWait(ctx, l.calls, f)
 }
 
 // read runs f in the event loop and returns its result. If the node has stopped, read returns the zero value. f must
 // not change the node's state.
 func read[T any](d *Daemon, f func(*node.Node) T) (result T) {
-	_ = d.loop.look(d.life, func(chain.Time) { result = f(d.loop.node) })
+	_ = d.loop.callReadOnly(d.life, func(chain.Time) { result = f(d.loop.node) })
 	return result
 }
 
-// look runs f in the event loop and waits until f has returned. Unlike do, it does not wait for a commit to finish. f
+// callReadOnly runs f in the event loop and waits until f has returned. Unlike do, it does not wait for a commit to finish. f
 // must not change the node's state.
-func (l *loop) look(ctx context.Context, f func(now chain.Time)) error {
-	return l.post(ctx, l.looks, f)
+func (l *loop) callReadOnly(ctx context.Context, f func(now chain.Time)) error {
+	return l.enqueueAndWait(ctx, l.looks, f)
 }
 
-func (l *loop) post(ctx context.Context, line chan<- func(chain.Time), f func(now chain.Time)) error {
+func (l *loop) enqueueAndWait(ctx context.Context, line chan<- func(chain.Time), f func(now chain.Time)) error {
 	// set by the event loop when it starts f, or by the caller when it gives up because ctx has ended, whichever happens
 	// first
 	var taken atomic.Bool
@@ -233,7 +233,7 @@ func (l *loop) Moved() <-chan struct{} {
 	return l.moved
 }
 
-func (l *loop) wake() {
+func (l *loop) wakeWaiters() {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	close(l.moved)

@@ -17,7 +17,7 @@ func held(t *testing.T, ctx context.Context) (l *loop, let func()) {
 	go l.run(ctx)
 	busy, free := make(chan struct{}), make(chan struct{})
 	go func() {
-		_ = l.do(context.Background(), func(chain.Time) {
+		_ = l.callAndWait(context.Background(), func(chain.Time) {
 			close(busy)
 			<-free
 		})
@@ -32,11 +32,11 @@ func TestEventLoopSkipsCancelledCall(t *testing.T) {
 	impatient, leave := context.WithCancelCause(context.Background())
 	why := errors.New("no time")
 	leave(why)
-	if err := l.do(impatient, func(chain.Time) { t.Error("the cancelled call ran") }); !errors.Is(err, why) {
+	if err := l.callAndWait(impatient, func(chain.Time) { t.Error("the cancelled call ran") }); !errors.Is(err, why) {
 		t.Errorf("got error %v, want %v", err, why)
 	}
 	let()
-	if err := l.do(context.Background(), func(chain.Time) {}); err != nil {
+	if err := l.callAndWait(context.Background(), func(chain.Time) {}); err != nil {
 		t.Fatal(err) // all calls queued before this one have run
 	}
 	end()
@@ -49,7 +49,7 @@ func TestQueuedCallsFailWhenEventLoopStops(t *testing.T) {
 	var all sync.WaitGroup
 	for range 400 { // more than the queue can hold
 		all.Go(func() {
-			err := l.do(context.Background(), func(chain.Time) { t.Error("a stopped loop ran a call") })
+			err := l.callAndWait(context.Background(), func(chain.Time) { t.Error("a stopped loop ran a call") })
 			if !errors.Is(err, ErrStopped) {
 				t.Errorf("got error %v, want %v", err, ErrStopped)
 			}

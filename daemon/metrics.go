@@ -97,8 +97,8 @@ var odd = map[string]string{
 	"libp2p_identify_protocols_count":         "libp2p_identify_protocols",
 }
 
-// tell adds published events to the metrics.
-func (m *counters) tell(events []rpc.Event) {
+// countEvents adds published events to the metrics.
+func (m *counters) countEvents(events []rpc.Event) {
 	for _, e := range events {
 		switch v := e.Value.(type) {
 		case rpc.ReorgEvent:
@@ -117,18 +117,18 @@ func (m *counters) tell(events []rpc.Event) {
 	}
 }
 
-// agreed records how long it took until more than half of the nodes, or all of them, had adopted a block. The time
+// recordAdoptionTime records how long it took until more than half of the nodes, or all of them, had adopted a block. The time
 // starts when the block arrived at this node, and is given in milliseconds.
-func (m *counters) agreed(quorum bool, after chain.Time) {
+func (m *counters) recordAdoptionTime(quorum bool, after chain.Time) {
 	m.agreement.WithLabelValues(map[bool]string{true: "quorum", false: "all"}[quorum]).Observe(float64(after) / 1000)
 }
 
-// check records the duration of a check that began at the given time.
-func (m *counters) check(what string, since time.Time) {
+// recordCheckTime records the duration of a check that began at the given time.
+func (m *counters) recordCheckTime(what string, since time.Time) {
 	m.checks.WithLabelValues(what).Observe(time.Since(since).Seconds())
 }
 
-func (m *counters) judged(what string, out node.Outcome) {
+func (m *counters) countVerdict(what string, out node.Outcome) {
 	m.verdicts.WithLabelValues(what, verdictNames[out.Verdict], reasonOf(out.Why)).Inc()
 }
 
@@ -188,14 +188,14 @@ func (g gauges) Collect(out chan<- prometheus.Metric) {
 		out <- prometheus.MustNewConstMetric(prometheus.NewDesc("cairn_"+name, help, names, nil), kind, v, values...)
 	})
 	if g.d.waitForNetwork() {
-		g.chain(tell)
-		g.landmarks(tell)
-		g.peers(tell)
-		g.traffic(tell)
-		g.finality(tell)
+		g.emitChain(tell)
+		g.emitBlockAtEachMinute(tell)
+		g.emitPeers(tell)
+		g.emitTraffic(tell)
+		g.emitFinality(tell)
 	}
-	g.mining(tell)
-	g.disk(tell)
+	g.emitMining(tell)
+	g.emitDisk(tell)
 }
 
 // A teller passes a metric to Prometheus. labels contains the name of each label, followed by its value.
@@ -209,14 +209,14 @@ func (t teller) counter(name, help string, v float64, labels ...string) {
 	t(prometheus.CounterValue, name, help, v, labels...)
 }
 
-func (g gauges) chain(tell teller) {
+func (g gauges) emitChain(tell teller) {
 	var best chain.State
 	var tips map[string]int
 	var headers, blocks, txs, waiting, poolBytes uint64
 	var fees chain.Amount
 	var stale int
 	var rate float64
-	_ = g.d.loop.look(g.d.life, func(chain.Time) {
+	_ = g.d.loop.callReadOnly(g.d.life, func(chain.Time) {
 		n := g.d.loop.node
 		best, headers = n.Best(), n.Best().Height
 		if ahead, yes := n.Syncing(); yes {
@@ -257,12 +257,12 @@ const (
 	landmarkReach   = 2000 // blocks below the tip that are searched
 )
 
-// landmarks identifies the best chain's last block before each of the last full minutes. Nodes that report different
+// emitBlockAtEachMinute identifies the best chain's last block before each of the last full minutes. Nodes that report different
 // blocks for one minute follow different branches. Neither side of a partition can see that, but Prometheus can. Tips
 // would not do, because nodes are scraped at different moments.
-func (g gauges) landmarks(tell teller) {
+func (g gauges) emitBlockAtEachMinute(tell teller) {
 	found := map[int64]chain.Hash{}
-	_ = g.d.loop.look(g.d.life, func(now chain.Time) {
+	_ = g.d.loop.callReadOnly(g.d.life, func(now chain.Time) {
 		n := g.d.loop.node
 		minute, id := n.Wall(now).Seconds()/60, n.Best().ID
 		oldest := minute - landmarkMinutes + 1
@@ -336,7 +336,7 @@ func float(n *big.Int) float64 {
 	return f
 }
 
-func (g gauges) peers(tell teller) {
+func (g gauges) emitPeers(tell teller) {
 	way := map[string]int{}
 	for _, p := range g.d.net.Peers() {
 		way[map[bool]string{true: "in", false: "out"}[p.Inbound]]++
@@ -346,10 +346,10 @@ func (g gauges) peers(tell teller) {
 	}
 	behind := float64(read(g.d, (*node.Node).Behind)) / 1000
 	tell.gauge("clock_behind_seconds", "How far the clock is behind those of most peers; negative if it is ahead.", behind)
-	counted := g.d.countedPeers()
+	counted := g.d.agreementPeers()
 	tell.gauge("nodes_counted", "Nodes counted for all and quorum: this one, "+
 		"connected or vanished peers that have claimed a tip, and persistent peers.", float64(1+len(counted)))
-	stances, lowest := g.stances(counted)
+	stances, lowest := g.countPeersByTipPosition(counted)
 	for _, s := range []string{"same", "behind", "ahead", "fork", "unknown"} {
 		tell.gauge("peer_tips", "Tips of the counted peers, relative to ours.", float64(stances[s]), "stance", s)
 	}
@@ -357,11 +357,11 @@ func (g gauges) peers(tell teller) {
 		float64(lowest))
 }
 
-// stances counts the peers by the position of their tip: equal to ours, behind it, ahead of it, on another branch, or
+// countPeersByTipPosition counts the peers by the position of their tip: equal to ours, behind it, ahead of it, on another branch, or
 // unknown. It also returns the height up to which the chains of all these nodes are the same.
-func (g gauges) stances(counted []node.Peer) (stances map[string]int, agreed uint64) {
+func (g gauges) countPeersByTipPosition(counted []node.Peer) (stances map[string]int, agreed uint64) {
 	stances = map[string]int{}
-	_ = g.d.loop.look(g.d.life, func(now chain.Time) {
+	_ = g.d.loop.callReadOnly(g.d.life, func(now chain.Time) {
 		n := g.d.loop.node
 		best, tips, known := n.Best(), recentTips(n.Claims(), now), map[chain.Hash]uint64{}
 		agreed = best.Height
@@ -389,7 +389,7 @@ func stance(n *node.Node, best chain.State, tip chain.Hash, shared uint64) strin
 	return "fork"
 }
 
-func (g gauges) traffic(tell teller) {
+func (g gauges) emitTraffic(tell teller) {
 	for name, t := range g.d.net.ByProtocol() {
 		tell.counter("network_bytes_total", "Bytes in streams, by protocol.", float64(t.In), "protocol", name, "direction", "in")
 		tell.counter("network_bytes_total", "Bytes in streams, by protocol.", float64(t.Out), "protocol", name, "direction", "out")
@@ -401,7 +401,7 @@ func (g gauges) traffic(tell teller) {
 	}
 }
 
-func (g gauges) mining(tell teller) {
+func (g gauges) emitMining(tell teller) {
 	s := g.d.miner.Status()
 	tell.gauge("miner_hashes_per_second", "Recent hash rate of the built-in miner.", s.HashRate)
 	tell.counter("miner_hashes_total", "Hashes computed by the built-in miner.", float64(s.Hashes))
@@ -411,13 +411,13 @@ func (g gauges) mining(tell teller) {
 		tell.gauge("miner_thread_hashes_per_second", "Recent hash rate of each thread of the built-in miner.", r, "thread", strconv.Itoa(i))
 	}
 	if server := g.d.stratumServer(); server != nil {
-		g.stratum(tell, server.Status())
+		g.emitStratum(tell, server.Status())
 	}
 }
 
-// stratum emits the totals for all Stratum miners. There are no separate metrics for each miner, because miners
+// emitStratum emits the totals for all Stratum miners. There are no separate metrics for each miner, because miners
 // choose their own names, and could therefore create any number of labels.
-func (g gauges) stratum(tell teller, s rpc.StratumStatus) {
+func (g gauges) emitStratum(tell teller, s rpc.StratumStatus) {
 	tell.gauge("stratum_connections", "Open connections of Stratum miners.", float64(s.Connections))
 	tell.gauge("stratum_hashes_per_second", "Total hash rate of the Stratum miners, estimated from their shares.", float64(s.Hashrate))
 	const blocks, shares = "Blocks found by Stratum miners.", "Shares sent by Stratum miners."
@@ -433,9 +433,9 @@ func (g gauges) stratum(tell teller, s rpc.StratumStatus) {
 // due is implemented by stores that write the index entries of a block some time after the block itself.
 type due interface{ Due() store.FlushStats }
 
-func (g gauges) disk(tell teller) {
+func (g gauges) emitDisk(tell teller) {
 	if s, ok := g.d.unwrappedStore().(due); ok {
-		g.due(tell, s.Due())
+		g.emitUnflushed(tell, s.Due())
 	}
 	if g.store == nil {
 		return
@@ -454,7 +454,7 @@ func (g gauges) disk(tell teller) {
 	tell.gauge("store_cache_bytes", "Size of the cached data.", float64(s.IndexSize), "cache", "index")
 }
 
-func (g gauges) due(tell teller, s store.FlushStats) {
+func (g gauges) emitUnflushed(tell teller, s store.FlushStats) {
 	tell.gauge("store_due_blocks", "Blocks whose index entries are not on disk yet; after a crash they are rebuilt.", float64(s.Blocks))
 	tell.gauge("store_due_bytes", "Memory used by the index entries that are not on disk yet.", float64(s.Bytes))
 	tell.counter("store_flushes_total", "Writes of index entries to disk, successful and failed.", float64(s.Flushes), "outcome", "written")

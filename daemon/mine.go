@@ -20,10 +20,10 @@ func (s source) Template(ctx context.Context) (*chain.Block, error) {
 	if !s.d.cfg.HasPay {
 		return nil, errors.New("there is no address for block rewards: start the node with --mine-to ADDRESS")
 	}
-	return s.d.template(ctx, s.d.cfg.Pay)
+	return s.d.newBlockTemplate(ctx, s.d.cfg.Pay)
 }
 
-func (d *Daemon) template(ctx context.Context, pay chain.Address) (*chain.Block, error) {
+func (d *Daemon) newBlockTemplate(ctx context.Context, pay chain.Address) (*chain.Block, error) {
 	if err := d.diskFullError(); err != nil {
 		return nil, err
 	}
@@ -31,35 +31,37 @@ func (d *Daemon) template(ctx context.Context, pay chain.Address) (*chain.Block,
 	var fault error
 	// The timestamp comes from the machine's clock and not from the node's clock, which can be ahead of it. The
 	// reason is that peers compare the timestamps of our blocks with their own clocks.
-	err := d.loop.do(ctx, func(chain.Time) { b, fault = d.loop.player.Template(d.loop.time.shown(), pay) })
+	err := d.loop.callAndWait(ctx, func(chain.Time) { b, fault = d.loop.player.Template(d.loop.time.wallTime(), pay) })
 	return b, errors.Join(err, fault)
 }
 
-// found submits a block found by the built-in miner.
-func (d *Daemon) found(ctx context.Context, b *chain.Block) error {
-	err := d.submit(ctx, b)
+// submitMinedBlock submits a block found by the built-in miner.
+func (d *Daemon) submitMinedBlock(ctx context.Context, b *chain.Block) error {
+	err := d.submitBlock(ctx, b)
 	if err == nil {
 		d.log.Info("found a block", "height", b.Coinbase.Height, "id", b.ID().Short(), "txs", len(b.Txs))
 	}
 	return err
 }
 
-// submit checks a block from the built-in miner or an external one, in the same way as a block from a peer, and
+// submitBlock checks a block from the built-in miner or an external one, in the same way as a block from a peer, and
 // publishes it.
-func (d *Daemon) submit(ctx context.Context, b *chain.Block) error { return d.submitAt(ctx, b, nil) }
+func (d *Daemon) submitBlock(ctx context.Context, b *chain.Block) error {
+	return d.submitBlockIfTip(ctx, b, nil)
+}
 
 // errTipMoved is returned for a generated block if another block has changed the best chain during its search.
 var errTipMoved = errors.New("the tip has moved")
 
-// submitAt is like submit. If tip is not nil and no longer the tip of the best chain, it discards the block, and
+// submitBlockIfTip is like submit. If tip is not nil and no longer the tip of the best chain, it discards the block, and
 // returns errTipMoved.
-func (d *Daemon) submitAt(ctx context.Context, b *chain.Block, tip *chain.Hash) error {
+func (d *Daemon) submitBlockIfTip(ctx context.Context, b *chain.Block, tip *chain.Hash) error {
 	named := chain.Names(b.Txs)
 	txs, err := d.checkedInMempool(ctx, named)
 	if err != nil {
 		return err
 	}
-	if err := d.checkUnknown(named, txs); err != nil {
+	if err := d.checkTxsNotInMempool(named, txs); err != nil {
 		return err
 	}
 	checked, err := chain.CheckBlock(d.p, b.Header, b.Coinbase, txs)
@@ -68,7 +70,7 @@ func (d *Daemon) submitAt(ctx context.Context, b *chain.Block, tip *chain.Hash) 
 	}
 	var out node.Outcome
 	var moved bool
-	beside, err := d.sync(ctx, func(m *netsync.Machine, now chain.Time) (actions []netsync.Action, err error) {
+	beside, err := d.callInLoop(ctx, func(m *netsync.Machine, now chain.Time) (actions []netsync.Action, err error) {
 		moved = tip != nil && *tip != d.loop.node.Best().ID
 		if !moved {
 			out, actions, err = m.SubmitBlock(now, checked)
@@ -92,7 +94,7 @@ func (d *Daemon) submitAt(ctx context.Context, b *chain.Block, tip *chain.Hash) 
 // searches again on the new tip. The last argument limits the total number of hashes; 0 means no limit. Once the limit
 // is reached, Generate returns the blocks found so far.
 func (m nodeBackend) Generate(ctx context.Context, n int, pay chain.Address, tries uint64) ([]chain.Hash, error) {
-	ctx, end := m.d.within(ctx)
+	ctx, end := m.d.contextUntilStop(ctx)
 	defer end()
 	left, solve := tries, m.d.miner.Solve
 	if tries > 0 {
@@ -100,7 +102,7 @@ func (m nodeBackend) Generate(ctx context.Context, n int, pay chain.Address, tri
 	}
 	var ids []chain.Hash
 	for len(ids) < n && (tries == 0 || left > 0) {
-		b, err := m.d.extend(ctx, pay, solve)
+		b, err := m.d.mineOnTip(ctx, pay, solve)
 		switch {
 		case errors.Is(err, errTipMoved):
 		case err != nil:
@@ -115,12 +117,12 @@ func (m nodeBackend) Generate(ctx context.Context, n int, pay chain.Address, tri
 // A solver searches for a block's proof of work. It may give up, and return nil.
 type solver func(context.Context, *chain.Block) (*chain.Block, error)
 
-// extend mines one block on the tip of the best chain. It returns errTipMoved as soon as another block has arrived
+// mineOnTip mines one block on the tip of the best chain. It returns errTipMoved as soon as another block has arrived
 // first, and nil if solve gives up.
-func (d *Daemon) extend(ctx context.Context, pay chain.Address, solve solver) (*chain.Block, error) {
+func (d *Daemon) mineOnTip(ctx context.Context, pay chain.Address, solve solver) (*chain.Block, error) {
 	moved := d.loop.Moved()
 	tip := read(d, func(n *node.Node) chain.Hash { return n.Best().ID })
-	b, err := d.template(ctx, pay)
+	b, err := d.newBlockTemplate(ctx, pay)
 	if err != nil {
 		return nil, err
 	}
@@ -139,11 +141,11 @@ func (d *Daemon) extend(ctx context.Context, pay chain.Address, solve solver) (*
 	if err != nil || b == nil {
 		return nil, err
 	}
-	return b, d.submitAt(ctx, b, &tip)
+	return b, d.submitBlockIfTip(ctx, b, &tip)
 }
 
-// within returns a context that ends when ctx ends or the node stops.
-func (d *Daemon) within(ctx context.Context) (context.Context, context.CancelFunc) {
+// contextUntilStop returns a context that ends when ctx ends or the node stops.
+func (d *Daemon) contextUntilStop(ctx context.Context) (context.Context, context.CancelFunc) {
 	ctx, cancel := context.WithCancelCause(ctx)
 	stop := context.AfterFunc(d.life, func() { cancel(ErrStopped) })
 	return ctx, func() {

@@ -8,12 +8,14 @@ import (
 	"cairn/node"
 )
 
-// call runs f in the event loop, on behalf of the local user or a timer, and carries out the resulting actions.
-func (d *Daemon) call(ctx context.Context, f func(p node.Behaviour, now chain.Time) (node.Outcome, error)) (out node.Outcome, err error) {
+// callNodeInLoop runs f in the event loop, on behalf of the local user or a timer, and carries out the resulting actions.
+func (d *Daemon) callNodeInLoop(
+	ctx context.Context, f func(p node.Behaviour, now chain.Time) (node.Outcome, error),
+) (out node.Outcome, err error) {
 	if err := d.diskFullError(); err != nil {
 		return node.Outcome{Verdict: node.Ignore, Why: err}, err
 	}
-	beside, err := d.sync(ctx, func(m *netsync.Machine, now chain.Time) (actions []netsync.Action, err error) {
+	beside, err := d.callInLoop(ctx, func(m *netsync.Machine, now chain.Time) (actions []netsync.Action, err error) {
 		out, actions, err = m.Do(now, f)
 		return actions, err
 	})
@@ -27,7 +29,7 @@ func (d *Daemon) call(ctx context.Context, f func(p node.Behaviour, now chain.Ti
 // Act runs f in the event loop. f may change the Byzantine behaviour of the node.Behaviour that Config.Player returned.
 // The miner then gets a new template, because the previous one was built with the old behaviour.
 func (d *Daemon) Act(f func(now chain.Time) (node.Outcome, error)) error {
-	_, err := d.call(d.life, func(_ node.Behaviour, now chain.Time) (node.Outcome, error) { return f(now) })
+	_, err := d.callNodeInLoop(d.life, func(_ node.Behaviour, now chain.Time) (node.Outcome, error) { return f(now) })
 	d.miner.Renew()
 	return err
 }

@@ -20,19 +20,19 @@ type paceSample struct {
 
 const paceSamples = 11 // number of samples that are kept; the oldest and the newest are ten ticks apart
 
-// samplePace records how many blocks and transactions the node has connected so far.
-func (d *Daemon) samplePace() {
+// sampleThroughput records how many blocks and transactions the node has connected so far.
+func (d *Daemon) sampleThroughput() {
 	var s paceSample
-	err := d.loop.look(d.life, func(now chain.Time) {
+	err := d.loop.callReadOnly(d.life, func(now chain.Time) {
 		s.at = now
 		s.blocks, s.txs = d.loop.node.Connected()
 	})
 	if err == nil {
-		d.pace.add(s)
+		d.pace.addSample(s)
 	}
 }
 
-func (p *pace) add(s paceSample) {
+func (p *pace) addSample(s paceSample) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if p.samples = append(p.samples, s); len(p.samples) > paceSamples {
@@ -59,7 +59,7 @@ func (d *Daemon) Sync() *rpc.Sync {
 	var at rpc.Sync
 	var s paceSample
 	var behind bool
-	err := d.loop.look(d.life, func(now chain.Time) {
+	err := d.loop.callReadOnly(d.life, func(now chain.Time) {
 		n := d.loop.node
 		at.Height, s.at = n.Best().Height, now
 		s.blocks, s.txs = n.Connected()

@@ -15,11 +15,11 @@ func TestSyncRateIsEstimatedFromRecentSamples(t *testing.T) {
 		}
 	}
 	says(paceSample{5000, 10, 20}, 0, 0)
-	p.add(paceSample{10_000, 100, 0})
+	p.addSample(paceSample{10_000, 100, 0})
 	says(paceSample{10_000, 100, 0}, 0, 0)
 	says(paceSample{12_000, 300, 1000}, 100, 500)
 	for i := range 30 { // old samples do not count
-		p.add(paceSample{20_000 + chain.Time(i)*1000, 1000 + uint64(i), 0})
+		p.addSample(paceSample{20_000 + chain.Time(i)*1000, 1000 + uint64(i), 0})
 	}
 	says(paceSample{50_000, 1030, 5}, 1, 5.0/11)
 }

@@ -24,9 +24,9 @@ func newOutbox() outbox {
 	return outbox{make(chan []netsync.Action, maxOutbox), make(chan []netsync.Action, maxOutbox)}
 }
 
-// put queues the actions that publish a message, and returns the others. If a queue is full, its messages are
+// queuePublishActions queues the actions that publish a message, and returns the others. If a queue is full, its messages are
 // dropped, and put returns their number.
-func (o outbox) put(actions []netsync.Action) (others []netsync.Action, dropped int) {
+func (o outbox) queuePublishActions(actions []netsync.Action) (others []netsync.Action, dropped int) {
 	blocks, txs, others := sorted(actions)
 	return others, post(o.blocks, blocks) + post(o.txs, txs)
 }
@@ -45,12 +45,12 @@ func post(to chan<- []netsync.Action, list []netsync.Action) (dropped int) {
 	}
 }
 
-func (d *Daemon) publishBlocks() { d.publishAll(d.outbox.blocks) }
+func (d *Daemon) publishBlocks() { d.runPublishLoop(d.outbox.blocks) }
 
-func (d *Daemon) publishTxs() { d.publishAll(d.outbox.txs) }
+func (d *Daemon) publishTxs() { d.runPublishLoop(d.outbox.txs) }
 
-// publishAll publishes queued messages until the node stops.
-func (d *Daemon) publishAll(from <-chan []netsync.Action) {
+// runPublishLoop publishes queued messages until the node stops.
+func (d *Daemon) runPublishLoop(from <-chan []netsync.Action) {
 	for {
 		select {
 		case <-d.life.Done():

@@ -33,7 +33,7 @@ type reorgRecord struct {
 	Reorg  rpc.ReorgRecord `json:"reorg"`
 }
 
-func (t reorgRecord) key(piece int) string {
+func (t reorgRecord) pieceKey(piece int) string {
 	return fmt.Sprintf(keyReorg, t.Number%maxReorgs, piece)
 }
 
@@ -92,7 +92,7 @@ func (d *Daemon) writeReorgs(gone, fresh []reorgRecord) {
 // read returns the encoded record from disk, and the number of pieces it consists of.
 func (t reorgRecord) read(from Store) (raw []byte, pieces int, err error) {
 	for {
-		part, ok, err := from.Get(t.key(pieces))
+		part, ok, err := from.Get(t.pieceKey(pieces))
 		if err != nil || !ok {
 			return raw, pieces, err
 		}
@@ -108,7 +108,7 @@ func (t reorgRecord) write(to Store) error {
 	}
 	pieces := 0
 	for part := range slices.Chunk(raw, maxPiece) {
-		if err := to.Put(t.key(pieces), part); err != nil {
+		if err := to.Put(t.pieceKey(pieces), part); err != nil {
 			return err
 		}
 		pieces++
@@ -121,7 +121,7 @@ func (t reorgRecord) write(to Store) error {
 func (t reorgRecord) deletePieces(in Store) error {
 	_, pieces, err := t.read(in)
 	for ; err == nil && pieces > 0; pieces-- {
-		err = in.Put(t.key(pieces-1), nil)
+		err = in.Put(t.pieceKey(pieces-1), nil)
 	}
 	return err
 }
@@ -129,7 +129,7 @@ func (t reorgRecord) deletePieces(in Store) error {
 // reorgRecords returns the recorded reorganisations, oldest first. It includes those for which no event has been
 // published yet.
 func (d *Daemon) reorgRecords() (list []rpc.ReorgRecord, err error) {
-	err = d.loop.look(d.life, func(chain.Time) {
+	err = d.loop.callReadOnly(d.life, func(chain.Time) {
 		for _, t := range d.reorgs.list {
 			list = append(list, t.Reorg)
 		}

@@ -116,12 +116,12 @@ func NewBuilder(now chain.Time, p *chain.Params, s node.Store) (*Builder, error)
 // NewFinalBuilder is like NewBuilder, but its fork choice obeys a final block, as returned by FinalBlock.
 func NewFinalBuilder(now chain.Time, p *chain.Params, s node.Store, final chain.Hash) (*Builder, error) {
 	b := &Builder{p: p, now: now, store: s, final: final}
-	b.forget()
+	b.resetPending()
 	_, err := b.Settle()
 	return b, err
 }
 
-func (b *Builder) forget() {
+func (b *Builder) resetPending() {
 	b.steps, b.bytes = nil, 0
 	b.here, b.coins = map[chain.Hash]node.Entry{}, chain.Overlay{}
 }
@@ -132,10 +132,10 @@ var ErrNoParent = errors.New("an ancestor of the block is missing or invalid")
 // Add adds a block, unless it is already in the store. If the block is invalid or has no valid parent, Add returns a
 // *chain.RuleError or ErrNoParent. Any other error comes from the store.
 func (b *Builder) Add(c chain.CheckedBlock) error {
-	if _, err := b.entry(c.ID()); !errors.Is(err, node.ErrUnknown) {
+	if _, err := b.entryByID(c.ID()); !errors.Is(err, node.ErrUnknown) {
 		return err
 	}
-	parent, err := b.entry(c.Header().Prev)
+	parent, err := b.entryByID(c.Header().Prev)
 	if errors.Is(err, node.ErrUnknown) || err == nil && parent.Status != node.Complete {
 		return ErrNoParent
 	}
@@ -155,10 +155,10 @@ func (b *Builder) Add(c chain.CheckedBlock) error {
 	}
 	e := node.Entry{Header: c.Header(), State: state, Status: node.Complete}
 	step.Entries = []node.Entry{e}
-	return b.take(step, e, c.Size())
+	return b.queueStep(step, e, c.Size())
 }
 
-func (b *Builder) take(s node.Step, e node.Entry, size int) error {
+func (b *Builder) queueStep(s node.Step, e node.Entry, size int) error {
 	if s.Tip == e.State.ID {
 		b.tip = e
 	}
@@ -170,7 +170,7 @@ func (b *Builder) take(s node.Step, e node.Entry, size int) error {
 	case e.Header.Prev == b.refused && e.State.ID != b.final:
 		b.refused = e.State.ID
 	case e.State.Beats(b.tip.State) || e.State.ID == b.final:
-		return b.moveTo(e.State.ID)
+		return b.switchToBranch(e.State.ID)
 	}
 	if b.bytes += size; b.bytes < buildAtOnce {
 		return nil
@@ -178,9 +178,9 @@ func (b *Builder) take(s node.Step, e node.Entry, size int) error {
 	return b.Flush()
 }
 
-// moveTo switches to the branch with the given tip, because it has become the heaviest, or is final. If it turns out to be
-// invalid, it is marked as such in the store, and moveTo returns ErrNoParent.
-func (b *Builder) moveTo(id chain.Hash) error {
+// switchToBranch switches to the branch with the given tip, because it has become the heaviest, or is final. If it turns out to be
+// invalid, it is marked as such in the store, and switchToBranch returns ErrNoParent.
+func (b *Builder) switchToBranch(id chain.Hash) error {
 	if _, err := b.Settle(); err != nil {
 		return err
 	}
@@ -194,7 +194,7 @@ func (b *Builder) moveTo(id chain.Hash) error {
 	return err
 }
 
-func (b *Builder) entry(id chain.Hash) (node.Entry, error) {
+func (b *Builder) entryByID(id chain.Hash) (node.Entry, error) {
 	if e, ok := b.here[id]; ok {
 		return e, nil
 	}
@@ -220,7 +220,7 @@ func (b *Builder) Flush() error {
 	if err := b.store.Commit(b.steps...); err != nil {
 		return err
 	}
-	b.forget()
+	b.resetPending()
 	return nil
 }
 

@@ -57,7 +57,7 @@ func (r *roster) update(now chain.Time, claims []node.Claim, m *netsync.Machine)
 	defer r.mu.Unlock()
 	for _, c := range claims {
 		session, _ := m.Session(c.Peer)
-		r.record(c, session != 0)
+		r.recordClaim(c, session != 0)
 	}
 	for p, e := range r.peers {
 		if e.Distant && e.Lost == 0 && time.Duration(now-e.Heard)*time.Millisecond >= converge.Fresh {
@@ -65,11 +65,11 @@ func (r *roster) update(now chain.Time, claims []node.Claim, m *netsync.Machine)
 			r.addVanished(p, e)
 		}
 	}
-	r.age(now)
+	r.accrueAbsence(now)
 }
 
-// record updates the entry of a claim's author. The caller must hold mu.
-func (r *roster) record(c node.Claim, connected bool) {
+// recordClaim updates the entry of a claim's author. The caller must hold mu.
+func (r *roster) recordClaim(c node.Claim, connected bool) {
 	e, known := r.peers[c.Peer]
 	switch {
 	case !connected && c.IsFarewell():
@@ -91,8 +91,8 @@ func (r *roster) record(c node.Claim, connected bool) {
 	r.peers[c.Peer] = e
 }
 
-// age adds the time since the last update to the absence of the vanished peers. The caller must hold mu.
-func (r *roster) age(now chain.Time) {
+// accrueAbsence adds the time since the last update to the absence of the vanished peers. The caller must hold mu.
+func (r *roster) accrueAbsence(now chain.Time) {
 	step := now - r.updated
 	r.updated = now
 	if step <= 0 || step > maxStep {
@@ -111,8 +111,8 @@ func (r *roster) age(now chain.Time) {
 	}
 }
 
-// describe records the user agents of connected peers, and returns the entries that have changed.
-func (r *roster) describe(agents map[node.Peer]string) (changed []rosterEntry) {
+// recordAgents records the user agents of connected peers, and returns the entries that have changed.
+func (r *roster) recordAgents(agents map[node.Peer]string) (changed []rosterEntry) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	for p, agent := range agents {
@@ -124,8 +124,8 @@ func (r *roster) describe(agents map[node.Peer]string) (changed []rosterEntry) {
 	return changed
 }
 
-// vanish records that a peer has vanished.
-func (r *roster) vanish(now chain.Time, p node.Peer) {
+// markVanished records that a peer has vanished.
+func (r *roster) markVanished(now chain.Time, p node.Peer) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if e, known := r.peers[p]; known {
@@ -168,7 +168,7 @@ func (r *roster) entries() map[node.Peer]rosterEntry {
 	return maps.Clone(r.peers)
 }
 
-func (r *roster) counted(persistent []p2p.PersistentPeer) []node.Peer {
+func (r *roster) agreementPeers(persistent []p2p.PersistentPeer) []node.Peer {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	return counted(r.peers, persistent)
@@ -228,7 +228,7 @@ func (d *Daemon) loadRoster() {
 
 // saveRoster updates the roster, and writes it to the store if necessary. A crash loses the changes since the last call.
 func (d *Daemon) saveRoster() {
-	_ = d.loop.look(d.life, d.updateRoster) // fails only while the node is stopping
+	_ = d.loop.callReadOnly(d.life, d.updateRoster) // fails only while the node is stopping
 	if d.diskFullError() != nil {
 		return
 	}

@@ -17,7 +17,7 @@ func TestListOfUnreachablePeersIsBounded(t *testing.T) {
 		name := fmt.Sprint("peer", now)
 		r.peers[node.Peer(name)] = rosterEntry{Name: name}
 		r.update(now, nil, nil)
-		r.vanish(now, node.Peer(name))
+		r.markVanished(now, node.Peer(name))
 	}
 	raw, err := json.Marshal(r.toSave(last))
 	if err != nil {

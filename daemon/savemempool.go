@@ -45,28 +45,28 @@ type savedTx struct {
 // mempoolSaver writes the mempool to disk.
 type mempoolSaver struct {
 	saveNow   chan chan error // requests to write the mempool; each is a channel for the result, with a buffer of one
-	oldValues int             // number of database values in which an older version saved the mempool; owned by saveMempools
-	seq       uint64          // sequence number of the last mempool change that the file includes; owned by saveMempools
-	unchecked int             // number of slots that saveMempools has yet to check, from the last to the first
+	oldValues int             // number of database values in which an older version saved the mempool; owned by runMempoolSaver
+	seq       uint64          // sequence number of the last mempool change that the file includes; owned by runMempoolSaver
+	unchecked int             // number of slots that runMempoolSaver has yet to check, from the last to the first
 
 	lock     chan struct{} // guards the fields below; not a mutex, because it is held while waiting for the event loop
 	slots    []slot
-	nextSlot int // last slot that freeSlot looked at
+	nextSlot int // last slot that findFreePaymentSlot looked at
 	saved    map[chain.Hash]bool
 }
 
 // slot describes one of the numbered database values that contain the user's own payments.
 type slot struct {
 	ids []chain.Hash
-	due uint64 // height of the best chain before which freeSlot does not look at the slot
+	due uint64 // height of the best chain before which findFreePaymentSlot does not look at the slot
 }
 
 func newMempoolSaver() mempoolSaver {
 	return mempoolSaver{saveNow: make(chan chan error), lock: make(chan struct{}, 1), saved: map[chain.Hash]bool{}}
 }
 
-// saveMempools writes the mempool to disk periodically, and once more when the node stops.
-func (d *Daemon) saveMempools() {
+// runMempoolSaver writes the mempool to disk periodically, and once more when the node stops.
+func (d *Daemon) runMempoolSaver() {
 	every := time.NewTicker(saveEvery)
 	defer every.Stop()
 	for {
@@ -88,10 +88,10 @@ func (d *Daemon) saveMempools() {
 		case done := <-d.saver.saveNow:
 			done <- d.saveMempool()
 		case lock <- struct{}{}:
-			d.forgetSettled()
+			d.clearSlotIfSettled()
 			<-lock
 		case <-every.C:
-			d.saver.unchecked = maxValues // forgetSettled reduces it to the number of slots
+			d.saver.unchecked = maxValues // clearSlotIfSettled reduces it to the number of slots
 			_ = d.saveMempool()
 		}
 	}
@@ -100,7 +100,7 @@ func (d *Daemon) saveMempools() {
 func (d *Daemon) saveMempool() error {
 	var all []mempool.Entry
 	var seq uint64
-	err := d.loop.do(d.life, func(chain.Time) {
+	err := d.loop.callAndWait(d.life, func(chain.Time) {
 		if seq = d.loop.node.Mempool().Seq(); seq != d.saver.seq {
 			all = entriesToSave(d.loop.node)
 		}
@@ -183,15 +183,15 @@ func decodeSaved(b []byte) (list []savedTx, err error) {
 
 // loadMempool adds the saved transactions to the mempool when the node starts.
 func (d *Daemon) loadMempool(n *node.Node, self node.Peer) error {
-	all, err := d.savedFile()
+	all, err := d.readMempoolFile()
 	if err != nil {
 		return err
 	}
-	pool, err := d.savedValues(keyPool)
+	pool, err := d.readSavedTxsFromStore(keyPool)
 	if err != nil {
 		return err
 	}
-	own, err := d.savedValues(keyOwn)
+	own, err := d.readSavedTxsFromStore(keyOwn)
 	if err != nil {
 		return err
 	}
@@ -217,13 +217,13 @@ func (d *Daemon) loadMempool(n *node.Node, self node.Peer) error {
 	if err != nil || len(all) == 0 {
 		return err
 	}
-	err = d.readmit(n, self, all)
+	err = d.resubmitSavedTxs(n, self, all)
 	d.log.Info("restored the mempool", "kept", len(all), "waiting", n.Mempool().Len())
 	return err
 }
 
-// savedFile returns the transactions in the mempool's file. If the file does not exist, there are none.
-func (d *Daemon) savedFile() ([]savedTx, error) {
+// readMempoolFile returns the transactions in the mempool's file. If the file does not exist, there are none.
+func (d *Daemon) readMempoolFile() ([]savedTx, error) {
 	raw, err := d.cfg.Store.ReadFile(store.MempoolFile)
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil, nil
@@ -231,15 +231,15 @@ func (d *Daemon) savedFile() ([]savedTx, error) {
 	if err != nil {
 		return nil, fmt.Errorf("read the mempool of the last run: %w", err)
 	}
-	list := d.decodeOrWarn(store.MempoolFile, raw)
+	list := d.decodeSavedTxsOrWarn(store.MempoolFile, raw)
 	for i := range list {
 		list[i].yields = true
 	}
 	return list, nil
 }
 
-// decodeOrWarn is like decodeSaved, but if the data is damaged, it logs a warning and returns nil.
-func (d *Daemon) decodeOrWarn(name string, raw []byte) []savedTx {
+// decodeSavedTxsOrWarn is like decodeSaved, but if the data is damaged, it logs a warning and returns nil.
+func (d *Daemon) decodeSavedTxsOrWarn(name string, raw []byte) []savedTx {
 	list, err := decodeSaved(raw)
 	if err != nil {
 		d.log.Warn("saved payments are damaged, so the node starts without them", "value", name, "err", err)
@@ -247,7 +247,7 @@ func (d *Daemon) decodeOrWarn(name string, raw []byte) []savedTx {
 	return list
 }
 
-func (d *Daemon) savedValues(key string) (values [][]savedTx, err error) {
+func (d *Daemon) readSavedTxsFromStore(key string) (values [][]savedTx, err error) {
 	for i := range maxValues {
 		raw, ok, err := d.cfg.Store.Get(fmt.Sprintf(key, i))
 		if err != nil {
@@ -256,7 +256,7 @@ func (d *Daemon) savedValues(key string) (values [][]savedTx, err error) {
 		if !ok {
 			break
 		}
-		values = append(values, d.decodeOrWarn(fmt.Sprintf(key, i), raw))
+		values = append(values, d.decodeSavedTxsOrWarn(fmt.Sprintf(key, i), raw))
 	}
 	return values, nil
 }
@@ -284,11 +284,11 @@ func (d *Daemon) splitConfirmed(all []savedTx) (left, confirmed []savedTx, err e
 	return left, confirmed, nil
 }
 
-// readmit submits saved transactions to the node. A transaction may come before its parent, so those with a missing
+// resubmitSavedTxs submits saved transactions to the node. A transaction may come before its parent, so those with a missing
 // parent are submitted again after the others.
-func (d *Daemon) readmit(n *node.Node, self node.Peer, all []savedTx) error {
+func (d *Daemon) resubmitSavedTxs(n *node.Node, self node.Peer, all []savedTx) error {
 	now := chain.Time(d.cfg.Clock().UnixMilli())
-	checked := d.recheck(all)
+	checked := d.filterValidSavedTxs(all)
 	for came := true; came && len(checked) > 0; {
 		came = false
 		var again []recheckedTx
@@ -320,8 +320,8 @@ type recheckedTx struct {
 	own, yields bool // as in savedTx
 }
 
-// recheck returns the valid transactions among the saved ones.
-func (d *Daemon) recheck(all []savedTx) (sound []recheckedTx) {
+// filterValidSavedTxs returns the valid transactions among the saved ones.
+func (d *Daemon) filterValidSavedTxs(all []savedTx) (sound []recheckedTx) {
 	for part := range slices.Chunk(all, maxGroup) {
 		txs := make([]*chain.Tx, len(part))
 		for i := range part {

@@ -11,9 +11,9 @@ import (
 	"cairn/store"
 )
 
-// saveOwn writes payments by the node's own user to disk, in as few database values as possible. height is that of
+// saveOwnPayments writes payments by the node's own user to disk, in as few database values as possible. height is that of
 // the best chain. It returns the number of payments before the first one that could not be written.
-func (d *Daemon) saveOwn(txs []chain.CheckedTx, height uint64) (saved int, err error) {
+func (d *Daemon) saveOwnPayments(txs []chain.CheckedTx, height uint64) (saved int, err error) {
 	select {
 	case d.saver.lock <- struct{}{}:
 		defer func() { <-d.saver.lock }()
@@ -29,7 +29,7 @@ func (d *Daemon) saveOwn(txs []chain.CheckedTx, height uint64) (saved int, err e
 				raw, ids = appendSavedTx(raw, tx, true), append(ids, tx.ID())
 			}
 		}
-		if err := d.writeSlot(raw, ids, height); err != nil {
+		if err := d.writePaymentSlot(raw, ids, height); err != nil {
 			return saved, fmt.Errorf("the payment is in the mempool, but not on disk: %w", err)
 		}
 		saved = end
@@ -37,12 +37,12 @@ func (d *Daemon) saveOwn(txs []chain.CheckedTx, height uint64) (saved int, err e
 	return saved, nil
 }
 
-// writeSlot writes encoded payments to a free slot. None of them is confirmed at the given height.
-func (d *Daemon) writeSlot(raw []byte, ids []chain.Hash, height uint64) error {
+// writePaymentSlot writes encoded payments to a free slot. None of them is confirmed at the given height.
+func (d *Daemon) writePaymentSlot(raw []byte, ids []chain.Hash, height uint64) error {
 	if len(ids) == 0 {
 		return nil
 	}
-	i, err := d.freeSlot(height)
+	i, err := d.findFreePaymentSlot(height)
 	if err != nil {
 		return err
 	}
@@ -67,17 +67,17 @@ func (k *mempoolSaver) fillSlot(i int, s slot) {
 	}
 }
 
-// freeSlot returns a slot for a new value. It looks for a slot whose payments are all settled, but checks at most
+// findFreePaymentSlot returns a slot for a new value. It looks for a slot whose payments are all settled, but checks at most
 // eight. If it finds none, it returns a new slot. Only blocks settle payments, so it skips slots that are not due at
 // the given height of the best chain.
-func (d *Daemon) freeSlot(height uint64) (int, error) {
+func (d *Daemon) findFreePaymentSlot(height uint64) (int, error) {
 	k := &d.saver
 	for range min(8, len(k.slots)) {
 		k.nextSlot = (k.nextSlot + 1) % len(k.slots)
 		if height < k.slots[k.nextSlot].due {
 			continue
 		}
-		state, err := d.lookAtSlot(k.nextSlot)
+		state, err := d.refreshSlotState(k.nextSlot)
 		if err != nil || state == slotSettled {
 			return k.nextSlot, err
 		}
@@ -89,20 +89,20 @@ func (d *Daemon) freeSlot(height uint64) (int, error) {
 	return len(k.slots), nil
 }
 
-// forgetSettled checks the last slot that is still unchecked. If all payments in the slot are settled, it empties the
+// clearSlotIfSettled checks the last slot that is still unchecked. If all payments in the slot are settled, it empties the
 // slot, so that the node does not read them at the next start. It deletes the slot only if no other slot follows,
 // because slots are numbered consecutively.
-func (d *Daemon) forgetSettled() {
+func (d *Daemon) clearSlotIfSettled() {
 	k := &d.saver
 	k.unchecked = min(k.unchecked, len(k.slots)) - 1
 	i := k.unchecked
 	if i < 0 {
 		return
 	}
-	s, err := d.lookAtSlot(i)
+	s, err := d.refreshSlotState(i)
 	if err == nil && s == slotAbsent {
 		if err = d.resubmitSlot(i); err == nil {
-			s, err = d.lookAtSlot(i)
+			s, err = d.refreshSlotState(i)
 		}
 	}
 	last := i == len(k.slots)-1
@@ -137,13 +137,13 @@ const (
 	slotNeeded // some payments are unconfirmed, or have so few confirmations that a reorganisation could undo them
 )
 
-// lookAtSlot returns the state of a slot, and makes the node forget the settled payments in it.
-func (d *Daemon) lookAtSlot(i int) (slotState, error) {
+// refreshSlotState returns the state of a slot, and makes the node forget the settled payments in it.
+func (d *Daemon) refreshSlotState(i int) (slotState, error) {
 	state := slotSettled
 	for _, id := range slices.Backward(d.saver.slots[i].ids) { // children first
-		one, err := d.stateOfPayment(id)
+		one, err := d.slotStateForPayment(id)
 		if err == nil && one == slotSettled {
-			err = d.loop.do(d.life, func(chain.Time) { d.loop.node.Forget(id) })
+			err = d.loop.callAndWait(d.life, func(chain.Time) { d.loop.node.Forget(id) })
 		}
 		if err != nil || one == slotNeeded {
 			return slotNeeded, err
@@ -153,12 +153,12 @@ func (d *Daemon) lookAtSlot(i int) (slotState, error) {
 	return state, nil
 }
 
-// stateOfPayment returns the state of a slot that contains only the given payment. A payment stays on disk as long as
+// slotStateForPayment returns the state of a slot that contains only the given payment. A payment stays on disk as long as
 // the node keeps one of its children, because the state of the child depends on it.
-func (d *Daemon) stateOfPayment(id chain.Hash) (slotState, error) {
+func (d *Daemon) slotStateForPayment(id chain.Hash) (slotState, error) {
 	var pooled, kept, parent bool
 	var best uint64
-	err := d.loop.do(d.life, func(chain.Time) {
+	err := d.loop.callAndWait(d.life, func(chain.Time) {
 		n := d.loop.node
 		pooled, best = n.Mempool().Has(id), n.Best().Height
 		if _, kept = n.OwnTx(id); kept {
@@ -170,7 +170,7 @@ func (d *Daemon) stateOfPayment(id chain.Hash) (slotState, error) {
 	if err != nil || pooled || parent {
 		return slotNeeded, err
 	}
-	height, decided, err := d.decidedAt(id, kept)
+	height, decided, err := d.paymentDecisionHeight(id, kept)
 	switch {
 	case err != nil:
 		return slotNeeded, err
@@ -182,9 +182,9 @@ func (d *Daemon) stateOfPayment(id chain.Hash) (slotState, error) {
 	return slotAbsent, nil
 }
 
-// decidedAt returns the height at which the best chain contains a payment. If the node keeps the payment outside the
+// paymentDecisionHeight returns the height at which the best chain contains a payment. If the node keeps the payment outside the
 // mempool, it returns the height of a transaction that rules it out instead. If there is neither, ok is false.
-func (d *Daemon) decidedAt(id chain.Hash, kept bool) (height uint64, ok bool, err error) {
+func (d *Daemon) paymentDecisionHeight(id chain.Hash, kept bool) (height uint64, ok bool, err error) {
 	now, err := d.cfg.Store.Reader()
 	if err != nil {
 		return 0, false, err
@@ -193,7 +193,7 @@ func (d *Daemon) decidedAt(id chain.Hash, kept bool) (height uint64, ok bool, er
 	if !kept {
 		return confirmedAt(now, id)
 	}
-	s, err := d.find(now, id)
+	s, err := d.findTxAndConflicts(now, id)
 	if errors.Is(err, node.ErrUnknown) {
 		return 0, false, nil
 	}
@@ -214,12 +214,12 @@ func (d *Daemon) resubmitSlot(i int) error {
 	if err != nil {
 		return err
 	}
-	list, _, err := d.splitConfirmed(d.decodeOrWarn(fmt.Sprintf(keyOwn, i), raw))
+	list, _, err := d.splitConfirmed(d.decodeSavedTxsOrWarn(fmt.Sprintf(keyOwn, i), raw))
 	if err != nil {
 		return err
 	}
-	for _, k := range d.recheck(list) {
-		d.run(func(m *netsync.Machine, now chain.Time) ([]netsync.Action, error) {
+	for _, k := range d.filterValidSavedTxs(list) {
+		d.callAndRunActions(func(m *netsync.Machine, now chain.Time) ([]netsync.Action, error) {
 			_, actions, err := m.Do(now, func(_ node.Behaviour, now chain.Time) (node.Outcome, error) { return d.loop.node.Resubmit(now, k.tx) })
 			return actions, err
 		})

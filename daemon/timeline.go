@@ -51,7 +51,7 @@ type timeline struct {
 }
 
 // blockRecord records when a block reached this node, more than half of the nodes, and all nodes. The method
-// Daemon.census decides which nodes count.
+// Daemon.agreementMembers decides which nodes count.
 type blockRecord struct {
 	ID, Prev chain.Hash
 	Height   uint64
@@ -96,7 +96,7 @@ type ring[T any] struct {
 	most  int
 }
 
-func (r *ring[T]) next() uint64 { return r.first + uint64(len(r.list)) }
+func (r *ring[T]) nextSeq() uint64 { return r.first + uint64(len(r.list)) }
 
 // add appends an element. If this makes the ring too long, add removes the oldest element and returns it.
 func (r *ring[T]) add(v T) (gone T, full bool) {
@@ -111,7 +111,7 @@ func (r *ring[T]) add(v T) (gone T, full bool) {
 // elementsFrom returns the elements from the given sequence number onwards. If this number is out of range, it returns
 // all elements.
 func (r *ring[T]) elementsFrom(seq uint64) []T {
-	if seq < r.first || seq > r.next() {
+	if seq < r.first || seq > r.nextSeq() {
 		return r.list
 	}
 	return r.list[seq-r.first:]
@@ -122,7 +122,7 @@ func (c *timeline) recordStoredBlocks(n *node.Node) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.recordBranch(n, n.Best().ID, 0)
-	c.walkBranches(n, 0)
+	c.recordSideBranches(n, 0)
 }
 
 // recordChanges records new blocks and tip changes. It runs in the event loop. The last argument lists the peers that count
@@ -133,13 +133,13 @@ func (c *timeline) recordChanges(now chain.Time, n *node.Node, claims []node.Cla
 	c.recordBranch(n, n.Best().ID, now)
 	if now-c.leaves >= leavesWait {
 		c.leaves = now
-		c.walkBranches(n, now)
+		c.recordSideBranches(n, now)
 	}
 	moved := c.recordTipChange(now, node.Self, n.Best().ID)
 	for _, claim := range claims {
 		_, known := c.numbers[claim.ID]
 		if h := claim.Header; !known && c.plausibleHeader(h, n.Best()) {
-			c.noteBlock(blockRecord{ID: claim.ID, Prev: h.Prev, Height: claim.Height, Time: h.Time, Seen: now})
+			c.appendBlockRecord(blockRecord{ID: claim.ID, Prev: h.Prev, Height: claim.Height, Time: h.Time, Seen: now})
 		}
 	}
 	tips := c.currentTips(claims, now)
@@ -164,10 +164,10 @@ func (c *timeline) plausibleHeader(h chain.Header, best chain.State) bool {
 	return chain.CheckHeader(c.p, h) == nil && h.Bits.Work().Times(16).Cmp(best.Bits.Work()) >= 0
 }
 
-// disconnected must be called when a peer has disconnected. The tips that the peer has claimed so far then no longer
+// recordDisconnect must be called when a peer has disconnected. The tips that the peer has claimed so far then no longer
 // count. The timeline therefore shows a network split as soon as it happens, and not only once the last claim expires.
 // Newer claims from the peer can still arrive through other peers.
-func (c *timeline) disconnected(now chain.Time, who node.Peer) {
+func (c *timeline) recordDisconnect(now chain.Time, who node.Peer) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.lost[who] = now
@@ -205,7 +205,7 @@ func (c *timeline) currentTips(claims []node.Claim, now chain.Time) map[node.Pee
 func (c *timeline) addBlock(now chain.Time, a *chain.Announcement) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.noteBlock(blockRecord{ID: a.Header.ID(), Prev: a.Header.Prev, Height: a.Coinbase.Height, Time: a.Header.Time, Seen: now})
+	c.appendBlockRecord(blockRecord{ID: a.Header.ID(), Prev: a.Header.Prev, Height: a.Coinbase.Height, Time: a.Header.Time, Seen: now})
 	c.queueTxs(a.IDs, now)
 }
 
@@ -221,7 +221,7 @@ func (c *timeline) addTx(now chain.Time, id chain.Hash) {
 // discarded before they are recorded (see dropOldTxs).
 func (c *timeline) queueTxs(ids []chain.Hash, now chain.Time) {
 	if len(c.aside) > 0 && now-c.aside[0].seen > noteWait {
-		c.recordQueued()
+		c.recordQueuedTxs()
 	}
 	if len(ids) == 0 {
 		return
@@ -235,7 +235,7 @@ func (c *timeline) queueTxs(ids []chain.Hash, now chain.Time) {
 // dropOldTxs frees memory during an initial sync. It discards all recorded payments, and the oldest queued ones. At
 // least keptTxs payments remain in the queue.
 func (c *timeline) dropOldTxs() {
-	first := c.txs.next()
+	first := c.txs.nextSeq()
 	for c.waiting-len(c.aside[0].ids) >= keptTxs {
 		first += uint64(len(c.aside[0].ids))
 		c.waiting -= len(c.aside[0].ids)
@@ -245,24 +245,24 @@ func (c *timeline) dropOldTxs() {
 	clear(c.seen)
 }
 
-// recordQueued records the queued payments. The caller must hold mu.
-func (c *timeline) recordQueued() {
+// recordQueuedTxs records the queued payments. The caller must hold mu.
+func (c *timeline) recordQueuedTxs() {
 	for _, some := range c.aside {
 		for _, id := range some.ids {
-			c.noteTx(id, some.seen)
+			c.recordTxArrival(id, some.seen)
 		}
 	}
 	c.aside, c.waiting = nil, 0
 }
 
-// seenAt returns when a payment arrived. If that was not recorded, known is false. The caller must hold mu.
-func (c *timeline) seenAt(id chain.Hash) (at chain.Time, known bool) {
-	c.recordQueued()
+// txArrivalTime returns when a payment arrived. If that was not recorded, known is false. The caller must hold mu.
+func (c *timeline) txArrivalTime(id chain.Hash) (at chain.Time, known bool) {
+	c.recordQueuedTxs()
 	at, known = c.seen[id]
 	return at, known
 }
 
-func (c *timeline) noteTx(id chain.Hash, now chain.Time) {
+func (c *timeline) recordTxArrival(id chain.Hash, now chain.Time) {
 	if _, known := c.seen[id]; known {
 		return
 	}
@@ -272,11 +272,11 @@ func (c *timeline) noteTx(id chain.Hash, now chain.Time) {
 	}
 }
 
-func (c *timeline) noteBlock(b blockRecord) {
+func (c *timeline) appendBlockRecord(b blockRecord) {
 	if _, known := c.numbers[b.ID]; known {
 		return
 	}
-	c.numbers[b.ID] = c.blocks.next()
+	c.numbers[b.ID] = c.blocks.nextSeq()
 	if gone, full := c.blocks.add(b); full {
 		delete(c.numbers, gone.ID)
 	}
@@ -304,12 +304,12 @@ func (c *timeline) recordBranch(n *node.Node, tip chain.Hash, now chain.Time) {
 		id = e.Header.Prev
 	}
 	for _, b := range slices.Backward(way) {
-		c.noteBlock(b)
+		c.appendBlockRecord(b)
 	}
 }
 
-// walkBranches adds the blocks of recent side branches to the timeline.
-func (c *timeline) walkBranches(n *node.Node, now chain.Time) {
+// recordSideBranches adds the blocks of recent side branches to the timeline.
+func (c *timeline) recordSideBranches(n *node.Node, now chain.Time) {
 	for _, e := range n.Leaves() {
 		if n.Best().Height-min(n.Best().Height, e.State.Height) < keptBlocks/4 {
 			c.recordBranch(n, e.State.ID, now)
@@ -328,8 +328,8 @@ func (c *timeline) recordAdoptions(now chain.Time, n *node.Node, counted []node.
 	}
 	slices.Sort(shared)
 	slices.Reverse(shared)
-	c.recordMilestone(n, best.ID, shared[len(shared)/2], func(b *blockRecord) *chain.Time { return &b.Quorum }, now)
-	c.recordMilestone(n, best.ID, shared[len(shared)-1], func(b *blockRecord) *chain.Time { return &b.All }, now)
+	c.markAdoptedUpTo(n, best.ID, shared[len(shared)/2], func(b *blockRecord) *chain.Time { return &b.Quorum }, now)
+	c.markAdoptedUpTo(n, best.ID, shared[len(shared)-1], func(b *blockRecord) *chain.Time { return &b.All }, now)
 }
 
 // sharedHeight returns the height up to which our best chain and the chain that ends in tip are the same, or 0 if
@@ -363,10 +363,10 @@ func sharedHeight(n *node.Node, best chain.State, tip chain.Hash, known map[chai
 	return height
 }
 
-// recordMilestone records that more than half of the nodes, or all of them, have adopted the block at the given height. They
+// markAdoptedUpTo records that more than half of the nodes, or all of them, have adopted the block at the given height. They
 // have then adopted its ancestors as well. The given function selects the field in which reached stores the time:
-// Quorum or All. recordMilestone stops at the first block that already has a time in this field.
-func (c *timeline) recordMilestone(n *node.Node, best chain.Hash, height uint64, when func(*blockRecord) *chain.Time, now chain.Time) {
+// Quorum or All. markAdoptedUpTo stops at the first block that already has a time in this field.
+func (c *timeline) markAdoptedUpTo(n *node.Node, best chain.Hash, height uint64, when func(*blockRecord) *chain.Time, now chain.Time) {
 	id, ok := n.Ancestor(best, height)
 	for ok {
 		number, known := c.numbers[id]
@@ -386,9 +386,9 @@ func (c *timeline) recordMilestone(n *node.Node, best chain.Hash, height uint64,
 	}
 }
 
-// recordPaymentEvents records the payments that the given events contain. Their arrival time must be the time at which the
+// recordPaymentArrivals records the payments that the given events contain. Their arrival time must be the time at which the
 // events were collected. With a later time, a block could seem to have arrived before its payments.
-func (d *Daemon) recordPaymentEvents(now chain.Time, events []rpc.Event) {
+func (d *Daemon) recordPaymentArrivals(now chain.Time, events []rpc.Event) {
 	for _, e := range events {
 		if tx, ok := e.Value.(rpc.TxEvent); ok {
 			d.timeline.addTx(now, tx.ID)

@@ -60,7 +60,7 @@ func TestTimelineRecordsArrivalsWithinStepOfEventLoop(t *testing.T) {
 	} {
 		d := &Daemon{timeline: newTimeline(p)}
 		d.startActions(now, []netsync.Action{c.action})
-		if seen, _ := d.timeline.movesSince(tx.ID()); seen != c.want {
+		if seen, _ := d.timeline.tipChangesSinceTx(tx.ID()); seen != c.want {
 			t.Errorf("%s: the payment arrived at %d, want %d", name, seen, c.want)
 		}
 	}
@@ -181,21 +181,21 @@ func TestTimelineRecordsPaymentsLazily(t *testing.T) {
 	put(1, 0, 5)
 	put(2, 3, 7)
 	for i, want := range []chain.Time{1, 1, 1, 1, 1, 2, 2} {
-		if at, known := c.seenAt(id(i)); !known || at != want {
+		if at, known := c.txArrivalTime(id(i)); !known || at != want {
 			t.Errorf("payment %d came at %d, %v: want %d", i, at, known, want)
 		}
 	}
-	before := c.txs.next()
+	before := c.txs.nextSeq()
 	put(3, 10_000, 10_000+5*keptTxs) // more than are kept
 	if len(c.aside) > 2*keptTxs/some+1 || len(c.seen) != 0 {
 		t.Errorf("%d groups are queued, %d payments are recorded", len(c.aside), len(c.seen))
 	}
 	for i, want := range map[int]bool{0: false, 10_000: false, 10_000 + 4*keptTxs: true, 10_000 + 5*keptTxs - 1: true} {
-		if _, known := c.seenAt(id(i)); known != want {
+		if _, known := c.txArrivalTime(id(i)); known != want {
 			t.Errorf("payment %d is known: %v, want %v", i, known, want)
 		}
 	}
-	if n := c.txs.next() - before; n != 5*keptTxs {
+	if n := c.txs.nextSeq() - before; n != 5*keptTxs {
 		t.Errorf("%d payments were counted", n)
 	}
 	if len(c.seen) != len(c.txs.list) || len(c.seen) != keptTxs {

@@ -17,11 +17,11 @@ const feeDelay = 100 * time.Millisecond
 // compare the clocks. A clock that only drifts would otherwise go unnoticed for as long as the connections last.
 const compareClocksEvery = 600
 
-// tick runs the node's periodic tasks once per second.
-func (d *Daemon) tick() {
+// runPeriodicTasks runs the node's periodic tasks once per second.
+func (d *Daemon) runPeriodicTasks() {
 	t := time.NewTicker(time.Second)
 	defer t.Stop()
-	d.samplePace()
+	d.sampleThroughput()
 	var absences absenceLog
 	for ticks := 1; ; ticks++ {
 		select {
@@ -30,26 +30,26 @@ func (d *Daemon) tick() {
 		case <-t.C:
 		}
 		d.watchDisk()
-		d.run((*netsync.Machine).Tick)
-		_ = d.loop.look(d.life, func(chain.Time) { d.initialSync.Store(d.loop.node.Joining()) })
-		d.watchClock()
+		d.callAndRunActions((*netsync.Machine).Tick)
+		_ = d.loop.callReadOnly(d.life, func(chain.Time) { d.initialSync.Store(d.loop.node.Joining()) })
+		d.checkClockAgainstPeers()
 		if d.gadget != nil && ticks%compareClocksEvery == 0 {
-			d.run((*netsync.Machine).Greet)
+			d.callAndRunActions((*netsync.Machine).Greet)
 		}
-		absences.update(d.log, d.finality())
+		absences.logChanges(d.log, d.finalityStatus())
 		d.saveRoster()
-		d.samplePace()
+		d.sampleThroughput()
 	}
 }
 
-// watchClock logs a message when our clock starts to deviate from our peers' clocks, or agrees with them again. If
-// our clock was set, watchClock also repeats the handshakes, which compare the clocks.
-func (d *Daemon) watchClock() {
-	d.watchJump()
-	if d.loop.time.stepped(time.Now()) {
-		d.run((*netsync.Machine).Greet)
+// checkClockAgainstPeers logs a message when our clock starts to deviate from our peers' clocks, or agrees with them again. If
+// our clock was set, checkClockAgainstPeers also repeats the handshakes, which compare the clocks.
+func (d *Daemon) checkClockAgainstPeers() {
+	d.warnIfClockSetBack()
+	if d.loop.time.detectWallClockJump(time.Now()) {
+		d.callAndRunActions((*netsync.Machine).Greet)
 	}
-	off := d.clockOff()
+	off := d.measureClockSkew()
 	if off.kind == d.loggedClockKind || d.life.Err() != nil {
 		return
 	}
@@ -64,10 +64,10 @@ func (d *Daemon) watchClock() {
 // jump is how far the machine's clock may go back, in milliseconds, without a warning in the log.
 const jump = chain.Time(10_000)
 
-// watchJump logs a warning if the machine's clock has gone back, and another message once the clock has caught up
+// warnIfClockSetBack logs a warning if the machine's clock has gone back, and another message once the clock has caught up
 // with the node's time.
-func (d *Daemon) watchJump() {
-	back := d.clockLag()
+func (d *Daemon) warnIfClockSetBack() {
+	back := d.systemClockLag()
 	if far := back > jump; far != d.loggedClockJump {
 		d.loggedClockJump = far
 		if far {
@@ -79,15 +79,15 @@ func (d *Daemon) watchJump() {
 	}
 }
 
-// clockLag returns how far the machine's clock is behind the node's clock.
-func (d *Daemon) clockLag() chain.Time { return d.loop.time.ahead() }
+// systemClockLag returns how far the machine's clock is behind the node's clock.
+func (d *Daemon) systemClockLag() chain.Time { return d.loop.time.leadOverWallClock() }
 
 // noticeable is the smallest difference from the peers' clocks that is reported, in milliseconds. Smaller differences
 // can be caused by slow connections.
 const noticeable = chain.Time(5_000)
 
-// clockMargin returns the difference between clocks that the network tolerates, in milliseconds.
-func (d *Daemon) clockMargin() chain.Time {
+// toleratedClockSkew returns the difference between clocks that the network tolerates, in milliseconds.
+func (d *Daemon) toleratedClockSkew() chain.Time {
 	if v := d.p.Validators; v != nil {
 		return min(max(v.Epoch/4, 250), noticeable)
 	}
@@ -104,18 +104,18 @@ const (
 	clockDiffers           // our clock differs from that of our only peer, so either may be wrong
 )
 
-// clockOff is the difference between our clock and our peers' clocks.
+// measureClockSkew is the difference between our clock and our peers' clocks.
 type clockOff struct {
 	kind   clockKind
 	by     chain.Time // absolute difference in milliseconds
-	margin chain.Time // see clockMargin
+	margin chain.Time // see toleratedClockSkew
 }
 
-func (d *Daemon) clockOff() (off clockOff) {
+func (d *Daemon) measureClockSkew() (off clockOff) {
 	var behind chain.Time
 	peers := 0
-	_ = d.loop.look(d.life, func(chain.Time) { behind, peers = d.loop.node.Behind(), d.loop.node.Clocks() })
-	off.by, off.margin = max(behind, -behind), d.clockMargin()
+	_ = d.loop.callReadOnly(d.life, func(chain.Time) { behind, peers = d.loop.node.Behind(), d.loop.node.Clocks() })
+	off.by, off.margin = max(behind, -behind), d.toleratedClockSkew()
 	switch {
 	case off.by < off.margin:
 	case behind < 0 && off.by < min(2*off.margin, noticeable): // the delay of a message makes its sender's clock seem behind
@@ -148,19 +148,19 @@ func (o clockOff) String() string {
 	return ""
 }
 
-// tipAhead returns by how many seconds the best block's timestamp is ahead of the machine's clock. If the rules allow
-// the difference, tipAhead returns 0. A greater difference means that the clock was wrong when the block was
+// tipSecondsInFuture returns by how many seconds the best block's timestamp is ahead of the machine's clock. If the rules allow
+// the difference, tipSecondsInFuture returns 0. A greater difference means that the clock was wrong when the block was
 // accepted, or is wrong now.
-func (d *Daemon) tipAhead() int64 {
-	seconds := int64(read(d, (*node.Node).Best).Time) - d.loop.time.shown().Seconds()
+func (d *Daemon) tipSecondsInFuture() int64 {
+	seconds := int64(read(d, (*node.Node).Best).Time) - d.loop.time.wallTime().Seconds()
 	if seconds <= d.p.Ahead {
 		return 0
 	}
 	return seconds
 }
 
-// renewOnFees gives the miner a new template when new transactions offer higher fees.
-func (d *Daemon) renewOnFees() {
+// renewTemplateOnFees gives the miner a new template when new transactions offer higher fees.
+func (d *Daemon) renewTemplateOnFees() {
 	for {
 		select {
 		case <-d.life.Done():

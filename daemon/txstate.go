@@ -29,7 +29,7 @@ func (l ledger) Place(id chain.Hash) (p txstate.Place, err error) {
 		return p, err
 	}
 	p.Abandoned = len(blocks) > 0
-	err = l.d.loop.look(l.d.life, func(chain.Time) {
+	err = l.d.loop.callReadOnly(l.d.life, func(chain.Time) {
 		n := l.d.loop.node
 		_, p.Kept = n.OwnTx(id)
 		f, _ := n.Mempool().Fate(id)
@@ -87,7 +87,7 @@ func (l ledger) Coin(in chain.Input) (c txstate.Coin, err error) {
 	if err != nil {
 		return c, err
 	}
-	err = l.d.loop.look(l.d.life, func(chain.Time) {
+	err = l.d.loop.callReadOnly(l.d.life, func(chain.Time) {
 		n := l.d.loop.node
 		if by, spent := n.Mempool().Spender(in.Prev); spent {
 			c.Spender = &by

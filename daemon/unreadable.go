@@ -31,11 +31,11 @@ func (h *unreadableBlocks) recordRead(id chain.Hash, lost bool) (first bool, n i
 		h.of[id] = lost
 		first = !before
 	}
-	return first, h.lost()
+	return first, h.countLocked()
 }
 
-// lost returns how many bodies are unreadable now. The caller must hold mu.
-func (h *unreadableBlocks) lost() (n int) {
+// countLocked returns how many bodies are unreadable now. The caller must hold mu.
+func (h *unreadableBlocks) countLocked() (n int) {
 	for _, lost := range h.of {
 		if lost {
 			n++
@@ -47,12 +47,12 @@ func (h *unreadableBlocks) lost() (n int) {
 func (h *unreadableBlocks) count() int {
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	return h.lost()
+	return h.countLocked()
 }
 
-// noteBodyRead records whether a body that a peer requested could be read. If too many bodies are unreadable, it
+// trackUnreadableBody records whether a body that a peer requested could be read. If too many bodies are unreadable, it
 // stops the node.
-func (d *Daemon) noteBodyRead(id chain.Hash, err error) {
+func (d *Daemon) trackUnreadableBody(id chain.Hash, err error) {
 	first, n := d.unreadable.recordRead(id, err != nil)
 	if first {
 		d.log.Error("a block cannot be read from disk: it is not served to peers", "id", id, "err", err)

@@ -41,23 +41,23 @@ func (d *Daemon) stratumServer() StratumServer {
 // Template returns a block template. It pays the node's own address, if there is one. The Stratum server replaces
 // this address with the miner's.
 func (w work) Template(ctx context.Context) (*chain.Block, error) {
-	return w.d.template(ctx, w.d.cfg.Pay)
+	return w.d.newBlockTemplate(ctx, w.d.cfg.Pay)
 }
 
 // Submit checks a block from an external miner, in the same way as a block from a peer, and publishes it.
-func (w work) Submit(ctx context.Context, b *chain.Block) error { return w.d.submit(ctx, b) }
+func (w work) Submit(ctx context.Context, b *chain.Block) error { return w.d.submitBlock(ctx, b) }
 
 // Moved returns a channel that is closed when the best chain changes.
 func (w work) Moved() <-chan struct{} { return w.d.loop.Moved() }
 
 // Template returns a block template that pays the node's own address, for miners that use the RPC interface.
 func (n nodeBackend) Template(ctx context.Context) (*chain.Block, error) {
-	return n.d.template(ctx, n.d.cfg.Pay)
+	return n.d.newBlockTemplate(ctx, n.d.cfg.Pay)
 }
 
 // SubmitBlock checks and publishes a block that an external miner has submitted through the RPC interface.
 func (n nodeBackend) SubmitBlock(ctx context.Context, b *chain.Block) error {
-	return n.d.submit(ctx, b)
+	return n.d.submitBlock(ctx, b)
 }
 
 // StratumStatus returns the status of the Stratum server, or nil if there is none.

@@ -67,11 +67,11 @@ func (g *Gadget) recordAttendance(now chain.Time, t *Tally) {
 		seat.missed = min(seat.missed, a.newest-t.Epoch)
 	}
 	if t.Proposed() && t.voteCount() == 0 && t.Epoch != a.seats[t.leader].proposed { // a tally with votes may come from a peer's memory
-		g.attendProposal(now, t)
+		g.recordLeaderAttendance(now, t)
 	}
 }
 
-func (g *Gadget) attendProposal(now chain.Time, t *Tally) {
+func (g *Gadget) recordLeaderAttendance(now chain.Time, t *Tally) {
 	leader := &g.attendance.seats[t.leader]
 	leader.proposed, leader.age = t.Epoch, 0
 	switch {
@@ -82,16 +82,16 @@ func (g *Gadget) attendProposal(now chain.Time, t *Tally) {
 	default:
 		leader.symptom = whyRefuses
 	}
-	if !g.isOwn(t.leader) {
+	if !g.isOwnSeat(t.leader) {
 		g.attendance.mistimed = leader.symptom != whyRefuses
 	}
 }
 
-func (g *Gadget) isOwn(seat int) bool { return g.signer != nil && g.signer.Seat == seat }
+func (g *Gadget) isOwnSeat(seat int) bool { return g.signer != nil && g.signer.Seat == seat }
 
-// votedAhead reports whether a validator has voted for a link without a quorum in an epoch that has not begun.
-func (g *Gadget) votedAhead(seat int, epoch uint64) bool {
-	if g.isOwn(seat) {
+// votedInFutureEpoch reports whether a validator has voted for a link without a quorum in an epoch that has not begun.
+func (g *Gadget) votedInFutureEpoch(seat int, epoch uint64) bool {
+	if g.isOwnSeat(seat) {
 		return g.voted.Epoch > epoch
 	}
 	return g.attendance.seats != nil && g.attendance.seats[seat].future > max(epoch, g.best.Epoch)
@@ -103,9 +103,9 @@ func (g *Gadget) absentValidators(epoch uint64, on Chain, stalled bool) (list []
 		return nil
 	}
 	for seat, v := range g.Members {
-		why, absent := g.otherAbsent(seat, epoch, stalled)
-		if g.isOwn(seat) {
-			why, absent = g.selfAbsent(epoch, on, absent && !stalled) // in a stall, a leader may lack the vote that it waits for
+		why, absent := g.whyOtherIsAbsent(seat, epoch, stalled)
+		if g.isOwnSeat(seat) {
+			why, absent = g.whySelfIsAbsent(epoch, on, absent && !stalled) // in a stall, a leader may lack the vote that it waits for
 		}
 		if absent {
 			list = append(list, Absence{v.Name, why})
@@ -114,14 +114,14 @@ func (g *Gadget) absentValidators(epoch uint64, on Chain, stalled bool) (list []
 	return list
 }
 
-func (g *Gadget) otherAbsent(seat int, epoch uint64, stalled bool) (why string, absent bool) {
+func (g *Gadget) whyOtherIsAbsent(seat int, epoch uint64, stalled bool) (why string, absent bool) {
 	if g.attendance.seats == nil || g.paused != "" {
 		return "", false
 	}
 	a := g.attendance.seats[seat]
 	absent = a.missed > maxMissed || stalled && a.missed > maxMissedInStall
 	switch {
-	case g.votedAhead(seat, epoch):
+	case g.votedInFutureEpoch(seat, epoch):
 		return whyAhead, absent
 	case a.age+1 < a.missed && a.age <= 4*uint64(len(g.Members)): // it has proposed since its last vote, and not long ago
 		return a.symptom, absent
@@ -129,7 +129,7 @@ func (g *Gadget) otherAbsent(seat int, epoch uint64, stalled bool) (why string, 
 	return "", absent
 }
 
-func (g *Gadget) selfAbsent(epoch uint64, on Chain, missed bool) (why string, absent bool) {
+func (g *Gadget) whySelfIsAbsent(epoch uint64, on Chain, missed bool) (why string, absent bool) {
 	if why, _ := g.whyAbstaining(epoch); why != "" {
 		return why, true
 	}
@@ -142,10 +142,10 @@ func (g *Gadget) selfAbsent(epoch uint64, on Chain, missed bool) (why string, ab
 	return why, missed
 }
 
-// validatorsAhead returns the sorted names of the validators for which votedAhead is true.
-func (g *Gadget) validatorsAhead(epoch uint64) (names []string) {
+// futureEpochVoters returns the sorted names of the validators for which votedInFutureEpoch is true.
+func (g *Gadget) futureEpochVoters(epoch uint64) (names []string) {
 	for seat, v := range g.Members {
-		if g.votedAhead(seat, epoch) {
+		if g.votedInFutureEpoch(seat, epoch) {
 			names = append(names, v.Name)
 		}
 	}

@@ -20,15 +20,15 @@ func (c conviction) sameEpoch() bool { return c[0].Epoch == c[1].Epoch }
 // convictions contains at most one conviction for each seat, in the order in which they were found.
 type convictions []conviction
 
-// compare convicts each validator that voted both for t and for a clashing link in the list. Two votes in one epoch
+// convictClashingVoters convicts each validator that voted both for t and for a clashing link in the list. Two votes in one epoch
 // replace other evidence, because they are easier to understand.
-func (all *convictions) compare(t *Tally, list []*Tally) {
+func (all *convictions) convictClashingVoters(t *Tally, list []*Tally) {
 	for _, other := range list {
 		if !Clash(&t.Link, &other.Link) {
 			continue
 		}
 		for _, seat := range t.Voters() {
-			if !other.has(seat) {
+			if !other.hasSignatureOf(seat) {
 				continue
 			}
 			c := conviction{other.withSeats(seat), t.withSeats(seat)}
@@ -48,7 +48,7 @@ func (all *convictions) compare(t *Tally, list []*Tally) {
 // convict returns the convictions that the given links contain.
 func convict(list []*Tally) (all convictions) {
 	for i, t := range list {
-		all.compare(t, list[:i])
+		all.convictClashingVoters(t, list[:i])
 	}
 	return all
 }
@@ -107,9 +107,9 @@ func (e *Evidence) Verify() (Findings, error) {
 	if err != nil {
 		return Findings{}, err
 	}
-	found := Findings{Final: []Ballot{}, Convicted: c.describe(convict(checked.list))}
-	for _, p := range c.findProofs(checked.list) {
-		found.Final = append(found.Final, c.ballot(p.finalLink()))
+	found := Findings{Final: []Ballot{}, Convicted: c.describeConvictions(convict(checked.list))}
+	for _, p := range c.findFinalityProofs(checked.list) {
+		found.Final = append(found.Final, c.summariseTally(p.finalLink()))
 	}
 	return found, nil
 }

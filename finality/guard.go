@@ -61,14 +61,14 @@ func OpenGuarded(c *Committee, key *schnorr.PrivateKey, s Store) (*Gadget, error
 	if complete && g.voted.Epoch > 0 || g.guard.record == recordValue(recordUnused, key.Public()) {
 		return g, nil
 	}
-	return g, g.startListening()
+	return g, g.restartListenOnlyMode()
 }
 
-func (g *Gadget) listens() bool { return g.guard != nil && g.guard.listening != nil }
+func (g *Gadget) isListeningOnly() bool { return g.guard != nil && g.guard.listening != nil }
 
 func (g *Gadget) keyIsUsedElsewhere() bool { return g.guard != nil && g.guard.twin }
 
-func (g *Gadget) writeRecord(word string) error {
+func (g *Gadget) saveGuardRecord(word string) error {
 	value := recordValue(word, g.Members[g.signer.Seat].Key)
 	if value == g.guard.record {
 		return nil
@@ -80,15 +80,15 @@ func (g *Gadget) writeRecord(word string) error {
 	return nil
 }
 
-// startListening discards what the validator has heard so far. If a crash loses the write, the next start finds the
+// restartListenOnlyMode discards what the validator has heard so far. If a crash loses the write, the next start finds the
 // same reason to listen, in the store or among the votes of its peers.
-func (g *Gadget) startListening() error {
+func (g *Gadget) restartListenOnlyMode() error {
 	g.guard.listening = &listening{proposers: map[int]bool{}}
-	return g.writeRecord(recordIncomplete)
+	return g.saveGuardRecord(recordIncomplete)
 }
 
-// noteStart records when the Gadget was first used. If the clock is set back, so is the start.
-func (g *Gadget) noteStart(now chain.Time, on Chain) {
+// recordStartTime records when the Gadget was first used. If the clock is set back, so is the start.
+func (g *Gadget) recordStartTime(now chain.Time, on Chain) {
 	switch w := g.guard; {
 	case w == nil:
 	case w.started == 0:
@@ -98,9 +98,9 @@ func (g *Gadget) noteStart(now chain.Time, on Chain) {
 	}
 }
 
-// checkOwnVote looks in a tally for a vote of our key that the Gadget did not cast.
-func (g *Gadget) checkOwnVote(now chain.Time, t *Tally) error {
-	if g.guard == nil || !t.has(g.signer.Seat) || t.Epoch <= g.signer.unrecorded {
+// detectKeyUseInTally looks in a tally for a vote of our key that the Gadget did not cast.
+func (g *Gadget) detectKeyUseInTally(now chain.Time, t *Tally) error {
+	if g.guard == nil || !t.hasSignatureOf(g.signer.Seat) || t.Epoch <= g.signer.unrecorded {
 		return nil
 	}
 	otherLink := t.Epoch == g.voted.Epoch && g.voted.Length > 0 && t.Link != g.voted
@@ -111,18 +111,18 @@ func (g *Gadget) checkOwnVote(now chain.Time, t *Tally) error {
 		g.guard.twin = true
 	}
 	g.voted = t.Link
-	return g.startListening()
+	return g.restartListenOnlyMode()
 }
 
-// checkOwnConviction looks among new convictions for one of our key. It proves a vote that the Gadget did not cast, even
+// detectOwnKeyConviction looks among new convictions for one of our key. It proves a vote that the Gadget did not cast, even
 // if that vote is older than our last one.
-func (g *Gadget) checkOwnConviction(fresh convictions) error {
+func (g *Gadget) detectOwnKeyConviction(fresh convictions) error {
 	for _, c := range fresh {
 		if g.guard == nil || c.seat() != g.signer.Seat || c[0].Epoch <= g.signer.unrecorded {
 			continue
 		}
 		g.guard.twin = g.guard.twin || c[0].Epoch > g.EpochAt(g.guard.started)+1
-		return g.startListening()
+		return g.restartListenOnlyMode()
 	}
 	return nil
 }
@@ -177,7 +177,7 @@ func (g *Gadget) Resume(now chain.Time) error {
 	switch {
 	case g.keyIsUsedElsewhere():
 		return ErrTwin
-	case !g.listens():
+	case !g.isListeningOnly():
 		return ErrNotListening
 	}
 	if epoch := g.EpochAt(now); epoch > g.voted.Epoch {
@@ -200,7 +200,7 @@ func (g *Gadget) whyAbstaining(epoch uint64) (why, advice string) {
 	case g.voted.Epoch > epoch:
 		wait := (chain.Time(g.voted.Epoch+1-epoch)*g.Epoch + 59_999) / 60_000
 		return whyAhead, fmt.Sprintf("It votes again after epoch %d, within %d min by this clock", g.voted.Epoch, wait)
-	case !g.listens():
+	case !g.isListeningOnly():
 		return "", ""
 	case len(g.Members) > 1:
 		return whyLost, fmt.Sprintf("It votes as soon as the others have completed %d rounds, or each of them has proposed. "+

@@ -102,8 +102,8 @@ func TestActSurvivesFailureOfEachWrite(t *testing.T) {
 				parent, sent = find(h.held, child.id), append(sent, h.Answer(nil, nil))
 			}
 			crashed = disk.left < 0
-			if err := h.reopen(h.disk); err != nil || h.listens() {
-				t.Fatalf("write %d, persisted %v: listens is %v: %v", write, persisted, h.listens(), err)
+			if err := h.reopen(h.disk); err != nil || h.isListeningOnly() {
+				t.Fatalf("write %d, persisted %v: listens is %v: %v", write, persisted, h.isListeningOnly(), err)
 			}
 			before := h.traces(sent...)
 			for _, parent := range []*Tally{h.best, h.root} {
@@ -141,8 +141,8 @@ func TestListenSurvivesFailureOfEachWrite(t *testing.T) {
 				}
 			}
 			crashed = err != nil
-			if err := h.reopen(h.disk); err != nil || !h.listens() && h.best.Length < listenRounds || !crashed && h.listens() {
-				t.Errorf("write %d, persisted %v: listens is %v with %d links: %v", write, persisted, h.listens(), h.best.Length, err)
+			if err := h.reopen(h.disk); err != nil || !h.isListeningOnly() && h.best.Length < listenRounds || !crashed && h.isListeningOnly() {
+				t.Errorf("write %d, persisted %v: listens is %v with %d links: %v", write, persisted, h.isListeningOnly(), h.best.Length, err)
 			}
 		}
 	}
@@ -189,7 +189,7 @@ func TestListenNeedsCurrentRounds(t *testing.T) {
 	h.epoch = 50
 	for _, link := range h.series(h.root, 1, 20, ours, 3, others...) {
 		h.votesAfter(link)
-		if !h.listens() {
+		if !h.isListeningOnly() {
 			t.Fatalf("the link of epoch %d ended the wait in epoch 50", link.Epoch)
 		}
 	}
@@ -284,7 +284,7 @@ func TestHearRecognisesVotesOfFormerTraitor(t *testing.T) {
 	h, _ := newGuarded(t, recordUnused)
 	vote, err := h.Signer().Vote(h.link(h.root, 5, ours, 9))
 	h.hear(vote)
-	if err != nil || h.listens() {
+	if err != nil || h.isListeningOnly() {
 		t.Errorf("the vote was taken for that of another node: %v", err)
 	}
 }
@@ -363,7 +363,7 @@ func loseVotes(t *testing.T, seed uint64, restart func(*harness)) convictions {
 		h.seat, c.members = seat, append(c.members, h)
 		restart(h)
 	}
-	for epoch, losses := uint64(1), 0; losses < 5 || slices.ContainsFunc(c.members, (*harness).listens); epoch++ {
+	for epoch, losses := uint64(1), 0; losses < 5 || slices.ContainsFunc(c.members, (*harness).isListeningOnly); epoch++ {
 		if epoch > 1000 {
 			t.Fatalf("seed %d: a validator never votes again", seed)
 		}
@@ -375,7 +375,7 @@ func loseVotes(t *testing.T, seed uint64, restart func(*harness)) convictions {
 		}
 		c.round(epoch, r)
 		h := c.members[r.IntN(4)]
-		if r.IntN(12) == 0 && !slices.ContainsFunc(c.members, (*harness).listens) {
+		if r.IntN(12) == 0 && !slices.ContainsFunc(c.members, (*harness).isListeningOnly) {
 			stale := slices.MinFunc(c.members, func(a, b *harness) int { return cmp.Compare(a.best.Length, b.best.Length) })
 			c.sides = [4]int{}
 			c.sides[h.seat], c.sides[stale.seat] = 1, 1

@@ -19,7 +19,7 @@ type Link struct {
 
 const linkSize = 88
 
-func (l *Link) append(b []byte) []byte {
+func (l *Link) appendEncoding(b []byte) []byte {
 	b = binary.LittleEndian.AppendUint64(b, l.Epoch)
 	b = binary.LittleEndian.AppendUint64(b, l.Length)
 	b = append(b, l.Parent[:]...)
@@ -61,7 +61,7 @@ type Tally struct {
 }
 
 func (c *Committee) newTally(l Link) *Tally {
-	id := chain.TaggedHash("cairn/link", c.domain, l.append(nil))
+	id := chain.TaggedHash("cairn/link", c.domain, l.appendEncoding(nil))
 	return &Tally{Link: l, id: id, proposal: chain.TaggedHash("cairn/proposal", id[:]), leader: c.Leader(l.Epoch)}
 }
 
@@ -71,7 +71,7 @@ func (t *Tally) Child(epoch uint64) Link {
 }
 
 // Proposed reports whether the tally contains the proposal of the epoch's leader.
-func (t *Tally) Proposed() bool { return t.has(proposer) }
+func (t *Tally) Proposed() bool { return t.hasSignatureOf(proposer) }
 
 // Voters returns the seats whose votes the tally contains.
 func (t *Tally) Voters() []int {
@@ -84,22 +84,22 @@ func (t *Tally) Voters() []int {
 
 // voteCount returns the number of votes.
 func (t *Tally) voteCount() int {
-	n, _ := t.findSeat(proposer)
+	n, _ := t.signatureIndex(proposer)
 	return n
 }
 
-func (t *Tally) findSeat(seat int) (at int, found bool) {
+func (t *Tally) signatureIndex(seat int) (at int, found bool) {
 	return slices.BinarySearchFunc(t.signatures, seat, func(s signature, seat int) int { return int(s.seat) - seat })
 }
 
-func (t *Tally) has(seat int) bool {
-	_, found := t.findSeat(seat)
+func (t *Tally) hasSignatureOf(seat int) bool {
+	_, found := t.signatureIndex(seat)
 	return found
 }
 
-// add adds a signature, unless the tally has one of that seat.
-func (t *Tally) add(s signature) {
-	if at, found := t.findSeat(int(s.seat)); !found {
+// addSignature adds a signature, unless the tally has one of that seat.
+func (t *Tally) addSignature(s signature) {
+	if at, found := t.signatureIndex(int(s.seat)); !found {
 		t.signatures = slices.Insert(t.signatures, at, s)
 	}
 }
@@ -109,8 +109,8 @@ func (t *Tally) withSeats(seats ...int) *Tally {
 	part := *t
 	part.signatures = nil
 	for _, seat := range seats {
-		if at, found := t.findSeat(seat); found {
-			part.add(t.signatures[at])
+		if at, found := t.signatureIndex(seat); found {
+			part.addSignature(t.signatures[at])
 		}
 	}
 	return &part

@@ -7,26 +7,26 @@ type proof []*Tally
 // finalLink returns the link that names the final block.
 func (p proof) finalLink() *Tally { return p[1] }
 
-func (c *Committee) notarised(t *Tally) bool { return t.voteCount() >= c.Quorum() }
+func (c *Committee) hasQuorum(t *Tally) bool { return t.voteCount() >= c.Quorum() }
 
-// findProofs returns all proofs that the given links form.
-func (c *Committee) findProofs(list []*Tally) (found []proof) {
+// findFinalityProofs returns all proofs that the given links form.
+func (c *Committee) findFinalityProofs(list []*Tally) (found []proof) {
 	previous := func(t *Tally) *Tally {
-		if p := find(list, t.Parent); p != nil && c.notarised(p) && p.Epoch+1 == t.Epoch {
+		if p := find(list, t.Parent); p != nil && c.hasQuorum(p) && p.Epoch+1 == t.Epoch {
 			return p
 		}
 		return nil
 	}
 	for _, last := range list {
-		if middle := previous(last); middle != nil && c.notarised(last) && previous(middle) != nil {
+		if middle := previous(last); middle != nil && c.hasQuorum(last) && previous(middle) != nil {
 			found = append(found, proof{previous(middle), middle, last})
 		}
 	}
 	return found
 }
 
-// considerProof considers a proof that a block is final.
-func (g *Gadget) considerProof(on Chain, p proof) {
+// processFinalityProof considers a proof that a block is final.
+func (g *Gadget) processFinalityProof(on Chain, p proof) {
 	ours, l := g.Final(), &p.finalLink().Link
 	switch {
 	case g.Halted():

@@ -53,17 +53,17 @@ func (g *Gadget) Status(now chain.Time, on Chain) Status {
 	epoch := g.EpochAt(now)
 	s := Status{
 		Quorum: g.Quorum(), Epoch: epoch, Leader: g.Members[g.Leader(epoch)].Name,
-		Final: g.ballot(g.finalTally()), Stall: g.Stall(now, on), Convicted: g.describe(g.convictions),
+		Final: g.summariseTally(g.finalTally()), Stall: g.Stall(now, on), Convicted: g.describeConvictions(g.convictions),
 	}
 	for _, v := range g.Members {
 		s.Validators = append(s.Validators, v.Name)
 	}
 	s.Absent, s.Abstains = g.absentValidators(epoch, on, s.Stall != ""), g.Abstains(now)
 	if t := g.latestSettledLink(epoch); t != g.root {
-		s.Votes = new(g.ballot(t))
+		s.Votes = new(g.summariseTally(t))
 	}
 	if g.Halted() {
-		s.Rival = new(g.ballot(g.rival.finalLink()))
+		s.Rival = new(g.summariseTally(g.rival.finalLink()))
 	}
 	return s
 }
@@ -109,14 +109,14 @@ func (g *Gadget) Stall(now chain.Time, on Chain) string {
 		if g.best.Length > wanted.Length+maxUnproven {
 			return fmt.Sprintf("no three epochs in a row had %d votes", g.Quorum())
 		}
-		if g.repeats > maxRepeats && g.deepAbove(on, &g.best.Link) {
+		if g.repeats > maxRepeats && g.hasVotableBlockAbove(on, &g.best.Link) {
 			return fmt.Sprintf("the validators repeat block %d, because their chains lack this node's later blocks", g.best.Height)
 		}
 		return ""
 	case g.best.Epoch > epoch+1:
 		return fmt.Sprintf("the clock shows epoch %d, but validators have already voted in epoch %d", epoch, g.best.Epoch)
 	}
-	if names := g.validatorsAhead(epoch); len(names) > 0 {
+	if names := g.futureEpochVoters(epoch); len(names) > 0 {
 		return g.describeMissingVotes(epoch) + ", and " + subject(names, "has", "have") + " voted in a future epoch"
 	}
 	return g.describeMissingVotes(epoch)
@@ -127,7 +127,7 @@ func (g *Gadget) describeMissingVotes(epoch uint64) string {
 	switch t := g.latestSettledLink(epoch); {
 	case t == g.root:
 		return "no proposal yet"
-	case g.notarised(t) || t.Epoch+maxStale < epoch:
+	case g.hasQuorum(t) || t.Epoch+maxStale < epoch:
 		return fmt.Sprintf("no proposal since epoch %d", t.Epoch)
 	default:
 		return fmt.Sprintf("%d of %d votes, %d needed", t.voteCount(), len(g.Members), g.Quorum())
@@ -180,14 +180,14 @@ func (s *Status) Absences() (sentences []string) {
 func (g *Gadget) latestSettledLink(epoch uint64) *Tally {
 	latest := g.expired
 	for _, t := range g.held {
-		if (t.Epoch < epoch || g.notarised(t)) && cmp.Or(cmp.Compare(t.Epoch, latest.Epoch), t.voteCount()-latest.voteCount()) > 0 {
+		if (t.Epoch < epoch || g.hasQuorum(t)) && cmp.Or(cmp.Compare(t.Epoch, latest.Epoch), t.voteCount()-latest.voteCount()) > 0 {
 			latest = t
 		}
 	}
 	return latest
 }
 
-func (c *Committee) ballot(t *Tally) Ballot {
+func (c *Committee) summariseTally(t *Tally) Ballot {
 	b := Ballot{Epoch: t.Epoch, Length: t.Length, Height: t.Height, Block: t.Block, Voters: []string{}}
 	for _, seat := range t.Voters() {
 		b.Voters = append(b.Voters, c.Members[seat].Name)
@@ -195,7 +195,7 @@ func (c *Committee) ballot(t *Tally) Ballot {
 	return b
 }
 
-func (c *Committee) describe(all convictions) []Conviction {
+func (c *Committee) describeConvictions(all convictions) []Conviction {
 	list := []Conviction{}
 	for _, pair := range all {
 		d := Conviction{Validator: c.Members[pair.seat()].Name, Why: fmt.Sprintf("voted twice in epoch %d", pair[0].Epoch)}
@@ -203,7 +203,7 @@ func (c *Committee) describe(all convictions) []Conviction {
 			d.Why = fmt.Sprintf("voted in epoch %d for a shorter chain than in epoch %d", pair[1].Epoch, pair[0].Epoch)
 		}
 		for i, t := range pair {
-			d.Votes[i] = Vote{c.ballot(t), hex.EncodeToString(t.signatures[0].bytes[:])}
+			d.Votes[i] = Vote{c.summariseTally(t), hex.EncodeToString(t.signatures[0].bytes[:])}
 		}
 		list = append(list, d)
 	}

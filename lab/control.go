@@ -39,7 +39,7 @@ var answerTimeout = 5 * time.Second
 // strategies.
 const MaxEvent = 1 << 20
 
-func (r *Running) listen() (*control, error) {
+func (r *Running) startControlServer() (*control, error) {
 	token := make([]byte, 16)
 	if _, err := rand.Read(token); err != nil {
 		return nil, err
@@ -51,15 +51,15 @@ func (r *Running) listen() (*control, error) {
 	r.Control = Control{Addr: l.Addr().String(), Token: hex.EncodeToString(token)}
 	c := &control{page: r.newPage(), done: make(chan struct{}), down: make(chan struct{}, 1)}
 	mux := http.NewServeMux()
-	c.page.route(mux)
+	c.page.addRoutes(mux)
 	mux.HandleFunc("POST /do", func(w http.ResponseWriter, req *http.Request) {
-		if c.page.session(req) {
-			r.serveDo(w, req)
+		if c.page.hasValidSession(req) {
+			r.serveEventCommand(w, req)
 			return
 		}
-		r.guarded(r.serveDo)(w, req)
+		r.requireBearerToken(r.serveEventCommand)(w, req)
 	})
-	mux.HandleFunc("POST /down", r.guarded(func(w http.ResponseWriter, _ *http.Request) {
+	mux.HandleFunc("POST /down", r.requireBearerToken(func(w http.ResponseWriter, _ *http.Request) {
 		w.WriteHeader(http.StatusNoContent)
 		// Send the answer before the shutdown closes this connection; an error means that the client has disconnected.
 		_ = http.NewResponseController(w).Flush()
@@ -68,8 +68,8 @@ func (r *Running) listen() (*control, error) {
 		default:
 		}
 	}))
-	mux.HandleFunc("GET /state", r.guarded(func(w http.ResponseWriter, _ *http.Request) { answer(w, r.State()) }))
-	mux.HandleFunc("GET /told", r.guarded(r.serveTold))
+	mux.HandleFunc("GET /state", r.requireBearerToken(func(w http.ResponseWriter, _ *http.Request) { answer(w, r.State()) }))
+	mux.HandleFunc("GET /told", r.requireBearerToken(r.serveByzantineSummary))
 	c.server = &http.Server{Handler: http.NewCrossOriginProtection().Handler(mux), ReadHeaderTimeout: 5 * time.Second}
 	go func() {
 		defer close(c.done)
@@ -94,7 +94,7 @@ func (r *Running) ClosePage() {
 // Asked returns a channel that receives a value when another process calls End to shut down the lab.
 func (r *Running) Asked() <-chan struct{} { return r.control.down }
 
-func (r *Running) guarded(do http.HandlerFunc) http.HandlerFunc {
+func (r *Running) requireBearerToken(do http.HandlerFunc) http.HandlerFunc {
 	return func(w http.ResponseWriter, req *http.Request) {
 		if subtle.ConstantTimeCompare([]byte(req.Header.Get("Authorization")), []byte("Bearer "+r.Control.Token)) != 1 {
 			http.Error(w, "the lab's token is missing or invalid", http.StatusUnauthorized)
@@ -104,7 +104,7 @@ func (r *Running) guarded(do http.HandlerFunc) http.HandlerFunc {
 	}
 }
 
-func (r *Running) serveDo(w http.ResponseWriter, req *http.Request) {
+func (r *Running) serveEventCommand(w http.ResponseWriter, req *http.Request) {
 	text, err := io.ReadAll(http.MaxBytesReader(w, req.Body, MaxEvent))
 	if err != nil {
 		http.Error(w, err.Error(), http.StatusBadRequest)
@@ -120,7 +120,7 @@ func (r *Running) serveDo(w http.ResponseWriter, req *http.Request) {
 // Command applies an event that the user entered, in the syntax of scenario files. If the event starts nodes, Command
 // waits until they answer RPC calls.
 func (r *Running) Command(ctx context.Context, words string) error {
-	e, err := scenario.Command(r.Names(), words, r.madePayments()...)
+	e, err := scenario.Command(r.Names(), words, r.namedPayments()...)
 	if err != nil {
 		return err
 	}
@@ -128,7 +128,7 @@ func (r *Running) Command(ctx context.Context, words string) error {
 	failed := []error{r.Do(ctx, &e)}
 	for i, p := range r.processes() {
 		if p != nil && p != before[i] {
-			failed = append(failed, r.awaitAnswer(ctx, i, p))
+			failed = append(failed, r.awaitNodeRPC(ctx, i, p))
 		}
 	}
 	return errors.Join(failed...)
@@ -141,15 +141,15 @@ func (r *Running) processes() []*process {
 	return slices.Clone(r.procs)
 }
 
-// awaitAnswer waits until a node that was just started answers RPC calls.
-func (r *Running) awaitAnswer(ctx context.Context, i int, p *process) error {
+// awaitNodeRPC waits until a node that was just started answers RPC calls.
+func (r *Running) awaitNodeRPC(ctx context.Context, i int, p *process) error {
 	n := &r.Nodes[i]
 	log := filepath.Join(n.Dir, datadir.Log)
 	ctx, cancel := context.WithTimeoutCause(ctx, startup,
 		fmt.Errorf("%s was started, but did not answer within %v: see %s", n.Name, startup, log))
 	defer cancel()
 	for {
-		if _, err := r.status(ctx, i); err == nil {
+		if _, err := r.fetchNodeStatus(ctx, i); err == nil {
 			return nil
 		}
 		select {
@@ -164,28 +164,28 @@ func (r *Running) awaitAnswer(ctx context.Context, i int, p *process) error {
 
 // Ask asks the process that runs the lab to apply an event, in the syntax of scenario files.
 func (l *Lab) Ask(ctx context.Context, event string) error {
-	_, err := l.call(ctx, http.MethodPost, "/do", event)
+	_, err := l.sendControlRequest(ctx, http.MethodPost, "/do", event)
 	return err
 }
 
 // End asks the process that runs the lab to shut it down.
 func (l *Lab) End(ctx context.Context) error {
-	_, err := l.call(ctx, http.MethodPost, "/down", "")
+	_, err := l.sendControlRequest(ctx, http.MethodPost, "/down", "")
 	return err
 }
 
 // Faults asks the process that runs the lab for the active faults.
 func (l *Lab) Faults(ctx context.Context) (s State, err error) {
-	answer, err := l.call(ctx, http.MethodGet, "/state", "")
+	answer, err := l.sendControlRequest(ctx, http.MethodGet, "/state", "")
 	if err == nil {
 		err = json.Unmarshal(answer, &s)
 	}
 	return s, err
 }
 
-// call sends a request to the process that runs the lab. Events can take long; everything else is answered immediately,
+// sendControlRequest sends a request to the process that runs the lab. Events can take long; everything else is answered immediately,
 // unless the process is suspended.
-func (l *Lab) call(ctx context.Context, method, path, body string) ([]byte, error) {
+func (l *Lab) sendControlRequest(ctx context.Context, method, path, body string) ([]byte, error) {
 	if path != "/do" {
 		suspended := fmt.Errorf("process %d may be suspended: continue it with `fg` in its terminal", l.PID)
 		limited, cancel := context.WithTimeoutCause(ctx, answerTimeout, suspended)
@@ -215,7 +215,7 @@ func (l *Lab) call(ctx context.Context, method, path, body string) ([]byte, erro
 // Gone waits until the lab has shut down. Call End first.
 func (l *Lab) Gone(ctx context.Context) error {
 	for {
-		if !l.keptUp(l.Dir) {
+		if !l.isRunByProcess(l.Dir) {
 			return nil
 		}
 		select {

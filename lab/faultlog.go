@@ -19,13 +19,13 @@ type Change struct {
 // into two halves, it lists 2,048 links.
 const maxPast = 200
 
-// remember appends an event to past, together with all faults that are active now. The caller must hold mu.
-func (r *Running) remember(event string) {
+// recordEventWithFaults appends an event to past, together with all faults that are active now. The caller must hold mu.
+func (r *Running) recordEventWithFaults(event string) {
 	at := time.Now().UnixMilli()
 	if n := len(r.past); n > 0 {
 		at = max(at, r.past[n-1].At+1)
 	}
-	r.past = append(r.past, Change{At: at, Text: event, Faults: r.state()})
+	r.past = append(r.past, Change{At: at, Text: event, Faults: r.stateLocked()})
 	if len(r.past) > maxPast {
 		r.past = slices.Delete(r.past, 0, maxPast/4)
 	}
@@ -42,17 +42,17 @@ func (r *Running) Past(since int64) []Change {
 	return append([]Change{}, r.past[first:]...)
 }
 
-// takeBack undoes a rejected payment: it returns the coin to its purse, and makes the payment's name available again.
-func (r *Running) takeBack(p *scenario.Payment, tx *chain.Tx) {
+// undoRejectedPayment undoes a rejected payment: it returns the coin to its purse, and makes the payment's name available again.
+func (r *Running) undoRejectedPayment(p *scenario.Payment, tx *chain.Tx) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.purses.Refused(p, tx)
 	r.made = slices.DeleteFunc(r.made, func(o *scenario.Payment) bool { return o == p })
 }
 
-// madePayments returns the named payments made so far. Later events can refer to these names to double-spend the
+// namedPayments returns the named payments made so far. Later events can refer to these names to double-spend the
 // coins.
-func (r *Running) madePayments() []*scenario.Payment {
+func (r *Running) namedPayments() []*scenario.Payment {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	return slices.Clone(r.made)

@@ -31,11 +31,11 @@ type LinkState struct {
 func (r *Running) State() State {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	return r.state()
+	return r.stateLocked()
 }
 
-// state is like State, but the caller must hold mu.
-func (r *Running) state() State {
+// stateLocked is like State, but the caller must hold mu.
+func (r *Running) stateLocked() State {
 	s := State{Links: r.linkStates(), Down: []string{}, Paused: []string{}, Skew: map[string]int64{}, Behaviours: map[string]string{}}
 	for i, p := range r.procs {
 		name := r.Nodes[i].Name
@@ -78,9 +78,9 @@ func (r *Running) linkStates() []LinkState {
 	return list
 }
 
-// lose sets the percentage of lost messages in the direction from the nodes e.Nodes to the nodes e.Others. A node
+// setMessageLoss sets the percentage of lost messages in the direction from the nodes e.Nodes to the nodes e.Others. A node
 // that is not running receives the setting when it starts.
-func (r *Running) lose(e *scenario.Event, percent int64) error {
+func (r *Running) setMessageLoss(e *scenario.Event, percent int64) error {
 	for _, from := range e.Nodes {
 		for _, to := range e.Others {
 			if from != to {
@@ -88,15 +88,15 @@ func (r *Running) lose(e *scenario.Event, percent int64) error {
 			}
 		}
 	}
-	return r.sendLosses(e.Others...)
+	return r.sendLossSettings(e.Others...)
 }
 
-// sendLosses sends nodes the percentage of messages that they must discard from each peer.
-func (r *Running) sendLosses(nodes ...int) error {
+// sendLossSettings sends nodes the percentage of messages that they must discard from each peer.
+func (r *Running) sendLossSettings(nodes ...int) error {
 	for _, to := range nodes {
 		for from := range r.Nodes {
 			if percent, set := r.lost[[2]int{from, to}]; set && r.isRunning(to) {
-				if err := r.send(to, "lose %d%% %s", percent, r.Nodes[from].Peer); err != nil {
+				if err := r.sendNodeCommand(to, "lose %d%% %s", percent, r.Nodes[from].Peer); err != nil {
 					return err
 				}
 			}
@@ -105,23 +105,23 @@ func (r *Running) sendLosses(nodes ...int) error {
 	return nil
 }
 
-// setClock sets how far a node's clock is ahead of the correct time. The offset survives restarts of the node.
-func (r *Running) setClock(i int, ahead time.Duration) error {
+// setClockOffset sets how far a node's clock is ahead of the correct time. The offset survives restarts of the node.
+func (r *Running) setClockOffset(i int, ahead time.Duration) error {
 	r.skew[i] = ahead
 	if !r.isRunning(i) {
 		return nil
 	}
-	return r.send(i, "skew %v", ahead)
+	return r.sendNodeCommand(i, "skew %v", ahead)
 }
 
-// sendFaults sends a newly started node its clock offset and the message losses on its links.
-func (r *Running) sendFaults(i int) error {
+// sendClockAndLosses sends a newly started node its clock offset and the message losses on its links.
+func (r *Running) sendClockAndLosses(i int) error {
 	if r.skew[i] != 0 {
-		if err := r.setClock(i, r.skew[i]); err != nil {
+		if err := r.setClockOffset(i, r.skew[i]); err != nil {
 			return err
 		}
 	}
-	return r.sendLosses(i)
+	return r.sendLossSettings(i)
 }
 
 // isRunning reports whether a node is running. The caller must hold mu.

@@ -39,8 +39,8 @@ func (e *UpError) Error() string {
 	return fmt.Sprintf("a lab is already running in %s (process %d)", e.Dir, e.PID)
 }
 
-// entries returns the names of the files and folders that a lab creates in its folder, except the plan file.
-func (l *Lab) entries() []string {
+// ownFileNames returns the names of the files and folders that a lab creates in its folder, except the plan file.
+func (l *Lab) ownFileNames() []string {
 	names := append(l.Names(), networkFile, HistoryFile, stateFile)
 	paths := slices.Concat(
 		report.Written(filepath.Join(l.Dir, ReportFile)),
@@ -69,7 +69,7 @@ func claim(dir string) (*Lab, *dirlock.Lock, error) {
 		return nil, lock, err
 	}
 	// A killed lab leaves its state file behind. Remove it, so that it is not mistaken for the state of the next lab.
-	if err := errors.Join(l.awaitNodes(), l.write(planFile), l.removeState()); err != nil {
+	if err := errors.Join(l.awaitNodesExit(), l.saveDescription(planFile), l.removeState()); err != nil {
 		return nil, nil, errors.Join(err, lock.Release())
 	}
 	return l, lock, nil
@@ -92,7 +92,7 @@ func lastLab(dir string) (*Lab, error) {
 	}
 	switch {
 	case err == nil && l.isLab():
-		l.settle(dir)
+		l.updatePaths(dir)
 		return l, nil
 	case err != nil && !errors.Is(err, fs.ErrNotExist):
 		return nil, err
@@ -115,19 +115,19 @@ func (l *Lab) isLab() bool {
 	return len(l.Nodes) > 0 && last(l.Network) == networkFile && !slices.ContainsFunc(l.Nodes, foreign)
 }
 
-// keptUp reports whether a process is running the lab. If the lab's folder has no lock file, keptUp checks the locks
+// isRunByProcess reports whether a process is running the lab. If the lab's folder has no lock file, isRunByProcess checks the locks
 // of the nodes' folders, because versions up to 0.2.0 locked only those.
-func (l *Lab) keptUp(dir string) bool {
+func (l *Lab) isRunByProcess(dir string) bool {
 	if _, err := os.Stat(filepath.Join(dir, dirlock.File)); err != nil {
-		node, _ := l.stillRuns(dir)
+		node, _ := l.findRunningNode(dir)
 		return node != ""
 	}
 	_, held := dirlock.Holder(dir)
 	return held
 }
 
-// stillRuns returns the name and PID of a node that is still running for the lab in dir, or "" if there is none.
-func (l *Lab) stillRuns(dir string) (node string, pid int) {
+// findRunningNode returns the name and PID of a node that is still running for the lab in dir, or "" if there is none.
+func (l *Lab) findRunningNode(dir string) (node string, pid int) {
 	for _, n := range l.Nodes {
 		if pid, held := dirlock.Holder(filepath.Join(dir, n.Name)); held {
 			return n.Name, pid
@@ -136,11 +136,11 @@ func (l *Lab) stillRuns(dir string) (node string, pid int) {
 	return "", 0
 }
 
-// awaitNodes waits until the nodes of a killed lab have exited. They exit automatically, because their standard input
+// awaitNodesExit waits until the nodes of a killed lab have exited. They exit automatically, because their standard input
 // closes when the lab is killed.
-func (l *Lab) awaitNodes() error {
+func (l *Lab) awaitNodesExit() error {
 	for end := time.Now().Add(stopTimeout); ; time.Sleep(pollInterval) {
-		node, pid := l.stillRuns(l.Dir)
+		node, pid := l.findRunningNode(l.Dir)
 		if node == "" {
 			return nil
 		}
@@ -151,10 +151,10 @@ func (l *Lab) awaitNodes() error {
 	}
 }
 
-// makeRoom moves l to the folder with the suffix oldTail, so that a new lab can take its place. If l has no blocks,
-// for example because its start was aborted, and there already is a lab in that folder, makeRoom deletes l instead.
-func (l *Lab) makeRoom() error {
-	if err := l.holdsNoWallet(); err != nil {
+// moveToOldFolder moves l to the folder with the suffix oldTail, so that a new lab can take its place. If l has no blocks,
+// for example because its start was aborted, and there already is a lab in that folder, moveToOldFolder deletes l instead.
+func (l *Lab) moveToOldFolder() error {
+	if err := l.checkNoUserWallet(); err != nil {
 		return err
 	}
 	dir, err := resolve(l.Dir)
@@ -170,16 +170,17 @@ func (l *Lab) makeRoom() error {
 	case err != nil:
 		return fmt.Errorf("cannot keep the previous lab as %s: %w", dir+oldTail, err)
 	case old != nil:
-		if err := old.giveWay(dir + olderTail); err != nil {
+		if err := old.moveOverOrDeleteEmpty(dir + olderTail); err != nil {
 			return err
 		}
 	}
 	return l.moveTo(dir + oldTail)
 }
 
-// giveWay moves the lab to dir, and deletes the lab that was there. If l has no blocks, giveWay deletes l instead.
-func (l *Lab) giveWay(dir string) error {
-	if err := l.holdsNoWallet(); err != nil {
+// moveOverOrDeleteEmpty moves the lab to dir, and deletes the lab that was there. If l has no blocks,
+// moveOverOrDeleteEmpty deletes l instead.
+func (l *Lab) moveOverOrDeleteEmpty(dir string) error {
+	if err := l.checkNoUserWallet(); err != nil {
 		return err
 	}
 	if !l.hadBlocks() {
@@ -201,9 +202,9 @@ func resolve(dir string) (string, error) {
 	return filepath.EvalSymlinks(dir)
 }
 
-// holdsNoWallet returns an error if the lab's folder directly contains a wallet. Such a wallet belongs to the user: a
+// checkNoUserWallet returns an error if the lab's folder directly contains a wallet. Such a wallet belongs to the user: a
 // lab creates wallets only in the nodes' folders.
-func (l *Lab) holdsNoWallet() error {
+func (l *Lab) checkNoUserWallet() error {
 	if _, err := os.Lstat(filepath.Join(l.Dir, datadir.Wallet)); !errors.Is(err, fs.ErrNotExist) {
 		return fmt.Errorf("%s contains %s, which was not created by a lab: choose another folder with --dir", l.Dir, datadir.Wallet)
 	}
@@ -242,7 +243,7 @@ func (l *Lab) moveTo(dir string) error {
 		return err
 	}
 	var there []string
-	for _, name := range l.entries() {
+	for _, name := range l.ownFileNames() {
 		if _, err := os.Lstat(filepath.Join(l.Dir, name)); err != nil {
 			continue
 		}
@@ -254,7 +255,7 @@ func (l *Lab) moveTo(dir string) error {
 	}
 	moved := *l
 	moved.Dir = dir
-	if err := moved.write(planFile); err != nil {
+	if err := moved.saveDescription(planFile); err != nil {
 		return err
 	}
 	for _, name := range there {
@@ -277,7 +278,7 @@ func (l *Lab) remove() error {
 				filepath.Join(n.Dir, name))
 		}
 	}
-	for _, name := range append(l.entries(), planFile) {
+	for _, name := range append(l.ownFileNames(), planFile) {
 		if err := os.RemoveAll(filepath.Join(l.Dir, name)); err != nil {
 			return err
 		}
@@ -295,7 +296,7 @@ func forget(dir string) error {
 		return nil
 	}
 	if l != nil {
-		if err = l.holdsNoWallet(); err == nil {
+		if err = l.checkNoUserWallet(); err == nil {
 			err = l.remove()
 		}
 	}

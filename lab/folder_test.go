@@ -185,7 +185,7 @@ func TestInterruptedFolderMoveIsCompletedOnNextStart(t *testing.T) {
 	l := played(t, dir, 2)
 	half := *l
 	half.Dir = dir + oldTail
-	if err := errors.Join(os.Mkdir(half.Dir, 0o700), half.write(planFile),
+	if err := errors.Join(os.Mkdir(half.Dir, 0o700), half.saveDescription(planFile),
 		os.Rename(l.Nodes[1].Dir, filepath.Join(half.Dir, "node2"))); err != nil {
 		t.Fatal(err)
 	}
@@ -225,7 +225,7 @@ func TestSecondLabCannotUseFolderOfRunningLab(t *testing.T) {
 	if _, err := Open(dir); !errors.Is(err, ErrNone) {
 		t.Errorf("opened a lab without a state file: %v", err)
 	}
-	if err := l.write(stateFile); err != nil {
+	if err := l.saveDescription(stateFile); err != nil {
 		t.Fatal(err)
 	}
 	found, err := Open(dir)
@@ -264,7 +264,7 @@ func TestKilledLabCanBeResumed(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), "lab")
 	l := played(t, dir, 1)
 	l.PID = os.Getpid()
-	if err := l.write(stateFile); err != nil {
+	if err := l.saveDescription(stateFile); err != nil {
 		t.Fatal(err)
 	}
 	if _, err := Open(dir); !errors.Is(err, ErrNone) {
@@ -282,7 +282,7 @@ func TestKilledLabCanBeResumed(t *testing.T) {
 func TestOpenDetectsRunningLabOfEarlierVersion(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), "lab")
 	l := played(t, dir, 2)
-	if err := errors.Join(os.Remove(filepath.Join(dir, dirlock.File)), l.write(stateFile)); err != nil {
+	if err := errors.Join(os.Remove(filepath.Join(dir, dirlock.File)), l.saveDescription(stateFile)); err != nil {
 		t.Fatal(err)
 	}
 	node, err := dirlock.Acquire(l.Nodes[1].Dir)
@@ -325,7 +325,7 @@ func TestResumeRestoresLabFromMovedFolder(t *testing.T) {
 	if _, err := wallet.Open(again.Nodes[1].Wallet); err != nil || again.Purse != first.Purse || network(t, again).GenesisID() != before {
 		t.Errorf("%+v, want %+v", again, first)
 	}
-	if purses, err := again.purses(); err != nil {
+	if purses, err := again.openPurses(); err != nil {
 		t.Error(err)
 	} else if _, err := purses.Probe(1); err != nil {
 		t.Errorf("the purse of node2 is empty: %v", err)

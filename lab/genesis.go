@@ -18,9 +18,9 @@ const blockWork = 1 << 21
 // hashRate returns a lab's default hash rate, at which its blocks need as much work as the first ones of dev.
 func hashRate(s *scenario.Scenario) float64 { return blockWork / s.Interval.Seconds() }
 
-// firstBits returns the difficulty at which the lab's nodes find one block per block interval, on average. The hash
+// initialDifficulty returns the difficulty at which the lab's nodes find one block per block interval, on average. The hash
 // rate is only a limit, so a rate above the default counts only as far as this machine can reach it.
-func (l *Lab) firstBits(s *scenario.Scenario) chain.Bits {
+func (l *Lab) initialDifficulty(s *scenario.Scenario) chain.Bits {
 	rate := l.HashRate
 	if rate > hashRate(s) {
 		threads := min(len(l.Nodes), runtime.GOMAXPROCS(0)) // each node mines with one thread

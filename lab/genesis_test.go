@@ -11,7 +11,9 @@ import (
 
 func TestFirstBitsSuitHashRate(t *testing.T) {
 	s := &scenario.Scenario{Interval: 2 * time.Second}
-	bits := func(rate float64) chain.Bits { return (&Lab{HashRate: rate, Nodes: make([]Node, 1)}).firstBits(s) }
+	bits := func(rate float64) chain.Bits {
+		return (&Lab{HashRate: rate, Nodes: make([]Node, 1)}).initialDifficulty(s)
+	}
 	hashes := func(rate float64) float64 { return float64(bits(rate).Work().Big().Int64()) }
 	if got, dev := bits(hashRate(s)), chain.Dev(); got != dev.Genesis.Header.Bits || bits(0.01) != dev.Easiest {
 		t.Errorf("bits %v at the default rate, and %v at the lowest", got, bits(0.01))

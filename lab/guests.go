@@ -82,9 +82,9 @@ func (l *guestList) expire(now time.Time) {
 	l.list = slices.DeleteFunc(l.list, func(g *guestEntry) bool { return g.Left || now.Sub(g.reported) > guestTimeout })
 }
 
-// since returns the guests that have a tip. Each has its current tip, and the earlier ones that were seen from the given
+// guestsWithTipsSince returns the guests that have a tip. Each has its current tip, and the earlier ones that were seen from the given
 // time on, in Unix milliseconds.
-func (l *guestList) since(from int64, now time.Time) (guests []Guest) {
+func (l *guestList) guestsWithTipsSince(from int64, now time.Time) (guests []Guest) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.expire(now)
@@ -100,12 +100,12 @@ func (l *guestList) since(from int64, now time.Time) (guests []Guest) {
 	return guests
 }
 
-// routeGuests adds the routes through which other processes report and list guests.
-func (p *page) routeGuests(mux *http.ServeMux) {
-	mux.HandleFunc("GET /guests", p.lab.guarded(func(w http.ResponseWriter, _ *http.Request) {
-		answer(w, p.guests.since(time.Now().UnixMilli(), time.Now()))
+// addGuestRoutes adds the routes through which other processes report and list guests.
+func (p *page) addGuestRoutes(mux *http.ServeMux) {
+	mux.HandleFunc("GET /guests", p.lab.requireBearerToken(func(w http.ResponseWriter, _ *http.Request) {
+		answer(w, p.guests.guestsWithTipsSince(time.Now().UnixMilli(), time.Now()))
 	}))
-	mux.HandleFunc("POST /guests", p.lab.guarded(func(w http.ResponseWriter, req *http.Request) {
+	mux.HandleFunc("POST /guests", p.lab.requireBearerToken(func(w http.ResponseWriter, req *http.Request) {
 		var r GuestReport
 		err := json.NewDecoder(http.MaxBytesReader(w, req.Body, MaxEvent)).Decode(&r)
 		if err == nil {
@@ -122,14 +122,14 @@ func (p *page) routeGuests(mux *http.ServeMux) {
 func (l *Lab) ReportGuest(ctx context.Context, r GuestReport) error {
 	text, err := json.Marshal(r)
 	if err == nil {
-		_, err = l.call(ctx, http.MethodPost, "/guests", string(text))
+		_, err = l.sendControlRequest(ctx, http.MethodPost, "/guests", string(text))
 	}
 	return err
 }
 
 // Guests asks the process that runs the lab for its guests. The last tip of each is the current one.
 func (l *Lab) Guests(ctx context.Context) (guests []Guest, err error) {
-	text, err := l.call(ctx, http.MethodGet, "/guests", "")
+	text, err := l.sendControlRequest(ctx, http.MethodGet, "/guests", "")
 	if err == nil {
 		err = json.Unmarshal(text, &guests)
 	}

@@ -23,7 +23,7 @@ func TestGuestListFollowsReports(t *testing.T) {
 		}
 	}
 	for from, want := range map[int]int{0: 3, 2: 2, 9: 1} {
-		if got := l.since(at(from).UnixMilli(), at(9))[0].Tips; len(got) != want || got[want-1].ID != (chain.Hash{3}) {
+		if got := l.guestsWithTipsSince(at(from).UnixMilli(), at(9))[0].Tips; len(got) != want || got[want-1].ID != (chain.Hash{3}) {
 			t.Errorf("since %d s: got %v, want the last %d tips", from, got, want)
 		}
 	}
@@ -34,7 +34,7 @@ func TestGuestListFollowsReports(t *testing.T) {
 		}
 	}
 	later := at(4).Add(guestTimeout)
-	if got := l.since(0, later); got != nil {
+	if got := l.guestsWithTipsSince(0, later); got != nil {
 		t.Errorf("a silent guest is still listed: %v", got)
 	}
 	if err := report("Zoë", "b", 1, later); err != nil {

@@ -33,27 +33,27 @@ func (r *Running) Do(ctx context.Context, e *scenario.Event) error {
 		return errors.New("the lab has ended")
 	}
 	begun := time.Now().UnixMilli()
-	done, err := r.act(e)
+	done, err := r.applyEvent(e)
 	if done == "" {
 		return err
 	}
-	r.remember(done)
-	line := &history.Record{Kind: history.Do, Text: done, Hand: r.byHand(e)}
+	r.recordEventWithFaults(done)
+	line := &history.Record{Kind: history.Do, Text: done, Hand: r.isManualEvent(e)}
 	if e.Action == scenario.Heal || e.Action == scenario.Start || e.Action == scenario.Resume {
 		line.Time = begun
 	}
-	return errors.Join(err, r.note(line))
+	return errors.Join(err, r.appendHistory(line))
 }
 
-// byHand reports whether a user added the event to a running scenario. The caller must hold mu.
-func (r *Running) byHand(e *scenario.Event) bool { return r.playing != nil && e.Line == 0 }
+// isManualEvent reports whether a user added the event to a running scenario. The caller must hold mu.
+func (r *Running) isManualEvent(e *scenario.Event) bool { return r.playing != nil && e.Line == 0 }
 
-// act applies an event. If the event names several nodes, it may fail on some of them; done then contains only the
+// applyEvent applies an event. If the event names several nodes, it may fail on some of them; done then contains only the
 // part that took effect, in the syntax of scenario files.
-func (r *Running) act(e *scenario.Event) (done string, err error) {
+func (r *Running) applyEvent(e *scenario.Event) (done string, err error) {
 	switch e.Action {
 	case scenario.Stop, scenario.Kill, scenario.Start, scenario.Pause, scenario.Resume, scenario.Wipe:
-		return r.changeProcesses(e)
+		return r.applyProcessEvent(e)
 	}
 	if err := r.injectFault(e); err != nil {
 		return "", err
@@ -61,12 +61,12 @@ func (r *Running) act(e *scenario.Event) (done string, err error) {
 	return e.Text, nil
 }
 
-func (r *Running) changeProcesses(e *scenario.Event) (done string, err error) {
+func (r *Running) applyProcessEvent(e *scenario.Event) (done string, err error) {
 	verb, _, _ := strings.Cut(e.Text, " ")
 	done = verb
 	var refused []error
 	for _, i := range e.Nodes {
-		if err := r.changeProcess(e.Action, i); err != nil {
+		if err := r.applyProcessAction(e.Action, i); err != nil {
 			refused = append(refused, err)
 			continue
 		}
@@ -88,9 +88,9 @@ func (r *Running) injectFault(e *scenario.Event) error {
 		eachLink(e.Groups, r.fabric.Cut)
 	case scenario.Mute:
 		r.cut = e
-		return r.lose(e, 100)
+		return r.setMessageLoss(e, 100)
 	case scenario.Lose:
-		return r.lose(e, e.Percent)
+		return r.setMessageLoss(e, e.Percent)
 	case scenario.Slow:
 		for _, from := range e.Nodes {
 			for _, to := range e.Others {
@@ -100,28 +100,28 @@ func (r *Running) injectFault(e *scenario.Event) error {
 			}
 		}
 	case scenario.Heal:
-		return r.heal(e)
+		return r.healLinks(e)
 	case scenario.Skew:
-		return r.setClock(e.Nodes[0], e.By)
+		return r.setClockOffset(e.Nodes[0], e.By)
 	case scenario.Power:
 		r.Nodes[e.Nodes[0]].Power = e.Share
-		return r.sendRates()
+		return r.sendHashRates()
 	case scenario.HashRate:
 		r.percent = e.Percent
-		return r.sendRates()
+		return r.sendHashRates()
 	case scenario.Turn:
-		return r.turn(e)
+		return r.setNodeBehaviour(e)
 	}
 	return nil
 }
 
-// heal ends all cuts, delays and message losses. If the event names groups of nodes, heal does so only on the links
+// healLinks ends all cuts, delays and message losses. If the event names groups of nodes, healLinks does so only on the links
 // between these groups.
-func (r *Running) heal(e *scenario.Event) error {
+func (r *Running) healLinks(e *scenario.Event) error {
 	if r.cut != nil && e.Ends(r.cut) {
 		r.cut = nil
 	}
-	if err := r.measure(); err != nil {
+	if err := r.recordLinkLatencies(); err != nil {
 		return err
 	}
 	if len(e.Groups) > 0 {
@@ -131,13 +131,13 @@ func (r *Running) heal(e *scenario.Event) error {
 				r.lost[way] = 0
 			}
 		})
-		return r.sendLosses(slices.Concat(e.Groups...)...)
+		return r.sendLossSettings(slices.Concat(e.Groups...)...)
 	}
 	r.fabric.Heal()
 	clear(r.lost)
 	for i := range r.procs {
 		if r.isRunning(i) {
-			if err := r.send(i, "hear"); err != nil {
+			if err := r.sendNodeCommand(i, "hear"); err != nil {
 				return err
 			}
 		}
@@ -145,14 +145,14 @@ func (r *Running) heal(e *scenario.Event) error {
 	return nil
 }
 
-// measure writes the measured latency of each artificially slowed link to the lab's history.
-func (r *Running) measure() error {
+// recordLinkLatencies writes the measured latency of each artificially slowed link to the lab's history.
+func (r *Running) recordLinkLatencies() error {
 	for _, f := range r.fabric.Faults() {
 		if f.Extra == 0 {
 			continue
 		}
 		line := &history.Record{Kind: history.Link, From: r.Nodes[f.From].Name, To: r.Nodes[f.To].Name, Took: f.Took.Milliseconds()}
-		if err := r.note(line); err != nil {
+		if err := r.appendHistory(line); err != nil {
 			return err
 		}
 	}
@@ -175,11 +175,11 @@ func eachLink(groups [][]int, do func(from, to int)) {
 	}
 }
 
-// sendRates sends each running node its hash rate, after the total or one node's share of it has changed.
-func (r *Running) sendRates() error {
+// sendHashRates sends each running node its hash rate, after the total or one node's share of it has changed.
+func (r *Running) sendHashRates() error {
 	for j := range r.procs {
 		if r.isRunning(j) {
-			if err := r.send(j, "hashrate %.0f", r.rate(j)); err != nil {
+			if err := r.sendNodeCommand(j, "hashrate %.0f", r.nodeHashRate(j)); err != nil {
 				return err
 			}
 		}
@@ -187,13 +187,13 @@ func (r *Running) sendRates() error {
 	return nil
 }
 
-func (r *Running) turn(e *scenario.Event) error {
+func (r *Running) setNodeBehaviour(e *scenario.Event) error {
 	i := e.Nodes[0]
 	key, err := r.purseSecret(i)
 	if err != nil {
 		return err
 	}
-	order := byzantine.Order{Conduct: e.Conduct, Key: hex.EncodeToString(key[:]), Coins: r.lend(i)}
+	order := byzantine.Order{Conduct: e.Conduct, Key: hex.EncodeToString(key[:]), Coins: r.reserveByzantineCoins(i)}
 	if len(e.Others) > 0 {
 		v := r.Nodes[e.Others[0]]
 		order.Victim, order.Owns = v.Peer, []string{v.Address, r.purses.Address(e.Others[0])}
@@ -202,16 +202,16 @@ func (r *Running) turn(e *scenario.Event) error {
 	if err != nil {
 		return err
 	}
-	if err := r.send(i, "turn %s", line); err != nil {
+	if err := r.sendNodeCommand(i, "turn %s", line); err != nil {
 		return err
 	}
 	r.procs[i].behaviour = r.behaviourOf(e)
 	return nil
 }
 
-// lend returns the coins that a Byzantine node can spend. Its first call for a node removes them from the node's purse,
+// reserveByzantineCoins returns the coins that a Byzantine node can spend. Its first call for a node removes them from the node's purse,
 // so that the lab's own payments do not spend them.
-func (r *Running) lend(i int) []uint32 {
+func (r *Running) reserveByzantineCoins(i int) []uint32 {
 	coins, lent := r.lent[i]
 	if !lent {
 		for _, c := range r.purses.Lend(i) {
@@ -222,26 +222,26 @@ func (r *Running) lend(i int) []uint32 {
 	return coins
 }
 
-// changeProcess stops, kills, starts, pauses, resumes or wipes a node.
-func (r *Running) changeProcess(a scenario.Action, i int) error {
+// applyProcessAction stops, kills, starts, pauses, resumes or wipes a node.
+func (r *Running) applyProcessAction(a scenario.Action, i int) error {
 	p, name := r.procs[i], r.Nodes[i].Name
 	if a == scenario.Start {
 		if r.isRunning(i) {
 			return fmt.Errorf("%s is already running", name)
 		}
-		if err := r.start(i); err != nil {
+		if err := r.startNode(i); err != nil {
 			return err
 		}
-		return r.write(stateFile)
+		return r.saveDescription(stateFile)
 	}
 	if !r.isRunning(i) {
 		return fmt.Errorf("%s is not running: start it with `cairn lab start %s`", name, name)
 	}
 	switch a {
 	case scenario.Pause:
-		return p.pause(true)
+		return p.setSuspended(true)
 	case scenario.Resume:
-		return p.pause(false)
+		return p.setSuspended(false)
 	case scenario.Kill:
 		p.kill()
 	default:
@@ -251,7 +251,7 @@ func (r *Running) changeProcess(a scenario.Action, i int) error {
 	if a != scenario.Wipe {
 		return nil
 	}
-	return errors.Join(wipe(r.Nodes[i].Dir), r.start(i), r.write(stateFile))
+	return errors.Join(wipe(r.Nodes[i].Dir), r.startNode(i), r.saveDescription(stateFile))
 }
 
 // exited reports whether the process has exited.
@@ -269,32 +269,32 @@ const payTimeout = 10 * time.Second
 
 // pay submits a payment to a node, and returns an error if the node rejects it.
 func (r *Running) pay(ctx context.Context, e *scenario.Event) error {
-	if err := r.updatePurse(ctx, e.Payment); err != nil {
+	if err := r.dropSpentPurseCoins(ctx, e.Payment); err != nil {
 		return err
 	}
-	tx, line, err := r.payment(e)
+	tx, line, err := r.buildPaymentTx(e)
 	if err != nil {
 		return err
 	}
-	return r.deliver(ctx, e.Payment, tx, line)
+	return r.submitOrUndoPayment(ctx, e.Payment, tx, line)
 }
 
-// deliver submits the transaction of a payment. If the node rejects it, deliver returns its coin to the purse, and
+// submitOrUndoPayment submits the transaction of a payment. If the node rejects it, submitOrUndoPayment returns its coin to the purse, and
 // returns an error.
-func (r *Running) deliver(ctx context.Context, p *scenario.Payment, tx *chain.Tx, line *history.Record) error {
+func (r *Running) submitOrUndoPayment(ctx context.Context, p *scenario.Payment, tx *chain.Tx, line *history.Record) error {
 	if err := r.submit(ctx, tx, p.Via, line); err != nil {
 		return err
 	}
 	if line.Why != "" {
-		r.takeBack(p, tx)
+		r.undoRejectedPayment(p, tx)
 		return fmt.Errorf("%s rejected the payment: %s", line.Via, line.Why)
 	}
 	return nil
 }
 
-// updatePurse removes the coins from a payer's purse that an earlier run of the lab has already spent, because they would
+// dropSpentPurseCoins removes the coins from a payer's purse that an earlier run of the lab has already spent, because they would
 // make the payment invalid.
-func (r *Running) updatePurse(ctx context.Context, p *scenario.Payment) error {
+func (r *Running) dropSpentPurseCoins(ctx context.Context, p *scenario.Payment) error {
 	ctx, cancel := context.WithTimeout(ctx, payTimeout)
 	defer cancel()
 	var found []rpc.Coin
@@ -314,9 +314,9 @@ func (r *Running) updatePurse(ctx context.Context, p *scenario.Payment) error {
 	return nil
 }
 
-// payment creates and signs the transaction for a payment. It also returns a record of the payment for the lab's
+// buildPaymentTx creates and signs the transaction for a payment. It also returns a record of the payment for the lab's
 // history.
-func (r *Running) payment(e *scenario.Event) (*chain.Tx, *history.Record, error) {
+func (r *Running) buildPaymentTx(e *scenario.Event) (*chain.Tx, *history.Record, error) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	p := e.Payment
@@ -325,7 +325,7 @@ func (r *Running) payment(e *scenario.Event) (*chain.Tx, *history.Record, error)
 		r.made = append(r.made, p)
 	}
 	return tx, &history.Record{
-		Kind: history.Pay, Text: e.Text, Name: p.Name, From: r.Nodes[p.From].Name, To: r.Nodes[p.To].Name, Hand: r.byHand(e),
+		Kind: history.Pay, Text: e.Text, Name: p.Name, From: r.Nodes[p.From].Name, To: r.Nodes[p.To].Name, Hand: r.isManualEvent(e),
 	}, err
 }
 
@@ -347,11 +347,11 @@ func (r *Running) submit(ctx context.Context, tx *chain.Tx, via int, line *histo
 	default:
 		line.ID = &id
 	}
-	return r.note(line)
+	return r.appendHistory(line)
 }
 
-// sides returns the groups of nodes that the current partition separates, or nil if there is none.
-func (r *Running) sides() [][]int {
+// partitionGroups returns the groups of nodes that the current partition separates, or nil if there is none.
+func (r *Running) partitionGroups() [][]int {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if r.cut == nil {
@@ -360,9 +360,9 @@ func (r *Running) sides() [][]int {
 	return r.cut.Sides()
 }
 
-// probe submits a payment that is not part of the scenario, to test whether the node still accepts payments. It does
+// submitProbePayment submits a payment that is not part of the scenario, to test whether the node still accepts payments. It does
 // nothing if the lab has stopped or suspended the node.
-func (r *Running) probe(ctx context.Context, i int) error {
+func (r *Running) submitProbePayment(ctx context.Context, i int) error {
 	r.mu.Lock()
 	if !r.isRunning(i) || r.procs[i].paused {
 		r.mu.Unlock()

@@ -139,8 +139,8 @@ func TestStateListsAllActiveFaults(t *testing.T) {
 		if state := asJSON(t, r.State()); !strings.Contains(state, c.want) {
 			t.Errorf("%s: state %s, want %s", c.fault, state, c.want)
 		}
-		if cut := strings.HasPrefix(c.fault, "cut "); cut != (len(r.sides()) == 2) {
-			t.Errorf("%s: the network has the sides %v", c.fault, r.sides())
+		if cut := strings.HasPrefix(c.fault, "cut "); cut != (len(r.partitionGroups()) == 2) {
+			t.Errorf("%s: the network has the sides %v", c.fault, r.partitionGroups())
 		}
 		do(c.end)
 		if state := asJSON(t, r.State()); state != noFaults {
@@ -220,7 +220,7 @@ func TestNodeWithZeroHashRateShareGetsMinimumRate(t *testing.T) {
 	}
 	awaitOrders(t, r, 1, "hashrate 1\n")
 	awaitOrders(t, r, 2, "hashrate 500\n")
-	if args := r.arguments(1); !slices.Contains(args, "--mine") {
+	if args := r.nodeArguments(1); !slices.Contains(args, "--mine") {
 		t.Errorf("node2 cannot mine after a restart, even if it gets a share again: %v", args)
 	}
 }

@@ -107,7 +107,7 @@ func Open(dir string) (*Lab, error) {
 	if err != nil {
 		return nil, err
 	}
-	if !l.keptUp(dir) {
+	if !l.isRunByProcess(dir) {
 		return nil, fmt.Errorf("%w in %s: the previous one has ended", ErrNone, dir)
 	}
 	return l, nil
@@ -159,7 +159,7 @@ func list(names []string) string {
 // Plan prepares a new lab: it chooses ports and creates the files, such as the network file and the wallets. It does
 // not start the nodes. The folder stays locked until Down is called or the process exits.
 func Plan(ctx context.Context, cfg Config) (*Lab, error) {
-	s, err := cfg.plan()
+	s, err := cfg.scenarioOrEmpty()
 	if err != nil {
 		return nil, err
 	}
@@ -168,7 +168,7 @@ func Plan(ctx context.Context, cfg Config) (*Lab, error) {
 		return nil, err
 	}
 	if last != nil {
-		err = last.makeRoom()
+		err = last.moveToOldFolder()
 	}
 	l := &Lab{
 		Dir: cfg.Dir, Network: filepath.Join(cfg.Dir, networkFile), Scenario: s.Text, Seed: cfg.Seed, HashRate: cfg.HashRate, lock: lock,
@@ -177,7 +177,7 @@ func Plan(ctx context.Context, cfg Config) (*Lab, error) {
 		l.HashRate = hashRate(s)
 	}
 	if err == nil {
-		err = l.fill(ctx, s)
+		err = l.createFiles(ctx, s)
 	}
 	if err != nil {
 		return nil, errors.Join(err, lock.Release())
@@ -185,9 +185,9 @@ func Plan(ctx context.Context, cfg Config) (*Lab, error) {
 	return l, nil
 }
 
-// fill creates the files in the lab's folder. It writes the plan file first, so that even after an interruption, the
+// createFiles creates the files in the lab's folder. It writes the plan file first, so that even after an interruption, the
 // next start recognises the files as those of a lab.
-func (l *Lab) fill(ctx context.Context, s *scenario.Scenario) error {
+func (l *Lab) createFiles(ctx context.Context, s *scenario.Scenario) error {
 	secret := make([]byte, 32)
 	if _, err := rand.Read(secret); err != nil {
 		return err
@@ -196,16 +196,16 @@ func (l *Lab) fill(ctx context.Context, s *scenario.Scenario) error {
 	for _, n := range s.Nodes {
 		l.Nodes = append(l.Nodes, Node{Name: n.Name, Dir: filepath.Join(l.Dir, n.Name), Power: n.Power})
 	}
-	if err := l.write(planFile); err != nil {
+	if err := l.saveDescription(planFile); err != nil {
 		return err
 	}
 	if err := l.makeNodes(); err != nil {
 		return err
 	}
-	if err := l.makeNetwork(ctx, s); err != nil {
+	if err := l.makeGenesisAndNetworkFile(ctx, s); err != nil {
 		return err
 	}
-	return l.write(planFile)
+	return l.saveDescription(planFile)
 }
 
 // Resume returns the lab that ran last in dir, so that Up can continue with its chains and wallets. It locks the
@@ -231,8 +231,8 @@ func Resume(dir string) (*Lab, error) {
 	return l, nil
 }
 
-// settle updates the paths in the lab's description, because the user may have moved or copied the folder to dir.
-func (l *Lab) settle(dir string) {
+// updatePaths updates the paths in the lab's description, because the user may have moved or copied the folder to dir.
+func (l *Lab) updatePaths(dir string) {
 	l.Dir, l.Network = dir, filepath.Join(dir, networkFile)
 	for i := range l.Nodes {
 		n := &l.Nodes[i]
@@ -241,8 +241,8 @@ func (l *Lab) settle(dir string) {
 	}
 }
 
-// plan returns the configured scenario, or a scenario without events if none is configured.
-func (c *Config) plan() (*scenario.Scenario, error) {
+// scenarioOrEmpty returns the configured scenario, or a scenario without events if none is configured.
+func (c *Config) scenarioOrEmpty() (*scenario.Scenario, error) {
 	if c.Scenario != nil {
 		if len(c.Scenario.Nodes) > MaxNodes {
 			return nil, fmt.Errorf("a lab can have 1 to %d nodes, not %d: simulate more with `cairn sim run`",
@@ -268,8 +268,8 @@ func (c *Config) plan() (*scenario.Scenario, error) {
 	return scenario.Parse(text)
 }
 
-// write saves the lab's description in the lab's folder, in the file with the given name.
-func (l *Lab) write(name string) error {
+// saveDescription saves the lab's description in the lab's folder, in the file with the given name.
+func (l *Lab) saveDescription(name string) error {
 	raw, err := json.MarshalIndent(l, "", "  ")
 	if err != nil {
 		return err

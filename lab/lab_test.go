@@ -147,7 +147,7 @@ func TestNeighboursFormConnectedTopology(t *testing.T) {
 // A Byzantine node and the lab's payments on its behalf never spend the same coins.
 func TestByzantineNodeHasItsOwnCoins(t *testing.T) {
 	l := plan(t, t.TempDir(), 2)
-	purses, err := l.purses()
+	purses, err := l.openPurses()
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -166,7 +166,7 @@ func TestByzantineNodeHasItsOwnCoins(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	order := byzantine.Order{Key: hex.EncodeToString(key[:]), Coins: r.lend(1)}
+	order := byzantine.Order{Key: hex.EncodeToString(key[:]), Coins: r.reserveByzantineCoins(1)}
 	part, err := order.Part(network(t, l), nil)
 	if err != nil || len(part.Purse.Coins) == 0 {
 		t.Fatalf("the node has %d coins: %v", len(part.Purse.Coins), err)
@@ -194,8 +194,8 @@ func TestConsensusParametersUseScenarioBlockInterval(t *testing.T) {
 		t.Errorf("%+v", p)
 	}
 	r := &Running{Lab: l, percent: 100}
-	if l.Nodes[0].Name != "ann" || r.rate(0) != 3*r.rate(1) || r.rate(0)+r.rate(1) != blockWork/4 {
-		t.Errorf("%s: %f, %f", l.Nodes[0].Name, r.rate(0), r.rate(1))
+	if l.Nodes[0].Name != "ann" || r.nodeHashRate(0) != 3*r.nodeHashRate(1) || r.nodeHashRate(0)+r.nodeHashRate(1) != blockWork/4 {
+		t.Errorf("%s: %f, %f", l.Nodes[0].Name, r.nodeHashRate(0), r.nodeHashRate(1))
 	}
 }
 

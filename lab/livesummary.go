@@ -25,7 +25,7 @@ type liveSummary struct {
 	read    []int64 // number of bytes that were already read from each node's history
 }
 
-// maxRead is the maximum number of bytes that one call of sentences reads from each history. Later calls read the
+// maxRead is the maximum number of bytes that one call of updateSentences reads from each history. Later calls read the
 // rest.
 const maxRead = 32 << 20
 
@@ -37,9 +37,9 @@ func newLiveSummary(nodes []Node) *liveSummary {
 	return &liveSummary{nodes: slices.Clone(nodes), summary: summary.New(list), read: make([]int64, len(nodes))}
 }
 
-// sentences reads the records that the nodes have added to their histories since the last call. It returns all
+// updateSentences reads the records that the nodes have added to their histories since the last call. It returns all
 // sentences so far, and separately the latest sentence about each node that is currently Byzantine or banned.
-func (s *liveSummary) sentences() (all []summary.Sentence, current []string, err error) {
+func (s *liveSummary) updateSentences() (all []summary.Sentence, current []string, err error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	type line struct {
@@ -48,7 +48,7 @@ func (s *liveSummary) sentences() (all []summary.Sentence, current []string, err
 	}
 	var news []line
 	for i := range s.nodes {
-		err = errors.Join(err, s.follow(i, func(r *history.Record) error {
+		err = errors.Join(err, s.eachNewRecord(i, func(r *history.Record) error {
 			news = append(news, line{i, r})
 			return nil
 		}))
@@ -61,8 +61,8 @@ func (s *liveSummary) sentences() (all []summary.Sentence, current []string, err
 	return s.summary.Sentences(now), s.summary.Current(now), err
 }
 
-// follow calls the function take for each record that node i has added to its history since the last call.
-func (s *liveSummary) follow(i int, take func(*history.Record) error) error {
+// eachNewRecord calls the function take for each record that node i has added to its history since the last call.
+func (s *liveSummary) eachNewRecord(i int, take func(*history.Record) error) error {
 	f, err := os.Open(filepath.Join(s.nodes[i].Dir, NodeHistory))
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil // the node has not started yet
@@ -76,8 +76,8 @@ func (s *liveSummary) follow(i int, take func(*history.Record) error) error {
 	return err
 }
 
-func (r *Running) serveTold(w http.ResponseWriter, _ *http.Request) {
-	_, current, err := r.summary.sentences()
+func (r *Running) serveByzantineSummary(w http.ResponseWriter, _ *http.Request) {
+	_, current, err := r.summary.updateSentences()
 	if err != nil {
 		http.Error(w, err.Error(), http.StatusInternalServerError)
 		return
@@ -87,7 +87,7 @@ func (r *Running) serveTold(w http.ResponseWriter, _ *http.Request) {
 
 // Told returns one sentence about each node that is currently Byzantine or banned.
 func (l *Lab) Told(ctx context.Context) (list []string, err error) {
-	text, err := l.call(ctx, http.MethodGet, "/told", "")
+	text, err := l.sendControlRequest(ctx, http.MethodGet, "/told", "")
 	if err == nil {
 		err = json.Unmarshal(text, &list)
 	}

@@ -78,8 +78,8 @@ func (n *Node) makeWallet() (chain.Address, error) {
 	return w.NextAddress(wallet.Receive)
 }
 
-// makeNetwork mines a genesis block that pays coins to the nodes' wallets and purses, and writes the network file.
-func (l *Lab) makeNetwork(ctx context.Context, s *scenario.Scenario) error {
+// makeGenesisAndNetworkFile mines a genesis block that pays coins to the nodes' wallets and purses, and writes the network file.
+func (l *Lab) makeGenesisAndNetworkFile(ctx context.Context, s *scenario.Scenario) error {
 	funds := make([]chain.Output, len(l.Nodes))
 	for i := range l.Nodes {
 		to, err := l.Nodes[i].makeWallet()
@@ -88,12 +88,12 @@ func (l *Lab) makeNetwork(ctx context.Context, s *scenario.Scenario) error {
 		}
 		funds[i] = chain.Output{Value: genesisFunds, To: to}
 	}
-	owners, err := l.owners(funds)
+	owners, err := l.purseOwners(funds)
 	if err != nil {
 		return err
 	}
 	funds = append(funds, purse.Outputs(s, owners, purse.Probes)...)
-	validators, err := l.makeValidators(s)
+	validators, err := l.makeValidatorKeys(s)
 	if err != nil {
 		return err
 	}
@@ -101,7 +101,7 @@ func (l *Lab) makeNetwork(ctx context.Context, s *scenario.Scenario) error {
 	if validators != nil {
 		memo = validators.Memo()
 	}
-	g, err := newGenesis(ctx, l.firstBits(s), memo, funds)
+	g, err := newGenesis(ctx, l.initialDifficulty(s), memo, funds)
 	if err != nil {
 		return err
 	}
@@ -120,8 +120,8 @@ func (l *Lab) makeNetwork(ctx context.Context, s *scenario.Scenario) error {
 	return atomicfile.Write(l.Network, append(raw, '\n'))
 }
 
-// makeValidators creates a key in the folder of each validator. It returns nil if the scenario has none.
-func (l *Lab) makeValidators(s *scenario.Scenario) (*chain.Validators, error) {
+// makeValidatorKeys creates a key in the folder of each validator. It returns nil if the scenario has none.
+func (l *Lab) makeValidatorKeys(s *scenario.Scenario) (*chain.Validators, error) {
 	if len(s.Validators) == 0 {
 		return nil, nil
 	}
@@ -136,9 +136,9 @@ func (l *Lab) makeValidators(s *scenario.Scenario) (*chain.Validators, error) {
 	return v, nil
 }
 
-// owners returns the owner of each node's purse. A purse contains the coins with which the lab makes payments on
+// purseOwners returns the owner of each node's purse. A purse contains the coins with which the lab makes payments on
 // behalf of the node. All purse keys are derived from the secret l.Purse.
-func (l *Lab) owners(wallets []chain.Output) ([]purse.Owner, error) {
+func (l *Lab) purseOwners(wallets []chain.Output) ([]purse.Owner, error) {
 	owners := make([]purse.Owner, len(l.Nodes))
 	for i := range l.Nodes {
 		secret, err := l.purseSecret(i)
@@ -172,8 +172,8 @@ func (l *Lab) Params() (*chain.Params, error) {
 	return chain.ParseParams(raw)
 }
 
-// purses opens the purses of all nodes, which contain the coins for the lab's own payments.
-func (l *Lab) purses() (*purse.Purses, error) {
+// openPurses opens the purses of all nodes, which contain the coins for the lab's own payments.
+func (l *Lab) openPurses() (*purse.Purses, error) {
 	p, err := l.Params()
 	if err != nil {
 		return nil, err
@@ -184,7 +184,7 @@ func (l *Lab) purses() (*purse.Purses, error) {
 			return nil, err
 		}
 	}
-	owners, err := l.owners(wallets)
+	owners, err := l.purseOwners(wallets)
 	if err != nil {
 		return nil, err
 	}

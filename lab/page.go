@@ -64,17 +64,17 @@ func (r *Running) newPage() *page {
 	}
 }
 
-func (p *page) route(mux *http.ServeMux) {
-	mux.HandleFunc("GET /{$}", p.enter)
-	mux.Handle("GET /assets/", p.known(p.files.ServeHTTP))
-	mux.Handle("GET /network", p.known(p.serveNetwork))
-	mux.Handle("POST /ask", p.known(p.serveAsk))
-	p.routeGuests(mux)
+func (p *page) addRoutes(mux *http.ServeMux) {
+	mux.HandleFunc("GET /{$}", p.logInAndServePage)
+	mux.Handle("GET /assets/", p.requireSession(p.files.ServeHTTP))
+	mux.Handle("GET /network", p.requireSession(p.serveNetwork))
+	mux.Handle("POST /ask", p.requireSession(p.forwardNodeCalls))
+	p.addGuestRoutes(mux)
 }
 
-// session reports whether the request comes from a page that was opened with the link: its cookie must contain the
+// hasValidSession reports whether the request comes from a page that was opened with the link: its cookie must contain the
 // token. Requests other than GET must also have the header pageHeader, which only the page's own code can set.
-func (p *page) session(req *http.Request) bool {
+func (p *page) hasValidSession(req *http.Request) bool {
 	c, err := req.Cookie(p.cookie)
 	if err != nil || subtle.ConstantTimeCompare([]byte(c.Value), []byte(p.token)) != 1 {
 		return false
@@ -82,10 +82,10 @@ func (p *page) session(req *http.Request) bool {
 	return req.Method == http.MethodGet || req.Header.Get(pageHeader) != ""
 }
 
-func (p *page) known(do http.HandlerFunc) http.Handler {
+func (p *page) requireSession(do http.HandlerFunc) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, req *http.Request) {
 		web.Guard(w.Header())
-		if !p.session(req) {
+		if !p.hasValidSession(req) {
 			http.Error(w, "Open the link with ?token=… that `cairn lab status` prints. The token changes with each lab.",
 				http.StatusUnauthorized)
 			return
@@ -95,9 +95,9 @@ func (p *page) known(do http.HandlerFunc) http.Handler {
 	})
 }
 
-// enter serves the page. If the URL contains the token, enter first stores it in a cookie; otherwise the browser must
+// logInAndServePage serves the page. If the URL contains the token, it first stores it in a cookie; otherwise the browser must
 // already have that cookie.
-func (p *page) enter(w http.ResponseWriter, req *http.Request) {
+func (p *page) logInAndServePage(w http.ResponseWriter, req *http.Request) {
 	query := req.URL.Query()
 	if subtle.ConstantTimeCompare([]byte(query.Get("token")), []byte(p.token)) == 1 {
 		http.SetCookie(w, &http.Cookie{Name: p.cookie, Value: p.token, Path: "/", HttpOnly: true, SameSite: http.SameSiteStrictMode})
@@ -106,7 +106,7 @@ func (p *page) enter(w http.ResponseWriter, req *http.Request) {
 		http.Redirect(w, req, pageView, http.StatusSeeOther)
 		return
 	}
-	p.known(func(w http.ResponseWriter, req *http.Request) {
+	p.requireSession(func(w http.ResponseWriter, req *http.Request) {
 		if !query.Has("lab") {
 			http.Redirect(w, req, pageView, http.StatusSeeOther)
 			return
@@ -143,9 +143,9 @@ type NetworkNode struct {
 	Power int64 `json:"power"` // hash rate, relative to that of the other nodes
 }
 
-// network returns the description of the lab for its page. It includes the changes of the faults after the given
+// describeNetwork returns the description of the lab for its page. It includes the changes of the faults after the given
 // time, in Unix milliseconds.
-func (p *page) network(since int64) Network {
+func (p *page) describeNetwork(since int64) Network {
 	n := Network{
 		Nodes: []NetworkNode{}, Links: [][2]int{}, Faults: p.lab.State(),
 		Past: p.lab.Past(since), Labels: p.labels, Behaviours: scenario.Misbehaviours,
@@ -157,14 +157,14 @@ func (p *page) network(since int64) Network {
 	playing, stopped := p.lab.playing, p.lab.stopped
 	p.lab.mu.Unlock()
 	if playing != nil {
-		n.Scenario = playing.plot(time.Now())
+		n.Scenario = playing.currentProgress(time.Now())
 		n.Scenario.Ended = stopped
 		if r := p.report.Load(); r != nil {
 			n.Scenario.Report = r.path
 		}
 	}
 	// Ignore errors: if a node's history cannot be read, only sentences about its latest records are missing.
-	n.Told, _, _ = p.lab.summary.sentences()
+	n.Told, _, _ = p.lab.summary.updateSentences()
 	for link := range p.lab.ports {
 		n.Links = append(n.Links, link)
 	}
@@ -176,8 +176,8 @@ func (p *page) serveNetwork(w http.ResponseWriter, req *http.Request) {
 	// If the parameter is missing or malformed, since is 0, which selects all changes.
 	since, _ := strconv.ParseInt(req.URL.Query().Get("since"), 10, 64)
 	tipsSince, _ := strconv.ParseInt(req.URL.Query().Get("tips_since"), 10, 64)
-	n := p.network(since)
-	n.Guests, n.HashRate = p.guests.since(tipsSince, time.Now()), p.lab.HashRate
+	n := p.describeNetwork(since)
+	n.Guests, n.HashRate = p.guests.guestsWithTipsSince(tipsSince, time.Now()), p.lab.HashRate
 	answer(w, n)
 }
 
@@ -187,9 +187,9 @@ func answer(w http.ResponseWriter, v any) {
 	_ = json.NewEncoder(w).Encode(v) // an error means that the client has disconnected
 }
 
-// serveAsk forwards calls to several nodes. The request maps node names to JSON-RPC requests, and the answer maps
+// forwardNodeCalls forwards calls to several nodes. The request maps node names to JSON-RPC requests, and the answer maps
 // node names to JSON-RPC responses. A node that does not respond in time is missing from the answer.
-func (p *page) serveAsk(w http.ResponseWriter, req *http.Request) {
+func (p *page) forwardNodeCalls(w http.ResponseWriter, req *http.Request) {
 	var questions map[string]json.RawMessage
 	if err := json.NewDecoder(http.MaxBytesReader(w, req.Body, maxQuestions)).Decode(&questions); err != nil {
 		http.Error(w, err.Error(), http.StatusBadRequest)

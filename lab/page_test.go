@@ -60,7 +60,7 @@ func serveLab(t *testing.T) *Running {
 	if err != nil {
 		t.Fatal(err)
 	}
-	purses, err := l.purses()
+	purses, err := l.openPurses()
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -69,7 +69,7 @@ func serveLab(t *testing.T) *Running {
 		ports: map[[2]int]int{{1, 0}: 1, {0, 1}: 2}, procs: make([]*process, 2), record: record,
 	}
 	r.lost, r.skew = map[[2]int]int64{}, map[int]time.Duration{}
-	if r.control, err = r.listen(); err != nil {
+	if r.control, err = r.startControlServer(); err != nil {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() {

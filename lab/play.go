@@ -32,7 +32,7 @@ func (r *Running) awaitReady(ctx context.Context) error {
 	ctx, cancel := context.WithTimeoutCause(ctx, startup,
 		fmt.Errorf("the nodes were not ready within %v: see their logs in %s", startup, r.Dir))
 	defer cancel()
-	for !r.ready(ctx) {
+	for !r.areNodesReady(ctx) {
 		select {
 		case <-ctx.Done():
 			return context.Cause(ctx)
@@ -44,7 +44,7 @@ func (r *Running) awaitReady(ctx context.Context) error {
 	return nil
 }
 
-func (r *Running) ready(ctx context.Context) bool {
+func (r *Running) areNodesReady(ctx context.Context) bool {
 	var up []int
 	for i, p := range r.processes() {
 		if p != nil {
@@ -55,7 +55,7 @@ func (r *Running) ready(ctx context.Context) bool {
 	var ready atomic.Int32
 	for _, i := range up {
 		asked.Go(func() {
-			if s, err := r.status(ctx, i); err == nil && s.Height >= payFrom && (s.Peers > 0 || len(up) == 1) {
+			if s, err := r.fetchNodeStatus(ctx, i); err == nil && s.Height >= payFrom && (s.Peers > 0 || len(up) == 1) {
 				ready.Add(1)
 			}
 		})
@@ -64,7 +64,7 @@ func (r *Running) ready(ctx context.Context) bool {
 	return int(ready.Load()) == len(up)
 }
 
-func (r *Running) status(ctx context.Context, i int) (s rpc.Status, err error) {
+func (r *Running) fetchNodeStatus(ctx context.Context, i int) (s rpc.Status, err error) {
 	ctx, cancel := context.WithTimeout(ctx, nodePatience)
 	defer cancel()
 	err = r.client(i).Call(ctx, "getstatus", &s)
@@ -82,7 +82,7 @@ func (r *Running) Play(ctx context.Context, s *scenario.Scenario, show Playing) 
 	if err := r.awaitReady(ctx); err != nil {
 		return err
 	}
-	if err := r.note(&history.Record{Kind: history.Zero}); err != nil {
+	if err := r.appendHistory(&history.Record{Kind: history.Zero}); err != nil {
 		return err
 	}
 	// Payments are submitted in the background, so that a node that does not answer cannot delay the next events.
@@ -97,22 +97,22 @@ func (r *Running) Play(ctx context.Context, s *scenario.Scenario, show Playing) 
 		if e.At >= s.Until {
 			break
 		}
-		if err := p.waitUntil(ctx, e.At); err != nil {
+		if err := p.waitAndProbeUntil(ctx, e.At); err != nil {
 			return err
 		}
 		show.Now(e.At, e.Text)
-		if err := p.do(ctx, e); err != nil {
+		if err := p.applyEvent(ctx, e); err != nil {
 			show.Trouble(e.At, e.Text, err)
 		}
 	}
-	if err := p.waitUntil(ctx, s.Until); err != nil {
+	if err := p.waitAndProbeUntil(ctx, s.Until); err != nil {
 		return err
 	}
 	payments.Wait()
-	if err := r.measure(); err != nil {
+	if err := r.recordLinkLatencies(); err != nil {
 		return err
 	}
-	return r.note(&history.Record{Kind: history.End})
+	return r.appendHistory(&history.Record{Kind: history.End})
 }
 
 // play is the state of a running scenario.
@@ -124,26 +124,26 @@ type play struct {
 	probes   int
 }
 
-func (p *play) do(ctx context.Context, e *scenario.Event) error {
+func (p *play) applyEvent(ctx context.Context, e *scenario.Event) error {
 	if e.Action != scenario.Pay {
 		return p.r.Do(ctx, e)
 	}
-	tx, line, err := p.r.payment(e)
+	tx, line, err := p.r.buildPaymentTx(e)
 	if err != nil {
 		line.Why = err.Error()
-		return errors.Join(err, p.r.note(line))
+		return errors.Join(err, p.r.appendHistory(line))
 	}
 	p.payments.Go(func() {
-		if err := p.r.deliver(ctx, e.Payment, tx, line); err != nil {
+		if err := p.r.submitOrUndoPayment(ctx, e.Payment, tx, line); err != nil {
 			p.show.Trouble(e.At, e.Text, err)
 		}
 	})
 	return nil
 }
 
-// waitUntil waits until the scenario reaches the given time. During a partition, it submits a payment on each side
+// waitAndProbeUntil waits until the scenario reaches the given time. During a partition, it submits a payment on each side
 // every second, to measure availability in the sense of the CAP theorem.
-func (p *play) waitUntil(ctx context.Context, at time.Duration) error {
+func (p *play) waitAndProbeUntil(ctx context.Context, at time.Duration) error {
 	end := time.NewTimer(time.Until(p.zero.Add(at)))
 	defer end.Stop()
 	second := time.NewTicker(time.Second)
@@ -155,19 +155,19 @@ func (p *play) waitUntil(ctx context.Context, at time.Duration) error {
 		case <-end.C:
 			return nil
 		case <-second.C:
-			p.probe(ctx)
+			p.submitProbePayments(ctx)
 		case err := <-p.r.ended:
 			p.show.Trouble(time.Since(p.zero), "a node exited unexpectedly", err)
 		}
 	}
 }
 
-func (p *play) probe(ctx context.Context) {
+func (p *play) submitProbePayments(ctx context.Context) {
 	p.probes++
-	for _, group := range p.r.sides() {
+	for _, group := range p.r.partitionGroups() {
 		i := group[p.probes%len(group)]
 		p.payments.Go(func() {
-			if err := p.r.probe(ctx, i); err != nil {
+			if err := p.r.submitProbePayment(ctx, i); err != nil {
 				p.show.Trouble(time.Since(p.zero), "a payment by the lab", err)
 			}
 		})

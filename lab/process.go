@@ -30,8 +30,8 @@ type process struct {
 	behaviour string // Byzantine behaviour, guarded by Running.mu; "" if the node is honest, as it is after every start
 }
 
-// start starts a node. The caller must hold mu, unless no other goroutine can access r yet.
-func (r *Running) start(i int) error {
+// startNode starts a node. The caller must hold mu, unless no other goroutine can access r yet.
+func (r *Running) startNode(i int) error {
 	n := &r.Nodes[i]
 	if err := os.Remove(filepath.Join(n.Dir, datadir.Peers)); err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return err // do not start the node: it could dial the peer addresses in this file directly, and so bypass the lab's links
@@ -40,7 +40,7 @@ func (r *Running) start(i int) error {
 	if err != nil {
 		return err
 	}
-	p := &process{cmd: exec.Command(r.cfg.Program[0], r.arguments(i)...), log: log, done: make(chan struct{})}
+	p := &process{cmd: exec.Command(r.cfg.Program[0], r.nodeArguments(i)...), log: log, done: make(chan struct{})}
 	p.cmd.Stdout, p.cmd.Stderr = log, log
 	if p.stdin, err = p.cmd.StdinPipe(); err != nil {
 		return errors.Join(err, log.Close())
@@ -51,11 +51,11 @@ func (r *Running) start(i int) error {
 	}
 	n.PID = p.cmd.Process.Pid
 	r.procs[i] = p
-	go r.wait(n.Name, n.Dir, p)
-	return r.sendFaults(i)
+	go r.watchNodeExit(n.Name, n.Dir, p)
+	return r.sendClockAndLosses(i)
 }
 
-func (r *Running) arguments(i int) []string {
+func (r *Running) nodeArguments(i int) []string {
 	n := r.Nodes[i]
 	args := append(r.cfg.Program[1:len(r.cfg.Program):len(r.cfg.Program)],
 		// Override environment variables that the user may have set for a node outside the lab.
@@ -63,7 +63,7 @@ func (r *Running) arguments(i int) []string {
 		"--data-dir", n.Dir, "--name", n.Name, "--rpc", n.RPC,
 		"--listen", fmt.Sprintf("/ip4/127.0.0.1/tcp/%d", n.P2P), "--discover", "none", "--nat", "off",
 		"--record", filepath.Join(n.Dir, NodeHistory),
-		"--mine-to", n.Address, "--mine", "--threads", "1", "--hashrate", fmt.Sprintf("%.0f", r.rate(i)))
+		"--mine-to", n.Address, "--mine", "--threads", "1", "--hashrate", fmt.Sprintf("%.0f", r.nodeHashRate(i)))
 	for j := range r.Nodes {
 		if port, linked := r.ports[[2]int{i, j}]; linked {
 			args = append(args, "--peer", fmt.Sprintf("/ip4/127.0.0.1/tcp/%d/p2p/%s", port, r.Nodes[j].Peer))
@@ -75,9 +75,9 @@ func (r *Running) arguments(i int) []string {
 	return args
 }
 
-// rate returns a node's hash rate, in hashes per second. It is at least 1, because the miner has no limit if the rate
+// nodeHashRate returns a node's hash rate, in hashes per second. It is at least 1, because the miner has no limit if the rate
 // is 0. A node with this rate practically never finds a block.
-func (r *Running) rate(i int) float64 {
+func (r *Running) nodeHashRate(i int) float64 {
 	var all int64
 	for _, n := range r.Nodes {
 		all += n.Power
@@ -85,7 +85,7 @@ func (r *Running) rate(i int) float64 {
 	return max(1, r.HashRate*float64(r.percent)/100*float64(r.Nodes[i].Power)/float64(max(1, all)))
 }
 
-func (r *Running) wait(name, dir string, p *process) {
+func (r *Running) watchNodeExit(name, dir string, p *process) {
 	err := p.cmd.Wait()
 	p.log.Close()
 	close(p.done)
@@ -98,8 +98,8 @@ func (r *Running) wait(name, dir string, p *process) {
 	r.ended <- fmt.Errorf("%s (process %d) exited unexpectedly: %w: see %s", name, p.cmd.Process.Pid, err, filepath.Join(dir, datadir.Log))
 }
 
-// send writes a command to the standard input of a running node.
-func (r *Running) send(i int, format string, args ...any) error {
+// sendNodeCommand writes a command to the standard input of a running node.
+func (r *Running) sendNodeCommand(i int, format string, args ...any) error {
 	p := r.procs[i]
 	if p == nil {
 		return fmt.Errorf("%s is not running", r.Nodes[i].Name)
@@ -110,8 +110,8 @@ func (r *Running) send(i int, format string, args ...any) error {
 	return nil
 }
 
-// pause suspends the process, or resumes it if suspend is false.
-func (p *process) pause(suspend bool) error {
+// setSuspended suspends the process, or resumes it if suspend is false.
+func (p *process) setSuspended(suspend bool) error {
 	signal := resume
 	if suspend {
 		signal = pause

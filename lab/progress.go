@@ -70,15 +70,15 @@ func newExpectation(text string, v judge.Verdict, detail string) Expectation {
 	return Expectation{Text: what, When: when, Verdict: v, Detail: detail}
 }
 
-// plot returns the current state of the scenario. If the verdicts of the claims are outdated, it starts a new
+// currentProgress returns the current state of the scenario. If the verdicts of the claims are outdated, it starts a new
 // evaluation in the background.
-func (d *liveScenario) plot(now time.Time) *Progress {
+func (d *liveScenario) currentProgress(now time.Time) *Progress {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	if now.After(d.next) {
-		// Prevents a second evaluation while this one is running; judge sets the actual time when it has finished.
+		// Prevents a second evaluation while this one is running; updateVerdicts sets the actual time when it has finished.
 		d.next = now.Add(time.Hour)
-		go d.judge(now)
+		go d.updateVerdicts(now)
 	}
 	p := &Progress{
 		Title: d.plan.Title, Zero: d.zero.UnixMilli(), Until: d.zero.Add(d.plan.Until).UnixMilli(), Claims: slices.Clone(d.claims),
@@ -92,10 +92,10 @@ func (d *liveScenario) plot(now time.Time) *Progress {
 	return p
 }
 
-// judge evaluates the claims from the histories up to the given time, and stores the verdicts. If a history cannot be
+// updateVerdicts evaluates the claims from the histories up to the given time, and stores the verdicts. If a history cannot be
 // read, the verdicts stay unchanged; the final report of the run returns the error.
-func (d *liveScenario) judge(now time.Time) {
-	r, err := d.report(now)
+func (d *liveScenario) updateVerdicts(now time.Time) {
+	r, err := d.judgeHistories(now)
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	d.next = time.Now().Add(max(judgeInterval, 10*time.Since(now)))
@@ -110,7 +110,7 @@ func (d *liveScenario) judge(now time.Time) {
 	}
 }
 
-func (d *liveScenario) report(now time.Time) (*judge.Report, error) {
+func (d *liveScenario) judgeHistories(now time.Time) (*judge.Report, error) {
 	j := &judge.Judge{Now: now.UnixMilli()}
 	if err := readFile(filepath.Join(d.lab.Dir, HistoryFile), j.Lab); err != nil {
 		return nil, err

@@ -17,7 +17,7 @@ func TestProgressShowsNextEventAndAllExpectations(t *testing.T) {
 	}
 	zero := time.UnixMilli(1_000_000)
 	d := newLiveScenario(&Lab{}, s, zero)
-	p := d.plot(zero.Add(time.Second))
+	p := d.currentProgress(zero.Add(time.Second))
 	if p.Title != "Two sides" || p.Zero != 1_000_000 || p.Until != 1_060_000 || p.Next == nil ||
 		*p.Next != (Planned{1_010_000, "cut ann | ben"}) {
 		t.Errorf("the plot is %+v, next %+v", p, p.Next)
@@ -27,7 +27,7 @@ func TestProgressShowsNextEventAndAllExpectations(t *testing.T) {
 		t.Errorf("the claims are %+v", p.Claims)
 	}
 	d.next = zero.Add(time.Hour) // there are no histories to judge
-	if p = d.plot(zero.Add(50 * time.Second)); p.Next != nil {
+	if p = d.currentProgress(zero.Add(50 * time.Second)); p.Next != nil {
 		t.Errorf("next event after the last one: %+v", p.Next)
 	}
 }

@@ -59,7 +59,7 @@ func (l *Lab) Up(cfg Config) (*Running, error) {
 		skew: map[int]time.Duration{}, lost: map[[2]int]int64{}, lent: map[int][]uint32{}, summary: newLiveSummary(l.Nodes),
 		fabric: links.New(len(l.Nodes), s.Links.Delay, s.Links.Jitter, s.Links.Rate),
 	}
-	if err := r.open(s); err != nil {
+	if err := r.setUpBeforeNodes(s); err != nil {
 		return r, err
 	}
 	r.mu.Lock() // necessary because the control server is already running, and its requests may access r
@@ -68,17 +68,17 @@ func (l *Lab) Up(cfg Config) (*Running, error) {
 		if s.Nodes[i].Absent {
 			continue
 		}
-		if err := r.start(i); err != nil {
+		if err := r.startNode(i); err != nil {
 			return r, err
 		}
 	}
-	return r, l.write(stateFile)
+	return r, l.saveDescription(stateFile)
 }
 
-// open prepares everything that must exist before the nodes start: purses, links, the lab's history and the control
+// setUpBeforeNodes prepares everything that must exist before the nodes start: purses, links, the lab's history and the control
 // server.
-func (r *Running) open(s *scenario.Scenario) (err error) {
-	if r.purses, err = r.Lab.purses(); err != nil {
+func (r *Running) setUpBeforeNodes(s *scenario.Scenario) (err error) {
+	if r.purses, err = r.Lab.openPurses(); err != nil {
 		return err
 	}
 	if s.Purses > 0 {
@@ -86,7 +86,7 @@ func (r *Running) open(s *scenario.Scenario) (err error) {
 	}
 	for _, e := range s.Events {
 		if e.Action == scenario.Turn {
-			r.lend(e.Nodes[0])
+			r.reserveByzantineCoins(e.Nodes[0])
 		}
 	}
 	for i := range r.Nodes {
@@ -109,17 +109,17 @@ func (r *Running) open(s *scenario.Scenario) (err error) {
 	if err != nil {
 		return err
 	}
-	if err := r.describe(); err != nil {
+	if err := r.writeHistoryHeader(); err != nil {
 		return err
 	}
-	if r.control, err = r.listen(); err != nil {
+	if r.control, err = r.startControlServer(); err != nil {
 		return err
 	}
-	return r.write(stateFile) // lets other commands see that the lab is starting
+	return r.saveDescription(stateFile) // lets other commands see that the lab is starting
 }
 
-// describe writes the first record of the lab's history, which contains the scenario, the network file and the nodes.
-func (r *Running) describe() error {
+// writeHistoryHeader writes the first record of the lab's history, which contains the scenario, the network file and the nodes.
+func (r *Running) writeHistoryHeader() error {
 	network, err := os.ReadFile(r.Network)
 	if err != nil {
 		return err
@@ -131,11 +131,11 @@ func (r *Running) describe() error {
 	if n := len(r.Nodes); len(r.ports) < n*(n-1) {
 		first.Links = slices.SortedFunc(maps.Keys(r.ports), func(a, b [2]int) int { return slices.Compare(a[:], b[:]) })
 	}
-	return r.note(first)
+	return r.appendHistory(first)
 }
 
-// note appends a record to the lab's history. If the record has no time, it gets the current time.
-func (r *Running) note(line *history.Record) error {
+// appendHistory appends a record to the lab's history. If the record has no time, it gets the current time.
+func (r *Running) appendHistory(line *history.Record) error {
 	line.Time = cmp.Or(line.Time, time.Now().UnixMilli())
 	return history.Write(r.record, line)
 }
@@ -170,7 +170,7 @@ func (r *Running) Announce() error {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.Lab.Ready = true
-	return r.write(stateFile)
+	return r.saveDescription(stateFile)
 }
 
 // Ended returns a channel that receives an error whenever a node exits unexpectedly.

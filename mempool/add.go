@@ -31,9 +31,9 @@ func (p *Pool) Add(now chain.Time, tx chain.CheckedTx, own bool) (replaced []cha
 	}
 	replaced, err = p.admit(newEntry(tx, now, own))
 	if err == nil {
-		p.removedFates.forget(tx.ID())
-		p.confirmedFates.forget(tx.ID())
-		p.journal.add(p.newChange(tx, Fate{Reason: Added}))
+		p.removedFates.deleteByID(tx.ID())
+		p.confirmedFates.deleteByID(tx.ID())
+		p.journal.add(p.newJournalChange(tx, Fate{Reason: Added}))
 	}
 	return replaced, err
 }
@@ -41,23 +41,23 @@ func (p *Pool) Add(now chain.Time, tx chain.CheckedTx, own bool) (replaced []cha
 // admit adds an entry. If it returns an error, the pool has not changed. If transactions that spend the entry's
 // outputs are already in the pool, they are removed first, and then added again as its descendants.
 func (p *Pool) admit(e *entry) (replaced []chain.CheckedTx, err error) {
-	s, err := p.plan(e.tx)
+	s, err := p.planAdmission(e.tx)
 	if err != nil {
 		return nil, err
 	}
 	early := p.withDescendants(p.spendersOf(e.tx.ID(), len(e.tx.Tx().Outputs))...)
-	replaced = p.drop(s.replaced, Fate{Reason: Replaced, By: e.tx.ID()})
-	p.drop(s.evicted, Fate{Reason: Evicted})
+	replaced = p.removeWithFate(s.replaced, Fate{Reason: Replaced, By: e.tx.ID()})
+	p.removeWithFate(s.evicted, Fate{Reason: Evicted})
 	if len(s.evicted) > 0 {
 		p.raiseMinFee(s.evictedRate)
 	}
-	early = p.detach(early)
+	early = p.removeWithoutFate(early)
 	e.parents = s.parents
-	p.enqueue(e)
-	p.link(e)
+	p.scheduleRepublish(e)
+	p.insertAndLink(e)
 	for _, heir := range early {
 		if _, err := p.admit(newEntry(heir.tx, heir.added, heir.own)); err != nil {
-			p.recordDropped(heir.tx, heir.own, err)
+			p.recordReadmitFailure(heir.tx, heir.own, err)
 		}
 	}
 	return replaced, nil
@@ -71,7 +71,7 @@ type admissionPlan struct {
 	evictedRate FeeRate  // highest fee rate among the evicted transactions
 }
 
-func (p *Pool) plan(tx chain.CheckedTx) (s admissionPlan, err error) {
+func (p *Pool) planAdmission(tx chain.CheckedTx) (s admissionPlan, err error) {
 	if err := p.checkSizeAndFee(tx); err != nil {
 		return admissionPlan{}, err
 	}
@@ -80,7 +80,7 @@ func (p *Pool) plan(tx chain.CheckedTx) (s admissionPlan, err error) {
 		return admissionPlan{}, refused(LongChain,
 			"%d unconfirmed parents, allowed %d ancestors; it can be sent when a block confirms some of them", len(s.parents), p.cfg.MaxAncestors-1)
 	}
-	ancestors := p.connectedEntries(s.parents, parentsOf)
+	ancestors := p.reachableEntries(s.parents, parentsOf)
 	if s.replaced, err = p.txsToReplace(tx, ancestors); err != nil {
 		return admissionPlan{}, err
 	}
@@ -135,7 +135,7 @@ func (p *Pool) txsToReplace(tx chain.CheckedTx, ancestors []*entry) ([]*entry, e
 func checkReplacementRate(tx chain.CheckedTx, rival *entry) error {
 	mine, other := single(tx), single(rival.tx)
 	switch {
-	case mine.compare(other) > 0:
+	case mine.compareFeeRate(other) > 0:
 		return nil
 	case mine.Fee <= other.Fee:
 		return refused(Conflict, "%v spends the same coin and pays %v, this one %v", rival.tx.ID(), other.Fee, mine.Fee)
@@ -169,7 +169,7 @@ func (p *Pool) checkPackageLimits(tx chain.CheckedTx, ancestors, leaving []*entr
 	}
 	fewer := map[*entry]Package{}
 	for _, e := range leaving {
-		for _, a := range p.connectedEntries(e.parents, parentsOf) {
+		for _, a := range p.reachableEntries(e.parents, parentsOf) {
 			fewer[a] = fewer[a].plus(single(e.tx))
 		}
 	}
@@ -201,15 +201,15 @@ func (p *Pool) planEviction(tx chain.CheckedTx, ancestors []*entry, s *admission
 	}
 	var seen []*entry
 	for need > 0 && p.evictionQueue.top() != nil {
-		e := p.evictionQueue.next()
+		e := p.evictionQueue.popTop()
 		seen = append(seen, e)
 		if spared[e] {
 			continue
 		}
-		if single(tx).compare(e.evictionScore()) <= 0 {
+		if single(tx).compareFeeRate(e.evictionPackage()) <= 0 {
 			break
 		}
-		s.evictedRate = max(s.evictedRate, e.evictionScore().Rate())
+		s.evictedRate = max(s.evictedRate, e.evictionPackage().Rate())
 		for _, d := range p.withDescendants(e) {
 			if !spared[d] {
 				spared[d] = true
@@ -219,7 +219,7 @@ func (p *Pool) planEviction(tx chain.CheckedTx, ancestors []*entry, s *admission
 		}
 	}
 	for _, e := range seen {
-		p.evictionQueue.update(e)
+		p.evictionQueue.pushOrFix(e)
 	}
 	if need > 0 {
 		return refused(Full, "the %d bytes in the pool pay at least as much per byte", p.bytes)

@@ -24,7 +24,7 @@ func (p *Pool) ByAddress(a chain.Address) []Entry {
 	slices.SortFunc(list, parentsFirst)
 	out := make([]Entry, len(list))
 	for i, e := range list {
-		out[i] = e.show()
+		out[i] = e.toPublicEntry()
 	}
 	return out
 }
@@ -50,7 +50,7 @@ func (p *Pool) indexAddresses(e *entry) {
 	}
 }
 
-func (p *Pool) sweepAddresses() {
+func (p *Pool) pruneAddressIndex() {
 	for a, list := range p.byAddress {
 		list = slices.DeleteFunc(list, func(e *entry) bool { return e.removed })
 		if len(list) == 0 {

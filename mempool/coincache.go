@@ -39,27 +39,27 @@ func (p *Pool) Learn(tx chain.CheckedTx, found []*chain.Coin) {
 	}
 	for _, c := range found {
 		if c.Height != Height {
-			p.recordOrigin(*c)
+			p.recordCoinOrigin(*c)
 		}
 	}
 }
 
-// recordOrigin stores the origin of a coin if a transaction in the pool spends it.
-func (p *Pool) recordOrigin(c chain.Coin) {
+// recordCoinOrigin stores the origin of a coin if a transaction in the pool spends it.
+func (p *Pool) recordCoinOrigin(c chain.Coin) {
 	if s := p.spender(c.OutPoint); s.by != nil {
 		s.origin = originOf(c)
 		p.spends[c.OutPoint] = s
 	}
 }
 
-// recordConfirmedOrigins stores the outputs of e for Recall, if e has descendants in the pool that may spend them. It is
+// recordOutputOrigins stores the outputs of e for Recall, if e has descendants in the pool that may spend them. It is
 // called when a block at the given height confirms e, which is still in the pool.
-func (p *Pool) recordConfirmedOrigins(e *entry, height uint64) {
+func (p *Pool) recordOutputOrigins(e *entry, height uint64) {
 	if len(e.children) == 0 {
 		return
 	}
 	for i := range e.tx.Tx().Outputs {
-		p.recordOrigin(e.tx.Tx().Out(e.tx.ID(), i, height))
+		p.recordCoinOrigin(e.tx.Tx().Out(e.tx.ID(), i, height))
 	}
 }
 

@@ -40,41 +40,41 @@ func newEntry(tx chain.CheckedTx, added chain.Time, own bool) *entry {
 func parentsOf(e *entry) []*entry  { return e.parents }
 func childrenOf(e *entry) []*entry { return e.children }
 
-// evictionScore returns the package that determines when the entry is evicted: the entry alone or together with its
+// evictionPackage returns the package that determines when the entry is evicted: the entry alone or together with its
 // descendants, whichever has the higher fee rate. This way, a child can pay for its parent, and a child with a low
 // fee does not cause the eviction of its parent (as in Bitcoin Core).
-func (e *entry) evictionScore() Package {
-	if own := single(e.tx); own.compare(e.descendants) > 0 {
+func (e *entry) evictionPackage() Package {
+	if own := single(e.tx); own.compareFeeRate(e.descendants) > 0 {
 		return own
 	}
 	return e.descendants
 }
 
-// protected reports whether the entry or one of its descendants is the node's own transaction. Such entries are
+// hasOwnTxInPackage reports whether the entry or one of its descendants is the node's own transaction. Such entries are
 // evicted last and do not expire.
-func (e *entry) protected() bool { return e.ownCount > 0 }
+func (e *entry) hasOwnTxInPackage() bool { return e.ownCount > 0 }
 
-func (e *entry) ownShare() int {
+func (e *entry) oneIfOwn() int {
 	if e.own {
 		return 1
 	}
 	return 0
 }
 
-// adjustOwnCount adds the given difference to e.ownCount, which is the number of the node's own transactions among e and its
+// adjustOwnTxCount adds the given difference to e.ownCount, which is the number of the node's own transactions among e and its
 // descendants. It then updates the position of e in the queues.
-func (p *Pool) adjustOwnCount(e *entry, more int) {
+func (p *Pool) adjustOwnTxCount(e *entry, more int) {
 	e.ownCount += more
 	p.evictionQueue.fix(e)
 	p.expiryQueue.fix(e)
-	if !e.protected() {
+	if !e.hasOwnTxInPackage() {
 		p.oldest = min(p.oldest, e.added)
 	}
 }
 
-// connectedEntries returns the given entries and all their direct and indirect neighbours, without duplicates. The function
+// reachableEntries returns the given entries and all their direct and indirect neighbours, without duplicates. The function
 // next returns the direct neighbours of an entry, for example its parents.
-func (p *Pool) connectedEntries(from []*entry, next func(*entry) []*entry) []*entry {
+func (p *Pool) reachableEntries(from []*entry, next func(*entry) []*entry) []*entry {
 	if len(from) == 0 {
 		return nil
 	}
@@ -98,7 +98,7 @@ func (p *Pool) appendUnvisited(found, list []*entry) []*entry {
 
 // withDescendants returns the entries and all their descendants, parents first.
 func (p *Pool) withDescendants(of ...*entry) []*entry {
-	all := p.connectedEntries(of, childrenOf)
+	all := p.reachableEntries(of, childrenOf)
 	slices.SortFunc(all, parentsFirst)
 	return all
 }
@@ -109,8 +109,8 @@ func parentsFirst(a, b *entry) int {
 	return cmp.Or(cmp.Compare(a.ancestors.Count, b.ancestors.Count), a.tx.ID().Compare(b.tx.ID()))
 }
 
-// link adds e to the pool and links it with its parents. The field e.parents must be set.
-func (p *Pool) link(e *entry) {
+// insertAndLink adds e to the pool and links it with its parents. The field e.parents must be set.
+func (p *Pool) insertAndLink(e *entry) {
 	if p.entries == nil {
 		p.entries, p.spends = map[chain.Hash]*entry{}, map[chain.OutPoint]spend{}
 	}
@@ -124,11 +124,11 @@ func (p *Pool) link(e *entry) {
 	for _, parent := range e.parents {
 		parent.children = append(parent.children, e)
 	}
-	e.ownCount = e.ownShare()
-	for _, a := range p.connectedEntries(e.parents, parentsOf) {
+	e.ownCount = e.oneIfOwn()
+	for _, a := range p.reachableEntries(e.parents, parentsOf) {
 		e.ancestors = e.ancestors.plus(single(a.tx))
 		a.descendants = a.descendants.plus(single(e.tx))
-		p.adjustOwnCount(a, e.ownCount)
+		p.adjustOwnTxCount(a, e.ownCount)
 	}
 	p.evictionQueue.add(e)
 	p.expiryQueue.add(e)
@@ -138,14 +138,14 @@ func (p *Pool) link(e *entry) {
 	}
 }
 
-// unlink removes e from the pool. e must not have both ancestors and descendants in the pool, because their totals
+// removeAndUnlink removes e from the pool. e must not have both ancestors and descendants in the pool, because their totals
 // would then be wrong.
-func (p *Pool) unlink(e *entry) {
-	for _, a := range p.connectedEntries(e.parents, parentsOf) {
+func (p *Pool) removeAndUnlink(e *entry) {
+	for _, a := range p.reachableEntries(e.parents, parentsOf) {
 		a.descendants = a.descendants.minus(single(e.tx))
-		p.adjustOwnCount(a, -e.ownShare())
+		p.adjustOwnTxCount(a, -e.oneIfOwn())
 	}
-	for _, d := range p.connectedEntries(e.children, childrenOf) {
+	for _, d := range p.reachableEntries(e.children, childrenOf) {
 		d.ancestors = d.ancestors.minus(single(e.tx))
 	}
 	for _, parent := range e.parents {
@@ -172,7 +172,7 @@ func (p *Pool) purgeRemoved() {
 		q.purgeRemoved()
 	}
 	maps.DeleteFunc(p.spends, func(_ chain.OutPoint, s spend) bool { return s.by.removed })
-	p.sweepAddresses()
+	p.pruneAddressIndex()
 	p.removed = 0
 }
 
@@ -184,24 +184,24 @@ func without(list []*entry, e *entry) []*entry {
 // duplicates.
 func (p *Pool) parents(tx chain.CheckedTx) []*entry {
 	ins := tx.Tx().Inputs
-	return p.distinct(len(ins), func(i int) *entry { return p.entries[ins[i].Prev.Tx] })
+	return p.collectDistinctEntries(len(ins), func(i int) *entry { return p.entries[ins[i].Prev.Tx] })
 }
 
 // conflicting returns the transactions in the pool that spend the same coins as tx, without duplicates.
 func (p *Pool) conflicting(tx chain.CheckedTx) []*entry {
 	ins := tx.Tx().Inputs
-	return p.distinct(len(ins), func(i int) *entry { return p.spender(ins[i].Prev).by })
+	return p.collectDistinctEntries(len(ins), func(i int) *entry { return p.spender(ins[i].Prev).by })
 }
 
 // spendersOf returns the transactions in the pool that spend any of the first n outputs of a transaction, without
 // duplicates.
 func (p *Pool) spendersOf(id chain.Hash, n int) []*entry {
-	return p.distinct(n, func(i int) *entry { return p.spender(chain.OutPoint{Tx: id, Index: uint32(i)}).by })
+	return p.collectDistinctEntries(n, func(i int) *entry { return p.spender(chain.OutPoint{Tx: id, Index: uint32(i)}).by })
 }
 
-// distinct calls the given function with the numbers from 0 to n−1. It returns the resulting entries without nil and
+// collectDistinctEntries calls the given function with the numbers from 0 to n−1. It returns the resulting entries without nil and
 // without duplicates.
-func (p *Pool) distinct(n int, entryAt func(int) *entry) (found []*entry) {
+func (p *Pool) collectDistinctEntries(n int, entryAt func(int) *entry) (found []*entry) {
 	p.visits++
 	for i := range n {
 		if e := entryAt(i); e != nil && e.visit != p.visits {

@@ -56,7 +56,7 @@ func (p *Pool) Fate(id chain.Hash) (Fate, bool) {
 // longer remembers some of the changes, or if seq is from before a restart of the node. Callers should then call All,
 // and continue with Since(next, most).
 func (p *Pool) Since(seq uint64, most int) (changes []Change, next uint64, gap bool) {
-	return p.journal.since(seq, most)
+	return p.journal.changesSince(seq, most)
 }
 
 // Seq returns the number that the next change will have.
@@ -68,14 +68,14 @@ func (p *Pool) ForgetChanges() { p.journal.first, p.journal.ring = p.journal.end
 
 // replaceFate stores what happened to a transaction, and deletes any earlier record for it.
 func (p *Pool) replaceFate(tx chain.CheckedTx, own bool, f Fate) {
-	p.removedFates.forget(tx.ID())
-	p.confirmedFates.forget(tx.ID())
-	p.addFate(tx, own, f)
+	p.removedFates.deleteByID(tx.ID())
+	p.confirmedFates.deleteByID(tx.ID())
+	p.recordRemovalReason(tx, own, f)
 }
 
-// addFate stores why tx left the pool. There must be no earlier record for tx. This is always true for transactions
+// recordRemovalReason stores why tx left the pool. There must be no earlier record for tx. This is always true for transactions
 // that were in the pool.
-func (p *Pool) addFate(tx chain.CheckedTx, own bool, f Fate) {
+func (p *Pool) recordRemovalReason(tx chain.CheckedTx, own bool, f Fate) {
 	f.Tx, f.Own, f.Time = tx, own, p.now
 	if own && f.Reason != Confirmed {
 		p.removedOwn = append(p.removedOwn, f)
@@ -85,7 +85,7 @@ func (p *Pool) addFate(tx chain.CheckedTx, own bool, f Fate) {
 	} else {
 		p.removedFates.put(f)
 	}
-	p.journal.add(p.newChange(tx, f))
+	p.journal.add(p.newJournalChange(tx, f))
 }
 
 // TakeRemoved returns the fates of the node's own transactions that left the pool unconfirmed since the last call.
@@ -108,7 +108,7 @@ func (p *Pool) TakeDropped() (list []chain.CheckedTx) {
 	return list
 }
 
-func (p *Pool) newChange(tx chain.CheckedTx, f Fate) Change {
+func (p *Pool) newJournalChange(tx chain.CheckedTx, f Fate) Change {
 	return Change{
 		ID: tx.ID(), Bytes: tx.Size(), Fee: tx.Fee(),
 		Reason: f.Reason, By: f.By, Block: f.Block, Time: p.now,
@@ -134,7 +134,7 @@ func (j *journal) add(c Change) {
 	j.end++
 }
 
-func (j *journal) since(seq uint64, most int) (changes []Change, next uint64, gap bool) {
+func (j *journal) changesSince(seq uint64, most int) (changes []Change, next uint64, gap bool) {
 	if seq > j.end || seq < j.end-uint64(len(j.ring)) {
 		return nil, j.end, true
 	}
@@ -164,7 +164,7 @@ func (m *fateCache) slot(n uint64) *Fate { return &m.ring[n%uint64(len(m.ring))]
 // next-1, and none of these has been deleted.
 func (m *fateCache) count() int { return len(m.byID) + int(m.next-m.indexed) }
 
-func (m *fateCache) find(id chain.Hash) (n uint64, ok bool) {
+func (m *fateCache) findSeq(id chain.Hash) (n uint64, ok bool) {
 	for ; m.indexed < m.next; m.indexed++ {
 		m.byID[m.slot(m.indexed).Tx.ID()] = m.indexed
 	}
@@ -173,7 +173,7 @@ func (m *fateCache) find(id chain.Hash) (n uint64, ok bool) {
 }
 
 func (m *fateCache) get(id chain.Hash) (Fate, bool) {
-	n, ok := m.find(id)
+	n, ok := m.findSeq(id)
 	if !ok {
 		return Fate{}, false
 	}
@@ -189,25 +189,25 @@ func (m *fateCache) put(f Fate) {
 	m.next++
 	m.bytes += f.Tx.Size()
 	for m.bytes > m.most {
-		m.drop(m.first)
+		m.deleteBySeq(m.first)
 	}
 }
 
-func (m *fateCache) forget(id chain.Hash) {
-	if n, ok := m.find(id); ok {
-		m.drop(n)
+func (m *fateCache) deleteByID(id chain.Hash) {
+	if n, ok := m.findSeq(id); ok {
+		m.deleteBySeq(n)
 	}
 }
 
-// drop deletes fate number n, which must either be in byID or be the oldest.
-func (m *fateCache) drop(n uint64) {
+// deleteBySeq deletes fate number n, which must either be in byID or be the oldest.
+func (m *fateCache) deleteBySeq(n uint64) {
 	f := m.slot(n)
 	m.bytes -= f.Tx.Size()
 	if n < m.indexed {
 		delete(m.byID, f.Tx.ID())
 	}
 	*f = Fate{}
-	for m.first < m.next && m.slot(m.first).forgotten() {
+	for m.first < m.next && m.slot(m.first).isEmpty() {
 		m.first++
 	}
 	m.indexed = max(m.indexed, m.first)
@@ -225,7 +225,7 @@ func (m *fateCache) resize(length int) {
 	m.ring, m.indexed, m.next = make([]Fate, length), m.first, m.first
 	for n := old.first; n < old.next; n++ {
 		f := old.slot(n)
-		if f.forgotten() {
+		if f.isEmpty() {
 			continue
 		}
 		if n < old.indexed {
@@ -237,4 +237,4 @@ func (m *fateCache) resize(length int) {
 	}
 }
 
-func (f Fate) forgotten() bool { return f.Tx.Tx() == nil }
+func (f Fate) isEmpty() bool { return f.Tx.Tx() == nil }

@@ -49,8 +49,8 @@ func (k Package) Rate() FeeRate {
 	return FeeRate(rate)
 }
 
-// compare compares the fee rates of two packages exactly, without rounding.
-func (k Package) compare(o Package) int {
+// compareFeeRate compares the fee rates of two packages exactly, without rounding.
+func (k Package) compareFeeRate(o Package) int {
 	ah, al := bits.Mul64(uint64(k.Fee), uint64(o.Bytes))
 	bh, bl := bits.Mul64(uint64(o.Fee), uint64(k.Bytes))
 	switch {

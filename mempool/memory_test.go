@@ -31,7 +31,7 @@ func TestRemovedTransactionCacheMatchesNaiveList(t *testing.T) {
 		switch {
 		case steady || at >= 0 && step%2000 >= 1500: // then only add
 		case at >= 0:
-			m.forget(tx.ID())
+			m.deleteByID(tx.ID())
 			list = slices.Delete(list, at, at+1)
 		case step%2000 >= 1000 || len(list) < 3:
 			f := Fate{Tx: tx, Time: chain.Time(step)}
@@ -45,7 +45,7 @@ func TestRemovedTransactionCacheMatchesNaiveList(t *testing.T) {
 				list = list[1:]
 			}
 		default:
-			m.forget(tx.ID())
+			m.deleteByID(tx.ID())
 		}
 		holes = max(holes, int(m.next-m.first)-len(list))
 		longest = max(longest, len(m.ring))

@@ -28,8 +28,8 @@ func (p *Pool) raiseMinFee(evicted FeeRate) {
 	}
 }
 
-// noteBlock starts the decay of the temporary minimum, because a block has been connected.
-func (p *Pool) noteBlock() {
+// startMinFeeDecay starts the decay of the temporary minimum, because a block has been connected.
+func (p *Pool) startMinFeeDecay() {
 	if !p.minFee.decays {
 		p.minFee.decays, p.minFee.decayedAt = true, p.now
 	}

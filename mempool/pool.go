@@ -159,7 +159,7 @@ func (p *Pool) LatestConfirmed(n int) iter.Seq[chain.Hash] {
 	return func(yield func(chain.Hash) bool) {
 		m := &p.confirmedFates
 		for at := m.next; at > m.first && n > 0; at-- {
-			if f := m.slot(at - 1); !f.forgotten() {
+			if f := m.slot(at - 1); !f.isEmpty() {
 				n--
 				if !yield(f.Tx.ID()) {
 					return
@@ -207,7 +207,7 @@ func (p *Pool) Get(id chain.Hash) (Entry, bool) {
 	if !ok {
 		return Entry{}, false
 	}
-	return e.show(), true
+	return e.toPublicEntry(), true
 }
 
 // Tx returns a transaction in the pool without further details. It is faster than Get.
@@ -219,7 +219,7 @@ func (p *Pool) Tx(id chain.Hash) (chain.CheckedTx, bool) {
 	return e.tx, true
 }
 
-func (e *entry) show() Entry {
+func (e *entry) toPublicEntry() Entry {
 	return Entry{
 		Tx: e.tx, Time: e.added, Own: e.own,
 		Parents: ids(e.parents), Children: ids(e.children),
@@ -244,13 +244,13 @@ func txs(list []*entry) (out []chain.CheckedTx) {
 // All returns all transactions, parents before children.
 func (p *Pool) All() []Entry {
 	out := make([]Entry, 0, len(p.entries))
-	for _, e := range p.sorted() {
-		out = append(out, e.show())
+	for _, e := range p.sortedEntries() {
+		out = append(out, e.toPublicEntry())
 	}
 	return out
 }
 
-func (p *Pool) sorted() []*entry {
+func (p *Pool) sortedEntries() []*entry {
 	list := make([]*entry, 0, len(p.entries))
 	for _, e := range p.entries {
 		list = append(list, e)
@@ -284,17 +284,17 @@ func (p *Pool) Remove(id chain.Hash, why Reason) []chain.CheckedTx {
 	if !ok {
 		return nil
 	}
-	return p.drop(p.withDescendants(e), Fate{Reason: why})
+	return p.removeWithFate(p.withDescendants(e), Fate{Reason: why})
 }
 
-// drop removes the listed entries from the pool, and records f as their fate. The list must be sorted so that parents
+// removeWithFate removes the listed entries from the pool, and records f as their fate. The list must be sorted so that parents
 // come first, and include all descendants.
-func (p *Pool) drop(list []*entry, f Fate) []chain.CheckedTx {
+func (p *Pool) removeWithFate(list []*entry, f Fate) []chain.CheckedTx {
 	for _, e := range slices.Backward(list) {
-		p.unlink(e)
+		p.removeAndUnlink(e)
 	}
 	for _, e := range list {
-		p.addFate(e.tx, e.own, f)
+		p.recordRemovalReason(e.tx, e.own, f)
 	}
 	return txs(list)
 }
@@ -306,12 +306,12 @@ func (p *Pool) Expire(now chain.Time) (out []chain.CheckedTx) {
 	for p.oldest < now-p.cfg.Expiry {
 		p.oldest = math.MaxInt64
 		e := p.expiryQueue.top()
-		if e == nil || e.protected() {
+		if e == nil || e.hasOwnTxInPackage() {
 			break
 		}
 		p.oldest = e.added
 		if e.added < now-p.cfg.Expiry {
-			out = append(out, p.drop(p.withDescendants(e), Fate{Reason: Expired})...)
+			out = append(out, p.removeWithFate(p.withDescendants(e), Fate{Reason: Expired})...)
 		}
 	}
 	return out
@@ -351,14 +351,14 @@ func (p *Pool) markOwn(e *entry) {
 		return
 	}
 	e.own = true
-	for _, a := range p.connectedEntries([]*entry{e}, parentsOf) {
-		p.adjustOwnCount(a, 1)
+	for _, a := range p.reachableEntries([]*entry{e}, parentsOf) {
+		p.adjustOwnTxCount(a, 1)
 	}
-	p.enqueue(e)
+	p.scheduleRepublish(e)
 	p.republishQueue.add(e)
 }
 
-func (p *Pool) enqueue(e *entry) {
+func (p *Pool) scheduleRepublish(e *entry) {
 	e.wait = p.cfg.Republish
 	e.due = p.now + e.wait
 }

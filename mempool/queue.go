@@ -70,7 +70,7 @@ func (q *queue) heapifyNew() {
 func (q *queue) top() *entry {
 	q.heapifyNew()
 	for q.Len() > 0 && q.list[0].removed {
-		q.next()
+		q.popTop()
 	}
 	if q.Len() == 0 {
 		return nil
@@ -78,7 +78,7 @@ func (q *queue) top() *entry {
 	return q.list[0]
 }
 
-func (q *queue) next() *entry { return heap.Pop(q).(*entry) }
+func (q *queue) popTop() *entry { return heap.Pop(q).(*entry) }
 
 // purgeRemoved deletes the entries that are no longer in the pool.
 func (q *queue) purgeRemoved() {
@@ -103,8 +103,8 @@ func (q *queue) remove(e *entry) {
 	}
 }
 
-// update adds e to the heap. If e is already in the heap, update moves it to its current priority.
-func (q *queue) update(e *entry) {
+// pushOrFix adds e to the heap. If e is already in the heap, pushOrFix moves it to its current priority.
+func (q *queue) pushOrFix(e *entry) {
 	if e.position[q.which] >= 0 {
 		q.fix(e)
 		return
@@ -117,10 +117,10 @@ func lowerID(a, b *entry) bool { return a.tx.ID().Compare(b.tx.ID()) < 0 }
 // evictedBefore reports whether a is evicted before b. The lowest fee rate comes first, but the node's own
 // transactions and their ancestors come last.
 func evictedBefore(a, b *entry) bool {
-	if a.protected() != b.protected() {
-		return b.protected()
+	if a.hasOwnTxInPackage() != b.hasOwnTxInPackage() {
+		return b.hasOwnTxInPackage()
 	}
-	if c := a.evictionScore().compare(b.evictionScore()); c != 0 {
+	if c := a.evictionPackage().compareFeeRate(b.evictionPackage()); c != 0 {
 		return c < 0
 	}
 	return lowerID(b, a)
@@ -129,8 +129,8 @@ func evictedBefore(a, b *entry) bool {
 // expiresBefore reports whether a expires before b. The oldest entry comes first, but the node's own transactions and
 // their ancestors come last.
 func expiresBefore(a, b *entry) bool {
-	if a.protected() != b.protected() {
-		return b.protected()
+	if a.hasOwnTxInPackage() != b.hasOwnTxInPackage() {
+		return b.hasOwnTxInPackage()
 	}
 	if a.added != b.added {
 		return a.added < b.added
@@ -148,7 +148,7 @@ func republishedBefore(a, b *entry) bool {
 // minedBefore reports whether Select considers a before b. The entry with the highest fee rate comes first; the rate
 // includes its ancestors that are not selected yet.
 func minedBefore(a, b *entry) bool {
-	if c := a.unpicked.compare(b.unpicked); c != 0 {
+	if c := a.unpicked.compareFeeRate(b.unpicked); c != 0 {
 		return c > 0
 	}
 	return lowerID(a, b)

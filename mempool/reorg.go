@@ -9,27 +9,27 @@ import (
 
 // Confirm removes the block's transactions from the pool, along with conflicting transactions and their descendants.
 func (p *Pool) Confirm(b chain.CheckedBlock) {
-	p.noteBlock()
+	p.startMinFeeDecay()
 	if len(p.entries)+len(p.disconnected.byID)+p.removedFates.count() == 0 {
 		return // there is nothing to remove, as is usual during the initial sync
 	}
 	for _, tx := range b.Txs() {
-		if !p.confirm(tx, b) {
+		if !p.removeConfirmed(tx, b) {
 			p.removeConflicts(tx, b.ID())
 		}
 	}
 }
 
-// confirm removes a transaction that a new block b confirms. It returns true if the transaction was in the pool, or
+// removeConfirmed removes a transaction that a new block b confirms. It returns true if the transaction was in the pool, or
 // in a block that the current reorg disconnected. The pool then contains no conflicting transactions, so the caller
 // need not search for them.
-func (p *Pool) confirm(tx chain.CheckedTx, b chain.CheckedBlock) bool {
+func (p *Pool) removeConfirmed(tx chain.CheckedTx, b chain.CheckedBlock) bool {
 	id := tx.ID()
 	f := Fate{Reason: Confirmed, Block: b.ID()}
 	if e, ok := p.entries[id]; ok {
-		p.recordConfirmedOrigins(e, b.Block().Coinbase.Height)
-		p.unlink(e)
-		p.addFate(tx, e.own, f)
+		p.recordOutputOrigins(e, b.Block().Coinbase.Height)
+		p.removeAndUnlink(e)
+		p.recordRemovalReason(tx, e.own, f)
 		return true
 	}
 	if l, ok := p.disconnected.remove(id); ok {
@@ -45,7 +45,7 @@ func (p *Pool) confirm(tx chain.CheckedTx, b chain.CheckedBlock) bool {
 func (p *Pool) removeConflicts(tx chain.CheckedTx, block chain.Hash) {
 	f := Fate{Reason: Conflicted, By: tx.ID(), Block: block}
 	if rivals := p.conflicting(tx); len(rivals) > 0 {
-		p.drop(p.withDescendants(rivals...), f)
+		p.removeWithFate(p.withDescendants(rivals...), f)
 	}
 	for i := range tx.Tx().Inputs {
 		if l, ok := p.disconnected.spends[tx.Tx().Inputs[i].Prev]; ok {
@@ -114,22 +114,22 @@ func (p *Pool) Undo(b chain.CheckedBlock) {
 	for i, tx := range b.Txs() {
 		heirs = append(heirs, p.spendersOf(tx.ID(), len(tx.Tx().Outputs))...)
 		before, _ := p.confirmedFates.get(tx.ID())
-		p.confirmedFates.forget(tx.ID())
+		p.confirmedFates.deleteByID(tx.ID())
 		block[i] = p.disconnected.add(&disconnectedTx{tx: tx, added: p.now, own: before.Own})
 	}
 	p.disconnected.blocks = append(p.disconnected.blocks, block)
-	for _, e := range p.detach(p.withDescendants(heirs...)) {
+	for _, e := range p.removeWithoutFate(p.withDescendants(heirs...)) {
 		l := &disconnectedTx{tx: e.tx, added: e.added, own: e.own, wasPooled: true, rank: e.ancestors.Count}
 		p.disconnected.dependents = append(p.disconnected.dependents, p.disconnected.add(l))
 	}
 }
 
-// detach removes the listed entries from the pool without recording a fate. The list must be sorted so that parents
+// removeWithoutFate removes the listed entries from the pool without recording a fate. The list must be sorted so that parents
 // come first, and include all descendants. Entries that have already left the pool are skipped.
-func (p *Pool) detach(list []*entry) []*entry {
+func (p *Pool) removeWithoutFate(list []*entry) []*entry {
 	list = slices.DeleteFunc(list, func(e *entry) bool { return p.entries[e.tx.ID()] != e })
 	for _, e := range slices.Backward(list) {
-		p.unlink(e)
+		p.removeAndUnlink(e)
 	}
 	return list
 }
@@ -146,8 +146,8 @@ func (p *Pool) Settle(now chain.Time, admit func(chain.CheckedTx) error) (back [
 		if a.byID[l.tx.ID()] != l {
 			continue
 		}
-		if err := p.readmit(l, admit); err != nil {
-			p.recordDropped(l.tx, l.own, err)
+		if err := p.readmitDisconnected(l, admit); err != nil {
+			p.recordReadmitFailure(l.tx, l.own, err)
 		} else {
 			back = append(back, l.tx)
 		}
@@ -155,23 +155,23 @@ func (p *Pool) Settle(now chain.Time, admit func(chain.CheckedTx) error) (back [
 	return back
 }
 
-func (p *Pool) readmit(l *disconnectedTx, admit func(chain.CheckedTx) error) error {
+func (p *Pool) readmitDisconnected(l *disconnectedTx, admit func(chain.CheckedTx) error) error {
 	if err := admit(l.tx); err != nil {
 		return err
 	}
 	if _, err := p.admit(newEntry(l.tx, l.added, l.own)); err != nil {
 		return err
 	}
-	p.removedFates.forget(l.tx.ID())
+	p.removedFates.deleteByID(l.tx.ID())
 	if !l.wasPooled {
-		p.journal.add(p.newChange(l.tx, Fate{Reason: Returned}))
+		p.journal.add(p.newJournalChange(l.tx, Fate{Reason: Returned}))
 	}
 	return nil
 }
 
-// recordDropped stores the fate of a transaction that was not accepted again. If one of its parents was replaced or
+// recordReadmitFailure stores the fate of a transaction that was not accepted again. If one of its parents was replaced or
 // conflicts with another transaction, the transaction gets the same fate as the parent.
-func (p *Pool) recordDropped(tx chain.CheckedTx, own bool, why error) {
+func (p *Pool) recordReadmitFailure(tx chain.CheckedTx, own bool, why error) {
 	for i := range tx.Tx().Inputs {
 		f, ok := p.removedFates.get(tx.Tx().Inputs[i].Prev.Tx)
 		if ok && f.By != (chain.Hash{}) {
@@ -187,12 +187,12 @@ func (p *Pool) recordDropped(tx chain.CheckedTx, own bool, why error) {
 // shorter, because coinbases may have become immature.
 func (p *Pool) Recheck(now chain.Time, admit func(chain.CheckedTx) error) (out []chain.CheckedTx) {
 	p.advanceTime(now)
-	for _, e := range p.sorted() {
+	for _, e := range p.sortedEntries() {
 		if p.entries[e.tx.ID()] != e {
 			continue
 		}
 		if why := admit(e.tx); why != nil {
-			out = append(out, p.drop(p.withDescendants(e), Fate{Reason: Dropped, Why: why})...)
+			out = append(out, p.removeWithFate(p.withDescendants(e), Fate{Reason: Dropped, Why: why})...)
 		}
 	}
 	return out

@@ -17,27 +17,27 @@ const maxMisses = 1000
 // selected yet. This way, a child can pay for its parents. If two packages have the same rate, the transaction with
 // the lower id wins.
 func (p *Pool) Select(maxBytes int) []chain.CheckedTx {
-	return txs(p.selectPackages(maxBytes, len(p.entries)))
+	return txs(p.selectForBlock(maxBytes, len(p.entries)))
 }
 
 // IDs returns the ids of transactions in the order of Select, so that a peer with an empty mempool gets the most
 // valuable ones first. The parameter most is the maximum number of ids.
 func (p *Pool) IDs(most int) []chain.Hash {
-	list := p.selectPackages(math.MaxInt, most)
+	list := p.selectForBlock(math.MaxInt, most)
 	return ids(list[:max(0, min(most, len(list)))])
 }
 
-func (p *Pool) selectPackages(room, most int) (chosen []*entry) {
+func (p *Pool) selectForBlock(room, most int) (chosen []*entry) {
 	q := p.blockCandidates()
 	for misses := 0; q.Len() > 0 && len(chosen) < most && misses < maxMisses; {
-		e := q.next()
+		e := q.popTop()
 		if e.unpicked.Bytes > room {
 			misses++
 			continue
 		}
 		misses = 0
 		room -= e.unpicked.Bytes
-		chosen = append(chosen, p.pickPackage(q, e)...)
+		chosen = append(chosen, p.pickWithAncestors(q, e)...)
 	}
 	return chosen
 }
@@ -52,10 +52,10 @@ func (p *Pool) blockCandidates() *queue {
 	return q
 }
 
-// pickPackage selects e and its ancestors, and subtracts them from the packages of their descendants. If a
+// pickWithAncestors selects e and its ancestors, and subtracts them from the packages of their descendants. If a
 // descendant's package did not fit before, it may fit now, so it becomes a candidate again.
-func (p *Pool) pickPackage(q *queue, e *entry) []*entry {
-	pack := append(p.connectedEntries(e.parents, parentsOf), e)
+func (p *Pool) pickWithAncestors(q *queue, e *entry) []*entry {
+	pack := append(p.reachableEntries(e.parents, parentsOf), e)
 	pack = slices.DeleteFunc(pack, func(a *entry) bool { return a.picked })
 	slices.SortFunc(pack, parentsFirst)
 	for _, a := range pack {
@@ -63,10 +63,10 @@ func (p *Pool) pickPackage(q *queue, e *entry) []*entry {
 		q.remove(a)
 	}
 	for _, a := range pack {
-		for _, d := range p.connectedEntries(a.children, childrenOf) {
+		for _, d := range p.reachableEntries(a.children, childrenOf) {
 			if !d.picked {
 				d.unpicked = d.unpicked.minus(single(a.tx))
-				q.update(d)
+				q.pushOrFix(d)
 			}
 		}
 	}

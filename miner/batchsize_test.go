@@ -50,11 +50,11 @@ func TestHashRateCapIsRespected(t *testing.T) {
 func TestHashRateCapLimitsHeadersSearchedPerBatch(t *testing.T) {
 	for r, want := range map[float64]int{0: 16, 1: 1, 12_000: 1, 13_000: 16, 333_333: 16, 1e9: 16} {
 		l := newRateLimiter(r)
-		wide := l.width(16)
+		wide := l.headersPerBatch(16)
 		if wide != want {
 			t.Errorf("at %v/s %d headers together, want %d", r, wide, want)
 		}
-		if n, err := l.wait(t.Context(), 1600, uint64(wide)); err != nil || n == 0 || n%uint64(wide) != 0 {
+		if n, err := l.acquireHashes(t.Context(), 1600, uint64(wide)); err != nil || n == 0 || n%uint64(wide) != 0 {
 			t.Errorf("at %v/s took %d for %d headers: %v", r, n, wide, err)
 		}
 	}
@@ -70,7 +70,7 @@ func TestHashRateCapLimitsBatchSize(t *testing.T) {
 		if burst := l.bucket.Burst(); burst < int(l.batch) || l.batch < 1 {
 			t.Errorf("at %v/s a batch of %d never fits a burst of %d", r, l.batch, burst)
 		}
-		if n, err := l.wait(t.Context(), math.MaxUint64, 1); err != nil || n != l.batch {
+		if n, err := l.acquireHashes(t.Context(), math.MaxUint64, 1); err != nil || n != l.batch {
 			t.Errorf("at %v/s took %d: %v", r, n, err)
 		}
 	}
@@ -90,9 +90,9 @@ func TestNapLastsOnlyWhileBlockIsUnlikely(t *testing.T) {
 			hashes, began := uint64(0), time.Now()
 			for time.Since(began) < time.Minute {
 				before := time.Now()
-				l.nap(t.Context(), job, 1000)
+				l.sleepToRefill(t.Context(), job, 1000)
 				longest = max(longest, time.Since(before))
-				n, _ := l.wait(t.Context(), 1000, 1)
+				n, _ := l.acquireHashes(t.Context(), 1000, 1)
 				hashes += n
 			}
 			if got := float64(hashes) / time.Since(began).Seconds(); longest != want || math.Abs(got/rate-1) > 0.01 {
@@ -167,7 +167,7 @@ func TestHashRateMeterDropsOldSamples(t *testing.T) {
 		t.Errorf("rate %v in no time", r)
 	}
 	for s := 1; s <= 1000; s++ {
-		m.sample(begin.Add(time.Duration(s)*time.Second), uint64(5+s*s))
+		m.addSample(begin.Add(time.Duration(s)*time.Second), uint64(5+s*s))
 	}
 	want := float64(1000*1000-990*990) / 10
 	if r := m.rate(begin.Add(1000*time.Second), 5+1000*1000); r != want {

@@ -75,6 +75,6 @@ func BenchmarkTurn(b *testing.B) {
 	m := newFakeNode(never).miner(b, 1, 0)
 	job, d := mustJob(b, template(parentID("a"), never, "")), newSearcher(m, m.width)
 	for b.Loop() {
-		d.nextExtraNonce(job)
+		d.advanceExtraNonce(job)
 	}
 }

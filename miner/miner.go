@@ -109,8 +109,8 @@ func (m *Miner) Start() {
 	}
 	s := newSession(m)
 	m.session = s
-	m.all.Go(s.coordinate)
-	m.startThreads()
+	m.all.Go(s.runCoordinator)
+	m.restartThreads()
 }
 
 // Stop turns the miner off. It does not wait for the threads, which end within milliseconds. A block that was just
@@ -143,7 +143,7 @@ func (m *Miner) SetThreads(n int) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	m.threads = min(n, MaxThreads)
-	m.startThreads()
+	m.restartThreads()
 }
 
 // SetHashRate limits the hash rate of all threads together, in hashes per second; 0 or less means no limit.
@@ -155,12 +155,12 @@ func (m *Miner) SetHashRate(r float64) {
 	if m.limit != nil {
 		m.rate = r
 	}
-	m.startThreads()
+	m.restartThreads()
 }
 
-// startThreads replaces the threads of a running session. The old threads end after their current batch, or
+// restartThreads replaces the threads of a running session. The old threads end after their current batch, or
 // immediately if they are waiting for the rate limiter. The caller must hold m.mu.
-func (m *Miner) startThreads() {
+func (m *Miner) restartThreads() {
 	s, limit := m.session, m.limit
 	if s == nil || m.closed {
 		return
@@ -172,7 +172,7 @@ func (m *Miner) startThreads() {
 	for i := range m.searching {
 		h := newThread(time.Now())
 		m.searching[i] = h
-		m.all.Go(func() { s.work(ctx, limit, h) })
+		m.all.Go(func() { s.runSearchThread(ctx, limit, h) })
 	}
 }
 
@@ -209,7 +209,7 @@ type Status struct {
 func (m *Miner) Status() Status {
 	m.mu.Lock()
 	now := time.Now()
-	st := Status{Threads: m.threads, Cap: m.rate, Rates: m.rates(now)}
+	st := Status{Threads: m.threads, Cap: m.rate, Rates: m.threadHashRates(now)}
 	s := m.session
 	m.mu.Unlock()
 	st.Blocks, st.Stale, st.Hashes = m.blocks.Load(), m.stale.Load(), m.hashes.Load()

@@ -116,11 +116,11 @@ func TestTemplateRenewalTakesPriorityOverFoundBlock(t *testing.T) {
 	s := newSession(w.miner(t, 1, 0))
 	defer s.end()
 	s.again = time.NewTimer(retry)
-	s.fetch()
+	s.refreshTemplate()
 	old, _ := w.Template(t.Context())
 	w.set(func() { w.tip = parentID("theirs") })
 	s.renew <- struct{}{}
-	s.submit(old)
+	s.submitIfCurrent(old)
 	if n, st := len(w.blocks()), s.m.Status(); n != 0 || st.Stale != 1 {
 		t.Errorf("Found received %d blocks, status %+v", n, st)
 	}

@@ -23,8 +23,8 @@ func newRateMeter(at time.Time, total uint64) *rateMeter {
 	return &rateMeter{samples: []sample{{at, total}}}
 }
 
-// sample adds the counter's value at the given time to the samples, and removes those that are no longer needed.
-func (m *rateMeter) sample(at time.Time, total uint64) {
+// addSample adds the counter's value at the given time to the samples, and removes those that are no longer needed.
+func (m *rateMeter) addSample(at time.Time, total uint64) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	m.samples = append(m.samples, sample{at, total})

@@ -49,14 +49,14 @@ func (d *searcher) search(t *job, n uint64) *chain.Block {
 	if len(d.hits) == 0 {
 		return nil
 	}
-	return d.block(d.hits[0])
+	return d.blockFromHit(d.hits[0])
 }
 
 // claimNonces claims up to n nonces that no thread has tried for t yet. They are consecutive and begin with first.
 // The greatest nonce is followed by 0.
 func (d *searcher) claimNonces(t *job, n uint64) (first uint32, claimed uint64) {
 	if d.job != t || d.left == 0 {
-		d.nextExtraNonce(t)
+		d.advanceExtraNonce(t)
 	}
 	first, claimed = d.nonce, min(n, d.left)
 	d.nonce += uint32(claimed)
@@ -64,8 +64,8 @@ func (d *searcher) claimNonces(t *job, n uint64) (first uint32, claimed uint64) 
 	return first, claimed
 }
 
-// nextExtraNonce rebuilds the headers with the miner's next extra nonce, so that all nonces can be tried again.
-func (d *searcher) nextExtraNonce(t *job) {
+// advanceExtraNonce rebuilds the headers with the miner's next extra nonce, so that all nonces can be tried again.
+func (d *searcher) advanceExtraNonce(t *job) {
 	d.job = t
 	h, coinbase := t.withExtraNonce(d.m.extra.Add(1))
 	d.coinbase = coinbase
@@ -83,7 +83,7 @@ func (d *searcher) nextExtraNonce(t *job) {
 	d.nonce, d.left = rand.Uint32(), d.m.space
 }
 
-func (d *searcher) block(hit sha256d.Hit) *chain.Block {
+func (d *searcher) blockFromHit(hit sha256d.Hit) *chain.Block {
 	h := d.headers[hit.Header]
 	h.Nonce = hit.Nonce
 	return &chain.Block{Header: h, Coinbase: d.coinbase, Txs: d.job.block.Txs}

@@ -52,43 +52,43 @@ func newSession(m *Miner) *session {
 	return s
 }
 
-// coordinate publishes jobs to the threads, submits the blocks that they find, and samples the hash rates, until the
+// runCoordinator publishes jobs to the threads, submits the blocks that they find, and samples the hash rates, until the
 // session ends. It runs in its own goroutine, the keeper.
-func (s *session) coordinate() {
+func (s *session) runCoordinator() {
 	s.again = time.NewTimer(retry)
 	defer s.again.Stop()
 	second := time.NewTicker(time.Second)
 	defer second.Stop()
-	s.fetch()
+	s.refreshTemplate()
 	for {
 		select {
 		case <-s.ctx.Done():
 			return
 		case <-s.renew:
-			s.fetch()
+			s.refreshTemplate()
 		case <-s.again.C:
-			s.fetch()
+			s.refreshTemplate()
 		case b := <-s.solved:
-			s.submit(b)
+			s.submitIfCurrent(b)
 		case now := <-second.C:
-			s.meter.sample(now, s.hashes.Load())
-			s.m.sampleRates(now)
+			s.meter.addSample(now, s.hashes.Load())
+			s.m.sampleHashRates(now)
 		}
 	}
 }
 
-func (s *session) fetch() {
+func (s *session) refreshTemplate() {
 	b, err := s.m.cfg.Source.Template(s.ctx)
 	var t *job
 	if err == nil {
 		t, err = newJob(s.m.cfg.Params, b)
 	}
 	if err != nil {
-		s.wait(noTemplate, err)
+		s.pauseAfterFault(noTemplate, err)
 		return
 	}
 	delete(s.warned, noTemplate)
-	s.show(t, "")
+	s.publishJob(t, "")
 	s.again.Reset(fresh)
 }
 
@@ -98,28 +98,28 @@ const (
 	refused    = "own block refused"
 )
 
-// wait pauses the threads until Renew is called or retry has passed. It logs the fault only once while the fault
+// pauseAfterFault pauses the threads until Renew is called or retry has passed. It logs the fault only once while the fault
 // persists, even if the text of err changes. Status shows the current text.
-func (s *session) wait(fault string, err error) {
+func (s *session) pauseAfterFault(fault string, err error) {
 	if s.ctx.Err() == nil && !s.warned[fault] {
 		s.warned[fault] = true
 		s.m.cfg.Log.Warn(fault, "err", err)
 	}
-	s.show(nil, err.Error())
+	s.publishJob(nil, err.Error())
 	s.again.Reset(retry)
 }
 
-func (s *session) show(t *job, why string) {
+func (s *session) publishJob(t *job, why string) {
 	old := s.shown.Swap(&show{job: t, why: why, over: make(chan struct{})})
 	close(old.over)
 }
 
-// submit passes a found block to Found if the block has the same parent as the current template. If a call to Renew
-// is pending, submit fetches the new template first, because the tip may have changed.
-func (s *session) submit(b *chain.Block) {
+// submitIfCurrent passes a found block to Found if the block has the same parent as the current template. If a call to Renew
+// is pending, submitIfCurrent fetches the new template first, because the tip may have changed.
+func (s *session) submitIfCurrent(b *chain.Block) {
 	select {
 	case <-s.renew:
-		s.fetch()
+		s.refreshTemplate()
 	default:
 	}
 	if t := s.shown.Load().job; t == nil || t.block.Header.Prev != b.Header.Prev {
@@ -127,10 +127,10 @@ func (s *session) submit(b *chain.Block) {
 		return
 	}
 	// Pause the threads while the block is submitted, because they could only find a sibling that competes with it.
-	s.show(nil, "for the block just found to become the tip")
+	s.publishJob(nil, "for the block just found to become the tip")
 	if err := s.m.cfg.Found(s.m.life, b); err != nil {
 		s.m.stale.Add(1)
-		s.wait(refused, err)
+		s.pauseAfterFault(refused, err)
 		return
 	}
 	delete(s.warned, refused)
@@ -138,15 +138,15 @@ func (s *session) submit(b *chain.Block) {
 	s.again.Reset(retry)
 }
 
-// work is the main loop of a search thread. It reads the job only after waiting for the rate limiter, so that no
+// runSearchThread is the main loop of a search thread. It reads the job only after waiting for the rate limiter, so that no
 // hashes are spent on a template that became outdated during the wait.
-func (s *session) work(ctx context.Context, limit *rateLimiter, h *thread) {
+func (s *session) runSearchThread(ctx context.Context, limit *rateLimiter, h *thread) {
 	lockThread(s.m.cfg.Nice)
 	defer addProcessor()()
-	d := newSearcher(s.m, limit.width(s.m.width), &s.hashes, &h.hashes)
+	d := newSearcher(s.m, limit.headersPerBatch(s.m.width), &s.hashes, &h.hashes)
 	for {
-		limit.nap(ctx, s.shown.Load().job, d.batch.size)
-		n, err := limit.wait(ctx, d.batch.size, d.batch.wide)
+		limit.sleepToRefill(ctx, s.shown.Load().job, d.batch.size)
+		n, err := limit.acquireHashes(ctx, d.batch.size, d.batch.wide)
 		if err != nil {
 			return
 		}
@@ -154,7 +154,7 @@ func (s *session) work(ctx context.Context, limit *rateLimiter, h *thread) {
 		if now == nil {
 			return
 		}
-		if b := d.search(now.job, n); b != nil && !s.deliver(b, now) {
+		if b := d.search(now.job, n); b != nil && !s.deliverBlockAndWait(b, now) {
 			return
 		}
 	}
@@ -175,10 +175,10 @@ func (s *session) awaitJob(ctx context.Context) *show {
 	}
 }
 
-// deliver passes a found block to the keeper, even if the thread has been replaced in the meantime. It then waits
+// deliverBlockAndWait passes a found block to the keeper, even if the thread has been replaced in the meantime. It then waits
 // until the keeper replaces the job, because with the same job the thread could only find a sibling of the block. It
 // returns false if the session has ended.
-func (s *session) deliver(b *chain.Block, on *show) bool {
+func (s *session) deliverBlockAndWait(b *chain.Block, on *show) bool {
 	select {
 	case s.solved <- b:
 	case <-s.ctx.Done():

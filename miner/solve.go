@@ -17,7 +17,7 @@ func (m *Miner) Solve(ctx context.Context, b *chain.Block) (*chain.Block, error)
 	if err != nil {
 		return nil, err
 	}
-	threads, err := m.register()
+	threads, err := m.registerSolveCall()
 	if err != nil {
 		return nil, err
 	}
@@ -31,8 +31,8 @@ func (m *Miner) Solve(ctx context.Context, b *chain.Block) (*chain.Block, error)
 	return nil, context.Cause(ctx)
 }
 
-// register counts a running call to Solve, so that Close waits for it. It returns the number of threads to use.
-func (m *Miner) register() (threads int, err error) {
+// registerSolveCall counts a running call to Solve, so that Close waits for it. It returns the number of threads to use.
+func (m *Miner) registerSolveCall() (threads int, err error) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	if m.closed {

@@ -13,18 +13,18 @@ type thread struct {
 
 func newThread(now time.Time) *thread { return &thread{meter: newRateMeter(now, 0)} }
 
-// sampleRates adds the current hash count of each thread to its rate meter.
-func (m *Miner) sampleRates(now time.Time) {
+// sampleHashRates adds the current hash count of each thread to its rate meter.
+func (m *Miner) sampleHashRates(now time.Time) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	for _, h := range m.searching {
-		h.meter.sample(now, h.hashes.Load())
+		h.meter.addSample(now, h.hashes.Load())
 	}
 }
 
-// rates returns the hash rate of each thread in hashes per second, over the last window or since the thread started.
+// threadHashRates returns the hash rate of each thread in hashes per second, over the last window or since the thread started.
 // The caller must hold m.mu.
-func (m *Miner) rates(now time.Time) []float64 {
+func (m *Miner) threadHashRates(now time.Time) []float64 {
 	list := make([]float64, len(m.searching))
 	for i, h := range m.searching {
 		list[i] = h.meter.rate(now, h.hashes.Load())

@@ -51,7 +51,7 @@ type downloads struct {
 	kept   []chain.Hash // ids of the complete blocks that are kept, oldest first
 }
 
-func (s *downloads) begin(block chain.Hash, d *download) bool {
+func (s *downloads) tryAdd(block chain.Hash, d *download) bool {
 	if len(s.blocks)-len(s.kept) >= maxDownloads || s.blocks[block] != nil {
 		return false
 	}
@@ -59,8 +59,8 @@ func (s *downloads) begin(block chain.Hash, d *download) bool {
 	return true
 }
 
-// keep retains a complete block for peers that are still downloading it.
-func (s *downloads) keep(block chain.Hash, d *download) {
+// retainForPeers retains a complete block for peers that are still downloading it.
+func (s *downloads) retainForPeers(block chain.Hash, d *download) {
 	if s.blocks[block] != nil {
 		return
 	}
@@ -93,34 +93,34 @@ func complete(txs []*chain.Tx) *download {
 	return d
 }
 
-// download starts to request a block's transactions from several peers at once. Most peers learn of a block at about
-// the same time, and each may have transactions that the others still lack. download returns false if the block is
+// startBlockTxDownload starts to request a block's transactions from several peers at once. Most peers learn of a block at about
+// the same time, and each may have transactions that the others still lack. startBlockTxDownload returns false if the block is
 // already being downloaded, or if too many other blocks are.
-func (m *Machine) download(now chain.Time, r *request) bool {
+func (m *Machine) startBlockTxDownload(now chain.Time, r *request) bool {
 	block, d := r.Request.IDs[0], newDownload(r.Ask)
-	if !m.downloads.begin(block, d) {
+	if !m.downloads.tryAdd(block, d) {
 		return false
 	}
 	d.end = func(now chain.Time, err error) {
 		d.over = true
 		for _, a := range d.asks {
-			m.cancel(a)
+			m.cancelRequest(a)
 		}
 		d.asks, d.idle = nil, nil
 		if err != nil {
 			delete(m.downloads.blocks, block)
-			m.finish(now, r, err)
+			m.finishRequest(now, r, err)
 			return
 		}
 		m.scheduleChecks(func(c Checker) Step {
-			fill := m.readTxs(c, r, d.txs)
+			fill := m.checkBlockTxsAnswer(c, r, d.txs)
 			return Step{func(now chain.Time) {
 				fill.do(now)
 				delete(m.downloads.blocks, block)
 			}}
 		})
 	}
-	m.wait(downloadLimit, func(now chain.Time) {
+	m.scheduleAfter(downloadLimit, func(now chain.Time) {
 		if !d.over {
 			d.end(now, errShort)
 		}
@@ -129,7 +129,7 @@ func (m *Machine) download(now chain.Time, r *request) bool {
 	sources := append(m.downloadSources(r.From), r.From)
 	d.sources = len(sources)
 	for _, p := range sources {
-		m.requestPart(now, r, d, &source{peer: p})
+		m.requestBlockPart(now, r, d, &source{peer: p})
 	}
 	return true
 }
@@ -146,9 +146,9 @@ func (m *Machine) downloadSources(first node.Peer) []node.Peer {
 	return list
 }
 
-// requestPart requests the next part of the block from a source. If enough requests for all missing transactions are
+// requestBlockPart requests the next part of the block from a source. If enough requests for all missing transactions are
 // in flight, the source becomes idle until one of them is answered.
-func (m *Machine) requestPart(now chain.Time, r *request, d *download, s *source) {
+func (m *Machine) requestBlockPart(now chain.Time, r *request, d *download, s *source) {
 	if d.over {
 		return
 	}
@@ -166,15 +166,15 @@ func (m *Machine) requestPart(now chain.Time, r *request, d *download, s *source
 				return
 			}
 			d.asks = slices.DeleteFunc(d.asks, func(a *Ask) bool { return a == ask })
-			m.partReceived(now, r, d, s, len(txs) > 0, errors.Join(err, d.storeTxs(piece, txs)))
+			m.continueDownload(now, r, d, s, len(txs) > 0, errors.Join(err, d.storeTxs(piece, txs)))
 		}}
 	}
 	d.asks = append(d.asks, ask)
-	m.send(now, ask)
+	m.sendWithRepeats(now, ask)
 }
 
-// partReceived continues the download after a source has answered a request or failed to do so.
-func (m *Machine) partReceived(now chain.Time, r *request, d *download, s *source, some bool, err error) {
+// continueDownload continues the download after a source has answered a request or failed to do so.
+func (m *Machine) continueDownload(now chain.Time, r *request, d *download, s *source, some bool, err error) {
 	m.answerWaitingRequests(now, d)
 	if d.lacks == 0 {
 		d.end(now, nil)
@@ -183,7 +183,7 @@ func (m *Machine) partReceived(now chain.Time, r *request, d *download, s *sourc
 	idle := d.idle
 	d.idle = nil
 	for _, other := range idle {
-		m.requestPart(now, r, d, other)
+		m.requestBlockPart(now, r, d, other)
 	}
 	s.empty++
 	if some {
@@ -194,14 +194,14 @@ func (m *Machine) partReceived(now chain.Time, r *request, d *download, s *sourc
 		if errors.Is(err, errUnasked) {
 			m.blame(s.peer, err)
 		}
-		m.blameBreach(s.peer, err)
+		m.blameIfProtocolError(s.peer, err)
 		if d.sources--; d.sources == 0 {
 			d.end(now, errShort)
 		}
 	case some:
-		m.requestPart(now, r, d, s)
+		m.requestBlockPart(now, r, d, s)
 	default:
-		m.wait(emptyPause, func(now chain.Time) { m.requestPart(now, r, d, s) })
+		m.scheduleAfter(emptyPause, func(now chain.Time) { m.requestBlockPart(now, r, d, s) })
 	}
 }
 
@@ -260,20 +260,20 @@ func (m *Machine) Share(now chain.Time, from node.Peer, q node.Request, send fun
 	d := m.downloads.blocks[q.IDs[0]]
 	txs := d.availableTxs(q.Index)
 	if len(txs) > 0 || d.over {
-		return []Action{m.reply(now, &sharer{from, q, send}, txs)}, true
+		return []Action{m.newSharedTxsReply(now, &sharer{from, q, send}, txs)}, true
 	}
 	s := &sharer{from, q, send}
 	d.sharers = append(d.sharers, s)
 	return []Action{Wait{shareLimit, Step{func(chain.Time) {
 		if at := slices.Index(d.sharers, s); at >= 0 {
 			d.sharers = slices.Delete(d.sharers, at, at+1)
-			m.add(Reply{send, nil})
+			m.addAction(Reply{send, nil})
 		}
 	}}}}, true
 }
 
-// reply returns the reply to a request, with the transactions that the player agrees to share.
-func (m *Machine) reply(now chain.Time, s *sharer, txs []*chain.Tx) Reply {
+// newSharedTxsReply returns the reply to a request, with the transactions that the player agrees to share.
+func (m *Machine) newSharedTxsReply(now chain.Time, s *sharer, txs []*chain.Tx) Reply {
 	if p, ok := m.player.(node.Sharer); ok {
 		txs = p.Share(now, s.from, s.q, txs)
 	}
@@ -282,7 +282,7 @@ func (m *Machine) reply(now chain.Time, s *sharer, txs []*chain.Tx) Reply {
 
 // Keep retains a block after a peer requested many of its transactions. Other peers will probably request the same
 // ones, and Share then prefers those that it has sent least often.
-func (m *Machine) Keep(b *chain.Block) { m.downloads.keep(b.ID(), complete(b.Txs)) }
+func (m *Machine) Keep(b *chain.Block) { m.downloads.retainForPeers(b.ID(), complete(b.Txs)) }
 
 // Many reports whether a request asks for so many transactions that the block is worth retaining with Keep.
 func Many(q node.Request) bool { return q.Want == node.WantTxs && len(q.Index) > maxShared }
@@ -292,7 +292,7 @@ func (m *Machine) answerWaitingRequests(now chain.Time, d *download) {
 	d.sharers = slices.DeleteFunc(d.sharers, func(s *sharer) bool {
 		txs := d.availableTxs(s.q.Index)
 		if len(txs) > 0 {
-			m.add(m.reply(now, s, txs))
+			m.addAction(m.newSharedTxsReply(now, s, txs))
 		}
 		return len(txs) > 0
 	})

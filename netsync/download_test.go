@@ -39,22 +39,22 @@ func TestEveryTransactionIsServedOnceBeforeAnyTwice(t *testing.T) {
 func TestNumberOfBlockDownloadsIsBounded(t *testing.T) {
 	s := downloads{blocks: map[chain.Hash]*download{}}
 	for i := range byte(10) {
-		s.keep(chain.Hash{i}, &download{})
+		s.retainForPeers(chain.Hash{i}, &download{})
 	}
 	if len(s.blocks) != maxKept || s.blocks[chain.Hash{9}] == nil {
 		t.Errorf("kept %d complete blocks, want %d", len(s.blocks), maxKept)
 	}
 	begun := 0
 	for i := range byte(10) {
-		if s.begin(chain.Hash{i, 1}, newDownload(node.Ask{})) {
+		if s.tryAdd(chain.Hash{i, 1}, newDownload(node.Ask{})) {
 			begun++
 		}
 	}
-	if begun != maxDownloads || s.begin(chain.Hash{0, 1}, &download{}) {
+	if begun != maxDownloads || s.tryAdd(chain.Hash{0, 1}, &download{}) {
 		t.Errorf("began %d downloads, want %d and each block once", begun, maxDownloads)
 	}
 	delete(s.blocks, chain.Hash{0, 1})
-	if !s.begin(chain.Hash{0, 1}, &download{}) {
+	if !s.tryAdd(chain.Hash{0, 1}, &download{}) {
 		t.Error("no new download was possible after one ended")
 	}
 }

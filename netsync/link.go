@@ -49,18 +49,18 @@ func (l *link) recordTransfer(now, began chain.Time, size int) {
 	}
 }
 
-// timeout returns the time after which a reply is overdue.
-func (l *link) timeout() chain.Time { return l.replyTime() + l.sendTime() }
+// replyTimeout returns the time after which a reply is overdue.
+func (l *link) replyTimeout() chain.Time { return l.roundTripWithMargin() + l.pendingSendTime() }
 
-func (l *link) replyTime() chain.Time {
+func (l *link) roundTripWithMargin() chain.Time {
 	if l.roundTrip == 0 {
 		return max(firstTimeout, l.pinged+min(l.pinged/4, mostMargin))
 	}
 	return max(l.roundTrip/8+min(max(l.deviation/2, leastMargin), mostMargin), shortestTimeout)
 }
 
-// sendTime returns the time needed to send all requests that have no reply, because they may be queued together.
-func (l *link) sendTime() chain.Time {
+// pendingSendTime returns the time needed to send all requests that have no reply, because they may be queued together.
+func (l *link) pendingSendTime() chain.Time {
 	return chain.Time(max(l.unreplied-packetSize, 0)) * l.perKB / 1000
 }
 
@@ -68,14 +68,14 @@ func (l *link) sendTime() chain.Time {
 // continued silence means heavy loss, so the interval shrinks with the number of repeats. Otherwise it grows, because
 // the link is more likely to be slow or cut.
 func (l *link) repeatInterval(repeats int, lossy bool) chain.Time {
-	wait := l.replyTime()
+	wait := l.roundTripWithMargin()
 	if lossy {
-		return wait/chain.Time(min(1+repeats/2, maxOverlap)) + l.sendTime()
+		return wait/chain.Time(min(1+repeats/2, maxOverlap)) + l.pendingSendTime()
 	}
 	for range min(repeats, probeBudget) {
 		wait += wait / 4
 	}
-	return wait + l.sendTime()
+	return wait + l.pendingSendTime()
 }
 
 // mayRepeat reports whether a request may be repeated now. Unless messages are known to get lost, one request at a time
@@ -84,12 +84,12 @@ func (l *link) mayRepeat(now chain.Time, x *exchange, lossy bool) bool {
 	if l.probe == nil {
 		l.probe = x
 	}
-	return l.receiving == 0 && l.copies < maxActive && (lossy || l.probe == x) && l.chargeRepeat(now, lossy)
+	return l.receiving == 0 && l.copies < maxActive && (lossy || l.probe == x) && l.trySpendRepeatBudget(now, lossy)
 }
 
-// chargeRepeat charges one repeat against the budget, and returns false if the budget is used up. The budget is small unless
+// trySpendRepeatBudget charges one repeat against the budget, and returns false if the budget is used up. The budget is small unless
 // messages are known to get lost, so a peer that is dead, cut off or slow receives few repeats.
-func (l *link) chargeRepeat(now chain.Time, lossy bool) bool {
+func (l *link) trySpendRepeatBudget(now chain.Time, lossy bool) bool {
 	budget := probeBudget
 	if lossy {
 		budget = repeatBudget

@@ -17,16 +17,16 @@ type claimWatch struct {
 	polling bool       // whether a request for the peer's tip is in flight
 }
 
-// claimArrived records that gossip has delivered a claim by the given author.
-func (m *Machine) claimArrived(now chain.Time, author node.Peer) {
+// recordClaimArrival records that gossip has delivered a claim by the given author.
+func (m *Machine) recordClaimArrival(now chain.Time, author node.Peer) {
 	if s := m.sessions[author]; s != nil {
 		s.claims.since, s.claims.claimed, s.claims.answers = now, true, 0
 		delete(m.patience, author)
 	}
 }
 
-// silence returns how long the peer has made no claim, beyond the time that the link needs.
-func (m *Machine) silence(now chain.Time, p node.Peer, s *session) chain.Time {
+// claimSilenceDuration returns how long the peer has made no claim, beyond the time that the link needs.
+func (m *Machine) claimSilenceDuration(now chain.Time, p node.Peer, s *session) chain.Time {
 	return now - s.claims.since - 2*m.roundTrip(p)
 }
 
@@ -36,12 +36,12 @@ func (m *Machine) expectsClaims(p node.Peer, s *session) bool {
 	return s.claims.claimed || m.cfg.Outbound == nil || m.cfg.Outbound(p)
 }
 
-// watchClaims checks a peer's claims for as long as the session lasts.
-func (m *Machine) watchClaims(now chain.Time, p node.Peer, s *session) {
+// monitorPeerSilence checks a peer's claims for as long as the session lasts.
+func (m *Machine) monitorPeerSilence(now chain.Time, p node.Peer, s *session) {
 	if m.sessions[p] != s {
 		return
 	}
-	silence, patience := m.silence(now, p, s), cmp.Or(m.patience[p], reconnectAfter)
+	silence, patience := m.claimSilenceDuration(now, p, s), cmp.Or(m.patience[p], reconnectAfter)
 	// If the peer does not answer either, the link is probably down, and the driver notices that first.
 	stuck := silence >= patience && (s.claims.answers > 1 || silence > timeouts.LocalSilence()+pollAfter)
 	switch {
@@ -50,11 +50,11 @@ func (m *Machine) watchClaims(now chain.Time, p node.Peer, s *session) {
 			m.patience = map[node.Peer]chain.Time{}
 		}
 		m.patience[p] = min(2*patience, reconnectLongest)
-		m.add(Reconnect{p})
+		m.addAction(Reconnect{p})
 	case silence >= pollAfter && s.greeted && !s.claims.polling:
 		m.pollTip(now, p, s)
 	}
-	m.wait(max(pollAfter-silence, pollEvery), func(now chain.Time) { m.watchClaims(now, p, s) })
+	m.scheduleAfter(max(pollAfter-silence, pollEvery), func(now chain.Time) { m.monitorPeerSilence(now, p, s) })
 }
 
 // pollTip asks a peer for its tip with a hello. The hello has no time, because the link may be cut, and the peer would
@@ -62,11 +62,11 @@ func (m *Machine) watchClaims(now chain.Time, p node.Peer, s *session) {
 func (m *Machine) pollTip(now chain.Time, p node.Peer, s *session) {
 	q := node.Request{Want: node.WantHello, Hello: m.speaker.OurHello(now)}
 	q.Hello.Time, s.claims.polling = 0, true
-	m.send(now, &Ask{To: p, Request: q, read: func(_ Checker, got node.Answer, err error) Step {
+	m.sendWithRepeats(now, &Ask{To: p, Request: q, read: func(_ Checker, got node.Answer, err error) Step {
 		return Step{func(now chain.Time) {
 			s.claims.polling = false
 			if err != nil {
-				m.blameBreach(p, err)
+				m.blameIfProtocolError(p, err)
 			} else if m.sessions[p] == s {
 				m.passPolledTip(now, p, s, got.Hello)
 			}
@@ -89,7 +89,7 @@ func (m *Machine) passPolledTip(now chain.Time, p node.Peer, s *session, h node.
 func (m *Machine) SilentPeers(now chain.Time) (silent []node.Peer) {
 	for _, p := range m.peers() {
 		s := m.sessions[p]
-		if m.cfg.WatchClaims && s.claims.answers > 0 && m.silence(now, p, s) >= pollAfter+pollEvery && m.expectsClaims(p, s) {
+		if m.cfg.WatchClaims && s.claims.answers > 0 && m.claimSilenceDuration(now, p, s) >= pollAfter+pollEvery && m.expectsClaims(p, s) {
 			silent = append(silent, p)
 		}
 	}

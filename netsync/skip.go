@@ -19,7 +19,7 @@ func (m *Machine) SkipExchange(now chain.Time, p node.Peer, arrival chain.Time, 
 	}
 	measured := s.link
 	measured.recordRoundTrip(arrival, now)
-	before, after := s.link.timeout(), measured.timeout()
+	before, after := s.link.replyTimeout(), measured.replyTimeout()
 	if arrival-now >= min(before, after) || before != after && !reliable {
 		return false
 	}

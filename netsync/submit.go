@@ -11,7 +11,7 @@ func (m *Machine) SubmitBlock(now chain.Time, b chain.CheckedBlock) (out node.Ou
 	actions, err = m.Run(now, Step{func(now chain.Time) {
 		out = m.callPlayer(now, func(p node.Behaviour) (node.Outcome, error) { return p.Block(now, node.Self, b) })
 		if out.Verdict == node.Accept && !out.Quiet {
-			m.add(m.publish(b.Announce()))
+			m.addAction(m.newPublishAction(b.Announce()))
 		}
 	}})
 	return out, actions, err
@@ -23,7 +23,7 @@ func (m *Machine) SubmitTx(now chain.Time, tx chain.CheckedTx) (out node.Outcome
 	actions, err = m.Run(now, Step{func(now chain.Time) {
 		out = m.callPlayer(now, func(p node.Behaviour) (node.Outcome, error) { return p.Tx(now, node.Self, tx) })
 		if !out.Quiet && (out.Verdict == node.Accept || m.node.Mempool().Has(tx.ID())) {
-			m.add(PublishTx{tx.Tx()})
+			m.addAction(PublishTx{tx.Tx()})
 		}
 	}})
 	return out, actions, err

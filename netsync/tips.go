@@ -16,40 +16,40 @@ type tipClaims struct {
 	made int        // number of claims since the tip changed
 }
 
-// tipMoved schedules a claim about our new tip. The claim must arrive after the block's announcement. Otherwise,
+// scheduleNewTipClaim schedules a claim about our new tip. The claim must arrive after the block's announcement. Otherwise,
 // peers would request the headers up to the new tip.
-func (m *Machine) tipMoved(now chain.Time) {
+func (m *Machine) scheduleNewTipClaim(now chain.Time) {
 	m.tip.made = 0
-	m.claimSoon(now)
+	m.scheduleTipClaim(now)
 }
 
-func (m *Machine) claimSoon(now chain.Time) {
+func (m *Machine) scheduleTipClaim(now chain.Time) {
 	if !m.tip.soon {
 		m.tip.soon = true
-		m.wait(max(m.tip.rest-now, 0)+claimDelay, m.publishClaim)
+		m.scheduleAfter(max(m.tip.rest-now, 0)+claimDelay, m.publishClaim)
 	}
 }
 
-// claimAgain repeats the claim about our tip periodically, because peers forget old claims.
-func (m *Machine) claimAgain(chain.Time) {
-	m.wait(cmp.Or(m.cfg.ClaimEvery, claimEvery), func(now chain.Time) {
+// repeatTipClaim repeats the claim about our tip periodically, because peers forget old claims.
+func (m *Machine) repeatTipClaim(chain.Time) {
+	m.scheduleAfter(cmp.Or(m.cfg.ClaimEvery, claimEvery), func(now chain.Time) {
 		m.relayed.due = true
 		switch {
 		case !m.tip.soon && now >= m.tip.rest:
 			m.publishClaim(now)
 		case m.relayed.outdated:
-			m.claimSoon(now)
+			m.scheduleTipClaim(now)
 		}
-		m.claimAgain(now)
+		m.repeatTipClaim(now)
 	})
 }
 
 func (m *Machine) publishClaim(now chain.Time) {
 	m.tip = tipClaims{rest: now + claimPause, made: m.tip.made + 1}
 	t := m.speaker.OurTip(now)
-	m.add(PublishTip{t, m.reach(now, t)})
-	if m.isLossy(now) && m.tip.made <= claimRepeats {
-		m.claimSoon(now)
+	m.addAction(PublishTip{t, m.chooseClaimAudience(now, t)})
+	if m.hasRecentLoss(now) && m.tip.made <= claimRepeats {
+		m.scheduleTipClaim(now)
 	}
 }
 
@@ -63,10 +63,10 @@ type relayedClaim struct {
 	due      bool // whether the next claim must reach all nodes
 }
 
-// reach decides which nodes need our claim t. In a large network, distant nodes hear from us only every claimEvery,
+// chooseClaimAudience decides which nodes need our claim t. In a large network, distant nodes hear from us only every claimEvery,
 // as long as we extend the tip that they know: they can then only underestimate our depths. If we leave that branch,
 // they must know at once.
-func (m *Machine) reach(now chain.Time, t node.TipClaim) Reach {
+func (m *Machine) chooseClaimAudience(now chain.Time, t node.TipClaim) Reach {
 	if !m.cfg.LimitReach {
 		return AllNow
 	}
@@ -80,10 +80,10 @@ func (m *Machine) reach(now chain.Time, t node.TipClaim) Reach {
 	case !known || ancestor != last.tip:
 		if id != last.tip { // repeat it once, because gossip can miss a node, and a node ignores claims that arrive in a burst
 			m.relayed.due = true
-			m.claimSoon(now)
+			m.scheduleTipClaim(now)
 		}
 		return AllNow
-	case last.due, m.isLossy(now) && now-last.at >= lossyRelayEvery:
+	case last.due, m.hasRecentLoss(now) && now-last.at >= lossyRelayEvery:
 		return AllSoon
 	case audience > last.audience: // a new node must hear of us, or it would not miss us
 		return AllSoon
@@ -103,14 +103,14 @@ type heldClaim struct {
 // waiting, it processes the claim immediately, so that claims about nonexistent blocks do not delay others.
 func (m *Machine) GossipTip(now chain.Time, msg *Message, t node.TipClaim) ([]Action, error) {
 	return m.Run(now, Step{func(now chain.Time) {
-		m.claimArrived(now, t.Peer)
+		m.recordClaimArrival(now, t.Peer)
 		c, id := &heldClaim{msg, t}, m.node.HeaderID(&t.Header)
 		if m.node.Holds(id) || m.waits >= maxClaims || m.knowsHeader(id) {
 			m.judgeClaim(now, c)
 			return
 		}
-		if m.isLossy(now) && t.Peer == msg.From && m.hearings[id] == 0 {
-			m.followClaim(now, c, id)
+		if m.hasRecentLoss(now) && t.Peer == msg.From && m.hearings[id] == 0 {
+			m.processClaimedHeader(now, c, id)
 			return
 		}
 		if m.claims == nil {
@@ -119,22 +119,22 @@ func (m *Machine) GossipTip(now chain.Time, msg *Message, t node.TipClaim) ([]Ac
 		m.waits++
 		m.claims[id] = append(m.claims[id], c)
 		if m.hearings[id] > 0 {
-			m.wait(hearingLimit, func(now chain.Time) { m.releaseClaim(now, id, c) })
+			m.scheduleAfter(hearingLimit, func(now chain.Time) { m.processHeldClaim(now, id, c) })
 			return
 		}
-		m.wait(briefLimit, func(now chain.Time) {
+		m.scheduleAfter(briefLimit, func(now chain.Time) {
 			if m.hearings[id] == 0 {
-				m.releaseClaim(now, id, c)
+				m.processHeldClaim(now, id, c)
 				return
 			}
-			m.wait(hearingLimit, func(now chain.Time) { m.releaseClaim(now, id, c) })
+			m.scheduleAfter(hearingLimit, func(now chain.Time) { m.processHeldClaim(now, id, c) })
 		})
 	}})
 }
 
-// followClaim processes a peer's own claim about a block whose compact block was probably lost. If the block's parent
+// processClaimedHeader processes a peer's own claim about a block whose compact block was probably lost. If the block's parent
 // is known, the header in the claim saves a request for headers.
-func (m *Machine) followClaim(now chain.Time, c *heldClaim, id chain.Hash) {
+func (m *Machine) processClaimedHeader(now chain.Time, c *heldClaim, id chain.Hash) {
 	if !m.knowsHeader(c.claim.Header.Prev) {
 		m.judgeClaim(now, c)
 		return
@@ -162,8 +162,8 @@ func (m *Machine) judgeClaim(now chain.Time, c *heldClaim) {
 	}
 }
 
-// releaseClaim processes a waiting claim, unless it has already been processed.
-func (m *Machine) releaseClaim(now chain.Time, id chain.Hash, c *heldClaim) {
+// processHeldClaim processes a waiting claim, unless it has already been processed.
+func (m *Machine) processHeldClaim(now chain.Time, id chain.Hash, c *heldClaim) {
 	at := slices.Index(m.claims[id], c)
 	if at < 0 {
 		return
@@ -175,9 +175,9 @@ func (m *Machine) releaseClaim(now chain.Time, id chain.Hash, c *heldClaim) {
 	m.judgeClaim(now, c)
 }
 
-// releaseClaims processes all claims that wait for a block.
-func (m *Machine) releaseClaims(now chain.Time, id chain.Hash) {
+// processHeldClaims processes all claims that wait for a block.
+func (m *Machine) processHeldClaims(now chain.Time, id chain.Hash) {
 	for _, c := range slices.Clone(m.claims[id]) {
-		m.releaseClaim(now, id, c)
+		m.processHeldClaim(now, id, c)
 	}
 }

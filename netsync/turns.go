@@ -14,8 +14,8 @@ type turn struct {
 	begin   func(now chain.Time)
 }
 
-// enter starts a job as soon as the limit allows. When the job ends, it must call leave.
-func (t *turns) enter(now chain.Time, job turn) {
+// startOrQueue starts a job as soon as the limit allows. When the job ends, it must call leave.
+func (t *turns) startOrQueue(now chain.Time, job turn) {
 	if t.running < t.most {
 		t.running++
 		job.begin(now)
@@ -24,8 +24,8 @@ func (t *turns) enter(now chain.Time, job turn) {
 	t.waiting = append(t.waiting, job)
 }
 
-// leave ends a job and starts queued ones. It skips jobs whose result is no longer needed.
-func (t *turns) leave(now chain.Time) {
+// finishAndStartQueued ends a job and starts queued ones. It skips jobs whose result is no longer needed.
+func (t *turns) finishAndStartQueued(now chain.Time) {
 	t.running--
 	for t.running < t.most && len(t.waiting) > 0 {
 		next := t.waiting[0]

@@ -14,13 +14,13 @@ func TestConcurrentCompactBlockReconstructionsAreLimited(t *testing.T) {
 	var begun []int
 	const many = 10 * maxReads
 	for i := range many {
-		s.enter(0, turn{func() bool { return i == maxReads }, func(chain.Time) { begun = append(begun, i) }})
+		s.startOrQueue(0, turn{func() bool { return i == maxReads }, func(chain.Time) { begun = append(begun, i) }})
 	}
 	if len(begun) != maxReads {
 		t.Errorf("%d run at a time, want %d", len(begun), maxReads)
 	}
 	for s.running > 0 {
-		s.leave(0)
+		s.finishAndStartQueued(0)
 	}
 	if len(begun) != many-1 || slices.Contains(begun, maxReads) || !slices.IsSorted(begun) {
 		t.Errorf("begun: %v", begun)

@@ -24,15 +24,15 @@ func (n *Node) Answer(now chain.Time, from Peer, q Request) (Answer, error) {
 		a.Way, a.Headers, err = n.headersAfter(q.Locator, q.Toward)
 	case WantAnnouncement:
 		if a.Announcement = n.findPartialBlock(q.IDs); a.Announcement == nil {
-			a.Load, err = n.onlyComplete(q.IDs)
+			a.Load, err = n.filterCompleteBlocks(q.IDs)
 		}
 	case WantBodies, WantTxs:
-		a.Load, err = n.onlyComplete(q.IDs)
+		a.Load, err = n.filterCompleteBlocks(q.IDs)
 		a.Index = q.Index
 	case WantPool:
-		a.IDs = n.cachedPoolList(now)
+		a.IDs = n.cachedMempoolIDs(now)
 	case WantPoolTxs:
-		a.Txs = n.poolTxs(q.IDs)
+		a.Txs = n.mempoolTxsByID(q.IDs)
 	}
 	return a, err
 }
@@ -44,10 +44,10 @@ type listing struct {
 	at  chain.Time // when the list was created
 }
 
-// cachedPoolList returns the ids of the transactions in the mempool, highest fee rate first. Sorting a large mempool
+// cachedMempoolIDs returns the ids of the transactions in the mempool, highest fee rate first. Sorting a large mempool
 // is slow, so the list is cached. After a change of the mempool, the old list remains in use for a time that is
 // proportional to the size of the mempool.
-func (n *Node) cachedPoolList(now chain.Time) []chain.Hash {
+func (n *Node) cachedMempoolIDs(now chain.Time) []chain.Hash {
 	old, seq := n.poolList, n.pool.Seq()
 	if old.ids == nil || seq != old.seq && now-old.at >= chain.Time(n.pool.Len()/listedPerMilli) {
 		n.poolList = listing{n.pool.IDs(MaxPoolIDs), seq, now}
@@ -66,7 +66,7 @@ func (n *Node) findPartialBlock(ids []chain.Hash) *chain.Announcement {
 	return nil
 }
 
-func (n *Node) poolTxs(ids []chain.Hash) (txs []*chain.Tx) {
+func (n *Node) mempoolTxsByID(ids []chain.Hash) (txs []*chain.Tx) {
 	given := map[chain.Hash]bool{}
 	size := 0
 	for _, id := range ids[:min(len(ids), MaxPoolTxs)] {
@@ -98,13 +98,13 @@ func (a *Answer) Fill(w Want, bodies []chain.RawBlock) error {
 	case WantAnnouncement:
 		a.Announcement = b.Announce()
 	case WantTxs:
-		a.addIndexedTxs(b)
+		a.addRequestedTxs(b)
 	}
 	return nil
 }
 
-// addIndexedTxs adds to the answer the transactions of b whose indices are in a.Index.
-func (a *Answer) addIndexedTxs(b *chain.Block) {
+// addRequestedTxs adds to the answer the transactions of b whose indices are in a.Index.
+func (a *Answer) addRequestedTxs(b *chain.Block) {
 	for k, i := range a.Index {
 		rising := k == 0 || a.Index[k-1] < i // ignore repeated indices, so that a short request cannot cause a long answer
 		if rising && uint64(i) < uint64(len(b.Txs)) {
@@ -115,13 +115,16 @@ func (a *Answer) addIndexedTxs(b *chain.Block) {
 
 // OurHello returns the hello that this node sends to its peers.
 func (n *Node) OurHello(now chain.Time) Hello {
-	return Hello{Genesis: n.p.GenesisID(), Tip: n.OurTip(now), Time: now - n.clockBehind, Agent: n.cfg.Agent, Ends: n.cachedBranchEnds(now)}
+	return Hello{
+		Genesis: n.p.GenesisID(), Tip: n.OurTip(now), Time: now - n.clockBehind, Agent: n.cfg.Agent,
+		Ends: n.cachedSideBranchTips(now),
+	}
 }
 
-// cachedBranchEnds returns the tips of the side branches. It caches the list, because finding them takes a search of
+// cachedSideBranchTips returns the tips of the side branches. It caches the list, because finding them takes a search of
 // the whole tree, and repeated requests must not keep the node busy. The larger the tree, the longer the list is
 // reused.
-func (n *Node) cachedBranchEnds(now chain.Time) []chain.Hash {
+func (n *Node) cachedSideBranchTips(now chain.Time) []chain.Hash {
 	if now-n.branchEnds.at >= chain.Time(len(n.tree.m)/walkedPerMilli) {
 		n.branchEnds = listing{ids: n.sideBranchTips(), at: now}
 	}
@@ -133,7 +136,7 @@ func (n *Node) cachedBranchEnds(now chain.Time) []chain.Hash {
 func (n *Node) sideBranchTips() []chain.Hash {
 	var ends []*entry
 	for _, e := range n.tree.m {
-		if e.complete() && e.stored && len(e.children) == 0 && e != n.tip && !n.tooFarBehind(e) {
+		if e.hasAllBodies() && e.stored && len(e.children) == 0 && e != n.tip && !n.tooFarBehind(e) {
 			ends = append(ends, e)
 		}
 	}
@@ -163,7 +166,7 @@ func (n *Node) headersAfter(locator []chain.Hash, toward chain.Hash) (BlockRange
 	if err != nil {
 		return BlockRange{}, nil, err
 	}
-	if end == nil || !end.complete() { // use the best chain instead, because a long branch without bodies may be worthless
+	if end == nil || !end.hasAllBodies() { // use the best chain instead, because a long branch without bodies may be worthless
 		end = n.tip
 	}
 	way, hs, err := n.headersTo(end, locator)
@@ -177,11 +180,11 @@ func (n *Node) headersAfter(locator []chain.Hash, toward chain.Hash) (BlockRange
 // and the locator contain. If the first of these headers are not in memory, way names them, and hs contains only the
 // others. The error is errFar or comes from the store.
 func (n *Node) headersTo(end *entry, locator []chain.Hash) (way BlockRange, hs []chain.Header, err error) {
-	start, err := n.lastCommon(locator, n.tree.walk(end, maxWalk))
+	start, err := n.findLocatorFork(locator, n.tree.newWalk(end, maxWalk))
 	if err != nil {
 		return way, nil, err
 	}
-	last := n.tree.walk(end, maxWalk)
+	last := n.tree.newWalk(end, maxWalk)
 	if err := last.descendTo(start.State.Height + MaxHeaders); err != nil {
 		return way, nil, err
 	}
@@ -192,7 +195,7 @@ func (n *Node) headersTo(end *entry, locator []chain.Hash) (way BlockRange, hs [
 			break
 		}
 		hs = append(hs, e.Header)
-		id = e.parent()
+		id = e.parentID()
 	}
 	slices.Reverse(hs)
 	return way, hs, nil
@@ -215,9 +218,9 @@ func (a *Answer) Follow(stored func(chain.Hash) (Entry, error)) error {
 	return nil
 }
 
-// lastCommon returns the first block in a locator that is on the branch of the given walk. If there is none, it
+// findLocatorFork returns the first block in a locator that is on the branch of the given walk. If there is none, it
 // returns the genesis. Locators list the highest block first; ids in the wrong order are skipped.
-func (n *Node) lastCommon(locator []chain.Hash, down *walk) (*entry, error) {
+func (n *Node) findLocatorFork(locator []chain.Hash, down *walk) (*entry, error) {
 	for _, id := range locator[:min(len(locator), MaxLocator)] {
 		e, err := n.tree.get(id)
 		if err != nil {
@@ -233,17 +236,17 @@ func (n *Node) lastCommon(locator []chain.Hash, down *walk) (*entry, error) {
 			return e, nil
 		}
 	}
-	return n.tree.mustGet(n.p.GenesisID())
+	return n.tree.requireEntry(n.p.GenesisID())
 }
 
-func (n *Node) onlyComplete(ids []chain.Hash) ([]chain.Hash, error) {
+func (n *Node) filterCompleteBlocks(ids []chain.Hash) ([]chain.Hash, error) {
 	var list []chain.Hash
 	for _, id := range ids[:min(len(ids), MaxBodies)] {
 		e, err := n.tree.get(id)
 		if err != nil {
 			return nil, err
 		}
-		if e != nil && e.stored && e.complete() {
+		if e != nil && e.stored && e.hasAllBodies() {
 			list = append(list, id)
 		}
 	}

@@ -44,7 +44,7 @@ func (n *Node) HalfFilled() int { return len(n.partial) }
 func (n *Node) Loose() int { return len(n.orphanTxs) }
 
 // Run returns the number of bodies per request.
-func (n *Node) Run() int { return n.requestSize() }
+func (n *Node) Run() int { return n.bodiesPerRequest() }
 
 // Flying returns the number of requested bodies.
 func (n *Node) Flying() int { return len(n.requested) }
@@ -106,7 +106,7 @@ func (n *Node) soundTree() error {
 func (n *Node) soundEntry(e *entry) error {
 	open := true
 	for _, c := range e.children {
-		if n.tree.m[c.id()] != c || c.parent() != e.id() {
+		if n.tree.m[c.id()] != c || c.parentID() != e.id() {
 			return fmt.Errorf("%v is not a child in memory", c.id())
 		}
 		open = open && c.Status == Condemned
@@ -129,7 +129,7 @@ func (n *Node) soundStored(e *entry) error {
 	if s, err := n.cfg.Store.Entry(e.id()); err != nil || s.Status != e.Status {
 		return fmt.Errorf("in memory %d, stored %d, %v", e.Status, s.Status, err)
 	}
-	_, err := n.cfg.Store.Entry(e.parent())
+	_, err := n.cfg.Store.Entry(e.parentID())
 	if err != nil {
 		return fmt.Errorf("its parent is not stored: %w", err)
 	}
@@ -139,7 +139,7 @@ func (n *Node) soundStored(e *entry) error {
 // Refuse returns the verdict for an error, or the error if it is internal.
 func Refuse(err error) (v Verdict, why, ours error) {
 	var out Outcome
-	ours = out.refuse(err)
+	ours = out.setVerdictFromError(err)
 	return out.Verdict, out.Why, ours
 }
 

@@ -15,9 +15,9 @@ type firstSeen struct {
 	next   int
 }
 
-// note stores when an id was first seen, and from which peer. The parameter most is the maximum number of entries.
+// record stores when an id was first seen, and from which peer. The parameter most is the maximum number of entries.
 // Once there are that many, each new entry replaces the oldest.
-func (s *firstSeen) note(id chain.Hash, now chain.Time, from Peer, most int) {
+func (s *firstSeen) record(id chain.Hash, now chain.Time, from Peer, most int) {
 	if _, known := s.sights[id]; known || most < 1 {
 		return
 	}

@@ -12,7 +12,7 @@ import (
 func (n *Node) Tx(now chain.Time, from Peer, tx chain.CheckedTx) (Outcome, error) {
 	var out Outcome
 	if from != Self && n.Joining() {
-		err := out.refuse(ErrSyncing)
+		err := out.setVerdictFromError(ErrSyncing)
 		return out, err
 	}
 	err := n.addToMempool(now, from, tx, &out)
@@ -23,7 +23,7 @@ func (n *Node) Tx(now chain.Time, from Peer, tx chain.CheckedTx) (Outcome, error
 	if chain.KindOf(err) == chain.MissingCoin && from != Self { // only orphans from peers are kept; our own users get an error instead
 		n.keepOrphanTx(from, tx)
 	}
-	err = out.refuse(err)
+	err = out.setVerdictFromError(err)
 	return out, err
 }
 
@@ -31,23 +31,23 @@ func (n *Node) addToMempool(now chain.Time, from Peer, tx chain.CheckedTx, out *
 	if n.pool.Has(tx.ID()) && from != Self || n.isConfirmed(tx.ID()) {
 		return ErrKnown
 	}
-	found, err := n.admit(tx)
+	found, err := n.checkTxInputs(tx)
 	if err != nil {
 		return err
 	}
 	_, kept := n.OwnTx(tx.ID()) // a peer may return a user's payment
 	replaced, err := n.pool.Add(now, tx, from == Self || kept)
-	n.keepRemoved()
+	n.keepRemovedOwnTxs()
 	if err != nil {
 		return err
 	}
 	n.pool.Learn(tx, found)
-	n.firstSeen.note(tx.ID(), now, from, n.cfg.Sights)
+	n.firstSeen.record(tx.ID(), now, from, n.cfg.Sights)
 	out.Fees = true
 	if kept {
 		n.removeOwnTx(tx.ID())
 	}
-	return n.admitFreed(now, replaced, out)
+	return n.retryOwnTxsAfterReplace(now, replaced, out)
 }
 
 func (n *Node) isConfirmed(id chain.Hash) bool {
@@ -55,12 +55,14 @@ func (n *Node) isConfirmed(id chain.Hash) bool {
 	return ok && f.Reason == mempool.Confirmed
 }
 
-// admit checks whether the next block could include tx. It returns the coins that tx spends, in the order of its
+// checkTxInputs checks whether the next block could include tx. It returns the coins that tx spends, in the order of its
 // inputs.
-func (n *Node) admit(tx chain.CheckedTx) ([]*chain.Coin, error) { return n.admitTo(n.pool, tx) }
+func (n *Node) checkTxInputs(tx chain.CheckedTx) ([]*chain.Coin, error) {
+	return n.checkTxInputsWithPool(n.pool, tx)
+}
 
-// admitTo is like admit, but also accepts coins created by transactions in the given pool instead of the node's own.
-func (n *Node) admitTo(pool *mempool.Pool, tx chain.CheckedTx) ([]*chain.Coin, error) {
+// checkTxInputsWithPool is like admit, but also accepts coins created by transactions in the given pool instead of the node's own.
+func (n *Node) checkTxInputsWithPool(pool *mempool.Pool, tx chain.CheckedTx) ([]*chain.Coin, error) {
 	want := make([]chain.OutPoint, len(tx.Tx().Inputs))
 	for i := range want {
 		want[i] = tx.Tx().Inputs[i].Prev
@@ -127,7 +129,7 @@ func (n *Node) Pool(now chain.Time, from Peer, ids []chain.Hash) (Outcome, error
 		}
 	}
 	var out Outcome
-	if err := n.readmit(now, from, removed, &out); err != nil {
+	if err := n.readmitRemovedTxs(now, from, removed, &out); err != nil {
 		return out, err
 	}
 	for part := range slices.Chunk(missing, MaxPoolTxs/4) {
@@ -136,9 +138,9 @@ func (n *Node) Pool(now chain.Time, from Peer, ids []chain.Hash) (Outcome, error
 	return out, nil
 }
 
-// readmit tries to add transactions that left the mempool and that a peer still has. The reason for their removal,
+// readmitRemovedTxs tries to add transactions that left the mempool and that a peer still has. The reason for their removal,
 // such as a conflicting block or a full mempool, may be gone. The mempool remembers them, so they need no download.
-func (n *Node) readmit(now chain.Time, from Peer, txs []chain.CheckedTx, out *Outcome) error {
+func (n *Node) readmitRemovedTxs(now chain.Time, from Peer, txs []chain.CheckedTx, out *Outcome) error {
 	if len(txs) == 0 || n.Joining() {
 		return nil
 	}
@@ -167,8 +169,8 @@ func (n *Node) updateMempool(now chain.Time, p *reorgPlan, from *entry, out *Out
 	if err := n.recheckMempool(now, len(p.undone) > 0, n.tip.State.Height < from.State.Height); err != nil {
 		return nil, err
 	}
-	n.keepRemoved()
-	n.keepAdopted(now, p)
+	n.keepRemovedOwnTxs()
+	n.keepUndoneAdoptedTxs(now, p)
 	if err := n.retryOwnTxs(now, p, out); err != nil {
 		return nil, err
 	}
@@ -196,7 +198,7 @@ func idsOf(steps []Step) map[chain.Hash]bool {
 func (n *Node) recheckMempool(now chain.Time, undone, shorter bool) error {
 	var fault error
 	admit := func(tx chain.CheckedTx) error {
-		_, err := n.admit(tx)
+		_, err := n.checkTxInputs(tx)
 		if isInternal(err) {
 			fault = err
 		}
@@ -232,7 +234,7 @@ type Reorg struct {
 	Fates    []mempool.Fate // what happened to each transaction in a disconnected block, oldest first
 }
 
-func (n *Node) record(now chain.Time, from *entry, p *reorgPlan, fates []mempool.Fate) {
+func (n *Node) recordReorg(now chain.Time, from *entry, p *reorgPlan, fates []mempool.Fate) {
 	r := Reorg{Time: now, From: from.State, To: n.tip.State, Fork: p.fork.State, Fates: fates}
 	for _, e := range p.undone {
 		r.Undone = append(r.Undone, e.id())

@@ -56,8 +56,8 @@ func (s *blockQueue) removeAt(i int) {
 	s.list = slices.Delete(s.list, i, i+1)
 }
 
-// remove removes the matching blocks from the queue and returns them.
-func (s *blockQueue) remove(match func(incomingBlock) bool) (taken []incomingBlock) {
+// takeMatching removes the matching blocks from the queue and returns them.
+func (s *blockQueue) takeMatching(match func(incomingBlock) bool) (taken []incomingBlock) {
 	s.list = slices.DeleteFunc(s.list, func(a incomingBlock) bool {
 		if !match(a) {
 			return false

@@ -24,7 +24,7 @@ const maxOwnTries = 1000
 // the mempool.
 func (n *Node) Resubmit(now chain.Time, tx chain.CheckedTx) (out Outcome, err error) {
 	if _, kept := n.OwnTx(tx.ID()); kept && n.hasMempoolConflict(tx) {
-		err = out.refuse(ErrKnown)
+		err = out.setVerdictFromError(ErrKnown)
 		return out, err
 	}
 	out, err = n.Tx(now, Self, tx)
@@ -98,16 +98,16 @@ func (n *Node) removeOwnTx(id chain.Hash) {
 	n.ownTxs = slices.DeleteFunc(n.ownTxs, func(tx chain.CheckedTx) bool { return tx.ID() == id })
 }
 
-// keepRemoved adds to ownTxs the users' payments that have left the mempool unconfirmed.
-func (n *Node) keepRemoved() {
+// keepRemovedOwnTxs adds to ownTxs the users' payments that have left the mempool unconfirmed.
+func (n *Node) keepRemovedOwnTxs() {
 	for _, f := range n.pool.TakeRemoved() {
 		n.Keep(f.Tx)
 	}
 }
 
-// keepAdopted keeps the adopted payments that a reorg has disconnected, or marks them as own if they have returned to
+// keepUndoneAdoptedTxs keeps the adopted payments that a reorg has disconnected, or marks them as own if they have returned to
 // the mempool.
-func (n *Node) keepAdopted(now chain.Time, p *reorgPlan) {
+func (n *Node) keepUndoneAdoptedTxs(now chain.Time, p *reorgPlan) {
 	for _, s := range slices.Backward(p.undoSteps()) {
 		for _, tx := range s.Bodies[0].Txs() {
 			switch {
@@ -178,8 +178,8 @@ func (n *Node) admitOwnTxs(now chain.Time, try func(chain.CheckedTx) bool, arriv
 	return nil
 }
 
-// admitFreed tries the payments in ownTxs that spend the same coins as transactions that have just been replaced.
-func (n *Node) admitFreed(now chain.Time, replaced []chain.CheckedTx, out *Outcome) error {
+// retryOwnTxsAfterReplace tries the payments in ownTxs that spend the same coins as transactions that have just been replaced.
+func (n *Node) retryOwnTxsAfterReplace(now chain.Time, replaced []chain.CheckedTx, out *Outcome) error {
 	if len(replaced) == 0 {
 		return nil
 	}

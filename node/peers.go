@@ -90,10 +90,10 @@ func (n *Node) Hello(now chain.Time, from Peer, h Hello) (Outcome, error) {
 			Kind: "wrong-genesis", Detail: "the peer's network has the genesis " + h.Genesis.String(),
 		}}, nil
 	}
-	p := n.peer(from, true)
+	p := n.findOrAddPeer(from, true)
 	if !p.connected {
-		p.connect()
-		n.listConnected(p)
+		p.resetForNewConnection()
+		n.addToConnectedList(p)
 	}
 	n.recordClockOffset(now, p, h.Time)
 	p.delay.reset(now, h)
@@ -101,10 +101,10 @@ func (n *Node) Hello(now chain.Time, from Peer, h Hello) (Outcome, error) {
 	h.Tip.Peer = from
 	out, err := n.Tip(now, from, h.Tip)
 	if err == nil {
-		err = n.askBranchHeaders(now, &out)
+		err = n.askSideBranchHeaders(now, &out)
 	}
 	if err == nil {
-		err = n.requestFrom(now, p, &out)
+		err = n.requestBodiesFromNewPeer(now, p, &out)
 	}
 	out.Verdict, out.Why = Accept, nil
 	if n.cfg.PoolEvery < 0 {
@@ -121,10 +121,10 @@ func (n *Node) Hello(now chain.Time, from Peer, h Hello) (Outcome, error) {
 	return out, err
 }
 
-// connect resets a peer's state for a new connection, because requests from an earlier connection will not be
+// resetForNewConnection resets a peer's state for a new connection, because requests from an earlier connection will not be
 // answered. The claim counter restarts at 0: the peer itself is about to send its claim, so a lower counter does not
 // mean that the claim is a replay.
-func (p *peer) connect() {
+func (p *peer) resetForNewConnection() {
 	p.connected, p.headersAskedAt, p.fruitless, p.pausedUntil, p.highestHeader = true, 0, 0, 0, 0
 	p.window, p.bodyTime = firstWindow, 0
 	p.claim.Counter = 0
@@ -177,7 +177,7 @@ func (n *Node) Tip(now chain.Time, from Peer, t TipClaim) (Outcome, error) {
 	if t.Peer == n.cfg.Peer || t.Peer == Self {
 		return Outcome{Verdict: Ignore, Why: ErrKnown}, nil
 	}
-	p := n.peer(t.Peer, false)
+	p := n.findOrAddPeer(t.Peer, false)
 	if p == nil {
 		return Outcome{Verdict: Ignore, Why: ErrFull}, nil
 	}
@@ -187,36 +187,36 @@ func (n *Node) Tip(now chain.Time, from Peer, t TipClaim) (Outcome, error) {
 	p.claim, p.tip, p.seen, n.claimsDue = t, n.HeaderID(&t.Header), now, 0
 	p.delay.estimate(now, t.Counter, p.connected)
 	p.delay.latest = max(p.delay.latest, t.Held)
-	if n.isAhead(p) {
+	if n.peerClaimsMoreWork(p) {
 		n.peersDue = 0
 	}
 	e, err := n.tree.get(p.tip)
 	if err != nil {
 		return out, err
 	}
-	if e == nil && n.worthFetching(t.Work) {
+	if e == nil && n.isBranchWorthFetching(t.Work) {
 		err = n.askHeaders(now, from, n.heaviestHeader(), p.tip, &out)
 		return out, err
 	}
-	if e != nil && !e.complete() {
-		err = n.requestFromFollower(now, p, e, &out)
+	if e != nil && !e.hasAllBodies() {
+		err = n.requestBodyFromFollower(now, p, e, &out)
 	}
 	return out, err
 }
 
-// worthFetching reports whether a branch with the given work is not too far behind ours.
-func (n *Node) worthFetching(w chain.Work) bool {
+// isBranchWorthFetching reports whether a branch with the given work is not too far behind ours.
+func (n *Node) isBranchWorthFetching(w chain.Work) bool {
 	return w.Plus(n.tip.State.Bits.Work().Times(maxBehind)).Cmp(n.tip.State.Work) > 0
 }
 
-// peer returns the record of a peer, and creates it if necessary. If there are too many records, the new one replaces
-// the oldest record of a peer that is not connected. If all recorded peers are connected, peer returns nil, unless
+// findOrAddPeer returns the record of a peer, and creates it if necessary. If there are too many records, the new one replaces
+// the oldest record of a peer that is not connected. If all recorded peers are connected, findOrAddPeer returns nil, unless
 // connects is true: a connecting peer always gets a record, because the driver limits the number of connected peers.
-func (n *Node) peer(name Peer, connects bool) *peer {
+func (n *Node) findOrAddPeer(name Peer, connects bool) *peer {
 	if p := n.peers[name]; p != nil {
 		return p
 	}
-	if len(n.peers) >= maxClaims && !n.evictClaim() && !connects {
+	if len(n.peers) >= maxClaims && !n.evictOldestOfflinePeer() && !connects {
 		return nil
 	}
 	p := &peer{name: name}
@@ -224,7 +224,7 @@ func (n *Node) peer(name Peer, connects bool) *peer {
 	return p
 }
 
-func (n *Node) evictClaim() bool {
+func (n *Node) evictOldestOfflinePeer() bool {
 	var oldest *peer
 	for _, p := range n.peers {
 		if !p.connected && (oldest == nil || p.seen < oldest.seen || p.seen == oldest.seen && p.name < oldest.name) {
@@ -237,7 +237,7 @@ func (n *Node) evictClaim() bool {
 	return oldest != nil
 }
 
-func (n *Node) forgetClaims(now chain.Time) {
+func (n *Node) expireTipClaims(now chain.Time) {
 	for name, p := range n.peers {
 		if p.seen != 0 && now-p.seen > claimLife {
 			p.seen = 0

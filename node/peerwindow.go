@@ -19,11 +19,11 @@ const (
 
 // canServeBody reports whether e's body can be requested from the peer now: the peer should have the body, and its window
 // must allow another request.
-func (p *peer) canServeBody(e *entry) bool { return p.requested < p.window && p.claimsBlock(e) }
+func (p *peer) canServeBody(e *entry) bool { return p.requested < p.window && p.shouldHaveBody(e) }
 
-// claimsBlock reports whether the peer should have e's body, because it announced the block or claims at least as
+// shouldHaveBody reports whether the peer should have e's body, because it announced the block or claims at least as
 // much work.
-func (p *peer) claimsBlock(e *entry) bool {
+func (p *peer) shouldHaveBody(e *entry) bool {
 	return p.connected && (p.name == e.source || p.claim.Work.Cmp(e.State.Work) >= 0)
 }
 
@@ -34,7 +34,7 @@ const onlyPeerWindow = 3 * minBatch
 // onlyPeer returns the only connected peer if e's body can be requested from it. The peer's usual window may be
 // exceeded, up to onlyPeerWindow. If there are several peers, onlyPeer returns nil.
 func onlyPeer(all []*peer, e *entry) *peer {
-	if len(all) == 1 && all[0].requested < onlyPeerWindow && all[0].claimsBlock(e) {
+	if len(all) == 1 && all[0].requested < onlyPeerWindow && all[0].shouldHaveBody(e) {
 		return all[0]
 	}
 	return nil
@@ -48,15 +48,17 @@ func (p *peer) lessLoaded(q *peer) bool { return (p.requested+1)*q.window < (q.r
 // disk, but small enough to have several in flight.
 const answerBytes = 1 << 20
 
-// requestSize returns how many bodies to put into one request, so that the answer has about answerBytes. It is based
+// bodiesPerRequest returns how many bodies to put into one request, so that the answer has about answerBytes. It is based
 // on the size of recent bodies.
-func (n *Node) requestSize() int { return max(minBatch, min(answerBytes/n.typicalSize, MaxBodies)) }
+func (n *Node) bodiesPerRequest() int {
+	return max(minBatch, min(answerBytes/n.typicalSize, MaxBodies))
+}
 
-// maxRequested returns the maximum number of bodies that may be requested at a time, from all peers together.
-func (n *Node) maxRequested() int { return maxInFlight / MaxBodies * n.requestSize() }
+// maxBodiesInFlight returns the maximum number of bodies that may be requested at a time, from all peers together.
+func (n *Node) maxBodiesInFlight() int { return maxInFlight / MaxBodies * n.bodiesPerRequest() }
 
-// updateTypicalSize updates the moving average of body sizes.
-func (n *Node) updateTypicalSize(size int) { n.typicalSize = max(1, (7*n.typicalSize+size)/8) }
+// updateAverageBodySize updates the moving average of body sizes.
+func (n *Node) updateAverageBodySize(size int) { n.typicalSize = max(1, (7*n.typicalSize+size)/8) }
 
 // requestBatch collects consecutive bodies that are requested from the same peer in one request.
 type requestBatch struct {
@@ -64,10 +66,10 @@ type requestBatch struct {
 	left int
 }
 
-// choosePeer returns the peer from which to request a body, or nil. It continues the current batch if possible.
+// choosePeerForBody returns the peer from which to request a body, or nil. It continues the current batch if possible.
 // Otherwise, it prefers the peer that uses the smallest share of its window, then the peer that announced the block.
-// If an earlier request for the body failed, entry.next chooses the peer instead.
-func (n *Node) choosePeer(e *entry, t *requestBatch) *peer {
+// If an earlier request for the body failed, entry.nextPeerToAsk chooses the peer instead.
+func (n *Node) choosePeerForBody(e *entry, t *requestBatch) *peer {
 	if t.left > 0 && t.p.canServeBody(e) && e.failures == 0 {
 		t.left--
 		return t.p
@@ -79,7 +81,7 @@ func (n *Node) choosePeer(e *entry, t *requestBatch) *peer {
 		return one
 	}
 	if e.failures > 0 {
-		return e.next(list)
+		return e.nextPeerToAsk(list)
 	}
 	best := list[0]
 	for _, p := range list[1:] {
@@ -87,36 +89,36 @@ func (n *Node) choosePeer(e *entry, t *requestBatch) *peer {
 			best = p
 		}
 	}
-	*t = requestBatch{best, n.requestSize() - 1}
+	*t = requestBatch{best, n.bodiesPerRequest() - 1}
 	return best
 }
 
-// next returns the peer to ask for e's body after a failure. It prefers a peer that has not been asked yet. If all
+// nextPeerToAsk returns the peer to ask for e's body after a failure. It prefers a peer that has not been asked yet. If all
 // have been asked, it returns the one that failed longest ago.
-func (e *entry) next(list []*peer) *peer {
-	return slices.MinFunc(list, func(a, b *peer) int { return cmp.Compare(e.failedAt(a), e.failedAt(b)) })
+func (e *entry) nextPeerToAsk(list []*peer) *peer {
+	return slices.MinFunc(list, func(a, b *peer) int { return cmp.Compare(e.peerFailureTime(a), e.peerFailureTime(b)) })
 }
 
-// failedAt returns when the peer last failed to send e's body, or 0 if it has not failed.
-func (e *entry) failedAt(p *peer) chain.Time {
-	if i := e.failureOf(p.name); i >= 0 {
+// peerFailureTime returns when the peer last failed to send e's body, or 0 if it has not failed.
+func (e *entry) peerFailureTime(p *peer) chain.Time {
+	if i := e.failedPeerIndex(p.name); i >= 0 {
 		return e.failedPeers[i].at
 	}
 	return 0
 }
 
-// failureOf returns the index of a peer in failedPeers, or −1 if it is not in the list.
-func (e *entry) failureOf(name Peer) int {
+// failedPeerIndex returns the index of a peer in failedPeers, or −1 if it is not in the list.
+func (e *entry) failedPeerIndex(name Peer) int {
 	return slices.IndexFunc(e.failedPeers, func(v failedPeer) bool { return v.peer == name })
 }
 
-// bodyReceived updates a peer's window and speed after a requested body arrived.
-func (n *Node) bodyReceived(now chain.Time, from Peer, e *entry) {
+// updatePeerWindowAndSpeed updates a peer's window and speed after a requested body arrived.
+func (n *Node) updatePeerWindowAndSpeed(now chain.Time, from Peer, e *entry) {
 	p := n.peers[from]
 	if p == nil || e.askedAt == 0 || e.askedPeer != from {
 		return
 	}
-	p.window = min(p.window+1, maxPerPeer/MaxBodies*n.requestSize())
+	p.window = min(p.window+1, maxPerPeer/MaxBodies*n.bodiesPerRequest())
 	took := now - e.askedAt
 	if p.bodyTime == 0 {
 		p.bodyTime = max(took, 1)
@@ -124,16 +126,16 @@ func (n *Node) bodyReceived(now chain.Time, from Peer, e *entry) {
 	p.bodyTime = max((3*p.bodyTime+took)/4, 1)
 }
 
-// shrinkWindow reduces a peer's window after a failed request.
-func (n *Node) shrinkWindow(name Peer) {
+// shrinkPeerWindow reduces a peer's window after a failed request.
+func (n *Node) shrinkPeerWindow(name Peer) {
 	if p := n.peers[name]; p != nil {
 		p.window = max(p.window*3/4, 1)
 	}
 }
 
-// reassignSlowPeer cancels all requests to a peer that delays the first missing body too long: for more than twice
+// cancelSlowPeerRequests cancels all requests to a peer that delays the first missing body too long: for more than twice
 // the time that another peer would need. Bodies from the slow peer are still accepted if they arrive.
-func (n *Node) reassignSlowPeer(now chain.Time, first *entry) {
+func (n *Node) cancelSlowPeerRequests(now chain.Time, first *entry) {
 	slow := n.peers[first.askedPeer]
 	if first.askedAt == 0 || slow == nil || n.partial[first.id()] != nil {
 		return
@@ -146,7 +148,7 @@ func (n *Node) reassignSlowPeer(now chain.Time, first *entry) {
 	slow.window, slow.bodyTime = 1, max(slow.bodyTime, now-first.askedAt)
 	for _, e := range n.requested {
 		if e.askedPeer == slow.name && n.partial[e.id()] == nil {
-			n.clearRequest(e)
+			n.clearBodyRequest(e)
 		}
 	}
 }

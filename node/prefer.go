@@ -12,7 +12,7 @@ func (n *Node) Prefer(now chain.Time, id chain.Hash) (Outcome, error) {
 		return out, err
 	case e == nil:
 		return Outcome{Verdict: Ignore, Why: ErrUnknown}, nil
-	case e == n.tip || !e.complete() || !e.valid() || n.hasBetterBranch(e):
+	case e == n.tip || !e.hasAllBodies() || !e.valid() || n.hasBetterBranch(e):
 		return out, nil
 	}
 	moved, err := n.moveTip(now, e, &out)

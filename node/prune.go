@@ -6,9 +6,9 @@ import (
 	"cairn/chain"
 )
 
-// remove removes an entry from memory, along with the state of its requests.
-func (n *Node) remove(e *entry) {
-	n.clearRequest(e)
+// removeEntry removes an entry from memory, along with the state of its requests.
+func (n *Node) removeEntry(e *entry) {
+	n.clearBodyRequest(e)
 	delete(n.partial, e.id())
 	delete(n.paths, e.id())
 	n.tree.remove(e)
@@ -18,8 +18,8 @@ func (n *Node) remove(e *entry) {
 // first one that has other children, is stored, or has the id keep.
 func (n *Node) removeUnstoredBranch(e *entry, keep chain.Hash) {
 	for e != nil && e.prunableLeaf() && e.id() != keep {
-		n.remove(e)
-		e = n.tree.m[e.parent()]
+		n.removeEntry(e)
+		e = n.tree.m[e.parentID()]
 	}
 }
 
@@ -43,10 +43,10 @@ func (n *Node) evictOldEntries() {
 	}
 }
 
-// makeRoom makes room in memory for new entries that build on parent. Their branch has the given work. It removes the
+// makeRoomForEntries makes room in memory for new entries that build on parent. Their branch has the given work. It removes the
 // least valuable branches: first invalid ones, then branches without bodies that have less work, lightest first. It
 // reports whether there is now enough room.
-func (n *Node) makeRoom(work chain.Work, entries int, parent chain.Hash) bool {
+func (n *Node) makeRoomForEntries(work chain.Work, entries int, parent chain.Hash) bool {
 	if len(n.tree.m)+entries <= n.maxEntries {
 		return true
 	}
@@ -84,7 +84,7 @@ func (n *Node) makeRoomForHeaders(hs []chain.Header) error {
 		}
 		state = next
 	}
-	n.makeRoom(state.Work, len(hs), e.id())
+	n.makeRoomForEntries(state.Work, len(hs), e.id())
 	return nil
 }
 

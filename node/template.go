@@ -38,7 +38,7 @@ func (n *Node) Template(now chain.Time, pay chain.Address) (*chain.Block, error)
 		return nil, fmt.Errorf("the clock shows %d s, but headers can hold at most %d s: set it", time, uint32(math.MaxUint32))
 	}
 	txs := n.pool.Select(n.p.MaxBlock - reserve)
-	b := &chain.Block{Coinbase: n.coinbase(parent.Height+1, txs, pay)}
+	b := &chain.Block{Coinbase: n.newCoinbase(parent.Height+1, txs, pay)}
 	for _, t := range txs {
 		b.Txs = append(b.Txs, t.Tx())
 	}
@@ -50,7 +50,7 @@ func (n *Node) Template(now chain.Time, pay chain.Address) (*chain.Block, error)
 	return b, nil
 }
 
-func (n *Node) coinbase(height uint64, txs []chain.CheckedTx, pay chain.Address) *chain.Coinbase {
+func (n *Node) newCoinbase(height uint64, txs []chain.CheckedTx, pay chain.Address) *chain.Coinbase {
 	reward := n.p.Subsidy(height)
 	for _, t := range txs {
 		if sum, ok := reward.Plus(t.Fee()); ok {

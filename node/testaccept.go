@@ -17,16 +17,16 @@ func (n *Node) TryInOrder(now chain.Time, txs []chain.CheckedTx) []error {
 	scratch.AskLike(n.pool, now)
 	errs := make([]error, len(txs))
 	for i, tx := range txs {
-		errs[i] = n.testAdmit(scratch, now, tx)
+		errs[i] = n.admitToScratchPool(scratch, now, tx)
 	}
 	return errs
 }
 
-func (n *Node) testAdmit(scratch *mempool.Pool, now chain.Time, tx chain.CheckedTx) error {
+func (n *Node) admitToScratchPool(scratch *mempool.Pool, now chain.Time, tx chain.CheckedTx) error {
 	if scratch.Has(tx.ID()) || n.isConfirmed(tx.ID()) {
 		return ErrKnown
 	}
-	if _, err := n.admitTo(scratch, tx); err != nil {
+	if _, err := n.checkTxInputsWithPool(scratch, tx); err != nil {
 		return err
 	}
 	_, err := scratch.Add(now, tx, false)

@@ -6,9 +6,9 @@ import (
 	"cairn/chain"
 )
 
-// prefers reports whether the node would leave its tip for the branch that ends at e. That branch must beat the tip,
+// prefersToTip reports whether the node would leave its tip for the branch that ends at e. That branch must beat the tip,
 // or win a random tie with it.
-func (n *Node) prefers(e *entry) bool {
+func (n *Node) prefersToTip(e *entry) bool {
 	return e.State.Beats(n.tip.State) || n.randomTies && n.tieBreakNumber(e).Compare(n.tieBreakNumber(n.tip)) < 0 && !n.hasBetterBranch(e)
 }
 

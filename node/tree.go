@@ -11,7 +11,7 @@ import (
 // and their parents are stored as well.
 type entry struct {
 	*Entry        // must not be modified, because nodes in the same process share it
-	*bodyRequests // may be shared with other entries, so call the method requests before modifying it
+	*bodyRequests // may be shared with other entries, so call mutableBodyRequests before modifying it
 
 	Status      Status // status on this node, which may differ from the status in the shared Entry
 	stored      bool
@@ -55,8 +55,8 @@ func storedEntry(s Entry, invalidated bool) *entry {
 // snapshot returns a copy of the shared Entry, with the status that the block has in this node.
 func (e *entry) snapshot() Entry { return Entry{Header: e.Header, State: e.State, Status: e.Status} }
 
-// requests returns the entry's own bodyRequests, which the caller may modify.
-func (e *entry) requests() *bodyRequests {
+// mutableBodyRequests returns the entry's own bodyRequests, which the caller may modify.
+func (e *entry) mutableBodyRequests() *bodyRequests {
 	if e.bodyRequests == &neverRequested {
 		e.bodyRequests = new(bodyRequests)
 	}
@@ -69,14 +69,14 @@ type failedPeer struct {
 	at   chain.Time
 }
 
-func (e *entry) id() chain.Hash     { return e.State.ID }
-func (e *entry) parent() chain.Hash { return e.Header.Prev }
+func (e *entry) id() chain.Hash       { return e.State.ID }
+func (e *entry) parentID() chain.Hash { return e.Header.Prev }
 
 // heavier reports whether e's branch has more work than o's.
 func (e *entry) heavier(o *entry) bool { return e.State.Work.Cmp(o.State.Work) > 0 }
 
-// complete reports whether the node has the bodies of the block and of all its ancestors.
-func (e *entry) complete() bool { return e.Status == Complete }
+// hasAllBodies reports whether the node has the bodies of the block and of all its ancestors.
+func (e *entry) hasAllBodies() bool { return e.Status == Complete }
 
 func (e *entry) valid() bool { return e.Status != Condemned && !e.invalidated }
 
@@ -120,11 +120,11 @@ func (t *tree) get(id chain.Hash) (*entry, error) {
 	if e := t.m[id]; e != nil {
 		return e, nil
 	}
-	return t.read(id)
+	return t.readFromStore(id)
 }
 
-// read returns an entry from the store, or nil if it is unknown.
-func (t *tree) read(id chain.Hash) (*entry, error) {
+// readFromStore returns an entry from the store, or nil if it is unknown.
+func (t *tree) readFromStore(id chain.Hash) (*entry, error) {
 	stored, err := t.store.Entry(id)
 	if errors.Is(err, ErrUnknown) {
 		return nil, nil
@@ -135,14 +135,14 @@ func (t *tree) read(id chain.Hash) (*entry, error) {
 	return storedEntry(stored, t.invalidated[id]), nil
 }
 
-// lookup returns a block and its parent, or nil for those that are unknown. It reads the block from the store only if
+// findWithParent returns a block and its parent, or nil for those that are unknown. It reads the block from the store only if
 // the parent is stored, which saves reads during the initial sync.
-func (t *tree) lookup(h chain.Header, id chain.Hash) (parent, e *entry, err error) {
+func (t *tree) findWithParent(h chain.Header, id chain.Hash) (parent, e *entry, err error) {
 	if parent, err = t.get(h.Prev); err != nil {
 		return nil, nil, err
 	}
 	if e = t.m[id]; e == nil && parent != nil && parent.stored {
-		e, err = t.read(id)
+		e, err = t.readFromStore(id)
 	}
 	return parent, e, err
 }
@@ -150,7 +150,7 @@ func (t *tree) lookup(h chain.Header, id chain.Hash) (parent, e *entry, err erro
 // put adds an entry to memory.
 func (t *tree) put(e *entry) {
 	t.m[e.id()] = e
-	t.updateHead(e)
+	t.updateHeadMembership(e)
 	t.linkParent(e)
 }
 
@@ -168,14 +168,14 @@ func (t *tree) putBranch(branch []*entry) {
 
 // linkParent adds an entry to the children of its parent, which may have been read from the store after the entry.
 func (t *tree) linkParent(e *entry) {
-	if p := t.m[e.parent()]; p != nil && !slices.Contains(p.children, e) {
+	if p := t.m[e.parentID()]; p != nil && !slices.Contains(p.children, e) {
 		p.children = append(p.children, e)
-		t.updateHead(p)
+		t.updateHeadMembership(p)
 	}
 }
 
-// updateHead adds e to the heads or removes it, as necessary after a change of e or one of its children.
-func (t *tree) updateHead(e *entry) {
+// updateHeadMembership adds e to the heads or removes it, as necessary after a change of e or one of its children.
+func (t *tree) updateHeadMembership(e *entry) {
 	switch head := e.Status == HeaderOnly && !slices.ContainsFunc(e.children, (*entry).valid); {
 	case !head:
 		t.removeHead(e)
@@ -197,8 +197,8 @@ func (t *tree) removeHead(e *entry) {
 	t.heads = t.heads[:end]
 }
 
-// onBest reports whether the entry is on the best chain in the store.
-func (t *tree) onBest(e *entry) (bool, error) {
+// isOnBestChain reports whether the entry is on the best chain in the store.
+func (t *tree) isOnBestChain(e *entry) (bool, error) {
 	if e.Status != Complete {
 		return false, nil
 	}
@@ -209,23 +209,23 @@ func (t *tree) onBest(e *entry) (bool, error) {
 	return err == nil && id == e.id(), err
 }
 
-// fork returns the last block that two branches have in common.
-func (t *tree) fork(a, b *entry) (*entry, error) {
+// commonAncestor returns the last block that two branches have in common.
+func (t *tree) commonAncestor(a, b *entry) (*entry, error) {
 	var err error
 	for a.id() != b.id() {
 		if a.State.Height < b.State.Height {
 			a, b = b, a
 		}
-		if a, err = t.mustGet(a.parent()); err != nil {
+		if a, err = t.requireEntry(a.parentID()); err != nil {
 			return nil, err
 		}
 	}
 	return a, nil
 }
 
-// mustGet is like get, but returns an error if the entry is unknown. It is for entries that must exist, such as the
+// requireEntry is like get, but returns an error if the entry is unknown. It is for entries that must exist, such as the
 // parent of a known one.
-func (t *tree) mustGet(id chain.Hash) (*entry, error) {
+func (t *tree) requireEntry(id chain.Hash) (*entry, error) {
 	e, err := t.get(id)
 	if err == nil && e == nil {
 		err = errors.New("the tree lacks block " + id.String())
@@ -233,13 +233,13 @@ func (t *tree) mustGet(id chain.Hash) (*entry, error) {
 	return e, err
 }
 
-// branch returns the entries after fork up to and including end, oldest first.
-func (t *tree) branch(fork, end *entry) ([]*entry, error) {
+// entriesBetween returns the entries after fork up to and including end, oldest first.
+func (t *tree) entriesBetween(fork, end *entry) ([]*entry, error) {
 	var list []*entry
 	for e := end; e.id() != fork.id(); {
 		list = append(list, e)
 		var err error
-		if e, err = t.mustGet(e.parent()); err != nil {
+		if e, err = t.requireEntry(e.parentID()); err != nil {
 			return nil, err
 		}
 	}
@@ -273,8 +273,8 @@ func (t *tree) remove(e *entry) {
 	t.dropBody(e)
 	delete(t.m, e.id())
 	t.removeHead(e)
-	if p := t.m[e.parent()]; p != nil {
+	if p := t.m[e.parentID()]; p != nil {
 		p.children = slices.DeleteFunc(p.children, func(c *entry) bool { return c == e })
-		t.updateHead(p)
+		t.updateHeadMembership(p)
 	}
 }

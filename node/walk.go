@@ -33,7 +33,7 @@ type walk struct {
 	passed [len(strides)]*entry // for each stride, the last visited block whose height is a multiple of it
 }
 
-func (t *tree) walk(from *entry, most int) *walk {
+func (t *tree) newWalk(from *entry, most int) *walk {
 	w := &walk{tree: t, at: from, left: most}
 	w.cacheSkips()
 	return w
@@ -42,17 +42,17 @@ func (t *tree) walk(from *entry, most int) *walk {
 // descendTo moves down to the block at the given height, unless it is already there or below.
 func (w *walk) descendTo(height uint64) error {
 	for w.at.State.Height > height {
-		best, err := w.tree.onBest(w.at)
+		best, err := w.tree.isOnBestChain(w.at)
 		if err != nil {
 			return err
 		}
 		if best {
-			return w.jump(height)
+			return w.jumpOnBestChain(height)
 		}
 		if w.left--; w.left < 0 {
 			return errFar
 		}
-		if w.at, err = w.tree.mustGet(w.next(height)); err != nil {
+		if w.at, err = w.tree.requireEntry(w.nextAncestorID(height)); err != nil {
 			return err
 		}
 		w.cacheSkips()
@@ -60,17 +60,17 @@ func (w *walk) descendTo(height uint64) error {
 	return nil
 }
 
-// jump moves directly to the block at the given height on the best chain.
-func (w *walk) jump(height uint64) error {
+// jumpOnBestChain moves directly to the block at the given height on the best chain.
+func (w *walk) jumpOnBestChain(height uint64) error {
 	id, err := w.tree.store.At(height)
 	if err == nil {
-		w.at, err = w.tree.mustGet(id)
+		w.at, err = w.tree.requireEntry(id)
 	}
 	return err
 }
 
-// next returns the id of the lowest ancestor that can be reached in one step and is not below the given height.
-func (w *walk) next(height uint64) chain.Hash {
+// nextAncestorID returns the id of the lowest ancestor that can be reached in one step and is not below the given height.
+func (w *walk) nextAncestorID(height uint64) chain.Hash {
 	here := w.at.State.Height
 	for _, stride := range strides {
 		if here%stride == 0 && here >= height+stride {
@@ -79,7 +79,7 @@ func (w *walk) next(height uint64) chain.Hash {
 			}
 		}
 	}
-	return w.at.parent()
+	return w.at.parentID()
 }
 
 // cacheSkips caches the skips that end at the current block. If the cache is full, it first deletes all skips, so that
@@ -103,7 +103,7 @@ func (w *walk) cacheSkips() {
 // ancestor returns the block at the given height on the branch that ends at e. If e is lower than that, it returns e
 // itself.
 func (t *tree) ancestor(e *entry, height uint64) (*entry, error) {
-	w := t.walk(e, math.MaxInt)
+	w := t.newWalk(e, math.MaxInt)
 	err := w.descendTo(height)
 	return w.at, err
 }

@@ -69,13 +69,13 @@ type addrEntry struct {
 	dialing  bool
 }
 
-func (p *addrEntry) hearsay() bool { return p.Seen.IsZero() }
+func (p *addrEntry) wasNeverReached() bool { return p.Seen.IsZero() }
 
 // recentlySeen is how long after the end of a connection its address is redialled as that of a lost peer.
 const recentlySeen = 30 * time.Minute
 
-// lost reports whether the address belongs to a peer that we expect to return.
-func (p *addrEntry) lost() bool { return p.Inbound || time.Since(p.Seen) < recentlySeen }
+// isExpectedBack reports whether the address belongs to a peer that we expect to return.
+func (p *addrEntry) isExpectedBack() bool { return p.Inbound || time.Since(p.Seen) < recentlySeen }
 
 // newAddrEntry parses a multiaddress, which must include the peer's id.
 func newAddrEntry(text string) (*addrEntry, error) {
@@ -129,30 +129,30 @@ func (m *addrBook) addReached(addrs []string) (fresh bool) {
 	defer m.mu.Unlock()
 	for _, a := range addrs {
 		if p := m.findOrAdd(a, false); p != nil {
-			fresh = fresh || p.hearsay()
+			fresh = fresh || p.wasNeverReached()
 			p.Seen, p.Fails = time.Now(), 0
 		}
 	}
 	return fresh
 }
 
-// touch updates when peers at these addresses were last seen, because they are still connected. It skips addresses
+// markSeen updates when peers at these addresses were last seen, because they are still connected. It skips addresses
 // that are no longer in the address book.
-func (m *addrBook) touch(addrs []string) {
+func (m *addrBook) markSeen(addrs []string) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	for _, a := range addrs {
-		if p := m.entries[a]; p != nil && !p.hearsay() {
+		if p := m.entries[a]; p != nil && !p.wasNeverReached() {
 			p.Seen = time.Now()
 		}
 	}
 }
 
-// addHearsay adds an address that another peer reported or mDNS found, if there is room for it. It reports whether it
+// addReportedAddr adds an address that another peer reported or mDNS found, if there is room for it. It reports whether it
 // added the address. It accepts only IP addresses: one attacker can have any number of DNS names, and we would have
 // to resolve each of them. The parameter teller is the address of the peer that reported the address, or nil for
 // mDNS.
-func (m *addrBook) addHearsay(text string, teller ma.Multiaddr) (fresh bool) {
+func (m *addrBook) addReportedAddr(text string, teller ma.Multiaddr) (fresh bool) {
 	p, err := newAddrEntry(text)
 	if err != nil {
 		return false
@@ -169,9 +169,9 @@ func (m *addrBook) addHearsay(text string, teller ma.Multiaddr) (fresh bool) {
 	return true
 }
 
-// setInbound replaces the addresses at which we dial back a peer that has dialled us. They are hearsay until we have
+// setDialBackAddrs replaces the addresses at which we dial back a peer that has dialled us. They are hearsay until we have
 // reached the peer there. It reports whether one of them is new.
-func (m *addrBook) setInbound(id peer.ID, addrs []string) (fresh bool) {
+func (m *addrBook) setDialBackAddrs(id peer.ID, addrs []string) (fresh bool) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	for a, p := range m.entries {
@@ -179,7 +179,7 @@ func (m *addrBook) setInbound(id peer.ID, addrs []string) (fresh bool) {
 			continue
 		}
 		p.Inbound = false
-		if p.hearsay() {
+		if p.wasNeverReached() {
 			delete(m.entries, a)
 		}
 	}
@@ -209,7 +209,7 @@ func (m *addrBook) findOrAdd(addr string, hearsay bool) *addrEntry {
 // makeRoom reports whether another entry can be added. If the address book is full, it deletes the worst entry first.
 // Hearsay addresses and others have separate limits. The caller must hold mu.
 func (m *addrBook) makeRoom(hearsay bool) bool {
-	same := func(p *addrEntry) bool { return p.hearsay() == hearsay }
+	same := func(p *addrEntry) bool { return p.wasNeverReached() == hearsay }
 	n, most := 0, maxRemembered-maxHearsay
 	if hearsay {
 		most = maxHearsay
@@ -243,9 +243,9 @@ func byQuality(a, b *addrEntry) int {
 	return cmp.Or(cmp.Compare(a.Fails, b.Fails), b.Seen.Compare(a.Seen), cmp.Compare(a.Addr, b.Addr))
 }
 
-// forget deletes all addresses that end in the given text, which is either a full address, or /p2p/ID for all
+// removeBySuffix deletes all addresses that end in the given text, which is either a full address, or /p2p/ID for all
 // addresses of one peer.
-func (m *addrBook) forget(ending string) {
+func (m *addrBook) removeBySuffix(ending string) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	maps.DeleteFunc(m.entries, func(a string, _ *addrEntry) bool { return strings.HasSuffix(a, ending) })
@@ -264,19 +264,19 @@ func (m *addrBook) lastPeerAt(addr ma.Multiaddr) (id peer.ID) {
 	return id
 }
 
-// pick returns the matching address to dial next, and marks it as being dialled. It returns nil if no address is due.
+// takeNextToDial returns the matching address to dial next, and marks it as being dialled. It returns nil if no address is due.
 // Addresses with the fewest failures come first, then those at which we have reached a peer. Ties are broken at
 // random, so that an attacker who fills the address book cannot predict which peers we dial.
-func (m *addrBook) pick(now time.Time, match func(*addrEntry) bool) (best *addrEntry) {
+func (m *addrBook) takeNextToDial(now time.Time, match func(*addrEntry) bool) (best *addrEntry) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	least, ties := math.MaxInt, 0
 	for _, p := range m.entries {
-		if p.dialing || now.Before(m.nextTry(p)) || !match(p) {
+		if p.dialing || now.Before(m.nextDialTime(p)) || !match(p) {
 			continue
 		}
 		rank := 2 * p.Fails
-		if p.hearsay() {
+		if p.wasNeverReached() {
 			rank++
 		}
 		if rank < least {
@@ -296,20 +296,20 @@ func (m *addrBook) pick(now time.Time, match func(*addrEntry) bool) (best *addrE
 	return new(*best)
 }
 
-// nextTry returns the earliest time at which an address may be dialled again. The caller must hold mu.
-func (m *addrBook) nextTry(p *addrEntry) time.Time {
+// nextDialTime returns the earliest time at which an address may be dialled again. The caller must hold mu.
+func (m *addrBook) nextDialTime(p *addrEntry) time.Time {
 	switch {
 	case p.Fails == 0:
 		return time.Time{}
-	case p.lost():
+	case p.isExpectedBack():
 		return p.Tried.Add(m.pace.redialDelay(p.Fails))
 	}
 	return p.Tried.Add(min(m.pace.Far, m.pace.Retry<<min(p.Fails, 16)))
 }
 
-// noteDial records the result of a dial. A hearsay address is deleted after maxHearsayFails failures, unless it
+// recordDialResult records the result of a dial. A hearsay address is deleted after maxHearsayFails failures, unless it
 // belongs to a lost peer.
-func (m *addrBook) noteDial(addr string, worked bool) {
+func (m *addrBook) recordDialResult(addr string, worked bool) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	p := m.entries[addr]
@@ -323,7 +323,7 @@ func (m *addrBook) noteDial(addr string, worked bool) {
 	}
 	p.Tried, p.Fails = time.Now(), p.Fails+1
 	p.Inbound = p.Inbound && p.Fails <= steadyRedials
-	if p.hearsay() && !p.Inbound && p.Fails >= maxHearsayFails {
+	if p.wasNeverReached() && !p.Inbound && p.Fails >= maxHearsayFails {
 		delete(m.entries, addr)
 	}
 }
@@ -332,15 +332,15 @@ func (m *addrBook) noteDial(addr string, worked bool) {
 // resulting delay lets a node that has named the other dial first. Otherwise, the two would open two connections.
 const yieldFailures = 2
 
-// connectionLost schedules the next dial of a peer's addresses.
-func (m *addrBook) connectionLost(id peer.ID) { m.delay(id, yieldFailures) }
+// scheduleRedial schedules the next dial of a peer's addresses.
+func (m *addrBook) scheduleRedial(id peer.ID) { m.backOffPeer(id, yieldFailures) }
 
-// postpone delays the next dial of a peer's addresses as long as possible, because the peer belongs to another
+// applyMaxBackoff delays the next dial of a peer's addresses as long as possible, because the peer belongs to another
 // network.
-func (m *addrBook) postpone(id peer.ID) { m.delay(id, steadyRedials+1) }
+func (m *addrBook) applyMaxBackoff(id peer.ID) { m.backOffPeer(id, steadyRedials+1) }
 
-// delay treats the addresses of a peer as if at least the given number of dials had failed, the last one just now.
-func (m *addrBook) delay(id peer.ID, failures int) {
+// backOffPeer treats the addresses of a peer as if at least the given number of dials had failed, the last one just now.
+func (m *addrBook) backOffPeer(id peer.ID, failures int) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	for _, p := range m.entries {
@@ -376,9 +376,9 @@ func (m *addrBook) list() []addrEntry {
 	return list
 }
 
-// load reads saved data from a Storage and passes it to the given function. If either of these fails, load logs a
+// loadOrWarn reads saved data from a Storage and passes it to the given function. If either of these fails, loadOrWarn logs a
 // warning. If nothing was saved, it does nothing.
-func (n *Network) load(from Storage, read func([]byte) error, warning string) {
+func (n *Network) loadOrWarn(from Storage, read func([]byte) error, warning string) {
 	if from == nil {
 		return
 	}
@@ -391,8 +391,8 @@ func (n *Network) load(from Storage, read func([]byte) error, warning string) {
 	}
 }
 
-// save replaces the data in a Storage. If that fails, it logs a warning.
-func (n *Network) save(to Storage, list any, warning string) {
+// saveOrWarn replaces the data in a Storage. If that fails, it logs a warning.
+func (n *Network) saveOrWarn(to Storage, list any, warning string) {
 	if to == nil {
 		return
 	}
@@ -407,20 +407,20 @@ func (n *Network) save(to Storage, list any, warning string) {
 
 // rememberPeer adds the addresses of a connected peer to the address book.
 func (n *Network) rememberPeer(p peer.ID) {
-	s, ok := n.connected.joined()[p]
+	s, ok := n.connected.joinedPeers()[p]
 	if !ok || s.conn.IsClosed() {
 		return
 	}
 	reached := n.addrBook.addReached(outboundAddr(s.conn))
-	if n.addrBook.setInbound(p, inboundAddrs(s.conn, n.host.Peerstore().Addrs(p))) || reached {
+	if n.addrBook.setDialBackAddrs(p, inboundAddrs(s.conn, n.host.Peerstore().Addrs(p))) || reached {
 		n.saveAddrBook()
 	}
 }
 
-// touchAddrBook records in the address book that the connected peers were seen just now.
-func (n *Network) touchAddrBook() {
-	for _, s := range n.connected.joined() {
-		n.addrBook.touch(outboundAddr(s.conn))
+// markConnectedPeersSeen records in the address book that the connected peers were seen just now.
+func (n *Network) markConnectedPeersSeen() {
+	for _, s := range n.connected.joinedPeers() {
+		n.addrBook.markSeen(outboundAddr(s.conn))
 	}
 }
 
@@ -454,5 +454,5 @@ func inboundAddrs(c network.Conn, listens []ma.Multiaddr) (addrs []string) {
 }
 
 func (n *Network) saveAddrBook() {
-	n.save(n.cfg.AddrBook, n.addrBook.list(), "cannot save the address book")
+	n.saveOrWarn(n.cfg.AddrBook, n.addrBook.list(), "cannot save the address book")
 }

@@ -54,7 +54,7 @@ func TestAddressFloodDoesNotEvictVerifiedPeers(t *testing.T) {
 	friend := at("/ip4/192.0.2.1/tcp/9421")
 	m.addReached([]string{friend})
 	for i := range 20_000 {
-		m.addHearsay(at("/ip4/%d.%d.%d.7/tcp/9421", 11+i>>16%100, i>>8&255, i&255), multiaddr("21.1.0.1"))
+		m.addReportedAddr(at("/ip4/%d.%d.%d.7/tcp/9421", 11+i>>16%100, i>>8&255, i&255), multiaddr("21.1.0.1"))
 	}
 	if n := len(m.entries); n != maxHearsay+1 {
 		t.Errorf("%d addresses are kept, want %d", n, maxHearsay+1)
@@ -72,11 +72,11 @@ func TestAddressBookRejectsRelayedDNSNames(t *testing.T) {
 		"/dns/n%d.example/tcp/9421", "/dns4/n%d.example/tcp/9421",
 		"/dns6/n%d.example/udp/9421/quic-v1", "/dnsaddr/n%d.example",
 	} {
-		if m.addHearsay(at(form, i), nil) {
+		if m.addReportedAddr(at(form, i), nil) {
 			t.Errorf("accepted %s", form)
 		}
 	}
-	if !m.addHearsay(at("/ip6/2001:db8::%d/tcp/9421", 1), nil) || len(m.entries) != 1 {
+	if !m.addReportedAddr(at("/ip6/2001:db8::%d/tcp/9421", 1), nil) || len(m.entries) != 1 {
 		t.Errorf("%d addresses are kept", len(m.entries))
 	}
 }
@@ -86,32 +86,32 @@ func TestAddressBookRejectsRelayedDNSNames(t *testing.T) {
 func TestAddressesWithFewestFailuresAreDialledFirst(t *testing.T) {
 	m := newAddrBook(Pace{Retry: time.Second, Near: 8 * time.Second, Far: time.Minute})
 	good, heard := at("/ip4/192.0.2.1/tcp/1"), at("/ip4/192.0.2.2/tcp/1")
-	m.addHearsay(heard, nil)
+	m.addReportedAddr(heard, nil)
 	m.addReached([]string{good})
 	any := func(*addrEntry) bool { return true }
 	now := time.Now()
 	for _, want := range []string{good, heard} {
-		if p := m.pick(now, any); p == nil || p.Addr != want {
+		if p := m.takeNextToDial(now, any); p == nil || p.Addr != want {
 			t.Fatalf("picked %+v, want %s", p, want)
 		}
 	}
-	if p := m.pick(now, any); p != nil {
+	if p := m.takeNextToDial(now, any); p != nil {
 		t.Errorf("%s is dialled twice at once", p.Addr)
 	}
 	for i := 1; i <= 5; i++ {
-		m.noteDial(good, false)
-		wait := m.nextTry(m.entries[good]).Sub(m.entries[good].Tried)
+		m.recordDialResult(good, false)
+		wait := m.nextDialTime(m.entries[good]).Sub(m.entries[good].Tried)
 		if want := min(8*time.Second, time.Second<<i); wait != want {
 			t.Errorf("after %d failures the delay is %v, want %v", i, wait, want)
 		}
 	}
 	for range maxHearsayFails {
-		m.noteDial(heard, false)
+		m.recordDialResult(heard, false)
 	}
 	if m.entries[heard] != nil || m.entries[good] == nil {
 		t.Error("hearsay that never worked is kept, or an address that worked is not")
 	}
-	m.noteDial(good, true)
+	m.recordDialResult(good, true)
 	if m.entries[good].Fails != 0 {
 		t.Error("a success does not reset the failures")
 	}
@@ -150,7 +150,7 @@ func TestAddressIsRetriedAfterClockIsSetBack(t *testing.T) {
 	if err := m.load(raw); err != nil {
 		t.Fatal(err)
 	}
-	if m.pick(time.Now().Add(time.Minute), func(*addrEntry) bool { return true }) == nil {
+	if m.takeNextToDial(time.Now().Add(time.Minute), func(*addrEntry) bool { return true }) == nil {
 		t.Error("the next dial waits for a time in the future")
 	}
 	if seen := m.list()[0].Seen; seen.After(time.Now()) {

@@ -58,9 +58,9 @@ func parseBanTarget(text string) (id peer.ID, net netip.Prefix, err error) {
 	return "", net, fmt.Errorf("%q: %w", text, ErrNoTarget)
 }
 
-// match reports whether a ban applies to the peer's id or address. The address may be nil. If named is true, the peer
+// isBanned reports whether a ban applies to the peer's id or address. The address may be nil. If named is true, the peer
 // is persistent, and automatic bans do not apply to it.
-func (b *banList) match(p peer.ID, addr ma.Multiaddr, named bool) bool {
+func (b *banList) isBanned(p peer.ID, addr ma.Multiaddr, named bool) bool {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	now := time.Now()
@@ -89,8 +89,8 @@ func ipOf(addr ma.Multiaddr) (netip.Addr, bool) {
 	return a.Unmap(), ok
 }
 
-// expire deletes expired bans. The caller must hold mu.
-func (b *banList) expire() {
+// removeExpired deletes expired bans. The caller must hold mu.
+func (b *banList) removeExpired() {
 	now := time.Now()
 	maps.DeleteFunc(b.peers, func(_ peer.ID, ban Ban) bool { return !now.Before(ban.Until) })
 	maps.DeleteFunc(b.nets, func(_ netip.Prefix, ban Ban) bool { return !now.Before(ban.Until) })
@@ -106,7 +106,7 @@ func onClock(t, now time.Time) time.Time {
 	return now.Add(t.Sub(now))
 }
 
-func (b Ban) onClock(now time.Time) Ban {
+func (b Ban) adjustedForClockChange(now time.Time) Ban {
 	b.Since, b.Until = onClock(b.Since, now), onClock(b.Until, now)
 	return b
 }
@@ -118,16 +118,16 @@ func (b *banList) add(ban Ban) error {
 	if err != nil {
 		return err
 	}
-	ban = ban.onClock(time.Now())
+	ban = ban.adjustedForClockChange(time.Now())
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	b.expire()
+	b.removeExpired()
 	_, byName := b.peers[id]
 	_, byNet := b.nets[net]
 	switch {
 	case byName || byNet:
 		return ErrBannedYet
-	case len(b.peers)+len(b.nets) >= maxBans && !b.dropFirstToEnd():
+	case len(b.peers)+len(b.nets) >= maxBans && !b.dropSoonestAutoBan():
 		return ErrManyBans
 	case id != "":
 		ban.Who = id.String()
@@ -139,10 +139,10 @@ func (b *banList) add(ban Ban) error {
 	return nil
 }
 
-// dropFirstToEnd deletes the automatic ban that expires first, and reports whether there was one. Only automatic bans
+// dropSoonestAutoBan deletes the automatic ban that expires first, and reports whether there was one. Only automatic bans
 // make room for others, because an attacker with many identities can cause any number of them. The caller must hold
 // mu.
-func (b *banList) dropFirstToEnd() bool {
+func (b *banList) dropSoonestAutoBan() bool {
 	var first peer.ID
 	for p, ban := range b.peers {
 		if ban.Why != "" && (first == "" || ban.Until.Before(b.peers[first].Until)) {
@@ -161,7 +161,7 @@ func (b *banList) remove(who string) error {
 	}
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	b.expire()
+	b.removeExpired()
 	_, byName := b.peers[id]
 	_, byNet := b.nets[net]
 	if !byName && !byNet {
@@ -188,13 +188,13 @@ func (b *banList) clear() (free []peer.ID) {
 func (b *banList) list() (list []Ban) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	b.expire()
+	b.removeExpired()
 	now := time.Now()
 	for _, ban := range b.peers {
-		list = append(list, ban.onClock(now))
+		list = append(list, ban.adjustedForClockChange(now))
 	}
 	for _, ban := range b.nets {
-		list = append(list, ban.onClock(now))
+		list = append(list, ban.adjustedForClockChange(now))
 	}
 	slices.SortFunc(list, byTarget)
 	return list
@@ -254,7 +254,7 @@ func (n *Network) ClearBans() {
 	for _, p := range n.bans.clear() {
 		n.misbehaviour.forgive(p)
 	}
-	n.gater.locked(func() { clear(n.gater.cooldowns) })
+	n.gater.withLock(func() { clear(n.gater.cooldowns) })
 	n.saveBans()
 	n.dialer.retryNow()
 }
@@ -267,7 +267,7 @@ func (n *Network) KeptOut() []Ban {
 	list, now := n.bans.list(), time.Now()
 	for _, c := range n.gater.listCooldowns() {
 		if !slices.ContainsFunc(list, func(ban Ban) bool { return ban.Who == c.Who }) {
-			list = append(list, c.onClock(now))
+			list = append(list, c.adjustedForClockChange(now))
 		}
 	}
 	slices.SortFunc(list, byTarget)
@@ -331,14 +331,14 @@ func (n *Network) disconnectForAWhile(p peer.ID, why string) {
 func (n *Network) disconnectBanned() {
 	for _, c := range n.host.Network().Conns() {
 		if n.gater.banned(c.RemotePeer(), c.RemoteMultiaddr()) {
-			n.connected.dismiss(c.RemotePeer())
+			n.connected.expectDisconnect(c.RemotePeer())
 			_ = c.Close()
 		}
 	}
 }
 
-// refreshBans saves the bans again, because their expiry times change if the system clock was set.
-func (n *Network) refreshBans() {
+// resaveBans saves the bans again, because their expiry times change if the system clock was set.
+func (n *Network) resaveBans() {
 	if len(n.bans.list()) > 0 {
 		n.saveBans()
 	}
@@ -347,5 +347,5 @@ func (n *Network) refreshBans() {
 func (n *Network) saveBans() {
 	n.saving.Lock() // held until the list is written, so that an older list cannot replace a newer one
 	defer n.saving.Unlock()
-	n.save(n.cfg.Bans, n.bans.list(), "cannot save the list of bans: a restart will lift them")
+	n.saveOrWarn(n.cfg.Bans, n.bans.list(), "cannot save the list of bans: a restart will lift them")
 }

@@ -46,7 +46,7 @@ func TestBansApplyByPeerIDAndByAddress(t *testing.T) {
 		{"other", "/ip6/::ffff:198.51.100.9/tcp/1", true},
 		{"other", "/dns4/example.org/tcp/1", false},
 	} {
-		if hit := b.match(c.p, ma.StringCast(c.addr), false); hit != c.hit {
+		if hit := b.isBanned(c.p, ma.StringCast(c.addr), false); hit != c.hit {
 			t.Errorf("%s at %s: banned %v, want %v", c.p, c.addr, hit, c.hit)
 		}
 	}
@@ -74,7 +74,7 @@ func TestBansExpireAndAreBounded(t *testing.T) {
 		t.Fatal(err)
 	}
 	id, _ := peer.Decode(somebody)
-	if b.match(id, nil, false) || len(b.list()) != 0 {
+	if b.isBanned(id, nil, false) || len(b.list()) != 0 {
 		t.Error("an expired ban is still in force")
 	}
 	person := until(time.Minute)
@@ -85,7 +85,7 @@ func TestBansExpireAndAreBounded(t *testing.T) {
 	for i := range maxBans + 9 { // identities are free
 		b.mu.Lock()
 		full := len(b.peers)+len(b.nets) >= maxBans
-		if full && !b.dropFirstToEnd() {
+		if full && !b.dropSoonestAutoBan() {
 			t.Fatal("no automatic ban was replaced")
 		}
 		b.peers[peer.ID(fmt.Sprint(i))] = Ban{Until: time.Now().Add(time.Hour), Why: "a rule"}
@@ -140,7 +140,7 @@ func TestBansSurviveRestart(t *testing.T) {
 		t.Fatalf("after a restart: %+v", list)
 	}
 	if err := b.Connect(t.Context(), again.Addrs()[0]); err == nil {
-		eventually(t, "the banned peer is disconnected", func() bool { return !b.connected.connected(again.host.ID()) })
+		eventually(t, "the banned peer is disconnected", func() bool { return !b.connected.isConnected(again.host.ID()) })
 	}
 	expectNone(t, again.joined)
 	if err := again.Unban(Name(b.ID())); err != nil {
@@ -221,7 +221,7 @@ func TestBanDurationSurvivesClockChange(t *testing.T) {
 	id, _ := peer.Decode(somebody)
 	holds := func(b *banList, what string) {
 		t.Helper()
-		hit := b.match(id, nil, false)
+		hit := b.isBanned(id, nil, false)
 		if list := b.list(); !hit || len(list) != 1 || time.Until(list[0].Until.Round(0)) > 10*time.Minute ||
 			time.Until(list[0].Until.Round(0)) < 9*time.Minute {
 			t.Errorf("%s: %v, %+v", what, hit, list)

@@ -72,18 +72,18 @@ func newConnectedPeers(settle time.Duration) *connectedPeers {
 	}
 }
 
-// opened records a new connection. If stays is true, we keep the connection, and its peer occupies a slot.
-func (r *connectedPeers) opened(c network.Conn, stays bool) {
+// recordOpenedConn records a new connection. If stays is true, we keep the connection, and its peer occupies a slot.
+func (r *connectedPeers) recordOpenedConn(c network.Conn, stays bool) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	m := r.add(c)
+	m := r.addConnLocked(c)
 	m.hasSlot = m.hasSlot || stays
-	r.update(c.RemotePeer(), m)
+	r.queueDueNotifications(c.RemotePeer(), m)
 }
 
-// counts returns the number of peers of each kind that occupy a slot. It calls the given function to find out whether
+// countUsedSlots returns the number of peers of each kind that occupy a slot. It calls the given function to find out whether
 // a peer is persistent.
-func (r *connectedPeers) counts(named func(peer.ID) bool) (n connCounts) {
+func (r *connectedPeers) countUsedSlots(named func(peer.ID) bool) (n connCounts) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	for p, m := range r.peers {
@@ -102,8 +102,8 @@ func (r *connectedPeers) counts(named func(peer.ID) bool) (n connCounts) {
 	return n
 }
 
-// connsOf returns the number of open connections to p, or 0 if p has no slot.
-func (r *connectedPeers) connsOf(p peer.ID) int {
+// countConns returns the number of open connections to p, or 0 if p has no slot.
+func (r *connectedPeers) countConns(p peer.ID) int {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if m := r.peers[p]; m != nil && m.hasSlot {
@@ -112,8 +112,8 @@ func (r *connectedPeers) connsOf(p peer.ID) int {
 	return 0
 }
 
-// add adds a connection and returns the entry of its peer, which it creates if necessary. The caller must hold mu.
-func (r *connectedPeers) add(c network.Conn) *connectedPeer {
+// addConnLocked adds a connection and returns the entry of its peer, which it creates if necessary. The caller must hold mu.
+func (r *connectedPeers) addConnLocked(c network.Conn) *connectedPeer {
 	m := r.peers[c.RemotePeer()]
 	if m == nil {
 		m = &connectedPeer{since: time.Now(), meshes: map[string]bool{}, health: health{answered: map[network.Conn]time.Time{}}}
@@ -126,9 +126,9 @@ func (r *connectedPeers) add(c network.Conn) *connectedPeer {
 	return m
 }
 
-// closed removes a connection. It reports whether this was the last connection to its peer. If so, it also reports
+// removeConn removes a connection. It reports whether this was the last connection to its peer. If so, it also reports
 // whether the peer had settled, and returns an error if the peer did not speak our protocol.
-func (r *connectedPeers) closed(c network.Conn) (last, settled bool, useless error) {
+func (r *connectedPeers) removeConn(c network.Conn) (last, settled bool, useless error) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	p := c.RemotePeer()
@@ -144,9 +144,9 @@ func (r *connectedPeers) closed(c network.Conn) (last, settled bool, useless err
 	delete(r.peers, p)
 	switch {
 	case m.joined && !m.dismissed:
-		r.notify(notification{p, hasVanished})
+		r.queueNotification(notification{p, hasVanished})
 	case m.joined:
-		r.notify(notification{p, hasLeft})
+		r.queueNotification(notification{p, hasLeft})
 	}
 	if m.identified && !m.speaks {
 		useless = m.uselessReason()
@@ -162,8 +162,8 @@ func (m *connectedPeer) uselessReason() error {
 	return ErrOtherNetwork
 }
 
-// markSigning records that a peer signs its gossip messages. It returns false if we already knew that.
-func (r *connectedPeers) markSigning(p peer.ID) bool {
+// markSignsGossip records that a peer signs its gossip messages. It returns false if we already knew that.
+func (r *connectedPeers) markSignsGossip(p peer.ID) bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	m := r.peers[p]
@@ -174,71 +174,71 @@ func (r *connectedPeers) markSigning(p peer.ID) bool {
 	return true
 }
 
-// identified records whether a peer speaks our protocol, according to the list of protocols that it has sent on a new
+// recordIdentifyResult records whether a peer speaks our protocol, according to the list of protocols that it has sent on a new
 // connection. libp2p may report that list before it reports the connection.
-func (r *connectedPeers) identified(c network.Conn, speaks bool) {
+func (r *connectedPeers) recordIdentifyResult(c network.Conn, speaks bool) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if !c.IsClosed() {
-		m := r.add(c)
+		m := r.addConnLocked(c)
 		m.identified = true
-		r.setSpeaks(c.RemotePeer(), m, speaks)
+		r.setSpeaksOurProtocol(c.RemotePeer(), m, speaks)
 	}
 }
 
-// protocolsUpdated records whether a connected peer speaks our protocol, as reported by libp2p.
-func (r *connectedPeers) protocolsUpdated(p peer.ID, speaks bool) {
+// recordProtocolUpdate records whether a connected peer speaks our protocol, as reported by libp2p.
+func (r *connectedPeers) recordProtocolUpdate(p peer.ID, speaks bool) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if m := r.peers[p]; m != nil {
-		r.setSpeaks(p, m, speaks)
+		r.setSpeaksOurProtocol(p, m, speaks)
 	}
 }
 
-// setSpeaks records whether a peer speaks our protocol. The caller must hold mu.
-func (r *connectedPeers) setSpeaks(p peer.ID, m *connectedPeer, speaks bool) {
+// setSpeaksOurProtocol records whether a peer speaks our protocol. The caller must hold mu.
+func (r *connectedPeers) setSpeaksOurProtocol(p peer.ID, m *connectedPeer, speaks bool) {
 	switch {
 	case m.speaks:
 	case speaks:
 		m.speaks = true
-		r.update(p, m)
+		r.queueDueNotifications(p, m)
 	case m.silentSince.IsZero():
 		m.silentSince = time.Now()
 	}
 }
 
-// grafted records that p has joined our gossip mesh for a topic.
-func (r *connectedPeers) grafted(p peer.ID, topic string) {
+// recordMeshJoin records that p has joined our gossip mesh for a topic.
+func (r *connectedPeers) recordMeshJoin(p peer.ID, topic string) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if m := r.peers[p]; m != nil {
 		m.meshes[topic] = true
-		r.update(p, m)
+		r.queueDueNotifications(p, m)
 	}
 }
 
-// settleTimedOut records that a peer's time for joining the gossip meshes is over. The peer then settles even if it is not in
+// endMeshWait records that a peer's time for joining the gossip meshes is over. The peer then settles even if it is not in
 // all of them, because they may be full. It receives our messages a little later, from other peers.
-func (r *connectedPeers) settleTimedOut(p peer.ID, m *connectedPeer) {
+func (r *connectedPeers) endMeshWait(p peer.ID, m *connectedPeer) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if r.peers[p] == m {
 		m.waited = true
-		r.update(p, m)
+		r.queueDueNotifications(p, m)
 	}
 }
 
-// update queues the notifications that are due for p. A peer joins when it speaks our protocol and has a slot. It
+// queueDueNotifications queues the notifications that are due for p. A peer joins when it speaks our protocol and has a slot. It
 // settles when it is in all gossip meshes or has waited long enough. Each happens once. The caller must hold mu.
-func (r *connectedPeers) update(p peer.ID, m *connectedPeer) {
+func (r *connectedPeers) queueDueNotifications(p peer.ID, m *connectedPeer) {
 	if !m.joined && m.speaks && m.hasSlot {
 		m.joined = true
-		r.notify(notification{p, hasJoined})
-		time.AfterFunc(r.settle, func() { r.settleTimedOut(p, m) })
+		r.queueNotification(notification{p, hasJoined})
+		time.AfterFunc(r.settle, func() { r.endMeshWait(p, m) })
 	}
 	if m.joined && !m.settled && (m.waited || len(m.meshes) >= r.topics) {
 		m.settled = true
-		r.notify(notification{p, hasSettled})
+		r.queueNotification(notification{p, hasSettled})
 	}
 }
 
@@ -249,12 +249,12 @@ func (r *connectedPeers) notifyMissedTxs(p peer.ID) {
 	defer r.mu.Unlock()
 	if m := r.peers[p]; m != nil && m.joined && !m.missed {
 		m.missed = true
-		r.notify(notification{p, wasMissed})
+		r.queueNotification(notification{p, wasMissed})
 	}
 }
 
-// notify queues a notification. The caller must hold mu.
-func (r *connectedPeers) notify(what notification) {
+// queueNotification queues a notification. The caller must hold mu.
+func (r *connectedPeers) queueNotification(what notification) {
 	r.queue = append(r.queue, what)
 	select {
 	case r.wakeUp <- struct{}{}:
@@ -262,7 +262,7 @@ func (r *connectedPeers) notify(what notification) {
 	}
 }
 
-func (r *connectedPeers) next() (notification, bool) {
+func (r *connectedPeers) popNotification() (notification, bool) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if len(r.queue) == 0 {
@@ -276,25 +276,25 @@ func (r *connectedPeers) next() (notification, bool) {
 	return what, true
 }
 
-func (r *connectedPeers) connected(p peer.ID) bool {
+func (r *connectedPeers) isConnected(p peer.ID) bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	return r.peers[p] != nil
 }
 
-// unidentified reports whether p has been connected for over a second, but has not listed its protocols.
-func (r *connectedPeers) unidentified(p peer.ID) (yes bool) {
-	r.change(p, func(m *connectedPeer) { yes = !m.speaks && m.silentSince.IsZero() && time.Since(m.since) > time.Second })
+// isIdentifyOverdue reports whether p has been connected for over a second, but has not listed its protocols.
+func (r *connectedPeers) isIdentifyOverdue(p peer.ID) (yes bool) {
+	r.withPeer(p, func(m *connectedPeer) { yes = !m.speaks && m.silentSince.IsZero() && time.Since(m.since) > time.Second })
 	return yes
 }
 
 func (r *connectedPeers) hasJoined(p peer.ID) (joined bool) {
-	r.change(p, func(m *connectedPeer) { joined = m.joined })
+	r.withPeer(p, func(m *connectedPeer) { joined = m.joined })
 	return joined
 }
 
-// change calls f with the entry of p, if p is connected.
-func (r *connectedPeers) change(p peer.ID, f func(*connectedPeer)) {
+// withPeer calls f with the entry of p, if p is connected.
+func (r *connectedPeers) withPeer(p peer.ID, f func(*connectedPeer)) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if m := r.peers[p]; m != nil {
@@ -302,9 +302,9 @@ func (r *connectedPeers) change(p peer.ID, f func(*connectedPeer)) {
 	}
 }
 
-// strangers returns the connected peers that do not speak our protocol, each with the reason. It omits a peer until
+// lackingOurProtocol returns the connected peers that do not speak our protocol, each with the reason. It omits a peer until
 // the given time has passed since we learned this.
-func (r *connectedPeers) strangers(patience time.Duration) map[peer.ID]error {
+func (r *connectedPeers) lackingOurProtocol(patience time.Duration) map[peer.ID]error {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	all := map[peer.ID]error{}
@@ -316,8 +316,8 @@ func (r *connectedPeers) strangers(patience time.Duration) map[peer.ID]error {
 	return all
 }
 
-// joined returns the peers that speak our protocol and have a slot, each with its oldest connection.
-func (r *connectedPeers) joined() map[peer.ID]peerConn {
+// joinedPeers returns the peers that speak our protocol and have a slot, each with its oldest connection.
+func (r *connectedPeers) joinedPeers() map[peer.ID]peerConn {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	all := map[peer.ID]peerConn{}
@@ -345,50 +345,50 @@ func (n *Network) watchConnections() error {
 	if err != nil {
 		return err
 	}
-	n.host.Network().Notify(&network.NotifyBundle{ConnectedF: n.opened, DisconnectedF: n.closed})
+	n.host.Network().Notify(&network.NotifyBundle{ConnectedF: n.handleConnOpened, DisconnectedF: n.handleConnClosed})
 	for _, c := range n.host.Network().Conns() { // connections that were opened before NewOn was called
-		n.opened(n.host.Network(), c)
-		n.connected.protocolsUpdated(c.RemotePeer(), n.speaks(c.RemotePeer()))
+		n.handleConnOpened(n.host.Network(), c)
+		n.connected.recordProtocolUpdate(c.RemotePeer(), n.supportsSyncProtocol(c.RemotePeer()))
 	}
-	n.tasks.run(func() { n.readEvents(sub) })
-	n.tasks.run(n.runNotifications)
+	n.tasks.run(func() { n.readIdentifyEvents(sub) })
+	n.tasks.run(n.deliverNotifications)
 	return nil
 }
 
-func (n *Network) closed(_ network.Network, c network.Conn) {
+func (n *Network) handleConnClosed(_ network.Network, c network.Conn) {
 	p := c.RemotePeer()
-	last, settled, useless := n.connected.closed(c)
+	last, settled, useless := n.connected.removeConn(c)
 	if useless != nil { // the peer left before we disconnected it for not speaking our protocol
-		n.logUseless(p, useless)
+		n.logUselessPeer(p, useless)
 	}
 	if last {
-		n.addrBook.touch(outboundAddr(c))
-		n.addrBook.connectionLost(p)
-		n.dialer.connectionLost(p, settled)
+		n.addrBook.markSeen(outboundAddr(c))
+		n.addrBook.scheduleRedial(p)
+		n.dialer.scheduleRedial(p, settled)
 	}
 }
 
-func (n *Network) readEvents(sub event.Subscription) {
+func (n *Network) readIdentifyEvents(sub event.Subscription) {
 	defer sub.Close()
 	for {
 		select {
 		case <-n.ctx.Done():
 			return
 		case e := <-sub.Out():
-			n.handleEvent(e)
+			n.handleIdentifyEvent(e)
 		}
 	}
 }
 
-// runNotifications calls the handler for each queued notification, one at a time.
-func (n *Network) runNotifications() {
+// deliverNotifications calls the handler for each queued notification, one at a time.
+func (n *Network) deliverNotifications() {
 	for {
 		select {
 		case <-n.ctx.Done():
 			return
 		case <-n.connected.wakeUp:
 		}
-		for what, ok := n.connected.next(); ok && n.ctx.Err() == nil; what, ok = n.connected.next() {
+		for what, ok := n.connected.popNotification(); ok && n.ctx.Err() == nil; what, ok = n.connected.popNotification() {
 			n.notifyHandler(what)
 		}
 	}
@@ -398,26 +398,26 @@ func (n *Network) notifyHandler(what notification) {
 	p := node.Peer(what.peer)
 	switch what.kind {
 	case hasJoined:
-		n.dialer.noteIdentity(what.peer, n.host.Peerstore().Addrs(what.peer))
+		n.dialer.recordIdentifiedPeer(what.peer, n.host.Peerstore().Addrs(what.peer))
 		n.handler.Joined(p)
 	case hasSettled:
 		n.rememberPeer(what.peer)
 		n.handler.Settled(p)
 	case hasLeft:
-		n.addrBook.setInbound(what.peer, nil)
+		n.addrBook.setDialBackAddrs(what.peer, nil)
 		n.handler.Left(p)
 	case hasVanished:
 		n.notifyVanished(p)
 	case wasMissed:
 		n.handler.Missed(p)
 	}
-	n.logPersistent(what)
+	n.logPersistentPeerChange(what)
 }
 
-// logPersistent logs when a persistent peer connects or disconnects. Other peers do so too often to be logged.
-func (n *Network) logPersistent(what notification) {
+// logPersistentPeerChange logs when a persistent peer connects or disconnects. Other peers do so too often to be logged.
+func (n *Network) logPersistentPeerChange(what notification) {
 	said := map[notificationKind]string{hasJoined: "connected to a peer", hasLeft: "lost a peer", hasVanished: "lost a peer"}[what.kind]
-	if said != "" && n.dialer.has(func(t *target) bool { return cmp.Or(t.id, t.claimedBy) == what.peer }) {
-		n.log.Info(said, "peer", what.peer, "agent", n.agent(what.peer))
+	if said != "" && n.dialer.hasTarget(func(t *target) bool { return cmp.Or(t.id, t.claimedBy) == what.peer }) {
+		n.log.Info(said, "peer", what.peer, "agent", n.peerUserAgent(what.peer))
 	}
 }

@@ -32,11 +32,13 @@ type connCounts struct {
 	netGroups []string // address range of each outbound peer
 }
 
-// roomInbound reports whether there is a slot for another inbound peer.
-func (s slots) roomInbound(c connCounts) bool { return c.all < s.all && c.inbound < s.all-s.reserved }
+// hasFreeInbound reports whether there is a slot for another inbound peer.
+func (s slots) hasFreeInbound(c connCounts) bool {
+	return c.all < s.all && c.inbound < s.all-s.reserved
+}
 
-// freeOutbound returns how many more peers from the address book the node may dial.
-func (s slots) freeOutbound(c connCounts) int {
+// countFreeOutbound returns how many more peers from the address book the node may dial.
+func (s slots) countFreeOutbound(c connCounts) int {
 	return min(s.outbound-len(c.netGroups), s.all-c.all)
 }
 
@@ -66,48 +68,48 @@ func (n *Network) inboundFull(p peer.ID) bool {
 // findSlot returns the id of that peer. If there is no slot, it returns ErrFull.
 func (n *Network) findSlot(p peer.ID, d network.Direction) (evict peer.ID, err error) {
 	inbound := d == network.DirInbound
-	if open := n.connected.connsOf(p); open > 0 {
+	if open := n.connected.countConns(p); open > 0 {
 		if inbound && open >= maxConnsEach {
 			return "", ErrFull
 		}
 		return "", nil
 	}
-	counts, grace := n.connected.counts(n.gater.isPersistent), n.cfg.Pace.Grace
+	counts, grace := n.connected.countUsedSlots(n.gater.isPersistent), n.cfg.Pace.Grace
 	chosen := !inbound || n.gater.isPersistent(p)
 	switch {
-	case chosen && counts.all < n.slots.all, !chosen && n.slots.roomInbound(counts):
+	case chosen && counts.all < n.slots.all, !chosen && n.slots.hasFreeInbound(counts):
 		return "", nil
 	case chosen:
 		grace = 0
 	case n.connected.evictedWithin(n.cfg.Pace.Return, p):
 		return "", ErrFull
 	}
-	evict = n.connected.leastUseful(grace, n.gater.isPersistent, n.misbehaviour.gossipScore)
+	evict = n.connected.chooseInboundToEvict(grace, n.gater.isPersistent, n.misbehaviour.gossipScore)
 	if evict == "" && !chosen {
 		return "", ErrFull
 	}
 	return evict, nil
 }
 
-// admit records a new connection and decides whether to keep it. If not, the error says why, and the caller must
-// close the connection. If another peer is evicted to free a slot, admit returns the id of that peer, which the
+// admitConn records a new connection and decides whether to keep it. If not, the error says why, and the caller must
+// close the connection. If another peer is evicted to free a slot, admitConn returns the id of that peer, which the
 // caller must disconnect.
-func (n *Network) admit(c network.Conn) (evicted peer.ID, refused error) {
+func (n *Network) admitConn(c network.Conn) (evicted peer.ID, refused error) {
 	n.admission.Lock()
 	defer n.admission.Unlock()
-	refused = n.gater.check(c.RemotePeer(), c.RemoteMultiaddr())
+	refused = n.gater.checkMayConnect(c.RemotePeer(), c.RemoteMultiaddr())
 	if refused == nil {
 		evicted, refused = n.findSlot(c.RemotePeer(), c.Stat().Direction)
 	}
-	n.connected.opened(c, refused == nil)
+	n.connected.recordOpenedConn(c, refused == nil)
 	if evicted != "" {
 		n.connected.evict(evicted)
 	}
 	return evicted, refused
 }
 
-func (n *Network) opened(_ network.Network, c network.Conn) {
-	evicted, refused := n.admit(c)
+func (n *Network) handleConnOpened(_ network.Network, c network.Conn) {
+	evicted, refused := n.admitConn(c)
 	if refused != nil {
 		_ = c.CloseWithError(network.ConnGated)
 	} else {

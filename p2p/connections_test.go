@@ -29,12 +29,12 @@ func (w *oneWay) Stat() (s network.ConnStats)   { s.Direction = w.dir; return s 
 // A peer that dialled us counts as outbound once we have dialled it too.
 func TestMutualDialCountsAsOutbound(t *testing.T) {
 	r, nobody := newConnectedPeers(0), func(peer.ID) bool { return false }
-	r.opened(&oneWay{dir: network.DirInbound, from: "203.0.113.7"}, true)
-	if got := r.counts(nobody); got.inbound != 1 {
+	r.recordOpenedConn(&oneWay{dir: network.DirInbound, from: "203.0.113.7"}, true)
+	if got := r.countUsedSlots(nobody); got.inbound != 1 {
 		t.Errorf("it dialled: %+v", got)
 	}
-	r.opened(&oneWay{dir: network.DirOutbound, from: "198.51.100.7"}, true)
-	if got := r.counts(nobody); got.inbound != 0 || !slices.Equal(got.netGroups, []string{"198.51.0.0/16"}) {
+	r.recordOpenedConn(&oneWay{dir: network.DirOutbound, from: "198.51.100.7"}, true)
+	if got := r.countUsedSlots(nobody); got.inbound != 0 || !slices.Equal(got.netGroups, []string{"198.51.0.0/16"}) {
 		t.Errorf("we dialled as well: %+v", got)
 	}
 }
@@ -102,7 +102,7 @@ func TestConnectionsPerPeerAreLimited(t *testing.T) {
 		n := len(a.host.Network().ConnsToPeer(who))
 		return n > 0 && n <= maxConnsEach
 	})
-	if !a.connected.connected(friend.host.ID()) {
+	if !a.connected.isConnected(friend.host.ID()) {
 		t.Error("another peer lost its slot")
 	}
 	expectNone(t, a.left)
@@ -149,12 +149,12 @@ func TestInboundFloodDoesNotDisplaceOutboundPeers(t *testing.T) {
 			_ = bare(t).Connect(context.WithoutCancel(t.Context()), infoOf(victim.host))
 		}
 		eventually(t, "the attackers have all slots for inbound peers", func() bool {
-			return victim.connected.counts(victim.gater.isPersistent).inbound == room
+			return victim.connected.countUsedSlots(victim.gater.isPersistent).inbound == room
 		})
 	}
 	flood(attackers)
 	for _, h := range honest {
-		if !victim.connected.connected(h.host.ID()) {
+		if !victim.connected.isConnected(h.host.ID()) {
 			t.Error("an honest peer lost its slot")
 		}
 		ban(t, h, victim)
@@ -166,7 +166,7 @@ func TestInboundFloodDoesNotDisplaceOutboundPeers(t *testing.T) {
 		h.ClearBans()
 	}
 	meet()
-	if n := victim.connected.counts(victim.gater.isPersistent).all; n > cfg.MaxPeers {
+	if n := victim.connected.countUsedSlots(victim.gater.isPersistent).all; n > cfg.MaxPeers {
 		t.Errorf("%d peers where %d are allowed", n, cfg.MaxPeers)
 	}
 	expectNone(t, victim.left)
@@ -182,17 +182,17 @@ func TestOutboundPeersAreInDistinctIPRanges(t *testing.T) {
 	for i := range 40 {
 		d.addrBook.addReached([]string{at("/ip4/203.0.113.%d/tcp/1", i)})
 	}
-	if got := d.takeDue(); len(got) != 1 {
+	if got := d.takeDueTargets(); len(got) != 1 {
 		t.Errorf("%d addresses of one range are dialled at once", len(got))
 	}
 	for i := range 40 {
 		d.addrBook.addReached([]string{at("/ip4/11.%d.0.1/tcp/1", i)})
 	}
-	d.takeDue()
+	d.takeDueTargets()
 	if got := len(d.addrBook.dialingNetGroups()); got != maxOutbound {
 		t.Errorf("%d addresses are dialled, want %d", got, maxOutbound)
 	}
-	if got := d.takeDue(); len(got) != 0 {
+	if got := d.takeDueTargets(); len(got) != 0 {
 		t.Errorf("%d more are dialled", len(got))
 	}
 }
@@ -207,7 +207,7 @@ func TestRangeOfPersistentPeerGetsSeveralOutboundPeers(t *testing.T) {
 	for i := range 40 {
 		d.addrBook.addReached([]string{at("/ip4/100.64.1.%d/tcp/1", i), at("/ip4/203.0.113.%d/tcp/1", i)})
 	}
-	d.takeDue()
+	d.takeDueTargets()
 	got := slices.Sorted(slices.Values(d.addrBook.dialingNetGroups()))
 	if want := append(slices.Repeat([]string{"100.64.0.0/16"}, 4), "203.0.0.0/16"); !slices.Equal(got, want) {
 		t.Errorf("dialled the ranges %v, want %v", got, want)
@@ -220,7 +220,7 @@ func TestPeerSlotsAreSplitBetweenInboundAndOutbound(t *testing.T) {
 		if s.outbound != c.outbound || s.reserved != c.reserved {
 			t.Errorf("of %d slots: %+v", c.most, s)
 		}
-		if full := (connCounts{all: c.most}); s.roomInbound(full) || s.freeOutbound(full) > 0 {
+		if full := (connCounts{all: c.most}); s.hasFreeInbound(full) || s.countFreeOutbound(full) > 0 {
 			t.Errorf("there is a slot beyond %d", c.most)
 		}
 	}

@@ -60,17 +60,17 @@ func newConnGater() *connGater {
 	}
 }
 
-// check returns an error if p may not connect. The address may be nil.
-func (g *connGater) check(p peer.ID, at ma.Multiaddr) error {
-	return g.checkAs(p, at, g.isPersistent(p))
+// checkMayConnect returns an error if p may not connect. The address may be nil.
+func (g *connGater) checkMayConnect(p peer.ID, at ma.Multiaddr) error {
+	return g.checkMayConnectAs(p, at, g.isPersistent(p))
 }
 
-// checkAs is like check, but the parameter named says whether the peer is persistent. Automatic bans do not apply to
+// checkMayConnectAs is like check, but the parameter named says whether the peer is persistent. Automatic bans do not apply to
 // persistent peers.
-func (g *connGater) checkAs(p peer.ID, at ma.Multiaddr, named bool) error {
+func (g *connGater) checkMayConnectAs(p peer.ID, at ma.Multiaddr, named bool) error {
 	g.mu.Lock()
 	off := g.inactive
-	_, resting := g.onCooldown(p)
+	_, resting := g.cooldownLocked(p)
 	g.mu.Unlock()
 	switch {
 	case off:
@@ -78,7 +78,7 @@ func (g *connGater) checkAs(p peer.ID, at ma.Multiaddr, named bool) error {
 	case resting:
 		return ErrCooldown
 	}
-	if g.bans.match(p, at, named) {
+	if g.bans.isBanned(p, at, named) {
 		return ErrBanned
 	}
 	return nil
@@ -86,11 +86,11 @@ func (g *connGater) checkAs(p peer.ID, at ma.Multiaddr, named bool) error {
 
 // banned reports whether a ban applies to p.
 func (g *connGater) banned(p peer.ID, at ma.Multiaddr) bool {
-	return g.bans.match(p, at, g.isPersistent(p))
+	return g.bans.isBanned(p, at, g.isPersistent(p))
 }
 
-// onCooldown returns the cooldown of p, if there is one. The caller must hold mu.
-func (g *connGater) onCooldown(p peer.ID) (r cooldown, yes bool) {
+// cooldownLocked returns the cooldown of p, if there is one. The caller must hold mu.
+func (g *connGater) cooldownLocked(p peer.ID) (r cooldown, yes bool) {
 	if r, yes = g.cooldowns[p]; yes && !time.Now().Before(r.until) {
 		delete(g.cooldowns, p)
 		return cooldown{}, false
@@ -102,7 +102,7 @@ func (g *connGater) onCooldown(p peer.ID) (r cooldown, yes bool) {
 func (g *connGater) cooldownOf(p peer.ID) cooldown {
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	r, _ := g.onCooldown(p)
+	r, _ := g.cooldownLocked(p)
 	return r
 }
 
@@ -110,7 +110,7 @@ func (g *connGater) cooldownOf(p peer.ID) cooldown {
 func (g *connGater) startCooldown(p peer.ID, r cooldown) (fresh bool) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	_, yet := g.onCooldown(p)
+	_, yet := g.cooldownLocked(p)
 	g.cooldowns[p] = r
 	return !yet
 }
@@ -118,10 +118,10 @@ func (g *connGater) startCooldown(p peer.ID, r cooldown) (fresh bool) {
 // allowDial allows libp2p to dial an address until done is called. Other dials are refused, because libp2p would
 // otherwise dial any address that a peer reports.
 func (g *connGater) allowDial(one allowedDial) (done func()) {
-	g.locked(func() { g.allowedDials = append(g.allowedDials, one) })
+	g.withLock(func() { g.allowedDials = append(g.allowedDials, one) })
 	same := func(c allowedDial) bool { return c.id == one.id && c.named == one.named && c.addr.Equal(one.addr) }
 	return func() {
-		g.locked(func() {
+		g.withLock(func() {
 			i := slices.IndexFunc(g.allowedDials, same)
 			g.allowedDials = slices.Delete(g.allowedDials, i, i+1)
 		})
@@ -151,11 +151,11 @@ func (g *connGater) isPersistent(p peer.ID) bool {
 	return g.named[p] || slices.ContainsFunc(g.allowedDials, func(c allowedDial) bool { return c.named && c.id == p })
 }
 
-func (g *connGater) setActive(on bool) { g.locked(func() { g.inactive = !on }) }
+func (g *connGater) setNetworkActive(on bool) { g.withLock(func() { g.inactive = !on }) }
 
 // setPersistent sets whether p is a persistent peer.
 func (g *connGater) setPersistent(p peer.ID, yes bool) {
-	g.locked(func() {
+	g.withLock(func() {
 		if yes {
 			g.named[p] = true
 		} else {
@@ -170,7 +170,7 @@ func (g *connGater) listCooldowns() (list []Ban) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	for p := range g.cooldowns {
-		if r, yes := g.onCooldown(p); yes {
+		if r, yes := g.cooldownLocked(p); yes {
 			list = append(list, Ban{Who: p.String(), Since: r.since, Until: r.until, Why: r.why})
 		}
 	}
@@ -179,14 +179,14 @@ func (g *connGater) listCooldowns() (list []Ban) {
 
 // endCooldown ends the cooldown of p, and reports whether there was one.
 func (g *connGater) endCooldown(p peer.ID) (had bool) {
-	g.locked(func() {
-		_, had = g.onCooldown(p)
+	g.withLock(func() {
+		_, had = g.cooldownLocked(p)
 		delete(g.cooldowns, p)
 	})
 	return had
 }
 
-func (g *connGater) locked(f func()) {
+func (g *connGater) withLock(f func()) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	f()
@@ -199,20 +199,20 @@ func (g *connGater) InterceptPeerDial(p peer.ID) bool { return g.mayDial(p, nil)
 func (g *connGater) InterceptAddrDial(p peer.ID, at ma.Multiaddr) bool { return g.mayDial(p, at) }
 
 func (g *connGater) mayDial(p peer.ID, at ma.Multiaddr) bool {
-	return (g.checkDial(p, at) == nil || g.dialBack(p)) && g.check(p, at) == nil
+	return (g.checkDial(p, at) == nil || g.dialBack(p)) && g.checkMayConnect(p, at) == nil
 }
 
 // InterceptAccept implements connmgr.ConnectionGater.
 func (g *connGater) InterceptAccept(c network.ConnMultiaddrs) bool {
-	return g.check("", c.RemoteMultiaddr()) == nil
+	return g.checkMayConnect("", c.RemoteMultiaddr()) == nil
 }
 
 // InterceptSecured implements connmgr.ConnectionGater.
 func (g *connGater) InterceptSecured(d network.Direction, p peer.ID, c network.ConnMultiaddrs) bool {
-	return g.check(p, c.RemoteMultiaddr()) == nil && (d == network.DirOutbound || !g.full(p))
+	return g.checkMayConnect(p, c.RemoteMultiaddr()) == nil && (d == network.DirOutbound || !g.full(p))
 }
 
 // InterceptUpgraded implements connmgr.ConnectionGater.
 func (g *connGater) InterceptUpgraded(c network.Conn) (bool, control.DisconnectReason) {
-	return g.check(c.RemotePeer(), c.RemoteMultiaddr()) == nil, 0
+	return g.checkMayConnect(c.RemotePeer(), c.RemoteMultiaddr()) == nil, 0
 }

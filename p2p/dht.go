@@ -57,18 +57,18 @@ func (n *Network) readDHTAnswers(walk <-chan *routing.QueryEvent) {
 			continue
 		}
 		if cs := n.host.Network().ConnsToPeer(e.ID); len(cs) > 0 {
-			n.addHearsay(e.Responses, cs[0].RemoteMultiaddr())
+			n.addReportedAddrs(e.Responses, cs[0].RemoteMultiaddr())
 		}
 	}
 }
 
-// addHearsay adds addresses of peers to the address book. The parameter teller is the address of the peer that
+// addReportedAddrs adds addresses of peers to the address book. The parameter teller is the address of the peer that
 // reported them.
-func (n *Network) addHearsay(peers []*peer.AddrInfo, teller ma.Multiaddr) {
+func (n *Network) addReportedAddrs(peers []*peer.AddrInfo, teller ma.Multiaddr) {
 	fresh := false
 	for _, found := range peers {
 		for _, a := range usefulAddrs(found.Addrs) {
-			fresh = n.addrBook.addHearsay(fullAddr(a, found.ID), teller) || fresh
+			fresh = n.addrBook.addReportedAddr(fullAddr(a, found.ID), teller) || fresh
 		}
 	}
 	if fresh {
@@ -94,9 +94,9 @@ func usefulAddrs(addrs []ma.Multiaddr) []ma.Multiaddr {
 	return useful[:min(len(useful), maxAddrsEach)]
 }
 
-// searchDHT periodically looks up a random key, because each answer contains addresses of other peers.
-func (n *Network) searchDHT() {
-	for succeeded := false; ; succeeded = n.walkDHT() {
+// runDHTDiscovery periodically looks up a random key, because each answer contains addresses of other peers.
+func (n *Network) runDHTDiscovery() {
+	for succeeded := false; ; succeeded = n.lookUpRandomKey() {
 		wait := n.cfg.Pace.DHTSearch
 		if !succeeded {
 			wait /= 8
@@ -109,8 +109,8 @@ func (n *Network) searchDHT() {
 	}
 }
 
-// walkDHT looks up a random key, and reports whether a peer answered.
-func (n *Network) walkDHT() bool {
+// lookUpRandomKey looks up a random key, and reports whether a peer answered.
+func (n *Network) lookUpRandomKey() bool {
 	ctx, cancel := context.WithTimeout(n.ctx, n.cfg.Pace.Whole)
 	defer cancel()
 	ctx, told := routing.RegisterForQueryEvents(ctx)

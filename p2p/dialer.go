@@ -72,8 +72,8 @@ type dialer struct {
 	targets map[string]*target // persistent peers, by address; guarded by mu
 }
 
-// add adds the address of a persistent peer, unless it was already added.
-func (d *dialer) add(t target) {
+// addPersistent adds the address of a persistent peer, unless it was already added.
+func (d *dialer) addPersistent(t target) {
 	t.claimedBy = d.addrBook.lastPeerAt(t.addr) // lets us recognise the peer if it connects from another address
 	t.text = t.key()
 	d.mu.Lock()
@@ -87,8 +87,8 @@ func (d *dialer) add(t target) {
 	d.wakeUp()
 }
 
-// remove removes the matching addresses of persistent peers, and returns them.
-func (d *dialer) remove(match func(*target) bool) (gone []*target) {
+// removePersistent removes the matching addresses of persistent peers, and returns them.
+func (d *dialer) removePersistent(match func(*target) bool) (gone []*target) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	for k, t := range d.targets {
@@ -109,14 +109,14 @@ func (d *dialer) wakeUp() {
 
 // retryNow resets the backoff of all persistent peers, and dials those that are not connected.
 func (d *dialer) retryNow() {
-	d.each(func(t *target) { t.failures, t.due = 0, time.Time{} })
+	d.forEachTarget(func(t *target) { t.failures, t.due = 0, time.Time{} })
 	d.wakeUp()
 }
 
-// connectionLost schedules the next dial of p after its last connection has closed. If p had settled, connectionLost
+// scheduleRedial schedules the next dial of p after its last connection has closed. If p had settled, connectionLost
 // also resets the backoff.
-func (d *dialer) connectionLost(p peer.ID, settled bool) {
-	d.each(func(t *target) {
+func (d *dialer) scheduleRedial(p peer.ID, settled bool) {
+	d.forEachTarget(func(t *target) {
 		if t.id != p {
 			return
 		}
@@ -130,28 +130,28 @@ func (d *dialer) connectionLost(p peer.ID, settled bool) {
 	d.wakeUp()
 }
 
-// postpone delays the next dial of p by the maximum backoff, because p belongs to another network.
-func (d *dialer) postpone(p peer.ID) {
-	d.each(func(t *target) {
+// applyMaxBackoff delays the next dial of p by the maximum backoff, because p belongs to another network.
+func (d *dialer) applyMaxBackoff(p peer.ID) {
+	d.forEachTarget(func(t *target) {
 		if t.id == p {
 			t.due = time.Now().Add(d.pace.Far)
 		}
 	})
-	d.addrBook.postpone(p)
+	d.addrBook.applyMaxBackoff(p)
 }
 
-// setTrouble records why p is useless to us. If p is a persistent peer, PersistentPeers returns the reason.
-func (d *dialer) setTrouble(p peer.ID, why error) {
-	d.each(func(t *target) {
+// setUselessReason records why p is useless to us. If p is a persistent peer, PersistentPeers returns the reason.
+func (d *dialer) setUselessReason(p peer.ID, why error) {
+	d.forEachTarget(func(t *target) {
 		if t.id == p {
 			t.trouble = why
 		}
 	})
 }
 
-// noteIdentity records that p belongs to our network, and that it claims to listen at the given addresses.
-func (d *dialer) noteIdentity(p peer.ID, listens []ma.Multiaddr) {
-	d.each(func(t *target) {
+// recordIdentifiedPeer records that p belongs to our network, and that it claims to listen at the given addresses.
+func (d *dialer) recordIdentifiedPeer(p peer.ID, listens []ma.Multiaddr) {
+	d.forEachTarget(func(t *target) {
 		if t.id == p {
 			t.trouble = nil
 		}
@@ -161,7 +161,7 @@ func (d *dialer) noteIdentity(p peer.ID, listens []ma.Multiaddr) {
 	})
 }
 
-func (d *dialer) each(f func(*target)) {
+func (d *dialer) forEachTarget(f func(*target)) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	for _, t := range d.targets {
@@ -192,16 +192,16 @@ func (d *dialer) run(ctx context.Context, spawn func(func()) bool) {
 		case <-d.wakeSignal:
 		case <-timer.C:
 		}
-		for _, t := range d.takeDue() {
+		for _, t := range d.takeDueTargets() {
 			spawn(func() { d.dialTarget(t) })
 		}
-		timer.Reset(d.untilNext())
+		timer.Reset(d.untilNextDial())
 	}
 }
 
-// takeDue returns the targets to dial now: persistent peers whose backoff has expired, and addresses from the address
+// takeDueTargets returns the targets to dial now: persistent peers whose backoff has expired, and addresses from the address
 // book if there are free slots for outbound peers.
-func (d *dialer) takeDue() (now []target) {
+func (d *dialer) takeDueTargets() (now []target) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	chosen := d.addrBook.dialingNetGroups()
@@ -225,13 +225,13 @@ func (d *dialer) takeDue() (now []target) {
 // chooseOutbound chooses addresses from the address book to dial; free is their maximum number. The parameter groups
 // lists the address ranges that are being dialled. The caller must hold mu.
 func (d *dialer) chooseOutbound(free int, groups []string) (now []target) {
-	connected := d.connected.counts(d.gater.isPersistent)
-	open := d.slots.freeOutbound(connected) - len(groups)
+	connected := d.connected.countUsedSlots(d.gater.isPersistent)
+	open := d.slots.countFreeOutbound(connected) - len(groups)
 	groups = append(groups, connected.netGroups...)
 	for range min(free, open) {
-		p := d.addrBook.pick(time.Now(), func(p *addrEntry) bool {
-			return d.gater.check(p.id, p.addr) == nil && !d.connected.connected(p.id) && !d.covers(p) &&
-				d.roomInRange(p.netGroup, groups)
+		p := d.addrBook.takeNextToDial(time.Now(), func(p *addrEntry) bool {
+			return d.gater.checkMayConnect(p.id, p.addr) == nil && !d.connected.isConnected(p.id) && !d.isCoveredByPersistent(p) &&
+				d.hasRoomInNetGroup(p.netGroup, groups)
 		})
 		if p == nil {
 			break
@@ -242,10 +242,10 @@ func (d *dialer) chooseOutbound(free int, groups []string) (now []target) {
 	return now
 }
 
-// roomInRange reports whether another outbound peer may be in an address range, given the ranges of the current ones.
+// hasRoomInNetGroup reports whether another outbound peer may be in an address range, given the ranges of the current ones.
 // Each range gets one peer, so that its owner cannot fill all slots. The range of a persistent peer gets several: the
 // user has chosen it, and a class on campus addresses has no other. The caller must hold mu.
-func (d *dialer) roomInRange(group string, taken []string) bool {
+func (d *dialer) hasRoomInNetGroup(group string, taken []string) bool {
 	if group == "" {
 		return true
 	}
@@ -263,10 +263,10 @@ func (d *dialer) roomInRange(group string, taken []string) bool {
 	return room > 0
 }
 
-// covers reports whether an entry of the address book need not be dialled, because it belongs to a persistent peer.
+// isCoveredByPersistent reports whether an entry of the address book need not be dialled, because it belongs to a persistent peer.
 // Other addresses of such a peer are dialled, because it may have moved, unless they are on the loopback interface.
 // The caller must hold mu.
-func (d *dialer) covers(p *addrEntry) bool {
+func (d *dialer) isCoveredByPersistent(p *addrEntry) bool {
 	for _, t := range d.targets {
 		if t.id == p.id && (t.addr.Equal(p.addr) || manet.IsIPLoopback(p.addr)) {
 			return true
@@ -288,12 +288,12 @@ func (d *dialer) isPersistent(p peer.ID) bool {
 // shouldDial reports whether to dial a persistent peer. It returns false if the peer is already connected or being
 // dialled, or if we would refuse its connection. The caller must hold mu.
 func (d *dialer) shouldDial(t *target) bool {
-	return !t.dialing && d.gater.checkAs(t.id, t.addr, true) == nil && (t.id == "" || !d.connected.connected(t.id))
+	return !t.dialing && d.gater.checkMayConnectAs(t.id, t.addr, true) == nil && (t.id == "" || !d.connected.isConnected(t.id))
 }
 
-// untilNext returns the time until the next dial. This is at most a second, because the dialer is not notified when a
+// untilNextDial returns the time until the next dial. This is at most a second, because the dialer is not notified when a
 // slot becomes free.
-func (d *dialer) untilNext() time.Duration {
+func (d *dialer) untilNextDial() time.Duration {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	pause := time.Second
@@ -311,7 +311,7 @@ func (d *dialer) dialTarget(t target) {
 	began := time.Now()
 	id, err := d.dial(t)
 	if t.bookEntry != "" {
-		d.addrBook.noteDial(t.bookEntry, err == nil)
+		d.addrBook.recordDialResult(t.bookEntry, err == nil)
 		d.wakeUp()
 		return
 	}
@@ -351,7 +351,7 @@ var ErrUnreached = errors.New("cannot be reached now")
 // connect connects to a target and returns the peer's id. After a failure, the id is empty unless it was given with
 // the address, because another peer may listen there by now.
 func (n *Network) connect(ctx context.Context, t target) (id peer.ID, err error) {
-	if err := n.gater.checkAs(t.id, t.addr, t.bookEntry == ""); err != nil {
+	if err := n.gater.checkMayConnectAs(t.id, t.addr, t.bookEntry == ""); err != nil {
 		return t.id, err
 	}
 	ctx, cancel := n.withTimeout(ctx, 2*dialTimeout) // for fetchPeerID, and for the connection itself
@@ -384,7 +384,7 @@ func (n *Network) connect(ctx context.Context, t target) (id peer.ID, err error)
 // to another network, dialAndLog disconnects the peer.
 func (n *Network) dialAndLog(t target) (peer.ID, error) {
 	id, err := n.connect(n.ctx, t)
-	if err == nil && t.bookEntry != "" && n.isStranger(id) {
+	if err == nil && t.bookEntry != "" && n.lacksSyncProtocol(id) {
 		n.disconnect(id)
 		err = fmt.Errorf("reach %s: %w", t.addr, errStranger)
 	}
@@ -397,9 +397,9 @@ func (n *Network) dialAndLog(t target) (peer.ID, error) {
 			n.log.Info("this name leads to this node, or to a node with a copy of its node.key", "addr", t.addr)
 		}
 	case id == n.host.ID():
-		n.dialer.remove(func(o *target) bool { return o.key() == t.key() })
-		n.addrBook.forget(t.key())
-		n.reportOwnID(t.addr)
+		n.dialer.removePersistent(func(o *target) bool { return o.key() == t.key() })
+		n.addrBook.removeBySuffix(t.key())
+		n.logDuplicateOwnID(t.addr)
 	case err == nil || errors.Is(err, ErrInactive):
 	case isClockError(err) && !t.failed:
 		n.log.Warn(ErrClock.Error(), "addr", t.addr)
@@ -411,9 +411,9 @@ func (n *Network) dialAndLog(t target) (peer.ID, error) {
 	return id, err
 }
 
-// reportOwnID logs that the peer at an address has the same id as this node. Unless the address leads back to this
+// logDuplicateOwnID logs that the peer at an address has the same id as this node. Unless the address leads back to this
 // node, another node uses a copy of our data directory, and the two can never connect.
-func (n *Network) reportOwnID(addr ma.Multiaddr) {
+func (n *Network) logDuplicateOwnID(addr ma.Multiaddr) {
 	if slices.ContainsFunc(n.host.Addrs(), addr.Equal) {
 		n.log.Debug("a peer address is our own", "addr", addr)
 		return

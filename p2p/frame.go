@@ -79,9 +79,9 @@ func newFrame() []byte { return make([]byte, varint.MaxLenUvarint63) }
 
 func (f frame) payload() []byte { return f[varint.MaxLenUvarint63:] }
 
-// bytes returns the encoded length followed by the payload. The caller sends the rest of the payload separately. The
+// withLengthPrefix returns the encoded length followed by the payload. The caller sends the rest of the payload separately. The
 // parameter behind is the size of this rest, which the encoded length includes.
-func (f frame) bytes(behind int) []byte {
+func (f frame) withLengthPrefix(behind int) []byte {
 	length := varint.ToUvarint(uint64(len(f.payload()) + behind))
 	from := varint.MaxLenUvarint63 - len(length)
 	copy(f[from:], length)
@@ -89,10 +89,10 @@ func (f frame) bytes(behind int) []byte {
 }
 
 // send sends one frame.
-func (w wire) send(f frame) error { return w.write(f.bytes(0), nil) }
+func (w wire) send(f frame) error { return w.writeHeadAndBlocks(f.withLengthPrefix(0), nil) }
 
-// write sends the beginning of a frame, and then the blocks with which it ends.
-func (w wire) write(head []byte, blocks []chain.RawBlock) error {
+// writeHeadAndBlocks sends the beginning of a frame, and then the blocks with which it ends.
+func (w wire) writeHeadAndBlocks(head []byte, blocks []chain.RawBlock) error {
 	if err := w.stream.SetWriteDeadline(w.deadlineFor(len(head) + bytesOf(blocks))); err != nil {
 		return err
 	}
@@ -114,10 +114,10 @@ func bytesOf(blocks []chain.RawBlock) (sum int) {
 	return sum
 }
 
-// receive reads one frame with a payload of at most limit bytes. Before it allocates memory for the payload, it
+// receiveFrame reads one frame with a payload of at most limit bytes. Before it allocates memory for the payload, it
 // passes the size to the function room, which may block until there is enough memory. room may be nil. receive also
 // reserves the memory with libp2p's resource manager until the stream ends.
-func (w wire) receive(limit int, room func(size int) error) ([]byte, error) {
+func (w wire) receiveFrame(limit int, room func(size int) error) ([]byte, error) {
 	if err := w.stream.SetReadDeadline(w.deadlineFor(0)); err != nil {
 		return nil, err
 	}

@@ -45,7 +45,7 @@ func (n *Network) sayGoodbyeToAll() {
 		signed, _ = signTip(n.key, n.cfg.Genesis, last.Farewell()) // without it, distant nodes treat us as vanished
 	}
 	var all sync.WaitGroup
-	for p := range n.connected.joined() {
+	for p := range n.connected.joinedPeers() {
 		all.Go(func() { n.sayGoodbye(p, shuttingDown, signed) })
 	}
 	all.Wait()
@@ -55,7 +55,7 @@ func (n *Network) sayGoodbyeToAll() {
 // system could discard the message. A peer that misses the goodbye treats us as vanished, which is safe.
 func (n *Network) sayGoodbye(p peer.ID, why goodbye, lastClaim []byte) {
 	id := goodbyeProtocol(n.cfg.Genesis)
-	if !n.supports(p, id) {
+	if !n.supportsProtocol(p, id) {
 		return
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), goodbyeWait+n.RoundTrip(node.Peer(p)))
@@ -66,7 +66,7 @@ func (n *Network) sayGoodbye(p peer.ID, why goodbye, lastClaim []byte) {
 	}
 	defer s.Reset()
 	defer context.AfterFunc(ctx, func() { _ = s.Reset() })()
-	if n.wire(s).send(slices.Concat(newFrame(), []byte{byte(why)}, lastClaim)) == nil {
+	if n.newWire(s).send(slices.Concat(newFrame(), []byte{byte(why)}, lastClaim)) == nil {
 		_, _ = s.Read(make([]byte, 1)) // fails once the peer has closed the connection
 	}
 }
@@ -74,15 +74,15 @@ func (n *Network) sayGoodbye(p peer.ID, why goodbye, lastClaim []byte) {
 // receiveGoodbye reads a goodbye, and closes the connections to its sender.
 func (n *Network) receiveGoodbye(s network.Stream) {
 	defer s.Reset()
-	message, err := n.wire(s).receive(maxHello, nil)
+	message, err := n.newWire(s).receiveFrame(maxHello, nil)
 	if err != nil || len(message) == 0 {
 		return
 	}
 	p := s.Conn().RemotePeer()
 	if goodbye(message[0]) == shuttingDown {
-		n.connected.dismiss(p)
+		n.connected.expectDisconnect(p)
 	}
-	n.addrBook.setInbound(p, nil)
+	n.addrBook.setDialBackAddrs(p, nil)
 	n.closePeer(p)
 	claim, err := verifyTip(n.cfg.Genesis, message[1:])
 	if err == nil && claim.Peer == node.Peer(p) && claim.IsFarewell() {
@@ -90,9 +90,9 @@ func (n *Network) receiveGoodbye(s network.Stream) {
 	}
 }
 
-// dismiss records that p has not vanished when its connections end: it is shutting down, or we do not want it.
-func (r *connectedPeers) dismiss(p peer.ID) {
-	r.change(p, func(m *connectedPeer) { m.dismissed = true })
+// expectDisconnect records that p has not vanished when its connections end: it is shutting down, or we do not want it.
+func (r *connectedPeers) expectDisconnect(p peer.ID) {
+	r.withPeer(p, func(m *connectedPeer) { m.dismissed = true })
 }
 
 func (n *Network) notifyVanished(p node.Peer) {

@@ -79,14 +79,14 @@ func (n *Network) openGossip() error {
 	if n.gossip.block, err = n.joinTopic(names[1], n.validateBlock, blocksAtOnce); err != nil {
 		return err
 	}
-	n.gossip.batchedTip, err = n.joinTopic(batched, n.validateBatchedTip, tipsAtOnce)
+	n.gossip.batchedTip, err = n.joinTopic(batched, n.validateAndQueueTip, tipsAtOnce)
 	if err != nil {
 		return err
 	}
 	if n.gossip.tip, err = n.joinTopic(names[2], n.validateTip, tipsAtOnce); err != nil || !n.cfg.Validators {
 		return err
 	}
-	return n.openVotes()
+	return n.startReceivingVotes()
 }
 
 // validator judges one message. If the verdict is node.Reject, the error is the reason.
@@ -103,7 +103,7 @@ func (n *Network) joinTopic(name string, hear validator, atOnce int) (*pubsub.To
 			return pubsub.ValidationIgnore
 		}
 		defer n.tasks.leave()
-		return n.validate(ctx, hear, from, m.Data)
+		return n.validateAndChargeGossip(ctx, hear, from, m.Data)
 	}
 	var t *pubsub.Topic
 	err := n.gossip.ps.RegisterTopicValidator(name, validator,
@@ -120,9 +120,9 @@ func (n *Network) joinTopic(name string, hear validator, atOnce int) (*pubsub.To
 	return t, nil
 }
 
-// validate charges the sender for a message, because gossipsub keeps the message id in memory for a while. If the
+// validateAndChargeGossip charges the sender for a message, because gossipsub keeps the message id in memory for a while. If the
 // message is accepted, the sender gets a refund. If it is invalid, the sender is blamed.
-func (n *Network) validate(ctx context.Context, hear validator, from peer.ID, data []byte) pubsub.ValidationResult {
+func (n *Network) validateAndChargeGossip(ctx context.Context, hear validator, from peer.ID, data []byte) pubsub.ValidationResult {
 	if !n.Charge(node.Peer(from), 1) {
 		return pubsub.ValidationIgnore
 	}
@@ -202,8 +202,8 @@ func (n *Network) gossipOptions(names []string, meshless string) []pubsub.Option
 		pubsub.WithPeerScoreInspect(n.storeGossipScores, inspection),
 		pubsub.WithRawTracer(n.tracer),
 		pubsub.WithAppSpecificRpcInspector(func(from peer.ID, packet *pubsub.RPC) error {
-			n.noteSubscription(from, packet)
-			return n.losses.filter(from, packet)
+			n.recordTipSubscription(from, packet)
+			return n.losses.dropRandomMessages(from, packet)
 		}),
 	}
 }
@@ -285,7 +285,7 @@ func fasterHeartbeat(params *pubsub.GossipSubParams) {
 
 // Graft implements pubsub.RawTracer. It records which peers join our gossip meshes. A peer receives only messages that
 // we publish after it has joined. Once it has settled, the Handler therefore sends it another hello.
-func (t *gossipTracer) Graft(p peer.ID, topic string) { t.connected.grafted(p, topic) }
+func (t *gossipTracer) Graft(p peer.ID, topic string) { t.connected.recordMeshJoin(p, topic) }
 
 // DuplicateMessage implements pubsub.RawTracer.
 func (t *gossipTracer) DuplicateMessage(m *pubsub.Message) {

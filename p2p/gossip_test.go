@@ -96,7 +96,7 @@ func TestIgnoredGossipIsNotRelayedUntilPublished(t *testing.T) {
 	if got := next(t, c.txs); string(got.what.Memo) != "orphan" || got.from != b.ID() {
 		t.Fatalf("heard %q", got.what.Memo)
 	}
-	if !a.connected.connected(peer.ID(b.ID())) || b.gater.check(peer.ID(a.ID()), nil) != nil {
+	if !a.connected.isConnected(peer.ID(b.ID())) || b.gater.checkMayConnect(peer.ID(a.ID()), nil) != nil {
 		t.Error("the sender of an ignored message was disconnected")
 	}
 }
@@ -110,7 +110,7 @@ func TestRejectedGossipBansSender(t *testing.T) {
 		}
 	}
 	expect(t, b.left, a.ID())
-	if why := b.gater.check(peer.ID(a.ID()), nil); why != ErrBanned {
+	if why := b.gater.checkMayConnect(peer.ID(a.ID()), nil); why != ErrBanned {
 		t.Errorf("a is not banned: %v", why)
 	}
 	expectNone(t, b.left)
@@ -257,13 +257,13 @@ func TestExcessTipAnnouncementsAreDroppedBeforeVerification(t *testing.T) {
 		return data
 	}
 	hear := func(name peer.ID) pubsub.ValidationResult {
-		return a.validate(t.Context(), a.validateTip, "peer of "+name, forged(name))
+		return a.validateAndChargeGossip(t.Context(), a.validateTip, "peer of "+name, forged(name))
 	}
 	if got := hear("somebody"); got != pubsub.ValidationReject {
 		t.Errorf("a forged claim with room: %v", got)
 	}
 	for i := range maxClaimers {
-		a.tipClaims.allow(claimOf(fmt.Sprint(i), 1), a.connected.connected)
+		a.tipClaims.allow(claimOf(fmt.Sprint(i), 1), a.connected.isConnected)
 	}
 	for _, name := range []peer.ID{"one more", "0"} { // a new claimer without room, and a replay
 		if got := hear(name); got != pubsub.ValidationIgnore {
@@ -280,12 +280,12 @@ func TestExcessTipAnnouncementsAreDroppedBeforeVerification(t *testing.T) {
 func TestOversizedCompactBlockIsNotDecoded(t *testing.T) {
 	a := startPeer(t, dev())
 	b := &chain.CompactBlock{Coinbase: &chain.Coinbase{}, Width: 3, Short: make([]uint64, 1000)}
-	if v := a.validate(t.Context(), a.validateBlock, "peer", b.Bytes()); v != pubsub.ValidationAccept {
+	if v := a.validateAndChargeGossip(t.Context(), a.validateBlock, "peer", b.Bytes()); v != pubsub.ValidationAccept {
 		t.Errorf("a short one: %v", v)
 	}
 	next(t, a.blocks)
 	b.Short = make([]uint64, chain.LargestCompactBlock(a.cfg.MaxBlock)/3)
-	if v := a.validate(t.Context(), a.validateBlock, "peer", b.Bytes()); v != pubsub.ValidationReject {
+	if v := a.validateAndChargeGossip(t.Context(), a.validateBlock, "peer", b.Bytes()); v != pubsub.ValidationReject {
 		t.Errorf("%d names: %v", len(b.Short), v)
 	}
 	expectNone(t, a.blocks)

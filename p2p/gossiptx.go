@@ -44,7 +44,7 @@ func (n *Network) validateTx(ctx context.Context, from peer.ID, data []byte) (no
 // blocks while it is called too often, because gossipsub silently drops messages that do not fit into a peer's queue,
 // and does not send them again. Do not call it from the goroutine that owns the node.
 func (n *Network) PublishTx(tx *chain.Tx) error {
-	if n.connected.none() && n.ctx.Err() == nil {
+	if n.connected.isEmpty() && n.ctx.Err() == nil {
 		return nil
 	}
 	if delay := n.publishing.Reserve().Delay(); delay > 0 {
@@ -57,8 +57,8 @@ func (n *Network) PublishTx(tx *chain.Tx) error {
 	return n.publish(n.gossip.tx, tx.Bytes())
 }
 
-// none reports whether no peer is connected.
-func (r *connectedPeers) none() bool {
+// isEmpty reports whether no peer is connected.
+func (r *connectedPeers) isEmpty() bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	return len(r.peers) == 0

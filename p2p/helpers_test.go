@@ -284,7 +284,7 @@ func startSimulatedPeer(t *testing.T, space *simnet.Simnet, addr string, cfg Con
 	if err != nil {
 		t.Fatal(err)
 	}
-	charge := n.chargeRead
+	charge := n.throttleRead
 	reads.charge.Store(&charge)
 	return testPeer{n, e}
 }

@@ -53,7 +53,7 @@ func TestGenesisMismatchIsLoggedOnce(t *testing.T) {
 		if err := b.Connect(t.Context(), a.Addrs()[0]); err != nil {
 			t.Fatal(err)
 		}
-		eventually(t, "a disconnects b", func() bool { return !a.connected.connected(b.host.ID()) })
+		eventually(t, "a disconnects b", func() bool { return !a.connected.isConnected(b.host.ID()) })
 		_ = b.Disconnect(Name(a.ID()))
 	}
 	expectNone(t, a.joined)

@@ -20,15 +20,15 @@ import (
 // maxIdentify is the maximum size in bytes of a peer's description of itself, as in libp2p.
 const maxIdentify = 8 << 10
 
-// handleEvent handles libp2p's reports about the protocols that a peer supports.
-func (n *Network) handleEvent(e any) {
+// handleIdentifyEvent handles libp2p's reports about the protocols that a peer supports.
+func (n *Network) handleIdentifyEvent(e any) {
 	switch e := e.(type) {
 	case event.EvtPeerIdentificationCompleted:
-		n.connected.identified(e.Conn, slices.Contains(e.Protocols, n.protocol))
+		n.connected.recordIdentifyResult(e.Conn, slices.Contains(e.Protocols, n.protocol))
 	case event.EvtPeerIdentificationFailed:
 		n.tasks.run(func() { n.identifyAgain(e.Peer) })
 	case event.EvtPeerProtocolsUpdated:
-		n.connected.protocolsUpdated(e.Peer, slices.Contains(e.Added, n.protocol))
+		n.connected.recordProtocolUpdate(e.Peer, slices.Contains(e.Added, n.protocol))
 	}
 }
 
@@ -36,24 +36,24 @@ func (n *Network) handleEvent(e any) {
 // cannot be changed, and does not try again. Without the list, neither we nor gossipsub would use the connection.
 func (n *Network) identifyAgain(p peer.ID) {
 	conns := n.host.Network().ConnsToPeer(p)
-	if len(conns) == 0 || n.speaks(p) && n.connected.hasJoined(p) {
+	if len(conns) == 0 || n.supportsSyncProtocol(p) && n.connected.hasJoined(p) {
 		return
 	}
 	c := conns[len(conns)-1]
-	description, err := n.fetchDescription(c)
+	description, err := n.fetchIdentifyMessage(c)
 	if err == nil {
-		err = n.adoptDescription(p, description)
+		err = n.storePeerProtocols(p, description)
 	}
 	switch {
 	case errors.Is(err, multistream.ErrNotSupported[protocol.ID]{}):
-		n.connected.identified(c, false)
+		n.connected.recordIdentifyResult(c, false)
 	case err != nil:
 		n.log.Debug("a peer does not name its protocols", "peer", p, "error", err)
 		_ = c.Close()
 	}
 }
 
-func (n *Network) fetchDescription(c network.Conn) (*identifypb.Identify, error) {
+func (n *Network) fetchIdentifyMessage(c network.Conn) (*identifypb.Identify, error) {
 	ctx, cancel := context.WithTimeout(n.ctx, duration(timeouts.Reply(timeouts.LongestRoundTrip)))
 	defer cancel()
 	s, err := openOn(ctx, c, identify.ID)
@@ -64,8 +64,8 @@ func (n *Network) fetchDescription(c network.Conn) (*identifypb.Identify, error)
 	return description, pbio.NewDelimitedReader(s, maxIdentify).ReadMsg(description)
 }
 
-// adoptDescription stores a peer's protocols and announces them, as libp2p does when they change.
-func (n *Network) adoptDescription(p peer.ID, description *identifypb.Identify) error {
+// storePeerProtocols stores a peer's protocols and announces them, as libp2p does when they change.
+func (n *Network) storePeerProtocols(p peer.ID, description *identifypb.Identify) error {
 	emitter, err := n.host.EventBus().Emitter(new(event.EvtPeerProtocolsUpdated))
 	if err != nil {
 		return err
@@ -81,8 +81,8 @@ func (n *Network) adoptDescription(p peer.ID, description *identifypb.Identify) 
 // agentKey is the key under which libp2p stores the name of a peer's program.
 const agentKey = "AgentVersion"
 
-// agent returns the name of a peer's program, or "" if it is unknown.
-func (n *Network) agent(p peer.ID) string {
+// peerUserAgent returns the name of a peer's program, or "" if it is unknown.
+func (n *Network) peerUserAgent(p peer.ID) string {
 	said, err := n.host.Peerstore().Get(p, agentKey)
 	if err != nil {
 		return ""
@@ -91,16 +91,16 @@ func (n *Network) agent(p peer.ID) string {
 	return CutAgent(agent)
 }
 
-// speaks reports whether a peer is known to support our sync protocol.
-func (n *Network) speaks(p peer.ID) bool { return n.supports(p, n.protocol) }
+// supportsSyncProtocol reports whether a peer is known to support our sync protocol.
+func (n *Network) supportsSyncProtocol(p peer.ID) bool { return n.supportsProtocol(p, n.protocol) }
 
-func (n *Network) supports(p peer.ID, id protocol.ID) bool {
+func (n *Network) supportsProtocol(p peer.ID, id protocol.ID) bool {
 	known, err := n.host.Peerstore().SupportsProtocols(p, id)
 	return err == nil && len(known) > 0
 }
 
-// isStranger reports whether a peer has listed its protocols, and ours is not among them.
-func (n *Network) isStranger(p peer.ID) bool {
+// lacksSyncProtocol reports whether a peer has listed its protocols, and ours is not among them.
+func (n *Network) lacksSyncProtocol(p peer.ID) bool {
 	listed, err := n.host.Peerstore().GetProtocols(p)
 	return err == nil && slices.Contains(listed, identify.ID) && !slices.Contains(listed, n.protocol)
 }

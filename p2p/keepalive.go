@@ -49,13 +49,13 @@ type health struct {
 // roundTrip returns the shorter one of the last two measurements, because a single ping may have been retransmitted.
 func (h *health) roundTrip() time.Duration { return min(h.roundTrips[0], h.roundTrips[1]) }
 
-// timeoutBase returns the round trip on which timeouts are based. Until the first ping is answered, that is the time
+// roundTripForTimeouts returns the round trip on which timeouts are based. Until the first ping is answered, that is the time
 // for which it has been on its way.
-func (h *health) timeoutBase() chain.Time {
+func (h *health) roundTripForTimeouts() chain.Time {
 	return chain.Time(cmp.Or(h.roundTrip(), time.Since(h.newest)).Milliseconds())
 }
 
-func (h *health) pinged(c network.Conn, took time.Duration) {
+func (h *health) recordPingAnswer(c network.Conn, took time.Duration) {
 	if _, open := h.answered[c]; !open {
 		return
 	}
@@ -70,7 +70,7 @@ func (h *health) pinged(c network.Conn, took time.Duration) {
 // last arrived from the peer, which proves as much as a ping that is queued behind it. The parameter gossips says
 // whether gossipsub sends to the peer.
 func (h *health) check(received time.Time, gossips bool) error {
-	limit := duration(timeouts.Silence(h.timeoutBase()))
+	limit := duration(timeouts.Silence(h.roundTripForTimeouts()))
 	shortest, longest, local := age(h.newest), time.Duration(0), false
 	for c, answered := range h.answered {
 		if answered.Before(h.newest) && age(answered) > limit {
@@ -102,8 +102,8 @@ func (h *health) check(received time.Time, gossips bool) error {
 // sleeps.
 func age(t time.Time) time.Duration { return max(time.Since(t), time.Since(t.Round(0))) }
 
-// responsive returns the peers that have answered the latest ping, and receive our gossip.
-func (r *connectedPeers) responsive() (list []peer.ID) {
+// responsivePeers returns the peers that have answered the latest ping, and receive our gossip.
+func (r *connectedPeers) responsivePeers() (list []peer.ID) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	for p, m := range r.peers {
@@ -117,7 +117,7 @@ func (r *connectedPeers) responsive() (list []peer.ID) {
 
 // RoundTrip returns the measured round trip to a connected peer, or 0 if it is not known.
 func (n *Network) RoundTrip(p node.Peer) (measured time.Duration) {
-	n.connected.change(peer.ID(p), func(m *connectedPeer) { measured = m.health.roundTrip() })
+	n.connected.withPeer(peer.ID(p), func(m *connectedPeer) { measured = m.health.roundTrip() })
 	return measured
 }
 
@@ -125,23 +125,23 @@ func (n *Network) RoundTrip(p node.Peer) (measured time.Duration) {
 // fast links.
 func (n *Network) replyTimeout(p peer.ID) time.Duration {
 	timeout := timeouts.ShortestReply
-	n.connected.change(p, func(m *connectedPeer) { timeout = timeouts.Reply(m.health.timeoutBase()) })
+	n.connected.withPeer(p, func(m *connectedPeer) { timeout = timeouts.Reply(m.health.roundTripForTimeouts()) })
 	return n.cfg.Pace.First + duration(timeout-timeouts.ShortestReply)
 }
 
 // Reconnect closes the connections to a peer, so that they are dialled again. Call it if they seem not to work.
 func (n *Network) Reconnect(p node.Peer) { n.closePeer(peer.ID(p)) }
 
-// replaceBroken reconnects to the peers whose connections do not work.
-func (n *Network) replaceBroken() {
+// reconnectBrokenPeers reconnects to the peers whose connections do not work.
+func (n *Network) reconnectBrokenPeers() {
 	gossiping := n.gossip.tip.ListPeers()
 	for _, p := range n.host.Network().Peers() {
 		var received time.Time
 		if n.traffic != nil {
-			received = n.traffic.peer(p).lastIn
+			received = n.traffic.trafficOf(p).lastIn
 		}
 		var broken error
-		n.connected.change(p, func(m *connectedPeer) { broken = m.health.check(received, !m.joined || slices.Contains(gossiping, p)) })
+		n.connected.withPeer(p, func(m *connectedPeer) { broken = m.health.check(received, !m.joined || slices.Contains(gossiping, p)) })
 		if broken != nil {
 			n.log.Debug("reconnecting to a peer", "peer", p, "why", broken)
 			n.closePeer(p)
@@ -149,12 +149,12 @@ func (n *Network) replaceBroken() {
 	}
 }
 
-// noteSubscription records whether a peer wants tip claims. gossipsub forgets this when its own stream to the peer
+// recordTipSubscription records whether a peer wants tip claims. gossipsub forgets this when its own stream to the peer
 // ends, even if the subscription arrived on a newer connection, and the peer never repeats it.
-func (n *Network) noteSubscription(from peer.ID, packet *pubsub.RPC) {
+func (n *Network) recordTipSubscription(from peer.ID, packet *pubsub.RPC) {
 	for _, s := range packet.GetSubscriptions() {
 		if n.tracer.topicNames[s.GetTopicid()] == "tip" {
-			n.connected.change(from, func(m *connectedPeer) { m.health.subscribed = s.GetSubscribe() })
+			n.connected.withPeer(from, func(m *connectedPeer) { m.health.subscribed = s.GetSubscribe() })
 		}
 	}
 }
@@ -168,7 +168,7 @@ func (n *Network) keepPinging(c network.Conn) {
 		if err := n.ping(c); err == nil {
 			took := time.Since(sent)
 			n.host.Peerstore().RecordLatency(c.RemotePeer(), took)
-			n.connected.change(c.RemotePeer(), func(m *connectedPeer) { m.health.pinged(c, took) })
+			n.connected.withPeer(c.RemotePeer(), func(m *connectedPeer) { m.health.recordPingAnswer(c, took) })
 		}
 		select {
 		case <-n.ctx.Done():

@@ -87,7 +87,7 @@ func TestDNSNameResolvingToSelfIsDialledAgain(t *testing.T) {
 	if err := a.AddPersistent("localhost:" + port); err != nil {
 		t.Fatal(err)
 	}
-	eventually(t, "the node has dialled itself", func() bool { return a.dialer.has(func(d *target) bool { return d.failed }) })
+	eventually(t, "the node has dialled itself", func() bool { return a.dialer.hasTarget(func(d *target) bool { return d.failed }) })
 	if list := a.PersistentPeers(); len(list) != 0 {
 		t.Errorf("the node is a peer of its own: %v", list)
 	}
@@ -118,8 +118,8 @@ func TestPeerWithOtherGenesisNeverJoins(t *testing.T) {
 	cfg := dev()
 	cfg.Pace.Stranger = time.Millisecond
 	a := startPeer(t, to(cfg, b))
-	eventually(t, "a has met b", func() bool { return a.connected.connected(peer.ID(b.ID())) })
-	eventually(t, "a disconnects b", func() bool { return !a.connected.connected(peer.ID(b.ID())) })
+	eventually(t, "a has met b", func() bool { return a.connected.isConnected(peer.ID(b.ID())) })
+	eventually(t, "a disconnects b", func() bool { return !a.connected.isConnected(peer.ID(b.ID())) })
 	expectNone(t, a.joined)
 	expectNone(t, b.joined)
 	expectNone(t, a.left)
@@ -133,7 +133,7 @@ func TestPeerJoinsAfterLateProtocolSupport(t *testing.T) {
 	if err := a.Connect(t.Context(), fullAddr(h.Addrs()[0], h.ID())); err != nil {
 		t.Fatal(err)
 	}
-	eventually(t, "h is known not to speak it", func() bool { return len(a.connected.strangers(0)) == 1 })
+	eventually(t, "h is known not to speak it", func() bool { return len(a.connected.lackingOurProtocol(0)) == 1 })
 	h.SetStreamHandler(a.protocol, func(s network.Stream) { _ = s.Close() })
 	expect(t, a.joined, node.Peer(h.ID()))
 }
@@ -147,7 +147,7 @@ func TestHostWithoutGossipIsAcceptedAsPeer(t *testing.T) {
 	h.SetStreamHandler(a.protocol, say(framed((&node.Answer{}).Append(nil, node.WantPool)), true))
 	addr, him := fullAddr(h.Addrs()[0], h.ID()), node.Peer(h.ID())
 	wait := func() (wait time.Duration) {
-		a.dialer.each(func(t *target) { wait = a.cfg.Pace.redialDelay(t.failures) })
+		a.dialer.forEachTarget(func(t *target) { wait = a.cfg.Pace.redialDelay(t.failures) })
 		return wait
 	}
 	if err := a.AddPersistent(addr); err != nil {
@@ -177,35 +177,35 @@ func TestRefusedPeerNeverJoins(t *testing.T) {
 	heard := func(want ...notificationKind) {
 		t.Helper()
 		for _, w := range want {
-			if got, ok := r.next(); !ok || got.kind != w {
+			if got, ok := r.popNotification(); !ok || got.kind != w {
 				t.Errorf("heard %+v %v, want %v", got, ok, w)
 			}
 		}
-		if got, ok := r.next(); ok {
+		if got, ok := r.popNotification(); ok {
 			t.Errorf("heard %+v", got)
 		}
 	}
 	refused, welcome := &oneWay{from: "203.0.113.7"}, &oneWay{from: "198.51.100.7"}
-	r.identified(refused, true)
-	r.opened(refused, false)
+	r.recordIdentifyResult(refused, true)
+	r.recordOpenedConn(refused, false)
 	for i := range topicCount {
-		r.grafted("p", fmt.Sprint(i))
+		r.recordMeshJoin("p", fmt.Sprint(i))
 	}
 	heard()
-	r.opened(welcome, true)
+	r.recordOpenedConn(welcome, true)
 	heard(hasJoined, hasSettled)
-	r.closed(refused)
-	r.grafted("p", "again")
-	r.protocolsUpdated("p", true)
+	r.removeConn(refused)
+	r.recordMeshJoin("p", "again")
+	r.recordProtocolUpdate("p", true)
 	heard()
-	r.closed(welcome)
+	r.removeConn(welcome)
 	heard(hasVanished)
-	r.opened(welcome, true)
-	r.identified(welcome, true)
+	r.recordOpenedConn(welcome, true)
+	r.recordIdentifyResult(welcome, true)
 	heard(hasJoined)
 	for i := range topicCount {
 		heard()
-		r.grafted("p", fmt.Sprint(i))
+		r.recordMeshJoin("p", fmt.Sprint(i))
 	}
 	heard(hasSettled)
 }
@@ -231,7 +231,7 @@ func cutAndHeal(t *testing.T, listen string) {
 		}
 		if err := b.Connect(t.Context(), a.Addrs()[0]); err == nil {
 			// The connection may open here before the other side closes it.
-			eventually(t, "a closes the connection", func() bool { return !b.connected.connected(peer.ID(a.ID())) })
+			eventually(t, "a closes the connection", func() bool { return !b.connected.isConnected(peer.ID(a.ID())) })
 		}
 		expectNone(t, a.joined)
 		a.SetActive(true)
@@ -270,7 +270,7 @@ func TestDisconnectForgetsTheAddress(t *testing.T) {
 		}
 		expect(t, a.left, b.ID())
 		expect(t, b.left, a.ID())
-		a.dialer.each(func(still *target) { t.Errorf("%v is still dialled", still.addr) })
+		a.dialer.forEachTarget(func(still *target) { t.Errorf("%v is still dialled", still.addr) })
 		if err := a.Disconnect(who); !errors.Is(err, ErrGone) {
 			t.Errorf("got %v, want ErrGone", err)
 		}
@@ -320,7 +320,7 @@ func TestNodeReconnectsAfterPeerRestarts(t *testing.T) {
 	b.Close()
 	expect(t, a.left, b.ID())
 	eventually(t, "a fails to redial", func() (failed bool) {
-		a.dialer.each(func(only *target) { failed = only.failed })
+		a.dialer.forEachTarget(func(only *target) { failed = only.failed })
 		return failed
 	})
 	again := startPeer(t, cfg)
@@ -353,7 +353,7 @@ func TestPeersAreRefusedEvenOnHostWithoutConnectionGater(t *testing.T) {
 	b := startPeer(t, dev())
 	ban(t, testPeer{n, e}, b)
 	_ = b.Connect(t.Context(), n.Addrs()[0]) // it may open for a moment
-	eventually(t, "it is closed", func() bool { return !b.connected.connected(h.ID()) && !n.connected.connected(b.host.ID()) })
+	eventually(t, "it is closed", func() bool { return !b.connected.isConnected(h.ID()) && !n.connected.isConnected(b.host.ID()) })
 	expectNone(t, e.joined)
 }
 
@@ -381,7 +381,7 @@ func TestMaxPeersIsEnforced(t *testing.T) {
 	link(t, first, hub)
 	link(t, second, hub)
 	if err := third.Connect(t.Context(), hub.Addrs()[0]); err == nil {
-		eventually(t, "the hub closes the connection", func() bool { return !third.connected.connected(peer.ID(hub.ID())) })
+		eventually(t, "the hub closes the connection", func() bool { return !third.connected.isConnected(peer.ID(hub.ID())) })
 	}
 	expectNone(t, hub.joined)
 	if n := len(hub.Peers()); n != 2 {

@@ -26,17 +26,17 @@ func (l lan) HandlePeerFound(found peer.AddrInfo) {
 	}
 	defer l.tasks.leave()
 	for _, a := range found.Addrs[:min(len(found.Addrs), maxAddrsEach)] {
-		if l.addrBook.addHearsay(fullAddr(a, found.ID), nil) {
+		if l.addrBook.addReportedAddr(fullAddr(a, found.ID), nil) {
 			l.log.Debug("a peer is on the local network", "peer", found.ID, "addr", a)
 		}
 	}
 	l.dialer.wakeUp()
 }
 
-// searchLAN searches for peers on the local network, and responds to their searches. It restarts libp2p's search
+// runLANDiscovery searches for peers on the local network, and responds to their searches. It restarts libp2p's search
 // every Pace.LANSearch, because libp2p's search ends for good if the network is down for a moment, and ignores
 // network interfaces that appear later.
-func (n *Network) searchLAN() {
+func (n *Network) runLANDiscovery() {
 	failed := false
 	for n.ctx.Err() == nil {
 		service := mdns.NewMdnsService(n.host, lanService(n.cfg.Genesis), lan{n})

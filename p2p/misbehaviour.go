@@ -57,16 +57,16 @@ func (l *misbehaviourScores) addFault(p peer.ID) (tooMany bool) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if len(l.faults) >= maxFaulty {
-		l.dropLeast()
+		l.evictLeastFaulty()
 	}
 	f := fault{count: l.faults[p].decayedCount() + 1, at: time.Now()}
 	l.faults[p] = f
 	return f.count > maxFaults-forgiven
 }
 
-// dropLeast forgets the peers whose faults have expired. If there are none, it forgets the peer with the fewest
+// evictLeastFaulty forgets the peers whose faults have expired. If there are none, it forgets the peer with the fewest
 // faults.
-func (l *misbehaviourScores) dropLeast() {
+func (l *misbehaviourScores) evictLeastFaulty() {
 	var least peer.ID
 	count := math.Inf(1)
 	for p, f := range l.faults {

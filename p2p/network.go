@@ -97,11 +97,11 @@ func NewOn(ctx context.Context, cfg Config, on host.Host, h Handler) (*Network, 
 
 // start joins the network and returns n. If it fails, it closes the host.
 func (n *Network) start(ctx context.Context) (*Network, error) {
-	if err := n.prepare(ctx); err != nil {
+	if err := n.loadStateAndOpenProtocols(ctx); err != nil {
 		return nil, errors.Join(err, n.host.Close())
 	}
 	if n.traffic != nil {
-		n.traffic.charge.Store(new(n.chargeRead))
+		n.traffic.charge.Store(new(n.throttleRead))
 	}
 	if err := listen(n.host, n.cfg.Listen); err != nil {
 		n.Close()
@@ -112,16 +112,16 @@ func (n *Network) start(ctx context.Context) (*Network, error) {
 	return n, nil
 }
 
-func (n *Network) prepare(ctx context.Context) error {
-	n.load(n.cfg.AddrBook, n.addrBook.load, "starting with an empty address book")
+func (n *Network) loadStateAndOpenProtocols(ctx context.Context) error {
+	n.loadOrWarn(n.cfg.AddrBook, n.addrBook.load, "starting with an empty address book")
 	for _, text := range n.cfg.Peers {
 		addr, id, err := parseAddr(text)
 		if err != nil {
 			return err
 		}
-		n.dialer.add(target{addr: addr, id: id, named: id != ""})
+		n.dialer.addPersistent(target{addr: addr, id: id, named: id != ""})
 	}
-	n.load(n.cfg.Bans, n.bans.load, "not all bans could be restored")
+	n.loadOrWarn(n.cfg.Bans, n.bans.load, "not all bans could be restored")
 	n.ctx, n.cancel = context.WithCancel(ctx)
 	err := n.openProtocols()
 	if err != nil {
@@ -172,8 +172,8 @@ func (n *Network) openProtocols() error {
 		return err
 	}
 	n.tasks.run(n.sendTipBatches)
-	n.host.SetStreamHandler(n.withReceipts, n.serve)
-	n.host.SetStreamHandler(n.protocol, n.serve)
+	n.host.SetStreamHandler(n.withReceipts, n.handleRequestStream)
+	n.host.SetStreamHandler(n.protocol, n.handleRequestStream)
 	n.host.SetStreamHandler(goodbyeProtocol(n.cfg.Genesis), n.receiveGoodbye)
 	return n.watchConnections()
 }
@@ -181,12 +181,12 @@ func (n *Network) openProtocols() error {
 // startDialing starts the dialer, the search for peers, and the periodic maintenance.
 func (n *Network) startDialing() {
 	n.tasks.run(func() { n.dialer.run(n.ctx, n.tasks.run) })
-	n.tasks.run(n.maintain)
+	n.tasks.run(n.runPeerMaintenance)
 	if n.dht != nil {
-		n.tasks.run(n.searchDHT)
+		n.tasks.run(n.runDHTDiscovery)
 	}
 	if n.cfg.LAN {
-		n.tasks.run(n.searchLAN)
+		n.tasks.run(n.runLANDiscovery)
 	}
 }
 
@@ -197,9 +197,9 @@ func (n *Network) Close() {
 		n.tasks.wait()
 		return
 	}
-	n.touchAddrBook()
+	n.markConnectedPeersSeen()
 	n.saveAddrBook()
-	n.refreshBans()
+	n.resaveBans()
 	n.cancel()
 	n.sayGoodbyeToAll()
 	n.host.RemoveStreamHandler(n.protocol)
@@ -241,7 +241,7 @@ type PeerInfo struct {
 // Peers returns the connected peers that speak our protocol, starting with the one that connected first.
 func (n *Network) Peers() []PeerInfo {
 	var all []PeerInfo
-	for p, s := range n.connected.joined() {
+	for p, s := range n.connected.joinedPeers() {
 		all = append(all, n.peerInfo(p, s))
 	}
 	slices.SortFunc(all, func(a, b PeerInfo) int {
@@ -252,10 +252,10 @@ func (n *Network) Peers() []PeerInfo {
 
 // Agents returns the field Agent of all Peers, at a fraction of their cost.
 func (n *Network) Agents() map[node.Peer]string {
-	joined := n.connected.joined()
+	joined := n.connected.joinedPeers()
 	all := make(map[node.Peer]string, len(joined))
 	for p := range joined {
-		all[node.Peer(p)] = n.agent(p)
+		all[node.Peer(p)] = n.peerUserAgent(p)
 	}
 	return all
 }
@@ -267,12 +267,12 @@ func (n *Network) peerInfo(p peer.ID, s peerConn) PeerInfo {
 		Inbound: s.conn.Stat().Direction == network.DirInbound,
 		Since:   s.since,
 		Signs:   s.signs,
-		Agent:   n.agent(p),
+		Agent:   n.peerUserAgent(p),
 		Latency: n.host.Peerstore().LatencyEWMA(p),
 		Score:   n.misbehaviour.gossipScore(p),
 	}
 	if n.traffic != nil {
-		t := n.traffic.peer(p)
+		t := n.traffic.trafficOf(p)
 		info.In, info.Out, info.LastIn, info.LastOut = t.In, t.Out, t.lastIn, t.lastOut
 	}
 	return info
@@ -290,13 +290,13 @@ func (n *Network) Connect(ctx context.Context, text string) error {
 	}
 	defer n.tasks.leave()
 	id, err = n.connect(ctx, target{addr: addr, id: id, named: id != ""})
-	n.updatePersistent(id)
+	n.demoteIfNotPersistent(id)
 	return err
 }
 
-// updatePersistent makes p an ordinary peer unless the dialer has an address of it.
-func (n *Network) updatePersistent(p peer.ID) {
-	n.gater.setPersistent(p, n.dialer.has(func(t *target) bool { return p != "" && t.id == p }))
+// demoteIfNotPersistent makes p an ordinary peer unless the dialer has an address of it.
+func (n *Network) demoteIfNotPersistent(p peer.ID) {
+	n.gater.setPersistent(p, n.dialer.hasTarget(func(t *target) bool { return p != "" && t.id == p }))
 }
 
 // Disconnect disconnects a peer and stops dialling it. It accepts the peer's id, or an address at which the
@@ -311,12 +311,12 @@ func (n *Network) Disconnect(idOrAddr string) error {
 		id = peer.ID(p)
 	}
 	ids := map[peer.ID]bool{id: true}
-	for p, s := range n.connected.joined() {
+	for p, s := range n.connected.joinedPeers() {
 		if id == "" && s.conn.RemoteMultiaddr().Equal(addr) {
 			ids[p] = true
 		}
 	}
-	gone := n.dialer.remove(func(t *target) bool {
+	gone := n.dialer.removePersistent(func(t *target) bool {
 		return t.id != "" && ids[t.id] || id == "" && t.addr.Equal(addr)
 	})
 	for _, t := range gone {
@@ -325,10 +325,10 @@ func (n *Network) Disconnect(idOrAddr string) error {
 	delete(ids, "")
 	found := len(gone) > 0
 	for p := range ids {
-		found = n.connected.connected(p) || found
+		found = n.connected.isConnected(p) || found
 		n.gater.setPersistent(p, false)
-		n.addrBook.forget("/p2p/" + p.String())
-		n.connected.dismiss(p)
+		n.addrBook.removeBySuffix("/p2p/" + p.String())
+		n.connected.expectDisconnect(p)
 		n.sayGoodbye(p, dropping, nil)
 		n.closePeer(p)
 	}
@@ -347,7 +347,7 @@ func (n *Network) undoPersistentDial(p peer.ID, since time.Time) {
 	for _, c := range conns {
 		if s := c.Stat(); s.Direction == network.DirOutbound && !s.Opened.Before(since) {
 			if len(conns) == 1 {
-				n.connected.dismiss(p)
+				n.connected.expectDisconnect(p)
 			}
 			_ = c.Close()
 		}
@@ -362,7 +362,7 @@ func CutAgent(name string) string {
 // SetActive allows or refuses all connections. If on is false, it also closes the existing ones. If on is true, it
 // immediately redials persistent peers.
 func (n *Network) SetActive(on bool) {
-	n.gater.setActive(on)
+	n.gater.setNetworkActive(on)
 	if on {
 		n.dialer.retryNow()
 		return
@@ -374,7 +374,7 @@ func (n *Network) SetActive(on bool) {
 
 // disconnect closes the connections to a peer that we or our user do not want.
 func (n *Network) disconnect(p peer.ID) {
-	n.connected.dismiss(p)
+	n.connected.expectDisconnect(p)
 	n.closePeer(p)
 }
 
@@ -384,15 +384,15 @@ func (n *Network) closePeer(p peer.ID) {
 	}
 }
 
-// Intervals in seconds between the periodic tasks of the method maintain.
+// Intervals in seconds between the periodic tasks of runPeerMaintenance.
 const (
 	forgetEvery = 5
 	saveEvery   = 300
 )
 
-// maintain disconnects useless peers, replaces broken connections, and saves the address book and the bans, until the
+// runPeerMaintenance disconnects useless peers, replaces broken connections, and saves the address book and the bans, until the
 // network closes.
-func (n *Network) maintain() {
+func (n *Network) runPeerMaintenance() {
 	ticker := time.NewTicker(time.Second)
 	defer ticker.Stop()
 	for i := 1; ; i++ {
@@ -401,17 +401,17 @@ func (n *Network) maintain() {
 			return
 		case <-ticker.C:
 		}
-		for p, why := range n.connected.strangers(n.cfg.Pace.Stranger) { // peers that run libp2p but do not speak our protocol
+		for p, why := range n.connected.lackingOurProtocol(n.cfg.Pace.Stranger) { // peers that run libp2p but do not speak our protocol
 			n.disconnectUseless(p, why)
 		}
-		n.replaceBroken()
+		n.reconnectBrokenPeers()
 		if i%saveEvery == 0 {
-			n.touchAddrBook()
+			n.markConnectedPeersSeen()
 			n.saveAddrBook()
-			n.refreshBans()
+			n.resaveBans()
 		}
 		if i%forgetEvery == 1 {
-			n.pruneDisconnected()
+			n.forgetDisconnectedPeers()
 		}
 	}
 }
@@ -424,15 +424,15 @@ func (n *Network) Part(p node.Peer) {
 }
 
 func (n *Network) disconnectUseless(p peer.ID, why error) {
-	n.logUseless(p, why)
-	n.dialer.postpone(p)
+	n.logUselessPeer(p, why)
+	n.dialer.applyMaxBackoff(p)
 	n.disconnect(p)
 }
 
-// logUseless logs why we disconnect a peer. It logs each peer once, and only a limited number of peers: otherwise an
+// logUselessPeer logs why we disconnect a peer. It logs each peer once, and only a limited number of peers: otherwise an
 // attacker with many identities could fill the log.
-func (n *Network) logUseless(p peer.ID, why error) {
-	n.dialer.setTrouble(p, why)
+func (n *Network) logUselessPeer(p peer.ID, why error) {
+	n.dialer.setUselessReason(p, why)
 	n.loggedUseless.Lock()
 	defer n.loggedUseless.Unlock()
 	if n.loggedUseless.of[p] || len(n.loggedUseless.of) >= maxFaulty {
@@ -442,15 +442,15 @@ func (n *Network) logUseless(p peer.ID, why error) {
 	n.log.Info("disconnecting a peer", "peer", p, "why", why)
 }
 
-// loggedPeers contains the peers that logUseless has already logged.
+// loggedPeers contains the peers that logUselessPeer has already logged.
 type loggedPeers struct {
 	sync.Mutex
 	of map[peer.ID]bool // peers that were logged; guarded by Mutex
 }
 
-// pruneDisconnected deletes the rate limits, traffic counters and addresses of disconnected peers. libp2p would keep the
+// forgetDisconnectedPeers deletes the rate limits, traffic counters and addresses of disconnected peers. libp2p would keep the
 // addresses for minutes, and an attacker with many identities could fill the memory.
-func (n *Network) pruneDisconnected() {
+func (n *Network) forgetDisconnectedPeers() {
 	here := func(p peer.ID) bool { return n.host.Network().Connectedness(p) == network.Connected }
 	n.limits.retainOnly(here)
 	if n.traffic != nil {

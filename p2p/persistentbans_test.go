@@ -53,7 +53,7 @@ func TestPersistentPeersAreDisconnectedNotBanned(t *testing.T) {
 		t.Errorf("dialled during the cooldown: %v", err)
 	}
 	if err := b.Connect(t.Context(), a.Addrs()[0]); err == nil {
-		eventually(t, "the connection is closed", func() bool { return !b.connected.connected(a.host.ID()) })
+		eventually(t, "the connection is closed", func() bool { return !b.connected.isConnected(a.host.ID()) })
 	}
 	expectNone(t, a.joined)
 	a.gater.startCooldown(b.host.ID(), cooldown{until: time.Now()}) // the cooldown is over
@@ -85,13 +85,13 @@ func TestOnlyManualAddressBansApplyToPersistentPeers(t *testing.T) {
 		t.Fatal(err)
 	}
 	g.setPersistent("named", true)
-	if err := g.check("named", addr); err != nil {
+	if err := g.checkMayConnect("named", addr); err != nil {
 		t.Errorf("a named peer at a banned address: %v", err)
 	}
-	if err := g.checkAs("", addr, true); err != nil {
+	if err := g.checkMayConnectAs("", addr, true); err != nil {
 		t.Errorf("a named address that is banned: %v", err)
 	}
-	if err := g.check("other", addr); !errors.Is(err, ErrBanned) {
+	if err := g.checkMayConnect("other", addr); !errors.Is(err, ErrBanned) {
 		t.Errorf("another peer there: %v", err)
 	}
 	hand := until(time.Hour)
@@ -99,7 +99,7 @@ func TestOnlyManualAddressBansApplyToPersistentPeers(t *testing.T) {
 	if err := g.bans.add(hand); err != nil {
 		t.Fatal(err)
 	}
-	if err := g.check("named", addr); !errors.Is(err, ErrBanned) {
+	if err := g.checkMayConnect("named", addr); !errors.Is(err, ErrBanned) {
 		t.Errorf("its range was banned by the user: %v", err)
 	}
 }
@@ -197,7 +197,7 @@ func TestRelayedPrivateAddressesAreFiltered(t *testing.T) {
 			teller = multiaddr(c.teller)
 		}
 		m := newAddrBook(Pace{}.orDefaults())
-		if got := m.addHearsay(multiaddr(c.told).String()+"/p2p/"+somebody, teller); got != c.heard {
+		if got := m.addReportedAddr(multiaddr(c.told).String()+"/p2p/"+somebody, teller); got != c.heard {
 			t.Errorf("%s, reported by %q: accepted %v", c.told, c.teller, got)
 		}
 	}
@@ -222,9 +222,9 @@ func TestPersistentPeerOnWrongNetworkIsReported(t *testing.T) {
 		cfg := to(eager(), b)
 		cfg.Pace.Stranger = mine
 		a := startPeer(t, cfg)
-		eventually(t, "they connected", func() bool { return a.connected.connected(b.host.ID()) || a.PersistentPeers()[0].Trouble != nil })
+		eventually(t, "they connected", func() bool { return a.connected.isConnected(b.host.ID()) || a.PersistentPeers()[0].Trouble != nil })
 		if mine == time.Hour {
-			eventually(t, "b was identified", func() bool { return len(a.connected.strangers(0)) == 1 })
+			eventually(t, "b was identified", func() bool { return len(a.connected.lackingOurProtocol(0)) == 1 })
 			b.disconnect(a.host.ID())
 		}
 		eventually(t, "the other network is reported", func() bool { return errors.Is(a.PersistentPeers()[0].Trouble, ErrOtherNetwork) })
@@ -260,7 +260,7 @@ func TestPeerDisconnectedDuringDialStaysDisconnected(t *testing.T) {
 	}
 	close(proceed)
 	expect(t, reached, nil)
-	eventually(t, "it is disconnected", func() bool { return !a.gater.isPersistent(b.host.ID()) && !a.connected.connected(b.host.ID()) })
+	eventually(t, "it is disconnected", func() bool { return !a.gater.isPersistent(b.host.ID()) && !a.connected.isConnected(b.host.ID()) })
 	if w := a.PersistentPeers(); len(w) != 0 {
 		t.Errorf("still persistent: %+v", w)
 	}
@@ -279,14 +279,14 @@ func TestCancelledDialKeepsExistingConnection(t *testing.T) {
 	}
 	dial := a.dialer.dial
 	a.dialer.dial = func(one target) (peer.ID, error) {
-		a.dialer.remove(func(*target) bool { return true })
+		a.dialer.removePersistent(func(*target) bool { return true })
 		return dial(one)
 	}
 	if err := a.AddPersistent(b.host.Addrs()[0].String()); err != nil {
 		t.Fatal(err)
 	}
 	next(t, dropped)
-	if a.gater.isPersistent(b.host.ID()) || !a.connected.connected(b.host.ID()) {
+	if a.gater.isPersistent(b.host.ID()) || !a.connected.isConnected(b.host.ID()) {
 		t.Error("it is still named, or was disconnected")
 	}
 	expectNone(t, a.left)

@@ -32,9 +32,9 @@ var (
 // PersistentPeers returns the persistent peers, sorted by address. A peer with several addresses appears once for
 // each. DNS names that lead to this node are omitted.
 func (n *Network) PersistentPeers() []PersistentPeer {
-	here := n.connected.joined()
+	here := n.connected.joinedPeers()
 	var all []PersistentPeer
-	n.dialer.each(func(t *target) {
+	n.dialer.forEachTarget(func(t *target) {
 		id := cmp.Or(t.id, t.claimedBy)
 		if id == n.host.ID() {
 			return
@@ -45,7 +45,7 @@ func (n *Network) PersistentPeers() []PersistentPeer {
 		if !connected {
 			w.Trouble, w.Unreached = t.trouble, t.unreached
 		}
-		if n.connected.unidentified(id) {
+		if n.connected.isIdentifyOverdue(id) {
 			w.Unreached = causeSlowLink
 		}
 		all = append(all, w)
@@ -71,15 +71,15 @@ func (n *Network) AddPersistent(text string) error {
 		return ErrClosed
 	}
 	defer n.tasks.leave()
-	if n.dialer.has(func(t *target) bool { return t.addr.Equal(addr) && (id == "" || t.id == "" || t.id == id) }) {
+	if n.dialer.hasTarget(func(t *target) bool { return t.addr.Equal(addr) && (id == "" || t.id == "" || t.id == id) }) {
 		return fmt.Errorf("%s: %w", text, ErrPersistent)
 	}
-	n.dialer.add(target{addr: addr, id: id, named: id != ""})
+	n.dialer.addPersistent(target{addr: addr, id: id, named: id != ""})
 	return nil
 }
 
-func (d *dialer) has(match func(*target) bool) (found bool) {
-	d.each(func(t *target) { found = found || match(t) })
+func (d *dialer) hasTarget(match func(*target) bool) (found bool) {
+	d.forEachTarget(func(t *target) { found = found || match(t) })
 	return found
 }
 
@@ -107,15 +107,15 @@ func (n *Network) RemovePersistent(text string) error {
 	if err != nil {
 		return err
 	}
-	gone := n.dialer.remove(func(t *target) bool {
+	gone := n.dialer.removePersistent(func(t *target) bool {
 		return t.addr.Equal(addr) && (id == "" || t.id == "" || t.id == id)
 	})
 	if len(gone) == 0 {
 		return fmt.Errorf("%s: %w", text, ErrGone)
 	}
 	for _, t := range gone {
-		n.updatePersistent(t.id)
-		n.addrBook.forget(fullAddr(t.addr, t.id))
+		n.demoteIfNotPersistent(t.id)
+		n.addrBook.removeBySuffix(fullAddr(t.addr, t.id))
 	}
 	return nil
 }

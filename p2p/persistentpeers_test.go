@@ -76,7 +76,7 @@ func TestInboundPersistentPeerIsMatchedByAddress(t *testing.T) {
 	cfg.Peers, cfg.Pace.Retry, cfg.Pace.Near = []string{bare}, time.Hour, time.Hour
 	a := startPeer(t, cfg)
 	eventually(t, "a fails to reach it", func() (failed bool) {
-		a.dialer.each(func(t *target) { failed = t.failed })
+		a.dialer.forEachTarget(func(t *target) { failed = t.failed })
 		return failed
 	})
 	again := dev()
@@ -100,7 +100,7 @@ func TestGossipOnlyPeerIsNotReportedAsWrongNetwork(t *testing.T) {
 	cfg.Pace.Stranger = time.Hour
 	a := startPeer(t, cfg)
 	gossips(t, h, a, pubsub.WithMessageSignaturePolicy(pubsub.StrictNoSign))
-	eventually(t, "its gossip is heard", func() bool { return errors.Is(a.connected.strangers(0)[h.ID()], ErrNoSync) })
+	eventually(t, "its gossip is heard", func() bool { return errors.Is(a.connected.lackingOurProtocol(0)[h.ID()], ErrNoSync) })
 	a.connected.mu.Lock()
 	a.connected.peers[h.ID()].silentSince = time.Now().Add(-2 * time.Hour)
 	a.connected.mu.Unlock()

@@ -93,9 +93,9 @@ func (n *Network) Refund(p node.Peer, signatures int) {
 	n.limits.get(peer.ID(p)).refund(signatures * costSignature)
 }
 
-// chargeRead blocks until we may process data that a peer sent on a stream of libp2p's own protocols. Requests in our
+// throttleRead blocks until we may process data that a peer sent on a stream of libp2p's own protocols. Requests in our
 // own protocol are charged according to their content instead.
-func (n *Network) chargeRead(of protocol.ID, from peer.ID, bytes int) {
+func (n *Network) throttleRead(of protocol.ID, from peer.ID, bytes int) {
 	cost := costRead
 	switch {
 	case of == n.protocol, of == n.withReceipts:

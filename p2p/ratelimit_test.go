@@ -40,14 +40,14 @@ func TestUselessTransactionsAreRateLimited(t *testing.T) {
 		raw := tx("in vain").Bytes()
 		const most = costBurst / (2 * costSignature) // one for the message, one for its signature
 		for range 2 * most {
-			if a.validate(t.Context(), a.validateTx, "flooder", raw) != pubsub.ValidationIgnore {
+			if a.validateAndChargeGossip(t.Context(), a.validateTx, "flooder", raw) != pubsub.ValidationIgnore {
 				t.Fatal("a useless transaction was relayed or rejected")
 			}
 		}
 		if n := u.checked.Load(); n != most {
 			t.Errorf("%d were checked, want %d", n, most)
 		}
-		a.validate(t.Context(), a.validateTx, "another", raw)
+		a.validateAndChargeGossip(t.Context(), a.validateTx, "another", raw)
 		if u.checked.Load() != most+1 {
 			t.Error("another peer was charged for it")
 		}

@@ -58,9 +58,9 @@ func (w wire) readProgress() (Progress, error) {
 	return Progress(b), err
 }
 
-// acknowledgeLater sends a receipt after receiptAfter, unless the returned function is called first. Once that function
+// scheduleReceipt sends a receipt after receiptAfter, unless the returned function is called first. Once that function
 // has returned, the stream is free for the answer.
-func (w wire) acknowledgeLater() (stop func()) {
+func (w wire) scheduleReceipt() (stop func()) {
 	if !w.receipts {
 		return func() {}
 	}
@@ -80,12 +80,12 @@ func (w wire) acknowledgeLater() (stop func()) {
 
 // sendAnswer sends an answer. Its payload is that of f, followed by the blocks.
 func (w wire) sendAnswer(f frame, blocks ...chain.RawBlock) error {
-	head := f.bytes(bytesOf(blocks))
+	head := f.withLengthPrefix(bytesOf(blocks))
 	if w.receipts {
 		head = f[len(f)-len(head)-1:]
 		head[0] = byte(Answering)
 	}
-	return w.write(head, blocks)
+	return w.writeHeadAndBlocks(head, blocks)
 }
 
 // requestContext returns a context that ends at the deadline of the exchange. In version 2, it also ends when the peer

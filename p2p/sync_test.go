@@ -360,12 +360,12 @@ func TestRepeatedMisbehaviourBansPeer(t *testing.T) {
 	for range maxFaults - 1 {
 		b.Blame(a.ID(), errFault)
 	}
-	if b.gater.check(peer.ID(a.ID()), nil) != nil {
+	if b.gater.checkMayConnect(peer.ID(a.ID()), nil) != nil {
 		t.Error("banned too early")
 	}
 	b.Blame(a.ID(), errFault)
 	expect(t, b.left, a.ID())
-	if why := b.gater.check(peer.ID(a.ID()), nil); why != ErrBanned {
+	if why := b.gater.checkMayConnect(peer.ID(a.ID()), nil); why != ErrBanned {
 		t.Errorf("a is not banned: %v", why)
 	}
 }
@@ -399,7 +399,7 @@ func TestBrokenConnectionDoesNotPenalisePeer(t *testing.T) {
 			s := rawStream(t, h, b)
 			_, _ = s.Write(framed(make([]byte, 300))[:100])
 			_ = s.Conn().Close()
-			eventually(t, "the connection is gone", func() bool { return !b.connected.connected(h.ID()) })
+			eventually(t, "the connection is gone", func() bool { return !b.connected.isConnected(h.ID()) })
 		}
 		if score := a.misbehaviour.faultScore(h.ID()) + b.misbehaviour.faultScore(h.ID()); score != 0 {
 			t.Errorf("%s: its faults count %v", listen, score)

@@ -38,18 +38,20 @@ func (n *Network) signOwnTip(t node.TipClaim) ([]byte, error) {
 }
 
 func (n *Network) validateTip(ctx context.Context, from peer.ID, data []byte) (node.Verdict, error) {
-	_, verdict, err := n.judgeTip(ctx, from, data, tipPrefix{relay: true})
+	_, verdict, err := n.decodeAndValidateTip(ctx, from, data, tipPrefix{relay: true})
 	return verdict, err
 }
 
-// judgeTip validates a tip claim. It ignores a claim that follows its author's previous one too soon. The peer that
+// decodeAndValidateTip validates a tip claim. It ignores a claim that follows its author's previous one too soon. The peer that
 // relayed the claim is not blamed, because it cannot know when we received the previous one.
-func (n *Network) judgeTip(ctx context.Context, from peer.ID, data []byte, prefix tipPrefix) (node.TipClaim, node.Verdict, error) {
+func (n *Network) decodeAndValidateTip(
+	ctx context.Context, from peer.ID, data []byte, prefix tipPrefix,
+) (node.TipClaim, node.Verdict, error) {
 	claim, _, err := readTip(data)
 	if err != nil {
 		return claim, node.Reject, err
 	}
-	if !n.tipClaims.wouldAllow(claim, n.connected.connected) {
+	if !n.tipClaims.wouldAllow(claim, n.connected.isConnected) {
 		return claim, node.Ignore, nil
 	}
 	if prefix.relay || claim.Peer != node.Peer(from) { // otherwise, the connection authenticates it, as it does a hello
@@ -58,7 +60,7 @@ func (n *Network) judgeTip(ctx context.Context, from peer.ID, data []byte, prefi
 	if err != nil {
 		return claim, node.Reject, err
 	}
-	if !n.tipClaims.allow(claim, n.connected.connected) {
+	if !n.tipClaims.allow(claim, n.connected.isConnected) {
 		return claim, node.Ignore, nil
 	}
 	claim.Held = chain.Time(prefix.held.Milliseconds())
@@ -128,7 +130,7 @@ type claimer struct {
 	counter uint64 // counter of the author's newest accepted claim
 }
 
-func (c *claimer) silent() bool { return time.Since(c.last) > claimerGone }
+func (c *claimer) hasStoppedClaiming() bool { return time.Since(c.last) > claimerGone }
 
 // wouldAllow reports whether allow would accept a claim. It is called before the claim's signature is verified,
 // because the verification costs more.
@@ -137,14 +139,14 @@ func (c *tipClaimLimits) wouldAllow(t node.TipClaim, connected func(peer.ID) boo
 	defer c.mu.Unlock()
 	p := peer.ID(t.Peer)
 	if who := c.claimers[p]; who != nil {
-		return (t.Counter > who.counter || who.silent()) && who.rate.Tokens() >= 1
+		return (t.Counter > who.counter || who.hasStoppedClaiming()) && who.rate.Tokens() >= 1
 	}
 	if len(c.claimers) < maxClaimers {
 		return true
 	}
 	forConnected := connected(p)
 	for other, who := range c.claimers {
-		if who.silent() || forConnected && !connected(other) {
+		if who.hasStoppedClaiming() || forConnected && !connected(other) {
 			return true
 		}
 	}
@@ -168,7 +170,7 @@ func (c *tipClaimLimits) allow(t node.TipClaim, connected func(peer.ID) bool) bo
 		who = &claimer{rate: rate.NewLimiter(rate.Every(c.every), 2)}
 		c.claimers[p] = who
 	}
-	if t.Counter <= who.counter && !who.silent() || !who.rate.Allow() {
+	if t.Counter <= who.counter && !who.hasStoppedClaiming() || !who.rate.Allow() {
 		return false
 	}
 	who.last, who.counter = time.Now(), t.Counter
@@ -178,7 +180,7 @@ func (c *tipClaimLimits) allow(t node.TipClaim, connected func(peer.ID) bool) bo
 // makeRoom forgets peers that no longer send claims. If there are none and the new claim is from a connected peer, it
 // forgets a peer that is not connected. It reports whether there is room for another peer.
 func (c *tipClaimLimits) makeRoom(forConnected bool, connected func(peer.ID) bool) bool {
-	maps.DeleteFunc(c.claimers, func(_ peer.ID, who *claimer) bool { return who.silent() })
+	maps.DeleteFunc(c.claimers, func(_ peer.ID, who *claimer) bool { return who.hasStoppedClaiming() })
 	if len(c.claimers) < maxClaimers || !forConnected {
 		return len(c.claimers) < maxClaimers
 	}

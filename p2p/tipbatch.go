@@ -134,7 +134,7 @@ func (q *tipQueue) untilDue() time.Duration {
 	return time.Until(q.due)
 }
 
-func (q *tipQueue) take() map[node.Peer]*queuedTip {
+func (q *tipQueue) takeAll() map[node.Peer]*queuedTip {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	claims := q.claims
@@ -151,7 +151,7 @@ func (n *Network) SendTip(t node.TipClaim, relay bool) error {
 	}
 	prefix, now := tipPrefix{relay: relay}, time.Now()
 	if relay {
-		for _, p := range n.connected.responsive() {
+		for _, p := range n.connected.responsivePeers() {
 			prefix.served = append(prefix.served, shorten(p))
 		}
 	}
@@ -159,12 +159,12 @@ func (n *Network) SendTip(t node.TipClaim, relay bool) error {
 	return nil
 }
 
-// validateBatchedTip validates a claim, and queues it for the next batch. It never returns node.Accept, because
+// validateAndQueueTip validates a claim, and queues it for the next batch. It never returns node.Accept, because
 // gossipsub must not relay the message.
-func (n *Network) validateBatchedTip(ctx context.Context, from peer.ID, data []byte) (node.Verdict, error) {
+func (n *Network) validateAndQueueTip(ctx context.Context, from peer.ID, data []byte) (node.Verdict, error) {
 	arrived := time.Now()
 	prefix, signed := splitTip(data)
-	t, verdict, err := n.judgeTip(ctx, from, signed, prefix)
+	t, verdict, err := n.decodeAndValidateTip(ctx, from, signed, prefix)
 	if verdict != node.Accept {
 		return verdict, err
 	}
@@ -192,14 +192,14 @@ func (n *Network) sendTipBatches() {
 		case <-n.tipQueue.changed:
 			due = time.After(n.tipQueue.untilDue())
 		case <-due:
-			n.sendPackets(n.tipPackets(n.tipQueue.take()))
+			n.sendPackets(n.buildTipPackets(n.tipQueue.takeAll()))
 		}
 	}
 }
 
-// tipPackets returns a packet for each peer that lacks some of the claims. A peer that does not know the topic for
+// buildTipPackets returns a packet for each peer that lacks some of the claims. A peer that does not know the topic for
 // batches gets them as ordinary gossip.
-func (n *Network) tipPackets(claims map[node.Peer]*queuedTip) map[peer.ID]*pubsub.RPC {
+func (n *Network) buildTipPackets(claims map[node.Peer]*queuedTip) map[peer.ID]*pubsub.RPC {
 	packets := map[peer.ID]*pubsub.RPC{}
 	peers, batching := n.gossip.tip.ListPeers(), n.gossip.batchedTip.ListPeers()
 	for _, c := range claims {

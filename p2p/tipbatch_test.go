@@ -91,13 +91,13 @@ func TestBatchedTipPrefixDecidesRelaying(t *testing.T) {
 		if c.fromAuthor {
 			from = peer.ID(author)
 		}
-		if verdict, err := n.validateBatchedTip(t.Context(), from, data); verdict != node.Ignore {
+		if verdict, err := n.validateAndQueueTip(t.Context(), from, data); verdict != node.Ignore {
 			t.Fatalf("%s: %v, %v", name, verdict, err)
 		}
 		if got := next(t, h.tips).what.Held; got != chain.Time(c.held.Milliseconds()) {
 			t.Errorf("%s: held for %d ms", name, got)
 		}
-		q := n.tipQueue.take()[author]
+		q := n.tipQueue.takeAll()[author]
 		if q == nil || q.due.Sub(q.arrived) != c.hold || slices.Contains(q.holders, other[0]) != c.skipsOther || q.prefix.served != nil {
 			t.Errorf("%s: queued %+v", name, q)
 		}
@@ -116,7 +116,7 @@ func TestBatchedTipNeedsSignatureUnlessItStaysWithItsAuthorsPeer(t *testing.T) {
 		if c.fromAuthor {
 			from = peer.ID(author)
 		}
-		if got, _ := n.validateBatchedTip(t.Context(), from, data); got != c.want || len(n.tipQueue.take()) > 0 {
+		if got, _ := n.validateAndQueueTip(t.Context(), from, data); got != c.want || len(n.tipQueue.takeAll()) > 0 {
 			t.Errorf("%+v: the verdict is %v, or the claim was queued", c, got)
 		}
 	}
@@ -128,7 +128,7 @@ func FuzzBatchedTipWithoutSignatureIsRejected(f *testing.F) {
 	}
 	f.Fuzz(func(t *testing.T, data []byte) {
 		n, _ := unconnected()
-		if verdict, _ := n.validateBatchedTip(t.Context(), "relay", data); verdict != node.Reject {
+		if verdict, _ := n.validateAndQueueTip(t.Context(), "relay", data); verdict != node.Reject {
 			t.Errorf("the verdict is %v", verdict)
 		}
 	})
@@ -146,10 +146,10 @@ func unconnected() (*Network, *testHandler) {
 func TestResponsivePeersHaveAnsweredTheLatestPing(t *testing.T) {
 	a, b := startPeer(t, dev()), startPeer(t, dev())
 	link(t, a, b)
-	eventually(t, "b is responsive", func() bool { return slices.Equal(a.connected.responsive(), []peer.ID{peer.ID(b.ID())}) })
+	eventually(t, "b is responsive", func() bool { return slices.Equal(a.connected.responsivePeers(), []peer.ID{peer.ID(b.ID())}) })
 	eventually(t, "b is not responsive", func() bool {
-		a.connected.change(peer.ID(b.ID()), func(m *connectedPeer) { m.health.answered[m.conns[0]] = time.Now().Add(-7 * time.Second) })
-		return len(a.connected.responsive()) == 0
+		a.connected.withPeer(peer.ID(b.ID()), func(m *connectedPeer) { m.health.answered[m.conns[0]] = time.Now().Add(-7 * time.Second) })
+		return len(a.connected.responsivePeers()) == 0
 	})
 }
 
@@ -172,7 +172,7 @@ func TestTipPacketsOmitHoldersAndStaleClaims(t *testing.T) {
 	q.add(author, &queuedTip{counter: 1, arrived: time.Now()})
 	q.noteDuplicate(peer.ID(a.ID()), data)
 	q.add("suspended", &queuedTip{arrived: time.Now().Add(-maxHeld - time.Second)})
-	packets := b.tipPackets(q.take())
+	packets := b.buildTipPackets(q.takeAll())
 	if len(packets) != 1 || len(packets[peer.ID(c.ID())].GetPublish()) != 1 {
 		t.Errorf("packets: %v", packets)
 	}

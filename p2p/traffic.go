@@ -72,7 +72,7 @@ func (s *bandwidthReporter) add(p peer.ID, more Traffic) {
 	s.all = Traffic{s.all.In + more.In, s.all.Out + more.Out}
 }
 
-func (s *bandwidthReporter) peer(p peer.ID) peerTraffic {
+func (s *bandwidthReporter) trafficOf(p peer.ID) peerTraffic {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return s.peers[p]
@@ -138,11 +138,13 @@ func newGossipTracer(r *connectedPeers, names []string, log *slog.Logger) *gossi
 }
 
 // RecvRPC implements pubsub.RawTracer.
-func (t *gossipTracer) RecvRPC(r *pubsub.RPC) { t.count(r, func(s *Traffic, n int64) { s.In += n }) }
+func (t *gossipTracer) RecvRPC(r *pubsub.RPC) {
+	t.countTopicTraffic(r, func(s *Traffic, n int64) { s.In += n })
+}
 
 // SendRPC implements pubsub.RawTracer.
 func (t *gossipTracer) SendRPC(r *pubsub.RPC, _ peer.ID) {
-	t.count(r, func(s *Traffic, n int64) { s.Out += n })
+	t.countTopicTraffic(r, func(s *Traffic, n int64) { s.Out += n })
 }
 
 // RejectMessage implements pubsub.RawTracer. If transactions were dropped because too many messages arrived at once,
@@ -156,7 +158,7 @@ func (t *gossipTracer) RejectMessage(m *pubsub.Message, why string) {
 			t.connected.notifyMissedTxs(from)
 		}
 	case pubsub.RejectUnexpectedSignature, pubsub.RejectUnexpectedAuthInfo:
-		if t.connected.markSigning(from) {
+		if t.connected.markSignsGossip(from) {
 			t.log.Warn("a peer signs its gossip messages, so all nodes drop them: it must set "+SigningCure, "peer", from)
 		}
 	}
@@ -166,7 +168,7 @@ func (t *gossipTracer) RejectMessage(m *pubsub.Message, why string) {
 // messages, and must set these options.
 const SigningCure = "gossipsub's WithMessageSignaturePolicy(StrictNoSign) and WithNoAuthor()"
 
-func (t *gossipTracer) count(r *pubsub.RPC, add func(*Traffic, int64)) {
+func (t *gossipTracer) countTopicTraffic(r *pubsub.RPC, add func(*Traffic, int64)) {
 	for _, m := range r.GetPublish() {
 		what, ours := t.topicNames[m.GetTopic()]
 		if !ours {

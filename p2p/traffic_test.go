@@ -20,8 +20,8 @@ func TestTrafficCountersAreDeletedOnDisconnect(t *testing.T) {
 			t.Fatal(err)
 		}
 		p := h.ID()
-		eventually(t, "a has received bytes from it", func() bool { return a.traffic.peer(p).In > 0 })
-		went.In += a.traffic.peer(p).In
+		eventually(t, "a has received bytes from it", func() bool { return a.traffic.trafficOf(p).In > 0 })
+		went.In += a.traffic.trafficOf(p).In
 		if err := h.Close(); err != nil {
 			t.Fatal(err)
 		}
@@ -29,12 +29,12 @@ func TestTrafficCountersAreDeletedOnDisconnect(t *testing.T) {
 		gone = append(gone, p)
 	}
 	eventually(t, "their counters are deleted", func() bool {
-		a.pruneDisconnected()
+		a.forgetDisconnectedPeers()
 		for _, p := range gone {
 			a.limits.mu.Lock()
 			_, measured := a.limits.of[p]
 			a.limits.mu.Unlock()
-			if measured || a.traffic.peer(p) != (peerTraffic{}) || len(a.host.Peerstore().Addrs(p)) > 0 {
+			if measured || a.traffic.trafficOf(p) != (peerTraffic{}) || len(a.host.Peerstore().Addrs(p)) > 0 {
 				return false
 			}
 		}

@@ -41,8 +41,8 @@ var (
 	errLongVotes    = errors.New("a message with votes that is too long")
 )
 
-// openVotes starts to receive votes, by gossip and from single peers.
-func (n *Network) openVotes() (err error) {
+// startReceivingVotes starts to receive votes, by gossip and from single peers.
+func (n *Network) startReceivingVotes() (err error) {
 	if _, ok := n.handler.(VoteHandler); !ok {
 		return errors.New("p2p: a network with validators needs a VoteHandler")
 	}
@@ -77,7 +77,7 @@ func (n *Network) SendVotes(ctx context.Context, to node.Peer, raw []byte) error
 		return fmt.Errorf("send votes to %s: %w", Name(to), err)
 	}
 	defer context.AfterFunc(ctx, func() { _ = s.Reset() })()
-	return errors.Join(n.wire(s).send(append(newFrame(), raw...)), s.Close())
+	return errors.Join(n.newWire(s).send(append(newFrame(), raw...)), s.Close())
 }
 
 // receiveVotes reads what a peer sends with SendVotes, and relays it by gossip if the handler accepts it.
@@ -89,12 +89,12 @@ func (n *Network) receiveVotes(s network.Stream) {
 	defer n.tasks.leave()
 	ctx, cancel := n.withTimeout(n.ctx, validation)
 	defer cancel()
-	from, w := s.Conn().RemotePeer(), n.wire(s)
-	raw, err := w.receive(maxGossipVotes, nil)
+	from, w := s.Conn().RemotePeer(), n.newWire(s)
+	raw, err := w.receiveFrame(maxGossipVotes, nil)
 	if errors.Is(err, errGarbage) {
 		n.Blame(node.Peer(from), err)
 	}
-	if err == nil && !w.lost() && n.validate(ctx, n.validateVotes, from, raw) == pubsub.ValidationAccept {
+	if err == nil && !w.lost() && n.validateAndChargeGossip(ctx, n.validateVotes, from, raw) == pubsub.ValidationAccept {
 		_ = n.PublishVotes(raw) // fails only while the network is closing
 	}
 }

@@ -36,10 +36,10 @@ type (
 	}
 )
 
-// write writes the image as an archive in the OCI image layout. The additional file manifest.json is for versions of
+// writeOCIArchive writes the image as an archive in the OCI image layout. The additional file manifest.json is for versions of
 // Docker that cannot load this layout.
-func (i image) write(w io.Writer) error {
-	layer, diff, err := i.layer()
+func (i image) writeOCIArchive(w io.Writer) error {
+	layer, diff, err := i.buildLayer()
 	if err != nil {
 		return err
 	}
@@ -56,7 +56,7 @@ func (i image) write(w io.Writer) error {
 		return descriptor{MediaType: "application/vnd.oci.image." + kind, Digest: "sha256:" + sum, Size: len(data)}
 	}
 	layers := []descriptor{blob("layer.v1.tar+gzip", layer)}
-	config := blob("config.v1+json", encode(i.config(diff)))
+	config := blob("config.v1+json", encode(i.ociConfig(diff)))
 	manifest := blob("manifest.v1+json", encode(object{
 		"schemaVersion": 2, "mediaType": "application/vnd.oci.image.manifest.v1+json", "config": config, "layers": layers,
 	}))
@@ -71,8 +71,8 @@ func (i image) write(w io.Writer) error {
 	return errors.Join(err, archive.Close())
 }
 
-// layer returns the compressed layer, and the digest of the uncompressed layer.
-func (i image) layer() (packed []byte, diff string, err error) {
+// buildLayer returns the compressed layer, and the digest of the uncompressed layer.
+func (i image) buildLayer() (packed []byte, diff string, err error) {
 	var small bytes.Buffer
 	z, err := gzip.NewWriterLevel(&small, gzip.BestCompression)
 	if err != nil {
@@ -87,7 +87,7 @@ func (i image) layer() (packed []byte, diff string, err error) {
 	return small.Bytes(), fmt.Sprintf("sha256:%x", sum.Sum(nil)), err
 }
 
-func (i image) config(diff string) object {
+func (i image) ociConfig(diff string) object {
 	return object{
 		"created": i.created.Format(time.RFC3339), "os": "linux", "architecture": cmp.Or(os.Getenv("GOARCH"), runtime.GOARCH),
 		"config": object{

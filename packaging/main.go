@@ -43,7 +43,7 @@ func pack(dir, file string) error {
 	name, tree := filepath.Base(file), os.DirFS(dir)
 	switch {
 	case strings.HasSuffix(name, ".oci.tar"):
-		err = image{tree: tree, created: modified}.write(out)
+		err = image{tree: tree, created: modified}.writeOCIArchive(out)
 	case strings.HasSuffix(name, ".tar.gz"):
 		err = writeTarGz(out, tree, strings.TrimSuffix(name, ".tar.gz"), modified)
 	case strings.HasSuffix(name, ".zip"):

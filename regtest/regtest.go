@@ -76,13 +76,13 @@ func Start(cfg Config) (*Node, error) {
 		cfg: cfg, params: chain.Regtest(), temporary: temporary, listen: "/ip4/127.0.0.1/tcp/0",
 		ended: ended, end: sync.OnceFunc(func() { close(ended) }),
 	}
-	if err := n.open(); err != nil {
+	if err := n.startDaemonAndRPC(); err != nil {
 		return nil, errors.Join(err, n.Close())
 	}
 	return n, nil
 }
 
-func (n *Node) open() error {
+func (n *Node) startDaemonAndRPC() error {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	// Check the wallet before writing anything: if it belongs to another network, the data directory must not be
@@ -94,7 +94,7 @@ func (n *Node) open() error {
 	if err != nil && !errors.Is(err, wallet.ErrMissing) {
 		return err
 	}
-	if err := n.begin(); err != nil {
+	if err := n.startDaemon(); err != nil {
 		return err
 	}
 	if err := n.writeDataDir(); err != nil {
@@ -126,8 +126,8 @@ func (n *Node) writeDataDir() error {
 
 func (n *Node) path(name string) string { return filepath.Join(n.cfg.Dir, name) }
 
-// begin starts the node with the current contents of the data directory. The caller must hold mu.
-func (n *Node) begin() (err error) {
+// startDaemon starts the node with the current contents of the data directory. The caller must hold mu.
+func (n *Node) startDaemon() (err error) {
 	n.store, err = store.Open(store.Config{
 		Dir: n.cfg.Dir, Params: n.params,
 		Beside: datadir.Expected(n.cfg.Dir),
@@ -228,9 +228,9 @@ func (n *Node) Close() error {
 
 var errClosed = errors.New("the node is closed")
 
-// restart stops the node, calls the function change, which can modify the node's files, and starts the node again
+// restartWithChange stops the node, calls the function change, which can modify the node's files, and starts the node again
 // with the same addresses.
-func (n *Node) restart(change func() error) error {
+func (n *Node) restartWithChange(change func() error) error {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	if n.closed {
@@ -240,7 +240,7 @@ func (n *Node) restart(change func() error) error {
 	if changed == nil {
 		changed = change()
 	}
-	if err := n.begin(); err != nil {
+	if err := n.startDaemon(); err != nil {
 		n.failed = fmt.Errorf("restart: %w", err)
 		n.end()
 		return errors.Join(changed, n.failed)

@@ -196,7 +196,7 @@ func TestStopRPCSignalsThatNodeHasEnded(t *testing.T) {
 // If the node cannot be restarted, for example after savestate, Err says why.
 func TestErrExplainsWhyNodeCouldNotRestart(t *testing.T) {
 	n := start(t)
-	err := n.restart(func() error { return os.WriteFile(n.path(datadir.HostKey), []byte("no key"), 0o600) })
+	err := n.restartWithChange(func() error { return os.WriteFile(n.path(datadir.HostKey), []byte("no key"), 0o600) })
 	<-n.Ended()
 	if failed := n.Err(); failed == nil || err == nil || failed.Error() != err.Error() {
 		t.Errorf("Err returns %v after %v", failed, err)

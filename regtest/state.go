@@ -27,7 +27,7 @@ func (n *Node) SetClock(t time.Time) error {
 		n.ahead.Store(int64(ahead))
 		return nil
 	}
-	return n.restart(func() error {
+	return n.restartWithChange(func() error {
 		n.ahead.Store(int64(ahead))
 		return nil
 	})
@@ -35,9 +35,9 @@ func (n *Node) SetClock(t time.Time) error {
 
 // Save saves the node's chain, mempool, wallet and clock. To return to this state, call Revert with the returned number.
 func (n *Node) Save() (id int64, err error) {
-	err = n.restart(func() error {
+	err = n.restartWithChange(func() error {
 		id = int64(len(n.states)) + 1
-		kept := n.stateDir(id)
+		kept := n.savedStateDir(id)
 		if err := copyDir(kept, n.cfg.Dir); err != nil {
 			return errors.Join(fmt.Errorf("save the state: %w", err), os.RemoveAll(kept))
 		}
@@ -50,7 +50,7 @@ func (n *Node) Save() (id int64, err error) {
 // Revert returns the node to a saved state. id is the number that Save returned for this state, which can be used
 // several times. Files in the data directory that the node did not create stay as they are.
 func (n *Node) Revert(id int64) error {
-	return n.restart(func() error {
+	return n.restartWithChange(func() error {
 		if id < 1 || id > int64(len(n.states)) {
 			return fmt.Errorf("there is no state %d: %d states are saved", id, len(n.states))
 		}
@@ -58,12 +58,14 @@ func (n *Node) Revert(id int64) error {
 			return err
 		}
 		n.ahead.Store(int64(n.states[id-1]))
-		return copyDir(n.cfg.Dir, n.stateDir(id))
+		return copyDir(n.cfg.Dir, n.savedStateDir(id))
 	})
 }
 
-// stateDir returns the path of the directory that contains the saved state with the given number.
-func (n *Node) stateDir(id int64) string { return filepath.Join(n.temporary, fmt.Sprint("state-", id)) }
+// savedStateDir returns the path of the directory that contains the saved state with the given number.
+func (n *Node) savedStateDir(id int64) string {
+	return filepath.Join(n.temporary, fmt.Sprint("state-", id))
+}
 
 // isState reports whether a file or folder in the data directory is part of the node's state. The files of the RPC
 // server are not, because it keeps running. Neither are the user's files, such as other wallets.

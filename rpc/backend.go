@@ -32,9 +32,9 @@ type Backend struct {
 	replaced  context.CancelFunc
 }
 
-// whileUsed returns a copy of ctx that also ends when the server no longer uses this backend. After that, calls that
+// withLifetimeContext returns a copy of ctx that also ends when the server no longer uses this backend. After that, calls that
 // wait for the node would wait forever. The caller must call done.
-func (b *Backend) whileUsed(ctx context.Context) (_ context.Context, done func()) {
+func (b *Backend) withLifetimeContext(ctx context.Context) (_ context.Context, done func()) {
 	ctx, cancel := context.WithCancel(ctx)
 	stop := context.AfterFunc(b.used, cancel)
 	return ctx, func() {

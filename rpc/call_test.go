@@ -55,7 +55,7 @@ func ask(t testing.TB, s *Server, method string, params ...any) (testResponse, i
 	if err != nil {
 		t.Fatal(err)
 	}
-	status, answer := s.answer(context.Background(), body)
+	status, answer := s.executeRequestBody(context.Background(), body)
 	var a testResponse
 	if err := json.Unmarshal(answer, &a); err != nil {
 		t.Fatalf("%s answers %q: %v", method, answer, err)

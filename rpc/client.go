@@ -85,7 +85,7 @@ func (c *Client) CallRaw(ctx context.Context, method string, out any, params jso
 }
 
 func (c *Client) call(ctx context.Context, method string, out, params any) error {
-	request, err := c.encode(method, params)
+	request, err := c.encodeRequest(method, params)
 	if err != nil {
 		return err
 	}
@@ -96,8 +96,8 @@ func (c *Client) call(ctx context.Context, method string, out, params any) error
 	return decode(method, answer, out)
 }
 
-// encode returns the request for a call. The id of each request is different.
-func (c *Client) encode(method string, params any) (json.RawMessage, error) {
+// encodeRequest returns the request for a call. The id of each request is different.
+func (c *Client) encodeRequest(method string, params any) (json.RawMessage, error) {
 	raw, err := json.Marshal(map[string]any{"jsonrpc": "2.0", "id": c.last.Add(1), "method": method, "params": params})
 	if err != nil {
 		return nil, fmt.Errorf("parameters of %s: %w", method, err)
@@ -132,7 +132,7 @@ func (c *Client) post(ctx context.Context, body []byte, repeatable bool) ([]byte
 		return nil, fmt.Errorf("address %q of the node: write HOST:PORT: %w", c.addr, err)
 	}
 	req.Header.Set("Content-Type", "application/json")
-	user, password, unread := c.auth.read()
+	user, password, unread := c.auth.loadCredentials()
 	if unread == nil {
 		req.SetBasicAuth(user, password)
 	}

@@ -21,7 +21,7 @@ type BatchCall struct {
 func (c *Client) CallBatch(ctx context.Context, calls []BatchCall) error {
 	left := make([]*pendingCall, len(calls))
 	for i := range calls {
-		request, err := c.encode(calls[i].Method, list(calls[i].Params))
+		request, err := c.encodeRequest(calls[i].Method, list(calls[i].Params))
 		if err != nil {
 			return err
 		}
@@ -29,7 +29,7 @@ func (c *Client) CallBatch(ctx context.Context, calls []BatchCall) error {
 	}
 	for len(left) > 0 {
 		n := requestSize(left)
-		again, err := c.batch(ctx, left[:n])
+		again, err := c.sendBatch(ctx, left[:n])
 		if err != nil {
 			return err
 		}
@@ -57,9 +57,9 @@ func requestSize(calls []*pendingCall) int {
 	return len(calls)
 }
 
-// batch makes several calls in one request. It returns the calls that the node skipped because the responses to
+// sendBatch makes several calls in one request. It returns the calls that the node skipped because the responses to
 // earlier calls in the request had reached its size limit. The caller must repeat them.
-func (c *Client) batch(ctx context.Context, calls []*pendingCall) (again []*pendingCall, err error) {
+func (c *Client) sendBatch(ctx context.Context, calls []*pendingCall) (again []*pendingCall, err error) {
 	requests, readOnly := make([]json.RawMessage, len(calls)), true
 	for i, call := range calls {
 		requests[i] = call.request
@@ -71,7 +71,7 @@ func (c *Client) batch(ctx context.Context, calls []*pendingCall) (again []*pend
 	}
 	raw, err := c.post(ctx, body, readOnly)
 	if refused := (*noJSONError)(nil); errors.As(err, &refused) && readOnly {
-		return nil, c.oneByOne(ctx, calls)
+		return nil, c.sendCallsSeparately(ctx, calls)
 	}
 	if err != nil {
 		return nil, err
@@ -92,8 +92,8 @@ func (c *Client) batch(ctx context.Context, calls []*pendingCall) (again []*pend
 	return again, nil
 }
 
-// oneByOne makes each call in a separate request, for servers and proxies that do not support batches.
-func (c *Client) oneByOne(ctx context.Context, calls []*pendingCall) error {
+// sendCallsSeparately makes each call in a separate request, for servers and proxies that do not support batches.
+func (c *Client) sendCallsSeparately(ctx context.Context, calls []*pendingCall) error {
 	for _, call := range calls {
 		call.Err = c.Call(ctx, call.Method, call.Out, call.Params...)
 		if refused := (*Error)(nil); call.Err != nil && !errors.As(call.Err, &refused) {

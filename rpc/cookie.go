@@ -76,7 +76,7 @@ func Cookie(path string) Auth { return Auth{path: path} }
 // Password returns an Auth with the given user name and password.
 func Password(user, password string) Auth { return Auth{user: user, password: password} }
 
-func (a Auth) read() (user, password string, err error) {
+func (a Auth) loadCredentials() (user, password string, err error) {
 	if a.path == "" {
 		return a.user, a.password, nil
 	}

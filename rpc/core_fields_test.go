@@ -136,7 +136,7 @@ func TestParameterNamesMatchBitcoinCore(t *testing.T) {
 
 func askByName(t *testing.T, s *Server, method string, params map[string]any) (a testResponse) {
 	t.Helper()
-	_, answer := s.answer(t.Context(), must(json.Marshal(map[string]any{"id": 1, "method": method, "params": params})))
+	_, answer := s.executeRequestBody(t.Context(), must(json.Marshal(map[string]any{"id": 1, "method": method, "params": params})))
 	if err := json.Unmarshal(answer, &a); err != nil {
 		t.Fatal(err)
 	}

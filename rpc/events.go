@@ -186,9 +186,9 @@ func (f *Feed) Tell(events ...Event) {
 	f.more = make(chan struct{})
 }
 
-// since returns encoded events for a client, starting with number seq. The result next is the number with
+// encodedEventsFrom returns encoded events for a client, starting with number seq. The result next is the number with
 // which the client continues. The channel more is closed when further events are added.
-func (f *Feed) since(seq uint64) (out []byte, next uint64, more <-chan struct{}) {
+func (f *Feed) encodedEventsFrom(seq uint64) (out []byte, next uint64, more <-chan struct{}) {
 	list, gap, next, more := f.eventsFrom(seq)
 	if gap != nil {
 		return gap, next, more
@@ -221,10 +221,10 @@ func (f *Feed) eventsFrom(seq uint64) (list []*feedEvent, gap []byte, next uint6
 // −1.
 func (f *Feed) lastID() string { return f.life + "-" + strconv.FormatInt(int64(f.next)-1, 10) }
 
-// begin returns the number of the first event to send to a new client, and the start of the response. The first event
-// is the one after lastID, or the next new event if lastID is empty. If lastID is invalid, begin returns a number
+// resumePointAndGreeting returns the number of the first event to send to a new client, and the start of the response. The first event
+// is the one after lastID, or the next new event if lastID is empty. If lastID is invalid, resumePointAndGreeting returns a number
 // that no event has, so that the client gets a gap event.
-func (f *Feed) begin(lastID string) (seq uint64, greeting []byte) {
+func (f *Feed) resumePointAndGreeting(lastID string) (seq uint64, greeting []byte) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	if lastID == "" {
@@ -247,14 +247,14 @@ func (f *Feed) stream(ctx context.Context, w http.ResponseWriter, lastID string)
 		_, err := w.Write(b)
 		return err == nil && control.Flush() == nil
 	}
-	seq, greeting := f.begin(lastID)
+	seq, greeting := f.resumePointAndGreeting(lastID)
 	if !send(greeting) {
 		return
 	}
 	beat := time.NewTicker(f.beat)
 	defer beat.Stop()
 	for ctx.Err() == nil {
-		out, next, more := f.since(seq)
+		out, next, more := f.encodedEventsFrom(seq)
 		if len(out) > 0 {
 			if !send(out) {
 				return
@@ -298,7 +298,7 @@ func (s *Server) serveEvents(w http.ResponseWriter, r *http.Request) {
 	w.Header().Set("Cache-Control", "no-store")
 	w.Header().Set("X-Content-Type-Options", "nosniff")
 	b := s.backend.Load()
-	ctx, done := b.whileUsed(r.Context())
+	ctx, done := b.withLifetimeContext(r.Context())
 	defer done()
 	b.Events.stream(ctx, w, r.Header.Get("Last-Event-ID"))
 }

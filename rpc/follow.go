@@ -30,7 +30,7 @@ const (
 func (c *Client) Follow(ctx context.Context, last string, tell func(StreamEvent)) error {
 	ctx, leave := context.WithCancelCause(ctx)
 	defer leave(nil)
-	resp, err := c.events(ctx, last)
+	resp, err := c.openEventStream(ctx, last)
 	if err != nil {
 		return err
 	}
@@ -44,7 +44,7 @@ func (c *Client) Follow(ctx context.Context, last string, tell func(StreamEvent)
 	for lines.Scan() {
 		gone.Reset(silence)
 		if lines.Text() != "" {
-			next.read(lines.Text())
+			next.parseLine(lines.Text())
 			continue
 		}
 		if next.Name != "" || !greeted {
@@ -56,13 +56,13 @@ func (c *Client) Follow(ctx context.Context, last string, tell func(StreamEvent)
 	return errors.Join(context.Cause(ctx), lines.Err(), fmt.Errorf("the node at %s closed the event stream", c.addr))
 }
 
-// events opens the event stream.
-func (c *Client) events(ctx context.Context, last string) (*http.Response, error) {
+// openEventStream opens the event stream.
+func (c *Client) openEventStream(ctx context.Context, last string) (*http.Response, error) {
 	req, err := http.NewRequestWithContext(ctx, http.MethodGet, "http://"+c.addr+eventsPath, nil)
 	if err != nil {
 		return nil, fmt.Errorf("address %q of the node: write HOST:PORT: %w", c.addr, err)
 	}
-	user, password, unread := c.auth.read()
+	user, password, unread := c.auth.loadCredentials()
 	if unread == nil {
 		req.SetBasicAuth(user, password)
 	}
@@ -83,8 +83,8 @@ func (c *Client) events(ctx context.Context, last string) (*http.Response, error
 	return nil, errors.Join(err, resp.Body.Close())
 }
 
-// read parses one line of an event's text and sets the field that the line contains.
-func (t *StreamEvent) read(line string) {
+// parseLine parses one line of an event's text and sets the field that the line contains.
+func (t *StreamEvent) parseLine(line string) {
 	key, value, _ := strings.Cut(line, ":")
 	value = strings.TrimPrefix(value, " ")
 	switch key {

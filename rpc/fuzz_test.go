@@ -25,7 +25,7 @@ func FuzzAnswer(f *testing.F) {
 		if bytes.Contains(body, []byte("generate")) {
 			t.Skip("mines")
 		}
-		status, answer := s.answer(context.Background(), body)
+		status, answer := s.executeRequestBody(context.Background(), body)
 		if (status == 204) != (len(answer) == 0) || len(answer) > 0 && !json.Valid(answer) {
 			t.Fatalf("status %d, answer %q", status, answer)
 		}

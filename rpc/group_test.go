@@ -43,7 +43,7 @@ func TestBatchOfPaymentsHasSameResponsesAsSingleCalls(t *testing.T) {
 	var want []string
 	single := serve(t, w)
 	for _, call := range calls {
-		_, answer := single.answer(t.Context(), []byte("["+call+"]"))
+		_, answer := single.executeRequestBody(t.Context(), []byte("["+call+"]"))
 		if len(answer) > 0 {
 			want = append(want, string(answer[1:len(answer)-2]))
 		}
@@ -55,7 +55,7 @@ func TestBatchOfPaymentsHasSameResponsesAsSingleCalls(t *testing.T) {
 		sizes = append(sizes, len(txs))
 		equal(t, "calls that count towards the limit", len(grouped.users.working), 1)
 	}}
-	_, got := grouped.answer(t.Context(), []byte("["+strings.Join(calls, ",")+"]"))
+	_, got := grouped.executeRequestBody(t.Context(), []byte("["+strings.Join(calls, ",")+"]"))
 	equal(t, "responses", string(got), "["+strings.Join(want, ",")+"]\n")
 	equal(t, "groups", fmt.Sprint(sizes), fmt.Sprint([]int{4, 1, maxGroup, 1}))
 }

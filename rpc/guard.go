@@ -20,9 +20,9 @@ func newHosts(listen string) hosts {
 	return hosts{name: name, any: name == "" || err == nil && ip.IsUnspecified()}
 }
 
-// allow reports whether a Host header is accepted. It ignores the port, which may be different if the caller uses a
+// allowsHostHeader reports whether a Host header is accepted. It ignores the port, which may be different if the caller uses a
 // tunnel.
-func (h hosts) allow(header string) bool {
+func (h hosts) allowsHostHeader(header string) bool {
 	name := header
 	if n, _, err := net.SplitHostPort(header); err == nil {
 		name = n
@@ -35,11 +35,11 @@ func (h hosts) allow(header string) bool {
 	return strings.EqualFold(name, "localhost") || name != "" && strings.EqualFold(name, h.name)
 }
 
-// guard rejects requests that a browser sends on behalf of other web sites.
-func (h hosts) guard(next http.Handler) http.Handler {
+// rejectCrossSite rejects requests that a browser sends on behalf of other web sites.
+func (h hosts) rejectCrossSite(next http.Handler) http.Handler {
 	origin := http.NewCrossOriginProtection()
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		if !h.allow(r.Host) {
+		if !h.allowsHostHeader(r.Host) {
 			refuse(w, http.StatusForbidden,
 				"The Host header must be the node's own address: call localhost or 127.0.0.1, or let the node listen on the host name that you use.")
 			return

@@ -64,7 +64,7 @@ func (m *method) help() string {
 
 // examples returns an example call, both as a cairn command and as an HTTP request.
 func (m *method) examples() string {
-	words := m.exampleWords()
+	words := m.exampleArguments()
 	params, err := m.encodeArguments(words)
 	if err != nil {
 		panic(err) // cannot happen, because the example arguments in the table are valid
@@ -77,9 +77,9 @@ func (m *method) examples() string {
 		line, m.name, params)
 }
 
-// exampleWords returns the arguments for the example call. It includes optional parameters only if the table contains
+// exampleArguments returns the arguments for the example call. It includes optional parameters only if the table contains
 // an example for them.
-func (m *method) exampleWords() (words []string) {
+func (m *method) exampleArguments() (words []string) {
 	for _, p := range m.params {
 		switch {
 		case p.example != "":

@@ -25,7 +25,7 @@ import (
 func TestServerRejectsUnauthorisedRequests(t *testing.T) {
 	s := serve(t, newFakeNode(t))
 	const count = `{"method":"getblockcount"}`
-	user, password, err := Cookie(s.cfg.Cookie).read()
+	user, password, err := Cookie(s.cfg.Cookie).loadCredentials()
 	if err != nil || user != "__cookie__" || len(password) != 64 {
 		t.Fatalf("cookie %s:%s, %v", user, password, err)
 	}
@@ -83,7 +83,7 @@ func TestAllowedHostHeadersDependOnListenAddress(t *testing.T) {
 		{":1", "", false},
 		{"127.0.0.1:1", "", false},
 	} {
-		if got := newHosts(c.listen).allow(c.host); got != c.allow {
+		if got := newHosts(c.listen).allowsHostHeader(c.host); got != c.allow {
 			t.Errorf("listening on %q, host %q: allowed %v", c.listen, c.host, got)
 		}
 	}
@@ -315,7 +315,7 @@ func TestBatchResponseSizeIsLimited(t *testing.T) {
 	s := serve(t, newFakeNode(t))
 	after := func(used int, call string) string {
 		group := []*job{newJob(t.Context(), json.RawMessage(call))}
-		return string(s.appendResponses(t.Context(), make([]byte, used), group)[used:])
+		return string(s.runGroupAndAppend(t.Context(), make([]byte, used), group)[used:])
 	}
 	const call = `{"method":"uptime","id":3}`
 	if answer := after(maxReply, call); !strings.Contains(answer, `"result":90`) {

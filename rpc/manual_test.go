@@ -165,7 +165,7 @@ func (m *manual) method(row *method) {
 	}
 	m.line("Result: %s\n", strings.Join(results, ", "))
 	words := []string{"cairn rpc", row.name}
-	for _, w := range row.exampleWords() {
+	for _, w := range row.exampleArguments() {
 		words = append(words, shellWord(w))
 	}
 	m.line("Example: `%s`\n", strings.Join(words, " "))

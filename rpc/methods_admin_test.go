@@ -146,10 +146,10 @@ func TestTxCountCacheIsNotUsedAfterReorg(t *testing.T) {
 	counts := new(txCounts)
 	equal(t, "counted", must(counts.countUpTo(t.Context(), v, 5)), 7)
 	equal(t, "marks", len(counts.marks), 1) // genesis block
-	counts.addMark(txCount{4, w.names["b3"].ID(), 99})
-	counts.addMark(txCount{2, w.names["a2"].ID(), 3})
+	counts.cacheCount(txCount{4, w.names["b3"].ID(), 99})
+	counts.cacheCount(txCount{2, w.names["a2"].ID(), 3})
 	equal(t, "marks", len(counts.marks), 2)
-	counts.addMark(txCount{4, w.names["b3"].ID(), 99})
+	counts.cacheCount(txCount{4, w.names["b3"].ID(), 99})
 	equal(t, "counted again", must(counts.countUpTo(t.Context(), v, 5)), 7)
 	gone, leave := context.WithCancel(t.Context())
 	leave()

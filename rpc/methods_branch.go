@@ -63,31 +63,31 @@ type Awaited struct {
 
 func waitForNewBlock(c *call, v *view) (*Awaited, error) {
 	last := argOr(c, 1, v.tip.State.ID)
-	return c.await(0, func(tip chain.State) bool { return tip.ID != last })
+	return c.waitForMatchingTip(0, func(tip chain.State) bool { return tip.ID != last })
 }
 
 func waitForBlock(c *call) (*Awaited, error) {
 	want := arg[chain.Hash](c, 0)
-	return c.await(1, func(tip chain.State) bool { return tip.ID == want })
+	return c.waitForMatchingTip(1, func(tip chain.State) bool { return tip.ID == want })
 }
 
 func waitForBlockHeight(c *call) (*Awaited, error) {
 	want := arg[int64](c, 0)
-	return c.await(1, func(tip chain.State) bool { return int64(tip.Height) >= want })
+	return c.waitForMatchingTip(1, func(tip chain.State) bool { return int64(tip.Height) >= want })
 }
 
 // maxWait is a hundred years in milliseconds. Timeouts of at least this length are treated as no timeout.
 const maxWait = int64(100 * 365 * 24 * time.Hour / time.Millisecond)
 
-// await waits until the function met returns true for the current tip, and returns that tip. If the server stops, the
+// waitForMatchingTip waits until the function met returns true for the current tip, and returns that tip. If the server stops, the
 // caller disconnects or the timeout expires, it returns the tip at that time. The parameter timeout is the index of
 // the method's argument that contains the timeout.
-func (c *call) await(timeout int, met func(chain.State) bool) (*Awaited, error) {
+func (c *call) waitForMatchingTip(timeout int, met func(chain.State) bool) (*Awaited, error) {
 	limit := argOr(c, timeout, int64(0))
 	if limit < 0 {
 		return nil, Errorf(Misc, "Negative timeout")
 	}
-	c.close() // the database cannot delete old data while a snapshot is open, so none may be open during the wait
+	c.releaseSnapshot() // the database cannot delete old data while a snapshot is open, so none may be open during the wait
 	ctx := c.ctx
 	if limit > 0 && limit < maxWait {
 		var cancel context.CancelFunc

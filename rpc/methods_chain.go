@@ -143,7 +143,7 @@ type Header struct {
 }
 
 func getBlockHeader(c *call, v *view) (any, error) {
-	e, err := v.block(arg[chain.Hash](c, 0))
+	e, err := v.blockEntryByID(arg[chain.Hash](c, 0))
 	if err != nil {
 		return nil, err
 	}
@@ -151,7 +151,7 @@ func getBlockHeader(c *call, v *view) (any, error) {
 		raw := e.Header.Bytes()
 		return Hex(raw[:]), nil
 	}
-	h, err := v.header(e)
+	h, err := v.blockHeaderResult(e)
 	if err != nil {
 		return nil, err
 	}
@@ -167,9 +167,9 @@ func getBlockHeader(c *call, v *view) (any, error) {
 	return h, err
 }
 
-// header returns the result of getblockheader for a block, except for the field Txs.
-func (v *view) header(e node.Entry) (*Header, error) {
-	depth, err := v.depth(e.State)
+// blockHeaderResult returns the result of getblockheader for a block, except for the field Txs.
+func (v *view) blockHeaderResult(e node.Entry) (*Header, error) {
+	depth, err := v.confirmationsIfOnBest(e.State)
 	if err != nil {
 		return nil, err
 	}
@@ -226,7 +226,7 @@ type Coinbase struct {
 }
 
 func getBlock(c *call, v *view) (any, error) {
-	e, err := v.block(arg[chain.Hash](c, 0))
+	e, err := v.blockEntryByID(arg[chain.Hash](c, 0))
 	if err != nil {
 		return nil, err
 	}
@@ -238,7 +238,7 @@ func getBlock(c *call, v *view) (any, error) {
 	if level <= 0 {
 		return Hex(body.Block().Bytes()), nil
 	}
-	h, err := v.header(e)
+	h, err := v.blockHeaderResult(e)
 	if err != nil {
 		return nil, err
 	}

@@ -36,13 +36,13 @@ func getChangedAddresses(c *call) ([]string, error) {
 	}
 	// read the mempool before taking the snapshot: a transaction that is confirmed in between is then in the snapshot
 	for _, e := range c.Node.PoolTxs() {
-		found.add(e.Tx.Tx())
+		found.addTxAddresses(e.Tx.Tx())
 	}
-	v, err := c.view()
+	v, err := c.chainSnapshot()
 	if err != nil {
 		return nil, err
 	}
-	if err := found.addBlocks(v, arg[chain.Hash](c, 0)); err != nil || found.left < 0 {
+	if err := found.addBlocksSinceTip(v, arg[chain.Hash](c, 0)); err != nil || found.left < 0 {
 		return nil, err
 	}
 	texts := []string{}
@@ -53,9 +53,9 @@ func getChangedAddresses(c *call) ([]string, error) {
 	return texts, nil
 }
 
-// addBlocks adds the blocks on the path from an earlier tip to the current one, without their common ancestor.
-func (c *changes) addBlocks(v *view, since chain.Hash) error {
-	earlier, err := v.block(since)
+// addBlocksSinceTip adds the blocks on the path from an earlier tip to the current one, without their common ancestor.
+func (c *changes) addBlocksSinceTip(v *view, since chain.Hash) error {
+	earlier, err := v.blockEntryByID(since)
 	if err != nil {
 		return err
 	}
@@ -72,9 +72,9 @@ func (c *changes) addBlocks(v *view, since chain.Hash) error {
 		if err != nil {
 			return err
 		}
-		c.add(&chain.Tx{Outputs: b.Block().Coinbase.Outputs})
+		c.addTxAddresses(&chain.Tx{Outputs: b.Block().Coinbase.Outputs})
 		for _, tx := range b.Txs() {
-			c.add(tx.Tx())
+			c.addTxAddresses(tx.Tx())
 		}
 		if high, err = v.Entry(high.Header.Prev); err != nil {
 			return err
@@ -83,7 +83,7 @@ func (c *changes) addBlocks(v *view, since chain.Hash) error {
 	return nil
 }
 
-func (c *changes) add(tx *chain.Tx) {
+func (c *changes) addTxAddresses(tx *chain.Tx) {
 	c.left -= int64(max(1, len(tx.Inputs)+len(tx.Outputs)))
 	for i := range tx.Inputs {
 		c.addresses[tx.Inputs[i].Owner] = true

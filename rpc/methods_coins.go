@@ -54,9 +54,9 @@ func getTxOut(c *call) (*TxOut, error) {
 	// then in the snapshot.
 	var loose poolCoin
 	if argOr(c, 2, true) {
-		loose = c.poolCoin(at)
+		loose = c.lookUpCoinInMempool(at)
 	}
-	v, err := c.view()
+	v, err := c.chainSnapshot()
 	if err != nil {
 		return nil, err
 	}
@@ -78,13 +78,13 @@ func getTxOut(c *call) (*TxOut, error) {
 	return out, nil
 }
 
-// poolCoin says whether transactions in the mempool create or spend a given coin.
+// lookUpCoinInMempool says whether transactions in the mempool create or spend a given coin.
 type poolCoin struct {
 	spent bool        // whether a transaction in the mempool spends the coin
 	coin  *chain.Coin // the coin if a mempool transaction creates it, otherwise nil
 }
 
-func (c *call) poolCoin(at chain.OutPoint) (p poolCoin) {
+func (c *call) lookUpCoinInMempool(at chain.OutPoint) (p poolCoin) {
 	_, p.spent = c.Node.PoolSpender(at)
 	if w, ok := c.Node.PoolTx(at.Tx); ok && uint64(at.Index) < uint64(len(w.Tx.Tx().Outputs)) {
 		p.coin = new(w.Tx.Tx().Out(at.Tx, int(at.Index), 0))
@@ -108,7 +108,7 @@ func getAddressCoins(c *call) ([]Coin, error) {
 	owner, least := arg[chain.Address](c, 0), argOr(c, 1, int64(1))
 	// read the mempool before taking the snapshot: a transaction that is confirmed in between is then in the snapshot
 	waiting := c.Node.PoolTxsOf(owner)
-	v, err := c.view()
+	v, err := c.chainSnapshot()
 	if err != nil {
 		return nil, err
 	}
@@ -192,16 +192,16 @@ func getAddressHistory(c *call) ([]Account, error) {
 	if most < 1 || most > maxHistory {
 		return nil, Errorf(InvalidParameter, "count must be between 1 and %d", maxHistory)
 	}
-	below, err := c.historyStart()
+	below, err := c.parseHistoryStart()
 	if err != nil {
 		return nil, err
 	}
 	accounts := []Account{}
 	// read the mempool before taking the snapshot: a transaction that is confirmed in between is then in the snapshot
 	if below == node.Newest {
-		accounts = append(accounts, c.poolHistory(owner)...)
+		accounts = append(accounts, c.mempoolTxsOfAddress(owner)...)
 	}
-	v, err := c.view()
+	v, err := c.chainSnapshot()
 	if err != nil {
 		return nil, err
 	}
@@ -209,12 +209,12 @@ func getAddressHistory(c *call) ([]Account, error) {
 	if err != nil {
 		return nil, err
 	}
-	return v.appendConfirmed(accounts, deeds)
+	return v.appendConfirmedTxs(accounts, deeds)
 }
 
-// historyStart returns the place that the caller has passed in the arguments height and position. The method's result
-// starts with the last transaction before that place. Without these arguments, historyStart returns node.Newest.
-func (c *call) historyStart() (Place, error) {
+// parseHistoryStart returns the place that the caller has passed in the arguments height and position. The method's result
+// starts with the last transaction before that place. Without these arguments, parseHistoryStart returns node.Newest.
+func (c *call) parseHistoryStart() (Place, error) {
 	if c.args[2] == nil {
 		return node.Newest, nil
 	}
@@ -225,9 +225,9 @@ func (c *call) historyStart() (Place, error) {
 	return Place{Height: uint64(height), Position: uint32(position)}, nil
 }
 
-// appendConfirmed appends confirmed transactions to a list. If the list already contains one of them as unconfirmed,
-// appendConfirmed deletes the old element.
-func (v *view) appendConfirmed(accounts []Account, deeds []node.HistoryItem) ([]Account, error) {
+// appendConfirmedTxs appends confirmed transactions to a list. If the list already contains one of them as unconfirmed,
+// appendConfirmedTxs deletes the old element.
+func (v *view) appendConfirmedTxs(accounts []Account, deeds []node.HistoryItem) ([]Account, error) {
 	for i := range deeds {
 		d := &deeds[i]
 		e, err := v.blockAt(d.Height)
@@ -244,8 +244,8 @@ func (v *view) appendConfirmed(accounts []Account, deeds []node.HistoryItem) ([]
 	return accounts, nil
 }
 
-// poolHistory returns the transactions in the mempool that pay to an address or spend from it, newest first.
-func (c *call) poolHistory(owner chain.Address) (accounts []Account) {
+// mempoolTxsOfAddress returns the transactions in the mempool that pay to an address or spend from it, newest first.
+func (c *call) mempoolTxsOfAddress(owner chain.Address) (accounts []Account) {
 	for _, w := range c.Node.PoolTxsOf(owner) {
 		accounts = append(accounts, accountOf(w, owner))
 	}

@@ -75,22 +75,22 @@ func discover(c *call) (*OpenRPC, error) {
 		doc.Servers = []openServer{{Name: c.Params.Name, URL: "http://" + host + "/"}}
 	}
 	for i := range methods {
-		doc.Methods = append(doc.Methods, methods[i].open(doc.Components))
+		doc.Methods = append(doc.Methods, methods[i].openRPCMethod(doc.Components))
 	}
 	return doc, nil
 }
 
-func (m *method) open(shared *components) openMethod {
+func (m *method) openRPCMethod(shared *components) openMethod {
 	o := openMethod{Name: m.name, Summary: m.doc, Tags: []openTag{{m.group}}, Structure: "either", Params: []openValue{}}
 	for _, p := range m.params {
-		o.Params = append(o.Params, openValue{Name: p.name, Summary: p.doc, Required: !p.optional, Schema: p.kind.open()})
+		o.Params = append(o.Params, openValue{Name: p.name, Summary: p.doc, Required: !p.optional, Schema: p.kind.openRPCSchema()})
 	}
-	o.Result = openValue{Name: "result", Schema: shared.schemaOfForms(m.resultTypes())}
+	o.Result = openValue{Name: "result", Schema: shared.schemaOfResultTypes(m.resultTypes())}
 	return o
 }
 
-// schemaOfForms returns the schema for a result that can have one of the given types.
-func (c *components) schemaOfForms(forms []form) schema {
+// schemaOfResultTypes returns the schema for a result that can have one of the given types.
+func (c *components) schemaOfResultTypes(forms []form) schema {
 	if len(forms) == 1 && forms[0].result != nil {
 		return c.schemaOf(forms[0].result)
 	}
@@ -105,7 +105,7 @@ func (c *components) schemaOfForms(forms []form) schema {
 	return schema{"anyOf": any}
 }
 
-func (k kind) open() schema {
+func (k kind) openRPCSchema() schema {
 	s := typeSchema(k.schema)
 	s["description"] = k.name
 	return s
@@ -165,18 +165,18 @@ func scalar(t reflect.Type) (schema, bool) {
 func (c *components) structSchemaRef(t reflect.Type) schema {
 	name := t.Name()
 	if name == "" {
-		return c.schemaOfKind(t)
+		return c.structSchema(t)
 	}
 	if _, made := c.Schemas[name]; !made {
 		c.Schemas[name] = schema{} // this entry prevents infinite recursion for types that contain themselves
-		c.Schemas[name] = c.schemaOfKind(t)
+		c.Schemas[name] = c.structSchema(t)
 	}
 	return schema{"$ref": "#/components/schemas/" + name}
 }
 
-func (c *components) schemaOfKind(t reflect.Type) schema {
+func (c *components) structSchema(t reflect.Type) schema {
 	properties, required := map[string]schema{}, []string{}
-	c.fields(t, properties, &required)
+	c.addFieldSchemas(t, properties, &required)
 	s := schema{"type": "object", "properties": properties}
 	if len(required) > 0 {
 		s["required"] = required
@@ -184,12 +184,12 @@ func (c *components) schemaOfKind(t reflect.Type) schema {
 	return s
 }
 
-func (c *components) fields(t reflect.Type, properties map[string]schema, required *[]string) {
+func (c *components) addFieldSchemas(t reflect.Type, properties map[string]schema, required *[]string) {
 	for f := range t.Fields() {
 		name, options, _ := strings.Cut(f.Tag.Get("json"), ",")
 		switch {
 		case f.Anonymous && name == "":
-			c.fields(deref(f.Type), properties, required)
+			c.addFieldSchemas(deref(f.Type), properties, required)
 			continue
 		case name == "" || name == "-":
 			continue

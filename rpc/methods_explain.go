@@ -175,7 +175,7 @@ func (t *storyBuilder) explainTx(id chain.Hash) error {
 	if a.State != "" && !(txstate.State{Name: a.State}).Live() {
 		t.Reason = Clean(a.Reason)
 	}
-	return t.addAgreement(a, failed)
+	return t.addNodeAgreement(a, failed)
 }
 
 func (t *storyBuilder) explainBlock(id chain.Hash) error {
@@ -188,7 +188,7 @@ func (t *storyBuilder) explainBlock(id chain.Hash) error {
 		return err
 	}
 	t.addReorgs(id, []chain.Hash{id})
-	return t.addAgreement(t.Node.BlockAgreement(id))
+	return t.addNodeAgreement(t.Node.BlockAgreement(id))
 }
 
 // maxSides is the maximum number of side branches in a Story.
@@ -197,9 +197,9 @@ const maxSides = 20
 func (t *storyBuilder) explainFork() error {
 	t.Kind = KindFork
 	if len(t.past) > 0 {
-		t.Reorgs = append(t.Reorgs, t.storyOf(t.past[0]))
+		t.Reorgs = append(t.Reorgs, t.summariseReorg(t.past[0]))
 	}
-	ends, err := t.branches()
+	ends, err := t.branchTips()
 	if err != nil {
 		return err
 	}
@@ -214,9 +214,9 @@ func (t *storyBuilder) explainFork() error {
 	return nil
 }
 
-// addAgreement adds to the Story the number of nodes on which the transaction or block is confirmed, and the transaction
+// addNodeAgreement adds to the Story the number of nodes on which the transaction or block is confirmed, and the transaction
 // that conflicts with it.
-func (t *storyBuilder) addAgreement(a Agreement, err error) error {
+func (t *storyBuilder) addNodeAgreement(a Agreement, err error) error {
 	if errors.Is(err, node.ErrUnknown) {
 		return nil // the node does not know the transaction or block at this moment, so the Story lacks these fields
 	}
@@ -237,7 +237,7 @@ func (t *storyBuilder) addAgreement(a Agreement, err error) error {
 		return nil
 	}
 	t.Conflict = &StoryRival{Tx: *a.Conflict}
-	e, depth, err := t.v.blockOf(*a.Conflict)
+	e, depth, err := t.v.blockContainingTx(*a.Conflict)
 	if depth > 0 {
 		t.Conflict.Block = new(nameOf(e))
 	}
@@ -246,7 +246,7 @@ func (t *storyBuilder) addAgreement(a Agreement, err error) error {
 
 // addBlock adds a block to the Story.
 func (t *storyBuilder) addBlock(e node.Entry) error {
-	depth, err := t.v.depth(e.State)
+	depth, err := t.v.confirmationsIfOnBest(e.State)
 	if err != nil {
 		return err
 	}
@@ -259,19 +259,19 @@ func (t *storyBuilder) addBlock(e node.Entry) error {
 		if b.Duel, err = t.compareBranches(e); err != nil {
 			return err
 		}
-		b.Status = branchStatus(Branch{Entry: e, Connected: t.wasConnected(e.State.ID)}, 1)
+		b.Status = branchStatus(Branch{Entry: e, Connected: t.wasOnBestChain(e.State.ID)}, 1)
 	}
 	t.Blocks = append(t.Blocks, b)
 	return nil
 }
 
-// wasConnected reports whether a block on a side branch was once on the best chain. In that case, one of the past
+// wasOnBestChain reports whether a block on a side branch was once on the best chain. In that case, one of the past
 // reorganisations disconnected it.
-func (t *storyBuilder) wasConnected(id chain.Hash) bool {
+func (t *storyBuilder) wasOnBestChain(id chain.Hash) bool {
 	return slices.ContainsFunc(t.past, func(r ReorgRecord) bool { return slices.Contains(r.Undone, id) })
 }
 
-func (t *storyBuilder) branches() (ends []Branch, err error) {
+func (t *storyBuilder) branchTips() (ends []Branch, err error) {
 	if t.ends == nil {
 		t.ends, err = t.v.Tips()
 	}
@@ -281,7 +281,7 @@ func (t *storyBuilder) branches() (ends []Branch, err error) {
 // compareBranches compares the best chain with a side branch that contains the given block. If there are several such branches,
 // it chooses the valid one with the most work.
 func (t *storyBuilder) compareBranches(e node.Entry) (*Duel, error) {
-	ends, err := t.branches()
+	ends, err := t.branchTips()
 	if err != nil {
 		return nil, err
 	}
@@ -300,14 +300,14 @@ func (t *storyBuilder) compareBranches(e node.Entry) (*Duel, error) {
 		if fork, err = t.v.Entry(fork.Header.Prev); err != nil {
 			return nil, err
 		}
-		if depth, err = t.v.depth(fork.State); err != nil {
+		if depth, err = t.v.confirmationsIfOnBest(fork.State); err != nil {
 			return nil, err
 		}
 	}
 	return &Duel{
 		Fork: nameOf(fork), Ours: nameOf(t.v.tip), Other: nameOf(heaviest),
 		OurWork: t.v.tip.State.Work.Minus(fork.State.Work), OtherWork: heaviest.State.Work.Minus(fork.State.Work),
-		Final: t.v.undoesFinal(fork.State.Height),
+		Final: t.v.forkUndoesFinalBlock(fork.State.Height),
 	}, nil
 }
 
@@ -315,7 +315,7 @@ func (t *storyBuilder) compareBranches(e node.Entry) (*Duel, error) {
 // of that branch.
 func (t *storyBuilder) isOnBranch(end, block node.Entry) (bool, error) {
 	for end.State.Height > block.State.Height {
-		depth, err := t.v.depth(end.State)
+		depth, err := t.v.confirmationsIfOnBest(end.State)
 		if err != nil || depth > 0 {
 			return false, err
 		}
@@ -333,7 +333,7 @@ func (t *storyBuilder) addReorgs(id chain.Hash, blocks []chain.Hash) {
 		return slices.ContainsFunc(blocks, func(b chain.Hash) bool { return slices.Contains(list, b) })
 	}
 	for _, r := range slices.Backward(t.past) {
-		s := t.storyOf(r)
+		s := t.summariseReorg(r)
 		s.Lost, s.Won = in(r.Undone), in(r.Applied)
 		for i := range r.Txs {
 			if f := r.Txs[i]; f.ID == id {
@@ -347,9 +347,9 @@ func (t *storyBuilder) addReorgs(id chain.Hash, blocks []chain.Hash) {
 	}
 }
 
-func (t *storyBuilder) storyOf(r ReorgRecord) StoryReorg {
+func (t *storyBuilder) summariseReorg(r ReorgRecord) StoryReorg {
 	return StoryReorg{
 		At: r.At, Ancestor: r.Ancestor, From: r.From, To: r.To, Undone: len(r.Undone), Applied: len(r.Applied),
-		LostWork: r.LostWork, WonWork: r.WonWork, Txs: len(r.Txs), Final: t.v.undoesFinal(r.Ancestor.Height),
+		LostWork: r.LostWork, WonWork: r.WonWork, Txs: len(r.Txs), Final: t.v.forkUndoesFinalBlock(r.Ancestor.Height),
 	}
 }

@@ -43,7 +43,7 @@ func estimateSmartFee(c *call, v *view) (*Estimate, error) {
 	}
 	info := c.Node.PoolInfo()
 	floor := mempool.FeeRate(max(info.MinFee, info.RelayFee))
-	past, err := v.sufficientRates(c.Params.MaxBlock, floor)
+	past, err := v.sufficientFeeRates(c.Params.MaxBlock, floor)
 	if err != nil {
 		return nil, err
 	}
@@ -64,10 +64,10 @@ func outbid(waiting []mempool.Entry, room int) mempool.FeeRate {
 	return 0
 }
 
-// sufficientRates returns the fee rate that was sufficient for each of the latest blocks, oldest first. This
+// sufficientFeeRates returns the fee rate that was sufficient for each of the latest blocks, oldest first. This
 // is the lowest fee rate in the block. If the block had free space, it is the given minimum, floor. maxBlock is the
 // maximum size of a block in bytes.
-func (v *view) sufficientRates(maxBlock int, floor mempool.FeeRate) (rates []mempool.FeeRate, err error) {
+func (v *view) sufficientFeeRates(maxBlock int, floor mempool.FeeRate) (rates []mempool.FeeRate, err error) {
 	top := v.tip.State.Height
 	for h := top - min(pastBlocks, top) + 1; h <= top; h++ {
 		at, err := v.At(h)

@@ -107,8 +107,8 @@ func (v *view) isFinal(tip uint64, depth int64) *bool {
 	return new(depth > 0 && tip+1-uint64(depth) <= *v.final)
 }
 
-// undoesFinal reports whether a branch that leaves the best chain after this height lacks a final block.
-func (v *view) undoesFinal(fork uint64) bool { return v.final != nil && fork < *v.final }
+// forkUndoesFinalBlock reports whether a branch that leaves the best chain after this height lacks a final block.
+func (v *view) forkUndoesFinalBlock(fork uint64) bool { return v.final != nil && fork < *v.final }
 
 // FinalityEvent reports a change of finality on this node.
 type FinalityEvent struct {

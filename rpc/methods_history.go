@@ -40,11 +40,11 @@ type ChainTxStats struct {
 const month = 30 * 24 * 60 * 60
 
 func getChainTxStats(c *call, v *view) (*ChainTxStats, error) {
-	end, err := v.block(argOr(c, 1, v.tip.State.ID))
+	end, err := v.blockEntryByID(argOr(c, 1, v.tip.State.ID))
 	if err != nil {
 		return nil, err
 	}
-	if depth, err := v.depth(end.State); err != nil {
+	if depth, err := v.confirmationsIfOnBest(end.State); err != nil {
 		return nil, err
 	} else if depth < 1 {
 		return nil, Errorf(InvalidParameter, "Block is not in main chain")
@@ -111,7 +111,7 @@ const markEvery = 2016
 // countUpTo returns the total number of transactions on the best chain, from the genesis block to the
 // block at this height.
 func (t *txCounts) countUpTo(ctx context.Context, v Snapshot, height uint64) (uint64, error) {
-	at, err := t.lastMark(v, height)
+	at, err := t.nearestCachedCount(v, height)
 	if err != nil {
 		return 0, err
 	}
@@ -129,7 +129,7 @@ func (t *txCounts) countUpTo(ctx context.Context, v Snapshot, height uint64) (ui
 		}
 		next.total += uint64(n)
 		if at = next; at.height%markEvery == 0 {
-			t.addMark(at)
+			t.cacheCount(at)
 		}
 		if ctx.Err() != nil {
 			return 0, errors.New("the caller has disconnected")
@@ -138,9 +138,9 @@ func (t *txCounts) countUpTo(ctx context.Context, v Snapshot, height uint64) (ui
 	return at.total, nil
 }
 
-// lastMark returns the cached count for the highest block that is on the best chain and not above height. If
+// nearestCachedCount returns the cached count for the highest block that is on the best chain and not above height. If
 // there is none, it returns the zero txCount, and the caller must start counting at the genesis block.
-func (t *txCounts) lastMark(v Snapshot, height uint64) (txCount, error) {
+func (t *txCounts) nearestCachedCount(v Snapshot, height uint64) (txCount, error) {
 	t.mu.Lock()
 	marks := t.marks
 	t.mu.Unlock()
@@ -159,9 +159,9 @@ func (t *txCounts) lastMark(v Snapshot, height uint64) (txCount, error) {
 	return txCount{}, nil
 }
 
-// addMark caches a count. It deletes the counts at the same height and above, because they may be from before a
+// cacheCount caches a count. It deletes the counts at the same height and above, because they may be from before a
 // reorganisation. It replaces the slice instead of modifying it, because other goroutines may still read it.
-func (t *txCounts) addMark(m txCount) {
+func (t *txCounts) cacheCount(m txCount) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	var kept []txCount

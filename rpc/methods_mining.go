@@ -58,7 +58,7 @@ type NextBlock struct {
 
 func getMiningInfo(c *call, v *view) (*MiningInfo, error) {
 	s := v.tip.State
-	rate, err := v.networkRate(s, usualRate)
+	rate, err := v.networkHashRate(s, usualRate)
 	if err != nil {
 		return nil, err
 	}
@@ -127,13 +127,13 @@ func getNetworkHashPS(c *call, v *view) (float64, error) {
 			return 0, err
 		}
 	}
-	return v.networkRate(last.State, uint64(n))
+	return v.networkHashRate(last.State, uint64(n))
 }
 
-// networkRate estimates the network's hash rate from the last n blocks up to and including the given one. It divides
+// networkHashRate estimates the network's hash rate from the last n blocks up to and including the given one. It divides
 // their total work by the time in which they were mined. It excludes the genesis block, whose timestamp may be years
 // earlier.
-func (v *view) networkRate(last chain.State, n uint64) (float64, error) {
+func (v *view) networkHashRate(last chain.State, n uint64) (float64, error) {
 	if last.Height <= 1 {
 		return 0, nil
 	}
@@ -168,7 +168,7 @@ func setGenerate(c *call) (any, error) {
 const maxGenerate = 100_000
 
 func generateToAddress(c *call) ([]chain.Hash, error) {
-	return c.generate(arg[chain.Address](c, 1), argOr(c, 2, int64(0)))
+	return c.generateBlocks(arg[chain.Address](c, 1), argOr(c, 2, int64(0)))
 }
 
 func generate(c *call) ([]chain.Hash, error) {
@@ -176,10 +176,10 @@ func generate(c *call) ([]chain.Hash, error) {
 	if pay == nil {
 		return nil, Errorf(Misc, "this node has no payout address: restart it with --mine-to ADDRESS, or call generatetoaddress")
 	}
-	return c.generate(*pay, argOr(c, 1, int64(0)))
+	return c.generateBlocks(*pay, argOr(c, 1, int64(0)))
 }
 
-func (c *call) generate(pay chain.Address, tries int64) ([]chain.Hash, error) {
+func (c *call) generateBlocks(pay chain.Address, tries int64) ([]chain.Hash, error) {
 	n := arg[int64](c, 0)
 	if n < 0 || n > maxGenerate {
 		return nil, Errorf(InvalidParameter, "nblocks must be between 0 and %d", maxGenerate)

@@ -60,14 +60,14 @@ func (p *Peer) setFixedFields(v *view) (err error) {
 		Connection: connectionType(p), Protocol: "v2",
 	}
 	if p.Tip != nil {
-		p.SyncedHeaders, p.SyncedBlocks, err = v.compareTip(*p.Tip)
+		p.SyncedHeaders, p.SyncedBlocks, err = v.peerTipAndForkHeights(*p.Tip)
 	}
 	return err
 }
 
-// compareTip compares a peer's branch with the best chain. It returns the height of the peer's tip, and the height
+// peerTipAndForkHeights compares a peer's branch with the best chain. It returns the height of the peer's tip, and the height
 // of the last block that both have in common. Both heights are −1 if the tip is unknown.
-func (v *view) compareTip(tip chain.Hash) (headers, blocks int64, err error) {
+func (v *view) peerTipAndForkHeights(tip chain.Hash) (headers, blocks int64, err error) {
 	e, err := v.Entry(tip)
 	if errors.Is(err, node.ErrUnknown) {
 		return -1, -1, nil

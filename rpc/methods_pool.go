@@ -96,7 +96,7 @@ type PoolIDs struct {
 func getRawMempool(c *call) (any, error) {
 	verbose := argOr(c, 0, false)
 	if !argOr(c, 1, false) {
-		return c.poolEntries(c.Node.PoolTxs(), verbose)
+		return c.formatMempoolEntries(c.Node.PoolTxs(), verbose)
 	}
 	if verbose {
 		return nil, Errorf(InvalidParameter, "Verbose results cannot contain mempool sequence values.")
@@ -106,13 +106,13 @@ func getRawMempool(c *call) (any, error) {
 	return &PoolIDs{IDs: poolIDs(c.Node.PoolTxs()), Sequence: sequence}, nil
 }
 
-// poolEntries returns the details of the given transactions, by id. If verbose is false, it returns only the ids,
+// formatMempoolEntries returns the details of the given transactions, by id. If verbose is false, it returns only the ids,
 // sorted by descending fee rate.
-func (c *call) poolEntries(waiting []mempool.Entry, verbose bool) (any, error) {
+func (c *call) formatMempoolEntries(waiting []mempool.Entry, verbose bool) (any, error) {
 	if !verbose {
 		return poolIDs(waiting), nil
 	}
-	v, err := c.view()
+	v, err := c.chainSnapshot()
 	if err != nil {
 		return nil, err
 	}
@@ -159,7 +159,7 @@ func getKin(next func(mempool.Entry) []chain.Hash) func(*call) (any, error) {
 			found = append(found, w)
 			queue = append(queue, next(w)...)
 		}
-		return c.poolEntries(found, argOr(c, 1, false))
+		return c.formatMempoolEntries(found, argOr(c, 1, false))
 	}
 }
 
@@ -180,7 +180,7 @@ func getMempoolEntry(c *call) (*PoolEntry, error) {
 	if !ok {
 		return nil, Errorf(NotFound, "Transaction not in mempool")
 	}
-	v, err := c.view()
+	v, err := c.chainSnapshot()
 	if err != nil {
 		return nil, err
 	}

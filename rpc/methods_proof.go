@@ -38,7 +38,7 @@ func getTxOutProof(c *call, v *view) (Hex, error) {
 			return nil, Errorf(InvalidParameter, "Invalid parameter, duplicated txid: %v", id)
 		}
 	}
-	e, err := c.blockArgument(v, txs[0])
+	e, err := c.blockFromArgOrTx(v, txs[0])
 	if err != nil {
 		return nil, err
 	}
@@ -56,13 +56,13 @@ func getTxOutProof(c *call, v *view) (Hex, error) {
 	return Hex(proof.Bytes()), nil
 }
 
-// blockArgument returns the block whose id is the method's second argument. Without that argument, it returns the block on
+// blockFromArgOrTx returns the block whose id is the method's second argument. Without that argument, it returns the block on
 // the best chain that contains the transaction.
-func (c *call) blockArgument(v *view, tx chain.Hash) (e node.Entry, err error) {
+func (c *call) blockFromArgOrTx(v *view, tx chain.Hash) (e node.Entry, err error) {
 	if c.args[1] != nil {
-		return v.block(arg[chain.Hash](c, 1))
+		return v.blockEntryByID(arg[chain.Hash](c, 1))
 	}
-	e, depth, err := v.blockOf(tx)
+	e, depth, err := v.blockContainingTx(tx)
 	switch {
 	case err != nil:
 		return e, err
@@ -95,7 +95,7 @@ func verifyTxOutProof(c *call, v *view) ([]chain.Hash, error) {
 	if err != nil {
 		return nil, err
 	}
-	if depth, err := v.depth(e.State); err != nil || depth < 1 {
+	if depth, err := v.confirmationsIfOnBest(e.State); err != nil || depth < 1 {
 		return nil, errors.Join(err, Errorf(NotFound, "Block not found in chain"))
 	}
 	// Compare the number of transactions, because the merkle root does not commit to it. With a wrong number, a proof
@@ -151,7 +151,7 @@ func (v *view) locatorHeight(locator []chain.Hash) (uint64, error) {
 		if err != nil {
 			return 0, err
 		}
-		depth, err := v.depth(e.State)
+		depth, err := v.confirmationsIfOnBest(e.State)
 		if err != nil || depth > 0 {
 			return e.State.Height, err
 		}

@@ -15,14 +15,14 @@ const (
 	duplicateInvalid = "duplicate-invalid"
 )
 
-// checkProposal validates a proposed block, which has no proof of work yet (BIP23). The result is null if the block is
+// checkBlockProposal validates a proposed block, which has no proof of work yet (BIP23). The result is null if the block is
 // valid, and otherwise the reason for the rejection. The block is neither stored nor relayed.
-func (c *call) checkProposal(data string) (any, error) {
+func (c *call) checkBlockProposal(data string) (any, error) {
 	b, err := readBlock(data)
 	if err != nil {
 		return nil, err
 	}
-	v, err := c.view()
+	v, err := c.chainSnapshot()
 	if err != nil {
 		return nil, err
 	}

@@ -109,7 +109,7 @@ func TestWaitMethodsEndOnBlockTimeoutOrDisconnect(t *testing.T) {
 		w.listen(asked)
 		got := make(chan any)
 		go func() {
-			got <- b.invoke(ctx, byName[method], json.RawMessage(params))[0].result
+			got <- b.invokeForEach(ctx, byName[method], json.RawMessage(params))[0].result
 		}()
 		equal(t, "snapshots open while "+method+" waits", <-asked, 0)
 		then()

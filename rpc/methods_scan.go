@@ -84,7 +84,7 @@ func scanTxOutSet(c *call) (any, error) {
 		if c.args[1] == nil {
 			return nil, Errorf(Misc, "scanobjects argument is required for the start action")
 		}
-		v, err := c.view()
+		v, err := c.chainSnapshot()
 		if err != nil {
 			return nil, err
 		}

@@ -77,7 +77,7 @@ type Deployment struct {
 }
 
 func getDeploymentInfo(c *call, v *view) (*Deployments, error) {
-	at, err := v.block(argOr(c, 0, v.tip.State.ID))
+	at, err := v.blockEntryByID(argOr(c, 0, v.tip.State.ID))
 	return &Deployments{Hash: at.State.ID, Height: at.State.Height, Deployments: map[string]Deployment{}}, err
 }
 

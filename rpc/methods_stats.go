@@ -66,7 +66,7 @@ func (v *view) findBlock(name any) (e node.Entry, err error) {
 	height, byHeight := name.(int64)
 	switch {
 	case !byHeight:
-		return v.block(name.(chain.Hash))
+		return v.blockEntryByID(name.(chain.Hash))
 	case height < 0:
 		return e, Errorf(InvalidParameter, "Target block height %d is negative", height)
 	case uint64(height) > v.tip.State.Height:

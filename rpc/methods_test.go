@@ -708,7 +708,7 @@ func TestMethodTableIsConsistent(t *testing.T) {
 		}
 	}
 	b := w.backend()
-	c := b.invoke(context.Background(), byName["getstatus"], nil)[0]
+	c := b.invokeForEach(context.Background(), byName["getstatus"], nil)[0]
 	if c.err != nil || reflect.TypeOf(c.result) != byName["getstatus"].result {
 		t.Errorf("getstatus gives %T, the table says %v", c.result, byName["getstatus"].result)
 	}

@@ -258,7 +258,7 @@ func find(p *chain.Params, b chain.CheckedBlock, id chain.Hash) (*Tx, bool) {
 }
 
 func getRawTransaction(c *call) (any, error) {
-	t, err := c.transaction(arg[chain.Hash](c, 0))
+	t, err := c.findTx(arg[chain.Hash](c, 0))
 	if err != nil {
 		return nil, err
 	}
@@ -268,22 +268,22 @@ func getRawTransaction(c *call) (any, error) {
 	return t, nil
 }
 
-func (c *call) transaction(id chain.Hash) (*Tx, error) {
+func (c *call) findTx(id chain.Hash) (*Tx, error) {
 	// Read the mempool before taking the snapshot. If a block confirms the transaction in between, the transaction is
 	// then in the snapshot.
 	tx, waits := c.unconfirmedTx(id)
-	v, err := c.view()
+	v, err := c.chainSnapshot()
 	if err != nil {
 		return nil, err
 	}
 	if c.args[2] != nil {
-		return c.inBlock(v, id)
+		return c.findTxInArgBlock(v, id)
 	}
 	blocks, err := v.TxBlocks(id)
 	if err != nil {
 		return nil, err
 	}
-	t, err := c.inChain(v, blocks, id)
+	t, err := c.findTxInBlocks(v, blocks, id)
 	switch {
 	case err != nil:
 		return nil, err
@@ -305,9 +305,9 @@ func (c *call) unconfirmedTx(id chain.Hash) (chain.CheckedTx, bool) {
 	return c.Node.OwnTx(id)
 }
 
-// inBlock returns the requested transaction from the block whose id is the method's third argument.
-func (c *call) inBlock(v *view, id chain.Hash) (*Tx, error) {
-	e, err := v.block(arg[chain.Hash](c, 2))
+// findTxInArgBlock returns the requested transaction from the block whose id is the method's third argument.
+func (c *call) findTxInArgBlock(v *view, id chain.Hash) (*Tx, error) {
+	e, err := v.blockEntryByID(arg[chain.Hash](c, 2))
 	if err != nil {
 		return nil, err
 	}
@@ -325,13 +325,13 @@ func (c *call) inBlock(v *view, id chain.Hash) (*Tx, error) {
 	return t, errors.Join(c.addPrevouts(v, body, t), c.setChainPosition(v, t, e))
 }
 
-// inChain returns a transaction from one of the blocks that contain it, preferably one on the best chain. It returns
+// findTxInBlocks returns a transaction from one of the blocks that contain it, preferably one on the best chain. It returns
 // nil if there is no such block.
-func (c *call) inChain(v *view, blocks []chain.Hash, id chain.Hash) (*Tx, error) {
+func (c *call) findTxInBlocks(v *view, blocks []chain.Hash, id chain.Hash) (*Tx, error) {
 	if len(blocks) == 0 {
 		return nil, nil
 	}
-	e, _, err := v.chooseBlock(blocks)
+	e, _, err := v.preferBestChainBlock(blocks)
 	if err != nil {
 		return nil, err
 	}
@@ -357,7 +357,7 @@ func (c *call) addPrevouts(v *view, b chain.CheckedBlock, t *Tx) error {
 
 // setChainPosition sets the fields of t that describe the transaction's position in the chain. The transaction is in block e.
 func (c *call) setChainPosition(v *view, t *Tx, e node.Entry) error {
-	depth, err := v.depth(e.State)
+	depth, err := v.confirmationsIfOnBest(e.State)
 	if err != nil {
 		return err
 	}
@@ -398,7 +398,7 @@ func sendRawTransactions(calls []*call) {
 	}
 	for i, err := range submitTxs(sent[0].ctx, sent[0].Node, txs) {
 		c := sent[i]
-		c.result, c.err = c.submitted(txs[i].ID(), err)
+		c.result, c.err = c.sendRawTxResult(txs[i].ID(), err)
 	}
 }
 
@@ -414,8 +414,8 @@ func submitTxs(ctx context.Context, n Node, txs []*chain.Tx) []error {
 	return errs
 }
 
-// submitted converts the node's answer to a submitted transaction to the result of sendrawtransaction.
-func (c *call) submitted(id chain.Hash, err error) (chain.Hash, error) {
+// sendRawTxResult converts the node's answer to a submitted transaction to the result of sendrawtransaction.
+func (c *call) sendRawTxResult(id chain.Hash, err error) (chain.Hash, error) {
 	if err == nil {
 		return id, nil
 	}
@@ -444,11 +444,11 @@ func isKnown(err error) bool {
 
 // isConfirmed reports whether a transaction is on the best chain.
 func (c *call) isConfirmed(id chain.Hash) (bool, error) {
-	v, err := c.view()
+	v, err := c.chainSnapshot()
 	if err != nil {
 		return false, err
 	}
-	_, depth, err := v.blockOf(id)
+	_, depth, err := v.blockContainingTx(id)
 	return depth > 0, err
 }
 
@@ -503,7 +503,7 @@ func testMempoolAccept(c *call) ([]Tried, error) {
 	list := make([]Tried, len(txs))
 	for i, tx := range txs {
 		var err error
-		if list[i], err = c.testResult(tx, rate, refused[i]); err != nil {
+		if list[i], err = c.mempoolAcceptResult(tx, rate, refused[i]); err != nil {
 			return nil, err
 		}
 	}
@@ -513,7 +513,7 @@ func testMempoolAccept(c *call) ([]Tried, error) {
 // alreadyConfirmed is the rejection reason that testmempoolaccept returns for transactions on the best chain.
 const alreadyConfirmed = "txn-already-known"
 
-func (c *call) testResult(tx *chain.Tx, rate chain.Amount, refused error) (Tried, error) {
+func (c *call) mempoolAcceptResult(tx *chain.Tx, rate chain.Amount, refused error) (Tried, error) {
 	id := tx.ID()
 	t := Tried{ID: id, WTxID: id}
 	confirmed, err := false, error(nil)

@@ -61,7 +61,7 @@ func (a *chainVerifier) run(ctx context.Context, n int64) error {
 		if err := ctx.Err(); err != nil {
 			return err
 		}
-		if err := a.block(e); err != nil {
+		if err := a.verifyBlock(e); err != nil {
 			return fmt.Errorf("block %v at height %d: %w", e.State.ID, e.State.Height, err)
 		}
 		below = append(below, e)
@@ -73,7 +73,7 @@ func (a *chainVerifier) run(ctx context.Context, n int64) error {
 		if err := ctx.Err(); err != nil || a.level < 4 {
 			return err
 		}
-		if err := a.connect(e.State, next); err != nil {
+		if err := a.verifyReconnect(e.State, next); err != nil {
 			return fmt.Errorf("block %v at height %d: %w", next.State.ID, next.State.Height, err)
 		}
 		e = next
@@ -81,8 +81,8 @@ func (a *chainVerifier) run(ctx context.Context, n int64) error {
 	return nil
 }
 
-// block verifies one block. From level 3 on, it also disconnects the block in memory.
-func (a *chainVerifier) block(e node.Entry) error {
+// verifyBlock verifies one block. From level 3 on, it also disconnects the block in memory.
+func (a *chainVerifier) verifyBlock(e node.Entry) error {
 	if at, err := a.v.At(e.State.Height); err != nil || at != e.State.ID {
 		return fmt.Errorf("the best chain has %v at this height (%v)", at, err)
 	}
@@ -105,7 +105,7 @@ func (a *chainVerifier) block(e node.Entry) error {
 	if err != nil || a.level < 3 {
 		return err
 	}
-	return a.undo(diff)
+	return a.verifyDisconnect(diff)
 }
 
 // recheck repeats the checks that the node made when it received the block.
@@ -121,9 +121,9 @@ func recheck(p *chain.Params, b *chain.Block) error {
 	return err
 }
 
-// undo disconnects a block in memory: it reverses the block's changes to the UTXO set. It returns an error if the
+// verifyDisconnect disconnects a block in memory: it reverses the block's changes to the UTXO set. It returns an error if the
 // coins that the block created or spent do not match the set.
-func (a *chainVerifier) undo(d chain.Diff) error {
+func (a *chainVerifier) verifyDisconnect(d chain.Diff) error {
 	created, err := a.coins.Find(points(d.Created), a.v.Coins)
 	if err != nil {
 		return err
@@ -146,8 +146,8 @@ func (a *chainVerifier) undo(d chain.Diff) error {
 	return nil
 }
 
-// connect connects a block again, and returns an error if the resulting state or changes differ from those on disk.
-func (a *chainVerifier) connect(parent chain.State, e node.Entry) error {
+// verifyReconnect connects a block again, and returns an error if the resulting state or changes differ from those on disk.
+func (a *chainVerifier) verifyReconnect(parent chain.State, e node.Entry) error {
 	body, err := a.v.Body(e.State.ID)
 	if err != nil {
 		return err

@@ -86,7 +86,7 @@ func readTemplateRequest(_ *chain.Params, name string, raw json.RawMessage) (r t
 // ignored is the type of parameters that the method does not use. It accepts any value.
 var ignored = kind{"anything", "string", true, "", func(_ *chain.Params, _ string, raw json.RawMessage) (any, error) { return raw, nil }}
 
-func (c *call) workSource() (*workCache, error) {
+func (c *call) requireWorkCache() (*workCache, error) {
 	if c.workCache == nil {
 		return nil, Errorf(Misc, "This node provides no work: start it with --mine-to ADDRESS.")
 	}
@@ -137,39 +137,39 @@ func getBlockTemplate(c *call) (any, error) {
 	case "", "template":
 		return c.blockTemplate(w.Poll)
 	case "proposal":
-		return c.checkProposal(w.Data)
+		return c.checkBlockProposal(w.Data)
 	}
 	return nil, Errorf(InvalidParameter, "Invalid mode")
 }
 
 func (c *call) blockTemplate(poll string) (*BlockTemplate, error) {
-	d, err := c.workSource()
+	d, err := c.requireWorkCache()
 	if err != nil {
 		return nil, err
 	}
-	s, err := d.poll(c.ctx, poll)
+	s, err := d.longPollTemplate(c.ctx, poll)
 	if err != nil {
 		return nil, err
 	}
-	parent, err := c.parent(s.block)
+	parent, err := c.parentState(s.block)
 	if err != nil {
 		return nil, err
 	}
-	return d.template(c.Params, s, parent.Time), nil
+	return d.newBlockTemplateResult(c.Params, s, parent.Time), nil
 }
 
-// poll returns a template. If the id of an earlier template is given and the tip has not changed since, poll first
+// longPollTemplate returns a template. If the id of an earlier template is given and the tip has not changed since, poll first
 // waits for a new tip.
-func (d *workCache) poll(ctx context.Context, id string) (*workTemplate, error) {
+func (d *workCache) longPollTemplate(ctx context.Context, id string) (*workTemplate, error) {
 	prev, err := chain.ParseHash(fmt.Sprintf("%.64s", id))
 	if err != nil { // without a valid id, the call does not wait
-		return d.current(ctx)
+		return d.currentTemplate(ctx)
 	}
-	return d.waitForTip(ctx, prev)
+	return d.awaitNewTipTemplate(ctx, prev)
 }
 
-func (c *call) parent(b *chain.Block) (chain.State, error) {
-	v, err := c.view()
+func (c *call) parentState(b *chain.Block) (chain.State, error) {
+	v, err := c.chainSnapshot()
 	if err != nil {
 		return chain.State{}, err
 	}
@@ -177,8 +177,8 @@ func (c *call) parent(b *chain.Block) (chain.State, error) {
 	return e.State, err
 }
 
-func (d *workCache) template(p *chain.Params, s *workTemplate, since uint32) *BlockTemplate {
-	b := d.issue(s)
+func (d *workCache) newBlockTemplateResult(p *chain.Params, s *workTemplate, since uint32) *BlockTemplate {
+	b := d.copyWithUniqueExtraNonce(s)
 	txs := templateTxs(b.Txs)
 	return &BlockTemplate{
 		Capabilities: []string{"coinbasetxn", "longpoll", "proposal"}, Rules: []string{}, Mutable: []string{"time"},
@@ -260,7 +260,7 @@ func submitHeader(c *call) (any, error) {
 	if err != nil {
 		return nil, Errorf(Decoding, "Block header decode failed")
 	}
-	v, err := c.view()
+	v, err := c.chainSnapshot()
 	if err != nil {
 		return nil, err
 	}
@@ -295,7 +295,7 @@ func (c *call) submitBlock(b *chain.Block) string {
 	kind := chain.KindOf(err)
 	switch {
 	case err == nil:
-		return c.submitOutcome(b)
+		return c.acceptedBlockStatus(b)
 	case kind != "":
 		return string(kind)
 	case errors.Is(err, node.ErrKnown):
@@ -308,9 +308,9 @@ func (c *call) submitBlock(b *chain.Block) string {
 	return rejected
 }
 
-// submitOutcome returns "" if an accepted block is on the best chain, and inconclusive if it is on a side branch.
-func (c *call) submitOutcome(b *chain.Block) string {
-	v, err := c.view()
+// acceptedBlockStatus returns "" if an accepted block is on the best chain, and inconclusive if it is on a side branch.
+func (c *call) acceptedBlockStatus(b *chain.Block) string {
+	v, err := c.chainSnapshot()
 	if err != nil {
 		return rejected
 	}
@@ -327,7 +327,7 @@ type GetWork struct {
 }
 
 func getWork(c *call) (any, error) {
-	d, err := c.workSource()
+	d, err := c.requireWorkCache()
 	if err != nil {
 		return nil, err
 	}
@@ -340,29 +340,29 @@ func getWork(c *call) (any, error) {
 		}
 		return why == "", nil
 	}
-	s, err := d.nextWork(c.ctx, v)
+	s, err := d.templateForGetwork(c.ctx, v)
 	if err != nil {
 		return nil, err
 	}
-	b := d.issue(s)
-	d.remember(b)
-	d.noteTip(v.host, b.Header.Prev)
+	b := d.copyWithUniqueExtraNonce(s)
+	d.storeIssuedBlock(b)
+	d.recordHostTip(v.host, b.Header.Prev)
 	target := d.target(b).LittleEndian()
 	return &GetWork{Data: pad(b.Header), Target: target[:]}, nil
 }
 
-// nextWork returns the template for a getwork call. A long poll waits for a new tip, unless the tip has already
+// templateForGetwork returns the template for a getwork call. A long poll waits for a new tip, unless the tip has already
 // changed since the calling host last received work.
-func (d *workCache) nextWork(ctx context.Context, v httpRequest) (*workTemplate, error) {
-	s, err := d.current(ctx)
+func (d *workCache) templateForGetwork(ctx context.Context, v httpRequest) (*workTemplate, error) {
+	s, err := d.currentTemplate(ctx)
 	if err != nil || !v.long {
 		return s, err
 	}
-	prev, known := d.lastTip(v.host)
+	prev, known := d.lastTipSentTo(v.host)
 	if !known {
 		prev = s.block.Header.Prev
 	}
-	return d.waitForTip(ctx, prev)
+	return d.awaitNewTipTemplate(ctx, prev)
 }
 
 // submitSolvedHeader submits a solved header in getwork's format. It returns "" if the block is on the best chain afterwards, and
@@ -372,7 +372,7 @@ func (c *call) submitSolvedHeader(d *workCache, data string) string {
 	if err != nil {
 		return string(chain.Malformed)
 	}
-	b := d.recall(h)
+	b := d.blockForSolvedHeader(h)
 	if b == nil {
 		return unknownWork
 	}

@@ -291,34 +291,34 @@ func TestGetWorkEncodesBitcoinBlockOneCorrectly(t *testing.T) {
 func TestGetWorkCacheIsBounded(t *testing.T) {
 	w := newMiningNode(t)
 	d := newWorkCache(w.p, w)
-	sheet, err := d.current(t.Context())
+	sheet, err := d.currentTemplate(t.Context())
 	if err != nil {
 		t.Fatal(err)
 	}
 	var blocks []*chain.Block
 	for range maxIssued + 1 {
-		b := d.issue(sheet)
-		d.remember(b)
+		b := d.copyWithUniqueExtraNonce(sheet)
+		d.storeIssuedBlock(b)
 		blocks = append(blocks, b)
 	}
-	if d.recall(blocks[0].Header) != nil || d.recall(blocks[1].Header) == nil || len(d.issued) != maxIssued {
+	if d.blockForSolvedHeader(blocks[0].Header) != nil || d.blockForSolvedHeader(blocks[1].Header) == nil || len(d.issued) != maxIssued {
 		t.Errorf("%d works are remembered", len(d.issued))
 	}
 	h := blocks[1].Header
 	h.Bits--
-	if d.recall(h) != nil {
+	if d.blockForSolvedHeader(h) != nil {
 		t.Error("a header with other bits is taken for ours")
 	}
 	w.rival()
-	if sheet, err = d.current(t.Context()); err != nil {
+	if sheet, err = d.currentTemplate(t.Context()); err != nil {
 		t.Fatal(err)
 	}
-	d.remember(d.issue(sheet))
+	d.storeIssuedBlock(d.copyWithUniqueExtraNonce(sheet))
 	if len(d.issued) != 1 || len(d.issueOrder) != 1 {
 		t.Errorf("%d works of two tips are remembered", len(d.issued))
 	}
 	for i := range maxLastTips + 1 {
-		d.noteTip(fmt.Sprint(i), h.Prev)
+		d.recordHostTip(fmt.Sprint(i), h.Prev)
 	}
 	if len(d.lastTips) > maxLastTips {
 		t.Errorf("%d callers are remembered", len(d.lastTips))
@@ -389,20 +389,20 @@ func TestLongPollEndsOnTimeoutAndDisconnect(t *testing.T) {
 		w := newMiningNode(t)
 		d := newWorkCache(w.p, w)
 		begun := time.Now()
-		s, err := d.current(t.Context())
+		s, err := d.currentTemplate(t.Context())
 		if err != nil {
 			t.Fatal(err)
 		}
-		later, err := d.waitForTip(t.Context(), s.block.Header.Prev)
+		later, err := d.awaitNewTipTemplate(t.Context(), s.block.Header.Prev)
 		if waited := time.Since(begun); err != nil || waited != longPollTime || later.number != s.number+1 {
 			t.Errorf("after %v: %v, sheet %d", waited, err, later.number)
 		}
 		ctx, cancel := context.WithCancel(t.Context())
 		time.AfterFunc(time.Second, cancel)
-		if _, err := d.waitForTip(ctx, s.block.Header.Prev); err == nil {
+		if _, err := d.awaitNewTipTemplate(ctx, s.block.Header.Prev); err == nil {
 			t.Error("a poll outlives its caller")
 		}
-		if _, err := d.waitForTip(ctx, s.block.Header.Prev); err == nil {
+		if _, err := d.awaitNewTipTemplate(ctx, s.block.Header.Prev); err == nil {
 			t.Error("a poll of one who is gone")
 		}
 	})

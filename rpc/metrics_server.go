@@ -44,7 +44,7 @@ func ServeMetrics(addr string, g prometheus.Gatherer, log *slog.Logger) (*Metric
 	mux := http.NewServeMux()
 	mux.Handle("GET /metrics", metrics.Handler(g))
 	d := &MetricsServer{listener: l, done: make(chan struct{}), http: &http.Server{
-		Handler: newHosts(addr).guard(mux), ReadTimeout: 10 * time.Second, WriteTimeout: 30 * time.Second,
+		Handler: newHosts(addr).rejectCrossSite(mux), ReadTimeout: 10 * time.Second, WriteTimeout: 30 * time.Second,
 		IdleTimeout: 2 * time.Minute, MaxHeaderBytes: maxHeader,
 		ErrorLog: slog.NewLogLogger(log.Handler(), slog.LevelDebug),
 	}}

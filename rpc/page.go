@@ -27,7 +27,7 @@ const (
 
 // PageLink returns the link, including the token, that opens the web page of the node at addr (host:port).
 func PageLink(addr string, auth Auth) (string, error) {
-	_, password, err := auth.read()
+	_, password, err := auth.loadCredentials()
 	if err != nil {
 		return "", err
 	}
@@ -92,7 +92,7 @@ func (s *Server) servePage(w http.ResponseWriter, r *http.Request) {
 // CallAsPage sends the JSON-RPC request in body to the node at addr (host:port), and returns the body of the
 // response. The request is limited to the methods that the web page may call.
 func CallAsPage(ctx context.Context, by *http.Client, addr string, auth Auth, body []byte) ([]byte, error) {
-	_, password, err := auth.read()
+	_, password, err := auth.loadCredentials()
 	if err != nil {
 		return nil, err
 	}

@@ -47,7 +47,7 @@ func (s *Server) serveREST(w http.ResponseWriter, r *http.Request) {
 		by = &s.strangers
 	}
 	j := &job{message: message{params: marshal(q.params)}, known: q.method}
-	s.run(r.Context(), by, j)
+	s.invokeWithinQuota(r.Context(), by, j)
 	if j.failure != nil {
 		status := http.StatusNotFound
 		// a height above the tip results in status 404, because the block may exist later
@@ -57,13 +57,13 @@ func (s *Server) serveREST(w http.ResponseWriter, r *http.Request) {
 		http.Error(w, j.failure.Message, status)
 		return
 	}
-	kind, answer := q.encode(j.result)
-	by.send(w, http.StatusOK, kind, answer)
+	kind, answer := q.encodeResult(j.result)
+	by.writeResponseIfRoom(w, http.StatusOK, kind, answer)
 }
 
-// encode converts the method's result to the requested format. It returns the content type and the body of the
+// encodeResult converts the method's result to the requested format. It returns the content type and the body of the
 // response.
-func (q *restRequest) encode(result json.RawMessage) (contentType string, answer []byte) {
+func (q *restRequest) encodeResult(result json.RawMessage) (contentType string, answer []byte) {
 	if q.format == "json" {
 		if q.id {
 			result = fmt.Appendf(nil, `{"blockhash":%s}`, result)
@@ -100,7 +100,7 @@ func parseREST(r *http.Request) (*restRequest, *Error) {
 	call := func(method string, params ...any) { q.method, q.params = byName[method], params }
 	switch what, words := parts[0], parts[1:]; {
 	case what == "headers":
-		return q, q.headers(words, r.URL.Query().Get("count"), verbose)
+		return q, q.parseHeadersPath(words, r.URL.Query().Get("count"), verbose)
 	case what == "block" && len(words) == 1:
 		call("getblock", words[0], map[bool]int{false: 0, true: 3}[verbose])
 	case what == "block" && len(words) == 2 && words[0] == "notxdetails":
@@ -129,9 +129,9 @@ func parseREST(r *http.Request) (*restRequest, *Error) {
 // usualHeaders is the default number of headers in a response to /rest/headers/.
 const usualHeaders = 5
 
-// headers parses the rest of the path /rest/headers/. It is either HASH, with an optional count in the query, or the
+// parseHeadersPath parses the rest of the path /rest/headers/. It is either HASH, with an optional count in the query, or the
 // older form COUNT/HASH.
-func (q *restRequest) headers(words []string, count string, verbose bool) *Error {
+func (q *restRequest) parseHeadersPath(words []string, count string, verbose bool) *Error {
 	if len(words) == 2 {
 		count, words = words[0], words[1:]
 	}
@@ -166,7 +166,7 @@ func getRESTHeaders(c *call, v *view) (any, error) {
 			raw = e.Header.Append(raw)
 			continue
 		}
-		h, err := v.header(e)
+		h, err := v.blockHeaderResult(e)
 		if err != nil {
 			return nil, err
 		}
@@ -186,7 +186,7 @@ func getRESTHeaders(c *call, v *view) (any, error) {
 func (v *view) headersFrom(id chain.Hash, most int) (found []node.Entry, err error) {
 	e, err := v.Entry(id)
 	if err == nil {
-		if depth, err := v.depth(e.State); err != nil || depth < 1 {
+		if depth, err := v.confirmationsIfOnBest(e.State); err != nil || depth < 1 {
 			return nil, err
 		}
 	}

@@ -30,7 +30,7 @@ type quota struct {
 	most    int64         // maximum value of unsent up to which the server sends large responses
 }
 
-func (q *quota) limit(calls int, unsent int64) {
+func (q *quota) setLimits(calls int, unsent int64) {
 	q.working, q.most = make(chan struct{}, calls), unsent
 }
 
@@ -59,7 +59,7 @@ func (s *Server) serveCalls(w http.ResponseWriter, r *http.Request) {
 	}
 	body, err := io.ReadAll(http.MaxBytesReader(w, r.Body, MaxBody))
 	if err != nil {
-		s.refuseUnread(w, err)
+		s.replyBodyReadError(w, err)
 		return
 	}
 	control := http.NewResponseController(w)
@@ -68,13 +68,13 @@ func (s *Server) serveCalls(w http.ResponseWriter, r *http.Request) {
 	if !s.hasPassword(r) {
 		ctx = context.WithValue(ctx, fromPage{}, true)
 	}
-	status, answer := s.answer(ctx, body)
-	s.users.send(w, status, "application/json", answer)
+	status, answer := s.executeRequestBody(ctx, body)
+	s.users.writeResponseIfRoom(w, status, "application/json", answer)
 }
 
-// send writes a response. If the response is large and too many bytes of other responses are still unread, it sends
+// writeResponseIfRoom writes a response. If the response is large and too many bytes of other responses are still unread, it sends
 // an error instead.
-func (q *quota) send(w http.ResponseWriter, status int, contentType string, answer []byte) {
+func (q *quota) writeResponseIfRoom(w http.ResponseWriter, status int, contentType string, answer []byte) {
 	control := http.NewResponseController(w)
 	deadline(control.SetWriteDeadline, writeTimeout)
 	unsent := q.unsent.Add(int64(len(answer)))
@@ -144,7 +144,7 @@ func deadline(set func(time.Time) error, after time.Duration) {
 	_ = set(time.Now().Add(after))
 }
 
-func (s *Server) refuseUnread(w http.ResponseWriter, err error) {
+func (s *Server) replyBodyReadError(w http.ResponseWriter, err error) {
 	if large := (*http.MaxBytesError)(nil); errors.As(err, &large) {
 		refuse(w, http.StatusRequestEntityTooLarge, "The request is larger than 9 MiB: send several smaller ones.")
 		return
@@ -152,8 +152,8 @@ func (s *Server) refuseUnread(w http.ResponseWriter, err error) {
 	refuse(w, http.StatusRequestTimeout, "The request was not received completely in time: send it again.")
 }
 
-// answer executes the calls in a request's body. It returns the HTTP status and the body of the response.
-func (s *Server) answer(ctx context.Context, body []byte) (int, []byte) {
+// executeRequestBody executes the calls in a request's body. It returns the HTTP status and the body of the response.
+func (s *Server) executeRequestBody(ctx context.Context, body []byte) (int, []byte) {
 	failed := func(c Code, why string) (int, []byte) {
 		return statusOf(false, c), line(encode(message{}, nil, Errorf(c, "%s", why)))
 	}
@@ -165,13 +165,13 @@ func (s *Server) answer(ctx context.Context, body []byte) (int, []byte) {
 	}
 	body = bytes.TrimSpace(body)
 	if body[0] == '[' {
-		return s.batch(ctx, body)
+		return s.executeBatch(ctx, body)
 	}
 	if body[0] != '{' {
 		return failed(ParseError, "Top-level object parse error")
 	}
 	j := newJob(ctx, body)
-	s.run(ctx, &s.users, j)
+	s.invokeWithinQuota(ctx, &s.users, j)
 	switch {
 	case j.silent:
 		return http.StatusNoContent, nil
@@ -197,8 +197,8 @@ func statusOf(two bool, c Code) int {
 	return http.StatusInternalServerError
 }
 
-// batch executes the calls in a batch in order. The HTTP status is 200 even if calls fail, as in Bitcoin Core.
-func (s *Server) batch(ctx context.Context, body []byte) (int, []byte) {
+// executeBatch executes the calls in a batch in order. The HTTP status is 200 even if calls fail, as in Bitcoin Core.
+func (s *Server) executeBatch(ctx context.Context, body []byte) (int, []byte) {
 	var calls []json.RawMessage
 	if err := json.Unmarshal(body, &calls); err != nil {
 		return http.StatusInternalServerError, line(encode(message{}, nil, Errorf(ParseError, "Parse error")))
@@ -214,7 +214,7 @@ func (s *Server) batch(ctx context.Context, body []byte) (int, []byte) {
 	out := []byte{'['}
 	for len(jobs) > 0 {
 		n := groupLength(jobs)
-		out, jobs = s.appendResponses(ctx, out, jobs[:n]), jobs[n:]
+		out, jobs = s.runGroupAndAppend(ctx, out, jobs[:n]), jobs[n:]
 	}
 	if len(calls) > 0 && len(out) == 1 {
 		return http.StatusNoContent, nil
@@ -235,13 +235,13 @@ func groupLength(jobs []*job) int {
 	return n
 }
 
-// appendResponses executes a group of calls, and appends their responses to those of the batch. If these already have
+// runGroupAndAppend executes a group of calls, and appends their responses to those of the batch. If these already have
 // more than maxReply bytes, it rejects the calls to save memory.
-func (s *Server) appendResponses(ctx context.Context, out []byte, group []*job) []byte {
+func (s *Server) runGroupAndAppend(ctx context.Context, out []byte, group []*job) []byte {
 	if len(out) > maxReply {
 		failAll(group, Errorf(Misc, "the batch's responses exceed %d bytes: send smaller batches", maxReply))
 	} else {
-		s.run(ctx, &s.users, group...)
+		s.invokeWithinQuota(ctx, &s.users, group...)
 	}
 	for _, j := range group {
 		if !j.silent {
@@ -286,8 +286,8 @@ func failAll(group []*job, failure *Error) {
 	}
 }
 
-// run waits until the limits on concurrent calls allow another call, and then executes a group of calls to one method.
-func (s *Server) run(ctx context.Context, by *quota, group ...*job) {
+// invokeWithinQuota waits until the limits on concurrent calls allow another call, and then executes a group of calls to one method.
+func (s *Server) invokeWithinQuota(ctx context.Context, by *quota, group ...*job) {
 	known := group[0].known
 	if known == nil {
 		return
@@ -304,11 +304,11 @@ func (s *Server) run(ctx context.Context, by *quota, group ...*job) {
 		return
 	}
 	defer s.running.begin(known.name)()
-	s.invoke(ctx, known, group)
+	s.invokeWithRecover(ctx, known, group)
 }
 
-// invoke calls a method. It converts a panic to an error, so that a bug in one method does not stop the node.
-func (s *Server) invoke(ctx context.Context, known *method, group []*job) {
+// invokeWithRecover calls a method. It converts a panic to an error, so that a bug in one method does not stop the node.
+func (s *Server) invokeWithRecover(ctx context.Context, known *method, group []*job) {
 	defer func() {
 		if p := recover(); p != nil {
 			s.log.Error("RPC method panicked", "method", known.name, "panic", p, "stack", string(debug.Stack()))
@@ -316,13 +316,13 @@ func (s *Server) invoke(ctx context.Context, known *method, group []*job) {
 		}
 	}()
 	b := s.backend.Load()
-	ctx, done := b.whileUsed(ctx)
+	ctx, done := b.withLifetimeContext(ctx)
 	defer done()
 	params := make([]json.RawMessage, len(group))
 	for i, j := range group {
 		params[i] = j.params
 	}
-	for i, c := range b.invoke(ctx, known, params...) {
+	for i, c := range b.invokeForEach(ctx, known, params...) {
 		if c.err != nil {
 			group[i].failure = asError(c.err)
 		} else {

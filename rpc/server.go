@@ -98,16 +98,16 @@ func Start(cfg Config, b Backend) (*Server, error) {
 		if s.cookie, err = writeCookie(cfg.Cookie); err != nil {
 			return nil, errors.Join(err, listener.Close())
 		}
-		user, password, _ := Cookie(cfg.Cookie).read()
+		user, password, _ := Cookie(cfg.Cookie).loadCredentials()
 		s.addUser(user, password)
 	}
-	s.listenIfFree()
+	s.listenOnOptionalAddrs()
 	go s.serve()
 	return s, nil
 }
 
-// listenIfFree listens on the addresses in Config.IfFree, and skips those that are in use.
-func (s *Server) listenIfFree() {
+// listenOnOptionalAddrs listens on the addresses in Config.IfFree, and skips those that are in use.
+func (s *Server) listenOnOptionalAddrs() {
 	for _, address := range s.cfg.IfFree {
 		l, err := net.Listen("tcp", address)
 		switch {
@@ -155,8 +155,8 @@ func newServer(cfg Config, b Backend, listener net.Listener) *Server {
 		s.log = slog.Default()
 	}
 	calls := cmp.Or(cfg.MaxCalls, 8*runtime.NumCPU())
-	s.users.limit(calls, maxUnsent)
-	s.strangers.limit(max(1, calls/8), maxUnsent/8)
+	s.users.setLimits(calls, maxUnsent)
+	s.strangers.setLimits(max(1, calls/8), maxUnsent/8)
 	s.setBackend(b)
 	if cfg.User != "" {
 		s.addUser(cfg.User, cfg.Password)
@@ -167,7 +167,7 @@ func newServer(cfg Config, b Backend, listener net.Listener) *Server {
 		IdleTimeout:       idleTimeout,
 		MaxHeaderBytes:    maxHeader,
 		BaseContext:       func(net.Listener) context.Context { return ctx },
-		ConnState:         s.silent.watch,
+		ConnState:         s.silent.trackUntilFirstRequest,
 		ErrorLog:          slog.NewLogLogger(s.log.Handler(), slog.LevelDebug),
 	}
 	return s
@@ -205,18 +205,18 @@ func (s *Server) addUser(user, password string) {
 func (s *Server) routes(events bool) http.Handler {
 	mux := http.NewServeMux()
 	mux.HandleFunc("/healthz", s.serveHealth)
-	mux.Handle("/", s.hosts.guard(http.HandlerFunc(s.serveCalls)))
-	mux.Handle("GET /{$}", s.hosts.guard(http.HandlerFunc(s.servePage)))
-	mux.Handle("GET /assets/", s.hosts.guard(http.HandlerFunc(s.servePage)))
-	mux.Handle("GET "+restPath, s.hosts.guard(http.HandlerFunc(s.serveREST)))
+	mux.Handle("/", s.hosts.rejectCrossSite(http.HandlerFunc(s.serveCalls)))
+	mux.Handle("GET /{$}", s.hosts.rejectCrossSite(http.HandlerFunc(s.servePage)))
+	mux.Handle("GET /assets/", s.hosts.rejectCrossSite(http.HandlerFunc(s.servePage)))
+	mux.Handle("GET "+restPath, s.hosts.rejectCrossSite(http.HandlerFunc(s.serveREST)))
 	if events {
-		mux.Handle(eventsPath, s.hosts.guard(http.HandlerFunc(s.serveEvents)))
+		mux.Handle(eventsPath, s.hosts.rejectCrossSite(http.HandlerFunc(s.serveEvents)))
 	}
 	if s.cfg.Metrics != nil {
-		mux.Handle("/metrics", s.hosts.guard(s.requirePassword(metrics.Handler(s.cfg.Metrics))))
+		mux.Handle("/metrics", s.hosts.rejectCrossSite(s.requirePassword(metrics.Handler(s.cfg.Metrics))))
 	}
 	for path, h := range s.cfg.Handle {
-		mux.Handle(path, s.hosts.guard(h))
+		mux.Handle(path, s.hosts.rejectCrossSite(h))
 	}
 	return s.withDeadlines(mux)
 }

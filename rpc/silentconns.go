@@ -14,9 +14,9 @@ type silentConns struct {
 	over  bool
 }
 
-// watch tracks a new connection until the first request arrives or the connection is closed. The HTTP server calls it
+// trackUntilFirstRequest tracks a new connection until the first request arrives or the connection is closed. The HTTP server calls it
 // whenever the state of a connection changes.
-func (f *silentConns) watch(c net.Conn, state http.ConnState) {
+func (f *silentConns) trackUntilFirstRequest(c net.Conn, state http.ConnState) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	switch {
@@ -31,7 +31,7 @@ func (f *silentConns) watch(c net.Conn, state http.ConnState) {
 	}
 }
 
-// close closes the tracked connections. After that, watch closes new connections immediately.
+// close closes the tracked connections. After that, trackUntilFirstRequest closes new connections immediately.
 func (f *silentConns) close() {
 	f.mu.Lock()
 	defer f.mu.Unlock()

@@ -72,7 +72,7 @@ func defineGroup[T any](name, doc string, run func([]*call), params ...param) me
 // snapshot of the chain.
 func onChain[T any](name, doc string, run func(*call, *view) (T, error), params ...param) method {
 	return define(name, doc, func(c *call) (result T, err error) {
-		v, err := c.view()
+		v, err := c.chainSnapshot()
 		if err != nil {
 			return result, err
 		}
@@ -131,8 +131,8 @@ func argOr[T any](c *call, i int, otherwise T) T {
 	return c.args[i].(T)
 }
 
-// view returns the snapshot of the chain for this call. It takes the snapshot when it is first called.
-func (c *call) view() (_ *view, err error) {
+// chainSnapshot returns the snapshot of the chain for this call. It takes the snapshot when it is first called.
+func (c *call) chainSnapshot() (_ *view, err error) {
 	if c.open != nil {
 		return c.open, nil
 	}
@@ -146,21 +146,21 @@ func (c *call) view() (_ *view, err error) {
 	return c.open, err
 }
 
-// close releases the snapshot that view has returned.
-func (c *call) close() {
+// releaseSnapshot releases the snapshot that view has returned.
+func (c *call) releaseSnapshot() {
 	if c.open != nil {
 		c.open.Close()
 		c.open = nil
 	}
 }
 
-// invoke calls a method once for each list of parameters, and returns the finished calls.
-func (b *Backend) invoke(ctx context.Context, m *method, params ...json.RawMessage) []*call {
+// invokeForEach calls a method once for each list of parameters, and returns the finished calls.
+func (b *Backend) invokeForEach(ctx context.Context, m *method, params ...json.RawMessage) []*call {
 	var calls, valid []*call
 	for _, raw := range params {
 		c := &call{Backend: b, ctx: ctx, method: m}
-		defer c.close()
-		c.args, c.err = m.arguments(b, raw)
+		defer c.releaseSnapshot()
+		c.args, c.err = m.parseArguments(b, raw)
 		calls = append(calls, c)
 		if c.err == nil {
 			valid = append(valid, c)
@@ -178,8 +178,8 @@ func asError(err error) *Error {
 	return Errorf(Misc, "%s", Clean(err.Error()))
 }
 
-// arguments parses the positional or named parameters of a call.
-func (m *method) arguments(b *Backend, raw json.RawMessage) ([]any, error) {
+// parseArguments parses the positional or named parameters of a call.
+func (m *method) parseArguments(b *Backend, raw json.RawMessage) ([]any, error) {
 	given, err := m.orderedParams(raw)
 	if err != nil {
 		return nil, err
@@ -205,7 +205,7 @@ func (m *method) orderedParams(raw json.RawMessage) (given []json.RawMessage, er
 	case absent(raw):
 		return nil, nil
 	case raw[0] == '{':
-		return m.placeNamed(raw)
+		return m.namedToPositional(raw)
 	case raw[0] != '[':
 		return nil, Errorf(InvalidRequest, "Params must be an array or object")
 	}
@@ -218,9 +218,9 @@ func (m *method) orderedParams(raw json.RawMessage) (given []json.RawMessage, er
 	return given, nil
 }
 
-// placeNamed converts named parameters to a list, in the order in which the table defines them. As in Bitcoin Core,
+// namedToPositional converts named parameters to a list, in the order in which the table defines them. As in Bitcoin Core,
 // the name "args" stands for a list of positional parameters, which come first.
-func (m *method) placeNamed(raw json.RawMessage) ([]json.RawMessage, error) {
+func (m *method) namedToPositional(raw json.RawMessage) ([]json.RawMessage, error) {
 	var named map[string]json.RawMessage
 	if err := json.Unmarshal(raw, &named); err != nil {
 		return nil, Errorf(ParseError, "Parse error")
@@ -266,7 +266,7 @@ func Arguments(name string, words []string) (json.RawMessage, error) {
 
 func (m *method) encodeArguments(words []string) (json.RawMessage, error) {
 	if slices.ContainsFunc(words, m.isNamedArgument) {
-		return m.wordsByName(words)
+		return m.encodeNamedArguments(words)
 	}
 	list := make([]json.RawMessage, len(words))
 	for i, w := range words {
@@ -284,7 +284,7 @@ func (m *method) isNamedArgument(word string) bool {
 	return ok && slices.ContainsFunc(m.params, func(p param) bool { return p.hasName(name) })
 }
 
-func (m *method) wordsByName(words []string) (json.RawMessage, error) {
+func (m *method) encodeNamedArguments(words []string) (json.RawMessage, error) {
 	given := map[string]json.RawMessage{}
 	for _, w := range words {
 		name, value, _ := strings.Cut(w, "=")

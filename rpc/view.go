@@ -30,9 +30,9 @@ func openView(open func() (Snapshot, error)) (*view, error) {
 	return &view{Snapshot: s, tip: tip}, nil
 }
 
-// block returns the entry of a block on any branch. If the block is unknown, it returns the same error as Bitcoin
+// blockEntryByID returns the entry of a block on any branch. If the block is unknown, it returns the same error as Bitcoin
 // Core.
-func (v *view) block(id chain.Hash) (node.Entry, error) {
+func (v *view) blockEntryByID(id chain.Hash) (node.Entry, error) {
 	e, err := v.Entry(id)
 	return e, unknownBlock(err)
 }
@@ -59,8 +59,8 @@ func (v *view) blockAt(height uint64) (node.Entry, error) {
 // confirmations returns the number of confirmations of the best chain's block at a height.
 func (v *view) confirmations(height uint64) int64 { return int64(v.tip.State.Height-height) + 1 }
 
-// depth returns a block's number of confirmations, or −1 if the block is not on the best chain.
-func (v *view) depth(s chain.State) (int64, error) {
+// confirmationsIfOnBest returns a block's number of confirmations, or −1 if the block is not on the best chain.
+func (v *view) confirmationsIfOnBest(s chain.State) (int64, error) {
 	if s.Height > v.tip.State.Height {
 		return -1, nil
 	}
@@ -71,24 +71,24 @@ func (v *view) depth(s chain.State) (int64, error) {
 	return v.confirmations(s.Height), err
 }
 
-// blockOf returns the block that contains a transaction, preferably one on the best chain, and its number of
+// blockContainingTx returns the block that contains a transaction, preferably one on the best chain, and its number of
 // confirmations: 0 if there is no such block, −1 if it is on a side branch.
-func (v *view) blockOf(tx chain.Hash) (e node.Entry, depth int64, err error) {
+func (v *view) blockContainingTx(tx chain.Hash) (e node.Entry, depth int64, err error) {
 	blocks, err := v.TxBlocks(tx)
 	if err != nil {
 		return e, 0, err
 	}
-	return v.chooseBlock(blocks)
+	return v.preferBestChainBlock(blocks)
 }
 
-// chooseBlock returns the entry of one of the given blocks, and its number of confirmations. It
+// preferBestChainBlock returns the entry of one of the given blocks, and its number of confirmations. It
 // chooses the block on the best chain. If there is none, it chooses the first block, and the number is −1.
-func (v *view) chooseBlock(blocks []chain.Hash) (e node.Entry, depth int64, err error) {
+func (v *view) preferBestChainBlock(blocks []chain.Hash) (e node.Entry, depth int64, err error) {
 	for _, id := range slices.Backward(blocks) {
 		if e, err = v.Entry(id); err != nil {
 			return e, 0, err
 		}
-		if depth, err = v.depth(e.State); err != nil || depth > 0 {
+		if depth, err = v.confirmationsIfOnBest(e.State); err != nil || depth > 0 {
 			return e, depth, err
 		}
 	}
@@ -127,7 +127,7 @@ func (v *view) medianTime(e node.Entry) (uint32, error) {
 // best chain.
 func (v *view) branchLength(e node.Entry) (n uint64, err error) {
 	for ; ; n++ {
-		depth, err := v.depth(e.State)
+		depth, err := v.confirmationsIfOnBest(e.State)
 		if err != nil || depth > 0 {
 			return n, err
 		}

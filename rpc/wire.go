@@ -76,7 +76,7 @@ func version(raw json.RawMessage) (two bool, err error) {
 func absent(raw json.RawMessage) bool { return len(raw) == 0 || string(raw) == "null" }
 
 // encode returns the response to a call. In JSON-RPC 1.0 and 1.1, it contains both a result and an error, one of
-// which is null. In 2.0, it contains only one of them. encode does not parse the result and copies it only once,
+// which is null. In 2.0, it contains only one of them. It does not parse the result and copies it only once,
 // because it may be large.
 func encode(m message, result json.RawMessage, failure *Error) []byte {
 	id, fault := marshal(m.id), marshal(failure)

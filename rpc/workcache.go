@@ -80,8 +80,8 @@ func (d *workCache) target(b *chain.Block) chain.Target {
 	return t
 }
 
-// current returns a template for the current tip: the cached one if it is still valid, and otherwise a new one.
-func (d *workCache) current(ctx context.Context) (*workTemplate, error) {
+// currentTemplate returns a template for the current tip: the cached one if it is still valid, and otherwise a new one.
+func (d *workCache) currentTemplate(ctx context.Context) (*workTemplate, error) {
 	select {
 	case d.fetching <- struct{}{}:
 		defer func() { <-d.fetching }()
@@ -94,7 +94,7 @@ func (d *workCache) current(ctx context.Context) (*workTemplate, error) {
 	if s != nil && !s.hasTipMoved() && time.Now().Before(s.expires) {
 		return s, nil
 	}
-	next, err := d.fetch(ctx, s)
+	next, err := d.fetchTemplate(ctx, s)
 	if err != nil {
 		return nil, err
 	}
@@ -104,7 +104,7 @@ func (d *workCache) current(ctx context.Context) (*workTemplate, error) {
 	return next, nil
 }
 
-func (d *workCache) fetch(ctx context.Context, last *workTemplate) (*workTemplate, error) {
+func (d *workCache) fetchTemplate(ctx context.Context, last *workTemplate) (*workTemplate, error) {
 	over := d.node.Moved()
 	b, err := d.node.Template(ctx)
 	switch {
@@ -129,29 +129,29 @@ func (s *workTemplate) hasTipMoved() bool {
 	}
 }
 
-// waitForTip returns a template as soon as the tip differs from the given one. After longPollTime, it returns the
+// awaitNewTipTemplate returns a template as soon as the tip differs from the given one. After longPollTime, it returns the
 // current template even if the tip is the same.
-func (d *workCache) waitForTip(ctx context.Context, prev chain.Hash) (*workTemplate, error) {
+func (d *workCache) awaitNewTipTemplate(ctx context.Context, prev chain.Hash) (*workTemplate, error) {
 	enough := time.NewTimer(longPollTime)
 	defer enough.Stop()
 	for {
-		s, err := d.current(ctx)
+		s, err := d.currentTemplate(ctx)
 		if err != nil || s.block.Header.Prev != prev {
 			return s, err
 		}
 		select {
 		case <-s.tipMoved:
 		case <-enough.C:
-			return d.current(ctx)
+			return d.currentTemplate(ctx)
 		case <-ctx.Done():
 			return nil, errors.New("the node is stopping, or the caller has disconnected")
 		}
 	}
 }
 
-// issue returns a copy of the template's block for one miner, with a unique extra nonce. The node's own miner counts
+// copyWithUniqueExtraNonce returns a copy of the template's block for one miner, with a unique extra nonce. The node's own miner counts
 // its extra nonces up from zero, so issue sets a high bit to avoid the same numbers.
-func (d *workCache) issue(s *workTemplate) *chain.Block {
+func (d *workCache) copyWithUniqueExtraNonce(s *workTemplate) *chain.Block {
 	cb := *s.block.Coinbase
 	cb.Extra = slices.Clone(cb.Extra)
 	binary.LittleEndian.PutUint64(cb.Extra, d.extra.Add(1)|1<<62)
@@ -160,9 +160,9 @@ func (d *workCache) issue(s *workTemplate) *chain.Block {
 	return &chain.Block{Header: h, Coinbase: &cb, Txs: s.block.Txs}
 }
 
-// remember keeps a block whose header was sent to a miner, so that recall can find it. It deletes blocks that are
+// storeIssuedBlock keeps a block whose header was sent to a miner, so that recall can find it. It deletes blocks that are
 // based on earlier tips.
-func (d *workCache) remember(b *chain.Block) {
+func (d *workCache) storeIssuedBlock(b *chain.Block) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	if len(d.issueOrder) > 0 && d.issued[d.issueOrder[0]].Header.Prev != b.Header.Prev {
@@ -177,9 +177,9 @@ func (d *workCache) remember(b *chain.Block) {
 	d.issueOrder = append(d.issueOrder, b.Header.Root)
 }
 
-// recall returns the complete block for a header that a miner has solved. It returns nil if the header is unknown or
+// blockForSolvedHeader returns the complete block for a header that a miner has solved. It returns nil if the header is unknown or
 // based on an earlier tip.
-func (d *workCache) recall(h chain.Header) *chain.Block {
+func (d *workCache) blockForSolvedHeader(h chain.Header) *chain.Block {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	b := d.issued[h.Root]
@@ -189,8 +189,8 @@ func (d *workCache) recall(h chain.Header) *chain.Block {
 	return &chain.Block{Header: h, Coinbase: b.Coinbase, Txs: b.Txs}
 }
 
-// noteTip remembers the tip on which the work sent to a host was based.
-func (d *workCache) noteTip(host string, tip chain.Hash) {
+// recordHostTip remembers the tip on which the work sent to a host was based.
+func (d *workCache) recordHostTip(host string, tip chain.Hash) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	if _, known := d.lastTips[host]; !known && len(d.lastTips) >= maxLastTips {
@@ -199,8 +199,8 @@ func (d *workCache) noteTip(host string, tip chain.Hash) {
 	d.lastTips[host] = tip
 }
 
-// lastTip returns the tip on which the last work sent to a host was based.
-func (d *workCache) lastTip(host string) (tip chain.Hash, known bool) {
+// lastTipSentTo returns the tip on which the last work sent to a host was based.
+func (d *workCache) lastTipSentTo(host string) (tip chain.Hash, known bool) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	tip, known = d.lastTips[host]

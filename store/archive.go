@@ -122,7 +122,7 @@ type Archive struct {
 func OpenArchive(r io.Reader) (*Archive, error) {
 	a := &Archive{r: bufio.NewReaderSize(r, 64<<10), whole: sha256.New()}
 	head := make([]byte, len(archiveMagic)+1+32+8+1)
-	if err := a.read(head, 0, "its header"); err != nil {
+	if err := a.readFull(head, 0, "its header"); err != nil {
 		return nil, err
 	}
 	rest, ok := bytes.CutPrefix(head, []byte(archiveMagic))
@@ -135,16 +135,16 @@ func OpenArchive(r io.Reader) (*Archive, error) {
 	}
 	a.Genesis, a.Blocks = chain.Hash(rest[1:33]), binary.BigEndian.Uint64(rest[33:])
 	name := make([]byte, rest[41])
-	if err := a.read(name, 0, "its header"); err != nil {
+	if err := a.readFull(name, 0, "its header"); err != nil {
 		return nil, err
 	}
 	a.Network = string(name)
 	return a, a.verifyChecksum(append(head, name...), 0, "the header's checksum")
 }
 
-// read fills b with the next bytes of the archive. The other parameters are for error messages: the offset and the
+// readFull fills b with the next bytes of the archive. The other parameters are for error messages: the offset and the
 // name of the part to which the bytes belong.
-func (a *Archive) read(b []byte, begin int64, what string) error {
+func (a *Archive) readFull(b []byte, begin int64, what string) error {
 	n, err := io.ReadFull(a.r, b)
 	a.At += int64(n)
 	a.whole.Write(b[:n])
@@ -158,7 +158,7 @@ func (a *Archive) read(b []byte, begin int64, what string) error {
 // the offset of b in the archive, and the name of the checksum.
 func (a *Archive) verifyChecksum(b []byte, begin int64, what string) error {
 	var have [sha256.Size]byte
-	if err := a.read(have[:], begin, what); err != nil {
+	if err := a.readFull(have[:], begin, what); err != nil {
 		return err
 	}
 	if have != sha256.Sum256(b) {
@@ -172,7 +172,7 @@ func (a *Archive) verifyChecksum(b []byte, begin int64, what string) error {
 func (a *Archive) Chunks() iter.Seq2[[]byte, error] {
 	return func(yield func([]byte, error) bool) {
 		for {
-			chunk, err := a.next()
+			chunk, err := a.nextChunk()
 			if chunk == nil && err == nil || !yield(chunk, err) || err != nil {
 				return
 			}
@@ -180,11 +180,11 @@ func (a *Archive) Chunks() iter.Seq2[[]byte, error] {
 	}
 }
 
-// next returns the next chunk, or nil at the end of an intact file.
-func (a *Archive) next() ([]byte, error) {
+// nextChunk returns the next chunk, or nil at the end of an intact file.
+func (a *Archive) nextChunk() ([]byte, error) {
 	begin, whole := a.At, [sha256.Size]byte{}
 	length := make([]byte, 4)
-	if err := a.read(length, begin, "a chunk's length"); err != nil {
+	if err := a.readFull(length, begin, "a chunk's length"); err != nil {
 		return nil, err
 	}
 	n := binary.BigEndian.Uint32(length)
@@ -193,7 +193,7 @@ func (a *Archive) next() ([]byte, error) {
 	}
 	if n > 0 {
 		raw := append(length, make([]byte, n)...)
-		if err := a.read(raw[4:], begin, "a chunk"); err != nil {
+		if err := a.readFull(raw[4:], begin, "a chunk"); err != nil {
 			return nil, err
 		}
 		return raw[4:], a.verifyChecksum(raw, begin, "a chunk's checksum")
@@ -201,7 +201,7 @@ func (a *Archive) next() ([]byte, error) {
 	a.whole.Sum(whole[:0])
 	begin = a.At
 	var have [sha256.Size]byte
-	if err := a.read(have[:], begin, "the file's checksum"); err != nil {
+	if err := a.readFull(have[:], begin, "the file's checksum"); err != nil {
 		return nil, err
 	}
 	if have != whole {
@@ -238,7 +238,7 @@ func (r queries) Chain(side bool) (n uint64, blocks iter.Seq2[Raw, error], err e
 	})
 	return uint64(len(ids)), func(yield func(Raw, error) bool) {
 		for _, id := range ids {
-			raw, err := r.intactBytes(id)
+			raw, err := r.verifiedBodyBytes(id)
 			if !yield(Raw{id, raw}, err) || err != nil {
 				return
 			}
@@ -246,8 +246,8 @@ func (r queries) Chain(side bool) (n uint64, blocks iter.Seq2[Raw, error], err e
 	}, err
 }
 
-// intactBytes returns the encoded body of a block. It returns an error if the body does not match the block's id.
-func (r queries) intactBytes(id chain.Hash) ([]byte, error) {
+// verifiedBodyBytes returns the encoded body of a block. It returns an error if the body does not match the block's id.
+func (r queries) verifiedBodyBytes(id chain.Hash) ([]byte, error) {
 	raw, err := r.BodyBytes(id)
 	if err != nil {
 		return nil, err

@@ -27,7 +27,7 @@ func CheckFiles(c Config) error {
 
 func checkTables(c Config) error {
 	l := databaseCheck{dir: c.Dir, folder: filepath.Join(c.Dir, databaseFolder)}
-	if err := l.list(); err != nil {
+	if err := l.listFiles(); err != nil {
 		return damage(c.Dir, "the folder", err)
 	}
 	if err := l.readManifest(badgerOptions(c)); err != nil {
@@ -147,7 +147,7 @@ func (a *Audit) checkGenesis() {
 		a.Fault("body of the genesis %v: %v", b.ID(), differs(err))
 	}
 	a.checkBodyKeys(b)
-	if d, err := a.diff(b); err != nil || !sameDiff(d, a.p.GenesisCoins()) {
+	if d, err := a.storedDiff(b); err != nil || !sameDiff(d, a.p.GenesisCoins()) {
 		a.Fault("diff of the genesis %v: %s", b.ID(), differs(err))
 	}
 	a.checkBestChainKeys(b, s, a.p.GenesisCoins())
@@ -191,7 +191,7 @@ func (a *Audit) Hold(raw Raw, b chain.CheckedBlock, broken error) {
 		a.checkSideBlock(parent.State, b)
 		return
 	}
-	if state, diff, ok := a.connect(parent.State, b); ok {
+	if state, diff, ok := a.reconnectAndCheckDiff(parent.State, b); ok {
 		a.checkBestChainKeys(b, state, diff)
 	}
 }
@@ -202,7 +202,7 @@ func (a *Audit) checkSideBlock(parent chain.State, b chain.CheckedBlock) {
 	if _, err := a.valueOf(keyDiff(b.ID())); errors.Is(err, node.ErrUnknown) {
 		return
 	}
-	a.connect(parent, b)
+	a.reconnectAndCheckDiff(parent, b)
 }
 
 // checkBodyKeys checks the index keys that a block with a stored body must have on any branch.
@@ -213,10 +213,10 @@ func (a *Audit) checkBodyKeys(b chain.CheckedBlock) {
 	}
 }
 
-// connect connects a block again and compares the resulting diff with the stored one. It takes the spent coins from
+// reconnectAndCheckDiff connects a block again and compares the resulting diff with the stored one. It takes the spent coins from
 // the stored diff. For blocks on the best chain, the XOR of the hashes of all coins proves that these coins existed.
-func (a *Audit) connect(parent chain.State, b chain.CheckedBlock) (s chain.State, d chain.Diff, ok bool) {
-	stored, err := a.diff(b)
+func (a *Audit) reconnectAndCheckDiff(parent chain.State, b chain.CheckedBlock) (s chain.State, d chain.Diff, ok bool) {
+	stored, err := a.storedDiff(b)
 	if err != nil {
 		a.Fault("diff of block %v at height %d: %v", b.ID(), parent.Height+1, err)
 		return s, d, false
@@ -235,8 +235,8 @@ func (a *Audit) connect(parent chain.State, b chain.CheckedBlock) (s chain.State
 	return s, d, err == nil
 }
 
-// diff returns the stored diff of a block.
-func (a *Audit) diff(b chain.CheckedBlock) (chain.Diff, error) {
+// storedDiff returns the stored diff of a block.
+func (a *Audit) storedDiff(b chain.CheckedBlock) (chain.Diff, error) {
 	raw, err := a.valueOf(keyDiff(b.ID()))
 	if err != nil {
 		return chain.Diff{}, err
@@ -253,21 +253,21 @@ func (a *Audit) checkBestChainKeys(b chain.CheckedBlock, s chain.State, d chain.
 		a.expectValue(b.ID(), keyHistory(key.owner, key.at), encodeItem(item))
 	}
 	for _, c := range d.Spent {
-		a.toggleCoin(c)
+		a.toggleCoinInSum(c)
 		a.want[kindCoin]--
 		a.want[kindOwned]--
 		a.expectAbsent(b.ID(), keyCoin(c.OutPoint))
 		a.expectAbsent(b.ID(), keyOwned(c.Owner, c.OutPoint))
 	}
 	for _, c := range d.Created {
-		a.toggleCoin(c)
+		a.toggleCoinInSum(c)
 		a.want[kindCoin]++
 		a.want[kindOwned]++
 	}
 }
 
-// toggleCoin adds a coin to the XOR of hashes or, if the coin was already added, removes it.
-func (a *Audit) toggleCoin(c chain.Coin) {
+// toggleCoinInSum adds a coin to the XOR of hashes or, if the coin was already added, removes it.
+func (a *Audit) toggleCoinInSum(c chain.Coin) {
 	sum := sha256.Sum256(append(keyCoin(c.OutPoint), encodeCoin(c)...))
 	for i := range sum {
 		a.coins[i] ^= sum[i]
@@ -312,7 +312,7 @@ var kinds = map[byte]string{
 // number. Call it after Hold has checked all blocks. If there are already faults, Finish does not count keys, because
 // wrong numbers could be a consequence of those faults.
 func (a *Audit) Finish() error {
-	a.end()
+	a.checkTipIsLast()
 	if len(a.faults) > 0 {
 		return nil
 	}
@@ -337,8 +337,8 @@ func (a *Audit) Finish() error {
 	return a.checkCoinSum()
 }
 
-// end checks that the tip is the last block of the best chain.
-func (a *Audit) end() {
+// checkTipIsLast checks that the tip is the last block of the best chain.
+func (a *Audit) checkTipIsLast() {
 	tip, err := a.Tip()
 	if err != nil {
 		a.Fault("tip: %v", err)
@@ -366,7 +366,7 @@ func (a *Audit) checkCoinSum() error {
 				a.Fault("%v", err)
 				return nil
 			}
-			a.toggleCoin(c)
+			a.toggleCoinInSum(c)
 			owned, err := s.get(keyOwned(c.Owner, c.OutPoint))
 			if err != nil || !bytes.Equal(owned, appendCoin(nil, c)) {
 				a.Fault("coin by address: that of %v is not the coin %v", printed(key), c)

@@ -67,7 +67,7 @@ func TestAuditFindsMissingChangedAndExtraKeys(t *testing.T) {
 	spoil := func(what, key string, value []byte) {
 		t.Helper()
 		change := newBatch()
-		change.set(key, change0(value))
+		change.recordChange(key, change0(value))
 		tamper(t, s.chainDB, change)
 		if list := audit(t, s.chainDB); len(list) == 0 {
 			t.Errorf("%s: key %q: nothing is found", what, key)

@@ -132,9 +132,9 @@ func openMarked(c Config, l *dirlock.Lock) (*Badger, error) {
 	}
 	b, err := openMarkedBook(c, m, d)
 	if err != nil {
-		return nil, errors.Join(inFolder(err, c.Dir), d.closeDatabase())
+		return nil, errors.Join(inFolder(err, c.Dir), d.closeWithoutHanging())
 	}
-	d.report(b.markBroken)
+	d.setFailureHandler(b.markBroken)
 	return &Badger{b, d, c}, nil
 }
 
@@ -155,7 +155,7 @@ func (d *badgerKV) open(c Config) (err error) {
 	}
 	d.endPauses = compactOnDemand(d.db, c.PauseCompactors)
 	d.full, d.space = c.full, freeSpaceOf(c)
-	d.space.upkeep = d.upkeep
+	d.space.upkeep = d.maxBackgroundBytes
 	if c.full == nil {
 		keepReserve(folder)
 	}
@@ -180,9 +180,9 @@ func openNew(c Config) (*Badger, error) {
 		err = b.startWriteBack(c)
 	}
 	if err != nil {
-		return nil, errors.Join(inFolder(err, c.Dir), d.closeDatabase())
+		return nil, errors.Join(inFolder(err, c.Dir), d.closeWithoutHanging())
 	}
-	d.report(b.markBroken)
+	d.setFailureHandler(b.markBroken)
 	return &Badger{b, d, c}, nil
 }
 
@@ -212,7 +212,7 @@ func (b *chainDB) startWriteBack(c Config) error {
 func prepareNew(c Config) error {
 	folder := filepath.Join(c.Dir, newFolder)
 	l := databaseCheck{dir: c.Dir, folder: folder}
-	if l.run(badgerOptions(c)) == nil && !l.lostLog() {
+	if l.run(badgerOptions(c)) == nil && !l.hasEmptyValueLog() {
 		return l.removeLeftovers()
 	}
 	if err := os.RemoveAll(folder); err != nil {
@@ -234,17 +234,17 @@ func openMarkedBook(c Config, m marker, d *badgerKV) (*chainDB, error) {
 	if err != nil {
 		return nil, inFolder(err, c.Dir)
 	}
-	if err := b.checkNewest(c, m); err != nil {
+	if err := b.checkNewestBlocks(c, m); err != nil {
 		b.latest.replace(nil)
 		return nil, err
 	}
 	return b, b.startWriteBack(c)
 }
 
-// checkNewest reads the newest blocks to detect damage. If they are readable, it updates the mark file.
-func (b *chainDB) checkNewest(c Config, m marker) error {
+// checkNewestBlocks reads the newest blocks to detect damage. If they are readable, it updates the mark file.
+func (b *chainDB) checkNewestBlocks(c Config, m marker) error {
 	if !m.Beginning {
-		if err := b.checkReadable(m.Suspect); err != nil {
+		if err := b.checkBlocksReadable(m.Suspect); err != nil {
 			return damage(c.Dir, "the newest blocks", err)
 		}
 	}
@@ -316,9 +316,9 @@ type badgerLog struct {
 	onError atomic.Pointer[func(error)] // called with each error that Badger logs
 }
 
-// notify registers f, to be called for every error that Badger logs. If Badger has already logged one, notify calls f
+// setErrorHandler registers f, to be called for every error that Badger logs. If Badger has already logged one, setErrorHandler calls f
 // immediately. f may be called during a write, so it must not wait for the write to end.
-func (c *badgerLog) notify(f func(error)) {
+func (c *badgerLog) setErrorHandler(f func(error)) {
 	c.onError.Store(&f)
 	if err := c.failure(); err != nil {
 		f(err)
@@ -367,34 +367,34 @@ type badgerKV struct {
 	endPauses func() // returned by compactOnDemand
 }
 
-// report registers f, to be called when the database can no longer be written to. f may be called more than once. It
+// setFailureHandler registers f, to be called when the database can no longer be written to. f may be called more than once. It
 // must not wait for a write to end.
-func (d *badgerKV) report(f func(error)) {
-	d.log.notify(f)
-	d.folder.watch(f)
+func (d *badgerKV) setFailureHandler(f func(error)) {
+	d.log.setErrorHandler(f)
+	d.folder.watchForRemoval(f)
 }
 
-// writable returns the reason why the database cannot be written to, or nil if it can.
-func (d *badgerKV) writable() error {
-	return cmp.Or(d.log.failure(), d.folder.check(), d.space.require(0))
+// checkWritable returns the reason why the database cannot be written to, or nil if it can.
+func (d *badgerKV) checkWritable() error {
+	return cmp.Or(d.log.failure(), d.folder.checkStillAtPath(), d.space.require(0))
 }
 
-func (d *badgerKV) close() error { return errors.Join(d.closeDatabase(), d.lock.Release()) }
+func (d *badgerKV) close() error { return errors.Join(d.closeWithoutHanging(), d.lock.Release()) }
 
-// closeRetries is the interval at which closeDatabase checks whether the database can still be written to, while it
+// closeRetries is the interval at which closeWithoutHanging checks whether the database can still be written to, while it
 // waits for Badger.
 const closeRetries = 5 * time.Second
 
-// closeDatabase closes Badger. To do so, Badger must write its memory tables, and retries forever if that fails. If
-// the database cannot be written to, closeDatabase therefore does not wait for Badger, and leaves the files as after
+// closeWithoutHanging closes Badger. To do so, Badger must write its memory tables, and retries forever if that fails. If
+// the database cannot be written to, closeWithoutHanging therefore does not wait for Badger, and leaves the files as after
 // a crash: all acknowledged writes are on disk, and the next open recovers them.
-func (d *badgerKV) closeDatabase() error {
+func (d *badgerKV) closeWithoutHanging() error {
 	defer d.folder.release()
 	if d.full != nil {
 		d.blocks.close()
 		return d.closeBadger()
 	}
-	if err := cmp.Or(d.folder.check(), d.space.require(0)); err != nil {
+	if err := cmp.Or(d.folder.checkStillAtPath(), d.space.require(0)); err != nil {
 		return err
 	}
 	closed := make(chan error, 1)
@@ -405,7 +405,7 @@ func (d *badgerKV) closeDatabase() error {
 			d.blocks.close()
 			return err
 		case <-time.After(closeRetries):
-			if err := d.writable(); err != nil {
+			if err := d.checkWritable(); err != nil {
 				return err
 			}
 		}
@@ -449,7 +449,7 @@ func (d *badgerKV) write(b *batch) error {
 	if d.full != nil {
 		return d.full
 	}
-	if err := d.writable(); err != nil {
+	if err := d.checkWritable(); err != nil {
 		return err
 	}
 	written, err := d.blocks.allocateLogs(b)
@@ -465,7 +465,7 @@ func (d *badgerKV) write(b *batch) error {
 				return err
 			}
 		}
-		return b.eachChange(func(key, value []byte) error { return set(txn, badger.NewEntry(key, value)) })
+		return b.eachChangeExceptRun(func(key, value []byte) error { return set(txn, badger.NewEntry(key, value)) })
 	})
 	if errors.Is(err, badger.ErrTxnTooBig) {
 		return fmt.Errorf("a step of %d entries and %d bytes: %w", b.weight.entries, b.weight.bytes, err)
@@ -503,7 +503,7 @@ func (v *badgerSnapshot) each(s span, f func(key, value []byte) error) error {
 	o.Prefix, o.Reverse, o.PrefetchValues = s.prefix, s.backward, false
 	it := v.txn.NewIterator(o)
 	defer it.Close()
-	for it.Seek(s.start()); it.Valid(); it.Next() {
+	for it.Seek(s.startKey()); it.Valid(); it.Next() {
 		if err := visit(it.Item(), s.keys, f); err != nil {
 			return err
 		}
@@ -511,8 +511,8 @@ func (v *badgerSnapshot) each(s span, f func(key, value []byte) error) error {
 	return nil
 }
 
-// start returns the key at which an iteration over the span starts.
-func (s span) start() []byte {
+// startKey returns the key at which an iteration over the span starts.
+func (s span) startKey() []byte {
 	low, high := s.bounds()
 	if s.backward {
 		return []byte(high)

@@ -137,11 +137,11 @@ func (b *chainDB) Commit(steps ...node.Step) error {
 }
 
 func (b *chainDB) commit(steps []node.Step) error {
-	behind, err := b.prepare(steps)
+	behind, err := b.cacheStateForCommit(steps)
 	if err != nil {
 		return err
 	}
-	p, err := b.plan(steps, behind)
+	p, err := b.planCommit(steps, behind)
 	if err == nil && condemns(steps) {
 		err = b.kv.verify()
 	}
@@ -150,7 +150,7 @@ func (b *chainDB) commit(steps []node.Step) error {
 	}
 	n, err := b.write(p.batches)
 	if n > 0 {
-		b.record(p.moves[:p.movesUpTo[n-1]])
+		b.recordMoves(p.moves[:p.movesUpTo[n-1]])
 	}
 	seen := b.refreshSnapshot()
 	if err == nil {
@@ -179,15 +179,15 @@ func (b *chainDB) write(batches []*batch) (n int, err error) {
 	return len(batches), nil
 }
 
-// prepare returns the state of the write-back cache for planning a commit. It returns nil if the commit must write
+// cacheStateForCommit returns the state of the write-back cache for planning a commit. It returns nil if the commit must write
 // all index changes itself: either there is no cache, or the commit condemns a block whose index changes are not
-// flushed. In the latter case, prepare first flushes the cache, so that the commit can delete the block's index
+// flushed. In the latter case, it first flushes the cache, so that the commit can delete the block's index
 // entries.
-func (b *chainDB) prepare(steps []node.Step) (*unflushedState, error) {
+func (b *chainDB) cacheStateForCommit(steps []node.Step) (*unflushedState, error) {
 	if b.limits.isDisabled() {
 		return nil, b.writeFailure()
 	}
-	if err := b.waitForFlush(); err != nil {
+	if err := b.waitForCacheRoom(); err != nil {
 		return nil, err
 	}
 	if b.condemnsUnflushed(steps) {
@@ -225,7 +225,7 @@ func condemns(steps []node.Step) bool {
 	})
 }
 
-func (b *chainDB) plan(steps []node.Step, cache *unflushedState) (p *plan, err error) {
+func (b *chainDB) planCommit(steps []node.Step, cache *unflushedState) (p *plan, err error) {
 	err = b.viewLatest(func(s snapshot) error {
 		p = newPlan(s, b.kv.batchLimit())
 		p.unflushed = cache

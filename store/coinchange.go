@@ -72,9 +72,9 @@ type coinRecord struct {
 	coinChange
 }
 
-// hasPrefix reports whether the coin's key may begin with a prefix. The first byte of the prefix determines the kind
+// keyMayHavePrefix reports whether the coin's key may begin with a prefix. The first byte of the prefix determines the kind
 // of key.
-func (r *coinRecord) hasPrefix(prefix []byte) bool {
+func (r *coinRecord) keyMayHavePrefix(prefix []byte) bool {
 	first := r.keyStart(prefix[0])
 	n := min(len(prefix)-1, len(first))
 	return bytes.Equal(first[:n], prefix[1:1+n])
@@ -106,15 +106,15 @@ func outPointHash(o chain.OutPoint) uint64 {
 	return binary.LittleEndian.Uint64(o.Tx[:]) ^ (uint64(o.Index)+1)*odd
 }
 
-// record returns the record with number i.
-func (f *coinChanges) record(i uint32) *coinRecord {
+// recordAt returns the record with number i.
+func (f *coinChanges) recordAt(i uint32) *coinRecord {
 	return &f.chunks[(i-1)/chunkRecords][(i-1)%chunkRecords]
 }
 
 // find returns the change of a coin, which the caller may modify in place. It returns nil if the coin has no record.
 func (f *coinChanges) find(o chain.OutPoint) *coinChange {
 	for i := f.index[outPointHash(o)]; i > 0; {
-		r := f.record(i)
+		r := f.recordAt(i)
 		if r.OutPoint == o {
 			return &r.coinChange
 		}
@@ -137,7 +137,7 @@ func (f *coinChanges) add(o chain.OutPoint, is coinChange) *coinChange {
 	f.chunks[last] = append(f.chunks[last], coinRecord{o, f.index[mark], is})
 	f.count++
 	f.index[mark] = uint32(f.count + f.dropped)
-	return &f.record(uint32(f.count + f.dropped)).coinChange
+	return &f.recordAt(uint32(f.count + f.dropped)).coinChange
 }
 
 // drop removes the record of a coin, if it has one.
@@ -145,7 +145,7 @@ func (f *coinChanges) drop(o chain.OutPoint) {
 	mark := outPointHash(o)
 	var newer *coinRecord
 	for i := f.index[mark]; i > 0; {
-		r := f.record(i)
+		r := f.recordAt(i)
 		if r.OutPoint != o {
 			newer, i = r, r.previous
 			continue

@@ -102,7 +102,7 @@ func prepare(c Config, m *marker) error {
 	}
 	// Write the mark file before deleting empty logs. After a crash in between, the next open would otherwise not
 	// know that blocks may be missing.
-	if m.Suspect = m.Suspect || l.lostLog(); m.Suspect {
+	if m.Suspect = m.Suspect || l.hasEmptyValueLog(); m.Suspect {
 		if err := writeMark(c, *m); err != nil {
 			return err
 		}
@@ -127,7 +127,7 @@ func restart(c Config) error {
 // manifest is missing, delete the tables that a truncated manifest does not list, and end the process if it cannot
 // read a table.
 func (l *databaseCheck) run(o badger.Options) error {
-	if err := l.list(); err != nil {
+	if err := l.listFiles(); err != nil {
 		return damage(l.dir, "the folder", err)
 	}
 	if err := checkOpenable(l.folder); err != nil {
@@ -142,12 +142,12 @@ func (l *databaseCheck) run(o badger.Options) error {
 	if l.logs == 0 && !l.suspect {
 		return damage(l.dir, "the value log is missing", nil)
 	}
-	newest, err := l.checkListed()
+	newest, err := l.checkListedTables()
 	if err == nil {
 		err = l.checkMemtableLogs()
 	}
 	if err == nil {
-		err = l.checkUnlisted(newest)
+		err = l.checkUnlistedTables(newest)
 	}
 	return err
 }
@@ -169,13 +169,13 @@ type databaseCheck struct {
 	tables           map[uint64]int64 // size in bytes of each table that exists
 	logs             int              // number of value logs, including empty ones
 	emptyLogs        []string         // names of empty value logs and of empty memory table logs
-	unlistedTables   []string         // names of the tables that are not in the manifest (see checkUnlisted)
+	unlistedTables   []string         // names of the tables that are not in the manifest (see checkUnlistedTables)
 	memtableLogs     []string         // names of memory table logs that are not empty
 	memtableVersions map[uint64]bool  // versions of the entries in memtableLogs
 	manifest         map[uint64]badger.TableManifest
 }
 
-func (l *databaseCheck) list() error {
+func (l *databaseCheck) listFiles() error {
 	files, err := os.ReadDir(l.folder)
 	if err != nil {
 		return err
@@ -186,12 +186,12 @@ func (l *databaseCheck) list() error {
 		if err != nil {
 			return err
 		}
-		l.add(f.Name(), info.Size())
+		l.recordFile(f.Name(), info.Size())
 	}
 	return nil
 }
 
-func (l *databaseCheck) add(name string, size int64) {
+func (l *databaseCheck) recordFile(name string, size int64) {
 	id, kind := salvage.FileKind(name)
 	switch kind {
 	case ".sst":
@@ -227,7 +227,7 @@ func (l *databaseCheck) readManifest(o badger.Options) error {
 // anyway.
 const wholeTables = 256 << 20
 
-func (l *databaseCheck) readTable(id uint64, t badger.TableManifest, total int64) (newest uint64, err error) {
+func (l *databaseCheck) checkTable(id uint64, t badger.TableManifest, total int64) (newest uint64, err error) {
 	blocks := salvage.LastBlock
 	switch {
 	// the blocks cannot be checked, because their checksums are those of the uncompressed data, and CheckTable does not
@@ -240,8 +240,8 @@ func (l *databaseCheck) readTable(id uint64, t badger.TableManifest, total int64
 	return salvage.CheckTable(filepath.Join(l.folder, salvage.TableName(id)), blocks)
 }
 
-// checkListed checks the tables that are in the manifest. It returns the highest version among their entries.
-func (l *databaseCheck) checkListed() (newest uint64, err error) {
+// checkListedTables checks the tables that are in the manifest. It returns the highest version among their entries.
+func (l *databaseCheck) checkListedTables() (newest uint64, err error) {
 	total := int64(0)
 	for _, size := range l.tables {
 		total += size
@@ -250,7 +250,7 @@ func (l *databaseCheck) checkListed() (newest uint64, err error) {
 		if _, there := l.tables[id]; !there {
 			return 0, damage(l.dir, fmt.Sprintf("%s is missing", salvage.TableName(id)), nil)
 		}
-		version, err := l.readTable(id, t, total)
+		version, err := l.checkTable(id, t, total)
 		if err != nil {
 			return 0, damage(l.dir, salvage.TableName(id), err)
 		}
@@ -259,11 +259,11 @@ func (l *databaseCheck) checkListed() (newest uint64, err error) {
 	return newest, nil
 }
 
-// checkUnlisted checks the tables that are not in the manifest, because Badger deletes them. After a crash, two kinds
+// checkUnlistedTables checks the tables that are not in the manifest, because Badger deletes them. After a crash, two kinds
 // of unlisted tables may be deleted. Tables that a compaction read or wrote contain no newer version than the listed
 // tables. Flushed memory tables contain newer ones, but the same entries are still in the log of the memory table.
 // Any other unlisted table means that the manifest is damaged.
-func (l *databaseCheck) checkUnlisted(newest uint64) error {
+func (l *databaseCheck) checkUnlistedTables(newest uint64) error {
 	for id := range l.tables {
 		if _, named := l.manifest[id]; named {
 			continue
@@ -278,8 +278,8 @@ func (l *databaseCheck) checkUnlisted(newest uint64) error {
 	return nil
 }
 
-// lostLog reports whether there is an empty value log, which may mean that blocks are lost.
-func (l *databaseCheck) lostLog() bool {
+// hasEmptyValueLog reports whether there is an empty value log, which may mean that blocks are lost.
+func (l *databaseCheck) hasEmptyValueLog() bool {
 	return slices.ContainsFunc(l.emptyLogs, func(name string) bool { return filepath.Ext(name) == salvage.ValueLog })
 }
 
@@ -302,9 +302,9 @@ func (l *databaseCheck) removeLeftovers() error {
 // newestBlocks is the number of blocks that Open reads to find out whether the end of the value log is missing.
 const newestBlocks = 16
 
-// checkReadable returns an error if one of the newest blocks or its undo data is unreadable. If all is set, it reads
+// checkBlocksReadable returns an error if one of the newest blocks or its undo data is unreadable. If all is set, it reads
 // all blocks.
-func (b *chainDB) checkReadable(all bool) error {
+func (b *chainDB) checkBlocksReadable(all bool) error {
 	return b.kv.view(func(s snapshot) error {
 		if all {
 			return readAll(s)

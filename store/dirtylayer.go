@@ -71,27 +71,29 @@ func newDirtyLayer(tip chain.Hash) *dirtyLayer {
 	return &dirtyLayer{coins: newCoinChanges(), filters: map[chain.Hash]*blockFilter{}, tip: tip}
 }
 
-// size returns the approximate number of blocks in the layer.
-func (l *dirtyLayer) size() int { return len(l.disconnected) + max(len(l.connected), len(l.unindexed)) }
+// blockCount returns the approximate number of blocks in the layer.
+func (l *dirtyLayer) blockCount() int {
+	return len(l.disconnected) + max(len(l.connected), len(l.unindexed))
+}
 
 // changesTip reports whether the layer contains a connected or disconnected block.
 func (l *dirtyLayer) changesTip() bool { return len(l.disconnected)+len(l.connected) > 0 }
 
-func (l *dirtyLayer) add(m move) {
-	l.addBlock(m)
-	l.apply(m)
-	l.updateWeight()
+func (l *dirtyLayer) addMove(m move) {
+	l.addMoveWithoutCoins(m)
+	l.applyCoinChanges(m)
+	l.updateMemoryEstimate()
 }
 
-// apply records the coin changes of a move.
-func (l *dirtyLayer) apply(m move) {
+// applyCoinChanges records the coin changes of a move.
+func (l *dirtyLayer) applyCoinChanges(m move) {
 	switch m.kind {
 	case connected:
 		l.mu.Lock()
 		defer l.mu.Unlock()
-		l.connect(m.block.height, m.diff)
+		l.recordConnectedCoins(m.block.height, m.diff)
 	case disconnected:
-		l.disconnect(m.diff)
+		l.recordDisconnectedCoins(m.diff)
 	case sideBranch:
 	}
 }
@@ -101,12 +103,12 @@ func (l *dirtyLayer) apply(m move) {
 // estimated memory use counts each changed coin as a new one. None of the moves may disconnect a block.
 func (l *dirtyLayer) addLazily(moves []move) {
 	for _, m := range moves {
-		l.addBlock(m)
+		l.addMoveWithoutCoins(m)
 	}
 	l.mu.Lock()
 	l.pending = append(l.pending, moves...)
 	l.mu.Unlock()
-	l.updateWeight()
+	l.updateMemoryEstimate()
 }
 
 // applyPending adds the coin changes of pending moves to the field coins.
@@ -114,7 +116,7 @@ func (l *dirtyLayer) applyPending() {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	for _, m := range l.pending {
-		l.connect(m.block.height, m.diff)
+		l.recordConnectedCoins(m.block.height, m.diff)
 	}
 	l.pending = nil
 }
@@ -129,8 +131,8 @@ func (l *dirtyLayer) rlockCoins() {
 	}
 }
 
-// updateWeight updates the layer's estimated memory use after the number of its coins has changed.
-func (l *dirtyLayer) updateWeight() {
+// updateMemoryEstimate updates the layer's estimated memory use after the number of its coins has changed.
+func (l *dirtyLayer) updateMemoryEstimate() {
 	l.mu.RLock()
 	defer l.mu.RUnlock()
 	n := l.coins.count
@@ -141,8 +143,8 @@ func (l *dirtyLayer) updateWeight() {
 	l.counted = n
 }
 
-// addBlock records a move in the layer, except for its coin changes.
-func (l *dirtyLayer) addBlock(m move) {
+// addMoveWithoutCoins records a move in the layer, except for its coin changes.
+func (l *dirtyLayer) addMoveWithoutCoins(m move) {
 	b := m.block
 	if _, there := l.filters[b.id]; !there {
 		l.filters[b.id] = b.filter
@@ -180,10 +182,10 @@ func (l *dirtyLayer) keepUnindexed(b unflushedBlock) {
 	l.unindexed = append(l.unindexed, b)
 }
 
-// connect records the coin changes of a connected block. The caller must hold mu.
-func (l *dirtyLayer) connect(height uint64, d chain.Diff) {
+// recordConnectedCoins records the coin changes of a connected block. The caller must hold mu.
+func (l *dirtyLayer) recordConnectedCoins(height uint64, d chain.Diff) {
 	for _, c := range d.Spent {
-		l.change(c, true).spentAt = height
+		l.findOrAddCoinChange(c, true).spentAt = height
 	}
 	for _, c := range d.Created {
 		if len(l.disconnected) > 0 { // without disconnected blocks, the layer cannot contain this coin yet
@@ -198,8 +200,8 @@ func (l *dirtyLayer) connect(height uint64, d chain.Diff) {
 	}
 }
 
-// change returns the record of a coin. If there is none, it adds one, and sets its field onDisk to the given value.
-func (l *dirtyLayer) change(c chain.Coin, below bool) *coinChange {
+// findOrAddCoinChange returns the record of a coin. If there is none, it adds one, and sets its field onDisk to the given value.
+func (l *dirtyLayer) findOrAddCoinChange(c chain.Coin, below bool) *coinChange {
 	if f := l.coins.find(c.OutPoint); f != nil {
 		return f
 	}
@@ -208,16 +210,16 @@ func (l *dirtyLayer) change(c chain.Coin, below bool) *coinChange {
 	return l.coins.add(c.OutPoint, f)
 }
 
-// disconnect records the coin changes of a disconnected block. d is the inverse of the block's diff. The layer must be
+// recordDisconnectedCoins records the coin changes of a disconnected block. d is the inverse of the block's diff. The layer must be
 // a new clone that no snapshot uses yet.
-func (l *dirtyLayer) disconnect(d chain.Diff) {
+func (l *dirtyLayer) recordDisconnectedCoins(d chain.Diff) {
 	for _, c := range d.Spent {
-		f := l.change(c, true)
+		f := l.findOrAddCoinChange(c, true)
 		f.undoCreation()
 		l.dropUnchanged(c.OutPoint, f)
 	}
 	for _, c := range d.Created {
-		f := l.change(c, false)
+		f := l.findOrAddCoinChange(c, false)
 		f.spentAt = 0
 		l.dropUnchanged(c.OutPoint, f)
 	}
@@ -240,9 +242,9 @@ func (l *dirtyLayer) clone() *dirtyLayer {
 	}
 }
 
-// coin returns the state of a coin in a snapshot whose tip is at height top. The first boolean reports whether the
+// coinAtHeight returns the state of a coin in a snapshot whose tip is at height top. The first boolean reports whether the
 // coin is unspent, and the second one whether the layer changes the coin at all.
-func (l *dirtyLayer) coin(o chain.OutPoint, top uint64) (c chain.Coin, there, known bool) {
+func (l *dirtyLayer) coinAtHeight(o chain.OutPoint, top uint64) (c chain.Coin, there, known bool) {
 	l.rlockCoins()
 	defer l.mu.RUnlock()
 	f := l.coins.find(o)
@@ -252,20 +254,20 @@ func (l *dirtyLayer) coin(o chain.OutPoint, top uint64) (c chain.Coin, there, kn
 	return f.coin(o), f.unspentAt(top), true
 }
 
-// records returns a copy of the list of coin records. The caller may read only the outpoints and owners in the
+// copyCoinRecords returns a copy of the list of coin records. The caller may read only the outpoints and owners in the
 // records, because these never change.
-func (l *dirtyLayer) records() coinChanges {
+func (l *dirtyLayer) copyCoinRecords() coinChanges {
 	l.rlockCoins()
 	defer l.mu.RUnlock()
 	return coinChanges{chunks: slices.Clone(l.coins.chunks)}
 }
 
-// keyValueAt returns a coin's database entry of the given kind, in a snapshot whose tip is at height top. The
+// coinEntryAt returns a coin's database entry of the given kind, in a snapshot whose tip is at height top. The
 // parameter at is the number of the coin's record. If the coin is spent or does not exist yet, the value is nil.
-func (l *dirtyLayer) keyValueAt(kind byte, at uint32, top uint64) keyValue {
+func (l *dirtyLayer) coinEntryAt(kind byte, at uint32, top uint64) keyValue {
 	l.rlockCoins()
 	defer l.mu.RUnlock()
-	r := l.coins.record(at)
+	r := l.coins.recordAt(at)
 	p := coinKeyValue(kind, r.coin(r.OutPoint))
 	if !r.unspentAt(top) {
 		p.value = nil
@@ -314,7 +316,7 @@ func (n *blockFilter) sort() {
 	})
 }
 
-func (n *blockFilter) has(name uint64) bool {
+func (n *blockFilter) hasKeyStart(name uint64) bool {
 	n.sort()
 	_, found := slices.BinarySearch(n.starts, name)
 	return found
@@ -337,5 +339,5 @@ func keyStart(b []byte) uint64 { return binary.BigEndian.Uint64(b) }
 // mayContain reports whether the block may have index keys that begin with a prefix. The prefix does not include the
 // kind of key. If it has less than 8 bytes, the result is always true.
 func (b *unflushedBlock) mayContain(prefix []byte) bool {
-	return len(prefix) < 8 || b.filter.has(keyStart(prefix))
+	return len(prefix) < 8 || b.filter.hasKeyStart(keyStart(prefix))
 }

@@ -83,7 +83,7 @@ func (d *diskBlocks) allocateLogs(b *batch) (done func(), err error) {
 	defer d.mu.Unlock()
 	bytes := logBytes(b)
 	for kind, n := range bytes {
-		if err := d.logs[kind].grow(n); err != nil {
+		if err := d.logs[kind].preallocate(n); err != nil {
 			return nil, err
 		}
 	}
@@ -120,7 +120,7 @@ func logBytes(b *batch) map[string]int64 {
 	return map[string]int64{memtableLog: b.weight.bytes + frame*b.weight.entries + end, salvage.ValueLog: values}
 }
 
-func (l *logBlocks) grow(bytes int64) error {
+func (l *logBlocks) preallocate(bytes int64) error {
 	if more := l.written + bytes - l.allocated; l.file != nil && more > 0 {
 		more = max(more, logStep)
 		if err := allocate(l.file, l.allocated, more); isFullDisk(err) {
@@ -132,8 +132,8 @@ func (l *logBlocks) grow(bytes int64) error {
 	return nil
 }
 
-// prepareFile is called before Badger maps a file for writing. If the file is new, it allocates the file's disk blocks.
-func (d *diskBlocks) prepareFile(name string) {
+// preallocateIfNew is called before Badger maps a file for writing. If the file is new, it allocates the file's disk blocks.
+func (d *diskBlocks) preallocateIfNew(name string) {
 	f, err := os.OpenFile(name, os.O_RDWR, 0)
 	if err != nil {
 		return
@@ -150,7 +150,7 @@ func (d *diskBlocks) prepareFile(name string) {
 		allocateWhenFree(f, 0, discardBytes)
 	case isNew:
 		allocateWhenFree(f, 0, info.Size())
-		d.extendManifest()
+		d.preallocateManifest()
 	}
 }
 
@@ -167,10 +167,10 @@ func (d *diskBlocks) startLog(f *os.File, kind string) {
 	allocateWhenFree(f, 0, size)
 }
 
-// extendManifest allocates disk blocks beyond the end of the manifest. Badger appends to the manifest without a
+// preallocateManifest allocates disk blocks beyond the end of the manifest. Badger appends to the manifest without a
 // memory map, so a full disk would not end the process. However, it could leave half a record at the end, and Badger
 // cannot read such a manifest.
-func (d *diskBlocks) extendManifest() {
+func (d *diskBlocks) preallocateManifest() {
 	f, err := os.OpenFile(filepath.Join(d.folder, badger.ManifestFilename), os.O_WRONLY, 0)
 	if err != nil {
 		return
@@ -203,6 +203,6 @@ func isFullDisk(err error) bool { return errors.Is(err, unix.ENOSPC) || errors.I
 func prepareMapping(fd int) {
 	name := pathOf(fd)
 	if d, ok := databases.Load(filepath.Dir(name)); ok {
-		d.(*diskBlocks).prepareFile(name)
+		d.(*diskBlocks).preallocateIfNew(name)
 	}
 }

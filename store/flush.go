@@ -16,9 +16,9 @@ const (
 	flushBytes   = 2 << 20 // maximum number of bytes in a transaction
 )
 
-// flushLayer writes the keys of a frozen layer, except for the last batch, which it returns. The caller must write
+// writeAllButLastBatch writes the keys of a frozen layer, except for the last batch, which it returns. The caller must write
 // that batch together with the flush marker.
-func (b *chainDB) flushLayer(l *dirtyLayer) (rest *batch, err error) {
+func (b *chainDB) writeAllButLastBatch(l *dirtyLayer) (rest *batch, err error) {
 	l.applyPending()
 	room := b.kv.batchLimit()
 	s := &batchWriter{kv: b.kv, next: newBatch(), limit: batchSize{
@@ -30,7 +30,7 @@ func (b *chainDB) flushLayer(l *dirtyLayer) (rest *batch, err error) {
 			return nil, err
 		}
 	}
-	if err := b.viewLatest(func(now snapshot) error { return s.writeDerived(now, l) }); err != nil {
+	if err := b.viewLatest(func(now snapshot) error { return s.writeHistoryAndIndexes(now, l) }); err != nil {
 		return nil, err
 	}
 	if err := s.flush(); err != nil {
@@ -113,9 +113,9 @@ func keyFraction(kind byte, o chain.OutPoint, f coinChange) int {
 	return int(first[0])<<8 | int(first[1])
 }
 
-// writeDerived writes the history entries and the entries in the transaction and spend indexes for the blocks in a
+// writeHistoryAndIndexes writes the history entries and the entries in the transaction and spend indexes for the blocks in a
 // layer. It derives them from the block bodies, which it reads from disk.
-func (s *batchWriter) writeDerived(now snapshot, l *dirtyLayer) error {
+func (s *batchWriter) writeHistoryAndIndexes(now snapshot, l *dirtyLayer) error {
 	off, due := map[uint64]chain.Hash{}, map[chain.Hash]bool{}
 	for _, b := range l.disconnected {
 		off[b.height] = b.id
@@ -126,7 +126,7 @@ func (s *batchWriter) writeDerived(now snapshot, l *dirtyLayer) error {
 	for _, on := range l.connected {
 		b, err := bodyOf(now, on.id)
 		if err == nil && due[on.id] {
-			err = s.writeIndex(b)
+			err = s.writeTxAndSpendIndex(b)
 			delete(due, on.id)
 		}
 		if err == nil {
@@ -141,7 +141,7 @@ func (s *batchWriter) writeDerived(now snapshot, l *dirtyLayer) error {
 			return err
 		}
 	}
-	return s.writeIndexes(now, due)
+	return s.indexStoredBlocks(now, due)
 }
 
 // writeHistory updates the history at one height. It deletes the items of the block that was disconnected at this
@@ -178,8 +178,8 @@ func (s *batchWriter) writeHistory(
 	return nil
 }
 
-// writeIndex writes the entries of a block in the transaction and spend indexes.
-func (s *batchWriter) writeIndex(b chain.CheckedBlock) error {
+// writeTxAndSpendIndex writes the entries of a block in the transaction and spend indexes.
+func (s *batchWriter) writeTxAndSpendIndex(b chain.CheckedBlock) error {
 	for _, key := range bodyKeys(b) {
 		if err := s.add(keyValue{key, []byte{}}); err != nil {
 			return err
@@ -188,11 +188,11 @@ func (s *batchWriter) writeIndex(b chain.CheckedBlock) error {
 	return nil
 }
 
-func (s *batchWriter) writeIndexes(now snapshot, ids map[chain.Hash]bool) error {
+func (s *batchWriter) indexStoredBlocks(now snapshot, ids map[chain.Hash]bool) error {
 	for id := range ids {
 		b, err := bodyOf(now, id)
 		if err == nil {
-			err = s.writeIndex(b)
+			err = s.writeTxAndSpendIndex(b)
 		}
 		if err != nil {
 			return err

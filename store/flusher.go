@@ -40,7 +40,7 @@ func (f *flusher) run() {
 		case <-f.full:
 		case <-pause.C:
 		}
-		if f.book.flushAside() != nil { // if the flush failed, but not because of a full disk, the next commit returns the error
+		if f.book.flushAlongsideCommits() != nil { // if the flush failed, but not because of a full disk, the next commit returns the error
 			pause.Reset(flushRetry)
 		}
 	}

@@ -34,13 +34,13 @@ func (t *flushTracker) setUnflushed(layers []*dirtyLayer) {
 	defer t.mu.Unlock()
 	t.due.Blocks, t.due.Bytes = 0, 0
 	for _, l := range layers {
-		t.due.Blocks += l.size()
+		t.due.Blocks += l.blockCount()
 		t.due.Bytes += l.weight
 	}
 }
 
-// countFlush records the duration and the result of a flush.
-func (t *flushTracker) countFlush(began time.Time, err error) {
+// recordFlush records the duration and the result of a flush.
+func (t *flushTracker) recordFlush(began time.Time, err error) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	t.due.Took += time.Since(began)

@@ -76,11 +76,11 @@ func (b *Badger) openForWriting() error {
 	if b.closed || b.readOnly == nil {
 		return nil
 	}
-	b.readers.release()
+	b.readers.releaseSnapshots()
 	b.latest.replace(nil)
-	err := b.files.closeDatabase()
+	err := b.files.closeWithoutHanging()
 	if err == nil {
-		err = b.reopen()
+		err = b.reopenWritable()
 	}
 	if err != nil {
 		err = nameRefusal(b.cfg.Dir, err)
@@ -88,11 +88,11 @@ func (b *Badger) openForWriting() error {
 		b.markBroken(err)
 		return errors.Join(err, b.files.lock.Release())
 	}
-	b.readers.renew(&b.latest)
+	b.readers.renewSnapshots(&b.latest)
 	return nil
 }
 
-func (b *Badger) reopen() error {
+func (b *Badger) reopenWritable() error {
 	b.cfg.full, b.readOnly = nil, nil
 	if err := b.files.open(b.cfg); err != nil {
 		return err
@@ -102,8 +102,8 @@ func (b *Badger) reopen() error {
 		return err
 	}
 	if err := b.startWriteBack(b.cfg); err != nil {
-		return errors.Join(err, b.files.closeDatabase())
+		return errors.Join(err, b.files.closeWithoutHanging())
 	}
-	b.files.report(b.markBroken)
+	b.files.setFailureHandler(b.markBroken)
 	return nil
 }

@@ -41,9 +41,9 @@ func holdFolder(dir, path string) (*heldFolder, error) {
 	return &heldFolder{path: path, handle: f, opened: opened, gone: &GoneError{Dir: dir}}, nil
 }
 
-// check returns a *GoneError if the folder is no longer at its path. Badger would not notice that: it would continue
+// checkStillAtPath returns a *GoneError if the folder is no longer at its path. Badger would not notice that: it would continue
 // to write to deleted files, and create new files in any other folder at that path.
-func (h *heldFolder) check() error {
+func (h *heldFolder) checkStillAtPath() error {
 	now, err := os.Stat(h.path)
 	if os.IsNotExist(err) || err == nil && !os.SameFile(h.opened, now) {
 		return h.gone
@@ -51,9 +51,9 @@ func (h *heldFolder) check() error {
 	return nil
 }
 
-// watch starts a goroutine that calls the function report if the folder is gone. Without it, a store that writes
+// watchForRemoval starts a goroutine that calls setFailureHandler if the folder is gone. Without it, a store that writes
 // nothing would not notice that.
-func (h *heldFolder) watch(report func(error)) {
+func (h *heldFolder) watchForRemoval(report func(error)) {
 	h.quit, h.done = make(chan struct{}), make(chan struct{})
 	go func() {
 		defer close(h.done)
@@ -65,7 +65,7 @@ func (h *heldFolder) watch(report func(error)) {
 				return
 			case <-tick.C:
 			}
-			if err := h.check(); err != nil {
+			if err := h.checkStillAtPath(); err != nil {
 				report(err)
 				return
 			}

@@ -10,17 +10,17 @@ import (
 // TxBlocks returns the ids of the stored blocks that contain a transaction, on any branch. The transaction may be a
 // coinbase. The ids are sorted.
 func (r queries) TxBlocks(tx chain.Hash) ([]chain.Hash, error) {
-	return r.ids(keysTx(tx))
+	return r.idsAfterPrefix(keysTx(tx))
 }
 
 // Spenders returns the ids of the transactions that spend an output, in stored blocks on any branch. These
 // transactions conflict with each other. The ids are sorted.
 func (r queries) Spenders(o chain.OutPoint) ([]chain.Hash, error) {
-	return r.ids(keysSpend(o))
+	return r.idsAfterPrefix(keysSpend(o))
 }
 
-// ids returns the ids that follow the given prefix in the keys of the database, without duplicates.
-func (r queries) ids(prefix []byte) (ids []chain.Hash, err error) {
+// idsAfterPrefix returns the ids that follow the given prefix in the keys of the database, without duplicates.
+func (r queries) idsAfterPrefix(prefix []byte) (ids []chain.Hash, err error) {
 	err = r.view(func(s snapshot) error {
 		return s.each(span{prefix: prefix, keys: true}, func(key, _ []byte) error {
 			id := chain.Hash(key[len(prefix) : len(prefix)+32])

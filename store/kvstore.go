@@ -66,17 +66,17 @@ func newBatch() *batch { return &batch{changes: map[string]change{}} }
 
 // put sets the value of a key that may already exist.
 func (b *batch) put(key, value []byte) {
-	b.set(string(key), change{value: nonNil(value)})
+	b.recordChange(string(key), change{value: nonNil(value)})
 }
 
-// add sets the value of a key that does not exist yet. If the same batch later removes the key, the two changes
+// putNew sets the value of a key that does not exist yet. If the same batch later removes the key, the two changes
 // cancel each other out.
-func (b *batch) add(key, value []byte) {
-	b.set(string(key), change{value: nonNil(value), fresh: true})
+func (b *batch) putNew(key, value []byte) {
+	b.recordChange(string(key), change{value: nonNil(value), fresh: true})
 }
 
 // remove deletes an existing key.
-func (b *batch) remove(key []byte) { b.set(string(key), change{}) }
+func (b *batch) remove(key []byte) { b.recordChange(string(key), change{}) }
 
 // each calls f for every change in the batch. If the value is nil, the change deletes the key.
 func (b *batch) each(f func(key, value []byte) error) error {
@@ -85,11 +85,11 @@ func (b *batch) each(f func(key, value []byte) error) error {
 			return err
 		}
 	}
-	return b.eachChange(f)
+	return b.eachChangeExceptRun(f)
 }
 
-// eachChange is like each, but skips the additional entries in the field run.
-func (b *batch) eachChange(f func(key, value []byte) error) error {
+// eachChangeExceptRun is like each, but skips the additional entries in the field run.
+func (b *batch) eachChangeExceptRun(f func(key, value []byte) error) error {
 	for key, c := range b.changes {
 		if err := f([]byte(key), c.value); err != nil {
 			return err
@@ -118,7 +118,7 @@ func nonNil(value []byte) []byte {
 	return value
 }
 
-func (b *batch) set(key string, c change) {
+func (b *batch) recordChange(key string, c change) {
 	old, known := b.changes[key]
 	if known {
 		c.fresh = old.fresh
@@ -135,7 +135,7 @@ func (b *batch) set(key string, c change) {
 // merge adds the changes of a later batch to b.
 func (b *batch) merge(later *batch) {
 	for key, c := range later.changes {
-		b.set(key, c)
+		b.recordChange(key, c)
 	}
 }
 

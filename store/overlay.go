@@ -38,7 +38,7 @@ func (m *overlaySnapshot) get(key []byte) ([]byte, error) {
 	case !isDerived(key[0]):
 		return m.snapshot.get(key)
 	case key[0] == kindCoin:
-		return m.coin(key)
+		return m.encodedCoin(key)
 	}
 	more := m.unflushedEntries(span{prefix: key})
 	for {
@@ -57,10 +57,10 @@ func (m *overlaySnapshot) get(key []byte) ([]byte, error) {
 	}
 }
 
-func (m *overlaySnapshot) coin(key []byte) ([]byte, error) {
+func (m *overlaySnapshot) encodedCoin(key []byte) ([]byte, error) {
 	o := readOutPoint(key[1:])
 	for _, v := range slices.Backward(m.layers) {
-		if c, there, known := v.coin(o, v.top); there {
+		if c, there, known := v.coinAtHeight(o, v.top); there {
 			return encodeCoin(c), nil
 		} else if known {
 			return nil, nil
@@ -75,7 +75,7 @@ func (m *overlaySnapshot) each(s span, f func(key, value []byte) error) error {
 		return m.snapshot.each(s, f)
 	}
 	w := mergeIterator{span: s, next: m.unflushedEntries(s), f: f}
-	if err := m.snapshot.each(s, w.visitDisk); err != nil {
+	if err := m.snapshot.each(s, w.mergeDiskEntry); err != nil {
 		return err
 	}
 	_, err := w.emitUpTo(nil)
@@ -98,7 +98,7 @@ type mergeIterator struct {
 	f         func(key, value []byte) error
 }
 
-func (w *mergeIterator) visitDisk(key, value []byte) error {
+func (w *mergeIterator) mergeDiskEntry(key, value []byte) error {
 	replaced, err := w.emitUpTo(key)
 	if err != nil || replaced {
 		return err

@@ -60,7 +60,7 @@ func (p *plan) get(key []byte) ([]byte, error) {
 // otherwise to a new batch.
 func (p *plan) addStep(s node.Step) error {
 	p.step = newBatch()
-	if err := p.change(s); err != nil {
+	if err := p.addStepChanges(s); err != nil {
 		return err
 	}
 	if n := len(p.batches); n > 0 && p.batches[n-1].weight.plus(p.step.weight).fits(p.limit) {
@@ -73,7 +73,7 @@ func (p *plan) addStep(s node.Step) error {
 	return nil
 }
 
-func (p *plan) change(s node.Step) error {
+func (p *plan) addStepChanges(s node.Step) error {
 	for _, b := range s.Bodies {
 		p.bodies[b.ID()] = b
 	}
@@ -83,7 +83,7 @@ func (p *plan) change(s node.Step) error {
 		}
 	}
 	for _, b := range s.Bodies {
-		if err := p.checkStored(b.ID()); err != nil {
+		if err := p.checkEntryComplete(b.ID()); err != nil {
 			return err
 		}
 	}
@@ -91,7 +91,7 @@ func (p *plan) change(s node.Step) error {
 		return err
 	}
 	for _, id := range s.Condemned {
-		if err := p.condemn(id); err != nil {
+		if err := p.condemnAndDeleteBody(id); err != nil {
 			return err
 		}
 	}
@@ -117,10 +117,10 @@ func (p *plan) addEntry(e node.Entry, tip chain.Hash) error {
 	case known && old.Status == node.Condemned:
 		return logicError("entry %v is condemned and cannot become complete", id)
 	case known:
-		return p.condemn(id)
+		return p.condemnAndDeleteBody(id)
 	}
-	p.step.add(keyEntry(id), encodeEntry(e))
-	p.step.add(keyEntryAt(e.State.Height, id), nil)
+	p.step.putNew(keyEntry(id), encodeEntry(e))
+	p.step.putNew(keyEntryAt(e.State.Height, id), nil)
 	if e.Status == node.Condemned {
 		return nil
 	}
@@ -131,8 +131,8 @@ func (p *plan) addEntry(e node.Entry, tip chain.Hash) error {
 	return p.write(b, e.State, tip)
 }
 
-// checkStored returns an error unless the block has a complete entry. Only such blocks may have a stored body.
-func (p *plan) checkStored(id chain.Hash) error {
+// checkEntryComplete returns an error unless the block has a complete entry. Only such blocks may have a stored body.
+func (p *plan) checkEntryComplete(id chain.Hash) error {
 	e, err := p.entry(id)
 	if errors.Is(err, node.ErrUnknown) || err == nil && e.Status != node.Complete {
 		return logicError("body %v has no complete entry", id)
@@ -143,16 +143,16 @@ func (p *plan) checkStored(id chain.Hash) error {
 // write adds the body of a block to the current step. It also adds the block's entries in the transaction and spend
 // indexes, unless the write-back cache will write them later.
 func (p *plan) write(b chain.CheckedBlock, s chain.State, tip chain.Hash) error {
-	p.step.add(keyBody(s.ID), b.Raw())
+	p.step.putNew(keyBody(s.ID), b.Raw())
 	switch {
 	case p.unflushed == nil:
 		for _, key := range bodyKeys(b) {
-			p.step.add(key, nil)
+			p.step.putNew(key, nil)
 		}
 	case s.ID == tip:
 		p.fresh[s.ID] = true
 	default:
-		p.step.add(keyUnindexed(s.ID), nil)
+		p.step.putNew(keyUnindexed(s.ID), nil)
 		return p.addMove(move{kind: sideBranch, block: unflushedBlock{id: s.ID, height: s.Height}, tip: tip})
 	}
 	return nil
@@ -172,9 +172,9 @@ func (p *plan) addMove(m move) error {
 	return nil
 }
 
-// condemn marks an entry as condemned. It also deletes the block's body and index entries, because an invalid block
+// condemnAndDeleteBody marks an entry as condemned. It also deletes the block's body and index entries, because an invalid block
 // confirms no transactions and spends no coins.
-func (p *plan) condemn(id chain.Hash) error {
+func (p *plan) condemnAndDeleteBody(id chain.Hash) error {
 	e, err := p.entry(id)
 	switch {
 	case errors.Is(err, node.ErrUnknown):
@@ -221,16 +221,16 @@ func (p *plan) planTipMove(s node.Step) error {
 	case err != nil:
 		return err
 	case s.Undo:
-		return p.disconnect(old, next, s.Diff)
+		return p.disconnectTip(old, next, s.Diff)
 	case old.State.ID != next.State.ID:
-		return p.connect(old, next, s.Diff)
+		return p.connectBlock(old, next, s.Diff)
 	case len(s.Diff.Spent)+len(s.Diff.Created) > 0:
 		return logicError("the coins change, but the tip %v does not", s.Tip)
 	}
 	return nil
 }
 
-func (p *plan) connect(old, next node.Entry, d chain.Diff) error {
+func (p *plan) connectBlock(old, next node.Entry, d chain.Diff) error {
 	if next.Header.Prev != old.State.ID || next.State.Height != old.State.Height+1 {
 		return logicError("%v at height %d is not a child of the tip %v at height %d",
 			next.State.ID, next.State.Height, old.State.ID, old.State.Height)
@@ -249,7 +249,7 @@ func (p *plan) writeTip(s chain.State, prev chain.Hash, d chain.Diff) error {
 		return err
 	}
 	p.step.put(keyTip, id[:])
-	p.step.add(keyHeight(s.Height), id[:])
+	p.step.putNew(keyHeight(s.Height), id[:])
 	if p.unflushed != nil {
 		p.unflushed.active++
 		fresh := p.fresh[id]
@@ -264,9 +264,9 @@ func (p *plan) writeTip(s chain.State, prev chain.Hash, d chain.Diff) error {
 		return err
 	}
 	for key, item := range historyItems(b, s.Height) {
-		p.step.add(keyHistory(key.owner, key.at), encodeItem(item))
+		p.step.putNew(keyHistory(key.owner, key.at), encodeItem(item))
 	}
-	p.apply(d)
+	p.applyCoinDiff(d)
 	return nil
 }
 
@@ -276,7 +276,7 @@ func (p *plan) writeDiff(id chain.Hash, d chain.Diff) error {
 	before, err := p.diff(id)
 	switch {
 	case errors.Is(err, node.ErrUnknown):
-		p.step.add(keyDiff(id), encodeDiff(id, d))
+		p.step.putNew(keyDiff(id), encodeDiff(id, d))
 		return nil
 	case err == nil && !sameDiff(before, d):
 		return logicError("the undo data of %v differs from that of its first connection", id)
@@ -292,12 +292,12 @@ func (p *plan) writeFlushMarker(tip chain.Hash) error {
 	if err != nil || marked != nil {
 		return err
 	}
-	p.step.add(keyFlushed, bytes.Clone(tip[:]))
+	p.step.putNew(keyFlushed, bytes.Clone(tip[:]))
 	return nil
 }
 
-// disconnectLater leaves the index changes for a disconnected block to the write-back cache, which writes them later.
-func (p *plan) disconnectLater(old, next chain.State, d chain.Diff) error {
+// deferDisconnectIndexes leaves the index changes for a disconnected block to the write-back cache, which writes them later.
+func (p *plan) deferDisconnectIndexes(old, next chain.State, d chain.Diff) error {
 	if err := p.writeFlushMarker(old.ID); err != nil {
 		return err
 	}
@@ -317,7 +317,7 @@ func (p *plan) disconnectLater(old, next chain.State, d chain.Diff) error {
 	return p.addMove(move{kind: disconnected, block: unflushedBlock{id: old.ID, height: old.Height}, diff: d, tip: next.ID})
 }
 
-func (p *plan) disconnect(old, next node.Entry, d chain.Diff) error {
+func (p *plan) disconnectTip(old, next node.Entry, d chain.Diff) error {
 	id := old.State.ID
 	if old.Header.Prev != next.State.ID {
 		return logicError("%v is not the parent of the disconnected block %v", next.State.ID, id)
@@ -332,7 +332,7 @@ func (p *plan) disconnect(old, next node.Entry, d chain.Diff) error {
 	p.step.put(keyTip, next.State.ID[:])
 	p.step.remove(keyHeight(old.State.Height))
 	if p.unflushed != nil {
-		return p.disconnectLater(old.State, next.State, d)
+		return p.deferDisconnectIndexes(old.State, next.State, d)
 	}
 	b, err := p.body(id)
 	if err != nil {
@@ -341,18 +341,18 @@ func (p *plan) disconnect(old, next node.Entry, d chain.Diff) error {
 	for key := range historyItems(b, old.State.Height) {
 		p.step.remove(keyHistory(key.owner, key.at))
 	}
-	p.apply(d)
+	p.applyCoinDiff(d)
 	return nil
 }
 
-func (p *plan) apply(d chain.Diff) {
+func (p *plan) applyCoinDiff(d chain.Diff) {
 	for _, c := range d.Spent {
 		p.step.remove(keyCoin(c.OutPoint))
 		p.step.remove(keyOwned(c.Owner, c.OutPoint))
 	}
 	for _, c := range d.Created {
-		p.step.add(keyCoin(c.OutPoint), encodeCoin(c))
-		p.step.add(keyOwned(c.Owner, c.OutPoint), appendCoin(nil, c))
+		p.step.putNew(keyCoin(c.OutPoint), encodeCoin(c))
+		p.step.putNew(keyOwned(c.Owner, c.OutPoint), appendCoin(nil, c))
 	}
 }
 

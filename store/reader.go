@@ -42,13 +42,13 @@ func (r *Reader) withSnapshot(f func(snapshot) error) error {
 // store is already closed, Close does nothing.
 func (r *Reader) Close() {
 	_ = r.book.whileOpen(func() error {
-		r.end()
+		r.releaseSnapshot()
 		r.book.readers.drop(r)
 		return nil
 	})
 }
 
-func (r *Reader) end() {
+func (r *Reader) releaseSnapshot() {
 	r.busy.Lock()
 	defer r.busy.Unlock()
 	if r.free != nil {
@@ -78,16 +78,16 @@ func (o *readers) drop(r *Reader) {
 	delete(o.all, r)
 }
 
-// release releases the snapshots of all Readers, before the database is reopened. No call of a Reader may be in
+// releaseSnapshots releases the snapshots of all Readers, before the database is reopened. No call of a Reader may be in
 // progress.
-func (o *readers) release() {
+func (o *readers) releaseSnapshots() {
 	for r := range o.all {
 		r.free()
 	}
 }
 
-// renew gives all Readers the latest snapshot. Its content is the same as that of their previous one.
-func (o *readers) renew(s *latestSnapshot) {
+// renewSnapshots gives all Readers the latest snapshot. Its content is the same as that of their previous one.
+func (o *readers) renewSnapshots(s *latestSnapshot) {
 	for r := range o.all {
 		h := s.acquire()
 		r.hold, r.free = h.snapshot, func() { s.release(h) }
@@ -99,7 +99,7 @@ func (o *readers) closeAll() {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	for r := range o.all {
-		r.end()
+		r.releaseSnapshot()
 	}
 	o.all = nil
 }

@@ -71,13 +71,13 @@ func openRebuild(c Config) (*Rebuild, error) {
 		return nil, err
 	}
 	r := &Rebuild{cfg: c, lock: lock, old: filepath.Join(c.Dir, databaseFolder), named: map[string]namedValue{}}
-	if err := r.start(); err != nil {
+	if err := r.scanOldAndOpenNew(); err != nil {
 		return nil, errors.Join(err, r.Close())
 	}
 	return r, nil
 }
 
-func (r *Rebuild) start() error {
+func (r *Rebuild) scanOldAndOpenNew() error {
 	var damage *DamageError
 	m, err := mark(r.cfg)
 	if err != nil && !errors.As(err, &damage) { // a Rebuild does not need the mark file, because the blocks also identify the network
@@ -88,7 +88,7 @@ func (r *Rebuild) start() error {
 			return err
 		}
 	}
-	if err := r.read(); err != nil {
+	if err := r.scanOldDatabase(); err != nil {
 		return err
 	}
 	if r.db, err = openNew(r.cfg); err == nil {
@@ -116,8 +116,8 @@ func (r *Rebuild) checkDiskSpace() error {
 	return freeSpaceOf(r.cfg).require(intakeRoom + uint64(share*float64(r.holds)))
 }
 
-// read finds the block bodies, the named values and the tip in the old database.
-func (r *Rebuild) read() (err error) {
+// scanOldDatabase finds the block bodies, the named values and the tip in the old database.
+func (r *Rebuild) scanOldDatabase() (err error) {
 	bodies := map[chain.Hash]*bodyNode{}
 	newest := map[string]uint64{}
 	r.Broken, err = salvage.ReadEntries(r.old, []byte{kindBody, kindNamed, kindTip}, func(e salvage.Entry) error {
@@ -255,10 +255,10 @@ func (r *Rebuild) Blocks() iter.Seq2[Raw, error] {
 // the old database's folder. If some blocks were not recovered, set damaged; the name then contains "damaged". If a
 // crash interrupts the replacement, the next open completes it.
 func (r *Rebuild) Finish(now time.Time, damaged bool) (aside string, err error) {
-	if err := r.copyNamed(); err != nil {
+	if err := r.copyNamedValues(); err != nil {
 		return "", err
 	}
-	if err := r.closeNew(); err != nil {
+	if err := r.closeNewDatabase(); err != nil {
 		return "", fmt.Errorf("close the new database: %w", err)
 	}
 	word := "old"
@@ -287,8 +287,8 @@ func freeName(dir, name string) string {
 	}
 }
 
-func (r *Rebuild) copyNamed() error {
-	if err := r.forgetNamed(); err != nil {
+func (r *Rebuild) copyNamedValues() error {
+	if err := r.planObsoleteDeletes(); err != nil {
 		return err
 	}
 	for key, v := range r.named {
@@ -306,9 +306,9 @@ func (r *Rebuild) copyNamed() error {
 	return nil
 }
 
-// forgetNamed plans to delete obsolete named values from the new database: those that an interrupted Rebuild has
+// planObsoleteDeletes plans to delete obsolete named values from the new database: those that an interrupted Rebuild has
 // copied, but that the old database no longer contains.
-func (r *Rebuild) forgetNamed() error {
+func (r *Rebuild) planObsoleteDeletes() error {
 	return r.db.eachKey(kindNamed, func(key []byte) error {
 		if _, there := r.named[string(key)]; !there {
 			r.named[string(key)] = namedValue{gone: true}
@@ -317,7 +317,7 @@ func (r *Rebuild) forgetNamed() error {
 	})
 }
 
-func (r *Rebuild) closeNew() (err error) {
+func (r *Rebuild) closeNewDatabase() (err error) {
 	if r.db != nil {
 		err = r.db.Close()
 		r.db = nil
@@ -326,7 +326,7 @@ func (r *Rebuild) closeNew() (err error) {
 }
 
 // Close closes the new database and releases the lock on the folder.
-func (r *Rebuild) Close() error { return errors.Join(r.closeNew(), r.lock.Release()) }
+func (r *Rebuild) Close() error { return errors.Join(r.closeNewDatabase(), r.lock.Release()) }
 
 // finishSwap puts the new database in the place of the old one. If a crash has interrupted an earlier call at any
 // step, finishSwap continues from there.

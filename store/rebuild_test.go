@@ -152,7 +152,7 @@ func TestOpenCompletesInterruptedRebuildSwap(t *testing.T) {
 		c := Config{Dir: dir, Params: p}
 		r := startRebuild(t, p, dir)
 		copyBlocks(t, p, r.Store(), r.Blocks(), 1000)
-		if err := r.copyNamed(); err != nil {
+		if err := r.copyNamedValues(); err != nil {
 			t.Fatal(err)
 		}
 		if err := r.Close(); err != nil {

@@ -52,7 +52,7 @@ type recovery struct {
 func (b *chainDB) recoverUnflushed() error {
 	b.writing.Lock()
 	defer b.writing.Unlock()
-	from, first, second, aside, err := b.interruptedFlush()
+	from, first, second, aside, err := b.findUnflushedBlocks()
 	if err != nil {
 		return err
 	}
@@ -83,10 +83,10 @@ func (b *chainDB) recoverUnflushed() error {
 	return f.flushAll()
 }
 
-// interruptedFlush returns the blocks whose index changes were not flushed before a crash: those on the path from the
+// findUnflushedBlocks returns the blocks whose index changes were not flushed before a crash: those on the path from the
 // flush marker to the flush target, those on the path from there to the tip, and other blocks that lack transaction
 // and spend indexes. It also returns the flush marker, from.
-func (b *chainDB) interruptedFlush() (from chain.Hash, first, second chainPath, aside []chain.Hash, err error) {
+func (b *chainDB) findUnflushedBlocks() (from chain.Hash, first, second chainPath, aside []chain.Hash, err error) {
 	err = b.viewLatest(func(s snapshot) error {
 		ends := make([]chain.Hash, 3)
 		for i, key := range [][]byte{keyTip, keyFlushed, keyFlushTarget} {
@@ -160,7 +160,7 @@ func (f *recovery) replay(w chainPath) error {
 // it.
 func (f *recovery) replayBlock(due unflushedBlock, kind moveKind) error {
 	m := move{kind: kind, block: due, tip: due.id, fresh: true}
-	if err := f.viewLatest(func(s snapshot) error { return m.read(s) }); err != nil {
+	if err := f.viewLatest(func(s snapshot) error { return m.loadBlockAndChanges(s) }); err != nil {
 		return err
 	}
 	l := f.activeLayer()
@@ -172,7 +172,7 @@ func (f *recovery) replayBlock(due unflushedBlock, kind moveKind) error {
 	if kind == sideBranch {
 		m.tip = l.tip
 	}
-	l.add(m)
+	l.addMove(m)
 	f.tip = l.tip
 	if f.done++; f.done < f.all && !f.within.isHalfFull(l) {
 		return nil
@@ -184,8 +184,8 @@ func (f *recovery) replayBlock(due unflushedBlock, kind moveKind) error {
 	return nil
 }
 
-// read reads the stored block of a move, and derives the changes that the move makes.
-func (m *move) read(s snapshot) error {
+// loadBlockAndChanges reads the stored block of a move, and derives the changes that the move makes.
+func (m *move) loadBlockAndChanges(s snapshot) error {
 	b, err := bodyOf(s, m.block.id)
 	if err != nil {
 		return err

@@ -136,7 +136,7 @@ func TestLargestBlockOfCustomNetworkCanBeStored(t *testing.T) {
 // fits commits a step that must be one transaction.
 func fits(t *testing.T, b *Badger, step node.Step) {
 	t.Helper()
-	planned, err := b.plan([]node.Step{step}, nil)
+	planned, err := b.planCommit([]node.Step{step}, nil)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -159,14 +159,14 @@ func TestBatchSizeEstimateMatchesBadgerLimit(t *testing.T) {
 			full := newBatch()
 			for n := 0; full.weight.plus(batchSize{1, entrySize(string(make([]byte, 32)), make([]byte, length))}).fits(room); n++ {
 				key := number('k', n)
-				full.add(key[:], make([]byte, length))
+				full.putNew(key[:], make([]byte, length))
 			}
 			if err := b.kv.write(full); err != nil {
 				t.Errorf("%v is full and does not fit: %v", full.weight, err)
 			}
 			for n := range 2000 {
 				key := number('m', n)
-				full.add(key[:], make([]byte, length))
+				full.putNew(key[:], make([]byte, length))
 			}
 			if err := b.kv.write(full); !errors.Is(err, badger.ErrTxnTooBig) {
 				t.Errorf("%v is too much and fits: %v", full.weight, err)
@@ -183,7 +183,7 @@ func TestBlockBodiesBarelyCountTowardBatchSize(t *testing.T) {
 	many := newBatch()
 	for n := range room.bytes/valueThreshold + 1 {
 		key := number('k', int(n))
-		many.add(key[:], make([]byte, valueThreshold))
+		many.putNew(key[:], make([]byte, valueThreshold))
 	}
 	if !many.weight.fits(room) {
 		t.Errorf("%v does not fit %v", many.weight, room)
@@ -206,11 +206,11 @@ func TestDatabaseOptionsEnableSyncedWrites(t *testing.T) {
 func TestBatchWritesOnlyNetChanges(t *testing.T) {
 	key, other := []byte("k"), []byte("o")
 	a := newBatch()
-	a.add(key, []byte("v"))
+	a.putNew(key, []byte("v"))
 	a.remove(other)
 	later := newBatch()
 	later.remove(key)
-	later.add(other, []byte("w"))
+	later.putNew(other, []byte("w"))
 	a.merge(later)
 	if _, there := a.changes["k"]; there {
 		t.Error("a key that came and went is written")

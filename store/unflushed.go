@@ -38,13 +38,13 @@ func (s span) singleBatchSource(derive func(prefix []byte, note func(key, value 
 			return nil, nil
 		}
 		done = true
-		return s.gather(derive)
+		return s.collectSortedEntries(derive)
 	}
 }
 
-// gather collects the entries that the function derive passes to its callback. It returns those in the span, sorted
+// collectSortedEntries collects the entries that the function derive passes to its callback. It returns those in the span, sorted
 // by key. If a key occurs several times, the last value counts.
-func (s span) gather(derive func(prefix []byte, note func(key, value []byte)) error) ([]keyValue, error) {
+func (s span) collectSortedEntries(derive func(prefix []byte, note func(key, value []byte)) error) ([]keyValue, error) {
 	changes := map[string][]byte{}
 	low, high := s.bounds()
 	err := derive(s.prefix[1:], func(key, value []byte) {
@@ -86,7 +86,7 @@ func (m *overlaySnapshot) unflushedSpends(prefix []byte, note func(key, value []
 	prefix = prefix[:min(len(prefix), outPointBytes)]
 	for _, v := range m.layers {
 		for _, due := range v.unindexed {
-			if len(prefix) == outPointBytes && !due.filter.has(outPointHash(readOutPoint(prefix))) {
+			if len(prefix) == outPointBytes && !due.filter.hasKeyStart(outPointHash(readOutPoint(prefix))) {
 				continue
 			}
 			b, err := blockOf(m.snapshot, due.id)
@@ -153,7 +153,7 @@ func (m *overlaySnapshot) unflushedHistory(s span) entrySource {
 			}
 			now := list[:n]
 			list = list[n:]
-			pairs, err := s.gather(func(prefix []byte, note func(key, value []byte)) error {
+			pairs, err := s.collectSortedEntries(func(prefix []byte, note func(key, value []byte)) error {
 				return m.historyChanges(now, prefix, note)
 			})
 			if err != nil || len(pairs) > 0 {
@@ -221,7 +221,7 @@ func (m *overlaySnapshot) unflushedCoins(s span) entrySource {
 		pairs = pairs[:0] // the slice can be reused, because the caller no longer needs the entries from the previous call
 		for len(list) > 0 && len(pairs) < chunkRecords {
 			v := m.layers[list[0].layer]
-			p := v.keyValueAt(s.prefix[0], list[0].at, v.top)
+			p := v.coinEntryAt(s.prefix[0], list[0].at, v.top)
 			list = list[1:]
 			if bytes.Compare(p.key, low) >= 0 && bytes.Compare(p.key, high) <= 0 && !bytes.Equal(p.key, last) {
 				pairs, last = append(pairs, p), p.key
@@ -247,9 +247,9 @@ func (m *overlaySnapshot) coinRefs(s span) (list []coinRef) {
 		if kind == kindOwned && !v.mayContain(s.prefix[1:]) {
 			continue
 		}
-		known[i] = v.records()
+		known[i] = v.copyCoinRecords()
 		for at, r := range known[i].records() {
-			if r.hasPrefix(s.prefix) {
+			if r.keyMayHavePrefix(s.prefix) {
 				list = append(list, coinRef{keyStart(r.keyStart(kind)), int32(i), at})
 			}
 		}
@@ -257,7 +257,7 @@ func (m *overlaySnapshot) coinRefs(s span) (list []coinRef) {
 	slices.SortFunc(list, func(a, b coinRef) int {
 		c := cmp.Compare(a.start, b.start)
 		if c == 0 {
-			c = known[a.layer].record(a.at).compare(known[b.layer].record(b.at), kind)
+			c = known[a.layer].recordAt(a.at).compare(known[b.layer].recordAt(b.at), kind)
 		}
 		if s.backward {
 			c = -c

@@ -24,7 +24,7 @@ func (g flushLimits) isDisabled() bool { return g.bytes <= 0 || g.blocks <= 0 }
 
 // isHalfFull reports whether a layer has reached half of a limit. It is then frozen, and further changes go to a new layer.
 func (g flushLimits) isHalfFull(l *dirtyLayer) bool {
-	return 2*l.weight >= g.bytes || 2*l.size() >= g.blocks
+	return 2*l.weight >= g.bytes || 2*l.blockCount() >= g.blocks
 }
 
 // writeBack is the write-back cache of a chainDB. It contains the index changes of committed blocks until they are
@@ -70,9 +70,9 @@ func (b *writeBack) filterOf(id chain.Hash) (*blockFilter, bool) {
 	return nil, false
 }
 
-// record adds the moves of a commit to the active layer. If one of them disconnects a block, record first replaces
+// recordMoves adds the moves of a commit to the active layer. If one of them disconnects a block, it first replaces
 // the layer by a clone, because snapshots still use the previous one.
-func (b *writeBack) record(moves []move) {
+func (b *writeBack) recordMoves(moves []move) {
 	if len(moves) == 0 {
 		return
 	}
@@ -91,7 +91,7 @@ func (b *writeBack) record(moves []move) {
 		return
 	}
 	for _, m := range moves {
-		l.add(m)
+		l.addMove(m)
 	}
 }
 
@@ -111,13 +111,13 @@ func (b *chainDB) refreshSnapshot() error {
 	return nil
 }
 
-// waitForFlush waits until the write-back cache is within its limits.
-func (b *chainDB) waitForFlush() error {
-	if b.unflushedBlocks() > logFrom && len(b.layers) > 1 && b.limits.isHalfFull(b.layers[1]) {
-		b.logf(slog.LevelInfo, "waiting until the indexes of the previous %d blocks are written", b.layers[0].size())
+// waitForCacheRoom waits until the write-back cache is within its limits.
+func (b *chainDB) waitForCacheRoom() error {
+	if b.countUnflushedBlocks() > logFrom && len(b.layers) > 1 && b.limits.isHalfFull(b.layers[1]) {
+		b.logf(slog.LevelInfo, "waiting until the indexes of the previous %d blocks are written", b.layers[0].blockCount())
 	}
 	for len(b.layers) > 1 && b.limits.isHalfFull(b.layers[1]) && b.failure == nil {
-		if err := b.flushNext(); err != nil {
+		if err := b.flushOldestOrWait(); err != nil {
 			return cmp.Or(b.writeFailure(), err)
 		}
 	}
@@ -143,7 +143,7 @@ func (b *chainDB) Settle() error {
 // flushAll flushes all layers. It then deletes the flush marker if the marker names the tip.
 func (b *chainDB) flushAll() error {
 	for len(b.layers) > 0 && b.failure == nil {
-		if err := b.flushNext(); err != nil {
+		if err := b.flushOldestOrWait(); err != nil {
 			return cmp.Or(b.writeFailure(), err)
 		}
 	}
@@ -159,7 +159,7 @@ func (b *chainDB) flushAll() error {
 // such a marker after the marked block was disconnected and connected again. It would prevent the next marker from
 // being written.
 func (b *chainDB) removeStaleMarker() error {
-	marked, tip, err := b.flushMarker()
+	marked, tip, err := b.readFlushMarkerAndTip()
 	if none := (chain.Hash{}); err != nil || marked == none || marked != tip || b.flushTarget != none {
 		return err
 	}
@@ -171,8 +171,8 @@ func (b *chainDB) removeStaleMarker() error {
 	return b.refreshSnapshot()
 }
 
-// flushNext flushes the oldest layer. If a flush is already running, it waits for its end instead.
-func (b *chainDB) flushNext() error {
+// flushOldestOrWait flushes the oldest layer. If a flush is already running, it waits for its end instead.
+func (b *chainDB) flushOldestOrWait() error {
 	if b.flushing {
 		b.flushEnded.Wait()
 		return nil
@@ -180,8 +180,8 @@ func (b *chainDB) flushNext() error {
 	return b.flushOldest(func(write func()) { write() })
 }
 
-// flushAside flushes the oldest layer. Blocks can be committed during the flush.
-func (b *chainDB) flushAside() error {
+// flushAlongsideCommits flushes the oldest layer. Blocks can be committed during the flush.
+func (b *chainDB) flushAlongsideCommits() error {
 	b.writing.Lock()
 	defer b.writing.Unlock()
 	if b.flushing || len(b.layers) == 0 || b.failure != nil {
@@ -202,9 +202,9 @@ func (b *chainDB) flushAside() error {
 // flushOldest passes to the function aside. aside must call it, and may release the lock meanwhile. Blocks in the
 // layer may therefore be disconnected during the flush.
 func (b *chainDB) flushOldest(aside func(write func())) (err error) {
-	defer func(began time.Time) { b.stats.countFlush(began, err) }(time.Now())
+	defer func(began time.Time) { b.stats.recordFlush(began, err) }(time.Now())
 	if err = b.writeFlushTarget(b.layers[0]); err == nil {
-		err = b.flushFrozen(b.layers[0], aside)
+		err = b.freezeAndFlush(b.layers[0], aside)
 	}
 	return b.failUnlessFull(err)
 }
@@ -229,12 +229,12 @@ func (b *chainDB) fail(why error) error {
 	return b.failure
 }
 
-// flushFrozen freezes a layer and writes it to disk. For most of that time, it does not hold the lock
+// freezeAndFlush freezes a layer and writes it to disk. For most of that time, it does not hold the lock
 // chainDB.writing. The flush target must already be on disk.
-func (b *chainDB) flushFrozen(l *dirtyLayer, aside func(write func())) (err error) {
+func (b *chainDB) freezeAndFlush(l *dirtyLayer, aside func(write func())) (err error) {
 	l.frozen, b.flushing = true, true
 	var rest *batch
-	aside(func() { rest, err = b.flushLayer(l) })
+	aside(func() { rest, err = b.writeAllButLastBatch(l) })
 	if err == nil {
 		err = b.finishFlush(l, rest)
 	}
@@ -261,7 +261,7 @@ func (b *chainDB) writeFlushTarget(l *dirtyLayer) error {
 
 // finishFlush writes the last keys of a layer, together with the flush marker.
 func (b *chainDB) finishFlush(l *dirtyLayer, rest *batch) error {
-	marked, tip, err := b.flushMarker()
+	marked, tip, err := b.readFlushMarkerAndTip()
 	if err != nil {
 		return err
 	}
@@ -287,8 +287,8 @@ func (b *chainDB) finishFlush(l *dirtyLayer, rest *batch) error {
 	return b.refreshSnapshot()
 }
 
-// flushMarker returns the flush marker and the tip. If there is no marker, both are zero.
-func (b *chainDB) flushMarker() (marked, tip chain.Hash, err error) {
+// readFlushMarkerAndTip returns the flush marker and the tip. If there is no marker, both are zero.
+func (b *chainDB) readFlushMarkerAndTip() (marked, tip chain.Hash, err error) {
 	err = b.viewLatest(func(s snapshot) error {
 		raw, err := s.get(keyFlushed)
 		copy(marked[:], raw)
@@ -311,7 +311,7 @@ func (b *chainDB) scheduleFlush() {
 	newest := b.layers[len(b.layers)-1]
 	switch full := !newest.frozen && b.limits.isHalfFull(newest); {
 	case b.flusher == nil && b.limits.isHalfFull(b.layers[0]):
-		_ = b.flushNext() // ignore the error: if the store can no longer write, the next commit returns it
+		_ = b.flushOldestOrWait() // ignore the error: if the store can no longer write, the next commit returns it
 	case b.flusher != nil && full:
 		signal(b.flusher.full)
 	case b.flusher != nil:
@@ -322,9 +322,9 @@ func (b *chainDB) scheduleFlush() {
 // logFrom is the number of unflushed blocks above which the log mentions that a call has to wait for a flush.
 const logFrom = 100
 
-func (b *writeBack) unflushedBlocks() (n int) {
+func (b *writeBack) countUnflushedBlocks() (n int) {
 	for _, l := range b.layers {
-		n += l.size()
+		n += l.blockCount()
 	}
 	return n
 }
@@ -344,7 +344,7 @@ func (b *chainDB) stopWriteBack() error {
 	case b.failure != nil: // a background flush has failed, and no caller has received the error yet
 		return b.failure
 	}
-	if n := b.unflushedBlocks(); n > logFrom {
+	if n := b.countUnflushedBlocks(); n > logFrom {
 		b.logf(slog.LevelInfo, "writing the indexes of the last %d blocks", n)
 	}
 	err := b.flushAll()

@@ -109,12 +109,12 @@ func tellTheSame(t *testing.T, seed uint64) {
 		switch rnd.IntN(6) {
 		case 0:
 			d.set(nil, after(rnd.IntN(6)))
-			if err := s.flushAside(); err != nil && !errors.Is(err, errFull) {
+			if err := s.flushAlongsideCommits(); err != nil && !errors.Is(err, errFull) {
 				t.Fatal(err)
 			}
 			d.set(nil, nil)
 		case 1:
-			if err := s.flushAside(); err != nil {
+			if err := s.flushAlongsideCommits(); err != nil {
 				t.Fatal(err)
 			}
 		case 2:
@@ -204,7 +204,7 @@ func TestOpenRecoversFromCrashDuringFlush(t *testing.T) {
 		s := openWithWriteBack(t, p, d, idle)
 		w, twin := growing(t, s, 14)
 		d.set(nil, after(first))
-		done = s.flushAside() == nil
+		done = s.flushAlongsideCommits() == nil
 		grow(t, w, 6, s, twin) // they spend what may be on disk by now
 		d.set(nil, nil)
 		want := flushedKeys(t, twin.chainDB)
@@ -305,7 +305,7 @@ func TestOpenRecoversFromCrashWhileFlushingReorg(t *testing.T) {
 			d.most.entries = 20
 			move(ends[1])
 			d.set(nil, after(first))
-			done = s.flushAside() == nil
+			done = s.flushAlongsideCommits() == nil
 			elsewhere(ends[0], ends[1], move, func(n int) { grow(t, w, n, s, twin) })
 			d.set(nil, nil)
 			d.most.entries = 60
@@ -360,7 +360,7 @@ func TestFlushDoesNotBlockCommitsOrQueries(t *testing.T) {
 	gate := make(chan struct{})
 	d.set(gate, nil)
 	flushed := make(chan error, 1)
-	go func() { flushed <- s.flushAside() }()
+	go func() { flushed <- s.flushAlongsideCommits() }()
 	<-d.waits
 	grow(t, w, 10, s, twin)
 	sameDisks(t, visibleKeys(t, s.chainDB), visibleKeys(t, twin.chainDB))
@@ -432,7 +432,7 @@ func TestFailedFlushStopsCommits(t *testing.T) {
 	s := openWithWriteBack(t, p, d, idle)
 	w, twin := growing(t, s, 6)
 	d.set(nil, func(int) error { return errPower })
-	if err := s.flushAside(); !errors.Is(err, errPower) {
+	if err := s.flushAlongsideCommits(); !errors.Is(err, errPower) {
 		t.Errorf("got %v", err)
 	}
 	d.set(nil, nil)
@@ -459,7 +459,7 @@ func TestBackgroundFlushErrorIsLoggedAndReturnedByClose(t *testing.T) {
 	}
 	growing(t, s, 6)
 	d.set(nil, func(int) error { return errPower })
-	_ = s.flushAside()
+	_ = s.flushAlongsideCommits()
 	if len(logged) != 1 || !strings.Contains(logged[0], errPower.Error()) {
 		t.Errorf("logged: %q", logged)
 	}
@@ -472,12 +472,12 @@ func TestStatsReportUnflushedBlocksAndFlushes(t *testing.T) {
 	d := newGated(100)
 	s := openWithWriteBack(t, chaintest.Easy(), d, idle)
 	growing(t, s, 6)
-	if due := s.Due(); due.Blocks != s.unflushedBlocks() || due.Blocks == 0 || due.Bytes != s.layers[0].weight {
-		t.Errorf("%d blocks are unflushed, but the stats are %+v", s.unflushedBlocks(), due)
+	if due := s.Due(); due.Blocks != s.countUnflushedBlocks() || due.Blocks == 0 || due.Bytes != s.layers[0].weight {
+		t.Errorf("%d blocks are unflushed, but the stats are %+v", s.countUnflushedBlocks(), due)
 	}
 	full := &FullError{}
 	d.set(nil, func(int) error { return full })
-	_ = s.flushAside()
+	_ = s.flushAlongsideCommits()
 	d.set(nil, nil)
 	if due := s.Due(); due.Failures != 1 || due.Blocks == 0 {
 		t.Errorf("after a failed flush, the stats are %+v", due)
@@ -499,7 +499,7 @@ func TestBackgroundFailureNotifiesWaitingGoroutines(t *testing.T) {
 		t.Errorf("nothing failed: %v", err)
 	}
 	d.set(nil, func(int) error { return errPower })
-	_ = s.flushAside()
+	_ = s.flushAlongsideCommits()
 	<-s.Broken()
 	if err := s.Why(); !errors.Is(err, errPower) {
 		t.Errorf("got %v", err)
@@ -702,7 +702,7 @@ func TestCacheMemoryEstimateIsCloseToActualUsage(t *testing.T) {
 			tx.Inputs = spending(coins, coin)
 		}
 		s := unsigned(t, chain.Regtest(), txs, coins)
-		l.add(move{block: unflushedBlock{id: number('b', int(h)), height: h + 1, filter: newBlockFilter(s.body)}, diff: s.diff, fresh: true})
+		l.addMove(move{block: unflushedBlock{id: number('b', int(h)), height: h + 1, filter: newBlockFilter(s.body)}, diff: s.diff, fresh: true})
 	}
 	taken := heap() - before
 	t.Logf("%d coins: counted %d bytes, taken %d", l.coins.count, l.weight, taken)
@@ -802,7 +802,7 @@ func TestCrashAfterReconnectingTipNeedsNoReplay(t *testing.T) {
 	d.set(nil, after(1)) // where the flush leads is written, and no more
 	left := crashed(d)
 	sound(left)
-	if err := s.flushAside(); !errors.Is(err, errFull) {
+	if err := s.flushAlongsideCommits(); !errors.Is(err, errFull) {
 		t.Fatalf("got %v", err)
 	}
 	sound(crashed(d))

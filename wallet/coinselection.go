@@ -16,9 +16,9 @@ func (r *Request) selectCoins(coins []chain.Coin, due chain.Amount) ([]chain.Coi
 	if r.All {
 		return largest, err
 	}
-	s := coinSearch{r: r, due: due, coins: r.economicalCoins(coins), tries: maxTries}
+	s := coinSearch{r: r, due: due, coins: r.coinsWorthSpending(coins), tries: maxTries}
 	exact, found := s.run()
-	if found && (err != nil || s.waste <= r.waste(largest, due)) {
+	if found && (err != nil || s.waste <= r.selectionWaste(largest, due)) {
 		return exact, nil
 	}
 	return largest, err
@@ -42,70 +42,70 @@ func (d Dust) String() string {
 func DustIn(coins []chain.Coin, rate chain.Amount) (d Dust) {
 	r := Request{FeeRate: rate}
 	for _, c := range coins {
-		if sum, ok := d.Value.Plus(c.Value); ok && !r.economicalCoin(c) {
+		if sum, ok := d.Value.Plus(c.Value); ok && !r.isWorthSpending(c) {
 			d.Coins, d.Value = d.Coins+1, sum
 		}
 	}
 	return d
 }
 
-// economicalCoin reports whether a coin is worth more than the fee of spending it.
-func (r *Request) economicalCoin(c chain.Coin) bool { return c.Value > r.fee(inputSize) }
+// isWorthSpending reports whether a coin is worth more than the fee of spending it.
+func (r *Request) isWorthSpending(c chain.Coin) bool { return c.Value > r.feeForSize(inputSize) }
 
-// economicalCoins returns the coins that are worth more than the fee of spending them. coins must be sorted by value,
+// coinsWorthSpending returns the coins that are worth more than the fee of spending them. coins must be sorted by value,
 // largest first.
-func (r *Request) economicalCoins(coins []chain.Coin) []chain.Coin {
+func (r *Request) coinsWorthSpending(coins []chain.Coin) []chain.Coin {
 	n := 0
-	for n < len(coins) && r.economicalCoin(coins[n]) {
+	for n < len(coins) && r.isWorthSpending(coins[n]) {
 		n++
 	}
 	return coins[:n]
 }
 
-// waste returns the cost of a selection beyond the payment itself and the fee for its inputs. With change, this is
+// selectionWaste returns the cost of a selection beyond the payment itself and the fee for its inputs. With change, this is
 // the fee for the change output and for spending it later. Without change, it is the excess that goes to the miner
 // (Erhardt 2016, section 3.4, assuming a constant fee rate).
-func (r *Request) waste(coins []chain.Coin, due chain.Amount) chain.Amount {
+func (r *Request) selectionWaste(coins []chain.Coin, due chain.Amount) chain.Amount {
 	var have chain.Amount
 	for _, c := range coins {
 		have += c.Value
 	}
-	rest := have - due - r.fee(r.size(len(coins), len(r.To)))
+	rest := have - due - r.feeForSize(r.txSize(len(coins), len(r.To)))
 	return min(rest, r.changeCost(len(coins)))
 }
 
 // changeCost returns the cost of a change output in a payment with the given number of inputs: the fee for the
 // output, and for the input that will spend it.
 func (r *Request) changeCost(inputs int) chain.Amount {
-	with, without := r.fee(r.size(inputs, len(r.To)+1)), r.fee(r.size(inputs, len(r.To)))
-	return with - without + r.fee(inputSize)
+	with, without := r.feeForSize(r.txSize(inputs, len(r.To)+1)), r.feeForSize(r.txSize(inputs, len(r.To)))
+	return with - without + r.feeForSize(inputSize)
 }
 
 // selectLargestFirst selects coins in descending order of value until they cover the payment and its fee. If All is set, it
 // selects every coin that is worth more than the fee of spending it.
 func (r *Request) selectLargestFirst(coins []chain.Coin, due chain.Amount) ([]chain.Coin, error) {
 	var have chain.Amount
-	coins = r.economicalCoins(coins)
+	coins = r.coinsWorthSpending(coins)
 	for n := range coins {
 		sum, ok := have.Plus(coins[n].Value)
-		if !ok || r.size(n+1, len(r.To)+1) > MaxSize {
-			return nil, r.tooManyCoins(coins, n, due)
+		if !ok || r.txSize(n+1, len(r.To)+1) > MaxSize {
+			return nil, r.tooManyCoinsError(coins, n, due)
 		}
 		have = sum
-		if !r.All && have >= due+r.fee(r.size(n+1, len(r.To))) {
+		if !r.All && have >= due+r.feeForSize(r.txSize(n+1, len(r.To))) {
 			return coins[:n+1], nil
 		}
 	}
-	fee := r.fee(r.size(max(len(coins), 1), len(r.To)))
+	fee := r.feeForSize(r.txSize(max(len(coins), 1), len(r.To)))
 	if r.All && have > fee {
 		return coins, nil
 	}
 	return nil, &NotEnough{Have: have, Need: max(due, 1) + fee}
 }
 
-// tooManyCoins returns the error for a payment that needs more coins than fit into one transaction. It says how much
+// tooManyCoinsError returns the error for a payment that needs more coins than fit into one transaction. It says how much
 // the n largest coins, which do fit, can pay.
-func (r *Request) tooManyCoins(coins []chain.Coin, n int, due chain.Amount) error {
+func (r *Request) tooManyCoinsError(coins []chain.Coin, n int, due chain.Amount) error {
 	var have, all chain.Amount
 	for i, c := range coins {
 		sum, ok := all.Plus(c.Value)
@@ -119,9 +119,9 @@ func (r *Request) tooManyCoins(coins []chain.Coin, n int, due chain.Amount) erro
 		}
 	}
 	if !r.All && all < due {
-		return &NotEnough{Have: all, Need: due + r.fee(r.size(n, len(r.To)))}
+		return &NotEnough{Have: all, Need: due + r.feeForSize(r.txSize(n, len(r.To)))}
 	}
-	most := have - min(have, r.fee(r.size(n, len(r.To))))
+	most := have - min(have, r.feeForSize(r.txSize(n, len(r.To))))
 	return fmt.Errorf("too many coins for one transaction of %d bytes: the largest %d of them pay at most %v CRN; "+
 		"pay that, then the rest", MaxSize, n, most)
 }
@@ -145,7 +145,7 @@ type coinSearch struct {
 
 // run returns the best selection of coins. If there is none, the second result is false.
 func (s *coinSearch) run() ([]chain.Coin, bool) {
-	if !s.computeRemaining() {
+	if !s.computeSuffixSums() {
 		return nil, false
 	}
 	s.tryCombinations(0, 0)
@@ -156,9 +156,9 @@ func (s *coinSearch) run() ([]chain.Coin, bool) {
 	return chosen, s.found
 }
 
-// computeRemaining computes s.remaining. It returns false if the total value of the coins overflows, which is impossible for real
+// computeSuffixSums computes s.remaining. It returns false if the total value of the coins overflows, which is impossible for real
 // coins.
-func (s *coinSearch) computeRemaining() (ok bool) {
+func (s *coinSearch) computeSuffixSums() (ok bool) {
 	s.remaining = make([]chain.Amount, len(s.coins)+1)
 	for i := len(s.coins) - 1; i >= 0; i-- {
 		if s.remaining[i], ok = s.remaining[i+1].Plus(s.coins[i].Value); !ok {
@@ -171,7 +171,7 @@ func (s *coinSearch) computeRemaining() (ok bool) {
 // tryCombinations tries all combinations of the remaining coins, which are those from the given index on. have is the total
 // value of the coins that are already selected.
 func (s *coinSearch) tryCombinations(at int, have chain.Amount) {
-	if s.tries--; s.tries < 0 || s.tryChoice(at, have) {
+	if s.tries--; s.tries < 0 || s.saveIfBestOrPrune(at, have) {
 		return
 	}
 	s.taken = append(s.taken, at)
@@ -184,24 +184,24 @@ func (s *coinSearch) tryCombinations(at int, have chain.Amount) {
 	s.tryCombinations(next, have)
 }
 
-// tryChoice saves the current selection if it covers the payment and is the best so far. It returns true if the
+// saveIfBestOrPrune saves the current selection if it covers the payment and is the best so far. It returns true if the
 // search can skip the rest of this subtree. Every coin is worth more than the fee of spending it, so adding coins to
 // a sufficient selection only increases the excess.
-func (s *coinSearch) tryChoice(at int, have chain.Amount) bool {
+func (s *coinSearch) saveIfBestOrPrune(at int, have chain.Amount) bool {
 	n, left := len(s.taken), len(s.coins)-at
-	if over, pays := s.excess(n, have); pays {
+	if over, pays := s.overpayment(n, have); pays {
 		if over <= s.r.changeCost(n) && (!s.found || over < s.waste) {
 			s.best, s.waste, s.found = append(s.best[:0], s.taken...), over, true
 		}
 		return true
 	}
-	_, reaches := s.excess(n+left, have+s.remaining[at])
-	return !reaches || left == 0 || s.r.size(n+1, len(s.r.To)) > MaxSize
+	_, reaches := s.overpayment(n+left, have+s.remaining[at])
+	return !reaches || left == 0 || s.r.txSize(n+1, len(s.r.To)) > MaxSize
 }
 
-// excess returns the amount by which a selection exceeds the payment and its fee. It also reports whether the
+// overpayment returns the amount by which a selection exceeds the payment and its fee. It also reports whether the
 // selection covers them at all.
-func (s *coinSearch) excess(inputs int, have chain.Amount) (over chain.Amount, pays bool) {
-	need := s.due + s.r.fee(s.r.size(inputs, len(s.r.To)))
+func (s *coinSearch) overpayment(inputs int, have chain.Amount) (over chain.Amount, pays bool) {
+	need := s.due + s.r.feeForSize(s.r.txSize(inputs, len(s.r.To)))
 	return have - min(have, need), inputs > 0 && have >= need
 }

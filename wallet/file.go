@@ -149,8 +149,8 @@ func (f *file) create(path string) error {
 	return nil
 }
 
-// replace overwrites an existing wallet file.
-func (f *file) replace(path string) error {
+// overwrite overwrites an existing wallet file.
+func (f *file) overwrite(path string) error {
 	text, err := f.encode()
 	if err == nil {
 		err = atomicfile.WriteSecret(path, text)

@@ -163,7 +163,7 @@ func (w *Wallet) Journal() (*Journal, error) {
 // records, it returns the newest. It omits payments that the node rejected.
 func (j *Journal) Newest(n int) []Record {
 	for (n == 0 || len(j.records) < n) && len(j.lines) > 0 {
-		j.decodeNext()
+		j.decodeNextOlderRecord()
 	}
 	return j.records[:min(len(j.records), cmp.Or(n, len(j.records)))]
 }
@@ -174,11 +174,11 @@ func (j *Journal) Find(id chain.Hash) (Record, bool) {
 		if r, ok := j.byID[id]; ok || len(j.lines) == 0 {
 			return r, ok && !r.Refused
 		}
-		j.decodeNext()
+		j.decodeNextOlderRecord()
 	}
 }
 
-func (j *Journal) decodeNext() {
+func (j *Journal) decodeNextOlderRecord() {
 	r, ok := readRecord(j.lines[len(j.lines)-1].text)
 	j.lines = j.lines[:len(j.lines)-1]
 	if !ok {

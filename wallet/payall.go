@@ -18,14 +18,14 @@ type Payment struct {
 // spend only confirmed coins, and not each other's outputs, so all of them can be sent at once.
 func BuildAll(r Request) ([]Payment, error) {
 	r.All = true
-	usable, later := r.sortCoins()
-	worth := r.economicalCoins(usable)
-	if len(worth) <= r.mostInputs() {
+	usable, later := r.spendableCoinsByValue()
+	worth := r.coinsWorthSpending(usable)
+	if len(worth) <= r.maxInputs() {
 		tx, sum, err := Build(r)
 		return []Payment{{tx, sum}}, err
 	}
 	var list []Payment
-	for part := range slices.Chunk(worth, r.mostInputs()) {
+	for part := range slices.Chunk(worth, r.maxInputs()) {
 		r.Coins = part
 		tx, sum, err := Build(r)
 		if errors.Is(err, ErrNotEnough) && len(list) > 0 {
@@ -41,10 +41,10 @@ func BuildAll(r Request) ([]Payment, error) {
 	return list, nil
 }
 
-// mostInputs returns the maximum number of inputs in a transaction that pays one address.
-func (r *Request) mostInputs() int {
+// maxInputs returns the maximum number of inputs in a transaction that pays one address.
+func (r *Request) maxInputs() int {
 	// size counts 1 byte for the number of inputs, which can take 3 bytes, so reserve 2 more
-	return (MaxSize - r.size(0, len(r.To)+1) - 2) / inputSize
+	return (MaxSize - r.txSize(0, len(r.To)+1) - 2) / inputSize
 }
 
 // plus returns a summary of the coins in d and of the given ones.

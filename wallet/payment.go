@@ -40,8 +40,8 @@ type Request struct {
 	Maturity uint64
 }
 
-// maturity returns the number of blocks after which a coinbase can be spent.
-func (r *Request) maturity() uint64 {
+// coinbaseMaturity returns the number of blocks after which a coinbase can be spent.
+func (r *Request) coinbaseMaturity() uint64 {
 	if r.Params == nil {
 		return r.Maturity
 	}
@@ -93,11 +93,11 @@ func (e *NotEnough) Unwrap() error { return ErrNotEnough }
 // without change wastes less; the excess then goes to the miner. Build is a pure function: equal requests result in
 // equal transactions. If the coins are not sufficient, the error is a *NotEnough.
 func Build(r Request) (*chain.Tx, Summary, error) {
-	due, err := r.check()
+	due, err := r.validateAndSumOutputs()
 	if err != nil {
 		return nil, Summary{}, err
 	}
-	usable, later := r.sortCoins()
+	usable, later := r.spendableCoinsByValue()
 	coins, err := r.selectCoins(usable, due)
 	if short := (*NotEnough)(nil); errors.As(err, &short) {
 		short.Immature, short.Wait, short.Until, short.Dust = later.Immature, later.Wait, later.Until, later.Dust
@@ -105,7 +105,7 @@ func Build(r Request) (*chain.Tx, Summary, error) {
 	if err != nil {
 		return nil, Summary{}, err
 	}
-	tx, change := r.assemble(coins)
+	tx, change := r.buildTx(coins)
 	sum := summarize(tx, change)
 	if r.All {
 		sum.Dust = later.Dust
@@ -113,9 +113,9 @@ func Build(r Request) (*chain.Tx, Summary, error) {
 	return tx, sum, nil
 }
 
-// check returns an error if the request is invalid, regardless of the available coins. Otherwise, it returns the sum
+// validateAndSumOutputs returns an error if the request is invalid, regardless of the available coins. Otherwise, it returns the sum
 // of the outputs.
-func (r *Request) check() (due chain.Amount, err error) {
+func (r *Request) validateAndSumOutputs() (due chain.Amount, err error) {
 	switch {
 	case len(r.To) == 0:
 		return 0, errors.New("a payment needs at least one output")
@@ -127,13 +127,13 @@ func (r *Request) check() (due chain.Amount, err error) {
 		return 0, fmt.Errorf("a memo of %d bytes is too long: %d are allowed", len(r.Memo), chain.MaxMemo)
 	case r.FeeRate > MaxFeeRate:
 		return 0, fmt.Errorf("a fee rate of %d grains per 1000 bytes is above %d: give a lower one", r.FeeRate, MaxFeeRate)
-	case r.size(1, len(r.To)+1) > MaxSize:
+	case r.txSize(1, len(r.To)+1) > MaxSize:
 		return 0, fmt.Errorf("%d outputs do not fit into one transaction of %d bytes: make several payments", len(r.To), MaxSize)
 	}
-	return r.totalDue()
+	return r.sumOutputs()
 }
 
-func (r *Request) totalDue() (due chain.Amount, err error) {
+func (r *Request) sumOutputs() (due chain.Amount, err error) {
 	for i, o := range r.To {
 		var ok bool
 		if o.Value == 0 && !r.All {
@@ -158,11 +158,11 @@ func isValidKey(a chain.Address) bool {
 	return err == nil
 }
 
-// sortCoins returns the coins that can be spent now, without duplicates and sorted by value, largest first. It also
+// spendableCoinsByValue returns the coins that can be spent now, without duplicates and sorted by value, largest first. It also
 // returns a NotEnough that describes the immature coins and the dust.
-func (r *Request) sortCoins() (usable []chain.Coin, later NotEnough) {
+func (r *Request) spendableCoinsByValue() (usable []chain.Coin, later NotEnough) {
 	for _, c := range distinct(r.Coins) {
-		mature := c.Height + r.maturity()
+		mature := c.Height + r.coinbaseMaturity()
 		if !c.Coinbase || mature <= r.Height {
 			usable = append(usable, c)
 			continue
@@ -186,17 +186,17 @@ func distinct(coins []chain.Coin) []chain.Coin {
 	return slices.CompactFunc(coins, func(a, b chain.Coin) bool { return a.OutPoint == b.OutPoint })
 }
 
-// assemble returns a transaction that spends the given coins. It also returns the value of the transaction's change
+// buildTx returns a transaction that spends the given coins. It also returns the value of the transaction's change
 // output, or 0 if there is none.
-func (r *Request) assemble(coins []chain.Coin) (tx *chain.Tx, change chain.Amount) {
-	tx = r.assembleInputs(coins)
-	rest, _ := r.surplus(coins) // always succeeds, because the coins cover the payment
+func (r *Request) buildTx(coins []chain.Coin) (tx *chain.Tx, change chain.Amount) {
+	tx = r.buildTxWithoutChange(coins)
+	rest, _ := r.leftForFeeAndChange(coins) // always succeeds, because the coins cover the payment
 	if r.All {
-		tx.Outputs[0].Value = rest - r.fee(tx.Size())
+		tx.Outputs[0].Value = rest - r.feeForSize(tx.Size())
 		return tx, 0
 	}
-	fee := r.fee(r.size(len(coins), len(r.To)+1))
-	if rest <= fee+r.fee(inputSize) {
+	fee := r.feeForSize(r.txSize(len(coins), len(r.To)+1))
+	if rest <= fee+r.feeForSize(inputSize) {
 		return tx, 0 // the fee of spending the change would be at least its value
 	}
 	change = rest - fee
@@ -219,12 +219,12 @@ func summarize(tx *chain.Tx, change chain.Amount) Summary {
 	return s
 }
 
-// fee returns the fee for a transaction of the given size in bytes.
-func (r *Request) fee(size int) chain.Amount {
+// feeForSize returns the fee for a transaction of the given size in bytes.
+func (r *Request) feeForSize(size int) chain.Amount {
 	const unit = 1000 // number of bytes to which a fee rate refers
 	return (r.FeeRate*chain.Amount(size) + unit - 1) / unit
 }
 
-func (r *Request) size(inputs, outputs int) int {
+func (r *Request) txSize(inputs, outputs int) int {
 	return chain.TxSize(inputs, outputs, len(r.Memo))
 }

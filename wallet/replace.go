@@ -43,29 +43,29 @@ func Replace(r Replacement) (*chain.Tx, Summary, error) {
 	if !isValidKey(r.Change) {
 		return nil, Summary{}, fmt.Errorf("the change address %v is not a valid key: the coins could never be spent", r.Change)
 	}
-	base := r.request()
-	usable, later := base.sortCoins()
+	base := r.toRequest()
+	usable, later := base.spendableCoinsByValue()
 	id := r.Tx.ID()
-	usable = slices.DeleteFunc(base.economicalCoins(usable), func(c chain.Coin) bool { return c.Tx == id || r.spends(c.OutPoint) })
+	usable = slices.DeleteFunc(base.coinsWorthSpending(usable), func(c chain.Coin) bool { return c.Tx == id || r.spends(c.OutPoint) })
 	old, ok := inputs(r.Tx)
 	if !ok {
 		return nil, Summary{}, errors.New("the inputs of the transaction to replace overflow")
 	}
 	for n := range len(usable) + 1 {
-		if base.size(len(old)+n, len(base.To)+1) > MaxSize {
+		if base.txSize(len(old)+n, len(base.To)+1) > MaxSize {
 			return nil, Summary{}, fmt.Errorf("a replacement would need more coins than fit into one transaction of %d bytes: "+
 				"wait until the payment is confirmed, or cancel it", MaxSize)
 		}
 		taken := append(slices.Clone(old), usable[:n]...)
-		if tx, change, ok := r.assemble(&base, taken); ok {
+		if tx, change, ok := r.buildTx(&base, taken); ok {
 			return tx, summarize(tx, change), nil
 		}
 	}
-	return nil, Summary{}, r.notEnough(&base, append(old, usable...), later)
+	return nil, Summary{}, r.notEnoughError(&base, append(old, usable...), later)
 }
 
-// request returns a Request for the outputs of the replacement, without the change.
-func (r *Replacement) request() Request {
+// toRequest returns a Request for the outputs of the replacement, without the change.
+func (r *Replacement) toRequest() Request {
 	base := Request{
 		Params: r.Params, Maturity: r.Maturity, Coins: r.Coins, Height: r.Height, Change: r.Change,
 		FeeRate: r.FeeRate, Memo: r.Tx.Memo, Draw: r.Draw,
@@ -102,15 +102,15 @@ func inputs(tx *chain.Tx) (coins []chain.Coin, ok bool) {
 	return coins, ok
 }
 
-// assemble returns a replacement that spends the given coins. It has a change output if that is worth more than the
+// buildTx returns a replacement that spends the given coins. It has a change output if that is worth more than the
 // fee of spending it. If the coins are not sufficient, ok is false.
-func (r *Replacement) assemble(base *Request, coins []chain.Coin) (tx *chain.Tx, change chain.Amount, ok bool) {
-	rest, ok := base.surplus(coins)
+func (r *Replacement) buildTx(base *Request, coins []chain.Coin) (tx *chain.Tx, change chain.Amount, ok bool) {
+	rest, ok := base.leftForFeeAndChange(coins)
 	if !ok {
 		return nil, 0, false
 	}
-	tx = base.assembleInputs(coins)
-	if fee := r.minFee(base.size(len(coins), len(base.To)+1)); rest > fee && (rest-fee > base.fee(inputSize) || len(base.To) == 0) {
+	tx = base.buildTxWithoutChange(coins)
+	if fee := r.minFee(base.txSize(len(coins), len(base.To)+1)); rest > fee && (rest-fee > base.feeForSize(inputSize) || len(base.To) == 0) {
 		change = rest - fee
 		tx.Outputs = slices.Insert(tx.Outputs, base.changeIndex(), chain.Output{Value: change, To: base.Change})
 		return tx, change, true
@@ -118,9 +118,9 @@ func (r *Replacement) assemble(base *Request, coins []chain.Coin) (tx *chain.Tx,
 	return tx, 0, len(base.To) > 0 && rest >= r.minFee(tx.Size())
 }
 
-// surplus returns how much of the coins' value remains for the fee and the change. If the coins do not cover the
+// leftForFeeAndChange returns how much of the coins' value remains for the fee and the change. If the coins do not cover the
 // outputs, ok is false.
-func (r *Request) surplus(coins []chain.Coin) (rest chain.Amount, ok bool) {
+func (r *Request) leftForFeeAndChange(coins []chain.Coin) (rest chain.Amount, ok bool) {
 	var due chain.Amount
 	for _, c := range coins {
 		if rest, ok = rest.Plus(c.Value); !ok {
@@ -135,9 +135,9 @@ func (r *Request) surplus(coins []chain.Coin) (rest chain.Amount, ok bool) {
 	return rest - min(rest, due), rest >= due
 }
 
-// assembleInputs returns a transaction that spends the given coins and has the requested outputs, but no change
+// buildTxWithoutChange returns a transaction that spends the given coins and has the requested outputs, but no change
 // output.
-func (r *Request) assembleInputs(coins []chain.Coin) *chain.Tx {
+func (r *Request) buildTxWithoutChange(coins []chain.Coin) *chain.Tx {
 	tx := &chain.Tx{Outputs: slices.Clone(r.To), Memo: slices.Clone(r.Memo)}
 	for _, c := range coins {
 		tx.Inputs = append(tx.Inputs, chain.Input{Prev: c.OutPoint, Value: c.Value, Owner: c.Owner})
@@ -150,7 +150,7 @@ func (r *Request) assembleInputs(coins []chain.Coin) *chain.Tx {
 func (r *Replacement) minFee(size int) chain.Amount {
 	step := Request{FeeRate: r.Step}
 	wish := Request{FeeRate: r.FeeRate}
-	fee := max(r.Leaving+step.fee(size), wish.fee(size))
+	fee := max(r.Leaving+step.feeForSize(size), wish.feeForSize(size))
 	// old fee × new size / old size; the product can have up to 128 bits
 	high, low := bits.Mul64(uint64(feeOf(r.Tx)), uint64(size))
 	if high < uint64(r.Tx.Size()) {
@@ -170,8 +170,8 @@ func feeOf(tx *chain.Tx) (fee chain.Amount) {
 	return fee
 }
 
-// notEnough returns a *NotEnough for a replacement that the given coins do not cover.
-func (r *Replacement) notEnough(base *Request, coins []chain.Coin, later NotEnough) error {
+// notEnoughError returns a *NotEnough for a replacement that the given coins do not cover.
+func (r *Replacement) notEnoughError(base *Request, coins []chain.Coin, later NotEnough) error {
 	short := later
 	for _, c := range coins {
 		short.Have, _ = short.Have.Plus(c.Value)
@@ -179,6 +179,6 @@ func (r *Replacement) notEnough(base *Request, coins []chain.Coin, later NotEnou
 	for _, o := range base.To {
 		short.Need += o.Value
 	}
-	short.Need += max(r.minFee(base.size(len(coins), max(len(base.To), 1))), 1)
+	short.Need += max(r.minFee(base.txSize(len(coins), max(len(base.To), 1))), 1)
 	return &short
 }

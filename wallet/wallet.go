@@ -161,9 +161,9 @@ func (w *Wallet) Unlock(passphrase string) (*Keys, error) {
 }
 
 // Next returns the index of the next unused address on a branch.
-func (w *Wallet) Next(b Branch) uint32 { return *w.file.Next.counter(b) }
+func (w *Wallet) Next(b Branch) uint32 { return *w.file.Next.forBranch(b) }
 
-func (c *counters) counter(b Branch) *uint32 {
+func (c *counters) forBranch(b Branch) *uint32 {
 	if b == Change {
 		return &c.Change
 	}
@@ -180,12 +180,12 @@ func (w *Wallet) Address(b Branch, index uint32) (chain.Address, error) {
 // stay unused; see ReceiveLimit.
 func (w *Wallet) NextAddress(b Branch) (a chain.Address, err error) {
 	err = w.withLock(func() error {
-		next := w.file.Next.counter(b)
+		next := w.file.Next.forBranch(b)
 		if a, err = w.account.Address(b, *next); err != nil {
 			return err
 		}
 		*next++
-		return w.file.replace(w.path)
+		return w.file.overwrite(w.path)
 	})
 	return a, err
 }
@@ -207,12 +207,12 @@ func (w *Wallet) Advance(u Usage) error {
 		return nil
 	}
 	return w.withLock(func() error {
-		f.raiseCounters(u)
-		return f.replace(w.path)
+		f.raiseAddressCounters(u)
+		return f.overwrite(w.path)
 	})
 }
 
-func (f *file) raiseCounters(u Usage) {
+func (f *file) raiseAddressCounters(u Usage) {
 	f.Next = counters{max(f.Next.Receive, u.Receive), max(f.Next.Change, u.Change)}
 	f.Buried = max(f.Buried, u.Buried)
 }
@@ -222,7 +222,7 @@ func (f *file) raiseCounters(u Usage) {
 func (w *Wallet) Addresses(gap int) ([]chain.Address, error) {
 	var list []chain.Address
 	for _, b := range []Branch{Receive, Change} {
-		row, err := w.account.addressRange(b, 0, w.Next(b)+uint32(max(gap, 0)))
+		row, err := w.account.deriveAddresses(b, 0, w.Next(b)+uint32(max(gap, 0)))
 		if err != nil {
 			return nil, err
 		}
@@ -231,7 +231,7 @@ func (w *Wallet) Addresses(gap int) ([]chain.Address, error) {
 	return list, nil
 }
 
-func (a *Account) addressRange(b Branch, from, to uint32) ([]chain.Address, error) {
+func (a *Account) deriveAddresses(b Branch, from, to uint32) ([]chain.Address, error) {
 	list := make([]chain.Address, 0, to-from)
 	for i := from; i < to; i++ {
 		address, err := a.Address(b, i)
@@ -256,22 +256,22 @@ func (w *Wallet) Discover(used func([]chain.Address) (map[chain.Address]bool, er
 func (w *Wallet) DiscoverBeyond(gap uint32, used func([]chain.Address) (map[chain.Address]bool, error)) error {
 	before := w.file.Next
 	for _, b := range []Branch{Receive, Change} {
-		if err := w.discoverUsed(b, gap, used); err != nil {
+		if err := w.scanForUsedAddresses(b, gap, used); err != nil {
 			return err
 		}
 	}
 	if w.file.Next == before {
 		return nil
 	}
-	return w.withLock(func() error { return w.file.replace(w.path) })
+	return w.withLock(func() error { return w.file.overwrite(w.path) })
 }
 
-func (w *Wallet) discoverUsed(b Branch, gap uint32, used func([]chain.Address) (map[chain.Address]bool, error)) error {
-	next := w.file.Next.counter(b)
+func (w *Wallet) scanForUsedAddresses(b Branch, gap uint32, used func([]chain.Address) (map[chain.Address]bool, error)) error {
+	next := w.file.Next.forBranch(b)
 	for seen := true; seen; {
 		seen = false
 		first := *next
-		row, err := w.account.addressRange(b, first, first+gap)
+		row, err := w.account.deriveAddresses(b, first, first+gap)
 		if err != nil {
 			return err
 		}
@@ -298,7 +298,7 @@ func (w *Wallet) reload() error {
 	if f.Account != w.file.Account || f.Network != w.file.Network {
 		return fmt.Errorf("%w: %s has been replaced by another wallet; run the command again", ErrForeign, w.path)
 	}
-	f.raiseCounters(Usage{w.file.Next.Receive, w.file.Next.Change, w.file.Buried})
+	f.raiseAddressCounters(Usage{w.file.Next.Receive, w.file.Next.Change, w.file.Buried})
 	w.file = f
 	return nil
 }

@@ -75,8 +75,8 @@ func batch(all []Signed) bool {
 			return false
 		}
 		s.Add(t.s.Mul(&a[i].scalar))
-		sum.add(a[i].half, &t.r)
-		sum.addSplit(t.e.Mul(&a[i].scalar), &t.p)
+		sum.addTerm(a[i].half, &t.r)
+		sum.addAsHalfScalarTerms(t.e.Mul(&a[i].scalar), &t.p)
 	}
 	var left, right btcec.JacobianPoint
 	btcec.ScalarBaseMultNonConst(&s, &left)

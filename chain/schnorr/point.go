@@ -38,9 +38,9 @@ func denominator(p, q *point, out *btcec.FieldVal) {
 	}
 }
 
-// plus adds q to p. inverse is the inverse of the denominator for p and q (see the function denominator). If q is −p,
+// addWithInverse adds q to p. inverse is the inverse of the denominator for p and q (see the function denominator). If q is −p,
 // plus returns false, because the sum is the point at infinity.
-func (p *point) plus(q *point, inverse *btcec.FieldVal) bool {
+func (p *point) addWithInverse(q *point, inverse *btcec.FieldVal) bool {
 	var slope, x btcec.FieldVal
 	if p.x.Equals(&q.x) {
 		if !p.y.Equals(&q.y) {
@@ -76,7 +76,7 @@ func invert(all, products []btcec.FieldVal) {
 	}
 }
 
-// groups holds several groups of points. The method reduce replaces the points in each group by their sum.
+// groups holds several groups of points. reduceToSums replaces the points in each group by their sum.
 type groups struct {
 	points      []point
 	start, size []int
@@ -84,12 +84,12 @@ type groups struct {
 	denominators, products []btcec.FieldVal // scratch space of addPairs
 }
 
-// distribute distributes points among n groups. number[i] is the group of points[i]: j adds the point to group j, −j adds
-// the negated point to group j, and 0 omits the point. If number is longer than points, distribute starts again from the
+// distributePoints distributes points among n groups. number[i] is the group of points[i]: j adds the point to group j, −j adds
+// the negated point to group j, and 0 omits the point. If number is longer than points, distributePoints starts again from the
 // first point.
-func (g *groups) distribute(points []point, number []int32, n int) {
+func (g *groups) distributePoints(points []point, number []int32, n int) {
 	g.start, g.size = resize(g.start, n), resize(g.size, n)
-	g.layOut(number)
+	g.resetAndAllocate(number)
 	for i, j := range number {
 		if j == 0 {
 			continue
@@ -104,9 +104,9 @@ func (g *groups) distribute(points []point, number []int32, n int) {
 	}
 }
 
-// layOut empties all groups, and allocates space for the points that cast will add to them. The argument is the same
+// resetAndAllocate empties all groups, and allocates space for the points that cast will add to them. The argument is the same
 // as that of cast.
-func (g *groups) layOut(number []int32) {
+func (g *groups) resetAndAllocate(number []int32) {
 	clear(g.size)
 	for _, j := range number {
 		g.size[max(j, -j)]++
@@ -127,9 +127,9 @@ func resize[T any](s []T, n int) []T {
 	return s[:n]
 }
 
-// reduce replaces the points in each group by their sum. If the sum is the point at infinity, the group becomes
+// reduceToSums replaces the points in each group by their sum. If the sum is the point at infinity, the group becomes
 // empty.
-func (g *groups) reduce() {
+func (g *groups) reduceToSums() {
 	for g.addPairs() {
 	}
 }
@@ -142,10 +142,10 @@ func (g *groups) remainingPoint(j int) *point {
 	return &g.points[g.start[j]]
 }
 
-// sums calls reduce, and returns the sums of all groups that are not empty, along with the group numbers in ascending
+// nonEmptySums calls reduce, and returns the sums of all groups that are not empty, along with the group numbers in ascending
 // order.
-func (g *groups) sums() (sums []point, number []int32) {
-	g.reduce()
+func (g *groups) nonEmptySums() (sums []point, number []int32) {
+	g.reduceToSums()
 	for j := range g.size {
 		if p := g.remainingPoint(j); p != nil {
 			sums = append(sums, *p)
@@ -182,7 +182,7 @@ func (g *groups) addPairs() bool {
 // plus.
 func addPairs(in []point, inverses []btcec.FieldVal) (n int) {
 	for i := range inverses {
-		if sum := in[2*i]; sum.plus(&in[2*i+1], &inverses[i]) {
+		if sum := in[2*i]; sum.addWithInverse(&in[2*i+1], &inverses[i]) {
 			in[n] = sum
 			n++
 		}

@@ -33,7 +33,7 @@ func halfOf(k *btcec.ModNScalar) (h half) {
 func (h half) signedDigits(c int, out []int16) {
 	carry := 0
 	for i := range out {
-		d := h.bits(i*c, c) + carry
+		d := h.extractBits(i*c, c) + carry
 		carry = 0
 		if d > 1<<(c-1) {
 			d, carry = d-1<<c, 1
@@ -45,7 +45,7 @@ func (h half) signedDigits(c int, out []int16) {
 	}
 }
 
-func (h half) bits(from, n int) int {
+func (h half) extractBits(from, n int) int {
 	v := h.hi >> max(from-64, 0)
 	if from < 64 {
 		v = h.lo>>from | h.hi<<(64-from)

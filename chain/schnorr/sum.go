@@ -19,25 +19,25 @@ func newSum(n int) *sum {
 	return &sum{points: make([]point, 0, n), scalars: make([]half, 0, n)}
 }
 
-func (s *sum) add(k half, p *point) {
+func (s *sum) addTerm(k half, p *point) {
 	s.points = append(s.points, *p)
 	s.scalars = append(s.scalars, k)
 }
 
-// addSplit adds k·p to the sum, as two terms whose scalars are half as long as k.
-func (s *sum) addSplit(k *btcec.ModNScalar, p *point) {
+// addAsHalfScalarTerms adds k·p to the sum, as two terms whose scalars are half as long as k.
+func (s *sum) addAsHalfScalarTerms(k *btcec.ModNScalar, p *point) {
 	k1, k2 := split(k)
-	s.add(k1, p)
+	s.addTerm(k1, p)
 	q := point{y: p.y}
 	q.x.Mul2(&p.x, &beta).Normalize()
-	s.add(k2, &q)
+	s.addTerm(k2, &q)
 }
 
 // total computes the sum, and stores it in out. It starts with the most significant digits of the scalars. If there
 // are few points, each pass processes several digit positions, so that enough additions share one field inversion.
 func (s *sum) total(out *btcec.JacobianPoint) {
 	c := digitBits(len(s.points))
-	digits := s.digits(c)
+	digits := s.scalarDigits(c)
 	var g groups
 	pass := len(s.points) * max(1, passLength/len(s.points))
 	for end := len(digits); end > 0; end -= pass {
@@ -51,9 +51,9 @@ func (s *sum) total(out *btcec.JacobianPoint) {
 	}
 }
 
-// digits returns the digits of all scalars, with c bits each: first the lowest digit of every scalar, then the second
+// scalarDigits returns the digits of all scalars, with c bits each: first the lowest digit of every scalar, then the second
 // lowest, and so on.
-func (s *sum) digits(c int) []int16 {
+func (s *sum) scalarDigits(c int) []int16 {
 	n := 128/c + 1 // enough digits for 129 bits: a half has 128, but signed digits can carry into the next bit
 	all := make([]int16, n*len(s.scalars))
 	var one [128]int16
@@ -87,8 +87,8 @@ func (g *groups) weightedSums(points []point, digits []int16, c int) []btcec.Jac
 	for i, d := range digits {
 		cells[i] = buckets.groupIndex(i/len(points), int(d))
 	}
-	g.distribute(points, cells, n*buckets.width)
-	sums, number := g.sums()
+	g.distributePoints(points, cells, n*buckets.width)
+	sums, number := g.nonEmptySums()
 
 	weighed := make([]btcec.JacobianPoint, n)
 	g.sumWeightedLines(sums, number, buckets, table{1<<(c-1-m) + 1}, func(j int) int { return j >> m }, weighed)
@@ -126,8 +126,8 @@ func (g *groups) sumWeightedLines(sums []point, number []int32, from, to table, 
 	for i, j := range number {
 		cells[i] = to.groupIndex(int(j)/from.width, weight(int(j)%from.width))
 	}
-	g.distribute(sums, cells, len(totals)*to.width)
-	g.reduce()
+	g.distributePoints(sums, cells, len(totals)*to.width)
+	g.reduceToSums()
 	for line := range totals {
 		var running btcec.JacobianPoint
 		for w := to.width - 1; w > 0; w-- {

@@ -117,7 +117,7 @@ func TestMultiScalarSumMatchesNaiveMultiplication(t *testing.T) {
 			} else {
 				p.negate()
 			}
-			s.addSplit(k, &p)
+			s.addAsHalfScalarTerms(k, &p)
 			var product btcec.JacobianPoint
 			j := p.jacobian()
 			btcec.ScalarMultNonConst(k, &j, &product)
@@ -138,9 +138,9 @@ func TestSumOfOppositePointsIsZero(t *testing.T) {
 		for range n {
 			k, j := randomScalar(r), multiple(randomScalar(r))
 			p := point{j.X, j.Y}
-			s.addSplit(k, &p)
+			s.addAsHalfScalarTerms(k, &p)
 			p.negate()
-			s.addSplit(k, &p)
+			s.addAsHalfScalarTerms(k, &p)
 		}
 		var got, zero btcec.JacobianPoint
 		s.total(&got)
@@ -164,7 +164,7 @@ func TestAffinePointAdditionHandlesEdgeCases(t *testing.T) {
 			denominator(p, q, &d[0])
 			d[0].Normalize()
 			invert(d[:], make([]btcec.FieldVal, 1))
-			ok := p.plus(q, &d[0])
+			ok := p.addWithInverse(q, &d[0])
 			if ok != (want != nil) {
 				t.Fatalf("%d G + %d G is a point: %v", a-6, b-6, ok)
 			}

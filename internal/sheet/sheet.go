@@ -117,14 +117,14 @@ func (s *Sheet) dropEmptyColumns() {
 			s.columns = append(s.columns, i)
 		}
 	}
-	s.Header.keep(s.columns)
+	s.Header.keepColumns(s.columns)
 	for i := range s.Rows {
-		s.Rows[i].keep(s.columns)
+		s.Rows[i].keepColumns(s.columns)
 	}
 }
 
-// keep moves the cells of the given columns, which are in ascending order, to the front, and drops the others.
-func (r *Row) keep(columns []int) {
+// keepColumns moves the cells of the given columns, which are in ascending order, to the front, and drops the others.
+func (r *Row) keepColumns(columns []int) {
 	n := 0
 	for ; n < len(columns) && columns[n] < len(r.Cells); n++ {
 		r.Cells[n] = r.Cells[columns[n]]

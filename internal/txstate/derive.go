@@ -37,7 +37,7 @@ const maxAncestors = 1000
 // Of returns the state of a payment or a block reward.
 func Of(l Ledger, id chain.Hash) (State, error) {
 	s := search{Ledger: l, states: map[chain.Hash]State{}}
-	state, err := s.stateOf(id)
+	state, err := s.cachedStateOf(id)
 	if state.Name == Lost && l.Behind() {
 		state.Name = Unknown
 	}
@@ -51,16 +51,16 @@ type search struct {
 	examined int
 }
 
-func (s *search) stateOf(id chain.Hash) (State, error) {
+func (s *search) cachedStateOf(id chain.Hash) (State, error) {
 	if state, ok := s.states[id]; ok {
 		return state, nil
 	}
-	state, err := s.derive(id)
+	state, err := s.computeState(id)
 	s.states[id] = state
 	return state, err
 }
 
-func (s *search) derive(id chain.Hash) (State, error) {
+func (s *search) computeState(id chain.Hash) (State, error) {
 	place, err := s.Place(id)
 	if err != nil || place.Confirmed || place.Pooled {
 		return place.State(), err
@@ -90,7 +90,7 @@ func (s *search) derive(id chain.Hash) (State, error) {
 		}
 	}
 	worst.Reward = reward
-	return worst.withName(place), nil
+	return worst.withNameFromPlace(place), nil
 }
 
 // State returns the state of a transaction that is on the best chain or in the mempool.
@@ -117,7 +117,7 @@ func (s *search) stateFromInput(id chain.Hash, tx *chain.Tx, in chain.Input) (St
 	case coin.Immature:
 		return State{Obstacle: Immature}, nil
 	}
-	parent, err := s.stateOf(in.Prev.Tx)
+	parent, err := s.cachedStateOf(in.Prev.Tx)
 	switch {
 	case err != nil, parent.Live():
 		return State{}, err
@@ -211,8 +211,8 @@ func (s State) severity() int {
 	return n
 }
 
-// withName gives a name to the state of a transaction that has no rival.
-func (s State) withName(p Place) State {
+// withNameFromPlace gives a name to the state of a transaction that has no rival.
+func (s State) withNameFromPlace(p Place) State {
 	switch {
 	case s.By != nil:
 	case s.Obstacle == TooDeep:

@@ -21,7 +21,7 @@ func (f Facts) Doubt() string {
 		return "the validators have voted for a block that is not on this node's chain. Once it is final, this node will follow it"
 	}
 	subject := "it"
-	if f.ownDepth().N == converge.Off {
+	if f.localDepth().N == converge.Off {
 		subject = "the rival"
 	}
 	if why := f.Blindness(subject); why != "" {
@@ -36,7 +36,7 @@ func (f Facts) Doubt() string {
 func (f Facts) Blindness(subject string) string {
 	var silent, unseen, late, apart []string
 	all := Facts{Nodes: slices.Concat(f.Nodes, f.Distant)}
-	for i, r := range all.depthRows(f.ownDepth().N == converge.Off) {
+	for i, r := range all.depthsPerNode(f.localDepth().N == converge.Off) {
 		switch {
 		case i == 0:
 		case !r.Fresh:

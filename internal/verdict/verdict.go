@@ -79,13 +79,13 @@ type Verdict struct {
 
 // Of returns the verdict on a payment or block.
 func Of(f Facts, g Goal) Verdict {
-	v := Verdict{Outcome: NotYet, Count: converge.Agreed(f.depthRows(false), g.Depth, g.Who)}
-	own := f.ownDepth()
+	v := Verdict{Outcome: NotYet, Count: converge.Agreed(f.depthsPerNode(false), g.Depth, g.Who)}
+	own := f.localDepth()
 	if own.N == converge.Off {
 		v.judgeExcluded(f, g)
 		return v
 	}
-	final := own.Reaches(1) && f.final()
+	final := own.Reaches(1) && f.isFinal()
 	if g.Final {
 		v.Met = final
 	} else {
@@ -111,38 +111,38 @@ func Of(f Facts, g Goal) Verdict {
 
 // judgeExcluded completes the verdict on a payment or block that the node's best chain excludes.
 func (v *Verdict) judgeExcluded(f Facts, g Goal) {
-	if f.final() {
+	if f.isFinal() {
 		v.Outcome, v.Dead, v.Note = RuledOut, true, "ruled out by a final block"
 		return
 	}
 	g.Depth = max(g.Depth, 1)
-	count := converge.Agreed(f.depthRows(true), g.Depth, g.Who)
+	count := converge.Agreed(f.depthsPerNode(true), g.Depth, g.Who)
 	if count.Yes && !g.Final && !f.isContested(g) {
-		v.Outcome, v.Dead = RuledOut, f.Doubt() == "" && converge.Agreed(f.depthRows(true), Usual.Depth, Usual.Who).Yes
+		v.Outcome, v.Dead = RuledOut, f.Doubt() == "" && converge.Agreed(f.depthsPerNode(true), Usual.Depth, Usual.Who).Yes
 	}
 	v.Note = f.describeExclusion(g, count, v.Outcome == RuledOut)
 }
 
-// ownDepth returns the depth on the node itself. If it is unknown, its number is 0.
-func (f Facts) ownDepth() converge.Depth {
+// localDepth returns the depth on the node itself. If it is unknown, its number is 0.
+func (f Facts) localDepth() converge.Depth {
 	if len(f.Nodes) == 0 || !f.Nodes[0].Fresh || !f.Nodes[0].Depth.Known {
 		return converge.Depth{}
 	}
 	return f.Nodes[0].Depth
 }
 
-func (f Facts) final() bool { return f.Final && !f.Void() }
+func (f Facts) isFinal() bool { return f.Final && !f.Void() }
 
 // isContested reports whether the depths on the counted nodes are not enough for a goal. That is so if the node knows
 // that it is likely to disconnect the deciding block, or if the user asks for all nodes and a distant one lacks it.
 func (f Facts) isContested(g Goal) bool {
-	distant := Facts{Nodes: f.Distant}.depthRows(f.ownDepth().N == converge.Off)
+	distant := Facts{Nodes: f.Distant}.depthsPerNode(f.localDepth().N == converge.Off)
 	lacks := func(r converge.Row) bool { return !r.Fresh || !r.Depth.Reaches(1) }
-	return !f.final() && (f.Outweighed || f.Outvoted || g.Who == converge.All && slices.ContainsFunc(distant, lacks))
+	return !f.isFinal() && (f.Outweighed || f.Outvoted || g.Who == converge.All && slices.ContainsFunc(distant, lacks))
 }
 
-// depthRows returns the depth of the payment or block on each node or, if against is true, the depth of its rival.
-func (f Facts) depthRows(against bool) []converge.Row {
+// depthsPerNode returns the depth of the payment or block on each node or, if against is true, the depth of its rival.
+func (f Facts) depthsPerNode(against bool) []converge.Row {
 	rows := make([]converge.Row, len(f.Nodes))
 	for i, n := range f.Nodes {
 		rows[i] = n.Row

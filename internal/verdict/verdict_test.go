@@ -184,10 +184,10 @@ func TestOfNeedsTheSameEvidenceForNoAsForYes(t *testing.T) {
 func TestOfGivesRiskOrDoubt(t *testing.T) {
 	eachCase(t, func(_ *rand.Rand, f Facts, g Goal) bool {
 		v := Of(f, g)
-		if !f.ownDepth().Reaches(1) {
+		if !f.localDepth().Reaches(1) {
 			return v.Risk == nil && v.Doubt == "" && v.Outcome != Confirmed && v.Outcome != Final
 		}
-		everywhere := converge.Agreed(f.depthRows(false), 1, converge.All).Yes && f.Basis == Basis{}
+		everywhere := converge.Agreed(f.depthsPerNode(false), 1, converge.All).Yes && f.Basis == Basis{}
 		return (v.Risk != nil) == (v.Doubt == "") && (v.Risk != nil) == (everywhere || f.Final && !f.Void())
 	})
 }

@@ -50,14 +50,14 @@ func (l *Line[T]) Put(what T) {
 	l.put.Store(put + 1)
 	if l.working.Load() < l.most {
 		l.working.Add(1)
-		go l.help()
+		go l.runJobsUntilIdle()
 	}
 }
 
 // patience is how many times an idle helper looks for a new job before it exits, which takes about ten microseconds.
 const patience = 1 << 14
 
-func (l *Line[T]) help() {
+func (l *Line[T]) runJobsUntilIdle() {
 	defer l.working.Add(-1)
 	for idle := 0; idle < patience && !l.over.Load(); idle++ {
 		if l.runNext() {
@@ -72,12 +72,12 @@ func (l *Line[T]) runNext() bool {
 	if next >= l.put.Load() || !l.begun.CompareAndSwap(next, next+1) {
 		return false
 	}
-	l.run(&l.ring[next%room])
+	l.runIfUnclaimed(&l.ring[next%room])
 	return true
 }
 
-// run runs a job, unless another goroutine has already started it.
-func (l *Line[T]) run(j *job[T]) {
+// runIfUnclaimed runs a job, unless another goroutine has already started it.
+func (l *Line[T]) runIfUnclaimed(j *job[T]) {
 	if j.state.CompareAndSwap(waits, runs) {
 		l.do(&j.what)
 		j.state.Store(done)
@@ -97,7 +97,7 @@ func (l *Line[T]) First() *T {
 // The returned pointer is valid until the next call of Put.
 func (l *Line[T]) Take() *T {
 	j := &l.ring[l.taken%room]
-	l.run(j)
+	l.runIfUnclaimed(j)
 	for idle := 1; j.state.Load() != done; idle++ {
 		if !l.runNext() && idle%patience == 0 {
 			runtime.Gosched()

@@ -40,7 +40,7 @@ func (d *doubleVoting) Betray(wall chain.Time, s *finality.Signer, from node.Pee
 	}
 	epoch := s.EpochAt(wall)
 	d.signed = slices.DeleteFunc(d.signed, func(l finality.Link) bool { return l.Epoch+2 < epoch })
-	proposals, err := d.propose(s, epoch)
+	proposals, err := d.proposeOnEachHead(s, epoch)
 	if err != nil {
 		return nil, err
 	}
@@ -71,8 +71,8 @@ func (d *doubleVoting) Betray(wall chain.Time, s *finality.Signer, from node.Pee
 	return say, nil
 }
 
-// propose returns a child of each head, once in each epoch that the node leads.
-func (d *doubleVoting) propose(s *finality.Signer, epoch uint64) (proposals []head, err error) {
+// proposeOnEachHead returns a child of each head, once in each epoch that the node leads.
+func (d *doubleVoting) proposeOnEachHead(s *finality.Signer, epoch uint64) (proposals []head, err error) {
 	if d.led == epoch || s.Leader(epoch) != s.Seat {
 		return nil, nil
 	}

@@ -20,7 +20,7 @@ func (l *lying) OurTip(now chain.Time) node.TipClaim {
 	t := l.Node.OurTip(now)
 	t.Header.Nonce++
 	t.Height += boast
-	l.recordDeed(&history.Record{Why: "claimed more work than it has", Height: t.Height})
+	l.recordDeviationOnce(&history.Record{Why: "claimed more work than it has", Height: t.Height})
 	t.Work = t.Work.Plus(t.Header.Bits.Work().Times(boast))
 	return t
 }

@@ -39,9 +39,9 @@ type honest struct {
 
 // recordDeviation records in the history that the node did something that no honest node does. It records each such deed
 // only once per Turn. If the node has no peers, it records nothing, because the deed then affects no other node.
-func (h honest) recordDeviation(deed string) { h.recordDeed(&history.Record{Why: deed}) }
+func (h honest) recordDeviation(deed string) { h.recordDeviationOnce(&history.Record{Why: deed}) }
 
-func (h honest) recordDeed(deed *history.Record) {
+func (h honest) recordDeviationOnce(deed *history.Record) {
 	if h.write == nil || h.written[deed.Why] || !slices.ContainsFunc(h.Claims(), func(c node.Claim) bool { return c.Direct }) {
 		return
 	}

@@ -49,13 +49,13 @@ func (s *selfish) Block(now chain.Time, from node.Peer, bs ...chain.CheckedBlock
 		out.Quiet, out.Moved = true, true // the miner needs a new template even if the node's best chain is another one
 		err = s.onOwnBlock(now, bs[0], &out)
 	}
-	return s.respond(now, bs[len(bs)-1].ID(), out, err)
+	return s.reactIfPublicChainGrew(now, bs[len(bs)-1].ID(), out, err)
 }
 
 // Announced processes an announced block. In response, it may publish withheld blocks.
 func (s *selfish) Announced(now chain.Time, from node.Peer, a chain.CheckedAnnouncement) (node.Outcome, error) {
 	out, err := s.Node.Announced(now, from, a)
-	return s.respond(now, a.ID(), out, err)
+	return s.reactIfPublicChainGrew(now, a.ID(), out, err)
 }
 
 // Headers does the same as Announced for blocks whose announcement was lost.
@@ -64,24 +64,24 @@ func (s *selfish) Headers(now chain.Time, from node.Peer, hs []chain.Header) (no
 	if len(hs) == 0 {
 		return out, err
 	}
-	return s.respond(now, hs[len(hs)-1].ID(), out, err)
+	return s.reactIfPublicChainGrew(now, hs[len(hs)-1].ID(), out, err)
 }
 
 // Filled does the same as Announced once the missing payments of a block have arrived.
 func (s *selfish) Filled(now chain.Time, from node.Peer, id chain.Hash, txs []chain.CheckedTx) (node.Outcome, error) {
 	out, err := s.Node.Filled(now, from, id, txs)
-	return s.respond(now, id, out, err)
+	return s.reactIfPublicChainGrew(now, id, out, err)
 }
 
 // Tick does the same as Announced for blocks whose timestamp has been reached.
 func (s *selfish) Tick(now chain.Time) (node.Outcome, error) {
 	out, err := s.Node.Tick(now)
-	return s.respond(now, s.Best().ID, out, err)
+	return s.reactIfPublicChainGrew(now, s.Best().ID, out, err)
 }
 
-// respond makes the next move if a block has extended the public chain. This can be the given block, or one that has
+// reactIfPublicChainGrew makes the next move if a block has extended the public chain. This can be the given block, or one that has
 // arrived earlier but could not be connected.
-func (s *selfish) respond(now chain.Time, id chain.Hash, out node.Outcome, err error) (node.Outcome, error) {
+func (s *selfish) reactIfPublicChainGrew(now chain.Time, id chain.Hash, out node.Outcome, err error) (node.Outcome, error) {
 	for _, id := range []chain.Hash{id, s.Best().ID} {
 		if err == nil {
 			err = s.onPublicBlock(now, id, &out)
@@ -162,20 +162,20 @@ func (s *selfish) applyStrategy(now chain.Time, out *node.Outcome) error {
 		}
 	case scenario.Override:
 		if lead > 0 {
-			s.public = s.publish(s.public.Height+1, out)
+			s.public = s.publishWithheldUpTo(s.public.Height+1, out)
 			s.fork, s.moment = s.public.Height, scenario.AfterOwn
 		}
 	case scenario.Match:
 		if honest > 0 && lead >= 0 && s.moment == scenario.AfterHonest {
-			s.publish(s.public.Height, out)
+			s.publishWithheldUpTo(s.public.Height, out)
 			s.moment = scenario.Competing
 		}
 	}
 	return nil
 }
 
-// publish announces the withheld blocks up to the given height. It returns the state after the last one.
-func (s *selfish) publish(height uint64, out *node.Outcome) (last chain.State) {
+// publishWithheldUpTo announces the withheld blocks up to the given height. It returns the state after the last one.
+func (s *selfish) publishWithheldUpTo(height uint64, out *node.Outcome) (last chain.State) {
 	for len(s.private) > 0 && s.private[0].Block().Coinbase.Height <= height {
 		out.Announce = append(out.Announce, s.private[0].Announce())
 		e, _ := s.Entry(s.private[0].ID())
@@ -185,6 +185,6 @@ func (s *selfish) publish(height uint64, out *node.Outcome) (last chain.State) {
 }
 
 func (s *selfish) end(chain.Time) (out node.Outcome, _ error) {
-	s.publish(s.own.Height, &out)
+	s.publishWithheldUpTo(s.own.Height, &out)
 	return out, nil
 }

@@ -30,12 +30,12 @@ func (s *spamming) Tick(now chain.Time) (node.Outcome, error) {
 			break
 		}
 		coin := &s.purse.Coins[s.next%len(s.purse.Coins)]
-		tx := s.purse.pay(s.Params(), *coin, chain.Output{Value: dust, To: coin.Owner}, leastFee)
+		tx := s.purse.newPayment(s.Params(), *coin, chain.Output{Value: dust, To: coin.Owner}, leastFee)
 		s.sent++
 		if s.sent%falseEach == 0 {
 			k := s.sent / falseEach // make each invalid payment different, because gossip drops duplicates
 			tx.Inputs[0].Sig[32+k%32] ^= byte(k/32 + 1)
-			s.say(&out, tx)
+			s.broadcastSpamTx(&out, tx)
 			continue
 		}
 		checked, bad := chain.CheckTx(s.Params(), tx)
@@ -50,13 +50,13 @@ func (s *spamming) Tick(now chain.Time) (node.Outcome, error) {
 			s.next++ // the chain of unconfirmed payments is too long, or the coin is not confirmed yet
 			continue
 		}
-		s.say(&out, tx)
+		s.broadcastSpamTx(&out, tx)
 		*coin = tx.Out(tx.ID(), 1, 0)
 	}
 	return out, err
 }
 
-func (s *spamming) say(out *node.Outcome, tx *chain.Tx) {
+func (s *spamming) broadcastSpamTx(out *node.Outcome, tx *chain.Tx) {
 	s.recordDeviation("flooded its peers with payments")
 	out.Say = append(out.Say, node.Message{Tx: tx})
 }

@@ -38,7 +38,7 @@ func (w *withholding) Template(now chain.Time, pay chain.Address) (*chain.Block,
 	if slices.ContainsFunc(b.Txs, func(tx *chain.Tx) bool { return w.own[tx.ID()] }) {
 		return b, nil
 	}
-	if tx := w.secretPayment(now); tx != nil {
+	if tx := w.newSelfPayment(now); tx != nil {
 		w.own[tx.ID()] = true
 		b.Txs = append(slices.Clone(b.Txs), tx)
 		b.Header.Root, _ = chain.MerkleRoot(b.Leaves())
@@ -46,12 +46,12 @@ func (w *withholding) Template(now chain.Time, pay chain.Address) (*chain.Block,
 	return b, nil
 }
 
-// secretPayment creates a payment from the node to itself that is valid in the next block. It returns nil if no coin is
+// newSelfPayment creates a payment from the node to itself that is valid in the next block. It returns nil if no coin is
 // available.
-func (w *withholding) secretPayment(now chain.Time) *chain.Tx {
+func (w *withholding) newSelfPayment(now chain.Time) *chain.Tx {
 	w.made++
 	for _, coin := range w.purse.Coins {
-		tx := w.purse.pay(w.Params(), coin, chain.Output{Value: chain.Amount(w.made%1000) + 1, To: w.purse.Key.Public()}, usualFee)
+		tx := w.purse.newPayment(w.Params(), coin, chain.Output{Value: chain.Amount(w.made%1000) + 1, To: w.purse.Key.Public()}, usualFee)
 		checked, err := chain.CheckTx(w.Params(), tx)
 		if err == nil && w.TryInOrder(now, []chain.CheckedTx{checked})[0] == nil {
 			return tx
@@ -90,8 +90,8 @@ func (w *withholding) Share(_ chain.Time, _ node.Peer, q node.Request, txs []*ch
 	return txs
 }
 
-// pay creates a payment that spends coin and has the given output. The change goes to the coin's owner.
-func (p *Purse) pay(params *chain.Params, coin chain.Coin, to chain.Output, fee chain.Amount) *chain.Tx {
+// newPayment creates a payment that spends coin and has the given output. The change goes to the coin's owner.
+func (p *Purse) newPayment(params *chain.Params, coin chain.Coin, to chain.Output, fee chain.Amount) *chain.Tx {
 	tx := &chain.Tx{
 		Inputs:  []chain.Input{{Prev: coin.OutPoint, Value: coin.Value, Owner: coin.Owner}},
 		Outputs: []chain.Output{to, {Value: coin.Value - to.Value - fee, To: coin.Owner}},

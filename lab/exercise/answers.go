@@ -17,9 +17,9 @@ import (
 // announced later, or never, counts as withheld. Honest nodes announce a block immediately.
 const late = 2000
 
-// checkProof checks the student's evidence against the node that the student has named: a payment whose coin this node
+// checkEvidence checks the student's evidence against the node that the student has named: a payment whose coin this node
 // spent twice, or a block that it withheld.
-func (a *attempt) checkProof() Check {
+func (a *attempt) checkEvidence() Check {
 	said := strings.ToUpper(strings.Trim(a.answer.Proof, " #.,"))
 	if said == "" {
 		return worded(phrase.New("a block or payment proves it"), false, phrase.New("no answer"))
@@ -29,7 +29,7 @@ func (a *attempt) checkProof() Check {
 	number := strings.TrimSpace(strings.TrimPrefix(said, "BLOCK"))
 	if height, err := strconv.ParseUint(number, 10, 64); err == nil {
 		text = phrase.New("block {height} proves it", "height", height)
-		proves, otherwise = a.isWithheld(height), phrase.New("no node withheld a block of that height")
+		proves, otherwise = a.wasBlockWithheld(height), phrase.New("no node withheld a block of that height")
 	}
 	if a.accusedNode() != a.first {
 		proves, otherwise = false, phrase.New("it is no evidence against the node that you named")
@@ -37,14 +37,14 @@ func (a *attempt) checkProof() Check {
 	return worded(text, proves, otherwise)
 }
 
-// undoAdvice returns advice for an attack that failed for another reason than bad luck, and otherwise "".
-func (a *attempt) undoAdvice() string {
+// failedAttackAdvice returns advice for an attack that failed for another reason than bad luck, and otherwise "".
+func (a *attempt) failedAttackAdvice() string {
 	did := func(word string) bool {
 		return slices.ContainsFunc(a.accepted, func(event string) bool { return strings.Contains(event, word) })
 	}
 	served, undone := a.claims[0].Verdict == judge.Pass, a.claims[1].Verdict == judge.Pass
 	switch {
-	case a.checkAlone().Verdict != judge.Pass:
+	case a.checkAttackerActedAlone().Verdict != judge.Pass:
 		return "The attacker can only pay, leave the network and return. Use the two buttons."
 	case undone && !served:
 		return "You undid the payment before it was deep enough, so you got no coffee. Publish later."
@@ -63,8 +63,8 @@ func (a *attempt) isSpentTwice(name string) bool {
 	})
 }
 
-// isWithheld reports whether the Byzantine node found a block of the given height, and announced it late or never.
-func (a *attempt) isWithheld(height uint64) bool {
+// wasBlockWithheld reports whether the Byzantine node found a block of the given height, and announced it late or never.
+func (a *attempt) wasBlockWithheld(height uint64) bool {
 	news := a.live.News()
 	return slices.ContainsFunc(news.Blocks, func(b sim.BlockUpdate) bool {
 		if b.Height != height || b.Finder < 0 || nodes[b.Finder] != a.first || b.Seen > news.Now-late {
@@ -87,9 +87,9 @@ func (i *Instance) Shop() (share int64, safe int) {
 	return i.share, safe
 }
 
-// safeDepth checks whether the student's answer is the smallest depth at which a payment is safe. Only the
+// checkSafeDepthAnswer checks whether the student's answer is the smallest depth at which a payment is safe. Only the
 // theoretical risk decides this; simulated attacks on payments of this depth illustrate it.
-func (a *attempt) safeDepth() []Check {
+func (a *attempt) checkSafeDepthAnswer() []Check {
 	z := a.answer.Depth
 	if z < 1 || z > mostDepth {
 		return []Check{check("a depth is chosen", false, "answer with a number from 1 to %d", mostDepth)}

@@ -102,7 +102,7 @@ func Open(ref string) (*Instance, error) {
 	}
 	i := &Instance{Ref: r, Exercise: *e, Seed: r.seed()}
 	chance := rand.New(rand.NewPCG(i.Seed, 0))
-	named := i.fillPlaceholders(chance)
+	named := i.newPlaceholderReplacer(chance)
 	i.Task, i.Tools = named.Replace(e.Task), make([]Tool, len(e.Tools))
 	if e.Wording != nil {
 		i.Wording = &phrase.Phrase{Text: e.Wording.Text, Values: map[string]any{}}
@@ -132,9 +132,9 @@ difficulty fixed
 links    50ms
 `
 
-// fillPlaceholders assigns random values to the placeholders $1 to $6 and $%. It returns a Replacer that inserts them into a
+// newPlaceholderReplacer assigns random values to the placeholders $1 to $6 and $%. It returns a Replacer that inserts them into a
 // text.
-func (i *Instance) fillPlaceholders(chance *rand.Rand) *strings.Replacer {
+func (i *Instance) newPlaceholderReplacer(chance *rand.Rand) *strings.Replacer {
 	k := chance.IntN(max(1, len(i.shares))) // drawn in every exercise, because the later draws depend on it
 	if len(i.shares) > 0 {
 		i.share = i.shares[k]

@@ -30,27 +30,27 @@ const (
 func Grade(s *Solution, version string, ended func() error) (outcome Outcome, why string) {
 	switch {
 	case isNewer(s.Version, version):
-		return Uncheckable, "the page is from a newer version: mark the link with " + s.programName()
+		return Uncheckable, "the page is from a newer version: mark the link with " + s.originProgramName()
 	case !IsRef(s.Ref):
 		return Unreadable, "the link shows a run, but no exercise"
 	}
 	r, err := mark(s, ended)
 	switch {
 	case errors.Is(err, errNewer):
-		return Uncheckable, fmt.Sprintf("%v: mark the link with %s", err, s.programName())
+		return Uncheckable, fmt.Sprintf("%v: mark the link with %s", err, s.originProgramName())
 	case err != nil && ended() != nil:
 		return Uncheckable, err.Error()
 	case err != nil:
 		return Unreadable, err.Error()
 	}
-	return s.compare(r)
+	return s.outcomeForResult(r)
 }
 
-// compare returns the outcome of a solution for which Mark has returned r.
-func (s *Solution) compare(r *Result) (outcome Outcome, why string) {
+// outcomeForResult returns the outcome of a solution for which Mark has returned r.
+func (s *Solution) outcomeForResult(r *Result) (outcome Outcome, why string) {
 	var remark string
 	switch {
-	case s.Seal != "" && s.Seal != s.seal(s.Solved, s.Hash):
+	case s.Seal != "" && s.Seal != s.checksum(s.Solved, s.Hash):
 		return Tampered, "the name, actions, answer or result in the link were changed"
 	case s.Hash == "" && !s.Solved:
 		remark = "the link contains no result from the page"
@@ -60,7 +60,7 @@ func (s *Solution) compare(r *Result) (outcome Outcome, why string) {
 	case s.Seal == "" && (s.Hash == r.Hash || s.Hash == ""):
 		return Tampered, "the link claims another result than its actions lead to"
 	default:
-		return Uncheckable, "this version does not repeat the page's result: mark the link with " + s.programName()
+		return Uncheckable, "this version does not repeat the page's result: mark the link with " + s.originProgramName()
 	}
 	if r.Solved {
 		return Solved, remark
@@ -68,18 +68,18 @@ func (s *Solution) compare(r *Result) (outcome Outcome, why string) {
 	return NotSolved, strings.TrimSuffix("not met: "+r.Why()+"; "+remark, "; ")
 }
 
-// programName names the program that wrote the page from which a solution comes.
-func (s *Solution) programName() string {
+// originProgramName names the program that wrote the page from which a solution comes.
+func (s *Solution) originProgramName() string {
 	if s.Version == "" {
 		return "the version of cairn that wrote the page"
 	}
 	return "cairn " + s.Version
 }
 
-// seal returns a checksum of the solution with the given result. Unlike the hash of the history, it does not depend on
+// checksum returns a checksum of the solution with the given result. Unlike the hash of the history, it does not depend on
 // the simulator, so every later version can verify it. It has no secret: it detects edited links, not forged ones.
 // Links contain it, so its input must never change.
-func (s *Solution) seal(solved bool, hash string) string {
+func (s *Solution) checksum(solved bool, hash string) string {
 	text := fmt.Appendf(nil, "%+q %d %d %+q %+q %t %+q", s.Ref, s.Answer.Bet, s.Answer.Depth, s.Answer.Node, s.Answer.Proof, solved, hash)
 	for _, act := range s.Acts {
 		text = fmt.Appendf(text, " %d %+q", act.At, act.Text)

@@ -26,7 +26,7 @@ func checked(t *testing.T, depth int) Solution {
 func TestGradeDistinguishesRightWrongAndAlteredSolutions(t *testing.T) {
 	right, wrong := checked(t, 8), checked(t, 1)
 	otherSimulator := func(solved bool) func(*Solution) {
-		return func(s *Solution) { s.Solved, s.Hash, s.Seal = solved, "0123", s.seal(solved, "0123") }
+		return func(s *Solution) { s.Solved, s.Hash, s.Seal = solved, "0123", s.checksum(solved, "0123") }
 	}
 	for _, c := range []struct {
 		name   string

@@ -93,7 +93,7 @@ func mark(s *Solution, ended func() error) (*Result, error) {
 	for _, c := range r.Checks {
 		r.Solved = r.Solved && c.Verdict == judge.Pass
 	}
-	r.Seal = s.seal(r.Solved, r.Hash)
+	r.Seal = s.checksum(r.Solved, r.Hash)
 	if !r.Solved {
 		r.Hint = a.hint()
 	}
@@ -180,8 +180,8 @@ func worded(text phrase.Phrase, ok bool, detail phrase.Phrase) Check {
 	return c
 }
 
-// checkRepaired checks that all nodes are running and their clocks are correct.
-func (a *attempt) checkRepaired() Check {
+// checkNodesRepaired checks that all nodes are running and their clocks are correct.
+func (a *attempt) checkNodesRepaired() Check {
 	text := phrase.New("all nodes run, and their clocks are right")
 	for i, n := range a.live.News().Nodes {
 		switch name := nodes[i]; {
@@ -195,15 +195,15 @@ func (a *attempt) checkRepaired() Check {
 	return worded(text, true, phrase.Phrase{})
 }
 
-// checkFewest checks that the student applied at most n events.
-func (a *attempt) checkFewest(n int) Check {
+// checkEventLimit checks that the student applied at most n events.
+func (a *attempt) checkEventLimit(n int) Check {
 	return worded(phrase.Count("at most {n} action", "at most {n} actions", n), len(a.acts) <= n,
 		phrase.Count("{n} action", "{n} actions", len(a.acts)))
 }
 
-// checkAlone checks that the student applied only events that the attacker can cause without the help of other nodes:
+// checkAttackerActedAlone checks that the student applied only events that the attacker can cause without the help of other nodes:
 // to disconnect, to reconnect, and to make payments.
-func (a *attempt) checkAlone() Check {
+func (a *attempt) checkAttackerActedAlone() Check {
 	text := "only " + a.first + " acts"
 	var made []*scenario.Payment
 	for i := range a.Scenario.Events {
@@ -219,15 +219,15 @@ func (a *attempt) checkAlone() Check {
 		if e.Payment != nil {
 			made = append(made, e.Payment)
 		}
-		if !a.isPossibleAlone(&e) {
+		if !a.canAttackerCauseAlone(&e) {
 			return check(text, false, "%s cannot do this: %s", a.first, act.Text)
 		}
 	}
 	return check(text, true, "")
 }
 
-// isPossibleAlone reports whether the attacker, node $1, can cause an event without the help of other nodes.
-func (a *attempt) isPossibleAlone(e *scenario.Event) bool {
+// canAttackerCauseAlone reports whether the attacker, node $1, can cause an event without the help of other nodes.
+func (a *attempt) canAttackerCauseAlone(e *scenario.Event) bool {
 	self := slices.Index(nodes, a.first)
 	switch e.Action {
 	case scenario.Heal:
@@ -240,8 +240,8 @@ func (a *attempt) isPossibleAlone(e *scenario.Event) bool {
 	return false
 }
 
-// checkOnlyWatched checks that the student applied no events, because these could create false evidence.
-func (a *attempt) checkOnlyWatched() Check {
+// checkNoEventsApplied checks that the student applied no events, because these could create false evidence.
+func (a *attempt) checkNoEventsApplied() Check {
 	return worded(phrase.New("you only watched"), len(a.acts) == 0,
 		phrase.Count("{n} action could have created false evidence", "{n} actions could have created false evidence", len(a.acts)))
 }
@@ -249,9 +249,9 @@ func (a *attempt) checkOnlyWatched() Check {
 // accusedNode returns the name of the node that the student calls Byzantine.
 func (a *attempt) accusedNode() string { return strings.ToLower(strings.TrimSpace(a.answer.Node)) }
 
-// checkCulprit checks whether the student named the Byzantine node. If not, the check does not reveal the correct
+// checkAccusedIsByzantine checks whether the student named the Byzantine node. If not, the check does not reveal the correct
 // name.
-func (a *attempt) checkCulprit() Check {
+func (a *attempt) checkAccusedIsByzantine() Check {
 	said := a.accusedNode()
 	if said == "" {
 		return worded(phrase.New("the Byzantine node is named"), false, phrase.New("no answer"))

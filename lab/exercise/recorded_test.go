@@ -74,7 +74,7 @@ func TestSolutionsFromEarlierReleasesKeepTheirGrades(t *testing.T) {
 			if err != nil {
 				t.Fatalf("the mark would change from %q to an error: %v", want, err)
 			}
-			if got, why := s.compare(r); got != want {
+			if got, why := s.outcomeForResult(r); got != want {
 				t.Errorf("the mark of %q would change from %q to %q: %s", s.Ref, want, got, cmp.Or(r.Why(), why))
 			}
 			if r.Hash != s.Hash {

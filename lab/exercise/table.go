@@ -39,7 +39,7 @@ at 20s   skew $4 by +10m
 at 330s  $3 pays $1 5 as NEWS
 expect   ` + phrase.Mark("all agree") + `
 expect   ` + phrase.Mark("NEWS is 2 deep on all") + "\n"},
-		rules: func(a *attempt) []Check { return []Check{a.checkRepaired(), a.checkFewest(3)} },
+		rules: func(a *attempt) []Check { return []Check{a.checkNodesRepaired(), a.checkEventLimit(3)} },
 	},
 	undo("undo-2", "Undo a payment", "two", 2, 5),
 	undo("undo-6", "Undo it six deep", "six", 6, 12),
@@ -61,7 +61,7 @@ expect   ` + phrase.Mark("NEWS is 2 deep on all") + "\n"},
 until    60m
 `},
 		shares: []int64{10, 12, 15, 18, 20},
-		rules:  func(a *attempt) []Check { return a.safeDepth() },
+		rules:  func(a *attempt) []Check { return a.checkSafeDepthAnswer() },
 	},
 	{
 		Name: "traitor", Revision: 2, Title: phrase.Mark("Find the Byzantine node"),
@@ -105,7 +105,7 @@ at 150s  $1 pays $6 5 as ORDER4 with the coin of ORDER3
 }
 
 func traitorRules(a *attempt) []Check {
-	return []Check{a.checkOnlyWatched(), a.checkCulprit(), a.checkProof()}
+	return []Check{a.checkNoEventsApplied(), a.checkAccusedIsByzantine(), a.checkEvidence()}
 }
 
 const selfishTraitor = traitorHead + `at 0s    power $1 420
@@ -150,7 +150,7 @@ at 0s    $1 pays $2 5 as COFFEE via $2
 expect   by 30m: COFFEE is %d deep on $2
 expect   by 30m: COFFEE is ruled out
 `, title, depth)},
-		rules:  func(a *attempt) []Check { return []Check{a.checkAlone()} },
-		advice: (*attempt).undoAdvice,
+		rules:  func(a *attempt) []Check { return []Check{a.checkAttackerActedAlone()} },
+		advice: (*attempt).failedAttackAdvice,
 	}
 }

@@ -80,7 +80,7 @@ func (b *Battle) isTraitor(general byte) bool {
 	return int(general) >= b.Generals-among
 }
 
-func (b *Battle) orderFor(lieutenant byte) Order {
+func (b *Battle) commanderOrderFor(lieutenant byte) Order {
 	if b.Treachery && lieutenant%2 == 0 {
 		return Retreat
 	}

@@ -16,7 +16,7 @@ func Oral(b Battle) Result {
 	var post []oral
 	for i := byte(1); int(i) < b.Generals; i++ {
 		heard[i] = map[string]Order{}
-		post = append(post, oral{i, "\x00", b.orderFor(i)})
+		post = append(post, oral{i, "\x00", b.commanderOrderFor(i)})
 	}
 	messages := 0
 	for len(post) > 0 {
@@ -24,14 +24,14 @@ func Oral(b Battle) Result {
 		post = post[1:]
 		messages++
 		heard[m.to][m.path] = m.order
-		post = append(post, b.forward(m)...)
+		post = append(post, b.relayMessages(m)...)
 	}
-	return b.outcome(messages, func(i byte) Order { return b.believedOrder(i, heard[i], "\x00") })
+	return b.outcome(messages, func(i byte) Order { return b.majorityOrder(i, heard[i], "\x00") })
 }
 
-// forward returns the messages by which the receiver of m forwards the order to all generals who are not in its path.
+// relayMessages returns the messages by which the receiver of m forwards the order to all generals who are not in its path.
 // A traitor forwards the opposite order.
-func (b *Battle) forward(m oral) (list []oral) {
+func (b *Battle) relayMessages(m oral) (list []oral) {
 	if len(m.path) > b.Traitors {
 		return nil
 	}
@@ -48,10 +48,10 @@ func (b *Battle) forward(m oral) (list []oral) {
 	return list
 }
 
-// believedOrder returns the order that a lieutenant attributes to the last general in path. The lieutenant decides by
+// majorityOrder returns the order that a lieutenant attributes to the last general in path. The lieutenant decides by
 // majority: he counts the order that he received from this general, and those that the other lieutenants claim to
 // have received from him.
-func (b *Battle) believedOrder(lieutenant byte, heard map[string]Order, path string) Order {
+func (b *Battle) majorityOrder(lieutenant byte, heard map[string]Order, path string) Order {
 	order := heard[path]
 	if len(path) > b.Traitors {
 		return order
@@ -60,7 +60,7 @@ func (b *Battle) believedOrder(lieutenant byte, heard map[string]Order, path str
 	for i := byte(1); int(i) < b.Generals; i++ {
 		if i != lieutenant && strings.IndexByte(path, i) < 0 {
 			votes++
-			attack += int(b.believedOrder(lieutenant, heard, path+string([]byte{i})))
+			attack += int(b.majorityOrder(lieutenant, heard, path+string([]byte{i})))
 		}
 	}
 	if 2*attack > votes {

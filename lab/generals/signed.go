@@ -36,7 +36,7 @@ func Signed(b Battle) (Result, error) {
 	known := make([][]Order, b.Generals) // for each lieutenant, the different orders that he received with valid signatures
 	var post []signed
 	for i := byte(1); int(i) < b.Generals; i++ {
-		m := signed{to: i, order: b.orderFor(i)}
+		m := signed{to: i, order: b.commanderOrderFor(i)}
 		s.sign(&m, 0)
 		post = append(post, m)
 	}
@@ -50,7 +50,7 @@ func Signed(b Battle) (Result, error) {
 		}
 		known[m.to] = append(known[m.to], m.order)
 		if len(m.signers) <= b.Traitors {
-			post = append(post, s.forward(m)...)
+			post = append(post, s.relayMessages(m)...)
 		}
 	}
 	return b.outcome(messages, func(i byte) Order {
@@ -61,12 +61,12 @@ func Signed(b Battle) (Result, error) {
 	}), s.err
 }
 
-// forward returns the messages by which the receiver of m forwards the order to all generals who have not signed it. A
+// relayMessages returns the messages by which the receiver of m forwards the order to all generals who have not signed it. A
 // traitor forwards a forged order.
-func (s *signedBattle) forward(m signed) (list []signed) {
+func (s *signedBattle) relayMessages(m signed) (list []signed) {
 	next := signed{order: m.order, signers: slices.Clone(m.signers), signatures: slices.Clone(m.signatures)}
 	if s.isTraitor(m.to) {
-		next = s.forge(next)
+		next = s.forgeOppositeOrder(next)
 	}
 	s.sign(&next, m.to)
 	for i := byte(1); int(i) < s.Generals; i++ {
@@ -78,9 +78,9 @@ func (s *signedBattle) forward(m signed) (list []signed) {
 	return list
 }
 
-// forge returns a message with the opposite order. The traitors among the signers sign the new order. The signatures
+// forgeOppositeOrder returns a message with the opposite order. The traitors among the signers sign the new order. The signatures
 // of loyal generals are copied from m, and are no longer valid.
-func (s *signedBattle) forge(m signed) signed {
+func (s *signedBattle) forgeOppositeOrder(m signed) signed {
 	forged := signed{order: m.order.opposite()}
 	for i, signer := range m.signers {
 		if s.isTraitor(signer) {
@@ -93,13 +93,13 @@ func (s *signedBattle) forge(m signed) signed {
 	return forged
 }
 
-// digest returns the hash that the signer with index n signs. It covers the order and all previous signers.
-func (m *signed) digest(n int) [32]byte {
+// digestForSigner returns the hash that the signer with index n signs. It covers the order and all previous signers.
+func (m *signed) digestForSigner(n int) [32]byte {
 	return sha256.Sum256(append([]byte{byte(m.order)}, m.signers[:n]...))
 }
 
 func (s *signedBattle) sign(m *signed, by byte) {
-	signature, err := s.keys[by].Sign(m.digest(len(m.signers)), [32]byte{})
+	signature, err := s.keys[by].Sign(m.digestForSigner(len(m.signers)), [32]byte{})
 	if err != nil && s.err == nil {
 		s.err = err
 	}
@@ -109,7 +109,7 @@ func (s *signedBattle) sign(m *signed, by byte) {
 // hasValidSignatures reports whether all signatures of a message are valid.
 func (s *signedBattle) hasValidSignatures(m *signed) bool {
 	for i, signer := range m.signers {
-		if !schnorr.Verify(s.keys[signer].Public(), m.digest(i), m.signatures[i]) {
+		if !schnorr.Verify(s.keys[signer].Public(), m.digestForSigner(i), m.signatures[i]) {
 			return false
 		}
 	}

@@ -25,12 +25,12 @@ func (j *Judge) checkAgreementThroughout(s span) (Verdict, string) {
 	var worst worstVerdict
 	for _, p := range j.periods { // separated nodes have drifted furthest apart just before the faults change
 		if p.from < p.to && s.from < p.to && p.to <= s.to {
-			worst.add(j.checkNotSplit(p.to - 1))
+			worst.keepIfWorse(j.checkNotSplit(p.to - 1))
 		}
 	}
-	worst.add(j.checkSharedChainAdvances(s))
+	worst.keepIfWorse(j.checkSharedChainAdvances(s))
 	if !j.unfinished() {
-		worst.add(j.checkAgreementAtEnd(s))
+		worst.keepIfWorse(j.checkAgreementAtEnd(s))
 	}
 	return worst.verdict, worst.detail
 }
@@ -40,7 +40,7 @@ func (j *Judge) checkAgreementAtEnd(s span) (Verdict, string) {
 	if v, text := j.checkNotSplit(s.to); v == Fail {
 		return v, text
 	}
-	return j.checkRecentBlockShared(span{max(s.from, s.to-j.recentWindow()), s.to})
+	return j.checkRecentBlockShared(span{max(s.from, s.to-j.maxRecentBlockAge()), s.to})
 }
 
 // checkNotSplit returns Fail if honest nodes had no path to each other at the given time, and their chains had drifted
@@ -60,7 +60,7 @@ func (j *Judge) checkNotSplit(time int64) (Verdict, string) {
 }
 
 // checkSharedChainAdvances checks that the chain that honest nodes share kept advancing: from any moment of the period on, they come
-// to share a newer block within recentWindow, or by the time they have found agreeBlocks blocks if that takes longer.
+// to share a newer block within maxRecentBlockAge, or by the time they have found agreeBlocks blocks if that takes longer.
 func (j *Judge) checkSharedChainAdvances(s span) (Verdict, string) {
 	worst := worstVerdict{Pass, fmt.Sprintf("the shared chain kept advancing from %s to %s", j.formatTime(s.from), j.formatTime(s.to))}
 	nodes := j.honestNodes(nil)
@@ -70,8 +70,8 @@ func (j *Judge) checkSharedChainAdvances(s span) (Verdict, string) {
 			continue
 		}
 		v, text := j.checkRecentBlockShared(wait)
-		worst.add(v, fmt.Sprintf("the shared chain stood still from %s to %s: %s", j.formatTime(wait.from), j.formatTime(wait.to), text))
-		wait.to += j.recentWindow()
+		worst.keepIfWorse(v, fmt.Sprintf("the shared chain stood still from %s to %s: %s", j.formatTime(wait.from), j.formatTime(wait.to), text))
+		wait.to += j.maxRecentBlockAge()
 	}
 	return worst.verdict, worst.detail
 }
@@ -95,11 +95,11 @@ func (j *Judge) heaviestTip(nodes []*node, time int64) *block {
 // sharingDeadline returns the time by which honest nodes must share a block that was found at the given time or later.
 func (j *Judge) sharingDeadline(from int64) int64 {
 	found := 0
-	for _, b := range j.tree.foundIn(span{from, j.end}) {
+	for _, b := range j.tree.blocksFoundIn(span{from, j.end}) {
 		if maker := j.finderOf(b); maker == nil || maker.honest {
 			found++
 			if found == agreeBlocks {
-				return max(from+j.recentWindow(), b.found+1)
+				return max(from+j.maxRecentBlockAge(), b.found+1)
 			}
 		}
 	}
@@ -147,9 +147,9 @@ func (j *Judge) checkRecentBlockShared(s span) (Verdict, string) {
 	if c := j.conditionsBefore(s.to); c.lossy() {
 		return j.explainLagUnderLoss(common, c, s.to)
 	}
-	calm := span{j.lastRecovery(s.from, s.to), s.to}
-	found, needed := j.countBlocks(calm, nil), j.pace.blocksToAgree(agreeBlocks)
-	if j.conditionsAt(s.to).disturbance() != "" {
+	calm := span{j.lastRecoveryTime(s.from, s.to), s.to}
+	found, needed := j.countBlocks(calm, nil), j.pace.blocksNeededToAgree(agreeBlocks)
+	if j.conditionsAt(s.to).describeDisturbance() != "" {
 		needed = max(needed, settleBlocks)
 	}
 	why := fmt.Sprintf("the last common block, at height %d, is older", common.height)
@@ -171,7 +171,7 @@ func (j *Judge) checkEachSideGrows(s span) (Verdict, string) {
 		}
 		verdict, detail = Pass, "each side found blocks"
 		for _, group := range c.event.Groups {
-			nodes := j.nodesAt(group)
+			nodes := j.nodesByIndex(group)
 			if j.countBlocks(open, nodes) == 0 {
 				return j.explainTooFewBlocks(0, 1, nodes, open, "the side of "+nodes[0].name+" found no block")
 			}

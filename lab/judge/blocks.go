@@ -55,9 +55,9 @@ func newTree(p *chain.Params) *tree {
 	}
 }
 
-// add adds a block, with the time at which a node recorded it. If several nodes recorded the block,
+// addBlock adds a block, with the time at which a node recorded it. If several nodes recorded the block,
 // the tree keeps the earliest time.
-func (t *tree) add(id chain.Hash, raw []byte, now int64) {
+func (t *tree) addBlock(id chain.Hash, raw []byte, now int64) {
 	if b := t.blocks[id]; b != nil {
 		b.found = min(b.found, now)
 		return
@@ -121,7 +121,7 @@ func (t *tree) indexConfirmedPayment(b *block, id chain.Hash, tx *chain.Tx) {
 	t.blocksWith[id] = append(t.blocksWith[id], b.id)
 }
 
-func (t *tree) foundIn(s span) []*block {
+func (t *tree) blocksFoundIn(s span) []*block {
 	after := func(time int64) int {
 		return sort.Search(len(t.found), func(i int) bool { return t.found[i].found >= time })
 	}
@@ -201,9 +201,9 @@ func commonAncestor(a, b *block) *block {
 	return a
 }
 
-// foundSince yields b and its ancestors, newest first, as long as they were found at the given time or later. b may be
+// ancestorsFoundSince yields b and its ancestors, newest first, as long as they were found at the given time or later. b may be
 // nil.
-func (b *block) foundSince(time int64) iter.Seq[*block] {
+func (b *block) ancestorsFoundSince(time int64) iter.Seq[*block] {
 	return func(yield func(*block) bool) {
 		for at := b; at != nil && !at.root && at.found >= time; at = at.parent {
 			if !yield(at) {
@@ -226,9 +226,9 @@ func (t *tree) Ancestor(tip chain.Hash, height uint64) (chain.Hash, bool) {
 	return t.blocks[tip].ancestorAt(height).id, true
 }
 
-// depth returns the depth of a payment on the branch that ends in tip, as converge.OfTx defines it. It returns 0 if tip
+// paymentDepth returns the depth of a payment on the branch that ends in tip, as converge.OfTx defines it. It returns 0 if tip
 // is nil.
-func (t *tree) depth(tip *block, payment chain.Hash) int64 {
+func (t *tree) paymentDepth(tip *block, payment chain.Hash) int64 {
 	if tip == nil {
 		return 0
 	}

@@ -10,11 +10,11 @@ import (
 	"cairn/lab/scenario"
 )
 
-// turnHadEffect reports whether a change of a node's behaviour had an effect: the node's history must contain an action
+// behaviourChangeHadEffect reports whether a change of a node's behaviour had an effect: the node's history must contain an action
 // that only a Byzantine node performs. The returned text describes the result.
-func (j *Judge) turnHadEffect(e *event) (bool, string) {
+func (j *Judge) behaviourChangeHadEffect(e *event) (bool, string) {
 	n := j.nodes[e.Nodes[0]]
-	at := n.turnRecordIndex(e)
+	at := n.behaviourChangeIndex(e)
 	if at < 0 {
 		return false, fmt.Sprintf("%s stayed honest", n.name)
 	}
@@ -52,10 +52,10 @@ func (j *Judge) neverMinedOwnPayment(n *node, s span) bool {
 	return false
 }
 
-// turnRecordIndex returns the index of the record that the node wrote when the event e changed its behaviour, or −1 if
+// behaviourChangeIndex returns the index of the record that the node wrote when the event e changed its behaviour, or −1 if
 // there is none. The lab and the node record the event at slightly different times, so the record closest to the
 // lab's time is chosen.
-func (n *node) turnRecordIndex(e *event) int {
+func (n *node) behaviourChangeIndex(e *event) int {
 	best, off := -1, int64(0)
 	for i, r := range n.list {
 		if r.Kind != history.Turn || r.Why != string(e.Behaviour) || r.Time < e.time-settleMS {
@@ -78,7 +78,7 @@ func (j *Judge) eclipseHadEffect(e *event, while span) (bool, string) {
 	}
 	found, hidden := 0, 0
 	while.to -= settleMS // ignore the last blocks, which the victim may still receive after the attack
-	for _, b := range j.tree.foundIn(while) {
+	for _, b := range j.tree.blocksFoundIn(while) {
 		if m := j.finderOf(b); m == nil || m == eve || m == victim {
 			continue
 		}

@@ -47,15 +47,15 @@ func (j *Judge) measurePartitions() CAP {
 	result := CAP{Cuts: []Partition{}}
 	for _, c := range j.cuts {
 		p := Partition{Text: c.event.Text, From: c.from - j.zero, To: c.to - j.zero}
-		until, agreed := j.agreedAfter(c)
+		until, agreed := j.firstAgreementAfter(c)
 		for _, group := range c.event.Sides() {
-			p.Sides = append(p.Sides, j.measureSide(j.nodesAt(group), c.span, until))
+			p.Sides = append(p.Sides, j.measureSide(j.nodesByIndex(group), c.span, until))
 		}
 		if agreed {
 			p.Healed = new(until - c.to)
 		}
 		for _, n := range j.honestNodes(nil) {
-			for _, move := range n.tips[n.firstTipAfter(c.from):n.firstTipAfter(until)] {
+			for _, move := range n.tips[n.tipIndexAfter(c.from):n.tipIndexAfter(until)] {
 				p.Deepest = max(p.Deepest, len(move.undo))
 			}
 		}
@@ -64,9 +64,9 @@ func (j *Judge) measurePartitions() CAP {
 	return result
 }
 
-// agreedAfter returns the first time after the end of a partition at which all honest nodes had the same tip. If there
+// firstAgreementAfter returns the first time after the end of a partition at which all honest nodes had the same tip. If there
 // is none, it returns the end of the run and false.
-func (j *Judge) agreedAfter(c *linkFault) (int64, bool) {
+func (j *Judge) firstAgreementAfter(c *linkFault) (int64, bool) {
 	nodes := j.honestNodes(nil)
 	for t := range j.tipChangeTimes(nodes, c.to, j.end) {
 		if c.to < j.end && j.haveSameTip(nodes, t) {
@@ -79,7 +79,7 @@ func (j *Judge) agreedAfter(c *linkFault) (int64, bool) {
 // measureSide measures how the nodes on one side of a partition handled the payments that were submitted to them during it.
 // It counts the reorganisations until the time agreed.
 func (j *Judge) measureSide(nodes []*node, s span, agreed int64) Side {
-	side := Side{Nodes: namesOf(nodes), Waits: j.compareWaits(nodes, s)}
+	side := Side{Nodes: namesOf(nodes), Waits: j.compareDepthAndFinality(nodes, s)}
 	nodes = preferHonest(nodes) // a payment on a secret branch is not confirmed
 	undone, undoneInCut := undonePayments(nodes, span{s.from, agreed + 1}), undonePayments(nodes, s)
 	witnesses := nodes // these decide whether a payment is lost
@@ -97,8 +97,8 @@ func (j *Judge) measureSide(nodes []*node, s span, agreed int64) Side {
 			continue
 		}
 		side.Served++
-		confirmed := func(n *node) bool { return j.tree.depth(n.tipAt(s.to-1), *r.ID) > 0 }
-		lost := func(n *node) bool { return !n.goneAt(j.end) && j.tree.depth(n.tipAt(j.end), *r.ID) <= 0 }
+		confirmed := func(n *node) bool { return j.tree.paymentDepth(n.tipAt(s.to-1), *r.ID) > 0 }
+		lost := func(n *node) bool { return !n.goneAt(j.end) && j.tree.paymentDepth(n.tipAt(j.end), *r.ID) <= 0 }
 		if undoneInCut[*r.ID] == 0 && !slices.ContainsFunc(nodes, confirmed) {
 			continue
 		}
@@ -128,7 +128,7 @@ func medianAndMax(list []int64) (median, highest int64) {
 func undonePayments(nodes []*node, s span) map[chain.Hash]int64 {
 	times := map[chain.Hash]int64{}
 	for _, n := range nodes {
-		for _, move := range n.tips[n.firstTipAfter(s.from-1):n.firstTipAfter(max(s.from, s.to)-1)] {
+		for _, move := range n.tips[n.tipIndexAfter(s.from-1):n.tipIndexAfter(max(s.from, s.to)-1)] {
 			for _, b := range move.undo {
 				for _, id := range b.txs {
 					times[id] = max(times[id], move.time)

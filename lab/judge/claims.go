@@ -11,14 +11,14 @@ func (j *Judge) checkClaim(c *scenario.Expectation) Check {
 		switch {
 		case s.from >= min(s.to, j.plannedEnd):
 		case s.from >= j.end:
-			worst.add(Open, "this period has not started yet")
+			worst.keepIfWorse(Open, "this period has not started yet")
 		default:
 			v, text := j.checkClaimDuring(c, span{s.from, min(s.to, j.end)})
-			worst.add(j.openUnlessDecided(c, s, v), text)
+			worst.keepIfWorse(j.openUnlessDecided(c, s, v), text)
 		}
 	}
 	if worst.verdict == "" {
-		worst.add(Unknown, "the run ended before that time")
+		worst.keepIfWorse(Unknown, "the run ended before that time")
 	}
 	return newCheck("expect "+c.Text, c.Line, worst.verdict, "%s", worst.detail)
 }
@@ -64,7 +64,7 @@ func (j *Judge) claimPeriods(c *scenario.Expectation) (list []span) {
 		return []span{{j.unixMS(c.Within), j.plannedEnd}}
 	case scenario.AtEnd:
 		if c.Kind.Form() == scenario.State || c.Kind == scenario.EachSideGrow {
-			return []span{{max(j.zero, j.plannedEnd-j.recentWindow()), j.plannedEnd}}
+			return []span{{max(j.zero, j.plannedEnd-j.maxRecentBlockAge()), j.plannedEnd}}
 		}
 		fallthrough // what has happened by the end is what has happened in the whole run
 	case scenario.Throughout:
@@ -77,13 +77,13 @@ func (j *Judge) claimPeriods(c *scenario.Expectation) (list []span) {
 	return list
 }
 
-// recentWindow returns for how many milliseconds a block counts as recent.
-func (j *Judge) recentWindow() int64 { return scenario.EndBlocks * j.blockInterval() }
+// maxRecentBlockAge returns for how many milliseconds a block counts as recent.
+func (j *Judge) maxRecentBlockAge() int64 { return scenario.EndBlocks * j.blockInterval() }
 
 func (j *Judge) checkClaimDuring(c *scenario.Expectation, s span) (Verdict, string) {
 	unpaid := len(c.Payments) > 0 // whether none of the payments was made before the period
 	for _, name := range c.Payments {
-		if !j.wasAccepted(name) {
+		if !j.wasPaymentAccepted(name) {
 			return j.explainNotAccepted(name)
 		}
 		unpaid = unpaid && j.namedPayments[name].record.Time >= s.from
@@ -94,7 +94,7 @@ func (j *Judge) checkClaimDuring(c *scenario.Expectation, s span) (Verdict, stri
 	case unpaid && c.Quantifier() == scenario.EveryMoment:
 		return Fail, "not true at " + j.formatTime(s.from) + ", because the payment had not been made yet"
 	default:
-		return j.checkState(st, c.Quantifier(), s)
+		return j.checkStateHolds(st, c.Quantifier(), s)
 	}
 }
 
@@ -102,17 +102,17 @@ func (j *Judge) checkClaimDuring(c *scenario.Expectation, s span) (Verdict, stri
 func (j *Judge) claimedState(c *scenario.Expectation) *state {
 	switch c.Kind {
 	case scenario.IsDeep:
-		return j.deepState(c.Payments[0], c.Deep, j.honestNodes(c.Nodes))
+		return j.paymentAtDepthState(c.Payments[0], c.Deep, j.honestNodes(c.Nodes))
 	case scenario.IsConfirmed:
 		return j.confirmedState(c.Payments[0])
 	case scenario.IsRuledOut:
-		return j.deepState(c.Payments[0], converge.Off, j.honestNodes(nil))
+		return j.paymentAtDepthState(c.Payments[0], converge.Off, j.honestNodes(nil))
 	case scenario.OneConfirmed:
 		return j.oneConfirmedState(c.Payments)
 	case scenario.IsBanned:
 		return j.bannedState(j.nodes[c.Nodes[0]])
 	case scenario.IsFinal:
-		return j.finalState(c)
+		return j.paymentFinalState(c)
 	case scenario.FinalConflict:
 		return j.finalityConflictState()
 	case scenario.IsConvicted:
@@ -128,7 +128,7 @@ func (j *Judge) checkPeriodClaim(c *scenario.Expectation, s span) (Verdict, stri
 	case scenario.EachSideGrow:
 		return j.checkEachSideGrows(s)
 	case scenario.SomeUndone, scenario.NoneUndone:
-		return j.checkUndoneClaim(c, s)
+		return j.checkBlockUndoneClaim(c, s)
 	case scenario.NoFinalUndone:
 		return j.checkNoFinalUndone(s)
 	case scenario.NeverBoth:

@@ -9,7 +9,7 @@ import (
 	"cairn/lab/scenario"
 )
 
-func (j *Judge) wasAccepted(name string) bool {
+func (j *Judge) wasPaymentAccepted(name string) bool {
 	p := j.namedPayments[name]
 	return p != nil && p.id != (chain.Hash{})
 }
@@ -22,9 +22,9 @@ func (j *Judge) explainNotAccepted(name string) (Verdict, string) {
 	return Unknown, text
 }
 
-// deepState returns the state in which a payment has the required depth on all of the given nodes.
+// paymentAtDepthState returns the state in which a payment has the required depth on all of the given nodes.
 // depth is a number of confirmations, or converge.Off if the nodes must have confirmed a conflicting payment.
-func (j *Judge) deepState(name string, depth int64, nodes []*node) *state {
+func (j *Judge) paymentAtDepthState(name string, depth int64, nodes []*node) *state {
 	p := j.namedPayments[name]
 	return &state{
 		nodes: nodes,
@@ -32,7 +32,7 @@ func (j *Judge) deepState(name string, depth int64, nodes []*node) *state {
 			return periodsOnAll(nodes, s, func(n *node) []span { return j.periodsAtDepth(n, p.id, depth, s) })
 		},
 		actual: func(time int64) string {
-			worst, text := j.worstDepth(name, depth, remainingNodes(nodes, time), time)
+			worst, text := j.worstPaymentDepth(name, depth, remainingNodes(nodes, time), time)
 			if reachesDepth(worst, depth) {
 				return "true at " + j.formatTime(time)
 			}
@@ -45,7 +45,7 @@ func (j *Judge) deepState(name string, depth int64, nodes []*node) *state {
 }
 
 func (j *Judge) confirmedState(name string) *state {
-	return j.deepState(name, int64(j.plan.Confirmed), j.honestNodes(nil))
+	return j.paymentAtDepthState(name, int64(j.plan.Confirmed), j.honestNodes(nil))
 }
 
 // reachesDepth reports whether a payment's depth meets the required one, which may be converge.Off.
@@ -54,15 +54,15 @@ func reachesDepth(depth, required int64) bool {
 }
 
 func (j *Judge) periodsAtDepth(n *node, payment chain.Hash, depth int64, s span) []span {
-	return n.periodsWithTip(s, func(tip *block) bool { return reachesDepth(j.tree.depth(tip, payment), depth) })
+	return n.periodsWithTip(s, func(tip *block) bool { return reachesDepth(j.tree.paymentDepth(tip, payment), depth) })
 }
 
-// worstDepth returns the depth of a payment on the node where it was farthest from the required depth, and a sentence that
+// worstPaymentDepth returns the depth of a payment on the node where it was farthest from the required depth, and a sentence that
 // states it. The list of nodes must not be empty.
-func (j *Judge) worstDepth(name string, required int64, nodes []*node, time int64) (int64, string) {
+func (j *Judge) worstPaymentDepth(name string, required int64, nodes []*node, time int64) (int64, string) {
 	worst, at := int64(0), nodes[0]
 	for i, n := range nodes {
-		if d := j.tree.depth(n.tipAt(time), j.namedPayments[name].id); i == 0 || required > 0 && d < worst || required < 0 && d > worst {
+		if d := j.tree.paymentDepth(n.tipAt(time), j.namedPayments[name].id); i == 0 || required > 0 && d < worst || required < 0 && d > worst {
 			worst, at = d, n
 		}
 	}
@@ -81,22 +81,22 @@ func (j *Judge) explainTooShallow(name string, depth int64, nodes []*node, s spa
 	}
 	p := j.namedPayments[name]
 	last := j.endBeforeHeal(s.to)
-	from := j.lastRecovery(p.record.Time, last)
+	from := j.lastRecoveryTime(p.record.Time, last)
 	var after []*block // blocks since the payment, newest first, on the best chain that has the fewest of them
 	for i, n := range nodes {
-		blocks := slices.Collect(n.tipAt(s.to).foundSince(from))
+		blocks := slices.Collect(n.tipAt(s.to).ancestorsFoundSince(from))
 		if i == 0 || len(blocks) < len(after) {
 			after = blocks
 		}
 	}
-	worst, why := j.worstDepth(name, depth, nodes, s.to)
-	side := j.sideOf(nodes[0], s)
+	worst, why := j.worstPaymentDepth(name, depth, nodes, s.to)
+	side := j.partitionSideOf(nodes[0], s)
 	// the payment has won against its rival, so no miner was late
 	contrary := depth < 0 && worst >= int64(j.plan.Confirmed) && !j.conditionsBefore(last).partitioned()
 	depth = max(1, depth)
 	if found := int64(len(after)); found <= depth {
 		v, text := j.explainTooFewBlocks(found, depth+1, side, span{from, max(from+1, s.to)}, why)
-		if j.conditionsAt(last).disturbance() != "" {
+		if j.conditionsAt(last).describeDisturbance() != "" {
 			v = Unknown // the odds do not take into account that lost or delayed messages cause stale blocks
 		}
 		return v, text
@@ -114,10 +114,10 @@ func (j *Judge) explainTooShallow(name string, depth int64, nodes []*node, s spa
 	return Fail, why
 }
 
-// lastRecovery returns the time since which all nodes could follow the same chain: the time of the last heal,
+// lastRecoveryTime returns the time since which all nodes could follow the same chain: the time of the last heal,
 // start, resume, wipe or change of a clock. Only events between the two given times count. If there are none, the
 // result is the earlier of these times.
-func (j *Judge) lastRecovery(from, until int64) int64 {
+func (j *Judge) lastRecoveryTime(from, until int64) int64 {
 	for _, e := range j.events {
 		if (e.endsFault() || e.Action == scenario.Wipe || e.Action == scenario.Skew) && e.time <= until {
 			from = max(from, e.time)

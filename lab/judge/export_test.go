@@ -16,7 +16,7 @@ func (r *Report) LinkAt(from, to int, time int64) (blocked bool, lost, slow int6
 			lost, slow = lost+f.event.Percent, slow+f.event.By.Milliseconds()
 		}
 	}
-	return r.judge.blocked(from, to, time), lost, slow
+	return r.judge.isLinkBlocked(from, to, time), lost, slow
 }
 
 // FaultyAt reports whether any link had a fault at a time, according to the timeline.

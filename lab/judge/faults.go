@@ -11,9 +11,9 @@ import (
 	"cairn/lab/scenario"
 )
 
-// checkFaults checks for every planned fault whether the histories show an effect. If a fault had no effect, the scenario
+// checkFaultsHadEffect checks for every planned fault whether the histories show an effect. If a fault had no effect, the scenario
 // proves nothing.
-func (j *Judge) checkFaults() []Check {
+func (j *Judge) checkFaultsHadEffect() []Check {
 	var checks []Check
 	// for each line number in the scenario, the index of its check; an event that is repeated has only one check
 	seen := map[int]int{}
@@ -27,7 +27,7 @@ func (j *Judge) checkFaults() []Check {
 		if proof == nil {
 			continue
 		}
-		c := j.checkFault(planned, proof, left)
+		c := j.checkFaultHadEffect(planned, proof, left)
 		if i, repeated := seen[planned.Line]; repeated {
 			if Worse(checks[i].Verdict, c.Verdict) != checks[i].Verdict {
 				checks[i] = c
@@ -40,9 +40,9 @@ func (j *Judge) checkFaults() []Check {
 	return checks
 }
 
-// checkFault checks that the lab executed a planned event, and that the event had an effect according to the function
+// checkFaultHadEffect checks that the lab executed a planned event, and that the event had an effect according to the function
 // proof. The map left contains the executed events that have not been matched with a planned event yet.
-func (j *Judge) checkFault(planned *scenario.Event, proof func(*event) (bool, string), left map[string][]*event) Check {
+func (j *Judge) checkFaultHadEffect(planned *scenario.Event, proof func(*event) (bool, string), left map[string][]*event) Check {
 	name := "fault: " + planned.Text
 	for list := left[planned.Text]; len(list) > 0; list = list[1:] {
 		if list[0].time < j.unixMS(planned.At) {
@@ -83,7 +83,7 @@ func (j *Judge) effectTestFor(planned *scenario.Event) func(*event) (bool, strin
 		return j.delayHadEffect
 	case scenario.Turn:
 		if planned.Behaviour != scenario.Honest {
-			return j.turnHadEffect
+			return j.behaviourChangeHadEffect
 		}
 	}
 	return nil
@@ -115,7 +115,7 @@ func (j *Judge) cutHadEffect(e *event) (bool, string) {
 // blocksFoundBy returns the blocks that the given nodes found during a period, each with the node that found it.
 func (j *Judge) blocksFoundBy(of []*node, s span) map[chain.Hash]*node {
 	among, finders := setOf(of), map[chain.Hash]*node{}
-	for _, b := range j.tree.foundIn(s) {
+	for _, b := range j.tree.blocksFoundIn(s) {
 		if n := j.finderOf(b); among[n] {
 			finders[b.id] = n
 		}
@@ -141,20 +141,20 @@ func (j *Judge) blockedDirections(e *scenario.Event) (list []direction) {
 	if e.Action == scenario.Mute {
 		sides = [][]int{e.Nodes, e.Others}
 	}
-	named := setOf(j.nodesAt(slices.Concat(sides...)))
+	named := setOf(j.nodesByIndex(slices.Concat(sides...)))
 	relays := slices.DeleteFunc(slices.Clone(j.nodes), func(n *node) bool { return named[n] })
 	switch {
 	case e.Action == scenario.Mute && len(relays) == 0:
-		return []direction{{j.nodesAt(sides[0]), j.nodesAt(sides[1])}}
+		return []direction{{j.nodesByIndex(sides[0]), j.nodesByIndex(sides[1])}}
 	case e.Action == scenario.Mute || slices.ContainsFunc(relays, func(n *node) bool { return n.honest }):
 		return nil
 	case len(relays) > 0:
-		return []direction{{j.nodesAt(sides[1]), j.nodesAt(sides[0])}}
+		return []direction{{j.nodesByIndex(sides[1]), j.nodesByIndex(sides[0])}}
 	}
 	for a, from := range sides {
 		for b, to := range sides {
 			if a != b {
-				list = append(list, direction{j.nodesAt(from), j.nodesAt(to)})
+				list = append(list, direction{j.nodesByIndex(from), j.nodesByIndex(to)})
 			}
 		}
 	}
@@ -189,7 +189,7 @@ func (j *Judge) stopOrStartHadEffect(e *event) (bool, string) {
 			}
 			continue
 		}
-		d, ended := n.process.begunAt(e.time, stopped)
+		d, ended := n.process.periodBegunAt(e.time, stopped)
 		if !ended {
 			return false, fmt.Sprintf("%s was not running", n.name)
 		}
@@ -221,7 +221,7 @@ func (n *node) firstActivityIn(s span) *history.Entry {
 func (j *Judge) pauseHadEffect(e *event) (bool, string) {
 	for _, i := range e.Nodes {
 		n := j.nodes[i]
-		s, begun := n.process.begunAt(e.time, paused)
+		s, begun := n.process.periodBegunAt(e.time, paused)
 		if !begun {
 			return false, fmt.Sprintf("%s was already paused or stopped", n.name)
 		}
@@ -239,7 +239,7 @@ func (j *Judge) pauseHadEffect(e *event) (bool, string) {
 func (j *Judge) wipeHadEffect(e *event) (bool, string) {
 	for _, i := range e.Nodes {
 		n := j.nodes[i]
-		if !slices.ContainsFunc(n.tips[n.firstTipAfter(e.time-settleMS-1):n.firstTipAfter(e.time+6*settleMS)], func(t tip) bool {
+		if !slices.ContainsFunc(n.tips[n.tipIndexAfter(e.time-settleMS-1):n.tipIndexAfter(e.time+6*settleMS)], func(t tip) bool {
 			return t.start && t.block == j.tree.genesis
 		}) {
 			return false, fmt.Sprintf("%s did not restart from the genesis block", n.name)
@@ -296,7 +296,7 @@ func (j *Judge) delayHadEffect(e *event) (bool, string) {
 	if e.By == 0 {
 		return false, "a delay of 0s has no effect"
 	}
-	from, to := namesOf(j.nodesAt(e.Nodes)), namesOf(j.nodesAt(e.Others))
+	from, to := namesOf(j.nodesByIndex(e.Nodes)), namesOf(j.nodesByIndex(e.Others))
 	for _, r := range j.lab.within(span{e.time, math.MaxInt64}) {
 		if r.Kind == history.Link && r.Time >= e.time && r.Took >= e.By.Milliseconds() && slices.Contains(from, r.From) &&
 			slices.Contains(to, r.To) {

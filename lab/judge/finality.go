@@ -20,8 +20,8 @@ const (
 	luckyEpochs = 60 // otherwise; if a third of the epochs fail, fewer than 1 in 10,000 such periods lack three good ones in a row
 )
 
-// finalAt returns the last block that had become final on the node at the given time. Its block is nil if there is none.
-func (n *node) finalAt(time int64) tip {
+// finalBlockAt returns the last block that had become final on the node at the given time. Its block is nil if there is none.
+func (n *node) finalBlockAt(time int64) tip {
 	if i := sort.Search(len(n.finals), func(i int) bool { return n.finals[i].time > time }); i > 0 {
 		return n.finals[i-1]
 	}
@@ -30,7 +30,7 @@ func (n *node) finalAt(time int64) tip {
 
 // finalityAllows reports whether a branch contains the block that was final on the node at the given time.
 func (n *node) finalityAllows(b *block, time int64) bool {
-	final := n.finalAt(time).block
+	final := n.finalBlockAt(time).block
 	return final == nil || b.branchContains(final)
 }
 
@@ -81,7 +81,7 @@ func (j *Judge) firstFinalityConflict() (time int64, text string) {
 // describeUndoneFinalBlock describes how a node left a final block during a period, or returns "". A wipe is an excuse.
 func (j *Judge) describeUndoneFinalBlock(n *node, s span) string {
 	for _, move := range n.tips {
-		if f := n.finalAt(move.time - 1); s.has(move.time) && f.block != nil && !move.block.branchContains(f.block) &&
+		if f := n.finalBlockAt(move.time - 1); s.has(move.time) && f.block != nil && !move.block.branchContains(f.block) &&
 			!n.wipedBetween(f.time, move.time) {
 			return fmt.Sprintf("%s undid the final block %s at %s", n.name, f.block.id.Short(), j.formatTime(move.time))
 		}
@@ -89,7 +89,7 @@ func (j *Judge) describeUndoneFinalBlock(n *node, s span) string {
 	return ""
 }
 
-func (j *Judge) traitors() (names []string) {
+func (j *Judge) byzantineValidators() (names []string) {
 	for _, m := range j.tree.params.Validators.Members {
 		if slices.ContainsFunc(j.nodes, func(n *node) bool { return n.name == m.Name && !n.honest }) {
 			names = append(names, m.Name)
@@ -102,7 +102,7 @@ func (j *Judge) traitors() (names []string) {
 // traitors as any two quorums have in common, which is more than a third of the validators. The quorum is not taken from
 // package finality, so that a mistake there cannot excuse a conflict.
 func (j *Judge) whyNoConflictPossible() string {
-	all, traitors := len(j.tree.params.Validators.Members), len(j.traitors())
+	all, traitors := len(j.tree.params.Validators.Members), len(j.byzantineValidators())
 	if needed := 2*(2*all/3+1) - all; traitors < needed {
 		return fmt.Sprintf("that needs %d of the %d validators as traitors, not %d", needed, all, traitors)
 	}
@@ -111,7 +111,7 @@ func (j *Judge) whyNoConflictPossible() string {
 
 // checkFinalitySafety checks the safety of finality. Without the lab's history, it is unknown which validators are traitors.
 func (j *Judge) checkFinalitySafety() Check {
-	traitors, finals := j.traitors(), 0
+	traitors, finals := j.byzantineValidators(), 0
 	for _, n := range j.honestNodes(nil) {
 		finals += len(n.finals)
 		if text := j.describeUndoneFinalBlock(n, always); text != "" {
@@ -146,7 +146,7 @@ func (j *Judge) checkNoFinalUndone(s span) (Verdict, string) {
 		if text := j.describeUndoneFinalBlock(n, s); text != "" {
 			return Fail, text
 		}
-		if f := n.finalAt(s.to); f.block != nil {
+		if f := n.finalBlockAt(s.to); f.block != nil {
 			height = max(height, f.block.height)
 		}
 	}
@@ -203,15 +203,15 @@ func (j *Judge) convictedState(traitor *node) *state {
 // finalSince returns the time at which a payment became final on a node, or math.MaxInt64.
 func (j *Judge) finalSince(n *node, p *payment) int64 {
 	for _, f := range n.finals {
-		if f.time >= p.record.Time-settleMS && j.tree.depth(f.block, p.id) > 0 {
+		if f.time >= p.record.Time-settleMS && j.tree.paymentDepth(f.block, p.id) > 0 {
 			return f.time
 		}
 	}
 	return math.MaxInt64
 }
 
-// finalState returns the state in which a payment is final on all of the claim's honest nodes.
-func (j *Judge) finalState(c *scenario.Expectation) *state {
+// paymentFinalState returns the state in which a payment is final on all of the claim's honest nodes.
+func (j *Judge) paymentFinalState(c *scenario.Expectation) *state {
 	name, nodes := c.Payments[0], j.honestNodes(c.Nodes)
 	waiting := func(time int64) []*node {
 		return slices.DeleteFunc(remainingNodes(nodes, time), func(n *node) bool { return j.finalSince(n, j.namedPayments[name]) <= time })
@@ -241,8 +241,8 @@ func (j *Judge) finalState(c *scenario.Expectation) *state {
 			return Unknown, "none of these nodes was running"
 		}
 		conflict, _ := j.firstFinalityConflict()
-		unchanged := c.Span == scenario.DuringCut || j.lastRecovery(s.from, j.endBeforeHeal(s.to)) == s.from
-		if conflict <= s.to || unchanged && !j.hasQuorum(late[0], s) {
+		unchanged := c.Span == scenario.DuringCut || j.lastRecoveryTime(s.from, j.endBeforeHeal(s.to)) == s.from
+		if conflict <= s.to || unchanged && !j.couldReachQuorum(late[0], s) {
 			return Fail, st.actual(s.to)
 		}
 		return j.explainNotFinal(name, late, s, st.actual(s.to))
@@ -250,10 +250,10 @@ func (j *Judge) finalState(c *scenario.Expectation) *state {
 	return st
 }
 
-// hasQuorum reports whether a node may have been able to reach a quorum of validators during a period.
-func (j *Judge) hasQuorum(n *node, s span) bool {
-	side, votes := j.sideOf(n, s), 0
-	for _, v := range j.nodesAt(j.plan.Validators) {
+// couldReachQuorum reports whether a node may have been able to reach a quorum of validators during a period.
+func (j *Judge) couldReachQuorum(n *node, s span) bool {
+	side, votes := j.partitionSideOf(n, s), 0
+	for _, v := range j.nodesByIndex(j.plan.Validators) {
 		if !v.goneAt(s.from) && (!v.honest || slices.Contains(side, v)) {
 			votes++
 		}
@@ -264,18 +264,18 @@ func (j *Judge) hasQuorum(n *node, s span) bool {
 // explainNotFinal returns the verdict on a payment that was not final on some nodes at the end of a period. It is Fail
 // only if the payment was deep enough for the validators' votes for a long time.
 func (j *Judge) explainNotFinal(name string, nodes []*node, s span, why string) (Verdict, string) {
-	deep := j.deepState(name, int64(j.plan.Checkpoints.Depth), nodes)
+	deep := j.paymentAtDepthState(name, int64(j.plan.Checkpoints.Depth), nodes)
 	held := deep.holds(span{j.zero, s.to + 1})
 	if len(held) == 0 || !held[len(held)-1].has(s.to) {
 		return deep.missed(s)
 	}
 	needed, last := int64(finalEpochs), j.endBeforeHeal(s.to)
 	absent := func(v *node) bool { return !v.honest || !v.runningAt(last) }
-	if j.conditionsAt(last).disturbance() != "" || j.conditionsBefore(last).partitioned() ||
-		slices.ContainsFunc(j.nodesAt(j.plan.Validators), absent) {
+	if j.conditionsAt(last).describeDisturbance() != "" || j.conditionsBefore(last).partitioned() ||
+		slices.ContainsFunc(j.nodesByIndex(j.plan.Validators), absent) {
 		needed = luckyEpochs
 	}
-	if epochs := (s.to - j.lastRecovery(held[len(held)-1].from, last)) / j.plan.Checkpoints.Epoch.Milliseconds(); epochs < needed {
+	if epochs := (s.to - j.lastRecoveryTime(held[len(held)-1].from, last)) / j.plan.Checkpoints.Epoch.Milliseconds(); epochs < needed {
 		return Unknown, fmt.Sprintf("%s. The validators had %s, but may need %d", why, plural(epochs, "epoch", "epochs"), needed)
 	}
 	return Fail, why

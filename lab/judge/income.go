@@ -22,11 +22,11 @@ type income struct {
 func (j *Judge) checkBlockShare(c *scenario.Expectation, s span) (Verdict, string) {
 	n := j.nodes[c.Nodes[0]]
 	in := j.incomeOn(j.bestTipAt(s.to), n, s)
-	verdict, text := in.verdict(c, n.name)
+	verdict, text := in.checkShareClaim(c, n.name)
 	for _, holder := range j.nodes {
 		if tip := j.withheldTip(holder, s.to); tip != nil {
 			published := j.incomeOn(tip, n, s)
-			if v, _ := published.verdict(c, n.name); v != verdict {
+			if v, _ := published.checkShareClaim(c, n.name); v != verdict {
 				return Unknown, fmt.Sprintf("%s has %d of %d blocks, with %s of the hash rate, "+
 					"but would have %d of %d if %s published its withheld branch",
 					n.name, in.own, in.all, percentage(in.power, in.total), published.own, published.all, holder.name)
@@ -58,7 +58,7 @@ func (j *Judge) withheldTip(n *node, time int64) *block {
 func (j *Judge) incomeOn(tip *block, n *node, s span) income {
 	in := income{honest: n.honest}
 	in.power, in.total = j.hashShare([]*node{n}, s)
-	for b := range tip.foundSince(s.from) {
+	for b := range tip.ancestorsFoundSince(s.from) {
 		in.all++
 		if j.finderOf(b) == n {
 			in.own++
@@ -67,7 +67,7 @@ func (j *Judge) incomeOn(tip *block, n *node, s span) income {
 	return in
 }
 
-func (in *income) verdict(c *scenario.Expectation, name string) (Verdict, string) {
+func (in *income) checkShareClaim(c *scenario.Expectation, name string) (Verdict, string) {
 	if in.all == 0 {
 		return Unknown, "no block was found in that time"
 	}

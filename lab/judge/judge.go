@@ -91,28 +91,28 @@ var ErrEmpty = errors.New("no node recorded a history")
 
 // Report evaluates the histories. It returns an error only if it cannot evaluate them, not if a check fails.
 func (j *Judge) Report() (*Report, error) {
-	if err := j.prepare(); err != nil {
+	if err := j.indexHistories(); err != nil {
 		return nil, err
 	}
 	supply := j.tree.validateBlocks()
-	j.pace = j.measurePace()
+	j.pace = j.measureBlockPace()
 	r := &Report{Verdict: Pass, Seed: j.seed, judge: j}
 	if j.unfinished() && !j.interrupted {
 		r.Verdict = Open
 	}
 	for _, c := range j.checkRules(supply) {
-		r.add(c, ruleMeanings[c.Name])
+		r.addCheck(c, ruleMeanings[c.Name])
 	}
 	if j.plan != nil {
-		for _, c := range j.checkFaults() {
-			r.add(c, faultMeaning)
+		for _, c := range j.checkFaultsHadEffect() {
+			r.addCheck(c, faultMeaning)
 		}
 	}
-	r.addClaims()
-	r.ByHand = j.eventsByHand()
-	r.Payments, r.Idle = j.countPayments(), j.idleEvents()
+	r.addClaimChecks()
+	r.ByHand = j.manualEvents()
+	r.Payments, r.Idle = j.countPayments(), j.eventsWithoutEffect()
 	r.CAP = j.measurePartitions()
-	r.Scores, r.power = j.scores()
+	r.Scores, r.power = j.nodeScores()
 	return r, nil
 }
 
@@ -120,7 +120,7 @@ func (j *Judge) Report() (*Report, error) {
 // field Block must be set. The histories need not contain the encoded blocks, nor records of payments other than
 // those that a claim names and their ancestors.
 func (j *Judge) Claims() ([]Check, error) {
-	if err := j.prepare(); err != nil {
+	if err := j.indexHistories(); err != nil {
 		return nil, err
 	}
 	for _, n := range j.nodes {
@@ -130,23 +130,23 @@ func (j *Judge) Claims() ([]Check, error) {
 			}
 		}
 	}
-	j.pace = j.measurePace()
+	j.pace = j.measureBlockPace()
 	r := &Report{judge: j, Checks: []Check{}}
-	r.addClaims()
+	r.addClaimChecks()
 	return r.Checks, nil
 }
 
-func (r *Report) addClaims() {
+func (r *Report) addClaimChecks() {
 	if r.judge.plan == nil {
 		return
 	}
 	for i := range r.judge.plan.Claims {
 		c := &r.judge.plan.Claims[i]
-		r.add(r.judge.checkClaim(c), claimMeanings[c.Kind])
+		r.addCheck(r.judge.checkClaim(c), claimMeanings[c.Kind])
 	}
 }
 
-func (j *Judge) prepare() error {
+func (j *Judge) indexHistories() error {
 	network, err := j.networkParams()
 	if err != nil {
 		return err
@@ -159,7 +159,7 @@ func (j *Judge) prepare() error {
 	for _, n := range j.nodes {
 		for _, r := range n.list {
 			if r.Kind == history.Block && r.ID != nil {
-				j.tree.add(*r.ID, r.Raw, r.Time)
+				j.tree.addBlock(*r.ID, r.Raw, r.Time)
 			}
 		}
 	}
@@ -169,7 +169,7 @@ func (j *Judge) prepare() error {
 		n.records = newRecords(n.list)
 		n.readHistory(j.tree)
 	}
-	return j.readLab()
+	return j.readLabHistory()
 }
 
 // networkParams returns Params if it is set, and otherwise the parameters in the first record of a history.
@@ -189,8 +189,8 @@ func (j *Judge) networkParams() (*chain.Params, error) {
 	return nil, ErrEmpty
 }
 
-// readLab reads the list of nodes, the scenario and the executed events from the lab's history.
-func (j *Judge) readLab() error {
+// readLabHistory reads the list of nodes, the scenario and the executed events from the lab's history.
+func (j *Judge) readLabHistory() error {
 	j.zero, j.end = math.MaxInt64, 0
 	for _, n := range j.nodes {
 		for _, l := range n.uptimes {
@@ -310,8 +310,8 @@ func (j *Judge) readEvent(r history.Entry, read map[string]event) error {
 	return nil
 }
 
-// eventsByHand lists the events that a user triggered in addition to those of the scenario, each with its time.
-func (j *Judge) eventsByHand() (list []string) {
+// manualEvents lists the events that a user triggered in addition to those of the scenario, each with its time.
+func (j *Judge) manualEvents() (list []string) {
 	for _, r := range j.lab.list {
 		if !r.Hand {
 			continue

@@ -74,8 +74,8 @@ func (f *linkFault) liftedBy(e *event) bool {
 	return e.Action == scenario.Heal
 }
 
-// affectedLinks reports whether the fault still affects links that an event names, and links that it does not name.
-func (t *timeline) affectedLinks(f *linkFault, e *event) (named, others bool) {
+// affectsNamedOrOtherLinks reports whether the fault still affects links that an event names, and links that it does not name.
+func (t *timeline) affectsNamedOrOtherLinks(f *linkFault, e *event) (named, others bool) {
 	if e.links.senders == nil {
 		return true, false
 	}
@@ -96,7 +96,7 @@ func (t *timeline) applyToLinks(e *event, c *conditions) {
 		if !f.liftedBy(e) {
 			return false
 		}
-		named, others := t.affectedLinks(f, e)
+		named, others := t.affectsNamedOrOtherLinks(f, e)
 		if named {
 			f.lifts, lifted = append(f.lifts, e), true
 		}
@@ -132,19 +132,19 @@ func (t *timeline) steadyLossUntil(f *linkFault) int64 {
 	return f.to
 }
 
-// blocked reports whether no message could get from one node directly to another at the given time.
-func (t *timeline) blocked(from, to int, time int64) bool {
+// isLinkBlocked reports whether no message could get from one node directly to another at the given time.
+func (t *timeline) isLinkBlocked(from, to int, time int64) bool {
 	return slices.ContainsFunc(t.conditionsAt(time).faults, func(f *linkFault) bool {
 		return (f.isCut() || f.event.Percent == 100) && f.affects(from, to, time)
 	})
 }
 
-// sideOf returns the nodes on the same side as n of a partition that lasted for a whole period, or all nodes if there
+// partitionSideOf returns the nodes on the same side as n of a partition that lasted for a whole period, or all nodes if there
 // is no such partition.
-func (t *timeline) sideOf(n *node, s span) []*node {
+func (t *timeline) partitionSideOf(n *node, s span) []*node {
 	for _, c := range t.conditionsAt(s.from).faults {
 		for _, group := range c.event.Groups {
-			if side := t.nodesAt(group); c.periodBeforeFirstLift().to >= s.to && slices.Contains(side, n) {
+			if side := t.nodesByIndex(group); c.periodBeforeFirstLift().to >= s.to && slices.Contains(side, n) {
 				return side
 			}
 		}
@@ -162,7 +162,7 @@ func (t *timeline) connectedGroups(nodes, relays []*node, time int64) (groups []
 	}
 	var network scenario.EdgeList
 	for link := range t.allLinks() {
-		if a, b := link[0], link[1]; usable[a] && usable[b] && !(t.blocked(a, b, time) && t.blocked(b, a, time)) {
+		if a, b := link[0], link[1]; usable[a] && usable[b] && !(t.isLinkBlocked(a, b, time) && t.isLinkBlocked(b, a, time)) {
 			network.Edges = append(network.Edges, link)
 		}
 	}

@@ -31,7 +31,7 @@ func (j *Judge) checkLiveness() (Check, bool) {
 			continue
 		}
 		longest = max(longest, blocks)
-		worst.add(check.Verdict, check.Detail)
+		worst.keepIfWorse(check.Verdict, check.Detail)
 	}
 	if worst.verdict == Pass {
 		worst.detail = fmt.Sprintf("at most %s found while it did not grow", plural(longest, "block was", "blocks were"))
@@ -75,7 +75,7 @@ type stall struct {
 func (j *Judge) longestStall(s span) (longest stall) {
 	nodes := slices.DeleteFunc(j.honestNodes(nil), func(n *node) bool { return n.overriddenAt < s.to })
 	var now stall
-	for _, b := range j.tree.foundIn(s) {
+	for _, b := range j.tree.blocksFoundIn(s) {
 		shared, best := sharedBlock(nodes, b.found)
 		if maker := j.finderOf(b); shared == nil || maker != nil && !maker.honest {
 			continue

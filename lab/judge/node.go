@@ -110,13 +110,13 @@ func (n *node) addTipChange(t *tree, r history.Entry) {
 
 // tipAt returns the tip of the node's best chain at the given time, or nil if the time is before the node's first start.
 func (n *node) tipAt(time int64) *block {
-	if i := n.firstTipAfter(time); i > 0 {
+	if i := n.tipIndexAfter(time); i > 0 {
 		return n.tips[i-1].block
 	}
 	return nil
 }
 
-func (n *node) firstTipAfter(time int64) int {
+func (n *node) tipIndexAfter(time int64) int {
 	return sort.Search(len(n.tips), func(i int) bool { return n.tips[i].time > time })
 }
 

@@ -82,9 +82,9 @@ func (j *Judge) openUnlessDecided(c *scenario.Expectation, s span, v Verdict) Ve
 	return Open
 }
 
-// openUndecidedRules replaces verdicts on the rules with Open while the run is in progress. It keeps violations that the
+// markUndecidedRulesOpen replaces verdicts on the rules with Open while the run is in progress. It keeps violations that the
 // rest of the run cannot remedy.
-func (j *Judge) openUndecidedRules(rules []Check) []Check {
+func (j *Judge) markUndecidedRulesOpen(rules []Check) []Check {
 	for i := range rules {
 		c := &rules[i]
 		if j.unfinished() && !j.interrupted && (c.Verdict != Fail || c.Name == ruleUndone || c.Name == ruleConverge) {
@@ -105,7 +105,7 @@ func (j *Judge) effectUndecided(e *event, proven bool) bool {
 	case scenario.Slow:
 		return !proven && e.fault.to >= j.end
 	case scenario.Stop, scenario.Kill, scenario.Pause:
-		return slices.ContainsFunc(j.nodesAt(e.Nodes), func(n *node) bool { return n.haltedAt(j.end) })
+		return slices.ContainsFunc(j.nodesByIndex(e.Nodes), func(n *node) bool { return n.haltedAt(j.end) })
 	case scenario.Turn:
 		return j.nodes[e.Nodes[0]].behaviour.last().from <= e.time && (!proven || e.Behaviour == scenario.Eclipsing)
 	}

@@ -18,9 +18,9 @@ type pace struct {
 // year is an upper limit of expected times that prevents overflows.
 const year = 365 * 24 * 3600 * 1000
 
-// measurePace takes the scenario's block interval for granted, unless the hash rate changes or the scenario sets a
+// measureBlockPace takes the scenario's block interval for granted, unless the hash rate changes or the scenario sets a
 // half-life. The difficulty can then be far from the hash rate.
-func (j *Judge) measurePace() pace {
+func (j *Judge) measureBlockPace() pace {
 	p := pace{easiest: j.blockInterval(), hardest: j.blockInterval(), propagation: j.propagationDelay()}
 	highest, changes := int64(100), false
 	for _, rate := range j.mining {
@@ -29,7 +29,7 @@ func (j *Judge) measurePace() pace {
 	if changes || j.plan != nil && j.plan.HalfLife != 0 {
 		for _, b := range j.tree.found {
 			if b.reachesGenesis() && b.invalid == nil {
-				ms := j.intervalAfter(b)
+				ms := j.meanBlockIntervalAfter(b)
 				p.easiest, p.hardest = min(p.easiest, ms), max(p.hardest, ms)
 			}
 		}
@@ -38,9 +38,9 @@ func (j *Judge) measurePace() pace {
 	return p
 }
 
-// intervalAfter returns the mean time until a block is found on top of b, at the initial hash rate. That rate needs one
+// meanBlockIntervalAfter returns the mean time until a block is found on top of b, at the initial hash rate. That rate needs one
 // block interval for the target of the genesis block.
-func (j *Judge) intervalAfter(b *block) int64 {
+func (j *Judge) meanBlockIntervalAfter(b *block) int64 {
 	ms := new(big.Int).Mul(chain.NextBits(j.tree.params, b.state).Work().Big(), big.NewInt(j.blockInterval()))
 	ms.Quo(ms, j.tree.genesis.header.Bits.Work().Big())
 	if !ms.IsInt64() {
@@ -49,11 +49,11 @@ func (j *Judge) intervalAfter(b *block) int64 {
 	return min(max(1, ms.Int64()), year)
 }
 
-// slowestInterval returns an upper bound of the expected time between two blocks during a period, given the hashes that
+// slowestBlockInterval returns an upper bound of the expected time between two blocks during a period, given the hashes that
 // were computed in it.
-func (j *Judge) slowestInterval(s span) int64 {
+func (j *Judge) slowestBlockInterval(s span) int64 {
 	s.from = min(s.from, s.to-1)
-	return min(year, mulDiv(j.pace.hardest*million, s.length(), j.hashes(j.nodes, s)))
+	return min(year, mulDiv(j.pace.hardest*million, s.length(), j.countHashes(j.nodes, s)))
 }
 
 // propagationDelay returns the time in milliseconds within which nine of ten new blocks reach the slowest honest node. It
@@ -82,18 +82,18 @@ func (j *Judge) propagationDelay() int64 {
 // endless is a number of blocks that no run reaches.
 const endless = 1 << 30
 
-// blocksToAgree returns a number of consecutive blocks during which honest nodes almost certainly agree at least once:
+// blocksNeededToAgree returns a number of consecutive blocks during which honest nodes almost certainly agree at least once:
 // the given number, doubled as often as necessary. Nodes are sure to agree on a block if no other is found within one
 // delay before or after it. A pause after the block is not enough, because it may tie with an earlier one. If blocks are
 // so slow that this hardly ever happens, the result is at least endless.
-func (p pace) blocksToAgree(blocks int64) int64 {
+func (p pace) blocksNeededToAgree(blocks int64) int64 {
 	for converge.OddsOfNoPause(blocks, 2*p.propagation, p.fastest) <= failureOdds && blocks < endless {
 		blocks *= 2
 	}
 	return blocks
 }
 
-// whyTooSlow explains why blocksToAgree has returned endless.
+// whyTooSlow explains why blocksNeededToAgree has returned endless.
 func (p pace) whyTooSlow() string {
 	return "blocks can need about " + roundSeconds(p.propagation) + " to reach the slowest node, which is too long to expect agreement"
 }

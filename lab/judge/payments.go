@@ -76,7 +76,7 @@ func (j *Judge) countPayments() (p Payments) {
 		switch {
 		case refusal != "":
 			p.Refused++
-		case j.tree.depth(best, *r.ID) > 0:
+		case j.tree.paymentDepth(best, *r.ID) > 0:
 			p.Confirmed++
 		default:
 			p.Unconfirmed++

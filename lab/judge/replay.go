@@ -10,7 +10,7 @@ import (
 // invalid. It returns an error if more coins are in circulation after a block than the subsidies allow.
 func (t *tree) validateBlocks() error {
 	l := &ledger{t: t, coins: chain.Coins{}}
-	l.apply(t.params.GenesisCoins())
+	l.applyDiff(t.params.GenesisCoins())
 	l.allowed = l.supply
 	type step struct {
 		b    *block
@@ -27,7 +27,7 @@ func (t *tree) validateBlocks() error {
 		s := todo[len(todo)-1]
 		todo = todo[:len(todo)-1]
 		if s.undo != nil {
-			l.apply(s.undo.Inverse())
+			l.applyDiff(s.undo.Inverse())
 			l.allowed -= t.params.Subsidy(s.b.height)
 			continue
 		}
@@ -36,7 +36,7 @@ func (t *tree) validateBlocks() error {
 			push(s.b)
 			continue
 		}
-		diff, err := l.connect(s.b)
+		diff, err := l.connectBlock(s.b)
 		s.b.invalid = err
 		if err != nil {
 			push(s.b)
@@ -59,7 +59,7 @@ type ledger struct {
 	allowed chain.Amount // upper limit for supply: the genesis coins plus the subsidies of all blocks
 }
 
-func (l *ledger) apply(d chain.Diff) {
+func (l *ledger) applyDiff(d chain.Diff) {
 	l.coins.Apply(d)
 	for i := range d.Created {
 		l.supply += d.Created[i].Value
@@ -69,8 +69,8 @@ func (l *ledger) apply(d chain.Diff) {
 	}
 }
 
-// connect validates b completely, and applies it to the ledger.
-func (l *ledger) connect(b *block) (diff chain.Diff, err error) {
+// connectBlock validates b completely, and applies it to the ledger.
+func (l *ledger) connectBlock(b *block) (diff chain.Diff, err error) {
 	body, err := chain.ReadBody(b.raw)
 	if err != nil {
 		return diff, err
@@ -87,7 +87,7 @@ func (l *ledger) connect(b *block) (diff chain.Diff, err error) {
 	if err != nil {
 		return diff, err
 	}
-	l.apply(diff)
+	l.applyDiff(diff)
 	l.allowed += l.t.params.Subsidy(b.height)
 	return diff, nil
 }

@@ -51,7 +51,7 @@ type Report struct {
 	power []int64 // share of the hash rate of each node in Scores, in millionths
 }
 
-func (r *Report) add(c Check, meaning string) {
+func (r *Report) addCheck(c Check, meaning string) {
 	if c.Verdict == Open && r.judge.interrupted {
 		c.Verdict, c.Detail = Unknown, "the run was interrupted: "+c.Detail
 	}

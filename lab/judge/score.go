@@ -27,28 +27,28 @@ type Score struct {
 	Withheld int `json:"withheld"`
 }
 
-// scores returns the score of each node, in the order of j.nodes. It also returns each node's share of the hash rate,
+// nodeScores returns the score of each node, in the order of j.nodes. It also returns each node's share of the hash rate,
 // in millionths.
-func (j *Judge) scores() (scores []Score, power []int64) {
+func (j *Judge) nodeScores() (scores []Score, power []int64) {
 	run := span{j.zero, j.end}
-	all, banned, best := max(1, j.hashes(j.nodes, run)), j.banCounts(), j.bestTipAt(j.end)
+	all, banned, best := max(1, j.countHashes(j.nodes, run)), j.banCounts(), j.bestTipAt(j.end)
 	for _, n := range j.nodes {
-		share, undone := mulDiv(j.hashes([]*node{n}, run), million, all), undonePayments([]*node{n}, always)
+		share, undone := mulDiv(j.countHashes([]*node{n}, run), million, all), undonePayments([]*node{n}, always)
 		s := Score{Name: n.name, Power: share / 1000, Banned: banned[n.peerID()], EverUndone: len(undone)}
 		s.Turned = n.lastMisbehaviour(math.MaxInt64).value
-		for b := range j.withheldTip(n, j.end).foundSince(j.zero) {
+		for b := range j.withheldTip(n, j.end).ancestorsFoundSince(j.zero) {
 			if j.finderOf(b) == n && !best.branchContains(b) {
 				s.Withheld++
 			}
 		}
 		for id := range undone {
-			if j.tree.depth(n.tipAt(j.end), id) <= 0 {
+			if j.tree.paymentDepth(n.tipAt(j.end), id) <= 0 {
 				s.Undone++
 			}
 		}
 		scores, power = append(scores, s), append(power, share)
 	}
-	for _, b := range j.tree.foundIn(span{j.zero, math.MaxInt64}) {
+	for _, b := range j.tree.blocksFoundIn(span{j.zero, math.MaxInt64}) {
 		if i := j.finderIndex(b); i >= 0 {
 			scores[i].Found++
 			if best.branchContains(b) {
@@ -62,7 +62,7 @@ func (j *Judge) scores() (scores []Score, power []int64) {
 // Hashes returns how many hashes the node with the given index computed between two times in Unix milliseconds. The
 // unit is a millionth of what all nodes together compute in a millisecond at the initial hash rate.
 func (r *Report) Hashes(node int, from, to int64) int64 {
-	return r.judge.hashes(r.judge.nodes[node:node+1], span{from, to})
+	return r.judge.countHashes(r.judge.nodes[node:node+1], span{from, to})
 }
 
 // banCounts returns how many nodes banned each node, by peer id.

@@ -29,7 +29,7 @@ func (j *Judge) explainTooFewBlocks(found, needed int64, miners []*node, s span,
 		return Open, fmt.Sprintf("%s found so far, and %d are needed", why, needed)
 	}
 	power, all := j.hashShare(miners, s)
-	interval := j.slowestInterval(s) + j.pace.propagation // adding the delay accounts for stale blocks
+	interval := j.slowestBlockInterval(s) + j.pace.propagation // adding the delay accounts for stale blocks
 	odds := converge.OddsOfFewer(needed, power*s.length(), all*interval)
 	text := fmt.Sprintf("%s found in %s, %d were needed. By chance, that happens in 1 of %d runs",
 		why, roundSeconds(s.length()), needed, odds)
@@ -50,7 +50,7 @@ func failIfUnlikely(odds int64) Verdict {
 func (j *Judge) oddsOfPaymentOmitted(id chain.Hash, blocks []*block, side []*node) int64 {
 	taken := map[*node]int64{}
 	for _, n := range side {
-		if at := n.firstInMempool(id); n.honest && at > 0 {
+		if at := n.firstTimeInMempool(id); n.honest && at > 0 {
 			taken[n] = at
 		}
 	}
@@ -74,8 +74,8 @@ func (j *Judge) oddsOfPaymentOmitted(id chain.Hash, blocks []*block, side []*nod
 	return odds / precision
 }
 
-// firstInMempool returns when a payment first entered the node's mempool, or 0 if it never did.
-func (n *node) firstInMempool(id chain.Hash) int64 {
+// firstTimeInMempool returns when a payment first entered the node's mempool, or 0 if it never did.
+func (n *node) firstTimeInMempool(id chain.Hash) int64 {
 	for _, r := range n.list {
 		if r.Kind == history.Pool && r.ID != nil && *r.ID == id {
 			return r.Time
@@ -102,5 +102,5 @@ func (j *Judge) countBlocks(s span, by []*node) int64 {
 	if by != nil {
 		return int64(len(j.blocksFoundBy(by, s)))
 	}
-	return int64(len(j.tree.foundIn(s)))
+	return int64(len(j.tree.blocksFoundIn(s)))
 }

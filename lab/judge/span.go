@@ -50,8 +50,8 @@ func newSteps[T comparable](initial T) steps[T] { return steps[T]{{always, initi
 
 func (s steps[T]) last() step[T] { return s[len(s)-1] }
 
-// set changes the value from the given time on. It returns false if the value stays the same.
-func (s *steps[T]) set(time int64, value T) bool {
+// setFrom changes the value from the given time on. It returns false if the value stays the same.
+func (s *steps[T]) setFrom(time int64, value T) bool {
 	if s.last().value == value {
 		return false
 	}
@@ -77,8 +77,8 @@ func (s steps[T]) within(period span) iter.Seq2[span, T] {
 	}
 }
 
-// timeWith returns for how many milliseconds of a period the value was the given one.
-func (s steps[T]) timeWith(value T, period span) (sum int64) {
+// durationWithValue returns for how many milliseconds of a period the value was the given one.
+func (s steps[T]) durationWithValue(value T, period span) (sum int64) {
 	for part, v := range s.within(period) {
 		if v == value {
 			sum += part.length()
@@ -87,8 +87,8 @@ func (s steps[T]) timeWith(value T, period span) (sum int64) {
 	return sum
 }
 
-// begunAt returns the period with the given value that began exactly at the given time, if there is one.
-func (s steps[T]) begunAt(time int64, value T) (span, bool) {
+// periodBegunAt returns the period with the given value that began exactly at the given time, if there is one.
+func (s steps[T]) periodBegunAt(time int64, value T) (span, bool) {
 	for i := s.indexAt(time); i >= 0 && s[i].from == time; i-- {
 		if s[i].value == value {
 			return s[i].span, true

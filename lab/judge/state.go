@@ -8,7 +8,7 @@ import (
 )
 
 // state is a condition that is true or false at each moment, such as "LETTER is confirmed". It knows nothing of time
-// words: checkState applies them in the same way to every state.
+// words: checkStateHolds applies them in the same way to every state.
 type state struct {
 	nodes  []*node                        // nodes on which the state depends
 	holds  func(s span) []span            // returns the parts of s in which the state is true, in any order; they may overlap or exceed s
@@ -16,9 +16,9 @@ type state struct {
 	missed func(s span) (Verdict, string) // returns the verdict if the state was not reached by the end of s, which may be bad luck
 }
 
-// checkState returns the verdict on the claim that a state is true at some, all or the last of the moments from s.from
+// checkStateHolds returns the verdict on the claim that a state is true at some, all or the last of the moments from s.from
 // to s.to, both included. Bad luck can explain that a state is reached late, but not that it is lost again.
-func (j *Judge) checkState(st *state, q scenario.Quantifier, s span) (Verdict, string) {
+func (j *Judge) checkStateHolds(st *state, q scenario.Quantifier, s span) (Verdict, string) {
 	moments := span{s.from, s.to + 1}
 	gaps := outside(st.holds(moments), moments)
 	switch q {
@@ -39,14 +39,14 @@ func (j *Judge) checkState(st *state, q scenario.Quantifier, s span) (Verdict, s
 	var worst worstVerdict
 	for _, gap := range gaps {
 		if gap.from > s.from {
-			worst.add(j.explainNoLongerTrue(st, gap.from))
+			worst.keepIfWorse(j.explainNoLongerTrue(st, gap.from))
 			continue
 		}
 		if q == scenario.EveryMoment {
-			worst.add(st.missed(span{j.zero, s.from}))
+			worst.keepIfWorse(st.missed(span{j.zero, s.from}))
 		}
 		if gap.has(s.to) && (q != scenario.EveryMoment || !j.unfinished()) { // a failure of EveryMoment is final, so it waits for the end
-			worst.add(st.missed(s))
+			worst.keepIfWorse(st.missed(s))
 		}
 	}
 	return worst.verdict, worst.detail
@@ -67,7 +67,7 @@ type worstVerdict struct {
 	detail  string
 }
 
-func (f *worstVerdict) add(v Verdict, detail string) {
+func (f *worstVerdict) keepIfWorse(v Verdict, detail string) {
 	if f.verdict == "" || Worse(f.verdict, v) != f.verdict {
 		f.verdict, f.detail = v, detail
 	}
@@ -87,7 +87,7 @@ func periodsOnAll(nodes []*node, s span, on func(*node) []span) []span {
 
 // periodsWithTip returns the parts of s in which the tip of the node's best chain satisfies a condition.
 func (n *node) periodsWithTip(s span, is func(tip *block) bool) (list []span) {
-	for i := max(n.firstTipAfter(s.from)-1, 0); i < len(n.tips) && n.tips[i].time < s.to; i++ {
+	for i := max(n.tipIndexAfter(s.from)-1, 0); i < len(n.tips) && n.tips[i].time < s.to; i++ {
 		part := span{max(s.from, n.tips[i].time), s.to}
 		if i+1 < len(n.tips) {
 			part.to = min(s.to, n.tips[i+1].time)

@@ -41,7 +41,7 @@ func (r *Report) Brief() Summary {
 	if len(r.Scores) <= fewNodes {
 		return b
 	}
-	short.Scores, b.Others = r.outliers(b.Blocks)
+	short.Scores, b.Others = r.outlierScores(b.Blocks)
 	short.Checks, short.CAP.Cuts = slices.Clone(r.Checks), slices.Clone(r.CAP.Cuts)
 	names := r.nameListShortener()
 	for i := range short.Checks {
@@ -94,9 +94,9 @@ func (r *Report) nameListShortener() func(string) string {
 	}
 }
 
-// outliers returns the scores of the nodes that stand out, and a sentence that summarises the others. Undone
+// outlierScores returns the scores of the nodes that stand out, and a sentence that summarises the others. Undone
 // payments and bans make a node stand out only if few nodes have them.
-func (r *Report) outliers(blocks int) (few []Score, others string) {
+func (r *Report) outlierScores(blocks int) (few []Score, others string) {
 	few = []Score{} // must not be nil, which JSON would encode as null
 	undone, banned := 0, 0
 	for _, s := range r.Scores {
@@ -112,7 +112,7 @@ func (r *Report) outliers(blocks int) (few []Score, others string) {
 			few = append(few, s)
 			continue
 		}
-		rest.add(s, r.power[i])
+		rest.addScore(s, r.power[i])
 	}
 	return few, rest.describe(len(few) > 0)
 }
@@ -146,7 +146,7 @@ type otherNodes struct {
 	blocksLow, blocksHigh int
 }
 
-func (c *otherNodes) add(s Score, power int64) {
+func (c *otherNodes) addScore(s Score, power int64) {
 	c.nodes++
 	c.undone += min(1, s.Undone)
 	c.banned += min(1, s.Banned)

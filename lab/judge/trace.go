@@ -95,9 +95,9 @@ func (r *Report) Trace() *Trace {
 	for _, n := range j.nodes {
 		t.Nodes = append(t.Nodes, TracedNode{Name: n.name, Address: n.address, Up: n.runningAt(j.end)})
 	}
-	places := j.traceBlocks(t)
+	places := j.addBlocksToTrace(t)
 	for i, n := range j.nodes {
-		t.Moves = append(t.Moves, n.traceMoves(i, places)...)
+		t.Moves = append(t.Moves, n.tipChangesForTrace(i, places)...)
 		for _, r := range n.list {
 			switch r.Kind {
 			case history.Final, history.Stall, history.Conflict, history.Convicted:
@@ -106,7 +106,7 @@ func (r *Report) Trace() *Trace {
 		}
 	}
 	slices.SortStableFunc(t.Moves, func(a, b Move) int { return cmp.Compare(a.Time, b.Time) })
-	j.tracePayments(t)
+	j.addPaymentsToTrace(t)
 	for _, e := range j.events {
 		t.Events = append(t.Events, Event{Time: e.time, Text: e.Text})
 	}
@@ -116,7 +116,7 @@ func (r *Report) Trace() *Trace {
 	return t
 }
 
-func (j *Judge) traceBlocks(t *Trace) map[*block]int {
+func (j *Judge) addBlocksToTrace(t *Trace) map[*block]int {
 	list := make([]*block, 0, len(j.tree.blocks))
 	for _, b := range j.tree.blocks {
 		if b.reachesGenesis() && b != j.tree.genesis {
@@ -151,9 +151,9 @@ func (j *Judge) traceBlocks(t *Trace) map[*block]int {
 	return places
 }
 
-// traceMoves returns the changes of the node's tip, and the times at which the lab stopped the node. place is the
+// tipChangesForTrace returns the changes of the node's tip, and the times at which the lab stopped the node. place is the
 // node's index in Trace.Nodes.
-func (n *node) traceMoves(place int, blocks map[*block]int) (moves []Move) {
+func (n *node) tipChangesForTrace(place int, blocks map[*block]int) (moves []Move) {
 	for _, t := range n.tips {
 		moves = append(moves, Move{t.time, place, blocks[t.block]})
 	}
@@ -165,8 +165,8 @@ func (n *node) traceMoves(place int, blocks map[*block]int) (moves []Move) {
 	return moves
 }
 
-// tracePayments adds to t all payments that were in a mempool or in a block.
-func (j *Judge) tracePayments(t *Trace) {
+// addPaymentsToTrace adds to t all payments that were in a mempool or in a block.
+func (j *Judge) addPaymentsToTrace(t *Trace) {
 	found := map[chain.Hash]*Payment{}
 	see := func(tx *chain.Tx, at int64) *Payment {
 		id := tx.ID()

@@ -9,9 +9,9 @@ import (
 	"cairn/lab/scenario"
 )
 
-// checkUndoneClaim returns the verdict on the claim that some block with at least c.Deep confirmations is undone, or on the
+// checkBlockUndoneClaim returns the verdict on the claim that some block with at least c.Deep confirmations is undone, or on the
 // opposite claim, that none is.
-func (j *Judge) checkUndoneClaim(c *scenario.Expectation, s span) (Verdict, string) {
+func (j *Judge) checkBlockUndoneClaim(c *scenario.Expectation, s span) (Verdict, string) {
 	found, nothing := j.describeDeepReorg(c.Deep, s), fmt.Sprintf("nothing %d deep was undone", c.Deep)
 	switch {
 	case found != "" && c.Kind == scenario.NoneUndone:
@@ -46,7 +46,7 @@ func (j *Judge) explainNotUndone(depth int64, s span, why string) (Verdict, stri
 				return v, text
 			}
 			explained = text
-		} else if _, agreed := j.agreedAfter(c); !agreed && c.to < j.end {
+		} else if _, agreed := j.firstAgreementAfter(c); !agreed && c.to < j.end {
 			return Unknown, why + ", but the run ended before the nodes had agreed again"
 		}
 	}
@@ -61,9 +61,9 @@ func (j *Judge) secondLongestSide(c *linkFault, s span) (side []*node, blocks in
 	var leader []*node
 	most, blocks := int64(-1), int64(-1)
 	for _, group := range c.event.Groups {
-		nodes, added := j.nodesAt(group), int64(0)
+		nodes, added := j.nodesByIndex(group), int64(0)
 		own := j.blocksFoundBy(nodes, s)
-		for b := range j.heaviestTip(nodes, s.to-1).foundSince(s.from) {
+		for b := range j.heaviestTip(nodes, s.to-1).ancestorsFoundSince(s.from) {
 			if own[b.id] != nil {
 				added++
 			}
@@ -82,7 +82,7 @@ func (j *Judge) secondLongestSide(c *linkFault, s span) (side []*node, blocks in
 // during a period. Its result completes the words "the forks that …". It returns "" if there is none.
 func (j *Judge) causeOfForks(length int64, s span) string {
 	for _, n := range j.nodes {
-		if m, _ := n.lastMisbehaviour(s.to).value.Describe(); m.Withholds && j.hashes([]*node{n}, s) > 0 {
+		if m, _ := n.lastMisbehaviour(s.to).value.Describe(); m.Withholds && j.countHashes([]*node{n}, s) > 0 {
 			return n.name + " causes by withholding blocks"
 		}
 	}

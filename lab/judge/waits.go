@@ -17,26 +17,26 @@ type Wait struct {
 	Undone  int   `json:"undone"` // payments that a reorganisation disconnected after their wait had ended
 }
 
-// compareWaits compares waiting for confirmations with waiting for finality. It returns nil if there are no validators.
-func (j *Judge) compareWaits(nodes []*node, s span) []Wait {
+// compareDepthAndFinality compares waiting for confirmations with waiting for finality. It returns nil if there are no validators.
+func (j *Judge) compareDepthAndFinality(nodes []*node, s span) []Wait {
 	if j.plan == nil || len(j.plan.Validators) == 0 {
 		return nil
 	}
 	deepSince := func(n *node, p *payment) int64 {
-		for _, t := range n.tips[n.firstTipAfter(p.record.Time-settleMS):] {
-			if j.tree.depth(t.block, p.id) >= int64(j.plan.Confirmed) {
+		for _, t := range n.tips[n.tipIndexAfter(p.record.Time-settleMS):] {
+			if j.tree.paymentDepth(t.block, p.id) >= int64(j.plan.Confirmed) {
 				return t.time
 			}
 		}
 		return math.MaxInt64
 	}
-	deep := j.measureWait(nodes, s, deepSince)
+	deep := j.measurePaymentWait(nodes, s, deepSince)
 	deep.Depth = j.plan.Confirmed
-	return []Wait{deep, j.measureWait(nodes, s, j.finalSince)}
+	return []Wait{deep, j.measurePaymentWait(nodes, s, j.finalSince)}
 }
 
-// measureWait measures one way of waiting. The function ends returns when the wait for a payment ended, or math.MaxInt64.
-func (j *Judge) measureWait(nodes []*node, s span, ends func(*node, *payment) int64) (w Wait) {
+// measurePaymentWait measures one way of waiting. The function ends returns when the wait for a payment ended, or math.MaxInt64.
+func (j *Judge) measurePaymentWait(nodes []*node, s span, ends func(*node, *payment) int64) (w Wait) {
 	var took []int64
 	for _, n := range nodes {
 		undone := undonePayments([]*node{n}, always)

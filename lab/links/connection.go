@@ -29,10 +29,10 @@ type connection struct {
 	closed atomic.Int32 // number of nodes that have closed their side; once both have, bytes that a cut still holds back are discarded
 }
 
-func (c *connection) end() { c.once.Do(func() { close(c.done) }) }
+func (c *connection) signalDone() { c.once.Do(func() { close(c.done) }) }
 
-// serve forwards a connection to the node at target, until both nodes have closed it or the Fabric is closed.
-func (f *Fabric) serve(dialled net.Conn, there, back *direction, target string) {
+// proxyConnection forwards a connection to the node at target, until both nodes have closed it or the Fabric is closed.
+func (f *Fabric) proxyConnection(dialled net.Conn, there, back *direction, target string) {
 	defer dialled.Close()
 	answering, err := net.DialTimeout("tcp", target, time.Second)
 	if err != nil {
@@ -41,8 +41,8 @@ func (f *Fabric) serve(dialled net.Conn, there, back *direction, target string) 
 	defer answering.Close()
 	c := &connection{done: make(chan struct{})}
 	var both sync.WaitGroup
-	both.Go(func() { c.pump(answering, dialled, there) })
-	both.Go(func() { c.pump(dialled, answering, back) })
+	both.Go(func() { c.forwardWithDelay(answering, dialled, there) })
+	both.Go(func() { c.forwardWithDelay(dialled, answering, back) })
 	ended := make(chan struct{})
 	f.all.Go(func() {
 		select {
@@ -50,7 +50,7 @@ func (f *Fabric) serve(dialled net.Conn, there, back *direction, target string) 
 		case <-c.done:
 		case <-ended:
 		}
-		c.end()
+		c.signalDone()
 		_ = dialled.Close()
 		_ = answering.Close()
 	})
@@ -58,28 +58,28 @@ func (f *Fabric) serve(dialled net.Conn, there, back *direction, target string) 
 	close(ended)
 }
 
-// pump copies bytes from one node to the other, in order. It delivers each piece at its time of arrival, or when the
+// forwardWithDelay copies bytes from one node to the other, in order. It delivers each piece at its time of arrival, or when the
 // current cut ends, if that is later.
-func (c *connection) pump(to, from net.Conn, d *direction) {
+func (c *connection) forwardWithDelay(to, from net.Conn, d *direction) {
 	pieces := make(chan piece, maxPieces)
 	var reader sync.WaitGroup
 	reader.Go(func() {
 		defer close(pieces)
-		c.read(from, d, pieces)
+		c.readPieces(from, d, pieces)
 	})
 	defer reader.Wait()
 	for p := range pieces {
-		if !c.wait(p.due, d) {
+		if !c.waitUntilDeliverable(p.due, d) {
 			return
 		}
 		if _, err := to.Write(p.bytes); err != nil {
-			c.end()
+			c.signalDone()
 			return
 		}
-		d.updateLocked(func() { d.took = time.Since(p.sent) })
+		d.withLock(func() { d.took = time.Since(p.sent) })
 	}
 	select { // during a cut, delay the end of the stream as well
-	case <-d.whileOpen():
+	case <-d.uncutSignal():
 	case <-c.done:
 		return
 	}
@@ -88,10 +88,10 @@ func (c *connection) pump(to, from net.Conn, d *direction) {
 	}
 }
 
-func (c *connection) read(from net.Conn, d *direction, pieces chan<- piece) {
+func (c *connection) readPieces(from net.Conn, d *direction, pieces chan<- piece) {
 	defer func() {
 		if c.closed.Add(1) == 2 && d.isCut() {
-			c.end()
+			c.signalDone()
 		}
 	}()
 	var last time.Time
@@ -117,9 +117,9 @@ func (c *connection) read(from net.Conn, d *direction, pieces chan<- piece) {
 	}
 }
 
-// wait blocks until the given time and, during a cut, until the cut ends. It returns false if the connection ends
+// waitUntilDeliverable blocks until the given time and, during a cut, until the cut ends. It returns false if the connection ends
 // first.
-func (c *connection) wait(due time.Time, d *direction) bool {
+func (c *connection) waitUntilDeliverable(due time.Time, d *direction) bool {
 	if left := time.Until(due); left > 0 {
 		timer := time.NewTimer(left)
 		defer timer.Stop()
@@ -130,7 +130,7 @@ func (c *connection) wait(due time.Time, d *direction) bool {
 		}
 	}
 	select {
-	case <-d.whileOpen():
+	case <-d.uncutSignal():
 		return true
 	case <-c.done:
 		return false

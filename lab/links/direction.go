@@ -41,9 +41,9 @@ func (d *direction) setCut(cut bool) {
 	}
 }
 
-// whileOpen returns a channel that is closed as long as there is no cut. During a cut, the channel is open until the cut
+// uncutSignal returns a channel that is closed as long as there is no cut. During a cut, the channel is open until the cut
 // ends.
-func (d *direction) whileOpen() <-chan struct{} {
+func (d *direction) uncutSignal() <-chan struct{} {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	return d.open
@@ -73,7 +73,7 @@ func (d *direction) arrivalTime(now time.Time, bytes int) time.Time {
 	return now.Add(delay)
 }
 
-func (d *direction) updateLocked(f func()) {
+func (d *direction) withLock(f func()) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	f()

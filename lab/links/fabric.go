@@ -43,11 +43,11 @@ func (f *Fabric) Listen(from, to int, target string) (port int, err error) {
 	f.mu.Lock()
 	f.listeners = append(f.listeners, l)
 	f.mu.Unlock()
-	f.all.Go(func() { f.accept(l, from, to, target) })
+	f.all.Go(func() { f.acceptLoop(l, from, to, target) })
 	return l.Addr().(*net.TCPAddr).Port, nil
 }
 
-func (f *Fabric) accept(l net.Listener, from, to int, target string) {
+func (f *Fabric) acceptLoop(l net.Listener, from, to int, target string) {
 	for {
 		c, err := l.Accept()
 		if err != nil {
@@ -58,7 +58,7 @@ func (f *Fabric) accept(l net.Listener, from, to int, target string) {
 				continue
 			}
 		}
-		f.all.Go(func() { f.serve(c, f.directions[from][to], f.directions[to][from], target) })
+		f.all.Go(func() { f.proxyConnection(c, f.directions[from][to], f.directions[to][from], target) })
 	}
 }
 
@@ -68,22 +68,22 @@ func (f *Fabric) Cut(from, to int) { f.directions[from][to].setCut(true) }
 // Slow delays all bytes that one node sends to another by an additional time. The delays of repeated calls add up.
 func (f *Fabric) Slow(from, to int, by time.Duration) {
 	d := f.directions[from][to]
-	d.updateLocked(func() { d.extra += by })
+	d.withLock(func() { d.extra += by })
 }
 
 // Restore ends the cut and the additional delay in the direction from one node to another.
 func (f *Fabric) Restore(from, to int) {
 	d := f.directions[from][to]
-	d.updateLocked(func() { d.extra = 0 })
+	d.withLock(func() { d.extra = 0 })
 	d.setCut(false)
 }
 
 // Heal ends all cuts and additional delays.
 func (f *Fabric) Heal() {
-	f.each(func(from, to int, _ *direction) { f.Restore(from, to) })
+	f.eachDirection(func(from, to int, _ *direction) { f.Restore(from, to) })
 }
 
-func (f *Fabric) each(do func(from, to int, d *direction)) {
+func (f *Fabric) eachDirection(do func(from, to int, d *direction)) {
 	for i, row := range f.directions {
 		for j, d := range row {
 			if i != j {
@@ -103,8 +103,8 @@ type State struct {
 
 // Faults returns the state of each direction that is cut or slowed.
 func (f *Fabric) Faults() (list []State) {
-	f.each(func(from, to int, d *direction) {
-		d.updateLocked(func() {
+	f.eachDirection(func(from, to int, d *direction) {
+		d.withLock(func() {
 			if d.cut || d.extra > 0 {
 				list = append(list, State{from, to, d.cut, d.extra, d.took})
 			}

@@ -158,7 +158,7 @@ func TestMessagesQueuedDuringPartitionUseLittleMemory(t *testing.T) {
 		_ = near.Close()
 	}()
 	pieces := make(chan piece, 1)
-	new(connection).read(far, newDirection(), pieces)
+	new(connection).readPieces(far, newDirection(), pieces)
 	if held := (<-pieces).bytes; string(held) != "ping" || cap(held) > 100 {
 		t.Errorf("%q occupies %d bytes", held, cap(held))
 	}

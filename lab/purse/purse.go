@@ -116,11 +116,11 @@ func (b *Purses) Update(node int, unspent []chain.Coin) {
 
 // Pay creates and signs the transaction for a payment. The payment's name becomes the transaction's memo.
 func (b *Purses) Pay(p *scenario.Payment) (*chain.Tx, error) {
-	coin, err := b.coinFor(p)
+	coin, err := b.takeCoinForPayment(p)
 	if err != nil {
 		return nil, err
 	}
-	tx, err := b.spend(p.From, coin, chain.Output{Value: p.Amount, To: b.owners[p.To].Pays}, cmp.Or(p.Fee, Fee), p.Name)
+	tx, err := b.newSignedTx(p.From, coin, chain.Output{Value: p.Amount, To: b.owners[p.To].Pays}, cmp.Or(p.Fee, Fee), p.Name)
 	if err != nil {
 		return nil, err
 	}
@@ -133,13 +133,13 @@ func (b *Purses) Pay(p *scenario.Payment) (*chain.Tx, error) {
 	return tx, nil
 }
 
-// coinFor removes the coin that a payment spends from its purse, and returns it.
-func (b *Purses) coinFor(p *scenario.Payment) (chain.Coin, error) {
+// takeCoinForPayment removes the coin that a payment spends from its purse, and returns it.
+func (b *Purses) takeCoinForPayment(p *scenario.Payment) (chain.Coin, error) {
 	if p.CoinOf == "" {
-		return b.take(&b.coins[p.From], p.From, cost(p))
+		return b.takeCoinAbovePrice(&b.coins[p.From], p.From, cost(p))
 	}
 	if b.probes == nil { // skip a coin, because recorded runs depend on which coins the later payments spend
-		if skipped, err := b.take(&b.coins[p.From], p.From, 0); err == nil {
+		if skipped, err := b.takeCoinAbovePrice(&b.coins[p.From], p.From, 0); err == nil {
 			b.unused[p.From] = append(b.unused[p.From], skipped)
 		}
 	}
@@ -162,11 +162,11 @@ func (b *Purses) Probe(node int) (*chain.Tx, error) {
 	if b.probes != nil && len(b.probes[node]) > 0 {
 		coins = &b.probes[node]
 	}
-	coin, err := b.take(coins, node, 1+Fee)
+	coin, err := b.takeCoinAbovePrice(coins, node, 1+Fee)
 	if err != nil {
 		return nil, err
 	}
-	tx, err := b.spend(node, coin, chain.Output{Value: 1, To: b.own[node]}, Fee, "")
+	tx, err := b.newSignedTx(node, coin, chain.Output{Value: 1, To: b.own[node]}, Fee, "")
 	if err == nil {
 		*coins = append(*coins, tx.Out(tx.ID(), 1, 0))
 	}
@@ -201,9 +201,9 @@ func (b *Purses) Lend(node int) []chain.Coin {
 	return slices.Clone(coins[left:])
 }
 
-// take removes and returns the first coin that is worth more than price. It searches the given coins of a node, and
+// takeCoinAbovePrice removes and returns the first coin that is worth more than price. It searches the given coins of a node, and
 // then the node's change and skipped coins.
-func (b *Purses) take(first *[]chain.Coin, node int, price chain.Amount) (chain.Coin, error) {
+func (b *Purses) takeCoinAbovePrice(first *[]chain.Coin, node int, price chain.Amount) (chain.Coin, error) {
 	for _, from := range []*[]chain.Coin{first, &b.change[node], &b.unused[node]} {
 		if i := slices.IndexFunc(*from, func(c chain.Coin) bool { return c.Value > price }); i >= 0 {
 			coin := (*from)[i]
@@ -214,9 +214,9 @@ func (b *Purses) take(first *[]chain.Coin, node int, price chain.Amount) (chain.
 	return chain.Coin{}, fmt.Errorf("the payer has no coin that is worth more than %v CRN, the amount plus the fee", price)
 }
 
-// spend creates and signs a transaction that spends the given coin of a node. Its first output is the payment, and
+// newSignedTx creates and signs a transaction that spends the given coin of a node. Its first output is the payment, and
 // its second output returns the change to the node's purse.
-func (b *Purses) spend(node int, coin chain.Coin, to chain.Output, fee chain.Amount, memo string) (*chain.Tx, error) {
+func (b *Purses) newSignedTx(node int, coin chain.Coin, to chain.Output, fee chain.Amount, memo string) (*chain.Tx, error) {
 	key, own := b.owners[node].Key, b.own[node]
 	if coin.Value <= to.Value+fee {
 		return nil, fmt.Errorf("a coin of %v CRN is not enough to pay %v CRN", coin.Value, to.Value)

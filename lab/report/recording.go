@@ -116,10 +116,10 @@ func record(t *judge.Trace, about summary, short func(string) string, from int64
 		}
 	}
 	places := r.addBlocks(t, from)
-	r.addMoves(t, places, from)
+	r.addTipChanges(t, places, from)
 	r.addPayments(t, from)
 	r.addFinality(t, from)
-	r.addAnswers(t)
+	r.addRPCResponses(t)
 	return r
 }
 
@@ -173,7 +173,7 @@ func tipsAt(t *judge.Trace, at int64) []int {
 	return stood
 }
 
-func (r *recording) addMoves(t *judge.Trace, places map[int]int64, from int64) {
+func (r *recording) addTipChanges(t *judge.Trace, places map[int]int64, from int64) {
 	add := func(at int64, node, block int) {
 		number, known := places[block]
 		if !known {
@@ -265,8 +265,8 @@ func (r *recording) addFinality(t *judge.Trace, from int64) {
 	}
 }
 
-// addAnswers adds the responses to RPC calls that the page would otherwise send to a node.
-func (r *recording) addAnswers(t *judge.Trace) {
+// addRPCResponses adds the responses to RPC calls that the page would otherwise send to a node.
+func (r *recording) addRPCResponses(t *judge.Trace) {
 	height := uint64(0)
 	for i := range t.Blocks {
 		if t.Blocks[i].Best {

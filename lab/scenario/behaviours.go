@@ -85,9 +85,9 @@ func (b Behaviour) Describe() (m Misbehaviour, known bool) {
 	return Misbehaviour{}, false
 }
 
-// parseTurn parses the arguments of a `turn` event: the node, its behaviour, and the behaviour's arguments.
-func (p *parser) parseTurn(w *words, e *Event) {
-	e.Nodes = []int{w.node(p.names)}
+// parseBehaviourChange parses the arguments of a `turn` event: the node, its behaviour, and the behaviour's arguments.
+func (p *parser) parseBehaviourChange(w *words, e *Event) {
+	e.Nodes = []int{w.parseNode(p.names)}
 	right := []string{string(Honest)}
 	for _, m := range Misbehaviours {
 		right = append(right, string(m.Name))
@@ -95,17 +95,17 @@ func (p *parser) parseTurn(w *words, e *Event) {
 	e.Behaviour = Behaviour(w.parseOneOf("a behaviour", right...))
 	m, _ := e.Behaviour.Describe()
 	if w.err == nil && e.Behaviour == DoubleVoting && !p.typed { // a typed command is parsed without its scenario
-		p.needsValidators(w, e.Nodes...)
+		p.requireValidators(w, e.Nodes...)
 	}
 	if m.Strategy {
 		e.Strategy = w.parseStrategy()
 	}
 	if e.Behaviour == DoubleSpending && w.hasMore() {
-		e.Deep = w.number("the depth for which the seller waits", "", 1, 1000)
+		e.Deep = w.parseNumber("the depth for which the seller waits", "", 1, 1000)
 		w.expect("deep")
 	}
 	if w.err == nil && m.Victim {
-		e.Others = []int{w.node(p.names)}
+		e.Others = []int{w.parseNode(p.names)}
 		if w.err == nil && e.Others[0] == e.Nodes[0] {
 			w.fail("%q cannot be its own victim", p.names[e.Nodes[0]])
 		}

@@ -67,7 +67,7 @@ func (s *Scenario) Event(text string, earlier []Event) (Event, error) {
 			}
 		}
 	}
-	return p.parseAction(text)
+	return p.parseEventText(text)
 }
 
 // File returns the text of a scenario file that repeats a run up to the given time. The text contains the run's seed

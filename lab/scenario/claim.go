@@ -11,9 +11,9 @@ func (p *parser) parseClaim(w *words, first string) {
 		return
 	}
 	c := Expectation{Line: w.line, Text: strings.Join(w.left, " ")}
-	timed := p.parseWhen(w, &c)
+	timed := p.parsePeriodWithColon(w, &c)
 	p.parseCondition(w, &c)
-	w.end()
+	w.expectEnd()
 	if !timed {
 		c.Span = forms[c.Kind].usual
 	}
@@ -26,9 +26,9 @@ var spans = map[string]Span{
 	"before the cut": BeforeCut, "during the cut": DuringCut, "always": Throughout, "at the end": AtEnd,
 }
 
-// parseWhen parses the part WHEN of a claim, which states a period and ends with a colon. It returns false if the claim
+// parsePeriodWithColon parses the part WHEN of a claim, which states a period and ends with a colon. It returns false if the claim
 // has no such part.
-func (p *parser) parseWhen(w *words, c *Expectation) bool {
+func (p *parser) parsePeriodWithColon(w *words, c *Expectation) bool {
 	end := -1
 	for i, word := range w.left {
 		if strings.HasSuffix(word, ":") {
@@ -47,7 +47,7 @@ func (p *parser) parseWhen(w *words, c *Expectation) bool {
 		t.fail("%q is not a valid time for a claim: write `before the cut`, `during the cut`, `within 40s of the heal`, "+
 			"`by 60s`, `after 60s`, `always` or `at the end`", strings.Join(t.left, " "))
 	}
-	t.end()
+	t.expectEnd()
 	w.left = rest
 	if t.err != nil {
 		w.fail("%s", t.err.Problem)
@@ -66,12 +66,12 @@ func (p *parser) parsePeriod(t *words, c *Expectation) bool {
 	}
 	switch {
 	case t.consume("within"):
-		c.Span, c.Within = WithinHeal, t.duration(p.s.Interval)
+		c.Span, c.Within = WithinHeal, t.parseDuration(p.s.Interval)
 		t.expect("of the heal")
 	case t.consume("by"):
-		c.Span, c.Within = By, t.duration(p.s.Interval)
+		c.Span, c.Within = By, t.parseDuration(p.s.Interval)
 	case t.consume("after"):
-		c.Span, c.Within = After, t.duration(p.s.Interval)
+		c.Span, c.Within = After, t.parseDuration(p.s.Interval)
 	default:
 		return false
 	}
@@ -89,16 +89,16 @@ func (p *parser) parseCondition(w *words, c *Expectation) {
 		c.Kind = NoHonestBanned
 	case w.consume("nothing final is undone"):
 		c.Kind = NoFinalUndone
-		p.needsValidators(w)
+		p.requireValidators(w)
 	case w.consume("two conflicting blocks are final"):
 		c.Kind = FinalConflict
-		p.needsValidators(w)
+		p.requireValidators(w)
 	case w.consume("nothing"):
 		c.Kind = NoneUndone
-		p.parseUndone(w, c)
+		p.parseBlockUndoneClaim(w, c)
 	case w.consume("something"):
 		c.Kind = SomeUndone
-		p.parseUndone(w, c)
+		p.parseBlockUndoneClaim(w, c)
 	case w.consume("one of"):
 		c.Kind = OneConfirmed
 		for w.hasMore() && w.left[0] != "is" {
@@ -115,8 +115,8 @@ func (p *parser) parseCondition(w *words, c *Expectation) {
 	}
 }
 
-func (p *parser) parseUndone(w *words, c *Expectation) {
-	c.Deep = w.number("a depth", "", 1, 1000)
+func (p *parser) parseBlockUndoneClaim(w *words, c *Expectation) {
+	c.Deep = w.parseNumber("a depth", "", 1, 1000)
 	w.expect("deep is undone")
 }
 
@@ -130,20 +130,20 @@ func (p *parser) parsePaymentClaim(w *words, c *Expectation) {
 		c.Kind = IsRuledOut
 	case w.consume("is final"):
 		c.Kind = IsFinal
-		p.needsValidators(w)
+		p.requireValidators(w)
 		if w.consume("on") {
-			c.Nodes = w.nodes(p.names)
+			c.Nodes = w.parseNodes(p.names)
 		}
 	case w.consume("is"):
 		c.Kind = IsDeep
-		c.Deep = w.number("a depth", "", 1, 1000)
+		c.Deep = w.parseNumber("a depth", "", 1, 1000)
 		w.expect("deep on")
-		c.Nodes = w.nodes(p.names)
+		c.Nodes = w.parseNodes(p.names)
 	case w.hasMore() && paymentName.MatchString(w.left[0]):
 		c.Kind = NeverBoth
 		c.Payments = append(c.Payments, w.parsePaymentName(p.paid))
 		w.expect("are never both")
-		c.Deep = w.number("a depth", "", 1, 1000)
+		c.Deep = w.parseNumber("a depth", "", 1, 1000)
 		w.expect("deep")
 	default:
 		w.fail("after a payment, write `is confirmed`, `is final`, `is ruled out` or `is 2 deep on all`; after two, " +
@@ -151,9 +151,9 @@ func (p *parser) parsePaymentClaim(w *words, c *Expectation) {
 	}
 }
 
-// colonMissing adds an error for a WHEN without a colon. t is a copy of w from which the part WHEN has already been
+// reportMissingColon adds an error for a WHEN without a colon. t is a copy of w from which the part WHEN has already been
 // parsed.
-func (p *parser) colonMissing(w, t *words) {
+func (p *parser) reportMissingColon(w, t *words) {
 	if t.err != nil {
 		w.fail("%s", t.err.Problem)
 		return
@@ -164,7 +164,7 @@ func (p *parser) colonMissing(w, t *words) {
 func (p *parser) parseNodeClaim(w *words, c *Expectation) {
 	if w.hasMore() && !slices.Contains(p.names, w.left[0]) {
 		if t := (&words{left: w.left, line: w.line}); p.parsePeriod(t, c) {
-			p.colonMissing(w, t)
+			p.reportMissingColon(w, t)
 			return
 		}
 		w.fail("%q does not start a claim: write `all agree`, `each side grows`, `NAME is 2 deep on all`, `NAME is confirmed`, "+
@@ -172,19 +172,19 @@ func (p *parser) parseNodeClaim(w *words, c *Expectation) {
 			"such as `%s is banned`", w.left[0], p.names[0])
 		return
 	}
-	c.Nodes = []int{w.node(p.names)}
+	c.Nodes = []int{w.parseNode(p.names)}
 	switch {
 	case w.err != nil:
 	case w.consume("is banned"):
 		c.Kind = IsBanned
 	case w.consume("is convicted"):
 		c.Kind = IsConvicted
-		p.needsValidators(w, c.Nodes...)
+		p.requireValidators(w, c.Nodes...)
 	case w.consume("earns more than its share"):
 		c.Kind = EarnsMore
 	case w.consume("earns at most"):
 		c.Kind = EarnsAtMost
-		c.Percent = w.number("a share of the blocks", "%", 0, 100)
+		c.Percent = w.parseNumber("a share of the blocks", "%", 0, 100)
 	default:
 		w.fail("after a node, write `is banned`, `is convicted`, `earns more than its share` or `earns at most 30%%`")
 	}

@@ -15,7 +15,7 @@ func (p *parser) parseEvent(w *words, first string) {
 	var times []time.Duration
 	switch first {
 	case "at":
-		times = []time.Duration{w.duration(p.s.Interval)}
+		times = []time.Duration{w.parseDuration(p.s.Interval)}
 	case "every":
 		times = p.parseRepetition(w)
 	default:
@@ -44,11 +44,11 @@ func (p *parser) parseEvent(w *words, first string) {
 }
 
 func (p *parser) parseRepetition(w *words) (times []time.Duration) {
-	every := w.duration(p.s.Interval)
+	every := w.parseDuration(p.s.Interval)
 	w.expect("from")
-	at := w.duration(p.s.Interval)
+	at := w.parseDuration(p.s.Interval)
 	w.expect("until")
-	end := w.duration(p.s.Interval)
+	end := w.parseDuration(p.s.Interval)
 	switch {
 	case w.err != nil:
 		return nil
@@ -75,11 +75,11 @@ func Command(names []string, text string, made ...*Payment) (Event, error) {
 	for _, pay := range made {
 		p.paid[pay.Name] = pay
 	}
-	return p.parseAction(text)
+	return p.parseEventText(text)
 }
 
-// parseAction parses the text of a single event without its time.
-func (p *parser) parseAction(text string) (Event, error) {
+// parseEventText parses the text of a single event without its time.
+func (p *parser) parseEventText(text string) (Event, error) {
 	w := &words{left: strings.Fields(text)}
 	e := p.parseUntimedEvent(w)
 	if w.err != nil {
@@ -101,7 +101,7 @@ func (p *parser) parseUntimedEvent(w *words) Event {
 	e := Event{Text: strings.Join(w.left, " ")}
 	if len(w.left) > 1 && w.left[1] == "pays" {
 		p.parsePayment(w, &e)
-		w.end()
+		w.expectEnd()
 		return e
 	}
 	verb := w.next("an event, such as `cut ann | ben`,")
@@ -118,33 +118,33 @@ func (p *parser) parseUntimedEvent(w *words) Event {
 	case Cut:
 		p.parseCut(w, &e)
 	case Lose:
-		e.Percent = w.number("a share of the messages", "%", 1, 100)
+		e.Percent = w.parseNumber("a share of the messages", "%", 1, 100)
 		p.requireDirection(w, "lose", "30%% %s > %s")
 		p.parseDirection(w, &e, "")
 	case Slow:
 		p.requireDirection(w, "slow", "%s > %s by 500ms", "by")
 		p.parseDirection(w, &e, "by")
 		w.expect("by")
-		e.By = w.duration(p.s.Interval)
+		e.By = w.parseDuration(p.s.Interval)
 	case Heal:
 		if w.hasMore() {
 			p.parseSides(w, &e)
 		}
 	case Skew:
-		e.Nodes = []int{w.node(p.names)}
+		e.Nodes = []int{w.parseNode(p.names)}
 		w.expect("by")
-		e.By = w.parseOffset(p.s.Interval)
+		e.By = w.parseSignedDuration(p.s.Interval)
 	case Power:
-		e.Nodes = []int{w.node(p.names)}
-		e.Share = w.number("a share of the power", "", 0, maxPower)
+		e.Nodes = []int{w.parseNode(p.names)}
+		e.Share = w.parseNumber("a share of the power", "", 0, maxPower)
 	case HashRate:
-		e.Percent = w.number("a percentage of the initial hash rate", "%", 1, 10_000)
+		e.Percent = w.parseNumber("a percentage of the initial hash rate", "%", 1, 10_000)
 	case Turn:
-		p.parseTurn(w, &e)
+		p.parseBehaviourChange(w, &e)
 	default:
-		e.Nodes = w.nodes(p.names)
+		e.Nodes = w.parseNodes(p.names)
 	}
-	w.end()
+	w.expectEnd()
 	return e
 }
 
@@ -177,9 +177,9 @@ func (p *parser) parseDirection(w *words, e *Event, stop string) {
 		}
 		return
 	}
-	e.Nodes = w.nodes(p.names, ">")
+	e.Nodes = w.parseNodes(p.names, ">")
 	w.expect(">")
-	e.Others = w.nodes(p.names, stop)
+	e.Others = w.parseNodes(p.names, stop)
 	if w.err == nil && len(e.Nodes) == 1 && slices.Equal(e.Nodes, e.Others) {
 		w.fail("%q always receives its own messages: name another node after the >", p.names[e.Nodes[0]])
 	}
@@ -201,7 +201,7 @@ func (p *parser) parseCut(w *words, e *Event) {
 func (p *parser) parseSides(w *words, e *Event) {
 	named := map[int]bool{}
 	for do := true; do; do = w.consume("|") {
-		group := w.nodes(p.names, "|")
+		group := w.parseNodes(p.names, "|")
 		for _, n := range group {
 			if named[n] && w.err == nil {
 				w.fail("%q is on two sides of the bar", p.names[n])
@@ -228,9 +228,9 @@ func (p *parser) parseSides(w *words, e *Event) {
 
 // parsePayment parses `A pays B AMOUNT [fee AMOUNT] [as NAME] [with the coin of NAME] [via C]`.
 func (p *parser) parsePayment(w *words, e *Event) {
-	pay := &Payment{From: w.node(p.names)}
+	pay := &Payment{From: w.parseNode(p.names)}
 	w.expect("pays")
-	pay.To, pay.Via = w.node(p.names), pay.From
+	pay.To, pay.Via = w.parseNode(p.names), pay.From
 	amount := w.next("an amount")
 	if w.err == nil {
 		a, err := chain.ParseAmount(amount)
@@ -249,7 +249,7 @@ func (p *parser) parsePayment(w *words, e *Event) {
 		pay.Fee = fee
 	}
 	if w.consume("as") {
-		pay.Name = w.newPayment()
+		pay.Name = w.parseNewPaymentName()
 		if p.paid[pay.Name] != nil && w.err == nil {
 			w.fail("two payments have the name %s", pay.Name)
 		}
@@ -261,7 +261,7 @@ func (p *parser) parsePayment(w *words, e *Event) {
 		}
 	}
 	if w.consume("via") {
-		pay.Via = w.node(p.names)
+		pay.Via = w.parseNode(p.names)
 	}
 	if w.hasMore() {
 		w.fail("unexpected %q: the amount can be followed by `fee AMOUNT`, `as NAME`, `with the coin of NAME` and `via NODE`, "+
@@ -270,8 +270,8 @@ func (p *parser) parsePayment(w *words, e *Event) {
 	e.Payment = pay
 }
 
-// newPayment parses the name that a payment event gives to its payment.
-func (w *words) newPayment() string {
+// parseNewPaymentName parses the name that a payment event gives to its payment.
+func (w *words) parseNewPaymentName() string {
 	word := w.next("a payment's name")
 	if w.err == nil && (!paymentName.MatchString(word) || len(word) > maxName) {
 		w.fail("%q is not a valid name for a payment: use up to %d capital letters and digits, starting with a letter", word, maxName)

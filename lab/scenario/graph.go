@@ -41,7 +41,7 @@ func (p *parser) parseEdges(w *words) *EdgeList {
 		labels = append(labels, a, b)
 	}
 	names := p.s.Names()
-	ends := w.resolveLabels(labels, names)
+	ends := w.resolveNodeLabels(labels, names)
 	if w.err != nil {
 		return nil
 	}
@@ -59,9 +59,9 @@ func (p *parser) parseEdges(w *words) *EdgeList {
 	return g
 }
 
-// resolveLabels returns the index of the node that each label of a graph stands for. The labels are either names of nodes,
+// resolveNodeLabels returns the index of the node that each label of a graph stands for. The labels are either names of nodes,
 // or numbers. Numbers stand for the nodes in ascending order, so they may start at 0 or 1.
-func (w *words) resolveLabels(labels, names []string) []int {
+func (w *words) resolveNodeLabels(labels, names []string) []int {
 	if ranks, count, numeric := ranked(labels); numeric {
 		if count != len(names) {
 			w.fail("the edges connect %d nodes, but the scenario has %d: write `nodes %[1]d`, or give every node an edge",

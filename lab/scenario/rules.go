@@ -43,19 +43,19 @@ func (p *parser) parseRule(w *words, first string) {
 	case "ties":
 		r.RandomTies = !w.consume("first seen") && w.parseOneOf("a tie rule", "first", "random") == "random"
 	case "half-life":
-		r.HalfLife = w.duration(p.s.Interval)
+		r.HalfLife = w.parseDuration(p.s.Interval)
 		if w.err == nil && (r.HalfLife < p.s.Interval || r.HalfLife%time.Second != 0) {
 			w.fail("the half-life must be at least the block interval, %v, and in whole seconds, not %v", p.s.Interval, r.HalfLife)
 		}
 	case "block-size":
-		r.BlockSize, r.FullBlocks = w.blockSize(), w.consume("full")
+		r.BlockSize, r.FullBlocks = w.parseBlockSize(), w.consume("full")
 	case "subsidy":
 		r.Subsidy = w.parseSubsidy()
 	}
 }
 
-// checkRules adds an error if two statements about the rules contradict each other.
-func (p *parser) checkRules() {
+// checkRuleConflicts adds an error if two statements about the rules contradict each other.
+func (p *parser) checkRuleConflicts() {
 	if p.s.FixedDifficulty && p.s.HalfLife > 0 {
 		problem := "a fixed difficulty has no half-life: remove this line or line " + strconv.Itoa(p.seen["difficulty"])
 		p.errs = append(p.errs, &Error{p.seen["half-life"], problem})
@@ -66,8 +66,8 @@ func (p *parser) checkRules() {
 	}
 }
 
-// blockSize parses a size such as 100kB or 2MB, and returns it in bytes.
-func (w *words) blockSize() int {
+// parseBlockSize parses a size such as 100kB or 2MB, and returns it in bytes.
+func (w *words) parseBlockSize() int {
 	word := w.next("a size, such as 100kB,")
 	number := strings.TrimRight(word, "kMB")
 	n, err := strconv.ParseUint(number, 10, 32)

@@ -100,7 +100,7 @@ func ParseStrategy(text string) (*Strategy, error) {
 	s := &Strategy{}
 	var lines []int // line of each row of s
 	for _, row := range strategyRows(text) {
-		if problem := s.add(row.cells); problem != "" {
+		if problem := s.addRow(row.cells); problem != "" {
 			return nil, &Error{row.line, problem}
 		}
 		if len(lines) < len(s.rows) {
@@ -118,8 +118,8 @@ func ParseStrategy(text string) (*Strategy, error) {
 	return s, nil
 }
 
-// add adds a row. It returns a description of the problem if the row is invalid.
-func (s *Strategy) add(cells []string) (problem string) {
+// addRow adds a row. It returns a description of the problem if the row is invalid.
+func (s *Strategy) addRow(cells []string) (problem string) {
 	if len(cells) == 0 {
 		return ""
 	}

@@ -32,7 +32,7 @@ func strategyRows(text string) (rows []textRow) {
 	}
 	tabs := tabsSeparate(rows)
 	for i := range rows {
-		rows[i].split(tabs)
+		rows[i].splitIntoCells(tabs)
 	}
 	first := 0
 	if header == 0 {
@@ -62,8 +62,8 @@ func tabsSeparate(rows []textRow) bool {
 		strings.HasPrefix(rows[0].text, "lead\t0\t1\t")
 }
 
-// split sets the row's cells, including the empty ones.
-func (r *textRow) split(tabs bool) {
+// splitIntoCells sets the row's cells, including the empty ones.
+func (r *textRow) splitIntoCells(tabs bool) {
 	text := strings.ReplaceAll(r.text, ";", ",")
 	if tabs && !strings.Contains(text, ",") {
 		text = strings.ReplaceAll(text, "\t", ",")

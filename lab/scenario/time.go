@@ -77,8 +77,8 @@ func (c *Expectation) Quantifier() Quantifier {
 	return Sometime
 }
 
-// checkTimeWords warns about a claim whose time word does not mean what it seems to, and suggests a better wording.
-func (c *checker) checkTimeWords(claim *Expectation) {
+// warnOfMisleadingTimeWord warns about a claim whose time word does not mean what it seems to, and suggests a better wording.
+func (c *checker) warnOfMisleadingTimeWord(claim *Expectation) {
 	when, what, timed := strings.Cut(claim.Text, ":")
 	if !timed {
 		return
@@ -86,10 +86,10 @@ func (c *checker) checkTimeWords(claim *Expectation) {
 	when, what = strings.TrimSpace(when), strings.TrimSpace(what)
 	line, form := Event{Line: claim.Line}, claim.Kind.Form()
 	throughout := claim.Span == Throughout || claim.Span == After
-	switch paid, known := c.firstPaid(claim.Payments); {
+	switch paid, known := c.firstPaymentTime(claim.Payments); {
 	case claim.Kind == EachSideGrow && (throughout || claim.Span == AtEnd):
 		c.warn(line, "only a cut has sides, and one block on each is enough: write `expect during the cut: %s`", what)
-	case claim.Kind == AllAgree && claim.Span == By && c.cutBefore(claim.Within):
+	case claim.Kind == AllAgree && claim.Span == By && c.hasCutBefore(claim.Within):
 		c.warn(line, "one common block from before the cut is enough for `%s`: write `expect at the end: "+
 			"%s`, or `after` with a time after the heal", when, what)
 	case claim.Span == Throughout && claim.Quantifier() == Sometime:
@@ -105,15 +105,15 @@ func (c *checker) checkTimeWords(claim *Expectation) {
 	}
 }
 
-// cutBefore reports whether a cut begins during the run, and before the given time.
-func (c *checker) cutBefore(at time.Duration) bool {
+// hasCutBefore reports whether a cut begins during the run, and before the given time.
+func (c *checker) hasCutBefore(at time.Duration) bool {
 	return slices.ContainsFunc(c.s.Events, func(e Event) bool {
 		return (e.Action == Cut || e.Action == Mute) && 0 < e.At && e.At < min(at, c.s.Until)
 	})
 }
 
-// firstPaid returns the time of the earliest of the named payments. It returns false if the run makes none of them.
-func (c *checker) firstPaid(names []string) (time.Duration, bool) {
+// firstPaymentTime returns the time of the earliest of the named payments. It returns false if the run makes none of them.
+func (c *checker) firstPaymentTime(names []string) (time.Duration, bool) {
 	for i := range c.s.Events {
 		if e := &c.s.Events[i]; e.Payment != nil && e.At < c.s.Until && slices.Contains(names, e.Payment.Name) {
 			return e.At, true

@@ -26,12 +26,12 @@ func (p *parser) parseValidators(w *words) {
 		return
 	}
 	if w.hasMore() && strings.Trim(w.left[0], "0123456789") == "" {
-		for i := range w.number("a number of validators", "", 1, int64(min(len(s.Nodes), chain.MaxValidators))) {
+		for i := range w.parseNumber("a number of validators", "", 1, int64(min(len(s.Nodes), chain.MaxValidators))) {
 			s.Validators = append(s.Validators, int(i))
 		}
 		return
 	}
-	s.Validators = w.nodes(s.Names())
+	s.Validators = w.parseNodes(s.Names())
 	if len(s.Validators) > chain.MaxValidators {
 		w.fail("%d validators are too many: a scenario can have up to %d", len(s.Validators), chain.MaxValidators)
 	}
@@ -39,17 +39,17 @@ func (p *parser) parseValidators(w *words) {
 
 func (p *parser) parseCheckpoints(w *words) {
 	c := &p.s.Checkpoints
-	c.Depth = int(w.number("a depth", "", 1, 1000))
+	c.Depth = int(w.parseNumber("a depth", "", 1, 1000))
 	w.expect("deep every")
 	const minEpoch = time.Duration(chain.MinEpoch) * time.Millisecond
-	c.Epoch = w.duration(p.s.Interval)
+	c.Epoch = w.parseDuration(p.s.Interval)
 	if w.err == nil && (c.Epoch < minEpoch || c.Epoch > maxInterval) {
 		w.fail("an epoch must last from %v to %.0fh, not %v", minEpoch, maxInterval.Hours(), c.Epoch)
 	}
 }
 
-// finishCheckpoints fills in the defaults of the statement `checkpoints`.
-func (p *parser) finishCheckpoints() {
+// setCheckpointDefaults fills in the defaults of the statement `checkpoints`.
+func (p *parser) setCheckpointDefaults() {
 	s := p.s
 	if len(s.Validators) > 0 {
 		s.Checkpoints = Checkpoints{cmp.Or(s.Checkpoints.Depth, defaultCheckpoint), cmp.Or(s.Checkpoints.Epoch, s.Interval)}
@@ -60,8 +60,8 @@ func (p *parser) finishCheckpoints() {
 
 const noValidators = "there are no validators: add a line such as `validators all`"
 
-// needsValidators adds an error if the scenario has no validators, or if one of the given nodes is not a validator.
-func (p *parser) needsValidators(w *words, nodes ...int) {
+// requireValidators adds an error if the scenario has no validators, or if one of the given nodes is not a validator.
+func (p *parser) requireValidators(w *words, nodes ...int) {
 	if len(p.s.Validators) == 0 {
 		w.fail(noValidators)
 	}

@@ -37,7 +37,7 @@ func (s *Scenario) Warnings() []Warning {
 	c.warnIfDisconnected()
 	c.warnIfNoCutOrHeal()
 	for _, claim := range s.Claims {
-		c.checkTimeWords(&claim)
+		c.warnOfMisleadingTimeWord(&claim)
 		if late := claim.Span == After && claim.Within >= s.Until || claim.Span == By && claim.Within > s.Until; late {
 			c.warn(Event{Line: claim.Line}, "the claim refers to %v, but the run ends at %v", claim.Within, s.Until)
 		}
@@ -92,10 +92,10 @@ func (c *checker) checkEvent(e Event) {
 	}
 	switch e.Action {
 	case Pay:
-		c.checkPayment(e)
+		c.warnIfPaymentWillFail(e)
 	case Turn:
-		c.needsRunning(e)
-		c.checkTurn(e)
+		c.warnIfNodeStopped(e)
+		c.checkBehaviourChange(e)
 	case Cut:
 		c.warnOfBridgingNodes(e)
 		c.cut, c.faults = &e, true
@@ -124,9 +124,9 @@ func (c *checker) checkEvent(e Event) {
 	}
 }
 
-// checkPayment warns about a payment that the node will reject, because the node is not running or already has another
+// warnIfPaymentWillFail warns about a payment that the node will reject, because the node is not running or already has another
 // payment that spends the same coin.
-func (c *checker) checkPayment(e Event) {
+func (c *checker) warnIfPaymentWillFail(e Event) {
 	pay := e.Payment
 	via := c.s.Nodes[pay.Via].Name
 	if c.down[pay.Via] || c.paused[pay.Via] {
@@ -149,8 +149,8 @@ func (c *checker) checkPayment(e Event) {
 	}
 }
 
-// checkTurn warns if a node already is honest, or if a double spender waits for another depth than the scenario's.
-func (c *checker) checkTurn(e Event) {
+// checkBehaviourChange warns if a node already is honest, or if a double spender waits for another depth than the scenario's.
+func (c *checker) checkBehaviourChange(e Event) {
 	n := e.Nodes[0]
 	if e.Behaviour == Honest && cmp.Or(c.turned[n], Honest) == Honest {
 		c.warn(e, "%s is already honest at %v", c.s.Nodes[n].Name, e.At)
@@ -162,8 +162,8 @@ func (c *checker) checkTurn(e Event) {
 	c.turned[n] = e.Behaviour
 }
 
-// needsRunning warns if an event needs a running node, but the node is stopped.
-func (c *checker) needsRunning(e Event) {
+// warnIfNodeStopped warns if an event needs a running node, but the node is stopped.
+func (c *checker) warnIfNodeStopped(e Event) {
 	for _, n := range e.Nodes {
 		if c.down[n] {
 			c.warn(e, "%s is not running at %v", c.s.Nodes[n].Name, e.At)
@@ -173,7 +173,7 @@ func (c *checker) needsRunning(e Event) {
 
 func (c *checker) checkStartOrStop(e Event) {
 	if e.Action != Start {
-		c.needsRunning(e)
+		c.warnIfNodeStopped(e)
 	}
 	if text := c.s.WipeWarning(e); text != "" {
 		c.warn(e, "%s", text)
@@ -188,7 +188,7 @@ func (c *checker) checkStartOrStop(e Event) {
 }
 
 func (c *checker) checkPause(e Event) {
-	c.needsRunning(e)
+	c.warnIfNodeStopped(e)
 	for _, n := range e.Nodes {
 		if !c.down[n] && c.paused[n] == (e.Action == Pause) {
 			c.warn(e, "%s is already %s at %v", c.s.Nodes[n].Name, map[bool]string{true: "paused", false: "running"}[c.paused[n]], e.At)

@@ -72,8 +72,8 @@ func (w *words) expect(phrase string) {
 	}
 }
 
-// end adds an error if any words are left.
-func (w *words) end() {
+// expectEnd adds an error if any words are left.
+func (w *words) expectEnd() {
 	if w.hasMore() {
 		w.fail("unexpected %q: the statement is complete without it", strings.Join(w.left, " "))
 	}
@@ -89,8 +89,8 @@ func (w *words) parseOneOf(what string, right ...string) string {
 	return word
 }
 
-// number parses a whole number between least and most, and the unit that follows it.
-func (w *words) number(what, unit string, least, most int64) int64 {
+// parseNumber parses a whole number between least and most, and the unit that follows it.
+func (w *words) parseNumber(what, unit string, least, most int64) int64 {
 	word := w.next(what)
 	if w.err != nil {
 		return 0
@@ -104,8 +104,8 @@ func (w *words) number(what, unit string, least, most int64) int64 {
 	return n
 }
 
-// duration parses a duration such as 50ms, 90s or 2m, or a number of block intervals such as 15 blocks.
-func (w *words) duration(interval time.Duration) time.Duration {
+// parseDuration parses a duration such as 50ms, 90s or 2m, or a number of block intervals such as 15 blocks.
+func (w *words) parseDuration(interval time.Duration) time.Duration {
 	word := w.next("a time, such as 90s,")
 	if w.err != nil {
 		return 0
@@ -132,16 +132,16 @@ func (w *words) duration(interval time.Duration) time.Duration {
 	return d
 }
 
-// parseOffset parses a duration that may have a sign, such as +40s, -2m or 0s.
-func (w *words) parseOffset(interval time.Duration) time.Duration {
+// parseSignedDuration parses a duration that may have a sign, such as +40s, -2m or 0s.
+func (w *words) parseSignedDuration(interval time.Duration) time.Duration {
 	if !w.hasMore() || w.left[0] == "" {
-		return w.duration(interval)
+		return w.parseDuration(interval)
 	}
 	negative := strings.HasPrefix(w.left[0], "-") || strings.HasPrefix(w.left[0], "−")
 	rest := slices.Clone(w.left)
 	rest[0] = strings.TrimLeft(rest[0], "+-−")
 	w.left = rest
-	d := w.duration(interval)
+	d := w.parseDuration(interval)
 	if negative {
 		return -d
 	} else {
@@ -174,8 +174,8 @@ var reserved = map[string]bool{
 	"is": true, "are": true, "one": true, "nothing": true, "something": true, "no": true, "each": true,
 }
 
-// newNode parses the name of a node in the `nodes` statement, which defines the nodes.
-func (w *words) newNode() string {
+// parseNewNodeName parses the name of a node in the `nodes` statement, which defines the nodes.
+func (w *words) parseNewNodeName() string {
 	word := w.next("a node's name")
 	switch {
 	case w.err != nil:
@@ -187,8 +187,8 @@ func (w *words) newNode() string {
 	return word
 }
 
-// node parses the name of a node, and returns its index in names.
-func (w *words) node(names []string) int {
+// parseNode parses the name of a node, and returns its index in names.
+func (w *words) parseNode(names []string) int {
 	word := w.next("a node's name")
 	i := slices.Index(names, word)
 	if w.err == nil && i < 0 {
@@ -197,9 +197,9 @@ func (w *words) node(names []string) int {
 	return max(0, i)
 }
 
-// nodes parses names of nodes, and returns their indexes. It stops at the end of the line, or before a word in stops.
+// parseNodes parses names of nodes, and returns their indexes. It stops at the end of the line, or before a word in stops.
 // The word `all` stands for all nodes.
-func (w *words) nodes(names []string, stops ...string) []int {
+func (w *words) parseNodes(names []string, stops ...string) []int {
 	var list []int
 	for w.hasMore() && !slices.Contains(stops, w.left[0]) {
 		if w.consume("all") {
@@ -208,7 +208,7 @@ func (w *words) nodes(names []string, stops ...string) []int {
 			}
 			continue
 		}
-		list = append(list, w.node(names))
+		list = append(list, w.parseNode(names))
 	}
 	if w.err == nil && len(list) == 0 {
 		w.fail("a node's name is missing: %s", suggest("", names))

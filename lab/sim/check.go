@@ -114,7 +114,7 @@ func checkText(ended func() error, text string, seed uint64) (*Checked, error) {
 	if err != nil {
 		return nil, err
 	}
-	played, err := p.judge()
+	played, err := p.judgeRun()
 	if err != nil {
 		return nil, err
 	}
@@ -124,8 +124,8 @@ func checkText(ended func() error, text string, seed uint64) (*Checked, error) {
 			result.Violations = append(result.Violations, c.Name+": "+c.Detail)
 		}
 	}
-	result.Violations = append(result.Violations, p.audit()...)
-	result.Coverage = p.coverage()
+	result.Violations = append(result.Violations, p.findViolations()...)
+	result.Coverage = p.countRareEvents()
 	return result, nil
 }
 
@@ -140,7 +140,7 @@ func invent(cfg CheckConfig, r *rand.Rand, lossy bool) string {
 	i := generator{r: r, nodes: nodes, down: map[int]bool{}, still: map[int]bool{}}
 	var committee []string
 	if cfg.Validators > 0 {
-		committee = i.committee(cfg.Validators, r)
+		committee = i.drawValidatorStatements(cfg.Validators, r)
 	}
 	if i.traitors > 0 {
 		topology = "topology full" // traitors need a link to each side of a cut
@@ -152,11 +152,11 @@ func invent(cfg CheckConfig, r *rand.Rand, lossy bool) string {
 		first = faults / 2 // their attack needs a cut that lasts
 	}
 	for at := first; at < faults; at += time.Duration(200+r.IntN(3000)) * time.Millisecond {
-		if event := i.event(); event != "" {
+		if event := i.randomEvent(); event != "" {
 			lines = append(lines, fmt.Sprintf("at %v %s", at, event))
 		}
 	}
-	for _, event := range i.endAllFaults() {
+	for _, event := range i.faultEndingEvents() {
 		lines = append(lines, fmt.Sprintf("at %v %s", faults, event))
 	}
 	end := faults + calmFor
@@ -189,13 +189,13 @@ type generator struct {
 
 func name(node int) string { return fmt.Sprintf("node%d", node+1) }
 
-func (i *generator) event() string {
+func (i *generator) randomEvent() string {
 	a, b := i.r.IntN(i.nodes), i.r.IntN(i.nodes)
 	switch kind := i.r.IntN(100); {
 	case kind < 60:
-		return i.pay(a, b)
+		return i.randomPaymentEvent(a, b)
 	case kind < 68:
-		return i.cutOrHeal()
+		return i.nextCutOrHealEvent()
 	case kind < 80:
 		return i.toggleFault(a, i.down, "start", []string{"kill", "kill", "stop"}[i.r.IntN(3)])
 	case kind < 86:
@@ -214,8 +214,8 @@ func (i *generator) event() string {
 	return fmt.Sprintf("skew %s by %+ds", name(a), i.r.IntN(40)-20)
 }
 
-// pay returns a payment event. One payment in three double-spends the coin of an earlier payment.
-func (i *generator) pay(a, b int) string {
+// randomPaymentEvent returns a payment event. One payment in three double-spends the coin of an earlier payment.
+func (i *generator) randomPaymentEvent(a, b int) string {
 	if n := len(i.paid); n > 0 && i.r.IntN(3) == 0 {
 		rival := max(0, n-1-i.r.IntN(5))
 		i.paid = append(i.paid, i.paid[rival])
@@ -229,7 +229,7 @@ func (i *generator) pay(a, b int) string {
 	return fmt.Sprintf("%s pays %s 1 as P%d", name(a), name(b), len(i.paid)-1)
 }
 
-func (i *generator) cutOrHeal() string {
+func (i *generator) nextCutOrHealEvent() string {
 	i.cut = !i.cut
 	if !i.cut {
 		return "heal"
@@ -256,8 +256,8 @@ func (i *generator) toggleFault(n int, wrong map[int]bool, right, fault string) 
 	return right + " " + name(n)
 }
 
-// endAllFaults returns the events that end all active faults.
-func (i *generator) endAllFaults() []string {
+// faultEndingEvents returns the events that end all active faults.
+func (i *generator) faultEndingEvents() []string {
 	events := []string{"heal"}
 	for n := range i.nodes {
 		if i.down[n] {
@@ -274,9 +274,9 @@ func (i *generator) endAllFaults() []string {
 	return events
 }
 
-// audit returns the rule violations that it finds after a run. To check the chains, it uses a ledger: a second
+// findViolations returns the rule violations that it finds after a run. To check the chains, it uses a ledger: a second
 // implementation of the consensus rules, which the nodes do not use.
-func (p *play) audit() (violations []string) {
+func (p *play) findViolations() (violations []string) {
 	violations = slices.Concat(p.n.skipped, p.auditFinality())
 	tips := map[*block]bool{}
 	for _, h := range p.n.hosts {
@@ -292,8 +292,8 @@ func (p *play) audit() (violations []string) {
 	lossy := slices.ContainsFunc(p.n.edges, func(l *link) bool { return l.ways[0].lose > 0 }) // if so, a node may lag behind for a while
 	for i, h := range p.n.hosts {
 		violations = append(violations, p.reorgsWithoutMoreWork(i)...)
-		if h.up && !lossy && best.descendsFrom(h.final()) && h.disk.tip.height()+2 < best.height() &&
-			p.weights.of(h.disk.tip).Cmp(p.weights.of(best)) < 0 {
+		if h.up && !lossy && best.descendsFrom(h.lastFinalBlock()) && h.disk.tip.height()+2 < best.height() &&
+			p.weights.totalWork(h.disk.tip).Cmp(p.weights.totalWork(best)) < 0 {
 			violations = append(violations,
 				fmt.Sprintf("%s stands at height %d, and %d is known", h.Name, h.disk.tip.height(), best.height()))
 		}
@@ -312,7 +312,7 @@ func (p *play) reorgsWithoutMoreWork(host int) (violations []string) {
 		if l.Kind != history.Start && l.Kind != history.Tip {
 			continue
 		}
-		if l.Kind == history.Tip && undone && p.weights.of(to).Cmp(p.weights.of(from)) <= 0 {
+		if l.Kind == history.Tip && undone && p.weights.totalWork(to).Cmp(p.weights.totalWork(from)) <= 0 {
 			violations = append(violations, fmt.Sprintf("%s left block %s at height %d for %s at height %d, which has no more work",
 				p.n.hosts[host].Name, from.id.Short(), from.height(), to.id.Short(), to.height()))
 		}
@@ -333,7 +333,7 @@ func (p *play) reorgsWithoutMoreWork(host int) (violations []string) {
 func (p *play) heaviestTip() *block {
 	best := p.n.world.genesis
 	for _, h := range p.n.hosts {
-		if h.up && p.weights.of(h.disk.tip).Cmp(p.weights.of(best)) > 0 {
+		if h.up && p.weights.totalWork(h.disk.tip).Cmp(p.weights.totalWork(best)) > 0 {
 			best = h.disk.tip
 		}
 	}
@@ -344,7 +344,7 @@ func (p *play) revalidateChain(tip *block) error {
 	l := newLedger(p.params)
 	for height := uint64(1); height <= tip.height(); height++ {
 		b := tip.ancestorAt(height)
-		if err := l.connect(b.contents().body.Block(), height); err != nil {
+		if err := l.applyBlock(b.contents().body.Block(), height); err != nil {
 			return fmt.Errorf("block %s at height %d: %w", b.id.Short(), height, err)
 		}
 	}
@@ -359,8 +359,8 @@ func (p *play) lostPayments(h *host) (violations []string) {
 	}
 	pool := h.node.Mempool()
 	for _, id := range h.own {
-		tx := p.n.world.payment(id).Tx()
-		if pool.Has(id) || h.node.Awaits(id) || p.confirmed(h.disk.tip, id) || p.ruledOut(h.disk.tip, tx) {
+		tx := p.n.world.paymentByID(id).Tx()
+		if pool.Has(id) || h.node.Awaits(id) || p.isTxConfirmed(h.disk.tip, id) || p.isTxUnconfirmable(h.disk.tip, tx) {
 			continue
 		}
 		if p.leftMempoolForGood(h.id, id) ||
@@ -383,24 +383,24 @@ func (p *play) leftMempoolForGood(host int32, payment chain.Hash) bool {
 	return false
 }
 
-func (p *play) confirmed(tip *block, id chain.Hash) bool {
+func (p *play) isTxConfirmed(tip *block, id chain.Hash) bool {
 	at := chain.OutPoint{Tx: id}
 	life := p.n.world.coins[at]
-	return life.coinOn(tip, at) != nil
+	return life.coinCreatedOnBranch(tip, at) != nil
 }
 
-// ruledOut reports whether tx can no longer be confirmed on the branch that ends in tip, because another payment has
+// isTxUnconfirmable reports whether tx can no longer be confirmed on the branch that ends in tip, because another payment has
 // spent one of its inputs, or because an input does not exist on that branch.
-func (p *play) ruledOut(tip *block, tx *chain.Tx) bool {
+func (p *play) isTxUnconfirmable(tip *block, tx *chain.Tx) bool {
 	for i := range tx.Inputs {
-		if p.n.world.coin(tip, tx.Inputs[i].Prev) == nil {
+		if p.n.world.unspentCoinOnBranch(tip, tx.Inputs[i].Prev) == nil {
 			return true
 		}
 	}
 	return false
 }
 
-func (p *play) coverage() (c Coverage) {
+func (p *play) countRareEvents() (c Coverage) {
 	for _, lines := range p.rec.lines {
 		starts := 0
 		for _, l := range lines {
@@ -427,7 +427,7 @@ func (p *play) coverage() (c Coverage) {
 		c.Restarts += max(0, starts-1)
 	}
 	for _, life := range p.n.world.coins {
-		spenders := life.spenders()
+		spenders := life.spendingBlocks()
 		for i, a := range spenders {
 			for _, b := range spenders[:i] {
 				if !a.descendsFrom(b) && !b.descendsFrom(a) {
@@ -438,7 +438,7 @@ func (p *play) coverage() (c Coverage) {
 	}
 	c.TornReorgs, c.Orphans = p.n.torn, p.n.chains
 	if p.n.committee != nil {
-		p.coverFinality(&c)
+		p.countFinalityEvents(&c)
 	}
 	return c
 }

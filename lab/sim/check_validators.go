@@ -9,10 +9,10 @@ import (
 	"cairn/lab/scenario"
 )
 
-// committee chooses up to the given number of validators, and the traitors among them. It returns the statements that
+// drawValidatorStatements chooses up to the given number of validators, and the traitors among them. It returns the statements that
 // declare them and start their attack. Half of the networks have traitors, but never a whole quorum, which needs no
 // honest vote.
-func (i *generator) committee(most int, r *rand.Rand) []string {
+func (i *generator) drawValidatorStatements(most int, r *rand.Rand) []string {
 	n := min(most, i.nodes)
 	if r.IntN(2) == 0 {
 		i.traitors = min(1+r.IntN(n), 2*n/3)
@@ -34,8 +34,8 @@ func (i *generator) committee(most int, r *rand.Rand) []string {
 	return lines
 }
 
-// final returns the last block that became final on a host.
-func (h *host) final() *block {
+// lastFinalBlock returns the last block that became final on a host.
+func (h *host) lastFinalBlock() *block {
 	if h.gadget == nil {
 		return h.n.world.genesis
 	}
@@ -53,7 +53,7 @@ func (p *play) wasByzantine(node string) bool {
 func (p *play) finalBlocksConflict() bool {
 	top := p.n.world.genesis
 	for _, h := range p.n.hosts {
-		switch final := h.final(); {
+		switch final := h.lastFinalBlock(); {
 		case p.wasByzantine(h.Name):
 		case final.descendsFrom(top):
 			top = final
@@ -85,9 +85,9 @@ func (p *play) auditFinality() (violations []string) {
 		case conflict && 3*len(found.Convicted) < len(p.s.Validators):
 			violations = append(violations,
 				fmt.Sprintf("evidence: after a conflict, that of %s convicts only %d validators", h.Name, len(found.Convicted)))
-		case int64(h.final().entry.Header.Time) < p.n.now.Seconds()-int64(calmFor.Seconds()) && !p.finalityMayStall():
+		case int64(h.lastFinalBlock().entry.Header.Time) < p.n.now.Seconds()-int64(calmFor.Seconds()) && !p.finalityMayStall():
 			violations = append(violations,
-				fmt.Sprintf("finality: it stands at height %d on %s: %s", h.final().height(), h.Name, h.finality().Stall))
+				fmt.Sprintf("finality: it stands at height %d on %s: %s", h.lastFinalBlock().height(), h.Name, h.finalityStatus().Stall))
 		}
 	}
 	return violations
@@ -106,17 +106,17 @@ func (p *play) finalityMayStall() bool {
 		if !h.up {
 			return false
 		}
-		wanted := h.final()
+		wanted := h.lastFinalBlock()
 		if next, found := h.gadget.Next(); found {
 			wanted = p.n.world.blocks[next.Block]
 		}
-		lost := !slices.ContainsFunc(p.n.hosts, func(o *host) bool { return o.disk.holds(wanted) })
+		lost := !slices.ContainsFunc(p.n.hosts, func(o *host) bool { return o.disk.hasBlock(wanted) })
 		return lost || h.gadget.Halted()
 	})
 }
 
-// coverFinality counts the rare events of finality.
-func (p *play) coverFinality(c *Coverage) {
+// countFinalityEvents counts the rare events of finality.
+func (p *play) countFinalityEvents(c *Coverage) {
 	if p.finalBlocksConflict() {
 		c.Conflicts++
 	}

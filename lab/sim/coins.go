@@ -19,8 +19,8 @@ type coinLife struct {
 	also *coinLife
 }
 
-// connect adds the coins that a block creates and spends.
-func (c coinLives) connect(b *block, d chain.Diff) {
+// recordBlockDiff adds the coins that a block creates and spends.
+func (c coinLives) recordBlockDiff(b *block, d chain.Diff) {
 	for i := range d.Created {
 		coin := &d.Created[i]
 		life := coinLife{in: b, coin: coin}
@@ -39,7 +39,7 @@ func (c coinLives) connect(b *block, d chain.Diff) {
 	}
 }
 
-func (l *coinLife) spentOn(tip *block) bool {
+func (l *coinLife) isSpentOnBranch(tip *block) bool {
 	for ; l != nil; l = l.also {
 		if l.by != nil && tip.descendsFrom(l.by) {
 			return true
@@ -48,8 +48,8 @@ func (l *coinLife) spentOn(tip *block) bool {
 	return false
 }
 
-// coinOn returns the coin if the branch that ends in tip created it, and nil otherwise. at is the coin's outpoint.
-func (l *coinLife) coinOn(tip *block, at chain.OutPoint) *chain.Coin {
+// coinCreatedOnBranch returns the coin if the branch that ends in tip created it, and nil otherwise. at is the coin's outpoint.
+func (l *coinLife) coinCreatedOnBranch(tip *block, at chain.OutPoint) *chain.Coin {
 	for ; l != nil; l = l.also {
 		if l.in == nil || !tip.descendsFrom(l.in) {
 			continue
@@ -73,8 +73,8 @@ func (c coinLives) creatingBlock(at chain.OutPoint) *block {
 	return l.in
 }
 
-// spenders returns all blocks that spent the coin.
-func (l *coinLife) spenders() (blocks []*block) {
+// spendingBlocks returns all blocks that spent the coin.
+func (l *coinLife) spendingBlocks() (blocks []*block) {
 	for ; l != nil; l = l.also {
 		if l.by != nil {
 			blocks = append(blocks, l.by)
@@ -83,8 +83,8 @@ func (l *coinLife) spenders() (blocks []*block) {
 	return blocks
 }
 
-// release removes the references to the coins that a block created, before the block is packed.
-func (c coinLives) release(b *block, created []chain.Coin) {
+// dropCoinReferences removes the references to the coins that a block created, before the block is packed.
+func (c coinLives) dropCoinReferences(b *block, created []chain.Coin) {
 	for i := range created {
 		life := c[created[i].OutPoint]
 		for l := &life; l != nil; l = l.also {

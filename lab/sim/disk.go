@@ -26,14 +26,14 @@ var errPower = errors.New("the power failed")
 // Tip returns the last block of the best chain.
 func (d *disk) Tip() (node.Entry, error) { return d.tip.entry, nil }
 
-func (d *disk) holds(b *block) bool { return b != nil && (d.tip.descendsFrom(b) || d.beside[b]) }
+func (d *disk) hasBlock(b *block) bool { return b != nil && (d.tip.descendsFrom(b) || d.beside[b]) }
 
 // Entry returns the entry of a block that this host has stored or found invalid.
 func (d *disk) Entry(id chain.Hash) (node.Entry, error) {
 	if e, condemned := d.broken[id]; condemned {
 		return e, nil
 	}
-	if b := d.world.blocks[id]; d.holds(b) {
+	if b := d.world.blocks[id]; d.hasBlock(b) {
 		return b.entry, nil
 	}
 	return node.Entry{}, node.ErrUnknown
@@ -83,7 +83,7 @@ func (d *disk) Recent(n int) ([]node.Entry, error) {
 
 // Body returns a block that this host has stored, or node.ErrUnknown.
 func (d *disk) Body(id chain.Hash) (chain.CheckedBlock, error) {
-	if b := d.world.blocks[id]; d.holds(b) {
+	if b := d.world.blocks[id]; d.hasBlock(b) {
 		return b.contents().body, nil
 	}
 	return chain.CheckedBlock{}, node.ErrUnknown
@@ -101,7 +101,7 @@ func (d *disk) Diff(of chain.CheckedBlock) (chain.Diff, error) {
 func (d *disk) Coins(want []chain.OutPoint) ([]*chain.Coin, error) {
 	found := make([]*chain.Coin, len(want))
 	for i, at := range want {
-		found[i] = d.world.coin(d.tip, at)
+		found[i] = d.world.unspentCoinOnBranch(d.tip, at)
 	}
 	return found, nil
 }
@@ -125,7 +125,7 @@ func (d *disk) Commit(steps ...node.Step) error {
 		}
 	}
 	for i := range steps {
-		d.step(&steps[i])
+		d.applyStep(&steps[i])
 	}
 	if d.commit != nil && len(steps) > 0 {
 		d.commit(steps)
@@ -136,14 +136,14 @@ func (d *disk) Commit(steps ...node.Step) error {
 	return nil
 }
 
-func (d *disk) step(s *node.Step) {
+func (d *disk) applyStep(s *node.Step) {
 	for _, body := range s.Bodies {
 		for _, e := range s.Entries {
 			if e.State.ID != body.ID() || e.Status != node.Complete {
 				continue
 			}
-			if b := d.world.add(e, body); b.id != s.Tip {
-				d.put(b)
+			if b := d.world.addBlock(e, body); b.id != s.Tip {
+				d.addSideBlock(b)
 			}
 		}
 	}
@@ -151,35 +151,35 @@ func (d *disk) step(s *node.Step) {
 		if b := d.world.blocks[id]; b != nil {
 			e := b.entry
 			e.Status = node.Condemned
-			d.condemn(e)
+			d.markInvalid(e)
 		}
 	}
 	for _, e := range s.Entries {
 		if e.Status == node.Condemned {
-			d.condemn(e)
+			d.markInvalid(e)
 		}
 	}
 	tip := d.world.blocks[s.Tip]
 	switch {
 	case tip == d.tip:
 	case s.Undo:
-		d.put(d.tip)
+		d.addSideBlock(d.tip)
 		d.tip = tip
 	default:
-		d.world.connect(tip, s.Diff)
+		d.world.recordUTXODiff(tip, s.Diff)
 		delete(d.beside, tip)
 		d.tip = tip
 	}
 }
 
-func (d *disk) put(b *block) {
+func (d *disk) addSideBlock(b *block) {
 	if d.beside == nil {
 		d.beside = map[*block]bool{}
 	}
 	d.beside[b] = true
 }
 
-func (d *disk) condemn(e node.Entry) {
+func (d *disk) markInvalid(e node.Entry) {
 	if d.broken == nil {
 		d.broken = map[chain.Hash]node.Entry{}
 	}

@@ -154,8 +154,8 @@ const pause = 10
 func (r *race) run() (undone bool, err error) {
 	from := r.attacker.disk.tip
 	r.disconnectAttacker()
-	for range r.headStart() {
-		if err := r.find(r.attacker); err != nil {
+	for range r.headStartBlocks() {
+		if err := r.mineAndPropagate(r.attacker); err != nil {
 			return false, err
 		}
 	}
@@ -165,13 +165,13 @@ func (r *race) run() (undone bool, err error) {
 		}
 		public := r.honest[0].disk.tip
 		r.score = RaceScore{Public: public.height() - from.height(), Attacker: r.attacker.disk.tip.height() - from.height()}
-		lead := r.lead()
+		lead := r.attackerLead()
 		switch deep := public.height()-from.height() >= uint64(r.Depth); {
 		case lead <= -r.hopeless:
 			return false, r.reconnectAttacker()
 		case deep && lead >= 0:
 			secret := r.attacker.disk.tip
-			if err := r.publish(); err != nil {
+			if err := r.publishSecretBranch(); err != nil {
 				return false, err
 			}
 			if r.honest[0].disk.tip == secret {
@@ -182,8 +182,8 @@ func (r *race) run() (undone bool, err error) {
 	}
 }
 
-// headStart returns the number of secret blocks with which the attacker starts a race.
-func (r *race) headStart() (blocks int) {
+// headStartBlocks returns the number of secret blocks with which the attacker starts a race.
+func (r *race) headStartBlocks() (blocks int) {
 	if r.TieWins {
 		blocks++
 	}
@@ -193,9 +193,9 @@ func (r *race) headStart() (blocks int) {
 	return blocks
 }
 
-// lead returns how much more work the attacker's branch has than the best public one, as a number of blocks of the initial
+// attackerLead returns how much more work the attacker's branch has than the best public one, as a number of blocks of the initial
 // difficulty. It is negative if the attacker is behind.
-func (r *race) lead() int64 {
+func (r *race) attackerLead() int64 {
 	work := func(h *host) chain.Work { return h.disk.tip.entry.State.Work }
 	own, public := work(r.attacker), work(slices.MaxFunc(r.honest, func(a, b *host) int { return work(a).Cmp(work(b)) }))
 	usual := chain.NextBits(r.n.cfg.Params, r.n.world.genesis.entry.State).Work().Big()
@@ -217,7 +217,7 @@ func (r *race) mineNextBlock() error {
 		if r.n.mining.Int64N(Whole) < r.Attacker {
 			side = r.attacker
 		}
-		return r.find(side)
+		return r.mineAndPropagate(side)
 	}
 	const scale = 1000 * blockWork
 	his := r.Attacker * scale / workOf(r.n.nextBits(r.attacker.disk.tip))
@@ -230,11 +230,11 @@ func (r *race) mineNextBlock() error {
 	if r.n.mining.Int64N(his+theirs) < his {
 		side = r.attacker
 	}
-	return r.find(side)
+	return r.mineAndPropagate(side)
 }
 
-// find makes a host find a block, and gives the connected hosts time to receive it.
-func (r *race) find(h *host) error {
+// mineAndPropagate makes a host find a block, and gives the connected hosts time to receive it.
+func (r *race) mineAndPropagate(h *host) error {
 	had := r.n.blocksFound()
 	h.mineBlock()
 	if err := r.n.Run(r.n.Now() + pause); err != nil {
@@ -252,9 +252,9 @@ func (r *race) disconnectAttacker() {
 	}
 }
 
-// publish connects the attacker to the other nodes, and gives them time to fetch its branch and to choose between the
+// publishSecretBranch connects the attacker to the other nodes, and gives them time to fetch its branch and to choose between the
 // branches.
-func (r *race) publish() error {
+func (r *race) publishSecretBranch() error {
 	for _, l := range r.attacker.links {
 		r.n.connect(l)
 	}
@@ -270,7 +270,7 @@ func (r *race) reconnectAttacker() error {
 	}
 	const longest chain.Time = 120_000
 	for end := r.n.Now() + longest; ; {
-		if err := r.publish(); err != nil {
+		if err := r.publishSecretBranch(); err != nil {
 			return err
 		}
 		if tip := r.attacker.disk.tip; tip == r.honest[0].disk.tip && tip == r.honest[1].disk.tip {

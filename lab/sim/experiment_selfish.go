@@ -47,7 +47,7 @@ func Selfish(c SelfishConfig) (SelfishResult, error) {
 	if err != nil {
 		return SelfishResult{}, err
 	}
-	n.delaySelfish()
+	n.setSelfishMiningDelays()
 	for _, h := range n.hosts[1:] {
 		h.node.SetRandomTies(c.RandomTies)
 	}
@@ -72,11 +72,11 @@ func Selfish(c SelfishConfig) (SelfishResult, error) {
 	}
 	// makes the attacker publish the blocks that it still withholds, so that they are counted
 	turn(scenario.Conduct{Behaviour: scenario.Honest})
-	return n.countOwn(n.hosts[3], own)
+	return n.countStaleAndMinerBlocks(n.hosts[3], own)
 }
 
-// countOwn counts stale blocks as countStale does, and also the given miner's blocks on the best chain of h.
-func (n *Network) countOwn(h *host, miner chain.Address) (SelfishResult, error) {
+// countStaleAndMinerBlocks counts stale blocks as countStale does, and also the given miner's blocks on the best chain of h.
+func (n *Network) countStaleAndMinerBlocks(h *host, miner chain.Address) (SelfishResult, error) {
 	all, err := n.countStale(h)
 	r := SelfishResult{StaleResult: all}
 	for b := h.disk.tip; b.parent != nil; b = b.parent {
@@ -87,16 +87,16 @@ func (n *Network) countOwn(h *host, miner chain.Address) (SelfishResult, error) 
 	return r, err
 }
 
-func (n *Network) delaySelfish() {
+func (n *Network) setSelfishMiningDelays() {
 	for _, l := range n.edges {
 		for _, from := range l.ends {
-			near := l.other(from) == 1 || l.other(from) == 2
-			switch to := l.other(from); {
+			near := l.otherEnd(from) == 1 || l.otherEnd(from) == 2
+			switch to := l.otherEnd(from); {
 			case to == 0:
 			case near == (from == 0):
-				l.from(from).delay = soon
+				l.directionFrom(from).delay = soon
 			default:
-				l.from(from).delay = late
+				l.directionFrom(from).delay = late
 			}
 		}
 	}

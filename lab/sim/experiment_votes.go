@@ -33,7 +33,7 @@ func Battle(ended func() error, generals, traitors int, treachery bool, seed uin
 	for _, h := range lieutenants {
 		order := Undecided
 		for _, l := range p.rec.labLines {
-			if l.Name != "" && l.ID != nil && p.confirmed(h.final(), *l.ID) {
+			if l.Name != "" && l.ID != nil && p.isTxConfirmed(h.lastFinalBlock(), *l.ID) {
 				order = strings.ToLower(l.Name)
 			}
 		}

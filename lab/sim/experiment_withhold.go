@@ -25,18 +25,18 @@ func Withhold(c WithholdConfig) (SelfishResult, error) {
 	r.attacker.backdates, r.attacker.Pay = false, chain.Address{1}
 	for goOn := true; goOn && r.n.blocksFound() < c.Blocks; {
 		had := r.n.blocksFound()
-		if err := r.withhold(); err != nil {
+		if err := r.mineSecretBranch(); err != nil {
 			return SelfishResult{}, err
 		}
 		for ; c.Found != nil && had < r.n.blocksFound(); had++ {
 			goOn = c.Found() && goOn
 		}
 	}
-	return r.n.countOwn(r.honest[0], r.attacker.Pay)
+	return r.n.countStaleAndMinerBlocks(r.honest[0], r.attacker.Pay)
 }
 
-// withhold simulates one secret branch, from its start until the miner publishes it or gives up.
-func (r *race) withhold() error {
+// mineSecretBranch simulates one secret branch, from its start until the miner publishes it or gives up.
+func (r *race) mineSecretBranch() error {
 	from := r.attacker.disk.tip
 	r.disconnectAttacker()
 	for {
@@ -46,9 +46,9 @@ func (r *race) withhold() error {
 		own, public := r.attacker.disk.tip, r.honest[0].disk.tip
 		switch {
 		case own == from, own.height()+2 <= public.height():
-			return r.publish()
+			return r.publishSecretBranch()
 		case public != from && r.mustPublishNow(own.entry.State, public.entry.State):
-			return r.publish()
+			return r.publishSecretBranch()
 		}
 	}
 }

@@ -17,12 +17,12 @@ const (
 	longCount  = 2 // bytes by which the encoded number of outputs or payments can grow
 )
 
-// fillBlock adds large payments to a template, until the block has almost the maximum size. No other node has seen them, so
+// padBlockWithPayments adds large payments to a template, until the block has almost the maximum size. No other node has seen them, so
 // every node must download them before it can relay the block.
 //
 // The payments spend the reward that matures with this block, which no earlier block of the branch can have spent. Each
 // reward has one output for each payment, because mempools refuse large payments that depend on each other.
-func (p *play) fillBlock(b *chain.Block) error {
+func (p *play) padBlockWithPayments(b *chain.Block) error {
 	cb, parts := b.Coinbase, chain.Amount((p.params.MaxBlock+maxFiller-1)/maxFiller)
 	reward := cb.Outputs[0]
 	cb.Outputs = slices.Repeat([]chain.Output{{Value: reward.Value / parts, To: reward.To}}, int(parts))

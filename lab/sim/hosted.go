@@ -92,7 +92,7 @@ func (h *Hosted) Mine(guest int, tip func() chain.State, find func()) {
 // Send calls arrive after the delay of the link between two nodes, unless the link is cut or loses the message.
 func (h *Hosted) Send(from, to int, arrive func()) {
 	n := h.p.n
-	w := n.linkBetween(int32(from), int32(to)).from(int32(from))
+	w := n.linkBetween(int32(from), int32(to)).directionFrom(int32(from))
 	h.sent++
 	w.alive = !w.cut // links to guests carry no connections, so they are alive only during this call
 	if at, arrives := n.arrivalTime(w, int32(from), 0, relayed, h.sent); arrives {
@@ -105,7 +105,7 @@ func (h *Hosted) Send(from, to int, arrive func()) {
 // as ended() returns an error.
 func (h *Hosted) Run(ended func() error, calm time.Duration) error {
 	p := h.p
-	defer p.end()
+	defer p.writeFinalRecords()
 	h.hashes = workOf(p.params.Genesis.Header.Bits) / p.params.Spacing
 	p.n.Mine(h.hashes)
 	for !p.genesisCoinsMature() {
@@ -114,13 +114,13 @@ func (h *Hosted) Run(ended func() error, calm time.Duration) error {
 		}
 	}
 	p.zero = p.n.Now()
-	p.rec.lab(&history.Record{Kind: history.Zero})
-	if err := p.advance(ended, p.s.Until-calm); err != nil {
+	p.rec.addLabRecord(&history.Record{Kind: history.Zero})
+	if err := p.runEventsUntil(ended, p.s.Until-calm); err != nil {
 		return err
 	}
 	h.hashes = 0
 	p.n.Mine(0)
-	return p.advance(ended, p.s.Until)
+	return p.runEventsUntil(ended, p.s.Until)
 }
 
 // Judge returns a judge that has read the histories of the run. guests contains those of the guests, by name.

@@ -69,7 +69,7 @@ func mustNotPass(t *testing.T, s *scenario.Scenario, what string, idle func(*sce
 		if err := p.run(t.Context().Err); err != nil {
 			t.Fatal(err)
 		}
-		r, err := p.judge()
+		r, err := p.judgeRun()
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -35,19 +35,21 @@ func newLedger(p *chain.Params) *ledger {
 	l := &ledger{coins: map[chain.OutPoint]ledgerCoin{}, maturity: p.Maturity, supply: new(big.Int), allowed: new(big.Int)}
 	for i, o := range p.Genesis.Coinbase.Outputs {
 		l.coins[chain.OutPoint{Tx: p.Genesis.Coinbase.ID(), Index: uint32(i)}] = ledgerCoin{o.Value, o.To, 0, true}
-		l.add(l.supply, o.Value)
-		l.add(l.allowed, o.Value)
+		l.addAmountTo(l.supply, o.Value)
+		l.addAmountTo(l.allowed, o.Value)
 	}
 	return l
 }
 
-func (l *ledger) add(sum *big.Int, v chain.Amount) { sum.Add(sum, new(big.Int).SetUint64(uint64(v))) }
+func (l *ledger) addAmountTo(sum *big.Int, v chain.Amount) {
+	sum.Add(sum, new(big.Int).SetUint64(uint64(v)))
+}
 
-// connect applies a block to the ledger. It returns an error if the block breaks a rule.
-func (l *ledger) connect(b *chain.Block, height uint64) error {
+// applyBlock applies a block to the ledger. It returns an error if the block breaks a rule.
+func (l *ledger) applyBlock(b *chain.Block, height uint64) error {
 	fees := new(big.Int)
 	for _, tx := range b.Txs {
-		if err := l.pay(tx, height, fees); err != nil {
+		if err := l.applyTx(tx, height, fees); err != nil {
 			return fmt.Errorf("payment %s: %w", tx.ID().Short(), err)
 		}
 	}
@@ -56,7 +58,7 @@ func (l *ledger) connect(b *chain.Block, height uint64) error {
 	paid := new(big.Int)
 	id := b.Coinbase.ID()
 	for i, o := range b.Coinbase.Outputs {
-		l.add(paid, o.Value)
+		l.addAmountTo(paid, o.Value)
 		l.coins[chain.OutPoint{Tx: id, Index: uint32(i)}] = ledgerCoin{o.Value, o.To, height, true}
 	}
 	if paid.Cmp(new(big.Int).Add(reward, fees)) > 0 {
@@ -69,7 +71,7 @@ func (l *ledger) connect(b *chain.Block, height uint64) error {
 	return nil
 }
 
-func (l *ledger) pay(tx *chain.Tx, height uint64, fees *big.Int) error {
+func (l *ledger) applyTx(tx *chain.Tx, height uint64, fees *big.Int) error {
 	in, out := new(big.Int), new(big.Int)
 	for i := range tx.Inputs {
 		from := &tx.Inputs[i]
@@ -82,12 +84,12 @@ func (l *ledger) pay(tx *chain.Tx, height uint64, fees *big.Int) error {
 		case coin.value != from.Value || coin.owner != from.Owner:
 			return fmt.Errorf("says of %v what is not so", from.Prev)
 		}
-		l.add(in, coin.value)
+		l.addAmountTo(in, coin.value)
 		delete(l.coins, from.Prev)
 	}
 	id := tx.ID()
 	for i, o := range tx.Outputs {
-		l.add(out, o.Value)
+		l.addAmountTo(out, o.Value)
 		l.coins[chain.OutPoint{Tx: id, Index: uint32(i)}] = ledgerCoin{o.Value, o.To, height, false}
 	}
 	if in.Cmp(out) < 0 {
@@ -103,7 +105,7 @@ func (l *ledger) pay(tx *chain.Tx, height uint64, fees *big.Int) error {
 // computed from the bits in its header.
 type weights map[*block]*big.Int
 
-func (w weights) of(tip *block) *big.Int {
+func (w weights) totalWork(tip *block) *big.Int {
 	var above []*block // blocks whose total work is not cached yet
 	for ; tip != nil && w[tip] == nil; tip = tip.parent {
 		above = append(above, tip)

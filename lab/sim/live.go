@@ -27,8 +27,8 @@ func NewLive(s *scenario.Scenario, seed uint64) (*Live, error) {
 	}
 	p.rec.short, p.n.world.packs = true, true
 	l := &Live{p: p, updateState: newUpdateState(len(s.Nodes))}
-	p.n.sent = l.recordTrip
-	if err := p.begin(never); err != nil {
+	p.n.sent = l.recordGossipTrip
+	if err := p.warmUp(never); err != nil {
 		return nil, err
 	}
 	return l, l.Pass(0)
@@ -44,7 +44,7 @@ func (l *Live) Now() int64 { return int64(l.p.n.Now() - l.p.zero) }
 // Pass advances the run to the given time, in milliseconds since the start of the scenario, and applies the events
 // that are planned until then. It does not advance past the end of the scenario.
 func (l *Live) Pass(until int64) error {
-	return l.p.advance(never, time.Duration(until)*time.Millisecond)
+	return l.p.runEventsUntil(never, time.Duration(until)*time.Millisecond)
 }
 
 // errNoPurses is returned if a user adds an event that needs coins, but the genesis block contains coins only for the
@@ -64,7 +64,7 @@ func (l *Live) Do(text string) error {
 	}
 	e.At = time.Duration(l.Now()) * time.Millisecond
 	l.byHand = append(l.byHand, e)
-	if err := p.do(&e); err != nil {
+	if err := p.applyEvent(&e); err != nil {
 		return fmt.Errorf("%s refuses the payment: %w", p.s.Nodes[e.Payment.Via].Name, err)
 	}
 	return nil
@@ -80,8 +80,8 @@ func (l *Live) checkEvent(e *scenario.Event) error {
 		return errNoPurses
 	}
 	if e.Action == scenario.Pay {
-		if via := l.p.n.hosts[e.Payment.Via]; via.state() != "running" {
-			return fmt.Errorf("%s is %s and accepts no payment", via.Name, via.state())
+		if via := l.p.n.hosts[e.Payment.Via]; via.processState() != "running" {
+			return fmt.Errorf("%s is %s and accepts no payment", via.Name, via.processState())
 		}
 	}
 	for _, i := range e.Nodes {
@@ -97,15 +97,15 @@ func (l *Live) checkEvent(e *scenario.Event) error {
 			}
 		case scenario.Pause, scenario.Resume:
 			if !h.up || h.paused == (e.Action == scenario.Pause) {
-				return fmt.Errorf("%s is %s", h.Name, h.state())
+				return fmt.Errorf("%s is %s", h.Name, h.processState())
 			}
 		}
 	}
 	return nil
 }
 
-// state describes the state of the host's process in one word.
-func (h *host) state() string {
+// processState describes the state of the host's process in one word.
+func (h *host) processState() string {
 	switch {
 	case !h.up:
 		return "stopped"
@@ -121,9 +121,9 @@ func (l *Live) Claims() ([]judge.Check, error) {
 	w := l.p.n.world
 	holds := map[*block]bool{} // blocks that contain a payment to which a claim refers, or a conflicting payment
 	for id := range l.p.rec.claimed {
-		for _, in := range w.payment(id).Tx().Inputs {
+		for _, in := range w.paymentByID(id).Tx().Inputs {
 			life := w.coins[in.Prev]
-			for _, b := range life.spenders() {
+			for _, b := range life.spendingBlocks() {
 				holds[b] = true
 			}
 		}

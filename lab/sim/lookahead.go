@@ -41,7 +41,7 @@ func newLookahead(n *Network) *lookahead {
 		return nil
 	}
 	n.queue.coming = make([]uint32, len(n.cfg.Nodes))
-	return &lookahead{n, min(max(n.leastDelay(), 1), halfTurn), ahead.New(n.cfg.Cores-1, (*judgement).compute), 0}
+	return &lookahead{n, min(max(n.leastDelay(), 1), halfTurn), ahead.New(n.cfg.Cores-1, (*judgement).computeVerdict), 0}
 }
 
 func (n *Network) leastDelay() chain.Time {
@@ -55,42 +55,42 @@ func (n *Network) leastDelay() chain.Time {
 	}
 }
 
-// startWork finds messages that are certain to arrive by the given time, and lets other cores compute the verdicts on
+// precomputeVerdicts finds messages that are certain to arrive by the given time, and lets other cores compute the verdicts on
 // them.
-func (a *lookahead) startWork(end chain.Time) {
+func (a *lookahead) precomputeVerdicts(end chain.Time) {
 	q := &a.n.queue
 	if a.n.parted || a.n.asleep > 0 { // it is uncertain whether the messages in the queue will arrive
 		return
 	}
 	q.examineUntil(min(end, q.now+a.reach-1), func(e *event, next bool) bool {
 		m, gossip := e.what.(*message)
-		if !next || !gossip || m.tx == nil && !m.hasAnnouncement() || m.receivedBy(e.host) || !a.n.hosts[e.host].isSettled() {
+		if !next || !gossip || m.tx == nil && !m.hasAnnouncement() || m.receivedBy(e.host) || !a.n.hosts[e.host].canIgnoreSilentClaims() {
 			return true
 		}
 		if a.line.Full() {
 			return false
 		}
-		a.line.Put(judgement{host: a.n.hosts[e.host], of: m, from: a.n.edges[e.link].other(e.host), at: e.at})
+		a.line.Put(judgement{host: a.n.hosts[e.host], of: m, from: a.n.edges[e.link].otherEnd(e.host), at: e.at})
 		return true
 	})
 }
 
-func (j *judgement) compute() {
+func (j *judgement) computeVerdict() {
 	j.host.early = j
-	j.verdict = j.host.evaluate(j.at, j.of, j.from)
+	j.verdict = j.host.computeVerdict(j.at, j.of, j.from)
 	j.host.early = nil
 }
 
-// result returns a host's verdict on a message that arrives now. It computes the verdict, unless another core has
+// takeOrComputeVerdict returns a host's verdict on a message that arrives now. It computes the verdict, unless another core has
 // already done so.
-func (a *lookahead) result(h *host, m *message, from int32) verdict {
+func (a *lookahead) takeOrComputeVerdict(h *host, m *message, from int32) verdict {
 	var j *judgement
 	if a != nil {
 		j = a.line.First()
 	}
 	if j == nil || j.host != h || j.of != m {
-		h.catchUp()
-		return h.evaluate(h.n.now, m, from)
+		h.deliverClaimsIfNeeded()
+		return h.computeVerdict(h.n.now, m, from)
 	}
 	j = a.line.Take()
 	a.used++

@@ -141,7 +141,9 @@ func sixDeepAfter(p *play) (seconds []float64) {
 		if l.Kind != history.Pay {
 			continue
 		}
-		shallow := func(tip *block) bool { return tip.height() < 6 || !p.confirmed(tip.ancestorAt(tip.height()-5), *l.ID) }
+		shallow := func(tip *block) bool {
+			return tip.height() < 6 || !p.isTxConfirmed(tip.ancestorAt(tip.height()-5), *l.ID)
+		}
 		seconds = append(seconds, p.secondsUntil(p.seconds(l.Time), func(tips []*block) bool { return !slices.ContainsFunc(tips, shallow) }))
 	}
 	return seconds
@@ -217,7 +219,7 @@ func checkNamed(t testing.TB, p *play, name string) judge.Check {
 
 func judgedReport(t testing.TB, p *play) *judge.Report {
 	t.Helper()
-	r, err := p.judge()
+	r, err := p.judgeRun()
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -20,7 +20,7 @@ func NewManual(s *scenario.Scenario, seed uint64, bits chain.Bits) (*Manual, err
 		return nil, err
 	}
 	l := &Live{p: p, updateState: newUpdateState(len(s.Nodes))}
-	p.rec.short, p.n.sent = true, l.recordTrip
+	p.rec.short, p.n.sent = true, l.recordGossipTrip
 	return &Manual{l}, invalid
 }
 

@@ -101,7 +101,7 @@ func TestPaymentsAreConfirmed(t *testing.T) {
 	}
 	n.run(t, 60_000)
 	for _, h := range n.hosts {
-		if n.world.coin(h.disk.tip, chain.OutPoint{Tx: tx.ID()}) == nil {
+		if n.world.unspentCoinOnBranch(h.disk.tip, chain.OutPoint{Tx: tx.ID()}) == nil {
 			t.Errorf("%s has not confirmed the payment at height %d", h.Name, h.disk.tip.height())
 		}
 	}

@@ -15,7 +15,7 @@ func (l *Live) TraceVotes(record func(VoteTrip)) {
 		others(from, e)
 		m, gossip := e.what.(*message)
 		if gossip && m.votes != nil {
-			record(VoteTrip{Trip{from, e.host, int64(n.now), int64(e.at)}, n.edges[e.link].from(from).cut})
+			record(VoteTrip{Trip{from, e.host, int64(n.now), int64(e.at)}, n.edges[e.link].directionFrom(from).cut})
 		}
 	}
 }

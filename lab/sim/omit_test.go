@@ -149,7 +149,7 @@ func randomScenario(r *rand.Rand) string {
 		func(string) bool { return r.IntN(2) == 0 })
 	for at := 0; at < 60_000; at += 500 * (1 + r.IntN(6)) {
 		before := g.clone()
-		event := g.event()
+		event := g.randomEvent()
 		if strings.HasPrefix(event, "lose") && r.IntN(2) == 0 {
 			event = "cut " + name(r.IntN(g.nodes)) + " > all"
 		}

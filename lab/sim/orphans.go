@@ -19,12 +19,12 @@ func (h *host) trackOrphan(block chain.Header) {
 		h.n.chains++
 	}
 	h.orphans[block.ID()] = h.life
-	h.followOrphan(block, false)
+	h.checkOrphanConnects(block, false)
 }
 
-// followOrphan checks that the node connects an orphan block in time: within a second after the parent has arrived
+// checkOrphanConnects checks that the node connects an orphan block in time: within a second after the parent has arrived
 // and the orphan's timestamp has passed. due is true if both conditions were already met one second ago.
-func (h *host) followOrphan(block chain.Header, due bool) {
+func (h *host) checkOrphanConnects(block chain.Header, due bool) {
 	life := h.life
 	h.n.scheduleAfter(1000, func() {
 		if h.life != life || !h.up {
@@ -36,9 +36,9 @@ func (h *host) followOrphan(block chain.Header, due bool) {
 		parent, here := h.node.Entry(block.Prev)
 		switch {
 		case h.paused || !here || int64(block.Time) > h.now().Seconds():
-			h.followOrphan(block, false)
+			h.checkOrphanConnects(block, false)
 		case !due:
-			h.followOrphan(block, true)
+			h.checkOrphanConnects(block, true)
 		case parent.State.Height+3 >= h.disk.tip.height(): // a node may ignore an orphan block whose parent is more than 3 blocks below its tip
 			h.n.skipped = append(h.n.skipped, fmt.Sprintf("%s forgot block %s, which came before its parent", h.Name, block.ID().Short()))
 		}

@@ -12,24 +12,24 @@ import (
 // synchronise can still use packed blocks, but must decode them each time.
 const maxOpen = 256
 
-// packOld adds a new block to the list of blocks that are not packed, and packs the oldest one if there are too many.
-func (w *World) packOld(b *block) {
+// trackAndPackOldest adds a new block to the list of blocks that are not packed, and packs the oldest one if there are too many.
+func (w *World) trackAndPackOldest(b *block) {
 	w.open = append(w.open, b)
 	if len(w.open) > maxOpen {
-		w.pack(w.open[0])
+		w.packBlock(w.open[0])
 		w.open[0] = nil // let the garbage collector free the block's contents
 		w.open = w.open[1:]
 	}
 }
 
-// pack replaces the contents of a block by their encoding, which needs about a fifth of the memory.
-func (w *World) pack(b *block) {
+// packBlock replaces the contents of a block by their encoding, which needs about a fifth of the memory.
+func (w *World) packBlock(b *block) {
 	c := b.full
 	if b.connected {
 		for _, tx := range c.body.Txs() {
-			delete(w.txs, tx.ID()) // the method payment finds it in the block
+			delete(w.txs, tx.ID()) // paymentByID finds it in the block
 		}
-		w.coins.release(b, c.step.Diff.Created)
+		w.coins.dropCoinReferences(b, c.step.Diff.Created)
 	}
 	b.raw, b.births, b.full = c.body.Raw(), birthsOf(c.step.Diff), nil
 }
@@ -67,8 +67,8 @@ func (c *contents) setConnectStep(b *block, d chain.Diff) {
 	c.step = node.Step{Entries: []node.Entry{b.entry}, Bodies: []chain.CheckedBlock{c.body}, Tip: b.id, Diff: d}
 }
 
-// payment returns a payment that any host has accepted.
-func (w *World) payment(id chain.Hash) chain.CheckedTx {
+// paymentByID returns a payment that any host has accepted.
+func (w *World) paymentByID(id chain.Hash) chain.CheckedTx {
 	if tx, known := w.txs[id]; known {
 		return tx
 	}

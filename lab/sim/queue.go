@@ -56,10 +56,10 @@ const (
 
 func (q *queue) push(e event) {
 	q.count++
-	q.put(e)
+	q.placeByTime(e)
 }
 
-func (q *queue) put(e event) {
+func (q *queue) placeByTime(e event) {
 	if e.at < q.now {
 		e.at = q.now
 	}
@@ -135,7 +135,7 @@ func (q *queue) pop(end chain.Time) (event, bool) {
 		if q.now = min(q.nextEventTime(), end); q.now%halfTurn == 0 {
 			turn := q.now/halfTurn + 1 // this half turn now fits into the wheel: move its events from far to their slots
 			for _, e := range q.far[turn] {
-				q.put(e)
+				q.placeByTime(e)
 			}
 			delete(q.far, turn)
 		}
@@ -148,7 +148,7 @@ func (q *queue) nextIsExamined() bool { return q.now < q.seen || q.now == q.seen
 
 // examineUntil calls show(e, next) for each event up to the given time that it has not examined yet. The argument next is
 // true if the event is the first one that its host will process. examineUntil stops at an event for which show returns false,
-// and at a scheduled function call, because the function may change anything. The next call of look continues at that
+// and at a scheduled function call, because the function may change anything. The next call continues at that
 // event.
 func (q *queue) examineUntil(until chain.Time, show func(e *event, next bool) bool) {
 	if q.seen < q.now || q.seen == q.now && q.looked < q.next {

@@ -23,9 +23,9 @@ func stream(seed uint64, purpose string, number int) *rand.Rand {
 // other messages.
 type draws struct{ state uint64 }
 
-// set restarts the generator for one message. The parameter seed is that of the network, way identifies a direction
+// reseedForMessage restarts the generator for one message. The parameter seed is that of the network, way identifies a direction
 // of a link, and number is different for each message of a flow in this direction.
-func (d *draws) set(seed, way uint64, f flow, number uint64) {
+func (d *draws) reseedForMessage(seed, way uint64, f flow, number uint64) {
 	d.state = mix(mix(seed+way*weyl)+uint64(f)) + number*weyl
 	d.state = mix(d.state)
 }

@@ -40,7 +40,7 @@ func ReplayHistory(lines []*history.Record) (*Followed, error) {
 	for i, l := range lines {
 		switch l.Kind {
 		case history.Block:
-			if err := f.take(n, world, l); err != nil {
+			if err := f.replayBlock(n, world, l); err != nil {
 				return nil, err
 			}
 		case history.Order:
@@ -55,7 +55,7 @@ func ReplayHistory(lines []*history.Record) (*Followed, error) {
 			if err := finalize(n, lines[i+1:]); err != nil { // a node records a final block after the change that it causes
 				return nil, err
 			}
-			f.compare(disk, l)
+			f.compareTipMove(disk, l)
 		}
 	}
 	return f, nil
@@ -91,7 +91,7 @@ func obey(n *node.Node, l *history.Record) error {
 // simulated node could reject a block whose timestamp is in the future, if the real node's clock was wrong.
 const fast = 3_600_000
 
-func (f *Followed) take(n *node.Node, w *World, l *history.Record) error {
+func (f *Followed) replayBlock(n *node.Node, w *World, l *history.Record) error {
 	body, err := chain.ReadBody(chain.RawBlock(l.Raw))
 	if err != nil {
 		return fmt.Errorf("block %s: %w", l.ID.Short(), err)
@@ -108,7 +108,7 @@ func (f *Followed) take(n *node.Node, w *World, l *history.Record) error {
 	return err
 }
 
-func (f *Followed) compare(d *disk, l *history.Record) {
+func (f *Followed) compareTipMove(d *disk, l *history.Record) {
 	if len(l.Apply) == 0 {
 		return // the record describes only the first part of a reorganisation
 	}

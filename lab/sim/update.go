@@ -120,35 +120,35 @@ type Trip struct {
 // maxTravelled is the number of blocks and payments whose trips are kept. Older trips are deleted.
 const maxTravelled = 300
 
-// recordTrip stores the trip of a gossip message that contains a block or payment.
-func (l *Live) recordTrip(from int32, e *event) {
+// recordGossipTrip stores the trip of a gossip message that contains a block or payment.
+func (l *Live) recordGossipTrip(from int32, e *event) {
 	switch m, gossip := e.what.(*message); {
 	case !gossip:
 	case m.tx != nil:
-		l.addTrip(m.tx.ID(), from, e)
+		l.keepEarliestTrip(m.tx.ID(), from, e)
 	case m.raw != nil: // a payment from a Byzantine node
-		l.addTrip(m.raw.ID(), from, e)
+		l.keepEarliestTrip(m.raw.ID(), from, e)
 	case m.hasAnnouncement():
-		l.addTrip(m.whole.ID(), from, e)
+		l.keepEarliestTrip(m.whole.ID(), from, e)
 	}
 }
 
 // TraceFetches makes Trips also report blocks that are sent in answer to a request, as they are after a heal.
 func (l *Live) TraceFetches() {
 	l.p.n.sent = func(from int32, e *event) {
-		l.recordTrip(from, e)
+		l.recordGossipTrip(from, e)
 		if x, ok := e.what.(*exchange); ok && e.kind == evAnswer {
 			for _, b := range x.got.Blocks {
-				l.addTrip(b.ID(), from, e)
+				l.keepEarliestTrip(b.ID(), from, e)
 			}
 		}
 	}
 }
 
-// addTrip stores the trip of a block or payment, if no other message delivers it to the node earlier. A message on a
+// keepEarliestTrip stores the trip of a block or payment, if no other message delivers it to the node earlier. A message on a
 // cut link has no trip, because the cut holds it back.
-func (l *Live) addTrip(id chain.Hash, from int32, e *event) {
-	if l.p.n.edges[e.link].from(from).cut {
+func (l *Live) keepEarliestTrip(id chain.Hash, from int32, e *event) {
+	if l.p.n.edges[e.link].directionFrom(from).cut {
 		return
 	}
 	list, known := l.trips[id]
@@ -177,7 +177,7 @@ func (l *Live) News() *Update {
 		Holds: [][2]string{}, Done: []TimedEvent{},
 	}
 	if len(l.places) == 0 {
-		l.block(t, l.p.n.world.genesis.id, int64(l.p.n.world.genesis.entry.Header.Time)*1000)
+		l.addBlockToUpdate(t, l.p.n.world.genesis.id, int64(l.p.n.world.genesis.entry.Header.Time)*1000)
 	}
 	for _, r := range l.p.rec.labLines[l.lab:] {
 		if r.Probe && r.ID != nil {
@@ -190,13 +190,13 @@ func (l *Live) News() *Update {
 	l.addFoundBlocks(t)
 	for i, h := range l.p.n.hosts {
 		for _, r := range l.p.rec.lines[i][l.read[i]:] {
-			l.applyRecord(t, i, r)
+			l.addRecordToUpdate(t, i, r)
 		}
 		if !h.up && l.tips[i] >= 0 {
 			l.tips[i] = -1
 			t.Moves = append(t.Moves, [3]int64{int64(l.p.n.now), int64(i), -1})
 		}
-		t.Nodes = append(t.Nodes, l.node(h))
+		t.Nodes = append(t.Nodes, l.newNodeUpdate(h))
 	}
 	slices.SortStableFunc(t.Moves, func(a, b [3]int64) int { return cmp.Compare(a[0], b[0]) })
 	for _, e := range l.p.n.edges {
@@ -238,28 +238,28 @@ func (l *Live) addFoundBlocks(t *Update) {
 		return cmp.Or(cmp.Compare(a.Time, b.Time), cmp.Compare(l.p.n.world.blocks[*a.ID].height(), l.p.n.world.blocks[*b.ID].height()))
 	})
 	for _, r := range blocks {
-		l.block(t, *r.ID, r.Time)
+		l.addBlockToUpdate(t, *r.ID, r.Time)
 	}
 }
 
-// applyRecord adds to the Update t the change that is described by a record of the node's history.
-func (l *Live) applyRecord(t *Update, node int, r history.Entry) {
+// addRecordToUpdate adds to the Update t the change that is described by a record of the node's history.
+func (l *Live) addRecordToUpdate(t *Update, node int, r history.Entry) {
 	switch {
 	case r.Kind == history.Start:
-		l.move(t, r.Time, node, *r.Tip)
+		l.addTipMove(t, r.Time, node, *r.Tip)
 	case r.Kind == history.Tip && len(r.Apply) > 0:
-		l.move(t, r.Time, node, r.Apply[len(r.Apply)-1])
+		l.addTipMove(t, r.Time, node, r.Apply[len(r.Apply)-1])
 	case r.Kind == history.Pool && r.Raw != nil:
-		l.pay(t, *r.ID, r.Time)
+		l.addPaymentToUpdate(t, *r.ID, r.Time)
 	}
 }
 
-func (l *Live) move(t *Update, at int64, node int, tip chain.Hash) {
+func (l *Live) addTipMove(t *Update, at int64, node int, tip chain.Hash) {
 	l.tips[node] = l.places[tip]
 	t.Moves = append(t.Moves, [3]int64{at, int64(node), l.tips[node]})
 }
 
-func (l *Live) block(t *Update, id chain.Hash, at int64) {
+func (l *Live) addBlockToUpdate(t *Update, id chain.Hash, at int64) {
 	if _, known := l.places[id]; known {
 		return
 	}
@@ -268,15 +268,15 @@ func (l *Live) block(t *Update, id chain.Hash, at int64) {
 	finder := slices.IndexFunc(l.p.n.hosts, func(h *host) bool { return b.parent != nil && h.Pay == b.miner })
 	t.Blocks = append(t.Blocks, BlockUpdate{id, b.entry.Header.Prev, b.height(), int64(b.entry.Header.Time), at, finder})
 	for _, tx := range b.contents().body.Txs() {
-		l.pay(t, tx.ID(), at)
+		l.addPaymentToUpdate(t, tx.ID(), at)
 		if !l.probes[tx.ID()] {
 			t.Holds = append(t.Holds, [2]string{tx.ID().String(), id.String()})
 		}
 	}
 }
 
-// pay adds a payment to t, unless t or an earlier Update contains it, or the lab made it to measure availability.
-func (l *Live) pay(t *Update, id chain.Hash, at int64) {
+// addPaymentToUpdate adds a payment to t, unless t or an earlier Update contains it, or the lab made it to measure availability.
+func (l *Live) addPaymentToUpdate(t *Update, id chain.Hash, at int64) {
 	checked, known := l.p.n.world.txs[id]
 	if !known || l.probes[id] || l.seen[id] {
 		return
@@ -287,22 +287,22 @@ func (l *Live) pay(t *Update, id chain.Hash, at int64) {
 	var fee chain.Amount
 	for i := range tx.Inputs {
 		in := &tx.Inputs[i]
-		n.In = append(n.In, CoinUpdate{&in.Prev.Tx, in.Prev.Index, crn(in.Value), l.owner(in.Owner)})
+		n.In = append(n.In, CoinUpdate{&in.Prev.Tx, in.Prev.Index, crn(in.Value), l.hostIndexByAddress(in.Owner)})
 		fee += in.Value
 	}
 	for i, out := range tx.Outputs {
-		n.Out = append(n.Out, CoinUpdate{nil, uint32(i), crn(out.Value), l.owner(out.To)})
+		n.Out = append(n.Out, CoinUpdate{nil, uint32(i), crn(out.Value), l.hostIndexByAddress(out.To)})
 		fee -= out.Value
 	}
 	n.Fee = crn(fee)
 	t.Txs = append(t.Txs, n)
 }
 
-func (l *Live) owner(a chain.Address) int {
+func (l *Live) hostIndexByAddress(a chain.Address) int {
 	return slices.IndexFunc(l.p.n.hosts, func(h *host) bool { return h.Pay == a })
 }
 
-func (l *Live) node(h *host) NodeUpdate {
+func (l *Live) newNodeUpdate(h *host) NodeUpdate {
 	n := NodeUpdate{
 		Up: h.up, Paused: h.paused, Skew: int64(h.clock.offset), Power: h.Power,
 		Tip: l.places[h.disk.tip.id], Height: h.disk.tip.height(),
@@ -310,7 +310,7 @@ func (l *Live) node(h *host) NodeUpdate {
 	if !h.up {
 		return n
 	}
-	n.Finality = h.finality()
+	n.Finality = h.finalityStatus()
 	reorgs := h.node.ReorgStats()
 	n.Waiting, n.Reorgs, n.Deepest = h.node.Mempool().Len(), reorgs.Count, reorgs.Deepest
 	for _, e := range h.links {

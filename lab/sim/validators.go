@@ -40,8 +40,8 @@ func (f voteFiles) Put(key string, value []byte) error {
 	return nil
 }
 
-// openGadget restores the state of finality, and returns the block that was final when the host's process ended.
-func (h *host) openGadget() (final chain.Hash, err error) {
+// restoreFinality restores the state of finality, and returns the block that was final when the host's process ended.
+func (h *host) restoreFinality() (final chain.Hash, err error) {
 	if h.n.committee == nil {
 		return final, nil
 	}
@@ -61,10 +61,10 @@ func (h *host) openGadget() (final chain.Hash, err error) {
 func (h *host) votesMessage(raw []byte) *message {
 	votes, err := h.n.committee.Decode(raw)
 	if err == nil {
-		_, err = votes.Check(h.n.signatures.trust)
+		_, err = votes.Check(h.n.signatures.addUnverified)
 	}
 	if err != nil {
-		h.n.fail(h, err)
+		h.n.recordFirstError(h, err)
 	}
 	return &message{votes: &votes, size: len(raw)}
 }
@@ -84,13 +84,13 @@ func (c *signatureCache) verify(all []schnorr.Signed) int {
 		if !schnorr.Verify(s.Key, s.Digest, s.Sig) {
 			return i
 		}
-		c.trust(all[i : i+1])
+		c.addUnverified(all[i : i+1])
 	}
 	return -1
 }
 
-// trust is like verify, but adds the signatures to the cache without verifying them.
-func (c *signatureCache) trust(all []schnorr.Signed) int {
+// addUnverified is like verify, but adds the signatures to the cache without verifying them.
+func (c *signatureCache) addUnverified(all []schnorr.Signed) int {
 	if c.valid == nil || len(c.valid) >= maxCachedSignatures {
 		c.valid = map[schnorr.Signed]bool{}
 	}
@@ -100,8 +100,8 @@ func (c *signatureCache) trust(all []schnorr.Signed) int {
 	return -1
 }
 
-// finality returns the state of finality on a running host, or nil if the network has no validators.
-func (h *host) finality() *finality.Status {
+// finalityStatus returns the state of finality on a running host, or nil if the network has no validators.
+func (h *host) finalityStatus() *finality.Status {
 	if h.gadget == nil {
 		return nil
 	}
@@ -110,7 +110,7 @@ func (h *host) finality() *finality.Status {
 
 // Finality returns the state of finality on a node. It returns nil if the network has no validators, or if the node has
 // never run.
-func (l *Live) Finality(node int) *finality.Status { return l.p.n.hosts[node].finality() }
+func (l *Live) Finality(node int) *finality.Status { return l.p.n.hosts[node].finalityStatus() }
 
 // Evidence returns the evidence file of a node. It returns nil if the network has no validators, or if the node has
 // never run.

@@ -48,7 +48,7 @@ func newVoted(t *testing.T, text string, seed uint64) voted {
 	}
 	p, err := newPlay(s, seed, func(cfg *Config) { cfg.Share = true })
 	if err == nil {
-		err = p.begin(never)
+		err = p.warmUp(never)
 	}
 	if err != nil {
 		t.Fatal(err)
@@ -59,7 +59,7 @@ func newVoted(t *testing.T, text string, seed uint64) voted {
 // to advances the run to a time of the scenario.
 func (v voted) to(seconds int) voted {
 	v.t.Helper()
-	if err := v.advance(never, time.Duration(seconds)*time.Second); err != nil {
+	if err := v.runEventsUntil(never, time.Duration(seconds)*time.Second); err != nil {
 		v.t.Fatalf("seed %d: %v", v.seed, err)
 	}
 	return v
@@ -68,8 +68,8 @@ func (v voted) to(seconds int) voted {
 // report ends the run, and returns the judge's report.
 func (v voted) report() *judge.Report {
 	v.t.Helper()
-	v.to(int(v.s.Until.Seconds())).end()
-	r, err := v.judge()
+	v.to(int(v.s.Until.Seconds())).writeFinalRecords()
+	r, err := v.judgeRun()
 	if err != nil {
 		v.t.Fatal(err)
 	}
@@ -310,14 +310,14 @@ at 90s heal`, seed).to(12)
 		for now := 13; now <= 140; now++ {
 			v.to(now)
 			answer := func(op *porcupine.Operation, b *block, payment string) {
-				if op.Output == false && v.confirmed(b, v.paid(payment)) {
+				if op.Output == false && v.isTxConfirmed(b, v.paid(payment)) {
 					op.Output, op.Return = true, int64(now)
 				}
 			}
 			for i, payment := range []string{"LEFT", "RIGHT"} {
 				shop := v.n.hosts[1+2*i]
 				answer(&deep[i], shop.disk.tip.parent, payment)
-				answer(&final[i], shop.final(), payment)
+				answer(&final[i], shop.lastFinalBlock(), payment)
 			}
 		}
 		if porcupine.CheckOperations(model, deep) {
@@ -359,19 +359,20 @@ at 2700s heal`, strings.Repeat(" 1", 75), strings.Repeat(" 0", 25), names(75, 10
 		available := max(h.disk.tip.height(), 20) - 20
 		switch {
 		case at == 615 || at == 1815:
-			held = h.final()
-		case (at == 1200 || at == 2700) && h.final() != held:
+			held = h.lastFinalBlock()
+		case (at == 1200 || at == 2700) && h.lastFinalBlock() != held:
 			t.Errorf("the final ledger grew in the cut that ended at %d s", at)
 		case at >= 1320 && at < 1800 || at >= 2820:
-			lag, samples = lag+float64(available)-float64(h.final().height()), samples+1
+			lag, samples = lag+float64(available)-float64(h.lastFinalBlock().height()), samples+1
 		}
 		if at%150 == 0 {
-			table += fmt.Sprintf("\n%4d s %10d %6d", at, available, h.final().height())
+			table += fmt.Sprintf("\n%4d s %10d %6d", at, available, h.lastFinalBlock().height())
 		}
 	}
 	lag /= samples
-	t.Logf("%s\nthe final ledger ends at %d blocks (paper: 202), and trails by %.1f (paper: 4.1)", table, h.final().height(), lag)
-	if end := h.final().height(); end < 160 || end > 245 || lag < 1.5 || lag > 6 { // the number of blocks has a standard deviation of 15
+	t.Logf("%s\nthe final ledger ends at %d blocks (paper: 202), and trails by %.1f (paper: 4.1)", table, h.lastFinalBlock().height(), lag)
+	// the number of blocks has a standard deviation of 15
+	if end := h.lastFinalBlock().height(); end < 160 || end > 245 || lag < 1.5 || lag > 6 {
 		t.Error("the figures differ from the paper's by more than chance explains")
 	}
 }
@@ -425,7 +426,7 @@ func TestStallNamesVotesOfClocksThatWereAhead(t *testing.T) {
 	const skews = "until 60s\nat 5s skew cat by +1h\nat 5s skew dan by +1h\nat 35s skew cat by 0s\nat 35s skew dan by 0s"
 	v := newVoted(t, fourValidators+skews, 1).to(60)
 	for _, h := range v.n.hosts {
-		if s := h.finality(); !strings.HasSuffix(s.Stall, "voted in a future epoch") {
+		if s := h.finalityStatus(); !strings.HasSuffix(s.Stall, "voted in a future epoch") {
 			t.Errorf("on %s: %q", h.Name, s.Stall)
 		}
 	}

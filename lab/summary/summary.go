@@ -74,7 +74,7 @@ func (s *Summary) Add(i int, r *history.Record) {
 	case history.Deviated:
 		n.deviated, n.claimed = true, cmp.Or(r.Height, n.claimed)
 	case history.Block, history.Heard:
-		s.recordHeldBlock(i, *r.ID)
+		s.recordBlockHolder(i, *r.ID)
 	case history.Tip:
 		n.best = append(n.best[:max(0, len(n.best)-len(r.Undo))], r.Apply...)
 		if len(n.best) > 2*maxKept {
@@ -85,12 +85,12 @@ func (s *Summary) Add(i int, r *history.Record) {
 		}
 	case history.Peer:
 		if j, known := s.index[r.Who]; known && r.Is == history.Banned {
-			s.nodes[j].ban.add(n.name, r)
+			s.nodes[j].ban.recordBanByNode(n.name, r)
 		}
 	}
 }
 
-func (s *Summary) recordHeldBlock(i int, id chain.Hash) {
+func (s *Summary) recordBlockHolder(i int, id chain.Hash) {
 	if only, known := s.holders[id]; !known {
 		s.holders[id] = i
 	} else if only != i {
@@ -98,7 +98,7 @@ func (s *Summary) recordHeldBlock(i int, id chain.Hash) {
 	}
 }
 
-func (b *ban) add(by string, r *history.Record) {
+func (b *ban) recordBanByNode(by string, r *history.Record) {
 	if r.Time-b.at > sameBan {
 		*b = ban{at: r.Time}
 	}
@@ -109,8 +109,8 @@ func (b *ban) add(by string, r *history.Record) {
 	}
 }
 
-// countWithheld returns the number of blocks at the end of a node's best chain that no other node has.
-func (s *Summary) countWithheld(i int) (count int) {
+// countWithheldBlocks returns the number of blocks at the end of a node's best chain that no other node has.
+func (s *Summary) countWithheldBlocks(i int) (count int) {
 	best := s.nodes[i].best
 	for count < len(best) {
 		if only, known := s.holders[best[len(best)-1-count]]; !known || only != i {
@@ -126,7 +126,7 @@ func (s *Summary) countWithheld(i int) (count int) {
 func (s *Summary) Sentences(now int64) []Sentence {
 	for i := range s.nodes {
 		n := &s.nodes[i]
-		text, others := s.describe(i, now)
+		text, others := s.describeNode(i, now)
 		if text == n.sentence {
 			continue
 		}
@@ -153,9 +153,9 @@ func (s *Summary) Current(now int64) (list []string) {
 	return list
 }
 
-// describe returns the current sentence about a node, and the names of the other nodes that the sentence mentions.
+// describeNode returns the current sentence about a node, and the names of the other nodes that the sentence mentions.
 // The sentence is "" if the node is honest and not banned.
-func (s *Summary) describe(i int, now int64) (text string, others []string) {
+func (s *Summary) describeNode(i int, now int64) (text string, others []string) {
 	n := &s.nodes[i]
 	if n.ban.at > 0 && now-n.ban.at < max(n.ban.lasts, banShown) {
 		lasts := ""
@@ -184,7 +184,7 @@ func (s *Summary) describe(i int, now int64) (text string, others []string) {
 		return fmt.Sprintf("%s is %s, but acts like an honest node so far: it needs %s.", n.name, is, m.Needs), nil
 	}
 	does := m.Does
-	if withheld := s.countWithheld(i); withheld > 0 && m.Withholds {
+	if withheld := s.countWithheldBlocks(i); withheld > 0 && m.Withholds {
 		does = "is withholding " + english.Plural(withheld, "block", "blocks")
 	} else if n.claimed > 0 {
 		does = fmt.Sprintf("claims height %d, but has not shown the work", n.claimed)

@@ -75,8 +75,8 @@ func (a *Axis) wordsAroundValue() (before, after []string) {
 	return words, nil
 }
 
-// matches reports whether the given line of an experiment contains the statement, with any value.
-func (a *Axis) matches(line string) bool {
+// matchesLine reports whether the given line of an experiment contains the statement, with any value.
+func (a *Axis) matchesLine(line string) bool {
 	line, _, _ = strings.Cut(line, "#")
 	words := strings.Fields(line)
 	before, after := a.wordsAroundValue()
@@ -84,12 +84,12 @@ func (a *Axis) matches(line string) bool {
 		slices.Equal(words[:len(before)], before) && slices.Equal(words[len(words)-len(after):], after)
 }
 
-// set gives the statement a new value in the text of an experiment. If the text does not contain the statement, set
-// appends it. set returns the changed text and the number of the changed line.
-func (a *Axis) set(text, value string) (changed string, line int, err error) {
+// setValueInText gives the statement a new value in the text of an experiment. If the text does not contain the statement, set
+// appends it. setValueInText returns the changed text and the number of the changed line.
+func (a *Axis) setValueInText(text, value string) (changed string, line int, err error) {
 	lines := strings.Split(strings.TrimRight(text, "\n"), "\n")
 	for i, l := range lines {
-		if !a.matches(l) {
+		if !a.matchesLine(l) {
 			continue
 		}
 		if line > 0 {
@@ -118,7 +118,7 @@ func Set(text string, settings []string) (string, error) {
 			err = fmt.Errorf("%q: a single run has one value for each statement: use `cairn sim sweep` for several", setting)
 		}
 		if err == nil {
-			text, _, err = a.set(text, a.Values[0])
+			text, _, err = a.setValueInText(text, a.Values[0])
 		}
 		if err != nil {
 			return "", err

@@ -85,7 +85,7 @@ func (t *Table) missingResult(r *Row) (name string) {
 	most := -1
 	for _, names := range required {
 		missing := slices.DeleteFunc(slices.Clone(names), func(name string) bool {
-			return t.get(r, name) != "" || t.get(r, strings.Replace(name, theorySuffix, approximationSuffix, 1)) != ""
+			return t.cellText(r, name) != "" || t.cellText(r, strings.Replace(name, theorySuffix, approximationSuffix, 1)) != ""
 		})
 		if len(missing) == 0 {
 			return ""

@@ -122,8 +122,8 @@ func (e *Experiment) OpenFiles(values map[string]string, read func(file string) 
 	return t, r.err
 }
 
-// play runs all batches of the trial one after the other, and returns the measured and predicted values.
-func (t *Trial) play(ended func() error, seed uint64, reached func(part float64)) ([]number, error) {
+// runBatches runs all batches of the trial one after the other, and returns the measured and predicted values.
+func (t *Trial) runBatches(ended func() error, seed uint64, reached func(part float64)) ([]number, error) {
 	var all Counts
 	did := 0
 	for batch := range t.Batches {
@@ -180,11 +180,11 @@ var Stale = Experiment{
 	},
 	open: func(r *reader) Trial {
 		c := sim.StaleConfig{
-			Miners: r.count("miners", 2, 10_000), Blocks: r.count("blocks", 1, maxBlocks),
+			Miners: r.parseInt("miners", 2, 10_000), Blocks: r.parseInt("blocks", 1, maxBlocks),
 			Interval: r.parseDuration("interval", 100*time.Millisecond), Delay: r.parseDuration("delay", 0),
 		}
 		if c.Delay > 10*c.Interval {
-			r.fail("delay", "more than ten times the interval: almost all blocks would be stale")
+			r.recordParamError("delay", "more than ten times the interval: almost all blocks would be stale")
 		}
 		return Trial{
 			Parameters: struct {

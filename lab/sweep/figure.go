@@ -76,8 +76,8 @@ func Label(name string) string {
 	return cmp.Or(labels[name], minerLabel(name), name)
 }
 
-// label is like Label, but also says which nodes a total of a scenario covers.
-func (t *Table) label(name string) string {
+// labelWithNodes is like Label, but also says which nodes a total of a scenario covers.
+func (t *Table) labelWithNodes(name string) string {
 	switch _, ofScenario := t.columns["verdict"]; {
 	case !ofScenario || !slices.Contains(honestTotals, name):
 		return Label(name)
@@ -90,11 +90,11 @@ func (t *Table) label(name string) string {
 // Figure returns a graph of the number with the given name. For a series, the horizontal axis is the time. Figure returns
 // nil if there is no axis, or if no run has measured the number.
 func (t *Table) Figure(name string, points []PointSummary) *Figure {
-	t, points = t.byPeriod(name, points)
+	t, points = t.pivotByPeriod(name, points)
 	if len(t.Names) == 0 || len(points) == 0 {
 		return nil
 	}
-	f := &Figure{Name: name, Label: t.label(name)}
+	f := &Figure{Name: name, Label: t.labelWithNodes(name)}
 	xs, groupOf := f.layOutXAxis(t.Names[0], points), t.legendLabels(points)
 	var groups []string // each combination of values of the other axes
 	for _, group := range groupOf {
@@ -103,7 +103,7 @@ func (t *Table) Figure(name string, points []PointSummary) *Figure {
 		}
 	}
 	for i, group := range groups {
-		lines := t.emptyLines(name, i)
+		lines := t.newPlotLines(name, i)
 		f.keys = max(2, len(lines))
 		for _, l := range lines {
 			l.name = strings.Trim(group+", "+l.name, ", ")
@@ -125,9 +125,9 @@ func (t *Table) Figure(name string, points []PointSummary) *Figure {
 	return f
 }
 
-// emptyLines returns the lines that show a number for the group with the given index: the measured values and each
+// newPlotLines returns the lines that show a number for the group with the given index: the measured values and each
 // prediction or, for a verdict, each outcome.
-func (t *Table) emptyLines(name string, group int) (lines []line) {
+func (t *Table) newPlotLines(name string, group int) (lines []line) {
 	if isVerdict(name) {
 		for k, v := range outcomes {
 			colour := colours[(group*len(outcomes)+k)%len(colours)]

@@ -91,11 +91,11 @@ func (p *Page) HTML() string {
 // Sections returns a table for each of the named numbers, with a row for each point.
 func (t *Table) Sections(points []PointSummary, names []string) (list []Section) {
 	for _, name := range names {
-		t, points := t.byPeriod(name, points)
+		t, points := t.pivotByPeriod(name, points)
 		if isVerdict(name) {
 			list = append(list, t.verdictSection(points, name))
 		} else {
-			list = append(list, t.section(points, name))
+			list = append(list, t.statisticsSection(points, name))
 		}
 	}
 	return list
@@ -113,7 +113,7 @@ func format(x float64) string {
 
 func (t *Table) verdictSection(points []PointSummary, name string) Section {
 	header := slices.Concat(t.Names, []string{"runs", "pass", "fail", "unknown", "95 % interval of pass"})
-	s := Section{Label: t.label(name), Rows: [][]string{header}}
+	s := Section{Label: t.labelWithNodes(name), Rows: [][]string{header}}
 	for _, p := range points {
 		passed, has := p.Numbers[name]
 		if !has {
@@ -128,11 +128,11 @@ func (t *Table) verdictSection(points []PointSummary, name string) Section {
 	return s
 }
 
-func (t *Table) section(points []PointSummary, name string) Section {
+func (t *Table) statisticsSection(points []PointSummary, name string) Section {
 	const none = "–"
 	sources := t.predictionNames(name)
 	s := Section{
-		Label: t.label(name),
+		Label: t.labelWithNodes(name),
 		Rows:  [][]string{slices.Concat(t.Names, []string{"runs", "mean", "95 % interval", "5 %", "median", "95 %"}, sources)},
 	}
 	note := func(text string) {

@@ -23,17 +23,17 @@ var Race = Experiment{
 	},
 	open: func(r *reader) Trial {
 		c := sim.RaceConfig{
-			Attacker: r.parseShare("adversary", 1000, 490_000), Depth: r.count("depth", 1, 200),
-			Races: r.count("races", 1, 10_000_000),
+			Attacker: r.parseShare("adversary", 1000, 490_000), Depth: r.parseInt("depth", 1, 200),
+			Races: r.parseInt("races", 1, 10_000_000),
 		}
 		convention := r.parseOneOf("convention", "tie-wins", "strictly-longer", "in-advance")
 		c.TieWins, c.InAdvance = convention != "strictly-longer", convention == "in-advance"
-		c.Like, c.Delay = r.network(), r.parseDuration("delay", 0)
+		c.Like, c.Delay = r.difficultyParams(), r.parseDuration("delay", 0)
 		if c.Delay > 0 && (c.Like != nil || c.Delay > sim.RaceInterval) {
-			r.fail("delay", "give at most the block interval, which is 10s, and leave the difficulty fixed")
+			r.recordParamError("delay", "give at most the block interval, which is 10s, and leave the difficulty fixed")
 		}
 		if c.InAdvance && c.Like != nil { // the distribution of the head start holds only for a constant difficulty
-			r.fail("convention", "needs a fixed difficulty: omit the difficulty, or write tie-wins")
+			r.recordParamError("convention", "needs a fixed difficulty: omit the difficulty, or write tie-wins")
 		}
 		t := Races(c)
 		t.Parameters = struct {

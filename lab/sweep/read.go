@@ -102,7 +102,7 @@ func (f *file) readHeader() error {
 		_, repeated := t.columns[title]
 		switch {
 		case i == f.seed || i == f.source:
-		case f.isSetting(i):
+		case f.isAxisColumn(i):
 			f.settings, t.Names = append(f.settings, i), append(t.Names, title)
 		case !isResult(title):
 			f.added, t.added = append(f.added, i), append(t.added, title)
@@ -126,9 +126,9 @@ func (f *file) readHeader() error {
 // rowNumbers lists the titles that R and pandas give to a column of row numbers.
 var rowNumbers = []string{"", "X", "...1", "index", "Unnamed: 0"}
 
-// isSetting reports whether a column contains the values of an axis: it precedes the seeds, and has one value for each
+// isAxisColumn reports whether a column contains the values of an axis: it precedes the seeds, and has one value for each
 // point.
-func (f *file) isSetting(column int) bool {
+func (f *file) isAxisColumn(column int) bool {
 	title := f.Header.Cells[column]
 	if column > f.seed || slices.Contains(rowNumbers, title) || isResult(title) && title != "blocks" { // blocks is also a statement
 		return false
@@ -156,7 +156,7 @@ func (f *file) readRows() error {
 	lines := make(map[run]int, len(f.Rows))
 	for _, row := range f.Rows {
 		r := &Row{line: row.Line}
-		if err := cmp.Or(f.readRun(row, r), f.readResults(row, r)); err != nil {
+		if err := cmp.Or(f.readRunIdentity(row, r), f.readResults(row, r)); err != nil {
 			return err
 		}
 		if first := lines[r.run]; first > 0 && f.table.inexact == nil {
@@ -175,8 +175,8 @@ func (f *file) readRows() error {
 	return nil
 }
 
-// readRun reads the cells that identify a run.
-func (f *file) readRun(row sheet.Row, r *Row) error {
+// readRunIdentity reads the cells that identify a run.
+func (f *file) readRunIdentity(row sheet.Row, r *Row) error {
 	t, seed, source := f.table, row.Cells[f.seed], row.Cells[f.source]
 	version, text, ok := parseSource(source)
 	switch {

@@ -27,9 +27,9 @@ type valueError struct{ name, value, allowed string }
 
 func (e *valueError) Error() string { return fmt.Sprintf("%s %s: %s", e.name, e.value, e.allowed) }
 
-// fail records an error in the value of the named parameter, unless there is an earlier error. The parameter allowed
+// recordParamError records an error in the value of the named parameter, unless there is an earlier error. The parameter allowed
 // is the message for the user, which says what is wrong or which values are valid.
-func (r *reader) fail(name, allowed string) {
+func (r *reader) recordParamError(name, allowed string) {
 	if r.err == nil {
 		r.err = &valueError{name, r.values[name], allowed}
 	}
@@ -40,15 +40,15 @@ func (r *reader) parseShare(name string, least, most int64) int64 {
 	f, err := converge.ParseShare(r.values[name])
 	n := int64(math.Round(f * sim.Whole))
 	if err != nil || n < least || n > most {
-		r.fail(name, fmt.Sprintf("give a share from %.4g %% to %.4g %%, such as 0.1 or 10%%", 100*share(least), 100*share(most)))
+		r.recordParamError(name, fmt.Sprintf("give a share from %.4g %% to %.4g %%, such as 0.1 or 10%%", 100*share(least), 100*share(most)))
 	}
 	return n
 }
 
-func (r *reader) count(name string, least, most int) int {
+func (r *reader) parseInt(name string, least, most int) int {
 	n, err := strconv.Atoi(r.values[name])
 	if err != nil || n < least || n > most {
-		r.fail(name, fmt.Sprintf("give a number from %d to %d", least, most))
+		r.recordParamError(name, fmt.Sprintf("give a number from %d to %d", least, most))
 	}
 	return n
 }
@@ -59,7 +59,7 @@ func (r *reader) parseDuration(name string, least time.Duration) chain.Time {
 	const most = 24 * time.Hour
 	d, err := time.ParseDuration(r.values[name])
 	if err != nil || d < least || d > most || d%time.Millisecond != 0 {
-		r.fail(name, fmt.Sprintf("give whole milliseconds from %v to %v, such as 500ms", least, most))
+		r.recordParamError(name, fmt.Sprintf("give whole milliseconds from %v to %v, such as 500ms", least, most))
 	}
 	return chain.Time(d.Milliseconds())
 }
@@ -67,20 +67,20 @@ func (r *reader) parseDuration(name string, least time.Duration) chain.Time {
 func (r *reader) parseOneOf(name string, allowed ...string) string {
 	if !slices.Contains(allowed, r.values[name]) {
 		last := len(allowed) - 1
-		r.fail(name, "write "+strings.Join(allowed[:last], ", ")+" or "+allowed[last])
+		r.recordParamError(name, "write "+strings.Join(allowed[:last], ", ")+" or "+allowed[last])
 	}
 	return r.values[name]
 }
 
-// network returns the network whose difficulty adjustment the experiment uses, or nil if the difficulty is fixed.
-func (r *reader) network() *chain.Params {
+// difficultyParams returns the network whose difficulty adjustment the experiment uses, or nil if the difficulty is fixed.
+func (r *reader) difficultyParams() *chain.Params {
 	name := r.parseOneOf(difficulty.Name, "fixed", "main", "test", "dev")
 	if name == "fixed" || r.err != nil {
 		return nil
 	}
 	p, err := chain.Network(name)
 	if err != nil {
-		r.fail(difficulty.Name, err.Error())
+		r.recordParamError(difficulty.Name, err.Error())
 	}
 	return p
 }

@@ -39,7 +39,7 @@ func newScale(values []float64, logarithmic bool) scale {
 		first, last := math.Floor(math.Log10(s.from)), math.Ceil(math.Log10(s.to))
 		s.from, s.to = math.Pow(10, first), math.Pow(10, last)
 		for e := first; e <= last; e++ {
-			s.add(math.Pow(10, e))
+			s.addTick(math.Pow(10, e))
 		}
 		return s
 	}
@@ -55,12 +55,12 @@ func newScale(values []float64, logarithmic bool) scale {
 	first, last := math.Floor(s.from/step+1e-9), math.Ceil(s.to/step-1e-9)
 	s.from, s.to = first*step, last*step
 	for i := first; i <= last; i++ {
-		s.add(i * step)
+		s.addTick(i * step)
 	}
 	return s
 }
 
-func (s *scale) add(at float64) {
+func (s *scale) addTick(at float64) {
 	s.ticks = append(s.ticks, tick{at, strconv.FormatFloat(at, 'g', 6, 64)})
 }
 

@@ -31,18 +31,18 @@ var Selfish = Experiment{
 func openSelfish(r *reader) Trial {
 	c := sim.SelfishConfig{
 		Attacker: r.parseShare("alpha", 0, 490_000), Near: r.parseShare("gamma", 0, sim.Whole),
-		Blocks: r.count("blocks", 1, maxBlocks),
+		Blocks: r.parseInt("blocks", 1, maxBlocks),
 	}
 	c.RandomTies, c.Strategy = r.parseOneOf("ties", "first", "random") == "random", r.parseStrategy("strategy")
-	like := r.network()
+	like := r.difficultyParams()
 	if like != nil {
 		switch _, given := r.given["gamma"]; {
 		case given && c.Near != 0:
-			r.fail("gamma", "must be 0 with difficulty "+like.Name)
+			r.recordParamError("gamma", "must be 0 with difficulty "+like.Name)
 		case c.RandomTies:
-			r.fail("ties", "needs a fixed difficulty: otherwise, write a scenario with `ties random`")
+			r.recordParamError("ties", "needs a fixed difficulty: otherwise, write a scenario with `ties random`")
 		case c.Strategy != nil:
-			r.fail("strategy", "needs a fixed difficulty: otherwise, write a scenario with `turn eve following FILE`")
+			r.recordParamError("strategy", "needs a fixed difficulty: otherwise, write a scenario with `turn eve following FILE`")
 		}
 		c.Near = 0
 	}
@@ -96,7 +96,7 @@ func (r *reader) parseStrategy(name string) *scenario.Strategy {
 		err = errors.New("write selfish, or a file whose name has a dot or a slash, such as my.strategy")
 	}
 	if err != nil {
-		r.fail(name, err.Error())
+		r.recordParamError(name, err.Error())
 		return nil
 	}
 	if s.String() == scenario.SelfishMining().String() {

@@ -75,11 +75,11 @@ func (t *Table) Summarise() (points []PointSummary) {
 		}
 		for _, name := range names {
 			if !isVerdict(name) {
-				p.Numbers[name] = t.summary(t.Rows[from:to], name)
+				p.Numbers[name] = t.summariseColumn(t.Rows[from:to], name)
 				continue
 			}
 			for _, v := range outcomes {
-				p.Numbers[outcomeName(name, v)] = t.shareWith(t.Rows[from:to], name, v)
+				p.Numbers[outcomeName(name, v)] = t.verdictShare(t.Rows[from:to], name, v)
 			}
 		}
 		maps.DeleteFunc(p.Numbers, func(_ string, s Summary) bool { return s.Runs == 0 })
@@ -96,21 +96,21 @@ func (t *Table) Summarise() (points []PointSummary) {
 	return points
 }
 
-// shareWith summarises how many of the runs had the given verdict in a column.
-func (t *Table) shareWith(rows []*Row, name string, v judge.Verdict) Summary {
+// verdictShare summarises how many of the runs had the given verdict in a column.
+func (t *Table) verdictShare(rows []*Row, name string, v judge.Verdict) Summary {
 	var list []float64
 	for _, r := range rows {
-		if text := t.get(r, name); text != "" {
+		if text := t.cellText(r, name); text != "" {
 			list = append(list, map[bool]float64{true: 1}[text == string(v)])
 		}
 	}
 	return summarise(list, true)
 }
 
-func (t *Table) summary(rows []*Row, name string) Summary {
+func (t *Table) summariseColumn(rows []*Row, name string) Summary {
 	var list []float64
 	for _, r := range rows {
-		if x, err := strconv.ParseFloat(t.get(r, name), 64); err == nil {
+		if x, err := strconv.ParseFloat(t.cellText(r, name), 64); err == nil {
 			list = append(list, x)
 		}
 	}
@@ -137,7 +137,7 @@ func (t *Table) trialCount(rows []*Row, name string) (sum float64) {
 		return 0
 	}
 	for _, r := range rows {
-		if n, err := strconv.ParseFloat(cmp.Or(t.get(r, "trials"), t.get(r, "blocks")), 64); err == nil {
+		if n, err := strconv.ParseFloat(cmp.Or(t.cellText(r, "trials"), t.cellText(r, "blocks")), 64); err == nil {
 			sum += n
 		}
 	}
@@ -234,7 +234,7 @@ func (t *Table) Shown() (names []string) {
 	for _, name := range totals {
 		first := map[string]string{"verdict": string(judge.Pass), "payments_refused": "0", "blocks_withheld": "0"}[name]
 		for _, r := range t.Rows {
-			text := t.get(r, name)
+			text := t.cellText(r, name)
 			if first == "" {
 				first = text
 			} else if text != "" && text != first {

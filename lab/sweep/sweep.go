@@ -83,7 +83,7 @@ func (s *Sweep) addCombinations(values []string) error {
 	p := &Point{Values: values, Text: s.Text}
 	changed := map[int]*Axis{}
 	for i := range s.Axes {
-		text, line, err := s.Axes[i].set(p.Text, s.Axes[i].valueText(values[i]))
+		text, line, err := s.Axes[i].setValueInText(p.Text, s.Axes[i].valueText(values[i]))
 		if other := changed[line]; other != nil {
 			err = fmt.Errorf("this is the same statement as in %q: vary it only once", other.Name)
 		}
@@ -129,7 +129,7 @@ func open(text string, changed map[int]*Axis) (player, error) {
 	}
 	if e != nil {
 		t, err := e.Open(values)
-		return t.play, err
+		return t.runBatches, err
 	}
 	s, err := scenario.Parse(text)
 	if err != nil {

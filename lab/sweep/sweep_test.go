@@ -141,7 +141,7 @@ func TestChainLostInCrashDoesNotCountAsReorg(t *testing.T) {
 		t.Fatal(err)
 	}
 	table, text := play(t, s, func(int) bool { return true })
-	if deepest := table.get(table.Rows[0], "deepest_undone"); deepest != "0" {
+	if deepest := table.cellText(table.Rows[0], "deepest_undone"); deepest != "0" {
 		t.Errorf("%s blocks were undone:\n%s", deepest, text)
 	}
 }

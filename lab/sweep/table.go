@@ -37,10 +37,10 @@ type run struct {
 }
 
 // Table returns a table with a row for each run of the sweep, and no results yet.
-func (s *Sweep) Table() *Table { return s.table(s.version, "") }
+func (s *Sweep) Table() *Table { return s.tableForVersion(s.version, "") }
 
-// table is like Table, but for runs of the given version. See hash for the parameter salt.
-func (s *Sweep) table(version, salt string) *Table {
+// tableForVersion is like Table, but for runs of the given version. See hash for the parameter salt.
+func (s *Sweep) tableForVersion(version, salt string) *Table {
 	t := &Table{version: version, columns: map[string]int{}}
 	for _, a := range s.Axes {
 		t.Names = append(t.Names, a.Name)
@@ -69,11 +69,11 @@ type Numbers []number
 func (t *Table) Finish(r *Row, list Numbers) {
 	r.done = true
 	for _, n := range list {
-		t.put(r, n.name, n.text)
+		t.setCell(r, n.name, n.text)
 	}
 }
 
-func (t *Table) put(r *Row, name, text string) {
+func (t *Table) setCell(r *Row, name, text string) {
 	i, known := t.columns[name]
 	if !known {
 		i = len(t.columns)
@@ -88,7 +88,7 @@ func padded(cells []string, n int) []string {
 	return append(cells, make([]string, max(0, n-len(cells)))...)
 }
 
-func (t *Table) get(r *Row, name string) string {
+func (t *Table) cellText(r *Row, name string) string {
 	if i, known := t.columns[name]; known && i < len(r.cells) {
 		return r.cells[i]
 	}
@@ -129,7 +129,7 @@ func (t *Table) Write(to io.Writer) error {
 	for _, r := range t.Rows {
 		line := slices.Concat(r.Values, []string{strconv.FormatUint(r.seed, 10), source(t.version, r.text)})
 		for _, name := range names {
-			line = append(line, t.get(r, name))
+			line = append(line, t.cellText(r, name))
 		}
 		if err := w.Write(padded(append(line, r.notes...), len(header))); err != nil {
 			return err

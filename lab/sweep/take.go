@@ -16,12 +16,12 @@ func (s *Sweep) Restore(saved *Table) (*Table, error) {
 	if !slices.ContainsFunc(saved.Rows, (*Row).Finished) {
 		version = s.version
 	}
-	t := s.table(version, s.salt(saved, version))
+	t := s.tableForVersion(version, s.savedHashSalt(saved, version))
 	return t, t.Take(saved)
 }
 
-// salt returns the salt of the hashes in a saved table whose runs are from the given version.
-func (s *Sweep) salt(saved *Table, version string) string {
+// savedHashSalt returns the salt of the hashes in a saved table whose runs are from the given version.
+func (s *Sweep) savedHashSalt(saved *Table, version string) string {
 	if version != firstVersion {
 		return ""
 	}
@@ -60,7 +60,7 @@ func (t *Table) Take(other *Table) error {
 	for _, r := range t.Rows {
 		rows[r.run] = r
 	}
-	names, notes := other.Numbers(), t.addColumns(other)
+	names, notes := other.Numbers(), t.addUserColumns(other)
 	for _, from := range other.Rows {
 		r, own := rows[from.run], slices.Concat(from.Values, from.notes)
 		if r == nil && (from.done || hasNotes(own, notes)) {
@@ -73,7 +73,7 @@ func (t *Table) Take(other *Table) error {
 		if from.done {
 			r.done = true
 			for _, name := range names {
-				t.put(r, name, other.get(from, name))
+				t.setCell(r, name, other.cellText(from, name))
 			}
 		}
 	}
@@ -83,10 +83,10 @@ func (t *Table) Take(other *Table) error {
 	return nil
 }
 
-// addColumns adds the user's own columns of another table to t. They include columns that only looked like settings
-// when the other table was read. For each setting and each added column of the other table, addColumns returns the
+// addUserColumns adds the user's own columns of another table to t. They include columns that only looked like settings
+// when the other table was read. For each setting and each added column of the other table, addUserColumns returns the
 // index in t.added, or -1 if the column is a setting of t.
-func (t *Table) addColumns(other *Table) (to []int) {
+func (t *Table) addUserColumns(other *Table) (to []int) {
 	for _, title := range slices.Concat(other.Names, other.added) {
 		i := -1
 		if !slices.ContainsFunc(t.Names, func(name string) bool { return inR(name) == inR(title) }) {

@@ -100,7 +100,7 @@ func TestIntervalsStayInPossibleRangeAndAreNeverEmpty(t *testing.T) {
 			table.Rows = append(table.Rows, &Row{})
 			table.Finish(table.Rows[len(table.Rows)-1], Numbers{{name, v}, {"blocks", "30"}})
 		}
-		return table.summary(table.Rows, name)
+		return table.summariseColumn(table.Rows, name)
 	}
 	// The upper end for none of 120 is that of R's prop.test(0, 120, correct = FALSE).
 	if s := summary("stale_fraction", "0", "0", "0", "0"); s.Low != 0 || math.Abs(s.High-0.03102) > 1e-5 {

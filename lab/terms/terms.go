@@ -34,7 +34,7 @@ func All() []Term {
 func Names() []string {
 	var names []string
 	for _, t := range All() {
-		names = append(names, t.names()...)
+		names = append(names, t.lowerCaseNames()...)
 	}
 	return names
 }
@@ -43,14 +43,14 @@ func Names() []string {
 func Find(name string) (Term, bool) {
 	name = strings.ToLower(strings.ReplaceAll(name, "-", " "))
 	all := All()
-	i := slices.IndexFunc(all, func(t Term) bool { return slices.Contains(t.names(), name) })
+	i := slices.IndexFunc(all, func(t Term) bool { return slices.Contains(t.lowerCaseNames(), name) })
 	if i < 0 {
 		return Term{}, false
 	}
 	return all[i], true
 }
 
-func (t Term) names() []string {
+func (t Term) lowerCaseNames() []string {
 	names := append([]string{t.Name}, t.Also...)
 	for i, n := range names {
 		names[i] = strings.ToLower(n)

@@ -56,7 +56,7 @@ func TestDefinitionsAreOneSentence(t *testing.T) {
 		if len(term.Commands) == 0 || term.Shows == "" {
 			t.Errorf("%s: nothing demonstrates it", term.Name)
 		}
-		for _, n := range term.names() {
+		for _, n := range term.lowerCaseNames() {
 			if seen[n] {
 				t.Errorf("%q is defined twice", n)
 			}

@@ -52,15 +52,15 @@ func NewFamily(headers []Header, target *Target) (*Family, error) {
 // hits to the given slice, and returns the extended slice. It uses the kernel that is fastest on this machine for
 // this number of headers. The kernel determines whether hits are ordered by nonce or by header.
 func (f *Family) Search(first uint32, n uint64, hits []Hit) []Hit {
-	return f.searchWith(tried().fastest(len(f.jobs)), first, n, hits)
+	return f.searchAndVerify(tried().fastest(len(f.jobs)), first, n, hits)
 }
 
-func (f *Family) searchWith(k Kernel, first uint32, n uint64, hits []Hit) []Hit {
+func (f *Family) searchAndVerify(k Kernel, first uint32, n uint64, hits []Hit) []Hit {
 	known := len(hits)
 	hits = f.name(k, first, min(n, nonces), hits)
 	confirmed := hits[:known]
 	for _, hit := range hits[known:] {
-		if f.jobs[hit.Header].reachedBy(hit.Nonce) {
+		if f.jobs[hit.Header].meetsTarget(hit.Nonce) {
 			confirmed = append(confirmed, hit)
 		}
 	}

@@ -59,7 +59,7 @@ func TestMultiHeaderSearchMatchesNaiveSearch(t *testing.T) {
 			binary.LittleEndian.PutUint32(target[28:], tops[r.IntN(len(tops))])
 			n := r.Uint64N(200)
 			first := uint32(r.Int64N(400) - 200) // often wraps around
-			got := sorted(mustFamily(t, headers, &target).searchWith(k, first, n, nil), first)
+			got := sorted(mustFamily(t, headers, &target).searchAndVerify(k, first, n, nil), first)
 			if want := naiveFamily(headers, target, first, n); !slices.Equal(got, want) {
 				t.Fatalf("headers %x, target %x, %d from %d: found %v, want %v", headers, target, n, first, got, want)
 			}
@@ -91,7 +91,7 @@ func TestMultiHeaderSearchFindsEveryNonceAtMaximumTarget(t *testing.T) {
 					want = append(want, Hit{i, nonce})
 				}
 			}
-			if got := sorted(f.searchWith(k, r.first, r.n, nil), r.first); !slices.Equal(got, want) {
+			if got := sorted(f.searchAndVerify(k, r.first, r.n, nil), r.first); !slices.Equal(got, want) {
 				t.Errorf("%d from %d: found %v, want %v", r.n, r.first, got, want)
 			}
 		}
@@ -108,10 +108,10 @@ func TestMultiHeaderSearchMatchesSeparateSearches(t *testing.T) {
 			headers := relatives(r, size)
 			n := uint64(2*portion/size*batch + 21)
 			first := uint32(-r.Uint64N(n))
-			got := sorted(mustFamily(t, headers, &target).searchWith(k, first, n, nil), first)
+			got := sorted(mustFamily(t, headers, &target).searchAndVerify(k, first, n, nil), first)
 			var want []Hit
 			for i := range headers {
-				for _, nonce := range NewJob(&headers[i], &target).searchWith(portable, first, n, nil) {
+				for _, nonce := range NewJob(&headers[i], &target).searchAndVerify(portable, first, n, nil) {
 					want = append(want, Hit{i, nonce})
 				}
 			}
@@ -130,7 +130,7 @@ func TestMultiHeaderSearchFindsBitcoinGenesisNonce(t *testing.T) {
 	f := mustFamily(t, []Header{other, *header(t, genesis)}, &target)
 	eachKernel(t, func(t *testing.T, k Kernel) {
 		earlier := Hit{9, 9}
-		got := f.searchWith(k, genesisNonce-20_000, 40_000, []Hit{earlier})
+		got := f.searchAndVerify(k, genesisNonce-20_000, 40_000, []Hit{earlier})
 		if want := []Hit{earlier, {1, genesisNonce}}; !slices.Equal(got, want) {
 			t.Errorf("found %v, want %v", got, want)
 		}
@@ -146,7 +146,7 @@ func TestMultiHeaderSearchDiscardsFalseHitsOfKernel(t *testing.T) {
 		}
 		return hits
 	}}
-	if got, want := f.searchWith(liar, genesisNonce-4, 8, nil), []Hit{{0, genesisNonce}}; !slices.Equal(got, want) {
+	if got, want := f.searchAndVerify(liar, genesisNonce-4, 8, nil), []Hit{{0, genesisNonce}}; !slices.Equal(got, want) {
 		t.Errorf("found %v, want %v", got, want)
 	}
 }
@@ -202,7 +202,7 @@ func fuzzFamily(t *testing.T, h Header, target Target, first uint32, n uint64) {
 	f := mustFamily(t, headers, &target)
 	want := naiveFamily(headers, target, first, n)
 	for _, k := range tried().alone {
-		if got := sorted(f.searchWith(k, first, n, nil), first); !slices.Equal(got, want) {
+		if got := sorted(f.searchAndVerify(k, first, n, nil), first); !slices.Equal(got, want) {
 			t.Errorf("%s found %v, want %v", k.Name, got, want)
 		}
 	}
@@ -235,7 +235,7 @@ func BenchmarkFamily(b *testing.B) {
 			b.Run(k.Name+"/"+strconv.Itoa(size), func(b *testing.B) {
 				b.ReportAllocs()
 				f := mustFamily(b, slices.Repeat([]Header{*header(b, second)}, size), new(Target))
-				f.searchWith(k, 0, uint64(b.N/size), nil)
+				f.searchAndVerify(k, 0, uint64(b.N/size), nil)
 				reportRate(b)
 			})
 		}

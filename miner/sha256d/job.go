@@ -58,13 +58,13 @@ func NewJob(header *Header, target *Target) *Job {
 	}
 	j.block[4] = 1 << 31
 	j.block[15] = 8 * uint32(len(j.header))
-	j.prepareRounds()
-	j.prepareWords()
+	j.precomputeRounds()
+	j.precomputeSchedule()
 	j.feed = newFeed(j)
 	return j
 }
 
-func (j *Job) prepareRounds() {
+func (j *Job) precomputeRounds() {
 	j.state = j.mid
 	for i := range nonceWord {
 		round(&j.state, k[i]+j.block[i])
@@ -74,7 +74,7 @@ func (j *Job) prepareRounds() {
 	j.a3, j.e3 = after[0], after[4]
 }
 
-func (j *Job) prepareWords() {
+func (j *Job) precomputeSchedule() {
 	word := func(t int) uint32 {
 		switch {
 		case t < 16:
@@ -97,26 +97,26 @@ func (j *Job) prepareWords() {
 // Search returns only after trying all n nonces, so a caller that may have to stop early should search in smaller
 // ranges. With the easiest targets every other nonce is a hit, so n also bounds memory use.
 func (j *Job) Search(first uint32, n uint64, hits []uint32) []uint32 {
-	return j.searchWith(Best(), first, n, hits)
+	return j.searchAndVerify(Best(), first, n, hits)
 }
 
-func (j *Job) searchWith(k Kernel, first uint32, n uint64, hits []uint32) []uint32 {
-	return j.confirm(len(hits), k.Search(j, first, min(n, nonces), hits))
+func (j *Job) searchAndVerify(k Kernel, first uint32, n uint64, hits []uint32) []uint32 {
+	return j.dropFalseHits(len(hits), k.Search(j, first, min(n, nonces), hits))
 }
 
-// confirm removes from found[known:] the nonces with which the header does not reach the target.
-func (j *Job) confirm(known int, found []uint32) []uint32 {
+// dropFalseHits removes from found[known:] the nonces with which the header does not reach the target.
+func (j *Job) dropFalseHits(known int, found []uint32) []uint32 {
 	hits := found[:known]
 	for _, nonce := range found[known:] {
-		if j.reachedBy(nonce) {
+		if j.meetsTarget(nonce) {
 			hits = append(hits, nonce)
 		}
 	}
 	return hits
 }
 
-// reachedBy reports whether the header reaches the target with the given nonce.
-func (j *Job) reachedBy(nonce uint32) bool {
+// meetsTarget reports whether the header reaches the target with the given nonce.
+func (j *Job) meetsTarget(nonce uint32) bool {
 	header := j.header
 	binary.LittleEndian.PutUint32(header[nonceAt:], nonce)
 	digest := Hash(&header)

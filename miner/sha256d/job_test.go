@@ -86,7 +86,7 @@ func TestSearchMatchesNaiveSearch(t *testing.T) {
 			fill(r, target[:])
 			binary.LittleEndian.PutUint32(target[28:], tops[r.IntN(len(tops))])
 			first, n := r.Uint32(), r.Uint64N(400)
-			got := NewJob(&h, &target).searchWith(k, first, n, nil)
+			got := NewJob(&h, &target).searchAndVerify(k, first, n, nil)
 			if want := naive(h, target, first, n); !slices.Equal(got, want) {
 				t.Fatalf("header %x, target %x, %d from %d: found %d, want %d", h, target, n, first, got, want)
 			}
@@ -104,13 +104,13 @@ func TestSearchComparesAll256BitsWithTarget(t *testing.T) {
 			fill(r, h[:])
 			nonce := binary.LittleEndian.Uint32(h[76:])
 			target := Target(Hash(&h))
-			if got := NewJob(&h, &target).searchWith(k, nonce, 1, nil); !slices.Equal(got, []uint32{nonce}) {
+			if got := NewJob(&h, &target).searchAndVerify(k, nonce, 1, nil); !slices.Equal(got, []uint32{nonce}) {
 				t.Fatalf("header %x: its own hash is no hit", h)
 			}
 			below := new(big.Int).Sub(number(target), big.NewInt(1))
 			below.FillBytes(target[:])
 			slices.Reverse(target[:])
-			if got := NewJob(&h, &target).searchWith(k, nonce, 1, nil); len(got) != 0 {
+			if got := NewJob(&h, &target).searchAndVerify(k, nonce, 1, nil); len(got) != 0 {
 				t.Fatalf("header %x: a hash above its target hits", h)
 			}
 		}
@@ -136,7 +136,7 @@ func TestSearchFindsEveryNonceAtMaximumTarget(t *testing.T) {
 	eachKernel(t, func(t *testing.T, k Kernel) {
 		job := NewJob(new(Header), &target)
 		for _, r := range ranges {
-			if got := job.searchWith(k, r.first, r.n, nil); !slices.Equal(got, r.want) {
+			if got := job.searchAndVerify(k, r.first, r.n, nil); !slices.Equal(got, r.want) {
 				t.Errorf("%d from %d: found %d, want %d", r.n, r.first, got, r.want)
 			}
 		}
@@ -151,7 +151,7 @@ func TestAboutHalfOfNoncesMeetRegtestTarget(t *testing.T) {
 		t.Fatalf("%d of 4000 nonces hit, want about half", len(want))
 	}
 	eachKernel(t, func(t *testing.T, k Kernel) {
-		if got := NewJob(&h, &target).searchWith(k, math.MaxUint32-2000, 4000, nil); !slices.Equal(got, want) {
+		if got := NewJob(&h, &target).searchAndVerify(k, math.MaxUint32-2000, 4000, nil); !slices.Equal(got, want) {
 			t.Errorf("found %d hits, want %d", len(got), len(want))
 		}
 	})
@@ -178,7 +178,7 @@ func TestSearchFindsNoncesOfFirstBitcoinBlocks(t *testing.T) {
 				{block.nonce - 50_000, 100_000, []uint32{block.nonce}},
 			}
 			for _, w := range windows {
-				if got := job.searchWith(k, w.first, w.n, nil); !slices.Equal(got, w.want) {
+				if got := job.searchAndVerify(k, w.first, w.n, nil); !slices.Equal(got, w.want) {
 					t.Errorf("nonce %d, %d from %d: found %d, want %d", block.nonce, w.n, w.first, got, w.want)
 				}
 			}
@@ -222,7 +222,7 @@ func TestSearchKeepsWithinTheNonceSpace(t *testing.T) {
 			asked = n
 			return hits
 		}}
-		NewJob(new(Header), new(Target)).searchWith(scribe, 5, n, nil)
+		NewJob(new(Header), new(Target)).searchAndVerify(scribe, 5, n, nil)
 		if asked != want {
 			t.Errorf("of %d nonces the kernel is asked for %d, want %d", n, asked, want)
 		}
@@ -237,7 +237,7 @@ func TestSearchDiscardsFalseHitsOfKernel(t *testing.T) {
 		}
 		return hits
 	}}
-	got := NewJob(header(t, genesis), &target).searchWith(liar, genesisNonce-10, 20, []uint32{1, 2})
+	got := NewJob(header(t, genesis), &target).searchAndVerify(liar, genesisNonce-10, 20, []uint32{1, 2})
 	if want := []uint32{1, 2, genesisNonce}; !slices.Equal(got, want) {
 		t.Errorf("found %d, want %d", got, want)
 	}
@@ -271,7 +271,7 @@ func FuzzSearch(f *testing.F) {
 		job := NewJob(&h, &target)
 		want := naive(h, target, first, uint64(n))
 		for _, k := range Kernels() {
-			if got := job.searchWith(k, first, uint64(n), nil); !slices.Equal(got, want) {
+			if got := job.searchAndVerify(k, first, uint64(n), nil); !slices.Equal(got, want) {
 				t.Errorf("%s found %d, want %d", k.Name, got, want)
 			}
 		}

@@ -80,12 +80,12 @@ func Best() Kernel { return tried().fastest(1) }
 
 // fastest returns the fastest kernel for searching the given number of headers together.
 func (r ranking) fastest(wide int) Kernel {
-	ranked := r.forWidth(wide)
+	ranked := r.kernelsSlowestFirst(wide)
 	return ranked[len(ranked)-1]
 }
 
-// forWidth returns the kernels in the order of their speed on the given number of headers, fastest last.
-func (r ranking) forWidth(wide int) []Kernel {
+// kernelsSlowestFirst returns the kernels in the order of their speed on the given number of headers, fastest last.
+func (r ranking) kernelsSlowestFirst(wide int) []Kernel {
 	if len(r.alone) == 0 {
 		panic(fmt.Sprintf("sha256d: no kernel is right: %v", errors.Join(r.rejected...)))
 	}

@@ -141,7 +141,7 @@ func BenchmarkSearch(b *testing.B) {
 	for _, k := range tried().alone {
 		b.Run(k.Name, func(b *testing.B) {
 			b.ReportAllocs()
-			NewJob(header(b, second), new(Target)).searchWith(k, 0, uint64(b.N), nil)
+			NewJob(header(b, second), new(Target)).searchAndVerify(k, 0, uint64(b.N), nil)
 			reportRate(b)
 		})
 	}

@@ -115,7 +115,7 @@ func fastest(b *testing.B) rival {
 func kernelsAlone(b *testing.B) (list []rival) {
 	job := NewJob(header(b, second), new(Target))
 	for _, k := range tried().alone {
-		list = append(list, rival{k.Name, 1, func(first uint32, n int) { job.searchWith(k, first, uint64(n), nil) }})
+		list = append(list, rival{k.Name, 1, func(first uint32, n int) { job.searchAndVerify(k, first, uint64(n), nil) }})
 	}
 	return list
 }

@@ -14,7 +14,7 @@ func searchStdlib(j *Job, first uint32, n uint64, hits []uint32) []uint32 {
 	h := newStdlibHash(j)
 	nonce := first
 	for ; n > 0; n-- {
-		if h.lastWord(nonce) <= j.top {
+		if h.lastDigestWord(nonce) <= j.top {
 			hits = append(hits, nonce)
 		}
 		nonce++
@@ -46,7 +46,7 @@ func newStdlibHash(j *Job) *stdlibHash {
 	h := new(stdlibHash)
 	h.digest = sha256.New().(savedHash) // the documentation of sha256.New guarantees these interfaces
 	h.digest.Write(j.header[:64])
-	h.mid = h.save(nil)
+	h.mid = h.marshalState(nil)
 	h.saved = make([]byte, 0, len(h.mid))
 	for i, word := range j.block {
 		binary.BigEndian.PutUint32(h.tail[4*i:], word)
@@ -56,20 +56,20 @@ func newStdlibHash(j *Job) *stdlibHash {
 	return h
 }
 
-// lastWord returns the last word of the job's double hash with the given nonce.
-func (h *stdlibHash) lastWord(nonce uint32) uint32 {
+// lastDigestWord returns the last word of the job's double hash with the given nonce.
+func (h *stdlibHash) lastDigestWord(nonce uint32) uint32 {
 	binary.LittleEndian.PutUint32(h.tail[nonceAt-64:], nonce)
 	if err := h.digest.UnmarshalBinary(h.mid); err != nil {
 		panic(err) // cannot happen, because the same type of digest marshalled this state
 	}
 	h.digest.Write(h.tail[:])
-	copy(h.outer[:], h.save(h.saved)[stateAt:stateEnd])
+	copy(h.outer[:], h.marshalState(h.saved)[stateAt:stateEnd])
 	h.digest.Reset()
 	h.digest.Write(h.outer[:])
-	return binary.LittleEndian.Uint32(h.save(h.saved)[stateEnd-4:])
+	return binary.LittleEndian.Uint32(h.marshalState(h.saved)[stateEnd-4:])
 }
 
-func (h *stdlibHash) save(room []byte) []byte {
+func (h *stdlibHash) marshalState(room []byte) []byte {
 	state, err := h.digest.AppendBinary(room)
 	if err != nil {
 		panic(err) // cannot happen, because a SHA-256 state can always be marshalled

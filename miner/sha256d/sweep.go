@@ -39,9 +39,9 @@ func (s *sweep) next() bool {
 // batches returns the number of masks per header in this portion. The last mask may include nonces beyond the range.
 func (s *sweep) batches() int { return int((s.took + batch - 1) / batch) }
 
-// named yields the hits that this portion's masks contain. Each hit consists of the index of the header and the
+// portionHits yields the hits that this portion's masks contain. Each hit consists of the index of the header and the
 // nonce.
-func (s *sweep) named() iter.Seq2[int, uint32] {
+func (s *sweep) portionHits() iter.Seq2[int, uint32] {
 	return func(yield func(header int, nonce uint32) bool) {
 		for i, mask := range s.masks[:s.batches()*s.wide] {
 			if mask == 0 {
@@ -63,7 +63,7 @@ func (s *sweep) named() iter.Seq2[int, uint32] {
 // collect appends the nonces that this portion's masks contain to the given slice. It is for searches with a single
 // header.
 func (s *sweep) collect(hits []uint32) []uint32 {
-	for _, nonce := range s.named() {
+	for _, nonce := range s.portionHits() {
 		hits = append(hits, nonce)
 	}
 	return hits

@@ -38,17 +38,17 @@ type Tuner struct {
 // Search is like [Family.Search], but hits are in no particular order.
 func (t *Tuner) Search(f *Family, first uint32, n uint64, hits []Hit) []Hit {
 	if t.kernels == nil {
-		t.start(tried().forWidth(len(f.jobs)), time.Now)
+		t.start(tried().kernelsSlowestFirst(len(f.jobs)), time.Now)
 	}
 	wide := uint64(len(f.jobs))
 	n = min(n, nonces)
 	t.hashes += n * wide
 	slice := min(n/4, sliceHashes/wide) / sliceUnit * sliceUnit
 	if t.hashes >= trialEvery && slice > 0 && len(t.kernels) > 1 {
-		hits = t.trial(f, first, slice, hits)
+		hits = t.raceNextChallenger(f, first, slice, hits)
 		first, n, t.hashes = first+uint32(4*slice), n-4*slice, 0
 	}
-	return f.searchWith(t.kernels[0], first, n, hits)
+	return f.searchAndVerify(t.kernels[0], first, n, hits)
 }
 
 // start begins with the last of the ranked kernels.
@@ -58,24 +58,24 @@ func (t *Tuner) start(ranked []Kernel, now func() time.Time) {
 	t.leads, t.now = make([]int, len(ranked)), now
 }
 
-// trial searches four slices of n nonces: the middle two with the next challenger, and the others with the current
+// raceNextChallenger searches four slices of n nonces: the middle two with the next challenger, and the others with the current
 // kernel. Each kernel's faster slice counts, because the first may have to load the kernel's code or wake its vector
 // unit. The challenger loses a tie, so a clock that is too coarse changes nothing.
-func (t *Tuner) trial(f *Family, first uint32, n uint64, hits []Hit) []Hit {
+func (t *Tuner) raceNextChallenger(f *Family, first uint32, n uint64, hits []Hit) []Hit {
 	challenger := 1 + t.trials%(len(t.kernels)-1)
 	t.trials++
 	var took [4]time.Duration
 	for i, k := range [4]int{0, challenger, challenger, 0} {
 		began := t.now()
-		hits = f.searchWith(t.kernels[k], first+uint32(uint64(i)*n), n, hits)
+		hits = f.searchAndVerify(t.kernels[k], first+uint32(uint64(i)*n), n, hits)
 		took[i] = t.now().Sub(began)
 	}
-	t.score(challenger, min(took[1], took[2]) < min(took[0], took[3]))
+	t.recordTrialResult(challenger, min(took[1], took[2]) < min(took[0], took[3]))
 	return hits
 }
 
-// score records the result of a trial, and makes the challenger the current kernel if its lead is decisive.
-func (t *Tuner) score(challenger int, won bool) {
+// recordTrialResult records the result of a trial, and makes the challenger the current kernel if its lead is decisive.
+func (t *Tuner) recordTrialResult(challenger int, won bool) {
 	if !won {
 		t.leads[challenger] = max(t.leads[challenger]-1, 0)
 		return

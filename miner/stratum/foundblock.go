@@ -40,18 +40,18 @@ func (s *Server) submitBlocks() {
 func (s *Server) submitBlock(f foundBlock) {
 	w := f.job.work
 	if w.stale() {
-		s.workers.count(f.name, time.Now(), func(r *workerRecord) { r.Lost++ })
+		s.workers.updateStats(f.name, time.Now(), func(r *workerRecord) { r.Lost++ })
 		return
 	}
-	b, err := f.job.block(f.extra1, f.share)
+	b, err := f.job.assembleBlock(f.extra1, f.share)
 	if err == nil {
 		err = s.cfg.Chain.Submit(s.life, b)
 	}
 	if err != nil {
-		s.workers.count(f.name, time.Now(), func(r *workerRecord) { r.Lost++ })
+		s.workers.updateStats(f.name, time.Now(), func(r *workerRecord) { r.Lost++ })
 		s.log.Warn("a miner's block was rejected", "worker", f.name, "height", w.block.Coinbase.Height, "why", err)
 		return
 	}
-	s.workers.count(f.name, time.Now(), func(r *workerRecord) { r.Blocks++ })
+	s.workers.updateStats(f.name, time.Now(), func(r *workerRecord) { r.Blocks++ })
 	s.log.Info("a miner found a block", "worker", f.name, "height", b.Coinbase.Height, "id", b.ID().Short())
 }

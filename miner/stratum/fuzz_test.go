@@ -23,8 +23,8 @@ func FuzzDecode(f *testing.F) {
 			return
 		}
 		for i := range len(m.Params) + 1 {
-			_ = m.text(i)
-			_, _ = readWord(m.text(i))
+			_ = m.stringParam(i)
+			_, _ = readWord(m.stringParam(i))
 		}
 		out := encode(reply{ID: m.ID, Result: true})
 		var back reply

@@ -116,7 +116,7 @@ func open(t testing.TB, w *fakeNode, change ...func(*Server)) *Server {
 	for _, f := range change {
 		f(s)
 	}
-	s.run()
+	s.startLoops()
 	t.Cleanup(func() {
 		if err := s.Close(); err != nil {
 			t.Errorf("close: %v", err)

@@ -40,8 +40,8 @@ func (l Level) target() *big.Int {
 	return new(big.Int).Lsh(big.NewInt(0xFFFF), uint(208-int(l)))
 }
 
-// acceptLimit returns the highest hash that is accepted as a share, as big-endian bytes. It is the target plus slack.
-func (l Level) acceptLimit() (b [32]byte) {
+// targetWithSlack returns the highest hash that is accepted as a share, as big-endian bytes. It is the target plus slack.
+func (l Level) targetWithSlack() (b [32]byte) {
 	t := l.target()
 	t.Add(t, new(big.Int).Rsh(t, slack))
 	t.FillBytes(b[:])
@@ -75,17 +75,17 @@ func newShareRules(p *chain.Params) shareRules {
 	return shareRules{every: 5}
 }
 
-// level returns the difficulty level of a job's shares. wish is the level that vardiff proposes, and block is the
+// jobLevel returns the difficulty level of a job's shares. wish is the level that vardiff proposes, and block is the
 // hardest level at which every block is also a share.
-func (r shareRules) level(wish, block Level) Level {
+func (r shareRules) jobLevel(wish, block Level) Level {
 	if r.onDemand {
 		block = max(block, wish-1)
 	}
 	return max(easiest, min(wish, block))
 }
 
-// start returns the level with which vardiff begins in a new session.
-func (r shareRules) start() Level {
+// initialLevel returns the level with which vardiff begins in a new session.
+func (r shareRules) initialLevel() Level {
 	if r.onDemand {
 		return first + 1
 	}

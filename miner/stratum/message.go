@@ -29,11 +29,11 @@ func decode(line []byte) (m message, err error) {
 	return m, err
 }
 
-// name returns the login name, which is the first parameter of several methods.
-func (m *message) name() string { return strings.TrimSpace(m.text(0)) }
+// loginName returns the login name, which is the first parameter of several methods.
+func (m *message) loginName() string { return strings.TrimSpace(m.stringParam(0)) }
 
-// text returns the parameter with index i, or "" if it is missing or not a string.
-func (m *message) text(i int) (s string) {
+// stringParam returns the parameter with index i, or "" if it is missing or not a string.
+func (m *message) stringParam(i int) (s string) {
 	if i < len(m.Params) && json.Unmarshal(m.Params[i], &s) != nil {
 		return ""
 	}

@@ -78,7 +78,7 @@ func Start(cfg Config) (*Server, error) {
 		return nil, fmt.Errorf("listen for miners on %s: %w", address, err)
 	}
 	s := newServer(cfg, listener)
-	s.run()
+	s.startLoops()
 	return s, nil
 }
 
@@ -114,9 +114,9 @@ func newServer(cfg Config, listener net.Listener) *Server {
 	return s
 }
 
-func (s *Server) run() {
+func (s *Server) startLoops() {
 	s.all.Go(s.accept)
-	s.all.Go(s.fetchWork)
+	s.all.Go(s.fetchTemplatesLoop)
 	s.all.Go(s.submitBlocks)
 }
 
@@ -158,19 +158,19 @@ func (s *Server) accept() {
 		conn, err := listener.Accept()
 		switch {
 		case err == nil:
-			s.admit(conn)
+			s.startSessionIfRoom(conn)
 		case s.life.Err() != nil:
 			return
 		default: // probably too many open files, which the listener logs; try again, because the cause may be temporary
 			s.log.Debug("cannot accept a miner's connection", "err", err)
-			if !s.pause(retry) {
+			if !s.sleepUnlessClosed(retry) {
 				return
 			}
 		}
 	}
 }
 
-func (s *Server) pause(t time.Duration) bool {
+func (s *Server) sleepUnlessClosed(t time.Duration) bool {
 	select {
 	case <-s.life.Done():
 		return false
@@ -179,8 +179,8 @@ func (s *Server) pause(t time.Duration) bool {
 	}
 }
 
-// admit starts a session for a connection, or closes it if there are too many.
-func (s *Server) admit(conn net.Conn) {
+// startSessionIfRoom starts a session for a connection, or closes it if there are too many.
+func (s *Server) startSessionIfRoom(conn net.Conn) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.life.Err() != nil || len(s.open) >= s.cfg.MaxConns {
@@ -189,8 +189,8 @@ func (s *Server) admit(conn net.Conn) {
 	}
 	c := newSession(s, conn, s.newExtraNonce1())
 	s.open[c] = struct{}{}
-	s.all.Go(c.read)
-	s.all.Go(c.write)
+	s.all.Go(c.readLoop)
+	s.all.Go(c.writeLoop)
 }
 
 // newExtraNonce1 returns the extranonce1 for a new session: the number of the session, with the top bit set.
@@ -206,9 +206,9 @@ func (s *Server) removeSession(c *session) {
 	delete(s.open, c)
 }
 
-// fetchWork requests a template for each new tip. While the tip does not change, it requests another one at regular
+// fetchTemplatesLoop requests a template for each new tip. While the tip does not change, it requests another one at regular
 // intervals (refresh).
-func (s *Server) fetchWork() {
+func (s *Server) fetchTemplatesLoop() {
 	why := ""
 	for number := uint64(1); s.life.Err() == nil; number++ {
 		over, wait := s.cfg.Chain.Moved(), refresh
@@ -253,9 +253,9 @@ func (s *Server) broadcastWork(w *work) {
 	}
 	s.mu.Unlock()
 	for _, c := range list {
-		c.update(w)
+		c.sendWorkIfReady(w)
 	}
 }
 
-// nextJob returns a new job id of at most eight hex digits.
-func (s *Server) nextJob() string { return strconv.FormatUint(uint64(s.jobs.Add(1)), 16) }
+// nextJobID returns a new job id of at most eight hex digits.
+func (s *Server) nextJobID() string { return strconv.FormatUint(uint64(s.jobs.Add(1)), 16) }

@@ -59,7 +59,7 @@ func newSession(s *Server, conn net.Conn, extra1 [sizeOfExtra1]byte) *session {
 	return &session{
 		s: s, conn: conn, extra1: extra1, opened: now, closed: make(chan struct{}),
 		out: make(chan []byte, maxQueue), written: make(chan struct{}, 1),
-		names: map[string]bool{}, vardiff: newVardiff(s.rules.every, s.rules.start(), now),
+		names: map[string]bool{}, vardiff: newVardiff(s.rules.every, s.rules.initialLevel(), now),
 	}
 }
 
@@ -71,15 +71,15 @@ func (c *session) close() {
 	})
 }
 
-// read handles the miner's messages until the connection is closed.
-func (c *session) read() {
+// readLoop handles the miner's messages until the connection is closed.
+func (c *session) readLoop() {
 	defer c.logout()
 	limit := rate.NewLimiter(perSecond, burst)
 	lines := bufio.NewReaderSize(c.conn, maxLine)
 	for {
 		_ = c.conn.SetReadDeadline(c.deadline())
 		line, err := lines.ReadSlice('\n') // a line that exceeds maxLine arrives in parts, which decode rejects
-		if err != nil && !errors.Is(err, bufio.ErrBufferFull) || limit.Wait(c.s.life) != nil || !c.waitForQueue() {
+		if err != nil && !errors.Is(err, bufio.ErrBufferFull) || limit.Wait(c.s.life) != nil || !c.waitForQueueSpace() {
 			return
 		}
 		if len(bytes.TrimSpace(line)) == 0 {
@@ -88,16 +88,16 @@ func (c *session) read() {
 		m, err := decode(line)
 		if err != nil {
 			c.s.log.Debug("a miner sent an unreadable line", "from", c.conn.RemoteAddr(), "err", err)
-			c.hangUp(reply{ID: m.ID, Error: unreadable})
+			c.replyAndClose(reply{ID: m.ID, Error: unreadable})
 			return
 		}
 		c.handle(m)
 	}
 }
 
-// hangUp sends the queued lines and a last reply, and then closes the connection.
-func (c *session) hangUp(last reply) {
-	c.send(last)
+// replyAndClose sends the queued lines and a last reply, and then closes the connection.
+func (c *session) replyAndClose(last reply) {
+	c.queueMessage(last)
 	select {
 	case c.out <- nil:
 		<-c.closed
@@ -105,9 +105,9 @@ func (c *session) hangUp(last reply) {
 	}
 }
 
-// waitForQueue waits while more than half of the queue of outgoing lines is full. This slows down miners that send
+// waitForQueueSpace waits while more than half of the queue of outgoing lines is full. This slows down miners that send
 // faster than they read. It returns false if the session has been closed.
-func (c *session) waitForQueue() bool {
+func (c *session) waitForQueueSpace() bool {
 	for len(c.out) > maxQueue/2 {
 		select {
 		case <-c.written:
@@ -138,9 +138,9 @@ func (c *session) deadline() time.Time {
 	return c.opened.Add(loginTime)
 }
 
-// write sends the queued lines. It closes the connection after a nil line, or if a line cannot be sent within
+// writeLoop sends the queued lines. It closes the connection after a nil line, or if a line cannot be sent within
 // writeTime.
-func (c *session) write() {
+func (c *session) writeLoop() {
 	defer c.close()
 	for {
 		select {
@@ -162,8 +162,8 @@ func (c *session) write() {
 	}
 }
 
-// send queues a message. It never blocks: if the queue is full, it closes the connection.
-func (c *session) send(v any) {
+// queueMessage queues a message. It never blocks: if the queue is full, it closes the connection.
+func (c *session) queueMessage(v any) {
 	select {
 	case c.out <- encode(v):
 	default:
@@ -180,14 +180,14 @@ func (c *session) handle(m message) {
 	case "mining.authorize":
 		c.authorize(m)
 	case "mining.submit":
-		c.submit(m)
+		c.handleSubmit(m)
 	case "mining.configure":
-		c.configure(m)
+		c.negotiateExtensions(m)
 	case "mining.extranonce.subscribe": // accept the request, although extranonce1 never changes
-		c.send(reply{ID: m.ID, Result: true})
+		c.queueMessage(reply{ID: m.ID, Result: true})
 	case "": // a response; ignore it, because the server sends no requests
 	default:
-		c.send(reply{ID: m.ID, Error: otherError("Unknown method")})
+		c.queueMessage(reply{ID: m.ID, Error: otherError("Unknown method")})
 	}
 }
 
@@ -198,34 +198,34 @@ func (c *session) subscribe(m message) {
 	defer c.mu.Unlock()
 	c.subscribed, c.lastLevel = true, nil
 	name := hex.EncodeToString(c.extra1[:])
-	c.send(reply{ID: m.ID, Result: []any{
+	c.queueMessage(reply{ID: m.ID, Result: []any{
 		[][]string{{"mining.set_difficulty", name}, {"mining.notify", name}}, name, sizeOfExtra2,
 	}})
-	c.start()
+	c.sendFirstJobIfReady()
 }
 
 // authorize logs a worker in. It ignores the password.
 func (c *session) authorize(m message) {
-	name := m.name()
+	name := m.loginName()
 	pay, why := c.s.payoutAddress(name)
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if why == nil {
-		why = c.login(name, pay)
+		why = c.addLoginName(name, pay)
 	}
 	if why != nil {
-		c.send(reply{ID: m.ID, Error: why})
+		c.queueMessage(reply{ID: m.ID, Error: why})
 		return
 	}
-	c.send(reply{ID: m.ID, Result: true})
+	c.queueMessage(reply{ID: m.ID, Result: true})
 	if len(c.jobs) == 0 {
-		c.start()
+		c.sendFirstJobIfReady()
 	}
 }
 
-// login adds a login name to the session. All names of a session must have the same payout address, because they
+// addLoginName adds a login name to the session. All names of a session must have the same payout address, because they
 // share its jobs. The caller must hold c.mu.
-func (c *session) login(name string, pay chain.Address) *protocolError {
+func (c *session) addLoginName(name string, pay chain.Address) *protocolError {
 	switch {
 	case c.names[name]:
 		return nil
@@ -243,23 +243,23 @@ func (c *session) login(name string, pay chain.Address) *protocolError {
 // ready reports whether the miner is subscribed and logged in. The caller must hold c.mu.
 func (c *session) ready() bool { return c.subscribed && len(c.names) > 0 }
 
-// start sends the first job, if the session is ready. The caller must hold c.mu.
-func (c *session) start() {
+// sendFirstJobIfReady sends the first job, if the session is ready. The caller must hold c.mu.
+func (c *session) sendFirstJobIfReady() {
 	if w := c.s.work.Load(); w != nil && c.ready() {
 		c.jobs = nil
 		c.sendJob(w)
 	}
 }
 
-// configure negotiates protocol extensions, as defined in BIP310.
-func (c *session) configure(m message) {
+// negotiateExtensions negotiates protocol extensions, as defined in BIP310.
+func (c *session) negotiateExtensions(m message) {
 	var names []string
 	var options struct {
 		Mask string `json:"version-rolling.mask"`
 	}
 	if len(m.Params) > 0 && json.Unmarshal(m.Params[0], &names) != nil ||
 		len(m.Params) > 1 && json.Unmarshal(m.Params[1], &options) != nil {
-		c.send(reply{ID: m.ID, Error: otherError("Invalid parameters")})
+		c.queueMessage(reply{ID: m.ID, Error: otherError("Invalid parameters")})
 		return
 	}
 	result := map[string]any{}
@@ -270,7 +270,7 @@ func (c *session) configure(m message) {
 		}
 		result[name], result[name+".mask"] = true, word(c.agreeVersionBits(options.Mask))
 	}
-	c.send(reply{ID: m.ID, Result: result})
+	c.queueMessage(reply{ID: m.ID, Result: result})
 }
 
 // agreeVersionBits returns the version bits that the miner may change: those in its requested mask that the chain
@@ -286,19 +286,19 @@ func (c *session) agreeVersionBits(mask string) uint32 {
 	return c.mask
 }
 
-// update sends new work to the miner, if the session is ready.
-func (c *session) update(w *work) {
+// sendWorkIfReady sends new work to the miner, if the session is ready.
+func (c *session) sendWorkIfReady(w *work) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if n := len(c.jobs); !c.ready() || n > 0 && c.jobs[n-1].work.number >= w.number {
 		return // not ready, or the miner already got this work when it logged in
 	}
-	c.vardiff.adjust(time.Now(), c.level(w))
+	c.vardiff.adjust(time.Now(), c.shareLevel(w))
 	c.sendJob(w)
 }
 
-// level returns the difficulty level for shares of the given work. The caller must hold c.mu.
-func (c *session) level(w *work) Level { return c.s.rules.level(c.vardiff.level, w.level) }
+// shareLevel returns the difficulty level for shares of the given work. The caller must hold c.mu.
+func (c *session) shareLevel(w *work) Level { return c.s.rules.jobLevel(c.vardiff.level, w.level) }
 
 // sendJob sends w as a job, after set_difficulty if the level has changed. If w is on a new tip, the earlier jobs
 // become invalid. The caller must hold c.mu.
@@ -313,13 +313,13 @@ func (c *session) sendJob(w *work) {
 	} else if len(c.jobs) >= maxJobs {
 		c.jobs = slices.Clone(c.jobs[1:])
 	}
-	j := newJob(c.s.nextJob(), w, c.pay, c.level(w))
+	j := newJob(c.s.nextJobID(), w, c.pay, c.shareLevel(w))
 	c.jobs = append(c.jobs, j)
 	if c.lastLevel == nil || *c.lastLevel != j.level {
 		c.lastLevel = &j.level
-		c.send(notification{Method: "mining.set_difficulty", Params: []any{j.level.Difficulty()}})
+		c.queueMessage(notification{Method: "mining.set_difficulty", Params: []any{j.level.Difficulty()}})
 	}
-	c.send(notification{Method: "mining.notify", Params: j.params(j.id, clean)})
+	c.queueMessage(notification{Method: "mining.notify", Params: j.params(j.id, clean)})
 }
 
 // clearJobs removes the jobs on the previous tip. If the session itself found the new tip, their shares remain valid
@@ -333,19 +333,19 @@ func (c *session) clearJobs(tip chain.Hash) {
 	c.jobs, c.foundBlocks = nil, nil
 }
 
-// submit handles a submitted share.
-func (c *session) submit(m message) {
-	name, now := m.name(), time.Now()
+// handleSubmit handles a submitted share.
+func (c *session) handleSubmit(m message) {
+	name, now := m.loginName(), time.Now()
 	j, s, why := c.checkShare(m, name, now)
 	if why != nil {
 		if why != notSubscribed && why != unauthorized { // a share from a miner without a login belongs to no worker
 			c.s.workers.countRefused(name, now, why)
 		}
-		c.send(reply{ID: m.ID, Error: why})
+		c.queueMessage(reply{ID: m.ID, Error: why})
 		return
 	}
 	c.s.workers.countAccepted(name, now, j.level)
-	c.send(reply{ID: m.ID, Result: true})
+	c.queueMessage(reply{ID: m.ID, Result: true})
 	if c.meetsBlockTarget(j, s) {
 		c.s.queueBlock(foundBlock{name: name, job: j, extra1: c.extra1, share: s})
 	}
@@ -363,7 +363,7 @@ func (c *session) checkShare(m message, name string, now time.Time) (*job, share
 	case !c.names[name]:
 		return nil, share{}, unauthorized
 	}
-	j, late := c.findJob(m.text(1), now)
+	j, late := c.findJob(m.stringParam(1), now)
 	if j == nil {
 		return nil, share{}, jobNotFound
 	}
@@ -411,14 +411,14 @@ func (c *session) meetsBlockTarget(j *job, s share) bool {
 
 // parseShare parses the parameters of a mining.submit request. The caller must hold c.mu.
 func (c *session) parseShare(m message, j *job) (s share, why *protocolError) {
-	extra, err := hex.DecodeString(m.text(2))
+	extra, err := hex.DecodeString(m.stringParam(2))
 	if err != nil || len(extra) != sizeOfExtra2 {
 		return s, otherError("Invalid extranonce2: send %d bytes in hex", sizeOfExtra2)
 	}
 	copy(s.extra2[:], extra)
 	var okTime, okNonce bool
-	s.time, okTime = readWord(m.text(3))
-	s.nonce, okNonce = readWord(m.text(4))
+	s.time, okTime = readWord(m.stringParam(3))
+	s.nonce, okNonce = readWord(m.stringParam(4))
 	if !okTime || !okNonce {
 		return s, otherError("Invalid ntime or nonce: send 8 hex digits each")
 	}
@@ -426,7 +426,7 @@ func (c *session) parseShare(m message, j *job) (s share, why *protocolError) {
 	if len(m.Params) <= 5 {
 		return s, nil
 	}
-	bits, ok := readWord(m.text(5))
+	bits, ok := readWord(m.stringParam(5))
 	if !ok || bits&^c.mask != 0 {
 		return s, otherError("Invalid version bits: the negotiated mask is %s", word(c.mask))
 	}
@@ -460,9 +460,9 @@ func (c *session) adjustDifficulty(j *job, now time.Time) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	w := c.s.work.Load()
-	before := c.level(w)
+	before := c.shareLevel(w)
 	full := len(j.seen) >= maxSeen
-	if c.vardiff.adjust(now, before) && c.level(w) != before || full {
+	if c.vardiff.adjust(now, before) && c.shareLevel(w) != before || full {
 		c.sendJob(w)
 	}
 }

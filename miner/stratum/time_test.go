@@ -58,7 +58,7 @@ func withVirtualServer(t *testing.T, prepare func(*fakeNode), f func(t *testing.
 		w, p := newFakeNode(), newPipes()
 		prepare(w)
 		s := newServer(Config{Params: w.ledger.Params, Chain: w, Pay: &node}, p)
-		s.run()
+		s.startLoops()
 		f(t, w, s, p)
 		if err := s.Close(); err != nil {
 			t.Error(err)

@@ -142,12 +142,12 @@ type job struct {
 	id    string
 	work  *work
 	level Level
-	limit [32]byte           // highest hash that is accepted as a share; see Level.acceptLimit
+	limit [32]byte           // highest hash that is accepted as a share; see Level.targetWithSlack
 	seen  map[share]struct{} // accepted shares, to reject duplicates
 }
 
 func newJob(id string, w *work, pay chain.Address, level Level) *job {
-	return &job{notifyFields: w.notifyFields(pay), id: id, work: w, level: level, limit: level.acceptLimit(), seen: map[share]struct{}{}}
+	return &job{notifyFields: w.notifyFields(pay), id: id, work: w, level: level, limit: level.targetWithSlack(), seen: map[share]struct{}{}}
 }
 
 // meetsShareTarget reports whether a header's id is low enough for a share.
@@ -156,8 +156,8 @@ func (j *job) meetsShareTarget(id chain.Hash) bool {
 	return bytes.Compare(id[:], j.limit[:]) <= 0
 }
 
-// block returns the complete block for a share that meets the block target.
-func (j *job) block(extra1 [sizeOfExtra1]byte, s share) (*chain.Block, error) {
+// assembleBlock returns the complete block for a share that meets the block target.
+func (j *job) assembleBlock(extra1 [sizeOfExtra1]byte, s share) (*chain.Block, error) {
 	cb, err := chain.DecodeCoinbase(j.coinbase(extra1, s))
 	if err != nil {
 		return nil, err

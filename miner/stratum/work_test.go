@@ -90,10 +90,10 @@ func TestJobAndShareReproduceFirstBitcoinBlock(t *testing.T) {
 	if !bytes.Equal(f.coinbase([4]byte(raw[42:46]), s), raw) {
 		t.Error("the coinbase does not come together again")
 	}
-	if l := Level(0).acceptLimit(); bytes.Compare(l[:], slices.Repeat([]byte{0}, 4)) < 0 || !(&job{limit: l}).meetsShareTarget(h.ID()) {
+	if l := Level(0).targetWithSlack(); bytes.Compare(l[:], slices.Repeat([]byte{0}, 4)) < 0 || !(&job{limit: l}).meetsShareTarget(h.ID()) {
 		t.Error("the block is no share of difficulty 1")
 	}
-	if (&job{limit: Level(12).acceptLimit()}).meetsShareTarget(h.ID()) { // its difficulty is about 1990: 0xFFFF·2²⁰⁸ divided by its hash
+	if (&job{limit: Level(12).targetWithSlack()}).meetsShareTarget(h.ID()) { // its difficulty is about 1990: 0xFFFF·2²⁰⁸ divided by its hash
 		t.Error("the block is a share of difficulty 4096")
 	}
 }
@@ -119,7 +119,7 @@ func TestMinerAndServerDeriveSameHeader(t *testing.T) {
 		params[5] = "1fffe001" // with rolled version bits
 		header := assemble(t, params, []byte{9, 8, 7, 6}, s.extra2[:])
 		copy(header[76:], []byte{4, 3, 2, 1})
-		ours, err := j.block([4]byte{9, 8, 7, 6}, s)
+		ours, err := j.assembleBlock([4]byte{9, 8, 7, 6}, s)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -189,7 +189,7 @@ func TestEveryBlockMeetsShareTarget(t *testing.T) {
 		if l < hardest && (l+1).target().Cmp(block) >= 0 {
 			t.Fatalf("%v: level %d is too easy", bits, l)
 		}
-		j := &job{limit: l.acceptLimit()}
+		j := &job{limit: l.targetWithSlack()}
 		id := target.LittleEndian()
 		if !j.meetsShareTarget(chain.Hash(id)) {
 			t.Fatalf("%v: a block at the very target is no share", bits)
@@ -201,7 +201,7 @@ func TestEveryBlockMeetsShareTarget(t *testing.T) {
 // accepted.
 func TestShareSlightlyAboveTargetIsAccepted(t *testing.T) {
 	for l := easiest; l <= hardest; l++ {
-		j := &job{limit: l.acceptLimit()}
+		j := &job{limit: l.targetWithSlack()}
 		var theirs, over [32]byte
 		new(big.Int).Lsh(big.NewInt(1), uint(224-int(l))).FillBytes(theirs[:]) // at level −31 this is 2²⁵⁵, which fits
 		new(big.Int).Lsh(big.NewInt(0x10001), uint(208-int(l))).FillBytes(over[:])
@@ -222,12 +222,12 @@ func TestSharesAreHarderThanBlocksOnlyOnOnDemandNetworks(t *testing.T) {
 		}
 		r := newShareRules(p)
 		target, _ := p.Easiest.Target()
-		if got := r.level(r.start(), levelOf(target)); got != start {
+		if got := r.jobLevel(r.initialLevel(), levelOf(target)); got != start {
 			t.Errorf("%s starts at level %d, want %d", name, got, start)
 		}
 		for wish := easiest; wish <= hardest; wish++ {
 			for block := easiest; block <= hardest; block++ {
-				got := r.level(wish, block)
+				got := r.jobLevel(wish, block)
 				if got > wish || got < easiest || !p.OnDemand && got > block || p.OnDemand && got < min(wish-1, wish) && got < block && got > easiest {
 					t.Fatalf("%s: wish %d, block %d gives %d", name, wish, block, got)
 				}

@@ -77,12 +77,12 @@ func (ws *workers) evictOldest() bool {
 
 // logout records that a connection with a login name has ended.
 func (ws *workers) logout(name string, now time.Time) {
-	ws.count(name, now, func(r *workerRecord) { r.Connections-- })
+	ws.updateStats(name, now, func(r *workerRecord) { r.Connections-- })
 }
 
-// count passes the statistics of a login name to the given function, which may change them. If there are no
+// updateStats passes the statistics of a login name to the given function, which may change them. If there are no
 // statistics for that name, it does nothing.
-func (ws *workers) count(name string, now time.Time, change func(*workerRecord)) {
+func (ws *workers) updateStats(name string, now time.Time, change func(*workerRecord)) {
 	ws.mu.Lock()
 	defer ws.mu.Unlock()
 	if r := ws.m[name]; r != nil {
@@ -93,7 +93,7 @@ func (ws *workers) count(name string, now time.Time, change func(*workerRecord))
 
 // countAccepted counts an accepted share.
 func (ws *workers) countAccepted(name string, now time.Time, at Level) {
-	ws.count(name, now, func(r *workerRecord) {
+	ws.updateStats(name, now, func(r *workerRecord) {
 		r.Accepted++
 		r.Last, r.Difficulty = now, at.Difficulty()
 		r.hashrate.addShare(now, at)
@@ -102,7 +102,7 @@ func (ws *workers) countAccepted(name string, now time.Time, at Level) {
 
 // countRefused counts a rejected share under the reason for the rejection.
 func (ws *workers) countRefused(name string, now time.Time, why *protocolError) {
-	ws.count(name, now, func(r *workerRecord) {
+	ws.updateStats(name, now, func(r *workerRecord) {
 		switch why {
 		case jobNotFound:
 			r.Stale++

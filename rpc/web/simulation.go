@@ -39,8 +39,8 @@ type Outline struct {
 	Links [][2]int `json:"links"` // pairs of connected nodes, as indexes in Names
 }
 
-// placeholder returns the HTML that browsers show until the page's script has started.
-func (s Simulation) placeholder() string {
+// loadingHTML returns the HTML that browsers show until the page's script has started.
+func (s Simulation) loadingHTML() string {
 	if s.Lesson != nil {
 		return status(s.Translation, phrase.Mark("Loading the lesson …"))
 	}
@@ -54,14 +54,14 @@ func (s Simulation) File() ([]byte, error) {
 		return nil, err
 	}
 	s.Address = ""
-	start, err := s.start()
+	start, err := s.embeddedDataHTML()
 	if err != nil {
 		return nil, err
 	}
 	text := func(id, text string) string {
 		return `<script type="text/plain" id="` + id + `">` + text + "</script>\n"
 	}
-	page, err := single(s.Title, " 'wasm-unsafe-eval' blob:; worker-src blob:", s.placeholder(), start+text("worker", inside.Replace(worker)),
+	page, err := single(s.Title, " 'wasm-unsafe-eval' blob:; worker-src blob:", s.loadingHTML(), start+text("worker", inside.Replace(worker)),
 		text("program", base64.StdEncoding.EncodeToString(s.Program)))
 	if err != nil {
 		return nil, err
@@ -79,7 +79,7 @@ func (s Simulation) Site() (map[string][]byte, error) {
 	program := "assets/simulator-" + hex.EncodeToString(sum[:8]) + ".bin"
 	files[program] = s.Program
 	s.Address = program
-	start, err := s.start()
+	start, err := s.embeddedDataHTML()
 	if err != nil {
 		return nil, err
 	}
@@ -90,11 +90,11 @@ func (s Simulation) Site() (map[string][]byte, error) {
 	policy := "default-src 'self'; script-src 'self' 'wasm-unsafe-eval' " + digest(startup) +
 		"; object-src 'none'; base-uri 'none'; form-action 'none'"
 	page := titlePart.ReplaceAllLiteral(files["index.html"], []byte(meta(policy, s.Title)))
-	files["index.html"], err = s.Translation.embedIn(bodyPart.ReplaceAllLiteral(page, []byte(body(s.placeholder(), startup)+start)))
+	files["index.html"], err = s.Translation.embedIn(bodyPart.ReplaceAllLiteral(page, []byte(body(s.loadingHTML(), startup)+start)))
 	return files, err
 }
 
-func (s Simulation) start() (string, error) {
+func (s Simulation) embeddedDataHTML() (string, error) {
 	raw, err := json.Marshal(s)
 	if err != nil {
 		return "", err

@@ -160,7 +160,7 @@ func blockEntries(raw []byte, at Place, visit func(Entry) error) error {
 		_, expires := binary.Uvarint(e[4+rest+2:])
 		value := 4 + rest + 2 + expires
 		r := Entry{meta: e[4+rest], Value: e[value:], At: Place{at.File, at.Offset + int64(from+value), len(e) - value}}
-		if r.setKey(key) {
+		if r.parseInternalKey(key) {
 			if err := visit(r); err != nil {
 				return err
 			}
@@ -169,9 +169,9 @@ func blockEntries(raw []byte, at Place, visit func(Entry) error) error {
 	return nil
 }
 
-// setKey sets Key and Version from a key in Badger's internal format, which contains both. It returns false if Badger
+// parseInternalKey sets Key and Version from a key in Badger's internal format, which contains both. It returns false if Badger
 // itself added the entry, to mark the end of a transaction.
-func (r *Entry) setKey(key []byte) bool {
+func (r *Entry) parseInternalKey(key []byte) bool {
 	if len(key) <= 8 || r.meta&metaEnd != 0 {
 		return false
 	}
@@ -255,7 +255,7 @@ func logEntry(f io.ReaderAt, at, size int64) (r Entry, next int64, err error) {
 		return r, 0, errors.New("the checksum of an entry is wrong")
 	}
 	r = Entry{meta: body[0], Value: body[n+int(key):], At: Place{Offset: at + int64(n) + int64(key), Size: int(value)}}
-	r.setKey(body[n : n+int(key)])
+	r.parseInternalKey(body[n : n+int(key)])
 	return r, at + int64(len(raw)), nil
 }
 

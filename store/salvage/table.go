@@ -71,11 +71,11 @@ func CheckTable(name string, blocks int) (newest uint64, err error) {
 }
 
 func readIndex(t *backwardReader) (*fb.TableIndex, error) {
-	sum, err := t.takeCounted()
+	sum, err := t.readLengthSuffixed()
 	if err != nil {
 		return nil, err
 	}
-	raw, err := t.takeCounted()
+	raw, err := t.readLengthSuffixed()
 	if err != nil {
 		return nil, err
 	}
@@ -106,12 +106,12 @@ func checkBlocks(f io.ReaderAt, index *fb.TableIndex, blocks int) error {
 
 // checkBlock verifies the checksum of a block of n bytes. The block ends with the checksum and the checksum's length.
 func checkBlock(t *backwardReader, n int64) error {
-	raw, err := t.take(n)
+	raw, err := t.readPrecedingBytes(n)
 	if err != nil {
 		return err
 	}
 	within := &backwardReader{bytes.NewReader(raw), n}
-	sum, err := within.takeCounted()
+	sum, err := within.readLengthSuffixed()
 	if err != nil {
 		return err
 	}
@@ -147,7 +147,7 @@ type backwardReader struct {
 	end  int64
 }
 
-func (t *backwardReader) take(n int64) ([]byte, error) {
+func (t *backwardReader) readPrecedingBytes(n int64) ([]byte, error) {
 	if n < 0 || n > t.end {
 		return nil, io.ErrUnexpectedEOF
 	}
@@ -159,11 +159,11 @@ func (t *backwardReader) take(n int64) ([]byte, error) {
 	return raw, nil
 }
 
-// takeCounted reads a field that is followed by its length.
-func (t *backwardReader) takeCounted() ([]byte, error) {
-	n, err := t.take(4)
+// readLengthSuffixed reads a field that is followed by its length.
+func (t *backwardReader) readLengthSuffixed() ([]byte, error) {
+	n, err := t.readPrecedingBytes(4)
 	if err != nil {
 		return nil, err
 	}
-	return t.take(int64(binary.BigEndian.Uint32(n)))
+	return t.readPrecedingBytes(int64(binary.BigEndian.Uint32(n)))
 }

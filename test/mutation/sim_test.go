@@ -22,7 +22,7 @@ const maxSeeds = 1000
 var simulatorBugs = []bug{
 	{"ties switch", []edit{{
 		"node/forkchoice.go",
-		"!e.valid() || !n.prefers(e) ||",
+		"!e.valid() || !n.prefersToTip(e) ||",
 		"!e.valid() || e == n.tip || n.tip.heavier(e) ||",
 	}}},
 	{"height counts, not work", []edit{{
@@ -48,7 +48,7 @@ var simulatorBugs = []bug{
 	{"miners take a grain too much", excessReward},
 	{"a conflict stays in the mempool", []edit{{
 		"mempool/reorg.go",
-		"p.drop(p.withDescendants(rivals...), f)",
+		"p.removeWithFate(p.withDescendants(rivals...), f)",
 		"_ = f",
 	}}},
 	{"undone payments are forgotten", []edit{dropUndonePayments}},

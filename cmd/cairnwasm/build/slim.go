@@ -61,7 +61,7 @@ func slim(dir string) (modfile string, err error) {
 	}
 	for _, m := range slimmed {
 		to := dir + "/" + path.Base(path.Dir(m.path)+"-"+path.Base(m.path))
-		if err := m.copy(to); err != nil {
+		if err := m.downloadAndCopy(to); err != nil {
 			return "", fmt.Errorf("%s: %w", m.path, err)
 		}
 		mod = fmt.Appendf(mod, "\nreplace %s => ./%s\n", m.path, to)
@@ -74,7 +74,7 @@ func slim(dir string) (modfile string, err error) {
 	return modfile, errors.Join(os.WriteFile(modfile, mod, 0o644), os.WriteFile(filepath.Join(dir, "go.sum"), sum, 0o644))
 }
 
-func (m *module) copy(to string) error {
+func (m *module) downloadAndCopy(to string) error {
 	answer, err := exec.Command("go", "mod", "download", "-json", m.path).Output()
 	if err != nil {
 		return fmt.Errorf("go mod download: %w: %s", err, answer)

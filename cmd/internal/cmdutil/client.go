@@ -50,7 +50,7 @@ func (env *Env) Dial() (*rpc.Client, error) {
 		return nil, err
 	}
 	node := rpc.Dial(addr, env.Auth(dir))
-	node.Advise(func() string { return env.adviceWithoutNode() })
+	node.Advise(func() string { return env.unreachableNodeAdvice() })
 	return node, nil
 }
 

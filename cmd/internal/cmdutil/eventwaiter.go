@@ -32,7 +32,7 @@ func WaitForEvents(ctx context.Context, nodes ...func() (*rpc.Client, error)) (b
 	var all errgroup.Group
 	for _, dial := range nodes {
 		all.Go(func() error {
-			b.subscribe(ctx, dial)
+			b.followNodeEvents(ctx, dial)
 			return nil
 		})
 	}
@@ -42,8 +42,8 @@ func WaitForEvents(ctx context.Context, nodes ...func() (*rpc.Client, error)) (b
 	}
 }
 
-// subscribe follows the events of one node. Whenever the connection is lost, it subscribes again.
-func (w *EventWaiter) subscribe(ctx context.Context, dial func() (*rpc.Client, error)) {
+// followNodeEvents follows the events of one node. Whenever the connection is lost, it subscribes again.
+func (w *EventWaiter) followNodeEvents(ctx context.Context, dial func() (*rpc.Client, error)) {
 	for ok := true; ok; ok = Sleep(ctx, followRetry) {
 		node, err := dial()
 		if err != nil {

@@ -72,9 +72,9 @@ func pin(flags *pflag.FlagSet, l *lab.Lab, n *lab.Node) error {
 	return nil
 }
 
-// adviceWithoutNode returns advice for a command that cannot reach its node: start the node, or query a node of the
+// unreachableNodeAdvice returns advice for a command that cannot reach its node: start the node, or query a node of the
 // running lab.
-func (env *Env) adviceWithoutNode() string {
+func (env *Env) unreachableNodeAdvice() string {
 	if name := env.flagValue("node"); name != "" {
 		start := "cairn lab start " + name
 		if env.Origin("dir") == FromCommandLine {

@@ -54,7 +54,7 @@ func (env *Env) exitOnInterrupt(restore func()) func() bool {
 	return context.AfterFunc(env.Context(), func() {
 		restore()
 		fmt.Fprintln(env.Err)
-		env.flush()
+		env.flushOutput()
 		os.Exit(ExitFailure)
 	})
 }

@@ -79,7 +79,7 @@ func (s *stream) Write(text []byte) (int, error) {
 	if s.waits {
 		c.done = make(chan error, 1)
 	}
-	s.by.put(c)
+	s.by.enqueue(c)
 	if !s.waits {
 		return len(text), nil
 	}
@@ -93,8 +93,8 @@ func (s *stream) Write(text []byte) (int, error) {
 	return len(text), nil
 }
 
-// put adds a chunk to the queue, and starts the goroutine that writes it, unless that is already running.
-func (p *printer) put(c chunk) {
+// enqueue adds a chunk to the queue, and starts the goroutine that writes it, unless that is already running.
+func (p *printer) enqueue(c chunk) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if c.done == nil {
@@ -107,13 +107,13 @@ func (p *printer) put(c chunk) {
 	p.queue = append(p.queue, c)
 	if p.idle == nil {
 		p.idle = make(chan struct{})
-		go p.write()
+		go p.drainQueue()
 	}
 }
 
-// write writes the queued chunks until the queue is empty.
-func (p *printer) write() {
-	for c, ok := p.next(); ok; c, ok = p.next() {
+// drainQueue writes the queued chunks until the queue is empty.
+func (p *printer) drainQueue() {
+	for c, ok := p.dequeue(); ok; c, ok = p.dequeue() {
 		_, err := c.to.Write(c.text)
 		if c.done != nil {
 			c.done <- err // c.done is nil for messages, so errors from writing them are ignored
@@ -121,7 +121,7 @@ func (p *printer) write() {
 	}
 }
 
-func (p *printer) next() (c chunk, ok bool) {
+func (p *printer) dequeue() (c chunk, ok bool) {
 	p.mu.Lock()
 	if len(p.queue) == 0 && p.dropped > 0 {
 		lines, report := p.dropped, p.report
@@ -203,8 +203,8 @@ func (env *Env) OnDropped(report func(lines int)) {
 	}
 }
 
-// flush waits until the queued output of a command has been written. Call it before the program exits.
-func (env *Env) flush() {
+// flushOutput waits until the queued output of a command has been written. Call it before the program exits.
+func (env *Env) flushOutput() {
 	if s, ok := env.Err.(*stream); ok {
 		s.by.flush()
 	}

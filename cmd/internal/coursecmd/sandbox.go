@@ -57,8 +57,8 @@ func parseSandbox(text string) (sandbox, error) {
 	return sandbox{words: words}, nil
 }
 
-// confine returns the words that precede a command in the given folder, which it prepares.
-func (s sandbox) confine(dir string) ([]string, error) {
+// prepareCommandPrefix returns the words that precede a command in the given folder, which it prepares.
+func (s sandbox) prepareCommandPrefix(dir string) ([]string, error) {
 	words := slices.Clone(s.words)
 	for i := range words {
 		words[i] = strings.ReplaceAll(words[i], "{}", dir)
@@ -71,12 +71,12 @@ func (s sandbox) confine(dir string) ([]string, error) {
 	})
 }
 
-// check returns an error unless a command in the sandbox starts in its folder, and can use its input and output.
-func (s sandbox) check(ctx context.Context) error {
+// checkCanRunCommands returns an error unless a command in the sandbox starts in its folder, and can use its input and output.
+func (s sandbox) checkCanRunCommands(ctx context.Context) error {
 	if s.words == nil {
 		return nil
 	}
-	dir, remove, err := s.workFolder()
+	dir, remove, err := s.createTempFolder()
 	if err != nil {
 		return err
 	}
@@ -85,7 +85,7 @@ func (s sandbox) check(ctx context.Context) error {
 		return err
 	}
 	p := course.Program{Dir: dir, Timeout: 2 * time.Second}
-	if p.Sandbox, err = s.confine(dir); err != nil {
+	if p.Sandbox, err = s.prepareCommandPrefix(dir); err != nil {
 		return err
 	}
 	output, f := p.Run(ctx, []string{"cat", "probe", "-"}, "input")
@@ -100,8 +100,8 @@ func (s sandbox) check(ctx context.Context) error {
 		"user namespaces, and bwrap 0.8 or newer (Debian: apt-get install bubblewrap)", strings.TrimSpace(why+"\n"+excerpt(output)))
 }
 
-// workFolder creates a temporary folder, and returns the function that removes it.
-func (s sandbox) workFolder() (dir string, remove func(), err error) {
+// createTempFolder creates a temporary folder, and returns the function that removes it.
+func (s sandbox) createTempFolder() (dir string, remove func(), err error) {
 	if dir, err = os.MkdirTemp("", "cairn-course-"); err != nil {
 		return "", nil, err
 	}

@@ -98,7 +98,7 @@ func (o *upOptions) run(env *cmdutil.Env, args []string) error {
 	}
 	env.Unblock()
 	say := env.Err
-	planned, err := o.plan(env, cfg)
+	planned, err := o.createOrResumeLab(env, cfg)
 	if err != nil {
 		return occupied(err)
 	}
@@ -123,8 +123,8 @@ func (o *upOptions) run(env *cmdutil.Env, args []string) error {
 	return o.runStartedLab(env, running, v)
 }
 
-// plan creates a new lab. With --continue, it resumes the previous one instead.
-func (o *upOptions) plan(env *cmdutil.Env, cfg lab.Config) (*lab.Lab, error) {
+// createOrResumeLab creates a new lab. With --continue, it resumes the previous one instead.
+func (o *upOptions) createOrResumeLab(env *cmdutil.Env, cfg lab.Config) (*lab.Lab, error) {
 	if o.resume {
 		l, err := lab.Resume(cfg.Dir)
 		if err == nil {
@@ -346,7 +346,7 @@ func runDemo(ctx context.Context, env *cmdutil.Env, v *labView) error {
 	if err := v.WaitUntil(ctx, func(s []labview.Node) bool { return lowest(s) >= labMaturity }); err != nil {
 		return err
 	}
-	id, err := v.pay(ctx, "12.5")
+	id, err := v.makeDemoPayment(ctx, "12.5")
 	if err != nil {
 		return err
 	}
@@ -370,7 +370,7 @@ func runDemo(ctx context.Context, env *cmdutil.Env, v *labView) error {
 			return err
 		}
 	}
-	return v.sameBlock(ctx, out, id)
+	return v.checkPaymentInSameBlock(ctx, out, id)
 }
 
 const (
@@ -378,9 +378,9 @@ const (
 	labPatience = 45 * time.Second
 )
 
-// sameBlock returns an error unless every node has the payment in the same block of its best chain. It prints a table
+// checkPaymentInSameBlock returns an error unless every node has the payment in the same block of its best chain. It prints a table
 // of these blocks.
-func (v *labView) sameBlock(ctx context.Context, out io.Writer, id chain.Hash) error {
+func (v *labView) checkPaymentInSameBlock(ctx context.Context, out io.Writer, id chain.Hash) error {
 	var t cmdutil.Table
 	t.Row("node", "payment's block", "at height", "tip", "height")
 	txs, errs := make([]rpc.Tx, len(v.Clients)), make([]error, len(v.Clients))

@@ -97,7 +97,7 @@ func (o *generalsOptions) run(env *cmdutil.Env) error {
 	if r.Signed, err = playBoth(b, generals.Signed); err != nil {
 		return err
 	}
-	if r.Work, err = o.workOfTraitors(env, b); err != nil {
+	if r.Work, err = o.proofOfWorkRisk(env, b); err != nil {
 		return err
 	}
 	if r.Votes, err = o.simulateValidators(env, b); err != nil {
@@ -144,7 +144,7 @@ func playBoth(b generals.Battle, play func(generals.Battle) (generals.Result, er
 // traitors try to build a branch that undoes the order. With a larger share, a race takes too long.
 const longRaces = 450_000
 
-func (o *generalsOptions) workOfTraitors(env *cmdutil.Env, b generals.Battle) (workResult, error) {
+func (o *generalsOptions) proofOfWorkRisk(env *cmdutil.Env, b generals.Battle) (workResult, error) {
 	share := float64(b.Traitors) / float64(b.Generals)
 	r := workResult{Share: share, Depth: 6, Risk: converge.Reversal(share, 6)}
 	if z, ok := converge.DepthFor(share, query.WantedRisk); ok {

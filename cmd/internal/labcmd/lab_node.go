@@ -60,12 +60,12 @@ func (f *faults) Start(d *daemon.Daemon, cfg daemon.Config, stop func()) {
 		f.executeOrders(os.Stdin)
 		stop()
 	}()
-	go f.count(d.Done())
+	go f.recordLossStats(d.Done())
 }
 
-// count writes statistics about lossy links to the node's history every second: how many messages from these links
+// recordLossStats writes statistics about lossy links to the node's history every second: how many messages from these links
 // the node has processed, and how many it has dropped.
-func (f *faults) count(done <-chan struct{}) {
+func (f *faults) recordLossStats(done <-chan struct{}) {
 	second := time.NewTicker(time.Second)
 	defer second.Stop()
 	for {
@@ -95,7 +95,7 @@ func (f *faults) executeOrders(orders io.Reader) {
 func (f *faults) executeOrder(verb string, words []string) error {
 	switch {
 	case verb == "skew" && len(words) == 1:
-		return f.skew(words[0])
+		return f.setClockOffset(words[0])
 	case verb == "hashrate" && len(words) == 1:
 		rate, err := strconv.ParseFloat(words[0], 64)
 		if err != nil {
@@ -109,9 +109,9 @@ func (f *faults) executeOrder(verb string, words []string) error {
 		if err != nil {
 			return err
 		}
-		return f.lose(percent, words[1:])
+		return f.setMessageLoss(percent, words[1:])
 	case verb == "turn":
-		return f.turn(strings.Join(words, " "))
+		return f.setBehaviour(strings.Join(words, " "))
 	case verb == "hear":
 		f.node.Network().LoseNothing()
 		return nil
@@ -119,7 +119,7 @@ func (f *faults) executeOrder(verb string, words []string) error {
 	return fmt.Errorf("unknown order %q", verb)
 }
 
-func (f *faults) skew(by string) error {
+func (f *faults) setClockOffset(by string) error {
 	offset, err := time.ParseDuration(by)
 	if err != nil {
 		return err
@@ -129,8 +129,8 @@ func (f *faults) skew(by string) error {
 	return nil
 }
 
-// lose makes the node drop a percentage of the messages from the given peers.
-func (f *faults) lose(percent int, peers []string) error {
+// setMessageLoss makes the node drop a percentage of the messages from the given peers.
+func (f *faults) setMessageLoss(percent int, peers []string) error {
 	for _, text := range peers {
 		from, err := p2p.ParsePeer(text)
 		if err != nil {
@@ -141,8 +141,8 @@ func (f *faults) lose(percent int, peers []string) error {
 	return nil
 }
 
-// turn makes the node Byzantine, or honest again. The argument is an order from the lab, in JSON.
-func (f *faults) turn(text string) error {
+// setBehaviour makes the node Byzantine, or honest again. The argument is an order from the lab, in JSON.
+func (f *faults) setBehaviour(text string) error {
 	var order byzantine.Order
 	if err := json.Unmarshal([]byte(text), &order); err != nil {
 		return err

@@ -70,7 +70,7 @@ func (o *labRunOptions) run(env *cmdutil.Env, args []string) error {
 	if err != nil {
 		return err
 	}
-	dir, seed, err := o.folder(strings.TrimSuffix(filepath.Base(args[0]), ".scenario"))
+	dir, seed, err := o.chooseFolderAndSeed(strings.TrimSuffix(filepath.Base(args[0]), ".scenario"))
 	if err != nil {
 		return err
 	}
@@ -90,12 +90,12 @@ func (o *labRunOptions) run(env *cmdutil.Env, args []string) error {
 	defer run.lab.ClosePage()
 	fmt.Fprintf(say, "histories, logs and wallets: %s\n", tilde(dir))
 	shown := showReport(env, run.report)
-	return cmp.Or(run.save(env, file), shown)
+	return cmp.Or(run.saveReportAndAwaitBrowsers(env, file), shown)
 }
 
-// folder returns the folder and the seed for running a scenario. The scenario's name becomes part of the folder's
+// chooseFolderAndSeed returns the folder and the seed for running a scenario. The scenario's name becomes part of the folder's
 // name.
-func (o *labRunOptions) folder(name string) (dir string, seed uint64, err error) {
+func (o *labRunOptions) chooseFolderAndSeed(name string) (dir string, seed uint64, err error) {
 	if seed = o.seed; seed == 0 {
 		seed = uint64(rand.Uint32())
 	}
@@ -115,8 +115,8 @@ type finishedRun struct {
 	lab    *lab.Running
 }
 
-// save writes the report to a file. Then it waits until all browsers that show the lab's page have loaded the report.
-func (r *finishedRun) save(env *cmdutil.Env, file string) error {
+// saveReportAndAwaitBrowsers writes the report to a file. Then it waits until all browsers that show the lab's page have loaded the report.
+func (r *finishedRun) saveReportAndAwaitBrowsers(env *cmdutil.Env, file string) error {
 	if err := saveReport(env, r.report, file, false); err != nil {
 		return err
 	}
@@ -182,7 +182,7 @@ type narrator struct {
 	mu    sync.Mutex
 }
 
-func (t *narrator) say(at time.Duration, format string, args ...any) {
+func (t *narrator) printTimedLine(at time.Duration, format string, args ...any) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	fmt.Fprintf(t.out, "%s%7s of %v  %s\n", t.name, at.Round(time.Second), t.until, cmdutil.Printable(fmt.Sprintf(format, args...)))
@@ -196,11 +196,11 @@ func (t *narrator) Watch(link string) {
 }
 
 // Now prints an event that has just been applied.
-func (t *narrator) Now(at time.Duration, event string) { t.say(at, "%s", event) }
+func (t *narrator) Now(at time.Duration, event string) { t.printTimedLine(at, "%s", event) }
 
 // Trouble prints an event that could not be applied, and the reason.
 func (t *narrator) Trouble(at time.Duration, event string, err error) {
-	t.say(at, "failed: %s: %v", event, err)
+	t.printTimedLine(at, "failed: %s: %v", event, err)
 }
 
 // outcome is the result of one scenario in a run with --all.
@@ -252,7 +252,7 @@ func (o *labRunOptions) runBuiltin(ctx context.Context, env *cmdutil.Env, name s
 	if result.Left = onlySimulated(s); result.Left != "" {
 		return result, nil
 	}
-	dir, seed, err := o.folder(name)
+	dir, seed, err := o.chooseFolderAndSeed(name)
 	if err != nil {
 		return result, err
 	}
@@ -275,7 +275,7 @@ func (o *labRunOptions) runBuiltin(ctx context.Context, env *cmdutil.Env, name s
 		result.Verdict, result.Why = judge.Unknown, err.Error()
 		return result, nil
 	}
-	if err := run.save(env, file); err != nil {
+	if err := run.saveReportAndAwaitBrowsers(env, file); err != nil {
 		return result, err
 	}
 	r := run.report

@@ -84,8 +84,8 @@ func nodesTable(views []labview.Node) cmdutil.Table {
 	return t
 }
 
-// pay makes a payment from the wallet of node1 to that of node2, and returns its id.
-func (v *labView) pay(ctx context.Context, amount string) (id chain.Hash, err error) {
+// makeDemoPayment makes a payment from the wallet of node1 to that of node2, and returns its id.
+func (v *labView) makeDemoPayment(ctx context.Context, amount string) (id chain.Hash, err error) {
 	var out bytes.Buffer
 	p := labPayment{from: defaultPayer, to: defaultPayee, amount: amount, json: true}
 	if err := v.send.pay(ctx, v.Lab, p, &out, io.Discard); err != nil { // progress messages would damage the live screen
@@ -105,7 +105,7 @@ func (v *labView) showLiveScreen(ctx context.Context) error {
 	return tui.WatchLab(ctx, v.Poller, tui.LabControls{
 		Title: "lab " + rpc.Clean(tilde(v.Lab.Dir)),
 		Apply: func(event string) error { return v.running.Command(ctx, event) },
-		Pay:   func() (chain.Hash, error) { return v.pay(ctx, "1") },
+		Pay:   func() (chain.Hash, error) { return v.makeDemoPayment(ctx, "1") },
 	})
 }
 

@@ -26,13 +26,13 @@ func showSimulations(env *cmdutil.Env, all uint64) *simulations {
 	s := &simulations{all: all}
 	if cmdutil.IsTerminal(env.Err) {
 		s.bar = cmdutil.NewBar(env.Err, int64(all)*wholeRun, "", "", progressbar.OptionThrottle(100*time.Millisecond))
-		s.describe()
+		s.updateProgressLabel()
 	}
 	return s
 }
 
-// begin returns a function to which a run reports its progress, as a number from 0 to wholeRun.
-func (s *simulations) begin() (reached func(int)) {
+// newProgressCallback returns a function to which a run reports its progress, as a number from 0 to wholeRun.
+func (s *simulations) newProgressCallback() (reached func(int)) {
 	if s.bar == nil {
 		return func(int) {}
 	}
@@ -42,7 +42,7 @@ func (s *simulations) begin() (reached func(int)) {
 		defer s.mu.Unlock()
 		if part == wholeRun {
 			s.ended++
-			s.describe()
+			s.updateProgressLabel()
 		}
 		part = max(last, part)
 		_ = s.bar.Add(part - last) // ignore errors from drawing the bar, because they must not stop the run
@@ -50,7 +50,7 @@ func (s *simulations) begin() (reached func(int)) {
 	}
 }
 
-func (s *simulations) describe() {
+func (s *simulations) updateProgressLabel() {
 	what := "simulating"
 	if s.all > 1 {
 		what = fmt.Sprintf("simulated %d of %d runs", s.ended, s.all)
@@ -58,7 +58,7 @@ func (s *simulations) describe() {
 	s.bar.Describe(what)
 }
 
-func (s *simulations) finish() {
+func (s *simulations) finishProgressBar() {
 	if s.bar != nil {
 		_ = s.bar.Finish()
 	}

@@ -17,7 +17,7 @@ import (
 
 func simRaceCommand() *cobra.Command {
 	o := &experimentOptions{experiment: &sweep.Race}
-	cmd := o.command(&cobra.Command{
+	cmd := o.configureCommand(&cobra.Command{
 		Use: "race", Short: "Simulate attempts to undo a payment with a secret branch",
 		Long: "An attacker mines his own branch, starting at the parent of the block with the\n" +
 			"payment. Once the payment has the depth that the seller requires, he publishes the\n" +
@@ -39,7 +39,7 @@ func simRaceCommand() *cobra.Command {
 
 func simStaleCommand() *cobra.Command {
 	o := &experimentOptions{experiment: &sweep.Stale}
-	return o.command(&cobra.Command{
+	return o.configureCommand(&cobra.Command{
 		Use: "stale", Short: "Measure how many blocks become stale because of propagation delay",
 		Long: "Honest miners with equal hash rates find blocks at random, and every block reaches\n" +
 			"all other miners after the delay. A block is stale if its miner had not yet received\n" +
@@ -53,7 +53,7 @@ func simStaleCommand() *cobra.Command {
 
 func simSelfishCommand() *cobra.Command {
 	o := &experimentOptions{experiment: &sweep.Selfish}
-	return o.command(&cobra.Command{
+	return o.configureCommand(&cobra.Command{
 		Use: "selfish", Short: "Simulate selfish mining, and measure its revenue",
 		Long: "A selfish miner withholds his blocks, and publishes them when other miners find one,\n" +
 			"so that their work is wasted. He earns more than his share of the hash rate if it is\n" +
@@ -78,8 +78,8 @@ type experimentOptions struct {
 	jobs       uint
 }
 
-// command makes cmd run the experiment, and adds a flag for each of the experiment's settings.
-func (o *experimentOptions) command(cmd *cobra.Command) *cobra.Command {
+// configureCommand makes cmd run the experiment, and adds a flag for each of the experiment's settings.
+func (o *experimentOptions) configureCommand(cmd *cobra.Command) *cobra.Command {
 	experiment(cmd, &o.seed, o.run)
 	o.settings = map[string]fmt.Stringer{}
 	for _, s := range o.experiment.Settings {

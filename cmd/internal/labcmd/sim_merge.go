@@ -63,9 +63,9 @@ func (p part) rows(t *sweep.Table) (rows []*sweep.Row) {
 	return rows
 }
 
-// ranIn reports whether the finished runs of a table are at the positions of this part. They are not if the user has
+// matchesFinishedRuns reports whether the finished runs of a table are at the positions of this part. They are not if the user has
 // sorted the table's points.
-func (p part) ranIn(t *sweep.Table) bool {
+func (p part) matchesFinishedRuns(t *sweep.Table) bool {
 	mine := p.rows(t)
 	return len(mine)-len(unfinished(mine)) == len(t.Rows)-len(unfinished(t.Rows))
 }
@@ -105,7 +105,7 @@ func (o *mergeOptions) run(env *cmdutil.Env, args []string) error {
 	}
 	whole := args[0]
 	parts, err := findParts(whole)
-	if err = cmp.Or(err, o.checkReport()); err != nil {
+	if err = cmp.Or(err, o.checkReportWritable()); err != nil {
 		return cmdutil.BadInput(err)
 	}
 	release, err := lockTable(whole)
@@ -123,7 +123,7 @@ func (o *mergeOptions) run(env *cmdutil.Env, args []string) error {
 	incomplete := checkComplete(all, parts[0].of)
 	switch {
 	case !o.print:
-		err = o.show(env, all, pageOfFile(whole), false)
+		err = o.printAndReportResults(env, all, pageOfFile(whole), false)
 	case incomplete == nil:
 		err = all.Write(env.Out)
 	}
@@ -192,7 +192,7 @@ func merge(whole string, parts []part) (all *sweep.Table, err error) {
 		if all == nil {
 			all, first = t.Blank(), path
 		}
-		inOrder := p.of > 0 && p.ranIn(t)
+		inOrder := p.of > 0 && p.matchesFinishedRuns(t)
 		// a table is longer if the sweep was extended
 		if more := len(t.Rows) - len(all.Rows); more > 0 || more == 0 && inOrder && !ordered {
 			if next := t.Blank(); next.Take(all) == nil {

@@ -48,10 +48,10 @@ func (v *sweepView) showFile(env *cmdutil.Env, args []string) error {
 	if err == nil && len(t.Rows) == 0 {
 		err = fmt.Errorf("%s has a header, but no runs", args[0])
 	}
-	if err = cmp.Or(err, v.checkReport()); err != nil {
+	if err = cmp.Or(err, v.checkReportWritable()); err != nil {
 		return cmdutil.BadInput(err)
 	}
-	if err := v.show(env, t, pageOfFile(args[0]), false); err != nil {
+	if err := v.printAndReportResults(env, t, pageOfFile(args[0]), false); err != nil {
 		return err
 	}
 	if len(unfinished(t.Rows)) > 0 {
@@ -65,8 +65,8 @@ func pageOfFile(path string) *sweep.Page { return &sweep.Page{Title: filepath.Ba
 
 func (v *sweepView) reportFile() string { return report.Base(v.report) + report.HTML }
 
-// checkReport returns an error if the report cannot be written.
-func (v *sweepView) checkReport() error {
+// checkReportWritable returns an error if the report cannot be written.
+func (v *sweepView) checkReportWritable() error {
 	if v.report == "" {
 		return nil
 	}
@@ -85,9 +85,9 @@ type sweepResult struct {
 	Points      []sweep.PointSummary `json:"points"`
 }
 
-// show prints the results. If the user has asked for a report, show adds them to the page, and writes it.
-func (v *sweepView) show(env *cmdutil.Env, t *sweep.Table, page *sweep.Page, interrupted bool) error {
-	names, missing := v.selectedResults(env, t), len(unfinished(t.Rows))
+// printAndReportResults prints the results. If the user has asked for a report, printAndReportResults adds them to the page, and writes it.
+func (v *sweepView) printAndReportResults(env *cmdutil.Env, t *sweep.Table, page *sweep.Page, interrupted bool) error {
+	names, missing := v.selectedResultNames(env, t), len(unfinished(t.Rows))
 	r := sweepResult{len(t.Rows), len(t.Rows) - missing, interrupted, t.Version(), t.Summarise()}
 	page.Version, page.Tables = r.Version, t.Sections(r.Points, names)
 	err := env.Show(r, func(w io.Writer) {
@@ -113,9 +113,9 @@ func (v *sweepView) show(env *cmdutil.Env, t *sweep.Table, page *sweep.Page, int
 	return v.writeReport(env, page)
 }
 
-// selectedResults returns the names of the results that --show selects, which are columns or series. For an unknown
+// selectedResultNames returns the names of the results that --show selects, which are columns or series. For an unknown
 // name, it prints a message instead of returning an error, so that the results of a long sweep are still shown.
-func (v *sweepView) selectedResults(env *cmdutil.Env, t *sweep.Table) (names []string) {
+func (v *sweepView) selectedResultNames(env *cmdutil.Env, t *sweep.Table) (names []string) {
 	for name := range strings.SplitSeq(v.numbers, ",") {
 		name = strings.TrimSpace(name)
 		if slices.Contains(t.Numbers(), name) || slices.Contains(t.Selectable(), name) {

@@ -24,7 +24,7 @@ func (v *Poller) WaitForOneChain(ctx context.Context) (height uint64, err error)
 			}
 			common, height = &running[0], running[0].Height
 		}
-		followed, known := v.confirmation(ctx, nodes, common.Tip)
+		followed, known := v.blockAdoptionStatus(ctx, nodes, common.Tip)
 		if !followed {
 			common = nil
 		}
@@ -33,9 +33,9 @@ func (v *Poller) WaitForOneChain(ctx context.Context) (height uint64, err error)
 	return height, err
 }
 
-// confirmation reports whether a block is on the best chain of every running node, and whether each of them knows
+// blockAdoptionStatus reports whether a block is on the best chain of every running node, and whether each of them knows
 // that of its peers. It ignores the claims of stopped or faulty peers, which may never tell the truth.
-func (v *Poller) confirmation(ctx context.Context, nodes []Node, block chain.Hash) (followed, known bool) {
+func (v *Poller) blockAdoptionStatus(ctx context.Context, nodes []Node, block chain.Hash) (followed, known bool) {
 	views := make([]rpc.ConvergenceInfo, len(nodes))
 	v.Each(ctx, func(ctx context.Context, i int) {
 		if !nodes[i].Stopped() {

@@ -92,7 +92,7 @@ func (v *Poller) PollWithFaults(ctx context.Context, s *lab.State) []Node {
 		}
 		// ignore the error: before a node's first start, there is no cookie file, and therefore no link to the node's page
 		views[i].Page, _ = rpc.PageLink(n.RPC, rpc.Cookie(filepath.Join(n.Dir, cmdutil.CookieFile)))
-		views[i].update(ctx, v.Clients[i])
+		views[i].refreshStatus(ctx, v.Clients[i])
 	})
 	return views
 }
@@ -105,8 +105,8 @@ func (v *Poller) Faults(ctx context.Context) *lab.State {
 	return &s
 }
 
-// update sets n to the status that the node returns. If the node does not answer, it sets n.Trouble instead.
-func (n *Node) update(ctx context.Context, node *rpc.Client) {
+// refreshStatus sets n to the status that the node returns. If the node does not answer, it sets n.Trouble instead.
+func (n *Node) refreshStatus(ctx context.Context, node *rpc.Client) {
 	if n.Away == paused { // do not call a paused node, because it would not answer
 		n.Trouble = "it is paused"
 		return

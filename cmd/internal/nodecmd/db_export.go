@@ -61,7 +61,7 @@ func (o *exportOptions) run(env *cmdutil.Env, args []string) error {
 		return err
 	}
 	x := exportResult{File: args[0]}
-	write, err := o.exportTo(env, x.File)
+	write, err := o.newExportWriter(env, x.File)
 	if err != nil {
 		return err
 	}
@@ -96,9 +96,11 @@ func (o *exportOptions) run(env *cmdutil.Env, args []string) error {
 	})
 }
 
-// exportTo returns a function that writes the exported chain to a file or, if path is "-", to standard output. The result
-// of the command then goes to standard error. If the file cannot be created, exportTo returns an error.
-func (o *exportOptions) exportTo(env *cmdutil.Env, path string) (func(archive func(io.Writer) error) (size int64, err error), error) {
+// newExportWriter returns a function that writes the exported chain to a file or, if path is "-", to standard output. The result
+// of the command then goes to standard error. If the file cannot be created, newExportWriter returns an error.
+func (o *exportOptions) newExportWriter(
+	env *cmdutil.Env, path string,
+) (func(archive func(io.Writer) error) (size int64, err error), error) {
 	if path == "-" {
 		out := env.Out
 		if cmdutil.IsTerminal(out) {

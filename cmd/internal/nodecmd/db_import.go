@@ -61,7 +61,7 @@ func dbImport(env *cmdutil.Env, args []string) error {
 	if err != nil {
 		return err
 	}
-	err = withStore(c, func(s *store.Badger) error { return x.read(env, p, dir, s, f) })
+	err = withStore(c, func(s *store.Badger) error { return x.importBlocks(env, p, dir, s, f) })
 	if err = explainInterrupt(env.Context(), err, "the imported blocks are kept; run the same command again to continue"); err != nil {
 		return err
 	}
@@ -101,8 +101,8 @@ func checkArchive(env *cmdutil.Env, p *chain.Params, f *os.File) (blocks uint64,
 	return a.Blocks, nil
 }
 
-// read imports those blocks of a checked file that are not in the store yet.
-func (x *importResult) read(env *cmdutil.Env, p *chain.Params, dir string, s *store.Badger, f *os.File) error {
+// importBlocks imports those blocks of a checked file that are not in the store yet.
+func (x *importResult) importBlocks(env *cmdutil.Env, p *chain.Params, dir string, s *store.Badger, f *os.File) error {
 	if _, err := f.Seek(0, io.SeekStart); err != nil {
 		return err
 	}

@@ -101,9 +101,9 @@ func parseJoinCode(text string) (c joinCode, err error) {
 	return c, nil
 }
 
-// selectJoined adds the node in the code of --join to the peers. It also selects the code's network, unless the user
+// applyJoinCode adds the node in the code of --join to the peers. It also selects the code's network, unless the user
 // has selected one.
-func (o *nodeOptions) selectJoined(env *cmdutil.Env) error {
+func (o *nodeOptions) applyJoinCode(env *cmdutil.Env) error {
 	if o.join == "" {
 		return nil
 	}

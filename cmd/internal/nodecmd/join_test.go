@@ -123,7 +123,7 @@ func TestJoinCodeSelectsNetwork(t *testing.T) {
 		t.Fatal(err)
 	}
 	o := &nodeOptions{join: code}
-	if err := o.selectJoined(cmdutil.NewEnv(cmd)); err != nil || cmd.Flag("network").Value.String() != "test" ||
+	if err := o.applyJoinCode(cmdutil.NewEnv(cmd)); err != nil || cmd.Flag("network").Value.String() != "test" ||
 		!slices.Equal(o.peers, []string{"192.168.1.20:19421"}) {
 		t.Errorf("network %s, peers %q, %v", cmd.Flag("network").Value.String(), o.peers, err)
 	}

@@ -61,7 +61,7 @@ func (r *memoryReleaser) isReleaseDue(allocated uint64) bool {
 	return true
 }
 
-func (r *memoryReleaser) check() {
+func (r *memoryReleaser) releaseIfDue() {
 	s := []metrics.Sample{{Name: "/gc/heap/allocs:bytes"}}
 	metrics.Read(s)
 	if r.isReleaseDue(s[0].Value.Uint64()) {

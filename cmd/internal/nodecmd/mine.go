@@ -111,7 +111,7 @@ func (o *generateOptions) run(env *cmdutil.Env, node *rpc.Client, args []string)
 	}
 	to := cmdutil.Sanitize(o.to)
 	if to == "" {
-		if to, err = o.ownAddress(env, node); err != nil {
+		if to, err = o.defaultRewardAddress(env, node); err != nil {
 			return err
 		}
 	}
@@ -147,8 +147,8 @@ func generate(env *cmdutil.Env, node *rpc.Client, n int, to string) (ids []chain
 	return ids, nil
 }
 
-// ownAddress returns the address that receives the rewards for generated blocks if the user specifies none.
-func (o *generateOptions) ownAddress(env *cmdutil.Env, node *rpc.Client) (string, error) {
+// defaultRewardAddress returns the address that receives the rewards for generated blocks if the user specifies none.
+func (o *generateOptions) defaultRewardAddress(env *cmdutil.Env, node *rpc.Client) (string, error) {
 	p, err := node.Network(env.Context())
 	if err != nil {
 		return "", err

@@ -48,7 +48,7 @@ type kernelRate struct {
 }
 
 func (o *benchOptions) run(env *cmdutil.Env, _ []string) error {
-	threads, list, err := o.plan()
+	threads, list, err := o.threadsAndKernels()
 	if err != nil {
 		return err
 	}
@@ -87,8 +87,8 @@ func (o *benchOptions) run(env *cmdutil.Env, _ []string) error {
 	})
 }
 
-// plan returns the numbers of threads and the kernels to measure, or an error if a flag is invalid.
-func (o *benchOptions) plan() (threads []int, list []hashMethod, err error) {
+// threadsAndKernels returns the numbers of threads and the kernels to measure, or an error if a flag is invalid.
+func (o *benchOptions) threadsAndKernels() (threads []int, list []hashMethod, err error) {
 	if !(o.seconds > 0 && o.seconds <= 3600) {
 		return nil, nil, cmdutil.Usagef("--seconds %v: must be above 0 and at most 3600", o.seconds)
 	}

@@ -122,8 +122,8 @@ const gentleRate = "1M"
 // maxCache is the largest valid value of --db-cache, in megabytes. It exceeds the memory of most machines.
 const maxCache = 1 << 20
 
-// check returns an error if the value of a flag is invalid. It is called before the node opens any file.
-func (o *nodeOptions) check(env *cmdutil.Env) error {
+// checkFlags returns an error if the value of a flag is invalid. It is called before the node opens any file.
+func (o *nodeOptions) checkFlags(env *cmdutil.Env) error {
 	if o.maxPeers < 1 {
 		return cmdutil.Usagef("--max-peers %d: must be at least 1", o.maxPeers)
 	}
@@ -143,7 +143,7 @@ func (o *nodeOptions) check(env *cmdutil.Env) error {
 		}
 	}
 	return cmp.Or(checkThreads(o.threads), cmdutil.CheckHostPort("rpc", o.rpc),
-		cmdutil.CheckHostPort("metrics", o.metrics), o.selectJoined(env))
+		cmdutil.CheckHostPort("metrics", o.metrics), o.applyJoinCode(env))
 }
 
 // checkThreads returns an error if n is not a valid number of mining threads.
@@ -155,7 +155,7 @@ func checkThreads(n int) error {
 }
 
 func (o *nodeOptions) run(env *cmdutil.Env, _ []string) error {
-	if err := o.check(env); err != nil {
+	if err := o.checkFlags(env); err != nil {
 		return err
 	}
 	return runNode(env, *o)
@@ -185,7 +185,7 @@ func runNode(env *cmdutil.Env, o nodeOptions) error {
 	if err != nil {
 		return err
 	}
-	cfg, own, err := o.config(p, dir)
+	cfg, own, err := o.daemonConfig(p, dir)
 	if err != nil {
 		return err
 	}
@@ -287,7 +287,7 @@ func runUntilStopped(ctx context.Context, d *daemon.Daemon, log *slog.Logger, ba
 		case <-ticks:
 			bar.pollProgress(d.Backend())
 		case <-releases.C:
-			releaser.check()
+			releaser.releaseIfDue()
 		}
 	}
 }
@@ -365,10 +365,10 @@ func warn(log *slog.Logger, what string, err error) {
 	}
 }
 
-// config returns the configuration that the flags specify. It writes no files, so that a start that fails because of a
+// daemonConfig returns the configuration that the flags specify. It writes no files, so that a start that fails because of a
 // flag does not create a data directory. If the wallet in the data directory receives the block rewards, config also
 // returns this wallet. Call prepareDataDir to complete the configuration.
-func (o nodeOptions) config(p *chain.Params, dir string) (daemon.Config, *wallet.Wallet, error) {
+func (o nodeOptions) daemonConfig(p *chain.Params, dir string) (daemon.Config, *wallet.Wallet, error) {
 	if o.hashrate == "" {
 		o.hashrate = "0"
 		if p.Name == cmdutil.DefaultNetwork {

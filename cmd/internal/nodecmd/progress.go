@@ -37,9 +37,9 @@ func (c *catchUp) Write(line []byte) (int, error) {
 	return c.out.Write(line)
 }
 
-// show updates the progress bar, given the node's height, the height that it will have after the sync, and the number
+// updateProgressBar updates the progress bar, given the node's height, the height that it will have after the sync, and the number
 // of transactions that it validates per second.
-func (c *catchUp) show(height, all uint64, txs float64, now time.Time) {
+func (c *catchUp) updateProgressBar(height, all uint64, txs float64, now time.Time) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	switch {
@@ -84,5 +84,5 @@ func (c *catchUp) pollProgress(at rpc.Backend) {
 		txs = s.Txs
 	}
 	ours := tips[0].State.Height
-	c.show(ours, max(ours, best.Height), txs, time.Now())
+	c.updateProgressBar(ours, max(ours, best.Height), txs, time.Now())
 }

@@ -14,12 +14,12 @@ func TestSyncProgressBarIsRedrawnBelowLogLines(t *testing.T) {
 	start := time.Date(2026, 11, 23, 12, 0, 0, 0, time.UTC)
 	var out bytes.Buffer
 	c := &catchUp{out: &out}
-	c.show(7, 7+worthABar-1, 0, start)
+	c.updateProgressBar(7, 7+worthABar-1, 0, start)
 	if out.Len() > 0 {
 		t.Errorf("a bar for a handful of blocks: %q", out.String())
 	}
-	c.show(100, 100_100, 0, start)
-	c.show(50_100, 100_100, 12_345.6, start.Add(time.Minute))
+	c.updateProgressBar(100, 100_100, 0, start)
+	c.updateProgressBar(50_100, 100_100, 12_345.6, start.Add(time.Minute))
 	if _, err := c.Write([]byte("a line of the log\n")); err != nil {
 		t.Fatal(err)
 	}
@@ -36,14 +36,14 @@ func TestSyncProgressBarIsRedrawnBelowLogLines(t *testing.T) {
 			t.Errorf("%d columns: %q", w, line)
 		}
 	}
-	c.show(100_100, 100_100, 0, start.Add(2*time.Minute))
+	c.updateProgressBar(100_100, 100_100, 0, start.Add(2*time.Minute))
 	if !strings.HasSuffix(out.String(), "caught up: height 100100, 100000 blocks in 2 min 0 s\n") || c.bar != nil {
 		t.Errorf("%q", out.String())
 	}
 	// A reorganisation may lower the height below that at the start.
-	c.show(100, 1100, 0, start)
-	c.show(90, 1100, 0, start)
-	c.show(1101, 1100, 0, start)
+	c.updateProgressBar(100, 1100, 0, start)
+	c.updateProgressBar(90, 1100, 0, start)
+	c.updateProgressBar(1101, 1100, 0, start)
 	if c.bar != nil {
 		t.Error("the bar stays")
 	}

@@ -101,10 +101,10 @@ func useRegtest(env *cmdutil.Env, n *regtest.Node, args []string) error {
 	if env.JSON {
 		err = json.NewEncoder(env.Out).Encode(ready)
 	} else if len(args) == 0 {
-		err = ready.print(env.Out)
+		err = ready.printConnectionInfo(env.Out)
 	}
 	if err != nil || len(args) > 0 {
-		return errors.Join(err, ready.run(env, args))
+		return errors.Join(err, ready.runUserCommand(env, args))
 	}
 	select {
 	case <-env.Context().Done():
@@ -113,7 +113,7 @@ func useRegtest(env *cmdutil.Env, n *regtest.Node, args []string) error {
 	return n.Err()
 }
 
-func (r *readyNode) print(out io.Writer) error {
+func (r *readyNode) printConnectionInfo(out io.Writer) error {
 	page, err := rpc.PageLink(r.RPC, rpc.Cookie(r.Cookie))
 	if err != nil {
 		return err
@@ -124,9 +124,9 @@ func (r *readyNode) print(out io.Writer) error {
 	return err
 }
 
-// run runs the user's command, with environment variables that select the node. It returns an error with the
+// runUserCommand runs the user's command, with environment variables that select the node. It returns an error with the
 // command's exit code, so that cairn exits with the same code.
-func (r *readyNode) run(env *cmdutil.Env, args []string) error {
+func (r *readyNode) runUserCommand(env *cmdutil.Env, args []string) error {
 	if len(args) == 0 {
 		return nil
 	}

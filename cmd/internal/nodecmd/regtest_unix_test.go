@@ -37,11 +37,11 @@ func TestRegtestReturnsCommandExitCode(t *testing.T) {
 		{[]string{plain + ".sh"}, 127},
 		{[]string{"no-such-command"}, 127},
 	} {
-		if err := new(readyNode).run(cmdutil.NewEnv(cmd), c.command); cmdutil.PrintError(cmd, err) != c.code {
+		if err := new(readyNode).runUserCommand(cmdutil.NewEnv(cmd), c.command); cmdutil.PrintError(cmd, err) != c.code {
 			t.Errorf("%q: %v, want exit code %d", c.command, err, c.code)
 		}
 	}
-	if err := new(readyNode).run(cmdutil.NewEnv(cmd), []string{"true"}); err != nil {
+	if err := new(readyNode).runUserCommand(cmdutil.NewEnv(cmd), []string{"true"}); err != nil {
 		t.Error(err)
 	}
 }
@@ -57,7 +57,7 @@ func TestSuggestedCommandsQuotePaths(t *testing.T) {
 	var ready bytes.Buffer
 	cookie := filepath.Join(dir, cmdutil.CookieFile)
 	cmdtest.WriteFile(t, cookie, "name:word")
-	if err := (&readyNode{Dir: dir, Cookie: cookie}).print(&ready); err != nil {
+	if err := (&readyNode{Dir: dir, Cookie: cookie}).printConnectionInfo(&ready); err != nil {
 		t.Fatal(err)
 	}
 	for _, said := range []string{

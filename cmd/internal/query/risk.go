@@ -64,7 +64,7 @@ func (o *riskOptions) run(env *cmdutil.Env, args []string) error {
 	if err != nil {
 		return err
 	}
-	shares, err := o.parseShares()
+	shares, err := o.parseAdversaryShares()
 	if err != nil {
 		return err
 	}
@@ -96,7 +96,7 @@ func (o *riskOptions) run(env *cmdutil.Env, args []string) error {
 	}
 	r := newRisk(depths, shares, bear, delay)
 	r.Stale = stale
-	r.considerFalseTimes(network)
+	r.addFalseTimestampRisk(network)
 	return env.Show(r, r.print)
 }
 
@@ -111,7 +111,7 @@ func (o *riskOptions) parseDepths() (list []int, err error) {
 	return list, nil
 }
 
-func (o *riskOptions) parseShares() (list []float64, err error) {
+func (o *riskOptions) parseAdversaryShares() (list []float64, err error) {
 	for s := range strings.SplitSeq(o.adversary, ",") {
 		q, err := converge.ParseShare(s)
 		if err != nil {
@@ -245,9 +245,9 @@ const farthestFalseTimes = 300
 // falseTimesMargin covers the error of that risk, which is simulated.
 const falseTimesMargin = 1.1
 
-// considerFalseTimes adds the risk from an attacker who gives his blocks false timestamps. That risk only exists if
+// addFalseTimestampRisk adds the risk from an attacker who gives his blocks false timestamps. That risk only exists if
 // the network's difficulty depends on timestamps.
-func (r *risk) considerFalseTimes(p *chain.Params) {
+func (r *risk) addFalseTimestampRisk(p *chain.Params) {
 	if p.OnDemand {
 		return
 	}
@@ -284,7 +284,7 @@ func firstDepth(least int, enough func(z int) bool) *int {
 
 func (r *risk) print(out io.Writer) {
 	if r.Odds != nil {
-		r.printSingle(out)
+		r.printSingleOdds(out)
 	} else {
 		r.table().Print(out, "")
 	}
@@ -311,7 +311,7 @@ func (r *risk) print(out io.Writer) {
 	}
 }
 
-func (r *risk) printSingle(out io.Writer) {
+func (r *risk) printSingleOdds(out io.Writer) {
 	fmt.Fprintf(out, "An attacker with %s of the work ever undoes a payment %s deep with probability\n",
 		FormatChance(r.Adversary), cmdutil.Plural(r.Depth, "block", "blocks"))
 	var t cmdutil.Table

@@ -179,14 +179,14 @@ func (w *Waiter) Run(ctx context.Context) (end WaitResult, err error) {
 		now, err := w.queryNode(ctx)
 		switch {
 		case err == nil:
-			w.noteChanges(&last, &now)
+			w.printStatusChanges(&last, &now)
 			last, asked = now, true
 		case cmdutil.IsRefusal(err), !asked && ctx.Err() == nil:
 			return last, err
 		case ctx.Err() == nil:
-			last.markStale(err.Error())
+			last.recordQueryFailure(err.Error())
 		case !asked || time.Since(sent) > waitSeldom: // otherwise, the wait has merely ended during a query
-			last.markStale("no answer for " + cmdutil.FormatDuration(time.Since(sent)))
+			last.recordQueryFailure("no answer for " + cmdutil.FormatDuration(time.Since(sent)))
 		}
 		if last.Result == Agreed || last.Result == ruledOut || last.Result == halted {
 			return last, nil
@@ -205,8 +205,8 @@ func (w *Waiter) Run(ctx context.Context) (end WaitResult, err error) {
 	}
 }
 
-// markStale records that a query has failed. The earlier depths remain, but they support no verdict.
-func (w *WaitResult) markStale(trouble string) {
+// recordQueryFailure records that a query has failed. The earlier depths remain, but they support no verdict.
+func (w *WaitResult) recordQueryFailure(trouble string) {
 	w.Trouble = rpc.Clean(trouble)
 	if w.Result == unseen {
 		return
@@ -225,8 +225,8 @@ func (w *Waiter) withTimeLimit(ctx context.Context) (context.Context, context.Ca
 	return context.WithTimeout(ctx, w.Timeout)
 }
 
-// noteChanges tells the user about missing peers and about finality, if that has changed since the last query.
-func (w *Waiter) noteChanges(last, now *WaitResult) {
+// printStatusChanges tells the user about missing peers and about finality, if that has changed since the last query.
+func (w *Waiter) printStatusChanges(last, now *WaitResult) {
 	if now.Result != pending {
 		return
 	}
@@ -267,11 +267,11 @@ func (w *Waiter) queryNode(ctx context.Context) (WaitResult, error) {
 	if err != nil {
 		return WaitResult{}, err
 	}
-	return w.result(k), nil
+	return w.newWaitResult(k), nil
 }
 
-// result presents the verdict on the node's answer.
-func (w *Waiter) result(k *cmdutil.Knowledge) WaitResult {
+// newWaitResult presents the verdict on the node's answer.
+func (w *Waiter) newWaitResult(k *cmdutil.Knowledge) WaitResult {
 	v, rows := k.Judge(verdict.Goal{Depth: w.Depth, Who: w.who, Final: w.Final}), CountedRows(k.Agreement)
 	r := WaitResult{
 		ID: k.ID, Result: pending, Confirmations: w.Depth, count: v.Count, Judged: JudgedBy(v),
@@ -314,16 +314,16 @@ func DepthRow(o rpc.Opinion, fresh bool) converge.Row {
 	return converge.Row{Name: rpc.Clean(o.Peer), Fresh: fresh, Depth: DepthOf(o.Depth)}
 }
 
-// progress describes the state of the wait in a few words. If the last query failed, it describes the given error
+// progressSummary describes the state of the wait in a few words. If the last query failed, it describes the given error
 // instead.
-func (w *WaitResult) progress(trouble error) string {
+func (w *WaitResult) progressSummary(trouble error) string {
 	switch {
 	case trouble != nil:
 		return fmt.Sprintf("the node does not answer, retrying: %v", trouble)
 	case w.Result == unseen:
 		return "the node does not know it"
 	case w.forFinal:
-		return w.finalProgress()
+		return w.finalityProgressSummary()
 	}
 	return fmt.Sprintf("depth %d on %d of %s", w.Confirmations, w.Have, cmdutil.Plural(len(w.Nodes), "node", "nodes"))
 }
@@ -334,7 +334,7 @@ const fewNodes = 8
 // progressMessage returns the progress message for the user: the text from progress and, unless there are too many nodes, the
 // transaction's depth on each of them. A second line describes a state in which it cannot be confirmed at present.
 func (w *WaitResult) progressMessage(trouble error) string {
-	s := w.progress(trouble)
+	s := w.progressSummary(trouble)
 	if trouble != nil {
 		return s
 	}
@@ -379,9 +379,9 @@ func (w *WaitResult) Print(out io.Writer) {
 	case w.Result == unseen:
 		fmt.Fprintf(out, "%s %s: %s\n", over, after, notKnown(w.ID, w.history))
 	case w.forFinal:
-		w.printFinal(out, over, after)
+		w.printFinalityOutcome(out, over, after)
 	default:
-		w.printDepths(out, over, after)
+		w.printDepthOutcome(out, over, after)
 	}
 	printNote(out, "  ", w.FinalityNote)
 	if w.Result == pending && w.NextCommand != "" {
@@ -389,15 +389,15 @@ func (w *WaitResult) Print(out io.Writer) {
 	}
 }
 
-// printDepths prints the outcome of a wait for confirmations.
-func (w *WaitResult) printDepths(out io.Writer, over, after string) {
+// printDepthOutcome prints the outcome of a wait for confirmations.
+func (w *WaitResult) printDepthOutcome(out io.Writer, over, after string) {
 	switch w.Result {
 	case ruledOut:
 		fmt.Fprintf(out, "ruled out %s\n", after)
 	case Agreed:
-		fmt.Fprintf(out, "%s %s\n", w.progress(nil), after)
+		fmt.Fprintf(out, "%s %s\n", w.progressSummary(nil), after)
 	case pending:
-		fmt.Fprintf(out, "%s %s: %s, %d needed\n", over, after, w.progress(nil), w.Need)
+		fmt.Fprintf(out, "%s %s: %s, %d needed\n", over, after, w.progressSummary(nil), w.Need)
 	}
 	if w.Result != Agreed {
 		printNote(out, "  ", cmdutil.ShortIDs(w.Reason))

@@ -71,25 +71,25 @@ func (w *Waiter) CheckFinal(ctx context.Context) error {
 		"which `cairn risk` helps to choose; or try validators with `cairn lab up --validators 4`", rpc.Clean(s.Network)))
 }
 
-// finalProgress describes the state of a wait for finality in a few words.
-func (w *WaitResult) finalProgress() string {
+// finalityProgressSummary describes the state of a wait for finality in a few words.
+func (w *WaitResult) finalityProgressSummary() string {
 	if w.Result == Agreed {
 		return fmt.Sprintf("final at depth %s", cmdutil.FormatDepth(w.Depth))
 	}
 	return fmt.Sprintf("not final, depth %s on this node", cmdutil.FormatDepth(w.Depth))
 }
 
-// printFinal prints the outcome of a wait for finality.
-func (w *WaitResult) printFinal(out io.Writer, over, after string) {
+// printFinalityOutcome prints the outcome of a wait for finality.
+func (w *WaitResult) printFinalityOutcome(out io.Writer, over, after string) {
 	switch w.Result {
 	case Agreed:
-		fmt.Fprintf(out, "%s %s\n", w.finalProgress(), after)
+		fmt.Fprintf(out, "%s %s\n", w.finalityProgressSummary(), after)
 	case ruledOut:
 		fmt.Fprintf(out, "ruled out by a final block %s\n", after)
 	case halted:
 		fmt.Fprintf(out, "gave up %s: on this network, final blocks can no longer be trusted\n", after)
 	default:
-		fmt.Fprintf(out, "%s %s: %s\n", over, after, w.finalProgress())
+		fmt.Fprintf(out, "%s %s: %s\n", over, after, w.finalityProgressSummary())
 		printNote(out, "  ", w.Verdict.Note)
 	}
 	printNote(out, "  ", cmdutil.ShortIDs(w.Reason))

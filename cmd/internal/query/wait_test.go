@@ -43,7 +43,7 @@ func TestWaitOutcomeFollowsFromConfirmationDepths(t *testing.T) {
 		}
 		k := &cmdutil.Knowledge{ConvergenceInfo: rpc.ConvergenceInfo{ID: cmdtest.ID("tx"), Agreement: cmdtest.Agreement(c.depths)}}
 		k.Facts = k.Agreement.Facts(rpc.Clean)
-		got := (&Waiter{Depth: c.depth, who: who}).result(k)
+		got := (&Waiter{Depth: c.depth, who: who}).newWaitResult(k)
 		if got.Result != c.want || got.Have != c.have || len(got.Nodes) != c.of || got.Yes != (c.want == Agreed) {
 			t.Errorf("%+v: %+v", c, got)
 		}

@@ -65,8 +65,8 @@ func right(s string, width int) string {
 	return strings.Repeat(" ", max(0, width-lipgloss.Width(s))) + s
 }
 
-// draw returns the whole screen as text. It has s.height lines, none of which is wider than s.width.
-func (s *screen) draw() string {
+// render returns the whole screen as text. It has s.height lines, none of which is wider than s.width.
+func (s *screen) render() string {
 	if s.width <= 0 || s.height <= 0 {
 		return ""
 	}
@@ -79,7 +79,7 @@ func (s *screen) draw() string {
 	case s.now == nil:
 		lines = append(lines, fit([]string{"", "  loading …"}, body)...)
 	default:
-		lines = append(lines, s.panels(s.width, body)...)
+		lines = append(lines, s.mainPageLines(s.width, body)...)
 	}
 	lines = fit(append(lines[:min(len(lines), s.height-1)], foot), s.height)
 	for i := range lines {
@@ -117,7 +117,7 @@ func (s *screen) heading() []string {
 		title += "  " + warnStyle.paint("PAUSED")
 	}
 	n := s.now
-	words := []string{title, fmt.Sprintf("height %d %s", n.Height, cmdutil.Short(n.Tip)), n.describeAgreement()}
+	words := []string{title, fmt.Sprintf("height %d %s", n.Height, cmdutil.Short(n.Tip)), n.describeTipAgreement()}
 	if n.FinalHeight != nil {
 		words = slices.Insert(words, 2, fmt.Sprintf("final %d", *n.FinalHeight))
 	}
@@ -125,7 +125,7 @@ func (s *screen) heading() []string {
 		words = append(words, warnStyle.paint(fmt.Sprintf("syncing to %d", n.Headers)))
 	}
 	words = append(words, fmt.Sprintf("%d waiting", n.Waiting), n.At.Format(time.TimeOnly), n.Network)
-	lines := []string{spread(words, s.width), spread(n.chainStats(), s.width)}
+	lines := []string{spread(words, s.width), spread(n.formatChainStats(), s.width)}
 	for _, sentence := range n.Told[:min(len(n.Told), maxTold)] {
 		lines = append(lines, warnStyle.paint(sentence))
 	}
@@ -168,8 +168,8 @@ func fitting(list string, width int) string {
 	return list
 }
 
-// describeAgreement says how many nodes have the same tip as the queried node.
-func (n *scene) describeAgreement() string {
+// describeTipAgreement says how many nodes have the same tip as the queried node.
+func (n *scene) describeTipAgreement() string {
 	with := 0
 	for i := range n.Nodes {
 		if n.Tree.tipPosition(n.Nodes[i].Tip).Word == same {
@@ -183,9 +183,9 @@ func (n *scene) describeAgreement() string {
 	return warnStyle.paint(words)
 }
 
-// chainStats returns the statistics of the chain: the hash rate, the difficulty, the block interval and the
+// formatChainStats returns the statistics of the chain: the hash rate, the difficulty, the block interval and the
 // reorganisations.
-func (n *scene) chainStats() []string {
+func (n *scene) formatChainStats() []string {
 	words := []string{
 		fmt.Sprintf("%s, %s here", cmdutil.FormatHashRate(uint64(max(0, n.NetRate))), cmdutil.FormatHashRate(n.Hashrate)),
 		fmt.Sprintf("difficulty %.3g", n.Difficulty),
@@ -230,7 +230,7 @@ func (s *screen) footer() string {
 	case s.page != mainPage:
 		keys = "↑↓ scroll  esc back  space pause  q quit"
 	case s.pay != nil:
-		keys = "p pay  c " + s.cutOrHeal() + "  ↑↓ scroll  tab panel  enter details  ? help  q quit"
+		keys = "p pay  c " + s.partitionToggleEvent() + "  ↑↓ scroll  tab panel  enter details  ? help  q quit"
 	}
 	if s.note != "" {
 		return strongStyle.paint(s.note) + "  " + faintStyle.paint(keys)
@@ -252,16 +252,16 @@ const (
 	leastRows  = 3   // minimum height of a panel, including its heading
 )
 
-// panels returns the lines of the main page, which consists of panels.
-func (s *screen) panels(width, height int) []string {
+// mainPageLines returns the lines of the main page, which consists of panels.
+func (s *screen) mainPageLines(width, height int) []string {
 	if width < twoColumns {
 		return stack([]panel{
-			s.matrixPanel(width), s.nodesPanel(width), s.forksPanel(width), s.logPanel(width),
+			s.depthMatrixPanel(width), s.nodesPanel(width), s.forksPanel(width), s.eventLogPanel(width),
 		}, height)
 	}
 	half := (width - 3) / 2
-	leftSide := fit(stack([]panel{s.matrixPanel(half), s.nodesPanel(half)}, height), height)
-	rightSide := stack([]panel{s.forksPanel(width - 3 - half), s.logPanel(width - 3 - half)}, height)
+	leftSide := fit(stack([]panel{s.depthMatrixPanel(half), s.nodesPanel(half)}, height), height)
+	rightSide := stack([]panel{s.forksPanel(width - 3 - half), s.eventLogPanel(width - 3 - half)}, height)
 	for i, line := range leftSide {
 		leftSide[i] = left(line, half) + faintStyle.paint(" │ ") + rightSide[i]
 	}
@@ -279,7 +279,7 @@ func stack(list []panel, height int) (lines []string) {
 		if i > 0 {
 			lines = append(lines, make([]string, gap)...)
 		}
-		lines = append(lines, p.view(rooms[i])...)
+		lines = append(lines, p.visibleLines(rooms[i])...)
 	}
 	return fit(lines, height)
 }
@@ -310,8 +310,8 @@ func share(list []panel, height int) []int {
 	return rooms
 }
 
-// view returns the visible lines of a panel with the given height.
-func (p *panel) view(height int) []string {
+// visibleLines returns the visible lines of a panel with the given height.
+func (p *panel) visibleLines(height int) []string {
 	if height <= 0 || len(p.rows) == 0 {
 		return nil
 	}

@@ -44,7 +44,7 @@ var eventDepths = []int{query.SettledDepth, query.SettledDepth / 2, 1}
 func (t *depthLog) record(tx *sceneTx, at time.Time) (depth int, is bool) {
 	had := t.Reached
 	for d := 1; d <= query.SettledDepth; d++ {
-		if t.Reached[d] != nil && !tx.depthHere().Reaches(int64(d)) {
+		if t.Reached[d] != nil && !tx.depthOnQueriedNode().Reaches(int64(d)) {
 			t.Reached[d] = nil // a reorganisation has undone this confirmation
 		}
 		if t.Reached[d] == nil && converge.Agreed(tx.Depths, int64(d), converge.All).Yes {
@@ -75,7 +75,7 @@ func eventsBetween(before, after *scene) (list []event) {
 		now := &after.Txs[i]
 		was := find(before.Txs, now.ID)
 		if was == nil {
-			if now.depthHere().Known {
+			if now.depthOnQueriedNode().Known {
 				add(plainStyle, "tx %s: %s", cmdutil.Short(now.ID), firstWords(now))
 			}
 			continue
@@ -96,7 +96,7 @@ func tipNews(before, after *scene, add adder) {
 	if before.Tip == after.Tip {
 		return
 	}
-	fork, undone, came, ok := after.Tree.fork(before.Tip, after.Tip)
+	fork, undone, came, ok := after.Tree.findCommonAncestor(before.Tip, after.Tip)
 	switch {
 	case !ok:
 		add(warnStyle, "the tip changed to %s at height %d", cmdutil.Short(after.Tip), after.Height)
@@ -157,7 +157,7 @@ func find(txs []sceneTx, id chain.Hash) *sceneTx {
 }
 
 func firstWords(tx *sceneTx) string {
-	switch d := tx.depthHere(); {
+	switch d := tx.depthOnQueriedNode(); {
 	case d.N == converge.Off:
 		return excludedWords(tx)
 	case d.N == 0:
@@ -177,7 +177,7 @@ func excludedWords(tx *sceneTx) string {
 }
 
 func txNews(after *scene, was, now *sceneTx, add adder) {
-	a, b := was.depthHere(), now.depthHere()
+	a, b := was.depthOnQueriedNode(), now.depthOnQueriedNode()
 	switch {
 	case a == b || !b.Known:
 	case b.N == converge.Off:

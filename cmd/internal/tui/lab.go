@@ -80,7 +80,7 @@ func (l *labSource) next(ctx context.Context, also []chain.Hash) (*scene, error)
 		l.rules = rules
 	}
 	s := &scene{Tip: views[first].Tip, Height: views[first].Height}
-	if err := s.loadStats(ctx, node, l.rules); err != nil {
+	if err := s.fetchChainStats(ctx, node, l.rules); err != nil {
 		return nil, err
 	}
 	hashes := s.Expected * float64(s.Hashrate) // average number of hashes that it takes to find a block
@@ -99,11 +99,11 @@ func (l *labSource) next(ctx context.Context, also []chain.Hash) (*scene, error)
 		s.Expected = hashes / float64(s.Hashrate)
 	}
 	var err error
-	if s.Tree, err = l.tree.read(ctx, node, tips); err != nil {
+	if s.Tree, err = l.tree.fetchForkTree(ctx, node, tips); err != nil {
 		return nil, err
 	}
 	s.adoptTreeTip(first)
-	s.Txs = l.txs(ctx, views, also)
+	s.Txs = l.fetchTxDepths(ctx, views, also)
 	s.Told, _ = l.v.Lab.Told(ctx) // ignore the error, because if the lab has ended, the next poll reports it
 	s.FinalityNote = strings.Join(labview.FinalityNotes(views), ". ")
 	s.Halted = slices.ContainsFunc(views, func(n labview.Node) bool { return n.Halted })
@@ -147,9 +147,9 @@ func labNode(n *labview.Node) sceneNode {
 	return s
 }
 
-// txs returns the transactions to show, each with its depth on every node. It selects them from the mempools of all
+// fetchTxDepths returns the transactions to show, each with its depth on every node. It selects them from the mempools of all
 // nodes, and adds those that the caller requests.
-func (l *labSource) txs(ctx context.Context, views []labview.Node, also []chain.Hash) (list []sceneTx) {
+func (l *labSource) fetchTxDepths(ctx context.Context, views []labview.Node, also []chain.Hash) (list []sceneTx) {
 	waiting := make([][]chain.Hash, len(views))
 	l.v.Each(ctx, func(ctx context.Context, i int) {
 		if views[i].Trouble == "" {
@@ -157,10 +157,10 @@ func (l *labSource) txs(ctx context.Context, views []labview.Node, also []chain.
 			waiting[i], _ = cmdutil.Call[[]chain.Hash](ctx, l.v.Clients[i], "getrawmempool")
 		}
 	})
-	for _, id := range l.pool.follow(slices.Concat(waiting...), also) {
+	for _, id := range l.pool.addTxs(slices.Concat(waiting...), also) {
 		list = append(list, labDepths(ctx, l.v, views, id))
 	}
-	return l.pool.update(list)
+	return l.pool.replaceAndOrder(list)
 }
 
 // labDepths asks each node how deep a payment is buried there. It skips nodes that did not answer the last poll. On a
@@ -183,7 +183,7 @@ func labDepths(ctx context.Context, v *labview.Poller, views []labview.Node, id 
 	for i, k := range known {
 		tx.Facts.Nodes = append(tx.Facts.Nodes, verdict.Node{Row: tx.Depths[i]})
 		if k != nil {
-			tx.addLabAnswer(i, k)
+			tx.addNodeKnowledge(i, k)
 		}
 		tx.Facts.Halted = tx.Facts.Halted || views[i].Halted
 	}
@@ -193,9 +193,9 @@ func labDepths(ctx context.Context, v *labview.Poller, views []labview.Node, id 
 	return tx
 }
 
-// addLabAnswer adds what the node with the given index knows. The verdict is that of the first node, but proof against
+// addNodeKnowledge adds what the node with the given index knows. The verdict is that of the first node, but proof against
 // the validators counts from any node.
-func (tx *sceneTx) addLabAnswer(i int, k *cmdutil.Knowledge) {
+func (tx *sceneTx) addNodeKnowledge(i int, k *cmdutil.Knowledge) {
 	if i == 0 {
 		tx.Facts.Basis = k.Facts.Basis
 	}

@@ -75,7 +75,7 @@ func TestLabScreenCombinesDataFromAllNodes(t *testing.T) {
 		t.Errorf("%q, %q", s.Nodes[0].Note, note)
 	}
 	for i, want := range []converge.Depth{{N: 3, Known: true}, {Known: true}, {}} {
-		if d, fresh := s.Txs[1].depthOn(s.Nodes[i].Key); d != want || fresh != (i < 2) {
+		if d, fresh := s.Txs[1].depthOnNode(s.Nodes[i].Key); d != want || fresh != (i < 2) {
 			t.Errorf("node%d: depth %v, want %v", i+1, d, want)
 		}
 	}
@@ -85,8 +85,8 @@ func TestLabScreenCombinesDataFromAllNodes(t *testing.T) {
 		t.Error("no error although no node answers")
 	}
 	look := &screen{title: "lab", width: 80, height: 24}
-	look.show(s)
-	look.show(newScene(time.Second, tree, "a4 b3"))
+	look.setSceneAndLogChanges(s)
+	look.setSceneAndLogChanges(newScene(time.Second, tree, "a4 b3"))
 	checkFits(t, look)
 }
 
@@ -108,7 +108,7 @@ func TestDepthIsZeroOnLabNodeThatNeverSawPayment(t *testing.T) {
 	sender.AnswerDepths("3")
 	cutOff.AnswerDepths("never seen")
 	tx := labDepths(t.Context(), fakeLab(t, sender, cutOff), []labview.Node{{Name: "node1"}, {Name: "node2"}}, cmdtest.ID("tx"))
-	if d, fresh := tx.depthOn("node2"); d != (converge.Depth{Known: true}) || !fresh {
+	if d, fresh := tx.depthOnNode("node2"); d != (converge.Depth{Known: true}) || !fresh {
 		t.Errorf("depth %v, fresh %v; want 0", d, fresh)
 	}
 }

@@ -15,7 +15,7 @@ func TestScreenIsASCIIInLegacyLocale(t *testing.T) {
 		if i := strings.IndexFunc(got, func(r rune) bool { return r > unicode.MaxASCII }); i >= 0 {
 			t.Errorf("page %d: add %.1q to cmdutil's asciiSymbols", s.page, got[i:])
 		}
-		if utf8.RuneCountInString(got) != utf8.RuneCountInString(s.draw()) {
+		if utf8.RuneCountInString(got) != utf8.RuneCountInString(s.render()) {
 			t.Errorf("page %d has changed its width", s.page)
 		}
 	}

@@ -56,7 +56,7 @@ func TestScreenKeyDisconnectsSelectedNode(t *testing.T) {
 			now.Nodes[i].Name, now.Nodes[i].Key = name, name
 		}
 		now.Nodes[2].Away = away
-		s.show(now)
+		s.setSceneAndLogChanges(now)
 	}
 	look("")
 	if press(s, "c") != nil {
@@ -64,16 +64,16 @@ func TestScreenKeyDisconnectsSelectedNode(t *testing.T) {
 	}
 	s.do = func(event string) tea.Msg { events = append(events, event); return didMsg{} }
 	s.pay = func() tea.Msg { return nil }
-	if text := stripColours(s.draw()); !strings.Contains(text, "› node1") || !strings.Contains(text, "c cut node1") {
+	if text := stripColours(s.render()); !strings.Contains(text, "› node1") || !strings.Contains(text, "c cut node1") {
 		t.Errorf("nothing tells whom the key cuts off:\n%s", text)
 	}
 	press(s, "3", "c")()
 	look(labview.CutOff)
-	if text := stripColours(s.draw()); !strings.Contains(text, "› node3") || !strings.Contains(text, "node3 is cut off") ||
+	if text := stripColours(s.render()); !strings.Contains(text, "› node3") || !strings.Contains(text, "node3 is cut off") ||
 		!strings.Contains(text, "c heal") {
 		t.Errorf("the screen does not show the cut:\n%s", text)
 	}
-	if !strings.Contains(s.draw(), faintStyle.paint(left("node3", 11))) {
+	if !strings.Contains(s.render(), faintStyle.paint(left("node3", 11))) {
 		t.Error("the cut node is not grey")
 	}
 	press(s, "c")()
@@ -81,7 +81,7 @@ func TestScreenKeyDisconnectsSelectedNode(t *testing.T) {
 	if got := strings.Join(events, ", "); got != "cut node3, heal" {
 		t.Errorf("the lab was told %q", got)
 	}
-	if text := stripColours(s.draw()); !strings.Contains(text, "node3 is connected again") {
+	if text := stripColours(s.render()); !strings.Contains(text, "node3 is connected again") {
 		t.Errorf("the heal is not told:\n%s", text)
 	}
 }

@@ -14,7 +14,7 @@ import (
 // pageLines returns the lines of the current page. It must not be called for the main page, which consists of panels.
 func (s *screen) pageLines() []string {
 	if s.page == txPage {
-		return s.txLines()
+		return s.txDetailLines()
 	}
 	help := strings.TrimSpace(helpText)
 	if s.link != "" {
@@ -58,8 +58,8 @@ THE FORKS
   blocks below it.
 `
 
-// txLines returns the lines of the page that shows the details of the selected transaction.
-func (s *screen) txLines() []string {
+// txDetailLines returns the lines of the page that shows the details of the selected transaction.
+func (s *screen) txDetailLines() []string {
 	tx := s.selectedTx()
 	if tx == nil {
 		return []string{"no transaction is selected"}
@@ -74,12 +74,12 @@ func (s *screen) txLines() []string {
 		lines = append(lines, "  by "+tx.Conflict.String())
 	}
 	lines = append(append(lines, s.riskLines(tx)...), "")
-	lines = append(lines, s.whereLines(tx)...)
-	return append(append(lines, ""), s.whenLines(tx)...)
+	lines = append(lines, s.depthPerNodeLines(tx)...)
+	return append(append(lines, ""), s.timeToDepthLines(tx)...)
 }
 
 func (s *screen) riskLines(tx *sceneTx) []string {
-	d, v := tx.depthHere(), tx.verdict()
+	d, v := tx.depthOnQueriedNode(), tx.verdict()
 	switch {
 	case v.Outcome == verdict.Final:
 		return s.wrap("  ", query.FinalNote)
@@ -98,14 +98,14 @@ func (s *screen) riskLines(tx *sceneTx) []string {
 	return append(lines, s.wrap("  ", query.PlainAttack)...)
 }
 
-// whereLines lists, for each node, the transaction's depth and the block that contains the transaction.
-func (s *screen) whereLines(tx *sceneTx) []string {
+// depthPerNodeLines lists, for each node, the transaction's depth and the block that contains the transaction.
+func (s *screen) depthPerNodeLines(tx *sceneTx) []string {
 	const name, depth, at = 11, 7, 24
 	v := tx.verdict()
 	lines := []string{strongStyle.paint("  " + left("NODE", name) + right("DEPTH", depth) + "  " + left("IN BLOCK", at) + "NODE'S TIP")}
 	for i := range s.now.Nodes {
 		n := &s.now.Nodes[i]
-		d, fresh := tx.depthOn(s.now.depthKey(n))
+		d, fresh := tx.depthOnNode(s.now.nodeKeyForDepths(n))
 		block := "–"
 		if d.Reaches(1) && n.Tip != nil {
 			block = fmt.Sprint(int64(n.Height) - d.N + 1)
@@ -123,8 +123,8 @@ func (s *screen) whereLines(tx *sceneTx) []string {
 	return lines
 }
 
-// whenLines lists how long it took until the transaction had reached each depth on all nodes.
-func (s *screen) whenLines(tx *sceneTx) []string {
+// timeToDepthLines lists how long it took until the transaction had reached each depth on all nodes.
+func (s *screen) timeToDepthLines(tx *sceneTx) []string {
 	t := s.tracks[tx.ID]
 	if t == nil {
 		return nil

@@ -65,7 +65,7 @@ type grid struct {
 	shares   []float64 // possible attackers, each given by the share of all work; a column shows the risk for each of them
 }
 
-func (s *screen) grid(width int) grid {
+func (s *screen) layOutDepthColumns(width int) grid {
 	n := len(s.now.Nodes)
 	room := max(1, (width-gutter-idWidth-minWidth-riskWidth)/depthWidth)
 	if n <= room {
@@ -92,9 +92,9 @@ func columnName(i int, n *sceneNode) string {
 	return "…" + string(name[len(name)-depthWidth+2:])
 }
 
-// matrixPanel returns the panel that shows the depth of each transaction on each node.
-func (s *screen) matrixPanel(width int) panel {
-	g := s.grid(width)
+// depthMatrixPanel returns the panel that shows the depth of each transaction on each node.
+func (s *screen) depthMatrixPanel(width int) panel {
+	g := s.layOutDepthColumns(width)
 	var head strings.Builder
 	head.WriteString(left("TX", idWidth))
 	for i := g.from; i < g.to; i++ {
@@ -109,7 +109,7 @@ func (s *screen) matrixPanel(width int) panel {
 	}
 	p := panel{rows: []string{s.panelHeading(matrixPanel, head.String())}, picked: s.cursor + 1}
 	for i := range s.now.Txs {
-		p.rows = append(p.rows, s.matrixRow(i, g))
+		p.rows = append(p.rows, s.formatTxDepthRow(i, g))
 	}
 	if len(s.now.Txs) == 0 {
 		how := "make one with `cairn send`"
@@ -121,7 +121,7 @@ func (s *screen) matrixPanel(width int) panel {
 	return p
 }
 
-func (s *screen) matrixRow(row int, g grid) string {
+func (s *screen) formatTxDepthRow(row int, g grid) string {
 	tx := &s.now.Txs[row]
 	v := tx.verdict()
 	var b strings.Builder
@@ -133,7 +133,7 @@ func (s *screen) matrixRow(row int, g grid) string {
 		return b.String() + warnStyle.paint("  the node does not know it: check the id and the network")
 	}
 	for i := g.from; i < g.to; i++ {
-		d, fresh := tx.depthOn(s.now.depthKey(&s.now.Nodes[i]))
+		d, fresh := tx.depthOnNode(s.now.nodeKeyForDepths(&s.now.Nodes[i]))
 		if slices.Contains(tx.FinalOn, s.now.Nodes[i].Key) {
 			b.WriteString(goodStyle.paint(right(string(finalGlyph)+" "+d.String(), depthWidth)))
 			continue
@@ -141,11 +141,11 @@ func (s *screen) matrixRow(row int, g grid) string {
 		cell(d, fresh, depthWidth)
 	}
 	if g.others {
-		cell(s.leastElsewhere(tx, g), true, depthWidth)
+		cell(s.minDepthOnHiddenNodes(tx, g), true, depthWidth)
 	}
 	cell(converge.Summarize(tx.Depths).All, true, minWidth)
 	for _, q := range g.shares {
-		b.WriteString(right(query.FormatRisk(v, tx.depthHere(), q), riskWidth))
+		b.WriteString(right(query.FormatRisk(v, tx.depthOnQueriedNode(), q), riskWidth))
 	}
 	return b.String()
 }
@@ -157,12 +157,12 @@ func pointer(is bool) string {
 	return "  "
 }
 
-// leastElsewhere returns the transaction's lowest depth on those nodes that do not have their own columns.
-func (s *screen) leastElsewhere(tx *sceneTx, g grid) converge.Depth {
+// minDepthOnHiddenNodes returns the transaction's lowest depth on those nodes that do not have their own columns.
+func (s *screen) minDepthOnHiddenNodes(tx *sceneTx, g grid) converge.Depth {
 	var rows []converge.Row
 	for i, n := range s.now.Nodes {
 		if i < g.from || i >= g.to {
-			d, fresh := tx.depthOn(s.now.depthKey(&n))
+			d, fresh := tx.depthOnNode(s.now.nodeKeyForDepths(&n))
 			rows = append(rows, converge.Row{Name: n.Key, Fresh: fresh, Depth: d})
 		}
 	}
@@ -217,8 +217,8 @@ func (t tipPosition) style() style {
 	return faintStyle
 }
 
-// logPanel returns the panel that lists the events, newest first.
-func (s *screen) logPanel(width int) panel {
+// eventLogPanel returns the panel that lists the events, newest first.
+func (s *screen) eventLogPanel(width int) panel {
 	p := panel{rows: []string{s.panelHeading(eventsPanel, "EVENTS")}, scroll: s.scroll[eventsPanel], greedy: true}
 	for _, e := range s.events {
 		p.rows = append(p.rows, "  "+faintStyle.paint(e.At.Format(time.TimeOnly))+"  "+e.Tone.paint(cut(e.Text, width-len("  15:04:05  "))))
@@ -242,7 +242,7 @@ func (s *screen) forksPanel(width int) panel {
 	labels := 0
 	for _, b := range branches {
 		drawing.to = max(drawing.to, drawing.tree.Blocks[b.Blocks[len(b.Blocks)-1]].Height)
-		labels = max(labels, 1+lipgloss.Width(drawing.label(b)))
+		labels = max(labels, 1+lipgloss.Width(drawing.branchLabel(b)))
 	}
 	blocks := uint64(max(1, (width-gutter-min(labels, labelWidth, width/2))/blockWidth))
 	drawing.from = drawing.to + 1 - min(drawing.to+1, blocks)
@@ -250,7 +250,7 @@ func (s *screen) forksPanel(width int) panel {
 		if last := b.Blocks[len(b.Blocks)-1]; i > 0 && drawing.tree.Blocks[last].Height < drawing.from {
 			continue // the branch is too old to be shown
 		}
-		drawing.add(i, b)
+		drawing.drawBranch(i, b)
 	}
 	head := fmt.Sprintf("FORKS of blocks %d to %d", drawing.from, drawing.to)
 	return panel{rows: append([]string{strongStyle.paint("  " + head)}, drawing.lines()...)}
@@ -284,8 +284,8 @@ type canvasRow struct {
 	tone  style
 }
 
-// add draws the branch with the given index in a new row at the bottom.
-func (c *canvas) add(of int, b branch) {
+// drawBranch draws the branch with the given index in a new row at the bottom.
+func (c *canvas) drawBranch(of int, b branch) {
 	if c.rowOf == nil {
 		c.rowOf = map[int]int{}
 	}
@@ -296,8 +296,8 @@ func (c *canvas) add(of int, b branch) {
 		if height < c.from {
 			continue
 		}
-		at := c.column(height)
-		row.cells[at] = c.glyph(id, b)
+		at := c.columnOfHeight(height)
+		row.cells[at] = c.blockGlyph(id, b)
 		if of == 0 && c.final.IsFinal(height) {
 			row.cells[at] = finalGlyph
 		}
@@ -306,14 +306,14 @@ func (c *canvas) add(of int, b branch) {
 			c.drawEdge(&row, at)
 		}
 	}
-	row.label = c.label(b)
+	row.label = c.branchLabel(b)
 	c.rows = append(c.rows, row)
 	if b.On >= 0 {
 		c.drawForkLine(b)
 	}
 }
 
-func (c *canvas) column(height uint64) int { return int(height-c.from) * blockWidth }
+func (c *canvas) columnOfHeight(height uint64) int { return int(height-c.from) * blockWidth }
 
 // drawEdge draws the line between a block and its parent, given the column of the block.
 func (c *canvas) drawEdge(row *canvasRow, at int) {
@@ -322,7 +322,7 @@ func (c *canvas) drawEdge(row *canvasRow, at int) {
 	}
 }
 
-func (c *canvas) glyph(id chain.Hash, b branch) rune {
+func (c *canvas) blockGlyph(id chain.Hash, b branch) rune {
 	switch {
 	case b.Status == "invalid":
 		return '×'
@@ -349,7 +349,7 @@ func (c *canvas) drawForkLine(b branch) {
 	if first <= c.from || !drawn {
 		return // the block at which the branch forks is not shown
 	}
-	x, last := c.column(first-1)+1, len(c.rows)-1
+	x, last := c.columnOfHeight(first-1)+1, len(c.rows)-1
 	c.rows[last].cells[x] = '╰'
 	for i := on + 1; i < last; i++ {
 		c.rows[i].cells[x] = crossing[c.rows[i].cells[x]]
@@ -365,9 +365,9 @@ var (
 	parting  = map[rune]rune{' ': '╮', '╮': '╮', '─': '┬', '┬': '┬', '│': '┤', '┤': '┤', '╰': '╰', '├': '├', '┼': '┼'}
 )
 
-// label returns the text to the right of a branch. It contains the id of the last block, and the names of the nodes
+// branchLabel returns the text to the right of a branch. It contains the id of the last block, and the names of the nodes
 // whose tips are on this branch.
-func (c *canvas) label(b branch) string {
+func (c *canvas) branchLabel(b branch) string {
 	words := cmdutil.Short(b.Blocks[len(b.Blocks)-1])
 	if b.Status == "invalid" || b.Status == "headers-only" {
 		words += " " + b.Status

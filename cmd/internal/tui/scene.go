@@ -39,8 +39,8 @@ type scene struct {
 	rpc.FinalityInfo          // finality on the queried node; in a lab, the note covers all nodes
 }
 
-// facts returns the input of the verdict on each transaction, or nil if the scene is nil.
-func (s *scene) facts() (list []verdict.Facts) {
+// txVerdictFacts returns the input of the verdict on each transaction, or nil if the scene is nil.
+func (s *scene) txVerdictFacts() (list []verdict.Facts) {
 	if s == nil {
 		return nil
 	}
@@ -62,9 +62,9 @@ type sceneNode struct {
 	Via    string // for a guest of a lab, the name of its only peer
 }
 
-// depthKey returns the key under which sceneTx.Depths has the depths of a node. A guest answers no queries, but has its
+// nodeKeyForDepths returns the key under which sceneTx.Depths has the depths of a node. A guest answers no queries, but has its
 // peer's depths while both follow the same tip.
-func (s *scene) depthKey(n *sceneNode) string {
+func (s *scene) nodeKeyForDepths(n *sceneNode) string {
 	sameTip := func(peer sceneNode) bool { return peer.Name == n.Via && peer.Tip != nil && *peer.Tip == *n.Tip }
 	if n.Via != "" && slices.ContainsFunc(s.Nodes, sameTip) {
 		return n.Via
@@ -87,8 +87,8 @@ type sceneTx struct {
 // verdict returns the verdict that the screen shows.
 func (tx *sceneTx) verdict() verdict.Verdict { return verdict.Of(tx.Facts, verdict.Usual) }
 
-// depthOn returns the transaction's depth on the node with the given key, and whether this depth is up to date.
-func (tx *sceneTx) depthOn(key string) (d converge.Depth, fresh bool) {
+// depthOnNode returns the transaction's depth on the node with the given key, and whether this depth is up to date.
+func (tx *sceneTx) depthOnNode(key string) (d converge.Depth, fresh bool) {
 	for _, r := range tx.Depths {
 		if r.Name == key {
 			return r.Depth, r.Fresh
@@ -97,8 +97,8 @@ func (tx *sceneTx) depthOn(key string) (d converge.Depth, fresh bool) {
 	return d, true
 }
 
-// depthHere returns the transaction's depth on the queried node.
-func (tx *sceneTx) depthHere() converge.Depth {
+// depthOnQueriedNode returns the transaction's depth on the queried node.
+func (tx *sceneTx) depthOnQueriedNode() converge.Depth {
 	if len(tx.Depths) == 0 {
 		return converge.Depth{}
 	}
@@ -107,7 +107,7 @@ func (tx *sceneTx) depthHere() converge.Depth {
 
 // settled reports whether the transaction's state will probably not change any more.
 func (tx *sceneTx) settled() bool {
-	return tx.verdict().Outcome != verdict.NotYet || tx.depthHere().N == converge.Off
+	return tx.verdict().Outcome != verdict.NotYet || tx.depthOnQueriedNode().N == converge.Off
 }
 
 // sceneSource provides the data for the live screen. Each call of the method next polls the nodes once. next selects
@@ -130,14 +130,14 @@ type nodeSource struct {
 }
 
 func (l *nodeSource) next(ctx context.Context, also []chain.Hash) (*scene, error) {
-	s, err := l.tryPoll(ctx, also)
+	s, err := l.dialAndFetchScene(ctx, also)
 	if err != nil {
 		l.node = nil
 	}
 	return s, err
 }
 
-func (l *nodeSource) tryPoll(ctx context.Context, also []chain.Hash) (s *scene, err error) {
+func (l *nodeSource) dialAndFetchScene(ctx context.Context, also []chain.Hash) (s *scene, err error) {
 	if l.node == nil {
 		if l.node, err = l.dial(); err != nil {
 			return nil, err
@@ -155,7 +155,7 @@ func (l *nodeSource) tryPoll(ctx context.Context, also []chain.Hash) (s *scene, 
 	}
 	s = &scene{Tip: tips.ID, Height: tips.Self.Height, Nodes: sceneNodes(&tips.Agreement)}
 	s.Missing = query.MissingNote(&tips.Agreement, l.dismiss)
-	if err := s.loadStats(ctx, l.node, l.rules); err != nil {
+	if err := s.fetchChainStats(ctx, l.node, l.rules); err != nil {
 		return nil, err
 	}
 	var claimed []claim
@@ -164,11 +164,11 @@ func (l *nodeSource) tryPoll(ctx context.Context, also []chain.Hash) (s *scene, 
 			claimed = append(claimed, claim{*n.Tip, l.node})
 		}
 	}
-	if s.Tree, err = l.tree.read(ctx, l.node, claimed); err != nil {
+	if s.Tree, err = l.tree.fetchForkTree(ctx, l.node, claimed); err != nil {
 		return nil, err
 	}
 	s.adoptTreeTip(0)
-	s.Txs, err = l.txs(ctx, s, also)
+	s.Txs, err = l.fetchTxDepths(ctx, s, also)
 	s.At = time.Now()
 	return s, err
 }
@@ -200,8 +200,8 @@ func (s *scene) adoptTreeTip(node int) {
 	s.Nodes[node].Tip, s.Nodes[node].Height = &s.Tree.Best, best.Height
 }
 
-// loadStats requests the statistics that the screen shows, such as the hash rate and the difficulty.
-func (s *scene) loadStats(ctx context.Context, node *rpc.Client, rules *chain.Params) error {
+// fetchChainStats requests the statistics that the screen shows, such as the hash rate and the difficulty.
+func (s *scene) fetchChainStats(ctx context.Context, node *rpc.Client, rules *chain.Params) error {
 	mining, err := cmdutil.Call[rpc.MiningInfo](ctx, node, "getmininginfo")
 	if err != nil {
 		return err
@@ -242,13 +242,13 @@ func sceneOf(o rpc.Opinion, names cmdutil.PeerNames) sceneNode {
 	return n
 }
 
-// txs selects the transactions to show, and requests their depths.
-func (l *nodeSource) txs(ctx context.Context, s *scene, also []chain.Hash) (list []sceneTx, err error) {
+// fetchTxDepths selects the transactions to show, and requests their depths.
+func (l *nodeSource) fetchTxDepths(ctx context.Context, s *scene, also []chain.Hash) (list []sceneTx, err error) {
 	waiting, err := cmdutil.Call[[]chain.Hash](ctx, l.node, "getrawmempool")
 	if err != nil {
 		return nil, err
 	}
-	for _, id := range l.pool.follow(waiting, also) {
+	for _, id := range l.pool.addTxs(waiting, also) {
 		tx, err := txThrough(ctx, l.node, id)
 		switch {
 		case err != nil && !cmdutil.IsNotFound(err):
@@ -259,7 +259,7 @@ func (l *nodeSource) txs(ctx context.Context, s *scene, also []chain.Hash) (list
 			list = append(list, *tx)
 		}
 	}
-	return l.pool.update(list), nil
+	return l.pool.replaceAndOrder(list), nil
 }
 
 // unknownRows returns the depths of a transaction that the queried node does not know. They are unknown on all nodes.
@@ -290,9 +290,9 @@ type txSelection struct {
 	settled map[chain.Hash]bool
 }
 
-// follow adds transactions to the selection, and returns the whole selection. It first adds those that the caller
+// addTxs adds transactions to the selection, and returns the whole selection. It first adds those that the caller
 // requests, and then the unconfirmed ones. If there are too many, the oldest settled transaction is removed.
-func (f *txSelection) follow(waiting, also []chain.Hash) []chain.Hash {
+func (f *txSelection) addTxs(waiting, also []chain.Hash) []chain.Hash {
 	if f.named {
 		waiting = nil
 	}
@@ -300,7 +300,7 @@ func (f *txSelection) follow(waiting, also []chain.Hash) []chain.Hash {
 		if slices.Contains(f.ids, id) {
 			continue
 		}
-		if len(f.ids) >= maxShown && !f.makeRoom() {
+		if len(f.ids) >= maxShown && !f.dropOldestSettled() {
 			break
 		}
 		f.ids = append(f.ids, id)
@@ -308,7 +308,7 @@ func (f *txSelection) follow(waiting, also []chain.Hash) []chain.Hash {
 	return f.ids
 }
 
-func (f *txSelection) makeRoom() bool {
+func (f *txSelection) dropOldestSettled() bool {
 	i := slices.IndexFunc(f.ids, func(id chain.Hash) bool { return f.settled[id] })
 	if i < 0 {
 		return false
@@ -317,9 +317,9 @@ func (f *txSelection) makeRoom() bool {
 	return true
 }
 
-// update replaces the selection with txs, so that transactions that no node knows any more are removed. It returns
+// replaceAndOrder replaces the selection with txs, so that transactions that no node knows any more are removed. It returns
 // txs in the order in which the screen shows them: newest first, unless the user has specified the transactions.
-func (f *txSelection) update(txs []sceneTx) []sceneTx {
+func (f *txSelection) replaceAndOrder(txs []sceneTx) []sceneTx {
 	f.settled = map[chain.Hash]bool{}
 	f.ids = nil
 	for i := range txs {

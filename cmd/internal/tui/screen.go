@@ -122,13 +122,13 @@ func (s *screen) Update(msg tea.Msg) (tea.Model, tea.Cmd) {
 	case tea.WindowSizeMsg:
 		s.width, s.height = m.Width, m.Height
 	case lookedMsg:
-		return s, s.handlePoll(m)
+		return s, s.handlePollResult(m)
 	case tickMsg:
 		if int(m) == s.ticket && !s.paused {
 			return s, s.pollNow()
 		}
 	case paidMsg:
-		s.handlePayment(m)
+		s.handlePaymentResult(m)
 	case didMsg:
 		s.note = ""
 		if m.err != nil {
@@ -141,15 +141,15 @@ func (s *screen) Update(msg tea.Msg) (tea.Model, tea.Cmd) {
 	return s, nil
 }
 
-// handlePoll handles the result of a poll, and schedules the next one.
-func (s *screen) handlePoll(m lookedMsg) tea.Cmd {
+// handlePollResult handles the result of a poll, and schedules the next one.
+func (s *screen) handlePollResult(m lookedMsg) tea.Cmd {
 	s.looking, s.lookTime = false, m.took
 	if m.err != nil {
-		s.fail(m)
+		s.handlePollError(m)
 	} else {
-		s.show(m.scene)
+		s.setSceneAndLogChanges(m.scene)
 	}
-	if s.until.check(m.scene.facts(), m.err) {
+	if s.until.recordPollAndCheckDone(m.scene.txVerdictFacts(), m.err) {
 		return tea.Quit
 	}
 	if s.paused {
@@ -158,8 +158,8 @@ func (s *screen) handlePoll(m lookedMsg) tea.Cmd {
 	return s.schedulePoll()
 }
 
-// fail handles a failed poll. The screen continues to show the previous scene.
-func (s *screen) fail(m lookedMsg) {
+// handlePollError handles a failed poll. The screen continues to show the previous scene.
+func (s *screen) handlePollError(m lookedMsg) {
 	if s.lastError == "" {
 		s.since = m.at
 		s.logEvents(event{m.at, badStyle, "the node does not answer"})
@@ -170,8 +170,8 @@ func (s *screen) fail(m lookedMsg) {
 	}
 }
 
-// show displays a new scene. For each difference from the previous scene, it adds an entry to the event log.
-func (s *screen) show(now *scene) {
+// setSceneAndLogChanges displays a new scene. For each difference from the previous scene, it adds an entry to the event log.
+func (s *screen) setSceneAndLogChanges(now *scene) {
 	if s.lastError != "" {
 		s.lastError = ""
 		s.logEvents(event{now.At, goodStyle, "the node answers again"})
@@ -231,7 +231,7 @@ func (s *screen) logEvents(list ...event) {
 	s.events = s.events[:min(len(s.events), maxEvents)]
 }
 
-func (s *screen) handlePayment(m paidMsg) {
+func (s *screen) handlePaymentResult(m paidMsg) {
 	s.note = ""
 	if m.err != nil {
 		s.note = rpc.Clean(m.err.Error())
@@ -250,33 +250,33 @@ func (s *screen) handleKey(k string) tea.Cmd {
 		if s.page == mainPage {
 			return tea.Quit
 		}
-		s.showPage(mainPage)
+		s.togglePage(mainPage)
 	case "?":
-		s.showPage(helpPage)
+		s.togglePage(helpPage)
 	case "enter":
-		s.showPage(txPage)
+		s.togglePage(txPage)
 	case "p", "space":
-		return s.pauseOrPay(k)
+		return s.handlePauseOrPayKey(k)
 	case "c":
-		if event := s.cutOrHeal(); event != "" {
+		if event := s.partitionToggleEvent(); event != "" {
 			s.note = event + " …"
 			return func() tea.Msg { return s.do(event) }
 		}
 	default:
-		s.move(k)
+		s.handleNavigationKey(k)
 	}
 	return nil
 }
 
-// showPage shows the given page. If the screen already shows it, showPage returns to the main page.
-func (s *screen) showPage(page int) {
+// togglePage shows the given page. If the screen already shows it, togglePage returns to the main page.
+func (s *screen) togglePage(page int) {
 	if s.page == page || page == txPage && s.selectedTx() == nil {
 		page = mainPage
 	}
 	s.page, s.pageScroll = page, 0
 }
 
-func (s *screen) pauseOrPay(k string) tea.Cmd {
+func (s *screen) handlePauseOrPayKey(k string) tea.Cmd {
 	if k == "p" && s.pay != nil {
 		s.note = "paying …"
 		return s.pay
@@ -287,9 +287,9 @@ func (s *screen) pauseOrPay(k string) tea.Cmd {
 	return s.pollNow()
 }
 
-// cutOrHeal returns the lab event that the user triggers with the key c. The event cuts off the selected node or, if
-// that node is already cut off, heals all cuts. Outside a lab, cutOrHeal returns "".
-func (s *screen) cutOrHeal() string {
+// partitionToggleEvent returns the lab event that the user triggers with the key c. The event cuts off the selected node or, if
+// that node is already cut off, heals all cuts. Outside a lab, partitionToggleEvent returns "".
+func (s *screen) partitionToggleEvent() string {
 	if s.do == nil || s.now == nil {
 		return ""
 	}
@@ -310,8 +310,8 @@ func (s *screen) selectNode(place string) {
 	}
 }
 
-// move handles the keys that scroll or move the focus.
-func (s *screen) move(k string) {
+// handleNavigationKey handles the keys that scroll or move the focus.
+func (s *screen) handleNavigationKey(k string) {
 	by := 0
 	switch k {
 	case "up", "k":
@@ -329,7 +329,7 @@ func (s *screen) move(k string) {
 	case "left", "h":
 		s.column = max(0, s.column-1)
 	case "right", "l":
-		s.column = min(s.column+1, s.columns()-1)
+		s.column = min(s.column+1, s.countNodeColumns()-1)
 	case "tab":
 		s.focus = (s.focus + 1) % panels
 	case "shift+tab":
@@ -355,9 +355,9 @@ func (s *screen) scrollBy(by int) {
 	}
 }
 
-// columns returns the number of nodes in the matrix. If there is not enough space for all of their columns, the user
+// countNodeColumns returns the number of nodes in the matrix. If there is not enough space for all of their columns, the user
 // can scroll through them.
-func (s *screen) columns() int {
+func (s *screen) countNodeColumns() int {
 	if s.now == nil {
 		return 1
 	}
@@ -366,7 +366,7 @@ func (s *screen) columns() int {
 
 // View implements tea.Model. It draws the screen.
 func (s *screen) View() tea.View {
-	v := tea.NewView(cmdutil.ScreenForLocale(s.draw()))
+	v := tea.NewView(cmdutil.ScreenForLocale(s.render()))
 	v.AltScreen = true
 	v.WindowTitle = "cairn " + s.title
 	return v

@@ -94,14 +94,15 @@ func newScene(at time.Duration, t forkTree, on string, txs ...string) *scene {
 // healedScreen is the state in most tests: there were two branches, and the longer one has won.
 func healedScreen(width, height int) *screen {
 	s := &screen{title: "watch", width: width, height: height}
-	s.show(newScene(0, parseTree("r 1 2 3 4 5 6 7 8 9 a10 a11"), "a11 9 - a11",
+	s.setSceneAndLogChanges(newScene(0, parseTree("r 1 2 3 4 5 6 7 8 9 a10 a11"), "a11 9 - a11",
 		"old: 7 5 ? 7", "paid: 2 0 ? 2"))
-	s.show(newScene(2*time.Second, parseTree("r 1 2 3 4 5 6 7 8 9 a10 a11", "9 b10 b11 b12"), "a11 b12 - a11",
+	s.setSceneAndLogChanges(newScene(2*time.Second, parseTree("r 1 2 3 4 5 6 7 8 9 a10 a11", "9 b10 b11 b12"), "a11 b12 - a11",
 		"new: 0 0 ? 0", "old: 7 8 ? 7", "paid: 2 0 ? 2"))
-	s.show(newScene(4500*time.Millisecond, parseTree("r 1 2 3 4 5 6 7 8 9 b10 b11 b12 b13", "9 a10 a11", "a10 c11 !headers-only"),
+	s.setSceneAndLogChanges(newScene(4500*time.Millisecond,
+		parseTree("r 1 2 3 4 5 6 7 8 9 b10 b11 b12 b13", "9 a10 a11", "a10 c11 !headers-only"),
 		"b13 b13 - a11",
 		"new: 0 0 ? 0", "old: 9 9 ? 7", "paid: -1 -1 ? 2", "late: 1 1 !3 0"))
-	s.show(newScene(9*time.Second,
+	s.setSceneAndLogChanges(newScene(9*time.Second,
 		parseTree("r 1 2 3 4 5 6 7 8 9 b10 b11 b12 b13 b14", "9 a10 a11", "a10 c11 !headers-only", "7 x8 !invalid"), "b14 b13 b14 b14",
 		"new: 1 0 1 1", "old: 10 9 10 10", "paid: -1 -1 -1 -1", "late: 3 2 !3 3"))
 	return s
@@ -116,8 +117,8 @@ func TestScreenShowsUnknownRiskOfFinalPaymentAfterHalt(t *testing.T) {
 	s := healedScreen(160, 50)
 	next := newScene(10*time.Second, s.now.Tree, "b14 b13 b14 b14", "old: 10 9 10 10")
 	next.Txs[0].Facts.Basis = rpc.Basis{Final: true, Halted: true}
-	s.show(next)
-	row, details := s.matrixRow(0, grid{shares: query.Adversaries[:]}), strings.Join(s.riskLines(&s.now.Txs[0]), "\n")
+	s.setSceneAndLogChanges(next)
+	row, details := s.formatTxDepthRow(0, grid{shares: query.Adversaries[:]}), strings.Join(s.riskLines(&s.now.Txs[0]), "\n")
 	if !strings.Contains(row, query.UnknownRisk) || !strings.Contains(details, "two conflicting blocks are final") {
 		t.Errorf("%s\n%s", row, details)
 	}
@@ -137,17 +138,18 @@ func TestScreenMatchesGoldenFiles(t *testing.T) {
 			next := newScene(10*time.Second, s.now.Tree, "b14 b13 b14 b14", "new: 1 0 1 1", "old: 10 9 10 10")
 			next.FinalityInfo = rpc.FinalityInfo{FinalHeight: new(uint64(111)), FinalityNote: "finality is stalled: 2 of 4 votes, 3 needed"}
 			next.Txs[1].FinalOn, next.Txs[1].Facts.Final = []string{next.Nodes[0].Key}, true
-			s.show(next)
+			s.setSceneAndLogChanges(next)
 		},
 		"many": func(s *screen) {
-			s.show(newScene(10*time.Second, s.now.Tree, "b14"+strings.Repeat(" b14 b13 a11 -", 5), "wide: 3"+strings.Repeat(" 3 2 -1 ?", 5)))
+			s.setSceneAndLogChanges(newScene(10*time.Second, s.now.Tree, "b14"+strings.Repeat(" b14 b13 a11 -", 5),
+				"wide: 3"+strings.Repeat(" 3 2 -1 ?", 5)))
 			press(s, "right", "right")
 		},
 	} {
 		for _, size := range [][2]int{{80, 24}, {160, 50}} {
 			s := healedScreen(size[0], size[1])
 			prepare(s)
-			golden(t, fmt.Sprintf("%s_%dx%d.txt", name, size[0], size[1]), stripColours(s.draw()))
+			golden(t, fmt.Sprintf("%s_%dx%d.txt", name, size[0], size[1]), stripColours(s.render()))
 		}
 	}
 }
@@ -181,9 +183,9 @@ func press(s *screen, keys ...string) (last tea.Cmd) {
 
 func TestScreenUsesExpectedColours(t *testing.T) {
 	s := healedScreen(160, 50)
-	colourful := s.draw()
-	s.show(newScene(10*time.Second, s.now.Tree, "b14 b14", "late: 3 3"))
-	colourful += s.draw()
+	colourful := s.render()
+	s.setSceneAndLogChanges(newScene(10*time.Second, s.now.Tree, "b14 b14", "late: 3 3"))
+	colourful += s.render()
 	for _, want := range []string{
 		goodStyle.paint(right("10", depthWidth)), fairStyle.paint(right("3", depthWidth)), warnStyle.paint(right("1", depthWidth)),
 		badStyle.paint(right("-1", depthWidth)), goodStyle.paint(left("same", 11)),
@@ -197,7 +199,7 @@ func TestScreenUsesExpectedColours(t *testing.T) {
 // checkFits fails the test if the screen exceeds its size.
 func checkFits(t *testing.T, s *screen) {
 	t.Helper()
-	text := s.draw()
+	text := s.render()
 	if s.width <= 0 || s.height <= 0 {
 		if text != "" {
 			t.Fatalf("%d×%d: %q", s.width, s.height, text)
@@ -243,7 +245,7 @@ func FuzzScreen(f *testing.F) {
 			for n := range txs % 40 {
 				rows = append(rows, fmt.Sprintf("tx%d: %d 1 ? -1", n+i, n%9-1))
 			}
-			s.show(newScene(time.Duration(i)*time.Second, tree, on, rows...))
+			s.setSceneAndLogChanges(newScene(time.Duration(i)*time.Second, tree, on, rows...))
 		}
 		for _, r := range keys {
 			k := map[rune]string{'\t': "tab", 'e': "enter", ' ': "space", 'u': "pgup", 'd': "pgdown"}[r]
@@ -263,7 +265,7 @@ func TestScreenReportsDepthsAgainAfterReorg(t *testing.T) {
 	s := &screen{title: "watch", width: 80, height: 24}
 	tree := parseTree("r 1 2 3 4 5 6")
 	for i, depths := range []string{"0 0", "1 1", "3 3", "0 0", "1 0", "1 1", "1 ?", "3 3"} {
-		s.show(newScene(time.Duration(i)*time.Second, tree, "6 6", "tx: "+depths))
+		s.setSceneAndLogChanges(newScene(time.Duration(i)*time.Second, tree, "6 6", "tx: "+depths))
 	}
 	var got []string
 	for _, e := range slices.Backward(s.events) {
@@ -287,16 +289,16 @@ func TestScreenRespondsToKeyPresses(t *testing.T) {
 		t.Errorf("cursor %d", s.cursor)
 	}
 	// The cursor stays on its transaction when rows are inserted above.
-	s.show(newScene(20*time.Second, s.now.Tree, "b14 b14", "newest: 0 0", "new: 1 1", "old: 10 10"))
+	s.setSceneAndLogChanges(newScene(20*time.Second, s.now.Tree, "b14 b14", "newest: 0 0", "new: 1 1", "old: 10 10"))
 	if s.selectedTx().ID != cmdtest.ID("old") || s.cursor != 2 {
 		t.Errorf("cursor %d", s.cursor)
 	}
 	press(s, "enter")
-	if s.page != txPage || !strings.Contains(s.draw(), cmdtest.ID("old").String()) {
+	if s.page != txPage || !strings.Contains(s.render(), cmdtest.ID("old").String()) {
 		t.Error("enter does not show the details")
 	}
 	press(s, "esc", "?")
-	if s.link = "http://127.0.0.1:1/?token=" + strings.Repeat("f", 48); !strings.Contains(s.draw(), s.link) {
+	if s.link = "http://127.0.0.1:1/?token=" + strings.Repeat("f", 48); !strings.Contains(s.render(), s.link) {
 		t.Error("the help does not contain the link for a browser")
 	}
 	press(s, "?", "home")
@@ -364,7 +366,7 @@ func TestScreenShowsErrorUntilNodeAnswers(t *testing.T) {
 	s := healedScreen(80, 24)
 	before := s.now
 	s.Update(lookedMsg{err: errors.New("no node\x1b[2J answers"), at: noon})
-	text := s.draw()
+	text := s.render()
 	if !strings.Contains(text, `no node\x1b[2J answers`) || s.now != before || !strings.Contains(s.events[0].Text, "does not answer") {
 		t.Errorf("%s", text)
 	}
@@ -395,7 +397,7 @@ func TestScreenTracksPaymentsItSends(t *testing.T) {
 		t.Errorf("%v, left %v", asked, s.wanted)
 	}
 	s.Update(paidMsg{err: errors.New("not enough\x1b[2J coins")})
-	if !strings.Contains(stripColours(s.draw()), `not enough\x1b[2J coins`) {
+	if !strings.Contains(stripColours(s.render()), `not enough\x1b[2J coins`) {
 		t.Error("the error of the payment is not shown")
 	}
 }
@@ -513,9 +515,9 @@ func TestNodeSourceLoadsScreenDataOverRPC(t *testing.T) {
 	}
 	for _, keys := range [][]string{nil, {"enter"}} {
 		s := &screen{title: "watch", width: 160, height: 50}
-		s.show(got)
+		s.setSceneAndLogChanges(got)
 		press(s, keys...)
-		if text := stripColours(s.draw()); strings.ContainsAny(text, "\x1b\u202e") || !strings.Contains(text, `\x1b[2J`) {
+		if text := stripColours(s.render()); strings.ContainsAny(text, "\x1b\u202e") || !strings.Contains(text, `\x1b[2J`) {
 			t.Errorf("unescaped text of a peer on the screen: %q", text)
 		}
 	}
@@ -579,7 +581,8 @@ func TestTxSelectionKeepsNamedTransactions(t *testing.T) {
 	l.pool = txSelection{named: true, ids: []chain.Hash{cmdtest.ID("unseen"), cmdtest.ID("waits")}}
 	for range 2 {
 		s, err := l.next(t.Context(), nil)
-		if err != nil || len(s.Txs) != 2 || s.Txs[0].ID != cmdtest.ID("unseen") || s.Txs[0].depthHere().Known || len(s.Txs[0].Depths) != 3 {
+		if err != nil || len(s.Txs) != 2 || s.Txs[0].ID != cmdtest.ID("unseen") || s.Txs[0].depthOnQueriedNode().Known ||
+			len(s.Txs[0].Depths) != 3 {
 			t.Fatalf("%+v, %v", s, err)
 		}
 	}
@@ -593,15 +596,15 @@ func TestTxSelectionEvictsSettledTransactions(t *testing.T) {
 		waiting = append(waiting, cmdtest.ID(fmt.Sprint(i)))
 		txs = append(txs, sceneTx{ID: waiting[i], Facts: new(cmdtest.Agreement("5 5")).Facts(rpc.Clean)})
 	}
-	f.follow(waiting, nil)
-	f.update(txs)
-	if got := f.follow([]chain.Hash{cmdtest.ID("one more")}, nil); slices.Contains(got, cmdtest.ID("one more")) {
+	f.addTxs(waiting, nil)
+	f.replaceAndOrder(txs)
+	if got := f.addTxs([]chain.Hash{cmdtest.ID("one more")}, nil); slices.Contains(got, cmdtest.ID("one more")) {
 		t.Error("it replaced a transaction that is not settled")
 	}
 	slices.Reverse(txs)
 	txs[3].Facts = new(cmdtest.Agreement("6 7")).Facts(rpc.Clean)
-	f.update(txs)
-	got := f.follow([]chain.Hash{cmdtest.ID("one more")}, nil)
+	f.replaceAndOrder(txs)
+	got := f.addTxs([]chain.Hash{cmdtest.ID("one more")}, nil)
 	if len(got) != maxShown || !slices.Contains(got, cmdtest.ID("one more")) || slices.Contains(got, cmdtest.ID("3")) {
 		t.Errorf("%d transactions are followed", len(got))
 	}
@@ -610,11 +613,11 @@ func TestTxSelectionEvictsSettledTransactions(t *testing.T) {
 // The statistics include our own mining only while the node is mining.
 func TestStatisticsIncludeOwnMining(t *testing.T) {
 	s := &scene{Found: 5, Expected: 4.6}
-	if words := strings.Join(s.chainStats(), "; "); !strings.Contains(words, "5 blocks found here, one every 4.6 s on average") {
+	if words := strings.Join(s.formatChainStats(), "; "); !strings.Contains(words, "5 blocks found here, one every 4.6 s on average") {
 		t.Errorf("the line is %q", words)
 	}
 	s.Expected = 0
-	if words := strings.Join(s.chainStats(), "; "); strings.Contains(words, "found") {
+	if words := strings.Join(s.formatChainStats(), "; "); strings.Contains(words, "found") {
 		t.Errorf("without mining the line is %q", words)
 	}
 }
@@ -631,10 +634,10 @@ func TestTruncationToWidthDropsWholeWords(t *testing.T) {
 // The screen of watch also shows no risk then.
 func TestScreenHidesReversalRiskIfOnlyThisNodeConfirms(t *testing.T) {
 	s := healedScreen(160, 50)
-	s.show(newScene(10*time.Second, s.now.Tree, "b14 - - -", "old: 30 ? ? ?"))
-	matrix := stripColours(s.draw())
+	s.setSceneAndLogChanges(newScene(10*time.Second, s.now.Tree, "b14 - - -", "old: 30 ? ? ?"))
+	matrix := stripColours(s.render())
 	press(s, "enter")
-	page := stripColours(s.draw())
+	page := stripColours(s.render())
 	if strings.Contains(matrix+page, "<0.001 %") || !strings.Contains(matrix, query.UnknownRisk) ||
 		!strings.Contains(page, "no recent word from") {
 		t.Errorf("%s\n%s", matrix, page)

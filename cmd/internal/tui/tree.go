@@ -55,9 +55,9 @@ func (t *forkTree) ancestor(id chain.Hash, steps int64) (chain.Hash, bool) {
 	return id, ok
 }
 
-// fork returns the last common block of two branches, given the last block of each. It also returns how many blocks
+// findCommonAncestor returns the last common block of two branches, given the last block of each. It also returns how many blocks
 // follow the common one in each branch. If the tree does not contain the common block, ok is false.
-func (t *forkTree) fork(a, b chain.Hash) (fork chain.Hash, overA, overB int, ok bool) {
+func (t *forkTree) findCommonAncestor(a, b chain.Hash) (fork chain.Hash, overA, overB int, ok bool) {
 	x, okA := t.Blocks[a]
 	y, okB := t.Blocks[b]
 	for ok = okA && okB; ok && a != b; {
@@ -114,7 +114,7 @@ func (t *forkTree) tipPosition(tip *chain.Hash) tipPosition {
 	if *tip == t.Best {
 		return tipPosition{Word: same}
 	}
-	_, its, ours, ok := t.fork(*tip, t.Best)
+	_, its, ours, ok := t.findCommonAncestor(*tip, t.Best)
 	switch {
 	case !ok:
 		return tipPosition{Word: astray}
@@ -149,7 +149,7 @@ func (t *forkTree) branches() []branch {
 	rows := map[chain.Hash]int{}
 	var list []branch
 	for _, end := range ends {
-		if b := t.newBlocks(end, rows); len(b.Blocks) > 0 {
+		if b := t.branchOfUnplacedBlocks(end, rows); len(b.Blocks) > 0 {
 			for _, id := range b.Blocks {
 				rows[id] = len(list)
 			}
@@ -159,9 +159,9 @@ func (t *forkTree) branches() []branch {
 	return list
 }
 
-// newBlocks returns a row with those blocks of a branch that are not in any row yet. The given map contains the other
+// branchOfUnplacedBlocks returns a row with those blocks of a branch that are not in any row yet. The given map contains the other
 // blocks, each with the index of its row.
-func (t *forkTree) newBlocks(end treeEnd, rows map[chain.Hash]int) branch {
+func (t *forkTree) branchOfUnplacedBlocks(end treeEnd, rows map[chain.Hash]int) branch {
 	b := branch{On: -1, Status: end.Status}
 	at := end.ID
 	_, ok := t.Blocks[at]
@@ -190,10 +190,10 @@ type claim struct {
 	node *rpc.Client
 }
 
-// read returns the current fork tree. It follows each branch from its last block downwards, and requests the headers
+// fetchForkTree returns the current fork tree. It follows each branch from its last block downwards, and requests the headers
 // that are not known yet. It begins at the tips that the queried node lists, at the given claims, and at the tip from
 // the previous poll.
-func (a *treeReader) read(ctx context.Context, node *rpc.Client, claims []claim) (t forkTree, err error) {
+func (a *treeReader) fetchForkTree(ctx context.Context, node *rpc.Client, claims []claim) (t forkTree, err error) {
 	tips, err := cmdutil.Call[[]rpc.Tip](ctx, node, "getchaintips")
 	if err != nil {
 		return t, err
@@ -219,13 +219,13 @@ func (a *treeReader) read(ctx context.Context, node *rpc.Client, claims []claim)
 		}
 	}
 	t.Blocks = w.blocks
-	t.addClaims(claims)
+	t.addClaimedTips(claims)
 	a.known, a.last = t.Blocks, t.Best
 	return t, nil
 }
 
-// addClaims adds the claimed tips to t.Ends, unless they are already there or another block follows them.
-func (t *forkTree) addClaims(claims []claim) {
+// addClaimedTips adds the claimed tips to t.Ends, unless they are already there or another block follows them.
+func (t *forkTree) addClaimedTips(claims []claim) {
 	below := map[chain.Hash]bool{}
 	for _, b := range t.Blocks {
 		if b.Prev != nil {
@@ -256,7 +256,7 @@ func (w *walk) collectHeaders(ctx context.Context, node *rpc.Client, at *chain.H
 		if _, walked := w.blocks[*at]; walked {
 			return nil
 		}
-		b, ok, err := w.block(ctx, node, *at)
+		b, ok, err := w.findOrFetchHeader(ctx, node, *at)
 		if err != nil || !ok || b.Height < w.floor {
 			return err
 		}
@@ -265,9 +265,10 @@ func (w *walk) collectHeaders(ctx context.Context, node *rpc.Client, at *chain.H
 	return nil
 }
 
-// block returns a header. If the previous poll did not include it, block requests it from the node. If the node does
+// findOrFetchHeader returns a header. If the previous poll did not include it, findOrFetchHeader requests it from the
+// node. If the node does
 // not have the header, or if too many have been requested, ok is false.
-func (w *walk) block(ctx context.Context, node *rpc.Client, id chain.Hash) (b treeBlock, ok bool, err error) {
+func (w *walk) findOrFetchHeader(ctx context.Context, node *rpc.Client, id chain.Hash) (b treeBlock, ok bool, err error) {
 	if b, ok = w.old[id]; ok || w.fetches <= 0 {
 		return b, ok, nil
 	}

@@ -23,8 +23,8 @@ func (c *condition) goal() verdict.Goal {
 	return verdict.Goal{Depth: c.depth}
 }
 
-// check records the result of a poll, and reports whether the command is done.
-func (c *condition) check(txs []verdict.Facts, trouble error) bool {
+// recordPollAndCheckDone records the result of a poll, and reports whether the command is done.
+func (c *condition) recordPollAndCheckDone(txs []verdict.Facts, trouble error) bool {
 	c.decided, c.ruledOut, c.trouble = c.depth > 0 && len(txs) > 0 && trouble == nil, false, trouble
 	for _, facts := range txs {
 		switch v := verdict.Of(facts, c.goal()); {

@@ -102,7 +102,7 @@ func watchLive(env *cmdutil.Env, w *watcher) error {
 	if err != nil {
 		return s.until.exitError(err)
 	}
-	s.show(first)
+	s.setSceneAndLogChanges(first)
 	return live(env.Context(), s)
 }
 
@@ -175,17 +175,17 @@ func (w *watcher) run(ctx context.Context, every time.Duration, tell func(*chang
 		case err != nil:
 			c = &change{Height: w.height, Tip: w.tip, Trouble: err.Error()}
 		}
-		if err := w.reportNew(c, tell); err != nil {
+		if err := w.reportIfChanged(c, tell); err != nil {
 			return err
 		}
-		if w.until.check(c.facts, err) || !w.updates.Wait(ctx, every, watchSeldom) {
+		if w.until.recordPollAndCheckDone(c.facts, err) || !w.updates.Wait(ctx, every, watchSeldom) {
 			return nil
 		}
 	}
 }
 
-// reportNew calls the given function if the state differs from the last reported one.
-func (w *watcher) reportNew(c *change, tell func(*change) error) error {
+// reportIfChanged calls the given function if the state differs from the last reported one.
+func (w *watcher) reportIfChanged(c *change, tell func(*change) error) error {
 	state := *c
 	if state.Trouble != "" {
 		// do not compare the error's text: it contains a different port each time, so the error would be reported constantly
@@ -223,11 +223,11 @@ func (w *watcher) poll(ctx context.Context) (c *change, err error) {
 		Txs: []watched{}, names: cmdutil.NamesOf(&tips.Agreement),
 	}
 	c.FinalityInfo = tips.FinalityInfo
-	if err := w.countMovedBlocks(ctx, c); err != nil {
+	if err := w.countBestChainChanges(ctx, c); err != nil {
 		return nil, err
 	}
-	w.follow(waiting)
-	if err := w.addDepths(ctx, c); err != nil {
+	w.trackUnconfirmedTxs(waiting)
+	if err := w.fetchTxDepths(ctx, c); err != nil {
 		return nil, err
 	}
 	if c.Missing = query.MissingPeers(&tips.Agreement); !slices.Equal(c.Missing, w.missing) {
@@ -253,9 +253,9 @@ func nodeTips(a *rpc.Agreement) []nodeTip {
 	return list
 }
 
-// countMovedBlocks counts the blocks that left the best chain since the previous poll, and those that were added to it. Both
+// countBestChainChanges counts the blocks that left the best chain since the previous poll, and those that were added to it. Both
 // counts stay 0 if the node no longer knows the previous tip, because its chain was deleted or restored.
-func (w *watcher) countMovedBlocks(ctx context.Context, c *change) error {
+func (w *watcher) countBestChainChanges(ctx context.Context, c *change) error {
 	if w.tip == (chain.Hash{}) || w.tip == c.Tip {
 		return nil
 	}
@@ -276,9 +276,9 @@ func (w *watcher) countMovedBlocks(ctx context.Context, c *change) error {
 	return nil
 }
 
-// follow adds unconfirmed transactions to those that the command follows, up to maxWatched. If the user has specified
+// trackUnconfirmedTxs adds unconfirmed transactions to those that the command follows, up to maxWatched. If the user has specified
 // the transactions, it does nothing.
-func (w *watcher) follow(waiting []chain.Hash) {
+func (w *watcher) trackUnconfirmedTxs(waiting []chain.Hash) {
 	if w.named {
 		return
 	}
@@ -289,9 +289,9 @@ func (w *watcher) follow(waiting []chain.Hash) {
 	}
 }
 
-// addDepths adds the depths of all followed transactions to the change. When a transaction is settled, and final if there
+// fetchTxDepths adds the depths of all followed transactions to the change. When a transaction is settled, and final if there
 // are validators, the command reports it one last time. It then stops following it, unless the user has specified it.
-func (w *watcher) addDepths(ctx context.Context, c *change) error {
+func (w *watcher) fetchTxDepths(ctx context.Context, c *change) error {
 	var on []chain.Hash
 	for _, id := range w.ids {
 		k, err := cmdutil.FetchKnowledge(ctx, w.node, id)

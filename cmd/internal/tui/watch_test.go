@@ -124,10 +124,10 @@ func TestWatchFailsIfInterruptedBeforeItsConditionHolds(t *testing.T) {
 func TestConditionFailsIfTheLastPollFailed(t *testing.T) {
 	a, c := cmdtest.Agreement("6 6"), condition{depth: 6}
 	deep := []verdict.Facts{a.Facts(rpc.Clean)}
-	if c.check(deep, errors.New("connection refused")) || !strings.Contains(fmt.Sprint(c.exitError(nil)), "does not answer") {
+	if c.recordPollAndCheckDone(deep, errors.New("connection refused")) || !strings.Contains(fmt.Sprint(c.exitError(nil)), "does not answer") {
 		t.Errorf("after a failed poll: %v", c.exitError(nil))
 	}
-	if !c.check(deep, nil) || c.exitError(nil) != nil {
+	if !c.recordPollAndCheckDone(deep, nil) || c.exitError(nil) != nil {
 		t.Errorf("after a successful poll: %v", c.exitError(nil))
 	}
 }

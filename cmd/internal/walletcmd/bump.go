@@ -19,7 +19,7 @@ import (
 
 // BumpCommand returns the command `cairn bump`.
 func BumpCommand() *cobra.Command {
-	return new(replaceOptions).command(&cobra.Command{
+	return new(replaceOptions).configureCommand(&cobra.Command{
 		Use: "bump TXID", Short: "Raise the fee of an unconfirmed payment",
 		Long: "Replaces an unconfirmed payment with one that pays a higher fee, taken from its change.\n" +
 			"Only one of the two can ever be confirmed. Only the sender's wallet can do this, not\n" +
@@ -35,8 +35,8 @@ type replaceOptions struct {
 	cancel bool
 }
 
-// command adds the arguments, the flags and the run function to a command.
-func (o *replaceOptions) command(cmd *cobra.Command) *cobra.Command {
+// configureCommand adds the arguments, the flags and the run function to a command.
+func (o *replaceOptions) configureCommand(cmd *cobra.Command) *cobra.Command {
 	cmd.Args, cmd.RunE = cmdutil.ExactArgs("TXID"), cmdutil.RunE(o.run)
 	o.addFlags(cmd, "send without asking for confirmation")
 	return cmd
@@ -159,8 +159,8 @@ func (s *spender) replacementParams(old *chain.Tx, state txstate.State) (wallet.
 	if err != nil {
 		return wallet.Replacement{}, err
 	}
-	r, err := s.request()
-	back, _ := s.changeOf(old)
+	r, err := s.newPaymentRequest()
+	back, _ := s.findChangeOutput(old)
 	return wallet.Replacement{
 		Tx: old, Back: back, Leaving: chain.Amount(entry.Fees.Descendant), Step: chain.Amount(max(info.Increment, info.RelayFee)),
 		FeeRate: r.FeeRate, Coins: r.Coins, Height: r.Height, Params: r.Params, Change: r.Change, Draw: r.Draw,
@@ -176,11 +176,11 @@ func (s *spender) buildReplacement(r wallet.Replacement) (*chain.Tx, *replacemen
 		return nil, nil, s.explainShortfall(err, func(c walletview.Coin) bool { return c.Tx == id || c.SpentBy != nil && *c.SpentBy == id })
 	}
 	if r.Cancel || r.Back < 0 {
-		if err := s.placeChange(tx, r.Change, sum.Change); err != nil {
+		if err := s.finaliseChangeAddress(tx, r.Change, sum.Change); err != nil {
 			return nil, nil, err
 		}
 	}
-	result := s.describe(r, sum)
+	result := s.describeReplacement(r, sum)
 	return tx, result, s.checkFee(result.Fee, cmp.Or(result.Amount, result.Change)) // a cancellation pays only change
 }
 
@@ -194,10 +194,10 @@ func (s *spender) describeUnchanged(r wallet.Replacement) *replacementResult {
 			sum.Sent += o.Value
 		}
 	}
-	return s.describe(r, sum)
+	return s.describeReplacement(r, sum)
 }
 
-func (s *spender) describe(r wallet.Replacement, sum wallet.Summary) *replacementResult {
+func (s *spender) describeReplacement(r wallet.Replacement, sum wallet.Summary) *replacementResult {
 	return &replacementResult{
 		Replaces: r.Tx.ID(), Canceled: r.Cancel, Amount: rpc.Amount(sum.Sent), Fee: rpc.Amount(sum.Fee), Before: rpc.Amount(feeOf(r.Tx)),
 		Change: rpc.Amount(sum.Change), Inputs: sum.Inputs, Size: sum.Size, Network: s.Params.Name,
@@ -213,13 +213,13 @@ func (s *replacementResult) confirmationPrompt() string {
 		return fmt.Sprintf("Send %v again?", s.Replaces)
 	}
 	if s.Canceled {
-		return fmt.Sprintf("%sCancel %v for a fee of %v CRN?", s.dropsNote(), s.Replaces, s.Fee)
+		return fmt.Sprintf("%sCancel %v for a fee of %v CRN?", s.formatDroppedPayments(), s.Replaces, s.Fee)
 	}
-	return fmt.Sprintf("%sRaise the fee from %v to %v CRN?", s.dropsNote(), s.Before, s.Fee)
+	return fmt.Sprintf("%sRaise the fee from %v to %v CRN?", s.formatDroppedPayments(), s.Before, s.Fee)
 }
 
-// dropsNote returns the lines that name the payments in Drops, or "" if there are none.
-func (s *replacementResult) dropsNote() string {
+// formatDroppedPayments returns the lines that name the payments in Drops, or "" if there are none.
+func (s *replacementResult) formatDroppedPayments() string {
 	if len(s.Drops) == 0 {
 		return ""
 	}
@@ -250,7 +250,7 @@ func (s *replacementResult) print(out io.Writer) {
 	t.Row("fee", s.Fee, fmt.Sprintf("CRN, before %v; %d bytes at %d grains per 1000", s.Before, s.Size, s.FeeRate))
 	t.Row("change", s.Change, "CRN back to this wallet")
 	t.Print(out, "  ")
-	fmt.Fprint(out, s.dropsNote())
+	fmt.Fprint(out, s.formatDroppedPayments())
 	if s.Canceled && !s.DryRun {
 		fmt.Fprintln(out, "Until the wait below succeeds, the original may still be confirmed, so paying again may pay twice.")
 	}
@@ -261,7 +261,7 @@ func (s *replacementResult) print(out io.Writer) {
 
 // CancelCommand returns the command `cairn cancel`.
 func CancelCommand() *cobra.Command {
-	return (&replaceOptions{cancel: true}).command(&cobra.Command{
+	return (&replaceOptions{cancel: true}).configureCommand(&cobra.Command{
 		Use: "cancel TXID", Short: "Cancel an unconfirmed payment",
 		Long: "Replaces an unconfirmed payment with one that returns the coins to this wallet, at a\n" +
 			"higher fee. Until the replacement is confirmed, a miner that has only received the\n" +

@@ -15,10 +15,10 @@ import (
 	"cairn/wallet"
 )
 
-// buildWithChange returns a payment that may also spend the change of this wallet's unconfirmed payments, as far as
+// buildWithPendingChange returns a payment that may also spend the change of this wallet's unconfirmed payments, as far as
 // the mempool's limits allow it.
-func (s *spender) buildWithChange(r wallet.Request) ([]wallet.Payment, error) {
-	change, err := s.ownChange(r.Height)
+func (s *spender) buildWithPendingChange(r wallet.Request) ([]wallet.Payment, error) {
+	change, err := s.pendingChangeCoins(r.Height)
 	if err != nil {
 		return nil, err
 	}
@@ -40,9 +40,9 @@ func (s *spender) buildWithChange(r wallet.Request) ([]wallet.Payment, error) {
 var errLongChain = fmt.Errorf("%s: the mempool admits at most %d payments or %d bytes that depend on each other; wait for a block",
 	mempool.LongChain, mempool.DefaultMaxAncestors, mempool.DefaultMaxFamily)
 
-// ownChange returns the unspent coins that the wallet's own unconfirmed payments create, largest first. It gives them
+// pendingChangeCoins returns the unspent coins that the wallet's own unconfirmed payments create, largest first. It gives them
 // the height of the next block.
-func (s *spender) ownChange(next uint64) (change []chain.Coin, err error) {
+func (s *spender) pendingChangeCoins(next uint64) (change []chain.Coin, err error) {
 	ledger, err := s.Ledger(s.env.Context())
 	if err != nil {
 		return nil, err
@@ -128,16 +128,16 @@ type changeSearch struct {
 // describes the largest coins that can be spent together. change must be sorted by value, largest first.
 func (s *changeSearch) run(change []chain.Coin) (list []wallet.Payment, offered []chain.Coin, err error) {
 	for _, c := range change {
-		if s.canSpend(append(offered, c)) {
+		if s.fitsMempoolLimits(append(offered, c)) {
 			offered = append(offered, c)
 		}
 	}
-	list, err = s.build(offered)
+	list, err = s.buildPayments(offered)
 	if !errors.Is(err, wallet.ErrNotEnough) && !errors.Is(err, errLongChain) {
 		return list, offered, err
 	}
-	usable := slices.DeleteFunc(slices.Clone(change), func(c chain.Coin) bool { return !s.canSpend([]chain.Coin{c}) })
-	_, impossible := buildPayments(s.requestWith(usable))
+	usable := slices.DeleteFunc(slices.Clone(change), func(c chain.Coin) bool { return !s.fitsMempoolLimits([]chain.Coin{c}) })
+	_, impossible := buildPayments(s.requestWithCoins(usable))
 	if errors.Is(impossible, wallet.ErrNotEnough) {
 		return nil, offered, err
 	}
@@ -155,11 +155,11 @@ func (s *changeSearch) tryCombinations(taken, remaining []chain.Coin) ([]wallet.
 			break
 		}
 		more := append(slices.Clip(taken), c)
-		if !s.canSpend(more) {
+		if !s.fitsMempoolLimits(more) {
 			continue
 		}
 		if s.coversPayment(more, nil) {
-			list, err := s.build(more)
+			list, err := s.buildPayments(more)
 			if err == nil {
 				return list, more
 			}
@@ -182,8 +182,8 @@ func (s *changeSearch) coversPayment(taken, more []chain.Coin) bool {
 	return have >= s.request.To[0].Value
 }
 
-// canSpend reports whether the mempool admits the smallest payment that spends all the given coins.
-func (s *changeSearch) canSpend(coins []chain.Coin) bool {
+// fitsMempoolLimits reports whether the mempool admits the smallest payment that spends all the given coins.
+func (s *changeSearch) fitsMempoolLimits(coins []chain.Coin) bool {
 	parents := make([]chain.Hash, len(coins))
 	for i, c := range coins {
 		parents[i] = c.Tx
@@ -191,17 +191,17 @@ func (s *changeSearch) canSpend(coins []chain.Coin) bool {
 	return s.pool.withinLimits(parents, 1, chain.TxSize(len(coins), 1, len(s.request.Memo)))
 }
 
-// requestWith returns the request with further coins.
-func (s *changeSearch) requestWith(change []chain.Coin) wallet.Request {
+// requestWithCoins returns the request with further coins.
+func (s *changeSearch) requestWithCoins(change []chain.Coin) wallet.Request {
 	r := s.request
 	r.Coins = slices.Concat(r.Coins, change)
 	return r
 }
 
-// build builds the payments from the confirmed coins and the given ones. It returns errLongChain if the mempool would
+// buildPayments builds the payments from the confirmed coins and the given ones. It returns errLongChain if the mempool would
 // refuse them.
-func (s *changeSearch) build(change []chain.Coin) ([]wallet.Payment, error) {
-	list, err := buildPayments(s.requestWith(change))
+func (s *changeSearch) buildPayments(change []chain.Coin) ([]wallet.Payment, error) {
+	list, err := buildPayments(s.requestWithCoins(change))
 	if err != nil {
 		return nil, err
 	}

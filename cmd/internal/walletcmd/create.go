@@ -126,7 +126,7 @@ func (o *createOptions) run(env *cmdutil.Env, words func(*cmdutil.Env) (string, 
 	if err != nil {
 		return err
 	}
-	w, err := o.create(env, path, p.Name, phrase)
+	w, err := o.createWallet(env, path, p.Name, phrase)
 	if err != nil {
 		return err
 	}
@@ -147,13 +147,13 @@ func (o *createOptions) run(env *cmdutil.Env, words func(*cmdutil.Env) (string, 
 	return env.ShowDone(m, func(out io.Writer) { m.print(out, fresh) })
 }
 
-func (o *createOptions) create(env *cmdutil.Env, path, network, phrase string) (w *wallet.Wallet, err error) {
+func (o *createOptions) createWallet(env *cmdutil.Env, path, network, phrase string) (w *wallet.Wallet, err error) {
 	var pass string
 	if o.noPassphrase && o.passphraseFile != "" {
 		return nil, cmdutil.Usagef("--no-passphrase and --passphrase-file exclude each other: omit one")
 	}
 	if !o.noPassphrase {
-		if pass, err = o.newPassphrase(env); err != nil {
+		if pass, err = o.readNewPassphrase(env); err != nil {
 			return nil, err
 		}
 	}

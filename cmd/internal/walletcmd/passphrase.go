@@ -27,9 +27,9 @@ func (o *passphraseOptions) addFlags(cmd *cobra.Command) {
 		"read the passphrase from this `FILE` instead of asking (or set "+passphraseVariable+")")
 }
 
-// passphrase returns the passphrase of a wallet. It reads the passphrase from the file that --passphrase-file names,
+// readPassphrase returns the passphrase of a wallet. It reads the passphrase from the file that --passphrase-file names,
 // or from the environment. If neither is set, it calls the given function, which prompts the user.
-func (o *passphraseOptions) passphrase(env *cmdutil.Env, ask func() (string, error)) (string, error) {
+func (o *passphraseOptions) readPassphrase(env *cmdutil.Env, ask func() (string, error)) (string, error) {
 	if o.passphraseFile != "" {
 		return secretFile(env, o.passphraseFile)
 	}
@@ -53,12 +53,12 @@ func (o *passphraseOptions) unlock(env *cmdutil.Env, w *wallet.Wallet) (*wallet.
 	if !w.Sealed() {
 		return w.Unlock("")
 	}
-	pass, err := o.passphrase(env, func() (string, error) { return env.ReadHidden("Passphrase: ") })
+	pass, err := o.readPassphrase(env, func() (string, error) { return env.ReadHidden("Passphrase: ") })
 	var keys *wallet.Keys
 	if err == nil {
 		keys, err = w.Unlock(pass)
 	}
-	if former, is := o.formerPassphrase(); is && err != nil && former != pass {
+	if former, is := o.readLegacyPassphrase(); is && err != nil && former != pass {
 		if keys, wrong := w.Unlock(former); wrong == nil {
 			return keys, nil
 		}
@@ -66,10 +66,10 @@ func (o *passphraseOptions) unlock(env *cmdutil.Env, w *wallet.Wallet) (*wallet.
 	return keys, err
 }
 
-// newPassphrase returns the passphrase for a new wallet. If it has to prompt the user, it does so twice, to detect
+// readNewPassphrase returns the passphrase for a new wallet. If it has to prompt the user, it does so twice, to detect
 // typing errors.
-func (o *passphraseOptions) newPassphrase(env *cmdutil.Env) (string, error) {
-	return o.passphrase(env, func() (string, error) {
+func (o *passphraseOptions) readNewPassphrase(env *cmdutil.Env) (string, error) {
+	return o.readPassphrase(env, func() (string, error) {
 		first, err := env.ReadHidden("New passphrase: ")
 		if err == nil && first == "" {
 			err = errors.New("the passphrase is empty: choose one, or store the words unencrypted with --no-passphrase")
@@ -85,9 +85,9 @@ func (o *passphraseOptions) newPassphrase(env *cmdutil.Env) (string, error) {
 	})
 }
 
-// formerPassphrase reads the passphrase from a file in the same way as versions up to 0.1.0. These versions did not
+// readLegacyPassphrase reads the passphrase from a file in the same way as versions up to 0.1.0. These versions did not
 // remove the byte-order mark and surrounding spaces, so these may be part of an old wallet's passphrase.
-func (o *passphraseOptions) formerPassphrase() (string, bool) {
+func (o *passphraseOptions) readLegacyPassphrase() (string, bool) {
 	path := o.passphraseFile
 	if path == "" || path == "-" {
 		return "", false
@@ -98,7 +98,7 @@ func (o *passphraseOptions) formerPassphrase() (string, bool) {
 
 // secretFile reads a secret from a file. It removes the newline at the end, which editors add, and surrounding
 // spaces. If path is "-", it reads standard input, and keeps the spaces, because they may belong to the passphrase of
-// an old wallet. For a file, formerPassphrase reads such a passphrase again with its spaces, but standard input can
+// an old wallet. For a file, readLegacyPassphrase reads such a passphrase again with its spaces, but standard input can
 // be read only once.
 func secretFile(env *cmdutil.Env, path string) (string, error) {
 	text, err := cmdutil.ReadText(path, env.In)

@@ -46,7 +46,7 @@ type paymentTx struct {
 	Hex    rpc.Hex     `json:"hex,omitempty"` // encoded transaction if it was signed, but not sent
 }
 
-func (p *payment) add(list []wallet.Payment) {
+func (p *payment) addTxs(list []wallet.Payment) {
 	for _, one := range list {
 		part := paymentTx{Amount: rpc.Amount(one.Sent), Fee: rpc.Amount(one.Fee), Inputs: one.Inputs, Size: one.Size}
 		if len(list) > 1 {
@@ -61,33 +61,33 @@ func (p *payment) add(list []wallet.Payment) {
 	}
 }
 
-// tx returns the paymentTx of the transaction with the given index. If the payment has only one transaction, its
+// txSummaryAt returns the paymentTx of the transaction with the given index. If the payment has only one transaction, its
 // paymentTx is embedded in the payment; otherwise it is an element of Parts.
-func (p *payment) tx(i int) *paymentTx {
+func (p *payment) txSummaryAt(i int) *paymentTx {
 	if len(p.txs) == 1 {
 		return &p.paymentTx
 	}
 	return &p.Parts[i]
 }
 
-func (p *payment) markSigned() {
+func (p *payment) recordSignedHex() {
 	for i, tx := range p.txs {
-		p.tx(i).Hex = tx.Bytes()
+		p.txSummaryAt(i).Hex = tx.Bytes()
 	}
 }
 
 func (p *payment) markSent() {
 	p.sent = true
 	for i, tx := range p.txs {
-		p.tx(i).ID = new(tx.ID())
+		p.txSummaryAt(i).ID = new(tx.ID())
 	}
 }
 
-func (p *payment) lastID() chain.Hash { return p.txs[len(p.txs)-1].ID() }
+func (p *payment) lastTxID() chain.Hash { return p.txs[len(p.txs)-1].ID() }
 
-// stoppedAt returns the error for a payment of which not all transactions could be sent. i is the number of
+// partialSendError returns the error for a payment of which not all transactions could be sent. i is the number of
 // transactions that were sent. Unless it is 0, the error contains this number, and the command line that lists them.
-func (p *payment) stoppedAt(i int, history string, err error) error {
+func (p *payment) partialSendError(i int, history string, err error) error {
 	if i == 0 {
 		return err
 	}

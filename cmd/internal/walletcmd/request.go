@@ -69,14 +69,14 @@ func parseURI(s string) (v invoice, err error) {
 		return v, fmt.Errorf("the payment request %.80q is mistyped or incomplete: %w", s, err)
 	}
 	for key, values := range q {
-		if err := v.set(key, values); err != nil {
+		if err := v.setURIParam(key, values); err != nil {
 			return v, err
 		}
 	}
 	return v, nil
 }
 
-func (v *invoice) set(key string, values []string) error {
+func (v *invoice) setURIParam(key string, values []string) error {
 	switch {
 	case len(values) > 1 && slices.Contains([]string{"amount", "label", "message"}, key):
 		return fmt.Errorf("the payment request sets %q %d times: ask the recipient for a new one", key, len(values))
@@ -164,14 +164,14 @@ func ParseAmount(s string) (chain.Amount, error) {
 func (v invoice) print(out io.Writer, draw bool) {
 	uri := v.uri()
 	if draw {
-		v.draw(out)
+		v.printQRCode(out)
 	}
 	fmt.Fprintln(out, uri)
 }
 
-// draw prints the payment request as a QR code. Each line of text contains two rows of the code. The code is light on
+// printQRCode prints the payment request as a QR code. Each line of text contains two rows of the code. The code is light on
 // a dark background, but most cameras can read it nevertheless.
-func (v invoice) draw(out io.Writer) {
+func (v invoice) printQRCode(out io.Writer) {
 	qrterminal.GenerateWithConfig(v.uri(), qrterminal.Config{
 		Level: qrterminal.L, Writer: out, HalfBlocks: true, QuietZone: 2,
 		BlackChar: qrterminal.BLACK_BLACK, BlackWhiteChar: qrterminal.BLACK_WHITE,

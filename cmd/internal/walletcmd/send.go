@@ -73,7 +73,7 @@ func (o *sendOptions) run(env *cmdutil.Env, args []string) error {
 		return err
 	}
 	if pay.sent {
-		pay.next = o.wait.CommandLine(env, pay.lastID())
+		pay.next = o.wait.CommandLine(env, pay.lastTxID())
 	}
 	pay.quiet = o.quiet
 	switch {
@@ -107,7 +107,7 @@ func (o *sendOptions) send(s *spender, args []string) (*payment, error) {
 	}
 	if o.signOnly {
 		err := s.sign(pay.txs...)
-		pay.markSigned()
+		pay.recordSignedHex()
 		return pay, err
 	}
 	if err := s.askToConfirm(pay.confirmationPrompt()); err != nil {
@@ -118,7 +118,7 @@ func (o *sendOptions) send(s *spender, args []string) (*payment, error) {
 	}
 	for i, tx := range pay.txs {
 		if err := s.journalAndBroadcast(tx, nil); err != nil {
-			return nil, pay.stoppedAt(i, o.suggestedCommand(s.env, "cairn wallet history"), err)
+			return nil, pay.partialSendError(i, o.suggestedCommand(s.env, "cairn wallet history"), err)
 		}
 	}
 	pay.markSent()
@@ -170,12 +170,12 @@ func (o *sendOptions) buildPayment(s *spender, args []string) (*payment, error) 
 	if err != nil {
 		return nil, err
 	}
-	request, err := s.request()
+	request, err := s.newPaymentRequest()
 	if err != nil {
 		return nil, err
 	}
 	request.To, request.All, request.Memo = []chain.Output{{Value: order.amount, To: order.to}}, o.all, []byte(o.memo)
-	list, err := s.build(request)
+	list, err := s.buildUnsignedPayments(request)
 	if short := (*wallet.NotEnough)(nil); !o.all && errors.As(err, &short) && short.Have >= order.amount {
 		err = fmt.Errorf("%w; to send everything minus the fee, give --all instead of an amount", err)
 	}
@@ -183,22 +183,22 @@ func (o *sendOptions) buildPayment(s *spender, args []string) (*payment, error) 
 		return nil, err
 	}
 	pay := &payment{To: order.Address, Label: rpc.Clean(order.Label), FeeRate: uint64(request.FeeRate), Memo: o.memo, Network: s.Params.Name}
-	pay.add(list)
+	pay.addTxs(list)
 	if o.all {
 		pay.Incomplete = s.Incomplete
 	}
-	return pay, s.placeChange(list[0].Tx, request.Change, list[0].Change) // several payments have no change
+	return pay, s.finaliseChangeAddress(list[0].Tx, request.Change, list[0].Change) // several payments have no change
 }
 
-// build returns an unsigned payment. With --all, it returns several payments if there are more coins than one
-// transaction can spend. If the confirmed coins do not suffice, build also spends the change of this wallet's own
+// buildUnsignedPayments returns an unsigned payment. With --all, it returns several payments if there are more coins than one
+// transaction can spend. If the confirmed coins do not suffice, it also spends the change of this wallet's own
 // unconfirmed payments. That is safe, because only this wallet can replace these payments.
-func (s *spender) build(r wallet.Request) ([]wallet.Payment, error) {
+func (s *spender) buildUnsignedPayments(r wallet.Request) ([]wallet.Payment, error) {
 	list, err := buildPayments(r)
 	if !errors.Is(err, wallet.ErrNotEnough) {
 		return list, err
 	}
-	return s.buildWithChange(r)
+	return s.buildWithPendingChange(r)
 }
 
 // buildPayments returns the requested payments. It spends only the coins in the request.

@@ -69,9 +69,9 @@ func (o *spendOptions) withSpender(env *cmdutil.Env, do func(*spender) error) er
 	return do(&spender{o, v, env})
 }
 
-// request returns a wallet.Request with the fee rate, and all confirmed coins that no unconfirmed payment spends. Its
-// change address is provisional; see placeChange.
-func (s *spender) request() (wallet.Request, error) {
+// newPaymentRequest returns a wallet.Request with the fee rate, and all confirmed coins that no unconfirmed payment spends. Its
+// change address is provisional; see finaliseChangeAddress.
+func (s *spender) newPaymentRequest() (wallet.Request, error) {
 	rate, err := s.feeRate(s.env, s.Node)
 	if err != nil {
 		return wallet.Request{}, err
@@ -93,9 +93,9 @@ func randomDraw() uint64 {
 	return binary.LittleEndian.Uint64(b[:])
 }
 
-// placeChange replaces the provisional address of a payment's change. The final one depends on the inputs, so it is
+// finaliseChangeAddress replaces the provisional address of a payment's change. The final one depends on the inputs, so it is
 // known only after the coins have been selected.
-func (s *spender) placeChange(tx *chain.Tx, provisional chain.Address, change chain.Amount) (err error) {
+func (s *spender) finaliseChangeAddress(tx *chain.Tx, provisional chain.Address, change chain.Amount) (err error) {
 	if i := slices.Index(tx.Outputs, chain.Output{Value: change, To: provisional}); i >= 0 {
 		tx.Outputs[i].To, err = s.ChangeAddress(tx.Inputs)
 	}
@@ -153,16 +153,16 @@ func (s *spender) sign(txs ...*chain.Tx) error {
 		if err := keys.SignAt(tx, s.Params.GenesisID(), s.Locate); err != nil {
 			return err
 		}
-		if i, at := s.changeOf(tx); i >= 0 {
+		if i, at := s.findChangeOutput(tx); i >= 0 {
 			used.Change = max(used.Change, at+1)
 		}
 	}
 	return s.Wallet.Advance(used)
 }
 
-// changeOf returns the index of the output that pays the change to this wallet, or −1 if there is none. It also
+// findChangeOutput returns the index of the output that pays the change to this wallet, or −1 if there is none. It also
 // returns the index of the change address.
-func (s *spender) changeOf(tx *chain.Tx) (output int, address uint32) {
+func (s *spender) findChangeOutput(tx *chain.Tx) (output int, address uint32) {
 	for i, o := range tx.Outputs {
 		if at, ok := s.Locate(o.To); ok && at.Branch == wallet.Change {
 			return i, at.Index

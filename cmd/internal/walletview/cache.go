@@ -42,13 +42,13 @@ func (a *address) recordUse(confirmed bool, at rpc.Place) {
 	}
 }
 
-func (c *cache) count() int {
+func (c *cache) addressCount() int {
 	return len(c.addresses[wallet.Receive]) + len(c.addresses[wallet.Change])
 }
 
 // allAddresses returns the addresses of both branches.
 func (c *cache) allAddresses() []*address {
-	list := make([]*address, 0, c.count())
+	list := make([]*address, 0, c.addressCount())
 	for _, row := range &c.addresses {
 		for i := range row {
 			list = append(list, &row[i])
@@ -72,18 +72,18 @@ func header(w *wallet.Wallet) []byte {
 	return []byte("cairn-wallet-cache 1 " + w.Account().String() + "\n")
 }
 
-// save writes the cache, without the addresses that only a wider search than usual has derived. It ignores errors,
+// saveCache writes the cache, without the addresses that only a wider search than usual has derived. It ignores errors,
 // because they only make the next command slower.
-func (v *View) save() {
+func (v *View) saveCache() {
 	if !v.savable {
 		return
 	}
 	var lists [4][]byte
 	for _, b := range branches {
-		row := v.addresses[b][:min(len(v.addresses[b]), int(v.Wallet.Next(b)+v.usualGap(b)))]
+		row := v.addresses[b][:min(len(v.addresses[b]), int(v.Wallet.Next(b)+v.defaultGapLimit(b)))]
 		lists[b] = make([]byte, 0, len(row)*addressSize)
 		for i := range row {
-			lists[b] = row[i].append(lists[b])
+			lists[b] = row[i].appendBinary(lists[b])
 		}
 	}
 	for _, c := range v.Coins {
@@ -139,7 +139,7 @@ func readList[T any](raw *[]byte, ok *bool, size int, read func([]byte) T) []T {
 	return list
 }
 
-func (a *address) append(b []byte) []byte {
+func (a *address) appendBinary(b []byte) []byte {
 	b = order.AppendUint32(order.AppendUint64(append(b, a.key[:]...), a.newest.Height), a.newest.Position)
 	return append(b, flag(a.confirmed), flag(a.stale))
 }

@@ -11,17 +11,17 @@ import (
 // buriedDepth is the number of confirmations from which no reorganisation is expected to undo a transaction.
 const buriedDepth = 100
 
-// usualGap returns the number of unused addresses that a search covers on a branch. It is as many as any copy of the
+// defaultGapLimit returns the number of unused addresses that a search covers on a branch. It is as many as any copy of the
 // wallet may hand out, because a wallet cannot tell whether it is an old copy.
-func (v *View) usualGap(b wallet.Branch) uint32 {
+func (v *View) defaultGapLimit(b wallet.Branch) uint32 {
 	if b == wallet.Receive {
 		return wallet.RestoreGap
 	}
 	return v.Wallet.Gap()
 }
 
-// usedEnd returns the index after the last used address on a branch.
-func (v *View) usedEnd(b wallet.Branch) uint32 {
+// indexAfterLastUsed returns the index after the last used address on a branch.
+func (v *View) indexAfterLastUsed(b wallet.Branch) uint32 {
 	end := len(v.addresses[b])
 	for end > 0 && !v.addresses[b][end-1].used() {
 		end--
@@ -53,7 +53,7 @@ func LowOnAddresses(w *wallet.Wallet) bool {
 // requiredCounters returns the values to which the wallet's counters must be raised. It includes Buried only if the wallet needs
 // it or is written anyway, so that commands that only read rarely need the wallet's lock.
 func (v *View) requiredCounters() wallet.Usage {
-	u := wallet.Usage{Receive: v.usedEnd(wallet.Receive), Change: v.usedEnd(wallet.Change)}
+	u := wallet.Usage{Receive: v.indexAfterLastUsed(wallet.Receive), Change: v.indexAfterLastUsed(wallet.Change)}
 	if LowOnAddresses(v.Wallet) || u.Receive > v.Wallet.Next(wallet.Receive) {
 		_, u.Buried = v.simulateRestore(wallet.Receive, wallet.RestoreGap)
 	}

@@ -29,16 +29,16 @@ const maxPage = 1000
 // History returns the wallet's newest entries, newest first; all of them if limit is 0. It adds payments to the journal
 // if a reorganisation could still undo them, because the node forgets such payments.
 func (l *Ledger) History(limit int) ([]*Entry, error) {
-	if err := l.recordUndone(); err != nil {
+	if err := l.journalDisconnectedTxs(); err != nil {
 		return nil, err
 	}
-	entries, err := l.liveEntries(limit)
+	entries, err := l.mempoolAndChainEntries(limit)
 	if err != nil {
 		return nil, err
 	}
 	recorded := map[chain.Hash]bool{}
 	for _, r := range l.journal.Newest(limit) {
-		e := l.entryOf(r)
+		e := l.entryFromRecord(r)
 		recorded[e.Tx] = true
 		if entries[e.Tx] == nil && e.Spent+e.Received > 0 {
 			entries[e.Tx] = e
@@ -48,7 +48,7 @@ func (l *Ledger) History(limit int) ([]*Entry, error) {
 	if err != nil {
 		return nil, err
 	}
-	if err := l.judgeConfirmed(list); err != nil {
+	if err := l.addConfirmedVerdicts(list); err != nil {
 		return nil, err
 	}
 	var fresh []wallet.Record
@@ -72,10 +72,10 @@ func newestFirst(a, b *Entry) int {
 	return cmp.Or(cmp.Compare(b.Time, a.Time), comparePlaces(place(b), place(a)), b.Tx.Compare(a.Tx))
 }
 
-// liveEntries returns the wallet's transactions in the mempool, and at least the newest limit ones on the best chain.
-func (l *Ledger) liveEntries(limit int) (map[chain.Hash]*Entry, error) {
+// mempoolAndChainEntries returns the wallet's transactions in the mempool, and at least the newest limit ones on the best chain.
+func (l *Ledger) mempoolAndChainEntries(limit int) (map[chain.Hash]*Entry, error) {
 	v, size := l.view, min(cmp.Or(limit, maxPage), maxPage)
-	addresses := v.recentAddresses(limit)
+	addresses := v.recentlyActiveAddresses(limit)
 	pages, calls := make([][]rpc.Account, len(addresses)), make([]rpc.BatchCall, len(addresses))
 	for i, a := range addresses {
 		calls[i] = rpc.BatchCall{Method: "getaddresshistory", Params: []any{a, size}, Out: &pages[i]}
@@ -97,9 +97,9 @@ func (l *Ledger) liveEntries(limit int) (map[chain.Hash]*Entry, error) {
 	return entries, nil
 }
 
-// recentAddresses returns the addresses that the transactions in the mempool and the newest n confirmed ones can
+// recentlyActiveAddresses returns the addresses that the transactions in the mempool and the newest n confirmed ones can
 // involve; all used addresses if n is 0.
-func (v *View) recentAddresses(n int) (list []string) {
+func (v *View) recentlyActiveAddresses(n int) (list []string) {
 	used := slices.DeleteFunc(v.allAddresses(), func(a *address) bool { return !a.used() })
 	slices.SortFunc(used, func(a, b *address) int { return comparePlaces(b.newest, a.newest) })
 	places := 0
@@ -132,8 +132,8 @@ func addPage(entries map[chain.Hash]*Entry, page []rpc.Account) (confirmed int) 
 	return confirmed
 }
 
-// entryOf returns an entry without a state. Its amounts are 0 if the record does not concern the wallet.
-func (l *Ledger) entryOf(r wallet.Record) *Entry {
+// entryFromRecord returns an entry without a state. Its amounts are 0 if the record does not concern the wallet.
+func (l *Ledger) entryFromRecord(r wallet.Record) *Entry {
 	e := &Entry{Account: rpc.Account{Tx: r.ID(), Time: r.Time}, Payment: r.Tx}
 	tx := r.Tx
 	if tx == nil {
@@ -157,11 +157,11 @@ func (l *Ledger) entryOf(r wallet.Record) *Entry {
 func (l *Ledger) completeEntries(sorted []*Entry, limit int) (list []*Entry, err error) {
 	var ids []chain.Hash
 	for _, e := range sorted[:min(limit, len(sorted))] {
-		if !e.confirmedReward() {
+		if !e.isConfirmedReward() {
 			ids = append(ids, e.Tx)
 		}
 	}
-	if err := l.fetch(ids...); err != nil {
+	if err := l.fetchTxsOnce(ids...); err != nil {
 		return nil, err
 	}
 	for _, e := range sorted {
@@ -179,15 +179,15 @@ func (l *Ledger) completeEntries(sorted []*Entry, limit int) (list []*Entry, err
 	return list, nil
 }
 
-func (e *Entry) confirmedReward() bool { return e.Position != nil && *e.Position == 0 }
+func (e *Entry) isConfirmedReward() bool { return e.Position != nil && *e.Position == 0 }
 
 // IsReward reports whether the entry is a block reward.
 func (e *Entry) IsReward() bool {
-	return e.confirmedReward() || e.Payment == nil && e.State.Name == txstate.Undone
+	return e.isConfirmedReward() || e.Payment == nil && e.State.Name == txstate.Undone
 }
 
 func (l *Ledger) fillDetails(e *Entry) (err error) {
-	if e.confirmedReward() {
+	if e.isConfirmedReward() {
 		return nil
 	}
 	if e.Payment, err = l.Tx(e.Tx); err != nil {
@@ -210,8 +210,8 @@ func (l *Ledger) fillDetails(e *Entry) (err error) {
 	return err
 }
 
-// recordUndone adds the wallet's rewards and payments in disconnected blocks to the journal. It reads each block once.
-func (l *Ledger) recordUndone() error {
+// journalDisconnectedTxs adds the wallet's rewards and payments in disconnected blocks to the journal. It reads each block once.
+func (l *Ledger) journalDisconnectedTxs() error {
 	v := l.view
 	reorgs, err := cmdutil.Call[[]rpc.ReorgRecord](l.ctx, v.Node, "getreorgs")
 	if err != nil {
@@ -239,7 +239,7 @@ func (l *Ledger) recordUndone() error {
 	if err := v.Wallet.Record(fresh...); err != nil || !read {
 		return err
 	}
-	v.save()
+	v.saveCache()
 	l.journal, err = v.Wallet.Journal()
 	return err
 }
@@ -251,7 +251,7 @@ func (l *Ledger) unrecordedTxs(b *chain.Block) []wallet.Record {
 		list = append(list, wallet.Record{Tx: tx, Time: int64(b.Header.Time)})
 	}
 	return slices.DeleteFunc(list, func(r wallet.Record) bool {
-		e := l.entryOf(r)
+		e := l.entryFromRecord(r)
 		if e.Spent+e.Received == 0 {
 			return true
 		}

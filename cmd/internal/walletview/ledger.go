@@ -33,8 +33,8 @@ func (v *View) Ledger(ctx context.Context) (*Ledger, error) {
 	}, err
 }
 
-// fetch requests those of the given transactions that it has not requested before.
-func (l *Ledger) fetch(ids ...chain.Hash) error {
+// fetchTxsOnce requests those of the given transactions that it has not requested before.
+func (l *Ledger) fetchTxsOnce(ids ...chain.Hash) error {
 	var calls []rpc.BatchCall
 	for _, id := range ids {
 		if _, done := l.fetched[id]; !done {
@@ -74,7 +74,7 @@ func (l *Ledger) Confirmations(id chain.Hash) int64 {
 
 // Place implements txstate.Ledger.
 func (l *Ledger) Place(id chain.Hash) (txstate.Place, error) {
-	if err := l.fetch(id); err != nil || l.Confirmations(id) > 0 {
+	if err := l.fetchTxsOnce(id); err != nil || l.Confirmations(id) > 0 {
 		return txstate.Place{Confirmed: true}, err
 	}
 	tx := l.fetched[id]
@@ -96,7 +96,7 @@ func (l *Ledger) Place(id chain.Hash) (txstate.Place, error) {
 
 // Tx implements txstate.Ledger.
 func (l *Ledger) Tx(id chain.Hash) (*chain.Tx, error) {
-	if err := l.fetch(id); err != nil {
+	if err := l.fetchTxsOnce(id); err != nil {
 		return nil, err
 	}
 	if told := l.fetched[id]; told != nil {
@@ -129,7 +129,7 @@ func (l *Ledger) Coin(in chain.Input) (c txstate.Coin, err error) {
 	case unspent != nil:
 		return txstate.Coin{Immature: unspent.Coinbase && uint64(unspent.Confirmations) < l.view.Params.Maturity}, nil
 	}
-	if err := l.fetch(in.Prev.Tx); err != nil || l.Confirmations(in.Prev.Tx) < 1 {
+	if err := l.fetchTxsOnce(in.Prev.Tx); err != nil || l.Confirmations(in.Prev.Tx) < 1 {
 		return c, err
 	}
 	c.Spender, err = l.confirmedSpender(in)
@@ -163,7 +163,7 @@ func (l *Ledger) confirmedSpender(in chain.Input) (*chain.Hash, error) {
 				ids = append(ids, item.Tx)
 			}
 		}
-		if err := l.fetch(ids...); err != nil {
+		if err := l.fetchTxsOnce(ids...); err != nil {
 			return nil, err
 		}
 	}

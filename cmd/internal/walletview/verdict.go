@@ -34,8 +34,8 @@ func (v *View) whyIncomplete(ctx context.Context) (string, error) {
 	return k.Facts.Blindness("this node's recent blocks"), nil
 }
 
-// ownVerdict returns the verdict on the best chain's block at a height, if no peer gives a reason for doubt.
-func (v *View) ownVerdict(height uint64, depth int64) verdict.Verdict {
+// localVerdictAt returns the verdict on the best chain's block at a height, if no peer gives a reason for doubt.
+func (v *View) localVerdictAt(height uint64, depth int64) verdict.Verdict {
 	own := verdict.Node{Row: converge.Row{Fresh: true, Depth: converge.Depth{N: depth, Known: true}}}
 	f := verdict.Facts{Nodes: []verdict.Node{own}, Basis: v.trust}
 	f.Final = v.IsFinal(height)
@@ -44,11 +44,11 @@ func (v *View) ownVerdict(height uint64, depth int64) verdict.Verdict {
 
 // Vouches reports whether the verdict on the best chain's block at a height is that it is final.
 func (v *View) Vouches(height uint64) bool {
-	return v.IsFinal(height) && v.ownVerdict(height, 1).Outcome == verdict.Final
+	return v.IsFinal(height) && v.localVerdictAt(height, 1).Outcome == verdict.Final
 }
 
-// nodeFactsOf returns what the node knows about a transaction, which is nothing if it has forgotten it.
-func (l *Ledger) nodeFactsOf(id chain.Hash) (verdict.Facts, error) {
+// fetchTxFacts returns what the node knows about a transaction, which is nothing if it has forgotten it.
+func (l *Ledger) fetchTxFacts(id chain.Hash) (verdict.Facts, error) {
 	if f, asked := l.known[id]; asked {
 		return f, nil
 	}
@@ -71,10 +71,10 @@ func (l *Ledger) StateOf(id chain.Hash) (s txstate.State, v verdict.Verdict, err
 	switch {
 	case err != nil:
 	case s.RivalConfirmed:
-		f, err = l.nodeFactsOf(*s.By)
+		f, err = l.fetchTxFacts(*s.By)
 		f = f.Opposite()
 	case s.Reward != nil && *s.Reward != id:
-		f, err = l.nodeFactsOf(*s.Reward)
+		f, err = l.fetchTxFacts(*s.Reward)
 	}
 	if judged := verdict.Of(f, verdict.Usual); judged.Note != "" {
 		v = judged
@@ -85,22 +85,22 @@ func (l *Ledger) StateOf(id chain.Hash) (s txstate.State, v verdict.Verdict, err
 	return s, v, err
 }
 
-// judgeConfirmed adds the verdicts of the confirmed entries. If a payment is beyond doubt, so are all older ones.
+// addConfirmedVerdicts adds the verdicts of the confirmed entries. If a payment is beyond doubt, so are all older ones.
 // Therefore a binary search with a few queries is enough.
-func (l *Ledger) judgeConfirmed(list []*Entry) (err error) {
+func (l *Ledger) addConfirmedVerdicts(list []*Entry) (err error) {
 	var open []*Entry // entries whose risk depends on the peers
 	for _, e := range list {
 		if e.State.Name != txstate.Confirmed || e.Height == nil {
 			continue
 		}
-		e.Verdict = l.view.ownVerdict(*e.Height, e.Confirmations)
+		e.Verdict = l.view.localVerdictAt(*e.Height, e.Confirmations)
 		if e.Verdict.Outcome != verdict.Final && e.Verdict.Risk != nil {
 			open = append(open, e)
 		}
 	}
 	slices.SortStableFunc(open, func(a, b *Entry) int { return cmp.Compare(*b.Height, *a.Height) })
 	doubt := func(i int) string {
-		f, failed := l.nodeFactsOf(open[i].Tx)
+		f, failed := l.fetchTxFacts(open[i].Tx)
 		err = cmp.Or(err, failed)
 		if v := verdict.Of(f, verdict.Usual); v.Risk != nil || v.Doubt != "" {
 			return v.Doubt

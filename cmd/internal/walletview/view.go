@@ -69,9 +69,9 @@ func Load(ctx context.Context, node *rpc.Client, w *wallet.Wallet, o Options) (v
 	if o.Gap == 0 {
 		v.cache, v.Coins = readCache(w)
 	}
-	cached := v.count()
+	cached := v.addressCount()
 	v.indexAddresses()
-	if err := v.markChanged(ctx); err != nil {
+	if err := v.markStaleAddresses(ctx); err != nil {
 		return nil, err
 	}
 	if err := v.scanToGap(ctx, o.Gap, o.Step); err != nil {
@@ -82,15 +82,15 @@ func Load(ctx context.Context, node *rpc.Client, w *wallet.Wallet, o Options) (v
 	}
 	still, err := cmdutil.Call[chain.Hash](ctx, node, "getblockhash", v.Height)
 	v.savable = err == nil && still == status.Tip
-	if v.tip != status.Tip || v.count() > cached {
+	if v.tip != status.Tip || v.addressCount() > cached {
 		v.tip = status.Tip
-		v.save()
+		v.saveCache()
 	}
 	return v, nil
 }
 
 func (v *View) indexAddresses() {
-	v.positions = make(map[chain.Address]wallet.Position, v.count())
+	v.positions = make(map[chain.Address]wallet.Position, v.addressCount())
 	for _, b := range branches {
 		for i := range v.addresses[b] {
 			v.positions[v.addresses[b][i].key] = wallet.Position{Branch: b, Index: uint32(i)}
@@ -124,13 +124,13 @@ const (
 	maxChanges        = 100_000 // the most that getchangedaddresses reads
 )
 
-// markChanged marks the addresses that may have changed since the cache's tip as stale. It marks all of them if that
+// markStaleAddresses marks the addresses that may have changed since the cache's tip as stale. It marks all of them if that
 // is cheaper, or if the node knows neither the tip nor the method.
-func (v *View) markChanged(ctx context.Context) error {
-	if v.count() == 0 {
+func (v *View) markStaleAddresses(ctx context.Context) error {
+	if v.addressCount() == 0 {
 		return nil
 	}
-	changed, err := cmdutil.Call[[]string](ctx, v.Node, "getchangedaddresses", v.tip, min(changesPerAddress*v.count(), maxChanges))
+	changed, err := cmdutil.Call[[]string](ctx, v.Node, "getchangedaddresses", v.tip, min(changesPerAddress*v.addressCount(), maxChanges))
 	if err != nil && !cmdutil.IsRefusal(err) {
 		return err
 	}
@@ -149,7 +149,7 @@ func (v *View) markChanged(ctx context.Context) error {
 }
 
 // scanToGap queries the stale addresses, and further ones until gap addresses in a row are unused on each branch. If gap
-// is 0, it uses that of usualGap.
+// is 0, it uses that of defaultGapLimit.
 func (v *View) scanToGap(ctx context.Context, gap uint32, step func(int)) error {
 	stale := slices.DeleteFunc(v.allAddresses(), func(a *address) bool { return !a.stale })
 	v.Coins = slices.DeleteFunc(v.Coins, func(c Coin) bool {
@@ -158,7 +158,7 @@ func (v *View) scanToGap(ctx context.Context, gap uint32, step func(int)) error 
 	})
 	for {
 		for part := range slices.Chunk(stale, rpc.MaxBatch/2) {
-			likely, err := v.withoutSpare(ctx, part)
+			likely, err := v.filterLikelyUsed(ctx, part)
 			if err != nil {
 				return err
 			}
@@ -180,7 +180,7 @@ func (v *View) scanToGap(ctx context.Context, gap uint32, step func(int)) error 
 func (v *View) deriveToGap(gap uint32) (added []*address, err error) {
 	for _, b := range branches {
 		first := len(v.addresses[b])
-		for i, end := uint32(first), max(v.Wallet.Next(b), v.usedEnd(b))+cmp.Or(gap, v.usualGap(b)); i < end; i++ {
+		for i, end := uint32(first), max(v.Wallet.Next(b), v.indexAfterLastUsed(b))+cmp.Or(gap, v.defaultGapLimit(b)); i < end; i++ {
 			key, err := v.Wallet.Address(b, i)
 			if err != nil {
 				return nil, err
@@ -194,9 +194,9 @@ func (v *View) deriveToGap(gap uint32) (added []*address, err error) {
 	return added, nil
 }
 
-// withoutSpare returns the addresses that need a full query. Most are far beyond those that this wallet has handed out,
+// filterLikelyUsed returns the addresses that need a full query. Most are far beyond those that this wallet has handed out,
 // and one call for each shows that they are unused.
-func (v *View) withoutSpare(ctx context.Context, list []*address) (likely []*address, err error) {
+func (v *View) filterLikelyUsed(ctx context.Context, list []*address) (likely []*address, err error) {
 	var spare []*address
 	var calls []rpc.BatchCall
 	for _, a := range list {

@@ -11,14 +11,14 @@ import (
 func avx2(c *build.Context) {
 	f := open(c, "scanAVX2", "tries 8 nonces at once.")
 	l, s := eight(f, f.AllocLocal(32), f.AllocLocal(16*32))
-	s.start()
-	f.loop(func() {
+	s.emitNonceInit()
+	f.emitBatchLoop(func() {
 		v := l.v
 		f.MOVL(operand.U32(2), reg.R10L)
 		f.Label("half")
-		l.first()
-		l.second()
-		l.verdict(l.v[4], l.word(iv[7]), at(l.feed, feedTop))
+		l.emitFirstHash()
+		l.emitSecondHash()
+		l.emitTargetCheck(l.v[4], l.internWord(iv[7]), at(l.feed, feedTop))
 		f.SHLL(operand.U8(8), reg.R9L)
 		f.SHRW(operand.U8(8), reg.DI)
 		f.ORL(reg.R9L, reg.EDI)
@@ -29,7 +29,7 @@ func avx2(c *build.Context) {
 		f.ADDQ(operand.U8(2), f.masks.Base)
 	})
 	f.VZEROUPPER()
-	f.close()
+	f.emitEpilogue()
 }
 
 // familyAVX2 is like family, with 8 lanes. Each half of a batch is hashed for all headers, and gives one byte of each
@@ -37,22 +37,22 @@ func avx2(c *build.Context) {
 func familyAVX2(c *build.Context) {
 	f := open(c, "scanFamilyAVX2", "tries 8 nonces at once, on each of wide headers.", "wide")
 	f.Attributes(attr.Attribute(0)) // not NOSPLIT: the frame is too large to skip the stack check
-	kw := f.aligned(64*vector + 18*32)
+	kw := f.allocAlignedStack(64*vector + 18*32)
 	count, w3, words := kw.Offset(64*vector), kw.Offset(64*vector+32), kw.Offset(64*vector+64)
 	l, s := eight(f, count, words)
 	feeds, wide, header, half := reg.R8, f.Load(f.Param("wide"), reg.R12), reg.R13, reg.R10
 	f.MOVQ(f.feed.Base, feeds)
-	s.start()
-	f.loop(func() {
+	s.emitNonceInit()
+	f.emitBatchLoop(func() {
 		f.MOVL(operand.U32(2), half.As32())
 		f.Label("half")
 		f.MOVQ(feeds, f.feed.Base)
 		f.XORQ(header, header)
-		l.keepWords(w3, kw)
+		l.emitSharedMessageWords(w3, kw)
 		f.Label("header")
-		l.header(w3, l.kept(kw))
-		l.second()
-		l.verdict(l.v[4], l.word(iv[7]), at(l.feed, feedTop))
+		l.emitHeaderHash(w3, l.sharedWordsPreparer(kw))
+		l.emitSecondHash()
+		l.emitTargetCheck(l.v[4], l.internWord(iv[7]), at(l.feed, feedTop))
 		f.MOVB(reg.R9B, f.masks.Idx(header, 2))
 		f.ADDQ(operand.U32(4*feedSize), f.feed.Base)
 		f.INCQ(header)
@@ -64,7 +64,7 @@ func familyAVX2(c *build.Context) {
 		f.LEAQ(f.masks.Idx(wide, 2).Offset(-2), f.masks.Base)
 	})
 	f.VZEROUPPER()
-	f.close()
+	f.emitEpilogue()
 }
 
 // eight returns lanes for 8 nonces. They keep the nonces in one vector at count, and the message words in 16 at words.
@@ -91,12 +91,12 @@ type ymm struct {
 	follow bool // whether the field xors holds a^b of the last round
 }
 
-func (s *ymm) start() {
-	s.swap = s.vector(0x00010203, 0x04050607, 0x08090a0b, 0x0c0d0e0f, 0x00010203, 0x04050607, 0x08090a0b, 0x0c0d0e0f)
-	s.step = s.vector(8, 8, 8, 8, 8, 8, 8, 8)
+func (s *ymm) emitNonceInit() {
+	s.swap = s.addVector(0x00010203, 0x04050607, 0x08090a0b, 0x0c0d0e0f, 0x00010203, 0x04050607, 0x08090a0b, 0x0c0d0e0f)
+	s.step = s.addVector(8, 8, 8, 8, 8, 8, 8, 8)
 	s.VMOVD(s.first, reg.X15)
 	s.VPBROADCASTD(reg.X15, reg.Y15)
-	s.VPADDD(s.vector(0, 1, 2, 3, 4, 5, 6, 7), reg.Y15, reg.Y15)
+	s.VPADDD(s.addVector(0, 1, 2, 3, 4, 5, 6, 7), reg.Y15, reg.Y15)
 	s.move(reg.Y15, s.count)
 }
 
@@ -126,8 +126,8 @@ func (s *ymm) addWord(word operand.Mem, x, to op) {
 
 func (s *ymm) move(from, to op) { s.VMOVDQU(from, to) }
 
-// spin combines the results of two shifts with xor, because AVX2 has no rotation.
-func (s *ymm) spin(x op, how spin) op {
+// emitSigma combines the results of two shifts with xor, because AVX2 has no rotation.
+func (s *ymm) emitSigma(x op, how spin) op {
 	t := s.temp
 	if operand.IsMem(x) {
 		s.move(x, t[2])
@@ -182,9 +182,9 @@ func (s *ymm) nonces(to op) {
 	s.move(t, to)
 }
 
-// verdict tests whether the digest's last word is at most the target's word. AVX2 has no unsigned comparison, so
-// verdict tests whether the digest's word equals the minimum of the two. It leaves the 8 bits of the mask in R9.
-func (s *ymm) verdict(last op, iv, top operand.Mem) {
+// emitTargetCheck tests whether the digest's last word is at most the target's word. AVX2 has no unsigned comparison, so
+// emitTargetCheck tests whether the digest's word equals the minimum of the two. It leaves the 8 bits of the mask in R9.
+func (s *ymm) emitTargetCheck(last op, iv, top operand.Mem) {
 	t, limit := s.temp[0], s.temp[1]
 	s.addWord(iv, last, t)
 	s.VPSHUFB(s.swap, t, t)

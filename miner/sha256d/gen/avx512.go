@@ -17,15 +17,15 @@ const (
 func avx512(c *build.Context) {
 	f := open(c, "scanAVX512", "tries 16 nonces at once.")
 	l, s := sixteen(f)
-	s.start(0)
-	f.loop(func() {
-		l.first()
-		l.second()
-		l.verdict(l.v[4], l.word(iv[7]), at(l.feed, feedTop))
+	s.emitNonceInit(0)
+	f.emitBatchLoop(func() {
+		l.emitFirstHash()
+		l.emitSecondHash()
+		l.emitTargetCheck(l.v[4], l.internWord(iv[7]), at(l.feed, feedTop))
 		f.ADDQ(operand.U8(2), f.masks.Base)
 	})
 	f.VZEROUPPER()
-	f.close()
+	f.emitEpilogue()
 }
 
 // sixteen returns lanes for 16 nonces that keep all their data in registers. Z30 stays free.
@@ -60,20 +60,20 @@ type zmm struct {
 	sum  op     // register for computing a message word, if words are in memory
 }
 
-// start sets the nonces of the first batch. They begin at the first nonce of the search plus the given offset.
-func (s *zmm) start(from uint32) {
+// emitNonceInit sets the nonces of the first batch. They begin at the first nonce of the search plus the given offset.
+func (s *zmm) emitNonceInit(from uint32) {
 	lanes := make([]uint32, 16)
 	for i := range lanes {
 		lanes[i] = from + uint32(i)
 	}
-	s.VBROADCASTI32X4(s.literals.swap(), s.swap)
+	s.VBROADCASTI32X4(s.literals.byteSwapMask(), s.swap)
 	s.VPBROADCASTD(s.first, s.count)
-	s.VPADDD(s.vector(lanes...), s.count, s.count)
+	s.VPADDD(s.addVector(lanes...), s.count, s.count)
 }
 
 func (s *zmm) broadcast(from operand.Mem, to op) { s.VPBROADCASTD(from, to) }
 
-func (s *zmm) add(x, y, to op) { s.VPADDD(x, s.loaded(y, to), to) }
+func (s *zmm) add(x, y, to op) { s.VPADDD(x, s.ensureInRegister(y, to), to) }
 
 func (s *zmm) addWord(word operand.Mem, x, to op) {
 	if operand.IsMem(to) {
@@ -81,12 +81,12 @@ func (s *zmm) addWord(word operand.Mem, x, to op) {
 		s.move(s.sum, to)
 		return
 	}
-	s.VPADDD_BCST(word, s.loaded(x, to), to)
+	s.VPADDD_BCST(word, s.ensureInRegister(x, to), to)
 }
 
-// loaded returns x if it is a register. Otherwise, it loads x from memory into the given register, and returns that
+// ensureInRegister returns x if it is a register. Otherwise, it loads x from memory into the given register, and returns that
 // register.
-func (s *zmm) loaded(x, to op) op {
+func (s *zmm) ensureInRegister(x, to op) op {
 	if operand.IsMem(x) {
 		s.move(x, to)
 		return to
@@ -96,9 +96,9 @@ func (s *zmm) loaded(x, to op) op {
 
 func (s *zmm) move(from, to op) { s.VMOVDQA32(from, to) }
 
-func (s *zmm) spin(x op, how spin) op {
+func (s *zmm) emitSigma(x op, how spin) op {
 	t := s.temp
-	x = s.loaded(x, t[3])
+	x = s.ensureInRegister(x, t[3])
 	s.VPRORD(operand.U8(how.by[0]), x, t[0])
 	s.VPRORD(operand.U8(how.by[1]), x, t[1])
 	if how.shift {
@@ -136,12 +136,12 @@ func (s *zmm) nonces(to op) {
 	if words != to {
 		s.move(words, to)
 	}
-	s.addWord(s.word(s.step), s.count, s.count)
+	s.addWord(s.internWord(s.step), s.count, s.count)
 }
 
-// verdict reverses the bytes of the word before comparing it, because digest words are big-endian and the target is
+// emitTargetCheck reverses the bytes of the word before comparing it, because digest words are big-endian and the target is
 // little-endian.
-func (s *zmm) verdict(last op, iv, top operand.Mem) {
+func (s *zmm) emitTargetCheck(last op, iv, top operand.Mem) {
 	t := s.temp[0]
 	s.addWord(iv, last, t)
 	s.VPSHUFB(s.swap, t, t)

@@ -19,48 +19,48 @@ func family(c *build.Context) {
 	w3 := vectors(reg.S512)[30]
 	feeds, wide, headers := reg.R8, f.Load(f.Param("wide"), reg.R9), reg.R10
 	f.MOVQ(f.feed.Base, feeds)
-	kw := f.aligned(64 * vector)
-	s.start(0)
-	f.loop(func() {
+	kw := f.allocAlignedStack(64 * vector)
+	s.emitNonceInit(0)
+	f.emitBatchLoop(func() {
 		f.MOVQ(feeds, f.feed.Base)
 		f.MOVQ(wide, headers)
-		l.keepWords(w3, kw)
+		l.emitSharedMessageWords(w3, kw)
 		f.Label("header")
-		l.header(w3, l.kept(kw))
-		l.second()
-		l.verdict(l.v[4], l.word(iv[7]), at(l.feed, feedTop))
+		l.emitHeaderHash(w3, l.sharedWordsPreparer(kw))
+		l.emitSecondHash()
+		l.emitTargetCheck(l.v[4], l.internWord(iv[7]), at(l.feed, feedTop))
 		f.ADDQ(operand.U32(4*feedSize), f.feed.Base)
 		f.ADDQ(operand.U8(2), f.masks.Base)
 		f.DECQ(headers)
 		f.JNZ(operand.LabelRef("header"))
 	})
 	f.VZEROUPPER()
-	f.close()
+	f.emitEpilogue()
 }
 
-// keepWords stores the nonces as message words, without round constants. It also computes all later words that depend
+// emitSharedMessageWords stores the nonces as message words, without round constants. It also computes all later words that depend
 // on them, and stores each plus its round constant.
-func (l *lanes) keepWords(w3 op, kw operand.Mem) {
+func (l *lanes) emitSharedMessageWords(w3 op, kw operand.Mem) {
 	h := header()
-	l.nonces(l.message(nonceWord))
-	l.move(l.message(nonceWord), l.spare) // copy through a register, because both locations may be in memory
+	l.nonces(l.messageWordOperand(nonceWord))
+	l.move(l.messageWordOperand(nonceWord), l.spare) // copy through a register, because both locations may be in memory
 	l.move(l.spare, w3)
 	for t := firstMoved; t < 64; t++ {
-		l.schedule(h, t)
-		l.addWord(at(l.feed, feedKW+t), l.message(t), l.spare)
+		l.emitMessageWord(h, t)
+		l.addWord(at(l.feed, feedKW+t), l.messageWordOperand(t), l.spare)
 		l.move(l.spare, kw.Offset(t*vector))
 	}
 }
 
-// kept returns a function that prepares the rounds of one header with the words that keepWords stored.
-func (l *lanes) kept(kw operand.Mem) func(t int) {
+// sharedWordsPreparer returns a function that prepares the rounds of one header with the words that emitSharedMessageWords stored.
+func (l *lanes) sharedWordsPreparer(kw operand.Mem) func(t int) {
 	return func(t int) {
 		switch {
-		case l.late(t):
+		case l.tryPrepareWithKnownH(t):
 		case t < firstMoved:
-			l.addWord(l.kw(t), l.v[6], l.spare)
+			l.addWord(l.roundConstantAddress(t), l.v[6], l.spare)
 		default:
-			l.add(l.vectorAt(kw.Offset(t*vector)), l.v[6], l.spare)
+			l.add(l.loopIndexedAddress(kw.Offset(t*vector)), l.v[6], l.spare)
 		}
 	}
 }

@@ -62,15 +62,15 @@ func terms(t int) [4]term {
 	return [4]term{{t - 16, none}, {t - 7, none}, {t - 15, sigma0}, {t - 2, sigma1}}
 }
 
-// split returns the terms of word t that depend on the nonce, and the sum of the other terms. job is true if this sum
+// splitNonceTerms returns the terms of word t that depend on the nonce, and the sum of the other terms. job is true if this sum
 // depends on the job.
-func (h *half) split(t int) (moving []term, sum uint32, job bool) {
+func (h *half) splitNonceTerms(t int) (moving []term, sum uint32, job bool) {
 	for _, term := range terms(t) {
 		if !h.known[term.at] {
 			moving = append(moving, term)
 			continue
 		}
-		sum += term.of(h.value[term.at])
+		sum += term.computeSigma(h.value[term.at])
 		job = job || h.job[term.at]
 	}
 	return moving, sum, job

@@ -44,8 +44,8 @@ func open(c *build.Context, name, doc string, more ...string) *frame {
 	return f
 }
 
-// loop generates the loop over batches. The function batch generates its body, which must advance to the next mask.
-func (f *frame) loop(batch func()) {
+// emitBatchLoop generates the loop over batches. The function batch generates its body, which must advance to the next mask.
+func (f *frame) emitBatchLoop(batch func()) {
 	f.TESTQ(f.left, f.left)
 	f.JZ(operand.LabelRef("done"))
 	f.Label("batch")
@@ -55,14 +55,14 @@ func (f *frame) loop(batch func()) {
 	f.Label("done")
 }
 
-// aligned reserves stack memory that is aligned for vectors.
-func (f *frame) aligned(bytes int) operand.Mem {
+// allocAlignedStack reserves stack memory that is aligned for vectors.
+func (f *frame) allocAlignedStack(bytes int) operand.Mem {
 	f.LEAQ(f.AllocLocal(bytes+vector).Offset(vector-1), reg.R11)
 	f.ANDQ(operand.I8(-vector), reg.R11)
 	return operand.Mem{Base: reg.R11}
 }
 
-func (f *frame) close() {
+func (f *frame) emitEpilogue() {
 	f.RET()
 	f.StaticGlobal(f.name)
 	f.DataAttributes(attr.RODATA | attr.NOPTR)
@@ -78,33 +78,33 @@ type literals struct {
 	values []uint32
 }
 
-func (l *literals) word(v uint32) operand.Mem {
+func (l *literals) internWord(v uint32) operand.Mem {
 	for i, have := range l.values {
 		if have == v {
 			return at(l.base, i)
 		}
 	}
-	return l.vector(v)
+	return l.addVector(v)
 }
 
-func (l *literals) vector(values ...uint32) operand.Mem {
+func (l *literals) addVector(values ...uint32) operand.Mem {
 	where := at(l.base, len(l.values))
 	l.values = append(l.values, values...)
 	return where
 }
 
-// swap returns a shuffle mask of 128 bits that reverses the bytes of each word.
-func (l *literals) swap() operand.Mem {
-	return l.vector(0x00010203, 0x04050607, 0x08090a0b, 0x0c0d0e0f)
+// byteSwapMask returns a shuffle mask of 128 bits that reverses the bytes of each word.
+func (l *literals) byteSwapMask() operand.Mem {
+	return l.addVector(0x00010203, 0x04050607, 0x08090a0b, 0x0c0d0e0f)
 }
 
-// four returns the address of a literal that consists of four 32-bit words. Equal literals are stored only once.
-func (l *literals) four(a, b, c, d uint32) operand.Mem {
+// internFourWords returns the address of a literal that consists of four 32-bit words. Equal literals are stored only once.
+func (l *literals) internFourWords(a, b, c, d uint32) operand.Mem {
 	want := [4]uint32{a, b, c, d}
 	for i := 0; i+4 <= len(l.values); i += 4 {
 		if [4]uint32(l.values[i:]) == want {
 			return at(l.base, i)
 		}
 	}
-	return l.vector(a, b, c, d)
+	return l.addVector(a, b, c, d)
 }

@@ -50,7 +50,7 @@ var (
 	none   = spin{}
 )
 
-func (s spin) of(x uint32) uint32 {
+func (s spin) computeSigma(x uint32) uint32 {
 	switch {
 	case s == none:
 		return x

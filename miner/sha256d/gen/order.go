@@ -8,28 +8,28 @@ import (
 	"github.com/mmcloughlin/avo/operand"
 )
 
-// order adds the instructions that the given function generates, sorted so that the SHA unit has to wait as rarely as
+// scheduleInstructions adds the instructions that the given function generates, sorted so that the SHA unit has to wait as rarely as
 // possible. It is a list scheduler: cycle by cycle, it chooses the instructions on whose results the longest chains
 // of other instructions depend. There must be no labels or jumps among the instructions.
-func (f *frame) order(write func()) {
+func (f *frame) scheduleInstructions(write func()) {
 	const (
 		perCycle = 4
 		early    = 2 // maximum number of cycles that a chosen instruction waits for its operands in the processor's queue
 	)
-	list := dependencies(f.apart(write))
+	list := dependencies(f.captureInstructions(write))
 	for cycle := 0; len(list) > 0; cycle++ {
 		rounds := 0
 		for range perCycle {
 			var best *step
 			for _, s := range list {
-				if s.waits == 0 && s.ready <= cycle+early && (rounds == 0 || !s.round()) && (best == nil || s.height > best.height) {
+				if s.waits == 0 && s.ready <= cycle+early && (rounds == 0 || !s.isSHARound()) && (best == nil || s.height > best.height) {
 					best = s
 				}
 			}
 			if best == nil {
 				break
 			}
-			if best.round() {
+			if best.isSHARound() {
 				rounds++
 			}
 			f.Instruction(best.Instruction)
@@ -51,8 +51,8 @@ type step struct {
 	height int           // cycles from the start of this instruction to the end of the longest chain that depends on it
 }
 
-// round reports whether the instruction computes rounds. The SHA unit starts one such instruction per cycle.
-func (s *step) round() bool { return s.Opcode == "SHA256RNDS2" }
+// isSHARound reports whether the instruction computes rounds. The SHA unit starts one such instruction per cycle.
+func (s *step) isSHARound() bool { return s.Opcode == "SHA256RNDS2" }
 
 // latency returns the number of cycles until the result is ready, as measured on Zen 3.
 func (s *step) latency() int {
@@ -73,9 +73,9 @@ func dependencies(instructions []*ir.Instruction) []*step {
 		for _, later := range list[i+1:] {
 			latency := 0
 			switch {
-			case meet(s.writes(), later.reads()):
+			case meet(s.outputLocations(), later.inputLocations()):
 				latency = s.latency()
-			case !meet(s.reads(), later.writes()) && !meet(s.writes(), later.writes()):
+			case !meet(s.inputLocations(), later.outputLocations()) && !meet(s.outputLocations(), later.outputLocations()):
 				continue
 			}
 			s.next[later] = latency
@@ -86,13 +86,13 @@ func dependencies(instructions []*ir.Instruction) []*step {
 	return list
 }
 
-func (s *step) reads() []string  { return s.places(s.Inputs) }
-func (s *step) writes() []string { return s.places(s.Outputs) }
+func (s *step) inputLocations() []string  { return s.operandLocations(s.Inputs) }
+func (s *step) outputLocations() []string { return s.operandLocations(s.Outputs) }
 
-// places returns the names of the given registers and memory operands. Instructions that share a place keep their
+// operandLocations returns the names of the given registers and memory operands. Instructions that share a place keep their
 // order, unless both only read it. Memory operands that overlap must therefore be equal, unless they are only read.
 // Scalar instructions also share the place "flags", because most of them use the processor's flags.
-func (s *step) places(list []operand.Op) (places []string) {
+func (s *step) operandLocations(list []operand.Op) (places []string) {
 	if s.Opcode[0] != 'V' && !strings.HasPrefix(s.Opcode, "SHA") {
 		places = append(places, "flags")
 	}

@@ -16,21 +16,21 @@ import (
 func avx512Pair(c *build.Context) {
 	f := open(c, "scanAVX512Pair", "tries 16 nonces beside the next 16, n times.")
 	f.Attributes(attr.Attribute(0)) // not NOSPLIT: the frame is too large to skip the stack check
-	p := newPair(f, f.aligned(2*pairWords))
-	f.loop(func() {
-		p.each(func(_ int, l *lanes) {
-			l.nonces(l.message(nonceWord))
-			l.enterHeader(l.message(nonceWord))
+	p := newPair(f, f.allocAlignedStack(2*pairWords))
+	f.emitBatchLoop(func() {
+		p.emitInterleaved(func(_ int, l *lanes) {
+			l.nonces(l.messageWordOperand(nonceWord))
+			l.emitNonceRound(l.messageWordOperand(nonceWord))
 		})
-		p.rounds(nonceWord+1, 63, allMoved, func(_ int, l *lanes) func(int) { return l.headerWord })
-		p.second()
+		p.emitRoundsWithLoop(nonceWord+1, 63, allMoved, func(_ int, l *lanes) func(int) { return l.prepareHeaderRound })
+		p.emitSecondHash()
 		for _, l := range p {
-			l.verdict(l.v[4], l.word(iv[7]), at(l.feed, feedTop))
+			l.emitTargetCheck(l.v[4], l.internWord(iv[7]), at(l.feed, feedTop))
 			f.ADDQ(operand.U8(2), f.masks.Base)
 		}
 	})
 	f.VZEROUPPER()
-	f.close()
+	f.emitEpilogue()
 }
 
 // familyPair generates the same kernel as avx512Pair, but for headers with the same last bytes.
@@ -41,21 +41,21 @@ func familyPair(c *build.Context) {
 	f.MOVQ(f.feed.Base, feeds)
 	f.SHLQ(operand.U8(1), wide) // turn the number of headers into the size of their masks for 16 nonces, two bytes each
 	const kept = 65 * vector
-	memory := f.aligned(2 * (pairWords + kept))
+	memory := f.allocAlignedStack(2 * (pairWords + kept))
 	p := newPair(f, memory)
 	w3 := [2]operand.Mem{memory.Offset(2 * pairWords), memory.Offset(2*pairWords + kept)}
 	kw := [2]operand.Mem{w3[0].Offset(vector), w3[1].Offset(vector)}
-	f.loop(func() {
+	f.emitBatchLoop(func() {
 		f.MOVQ(feeds, f.feed.Base)
 		f.MOVQ(wide, headers)
-		p.each(func(i int, l *lanes) { l.keepWords(w3[i], kw[i]) })
+		p.emitInterleaved(func(i int, l *lanes) { l.emitSharedMessageWords(w3[i], kw[i]) })
 		f.Label("header")
-		p.each(func(i int, l *lanes) { l.enterHeader(w3[i]) })
-		p.rounds(nonceWord+1, 63, firstMoved, func(i int, l *lanes) func(int) { return l.kept(kw[i]) })
-		p.second()
-		p[0].verdict(p[0].v[4], f.word(iv[7]), at(f.feed, feedTop))
+		p.emitInterleaved(func(i int, l *lanes) { l.emitNonceRound(w3[i]) })
+		p.emitRoundsWithLoop(nonceWord+1, 63, firstMoved, func(i int, l *lanes) func(int) { return l.sharedWordsPreparer(kw[i]) })
+		p.emitSecondHash()
+		p[0].emitTargetCheck(p[0].v[4], f.internWord(iv[7]), at(f.feed, feedTop))
 		f.ADDQ(wide, f.masks.Base)
-		p[1].verdict(p[1].v[4], f.word(iv[7]), at(f.feed, feedTop))
+		p[1].emitTargetCheck(p[1].v[4], f.internWord(iv[7]), at(f.feed, feedTop))
 		f.SUBQ(wide, f.masks.Base)
 		f.ADDQ(operand.U32(4*feedSize), f.feed.Base)
 		f.ADDQ(operand.U8(2), f.masks.Base)
@@ -64,7 +64,7 @@ func familyPair(c *build.Context) {
 		f.ADDQ(wide, f.masks.Base)
 	})
 	f.VZEROUPPER()
-	f.close()
+	f.emitEpilogue()
 }
 
 // A pair is two groups of 16 lanes that share only registers that do not change. Their message words are in memory,
@@ -85,53 +85,53 @@ func newPair(f *frame, words operand.Mem) pair {
 			l.w = append(l.w, words.Offset(i*pairWords+t*vector))
 		}
 		p[i] = l
-		s.start(uint32(16 * i))
+		s.emitNonceInit(uint32(16 * i))
 	}
 	return p
 }
 
-// The method second generates the second hash, up to the round that computes the compared word.
-func (p pair) second() {
+// emitSecondHash generates the second hash, up to the round that computes the compared word.
+func (p pair) emitSecondHash() {
 	const alike = 32 // first message word whose terms all depend on the nonce
-	p.each(func(_ int, l *lanes) { l.enterOuter() })
-	p.rounds(1, lastRound, alike, func(_ int, l *lanes) func(int) { return l.outerWord })
+	p.emitInterleaved(func(_ int, l *lanes) { l.emitSecondHashStart() })
+	p.emitRoundsWithLoop(1, lastRound, alike, func(_ int, l *lanes) func(int) { return l.prepareSecondHashRound })
 }
 
 // turn is the number of rounds in one iteration of a generated loop.
 const turn = 5
 
-// rounds is like lanes.rounds, but generates a loop for the later rounds, whose code is the same. The parameter alike
+// emitRoundsWithLoop is like lanes.emitRounds, but generates a loop for the later rounds, whose code is the same. The parameter alike
 // is the first of these rounds. Without the loop, the code of both groups would not fit into the processor's cache of
 // decoded instructions, and would be slower than one group.
-func (p pair) rounds(first, last, alike int, ready func(i int, l *lanes) func(t int)) {
+func (p pair) emitRoundsWithLoop(first, last, alike int, ready func(i int, l *lanes) func(t int)) {
 	loop := alike - 1 // the loop starts one round early, because each round prepares the next one
 	turns := (last - loop) / turn
-	p.each(func(i int, l *lanes) {
-		l.enter(first, ready(i, l))
-		l.run(first, loop-1, last, ready(i, l))
+	p.emitInterleaved(func(i int, l *lanes) {
+		l.prepareFirstRound(first, ready(i, l))
+		l.emitPreparedRounds(first, loop-1, last, ready(i, l))
 	})
-	p.repeat(fmt.Sprintf("round%d", loop), turns, func(i int, l *lanes) {
-		l.run(loop, loop+turn-1, 63, ready(i, l))
+	p.emitRoundLoop(fmt.Sprintf("round%d", loop), turns, func(i int, l *lanes) {
+		l.emitPreparedRounds(loop, loop+turn-1, 63, ready(i, l))
 	})
-	p.each(func(i int, l *lanes) {
-		l.run(loop+turns*turn, last-1, last, ready(i, l))
-		l.finish(last)
+	p.emitInterleaved(func(i int, l *lanes) {
+		l.emitPreparedRounds(loop+turns*turn, last-1, last, ready(i, l))
+		l.emitLastRound(last)
 	})
 }
 
-// repeat generates a loop. Each iteration performs the rounds that the function rounds generates, and the next
+// emitRoundLoop generates a loop. Each iteration performs the rounds that the function rounds generates, and the next
 // iteration continues after them.
-func (p pair) repeat(label string, turns int, rounds func(i int, l *lanes)) {
+func (p pair) emitRoundLoop(label string, turns int, rounds func(i int, l *lanes)) {
 	f, by := p[0].frame, &indexes{reg.R12, reg.R13}
 	f.XORL(reg.R12L, reg.R12L)
 	f.XORL(reg.R13L, reg.R13L)
 	f.Label(label)
-	p.each(func(i int, l *lanes) {
+	p.emitInterleaved(func(i int, l *lanes) {
 		v, spare := l.v, l.spare
 		l.loop = by
 		rounds(i, l)
 		l.loop = nil
-		l.restore(v, spare)
+		l.emitRestoreRegisters(v, spare)
 	})
 	f.ADDQ(operand.U32(turn*vector), by.vectors)
 	f.ADDQ(operand.U8(turn*4), by.words)
@@ -139,18 +139,18 @@ func (p pair) repeat(label string, turns int, rounds func(i int, l *lanes)) {
 	f.JNE(operand.LabelRef(label))
 }
 
-// each generates the same code for both groups, interleaved.
-func (p pair) each(write func(i int, l *lanes)) {
+// emitInterleaved generates the same code for both groups, interleaved.
+func (p pair) emitInterleaved(write func(i int, l *lanes)) {
 	var parts [2][]*ir.Instruction
 	for i, l := range p {
-		parts[i] = l.apart(func() { write(i, l) })
+		parts[i] = l.captureInstructions(func() { write(i, l) })
 	}
 	weave(p[0].frame, parts[0], parts[1])
 }
 
-// restore moves the state back to the registers that held it before a number of rounds. That number must not be
+// emitRestoreRegisters moves the state back to the registers that held it before a number of rounds. That number must not be
 // divisible by 3, so that the renaming of the nine registers forms a single cycle.
-func (l *lanes) restore(v [8]op, spare op) {
+func (l *lanes) emitRestoreRegisters(v [8]op, spare op) {
 	for free := l.spare; free != spare; {
 		i := slices.Index(v[:], free)
 		l.move(l.v[i], free)

@@ -5,9 +5,9 @@ import (
 	"github.com/mmcloughlin/avo/ir"
 )
 
-// apart returns the instructions that the given function generates, without adding them to the current assembly
+// captureInstructions returns the instructions that the given function generates, without adding them to the current assembly
 // function.
-func (f *frame) apart(write func()) []*ir.Instruction {
+func (f *frame) captureInstructions(write func()) []*ir.Instruction {
 	here := f.Context
 	f.Context = build.NewContext()
 	f.Function("part")

@@ -33,21 +33,21 @@ func NewLAN(t *testing.T, subnet string, n int) []*Host {
 	hosts := make([]*Host, n)
 	for i := range hosts {
 		h := &Host{Namespace: NewNamespace(t), lan: lan, subnet: subnet, number: i, last: i + 1}
-		lan.IP(fmt.Sprintf("link add %s type veth peer name eth0 address %s netns %d", h.port(), h.mac(), h.thread),
-			"link set "+h.port()+" master switch up")
-		h.set("ipv6/conf/eth0/disable_ipv6", 1) // the filters match only IPv4
+		lan.IP(fmt.Sprintf("link add %s type veth peer name eth0 address %s netns %d", h.switchPortName(), h.mac(), h.thread),
+			"link set "+h.switchPortName()+" master switch up")
+		h.setNetSysctl("ipv6/conf/eth0/disable_ipv6", 1) // the filters match only IPv4
 		h.IP("addr add "+h.Address()+"/24 dev eth0", "link set eth0 up")
 		hosts[i] = h
 	}
 	for _, h := range hosts {
 		// By default, ARP gives up after 3 s, which is less than the round trip of a slow link.
-		h.set("ipv4/neigh/eth0/mcast_solicit", 8)
-		h.set("ipv4/neigh/eth0/ucast_solicit", 8)
+		h.setNetSysctl("ipv4/neigh/eth0/mcast_solicit", 8)
+		h.setNetSysctl("ipv4/neigh/eth0/ucast_solicit", 8)
 	}
 	return hosts
 }
 
-func (h *Host) port() string { return fmt.Sprint("port", h.number) }
+func (h *Host) switchPortName() string { return fmt.Sprint("port", h.number) }
 
 func (h *Host) mac() string { return fmt.Sprintf("02:00:00:00:00:%02x", h.number+1) }
 
@@ -64,8 +64,8 @@ func (h *Host) Move(last int) {
 // Unplug takes the computer's link down.
 func (h *Host) Unplug() (repair func()) {
 	h.t.Helper()
-	h.lan.IP("link set " + h.port() + " down")
-	return func() { h.lan.IP("link set " + h.port() + " up") }
+	h.lan.IP("link set " + h.switchPortName() + " down")
+	return func() { h.lan.IP("link set " + h.switchPortName() + " up") }
 }
 
 // Separate moves computers of one network to a switch of their own, which has no link to the others.
@@ -74,7 +74,7 @@ func Separate(side []*Host) (repair func()) {
 	lan.t.Helper()
 	plug := func(bridge string) {
 		for _, h := range side {
-			lan.IP("link set " + h.port() + " master " + bridge)
+			lan.IP("link set " + h.switchPortName() + " master " + bridge)
 		}
 	}
 	lan.IP("link add name apart type bridge", "link set apart up")
@@ -94,7 +94,7 @@ func (h *Host) Filter(from []*Host, rules ...string) (repair func()) {
 			lines = append(lines, "iifname eth0 ether saddr "+other.mac()+" "+rule)
 		}
 	}
-	return h.addChain("filter hook input priority 0", lines...)
+	return h.addFirewallChain("filter hook input priority 0", lines...)
 }
 
 // Reject is like Filter, but answers TCP with a reset, and UDP with an ICMP error.
@@ -107,35 +107,35 @@ func (h *Host) Reject(from []*Host) (repair func()) {
 // TCP connections, and gives outgoing UDP flows another port. New connections work.
 func (h *Host) Forget() {
 	h.t.Helper()
-	h.addChain("filter hook input priority 0", "iifname eth0 ct state invalid drop")
-	h.addChain("filter hook output priority 0", "oifname eth0 ct state invalid drop")
-	h.addChain("nat hook postrouting priority 100", "oifname eth0 meta l4proto udp masquerade to :40000-50000 random")
-	h.set("netfilter/nf_conntrack_tcp_loose", 0)
-	h.must(h.tool("", "conntrack", "--flush"))
+	h.addFirewallChain("filter hook input priority 0", "iifname eth0 ct state invalid drop")
+	h.addFirewallChain("filter hook output priority 0", "oifname eth0 ct state invalid drop")
+	h.addFirewallChain("nat hook postrouting priority 100", "oifname eth0 meta l4proto udp masquerade to :40000-50000 random")
+	h.setNetSysctl("netfilter/nf_conntrack_tcp_loose", 0)
+	h.must(h.runProgram("", "conntrack", "--flush"))
 }
 
-// addChain adds a table with one chain to the computer's firewall.
-func (h *Host) addChain(kind string, rules ...string) (remove func()) {
+// addFirewallChain adds a table with one chain to the computer's firewall.
+func (h *Host) addFirewallChain(kind string, rules ...string) (remove func()) {
 	h.t.Helper()
 	h.tables++
 	table := fmt.Sprint("table ip fault", h.tables)
-	h.must(h.tool(fmt.Sprintf("%s {\nchain rules {\ntype %s\n%s\n}\n}\n", table, kind, strings.Join(rules, "\n")), "nft", "-f", "-"))
-	return func() { h.must(h.tool("", "nft", "delete "+table)) }
+	h.must(h.runProgram(fmt.Sprintf("%s {\nchain rules {\ntype %s\n%s\n}\n}\n", table, kind, strings.Join(rules, "\n")), "nft", "-f", "-"))
+	return func() { h.must(h.runProgram("", "nft", "delete "+table)) }
 }
 
 // Delay delays the packets on the computer's link by d in each direction.
 func (h *Host) Delay(d time.Duration) (repair func()) {
 	h.t.Helper()
 	netem := func(n *Namespace, device string) error {
-		return n.tool("", "tc", "qdisc", "add", "dev", device, "root", "netem", "delay", fmt.Sprint(d.Milliseconds(), "ms"))
+		return n.runProgram("", "tc", "qdisc", "add", "dev", device, "root", "netem", "delay", fmt.Sprint(d.Milliseconds(), "ms"))
 	}
-	if netem(h.lan, h.port()) != nil {
+	if netem(h.lan, h.switchPortName()) != nil {
 		return h.delayWithoutNetem(d)
 	}
 	h.must(netem(h.Namespace, "eth0"))
 	return func() {
-		h.must(h.lan.tool("", "tc", "qdisc", "del", "dev", h.port(), "root"))
-		h.must(h.tool("", "tc", "qdisc", "del", "dev", "eth0", "root"))
+		h.must(h.lan.runProgram("", "tc", "qdisc", "del", "dev", h.switchPortName(), "root"))
+		h.must(h.runProgram("", "tc", "qdisc", "del", "dev", "eth0", "root"))
 	}
 }
 
@@ -144,7 +144,7 @@ func (h *Host) Delay(d time.Duration) (repair func()) {
 //	port ── bridge ── near tap ── vde_switch ── wirefilter ── far tap ── switch
 func (h *Host) delayWithoutNetem(d time.Duration) (repair func()) {
 	h.t.Helper()
-	bridge, near, far := h.port()+"bridge", h.port()+"near", h.port()+"far"
+	bridge, near, far := h.switchPortName()+"bridge", h.switchPortName()+"near", h.switchPortName()+"far"
 	h.lan.IP("link add name "+bridge+" type bridge", "link set "+bridge+" up",
 		"tuntap add mode tap name "+near, "link set "+near+" master "+bridge+" up",
 		"tuntap add mode tap name "+far, "link set "+far+" master switch up")
@@ -154,9 +154,9 @@ func (h *Host) delayWithoutNetem(d time.Duration) (repair func()) {
 	stopHub := h.launchVDE(filepath.Join(dir, "hub", "ctl"), "vde_switch", "--hub", "--tap", near, "--sock", filepath.Join(dir, "hub"))
 	console := filepath.Join(dir, "console")
 	stopFilter := h.launchVDE(console, "wirefilter", "-M", console, "-v", dir+"/hub:tap://"+far, "-d", fmt.Sprint(d.Milliseconds()))
-	h.lan.IP("link set " + h.port() + " master " + bridge)
+	h.lan.IP("link set " + h.switchPortName() + " master " + bridge)
 	return func() {
-		h.lan.IP("link set " + h.port() + " master switch")
+		h.lan.IP("link set " + h.switchPortName() + " master switch")
 		stopFilter()
 		stopHub()
 		h.lan.IP("link del "+far, "link del "+near, "link del "+bridge)

@@ -48,7 +48,7 @@ func NewNamespace(t *testing.T) *Namespace {
 	t.Helper()
 	n := &Namespace{t: t, calls: make(chan func()), closed: make(chan struct{})}
 	entered := make(chan error)
-	go n.serve(entered)
+	go n.enterAndRunCalls(entered)
 	err := <-entered
 	if err != nil {
 		t.Fatalf("create a network namespace: %v", err)
@@ -58,9 +58,9 @@ func NewNamespace(t *testing.T) *Namespace {
 	return n
 }
 
-// serve moves its thread into a new namespace, and runs calls there. It never unlocks the thread, so that Go ends the
+// enterAndRunCalls moves its thread into a new namespace, and runs calls there. It never unlocks the thread, so that Go ends the
 // thread instead of reusing it.
-func (n *Namespace) serve(entered chan<- error) {
+func (n *Namespace) enterAndRunCalls(entered chan<- error) {
 	runtime.LockOSThread()
 	n.thread = syscall.Gettid()
 	err := syscall.Unshare(syscall.CLONE_NEWNET | syscall.CLONE_NEWNS)
@@ -78,8 +78,8 @@ func (n *Namespace) serve(entered chan<- error) {
 	}
 }
 
-// do calls f on the namespace's thread.
-func (n *Namespace) do(f func() error) error {
+// runInside calls f on the namespace's thread.
+func (n *Namespace) runInside(f func() error) error {
 	result := make(chan error, 1)
 	select {
 	case n.calls <- func() { result <- f() }:
@@ -93,7 +93,7 @@ func (n *Namespace) do(f func() error) error {
 // reach it, and Linux, which shares the processors among sessions, does not let other commands starve it.
 func (n *Namespace) Start(c *exec.Cmd) error {
 	c.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL, Setsid: true}
-	return n.do(c.Start)
+	return n.runInside(c.Start)
 }
 
 // Run is like Start, but waits for the command.
@@ -120,7 +120,7 @@ func (n *Namespace) Launch(c *exec.Cmd) (stop func()) {
 // DialContext connects to an address inside the namespace. The address must be numeric, because Go dials a host name
 // from other threads.
 func (n *Namespace) DialContext(ctx context.Context, network, address string) (conn net.Conn, err error) {
-	err = n.do(func() error {
+	err = n.runInside(func() error {
 		conn, err = new(net.Dialer).DialContext(ctx, network, address)
 		return err
 	})
@@ -130,23 +130,23 @@ func (n *Namespace) DialContext(ctx context.Context, network, address string) (c
 // IP runs the program ip with each of the given lines as its arguments.
 func (n *Namespace) IP(lines ...string) {
 	n.t.Helper()
-	n.must(n.tool(strings.Join(lines, "\n"), "ip", "-batch", "-"))
+	n.must(n.runProgram(strings.Join(lines, "\n"), "ip", "-batch", "-"))
 }
 
 // Replace shows the namespace's processes another file in place of the one at path.
 func (n *Namespace) Replace(path, file string) {
 	n.t.Helper()
-	n.must(n.do(func() error { return syscall.Mount(file, path, "", syscall.MS_BIND, "") }))
+	n.must(n.runInside(func() error { return syscall.Mount(file, path, "", syscall.MS_BIND, "") }))
 }
 
-// set changes a setting below /proc/sys/net.
-func (n *Namespace) set(name string, value int) {
+// setNetSysctl changes a setting below /proc/sys/net.
+func (n *Namespace) setNetSysctl(name string, value int) {
 	n.t.Helper()
-	n.must(n.do(func() error { return os.WriteFile("/proc/sys/net/"+name, []byte(strconv.Itoa(value)), 0) }))
+	n.must(n.runInside(func() error { return os.WriteFile("/proc/sys/net/"+name, []byte(strconv.Itoa(value)), 0) }))
 }
 
-// tool runs a program with the given standard input.
-func (n *Namespace) tool(input, name string, args ...string) error {
+// runProgram runs a program with the given standard input.
+func (n *Namespace) runProgram(input, name string, args ...string) error {
 	var out strings.Builder
 	c := exec.Command(name, args...)
 	c.Stdin, c.Stdout, c.Stderr = strings.NewReader(input), &out, &out

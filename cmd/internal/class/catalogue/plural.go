@@ -36,7 +36,7 @@ func parsePlurals(text string) (rule pluralRule, err error) {
 	tokens := tokenPattern.FindAllString(match[2], -1)
 	for n := range 200 {
 		f := formula{tokens: tokens, n: n}
-		form := f.conditional()
+		form := f.evalConditional()
 		if f.invalid || len(f.tokens) > 0 || form >= rule.forms {
 			return rule, invalid
 		}
@@ -52,24 +52,24 @@ type formula struct {
 	invalid bool
 }
 
-// accept consumes and returns the next token if it is one of those given. Otherwise it returns "".
-func (f *formula) accept(wanted ...string) (token string) {
+// acceptToken consumes and returns the next token if it is one of those given. Otherwise it returns "".
+func (f *formula) acceptToken(wanted ...string) (token string) {
 	if len(f.tokens) > 0 && slices.Contains(wanted, f.tokens[0]) {
 		token, f.tokens = f.tokens[0], f.tokens[1:]
 	}
 	return token
 }
 
-func (f *formula) expect(token string) { f.invalid = f.accept(token) == "" || f.invalid }
+func (f *formula) expect(token string) { f.invalid = f.acceptToken(token) == "" || f.invalid }
 
-func (f *formula) conditional() int {
-	condition := f.binary(0)
-	if f.accept("?") == "" {
+func (f *formula) evalConditional() int {
+	condition := f.evalBinary(0)
+	if f.acceptToken("?") == "" {
 		return condition
 	}
-	yes := f.conditional()
+	yes := f.evalConditional()
 	f.expect(":")
-	no := f.conditional()
+	no := f.evalConditional()
 	if condition != 0 {
 		return yes
 	}
@@ -79,18 +79,18 @@ func (f *formula) conditional() int {
 // operators lists the binary operators, from the lowest precedence to the highest.
 var operators = [][]string{{"||"}, {"&&"}, {"==", "!="}, {"<", "<=", ">", ">="}, {"%"}}
 
-func (f *formula) binary(level int) int {
+func (f *formula) evalBinary(level int) int {
 	if level == len(operators) {
-		return f.operand()
+		return f.evalOperand()
 	}
-	left := f.binary(level + 1)
-	for operator := f.accept(operators[level]...); operator != ""; operator = f.accept(operators[level]...) {
-		left = f.apply(left, operator, f.binary(level+1))
+	left := f.evalBinary(level + 1)
+	for operator := f.acceptToken(operators[level]...); operator != ""; operator = f.acceptToken(operators[level]...) {
+		left = f.applyOperator(left, operator, f.evalBinary(level+1))
 	}
 	return left
 }
 
-func (f *formula) apply(a int, operator string, b int) int {
+func (f *formula) applyOperator(a int, operator string, b int) int {
 	if operator == "%" {
 		f.invalid = f.invalid || b == 0
 		return a % max(1, b)
@@ -104,21 +104,21 @@ func (f *formula) apply(a int, operator string, b int) int {
 	return 0
 }
 
-func (f *formula) operand() int {
-	switch f.accept("n", "(", "!") {
+func (f *formula) evalOperand() int {
+	switch f.acceptToken("n", "(", "!") {
 	case "n":
 		return f.n
 	case "!":
-		return f.apply(f.operand(), "==", 0)
+		return f.applyOperator(f.evalOperand(), "==", 0)
 	case "(":
 		defer f.expect(")")
-		return f.conditional()
+		return f.evalConditional()
 	}
 	if len(f.tokens) == 0 {
 		f.invalid = true
 		return 0
 	}
-	number, err := strconv.Atoi(f.accept(f.tokens[0]))
+	number, err := strconv.Atoi(f.acceptToken(f.tokens[0]))
 	f.invalid = f.invalid || err != nil
 	return number
 }

@@ -69,8 +69,8 @@ type block struct {
 	source []string
 }
 
-// lineOf returns the number of the first line that contains a text, or else that of the entry.
-func (b *block) lineOf(text string) int {
+// lineNumberOf returns the number of the first line that contains a text, or else that of the entry.
+func (b *block) lineNumberOf(text string) int {
 	return b.line + max(0, slices.IndexFunc(b.source, func(line string) bool { return strings.Contains(line, text) }))
 }
 
@@ -104,11 +104,11 @@ type splitter struct {
 func split(text string) ([]*block, error) {
 	var s splitter
 	for i, line := range strings.Split(text, "\n") {
-		if err := s.add(i+1, strings.TrimSpace(line)); err != nil {
+		if err := s.parseLine(i+1, strings.TrimSpace(line)); err != nil {
 			return nil, fmt.Errorf("line %d: %w", i+1, err)
 		}
 	}
-	if !s.isComplete() {
+	if !s.isEntryComplete() {
 		return nil, fmt.Errorf("line %d: the file ends before the msgstr of this entry", s.blocks[len(s.blocks)-1].line)
 	}
 	return s.blocks, nil
@@ -119,7 +119,7 @@ var (
 	fuzzyPattern   = regexp.MustCompile(`^#(,.*)?,\s*fuzzy\s*(,|$)`)
 )
 
-func (s *splitter) add(number int, line string) error {
+func (s *splitter) parseLine(number int, line string) error {
 	switch {
 	case strings.HasPrefix(line, "#~"): // an obsolete entry, to which the flags above it belong
 		s.fuzzy = false
@@ -138,7 +138,7 @@ func (s *splitter) add(number int, line string) error {
 		return errors.New(`a text must begin and end with a straight quote ("); inside it, write \" for " and \\ for \`)
 	}
 	if keyword != "" {
-		if err := s.begin(number, keyword); err != nil {
+		if err := s.acceptKeyword(number, keyword); err != nil {
 			return err
 		}
 	}
@@ -147,22 +147,22 @@ func (s *splitter) add(number int, line string) error {
 	return nil
 }
 
-// begin checks that a keyword may follow the last one, and starts a new block if that one completed an entry.
-func (s *splitter) begin(number int, keyword string) error {
-	if expected := s.expected(); !slices.Contains(expected, keyword) {
+// acceptKeyword checks that a keyword may follow the last one, and starts a new block if that one completed an entry.
+func (s *splitter) acceptKeyword(number int, keyword string) error {
+	if expected := s.expectedKeywords(); !slices.Contains(expected, keyword) {
 		return fmt.Errorf("expected %s, not %s", expected[0], keyword)
 	}
-	if s.isComplete() && !strings.HasPrefix(keyword, "msgstr") {
+	if s.isEntryComplete() && !strings.HasPrefix(keyword, "msgstr") {
 		s.blocks = append(s.blocks, &block{line: number, fuzzy: s.fuzzy})
 	}
 	s.last, s.fuzzy = keyword, false
 	return nil
 }
 
-func (s *splitter) isComplete() bool { return s.last == "" || strings.HasPrefix(s.last, "msgstr") }
+func (s *splitter) isEntryComplete() bool { return s.last == "" || strings.HasPrefix(s.last, "msgstr") }
 
-// expected returns the keywords that may come next, the most likely one first.
-func (s *splitter) expected() []string {
+// expectedKeywords returns the keywords that may come next, the most likely one first.
+func (s *splitter) expectedKeywords() []string {
 	switch s.last {
 	case "", "msgstr":
 		return []string{"msgid", "msgctxt"}

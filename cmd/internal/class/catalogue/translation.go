@@ -54,11 +54,11 @@ func Read(data []byte) (*web.Translation, Report, error) {
 	t := &web.Translation{Texts: map[string][]string{}}
 	t.Language, t.RightToLeft, err = parseLanguage(field(header.forms[0], "Language"))
 	if err != nil {
-		return nil, Report{}, fmt.Errorf("line %d: %w", header.lineOf("Language:"), err)
+		return nil, Report{}, fmt.Errorf("line %d: %w", header.lineNumberOf("Language:"), err)
 	}
 	rule, err := parsePlurals(field(header.forms[0], "Plural-Forms"))
 	if err != nil {
-		return nil, Report{}, fmt.Errorf("line %d: %w", header.lineOf("Plural-Forms:"), err)
+		return nil, Report{}, fmt.Errorf("line %d: %w", header.lineNumberOf("Plural-Forms:"), err)
 	}
 	t.Plurals = rule.table
 	return t, adopt(t, slices.Delete(entries, i, i+1), rule.forms), nil

@@ -8,7 +8,7 @@ import (
 // score counts answers.
 type score struct{ Right, Given int }
 
-func (s *score) add(right bool) {
+func (s *score) countAnswer(right bool) {
 	s.Given++
 	if right {
 		s.Right++
@@ -49,7 +49,7 @@ func learningOf(students []*student) (l learning) {
 		}
 		for _, s := range students {
 			if p := s.Progress(); p != nil {
-				l.add(ch, p, *s.Number)
+				l.countBetAndAnswer(ch, p, *s.Number)
 			}
 		}
 		if ch.Bets.Given+ch.Answers.Given > 0 {
@@ -59,11 +59,11 @@ func learningOf(students []*student) (l learning) {
 	return l
 }
 
-// add counts the bet and the answer of the student with the given number.
-func (l *learning) add(c *chapter, p *marks.Progress, number uint64) {
+// countBetAndAnswer counts the bet and the answer of the student with the given number.
+func (l *learning) countBetAndAnswer(c *chapter, p *marks.Progress, number uint64) {
 	if right, answered := p.Closing[c.Name]; answered {
-		c.Answers.add(right)
-		l.Closing.add(right)
+		c.Answers.countAnswer(right)
+		l.Closing.countAnswer(right)
 	}
 	bet, found := p.Bets[c.Name]
 	if !found {
@@ -75,6 +75,6 @@ func (l *learning) add(c *chapter, p *marks.Progress, number uint64) {
 	} else {
 		c.Options[bet].Bets++
 	}
-	c.Bets.add(right)
-	l.Bets.add(right)
+	c.Bets.countAnswer(right)
+	l.Bets.countAnswer(right)
 }

@@ -61,7 +61,7 @@ func Render(rows []marks.Row, files Files) ([]byte, error) {
 	p := &page{Files: files, Columns: columnsFor(rows)}
 	p.Students = studentsOf(rows, p.Columns)
 	p.HandedIn, p.Replaced = marks.CountFiles(rows)
-	p.count()
+	p.computeTotals()
 	counted := withoutCopies(p.Students)
 	p.Learning, p.Depths, p.Attacks = learningOf(counted), depthsOf(counted), attacksOf(counted)
 	b := bytes.NewBufferString(signature + "\n")
@@ -72,8 +72,8 @@ func Render(rows []marks.Row, files Files) ([]byte, error) {
 // Width returns the number of columns after the name, which include that of the closing questions.
 func (p *page) Width() int { return 1 + len(p.Columns) }
 
-// count calculates the totals of the table.
-func (p *page) count() {
+// computeTotals calculates the totals of the table.
+func (p *page) computeTotals() {
 	for _, s := range p.Students {
 		if s.HasMarks() {
 			p.Marked++

@@ -83,7 +83,7 @@ type bar struct {
 // Theory returns the mean number of wins in theory, rounded.
 func (b bar) Theory() int { return int(math.Round(b.expected)) }
 
-func (b *bar) add(t marks.Trial) {
+func (b *bar) addAttackTrial(t marks.Trial) {
 	b.Attacks += t.Attacks
 	b.Won += t.Won
 	b.expected += float64(t.Attacks) * t.Risk
@@ -98,8 +98,8 @@ func attacksOf(students []*student) (a attacks) {
 	a.Bars[separate].Label = "deeper"
 	for _, shop := range shopsOf(students) {
 		for _, t := range shop.Trials {
-			a.All.add(t)
-			a.Bars[min(t.Depth-1, separate)].add(t)
+			a.All.addAttackTrial(t)
+			a.Bars[min(t.Depth-1, separate)].addAttackTrial(t)
 		}
 	}
 	a.Bars = slices.DeleteFunc(a.Bars, func(b bar) bool { return b.Attacks == 0 })

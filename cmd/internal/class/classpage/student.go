@@ -45,14 +45,14 @@ func studentsOf(rows []marks.Row, columns []column) (list []*student) {
 		list = append(list, &student{Student: s, Cells: cellsOf(s, columns)})
 	}
 	// Classmates could tell the names from their alphabetical order.
-	shuffled := slices.SortedStableFunc(slices.Values(list), func(a, b *student) int { return strings.Compare(a.hash(), b.hash()) })
+	shuffled := slices.SortedStableFunc(slices.Values(list), func(a, b *student) int { return strings.Compare(a.nameHash(), b.nameHash()) })
 	for i, s := range shuffled {
 		s.Alias = i + 1
 	}
 	return list
 }
 
-func (s *student) hash() string { return fmt.Sprintf("%x", sha256.Sum256([]byte(s.Name))) }
+func (s *student) nameHash() string { return fmt.Sprintf("%x", sha256.Sum256([]byte(s.Name))) }
 
 // withoutCopies returns the students whose work counts in the statistics: of those with the same number, only the first.
 func withoutCopies(students []*student) (list []*student) {

@@ -41,12 +41,12 @@ func randomBytes(r *rand.Rand, n int) (b []byte) {
 	return b[:n]
 }
 
-// coins returns the builder's coins that a child of parent can spend, in random order. It omits small ones.
-func (u *builder) coins(parent *block) (list []chain.Coin) {
+// spendableCoins returns the builder's coins that a child of parent can spend, in random order. It omits small ones.
+func (u *builder) spendableCoins(parent *block) (list []chain.Coin) {
 	for b := parent; b != nil; b = b.parent {
 		for _, c := range b.diff.Created {
 			usable := slices.Contains(u.owners, c.Owner) && c.Value > chain.CRN/100
-			if usable && u.tree.params.Mature(c, parent.state.Height+1) && parent.coin(c.OutPoint) != nil {
+			if usable && u.tree.params.Mature(c, parent.state.Height+1) && parent.unspentCoin(c.OutPoint) != nil {
 				list = append(list, c)
 			}
 		}
@@ -54,8 +54,8 @@ func (u *builder) coins(parent *block) (list []chain.Coin) {
 	return shuffled(u.rand, list)
 }
 
-// spend returns a signed payment with two outputs and a fee.
-func (u *builder) spend(coins ...chain.Coin) *chain.Tx {
+// newPayment returns a signed payment with two outputs and a fee.
+func (u *builder) newPayment(coins ...chain.Coin) *chain.Tx {
 	tx := &chain.Tx{Memo: randomBytes(u.rand, u.rand.IntN(9))}
 	var sum chain.Amount
 	for _, c := range coins {
@@ -67,9 +67,9 @@ func (u *builder) spend(coins ...chain.Coin) *chain.Tx {
 	return u.sign(tx)
 }
 
-// large returns a payment with the given number of further outputs.
-func (u *builder) large(c chain.Coin, outputs int) *chain.Tx {
-	tx := u.spend(c)
+// newLargePayment returns a payment with the given number of further outputs.
+func (u *builder) newLargePayment(c chain.Coin, outputs int) *chain.Tx {
+	tx := u.newPayment(c)
 	tx.Outputs[0].Value -= chain.Amount(outputs)
 	tx.Outputs = append(tx.Outputs, slices.Repeat([]chain.Output{{Value: 1, To: c.Owner}}, outputs)...)
 	return u.sign(tx)
@@ -94,8 +94,8 @@ type draft struct {
 	encode func(raw []byte) []byte // changes the encoded block; may be nil
 }
 
-// draft returns a valid child of parent.
-func (u *builder) draft(parent *block, txs ...*chain.Tx) *draft {
+// newDraft returns a valid child of parent.
+func (u *builder) newDraft(parent *block, txs ...*chain.Tx) *draft {
 	p, height := u.tree.params, parent.state.Height+1
 	header := chain.Header{
 		Version: chain.HeaderVersion, Prev: parent.id, Time: parent.state.Time + uint32(p.Spacing), Bits: chain.NextBits(p, parent.state),
@@ -105,12 +105,12 @@ func (u *builder) draft(parent *block, txs ...*chain.Tx) *draft {
 		Extra: randomBytes(u.rand, chain.MinCoinbase-4+u.rand.IntN(9)), // long enough for a coinbase without outputs
 	}
 	d := &draft{builder: u, parent: parent, Block: &chain.Block{Header: header, Coinbase: coinbase}}
-	d.add(txs...)
+	d.addPayments(txs...)
 	return d
 }
 
-// add appends payments, and adds their fees to the coinbase.
-func (d *draft) add(txs ...*chain.Tx) {
+// addPayments appends payments, and adds their fees to the coinbase.
+func (d *draft) addPayments(txs ...*chain.Tx) {
 	for _, tx := range txs {
 		d.Txs = append(d.Txs, tx)
 		for _, in := range tx.Inputs {
@@ -122,10 +122,10 @@ func (d *draft) add(txs ...*chain.Tx) {
 	}
 }
 
-// coin returns a coin that the block can spend, and that no earlier call has returned.
-func (d *draft) coin() (c chain.Coin) {
+// takeSpendableCoin returns a coin that the block can spend, and that no earlier call has returned.
+func (d *draft) takeSpendableCoin() (c chain.Coin) {
 	if d.unused == nil {
-		d.unused = slices.DeleteFunc(d.coins(d.parent), func(c chain.Coin) bool {
+		d.unused = slices.DeleteFunc(d.spendableCoins(d.parent), func(c chain.Coin) bool {
 			return slices.ContainsFunc(d.Txs, func(tx *chain.Tx) bool { return tx.Inputs[0].Prev == c.OutPoint })
 		})
 	}
@@ -133,42 +133,44 @@ func (d *draft) coin() (c chain.Coin) {
 	return c
 }
 
-// pay appends n valid payments.
-func (d *draft) pay(n int) {
+// addValidPayments appends n valid payments.
+func (d *draft) addValidPayments(n int) {
 	for range n {
-		d.add(d.spend(d.coin()))
+		d.addPayments(d.newPayment(d.takeSpendableCoin()))
 	}
 }
 
-// alter appends a payment that is signed after the given function has changed it.
-func (d *draft) alter(change func(tx *chain.Tx)) {
-	tx := d.spend(d.coin())
+// addAlteredPayment appends a payment that is signed after the given function has changed it.
+func (d *draft) addAlteredPayment(change func(tx *chain.Tx)) {
+	tx := d.newPayment(d.takeSpendableCoin())
 	change(tx)
-	d.add(d.sign(tx))
+	d.addPayments(d.sign(tx))
 }
 
-// fill adds a payment and a memo, so that the block has exactly the given size.
-func (d *draft) fill(size int) {
+// padToSize adds a payment and a memo, so that the block has exactly the given size.
+func (d *draft) padToSize(size int) {
 	const emptyPayment, output = 240, 40 // upper bounds in bytes
-	d.add(d.large(d.coin(), (size-len(d.Bytes())-emptyPayment)/output))
+	d.addPayments(d.newLargePayment(d.takeSpendableCoin(), (size-len(d.Bytes())-emptyPayment)/output))
 	d.Coinbase.Memo = randomBytes(d.rand, size-len(d.Bytes()))
 }
 
-// payTo adds a payment to the given owner, and returns an unsigned payment that spends the new coin.
-func (d *draft) payTo(owner chain.Address) *chain.Tx {
-	d.alter(func(tx *chain.Tx) { tx.Outputs[0].To = owner })
-	c := firstCoin(d.last())
+// fundAndDraftSpend adds a payment to the given owner, and returns an unsigned payment that spends the new coin.
+func (d *draft) fundAndDraftSpend(owner chain.Address) *chain.Tx {
+	d.addAlteredPayment(func(tx *chain.Tx) { tx.Outputs[0].To = owner })
+	c := firstCoin(d.lastPayment())
 	return &chain.Tx{Inputs: []chain.Input{{Prev: c.OutPoint, Value: c.Value, Owner: owner}}, Outputs: []chain.Output{{Value: c.Value}}}
 }
 
-// last returns the block's last payment.
-func (d *draft) last() *chain.Tx { return d.Txs[len(d.Txs)-1] }
+// lastPayment returns the block's last payment.
+func (d *draft) lastPayment() *chain.Tx { return d.Txs[len(d.Txs)-1] }
 
-// reward returns the coin of the coinbase that is the given number of blocks before d.
-func (d *draft) reward(back uint64) chain.Coin { return d.parent.ancestor(int(back) - 1).reward() }
+// ancestorRewardCoin returns the coin of the coinbase that is the given number of blocks before d.
+func (d *draft) ancestorRewardCoin(back uint64) chain.Coin {
+	return d.parent.ancestor(int(back) - 1).rewardCoin()
+}
 
-// seal sets the merkle root and the nonce, and adds the block to the tree.
-func (d *draft) seal() *block {
+// mineAndAddToTree sets the merkle root and the nonce, and adds the block to the tree.
+func (d *draft) mineAndAddToTree() *block {
 	d.Header.Root, _ = chain.MerkleRoot(d.Leaves())
 	if d.rooted != nil {
 		d.rooted()
@@ -190,20 +192,20 @@ func (d *draft) seal() *block {
 	return b
 }
 
-// grow returns n valid blocks on top of parent, oldest first. If gaps are given, each block has one of them.
-func (u *builder) grow(parent *block, n int, gaps ...uint32) (list []*block) {
+// buildBlocksOn returns n valid blocks on top of parent, oldest first. If gaps are given, each block has one of them.
+func (u *builder) buildBlocksOn(parent *block, n int, gaps ...uint32) (list []*block) {
 	for range n {
-		d := u.draft(parent)
+		d := u.newDraft(parent)
 		if len(gaps) > 0 {
 			d.Header.Time = parent.state.Time + pick(u.rand, gaps)
 		}
-		parent = d.seal()
+		parent = d.mineAndAddToTree()
 		list = append(list, parent)
 	}
 	return list
 }
 
-// branch returns first, followed by n valid blocks on top of it.
-func (u *builder) branch(first *block, n int) []*block {
-	return append([]*block{first}, u.grow(first, n)...)
+// buildBranchFrom returns first, followed by n valid blocks on top of it.
+func (u *builder) buildBranchFrom(first *block, n int) []*block {
+	return append([]*block{first}, u.buildBlocksOn(first, n)...)
 }

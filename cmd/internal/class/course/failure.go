@@ -75,7 +75,7 @@ func (g *guest) fail(f *Failure) {
 		if g.tree.connected(b) {
 			f.Block += fmt.Sprintf(" at height %d", b.state.Height)
 			if b.invalid != nil && g.received.valid[b.id] == nil {
-				g.store(b, g.now())
+				g.recordBlock(b, g.now())
 			}
 		}
 	}

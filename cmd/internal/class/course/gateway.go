@@ -28,18 +28,18 @@ func newGateway(n Node, send func(message)) *gateway {
 	return &gateway{node: n, send: send, offered: map[chain.Hash]bool{}, orphans: map[chain.Hash]*chain.Block{}}
 }
 
-// poll sends the node's tip if it has changed.
-func (w *gateway) poll() {
+// sendTipIfChanged sends the node's tip if it has changed.
+func (w *gateway) sendTipIfChanged() {
 	if tip := w.node.Tip(); tip != w.announced && tip != (chain.Hash{}) {
 		w.announced = tip
 		w.handle(message{Type: typeGet, ID: &tip})
 	}
 }
 
-// tick sends the node's tip again, and its new payments.
-func (w *gateway) tick() {
+// sendTipAndNewPayments sends the node's tip again, and its new payments.
+func (w *gateway) sendTipAndNewPayments() {
 	w.announced = chain.Hash{}
-	w.poll()
+	w.sendTipIfChanged()
 	for _, raw := range w.node.Payments() {
 		if id := chain.SumHash(raw); !w.offered[id] {
 			w.offered[id] = true
@@ -61,14 +61,14 @@ func (w *gateway) handle(m message) {
 		}
 	case typeBlock:
 		if b, err := chain.DecodeBlock(m.Hex); err == nil && w.node.Block(b.ID()) == nil {
-			w.connect(b, m.From)
+			w.submitWithAncestors(b, m.From)
 		}
 	}
 }
 
-// connect submits b and its ancestors, or requests the first one that is missing. The descendants of b follow when
+// submitWithAncestors submits b and its ancestors, or requests the first one that is missing. The descendants of b follow when
 // the guest next sends its tip.
-func (w *gateway) connect(b *chain.Block, from string) {
+func (w *gateway) submitWithAncestors(b *chain.Block, from string) {
 	w.orphans[b.ID()] = b
 	path := []*chain.Block{b}
 	for w.orphans[b.Header.Prev] != nil {

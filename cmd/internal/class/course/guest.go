@@ -55,12 +55,12 @@ func (r *run) startGuest(name string, address chain.Address, peers []string) *gu
 		return g
 	}
 	r.guests = append(r.guests, g)
-	g.play(event{message: message{Type: typeStart}, setup: &g.setup})
+	g.playTurn(event{message: message{Type: typeStart}, setup: &g.setup})
 	return g
 }
 
-// play plays one turn, and returns the program's messages, each with one receiver. After a failure, it does nothing.
-func (g *guest) play(e event) []message {
+// playTurn plays one turn, and returns the program's messages, each with one receiver. After a failure, it does nothing.
+func (g *guest) playTurn(e event) []message {
 	if g.failure != nil {
 		return nil
 	}
@@ -69,27 +69,27 @@ func (g *guest) play(e event) []message {
 	if e.Type == typeBlock {
 		b := g.tree.add(e.Hex)
 		g.senders[b] = append(g.senders[b], e.From)
-		g.receive(b)
+		g.recordReceivedBlock(b)
 	}
-	a, f := g.process.ask(g.ctx, e, g.verify)
+	a, f := g.process.exchangeEvent(g.ctx, e, g.answerSignatureQuery)
 	if f != nil {
 		g.fail(f)
 		return nil
 	}
-	messages := g.readRequests(a.Send)
+	messages := g.parseOutgoingMessages(a.Send)
 	g.recent = append(g.recent[max(0, len(g.recent)+1-recentTurns):], turn{e, messages})
 	var sent []message
 	for _, m := range messages {
-		g.checkMessage(m, a.Tip)
-		sent = append(sent, m.addressed(g.name, g.setup.Peers)...)
+		g.checkSentMessage(m, a.Tip)
+		sent = append(sent, m.copyPerRecipient(g.name, g.setup.Peers)...)
 	}
 	before := g.tip
 	g.checkTip(a.Tip)
 	if g.gossip && g.tip != before && e.Type != typeMine {
-		g.checkRelayed(sent)
+		g.checkTipRelayed(sent)
 	}
 	if e.Type == typeGet {
-		g.checkAnswered(g.received.valid[*e.ID], sent)
+		g.checkBlockServed(g.received.valid[*e.ID], sent)
 	}
 	if g.failure != nil {
 		return nil
@@ -100,11 +100,11 @@ func (g *guest) play(e event) []message {
 // mine lets the program try the given number of nonces.
 func (g *guest) mine(tries int) []message {
 	extra := sha256.Sum256(fmt.Append(nil, g.name, g.event.Turn, g.now()))
-	return g.play(event{message: message{Type: typeMine}, Extra: extra[:], Tries: tries})
+	return g.playTurn(event{message: message{Type: typeMine}, Extra: extra[:], Tries: tries})
 }
 
-// mustMine lets the program try so many nonces that it must find a block.
-func (g *guest) mustMine() []message {
+// mineUntilFound lets the program try so many nonces that it must find a block.
+func (g *guest) mineUntilFound() []message {
 	parent := g.tip
 	sent := g.mine(enoughTries)
 	if g.tip.parent != parent || !carries(sent, g.setup.Peers[0], g.tip.raw) {
@@ -116,14 +116,14 @@ func (g *guest) mustMine() []message {
 	return sent
 }
 
-func (g *guest) tooEarly(b *block) bool { return int64(b.header.Time) > g.event.Now+g.setup.Ahead }
+func (g *guest) isFutureBlock(b *block) bool { return int64(b.header.Time) > g.event.Now+g.setup.Ahead }
 
-func (g *guest) receive(b *block) {
+func (g *guest) recordReceivedBlock(b *block) {
 	g.arrivals[b] = g.event.Turn
 	for _, added := range g.received.add(b) {
-		g.store(added, g.now())
+		g.recordBlock(added, g.now())
 	}
-	if !g.tooEarly(b) {
+	if !g.isFutureBlock(b) {
 		g.required.add(b)
 	}
 }
@@ -141,9 +141,9 @@ func (g *guest) checkTip(text string) {
 		return
 	}
 	if g.tree.connected(tip) {
-		g.move(tip, g.now())
+		g.recordNewTip(tip, g.now())
 	}
-	switch root := g.received.firstUnusable(tip); {
+	switch root := g.received.oldestInvalidOrOrphan(tip); {
 	case g.received.valid[id] == nil && root.invalid != nil:
 		f := &Failure{What: "your node follows a chain with an invalid block", block: root, Rule: root.invalid.Error(), rival: best}
 		if root != tip {
@@ -152,7 +152,7 @@ func (g *guest) checkTip(text string) {
 		g.fail(f)
 	case g.received.valid[id] == nil:
 		g.fail(&Failure{What: "your node follows a block although it never received the parent", block: root})
-	case g.tooEarly(tip):
+	case g.isFutureBlock(tip):
 		rule := fmt.Errorf("time-too-new: %d, allowed %d", tip.header.Time, g.event.Now+g.setup.Ahead)
 		g.fail(&Failure{
 			What: "your node follows a block from the future", block: tip, rival: best,
@@ -169,8 +169,8 @@ func (g *guest) checkTip(text string) {
 	}
 }
 
-// checkRelayed requires that a new tip is sent to all peers, except those that the program knows to have it.
-func (g *guest) checkRelayed(sent []message) {
+// checkTipRelayed requires that a new tip is sent to all peers, except those that the program knows to have it.
+func (g *guest) checkTipRelayed(sent []message) {
 	for _, peer := range g.setup.Peers {
 		if peer != g.event.From && !slices.Contains(g.senders[g.tip], peer) && !carries(sent, peer, g.tip.raw) {
 			g.fail(&Failure{What: "your node did not relay its new tip to " + peer, block: g.tip})
@@ -178,8 +178,8 @@ func (g *guest) checkRelayed(sent []message) {
 	}
 }
 
-// checkAnswered requires an answer to a request for a block of the program's own chain. b may be nil.
-func (g *guest) checkAnswered(b *block, sent []message) {
+// checkBlockServed requires an answer to a request for a block of the program's own chain. b may be nil.
+func (g *guest) checkBlockServed(b *block, sent []message) {
 	if b == nil || carries(sent, g.event.From, b.raw) {
 		return
 	}
@@ -188,8 +188,8 @@ func (g *guest) checkAnswered(b *block, sent []message) {
 	}
 }
 
-// readRequests returns the messages that the program wants to send, or nil if one of them has the wrong form.
-func (g *guest) readRequests(requests []request) (list []message) {
+// parseOutgoingMessages returns the messages that the program wants to send, or nil if one of them has the wrong form.
+func (g *guest) parseOutgoingMessages(requests []request) (list []message) {
 	for _, r := range requests {
 		id, err := chain.ParseHash(r.ID)
 		g.traffic += len(r.Hex) + envelope
@@ -213,11 +213,11 @@ func (g *guest) readRequests(requests []request) (list []message) {
 	return list
 }
 
-func (g *guest) checkMessage(m message, tip string) {
+func (g *guest) checkSentMessage(m message, tip string) {
 	switch {
 	case g.failure != nil:
 	case m.Type == typeBlock:
-		g.checkBlock(g.tree.add(m.Hex), tip)
+		g.checkSentBlock(g.tree.add(m.Hex), tip)
 	case m.Type == typePayment:
 		tx, err := chain.DecodeTx(m.Hex)
 		if err == nil {
@@ -229,9 +229,9 @@ func (g *guest) checkMessage(m message, tip string) {
 	}
 }
 
-// checkBlock checks a block that the program sends. An answer to a request may be invalid, because a node need not
+// checkSentBlock checks a block that the program sends. An answer to a request may be invalid, because a node need not
 // validate a side branch until it switches to it. If the program follows a block that it relays, checkTip reports that.
-func (g *guest) checkBlock(b *block, tip string) {
+func (g *guest) checkSentBlock(b *block, tip string) {
 	switch known := g.received.all[b.id] != nil; {
 	case !known && g.event.Type == typeMine:
 		g.checkMined(b, tip)
@@ -243,12 +243,12 @@ func (g *guest) checkBlock(b *block, tip string) {
 }
 
 func (g *guest) checkMined(b *block, tip string) {
-	g.receive(b)
+	g.recordReceivedBlock(b)
 	switch {
 	case b.invalid != nil:
 		g.fail(&Failure{What: "your node mined an invalid block", block: b, Rule: b.invalid.Error(), rival: b})
 		if g.tree.connected(b) && b.id.String() == tip {
-			g.move(b, g.now())
+			g.recordNewTip(b, g.now())
 		}
 	case b.parent == nil:
 		what := fmt.Sprintf("your node mined on the unknown parent %v", b.header.Prev)
@@ -256,8 +256,8 @@ func (g *guest) checkMined(b *block, tip string) {
 	}
 }
 
-// verify answers a question about a signature.
-func (g *guest) verify(q *question) (bool, *Failure) {
+// answerSignatureQuery answers a question about a signature.
+func (g *guest) answerSignatureQuery(q *question) (bool, *Failure) {
 	if len(q.Key) != 32 || len(q.Digest) != 32 || len(q.Signature) != 64 {
 		return false, failuref("verify needs a key, a digest and a signature of 32, 32 and 64 bytes, not %d, %d and %d",
 			len(q.Key), len(q.Digest), len(q.Signature))

@@ -17,30 +17,30 @@ type recorder struct {
 
 func newRecorder(name string, genesis *block, now chain.Time) recorder {
 	r := recorder{name: name, tip: genesis, stored: map[*block]bool{genesis: true}}
-	r.write(now, &history.Record{Kind: history.Start, Version: history.Version, Node: name, Peer: name, Tip: &genesis.id})
+	r.appendEntry(now, &history.Record{Kind: history.Start, Version: history.Version, Node: name, Peer: name, Tip: &genesis.id})
 	return r
 }
 
-func (r *recorder) write(now chain.Time, record *history.Record) {
+func (r *recorder) appendEntry(now chain.Time, record *history.Record) {
 	r.entries = append(r.entries, history.Entry{Time: int64(now), Record: record})
 }
 
-// store records a connected block and its ancestors.
-func (r *recorder) store(b *block, now chain.Time) {
+// recordBlock records a connected block and its ancestors.
+func (r *recorder) recordBlock(b *block, now chain.Time) {
 	if r.stored[b] {
 		return
 	}
-	r.store(b.parent, now)
+	r.recordBlock(b.parent, now)
 	r.stored[b] = true
 	raw := b.raw
 	if _, err := chain.DecodeBlock(raw); err != nil { // the judge would not draw the block, so give it only the header
 		raw = (&chain.Block{Header: b.header, Coinbase: &chain.Coinbase{Height: b.state.Height}}).Bytes()
 	}
-	r.write(now, &history.Record{Kind: history.Block, ID: &b.id, Prev: &b.header.Prev, Raw: raw})
+	r.appendEntry(now, &history.Record{Kind: history.Block, ID: &b.id, Prev: &b.header.Prev, Raw: raw})
 }
 
-// move records a new tip, which must be connected.
-func (r *recorder) move(to *block, now chain.Time) {
+// recordNewTip records a new tip, which must be connected.
+func (r *recorder) recordNewTip(to *block, now chain.Time) {
 	if to == r.tip {
 		return
 	}
@@ -49,10 +49,10 @@ func (r *recorder) move(to *block, now chain.Time) {
 	for _, b := range slices.Backward(undo) {
 		record.Undo = append(record.Undo, b.id)
 	}
-	r.store(to, now)
+	r.recordBlock(to, now)
 	for _, b := range apply {
 		record.Apply = append(record.Apply, b.id)
 	}
 	r.tip = to
-	r.write(now, record)
+	r.appendEntry(now, record)
 }

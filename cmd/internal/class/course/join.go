@@ -46,22 +46,22 @@ func Join(ctx context.Context, program Program, name string, address chain.Addre
 	r := &run{ctx: ctx, program: program, tree: newTree(peer.Params), now: func() chain.Time { return chain.Time(time.Now().UnixMilli()) }}
 	b := &bridge{guest: r.startGuest(name, address, []string{peer.Name}), queued: map[chain.Hash]bool{}, tries: 1000}
 	b.gateway = newGateway(peer.Node, b.enqueue)
-	b.catchUp(peer)
+	b.sendWholeChain(peer)
 	var ticked time.Time
 	for ctx.Err() == nil && r.failure == nil {
 		before, tick := b.tip, time.Since(ticked) >= joinTick
 		if tick {
 			ticked = time.Now()
 			b.inbox = append(b.inbox, message{Type: typeTick})
-			b.gateway.tick()
+			b.gateway.sendTipAndNewPayments()
 		}
-		b.step()
+		b.playNextTurn()
 		if r.failure == nil && (tick || b.tip != before) {
 			_, undone, _ := fork(before, b.tip)
 			report(Progress{b.tip.state, b.tip.header.Prev, b.event.Type == typeMine && b.tip != before, len(undone), b.rate})
 		}
 	}
-	f := r.end()
+	f := r.stopGuests()
 	if ctx.Err() != nil {
 		return nil
 	}
@@ -78,8 +78,8 @@ func (b *bridge) enqueue(m message) {
 	}
 }
 
-// catchUp sends the real node's chain, oldest block first. A simple node would need quadratic time to fetch it backwards.
-func (b *bridge) catchUp(peer Peer) {
+// sendWholeChain sends the real node's chain, oldest block first. A simple node would need quadratic time to fetch it backwards.
+func (b *bridge) sendWholeChain(peer Peer) {
 	var blocks [][]byte
 	for id := peer.Tip(); id != b.tree.genesis.id && b.failure == nil; {
 		raw := peer.Block(id)
@@ -90,27 +90,27 @@ func (b *bridge) catchUp(peer Peer) {
 		id = chain.ReadHeader(chain.NewReader(raw)).Prev
 	}
 	for _, raw := range slices.Backward(blocks) {
-		b.play(event{message: message{Type: typeBlock, From: peer.Name, Hex: raw}}) // the node already has what is relayed
-		b.forget()
+		b.playTurn(event{message: message{Type: typeBlock, From: peer.Name, Hex: raw}}) // the node already has what is relayed
+		b.dropTestRecords()
 	}
 }
 
-// step plays one turn: the next message if there is one, and otherwise mining.
-func (b *bridge) step() {
+// playNextTurn plays one turn: the next message if there is one, and otherwise mining.
+func (b *bridge) playNextTurn() {
 	var sent []message
-	b.gateway.poll()
+	b.gateway.sendTipIfChanged()
 	if len(b.inbox) == 0 {
 		sent = b.mineBriefly()
 	} else {
 		m := b.inbox[0]
 		b.inbox = b.inbox[1:]
 		delete(b.queued, chain.SumHash(m.Hex))
-		sent = b.play(event{message: m})
+		sent = b.playTurn(event{message: m})
 	}
 	for _, m := range sent {
 		b.gateway.handle(m)
 	}
-	b.forget()
+	b.dropTestRecords()
 }
 
 // mineBriefly plays a turn of mining, and adapts the number of nonces to the program's speed.
@@ -125,8 +125,8 @@ func (b *bridge) mineBriefly() []message {
 	return sent
 }
 
-// forget drops what only a test of limited length needs.
-func (b *bridge) forget() {
+// dropTestRecords drops what only a test of limited length needs.
+func (b *bridge) dropTestRecords() {
 	if b.failure == nil {
 		b.entries, b.traffic, b.process.spent = nil, 0, 0
 		clear(b.senders)

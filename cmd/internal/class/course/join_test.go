@@ -39,7 +39,7 @@ func TestJoinCatchesUpWithLongChainAndUndoesItsOwnBlock(t *testing.T) {
 	}
 	peer := viewNode{newView(newTree(p))}
 	grow := func(parent *block, n int) {
-		for _, b := range newBuilder(peer.tree, random, keys...).grow(parent, n) {
+		for _, b := range newBuilder(peer.tree, random, keys...).buildBlocksOn(parent, n) {
 			peer.add(b)
 		}
 	}

@@ -78,13 +78,13 @@ func simulated(text string) func(*run) error {
 		if n.sim, err = sim.NewHosted(s, r.seed, networkBits, isOutside); err != nil {
 			return err
 		}
-		r.tree, r.now, r.judge, r.about = newTree(n.sim.Params()), n.sim.Now, n.judge, "a network of simulated nodes and copies of your node"
+		r.tree, r.now, r.judge, r.about = newTree(n.sim.Params()), n.sim.Now, n.newJudge, "a network of simulated nodes and copies of your node"
 		for i := range n.names {
-			if err := n.attach(i); err != nil {
+			if err := n.startParticipant(i); err != nil {
 				return err
 			}
 		}
-		if err := n.sim.Run(n.ended, calm); err != nil && !errors.Is(err, errFailed) {
+		if err := n.sim.Run(n.stopReason, calm); err != nil && !errors.Is(err, errFailed) {
 			return err
 		}
 		n.checkAgreement()
@@ -95,15 +95,15 @@ func simulated(text string) func(*run) error {
 // isOutside reports whether a node of a scenario runs outside the simulator.
 func isOutside(name string) bool { return strings.HasPrefix(name, "you") || name == forgerName }
 
-func (n *network) ended() error {
+func (n *network) stopReason() error {
 	if n.failure != nil {
 		return errFailed
 	}
 	return n.ctx.Err()
 }
 
-// attach starts the guest, forger or gateway that the node with the given index needs.
-func (n *network) attach(i int) error {
+// startParticipant starts the guest, forger or gateway that the node with the given index needs.
+func (n *network) startParticipant(i int) error {
 	key, err := n.sim.Key(i)
 	if err != nil {
 		return err
@@ -114,26 +114,26 @@ func (n *network) attach(i int) error {
 	case name == forgerName:
 		n.handlers[name] = func(message) {}
 		forger := newBuilder(n.tree, n.rand, key)
-		n.sim.Every(3*time.Second, func() { n.forge(forger, n.guest(pick(n.rand, peers))) })
+		n.sim.Every(3*time.Second, func() { n.sendInvalidBlock(forger, n.guestByName(pick(n.rand, peers))) })
 	case isOutside(name):
 		n.attachGuest(i, n.startGuest(name, key.Public(), peers))
 	case len(peers) > 0:
-		w := newGateway(n.sim.Node(i), func(m message) { n.send(m.addressed(name, peers)...) })
+		w := newGateway(n.sim.Node(i), func(m message) { n.send(m.copyPerRecipient(name, peers)...) })
 		n.handlers[name], n.gateways[name] = w.handle, w
-		n.sim.Every(pollEvery, w.poll)
-		n.sim.Every(time.Second, w.tick)
+		n.sim.Every(pollEvery, w.sendTipIfChanged)
+		n.sim.Every(time.Second, w.sendTipAndNewPayments)
 	}
 	return nil
 }
 
 func (n *network) attachGuest(i int, g *guest) {
-	n.sim.Mine(i, func() chain.State { return g.required.best.state }, func() { n.send(g.mustMine()...) })
+	n.sim.Mine(i, func() chain.State { return g.required.best.state }, func() { n.send(g.mineUntilFound()...) })
 	lastTick := 0
 	handle := func(m message) {
 		if g.event.Turn-lastTick > stormTurns {
 			g.fail(failuref("your node received %d messages in one second: its copies answer each other without end", stormTurns))
 		}
-		n.send(g.play(event{message: m})...)
+		n.send(g.playTurn(event{message: m})...)
 	}
 	n.handlers[g.name] = handle
 	n.sim.Every(time.Second, func() {
@@ -142,8 +142,8 @@ func (n *network) attachGuest(i int, g *guest) {
 	})
 }
 
-// guest returns the guest with the given name, or nil.
-func (n *network) guest(name string) *guest {
+// guestByName returns the guest with the given name, or nil.
+func (n *network) guestByName(name string) *guest {
 	if i := slices.IndexFunc(n.guests, func(g *guest) bool { return g.name == name }); i >= 0 {
 		return n.guests[i]
 	}
@@ -156,16 +156,16 @@ func (n *network) send(messages ...message) {
 	}
 }
 
-// forge sends a guest an invalid child of its tip.
-func (n *network) forge(forger *builder, victim *guest) {
+// sendInvalidBlock sends a guest an invalid child of its tip.
+func (n *network) sendInvalidBlock(forger *builder, victim *guest) {
 	const coinsOfCase = 2 // no invalid case needs more
 	c := pick(n.rand, slices.Concat(bodyCases, signatureCases))
-	if n.failure != nil || c.breaks == valid || c.breaks == chain.BadLength || len(forger.coins(victim.tip)) < coinsOfCase {
+	if n.failure != nil || c.breaks == valid || c.breaks == chain.BadLength || len(forger.spendableCoins(victim.tip)) < coinsOfCase {
 		return
 	}
-	d := forger.draft(victim.tip)
+	d := forger.newDraft(victim.tip)
 	c.change(d)
-	b := d.seal()
+	b := d.mineAndAddToTree()
 	b.note = c.note
 	n.send(message{Type: typeBlock, From: forgerName, To: victim.name, Hex: b.raw})
 }
@@ -175,7 +175,7 @@ func (n *network) checkAgreement() {
 	for _, g := range n.guests {
 		for _, peer := range g.setup.Peers {
 			var tip chain.State
-			switch other := n.guest(peer); {
+			switch other := n.guestByName(peer); {
 			case other != nil:
 				tip = other.tip.state
 			case n.gateways[peer] != nil:
@@ -195,7 +195,7 @@ func (n *network) checkAgreement() {
 	}
 }
 
-func (n *network) judge() *judge.Judge {
+func (n *network) newJudge() *judge.Judge {
 	entries := map[string][]history.Entry{}
 	for _, g := range n.guests {
 		entries[g.name] = g.entries

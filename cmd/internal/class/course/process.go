@@ -38,7 +38,7 @@ var environment = []string{"PYTHONUNBUFFERED=1", "PYTHONUTF8=1", "PYTHONHASHSEED
 // errSlow marks the failures that depend on the speed of the machine.
 var errSlow = errors.New("too slow")
 
-func (p Program) cmd(command []string) *exec.Cmd {
+func (p Program) newExecCmd(command []string) *exec.Cmd {
 	if p.Sandbox != nil {
 		// env keeps the student's words from becoming options of the sandbox, which may also have cleared the environment.
 		command = slices.Concat(p.Sandbox, []string{"env"}, environment, command)
@@ -58,7 +58,7 @@ func (p Program) Run(ctx context.Context, command []string, input string) (outpu
 		ctx = limited
 	}
 	var log logBuffer
-	cmd := p.cmd(command)
+	cmd := p.newExecCmd(command)
 	cmd.Stdin, cmd.Stdout, cmd.Stderr = strings.NewReader(input), &log, &log
 	err := proctree.Run(ctx, cmd)
 	switch text := strings.Join(command, " "); {
@@ -68,7 +68,7 @@ func (p Program) Run(ctx context.Context, command []string, input string) (outpu
 	case cmd.ProcessState == nil:
 		f = notStarted(err)
 	default:
-		f = p.ended(cmd, command, fmt.Sprintf("`%s` failed", text))
+		f = p.exitFailure(cmd, command, fmt.Sprintf("`%s` failed", text))
 	}
 	if f != nil {
 		f.Log = log.String()
@@ -76,8 +76,8 @@ func (p Program) Run(ctx context.Context, command []string, input string) (outpu
 	return log.String(), f
 }
 
-// ended returns the failure for a command that has exited.
-func (p Program) ended(cmd *exec.Cmd, command []string, what string) *Failure {
+// exitFailure returns the failure for a command that has exited.
+func (p Program) exitFailure(cmd *exec.Cmd, command []string, what string) *Failure {
 	const notFound = 127 // an exit code of env
 	if p.Sandbox != nil && cmd.ProcessState.ExitCode() == notFound {
 		return &Failure{What: fmt.Sprintf("the sandbox does not seem to contain %q", command[0]), missing: true}
@@ -111,7 +111,7 @@ type process struct {
 }
 
 func (p Program) start(ctx context.Context) (*process, error) {
-	c := &process{program: p, cmd: p.cmd(p.Command), toStdin: make(chan []byte), lines: make(chan []byte)}
+	c := &process{program: p, cmd: p.newExecCmd(p.Command), toStdin: make(chan []byte), lines: make(chan []byte)}
 	c.cmd.Stderr = &c.log
 	stdin, inErr := c.cmd.StdinPipe()
 	stdout, outErr := c.cmd.StdoutPipe()
@@ -150,8 +150,8 @@ func (c *process) readLines(stdout io.Reader) {
 	c.overflow = errors.Is(lines.Err(), bufio.ErrTooLong)
 }
 
-// ask sends an event and returns the answer. It calls verify for each question that the program asks before.
-func (c *process) ask(ctx context.Context, e event, verify func(*question) (bool, *Failure)) (*answer, *Failure) {
+// exchangeEvent sends an event and returns the answer. It calls verify for each question that the program asks before.
+func (c *process) exchangeEvent(ctx context.Context, e event, verify func(*question) (bool, *Failure)) (*answer, *Failure) {
 	limit := c.program.Timeout
 	if limit > 0 && c.spent > runTimeouts*limit {
 		return nil, slow("your program needed more than %v for one run", runTimeouts*limit)
@@ -168,12 +168,12 @@ func (c *process) ask(ctx context.Context, e event, verify func(*question) (bool
 	c.log.beginTurn(e.Turn)
 	c.send(ctx, e)
 	for {
-		a, f := c.next(ctx)
+		a, f := c.readAnswer(ctx)
 		switch {
 		case f != nil:
 			return nil, f
 		case a == nil:
-			return nil, c.explainSilence(e.Turn, limit)
+			return nil, c.stopAndExplainTimeout(e.Turn, limit)
 		case a.Verify == nil && a.Turn != e.Turn:
 			return nil, failuref(`your answer has the "turn" %d instead of %d: answer each event exactly once, and repeat its turn`, a.Turn, e.Turn)
 		case a.Verify == nil:
@@ -197,16 +197,16 @@ func (c *process) send(ctx context.Context, v any) {
 	}
 }
 
-// next returns the next answer, and adds all other lines to the log. It returns neither an answer nor a failure if ctx
+// readAnswer returns the next answer, and adds all other lines to the log. It returns neither an answer nor a failure if ctx
 // ends first.
-func (c *process) next(ctx context.Context) (*answer, *Failure) {
+func (c *process) readAnswer(ctx context.Context) (*answer, *Failure) {
 	for {
 		select {
 		case <-ctx.Done():
 			return nil, nil
 		case line, open := <-c.lines:
 			if !open {
-				return nil, c.explainEnd()
+				return nil, c.stopAndExplainExit()
 			}
 			if text := answerIn(line); text != nil {
 				return decodeAnswer(text)
@@ -247,20 +247,20 @@ func decodeAnswer(text []byte) (*answer, *Failure) {
 	return nil, &Failure{What: fmt.Sprintf("your answer has the wrong form: %.100s", why), Hint: fmt.Sprintf("you wrote %.200s", text)}
 }
 
-func (c *process) explainEnd() *Failure {
+func (c *process) stopAndExplainExit() *Failure {
 	c.stop()
 	if c.overflow {
 		return failuref("your program wrote a line that is too long: more than %d MB", maxLine>>20)
 	}
-	return c.program.ended(c.cmd, c.program.Command, "your program ended without an answer")
+	return c.program.exitFailure(c.cmd, c.program.Command, "your program ended without an answer")
 }
 
-// explainSilence closes the program's input, which makes most programs flush their output and end.
-func (c *process) explainSilence(turn int, limit time.Duration) *Failure {
+// stopAndExplainTimeout closes the program's input, which makes most programs flush their output and end.
+func (c *process) stopAndExplainTimeout(turn int, limit time.Duration) *Failure {
 	ctx, cancel := context.WithTimeout(context.Background(), time.Second)
 	defer cancel()
 	_ = c.stdin.Close() // this also ends a write that is blocked
-	a, _ := c.next(ctx)
+	a, _ := c.readAnswer(ctx)
 	switch {
 	case a != nil:
 		return slow("your program answered only after %v, when its input was closed: read one line at a time, and flush each answer", limit)

@@ -30,8 +30,8 @@ type message struct {
 	ID   *chain.Hash `json:"id,omitempty"`
 }
 
-// addressed returns a copy of m for each of the sender's peers that should receive it.
-func (m message) addressed(from string, peers []string) (list []message) {
+// copyPerRecipient returns a copy of m for each of the sender's peers that should receive it.
+func (m message) copyPerRecipient(from string, peers []string) (list []message) {
 	for _, peer := range peers {
 		if cmp.Or(m.To, peer) == peer {
 			list = append(list, message{m.Type, from, peer, m.Hex, m.ID})

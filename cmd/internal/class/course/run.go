@@ -43,7 +43,7 @@ func (s Stage) Test(ctx context.Context, p Program, seed uint64) (*Result, error
 		random := rand.New(rand.NewChaCha8(sha256.Sum256(fmt.Append(nil, s.Name, i, seed))))
 		r := &run{ctx: ctx, program: p, seed: seed, rand: random, gossip: s.Number >= gossipStage}
 		err := play(r)
-		f := r.end()
+		f := r.stopGuests()
 		if err := cmp.Or(ctx.Err(), err); err != nil {
 			return nil, err
 		}
@@ -74,8 +74,8 @@ func (s Stage) TestSeeds(ctx context.Context, p Program, from, to uint64, each f
 	}
 }
 
-// end stops all guests, and returns the failure, if any.
-func (r *run) end() *Failure {
+// stopGuests stops all guests, and returns the failure, if any.
+func (r *run) stopGuests() *Failure {
 	for _, g := range r.guests {
 		g.process.stop()
 		if r.failure != nil && r.failure.Node == g.name {

@@ -42,7 +42,7 @@ func scripted(halfLife int64, play func(*script)) func(*run) error {
 			builder: newBuilder(r.tree, r.rand, keys...), clock: chain.Time(p.Genesis.Header.Time) * 1000,
 			peers: shuffled(r.rand, peerNames)[:3], tip: r.tree.genesis,
 		}
-		r.now, r.judge = func() chain.Time { return s.clock }, s.judge
+		r.now, r.judge = func() chain.Time { return s.clock }, s.newJudge
 		s.correct = newRecorder("correct", s.tip, s.clock)
 		s.you = r.startGuest("you", chain.Address(randomBytes(r.rand, 32)), s.peers)
 		play(s)
@@ -74,10 +74,10 @@ func randomNetwork(r *rand.Rand, halfLife int64) (p *chain.Params, keys []schnor
 	return p, keys, err
 }
 
-func (s *script) judge() *judge.Judge {
-	s.correct.move(s.you.required.best, s.clock)
+func (s *script) newJudge() *judge.Judge {
+	s.correct.recordNewTip(s.you.required.best, s.clock)
 	for _, r := range []*recorder{&s.correct, &s.you.recorder} { // so that the last turn is not at the edge of the picture
-		r.write(s.clock+1000, &history.Record{Kind: history.Rate})
+		r.appendEntry(s.clock+1000, &history.Record{Kind: history.Rate})
 	}
 	j := &judge.Judge{Params: s.tree.params}
 	j.AddNode(s.correct.name, s.correct.entries)
@@ -85,8 +85,8 @@ func (s *script) judge() *judge.Judge {
 	return j
 }
 
-// test names the case that the following events belong to.
-func (s *script) test(about string) { s.you.about = about }
+// beginCase names the case that the following events belong to.
+func (s *script) beginCase(about string) { s.you.about = about }
 
 // deliver sends an event, one second after the last.
 func (s *script) deliver(m message) []message {
@@ -94,58 +94,58 @@ func (s *script) deliver(m message) []message {
 		return nil
 	}
 	s.clock += 1000
-	sent := s.you.play(event{message: m})
-	s.correct.move(s.you.required.best, s.clock)
+	sent := s.you.playTurn(event{message: m})
+	s.correct.recordNewTip(s.you.required.best, s.clock)
 	return sent
 }
 
-// sendFrom sends a block once its time has come.
-func (s *script) sendFrom(peer string, b *block) []message {
+// sendBlockFrom sends a block once its time has come.
+func (s *script) sendBlockFrom(peer string, b *block) []message {
 	if s.you.failure == nil {
 		s.clock = max(s.clock, chain.Time(b.header.Time)*1000)
 	}
 	return s.deliver(message{Type: typeBlock, From: peer, Hex: b.raw})
 }
 
-// send sends blocks from random peers, and returns the last one.
-func (s *script) send(blocks ...*block) *block {
+// sendBlocks sends blocks from random peers, and returns the last one.
+func (s *script) sendBlocks(blocks ...*block) *block {
 	for _, b := range blocks {
-		s.sendFrom(pick(s.rand, s.peers), b)
+		s.sendBlockFrom(pick(s.rand, s.peers), b)
 	}
 	return last(blocks)
 }
 
 func last(blocks []*block) *block { return blocks[len(blocks)-1] }
 
-// extend sends n valid blocks on top of the script's tip.
-func (s *script) extend(n int) { s.tip = s.send(s.grow(s.tip, n)...) }
+// sendNewBlocksOnTip sends n valid blocks on top of the script's tip.
+func (s *script) sendNewBlocksOnTip(n int) { s.tip = s.sendBlocks(s.buildBlocksOn(s.tip, n)...) }
 
-// seal seals a block that the current case is about, so that a later failure because of it names this case.
-func (s *script) seal(d *draft) *block {
-	b := d.seal()
+// sealCaseBlock seals a block that the current case is about, so that a later failure because of it names this case.
+func (s *script) sealCaseBlock(d *draft) *block {
+	b := d.mineAndAddToTree()
 	b.note = s.you.about
 	return b
 }
 
-// try sends the cases in random order, between ordinary blocks. With payments, each invalid block begins with a valid
+// runBlockCases sends the cases in random order, between ordinary blocks. With payments, each invalid block begins with a valid
 // payment, which the next block repeats.
-func (s *script) try(cases []blockCase, payments bool) {
+func (s *script) runBlockCases(cases []blockCase, payments bool) {
 	for _, c := range shuffled(s.rand, cases) {
-		s.test("an ordinary block")
-		s.extend(1 + s.rand.IntN(2))
+		s.beginCase("an ordinary block")
+		s.sendNewBlocksOnTip(1 + s.rand.IntN(2))
 		var first []*chain.Tx
 		if payments {
-			s.extend(int(s.tree.params.Maturity))
-			s.test("a block with one payment, whose fee the coinbase takes")
-			s.tip = s.send(s.draft(s.tip, s.spend(s.oldCoin())).seal())
+			s.sendNewBlocksOnTip(int(s.tree.params.Maturity))
+			s.beginCase("a block with one payment, whose fee the coinbase takes")
+			s.tip = s.sendBlocks(s.newDraft(s.tip, s.newPayment(s.oldCoin())).mineAndAddToTree())
 		}
 		if payments && c.breaks != valid {
-			first = append(first, s.spend(s.oldCoin()))
+			first = append(first, s.newPayment(s.oldCoin()))
 		}
-		s.test(c.note)
-		d := s.draft(s.tip, first...)
+		s.beginCase(c.note)
+		d := s.newDraft(s.tip, first...)
 		c.change(d)
-		b := s.send(s.seal(d))
+		b := s.sendBlocks(s.sealCaseBlock(d))
 		if chain.KindOf(b.invalid) != c.breaks {
 			s.bug = fmt.Errorf("the case %q should break the rule %q, but the error is %w", c.note, c.breaks, b.invalid)
 		}
@@ -153,9 +153,9 @@ func (s *script) try(cases []blockCase, payments bool) {
 			s.tip = b
 			continue
 		}
-		s.send(s.grow(b, 1)...)
-		s.test("a valid block after an invalid one, which must have changed nothing (there, " + c.note + ")")
-		s.tip = s.send(s.draft(s.tip, first...).seal())
+		s.sendBlocks(s.buildBlocksOn(b, 1)...)
+		s.beginCase("a valid block after an invalid one, which must have changed nothing (there, " + c.note + ")")
+		s.tip = s.sendBlocks(s.newDraft(s.tip, first...).mineAndAddToTree())
 	}
 }
 
@@ -163,7 +163,7 @@ func (s *script) try(cases []blockCase, payments bool) {
 func (s *script) oldCoin() chain.Coin { return s.oldCoins()[0] }
 
 func (s *script) oldCoins() []chain.Coin {
-	return slices.DeleteFunc(s.coins(s.tip), func(c chain.Coin) bool {
+	return slices.DeleteFunc(s.spendableCoins(s.tip), func(c chain.Coin) bool {
 		return c.Coinbase && c.Height > 0 && c.Height+s.tree.params.Maturity >= s.tip.state.Height
 	})
 }
@@ -175,22 +175,22 @@ func (s *script) expect(ok bool, b *block, format string, args ...any) {
 	}
 }
 
-// offer lets a peer announce its tip, and answer requests until the guest has the whole branch.
-func (s *script) offer(peer string, tip *block) {
+// announceAndServeBranch lets a peer announce its tip, and answer requests until the guest has the whole branch.
+func (s *script) announceAndServeBranch(peer string, tip *block) {
 	branch := map[chain.Hash]*block{}
 	for b := tip; b != nil; b = b.parent {
 		branch[b.id] = b
 	}
 	hint := ""
 	for range patience {
-		sent := s.sendFrom(peer, tip)
+		sent := s.sendBlockFrom(peer, tip)
 		for answers := 0; len(sent) > 0 && answers < 4*len(branch); sent = sent[1:] {
 			switch m := sent[0]; {
 			case m.Type != typeGet || m.To != peer:
 			case branch[*m.ID] == nil:
 				hint = fmt.Sprintf("your node asked for %v, which is no block of this branch: in JSON, an id has its bytes reversed", m.ID)
 			default:
-				sent = append(sent, s.sendFrom(peer, branch[*m.ID])...)
+				sent = append(sent, s.sendBlockFrom(peer, branch[*m.ID])...)
 				answers++
 			}
 		}
@@ -200,20 +200,20 @@ func (s *script) offer(peer string, tip *block) {
 		s.deliver(message{Type: typeTick})
 	}
 	what := fmt.Sprintf("%s sent its tip %d times, but your node did not ask %s for this missing ancestor", peer, patience, peer)
-	s.you.fail(&Failure{What: what, block: s.you.received.firstUnusable(tip).parent, Hint: hint})
+	s.you.fail(&Failure{What: what, block: s.you.received.oldestInvalidOrOrphan(tip).parent, Hint: hint})
 }
 
-// pay sends payments, and returns the answer to the last one.
-func (s *script) pay(txs ...*chain.Tx) (sent []message) {
+// sendPayments sends payments, and returns the answer to the last one.
+func (s *script) sendPayments(txs ...*chain.Tx) (sent []message) {
 	for _, tx := range txs {
 		sent = s.deliver(message{Type: typePayment, From: s.peers[0], Hex: tx.Bytes()})
 	}
 	return sent
 }
 
-// mine lets the guest mine a block on the script's tip, which must contain the given payments.
-func (s *script) mine(txs ...*chain.Tx) {
-	s.you.mustMine()
+// expectGuestMines lets the guest mine a block on the script's tip, which must contain the given payments.
+func (s *script) expectGuestMines(txs ...*chain.Tx) {
+	s.you.mineUntilFound()
 	if s.you.failure != nil {
 		return
 	}
@@ -224,16 +224,16 @@ func (s *script) mine(txs ...*chain.Tx) {
 			paid += out.Value
 		}
 	}
-	due := s.draft(s.tip, b.body.Block().Txs...).Coinbase.Outputs[0].Value
+	due := s.newDraft(s.tip, b.body.Block().Txs...).Coinbase.Outputs[0].Value
 	s.expect(paid == due, b, "your block pays %d grains to your address, but the subsidy and the fees are %d", paid, due)
 	s.tip = b
 	for _, tx := range txs {
-		s.expectOneOf(tx)
+		s.expectOneInTip(tx)
 	}
 }
 
-// expectOneOf requires that the script's tip contains one of the payments.
-func (s *script) expectOneOf(txs ...*chain.Tx) {
+// expectOneInTip requires that the script's tip contains one of the payments.
+func (s *script) expectOneInTip(txs ...*chain.Tx) {
 	s.expect(slices.ContainsFunc(txs, s.inTip), s.tip, "your block lacks the payment %s", txs[0].ID().Short())
 }
 

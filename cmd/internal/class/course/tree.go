@@ -41,12 +41,12 @@ func (t *tree) add(raw []byte) *block {
 	}
 	b := &block{id: chain.RawBlock(raw).ID(), raw: raw}
 	b.header = chain.ReadHeader(chain.NewReader(raw))
-	b.body, b.invalid = t.check(raw)
+	b.body, b.invalid = t.parseAndCheckBlock(raw)
 	t.copies[key] = b
 	return b
 }
 
-func (t *tree) check(raw []byte) (chain.CheckedBlock, error) {
+func (t *tree) parseAndCheckBlock(raw []byte) (chain.CheckedBlock, error) {
 	body, err := chain.ReadBody(raw)
 	if err != nil {
 		return chain.CheckedBlock{}, err
@@ -70,7 +70,7 @@ func (t *tree) connect(b, parent *block) {
 	if b.invalid == nil {
 		var found []*chain.Coin
 		for _, at := range b.body.Needs() {
-			found = append(found, parent.coin(at))
+			found = append(found, parent.unspentCoin(at))
 		}
 		b.state, b.diff, b.invalid = chain.Connect(t.params, parent.state, b.body, found)
 	}
@@ -83,8 +83,8 @@ func (t *tree) connect(b, parent *block) {
 // connected reports whether b is linked to the genesis block, so that it has a height.
 func (t *tree) connected(b *block) bool { return b.parent != nil || b == t.genesis }
 
-// coin returns the coin at an outpoint if it is unspent after b, and nil otherwise.
-func (b *block) coin(at chain.OutPoint) *chain.Coin {
+// unspentCoin returns the coin at an outpoint if it is unspent after b, and nil otherwise.
+func (b *block) unspentCoin(at chain.OutPoint) *chain.Coin {
 	is := func(c chain.Coin) bool { return c.OutPoint == at }
 	for ; b != nil && !slices.ContainsFunc(b.diff.Spent, is); b = b.parent {
 		if i := slices.IndexFunc(b.diff.Created, is); i >= 0 {
@@ -102,8 +102,8 @@ func (b *block) ancestor(n int) *block {
 	return b
 }
 
-// reward returns the first coin of a valid block's coinbase.
-func (b *block) reward() chain.Coin { return b.body.Block().Coinbase.Out(b.body.CoinbaseID(), 0) }
+// rewardCoin returns the first coin of a valid block's coinbase.
+func (b *block) rewardCoin() chain.Coin { return b.body.Block().Coinbase.Out(b.body.CoinbaseID(), 0) }
 
 // fork returns the last common ancestor of two connected blocks, and the blocks from there to each, oldest first.
 func fork(a, b *block) (common *block, toA, toB []*block) {
@@ -162,8 +162,8 @@ func (v *view) add(b *block) (added []*block) {
 	return added
 }
 
-// firstUnusable returns the oldest block on b's branch that was received but is not valid. It is either invalid or an orphan.
-func (v *view) firstUnusable(b *block) *block {
+// oldestInvalidOrOrphan returns the oldest block on b's branch that was received but is not valid. It is either invalid or an orphan.
+func (v *view) oldestInvalidOrOrphan(b *block) *block {
 	for v.valid[b.header.Prev] == nil && v.all[b.header.Prev] != nil {
 		b = v.all[b.header.Prev]
 	}

@@ -56,40 +56,40 @@ type Forgery struct {
 
 // State returns the state after the student's tries.
 func (f *Forgery) State(r ForgeryRequest) (*ForgeryState, error) {
-	err := f.prepare(r)
+	err := f.prepareStudentCopy(r)
 	for err == nil && f.mined < r.Blocks && f.broken < len(f.copied) && (r.Tries == 0 || f.tries < r.Tries) {
-		err = f.round()
+		err = f.tryOneNoncePerNode()
 	}
 	if err != nil {
 		*f = Forgery{Yield: f.Yield}
 		return nil, err
 	}
 	state := &ForgeryState{
-		Payments: payments, Mined: f.mined, Tries: f.tries, Others: len(f.n.names) - 1, Height: f.n.Tip(f.n.index("ben")).Height,
+		Payments: payments, Mined: f.mined, Tries: f.tries, Others: len(f.n.names) - 1, Height: f.n.Tip(f.n.nodeIndex("ben")).Height,
 	}
 	for i := range f.original {
-		state.Original = append(state.Original, f.n.describe(f.original[i]))
-		state.Copy = append(state.Copy, f.n.describe(f.copied[i]))
+		state.Original = append(state.Original, f.n.summariseBlock(f.original[i]))
+		state.Copy = append(state.Copy, f.n.summariseBlock(f.copied[i]))
 	}
 	return state, nil
 }
 
-// prepare makes the student's copy for a request. It starts again if the network is past the moment that r describes.
-func (f *Forgery) prepare(r ForgeryRequest) error {
+// prepareStudentCopy makes the student's copy for a request. It starts again if the network is past the moment that r describes.
+func (f *Forgery) prepareStudentCopy(r ForgeryRequest) error {
 	begun := f.mined
 	if f.tries > f.started {
 		begun++
 	}
 	past := f.tries > 0 && (r.Amount != f.amount || r.Blocks < begun || r.Tries != 0 && r.Tries < f.tries)
 	if f.n == nil || f.n.seed != r.Seed || past {
-		if err := f.restart(r.Seed); err != nil {
+		if err := f.rebuildNetwork(r.Seed); err != nil {
 			return err
 		}
 	}
 	if f.copied != nil && f.amount == r.Amount {
 		return nil
 	}
-	first, err := f.n.withPayment(f.original[0], r.Amount)
+	first, err := f.n.copyBlockWithPayment(f.original[0], r.Amount)
 	if err != nil {
 		return err
 	}
@@ -97,17 +97,17 @@ func (f *Forgery) prepare(r ForgeryRequest) error {
 	for _, b := range f.original[1:] {
 		f.copied = append(f.copied, new(*b))
 	}
-	f.relink()
+	f.updatePrevHashes()
 	return nil
 }
 
-// restart creates a network that contains the blocks with the payments.
-func (f *Forgery) restart(seed uint64) error {
+// rebuildNetwork creates a network that contains the blocks with the payments.
+func (f *Forgery) rebuildNetwork(seed uint64) error {
 	n, err := newNetwork(seed, f.Yield)
 	if err != nil {
 		return err
 	}
-	own, err := n.studentsBlock(payments[0].Amount)
+	own, err := n.mineStudentBlock(payments[0].Amount)
 	if err == nil {
 		err = n.submitWithPayment(own)
 	}
@@ -116,7 +116,7 @@ func (f *Forgery) restart(seed uint64) error {
 	}
 	*f = Forgery{Yield: f.Yield, n: n, original: []*chain.Block{own}}
 	for _, p := range payments[1:] {
-		b, err := n.confirm(p)
+		b, err := n.payAndMine(p)
 		if err != nil {
 			return err
 		}
@@ -126,12 +126,12 @@ func (f *Forgery) restart(seed uint64) error {
 	return f.assignNewBlocks()
 }
 
-// confirm makes a payment, and lets its payer mine the block that contains it.
-func (n *network) confirm(p payment) (*chain.Block, error) {
-	from := n.index(p.From)
-	tx, err := n.Sign(&scenario.Payment{From: from, To: n.index(p.To), Amount: chain.Amount(p.Amount) * chain.CRN})
+// payAndMine makes a payment, and lets its payer mine the block that contains it.
+func (n *network) payAndMine(p payment) (*chain.Block, error) {
+	from := n.nodeIndex(p.From)
+	tx, err := n.Sign(&scenario.Payment{From: from, To: n.nodeIndex(p.To), Amount: chain.Amount(p.Amount) * chain.CRN})
 	if err == nil {
-		err = n.send(from, tx)
+		err = n.publishPayment(from, tx)
 	}
 	if err != nil {
 		return nil, err
@@ -139,8 +139,8 @@ func (n *network) confirm(p payment) (*chain.Block, error) {
 	return n.mine(from)
 }
 
-// relink writes the hash of each block of the copy into the next block, and finds the first block that does not count.
-func (f *Forgery) relink() {
+// updatePrevHashes writes the hash of each block of the copy into the next block, and finds the first block that does not count.
+func (f *Forgery) updatePrevHashes() {
 	for i, b := range f.copied[1:] {
 		b.Header.Prev = f.copied[i].ID()
 	}
@@ -163,8 +163,8 @@ func (f *Forgery) assignNewBlocks() (err error) {
 	return nil
 }
 
-// round lets every node try one nonce.
-func (f *Forgery) round() error {
+// tryOneNoncePerNode lets every node try one nonce.
+func (f *Forgery) tryOneNoncePerNode() error {
 	f.tries++
 	for i := range f.drafts {
 		b := f.drafts[i] // not the value of the range, because redraft replaces the list
@@ -173,7 +173,7 @@ func (f *Forgery) round() error {
 		}
 		b.Header.Nonce++
 		if f.n.hasValidHeader(b) {
-			if err := f.extend(i, b); err != nil {
+			if err := f.publishFoundBlock(i, b); err != nil {
 				return err
 			}
 		}
@@ -181,21 +181,21 @@ func (f *Forgery) round() error {
 	b := f.copied[f.broken]
 	b.Header.Nonce = uint32(f.tries - f.started)
 	won := f.n.hasValidHeader(b)
-	f.relink()
+	f.updatePrevHashes()
 	if won {
 		f.mined, f.started = f.mined+1, f.tries
 	}
 	return nil
 }
 
-// extend publishes a block that another node has found, at the time that the tries so far have taken.
-func (f *Forgery) extend(node int, b *chain.Block) error {
+// publishFoundBlock publishes a block that another node has found, at the time that the tries so far have taken.
+func (f *Forgery) publishFoundBlock(node int, b *chain.Block) error {
 	hashes := int64(f.tries * len(f.n.names))
 	due := f.began + hashes*interval.Milliseconds()/bits.Work().Big().Int64()
 	if err := f.n.Wait(time.Duration(max(0, due-f.n.Now())) * time.Millisecond); err != nil {
 		return err
 	}
-	if err := f.n.publish(node, b); err != nil {
+	if err := f.n.publishBlock(node, b); err != nil {
 		return err
 	}
 	return f.assignNewBlocks()

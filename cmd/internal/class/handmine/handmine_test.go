@@ -117,7 +117,7 @@ func TestForgeryBreaksLaterBlocksAndFallsBehind(t *testing.T) {
 	}
 	for _, b := range f.copied {
 		checkProof(t, n.Params(), b.Header)
-		if err := errors.Join(n.Submit(n.you, b), n.Wait(interval)); err != nil || n.Tip(n.index("kim")).ID != b.ID() {
+		if err := errors.Join(n.Submit(n.you, b), n.Wait(interval)); err != nil || n.Tip(n.nodeIndex("kim")).ID != b.ID() {
 			t.Fatalf("kim does not follow the forged block %d: %v", b.Coinbase.Height, err)
 		}
 	}

@@ -48,19 +48,19 @@ func newNetwork(seed uint64, yield func()) (*network, error) {
 		return nil, err
 	}
 	n := &network{Manual: m, seed: seed, names: s.Names(), yield: yield}
-	n.you = n.index("you")
+	n.you = n.nodeIndex("you")
 	if _, err := n.Sign(&scenario.Payment{From: n.you, Amount: chain.CRN, Name: coinHolder}); err != nil {
 		return nil, err
 	}
 	for _, finder := range []string{"gus", "ann", "kim", "dan", "hal", "eve", "ben"} {
-		if _, err := n.mine(n.index(finder)); err != nil {
+		if _, err := n.mine(n.nodeIndex(finder)); err != nil {
 			return nil, err
 		}
 	}
 	return n, n.Wait(interval)
 }
 
-func (n *network) index(name string) int { return slices.Index(n.names, name) }
+func (n *network) nodeIndex(name string) int { return slices.Index(n.names, name) }
 
 // mine lets a node find the next block, and waits until all nodes have it.
 func (n *network) mine(node int) (*chain.Block, error) {
@@ -74,7 +74,7 @@ func (n *network) mine(node int) (*chain.Block, error) {
 	for b.Header.Nonce = 1; !n.hasValidHeader(b); {
 		b.Header.Nonce++
 	}
-	return b, n.publish(node, b)
+	return b, n.publishBlock(node, b)
 }
 
 // hasValidHeader reports whether the header of a block passes the check that every node makes.
@@ -87,28 +87,28 @@ func (n *network) hasValidHeader(b *chain.Block) bool {
 	return target.Met(b.ID()) && chain.CheckHeader(n.Params(), b.Header) == nil // the first test avoids formatting an error for each try
 }
 
-// publish submits a block to a node, and waits until all nodes have it.
-func (n *network) publish(node int, b *chain.Block) error {
+// publishBlock submits a block to a node, and waits until all nodes have it.
+func (n *network) publishBlock(node int, b *chain.Block) error {
 	if err := n.Submit(node, b); err != nil {
 		return fmt.Errorf("%s rejects block %d: %w", n.names[node], b.Coinbase.Height, err)
 	}
 	return n.Wait(spreadTime)
 }
 
-// send submits a payment to a node, and waits until all nodes have it.
-func (n *network) send(node int, tx *chain.Tx) error {
+// publishPayment submits a payment to a node, and waits until all nodes have it.
+func (n *network) publishPayment(node int, tx *chain.Tx) error {
 	if err := n.Pay(node, tx); err != nil {
 		return err
 	}
 	return n.Wait(spreadTime)
 }
 
-// withPayment returns a copy of b whose only payment is the student's payment of the given amount to ben.
-func (n *network) withPayment(b *chain.Block, amount int) (*chain.Block, error) {
+// copyBlockWithPayment returns a copy of b whose only payment is the student's payment of the given amount to ben.
+func (n *network) copyBlockWithPayment(b *chain.Block, amount int) (*chain.Block, error) {
 	if amount < 1 || amount > maxAmount {
 		return nil, fmt.Errorf("the amount must be from 1 to %d", maxAmount)
 	}
-	tx, err := n.Sign(&scenario.Payment{From: n.you, To: n.index("ben"), Amount: chain.Amount(amount) * chain.CRN, CoinOf: coinHolder})
+	tx, err := n.Sign(&scenario.Payment{From: n.you, To: n.nodeIndex("ben"), Amount: chain.Amount(amount) * chain.CRN, CoinOf: coinHolder})
 	if err != nil {
 		return nil, err
 	}
@@ -126,6 +126,6 @@ type Block struct {
 	Counts bool       `json:"counts"` // whether chain.CheckHeader accepts the header
 }
 
-func (n *network) describe(b *chain.Block) Block {
+func (n *network) summariseBlock(b *chain.Block) Block {
 	return Block{b.Coinbase.Height, b.Header.Prev, b.Header.Nonce, b.ID(), n.hasValidHeader(b)}
 }

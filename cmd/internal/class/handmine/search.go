@@ -54,7 +54,7 @@ type Search struct {
 
 // State returns the state after the student's tries. Once a try has won, it submits the block to the student's node.
 func (s *Search) State(r SearchRequest) (*SearchState, error) {
-	if err := s.prepare(r); err != nil {
+	if err := s.advanceToRequest(r); err != nil {
 		*s = Search{Yield: s.Yield}
 		return nil, err
 	}
@@ -67,24 +67,24 @@ func (s *Search) State(r SearchRequest) (*SearchState, error) {
 		b.Header.Nonce++
 		state.Hashes = append(state.Hashes, b.ID())
 	}
-	state.Block = s.n.describe(&b)
+	state.Block = s.n.summariseBlock(&b)
 	for i, name := range s.n.names {
 		if s.n.Tip(i).ID == state.Block.Hash {
 			state.Have = append(state.Have, name)
 		}
 	}
 	for _, t := range s.n.Trips(state.Block.Hash) {
-		state.Trips = append(state.Trips, s.trip(t))
+		state.Trips = append(state.Trips, s.convertTrip(t))
 	}
 	return state, nil
 }
 
-func (s *Search) trip(t sim.Trip) Trip {
+func (s *Search) convertTrip(t sim.Trip) Trip {
 	return Trip{s.n.names[t.From], s.n.names[t.To], t.Sent - s.found, t.Arrives - s.found}
 }
 
-// prepare brings the network to the moment that r describes. It starts again if the network is past that moment.
-func (s *Search) prepare(r SearchRequest) (err error) {
+// advanceToRequest brings the network to the moment that r describes. It starts again if the network is past that moment.
+func (s *Search) advanceToRequest(r SearchRequest) (err error) {
 	past := s.found > 0 && (r.Amount != s.amount || r.Tries < s.block.Header.Nonce || r.Since < s.n.Now()-s.found)
 	if s.n == nil || s.n.seed != r.Seed || past {
 		*s = Search{Yield: s.Yield}
@@ -93,7 +93,7 @@ func (s *Search) prepare(r SearchRequest) (err error) {
 		}
 	}
 	if s.block == nil || s.amount != r.Amount {
-		if s.block, err = s.n.studentsBlock(r.Amount); err != nil {
+		if s.block, err = s.n.mineStudentBlock(r.Amount); err != nil {
 			return err
 		}
 		s.amount = r.Amount
@@ -110,12 +110,12 @@ func (s *Search) prepare(r SearchRequest) (err error) {
 	return s.n.Wait(time.Duration(min(r.Since, spreadTime.Milliseconds())-(s.n.Now()-s.found)) * time.Millisecond)
 }
 
-// studentsBlock returns the next block with the student's payment, and with the first nonce that wins. It chooses the
+// mineStudentBlock returns the next block with the student's payment, and with the first nonce that wins. It chooses the
 // first timestamp with which this nonce is between fewestTries and mostTries.
-func (n *network) studentsBlock(amount int) (*chain.Block, error) {
+func (n *network) mineStudentBlock(amount int) (*chain.Block, error) {
 	b, err := n.Template(n.you)
 	if err == nil {
-		b, err = n.withPayment(b, amount)
+		b, err = n.copyBlockWithPayment(b, amount)
 	}
 	if err != nil {
 		return nil, err
@@ -132,7 +132,7 @@ func (n *network) studentsBlock(amount int) (*chain.Block, error) {
 
 // submitWithPayment submits the student's block. Its payment goes first, so that no node has to request it.
 func (n *network) submitWithPayment(b *chain.Block) error {
-	if err := n.send(n.you, b.Txs[0]); err != nil {
+	if err := n.publishPayment(n.you, b.Txs[0]); err != nil {
 		return err
 	}
 	return n.Submit(n.you, b)

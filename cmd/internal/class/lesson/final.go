@@ -56,18 +56,18 @@ var Final = &Chapter{
 				const stall = "2 of 4 votes, 3 needed"
 				lead := r.Grown("ann") - r.Grown("kim")
 				return r.Depth("A", "hal") == r.Grown("kim") && r.Depth("B", "kim") >= 3 && lead >= 1 && lead <= 3 &&
-					r.votes("ann").Stall == stall && r.votes("kim").Stall == stall && r.finalSinceCut() == 0 &&
-					r.served() == [2]int{customers, 0}
+					r.finalityStatus("ann").Stall == stall && r.finalityStatus("kim").Stall == stall && r.countNodesFinalSinceCut() == 0 &&
+					r.countServableCustomers() == [2]int{customers, 0}
 			},
 		},
 		{
 			Events: []string{"heal"},
 			Until: func(r *Run) bool {
-				return r.Elapsed()%1000 == 0 && r.Agree() && r.served() == [2]int{customers, customers}
+				return r.Elapsed()%1000 == 0 && r.Agree() && r.countServableCustomers() == [2]int{customers, customers}
 			},
 			Holds: func(r *Run) bool {
 				return r.Depth("A2", "hal") == r.Height("hal")-forkHeight && r.Depth("B2", "kim") > 0 &&
-					r.finalSinceCut() == len(r.names) && r.Grown("ann") <= 6
+					r.countNodesFinalSinceCut() == len(r.names) && r.Grown("ann") <= 6
 			},
 		},
 	}},
@@ -93,9 +93,9 @@ func purchases() (events []string) {
 	return events
 }
 
-// served returns how many honest customers shop A and shop B can serve now.
-func (r *Run) served() (counts [2]int) {
-	notFinal := r.Height("kim") - int(r.votes("kim").Final.Height)
+// countServableCustomers returns how many honest customers shop A and shop B can serve now.
+func (r *Run) countServableCustomers() (counts [2]int) {
+	notFinal := r.Height("kim") - int(r.finalityStatus("kim").Final.Height)
 	for i := range customers {
 		if r.Depth(purchase("A", i), "hal") >= servedAt {
 			counts[0]++
@@ -120,29 +120,31 @@ func shopping(k Case) *Script {
 			warmUpVotes,
 			{Events: cut, Until: atOnce},
 			{Events: purchases(), Until: func(r *Run) bool {
-				return r.Elapsed()%1000 == 0 && (r.served()[1] == customers || r.Grown("ann")+r.Grown("kim") >= 10)
+				return r.Elapsed()%1000 == 0 && (r.countServableCustomers()[1] == customers || r.Grown("ann")+r.Grown("kim") >= 10)
 			}},
 		},
-		score: func(r *Run) Score { return Score{Counts: r.served()} },
+		score: func(r *Run) Score { return Score{Counts: r.countServableCustomers()} },
 	}
 }
 
 // warmUpVotes ends when all nodes have the block at forkHeight.
 var warmUpVotes = Step{
 	Until: warmUp(forkHeight).Until,
-	Holds: func(r *Run) bool { return r.Height("you") == forkHeight && r.votes("you").Final.Height >= forkHeight-2 },
+	Holds: func(r *Run) bool {
+		return r.Height("you") == forkHeight && r.finalityStatus("you").Final.Height >= forkHeight-2
+	},
 }
 
-func (r *Run) votes(node string) *finality.Status { return r.Finality(r.index(node)) }
+func (r *Run) finalityStatus(node string) *finality.Status { return r.Finality(r.nodeIndex(node)) }
 
-// finalSinceCut returns on how many of the given nodes a block above forkHeight is final. Without arguments, it counts
+// countNodesFinalSinceCut returns on how many of the given nodes a block above forkHeight is final. Without arguments, it counts
 // all nodes.
-func (r *Run) finalSinceCut(nodes ...string) (count int) {
+func (r *Run) countNodesFinalSinceCut(nodes ...string) (count int) {
 	if len(nodes) == 0 {
 		nodes = r.names
 	}
 	for _, node := range nodes {
-		if r.votes(node).Final.Height > forkHeight {
+		if r.finalityStatus(node).Final.Height > forkHeight {
 			count++
 		}
 	}

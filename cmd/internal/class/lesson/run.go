@@ -77,7 +77,7 @@ func (r *Run) Next() error {
 		return errors.New("no step can begin now")
 	}
 	r.Step++
-	r.moved()
+	r.anyTipChanged()
 	r.began, r.heights, r.starts, r.first = r.Now(), nil, slices.Clone(r.tips), ""
 	for _, name := range r.names {
 		r.heights = append(r.heights, r.Height(name))
@@ -103,7 +103,7 @@ func (r *Run) Advance(until int64) error {
 		if r.Now() < next {
 			return fmt.Errorf("step %d does not end", r.Step)
 		}
-		moved := r.moved()
+		moved := r.anyTipChanged()
 		r.Waiting = r.script.Steps[r.Step].Until(r)
 		if moved || len(r.sent) > known {
 			break
@@ -112,8 +112,8 @@ func (r *Run) Advance(until int64) error {
 	return nil
 }
 
-// moved reports whether a node's tip has changed since the last call.
-func (r *Run) moved() (changed bool) {
+// anyTipChanged reports whether a node's tip has changed since the last call.
+func (r *Run) anyTipChanged() (changed bool) {
 	for i, before := range r.tips {
 		if r.tips[i], _ = r.Tip(i); r.tips[i] == before {
 			continue
@@ -141,29 +141,29 @@ func (r *Run) Elapsed() int64 { return r.Now() - r.began }
 // First returns the name of the node whose tip changed first in the current step, or "" if none has changed.
 func (r *Run) First() string { return r.first }
 
-func (r *Run) index(node string) int { return slices.Index(r.names, node) }
+func (r *Run) nodeIndex(node string) int { return slices.Index(r.names, node) }
 
 // Height returns the height of a node's tip.
 func (r *Run) Height(node string) int {
-	_, height := r.Tip(r.index(node))
+	_, height := r.Tip(r.nodeIndex(node))
 	return int(height)
 }
 
 // Grown returns by how many blocks a node's chain has grown in the current step.
-func (r *Run) Grown(node string) int { return r.Height(node) - r.heights[r.index(node)] }
+func (r *Run) Grown(node string) int { return r.Height(node) - r.heights[r.nodeIndex(node)] }
 
 // Reorganised reports whether a node has given up the tip that it had when the current step began.
 func (r *Run) Reorganised(node string) bool {
-	return !r.Follows(r.index(node), r.starts[r.index(node)])
+	return !r.Follows(r.nodeIndex(node), r.starts[r.nodeIndex(node)])
 }
 
 // Depth returns the number of confirmations that a payment has on a node.
-func (r *Run) Depth(payment, node string) int { return r.Live.Depth(payment, r.index(node)) }
+func (r *Run) Depth(payment, node string) int { return r.Live.Depth(payment, r.nodeIndex(node)) }
 
 // Holders returns how many of the given nodes have a payment in their mempool.
 func (r *Run) Holders(payment string, nodes ...string) (count int) {
 	for _, node := range nodes {
-		if r.Holds(payment, r.index(node)) {
+		if r.Holds(payment, r.nodeIndex(node)) {
 			count++
 		}
 	}
@@ -175,6 +175,6 @@ func (r *Run) Agree(nodes ...string) bool {
 	if len(nodes) == 0 {
 		nodes = r.names
 	}
-	first := r.tips[r.index(nodes[0])]
-	return !slices.ContainsFunc(nodes, func(node string) bool { return r.tips[r.index(node)] != first })
+	first := r.tips[r.nodeIndex(nodes[0])]
+	return !slices.ContainsFunc(nodes, func(node string) bool { return r.tips[r.nodeIndex(node)] != first })
 }

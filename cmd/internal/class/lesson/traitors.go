@@ -44,29 +44,29 @@ var Traitors = &Chapter{
 		{
 			Events: []string{"turn eve double-voting", "cut ann ben cat you dan | fay gus hal ida joe kim"},
 			Until: func(r *Run) bool {
-				return r.finalSinceCut(farEast...) == len(farEast) && r.Grown("ann") >= 2 && r.Agree(west...) && r.Agree(farEast...)
+				return r.countNodesFinalSinceCut(farEast...) == len(farEast) && r.Grown("ann") >= 2 && r.Agree(west...) && r.Agree(farEast...)
 			},
 			Holds: func(r *Run) bool {
-				return r.finalSinceCut(west...) == 0 && r.votes("ann").Stall == "2 of 4 votes, 3 needed" &&
+				return r.countNodesFinalSinceCut(west...) == 0 && r.finalityStatus("ann").Stall == "2 of 4 votes, 3 needed" &&
 					max(r.Grown("ann"), r.Grown("joe")) <= 4
 			},
 		},
 		{
 			Events: []string{"turn fay double-voting", "heal dan | fay"},
-			Until:  func(r *Run) bool { return r.finalSinceCut(west...) == len(west) || r.Grown("ann") > giveUp },
+			Until:  func(r *Run) bool { return r.countNodesFinalSinceCut(west...) == len(west) || r.Grown("ann") > giveUp },
 			Holds: func(r *Run) bool {
-				return r.finalSinceCut(west...) == len(west) &&
-					!slices.ContainsFunc(honest, func(node string) bool { return r.votes(node).Rival != nil })
+				return r.countNodesFinalSinceCut(west...) == len(west) &&
+					!slices.ContainsFunc(honest, func(node string) bool { return r.finalityStatus(node).Rival != nil })
 			},
 		},
 		{
 			Events: []string{"heal"},
 			Until: func(r *Run) bool {
 				return r.Grown("ann") > giveUp || !slices.ContainsFunc(honest, func(node string) bool {
-					return r.votes(node).Rival == nil || len(r.votes(node).Convicted) < 2
+					return r.finalityStatus(node).Rival == nil || len(r.finalityStatus(node).Convicted) < 2
 				})
 			},
-			Holds: func(r *Run) bool { return r.Grown("ann") <= giveUp && bothVotedTwice(r.votes("you")) },
+			Holds: func(r *Run) bool { return r.Grown("ann") <= giveUp && bothVotedTwice(r.finalityStatus("you")) },
 		},
 	}},
 }
@@ -126,10 +126,10 @@ func betrayal(k Case) *Script {
 	}
 	events = append(append(events, stopMining(traitors)...), "cut "+strings.Join(left, " ")+" | "+strings.Join(right, " "))
 	final := func(r *Run, side []string) int {
-		return max(0, int(r.votes(side[0]).Final.Height)-r.heights[r.index(side[0])])
+		return max(0, int(r.finalityStatus(side[0]).Final.Height)-r.heights[r.nodeIndex(side[0])])
 	}
 	settled := func(r *Run, side []string) bool {
-		return final(r, side) > 0 || len(side)+len(traitors) < r.votes(side[0]).Quorum
+		return final(r, side) > 0 || len(side)+len(traitors) < r.finalityStatus(side[0]).Quorum
 	}
 	return &Script{
 		Scenario: "nodes " + strings.Join(names[:k.Validators], " ") + "\n" + council,

@@ -27,13 +27,13 @@ func (l *List) Grades(students []*Student) []byte {
 	table := [][]string{slices.Concat(header, gradedExercises, []string{"note"})}
 	for _, s := range students {
 		if s.HasMarks() || s.Rows[0].Student != "" {
-			table = append(table, s.grades())
+			table = append(table, s.gradeSheetRow())
 		}
 	}
 	return encode(table, l.separator)
 }
 
-func (s *Student) grades() []string {
+func (s *Student) gradeSheetRow() []string {
 	row := []string{sheet.Guard(s.Name), "", "", ""}
 	var closing map[string]bool
 	if p := s.Progress(); p != nil {

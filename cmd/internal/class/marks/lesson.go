@@ -57,7 +57,7 @@ func markLesson(e submission.Entry, version string, ended func() error) []Row {
 	err := json.Unmarshal(e.Lesson, &w.Work)
 	switch {
 	case w.Format > lesson.Format:
-		w.add(Row{Exercise: Lesson, Result: exercise.Uncheckable, Why: "the file is from a newer version: mark it with cairn " + w.Version})
+		w.addRow(Row{Exercise: Lesson, Result: exercise.Uncheckable, Why: "the file is from a newer version: mark it with cairn " + w.Version})
 		return w.rows
 	case err != nil || w.Format < 1:
 		return []Row{{
@@ -65,24 +65,24 @@ func markLesson(e submission.Entry, version string, ended func() error) []Row {
 		}}
 	}
 	checked := map[*lesson.Chapter]exercise.Outcome{
-		lesson.Mine: w.checkNonce(),
-		lesson.Undo: w.markAttacks(lesson.Undo, UndoTwo),
-		lesson.Deep: w.markShop(),
+		lesson.Mine: w.checkWinningNonce(),
+		lesson.Undo: w.replayFirstClaimedWin(lesson.Undo, UndoTwo),
+		lesson.Deep: w.markShopDepth(),
 	}
-	w.markAttacks(lesson.Six, UndoSix)
+	w.replayFirstClaimedWin(lesson.Six, UndoSix)
 	for _, name := range slices.Sorted(maps.Keys(w.Exercises)) {
 		w.markExercise(name, version, ended)
 	}
-	w.markChapters(checked)
-	extent := append(w.rows[len(w.rows)-1].extent(), len(w.rows))
+	w.addLessonRow(checked)
+	extent := append(w.rows[len(w.rows)-1].progressCounts(), len(w.rows))
 	for i := range w.rows {
 		w.rows[i].fileExtent = extent
 	}
 	return w.rows
 }
 
-// add adds a row, and returns its result.
-func (w *work) add(r Row) exercise.Outcome {
+// addRow adds a row, and returns its result.
+func (w *work) addRow(r Row) exercise.Outcome {
 	r.Student, r.File, r.Number = strings.Join(strings.Fields(w.Name), " "), w.file, &w.Student
 	r.id = digest(Lesson, strconv.FormatUint(w.Student, 10), r.Exercise)
 	w.rows = append(w.rows, r)
@@ -97,14 +97,14 @@ func dataOf[T any](w *work, c *lesson.Chapter) (data T) {
 	return data
 }
 
-// notRepeated explains that a result in the file differs from that of the repeated run.
-func (w *work) notRepeated(result string) string {
+// explainReplayMismatch explains that a result in the file differs from that of the repeated run.
+func (w *work) explainReplayMismatch(result string) string {
 	return fmt.Sprintf("this version does not repeat %s: the file was edited, or needs cairn %s",
 		result, cmp.Or(w.Version, "of another version"))
 }
 
-// checkNonce checks that the student's last try is the first whose block the nodes accept.
-func (w *work) checkNonce() exercise.Outcome {
+// checkWinningNonce checks that the student's last try is the first whose block the nodes accept.
+func (w *work) checkWinningNonce() exercise.Outcome {
 	found := dataOf[lesson.Searches](w, lesson.Mine).Found
 	if found == nil {
 		return exercise.NotSolved
@@ -116,20 +116,20 @@ func (w *work) checkNonce() exercise.Outcome {
 	return exercise.Solved
 }
 
-// markAttacks repeats the first attack that the student claims to have won.
-func (w *work) markAttacks(c *lesson.Chapter, name string) exercise.Outcome {
+// replayFirstClaimedWin repeats the first attack that the student claims to have won.
+func (w *work) replayFirstClaimedWin(c *lesson.Chapter, name string) exercise.Outcome {
 	attempts := dataOf[lesson.Attempts](w, c).Attempts
 	if len(attempts) == 0 {
 		return exercise.NotSolved
 	}
 	try := 1 + slices.IndexFunc(attempts, func(o lesson.Outcome) bool { return o.Won })
 	if try == 0 {
-		return w.add(Row{Exercise: name, Try: len(attempts), Result: exercise.NotSolved, Why: "not met: no attempt undid the payment"})
+		return w.addRow(Row{Exercise: name, Try: len(attempts), Result: exercise.NotSolved, Why: "not met: no attempt undid the payment"})
 	}
 	if got, err := lesson.Attack(c, w.Student, try); err != nil || !got.Won {
-		return w.add(Row{Exercise: name, Try: try, Result: exercise.Uncheckable, Why: w.notRepeated("the attack that won")})
+		return w.addRow(Row{Exercise: name, Try: try, Result: exercise.Uncheckable, Why: w.explainReplayMismatch("the attack that won")})
 	}
-	return w.add(Row{Exercise: name, Try: try, Result: exercise.Solved})
+	return w.addRow(Row{Exercise: name, Try: try, Result: exercise.Solved})
 }
 
 // markExercise marks one of the extra exercises.
@@ -146,12 +146,12 @@ func (w *work) markExercise(name, version string, ended func() error) {
 	default:
 		row.Result, row.Why = exercise.Grade(&s, version, ended)
 	}
-	w.add(row)
+	w.addRow(row)
 }
 
-// markChapters adds the row for the whole lesson. checked contains the results of the chapters that were repeated.
-func (w *work) markChapters(checked map[*lesson.Chapter]exercise.Outcome) {
-	row := Row{Exercise: Lesson, Result: exercise.Solved, Progress: w.choices()}
+// addLessonRow adds the row for the whole lesson. checked contains the results of the chapters that were repeated.
+func (w *work) addLessonRow(checked map[*lesson.Chapter]exercise.Outcome) {
+	row := Row{Exercise: Lesson, Result: exercise.Solved, Progress: w.betsAndClosingAnswers()}
 	var open, unchecked []string
 	for i, c := range lesson.Chapters {
 		switch result, repeated := checked[c]; {
@@ -165,15 +165,15 @@ func (w *work) markChapters(checked map[*lesson.Chapter]exercise.Outcome) {
 	}
 	switch {
 	case len(unchecked) > 0:
-		row.Result, row.Why = exercise.Uncheckable, w.notRepeated("the result of chapter "+strings.Join(unchecked, " and "))
+		row.Result, row.Why = exercise.Uncheckable, w.explainReplayMismatch("the result of chapter "+strings.Join(unchecked, " and "))
 	case len(open) > 0:
 		row.Result, row.Why = exercise.NotSolved, "chapters left: "+strings.Join(open, ", ")
 	}
-	w.add(row)
+	w.addRow(row)
 }
 
-// choices returns the student's first bets and closing answers.
-func (w *work) choices() *Progress {
+// betsAndClosingAnswers returns the student's first bets and closing answers.
+func (w *work) betsAndClosingAnswers() *Progress {
 	p := &Progress{Bets: map[string]int{}, Closing: map[string]bool{}}
 	for _, r := range w.Results() {
 		if r.FirstBet != lesson.NoChoice {

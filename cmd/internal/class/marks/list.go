@@ -32,15 +32,15 @@ type cells [fingerprint + 1]string
 // cells returns the row as it is written to a list.
 func (r Row) cells() cells {
 	r = r.Plain()
-	c := cells{r.Student, r.Exercise, strconv.Itoa(r.Try), string(r.Result), r.Why, r.File}.guarded()
+	c := cells{r.Student, r.Exercise, strconv.Itoa(r.Try), string(r.Result), r.Why, r.File}.withFormulasEscaped()
 	c[fingerprint] = "f" + r.id + "-" + c.checksum() // with a letter first, so that no spreadsheet reads it as a number
 	return c
 }
 
 func (c cells) checksum() string { return digest(c[:fingerprint]...) }
 
-// guarded keeps spreadsheet programs from executing the cells. Guarding the result again does not change it.
-func (c cells) guarded() cells {
+// withFormulasEscaped keeps spreadsheet programs from executing the cells. Guarding the result again does not change it.
+func (c cells) withFormulasEscaped() cells {
 	for i := range c {
 		c[i] = sheet.Guard(c[i])
 	}

@@ -17,7 +17,7 @@ import (
 func (l *List) Merge(results []Row) (kept int) {
 	saved := make([]savedRow, len(l.rows))
 	for i, row := range l.rows {
-		saved[i] = l.read(row)
+		saved[i] = l.parseRow(row)
 	}
 	var fresh []cells
 	for _, r := range results {
@@ -30,7 +30,7 @@ func (l *List) Merge(results []Row) (kept int) {
 		s := &saved[i]
 		switch {
 		case s.now != nil:
-			if l.update(s) {
+			if l.writeResultToRow(s) {
 				kept++
 			}
 		case s.intact && !s.annotated && (s.was[result] == string(exercise.Unreadable) || s.isReplaced(results)):
@@ -42,7 +42,7 @@ func (l *List) Merge(results []Row) (kept int) {
 	}
 	for i := range fresh {
 		s := &savedRow{row: make([]string, len(l.header)), intact: true, now: &fresh[i]}
-		l.update(s)
+		l.writeResultToRow(s)
 		l.rows = append(l.rows, s.row)
 	}
 	return kept
@@ -57,7 +57,7 @@ type savedRow struct {
 	annotated bool   // whether the row has a value in another column
 }
 
-func (l *List) read(row []string) savedRow {
+func (l *List) parseRow(row []string) savedRow {
 	s := savedRow{row: row}
 	for column, cell := range row {
 		if i := slices.Index(l.columns[:], column); i >= 0 {
@@ -66,7 +66,7 @@ func (l *List) read(row []string) savedRow {
 			s.annotated = true
 		}
 	}
-	s.was = s.was.guarded()
+	s.was = s.was.withFormulasEscaped()
 	s.intact = strings.HasSuffix(s.was[fingerprint], "-"+s.was.checksum())
 	return s
 }
@@ -79,9 +79,9 @@ func (s *savedRow) isReplaced(results []Row) bool {
 	})
 }
 
-// update writes a result into its row, unless the row must be kept. It reports whether the row still differs from the
+// writeResultToRow writes a result into its row, unless the row must be kept. It reports whether the row still differs from the
 // result.
-func (l *List) update(s *savedRow) (differs bool) {
+func (l *List) writeResultToRow(s *savedRow) (differs bool) {
 	replace := s.intact || s.was[fingerprint] == "" && repeats(&s.was, s.now)
 	if s.now[result] == string(exercise.Uncheckable) &&
 		slices.Contains([]exercise.Outcome{exercise.Solved, exercise.NotSolved}, exercise.Outcome(s.was[result])) {

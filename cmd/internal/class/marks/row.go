@@ -32,7 +32,7 @@ type Row struct {
 
 	id string // hash of the student's name, actions and answer; of Number and Exercise; or of File if there is no solution
 
-	fileExtent []int // how much work the row's whole lesson contains; see Row.extent
+	fileExtent []int // how much work the row's whole lesson contains; see Row.progressCounts
 }
 
 // Mark returns the rows for an entry: one for a link, and several for a lesson. The arguments version and ended are those
@@ -85,7 +85,7 @@ func Arrange(rows []Row) []Row {
 	}
 	for i := range rows {
 		r := &rows[i]
-		others := r.copies(byID[r.id])
+		others := r.suspectedCopyFiles(byID[r.id])
 		if len(others) == 0 {
 			continue
 		}
@@ -106,8 +106,8 @@ func Arrange(rows []Row) []Row {
 	return rows
 }
 
-// copies returns the files of those rows with the same id that may be from another student.
-func (r *Row) copies(same []*Row) (files []string) {
+// suspectedCopyFiles returns the files of those rows with the same id that may be from another student.
+func (r *Row) suspectedCopyFiles(same []*Row) (files []string) {
 	seen := map[string]bool{}
 	for _, other := range same {
 		differs := other.File != r.File

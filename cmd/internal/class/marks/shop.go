@@ -34,11 +34,11 @@ func shopInLink(s *exercise.Solution) *Shop {
 	return &Shop{Attacker: share, Safe: safe, Bet: max(0, s.Answer.Bet), Answer: max(0, s.Answer.Depth)}
 }
 
-// markShop compares the student's depth with theory, and repeats the attacks at every depth that the student has tried.
-func (w *work) markShop() exercise.Outcome {
+// markShopDepth compares the student's depth with theory, and repeats the attacks at every depth that the student has tried.
+func (w *work) markShopDepth() exercise.Outcome {
 	data := dataOf[lesson.Depths](w, lesson.Deep)
 	shop := &Shop{Attacker: lesson.Share(w.Student), Safe: lesson.SafeDepth(w.Student), Answer: max(0, data.Answer)}
-	if choice, found := w.choices().Bets[lesson.Deep.Name]; found {
+	if choice, found := w.betsAndClosingAnswers().Bets[lesson.Deep.Name]; found {
 		shop.Bet = choice + 1
 	}
 	if shop.Bet == 0 && shop.Answer == 0 {
@@ -51,7 +51,7 @@ func (w *work) markShop() exercise.Outcome {
 		}
 		t, err := lesson.Races(w.Student, depth)
 		if err != nil {
-			return w.add(Row{Exercise: Safe, Try: 1, Result: exercise.Uncheckable, Why: err.Error()})
+			return w.addRow(Row{Exercise: Safe, Try: 1, Result: exercise.Uncheckable, Why: err.Error()})
 		}
 		shop.Trials = append(shop.Trials, Trial{depth, len(t.Races), t.Wins, t.Risk})
 	}
@@ -64,5 +64,5 @@ func (w *work) markShop() exercise.Outcome {
 	default:
 		row.Result = exercise.Solved
 	}
-	return w.add(row)
+	return w.addRow(row)
 }

@@ -59,9 +59,9 @@ func (s *Student) Best(name string) (best *Row) {
 }
 
 // compareWork returns a positive number if row a shows more work than row b of the same exercise.
-func compareWork(a, b *Row) int { return slices.Compare(a.extent(), b.extent()) }
+func compareWork(a, b *Row) int { return slices.Compare(a.progressCounts(), b.progressCounts()) }
 
-func (r *Row) extent() []int {
+func (r *Row) progressCounts() []int {
 	switch {
 	case !r.HasMark():
 		return nil
@@ -123,9 +123,9 @@ func withoutReplaced(rows []Row) (counted []Row) {
 		case !found:
 			places[k], counted = len(counted), append(counted, r)
 		case r.supersedes(&counted[i]):
-			counted[i] = r.replacing(counted[i])
+			counted[i] = r.withReplacedRow(counted[i])
 		default:
-			counted[i] = counted[i].replacing(r)
+			counted[i] = counted[i].withReplacedRow(r)
 		}
 	}
 	return counted
@@ -137,8 +137,8 @@ func (r *Row) supersedes(earlier *Row) bool {
 	return cmp.Or(compareWork(r, earlier), slices.Compare(r.fileExtent, earlier.fileExtent)) >= 0
 }
 
-// replacing returns r with a record of the row that it replaces.
-func (r Row) replacing(old Row) Row {
+// withReplacedRow returns r with a record of the row that it replaces.
+func (r Row) withReplacedRow(old Row) Row {
 	r.Replaces = slices.Concat(r.Replaces, old.Replaces, []string{old.File})
 	r.OtherAnswers = cmp.Or(r.OtherAnswers, old.OtherAnswers)
 	if r.Progress == nil || old.Progress == nil {

@@ -24,8 +24,8 @@ import (
 // zipMagic is the beginning of a ZIP archive, and therefore of most office documents.
 const zipMagic = "PK\x03\x04"
 
-// readFile searches a file on disk. It does not load an archive into memory, so an archive may have any size.
-func (s *submission) readFile(f io.ReaderAt, size int64) error {
+// searchDiskFile searches a file on disk. It does not load an archive into memory, so an archive may have any size.
+func (s *submission) searchDiskFile(f io.ReaderAt, size int64) error {
 	magic := make([]byte, min(size, int64(len(zipMagic))))
 	if _, err := f.ReadAt(magic, 0); err != nil {
 		return err
@@ -36,23 +36,23 @@ func (s *submission) readFile(f io.ReaderAt, size int64) error {
 	case size > MaxFileSize:
 		return errLarge
 	}
-	return s.search(s.path, io.NewSectionReader(f, 0, size), 0)
+	return s.searchAnyFile(s.path, io.NewSectionReader(f, 0, size), 0)
 }
 
-// search searches a file of any kind. depth is the number of containers around it.
-func (s *submission) search(name string, file io.Reader, depth int) error {
+// searchAnyFile searches a file of any kind. depth is the number of containers around it.
+func (s *submission) searchAnyFile(name string, file io.Reader, depth int) error {
 	if depth > maxNesting {
 		return errors.New("too many archives or e-mails inside each other")
 	}
 	data, damaged := io.ReadAll(io.LimitReader(file, MaxFileSize+1))
-	if err := s.spend(len(data)); err != nil {
+	if err := s.countSearchedBytes(len(data)); err != nil {
 		return err
 	}
 	switch {
 	case len(data) > MaxFileSize:
 		return errLarge
 	case damaged != nil:
-		s.fail(fmt.Errorf("damaged: %w", damaged)) // the part that was read may still contain the link
+		s.recordError(fmt.Errorf("damaged: %w", damaged)) // the part that was read may still contain the link
 	}
 	if bytes.HasPrefix(data, []byte(zipMagic)) {
 		return s.searchZip(name, bytes.NewReader(data), int64(len(data)), depth)
@@ -63,12 +63,12 @@ func (s *submission) search(name string, file io.Reader, depth int) error {
 	}
 	text, ok := decode(data)
 	if !ok {
-		return s.searchTexts(inBinary(data))
+		return s.addLinksFromTexts(inBinary(data))
 	}
 	if isMail, err := s.searchMail(text, depth); isMail {
 		return err
 	}
-	return s.searchTexts(readings(text))
+	return s.addLinksFromTexts(readings(text))
 }
 
 // searchZip searches an office document, or reads each member of another archive as a submission of its own.
@@ -93,9 +93,9 @@ func (s *submission) searchZip(name string, data io.ReaderAt, size int64, depth 
 			if depth == 0 {
 				left = new(int64(maxContents)) // the archive may contain the submissions of a whole class
 			}
-			s.read(s.path+"/"+member, left, func(inner *submission) error { return inner.searchMember(f, depth+1) })
+			s.collectSubmission(s.path+"/"+member, left, func(inner *submission) error { return inner.searchZipMember(f, depth+1) })
 		case !strings.Contains(member, "media/") && !strings.HasPrefix(member, "Pictures/"):
-			s.fail(s.searchMember(f, depth+1))
+			s.recordError(s.searchZipMember(f, depth+1))
 		}
 	}
 	return nil
@@ -117,7 +117,7 @@ func memberName(f *zip.File) string {
 	return strings.ReplaceAll(name, `\`, "/")
 }
 
-func (s *submission) searchMember(f *zip.File, depth int) error {
+func (s *submission) searchZipMember(f *zip.File, depth int) error {
 	switch {
 	case isEncrypted(&f.FileHeader):
 		return errEncrypted
@@ -131,7 +131,7 @@ func (s *submission) searchMember(f *zip.File, depth int) error {
 		return explainOpenError(err)
 	}
 	defer content.Close()
-	return s.search(memberName(f), content, depth)
+	return s.searchAnyFile(memberName(f), content, depth)
 }
 
 var errEncrypted = errors.New("protected by a password: unpack the archive first")
@@ -158,7 +158,7 @@ func (s *submission) searchMail(text string, depth int) (isMail bool, err error)
 	}
 	const next = "\n\nFrom " // a mailbox escapes such lines inside its messages
 	if !strings.HasPrefix(text, "From ") || !strings.Contains(text, next) {
-		return true, s.searchPart(textproto.MIMEHeader(message.Header), message.Body, depth+1)
+		return true, s.searchMailPart(textproto.MIMEHeader(message.Header), message.Body, depth+1)
 	}
 	s.wrapper = true
 	number := 0
@@ -167,17 +167,17 @@ func (s *submission) searchMail(text string, depth int) (isMail bool, err error)
 		if s.ctx.Err() != nil {
 			break
 		}
-		s.read(fmt.Sprintf("%s/message %d", s.path, number), s.left, func(inner *submission) error {
-			return inner.search("", strings.NewReader("From "+one), depth+1)
+		s.collectSubmission(fmt.Sprintf("%s/message %d", s.path, number), s.left, func(inner *submission) error {
+			return inner.searchAnyFile("", strings.NewReader("From "+one), depth+1)
 		})
 	}
 	return true, nil
 }
 
-// searchPart searches an e-mail, or one of its parts.
-func (s *submission) searchPart(header textproto.MIMEHeader, body io.Reader, depth int) error {
+// searchMailPart searches an e-mail, or one of its parts.
+func (s *submission) searchMailPart(header textproto.MIMEHeader, body io.Reader, depth int) error {
 	if subject, err := new(mime.WordDecoder).DecodeHeader(header.Get("Subject")); err == nil {
-		s.fail(s.searchTexts([]string{subject}))
+		s.recordError(s.addLinksFromTexts([]string{subject}))
 	}
 	switch strings.ToLower(header.Get("Content-Transfer-Encoding")) {
 	case "base64":
@@ -187,7 +187,7 @@ func (s *submission) searchPart(header textproto.MIMEHeader, body io.Reader, dep
 	}
 	kind, params, _ := mime.ParseMediaType(header.Get("Content-Type")) // a part without a valid type is searched as a file
 	if !strings.HasPrefix(kind, "multipart/") || params["boundary"] == "" || depth > maxNesting {
-		return s.search(params["name"], body, depth)
+		return s.searchAnyFile(params["name"], body, depth)
 	}
 	parts := multipart.NewReader(body, params["boundary"])
 	for s.ctx.Err() == nil {
@@ -198,7 +198,7 @@ func (s *submission) searchPart(header textproto.MIMEHeader, body io.Reader, dep
 		if err != nil {
 			return fmt.Errorf("damaged e-mail: %w", err)
 		}
-		s.fail(s.searchPart(part.Header, part, depth+1))
+		s.recordError(s.searchMailPart(part.Header, part, depth+1))
 	}
 	return nil
 }

@@ -84,8 +84,8 @@ type reader struct {
 	files, solutions, unpacked int64 // amounts that count towards the limits on the folder
 }
 
-// count adds n to one of the reader's amounts, and stops the reader if the amount exceeds its limit.
-func (r *reader) count(amount *int64, n, limit int64, unit, at string) {
+// countAgainstLimit adds n to one of the reader's amounts, and stops the reader if the amount exceeds its limit.
+func (r *reader) countAgainstLimit(amount *int64, n, limit int64, unit, at string) {
 	*amount += n
 	if *amount > limit {
 		r.stop(fmt.Errorf("%s reaches the limit of %d %s at %q: %w", r.root, limit, unit, at, ErrLimit))
@@ -106,7 +106,7 @@ func (r *reader) readFolder(folder string, parents []fs.FileInfo) error {
 
 // readEntry reads a file or folder on disk. parents contains the folders around it.
 func (r *reader) readEntry(name string, parents []fs.FileInfo) {
-	r.read(name, new(int64(maxContents)), func(s *submission) error { return s.readPath(parents) })
+	r.collectSubmission(name, new(int64(maxContents)), func(s *submission) error { return s.readPath(parents) })
 }
 
 // submission collects what is found in one submission.
@@ -119,28 +119,28 @@ type submission struct {
 	errs    []error
 }
 
-// read calls search for a new submission, and adds the entries that result.
-func (r *reader) read(name string, left *int64, search func(*submission) error) {
-	r.count(&r.files, 1, MaxFiles, "files", name)
+// collectSubmission calls search for a new submission, and adds the entries that result.
+func (r *reader) collectSubmission(name string, left *int64, search func(*submission) error) {
+	r.countAgainstLimit(&r.files, 1, MaxFiles, "files", name)
 	s := &submission{reader: r, path: name, left: left, links: links{seen: map[[sha256.Size]byte]bool{}}}
-	s.fail(search(s))
+	s.recordError(search(s))
 	for _, e := range s.links.found {
 		e.Path = name
 		r.entries = append(r.entries, e)
 	}
 	if s.links.anyDamaged() {
-		s.fail(errIncomplete)
+		s.recordError(errIncomplete)
 	}
 	if len(s.links.found)+len(s.errs) == 0 && !s.wrapper {
-		s.fail(errNoLink)
+		s.recordError(errNoLink)
 	}
 	if len(s.errs) > 0 && !isHidden(name) {
 		r.entries = append(r.entries, Entry{Path: name, Err: s.errs[0]})
 	}
 }
 
-// fail records an error of the submission, unless err is nil.
-func (s *submission) fail(err error) {
+// recordError records an error of the submission, unless err is nil.
+func (s *submission) recordError(err error) {
 	if err != nil {
 		s.errs = append(s.errs, withoutPath(err)) // the entry contains the path
 	}
@@ -153,9 +153,9 @@ func withoutPath(err error) error {
 	return err
 }
 
-// spend counts bytes that are about to be searched. It returns an error if the search must end.
-func (s *submission) spend(bytes int) error {
-	s.count(&s.unpacked, int64(bytes), maxUnpacked, "unpacked bytes", s.path)
+// countSearchedBytes counts bytes that are about to be searched. It returns an error if the search must end.
+func (s *submission) countSearchedBytes(bytes int) error {
+	s.countAgainstLimit(&s.unpacked, int64(bytes), maxUnpacked, "unpacked bytes", s.path)
 	*s.left -= int64(bytes)
 	if *s.left < 0 {
 		return errContents
@@ -184,7 +184,7 @@ func (s *submission) readPath(parents []fs.FileInfo) error {
 		return err
 	}
 	defer f.Close()
-	return s.readFile(f, info.Size())
+	return s.searchDiskFile(f, info.Size())
 }
 
 // isHidden reports whether a file is one that operating systems and office programs create unasked.

@@ -41,37 +41,37 @@ func (l *links) anyDamaged() bool {
 	})
 }
 
-// searchTexts adds the links in several readings of the same text to the submission.
-func (s *submission) searchTexts(texts []string) error {
+// addLinksFromTexts adds the links in several readings of the same text to the submission.
+func (s *submission) addLinksFromTexts(texts []string) error {
 	const overhead = 4 << 10 // a short link takes as long to decode as this many bytes take to search
 	for _, text := range texts {
 		for packed := range packedRuns(text) {
 			content, repaired, err := unpack(packed)
-			if err := s.spend(overhead + len(content)); err != nil {
+			if err := s.countSearchedBytes(overhead + len(content)); err != nil {
 				return err
 			}
 			switch {
 			case errors.Is(err, errIncomplete):
 				s.links.damaged = append(s.links.damaged, repairs[0].Replace(packed))
 			case err != nil:
-				s.fail(err)
+				s.recordError(err)
 			default:
 				s.links.intact = append(s.links.intact, repaired, repairs[0].Replace(packed))
-				s.add(content)
+				s.addSolutionOrLesson(content)
 			}
 		}
 	}
 	return nil
 }
 
-// add adds the solution or lesson with the given JSON, unless the submission already contains it.
-func (s *submission) add(content []byte) {
+// addSolutionOrLesson adds the solution or lesson with the given JSON, unless the submission already contains it.
+func (s *submission) addSolutionOrLesson(content []byte) {
 	sum := sha256.Sum256(content)
 	if s.links.seen[sum] {
 		return
 	}
 	s.links.seen[sum] = true
-	s.count(&s.solutions, 1, MaxLinks, "links", s.path)
+	s.countAgainstLimit(&s.solutions, 1, MaxLinks, "links", s.path)
 	var link struct {
 		exercise.Solution
 		Lesson json.RawMessage `json:"lesson"`
@@ -84,7 +84,7 @@ func (s *submission) add(content []byte) {
 	case link.Version != "": // a newer version may have another format
 		s.links.found = append(s.links.found, Entry{Solution: &exercise.Solution{Version: link.Version}})
 	default:
-		s.fail(errIncomplete)
+		s.recordError(errIncomplete)
 	}
 }
 
