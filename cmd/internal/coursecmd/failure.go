@@ -76,7 +76,7 @@ func saveFailure(dir string, r *course.Result, again, version string) error {
 	judged.Verdict, judged.Seed = r.Verdict, r.Seed
 	judged.Checks = []judge.Check{{Name: "rule: each answer is correct", Verdict: r.Verdict, Detail: strings.Join(details, " ")}}
 	page := report.Run{
-		Report: judged, Version: version, Simulated: true, Command: again, Invalid: f.Invalid,
+		Report: judged, Version: version, Simulated: true, Command: again, Verdicts: &report.Verdicts{Invalid: f.Invalid},
 		Title: fmt.Sprintf("Stage “%s”: %s", r.Stage, f.What), About: cmdutil.Unless(f.Case == "", "The case: "+f.Case+"."),
 	}
 	return errors.Join(page.Write(filepath.Join(dir, reportFile)), writeFile(dir, eventsFile, f.Input), writeFile(dir, logFile, []byte(f.Log)))
