@@ -115,8 +115,12 @@ export class Driver {
     this.module ??= program
     const info = await this.start(scenario, seed)
     Object.assign(this, { until: info.until, snapshots: [], speed: 0 })
+    if (info.exercise) {
+      this.reported = Infinity // show no progress, because the moments before the opening can give the answer away
+      this.fastForward(acts, until)
+    }
     this.post({ kind: 'begun', info })
-    this.replay(acts, until)
+    this.replay(info.exercise ? [] : acts, until)
   }
 
   private async start(scenario: string, seed: number): Promise<ScenarioInfo> {
@@ -127,8 +131,14 @@ export class Driver {
     return info
   }
 
-  /** Simulates up to `until`, and applies the user's recorded events at their original times. */
   private replay(acts: TimedEvent[], until: number): void {
+    this.fastForward(acts, until)
+    this.report()
+    this.judge()
+  }
+
+  /** Simulates up to `until`, and applies the user's recorded events at their original times. */
+  private fastForward(acts: TimedEvent[], until: number): void {
     for (const act of acts) {
       this.advance(act.at)
       try {
@@ -138,8 +148,6 @@ export class Driver {
       }
     }
     this.advance(until)
-    this.report()
-    this.judge()
   }
 
   /** Advances virtual time to `to`. It keeps fractions of a ms, which the simulator lacks but slow motion needs. */
