@@ -14,7 +14,7 @@ import (
 // one turn of the event loop and, if the payments are the user's own, one write to disk. Gossip has its own queue, so
 // that it never waits for that write, and a flood from peers does not delay the user.
 const (
-	gossipLinger = 20 * time.Millisecond
+	gossipLinger = 50 * time.Millisecond
 	ownLinger    = 5 * time.Millisecond
 )
 

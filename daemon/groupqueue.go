@@ -39,14 +39,14 @@ type group struct {
 }
 
 // groupQueue forms groups of the admissions that arrive while an earlier group is processed, and processes one group
-// at a time. It has no goroutine: the first member of a group does the work for all. A lone caller therefore waits for
-// nothing, and the queue never holds more than its callers, whose numbers packages rpc and p2p limit.
+// at a time. It has no goroutine: the first member of a group does the work for all. A caller after a quiet time therefore
+// waits for nothing, and the queue never holds more than its callers, whose numbers packages rpc and p2p limit.
 type groupQueue struct {
 	// process sets the results of the members, except for those that have given up. If it returns an error, it has set
 	// none.
 	process func(context.Context, []*admission) error
 
-	// linger is how long after a group the next one waits for further members, if callers have overlapped. Without it,
+	// linger is how long after a group the next one waits for further members. Without it,
 	// groups would stay small as long as the node keeps up.
 	linger time.Duration
 
@@ -111,7 +111,7 @@ func (q *groupQueue) join(a *admission) (g *group, first bool) {
 
 // isGroupComplete reports whether a group need not wait for further members. The caller must hold mu.
 func (q *groupQueue) isGroupComplete(g *group) bool {
-	return g != q.open || q.callers <= 1 || q.closedLoop && len(g.members) >= q.callers
+	return g != q.open || q.closedLoop && len(g.members) >= q.callers
 }
 
 // awaitTurnAndProcess waits for the group's turn, and processes it.

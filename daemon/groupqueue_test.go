@@ -79,12 +79,15 @@ func (q *testQueue) expect(began time.Time, took time.Duration, sizes ...int) {
 func TestGroupQueueNeverDelaysLoneCaller(t *testing.T) {
 	InBubble(t, func(t *testing.T) {
 		q := newTestQueue(t)
-		q.crowd(5, 1)
-		time.Sleep(testLinger)
-		q.sizes = nil
-		began := time.Now()
-		q.crowd(1, 3)
-		q.expect(began, 3*time.Millisecond, 1, 1, 1)
+		for _, payments := range []int{1, 3} {
+			q.closedLoop = payments > 1 // gossip waits if the previous payment was recent, but a user's client never does
+			q.crowd(5, 1)
+			time.Sleep(testLinger)
+			q.sizes = nil
+			began := time.Now()
+			q.crowd(1, payments)
+			q.expect(began, time.Duration(payments)*time.Millisecond, slices.Repeat([]int{1}, payments)...)
+		}
 	})
 }
 
