@@ -47,8 +47,10 @@ var missingRules = []struct {
 	{"validators keep an archive", "TestArchiveConvicts", edit{"finality/store.go", "g.convictions.convictClashingVoters(t, list)", ""}},
 	{"stop voting after a conflict", "TestConflict", edit{"finality/vote.go", " || g.Halted()", ""}},
 	{"stop finalising after a conflict", "TestConflict", edit{"finality/proof.go", "\tcase g.Halted():\n", ""}},
-	{"follow the final block", "TestFinalizeOverrides",
-		edit{"node/forkchoice.go", "!n.prefersToTip(e) || !n.containsFinalBlock(e)", "!n.prefersToTip(e)"}},
+	{
+		"follow the final block", "TestFinalizeOverrides",
+		edit{"node/forkchoice.go", "!n.prefersToTip(e) || !n.containsFinalBlock(e)", "!n.prefersToTip(e)"},
+	},
 	{"keep it after a restart", "TestFinalizeOverrides", edit{"node/node.go", "cfg.Final != (chain.Hash{})", "false"}},
 	{"download it, however far behind", "TestFinalizeDownloads", edit{"node/acceptblock.go", " && !n.leadsToPendingFinal(last)", ""}},
 	{"ask for missed votes", "TestMachineRequestsMissedVotes", edit{"netsync/votes.go", "from != node.Self && (", "false && ("}},
