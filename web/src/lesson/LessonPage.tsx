@@ -1,5 +1,5 @@
 // Selects the screen of the lesson, and adds the lesson's controls to the top bar.
-import { useEffect, useErrorBoundary } from 'preact/hooks'
+import { useErrorBoundary, useLayoutEffect } from 'preact/hooks'
 import { useStore } from '../hooks/common'
 import type { Chapter } from '../sim/chapterRun'
 import { say, t } from '../text/catalogue'
@@ -19,8 +19,8 @@ function useNamedChapter(name?: string): Chapter | undefined {
 
 export function LessonPage({ page, name }: { page: string; name?: string }) {
   const { time } = useStore().source
-  useEffect(() => {
-    // The network of Play waits while it is hidden.
+  // The network of Play waits while it is hidden. Unlike useEffect, this cleans up before an exercise can pause it.
+  useLayoutEffect(() => {
     const { speed } = time!
     void time!.setSpeed(0)
     return () => void time!.setSpeed(speed)
