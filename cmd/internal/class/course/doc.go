@@ -8,7 +8,7 @@
 //
 //	protocol.go, process.go        the lines that are exchanged with a program
 //	guest.go, tree.go              the checks of each answer, and the blocks that they rely on
-//	stages.go, cases.go            what is tested
+//	stages.go, cases.go            the stages and their test cases
 //	script.go, builder.go          scripted peers, and their blocks and payments
 //	network.go, join.go            guests among simulated and real nodes; gateway.go connects them
 //	run.go, failure.go, history.go results, explanations, and the histories for the report
