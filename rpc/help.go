@@ -64,17 +64,24 @@ func (m *method) help() string {
 
 // examples returns an example call, both as a cairn command and as an HTTP request.
 func (m *method) examples() string {
-	words := m.exampleArguments()
-	params, err := m.encodeArguments(words)
+	params, err := m.encodeArguments(m.exampleArguments())
 	if err != nil {
 		panic(err) // cannot happen, because the example arguments in the table are valid
 	}
-	line := "> cairn rpc " + m.name
-	for _, w := range words {
-		line += " " + shellWord(w)
+	return fmt.Sprintf("> %s\n> curl -u \"$(cat .cookie)\" -d '{\"id\": 1, \"method\": %q, \"params\": %s}' http://127.0.0.1:29422/\n",
+		m.exampleCommand(), m.name, params)
+}
+
+// exampleCommand returns the example call as a line for a shell.
+func (m *method) exampleCommand() string {
+	line := "cairn rpc " + m.name
+	for _, w := range m.exampleArguments() {
+		if strings.ContainsAny(w, " []{}\"*$") { // a shell would change these without quotes
+			w = "'" + w + "'"
+		}
+		line += " " + w
 	}
-	return fmt.Sprintf("%s\n> curl -u \"$(cat .cookie)\" -d '{\"id\": 1, \"method\": %q, \"params\": %s}' http://127.0.0.1:29422/\n",
-		line, m.name, params)
+	return line
 }
 
 // exampleArguments returns the arguments for the example call. It includes optional parameters only if the table contains
@@ -91,14 +98,6 @@ func (m *method) exampleArguments() (words []string) {
 		}
 	}
 	return words
-}
-
-// shellWord puts a word in quotes if a shell would otherwise change it.
-func shellWord(w string) string {
-	if strings.ContainsAny(w, " []{}\"*$") {
-		return "'" + w + "'"
-	}
-	return w
 }
 
 // outline describes the JSON of a result type for the help text.
@@ -146,17 +145,9 @@ func scalarName(t reflect.Type) (string, bool) {
 
 func fields(t reflect.Type, indent string) string {
 	var b strings.Builder
-	for f := range t.Fields() {
-		name, options, _ := strings.Cut(f.Tag.Get("json"), ",")
-		switch {
-		case f.Anonymous:
-			b.WriteString(fields(f.Type, indent))
-			continue
-		case name == "" || name == "-":
-			continue
-		}
-		fmt.Fprintf(&b, "%s%q: %s", indent, name, outline(f.Type, indent))
-		if options == "omitempty" {
+	for _, f := range jsonFields(t) {
+		fmt.Fprintf(&b, "%s%q: %s", indent, f.key, outline(f.Type, indent))
+		if f.options == "omitempty" {
 			b.WriteString(" (may be left out)")
 		}
 		b.WriteString("\n")

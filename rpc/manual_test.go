@@ -164,11 +164,7 @@ func (m *manual) method(row *method) {
 		results = append(results, word)
 	}
 	m.line("Result: %s\n", strings.Join(results, ", "))
-	words := []string{"cairn rpc", row.name}
-	for _, w := range row.exampleArguments() {
-		words = append(words, shellWord(w))
-	}
-	m.line("Example: `%s`\n", strings.Join(words, " "))
+	m.line("Example: `%s`\n", row.exampleCommand())
 }
 
 // typeName describes a type. Objects are links to their own section, which is added
@@ -203,28 +199,16 @@ func (m *manual) anchorOf(t reflect.Type) string { return strings.ToLower(t.Name
 
 func (m *manual) object(t reflect.Type) {
 	m.line("### %s object\n\n| field | type | |\n|---|---|---|", t.Name())
-	m.fields(t)
-	m.line("")
-}
-
-func (m *manual) fields(t reflect.Type) {
-	for f := range t.Fields() {
-		name, options, _ := strings.Cut(f.Tag.Get("json"), ",")
-		switch {
-		case f.Anonymous && name == "":
-			m.fields(deref(f.Type))
-			continue
-		case name == "" || name == "-":
-			continue
-		}
+	for _, f := range jsonFields(t) {
 		kind := m.typeName(f.Type)
-		if strings.HasPrefix(options, "omit") {
+		if strings.HasPrefix(f.options, "omit") {
 			kind += ", if known"
 		} else if f.Type.Kind() == reflect.Pointer {
 			kind += " or null"
 		}
-		m.line("| `%s` | %s | %s |", name, kind, cell(m.comments[t.Name()+"."+f.Name]))
+		m.line("| `%s` | %s | %s |", f.key, kind, cell(m.comments[f.owner.Name()+"."+f.Name]))
 	}
+	m.line("")
 }
 
 // errorCodes returns the constants of type Code with their comments.

@@ -63,11 +63,10 @@ type ActiveCall struct {
 	Duration int64  `json:"duration"` // microseconds since the call started
 }
 
-// activeCalls tracks serveCalls in progress, for getrpcinfo.
+// activeCalls tracks the calls in progress, for getrpcinfo.
 type activeCalls struct {
 	mu    sync.Mutex
-	next  uint64                // number of the next call; guarded by mu
-	calls map[uint64]activeCall // calls in progress, by number; guarded by mu
+	calls map[*activeCall]bool // guarded by mu
 }
 
 type activeCall struct {
@@ -75,19 +74,18 @@ type activeCall struct {
 	since  time.Time
 }
 
-func newActiveCalls() *activeCalls { return &activeCalls{calls: map[uint64]activeCall{}} }
+func newActiveCalls() *activeCalls { return &activeCalls{calls: map[*activeCall]bool{}} }
 
 // begin registers a call as in progress. The caller must call leave when the call ends.
 func (r *activeCalls) begin(method string) (leave func()) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	r.next++
-	number := r.next
-	r.calls[number] = activeCall{method, time.Now()}
+	c := &activeCall{method, time.Now()}
+	r.calls[c] = true
 	return func() {
 		r.mu.Lock()
 		defer r.mu.Unlock()
-		delete(r.calls, number)
+		delete(r.calls, c)
 	}
 }
 
@@ -96,7 +94,7 @@ func (r *activeCalls) list() []ActiveCall {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	now, active := time.Now(), []ActiveCall{}
-	for _, c := range r.calls {
+	for c := range r.calls {
 		active = append(active, ActiveCall{c.method, now.Sub(c.since).Microseconds()})
 	}
 	slices.SortFunc(active, func(a, b ActiveCall) int {

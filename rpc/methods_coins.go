@@ -78,7 +78,7 @@ func getTxOut(c *call) (*TxOut, error) {
 	return out, nil
 }
 
-// lookUpCoinInMempool says whether transactions in the mempool create or spend a given coin.
+// poolCoin says whether transactions in the mempool create or spend a given coin.
 type poolCoin struct {
 	spent bool        // whether a transaction in the mempool spends the coin
 	coin  *chain.Coin // the coin if a mempool transaction creates it, otherwise nil

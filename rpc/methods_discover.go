@@ -176,31 +176,19 @@ func (c *components) structSchemaRef(t reflect.Type) schema {
 
 func (c *components) structSchema(t reflect.Type) schema {
 	properties, required := map[string]schema{}, []string{}
-	c.addFieldSchemas(t, properties, &required)
+	for _, f := range jsonFields(t) {
+		if strings.HasPrefix(f.options, "omit") {
+			properties[f.key] = c.schemaOf(deref(f.Type))
+			continue
+		}
+		properties[f.key] = c.schemaOf(f.Type)
+		required = append(required, f.key)
+	}
 	s := schema{"type": "object", "properties": properties}
 	if len(required) > 0 {
 		s["required"] = required
 	}
 	return s
-}
-
-func (c *components) addFieldSchemas(t reflect.Type, properties map[string]schema, required *[]string) {
-	for f := range t.Fields() {
-		name, options, _ := strings.Cut(f.Tag.Get("json"), ",")
-		switch {
-		case f.Anonymous && name == "":
-			c.addFieldSchemas(deref(f.Type), properties, required)
-			continue
-		case name == "" || name == "-":
-			continue
-		}
-		if strings.HasPrefix(options, "omit") {
-			properties[name] = c.schemaOf(deref(f.Type))
-			continue
-		}
-		properties[name] = c.schemaOf(f.Type)
-		*required = append(*required, name)
-	}
 }
 
 func deref(t reflect.Type) reflect.Type {

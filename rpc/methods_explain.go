@@ -295,14 +295,13 @@ func (t *storyBuilder) compareBranches(e node.Entry) (*Duel, error) {
 			}
 		}
 	}
-	fork := e
-	for depth := int64(-1); depth < 1; {
-		if fork, err = t.v.Entry(fork.Header.Prev); err != nil {
-			return nil, err
-		}
-		if depth, err = t.v.confirmationsIfOnBest(fork.State); err != nil {
-			return nil, err
-		}
+	length, err := t.v.branchLength(e)
+	if err != nil {
+		return nil, err
+	}
+	fork, err := t.v.blockAt(e.State.Height - length)
+	if err != nil {
+		return nil, err
 	}
 	return &Duel{
 		Fork: nameOf(fork), Ours: nameOf(t.v.tip), Other: nameOf(heaviest),

@@ -3,6 +3,7 @@ package rpc
 import (
 	"context"
 	"errors"
+	"slices"
 	"sync"
 
 	"cairn/chain"
@@ -164,11 +165,6 @@ func (t *txCounts) nearestCachedCount(v Snapshot, height uint64) (txCount, error
 func (t *txCounts) cacheCount(m txCount) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	var kept []txCount
-	for _, old := range t.marks {
-		if old.height < m.height {
-			kept = append(kept, old)
-		}
-	}
+	kept := slices.DeleteFunc(slices.Clone(t.marks), func(old txCount) bool { return old.height >= m.height })
 	t.marks = append(kept, m)
 }

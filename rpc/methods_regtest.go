@@ -7,32 +7,30 @@ import (
 
 func regtestMethods() []method {
 	return []method{
-		blocking(define("setmocktime", "Sets the clock of a node started by `cairn regtest`. The clock continues from there.", setMockTime,
+		onTestNode("setmocktime", "Sets the clock of a node started by `cairn regtest`. The clock continues from there.", setMockTime,
 			param{
 				name: "timestamp", kind: number,
 				doc: "seconds since 1970, at most 4294967295; 0 restores the machine's clock", example: "1900000000",
-			})),
-		blocking(define("savestate", "Saves the whole state of a node started by `cairn regtest`: chain, mempool, clock, "+
-			"and wallets in its data directory. Returns the number of the saved state.", saveState)),
-		blocking(define("revertstate",
+			}),
+		onTestNode("savestate", "Saves the whole state of a node started by `cairn regtest`: chain, mempool, clock, "+
+			"and wallets in its data directory. Returns the number of the saved state.", saveState),
+		onTestNode("revertstate",
 			"Restores a saved state of a node started by `cairn regtest`. A state can be restored several times.", revertState,
-			param{name: "state", kind: number, doc: "the number returned by savestate", example: "1"})),
+			param{name: "state", kind: number, doc: "the number returned by savestate", example: "1"}),
 	}
 }
 
-// regtestControls returns the controls of a test node. On other nodes, it returns an error.
-func (c *call) regtestControls() (TestControl, error) {
-	if c.Trial == nil {
-		return nil, Errorf(Misc, "%s requires a node started by `cairn regtest`", c.method.name)
-	}
-	return c.Trial, nil
+// onTestNode returns a row for the table of methods, for a blocking method that fails unless the node has a TestControl.
+func onTestNode[T any](name, doc string, run func(*call, TestControl) (T, error), params ...param) method {
+	return blocking(define(name, doc, func(c *call) (result T, err error) {
+		if c.Trial == nil {
+			return result, Errorf(Misc, "%s requires a node started by `cairn regtest`", name)
+		}
+		return run(c, c.Trial)
+	}, params...))
 }
 
-func setMockTime(c *call) (any, error) {
-	t, err := c.regtestControls()
-	if err != nil {
-		return nil, err
-	}
+func setMockTime(c *call, t TestControl) (any, error) {
 	seconds := arg[int64](c, 0)
 	switch {
 	case seconds < 0:
@@ -47,18 +45,10 @@ func setMockTime(c *call) (any, error) {
 	return nil, t.SetClock(time.Unix(seconds, 0))
 }
 
-func saveState(c *call) (int64, error) {
-	t, err := c.regtestControls()
-	if err != nil {
-		return 0, err
-	}
+func saveState(_ *call, t TestControl) (int64, error) {
 	return t.Save()
 }
 
-func revertState(c *call) (any, error) {
-	t, err := c.regtestControls()
-	if err != nil {
-		return nil, err
-	}
+func revertState(c *call, t TestControl) (any, error) {
 	return nil, t.Revert(arg[int64](c, 0))
 }

@@ -136,12 +136,8 @@ func selectStats(s *BlockStats, names []string) (any, error) {
 	if len(names) == 0 {
 		return s, nil
 	}
-	raw, err := json.Marshal(s)
-	if err != nil {
-		return nil, err
-	}
 	var all, some map[string]json.RawMessage
-	if err := json.Unmarshal(raw, &all); err != nil {
+	if err := json.Unmarshal(marshal(s), &all); err != nil {
 		return nil, err
 	}
 	some = map[string]json.RawMessage{}

@@ -158,7 +158,7 @@ func (c *call) blockTemplate(poll string) (*BlockTemplate, error) {
 	return d.newBlockTemplateResult(c.Params, s, parent.Time), nil
 }
 
-// longPollTemplate returns a template. If the id of an earlier template is given and the tip has not changed since, poll first
+// longPollTemplate returns a template. If the id of an earlier template is given and the tip has not changed since, it first
 // waits for a new tip.
 func (d *workCache) longPollTemplate(ctx context.Context, id string) (*workTemplate, error) {
 	prev, err := chain.ParseHash(fmt.Sprintf("%.64s", id))

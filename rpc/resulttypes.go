@@ -2,6 +2,7 @@ package rpc
 
 import (
 	"reflect"
+	"strings"
 
 	"cairn/chain"
 )
@@ -47,4 +48,25 @@ func (m *method) resultTypes() []form {
 		return several
 	}
 	return []form{{"", nil}}
+}
+
+// jsonField is a field in the JSON of a struct.
+type jsonField struct {
+	reflect.StructField
+	owner   reflect.Type // the struct that declares the field, which may be an embedded one
+	key     string
+	options string // the part of the tag after the key
+}
+
+// jsonFields returns the tagged fields of a struct, including those of embedded structs.
+func jsonFields(t reflect.Type) (list []jsonField) {
+	for f := range t.Fields() {
+		switch key, options, _ := strings.Cut(f.Tag.Get("json"), ","); {
+		case f.Anonymous && key == "":
+			list = append(list, jsonFields(deref(f.Type))...)
+		case key != "" && key != "-":
+			list = append(list, jsonField{f, t, key, options})
+		}
+	}
+	return list
 }

@@ -146,13 +146,10 @@ func (c *Config) check() error {
 func newServer(cfg Config, b Backend, listener net.Listener) *Server {
 	ctx, stop := context.WithCancel(context.Background())
 	s := &Server{
-		cfg: cfg, log: cfg.Log, hosts: newHosts(cfg.Listen), listener: listener, stop: stop,
+		cfg: cfg, log: cmp.Or(cfg.Log, slog.Default()), hosts: newHosts(cfg.Listen), listener: listener, stop: stop,
 		blocking: make(chan struct{}, maxBlocking),
 		running:  newActiveCalls(), pages: web.Handler(),
 		served: make(chan struct{}), watchers: make(chan struct{}, maxWatchers),
-	}
-	if s.log == nil {
-		s.log = slog.Default()
 	}
 	calls := cmp.Or(cfg.MaxCalls, 8*runtime.NumCPU())
 	s.users.setLimits(calls, maxUnsent)

@@ -36,8 +36,10 @@ type param struct {
 	example string
 }
 
-// hasName reports whether name is the parameter's name or alias.
-func (p param) hasName(name string) bool { return name == p.name || name != "" && name == p.alias }
+// paramIndex returns the position of the parameter with this name or alias, or −1.
+func (m *method) paramIndex(name string) int {
+	return slices.IndexFunc(m.params, func(p param) bool { return name == p.name || name != "" && name == p.alias })
+}
 
 // call is a method call in progress.
 type call struct {
@@ -146,7 +148,7 @@ func (c *call) chainSnapshot() (_ *view, err error) {
 	return c.open, err
 }
 
-// releaseSnapshot releases the snapshot that view has returned.
+// releaseSnapshot releases the snapshot that chainSnapshot has returned.
 func (c *call) releaseSnapshot() {
 	if c.open != nil {
 		c.open.Close()
@@ -171,8 +173,7 @@ func (b *Backend) invokeForEach(ctx context.Context, m *method, params ...json.R
 }
 
 func asError(err error) *Error {
-	var e *Error
-	if errors.As(err, &e) {
+	if e, ok := errors.AsType[*Error](err); ok {
 		return e
 	}
 	return Errorf(Misc, "%s", Clean(err.Error()))
@@ -233,7 +234,7 @@ func (m *method) namedToPositional(raw json.RawMessage) ([]json.RawMessage, erro
 	given := make([]json.RawMessage, len(m.params))
 	copy(given, first)
 	for name, value := range named {
-		i := slices.IndexFunc(m.params, func(p param) bool { return p.hasName(name) })
+		i := m.paramIndex(name)
 		if i < 0 {
 			return nil, Errorf(InvalidParameter, "Unknown named parameter %s", Clean(name))
 		}
@@ -270,32 +271,34 @@ func (m *method) encodeArguments(words []string) (json.RawMessage, error) {
 	}
 	list := make([]json.RawMessage, len(words))
 	for i, w := range words {
-		list[i] = json.RawMessage(w)
-		if i < len(m.params) && m.params[i].kind.text || !json.Valid(list[i]) {
-			list[i] = marshal(w)
-		}
+		list[i] = m.encodeArgument(i, w)
 	}
 	return json.Marshal(list)
+}
+
+// encodeArgument converts a word to the JSON for the parameter at position i, which need not exist.
+func (m *method) encodeArgument(i int, word string) json.RawMessage {
+	if i < len(m.params) && m.params[i].kind.text || !json.Valid([]byte(word)) {
+		return marshal(word)
+	}
+	return json.RawMessage(word)
 }
 
 // isNamedArgument reports whether a word has the form name=value, where name is a parameter of the method.
 func (m *method) isNamedArgument(word string) bool {
 	name, _, ok := strings.Cut(word, "=")
-	return ok && slices.ContainsFunc(m.params, func(p param) bool { return p.hasName(name) })
+	return ok && m.paramIndex(name) >= 0
 }
 
 func (m *method) encodeNamedArguments(words []string) (json.RawMessage, error) {
 	given := map[string]json.RawMessage{}
 	for _, w := range words {
 		name, value, _ := strings.Cut(w, "=")
-		i := slices.IndexFunc(m.params, func(p param) bool { return p.hasName(name) })
+		i := m.paramIndex(name)
 		if i < 0 {
 			return nil, fmt.Errorf("%q does not name a parameter of %s: use name=value for all parameters, or for none", w, m.name)
 		}
-		given[name] = json.RawMessage(value)
-		if m.params[i].kind.text || !json.Valid(given[name]) {
-			given[name] = marshal(value)
-		}
+		given[name] = m.encodeArgument(i, value)
 	}
 	return json.Marshal(given)
 }

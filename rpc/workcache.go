@@ -150,7 +150,7 @@ func (d *workCache) awaitNewTipTemplate(ctx context.Context, prev chain.Hash) (*
 }
 
 // copyWithUniqueExtraNonce returns a copy of the template's block for one miner, with a unique extra nonce. The node's own miner counts
-// its extra nonces up from zero, so issue sets a high bit to avoid the same numbers.
+// its extra nonces up from zero, so a high bit is set to avoid the same numbers.
 func (d *workCache) copyWithUniqueExtraNonce(s *workTemplate) *chain.Block {
 	cb := *s.block.Coinbase
 	cb.Extra = slices.Clone(cb.Extra)
@@ -160,8 +160,8 @@ func (d *workCache) copyWithUniqueExtraNonce(s *workTemplate) *chain.Block {
 	return &chain.Block{Header: h, Coinbase: &cb, Txs: s.block.Txs}
 }
 
-// storeIssuedBlock keeps a block whose header was sent to a miner, so that recall can find it. It deletes blocks that are
-// based on earlier tips.
+// storeIssuedBlock keeps a block whose header was sent to a miner, so that blockForSolvedHeader can find it. It deletes
+// blocks that are based on earlier tips.
 func (d *workCache) storeIssuedBlock(b *chain.Block) {
 	d.mu.Lock()
 	defer d.mu.Unlock()

@@ -55,10 +55,7 @@ func read() (map[string][]byte, error) {
 // Static serves the given files under their names, and index.html also at /.
 func Static(files map[string][]byte) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		name := strings.TrimPrefix(r.URL.Path, "/")
-		if name == "" {
-			name = "index.html"
-		}
+		name := cmp.Or(strings.TrimPrefix(r.URL.Path, "/"), "index.html")
 		raw, found := files[name]
 		if !found {
 			http.NotFound(w, r)
