@@ -6,14 +6,12 @@ import (
 	"errors"
 	"io"
 	"net/http"
-	"net/http/httptest"
 	"strings"
 	"testing"
 )
 
 func TestCallBatchReturnsResultOrErrorPerCall(t *testing.T) {
-	w := newFakeNode(t)
-	s := serve(t, w)
+	w, s := serveFakeNode(t)
 	c := Dial(s.Addr(), Cookie(s.cfg.Cookie))
 	calls := make([]BatchCall, MaxBatch+2) // more than the node accepts in one request
 	heights := make([]int, len(calls))
@@ -45,23 +43,21 @@ func TestCallBatchReturnsResultOrErrorPerCall(t *testing.T) {
 func TestCallBatchRetriesSkippedCalls(t *testing.T) {
 	long := `{"result":"` + strings.Repeat("x", maxReply) + `"}`
 	var asked []int
-	node := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+	c := dialFake(t, "application/json", func(w http.ResponseWriter, r *http.Request) {
 		var calls []json.RawMessage
 		if err := json.NewDecoder(r.Body).Decode(&calls); err != nil {
 			t.Error(err)
 		}
 		asked = append(asked, len(calls))
-		w.Header().Set("Content-Type", "application/json")
 		if len(calls) == 3 {
 			io.WriteString(w, `[{"error":{"code":-1,"message":"no"}},`+long+`,{"error":{"code":-1,"message":"ask for less"}}]`)
 			return
 		}
 		io.WriteString(w, `[{"result":7}]`)
-	}))
-	defer node.Close()
+	})
 	var third int
 	calls := []BatchCall{{Method: "getblock"}, {Method: "getblock"}, {Method: "getblockcount", Out: &third}}
-	err := Dial(node.Listener.Addr().String(), Password("a", "b")).CallBatch(context.Background(), calls)
+	err := c.CallBatch(context.Background(), calls)
 	if err != nil || len(asked) != 2 || asked[1] != 1 {
 		t.Fatalf("requests of %v calls, %v", asked, err)
 	}
@@ -90,21 +86,18 @@ func TestBatchesAreSplitToFitRequestLimit(t *testing.T) {
 // If a server does not support batches, the client sends the calls one by one, unless
 // some have side effects.
 func TestCallBatchFallsBackToSingleCalls(t *testing.T) {
-	node := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+	c := dialFake(t, "application/json", func(w http.ResponseWriter, r *http.Request) {
 		var call struct{ Method string }
 		if err := json.NewDecoder(r.Body).Decode(&call); err != nil {
 			http.Error(w, err.Error(), http.StatusBadRequest)
 			return
 		}
-		w.Header().Set("Content-Type", "application/json")
 		if call.Method == "getblockhash" {
 			io.WriteString(w, `{"error":{"code":-8,"message":"out of range"}}`)
 			return
 		}
 		io.WriteString(w, `{"result":7}`)
-	}))
-	defer node.Close()
-	c := Dial(node.Listener.Addr().String(), Password("a", "b"))
+	})
 	var height int
 	calls := []BatchCall{{Method: "getblockhash"}, {Method: "getblockcount", Out: &height}}
 	if err := c.CallBatch(context.Background(), calls); err != nil || height != 7 || !errors.Is(calls[0].Err, InvalidParameter.Err()) {

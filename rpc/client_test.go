@@ -17,10 +17,19 @@ import (
 	"cairn/chain"
 )
 
+// dialFake returns a client of an HTTP server that responds with the given content type.
+func dialFake(t *testing.T, contentType string, respond http.HandlerFunc) *Client {
+	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		w.Header().Set("Content-Type", contentType)
+		respond(w, r)
+	}))
+	t.Cleanup(server.Close)
+	return Dial(server.Listener.Addr().String(), Password("a", "b"))
+}
+
 func TestClientDecodesResultsAndErrors(t *testing.T) {
-	w := newFakeNode(t)
-	s := serve(t, w)
-	for _, c := range []*Client{Dial(s.Addr(), Cookie(s.cfg.Cookie)), Dial(s.Addr(), Password(testUser, testPassword))} {
+	w, s := serveFakeNode(t)
+	for _, c := range []*Client{Dial(s.Addr(), Cookie(s.cfg.Cookie)), dial(s)} {
 		var h Header
 		if err := c.Call(context.Background(), "getblockheader", &h, w.names["a3"].ID()); err != nil || h.Height != 3 {
 			t.Errorf("height %d, %v", h.Height, err)
@@ -37,22 +46,18 @@ func TestClientDecodesResultsAndErrors(t *testing.T) {
 			t.Errorf("a refusal arrives as %v", err)
 		}
 		err = c.Call(context.Background(), "getblockcount", new(string))
-		if err == nil || !strings.Contains(err.Error(), "result of getblockcount") {
-			t.Errorf("a number as text: %v", err)
-		}
+		errorContains(t, err, "result of getblockcount")
 	}
 }
 
 // A response may contain the greeting of libp2p, for instance in a memo.
 func TestClientAcceptsLibp2pGreetingInResponse(t *testing.T) {
 	const memo = "\x13/multistream/1.0.0\n"
-	s := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
-		w.Header().Set("Content-Type", "application/json")
+	c := dialFake(t, "application/json", func(w http.ResponseWriter, _ *http.Request) {
 		_ = json.NewEncoder(w).Encode(map[string]string{"result": memo})
-	}))
-	defer s.Close()
+	})
 	var got string
-	err := Dial(s.Listener.Addr().String(), Password(testUser, testPassword)).Call(t.Context(), "getrawtransaction", &got)
+	err := c.Call(t.Context(), "getrawtransaction", &got)
 	if err != nil || got != memo {
 		t.Errorf("%q, %v", got, err)
 	}
@@ -60,8 +65,7 @@ func TestClientAcceptsLibp2pGreetingInResponse(t *testing.T) {
 
 // The client reads the cookie again after the node has restarted with a new one.
 func TestClientRereadsCookieAfterRestart(t *testing.T) {
-	w := newFakeNode(t)
-	s := serve(t, w)
+	w, s := serveFakeNode(t)
 	c := Dial(s.Addr(), Cookie(s.cfg.Cookie))
 	if err := c.Call(context.Background(), "uptime", nil); err != nil {
 		t.Fatal(err)
@@ -82,9 +86,8 @@ func TestClientRereadsCookieAfterRestart(t *testing.T) {
 // Read-only calls share a connection, because each closed one occupies a local port for a
 // minute. If the node has restarted, the next call opens a new connection.
 func TestClientReusesConnections(t *testing.T) {
-	w := newFakeNode(t)
-	s := serve(t, w)
-	c := Dial(s.Addr(), Password(testUser, testPassword))
+	w, s := serveFakeNode(t)
+	c := dial(s)
 	conns := 0
 	ctx := httptrace.WithClientTrace(context.Background(), &httptrace.ClientTrace{GotConn: func(conn httptrace.GotConnInfo) {
 		if !conn.Reused {
@@ -143,24 +146,12 @@ func TestClientExplainsAuthenticationFailures(t *testing.T) {
 
 // The client reports servers that are not nodes.
 func TestClientReportsServerThatIsNotANode(t *testing.T) {
-	answer := func(kind, body string) string {
-		server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
-			w.Header().Set("Content-Type", kind)
-			io.WriteString(w, body)
-		}))
-		t.Cleanup(server.Close)
-		err := Dial(server.Listener.Addr().String(), Password("a", "b")).Call(context.Background(), "uptime", nil)
-		if err == nil {
-			t.Fatalf("%q was taken for an answer", body)
-		}
-		return err.Error()
+	answer := func(kind, body string) error {
+		c := dialFake(t, kind, func(w http.ResponseWriter, _ *http.Request) { io.WriteString(w, body) })
+		return c.Call(t.Context(), "uptime", nil)
 	}
-	if got := answer("text/html", "<h1>hello\x1b[2J"); !strings.Contains(got, `200 OK: <h1>hello\x1b[2J`) {
-		t.Errorf("a web page: %s", got)
-	}
-	if got := answer("application/json", "{"); !strings.Contains(got, "response to uptime") {
-		t.Errorf("half an answer: %s", got)
-	}
+	errorContains(t, answer("text/html", "<h1>hello\x1b[2J"), `200 OK: <h1>hello\x1b[2J`)
+	errorContains(t, answer("application/json", "{"), "response to uptime")
 	silent, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)
@@ -180,14 +171,11 @@ func TestClientReportsServerThatIsNotANode(t *testing.T) {
 		t.Errorf("hung up on: %v", err)
 	}
 	err = Dial(silent.Addr().String(), Password("a", "b")).Call(context.Background(), "getrawmempool", nil)
-	if err == nil || !strings.Contains(err.Error(), "port for peers") {
-		t.Errorf("at the port for peers: %v", err)
-	}
+	errorContains(t, err, "port for peers")
 }
 
 func TestClientFetchesAndVerifiesNetworkParameters(t *testing.T) {
-	w := newFakeNode(t)
-	s := serve(t, w)
+	w, s := serveFakeNode(t)
 	p, err := Dial(s.Addr(), Cookie(s.cfg.Cookie)).Network(context.Background())
 	if err != nil || p.Name != "easy" || p.GenesisID() != w.p.GenesisID() || p.Maturity != w.p.Maturity {
 		t.Errorf("%+v, %v", p, err)
@@ -198,9 +186,7 @@ func TestClientFetchesAndVerifiesNetworkParameters(t *testing.T) {
 	b.Params = &liar
 	s.setBackend(b)
 	_, err = Dial(s.Addr(), Cookie(s.cfg.Cookie)).Network(context.Background())
-	if err == nil || !strings.Contains(err.Error(), "do not trust it") {
-		t.Errorf("a false main network: %v", err)
-	}
+	errorContains(t, err, "do not trust it")
 }
 
 func TestCommandLineArgumentsBecomeJSONParameters(t *testing.T) {
@@ -224,12 +210,10 @@ func TestCommandLineArgumentsBecomeJSONParameters(t *testing.T) {
 			t.Errorf("%s %q: %s, %v, want %s", c.method, c.words, got, err, c.want)
 		}
 	}
-	if _, err := Arguments("getblok", nil); err == nil || !strings.Contains(err.Error(), "cairn rpc help") {
-		t.Errorf("unknown method: %v", err)
-	}
-	if _, err := Arguments("getblock", []string{"blockhash=1", "2"}); err == nil || !strings.Contains(err.Error(), "name=value") {
-		t.Errorf("mixed words: %v", err)
-	}
+	_, err := Arguments("getblok", nil)
+	errorContains(t, err, "cairn rpc help")
+	_, err = Arguments("getblock", []string{"blockhash=1", "2"})
+	errorContains(t, err, "name=value")
 }
 
 func TestAmountParsesValidAndRejectsInvalidJSON(t *testing.T) {

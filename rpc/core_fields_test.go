@@ -110,8 +110,7 @@ func kindAt(v any, path []string) string {
 
 // Parameters have the same names as in Bitcoin Core.
 func TestParameterNamesMatchBitcoinCore(t *testing.T) {
-	w := newFakeNode(t)
-	s := serve(t, w)
+	w, s := serveFakeNode(t)
 	block, paid := w.names["a3"].ID(), Hex(w.paid.Bytes())
 	for _, c := range []struct {
 		method string
@@ -125,22 +124,13 @@ func TestParameterNamesMatchBitcoinCore(t *testing.T) {
 		{"sendrawtransaction", map[string]any{"hexstring": Hex(w.first.Bytes()), "maxburnamount": 0.5, "maxfeerate": 0}},
 		{"addnode", map[string]any{"node": "/ip4/127.0.0.1/tcp/5", "command": "add", "v2transport": true}},
 	} {
-		if a := askByName(t, s, c.method, c.params); a.Error != nil {
+		if a, _ := askWith(t, s, c.method, c.params); a.Error != nil {
 			t.Errorf("%s %v: %v", c.method, c.params, a.Error)
 		}
 	}
-	if a := askByName(t, s, "getblock", map[string]any{"blockhash": block, "verbose": true, "verbosity": 1}); a.Error == nil {
+	if a, _ := askWith(t, s, "getblock", map[string]any{"blockhash": block, "verbose": true, "verbosity": 1}); a.Error == nil {
 		t.Error("a parameter was given by both of its names")
 	}
-}
-
-func askByName(t *testing.T, s *Server, method string, params map[string]any) (a testResponse) {
-	t.Helper()
-	_, answer := s.executeRequestBody(t.Context(), must(json.Marshal(map[string]any{"id": 1, "method": method, "params": params})))
-	if err := json.Unmarshal(answer, &a); err != nil {
-		t.Fatal(err)
-	}
-	return a
 }
 
 // getmempoolentry returns the height at which a transaction was received, however old it

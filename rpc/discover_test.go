@@ -51,18 +51,11 @@ func TestRPCDiscoverReturnsOpenRPCDocument(t *testing.T) {
 	w.work = newMiningNode(t)
 	s := serve(t, w)
 	_, answer, _ := post(t, s, `{"method":"rpc.discover"}`)
-	var called testResponse
-	if err := json.Unmarshal([]byte(answer), &called); err != nil {
-		t.Fatal(err)
-	}
-	raw := called.Result
+	raw := fromJSON[testResponse](t, answer).Result
 	if err := published(t).Validate(readAny(t, raw)); err != nil {
 		t.Errorf("%v", err)
 	}
-	var doc OpenRPC
-	if err := json.Unmarshal(raw, &doc); err != nil {
-		t.Fatal(err)
-	}
+	doc := fromJSON[OpenRPC](t, raw)
 	if len(doc.Methods) != len(methods) || doc.Info.Version != "v1.2.3-4-gabcdef" {
 		t.Errorf("%d methods of %d, version %s", len(doc.Methods), len(methods), doc.Info.Version)
 	}
@@ -86,8 +79,7 @@ func TestRPCDiscoverReturnsOpenRPCDocument(t *testing.T) {
 
 // Results match the schemas in the OpenRPC document.
 func TestResultsMatchOpenRPCSchemas(t *testing.T) {
-	w := newFakeNode(t)
-	s := serve(t, w)
+	w, s := serveFakeNode(t)
 	get[any](t, s, "addnode", "/ip4/127.0.0.1/tcp/5", "add")
 	raw := get[json.RawMessage](t, s, "rpc.discover")
 	a3, address := w.names["a3"].ID(), w.p.FormatAddress(chaintest.Address(9))

@@ -2,13 +2,10 @@ package rpc
 
 import (
 	"bufio"
-	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
 	"net/http"
-	"path/filepath"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -24,20 +21,6 @@ func serveEvents(t *testing.T, f *Feed) *Server {
 	b := newFakeNode(t).backend()
 	b.Events = f
 	return serveBackend(t, b)
-}
-
-func serveBackend(t *testing.T, b Backend) *Server {
-	t.Helper()
-	s, err := Start(Config{Listen: "127.0.0.1:0", Cookie: filepath.Join(t.TempDir(), ".cookie"), User: testUser, Password: testPassword}, b)
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() {
-		if err := s.Close(context.Background()); err != nil {
-			t.Errorf("close: %v", err)
-		}
-	})
-	return s
 }
 
 // watcher is a client of the event stream.
@@ -69,19 +52,7 @@ func watch(t *testing.T, s *Server, last string) *watcher {
 
 func follow(t *testing.T, s *Server, change func(*http.Request)) *http.Response {
 	t.Helper()
-	r, err := http.NewRequestWithContext(t.Context(), http.MethodGet, "http://"+s.Addr()+"/events", nil)
-	if err != nil {
-		t.Fatal(err)
-	}
-	r.SetBasicAuth(testUser, testPassword)
-	change(r)
-	client := &http.Client{Transport: &http.Transport{DisableKeepAlives: true}}
-	answer, err := client.Do(r)
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() { answer.Body.Close() })
-	return answer
+	return send(t, http.MethodGet, "http://"+s.Addr()+"/events", "", withPassword, change)
 }
 
 // block reads up to an empty line. Comments are returned as events named ":".
@@ -116,13 +87,16 @@ func (w *watcher) next() receivedEvent {
 	}
 }
 
-func numberOf(t *testing.T, e receivedEvent) (n int) {
-	t.Helper()
-	var tip TipEvent
-	if err := json.Unmarshal([]byte(e.data), &tip); err != nil || e.name != EventTip {
-		t.Fatalf("%+v: %v", e, err)
+// expect checks that the next events are those of publishEvents with the same range, and returns the last one.
+func (w *watcher) expect(from, to int) (e receivedEvent) {
+	w.t.Helper()
+	for i := from; i < to; i++ {
+		e = w.next()
+		if e.name != EventTip || fromJSON[TipEvent](w.t, e.data).Height != uint64(i) {
+			w.t.Fatalf("heard %.200v, want number %d", e, i)
+		}
 	}
-	return int(tip.Height)
+	return e
 }
 
 func publishEvents(f *Feed, from, to int) {
@@ -137,12 +111,12 @@ func TestEventStreamRejectsUnauthorisedRequests(t *testing.T) {
 		status int
 		change func(*http.Request)
 	}{
-		"nobody":       {401, func(r *http.Request) { r.Header.Del("Authorization") }},
+		"nobody":       {401, withoutPassword},
 		"wrong":        {401, func(r *http.Request) { r.SetBasicAuth(testUser, "guess") }},
 		"rebound":      {403, func(r *http.Request) { r.Host = "evil.example" }},
 		"POST":         {405, func(r *http.Request) { r.Method = http.MethodPost }},
 		"cross-origin": {403, func(r *http.Request) { r.Method = http.MethodPost; r.Header.Set("Origin", "https://evil.example") }},
-		"password":     {200, func(*http.Request) {}},
+		"password":     {200, unchanged},
 	} {
 		if got := follow(t, s, c.change).StatusCode; got != c.status {
 			t.Errorf("%s: status %d, want %d", what, got, c.status)
@@ -156,27 +130,13 @@ func TestEventStreamResumesAfterLastEventID(t *testing.T) {
 	publishEvents(f, 0, 5)
 	first := watch(t, s, "")
 	publishEvents(f, 5, 10)
-	var last receivedEvent
-	for i := 5; i < 8; i++ {
-		if last = first.next(); numberOf(t, last) != i {
-			t.Fatalf("heard %+v, want %d", last, i)
-		}
-	}
+	last := first.expect(5, 8)
 	first.body.Close()
 	again := watch(t, s, last.id)
-	for i := 8; i < 10; i++ {
-		if e := again.next(); numberOf(t, e) != i {
-			t.Fatalf("heard %+v, want %d", e, i)
-		}
-	}
+	again.expect(8, 10)
 	publishEvents(f, 10, 11)
-	if e := again.next(); numberOf(t, e) != 10 {
-		t.Fatalf("heard %+v, want 10", e)
-	}
-	begin := watch(t, s, f.life+"--1")
-	if e := begin.next(); numberOf(t, e) != 0 {
-		t.Fatalf("heard %+v, want the first", e)
-	}
+	again.expect(10, 11)
+	watch(t, s, f.life+"--1").expect(0, 1)
 }
 
 // A client that resumes after an unavailable event receives one gap event, followed by
@@ -196,9 +156,7 @@ func TestEventStreamReportsGapForUnavailableEvents(t *testing.T) {
 		}
 		n := int(f.next)
 		publishEvents(f, n, n+1)
-		if e := w.next(); numberOf(t, e) != n {
-			t.Errorf("%s: heard %+v after the gap, want %d", what, e, n)
-		}
+		w.expect(n, n+1)
 	}
 }
 
@@ -301,11 +259,7 @@ func TestSlowEventSubscriberIsDisconnected(t *testing.T) {
 		for i := range 50 {
 			f.Tell(Event{EventTip, TipEvent{Peer: peer, Height: uint64(n + i)}})
 		}
-		for i := range 50 {
-			if e := quick.next(); numberOf(t, e) != n+i {
-				t.Fatalf("heard number %d, want %d", numberOf(t, e), n+i)
-			}
-		}
+		quick.expect(n, n+50)
 	}
 	for e := slow.next(); ; e = slow.next() {
 		if e.name == "end" {
@@ -322,7 +276,7 @@ func TestEventSubscribersBeyondLimitAreRejected(t *testing.T) {
 	for range maxWatchers {
 		s.watchers <- struct{}{}
 	}
-	answer := follow(t, s, func(*http.Request) {})
+	answer := follow(t, s, unchanged)
 	if answer.StatusCode != http.StatusServiceUnavailable || answer.Header.Get("Retry-After") == "" {
 		t.Errorf("status %d", answer.StatusCode)
 	}

@@ -4,14 +4,13 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
-	"strings"
 	"testing"
 )
 
 func TestFollowReceivesEvents(t *testing.T) {
 	f := NewFeed()
 	s := serveEvents(t, f)
-	c := Dial(s.Addr(), Password(testUser, testPassword))
+	c := dial(s)
 	ctx, stop := context.WithCancel(t.Context())
 	defer stop()
 	var heard []StreamEvent
@@ -47,15 +46,13 @@ func TestFollowReceivesEvents(t *testing.T) {
 func TestFollowReportsClosedStreamAndFailedConnection(t *testing.T) {
 	f := NewFeed()
 	s := serveEvents(t, f)
-	c := Dial(s.Addr(), Password(testUser, testPassword))
+	c := dial(s)
 	err := c.Follow(t.Context(), "", func(StreamEvent) {
 		if err := s.Close(context.Background()); err != nil {
 			t.Error(err)
 		}
 	})
-	if err == nil || !strings.Contains(err.Error(), s.Addr()+" closed the event stream") {
-		t.Error(err)
-	}
+	errorContains(t, err, s.Addr()+" closed the event stream")
 	if err := c.Follow(t.Context(), "", nil); !errors.Is(err, ErrNoNode) {
 		t.Error(err)
 	}

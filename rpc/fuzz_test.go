@@ -12,8 +12,7 @@ import (
 
 // For any input the response is valid JSON or empty, and no handler panics.
 func FuzzAnswer(f *testing.F) {
-	w := newFakeNode(f)
-	s := serve(f, w)
+	w, s := serveFakeNode(f)
 	id := w.names["a3"].ID().String()
 	for _, m := range methods {
 		f.Add([]byte(`{"jsonrpc":"2.0","id":1,"method":"` + m.name + `","params":["` + id + `",1,"x"]}`))

@@ -61,8 +61,7 @@ func TestBatchOfPaymentsHasSameResponsesAsSingleCalls(t *testing.T) {
 }
 
 func TestPanicInGroupOfPaymentsFailsOnlyThatGroup(t *testing.T) {
-	w := newFakeNode(t)
-	s := serve(t, w, func(c *Config) { c.MaxCalls = 1 })
+	w, s := serveFakeNode(t, func(c *Config) { c.MaxCalls = 1 })
 	s.backend.Load().Node = groupNode{w, func([]*chain.Tx) { panic("a bug") }}
 	_, body, _ := post(t, s, "["+sendCall(w.first)+","+sendCall(w.second)+`,{"id":3,"method":"uptime"}]`)
 	var got []testResponse

@@ -178,11 +178,7 @@ func (w *fakeNode) open() (Snapshot, error) {
 		w.opening = nil
 	}
 	w.opened++
-	coins := chain.Coins{}
-	for o, c := range w.ledger.Coins {
-		coins[o] = c
-	}
-	return &fakeSnapshot{fakeNode: w, best: slices.Clone(w.best), coins: coins}, nil
+	return &fakeSnapshot{fakeNode: w, best: slices.Clone(w.best), coins: maps.Clone(w.ledger.Coins)}, nil
 }
 
 func (m *fakeSnapshot) Close() {

@@ -7,7 +7,6 @@ import (
 	"encoding/base64"
 	"encoding/json"
 	"errors"
-	"fmt"
 	"io"
 	"log/slog"
 	"net"
@@ -33,9 +32,9 @@ func TestServerRejectsUnauthorisedRequests(t *testing.T) {
 		status int
 		change func(*http.Request)
 	}{
-		"password":      {200, func(*http.Request) {}},
+		"password":      {200, unchanged},
 		"cookie":        {200, func(r *http.Request) { r.SetBasicAuth(user, password) }},
-		"nobody":        {401, func(r *http.Request) { r.Header.Del("Authorization") }},
+		"nobody":        {401, withoutPassword},
 		"wrong":         {401, func(r *http.Request) { r.SetBasicAuth(user, testPassword) }},
 		"empty":         {401, func(r *http.Request) { r.SetBasicAuth("", "") }},
 		"colon":         {401, func(r *http.Request) { r.SetBasicAuth("some", "one:"+testPassword) }},
@@ -91,50 +90,29 @@ func TestAllowedHostHeadersDependOnListenAddress(t *testing.T) {
 
 func TestHealthEndpointReportsHealthyNode(t *testing.T) {
 	s := serve(t, newFakeNode(t))
-	resp, err := http.Get("http://" + s.Addr() + "/healthz")
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer http.DefaultClient.CloseIdleConnections()
-	defer resp.Body.Close()
-	body, err := io.ReadAll(resp.Body)
-	if err != nil || resp.StatusCode != 200 || string(body) != `{"status":"ok"}`+"\n" {
-		t.Errorf("%d %q %v", resp.StatusCode, body, err)
-	}
+	answer, body := fetch(t, http.MethodGet, "http://"+s.Addr()+"/healthz", "")
+	equal(t, "status", answer.StatusCode, 200)
+	equal(t, "body", body, `{"status":"ok"}`+"\n")
 }
 
 // /healthz fails if the node accepts no blocks, and returns the reasons only to callers
 // with a password.
 func TestHealthReportsFailureReasons(t *testing.T) {
-	w := newFakeNode(t)
-	s := serve(t, w)
+	w, s := serveFakeNode(t)
 	for _, c := range []struct {
-		refuses  error
-		password bool
-		status   int
-		body     string
+		refuses error
+		login   func(*http.Request)
+		status  int
+		body    string
 	}{
-		{nil, true, 200, `{"status":"ok","warnings":["peer \\x1b[31mX says no"]}`},
-		{errors.New("only 7 bytes are free in /home/alice"), false, 503, `{"status":"refuses"}`},
-		{errors.New("only 7 bytes are free"), true, 503, `{"status":"refuses","warnings":["peer \\x1b[31mX says no"]}`},
+		{nil, withPassword, 200, `{"status":"ok","warnings":["peer \\x1b[31mX says no"]}`},
+		{errors.New("only 7 bytes are free in /home/alice"), withoutPassword, 503, `{"status":"refuses"}`},
+		{errors.New("only 7 bytes are free"), withPassword, 503, `{"status":"refuses","warnings":["peer \\x1b[31mX says no"]}`},
 	} {
 		w.refuses = c.refuses
-		r, err := http.NewRequestWithContext(t.Context(), http.MethodGet, "http://"+s.Addr()+"/healthz", nil)
-		if err != nil {
-			t.Fatal(err)
-		}
-		if c.password {
-			r.SetBasicAuth(testUser, testPassword)
-		}
-		resp, err := (&http.Client{Transport: &http.Transport{DisableKeepAlives: true}}).Do(r)
-		if err != nil {
-			t.Fatal(err)
-		}
-		body, err := io.ReadAll(resp.Body)
-		resp.Body.Close()
-		if err != nil || resp.StatusCode != c.status || string(body) != c.body+"\n" {
-			t.Errorf("%d %s %v, want %d %s", resp.StatusCode, body, err, c.status, c.body)
-		}
+		answer, body := fetch(t, http.MethodGet, "http://"+s.Addr()+"/healthz", "", c.login)
+		equal(t, "status", answer.StatusCode, c.status)
+		equal(t, "body", body, c.body+"\n")
 	}
 }
 
@@ -149,9 +127,7 @@ func TestCustomHandlersCheckHostAndOrigin(t *testing.T) {
 	if status, body, _ := post(t, s, "", path); status != 200 || body != "cairn_height 4" {
 		t.Errorf("%d %q", status, body)
 	}
-	if status, _, _ := post(t, s, "", path, func(r *http.Request) { r.Host = "evil.example" }); status != 403 {
-		t.Errorf("status %d", status)
-	}
+	checkPost(t, s, "", 403, "", path, func(r *http.Request) { r.Host = "evil.example" })
 }
 
 // Clients that specify a wallet get the usual responses.
@@ -159,14 +135,9 @@ func TestCallsToWalletURLPathAreServedNormally(t *testing.T) {
 	s := serve(t, newFakeNode(t))
 	at := func(path string) func(*http.Request) { return func(r *http.Request) { r.URL.Path = path } }
 	for path, want := range map[string]int{"/wallet/": 200, "/wallet/savings": 200, "/wallets": 404} {
-		if status, answer, _ := post(t, s, `{"method":"getblockcount"}`, at(path)); status != want {
-			t.Errorf("%s: %d %s", path, status, answer)
-		}
+		checkPost(t, s, `{"method":"getblockcount"}`, want, "", at(path))
 	}
-	if status, _, _ := post(t, s, `{"method":"stop"}`, at("/wallet/x"),
-		func(r *http.Request) { r.Header.Del("Authorization") }); status != 401 {
-		t.Errorf("without a password: %d", status)
-	}
+	checkPost(t, s, `{"method":"stop"}`, 401, "", at("/wallet/x"), withoutPassword)
 }
 
 // Responses have the format of the request's JSON-RPC version.
@@ -245,8 +216,7 @@ func TestResponseMatchesJSONRPCVersion(t *testing.T) {
 const zeros = "0000000000000000000000000000000000000000000000000000000000000000"
 
 func TestParametersCanBePassedByName(t *testing.T) {
-	w := newFakeNode(t)
-	s := serve(t, w)
+	w, s := serveFakeNode(t)
 	id := w.names["a3"].ID().String()
 	for _, c := range []struct {
 		params string
@@ -263,10 +233,7 @@ func TestParametersCanBePassedByName(t *testing.T) {
 		{`{"args":5}`, InvalidRequest},
 	} {
 		_, answer, _ := post(t, s, `{"method":"getblock","params":`+c.params+`}`)
-		var a testResponse
-		if err := json.Unmarshal([]byte(answer), &a); err != nil {
-			t.Fatal(err)
-		}
+		a := fromJSON[testResponse](t, answer)
 		if a.Error == nil && c.code != 0 || a.Error != nil && a.Error.Code != c.code {
 			t.Errorf("%s: %v, want code %d", c.params, a.Error, c.code)
 		}
@@ -280,31 +247,18 @@ func TestRequestSizeAndNestingLimitsAreEnforced(t *testing.T) {
 		`{"method":"submitblock","params":["`+strings.Repeat("00", largest)+`"]}`); status == http.StatusRequestEntityTooLarge {
 		t.Errorf("the largest block is not heard: %d, %s", status, answer)
 	}
-	if status, _, _ := post(t, s, strings.Repeat(" ", MaxBody)+`{"method":"uptime"}`); status != http.StatusRequestEntityTooLarge {
-		t.Errorf("an oversized request: status %d", status)
-	}
-	if status, answer, _ := post(t, s, `{"method":"uptime"`+strings.Repeat(" ", MaxBody-19)+`}`); status != 200 {
-		t.Errorf("the largest request: status %d %s", status, answer)
-	}
+	checkPost(t, s, strings.Repeat(" ", MaxBody)+`{"method":"uptime"}`, http.StatusRequestEntityTooLarge, "")
+	checkPost(t, s, `{"method":"uptime"`+strings.Repeat(" ", MaxBody-19)+`}`, 200, "") // the largest request
 	deep := func(n int) string {
 		return `{"method":"help","params":` + strings.Repeat("[", n) + strings.Repeat("]", n) + `}`
 	}
-	if _, answer, _ := post(t, s, deep(MaxDepth)); !strings.Contains(answer, "too deeply") {
-		t.Errorf("nested too deeply: %s", answer)
-	}
-	if _, answer, _ := post(t, s, deep(MaxDepth-1)); !strings.Contains(answer, "not of expected type") {
-		t.Errorf("nested as deep as allowed: %s", answer)
-	}
-	if _, answer, _ := post(t, s, `{"method":"help","params":["`+strings.Repeat(`\"[{`, 100)+`"]}`); !strings.Contains(answer,
-		"unknown command") {
-		t.Errorf("brackets in a string: %s", answer)
-	}
+	checkPost(t, s, deep(MaxDepth), 500, "too deeply")
+	checkPost(t, s, deep(MaxDepth-1), 500, "not of expected type")
+	checkPost(t, s, `{"method":"help","params":["`+strings.Repeat(`\"[{`, 100)+`"]}`, 500, "unknown command") // brackets in a string
 	calls := func(n int) string {
 		return "[" + strings.TrimSuffix(strings.Repeat(`{"method":"uptime"},`, n), ",") + "]"
 	}
-	if status, answer, _ := post(t, s, calls(MaxBatch+1)); status != 400 || !strings.Contains(answer, "at most 1000") {
-		t.Errorf("a batch too large: %d %s", status, answer)
-	}
+	checkPost(t, s, calls(MaxBatch+1), 400, "at most 1000")
 	if status, answer, _ := post(t, s, calls(MaxBatch)); status != 200 || strings.Count(answer, `"result":90`) != MaxBatch {
 		t.Errorf("the largest batch: %d, %d answers", status, strings.Count(answer, `"result":90`))
 	}
@@ -318,34 +272,53 @@ func TestBatchResponseSizeIsLimited(t *testing.T) {
 		return string(s.runGroupAndAppend(t.Context(), make([]byte, used), group)[used:])
 	}
 	const call = `{"method":"uptime","id":3}`
-	if answer := after(maxReply, call); !strings.Contains(answer, `"result":90`) {
-		t.Errorf("at the limit: %s", answer)
-	}
-	if answer := after(maxReply+1, call); !strings.Contains(answer, "send smaller batches") || !strings.Contains(answer, `"id":3`) {
-		t.Errorf("above the limit: %s", answer)
-	}
+	contains(t, "the response at the limit", after(maxReply, call), `"result":90`)
+	contains(t, "the response above the limit", after(maxReply+1, call), "send smaller batches", `"id":3`)
 	if answer := after(maxReply+1, `{"jsonrpc":"2.0","method":"uptime"}`); answer != "" {
 		t.Errorf("a notification above the limit: %s", answer)
 	}
+}
+
+// halfRequest is an authenticated request whose body is incomplete.
+var halfRequest = "POST / HTTP/1.1\r\nHost: localhost\r\nAuthorization: Basic " +
+	base64.StdEncoding.EncodeToString([]byte(testUser+":"+testPassword)) + "\r\nContent-Length: 100\r\n\r\n{"
+
+// connect opens a TCP connection to the server until the end of the test, and sends some data.
+func connect(t *testing.T, s *Server, data string) net.Conn {
+	t.Helper()
+	c, err := net.Dial("tcp", s.Addr())
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { c.Close() })
+	if _, err := io.WriteString(c, data); err != nil {
+		t.Fatal(err)
+	}
+	return c
+}
+
+// startHeldCall returns once a call waits in the fake node for w.hold. The channel receives the call's error.
+func startHeldCall(ctx context.Context, w *fakeNode, s *Server) <-chan error {
+	w.mu.Lock()
+	w.hold, w.held = make(chan struct{}), make(chan struct{})
+	w.mu.Unlock()
+	ended := make(chan error, 1)
+	go func() {
+		ended <- dial(s).Call(ctx, "generatetoaddress", nil, 1, w.p.FormatAddress(chaintest.Address(1)))
+	}()
+	<-w.held
+	return ended
 }
 
 // Slowly transferred requests do not count as calls in progress: even with a limit of one
 // call, other callers are served immediately.
 func TestSlowUploadsDoNotBlockOtherCalls(t *testing.T) {
 	s := serve(t, newFakeNode(t), func(c *Config) { c.MaxCalls = 1 })
-	auth := base64.StdEncoding.EncodeToString([]byte(testUser + ":" + testPassword))
 	for range 50 {
-		c, err := net.Dial("tcp", s.Addr())
-		if err != nil {
-			t.Fatal(err)
-		}
-		defer c.Close()
-		fmt.Fprintf(c, "POST / HTTP/1.1\r\nHost: localhost\r\nAuthorization: Basic %s\r\nContent-Length: 100\r\n\r\n{", auth)
+		connect(t, s, halfRequest)
 	}
 	equal(t, "served", get[int](t, s, "uptime"), 90)
-	if status, _, _ := post(t, s, `{"method":"uptime"}`); status != 200 {
-		t.Errorf("status %d", status)
-	}
+	checkPost(t, s, `{"method":"uptime"}`, 200, "")
 }
 
 // A call that waits for a block does not delay others, and ends when the server is
@@ -354,38 +327,24 @@ func TestWaitingCallDoesNotBlockOthers(t *testing.T) {
 	w := newFakeNode(t)
 	w.hold, w.held = make(chan struct{}), make(chan struct{})
 	s := serve(t, w, func(c *Config) { c.MaxCalls = 1 })
-	type end struct {
-		status int
-		answer string
-	}
-	ended := make(chan end)
-	go func() {
-		status, answer, _ := post(t, s, `{"method":"generatetoaddress","params":[1,"`+w.p.FormatAddress(chaintest.Address(1))+`"]}`)
-		ended <- end{status, answer}
-	}()
+	var call sync.WaitGroup
+	defer call.Wait()
+	call.Go(func() {
+		checkPost(t, s, `{"method":"generatetoaddress","params":[1,"`+w.p.FormatAddress(chaintest.Address(1))+`"]}`, 500, "context canceled")
+	})
 	<-w.held
-	if status, _, _ := post(t, s, `{"method":"uptime"}`); status != 200 {
-		t.Errorf("status %d", status)
-	}
+	checkPost(t, s, `{"method":"uptime"}`, 200, "")
 	if err := s.Close(context.Background()); err != nil {
 		t.Error(err)
-	}
-	if e := <-ended; e.status != 500 || !strings.Contains(e.answer, "context canceled") {
-		t.Errorf("the waiting call: %d %s", e.status, e.answer)
 	}
 }
 
 // Close aborts calls that are not finished in time, and returns an error.
 func TestCloseAbortsUnfinishedCalls(t *testing.T) {
 	w := newFakeNode(t)
-	w.hold, w.held, w.deaf = make(chan struct{}), make(chan struct{}), true
+	w.deaf = true
 	s := serve(t, w)
-	ended := make(chan error)
-	go func() {
-		c := Dial(s.Addr(), Password(testUser, testPassword))
-		ended <- c.Call(context.Background(), "generatetoaddress", nil, 1, w.p.FormatAddress(chaintest.Address(1)))
-	}()
-	<-w.held
+	ended := startHeldCall(t.Context(), w, s)
 	over, end := context.WithCancel(context.Background())
 	end()
 	if err := s.Close(over); !errors.Is(err, context.Canceled) || !strings.Contains(err.Error(), "1 RPC calls were aborted") {
@@ -402,14 +361,11 @@ func TestCloseAbortsUnfinishedCalls(t *testing.T) {
 
 // A waiting call ends when its caller disconnects.
 func TestWaitingCallEndsOnDisconnect(t *testing.T) {
-	w := newFakeNode(t)
-	w.hold, w.held = make(chan struct{}), make(chan struct{})
-	s := serve(t, w)
-	c := Dial(s.Addr(), Password(testUser, testPassword))
-	ctx, hangUp := context.WithCancel(context.Background())
-	go func() { <-w.held; hangUp() }()
-	err := c.Call(ctx, "generatetoaddress", nil, 1, w.p.FormatAddress(chaintest.Address(1)))
-	if !errors.Is(err, context.Canceled) {
+	w, s := serveFakeNode(t)
+	ctx, hangUp := context.WithCancel(t.Context())
+	ended := startHeldCall(ctx, w, s)
+	hangUp()
+	if err := <-ended; !errors.Is(err, context.Canceled) {
 		t.Errorf("the call ends with %v", err)
 	}
 	for s.active.Load() != 0 { // the test fails with a timeout if the request never ends
@@ -420,11 +376,7 @@ func TestWaitingCallEndsOnDisconnect(t *testing.T) {
 // Connections without a request do not delay Close.
 func TestIdleConnectionDoesNotDelayClose(t *testing.T) {
 	s := serve(t, newFakeNode(t))
-	c, err := net.Dial("tcp", s.Addr())
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer c.Close()
+	c := connect(t, s, "")
 	if err := s.Close(context.Background()); err != nil {
 		t.Error(err)
 	}
@@ -443,9 +395,7 @@ func TestConnectionsBeyondLimitWaitForFreeSlot(t *testing.T) {
 	var wg sync.WaitGroup
 	for range 20 {
 		wg.Go(func() {
-			if status, _, _ := post(t, s, `{"method":"uptime"}`); status != 200 {
-				t.Errorf("status %d", status)
-			}
+			checkPost(t, s, `{"method":"uptime"}`, 200, "")
 		})
 	}
 	wg.Wait()
@@ -453,24 +403,16 @@ func TestConnectionsBeyondLimitWaitForFreeSlot(t *testing.T) {
 
 // A panic in a handler fails only that call, and its snapshot is closed.
 func TestHandlerPanicFailsOnlyItsCall(t *testing.T) {
-	w := newFakeNode(t)
-	s := serve(t, w)
+	w, s := serveFakeNode(t)
 	s.backend.Load().Node = nil
-	a, status := ask(t, s, "getmempoolinfo")
-	if status != 500 || a.Error == nil || a.Error.Code != Internal {
-		t.Errorf("%d %+v", status, a.Error)
-	}
-	a, _ = ask(t, s, "getaddresscoins", w.p.FormatAddress(chaintest.Address(1))) // panics after taking a snapshot
-	if a.Error == nil || a.Error.Code != Internal {
-		t.Errorf("%+v", a.Error)
-	}
+	wantError(t, s, Internal, "getmempoolinfo")
+	wantError(t, s, Internal, "getaddresscoins", w.p.FormatAddress(chaintest.Address(1))) // panics after taking a snapshot
 	equal(t, "next", get[int](t, s, "uptime"), 90)
 }
 
 // Each response is consistent, even if the chain grows during the call.
 func TestResponsesAreConsistentWhileChainGrows(t *testing.T) {
-	w := newFakeNode(t)
-	s := serve(t, w)
+	w, s := serveFakeNode(t)
 	address := w.p.FormatAddress(chaintest.Address(7))
 	tx := w.paid.ID().String()
 	var wg sync.WaitGroup
@@ -538,8 +480,7 @@ func TestAuthCookieFileIsPrivateAndRemovedOnlyByItsOwner(t *testing.T) {
 }
 
 func TestServerStartRejectsInvalidConfig(t *testing.T) {
-	w := newFakeNode(t)
-	s := serve(t, w)
+	w, s := serveFakeNode(t)
 	cookie := filepath.Join(t.TempDir(), "missing", ".cookie")
 	for want, cfg := range map[string]Config{
 		"listen for RPC on " + s.Addr(): {Listen: s.Addr(), User: "a", Password: "b"},
@@ -547,9 +488,8 @@ func TestServerStartRejectsInvalidConfig(t *testing.T) {
 		"must be set together":          {Listen: "127.0.0.1:0", User: "a"},
 		"write the cookie":              {Listen: "127.0.0.1:0", Cookie: cookie},
 	} {
-		if _, err := Start(cfg, w.backend()); err == nil || !strings.Contains(err.Error(), want) {
-			t.Errorf("got %v, want %q", err, want)
-		}
+		_, err := Start(cfg, w.backend())
+		errorContains(t, err, want)
 	}
 	b := w.backend()
 	b.Network = nil
@@ -568,9 +508,7 @@ func TestServerSkipsExtraListenAddressesInUse(t *testing.T) {
 	other := one.Addr().String()
 	var log bytes.Buffer
 	blocked := serve(t, w, func(c *Config) { c.IfFree, c.Log = []string{other}, slog.New(slog.NewTextHandler(&log, nil)) })
-	if !strings.Contains(log.String(), "level=WARN") || !strings.Contains(log.String(), other) {
-		t.Errorf("the log says %q", log.String())
-	}
+	contains(t, "the log", log.String(), "level=WARN", other)
 	equal(t, "without it", get[int](t, blocked, "uptime"), 90)
 	if err := one.Close(); err != nil {
 		t.Fatal(err)
@@ -585,8 +523,7 @@ func TestServerSkipsExtraListenAddressesInUse(t *testing.T) {
 
 // The total size of unread responses is limited, but small responses are always sent.
 func TestUnreadResponsesAreBoundedInSize(t *testing.T) {
-	w := newFakeNode(t)
-	s := serve(t, w)
+	w, s := serveFakeNode(t)
 	header := `{"method":"getblockheader","params":["` + w.names["a3"].ID().String() + `"]}`
 	large := "[" + strings.Repeat(header+",", MaxBatch-1) + header + "]"
 	if status, answer, _ := post(t, s, large); status != http.StatusOK || len(answer) <= smallAnswer {
@@ -596,13 +533,9 @@ func TestUnreadResponsesAreBoundedInSize(t *testing.T) {
 	if status, answer, sent := post(t, s, large); status != http.StatusServiceUnavailable || sent.Get("Retry-After") == "" {
 		t.Errorf("a large answer: status %d, %d bytes", status, len(answer))
 	}
-	if status, _, _ := post(t, s, header); status != http.StatusOK {
-		t.Errorf("a small answer: status %d", status)
-	}
+	checkPost(t, s, header, 200, "")
 	s.users.unsent.Add(-maxUnsent)
-	if status, _, _ := post(t, s, large); status != http.StatusOK {
-		t.Errorf("when they have read: status %d", status)
-	}
+	checkPost(t, s, large, 200, "")
 }
 
 // A large result is copied into its response only once, because responses stay in memory

@@ -2,12 +2,9 @@ package rpc
 
 import (
 	"context"
-	"encoding/base64"
 	"errors"
 	"io"
-	"net"
 	"net/http"
-	"reflect"
 	"slices"
 	"strings"
 	"testing"
@@ -19,8 +16,7 @@ import (
 )
 
 func TestNodeListMethodsReturnAddedAndKnownPeers(t *testing.T) {
-	w := newFakeNode(t)
-	s := serve(t, w)
+	w, s := serveFakeNode(t)
 	get[any](t, s, "addnode", "/ip4/127.0.0.1/tcp/5", "add")
 	get[any](t, s, "addnode", "/ip4/127.0.0.1/tcp/6", "add")
 	all := get[[]AddedNode](t, s, "getaddednodeinfo")
@@ -30,8 +26,7 @@ func TestNodeListMethodsReturnAddedAndKnownPeers(t *testing.T) {
 	equal(t, "one", get[[]AddedNode](t, s, "getaddednodeinfo", "/ip4/127.0.0.1/tcp/6")[0].Address, "/ip4/127.0.0.1/tcp/6")
 	equal(t, "one, as older clients ask", get[[]AddedNode](t, s, "getaddednodeinfo", true, "/ip4/127.0.0.1/tcp/5")[0].Connected, true)
 	equal(t, "names, as older clients ask", len(get[[]string](t, s, "getaddednodeinfo", false)), 2)
-	a, _ := ask(t, s, "getaddednodeinfo", "/ip4/127.0.0.1/tcp/7")
-	equal(t, "not added", a.Error.Code, NotAdded)
+	wantError(t, s, NotAdded, "getaddednodeinfo", "/ip4/127.0.0.1/tcp/7")
 
 	w.known = []KnownNode{
 		{Time: 30, Multiaddr: "/ip4/192.0.2.1/tcp/9421/p2p/12D3"},
@@ -42,19 +37,15 @@ func TestNodeListMethodsReturnAddedAndKnownPeers(t *testing.T) {
 	equal(t, "all", len(get[[]KnownNode](t, s, "getnodeaddresses", 0)), 3)
 	equal(t, "IPv6", get[[]KnownNode](t, s, "getnodeaddresses", 9, "ipv6")[0].Address, "2001:db8::1")
 	equal(t, "a name", get[[]KnownNode](t, s, "getnodeaddresses", 9, "dns")[0].Port, 0)
-	a, _ = ask(t, s, "getnodeaddresses", -1)
-	equal(t, "below none", a.Error.Code, InvalidParameter)
-	a, _ = ask(t, s, "getnodeaddresses", 1, "i2p")
-	equal(t, "another network", a.Error.Message, "Network not recognized: i2p")
+	wantError(t, s, InvalidParameter, "getnodeaddresses", -1)
+	equal(t, "another network", wantError(t, s, InvalidParameter, "getnodeaddresses", 1, "i2p"), "Network not recognized: i2p")
 }
 
 func TestAdminMethodsSaveMempoolAndListIndexes(t *testing.T) {
-	w := newFakeNode(t)
-	s := serve(t, w)
+	w, s := serveFakeNode(t)
 	equal(t, "saved", get[SavedPool](t, s, "savemempool").Path, "/somewhere")
 	w.saved = errors.New("disk full")
-	a, _ := ask(t, s, "savemempool")
-	equal(t, "not saved", a.Error.Message, "disk full")
+	equal(t, "not saved", wantError(t, s, Misc, "savemempool"), "disk full")
 
 	same(t, "indexes", get[map[string]IndexState](t, s, "getindexinfo"),
 		map[string]IndexState{"txindex": {true, 5}, "addressindex": {true, 5}})
@@ -63,21 +54,13 @@ func TestAdminMethodsSaveMempoolAndListIndexes(t *testing.T) {
 
 	same(t, "logged", get[map[string]bool](t, s, "logging"), map[string]bool{"daemon": false, "p2p": true})
 	same(t, "changed", get[map[string]bool](t, s, "logging", []string{"all"}, []string{"p2p"}), map[string]bool{"daemon": true, "p2p": false})
-	a, _ = ask(t, s, "logging", []string{"gossip\x1b"})
-	equal(t, "no such part", a.Error.Message, `unknown logging category gossip\x1b`)
+	equal(t, "no such part", wantError(t, s, InvalidParameter, "logging", []string{"gossip\x1b"}), `unknown logging category gossip\x1b`)
 }
 
 // getrpcinfo lists the calls in progress, including itself.
 func TestGetRPCInfoListsActiveCalls(t *testing.T) {
-	w := newFakeNode(t)
-	w.hold, w.held = make(chan struct{}), make(chan struct{})
-	s := serve(t, w)
-	ended := make(chan error)
-	go func() {
-		ended <- Dial(s.Addr(), Password(testUser, testPassword)).Call(context.Background(), "generatetoaddress",
-			nil, 1, w.p.FormatAddress(chaintest.Address(1)))
-	}()
-	<-w.held
+	w, s := serveFakeNode(t)
+	ended := startHeldCall(t.Context(), w, s)
 	info := get[RPCInfo](t, s, "getrpcinfo")
 	if len(info.Active) != 2 || info.Active[0].Method != "generatetoaddress" || info.Active[1].Method != "getrpcinfo" {
 		t.Errorf("under way: %+v", info.Active)
@@ -115,8 +98,7 @@ func TestFormerBestChainIsReportedAsValidFork(t *testing.T) {
 }
 
 func TestGetChainTxStats(t *testing.T) {
-	w := newFakeNode(t)
-	s := serve(t, w)
+	w, s := serveFakeNode(t)
 	all := get[ChainTxStats](t, s, "getchaintxstats")
 	equal(t, "final", all.Final, w.names["a5"].ID())
 	equal(t, "transactions", all.Txs, 7) // six coinbases and one payment
@@ -132,9 +114,7 @@ func TestGetChainTxStats(t *testing.T) {
 		t.Errorf("no window has %v transactions", *none.WindowTxs)
 	}
 	for _, bad := range [][]any{{5}, {-1}, {1, w.names["b1"].ID()}} {
-		if a, _ := ask(t, s, "getchaintxstats", bad...); a.Error == nil || a.Error.Code != InvalidParameter {
-			t.Errorf("%v: %+v", bad, a)
-		}
+		wantError(t, s, InvalidParameter, "getchaintxstats", bad...)
 	}
 }
 
@@ -159,8 +139,7 @@ func TestTxCountCacheIsNotUsedAfterReorg(t *testing.T) {
 }
 
 func TestVerifyChain(t *testing.T) {
-	w := newFakeNode(t)
-	s := serve(t, w)
+	w, s := serveFakeNode(t)
 	verify := func(params ...any) bool { t.Helper(); return get[bool](t, s, "verifychain", params...) }
 	for level := range 5 {
 		equal(t, "sound", verify(level, 0), true)
@@ -187,36 +166,15 @@ func TestVerifyChain(t *testing.T) {
 	delete(w.bodies, a3.ID())
 	equal(t, "no body", verify(0, 0), false)
 	for _, bad := range [][]any{{5}, {-1}, {0, -1}} {
-		if a, _ := ask(t, s, "verifychain", bad...); a.Error == nil || a.Error.Code != InvalidParameter {
-			t.Errorf("%v: %+v", bad, a)
-		}
-	}
-}
-
-func same(t testing.TB, what string, got, want any) {
-	t.Helper()
-	if !reflect.DeepEqual(got, want) {
-		t.Errorf("%s: got %v, want %v", what, got, want)
+		wantError(t, s, InvalidParameter, "verifychain", bad...)
 	}
 }
 
 // talk sends data over a TCP connection and reads until the server closes it.
 func talk(t *testing.T, s *Server, said string) string {
 	t.Helper()
-	c, err := net.Dial("tcp", s.Addr())
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer c.Close()
-	if _, err := io.WriteString(c, said); err != nil {
-		t.Fatal(err)
-	}
-	got, _ := io.ReadAll(c) // the connection may also be reset
+	got, _ := io.ReadAll(connect(t, s, said)) // the connection may also be reset
 	return string(got)
-}
-
-func testAuth() string {
-	return base64.StdEncoding.EncodeToString([]byte(testUser + ":" + testPassword))
 }
 
 // A misspelt name leads to the right method, and unrelated text to none.
@@ -244,26 +202,24 @@ func TestRequestErrorsSuggestFix(t *testing.T) {
 		says   string
 	}{
 		"no cookie": {
-			fine, func(r *http.Request) { r.Header.Del("Authorization") }, 401,
+			fine, withoutPassword, 401,
 			"those in the file .cookie of the node's data directory",
 		},
 		"a foreign host": {fine, func(r *http.Request) { r.Host = "evil.example" }, 403, "call localhost or 127.0.0.1, or let the node listen"},
 		"a foreign page": {fine, func(r *http.Request) { r.Header.Set("Origin", "https://evil.example") }, 403, "use a program"},
-		"a large body":   {strings.Repeat(" ", MaxBody) + fine, func(*http.Request) {}, 413, "send several smaller ones"},
-		"a large batch":  {"[" + strings.Repeat(fine+",", MaxBatch) + fine + "]", func(*http.Request) {}, 400, "send several requests"},
-		"deep nesting":   {strings.Repeat("[", 100) + strings.Repeat("]", 100), func(*http.Request) {}, 500, "at most 32 are allowed"},
+		"a large body":   {strings.Repeat(" ", MaxBody) + fine, unchanged, 413, "send several smaller ones"},
+		"a large batch":  {"[" + strings.Repeat(fine+",", MaxBatch) + fine + "]", unchanged, 400, "send several requests"},
+		"deep nesting":   {strings.Repeat("[", 100) + strings.Repeat("]", 100), unchanged, 500, "at most 32 are allowed"},
 		"another verb":   {fine, func(r *http.Request) { r.Method = http.MethodPut }, 405, "only POST"},
 		"another path":   {fine, func(r *http.Request) { r.URL.Path = "/rpc" }, 404, "send calls to /"},
-		"a slip":         {`{"method":"getblockconut"}`, func(*http.Request) {}, 404, "did you mean getblockcount?"},
+		"a slip":         {`{"method":"getblockconut"}`, unchanged, 404, "did you mean getblockcount?"},
 		"a wrong type": {
-			`{"method":"getblockhash","params":["7"]}`, func(*http.Request) {}, 500,
+			`{"method":"getblockhash","params":["7"]}`, unchanged, 500,
 			"height: JSON value of type string is not of expected type number",
 		},
-		"too little": {`{"method":"getblockhash"}`, func(*http.Request) {}, 500, "cairn rpc getblockhash 1"},
+		"too little": {`{"method":"getblockhash"}`, unchanged, 500, "cairn rpc getblockhash 1"},
 	} {
-		if status, answer, _ := post(t, s, c.body, c.change); status != c.status || !strings.Contains(answer, c.says) {
-			t.Errorf("%s: status %d, %s", what, status, answer)
-		}
+		t.Run(what, func(t *testing.T) { checkPost(t, s, c.body, c.status, c.says, c.change) })
 	}
 }
 
@@ -275,13 +231,8 @@ func TestIncompleteRequestsTimeOut(t *testing.T) {
 		t.Errorf("half a header is answered with %q", got)
 	}
 	s := serve(t, newFakeNode(t), func(c *Config) { c.BodyTimeout = 50 * time.Millisecond })
-	halfBody := "POST / HTTP/1.1\r\nHost: localhost\r\nAuthorization: Basic " + testAuth() + "\r\nContent-Length: 100\r\n\r\n{"
-	if got := talk(t, s, halfBody); !strings.Contains(got, "408 Request Timeout") {
-		t.Errorf("half a body is answered with %q", got)
-	}
-	if got := talk(t, s, "POST / HTTP/1.1\r\nHost: localhost\r\nX: "+strings.Repeat("x", 2*maxHeader)+"\r\n\r\n"); !strings.Contains(got,
-		"431") {
-		t.Errorf("a long header is answered with %.100q", got)
-	}
+	contains(t, "the response to half a body", talk(t, s, halfRequest), "408 Request Timeout")
+	longHeader := "POST / HTTP/1.1\r\nHost: localhost\r\nX: " + strings.Repeat("x", 2*maxHeader) + "\r\n\r\n"
+	contains(t, "the response to a long header", talk(t, s, longHeader), "431")
 	equal(t, "others are served", get[int](t, s, "uptime"), 90)
 }

@@ -8,8 +8,7 @@ import (
 )
 
 func TestAddressesChangedSinceBlockAreListed(t *testing.T) {
-	w := newFakeNode(t)
-	s := serve(t, w)
+	w, s := serveFakeNode(t)
 	for since, between := range map[string][]string{
 		"a5": {},
 		"a2": {"a3", "a4", "a5"},
@@ -43,7 +42,5 @@ func TestAddressesChangedSinceBlockAreListed(t *testing.T) {
 			t.Errorf("since %s, with a limit that is too low: %v", since, got)
 		}
 	}
-	if a, _ := ask(t, s, "getchangedaddresses", chain.Hash{1}); a.Error == nil || a.Error.Code != NotFound {
-		t.Errorf("since an unknown block: %v", a.Error)
-	}
+	wantError(t, s, NotFound, "getchangedaddresses", chain.Hash{1})
 }

@@ -14,8 +14,7 @@ import (
 )
 
 func TestGetAddressCoinsCanIncludeUnconfirmedCoins(t *testing.T) {
-	w := newFakeNode(t)
-	s := serve(t, w)
+	w, s := serveFakeNode(t)
 	who := w.p.FormatAddress(chaintest.Address(2)) // first pays to it, and second spends that output
 	equal(t, "confirmed", len(get[[]Coin](t, s, "getaddresscoins", who)), 1)
 	got := get[[]Coin](t, s, "getaddresscoins", who, 0)
@@ -31,8 +30,7 @@ func TestGetAddressCoinsCanIncludeUnconfirmedCoins(t *testing.T) {
 }
 
 func TestGetAddressHistory(t *testing.T) {
-	w := newFakeNode(t)
-	s := serve(t, w)
+	w, s := serveFakeNode(t)
 	tell := func(params ...any) (rows []string) {
 		for _, a := range get[[]Account](t, s, "getaddresshistory", params...) {
 			place := "pool"
@@ -47,9 +45,7 @@ func TestGetAddressHistory(t *testing.T) {
 	}
 	one := w.p.FormatAddress(chaintest.Address(1))
 	want := []string{"pool 0 +9998.99999000 -10000.00000000", "0/0 6 +10000.00000000 -0.00000000"}
-	if got := tell(one); !slices.Equal(got, want) {
-		t.Errorf("history %q, want %q", got, want)
-	}
+	same(t, "history", tell(one), want)
 	payer := w.p.FormatAddress(chaintest.Address(0))
 	if got := tell(payer); len(got) != 2 || got[0] != "3/1 3 +9992.99995000 -10000.00000000" {
 		t.Errorf("the payer's history %q", got)
@@ -62,14 +58,11 @@ func TestGetAddressHistory(t *testing.T) {
 	if all := tell(miner); !slices.Equal(pages, all) || len(all) != 6 {
 		t.Errorf("pages %q, all %q", pages, all)
 	}
-	if none := string(get[json.RawMessage](t, s, "getaddresshistory", w.p.FormatAddress(chain.Address{7}))); none != "[]" {
-		t.Errorf("no history is shown as %s", none)
-	}
+	equal(t, "no history", getJSON(t, s, "getaddresshistory", w.p.FormatAddress(chain.Address{7})), "[]")
 }
 
 func TestGetTxOutSetInfo(t *testing.T) {
-	w := newFakeNode(t)
-	s := serve(t, w)
+	w, s := serveFakeNode(t)
 	info := get[TxOutSet](t, s, "gettxoutsetinfo")
 	equal(t, "height", info.Height, 5)
 	equal(t, "best", info.Best, w.names["a5"].ID())
@@ -77,14 +70,13 @@ func TestGetTxOutSetInfo(t *testing.T) {
 	equal(t, "transactions", info.Txs, 1+1+5)
 	equal(t, "total", info.Total, Amount((10*10_000+5*50)*chain.CRN))
 	equal(t, "hash", *info.Hash, *info.Older)
-	if raw := string(get[json.RawMessage](t, s, "gettxoutsetinfo", "none")); strings.Contains(raw, "hash_serialized") {
+	if raw := getJSON(t, s, "gettxoutsetinfo", "none"); strings.Contains(raw, "hash_serialized") {
 		t.Errorf("without a hash: %s", raw)
 	}
 }
 
 func TestInvalidateAndReconsiderBlock(t *testing.T) {
-	w := newFakeNode(t)
-	s := serve(t, w)
+	w, s := serveFakeNode(t)
 	get[any](t, s, "invalidateblock", w.names["a4"].ID())
 	equal(t, "tip", get[chain.Hash](t, s, "getbestblockhash"), w.names["a3"].ID())
 	get[any](t, s, "reconsiderblock", w.names["a5"].ID())
@@ -94,8 +86,7 @@ func TestInvalidateAndReconsiderBlock(t *testing.T) {
 // Waiting calls notice blocks that arrive after they have checked the tip. They end with
 // the server, after their timeout, or when the caller disconnects.
 func TestWaitMethodsEndOnBlockTimeoutOrDisconnect(t *testing.T) {
-	w := newFakeNode(t)
-	s := serve(t, w)
+	w, s := serveFakeNode(t)
 	who := w.p.FormatAddress(chaintest.Address(7))
 	equal(t, "already so high", get[Awaited](t, s, "waitforblockheight", 4).Height, 5)
 	equal(t, "already there", get[Awaited](t, s, "waitforblock", w.names["a5"].ID()).Height, 5)
@@ -131,8 +122,7 @@ func TestWaitMethodsEndOnBlockTimeoutOrDisconnect(t *testing.T) {
 }
 
 func TestEstimateSmartFee(t *testing.T) {
-	w := newFakeNode(t)
-	s := serve(t, w)
+	w, s := serveFakeNode(t)
 	got := get[Estimate](t, s, "estimatesmartfee", 6)
 	equal(t, "for", got.Blocks, 6)
 	equal(t, "nothing is scarce", got.Rate, Amount(w.pool.Config().MinFeeRate))
@@ -158,8 +148,7 @@ func TestEstimateSmartFee(t *testing.T) {
 }
 
 func TestGetBlockStats(t *testing.T) {
-	w := newFakeNode(t)
-	s := serve(t, w)
+	w, s := serveFakeNode(t)
 	a3 := w.names["a3"]
 	stats := get[BlockStats](t, s, "getblockstats", 3)
 	equal(t, "block", stats.Block, a3.ID())
@@ -174,15 +163,14 @@ func TestGetBlockStats(t *testing.T) {
 	equal(t, "percentile", stats.Percentiles[2], uint64(5000/w.paid.Size()))
 	equal(t, "subsidy", stats.Subsidy, 50*chain.CRN)
 	equal(t, "empty", get[BlockStats](t, s, "getblockstats", 1).Txs, 1)
-	some := string(get[json.RawMessage](t, s, "getblockstats", 3, []string{"txs", "totalfee"}))
+	some := getJSON(t, s, "getblockstats", 3, []string{"txs", "totalfee"})
 	equal(t, "chosen", some, `{"totalfee":5000,"txs":2}`)
 	least, middle, most := minMedianMax([]int{4, 1, 3, 2})
 	equal(t, "spread", [3]int{least, middle, most}, [3]int{1, 2, 4})
 }
 
 func TestSimpleQueryMethodsReturnNodeState(t *testing.T) {
-	w := newFakeNode(t)
-	s := serve(t, w)
+	w, s := serveFakeNode(t)
 	if d := get[float64](t, s, "getdifficulty"); d != 4.6565423739069247e-10 {
 		t.Errorf("difficulty %g", d)
 	}
@@ -212,14 +200,9 @@ func TestSimpleQueryMethodsReturnNodeState(t *testing.T) {
 }
 
 func TestInvalidArgumentsReturnExpectedErrors(t *testing.T) {
-	w := newFakeNode(t)
+	w, s := serveFakeNode(t)
 	none, who := chain.Hash{1}, w.p.FormatAddress(chaintest.Address(3))
-	for _, c := range []struct {
-		code   Code
-		says   string
-		method string
-		params []any
-	}{
+	checkFailingCalls(t, s, []failingCall{
 		{NotFound, "Block not found", "invalidateblock", []any{none}},
 		{NotFound, "Block not found", "reconsiderblock", []any{none}},
 		{InvalidParameter, "length 64", "invalidateblock", []any{"beef"}},
@@ -251,12 +234,5 @@ func TestInvalidArgumentsReturnExpectedErrors(t *testing.T) {
 		{InvalidParameter, "needs a txid and a vout", "gettxspendingprevout", []any{[]any{map[string]any{"txid": none}}}},
 		{InvalidParameter, "length 64", "gettxspendingprevout", []any{[]any{map[string]any{"txid": "beef", "vout": 0}}}},
 		{WrongType, "expected type array", "gettxspendingprevout", []any{"x"}},
-	} {
-		t.Run(fmt.Sprint(c.method, c.params), func(t *testing.T) {
-			a, status := ask(t, serve(t, w), c.method, c.params...)
-			if a.Error == nil || a.Error.Code != c.code || !strings.Contains(a.Error.Message, c.says) || status != 500 {
-				t.Errorf("answers %s, %+v, status %d, want %d %q", a.Result, a.Error, status, c.code, c.says)
-			}
-		})
-	}
+	})
 }

@@ -20,8 +20,7 @@ import (
 )
 
 func TestGetBlockchainInfo(t *testing.T) {
-	w := newFakeNode(t)
-	s := serve(t, w)
+	w, s := serveFakeNode(t)
 	tip := w.names["a5"].ID()
 
 	info := get[ChainInfo](t, s, "getblockchaininfo")
@@ -66,8 +65,7 @@ func TestNodeReportsSyncingWhileBlocksAreMissing(t *testing.T) {
 }
 
 func TestGetBlockHeader(t *testing.T) {
-	w := newFakeNode(t)
-	s := serve(t, w)
+	w, s := serveFakeNode(t)
 	a3 := w.names["a3"]
 	h := get[Header](t, s, "getblockheader", a3.ID())
 	equal(t, "hash", h.Hash, a3.ID())
@@ -102,8 +100,7 @@ func TestGetBlockHeader(t *testing.T) {
 }
 
 func TestGetBlockAtEachVerbosity(t *testing.T) {
-	w := newFakeNode(t)
-	s := serve(t, w)
+	w, s := serveFakeNode(t)
 	a3 := w.names["a3"]
 	for _, level := range []any{0, false} {
 		equal(t, "hex", get[string](t, s, "getblock", a3.ID(), level), hex.EncodeToString(a3.Block().Bytes()))
@@ -113,9 +110,7 @@ func TestGetBlockAtEachVerbosity(t *testing.T) {
 		equal(t, "size", b.Size, a3.Size())
 		equal(t, "confirmations", b.Confirmations, 3)
 		equal(t, "tag", b.Coinbase.Text, "a3")
-		if want := []chain.Hash{a3.CoinbaseID(), w.paid.ID()}; !slices.Equal(b.IDs, want) {
-			t.Errorf("transactions %v, want %v", b.IDs, want)
-		}
+		same(t, "transactions", b.IDs, []chain.Hash{a3.CoinbaseID(), w.paid.ID()})
 	}
 	b := get[FullBlock](t, s, "getblock", a3.ID(), 2)
 	equal(t, "transactions", len(b.Body), 2)
@@ -131,16 +126,13 @@ func TestGetBlockAtEachVerbosity(t *testing.T) {
 }
 
 func TestGetChainTips(t *testing.T) {
-	w := newFakeNode(t)
-	s := serve(t, w)
+	w, s := serveFakeNode(t)
 	var got []string
 	for _, tip := range get[[]Tip](t, s, "getchaintips") {
 		got = append(got, fmt.Sprint(tip.Hash == w.names["a5"].ID(), " ", tip.Height, " ", tip.Branch, " ", tip.Status))
 	}
 	want := []string{"true 5 0 active", "false 4 4 headers-only", "false 2 1 invalid"}
-	if !slices.Equal(got, want) {
-		t.Errorf("tips %q, want %q", got, want)
-	}
+	same(t, "tips", got, want)
 	w.mu.Lock()
 	delete(w.entries, w.names["h4"].ID())
 	w.mu.Unlock()
@@ -148,8 +140,7 @@ func TestGetChainTips(t *testing.T) {
 }
 
 func TestGetRawTransactionReturnsConfirmedTransaction(t *testing.T) {
-	w := newFakeNode(t)
-	s := serve(t, w)
+	w, s := serveFakeNode(t)
 	raw := hex.EncodeToString(w.paid.Bytes())
 	for _, level := range [][]any{{}, {0}, {false}} {
 		equal(t, "hex", get[string](t, s, "getrawtransaction", append([]any{w.paid.ID()}, level...)...), raw)
@@ -179,8 +170,7 @@ func TestGetRawTransactionReturnsConfirmedTransaction(t *testing.T) {
 // Confirmations are 0 for unconfirmed transactions, and −1 for those that conflict with
 // the best chain.
 func TestTransactionOffBestChainHasNoConfirmations(t *testing.T) {
-	w := newFakeNode(t)
-	s := serve(t, w)
+	w, s := serveFakeNode(t)
 	pooled := get[Tx](t, s, "getrawtransaction", w.first.ID(), 1)
 	if pooled.Block != nil || *pooled.Confirmations != 0 {
 		t.Errorf("in the pool: block %v, %d confirmations", pooled.Block, *pooled.Confirmations)
@@ -222,16 +212,14 @@ func TestTransactionIsFoundIfConfirmedDuringCall(t *testing.T) {
 			return get[*TxOut](t, s, "gettxout", w.second.ID(), 0).Confirmations
 		},
 	} {
-		w := newFakeNode(t)
-		s := serve(t, w)
+		w, s := serveFakeNode(t)
 		w.opening = func() { w.pool.Confirm(w.grow("a6", w.first, w.second)) }
 		equal(t, "confirmations", ask(s, w), 1)
 	}
 }
 
 func TestDecodeRawTransaction(t *testing.T) {
-	w := newFakeNode(t)
-	s := serve(t, w)
+	w, s := serveFakeNode(t)
 	tx := get[Tx](t, s, "decoderawtransaction", hex.EncodeToString(w.rival.Bytes()))
 	equal(t, "txid", tx.ID, w.rival.ID())
 	equal(t, "size", tx.Size, w.rival.Size())
@@ -241,8 +229,7 @@ func TestDecodeRawTransaction(t *testing.T) {
 }
 
 func TestSendRawTransaction(t *testing.T) {
-	w := newFakeNode(t)
-	s := serve(t, w)
+	w, s := serveFakeNode(t)
 	tx := chaintest.Pay(w.p, chaintest.Funds(w.p, 2), chaintest.Key(2), 2000)
 	raw := hex.EncodeToString(tx.Bytes())
 	tried := get[[]Tried](t, s, "testmempoolaccept", []string{raw})
@@ -267,8 +254,7 @@ func TestSendRawTransaction(t *testing.T) {
 }
 
 func TestMempoolAcceptanceCheckReportsRejectReasons(t *testing.T) {
-	w := newFakeNode(t)
-	s := serve(t, w)
+	w, s := serveFakeNode(t)
 	cheap := chaintest.Pay(w.p, chaintest.Funds(w.p, 4), chaintest.Key(4), 1)
 	got := get[[]Tried](t, s, "testmempoolaccept", []string{hex.EncodeToString(w.rival.Bytes()), hex.EncodeToString(cheap.Bytes())})
 	equal(t, "its coin is spent", got[0].Reason, "missing-inputs")
@@ -284,8 +270,7 @@ func TestMempoolAcceptanceCheckReportsRejectReasons(t *testing.T) {
 }
 
 func TestValidateAddress(t *testing.T) {
-	w := newFakeNode(t)
-	s := serve(t, w)
+	w, s := serveFakeNode(t)
 	own := w.p.FormatAddress(chaintest.Address(5))
 	good := get[AddressInfo](t, s, "validateaddress", own)
 	if key := chaintest.Address(5); !good.Valid || good.Address != own || string(*good.Script) != string(key[:]) {
@@ -298,8 +283,7 @@ func TestValidateAddress(t *testing.T) {
 }
 
 func TestGetAddressCoins(t *testing.T) {
-	w := newFakeNode(t)
-	s := serve(t, w)
+	w, s := serveFakeNode(t)
 	got := get[[]Coin](t, s, "getaddresscoins", w.p.FormatAddress(chaintest.Address(9)))
 	var shown []string
 	for _, c := range got {
@@ -309,21 +293,16 @@ func TestGetAddressCoins(t *testing.T) {
 		"10000.00000000 0 true 6 true", "50.00000000 1 true 5 true", "50.00000000 2 true 4 true",
 		"50.00005000 3 true 3 true", "50.00000000 4 true 2 false", "50.00000000 5 true 1 false",
 	}
-	if !slices.Equal(shown, want) {
-		t.Errorf("coins %q, want %q", shown, want)
-	}
+	same(t, "coins", shown, want)
 	got = get[[]Coin](t, s, "getaddresscoins", w.p.FormatAddress(chaintest.Address(1)))
 	if len(got) != 1 || got[0].SpentBy == nil || *got[0].SpentBy != w.first.ID() {
 		t.Errorf("what the pool spends: %+v", got)
 	}
-	if none := string(get[json.RawMessage](t, s, "getaddresscoins", w.p.FormatAddress(chain.Address{7}))); none != "[]" {
-		t.Errorf("no coins are shown as %s", none)
-	}
+	equal(t, "no coins", getJSON(t, s, "getaddresscoins", w.p.FormatAddress(chain.Address{7})), "[]")
 }
 
 func TestGetTxOut(t *testing.T) {
-	w := newFakeNode(t)
-	s := serve(t, w)
+	w, s := serveFakeNode(t)
 	out := get[*TxOut](t, s, "gettxout", w.paid.ID(), 0)
 	equal(t, "confirmations", out.Confirmations, 3)
 	equal(t, "value", out.Value, Amount(7*chain.CRN))
@@ -347,12 +326,9 @@ func TestGetTxOut(t *testing.T) {
 }
 
 func TestMempoolMethodsDescribePendingTransactions(t *testing.T) {
-	w := newFakeNode(t)
-	s := serve(t, w)
+	w, s := serveFakeNode(t)
 	ids := get[[]chain.Hash](t, s, "getrawmempool")
-	if want := []chain.Hash{w.second.ID(), w.first.ID()}; !slices.Equal(ids, want) {
-		t.Errorf("by fee rate: %v, want %v", ids, want)
-	}
+	same(t, "by fee rate", ids, []chain.Hash{w.second.ID(), w.first.ID()})
 	all := get[map[string]PoolEntry](t, s, "getrawmempool", true)
 	equal(t, "all", len(all), 2)
 	e := get[PoolEntry](t, s, "getmempoolentry", w.second.ID())
@@ -367,15 +343,11 @@ func TestMempoolMethodsDescribePendingTransactions(t *testing.T) {
 	info := get[PoolInfo](t, s, "getmempoolinfo")
 	equal(t, "size", info.Count, 2)
 	equal(t, "fees", info.Fees, 10_000)
-	raw := string(get[json.RawMessage](t, s, "getmempoolinfo"))
-	if !strings.Contains(raw, `"total_fee":0.00010000`) {
-		t.Errorf("fees are no number of CRN: %s", raw)
-	}
+	contains(t, "fees as a number of CRN", getJSON(t, s, "getmempoolinfo"), `"total_fee":0.00010000`)
 }
 
 func TestNetworkMethodsDescribePeersAndAddresses(t *testing.T) {
-	w := newFakeNode(t)
-	s := serve(t, w)
+	s := serve(t, newFakeNode(t))
 	peers := get[[]Peer](t, s, "getpeerinfo")
 	equal(t, "peers", len(peers), 2)
 	equal(t, "agent, cleaned", peers[0].Agent, `cairn\x1b[2J`)
@@ -387,9 +359,7 @@ func TestNetworkMethodsDescribePeersAndAddresses(t *testing.T) {
 	equal(t, "out", info.Out, 1)
 	equal(t, "offset", info.Offset, 2)
 	equal(t, "active", info.Active, true)
-	if want := []LocalAddress{{"127.0.0.1", 29421, 1}}; !slices.Equal(info.Addresses, want) {
-		t.Errorf("addresses %v, want %v", info.Addresses, want)
-	}
+	same(t, "addresses", info.Addresses, []LocalAddress{{"127.0.0.1", 29421, 1}})
 	equal(t, "switched off", get[bool](t, s, "setnetworkactive", false), false)
 	equal(t, "active", get[NetworkInfo](t, s, "getnetworkinfo").Active, false)
 }
@@ -419,16 +389,13 @@ func TestBansCanBeSetAndListed(t *testing.T) {
 }
 
 func TestAddNodeAndDisconnectNodeChangePeers(t *testing.T) {
-	w := newFakeNode(t)
-	s := serve(t, w)
+	w, s := serveFakeNode(t)
 	get[any](t, s, "addnode", "/ip4/127.0.0.1/tcp/5", "add")
 	get[any](t, s, "addnode", "/ip4/127.0.0.1/tcp/6", "onetry")
 	equal(t, "connected", get[int](t, s, "getconnectioncount"), 3)
-	a, _ := ask(t, s, "addnode", "/ip4/127.0.0.1/tcp/5", "add")
-	equal(t, "twice", a.Error.Code, AlreadyAdded)
+	wantError(t, s, AlreadyAdded, "addnode", "/ip4/127.0.0.1/tcp/5", "add")
 	get[any](t, s, "addnode", "/ip4/127.0.0.1/tcp/5", "remove")
-	a, _ = ask(t, s, "addnode", "/ip4/127.0.0.1/tcp/5", "remove")
-	equal(t, "removed twice", a.Error.Code, NotAdded)
+	wantError(t, s, NotAdded, "addnode", "/ip4/127.0.0.1/tcp/5", "remove")
 
 	get[any](t, s, "disconnectnode", "12D3KooWnew")
 	get[any](t, s, "disconnectnode", "", 4)
@@ -454,8 +421,7 @@ func TestExpectedBlockTimeFollowsHashRateAndDifficulty(t *testing.T) {
 }
 
 func TestMiningMethodsControlMinerAndGenerateBlocks(t *testing.T) {
-	w := newFakeNode(t)
-	s := serve(t, w)
+	w, s := serveFakeNode(t)
 	get[any](t, s, "setgenerate", true, 3)
 	info := get[MiningInfo](t, s, "getmininginfo")
 	if !info.Generate || !info.Mining.On || info.Threads != 3 || info.Rate != 1234 {
@@ -471,33 +437,25 @@ func TestMiningMethodsControlMinerAndGenerateBlocks(t *testing.T) {
 	equal(t, "blocks", len(ids), 3)
 	equal(t, "tip", get[chain.Hash](t, s, "getbestblockhash"), ids[2])
 	equal(t, "paid", len(get[[]Coin](t, s, "getaddresscoins", w.p.FormatAddress(chaintest.Address(7)))), 4)
-	if none := string(get[json.RawMessage](t, s, "generatetoaddress", 1, w.p.FormatAddress(chaintest.Address(7)), 1)); none != "[]" {
-		t.Errorf("no block found is shown as %s", none)
-	}
+	equal(t, "no block found", getJSON(t, s, "generatetoaddress", 1, w.p.FormatAddress(chaintest.Address(7)), 1), "[]")
 }
 
 func TestGetConvergenceReportsDepthOnEachNode(t *testing.T) {
-	w := newFakeNode(t)
-	s := serve(t, w)
+	w, s := serveFakeNode(t)
 	info := get[ConvergenceInfo](t, s, "getconvergence", w.paid.ID())
 	equal(t, "kind", info.Kind, KindTx)
 	equal(t, "our depth", *info.Self.Depth, 3)
 	equal(t, "bob's", *info.Peers[0].Depth, -1)
 	equal(t, "agent, cleaned", info.Peers[0].Agent, `\x1b[2Jbob`)
-	raw := string(get[json.RawMessage](t, s, "getconvergence", w.paid.ID()))
-	for _, want := range []string{`"age":1.500`, `"all":null`, `"tip":null`, `"conflict":"` + w.paid.ID().String()} {
-		if !strings.Contains(raw, want) {
-			t.Errorf("%s is not in %s", want, raw)
-		}
-	}
+	raw := getJSON(t, s, "getconvergence", w.paid.ID())
+	contains(t, "the result", raw, `"age":1.500`, `"all":null`, `"tip":null`, `"conflict":"`+w.paid.ID().String())
 	equal(t, "a block", get[ConvergenceInfo](t, s, "getconvergence", w.names["a3"].ID()).Kind, KindBlock)
 	equal(t, "our tip", get[ConvergenceInfo](t, s, "getconvergence").ID, w.names["a5"].ID())
 }
 
 // The comparison with the best chain ignores invalid blocks on a side branch.
 func TestGetStoryIgnoresInvalidBlocks(t *testing.T) {
-	w := newFakeNode(t)
-	s := serve(t, w)
+	w, s := serveFakeNode(t)
 	b2, b3, h4 := w.names["b2"].ID(), w.names["b3"].ID(), w.names["h4"].ID()
 	told := func(id chain.Hash) StoryBlock { return get[Story](t, s, "getstory", id).Blocks[0] }
 	equal(t, "a valid branch", told(b3).Duel.Other.ID, h4)
@@ -510,8 +468,7 @@ func TestGetStoryIgnoresInvalidBlocks(t *testing.T) {
 }
 
 func TestControlMethodsReportStatusAndStopNode(t *testing.T) {
-	w := newFakeNode(t)
-	s := serve(t, w)
+	w, s := serveFakeNode(t)
 	st := get[Status](t, s, "getstatus")
 	equal(t, "network", st.Network, "easy")
 	equal(t, "height", st.Height, 5)
@@ -520,17 +477,12 @@ func TestControlMethodsReportStatusAndStopNode(t *testing.T) {
 	equal(t, "mempool", st.Pool.Count, 2)
 	equal(t, "rate", st.Mining.Hashrate, 1234)
 	equal(t, "reorgs", st.Reorgs.Deepest, 2)
-	raw := string(get[json.RawMessage](t, s, "getstatus"))
-	for _, want := range []string{
+	contains(t, "the status", getJSON(t, s, "getstatus"),
 		`"mempool":{"count":2,"bytes":`, `"mining":{"on":false,"hashrate":1234,"threads":2`,
 		`"work":"0000`, `"sync":{"height":5,"target":105,"blocks_per_second":5,"transactions_per_second":12.5,"seconds_left":20}`,
-	} {
-		if !strings.Contains(raw, want) {
-			t.Errorf("%s is not in %s", want, raw)
-		}
-	}
+	)
 	equal(t, "uptime", get[int](t, s, "uptime"), 90)
-	equal(t, "load", string(get[json.RawMessage](t, s, "getload")), `{"goroutines":7,"heap":1048576,"lock_wait":0.5,"longest_step":0.025}`)
+	equal(t, "load", getJSON(t, s, "getload"), `{"goroutines":7,"heap":1048576,"lock_wait":0.5,"longest_step":0.025}`)
 	if said := get[string](t, s, "stop"); !w.stopped || said == "" {
 		t.Error("stop did not stop")
 	}
@@ -540,25 +492,15 @@ func TestHelpDocumentsEveryMethod(t *testing.T) {
 	s := serve(t, newFakeNode(t))
 	all := get[string](t, s, "help")
 	for _, m := range methods {
-		if !strings.Contains(all, "\n"+m.usage()) {
-			t.Errorf("help does not list %q", m.usage())
-		}
+		contains(t, "the overview", all, "\n"+m.usage())
 		one := get[string](t, s, "help", m.name)
-		if example := "> cairn rpc " + m.name; !strings.Contains(one, "\n"+example) || !strings.Contains(one, `"method": "`+m.name+`"`) {
-			t.Errorf("help %s has no example:\n%s", m.name, one)
-		}
+		contains(t, "the examples", one, "\n> cairn rpc "+m.name, `"method": "`+m.name+`"`)
 		for _, p := range m.params {
-			if !strings.Contains(one, p.name+" ("+p.kind.name) {
-				t.Errorf("help %s does not tell of %s", m.name, p.name)
-			}
+			contains(t, "the arguments", one, p.name+" ("+p.kind.name)
 		}
 	}
 	one := get[string](t, s, "help", "getaddresscoins")
-	for _, want := range []string{`getaddresscoins "address"`, `"amount": number`, `"txid": text`, `"mature": true or false`} {
-		if !strings.Contains(one, want) {
-			t.Errorf("help getaddresscoins lacks %q:\n%s", want, one)
-		}
-	}
+	contains(t, "the help", one, `getaddresscoins "address"`, `"amount": number`, `"txid": text`, `"mature": true or false`)
 	equal(t, "usage", byName["getblock"].usage(), `getblock "blockhash" ( verbosity )`)
 }
 
@@ -577,7 +519,7 @@ func TestUnsupportedBitcoinCoreMethodsSuggestAlternative(t *testing.T) {
 
 // Errors have Bitcoin Core's codes.
 func TestErrorCodesMatchBitcoinCore(t *testing.T) {
-	w := newFakeNode(t)
+	w, s := serveFakeNode(t)
 	none := chain.Hash{1}
 	a3, key := w.names["a3"].ID(), w.p.FormatAddress(chaintest.Address(3))
 	spent := hex.EncodeToString(w.rival.Bytes())
@@ -587,12 +529,7 @@ func TestErrorCodesMatchBitcoinCore(t *testing.T) {
 	bent.Outputs[0].Value++
 	dear := hex.EncodeToString(chaintest.Pay(w.p, chaintest.Funds(w.p, 3), chaintest.Key(3), chain.CRN).Bytes())
 	double := hex.EncodeToString(chaintest.Pay(w.p, chaintest.Funds(w.p, 1), chaintest.Key(1), 500).Bytes())
-	for _, c := range []struct {
-		code   Code
-		says   string
-		method string
-		params []any
-	}{
+	checkFailingCalls(t, s, []failingCall{
 		{UnknownMethod, "Method not found: did you mean getblockhash?", "getblockhsah", nil},
 		{UnknownMethod, "Method not found: did you mean getblock?", "getblok", nil},
 		{UnknownMethod, "holds no keys: `cairn send ADDRESS AMOUNT`", "sendtoaddress", nil},
@@ -655,20 +592,7 @@ func TestErrorCodesMatchBitcoinCore(t *testing.T) {
 		{InvalidParams, "Only one of", "disconnectnode", nil},
 		{NotFound, "No such transaction or block", "getconvergence", []any{none}},
 		{Misc, "unknown command: \\x1b", "help", []any{"\x1b"}},
-	} {
-		t.Run(fmt.Sprint(c.method, c.params), func(t *testing.T) {
-			s := serve(t, w)
-			a, status := ask(t, s, c.method, c.params...)
-			if a.Error == nil {
-				t.Fatalf("answers %s", a.Result)
-			}
-			if a.Error.Code != c.code || !strings.Contains(a.Error.Message, c.says) {
-				t.Errorf("code %d %q, want %d %q", a.Error.Code, a.Error.Message, c.code, c.says)
-			}
-			equal(t, "status", status, map[bool]int{true: 404, false: 500}[c.code == UnknownMethod])
-			equal(t, "result", string(a.Result), "null")
-		})
-	}
+	})
 }
 
 // If the database fails, calls return internal errors rather than blaming the arguments.
@@ -683,10 +607,7 @@ func TestStoreFailureIsInternalError(t *testing.T) {
 		"gettxout": {chain.Hash{}, 0}, "getaddresscoins": {w.p.FormatAddress(chain.Address{})},
 		"getmininginfo": nil, "getstatus": nil, "getconvergence": nil, "sendrawtransaction": {raw},
 	} {
-		a, _ := ask(t, s, method, params...)
-		if a.Error == nil || a.Error.Code != Misc || a.Error.Message != `disk on fire\x1b[5m` {
-			t.Errorf("%s on a broken disk: %s, %+v", method, a.Result, a.Error)
-		}
+		equal(t, method, wantError(t, s, Misc, method, params...), `disk on fire\x1b[5m`)
 	}
 }
 

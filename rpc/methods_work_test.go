@@ -3,7 +3,6 @@ package rpc
 import (
 	"context"
 	"encoding/hex"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"net/http"
@@ -22,16 +21,19 @@ import (
 // miningNode is a fakeNode that provides block templates with the transactions of the mempool.
 type miningNode struct {
 	*fakeNode
-	moved chan struct{} // guarded by fakeNode.mu
 	asked int
 	never error // returned by Template, if not nil
-	apart bool  // blocks are accepted, but stay on a side branch
 }
 
 func newMiningNode(t testing.TB) *miningNode {
-	s := &miningNode{fakeNode: newFakeNode(t), moved: make(chan struct{})}
+	s := &miningNode{fakeNode: newFakeNode(t)}
 	s.fakeNode.work = s
 	return s
+}
+
+func serveMiningNode(t testing.TB) (*miningNode, *Server) {
+	w := newMiningNode(t)
+	return w, serve(t, w.fakeNode)
 }
 
 func (s *miningNode) Template(context.Context) (*chain.Block, error) {
@@ -71,7 +73,7 @@ func (s *miningNode) SubmitBlock(_ context.Context, b *chain.Block) error {
 		return node.ErrFuture
 	}
 	s.keep(checked, node.Complete)
-	if b.Header.Prev != s.ledger.State.ID || s.apart {
+	if b.Header.Prev != s.ledger.State.ID {
 		return nil
 	}
 	s.ledger.Connect(checked)
@@ -79,17 +81,6 @@ func (s *miningNode) SubmitBlock(_ context.Context, b *chain.Block) error {
 	s.pool = mempool.New(mempool.Config{})
 	s.move()
 	return nil
-}
-
-func (s *miningNode) move() {
-	close(s.moved)
-	s.moved = make(chan struct{})
-}
-
-func (s *miningNode) Moved() <-chan struct{} {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	return s.moved
 }
 
 // rival adds another miner's block to the best chain.
@@ -129,8 +120,7 @@ func solve(t testing.TB, b *BlockTemplate) (*chain.Block, string) {
 var asMinerd = map[string]any{"capabilities": []string{"coinbasetxn", "coinbasevalue", "longpoll", "workid"}, "rules": []string{"segwit"}}
 
 func TestGetBlockTemplate(t *testing.T) {
-	w := newMiningNode(t)
-	s := serve(t, w.fakeNode)
+	w, s := serveMiningNode(t)
 	tip := w.names["a5"]
 	got := get[BlockTemplate](t, s, "getblocktemplate", asMinerd)
 	equal(t, "previous", got.Previous, tip.ID())
@@ -149,20 +139,16 @@ func TestGetBlockTemplate(t *testing.T) {
 	if len(got.Coinbase.Data) < 60 || got.Coinbase.ID != chain.SumHash(got.Coinbase.Data) {
 		t.Errorf("coinbase %x", got.Coinbase.Data)
 	}
-	raw := string(get[json.RawMessage](t, s, "getblocktemplate", asMinerd))
+	raw := getJSON(t, s, "getblocktemplate", asMinerd)
 	for _, word := range []string{"segwit", "coinbase/append", "workid"} {
 		if strings.Contains(raw, word) {
 			t.Errorf("%q would make minerd leave the coinbase: %s", word, raw)
 		}
 	}
-	for _, field := range []string{
+	contains(t, "the template", raw,
 		`"rules":[]`, `"mutable":["time"]`, `"coinbaseaux":{}`,
 		`"noncerange":"00000000ffffffff"`, `"bits":"207fffff"`, `"height":6}`,
-	} {
-		if !strings.Contains(raw, field) {
-			t.Errorf("%s is not in %s", field, raw)
-		}
-	}
+	)
 	if again := get[BlockTemplate](t, s, "getblocktemplate"); again.Coinbase.ID == got.Coinbase.ID {
 		t.Error("two miners would search the same nonces")
 	}
@@ -187,8 +173,7 @@ func TestMiningTargetIsHarderOnlyOnOnDemandNetworks(t *testing.T) {
 }
 
 func TestSubmitBlock(t *testing.T) {
-	w := newMiningNode(t)
-	s := serve(t, w.fakeNode)
+	w, s := serveMiningNode(t)
 	b, raw := solve(t, new(get[BlockTemplate](t, s, "getblocktemplate")))
 	if a, _ := ask(t, s, "submitblock", raw, map[string]string{"workid": "x"}); a.Error != nil || string(a.Result) != "null" {
 		t.Fatalf("a good block: %s, %v", a.Result, a.Error)
@@ -215,18 +200,14 @@ func TestSubmitBlock(t *testing.T) {
 		"an orphan":       {bent(func(b *chain.Block) { b.Header.Prev = chain.Hash{1} }), "prev-blk-not-found"},
 		"the future":      {bent(func(b *chain.Block) { b.Header.Time += 1e6 }), "time-too-new"},
 	} {
-		a, status := ask(t, s, "submitblock", c.raw)
-		if a.Error != nil || status != http.StatusOK || string(a.Result) != `"`+c.want+`"` {
-			t.Errorf("%s: status %d, %s, %v, want %s", what, status, a.Result, a.Error, c.want)
-		}
+		equal(t, what, get[string](t, s, "submitblock", c.raw), c.want)
 	}
 }
 
 // A node that provides no work accepts blocks, because pools submit each block to several
 // nodes.
 func TestSubmitBlockWorksOnNodeWithoutBlockTemplates(t *testing.T) {
-	w := newMiningNode(t)
-	s := serve(t, w.fakeNode)
+	w, s := serveMiningNode(t)
 	b, raw := solve(t, new(get[BlockTemplate](t, s, "getblocktemplate")))
 	without := w.backend()
 	without.Work = false
@@ -239,8 +220,7 @@ func TestSubmitBlockWorksOnNodeWithoutBlockTemplates(t *testing.T) {
 }
 
 func TestGetWork(t *testing.T) {
-	w := newMiningNode(t)
-	s := serve(t, w.fakeNode)
+	_, s := serveMiningNode(t)
 	one := get[GetWork](t, s, "getwork")
 	two := get[GetWork](t, s, "getwork")
 	if slices.Equal(one.Data, two.Data) {
@@ -261,10 +241,7 @@ func TestGetWork(t *testing.T) {
 	}
 	equal(t, "height", get[int](t, s, "getblockcount"), 6)
 	for _, bad := range []string{"", "00", "zz", strings.Repeat("0", 256)} {
-		a, status := ask(t, s, "getwork", bad)
-		if a.Error != nil || status != http.StatusOK || string(a.Result) != "false" {
-			t.Errorf("getwork of %q: status %d, %s, %v", bad, status, a.Result, a.Error)
-		}
+		equal(t, "getwork of "+bad, getJSON(t, s, "getwork", bad), "false")
 	}
 }
 
@@ -328,8 +305,7 @@ func TestGetWorkCacheIsBounded(t *testing.T) {
 // Long polls end when the tip changes, or immediately if it already has. Other calls
 // never wait.
 func TestLongPollsEndWhenTipChanges(t *testing.T) {
-	w := newMiningNode(t)
-	s := serve(t, w.fakeNode)
+	w, s := serveMiningNode(t)
 	first := get[BlockTemplate](t, s, "getblocktemplate")
 	poll := `{"id":0,"method":"getblocktemplate","params":[{"longpollid":"` + first.Poll + `"}]}`
 	_, _, header := post(t, s, `{"id":0,"method":"getwork","params":[]}`)
@@ -351,13 +327,11 @@ func TestLongPollsEndWhenTipChanges(t *testing.T) {
 	default:
 	}
 	tip := w.rival()
+	type work struct {
+		Result struct{ Data, Previousblockhash string }
+	}
 	for range 2 {
-		var a struct {
-			Result struct{ Data, Previousblockhash string }
-		}
-		if err := json.Unmarshal([]byte(<-answers), &a); err != nil {
-			t.Fatal(err)
-		}
+		a := fromJSON[work](t, <-answers)
 		if a.Result.Data != "" {
 			h, err := unpad(a.Result.Data)
 			if err != nil || h.Prev != tip {
@@ -371,11 +345,7 @@ func TestLongPollsEndWhenTipChanges(t *testing.T) {
 	equal(t, "with nonsense", get[BlockTemplate](t, s, "getblocktemplate", map[string]string{"longpollid": "soon"}).Previous, tip)
 	tip = w.rival() // before the miner's next request
 	_, body, _ := post(t, s, `{"id":0,"method":"getwork","params":[]}`, there)
-	var missed struct{ Result struct{ Data string } }
-	if err := json.Unmarshal([]byte(body), &missed); err != nil {
-		t.Fatal(err)
-	}
-	if h, err := unpad(missed.Result.Data); err != nil || h.Prev != tip {
+	if h, err := unpad(fromJSON[work](t, body).Result.Data); err != nil || h.Prev != tip {
 		t.Errorf("a poll after a missed tip: %s", body)
 	}
 	_, _, header = post(t, s, `{"id":0,"method":"getwork","params":["00"]}`)
@@ -410,25 +380,15 @@ func TestLongPollEndsOnTimeoutAndDisconnect(t *testing.T) {
 
 func TestMiningMethodsFailWithoutBlockTemplate(t *testing.T) {
 	s := serve(t, newFakeNode(t))
-	for method, params := range map[string][]any{"getblocktemplate": nil, "getwork": nil} {
-		a, _ := ask(t, s, method, params...)
-		if a.Error == nil || a.Error.Code != Misc || !strings.Contains(a.Error.Message, "no work") {
-			t.Errorf("%s answers %s, %v", method, a.Result, a.Error)
-		}
-	}
-	if status, _, _ := post(t, s, `{"method":"getwork"}`, func(r *http.Request) { r.URL.Path = longPath }); status != http.StatusNotFound {
-		t.Errorf("long polls answer %d", status)
-	}
-	w := newMiningNode(t)
+	w, failing := serveMiningNode(t)
 	w.never = errors.New("nobody is paid")
-	s = serve(t, w.fakeNode)
 	for _, method := range []string{"getblocktemplate", "getwork"} {
-		if a, _ := ask(t, s, method); a.Error == nil || a.Error.Message != "nobody is paid" {
-			t.Errorf("%s answers %s, %v", method, a.Result, a.Error)
-		}
+		contains(t, "the message", wantError(t, s, Misc, method), "no work")
+		equal(t, "the message", wantError(t, failing, Misc, method), "nobody is paid")
 	}
+	checkPost(t, s, `{"method":"getwork"}`, http.StatusNotFound, "", func(r *http.Request) { r.URL.Path = longPath })
 	for _, bad := range []any{7, map[string]any{"mode": 1}, map[string]any{"mode": "proposal"}} {
-		if a, _ := ask(t, s, "getblocktemplate", bad); a.Error == nil || a.Error.Code == Misc {
+		if a, _ := ask(t, failing, "getblocktemplate", bad); a.Error == nil || a.Error.Code == Misc {
 			t.Errorf("a request of %v: %s", bad, a.Result)
 		}
 	}
@@ -437,8 +397,7 @@ func TestMiningMethodsFailWithoutBlockTemplate(t *testing.T) {
 // A proposal is validated like a submitted block except for its proof of work, without
 // side effects.
 func TestBlockProposalIsValidatedWithoutProofOfWork(t *testing.T) {
-	w := newMiningNode(t)
-	s := serve(t, w.fakeNode)
+	w, s := serveMiningNode(t)
 	tip := get[chain.Hash](t, s, "getbestblockhash")
 	fresh := func(change func(b *chain.Block)) *chain.Block {
 		b, err := w.Template(t.Context())
@@ -492,8 +451,6 @@ func TestBlockProposalIsValidatedWithoutProofOfWork(t *testing.T) {
 	equal(t, "over RPC", get[string](t, s, "getblocktemplate", known), "duplicate")
 	equal(t, "the tip", get[chain.Hash](t, s, "getbestblockhash"), tip)
 	for _, bad := range []string{"", "zz", "00"} {
-		if a, _ := ask(t, s, "getblocktemplate", map[string]any{"mode": "proposal", "data": bad}); a.Error == nil || a.Error.Code != Decoding {
-			t.Errorf("data %q: %s, %v", bad, a.Result, a.Error)
-		}
+		wantError(t, s, Decoding, "getblocktemplate", map[string]any{"mode": "proposal", "data": bad})
 	}
 }

@@ -1,7 +1,6 @@
 package rpc
 
 import (
-	"io"
 	"log/slog"
 	"net/http"
 	"strings"
@@ -42,23 +41,14 @@ func TestMetricsServerChecksHostAndOrigin(t *testing.T) {
 		// the browser does not show the response to the page
 		{"localhost", map[string]string{"Origin": "http://evil.example", "Sec-Fetch-Site": "cross-site"}, 200},
 	} {
-		r, err := http.NewRequestWithContext(t.Context(), http.MethodGet, "http://"+d.Addr()+"/metrics", http.NoBody)
-		if err != nil {
-			t.Fatal(err)
-		}
-		r.Host = c.host
-		for k, v := range c.header {
-			r.Header.Set(k, v)
-		}
-		answer, err := http.DefaultClient.Do(r)
-		if err != nil {
-			t.Fatal(err)
-		}
-		body, _ := io.ReadAll(answer.Body)
-		answer.Body.Close()
-		if answer.StatusCode != c.status || strings.Contains(string(body), "cairn_height 0") != (c.status == 200) {
+		answer, body := fetch(t, http.MethodGet, "http://"+d.Addr()+"/metrics", "", func(r *http.Request) {
+			r.Host = c.host
+			for k, v := range c.header {
+				r.Header.Set(k, v)
+			}
+		})
+		if answer.StatusCode != c.status || strings.Contains(body, "cairn_height 0") != (c.status == 200) {
 			t.Errorf("host %s: status %d\n%s", c.host, answer.StatusCode, body)
 		}
 	}
-	http.DefaultClient.CloseIdleConnections()
 }

@@ -1,12 +1,11 @@
 package rpc
 
 import (
-	"io"
 	"net/http"
 	"net/url"
 	"path"
-	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
@@ -24,44 +23,22 @@ type browser struct {
 
 func (v *browser) fetch(method, path, body string, change ...func(*http.Request)) (*http.Response, string) {
 	v.t.Helper()
-	r, err := http.NewRequestWithContext(v.t.Context(), method, v.base+path, strings.NewReader(body))
-	if err != nil {
-		v.t.Fatal(err)
+	addCookies := func(r *http.Request) {
+		for _, c := range v.cookies {
+			r.AddCookie(c)
+		}
 	}
-	for _, c := range v.cookies {
-		r.AddCookie(c)
-	}
-	for _, f := range change {
-		f(r)
-	}
-	answer, err := (&http.Transport{DisableKeepAlives: true}).RoundTrip(r)
-	if err != nil {
-		v.t.Fatal(err)
-	}
-	defer answer.Body.Close()
-	text, err := io.ReadAll(answer.Body)
-	if err != nil {
-		v.t.Fatal(err)
-	}
-	return answer, string(text)
+	return fetch(v.t, method, v.base+path, body, slices.Insert(change, 0, addCookies)...)
 }
 
 // servePage starts a server and returns the link to its web page.
 func servePage(t *testing.T) (s *Server, link string) {
 	t.Helper()
-	path := filepath.Join(t.TempDir(), ".cookie")
 	b := newFakeNode(t).backend()
 	b.Events = NewFeed()
-	s, err := Start(Config{Listen: "127.0.0.1:0", Cookie: path}, b)
+	s = serveBackend(t, b, func(c *Config) { c.User, c.Password = "", "" })
+	link, err := PageLink(s.Addr(), Cookie(s.cfg.Cookie))
 	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() {
-		if err := s.Close(t.Context()); err != nil && t.Context().Err() == nil {
-			t.Errorf("close: %v", err)
-		}
-	})
-	if link, err = PageLink(s.Addr(), Cookie(path)); err != nil {
 		t.Fatal(err)
 	}
 	return s, link
@@ -131,8 +108,8 @@ func TestWebPageGetsNoPasswordChallenge(t *testing.T) {
 		"events":             {http.MethodGet, "/events", pageChallenge, mode("cors")},
 		"the page":           {http.MethodGet, "/", pageChallenge, mode("navigate")},
 		"events in a tab":    {http.MethodGet, "/events", basic, mode("navigate")},
-		"a program":          {http.MethodPost, "/", basic, func(*http.Request) {}},
-		"a program's events": {http.MethodGet, "/events", basic, func(*http.Request) {}},
+		"a program":          {http.MethodPost, "/", basic, unchanged},
+		"a program's events": {http.MethodGet, "/events", basic, unchanged},
 	} {
 		answer, _ := v.fetch(c.method, c.path, countCall, c.change)
 		if got := answer.Header.Get("WWW-Authenticate"); answer.StatusCode != http.StatusUnauthorized || got != c.want {
@@ -218,17 +195,13 @@ func TestMetricsNeedThePassword(t *testing.T) {
 	things := prometheus.NewCounter(prometheus.CounterOpts{Name: "things_total", Help: "Things."})
 	counted.MustRegister(things)
 	things.Add(3)
-	s, err := Start(Config{Listen: "127.0.0.1:0", User: testUser, Password: testPassword, Metrics: counted}, newFakeNode(t).backend())
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() { _ = s.Close(t.Context()) })
+	s := serve(t, newFakeNode(t), func(c *Config) { c.Cookie, c.Metrics = "", counted })
 	v := &browser{t: t, base: "http://" + s.Addr()}
 	if answer, text := v.fetch(http.MethodGet, "/metrics", ""); answer.StatusCode != http.StatusUnauthorized ||
 		strings.Contains(text, "things") {
 		t.Errorf("a stranger: status %d", answer.StatusCode)
 	}
-	answer, text := v.fetch(http.MethodGet, "/metrics", "", func(r *http.Request) { r.SetBasicAuth(testUser, testPassword) })
+	answer, text := v.fetch(http.MethodGet, "/metrics", "", withPassword)
 	if answer.StatusCode != http.StatusOK || !strings.Contains(text, "things_total 3") {
 		t.Errorf("status %d: %s", answer.StatusCode, text)
 	}

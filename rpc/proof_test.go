@@ -2,7 +2,6 @@ package rpc
 
 import (
 	"encoding/hex"
-	"slices"
 	"strings"
 	"testing"
 
@@ -10,8 +9,7 @@ import (
 )
 
 func TestGetAndVerifyTxOutProof(t *testing.T) {
-	w := newFakeNode(t)
-	s := serve(t, w)
+	w, s := serveFakeNode(t)
 	a3 := w.names["a3"]
 	proof := get[string](t, s, "gettxoutproof", []chain.Hash{w.paid.ID()})
 	head := a3.Header()
@@ -19,13 +17,9 @@ func TestGetAndVerifyTxOutProof(t *testing.T) {
 	if !strings.HasPrefix(proof, hex.EncodeToString(first[:])) {
 		t.Errorf("it does not begin with the header: %s", proof)
 	}
-	if got := get[[]chain.Hash](t, s, "verifytxoutproof", proof); !slices.Equal(got, []chain.Hash{w.paid.ID()}) {
-		t.Errorf("it proves %v", got)
-	}
+	same(t, "proved", get[[]chain.Hash](t, s, "verifytxoutproof", proof), []chain.Hash{w.paid.ID()})
 	both := get[string](t, s, "gettxoutproof", []chain.Hash{w.paid.ID(), a3.CoinbaseID()}, a3.ID())
-	if got := get[[]chain.Hash](t, s, "verifytxoutproof", both); !slices.Equal(got, []chain.Hash{a3.CoinbaseID(), w.paid.ID()}) {
-		t.Errorf("both together prove %v", got)
-	}
+	same(t, "proved", get[[]chain.Hash](t, s, "verifytxoutproof", both), []chain.Hash{a3.CoinbaseID(), w.paid.ID()})
 	side := get[string](t, s, "gettxoutproof", []chain.Hash{w.rival.ID()}, w.names["b3"].ID())
 
 	p, err := chain.DecodeMerkleProof(must(hex.DecodeString(proof)))
@@ -43,12 +37,7 @@ func TestGetAndVerifyTxOutProof(t *testing.T) {
 	}
 	unknown := *p
 	unknown.Header.Nonce++
-	for _, c := range []struct {
-		code   Code
-		says   string
-		method string
-		params []any
-	}{
+	checkFailingCalls(t, s, []failingCall{
 		{InvalidParameter, "cannot be empty", "gettxoutproof", []any{[]chain.Hash{}}},
 		{InvalidParameter, "duplicated txid", "gettxoutproof", []any{[]chain.Hash{w.paid.ID(), w.paid.ID()}}},
 		{InvalidParameter, "length 64", "gettxoutproof", []any{[]string{"beef"}}},
@@ -64,17 +53,11 @@ func TestGetAndVerifyTxOutProof(t *testing.T) {
 		{NotFound, "Block not found in chain", "verifytxoutproof", []any{hex.EncodeToString(unknown.Bytes())}},
 		{InvalidParameter, "blocklocators must be of length 64", "getheaders", []any{[]string{"beef"}}},
 		{InvalidParameter, "hashstop must be of length 64", "getheaders", []any{[]string{}, "beef"}},
-	} {
-		a, _ := ask(t, s, c.method, c.params...)
-		if a.Error == nil || a.Error.Code != c.code || !strings.Contains(a.Error.Message, c.says) {
-			t.Errorf("%s%.100v: %s %+v, want %d %q", c.method, c.params, a.Result, a.Error, c.code, c.says)
-		}
-	}
+	})
 }
 
 func TestGetHeadersReturnsHeadersAfterLocator(t *testing.T) {
-	w := newFakeNode(t)
-	s := serve(t, w)
+	w, s := serveFakeNode(t)
 	all := get[[]Hex](t, s, "getheaders", []chain.Hash{})
 	equal(t, "all behind the genesis", len(all), 5)
 	for i, raw := range all {

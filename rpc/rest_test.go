@@ -1,12 +1,11 @@
 package rpc
 
 import (
-	"context"
 	"encoding/json"
 	"net/http"
 	"strings"
+	"sync"
 	"testing"
-	"time"
 
 	"cairn/chain"
 	"cairn/chain/chaintest"
@@ -14,8 +13,7 @@ import (
 
 // The requests of fork observers work without a password, as in Bitcoin Core.
 func TestRESTEndpointsNeedNoPassword(t *testing.T) {
-	w := newFakeNode(t)
-	s := serve(t, w)
+	w, s := serveFakeNode(t)
 	at := func(name string) chain.Hash { return w.names[name].ID() }
 	a1, a2 := headerOf(w, "a1"), headerOf(w, "a2")
 	id := at("a2") // its text form has reversed bytes
@@ -27,7 +25,7 @@ func TestRESTEndpointsNeedNoPassword(t *testing.T) {
 	}{
 		{"headers/2/" + at("a1").String() + ".bin", 200, string(a1) + string(a2)},
 		{"headers/" + at("a1").String() + ".bin?count=1", 200, string(a1)},
-		{"headers/" + at("a2").String() + ".hex?count=1", 200, a2.string() + "\n"},
+		{"headers/" + at("a2").String() + ".hex?count=1", 200, a2.text() + "\n"},
 		{"headers/2000/" + at("b1").String() + ".bin", 200, ""}, // on a side branch
 		{"headers/0/" + at("a1").String() + ".bin", 400, ""},
 		{"headers/2001/" + at("a1").String() + ".bin", 400, ""},
@@ -47,21 +45,16 @@ func TestRESTEndpointsNeedNoPassword(t *testing.T) {
 		{"mempool/info.json", 401, ""},
 		{"wallet.json", 404, ""},
 	} {
-		path, query, _ := strings.Cut(c.path, "?")
-		status, answer, _ := post(t, s, "", func(r *http.Request) {
-			r.Method, r.URL.Path, r.URL.RawQuery = http.MethodGet, "/rest/"+path, query
-			r.Header.Del("Authorization")
-		})
-		if status != c.status || status == 200 && answer != c.answer {
-			t.Errorf("%s: %d %x\nwant %d %x", c.path, status, answer, c.status, c.answer)
+		answer, body := fetch(t, http.MethodGet, "http://"+s.Addr()+"/rest/"+c.path, "")
+		if answer.StatusCode != c.status || c.status == 200 && body != c.answer {
+			t.Errorf("%s: %d %x\nwant %d %x", c.path, answer.StatusCode, body, c.status, c.answer)
 		}
 	}
 }
 
 // Many requests without a password do not delay callers with one.
 func TestRESTDoesNotDelayAuthenticatedCalls(t *testing.T) {
-	w := newFakeNode(t)
-	s := serve(t, w, func(c *Config) { c.MaxCalls = 1 })
+	w, s := serveFakeNode(t, func(c *Config) { c.MaxCalls = 1 })
 	slow, begun, read := w.backend(), make(chan struct{}), make(chan struct{})
 	slow.Open = func() (Snapshot, error) {
 		begun <- struct{}{}
@@ -69,25 +62,17 @@ func TestRESTDoesNotDelayAuthenticatedCalls(t *testing.T) {
 		return w.open()
 	}
 	s.setBackend(slow)
-	answered := make(chan int)
-	go func() {
-		resp, err := http.Get("http://" + s.Addr() + "/rest/block/" + w.names["a3"].ID().String() + ".bin")
-		if err != nil {
-			t.Error(err)
-			answered <- 0
-			return
-		}
-		defer resp.Body.Close()
-		answered <- resp.StatusCode
-	}()
+	var stranger sync.WaitGroup
+	stranger.Go(func() {
+		answer, _ := fetch(t, http.MethodGet, "http://"+s.Addr()+"/rest/block/"+w.names["a3"].ID().String()+".bin", "")
+		equal(t, "the stranger's answer", answer.StatusCode, http.StatusOK)
+	})
 	<-begun
-	ctx, cancel := context.WithTimeout(t.Context(), 5*time.Second)
-	defer cancel()
-	if err := Dial(s.Addr(), Password(testUser, testPassword)).Call(ctx, "uptime", nil); err != nil {
+	if err := dial(s).Call(t.Context(), "uptime", nil); err != nil { // never returns if it waits for the stranger
 		t.Error(err)
 	}
 	close(read)
-	equal(t, "the stranger's answer", <-answered, http.StatusOK)
+	stranger.Wait()
 }
 
 func headerOf(w *fakeNode, name string) Hex {
@@ -95,14 +80,8 @@ func headerOf(w *fakeNode, name string) Hex {
 	return h.Append(nil)
 }
 
-func (h Hex) string() string {
-	text, _ := h.MarshalText()
-	return string(text)
-}
-
 func TestRESTEndpointsServeJSON(t *testing.T) {
-	w := newFakeNode(t)
-	s := serve(t, w)
+	w, s := serveFakeNode(t)
 	a3 := w.names["a3"].ID().String()
 	for path, says := range map[string]string{
 		"headers/2/" + a3:                `"nTx":2`,
@@ -121,8 +100,7 @@ func TestRESTEndpointsServeJSON(t *testing.T) {
 }
 
 func TestScanTxOutSet(t *testing.T) {
-	w := newFakeNode(t)
-	s := serve(t, w)
+	w, s := serveFakeNode(t)
 	owner := chaintest.Address(9)
 	text := w.p.FormatAddress(owner)
 	want, total := get[[]Coin](t, s, "getaddresscoins", text), Amount(0)
@@ -131,7 +109,7 @@ func TestScanTxOutSet(t *testing.T) {
 	}
 	for _, objects := range [][]any{
 		{"addr(" + text + ")"},
-		{"raw(" + Hex(owner[:]).string() + ")"},
+		{"raw(" + Hex(owner[:]).text() + ")"},
 		{map[string]any{"desc": "addr(" + text + ")#abcdefgh", "range": 5}, "addr(" + text + ")"},
 	} {
 		found := get[Scan](t, s, "scantxoutset", "start", objects)
@@ -144,20 +122,15 @@ func TestScanTxOutSet(t *testing.T) {
 			t.Errorf("%v was taken: %s", bad, a.Result)
 		}
 	}
-	if a, _ := ask(t, s, "scantxoutset", "status"); a.Error != nil || string(a.Result) != "null" {
-		t.Errorf("status %s, %v", a.Result, a.Error)
-	}
+	equal(t, "result", getJSON(t, s, "scantxoutset", "status"), "null")
 }
 
 func TestSubmitHeader(t *testing.T) {
-	w := newFakeNode(t)
-	s := serve(t, w)
-	if a, _ := ask(t, s, "submitheader", headerOf(w, "h4")); a.Error != nil || string(a.Result) != "null" {
-		t.Errorf("%s %v", a.Result, a.Error)
-	}
+	w, s := serveFakeNode(t)
+	equal(t, "result", getJSON(t, s, "submitheader", headerOf(w, "h4")), "null")
 	orphan := w.entries[w.names["a2"].ID()].Header
 	orphan.Prev = chain.Hash{7}
-	for _, bad := range []string{"", "00", "zz", Hex(orphan.Append(nil)).string()} {
+	for _, bad := range []string{"", "00", "zz", Hex(orphan.Append(nil)).text()} {
 		if a, _ := ask(t, s, "submitheader", bad); a.Error == nil {
 			t.Errorf("%q was taken", bad)
 		}

@@ -81,7 +81,7 @@ func TestDashboardAndAlertsUseExistingMetrics(t *testing.T) {
 	for _, f := range families {
 		there[f.GetName()] = true
 	}
-	exprs := append(dashboard(t), rules(t))
+	exprs := append(dashboard(t), string(read(t, "rules/cairn.yml")))
 	asked := 0
 	for _, expr := range exprs {
 		for _, name := range named.FindAllString(expr, -1) {
@@ -103,14 +103,10 @@ func TestDashboardAndAlertsUseExistingMetrics(t *testing.T) {
 
 func dashboard(t *testing.T) (exprs []string) {
 	t.Helper()
-	raw, err := os.ReadFile("grafana/cairn.json")
-	if err != nil {
-		t.Fatal(err)
-	}
 	var d struct {
 		Panels []struct{ Targets []struct{ Expr string } }
 	}
-	if err := json.Unmarshal(raw, &d); err != nil {
+	if err := json.Unmarshal(read(t, "grafana/cairn.json"), &d); err != nil {
 		t.Fatal(err)
 	}
 	for _, p := range d.Panels {
@@ -121,13 +117,13 @@ func dashboard(t *testing.T) (exprs []string) {
 	return exprs
 }
 
-func rules(t *testing.T) string {
+func read(t *testing.T, path string) []byte {
 	t.Helper()
-	raw, err := os.ReadFile("rules/cairn.yml")
+	raw, err := os.ReadFile(path)
 	if err != nil {
 		t.Fatal(err)
 	}
-	return string(raw)
+	return raw
 }
 
 // promtool returns the path of that program. `make test` does not start without it.
@@ -173,11 +169,7 @@ func (r recording) expectations() (tests []map[string]any) {
 
 func TestAlertRulesFitRecordedFaults(t *testing.T) {
 	var r recording
-	raw, err := os.ReadFile("rules/recorded.json")
-	if err == nil {
-		err = json.Unmarshal(raw, &r)
-	}
-	if err != nil || len(r.Phases) == 0 {
+	if err := json.Unmarshal(read(t, "rules/recorded.json"), &r); err != nil || len(r.Phases) == 0 {
 		t.Fatal("no phases: ", err)
 	}
 	dir, every := t.TempDir(), fmt.Sprint(r.Interval, "s")
@@ -186,7 +178,7 @@ func TestAlertRulesFitRecordedFaults(t *testing.T) {
 		"tests": []map[string]any{{"interval": every, "input_series": r.Series, "promql_expr_test": r.expectations()}},
 	})
 	test := filepath.Join(dir, "test.yml")
-	err = errors.Join(err, os.WriteFile(test, file, 0o600), os.WriteFile(filepath.Join(dir, "cairn.yml"), []byte(rules(t)), 0o600))
+	err = errors.Join(err, os.WriteFile(test, file, 0o600), os.WriteFile(filepath.Join(dir, "cairn.yml"), read(t, "rules/cairn.yml"), 0o600))
 	if err != nil {
 		t.Fatal(err)
 	}
