@@ -34,8 +34,7 @@ func newJob(p *chain.Params, b *chain.Block) (*job, error) {
 		return nil, fmt.Errorf("template: %w", err)
 	}
 	target, _ := b.Header.Bits.Target()
-	t := &job{block: b, branch: chain.MerkleBranch(b.Leaves(), 0), target: target.Bytes()}
-	slices.Reverse(t.target[:])
+	t := &job{block: b, branch: chain.MerkleBranch(b.Leaves(), 0), target: target.LittleEndian()}
 	t.hashes, _ = b.Header.Bits.Work().Big().Float64()
 	return t, nil
 }

@@ -10,6 +10,7 @@ import (
 	"go/format"
 	"log"
 	"math"
+	"math/big"
 	"os"
 	"strings"
 )
@@ -52,21 +53,12 @@ func main() {
 // square or cube root. A float64 holds about 50 of these bits, so the result is exact.
 func roots(n int, root func(float64) float64) (out []uint32) {
 	for p := 2; len(out) < n; p++ {
-		if prime(p) {
+		if big.NewInt(int64(p)).ProbablyPrime(0) { // exact below 2⁶⁴
 			_, frac := math.Modf(root(float64(p)))
 			out = append(out, uint32(frac*(1<<32)))
 		}
 	}
 	return out
-}
-
-func prime(p int) bool {
-	for d := 2; d*d <= p; d++ {
-		if p%d == 0 {
-			return false
-		}
-	}
-	return true
 }
 
 func (g *gen) line(format string, args ...any) { fmt.Fprintf(g, format+"\n", args...) }

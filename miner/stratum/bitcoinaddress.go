@@ -2,9 +2,10 @@ package stratum
 
 import (
 	"bytes"
-	"crypto/sha256"
 	"math/big"
 	"strings"
+
+	"cairn/chain"
 )
 
 // bitcoinAddress reports whether a login name is an address of Bitcoin or of one of its test networks. A miner with
@@ -38,7 +39,6 @@ func base58Address(name string) bool {
 		return false
 	}
 	raw := n.FillBytes(make([]byte, size))
-	first := sha256.Sum256(raw[:size-4])
-	sum := sha256.Sum256(first[:])
+	sum := chain.SumHash(raw[:size-4])
 	return bytes.Equal(sum[:4], raw[size-4:])
 }

@@ -14,21 +14,18 @@ const minAddress = 40
 // followed by a dot and a name for the machine. With any other name, the blocks pay the node's own address. A name
 // with a misplaced or mistyped address is rejected.
 func (s *Server) payoutAddress(name string) (pay chain.Address, why *protocolError) {
-	refuse := func(reason string) (chain.Address, *protocolError) {
-		return chain.Address{}, &protocolError{unauthorized.code, unauthorized.reason + ": " + reason}
-	}
 	if len(name) > maxName || strings.ContainsFunc(name, func(r rune) bool { return !unicode.IsPrint(r) || r == unicode.ReplacementChar }) {
-		return refuse("a name has at most 128 printable characters")
+		return pay, loginRefused("a name has at most 128 printable characters")
 	}
 	owner := s.addressOfLogin(strings.TrimSpace(name))
 	if pay, err := s.cfg.Params.ParseAddress(owner); err == nil {
 		return pay, nil
 	}
 	if fault := addressFault(s.cfg.Params, name, owner); fault != "" {
-		return refuse(fault)
+		return pay, loginRefused(fault)
 	}
 	if s.cfg.Pay == nil {
-		return refuse("this node has no address of its own: log in with the address to pay")
+		return pay, loginRefused("this node has no address of its own: log in with the address to pay")
 	}
 	return *s.cfg.Pay, nil
 }

@@ -78,6 +78,11 @@ func otherError(format string, args ...any) *protocolError {
 	return &protocolError{20, fmt.Sprintf(format, args...)}
 }
 
+// loginRefused returns the error unauthorized with a more specific reason.
+func loginRefused(reason string) *protocolError {
+	return &protocolError{unauthorized.code, unauthorized.reason + ": " + reason}
+}
+
 // MarshalJSON returns the JSON list [code, "reason", null].
 func (r *protocolError) MarshalJSON() ([]byte, error) {
 	return json.Marshal([]any{r.code, r.reason, nil})

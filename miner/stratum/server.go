@@ -1,12 +1,15 @@
 package stratum
 
 import (
+	"cmp"
 	"context"
 	"encoding/binary"
 	"errors"
 	"fmt"
 	"log/slog"
+	"maps"
 	"net"
+	"slices"
 	"strconv"
 	"sync"
 	"sync/atomic"
@@ -100,12 +103,9 @@ func local(listen string) (string, error) {
 
 func newServer(cfg Config, listener net.Listener) *Server {
 	s := &Server{
-		cfg: cfg, rules: newShareRules(cfg.Params), log: cfg.Log, listener: listener,
+		cfg: cfg, rules: newShareRules(cfg.Params), log: cmp.Or(cfg.Log, slog.New(slog.DiscardHandler)), listener: listener,
 		workers: workers{m: map[string]*workerRecord{}}, open: map[*session]struct{}{},
 		foundBlocks: make(chan foundBlock, maxFoundBlocks),
-	}
-	if s.log == nil {
-		s.log = slog.New(slog.DiscardHandler)
 	}
 	if s.cfg.MaxConns == 0 {
 		s.cfg.MaxConns = connlimit.Allowed(maxConns)
@@ -153,7 +153,7 @@ func (s *Server) Status() Status {
 
 // accept accepts connections until the listener is closed.
 func (s *Server) accept() {
-	listener := connlimit.New("Stratum", 0, s.log).Listener(s.listener) // no limit here, because admit limits the connections
+	listener := connlimit.New("Stratum", 0, s.log).Listener(s.listener) // no limit here, because startSessionIfRoom limits the connections
 	for {
 		conn, err := listener.Accept()
 		switch {
@@ -220,13 +220,11 @@ func (s *Server) fetchTemplatesLoop() {
 			}
 		}
 		why = fmt.Sprint(err)
-		again := time.NewTimer(wait)
 		select {
 		case <-over:
-		case <-again.C:
+		case <-time.After(wait):
 		case <-s.life.Done():
 		}
-		again.Stop()
 	}
 }
 
@@ -247,10 +245,7 @@ func (s *Server) fetchTemplate(number uint64, over <-chan struct{}) error {
 func (s *Server) broadcastWork(w *work) {
 	s.work.Store(w)
 	s.mu.Lock()
-	list := make([]*session, 0, len(s.open))
-	for c := range s.open {
-		list = append(list, c)
-	}
+	list := slices.Collect(maps.Keys(s.open))
 	s.mu.Unlock()
 	for _, c := range list {
 		c.sendWorkIfReady(w)

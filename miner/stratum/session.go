@@ -230,11 +230,11 @@ func (c *session) addLoginName(name string, pay chain.Address) *protocolError {
 	case c.names[name]:
 		return nil
 	case len(c.names) >= maxLogins:
-		return &protocolError{unauthorized.code, "Unauthorized worker: too many names on one connection"}
+		return loginRefused("too many names on one connection")
 	case len(c.names) > 0 && pay != c.pay:
-		return &protocolError{unauthorized.code, "Unauthorized worker: one connection pays one address: open another for this one"}
+		return loginRefused("one connection pays one address: open another for this one")
 	case !c.s.workers.login(name, pay, time.Now()):
-		return &protocolError{unauthorized.code, "Unauthorized worker: too many workers"}
+		return loginRefused("too many workers")
 	}
 	c.names[name], c.pay = true, pay
 	return nil

@@ -2,6 +2,7 @@ package main
 
 import (
 	"math"
+	"math/big"
 	"math/bits"
 )
 
@@ -16,21 +17,12 @@ var (
 // square or cube root. A float64 holds about 50 of these bits, so the result is exact.
 func roots(n int, root func(float64) float64) (out []uint32) {
 	for p := 2; len(out) < n; p++ {
-		if prime(p) {
+		if big.NewInt(int64(p)).ProbablyPrime(0) { // exact below 2⁶⁴
 			_, frac := math.Modf(root(float64(p)))
 			out = append(out, uint32(frac*(1<<32)))
 		}
 	}
 	return out
-}
-
-func prime(p int) bool {
-	for d := 2; d*d <= p; d++ {
-		if p%d == 0 {
-			return false
-		}
-	}
-	return true
 }
 
 func rotr(x uint32, n int) uint32 { return bits.RotateLeft32(x, -n) }
