@@ -4,7 +4,6 @@ import (
 	"context"
 	"encoding/binary"
 	"fmt"
-	"os"
 	"reflect"
 	"sync"
 	"testing"
@@ -24,12 +23,7 @@ const (
 
 func TestMain(m *testing.M) {
 	sha256d.Best() // measured here, because synctest's time does not advance during a measurement
-	code := m.Run()
-	if err := goleak.Find(); code == 0 && err != nil {
-		os.Stderr.WriteString(err.Error() + "\n")
-		code = 1
-	}
-	os.Exit(code)
+	goleak.VerifyTestMain(m)
 }
 
 var regtest = chain.Regtest()
@@ -76,6 +70,17 @@ func mustProve(t *testing.T, tmpl, b *chain.Block) {
 	if !reflect.DeepEqual(&back, tmpl) {
 		t.Errorf("found %+v from template %+v", b, tmpl)
 	}
+}
+
+// mustSolve returns the block that Solve finds for a template, after checking it.
+func mustSolve(t *testing.T, m *Miner, tmpl *chain.Block) *chain.Block {
+	t.Helper()
+	b, err := m.Solve(t.Context(), tmpl)
+	if err != nil {
+		t.Fatal(err)
+	}
+	mustProve(t, tmpl, b)
+	return b
 }
 
 // fakeNode simulates the rest of a node: it returns templates on its tip and accepts blocks.
@@ -147,9 +152,13 @@ func (w *fakeNode) times() int {
 }
 
 // miner returns a miner for this node. It is closed at the end of the test.
-func (w *fakeNode) miner(t testing.TB, threads int, cap float64) *Miner {
+func (w *fakeNode) miner(t testing.TB, threads int, cap float64, change ...func(*Config)) *Miner {
 	t.Helper()
-	m, err := New(Config{Params: regtest, Source: w, Found: w.take, Threads: threads, HashRate: cap})
+	cfg := Config{Params: regtest, Source: w, Found: w.take, Threads: threads, HashRate: cap}
+	for _, f := range change {
+		f(&cfg)
+	}
+	m, err := New(cfg)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -83,18 +83,25 @@ func TestRenewSwitchesEveryThreadToNewTip(t *testing.T) {
 	})
 }
 
+// solvedDuringRenewal returns a miner whose threads have all solved the first template, while the second one is
+// still being fetched. The fetch continues when w.gate receives a value.
+func solvedDuringRenewal(t *testing.T, threads int) (*fakeNode, *Miner) {
+	w := newFakeNode(easy)
+	w.gate = make(chan struct{})
+	m := w.miner(t, threads, 1e6)
+	m.Start()
+	synctest.Wait()
+	m.Renew() // the first template is still being fetched, so a second fetch will follow
+	synctest.Wait()
+	w.gate <- struct{}{} // the first is on genesis
+	synctest.Wait()
+	return w, m
+}
+
 // Blocks that the threads find on the old tip are dropped while the new template is being fetched.
 func TestBlocksOnOldTipAreDropped(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		w := newFakeNode(easy)
-		w.gate = make(chan struct{})
-		m := w.miner(t, 3, 1e6)
-		m.Start()
-		synctest.Wait()
-		m.Renew() // the first template is still being fetched, so a second fetch will follow
-		synctest.Wait()
-		w.gate <- struct{}{} // the first is on genesis
-		synctest.Wait()      // and every thread has solved it
+		w, m := solvedDuringRenewal(t, 3)
 		if n := len(w.blocks()); n != 0 {
 			t.Fatalf("Found received %d blocks while a renewal was pending", n)
 		}
@@ -129,15 +136,7 @@ func TestTemplateRenewalTakesPriorityOverFoundBlock(t *testing.T) {
 // If only the fees grew, a block found on the old template is still valid.
 func TestBlockOnOldTemplateIsKeptIfOnlyFeesGrew(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		w := newFakeNode(easy)
-		w.gate = make(chan struct{})
-		m := w.miner(t, 1, 1e6)
-		m.Start()
-		synctest.Wait()
-		m.Renew()
-		synctest.Wait()
-		w.gate <- struct{}{}
-		synctest.Wait()
+		w, m := solvedDuringRenewal(t, 1)
 		w.set(func() { w.bits = never }) // no block can be found on the second template
 		w.gate <- struct{}{}
 		synctest.Wait()
@@ -199,13 +198,7 @@ func TestTemplateFetchErrorIsReportedAndRetried(t *testing.T) {
 		w := newFakeNode(easy)
 		w.trouble = errors.New("your clock is 40 s behind")
 		var log strings.Builder
-		m, err := New(Config{
-			Params: regtest, Source: w, Found: w.take,
-			Log: slog.New(slog.NewTextHandler(&log, nil)),
-		})
-		if err != nil {
-			t.Fatal(err)
-		}
+		m := w.miner(t, 0, 0, func(c *Config) { c.Log = slog.New(slog.NewTextHandler(&log, nil)) })
 		m.Start()
 		time.Sleep(10*time.Second + time.Millisecond)
 		if st := m.Status(); st.Waiting != "your clock is 40 s behind, asked 11 times" || !st.On || st.Hashes != 0 {
@@ -327,16 +320,13 @@ func TestThreadCountCanBeChangedWhileMining(t *testing.T) {
 func TestCloseWaitsForFoundCallback(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		release, cancelled, closed := make(chan struct{}), false, make(chan struct{})
-		w := newFakeNode(easy)
-		m, err := New(Config{Params: regtest, Source: w, Found: func(ctx context.Context, _ *chain.Block) error {
+		found := func(ctx context.Context, _ *chain.Block) error {
 			<-ctx.Done()
 			cancelled = true
 			<-release
 			return ctx.Err()
-		}})
-		if err != nil {
-			t.Fatal(err)
 		}
+		m := newFakeNode(easy).miner(t, 0, 0, func(c *Config) { c.Found = found })
 		m.Start()
 		synctest.Wait()
 		m.Stop() // does not interrupt a running call of Found
@@ -391,12 +381,7 @@ func TestMinerMethodsAreSafeForConcurrentUse(t *testing.T) {
 	g.Go(func() {
 		for range turns / 10 {
 			m.Stop()
-			tmpl := template(parentID("side"), easy, "")
-			if b, err := m.Solve(t.Context(), tmpl); err != nil {
-				t.Error(err)
-			} else {
-				mustProve(t, tmpl, b)
-			}
+			mustSolve(t, m, template(parentID("side"), easy, ""))
 		}
 	})
 	g.Wait()

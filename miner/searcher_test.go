@@ -119,11 +119,7 @@ func TestSearchContinuesWithNextExtraNonce(t *testing.T) {
 	tmpl := template(parentID("a"), some, "tag")
 	var furthest uint64
 	for range 5 { // the chance that all five blocks are in the first nonce spaces is below 1e-12
-		b, err := m.Solve(t.Context(), tmpl)
-		if err != nil {
-			t.Fatal(err)
-		}
-		mustProve(t, tmpl, b)
+		b := mustSolve(t, m, tmpl)
 		furthest = max(furthest, extra(b)-begin)
 	}
 	if furthest < 4*5 {

@@ -16,13 +16,7 @@ func TestSolveWorksWithoutStartAndIgnoresHashRateCap(t *testing.T) {
 	m := newFakeNode(never).miner(t, 3, 0.001)
 	tip := parentID("genesis")
 	for range 50 {
-		tmpl := template(tip, easy, "demand")
-		b, err := m.Solve(t.Context(), tmpl)
-		if err != nil {
-			t.Fatal(err)
-		}
-		mustProve(t, tmpl, b)
-		tip = b.ID()
+		tip = mustSolve(t, m, template(tip, easy, "demand")).ID()
 	}
 	if st := m.Status(); st.On || st.Blocks != 0 || st.Hashes == 0 {
 		t.Errorf("status %+v", st)
@@ -79,9 +73,7 @@ func TestSolveDoesNotCountTowardsHashRate(t *testing.T) {
 		m := newFakeNode(never).miner(t, 1, 1000)
 		m.Start()
 		time.Sleep(5 * time.Second)
-		if _, err := m.Solve(t.Context(), template(parentID("a"), some, "")); err != nil {
-			t.Fatal(err)
-		}
+		mustSolve(t, m, template(parentID("a"), some, ""))
 		if st := m.Status(); st.HashRate > 1020 {
 			t.Errorf("a search capped at 1000 hashes per second reports a rate of %v, after %v hashes in total", st.HashRate, st.Hashes)
 		}

@@ -12,12 +12,7 @@ import (
 
 // The search threads have a name, and only they have a reduced priority.
 func TestSearchThreadsHaveLowPriority(t *testing.T) {
-	w := newFakeNode(never)
-	m, err := New(Config{Params: regtest, Source: w, Found: w.take, Threads: 2, Nice: 7})
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer m.Close()
+	m := newFakeNode(never).miner(t, 2, 0, func(c *Config) { c.Nice = 7 })
 	m.Start()
 	for deadline := time.Now().Add(30 * time.Second); ; time.Sleep(time.Millisecond) {
 		found := map[string]int{}

@@ -68,23 +68,9 @@ func TestMultiHeaderSearchMatchesNaiveSearch(t *testing.T) {
 }
 
 func TestMultiHeaderSearchFindsEveryNonceAtMaximumTarget(t *testing.T) {
-	var target Target
-	for i := range target {
-		target[i] = 0xff
-	}
 	eachKernel(t, func(t *testing.T, k Kernel) {
-		f := mustFamily(t, relatives(chance(t), 16), &target)
-		for _, r := range []struct {
-			first uint32
-			n     uint64
-			want  []uint32
-		}{
-			{7, 0, nil},
-			{0, 1, []uint32{0}},
-			{math.MaxUint32, 1, []uint32{math.MaxUint32}},
-			{math.MaxUint32 - 1, 4, []uint32{math.MaxUint32 - 1, math.MaxUint32, 0, 1}},
-			{1<<31 - 1, 2, []uint32{1<<31 - 1, 1 << 31}},
-		} {
+		f := mustFamily(t, relatives(chance(t), 16), &maxTarget)
+		for _, r := range edgeRanges {
 			var want []Hit
 			for i := range 16 {
 				for _, nonce := range r.want {

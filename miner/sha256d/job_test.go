@@ -1,6 +1,7 @@
 package sha256d
 
 import (
+	"bytes"
 	"encoding/binary"
 	"encoding/hex"
 	"math"
@@ -117,29 +118,36 @@ func TestSearchComparesAll256BitsWithTarget(t *testing.T) {
 	})
 }
 
-func TestSearchFindsEveryNonceAtMaximumTarget(t *testing.T) {
-	var target Target
-	for i := range target {
-		target[i] = 0xff
-	}
-	ranges := []struct {
-		first uint32
-		n     uint64
-		want  []uint32
-	}{
-		{7, 0, nil},
-		{0, 1, []uint32{0}},
-		{math.MaxUint32, 1, []uint32{math.MaxUint32}},
-		{math.MaxUint32 - 1, 4, []uint32{math.MaxUint32 - 1, math.MaxUint32, 0, 1}},
-		{1<<31 - 1, 2, []uint32{1<<31 - 1, 1 << 31}},
-	}
-	eachKernel(t, func(t *testing.T, k Kernel) {
-		job := NewJob(new(Header), &target)
-		for _, r := range ranges {
-			if got := job.searchAndVerify(k, r.first, r.n, nil); !slices.Equal(got, r.want) {
-				t.Errorf("%d from %d: found %d, want %d", r.n, r.first, got, r.want)
-			}
+// nonceRange is a range to search, with the nonces that must be found in it.
+type nonceRange struct {
+	first uint32
+	n     uint64
+	want  []uint32
+}
+
+var maxTarget = Target(bytes.Repeat([]byte{0xff}, len(Target{})))
+
+// edgeRanges lie at the edges of the nonce space. Their hits are those for maxTarget.
+var edgeRanges = []nonceRange{
+	{7, 0, nil},
+	{0, 1, []uint32{0}},
+	{math.MaxUint32, 1, []uint32{math.MaxUint32}},
+	{math.MaxUint32 - 1, 4, []uint32{math.MaxUint32 - 1, math.MaxUint32, 0, 1}},
+	{1<<31 - 1, 2, []uint32{1<<31 - 1, 1 << 31}},
+}
+
+func checkRanges(t *testing.T, k Kernel, job *Job, ranges []nonceRange) {
+	t.Helper()
+	for _, r := range ranges {
+		if got := job.searchAndVerify(k, r.first, r.n, nil); !slices.Equal(got, r.want) {
+			t.Errorf("%d from %d: found %d, want %d", r.n, r.first, got, r.want)
 		}
+	}
+}
+
+func TestSearchFindsEveryNonceAtMaximumTarget(t *testing.T) {
+	eachKernel(t, func(t *testing.T, k Kernel) {
+		checkRanges(t, k, NewJob(new(Header), &maxTarget), edgeRanges)
 	})
 }
 
@@ -165,23 +173,14 @@ func TestSearchFindsNoncesOfFirstBitcoinBlocks(t *testing.T) {
 			nonce  uint32
 		}{{genesis, genesisNonce}, {second, secondNonce}} {
 			job := NewJob(header(t, block.header), &target)
-			windows := []struct {
-				first uint32
-				n     uint64
-				want  []uint32
-			}{
+			checkRanges(t, k, job, []nonceRange{
 				{block.nonce - 1000, 1000, nil}, // ends just before it
 				{block.nonce - 1000, 1001, []uint32{block.nonce}},
 				{block.nonce, 1, []uint32{block.nonce}},
 				{block.nonce, 1000, []uint32{block.nonce}},
 				{block.nonce + 1, 1000, nil},
 				{block.nonce - 50_000, 100_000, []uint32{block.nonce}},
-			}
-			for _, w := range windows {
-				if got := job.searchAndVerify(k, w.first, w.n, nil); !slices.Equal(got, w.want) {
-					t.Errorf("nonce %d, %d from %d: found %d, want %d", block.nonce, w.n, w.first, got, w.want)
-				}
-			}
+			})
 		}
 	})
 }

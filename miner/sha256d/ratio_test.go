@@ -2,7 +2,9 @@ package sha256d
 
 import (
 	"bytes"
+	"cmp"
 	"fmt"
+	"maps"
 	"math/big"
 	"runtime"
 	"slices"
@@ -46,10 +48,10 @@ func BenchmarkRatios(b *testing.B) {
 	b.ReportMetric(0, "ns/op")
 }
 
-// logMedians logs the medians.
 func logMedians(b *testing.B, ratios, rates map[string][]float64) {
 	var table strings.Builder
-	for _, name := range sortedKeys(rates) {
+	byRate := func(x, y string) int { return cmp.Compare(middle(rates[x]), middle(rates[y])) }
+	for _, name := range slices.SortedFunc(maps.Keys(rates), byRate) {
 		fmt.Fprintf(&table, "\n%-16s %8.2f MH/s", name, middle(rates[name])/1e6)
 		if r := ratios[name]; r != nil {
 			fmt.Fprintf(&table, "  the fastest is %.2f times as fast", middle(r))
@@ -59,19 +61,6 @@ func logMedians(b *testing.B, ratios, rates map[string][]float64) {
 	b.ReportMetric(middle(ratios["btcd"]), "times-btcd")
 	b.ReportMetric(middle(ratios["stdlib twice"]), "times-stdlib-twice")
 	b.ReportMetric(middle(ratios["all cores to one"]), "times-one-core")
-}
-
-func sortedKeys(rates map[string][]float64) (names []string) {
-	for name := range rates {
-		names = append(names, name)
-	}
-	slices.SortFunc(names, func(x, y string) int {
-		if middle(rates[x]) < middle(rates[y]) {
-			return -1
-		}
-		return 1
-	})
-	return names
 }
 
 func middle(list []float64) float64 { return slices.Sorted(slices.Values(list))[len(list)/2] }

@@ -1,7 +1,6 @@
 package sha256d
 
 import (
-	"cmp"
 	"math/rand/v2"
 	"slices"
 	"testing"
@@ -135,10 +134,7 @@ func TestTunerFindsSameHitsAsFamily(t *testing.T) {
 		for _, n := range []uint64{0, 127, 128, 129, 1024, 1500, 1501} {
 			const first = 1<<32 - 200
 			tuner.hashes = trialEvery
-			got, want := tuner.Search(f, first, n, nil), f.Search(first, n, nil)
-			for _, hits := range [][]Hit{got, want} {
-				slices.SortFunc(hits, func(a, b Hit) int { return cmp.Or(cmp.Compare(a.Header, b.Header), cmp.Compare(a.Nonce, b.Nonce)) })
-			}
+			got, want := sorted(tuner.Search(f, first, n, nil), first), sorted(f.Search(first, n, nil), first)
 			if !slices.Equal(got, want) {
 				t.Errorf("%d headers, %d nonces: %d hits, want %d", wide, n, len(got), len(want))
 			}

@@ -1,6 +1,7 @@
 package stratum
 
 import (
+	"bytes"
 	"encoding/json"
 	"testing"
 )
@@ -31,10 +32,8 @@ func FuzzDecode(f *testing.F) {
 		if json.Unmarshal(out, &back) != nil || out[len(out)-1] != '\n' || len(out) > 6*maxID+100 {
 			t.Fatalf("%q is answered with %q", line, out)
 		}
-		for _, b := range out[:len(out)-1] {
-			if b == '\n' {
-				t.Fatalf("%q is answered with two lines: %q", line, out)
-			}
+		if bytes.Count(out, []byte("\n")) > 1 {
+			t.Fatalf("%q is answered with two lines: %q", line, out)
 		}
 	})
 }

@@ -3,6 +3,7 @@ package stratum
 import (
 	"bufio"
 	"context"
+	"encoding/binary"
 	"encoding/hex"
 	"encoding/json"
 	"errors"
@@ -111,6 +112,10 @@ func open(t testing.TB, w *fakeNode, change ...func(*Server)) *Server {
 	if err != nil {
 		t.Fatal(err)
 	}
+	return openOn(t, w, listener, change...)
+}
+
+func openOn(t testing.TB, w *fakeNode, listener net.Listener, change ...func(*Server)) *Server {
 	s := newServer(Config{Params: w.ledger.Params, Chain: w, Pay: &node}, listener)
 	s.rules = shareRules{every: 5}
 	for _, f := range change {
@@ -127,10 +132,11 @@ func open(t testing.TB, w *fakeNode, change ...func(*Server)) *Server {
 
 // client is a miner's connection to the server.
 type client struct {
-	t     testing.TB
-	conn  net.Conn
-	lines *bufio.Scanner
-	aside []serverMessage // received lines that want has skipped
+	t      testing.TB
+	conn   net.Conn
+	lines  *bufio.Scanner
+	extra1 []byte          // extranonce1, set by login
+	aside  []serverMessage // received lines that want has skipped
 }
 
 func dial(t testing.TB, s *Server) *client {
@@ -210,8 +216,8 @@ func (c *client) ask(format string, args ...any) (string, string) {
 	return string(h.Result), string(h.Error)
 }
 
-// login subscribes and logs in. It returns extranonce1.
-func (c *client) login(name string) []byte {
+// login subscribes and logs in. It returns c.
+func (c *client) login(name string) *client {
 	c.t.Helper()
 	c.send(`{"id": 1, "method": "mining.subscribe", "params": ["test/1"]}`)
 	h := c.next()
@@ -222,7 +228,16 @@ func (c *client) login(name string) []byte {
 	if _, why := c.ask(`{"id": 2, "method": "mining.authorize", "params": ["%s", "x"]}`, name); why != "null" {
 		c.t.Fatalf("login of %s: %s", name, why)
 	}
-	return unhex(c.t, result[1])
+	c.extra1 = unhex(c.t, result[1])
+	return c
+}
+
+// firstJob starts a server, and returns it with a logged-in miner and the parameters of its first job.
+func firstJob(t testing.TB, w *fakeNode) (*Server, *client, []any) {
+	t.Helper()
+	s := open(t, w)
+	c := dial(t, s).login("rig")
+	return s, c, c.want("mining.notify").Params
 }
 
 func unhex(t testing.TB, v any) []byte {
@@ -234,17 +249,27 @@ func unhex(t testing.TB, v any) []byte {
 	return b
 }
 
-// dig returns a nonce whose hash meets the target 0xFFFF·2²⁰⁸ divided by difficulty, or
-// misses it if good is false. Like a miner, it uses only the content of mining.notify.
-func dig(t testing.TB, params []any, extra1, extra2 []byte, difficulty float64, good bool) string {
-	t.Helper()
-	header := assemble(t, params, extra1, extra2)
+// dig returns a nonce whose hash meets the easiest share target, or misses it if good is
+// false. Like a miner, it uses only the content of mining.notify.
+func (c *client) dig(params []any, extra2 string, good bool) string {
+	c.t.Helper()
+	header := assemble(c.t, params, c.extra1, unhex(c.t, extra2))
 	for nonce := uint32(0); ; nonce++ {
-		header[76], header[77], header[78], header[79] = byte(nonce), byte(nonce>>8), byte(nonce>>16), byte(nonce>>24)
-		if meets(sha256d(header), difficulty) == good {
+		binary.LittleEndian.PutUint32(header[76:], nonce)
+		if meets(sha256d(header), easiest.Difficulty()) == good {
 			return fmt.Sprintf("%08x", nonce)
 		}
 	}
+}
+
+// mustShare finds a share for a job, and fails the test unless the server accepts it. It returns the nonce.
+func (c *client) mustShare(name string, params []any, extra2 string) string {
+	c.t.Helper()
+	nonce := c.dig(params, extra2, true)
+	if ok, why := c.submit(name, params, extra2, nonce); ok != "true" || why != "null" {
+		c.t.Fatalf("a good share is answered with %s, %s", ok, why)
+	}
+	return nonce
 }
 
 // submit sends a share and returns the response.

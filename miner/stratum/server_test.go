@@ -2,7 +2,6 @@ package stratum
 
 import (
 	"encoding/binary"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"net"
@@ -10,23 +9,12 @@ import (
 	"strings"
 	"sync"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"cairn/chain"
 	"cairn/chain/chaintest"
 )
-
-func jsonParams(t testing.TB, v any) (params []any) {
-	t.Helper()
-	raw, err := json.Marshal(v)
-	if err == nil {
-		err = json.Unmarshal(raw, &params)
-	}
-	if err != nil {
-		t.Fatal(err)
-	}
-	return params
-}
 
 // A miner logs in with an address, finds a block that contains a payment, and continues
 // on top of that block.
@@ -37,8 +25,7 @@ func TestLoggedInMinerFindsBlockAndBuildsOnIt(t *testing.T) {
 	s := open(t, w)
 	me := chaintest.Address(4)
 	name := p.FormatAddress(me) + ".rig1"
-	c := dial(t, s)
-	extra1 := c.login(name)
+	c := dial(t, s).login(name)
 	if got := c.next(); got.Method != "mining.set_difficulty" {
 		t.Fatalf("before the first job comes %s", got.line)
 	} else if got.Params[0] != easiest.Difficulty() {
@@ -49,10 +36,7 @@ func TestLoggedInMinerFindsBlockAndBuildsOnIt(t *testing.T) {
 		if n.Params[8] != true {
 			t.Errorf("job %d of a new tip is not clean", i)
 		}
-		nonce := dig(t, n.Params, extra1, []byte{0, 0, 0, byte(i)}, easiest.Difficulty(), true)
-		if ok, why := c.submit(name, n.Params, fmt.Sprintf("%08x", i), nonce); ok != "true" || why != "null" {
-			t.Fatalf("share %d is answered with %s, %s", i, ok, why)
-		}
+		c.mustShare(name, n.Params, fmt.Sprintf("%08x", i))
 	}
 	c.want("mining.notify") // for the tip that the third block made
 	blocks := w.found()
@@ -78,8 +62,7 @@ func TestLoggedInMinerFindsBlockAndBuildsOnIt(t *testing.T) {
 func TestNoBlockIsLostWhenChainDifficultyIsVeryLow(t *testing.T) {
 	w := minedSlowly()
 	s := open(t, w, func(s *Server) { s.rules = newShareRules(w.ledger.Params) })
-	c := dial(t, s)
-	extra1 := c.login("rig")
+	c := dial(t, s).login("rig")
 	var difficulty float64
 	const blocks = 5
 	for i := range blocks {
@@ -91,7 +74,7 @@ func TestNoBlockIsLostWhenChainDifficultyIsVeryLow(t *testing.T) {
 		}
 		bits, _ := readWord(n[6].(string))
 		target, _ := chain.Bits(bits).Target()
-		header := assemble(t, n, extra1, make([]byte, 4))
+		header := assemble(t, n, c.extra1, make([]byte, 4))
 		nonce := uint32(0)
 		for !target.Met(chain.Hash(sha256d(header))) {
 			nonce++
@@ -107,29 +90,24 @@ func TestNoBlockIsLostWhenChainDifficultyIsVeryLow(t *testing.T) {
 	workersOf(s, func(list []Worker) bool { return list[0].Blocks == blocks })
 }
 
-// Each rejection has the code and text that miners recognise.
-func TestRejectionsUseStandardStratumErrorCodes(t *testing.T) {
-	w := newFakeNode()
-	s := open(t, w)
-	early := dial(t, s)
+// Each rejection has the code and text that miners recognise. Time is virtual, because the
+// duplicate must arrive within the grace period.
+func TestRejectionsUseStandardStratumErrorCodes(t *testing.T) { synctest.Test(t, checkRejections) }
+
+func checkRejections(t *testing.T) {
+	w, p := newFakeNode(), newPipes(t)
+	s := openOn(t, w, p)
+	early := talk(t, p.dial())
 	const submit = `{"id":9,"method":"mining.submit","params":["rig","1","00000000","00000000","00000000"]}`
 	if _, why := early.ask(submit); why != `[25,"Not subscribed",null]` {
 		t.Errorf("before subscribing: %s", why)
 	}
-	c := dial(t, s)
-	extra1 := c.login("rig")
+	c := talk(t, p.dial()).login("rig")
 	n := c.want("mining.notify").Params
-	good := dig(t, n, extra1, []byte{0, 0, 0, 0}, easiest.Difficulty(), true)
-	bad := dig(t, n, extra1, []byte{0, 0, 0, 0}, easiest.Difficulty(), false)
+	good, bad := c.dig(n, "00000000", true), c.dig(n, "00000000", false)
 	share := func(name, job, extra2, time, nonce string, more ...string) string {
-		line, err := json.Marshal(map[string]any{
-			"id": 4, "method": "mining.submit",
-			"params": append([]string{name, job, extra2, time, nonce}, more...),
-		})
-		if err != nil {
-			t.Fatal(err)
-		}
-		_, why := c.ask("%s", line)
+		params := append([]string{name, job, extra2, time, nonce}, more...)
+		_, why := c.ask(`{"id":4,"method":"mining.submit","params":["%s"]}`, strings.Join(params, `","`))
 		return why
 	}
 	job, now := n[0].(string), n[7].(string)
@@ -179,16 +157,10 @@ func TestRejectionsUseStandardStratumErrorCodes(t *testing.T) {
 // A duplicate share is distinguished from a stale one while its job is still valid.
 func TestDuplicateShareIsDistinguishedFromStaleShare(t *testing.T) {
 	w := newFakeNode()
-	s := open(t, w)
-	c := dial(t, s)
-	extra1 := c.login("rig")
-	n := c.want("mining.notify").Params
+	s, c, n := firstJob(t, w)
 	j := mainJob(t, s, n[0].(string))
 	j.work.target, _ = chain.Bits(0x03000001).Target() // so that no share is a block
-	nonce := dig(t, n, extra1, []byte{0, 0, 0, 0}, easiest.Difficulty(), true)
-	if ok, why := c.submit("rig", n, "00000000", nonce); ok != "true" {
-		t.Fatal(why)
-	}
+	nonce := c.mustShare("rig", n, "00000000")
 	if _, why := c.submit("rig", n, "00000000", nonce); why != `[22,"Duplicate share",null]` {
 		t.Errorf("a share sent twice: %s", why)
 	}
@@ -226,16 +198,11 @@ func mainJob(t testing.TB, s *Server, id string) *job {
 // one, but the block that it makes is not submitted.
 func TestShareForOldTipIsAcceptedUntilMinerIsNotified(t *testing.T) {
 	w := newFakeNode()
-	s := open(t, w)
-	c := dial(t, s)
-	extra1 := c.login("rig")
-	n := c.want("mining.notify").Params
+	s, c, n := firstJob(t, w)
 	over := make(chan struct{})
 	mainJob(t, s, n[0].(string)).work.over = over
 	close(over)
-	if ok, why := c.submit("rig", n, "00000000", dig(t, n, extra1, make([]byte, 4), easiest.Difficulty(), true)); ok != "true" {
-		t.Errorf("refused with %s", why)
-	}
+	c.mustShare("rig", n, "00000000")
 	got := workersOf(s, func(list []Worker) bool { return list[0].Lost == 1 })
 	if len(w.found()) != 0 || got[0].Blocks != 0 || got[0].Accepted != 1 {
 		t.Errorf("a sibling was handed over: %+v", got)
@@ -246,9 +213,7 @@ func TestShareForOldTipIsAcceptedUntilMinerIsNotified(t *testing.T) {
 // their own session.
 func TestJobsStayValidInOwnSessionUntilDisplaced(t *testing.T) {
 	s := open(t, newFakeNode())
-	c, other := dial(t, s), dial(t, s)
-	c.login("rig")
-	other.login("rig")
+	c, other := dial(t, s).login("rig"), dial(t, s).login("rig")
 	jobs := []string{c.want("mining.notify").Params[0].(string)}
 	theirs := other.want("mining.notify").Params[0].(string)
 	for i := range maxJobs {
@@ -296,10 +261,10 @@ func TestVersionRollingIsAllowedWithinNegotiatedMask(t *testing.T) {
 	if _, why := c.ask(`{"id":1,"method":"mining.configure","params":[7]}`); why != `[20,"Invalid parameters",null]` {
 		t.Errorf("nonsense: %s", why)
 	}
-	extra1 := c.login("rig")
+	c.login("rig")
 	n := c.want("mining.notify").Params
 	n[5] = "00002001"
-	nonce := dig(t, n, extra1, make([]byte, 4), easiest.Difficulty(), true)
+	nonce := c.dig(n, "00000000", true)
 	if ok, why := c.ask(`{"id":4,"method":"mining.submit","params":["rig","%s","00000000","%s","%s","00002000"]}`,
 		n[0], n[7], nonce); ok != "true" {
 		t.Fatalf("a rolled share: %s", why)
@@ -418,8 +383,7 @@ func TestNumberOfRememberedWorkersIsBounded(t *testing.T) {
 func TestDifficultyRisesWithShareRate(t *testing.T) {
 	w := newFakeNode()
 	s := open(t, w, func(s *Server) { s.rules = shareRules{every: 5, onDemand: true} })
-	c := dial(t, s)
-	c.login("rig")
+	c := dial(t, s).login("rig")
 	if got := c.want("mining.set_difficulty").Params[0]; got != (first-1).Difficulty() && got != first.Difficulty() {
 		t.Errorf("starts at %v", got)
 	}
@@ -453,8 +417,7 @@ func TestEarlyLoginGetsJobOnceFirstTemplateArrives(t *testing.T) {
 	w := newFakeNode()
 	w.broken = errors.New("the clock is wrong")
 	s := open(t, w)
-	c := dial(t, s)
-	c.login("rig")
+	c := dial(t, s).login("rig")
 	w.mu.Lock()
 	w.broken = nil
 	w.move()
@@ -468,16 +431,11 @@ func TestEarlyLoginGetsJobOnceFirstTemplateArrives(t *testing.T) {
 // A block that the node rejects counts as lost, and its share as accepted.
 func TestBlockRejectedByNodeIsCountedAsLost(t *testing.T) {
 	w := newFakeNode()
-	s := open(t, w)
-	c := dial(t, s)
-	extra1 := c.login("rig")
-	n := c.want("mining.notify").Params
+	s, c, n := firstJob(t, w)
 	w.mu.Lock()
 	w.ledger.Add(chaintest.Plan{Name: "silent"}) // a tip without a notification
 	w.mu.Unlock()
-	if ok, _ := c.submit("rig", n, "00000000", dig(t, n, extra1, make([]byte, 4), easiest.Difficulty(), true)); ok != "true" {
-		t.Error("a share that was good when it was sent is refused")
-	}
+	c.mustShare("rig", n, "00000000")
 	got := workersOf(s, func(list []Worker) bool { return list[0].Lost == 1 })
 	if got[0].Blocks != 0 || got[0].Accepted != 1 {
 		t.Errorf("counted: %+v", got)
@@ -547,11 +505,11 @@ func TestServerSurvivesMisbehavingClients(t *testing.T) {
 		c := dial(t, s)
 		crew.Go(func() {
 			name := fmt.Sprint("good", i)
-			extra1 := c.login(name)
+			c.login(name)
 			for k := 0; len(w.found()) < goal; k++ {
 				n := c.want("mining.notify").Params
-				extra2 := []byte{0, 0, byte(k >> 8), byte(k)}
-				_, _ = c.submit(name, n, fmt.Sprintf("%x", extra2), dig(t, n, extra1, extra2, easiest.Difficulty(), true))
+				extra2 := fmt.Sprintf("%08x", k)
+				_, _ = c.submit(name, n, extra2, c.dig(n, extra2, true))
 			}
 			_ = c.conn.Close()
 		})
@@ -569,12 +527,10 @@ func TestServerSurvivesMisbehavingClients(t *testing.T) {
 // a new one.
 func TestConnectionsBeyondLimitAreClosed(t *testing.T) {
 	s := open(t, newFakeNode(), func(s *Server) { s.cfg.MaxConns = 1 })
-	c := dial(t, s)
-	c.login("rig")
+	c := dial(t, s).login("rig")
 	full := dial(t, s)
 	full.hungUp()
 	_ = c.conn.Close()
 	workersOf(s, func(list []Worker) bool { return list[0].Connections == 0 })
-	again := dial(t, s)
-	again.login("rig")
+	dial(t, s).login("rig")
 }

@@ -1,10 +1,12 @@
 package stratum
 
 import (
+	"bufio"
 	"bytes"
 	"encoding/json"
 	"flag"
 	"fmt"
+	"io"
 	"net"
 	"os"
 	"strings"
@@ -21,12 +23,15 @@ var update = flag.Bool("update", false, "write the golden transcript anew")
 
 // pipes is a listener for synctest bubbles, where real sockets cannot be used.
 type pipes struct {
+	t     testing.TB
 	conns chan net.Conn
 	over  chan struct{}
 	once  sync.Once
 }
 
-func newPipes() *pipes { return &pipes{conns: make(chan net.Conn), over: make(chan struct{})} }
+func newPipes(t testing.TB) *pipes {
+	return &pipes{t: t, conns: make(chan net.Conn), over: make(chan struct{})}
+}
 
 func (p *pipes) Accept() (net.Conn, error) {
 	select {
@@ -44,9 +49,10 @@ func (p *pipes) Close() error {
 
 func (p *pipes) Addr() net.Addr { return &net.TCPAddr{} }
 
-// dial returns the client's end of a new connection.
+// dial returns the client's end of a new connection, which is closed at the end of the test.
 func (p *pipes) dial() net.Conn {
 	ours, theirs := net.Pipe()
+	p.t.Cleanup(func() { _ = ours.Close() })
 	p.conns <- theirs
 	return ours
 }
@@ -55,14 +61,10 @@ func (p *pipes) dial() net.Conn {
 func withVirtualServer(t *testing.T, prepare func(*fakeNode), f func(t *testing.T, w *fakeNode, s *Server, p *pipes)) {
 	t.Helper()
 	synctest.Test(t, func(t *testing.T) {
-		w, p := newFakeNode(), newPipes()
+		w, p := newFakeNode(), newPipes(t)
 		prepare(w)
-		s := newServer(Config{Params: w.ledger.Params, Chain: w, Pay: &node}, p)
-		s.startLoops()
+		s := openOn(t, w, p, func(s *Server) { s.rules = newShareRules(w.ledger.Params) })
 		f(t, w, s, p)
-		if err := s.Close(); err != nil {
-			t.Error(err)
-		}
 	})
 }
 
@@ -74,27 +76,26 @@ func busy(w *fakeNode) {
 	w.txs = []*chain.Tx{chaintest.Pay(w.ledger.Params, chaintest.Funds(w.ledger.Params, 0), chaintest.Key(0), 5000)}
 }
 
+// transcript is a buffer that several goroutines may write to.
+type transcript struct {
+	mu   sync.Mutex
+	text []byte
+}
+
+func (s *transcript) Write(b []byte) (int, error) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.text = append(s.text, b...)
+	return len(b), nil
+}
+
 // A complete session, compared byte by byte.
 func TestFullSessionMatchesExpectedTranscript(t *testing.T) {
 	withVirtualServer(t, busy, func(t *testing.T, w *fakeNode, _ *Server, p *pipes) {
-		var mu sync.Mutex
-		var script []byte
-		note := func(text string) {
-			mu.Lock()
-			defer mu.Unlock()
-			script = append(script, text...)
-		}
+		var script transcript
 		c := p.dial()
-		heard := make(chan struct{})
-		go func() {
-			defer close(heard)
-			for b := make([]byte, 1); ; {
-				if _, err := c.Read(b); err != nil {
-					return
-				}
-				note(string(b))
-			}
-		}()
+		var reader sync.WaitGroup
+		reader.Go(func() { _, _ = io.Copy(&script, c) })
 		for _, line := range []string{
 			`{"id":1,"method":"mining.configure","params":[["version-rolling"],{"version-rolling.mask":"1fffe000",` +
 				`"version-rolling.min-bit-count":2}]}`,
@@ -106,19 +107,19 @@ func TestFullSessionMatchesExpectedTranscript(t *testing.T) {
 			`{"method": "mining.submit", "params": ["rog", "1", "00000000", "6b49d211", "00000007"], "id":4}`,
 			`{"id":5,"method":"mining.suggest_difficulty","params":[1]}`,
 		} {
-			note("> " + line + "\n")
+			fmt.Fprintln(&script, ">", line)
 			fmt.Fprintln(c, line)
 			synctest.Wait()
 		}
-		note("-- half a minute later\n")
+		fmt.Fprintln(&script, "-- half a minute later")
 		time.Sleep(31 * time.Second)
 		synctest.Wait()
-		note("-- another's block\n")
+		fmt.Fprintln(&script, "-- another's block")
 		w.rival()
 		synctest.Wait()
 		_ = c.Close()
-		<-heard
-		golden(t, "testdata/transcript.txt", script)
+		reader.Wait()
+		golden(t, "testdata/transcript.txt", script.text)
 	})
 }
 
@@ -144,25 +145,12 @@ func collect(c net.Conn) (lines func() []string) {
 	var all []string
 	begun := time.Now()
 	go func() {
-		var rest []byte
-		for b := make([]byte, 4096); ; {
-			n, err := c.Read(b)
-			if err != nil {
-				return
-			}
-			rest = append(rest, b[:n]...)
-			for {
-				line, more, ok := bytes.Cut(rest, []byte("\n"))
-				if !ok {
-					break
-				}
-				var m struct{ Method string }
-				_ = json.Unmarshal(line, &m)
-				mu.Lock()
-				all = append(all, fmt.Sprintf("%v %s", time.Since(begun), m.Method))
-				mu.Unlock()
-				rest = more
-			}
+		for lines := bufio.NewScanner(c); lines.Scan(); {
+			var m struct{ Method string }
+			_ = json.Unmarshal(lines.Bytes(), &m)
+			mu.Lock()
+			all = append(all, fmt.Sprintf("%v %s", time.Since(begun), m.Method))
+			mu.Unlock()
 		}
 	}()
 	return func() []string {
@@ -201,7 +189,6 @@ func TestIdleMinerGetsJobsUntilTimeout(t *testing.T) {
 		if n := s.Status().Connections; n != 0 {
 			t.Error("a dead miner is kept")
 		}
-		_ = c.Close()
 	})
 }
 
@@ -241,7 +228,6 @@ func TestStalledConnectionsAreClosed(t *testing.T) {
 				if s.Status().Connections != 0 {
 					t.Error("still connected")
 				}
-				_ = c.Close()
 			})
 		})
 	}
@@ -265,7 +251,6 @@ func TestRequestsAreRateLimited(t *testing.T) {
 		if n, most := len(answers()), burst+10*perSecond; n > most+2 || n < most-2 {
 			t.Errorf("%d lines were answered, want %d", n, most)
 		}
-		_ = c.Close()
 	})
 }
 
@@ -302,7 +287,6 @@ func TestFailedTemplateRequestsAreRetried(t *testing.T) {
 		if s.work.Load().stale() {
 			t.Error("its work is stale")
 		}
-		_ = c.Close()
 	})
 }
 

@@ -35,7 +35,7 @@ func run(p *vardiff, r *rand.Rand, now *time.Time, hashrate float64, d time.Dura
 func TestVardiffConvergesToOneShareEveryFiveSeconds(t *testing.T) {
 	for _, hashrate := range []float64{1e4, 1e6, 2.5e7, 1e9, 1e12, 1e15} {
 		r := rand.New(rand.NewPCG(3, uint64(hashrate)))
-		now := time.Unix(1_800_000_000, 0)
+		now := start
 		p := newVardiff(5, first, now)
 		early, _ := run(&p, r, &now, hashrate, 2*time.Minute)
 		if early > 1000 {
@@ -58,7 +58,7 @@ func TestVardiffConvergesToOneShareEveryFiveSeconds(t *testing.T) {
 // The level follows a miner that becomes a thousand times slower.
 func TestVardiffLowersDifficultyWhenMinerSlowsDown(t *testing.T) {
 	r := rand.New(rand.NewPCG(4, 5))
-	now := time.Unix(1_800_000_000, 0)
+	now := start
 	p := newVardiff(5, first, now)
 	run(&p, r, &now, 1e9, 10*time.Minute)
 	high := p.level
@@ -69,7 +69,6 @@ func TestVardiffLowersDifficultyWhenMinerSlowsDown(t *testing.T) {
 }
 
 func TestVardiffWaitsForEnoughSharesBeforeAdjusting(t *testing.T) {
-	start := time.Unix(1_800_000_000, 0)
 	p := newVardiff(5, 0, start)
 	for range fewShares - 1 {
 		p.countShare(0)
@@ -106,7 +105,6 @@ func TestVardiffWaitsForEnoughSharesBeforeAdjusting(t *testing.T) {
 // Equal shares at equal intervals give the exact hash rate, and the estimate decays after
 // a miner leaves.
 func TestHashRateEstimateFollowsSharesAndDecays(t *testing.T) {
-	start := time.Unix(1_800_000_000, 0)
 	var s hashrate
 	s.decay(start)
 	want := Level(3).hashesPerShare() / 2 // one share every two seconds

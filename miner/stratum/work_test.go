@@ -3,7 +3,7 @@ package stratum
 import (
 	"bytes"
 	"crypto/sha256"
-	"encoding/hex"
+	"encoding/json"
 	"math"
 	"math/big"
 	"math/rand/v2"
@@ -60,10 +60,7 @@ const (
 )
 
 func TestJobAndShareReproduceFirstBitcoinBlock(t *testing.T) {
-	raw, err := hex.DecodeString(oneCoinbase)
-	if err != nil {
-		t.Fatal(err)
-	}
+	raw := unhex(t, oneCoinbase)
 	prev, err := chain.ParseHash(onePrev)
 	if err != nil {
 		t.Fatal(err)
@@ -115,7 +112,10 @@ func TestMinerAndServerDeriveSameHeader(t *testing.T) {
 		}
 		j := newJob("1", w, chaintest.Address(7), first)
 		s := share{extra2: [4]byte{1, 2, 3, byte(txs)}, time: j.time, nonce: 0x01020304, version: 0x1fffe001}
-		params := jsonParams(t, j.params(j.id, true))
+		var params []any
+		if err := json.Unmarshal(encode(j.params(j.id, true)), &params); err != nil {
+			t.Fatal(err)
+		}
 		params[5] = "1fffe001" // with rolled version bits
 		header := assemble(t, params, []byte{9, 8, 7, 6}, s.extra2[:])
 		copy(header[76:], []byte{4, 3, 2, 1})
