@@ -22,11 +22,7 @@ func (p *Pool) ByAddress(a chain.Address) []Entry {
 		}
 	}
 	slices.SortFunc(list, parentsFirst)
-	out := make([]Entry, len(list))
-	for i, e := range list {
-		out[i] = e.toPublicEntry()
-	}
-	return out
+	return toPublicEntries(list)
 }
 
 // indexAddresses adds an entry to the address index, if that has been built. Removed entries stay in the index until

@@ -1,6 +1,7 @@
 package mempool
 
 import (
+	"cmp"
 	"fmt"
 	"math/bits"
 
@@ -53,13 +54,7 @@ func (k Package) Rate() FeeRate {
 func (k Package) compareFeeRate(o Package) int {
 	ah, al := bits.Mul64(uint64(k.Fee), uint64(o.Bytes))
 	bh, bl := bits.Mul64(uint64(o.Fee), uint64(k.Bytes))
-	switch {
-	case ah < bh || ah == bh && al < bl:
-		return -1
-	case ah == bh && al == bl:
-		return 0
-	}
-	return 1
+	return cmp.Or(cmp.Compare(ah, bh), cmp.Compare(al, bl))
 }
 
 func (k Package) plus(o Package) Package {

@@ -242,19 +242,18 @@ func txs(list []*entry) (out []chain.CheckedTx) {
 }
 
 // All returns all transactions, parents before children.
-func (p *Pool) All() []Entry {
-	out := make([]Entry, 0, len(p.entries))
-	for _, e := range p.sortedEntries() {
-		out = append(out, e.toPublicEntry())
+func (p *Pool) All() []Entry { return toPublicEntries(p.sortedEntries()) }
+
+func toPublicEntries(list []*entry) []Entry {
+	out := make([]Entry, len(list))
+	for i, e := range list {
+		out[i] = e.toPublicEntry()
 	}
 	return out
 }
 
 func (p *Pool) sortedEntries() []*entry {
-	list := make([]*entry, 0, len(p.entries))
-	for _, e := range p.entries {
-		list = append(list, e)
-	}
+	list := slices.AppendSeq(make([]*entry, 0, len(p.entries)), maps.Values(p.entries))
 	slices.SortFunc(list, parentsFirst)
 	return list
 }

@@ -21,9 +21,6 @@ func (s *firstSeen) record(id chain.Hash, now chain.Time, from Peer, most int) {
 	if _, known := s.sights[id]; known || most < 1 {
 		return
 	}
-	if s.sights == nil {
-		s.sights = map[chain.Hash]Sight{}
-	}
 	if len(s.ring) < most {
 		s.ring = append(s.ring, id)
 	} else {
@@ -31,7 +28,7 @@ func (s *firstSeen) record(id chain.Hash, now chain.Time, from Peer, most int) {
 		s.ring[s.next] = id
 		s.next = (s.next + 1) % most
 	}
-	s.sights[id] = Sight{now, from}
+	set(&s.sights, id, Sight{now, from})
 }
 
 // Sight returns when a transaction or block first arrived, and from which peer. If it arrived before the start or too

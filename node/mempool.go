@@ -61,7 +61,7 @@ func (n *Node) checkTxInputs(tx chain.CheckedTx) ([]*chain.Coin, error) {
 	return n.checkTxInputsWithPool(n.pool, tx)
 }
 
-// checkTxInputsWithPool is like admit, but also accepts coins created by transactions in the given pool instead of the node's own.
+// checkTxInputsWithPool is like checkTxInputs, but accepts coins created by transactions in the given pool instead of the node's own.
 func (n *Node) checkTxInputsWithPool(pool *mempool.Pool, tx chain.CheckedTx) ([]*chain.Coin, error) {
 	want := make([]chain.OutPoint, len(tx.Tx().Inputs))
 	for i := range want {

@@ -59,12 +59,7 @@ func shareCoin(a, b chain.CheckedTx) bool {
 
 // Adopt marks a confirmed transaction as a user's payment, so that the node keeps it if a reorg disconnects its block.
 // After a restart, the node has no other way to know.
-func (n *Node) Adopt(id chain.Hash) {
-	if n.adopted == nil {
-		n.adopted = map[chain.Hash]bool{}
-	}
-	n.adopted[id] = true
-}
+func (n *Node) Adopt(id chain.Hash) { set(&n.adopted, id, true) }
 
 // Awaits reports whether a user's payment is not in the mempool at the moment but will be tried again after the next
 // block. That is not the case while a transaction in the mempool spends the same coin.

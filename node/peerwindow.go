@@ -154,9 +154,4 @@ func (n *Node) cancelSlowPeerRequests(now chain.Time, first *entry) {
 }
 
 // expectedBodyTime returns how long the peer probably needs to send a body, in milliseconds.
-func (p *peer) expectedBodyTime() chain.Time {
-	if p.bodyTime == 0 {
-		return firstBodyTime
-	}
-	return p.bodyTime
-}
+func (p *peer) expectedBodyTime() chain.Time { return cmp.Or(p.bodyTime, firstBodyTime) }

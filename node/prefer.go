@@ -15,9 +15,6 @@ func (n *Node) Prefer(now chain.Time, id chain.Hash) (Outcome, error) {
 	case e == n.tip || !e.hasAllBodies() || !e.valid() || n.hasBetterBranch(e):
 		return out, nil
 	}
-	moved, err := n.moveTip(now, e, &out)
-	if err == nil && !moved { // a block on that branch turned out to be invalid; activateBestChain records this in the store
-		err = n.activateBestChain(now, &out)
-	}
+	err = n.switchTip(now, e, &out)
 	return out, err
 }

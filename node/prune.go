@@ -1,6 +1,7 @@
 package node
 
 import (
+	"cmp"
 	"slices"
 
 	"cairn/chain"
@@ -92,8 +93,5 @@ func leastWorth(a, b *entry) int {
 	if a.valid() != b.valid() {
 		return map[bool]int{true: 1, false: -1}[a.valid()]
 	}
-	if c := a.State.Work.Cmp(b.State.Work); c != 0 {
-		return c
-	}
-	return a.id().Compare(b.id())
+	return cmp.Or(a.State.Work.Cmp(b.State.Work), a.id().Compare(b.id()))
 }
