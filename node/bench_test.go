@@ -6,6 +6,7 @@ import (
 	"math/rand/v2"
 	"runtime"
 	"slices"
+	"strconv"
 	"testing"
 
 	"cairn/chain"
@@ -86,7 +87,7 @@ func TestNodeStaysWithinLimitsUnderRandomPeerInput(t *testing.T) {
 	for seed := range uint64(20) {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
 			r := rand.New(rand.NewPCG(seed, 4))
-			s := newHarness(t, []*chain.Params{chaintest.Easy(), chaintest.Retargeting()}[seed%2])
+			s := newHarness(t, alternating(seed))
 			s.slack = true
 			names := append(s.grow(r, 60), "0")
 			s.given = ids(s, names...)
@@ -104,7 +105,7 @@ func (s *harness) noise(r *rand.Rand, names []string) {
 	s.Helper()
 	name := names[r.IntN(len(names)-1)]
 	b := s.blocks[name]
-	peer := node.Peer("peer" + itoa(r.IntN(4)))
+	peer := node.Peer("peer" + strconv.Itoa(r.IntN(4)))
 	q := node.Request{Want: node.Want(1 + r.IntN(8)), IDs: ids(s, name, names[r.IntN(len(names))]), Locator: ids(s, name), Toward: b.ID()}
 	switch r.IntN(14) {
 	case 0, 1:
@@ -126,12 +127,9 @@ func (s *harness) noise(r *rand.Rand, names []string) {
 	case 10:
 		s.claims(peer, peer, name, r.Uint64())
 	case 11:
-		if _, err := s.n.Answer(s.now, peer, q); err != nil {
-			s.Fatal(err)
-		}
+		s.answer(peer, q)
 	case 12:
-		s.now += chain.Time(r.IntN(100_000))
-		s.done(s.n.Tick(s.now))
+		s.wait(chain.Time(r.IntN(100_000)))
 	case 13:
 		s.done(s.n.Broken(s.now, peer, b.ID(), chain.Mutated.Err()))
 	}

@@ -23,31 +23,24 @@ func TestHandshakeReportsAbandonedBranches(t *testing.T) {
 	other := split(t)
 	other.give("a1", "a2", "b1", "b2", "b3")
 	other.reorg([]string{"a2", "a1"}, []string{"b1", "b2", "b3"})
-	if len(other.out.Announce) != 1 || other.out.Announce[0].ID() != other.blocks["a2"].ID() {
-		t.Errorf("the abandoned branch is not announced: %+v", other.out.Announce)
-	}
+	other.published("a2") // the abandoned branch
 
 	us := split(t)
 	us.give("b1", "b2", "b3")
 	hello := us.helloOf("b3")
 	hello.Ends = other.n.OurHello(other.now).Ends
 	us.done(us.n.Hello(us.now, "other", hello))
-	us.given = append(us.given, us.blocks["a1"].ID(), us.blocks["a2"].ID())
-	us.serve(other.n, "other")
+	us.deliver("a1", "a2")
+	us.serve(other, "other")
 	us.tip("b3")
-	for _, name := range []string{"a1", "a2"} {
-		if e, ok := us.n.Entry(us.blocks[name].ID()); !ok || e.Status != node.Complete {
-			t.Errorf("%s is not known: %+v", name, e)
-		}
-	}
+	us.status(node.Complete, "a1", "a2")
 }
 
 // The headers of each branch in a hello are requested only
 // once, so a peer that invents branches causes few requests.
 func TestFakeBranchesInHandshakeAreRequestedOnlyOnce(t *testing.T) {
 	s := newHarness(t, chaintest.Easy())
-	s.Fork("0", "b1")
-	s.give("b1")
+	s.extend("0", "b1")
 	hello := s.helloOf("b1")
 	for i := range byte(node.MaxEnds) {
 		hello.Ends = append(hello.Ends, chain.SumHash([]byte{i}))
@@ -63,8 +56,7 @@ func TestFakeBranchesInHandshakeAreRequestedOnlyOnce(t *testing.T) {
 				asks = append(asks, s.done(s.n.Headers(s.now, "liar", nil)).Ask...)
 			}
 		}
-		s.now += 1000
-		asks = s.done(s.n.Tick(s.now)).Ask
+		asks = s.wait(1000).Ask
 	}
 	if asked != node.MaxEnds {
 		t.Errorf("%d requests for %d invented branches", asked, node.MaxEnds)
@@ -72,36 +64,22 @@ func TestFakeBranchesInHandshakeAreRequestedOnlyOnce(t *testing.T) {
 }
 
 // serve passes the node's requests to another node, and the answers back, until there are no more requests.
-func (s *harness) serve(other *node.Node, name node.Peer) {
+func (s *harness) serve(other *harness, name node.Peer) {
 	s.Helper()
 	asks := s.out.Ask
 	for len(asks) > 0 {
 		a := asks[0]
 		asks = asks[1:]
-		got, err := other.Answer(s.now, "us", a.Request)
-		if err != nil {
-			s.Fatal(err)
-		}
+		got := other.answer("us", a.Request)
 		switch a.Request.Want {
 		case node.WantHeaders:
 			asks = append(asks, s.done(s.n.Headers(s.now, name, got.Headers)).Ask...)
 		case node.WantBodies:
 			for _, id := range got.Load {
-				asks = append(asks, s.done(s.n.Block(s.now, name, s.byID(id))).Ask...)
+				asks = append(asks, s.done(s.n.Block(s.now, name, s.blocks[s.names[id]])).Ask...)
 			}
 		}
 	}
-}
-
-func (s *harness) byID(id chain.Hash) chain.CheckedBlock {
-	s.Helper()
-	for _, b := range s.blocks {
-		if b.ID() == id {
-			return b
-		}
-	}
-	s.Fatalf("no test block has the id %v", id)
-	return chain.CheckedBlock{}
 }
 
 // In a large tree, the cached branch ends are reused for a moment, then renewed.
@@ -113,8 +91,7 @@ func TestBranchTipsAreCachedBrieflyInLargeBlockTree(t *testing.T) {
 	s.Fork("0", "b1")
 	s.Fork("0", "c1")
 	s.give("a1", "a2")
-	s.meet("peer", "h1500")
-	s.done(s.n.Headers(s.now, "peer", s.headers(names...)))
+	s.offer("peer", names...)
 	ends := func() int { return len(s.n.OurHello(s.now).Ends) }
 	s.now += 10
 	s.give("b1")

@@ -50,7 +50,7 @@ func TestNodeRecoversOnRestartAfterFailedStoreCommit(t *testing.T) {
 				t.Fatalf("got %v", err)
 			}
 			c.set(s.disk, nil)
-			s.given = append(s.given, s.blocks["b3"].ID())
+			s.deliver("b3")
 			s.start()
 			s.tip(c.want)
 			s.give("b3")
@@ -75,18 +75,13 @@ func TestDescendantsOfInvalidBlockAreInvalidatedAfterCrash(t *testing.T) {
 	s.slack = true
 	s.give("x4")
 	s.tip("a3")
-	for _, name := range []string{"x1", "x2", "x3"} {
-		if e, ok := s.n.Entry(s.blocks[name].ID()); !ok || e.Status != node.Condemned {
-			t.Errorf("%s has status %d", name, e.Status)
-		}
-	}
+	s.status(node.Condemned, "x1", "x2", "x3")
 }
 
 // Blocks that are no longer in memory are read from the store.
 func TestDeepReorgReadsBlocksFromStore(t *testing.T) {
 	for _, bad := range []bool{false, true} {
-		p := chaintest.Easy()
-		s := newHarness(t, p)
+		s := newHarness(t, chaintest.Easy())
 		s.cfg.Window = 10
 		s.start()
 		s.Fork("0", numbered("a", 1, 60)...)
@@ -128,8 +123,7 @@ func TestHeaderPruningKeepsBranchThatIsSyncing(t *testing.T) {
 	s.Fork("0", numbered("a", 1, 60)...)
 	s.Fork("0", numbered("b", 1, 80)...)
 	s.give(numbered("a", 1, 15)...)
-	s.meet("peer", "b80")
-	s.done(s.n.Headers(s.now, "peer", s.headers(numbered("b", 1, 80)...)))
+	s.offer("peer", numbered("b", 1, 80)...)
 	s.give(numbered("a", 16, 60)...)
 	s.tip("a60")
 	s.give(numbered("b", 1, 80)...)

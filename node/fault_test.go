@@ -3,7 +3,7 @@ package node_test
 import (
 	"errors"
 	"fmt"
-	"slices"
+	"strconv"
 	"testing"
 
 	"pgregory.net/rapid"
@@ -104,17 +104,14 @@ type faultTest struct {
 	n    *node.Node
 	now  chain.Time
 	all  []string // names of all blocks, parents first
-	tall map[string]uint64
 }
 
 func newOrdeal(t rapid.TB) *faultTest {
 	p := chaintest.Easy()
-	o := &faultTest{
-		TB: t, graph: draw(p), tall: map[string]uint64{"0": 0},
+	return &faultTest{
+		TB: t, graph: draw(p), now: startTime(p),
 		disk: &faultyStore{Memory: store.NewMemory(p), fails: map[int]failureMode{}, hit: map[string]int{}},
 	}
-	o.now = chain.Time(p.Genesis.Header.Time+1_000_000) * 1000
-	return o
 }
 
 // Each store call of a test run fails once, in each way. The node must return the
@@ -142,21 +139,10 @@ func TestNodeRecoversFromFailureOfEachStoreCall(t *testing.T) {
 
 // sendTree sends the node a tree with a reorg, an invalid branch, and blocks that arrive before their parents.
 func (o *faultTest) sendTree() {
-	for _, b := range []struct{ parent, name string }{
-		{"0", "a1"},
-		{"a1", "a2"},
-		{"a2", "a3"},
-		{"a3", "a4"},
-		{"a4", "a5"},
-		{"a2", "b3"},
-		{"b3", "b4"},
-		{"b4", "b5"},
-		{"b5", "b6"},
-	} {
-		o.grow(b.parent, b.name)
-	}
+	o.grow("0", numbered("a", 1, 5)...)
+	o.grow("a2", numbered("b", 3, 6)...)
 	o.Greedy("a5", "x6")
-	o.tall["x6"], o.all = 6, append(o.all, "x6")
+	o.all = append(o.all, "x6")
 	o.grow("x6", "x7")
 	o.start()
 	for _, name := range []string{"a1", "a2", "a3", "b3", "a4", "a5", "b5", "x7", "x6", "b4", "b6"} {
@@ -201,10 +187,10 @@ func (o *faultTest) plant(r *rapid.T) {
 	places := []string{"0"}
 	for i := range rapid.IntRange(4, 14).Draw(r, "blocks") {
 		parent := places[max(0, len(places)-1-rapid.IntRange(0, 4).Draw(r, "back"))]
-		name := "b" + itoa(i)
+		name := "b" + strconv.Itoa(i)
 		if rapid.IntRange(0, 9).Draw(r, "greedy") == 0 {
 			o.Greedy(parent, name)
-			o.tall[name], o.all = o.tall[parent]+1, append(o.all, name)
+			o.all = append(o.all, name)
 		} else {
 			o.grow(parent, name)
 		}
@@ -212,15 +198,18 @@ func (o *faultTest) plant(r *rapid.T) {
 	}
 }
 
-// grow adds a block to parent that spends the genesis coin for its height, so that no branch spends a coin twice.
-func (o *faultTest) grow(parent, name string) {
-	h := o.tall[parent] + 1
-	plan := chaintest.Plan{Name: name, Pay: chaintest.Address(9)}
-	if i := int(h - o.p.Maturity); h >= o.p.Maturity && i < 10 {
-		plan.Txs = []*chain.Tx{chaintest.Pay(o.p, chaintest.Funds(o.p, i), chaintest.Key(i), 1000)}
+// grow adds consecutive blocks to parent. Each spends the genesis coin for its height, so that no branch spends a coin
+// twice.
+func (o *faultTest) grow(parent string, names ...string) {
+	for _, name := range names {
+		h := o.states[parent].Height + 1
+		plan := chaintest.Plan{Name: name, Pay: chaintest.Address(9)}
+		if i := int(h - o.p.Maturity); h >= o.p.Maturity && i < 10 {
+			plan.Txs = []*chain.Tx{chaintest.Pay(o.p, chaintest.Funds(o.p, i), chaintest.Key(i), 1000)}
+		}
+		o.Block(parent, plan)
+		o.all, parent = append(o.all, name), name
 	}
-	o.Block(parent, plan)
-	o.tall[name], o.all = h, append(o.all, name)
 }
 
 // start starts the node, again and again until no store call fails.
@@ -255,38 +244,11 @@ func (o *faultTest) give(name string) {
 	}
 }
 
-// replay connects the stored chain from the genesis on, and compares the coins.
+// replay compares the node with a replay of the stored chain.
 func (o *faultTest) replay() {
 	o.disk.quiet = true
 	defer func() { o.disk.quiet = false }()
-	tip, err := o.disk.Memory.Tip()
-	if err != nil || tip.State != o.n.Best() {
-		o.Fatalf("the stored tip is %v, %v, the node's is %v", o.name(tip.State.ID), err, o.name(o.n.Best().ID))
-	}
-	l := chaintest.Open(o.p)
-	for h := uint64(1); h <= tip.State.Height; h++ {
-		id, err := o.disk.Memory.At(h)
-		if err != nil {
-			o.Fatal(err)
-		}
-		b, err := o.disk.Memory.Body(id)
-		if err != nil {
-			o.Fatal(err)
-		}
-		l.Connect(b)
-	}
-	var ops []chain.OutPoint
-	for op := range l.Coins {
-		ops = append(ops, op)
-	}
-	coins, err := o.disk.Memory.Coins(ops)
-	n, counted := o.disk.CoinCount()
-	if err != nil || counted != nil || n != len(ops) || slices.Contains(coins, nil) || l.State != tip.State {
-		o.Fatalf("%d coins are stored, replay has %d, found were %v: %v, %v", n, len(ops), coins, err, counted)
-	}
-	if err := o.n.Sound(); err != nil {
-		o.Fatal(err)
-	}
+	checkNode(o.TB, o.n, o.disk.Memory)
 }
 
 // judge compares the tip with a brute-force fork choice, and checks that no valid block is marked as invalid.
@@ -295,8 +257,8 @@ func (o *faultTest) judge() {
 	most := uint64(0)
 	for _, name := range o.all {
 		id := o.blocks[name].ID()
-		if o.sound(id) {
-			most = max(most, o.tall[name])
+		if !o.branchHas(id, func(id chain.Hash) bool { return o.wrong[id] }) {
+			most = max(most, o.states[name].Height)
 			if e, ok := o.n.Entry(id); ok && e.Status == node.Condemned {
 				o.Fatalf("%s is valid but marked as invalid", name)
 			}
@@ -305,13 +267,4 @@ func (o *faultTest) judge() {
 	if got := o.n.Best().Height; got != most {
 		o.Fatalf("the tip %s is at height %d, the best valid branch reaches %d", o.name(o.n.Best().ID), got, most)
 	}
-}
-
-func (o *faultTest) sound(id chain.Hash) bool {
-	for ; id != o.p.GenesisID(); id = o.blocks[o.names[id]].Header().Prev {
-		if o.wrong[id] {
-			return false
-		}
-	}
-	return true
 }

@@ -14,19 +14,14 @@ import (
 
 // filling returns a harness with a block a1 that contains five payments.
 func filling(t *testing.T) (*harness, []chain.CheckedTx) {
-	s := newHarness(t, chaintest.Easy())
-	s.Fork("0", "r1", "r2", "r3")
-	s.give("r1", "r2", "r3") // the prefunded coins are mature
+	s := newFunded(t)
 	var txs []*chain.Tx
-	var checked []chain.CheckedTx
 	for i := range 5 {
-		tx := s.pay(i, 9, 500)
-		txs = append(txs, tx)
-		checked = append(checked, chaintest.CheckTx(s.p, tx))
+		txs = append(txs, s.pay(i, 9, 500))
 	}
 	s.Block("r3", chaintest.Plan{Name: "a1", Txs: txs})
 	s.Fork("a1", "a2", "a3")
-	return s, checked
+	return s, slices.Clone(s.blocks["a1"].Txs())
 }
 
 func (s *harness) tx(from node.Peer, txs ...chain.CheckedTx) {
@@ -43,11 +38,7 @@ func (s *harness) fill(from node.Peer, name string, txs ...chain.CheckedTx) {
 
 func (s *harness) fail(from node.Peer, w node.Want, names ...string) {
 	s.Helper()
-	q := node.Request{Want: w}
-	for _, name := range names {
-		q.IDs = append(q.IDs, s.blocks[name].ID())
-	}
-	s.done(s.n.Failed(s.now, from, q))
+	s.done(s.n.Failed(s.now, from, node.Request{Want: w, IDs: ids(s, names...)}))
 }
 
 // bodies checks which bodies the last step requested from which peers.
@@ -61,7 +52,7 @@ func (s *harness) bodies(want map[node.Peer][]string) {
 func TestAnnouncedBlockIsReconstructedFromMempool(t *testing.T) {
 	s, txs := filling(t)
 	s.tx("peer", txs...)
-	s.given = append(s.given, s.blocks["a1"].ID())
+	s.deliver("a1")
 	s.hear("peer", "a1")
 	s.verdict(node.Accept, nil)
 	s.tip("a1")
@@ -96,7 +87,7 @@ func TestMissingTransactionsOfAnnouncedBlockAreRequested(t *testing.T) {
 	if err != nil || told.Announcement == nil || told.Announcement.Header.ID() != want.Request.IDs[0] {
 		t.Errorf("a peer that requests the announcement gets %+v, %v", told, err)
 	}
-	s.given = append(s.given, s.blocks["a1"].ID())
+	s.deliver("a1")
 	s.fill("peer", "a1", txs[0], txs[2], txs[4])
 	s.tip("a1")
 	s.fill("peer", "a1", txs[0], txs[2], txs[4]) // once more
@@ -181,8 +172,7 @@ func TestRequestsForMissingBodiesBackOff(t *testing.T) {
 				s.fail(p, node.WantBodies, "a1")
 			}
 		}
-		s.now += 1000
-		s.done(s.n.Tick(s.now))
+		s.wait(1000)
 	}
 	if tries["a"] < 5 || tries["b"] < 5 || tries["a"]+tries["b"] > 30 || tries["low"] > 0 {
 		t.Errorf("tries: %v", tries)
@@ -193,15 +183,13 @@ func TestRequestsForMissingBodiesBackOff(t *testing.T) {
 
 func TestUnansweredRequestsTimeOut(t *testing.T) {
 	s, _ := filling(t)
-	s.meet("a", "a3")
-	s.done(s.n.Headers(s.now, "a", s.headers("a1", "a2", "a3")))
+	s.offer("a", "a1", "a2", "a3")
 	s.bodies(map[node.Peer][]string{"a": {"a1", "a2", "a3"}})
 	if s.n.Flying() != 3 {
 		t.Fatalf("%d in flight", s.n.Flying())
 	}
 	s.meet("b", "a3")
-	s.now += node.BodyWait + 1
-	s.done(s.n.Tick(s.now))
+	s.wait(node.BodyWait + 1)
 	s.bodies(map[node.Peer][]string{"b": {"a1", "a2", "a3"}})
 	s.give("a3", "a1", "a2")
 	s.tip("a3")
@@ -213,8 +201,7 @@ func TestUnansweredRequestsTimeOut(t *testing.T) {
 func TestInvalidBodyDoesNotPenaliseSender(t *testing.T) {
 	s, _ := filling(t)
 	s.Fork("r3", "b1", "b2")
-	s.meet("peer", "a3")
-	s.done(s.n.Headers(s.now, "peer", s.headers("a1", "a2", "a3")))
+	s.offer("peer", "a1", "a2", "a3")
 	s.done(s.n.Headers(s.now, "peer", s.headers("b1", "b2")))
 	why := chain.BadSignature.Err()
 	s.done(s.n.Broken(s.now, "peer", s.blocks["a1"].ID(), why))
@@ -236,11 +223,9 @@ func TestInvalidBodyDoesNotPenaliseSender(t *testing.T) {
 func TestValidPartOfAnInvalidBranchIsRequested(t *testing.T) {
 	s := newHarness(t, chaintest.Easy())
 	s.Fork("0", "a1", "a2", "a3")
-	s.meet("peer", "a3")
-	s.done(s.n.Headers(s.now, "peer", s.headers("a1", "a2", "a3")))
+	s.offer("peer", "a1", "a2", "a3")
 	s.done(s.n.Broken(s.now, "peer", s.blocks["a3"].ID(), chain.BadSignature.Err()))
-	s.now += node.BodyWait + 1
-	s.done(s.n.Tick(s.now))
+	s.wait(node.BodyWait + 1)
 	s.bodies(map[node.Peer][]string{"peer": {"a1", "a2"}})
 	s.give("a1", "a2")
 	s.tip("a2")
@@ -257,9 +242,7 @@ func TestCorruptBodyDoesNotPreventAcceptingValidBody(t *testing.T) {
 		s.now += 120_000
 		s.done(s.n.Broken(s.now, "a", s.blocks["a1"].ID(), k.Err()))
 	}
-	if e, _ := s.n.Entry(s.blocks["a1"].ID()); e.Status != node.HeaderOnly {
-		t.Fatalf("status %d", e.Status)
-	}
+	s.status(node.HeaderOnly, "a1")
 	s.give("a1")
 	s.tip("a1")
 }
@@ -276,11 +259,7 @@ func TestOversizedBlockIsMarkedInvalid(t *testing.T) {
 		coin = chaintest.Outs(tx, 0)[0]
 	}
 	b := chaintest.Block(p, s.states["0"], chaintest.Plan{Name: "big", Txs: txs})
-	a, err := chain.CheckAnnouncement(p, b.Announce())
-	if err != nil {
-		t.Fatal(err)
-	}
-	s.done(s.n.Announced(s.now, "peer", a))
+	s.announce("peer", b.Announce())
 	var checked []chain.CheckedTx
 	for _, tx := range txs {
 		checked = append(checked, chaintest.CheckTx(p, tx))
@@ -334,8 +313,7 @@ func TestBodyRequestsToSinglePeerArePipelined(t *testing.T) {
 	s := newHarness(t, chaintest.Easy())
 	names := numbered("a", 1, 300)
 	s.Fork("0", names...)
-	s.meet("a", "a300")
-	s.done(s.n.Headers(s.now, "a", s.headers(names...)))
+	s.offer("a", names...)
 	if got, requests := len(s.asked(node.WantBodies)["a"]), len(s.out.Ask); got != 3*node.FewBodies || requests != 3 {
 		t.Errorf("%d bodies asked of the only peer in %d requests", got, requests)
 	}
@@ -356,8 +334,7 @@ func TestHeavierBranchIsAcceptedDespiteSideBranchLimit(t *testing.T) {
 	s.give("b1")
 	s.verdict(node.Ignore, node.ErrFull)
 	s.now += 10_000
-	s.meet("peer", "b4")
-	s.done(s.n.Headers(s.now, "peer", s.headers("b1", "b2", "b3", "b4")))
+	s.offer("peer", "b1", "b2", "b3", "b4")
 	s.bodies(map[node.Peer][]string{"peer": {"b1", "b2", "b3", "b4"}})
 	s.give("b1", "b2", "b3", "b4")
 	s.tip("b4")
@@ -417,8 +394,7 @@ func TestOutOfOrderBodiesBeyondLimitAreDroppedAndRefetched(t *testing.T) {
 	names := numbered("a", 1, 30)
 	s.Fork("0", names...)
 	s.n.Hold(5 * s.blocks["a1"].Size())
-	s.meet("peer", "a30")
-	s.done(s.n.Headers(s.now, "peer", s.headers(names...)))
+	s.offer("peer", names...)
 	s.bodies(map[node.Peer][]string{"peer": {"a1"}}) // only one, because the size of the others is unknown
 	s.slack = true
 	for _, name := range names[1:] {
@@ -436,8 +412,7 @@ func TestOutOfOrderBodiesBeyondLimitAreDroppedAndRefetched(t *testing.T) {
 		for len(s.asked(node.WantBodies)) > 0 {
 			s.give(s.asked(node.WantBodies)["peer"]...)
 		}
-		s.now += 1000
-		s.done(s.n.Tick(s.now))
+		s.wait(1000)
 	}
 	s.tip("a30")
 }
@@ -447,16 +422,14 @@ func TestOutOfOrderBodiesBeyondLimitAreDroppedAndRefetched(t *testing.T) {
 func TestBodyRequestsPreferPeersOnTheBlocksBranch(t *testing.T) {
 	s, _ := filling(t)
 	s.Fork("r3", "b1", "b2", "b3", "b4")
-	s.meet("follower", "a3")
-	s.done(s.n.Headers(s.now, "follower", s.headers("a1", "a2", "a3")))
+	s.offer("follower", "a1", "a2", "a3")
 	s.fail("follower", node.WantBodies, "a1", "a2", "a3")
 	s.meet("other", "b4")
 	for range 300 {
 		for p := range s.asked(node.WantBodies) {
 			s.fail(p, node.WantBodies, s.asked(node.WantBodies)[p]...)
 		}
-		s.now += 1000
-		s.done(s.n.Tick(s.now))
+		s.wait(1000)
 	}
 	for s.now += 1000; len(s.asked(node.WantBodies)) > 0; s.now += 1000 {
 		s.fail("other", node.WantBodies, "a1")

@@ -70,8 +70,7 @@ func TestFinalizeDownloadsBranchFarBehind(t *testing.T) {
 	s.Fork("0", numbered("a", 1, 300)...)
 	s.Fork("0", "b1", "b2")
 	s.giveTogether(numbered("a", 1, 300)...)
-	s.meet("peer", "b2")
-	s.done(s.n.Headers(s.now, "peer", s.headers("b1", "b2")))
+	s.offer("peer", "b1", "b2")
 	s.now += 60_000
 	s.finalize("b1")
 	if len(s.asked(node.WantHeaders)) == 0 {
@@ -102,8 +101,7 @@ func TestFinalizeDoesNotMistakeStoreErrorForConflict(t *testing.T) {
 	store := &brokenIndex{Store: s.disk}
 	s.cfg.Store = store
 	s.start()
-	s.Fork("0", "a1", "a2")
-	s.give("a1", "a2")
+	s.extend("0", "a1", "a2")
 	s.finalize("a1")
 	store.err = errors.New("cannot read")
 	if _, err := s.n.Finalize(s.now, "peer", s.states["a2"].ID); !errors.Is(err, store.err) {

@@ -12,8 +12,7 @@ import (
 // Blocks and payments of our own users have the source Self.
 func TestFirstSenderOfBlockOrTransactionIsRecorded(t *testing.T) {
 	s := newHarness(t, chaintest.Easy())
-	s.Fork("0", "r1", "r2", "r3", "r4")
-	s.give("r1", "r2", "r3", "r4")
+	s.extend("0", "r1", "r2", "r3", "r4")
 	s.Fork("r4", "a1", "a2")
 	s.Fork("r4", "b1")
 	s.meet("alice", "a2")

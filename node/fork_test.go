@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"slices"
+	"strconv"
 	"testing"
 
 	"cairn/chain"
@@ -27,16 +28,12 @@ func TestHeavierSideBranchBecomesTheBestChain(t *testing.T) {
 	s.give("b4")
 	s.tip("b4")
 	r := s.reorg([]string{"a3", "a2"}, []string{"b2", "b3", "b4"})
-	if len(s.out.Announce) != 1 || s.name(s.out.Announce[0].ID()) != "a3" {
-		t.Errorf("the abandoned branch is not announced: %+v", s.out.Announce)
-	}
+	s.published("a3") // the abandoned branch
 
 	if s.name(r.Fork.ID) != "a1" || s.name(r.From.ID) != "a3" || s.name(r.To.ID) != "b4" || !s.out.Moved || !s.out.Fees {
 		t.Fatalf("from %v to %v at %v, %+v", r.From, r.To, r.Fork, s.out)
 	}
-	if e, ok := s.n.Entry(s.blocks["a3"].ID()); !ok || e.Status != node.Complete {
-		t.Fatalf("a3 is %+v", e)
-	}
+	s.status(node.Complete, "a3")
 	left := s.now
 	for _, c := range []struct{ after, ends chain.Time }{
 		{mempool.RepublishAfter - 1, 0},
@@ -59,9 +56,9 @@ func TestReorgsOfDepthOneAndOneHundredSucceed(t *testing.T) {
 		s.give("r1")
 		s.give(numbered("a", 1, depth)...)
 		s.give(numbered("b", 1, depth)...)
-		s.tip("a" + itoa(depth))
-		s.give("b" + itoa(depth+1))
-		s.tip("b" + itoa(depth+1))
+		s.tip("a" + strconv.Itoa(depth))
+		s.give("b" + strconv.Itoa(depth+1))
+		s.tip("b" + strconv.Itoa(depth+1))
 		undone := numbered("a", 1, depth)
 		slices.Reverse(undone)
 		s.reorg(undone, numbered("b", 1, depth+1))
@@ -79,17 +76,13 @@ func TestDescendantsOfInvalidBlocksAreInvalid(t *testing.T) {
 	s.Fork("x4", "x5", "x6")
 	s.Fork("0", "c1", "c2", "c3", "c4")
 	s.give("a1", "a2")
-	s.meet("peer", "x6")
-	s.done(s.n.Headers(s.now, "peer", s.headers("b1", "b2", "b3", "x4", "x5", "x6")))
+	s.offer("peer", "b1", "b2", "b3", "x4", "x5", "x6")
 	s.give("b2", "b3", "x4", "x5", "x6")
 	s.tip("a2")
 	s.give("b1") // all blocks connect now
 	s.tip("b3")  // the valid part of the branch is heavier than ours
-	for name, want := range map[string]node.Status{"b3": node.Complete, "x4": node.Condemned, "x5": node.Condemned, "x6": node.Condemned} {
-		if e, ok := s.n.Entry(s.blocks[name].ID()); !ok || e.Status != want {
-			t.Errorf("%s is %d, %v, want %d", name, e.Status, ok, want)
-		}
-	}
+	s.status(node.Complete, "b3")
+	s.status(node.Condemned, "x4", "x5", "x6")
 	if _, err := s.disk.Memory.Body(s.blocks["x4"].ID()); err == nil {
 		t.Error("the body of an invalid block is stored")
 	}
@@ -207,17 +200,21 @@ func TestBranchWithOnlySlightlyMoreWorkDoesNotReplaceTip(t *testing.T) {
 	s.tip("b9")
 }
 
-// The third of three branches beats the second, but not the first. So Prefer must not switch to the second.
-func TestPreferDoesNotSwitchToBranchOutweighedByAnother(t *testing.T) {
+// threeBranches returns a node that has received the branches a, b and c, which differ in work, in the given order.
+func threeBranches(t *testing.T, order ...string) *harness {
 	s := newHarness(t, chaintest.Retargeting())
-	s.Fork("0", numbered("r", 1, 5)...)
-	for letter, gap := range map[string]int64{"a": 8, "b": 10, "c": -1} {
-		s.paced("r5", gap, numbered(letter, 6, 9)...)
-	}
-	s.give(numbered("r", 1, 5)...)
-	for _, letter := range []string{"a", "b", "c"} {
+	s.extend("0", numbered("r", 1, 5)...)
+	gaps := map[string]int64{"a": 8, "b": 10, "c": -1}
+	for _, letter := range order {
+		s.paced("r5", gaps[letter], numbered(letter, 6, 9)...)
 		s.give(numbered(letter, 6, 9)...)
 	}
+	return s
+}
+
+// The third of three branches beats the second, but not the first. So Prefer must not switch to the second.
+func TestPreferDoesNotSwitchToBranchOutweighedByAnother(t *testing.T) {
+	s := threeBranches(t, "a", "b", "c")
 	s.tip("a9")
 	if !s.states["c9"].Beats(s.states["b9"]) || s.states["a9"].Beats(s.states["b9"]) {
 		t.Fatal("the branches have other weights than this test needs")
@@ -230,15 +227,7 @@ func TestPreferDoesNotSwitchToBranchOutweighedByAnother(t *testing.T) {
 
 // The same applies to blocks that are reconsidered, in any order.
 func TestReconsiderDoesNotSwitchToBranchOutweighedByAnother(t *testing.T) {
-	s := newHarness(t, chaintest.Retargeting())
-	s.Fork("0", numbered("r", 1, 5)...)
-	for letter, gap := range map[string]int64{"a": 8, "b": 10, "c": -1} {
-		s.paced("r5", gap, numbered(letter, 6, 9)...)
-	}
-	s.give(numbered("r", 1, 5)...)
-	for _, letter := range []string{"b", "a", "c"} {
-		s.give(numbered(letter, 6, 9)...)
-	}
+	s := threeBranches(t, "b", "a", "c")
 	for range 20 {
 		s.ruleOut("r3")
 		s.tip("r2")
@@ -257,8 +246,7 @@ func TestSyncingIgnoresBranchesThatDoNotBeatTheTip(t *testing.T) {
 	s.paced("r5", -1, numbered("b", 6, 8)...)
 	s.give(numbered("r", 1, 5)...)
 	s.give("a6", "a7")
-	s.meet("peer", "b7")
-	s.done(s.n.Headers(s.now, "peer", s.headers("b6", "b7")))
+	s.offer("peer", "b6", "b7")
 	if height, yes := s.n.Syncing(); yes {
 		t.Errorf("Syncing returns height %d", height)
 	}
@@ -295,19 +283,16 @@ func TestBlocksFromTheFutureAreRetried(t *testing.T) {
 	s.give("a2")
 	s.verdict(node.Ignore, node.ErrOrphan)
 	for range 2 {
-		s.now += 1000
-		s.done(s.n.Tick(s.now))
+		s.wait(1000)
 		s.tip("0")
 	}
-	s.now += 1000
-	s.done(s.n.Tick(s.now))
+	s.wait(1000)
 	s.tip("a1")
 	if !s.out.Moved || len(s.out.Announce) != 1 || s.out.Announce[0].ID() != s.blocks["a1"].ID() {
 		t.Fatalf("the tick brings %+v", s.out)
 	}
 	for range 3 {
-		s.now += 1000
-		s.done(s.n.Tick(s.now))
+		s.wait(1000)
 	}
 	s.tip("a2") // its time is two seconds later
 }
@@ -319,18 +304,15 @@ func TestBlocksFarInTheFutureAreEvictedFirst(t *testing.T) {
 	s.Block("0", chaintest.Plan{Name: "near", Gap: now + s.p.Ahead + 1})
 	s.hear("peer", "near")
 	for i := range 2 * node.MaxAside {
-		name := "far" + itoa(i)
+		name := "far" + strconv.Itoa(i)
 		s.Block("0", chaintest.Plan{Name: name, Gap: now + 1_000_000})
 		s.hear("enemy", name)
 	}
 	if _, later := s.n.Aside(); later != node.MaxAside {
 		t.Errorf("%d wait", later)
 	}
-	s.now += 1000
-	s.done(s.n.Tick(s.now))
-	if len(s.out.Announce) != 1 || s.name(s.out.Announce[0].ID()) != "near" {
-		t.Errorf("came in: %+v", s.out.Announce)
-	}
+	s.wait(1000)
+	s.published("near")
 }
 
 func TestOrphanBlockFloodEvictsOnlyTheFloodersBlocks(t *testing.T) {
@@ -348,14 +330,27 @@ func TestOrphanBlockFloodEvictsOnlyTheFloodersBlocks(t *testing.T) {
 		t.Errorf("%d orphans", o)
 	}
 	s.hear("friend", "a1")
-	if len(s.out.Announce) != 1 || s.name(s.out.Announce[0].ID()) != "a2" {
-		t.Errorf("a2 is lost: %+v", s.out.Announce)
-	}
+	s.published("a2")
 }
 
 // pay returns a payment of prefunded coin i to address to.
 func (s *harness) pay(i, to int, fee chain.Amount) *chain.Tx {
 	return chaintest.Pay(s.p, chaintest.Funds(s.p, i), chaintest.Key(i), fee, chain.Output{Value: chain.CRN, To: chaintest.Address(to)})
+}
+
+// sweep returns a transaction that pays a coin back to its owner, except for the fee.
+func (s *harness) sweep(c chain.Coin, fee chain.Amount) chain.CheckedTx {
+	return chaintest.CheckTx(s.p, chaintest.Pay(s.p, c, chaintest.Key(owner(c)), fee))
+}
+
+// floodOrphanTxs sends twice as many transactions with unknown coins as the node keeps.
+func (s *harness) floodOrphanTxs() {
+	s.Helper()
+	for i := range 2 * node.MaxLoose {
+		c := chaintest.Funds(s.p, 0)
+		c.Tx = chain.SumHash([]byte{byte(i), byte(i >> 8)})
+		s.tx("enemy", s.sweep(c, 500))
+	}
 }
 
 func TestReorgDropsDoubleSpentTransactionAndItsChild(t *testing.T) {
@@ -417,7 +412,7 @@ func TestReorgToShorterBranchEvictsImmatureCoinbaseSpends(t *testing.T) {
 	s.give(numbered("r", 1, 5)...)
 	s.give(numbered("a", 6, 14)...)
 	coin := s.blocks["r5"].Block().Coinbase.Out(s.blocks["r5"].CoinbaseID(), 0)
-	tx := chaintest.CheckTx(s.p, chaintest.Pay(s.p, coin, chaintest.Key(9), 1000))
+	tx := s.sweep(coin, 1000)
 	s.tx("peer", tx)
 	s.verdict(node.Accept, nil)
 	s.give(numbered("b", 6, 10)...)
@@ -430,19 +425,11 @@ func TestReorgToShorterBranchEvictsImmatureCoinbaseSpends(t *testing.T) {
 	}
 }
 
-// paced adds consecutive blocks with this gap on top of parent.
-func (g *graph) paced(parent string, gap int64, names ...string) {
-	for _, name := range names {
-		g.Block(parent, chaintest.Plan{Name: name, Gap: gap, Pay: chaintest.Address(9)})
-		parent = name
-	}
-}
-
 func TestLowWorkBranchNearGenesisIsIgnored(t *testing.T) {
 	s := newHarness(t, chaintest.Retargeting())
 	prev := "0"
 	for i := 1; i <= 700; i++ { // the difficulty of the honest chain increases
-		name := "a" + itoa(i)
+		name := "a" + strconv.Itoa(i)
 		gap := int64(2)
 		if i%8 < 3 && i < 200 {
 			gap = -1
@@ -451,14 +438,7 @@ func TestLowWorkBranchNearGenesisIsIgnored(t *testing.T) {
 		prev = name
 	}
 	s.Fork("0", "b1", "b2", "b3")
-	for _, name := range numbered("a", 1, 700) { // without check() after every block, to save time
-		s.given = append(s.given, s.blocks[name].ID())
-		if _, err := s.n.Block(s.now, "peer", s.blocks[name]); err != nil {
-			t.Fatal(err)
-		}
-	}
-	s.check()
-	s.best = s.n.Best()
+	s.giveTogether(numbered("a", 1, 700)...) // without check() after every block, to save time
 	s.tip("a700")
 	s.slack = true
 	s.hear("peer", "b1")
@@ -513,11 +493,7 @@ func TestForkChoiceMatchesBruteForceOnRandomBlockTrees(t *testing.T) {
 	for seed := range uint64(150) {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
 			r := rand.New(rand.NewPCG(seed, 1))
-			p := []*chain.Params{chaintest.Easy(), chaintest.Retargeting()}[(seed+1)%2]
-			s := newHarness(t, p)
-			s.meet("peer", "0")
-			names := s.grow(r, 3+r.IntN(25))
-			r.Shuffle(len(names), func(i, j int) { names[i], names[j] = names[j], names[i] })
+			s, names := shuffledTree(t, seed, r)
 			for _, name := range names {
 				s.randomly(r, name)
 			}
@@ -531,11 +507,7 @@ func TestForkChoiceMatchesBruteForceWhenBodiesComeInBatches(t *testing.T) {
 	for seed := range uint64(100) {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
 			r := rand.New(rand.NewPCG(seed, 2))
-			p := []*chain.Params{chaintest.Easy(), chaintest.Retargeting()}[(seed+1)%2]
-			s := newHarness(t, p)
-			s.meet("peer", "0")
-			names := s.grow(r, 3+r.IntN(25))
-			r.Shuffle(len(names), func(i, j int) { names[i], names[j] = names[j], names[i] })
+			s, names := shuffledTree(t, seed, r)
 			for len(names) > 0 {
 				some := names[:1+r.IntN(min(len(names), 6))]
 				names = names[len(some):]
@@ -548,6 +520,23 @@ func TestForkChoiceMatchesBruteForceWhenBodiesComeInBatches(t *testing.T) {
 			}
 		})
 	}
+}
+
+// shuffledTree returns a node with one peer, and the blocks of a random tree in random order.
+func shuffledTree(t *testing.T, seed uint64, r *rand.Rand) (s *harness, names []string) {
+	s = newHarness(t, alternating(seed+1))
+	s.meet("peer", "0")
+	names = s.grow(r, 3+r.IntN(25))
+	r.Shuffle(len(names), func(i, j int) { names[i], names[j] = names[j], names[i] })
+	return s, names
+}
+
+// alternating returns the network Easy for even seeds, and Retargeting for odd ones.
+func alternating(seed uint64) *chain.Params {
+	if seed%2 == 1 {
+		return chaintest.Retargeting()
+	}
+	return chaintest.Easy()
 }
 
 func (s *harness) randomly(r *rand.Rand, name string) {
@@ -570,7 +559,7 @@ func (s *harness) grow(r *rand.Rand, n int) (names []string) {
 	all := []string{"0"}
 	for i := range n {
 		parent := all[max(0, len(all)-1-r.IntN(5))]
-		name := "n" + itoa(i)
+		name := "n" + strconv.Itoa(i)
 		if r.IntN(12) == 0 {
 			s.Greedy(parent, name)
 		} else {

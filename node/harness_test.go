@@ -2,9 +2,13 @@ package node_test
 
 import (
 	"errors"
+	"maps"
 	"math/big"
 	"slices"
+	"strconv"
 	"testing"
+
+	"pgregory.net/rapid"
 
 	"cairn/chain"
 	"cairn/chain/chaintest"
@@ -31,30 +35,42 @@ func draw(p *chain.Params) *graph {
 }
 
 // Fork adds consecutive blocks on top of parent.
-func (g *graph) Fork(parent string, names ...string) {
+func (g *graph) Fork(parent string, names ...string) { g.paced(parent, 0, names...) }
+
+// paced is like Fork, with the given Plan.Gap.
+func (g *graph) paced(parent string, gap int64, names ...string) {
 	for _, name := range names {
-		g.Block(parent, chaintest.Plan{Name: name, Pay: chaintest.Address(9)})
+		g.Block(parent, chaintest.Plan{Name: name, Gap: gap, Pay: chaintest.Address(9)})
 		parent = name
 	}
 }
 
 // Block adds the block that plan describes on top of parent.
 func (g *graph) Block(parent string, plan chaintest.Plan) {
-	g.add(parent, plan.Name, chaintest.Block(g.p, g.states[parent], plan))
+	g.add(parent, plan.Name, chaintest.Check(g.p, chaintest.Block(g.p, g.states[parent], plan)))
 }
 
 // Greedy adds an invalid block on top of parent, whose coinbase pays one grain too much.
 func (g *graph) Greedy(parent, name string) {
 	b := chaintest.Block(g.p, g.states[parent], chaintest.Plan{Name: name, Pay: chaintest.Address(9)})
 	b.Coinbase.Outputs[0].Value++
-	g.add(parent, name, chaintest.Seal(g.p, b))
+	g.add(parent, name, chaintest.Check(g.p, chaintest.Seal(g.p, b)))
 	g.wrong[b.ID()] = true
 }
 
-func (g *graph) add(parent, name string, b *chain.Block) {
-	c := chaintest.Check(g.p, b)
-	g.blocks[name], g.states[name] = c, chaintest.After(g.p, g.states[parent], b)
-	g.names[c.ID()] = name
+func (g *graph) add(parent, name string, b chain.CheckedBlock) {
+	g.blocks[name], g.states[name] = b, chaintest.After(g.p, g.states[parent], b.Block())
+	g.names[b.ID()] = name
+}
+
+// branchHas reports whether a block of the branch that ends at id matches. It does not test the genesis.
+func (g *graph) branchHas(id chain.Hash, match func(chain.Hash) bool) bool {
+	for ; id != g.p.GenesisID(); id = g.blocks[g.names[id]].Header().Prev {
+		if match(id) {
+			return true
+		}
+	}
+	return false
 }
 
 func (g *graph) name(id chain.Hash) string {
@@ -81,17 +97,13 @@ func (g *graph) headers(names ...string) (hs []chain.Header) {
 
 func numbered(letter string, from, to int) (names []string) {
 	for i := from; i <= to; i++ {
-		names = append(names, letter+itoa(i))
+		names = append(names, letter+strconv.Itoa(i))
 	}
 	return names
 }
 
-func itoa(i int) string {
-	if i < 10 {
-		return string(rune('0' + i))
-	}
-	return itoa(i/10) + itoa(i%10)
-}
+// startTime returns a time long after the genesis, so that test blocks are not from the future.
+func startTime(p *chain.Params) chain.Time { return chain.Time(p.Genesis.Header.Time+1_000_000) * 1000 }
 
 // disk is a store that can fail.
 type disk struct {
@@ -157,7 +169,7 @@ func (d *disk) Body(id chain.Hash) (chain.CheckedBlock, error) {
 
 // harness is a node that receives the blocks of a graph, with checks after every step.
 type harness struct {
-	*testing.T
+	rapid.TB
 	*graph
 	disk  *disk
 	n     *node.Node
@@ -173,10 +185,16 @@ type harness struct {
 }
 
 func newHarness(t *testing.T, p *chain.Params) *harness {
-	s := &harness{T: t, graph: draw(p), disk: &disk{Memory: store.NewMemory(p)}}
-	s.now = chain.Time(p.Genesis.Header.Time+1_000_000) * 1000
+	s := &harness{TB: t, graph: draw(p), disk: &disk{Memory: store.NewMemory(p)}, now: startTime(p)}
 	s.cfg = node.Config{Params: p, Store: s.disk, Peer: "me", Agent: "story"}
 	s.start()
+	return s
+}
+
+// newFunded returns a harness with the chain r1, r2, r3, after which the prefunded coins are mature.
+func newFunded(t *testing.T) *harness {
+	s := newHarness(t, chaintest.Easy())
+	s.extend("0", "r1", "r2", "r3")
 	return s
 }
 
@@ -213,20 +231,71 @@ func (s *harness) done(out node.Outcome, err error) node.Outcome {
 func (s *harness) give(names ...string) {
 	s.Helper()
 	for _, name := range names {
-		s.given = append(s.given, s.blocks[name].ID())
-		s.done(s.n.Block(s.now, "peer", s.blocks[name]))
+		s.giveTogether(name)
 	}
 }
 
 // giveTogether sends complete blocks in one answer.
 func (s *harness) giveTogether(names ...string) {
 	s.Helper()
-	var all []chain.CheckedBlock
+	s.done(s.n.Block(s.now, "peer", s.deliver(names...)...))
+}
+
+// deliver returns the named blocks, and records that the node gets their bodies.
+func (s *harness) deliver(names ...string) (all []chain.CheckedBlock) {
 	for _, name := range names {
 		s.given = append(s.given, s.blocks[name].ID())
 		all = append(all, s.blocks[name])
 	}
-	s.done(s.n.Block(s.now, "peer", all...))
+	return all
+}
+
+// extend adds consecutive blocks on top of parent, and sends them.
+func (s *harness) extend(parent string, names ...string) {
+	s.Helper()
+	s.Fork(parent, names...)
+	s.give(names...)
+}
+
+// confirm adds a block with the given transactions on top of parent, and sends it.
+func (s *harness) confirm(parent, name string, txs ...*chain.Tx) {
+	s.Helper()
+	s.Block(parent, chaintest.Plan{Name: name, Txs: txs})
+	s.give(name)
+}
+
+// offer connects a peer that claims the last of the named blocks, and sends their headers.
+func (s *harness) offer(peer node.Peer, names ...string) {
+	s.Helper()
+	s.meet(peer, names[len(names)-1])
+	s.done(s.n.Headers(s.now, peer, s.headers(names...)))
+}
+
+// wait advances the time, and calls Tick.
+func (s *harness) wait(span chain.Time) node.Outcome {
+	s.Helper()
+	s.now += span
+	return s.done(s.n.Tick(s.now))
+}
+
+// answer returns the node's answer to a request.
+func (s *harness) answer(from node.Peer, q node.Request) node.Answer {
+	s.Helper()
+	a, err := s.n.Answer(s.now, from, q)
+	if err != nil {
+		s.Fatal(err)
+	}
+	return a
+}
+
+// announce sends the announcement of a block that is not in the graph.
+func (s *harness) announce(from node.Peer, a *chain.Announcement) {
+	s.Helper()
+	checked, err := chain.CheckAnnouncement(s.p, a)
+	if err != nil {
+		s.Fatal(err)
+	}
+	s.done(s.n.Announced(s.now, from, checked))
 }
 
 // hear sends an announcement. Without payments, it is a complete block.
@@ -262,6 +331,14 @@ func (s *harness) meet(peer node.Peer, tip string) node.Outcome {
 	return s.done(s.n.Hello(s.now, peer, s.helloOf(tip)))
 }
 
+// meetAt connects a peer at the genesis whose clock shows the given time.
+func (s *harness) meetAt(peer node.Peer, clock chain.Time) {
+	s.Helper()
+	h := s.helloOf("0")
+	h.Time = clock
+	s.done(s.n.Hello(s.now, peer, h))
+}
+
 func (s *harness) helloOf(tip string) node.Hello {
 	return node.Hello{Genesis: s.p.GenesisID(), Tip: s.claim("", tip, uint64(s.now)), Time: s.now}
 }
@@ -280,6 +357,24 @@ func (s *harness) tip(want string) {
 	s.Helper()
 	if got := s.name(s.n.Best().ID); got != want {
 		s.Fatalf("the tip is %s, want %s", got, want)
+	}
+}
+
+// status checks the status of the named blocks.
+func (s *harness) status(want node.Status, names ...string) {
+	s.Helper()
+	for _, name := range names {
+		if e, ok := s.n.Entry(s.blocks[name].ID()); !ok || e.Status != want {
+			s.Errorf("%s has status %d, want %d; known: %v", name, e.Status, want, ok)
+		}
+	}
+}
+
+// published checks that the last step published exactly the named block.
+func (s *harness) published(name string) {
+	s.Helper()
+	if list := s.out.Announce; len(list) != 1 || s.name(list[0].ID()) != name {
+		s.Errorf("published %+v, want %s", list, name)
 	}
 }
 
@@ -319,6 +414,16 @@ func (s *harness) asked(w node.Want) map[node.Peer][]string {
 // check checks all invariants.
 func (s *harness) check() {
 	s.Helper()
+	s.checkState()
+	s.checkBest()
+	if got, want := s.n.Side(), s.offBest()-s.aside; got != want {
+		s.Fatalf("%d bytes off the best chain are counted, %d are stored", got, want)
+	}
+}
+
+// checkState checks the node's internal state, and compares its tip, coins and mempool with a replay of the chain.
+func (s *harness) checkState() {
+	s.Helper()
 	if err := s.n.Sound(); err != nil {
 		s.Fatal(err)
 	}
@@ -329,10 +434,13 @@ func (s *harness) check() {
 	ledger, txs := s.replay()
 	s.checkCoins(ledger)
 	s.checkPool(ledger, txs)
-	s.checkBest()
-	if got, want := s.n.Side(), s.offBest()-s.aside; got != want {
-		s.Fatalf("%d bytes off the best chain are counted, %d are stored", got, want)
-	}
+}
+
+// checkNode calls checkState for a node that has no harness.
+func checkNode(t rapid.TB, n *node.Node, m *store.Memory) {
+	t.Helper()
+	s := &harness{TB: t, graph: draw(n.Params()), disk: &disk{Memory: m}, n: n}
+	s.checkState()
 }
 
 // offBest returns the size in bytes of the stored bodies that are not on the best chain.
@@ -413,10 +521,7 @@ func (s *harness) checkCoins(l *chaintest.Ledger) {
 func (s *harness) checkPool(l *chaintest.Ledger, confirmed map[chain.Hash]bool) {
 	s.Helper()
 	spent := map[chain.OutPoint]bool{}
-	coins := chain.Coins{}
-	for op, c := range l.Coins {
-		coins[op] = c
-	}
+	coins := maps.Clone(l.Coins)
 	for _, e := range s.n.Mempool().All() {
 		id := e.Tx.ID()
 		if confirmed[id] {
@@ -434,8 +539,7 @@ func (s *harness) checkPool(l *chaintest.Ledger, confirmed map[chain.Hash]bool) 
 				}
 			}
 		}
-		for i := range e.Tx.Tx().Outputs {
-			c := e.Tx.Tx().Out(id, i, mempool.Height)
+		for _, c := range chaintest.Outs(e.Tx.Tx(), mempool.Height) {
 			coins[c.OutPoint] = c
 		}
 	}
@@ -450,8 +554,9 @@ func (s *harness) checkBest() {
 	for _, id := range s.given {
 		given[id] = true
 	}
+	unusable := func(id chain.Hash) bool { return !given[id] || s.wrong[id] }
 	for _, id := range s.given {
-		if s.connected(id, given) && s.containsFinal(id) {
+		if !s.branchHas(id, unusable) && s.containsFinal(id) {
 			if better := s.states[s.names[id]]; worthLeaving(got, better) && !s.slack {
 				s.Fatalf("the tip %s has work %v, the valid branch to %s %v", s.name(got.ID), got.Work, s.name(id), better.Work)
 			}
@@ -469,18 +574,6 @@ func worthLeaving(tip, other chain.State) bool {
 }
 
 func (s *harness) containsFinal(id chain.Hash) bool {
-	for id != s.p.GenesisID() && id != s.cfg.Final {
-		id = s.blocks[s.names[id]].Header().Prev
-	}
-	return id == s.cfg.Final || s.cfg.Final == chain.Hash{}
-}
-
-func (s *harness) connected(id chain.Hash, given map[chain.Hash]bool) bool {
-	for id != s.p.GenesisID() {
-		if !given[id] || s.wrong[id] {
-			return false
-		}
-		id = s.blocks[s.names[id]].Header().Prev
-	}
-	return true
+	final := s.cfg.Final
+	return final == chain.Hash{} || final == s.p.GenesisID() || s.branchHas(id, func(id chain.Hash) bool { return id == final })
 }

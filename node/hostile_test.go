@@ -3,12 +3,12 @@ package node_test
 import (
 	"errors"
 	"slices"
+	"strconv"
 	"testing"
 
 	"cairn/chain"
 	"cairn/chain/chaintest"
 	"cairn/node"
-	"cairn/store"
 )
 
 // These tests limit what hostile peers can make a node store,
@@ -20,8 +20,7 @@ func (s *harness) minutes(n int, fails bool) (asked map[node.Want]int) {
 	s.Helper()
 	asked = map[node.Want]int{}
 	for range 60 * n {
-		s.now += 1000
-		asks := s.done(s.n.Tick(s.now)).Ask
+		asks := s.wait(1000).Ask
 		for i := 0; i < len(asks) && i < 1000; i++ {
 			asked[asks[i].Request.Want]++
 			if fails {
@@ -30,6 +29,18 @@ func (s *harness) minutes(n int, fails bool) (asked map[node.Want]int) {
 		}
 	}
 	return asked
+}
+
+// failBodyRequests reports the requests for bodies among asks as failed, and returns their number.
+func (s *harness) failBodyRequests(asks []node.Ask) (n int) {
+	s.Helper()
+	for _, a := range asks {
+		if a.Request.Want == node.WantBodies {
+			n++
+			s.done(s.n.Failed(s.now, a.From, a.Request))
+		}
+	}
+	return n
 }
 
 // If the bodies of a heavy chain of headers are never served, the node requests them less and
@@ -72,12 +83,8 @@ func TestBlocksWithUnavailableTransactionsCauseBoundedWork(t *testing.T) {
 	ghost := chaintest.Pay(s.p, chaintest.Funds(s.p, 0), chaintest.Key(0), 500)
 	commits := s.disk.commits
 	for i := range many {
-		b := chaintest.Block(s.p, s.states["0"], chaintest.Plan{Name: "x" + itoa(i), Txs: []*chain.Tx{ghost}})
-		a, err := chain.CheckAnnouncement(s.p, b.Announce())
-		if err != nil {
-			t.Fatal(err)
-		}
-		s.done(s.n.Announced(s.now, "enemy", a))
+		b := chaintest.Block(s.p, s.states["0"], chaintest.Plan{Name: "x" + strconv.Itoa(i), Txs: []*chain.Tx{ghost}})
+		s.announce("enemy", b.Announce())
 	}
 	if n := s.n.Flying(); n > node.MaxInFlight {
 		t.Errorf("%d in flight", n)
@@ -92,8 +99,7 @@ func TestBlocksWithUnavailableTransactionsCauseBoundedWork(t *testing.T) {
 	if s.disk.commits != commits || s.n.InMemory() > many+1 {
 		t.Errorf("%d commits, %d entries", s.disk.commits-commits, s.n.InMemory())
 	}
-	s.Fork("0", "a1", "a2")
-	s.give("a1", "a2")
+	s.extend("0", "a1", "a2")
 	s.tip("a2")
 }
 
@@ -106,18 +112,14 @@ func TestTotalSizeOfOrphanBlocksIsBounded(t *testing.T) {
 		ids[i] = chain.SumHash([]byte{byte(i), byte(i >> 8)})
 	}
 	for i := range 100 {
-		b := chaintest.Block(s.p, first, chaintest.Plan{Name: "o" + itoa(i)})
+		b := chaintest.Block(s.p, first, chaintest.Plan{Name: "o" + strconv.Itoa(i)})
 		a := &chain.Announcement{Header: b.Header, Coinbase: b.Coinbase, IDs: ids}
 		a.Header.Prev = chain.SumHash([]byte{byte(i), byte(i >> 8), 1})
 		a.Header.Root, _ = chain.MerkleRoot(append([]chain.Hash{b.Coinbase.ID()}, ids...))
 		sealed := &chain.Block{Header: a.Header}
 		chaintest.Mine(s.p, sealed)
 		a.Header = sealed.Header
-		checked, err := chain.CheckAnnouncement(s.p, a)
-		if err != nil {
-			t.Fatal(err)
-		}
-		s.done(s.n.Announced(s.now, "enemy", checked))
+		s.announce("enemy", a)
 	}
 	if n, bytes := s.n.AsideBytes(); bytes > node.MaxAsideBytes || bytes < node.MaxAsideBytes/2 || n > node.MaxAside {
 		t.Errorf("%d orphans of %d bytes", n, bytes)
@@ -133,7 +135,7 @@ func TestInvalidBlockFromManyPeersIsCheckedOnce(t *testing.T) {
 	bad := s.blocks["bad"]
 	bodies, condemned := 0, 0
 	for i := range 100 {
-		p := node.Peer("p" + itoa(i))
+		p := node.Peer("p" + strconv.Itoa(i))
 		s.meet(p, "bad")
 		out := s.done(s.n.Announced(s.now, p, bad.Announce()))
 		if out.Verdict == node.Reject {
@@ -160,15 +162,13 @@ func TestInvalidBlockFromManyPeersIsCheckedOnce(t *testing.T) {
 
 // Of a thousand conflicting transactions, the first stays in the mempool, and the others leave no trace.
 func TestFloodOfConflictingTransactionsKeepsOnlyTheFirst(t *testing.T) {
-	s := newHarness(t, chaintest.Easy())
-	s.Fork("0", "r1", "r2", "r3") // makes the prefunded coins mature
-	s.give("r1", "r2", "r3")
+	s := newFunded(t)
 	first := chaintest.CheckTx(s.p, s.pay(0, 9, 5000))
 	s.tx("enemy", first)
 	commits := s.disk.commits
 	for i := range 1000 {
 		tx := s.pay(0, 9, 500)
-		tx.Memo = []byte(itoa(i))
+		tx.Memo = []byte(strconv.Itoa(i))
 		checked := chaintest.CheckTx(s.p, chaintest.Sign(s.p, tx, chaintest.Key(0)))
 		out, err := s.n.Tx(s.now, "enemy", checked)
 		if err != nil {
@@ -220,8 +220,7 @@ func TestNewPeersGetRequestsForWithheldBodies(t *testing.T) {
 	s := newHarness(t, chaintest.Easy())
 	s.Fork("0", "a1", "a2")
 	for _, p := range []node.Peer{"enemy", "foe", "zero"} {
-		s.meet(p, "a2")
-		s.done(s.n.Headers(s.now, p, s.headers("a1", "a2")))
+		s.offer(p, "a1", "a2")
 	}
 	s.minutes(10, true)
 	s.meet("friend", "a2")
@@ -233,17 +232,12 @@ func TestNewPeersGetRequestsForWithheldBodies(t *testing.T) {
 	asks := 0
 	for i := range 3000 { // ten new peers per second
 		s.now += 100
-		p := node.Peer("name " + itoa(i))
+		p := node.Peer("name " + strconv.Itoa(i))
 		asked := s.meet(p, "a2").Ask
 		if i%10 == 0 {
 			asked = append(asked, s.done(s.n.Tick(s.now)).Ask...)
 		}
-		for _, a := range asked {
-			if a.Request.Want == node.WantBodies {
-				asks++
-				s.done(s.n.Failed(s.now, a.From, a.Request))
-			}
-		}
+		asks += s.failBodyRequests(asked)
 		s.n.Left(s.now, p)
 	}
 	if asks < 10 || asks > 120 {
@@ -254,12 +248,7 @@ func TestNewPeersGetRequestsForWithheldBodies(t *testing.T) {
 	for i := range 3000 {
 		s.now += 100
 		s.claims("enemy", "enemy", "a1", uint64(1<<50+i))
-		for _, a := range s.out.Ask {
-			if a.Request.Want == node.WantBodies {
-				asks++
-				s.done(s.n.Failed(s.now, a.From, a.Request))
-			}
-		}
+		asks += s.failBodyRequests(s.out.Ask)
 	}
 	if asks < 10 || asks > 60 {
 		t.Errorf("claims caused %d requests in five minutes", asks)
@@ -280,33 +269,21 @@ func TestEndlessReorgsUseBoundedMemory(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	now := chain.Time(p.Genesis.Header.Time+1_000_000) * 1000
-	n, err := node.New(now, node.Config{Params: p, Store: store.NewMemory(p)})
-	if err != nil {
-		t.Fatal(err)
-	}
+	s := newHarness(t, p) // its checks are not used, because they replay the whole chain
 	grow := func(at chain.State, name string, txs []chain.CheckedTx) chain.State {
-		plan := chaintest.Plan{Name: name, Gap: -1}
-		for _, tx := range txs {
-			plan.Txs = append(plan.Txs, tx.Tx())
-		}
-		b := chaintest.Block(p, at, plan)
-		c, err := chain.CheckBlock(p, b.Header, b.Coinbase, txs)
-		if err != nil {
+		b := s.checkedBlock(at, chaintest.Plan{Name: name, Gap: -1}, txs)
+		if _, err := s.n.Block(s.now, "enemy", b); err != nil {
 			t.Fatal(err)
 		}
-		if _, err := n.Block(now, "enemy", c); err != nil {
-			t.Fatal(err)
-		}
-		return chaintest.After(p, at, b)
+		return chaintest.After(p, at, b.Block())
 	}
 	remembered := func(times int, txs []chain.CheckedTx) (reorgs, fates int) {
 		for range times {
-			at := n.Best()
+			at := s.n.Best()
 			grow(at, "left", txs)
 			grow(grow(at, "right", nil), "further", nil)
 		}
-		list, _ := n.Reorgs(0)
+		list, _ := s.n.Reorgs(0)
 		for _, r := range list {
 			fates += len(r.Fates)
 		}

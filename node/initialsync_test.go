@@ -2,6 +2,7 @@ package node_test
 
 import (
 	"errors"
+	"strconv"
 	"testing"
 
 	"cairn/chain"
@@ -15,8 +16,7 @@ func TestInitialSyncIgnoresTransactions(t *testing.T) {
 	s := newHarness(t, chaintest.Easy())
 	names := numbered("a", 1, 400)
 	s.Fork("0", names...)
-	s.meet("a", "a400")
-	s.done(s.n.Headers(s.now, "a", s.headers(names...)))
+	s.offer("a", names...)
 	if !s.n.Joining() {
 		t.Fatal("400 blocks behind, and not joining")
 	}
@@ -32,8 +32,7 @@ func TestInitialSyncIgnoresTransactions(t *testing.T) {
 	if len(s.asked(node.WantPool)) != 0 {
 		t.Errorf("requests a mempool: %v", s.out.Ask)
 	}
-	s.now += 100_000
-	if out := s.done(s.n.Tick(s.now)); s.n.Joining() && len(out.Ask) > 0 && s.asked(node.WantPool) != nil {
+	if out := s.wait(100_000); s.n.Joining() && len(out.Ask) > 0 && s.asked(node.WantPool) != nil {
 		t.Errorf("requests a mempool: %v", out.Ask)
 	}
 	s.give(names...)
@@ -50,11 +49,9 @@ func TestInitialSyncEndsIfNoPeerServesBodies(t *testing.T) {
 	s := newHarness(t, chaintest.Easy())
 	names := numbered("a", 1, 400)
 	s.Fork("0", names...)
-	s.meet("liar", "a400")
-	s.done(s.n.Headers(s.now, "liar", s.headers(names...)))
+	s.offer("liar", names...)
 	for range 61 {
-		s.now += 1000
-		s.done(s.n.Tick(s.now))
+		s.wait(1000)
 	}
 	if s.n.Joining() {
 		t.Error("still in initial sync")
@@ -77,23 +74,18 @@ func TestWrongClockOfSinglePeerDoesNotStopMining(t *testing.T) {
 func oneClock(t *testing.T, sign chain.Time) {
 	s := newHarness(t, chaintest.Easy())
 	ahead := sign * chain.Time(s.p.Ahead*1000+60_000)
-	hello := func(p node.Peer) {
-		h := s.helloOf("0")
-		h.Time = s.now + ahead
-		s.done(s.n.Hello(s.now, p, h))
-	}
 	mines := func(want bool) {
 		t.Helper()
 		if _, err := s.n.Template(s.now, chain.Address{}); (err == nil) != want {
 			t.Errorf("mines: %v (%v), want %v", err == nil, err, want)
 		}
 	}
-	hello("one")
+	s.meetAt("one", s.now+ahead)
 	if s.n.Behind() != ahead {
 		t.Errorf("%d ms behind", s.n.Behind())
 	}
 	mines(true)
-	hello("two")
+	s.meetAt("two", s.now+ahead)
 	mines(false)
 	s.n.Left(s.now, "two")
 	mines(true)
@@ -103,11 +95,7 @@ func oneClock(t *testing.T, sign chain.Time) {
 	future := chaintest.Block(s.p, s.p.GenesisState(), chaintest.Plan{
 		Name: "future", Gap: int64(s.now+ahead)/1000 - int64(s.p.Genesis.Header.Time),
 	})
-	a, err := chain.CheckAnnouncement(s.p, future.Announce())
-	if err != nil {
-		t.Fatal(err)
-	}
-	s.done(s.n.Announced(s.now, "one", a))
+	s.announce("one", future.Announce())
 	s.verdict(node.Ignore, node.ErrFuture)
 	mines(true)
 }
@@ -139,15 +127,10 @@ func TestPeerClockOffsetIsRecomputedWhenAClockIsSet(t *testing.T) {
 func TestInboundPeerClocksCannotOutvoteOutboundPeer(t *testing.T) {
 	s := newHarness(t, chaintest.Easy())
 	ahead := chain.Time(s.p.Ahead*1000 + 60_000)
-	hello := func(p node.Peer, time chain.Time) {
-		h := s.helloOf("0")
-		h.Time = time
-		s.done(s.n.Hello(s.now, p, h))
-	}
-	hello("honest", s.now)
+	s.meetAt("honest", s.now)
 	s.n.Chose("honest")
 	for i := range 50 {
-		hello(node.Peer(itoa(i)), s.now+ahead)
+		s.meetAt(node.Peer(strconv.Itoa(i)), s.now+ahead)
 	}
 	if _, err := s.n.Template(s.now, chain.Address{}); err != nil || s.n.Behind() != 0 {
 		t.Errorf("%d ms behind: %v", s.n.Behind(), err)
@@ -156,7 +139,7 @@ func TestInboundPeerClocksCannotOutvoteOutboundPeer(t *testing.T) {
 	if _, err := s.n.Template(s.now, chain.Address{}); !errors.Is(err, node.ErrClockBehind) {
 		t.Errorf("there are only inbound peers, but their clocks are ignored: %v", err)
 	}
-	hello("honest", s.now) // it is an inbound peer this time
+	s.meetAt("honest", s.now) // it is an inbound peer this time
 	if s.n.Behind() != ahead {
 		t.Errorf("%d ms behind", s.n.Behind())
 	}
@@ -168,8 +151,7 @@ func TestSizeLimitedResponseDoesNotCountAsPeerFailure(t *testing.T) {
 	s := newHarness(t, chaintest.Easy())
 	names := numbered("a", 1, 8)
 	s.Fork("0", names...)
-	s.meet("a", "a8")
-	s.done(s.n.Headers(s.now, "a", s.headers(names...)))
+	s.offer("a", names...)
 	s.bodies(map[node.Peer][]string{"a": names})
 	s.give("a1", "a2", "a3")
 	s.fail("a", node.WantBodies, names...)

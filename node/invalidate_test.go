@@ -2,6 +2,8 @@ package node_test
 
 import (
 	"math/rand/v2"
+	"slices"
+	"strconv"
 	"testing"
 
 	"cairn/chain"
@@ -83,8 +85,7 @@ func TestInvalidatedBlocksCannotBeExtended(t *testing.T) {
 	s.give("a3")
 	s.verdict(node.Ignore, node.ErrKnown)
 	s.tip("a1")
-	s.Fork("a1", "c2")
-	s.give("c2")
+	s.extend("a1", "c2")
 	s.tip("c2")
 	s.given = s.given[:3]
 	s.slack = true
@@ -120,8 +121,7 @@ func TestInvalidateAndReconsiderRejectIneligibleBlocks(t *testing.T) {
 	s.Greedy("a1", "x2")
 	s.Fork("x2", "x3")
 	s.give("a1")
-	s.meet("peer", "a2")
-	s.done(s.n.Headers(s.now, "peer", s.headers("a2")))
+	s.offer("peer", "a2")
 	refused := func(name string, id chain.Hash, want error, f func(chain.Time, chain.Hash) (node.Outcome, error)) {
 		t.Helper()
 		out, err := f(s.now, id)
@@ -172,7 +172,7 @@ func TestRandomInvalidateAndReconsiderEndOnHeaviestBranch(t *testing.T) {
 		names := []string{"0"}
 		for i := range 30 {
 			parent := names[max(0, len(names)-1-r.IntN(4))]
-			name := "n" + itoa(i)
+			name := "n" + strconv.Itoa(i)
 			s.Fork(parent, name)
 			names = append(names, name)
 		}
@@ -199,16 +199,10 @@ func TestRandomInvalidateAndReconsiderEndOnHeaviestBranch(t *testing.T) {
 // block, and that no complete branch without one is heavier.
 func (s *harness) soundlyRuledOut(seed uint64) {
 	s.Helper()
-	ruled := map[string]bool{}
-	for _, id := range s.n.RuledOut() {
-		ruled[s.name(id)] = true
-	}
+	ruled := s.n.RuledOut()
 	best := s.states["0"].Work
 	for _, id := range s.given {
-		clean := true
-		for at := id; s.name(at) != "0"; at = s.blocks[s.name(at)].Header().Prev {
-			clean = clean && !ruled[s.name(at)]
-		}
+		clean := !s.branchHas(id, func(at chain.Hash) bool { return slices.Contains(ruled, at) })
 		if w := s.states[s.name(id)].Work; clean && w.Cmp(best) > 0 {
 			best = w
 		}

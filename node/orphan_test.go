@@ -30,7 +30,7 @@ func TestMissingAncestorsOfOrphanBlockAreFetchedFromPeers(t *testing.T) {
 			w.link(a, b)
 			w.run(5000)
 			for range 3 {
-				a.mine()
+				a.mine(1)
 				w.run(2000)
 			}
 			if late {
@@ -62,9 +62,7 @@ func TestMissingAncestorsOfOrphanBlockAreFetchedFromPeers(t *testing.T) {
 func TestAnnouncementIsRelayedOnceEvenIfBlockArrivedFirst(t *testing.T) {
 	w := spin(t, chaintest.Easy(), 1, 1)
 	n := w.hosts[0].n
-	for range 3 {
-		w.hosts[0].mine()
-	}
+	w.hosts[0].mine(3)
 	side := w.side(1)[0]
 	w.hosts[0].take(n.Headers(w.now+1, "x", []chain.Header{side.Header()}))
 	w.hosts[0].take(n.Block(w.now+2, "x", side))
@@ -88,9 +86,7 @@ func TestLocalUserCanExtendLowWorkBranch(t *testing.T) {
 	const blocks = 300
 	w := spin(t, chaintest.Easy(), 1, 1)
 	h := w.hosts[0]
-	for range blocks {
-		h.mine()
-	}
+	h.mine(blocks)
 	side := w.side(blocks + 1)
 	if out := h.take(h.n.Block(w.now, "peer", side[0])); !errors.Is(out.Why, node.ErrWeak) {
 		t.Errorf("a peer's: %v", out.Why)

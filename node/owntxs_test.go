@@ -17,15 +17,12 @@ func TestOwnPaymentIsKeptUntilParentTransactionArrives(t *testing.T) {
 	for name, comes := range map[string]func(*harness, *chain.Tx){
 		"gossip": func(s *harness, first *chain.Tx) { s.tx("peer", chaintest.CheckTx(s.p, first)) },
 		"block": func(s *harness, first *chain.Tx) {
-			s.Block("r3", chaintest.Plan{Name: "a4", Txs: []*chain.Tx{first}})
-			s.give("a4")
+			s.confirm("r3", "a4", first)
 		},
 	} {
-		s := newHarness(t, chaintest.Easy())
-		s.Fork("0", "r1", "r2", "r3")
-		s.give("r1", "r2", "r3")
+		s := newFunded(t)
 		first := s.pay(0, 1, 500)
-		ours := chaintest.CheckTx(s.p, chaintest.Pay(s.p, chaintest.Outs(first, 0)[0], chaintest.Key(1), 500))
+		ours := s.sweep(chaintest.Outs(first, 0)[0], 500)
 		s.tx("peer", chaintest.CheckTx(s.p, first))
 		s.tx(node.Self, ours)
 		s.verdict(node.Accept, nil)
@@ -35,11 +32,7 @@ func TestOwnPaymentIsKeptUntilParentTransactionArrives(t *testing.T) {
 		if s.n.Mempool().Has(ours.ID()) || !s.n.Awaits(ours.ID()) {
 			t.Fatalf("%s: it is in the mempool without its coin, or lost", name)
 		}
-		for i := range 2 * node.MaxLoose {
-			c := chaintest.Funds(s.p, 0)
-			c.Tx = chain.SumHash([]byte{byte(i), byte(i >> 8)})
-			s.tx("enemy", chaintest.CheckTx(s.p, chaintest.Pay(s.p, c, chaintest.Key(0), 500)))
-		}
+		s.floodOrphanTxs()
 		comes(s, first)
 		if e, here := s.n.Mempool().Get(ours.ID()); !here || !e.Own || s.n.Awaits(ours.ID()) || len(s.out.Relay) == 0 {
 			t.Errorf("%s: our payment is in the mempool: %v, marked as own: %v", name, here, e.Own)
@@ -66,23 +59,19 @@ func TestCancelledPaymentIsNotRestoredAfterRestart(t *testing.T) {
 // A transaction with 100 outputs was confirmed and all outputs were spent. Then a branch without it
 // wins. The mempool admits only 25 related transactions at a time, and the node must keep the others.
 func TestReorgKeepsAllOwnPayments(t *testing.T) {
-	s := newHarness(t, chaintest.Easy())
-	s.Fork("0", "r1", "r2", "r3")
-	s.give("r1", "r2", "r3")
+	s := newFunded(t)
 	const many = 100
 	payout := chaintest.Pay(s.p, chaintest.Funds(s.p, 0), chaintest.Key(0), 100_000,
 		slices.Repeat([]chain.Output{{Value: chain.CRN, To: chaintest.Address(1)}}, many)...)
 	s.tx(node.Self, chaintest.CheckTx(s.p, payout))
-	s.Block("r3", chaintest.Plan{Name: "a4", Txs: []*chain.Tx{payout}})
-	s.give("a4")
+	s.confirm("r3", "a4", payout)
 	var own []chain.CheckedTx
 	for _, coin := range chaintest.Outs(payout, 4)[:many] {
-		own = append(own, chaintest.CheckTx(s.p, chaintest.Pay(s.p, coin, chaintest.Key(1), 500)))
+		own = append(own, s.sweep(coin, 500))
 	}
 	s.tx(node.Self, own...)
 
-	s.Fork("r3", "b4", "b5")
-	s.give("b4", "b5")
+	s.extend("r3", "b4", "b5")
 	s.tip("b5")
 	left := func() (n int) {
 		for _, tx := range own {
@@ -99,8 +88,7 @@ func TestReorgKeepsAllOwnPayments(t *testing.T) {
 	if left() == 0 {
 		t.Error("all payments fit into the mempool, so this test shows nothing")
 	}
-	s.Block("b5", chaintest.Plan{Name: "b6", Txs: []*chain.Tx{payout}})
-	s.give("b6")
+	s.confirm("b5", "b6", payout)
 	if n := left(); n > 0 {
 		t.Errorf("%d payments are not in the mempool although there is room", n)
 	}
@@ -108,9 +96,7 @@ func TestReorgKeepsAllOwnPayments(t *testing.T) {
 
 // A node that restarts with an older chain does not know the coins yet. Some payments may be resubmitted twice.
 func TestOwnPaymentsAreKeptUntilTheirInputsAreKnown(t *testing.T) {
-	s := newHarness(t, chaintest.Easy())
-	s.Fork("0", "r1", "r2", "r3")
-	s.give("r1", "r2", "r3")
+	s := newFunded(t)
 	known := chaintest.CheckTx(s.p, s.pay(0, 1, 500))
 	for range 2 {
 		s.done(s.n.Resubmit(s.now, known))
@@ -122,11 +108,10 @@ func TestOwnPaymentsAreKeptUntilTheirInputsAreKnown(t *testing.T) {
 		slices.Repeat([]chain.Output{{Value: chain.CRN, To: chaintest.Address(1)}}, 200)...)
 	var own []chain.CheckedTx
 	for _, coin := range chaintest.Outs(payout, 4)[:200] {
-		own = append(own, chaintest.CheckTx(s.p, chaintest.Pay(s.p, coin, chaintest.Key(1), 500)))
+		own = append(own, s.sweep(coin, 500))
 		s.done(s.n.Resubmit(s.now, own[len(own)-1]))
 	}
-	s.Block("r3", chaintest.Plan{Name: "a4", Txs: []*chain.Tx{payout}})
-	s.give("a4")
+	s.confirm("r3", "a4", payout)
 	for i, tx := range own {
 		if !s.n.Mempool().Has(tx.ID()) {
 			t.Fatalf("payment %d is not in the mempool", i)
@@ -141,13 +126,10 @@ func TestOwnPaymentsAreKeptUntilTheirInputsAreKnown(t *testing.T) {
 // A peer's payment left the mempool because of a conflicting block. After that block and the rival's coin are gone,
 // a comparison of the mempools brings the payment back.
 func TestPoolReadmitsPaymentAfterConflictEnds(t *testing.T) {
-	s := newHarness(t, chaintest.Easy())
-	s.Fork("0", "r1", "r2", "r3")
-	s.give("r1", "r2", "r3")
+	s := newFunded(t)
 	payment := chaintest.CheckTx(s.p, s.pay(0, 1, 500))
 	s.tx("peer", payment)
-	s.Block("r3", chaintest.Plan{Name: "a4", Txs: []*chain.Tx{s.pay(0, 2, 0)}}) // without a fee, the rival cannot return to the mempool
-	s.give("a4")
+	s.confirm("r3", "a4", s.pay(0, 2, 0)) // without a fee, the rival cannot return to the mempool
 	list := func() bool {
 		out := s.done(s.n.Pool(s.now, "peer", []chain.Hash{payment.ID()}))
 		if len(out.Ask) > 0 {
@@ -158,8 +140,7 @@ func TestPoolReadmitsPaymentAfterConflictEnds(t *testing.T) {
 	if list() {
 		t.Fatal("the payment is in the mempool although a block conflicts with it")
 	}
-	s.Fork("r3", "b4", "b5")
-	s.give("b4", "b5")
+	s.extend("r3", "b4", "b5")
 	if !list() {
 		t.Error("the payment has not returned")
 	}
@@ -167,16 +148,13 @@ func TestPoolReadmitsPaymentAfterConflictEnds(t *testing.T) {
 
 // A payment and its cancellation both wait for their coin. Only the cancellation may be relayed.
 func TestOnlyReplacementIsRelayedOnceMissingInputArrives(t *testing.T) {
-	s := newHarness(t, chaintest.Easy())
-	s.Fork("0", "r1", "r2", "r3")
-	s.give("r1", "r2", "r3")
+	s := newFunded(t)
 	parent := s.pay(0, 1, 500)
 	coin := chaintest.Outs(parent, 4)[0]
-	cancel := chaintest.CheckTx(s.p, chaintest.Pay(s.p, coin, chaintest.Key(1), 5000))
-	s.done(s.n.Resubmit(s.now, chaintest.CheckTx(s.p, chaintest.Pay(s.p, coin, chaintest.Key(1), 500))))
+	cancel := s.sweep(coin, 5000)
+	s.done(s.n.Resubmit(s.now, s.sweep(coin, 500)))
 	s.done(s.n.Resubmit(s.now, cancel))
-	s.Block("r3", chaintest.Plan{Name: "a4", Txs: []*chain.Tx{parent}})
-	s.give("a4")
+	s.confirm("r3", "a4", parent)
 	if len(s.out.Relay) != 1 || s.out.Relay[0].ID() != cancel.ID() {
 		t.Errorf("the node relays %v", s.out.Relay)
 	}

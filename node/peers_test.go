@@ -3,6 +3,7 @@ package node_test
 import (
 	"errors"
 	"slices"
+	"strconv"
 	"strings"
 	"testing"
 
@@ -43,8 +44,7 @@ func TestTipAnnouncementsAreDeduplicatedAndExpire(t *testing.T) {
 		c[1].Height != 2 || c[1].Seen != s.now {
 		t.Errorf("claims %+v", c)
 	}
-	s.now += node.ClaimLife + 1
-	s.done(s.n.Tick(s.now))
+	s.wait(node.ClaimLife + 1)
 	if c := s.claimers(); len(c) != 0 {
 		t.Errorf("still %v", c)
 	}
@@ -59,7 +59,7 @@ func TestTipAnnouncementsAreDeduplicatedAndExpire(t *testing.T) {
 func TestTipsOfConnectedPeersDisplaceRelayedTips(t *testing.T) {
 	s := newHarness(t, chaintest.Easy())
 	for i := range node.MaxClaims {
-		s.claims("x", node.Peer("far"+itoa(i)), "0", 1)
+		s.claims("x", node.Peer("far"+strconv.Itoa(i)), "0", 1)
 	}
 	s.claims("x", "late", "0", 1)
 	s.verdict(node.Accept, nil)
@@ -68,7 +68,7 @@ func TestTipsOfConnectedPeersDisplaceRelayedTips(t *testing.T) {
 		t.Errorf("%d claims, far0 there: %v", len(names), slices.Contains(names, "far0"))
 	}
 	for i := range node.MaxClaims {
-		s.meet(node.Peer("near"+itoa(i)), "0")
+		s.meet(node.Peer("near"+strconv.Itoa(i)), "0")
 	}
 	s.claims("x", "later", "0", 1)
 	s.verdict(node.Ignore, node.ErrFull)
@@ -151,8 +151,7 @@ func TestLostHeadersAreRequestedAgain(t *testing.T) {
 	s.done(s.n.Failed(s.now, "peer", node.Request{Want: node.WantHeaders}))
 	asks := 0
 	for range 30 {
-		s.now += 1000
-		s.done(s.n.Tick(s.now))
+		s.wait(1000)
 		asks += len(s.asked(node.WantHeaders))
 	}
 	if asks < 2 {
@@ -230,7 +229,7 @@ func TestLowWorkHeaderFloodDoesNotEvictHonestHeaders(t *testing.T) {
 		return hs
 	}
 	for i := range 40 {
-		s.done(s.n.Headers(s.now, "enemy", flood("cheap"+itoa(i), 200, 62)))
+		s.done(s.n.Headers(s.now, "enemy", flood("cheap"+strconv.Itoa(i), 200, 62)))
 	}
 	if n := s.n.InMemory(); n > 3000 {
 		t.Errorf("%d entries", n)
@@ -241,7 +240,7 @@ func TestLowWorkHeaderFloodDoesNotEvictHonestHeaders(t *testing.T) {
 		t.Errorf("headers up to %d", h)
 	}
 	for i := range 20 {
-		s.done(s.n.Headers(s.now, "enemy", flood("more"+itoa(i), 200, 62)))
+		s.done(s.n.Headers(s.now, "enemy", flood("more"+strconv.Itoa(i), 200, 62)))
 	}
 	if _, ok := s.n.Entry(hard[1499].ID()); !ok || s.n.InMemory() > 3000 {
 		t.Errorf("the honest headers were evicted, or there are too many entries: %d", s.n.InMemory())
@@ -266,8 +265,7 @@ func answersSayWhatIsKnown(t *testing.T, window uint64) {
 	s.Fork("a30", "h31")
 	s.give(numbered("a", 1, 30)...)
 	s.give(numbered("b", 11, 25)...)
-	s.meet("peer", "h31")
-	s.done(s.n.Headers(s.now, "peer", s.headers("h31")))
+	s.offer("peer", "h31")
 	unknown := chain.SumHash(nil)
 	for name, c := range map[string]struct {
 		locator []chain.Hash
@@ -282,12 +280,9 @@ func answersSayWhatIsKnown(t *testing.T, window uint64) {
 		"headers alone":       {ids(s, "h31", "a29"), s.blocks["h31"].ID(), []string{"a30"}},
 		"toward a side":       {ids(s, "a30", "a20", "a5"), s.blocks["b25"].ID(), append(numbered("a", 6, 10), numbered("b", 11, 25)...)},
 		"within a side":       {ids(s, "b20"), s.blocks["b25"].ID(), numbered("b", 21, 25)},
-		"beyond a side's end": {ids(s, "b25"), s.blocks["b20"].ID(), numbered("a", 1, 10)},
+		"beyond a side's end": {ids(s, "b25"), s.blocks["b20"].ID(), append(numbered("a", 1, 10), numbered("b", 11, 20)...)},
 	} {
-		a, err := s.n.Answer(s.now, "peer", node.Request{Want: node.WantHeaders, Locator: c.locator, Toward: c.toward})
-		if err != nil {
-			t.Fatal(err)
-		}
+		a := s.answer("peer", node.Request{Want: node.WantHeaders, Locator: c.locator, Toward: c.toward})
 		if far := name == "nothing in common" && window > 0; far && a.Way == (node.BlockRange{}) {
 			t.Error("headers that are not in memory are read by the node")
 		}
@@ -297,9 +292,6 @@ func answersSayWhatIsKnown(t *testing.T, window uint64) {
 		var got []string
 		for _, h := range a.Headers {
 			got = append(got, s.name(h.ID()))
-		}
-		if name == "beyond a side's end" {
-			c.want = append(c.want, numbered("b", 11, 20)...)
 		}
 		if !slices.Equal(got, c.want) {
 			t.Errorf("%s: %v, want %v", name, got, c.want)
@@ -334,12 +326,9 @@ func TestNodeServesTransactionsFromMempoolAndBlocks(t *testing.T) {
 	if out, _ := s.n.Pool(s.now, "peer", q.IDs); len(out.Ask) > 0 {
 		t.Errorf("asks for what it has: %+v", out.Ask)
 	}
-	s.given = append(s.given, s.blocks["a1"].ID())
 	s.give("a1")
 	q = node.Request{Want: node.WantTxs, IDs: ids(s, "a1"), Index: []uint32{1, 1, 0, 4, 9}}
-	if a, err = s.n.Answer(s.now, "peer", q); err != nil {
-		t.Fatal(err)
-	}
+	a = s.answer("peer", q)
 	if err := a.Fill(q.Want, []chain.RawBlock{s.blocks["a1"].Raw()}); err != nil {
 		t.Fatal(err)
 	}
@@ -434,10 +423,7 @@ func TestMempoolListIsCached(t *testing.T) {
 		}
 	}
 	list := func() int {
-		a, err := s.n.Answer(s.now, "peer", node.Request{Want: node.WantPool})
-		if err != nil {
-			t.Fatal(err)
-		}
+		a := s.answer("peer", node.Request{Want: node.WantPool})
 		for i := range a.IDs {
 			a.IDs[i] = chain.Hash{} // the caller may change its copy
 		}

@@ -17,9 +17,7 @@ func catchUp(t *testing.T, blocks int, paces ...chain.Time) (took chain.Time, gi
 	for _, h := range w.hosts[2:] {
 		w.link(first, h)
 	}
-	for range blocks {
-		first.mine()
-	}
+	first.mine(blocks)
 	for range 600 {
 		w.run(1000)
 		if first.n.Best().Height == w.hosts[len(w.hosts)-1].n.Best().Height {
@@ -97,8 +95,7 @@ func TestLostRequestShrinksDownloadWindowOnlyOnce(t *testing.T) {
 	if after := s.asked(node.WantBodies)["one"]; len(before) != 16 || len(after) != 12 {
 		t.Errorf("%d bodies were requested from the peer, and %d after the request was lost; want 16 and 12", len(before), len(after))
 	}
-	s.now += node.BodyWait + 1
-	s.done(s.n.Tick(s.now))
+	s.wait(node.BodyWait + 1)
 	if again := s.asked(node.WantBodies)["one"]; len(again) != 9 {
 		t.Errorf("%d bodies were requested from the peer after a timeout, want 9", len(again))
 	}

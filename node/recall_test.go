@@ -5,7 +5,7 @@ import (
 	"maps"
 	"math/rand/v2"
 	"slices"
-	"sync"
+	"strconv"
 	"testing"
 
 	"cairn/chain"
@@ -35,10 +35,8 @@ func open(t *testing.T, seed uint64) *paymentTree {
 
 // pay returns a payment that spends some coins of a branch or outputs of recent payments.
 func (b *paymentTree) pay() chain.CheckedTx {
-	var coins []chain.Coin
-	for _, c := range b.at[b.know[len(b.know)-1-b.r.IntN(min(len(b.know), 4))]] {
-		coins = append(coins, c)
-	}
+	branch := b.know[len(b.know)-1-b.r.IntN(min(len(b.know), 4))]
+	coins := slices.Collect(maps.Values(b.at[branch]))
 	for _, tx := range b.all[max(0, len(b.all)-8):] {
 		coins = append(coins, chaintest.Outs(tx.Tx(), 0)...)
 	}
@@ -54,23 +52,16 @@ func (b *paymentTree) pay() chain.CheckedTx {
 		}
 	}
 	left -= chain.Amount(1000 + b.r.IntN(5000))
-	tx.Outputs = []chain.Output{{Value: left / 2, To: owners()[b.r.IntN(9)]}, {Value: left - left/2, To: owners()[b.r.IntN(9)]}}
+	tx.Outputs = []chain.Output{
+		{Value: left / 2, To: chaintest.Address(b.r.IntN(9))}, {Value: left - left/2, To: chaintest.Address(b.r.IntN(9))},
+	}
 	checked := chaintest.CheckTx(b.p, chaintest.Sign(b.p, tx, keys...))
 	b.all = append(b.all, checked)
 	return checked
 }
 
-var owners = sync.OnceValue(func() (list []chain.Address) {
-	for k := range 10 {
-		list = append(list, chaintest.Address(k))
-	}
-	return list
-})
-
-// owner returns the number of the key that owns a coin.
-func owner(c chain.Coin) int {
-	return slices.Index(owners(), c.Owner)
-}
+// owner returns the number of the key that owns a coin, or −1.
+func owner(c chain.Coin) int { return slices.Index(chain.Prefunded(), c.Owner) }
 
 func spends(tx *chain.Tx, o chain.OutPoint) bool {
 	return slices.ContainsFunc(tx.Inputs, func(in chain.Input) bool { return in.Prev == o })
@@ -80,7 +71,7 @@ func spends(tx *chain.Tx, o chain.OutPoint) bool {
 // that may be invalid there, because its coin is missing, spent or immature.
 func (b *paymentTree) mine() {
 	parent := b.know[max(0, len(b.know)-1-b.r.IntN(4))]
-	name := "n" + itoa(len(b.know))
+	name := "n" + strconv.Itoa(len(b.know))
 	var txs []chain.CheckedTx
 	for _, tx := range b.all[max(0, len(b.all)-20):] {
 		if b.r.IntN(3) > 0 && b.stands(parent, append(txs, tx)) {
@@ -92,9 +83,9 @@ func (b *paymentTree) mine() {
 			txs = append(txs, odd)
 		}
 	}
-	block := b.block(parent, chaintest.Plan{Name: name, Pay: owners()[b.r.IntN(9)], Gap: 1 + int64(b.r.IntN(3))}, txs)
-	b.blocks[name], b.states[name] = block, chaintest.After(b.p, b.states[parent], block.Block())
-	b.names[block.ID()] = name
+	plan := chaintest.Plan{Name: name, Pay: chaintest.Address(b.r.IntN(9)), Gap: 1 + int64(b.r.IntN(3))}
+	block := b.checkedBlock(b.states[parent], plan, txs)
+	b.add(parent, name, block)
 	b.know = append(b.know, name)
 	b.at[name] = b.at[parent] // no valid block builds on an invalid one, but payments on its branch continue
 	_, d, err := chain.Connect(b.p, b.states[parent], block, b.at[parent].Find(block.Needs()))
@@ -107,19 +98,20 @@ func (b *paymentTree) mine() {
 
 // stands reports whether a block on top of parent can contain these payments.
 func (b *paymentTree) stands(parent string, txs []chain.CheckedTx) bool {
-	block := b.block(parent, chaintest.Plan{}, txs)
+	block := b.checkedBlock(b.states[parent], chaintest.Plan{}, txs)
 	_, _, err := chain.Connect(b.p, b.states[parent], block, b.at[parent].Find(block.Needs()))
 	return err == nil
 }
 
-func (b *paymentTree) block(parent string, plan chaintest.Plan, txs []chain.CheckedTx) chain.CheckedBlock {
+// checkedBlock returns a child of parent with the given transactions, without verifying their signatures again.
+func (s *harness) checkedBlock(parent chain.State, plan chaintest.Plan, txs []chain.CheckedTx) chain.CheckedBlock {
 	for _, tx := range txs {
 		plan.Txs = append(plan.Txs, tx.Tx())
 	}
-	raw := chaintest.Block(b.p, b.states[parent], plan)
-	c, err := chain.CheckBlock(b.p, raw.Header, raw.Coinbase, txs)
+	raw := chaintest.Block(s.p, parent, plan)
+	c, err := chain.CheckBlock(s.p, raw.Header, raw.Coinbase, txs)
 	if err != nil {
-		b.Fatal(err)
+		s.Fatal(err)
 	}
 	return c
 }

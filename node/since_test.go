@@ -28,8 +28,7 @@ func TestSinceListsBlocksDisconnectedAndConnected(t *testing.T) {
 	s.give("r1", "a2", "a3", "b2", "b3", "b4", "c2", "c3")
 	s.tip("b4")
 	s.give("x4", "x5")
-	s.meet("peer", "h5")
-	s.done(s.n.Headers(s.now, "peer", s.headers("h5")))
+	s.offer("peer", "h5")
 	for last, want := range map[string][2][]string{
 		"0":  {nil, {"r1", "b2", "b3", "b4"}},
 		"r1": {nil, {"b2", "b3", "b4"}},
@@ -89,8 +88,7 @@ func TestBlockTreeReportsLeavesAncestorsAndSyncState(t *testing.T) {
 	if _, yes := s.n.Syncing(); yes {
 		t.Error("it syncs")
 	}
-	s.meet("peer", "h5")
-	s.done(s.n.Headers(s.now, "peer", s.headers("h4", "h5")))
+	s.offer("peer", "h4", "h5")
 	if h, yes := s.n.Syncing(); !yes || h != 5 {
 		t.Errorf("syncing %v to %d", yes, h)
 	}

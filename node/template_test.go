@@ -4,6 +4,8 @@ import (
 	"errors"
 	"math"
 	"math/rand/v2"
+	"slices"
+	"strconv"
 	"strings"
 	"testing"
 
@@ -28,10 +30,8 @@ func (s *harness) mined(pay chain.Address) chain.CheckedBlock {
 func (s *harness) take(b chain.CheckedBlock) {
 	s.Helper()
 	name := "t" + b.ID().Short()
-	s.blocks[name], s.names[b.ID()] = b, name
-	s.states[name] = chaintest.After(s.p, s.n.Best(), b.Block())
-	s.given = append(s.given, b.ID())
-	s.done(s.n.Block(s.now, node.Self, b))
+	s.add(s.name(s.n.Best().ID), name, b)
+	s.done(s.n.Block(s.now, node.Self, s.deliver(name)...))
 	s.verdict(node.Accept, nil)
 	s.tip(name)
 }
@@ -40,7 +40,7 @@ func (s *harness) take(b chain.CheckedBlock) {
 func TestBlockTemplatesAreValidForAnyMempool(t *testing.T) {
 	for seed := range uint64(8) {
 		r := rand.New(rand.NewPCG(seed, 2))
-		p := []*chain.Params{chaintest.Easy(), chaintest.Retargeting()}[seed%2]
+		p := alternating(seed)
 		p.MaxBlock = chain.HeaderSize + 1 + chain.MaxCoinbase
 		s := newHarness(t, p)
 		coins := s.p.GenesisCoins().Created
@@ -78,25 +78,22 @@ func (s *harness) confirmed() int {
 // spend pays with coin i, and returns the coins that are available afterwards.
 func (s *harness) spend(r *rand.Rand, coins []chain.Coin, i int) []chain.Coin {
 	c := coins[i]
-	for k := range 10 {
-		if chaintest.Address(k) == c.Owner && c.Value > 10*chain.CRN {
-			tx := chaintest.Pay(s.p, c, chaintest.Key(k), chain.Amount(400+r.IntN(5000)),
-				chain.Output{Value: chain.CRN, To: chaintest.Address(r.IntN(10))})
-			s.done(s.n.Tx(s.now, node.Self, chaintest.CheckTx(s.p, tx)))
-			if s.out.Verdict == node.Accept {
-				return append(append(coins[:i:i], coins[i+1:]...), chaintest.Outs(tx, mempool.Height)...)
-			}
-		}
+	if c.Value <= 10*chain.CRN {
+		return coins
 	}
-	return coins
+	tx := chaintest.Pay(s.p, c, chaintest.Key(owner(c)), chain.Amount(400+r.IntN(5000)),
+		chain.Output{Value: chain.CRN, To: chaintest.Address(r.IntN(10))})
+	s.tx(node.Self, chaintest.CheckTx(s.p, tx))
+	if s.out.Verdict != node.Accept {
+		return coins
+	}
+	return slices.Concat(coins[:i], coins[i+1:], chaintest.Outs(tx, mempool.Height))
 }
 
 // A template uses the maximum block size, but never exceeds it.
 func TestBlockTemplateFillsButNeverExceedsSizeLimit(t *testing.T) {
-	p := chaintest.Easy()
-	s := newHarness(t, p)
-	s.Fork("0", "r1", "r2", "r3")
-	s.give("r1", "r2", "r3")
+	s := newFunded(t)
+	p := s.p
 	for i := range 10 {
 		coin := chaintest.Funds(p, i)
 		for range 8 {
@@ -154,9 +151,7 @@ func TestBlockTemplateIsRefusedIfClockIsWrong(t *testing.T) {
 		t.Errorf("got %v", err)
 	}
 	for i, ahead := range []chain.Time{0, 0, 10_000_000, 10_000_000} {
-		h := s.helloOf("0")
-		h.Time = s.now + ahead
-		s.done(s.n.Hello(s.now, node.Peer(itoa(i)), h))
+		s.meetAt(node.Peer(strconv.Itoa(i)), s.now+ahead)
 		if s.n.Behind() != 0 {
 			t.Errorf("after %d hellos %d ms behind", i+1, s.n.Behind())
 		}

@@ -11,9 +11,7 @@ import (
 )
 
 func TestDryRunAcceptanceHandlesDependentTransactions(t *testing.T) {
-	s := newHarness(t, chaintest.Easy())
-	s.Fork("0", "r1", "r2", "r3")
-	s.give("r1", "r2", "r3")
+	s := newFunded(t)
 	parent := s.pay(0, 1, 700) // enough to replace rival
 	child := chaintest.Pay(s.p, chaintest.Outs(parent, mempool.Height)[0], chaintest.Key(1), 600)
 	rival := s.pay(0, 2, 400)
@@ -53,8 +51,7 @@ func TestDryRunAcceptanceMatchesRealTransactionSubmission(t *testing.T) {
 		s := newHarness(t, chaintest.Easy())
 		s.cfg.Pool = mempool.Config{MaxBytes: 600 + r.IntN(3000), MaxTxSize: 500, MaxAncestors: 4, MaxDescendants: 5}
 		s.start()
-		s.Fork("0", "r1", "r2", "r3")
-		s.give("r1", "r2", "r3")
+		s.extend("0", "r1", "r2", "r3")
 		coins := make([]chain.Coin, 4)
 		for i := range coins {
 			coins[i] = chaintest.Funds(s.p, i)

@@ -23,8 +23,7 @@ func TestTickHasNoEffectBeforeDeadline(t *testing.T) {
 	const seconds = 660
 	due, calls, looks, relayed := chain.Time(0), 0, 0, 0
 	for range seconds {
-		s.now += 1000
-		out := s.done(s.n.Tick(s.now))
+		out := s.wait(1000)
 		if busy := len(out.Ask)+len(out.Relay)+len(out.Announce) > 0 || out.Moved; busy && s.now < due {
 			t.Fatalf("%d ms before it was due: %+v", due-s.now, out)
 		}
@@ -68,8 +67,7 @@ func TestNextTickIsMovedEarlierOnlyByPeerWithBetterTip(t *testing.T) {
 	s.give("a1")
 	s.meet("peer", "a1")
 	for counter := range uint64(100) {
-		s.now += 1000
-		s.done(s.n.Tick(s.now))
+		s.wait(1000)
 		s.claims("peer", "peer", "a1", uint64(s.now)+counter)
 	}
 	if wait := s.n.Due(s.now) - s.now; wait < 10_000 {

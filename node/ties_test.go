@@ -12,7 +12,7 @@ import (
 // tipAfter returns the tip of a new node that has received the named blocks.
 func tipAfter(t *testing.T, p *chain.Params, g *graph, seed uint64, names ...string) string {
 	t.Helper()
-	now := chain.Time(p.Genesis.Header.Time+1_000_000) * 1000
+	now := startTime(p)
 	n, err := node.New(now, node.Config{Params: p, Store: store.NewMemory(p), TieSeed: seed})
 	for _, name := range names {
 		if err == nil {

@@ -91,8 +91,7 @@ func TestBodyErrorInvalidatesBlockOrTriggersRefetch(t *testing.T) {
 	for _, k := range chain.Kinds() {
 		s := newHarness(t, chaintest.Easy())
 		s.Fork("0", "a1")
-		s.meet("peer", "a1")
-		s.done(s.n.Headers(s.now, "peer", s.headers("a1")))
+		s.offer("peer", "a1")
 		s.done(s.n.Broken(s.now, "peer", s.blocks["a1"].ID(), k.Err()))
 		e, _ := s.n.Entry(s.blocks["a1"].ID())
 		if s.out.Verdict == node.Reject || (e.Status == node.Condemned) != rules[k].condemns {
@@ -106,20 +105,13 @@ func TestBodyErrorInvalidatesBlockOrTriggersRefetch(t *testing.T) {
 
 // TestInvalidUnconfirmedTransactionsAreRejected sends a transaction for each reason to reject it that the node itself checks.
 func TestInvalidUnconfirmedTransactionsAreRejected(t *testing.T) {
-	s := newHarness(t, chaintest.Easy())
-	s.Fork("0", "r1", "r2", "r3")
-	s.give("r1", "r2", "r3")
+	s := newFunded(t)
 	good := chaintest.CheckTx(s.p, s.pay(0, 1, 500))
 	coin := chaintest.Funds(s.p, 1)
 	bend := func(change func(*chain.Coin)) chain.CheckedTx {
 		c := coin
 		change(&c)
-		for i := range 10 {
-			if chaintest.Address(i) == c.Owner {
-				return chaintest.CheckTx(s.p, chaintest.Pay(s.p, c, chaintest.Key(i), 500))
-			}
-		}
-		panic("unknown owner of a coin")
+		return s.sweep(c, 500)
 	}
 	young := s.blocks["r3"].Block().Coinbase.Out(s.blocks["r3"].CoinbaseID(), 0)
 	for _, c := range []struct {
@@ -133,7 +125,7 @@ func TestInvalidUnconfirmedTransactionsAreRejected(t *testing.T) {
 		{"another value", bend(func(c *chain.Coin) { c.Value-- }), node.Reject, chain.Mismatch.Err()},
 		{"another owner", bend(func(c *chain.Coin) { c.Owner = chaintest.Address(5) }), node.Reject, chain.Mismatch.Err()},
 		{"no such output", bend(func(c *chain.Coin) { c.Index = 99 }), node.Ignore, chain.MissingCoin.Err()},
-		{"too young", chaintest.CheckTx(s.p, chaintest.Pay(s.p, young, chaintest.Key(9), 500)), node.Ignore, chain.ImmatureCoin.Err()},
+		{"too young", s.sweep(young, 500), node.Ignore, chain.ImmatureCoin.Err()},
 		{"no fee", chaintest.CheckTx(s.p, s.pay(2, 1, 0)), node.Ignore, mempool.LowFee.Err()},
 		{"double spend", chaintest.CheckTx(s.p, s.pay(0, 2, 500)), node.Ignore, mempool.Conflict.Err()},
 		{"a little more", chaintest.CheckTx(s.p, s.pay(0, 2, 501)), node.Ignore, mempool.LowReplacement.Err()},
@@ -147,27 +139,21 @@ func TestInvalidUnconfirmedTransactionsAreRejected(t *testing.T) {
 			t.Errorf("%s: TryInOrder returns %v", c.name, err)
 		}
 	}
-	s.Block("r3", chaintest.Plan{Name: "a4", Txs: []*chain.Tx{good.Tx()}})
-	s.give("a4")
+	s.confirm("r3", "a4", good.Tx())
 	s.tx("peer", good)
 	s.verdict(node.Ignore, node.ErrKnown)
 }
 
 func TestInvalidHeadersAreRejected(t *testing.T) {
 	s := newHarness(t, chaintest.Retargeting())
-	s.Fork("0", "a1", "a2")
-	s.give("a1", "a2")
+	s.extend("0", "a1", "a2")
 	for name, change := range map[chain.Kind]func(*chain.Header){
 		chain.BadBits: func(h *chain.Header) { h.Bits-- },
 		chain.TooOld:  func(h *chain.Header) { h.Time = s.states["a2"].Time - 1 },
 	} {
 		b := chaintest.Block(s.p, s.states["a2"], chaintest.Plan{Name: string(name)})
 		change(&b.Header)
-		a, err := chain.CheckAnnouncement(s.p, b.Announce())
-		if err != nil {
-			t.Fatal(err)
-		}
-		s.done(s.n.Announced(s.now, "peer", a))
+		s.announce("peer", b.Announce())
 		s.verdict(node.Reject, name.Err())
 		s.done(s.n.Headers(s.now, "peer", []chain.Header{b.Header}))
 		s.verdict(node.Reject, name.Err())
@@ -197,9 +183,7 @@ func TestContextuallyInvalidBodyInvalidatesBlockNotSender(t *testing.T) {
 			return s.bent(chaintest.Plan{}, func(b *chain.Block) { b.Coinbase.Height++ })
 		},
 	} {
-		s := newHarness(t, p)
-		s.Fork("0", "r1", "r2", "r3")
-		s.give("r1", "r2", "r3")
+		s := newFunded(t)
 		b := chaintest.Check(p, plan(s))
 		s.done(s.n.Block(s.now, "peer", b))
 		s.verdict(node.Ignore, k.Err())
@@ -223,12 +207,10 @@ func (s *harness) bent(plan chaintest.Plan, change func(*chain.Block)) *chain.Bl
 }
 
 func TestOrphanTransactionsAreAcceptedWhenParentsArrive(t *testing.T) {
-	s := newHarness(t, chaintest.Easy())
-	s.Fork("0", "r1", "r2", "r3")
-	s.give("r1", "r2", "r3")
+	s := newFunded(t)
 	first := chaintest.CheckTx(s.p, s.pay(0, 1, 500))
-	second := chaintest.CheckTx(s.p, chaintest.Pay(s.p, chaintest.Outs(first.Tx(), 0)[0], chaintest.Key(1), 500))
-	third := chaintest.CheckTx(s.p, chaintest.Pay(s.p, chaintest.Outs(second.Tx(), 0)[0], chaintest.Key(1), 500))
+	second := s.sweep(chaintest.Outs(first.Tx(), 0)[0], 500)
+	third := s.sweep(chaintest.Outs(second.Tx(), 0)[0], 500)
 	s.tx("peer", third, second, third)
 	if s.n.Loose() != 2 {
 		t.Fatalf("%d orphan transactions", s.n.Loose())
@@ -237,7 +219,7 @@ func TestOrphanTransactionsAreAcceptedWhenParentsArrive(t *testing.T) {
 	if len(s.out.Relay) != 2 || s.out.Relay[0].ID() != second.ID() || s.n.Mempool().Len() != 3 || s.n.Loose() != 0 {
 		t.Errorf("relays %d, %d in the mempool, %d orphans", len(s.out.Relay), s.n.Mempool().Len(), s.n.Loose())
 	}
-	own := chaintest.CheckTx(s.p, chaintest.Pay(s.p, chaintest.Outs(s.pay(5, 1, 500), 0)[0], chaintest.Key(1), 500))
+	own := s.sweep(chaintest.Outs(s.pay(5, 1, 500), 0)[0], 500)
 	s.tx(node.Self, own)
 	s.verdict(node.Ignore, chain.MissingCoin.Err())
 	if s.n.Loose() != 0 {
@@ -246,14 +228,11 @@ func TestOrphanTransactionsAreAcceptedWhenParentsArrive(t *testing.T) {
 }
 
 func TestOrphanTransactionIsAcceptedWhenParentIsMined(t *testing.T) {
-	s := newHarness(t, chaintest.Easy())
-	s.Fork("0", "r1", "r2", "r3")
-	s.give("r1", "r2", "r3")
+	s := newFunded(t)
 	first := s.pay(0, 1, 500)
-	second := chaintest.CheckTx(s.p, chaintest.Pay(s.p, chaintest.Outs(first, 0)[0], chaintest.Key(1), 500))
+	second := s.sweep(chaintest.Outs(first, 0)[0], 500)
 	s.tx("peer", second)
-	s.Block("r3", chaintest.Plan{Name: "a4", Txs: []*chain.Tx{first}})
-	s.give("a4")
+	s.confirm("r3", "a4", first)
 	if len(s.out.Relay) != 1 || !s.n.Mempool().Has(second.ID()) || s.n.Loose() != 0 {
 		t.Errorf("relays %d, %d orphans", len(s.out.Relay), s.n.Loose())
 	}
@@ -261,11 +240,7 @@ func TestOrphanTransactionIsAcceptedWhenParentIsMined(t *testing.T) {
 
 func TestOrphanTransactionsAreLimited(t *testing.T) {
 	s := newHarness(t, chaintest.Easy())
-	for i := range 2 * node.MaxLoose {
-		c := chaintest.Funds(s.p, 0)
-		c.Tx = chain.SumHash([]byte{byte(i), byte(i >> 8)})
-		s.done(s.n.Tx(s.now, "enemy", chaintest.CheckTx(s.p, chaintest.Pay(s.p, c, chaintest.Key(0), 500))))
-	}
+	s.floodOrphanTxs()
 	if s.n.Loose() != node.MaxLoose {
 		t.Errorf("%d orphans are kept", s.n.Loose())
 	}

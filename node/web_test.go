@@ -1,12 +1,14 @@
 package node_test
 
 import (
-	"container/heap"
 	"errors"
 	"fmt"
+	"hash"
 	"hash/fnv"
 	"math/rand/v2"
 	"slices"
+	"sort"
+	"strconv"
 	"testing"
 
 	"cairn/chain"
@@ -23,16 +25,12 @@ type web struct {
 	p      *chain.Params
 	r      *rand.Rand
 	now    chain.Time
-	queue  events
-	seq    int
+	queue  []event // sorted by time; events with the same time keep the order in which they were added
 	hosts  []*host
 	loss   int // percentage of messages and requests that are lost
 	slow   int // maximum delay of a message in milliseconds
 	served map[node.Want]int
-	record interface {
-		Write([]byte) (int, error)
-		Sum64() uint64
-	}
+	record hash.Hash64
 }
 
 type host struct {
@@ -51,31 +49,16 @@ type host struct {
 }
 
 type event struct {
-	at  chain.Time
-	seq int
-	do  func()
-}
-
-type events []event
-
-func (q events) Len() int { return len(q) }
-func (q events) Less(i, j int) bool {
-	return q[i].at < q[j].at || q[i].at == q[j].at && q[i].seq < q[j].seq
-}
-func (q events) Swap(i, j int) { q[i], q[j] = q[j], q[i] }
-func (q *events) Push(x any)   { *q = append(*q, x.(event)) }
-func (q *events) Pop() any {
-	last := len(*q) - 1
-	e := (*q)[last]
-	*q = (*q)[:last]
-	return e
+	at chain.Time
+	do func()
 }
 
 func spin(t *testing.T, p *chain.Params, hosts int, seed uint64) *web {
 	w := &web{T: t, p: p, r: rand.New(rand.NewPCG(seed, 3)), slow: 20, served: map[node.Want]int{}, record: fnv.New64a()}
-	w.now = chain.Time(p.Genesis.Header.Time+1_000_000) * 1000
+	w.now = startTime(p)
 	for i := range hosts {
-		h := &host{web: w, name: node.Peer("host" + itoa(i)), store: store.NewMemory(p), links: map[node.Peer]*host{}, seen: map[string]bool{}}
+		name := node.Peer("host" + strconv.Itoa(i))
+		h := &host{web: w, name: name, store: store.NewMemory(p), links: map[node.Peer]*host{}, seen: map[string]bool{}}
 		n, err := node.New(w.now, node.Config{Params: p, Store: h.store, Peer: h.name, Salt: uint64(i), Window: 300})
 		if err != nil {
 			t.Fatal(err)
@@ -89,8 +72,9 @@ func spin(t *testing.T, p *chain.Params, hosts int, seed uint64) *web {
 }
 
 func (w *web) after(wait chain.Time, do func()) {
-	w.seq++
-	heap.Push(&w.queue, event{w.now + wait, w.seq, do})
+	at := w.now + wait
+	i := sort.Search(len(w.queue), func(i int) bool { return w.queue[i].at > at })
+	w.queue = slices.Insert(w.queue, i, event{at, do})
 }
 
 // soon calls do after the delay of a message, or never if the message is lost.
@@ -107,8 +91,8 @@ func (w *web) run(span chain.Time) {
 	w.Helper()
 	end := w.now + span
 	for len(w.queue) > 0 && w.queue[0].at <= end {
-		e := heap.Pop(&w.queue).(event)
-		w.now = e.at
+		e := w.queue[0]
+		w.queue, w.now = w.queue[1:], e.at
 		e.do()
 	}
 	w.now = end
@@ -248,7 +232,7 @@ var errLost = errors.New("the link lost it")
 // ask sends a request and passes on the answer, both encoded as in a real network.
 func (h *host) ask(a *netsync.Ask) {
 	answered := func(got node.Answer, err error) { h.step(a.Answered(h.checks(), got, err)) }
-	to, limit := h.links[a.To], h.deadline()
+	to, limit := h.links[a.To], deadline
 	if a.Limit > 0 {
 		limit = min(limit, a.Limit)
 	}
@@ -282,8 +266,8 @@ func (h *host) ask(a *netsync.Ask) {
 	}
 }
 
-// deadline returns the maximum time that a driver waits for an answer.
-func (*host) deadline() chain.Time { return 60_000 }
+// deadline is the maximum time that a driver waits for an answer.
+const deadline chain.Time = 60_000
 
 // late is like soon if wait is 0, and otherwise calls do after wait.
 func (w *web) late(wait chain.Time, do func()) (lost bool) {
@@ -336,17 +320,19 @@ func (h *host) pay(tx chain.CheckedTx) {
 	h.do(actions, err)
 }
 
-// mine mines a block and publishes it.
-func (h *host) mine() {
-	b, err := h.n.Template(h.now, chaintest.Address(h.r.IntN(10)))
-	if err != nil {
-		h.Fatal(err)
-	}
-	chaintest.Mine(h.p, b)
-	out, actions, err := h.sync.SubmitBlock(h.now, chaintest.Check(h.p, b))
-	h.do(actions, err)
-	if out.Verdict != node.Accept {
-		h.Fatalf("our own block: %v", out.Why)
+// mine mines blocks and publishes them.
+func (h *host) mine(blocks int) {
+	for range blocks {
+		b, err := h.n.Template(h.now, chaintest.Address(h.r.IntN(10)))
+		if err != nil {
+			h.Fatal(err)
+		}
+		chaintest.Mine(h.p, b)
+		out, actions, err := h.sync.SubmitBlock(h.now, chaintest.Check(h.p, b))
+		h.do(actions, err)
+		if out.Verdict != node.Accept {
+			h.Fatalf("our own block: %v", out.Why)
+		}
 	}
 }
 
@@ -354,14 +340,17 @@ func (h *host) mine() {
 func (w *web) check() {
 	w.Helper()
 	for _, h := range w.hosts {
-		if err := h.n.Sound(); err != nil {
-			w.Fatalf("%s: %v", h.name, err)
-		}
-		s := &harness{T: w.T, graph: draw(w.p), disk: &disk{Memory: h.store}, n: h.n}
-		l, txs := s.replay()
-		s.checkCoins(l)
-		s.checkPool(l, txs)
+		checkNode(w.T, h.n, h.store)
 	}
+}
+
+// settle runs until all hosts agree, for at most the given number of seconds, and then checks them.
+func (w *web) settle(seconds int) {
+	w.Helper()
+	for i := 0; i < seconds && !w.agree(); i++ {
+		w.run(1000)
+	}
+	w.check()
 }
 
 func (w *web) agree() bool {
@@ -375,18 +364,10 @@ func TestNewNodeSyncsChainOf5000Blocks(t *testing.T) {
 	const blocks = 5000
 	w := spin(t, chaintest.Easy(), 2, 1)
 	old, fresh := w.hosts[0], w.hosts[1]
-	for range blocks {
-		old.mine()
-	}
+	old.mine(blocks)
 	w.slow = 100
 	w.link(old, fresh)
-	for range 600 {
-		w.run(1000)
-		if w.agree() {
-			break
-		}
-	}
-	w.check()
+	w.settle(600)
 	if fresh.n.Best().Height != blocks || !w.agree() {
 		t.Fatalf("the new node is at height %d", fresh.n.Best().Height)
 	}
@@ -405,9 +386,7 @@ func TestNewNodeSyncsChainOf5000Blocks(t *testing.T) {
 func TestSyncContinuesAfterFullDisk(t *testing.T) {
 	w := spin(t, chaintest.Easy(), 2, 1)
 	a, b := w.hosts[0], w.hosts[1]
-	for range 20 {
-		a.mine()
-	}
+	a.mine(20)
 	b.full = errors.New("the disk is full")
 	w.link(a, b)
 	w.run(600_000)
@@ -421,19 +400,11 @@ func TestSyncContinuesAfterFullDisk(t *testing.T) {
 
 func TestSyncCompletesOverUnreliableLinks(t *testing.T) {
 	w := spin(t, chaintest.Easy(), 3, 2)
-	for range 700 {
-		w.hosts[0].mine()
-	}
+	w.hosts[0].mine(700)
 	w.loss, w.slow = 25, 3000
 	w.link(w.hosts[0], w.hosts[1])
 	w.link(w.hosts[1], w.hosts[2])
-	for range 7200 { // with other seeds, it takes 2 to 32 minutes
-		w.run(1000)
-		if w.agree() {
-			break
-		}
-	}
-	w.check()
+	w.settle(7200) // with other seeds, it takes 2 to 32 minutes
 	if !w.agree() {
 		t.Fatalf("heights %d, %d, %d", w.hosts[0].n.Best().Height, w.hosts[1].n.Best().Height, w.hosts[2].n.Best().Height)
 	}
@@ -442,17 +413,14 @@ func TestSyncCompletesOverUnreliableLinks(t *testing.T) {
 // storm runs a random simulation with mining, payments, double spends,
 // losses, and links that are cut and restored. Then it repairs all links.
 func storm(t *testing.T, seed uint64) *web {
-	p := chaintest.Easy()
-	if seed%2 == 1 {
-		p = chaintest.Retargeting()
-	}
+	p := alternating(seed)
 	w := spin(t, p, 5, seed)
 	w.loss, w.slow = w.r.IntN(30), 1+w.r.IntN(3000)
 	for range 150 {
 		a, b := w.hosts[w.r.IntN(len(w.hosts))], w.hosts[w.r.IntN(len(w.hosts))]
 		switch k := w.r.IntN(10); {
 		case k < 5:
-			a.mine()
+			a.mine(1)
 		case k < 7:
 			i := w.r.IntN(10)
 			to := chain.Output{Value: chain.CRN, To: chaintest.Address(w.r.IntN(10))}
@@ -480,7 +448,7 @@ func (w *web) heal() {
 		}
 	}
 	w.run(200_000)
-	w.hosts[0].mine()
+	w.hosts[0].mine(1)
 	w.run(100_000)
 }
 
