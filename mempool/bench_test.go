@@ -25,14 +25,10 @@ var many = sync.OnceValue(func() []chain.CheckedTx {
 	return list
 })
 
-func full(b *testing.B, n int) *mempool.Pool {
+func full(b *testing.B) *mempool.Pool {
 	b.Helper()
 	p := mempool.New(mempool.Config{})
-	for _, tx := range many()[:n] {
-		if _, err := p.Add(0, tx, false); err != nil {
-			b.Fatal(err)
-		}
-	}
+	add(b, p, many()...)
 	return p
 }
 
@@ -94,7 +90,7 @@ func held() uint64 {
 func BenchmarkSelect(b *testing.B) {
 	for name, room := range map[string]int{"250kB": 250_000, "1MB": 1_000_000} {
 		b.Run(name, func(b *testing.B) {
-			p := full(b, benchTxs)
+			p := full(b)
 			for b.Loop() {
 				p.Select(room)
 			}
@@ -105,13 +101,13 @@ func BenchmarkSelect(b *testing.B) {
 // BenchmarkUndo confirms a block of 220 kB from a pool of 50,000,
 // disconnects it and returns its transactions to the pool.
 func BenchmarkUndo(b *testing.B) {
-	p := full(b, benchTxs)
+	p := full(b)
 	one := block("one", p.Select(220_000)...)
 	b.ReportMetric(float64(len(one.Txs())), "txs")
 	for b.Loop() {
 		p.Confirm(one)
 		p.Undo(one)
-		p.Settle(0, func(chain.CheckedTx) error { return nil })
+		p.Settle(0, anyone)
 	}
 }
 
@@ -123,7 +119,7 @@ func BenchmarkConfirm(b *testing.B) {
 	}
 	for b.Loop() {
 		b.StopTimer()
-		p := full(b, benchTxs)
+		p := full(b)
 		b.StartTimer()
 		for _, c := range blocks {
 			p.Confirm(c)

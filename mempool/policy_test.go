@@ -27,12 +27,11 @@ func TestOversizedOrLowFeeTransactionIsRejected(t *testing.T) {
 
 func TestReplacingTooManyTransactionsIsRejected(t *testing.T) {
 	p := mempool.New(mempool.Config{})
+	all := unrelated(mempool.MaxReplaced + 1)
+	add(t, p, all...)
 	var coins []chain.OutPoint
-	var all []chain.CheckedTx
-	for i := range uint32(mempool.MaxReplaced + 1) {
-		tx := pay(1000, 1, coin(i))
-		add(t, p, tx)
-		coins, all = append(coins, coin(i)), append(all, tx)
+	for _, tx := range all {
+		coins = append(coins, tx.Tx().Inputs[0].Prev)
 	}
 	refuse(t, p, pay(worth, 1, coins...), mempool.TooManyReplaced)
 	replaced, err := p.Add(0, pay(worth, 1, coins[:mempool.MaxReplaced]...), false)
@@ -57,9 +56,7 @@ func TestAncestorAndDescendantLimitsAreEnforced(t *testing.T) {
 
 	// A replaced sibling does not count towards the limits.
 	b2 := pay(9000, 2, out(a, 0))
-	if _, err := p.Add(0, b2, false); err != nil {
-		t.Fatal(err)
-	}
+	add(t, p, b2)
 	waits(t, p, a, b2, c, deep)
 	e, _ := p.Get(a.ID())
 	if e.Descendants.Count != 4 || e.Descendants.Fee != 12_000 || len(e.Children) != 2 {
@@ -72,18 +69,16 @@ func TestAncestorAndDescendantLimitsAreEnforced(t *testing.T) {
 
 func TestFullPoolEvictsTheLowestFeeRates(t *testing.T) {
 	//  top (20) ─ middle (8) ─ low (1)     poor (2)     lone (5)      grains a byte
-	small := chain.TxSize(1, 1, 0)
-	pays := func(rate int, c chain.OutPoint) chain.CheckedTx { return pay(chain.Amount(rate*small), 1, c) }
 	top := pays(20, coin(1))
 	middle := pays(8, out(top, 0))
 	low := pays(1, out(middle, 0))
 	poor, lone := pays(2, coin(2)), pays(5, coin(3))
-	p := mempool.New(mempool.Config{MaxBytes: 5 * small, MaxTxSize: 5 * small})
+	p := mempool.New(mempool.Config{MaxBytes: 5 * unit, MaxTxSize: 5 * unit})
 	add(t, p, top, middle, low, poor, lone)
 
 	refuse(t, p, pays(1, coin(4)), mempool.Full)
 	three := chain.TxSize(1, 10, 0) // as large as three small ones, not two
-	if three <= 2*small || three > 3*small {
+	if three <= 2*unit || three > 3*unit {
 		t.Fatal("choose another size")
 	}
 	refuse(t, p, pay(chain.Amount(three*5), 10, coin(4)), mempool.Full) // lone pays the same rate
@@ -94,55 +89,44 @@ func TestFullPoolEvictsTheLowestFeeRates(t *testing.T) {
 		fate(t, p, tx, mempool.Evicted)
 	}
 	e, _ := p.Get(top.ID())
-	if e.Descendants.Count != 2 || e.Descendants.Bytes != 2*small {
+	if e.Descendants.Count != 2 || e.Descendants.Bytes != 2*unit {
 		t.Errorf("%+v", e.Descendants)
 	}
 }
 
 func TestEvictionBreaksFeeRateTiesByTransactionID(t *testing.T) {
-	small := chain.TxSize(1, 1, 0)
-	p := mempool.New(mempool.Config{MaxBytes: 4 * small, MaxTxSize: 4 * small})
-	var equals []chain.CheckedTx
-	for i := range uint32(4) {
-		equals = append(equals, pay(1000, 1, coin(i)))
-	}
+	p := mempool.New(mempool.Config{MaxBytes: 4 * unit, MaxTxSize: 4 * unit})
+	equals := unrelated(4)
 	add(t, p, equals...)
 	slices.SortFunc(equals, func(a, b chain.CheckedTx) int { return a.ID().Compare(b.ID()) })
 	better := pay(1001, 1, coin(9))
 	add(t, p, better)
 	waits(t, p, append(equals[:3:3], better)...)
-	for i, tx := range p.Select(1_000_000)[1:] {
-		if tx.ID() != equals[i].ID() {
-			t.Errorf("number %d of equal fee rates is not in the order of ids", i)
-		}
-	}
+	sameTxs(t, "selected among equal fee rates", p.Select(1_000_000)[1:], equals[:3])
 }
 
 func TestFullPoolEvictsLowFeeChildAndThenItsParent(t *testing.T) {
-	small := chain.TxSize(1, 1, 0)
-	pays := func(rate int, c chain.OutPoint) chain.CheckedTx { return pay(chain.Amount(rate*small), 1, c) }
 	top := pays(20, coin(1))
 	middle := pays(3, out(top, 0))
 	low := pays(1, out(middle, 0))
-	p := mempool.New(mempool.Config{MaxBytes: 3 * small, MaxTxSize: 3 * small})
+	p := mempool.New(mempool.Config{MaxBytes: 3 * unit, MaxTxSize: 3 * unit})
 	add(t, p, top, middle, low)
-	best := pay(chain.Amount(5*small*2), 5, coin(2))
+	best := pay(chain.Amount(5*unit*2), 5, coin(2))
 	add(t, p, best)
 	waits(t, p, top, best)
-	if e, _ := p.Get(top.ID()); e.Descendants.Count != 1 || e.Descendants.Bytes != small {
+	if e, _ := p.Get(top.ID()); e.Descendants.Count != 1 || e.Descendants.Bytes != unit {
 		t.Errorf("%+v", e.Descendants)
 	}
 }
 
 func TestChildNeverEvictsItsParent(t *testing.T) {
-	small := chain.TxSize(1, 1, 0)
-	a, b := pay(chain.Amount(small), 1, coin(1)), pay(chain.Amount(2*small), 1, coin(2))
-	p := mempool.New(mempool.Config{MaxBytes: 2 * small, MaxTxSize: 2 * small})
+	a, b := pays(1, coin(1)), pays(2, coin(2))
+	p := mempool.New(mempool.Config{MaxBytes: 2 * unit, MaxTxSize: 2 * unit})
 	add(t, p, a, b)
-	child := pay(chain.Amount(9*small), 1, out(a, 0))
+	child := pays(9, out(a, 0))
 	add(t, p, child)
 	waits(t, p, a, child)
-	refuse(t, p, pay(chain.Amount(9*small), 1, out(child, 0)), mempool.Full)
+	refuse(t, p, pays(9, out(child, 0)), mempool.Full)
 }
 
 func TestConfirmedBlockRemovesConflictingTransactions(t *testing.T) {
@@ -178,6 +162,16 @@ func TestConfirmedBlockRemovesConflictingTransactions(t *testing.T) {
 func nobody(chain.CheckedTx) error { return chain.MissingCoin.Err() }
 func anyone(chain.CheckedTx) error { return nil }
 
+// allBut returns a function for Settle that finds the coins of all transactions but one.
+func allBut(lost chain.CheckedTx) func(chain.CheckedTx) error {
+	return func(tx chain.CheckedTx) error {
+		if tx.ID() == lost.ID() {
+			return nobody(tx)
+		}
+		return nil
+	}
+}
+
 func TestReorgReturnsDisconnectedTransactionsToPool(t *testing.T) {
 	//         ┌ a: kept, mine, loser      heir spends loser's output and is in the pool
 	//  root ──┤
@@ -186,9 +180,7 @@ func TestReorgReturnsDisconnectedTransactionsToPool(t *testing.T) {
 	kept, mine, loser := pay(1000, 1, coin(1)), pay(1000, 1, coin(2)), pay(1000, 1, coin(3))
 	heir, onMine := pay(1000, 1, out(loser, 0)), pay(1000, 1, out(mine, 0))
 	winner := pay(1000, 2, coin(3))
-	if _, err := p.Add(7, mine, true); err != nil {
-		t.Fatal(err)
-	}
+	addAt(t, p, 7, true, mine)
 	a := block("a", kept, mine, loser)
 	p.Confirm(a)
 	add(t, p, heir, onMine)
@@ -198,16 +190,9 @@ func TestReorgReturnsDisconnectedTransactionsToPool(t *testing.T) {
 	b1, b2 := block("b1", winner), block("b2", kept)
 	p.Confirm(b1)
 	p.Confirm(b2)
-	back := p.Settle(9, func(tx chain.CheckedTx) error {
-		if tx.ID() == heir.ID() {
-			return nobody(tx)
-		}
-		return nil
-	})
+	back := p.Settle(9, allBut(heir))
 
-	if len(back) != 2 || back[0].ID() != mine.ID() || back[1].ID() != onMine.ID() {
-		t.Errorf("returned %v", back)
-	}
+	sameTxs(t, "returned", back, []chain.CheckedTx{mine, onMine})
 	waits(t, p, mine, onMine)
 	if e, _ := p.Get(mine.ID()); !e.Own || len(e.Children) != 1 {
 		t.Errorf("%+v", e)
@@ -250,18 +235,9 @@ func TestReorgReaddsParentTransactionsBeforeChildren(t *testing.T) {
 	if p.Len() != 0 {
 		t.Errorf("%d transactions are in the pool during the reorg", p.Len())
 	}
-	back := p.Settle(0, func(tx chain.CheckedTx) error {
-		if tx.ID() == reward.ID() {
-			return nobody(tx) // the coinbase that it spends no longer exists
-		}
-		return nil
-	})
+	back := p.Settle(0, allBut(reward)) // the coinbase that it spends no longer exists
 	waits(t, p, x, y, z)
-	for i, tx := range []chain.CheckedTx{x, y, z} {
-		if i >= len(back) || back[i].ID() != tx.ID() {
-			t.Fatalf("returned %v", back)
-		}
-	}
+	sameTxs(t, "returned", back, []chain.CheckedTx{x, y, z})
 	if f := fate(t, p, reward, mempool.Dropped); !errors.Is(f.Why, chain.MissingCoin.Err()) {
 		t.Errorf("dropped because of %v", f.Why)
 	}
@@ -325,9 +301,7 @@ func TestRecheckDropsInvalidTransactions(t *testing.T) {
 		}
 		return nil
 	})
-	if len(gone) != 2 || gone[0].ID() != a.ID() {
-		t.Errorf("dropped %v", gone)
-	}
+	sameTxs(t, "dropped", gone, []chain.CheckedTx{a, child})
 	waits(t, p, b)
 	if f := fate(t, p, child, mempool.Dropped); !errors.Is(f.Why, immature) || f.Time != 4 {
 		t.Errorf("%+v", f)
@@ -341,18 +315,9 @@ func TestHighFeeChildRaisesSelectionPriorityOfParent(t *testing.T) {
 	poor := pay(300, 1, out(parent, 1))
 	other := pay(1000, 1, coin(2))
 	add(t, p, parent, child, poor, other)
-	want := []chain.CheckedTx{parent, child, other, poor}
-	for i, tx := range p.Select(1_000_000) {
-		if tx.ID() != want[i].ID() {
-			t.Errorf("place %d is wrong", i)
-		}
-	}
+	sameTxs(t, "selected", p.Select(1_000_000), []chain.CheckedTx{parent, child, other, poor})
 	room := other.Size() + parent.Size() // not enough for the best package
-	for i, tx := range p.Select(room) {
-		if want := []chain.CheckedTx{other, parent}; tx.ID() != want[i].ID() {
-			t.Errorf("in a small block place %d is wrong", i)
-		}
-	}
+	sameTxs(t, "selected for a small block", p.Select(room), []chain.CheckedTx{other, parent})
 	if ids := p.IDs(-1); ids != nil {
 		t.Errorf("IDs(-1) = %v", ids)
 	}
@@ -389,11 +354,7 @@ func TestOwnPaymentsAreRebroadcastWithBackoff(t *testing.T) {
 	p := mempool.New(mempool.Config{Republish: 10, RepublishMax: 35})
 	mine, other := pay(1000, 1, coin(1)), pay(1000, 1, coin(2))
 	child := pay(1000, 1, out(mine, 0))
-	for _, tx := range []chain.CheckedTx{mine, child} {
-		if _, err := p.Add(100, tx, true); err != nil {
-			t.Fatal(err)
-		}
-	}
+	addAt(t, p, 100, true, mine, child)
 	add(t, p, other)
 	var published []chain.Time
 	for now := chain.Time(100); now < 260; now++ {
@@ -414,9 +375,7 @@ func TestOwnPaymentsAreRebroadcastWithBackoff(t *testing.T) {
 	if due := p.Due(309); due != nil {
 		t.Errorf("too early: %v", due)
 	}
-	if due := p.Due(310); len(due) != 1 || due[0].ID() != other.ID() {
-		t.Errorf("after it became own, due: %v", due)
-	}
+	sameTxs(t, "due after it became own", p.Due(310), []chain.CheckedTx{other})
 }
 
 func TestExpireRemovesOnlyOldTransactions(t *testing.T) {
@@ -424,16 +383,12 @@ func TestExpireRemovesOnlyOldTransactions(t *testing.T) {
 	a, b := pay(1000, 1, coin(1)), pay(1000, 1, coin(2))
 	child := pay(1000, 1, out(a, 0))
 	for now, tx := range []chain.CheckedTx{a, b, child} {
-		if _, err := p.Add(chain.Time(10*now), tx, false); err != nil {
-			t.Fatal(err)
-		}
+		addAt(t, p, chain.Time(10*now), false, tx)
 	}
 	if gone := p.Expire(100); gone != nil {
 		t.Errorf("expired too early: %v", gone)
 	}
-	if gone := p.Expire(101); len(gone) != 2 || gone[0].ID() != a.ID() || gone[1].ID() != child.ID() {
-		t.Errorf("expired: %v", gone)
-	}
+	sameTxs(t, "expired", p.Expire(101), []chain.CheckedTx{a, child})
 	waits(t, p, b)
 	fate(t, p, child, mempool.Expired)
 }
@@ -444,30 +399,22 @@ func TestOwnTransactionsDoNotExpire(t *testing.T) {
 	parent, stranger := pay(1000, 2, coin(1)), pay(1000, 1, coin(2))
 	mine, brother := pay(1000, 1, out(parent, 0)), pay(1000, 1, out(parent, 1))
 	add(t, p, parent, stranger, brother)
-	if _, err := p.Add(0, mine, true); err != nil {
-		t.Fatal(err)
-	}
+	addAt(t, p, 0, true, mine)
 	if gone := p.Expire(1000); len(gone) != 2 {
 		t.Errorf("%d expired", len(gone))
 	}
 	waits(t, p, parent, mine)
 	p.Remove(mine.ID(), mempool.Dropped)
-	if gone := p.Expire(1000); len(gone) != 1 || gone[0].ID() != parent.ID() {
-		t.Errorf("without ours, %d expired", len(gone))
-	}
+	sameTxs(t, "expired without ours", p.Expire(1000), []chain.CheckedTx{parent})
 }
 
 // If the pool is full, transactions of other nodes are evicted first, even if they pay more than own ones.
 func TestOwnTransactionsAreEvictedLast(t *testing.T) {
-	small := chain.TxSize(1, 1, 0)
-	pays := func(rate int, c chain.OutPoint) chain.CheckedTx { return pay(chain.Amount(rate*small), 1, c) }
-	p := mempool.New(mempool.Config{MaxBytes: 4 * small, MaxTxSize: 4 * small})
+	p := mempool.New(mempool.Config{MaxBytes: 4 * unit, MaxTxSize: 4 * unit})
 	parent := pays(1, coin(1))
 	mine := pays(2, out(parent, 0))
 	add(t, p, parent, pays(3, coin(2)), pays(4, coin(3)))
-	if _, err := p.Add(0, mine, true); err != nil {
-		t.Fatal(err)
-	}
+	addAt(t, p, 0, true, mine)
 	refuse(t, p, pays(3, coin(4)), mempool.Full) // the same rate as the cheapest other one, more than ours
 	five, six := pays(5, coin(5)), pays(6, coin(6))
 	add(t, p, five, six)
@@ -485,9 +432,7 @@ func TestOwnTransactionsAreEvictedLast(t *testing.T) {
 // evicted ones, until time has passed after the next block.
 func TestMinFeeRateRisesAfterEvictionAndDecays(t *testing.T) {
 	const minute = chain.Time(60_000)
-	small := chain.TxSize(1, 1, 0)
-	p := mempool.New(mempool.Config{MaxBytes: 2 * small, MaxTxSize: 2 * small, Halving: 10 * minute})
-	pays := func(rate int, c chain.OutPoint) chain.CheckedTx { return pay(chain.Amount(rate*small), 1, c) }
+	p := mempool.New(mempool.Config{MaxBytes: 2 * unit, MaxTxSize: 2 * unit, Halving: 10 * minute})
 	if p.MinRate() != 1000 {
 		t.Fatalf("minimum rate of an empty pool: %d", p.MinRate())
 	}
@@ -520,8 +465,8 @@ func TestMinFeeRateRisesAfterEvictionAndDecays(t *testing.T) {
 
 // The size of a transaction with its ancestors is limited, and so is the size with its descendants.
 func TestAncestorAndDescendantSizeLimitsAreEnforced(t *testing.T) {
-	small, wide := chain.TxSize(1, 1, 0), chain.TxSize(1, 3, 0)
-	p := mempool.New(mempool.Config{MaxFamily: wide + 2*small})
+	wide := chain.TxSize(1, 3, 0)
+	p := mempool.New(mempool.Config{MaxFamily: wide + 2*unit})
 	a := pay(1000, 3, coin(1))
 	b := pay(1000, 1, out(a, 0))
 	c := pay(1000, 1, out(b, 0))
@@ -529,9 +474,7 @@ func TestAncestorAndDescendantSizeLimitsAreEnforced(t *testing.T) {
 	refuse(t, p, pay(1000, 1, out(c, 0)), mempool.LongChain) // too large with its ancestors
 	refuse(t, p, pay(1000, 1, out(a, 1)), mempool.LongChain) // a would be too large with its descendants
 	b2 := pay(9000, 1, out(a, 0))
-	if _, err := p.Add(0, b2, false); err != nil { // replaces two
-		t.Fatal(err)
-	}
+	add(t, p, b2) // replaces two
 	waits(t, p, a, b2)
 	add(t, p, pay(1000, 1, out(a, 1)))
 	add(t, p, padded(80, 5000, 25, coin(9))) // the limit does not apply without ancestors and descendants
@@ -539,10 +482,7 @@ func TestAncestorAndDescendantSizeLimitsAreEnforced(t *testing.T) {
 
 func TestChangeJournalReportsWhenEntriesWereDiscarded(t *testing.T) {
 	p := mempool.New(mempool.Config{Journal: 3})
-	var all []chain.CheckedTx
-	for i := range uint32(5) {
-		all = append(all, pay(1000, 1, coin(i)))
-	}
+	all := unrelated(5)
 	add(t, p, all[:3]...)
 	changes, next, gap := p.Since(0, 2)
 	if len(changes) != 2 || next != 2 || gap || changes[1].ID != all[1].ID() {
@@ -579,12 +519,8 @@ func TestChangeJournalReportsWhenEntriesWereDiscarded(t *testing.T) {
 }
 
 func TestRemovedTransactionCacheLimitsConfirmedSeparately(t *testing.T) {
-	size := chain.TxSize(1, 1, 0)
-	p := mempool.New(mempool.Config{Memory: 3*size + size/2})
-	var all []chain.CheckedTx
-	for i := range uint32(10) {
-		all = append(all, pay(1000, 1, coin(i)))
-	}
+	p := mempool.New(mempool.Config{Memory: 3*unit + unit/2})
+	all := unrelated(10)
 	add(t, p, all...)
 	for _, tx := range all[:4] {
 		p.Remove(tx.ID(), mempool.Dropped)

@@ -25,6 +25,20 @@ func pay(fee chain.Amount, n int, coins ...chain.OutPoint) chain.CheckedTx {
 	return padded(0, fee, n, coins...)
 }
 
+// unit is the size in bytes of a transaction with one input and one output.
+var unit = chain.TxSize(1, 1, 0)
+
+// pays returns a transaction of that size with a fee rate in grains a byte.
+func pays(rate int, c chain.OutPoint) chain.CheckedTx { return pay(chain.Amount(rate*unit), 1, c) }
+
+// unrelated returns transactions with equal fees that spend the first n coins.
+func unrelated(n uint32) (list []chain.CheckedTx) {
+	for i := range n {
+		list = append(list, pay(1000, 1, coin(i)))
+	}
+	return list
+}
+
 // padded is like pay, with a memo of the given size.
 func padded(memo int, fee chain.Amount, n int, coins ...chain.OutPoint) chain.CheckedTx {
 	return paying([]chain.Address{owner}, memo, fee, n, coins...)
@@ -50,6 +64,14 @@ func out(tx chain.CheckedTx, i uint32) chain.OutPoint {
 	return chain.OutPoint{Tx: tx.ID(), Index: i}
 }
 
+// outs returns all outpoints of a transaction.
+func outs(tx chain.CheckedTx) (list []chain.OutPoint) {
+	for i := range tx.Tx().Outputs {
+		list = append(list, out(tx, uint32(i)))
+	}
+	return list
+}
+
 // block returns a block with the transactions. Its parent does not matter to the pool.
 func block(name string, txs ...chain.CheckedTx) chain.CheckedBlock {
 	plan := chaintest.Plan{Name: name, Pay: owner}
@@ -59,10 +81,15 @@ func block(name string, txs ...chain.CheckedTx) chain.CheckedBlock {
 	return chaintest.Check(easy, chaintest.Block(easy, easy.GenesisState(), plan))
 }
 
-func add(t *testing.T, p *mempool.Pool, txs ...chain.CheckedTx) {
+func add(t testing.TB, p *mempool.Pool, txs ...chain.CheckedTx) {
+	t.Helper()
+	addAt(t, p, 0, false, txs...)
+}
+
+func addAt(t testing.TB, p *mempool.Pool, now chain.Time, own bool, txs ...chain.CheckedTx) {
 	t.Helper()
 	for _, tx := range txs {
-		if _, err := p.Add(0, tx, false); err != nil {
+		if _, err := p.Add(now, tx, own); err != nil {
 			t.Fatalf("%v: %v", tx.ID().Short(), err)
 		}
 	}

@@ -44,17 +44,15 @@ func (w *harness) coins() (free []chain.OutPoint) {
 	for _, b := range w.blocks {
 		free = append(free, chain.OutPoint{Tx: b.CoinbaseID()})
 		for _, tx := range b.Txs() {
-			for i := range tx.Tx().Outputs {
-				free = append(free, out(tx, uint32(i)))
-			}
-		}
-	}
-	for _, b := range w.blocks {
-		for _, tx := range b.Txs() {
-			free = slices.DeleteFunc(free, func(o chain.OutPoint) bool { return spends(tx, o) })
+			free = applied(free, tx)
 		}
 	}
 	return free
+}
+
+// applied returns the unspent coins after tx.
+func applied(free []chain.OutPoint, tx chain.CheckedTx) []chain.OutPoint {
+	return append(slices.DeleteFunc(free, func(o chain.OutPoint) bool { return spends(tx, o) }), outs(tx)...)
 }
 
 func spends(tx chain.CheckedTx, o chain.OutPoint) bool {
@@ -92,9 +90,7 @@ func (w *harness) draw(t *rapid.T, from []chain.OutPoint) chain.CheckedTx {
 func (w *harness) add(t *rapid.T) {
 	from := w.coins()
 	for _, g := range w.twin.list {
-		for i := range g.tx.Tx().Outputs {
-			from = append(from, out(g.tx, uint32(i)))
-		}
+		from = append(from, outs(g.tx)...)
 	}
 	var tx chain.CheckedTx
 	if len(w.made) > 0 && rapid.IntRange(0, 4).Draw(t, "again") == 0 {
@@ -127,12 +123,7 @@ func (w *harness) expire(t *rapid.T) {
 	w.now += chain.Time(rapid.IntRange(1, 30).Draw(t, "later"))
 	got := w.p.Expire(w.now)
 	w.twin.decay(w.now)
-	var old []modelTx
-	for _, g := range w.twin.list {
-		if g.added+small.Expiry < w.now && !w.twin.held(g) {
-			old = append(old, g)
-		}
-	}
+	old := w.twin.where(func(g modelTx) bool { return g.added+small.Expiry < w.now && !w.twin.held(g) })
 	if want := w.twin.leave(w.twin.withDescendants(old...), mempool.Fate{Reason: mempool.Expired}); len(got) != len(want) {
 		t.Fatalf("%d expired, the naive model says %d", len(got), len(want))
 	}
@@ -149,10 +140,7 @@ func (w *harness) mine(t *rapid.T, candidates []chain.CheckedTx) {
 				return
 			}
 		}
-		free = slices.DeleteFunc(free, func(o chain.OutPoint) bool { return spends(tx, o) })
-		for i := range tx.Tx().Outputs {
-			free = append(free, out(tx, uint32(i)))
-		}
+		free = applied(free, tx)
 		chosen = append(chosen, tx)
 	}
 	if len(free) > 0 && rapid.Bool().Draw(t, "an unknown transaction") {
@@ -192,7 +180,7 @@ func (w *harness) reorganise(t *rapid.T) {
 		w.mine(t, slices.Concat(old, w.p.Select(1_000_000)))
 	}
 	got := w.p.Settle(w.now, w.admit)
-	sameTxs(t, "back", got, w.twin.settle(w.now, func(tx chain.CheckedTx) error { return w.twinAdmits(tx) }))
+	sameTxs(t, "back", got, w.twin.settle(w.now, w.twinAdmits))
 }
 
 func (w *harness) twinAdmits(tx chain.CheckedTx) error {
@@ -335,11 +323,11 @@ func (w *harness) read(t *rapid.T) {
 	}
 }
 
-func sameTxs(t *rapid.T, what string, got, want []chain.CheckedTx) {
+func sameTxs(t rapid.TB, what string, got, want []chain.CheckedTx) {
 	t.Helper()
 	same := slices.EqualFunc(got, want, func(a, b chain.CheckedTx) bool { return a.ID() == b.ID() })
 	if !same {
-		t.Fatalf("%s: %d transactions, the naive model says %d, or another order", what, len(got), len(want))
+		t.Fatalf("%s: %d transactions, want %d, or others, or another order", what, len(got), len(want))
 	}
 }
 

@@ -44,10 +44,9 @@ func (w *twin) held(g modelTx) bool {
 }
 
 type modelTx struct {
-	tx     chain.CheckedTx
-	added  chain.Time
-	own    bool
-	waited bool
+	tx    chain.CheckedTx
+	added chain.Time
+	own   bool
 }
 
 func (g modelTx) id() chain.Hash { return g.tx.ID() }
@@ -66,6 +65,11 @@ func find(list []modelTx, id chain.Hash) (modelTx, bool) {
 	return list[i], true
 }
 
+// where returns the transactions in the pool that match.
+func (w *twin) where(match func(modelTx) bool) []modelTx {
+	return slices.DeleteFunc(slices.Clone(w.list), func(g modelTx) bool { return !match(g) })
+}
+
 func drop(list []modelTx, id chain.Hash) []modelTx {
 	return slices.DeleteFunc(slices.Clone(list), func(g modelTx) bool { return g.id() == id })
 }
@@ -76,9 +80,7 @@ func needs(b, a chain.CheckedTx) bool {
 }
 
 func clash(a, b chain.CheckedTx) bool {
-	return slices.ContainsFunc(a.Tx().Inputs, func(x chain.Input) bool {
-		return slices.ContainsFunc(b.Tx().Inputs, func(y chain.Input) bool { return x.Prev == y.Prev })
-	})
+	return slices.ContainsFunc(a.Tx().Inputs, func(in chain.Input) bool { return spends(b, in.Prev) })
 }
 
 // closure adds entries to the set until next matches no more. The result has the order of the list.
@@ -95,7 +97,7 @@ func (w *twin) closure(set []modelTx, next func(g, member chain.CheckedTx) bool)
 			}
 		}
 	}
-	return slices.DeleteFunc(slices.Clone(w.list), func(g modelTx) bool { return !in[g.id()] })
+	return w.where(func(g modelTx) bool { return in[g.id()] })
 }
 
 func (w *twin) withDescendants(set ...modelTx) []modelTx { return w.closure(set, needs) }
@@ -105,13 +107,7 @@ func (w *twin) withAncestors(set ...modelTx) []modelTx {
 }
 
 func (w *twin) ancestors(tx chain.CheckedTx) []modelTx {
-	var parents []modelTx
-	for _, g := range w.list {
-		if needs(tx, g.tx) {
-			parents = append(parents, g)
-		}
-	}
-	return w.withAncestors(parents...)
+	return w.withAncestors(w.where(func(g modelTx) bool { return needs(tx, g.tx) })...)
 }
 
 func total(list []modelTx) (k mempool.Package) {
@@ -186,7 +182,7 @@ func (w *twin) enter(g modelTx) ([]chain.CheckedTx, chain.Kind) {
 	if kind != "" {
 		return nil, kind
 	}
-	rest := &twin{list: slices.DeleteFunc(slices.Clone(w.list), func(o modelTx) bool { return slices.Contains(leaving, o) })}
+	rest := &twin{list: w.where(func(o modelTx) bool { return !slices.Contains(leaving, o) })}
 	if len(up)+1 > w.cfg.MaxAncestors {
 		return nil, mempool.LongChain
 	}
@@ -227,8 +223,7 @@ func (w *twin) replaced(g modelTx, up []modelTx) ([]modelTx, chain.Kind) {
 	me := total([]modelTx{g})
 	for _, in := range g.tx.Tx().Inputs { // in the same order as the pool
 		for _, o := range w.list {
-			spends := slices.ContainsFunc(o.tx.Tx().Inputs, func(x chain.Input) bool { return x.Prev == in.Prev })
-			if !spends || slices.Contains(rivals, o) {
+			if !spends(o.tx, in.Prev) || slices.Contains(rivals, o) {
 				continue
 			}
 			rivals = append(rivals, o)
@@ -304,7 +299,7 @@ func (w *twin) confirm(b chain.CheckedBlock) {
 			w.setFate(modelTx{tx: tx, own: old.Own}, f)
 		}
 		f = mempool.Fate{Reason: mempool.Conflicted, By: tx.ID(), Block: b.ID()}
-		w.leave(w.withDescendants(slices.DeleteFunc(slices.Clone(w.list), func(g modelTx) bool { return !clash(g.tx, tx) })...), f)
+		w.leave(w.withDescendants(w.where(func(g modelTx) bool { return clash(g.tx, tx) })...), f)
 		for _, g := range w.loose {
 			if clash(g.tx, tx) {
 				w.loose = drop(w.loose, g.id())
@@ -333,7 +328,6 @@ func (w *twin) undo(blocks []chain.CheckedBlock) {
 	}
 	for _, g := range w.order(w.withDescendants(heirs...)) {
 		w.list = drop(w.list, g.id())
-		g.waited = true
 		w.loose = append(w.loose, g)
 	}
 }

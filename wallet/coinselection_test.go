@@ -1,7 +1,9 @@
 package wallet_test
 
 import (
+	"cmp"
 	"errors"
+	"slices"
 	"testing"
 
 	"pgregory.net/rapid"
@@ -72,8 +74,7 @@ func choices(r wallet.Request, due chain.Amount) (least chain.Amount, exists boo
 		}
 		size := chain.TxSize(n, len(r.To), 0)
 		need := due + fee(r.FeeRate, size)
-		spare := fee(r.FeeRate, size+40) - fee(r.FeeRate, size) + fee(r.FeeRate, 140)
-		if useful && have >= need && have-need <= spare && (!exists || have-need < least) {
+		if useful && have >= need && have-need <= changeCost(r.FeeRate, size) && (!exists || have-need < least) {
 			least, exists = have-need, true
 		}
 	}
@@ -83,25 +84,14 @@ func choices(r wallet.Request, due chain.Amount) (least chain.Amount, exists boo
 // largestFirst selects the largest coins first, without those that are
 // not worth their own fee, and returns the waste of this selection.
 func largestFirst(r wallet.Request, due chain.Amount) (waste chain.Amount, pays bool) {
-	var list []chain.Coin
-	for _, c := range r.Coins {
-		if c.Value > fee(r.FeeRate, 140) {
-			list = append(list, c)
-		}
-	}
-	for n := 1; n <= len(list); n++ {
-		for i := n; i < len(list); i++ {
-			if list[i].Value > list[n-1].Value {
-				list[i], list[n-1] = list[n-1], list[i]
-			}
-		}
-		var have chain.Amount
-		for _, c := range list[:n] {
-			have += c.Value
-		}
-		size := chain.TxSize(n, len(r.To), 0)
+	list := slices.DeleteFunc(slices.Clone(r.Coins), func(c chain.Coin) bool { return c.Value <= fee(r.FeeRate, 140) })
+	slices.SortFunc(list, func(a, b chain.Coin) int { return cmp.Compare(b.Value, a.Value) })
+	var have chain.Amount
+	for i, c := range list {
+		have += c.Value
+		size := chain.TxSize(i+1, len(r.To), 0)
 		if need := due + fee(r.FeeRate, size); have >= need {
-			return min(have-need, fee(r.FeeRate, size+40)-fee(r.FeeRate, size)+fee(r.FeeRate, 140)), true
+			return min(have-need, changeCost(r.FeeRate, size)), true
 		}
 	}
 	return 0, false
@@ -126,8 +116,7 @@ func TestCoinSelectionFindsBestChangelessSolution(t *testing.T) {
 		waste := s.Fee - fee(r.FeeRate, len(tx.Bytes()))
 		if s.Change > 0 {
 			changed++
-			n := len(tx.Bytes())
-			waste = fee(r.FeeRate, n) - fee(r.FeeRate, n-40) + fee(r.FeeRate, 140)
+			waste = changeCost(r.FeeRate, len(tx.Bytes())-40)
 		} else {
 			exact++
 		}

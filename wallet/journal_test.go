@@ -2,7 +2,6 @@ package wallet_test
 
 import (
 	"os"
-	"path/filepath"
 	"reflect"
 	"runtime"
 	"testing"
@@ -61,15 +60,12 @@ func TestJournalStoresPaymentsLargerThanMempoolLimit(t *testing.T) {
 }
 
 func TestJournalReturnsNewestPaymentsFirst(t *testing.T) {
-	w, err := wallet.Create(filepath.Join(t.TempDir(), "w.json"), "dev", wallet.PrefundedMnemonic, "", wallet.Options{NoPassphrase: true})
-	if err != nil {
-		t.Fatal(err)
-	}
+	w := create(t, "dev", about)
 	tx := func(n chain.Amount) *chain.Tx {
 		return &chain.Tx{Inputs: []chain.Input{{Value: n}}, Outputs: []chain.Output{{Value: n}}}
 	}
 	reward := &chain.Coinbase{Height: 3, Outputs: []chain.Output{{Value: 50}}}
-	err = w.Record(
+	err := w.Record(
 		wallet.Record{Tx: tx(1), Time: 20}, wallet.Record{Reward: reward, Time: 30}, wallet.Record{Tx: tx(2), Time: 10},
 		wallet.Record{Tx: tx(3), Time: 40}, wallet.Record{Tx: tx(3), Time: 40, Refused: true}, wallet.Record{Tx: tx(1), Time: 20},
 	)

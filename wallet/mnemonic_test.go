@@ -7,7 +7,6 @@ import (
 	"encoding/hex"
 	"errors"
 	"io"
-	"os"
 	"strings"
 	"testing"
 
@@ -24,12 +23,8 @@ const (
 // lines returns the lines of a testdata file without its comments.
 func lines(t *testing.T, name string) []string {
 	t.Helper()
-	text, err := os.ReadFile("testdata/" + name)
-	if err != nil {
-		t.Fatal(err)
-	}
 	var list []string
-	for line := range strings.Lines(string(text)) {
+	for line := range strings.Lines(string(read(t, "testdata/"+name))) {
 		if line = strings.TrimSpace(line); line != "" && line[0] != '#' {
 			list = append(list, line)
 		}
@@ -47,11 +42,7 @@ func unhex(t *testing.T, s string) []byte {
 }
 
 func TestWordListMatchesBIP39(t *testing.T) {
-	text, err := os.ReadFile("english.txt")
-	if err != nil {
-		t.Fatal(err)
-	}
-	sum := sha256.Sum256(text)
+	sum := sha256.Sum256(read(t, "english.txt"))
 	const published = "2f5eed53a4727b4bf8880d8f3f199efc90e58503646d9ff8eff3a2ed3b24dbda"
 	if got := hex.EncodeToString(sum[:]); got != published {
 		t.Errorf("english.txt has SHA-256 %s, BIP39's has %s", got, published)

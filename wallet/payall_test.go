@@ -12,10 +12,7 @@ import (
 func TestBuildAllSpendsEveryCoinOnceAcrossTransactions(t *testing.T) {
 	const each = 50 * chain.CRN
 	for _, n := range []int{1, 713, 714, 1426, 1427, 10_000} {
-		var many []chain.Coin
-		for i := range n {
-			many = append(many, coin(i, each))
-		}
+		many := equalCoins(n, each)
 		list, err := wallet.BuildAll(wallet.Request{Coins: many, To: pay(0), FeeRate: 1000})
 		if err != nil {
 			t.Fatal(n, err)
@@ -39,10 +36,7 @@ func TestBuildAllSpendsEveryCoinOnceAcrossTransactions(t *testing.T) {
 
 // BuildAll does not spend coins whose value does not cover another transaction, and returns them as dust.
 func TestBuildAllLeavesDustUnspentAndReportsIt(t *testing.T) {
-	var many []chain.Coin
-	for i := range 713 {
-		many = append(many, coin(i, chain.CRN))
-	}
+	many := equalCoins(713, chain.CRN)
 	many = append(many, coin(713, 150), coin(714, 100)) // worth more than their fee of 140, and less
 	list, err := wallet.BuildAll(wallet.Request{Coins: many, To: pay(0), FeeRate: 1000})
 	if want := (wallet.Dust{Coins: 2, Value: 250}); err != nil || len(list) != 1 || list[0].Dust != want {

@@ -5,12 +5,14 @@ import (
 	"errors"
 	"fmt"
 	"math"
+	"slices"
 	"strings"
 	"testing"
 
 	"pgregory.net/rapid"
 
 	"cairn/chain"
+	"cairn/chain/chaintest"
 	"cairn/wallet"
 )
 
@@ -37,6 +39,10 @@ func coins(values ...chain.Amount) []chain.Coin {
 		list[i] = coin(i, v)
 	}
 	return list
+}
+
+func equalCoins(n int, value chain.Amount) []chain.Coin {
+	return coins(slices.Repeat([]chain.Amount{value}, n)...)
 }
 
 func pay(value chain.Amount) []chain.Output { return []chain.Output{{Value: value, To: them}} }
@@ -178,10 +184,7 @@ func TestBuildRejectsInvalidPaymentRequests(t *testing.T) {
 // says how much can be paid at once, and that amount is then accepted.
 func TestTooManyCoinsErrorStatesLargestPayableAmount(t *testing.T) {
 	const each = 1000
-	var many []chain.Coin
-	for i := range 1000 {
-		many = append(many, coin(i, each))
-	}
+	many := equalCoins(1000, each)
 	r := wallet.Request{Coins: many, To: pay(0), All: true, Change: change, FeeRate: 1000}
 	_, _, err := wallet.Build(r)
 	if err == nil || !strings.Contains(err.Error(), "too many coins for one transaction") {
@@ -244,26 +247,13 @@ func TestSignedPaymentIsValidOnlyOnItsOwnNetwork(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	dev := chain.Dev()
-	if err := keys.Sign(tx, dev.GenesisID()); err != nil {
-		t.Fatal(err)
+	checked := signed(t, keys, tx)
+	if checked.Fee() != s.Fee || checked.Size() != s.Size {
+		t.Errorf("fee %d, size %d; the summary says %+v", checked.Fee(), checked.Size(), s)
 	}
-	checked, err := chain.CheckTxs(dev, []*chain.Tx{tx})
-	if err != nil {
-		t.Fatal(err)
-	}
-	if checked[0].Fee() != s.Fee || checked[0].Size() != s.Size {
-		t.Errorf("fee %d, size %d; the summary says %+v", checked[0].Fee(), checked[0].Size(), s)
-	}
-	coins := chain.Coins{}
-	for _, c := range mine {
-		coins[c.OutPoint] = c
-	}
-	var want []chain.OutPoint
-	for i := range tx.Inputs {
-		want = append(want, tx.Inputs[i].Prev)
-	}
-	if _, err := chain.Admit(dev, chain.State{Height: 1}, checked[0], coins.Find(want)); err != nil {
+	l := chaintest.Ledger{Params: chain.Dev(), State: chain.State{Height: 1}, Coins: chain.Coins{}}
+	l.Coins.Apply(chain.Diff{Created: mine})
+	if _, err := l.Admit(checked); err != nil {
 		t.Error(err)
 	}
 	if _, err := chain.CheckTxs(chain.Regtest(), []*chain.Tx{tx}); chain.KindOf(err) != chain.BadSignature {
@@ -304,12 +294,7 @@ func TestBuildInputsEqualOutputsPlusFee(t *testing.T) {
 			t.Fatalf("spends %d from %d coins, pays %d, fee %d", in, len(spent), out, s.Fee)
 		}
 		checkFee(t, r, tx, s)
-		if err := dev.Sign(tx, chain.Dev().GenesisID()); err != nil {
-			t.Fatal(err)
-		}
-		if _, err := chain.CheckTx(chain.Dev(), tx); err != nil {
-			t.Fatal(err)
-		}
+		signed(t, dev, tx)
 	})
 }
 
@@ -343,11 +328,16 @@ func drawRequest(t *rapid.T) wallet.Request {
 
 func fee(rate chain.Amount, bytes int) chain.Amount { return (rate*chain.Amount(bytes) + 999) / 1000 }
 
+// changeCost returns the fee for adding a change output to a transaction of the given size, and for spending it later.
+func changeCost(rate chain.Amount, bytes int) chain.Amount {
+	return fee(rate, bytes+40) - fee(rate, bytes) + fee(rate, 140)
+}
+
 // checkFee checks the fee. With change, or if all coins are spent, it must match the fee rate exactly. Without
 // change, it can be higher by at most the cost of change: the fee for the output and for spending it later.
 func checkFee(t *rapid.T, r wallet.Request, tx *chain.Tx, s wallet.Summary) {
 	exact := fee(r.FeeRate, len(tx.Bytes()))
-	spare := fee(r.FeeRate, 140) + fee(r.FeeRate, len(tx.Bytes())+40) - exact
+	spare := changeCost(r.FeeRate, len(tx.Bytes()))
 	switch {
 	case (s.Change > 0 || r.All) && s.Fee != exact:
 		t.Fatalf("fee %d, want exactly %d", s.Fee, exact)

@@ -2,6 +2,7 @@ package wallet_test
 
 import (
 	"errors"
+	"slices"
 	"testing"
 
 	"pgregory.net/rapid"
@@ -15,13 +16,16 @@ import (
 func waiting(t testing.TB, value chain.Amount, from ...chain.Amount) (*chain.Tx, wallet.Replacement) {
 	t.Helper()
 	tx, s := build(t, wallet.Request{Coins: coins(from...), To: pay(value), FeeRate: 1000, Memo: []byte("rent"), Draw: 1})
-	r := wallet.Replacement{Tx: tx, Back: -1, Leaving: s.Fee, Step: 1000, Change: change}
-	for i, o := range tx.Outputs {
-		if o.To == change {
-			r.Back = i
-		}
-	}
-	return tx, r
+	return tx, replacementOf(tx, s)
+}
+
+func replacementOf(tx *chain.Tx, s wallet.Summary) wallet.Replacement {
+	return wallet.Replacement{Tx: tx, Back: changeIndex(tx), Leaving: s.Fee, Step: 1000, Change: change}
+}
+
+// changeIndex returns the index of the change output, or −1.
+func changeIndex(tx *chain.Tx) int {
+	return slices.IndexFunc(tx.Outputs, func(o chain.Output) bool { return o.To == change })
 }
 
 func replace(t testing.TB, r wallet.Replacement) (*chain.Tx, wallet.Summary) {
@@ -87,12 +91,9 @@ func TestReplacementAddsInputIfPaymentHasNoChange(t *testing.T) {
 
 // The largest payment has no room for another coin, but can be cancelled.
 func TestMaximumSizePaymentCannotAddInputButCanBeCancelled(t *testing.T) {
-	var many []chain.Coin
-	for i := range 713 {
-		many = append(many, coin(i, chain.CRN))
-	}
-	tx, s := build(t, wallet.Request{Coins: many, To: pay(0), All: true, FeeRate: 1000})
-	r := wallet.Replacement{Tx: tx, Back: -1, Leaving: s.Fee, Step: 1000, Change: change, Coins: []chain.Coin{coin(713, chain.CRN)}}
+	many := equalCoins(713, chain.CRN)
+	r := replacementOf(build(t, wallet.Request{Coins: many, To: pay(0), All: true, FeeRate: 1000}))
+	r.Coins = []chain.Coin{coin(713, chain.CRN)}
 	if _, _, err := wallet.Replace(r); err == nil || errors.Is(err, wallet.ErrNotEnough) {
 		t.Errorf("there are enough coins, but they do not fit: %v", err)
 	}
@@ -142,15 +143,9 @@ func TestMempoolAcceptsReplacementsAtMinimumFee(t *testing.T) {
 		if err != nil {
 			t.Skip("nothing to replace")
 		}
-		w := wallet.Replacement{
-			Tx: old, Back: -1, Cancel: rapid.Bool().Draw(t, "cancel"), Leaving: s.Fee, Step: 1000,
-			Coins: r.Coins, Height: r.Height, Maturity: r.Maturity, Change: change, Draw: r.Draw,
-		}
-		for i, o := range old.Outputs {
-			if o.To == change {
-				w.Back = i
-			}
-		}
+		w := replacementOf(old, s)
+		w.Cancel = rapid.Bool().Draw(t, "cancel")
+		w.Coins, w.Height, w.Maturity, w.Draw = r.Coins, r.Height, r.Maturity, r.Draw
 		tx, sum, err := wallet.Replace(w)
 		if errors.Is(err, wallet.ErrNotEnough) {
 			t.Skip("too poor to replace")
@@ -158,11 +153,7 @@ func TestMempoolAcceptsReplacementsAtMinimumFee(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		pool := mempool.New(mempool.Config{})
-		if _, err := pool.Add(1, signed(t, keys, old), true); err != nil {
-			t.Fatal(err)
-		}
-		replaced, err := pool.Add(2, signed(t, keys, tx), true)
+		replaced, err := submitAfter(t, keys, old, tx)
 		if err != nil || len(replaced) != 1 || replaced[0].ID() != old.ID() {
 			t.Fatalf("replaces %d: %v", len(replaced), err)
 		}
@@ -170,29 +161,25 @@ func TestMempoolAcceptsReplacementsAtMinimumFee(t *testing.T) {
 			t.Fatalf("pays %d, was %d", sum.Sent, s.Sent)
 		}
 		if sum.Change > 0 {
-			checkThrift(t, keys, old, tx)
+			tx.Outputs[changeIndex(tx)].Value++ // one grain of the fee
+			if _, err := submitAfter(t, keys, old, tx); err == nil {
+				t.Fatal("the mempool accepts a lower fee too")
+			}
 		}
 	})
 }
 
-// checkThrift moves one grain of the fee to the change. The mempool must reject that.
-func checkThrift(t *rapid.T, keys *wallet.Keys, old, tx *chain.Tx) {
+// submitAfter adds tx to a mempool that contains old.
+func submitAfter(t *rapid.T, keys *wallet.Keys, old, tx *chain.Tx) (replaced []chain.CheckedTx, err error) {
 	pool := mempool.New(mempool.Config{})
 	if _, err := pool.Add(1, signed(t, keys, old), true); err != nil {
 		t.Fatal(err)
 	}
-	for i := range tx.Outputs {
-		if tx.Outputs[i].To == change {
-			tx.Outputs[i].Value++
-			break
-		}
-	}
-	if _, err := pool.Add(2, signed(t, keys, tx), true); err == nil {
-		t.Fatal("the mempool accepts a lower fee too")
-	}
+	return pool.Add(2, signed(t, keys, tx), true)
 }
 
-func signed(t *rapid.T, keys *wallet.Keys, tx *chain.Tx) chain.CheckedTx {
+// signed signs tx for the network dev, and checks it.
+func signed(t rapid.TB, keys *wallet.Keys, tx *chain.Tx) chain.CheckedTx {
 	if err := keys.Sign(tx, chain.Dev().GenesisID()); err != nil {
 		t.Fatal(err)
 	}

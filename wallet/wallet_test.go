@@ -59,10 +59,7 @@ func next(t testing.TB, w *wallet.Wallet, b wallet.Branch) chain.Address {
 
 func TestWalletRoundTrip(t *testing.T) {
 	w := create(t, "dev", "  "+strings.ToUpper(about))
-	opened, err := wallet.Open(w.Path())
-	if err != nil {
-		t.Fatal(err)
-	}
+	opened := open(t, w.Path())
 	if opened.Network() != "dev" || !opened.Sealed() || opened.Next(wallet.Receive) != 0 {
 		t.Errorf("network %q, sealed %v, next %d", opened.Network(), opened.Sealed(), opened.Next(wallet.Receive))
 	}
@@ -304,10 +301,7 @@ func TestUnlockRejectsAccountKeyNotMatchingMnemonic(t *testing.T) {
 	w, other := create(t, "dev", about), create(t, "dev", zoo)
 	text := strings.Replace(string(read(t, w.Path())), w.Account().String(), other.Account().String(), 1)
 	write(t, w.Path(), []byte(text))
-	mixed, err := wallet.Open(w.Path())
-	if err != nil {
-		t.Fatal(err)
-	}
+	mixed := open(t, w.Path())
 	if _, err := mixed.Unlock(passphrase); !errors.Is(err, wallet.ErrDamaged) {
 		t.Errorf("%v, want %v", err, wallet.ErrDamaged)
 	}
@@ -331,10 +325,7 @@ func TestNextAddress(t *testing.T) {
 		}
 	}
 	change := next(t, w, wallet.Change)
-	again, err := wallet.Open(w.Path())
-	if err != nil {
-		t.Fatal(err)
-	}
+	again := open(t, w.Path())
 	if again.Next(wallet.Receive) != 10 || again.Next(wallet.Change) != 1 {
 		t.Errorf("counters %d and %d, want 10 and 1", again.Next(wallet.Receive), again.Next(wallet.Change))
 	}
@@ -354,10 +345,7 @@ func TestNextAddress(t *testing.T) {
 // If two programs have opened the same wallet, each continues from the counters of the other.
 func TestAddressCountersAreSharedBetweenProcesses(t *testing.T) {
 	one := create(t, "dev", about)
-	two, err := wallet.Open(one.Path())
-	if err != nil {
-		t.Fatal(err)
-	}
+	two := open(t, one.Path())
 	first := next(t, one, wallet.Receive)
 	if second := next(t, two, wallet.Receive); second == first {
 		t.Error("both returned the same address")
@@ -396,10 +384,7 @@ func TestSaveKeepsSymbolicLinks(t *testing.T) {
 	if err := os.Symlink(w.Path(), link); err != nil {
 		t.Skip("no symbolic links here:", err)
 	}
-	linked, err := wallet.Open(link)
-	if err != nil {
-		t.Fatal(err)
-	}
+	linked := open(t, link)
 	next(t, linked, wallet.Receive)
 	if info, err := os.Lstat(link); err != nil || info.Mode()&os.ModeSymlink == 0 {
 		t.Errorf("the link became a file: %v", err)
@@ -423,10 +408,7 @@ func TestDiscoverFindsUsedAddressesWithinGapLimit(t *testing.T) {
 	if err := w.Discover(ask); err != nil {
 		t.Fatal(err)
 	}
-	again, err := wallet.Open(w.Path())
-	if err != nil {
-		t.Fatal(err)
-	}
+	again := open(t, w.Path())
 	if again.Next(wallet.Receive) != 46 || again.Next(wallet.Change) != 0 {
 		t.Errorf("counters %d and %d, want 46 and 0", again.Next(wallet.Receive), again.Next(wallet.Change))
 	}
@@ -457,11 +439,7 @@ func FuzzOpen(f *testing.F) {
 		write(t, path, text)
 		w, err := wallet.Open(path)
 		if err != nil {
-			known := false
-			for _, kind := range []error{wallet.ErrForeign, wallet.ErrDamaged, wallet.ErrNewer} {
-				known = known || errors.Is(err, kind)
-			}
-			if !known {
+			if !errors.Is(err, wallet.ErrForeign) && !errors.Is(err, wallet.ErrDamaged) && !errors.Is(err, wallet.ErrNewer) {
 				t.Fatalf("%q: %v", text, err)
 			}
 			return
