@@ -45,10 +45,7 @@ func TestBech32mDecodingMatchesBIP350Vectors(t *testing.T) {
 
 func TestAddressRoundTrip(t *testing.T) {
 	for _, name := range chain.Networks() {
-		p, err := chain.Network(name)
-		if err != nil {
-			t.Fatal(err)
-		}
+		p := builtIn(t, name)
 		for i := range 300 {
 			a := chain.Address(chain.SumHash([]byte{byte(i), byte(i >> 8)}))
 			s := p.FormatAddress(a)
@@ -80,10 +77,7 @@ func TestAddressOfKnownKeyMatchesGoldenValue(t *testing.T) {
 		"main": "crn1q33luv4f27suy5ymere3m43ul7270am03gw5g6mwykcyq4zpfehqs3qcsqk",
 		"dev":  "dcrn1q33luv4f27suy5ymere3m43ul7270am03gw5g6mwykcyq4zpfehqslzfu8d",
 	} {
-		p, err := chain.Network(name)
-		if err != nil {
-			t.Fatal(err)
-		}
+		p := builtIn(t, name)
 		if got := p.FormatAddress(a); got != want {
 			t.Errorf("%s: %s, want %s", name, got, want)
 		}
@@ -112,7 +106,10 @@ func TestParseAddressErrorsSayWhatIsWrong(t *testing.T) {
 	a := chain.Prefunded()[3]
 	good := p.FormatAddress(a)
 	damaged := []byte(good)
-	damaged[20] = "qp"[b2i(damaged[20] == 'q')]
+	damaged[20] = 'q'
+	if good[20] == 'q' {
+		damaged[20] = 'p'
+	}
 	for name, c := range map[string]struct{ s, says string }{
 		"empty":             {"", "is not an address: addresses of this network start with dcrn1"},
 		"a name":            {"Rosa", "is not an address"},
@@ -146,13 +143,6 @@ func encodeNothing(t *testing.T) string {
 		t.Fatal(err)
 	}
 	return s
-}
-
-func b2i(b bool) int {
-	if b {
-		return 1
-	}
-	return 0
 }
 
 // BIP350 guarantees that the checksum detects any single changed character.

@@ -24,7 +24,7 @@ func payments(p *chain.Params) (txs []*chain.Tx) {
 		tx := &chain.Tx{}
 		var sum chain.Amount
 		for _, c := range some {
-			tx.Inputs = append(tx.Inputs, chain.Input{Prev: c.OutPoint, Value: c.Value, Owner: c.Owner})
+			tx.Inputs = append(tx.Inputs, claim(c))
 			sum += c.Value
 		}
 		tx.Outputs = []chain.Output{{Value: sum - 1000, To: chaintest.Address(1)}}
@@ -70,15 +70,10 @@ func TestBatchVerificationReportsFirstInvalidTransaction(t *testing.T) {
 func TestSignatureErrorsNameInputAndTransaction(t *testing.T) {
 	p := chaintest.Easy()
 	txs := payments(p)
-	last := txs[len(txs)-1]
-	for i := range txs {
-		if n := len(txs[i].Inputs); n > len(last.Inputs) {
-			last = txs[i]
-		}
-	}
-	last.Inputs[1].Sig[63]++
+	widest := slices.MaxFunc(txs, func(a, b *chain.Tx) int { return len(a.Inputs) - len(b.Inputs) })
+	widest.Inputs[1].Sig[63]++
 	_, err := chain.CheckTxs(p, txs)
-	if want := fmt.Sprintf("input 1 of %v", last.ID()); chain.KindOf(err) != chain.BadSignature || !strings.Contains(err.Error(), want) {
+	if want := fmt.Sprintf("input 1 of %v", widest.ID()); chain.KindOf(err) != chain.BadSignature || !strings.Contains(err.Error(), want) {
 		t.Errorf("the forgery is %v, want %q", err, want)
 	}
 }

@@ -12,7 +12,7 @@ import (
 
 // A decoded body equals the encoded block, and its ids are computed from the bytes.
 func TestReadBodyReturnsTheEncodedBlock(t *testing.T) {
-	p, b := chaintest.Easy(), block(t)
+	p, b := chaintest.Easy(), block()
 	body, err := chain.ReadBody(b.Bytes())
 	if err != nil {
 		t.Fatal(err)
@@ -44,7 +44,7 @@ func TestReadBodyReturnsTheEncodedBlock(t *testing.T) {
 
 // CheckFilled accepts exactly the announced transactions, and returns the announced block.
 func TestCheckFilledAcceptsOnlyAnnouncedTransactions(t *testing.T) {
-	p, b := chaintest.Easy(), block(t)
+	p, b := chaintest.Easy(), block()
 	a, err := chain.CheckAnnouncement(p, b.Announce())
 	if err != nil {
 		t.Fatal(err)
@@ -74,7 +74,7 @@ func TestCheckFilledAcceptsOnlyAnnouncedTransactions(t *testing.T) {
 // A body that was changed on the way must not make the block
 // id invalid, because the header may belong to a valid block.
 func TestTamperedBodyDoesNotInvalidateBlockID(t *testing.T) {
-	raw := block(t).Bytes()
+	raw := block().Bytes()
 	for at := chain.HeaderSize; at < len(raw); at++ {
 		bent := bytes.Clone(raw)
 		bent[at] ^= 0x10
@@ -87,7 +87,7 @@ func TestTamperedBodyDoesNotInvalidateBlockID(t *testing.T) {
 			t.Fatalf("%d bytes: %v", n, err)
 		}
 	}
-	twice := block(t)
+	twice := block()
 	twice.Txs = append(twice.Txs, twice.Txs[len(twice.Txs)-1])
 	if _, err := chain.ReadBody(chaintest.Seal(chaintest.Easy(), twice).Bytes()); chain.KindOf(err) != chain.Mutated {
 		t.Errorf("one transaction twice: %v", err)
@@ -97,17 +97,17 @@ func TestTamperedBodyDoesNotInvalidateBlockID(t *testing.T) {
 // A body that matches the merkle root but breaks another rule makes the block id invalid.
 func TestInvalidBodyInvalidatesBlockID(t *testing.T) {
 	p := chaintest.Easy()
-	short := block(t)
+	short := block()
 	short.Coinbase.Extra, short.Coinbase.Outputs = nil, nil
 	small := *p
-	small.MaxBlock = len(block(t).Bytes()) - 1
+	small.MaxBlock = len(block().Bytes()) - 1
 	for name, c := range map[string]struct {
 		p    *chain.Params
 		b    *chain.Block
 		kind chain.Kind
 	}{
 		"a short coinbase": {p, chaintest.Seal(p, short), chain.BadCoinbase},
-		"too long":         {&small, block(t), chain.BadLength},
+		"too long":         {&small, block(), chain.BadLength},
 	} {
 		body, err := chain.ReadBody(c.b.Bytes())
 		if err != nil {
@@ -124,8 +124,7 @@ func TestInvalidBodyInvalidatesBlockID(t *testing.T) {
 }
 
 // block returns a block with a few payments.
-func block(t *testing.T) *chain.Block {
-	t.Helper()
+func block() *chain.Block {
 	p := chaintest.Easy()
 	return chaintest.Next(p, p.GenesisState(), chaintest.Address(1), payments(p)...)
 }

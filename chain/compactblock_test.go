@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"crypto/sha256"
 	"encoding/binary"
+	"fmt"
 	"slices"
 	"testing"
 
@@ -11,28 +12,28 @@ import (
 	"cairn/chain/chaintest"
 )
 
+func expandsTo(t *testing.T, when string, got, want *chain.Announcement) {
+	t.Helper()
+	if got == nil || !bytes.Equal(got.Bytes(), want.Bytes()) {
+		t.Errorf("%s: got %+v, want %+v", when, got, want)
+	}
+}
+
 func TestCompactBlockExpandsToOriginalTransactionIDs(t *testing.T) {
 	_, b := samples()
 	a := b.Announce()
 	others := []chain.Hash{{1}, {2}, {3}}
-	got := a.Brief(5).Expand(slices.Concat(others, a.IDs)).Announcement()
-	if got == nil || !bytes.Equal(got.Bytes(), a.Bytes()) {
-		t.Errorf("got %+v, want %+v", got, a)
-	}
+	expandsTo(t, "with all transactions", a.Brief(5).Expand(slices.Concat(others, a.IDs)).Announcement(), a)
 	for i, id := range a.IDs {
 		x := a.Brief(5).Expand(slices.Delete(slices.Clone(a.IDs), i, i+1))
 		if got, missing := x.Announcement(), x.Missing(); got != nil || !slices.Equal(missing, []uint32{uint32(i)}) {
 			t.Errorf("without transaction %d: missing %v, %v", i, missing, got)
 		}
 		x.Search(slices.Concat(others, a.IDs))
-		if got := x.Announcement(); got == nil || !bytes.Equal(got.Bytes(), a.Bytes()) {
-			t.Errorf("with transaction %d found later: %+v", i, got)
-		}
+		expandsTo(t, fmt.Sprintf("with transaction %d found later", i), x.Announcement(), a)
 		x = a.Brief(5).Expand(slices.Delete(slices.Clone(a.IDs), i, i+1))
 		x.Fill(uint32(i), id)
-		if got := x.Announcement(); got == nil || !bytes.Equal(got.Bytes(), a.Bytes()) {
-			t.Errorf("with transaction %d filled in: %+v", i, got)
-		}
+		expandsTo(t, fmt.Sprintf("with transaction %d filled in", i), x.Announcement(), a)
 	}
 	none := &chain.Announcement{Header: a.Header, Coinbase: a.Coinbase}
 	if got := none.Brief(0).Expand(nil).Announcement(); got == nil || len(got.IDs) > 0 {
@@ -73,10 +74,7 @@ func TestAmbiguousShortIDsAreResolvedByMerkleRoot(t *testing.T) {
 	twins := collide(b, 5)
 	for n := range 5 {
 		x := b.Expand(slices.Concat(twins[:n], a.IDs))
-		got := x.Announcement()
-		if got == nil || !bytes.Equal(got.Bytes(), a.Bytes()) {
-			t.Errorf("%d ambiguous short ids: %v", n, got)
-		}
+		expandsTo(t, fmt.Sprintf("%d ambiguous short ids", n), x.Announcement(), a)
 	}
 	x := b.Expand(slices.Concat(a.IDs, twins))
 	if got, missing := x.Announcement(), x.Missing(); got != nil || len(missing) != 1 {
@@ -85,9 +83,7 @@ func TestAmbiguousShortIDsAreResolvedByMerkleRoot(t *testing.T) {
 	for _, at := range x.Missing() {
 		x.Fill(at, a.IDs[at])
 	}
-	if got := x.Announcement(); got == nil || !bytes.Equal(got.Bytes(), a.Bytes()) {
-		t.Errorf("with the last one filled in: %v", got)
-	}
+	expandsTo(t, "with the last one filled in", x.Announcement(), a)
 	rest := slices.DeleteFunc(slices.Clone(a.IDs), func(id chain.Hash) bool { return name(b, id) == name(b, twins[0]) })
 	if got := b.Expand(append(rest, twins[0])).Announcement(); got == nil || slices.Equal(got.IDs, a.IDs) {
 		t.Error("a single match was checked against the merkle root, or not accepted")

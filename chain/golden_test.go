@@ -123,10 +123,7 @@ func TestGoldenSamplesPassConsensusValidation(t *testing.T) {
 func TestGenesisBlocksHaveExpectedHeaderAndCoinbase(t *testing.T) {
 	var got []string
 	for _, name := range chain.Networks() {
-		p, err := chain.Network(name)
-		if err != nil {
-			t.Fatal(err)
-		}
+		p := builtIn(t, name)
 		got = append(got, fmt.Sprintf("%s %v %s", name, p.GenesisID(), hex.EncodeToString(p.Genesis.Bytes())))
 		s := p.GenesisState()
 		if s.ID != p.Genesis.ID() || s.Height != 0 || s.Gap != 0 || s.Work != p.Genesis.Header.Bits.Work() {

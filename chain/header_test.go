@@ -1,12 +1,12 @@
 package chain_test
 
 import (
-	"bufio"
 	"encoding/hex"
 	"fmt"
 	"math"
 	"math/big"
 	"os"
+	"slices"
 	"strconv"
 	"strings"
 	"testing"
@@ -27,23 +27,12 @@ type mainChain struct {
 // lines returns the lines of a testdata file without its comments.
 func lines(t testing.TB, name string) []string {
 	t.Helper()
-	f, err := os.Open("testdata/" + name)
+	text, err := os.ReadFile("testdata/" + name)
 	if err != nil {
 		t.Fatal(err)
 	}
-	defer f.Close()
-	var all []string
-	scan := bufio.NewScanner(f)
-	scan.Buffer(nil, 1<<20)
-	for scan.Scan() {
-		if line := scan.Text(); line != "" && line[0] != '#' {
-			all = append(all, line)
-		}
-	}
-	if scan.Err() != nil {
-		t.Fatal(scan.Err())
-	}
-	return all
+	all := strings.FieldsFunc(string(text), func(r rune) bool { return r == '\r' || r == '\n' })
+	return slices.DeleteFunc(all, func(line string) bool { return line[0] == '#' })
 }
 
 func unhex(t testing.TB, s string) []byte {

@@ -60,17 +60,11 @@ func (n naiveLedger) create(id chain.Hash, outs []chain.Output, height uint64, c
 type randomBlocks struct {
 	r    *rand.Rand
 	p    *chain.Params
-	keys map[chain.Address]int
 	seen []chain.Coin // every coin that ever existed
 }
 
 func newGambler(p *chain.Params, seed uint64) *randomBlocks {
-	g := &randomBlocks{r: rand.New(rand.NewPCG(seed, 1)), p: p, keys: map[chain.Address]int{}}
-	for i, a := range chain.Prefunded() {
-		g.keys[a] = i
-	}
-	g.seen = p.GenesisCoins().Created
-	return g
+	return &randomBlocks{r: rand.New(rand.NewPCG(seed, 1)), p: p, seen: p.GenesisCoins().Created}
 }
 
 func (g *randomBlocks) one(n int) bool { return g.r.IntN(n) == 0 }
@@ -120,7 +114,7 @@ func (g *randomBlocks) tx(honest bool, have naiveLedger, height uint64) *chain.T
 	}
 	var keys []schnorr.PrivateKey
 	for _, i := range tx.Inputs {
-		keys = append(keys, chaintest.Key(g.keys[i.Owner]))
+		keys = append(keys, chaintest.Key(slices.Index(chain.Prefunded(), i.Owner)))
 	}
 	return chaintest.Sign(g.p, tx, keys...)
 }
@@ -194,8 +188,7 @@ func TestConnectingBlocksMatchesNaiveLedgerModel(t *testing.T) {
 	told := map[chain.Kind]int{}
 	for seed := range uint64(8) {
 		p := chaintest.Easy()
-		w := &walk{t: t, g: newGambler(p, seed), state: p.GenesisState(), coins: chain.Coins{}, told: told}
-		w.coins.Apply(p.GenesisCoins())
+		w := &walk{t: t, g: newGambler(p, seed), state: p.GenesisState(), coins: chaintest.Open(p).Coins, told: told}
 		for range 120 {
 			if len(w.under) > 0 && w.g.one(4) {
 				w.down()
@@ -303,8 +296,7 @@ func (w *walk) down() {
 // same checks that the combined diff of all steps leads from
 // the genesis to the current coins, and its inverse back.
 func (w *walk) same() {
-	genesis := chain.Coins{}
-	genesis.Apply(w.g.p.GenesisCoins())
+	genesis := chaintest.Open(w.g.p).Coins
 	here := maps.Clone(genesis)
 	here.Apply(w.net)
 	if !maps.Equal(here, w.coins) {

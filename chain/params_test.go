@@ -11,12 +11,18 @@ import (
 	"cairn/chain/chaintest"
 )
 
+func builtIn(t *testing.T, name string) *chain.Params {
+	t.Helper()
+	p, err := chain.Network(name)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return p
+}
+
 func TestNetworkFileRoundTrip(t *testing.T) {
 	for _, name := range chain.Networks() {
-		p, err := chain.Network(name)
-		if err != nil {
-			t.Fatal(err)
-		}
+		p := builtIn(t, name)
 		text, err := json.MarshalIndent(p, "", "  ")
 		if err != nil {
 			t.Fatal(err)
@@ -73,10 +79,7 @@ func TestBuiltInNetworkParametersMatchPublishedValues(t *testing.T) {
 		"dev":     {"dcrn", 2, 60, 0x207fffff, 0x1e07ffff, 3, 250_000, 24, 29421, false},
 		"regtest": {"rcrn", 0, 0, 0x207fffff, 0x207fffff, 1, 1_000_000, 7200, 32421, true},
 	} {
-		p, err := chain.Network(name)
-		if err != nil {
-			t.Fatal(err)
-		}
+		p := builtIn(t, name)
 		got := rules{
 			p.Prefix, p.Spacing, p.HalfLife, p.Easiest, p.Genesis.Header.Bits,
 			p.Maturity, p.MaxBlock, p.Ahead, p.Ports.P2P, p.OnDemand,
@@ -94,8 +97,7 @@ func TestNetworkFileWithInvalidParametersIsRejected(t *testing.T) {
 	withCoinbase := func(bend func(*chain.Coinbase)) func(*chain.Params) {
 		return func(p *chain.Params) {
 			bend(p.Genesis.Coinbase)
-			p.Genesis.Header.Root = p.Genesis.Coinbase.ID()
-			mine(p)
+			chaintest.Seal(p, p.Genesis)
 		}
 	}
 	for says, bend := range map[string]func(*chain.Params){
@@ -128,7 +130,7 @@ func TestNetworkFileWithInvalidParametersIsRejected(t *testing.T) {
 		"genesis: bad-version":       func(p *chain.Params) { p.Genesis.Header.Version = 3 },
 		"genesis: bad-diffbits":      func(p *chain.Params) { p.Genesis.Header.Bits = 0x2100ffff },
 		"genesis: high-hash":         func(p *chain.Params) { p.Genesis.Header.Bits = 0x1d00ffff },
-		"genesis: bad-txnmrklroot":   func(p *chain.Params) { p.Genesis.Header.Root[0]++; mine(p) },
+		"genesis: bad-txnmrklroot":   func(p *chain.Params) { p.Genesis.Header.Root[0]++; chaintest.Mine(p, p.Genesis) },
 		"genesis: bad-cb-length":     withCoinbase(func(c *chain.Coinbase) { c.Outputs, c.Memo = nil, nil }),
 		"genesis: malformed":         withCoinbase(func(c *chain.Coinbase) { c.Memo = make([]byte, 81) }),
 		"genesis: bad-txns-vout-zer": withCoinbase(func(c *chain.Coinbase) { c.Outputs[0].Value = 0 }),
@@ -140,13 +142,6 @@ func TestNetworkFileWithInvalidParametersIsRejected(t *testing.T) {
 		if err == nil || !strings.Contains(err.Error(), says) {
 			t.Errorf("want %q: %v", says, err)
 		}
-	}
-}
-
-// mine finds a new nonce for a changed genesis block.
-func mine(p *chain.Params) {
-	easiest, _ := p.Easiest.Target()
-	for p.Genesis.Header.Nonce = 0; !easiest.Met(p.Genesis.ID()); p.Genesis.Header.Nonce++ {
 	}
 }
 
@@ -191,5 +186,17 @@ func TestDevLikeCopiesDevNetworkRulesUnderNewName(t *testing.T) {
 	}
 	if got := chain.PrefundedOutputs(); len(got) != 10 || !slices.Equal(got, dev.Genesis.Coinbase.Outputs) {
 		t.Error("dev does not pay the prefunded keys")
+	}
+}
+
+func TestNetworksHaveDifferentGenesisBlocks(t *testing.T) {
+	ids := map[chain.Hash]string{}
+	for _, name := range chain.Networks() {
+		id := builtIn(t, name).GenesisID()
+		if other := ids[id]; other != "" {
+			t.Errorf("%s and %s share a genesis", name, other)
+		}
+		ids[id] = name
+		t.Logf("%s %v", name, id)
 	}
 }

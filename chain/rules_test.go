@@ -107,25 +107,34 @@ func (s *ruleFixture) huge(i int, value chain.Amount) chain.Coin {
 	return c
 }
 
+// bendTx, bendHeader and bendCoinbase return a case of broken that makes a single change.
+func bendTx(change func(*chain.Tx)) func(*ruleFixture) error {
+	return func(s *ruleFixture) error { return s.bend(change) }
+}
+
+func bendHeader(change func(*chain.Header)) func(*ruleFixture) error {
+	return func(s *ruleFixture) error { return s.header(change) }
+}
+
+func bendCoinbase(change func(*chain.Coinbase)) func(*ruleFixture) error {
+	return func(s *ruleFixture) error { return s.coinbase(change) }
+}
+
 // broken holds, for every kind, functions that break the rule with a concrete transaction or block.
 var broken = map[chain.Kind]map[string]func(*ruleFixture) error{
 	chain.Malformed: {
-		"bytes behind": func(s *ruleFixture) error { _, err := chain.DecodeTx(append(s.tx.Bytes(), 0)); return err },
-		"tx version":   func(s *ruleFixture) error { _, err := chain.DecodeTx([]byte{3}); return err },
-		"no coinbase":  func(s *ruleFixture) error { _, err := chain.DecodeBlock(make([]byte, 81)); return err },
-		"long memo":    func(s *ruleFixture) error { return s.bend(func(t *chain.Tx) { t.Memo = make([]byte, 81) }) },
-		"long extra": func(s *ruleFixture) error {
-			return s.coinbase(func(c *chain.Coinbase) { c.Extra = make([]byte, 101) })
-		},
-		"long coinbase memo": func(s *ruleFixture) error {
-			return s.coinbase(func(c *chain.Coinbase) { c.Memo = make([]byte, 81) })
-		},
+		"bytes behind":       func(s *ruleFixture) error { _, err := chain.DecodeTx(append(s.tx.Bytes(), 0)); return err },
+		"tx version":         func(s *ruleFixture) error { _, err := chain.DecodeTx([]byte{3}); return err },
+		"no coinbase":        func(s *ruleFixture) error { _, err := chain.DecodeBlock(make([]byte, 81)); return err },
+		"long memo":          bendTx(func(t *chain.Tx) { t.Memo = make([]byte, 81) }),
+		"long extra":         bendCoinbase(func(c *chain.Coinbase) { c.Extra = make([]byte, 101) }),
+		"long coinbase memo": bendCoinbase(func(c *chain.Coinbase) { c.Memo = make([]byte, 81) }),
 	},
 	chain.BadVersion: {
-		"2":   func(s *ruleFixture) error { return s.header(func(h *chain.Header) { h.Version = 2 }) },
-		"0":   func(s *ruleFixture) error { return s.header(func(h *chain.Header) { h.Version = 0 }) },
-		"bit": func(s *ruleFixture) error { return s.header(func(h *chain.Header) { h.Version |= 1 << 29 }) },
-		"low": func(s *ruleFixture) error { return s.header(func(h *chain.Header) { h.Version |= 1 << 12 }) },
+		"2":   bendHeader(func(h *chain.Header) { h.Version = 2 }),
+		"0":   bendHeader(func(h *chain.Header) { h.Version = 0 }),
+		"bit": bendHeader(func(h *chain.Header) { h.Version |= 1 << 29 }),
+		"low": bendHeader(func(h *chain.Header) { h.Version |= 1 << 12 }),
 	},
 	chain.HighHash: {
 		"no work": func(s *ruleFixture) error {
@@ -139,10 +148,10 @@ var broken = map[chain.Kind]map[string]func(*ruleFixture) error{
 		},
 	},
 	chain.BadBits: {
-		"negative": func(s *ruleFixture) error { return s.header(func(h *chain.Header) { h.Bits = 0x04923456 }) },
-		"zero":     func(s *ruleFixture) error { return s.header(func(h *chain.Header) { h.Bits = 0 }) },
-		"too easy": func(s *ruleFixture) error { return s.header(func(h *chain.Header) { h.Bits = 0x2100ffff }) },
-		"too hard": func(s *ruleFixture) error { return s.header(func(h *chain.Header) { h.Bits = 0x2000ffff }) },
+		"negative": bendHeader(func(h *chain.Header) { h.Bits = 0x04923456 }),
+		"zero":     bendHeader(func(h *chain.Header) { h.Bits = 0 }),
+		"too easy": bendHeader(func(h *chain.Header) { h.Bits = 0x2100ffff }),
+		"too hard": bendHeader(func(h *chain.Header) { h.Bits = 0x2000ffff }),
 		"a smaller form of the same target": func(s *ruleFixture) error {
 			p := chain.DevLike("lab", s.p.Genesis)
 			p.Easiest = 0x220000ff
@@ -153,7 +162,7 @@ var broken = map[chain.Kind]map[string]func(*ruleFixture) error{
 	},
 	chain.TooOld: {
 		"a second": func(s *ruleFixture) error { return s.header(func(h *chain.Header) { h.Time = s.State.Time - 1 }) },
-		"1970":     func(s *ruleFixture) error { return s.header(func(h *chain.Header) { h.Time = 0 }) },
+		"1970":     bendHeader(func(h *chain.Header) { h.Time = 0 }),
 	},
 	chain.BadRoot: {
 		"another coinbase": func(s *ruleFixture) error { s.b.Coinbase.Extra[0]++; return s.block(s.b) },
@@ -174,15 +183,9 @@ var broken = map[chain.Kind]map[string]func(*ruleFixture) error{
 		},
 	},
 	chain.BadCoinbase: {
-		"short": func(s *ruleFixture) error {
-			return s.coinbase(func(c *chain.Coinbase) { c.Extra, c.Outputs = nil, nil })
-		},
-		"63 bytes": func(s *ruleFixture) error {
-			return s.coinbase(func(c *chain.Coinbase) { c.Extra, c.Outputs = make([]byte, 58), nil })
-		},
-		"long": func(s *ruleFixture) error {
-			return s.coinbase(func(c *chain.Coinbase) { c.Outputs = make([]chain.Output, 250) })
-		},
+		"short":    bendCoinbase(func(c *chain.Coinbase) { c.Extra, c.Outputs = nil, nil }),
+		"63 bytes": bendCoinbase(func(c *chain.Coinbase) { c.Extra, c.Outputs = make([]byte, 58), nil }),
+		"long":     bendCoinbase(func(c *chain.Coinbase) { c.Outputs = make([]chain.Output, 250) }),
 		"announced": func(s *ruleFixture) error {
 			s.b.Coinbase.Extra, s.b.Coinbase.Outputs = nil, nil
 			chaintest.Seal(s.p, s.b)
@@ -190,14 +193,12 @@ var broken = map[chain.Kind]map[string]func(*ruleFixture) error{
 		},
 	},
 	chain.BadHeight: {
-		"the parent's": func(s *ruleFixture) error { return s.coinbase(func(c *chain.Coinbase) { c.Height-- }) },
-		"one more":     func(s *ruleFixture) error { return s.coinbase(func(c *chain.Coinbase) { c.Height++ }) },
+		"the parent's": bendCoinbase(func(c *chain.Coinbase) { c.Height-- }),
+		"one more":     bendCoinbase(func(c *chain.Coinbase) { c.Height++ }),
 	},
 	chain.BadReward: {
-		"a grain": func(s *ruleFixture) error { return s.coinbase(func(c *chain.Coinbase) { c.Outputs[0].Value++ }) },
-		"two outputs": func(s *ruleFixture) error {
-			return s.coinbase(func(c *chain.Coinbase) { c.Outputs = append(c.Outputs, chain.Output{Value: 1}) })
-		},
+		"a grain":     bendCoinbase(func(c *chain.Coinbase) { c.Outputs[0].Value++ }),
+		"two outputs": bendCoinbase(func(c *chain.Coinbase) { c.Outputs = append(c.Outputs, chain.Output{Value: 1}) }),
 	},
 	chain.LooseCoinbase: {
 		"loose": func(s *ruleFixture) error { _, err := chain.DecodeTx(s.b.Coinbase.Bytes()); return err },
@@ -209,38 +210,26 @@ var broken = map[chain.Kind]map[string]func(*ruleFixture) error{
 		},
 	},
 	chain.NoInputs: {
-		"none": func(s *ruleFixture) error { return s.bend(func(t *chain.Tx) { t.Inputs = nil }) },
+		"none": bendTx(func(t *chain.Tx) { t.Inputs = nil }),
 	},
 	chain.NoOutputs: {
-		"none": func(s *ruleFixture) error { return s.bend(func(t *chain.Tx) { t.Outputs = nil }) },
+		"none": bendTx(func(t *chain.Tx) { t.Outputs = nil }),
 	},
 	chain.ZeroOutput: {
-		"first":    func(s *ruleFixture) error { return s.bend(func(t *chain.Tx) { t.Outputs[0].Value = 0 }) },
-		"coinbase": func(s *ruleFixture) error { return s.coinbase(func(c *chain.Coinbase) { c.Outputs[0].Value = 0 }) },
+		"first":    bendTx(func(t *chain.Tx) { t.Outputs[0].Value = 0 }),
+		"coinbase": bendCoinbase(func(c *chain.Coinbase) { c.Outputs[0].Value = 0 }),
 	},
 	chain.TooLarge: {
-		"an output": func(s *ruleFixture) error {
-			return s.bend(func(t *chain.Tx) { t.Outputs[0].Value = chain.MaxAmount + 1 })
-		},
-		"outputs": func(s *ruleFixture) error {
-			return s.bend(func(t *chain.Tx) { t.Outputs[0].Value, t.Outputs[1].Value = chain.MaxAmount, 1 })
-		},
-		"wrapping": func(s *ruleFixture) error {
-			return s.bend(func(t *chain.Tx) { t.Outputs[0].Value, t.Outputs[1].Value = 1<<64-1, 2 })
-		},
-		"an input": func(s *ruleFixture) error {
-			return s.bend(func(t *chain.Tx) { t.Inputs[0].Value = chain.MaxAmount + 1 })
-		},
-		"inputs": func(s *ruleFixture) error {
-			return s.bend(func(t *chain.Tx) {
-				in := t.Inputs[0]
-				in.Prev.Index, in.Value = 99, chain.MaxAmount
-				t.Inputs = append(t.Inputs, in)
-			})
-		},
-		"coinbase": func(s *ruleFixture) error {
-			return s.coinbase(func(c *chain.Coinbase) { c.Outputs[0].Value = chain.MaxAmount + 1 })
-		},
+		"an output": bendTx(func(t *chain.Tx) { t.Outputs[0].Value = chain.MaxAmount + 1 }),
+		"outputs":   bendTx(func(t *chain.Tx) { t.Outputs[0].Value, t.Outputs[1].Value = chain.MaxAmount, 1 }),
+		"wrapping":  bendTx(func(t *chain.Tx) { t.Outputs[0].Value, t.Outputs[1].Value = 1<<64-1, 2 }),
+		"an input":  bendTx(func(t *chain.Tx) { t.Inputs[0].Value = chain.MaxAmount + 1 }),
+		"inputs": bendTx(func(t *chain.Tx) {
+			in := t.Inputs[0]
+			in.Prev.Index, in.Value = 99, chain.MaxAmount
+			t.Inputs = append(t.Inputs, in)
+		}),
+		"coinbase": bendCoinbase(func(c *chain.Coinbase) { c.Outputs[0].Value = chain.MaxAmount + 1 }),
 		"fees": func(s *ruleFixture) error {
 			var txs []*chain.Tx
 			for i := range 2 {
@@ -253,19 +242,15 @@ var broken = map[chain.Kind]map[string]func(*ruleFixture) error{
 		},
 	},
 	chain.BelowOut: {
-		"a grain": func(s *ruleFixture) error { return s.bend(func(t *chain.Tx) { t.Outputs[0].Value += 1001 }) },
+		"a grain": bendTx(func(t *chain.Tx) { t.Outputs[0].Value += 1001 }),
 	},
 	chain.RepeatedInput: {
-		"twice": func(s *ruleFixture) error {
-			return s.bend(func(t *chain.Tx) { t.Inputs = append(t.Inputs, t.Inputs[0]) })
-		},
-		"twice, claimed differently": func(s *ruleFixture) error {
-			return s.bend(func(t *chain.Tx) {
-				in := t.Inputs[0]
-				in.Value, in.Owner = 1, chaintest.Address(1)
-				t.Inputs = append(t.Inputs, in)
-			})
-		},
+		"twice": bendTx(func(t *chain.Tx) { t.Inputs = append(t.Inputs, t.Inputs[0]) }),
+		"twice, claimed differently": bendTx(func(t *chain.Tx) {
+			in := t.Inputs[0]
+			in.Value, in.Owner = 1, chaintest.Address(1)
+			t.Inputs = append(t.Inputs, in)
+		}),
 	},
 	chain.BadSignature: {
 		"a bit":     func(s *ruleFixture) error { s.tx.Inputs[0].Sig[63] ^= 1; return s.block(chaintest.Seal(s.p, s.b)) },
@@ -289,7 +274,7 @@ var broken = map[chain.Kind]map[string]func(*ruleFixture) error{
 		},
 	},
 	chain.BadParent: {
-		"none":        func(s *ruleFixture) error { return s.header(func(h *chain.Header) { h.Prev = chain.Hash{} }) },
+		"none":        bendHeader(func(h *chain.Header) { h.Prev = chain.Hash{} }),
 		"the genesis": func(s *ruleFixture) error { return s.header(func(h *chain.Header) { h.Prev = s.p.GenesisID() }) },
 	},
 	chain.MissingCoin: {
@@ -381,49 +366,39 @@ func TestBaseFixtureOfConsensusRuleTestsIsValid(t *testing.T) {
 		t.Error(err)
 	}
 	none := func(*chain.Tx) {}
-	for name, try := range map[string]func() error{
-		"bend":    func() error { return newScene().bend(none) },
-		"admit":   func() error { return newScene().admit(none) },
-		"connect": func() error { return newScene().connect(none) },
-		"header": func() error {
-			return newScene().header(func(h *chain.Header) { h.Version |= 0x1fffe000 }) // BIP320
-		},
-		"equal time": func() error { s := newScene(); return s.header(func(h *chain.Header) { h.Time = s.State.Time }) },
-		"coinbase":   func() error { return newScene().coinbase(func(*chain.Coinbase) {}) },
-		"less reward": func() error {
-			return newScene().coinbase(func(c *chain.Coinbase) { c.Outputs[0].Value-- })
-		},
-		"no reward": func() error {
-			return newScene().coinbase(func(c *chain.Coinbase) { c.Outputs, c.Extra = nil, make([]byte, 60) })
-		},
-		"announce": func() error { return newScene().announce(func(*chain.Announcement) {}) },
-		"at the size": func() error {
-			s := newScene()
+	for name, try := range map[string]func(*ruleFixture) error{
+		"bend":        bendTx(none),
+		"admit":       func(s *ruleFixture) error { return s.admit(none) },
+		"connect":     func(s *ruleFixture) error { return s.connect(none) },
+		"header":      bendHeader(func(h *chain.Header) { h.Version |= 0x1fffe000 }), // BIP320
+		"equal time":  func(s *ruleFixture) error { return s.header(func(h *chain.Header) { h.Time = s.State.Time }) },
+		"coinbase":    bendCoinbase(func(*chain.Coinbase) {}),
+		"less reward": bendCoinbase(func(c *chain.Coinbase) { c.Outputs[0].Value-- }),
+		"no reward":   bendCoinbase(func(c *chain.Coinbase) { c.Outputs, c.Extra = nil, make([]byte, 60) }),
+		"announce":    func(s *ruleFixture) error { return s.announce(func(*chain.Announcement) {}) },
+		"at the size": func(s *ruleFixture) error {
 			s.p.MaxBlock = len(s.b.Bytes())
 			return s.block(s.b)
 		},
-		"just mature": func() error {
-			s := newScene()
+		"just mature": func(s *ruleFixture) error {
 			tx := chaintest.Pay(s.p, s.reward(s.State.Height+1-s.p.Maturity), chaintest.Key(7), 1)
 			if _, err := s.Admit(chaintest.CheckTx(s.p, tx)); err != nil {
 				return err
 			}
 			return s.block(chaintest.Next(s.p, s.State, chaintest.Address(2), tx))
 		},
-		"fees near the maximum": func() error {
-			s := newScene()
+		"fees near the maximum": func(s *ruleFixture) error {
 			tx := chaintest.Pay(s.p, s.huge(1, chain.MaxAmount), chaintest.Key(0), chain.MaxAmount-1, chain.Output{Value: 1})
 			b := chaintest.Next(s.p, s.State, chaintest.Address(1))
 			b.Txs, b.Coinbase.Outputs[0].Value = []*chain.Tx{tx}, chain.MaxAmount
 			return s.block(chaintest.Seal(s.p, b))
 		},
-		"chained in a block": func() error {
-			s := newScene()
+		"chained in a block": func(s *ruleFixture) error {
 			then := chaintest.Pay(s.p, chaintest.Outs(s.tx, 6)[0], chaintest.Key(1), 2)
 			return s.block(chaintest.Next(s.p, s.State, chaintest.Address(2), s.tx, then))
 		},
 	} {
-		if err := try(); err != nil {
+		if err := try(newScene()); err != nil {
 			t.Errorf("%s: %v", name, err)
 		}
 	}

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"cairn/chain"
+	"cairn/chain/chaintest"
 )
 
 // fileWithValidators returns a network file with two validators.
@@ -16,10 +17,8 @@ func fileWithValidators(t *testing.T) string {
 		Members: []chain.Validator{{Name: "ann", Key: chain.PublicKey{0xaa}}, {Name: "ben", Key: chain.PublicKey{0xbb}}},
 	}
 	g := chain.NewGenesis(1_800_000_000, 0x207fffff, v.Memo(), chain.PrefundedOutputs())
-	for easy, _ := g.Header.Bits.Target(); !easy.Met(g.ID()); {
-		g.Header.Nonce++
-	}
 	p := chain.DevLike("club", g)
+	chaintest.Mine(p, g)
 	p.Validators = v
 	if _, err := chain.NewParams(p); err != nil {
 		t.Fatal(err)

@@ -88,6 +88,10 @@ func where(blocks string, conflicts ...string) (w Where) {
 	return w
 }
 
+func (g *testTree) ofTx(w Where) func(tip chain.Hash) Depth {
+	return func(tip chain.Hash) Depth { return OfTx(g, tip, w) }
+}
+
 // depths checks the depth under each tip: "a4:3 b3:-1 b1:0 x:?".
 func depths(t *testing.T, want string, depth func(tip chain.Hash) Depth) {
 	t.Helper()
@@ -104,15 +108,12 @@ func TestPaymentDepthDependsOnBranchOfFork(t *testing.T) {
 	// root ─ a1 ┤
 	//           └ b2 ─ b3
 	g := newTestTree("a1 a2 a3 a4", "a1 < b2 b3")
-	ofTx := func(w Where) func(chain.Hash) Depth {
-		return func(tip chain.Hash) Depth { return OfTx(g, tip, w) }
-	}
-	depths(t, "root:0 a1:0 a2:1 a3:2 a4:3 b2:0 b3:0 x:?", ofTx(where("a2")))
-	depths(t, "a1:0 a2:1 a4:3 b2:-1 b3:-1", ofTx(where("a2", "b2")))
-	depths(t, "a2:0 a3:1 a4:2 b2:0 b3:1", ofTx(where("a3 b3")))
-	depths(t, "root:0 a1:1 a4:4 b3:3", ofTx(where("a1")))
-	depths(t, "a1:0 a2:0 a3:-1 b3:0", ofTx(where("", "a3", "x")))
-	depths(t, "root:0 a4:0 b3:0 x:?", ofTx(Where{}))
+	depths(t, "root:0 a1:0 a2:1 a3:2 a4:3 b2:0 b3:0 x:?", g.ofTx(where("a2")))
+	depths(t, "a1:0 a2:1 a4:3 b2:-1 b3:-1", g.ofTx(where("a2", "b2")))
+	depths(t, "a2:0 a3:1 a4:2 b2:0 b3:1", g.ofTx(where("a3 b3")))
+	depths(t, "root:0 a1:1 a4:4 b3:3", g.ofTx(where("a1")))
+	depths(t, "a1:0 a2:0 a3:-1 b3:0", g.ofTx(where("", "a3", "x")))
+	depths(t, "root:0 a4:0 b3:0 x:?", g.ofTx(Where{}))
 
 	if d := OfTx(g, id("a4"), where("a3 b2")); d.Block != id("a3") {
 		t.Error("the block is on another branch")
@@ -136,14 +137,11 @@ func TestBlockDepthIsCountedFromGivenTip(t *testing.T) {
 
 func TestDepthIsUnknownIfBlockBodyIsMissing(t *testing.T) {
 	g := newTestTree("a1 a2 a3 a4", "a1 < b2 b3").without("a3")
-	ofTx := func(w Where) func(chain.Hash) Depth {
-		return func(tip chain.Hash) Depth { return OfTx(g, tip, w) }
-	}
-	depths(t, "a1:0 a2:0 a3:? a4:? b3:0", ofTx(Where{}))
-	depths(t, "a1:1 a3:3 a4:4 b3:3", ofTx(where("a1")))  // found below: the missing one cannot hold it
-	depths(t, "a2:-1 a4:-1 b3:0", ofTx(where("", "a2"))) // ruled out below, likewise
-	depths(t, "a2:0 a4:? b3:-1", ofTx(where("", "b2")))  // the conflict is elsewhere
-	depths(t, "a2:0 a3:? a4:1 b3:0", ofTx(where("a4")))  // found above
+	depths(t, "a1:0 a2:0 a3:? a4:? b3:0", g.ofTx(Where{}))
+	depths(t, "a1:1 a3:3 a4:4 b3:3", g.ofTx(where("a1")))  // found below: the missing one cannot hold it
+	depths(t, "a2:-1 a4:-1 b3:0", g.ofTx(where("", "a2"))) // ruled out below, likewise
+	depths(t, "a2:0 a4:? b3:-1", g.ofTx(where("", "b2")))  // the conflict is elsewhere
+	depths(t, "a2:0 a3:? a4:1 b3:0", g.ofTx(where("a4")))  // found above
 }
 
 // walk is the depth as one reads it off a drawing.

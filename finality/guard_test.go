@@ -40,15 +40,21 @@ func (h *harness) reopen(s Store) (err error) {
 	return err
 }
 
+// restartGuarded is like restart, with a guard.
+func (h *harness) restartGuarded() {
+	h.Helper()
+	if err := h.reopen(h.disk); err != nil {
+		h.Fatal(err)
+	}
+}
+
 // newGuarded returns a validator with a guard, in an epoch that it does not lead, and the seats of the others.
 func newGuarded(t *testing.T, record string) (h *harness, others []int) {
 	h = newHarness(t, false)
 	if record != "" {
 		h.disk.values[RecordKey] = []byte(recordValue(record, h.Members[h.seat].Key))
 	}
-	if err := h.reopen(h.disk); err != nil {
-		t.Fatal(err)
-	}
+	h.restartGuarded()
 	return h, []int{(h.seat + 1) % 4, (h.seat + 2) % 4, (h.seat + 3) % 4}
 }
 
@@ -174,9 +180,7 @@ func TestOpenGuardedVotesOnlyWithAllItsVotes(t *testing.T) {
 		c.mishap(h)
 		for range 2 {
 			h.nextFollowed()
-			if err := h.reopen(h.disk); err != nil {
-				t.Fatal(err)
-			}
+			h.restartGuarded()
 			if got := h.votesAfter(h.link(h.root, h.epoch, ours, 9)); got != c.votes || (h.Abstains(h.now()) == "") != c.votes {
 				t.Errorf("%s: voted is %v, and the warning is %q", name, got, h.Abstains(h.now()))
 			}
@@ -232,9 +236,7 @@ func TestHearNoticesRestoredBackup(t *testing.T) {
 	h.epoch = 20
 	h.nextFollowed()
 	for _, heard := range [][]*Tally{later, nil} { // the doubt outlasts a restart
-		if err := h.reopen(h.disk); err != nil {
-			t.Fatal(err)
-		}
+		h.restartGuarded()
 		h.hear(heard...)
 		if h.votesAfter(h.link(h.best, h.epoch, ours, 9)) || !strings.Contains(h.Abstains(h.now()), whyLost) {
 			t.Errorf("voted, or the warning is %q", h.Abstains(h.now()))
@@ -390,7 +392,7 @@ func loseVotes(t *testing.T, seed uint64, restart func(*harness)) convictions {
 func TestLostVotesClashOnlyWithoutGuard(t *testing.T) {
 	unguarded := 0
 	for seed := range *mishapSeeds {
-		if found := loseVotes(t, seed, func(h *harness) { _ = h.reopen(h.disk) }); len(found) > 0 {
+		if found := loseVotes(t, seed, (*harness).restartGuarded); len(found) > 0 {
 			t.Errorf("seed %d: seat %d has voted for %+v and %+v", seed, found[0].seat(), found[0][0].Link, found[0][1].Link)
 		}
 		if len(loseVotes(t, seed, (*harness).restart)) > 0 {

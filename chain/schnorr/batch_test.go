@@ -5,6 +5,7 @@ import (
 	"encoding/binary"
 	"encoding/hex"
 	"fmt"
+	"maps"
 	"math/rand/v2"
 	"slices"
 	"testing"
@@ -19,18 +20,23 @@ func signed(t testing.TB, n int) []Signed {
 	t.Helper()
 	all := make([]Signed, n)
 	for i := range all {
-		key, err := NewPrivateKey(secret(i))
-		if err != nil {
-			t.Fatal(err)
-		}
-		digest := sha256.Sum256([]byte{byte(i), byte(i >> 8)})
-		sig, err := key.Sign(digest, [32]byte{})
-		if err != nil {
-			t.Fatal(err)
-		}
-		all[i] = Signed{Key: key.Public(), Digest: digest, Sig: sig}
+		all[i] = signedWith(t, secret(i), sha256.Sum256([]byte{byte(i), byte(i >> 8)}), [32]byte{})
 	}
 	return all
+}
+
+// signedWith returns a valid signature.
+func signedWith(t testing.TB, secret, digest, aux [32]byte) Signed {
+	t.Helper()
+	key, err := NewPrivateKey(secret)
+	if err != nil {
+		t.Fatal(err)
+	}
+	sig, err := key.Sign(digest, aux)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return Signed{Key: key.Public(), Digest: digest, Sig: sig}
 }
 
 // agree checks that FirstFalse has the same result as verifying one by one.
@@ -103,15 +109,15 @@ var bends = map[string]func(s *Signed, d *btcec.ModNScalar){
 }
 
 // shift adds n to s.
-func shift(s *Signed, n int32) {
-	var k, d btcec.ModNScalar
-	k.SetByteSlice(s.Sig[32:])
-	d.SetInt(uint32(max(n, -n)))
+func shift(s *Signed, n int32) { *s = scaled(*s, smallScalar(int(n)), false) }
+
+// smallScalar returns n modulo the group order.
+func smallScalar(n int) *btcec.ModNScalar {
+	k := new(btcec.ModNScalar).SetInt(uint32(max(n, -n)))
 	if n < 0 {
-		d.Negate()
+		k.Negate()
 	}
-	b := k.Add(&d).Bytes()
-	copy(s.Sig[32:], b[:])
+	return k
 }
 
 // sign makes a signature whose R has an odd or even y.
@@ -282,13 +288,7 @@ func FuzzFirstFalse(f *testing.F) {
 	f.Add([]byte{}, uint8(4))
 	f.Add([]byte{200, 17, 1, 200, 17, 1}, uint8(60))
 	good := signed(f, 64)
-	names := slices.Sorted(func(yield func(string) bool) {
-		for name := range bends {
-			if !yield(name) {
-				return
-			}
-		}
-	})
+	names := slices.Sorted(maps.Keys(bends))
 	f.Fuzz(func(t *testing.T, script []byte, n uint8) {
 		all := slices.Clone(good[:n%64])
 		for ; len(script) > 2 && len(all) > 0; script = script[3:] {

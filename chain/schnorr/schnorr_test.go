@@ -91,15 +91,10 @@ func TestSignAndVerifyMatchBIP340Vectors(t *testing.T) {
 // The library reduces numbers that are too large. Then a number plus its modulus
 // would be a second encoding of the signature, and so a second id of its transaction.
 func TestVerifyRejectsValuesNotReducedByModulus(t *testing.T) {
-	key, err := NewPrivateKey([32]byte{31: 7})
-	if err != nil {
-		t.Fatal(err)
-	}
 	p, n := btcec.S256().P, btcec.S256().N
-	digest := [32]byte{255}
-	good, err := key.Sign(digest, [32]byte{})
-	if err != nil || !Verify(key.Public(), digest, good) {
-		t.Fatalf("own signature fails: %v", err)
+	good := signedWith(t, [32]byte{31: 7}, [32]byte{255}, [32]byte{})
+	if !Verify(good.Key, good.Digest, good.Sig) {
+		t.Fatal("own signature fails")
 	}
 	tooLarge := map[string]func(*[64]byte){
 		"r = p":       func(s *[64]byte) { p.FillBytes(s[:32]) },
@@ -111,9 +106,9 @@ func TestVerifyRejectsValuesNotReducedByModulus(t *testing.T) {
 		"s negated":   func(s *[64]byte) { negate(s) },
 	}
 	for name, bend := range tooLarge {
-		bad := good
+		bad := good.Sig
 		bend(&bad)
-		if bad == good || Verify(key.Public(), digest, bad) {
+		if bad == good.Sig || Verify(good.Key, good.Digest, bad) {
 			t.Errorf("%s verifies", name)
 		}
 	}
@@ -175,26 +170,18 @@ func TestOutOfRangeSecretKeysAreRejected(t *testing.T) {
 }
 
 func TestTamperedSignaturesFailVerification(t *testing.T) {
-	key, err := NewPrivateKey([32]byte{1})
-	if err != nil {
-		t.Fatal(err)
-	}
-	digest := [32]byte{1, 2, 3}
-	sig, err := key.Sign(digest, [32]byte{9})
-	if err != nil {
-		t.Fatal(err)
-	}
-	if !Verify(key.Public(), digest, sig) {
+	good := signedWith(t, [32]byte{1}, [32]byte{1, 2, 3}, [32]byte{9})
+	if !Verify(good.Key, good.Digest, good.Sig) {
 		t.Fatal("a valid signature fails")
 	}
-	for bit := range 8 * len(sig) {
-		bent := sig
+	for bit := range 8 * len(good.Sig) {
+		bent := good.Sig
 		bent[bit/8] ^= 1 << (bit % 8)
-		if Verify(key.Public(), digest, bent) {
+		if Verify(good.Key, good.Digest, bent) {
 			t.Errorf("bit %d does not matter", bit)
 		}
 	}
-	if Verify(key.Public(), [32]byte{1, 2, 4}, sig) {
+	if Verify(good.Key, [32]byte{1, 2, 4}, good.Sig) {
 		t.Error("another digest verifies")
 	}
 }

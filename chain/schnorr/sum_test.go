@@ -151,12 +151,9 @@ func TestSumOfOppositePointsIsZero(t *testing.T) {
 }
 
 func TestAffinePointAdditionHandlesEdgeCases(t *testing.T) {
-	for a := range 12 {
-		for b := range 12 {
-			if a == 0 || b == 0 {
-				continue
-			}
-			p, q, want := small(a-6), small(b-6), small(a+b-12)
+	for a := -5; a <= 5; a++ {
+		for b := -5; b <= 5; b++ {
+			p, q, want := small(a), small(b), small(a+b)
 			if p == nil || q == nil {
 				continue
 			}
@@ -166,10 +163,10 @@ func TestAffinePointAdditionHandlesEdgeCases(t *testing.T) {
 			invert(d[:], make([]btcec.FieldVal, 1))
 			ok := p.addWithInverse(q, &d[0])
 			if ok != (want != nil) {
-				t.Fatalf("%d G + %d G is a point: %v", a-6, b-6, ok)
+				t.Fatalf("%d G + %d G is a point: %v", a, b, ok)
 			}
 			if ok && (!p.x.Equals(&want.x) || !p.y.Equals(&want.y)) {
-				t.Errorf("%d G + %d G is another point", a-6, b-6)
+				t.Errorf("%d G + %d G is another point", a, b)
 			}
 		}
 	}
@@ -180,11 +177,6 @@ func small(n int) *point {
 	if n == 0 {
 		return nil
 	}
-	var k btcec.ModNScalar
-	k.SetInt(uint32(max(n, -n)))
-	if n < 0 {
-		k.Negate()
-	}
-	j := multiple(&k)
+	j := multiple(smallScalar(n))
 	return &point{j.X, j.Y}
 }
