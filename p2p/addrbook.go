@@ -417,10 +417,14 @@ func (n *Network) rememberPeer(p peer.ID) {
 	}
 }
 
-// markConnectedPeersSeen records in the address book that the connected peers were seen just now.
-func (n *Network) markConnectedPeersSeen() {
+// saveState saves the address book, in which the connected peers were seen just now, and the bans.
+func (n *Network) saveState() {
 	for _, s := range n.connected.joinedPeers() {
 		n.addrBook.markSeen(outboundAddr(s.conn))
+	}
+	n.saveAddrBook()
+	if len(n.bans.list()) > 0 { // their expiry times change if the system clock was set
+		n.saveBans()
 	}
 }
 

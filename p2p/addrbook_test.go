@@ -10,10 +10,13 @@ import (
 	"time"
 
 	"github.com/libp2p/go-libp2p/core/network"
+	"github.com/libp2p/go-libp2p/core/peer"
 	ma "github.com/multiformats/go-multiaddr"
 )
 
 const somebody = "12D3KooWD3eckifWpRn9wQpMG9R9hX3sD158z7EqHWmweQAJU5SA"
+
+var somebodyID, _ = peer.Decode(somebody)
 
 func at(format string, args ...any) string { return fmt.Sprintf(format, args...) + "/p2p/" + somebody }
 
@@ -143,11 +146,8 @@ func TestAddressesAreGroupedIntoIPRanges(t *testing.T) {
 func TestAddressIsRetriedAfterClockIsSetBack(t *testing.T) {
 	m := newAddrBook(Pace{Retry: time.Second, Far: time.Minute})
 	ahead := time.Now().Add(365 * 24 * time.Hour)
-	raw, err := json.Marshal([]addrEntry{{Addr: at("/ip4/192.0.2.1/tcp/1"), Seen: ahead, Tried: ahead, Fails: 3}})
-	if err != nil {
-		t.Fatal(err)
-	}
-	if err := m.load(raw); err != nil {
+	saved := []addrEntry{{Addr: at("/ip4/192.0.2.1/tcp/1"), Seen: ahead, Tried: ahead, Fails: 3}}
+	if err := restore(saved, m.load); err != nil {
 		t.Fatal(err)
 	}
 	if m.takeNextToDial(time.Now().Add(time.Minute), func(*addrEntry) bool { return true }) == nil {

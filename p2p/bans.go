@@ -173,12 +173,10 @@ func (b *banList) remove(who string) error {
 }
 
 // clear deletes all bans and returns the ids of the peers that were banned.
-func (b *banList) clear() (free []peer.ID) {
+func (b *banList) clear() []peer.ID {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	for p := range b.peers {
-		free = append(free, p)
-	}
+	free := slices.Collect(maps.Keys(b.peers))
 	clear(b.peers)
 	clear(b.nets)
 	return free
@@ -319,7 +317,7 @@ func (n *Network) ban(p peer.ID, why string) {
 // be our only connection to the network.
 func (n *Network) disconnectForAWhile(p peer.ID, why string) {
 	now := time.Now()
-	if !n.gater.startCooldown(p, cooldown{now, now.Add(n.cfg.Pace.Cooldown), why}) {
+	if !n.gater.startCooldown(p, Ban{Who: p.String(), Since: now, Until: now.Add(n.cfg.Pace.Cooldown), Why: why}) {
 		return
 	}
 	n.notifyBan(p, why, n.cfg.Pace.Cooldown)
@@ -334,13 +332,6 @@ func (n *Network) disconnectBanned() {
 			n.connected.expectDisconnect(c.RemotePeer())
 			_ = c.Close()
 		}
-	}
-}
-
-// resaveBans saves the bans again, because their expiry times change if the system clock was set.
-func (n *Network) resaveBans() {
-	if len(n.bans.list()) > 0 {
-		n.saveBans()
 	}
 }
 

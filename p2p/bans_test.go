@@ -18,27 +18,41 @@ import (
 	ma "github.com/multiformats/go-multiaddr"
 )
 
-func until(d time.Duration) Ban { return Ban{Since: time.Now(), Until: time.Now().Add(d)} }
+func banFor(who string, d time.Duration) Ban {
+	return Ban{Who: who, Since: time.Now(), Until: time.Now().Add(d)}
+}
+
+func addBan(t *testing.T, b *banList, ban Ban) {
+	t.Helper()
+	if err := b.add(ban); err != nil {
+		t.Fatal(err)
+	}
+}
+
+// restore saves a list as JSON, and passes that to load.
+func restore(list any, load func([]byte) error) error {
+	raw, err := json.Marshal(list)
+	if err != nil {
+		return err
+	}
+	return load(raw)
+}
 
 func TestBansApplyByPeerIDAndByAddress(t *testing.T) {
 	b := newBanList()
 	for _, who := range []string{somebody, "203.0.113.0/24", "2001:db8::7", "198.51.100.9"} {
-		ban := until(time.Hour)
-		ban.Who = who
-		if err := b.add(ban); err != nil {
-			t.Fatal(err)
-		}
+		ban := banFor(who, time.Hour)
+		addBan(t, b, ban)
 		if err := b.add(ban); !errors.Is(err, ErrBannedYet) {
 			t.Errorf("%s twice: %v", who, err)
 		}
 	}
-	id, _ := peer.Decode(somebody)
 	for _, c := range []struct {
 		p    peer.ID
 		addr string
 		hit  bool
 	}{
-		{id, "/ip4/127.0.0.1/tcp/1", true},
+		{somebodyID, "/ip4/127.0.0.1/tcp/1", true},
 		{"other", "/ip4/127.0.0.1/tcp/1", false},
 		{"other", "/ip4/203.0.113.200/tcp/1", true},
 		{"other", "/ip4/203.0.114.200/tcp/1", false},
@@ -68,20 +82,12 @@ func TestBansApplyByPeerIDAndByAddress(t *testing.T) {
 
 func TestBansExpireAndAreBounded(t *testing.T) {
 	b := newBanList()
-	over := until(-time.Second)
-	over.Who = somebody
-	if err := b.add(over); err != nil {
-		t.Fatal(err)
-	}
-	id, _ := peer.Decode(somebody)
-	if b.isBanned(id, nil, false) || len(b.list()) != 0 {
+	addBan(t, b, banFor(somebody, -time.Second))
+	if b.isBanned(somebodyID, nil, false) || len(b.list()) != 0 {
 		t.Error("an expired ban is still in force")
 	}
-	person := until(time.Minute)
-	person.Who = "203.0.113.7"
-	if err := b.add(person); err != nil {
-		t.Fatal(err)
-	}
+	person := banFor("203.0.113.7", time.Minute)
+	addBan(t, b, person)
 	for i := range maxBans + 9 { // identities are free
 		b.mu.Lock()
 		full := len(b.peers)+len(b.nets) >= maxBans
@@ -105,13 +111,8 @@ func TestBansExpireAndAreBounded(t *testing.T) {
 // A damaged entry in the saved list does not affect the others.
 func TestCorruptEntryInSavedBanListIsSkipped(t *testing.T) {
 	b := newBanList()
-	list := []Ban{until(time.Hour), until(time.Hour)}
-	list[0].Who, list[1].Who = "nobody", "203.0.113.7/32"
-	raw, err := json.Marshal(list)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if err := b.load(raw); !errors.Is(err, ErrNoTarget) {
+	list := []Ban{banFor("nobody", time.Hour), banFor("203.0.113.7/32", time.Hour)}
+	if err := restore(list, b.load); !errors.Is(err, ErrNoTarget) {
 		t.Errorf("the damage is not reported: %v", err)
 	}
 	if left := b.list(); len(left) != 1 || left[0].Who != list[1].Who {
@@ -126,9 +127,7 @@ func TestBansSurviveRestart(t *testing.T) {
 	cfg.Bans = FileStorage(filepath.Join(t.TempDir(), "bans.json"))
 	a, b := startPeer(t, cfg), startPeer(t, eager())
 	link(t, b, a)
-	if err := a.Ban(Name(b.ID()), time.Now().Add(time.Hour)); err != nil {
-		t.Fatal(err)
-	}
+	ban(t, a, b)
 	expect(t, a.left, b.ID())
 	expect(t, b.left, a.ID())
 	if err := a.Connect(t.Context(), b.Addrs()[0]); !errors.Is(err, ErrBanned) {
@@ -139,10 +138,7 @@ func TestBansSurviveRestart(t *testing.T) {
 	if list := again.Bans(); len(list) != 1 || list[0].Who != Name(b.ID()) || time.Until(list[0].Until) < 50*time.Minute {
 		t.Fatalf("after a restart: %+v", list)
 	}
-	if err := b.Connect(t.Context(), again.Addrs()[0]); err == nil {
-		eventually(t, "the banned peer is disconnected", func() bool { return !b.connected.isConnected(again.host.ID()) })
-	}
-	expectNone(t, again.joined)
+	expectRefused(t, b, again)
 	if err := again.Unban(Name(b.ID())); err != nil {
 		t.Fatal(err)
 	}
@@ -166,9 +162,8 @@ func connect(t *testing.T, h host.Host, to testPeer) {
 
 // memoryStorage is a Storage in memory.
 type memoryStorage struct {
-	mu    sync.Mutex
-	raw   []byte // guarded by mu
-	saved int    // guarded by mu; number of saves
+	mu  sync.Mutex
+	raw []byte // guarded by mu
 }
 
 func (s *memoryStorage) Load() ([]byte, error) {
@@ -180,7 +175,7 @@ func (s *memoryStorage) Load() ([]byte, error) {
 func (s *memoryStorage) Save(raw []byte) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.raw, s.saved = raw, s.saved+1
+	s.raw = raw
 	return nil
 }
 
@@ -195,12 +190,8 @@ func TestBansAreSavedImmediately(t *testing.T) {
 	book := &memoryStorage{}
 	cfg.Bans = book
 	a := startPeer(t, cfg)
-	one, err := peer.Decode(somebody)
-	if err != nil {
-		t.Fatal(err)
-	}
 	for range maxFaults {
-		a.Blame(node.Peer(one), errors.New("a lie about a block"))
+		a.Blame(node.Peer(somebodyID), errFault)
 	}
 	if text := book.text(); !strings.Contains(text, somebody) || !strings.Contains(text, "a lie about a block") {
 		t.Errorf("the ban and its reason are not saved: %s", text)
@@ -218,10 +209,9 @@ func readBefore(at time.Time, d time.Duration) time.Time {
 // A ban keeps its duration if the clock is set while it is in force, or before the next start.
 func TestBanDurationSurvivesClockChange(t *testing.T) {
 	const year = 365 * 24 * time.Hour
-	id, _ := peer.Decode(somebody)
 	holds := func(b *banList, what string) {
 		t.Helper()
-		hit := b.isBanned(id, nil, false)
+		hit := b.isBanned(somebodyID, nil, false)
 		if list := b.list(); !hit || len(list) != 1 || time.Until(list[0].Until.Round(0)) > 10*time.Minute ||
 			time.Until(list[0].Until.Round(0)) < 9*time.Minute {
 			t.Errorf("%s: %v, %+v", what, hit, list)
@@ -229,25 +219,17 @@ func TestBanDurationSurvivesClockChange(t *testing.T) {
 	}
 	for name, set := range map[string]time.Duration{"set forward": year, "set back": -year} {
 		b := newBanList()
-		b.peers[id] = Ban{Who: somebody, Since: readBefore(time.Now(), set), Until: readBefore(time.Now().Add(10*time.Minute), set)}
+		b.peers[somebodyID] = Ban{Who: somebody, Since: readBefore(time.Now(), set), Until: readBefore(time.Now().Add(10*time.Minute), set)}
 		holds(b, name)
-		raw, err := json.Marshal(b.list())
-		if err != nil {
-			t.Fatal(err)
-		}
 		again := newBanList()
-		if err := again.load(raw); err != nil {
+		if err := restore(b.list(), again.load); err != nil {
 			t.Fatal(err)
 		}
 		holds(again, name+", and restarted")
 	}
 	ahead := time.Now().Add(year).Round(0)
-	raw, err := json.Marshal([]Ban{{Who: somebody, Since: ahead, Until: ahead.Add(10 * time.Minute)}})
-	if err != nil {
-		t.Fatal(err)
-	}
 	b := newBanList()
-	if err := b.load(raw); err != nil {
+	if err := restore([]Ban{{Who: somebody, Since: ahead, Until: ahead.Add(10 * time.Minute)}}, b.load); err != nil {
 		t.Fatal(err)
 	}
 	holds(b, "set back before a restart")

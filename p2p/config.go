@@ -1,6 +1,7 @@
 package p2p
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"log/slog"
@@ -92,21 +93,21 @@ type Pace struct {
 }
 
 func (p Pace) orDefaults() Pace {
-	or(&p.First, duration(timeouts.ShortestReply))
-	or(&p.Whole, 60*time.Second)
-	or(&p.Rate, 50<<10)
-	or(&p.Retry, 250*time.Millisecond)
-	or(&p.Near, 5*time.Second)
-	or(&p.Far, 60*time.Second)
-	or(&p.Settle, 3*time.Second)
-	or(&p.Stranger, 5*time.Second)
-	or(&p.Ban, time.Hour)
-	or(&p.Cooldown, time.Minute)
-	or(&p.Claim, time.Second)
-	or(&p.Grace, 30*time.Second)
-	or(&p.Return, 2*time.Minute)
-	or(&p.DHTSearch, time.Minute)
-	or(&p.LANSearch, time.Minute)
+	p.First = cmp.Or(p.First, duration(timeouts.ShortestReply))
+	p.Whole = cmp.Or(p.Whole, 60*time.Second)
+	p.Rate = cmp.Or(p.Rate, 50<<10)
+	p.Retry = cmp.Or(p.Retry, 250*time.Millisecond)
+	p.Near = cmp.Or(p.Near, 5*time.Second)
+	p.Far = cmp.Or(p.Far, 60*time.Second)
+	p.Settle = cmp.Or(p.Settle, 3*time.Second)
+	p.Stranger = cmp.Or(p.Stranger, 5*time.Second)
+	p.Ban = cmp.Or(p.Ban, time.Hour)
+	p.Cooldown = cmp.Or(p.Cooldown, time.Minute)
+	p.Claim = cmp.Or(p.Claim, time.Second)
+	p.Grace = cmp.Or(p.Grace, 30*time.Second)
+	p.Return = cmp.Or(p.Return, 2*time.Minute)
+	p.DHTSearch = cmp.Or(p.DHTSearch, time.Minute)
+	p.LANSearch = cmp.Or(p.LANSearch, time.Minute)
 	return p
 }
 
@@ -130,13 +131,6 @@ func (p Pace) redialDelay(failures int) time.Duration {
 	return min(p.Retry<<min(failures, 16), longest)
 }
 
-func or[T comparable](v *T, byDefault T) {
-	var zero T
-	if *v == zero {
-		*v = byDefault
-	}
-}
-
 func (c Config) orDefaults() (Config, error) {
 	if c.MaxBlock <= 0 {
 		return c, errors.New("p2p: MaxBlock must be the network's block size in bytes")
@@ -144,8 +138,8 @@ func (c Config) orDefaults() (Config, error) {
 	if c.MaxPeers < 0 {
 		return c, errors.New("p2p: MaxPeers must not be negative")
 	}
-	or(&c.MaxPeers, DefaultMaxPeers)
-	or(&c.Logger, slog.New(slog.DiscardHandler))
+	c.MaxPeers = cmp.Or(c.MaxPeers, DefaultMaxPeers)
+	c.Logger = cmp.Or(c.Logger, slog.New(slog.DiscardHandler))
 	c.Pace = c.Pace.orDefaults()
 	return c, nil
 }

@@ -103,13 +103,13 @@ func (r *connectedPeers) countUsedSlots(named func(peer.ID) bool) (n connCounts)
 }
 
 // countConns returns the number of open connections to p, or 0 if p has no slot.
-func (r *connectedPeers) countConns(p peer.ID) int {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	if m := r.peers[p]; m != nil && m.hasSlot {
-		return len(m.conns)
-	}
-	return 0
+func (r *connectedPeers) countConns(p peer.ID) (n int) {
+	r.withPeer(p, func(m *connectedPeer) {
+		if m.hasSlot {
+			n = len(m.conns)
+		}
+	})
+	return n
 }
 
 // addConnLocked adds a connection and returns the entry of its peer, which it creates if necessary. The caller must hold mu.
@@ -163,15 +163,12 @@ func (m *connectedPeer) uselessReason() error {
 }
 
 // markSignsGossip records that a peer signs its gossip messages. It returns false if we already knew that.
-func (r *connectedPeers) markSignsGossip(p peer.ID) bool {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	m := r.peers[p]
-	if m == nil || m.signs {
-		return false
-	}
-	m.signs = true
-	return true
+func (r *connectedPeers) markSignsGossip(p peer.ID) (fresh bool) {
+	r.withPeer(p, func(m *connectedPeer) {
+		fresh = !m.signs
+		m.signs = true
+	})
+	return fresh
 }
 
 // recordIdentifyResult records whether a peer speaks our protocol, according to the list of protocols that it has sent on a new
@@ -188,11 +185,7 @@ func (r *connectedPeers) recordIdentifyResult(c network.Conn, speaks bool) {
 
 // recordProtocolUpdate records whether a connected peer speaks our protocol, as reported by libp2p.
 func (r *connectedPeers) recordProtocolUpdate(p peer.ID, speaks bool) {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	if m := r.peers[p]; m != nil {
-		r.setSpeaksOurProtocol(p, m, speaks)
-	}
+	r.withPeer(p, func(m *connectedPeer) { r.setSpeaksOurProtocol(p, m, speaks) })
 }
 
 // setSpeaksOurProtocol records whether a peer speaks our protocol. The caller must hold mu.
@@ -209,12 +202,10 @@ func (r *connectedPeers) setSpeaksOurProtocol(p peer.ID, m *connectedPeer, speak
 
 // recordMeshJoin records that p has joined our gossip mesh for a topic.
 func (r *connectedPeers) recordMeshJoin(p peer.ID, topic string) {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	if m := r.peers[p]; m != nil {
+	r.withPeer(p, func(m *connectedPeer) {
 		m.meshes[topic] = true
 		r.queueDueNotifications(p, m)
-	}
+	})
 }
 
 // endMeshWait records that a peer's time for joining the gossip meshes is over. The peer then settles even if it is not in
@@ -256,10 +247,7 @@ func (r *connectedPeers) notifyMissedTxs(p peer.ID) {
 // queueNotification queues a notification. The caller must hold mu.
 func (r *connectedPeers) queueNotification(what notification) {
 	r.queue = append(r.queue, what)
-	select {
-	case r.wakeUp <- struct{}{}:
-	default:
-	}
+	signal(r.wakeUp)
 }
 
 func (r *connectedPeers) popNotification() (notification, bool) {

@@ -7,8 +7,6 @@ import (
 	"time"
 
 	"github.com/libp2p/go-libp2p"
-	"github.com/libp2p/go-libp2p/core/crypto"
-	"github.com/libp2p/go-libp2p/core/host"
 	"github.com/libp2p/go-libp2p/core/network"
 	"github.com/libp2p/go-libp2p/core/peer"
 	ma "github.com/multiformats/go-multiaddr"
@@ -94,7 +92,7 @@ func TestConnectionsPerPeerAreLimited(t *testing.T) {
 	key := newKey(t)
 	var who peer.ID
 	for range 12 {
-		h := named(t, key)
+		h := startHost(t, libp2p.Identity(key), libp2p.NoListenAddrs)
 		who = h.ID()
 		_ = h.Connect(t.Context(), infoOf(a.host))
 	}
@@ -106,18 +104,6 @@ func TestConnectionsPerPeerAreLimited(t *testing.T) {
 		t.Error("another peer lost its slot")
 	}
 	expectNone(t, a.left)
-}
-
-// named is a bare host with a given key, which other hosts may share.
-func named(t *testing.T, key crypto.PrivKey) host.Host {
-	t.Helper()
-	h, err := libp2p.New(libp2p.Identity(key), libp2p.NoListenAddrs, libp2p.DisableRelay(), libp2p.DisableMetrics(),
-		libp2p.ResourceManager(&network.NullResourceManager{}))
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() { _ = h.Close() })
-	return h
 }
 
 // A hundred peers that dial us take all slots for inbound peers. The peers that we chose keep theirs,
@@ -172,13 +158,18 @@ func TestInboundFloodDoesNotDisplaceOutboundPeers(t *testing.T) {
 	expectNone(t, victim.left)
 }
 
-// No two outbound peers from the address book are in one address range, and no more are dialled than
-// there are slots.
-func TestOutboundPeersAreInDistinctIPRanges(t *testing.T) {
-	d := &dialer{
+// idleDialer returns a dialer that chooses addresses, but never dials them.
+func idleDialer() *dialer {
+	return &dialer{
 		gater: newConnGater(), connected: newConnectedPeers(0), addrBook: newAddrBook(Pace{}.orDefaults()),
 		slots: newSlots(64), targets: map[string]*target{},
 	}
+}
+
+// No two outbound peers from the address book are in one address range, and no more are dialled than
+// there are slots.
+func TestOutboundPeersAreInDistinctIPRanges(t *testing.T) {
+	d := idleDialer()
 	for i := range 40 {
 		d.addrBook.addReached([]string{at("/ip4/203.0.113.%d/tcp/1", i)})
 	}
@@ -200,10 +191,8 @@ func TestOutboundPeersAreInDistinctIPRanges(t *testing.T) {
 // With one link per student, a class often falls apart when the teacher's node stops.
 func TestRangeOfPersistentPeerGetsSeveralOutboundPeers(t *testing.T) {
 	teacher := &target{addr: ma.StringCast("/ip4/100.64.0.1/tcp/1"), due: time.Now().Add(time.Hour)}
-	d := &dialer{
-		gater: newConnGater(), connected: newConnectedPeers(0), addrBook: newAddrBook(Pace{}.orDefaults()),
-		slots: newSlots(64), targets: map[string]*target{teacher.key(): teacher},
-	}
+	d := idleDialer()
+	d.targets[teacher.key()] = teacher
 	for i := range 40 {
 		d.addrBook.addReached([]string{at("/ip4/100.64.1.%d/tcp/1", i), at("/ip4/203.0.113.%d/tcp/1", i)})
 	}

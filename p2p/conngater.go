@@ -14,11 +14,10 @@ import (
 
 // Reasons to refuse a connection.
 var (
-	ErrInactive       = errors.New("the network is switched off here")
-	ErrBanned         = errors.New("the peer is banned")
-	ErrCooldown       = errors.New("the peer broke the rules and is refused for a while")
-	ErrFull           = errors.New("the node has as many peers as allowed")
-	errDialNotAllowed = errors.New("this address is not being dialled")
+	ErrInactive = errors.New("the network is switched off here")
+	ErrBanned   = errors.New("the peer is banned")
+	ErrCooldown = errors.New("the peer broke the rules and is refused for a while")
+	ErrFull     = errors.New("the node has as many peers as allowed")
 )
 
 // connGater decides which peers may connect, and which peers and addresses libp2p may dial. It implements
@@ -30,17 +29,10 @@ type connGater struct {
 	bans     *banList
 
 	mu           sync.Mutex
-	inactive     bool                 // whether all connections are refused (see SetActive); guarded by mu
-	named        map[peer.ID]bool     // persistent peers, which always get a slot; guarded by mu
-	cooldowns    map[peer.ID]cooldown // cooldowns of persistent peers that violated the protocol; guarded by mu
-	allowedDials []allowedDial        // addresses that we are dialling; guarded by mu
-}
-
-// cooldown is a period in which we refuse a persistent peer because it violated the protocol. Other peers are banned
-// instead.
-type cooldown struct {
-	since, until time.Time
-	why          string
+	inactive     bool             // whether all connections are refused (see SetActive); guarded by mu
+	named        map[peer.ID]bool // persistent peers, which always get a slot; guarded by mu
+	cooldowns    map[peer.ID]Ban  // periods in which we refuse persistent peers that violated the protocol; guarded by mu
+	allowedDials []allowedDial    // addresses that we are dialling; guarded by mu
 }
 
 // allowedDial is an address that we are dialling, and the peer expected there.
@@ -55,7 +47,7 @@ func newConnGater() *connGater {
 		full:      func(peer.ID) bool { return false },
 		dialBack:  func(peer.ID) bool { return false },
 		named:     map[peer.ID]bool{},
-		cooldowns: map[peer.ID]cooldown{},
+		cooldowns: map[peer.ID]Ban{},
 		bans:      newBanList(),
 	}
 }
@@ -65,8 +57,8 @@ func (g *connGater) checkMayConnect(p peer.ID, at ma.Multiaddr) error {
 	return g.checkMayConnectAs(p, at, g.isPersistent(p))
 }
 
-// checkMayConnectAs is like check, but the parameter named says whether the peer is persistent. Automatic bans do not apply to
-// persistent peers.
+// checkMayConnectAs is like checkMayConnect, but the parameter named says whether the peer is persistent. Automatic
+// bans do not apply to persistent peers.
 func (g *connGater) checkMayConnectAs(p peer.ID, at ma.Multiaddr, named bool) error {
 	g.mu.Lock()
 	off := g.inactive
@@ -90,16 +82,16 @@ func (g *connGater) banned(p peer.ID, at ma.Multiaddr) bool {
 }
 
 // cooldownLocked returns the cooldown of p, if there is one. The caller must hold mu.
-func (g *connGater) cooldownLocked(p peer.ID) (r cooldown, yes bool) {
-	if r, yes = g.cooldowns[p]; yes && !time.Now().Before(r.until) {
+func (g *connGater) cooldownLocked(p peer.ID) (r Ban, yes bool) {
+	if r, yes = g.cooldowns[p]; yes && !time.Now().Before(r.Until) {
 		delete(g.cooldowns, p)
-		return cooldown{}, false
+		return Ban{}, false
 	}
 	return r, yes
 }
 
 // cooldownOf returns the cooldown of p, or a zero value if there is none.
-func (g *connGater) cooldownOf(p peer.ID) cooldown {
+func (g *connGater) cooldownOf(p peer.ID) Ban {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	r, _ := g.cooldownLocked(p)
@@ -107,7 +99,7 @@ func (g *connGater) cooldownOf(p peer.ID) cooldown {
 }
 
 // startCooldown starts the cooldown of p, and reports whether p had none before.
-func (g *connGater) startCooldown(p peer.ID, r cooldown) (fresh bool) {
+func (g *connGater) startCooldown(p peer.ID, r Ban) (fresh bool) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	_, yet := g.cooldownLocked(p)
@@ -128,20 +120,16 @@ func (g *connGater) allowDial(one allowedDial) (done func()) {
 	}
 }
 
-// checkDial returns an error if libp2p may not dial p at the given address. If the address is nil, it returns an
-// error if libp2p may not dial p at all. While we dial a DNS name, libp2p may dial all addresses to which the name
-// resolves.
-func (g *connGater) checkDial(p peer.ID, at ma.Multiaddr) error {
+// isDialing reports whether we are dialling p at the given address or, if that is nil, at any address. A dial of a
+// DNS name covers all addresses to which the name resolves.
+func (g *connGater) isDialing(p peer.ID, at ma.Multiaddr) bool {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	ours := func(c allowedDial) bool {
 		_, ip := ipOf(c.addr)
 		return c.id == p && (at == nil || !ip || c.addr.Equal(at))
 	}
-	if !slices.ContainsFunc(g.allowedDials, ours) {
-		return errDialNotAllowed
-	}
-	return nil
+	return slices.ContainsFunc(g.allowedDials, ours)
 }
 
 // isPersistent reports whether p is a persistent peer, or is being dialled as one.
@@ -165,13 +153,13 @@ func (g *connGater) setPersistent(p peer.ID, yes bool) {
 	})
 }
 
-// listCooldowns returns the current cooldowns in the form of bans.
+// listCooldowns returns the current cooldowns.
 func (g *connGater) listCooldowns() (list []Ban) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	for p := range g.cooldowns {
 		if r, yes := g.cooldownLocked(p); yes {
-			list = append(list, Ban{Who: p.String(), Since: r.since, Until: r.until, Why: r.why})
+			list = append(list, r)
 		}
 	}
 	return list
@@ -199,7 +187,7 @@ func (g *connGater) InterceptPeerDial(p peer.ID) bool { return g.mayDial(p, nil)
 func (g *connGater) InterceptAddrDial(p peer.ID, at ma.Multiaddr) bool { return g.mayDial(p, at) }
 
 func (g *connGater) mayDial(p peer.ID, at ma.Multiaddr) bool {
-	return (g.checkDial(p, at) == nil || g.dialBack(p)) && g.checkMayConnect(p, at) == nil
+	return (g.isDialing(p, at) || g.dialBack(p)) && g.checkMayConnect(p, at) == nil
 }
 
 // InterceptAccept implements connmgr.ConnectionGater.

@@ -98,11 +98,7 @@ func TestAutoNATMayDialBackOnlyConnectedPeers(t *testing.T) {
 		cfg.NAT = nat
 		a, asker, other := startPeer(t, cfg), startPeer(t, dev()), startPeer(t, dev())
 		link(t, asker, a)
-		dialer, err := libp2p.New(libp2p.NoListenAddrs, libp2p.ConnectionGater(a.gater), libp2p.DisableRelay(), libp2p.DisableMetrics())
-		if err != nil {
-			t.Fatal(err)
-		}
-		defer dialer.Close()
+		dialer := startHost(t, libp2p.NoListenAddrs, libp2p.ConnectionGater(a.gater))
 		if err := dialer.Connect(t.Context(), infoOf(asker.host)); (err == nil) != nat {
 			t.Errorf("with NAT %v, the dial back ends with %v", nat, err)
 		}

@@ -8,7 +8,6 @@ import (
 	"time"
 
 	dht "github.com/libp2p/go-libp2p-kad-dht"
-	"github.com/libp2p/go-libp2p/core/network"
 	"github.com/libp2p/go-libp2p/core/peer"
 	"github.com/libp2p/go-libp2p/core/protocol"
 	"github.com/libp2p/go-libp2p/core/routing"
@@ -37,17 +36,12 @@ func (n *Network) openDHT() (err error) {
 	n.dht, err = dht.New(n.host,
 		dht.ProtocolPrefix(dhtPrefix(n.cfg.Genesis)), dht.Mode(dht.ModeServer),
 		dht.DisableProviders(), dht.DisableValues(), dht.DisableAutoRefresh(),
-		dht.QueryFilter(n.isConnected),
+		dht.QueryFilter(func(_ any, p peer.AddrInfo) bool { return n.hasOpenConn(p.ID) }), // look-ups ask only connected peers
 	)
 	if err != nil {
 		return fmt.Errorf("p2p: distributed hash table: %w", err)
 	}
 	return nil
-}
-
-// isConnected reports whether a peer is connected. It restricts look-ups in the hash table to connected peers.
-func (n *Network) isConnected(_ any, p peer.AddrInfo) bool {
-	return n.host.Network().Connectedness(p.ID) == network.Connected
 }
 
 // readDHTAnswers reads the answers to a look-up, and adds the addresses in them to the address book.

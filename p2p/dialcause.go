@@ -1,6 +1,7 @@
 package p2p
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -35,8 +36,7 @@ func (u *dialError) Unwrap() []error { return []error{ErrUnreached, u.err} }
 
 // causeOf returns the likely cause of a failed dial, or "" if it is unknown.
 func causeOf(err error) string {
-	failed := (*dialError)(nil)
-	if errors.As(err, &failed) {
+	if failed, ok := errors.AsType[*dialError](err); ok {
 		return failed.cause
 	}
 	return ""
@@ -48,8 +48,7 @@ const causeSlowLink = "the link is very slow or loses packets, or the node there
 // explainDial adds the likely cause to an error that occurred when we dialled the given address.
 func explainDial(addr ma.Multiaddr, err error) error {
 	failed := &dialError{addr: addr, err: err}
-	op := (*net.OpError)(nil)
-	if errors.As(err, &op) && op.Op == "dial" {
+	if op, ok := errors.AsType[*net.OpError](err); ok && op.Op == "dial" {
 		if to, ok := op.Addr.(*net.TCPAddr); ok {
 			own, _ := net.InterfaceAddrs() // ignore an error, because some causes can be named without these addresses
 			failed.cause = dialCause(to.AddrPort().Addr().Unmap(), subnets(own), err)
@@ -91,8 +90,5 @@ func subnetList(own []netip.Prefix) string {
 			texts = append(texts, p.String())
 		}
 	}
-	if texts == nil {
-		return "none"
-	}
-	return strings.Join(texts, ", ")
+	return cmp.Or(strings.Join(texts, ", "), "none")
 }

@@ -49,6 +49,17 @@ func (t *target) key() string {
 	return t.addr.String()
 }
 
+// overlaps reports whether two targets may be the same peer at the same address.
+func (t *target) overlaps(o *target) bool {
+	return t.addr.Equal(o.addr) && (t.id == "" || o.id == "" || t.id == o.id)
+}
+
+// parseTarget is like parseAddr, but returns a target.
+func parseTarget(text string) (target, error) {
+	addr, id, err := parseAddr(text)
+	return target{addr: addr, id: id, named: id != ""}, err
+}
+
 // fullAddr appends /p2p/ID, which identifies the peer, to its address.
 func fullAddr(addr ma.Multiaddr, id peer.ID) string { return addr.String() + "/p2p/" + id.String() }
 
@@ -61,7 +72,6 @@ type dialer struct {
 	addrBook  *addrBook
 	slots     slots
 	dial      func(target) (peer.ID, error) // dials the target and returns the id of the peer that answered
-	keep      func(peer.ID)                 // marks a peer as persistent
 
 	// marks a peer as no longer persistent, and closes the connections that we have dialled to it since the given time
 	drop func(peer.ID, time.Time)
@@ -82,7 +92,7 @@ func (d *dialer) addPersistent(t target) {
 	}
 	d.mu.Unlock()
 	if t.id != "" {
-		d.keep(t.id)
+		d.gater.setPersistent(t.id, true)
 	}
 	d.wakeUp()
 }
@@ -100,9 +110,12 @@ func (d *dialer) removePersistent(match func(*target) bool) (gone []*target) {
 	return gone
 }
 
-func (d *dialer) wakeUp() {
+func (d *dialer) wakeUp() { signal(d.wakeSignal) }
+
+// signal wakes the goroutine waiting on c. Pending signals are coalesced.
+func signal(c chan<- struct{}) {
 	select {
-	case d.wakeSignal <- struct{}{}:
+	case c <- struct{}{}:
 	default:
 	}
 }
@@ -113,7 +126,7 @@ func (d *dialer) retryNow() {
 	d.wakeUp()
 }
 
-// scheduleRedial schedules the next dial of p after its last connection has closed. If p had settled, connectionLost
+// scheduleRedial schedules the next dial of p after its last connection has closed. If p had settled, scheduleRedial
 // also resets the backoff.
 func (d *dialer) scheduleRedial(p peer.ID, settled bool) {
 	d.forEachTarget(func(t *target) {
@@ -338,7 +351,7 @@ func (d *dialer) dialTarget(t target) {
 	switch {
 	case err != nil:
 	case wanted:
-		d.keep(id)
+		d.gater.setPersistent(id, true)
 	default:
 		d.drop(id, began)
 	}

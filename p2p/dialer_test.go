@@ -21,10 +21,7 @@ func TestPeersCannotTriggerDials(t *testing.T) {
 	came := make(chan struct{}, 9)
 	other.Network().Notify(&network.NotifyBundle{ConnectedF: func(network.Network, network.Conn) { came <- struct{}{} }})
 	connect(t, liar, a)
-	s, err := liar.NewStream(t.Context(), a.host.ID(), pubsub.GossipSubID_v11)
-	if err != nil {
-		t.Fatal(err)
-	}
+	s := openTo(t, liar, a.host.ID(), pubsub.GossipSubID_v11)
 	about := field(1, []byte(other.ID()), field(2, signed(t, other)))
 	prune := field(3, field(4, field(1, []byte(topic(a.cfg.Genesis, "tip/1")), field(2, about))))
 	then := field(2, field(2, tx("after it").Bytes(), field(4, []byte(topic(a.cfg.Genesis, "tx/1")))))
@@ -38,7 +35,7 @@ func TestPeersCannotTriggerDials(t *testing.T) {
 		t.Error("libp2p may dial without allowDial")
 	}
 	expectNone(t, came)
-	if err := a.Connect(t.Context(), fullAddr(other.Addrs()[0], other.ID())); err != nil {
+	if err := a.Connect(t.Context(), hostAddr(other)); err != nil {
 		t.Errorf("a cannot dial: %v", err)
 	}
 	next(t, came)

@@ -168,8 +168,7 @@ func frameError(err error) error {
 var ErrSlow = errors.New("the peer is too slow")
 
 func timeoutError(err error) error {
-	var late net.Error
-	if errors.As(err, &late) && late.Timeout() {
+	if late, ok := errors.AsType[net.Error](err); ok && late.Timeout() {
 		return fmt.Errorf("%w: %w", ErrSlow, err)
 	}
 	return err

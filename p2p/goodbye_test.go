@@ -19,13 +19,8 @@ func (d departures) Vanished(node.Peer) { d.vanished <- true }
 // watchDeparture connects a new network to the peer at addr, and returns the network's Handler.
 func watchDeparture(t *testing.T, addr string) departures {
 	t.Helper()
-	cfg, d := dev(), departures{newTestHandler(), make(chan bool, 1)}
-	cfg.Key = newKey(t)
-	n, err := New(t.Context(), cfg, d)
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(n.Close)
+	d := departures{newTestHandler(), make(chan bool, 1)}
+	n := startNetwork(t, dev(), d)
 	if err := n.Connect(t.Context(), addr); err != nil {
 		t.Fatal(err)
 	}
@@ -34,7 +29,7 @@ func watchDeparture(t *testing.T, addr string) departures {
 }
 
 func TestPeerThatSaysGoodbyeHasNotVanished(t *testing.T) {
-	for name, listen := range map[string]string{"tcp": loopback, "quic": "/ip4/127.0.0.1/udp/0/quic-v1"} {
+	for name, listen := range transports {
 		t.Run(name, func(t *testing.T) {
 			cfg := dev()
 			cfg.Listen = []string{listen}

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	pubsub "github.com/libp2p/go-libp2p-pubsub"
+	"github.com/libp2p/go-libp2p/core/crypto"
 	"github.com/libp2p/go-libp2p/core/peer"
 	"golang.org/x/time/rate"
 
@@ -28,6 +29,15 @@ func line(t *testing.T) (a, b, c testPeer) {
 func claim(counter uint64) node.TipClaim {
 	g := chain.Dev().Genesis.Header
 	return node.TipClaim{Header: g, Height: 7, Work: g.Bits.Work(), Counter: counter}
+}
+
+func signClaim(t *testing.T, key crypto.PrivKey, c node.TipClaim) []byte {
+	t.Helper()
+	data, err := signTip(key, dev().Genesis, c)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return data
 }
 
 func TestGossipIsRelayed(t *testing.T) {
@@ -78,21 +88,13 @@ func TestIgnoredGossipIsNotRelayedUntilPublished(t *testing.T) {
 		}
 		return node.Accept
 	})
-	publish := func(from testPeer, memo string) {
-		t.Helper()
-		if err := from.PublishTx(tx(memo)); err != nil {
-			t.Fatal(err)
-		}
-	}
-	publish(a, "orphan")
+	publishTx(t, a, "orphan")
 	next(t, b.txs)
-	publish(a, "plain")
+	publishTx(t, a, "plain")
 	next(t, b.txs)
-	if got := next(t, c.txs); string(got.what.Memo) != "plain" {
-		t.Fatalf("%q was relayed", got.what.Memo)
-	}
+	expectTx(t, c, "plain")
 	// The parent arrived: b publishes the message that it ignored before, and others receive it.
-	publish(b, "orphan")
+	publishTx(t, b, "orphan")
 	if got := next(t, c.txs); string(got.what.Memo) != "orphan" || got.from != b.ID() {
 		t.Fatalf("heard %q", got.what.Memo)
 	}
@@ -105,9 +107,7 @@ func TestRejectedGossipBansSender(t *testing.T) {
 	a, b, c := line(t)
 	b.judge(func(node.Peer, string) node.Verdict { return node.Reject })
 	for i := range maxFaults {
-		if err := a.PublishTx(tx(fmt.Sprint("bad ", i))); err != nil {
-			t.Fatal(err)
-		}
+		publishTx(t, a, fmt.Sprint("bad ", i))
 	}
 	expect(t, b.left, a.ID())
 	if why := b.gater.checkMayConnect(peer.ID(a.ID()), nil); why != ErrBanned {
@@ -120,9 +120,7 @@ func TestRejectedGossipBansSender(t *testing.T) {
 	b.judge(nil)
 	b.ClearBans()
 	link(t, a, b)
-	if err := a.PublishTx(tx("good")); err != nil {
-		t.Fatal(err)
-	}
+	publishTx(t, a, "good")
 	for said := next(t, b.txs); string(said.what.Memo) != "good"; {
 		said = next(t, b.txs)
 	}
@@ -131,8 +129,7 @@ func TestRejectedGossipBansSender(t *testing.T) {
 func TestMalformedGossipBansSender(t *testing.T) {
 	for _, of := range []string{"tx", "block", "tip"} {
 		t.Run(of, func(t *testing.T) {
-			a, b := startPeer(t, dev()), startPeer(t, dev())
-			link(t, a, b)
+			a, b := linkedPair(t, dev())
 			topics := map[string]*pubsub.Topic{"tx": a.gossip.tx, "block": a.gossip.block, "tip": a.gossip.tip}
 			for i := range maxFaults {
 				if err := topics[of].Publish(t.Context(), []byte{0xff, byte(i)}); err != nil {
@@ -153,18 +150,11 @@ func TestOversizedGossipIsRejected(t *testing.T) {
 }
 
 func TestTipAnnouncementNeedsValidSignature(t *testing.T) {
-	key := newKey(t)
-	id, err := peer.IDFromPrivateKey(key)
-	if err != nil {
-		t.Fatal(err)
-	}
+	key, id := newIdentity(t)
 	genesis := chain.Dev().GenesisID()
 	mine := claim(3)
 	mine.Peer = node.Peer(id)
-	good, err := signTip(key, genesis, mine)
-	if err != nil {
-		t.Fatal(err)
-	}
+	good := signClaim(t, key, mine)
 	if got, err := verifyTip(genesis, good); err != nil || got != mine {
 		t.Fatalf("opened %+v: %v", got, err)
 	}
@@ -181,10 +171,7 @@ func TestTipAnnouncementNeedsValidSignature(t *testing.T) {
 	if _, err := verifyTip(chain.Regtest().GenesisID(), good); err == nil {
 		t.Error("a claim of another network is valid")
 	}
-	forged, err := signTip(newKey(t), genesis, mine)
-	if err != nil {
-		t.Fatal(err)
-	}
+	forged := signClaim(t, newKey(t), mine)
 	if _, err := verifyTip(genesis, forged); err == nil {
 		t.Error("a claim signed by another peer is valid")
 	}
@@ -248,16 +235,9 @@ func TestTipAnnouncementLimitPrefersConnectedPeers(t *testing.T) {
 // rejected while there is room for another claimer.
 func TestExcessTipAnnouncementsAreDroppedBeforeVerification(t *testing.T) {
 	a := startPeer(t, dev())
-	forged := func(name peer.ID) []byte {
-		c := claimOf(string(name), 1)
-		data, err := signTip(newKey(t), a.cfg.Genesis, c)
-		if err != nil {
-			t.Fatal(err)
-		}
-		return data
-	}
 	hear := func(name peer.ID) pubsub.ValidationResult {
-		return a.validateAndChargeGossip(t.Context(), a.validateTip, "peer of "+name, forged(name))
+		forged := signClaim(t, newKey(t), claimOf(string(name), 1))
+		return a.validateAndChargeGossip(t.Context(), a.validateTip, "peer of "+name, forged)
 	}
 	if got := hear("somebody"); got != pubsub.ValidationReject {
 		t.Errorf("a forged claim with room: %v", got)
@@ -318,9 +298,7 @@ func TestPublishRateAppliesOnlyWithPeers(t *testing.T) {
 		publish := func() time.Duration { // in virtual time
 			began := time.Now()
 			for i := range publishBurst + publishRate {
-				if err := a.PublishTx(tx(fmt.Sprint(began.UnixNano(), " ", i))); err != nil {
-					t.Fatal(err)
-				}
+				publishTx(t, a, fmt.Sprint(began.UnixNano(), " ", i))
 			}
 			return time.Since(began)
 		}
@@ -343,12 +321,8 @@ func TestRepublishedGossipMessageIsDeliveredAgain(t *testing.T) {
 		const times, pause = 6, 10 * time.Second
 		for range 2 {
 			for i := range times {
-				if err := a.PublishTx(tx(fmt.Sprint(i))); err != nil {
-					t.Fatal(err)
-				}
-				if got := string(next(t, b.txs).what.Memo); got != fmt.Sprint(i) {
-					t.Fatalf("heard %q, want %d", got, i)
-				}
+				publishTx(t, a, fmt.Sprint(i))
+				expectTx(t, b, fmt.Sprint(i))
 				time.Sleep(pause)
 			}
 			time.Sleep(time.Duration(mempool.RepublishAfter)*time.Millisecond - times*pause)
@@ -365,9 +339,7 @@ func TestDroppedGossipNotifiesHandler(t *testing.T) {
 	link(t, a, b)
 	expectNone(t, b.missed)
 	for i := range txsAtOnce + gossipQueue + 100 {
-		if err := a.PublishTx(tx(fmt.Sprint("flood ", i))); err != nil {
-			t.Fatal(err)
-		}
+		publishTx(t, a, fmt.Sprint("flood ", i))
 	}
 	expect(t, b.missed, a.ID())
 	close(s.hold)

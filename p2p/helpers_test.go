@@ -38,7 +38,12 @@ func TestMain(m *testing.M) {
 // patience is the timeout of everything that a test waits for; it measures nothing.
 const patience = 30 * time.Second
 
-const loopback = "/ip4/127.0.0.1/tcp/0"
+const (
+	loopback     = "/ip4/127.0.0.1/tcp/0"
+	loopbackQUIC = "/ip4/127.0.0.1/udp/0/quic-v1"
+)
+
+var transports = map[string]string{"tcp": loopback, "quic": loopbackQUIC}
 
 // heard is one message, with the peer that sent it.
 type heard[T any] struct {
@@ -132,20 +137,27 @@ func dev() Config {
 	return Config{Genesis: p.GenesisID(), MaxBlock: p.MaxBlock, Listen: []string{loopback}, Agent: "cairn/test"}
 }
 
-// startPeer starts a peer, with a new key unless cfg has one.
 func startPeer(t *testing.T, cfg Config) testPeer {
+	t.Helper()
+	e := newTestHandler()
+	return testPeer{startNetwork(t, cfg, e), e}
+}
+
+// startNetwork starts a Network, with a new key unless cfg has one.
+func startNetwork(t *testing.T, cfg Config, h Handler) *Network {
 	t.Helper()
 	if cfg.Key == nil {
 		cfg.Key = newKey(t)
 	}
-	e := newTestHandler()
-	n, err := New(t.Context(), cfg, e)
+	n, err := New(t.Context(), cfg, h)
 	if err != nil {
 		t.Fatal(err)
 	}
 	t.Cleanup(n.Close)
-	return testPeer{n, e}
+	return n
 }
+
+func (p testPeer) addrWithoutID() string { return p.host.Addrs()[0].String() }
 
 func newKey(t *testing.T) crypto.PrivKey {
 	t.Helper()
@@ -154,6 +166,63 @@ func newKey(t *testing.T) crypto.PrivKey {
 		t.Fatal(err)
 	}
 	return key
+}
+
+// newIdentity returns a new key and its peer id.
+func newIdentity(t *testing.T) (crypto.PrivKey, peer.ID) {
+	t.Helper()
+	key := newKey(t)
+	id, err := peer.IDFromPrivateKey(key)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return key, id
+}
+
+// linkedPair starts two peers, of which a has dialled b.
+func linkedPair(t *testing.T, cfg Config) (a, b testPeer) {
+	t.Helper()
+	a, b = startPeer(t, cfg), startPeer(t, cfg)
+	link(t, a, b)
+	return a, b
+}
+
+func addPersistent(t *testing.T, p testPeer, addr string) {
+	t.Helper()
+	if err := p.AddPersistent(addr); err != nil {
+		t.Fatal(err)
+	}
+}
+
+func dialHost(t *testing.T, from testPeer, to host.Host) {
+	t.Helper()
+	if err := from.Connect(t.Context(), hostAddr(to)); err != nil {
+		t.Fatal(err)
+	}
+}
+
+// expectRefused dials a peer that must not admit the dialler. The connection may open before that peer closes it.
+func expectRefused(t *testing.T, from, to testPeer) {
+	t.Helper()
+	if from.Connect(t.Context(), to.Addrs()[0]) == nil {
+		eventually(t, "the connection is closed", func() bool { return !from.connected.isConnected(to.host.ID()) })
+	}
+	expectNone(t, to.joined)
+}
+
+func publishTx(t *testing.T, from testPeer, memo string) {
+	t.Helper()
+	if err := from.PublishTx(tx(memo)); err != nil {
+		t.Fatal(err)
+	}
+}
+
+// expectTx waits for the next transaction, which must have this memo.
+func expectTx(t *testing.T, at testPeer, memo string) {
+	t.Helper()
+	if got := next(t, at.txs).what.Memo; string(got) != memo {
+		t.Fatalf("heard %q, want %q", got, memo)
+	}
 }
 
 // link makes b a persistent peer of a and waits until each receives the other's gossip.
@@ -233,12 +302,14 @@ func bare(t *testing.T, listen ...string) host.Host {
 	if len(listen) == 0 {
 		listen = []string{loopback}
 	}
-	h, err := libp2p.New(
-		libp2p.ListenAddrStrings(listen...),
-		libp2p.ResourceManager(&network.NullResourceManager{}),
-		libp2p.DisableRelay(),
-		libp2p.DisableMetrics(),
-	)
+	return startHost(t, libp2p.ListenAddrStrings(listen...))
+}
+
+// startHost is like bare, but takes any options.
+func startHost(t *testing.T, options ...libp2p.Option) host.Host {
+	t.Helper()
+	options = append(options, libp2p.ResourceManager(&network.NullResourceManager{}), libp2p.DisableRelay(), libp2p.DisableMetrics())
+	h, err := libp2p.New(options...)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -304,6 +375,8 @@ func (g *readCharger) LogRecvMessageStream(n int64, of protocol.ID, from peer.ID
 		(*charge)(of, from, int(n))
 	}
 }
+
+func hostAddr(h host.Host) string { return fullAddr(h.Addrs()[0], h.ID()) }
 
 func infoOf(h host.Host) peer.AddrInfo { return peer.AddrInfo{ID: h.ID(), Addrs: h.Addrs()} }
 

@@ -14,22 +14,27 @@ import (
 	"github.com/libp2p/go-libp2p/core/host"
 	"github.com/libp2p/go-libp2p/core/network"
 	"github.com/libp2p/go-libp2p/core/peer"
-	"github.com/libp2p/go-libp2p/core/protocol"
 	ma "github.com/multiformats/go-multiaddr"
 )
+
+func openResources(t *testing.T, cfg Config) network.ResourceManager {
+	t.Helper()
+	cfg, err := cfg.orDefaults()
+	if err != nil {
+		t.Fatal(err)
+	}
+	limits, err := resources(cfg)
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { _ = limits.Close() })
+	return limits
+}
 
 // libp2p's own limits leave room for as many peers as we allow.
 func TestLibp2pResourceLimitsScaleWithMaxPeers(t *testing.T) {
 	for _, most := range []int{1, DefaultMaxPeers, 1000, 5000} {
-		cfg, err := Config{MaxBlock: 1, MaxPeers: most}.orDefaults()
-		if err != nil {
-			t.Fatal(err)
-		}
-		limits, err := resources(cfg)
-		if err != nil {
-			t.Fatal(err)
-		}
-		defer limits.Close()
+		limits := openResources(t, Config{MaxBlock: 1, MaxPeers: most})
 		if got := limits.(interface{ GetConnLimit() int }).GetConnLimit(); got < 2*most {
 			t.Errorf("for %d peers there may be %d connections", most, got)
 		}
@@ -40,15 +45,7 @@ func TestLibp2pResourceLimitsScaleWithMaxPeers(t *testing.T) {
 func TestManyPeersCanConnectFromOneIPAddress(t *testing.T) {
 	for _, most := range []int{DefaultMaxPeers, 500} {
 		for _, addr := range []string{"/ip4/203.0.113.7/tcp/9421", "/ip6/2001:db8::7/udp/9421/quic-v1"} {
-			cfg, err := Config{MaxBlock: 1, MaxPeers: most}.orDefaults()
-			if err != nil {
-				t.Fatal(err)
-			}
-			limits, err := resources(cfg)
-			if err != nil {
-				t.Fatal(err)
-			}
-			defer limits.Close()
+			limits := openResources(t, Config{MaxBlock: 1, MaxPeers: most})
 			open := func() (network.ConnManagementScope, error) {
 				return limits.OpenConnection(network.DirInbound, true, ma.StringCast(addr))
 			}
@@ -69,19 +66,12 @@ func TestManyPeersCanConnectFromOneIPAddress(t *testing.T) {
 
 // However many peers there are, all can send requests at the same time.
 func TestAllPeersCanRequestConcurrently(t *testing.T) {
-	cfg, err := Config{MaxBlock: chain.Dev().MaxBlock, MaxPeers: 200}.orDefaults()
-	if err != nil {
-		t.Fatal(err)
-	}
-	limits, err := resources(cfg)
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer limits.Close()
+	cfg := Config{MaxBlock: chain.Dev().MaxBlock, MaxPeers: 200}
+	limits := openResources(t, cfg)
 	for i := range 2 * cfg.MaxPeers {
 		s, err := limits.OpenStream(peer.ID(fmt.Sprint("peer ", i/2)), network.DirInbound)
 		if err == nil {
-			err = s.SetProtocol(protocol.ID(syncProtocol(cfg.Genesis)))
+			err = s.SetProtocol(syncProtocol(cfg.Genesis))
 		}
 		if err != nil {
 			t.Fatalf("request %d is refused: %v", i+1, err)

@@ -33,10 +33,19 @@ func (d *syncLog) Write(b []byte) (int, error) {
 	return d.text.Write(b)
 }
 
-func (d *syncLog) count(words string) int {
+func (d *syncLog) String() string {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	return strings.Count(d.text.String(), words)
+	return d.text.String()
+}
+
+func (d *syncLog) count(words string) int { return strings.Count(d.String(), words) }
+
+// captureLog sets the logger of cfg, and returns its log.
+func captureLog(cfg *Config) *syncLog {
+	log := &syncLog{}
+	cfg.Logger = slog.New(slog.NewTextHandler(log, nil))
+	return log
 }
 
 // A peer of another genesis is disconnected every time, and logged once.
@@ -44,10 +53,9 @@ func TestGenesisMismatchIsLoggedOnce(t *testing.T) {
 	other := dev()
 	other.Genesis = chain.Regtest().GenesisID()
 	b := startPeer(t, other)
-	log := &syncLog{}
 	cfg := dev()
 	cfg.Pace.Stranger = time.Millisecond
-	cfg.Logger = slog.New(slog.NewTextHandler(log, nil))
+	log := captureLog(&cfg)
 	a := startPeer(t, cfg)
 	for range 3 {
 		if err := b.Connect(t.Context(), a.Addrs()[0]); err != nil {
@@ -68,25 +76,19 @@ func TestGenesisMismatchIsLoggedOnce(t *testing.T) {
 // A peer that opens gossip streams and never completes a message keeps one stream, and other peers are
 // still heard.
 func TestSlowLorisOnGossipDoesNotBlockOtherPeers(t *testing.T) {
-	a, b := startPeer(t, dev()), startPeer(t, dev())
-	link(t, b, a)
+	cfg := dev()
+	cfg.Pace.Stranger = time.Hour // h must stay connected, however slow the machine is
+	b, a := linkedPair(t, cfg)
 	h := bare(t)
 	connect(t, h, a)
 	half := append(varint.ToUvarint(maxGossip-1), make([]byte, 100)...)
 	for range 50 {
-		s, err := h.NewStream(network.WithNoDial(t.Context(), "a test"), a.host.ID(), pubsub.GossipSubID_v11)
-		if err != nil {
-			t.Fatal(err)
-		}
+		s := openTo(t, h, a.host.ID(), pubsub.GossipSubID_v11)
 		_, _ = s.Write(half)
 	}
 	eventually(t, "one stream is left", func() bool { return inbound(a, h.ID(), pubsub.GossipSubID_v11) == 1 })
-	if err := b.PublishTx(tx("meanwhile")); err != nil {
-		t.Fatal(err)
-	}
-	if got := next(t, a.txs); string(got.what.Memo) != "meanwhile" {
-		t.Errorf("heard %q", got.what.Memo)
-	}
+	publishTx(t, b, "meanwhile")
+	expectTx(t, a, "meanwhile")
 	if score := a.misbehaviour.faultScore(h.ID()); score != 0 {
 		t.Errorf("slowness counts as a fault: %v", score)
 	}
@@ -109,9 +111,7 @@ func TestConnectionFloodDoesNotExceedPeerLimit(t *testing.T) {
 	}
 	flood.Wait()
 	eventually(t, "no more than allowed are left", func() bool { return len(a.host.Network().Peers()) <= cfg.MaxPeers })
-	if err := friend.PublishTx(tx("still here")); err != nil {
-		t.Fatal(err)
-	}
+	publishTx(t, friend, "still here")
 	if got := next(t, a.txs); got.from != friend.ID() {
 		t.Errorf("heard %+v", got)
 	}
@@ -144,9 +144,7 @@ func TestGossipQueuesAreBounded(t *testing.T) {
 	eventually(t, "b validates as many transactions as allowed", func() bool {
 		for range 100 {
 			sent++
-			if err := a.PublishTx(tx(fmt.Sprint("flood ", sent))); err != nil {
-				t.Fatal(err)
-			}
+			publishTx(t, a, fmt.Sprint("flood ", sent))
 		}
 		return s.now.Load() == txsAtOnce && sent > 2*(txsAtOnce+gossipQueue)
 	})
@@ -165,9 +163,8 @@ func TestGossipQueuesAreBounded(t *testing.T) {
 // have, and other peers are still answered.
 func TestSlowLorisOnDHTDoesNotBlockOtherPeers(t *testing.T) {
 	cfg := dev()
-	cfg.DHT = true
-	a, b := startPeer(t, cfg), startPeer(t, cfg)
-	link(t, b, a)
+	cfg.DHT, cfg.Pace.Stranger = true, time.Hour
+	b, a := linkedPair(t, cfg)
 	h := bare(t)
 	connect(t, h, a)
 	half := append(varint.ToUvarint(1000), make([]byte, 100)...)

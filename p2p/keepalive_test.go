@@ -47,20 +47,15 @@ func TestHealthCheckFindsDeadConnections(t *testing.T) {
 
 // When its stream to a connected peer ends, gossipsub forgets the peer's subscriptions for good.
 func TestGossipResumesAfterItsStreamEnds(t *testing.T) {
-	a, b := startPeer(t, eager()), startPeer(t, eager())
-	link(t, a, b)
+	a, b := linkedPair(t, eager())
 	for _, s := range a.host.Network().ConnsToPeer(b.host.ID())[0].GetStreams() {
 		if s.Stat().Direction == network.DirOutbound && strings.HasPrefix(string(s.Protocol()), "/meshsub/") {
 			_ = s.Reset()
 		}
 	}
 	awaitGossip(t, a, b)
-	if err := a.PublishTx(tx("again")); err != nil {
-		t.Fatal(err)
-	}
-	if got := next(t, b.txs); string(got.what.Memo) != "again" {
-		t.Errorf("received %+v", got)
-	}
+	publishTx(t, a, "again")
+	expectTx(t, b, "again")
 }
 
 // No answer is not a negative answer.
@@ -75,9 +70,7 @@ func TestPeerJoinsAlthoughIdentifyFails(t *testing.T) {
 		defer s.Close()
 		_ = pbio.NewDelimitedWriter(s).WriteMsg(&identifypb.Identify{Protocols: []string{string(a.protocol)}, AgentVersion: new("slow")})
 	})
-	if err := a.AddPersistent(fullAddr(h.Addrs()[0], h.ID())); err != nil {
-		t.Fatal(err)
-	}
+	addPersistent(t, a, hostAddr(h))
 	expect(t, a.joined, node.Peer(h.ID()))
 	if peers, named := a.Peers(), a.PersistentPeers(); peers[0].Agent != "slow" || !named[0].Connected || asked.Load() != 2 {
 		t.Errorf("after %d requests: %+v, %+v", asked.Load(), peers, named)

@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"crypto/rand"
 	"errors"
-	"log/slog"
 	"os"
 	"path/filepath"
 	"runtime"
@@ -73,15 +72,14 @@ func (failingStorage) Load() ([]byte, error) { return nil, errors.New("worm-eate
 func (failingStorage) Save([]byte) error     { return errors.New("out of ink") }
 
 func TestCorruptAddressBookDoesNotPreventStart(t *testing.T) {
-	var log bytes.Buffer
 	cfg := dev()
 	cfg.AddrBook = failingStorage{}
-	cfg.Logger = slog.New(slog.NewTextHandler(&log, nil))
+	log := captureLog(&cfg)
 	a := startPeer(t, cfg)
 	a.Close()
 	for _, word := range []string{"worm-eaten", "out of ink"} {
-		if !bytes.Contains(log.Bytes(), []byte(word)) {
-			t.Errorf("the log does not mention %q: %s", word, &log)
+		if log.count(word) == 0 {
+			t.Errorf("the log does not mention %q: %s", word, log)
 		}
 	}
 }

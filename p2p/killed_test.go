@@ -38,15 +38,22 @@ func TestHelperProcess(t *testing.T) {
 	_, _ = io.Copy(io.Discard, os.Stdin)
 }
 
-// spawn starts the child, and returns its address and a function that kills it.
-func spawn(t *testing.T, keyFile, listen string) (addr string, kill func()) {
+// rerun returns a command that runs one test of this binary with additional environment variables.
+func rerun(t *testing.T, test string, env ...string) *exec.Cmd {
 	t.Helper()
 	self, err := os.Executable()
 	if err != nil {
 		t.Fatal(err)
 	}
-	cmd := exec.CommandContext(t.Context(), self, "-test.run=^TestHelperProcess$", "-test.v")
-	cmd.Env = append(os.Environ(), childKey+"="+keyFile, childListen+"="+listen)
+	cmd := exec.CommandContext(t.Context(), self, "-test.run=^"+test+"$", "-test.v")
+	cmd.Env = append(os.Environ(), env...)
+	return cmd
+}
+
+// spawn starts the child, and returns its address and a function that kills it.
+func spawn(t *testing.T, keyFile, listen string) (addr string, kill func()) {
+	t.Helper()
+	cmd := rerun(t, "TestHelperProcess", childKey+"="+keyFile, childListen+"="+listen)
 	in, err := cmd.StdinPipe()
 	if err != nil {
 		t.Fatal(err)
@@ -76,7 +83,7 @@ func spawn(t *testing.T, keyFile, listen string) (addr string, kill func()) {
 
 // A killed process does not close its connections. The node still reconnects to its successor.
 func TestNodeReconnectsAfterPeerProcessIsKilled(t *testing.T) {
-	for name, listen := range map[string]string{"tcp": loopback, "quic": "/ip4/127.0.0.1/udp/0/quic-v1"} {
+	for name, listen := range transports {
 		t.Run(name, func(t *testing.T) {
 			keyFile := filepath.Join(t.TempDir(), "host.key")
 			addr, kill := spawn(t, keyFile, listen)

@@ -4,10 +4,8 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"log/slog"
 	"net"
 	"path/filepath"
-	"runtime"
 	"strings"
 	"testing"
 	"testing/synctest"
@@ -16,6 +14,7 @@ import (
 	"github.com/libp2p/go-libp2p/core/network"
 	"github.com/libp2p/go-libp2p/core/peer"
 	"github.com/libp2p/go-libp2p/p2p/net/swarm"
+	ma "github.com/multiformats/go-multiaddr"
 
 	"cairn/chain"
 	"cairn/node"
@@ -59,7 +58,7 @@ func TestConnectedPeersAreListedWithTheirDetails(t *testing.T) {
 
 func TestTCPAddressCanBeDialledWithoutPeerID(t *testing.T) {
 	b := startPeer(t, dev())
-	where, _, _ := strings.Cut(b.Addrs()[0], "/p2p/")
+	where := b.addrWithoutID()
 	cfg := dev()
 	cfg.Peers = []string{where}
 	a := startPeer(t, cfg)
@@ -75,7 +74,7 @@ func TestTCPAddressCanBeDialledWithoutPeerID(t *testing.T) {
 
 func TestDiallingOwnAddressReturnsError(t *testing.T) {
 	a := startPeer(t, dev())
-	for _, addr := range []string{a.Addrs()[0], strings.Split(a.Addrs()[0], "/p2p/")[0]} {
+	for _, addr := range []string{a.Addrs()[0], a.addrWithoutID()} {
 		mustFail(t, a.Connect(t.Context(), addr), "this node itself")
 	}
 }
@@ -84,10 +83,8 @@ func TestDiallingOwnAddressReturnsError(t *testing.T) {
 func TestDNSNameResolvingToSelfIsDialledAgain(t *testing.T) {
 	a := startPeer(t, dev())
 	port := strings.Split(a.Addrs()[0], "/")[4]
-	if err := a.AddPersistent("localhost:" + port); err != nil {
-		t.Fatal(err)
-	}
-	eventually(t, "the node has dialled itself", func() bool { return a.dialer.hasTarget(func(d *target) bool { return d.failed }) })
+	addPersistent(t, a, "localhost:"+port)
+	eventually(t, "the node has dialled itself", a.dialer.hasFailed)
 	if list := a.PersistentPeers(); len(list) != 0 {
 		t.Errorf("the node is a peer of its own: %v", list)
 	}
@@ -98,16 +95,10 @@ func TestDuplicateIdentityIsLogged(t *testing.T) {
 	cfg := dev()
 	cfg.Key = newKey(t)
 	first := startPeer(t, cfg)
-	log := &syncLog{}
-	cfg.Logger = slog.New(slog.NewTextHandler(log, nil))
-	cfg.Peers = []string{strings.Split(first.Addrs()[0], "/p2p/")[0]}
+	log := captureLog(&cfg)
+	cfg.Peers = []string{first.addrWithoutID()}
 	startPeer(t, cfg)
-	for log.count("delete node.key") == 0 {
-		if t.Context().Err() != nil {
-			t.Fatal("the copy is not logged")
-		}
-		runtime.Gosched()
-	}
+	eventually(t, "the copy is logged", func() bool { return log.count("delete node.key") > 0 })
 }
 
 func TestPeerWithOtherGenesisNeverJoins(t *testing.T) {
@@ -118,7 +109,7 @@ func TestPeerWithOtherGenesisNeverJoins(t *testing.T) {
 	cfg := dev()
 	cfg.Pace.Stranger = time.Millisecond
 	a := startPeer(t, to(cfg, b))
-	eventually(t, "a has met b", func() bool { return a.connected.isConnected(peer.ID(b.ID())) })
+	eventually(t, "a has met b", func() bool { return errors.Is(a.PersistentPeers()[0].Trouble, ErrOtherNetwork) })
 	eventually(t, "a disconnects b", func() bool { return !a.connected.isConnected(peer.ID(b.ID())) })
 	expectNone(t, a.joined)
 	expectNone(t, b.joined)
@@ -130,9 +121,7 @@ func TestPeerJoinsAfterLateProtocolSupport(t *testing.T) {
 	cfg := dev()
 	cfg.Pace.Settle = time.Millisecond
 	a, h := startPeer(t, cfg), bare(t)
-	if err := a.Connect(t.Context(), fullAddr(h.Addrs()[0], h.ID())); err != nil {
-		t.Fatal(err)
-	}
+	dialHost(t, a, h)
 	eventually(t, "h is known not to speak it", func() bool { return len(a.connected.lackingOurProtocol(0)) == 1 })
 	h.SetStreamHandler(a.protocol, func(s network.Stream) { _ = s.Close() })
 	expect(t, a.joined, node.Peer(h.ID()))
@@ -145,17 +134,15 @@ func TestHostWithoutGossipIsAcceptedAsPeer(t *testing.T) {
 	cfg.Pace.Settle = time.Hour
 	a, h := startPeer(t, cfg), bare(t)
 	h.SetStreamHandler(a.protocol, say(framed((&node.Answer{}).Append(nil, node.WantPool)), true))
-	addr, him := fullAddr(h.Addrs()[0], h.ID()), node.Peer(h.ID())
+	addr, him := hostAddr(h), node.Peer(h.ID())
 	wait := func() (wait time.Duration) {
 		a.dialer.forEachTarget(func(t *target) { wait = a.cfg.Pace.redialDelay(t.failures) })
 		return wait
 	}
-	if err := a.AddPersistent(addr); err != nil {
-		t.Fatal(err)
-	}
+	addPersistent(t, a, addr)
 	for before := wait(); wait() < cfg.Pace.Near; before = wait() {
 		expect(t, a.joined, him)
-		if _, err := a.Ask(t.Context(), him, node.Request{Want: node.WantPool}); err != nil {
+		if _, err := a.Ask(t.Context(), him, poolRequest); err != nil {
 			t.Fatal(err)
 		}
 		if n := len(a.Peers()); n != 1 {
@@ -211,7 +198,7 @@ func TestRefusedPeerNeverJoins(t *testing.T) {
 }
 
 func TestPeersReconnectAfterPartition(t *testing.T) {
-	for name, listen := range map[string]string{"tcp": loopback, "quic": "/ip4/127.0.0.1/udp/0/quic-v1"} {
+	for name, listen := range transports {
 		t.Run(name, func(t *testing.T) { cutAndHeal(t, listen) })
 	}
 }
@@ -229,11 +216,7 @@ func cutAndHeal(t *testing.T, listen string) {
 		if err := a.Connect(t.Context(), b.Addrs()[0]); !errors.Is(err, ErrInactive) {
 			t.Errorf("got %v, want ErrInactive", err)
 		}
-		if err := b.Connect(t.Context(), a.Addrs()[0]); err == nil {
-			// The connection may open here before the other side closes it.
-			eventually(t, "a closes the connection", func() bool { return !b.connected.isConnected(peer.ID(a.ID())) })
-		}
-		expectNone(t, a.joined)
+		expectRefused(t, b, a)
 		a.SetActive(true)
 		awaitGossip(t, a, b)
 	}
@@ -263,7 +246,7 @@ func TestDisconnectForgetsTheAddress(t *testing.T) {
 	b := startPeer(t, eager())
 	a := startPeer(t, to(eager(), b))
 	awaitGossip(t, a, b)
-	where, _, _ := strings.Cut(b.Addrs()[0], "/p2p/")
+	where := b.addrWithoutID()
 	for _, who := range []string{b.Addrs()[0], Name(b.ID()), where} {
 		if err := a.Disconnect(who); err != nil {
 			t.Fatal(err)
@@ -280,16 +263,12 @@ func TestDisconnectForgetsTheAddress(t *testing.T) {
 }
 
 func TestListeningOnPortInUseReturnsError(t *testing.T) {
-	for _, of := range []string{"tcp", "udp"} {
-		t.Run(of, func(t *testing.T) {
-			held := "/ip4/127.0.0.1/tcp/0"
-			if of == "udp" {
-				held = "/ip4/127.0.0.1/udp/0/quic-v1"
-			}
+	for name, held := range transports {
+		t.Run(name, func(t *testing.T) {
 			cfg := dev()
 			cfg.Listen = []string{held}
 			a := startPeer(t, cfg)
-			taken, _, _ := strings.Cut(a.Addrs()[0], "/p2p/")
+			taken := a.addrWithoutID()
 			cfg.Key = newKey(t)
 			cfg.Listen = []string{taken}
 			_, err := New(t.Context(), cfg, newTestHandler())
@@ -298,15 +277,23 @@ func TestListeningOnPortInUseReturnsError(t *testing.T) {
 	}
 }
 
-// freePort returns a TCP address that is not in use now.
-func freePort(t *testing.T) string {
+// listenTCP opens a port at which no peer answers.
+func listenTCP(t *testing.T) (net.Listener, ma.Multiaddr) {
 	t.Helper()
 	l, err := net.Listen("tcp4", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)
 	}
+	t.Cleanup(func() { _ = l.Close() })
+	return l, ma.StringCast(fmt.Sprintf("/ip4/127.0.0.1/tcp/%d", l.Addr().(*net.TCPAddr).Port))
+}
+
+// freePort returns a TCP address that is not in use now.
+func freePort(t *testing.T) string {
+	t.Helper()
+	l, addr := listenTCP(t)
 	defer l.Close()
-	return fmt.Sprintf("/ip4/127.0.0.1/tcp/%d", l.Addr().(*net.TCPAddr).Port)
+	return addr.String()
 }
 
 func TestNodeReconnectsAfterPeerRestarts(t *testing.T) {
@@ -319,10 +306,7 @@ func TestNodeReconnectsAfterPeerRestarts(t *testing.T) {
 	expect(t, a.joined, b.ID())
 	b.Close()
 	expect(t, a.left, b.ID())
-	eventually(t, "a fails to redial", func() (failed bool) {
-		a.dialer.forEachTarget(func(only *target) { failed = only.failed })
-		return failed
-	})
+	eventually(t, "a fails to redial", a.dialer.hasFailed)
 	again := startPeer(t, cfg)
 	awaitGossip(t, a, again)
 }
@@ -380,10 +364,7 @@ func TestMaxPeersIsEnforced(t *testing.T) {
 	first, second, third := startPeer(t, dev()), startPeer(t, dev()), startPeer(t, dev())
 	link(t, first, hub)
 	link(t, second, hub)
-	if err := third.Connect(t.Context(), hub.Addrs()[0]); err == nil {
-		eventually(t, "the hub closes the connection", func() bool { return !third.connected.isConnected(peer.ID(hub.ID())) })
-	}
-	expectNone(t, hub.joined)
+	expectRefused(t, third, hub)
 	if n := len(hub.Peers()); n != 2 {
 		t.Errorf("the hub has %d peers", n)
 	}
@@ -426,7 +407,7 @@ func TestCloseWaitsForTheHandler(t *testing.T) {
 		})
 		done, closed := make(chan error, 1), make(chan struct{}, 2)
 		go func() {
-			_, err := a.Ask(t.Context(), b.ID(), node.Request{Want: node.WantPool})
+			_, err := a.Ask(t.Context(), b.ID(), poolRequest)
 			done <- err
 		}()
 		next(t, asked)
@@ -467,14 +448,10 @@ func TestPeersCommunicateOverSimulatedLinkInVirtualTime(t *testing.T) {
 		const latency = 250 * time.Millisecond
 		began := time.Now()
 		a, b := simulatedPair(t, latency)
-		if err := a.PublishTx(tx("far")); err != nil {
-			t.Fatal(err)
-		}
-		if got := next(t, b.txs); string(got.what.Memo) != "far" {
-			t.Errorf("heard %q", got.what.Memo)
-		}
+		publishTx(t, a, "far")
+		expectTx(t, b, "far")
 		asked := time.Now()
-		if _, err := a.Ask(t.Context(), b.ID(), node.Request{Want: node.WantPool}); err != nil {
+		if _, err := a.Ask(t.Context(), b.ID(), poolRequest); err != nil {
 			t.Fatal(err)
 		}
 		if took := time.Since(asked); took < 2*latency {
@@ -502,12 +479,8 @@ func TestRestartedPeerIsNotPenalised(t *testing.T) {
 		a := startPeer(t, cfg)
 		eventually(t, "it asked to join the mesh", func() bool { return a.connected.meshed("tx") == 1 })
 		memo := fmt.Sprint("after restart ", i)
-		if err := a.PublishTx(tx(memo)); err != nil {
-			t.Fatal(err)
-		}
-		if got := next(t, hub.txs); string(got.what.Memo) != memo {
-			t.Errorf("heard %q, want %q", got.what.Memo, memo)
-		}
+		publishTx(t, a, memo)
+		expectTx(t, hub, memo)
 		a.Close()
 		expect(t, hub.left, a.ID())
 	}
@@ -529,3 +502,6 @@ func (r *connectedPeers) meshed(topic string) (n int) {
 	}
 	return n
 }
+
+// hasFailed reports whether the last dial of a persistent peer failed.
+func (d *dialer) hasFailed() bool { return d.hasTarget(func(t *target) bool { return t.failed }) }

@@ -1,9 +1,7 @@
 package p2p
 
 import (
-	"log/slog"
 	"os"
-	"os/exec"
 	"runtime"
 	"syscall"
 	"testing"
@@ -24,12 +22,11 @@ func TestPeersOnTheLocalNetworkFindEachOther(t *testing.T) {
 		elsewhere(t)
 		return
 	}
-	log := &syncLog{}
 	loopbackOn(t, 0) // multicast comes up later, as on a wireless network
 	cfg := eager()
 	cfg.LAN = true
 	cfg.Pace.LANSearch = 100 * time.Millisecond
-	cfg.Logger = slog.New(slog.NewTextHandler(log, nil))
+	log := captureLog(&cfg)
 	other := cfg
 	other.Genesis = chain.Regtest().GenesisID()
 	stranger := startPeer(t, other)
@@ -54,12 +51,7 @@ func TestPeersOnTheLocalNetworkFindEachOther(t *testing.T) {
 // elsewhere runs the calling test in a new network namespace.
 func elsewhere(t *testing.T) {
 	t.Helper()
-	self, err := os.Executable()
-	if err != nil {
-		t.Fatal(err)
-	}
-	cmd := exec.CommandContext(t.Context(), self, "-test.run=^"+t.Name()+"$", "-test.v")
-	cmd.Env = append(os.Environ(), alone+"=yes")
+	cmd := rerun(t, t.Name(), alone+"=yes")
 	cmd.SysProcAttr = &syscall.SysProcAttr{
 		Cloneflags:  syscall.CLONE_NEWUSER | syscall.CLONE_NEWNET,
 		UidMappings: []syscall.SysProcIDMap{{ContainerID: 0, HostID: os.Getuid(), Size: 1}},
@@ -104,10 +96,7 @@ func TestNodeWithNATMappingStartsAndStopsWithoutRouter(t *testing.T) {
 	loopbackOn(t, syscall.IFF_MULTICAST)
 	cfg := eager()
 	cfg.NAT = true
-	a, b := startPeer(t, cfg), startPeer(t, cfg)
-	link(t, a, b)
-	if err := a.PublishTx(tx("hello")); err != nil {
-		t.Fatal(err)
-	}
+	a, b := linkedPair(t, cfg)
+	publishTx(t, a, "hello")
 	next(t, b.txs)
 }

@@ -5,19 +5,17 @@ import (
 	"slices"
 
 	ma "github.com/multiformats/go-multiaddr"
-	manet "github.com/multiformats/go-multiaddr/net"
 )
 
 // netGroup returns the address range that one owner is likely to control: the first 16 bits of an IPv4 address, or
 // the first 32 bits of an IPv6 address. It returns "" for local addresses, because many nodes share their ranges.
 func netGroup(addr ma.Multiaddr) string {
-	ip, err := manet.ToIP(addr)
-	if err != nil {
+	a, ok := ipOf(addr)
+	if !ok {
 		host, _ := ma.SplitFirst(addr) // the address contains a DNS name instead of an IP address
 		return host.Value()
 	}
-	a, _ := netip.AddrFromSlice(ip)
-	if a = a.Unmap(); isLocal(a) {
+	if isLocal(a) {
 		return ""
 	}
 	bits := 16

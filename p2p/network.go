@@ -115,11 +115,11 @@ func (n *Network) start(ctx context.Context) (*Network, error) {
 func (n *Network) loadStateAndOpenProtocols(ctx context.Context) error {
 	n.loadOrWarn(n.cfg.AddrBook, n.addrBook.load, "starting with an empty address book")
 	for _, text := range n.cfg.Peers {
-		addr, id, err := parseAddr(text)
+		t, err := parseTarget(text)
 		if err != nil {
 			return err
 		}
-		n.dialer.addPersistent(target{addr: addr, id: id, named: id != ""})
+		n.dialer.addPersistent(t)
 	}
 	n.loadOrWarn(n.cfg.Bans, n.bans.load, "not all bans could be restored")
 	n.ctx, n.cancel = context.WithCancel(ctx)
@@ -151,14 +151,14 @@ func assemble(cfg Config, h Handler, on host.Host, g *connGater, libp2pLog *slog
 	n.slots = newSlots(cfg.MaxPeers)
 	n.dialer = &dialer{
 		pace: cfg.Pace, gater: g, connected: n.connected, addrBook: n.addrBook, slots: n.slots,
-		dial: n.dialAndLog, keep: func(p peer.ID) { g.setPersistent(p, true) }, drop: n.undoPersistentDial,
+		dial: n.dialAndLog, drop: n.undoPersistentDial,
 		wakeSignal: make(chan struct{}, 1), targets: map[string]*target{},
 	}
 	g.full = n.inboundFull
 	if cfg.NAT {
 		// AutoNAT uses a separate host to dial peers back, and may dial only peers that are connected to us. Our main
 		// host is not affected by this permission, because it never dials a peer that is already connected.
-		g.dialBack = func(p peer.ID) bool { return on.Network().Connectedness(p) == network.Connected }
+		g.dialBack = n.hasOpenConn
 	}
 	return n
 }
@@ -197,9 +197,7 @@ func (n *Network) Close() {
 		n.tasks.wait()
 		return
 	}
-	n.markConnectedPeersSeen()
-	n.saveAddrBook()
-	n.resaveBans()
+	n.saveState()
 	n.cancel()
 	n.sayGoodbyeToAll()
 	n.host.RemoveStreamHandler(n.protocol)
@@ -281,7 +279,7 @@ func (n *Network) peerInfo(p peer.ID, s peerConn) PeerInfo {
 // Connect dials a multiaddress once. It does not make the peer persistent. If the peer is already persistent, it
 // remains so.
 func (n *Network) Connect(ctx context.Context, text string) error {
-	addr, id, err := parseAddr(text)
+	t, err := parseTarget(text)
 	if err != nil {
 		return err
 	}
@@ -289,7 +287,7 @@ func (n *Network) Connect(ctx context.Context, text string) error {
 		return ErrClosed
 	}
 	defer n.tasks.leave()
-	id, err = n.connect(ctx, target{addr: addr, id: id, named: id != ""})
+	id, err := n.connect(ctx, t)
 	n.demoteIfNotPersistent(id)
 	return err
 }
@@ -300,7 +298,7 @@ func (n *Network) demoteIfNotPersistent(p peer.ID) {
 }
 
 // Disconnect disconnects a peer and stops dialling it. It accepts the peer's id, or an address at which the
-// peer is connected. The peer may connect to us again; use Block to prevent that.
+// peer is connected. The peer may connect to us again; use Ban to prevent that.
 func (n *Network) Disconnect(idOrAddr string) error {
 	addr, id, err := parseAddr(idOrAddr)
 	if err != nil {
@@ -372,6 +370,11 @@ func (n *Network) SetActive(on bool) {
 	}
 }
 
+// hasOpenConn reports whether libp2p has a connection to p. connectedPeers learns of changes slightly later.
+func (n *Network) hasOpenConn(p peer.ID) bool {
+	return n.host.Network().Connectedness(p) == network.Connected
+}
+
 // disconnect closes the connections to a peer that we or our user do not want.
 func (n *Network) disconnect(p peer.ID) {
 	n.connected.expectDisconnect(p)
@@ -406,9 +409,7 @@ func (n *Network) runPeerMaintenance() {
 		}
 		n.reconnectBrokenPeers()
 		if i%saveEvery == 0 {
-			n.markConnectedPeersSeen()
-			n.saveAddrBook()
-			n.resaveBans()
+			n.saveState()
 		}
 		if i%forgetEvery == 1 {
 			n.forgetDisconnectedPeers()
@@ -451,14 +452,13 @@ type loggedPeers struct {
 // forgetDisconnectedPeers deletes the rate limits, traffic counters and addresses of disconnected peers. libp2p would keep the
 // addresses for minutes, and an attacker with many identities could fill the memory.
 func (n *Network) forgetDisconnectedPeers() {
-	here := func(p peer.ID) bool { return n.host.Network().Connectedness(p) == network.Connected }
-	n.limits.retainOnly(here)
+	n.limits.retainOnly(n.hasOpenConn)
 	if n.traffic != nil {
-		n.traffic.retainOnly(here)
+		n.traffic.retainOnly(n.hasOpenConn)
 	}
 	known := n.host.Peerstore()
 	for _, p := range known.PeersWithAddrs() {
-		if p != n.host.ID() && !here(p) && n.gater.checkDial(p, nil) != nil {
+		if p != n.host.ID() && !n.hasOpenConn(p) && !n.gater.isDialing(p, nil) {
 			known.ClearAddrs(p)
 		}
 	}

@@ -3,8 +3,6 @@ package p2p
 import (
 	"context"
 	"errors"
-	"log/slog"
-	"net"
 	"net/netip"
 	"strings"
 	"testing"
@@ -12,7 +10,6 @@ import (
 
 	"github.com/libp2p/go-libp2p/core/peer"
 	ma "github.com/multiformats/go-multiaddr"
-	manet "github.com/multiformats/go-multiaddr/net"
 
 	"cairn/chain"
 )
@@ -22,12 +19,11 @@ var errFault = errors.New("a lie about a block")
 // A named peer that breaks the rules is not banned: it is disconnected and logged, and may return after a
 // cooldown.
 func TestPersistentPeersAreDisconnectedNotBanned(t *testing.T) {
-	log := &syncLog{}
 	b := startPeer(t, eager())
 	cfg := to(eager(), b)
 	cfg.Pace.Cooldown = time.Hour // only a test ends it
 	cfg.Bans = FileStorage(t.TempDir() + "/bans")
-	cfg.Logger = slog.New(slog.NewTextHandler(log, nil))
+	log := captureLog(&cfg)
 	a := startPeer(t, cfg)
 	awaitGossip(t, a, b)
 	for range maxFaults {
@@ -52,11 +48,8 @@ func TestPersistentPeersAreDisconnectedNotBanned(t *testing.T) {
 	if err := a.Connect(t.Context(), b.Addrs()[0]); !errors.Is(err, ErrCooldown) {
 		t.Errorf("dialled during the cooldown: %v", err)
 	}
-	if err := b.Connect(t.Context(), a.Addrs()[0]); err == nil {
-		eventually(t, "the connection is closed", func() bool { return !b.connected.isConnected(a.host.ID()) })
-	}
-	expectNone(t, a.joined)
-	a.gater.startCooldown(b.host.ID(), cooldown{until: time.Now()}) // the cooldown is over
+	expectRefused(t, b, a)
+	a.gater.startCooldown(b.host.ID(), Ban{Until: time.Now()}) // the cooldown is over
 	expect(t, a.joined, b.ID())
 	if w := a.PersistentPeers(); !w[0].CooldownEnd.IsZero() {
 		t.Errorf("it is back, and PersistentPeers reports %+v", w)
@@ -79,11 +72,9 @@ func TestPersistentPeersAreDisconnectedNotBanned(t *testing.T) {
 func TestOnlyManualAddressBansApplyToPersistentPeers(t *testing.T) {
 	g := newConnGater()
 	addr := ma.StringCast("/ip4/203.0.113.7/tcp/1")
-	ban := until(time.Hour)
-	ban.Who, ban.Why = "203.0.113.7", "several peers there"
-	if err := g.bans.add(ban); err != nil {
-		t.Fatal(err)
-	}
+	ban := banFor("203.0.113.7", time.Hour)
+	ban.Why = "several peers there"
+	addBan(t, g.bans, ban)
 	g.setPersistent("named", true)
 	if err := g.checkMayConnect("named", addr); err != nil {
 		t.Errorf("a named peer at a banned address: %v", err)
@@ -94,11 +85,7 @@ func TestOnlyManualAddressBansApplyToPersistentPeers(t *testing.T) {
 	if err := g.checkMayConnect("other", addr); !errors.Is(err, ErrBanned) {
 		t.Errorf("another peer there: %v", err)
 	}
-	hand := until(time.Hour)
-	hand.Who = "203.0.113.0/24"
-	if err := g.bans.add(hand); err != nil {
-		t.Fatal(err)
-	}
+	addBan(t, g.bans, banFor("203.0.113.0/24", time.Hour))
 	if err := g.checkMayConnect("named", addr); !errors.Is(err, ErrBanned) {
 		t.Errorf("its range was banned by the user: %v", err)
 	}
@@ -108,20 +95,9 @@ func TestOnlyManualAddressBansApplyToPersistentPeers(t *testing.T) {
 // named it meanwhile.
 func TestFailedDialKeepsPersistentPeer(t *testing.T) {
 	a := startPeer(t, eager())
-	deaf, err := new(net.ListenConfig).Listen(t.Context(), "tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer deaf.Close()
-	addr, err := manet.FromNetAddr(deaf.Addr())
-	if err != nil {
-		t.Fatal(err)
-	}
+	deaf, addr := listenTCP(t)
 	for _, given := range []bool{false, true} {
-		p, err := peer.IDFromPrivateKey(newKey(t))
-		if err != nil {
-			t.Fatal(err)
-		}
+		_, p := newIdentity(t)
 		ctx, cancel := context.WithCancel(t.Context())
 		failed := make(chan error)
 		go func() {
@@ -251,9 +227,7 @@ func TestPeerDisconnectedDuringDialStaysDisconnected(t *testing.T) {
 		reached <- err
 		return id, err
 	}
-	if err := a.AddPersistent(b.Addrs()[0]); err != nil {
-		t.Fatal(err)
-	}
+	addPersistent(t, a, b.Addrs()[0])
 	next(t, dialling)
 	if err := a.Disconnect(Name(b.ID())); err != nil {
 		t.Fatal(err)
@@ -269,8 +243,7 @@ func TestPeerDisconnectedDuringDialStaysDisconnected(t *testing.T) {
 // If the user removes a peer while it is being dialled, an older connection stays open: it has another
 // reason.
 func TestCancelledDialKeepsExistingConnection(t *testing.T) {
-	a, b := startPeer(t, eager()), startPeer(t, eager())
-	link(t, b, a)
+	b, a := linkedPair(t, eager())
 	dropped := make(chan struct{})
 	drop := a.dialer.drop
 	a.dialer.drop = func(p peer.ID, since time.Time) {
@@ -282,9 +255,7 @@ func TestCancelledDialKeepsExistingConnection(t *testing.T) {
 		a.dialer.removePersistent(func(*target) bool { return true })
 		return dial(one)
 	}
-	if err := a.AddPersistent(b.host.Addrs()[0].String()); err != nil {
-		t.Fatal(err)
-	}
+	addPersistent(t, a, b.host.Addrs()[0].String())
 	next(t, dropped)
 	if a.gater.isPersistent(b.host.ID()) || !a.connected.isConnected(b.host.ID()) {
 		t.Error("it is still named, or was disconnected")

@@ -41,7 +41,7 @@ func (n *Network) PersistentPeers() []PersistentPeer {
 		}
 		_, connected := here[id]
 		away := n.gater.cooldownOf(id)
-		w := PersistentPeer{Addr: t.text, Peer: node.Peer(id), Connected: connected, CooldownEnd: onClock(away.until, time.Now()), Why: away.why}
+		w := PersistentPeer{Addr: t.text, Peer: node.Peer(id), Connected: connected, CooldownEnd: onClock(away.Until, time.Now()), Why: away.Why}
 		if !connected {
 			w.Trouble, w.Unreached = t.trouble, t.unreached
 		}
@@ -60,21 +60,21 @@ var ErrPersistent = errors.New("it is a persistent peer already")
 // AddPersistent adds the multiaddress of a persistent peer, and returns immediately. Until RemovePersistent is
 // called, the node dials the address until a peer answers, and again whenever the connection is lost.
 func (n *Network) AddPersistent(text string) error {
-	addr, id, err := parseAddr(text)
+	t, err := parseTarget(text)
 	switch {
 	case err != nil:
 		return err
-	case id == n.host.ID():
+	case t.id == n.host.ID():
 		return fmt.Errorf("%s is this node itself", text)
 	}
 	if !n.tasks.enter() {
 		return ErrClosed
 	}
 	defer n.tasks.leave()
-	if n.dialer.hasTarget(func(t *target) bool { return t.addr.Equal(addr) && (id == "" || t.id == "" || t.id == id) }) {
+	if n.dialer.hasTarget(t.overlaps) {
 		return fmt.Errorf("%s: %w", text, ErrPersistent)
 	}
-	n.dialer.addPersistent(target{addr: addr, id: id, named: id != ""})
+	n.dialer.addPersistent(t)
 	return nil
 }
 
@@ -103,13 +103,11 @@ func (n *Network) Known() []Known {
 // RemovePersistent stops dialling the address of a persistent peer. An existing connection stays open, but the peer
 // can now be evicted.
 func (n *Network) RemovePersistent(text string) error {
-	addr, id, err := parseAddr(text)
+	t, err := parseTarget(text)
 	if err != nil {
 		return err
 	}
-	gone := n.dialer.removePersistent(func(t *target) bool {
-		return t.addr.Equal(addr) && (id == "" || t.id == "" || t.id == id)
-	})
+	gone := n.dialer.removePersistent(t.overlaps)
 	if len(gone) == 0 {
 		return fmt.Errorf("%s: %w", text, ErrGone)
 	}

@@ -3,7 +3,6 @@ package p2p
 import (
 	"errors"
 	"fmt"
-	"log/slog"
 	"net/netip"
 	"slices"
 	"strings"
@@ -23,11 +22,11 @@ var refused = dialCause(netip.MustParseAddr("127.0.0.1"), nil, syscall.ECONNREFU
 
 func TestPersistentPeersAreListedWhileDown(t *testing.T) {
 	b := startPeer(t, dev())
-	bare, _, _ := strings.Cut(b.Addrs()[0], "/p2p/")
+	bare := b.addrWithoutID()
 	const nobody = "/ip4/127.0.0.1/tcp/1"
-	log := &syncLog{}
 	cfg := dev()
-	cfg.Peers, cfg.Logger = []string{bare, nobody}, slog.New(slog.NewTextHandler(log, nil))
+	cfg.Peers = []string{bare, nobody}
+	log := captureLog(&cfg)
 	a := startPeer(t, cfg)
 
 	expect(t, a.joined, b.ID())
@@ -70,15 +69,12 @@ func TestAddressBookPeersAreNotPersistent(t *testing.T) {
 // id, also after it has disconnected.
 func TestInboundPersistentPeerIsMatchedByAddress(t *testing.T) {
 	b := startPeer(t, dev())
-	bare, _, _ := strings.Cut(b.Addrs()[0], "/p2p/")
+	bare := b.addrWithoutID()
 	b.Close()
 	cfg := dev()
 	cfg.Peers, cfg.Pace.Retry, cfg.Pace.Near = []string{bare}, time.Hour, time.Hour
 	a := startPeer(t, cfg)
-	eventually(t, "a fails to reach it", func() (failed bool) {
-		a.dialer.forEachTarget(func(t *target) { failed = t.failed })
-		return failed
-	})
+	eventually(t, "a fails to reach it", a.dialer.hasFailed)
 	again := dev()
 	again.Listen, again.Peers = []string{bare}, []string{a.Addrs()[0]}
 	b = startPeer(t, again)
@@ -96,7 +92,7 @@ func TestInboundPersistentPeerIsMatchedByAddress(t *testing.T) {
 func TestGossipOnlyPeerIsNotReportedAsWrongNetwork(t *testing.T) {
 	h := bare(t)
 	cfg := eager()
-	cfg.Peers = []string{fullAddr(h.Addrs()[0], h.ID())}
+	cfg.Peers = []string{hostAddr(h)}
 	cfg.Pace.Stranger = time.Hour
 	a := startPeer(t, cfg)
 	gossips(t, h, a, pubsub.WithMessageSignaturePolicy(pubsub.StrictNoSign))
@@ -127,9 +123,8 @@ func gossips(t *testing.T, h host.Host, with testPeer, options ...pubsub.Option)
 // A peer that signs its messages, which is gossipsub's default, is not banned. The log names the settings
 // that it must change.
 func TestSignedGossipDoesNotBanPeer(t *testing.T) {
-	log := &syncLog{}
 	cfg := eager()
-	cfg.Logger = slog.New(slog.NewTextHandler(log, nil))
+	log := captureLog(&cfg)
 	a, h := startPeer(t, cfg), bare(t)
 	h.SetStreamHandler(a.protocol, func(s network.Stream) { _ = s.Close() })
 	topic := gossips(t, h, a)
@@ -164,9 +159,7 @@ func TestPeerStaysPersistentIfOneOfTwoAddressesIsRemoved(t *testing.T) {
 	port := bare[strings.LastIndex(bare, "/")+1:]
 	name := "/dns4/localhost/tcp/" + port + "/p2p/" + Name(b.ID())
 	for _, addr := range []string{full, name} {
-		if err := a.AddPersistent(addr); err != nil {
-			t.Fatal(err)
-		}
+		addPersistent(t, a, addr)
 	}
 	for _, addr := range []string{full, name} {
 		if !a.gater.isPersistent(b.host.ID()) {

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	pubsub "github.com/libp2p/go-libp2p-pubsub"
+	"github.com/libp2p/go-libp2p/core/host"
 	"github.com/libp2p/go-libp2p/core/network"
 	"github.com/libp2p/go-libp2p/core/peer"
 	"github.com/libp2p/go-libp2p/core/protocol"
@@ -116,9 +117,9 @@ func TestPingsAndUnknownProtocolsAreRateLimited(t *testing.T) {
 	const pings, streams = 4000, 500
 	for name, flood := range map[string]struct {
 		cost  int
-		begin func(t *testing.T, from *Network, to peer.ID)
+		begin func(t *testing.T, from host.Host, to peer.ID)
 	}{
-		"pings": {pings * costRead, func(t *testing.T, from *Network, to peer.ID) {
+		"pings": {pings * costRead, func(t *testing.T, from host.Host, to peer.ID) {
 			s := openTo(t, from, to, ping.ID)
 			defer s.Reset()
 			go func() { _, _ = s.Write(make([]byte, pings*ping.PingSize)) }()
@@ -126,9 +127,9 @@ func TestPingsAndUnknownProtocolsAreRateLimited(t *testing.T) {
 				t.Error(err)
 			}
 		}},
-		"streams": {streams * costRead, func(t *testing.T, from *Network, to peer.ID) {
+		"streams": {streams * costRead, func(t *testing.T, from host.Host, to peer.ID) {
 			for range streams {
-				if s, err := from.host.NewStream(network.WithNoDial(t.Context(), "a test"), to, "/nobody/speaks/this"); err == nil {
+				if s, err := from.NewStream(network.WithNoDial(t.Context(), "a test"), to, "/nobody/speaks/this"); err == nil {
 					_ = s.Reset()
 				}
 			}
@@ -139,7 +140,7 @@ func TestPingsAndUnknownProtocolsAreRateLimited(t *testing.T) {
 				a, b := simulatedPair(t, 0)
 				b.limits.get(a.host.ID()).bucket.ReserveN(time.Now(), costBurst)
 				began := time.Now()
-				flood.begin(t, a.Network, b.host.ID())
+				flood.begin(t, a.host, b.host.ID())
 				if took, least := time.Since(began), time.Duration(flood.cost)*time.Second/costRate; took < least {
 					t.Errorf("it took %v of virtual time, want at least %v", took, least)
 				}
@@ -148,9 +149,9 @@ func TestPingsAndUnknownProtocolsAreRateLimited(t *testing.T) {
 	}
 }
 
-func openTo(t *testing.T, from *Network, to peer.ID, what protocol.ID) network.Stream {
+func openTo(t *testing.T, from host.Host, to peer.ID, what protocol.ID) network.Stream {
 	t.Helper()
-	s, err := from.host.NewStream(network.WithNoDial(t.Context(), "a test"), to, what)
+	s, err := from.NewStream(network.WithNoDial(t.Context(), "a test"), to, what)
 	if err != nil {
 		t.Fatal(err)
 	}

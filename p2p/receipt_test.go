@@ -14,11 +14,10 @@ import (
 var poolRequest = node.Request{Want: node.WantPool}
 
 func TestSlowRequestIsAcknowledgedBeforeItIsAnswered(t *testing.T) {
-	for _, listen := range []string{loopback, "/ip4/127.0.0.1/udp/0/quic-v1"} {
+	for _, listen := range []string{loopback, loopbackQUIC} {
 		cfg := dev()
 		cfg.Listen = []string{listen}
-		a, b := startPeer(t, cfg), startPeer(t, cfg)
-		link(t, a, b)
+		a, b := linkedPair(t, cfg)
 		acknowledged := make(chan struct{})
 		b.answers(func(ctx context.Context, _ node.Peer, _ node.Request) (node.Answer, error) {
 			select {
@@ -41,8 +40,7 @@ func TestSlowRequestIsAcknowledgedBeforeItIsAnswered(t *testing.T) {
 }
 
 func TestCancellingRequestCancelsRemoteHandler(t *testing.T) {
-	a, b := startPeer(t, dev()), startPeer(t, dev())
-	link(t, a, b)
+	a, b := linkedPair(t, dev())
 	asking, cancel := context.WithCancel(t.Context())
 	stopped := make(chan error)
 	b.answers(func(ctx context.Context, _ node.Peer, _ node.Request) (node.Answer, error) {
@@ -63,8 +61,7 @@ func TestCancellingRequestCancelsRemoteHandler(t *testing.T) {
 func TestInjectedMessageLossIsNoticedOnlyByTimeout(t *testing.T) {
 	cfg := dev()
 	cfg.Pace.First = hasty().Pace.First
-	a, b := startPeer(t, cfg), startPeer(t, cfg)
-	link(t, a, b)
+	a, b := linkedPair(t, cfg)
 	a.Lose(b.ID(), 100)
 	for lost, ends := range map[string][2]testPeer{"answer": {a, b}, "request": {b, a}} {
 		_, err := ends[0].AskWithProgress(t.Context(), ends[1].ID(), poolRequest, func(p Progress) {
@@ -86,12 +83,9 @@ func TestMalformedAcknowledgementCountsAsMisbehaviour(t *testing.T) {
 			_, _ = s.Write(reply)
 			_ = s.CloseWrite()
 		})
-		if err := a.Connect(t.Context(), fullAddr(h.Addrs()[0], h.ID())); err != nil {
-			t.Fatal(err)
-		}
+		dialHost(t, a, h)
 		expect(t, a.joined, node.Peer(h.ID()))
-		var bad *BadPeerError
-		if _, err := a.Ask(t.Context(), node.Peer(h.ID()), poolRequest); !errors.As(err, &bad) {
+		if _, err := a.Ask(t.Context(), node.Peer(h.ID()), poolRequest); !blamesPeer(err) {
 			t.Errorf("%s: %v", name, err)
 		}
 	}

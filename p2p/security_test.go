@@ -9,9 +9,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/libp2p/go-libp2p/core/peer"
 	libp2ptls "github.com/libp2p/go-libp2p/p2p/security/tls"
-	manet "github.com/multiformats/go-multiaddr/net"
 	"github.com/multiformats/go-multistream"
 )
 
@@ -19,9 +17,7 @@ import (
 // offer it first, can still connect to us, and we to them.
 func TestSecureTransportIsNegotiatedWithTLSAsLastChoice(t *testing.T) {
 	a, h := startPeer(t, dev()), bare(t)
-	if err := a.Connect(t.Context(), fullAddr(h.Addrs()[0], h.ID())); err != nil {
-		t.Fatal(err)
-	}
+	dialHost(t, a, h)
 	if got := a.host.Network().ConnsToPeer(h.ID())[0].ConnState().Security; got != "/noise" {
 		t.Errorf("we dial with %s", got)
 	}
@@ -34,11 +30,7 @@ func TestSecureTransportIsNegotiatedWithTLSAsLastChoice(t *testing.T) {
 
 // PersistentPeers reports the clock of a peer that only speaks TLS and is three hours ahead.
 func TestLargeClockSkewOfTLSOnlyPeerIsReported(t *testing.T) {
-	key := newKey(t)
-	id, err := peer.IDFromPrivateKey(key)
-	if err != nil {
-		t.Fatal(err)
-	}
+	key, id := newIdentity(t)
 	made := time.Now().Add(3 * time.Hour)
 	identity, err := libp2ptls.NewIdentity(key, libp2ptls.WithCertTemplate(&x509.Certificate{
 		SerialNumber: big.NewInt(1), NotBefore: made.Add(-time.Hour), NotAfter: made.Add(24 * time.Hour),
@@ -46,17 +38,9 @@ func TestLargeClockSkewOfTLSOnlyPeerIsReported(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	l, err := new(net.ListenConfig).Listen(t.Context(), "tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer l.Close()
+	l, addr := listenTCP(t)
 	config, _ := identity.ConfigForPeer("")
 	go greetWithTLS(l, config)
-	addr, err := manet.FromNetAddr(l.Addr())
-	if err != nil {
-		t.Fatal(err)
-	}
 	cfg := eager()
 	cfg.Peers = []string{fullAddr(addr, id)}
 	a := startPeer(t, cfg)

@@ -6,32 +6,32 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"slices"
 	"sync/atomic"
 	"testing"
 	"time"
 
+	"github.com/libp2p/go-libp2p/core/host"
 	"github.com/libp2p/go-libp2p/core/network"
 	"github.com/libp2p/go-libp2p/core/peer"
-	"github.com/libp2p/go-libp2p/core/protocol"
 	"github.com/multiformats/go-varint"
 
 	"cairn/chain"
 	"cairn/node"
 )
 
-// exchanges holds one request of each kind, with its answer.
-func exchanges() map[string]struct {
+type exchange struct {
 	q node.Request
 	a node.Answer
-} {
+}
+
+// exchanges holds one request of each kind, with its answer.
+func exchanges() map[string]exchange {
 	block := chain.Dev().Genesis
 	id := block.ID()
 	hello := node.Hello{Genesis: id, Tip: claim(9), Time: 12345, Agent: "cairn/x"}
 	two := &chain.Block{Header: block.Header, Coinbase: block.Coinbase, Txs: []*chain.Tx{tx("in a block")}}
-	return map[string]struct {
-		q node.Request
-		a node.Answer
-	}{
+	return map[string]exchange{
 		"hello": {node.Request{Want: node.WantHello, Hello: hello}, node.Answer{Hello: hello}},
 		"headers": {
 			node.Request{Want: node.WantHeaders, Locator: []chain.Hash{id}},
@@ -53,8 +53,7 @@ func exchanges() map[string]struct {
 }
 
 func TestEveryRequestTypeIsAnswered(t *testing.T) {
-	a, b := startPeer(t, dev()), startPeer(t, dev())
-	link(t, a, b)
+	a, b := linkedPair(t, dev())
 	for name, e := range exchanges() {
 		t.Run(name, func(t *testing.T) {
 			b.answers(func(_ context.Context, from node.Peer, q node.Request) (node.Answer, error) {
@@ -78,18 +77,14 @@ func TestEveryRequestTypeIsAnswered(t *testing.T) {
 func TestLargestPossibleResponseIsDelivered(t *testing.T) {
 	cfg := dev()
 	cfg.MaxBlock = chain.Main().MaxBlock
-	a, b := startPeer(t, cfg), startPeer(t, cfg)
-	link(t, a, b)
+	a, b := linkedPair(t, cfg)
 	block := &chain.Block{Coinbase: &chain.Coinbase{}, Txs: []*chain.Tx{tx("large")}}
 	outs := &block.Txs[0].Outputs
 	*outs = make([]chain.Output, (cfg.MaxBlock-len(block.Bytes()))/40)
 	if short := cfg.MaxBlock - len(block.Bytes()); short < 0 || short > 100 {
 		t.Fatalf("the block is %d bytes short of the largest", short)
 	}
-	full := node.Answer{Blocks: make([]chain.RawBlock, node.MaxBodyBytes/cfg.MaxBlock+1)}
-	for i := range full.Blocks {
-		full.Blocks[i] = block.Bytes()
-	}
+	full := node.Answer{Blocks: slices.Repeat([]chain.RawBlock{block.Bytes()}, node.MaxBodyBytes/cfg.MaxBlock+1)}
 	b.answers(func(context.Context, node.Peer, node.Request) (node.Answer, error) { return full, nil })
 	q := node.Request{Want: node.WantBodies, IDs: make([]chain.Hash, node.MaxBodies)}
 	for range 3 {
@@ -102,7 +97,7 @@ func TestLargestPossibleResponseIsDelivered(t *testing.T) {
 
 func TestRequestWithoutConnectionReturnsError(t *testing.T) {
 	a := startPeer(t, dev())
-	_, err := a.Ask(t.Context(), node.Peer(bare(t).ID()), node.Request{Want: node.WantPool})
+	_, err := a.Ask(t.Context(), node.Peer(bare(t).ID()), poolRequest)
 	if !errors.Is(err, ErrGone) {
 		t.Errorf("got %v, want ErrGone", err)
 	}
@@ -130,7 +125,6 @@ func framed(payload []byte) []byte {
 
 // A peer that speaks our protocol answers with these bytes.
 func TestMalformedResponsesFailTheRequest(t *testing.T) {
-	pool := node.Request{Want: node.WantPool}
 	long := framed(chain.AppendHashes(nil, make([]chain.Hash, node.MaxPoolIDs)))
 	for name, liar := range map[string]struct {
 		say  func(network.Stream)
@@ -153,15 +147,12 @@ func TestMalformedResponsesFailTheRequest(t *testing.T) {
 				cfg.Pace.First = patience // a late answer would otherwise count as none
 			}
 			a, h := startPeer(t, cfg), bare(t)
-			h.SetStreamHandler(protocol.ID(syncProtocol(cfg.Genesis)), liar.say)
-			if err := a.Connect(t.Context(), fullAddr(h.Addrs()[0], h.ID())); err != nil {
-				t.Fatal(err)
-			}
+			h.SetStreamHandler(syncProtocol(cfg.Genesis), liar.say)
+			dialHost(t, a, h)
 			expect(t, a.joined, node.Peer(h.ID()))
-			_, err := a.Ask(t.Context(), node.Peer(h.ID()), pool)
+			_, err := a.Ask(t.Context(), node.Peer(h.ID()), poolRequest)
 			mustFail(t, err, h.ID().String())
-			var bad *BadPeerError
-			if errors.As(err, &bad) != liar.bad {
+			if blamesPeer(err) != liar.bad {
 				t.Errorf("blames the peer: %v, want %v: %v", !liar.bad, liar.bad, err)
 			}
 			if liar.want != nil && !errors.Is(err, liar.want) {
@@ -182,7 +173,7 @@ func say(bytes []byte, end bool) func(network.Stream) {
 
 // A peer opens a stream, sends these bytes and waits.
 func TestMalformedRequestsAreResetWithoutCallingHandler(t *testing.T) {
-	pool := (&node.Request{Want: node.WantPool}).Append(nil)
+	pool := poolRequest.Append(nil)
 	for name, rude := range map[string]struct {
 		bytes []byte
 		end   bool
@@ -221,19 +212,10 @@ func TestMalformedRequestsAreResetWithoutCallingHandler(t *testing.T) {
 	}
 }
 
-func rawStream(t *testing.T, from interface {
-	Connect(context.Context, peer.AddrInfo) error
-	NewStream(context.Context, peer.ID, ...protocol.ID) (network.Stream, error)
-}, to testPeer,
-) network.Stream {
+func rawStream(t *testing.T, from host.Host, to testPeer) network.Stream {
 	t.Helper()
-	if err := from.Connect(t.Context(), infoOf(to.host)); err != nil {
-		t.Fatal(err)
-	}
-	s, err := from.NewStream(t.Context(), to.host.ID(), to.protocol)
-	if err != nil {
-		t.Fatal(err)
-	}
+	connect(t, from, to)
+	s := openTo(t, from, to.host.ID(), to.protocol)
 	_ = s.SetReadDeadline(time.Now().Add(patience))
 	return s
 }
@@ -251,8 +233,7 @@ func wantReset(t *testing.T, s network.Stream, fault bool) {
 }
 
 func TestHandlerErrorsDoNotPenalisePeer(t *testing.T) {
-	a, b := startPeer(t, dev()), startPeer(t, dev())
-	link(t, a, b)
+	a, b := linkedPair(t, dev())
 	for name, answer := range map[string]func(context.Context, node.Peer, node.Request) (node.Answer, error){
 		"refused": func(context.Context, node.Peer, node.Request) (node.Answer, error) {
 			return node.Answer{}, errors.New("not now")
@@ -263,10 +244,9 @@ func TestHandlerErrorsDoNotPenalisePeer(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			b.answers(answer)
-			_, err := a.Ask(t.Context(), b.ID(), node.Request{Want: node.WantPool})
+			_, err := a.Ask(t.Context(), b.ID(), poolRequest)
 			mustFail(t, err)
-			var bad *BadPeerError
-			if errors.As(err, &bad) {
+			if blamesPeer(err) {
 				t.Errorf("blames the peer: %v", err)
 			}
 		})
@@ -275,8 +255,7 @@ func TestHandlerErrorsDoNotPenalisePeer(t *testing.T) {
 
 // Requests of a peer beyond the limit that we serve at once are refused. Our own requests wait instead.
 func TestConcurrentRequestsPerPeerAreLimited(t *testing.T) {
-	a, b := startPeer(t, dev()), startPeer(t, dev())
-	link(t, a, b)
+	a, b := linkedPair(t, dev())
 	hold := make(chan struct{})
 	var now, most atomic.Int32
 	b.answers(func(ctx context.Context, _ node.Peer, _ node.Request) (node.Answer, error) {
@@ -294,14 +273,14 @@ func TestConcurrentRequestsPerPeerAreLimited(t *testing.T) {
 	done := make(chan error, questions)
 	for range questions {
 		go func() {
-			_, err := a.Ask(t.Context(), b.ID(), node.Request{Want: node.WantPool})
+			_, err := a.Ask(t.Context(), b.ID(), poolRequest)
 			done <- err
 		}()
 	}
 	eventually(t, "b is as busy as a may make it", func() bool { return now.Load() == maxAsksEach })
 
 	h := bare(t)
-	pool := framed((&node.Request{Want: node.WantPool}).Append(nil))
+	pool := framed(poolRequest.Append(nil))
 	for range maxServedEach {
 		if _, err := rawStream(t, h, b).Write(pool); err != nil {
 			t.Fatal(err)
@@ -325,8 +304,7 @@ func TestConcurrentRequestsPerPeerAreLimited(t *testing.T) {
 }
 
 func TestPendingRequestEndsOnCancelAndOnClose(t *testing.T) {
-	a, b := startPeer(t, dev()), startPeer(t, dev())
-	link(t, a, b)
+	a, b := linkedPair(t, dev())
 	asked := make(chan struct{}, 8)
 	b.answers(func(ctx context.Context, _ node.Peer, _ node.Request) (node.Answer, error) {
 		asked <- struct{}{}
@@ -337,7 +315,7 @@ func TestPendingRequestEndsOnCancelAndOnClose(t *testing.T) {
 	ctx, cancel := context.WithCancelCause(t.Context())
 	done := make(chan error, 1)
 	ask := func(ctx context.Context) {
-		_, err := a.Ask(ctx, b.ID(), node.Request{Want: node.WantPool})
+		_, err := a.Ask(ctx, b.ID(), poolRequest)
 		done <- err
 	}
 	go ask(ctx)
@@ -355,8 +333,7 @@ func TestPendingRequestEndsOnCancelAndOnClose(t *testing.T) {
 }
 
 func TestRepeatedMisbehaviourBansPeer(t *testing.T) {
-	a, b := startPeer(t, dev()), startPeer(t, dev())
-	link(t, a, b)
+	a, b := linkedPair(t, dev())
 	for range maxFaults - 1 {
 		b.Blame(a.ID(), errFault)
 	}
@@ -372,27 +349,23 @@ func TestRepeatedMisbehaviourBansPeer(t *testing.T) {
 
 // A connection that closes in the middle of a frame is not a fault.
 func TestBrokenConnectionDoesNotPenalisePeer(t *testing.T) {
-	for _, listen := range []string{loopback, "/ip4/127.0.0.1/udp/0/quic-v1"} {
+	for _, listen := range []string{loopback, loopbackQUIC} {
 		cfg := hasty()
 		cfg.Pace.First = patience // if the request timed out before the peer saw it, the connection would stay open
 		cfg.Listen = []string{listen}
 		a, h := startPeer(t, cfg), bare(t, listen)
-		h.SetStreamHandler(protocol.ID(syncProtocol(cfg.Genesis)), func(s network.Stream) {
+		h.SetStreamHandler(syncProtocol(cfg.Genesis), func(s network.Stream) {
 			_, _ = s.Write(framed(make([]byte, 3000))[:100])
 			_ = s.Conn().Close()
 		})
 		for range 8 {
-			if err := a.Connect(t.Context(), fullAddr(h.Addrs()[0], h.ID())); err != nil {
-				t.Fatal(err)
-			}
+			dialHost(t, a, h)
 			expect(t, a.joined, node.Peer(h.ID()))
-			_, err := a.Ask(t.Context(), node.Peer(h.ID()), node.Request{Want: node.WantPool})
-			var bad *BadPeerError
-			if err == nil || errors.As(err, &bad) {
+			_, err := a.Ask(t.Context(), node.Peer(h.ID()), poolRequest)
+			if err == nil || blamesPeer(err) {
 				t.Errorf("%s: blames the disconnected peer: %v", listen, err)
 			}
 			expect(t, a.left, node.Peer(h.ID()))
-
 		}
 		b := startPeer(t, cfg)
 		for range 8 {
@@ -406,3 +379,5 @@ func TestBrokenConnectionDoesNotPenalisePeer(t *testing.T) {
 		}
 	}
 }
+
+func blamesPeer(err error) bool { return errors.As(err, new(*BadPeerError)) }

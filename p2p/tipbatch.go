@@ -101,10 +101,7 @@ func (q *tipQueue) add(author node.Peer, c *queuedTip) {
 	defer q.mu.Unlock()
 	if len(q.claims) == 0 || c.due.Before(q.due) {
 		q.due = c.due
-		select {
-		case q.changed <- struct{}{}:
-		default:
-		}
+		signal(q.changed)
 	}
 	old := q.claims[author]
 	if old == nil || old.counter < c.counter {

@@ -144,8 +144,7 @@ func unconnected() (*Network, *testHandler) {
 }
 
 func TestResponsivePeersHaveAnsweredTheLatestPing(t *testing.T) {
-	a, b := startPeer(t, dev()), startPeer(t, dev())
-	link(t, a, b)
+	a, b := linkedPair(t, dev())
 	eventually(t, "b is responsive", func() bool { return slices.Equal(a.connected.responsivePeers(), []peer.ID{peer.ID(b.ID())}) })
 	eventually(t, "b is not responsive", func() bool {
 		a.connected.withPeer(peer.ID(b.ID()), func(m *connectedPeer) { m.health.answered[m.conns[0]] = time.Now().Add(-7 * time.Second) })
@@ -155,14 +154,10 @@ func TestResponsivePeersHaveAnsweredTheLatestPing(t *testing.T) {
 
 // batchedClaim returns a message of a new author.
 func batchedClaim(t *testing.T, prefix tipPrefix) (node.Peer, []byte) {
-	key, said := newKey(t), claim(1)
-	id, _ := peer.IDFromPrivateKey(key)
+	key, id := newIdentity(t)
+	said := claim(1)
 	said.Peer = node.Peer(id)
-	signed, err := signTip(key, dev().Genesis, said)
-	if err != nil {
-		t.Fatal(err)
-	}
-	return said.Peer, append(prefix.encode(), signed...)
+	return said.Peer, append(prefix.encode(), signClaim(t, key, said)...)
 }
 
 func TestTipPacketsOmitHoldersAndStaleClaims(t *testing.T) {

@@ -1,7 +1,6 @@
 package p2p
 
 import (
-	"context"
 	"testing"
 
 	"github.com/libp2p/go-libp2p/core/peer"
@@ -10,15 +9,12 @@ import (
 
 // Identities are free, so no counters are kept for disconnected peers.
 func TestTrafficCountersAreDeletedOnDisconnect(t *testing.T) {
-	a, b := startPeer(t, eager()), startPeer(t, eager())
-	link(t, a, b)
+	a, _ := linkedPair(t, eager())
 	var gone []peer.ID
 	var went Traffic
 	for range 5 {
 		h := bare(t)
-		if err := h.Connect(context.WithoutCancel(t.Context()), infoOf(a.host)); err != nil {
-			t.Fatal(err)
-		}
+		connect(t, h, a)
 		p := h.ID()
 		eventually(t, "a has received bytes from it", func() bool { return a.traffic.trafficOf(p).In > 0 })
 		went.In += a.traffic.trafficOf(p).In

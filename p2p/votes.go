@@ -29,7 +29,7 @@ func syncProtocols(cfg Config) (required, withReceipts protocol.ID) {
 		id := protocol.ID(topic(cfg.Genesis, "sync/3"))
 		return id, id
 	}
-	return protocol.ID(syncProtocol(cfg.Genesis)), receiptProtocol(cfg.Genesis)
+	return syncProtocol(cfg.Genesis), receiptProtocol(cfg.Genesis)
 }
 
 // voteProtocol returns the id of the protocol that delivers a proposal or vote to a single peer. It is also the name

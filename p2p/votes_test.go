@@ -28,13 +28,8 @@ func (h voteHandler) GossipVotes(_ context.Context, from node.Peer, raw []byte) 
 func startVoter(t *testing.T) voter {
 	t.Helper()
 	cfg, h := dev(), voteHandler{newTestHandler(), make(chan heard[string], 16)}
-	cfg.Key, cfg.Validators = newKey(t), true
-	n, err := New(t.Context(), cfg, h)
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(n.Close)
-	return voter{testPeer{n, h.testHandler}, h.votes}
+	cfg.Validators = true
+	return voter{testPeer{startNetwork(t, cfg, h), h.testHandler}, h.votes}
 }
 
 // a — b — c
@@ -85,9 +80,7 @@ func TestVotersRefuseAPeerThatIgnoresVotes(t *testing.T) {
 	cfg := dev()
 	cfg.Pace.Stranger = 1
 	a, old := startVoter(t), startPeer(t, cfg)
-	if err := old.AddPersistent(a.Addrs()[0]); err != nil {
-		t.Fatal(err)
-	}
+	addPersistent(t, old, a.Addrs()[0])
 	eventually(t, "the peer learns that it is of no use", func() bool {
 		return slices.ContainsFunc(old.PersistentPeers(), func(p PersistentPeer) bool {
 			return errors.Is(p.Trouble, ErrNoSync) || errors.Is(p.Trouble, ErrOtherNetwork)
