@@ -51,8 +51,7 @@ func asUser(t *testing.T, dir, but string, f func()) {
 
 func wantAccessError(t *testing.T, err error, words ...string) {
 	t.Helper()
-	var access *AccessError
-	if !errors.As(err, &access) {
+	if !errors.As(err, new(*AccessError)) {
 		t.Fatalf("got %v, want an *AccessError", err)
 	}
 	for _, w := range words {

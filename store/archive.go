@@ -139,7 +139,7 @@ func OpenArchive(r io.Reader) (*Archive, error) {
 		return nil, err
 	}
 	a.Network = string(name)
-	return a, a.verifyChecksum(append(head, name...), 0, "the header's checksum")
+	return a, a.verifyChecksum(sha256.Sum256(append(head, name...)), 0, "the header's checksum")
 }
 
 // readFull fills b with the next bytes of the archive. The other parameters are for error messages: the offset and the
@@ -154,14 +154,14 @@ func (a *Archive) readFull(b []byte, begin int64, what string) error {
 	return err
 }
 
-// verifyChecksum reads a checksum from the archive and compares it with that of b. The other parameters are for error messages:
-// the offset of b in the archive, and the name of the checksum.
-func (a *Archive) verifyChecksum(b []byte, begin int64, what string) error {
+// verifyChecksum reads a checksum from the archive and compares it with want. The other parameters are for error
+// messages: the offset of the checked part, and the name of the checksum.
+func (a *Archive) verifyChecksum(want [sha256.Size]byte, begin int64, what string) error {
 	var have [sha256.Size]byte
 	if err := a.readFull(have[:], begin, what); err != nil {
 		return err
 	}
-	if have != sha256.Sum256(b) {
+	if have != want {
 		return &ArchiveError{begin, what + " is wrong"}
 	}
 	return nil
@@ -182,7 +182,7 @@ func (a *Archive) Chunks() iter.Seq2[[]byte, error] {
 
 // nextChunk returns the next chunk, or nil at the end of an intact file.
 func (a *Archive) nextChunk() ([]byte, error) {
-	begin, whole := a.At, [sha256.Size]byte{}
+	begin := a.At
 	length := make([]byte, 4)
 	if err := a.readFull(length, begin, "a chunk's length"); err != nil {
 		return nil, err
@@ -196,16 +196,10 @@ func (a *Archive) nextChunk() ([]byte, error) {
 		if err := a.readFull(raw[4:], begin, "a chunk"); err != nil {
 			return nil, err
 		}
-		return raw[4:], a.verifyChecksum(raw, begin, "a chunk's checksum")
+		return raw[4:], a.verifyChecksum(sha256.Sum256(raw), begin, "a chunk's checksum")
 	}
-	a.whole.Sum(whole[:0])
-	begin = a.At
-	var have [sha256.Size]byte
-	if err := a.readFull(have[:], begin, "the file's checksum"); err != nil {
+	if err := a.verifyChecksum([sha256.Size]byte(a.whole.Sum(nil)), a.At, "the file's checksum"); err != nil {
 		return nil, err
-	}
-	if have != whole {
-		return nil, &ArchiveError{begin, "the file's checksum is wrong"}
 	}
 	if _, err := a.r.ReadByte(); err == nil {
 		return nil, &ArchiveError{a.At, "something follows its end"}
@@ -231,11 +225,7 @@ func CutBlocks(chunk []byte) ([]Raw, error) {
 // yields the blocks of all other branches, after the best chain's block at the same height. It omits the genesis
 // block and condemned blocks.
 func (r queries) Chain(side bool) (n uint64, blocks iter.Seq2[Raw, error], err error) {
-	var ids []chain.Hash
-	err = r.view(func(s snapshot) error {
-		ids, err = r.idsByHeight(s, side)
-		return err
-	})
+	ids, err := query(r, func(s snapshot) ([]chain.Hash, error) { return idsByHeight(s, side) })
 	return uint64(len(ids)), func(yield func(Raw, error) bool) {
 		for _, id := range ids {
 			raw, err := r.verifiedBodyBytes(id)
@@ -252,15 +242,15 @@ func (r queries) verifiedBodyBytes(id chain.Hash) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	if _, err := chain.DecodeTrusted(id, raw); err != nil {
-		return nil, damaged("body", id, err)
+	if _, err := decodeBody(id, raw); err != nil {
+		return nil, err
 	}
 	return raw, nil
 }
 
 // idsByHeight returns the ids of complete blocks by height. If side is set, it includes the blocks of all branches. At each
 // height, the best chain's block then comes first.
-func (r queries) idsByHeight(s snapshot, side bool) (ids []chain.Hash, err error) {
+func idsByHeight(s snapshot, side bool) (ids []chain.Hash, err error) {
 	if !side {
 		err := s.each(span{prefix: []byte{kindHeight}, from: keyHeight(1)}, func(_, id []byte) error {
 			ids = append(ids, chain.Hash(id))

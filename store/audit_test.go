@@ -16,9 +16,7 @@ import (
 func lived(t *testing.T, s testStore, p *chain.Params) *model {
 	t.Helper()
 	w := newModel(p, 5)
-	for range 6 {
-		commit(t, s, w.extend(w.grow(w.tip)))
-	}
+	grow(t, w, 6, s)
 	fork := w.tip.parent.parent
 	b1 := w.grow(fork)
 	commit(t, s, w.aside(b1))
@@ -34,6 +32,19 @@ func lived(t *testing.T, s testStore, p *chain.Params) *model {
 		t.Fatal(err)
 	}
 	return w
+}
+
+// livedFolder returns the folder of a closed store after lived, its model, and its keys.
+func livedFolder(t *testing.T, p *chain.Params) (dir string, w *model, keys map[string]string) {
+	t.Helper()
+	dir = t.TempDir()
+	s := openBadger(t, p, dir)
+	w = lived(t, s, p)
+	keys = flushedKeys(t, s.chainDB)
+	if err := s.Close(); err != nil {
+		t.Fatal(err)
+	}
+	return dir, w, keys
 }
 
 // audit looks through a store, and lists what is wrong.
@@ -54,21 +65,27 @@ func audit(t testing.TB, b *chainDB) []string {
 	return list
 }
 
+// wantSound fails the test if an audit finds a fault.
+func wantSound(t *testing.T, b *chainDB) {
+	t.Helper()
+	if list := audit(t, b); len(list) > 0 {
+		t.Fatalf("the audit finds faults: %v", list)
+	}
+}
+
 // The audit finds every missing, changed or extra key.
 func TestAuditFindsMissingChangedAndExtraKeys(t *testing.T) {
 	p := chaintest.Easy()
 	s := NewMemory(p)
 	w := lived(t, s, p)
 	commit(t, s, w.condemn(w.order[len(w.order)-2])) // beside the best chain
-	if list := audit(t, s.chainDB); len(list) > 0 {
-		t.Fatalf("a sound store: %v", list)
-	}
+	wantSound(t, s.chainDB)
 	sound := flushedKeys(t, s.chainDB)
 	spoil := func(what, key string, value []byte) {
 		t.Helper()
-		change := newBatch()
-		change.recordChange(key, change0(value))
-		tamper(t, s.chainDB, change)
+		spoilt := newBatch()
+		spoilt.recordChange(key, change{value: value})
+		tamper(t, s.chainDB, spoilt)
 		if list := audit(t, s.chainDB); len(list) == 0 {
 			t.Errorf("%s: key %q: nothing is found", what, key)
 		}
@@ -102,9 +119,7 @@ func TestAuditFindsMissingChangedAndExtraKeys(t *testing.T) {
 		}
 	}
 	spoil("of no kind", "z", []byte{1})
-	if list := audit(t, s.chainDB); len(list) > 0 {
-		t.Errorf("mended again: %v", list)
-	}
+	wantSound(t, s.chainDB)
 	sameDisks(t, flushedKeys(t, s.chainDB), sound)
 }
 
@@ -119,8 +134,6 @@ func onBest(t *testing.T, s testStore, key string) bool {
 	at, err := s.At(e.State.Height)
 	return err == nil && at == id
 }
-
-func change0(value []byte) change { return change{value: value} }
 
 // The audit finds flipped bits that Badger's reads would miss: in a body in the value log, and in a table
 // that is too large to be read completely by Open.
@@ -171,8 +184,7 @@ func TestCorruptTableDoesNotInvalidateBlocks(t *testing.T) {
 	commit(t, s, condemned("while all is well"))
 	flip(t, dir, "*.sst", small)
 	step := condemned("then")
-	var damage *DamageError
-	if err := s.Commit(step); !errors.As(err, &damage) || !strings.Contains(err.Error(), "cairn db") {
+	if err := s.Commit(step); !errors.As(err, new(*DamageError)) || !strings.Contains(err.Error(), "cairn db") {
 		t.Errorf("condemning a block: %v", err)
 	}
 	_, err = s.Entry(step.Entries[0].State.ID)

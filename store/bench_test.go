@@ -54,16 +54,8 @@ func nextStep(b *testing.B, p *chain.Params, parent chain.State, bytes int) (nod
 		t.Inputs = spending(coins, c)
 	}
 	block := chaintest.Block(p, parent, chaintest.Plan{Pay: chaintest.Address(0), Txs: txs})
-	body, err := chain.DecodeTrusted(block.ID(), block.Bytes())
-	if err != nil {
-		b.Fatal(err)
-	}
-	state, diff, err := chain.Connect(p, parent, body, coins.Find(body.Needs()))
-	if err != nil {
-		b.Fatal(err)
-	}
-	e := node.Entry{Header: body.Header(), State: state, Status: node.Complete}
-	return node.Step{Entries: []node.Entry{e}, Bodies: []chain.CheckedBlock{body}, Tip: state.ID, Diff: diff}, state
+	s := connectTrusted(b, p, parent, block, coins)
+	return s.asNewTip(), s.entry.State
 }
 
 func BenchmarkMemoryCommit(b *testing.B) {
@@ -132,20 +124,10 @@ func stepsOf(b *testing.B, p *chain.Params, blocks, payments int) (steps []node.
 			queue = append(queue, chaintest.Outs(t, state.Height+1)...)
 		}
 		block := chaintest.Block(p, state, chaintest.Plan{Gap: -1, Pay: chaintest.Address(0), Txs: txs})
-		body, err := chain.DecodeTrusted(block.ID(), block.Bytes())
-		if err != nil {
-			b.Fatal(err)
-		}
-		next, diff, err := chain.Connect(p, state, body, coins.Find(body.Needs()))
-		if err != nil {
-			b.Fatal(err)
-		}
-		coins.Apply(diff)
-		state = next
-		s := &modelBlock{entry: node.Entry{Header: body.Header(), State: state, Status: node.Complete}, body: body}
-		step := node.Step{Tip: s.id(), Diff: diff}
-		step.Entries, step.Bodies = arrival(s)
-		steps = append(steps, step)
+		s := connectTrusted(b, p, state, block, coins)
+		coins.Apply(s.diff)
+		state = s.entry.State
+		steps = append(steps, s.asNewTip())
 	}
 	return steps
 }

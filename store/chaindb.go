@@ -1,6 +1,7 @@
 package store
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -109,7 +110,12 @@ func (b *chainDB) writeGenesis() error {
 	if err := p.writeTip(s, chain.Hash{}, b.params.GenesisCoins()); err != nil {
 		return err
 	}
-	if err := b.kv.write(p.step); err != nil {
+	return b.writeAndRefresh(p.step)
+}
+
+// writeAndRefresh writes a batch, and makes it visible to queries.
+func (b *chainDB) writeAndRefresh(change *batch) error {
+	if err := b.kv.write(change); err != nil {
 		return err
 	}
 	return b.refreshSnapshot()
@@ -152,10 +158,7 @@ func (b *chainDB) commit(steps []node.Step) error {
 	if n > 0 {
 		b.recordMoves(p.moves[:p.movesUpTo[n-1]])
 	}
-	seen := b.refreshSnapshot()
-	if err == nil {
-		err = seen
-	}
+	err = cmp.Or(err, b.refreshSnapshot())
 	b.scheduleFlush()
 	return err
 }
@@ -254,10 +257,7 @@ func (b *chainDB) Put(name string, value []byte) error {
 	return b.whileOpen(func() error {
 		b.writing.Lock()
 		defer b.writing.Unlock()
-		if err := b.kv.write(change); err != nil {
-			return err
-		}
-		return b.refreshSnapshot()
+		return b.writeAndRefresh(change)
 	})
 }
 

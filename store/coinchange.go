@@ -164,16 +164,6 @@ func (f *coinChanges) drop(o chain.OutPoint) {
 	}
 }
 
-func (f *coinChanges) all() iter.Seq2[chain.OutPoint, coinChange] {
-	return func(yield func(chain.OutPoint, coinChange) bool) {
-		for _, r := range f.records() {
-			if !yield(r.OutPoint, r.coinChange) {
-				return
-			}
-		}
-	}
-}
-
 // records yields all records with their numbers.
 func (f *coinChanges) records() iter.Seq2[uint32, *coinRecord] {
 	return func(yield func(uint32, *coinRecord) bool) {
@@ -191,8 +181,8 @@ func (f *coinChanges) records() iter.Seq2[uint32, *coinRecord] {
 func (f *coinChanges) clone() coinChanges {
 	if f.dropped > f.count {
 		own := newCoinChanges()
-		for o, is := range f.all() {
-			own.add(o, is)
+		for _, r := range f.records() {
+			own.add(r.OutPoint, r.coinChange)
 		}
 		return own
 	}

@@ -63,7 +63,11 @@ func TestCoinChangeListBehavesLikeMap(t *testing.T) {
 
 func sameCoinChanges(t *testing.T, f *coinChanges, want map[chain.OutPoint]coinChange) {
 	t.Helper()
-	if got := maps.Collect(f.all()); !maps.Equal(got, want) || f.count != len(want) {
+	got := map[chain.OutPoint]coinChange{}
+	for _, r := range f.records() {
+		got[r.OutPoint] = r.coinChange
+	}
+	if !maps.Equal(got, want) || f.count != len(want) {
 		t.Fatalf("lists %d fates and counts %d, want %d", len(got), f.count, len(want))
 	}
 	for o, is := range want {

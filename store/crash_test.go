@@ -45,25 +45,16 @@ func (d *failingDisk) write(b *batch) error {
 func TestInterruptedReorgLeavesPrefixOfItsSteps(t *testing.T) {
 	p := chaintest.Easy()
 	prelude, steps := longReorganisation(p)
-	states := []map[string]string{} // after so many steps
-	alone := NewMemory(p)
-	commit(t, alone, prelude...)
-	states = append(states, dump(t, alone.kv))
-	for _, s := range steps {
-		commit(t, alone, s)
-		states = append(states, dump(t, alone.kv))
-	}
+	states := keysAfterEachStep(t, p, prelude, steps)
 	for fail, done := 1, false; !done; fail++ {
 		left := 0
 		for _, after := range []bool{false, true} {
 			d := &failingDisk{narrowDisk: narrowDisk{kvStore: &tree{}, most: batchSize{150, 1 << 30}}, after: after}
-			b, err := newChainDB(p, d, flushLimits{})
-			if err != nil {
-				t.Fatal(err)
-			}
+			b := openWithWriteBack(t, p, d, flushLimits{})
 			commit(t, b, prelude...)
 			d.fail = d.writes + fail
-			if err = b.Commit(steps...); err == nil {
+			err := b.Commit(steps...)
+			if err == nil {
 				done = true
 				sameDisks(t, dump(t, d), states[len(steps)])
 				continue
@@ -106,6 +97,19 @@ func longReorganisation(p *chain.Params) (prelude, steps []node.Step) {
 	return prelude, w.reorganise(side)
 }
 
+// keysAfterEachStep returns the keys of a store after the prelude, and after each further step.
+func keysAfterEachStep(t *testing.T, p *chain.Params, prelude, steps []node.Step) []map[string]string {
+	t.Helper()
+	alone := NewMemory(p)
+	commit(t, alone, prelude...)
+	states := []map[string]string{dump(t, alone.kv)}
+	for _, s := range steps {
+		commit(t, alone, s)
+		states = append(states, dump(t, alone.kv))
+	}
+	return states
+}
+
 func stepsDone(t *testing.T, left map[string]string, states []map[string]string) int {
 	t.Helper()
 	for i, s := range states {
@@ -121,10 +125,7 @@ func stepsDone(t *testing.T, left map[string]string, states []map[string]string)
 func TestCommitWithInvalidLastStepWritesNothing(t *testing.T) {
 	p := chaintest.Easy()
 	d := &narrowDisk{kvStore: &tree{}, most: batchSize{150, 1 << 30}}
-	b, err := newChainDB(p, d, flushLimits{})
-	if err != nil {
-		t.Fatal(err)
-	}
+	b := openWithWriteBack(t, p, d, flushLimits{})
 	prelude, steps := longReorganisation(p)
 	commit(t, b, prelude...)
 	before := dump(t, d)
@@ -237,6 +238,16 @@ func TestKilledProcessLosesNoCommit(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
+}
+
+// killedFolder returns the folder of a process that was killed after about twenty commits.
+func killedFolder(t *testing.T) string {
+	t.Helper()
+	dir := t.TempDir()
+	c, lines := spawn(t, "7", dir)
+	listen(lines, 41, func() { kill(t, c) })
+	_ = c.Wait() // says that it was killed
+	return dir
 }
 
 // listen hears n words, so that some rounds end within a commit and some between

@@ -55,8 +55,7 @@ func damage(dir, what string, err error) error {
 	if errors.Is(err, fs.ErrNotExist) {
 		return &DamageError{Dir: dir, What: what + " is missing"}
 	}
-	var system syscall.Errno
-	if errors.As(err, &system) && system != syscall.EIO || salvage.Refusal(err) != 0 {
+	if system, ok := errors.AsType[syscall.Errno](err); ok && system != syscall.EIO || salvage.Refusal(err) != 0 {
 		return fmt.Errorf("open the chain in %s: %s: %w", filepath.Join(dir, databaseFolder), what, err)
 	}
 	return &DamageError{Dir: dir, What: what, Err: err}

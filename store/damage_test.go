@@ -24,9 +24,7 @@ func stopped(t *testing.T, p *chain.Params) (string, *model) {
 	dir, w := t.TempDir(), newModel(p, 21)
 	s := openBadger(t, p, dir)
 	live := func() {
-		for range 6 {
-			commit(t, s, w.extend(w.grow(w.tip)))
-		}
+		grow(t, w, 6, s)
 		if err := s.Close(); err != nil {
 			t.Fatal(err)
 		}
@@ -55,21 +53,49 @@ func files(t *testing.T, dir string) map[string][]byte {
 	return all
 }
 
-func first(t *testing.T, dir, pattern string) string {
+// sameFiles fails the test if a folder differs from an earlier result of files.
+func sameFiles(t *testing.T, dir string, before map[string][]byte) {
+	t.Helper()
+	if now := files(t, dir); !maps.EqualFunc(before, now, bytes.Equal) {
+		t.Fatalf("%s was touched: %v, was %v", dir, slices.Sorted(maps.Keys(now)), slices.Sorted(maps.Keys(before)))
+	}
+}
+
+func readFile(t *testing.T, name string) []byte {
+	t.Helper()
+	raw, err := os.ReadFile(name)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return raw
+}
+
+func writeFile(t *testing.T, content []byte, path ...string) {
+	t.Helper()
+	if err := os.WriteFile(filepath.Join(path...), content, 0o600); err != nil {
+		t.Fatal(err)
+	}
+}
+
+// matching returns the files in dir that match a pattern. There must be at least one.
+func matching(t *testing.T, dir, pattern string) []string {
 	t.Helper()
 	names, err := filepath.Glob(filepath.Join(dir, pattern))
 	if err != nil || len(names) == 0 {
 		t.Fatalf("no %s: %v", pattern, err)
 	}
-	return names[0]
+	return names
+}
+
+func first(t *testing.T, dir, pattern string) string {
+	t.Helper()
+	return matching(t, dir, pattern)[0]
 }
 
 // remove removes all that is named so.
 func remove(t *testing.T, dir, pattern string) {
 	t.Helper()
-	first(t, dir, pattern)
-	names, _ := filepath.Glob(filepath.Join(dir, pattern))
-	for _, name := range names {
+	for _, name := range matching(t, dir, pattern) {
 		if err := os.RemoveAll(name); err != nil {
 			t.Fatal(err)
 		}
@@ -78,13 +104,7 @@ func remove(t *testing.T, dir, pattern string) {
 
 func edit(t *testing.T, name string, change func([]byte) []byte) {
 	t.Helper()
-	raw, err := os.ReadFile(name)
-	if err == nil {
-		err = os.WriteFile(name, change(raw), 0o600)
-	}
-	if err != nil {
-		t.Fatal(err)
-	}
+	writeFile(t, change(readFile(t, name)), name)
 }
 
 func half(raw []byte) []byte  { return raw[:len(raw)/2] }
@@ -136,10 +156,7 @@ func TestOpenLeavesCorruptStoreUnchanged(t *testing.T) {
 		"mark without a genesis": {markFile, text(`{"format":1}`)},
 	} {
 		t.Run(name, func(t *testing.T) {
-			dir := t.TempDir()
-			if err := os.CopyFS(dir, os.DirFS(whole)); err != nil {
-				t.Fatal(err)
-			}
+			dir := copied(t, whole)
 			if c.change == nil {
 				remove(t, dir, c.file)
 			} else {
@@ -147,9 +164,7 @@ func TestOpenLeavesCorruptStoreUnchanged(t *testing.T) {
 			}
 			before := files(t, dir)
 			refused(t, p, dir)
-			if after := files(t, dir); !maps.EqualFunc(before, after, bytes.Equal) {
-				t.Errorf("the folder was touched: %v, was %v", slices.Sorted(maps.Keys(after)), slices.Sorted(maps.Keys(before)))
-			}
+			sameFiles(t, dir, before)
 		})
 	}
 }
@@ -180,12 +195,9 @@ func TestOpenReportsCorruptionFoundByBadger(t *testing.T) {
 	if err := os.MkdirAll(filepath.Join(dir, databaseFolder), 0o700); err != nil {
 		t.Fatal(err)
 	}
-	if err := os.WriteFile(filepath.Join(dir, databaseFolder, "MANIFEST"), []byte("dear"), 0o600); err != nil {
-		t.Fatal(err)
-	}
+	writeFile(t, []byte("dear"), dir, databaseFolder, "MANIFEST")
 	_, err := openDatabase(Config{Dir: dir, Params: chaintest.Easy()}, &badgerLog{})
-	var damaged *DamageError
-	if !errors.As(err, &damaged) {
+	if !errors.As(err, new(*DamageError)) {
 		t.Errorf("got %v, want a *DamageError", err)
 	}
 }
@@ -197,9 +209,7 @@ func TestOpenDiscardsIncompleteNewDatabase(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, name := range []string{"MANIFEST", "KEYREGISTRY", "00001.mem", "000001.vlog"} {
-		if err := os.WriteFile(filepath.Join(dir, databaseFolder, name), []byte("d"), 0o600); err != nil {
-			t.Fatal(err)
-		}
+		writeFile(t, []byte("d"), dir, databaseFolder, name)
 	}
 	newModel(p, 1).compare(t, openBadger(t, p, dir))
 }
@@ -210,13 +220,8 @@ func TestOpenDistinguishesEmptyLogsFromTruncatedLogs(t *testing.T) {
 	p := chaintest.Easy()
 	whole, w := stopped(t, p)
 	for _, name := range []string{"00001.mem", "00009.mem", "000009.vlog"} {
-		dir := t.TempDir()
-		if err := os.CopyFS(dir, os.DirFS(whole)); err != nil {
-			t.Fatal(err)
-		}
-		if err := os.WriteFile(filepath.Join(dir, databaseFolder, name), nil, 0o600); err != nil {
-			t.Fatal(err)
-		}
+		dir := copied(t, whole)
+		writeFile(t, nil, dir, databaseFolder, name)
 		for range 2 {
 			s := openBadger(t, p, dir)
 			w.compare(t, s)
@@ -265,12 +270,9 @@ func TestOpenDoesNotRecreateLostGenesis(t *testing.T) {
 
 func TestNewerFormatIsReportedDespiteUnknownMarkerContent(t *testing.T) {
 	dir := t.TempDir()
-	if err := os.WriteFile(filepath.Join(dir, markFile), fmt.Appendf(nil, `{"format":%d}`, format+1), 0o600); err != nil {
-		t.Fatal(err)
-	}
+	writeFile(t, fmt.Appendf(nil, `{"format":%d}`, format+1), dir, markFile)
 	_, err := Open(Config{Dir: dir, Params: chaintest.Easy()})
-	var newer *FormatError
-	if !errors.As(err, &newer) {
+	if !errors.As(err, new(*FormatError)) {
 		t.Errorf("got %v, want a *FormatError", err)
 	}
 }
@@ -279,14 +281,9 @@ func TestNewerFormatIsReportedDespiteUnknownMarkerContent(t *testing.T) {
 func TestOpenToleratesTablesMissingFromManifest(t *testing.T) {
 	p := chaintest.Easy()
 	dir, w := stopped(t, p)
-	raw, err := os.ReadFile(first(t, dir, "chain/*.sst"))
-	if err != nil {
-		t.Fatal(err)
-	}
+	raw := readFile(t, first(t, dir, "chain/*.sst"))
 	for name, raw := range map[string][]byte{"000901.sst": raw, "000902.sst": zeros(raw), "000903.sst": nil} {
-		if err := os.WriteFile(filepath.Join(dir, databaseFolder, name), raw, 0o600); err != nil {
-			t.Fatal(err)
-		}
+		writeFile(t, raw, dir, databaseFolder, name)
 	}
 	w.compare(t, openBadger(t, p, dir))
 }
@@ -294,28 +291,15 @@ func TestOpenToleratesTablesMissingFromManifest(t *testing.T) {
 // A crash may leave a table that was just written from a memtable whose log still exists; two crashes leave
 // two. An unlisted table whose data is in no log means that the manifest was truncated.
 func TestTableMissingFromManifestNeedsItsMemtableLog(t *testing.T) {
-	p, dir := chaintest.Easy(), t.TempDir()
-	c, lines := spawn(t, "7", dir)
-	listen(lines, 41, func() { kill(t, c) })
-	_ = c.Wait() // says that it was killed
+	p, dir := chaintest.Easy(), killedFolder(t)
 	whole, w := stopped(t, p)
 	s := openBadger(t, p, whole)
-	for range 200 {
-		commit(t, s, w.extend(w.grow(w.tip)))
-	}
+	grow(t, w, 200, s)
 	if err := s.Close(); err != nil {
 		t.Fatal(err)
 	}
-	put := func(name, from string) {
-		raw, err := os.ReadFile(from)
-		if err == nil {
-			err = os.WriteFile(filepath.Join(dir, databaseFolder, name), raw, 0o600)
-		}
-		if err != nil {
-			t.Fatal(err)
-		}
-	}
-	tables, _ := filepath.Glob(filepath.Join(whole, "chain/*.sst"))
+	put := func(name, from string) { writeFile(t, readFile(t, from), dir, databaseFolder, name) }
+	tables := matching(t, whole, "chain/*.sst")
 	put("000001.sst", tables[0])
 	put("000002.sst", tables[len(tables)-1])
 	refused(t, p, dir)
@@ -328,14 +312,12 @@ func TestTableMissingFromManifestNeedsItsMemtableLog(t *testing.T) {
 func TestResourceExhaustionIsNotReportedAsCorruption(t *testing.T) {
 	for _, system := range []error{syscall.EACCES, syscall.ENOSPC, syscall.EMFILE} {
 		err := damage("here", "it", &fs.PathError{Op: "open", Path: "x", Err: system})
-		var damage *DamageError
-		if errors.As(err, &damage) || !errors.Is(err, system) {
+		if errors.As(err, new(*DamageError)) || !errors.Is(err, system) {
 			t.Errorf("got %v", err)
 		}
 	}
 	for _, broken := range []error{fs.ErrNotExist, syscall.ENOENT, syscall.EIO, errNoGenesis} {
-		var damaged *DamageError
-		if err := damage("here", "it", broken); !errors.As(err, &damaged) {
+		if err := damage("here", "it", broken); !errors.As(err, new(*DamageError)) {
 			t.Errorf("got %v", err)
 		}
 	}
@@ -347,15 +329,9 @@ var endOfTxn = []byte("!badger!txn")
 // Corruption in the middle of a memtable's log is not a torn write, because the entries after it were
 // acknowledged.
 func TestCorruptionInsideLogIsNotATornWrite(t *testing.T) {
-	p, dir := chaintest.Easy(), t.TempDir()
-	c, lines := spawn(t, "7", dir)
-	listen(lines, 41, func() { kill(t, c) })
-	_ = c.Wait() // says that it was killed
+	p, dir := chaintest.Easy(), killedFolder(t)
 	log := first(t, dir, "chain/*.mem")
-	raw, err := os.ReadFile(log)
-	if err != nil {
-		t.Fatal(err)
-	}
+	raw := readFile(t, log)
 	marks := bytes.Count(raw, endOfTxn)
 	if marks < 10 {
 		t.Fatalf("only %d transactions in the log", marks)
@@ -363,15 +339,11 @@ func TestCorruptionInsideLogIsNotATornWrite(t *testing.T) {
 	whole := slices.Clone(raw)
 	broken := bytes.Index(raw, endOfTxn) + 200 // in the second of them
 	raw[broken] ^= 1
-	if err := os.WriteFile(log, raw, 0o600); err != nil {
-		t.Fatal(err)
-	}
+	writeFile(t, raw, log)
 	refused(t, p, dir)
 	end := bytes.LastIndex(whole, endOfTxn) // in the last of them: a crash may have torn it
 	whole[end] ^= 1
-	if err := os.WriteFile(log, whole, 0o600); err != nil {
-		t.Fatal(err)
-	}
+	writeFile(t, whole, log)
 	s := openBadger(t, p, dir)
 	load(t, p, s, 0).compare(t, s)
 }

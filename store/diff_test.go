@@ -3,7 +3,6 @@ package store
 import (
 	"encoding/hex"
 	"maps"
-	"os"
 	"slices"
 	"strings"
 	"testing"
@@ -46,10 +45,7 @@ func ofFormat3(t *testing.T, s testStore, all map[string]string) *batch {
 
 // The golden file was written by a version that used format 3, and must be read exactly.
 func TestFormat3GoldenFileIsStillReadable(t *testing.T) {
-	text, err := os.ReadFile("testdata/format3.golden")
-	if err != nil {
-		t.Fatal(err)
-	}
+	text := readFile(t, "testdata/format3.golden")
 	s := smallChain(t)
 	want := dump(t, s.kv)
 	change := ofFormat3(t, s, want)
@@ -102,19 +98,15 @@ func TestFormat3UndoDataStaysUsable(t *testing.T) {
 	if err := s.Close(); err != nil {
 		t.Fatal(err)
 	}
-	rewrite(t, dir, marker{Format: 3, Network: p.Name, Genesis: p.GenesisID()})
+	rewrite(t, dir, 3, p)
 	s = openBadger(t, p, dir)
 	w.compare(t, s)
-	if list := audit(t, s.chainDB); len(list) > 0 {
-		t.Errorf("a sound store: %v", list)
-	}
+	wantSound(t, s.chainDB)
 	for range 30 {
 		commit(t, s, w.act()...)
 		w.compare(t, s)
 	}
-	if list := audit(t, s.chainDB); len(list) > 0 {
-		t.Errorf("a sound store: %v", list)
-	}
+	wantSound(t, s.chainDB)
 	left := map[bool]int{}
 	for key, raw := range flushedKeys(t, s.chainDB) {
 		if key[0] == kindDiff {

@@ -40,10 +40,7 @@ func anyName(random *rand.Rand) []byte {
 // endOfLog returns how many bytes of the newest log of a kind are written, up to a limit.
 func endOfLog(t *testing.T, folder, kind string, limit int64) int64 {
 	t.Helper()
-	logs, err := filepath.Glob(filepath.Join(folder, "*"+kind))
-	if err != nil || len(logs) == 0 {
-		t.Fatalf("no log: %v", err)
-	}
+	logs := matching(t, folder, "*"+kind)
 	f, err := os.Open(logs[len(logs)-1])
 	if err != nil {
 		t.Fatal(err)
@@ -62,10 +59,7 @@ func TestDatabaseRefusesWritesOnFullDiskAndRecovers(t *testing.T) {
 	disk := smallDisk(t, LeastRoom+200<<20)
 	c := Config{Dir: filepath.Join(disk, "data"), Params: chaintest.Easy()}
 	w := entryWriter{random: rand.New(rand.NewPCG(1, 2)), written: map[string][]byte{}}
-	s, err := Open(c)
-	if err != nil {
-		t.Fatal(err)
-	}
+	s := openWith(t, c)
 	do(t, w.write(s))
 	do(t, s.Put("dropped", []byte("value")))
 	do(t, s.files.db.DropPrefix(keyNamed("dropped"))) // moves all tables to the next level
@@ -128,11 +122,7 @@ func (w *entryWriter) compare(t *testing.T, s *Badger) {
 // tables counts the tables of a database.
 func tables(t *testing.T, c Config) int {
 	t.Helper()
-	names, err := filepath.Glob(filepath.Join(c.Dir, databaseFolder, "*.sst"))
-	if err != nil {
-		t.Fatal(err)
-	}
-	return len(names)
+	return len(matching(t, c.Dir, "chain/*.sst"))
 }
 
 // smallDisk mounts a file system in memory.

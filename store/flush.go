@@ -1,6 +1,7 @@
 package store
 
 import (
+	"encoding/binary"
 	"slices"
 
 	"cairn/chain"
@@ -87,12 +88,12 @@ func (s *batchWriter) add(p keyValue) error {
 func (s *batchWriter) writeCoins(l *dirtyLayer, kind byte) error {
 	parts := 1 + l.coins.count/flushSorted
 	for part := range parts {
-		for o, f := range l.coins.all() {
-			if f.unchanged() && !l.recovered || keyFraction(kind, o, f)*parts>>16 != part {
+		for _, r := range l.coins.records() {
+			if r.unchanged() && !l.recovered || r.keyFraction(kind)*parts>>16 != part {
 				continue
 			}
-			p := coinKeyValue(kind, f.coin(o))
-			if !f.unspent() {
+			p := coinKeyValue(kind, r.coin(r.OutPoint))
+			if !r.unspent() {
 				p.value = nil
 			}
 			s.pairs = append(s.pairs, p)
@@ -105,12 +106,8 @@ func (s *batchWriter) writeCoins(l *dirtyLayer, kind byte) error {
 }
 
 // keyFraction returns the position of a coin's key among all possible keys of its kind, as a number from 0 to 65,535.
-func keyFraction(kind byte, o chain.OutPoint, f coinChange) int {
-	first := o.Tx[:2]
-	if kind == kindOwned {
-		first = f.owner[:2]
-	}
-	return int(first[0])<<8 | int(first[1])
+func (r *coinRecord) keyFraction(kind byte) int {
+	return int(binary.BigEndian.Uint16(r.keyStart(kind)))
 }
 
 // writeHistoryAndIndexes writes the history entries and the entries in the transaction and spend indexes for the blocks in a

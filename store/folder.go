@@ -91,8 +91,7 @@ func (e *GenesisError) Error() string {
 
 // inFolder sets the field Dir if err is a *GenesisError. It returns err.
 func inFolder(err error, dir string) error {
-	var g *GenesisError
-	if errors.As(err, &g) {
+	if g, ok := errors.AsType[*GenesisError](err); ok {
 		g.Dir = dir
 	}
 	return err

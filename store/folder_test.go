@@ -84,8 +84,7 @@ func TestFolderIsLockedAgainstOtherProcesses(t *testing.T) {
 		t.Fatal("the other process did not open the store")
 	}
 	_, err := Open(Config{Dir: dir, Params: p})
-	var locked *LockedError
-	if !errors.As(err, &locked) || locked.PID != c.Process.Pid || locked.Dir != dir {
+	if locked, ok := errors.AsType[*LockedError](err); !ok || locked.PID != c.Process.Pid || locked.Dir != dir {
 		t.Errorf("second opener: %v, want that process %d holds %s", err, c.Process.Pid, dir)
 	} else if text := err.Error(); !strings.Contains(text, fmt.Sprint(c.Process.Pid)) {
 		t.Errorf("%q does not name the process", text)
@@ -102,8 +101,7 @@ func TestFolderIsLockedWithinProcess(t *testing.T) {
 	p, dir := chaintest.Easy(), t.TempDir()
 	first := openBadger(t, p, dir)
 	_, err := Open(Config{Dir: dir, Params: p})
-	var locked *LockedError
-	if !errors.As(err, &locked) || locked.PID != os.Getpid() {
+	if locked, ok := errors.AsType[*LockedError](err); !ok || locked.PID != os.Getpid() {
 		t.Errorf("second opener: %v", err)
 	}
 	if err := first.Close(); err != nil {
@@ -138,24 +136,15 @@ func TestOpenIgnoresRebuildFolders(t *testing.T) {
 
 func TestOpenLeavesUnrelatedFolderUnchanged(t *testing.T) {
 	dir := t.TempDir()
-	if err := os.WriteFile(filepath.Join(dir, "thesis.tex"), []byte("dear"), 0o600); err != nil {
-		t.Fatal(err)
-	}
+	writeFile(t, []byte("dear"), dir, "thesis.tex")
 	_, err := Open(Config{Dir: dir, Params: chaintest.Easy()})
-	var foreign *ForeignError
-	if !errors.As(err, &foreign) || foreign.File != "thesis.tex" {
+	if foreign, ok := errors.AsType[*ForeignError](err); !ok || foreign.File != "thesis.tex" {
 		t.Errorf("got %v, want a *ForeignError that names the file", err)
 	}
 	if files, _ := os.ReadDir(dir); len(files) != 1 {
 		t.Errorf("the folder was touched: %v", files)
 	}
-	s, err := Open(Config{Dir: dir, Params: chaintest.Easy(), Beside: []string{"*.tex"}})
-	if err != nil {
-		t.Fatalf("a file that the program knows: %v", err)
-	}
-	if err := s.Close(); err != nil {
-		t.Fatal(err)
-	}
+	openWith(t, Config{Dir: dir, Params: chaintest.Easy(), Beside: []string{"*.tex"}}) // a file that the program knows
 }
 
 func TestOpenRejectsOtherNetwork(t *testing.T) {
@@ -171,21 +160,20 @@ func TestOpenRejectsOtherNetwork(t *testing.T) {
 	if text := err.Error(); !strings.Contains(text, p.GenesisID().String()) || !strings.Contains(text, other.GenesisID().String()) {
 		t.Errorf("%q does not name both", text)
 	}
-	rewrite(t, dir, marker{Format: format, Network: other.Name, Genesis: other.GenesisID()})
+	rewrite(t, dir, format, other)
 	_, err = Open(Config{Dir: dir, Params: other})
 	if !errors.As(err, &wrong) || wrong.Have != p.GenesisID() || wrong.Dir != dir {
 		t.Errorf("by its database: %v", err)
 	}
-	rewrite(t, dir, marker{Format: format, Network: p.Name, Genesis: p.GenesisID()})
+	rewrite(t, dir, format, p)
 	newModel(p, 1).compare(t, openBadger(t, p, dir))
 }
 
-func rewrite(t *testing.T, dir string, m marker) {
+// rewrite replaces the mark file with one of format f for the network p.
+func rewrite(t *testing.T, dir string, f int, p *chain.Params) {
 	t.Helper()
-	text := fmt.Sprintf(`{"format":%d,"network":%q,"genesis":%q}`, m.Format, m.Network, m.Genesis)
-	if err := os.WriteFile(filepath.Join(dir, markFile), []byte(text), 0o600); err != nil {
-		t.Fatal(err)
-	}
+	text := fmt.Sprintf(`{"format":%d,"network":%q,"genesis":%q}`, f, p.Name, p.GenesisID())
+	writeFile(t, []byte(text), dir, markFile)
 }
 
 func TestOpenRejectsNewerFormat(t *testing.T) {
@@ -193,10 +181,9 @@ func TestOpenRejectsNewerFormat(t *testing.T) {
 	if err := openBadger(t, p, dir).Close(); err != nil {
 		t.Fatal(err)
 	}
-	rewrite(t, dir, marker{Format: format + 1, Network: p.Name, Genesis: p.GenesisID()})
+	rewrite(t, dir, format+1, p)
 	_, err := Open(Config{Dir: dir, Params: p})
-	var newer *FormatError
-	if !errors.As(err, &newer) || newer.Have != format+1 || newer.Know != format {
+	if newer, ok := errors.AsType[*FormatError](err); !ok || newer.Have != format+1 || newer.Know != format {
 		t.Errorf("got %v, want a *FormatError", err)
 	}
 }
@@ -230,14 +217,11 @@ func TestOpenRequiresFolder(t *testing.T) {
 func TestOpenUsesGivenLogger(t *testing.T) {
 	var mu sync.Mutex
 	var heard []string
-	s, err := Open(Config{Dir: t.TempDir(), Params: chaintest.Easy(), Log: func(_ slog.Level, text string) {
+	s := openWith(t, Config{Dir: t.TempDir(), Params: chaintest.Easy(), Log: func(_ slog.Level, text string) {
 		mu.Lock()
 		defer mu.Unlock()
 		heard = append(heard, text)
 	}})
-	if err != nil {
-		t.Fatal(err)
-	}
 	if err := s.Close(); err != nil {
 		t.Fatal(err)
 	}

@@ -4,7 +4,6 @@ import (
 	"flag"
 	"fmt"
 	"maps"
-	"os"
 	"slices"
 	"strings"
 	"testing"
@@ -39,14 +38,9 @@ func TestDiskFormatMatchesGoldenFile(t *testing.T) {
 		}
 	}
 	if *update {
-		if err := os.WriteFile(name, []byte(text.String()), 0o600); err != nil {
-			t.Fatal(err)
-		}
+		writeFile(t, []byte(text.String()), name)
 	}
-	want, err := os.ReadFile(name)
-	if err != nil {
-		t.Fatal(err)
-	}
+	want := readFile(t, name)
 	if text.String() != strings.ReplaceAll(string(want), "\r\n", "\n") {
 		t.Errorf("the format changed:\n%s", text.String())
 	}
@@ -68,11 +62,8 @@ func smallChain(t *testing.T) *Memory {
 		Inputs:  []chain.Input{{Prev: coin.OutPoint, Value: coin.Value, Owner: payer}},
 		Outputs: []chain.Output{{Value: 300, To: paid}, {Value: 190, To: payer}},
 	}
-	s := childOf(t, p, tx, coin)
 	m := NewMemory(p)
-	step := node.Step{Tip: s.id(), Diff: s.diff}
-	step.Entries, step.Bodies = arrival(s)
-	commit(t, m, step)
+	commit(t, m, childOf(t, p, tx, coin).asNewTip())
 	if err := m.Put("name", []byte("value")); err != nil {
 		t.Fatal(err)
 	}
@@ -115,14 +106,7 @@ func childOf(t *testing.T, p *chain.Params, tx *chain.Tx, coin chain.Coin) *mode
 		Txs: []*chain.Tx{tx},
 	}
 	block.Header.Root, _ = chain.MerkleRoot(block.Leaves())
-	body, err := chain.DecodeTrusted(block.ID(), block.Bytes())
-	if err != nil {
-		t.Fatal(err)
-	}
-	state, diff, err := chain.Connect(p, parent, body, []*chain.Coin{&coin})
-	if err != nil {
-		t.Fatal(err)
-	}
-	state.Height = 1
-	return &modelBlock{entry: node.Entry{Header: body.Header(), State: state, Status: node.Complete}, body: body, diff: diff}
+	s := connectTrusted(t, p, parent, block, chain.Coins{coin.OutPoint: coin})
+	s.entry.State.Height = 1
+	return s
 }

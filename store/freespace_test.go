@@ -3,7 +3,6 @@ package store
 import (
 	"bytes"
 	"errors"
-	"maps"
 	"path/filepath"
 	"strings"
 	"sync/atomic"
@@ -24,15 +23,7 @@ func TestStoreStopsWritingOnLowDiskSpaceAndResumes(t *testing.T) {
 		}
 		return uint64(left.Load()), nil
 	}}
-	open := func() *Badger {
-		t.Helper()
-		s, err := Open(c)
-		if err != nil {
-			t.Fatal(err)
-		}
-		return s
-	}
-	s, w := open(), newModel(p, 3)
+	s, w := openWith(t, c), newModel(p, 3)
 	commit(t, s, w.extend(w.grow(w.tip)))
 	left.Add(-1)
 	if !isFull(t, s.Room()) {
@@ -57,12 +48,9 @@ func TestStoreStopsWritingOnLowDiskSpaceAndResumes(t *testing.T) {
 		t.Fatal(err)
 	}
 	left.Add(-1)
-	s = open()
+	s = openWith(t, c)
 	sameDisks(t, visibleKeys(t, s.chainDB), held)
-	before, err := s.Reader()
-	if err != nil {
-		t.Fatal(err)
-	}
+	before := reader(t, s)
 	if err := s.Put("name", []byte("value")); !isFull(t, err) || !isFull(t, s.Room()) {
 		t.Errorf("a value is written: %v", err)
 	}
@@ -87,15 +75,9 @@ func TestStoreStopsWritingOnLowDiskSpaceAndResumes(t *testing.T) {
 // A node that was killed on a full disk can start there. All acknowledged data is readable, and is indexed
 // once space is available.
 func TestCrashedStoreOpensOnFullDiskWithoutDataLoss(t *testing.T) {
-	p, dir := chaintest.Easy(), t.TempDir()
-	c, lines := spawn(t, "7", dir)
-	listen(lines, 41, func() { kill(t, c) })
-	_ = c.Wait() // says that it was killed
+	p, dir := chaintest.Easy(), killedFolder(t)
 	left := uint64(0)
-	s, err := Open(Config{Dir: dir, Params: p, Free: func(string) (uint64, error) { return left, nil }})
-	if err != nil {
-		t.Fatal(err)
-	}
+	s := openWith(t, Config{Dir: dir, Params: p, Free: func(string) (uint64, error) { return left, nil }})
 	w := load(t, p, s, 0)
 	w.compare(t, s)
 	left = LeastRoom
@@ -106,9 +88,7 @@ func TestCrashedStoreOpensOnFullDiskWithoutDataLoss(t *testing.T) {
 	if err := s.Settle(); err != nil {
 		t.Fatal(err)
 	}
-	if list := audit(t, s.chainDB); len(list) > 0 {
-		t.Errorf("not sound: %v", list)
-	}
+	wantSound(t, s.chainDB)
 	if err := s.Close(); err != nil {
 		t.Fatal(err)
 	}
@@ -118,12 +98,8 @@ func TestCrashedStoreOpensOnFullDiskWithoutDataLoss(t *testing.T) {
 // Rebuild starts or resumes only if there is space for the remaining data, so that it does not fail after an
 // hour with a full disk.
 func TestRebuildChecksFreeSpace(t *testing.T) {
-	p, dir := chaintest.Easy(), t.TempDir()
-	s := openBadger(t, p, dir)
-	w := lived(t, s, p)
-	if err := s.Close(); err != nil {
-		t.Fatal(err)
-	}
+	p := chaintest.Easy()
+	dir, w, _ := livedFolder(t, p)
 	old := files(t, filepath.Join(dir, databaseFolder))
 	left := uint64(LeastRoom)
 	c := Config{Dir: dir, Params: p, Free: func(string) (uint64, error) { return left, nil }}
@@ -139,15 +115,13 @@ func TestRebuildChecksFreeSpace(t *testing.T) {
 	if more := full.Least - LeastRoom; more < bodies || more > 20*bodies {
 		t.Errorf("needs %d bytes more, for %d of bodies", more, bodies)
 	}
-	if now := files(t, filepath.Join(dir, databaseFolder)); !maps.EqualFunc(old, now, bytes.Equal) {
-		t.Error("the old database is not as it was")
-	}
+	sameFiles(t, filepath.Join(dir, databaseFolder), old)
 	left = full.Least
 	r, err := StartRebuild(c)
 	if err != nil {
 		t.Fatal(err)
 	}
-	copyBlocks(t, p, r.Store(), r.Blocks(), 1<<30)
+	copyBlocks(t, r, 1<<30)
 	if err := r.Close(); err != nil {
 		t.Fatal(err)
 	}

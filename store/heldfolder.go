@@ -23,9 +23,9 @@ type heldFolder struct {
 	path   string
 	handle *os.File
 	opened os.FileInfo
-	gone   *GoneError // returned by check if the folder is gone
+	gone   *GoneError // returned by checkStillAtPath if the folder is gone
 
-	quit, done chan struct{} // channels to stop the goroutine started by watch; nil if watch was not called
+	quit, done chan struct{} // channels to stop the goroutine of watchForRemoval; nil if it was not started
 }
 
 func holdFolder(dir, path string) (*heldFolder, error) {
@@ -51,7 +51,7 @@ func (h *heldFolder) checkStillAtPath() error {
 	return nil
 }
 
-// watchForRemoval starts a goroutine that calls setFailureHandler if the folder is gone. Without it, a store that writes
+// watchForRemoval starts a goroutine that calls report if the folder is gone. Without it, a store that writes
 // nothing would not notice that.
 func (h *heldFolder) watchForRemoval(report func(error)) {
 	h.quit, h.done = make(chan struct{}), make(chan struct{})
@@ -73,7 +73,7 @@ func (h *heldFolder) watchForRemoval(report func(error)) {
 	}()
 }
 
-// release stops the goroutine started by watch, and closes the folder.
+// release stops the goroutine of watchForRemoval, and closes the folder.
 func (h *heldFolder) release() {
 	if h == nil {
 		return

@@ -33,10 +33,3 @@ func TestMovedFolderIsDetected(t *testing.T) {
 		do(t, s.files.db.Close()) // Badger would retry until the process ends
 	}
 }
-
-func do(t *testing.T, err error) {
-	t.Helper()
-	if err != nil {
-		t.Fatal(err)
-	}
-}

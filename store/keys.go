@@ -57,7 +57,7 @@ var (
 	keyFlushTarget = []byte{kindFlushTarget}
 )
 
-func keyOf(kind byte, id chain.Hash) []byte {
+func keyOf(kind byte, id [32]byte) []byte {
 	return append([]byte{kind}, id[:]...)
 }
 
@@ -93,17 +93,13 @@ func keyCoin(o chain.OutPoint) []byte {
 // newKey starts a key. It returns a slice with the kind as its first byte, and with capacity for n more bytes.
 func newKey(kind byte, n int) []byte { return append(make([]byte, 0, 1+n), kind) }
 
-func keysOwned(a chain.Address) []byte {
-	return append([]byte{kindOwned}, a[:]...)
-}
+func keysOwned(a chain.Address) []byte { return keyOf(kindOwned, a) }
 
 func keyOwned(a chain.Address, o chain.OutPoint) []byte {
 	return appendOutPoint(append(newKey(kindOwned, len(a)+outPointBytes), a[:]...), o)
 }
 
-func keysHistory(a chain.Address) []byte {
-	return append([]byte{kindHistory}, a[:]...)
-}
+func keysHistory(a chain.Address) []byte { return keyOf(kindHistory, a) }
 
 func keyHistory(a chain.Address, at Place) []byte {
 	b := append(newKey(kindHistory, len(a)+8+4), a[:]...)

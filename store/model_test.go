@@ -78,9 +78,8 @@ func newModel(p *chain.Params, seed uint64) *model {
 	}
 	g := &modelBlock{
 		entry: node.Entry{Header: body.Header(), State: p.GenesisState(), Status: node.Complete},
-		body:  body, diff: p.GenesisCoins(), coins: chain.Coins{},
+		body:  body, diff: p.GenesisCoins(), coins: coinsOf(p.GenesisCoins()),
 	}
-	g.coins.Apply(g.diff)
 	w := &model{p: p, rnd: rand.New(rand.NewPCG(seed, 1)), stones: map[chain.Hash]*modelBlock{}, tip: g}
 	w.keep(g)
 	return w
@@ -170,13 +169,18 @@ func arrival(s *modelBlock) ([]node.Entry, []chain.CheckedBlock) {
 	return []node.Entry{s.entry}, []chain.CheckedBlock{s.body}
 }
 
-// extend puts s, which the store has not seen, on the tip.
-func (w *model) extend(s *modelBlock) node.Step {
+// asNewTip returns the step that stores s and connects it to the tip.
+func (s *modelBlock) asNewTip() node.Step {
 	step := node.Step{Tip: s.id(), Diff: s.diff}
 	step.Entries, step.Bodies = arrival(s)
+	return step
+}
+
+// extend puts s, which the store has not seen, on the tip.
+func (w *model) extend(s *modelBlock) node.Step {
 	w.keep(s)
 	w.tip = s
-	return step
+	return s.asNewTip()
 }
 
 // aside stores s, which the store has not seen, on a side branch.

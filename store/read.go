@@ -46,9 +46,13 @@ func bodyOf(g getter, id chain.Hash) (chain.CheckedBlock, error) {
 	if err != nil {
 		return chain.CheckedBlock{}, err
 	}
+	return decodeBody(id, raw)
+}
+
+func decodeBody(id chain.Hash, raw []byte) (chain.CheckedBlock, error) {
 	b, err := chain.DecodeTrusted(id, raw)
 	if err != nil {
-		return b, damaged("body", id, err)
+		return chain.CheckedBlock{}, damaged("body", id, err)
 	}
 	return b, nil
 }
@@ -153,10 +157,7 @@ func (r queries) Body(id chain.Hash) (body chain.CheckedBlock, err error) {
 		return body, err
 	}
 	// Hash the transactions only now, after the snapshot was released.
-	if body, err = chain.DecodeTrusted(id, raw); err != nil {
-		return chain.CheckedBlock{}, damaged("body", id, err)
-	}
-	return body, nil
+	return decodeBody(id, raw)
 }
 
 // BodyBytes returns the canonical encoding of a complete block's body, or node.ErrUnknown if there is none. The

@@ -55,10 +55,7 @@ func readsOneMoment(t *testing.T, _ *model, s testStore) {
 		}
 		blocks, txs := append([]*modelBlock(nil), w.order...), append([]*chain.Tx(nil), w.txs...)
 		want := answers(t, s, blocks, txs)
-		r, err := s.Reader()
-		if err != nil {
-			t.Fatal(err)
-		}
+		r := reader(t, s)
 		var meanwhile sync.WaitGroup
 		meanwhile.Go(func() {
 			for range 12 {
@@ -85,10 +82,7 @@ func readsOneMoment(t *testing.T, _ *model, s testStore) {
 }
 
 func outlivesReaders(t *testing.T, w *model, s testStore) {
-	r, err := s.Reader()
-	if err != nil {
-		t.Fatal(err)
-	}
+	r := reader(t, s)
 	w.compare(t, r)
 	for range 2 {
 		r.Close()
@@ -100,10 +94,7 @@ func outlivesReaders(t *testing.T, w *model, s testStore) {
 }
 
 func closesUnderReader(t *testing.T, _ *model, s testStore) {
-	r, err := s.Reader()
-	if err != nil {
-		t.Fatal(err)
-	}
+	r := reader(t, s)
 	if err := s.Close(); err != nil {
 		t.Fatal(err)
 	}
@@ -118,10 +109,7 @@ func closesUnderReader(t *testing.T, _ *model, s testStore) {
 
 // A look that began before Close reads on until it is done.
 func waitsForReader(t *testing.T, w *model, s testStore) {
-	r, err := s.Reader()
-	if err != nil {
-		t.Fatal(err)
-	}
+	r := reader(t, s)
 	began, closing := make(chan struct{}), make(chan struct{})
 	var all sync.WaitGroup
 	all.Go(func() {
@@ -131,7 +119,7 @@ func waitsForReader(t *testing.T, w *model, s testStore) {
 			t.Error(err)
 		}
 	})
-	err = r.view(func(now snapshot) error {
+	err := r.view(func(now snapshot) error {
 		close(began)
 		<-closing
 		for range 1000 {
@@ -163,7 +151,7 @@ func (b *bodyCounter) get(key []byte) ([]byte, error) {
 // Peers list thousands of transactions. Looking them up in unflushed blocks must not read and hash bodies,
 // whether they are present, unknown or only spent from.
 func TestUnflushedTransactionLookupReadsNoBlockBodies(t *testing.T) {
-	s := openWithWriteBack(t, chaintest.Easy(), newGated(130), idle)
+	s, _ := openGated(t, 130, idle)
 	w := newModel(chaintest.Easy(), 5)
 	for range 60 {
 		commit(t, s, w.act()...)

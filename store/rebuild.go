@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"iter"
+	"maps"
 	"os"
 	"path/filepath"
 	"slices"
@@ -194,11 +195,7 @@ func (r *Rebuild) sortParentsFirst(bodies map[chain.Hash]*bodyNode) {
 		delete(known, b.id)
 	}
 	slices.Reverse(r.order)
-	rest := make([]salvagedBody, 0, len(known))
-	for _, b := range known {
-		rest = append(rest, b)
-	}
-	slices.SortFunc(rest, func(a, b salvagedBody) int {
+	rest := slices.SortedFunc(maps.Values(known), func(a, b salvagedBody) int {
 		return cmp.Or(cmp.Compare(a.state.Height, b.state.Height), a.id.Compare(b.id))
 	})
 	r.order = append(r.order, rest...)

@@ -1,10 +1,8 @@
 package store
 
 import (
-	"bytes"
 	"errors"
 	"io/fs"
-	"iter"
 	"maps"
 	"os"
 	"path/filepath"
@@ -16,10 +14,11 @@ import (
 	"cairn/node"
 )
 
-// copyBlocks puts at most so many blocks on a store, as whoever rebuilds does.
-func copyBlocks(t *testing.T, p *chain.Params, s *Badger, blocks iter.Seq2[Raw, error], most int) {
+// copyBlocks puts at most so many blocks into the new database, as the caller of a Rebuild does.
+func copyBlocks(t *testing.T, r *Rebuild, most int) {
 	t.Helper()
-	for raw, err := range blocks {
+	p, s := r.cfg.Params, r.Store()
+	for raw, err := range r.Blocks() {
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -64,48 +63,43 @@ func startRebuild(t *testing.T, p *chain.Params, dir string) *Rebuild {
 
 var noon = time.Date(2030, 1, 2, 12, 0, 0, 0, time.UTC)
 
+// finishRebuild copies the remaining blocks, swaps the databases and closes r. It returns the name of the old one.
+func finishRebuild(t *testing.T, r *Rebuild, damaged bool) string {
+	t.Helper()
+	copyBlocks(t, r, 1000)
+	aside, err := r.Finish(noon, damaged)
+	if err := errors.Join(err, r.Close()); err != nil {
+		t.Fatal(err)
+	}
+	return aside
+}
+
 // A rebuilt database has the same keys and values as the old one, however often Rebuild was interrupted. The
 // old one is kept unchanged.
 func TestRebuildReproducesDatabase(t *testing.T) {
-	p, dir := chaintest.Easy(), t.TempDir()
-	s, err := Open(Config{Dir: dir, Params: p})
-	if err != nil {
-		t.Fatal(err)
-	}
-	w := lived(t, s, p)
-	want := flushedKeys(t, s.chainDB)
-	if err := s.Close(); err != nil {
-		t.Fatal(err)
-	}
+	p := chaintest.Easy()
+	dir, w, want := livedFolder(t, p)
 	old := files(t, filepath.Join(dir, databaseFolder))
 	for range 3 {
 		r := startRebuild(t, p, dir)
-		copyBlocks(t, p, r.Store(), r.Blocks(), 3)
+		copyBlocks(t, r, 3)
 		if err := r.Store().Put("of an attempt", []byte("gone")); err != nil {
 			t.Fatal(err)
 		}
 		if err := r.Close(); err != nil {
 			t.Fatal(err)
 		}
-		if now := files(t, filepath.Join(dir, databaseFolder)); !maps.EqualFunc(old, now, bytes.Equal) {
-			t.Fatal("the old database was touched")
-		}
+		sameFiles(t, filepath.Join(dir, databaseFolder), old)
 	}
 	r := startRebuild(t, p, dir)
 	if r.Found != len(w.order)-1 || r.Lost != 0 || len(r.Broken) > 0 {
 		t.Errorf("found %d of %d, lost %d, broken %v", r.Found, len(w.order)-1, r.Lost, r.Broken)
 	}
-	copyBlocks(t, p, r.Store(), r.Blocks(), 1000)
-	aside, err := r.Finish(noon, false)
-	if err := errors.Join(err, r.Close()); err != nil {
-		t.Fatal(err)
-	}
+	aside := finishRebuild(t, r, false)
 	if aside != "chain.old-20300102-120000" {
 		t.Errorf("the old one is called %s", aside)
 	}
-	if now := files(t, filepath.Join(dir, aside)); !maps.EqualFunc(old, now, bytes.Equal) {
-		t.Error("the old database is not what it was")
-	}
+	sameFiles(t, filepath.Join(dir, aside), old)
 	rebuilt := openBadger(t, p, dir)
 	sameDisks(t, flushedKeys(t, rebuilt.chainDB), withoutPast(t, rebuilt, want))
 	w.compare(t, rebuilt)
@@ -113,19 +107,10 @@ func TestRebuildReproducesDatabase(t *testing.T) {
 
 // Two rebuilds within one second keep both old databases, and the result of the second is used.
 func TestTwoRebuildsInOneSecondKeepBothBackups(t *testing.T) {
-	p, dir := chaintest.Easy(), t.TempDir()
-	s := openBadger(t, p, dir)
-	lived(t, s, p)
-	if err := s.Close(); err != nil {
-		t.Fatal(err)
-	}
+	p := chaintest.Easy()
+	dir, _, _ := livedFolder(t, p)
 	for _, want := range []string{"chain.old-20300102-120000", "chain.old-20300102-120000-2", "chain.old-20300102-120000-3"} {
-		r := startRebuild(t, p, dir)
-		copyBlocks(t, p, r.Store(), r.Blocks(), 1000)
-		aside, err := r.Finish(noon, false)
-		if err := errors.Join(err, r.Close()); err != nil {
-			t.Fatal(err)
-		}
+		aside := finishRebuild(t, startRebuild(t, p, dir), false)
 		if aside != want {
 			t.Errorf("the old one is called %s, want %s", aside, want)
 		}
@@ -140,18 +125,13 @@ func TestTwoRebuildsInOneSecondKeepBothBackups(t *testing.T) {
 
 // After a crash between any two renames of the swap, the next Open completes it.
 func TestOpenCompletesInterruptedRebuildSwap(t *testing.T) {
-	p, from := chaintest.Easy(), t.TempDir()
-	s := openBadger(t, p, from)
-	lived(t, s, p)
-	want := flushedKeys(t, s.chainDB)
-	if err := s.Close(); err != nil {
-		t.Fatal(err)
-	}
+	p := chaintest.Easy()
+	from, _, want := livedFolder(t, p)
 	for moves := range 3 {
 		dir := copied(t, from)
 		c := Config{Dir: dir, Params: p}
 		r := startRebuild(t, p, dir)
-		copyBlocks(t, p, r.Store(), r.Blocks(), 1000)
+		copyBlocks(t, r, 1000)
 		if err := r.copyNamedValues(); err != nil {
 			t.Fatal(err)
 		}
@@ -206,20 +186,13 @@ func TestRebuildRecoversCorruptDatabase(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			dir := copied(t, whole)
 			c.spoil(dir)
-			r := startRebuild(t, p, dir)
-			copyBlocks(t, p, r.Store(), r.Blocks(), 1000)
-			_, err := r.Finish(noon, true)
-			if err := errors.Join(err, r.Close()); err != nil {
-				t.Fatal(err)
-			}
+			finishRebuild(t, startRebuild(t, p, dir), true)
 			s := openBadger(t, p, dir)
 			tip, err := s.Tip()
 			if err != nil || tip.State.Height != c.height {
 				t.Errorf("height %d, want %d (%v)", tip.State.Height, c.height, err)
 			}
-			if list := audit(t, s.chainDB); len(list) > 0 {
-				t.Errorf("not sound: %v", list)
-			}
+			wantSound(t, s.chainDB)
 			if v, ok, err := s.Get("name"); c.height == top.State.Height && (err != nil || !ok || len(v) != valueThreshold+1) {
 				t.Errorf("what was kept by name: %d bytes, %v, %v", len(v), ok, err)
 			}
@@ -237,16 +210,12 @@ func TestRebuildRejectsLockedOrUnrelatedFolder(t *testing.T) {
 	if err := s.Close(); err != nil {
 		t.Fatal(err)
 	}
-	var other *GenesisError
-	if _, err := StartRebuild(Config{Dir: dir, Params: chain.Regtest()}); !errors.As(err, &other) {
+	if _, err := StartRebuild(Config{Dir: dir, Params: chain.Regtest()}); !errors.As(err, new(*GenesisError)) {
 		t.Errorf("of another network: %v", err)
 	}
 	strange := t.TempDir()
-	if err := os.WriteFile(filepath.Join(strange, "thesis.tex"), nil, 0o600); err != nil {
-		t.Fatal(err)
-	}
-	var foreign *ForeignError
-	if _, err := StartRebuild(Config{Dir: strange, Params: p}); !errors.As(err, &foreign) {
+	writeFile(t, nil, strange, "thesis.tex")
+	if _, err := StartRebuild(Config{Dir: strange, Params: p}); !errors.As(err, new(*ForeignError)) {
 		t.Errorf("somebody else's folder: %v", err)
 	}
 }

@@ -136,10 +136,7 @@ func (f *recovery) endInterruptedFlush() error {
 	change := newBatch() // delete the target, which still exists because it was not the tip of any flushed layer
 	change.remove(keyFlushTarget)
 	f.flushTarget = chain.Hash{}
-	if err := f.kv.write(change); err != nil {
-		return err
-	}
-	return f.refreshSnapshot()
+	return f.writeAndRefresh(change)
 }
 
 func (f *recovery) replay(w chainPath) error {

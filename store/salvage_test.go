@@ -18,14 +18,9 @@ import (
 // returns their encodings.
 func flippedIn(t *testing.T, p *chain.Params, dir string) (large, small []byte) {
 	t.Helper()
-	s, err := Open(Config{Dir: dir, Params: p})
-	if err != nil {
-		t.Fatal(err)
-	}
+	s := openBadger(t, p, dir)
 	w := newModel(p, 9)
-	for range p.Maturity {
-		commit(t, s, w.extend(w.grow(w.tip)))
-	}
+	grow(t, w, int(p.Maturity), s)
 	small = w.tip.body.Block().Bytes()
 	txs, people := make([]*chain.Tx, 0, 16), chain.Prefunded()
 	for i := range 10 { // each pays many, so that the block is large
@@ -48,9 +43,7 @@ func flippedIn(t *testing.T, p *chain.Params, dir string) (large, small []byte) 
 	if large = block.Block().Bytes(); len(large) < valueThreshold {
 		t.Fatalf("%d bytes do not go to the value log", len(large))
 	}
-	for range newestBlocks { // which an open reads
-		commit(t, s, w.extend(w.grow(w.tip)))
-	}
+	grow(t, w, newestBlocks, s) // which an open reads
 	if err := s.Put("name", bytes.Repeat([]byte("v"), valueThreshold+1)); err != nil {
 		t.Fatal(err)
 	}
@@ -72,11 +65,7 @@ func copied(t *testing.T, dir string) string {
 // flip changes a bit in the middle of what stands somewhere in a database's files.
 func flip(t *testing.T, dir, pattern string, what []byte) {
 	t.Helper()
-	names, err := filepath.Glob(filepath.Join(dir, databaseFolder, pattern))
-	if err != nil {
-		t.Fatal(err)
-	}
-	for _, name := range names {
+	for _, name := range matching(t, filepath.Join(dir, databaseFolder), pattern) {
 		f, err := os.OpenFile(name, os.O_RDWR, 0)
 		if err != nil {
 			t.Fatal(err)
@@ -134,10 +123,7 @@ func newestRelics(t *testing.T, dir string) (all map[string]string, broken []str
 func TestSalvageReadsSameContentsAsDatabase(t *testing.T) {
 	p, dir := chaintest.Easy(), t.TempDir()
 	flippedIn(t, p, dir)
-	s, err := Open(Config{Dir: dir, Params: p})
-	if err != nil {
-		t.Fatal(err)
-	}
+	s := openBadger(t, p, dir)
 	if err := s.Put("name", nil); err != nil {
 		t.Fatal(err)
 	}

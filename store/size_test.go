@@ -22,11 +22,17 @@ const (
 func unsigned(t testing.TB, p *chain.Params, txs []*chain.Tx, coins chain.Coins) *modelBlock {
 	t.Helper()
 	block := chaintest.Block(p, p.GenesisState(), chaintest.Plan{Pay: chaintest.Address(0), Txs: txs})
+	return connectTrusted(t, p, p.GenesisState(), block, coins)
+}
+
+// connectTrusted connects a block without verifying its signatures.
+func connectTrusted(t testing.TB, p *chain.Params, parent chain.State, block *chain.Block, coins chain.Coins) *modelBlock {
+	t.Helper()
 	body, err := chain.DecodeTrusted(block.ID(), block.Bytes())
 	if err != nil {
 		t.Fatal(err)
 	}
-	state, diff, err := chain.Connect(p, p.GenesisState(), body, coins.Find(body.Needs()))
+	state, diff, err := chain.Connect(p, parent, body, coins.Find(body.Needs()))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -106,11 +112,9 @@ func TestLargestBlockFitsOneDatabaseTransaction(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			s := largest(t, p, fill)
 			on := node.Step{Tip: s.id(), Diff: s.diff}
-			arrive := on
-			arrive.Entries, arrive.Bodies = arrival(s)
 			off := node.Step{Tip: p.GenesisID(), Undo: true, Diff: s.diff.Inverse()}
 			gone := node.Step{Tip: p.GenesisID(), Condemned: []chain.Hash{s.id()}}
-			for _, step := range []node.Step{arrive, off, on, off, gone} {
+			for _, step := range []node.Step{s.asNewTip(), off, on, off, gone} {
 				fits(t, b, step)
 			}
 		})
@@ -128,9 +132,7 @@ func TestLargestBlockOfCustomNetworkCanBeStored(t *testing.T) {
 		t.Fatal(err)
 	}
 	s := largest(t, p, manyOutputs)
-	step := node.Step{Tip: s.id(), Diff: s.diff}
-	step.Entries, step.Bodies = arrival(s)
-	fits(t, openBadger(t, p, t.TempDir()), step)
+	fits(t, openBadger(t, p, t.TempDir()), s.asNewTip())
 }
 
 // fits commits a step that must be one transaction.

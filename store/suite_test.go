@@ -17,6 +17,13 @@ func unknown(t *testing.T, what string, err error) {
 	}
 }
 
+func do(t *testing.T, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
+}
+
 func commit(t testing.TB, s node.Store, steps ...node.Step) {
 	t.Helper()
 	if err := s.Commit(steps...); err != nil {
@@ -273,10 +280,7 @@ func TestCommitGroupingDoesNotChangeResult(t *testing.T) {
 		p := chaintest.Easy()
 		w, rnd := newModel(p, seed), rand.New(rand.NewPCG(seed, 2))
 		alone, fused := NewMemory(p), NewMemory(p)
-		narrow, err := newChainDB(p, &narrowDisk{kvStore: &tree{}, most: batchSize{120, 1 << 30}}, flushLimits{})
-		if err != nil {
-			t.Fatal(err)
-		}
+		narrow := openWithWriteBack(t, p, &narrowDisk{kvStore: &tree{}, most: batchSize{120, 1 << 30}}, flushLimits{})
 		dir := t.TempDir()
 		durable := openBadger(t, p, dir)
 		for round := range 8 {
@@ -298,7 +302,7 @@ func TestCommitGroupingDoesNotChangeResult(t *testing.T) {
 			}
 			w.compare(t, durable)
 			want := flushedKeys(t, alone.chainDB)
-			for _, b := range []*chainDB{fused.chainDB, narrow, durable.chainDB} {
+			for _, b := range []*chainDB{fused.chainDB, narrow.chainDB, durable.chainDB} {
 				sameDisks(t, flushedKeys(t, b), want)
 			}
 		}

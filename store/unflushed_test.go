@@ -66,7 +66,7 @@ func sameSpan(t *testing.T, b *chainDB, s span, keys []string, want map[string]s
 // not read all of them.
 func TestQueriesReadOnlyNeededUnflushedBlocks(t *testing.T) {
 	const blocks = 60
-	s := openWithWriteBack(t, chaintest.Easy(), newGated(130), idle)
+	s, _ := openGated(t, 130, idle)
 	w, _ := growing(t, s, blocks)
 	r := reader(t, s)
 	defer r.Close()
@@ -105,7 +105,7 @@ func TestQueriesReadOnlyNeededUnflushedBlocks(t *testing.T) {
 
 // A scan of a snapshot returns exactly its coins while blocks are connected and disconnected.
 func TestCoinScanIsConsistentDuringCommits(t *testing.T) {
-	s := openWithWriteBack(t, chaintest.Easy(), newGated(130), idle)
+	s, _ := openGated(t, 130, idle)
 	w, _ := growing(t, s, 30)
 	r := reader(t, s)
 	defer r.Close()

@@ -35,8 +35,7 @@ func TestOpenReadsValueLogLargerThanCurrentLimit(t *testing.T) {
 		t.Skip("writes 200 MB")
 	}
 	c := Config{Dir: t.TempDir(), Params: chaintest.Easy()}
-	b, err := Open(c)
-	do(t, err)
+	b := openWith(t, c)
 	do(t, b.Close())
 
 	const megabyte, old, added = 1 << 20, 2*valueLogSize>>20 + 2, valueLogSize>>20 + 2
@@ -49,8 +48,7 @@ func TestOpenReadsValueLogLargerThanCurrentLimit(t *testing.T) {
 	}
 	do(t, db.Close())
 
-	b, err = Open(c)
-	do(t, err)
+	b = openWith(t, c)
 	for n := old; n < old+added; n++ { // fills a new log, and begins another
 		do(t, b.Put(name(n), value(n)))
 	}

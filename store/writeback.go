@@ -165,10 +165,7 @@ func (b *chainDB) removeStaleMarker() error {
 	}
 	change := newBatch()
 	change.remove(keyFlushed)
-	if err := b.kv.write(change); err != nil {
-		return err
-	}
-	return b.refreshSnapshot()
+	return b.writeAndRefresh(change)
 }
 
 // flushOldestOrWait flushes the oldest layer. If a flush is already running, it waits for its end instead.

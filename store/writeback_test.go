@@ -72,10 +72,38 @@ func (g *gatedDisk) set(gate chan struct{}, fails func(int) error) {
 }
 
 // crashed is a disk as a crash at this moment leaves it.
-func crashed(d kvStore) *gatedDisk {
-	g, again := d.(*gatedDisk), newGated(d.batchLimit().entries)
-	again.kvStore.(*tree).latest.Store(g.kvStore.(*tree).snapshot())
+func crashed(d *gatedDisk) *gatedDisk {
+	again := newGated(d.most.entries)
+	again.kvStore.(*tree).latest.Store(d.kvStore.(*tree).snapshot())
 	return again
+}
+
+// keysAfterCrash returns the keys of a store that has recovered from a crash of d at this moment.
+func keysAfterCrash(t *testing.T, p *chain.Params, d *gatedDisk) map[string]string {
+	t.Helper()
+	return flushedKeys(t, openWithWriteBack(t, p, crashed(d), idle).chainDB)
+}
+
+// openGated returns a store with a write-back cache on a disk that takes so many entries at a time.
+func openGated(t *testing.T, most int64, g flushLimits) (*Memory, *gatedDisk) {
+	t.Helper()
+	d := newGated(most)
+	return openWithWriteBack(t, chaintest.Easy(), d, g), d
+}
+
+// crashedWithout is like crashed, but the disk lacks a key.
+func crashedWithout(t *testing.T, d *gatedDisk, key []byte) *gatedDisk {
+	t.Helper()
+	left, change := crashed(d), newBatch()
+	change.remove(key)
+	do(t, left.kvStore.write(change))
+	return left
+}
+
+func commitBoth(t *testing.T, s, twin node.Store, steps ...node.Step) {
+	t.Helper()
+	commit(t, s, steps...)
+	commit(t, twin, steps...)
 }
 
 var errFull = &FullError{Dir: "somewhere"}
@@ -94,8 +122,7 @@ func TestWriteBackMatchesWriteThrough(t *testing.T) {
 func tellTheSame(t *testing.T, seed uint64) {
 	p, rnd := chaintest.Easy(), rand.New(rand.NewPCG(seed, 3))
 	w, twin := newModel(p, seed), NewMemory(p)
-	d := newGated(130)
-	s := openWithWriteBack(t, p, d, []flushLimits{idle, {bytes: 1 << 40, blocks: 12}, {bytes: 30_000, blocks: 1000}}[seed%3])
+	s, d := openGated(t, 130, []flushLimits{idle, {bytes: 1 << 40, blocks: 12}, {bytes: 30_000, blocks: 1000}}[seed%3])
 	kept := map[*Reader]map[string]string{}
 	for range 45 {
 		steps := w.act()
@@ -104,8 +131,7 @@ func tellTheSame(t *testing.T, seed uint64) {
 				steps = append(steps, w.extend(c))
 			}
 		}
-		commit(t, twin, steps...)
-		commit(t, s, steps...)
+		commitBoth(t, s, twin, steps...)
 		switch rnd.IntN(6) {
 		case 0:
 			d.set(nil, after(rnd.IntN(6)))
@@ -200,8 +226,7 @@ func grow(t *testing.T, w *model, blocks int, stores ...node.Store) {
 func TestOpenRecoversFromCrashDuringFlush(t *testing.T) {
 	p, points := chaintest.Easy(), 0
 	for first, done := 0, false; !done; first++ {
-		d := newGated(60)
-		s := openWithWriteBack(t, p, d, idle)
+		s, d := openGated(t, 60, idle)
 		w, twin := growing(t, s, 14)
 		d.set(nil, after(first))
 		done = s.flushAlongsideCommits() == nil
@@ -210,12 +235,7 @@ func TestOpenRecoversFromCrashDuringFlush(t *testing.T) {
 		want := flushedKeys(t, twin.chainDB)
 		sameDisks(t, visibleKeys(t, s.chainDB), want)
 		points += crashAgain(t, p, d, want)
-		older := crashed(d) // as the format before has it
-		change := newBatch()
-		change.remove(keyFlushTarget)
-		if err := older.kvStore.write(change); err != nil {
-			t.Fatal(err)
-		}
+		older := crashedWithout(t, d, keyFlushTarget) // as the format before has it
 		points += crashAgain(t, p, older, want)
 	}
 	t.Logf("%d crashes", points)
@@ -240,7 +260,7 @@ func crashAgain(t *testing.T, p *chain.Params, d *gatedDisk, want map[string]str
 		if _, err := newChainDB(p, twice, flushLimits{bytes: 1 << 40, blocks: 7}); err != nil && !errors.Is(err, errFull) {
 			t.Fatal(err)
 		}
-		sameDisks(t, flushedKeys(t, openWithWriteBack(t, p, crashed(twice), idle).chainDB), want)
+		sameDisks(t, keysAfterCrash(t, p, twice), want)
 	}
 	return points
 }
@@ -256,20 +276,13 @@ func twoBranches(t *testing.T, d *gatedDisk, seed uint64) (w *model, s, twin *Me
 	ends = [2]*modelBlock{w.tip, w.tip}
 	for range 8 {
 		for i := range ends {
-			next := w.grow(ends[i])
-			if w.stones[next.id()] != nil { // both branches begin with it
-				ends[i] = next
-				continue
+			ends[i] = w.grow(ends[i])
+			if w.stones[ends[i].id()] == nil { // otherwise, both branches begin with it
+				commitBoth(t, s, twin, w.aside(ends[i]))
 			}
-			step := w.aside(next)
-			commit(t, s, step)
-			commit(t, twin, step)
-			ends[i] = next
 		}
 	}
-	steps := w.reorganise(ends[0])
-	commit(t, s, steps...)
-	commit(t, twin, steps...)
+	commitBoth(t, s, twin, w.reorganise(ends[0])...)
 	sameDisks(t, flushedKeys(t, s.chainDB), flushedKeys(t, twin.chainDB))
 	return w, s, twin, ends
 }
@@ -298,9 +311,7 @@ func TestOpenRecoversFromCrashWhileFlushingReorg(t *testing.T) {
 			d := newGated(60)
 			w, s, twin, ends := twoBranches(t, d, uint64(seed))
 			move := func(to *modelBlock) {
-				steps := w.reorganise(to)
-				commit(t, s, steps...)
-				commit(t, twin, steps...)
+				commitBoth(t, s, twin, w.reorganise(to)...)
 			}
 			d.most.entries = 20
 			move(ends[1])
@@ -331,9 +342,7 @@ func TestReorganisationWritesOnlyDifferences(t *testing.T) {
 	before := flushedKeys(t, s.chainDB)
 	log := &writeCounter{kvStore: d, keys: map[string]int{}}
 	s.kv = log
-	steps := w.reorganise(ends[1])
-	commit(t, s, steps...)
-	commit(t, twin, steps...)
+	commitBoth(t, s, twin, w.reorganise(ends[1])...)
 	for key := range dump(t, d) {
 		if _, was := before[key]; !was && isDerived(key[0]) {
 			t.Errorf("key %q is there at once", key)
@@ -353,9 +362,7 @@ func TestReorganisationWritesOnlyDifferences(t *testing.T) {
 
 // While a flush waits for the disk, commits and queries continue until the cache is full.
 func TestFlushDoesNotBlockCommitsOrQueries(t *testing.T) {
-	p := chaintest.Easy()
-	d := newGated(100)
-	s := openWithWriteBack(t, p, d, flushLimits{bytes: 1 << 40, blocks: 20})
+	s, d := openGated(t, 100, flushLimits{bytes: 1 << 40, blocks: 20})
 	w, twin := growing(t, s, 9)
 	gate := make(chan struct{})
 	d.set(gate, nil)
@@ -391,8 +398,7 @@ func TestFlushDoesNotBlockCommitsOrQueries(t *testing.T) {
 // is available.
 func TestCommitsContinueOnFullDiskUntilCacheIsFull(t *testing.T) {
 	p := chaintest.Easy()
-	d := newGated(130)
-	s := openWithWriteBack(t, p, d, flushLimits{bytes: 1 << 40, blocks: 8})
+	s, d := openGated(t, 130, flushLimits{bytes: 1 << 40, blocks: 8})
 	d.most.entries = 40
 	d.set(nil, after(1))
 	w, twin := newModel(p, 4), NewMemory(p)
@@ -412,8 +418,7 @@ func TestCommitsContinueOnFullDiskUntilCacheIsFull(t *testing.T) {
 	}
 	sameDisks(t, visibleKeys(t, s.chainDB), visibleKeys(t, twin.chainDB))
 	d.set(nil, nil)
-	commit(t, s, step)
-	commit(t, twin, step)
+	commitBoth(t, s, twin, step)
 	w.compare(t, s)
 	sameDisks(t, flushedKeys(t, s.chainDB), flushedKeys(t, twin.chainDB))
 	d.set(nil, after(0))
@@ -421,15 +426,14 @@ func TestCommitsContinueOnFullDiskUntilCacheIsFull(t *testing.T) {
 	if err := s.Close(); err != nil {
 		t.Errorf("without room it is closed as a crash would: %v", err)
 	}
-	sameDisks(t, flushedKeys(t, openWithWriteBack(t, p, crashed(d), idle).chainDB), flushedKeys(t, twin.chainDB))
+	sameDisks(t, keysAfterCrash(t, p, d), flushedKeys(t, twin.chainDB))
 }
 
 // After a flush fails for another reason, the store accepts no more commits. The next Open determines the
 // state on disk.
 func TestFailedFlushStopsCommits(t *testing.T) {
 	p := chaintest.Easy()
-	d := newGated(100)
-	s := openWithWriteBack(t, p, d, idle)
+	s, d := openGated(t, 100, idle)
 	w, twin := growing(t, s, 6)
 	d.set(nil, func(int) error { return errPower })
 	if err := s.flushAlongsideCommits(); !errors.Is(err, errPower) {
@@ -441,7 +445,7 @@ func TestFailedFlushStopsCommits(t *testing.T) {
 		t.Errorf("the next commit: %v", err)
 	}
 	sameDisks(t, visibleKeys(t, s.chainDB), want)
-	sameDisks(t, flushedKeys(t, openWithWriteBack(t, p, crashed(d), idle).chainDB), want)
+	sameDisks(t, keysAfterCrash(t, p, d), want)
 	if err := s.Close(); err != nil {
 		t.Errorf("the error is reported twice: %v", err)
 	}
@@ -449,8 +453,7 @@ func TestFailedFlushStopsCommits(t *testing.T) {
 
 // If no commit follows a failed flush, the log and Close report the error.
 func TestBackgroundFlushErrorIsLoggedAndReturnedByClose(t *testing.T) {
-	d := newGated(100)
-	s := openWithWriteBack(t, chaintest.Easy(), d, idle)
+	s, d := openGated(t, 100, idle)
 	var logged []string
 	s.log = func(level slog.Level, text string) {
 		if level >= slog.LevelError {
@@ -469,8 +472,7 @@ func TestBackgroundFlushErrorIsLoggedAndReturnedByClose(t *testing.T) {
 }
 
 func TestStatsReportUnflushedBlocksAndFlushes(t *testing.T) {
-	d := newGated(100)
-	s := openWithWriteBack(t, chaintest.Easy(), d, idle)
+	s, d := openGated(t, 100, idle)
 	growing(t, s, 6)
 	if due := s.Due(); due.Blocks != s.countUnflushedBlocks() || due.Blocks == 0 || due.Bytes != s.layers[0].weight {
 		t.Errorf("%d blocks are unflushed, but the stats are %+v", s.countUnflushedBlocks(), due)
@@ -492,8 +494,7 @@ func TestStatsReportUnflushedBlocksAndFlushes(t *testing.T) {
 
 // Waiting goroutines are notified immediately if a flush or the database's own maintenance fails.
 func TestBackgroundFailureNotifiesWaitingGoroutines(t *testing.T) {
-	d := newGated(100)
-	s := openWithWriteBack(t, chaintest.Easy(), d, idle)
+	s, d := openGated(t, 100, idle)
 	growing(t, s, 6)
 	if err := s.Why(); err != nil {
 		t.Errorf("nothing failed: %v", err)
@@ -517,8 +518,7 @@ func TestBackgroundFailureNotifiesWaitingGoroutines(t *testing.T) {
 
 // While a full layer is being written, the next one grows until it is full as well.
 func TestCacheGrowsDuringFlush(t *testing.T) {
-	d := newGated(100)
-	s := openWithWriteBack(t, chaintest.Easy(), d, flushLimits{bytes: 1 << 40, blocks: 20})
+	s, d := openGated(t, 100, flushLimits{bytes: 1 << 40, blocks: 20})
 	s.flusher = startFlusher(s.chainDB)
 	w := newModel(s.params, 4)
 	gate := make(chan struct{})
@@ -544,7 +544,7 @@ func TestCacheGrowsDuringFlush(t *testing.T) {
 // Writes that run concurrently with Close return.
 func TestWritesConcurrentWithCloseDoNotHang(t *testing.T) {
 	for range 50 {
-		s := openWithWriteBack(t, chaintest.Easy(), newGated(1000), idle)
+		s, _ := openGated(t, 1000, idle)
 		w := newModel(s.params, 5)
 		var all sync.WaitGroup
 		begun := make(chan struct{}, 64)
@@ -593,8 +593,7 @@ func TestFailedCommitCachesOnlyBlocksThatReachedDisk(t *testing.T) {
 				commit(t, twin, done...)
 			}
 			sameDisks(t, visibleKeys(t, s.chainDB), visibleKeys(t, twin.chainDB))
-			commit(t, s, steps[len(done):]...)
-			commit(t, twin, steps[len(done):]...)
+			commitBoth(t, s, twin, steps[len(done):]...)
 			sameDisks(t, flushedKeys(t, s.chainDB), flushedKeys(t, twin.chainDB))
 		}
 	}
@@ -605,14 +604,7 @@ func TestFailedCommitCachesOnlyBlocksThatReachedDisk(t *testing.T) {
 func TestReorgOfUnflushedBlocksSkipsUndoneWrites(t *testing.T) {
 	p := chaintest.Easy()
 	prelude, steps := longReorganisation(p)
-	states := []map[string]string{}
-	alone := NewMemory(p)
-	commit(t, alone, prelude...)
-	states = append(states, flushedKeys(t, alone.chainDB))
-	for _, s := range steps {
-		commit(t, alone, s)
-		states = append(states, flushedKeys(t, alone.chainDB))
-	}
+	states := keysAfterEachStep(t, p, prelude, steps)
 	for fail, done := 1, false; !done; fail++ {
 		for _, after := range []bool{false, true} {
 			d := &failingDisk{narrowDisk: narrowDisk{kvStore: &tree{}, most: batchSize{70, 1 << 30}}, after: after}
@@ -647,9 +639,7 @@ func TestReorgOfUnflushedBlocksSkipsUndoneWrites(t *testing.T) {
 
 // A coin that is created and spent between two flushes never reaches the disk.
 func TestFlushWritesOnlyNetChanges(t *testing.T) {
-	p := chaintest.Easy()
-	d := newGated(1 << 20)
-	s := openWithWriteBack(t, p, d, idle)
+	s, d := openGated(t, 1<<20, idle)
 	_, twin := growing(t, s, 30)
 	before := dump(t, d)
 	log := &writeCounter{kvStore: d, keys: map[string]int{}}
@@ -730,7 +720,7 @@ func TestOpenUpgradesOldFormat(t *testing.T) {
 	if err := s.Close(); err != nil {
 		t.Fatal(err)
 	}
-	rewrite(t, dir, marker{Format: 1, Network: p.Name, Genesis: p.GenesisID()})
+	rewrite(t, dir, 1, p)
 	s = openBadger(t, p, dir)
 	sameDisks(t, dump(t, s.kv), want)
 	w.compare(t, s)
@@ -760,7 +750,7 @@ func rollForward(t *testing.T, f int) {
 	if err := s.Close(); !errors.Is(err, errPower) {
 		t.Fatal(err)
 	}
-	rewrite(t, dir, marker{Format: f, Network: p.Name, Genesis: p.GenesisID()})
+	rewrite(t, dir, f, p)
 	var said []string
 	again := openWith(t, Config{Dir: dir, Params: p, Cache: -1, Log: func(l slog.Level, text string) {
 		if l == slog.LevelInfo {
@@ -777,26 +767,18 @@ func rollForward(t *testing.T, f int) {
 // A tip that is disconnected and reconnected before a crash leaves nothing to derive and no marker, even when
 // it is disconnected again.
 func TestCrashAfterReconnectingTipNeedsNoReplay(t *testing.T) {
-	d := newGated(1 << 20)
-	s := openWithWriteBack(t, chaintest.Easy(), d, idle)
+	s, d := openGated(t, 1<<20, idle)
 	w, twin := growing(t, s, 5)
-	both := func(s node.Store, steps ...node.Step) {
-		t.Helper()
-		commit(t, s, steps...)
-		commit(t, twin, steps...)
-	}
 	if err := s.Settle(); err != nil {
 		t.Fatal(err)
 	}
 	tip := w.tip
-	both(s, w.reorganise(tip.parent)...)
-	both(s, w.reorganise(tip)...)
+	commitBoth(t, s, twin, w.reorganise(tip.parent)...)
+	commitBoth(t, s, twin, w.reorganise(tip)...)
 	sound := func(left *gatedDisk) {
 		t.Helper()
 		again := openWithWriteBack(t, s.params, left, idle)
-		if list := audit(t, again.chainDB); len(list) > 0 {
-			t.Errorf("a sound store: %v", list)
-		}
+		wantSound(t, again.chainDB)
 		sameDisks(t, dump(t, left), flushedKeys(t, twin.chainDB))
 	}
 	d.set(nil, after(1)) // where the flush leads is written, and no more
@@ -806,13 +788,7 @@ func TestCrashAfterReconnectingTipNeedsNoReplay(t *testing.T) {
 		t.Fatalf("got %v", err)
 	}
 	sound(crashed(d))
-	unmarked := crashed(d) // as where a flush ended between the two moves
-	change := newBatch()
-	change.remove(keyFlushed)
-	if err := unmarked.kvStore.write(change); err != nil {
-		t.Fatal(err)
-	}
-	sound(unmarked)
+	sound(crashedWithout(t, d, keyFlushed)) // as where a flush ended between the two moves
 
 	again := openWithWriteBack(t, s.params, left, idle)
 	z := w.grow(tip.parent)
@@ -820,25 +796,23 @@ func TestCrashAfterReconnectingTipNeedsNoReplay(t *testing.T) {
 		z = w.grow(tip.parent)
 	}
 	steps := []node.Step{w.aside(z), w.condemn(z), w.extend(w.grow(tip))}
-	both(again, steps...) // at once: it condemns what it brings
-	both(again, w.reorganise(tip)...)
-	sameDisks(t, flushedKeys(t, openWithWriteBack(t, s.params, crashed(left), idle).chainDB), flushedKeys(t, twin.chainDB))
+	commitBoth(t, again, twin, steps...) // at once: it condemns what it brings
+	commitBoth(t, again, twin, w.reorganise(tip)...)
+	sameDisks(t, keysAfterCrash(t, s.params, left), flushedKeys(t, twin.chainDB))
 }
 
 // A block can be disconnected and marked invalid at once, however much of it was flushed.
 func TestBlockCanBeDisconnectedAndInvalidatedInOneCommit(t *testing.T) {
-	d := newGated(1 << 20)
-	s := openWithWriteBack(t, chaintest.Easy(), d, idle)
+	s, d := openGated(t, 1<<20, idle)
 	w, twin := growing(t, s, 5)
 	if err := s.Settle(); err != nil {
 		t.Fatal(err)
 	}
 	bad := w.tip
 	steps := append(w.reorganise(bad.parent), w.condemn(bad))
-	commit(t, s, steps...)
-	commit(t, twin, steps...)
+	commitBoth(t, s, twin, steps...)
 	w.compare(t, s)
-	sameDisks(t, flushedKeys(t, openWithWriteBack(t, s.params, crashed(d), idle).chainDB), flushedKeys(t, twin.chainDB))
+	sameDisks(t, keysAfterCrash(t, s.params, d), flushedKeys(t, twin.chainDB))
 }
 
 // unreadableDisk is a disk of which nothing can be read any more.
@@ -852,7 +826,7 @@ func (unreadable) get([]byte) ([]byte, error) { return nil, errPower }
 
 // Unreadable data fails the store in the same way as a failed flush.
 func TestReadErrorPutsStoreInFailedState(t *testing.T) {
-	s := openWithWriteBack(t, chaintest.Easy(), newGated(100), idle)
+	s, _ := openGated(t, 100, idle)
 	growing(t, s, 3)
 	s.kv = unreadableDisk{s.kv}
 	if err := s.Put("name", []byte{1}); !errors.Is(err, errPower) {
