@@ -1,4 +1,4 @@
-// Package sheet reads CSV files as spreadsheet programs, R and pandas save them.
+// Package sheet reads CSV files as spreadsheet programs, R and pandas save them, and writes such files.
 //
 // These programs differ in the encoding, the separator, the line ends and the notation of numbers, and their users add
 // title rows, empty rows and empty columns. Parse removes these differences, and keeps the position of each cell for

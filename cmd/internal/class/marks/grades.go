@@ -30,7 +30,7 @@ func (l *List) Grades(students []*Student) []byte {
 			table = append(table, s.gradeSheetRow())
 		}
 	}
-	return encode(table, l.separator)
+	return sheet.Encode(table, l.separator)
 }
 
 func (s *Student) gradeSheetRow() []string {

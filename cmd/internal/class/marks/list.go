@@ -1,9 +1,7 @@
 package marks
 
 import (
-	"bytes"
 	"cmp"
-	"encoding/csv"
 	"errors"
 	"fmt"
 	"slices"
@@ -104,14 +102,5 @@ func IsList(name string, data []byte) bool {
 
 // CSV returns the content of the file.
 func (l *List) CSV() []byte {
-	return encode(slices.Concat(l.above, [][]string{l.header}, l.rows), l.separator)
-}
-
-// encode returns a CSV file. It begins with a byte-order mark, so that spreadsheet programs read it as UTF-8.
-func encode(table [][]string, separator rune) []byte {
-	b := bytes.NewBufferString("\ufeff")
-	w := csv.NewWriter(b)
-	w.Comma = separator
-	_ = w.WriteAll(table) // writing to a buffer cannot fail
-	return b.Bytes()
+	return sheet.Encode(slices.Concat(l.above, [][]string{l.header}, l.rows), l.separator)
 }
