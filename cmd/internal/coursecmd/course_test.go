@@ -47,18 +47,14 @@ func pythonNode(t *testing.T, oldNew ...string) string {
 	return strings.NewReplacer(oldNew...).Replace(text)
 }
 
-func writeFiles(t *testing.T, files map[string]string) {
+func inFolderWith(t *testing.T, files map[string]string) {
+	t.Chdir(t.TempDir())
 	for name, content := range files {
 		if err := os.MkdirAll(filepath.Dir(name), 0o755); err != nil {
 			t.Fatal(err)
 		}
 		cmdtest.WriteFile(t, name, content)
 	}
-}
-
-func inFolderWith(t *testing.T, files map[string]string) {
-	t.Chdir(t.TempDir())
-	writeFiles(t, files)
 }
 
 func TestStartersFailStageOneUntilOneLineIsChanged(t *testing.T) {

@@ -1,8 +1,6 @@
 package submission
 
 import (
-	"archive/zip"
-	"bytes"
 	"fmt"
 	"maps"
 	"os"
@@ -12,39 +10,7 @@ import (
 	"testing"
 )
 
-type tree map[string]string
-
-func (files tree) zipped(t *testing.T) string {
-	var b bytes.Buffer
-	w := zip.NewWriter(&b)
-	for _, name := range slices.Sorted(maps.Keys(files)) {
-		header := &zip.FileHeader{Name: name, Method: zip.Deflate}
-		if strings.Contains(name, "secret") {
-			header.Flags = 1
-		}
-		f, err := w.CreateHeader(header)
-		if err != nil {
-			t.Fatal(err)
-		}
-		_, _ = f.Write([]byte(files[name]))
-	}
-	if err := w.Close(); err != nil {
-		t.Fatal(err)
-	}
-	return b.String()
-}
-
-func (files tree) onDisk(t *testing.T) string {
-	dir := filepath.Join(t.TempDir(), "class")
-	for name, content := range files {
-		name = filepath.Join(dir, name)
-		_ = os.MkdirAll(filepath.Dir(name), 0o755)
-		if err := os.WriteFile(name, []byte(content), 0o644); err != nil {
-			t.Fatal(err)
-		}
-	}
-	return dir
-}
+type tree = map[string]string
 
 // unpackAll returns a line for each student, with the content of the marker or the error.
 func unpackAll(t *testing.T, place string) (lines []string) {
@@ -70,7 +36,6 @@ func unpackAll(t *testing.T, place string) (lines []string) {
 }
 
 func TestOpenClassFindsOneProgramForEachStudent(t *testing.T) {
-	packed := func(name, content string) string { return tree{name: content}.zipped(t) }
 	for name, c := range map[string]struct {
 		files tree
 		want  []string // beginnings of the lines
@@ -85,26 +50,30 @@ func TestOpenClassFindsOneProgramForEachStudent(t *testing.T) {
 		"two programs":              {tree{"ann/v1/run": "", "ann/v2/run": "", "ben/run": "b"}, []string{"ann: several programs", "ben: b"}},
 		"Moodle": {
 			tree{
-				"Ann Lee_12_assignsubmission_file_/n.zip": packed(`my-node\run`, "a"), "Ann Lee_12_assignsubmission_onlinetext_/t.html": "",
+				"Ann Lee_12_assignsubmission_file_/n.zip": zipped(`my-node\run`, "a"), "Ann Lee_12_assignsubmission_onlinetext_/t.html": "",
 				"Ann Lee_13_assignsubmission_file_/run": "b",
 			},
 			[]string{"Ann Lee_12: a", "Ann Lee_13: b"},
 		},
 		"Canvas and Blackboard": {
 			tree{
-				"leeann_LATE_12_345_n.ZIP":              packed("inner.zip", packed("run", "a")),
-				"T_ben_attempt_2026-01-02-03-04-05.txt": "", "T_ben_attempt_2026-01-02-03-04-05_n.zip": packed("run", "b"),
+				"leeann_LATE_12_345_n.ZIP":              zipped("inner.zip", zipped("run", "a")),
+				"T_ben_attempt_2026-01-02-03-04-05.txt": "", "T_ben_attempt_2026-01-02-03-04-05_n.zip": zipped("run", "b"),
 			},
 			[]string{"T_ben_attempt_2026-01-02-03-04-05: b", "leeann_LATE_12: a"},
 		},
 		"odd archives": {
-			tree{"a.zip": "PK", "b.zip": packed("../../run", "b"), "c.zip": packed("secret/run", ""), "d.zip": packed("J\x81rg/run", "d")},
-			[]string{"a: a.zip: not a ZIP archive", "b: b", "c: c.zip: secret/run: protected by a password", "d: d"},
+			tree{"a.zip": "PK", "b.zip": zipped("../../run", "b"), "c.zip": zipped("encrypted/run", ""), "d.zip": zipped("J\x81rg/run", "d")},
+			[]string{"a: a.zip: not a ZIP archive", "b: b", "c: c.zip: encrypted/run: protected by a password", "d: d"},
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
-			archive := filepath.Join(tree{"class.zip": c.files.zipped(t)}.onDisk(t), "class.zip")
-			for _, place := range []string{c.files.onDisk(t), archive} {
+			var members []string
+			for _, name := range slices.Sorted(maps.Keys(c.files)) {
+				members = append(members, name, c.files[name])
+			}
+			archive := filepath.Join(folderWith(t, tree{"class.zip": zipped(members...)}), "class.zip")
+			for _, place := range []string{folderWith(t, c.files), archive} {
 				if got := unpackAll(t, place); !slices.EqualFunc(got, c.want, strings.HasPrefix) {
 					t.Errorf("%s: got %q, want %q", filepath.Base(place), got, c.want)
 				}
@@ -114,7 +83,7 @@ func TestOpenClassFindsOneProgramForEachStudent(t *testing.T) {
 }
 
 func TestUnpackLeavesOutSymbolicLinks(t *testing.T) {
-	dir := tree{"ann/node.py": "", "ben/run": "b"}.onDisk(t)
+	dir := folderWith(t, tree{"ann/node.py": "", "ben/run": "b"})
 	if err := os.Symlink(filepath.Join(dir, "ben", "run"), filepath.Join(dir, "ann", "run")); err != nil {
 		t.Skip(err)
 	}
@@ -125,7 +94,7 @@ func TestUnpackLeavesOutSymbolicLinks(t *testing.T) {
 
 func TestUnpackLimitsTheSize(t *testing.T) {
 	c := &copier{left: 1000}
-	dir := tree{"large.zip": tree{"run": strings.Repeat("0", 1001)}.zipped(t)}.onDisk(t)
+	dir := folderWith(t, tree{"large.zip": zipped("run", strings.Repeat("0", 1001))})
 	if err := c.unpack(t.Context(), filepath.Join(dir, "large.zip")); err == nil || !strings.Contains(err.Error(), "too large") {
 		t.Errorf("got %v", err)
 	}

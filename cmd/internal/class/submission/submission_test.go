@@ -89,7 +89,7 @@ func attached(file string) string {
 
 func folderWith(t *testing.T, files map[string]string) string {
 	t.Helper()
-	folder := t.TempDir()
+	folder := filepath.Join(t.TempDir(), "class")
 	for name, content := range files {
 		name = filepath.Join(folder, name)
 		if err := errors.Join(os.MkdirAll(filepath.Dir(name), 0o700), os.WriteFile(name, []byte(content), 0o600)); err != nil {
