@@ -8,6 +8,8 @@ import (
 	"time"
 	"unsafe"
 
+	"github.com/libp2p/go-libp2p"
+
 	"cairn/chain"
 )
 
@@ -18,11 +20,9 @@ const alone = "CAIRN_P2P_TEST_ALONE"
 // of another genesis finds none. The network is a namespace with only a loopback device: no packet of this
 // test leaves it.
 func TestPeersOnTheLocalNetworkFindEachOther(t *testing.T) {
-	if os.Getenv(alone) == "" {
-		elsewhere(t)
+	if !inOwnNetwork(t, 0) { // multicast comes up later, as on a wireless network
 		return
 	}
-	loopbackOn(t, 0) // multicast comes up later, as on a wireless network
 	cfg := eager()
 	cfg.LAN = true
 	cfg.Pace.LANSearch = 100 * time.Millisecond
@@ -48,9 +48,14 @@ func TestPeersOnTheLocalNetworkFindEachOther(t *testing.T) {
 	}
 }
 
-// elsewhere runs the calling test in a new network namespace.
-func elsewhere(t *testing.T) {
+// inOwnNetwork runs the calling test again in a new network namespace, and returns true only in that process. Every test
+// that sets Config.LAN or Config.NAT needs it, because such a node searches the local network for peers or a router.
+func inOwnNetwork(t *testing.T, loopbackFlags uint16) bool {
 	t.Helper()
+	if os.Getenv(alone) != "" {
+		loopbackOn(t, loopbackFlags)
+		return true
+	}
 	cmd := rerun(t, t.Name(), alone+"=yes")
 	cmd.SysProcAttr = &syscall.SysProcAttr{
 		Cloneflags:  syscall.CLONE_NEWUSER | syscall.CLONE_NEWNET,
@@ -64,6 +69,7 @@ func elsewhere(t *testing.T) {
 	if err != nil {
 		t.Fatalf("in its own network: %v\n%s", err, out)
 	}
+	return false
 }
 
 // loopbackOn brings the loopback device up with additional flags.
@@ -89,14 +95,33 @@ func loopbackOn(t *testing.T, more uint16) {
 
 // Without a router that answers, a node with Config.NAT runs and ends like any other.
 func TestNodeWithNATMappingStartsAndStopsWithoutRouter(t *testing.T) {
-	if os.Getenv(alone) == "" {
-		elsewhere(t)
+	if !inOwnNetwork(t, syscall.IFF_MULTICAST) {
 		return
 	}
-	loopbackOn(t, syscall.IFF_MULTICAST)
 	cfg := eager()
 	cfg.NAT = true
 	a, b := linkedPair(t, cfg)
 	publishTx(t, a, "hello")
 	next(t, b.txs)
+}
+
+// AutoNAT, which has its own host, may dial a connected peer back at any address. No other peer may be
+// dialled that way.
+func TestAutoNATMayDialBackOnlyConnectedPeers(t *testing.T) {
+	if !inOwnNetwork(t, 0) {
+		return
+	}
+	for _, nat := range []bool{true, false} {
+		cfg := dev()
+		cfg.NAT = nat
+		a, asker, other := startPeer(t, cfg), startPeer(t, dev()), startPeer(t, dev())
+		link(t, asker, a)
+		dialer := startHost(t, libp2p.NoListenAddrs, libp2p.ConnectionGater(a.gater))
+		if err := dialer.Connect(t.Context(), infoOf(asker.host)); (err == nil) != nat {
+			t.Errorf("with NAT %v, the dial back ends with %v", nat, err)
+		}
+		if dialer.Connect(t.Context(), infoOf(other.host)) == nil {
+			t.Error("a peer that is not connected was dialled")
+		}
+	}
 }
