@@ -198,9 +198,7 @@ func TestMalformedRequestsAreResetWithoutCallingHandler(t *testing.T) {
 				return node.Answer{}, nil
 			})
 			s := rawStream(t, h, b)
-			if _, err := s.Write(rude.bytes); err != nil {
-				t.Fatal(err)
-			}
+			_, _ = s.Write(rude.bytes) // on a busy machine, the reset can come first
 			if rude.end {
 				_ = s.CloseWrite()
 			}
