@@ -14,6 +14,14 @@ func Plural[N ~int | ~int64 | ~uint64](n N, one, many string) string {
 	return fmt.Sprintf("%d %s", n, many)
 }
 
+// PluralInWords is like Plural, but writes "one block" instead of "1 block".
+func PluralInWords[N ~int | ~int64 | ~uint64](n N, one, many string) string {
+	if n == 1 {
+		return "one " + one
+	}
+	return Plural(n, one, many)
+}
+
 // maxItems is the number of items that List names.
 const maxItems = 8
 
@@ -27,4 +35,12 @@ func List(items []string) string {
 		return strings.Join(items, "")
 	}
 	return strings.Join(items[:last], ", ") + " and " + items[last]
+}
+
+// CommaList is like List, but separates all items of a short list with commas: "ann, ben, cat".
+func CommaList(items []string) string {
+	if len(items) > maxItems {
+		return List(items)
+	}
+	return strings.Join(items, ", ")
 }

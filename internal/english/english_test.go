@@ -14,3 +14,11 @@ func TestList(t *testing.T) {
 		}
 	}
 }
+
+func TestCommaList(t *testing.T) {
+	for items, want := range map[string]string{"a b c": "a, b, c", "a b c d e f g h i": "a, b, c, d, e, f, g, h and 1 more"} {
+		if got := CommaList(strings.Fields(items)); got != want {
+			t.Errorf("%q, want %q", got, want)
+		}
+	}
+}

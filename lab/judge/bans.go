@@ -53,11 +53,8 @@ func (j *Judge) firstBan(s span, who func(*node) bool) (time int64, text string)
 		}
 	}
 	for _, n := range j.honestNodes(nil) {
-		for _, r := range n.within(s) {
-			if r.Kind != history.Peer || r.Is != history.Banned || !s.has(r.Time) {
-				continue
-			}
-			if other := peers[r.Who]; other != nil {
+		for r := range n.ofKind(history.Peer, s) {
+			if other := peers[r.Who]; other != nil && r.Is == history.Banned && r.Time < s.to {
 				s.to, text = r.Time, fmt.Sprintf("%s banned %s at %s: %s", n.name, other.name, j.formatTime(r.Time), r.Why)
 			}
 		}
@@ -66,10 +63,8 @@ func (j *Judge) firstBan(s span, who func(*node) bool) (time int64, text string)
 }
 
 func (n *node) peerID() string {
-	for _, r := range n.list {
-		if r.Kind == history.Start {
-			return r.Peer
-		}
+	if r := n.firstRecord(func(r *history.Record) bool { return r.Kind == history.Start }); r.Record != nil {
+		return r.Peer
 	}
 	return "?"
 }

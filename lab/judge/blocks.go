@@ -4,10 +4,10 @@ import (
 	"cmp"
 	"iter"
 	"slices"
-	"sort"
 
 	"cairn/chain"
 	"cairn/converge"
+	"cairn/internal/skiplist"
 )
 
 // block is a block that at least one node stored. If several nodes stored it, they share one value of this type.
@@ -15,7 +15,7 @@ type block struct {
 	id       chain.Hash
 	root     bool   // whether this is the genesis block
 	parent   *block // nil for the genesis block, and until linkBlocks has run
-	skip     *block // a more distant ancestor, which speeds up the search for ancestors (see skipHeight)
+	skip     *block // a more distant ancestor, which speeds up the search for ancestors (see skiplist.Height)
 	height   uint64
 	header   chain.Header
 	raw      []byte
@@ -71,6 +71,7 @@ func (t *tree) linkBlocks() {
 		if b == t.genesis {
 			continue
 		}
+		t.found = append(t.found, b)
 		if !t.decodeBlock(b) {
 			b.invalid = chain.Malformed.Err()
 			continue
@@ -80,11 +81,6 @@ func (t *tree) linkBlocks() {
 		}
 	}
 	t.setAncestors()
-	for _, b := range t.blocks {
-		if b != t.genesis {
-			t.found = append(t.found, b)
-		}
-	}
 	slices.SortFunc(t.found, byFound)
 }
 
@@ -122,10 +118,7 @@ func (t *tree) indexConfirmedPayment(b *block, id chain.Hash, tx *chain.Tx) {
 }
 
 func (t *tree) blocksFoundIn(s span) []*block {
-	after := func(time int64) int {
-		return sort.Search(len(t.found), func(i int) bool { return t.found[i].found >= time })
-	}
-	return t.found[after(s.from):max(after(s.from), after(s.to))]
+	return partDuring(t.found, s, func(b *block) int64 { return b.found })
 }
 
 func (t *tree) setAncestors() {
@@ -135,7 +128,7 @@ func (t *tree) setAncestors() {
 		slices.SortFunc(b.children, func(a, b *block) int { return a.id.Compare(b.id) })
 		for _, kid := range b.children {
 			kid.parent, kid.height = b, b.height+1
-			kid.skip = b.ancestorAt(skipHeight(kid.height))
+			kid.skip = b.ancestorAt(skiplist.Height(kid.height))
 			todo = append(todo, kid)
 		}
 	}
@@ -154,20 +147,6 @@ func (t *tree) indexInputs(id chain.Hash, tx *chain.Tx) {
 }
 
 func (b *block) reachesGenesis() bool { return b != nil && (b.parent != nil || b.root) }
-
-// skipHeight returns the height of the ancestor to which the skip pointer of a block at this height leads. As in
-// Bitcoin Core's block index, it clears the lowest bits of the height, so that the search for an ancestor takes a
-// logarithmic number of steps.
-func skipHeight(height uint64) uint64 {
-	if height < 2 {
-		return 0
-	}
-	low := func(n uint64) uint64 { return n & (n - 1) }
-	if height&1 == 1 {
-		return low(low(height-1)) + 1
-	}
-	return low(height)
-}
 
 // ancestorAt returns the ancestor of b at the given height. It returns b itself at b's own height, and nil above it.
 func (b *block) ancestorAt(height uint64) *block {

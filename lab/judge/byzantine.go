@@ -44,8 +44,8 @@ func (j *Judge) behaviourChangeHadEffect(e *event) (bool, string) {
 
 // neverMinedOwnPayment reports whether a node accepted a payment of its own during a period, and found no block that contains it.
 func (j *Judge) neverMinedOwnPayment(n *node, s span) bool {
-	for _, r := range j.lab.within(s) {
-		if r.Kind == history.Pay && s.has(r.Time) && r.ID != nil && r.From == n.name && r.Via == n.name {
+	for r := range j.lab.ofKind(history.Pay, s) {
+		if r.ID != nil && r.From == n.name && r.Via == n.name {
 			return !slices.ContainsFunc(j.tree.blocksWith[*r.ID], func(id chain.Hash) bool { return j.finderOf(j.tree.blocks[id]) == n })
 		}
 	}

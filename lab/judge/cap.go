@@ -87,8 +87,8 @@ func (j *Judge) measureSide(nodes []*node, s span, agreed int64) Side {
 		witnesses = j.honestNodes(nil)
 	}
 	var took []int64
-	for _, r := range j.lab.within(s) {
-		if r.Kind != history.Pay || !s.has(r.Time) || !slices.Contains(side.Nodes, r.Via) {
+	for r := range j.lab.ofKind(history.Pay, s) {
+		if !slices.Contains(side.Nodes, r.Via) {
 			continue
 		}
 		took = append(took, r.Took)

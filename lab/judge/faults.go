@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"cairn/chain"
+	"cairn/internal/english"
 	"cairn/lab/history"
 	"cairn/lab/scenario"
 )
@@ -109,7 +110,7 @@ func (j *Judge) cutHadEffect(e *event) (bool, string) {
 	if made == 0 {
 		return false, "no block was found that could have crossed it"
 	}
-	return true, fmt.Sprintf("%s found during the cut, and none crossed it", plural(int64(made), "block was", "blocks were"))
+	return true, fmt.Sprintf("%s found during the cut, and none crossed it", english.PluralInWords(made, "block was", "blocks were"))
 }
 
 // blocksFoundBy returns the blocks that the given nodes found during a period, each with the node that found it.
@@ -253,10 +254,8 @@ func (j *Judge) lossHadEffect(e *event) (bool, string) {
 	var got, dropped int64
 	meanwhile := span{e.time + 1, j.steadyLossUntil(e.fault) + 1} // each record counts the messages since the previous one
 	for _, i := range e.Others {
-		for _, r := range j.nodes[i].within(meanwhile) {
-			if r.Kind == history.Link && meanwhile.has(r.Time) {
-				got, dropped = got+r.Got, dropped+r.Dropped
-			}
+		for r := range j.nodes[i].ofKind(history.Link, meanwhile) {
+			got, dropped = got+r.Got, dropped+r.Dropped
 		}
 	}
 	all := got + dropped
@@ -276,8 +275,8 @@ func (j *Judge) skewHadEffect(e *event) (bool, string) {
 	if e.By == n.clock.at(e.time-1) {
 		return false, fmt.Sprintf("the clock of %s was already %s", n.name, describeClock(e.By))
 	}
-	for _, r := range n.within(span{e.time - settleMS, math.MaxInt64}) {
-		if r.Kind == history.Clock && r.Time >= e.time-settleMS && r.Offset == e.By.Milliseconds() {
+	for r := range n.ofKind(history.Clock, span{e.time - settleMS, math.MaxInt64}) {
+		if r.Offset == e.By.Milliseconds() {
 			return true, fmt.Sprintf("the clock of %s was %s", n.name, describeClock(e.By))
 		}
 	}
@@ -297,9 +296,8 @@ func (j *Judge) delayHadEffect(e *event) (bool, string) {
 		return false, "a delay of 0s has no effect"
 	}
 	from, to := namesOf(j.nodesByIndex(e.Nodes)), namesOf(j.nodesByIndex(e.Others))
-	for _, r := range j.lab.within(span{e.time, math.MaxInt64}) {
-		if r.Kind == history.Link && r.Time >= e.time && r.Took >= e.By.Milliseconds() && slices.Contains(from, r.From) &&
-			slices.Contains(to, r.To) {
+	for r := range j.lab.ofKind(history.Link, span{e.time, math.MaxInt64}) {
+		if r.Took >= e.By.Milliseconds() && slices.Contains(from, r.From) && slices.Contains(to, r.To) {
 			return true, fmt.Sprintf("messages from %s to %s took %d ms", r.From, r.To, r.Took)
 		}
 	}

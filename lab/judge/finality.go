@@ -8,6 +8,7 @@ import (
 	"sort"
 	"strings"
 
+	"cairn/internal/english"
 	"cairn/lab/history"
 	"cairn/lab/scenario"
 )
@@ -276,7 +277,7 @@ func (j *Judge) explainNotFinal(name string, nodes []*node, s span, why string) 
 		needed = luckyEpochs
 	}
 	if epochs := (s.to - j.lastRecoveryTime(held[len(held)-1].from, last)) / j.plan.Checkpoints.Epoch.Milliseconds(); epochs < needed {
-		return Unknown, fmt.Sprintf("%s. The validators had %s, but may need %d", why, plural(epochs, "epoch", "epochs"), needed)
+		return Unknown, fmt.Sprintf("%s. The validators had %s, but may need %d", why, english.PluralInWords(epochs, "epoch", "epochs"), needed)
 	}
 	return Fail, why
 }

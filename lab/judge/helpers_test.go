@@ -40,13 +40,11 @@ func newTestRun(t *testing.T, plan string) *testRun {
 	for i, name := range w.names {
 		lab.Nodes = append(lab.Nodes, history.Participant{Name: name, Address: p.FormatAddress(chaintest.Address(i)), Power: 1})
 		w.chain[name] = []chain.Hash{p.GenesisID()}
-		w.write(name, 0, history.Record{Kind: history.Start, Version: 1, Peer: "peer of " + name, Tip: ref(p.GenesisID())})
+		w.write(name, 0, history.Record{Kind: history.Start, Version: 1, Peer: "peer of " + name, Tip: new(p.GenesisID())})
 	}
 	w.lab = append(w.lab, lab, &history.Record{Kind: history.Zero, Time: born})
 	return w
 }
-
-func ref[T any](v T) *T { return &v }
 
 func (w *testRun) write(name string, at int64, r history.Record) {
 	r.Time = born + at
@@ -103,7 +101,7 @@ func (w *testRun) run(from int64, blocks int) {
 
 func (w *testRun) pay(at int64, name string, i int, amount chain.Amount, via string) *chain.Tx {
 	tx := chaintest.Pay(w.p, chaintest.Funds(w.p, i), chaintest.Key(i), 1000, chain.Output{Value: amount, To: chaintest.Address(9)})
-	w.lab = append(w.lab, &history.Record{Kind: history.Pay, Time: born + at, Name: name, Via: via, ID: ref(tx.ID()), Took: 3})
+	w.lab = append(w.lab, &history.Record{Kind: history.Pay, Time: born + at, Name: name, Via: via, ID: new(tx.ID()), Took: 3})
 	return tx
 }
 
@@ -111,11 +109,13 @@ func (w *testRun) pay(at int64, name string, i int, amount chain.Amount, via str
 func (w *testRun) judge(end int64) (*Report, map[string]Check) {
 	w.t.Helper()
 	w.lab = append(w.lab, &history.Record{Kind: history.End, Time: born + end})
-	return w.report(&Judge{Params: w.p})
+	return w.report()
 }
 
-func (w *testRun) report(j *Judge) (*Report, map[string]Check) {
+// load returns a judge that has read the histories.
+func (w *testRun) load() *Judge {
 	w.t.Helper()
+	j := &Judge{Params: w.p}
 	if err := j.Lab(text(w.t, w.lab)); err != nil {
 		w.t.Fatal(err)
 	}
@@ -125,7 +125,12 @@ func (w *testRun) report(j *Judge) (*Report, map[string]Check) {
 			w.t.Fatal(err)
 		}
 	}
-	r, err := j.Report()
+	return j
+}
+
+func (w *testRun) report() (*Report, map[string]Check) {
+	w.t.Helper()
+	r, err := w.load().Report()
 	if err != nil {
 		w.t.Fatal(err)
 	}

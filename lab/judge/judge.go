@@ -57,22 +57,13 @@ type payment struct {
 }
 
 // Lab reads the lab's history.
-func (j *Judge) Lab(r io.Reader) error {
-	return history.Read(r, func(r *history.Record) error {
-		j.lab.list = append(j.lab.list, history.Entry{Time: r.Time, Record: r})
-		return nil
-	})
-}
+func (j *Judge) Lab(r io.Reader) error { return j.lab.read(r) }
 
 // Node reads the history of the node with the given name.
 func (j *Judge) Node(name string, r io.Reader) error {
 	n := newNode(name, nil)
 	j.nodes = append(j.nodes, n)
-	err := history.Read(r, func(r *history.Record) error {
-		n.list = append(n.list, history.Entry{Time: r.Time, Record: r})
-		return nil
-	})
-	if err != nil {
+	if err := n.read(r); err != nil {
 		return fmt.Errorf("history of %s: %w", name, err)
 	}
 	return nil
@@ -275,7 +266,7 @@ func (j *Judge) readLabHeader(r history.Entry) error {
 		nodes = append(nodes, n)
 	}
 	j.nodes = nodes
-	if j.plan != nil && !slices.Equal(j.nodeNames(), j.plan.Names()) {
+	if j.plan != nil && !slices.Equal(namesOf(j.nodes), j.plan.Names()) {
 		return errors.New("the lab's nodes are not those of its scenario")
 	}
 	return j.readLinks(r.Links)
@@ -298,7 +289,7 @@ func (j *Judge) readLinks(recorded [][2]int) error {
 func (j *Judge) readEvent(r history.Entry, read map[string]event) error {
 	e, known := read[r.Text]
 	if !known {
-		parsed, err := scenario.Command(j.nodeNames(), r.Text)
+		parsed, err := scenario.Command(namesOf(j.nodes), r.Text)
 		if err != nil {
 			return fmt.Errorf("cannot parse the lab's event %q: %w", r.Text, err)
 		}
@@ -325,8 +316,6 @@ func (j *Judge) manualEvents() (list []string) {
 	}
 	return list
 }
-
-func (j *Judge) nodeNames() []string { return namesOf(j.nodes) }
 
 func namesOf(nodes []*node) []string {
 	names := make([]string, len(nodes))

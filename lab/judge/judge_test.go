@@ -44,13 +44,18 @@ func (w *testRun) parted(leak bool) (lost chain.Hash) {
 		lost = w.mine(12_000+i*5000, fork, []string{"cat"})
 		fork = lost
 	}
+	w.heal()
+	w.run(42_000, 5)
+	return lost
+}
+
+// heal ends the split: cat fetches the blocks of ann since the fork, and follows them.
+func (w *testRun) heal() {
 	w.do(40_000, "heal")
 	for _, id := range w.chain["ann"][6:] {
 		w.store("cat", 40_500, id)
 	}
 	w.follow("cat", 41_000, w.tip("ann"))
-	w.run(42_000, 5)
-	return lost
 }
 
 func TestHealedPartitionPasses(t *testing.T) {
@@ -92,11 +97,7 @@ func TestPaymentsReversedByReorgAreCounted(t *testing.T) {
 	w.mine(12_000, fork, []string{"cat"}, again, lost)
 	w.mine(12_000, fork, []string{"ann", "ben"})
 	w.mine(13_000, w.tip("ann"), []string{"ann", "ben"})
-	w.do(40_000, "heal")
-	for _, id := range w.chain["ann"][6:] {
-		w.store("cat", 40_500, id)
-	}
-	w.follow("cat", 41_000, w.tip("ann"))
+	w.heal()
 	w.mine(42_000, w.tip("ann"), w.names, again)
 	r, _ := w.judge(60_000)
 	if side := r.CAP.Cuts[0].Sides[1]; side.Confirmed != 2 || side.EverUndone != 2 || side.Undone != 1 {
@@ -239,7 +240,7 @@ func TestLeavingUserInvalidatedChainIsNotAViolation(t *testing.T) {
 	w.follow("cat", 7000, w.chain["cat"][4])
 	w.do(30_000, "kill cat")
 	w.do(31_000, "start cat")
-	w.write("cat", 31_000, history.Record{Kind: history.Start, Version: 1, Tip: ref(w.tip("cat")), Height: 4})
+	w.write("cat", 31_000, history.Record{Kind: history.Start, Version: 1, Tip: new(w.tip("cat")), Height: 4})
 	w.write("cat", 60_000, history.Record{Kind: history.Heard, ID: &best})
 	r, _ := w.judge(60_000)
 	for _, c := range r.Checks {
@@ -280,11 +281,11 @@ func TestDataLossAcrossNodeRestartIsDetected(t *testing.T) {
 	} {
 		w := newTestRun(t, "until 60s\nat 7s kill cat\nat 9s start cat\nexpect all agree")
 		w.run(1000, 5)
-		w.write("cat", 6000, history.Record{Kind: history.Ack, ID: ref(letter.ID())})
+		w.write("cat", 6000, history.Record{Kind: history.Ack, ID: new(letter.ID())})
 		w.do(7000, "kill cat")
 		w.do(9000, "start cat")
 		w.write("cat", 9100, history.Record{
-			Kind: history.Start, Version: 1, Tip: ref(w.chain["cat"][c.height]),
+			Kind: history.Start, Version: 1, Tip: new(w.chain["cat"][c.height]),
 			Height: uint64(c.height), Waits: c.waits,
 		})
 		w.run(10_000, 5)
@@ -308,7 +309,7 @@ func TestPaymentMissingFromMempoolAfterReorgIsDetected(t *testing.T) {
 		w.store("cat", 6000, b)
 		w.follow("cat", 6000, b)
 		if returned {
-			w.write("cat", 6000, history.Record{Kind: history.Pool, ID: ref(tx.ID()), Why: "returned"})
+			w.write("cat", 6000, history.Record{Kind: history.Pool, ID: new(tx.ID()), Why: "returned"})
 		}
 		w.run(7000, 10)
 		_, checks := w.judge(20_000)
@@ -361,7 +362,7 @@ func TestInterruptedRunLeavesUnreachedEventsUntested(t *testing.T) {
 		w.mine(11_000+i*1000, w.tip("ann"), []string{"ann", "ben"})
 		fork = w.mine(11_000+i*1000, fork, []string{"cat"})
 	}
-	_, checks := w.report(&Judge{Params: w.p})
+	_, checks := w.report()
 	w.want(checks["expect all agree"], Unknown, "interrupted")
 	w.want(checks["expect within 15s of the heal: all agree"], Unknown, "interrupted")
 	w.want(checks["expect during the cut: each side grows"], Pass, "each side")
@@ -379,7 +380,7 @@ func TestConvergenceRuleWaitsForStartingNode(t *testing.T) {
 			w.mine(1000+i*2000, w.tip("ann"), before)
 		}
 		w.do(30_000, event)
-		w.write("cat", 30_300, history.Record{Kind: history.Start, Version: 1, Tip: ref(w.p.GenesisID())})
+		w.write("cat", 30_300, history.Record{Kind: history.Start, Version: 1, Tip: new(w.p.GenesisID())})
 		_, checks := w.judge(60_000)
 		w.want(checks[ruleConverge], Unknown, "nodes may need 40s to agree")
 	}

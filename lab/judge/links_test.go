@@ -37,14 +37,7 @@ func TestConvergenceRuleAppliesToNodesWithPath(t *testing.T) {
 func TestReportReturnsErrorForLinkToUnknownNode(t *testing.T) {
 	w := newTestRun(t, "until 90s")
 	w.lab[0].Links = [][2]int{{0, 3}}
-	j := &Judge{Params: w.p}
-	if err := j.Lab(text(t, w.lab)); err != nil {
-		t.Fatal(err)
-	}
-	if err := j.Node("ann", text(t, w.nodes["ann"])); err != nil {
-		t.Fatal(err)
-	}
-	if _, err := j.Report(); err == nil || !strings.Contains(err.Error(), "a link between the nodes 0 and 3") {
+	if _, err := w.load().Report(); err == nil || !strings.Contains(err.Error(), "a link between the nodes 0 and 3") {
 		t.Errorf("%v", err)
 	}
 }

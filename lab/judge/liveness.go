@@ -5,6 +5,7 @@ import (
 	"math/bits"
 	"slices"
 
+	"cairn/internal/english"
 	"cairn/lab/scenario"
 )
 
@@ -34,7 +35,7 @@ func (j *Judge) checkLiveness() (Check, bool) {
 		worst.keepIfWorse(check.Verdict, check.Detail)
 	}
 	if worst.verdict == Pass {
-		worst.detail = fmt.Sprintf("at most %s found while it did not grow", plural(longest, "block was", "blocks were"))
+		worst.detail = fmt.Sprintf("at most %s found while it did not grow", english.PluralInWords(longest, "block was", "blocks were"))
 	}
 	return newCheck(ruleLive, 0, worst.verdict, "%s", worst.detail), worst.verdict != ""
 }
@@ -58,7 +59,7 @@ func (j *Judge) checkLivenessDuring(c *conditions) (int64, Check) {
 func (j *Judge) explainLagUnderLoss(shared *block, c *conditions, at int64) (Verdict, string) {
 	found := j.countBlocks(span{max(c.from, shared.found+1), at}, nil)
 	what := fmt.Sprintf("the last common block, at height %d, is older, and %s found after it while messages were lost",
-		shared.height, plural(found, "block was", "blocks were"))
+		shared.height, english.PluralInWords(found, "block was", "blocks were"))
 	if found <= stallBlocks {
 		return Unknown, fmt.Sprintf("%s. Correct nodes may need %d", what, stallBlocks)
 	}

@@ -2,6 +2,7 @@ package judge
 
 import (
 	"cmp"
+	"io"
 	"iter"
 	"math"
 	"slices"
@@ -21,16 +22,32 @@ func newRecords(list []history.Entry) records {
 	return records{list, slices.IsSortedFunc(list, func(a, b history.Entry) int { return cmp.Compare(a.Time, b.Time) })}
 }
 
+// read appends the records of a history.
+func (r *records) read(from io.Reader) error {
+	return history.Read(from, func(line *history.Record) error {
+		r.list = append(r.list, history.Entry{Time: line.Time, Record: line})
+		return nil
+	})
+}
+
 // within returns the records that were written during a period. If the records are not sorted by time, it
 // returns all of them, so callers must check the time of each record.
 func (r *records) within(s span) []history.Entry {
 	if !r.sorted {
 		return r.list
 	}
-	after := func(time int64) int {
-		return sort.Search(len(r.list), func(i int) bool { return r.list[i].Time >= time })
+	return partDuring(r.list, s, func(e history.Entry) int64 { return e.Time })
+}
+
+// ofKind yields the records of the given kind that were written during a period.
+func (r *records) ofKind(kind history.Kind, s span) iter.Seq[history.Entry] {
+	return func(yield func(history.Entry) bool) {
+		for _, e := range r.within(s) {
+			if e.Kind == kind && s.has(e.Time) && !yield(e) {
+				return
+			}
+		}
 	}
-	return r.list[after(s.from):max(after(s.from), after(s.to))]
 }
 
 // node is a node of the network, with its history and the data derived from the histories.

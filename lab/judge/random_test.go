@@ -131,8 +131,8 @@ func (w *randomRun) do(text string) {
 func (w *randomRun) pay() {
 	for _, name := range []string{"LEFT", "RIGHT", "OTHER"} {
 		tx := w.payments[name]
-		w.note("ann pays ben 1 as "+name, history.Record{Kind: history.Pay, Name: name, ID: ref(tx.ID())})
-		w.write(0, history.Record{Kind: history.Pool, ID: ref(tx.ID()), Raw: tx.Tx().Bytes()})
+		w.note("ann pays ben 1 as "+name, history.Record{Kind: history.Pay, Name: name, ID: new(tx.ID())})
+		w.write(0, history.Record{Kind: history.Pool, ID: new(tx.ID()), Raw: tx.Tx().Bytes()})
 	}
 }
 
@@ -144,7 +144,7 @@ func (w *randomRun) tipOf(b branch) chain.Hash {
 }
 
 func (w *randomRun) start(i int) {
-	w.write(i, history.Record{Kind: history.Start, Peer: randomNames[i], Tip: ref(w.tipOf(w.now.chains[i]))})
+	w.write(i, history.Record{Kind: history.Start, Peer: randomNames[i], Tip: new(w.tipOf(w.now.chains[i]))})
 }
 
 func (w *randomRun) fault(a, b int) {
@@ -207,7 +207,7 @@ func (w *randomRun) step(i int) {
 	case w.now.stopped[i] || w.now.wiped[i]:
 	case w.votes && w.r.IntN(10) == 0 && len(own) > len(final)+3 && own.contains(final):
 		w.now.finals[i] = own[:len(own)-3]
-		w.write(i, history.Record{Kind: history.Final, ID: ref(w.tipOf(w.now.finals[i]))})
+		w.write(i, history.Record{Kind: history.Final, ID: new(w.tipOf(w.now.finals[i]))})
 	case w.votes && w.r.IntN(30) == 0:
 		w.now.convicts[i] = true
 		w.write(i, history.Record{Kind: history.Convicted, Who: "dan"})

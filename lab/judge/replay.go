@@ -2,6 +2,7 @@ package judge
 
 import (
 	"fmt"
+	"slices"
 
 	"cairn/chain"
 )
@@ -18,8 +19,8 @@ func (t *tree) validateBlocks() error {
 	}
 	todo := []step{}
 	push := func(b *block) {
-		for i := len(b.children) - 1; i >= 0; i-- {
-			todo = append(todo, step{b: b.children[i]})
+		for _, child := range slices.Backward(b.children) {
+			todo = append(todo, step{b: child})
 		}
 	}
 	push(t.genesis)

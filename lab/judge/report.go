@@ -64,10 +64,3 @@ func (r *Report) addCheck(c Check, meaning string) {
 func newCheck(name string, line int, v Verdict, format string, args ...any) Check {
 	return Check{Name: name, Line: line, Verdict: v, Detail: fmt.Sprintf(format, args...)}
 }
-
-func plural(n int64, one, many string) string {
-	if n == 1 {
-		return "one " + one
-	}
-	return fmt.Sprintf("%d %s", n, many)
-}

@@ -6,6 +6,7 @@ import (
 
 	"cairn/chain"
 	"cairn/converge"
+	"cairn/internal/english"
 	"cairn/lab/history"
 )
 
@@ -24,7 +25,7 @@ const (
 // explainTooFewBlocks returns the verdict on an expectation that was not met because the given miners found too few blocks during a
 // period. The verdict is Fail only if this is very unlikely to happen by chance. The returned text begins with why.
 func (j *Judge) explainTooFewBlocks(found, needed int64, miners []*node, s span, why string) (Verdict, string) {
-	why += ": " + plural(found, "block was", "blocks were")
+	why += ": " + english.PluralInWords(found, "block was", "blocks were")
 	if j.unfinished() && s.to >= j.end {
 		return Open, fmt.Sprintf("%s found so far, and %d are needed", why, needed)
 	}
@@ -48,10 +49,11 @@ func failIfUnlikely(odds int64) Verdict {
 // the payment if it is Byzantine or had not received the payment yet. side contains the miners that could find the
 // blocks: those on one side of a partition, or all.
 func (j *Judge) oddsOfPaymentOmitted(id chain.Hash, blocks []*block, side []*node) int64 {
-	taken := map[*node]int64{}
+	isPooled := func(r *history.Record) bool { return r.Kind == history.Pool && r.ID != nil && *r.ID == id }
+	taken := map[*node]int64{} // when the payment first entered the mempool of each honest node
 	for _, n := range side {
-		if at := n.firstTimeInMempool(id); n.honest && at > 0 {
-			taken[n] = at
+		if r := n.firstRecord(isPooled); n.honest && r.Record != nil {
+			taken[n] = r.Time
 		}
 	}
 	const precision = 1000
@@ -72,16 +74,6 @@ func (j *Judge) oddsOfPaymentOmitted(id chain.Hash, blocks []*block, side []*nod
 		odds = odds * all / (all - part)
 	}
 	return odds / precision
-}
-
-// firstTimeInMempool returns when a payment first entered the node's mempool, or 0 if it never did.
-func (n *node) firstTimeInMempool(id chain.Hash) int64 {
-	for _, r := range n.list {
-		if r.Kind == history.Pool && r.ID != nil && *r.ID == id {
-			return r.Time
-		}
-	}
-	return 0
 }
 
 // oddsOfMajorityBehind returns N if, in one of N runs, Byzantine nodes with most of the hash rate find at most half of

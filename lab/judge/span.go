@@ -20,6 +20,14 @@ func (s span) length() int64 { return max(0, s.to-s.from) }
 
 func (s span) overlap(other span) span { return span{max(s.from, other.from), min(s.to, other.to)} }
 
+// partDuring returns the elements of a list, which is sorted by time, whose times are in s.
+func partDuring[T any](list []T, s span, timeOf func(T) int64) []T {
+	after := func(time int64) int {
+		return sort.Search(len(list), func(i int) bool { return timeOf(list[i]) >= time })
+	}
+	return list[after(s.from):max(after(s.from), after(s.to))]
+}
+
 // outside returns the parts of s that none of the given periods covers, in chronological order. It sorts the list.
 func outside(list []span, s span) (rest []span) {
 	slices.SortFunc(list, func(a, b span) int { return cmp.Compare(a.from, b.from) })

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"cairn/converge"
+	"cairn/internal/english"
 )
 
 const (
@@ -160,7 +161,7 @@ func (c *otherNodes) describe(others bool) string {
 		return ""
 	}
 	if others {
-		who = plural(int64(c.nodes), "other", "others")
+		who = english.PluralInWords(c.nodes, "other", "others")
 	}
 	if c.undone > 0 {
 		undone = "payments lost on " + strconv.Itoa(c.undone)
@@ -168,7 +169,7 @@ func (c *otherNodes) describe(others bool) string {
 	if c.banned > 0 {
 		banned = strconv.Itoa(c.banned) + " banned"
 	}
-	power, blocks := percent(c.powerLow), plural(int64(c.blocksHigh), "block", "blocks")
+	power, blocks := percent(c.powerLow), english.PluralInWords(c.blocksHigh, "block", "blocks")
 	if most := percent(c.powerHigh); most != power {
 		power += " to " + most
 	}

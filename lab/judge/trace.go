@@ -117,14 +117,7 @@ func (r *Report) Trace() *Trace {
 }
 
 func (j *Judge) addBlocksToTrace(t *Trace) map[*block]int {
-	list := make([]*block, 0, len(j.tree.blocks))
-	for _, b := range j.tree.blocks {
-		if b.reachesGenesis() && b != j.tree.genesis {
-			list = append(list, b)
-		}
-	}
-	slices.SortFunc(list, byFound)
-	list = slices.Insert(list, 0, j.tree.genesis)
+	list := slices.DeleteFunc(slices.Concat([]*block{j.tree.genesis}, j.tree.found), func(b *block) bool { return !b.reachesGenesis() })
 	best := j.bestTipAt(j.end)
 	published := best
 	for _, n := range j.nodes {

@@ -40,8 +40,8 @@ func (j *Judge) measurePaymentWait(nodes []*node, s span, ends func(*node, *paym
 	var took []int64
 	for _, n := range nodes {
 		undone := undonePayments([]*node{n}, always)
-		for _, r := range j.lab.within(s) {
-			if r.Kind != history.Pay || r.ID == nil || r.Via != n.name || !s.has(r.Time) {
+		for r := range j.lab.ofKind(history.Pay, s) {
+			if r.ID == nil || r.Via != n.name {
 				continue
 			}
 			end := ends(n, &payment{record: r, id: *r.ID})

@@ -1,6 +1,7 @@
 package sim
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"math/rand/v2"
@@ -69,12 +70,7 @@ type Checked struct {
 // fault has ended, it checks whether the nodes followed the consensus rules, and whether they agree with each other.
 // With every fourth seed, the links keep losing messages until the end.
 func Check(ended func() error, cfg CheckConfig, seed uint64) (*Checked, error) {
-	if cfg.Nodes == 0 {
-		cfg.Nodes = 20
-	}
-	if cfg.Blocks == 0 {
-		cfg.Blocks = 200
-	}
+	cfg.Nodes, cfg.Blocks = cmp.Or(cfg.Nodes, 20), cmp.Or(cfg.Blocks, 200)
 	return checkText(ended, invent(cfg, stream(seed, "invent", 0), seed%4 == 3), seed)
 }
 
@@ -317,14 +313,7 @@ func (p *play) reorgsWithoutMoreWork(host int) (violations []string) {
 				p.n.hosts[host].Name, from.id.Short(), from.height(), to.id.Short(), to.height()))
 		}
 		from, undone = to, len(l.Undo) > 0 && !p.reorgForcedByFinality(p.rec.lines[host][i:])
-		switch {
-		case l.Kind == history.Start:
-			to = p.n.world.blocks[*l.Tip]
-		case len(l.Apply) > 0:
-			to = p.n.world.blocks[l.Apply[len(l.Apply)-1]]
-		default:
-			to = p.n.world.blocks[l.Undo[len(l.Undo)-1]].parent
-		}
+		to = p.n.world.blocks[p.rec.tipAfter(l.Record)]
 	}
 	return violations
 }
@@ -392,31 +381,24 @@ func (p *play) isTxConfirmed(tip *block, id chain.Hash) bool {
 // isTxUnconfirmable reports whether tx can no longer be confirmed on the branch that ends in tip, because another payment has
 // spent one of its inputs, or because an input does not exist on that branch.
 func (p *play) isTxUnconfirmable(tip *block, tx *chain.Tx) bool {
-	for i := range tx.Inputs {
-		if p.n.world.unspentCoinOnBranch(tip, tx.Inputs[i].Prev) == nil {
-			return true
-		}
-	}
-	return false
+	return slices.ContainsFunc(tx.Inputs, func(in chain.Input) bool { return p.n.world.unspentCoinOnBranch(tip, in.Prev) == nil })
 }
 
 func (p *play) countRareEvents() (c Coverage) {
 	for _, lines := range p.rec.lines {
 		starts := 0
 		for _, l := range lines {
-			if n := len(l.Undo); n > 0 {
-				if n >= 3 {
-					c.Reorgs3++
-				}
-				if n >= 10 {
-					c.Reorgs10++
-				}
-				for _, id := range l.Undo {
-					c.Undone += len(p.n.world.blocks[id].contents().body.Txs())
-				}
+			if len(l.Undo) >= 3 {
+				c.Reorgs3++
+			}
+			if len(l.Undo) >= 10 {
+				c.Reorgs10++
+			}
+			for _, id := range l.Undo {
+				c.Undone += len(p.n.world.blocks[id].contents().body.Txs())
 			}
 			switch {
-			case l.Kind == "start":
+			case l.Kind == history.Start:
 				starts++
 			case l.Why == string(mempool.Evicted):
 				c.Evictions++

@@ -34,7 +34,6 @@ func (i *generator) drawValidatorStatements(most int, r *rand.Rand) []string {
 	return lines
 }
 
-// lastFinalBlock returns the last block that became final on a host.
 func (h *host) lastFinalBlock() *block {
 	if h.gadget == nil {
 		return h.n.world.genesis
@@ -115,7 +114,6 @@ func (p *play) finalityMayStall() bool {
 	})
 }
 
-// countFinalityEvents counts the rare events of finality.
 func (p *play) countFinalityEvents(c *Coverage) {
 	if p.finalBlocksConflict() {
 		c.Conflicts++

@@ -73,7 +73,6 @@ func (c coinLives) creatingBlock(at chain.OutPoint) *block {
 	return l.in
 }
 
-// spendingBlocks returns all blocks that spent the coin.
 func (l *coinLife) spendingBlocks() (blocks []*block) {
 	for ; l != nil; l = l.also {
 		if l.by != nil {

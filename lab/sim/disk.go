@@ -3,6 +3,7 @@ package sim
 import (
 	"cmp"
 	"errors"
+	"maps"
 	"slices"
 
 	"cairn/chain"
@@ -50,30 +51,18 @@ func (d *disk) At(height uint64) (chain.Hash, error) {
 // Recent returns the entries of the blocks at the n highest heights that this host knows, on all branches, sorted by
 // height.
 func (d *disk) Recent(n int) ([]node.Entry, error) {
-	top := d.tip.height()
+	list := slices.Collect(maps.Values(d.broken))
 	for b := range d.beside {
-		top = max(top, b.height())
-	}
-	for _, e := range d.broken {
-		top = max(top, e.State.Height)
-	}
-	from := uint64(0)
-	if top >= uint64(n) {
-		from = top - uint64(n) + 1
-	}
-	var list []node.Entry
-	for b := d.tip; b != nil && b.height() >= from; b = b.parent {
 		list = append(list, b.entry)
 	}
-	for b := range d.beside {
-		if b.height() >= from {
-			list = append(list, b.entry)
-		}
+	top := d.tip.height()
+	for _, e := range list {
+		top = max(top, e.State.Height)
 	}
-	for _, e := range d.broken {
-		if e.State.Height >= from {
-			list = append(list, e)
-		}
+	from := top + 1 - min(top+1, uint64(n))
+	list = slices.DeleteFunc(list, func(e node.Entry) bool { return e.State.Height < from })
+	for b := d.tip; b != nil && b.height() >= from; b = b.parent {
+		list = append(list, b.entry)
 	}
 	slices.SortFunc(list, func(a, b node.Entry) int {
 		return cmp.Or(cmp.Compare(a.State.Height, b.State.Height), a.State.ID.Compare(b.State.ID))

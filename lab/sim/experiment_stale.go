@@ -49,7 +49,7 @@ func Stale(c StaleConfig) (StaleResult, error) {
 }
 
 // mineBlocks simulates the given number of blocks. For each block, wait() returns the time until it is found, and next()
-// returns the host that finds it. If the function found is not nil, mineAndPropagate calls it after each block, and stops early
+// returns the host that finds it. If the function found is not nil, mineBlocks calls it after each block, and stops early
 // if it returns false.
 func (n *Network) mineBlocks(blocks int, wait func() chain.Time, next func() *host, found func() bool) error {
 	at := n.Now() + 1000 // give the nodes time to connect

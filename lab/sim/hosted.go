@@ -108,13 +108,9 @@ func (h *Hosted) Run(ended func() error, calm time.Duration) error {
 	defer p.writeFinalRecords()
 	h.hashes = workOf(p.params.Genesis.Header.Bits) / p.params.Spacing
 	p.n.Mine(h.hashes)
-	for !p.genesisCoinsMature() {
-		if err := p.advanceUnlessEnded(ended, p.n.Now()+100); err != nil {
-			return err
-		}
+	if err := p.startWhenCoinsMature(ended); err != nil {
+		return err
 	}
-	p.zero = p.n.Now()
-	p.rec.addLabRecord(&history.Record{Kind: history.Zero})
 	if err := p.runEventsUntil(ended, p.s.Until-calm); err != nil {
 		return err
 	}

@@ -32,17 +32,20 @@ const (
 )
 
 func newLedger(p *chain.Params) *ledger {
-	l := &ledger{coins: map[chain.OutPoint]ledgerCoin{}, maturity: p.Maturity, supply: new(big.Int), allowed: new(big.Int)}
-	for i, o := range p.Genesis.Coinbase.Outputs {
-		l.coins[chain.OutPoint{Tx: p.Genesis.Coinbase.ID(), Index: uint32(i)}] = ledgerCoin{o.Value, o.To, 0, true}
-		l.addAmountTo(l.supply, o.Value)
-		l.addAmountTo(l.allowed, o.Value)
-	}
+	l := &ledger{coins: map[chain.OutPoint]ledgerCoin{}, maturity: p.Maturity}
+	l.supply = l.addCoins(p.Genesis.Coinbase.ID(), p.Genesis.Coinbase.Outputs, 0, true)
+	l.allowed = new(big.Int).Set(l.supply)
 	return l
 }
 
-func (l *ledger) addAmountTo(sum *big.Int, v chain.Amount) {
-	sum.Add(sum, new(big.Int).SetUint64(uint64(v)))
+// addCoins adds the outputs of a payment or coinbase, and returns their sum.
+func (l *ledger) addCoins(tx chain.Hash, outputs []chain.Output, height uint64, coinbase bool) *big.Int {
+	sum := new(big.Int)
+	for i, o := range outputs {
+		l.coins[chain.OutPoint{Tx: tx, Index: uint32(i)}] = ledgerCoin{o.Value, o.To, height, coinbase}
+		sum.Add(sum, new(big.Int).SetUint64(uint64(o.Value)))
+	}
+	return sum
 }
 
 // applyBlock applies a block to the ledger. It returns an error if the block breaks a rule.
@@ -55,12 +58,7 @@ func (l *ledger) applyBlock(b *chain.Block, height uint64) error {
 	}
 	reward := new(big.Int).SetUint64(firstReward >> (height / rewardHalves))
 	l.allowed.Add(l.allowed, reward)
-	paid := new(big.Int)
-	id := b.Coinbase.ID()
-	for i, o := range b.Coinbase.Outputs {
-		l.addAmountTo(paid, o.Value)
-		l.coins[chain.OutPoint{Tx: id, Index: uint32(i)}] = ledgerCoin{o.Value, o.To, height, true}
-	}
+	paid := l.addCoins(b.Coinbase.ID(), b.Coinbase.Outputs, height, true)
 	if paid.Cmp(new(big.Int).Add(reward, fees)) > 0 {
 		return fmt.Errorf("the miner takes %v grains, and %v are due", paid, new(big.Int).Add(reward, fees))
 	}
@@ -72,7 +70,7 @@ func (l *ledger) applyBlock(b *chain.Block, height uint64) error {
 }
 
 func (l *ledger) applyTx(tx *chain.Tx, height uint64, fees *big.Int) error {
-	in, out := new(big.Int), new(big.Int)
+	in := new(big.Int)
 	for i := range tx.Inputs {
 		from := &tx.Inputs[i]
 		coin, there := l.coins[from.Prev]
@@ -84,14 +82,10 @@ func (l *ledger) applyTx(tx *chain.Tx, height uint64, fees *big.Int) error {
 		case coin.value != from.Value || coin.owner != from.Owner:
 			return fmt.Errorf("says of %v what is not so", from.Prev)
 		}
-		l.addAmountTo(in, coin.value)
+		in.Add(in, new(big.Int).SetUint64(uint64(coin.value)))
 		delete(l.coins, from.Prev)
 	}
-	id := tx.ID()
-	for i, o := range tx.Outputs {
-		l.addAmountTo(out, o.Value)
-		l.coins[chain.OutPoint{Tx: id, Index: uint32(i)}] = ledgerCoin{o.Value, o.To, height, false}
-	}
+	out := l.addCoins(tx.ID(), tx.Outputs, height, false)
 	if in.Cmp(out) < 0 {
 		return fmt.Errorf("pays %v grains with %v", out, in)
 	}

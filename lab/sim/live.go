@@ -80,7 +80,7 @@ func (l *Live) checkEvent(e *scenario.Event) error {
 		return errNoPurses
 	}
 	if e.Action == scenario.Pay {
-		if via := l.p.n.hosts[e.Payment.Via]; via.processState() != "running" {
+		if via := l.p.n.hosts[e.Payment.Via]; !via.isAwake() {
 			return fmt.Errorf("%s is %s and accepts no payment", via.Name, via.processState())
 		}
 	}

@@ -27,11 +27,8 @@ func NewManual(s *scenario.Scenario, seed uint64, bits chain.Bits) (*Manual, err
 // demandWork changes the rules of a simulation so that every block needs a hash that meets the given target.
 func demandWork(p *chain.Params, bits chain.Bits) error {
 	p.Proof, p.OnDemand, p.Easiest = nil, true, bits
-	genesis := &p.Genesis.Header
-	genesis.Bits = bits
-	for target, valid := bits.Target(); valid && !target.Met(genesis.ID()); {
-		genesis.Nonce++
-	}
+	p.Genesis.Header.Bits = bits
+	_ = findNonce(p.Genesis) // it never fails
 	_, err := chain.NewParams(p)
 	return err
 }
@@ -68,7 +65,7 @@ func (m *Manual) Pay(node int, tx *chain.Tx) error { return m.live.p.n.Pay(node,
 // Template returns the block that a node would mine next. Only its nonce is missing.
 func (m *Manual) Template(node int) (*chain.Block, error) {
 	h := m.live.p.n.hosts[node]
-	if !h.up || h.paused {
+	if !h.isAwake() {
 		return nil, errAway
 	}
 	return h.node.Template(h.now(), h.Pay)

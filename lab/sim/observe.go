@@ -22,9 +22,6 @@ func (l *Live) TraceVotes(record func(VoteTrip)) {
 
 // Follows reports whether a block is on a node's best chain.
 func (l *Live) Follows(node int, id chain.Hash) bool {
-	b := l.p.n.hosts[node].disk.tip
-	for b != nil && b.id != id {
-		b = b.parent
-	}
-	return b != nil
+	b := l.p.n.world.blocks[id]
+	return b != nil && l.p.n.hosts[node].disk.tip.descendsFrom(b)
 }

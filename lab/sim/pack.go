@@ -49,7 +49,7 @@ func (b *block) contents() *contents {
 	}
 	body, err := chain.DecodeTrusted(b.id, b.raw)
 	if err != nil {
-		panic(fmt.Sprintf("packed block %s: %v", b.id.Short(), err)) // cannot happen, because pack encoded it
+		panic(fmt.Sprintf("packed block %s: %v", b.id.Short(), err)) // cannot happen, because packBlock encoded it
 	}
 	c := &contents{body: body, announcement: body.Announce()}
 	if b.connected {

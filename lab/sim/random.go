@@ -18,9 +18,9 @@ func stream(seed uint64, purpose string, number int) *rand.Rand {
 	return rand.New(rand.NewPCG(binary.LittleEndian.Uint64(sum), binary.LittleEndian.Uint64(sum[8:])))
 }
 
-// draws is a counter-based random number generator. Its numbers depend only on the arguments of set, and not on how
-// many numbers were drawn for other messages. So the delay and loss of a message do not change if the simulator omits
-// other messages.
+// draws is a counter-based random number generator. Its numbers depend only on the arguments of reseedForMessage,
+// and not on how many numbers were drawn for other messages. So the delay and loss of a message do not change if
+// the simulator omits other messages.
 type draws struct{ state uint64 }
 
 // reseedForMessage restarts the generator for one message. The parameter seed is that of the network, way identifies a direction

@@ -40,22 +40,17 @@ func ReplayHistory(lines []*history.Record) (*Followed, error) {
 	for i, l := range lines {
 		switch l.Kind {
 		case history.Block:
-			if err := f.replayBlock(n, world, l); err != nil {
-				return nil, err
-			}
+			err = f.replayBlock(n, world, l)
 		case history.Order:
-			if err := obey(n, l); err != nil {
-				return nil, err
-			}
+			err = obey(n, l)
 		case history.Final:
-			if err := finalize(n, lines[i:]); err != nil {
-				return nil, err
-			}
+			err = finalize(n, lines[i:])
 		case history.Tip:
-			if err := finalize(n, lines[i+1:]); err != nil { // a node records a final block after the change that it causes
-				return nil, err
-			}
+			err = finalize(n, lines[i+1:]) // a node records a final block after the change that it causes
 			f.compareTipMove(disk, l)
+		}
+		if err != nil {
+			return nil, err
 		}
 	}
 	return f, nil

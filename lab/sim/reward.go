@@ -18,7 +18,7 @@ func (p *play) spendRecentReward() {
 	via := p.spends.IntN(len(p.n.hosts))
 	back := p.spends.Uint64N(p.params.Maturity + 2)
 	h := p.n.hosts[via]
-	if !h.up || h.paused || h.disk.tip.height() <= back {
+	if !h.isAwake() || h.disk.tip.height() <= back {
 		return
 	}
 	cb := h.disk.tip.ancestorAt(h.disk.tip.height() - back).contents().body.Block().Coinbase

@@ -283,18 +283,14 @@ func (l *Live) addPaymentToUpdate(t *Update, id chain.Hash, at int64) {
 	}
 	l.seen[id] = true
 	tx := checked.Tx()
-	n := TxUpdate{ID: id, Seen: at, Memo: string(tx.Memo), Size: tx.Size()}
-	var fee chain.Amount
+	n := TxUpdate{ID: id, Seen: at, Memo: string(tx.Memo), Size: tx.Size(), Fee: crn(checked.Fee())}
 	for i := range tx.Inputs {
 		in := &tx.Inputs[i]
 		n.In = append(n.In, CoinUpdate{&in.Prev.Tx, in.Prev.Index, crn(in.Value), l.hostIndexByAddress(in.Owner)})
-		fee += in.Value
 	}
 	for i, out := range tx.Outputs {
 		n.Out = append(n.Out, CoinUpdate{nil, uint32(i), crn(out.Value), l.hostIndexByAddress(out.To)})
-		fee -= out.Value
 	}
-	n.Fee = crn(fee)
 	t.Txs = append(t.Txs, n)
 }
 
