@@ -50,7 +50,7 @@ func BenchmarkAcceptances(b *testing.B) {
 			moves, events, used, took, allocated := uint64(0), uint64(0), time.Duration(0), time.Duration(0), allocations()
 			for range b.N {
 				before, begun, since := held(), processorTime(), time.Now()
-				n := many(b, c.nodes)
+				n := many(b, c.nodes, func(*Config) {})
 				grow(b, n, c.blocks, c.payments)
 				used, took = used+processorTime()-begun, took+time.Since(since)
 				moves += n.Moves
@@ -78,10 +78,7 @@ func BenchmarkScenario(b *testing.B) {
 		{"loss and payments", pays + "links 50ms\nat 1s lose 5%"},
 	} {
 		b.Run(c[0], func(b *testing.B) {
-			s, err := scenario.Parse("nodes 1000\nblocks every 15s\ntopology random 8\nuntil 5m\nexpect all agree\n" + c[1])
-			if err != nil {
-				b.Fatal(err)
-			}
+			s := parse(b, "nodes 1000\nblocks every 15s\ntopology random 8\nuntil 5m\nexpect all agree\n"+c[1])
 			for range b.N {
 				before := held()
 				if _, err := Play(b.Context().Err, s, Run{Seed: 1, Cores: runtime.GOMAXPROCS(0), AtEnd: func() {
@@ -120,23 +117,22 @@ func BenchmarkCostOfFaults(b *testing.B) {
 
 // costOf returns the processor time that it takes to play and judge a scenario on one core.
 func costOf(b *testing.B, text string, seed uint64) time.Duration {
-	s := parse(b, text)
+	s := parseAgreeing(b, text)
 	runtime.GC()
 	begun := processorTime()
-	if _, err := Play(b.Context().Err, s, Run{Seed: seed}); err != nil {
-		b.Fatal(err)
-	}
+	playSeed(b, s, seed)
 	return processorTime() - begun
 }
 
 // many returns a network without lost messages, whose nodes keep little history.
-func many(b *testing.B, nodes int) *Network {
-	return plain(b, nodes, func(cfg *Config) {
+func many(t testing.TB, nodes int, change func(*Config)) *Network {
+	return plain(t, nodes, func(cfg *Config) {
 		cfg.Shape = scenario.Topology{Shape: scenario.Random, Links: 4}
 		cfg.Links = scenario.Links{Delays: scenario.Uniform, Delay: 50 * time.Millisecond, Most: 100 * time.Millisecond}
 		cfg.Lossless, cfg.Share, cfg.Cores = true, true, runtime.GOMAXPROCS(0)
 		cfg.Limits = Limits{Window: 16, Sights: -1, PoolEvery: -1, ClaimEvery: 1 << 40, Changes: 16, Fates: 5000}
 		cfg.Params.HalfLife = 1 << 31
+		change(cfg)
 	})
 }
 

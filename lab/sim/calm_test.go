@@ -12,7 +12,7 @@ import (
 // If no messages are lost, omitting the measures against losses changes nothing: each node moves to the same blocks
 // at the same times.
 func TestSkippingLossRecoveryOnReliableLinksKeepsTips(t *testing.T) {
-	s, err := scenario.Parse(`nodes 40
+	s := parse(t, `nodes 40
 blocks every 5s
 links uniform 10ms 90ms
 topology random 4
@@ -23,9 +23,6 @@ at 1m node2 pays node9 5
 at 90s power node5 30
 at 4m node7 pays node1 1
 expect ONE is confirmed`)
-	if err != nil {
-		t.Fatal(err)
-	}
 	for seed := range uint64(3) {
 		whole, quick := playTwice(t, s, seed)
 		if quick.Events*3 > whole.n.Events {
@@ -37,14 +34,9 @@ expect ONE is confirmed`)
 // playTwice plays a scenario with and without these omissions, and checks that the histories are equal.
 func playTwice(t *testing.T, s *scenario.Scenario, seed uint64) (whole *play, quick *Result) {
 	t.Helper()
-	whole, err := newPlay(s, seed, nil)
+	whole = played(t, s, seed, nil, nil)
+	quick, err := Play(t.Context().Err, s, Run{Seed: seed, Cores: 4})
 	if err != nil {
-		t.Fatal(err)
-	}
-	if err := whole.run(t.Context().Err); err != nil {
-		t.Fatal(err)
-	}
-	if quick, err = Play(t.Context().Err, s, Run{Seed: seed, Cores: 4}); err != nil {
 		t.Fatal(err)
 	}
 	if hash := hex.EncodeToString(whole.rec.hash.Sum(nil)); hash != quick.Hash || whole.n.Moves == 0 {
@@ -77,10 +69,7 @@ func TestOptimisationsDoNotChangeHistoryUnderCongestion(t *testing.T) {
 		"rivals": "links 2s\nuntil 150s\n" + rivals,
 	} {
 		t.Run(name, func(t *testing.T) {
-			s, err := scenario.Parse("nodes 9\nblocks every 5s\ntopology random 1\n" + text + "\nexpect all agree")
-			if err != nil {
-				t.Fatal(err)
-			}
+			s := parse(t, "nodes 9\nblocks every 5s\ntopology random 1\n"+text+"\nexpect all agree")
 			for seed := range uint64(8) {
 				playTwice(t, s, seed)
 			}

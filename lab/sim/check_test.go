@@ -12,14 +12,7 @@ func TestInvariantsHoldOnRandomNetworksWithFaults(t *testing.T) {
 		seeds = 5
 	}
 	for seed := range seeds {
-		r, err := Check(t.Context().Err, CheckConfig{Blocks: 100}, seed)
-		if err != nil {
-			t.Fatal(err)
-		}
-		if len(r.Violations) > 0 {
-			t.Errorf("seed %d: %v", seed, r.Violations)
-		}
-		all.Add(r.Coverage)
+		all.Add(wantNoViolations(t, CheckConfig{Blocks: 100}, seed))
 	}
 	t.Logf("%+v", all)
 	if !testing.Short() &&
@@ -31,11 +24,17 @@ func TestInvariantsHoldOnRandomNetworksWithFaults(t *testing.T) {
 // A payment was replaced by a conflicting one in a block. The node then restarted, and a reorganisation removed that
 // block.
 func TestInvariantsHoldForReplacedPaymentAfterReorg(t *testing.T) {
-	r, err := Check(t.Context().Err, CheckConfig{}, 18)
+	wantNoViolations(t, CheckConfig{}, 18)
+}
+
+func wantNoViolations(t *testing.T, cfg CheckConfig, seed uint64) Coverage {
+	t.Helper()
+	r, err := Check(t.Context().Err, cfg, seed)
 	if err != nil {
 		t.Fatal(err)
 	}
 	if len(r.Violations) > 0 {
-		t.Error(r.Violations)
+		t.Errorf("seed %d: %v", seed, r.Violations)
 	}
+	return r.Coverage
 }

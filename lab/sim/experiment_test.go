@@ -2,6 +2,7 @@ package sim
 
 import (
 	"flag"
+	"fmt"
 	"testing"
 
 	"cairn/chain"
@@ -29,6 +30,15 @@ func races(t *testing.T, c RaceConfig) (wins int) {
 		wins += won.Wins
 	}
 	return wins
+}
+
+// wantNear logs a measured share beside its theory, and expects that chance explains the difference.
+func wantNear(t *testing.T, what string, got float64, want converge.Expected) {
+	t.Helper()
+	if !want.Within(got) {
+		t.Errorf("%s %v, want %.5f ± %.5f", what, got, want.Mean, 4*want.Deviation)
+	}
+	t.Logf("%s %.5f, theory %.5f, %+.1f deviations", what, got, want.Mean, (got-want.Mean)/want.Deviation)
 }
 
 // The share of undone payments is the one computed by Rosenfeld and by Grunspan and Pérez-Marco.
@@ -59,12 +69,7 @@ func TestExperimentDoubleSpendRateMatchesTheory(t *testing.T) {
 			}
 			want := converge.OfTrials(chance(q, p.depth), count)
 			got := float64(races(t, c)) / float64(count)
-			if !want.Within(got) {
-				t.Errorf("q %v, depth %d, a tie wins %v: %v of the payments undone, want %.5f ± %.5f",
-					q, p.depth, tieWins, got, want.Mean, 4*want.Deviation)
-			}
-			t.Logf("q %v, depth %d, a tie wins %v: %.5f, theory %.5f, %+.1f deviations",
-				q, p.depth, tieWins, got, want.Mean, (got-want.Mean)/want.Deviation)
+			wantNear(t, fmt.Sprintf("q %v, depth %d, a tie wins %v: undone", q, p.depth, tieWins), got, want)
 		}
 	}
 }
@@ -84,10 +89,7 @@ func TestExperimentGainFromFalseTimestampsMatchesTheory(t *testing.T) {
 				RaceConfig{Attacker: 400_000, Depth: depth, TieWins: true, Races: count, Seed: 9, Like: like})) / float64(count)
 			rule := converge.Difficulty{Spacing: float64(like.Spacing), HalfLife: float64(like.HalfLife)}
 			want := converge.OfTrials(converge.ReversalByFalseTimes(0.4, depth, rule), count)
-			if !want.Within(got) {
-				t.Errorf("%s, depth %d: %v of the payments undone, want %.5f ± %.5f", like.Name, depth, got, want.Mean, 4*want.Deviation)
-			}
-			t.Logf("%s, depth %d: %.5f, theory %.5f, %+.1f deviations", like.Name, depth, got, want.Mean, (got-want.Mean)/want.Deviation)
+			wantNear(t, fmt.Sprintf("%s, depth %d: undone", like.Name, depth), got, want)
 		}
 	}
 }
@@ -108,11 +110,7 @@ func TestExperimentRetargetingDoesNotRewardWithholding(t *testing.T) {
 		}
 		want, _ := converge.SelfishMining(float64(attacker)/Whole, 0, blocks)
 		revenue := float64(got.Own) / float64(got.Heights)
-		if !want.Within(revenue) {
-			t.Errorf("alpha %v: revenue %v, want %.5f ± %.5f", float64(attacker)/Whole, revenue, want.Mean, 4*want.Deviation)
-		}
-		t.Logf("alpha %v: revenue %.5f, theory with fixed difficulty %.5f, %+.1f deviations",
-			float64(attacker)/Whole, revenue, want.Mean, (revenue-want.Mean)/want.Deviation)
+		wantNear(t, fmt.Sprintf("alpha %v: revenue", float64(attacker)/Whole), revenue, want)
 	}
 }
 
@@ -140,18 +138,9 @@ func TestExperimentStaleBlockRateMatchesTheory(t *testing.T) {
 		stale, forks := float64(got.Stale)/float64(got.Blocks), float64(got.Forked)/float64(got.Heights)
 		wantStale := converge.StaleFraction(float64(p.delay), 10_000, p.miners, p.blocks)
 		wantForks := converge.ForkProbability(float64(p.delay), 10_000, p.miners, p.blocks)
-		if !wantStale.Within(stale) {
-			t.Errorf("%d miners, delay %d ms: %v of the blocks stale, want %.5f ± %.5f",
-				p.miners, p.delay, stale, wantStale.Mean, 4*wantStale.Deviation)
-		}
-		if !wantForks.Within(forks) {
-			t.Errorf("%d miners, delay %d ms: %v of the heights forked, want %.5f ± %.5f",
-				p.miners, p.delay, forks, wantForks.Mean, 4*wantForks.Deviation)
-		}
-		t.Logf("%d miners, delay %d ms: stale %.5f, theory %.5f, %+.1f deviations; forked %.5f, theory %.5f, %+.1f deviations",
-			p.miners, p.delay,
-			stale, wantStale.Mean, (stale-wantStale.Mean)/wantStale.Deviation, forks, wantForks.Mean,
-			(forks-wantForks.Mean)/wantForks.Deviation)
+		point := fmt.Sprintf("%d miners, delay %d ms", p.miners, p.delay)
+		wantNear(t, point+": stale", stale, wantStale)
+		wantNear(t, point+": forked", forks, wantForks)
 	}
 }
 
@@ -174,15 +163,9 @@ func TestExperimentSelfishMiningRevenueMatchesTheory(t *testing.T) {
 		a, g := float64(p.attacker)/Whole, float64(p.near)/Whole
 		wantRevenue, wantStale := converge.SelfishMining(a, g, blocks)
 		revenue, stale := float64(got.Own)/float64(got.Heights), float64(got.Stale)/float64(got.Blocks)
-		if !wantRevenue.Within(revenue) {
-			t.Errorf("alpha %v, gamma %v: revenue %v, want %.5f ± %.5f", a, g, revenue, wantRevenue.Mean, 4*wantRevenue.Deviation)
-		}
-		if !wantStale.Within(stale) {
-			t.Errorf("alpha %v, gamma %v: %v of the blocks stale, want %.5f ± %.5f", a, g, stale, wantStale.Mean, 4*wantStale.Deviation)
-		}
-		t.Logf("alpha %v, gamma %v: revenue %.5f, theory %.5f, %+.1f deviations; stale %.5f, theory %.5f, %+.1f deviations", a, g,
-			revenue, wantRevenue.Mean, (revenue-wantRevenue.Mean)/wantRevenue.Deviation, stale, wantStale.Mean,
-			(stale-wantStale.Mean)/wantStale.Deviation)
+		point := fmt.Sprintf("alpha %v, gamma %v", a, g)
+		wantNear(t, point+": revenue", revenue, wantRevenue)
+		wantNear(t, point+": stale", stale, wantStale)
 	}
 }
 

@@ -45,40 +45,16 @@ func TestLateJoinCheckDoesNotPassIfNodeWasAlwaysOnline(t *testing.T) {
 	mustNotPass(t, s, "the absence", func(*scenario.Event) bool { return true })
 }
 
-func builtin(t *testing.T, name string) *scenario.Scenario {
-	t.Helper()
-	text, err := scenario.Text(name)
-	if err != nil {
-		t.Fatal(err)
-	}
-	s, err := scenario.Parse(text)
-	if err != nil {
-		t.Fatal(err)
-	}
-	return s
-}
-
 func mustNotPass(t *testing.T, s *scenario.Scenario, what string, idle func(*scenario.Event) bool) {
 	t.Helper()
 	for seed := range uint64(idleSeeds) {
-		p, err := newPlay(s, seed, nil)
-		if err != nil {
-			t.Fatal(err)
-		}
-		p.idle = idle
-		if err := p.run(t.Context().Err); err != nil {
-			t.Fatal(err)
-		}
-		r, err := p.judgeRun()
-		if err != nil {
-			t.Fatal(err)
-		}
-		if r.Report.Verdict == judge.Pass {
+		r := judgedReport(t, played(t, s, seed, nil, func(p *play) { p.idle = idle }))
+		if r.Verdict == judge.Pass {
 			t.Errorf("seed %d passes although %q did nothing", seed, what)
 			continue
 		}
-		for _, c := range r.Report.Checks {
-			if c.Verdict == r.Report.Verdict {
+		for _, c := range r.Checks {
+			if c.Verdict == r.Verdict {
 				t.Logf("%s, seed %d: %s: %s: %s", what, seed, c.Verdict, c.Name, c.Detail)
 				break
 			}

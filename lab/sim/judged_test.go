@@ -9,24 +9,20 @@ import (
 	"time"
 
 	"cairn/lab/judge"
-	"cairn/lab/scenario"
 )
 
 // Short scenarios such as users write, each with the expected verdict of one check. Honest nodes must keep the rules
 // under every fault, and no check may pass for a fault that did not happen.
 func TestShortScenariosGetExpectedVerdicts(t *testing.T) {
-	const (
-		four     = "nodes ann ben cat dan\n"
-		converge = "rule: after the last heal honest nodes reach one tip"
-	)
+	const four = "nodes ann ben cat dan\n"
 	for _, c := range []struct {
 		text, check string
 		want        judge.Verdict
 		says        string
 	}{
-		{four + "until 100s\nat 20s pause dan", converge, judge.Pass, "had the same tip"},
-		{four + "until 100s\nat 20s lose 100%", converge, judge.Pass, "does not apply: lose 100%"},
-		{four + "until 100s\nat 20s slow by 2m", converge, judge.Pass, "does not apply: slow by 2m"},
+		{four + "until 100s\nat 20s pause dan", convergeRule, judge.Pass, "had the same tip"},
+		{four + "until 100s\nat 20s lose 100%", convergeRule, judge.Pass, "does not apply: lose 100%"},
+		{four + "until 100s\nat 20s slow by 2m", convergeRule, judge.Pass, "does not apply: slow by 2m"},
 		{four + "until 100s\nat 20s slow by 2m", "fault: slow by 2m", judge.Pass, "took 120000 ms"},
 		{four + "until 60s\nat 5s slow ann > ben by 2s\nat 30s heal", "fault: slow ann > ben by 2s", judge.Pass, "from ann to ben took 2000 ms"},
 		{four + "until 60s\nat 5s lose 10%\nat 20s heal\nat 30s lose 80%", "fault: lose 10%", judge.Pass, "were lost"},
@@ -60,10 +56,7 @@ func TestShortScenariosGetExpectedVerdicts(t *testing.T) {
 			"expect before the cut: A B are never both 2 deep", judge.Unknown, "neither was ever 2 deep",
 		},
 	} {
-		got := playCheck(t, c.text, c.check)
-		if got.Verdict != c.want || !strings.Contains(got.Detail, c.says) {
-			t.Errorf("%s\n%q is %q, %q; want %s with %q", c.text, c.check, got.Verdict, got.Detail, c.want, c.says)
-		}
+		wantCheck(t, c.text, c.check, c.want, c.says)
 	}
 }
 
@@ -106,20 +99,15 @@ func TestVerdictIsUndecidedIfRunIsTooShort(t *testing.T) {
 			"most of the hash rate",
 		},
 	} {
-		got := playCheck(t, c.text+"\nexpect "+c.claim, "expect "+c.claim)
-		if got.Verdict != judge.Unknown || !strings.Contains(got.Detail, c.says) {
-			t.Errorf("%s\nexpect %s: %s, %q; want unknown with %q", c.text, c.claim, got.Verdict, got.Detail, c.says)
-		}
+		wantCheck(t, c.text+"\nexpect "+c.claim, "expect "+c.claim, judge.Unknown, c.says)
 	}
 }
 
 // Nodes that are not running cannot disagree.
 func TestConvergenceCheckPassesIfAllNodesAreStopped(t *testing.T) {
 	for _, event := range []string{"kill", "stop", "pause"} {
-		got := playCheck(t, "nodes ann ben cat\nuntil 120s\nat 60s "+event+" all", "rule: after the last heal honest nodes reach one tip")
-		if got.Verdict != judge.Pass || !strings.Contains(got.Detail, "does not apply: no honest node was running") {
-			t.Errorf("%s: %+v", event, got)
-		}
+		text := "nodes ann ben cat\nuntil 120s\nat 60s " + event + " all"
+		wantCheck(t, text, convergeRule, judge.Pass, "does not apply: no honest node was running")
 	}
 }
 
@@ -132,10 +120,7 @@ func TestSelfishMiningCheckDoesNotFailOnFewBlocks(t *testing.T) {
 	s.Text = strings.Replace(s.Text, "30m", "2m", 1)
 	s.Until = 2 * time.Minute
 	for seed := uint64(1); seed <= 200; seed++ {
-		r, err := Play(t.Context().Err, &s, Run{Seed: seed})
-		if err != nil {
-			t.Fatal(err)
-		}
+		r := playSeed(t, &s, seed)
 		if r.Report.Verdict == judge.Fail {
 			t.Errorf("seed %d: %+v", seed, r.Report.Checks)
 		}
@@ -157,7 +142,7 @@ func TestByzantineChecksPassOrAreUndecided(t *testing.T) {
 		"double-spending": {twice, "\nat 10s dan pays ben 5 via ben"},
 	} {
 		for events, want := range map[string]judge.Verdict{c.occasion: judge.Pass, c.without: judge.Unknown} {
-			got := playCheck(t, "nodes ann ben cat dan\nuntil 60s\nat 5s turn dan "+behaviour+events, "fault: turn dan "+behaviour)
+			got := checkNamed(t, playReport(t, "nodes ann ben cat dan\nuntil 60s\nat 5s turn dan "+behaviour+events), "fault: turn dan "+behaviour)
 			if got.Verdict != want || (want == judge.Unknown) != strings.HasPrefix(got.Detail, "the fault had no effect") {
 				t.Errorf("%s with %q: %s, %q; want %s", behaviour, events, got.Verdict, got.Detail, want)
 			}
@@ -165,39 +150,12 @@ func TestByzantineChecksPassOrAreUndecided(t *testing.T) {
 	}
 }
 
-// playCheck plays a scenario, and returns the judge's result for a check. If several checks have that name, it
-// returns the last.
-func playCheck(t *testing.T, text, name string) (got judge.Check) {
-	t.Helper()
-	s, err := scenario.Parse(text)
-	if err != nil {
-		t.Fatal(err)
-	}
-	r, err := Play(t.Context().Err, s, Run{Seed: 1})
-	if err != nil {
-		t.Fatal(err)
-	}
-	for _, c := range r.Report.Checks {
-		if c.Name == name {
-			got = c
-		}
-	}
-	return got
-}
-
 // A deviation that chance explains is not a failure, in either direction.
 func TestBlockShareCheckToleratesRandomVariation(t *testing.T) {
-	s, err := scenario.Parse("nodes ann ben cat dan\nuntil 4m\nexpect ann earns at most 35%")
-	if err != nil {
-		t.Fatal(err)
-	}
+	s := parse(t, "nodes ann ben cat dan\nuntil 4m\nexpect ann earns at most 35%")
 	verdicts := map[judge.Verdict]int{}
 	for seed := range uint64(20) {
-		r, err := Play(t.Context().Err, s, Run{Seed: seed})
-		if err != nil {
-			t.Fatal(err)
-		}
-		verdicts[r.Report.Verdict]++
+		verdicts[playSeed(t, s, seed).Report.Verdict]++
 	}
 	if verdicts[judge.Fail] > 0 || verdicts[judge.Pass] == 0 || verdicts[judge.Unknown] == 0 {
 		t.Errorf("a quarter of the power: %v", verdicts)
@@ -205,10 +163,7 @@ func TestBlockShareCheckToleratesRandomVariation(t *testing.T) {
 }
 
 func TestLongRunCanBeInterrupted(t *testing.T) {
-	s, err := scenario.Parse("nodes ann ben\nuntil 10000h")
-	if err != nil {
-		t.Fatal(err)
-	}
+	s := parse(t, "nodes ann ben\nuntil 10000h")
 	ctx, cancel := context.WithTimeout(t.Context(), 50*time.Millisecond)
 	defer cancel()
 	if _, err := Play(ctx.Err, s, Run{Seed: 1}); !errors.Is(err, context.DeadlineExceeded) {

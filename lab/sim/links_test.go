@@ -10,14 +10,12 @@ import (
 func TestReconnectingTakesSevenLinkDelays(t *testing.T) {
 	for links, want := range map[string]chain.Time{"0ms": 350, "50ms": 700, "1s": 7350} {
 		for _, faults := range []string{"at 5s cut ann | ben; at 55s heal", "at 5s stop ben; at 55s start ben"} {
-			live, err := NewLive(parse(t, "nodes ann ben; until 95s; links "+links+"; "+faults), 1)
+			live, err := NewLive(parseAgreeing(t, "nodes ann ben; until 95s; links "+links+"; "+faults), 1)
 			if err != nil {
 				t.Fatal(err)
 			}
 			for _, after := range []chain.Time{want - 1, want} {
-				if err := live.Pass(55_000 + int64(after)); err != nil {
-					t.Fatal(err)
-				}
+				live.pass(t, 55_000+int64(after))
 				if got := live.p.n.edges[0].alive(); got != (after == want) {
 					t.Errorf("links %s, %s: connected is %v after %d ms", links, faults, got, after)
 				}

@@ -13,15 +13,18 @@ import (
 // open starts a run of a scenario.
 func open(t *testing.T, text string, seed uint64) *Live {
 	t.Helper()
-	s, err := scenario.Parse(text)
-	if err != nil {
-		t.Fatal(err)
-	}
-	l, err := NewLive(s, seed)
+	l, err := NewLive(parse(t, text), seed)
 	if err != nil {
 		t.Fatal(err)
 	}
 	return l
+}
+
+func (l *Live) pass(t *testing.T, until int64) {
+	t.Helper()
+	if err := l.Pass(until); err != nil {
+		t.Fatal(err)
+	}
 }
 
 // by advances the run in steps that are not whole seconds.
@@ -29,9 +32,7 @@ func (l *Live) by(t *testing.T, until int64) {
 	t.Helper()
 	for at := l.Now(); at < until; {
 		at = min(until, at+137)
-		if err := l.Pass(at); err != nil {
-			t.Fatal(err)
-		}
+		l.pass(t, at)
 	}
 	l.News()
 }
@@ -43,14 +44,7 @@ func repeat(t *testing.T, l *Live, seed uint64) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	s, err := scenario.Parse(text)
-	if err != nil {
-		t.Fatalf("%v\n%s", err, text)
-	}
-	again, err := Play(t.Context().Err, s, Run{Seed: seed})
-	if err != nil {
-		t.Fatal(err)
-	}
+	again := playSeed(t, parse(t, text), seed)
 	if again.Hash != l.Hash() {
 		t.Errorf("by hand %s, from its file %s:\n%s", l.Hash(), again.Hash, text)
 	}
@@ -59,21 +53,12 @@ func repeat(t *testing.T, l *Live, seed uint64) {
 // An event that is added by hand has the same effect as one that the scenario plans for that moment.
 func TestManualEventMatchesPlannedEvent(t *testing.T) {
 	const head = "nodes ann ben cat dan\nlinks 50ms jitter 10ms\nuntil 130s\nat 5s ann pays ben 5 as EARLY\n"
-	s, err := scenario.Parse(head + "at 30s cut ann ben | cat dan\nat 85s heal\n")
-	if err != nil {
-		t.Fatal(err)
-	}
-	planned, err := Play(t.Context().Err, s, Run{Seed: 7})
-	if err != nil {
-		t.Fatal(err)
-	}
+	s := parse(t, head+"at 30s cut ann ben | cat dan\nat 85s heal\n")
+	planned := playSeed(t, s, 7)
 	l := open(t, head, 7)
-	for _, act := range []struct {
-		at   int64
-		text string
-	}{{30_000, "cut ann ben | cat dan"}, {85_000, "heal"}} {
-		l.by(t, act.at)
-		if err := l.Do(act.text); err != nil {
+	for _, act := range []TimedEvent{{30_000, "cut ann ben | cat dan"}, {85_000, "heal"}} {
+		l.by(t, act.At)
+		if err := l.Do(act.Text); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -155,16 +140,11 @@ func TestIncrementalUpdatesMatchSingleUpdate(t *testing.T) {
 	}
 	a, b := make([]int, 4), make([]int, 4)
 	for at := int64(0); at <= 300_000; at += 777 {
-		if err := pieces.Pass(at); err != nil {
-			t.Fatal(err)
-		}
+		pieces.pass(t, at)
 		count(pieces.News(), b)
 	}
-	for _, l := range []*Live{whole, pieces} {
-		if err := l.Pass(300_000); err != nil {
-			t.Fatal(err)
-		}
-	}
+	whole.pass(t, 300_000)
+	pieces.pass(t, 300_000)
 	count(whole.News(), a)
 	count(pieces.News(), b)
 	if a[0] < 100 || a[2] < 50 || a[0] != b[0] || a[1] != b[1] || a[2] != b[2] || a[3] != b[3] {
@@ -175,17 +155,14 @@ func TestIncrementalUpdatesMatchSingleUpdate(t *testing.T) {
 // After a long partition, a user can still spend a coin on one side and again on the other.
 func TestDoubleSpendIsPossibleAfterLongPartition(t *testing.T) {
 	l := open(t, "nodes ann ben cat dan\npurses 6\nblocks every 5s\nuntil 1h", 5)
-	for _, step := range []struct {
-		at    int64
-		event string
-	}{
+	for _, step := range []TimedEvent{
 		{10_000, "cut ann ben | cat dan"},
 		{900_000, "ann pays ben 5 as ONE"},
 		{900_000, "ann pays cat 5 as OTHER with the coin of ONE via cat"},
 	} {
-		l.by(t, step.at)
-		if err := l.Do(step.event); err != nil {
-			t.Errorf("%s: %v", step.event, err)
+		l.by(t, step.At)
+		if err := l.Do(step.Text); err != nil {
+			t.Errorf("%s: %v", step.Text, err)
 		}
 	}
 }
@@ -197,11 +174,8 @@ func TestVerdictsIgnoreUnrelatedPayments(t *testing.T) {
 	}
 	for _, name := range scenario.Builtin() {
 		s := builtin(t, name)
-		whole := played(t, s, 5)
-		l, err := NewLive(s, 5)
-		if err != nil {
-			t.Fatal(err)
-		}
+		whole := played(t, s, 5, nil, nil)
+		l := open(t, s.Text, 5)
 		for part := int64(1); part <= 4; part++ {
 			until := part * s.Until.Milliseconds() / 4
 			l.by(t, until)
@@ -242,14 +216,8 @@ at 15m cut dan > all
 at 16m heal
 expect EARLY is confirmed
 expect one of LEFT RIGHT is confirmed`
-	s, err := scenario.Parse(text)
-	if err != nil {
-		t.Fatal(err)
-	}
-	want, err := Play(t.Context().Err, s, Run{Seed: 3})
-	if err != nil {
-		t.Fatal(err)
-	}
+	s := parse(t, text)
+	want := playSeed(t, s, 3)
 	l := open(t, text, 3)
 	l.by(t, s.Until.Milliseconds())
 	packed := 0

@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"cairn/chain"
-	"cairn/chain/chaintest"
 	"cairn/lab/scenario"
 )
 
@@ -31,11 +30,7 @@ func TestHistoryIsIndependentOfCoreCount(t *testing.T) {
 				n.Mine(megahash)
 				for i := range 10 {
 					n.run(t, chain.Time(20_000+8_000*i))
-					tx := chaintest.Pay(n.cfg.Params, chaintest.Funds(n.cfg.Params, i), chaintest.Key(i), 10_000,
-						chain.Output{Value: 5, To: chaintest.Address(1)})
-					if err := n.Pay(i, tx); err != nil {
-						t.Fatal(err)
-					}
+					n.spendFunds(t, i, i)
 				}
 				n.run(t, 120_000)
 				if n.ahead != nil {

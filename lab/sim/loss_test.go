@@ -11,7 +11,6 @@ import (
 	"cairn/chain"
 	"cairn/lab/history"
 	"cairn/lab/judge"
-	"cairn/lab/scenario"
 )
 
 // lossTask is something that a network must achieve although messages are lost.
@@ -65,21 +64,8 @@ func (task *lossTask) measure(t testing.TB, nodes, loss, seeds int, ideal bool) 
 // runScenario runs a scenario to its end. If the function prepare is not nil, it is called before the run.
 func runScenario(t testing.TB, text string, seed uint64, prepare func(*play)) *play {
 	t.Helper()
-	s, err := scenario.Parse(text)
-	if err != nil {
-		t.Fatal(err)
-	}
-	p, err := newPlay(s, seed, func(cfg *Config) { cfg.Share, cfg.Omit, cfg.Reliable = true, true, reliable(s) })
-	if err != nil {
-		t.Fatal(err)
-	}
-	if prepare != nil {
-		prepare(p)
-	}
-	if err := p.run(never); err != nil {
-		t.Fatal(err)
-	}
-	return p
+	s := parse(t, text)
+	return played(t, s, seed, func(cfg *Config) { cfg.Share, cfg.Omit, cfg.Reliable = true, true, reliable(s) }, prepare)
 }
 
 // tipChange is a change of one node's best chain. Its time is in seconds since the start of the scenario.
@@ -207,25 +193,6 @@ func TestNodesConvergeDespiteMessageLoss(t *testing.T) {
 
 const liveRule = "rule: the shared chain grows although messages are lost"
 
-func checkNamed(t testing.TB, p *play, name string) judge.Check {
-	t.Helper()
-	checks := judgedReport(t, p).Checks
-	i := slices.IndexFunc(checks, func(c judge.Check) bool { return c.Name == name })
-	if i < 0 {
-		t.Fatalf("no check %q among %+v", name, checks)
-	}
-	return checks[i]
-}
-
-func judgedReport(t testing.TB, p *play) *judge.Report {
-	t.Helper()
-	r, err := p.judgeRun()
-	if err != nil {
-		t.Fatal(err)
-	}
-	return r.Report
-}
-
 // withoutRepeats restarts the nodes of a new run so that they count each lost message as a failure of the peer.
 func withoutRepeats(p *play) {
 	p.n.repeats = false
@@ -236,10 +203,7 @@ func withoutRepeats(p *play) {
 }
 
 func TestPartitionCausedByMessageLossIsDetected(t *testing.T) {
-	const (
-		converge = "rule: after the last heal honest nodes reach one tip"
-		lossy    = "nodes 3\nuntil 10m\nat 0s lose 50%\n"
-	)
+	const lossy = "nodes 3\nuntil 10m\nat 0s lose 50%\n"
 	for _, c := range []struct {
 		text, check string
 		prepare     func(*play)
@@ -248,7 +212,7 @@ func TestPartitionCausedByMessageLossIsDetected(t *testing.T) {
 	}{
 		{lossy, liveRule, nil, judge.Pass, "found while it did not grow"},
 		{lossy, liveRule, withoutRepeats, judge.Fail, "stayed at height"},
-		{lossy, converge, withoutRepeats, judge.Fail, "stayed at height"},
+		{lossy, convergeRule, withoutRepeats, judge.Fail, "stayed at height"},
 		{lossy + "expect all agree", "expect all agree", withoutRepeats, judge.Fail, "last common block"},
 		{lossy + "at 8m heal", liveRule, withoutRepeats, judge.Fail, "stayed at height"},
 		{lossy + "at 0s cut node1 | node2 node3\nat 9m heal\nat 9m lose 50%", liveRule, nil, judge.Pass, ""},
@@ -258,7 +222,7 @@ func TestPartitionCausedByMessageLossIsDetected(t *testing.T) {
 		{lossy + "links 3s", liveRule, nil, judge.Unknown, "more than half the block interval"},
 	} {
 		for seed := range uint64(2) {
-			got := checkNamed(t, runScenario(t, c.text, seed, c.prepare), c.check)
+			got := checkNamed(t, judgedReport(t, runScenario(t, c.text, seed, c.prepare)), c.check)
 			if got.Verdict != c.want || !strings.Contains(got.Detail, c.says) {
 				t.Errorf("seed %d:\n%s\nwant %s with %q, got %+v", seed, c.text, c.want, c.says, got)
 			}
@@ -304,12 +268,8 @@ func TestRepeatedRequestsDoNotCongestSlowLinks(t *testing.T) {
 
 // A Byzantine node that keeps silent has acknowledged the request, and the links of a calm network answer in time.
 func TestRequestsAreNotRepeatedOnReliableLinks(t *testing.T) {
-	withholding, err := scenario.Text("withholding")
-	if err != nil {
-		t.Fatal(err)
-	}
 	for _, text := range []string{
-		withholding,
+		builtin(t, "withholding").Text,
 		"nodes 8\nlinks 80ms\npurses 4\nuntil 2m\nevery 1s from 1s until 2m node1 pays node2 1\nat 60s start node8",
 	} {
 		requests, repeats := 0, 0
@@ -348,7 +308,7 @@ func BenchmarkStall(b *testing.B) {
 			longest := 0
 			for b.Loop() {
 				for seed := range c.seeds {
-					check := checkNamed(b, runScenario(b, c.text, seed, nil), liveRule)
+					check := checkNamed(b, judgedReport(b, runScenario(b, c.text, seed, nil)), liveRule)
 					if check.Verdict != judge.Pass {
 						b.Errorf("seed %d: %s", seed, check.Detail)
 					}

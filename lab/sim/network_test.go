@@ -47,6 +47,17 @@ func (n *Network) run(t testing.TB, until chain.Time) {
 	}
 }
 
+// spendFunds submits a payment with the genesis coin of the given test key to a host.
+func (n *Network) spendFunds(t *testing.T, key, via int) *chain.Tx {
+	t.Helper()
+	p := n.cfg.Params
+	tx := chaintest.Pay(p, chaintest.Funds(p, key), chaintest.Key(key), 10_000, chain.Output{Value: 5, To: chaintest.Address(1)})
+	if err := n.Pay(via, tx); err != nil {
+		t.Fatal(err)
+	}
+	return tx
+}
+
 // tips counts the hosts on each tip.
 func (n *Network) tips() map[*block]int {
 	tips := map[*block]int{}
@@ -64,14 +75,12 @@ func TestMiningNodesConvergeOnOneChain(t *testing.T) {
 	if height < 60 || height > 150 {
 		t.Errorf("%d blocks in 200 s", height)
 	}
-	var common *block
 	for _, h := range n.hosts {
 		if h.disk.tip.height()+3 < height {
 			t.Errorf("%s stands at %d of %d", h.Name, h.disk.tip.height(), height)
 		}
-		common = h.disk.tip
 	}
-	t.Logf("height %d, %d tips, %d events, %d moves", common.height(), len(n.tips()), n.Events, n.Moves)
+	t.Logf("height %d, %d tips, %d events, %d moves", height, len(n.tips()), n.Events, n.Moves)
 }
 
 // The same seed gives the same history, and a different seed a different one.
@@ -94,11 +103,7 @@ func TestPaymentsAreConfirmed(t *testing.T) {
 	n := plain(t, 10, nil)
 	n.Mine(megahash)
 	n.run(t, 20_000)
-	tx := chaintest.Pay(n.cfg.Params, chaintest.Funds(n.cfg.Params, 0), chaintest.Key(0), 10_000,
-		chain.Output{Value: 5, To: chaintest.Address(1)})
-	if err := n.Pay(4, tx); err != nil {
-		t.Fatal(err)
-	}
+	tx := n.spendFunds(t, 0, 4)
 	n.run(t, 60_000)
 	for _, h := range n.hosts {
 		if n.world.unspentCoinOnBranch(h.disk.tip, chain.OutPoint{Tx: tx.ID()}) == nil {

@@ -38,10 +38,7 @@ func TestSkippingRedundantMessagesDoesNotChangeHistory(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			s, err := scenario.Parse(text)
-			if err != nil {
-				t.Fatal(err)
-			}
+			s := parse(t, text)
 			for seed := range uint64(6) {
 				whole, quick := playTwice(t, s, seed)
 				t.Logf("seed %d: %d events instead of %d", seed, quick.Events, whole.n.Events)
@@ -65,7 +62,7 @@ func TestOmittingMessagesBoundsNumberOfEvents(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			whole, quick := playTwice(t, parse(t, usualNetwork+"nodes 40; until 5m; "+c.text), 1)
+			whole, quick := playTwice(t, parseAgreeing(t, usualNetwork+"nodes 40; until 5m; "+c.text), 1)
 			if quick.Events > c.most {
 				t.Errorf("%d events, want at most %d; without omissions, there are %d", quick.Events, c.most, whole.n.Events)
 			}
@@ -95,21 +92,17 @@ func TestOmittingMessagesKeepsHistoryInKnownCases(t *testing.T) {
 			"nodes 3; until 30s; blocks every 1s; links 3s; at 3500ms cut node1 | node2 node3; at 15500ms heal",
 		},
 	} {
-		t.Run(name, func(t *testing.T) { playTwice(t, parse(t, c.text), c.seed) })
+		t.Run(name, func(t *testing.T) { playTwice(t, parseAgreeing(t, c.text), c.seed) })
 	}
 }
 
 // usualNetwork begins the scenarios whose cost is measured.
 const usualNetwork = "blocks every 15s; topology random 8; links 50ms; "
 
-// parse parses a scenario whose lines are separated by semicolons, and expects that all nodes agree.
-func parse(t testing.TB, text string) *scenario.Scenario {
+// parseAgreeing parses a scenario whose lines are separated by semicolons, and expects that all nodes agree.
+func parseAgreeing(t testing.TB, text string) *scenario.Scenario {
 	t.Helper()
-	s, err := scenario.Parse(strings.ReplaceAll(text, ";", "\n") + "\nexpect all agree")
-	if err != nil {
-		t.Fatal(err)
-	}
-	return s
+	return parse(t, strings.ReplaceAll(text, ";", "\n")+"\nexpect all agree")
 }
 
 var omitSeeds = flag.Int("omit.seeds", 0, "number of random scenarios in TestOmittingMessagesKeepsHistoryOfRandomScenarios")
@@ -124,7 +117,7 @@ func TestOmittingMessagesKeepsHistoryOfRandomScenarios(t *testing.T) {
 		t.Run(strconv.FormatUint(seed, 10), func(t *testing.T) {
 			t.Parallel()
 			text := randomScenario(stream(seed, "omit", 0))
-			playTwice(t, parse(t, text), seed)
+			playTwice(t, parseAgreeing(t, text), seed)
 			if t.Failed() {
 				t.Log(text)
 			}

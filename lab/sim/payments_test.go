@@ -6,21 +6,7 @@ import (
 	"testing"
 
 	"cairn/lab/judge"
-	"cairn/lab/scenario"
 )
-
-func playReport(t *testing.T, text string) *judge.Report {
-	t.Helper()
-	s, err := scenario.Parse(text)
-	if err != nil {
-		t.Fatal(err)
-	}
-	r, err := Play(t.Context().Err, s, Run{Seed: 1})
-	if err != nil {
-		t.Fatal(err)
-	}
-	return r.Report
-}
 
 // The payments are worth more than one small coin for each of the first 128.
 func TestPaymentLoadReachesTheChain(t *testing.T) {

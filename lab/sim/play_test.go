@@ -4,7 +4,6 @@ import (
 	"testing"
 
 	"cairn/lab/judge"
-	"cairn/lab/scenario"
 )
 
 func TestBuiltInScenariosPassWithSeveralSeeds(t *testing.T) {
@@ -18,24 +17,13 @@ func TestBuiltInScenariosPassWithSeveralSeeds(t *testing.T) {
 		"eclipse", "equivocation", "selfish-mining", "spam", "withholding", "finality-partition", "finality-minority",
 		"finality-51-percent", "finality-traitors",
 	} {
-		text, err := scenario.Text(name)
-		if err != nil {
-			t.Fatal(err)
-		}
-		s, err := scenario.Parse(text)
-		if err != nil {
-			t.Fatal(err)
-		}
+		s := builtin(t, name)
 		seeds := seeds
 		if name == "lossy-messengers" {
 			seeds = append([]uint64{2, 14, 24, 45}, seeds...) // these failed before nodes repeated lost requests
 		}
 		for _, seed := range seeds {
-			r, err := Play(t.Context().Err, s, Run{Seed: seed})
-			if err != nil {
-				t.Errorf("%s, seed %d: %v", name, seed, err)
-				continue
-			}
+			r := playSeed(t, s, seed)
 			if r.Report.Verdict != judge.Pass {
 				t.Errorf("%s, seed %d: %s", name, seed, r.Report.Verdict)
 				for _, c := range r.Report.Checks {

@@ -2,6 +2,7 @@ package sim
 
 import (
 	"math"
+	"math/rand/v2"
 	"testing"
 )
 
@@ -9,21 +10,19 @@ import (
 func TestRandomDistributionsHaveExpectedMeanAndSpread(t *testing.T) {
 	const n = 200_000
 	for name, c := range map[string]struct {
-		draw         func() int64
+		draw         func(r rand.Source) int64
 		mean, spread float64
 	}{
-		"exponential": {func() func() int64 {
-			r := stream(1, "exponential", 0)
-			return func() int64 { return exponential(r, 1_000_000) }
-		}(), 1e6, 1e6},
-		"lognormal": {func() func() int64 {
-			r := stream(1, "lognormal", 0)
-			return func() int64 { return lognormal(r, 1_000_000, 500) }
-		}(), 1e6 * math.Exp(0.125), 1e6 * math.Exp(0.125) * math.Sqrt(math.Expm1(0.25))},
+		"exponential": {func(r rand.Source) int64 { return exponential(r, 1_000_000) }, 1e6, 1e6},
+		"lognormal": {
+			func(r rand.Source) int64 { return lognormal(r, 1_000_000, 500) },
+			1e6 * math.Exp(0.125), 1e6 * math.Exp(0.125) * math.Sqrt(math.Expm1(0.25)),
+		},
 	} {
+		r := stream(1, name, 0)
 		var sum, squares float64
 		for range n {
-			x := float64(c.draw())
+			x := float64(c.draw(r))
 			sum += x
 			squares += x * x
 		}

@@ -5,19 +5,12 @@ import (
 
 	"cairn/chain"
 	"cairn/lab/history"
-	"cairn/lab/scenario"
 )
 
 // Each of many nodes has a complete history, but together they need few records.
 func TestHistoryRecordsAreDeduplicatedAcrossNodes(t *testing.T) {
-	s, err := scenario.Parse("nodes 200\nlinks 50ms\ntopology random 4\nuntil 40s\nat 5s node1 pays node2 1 as LETTER")
-	if err != nil {
-		t.Fatal(err)
-	}
-	r, err := Play(t.Context().Err, s, Run{Seed: 1})
-	if err != nil {
-		t.Fatal(err)
-	}
+	s := parse(t, "nodes 200\nlinks 50ms\ntopology random 4\nuntil 40s\nat 5s node1 pays node2 1 as LETTER")
+	r := playSeed(t, s, 1)
 	all, different := 0, map[*history.Record]bool{}
 	for i, lines := range r.Record {
 		blocks, last := map[chain.Hash]bool{}, int64(0)

@@ -8,21 +8,7 @@ import (
 
 	"cairn/chain"
 	"cairn/lab/judge"
-	"cairn/lab/scenario"
 )
-
-func playSeed(t *testing.T, text string, seed uint64) *Result {
-	t.Helper()
-	s, err := scenario.Parse(text)
-	if err != nil {
-		t.Fatal(err)
-	}
-	r, err := Play(t.Context().Err, s, Run{Seed: seed})
-	if err != nil {
-		t.Fatalf("seed %d: %v\n%s", seed, err, text)
-	}
-	return r
-}
 
 func TestJudgeBlamesNoCorrectNodeUnderOtherRules(t *testing.T) {
 	const head = "nodes ann ben cat eve\nlinks 400ms\nuntil 150s\nat 5s ann pays ben 1 as LETTER\nexpect all agree\n" +
@@ -37,7 +23,7 @@ func TestJudgeBlamesNoCorrectNodeUnderOtherRules(t *testing.T) {
 		"block-size 11kB full\nties random\nsubsidy 0.01\ntopology edges 0-1 1-2 2-3\nat 20s cut ann ben\nat 50s heal",
 	} {
 		for seed := range uint64(len(points(3, make([]int, 12)))) {
-			for _, c := range playSeed(t, head+rules, seed).Report.Checks {
+			for _, c := range playSeed(t, parse(t, head+rules), seed).Report.Checks {
 				if c.Verdict == judge.Fail {
 					t.Errorf("%s\nseed %d: %s: %s", rules, seed, c.Name, c.Detail)
 				}
@@ -57,7 +43,7 @@ func sizes(r *Result) (list []int) {
 }
 
 func TestBlockSizeLimitsBlocks(t *testing.T) {
-	r := playSeed(t, "nodes ann ben\nblock-size 11kB\nuntil 30s\nevery 1ms from 1s until 1200ms ann pays ben 1\n", 1)
+	r := playSeed(t, parse(t, "nodes ann ben\nblock-size 11kB\nuntil 30s\nevery 1ms from 1s until 1200ms ann pays ben 1\n"), 1)
 	if largest := slices.Max(sizes(r)); largest > 11_000 || largest < 10_000 || r.Report.Payments.Confirmed != 201 {
 		t.Errorf("the largest block has %d bytes; payments: %+v", largest, r.Report.Payments)
 	}
@@ -67,7 +53,7 @@ func TestFullBlocksCrossEachLinkOnce(t *testing.T) {
 	for _, size := range []int{11_000, 101_000} {
 		text := "nodes 3\npower 1 0 0\ntopology edges 0-1 1-2\nlinks 0s rate 8Mbit/s\nblocks every 1m\nuntil 10m\n" +
 			"block-size %dkB full\nsubsidy %de-8\n"
-		r := playSeed(t, fmt.Sprintf(text, size/1000, 3*size), 1) // the lowest subsidy that Parse accepts
+		r := playSeed(t, parse(t, fmt.Sprintf(text, size/1000, 3*size)), 1) // the lowest subsidy that Parse accepts
 		if full := sizes(r)[r.Params.Maturity:]; slices.Min(full) < size-300 || slices.Max(full) > size {
 			t.Errorf("limit %d: the blocks have %v bytes", size, full)
 		}
@@ -80,7 +66,7 @@ func TestFullBlocksCrossEachLinkOnce(t *testing.T) {
 
 // A node that left its private branch in a tie could put no payments into its next block.
 func TestRandomTiesDoNotApplyToWithholdingMiner(t *testing.T) {
-	r := playSeed(t, "nodes ann eve\npower 2 1\nties random\nuntil 300s\nat 0s turn eve selfish\n", 1)
+	r := playSeed(t, parse(t, "nodes ann eve\npower 2 1\nties random\nuntil 300s\nat 0s turn eve selfish\n"), 1)
 	heights := map[chain.Hash]uint64{}
 	for _, b := range r.Report.Trace().Blocks {
 		heights[b.ID] = b.Height
@@ -102,10 +88,7 @@ func TestFitsAllowsForHashRateAndFullBlocks(t *testing.T) {
 		"at 1s hashrate 10000%\ndifficulty fixed": "about 200000 blocks",
 		"block-size 100kB full":                   "at most 1000:",
 	} {
-		s, err := scenario.Parse("nodes 2\nuntil 2000 blocks\n" + rules)
-		if err != nil {
-			t.Fatal(err)
-		}
+		s := parse(t, "nodes 2\nuntil 2000 blocks\n"+rules)
 		if err := Fits(s); (err == nil) != (want == "") || !strings.Contains(fmt.Sprint(err), want) {
 			t.Errorf("%q: got %v, want %q", rules, err, want)
 		}

@@ -16,7 +16,7 @@ func TestPassingScenarioDoesNotFailIfEndedEarly(t *testing.T) {
 		t.Skip("simulates many blocks")
 	}
 	for _, name := range scenario.Builtin() {
-		p := played(t, builtin(t, name), 5)
+		p := played(t, builtin(t, name), 5, nil, nil)
 		last := p.s.Events[len(p.s.Events)-1].At
 		for _, part := range []time.Duration{0, 1, 2, 4, 8, 16} {
 			at := last + (p.s.Until-last)*part/20
@@ -35,7 +35,7 @@ func TestVerdictsGivenDuringRunNeverChange(t *testing.T) {
 		t.Skip("simulates many blocks")
 	}
 	for _, name := range scenario.Builtin() {
-		p := played(t, builtin(t, name), 5)
+		p := played(t, builtin(t, name), 5, nil, nil)
 		end := p.judgeAt(t, p.s.Until, true)
 		decided := 0
 		for part := range time.Duration(12) {
@@ -58,19 +58,6 @@ func TestVerdictsGivenDuringRunNeverChange(t *testing.T) {
 			t.Errorf("%s: %s at the end, %d checks were decided before", name, end.Verdict, decided)
 		}
 	}
-}
-
-// played returns a finished run.
-func played(t *testing.T, s *scenario.Scenario, seed uint64) *play {
-	t.Helper()
-	p, err := newPlay(s, seed, nil)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if err := p.run(t.Context().Err); err != nil {
-		t.Fatal(err)
-	}
-	return p
 }
 
 // judgeAt judges a run by its records up to a time of the scenario, either as finished or as still running.

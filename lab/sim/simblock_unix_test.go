@@ -61,13 +61,9 @@ func TestSimulatorIsBenchmarkedAgainstSimBlock(t *testing.T) {
 // likeSimBlock simulates SimBlock's model.
 func likeSimBlock(t *testing.T, nodes, blocks int) {
 	debug.SetGCPercent(200) // as `cairn sim` does
-	n := plain(t, nodes, func(cfg *Config) {
-		cfg.Shape = scenario.Topology{Shape: scenario.Random, Links: simBlockLinks}
-		cfg.Links = scenario.Links{Delays: scenario.SimBlock}
-		cfg.Lossless, cfg.Share, cfg.BlocksAlone = true, true, true
-		cfg.Cores = runtime.NumCPU()
-		cfg.Limits = Limits{Window: 16, Sights: -1, PoolEvery: -1, ClaimEvery: 1 << 40, Changes: 16, Fates: 5000}
-		cfg.Params.HalfLife = 1 << 31
+	n := many(t, nodes, func(cfg *Config) {
+		cfg.Shape.Links, cfg.Links = simBlockLinks, scenario.Links{Delays: scenario.SimBlock}
+		cfg.BlocksAlone, cfg.Cores = true, runtime.NumCPU()
 	})
 	n.Mine(blockWork / 600)
 	for len(n.world.blocks) <= blocks {

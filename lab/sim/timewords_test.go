@@ -44,10 +44,7 @@ func TestTimeWordsMeanWhatTheySay(t *testing.T) {
 		{rivals, "during the cut: LEFT is 90 deep on ann", judge.Unknown, "found in 1m18s"},
 		{rivals, "at the end: LEFT is ruled out", judge.Pass, "true at 1m35s"},
 	} {
-		got := playCheck(t, c.text+"\nexpect "+c.claim, "expect "+c.claim)
-		if got.Verdict != c.want || !strings.Contains(got.Detail, c.says) {
-			t.Errorf("%s\nexpect %s: %s, %q; want %s with %q", c.text, c.claim, got.Verdict, got.Detail, c.want, c.says)
-		}
+		wantCheck(t, c.text+"\nexpect "+c.claim, "expect "+c.claim, c.want, c.says)
 	}
 }
 
@@ -60,10 +57,7 @@ func TestNodesWithoutPathAreNotBlamedForDisagreeing(t *testing.T) {
 		"nodes 6\ntopology random 1\nat 10s kill node1 node4",
 		"nodes ann ben cat\ntopology edges ann-ben ben-cat\nat 10s stop ben",
 	} {
-		got := playCheck(t, text+"\nuntil 4m", "rule: after the last heal honest nodes reach one tip")
-		if got.Verdict != judge.Pass || !strings.Contains(got.Detail, "had no path to each other") {
-			t.Errorf("%s\n%+v", text, got)
-		}
+		wantCheck(t, text+"\nuntil 4m", convergeRule, judge.Pass, "had no path to each other")
 	}
 }
 
@@ -71,12 +65,9 @@ func TestNodesWithoutPathAreNotBlamedForDisagreeing(t *testing.T) {
 // show how slow the links are.
 func TestJudgeBlamesNoNodeOnSlowLinks(t *testing.T) {
 	for links, says := range map[string]string{"1s": "need", "2s": "need", "10s": "too long to expect agreement"} {
-		s := parse(t, "nodes 5; blocks every 1s; topology ring; until 3m; links "+links)
+		s := parseAgreeing(t, "nodes 5; blocks every 1s; topology ring; until 3m; links "+links)
 		for seed := range uint64(5) {
-			r, err := Play(t.Context().Err, s, Run{Seed: seed})
-			if err != nil {
-				t.Fatal(err)
-			}
+			r := playSeed(t, s, seed)
 			for _, c := range r.Report.Checks {
 				if c.Verdict == judge.Fail || c.Verdict == judge.Unknown && !strings.Contains(c.Detail, says) {
 					t.Errorf("links %s, seed %d: %+v", links, seed, c)
@@ -89,10 +80,7 @@ func TestJudgeBlamesNoNodeOnSlowLinks(t *testing.T) {
 func TestDoubleSpenderWithoutBlockIsToldSo(t *testing.T) {
 	s := builtin(t, "double-spend")
 	s.Nodes[3].Power = 0
-	r, err := Play(t.Context().Err, s, Run{Seed: 6})
-	if err != nil {
-		t.Fatal(err)
-	}
+	r := playSeed(t, s, 6)
 	for _, c := range r.Report.Checks {
 		if strings.HasPrefix(c.Name, "fault:") &&
 			(c.Verdict != judge.Unknown || !strings.Contains(c.Detail, "found no block for the secret branch")) {

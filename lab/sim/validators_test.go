@@ -16,7 +16,6 @@ import (
 	"cairn/chain/chaintest"
 	"cairn/lab/history"
 	"cairn/lab/judge"
-	"cairn/lab/scenario"
 )
 
 var finalityFlag = flag.Bool("finality", false, "measure finality with many seeds, and reproduce Figure 10 of Ebb-and-Flow")
@@ -42,10 +41,7 @@ type voted struct {
 
 func newVoted(t *testing.T, text string, seed uint64) voted {
 	t.Helper()
-	s, err := scenario.Parse(text)
-	if err != nil {
-		t.Fatal(err)
-	}
+	s := parse(t, text)
 	p, err := newPlay(s, seed, func(cfg *Config) { cfg.Share = true })
 	if err == nil {
 		err = p.warmUp(never)
@@ -69,11 +65,7 @@ func (v voted) to(seconds int) voted {
 func (v voted) report() *judge.Report {
 	v.t.Helper()
 	v.to(int(v.s.Until.Seconds())).writeFinalRecords()
-	r, err := v.judgeRun()
-	if err != nil {
-		v.t.Fatal(err)
-	}
-	return r.Report
+	return judgedReport(v.t, v.play)
 }
 
 // passes ends the run, and expects that all rules and expectations hold.
@@ -86,6 +78,15 @@ func (v voted) passes() {
 	}
 	if violations := v.auditFinality(); len(violations) > 0 {
 		v.t.Errorf("seed %d: %v", v.seed, violations)
+	}
+}
+
+// failsLastCheck ends the run, and expects that its last check fails with a detail that contains says.
+func (v voted) failsLastCheck(says string) {
+	v.t.Helper()
+	checks := v.report().Checks
+	if c := checks[len(checks)-1]; c.Verdict != judge.Fail || !strings.Contains(c.Detail, says) {
+		v.t.Errorf("%s: %s: %s", c.Name, c.Verdict, c.Detail)
 	}
 }
 
@@ -182,37 +183,25 @@ func TestFinalityVerdictsFailWhenTheyShould(t *testing.T) {
 		if !strings.Contains(events, "until") {
 			events += "\nuntil 60s"
 		}
-		checks := newVoted(t, fourValidators+"at 10s ann pays ben 1 as LETTER\n"+events, 1).report().Checks
-		if c := checks[len(checks)-1]; c.Verdict != judge.Fail || !strings.Contains(c.Detail, want) {
-			t.Errorf("%s: %s: %s", c.Name, c.Verdict, c.Detail)
-		}
+		newVoted(t, fourValidators+"at 10s ann pays ben 1 as LETTER\n"+events, 1).failsLastCheck(want)
 	}
 }
 
 // The side has a quorum, but its links are too slow for the votes. The heal that ends the cut is no excuse.
 func TestJudgeCountsEpochsUntilTheHeal(t *testing.T) {
 	const events = "until 210s\nat 1s ann pays ben 1 as LETTER\nat 2s slow all > all by 5s\nat 2s cut ann ben cat | dan\nat 200s heal\n"
-	checks := newVoted(t, fourValidators+events+"expect during the cut: LETTER is final on ann", 1).report().Checks
-	if c := checks[len(checks)-1]; c.Verdict != judge.Fail {
-		t.Errorf("%s: %s", c.Verdict, c.Detail)
-	}
+	newVoted(t, fourValidators+events+"expect during the cut: LETTER is final on ann", 1).failsLastCheck("")
 }
 
 // Two quorums of six validators have four members in common, so a third of them cannot cause a conflict.
 func TestJudgeKnowsHowManyTraitorsAConflictNeeds(t *testing.T) {
 	const text = "nodes 6\nvalidators all\nuntil 5s\nat 0s turn node1 double-voting\nat 0s turn node2 double-voting\n" +
 		"expect two conflicting blocks are final"
-	checks := newVoted(t, text, 1).report().Checks
-	if c := checks[len(checks)-1]; c.Verdict != judge.Fail || !strings.Contains(c.Detail, "4 of the 6 validators as traitors, not 2") {
-		t.Errorf("%s: %s", c.Verdict, c.Detail)
-	}
+	newVoted(t, text, 1).failsLastCheck("4 of the 6 validators as traitors, not 2")
 }
 
 func TestFinalityKeepsShopsWaitingInEvenCut(t *testing.T) {
-	text, err := scenario.Text("finality-partition")
-	if err != nil {
-		t.Fatal(err)
-	}
+	text := builtin(t, "finality-partition").Text
 	undone := 0
 	for _, side := range newVoted(t, text, 1).report().CAP.Cuts[0].Sides {
 		deep, final := side.Waits[0], side.Waits[1]
@@ -228,13 +217,7 @@ func TestFinalityKeepsShopsWaitingInEvenCut(t *testing.T) {
 
 func TestFinalityHoldsOnRandomNetworks(t *testing.T) {
 	for seed := range finalitySeeds(12, 12) {
-		r, err := Check(t.Context().Err, CheckConfig{Nodes: 6, Blocks: 50, Validators: 6}, seed)
-		if err != nil {
-			t.Fatal(err)
-		}
-		if len(r.Violations) > 0 {
-			t.Errorf("seed %d: %v", seed, r.Violations)
-		}
+		wantNoViolations(t, CheckConfig{Nodes: 6, Blocks: 50, Validators: 6}, seed)
 	}
 }
 
