@@ -29,13 +29,7 @@ var spans = map[string]Span{
 // parsePeriodWithColon parses the part WHEN of a claim, which states a period and ends with a colon. It returns false if the claim
 // has no such part.
 func (p *parser) parsePeriodWithColon(w *words, c *Expectation) bool {
-	end := -1
-	for i, word := range w.left {
-		if strings.HasSuffix(word, ":") {
-			end = i
-			break
-		}
-	}
+	end := slices.IndexFunc(w.left, func(word string) bool { return strings.HasSuffix(word, ":") })
 	if end < 0 {
 		return false
 	}
@@ -116,7 +110,7 @@ func (p *parser) parseCondition(w *words, c *Expectation) {
 }
 
 func (p *parser) parseBlockUndoneClaim(w *words, c *Expectation) {
-	c.Deep = w.parseNumber("a depth", "", 1, 1000)
+	c.Deep = w.parseDepth()
 	w.expect("deep is undone")
 }
 
@@ -136,14 +130,14 @@ func (p *parser) parsePaymentClaim(w *words, c *Expectation) {
 		}
 	case w.consume("is"):
 		c.Kind = IsDeep
-		c.Deep = w.parseNumber("a depth", "", 1, 1000)
+		c.Deep = w.parseDepth()
 		w.expect("deep on")
 		c.Nodes = w.parseNodes(p.names)
 	case w.hasMore() && paymentName.MatchString(w.left[0]):
 		c.Kind = NeverBoth
 		c.Payments = append(c.Payments, w.parsePaymentName(p.paid))
 		w.expect("are never both")
-		c.Deep = w.parseNumber("a depth", "", 1, 1000)
+		c.Deep = w.parseDepth()
 		w.expect("deep")
 	default:
 		w.fail("after a payment, write `is confirmed`, `is final`, `is ruled out` or `is 2 deep on all`; after two, " +

@@ -1,7 +1,6 @@
 package scenario_test
 
 import (
-	"slices"
 	"strings"
 	"testing"
 )
@@ -23,12 +22,7 @@ func TestEdgeListIsReadAsTable(t *testing.T) {
 		"floating-point nodes":  "sep=,\n0.0,2.0,1.0\n2.0,1.0,0.0\n",
 		"one column":            "\"0 2\"\n\"2 1\"\n",
 	} {
-		s, err := withGraph(file)
-		if err != nil {
-			t.Errorf("%s: %v", form, err)
-		} else if got, want := s.Topology.Graph.Edges, [][2]int{{2, 0}, {2, 1}}; !slices.Equal(got, want) {
-			t.Errorf("%s: got %v, want %v", form, got, want)
-		}
+		wantPath(t, form, file)
 	}
 }
 

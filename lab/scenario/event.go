@@ -6,8 +6,6 @@ import (
 	"slices"
 	"strings"
 	"time"
-
-	"cairn/chain"
 )
 
 // parseEvent parses a line that starts with `at` or `every`.
@@ -96,7 +94,6 @@ var eventWords = map[string]Action{
 	"hashrate": HashRate,
 }
 
-// parseUntimedEvent parses an event without its time.
 func (p *parser) parseUntimedEvent(w *words) Event {
 	e := Event{Text: strings.Join(w.left, " ")}
 	if len(w.left) > 1 && w.left[1] == "pays" {
@@ -107,11 +104,7 @@ func (p *parser) parseUntimedEvent(w *words) Event {
 	verb := w.next("an event, such as `cut ann | ben`,")
 	action, known := eventWords[verb]
 	if !known && w.err == nil {
-		right := []string{"pays"}
-		for word := range eventWords {
-			right = append(right, word)
-		}
-		w.fail("unknown event %q: %s", verb, suggest(verb, right))
+		w.fail("unknown event %q: %s", verb, suggest(verb, slices.AppendSeq([]string{"pays"}, maps.Keys(eventWords))))
 	}
 	e.Action = action
 	switch action {
@@ -231,22 +224,12 @@ func (p *parser) parsePayment(w *words, e *Event) {
 	pay := &Payment{From: w.parseNode(p.names)}
 	w.expect("pays")
 	pay.To, pay.Via = w.parseNode(p.names), pay.From
-	amount := w.next("an amount")
-	if w.err == nil {
-		a, err := chain.ParseAmount(amount)
-		if err != nil {
-			w.fail("%v", err)
-		} else if a == 0 {
-			w.fail("the amount is 0: write a higher one")
-		}
-		pay.Amount = a
+	pay.Amount = w.parseAmount("an amount")
+	if pay.Amount == 0 {
+		w.fail("the amount is 0: write a higher one")
 	}
 	if w.consume("fee") {
-		fee, err := chain.ParseAmount(w.next("a fee"))
-		if err != nil {
-			w.fail("%v", err)
-		}
-		pay.Fee = fee
+		pay.Fee = w.parseAmount("a fee")
 	}
 	if w.consume("as") {
 		pay.Name = w.parseNewPaymentName()
@@ -270,7 +253,6 @@ func (p *parser) parsePayment(w *words, e *Event) {
 	e.Payment = pay
 }
 
-// parseNewPaymentName parses the name that a payment event gives to its payment.
 func (w *words) parseNewPaymentName() string {
 	word := w.next("a payment's name")
 	if w.err == nil && (!paymentName.MatchString(word) || len(word) > maxName) {

@@ -79,13 +79,9 @@ func (w *words) parseBlockSize() int {
 	return int(size)
 }
 
-// parseSubsidy parses the amount of a subsidy.
 func (w *words) parseSubsidy() chain.Amount {
-	a, err := chain.ParseAmount(w.next("an amount of CRN"))
+	a := w.parseAmount("an amount of CRN")
 	switch {
-	case w.err != nil:
-	case err != nil:
-		w.fail("%v", err)
 	case a == 0:
 		w.fail("a block without a reward does not name its miner: write 0.00000001, the smallest amount, for no subsidy")
 	case a > chain.MaxSubsidy:

@@ -76,6 +76,17 @@ func withGraph(file string) (*scenario.Scenario, error) {
 	return scenario.Parse(text)
 }
 
+// wantPath expects that a file links the first and the second node to the third.
+func wantPath(t *testing.T, form, file string) {
+	t.Helper()
+	s, err := withGraph(file)
+	if err != nil {
+		t.Errorf("%s: %v", form, err)
+	} else if got, want := s.Topology.Graph.Edges, [][2]int{{2, 0}, {2, 1}}; !slices.Equal(got, want) {
+		t.Errorf("%s: got %v, want %v", form, got, want)
+	}
+}
+
 func TestWithFilesReadsEdgeLists(t *testing.T) {
 	for form, file := range map[string]string{
 		"write_edgelist":          "0 2 {}\n2 1 {}\n",
@@ -90,12 +101,7 @@ func TestWithFilesReadsEdgeLists(t *testing.T) {
 		"spreadsheet":             "My graph;;\nweight;target;source\n1,5;0;2\n;2;1\n",
 		"igraph in R":             "\"from\",\"to\"\n1,3\n3,2\n",
 	} {
-		s, err := withGraph(file)
-		if err != nil {
-			t.Errorf("%s: %v", form, err)
-		} else if got, want := s.Topology.Graph.Edges, [][2]int{{2, 0}, {2, 1}}; !slices.Equal(got, want) {
-			t.Errorf("%s: got %v, want %v", form, got, want)
-		}
+		wantPath(t, form, file)
 	}
 }
 

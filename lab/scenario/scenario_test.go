@@ -21,16 +21,22 @@ func parse(t *testing.T, text string) *Scenario {
 	return s
 }
 
+func builtinText(t testing.TB, name string) string {
+	t.Helper()
+	text, err := Text(name)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return text
+}
+
 func TestBuiltInScenariosParseWithoutWarnings(t *testing.T) {
 	names := Builtin()
 	if len(names) != 21 {
 		t.Errorf("%d scenarios: %v", len(names), names)
 	}
 	for _, name := range names {
-		text, err := Text(name)
-		if err != nil {
-			t.Fatal(err)
-		}
+		text := builtinText(t, name)
 		s, err := Parse(text)
 		if err != nil {
 			t.Errorf("%s: %v", name, err)
@@ -51,11 +57,7 @@ func TestBuiltInScenariosParseWithoutWarnings(t *testing.T) {
 }
 
 func TestParseReadsBuiltInPartitionScenario(t *testing.T) {
-	text, err := Text("partition")
-	if err != nil {
-		t.Fatal(err)
-	}
-	s := parse(t, text)
+	s := parse(t, builtinText(t, "partition"))
 	if s.Title != "Two truths, then one" || strings.Join(s.Names(), " ") != "ann ben cat dan" || s.Until != 130*time.Second {
 		t.Errorf("%q, %v, %v", s.Title, s.Names(), s.Until)
 	}
@@ -79,10 +81,7 @@ func TestParseReadsBuiltInPartitionScenario(t *testing.T) {
 
 // The parser accepts the byte order marks, line endings and spaces of other editors and systems.
 func TestParseAcceptsByteOrderMarksAndAnyLineEnding(t *testing.T) {
-	text, err := Text("partition")
-	if err != nil {
-		t.Fatal(err)
-	}
+	text := builtinText(t, "partition")
 	for _, variant := range []string{
 		"\ufeff" + text, strings.ReplaceAll(text, "\n", "\r\n"),
 		strings.ReplaceAll(text, " ", "\u00a0"), strings.TrimSpace(text),
@@ -327,11 +326,7 @@ func TestReplayFileKeepsOriginalText(t *testing.T) {
 // The parser never panics, and returns either a scenario or an error.
 func FuzzParse(f *testing.F) {
 	for _, name := range Builtin() {
-		text, err := Text(name)
-		if err != nil {
-			f.Fatal(err)
-		}
-		f.Add(text)
+		f.Add(builtinText(f, name))
 	}
 	f.Fuzz(func(t *testing.T, text string) {
 		s, err := Parse(text)

@@ -39,7 +39,7 @@ func (p *parser) parseValidators(w *words) {
 
 func (p *parser) parseCheckpoints(w *words) {
 	c := &p.s.Checkpoints
-	c.Depth = int(w.parseNumber("a depth", "", 1, 1000))
+	c.Depth = int(w.parseDepth())
 	w.expect("deep every")
 	const minEpoch = time.Duration(chain.MinEpoch) * time.Millisecond
 	c.Epoch = w.parseDuration(p.s.Interval)

@@ -3,6 +3,7 @@ package scenario
 import (
 	"cmp"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 )
@@ -201,10 +202,8 @@ func (c *checker) checkPause(e Event) {
 // groups, unless they relay nothing.
 func (c *checker) warnOfBridgingNodes(e Event) {
 	named := map[int]bool{}
-	for _, group := range e.Groups {
-		for _, n := range group {
-			named[n] = true
-		}
+	for _, n := range slices.Concat(e.Groups...) {
+		named[n] = true
 	}
 	var join []string
 	for i, n := range c.s.Nodes {

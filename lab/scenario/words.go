@@ -6,6 +6,8 @@ import (
 	"strconv"
 	"strings"
 	"time"
+
+	"cairn/chain"
 )
 
 // Limits of a scenario.
@@ -25,6 +27,7 @@ type words struct {
 	err  *Error
 }
 
+// fail sets the error, unless there already is one.
 func (w *words) fail(format string, args ...any) {
 	if w.err == nil {
 		w.err = &Error{w.line, fmt.Sprintf(format, args...)}
@@ -49,13 +52,8 @@ func (w *words) next(what string) string {
 // consume reports whether the next words are those of phrase. If so, it removes them.
 func (w *words) consume(phrase string) bool {
 	want := strings.Fields(phrase)
-	if len(w.left) < len(want) {
+	if len(w.left) < len(want) || !slices.Equal(w.left[:len(want)], want) {
 		return false
-	}
-	for i, word := range want {
-		if w.left[i] != word {
-			return false
-		}
 	}
 	w.left = w.left[len(want):]
 	return true
@@ -63,12 +61,12 @@ func (w *words) consume(phrase string) bool {
 
 // expect removes the words of phrase, or adds an error if they are not next.
 func (w *words) expect(phrase string) {
-	if w.err == nil && !w.consume(phrase) {
-		if !w.hasMore() {
-			w.fail("%q is missing at the end of the line", phrase)
-			return
-		}
+	switch {
+	case w.consume(phrase):
+	case w.hasMore():
 		w.fail("found %q where %q is expected", w.left[0], phrase)
+	default:
+		w.fail("%q is missing at the end of the line", phrase)
 	}
 }
 
@@ -102,6 +100,16 @@ func (w *words) parseNumber(what, unit string, least, most int64) int64 {
 		return 0
 	}
 	return n
+}
+
+func (w *words) parseDepth() int64 { return w.parseNumber("a depth", "", 1, 1000) }
+
+func (w *words) parseAmount(what string) chain.Amount {
+	a, err := chain.ParseAmount(w.next(what))
+	if err != nil {
+		w.fail("%v", err)
+	}
+	return a
 }
 
 // parseDuration parses a duration such as 50ms, 90s or 2m, or a number of block intervals such as 15 blocks.
@@ -138,15 +146,13 @@ func (w *words) parseSignedDuration(interval time.Duration) time.Duration {
 		return w.parseDuration(interval)
 	}
 	negative := strings.HasPrefix(w.left[0], "-") || strings.HasPrefix(w.left[0], "−")
-	rest := slices.Clone(w.left)
-	rest[0] = strings.TrimLeft(rest[0], "+-−")
-	w.left = rest
+	w.left = slices.Clone(w.left)
+	w.left[0] = strings.TrimLeft(w.left[0], "+-−")
 	d := w.parseDuration(interval)
 	if negative {
 		return -d
-	} else {
-		return d
 	}
+	return d
 }
 
 // letters is the range of ASCII letters that names may contain. Its method MatchString is used instead of package
