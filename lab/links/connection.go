@@ -43,19 +43,17 @@ func (f *Fabric) proxyConnection(dialled net.Conn, there, back *direction, targe
 	var both sync.WaitGroup
 	both.Go(func() { c.forwardWithDelay(answering, dialled, there) })
 	both.Go(func() { c.forwardWithDelay(dialled, answering, back) })
-	ended := make(chan struct{})
 	f.all.Go(func() {
 		select {
 		case <-f.closed:
 		case <-c.done:
-		case <-ended:
 		}
 		c.signalDone()
 		_ = dialled.Close()
 		_ = answering.Close()
 	})
 	both.Wait()
-	close(ended)
+	c.signalDone()
 }
 
 // forwardWithDelay copies bytes from one node to the other, in order. It delivers each piece at its time of arrival, or when the
@@ -78,9 +76,7 @@ func (c *connection) forwardWithDelay(to, from net.Conn, d *direction) {
 		}
 		d.withLock(func() { d.took = time.Since(p.sent) })
 	}
-	select { // during a cut, delay the end of the stream as well
-	case <-d.uncutSignal():
-	case <-c.done:
+	if !c.waitUntilDeliverable(time.Time{}, d) { // during a cut, delay the end of the stream as well
 		return
 	}
 	if t, ok := to.(*net.TCPConn); ok {
@@ -121,10 +117,8 @@ func (c *connection) readPieces(from net.Conn, d *direction, pieces chan<- piece
 // first.
 func (c *connection) waitUntilDeliverable(due time.Time, d *direction) bool {
 	if left := time.Until(due); left > 0 {
-		timer := time.NewTimer(left)
-		defer timer.Stop()
 		select {
-		case <-timer.C:
+		case <-time.After(left):
 		case <-c.done:
 			return false
 		}

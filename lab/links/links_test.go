@@ -127,6 +127,8 @@ func TestStatisticsReportMeasuredLinkDelay(t *testing.T) {
 	for i := range 20 {
 		hear(t, c, r, fmt.Sprint(i))
 	}
+	say(t, c, "last") // a link notes the delay of a piece after delivering it, but before delivering the next
+	hear(t, c, r, "last")
 	if s := f.Faults(); len(s) != 1 || s[0].Took < 31*time.Millisecond {
 		t.Errorf("%+v", s)
 	}
