@@ -1,7 +1,6 @@
 package lab
 
 import (
-	"context"
 	"log/slog"
 	"slices"
 	"testing"
@@ -113,14 +112,14 @@ func (r *realNodes) linked(peers ...int) {
 
 func (r *realNodes) submit(node int, b *chain.Block) {
 	r.t.Helper()
-	if err := r.nodes[node].Node.SubmitBlock(context.Background(), b); err != nil {
+	if err := r.nodes[node].Node.SubmitBlock(r.t.Context(), b); err != nil {
 		r.t.Fatal(err)
 	}
 }
 
 func (r *realNodes) cut(last bool) {
 	r.t.Helper()
-	if err := r.nodes[2].Network.SetActive(context.Background(), !last); err != nil {
+	if err := r.nodes[2].Network.SetActive(r.t.Context(), !last); err != nil {
 		r.t.Fatal(err)
 	}
 	if last {

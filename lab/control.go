@@ -4,9 +4,7 @@ import (
 	"bytes"
 	"cmp"
 	"context"
-	"crypto/rand"
 	"crypto/subtle"
-	"encoding/hex"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -40,15 +38,11 @@ var answerTimeout = 5 * time.Second
 const MaxEvent = 1 << 20
 
 func (r *Running) startControlServer() (*control, error) {
-	token := make([]byte, 16)
-	if _, err := rand.Read(token); err != nil {
-		return nil, err
-	}
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		return nil, fmt.Errorf("listen for the lab's commands: %w", err)
 	}
-	r.Control = Control{Addr: l.Addr().String(), Token: hex.EncodeToString(token)}
+	r.Control = Control{Addr: l.Addr().String(), Token: randomHex(16)}
 	c := &control{page: r.newPage(), done: make(chan struct{}), down: make(chan struct{}, 1)}
 	mux := http.NewServeMux()
 	c.page.addRoutes(mux)
@@ -176,11 +170,16 @@ func (l *Lab) End(ctx context.Context) error {
 
 // Faults asks the process that runs the lab for the active faults.
 func (l *Lab) Faults(ctx context.Context) (s State, err error) {
-	answer, err := l.sendControlRequest(ctx, http.MethodGet, "/state", "")
+	return query[State](ctx, l, "/state")
+}
+
+// query requests a value from the process that runs the lab.
+func query[T any](ctx context.Context, l *Lab, path string) (value T, err error) {
+	text, err := l.sendControlRequest(ctx, http.MethodGet, path, "")
 	if err == nil {
-		err = json.Unmarshal(answer, &s)
+		err = json.Unmarshal(text, &value)
 	}
-	return s, err
+	return value, err
 }
 
 // sendControlRequest sends a request to the process that runs the lab. Events can take long; everything else is answered immediately,
@@ -214,14 +213,12 @@ func (l *Lab) sendControlRequest(ctx context.Context, method, path, body string)
 
 // Gone waits until the lab has shut down. Call End first.
 func (l *Lab) Gone(ctx context.Context) error {
-	for {
-		if !l.isRunByProcess(l.Dir) {
-			return nil
-		}
+	for l.isRunByProcess(l.Dir) {
 		select {
 		case <-ctx.Done():
 			return context.Cause(ctx)
 		case <-time.After(pollInterval):
 		}
 	}
+	return nil
 }

@@ -3,6 +3,7 @@ package lab
 import (
 	"errors"
 	"fmt"
+	"io"
 	"io/fs"
 	"os"
 	"path/filepath"
@@ -62,7 +63,7 @@ func claim(dir string) (*Lab, *dirlock.Lock, error) {
 		return nil, nil, err
 	}
 	lock, err := dirlock.Acquire(dir)
-	if locked := (*dirlock.LockedError)(nil); errors.As(err, &locked) {
+	if locked, ok := errors.AsType[*dirlock.LockedError](err); ok {
 		return nil, nil, &UpError{dir, locked.PID}
 	}
 	if l == nil || err != nil {
@@ -216,20 +217,15 @@ func (l *Lab) hadBlocks() bool {
 	if l.Purse == "" { // version 0.1.0 created this lab and recorded no history: assume that it has blocks
 		return true
 	}
-	errFound := errors.New("a block")
-	for _, n := range l.Nodes {
-		f, err := os.Open(filepath.Join(n.Dir, NodeHistory))
-		if errors.Is(err, fs.ErrNotExist) {
-			continue
+	stopAtBlock := func(r *history.Record) error {
+		if r.Kind == history.Block {
+			return errors.New("a block")
 		}
-		err = history.Read(f, func(r *history.Record) error {
-			if r.Kind == history.Block {
-				return errFound
-			}
-			return nil
-		})
-		_ = f.Close()
-		if err != nil {
+		return nil
+	}
+	for _, n := range l.Nodes {
+		err := readFile(filepath.Join(n.Dir, NodeHistory), func(f io.Reader) error { return history.Read(f, stopAtBlock) })
+		if err != nil && !errors.Is(err, fs.ErrNotExist) {
 			return true // the history contains a block, or it cannot be read, although the node's chain may be intact
 		}
 	}

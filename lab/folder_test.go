@@ -190,12 +190,7 @@ func TestInterruptedFolderMoveIsCompletedOnNextStart(t *testing.T) {
 		t.Fatal(err)
 	}
 	plan(t, dir, 1)
-	old, err := Resume(half.Dir)
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer end(t, old)
-	for _, n := range old.Nodes {
+	for _, n := range resumed(t, half.Dir).Nodes {
 		if _, err := wallet.Open(n.Wallet); err != nil {
 			t.Error(err)
 		}
@@ -247,10 +242,7 @@ func TestPreviousLabIsNotDeletedWhileRunning(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), "lab")
 	first := played(t, dir, 1)
 	played(t, dir, 1)
-	old, err := Resume(dir + oldTail)
-	if err != nil {
-		t.Fatal(err)
-	}
+	old := resumed(t, dir+oldTail)
 	refused(t, dir, "a lab is already running in "+dir+oldTail)
 	end(t, old)
 	played(t, dir, 1)
@@ -299,11 +291,7 @@ func TestOpenDetectsRunningLabOfEarlierVersion(t *testing.T) {
 	if _, err := Open(dir); !errors.Is(err, ErrNone) {
 		t.Errorf("opened a lab that has ended: %v", err)
 	}
-	again, err := Resume(dir)
-	if err != nil {
-		t.Fatal(err)
-	}
-	end(t, again)
+	resumed(t, dir)
 }
 
 func TestResumeRestoresLabFromMovedFolder(t *testing.T) {
@@ -317,11 +305,7 @@ func TestResumeRestoresLabFromMovedFolder(t *testing.T) {
 	if err := os.Rename(dir, moved); err != nil {
 		t.Fatal(err)
 	}
-	again, err := Resume(moved)
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer end(t, again)
+	again := resumed(t, moved)
 	if _, err := wallet.Open(again.Nodes[1].Wallet); err != nil || again.Purse != first.Purse || network(t, again).GenesisID() != before {
 		t.Errorf("%+v, want %+v", again, first)
 	}

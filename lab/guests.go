@@ -129,9 +129,5 @@ func (l *Lab) ReportGuest(ctx context.Context, r GuestReport) error {
 
 // Guests asks the process that runs the lab for its guests. The last tip of each is the current one.
 func (l *Lab) Guests(ctx context.Context) (guests []Guest, err error) {
-	text, err := l.sendControlRequest(ctx, http.MethodGet, "/guests", "")
-	if err == nil {
-		err = json.Unmarshal(text, &guests)
-	}
-	return guests, err
+	return query[[]Guest](ctx, l, "/guests")
 }

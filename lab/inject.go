@@ -92,13 +92,7 @@ func (r *Running) injectFault(e *scenario.Event) error {
 	case scenario.Lose:
 		return r.setMessageLoss(e, e.Percent)
 	case scenario.Slow:
-		for _, from := range e.Nodes {
-			for _, to := range e.Others {
-				if from != to {
-					r.fabric.Slow(from, to, e.By)
-				}
-			}
-		}
+		eachDirection(e.Nodes, e.Others, func(from, to int) { r.fabric.Slow(from, to, e.By) })
 	case scenario.Heal:
 		return r.healLinks(e)
 	case scenario.Skew:
@@ -163,13 +157,19 @@ func (r *Running) recordLinkLatencies() error {
 func eachLink(groups [][]int, do func(from, to int)) {
 	for a, from := range groups {
 		for b, to := range groups {
-			if a == b {
-				continue
+			if a != b {
+				eachDirection(from, to, do)
 			}
-			for _, i := range from {
-				for _, j := range to {
-					do(i, j)
-				}
+		}
+	}
+}
+
+// eachDirection calls do for each pair of a sender and another node among the receivers.
+func eachDirection(senders, receivers []int, do func(from, to int)) {
+	for _, from := range senders {
+		for _, to := range receivers {
+			if from != to {
+				do(from, to)
 			}
 		}
 	}
@@ -254,7 +254,6 @@ func (r *Running) applyProcessAction(a scenario.Action, i int) error {
 	return errors.Join(wipe(r.Nodes[i].Dir), r.startNode(i), r.saveDescription(stateFile))
 }
 
-// exited reports whether the process has exited.
 func (p *process) exited() bool {
 	select {
 	case <-p.done:

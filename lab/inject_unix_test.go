@@ -21,18 +21,21 @@ import (
 	"cairn/lab/scenario"
 )
 
-// If an event fails on some nodes, it still applies to the others, and the history names those.
-func TestEventFailingOnSomeNodesStillAppliesToOthers(t *testing.T) {
-	l := plan(t, t.TempDir(), 3)
-	r, err := l.Up(Config{Program: []string{"sh", "-c", "exec cat"}}) // a process that only reads its input
-	t.Cleanup(func() {
-		if err := r.Down(); err != nil {
-			t.Error(err)
-		}
-	})
+// upWithEchoes starts a lab whose nodes only write the lab's orders to their logs.
+func upWithEchoes(t *testing.T, l *Lab) *Running {
+	t.Helper()
+	r, err := l.Up(Config{Program: []string{"sh", "-c", "exec cat"}})
+	downAtEnd(t, r)
 	if err != nil {
 		t.Fatal(err)
 	}
+	return r
+}
+
+// If an event fails on some nodes, it still applies to the others, and the history names those.
+func TestEventFailingOnSomeNodesStillAppliesToOthers(t *testing.T) {
+	l := plan(t, t.TempDir(), 3)
+	r := upWithEchoes(t, l)
 	for _, c := range []struct{ text, want string }{
 		{"kill node2", ""},
 		{"kill all", "node2 is not running"},
@@ -77,15 +80,7 @@ func TestStartCommandWaitsUntilNodeIsReady(t *testing.T) {
 	}))
 	t.Cleanup(node.Close)
 	l.Nodes[1].RPC = node.Listener.Addr().String()
-	r, err := l.Up(Config{Program: []string{"sh", "-c", "exec cat"}})
-	t.Cleanup(func() {
-		if err := r.Down(); err != nil {
-			t.Error(err)
-		}
-	})
-	if err != nil {
-		t.Fatal(err)
-	}
+	r := upWithEchoes(t, l)
 	for _, words := range []string{"wipe node2", "kill node2", "start node2"} {
 		asked.Store(0)
 		if err := r.Command(t.Context(), words); err != nil {
@@ -104,15 +99,7 @@ func TestStartCommandWaitsUntilNodeIsReady(t *testing.T) {
 // State contains every active fault. Faults of links and clocks persist across a restart of the node.
 func TestStateListsAllActiveFaults(t *testing.T) {
 	l := plan(t, t.TempDir(), 3)
-	r, err := l.Up(Config{Program: []string{"sh", "-c", "exec cat"}}) // writes the lab's orders to its log
-	t.Cleanup(func() {
-		if err := r.Down(); err != nil {
-			t.Error(err)
-		}
-	})
-	if err != nil {
-		t.Fatal(err)
-	}
+	r := upWithEchoes(t, l)
 	do := func(words string) {
 		t.Helper()
 		e, err := scenario.Command(l.Names(), words)
@@ -202,15 +189,7 @@ func TestHistoryStaysReadableAfterCrashAndResume(t *testing.T) {
 func TestNodeWithZeroHashRateShareGetsMinimumRate(t *testing.T) {
 	l := plan(t, t.TempDir(), 3)
 	l.HashRate = 1000
-	r, err := l.Up(Config{Program: []string{"sh", "-c", "exec cat"}})
-	t.Cleanup(func() {
-		if err := r.Down(); err != nil {
-			t.Error(err)
-		}
-	})
-	if err != nil {
-		t.Fatal(err)
-	}
+	r := upWithEchoes(t, l)
 	if err := r.procs[0].cmd.Process.Kill(); err != nil {
 		t.Fatal(err)
 	}

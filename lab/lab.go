@@ -10,11 +10,11 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
-	"strings"
 
 	"cairn/atomicfile"
 	"cairn/dirlock"
 	"cairn/internal/datadir"
+	"cairn/internal/english"
 	"cairn/internal/oserr"
 	"cairn/lab/scenario"
 )
@@ -136,7 +136,7 @@ func (l *Lab) Find(name string) (Node, error) {
 			return n, nil
 		}
 	}
-	return Node{}, fmt.Errorf("no node %q: the lab has %s", name, list(l.Names()))
+	return Node{}, fmt.Errorf("no node %q: the lab has %s", name, english.CommaList(l.Names()))
 }
 
 // Names returns the names of all nodes.
@@ -146,14 +146,6 @@ func (l *Lab) Names() []string {
 		names[i] = n.Name
 	}
 	return names
-}
-
-func list(names []string) string {
-	const shown = 8
-	if len(names) <= shown {
-		return strings.Join(names, ", ")
-	}
-	return fmt.Sprintf("%s and %d more", strings.Join(names[:shown], ", "), len(names)-shown)
 }
 
 // Plan prepares a new lab: it chooses ports and creates the files, such as the network file and the wallets. It does
@@ -188,11 +180,7 @@ func Plan(ctx context.Context, cfg Config) (*Lab, error) {
 // createFiles creates the files in the lab's folder. It writes the plan file first, so that even after an interruption, the
 // next start recognises the files as those of a lab.
 func (l *Lab) createFiles(ctx context.Context, s *scenario.Scenario) error {
-	secret := make([]byte, 32)
-	if _, err := rand.Read(secret); err != nil {
-		return err
-	}
-	l.Purse = hex.EncodeToString(secret)
+	l.Purse = randomHex(32)
 	for _, n := range s.Nodes {
 		l.Nodes = append(l.Nodes, Node{Name: n.Name, Dir: filepath.Join(l.Dir, n.Name), Power: n.Power})
 	}
@@ -270,11 +258,22 @@ func (c *Config) scenarioOrEmpty() (*scenario.Scenario, error) {
 
 // saveDescription saves the lab's description in the lab's folder, in the file with the given name.
 func (l *Lab) saveDescription(name string) error {
-	raw, err := json.MarshalIndent(l, "", "  ")
+	return writeJSON(filepath.Join(l.Dir, name), l)
+}
+
+func writeJSON(path string, v any) error {
+	raw, err := json.MarshalIndent(v, "", "  ")
 	if err != nil {
 		return err
 	}
-	return atomicfile.Write(filepath.Join(l.Dir, name), append(raw, '\n'))
+	return atomicfile.Write(path, append(raw, '\n'))
+}
+
+// randomHex returns a secret of the given number of bytes, in hex.
+func randomHex(size int) string {
+	secret := make([]byte, size)
+	_, _ = rand.Read(secret) // it never fails
+	return hex.EncodeToString(secret)
 }
 
 // removeState deletes the state file of a lab that has ended. The nodes' data and logs are kept.

@@ -1,7 +1,6 @@
 package lab
 
 import (
-	"context"
 	"encoding/hex"
 	"errors"
 	"net"
@@ -22,12 +21,32 @@ import (
 // plan creates a lab. Its folder stays locked until the test ends or calls end.
 func plan(t *testing.T, dir string, nodes int) *Lab {
 	t.Helper()
-	l, err := Plan(context.Background(), Config{Dir: dir, Nodes: nodes, Program: []string{"cairn"}})
+	l, err := Plan(t.Context(), Config{Dir: dir, Nodes: nodes, Program: []string{"cairn"}})
 	if err != nil {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { end(t, l) })
 	return l
+}
+
+// resumed continues the lab in dir. Its folder stays locked until the test ends or calls end.
+func resumed(t *testing.T, dir string) *Lab {
+	t.Helper()
+	l, err := Resume(dir)
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { end(t, l) })
+	return l
+}
+
+// downAtEnd shuts a lab down when the test ends.
+func downAtEnd(t *testing.T, r *Running) {
+	t.Cleanup(func() {
+		if err := r.Down(); err != nil {
+			t.Error(err)
+		}
+	})
 }
 
 // end releases the lock on a lab's folder, as the exit of its process does.
@@ -81,11 +100,7 @@ func TestLabsHaveDistinctNetworks(t *testing.T) {
 
 func network(t *testing.T, l *Lab) *chain.Params {
 	t.Helper()
-	raw, err := os.ReadFile(l.Network)
-	if err != nil {
-		t.Fatal(err)
-	}
-	p, err := chain.ParseParams(raw)
+	p, err := l.Params()
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -186,7 +201,7 @@ func TestConsensusParametersUseScenarioBlockInterval(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	l, err := Plan(context.Background(), Config{Dir: t.TempDir(), Scenario: s})
+	l, err := Plan(t.Context(), Config{Dir: t.TempDir(), Scenario: s})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -201,7 +216,7 @@ func TestConsensusParametersUseScenarioBlockInterval(t *testing.T) {
 
 func TestPlanRejectsInvalidNodeCount(t *testing.T) {
 	for _, n := range []int{-1, 0, MaxNodes + 1} {
-		if _, err := Plan(context.Background(), Config{Dir: t.TempDir(), Nodes: n}); err == nil {
+		if _, err := Plan(t.Context(), Config{Dir: t.TempDir(), Nodes: n}); err == nil {
 			t.Errorf("created a lab of %d nodes", n)
 		}
 	}

@@ -2,7 +2,6 @@ package lab
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
 	"io/fs"
 	"net/http"
@@ -87,9 +86,5 @@ func (r *Running) serveByzantineSummary(w http.ResponseWriter, _ *http.Request) 
 
 // Told returns one sentence about each node that is currently Byzantine or banned.
 func (l *Lab) Told(ctx context.Context) (list []string, err error) {
-	text, err := l.sendControlRequest(ctx, http.MethodGet, "/told", "")
-	if err == nil {
-		err = json.Unmarshal(text, &list)
-	}
-	return list, err
+	return query[[]string](ctx, l, "/told")
 }

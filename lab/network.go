@@ -6,14 +6,12 @@ import (
 	"crypto/sha256"
 	"encoding/binary"
 	"encoding/hex"
-	"encoding/json"
 	"fmt"
 	"os"
 	"path/filepath"
 
 	"github.com/libp2p/go-libp2p/core/peer"
 
-	"cairn/atomicfile"
 	"cairn/chain"
 	"cairn/chain/schnorr"
 	"cairn/internal/datadir"
@@ -113,11 +111,7 @@ func (l *Lab) makeGenesisAndNetworkFile(ctx context.Context, s *scenario.Scenari
 	for i := range l.Nodes {
 		l.Nodes[i].Address = p.FormatAddress(funds[i].To)
 	}
-	raw, err := json.MarshalIndent(p, "", "  ")
-	if err != nil {
-		return err
-	}
-	return atomicfile.Write(l.Network, append(raw, '\n'))
+	return writeJSON(l.Network, p)
 }
 
 // makeValidatorKeys creates a key in the folder of each validator. It returns nil if the scenario has none.

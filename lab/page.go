@@ -1,7 +1,6 @@
 package lab
 
 import (
-	"cmp"
 	"context"
 	"crypto/subtle"
 	"encoding/json"
@@ -147,7 +146,7 @@ type NetworkNode struct {
 // time, in Unix milliseconds.
 func (p *page) describeNetwork(since int64) Network {
 	n := Network{
-		Nodes: []NetworkNode{}, Links: [][2]int{}, Faults: p.lab.State(),
+		Nodes: []NetworkNode{}, Links: append([][2]int{}, p.lab.sortedLinks()...), Faults: p.lab.State(),
 		Past: p.lab.Past(since), Labels: p.labels, Behaviours: scenario.Misbehaviours,
 	}
 	p.lab.mu.Lock()
@@ -165,10 +164,6 @@ func (p *page) describeNetwork(since int64) Network {
 	}
 	// Ignore errors: if a node's history cannot be read, only sentences about its latest records are missing.
 	n.Told, _, _ = p.lab.summary.updateSentences()
-	for link := range p.lab.ports {
-		n.Links = append(n.Links, link)
-	}
-	slices.SortFunc(n.Links, func(a, b [2]int) int { return cmp.Or(a[0]-b[0], a[1]-b[1]) })
 	return n
 }
 

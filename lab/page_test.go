@@ -72,11 +72,7 @@ func serveLab(t *testing.T) *Running {
 	if r.control, err = r.startControlServer(); err != nil {
 		t.Fatal(err)
 	}
-	t.Cleanup(func() {
-		if err := r.Down(); err != nil {
-			t.Error(err)
-		}
-	})
+	downAtEnd(t, r)
 	return r
 }
 

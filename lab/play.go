@@ -71,7 +71,6 @@ func (r *Running) fetchNodeStatus(ctx context.Context, i int) (s rpc.Status, err
 	return s, err
 }
 
-// client returns an RPC client for a node.
 func (r *Running) client(i int) *rpc.Client {
 	n := &r.Nodes[i]
 	return rpc.Dial(n.RPC, rpc.Cookie(filepath.Join(n.Dir, datadir.Cookie)))
@@ -85,10 +84,9 @@ func (r *Running) Play(ctx context.Context, s *scenario.Scenario, show Playing) 
 	if err := r.appendHistory(&history.Record{Kind: history.Zero}); err != nil {
 		return err
 	}
+	p := &play{r: r, zero: time.Now(), show: show}
 	// Payments are submitted in the background, so that a node that does not answer cannot delay the next events.
-	var payments sync.WaitGroup
-	defer payments.Wait()
-	p := &play{r: r, zero: time.Now(), show: show, payments: &payments}
+	defer p.payments.Wait()
 	r.mu.Lock()
 	r.playing = newLiveScenario(r.Lab, s, p.zero)
 	r.mu.Unlock()
@@ -108,7 +106,7 @@ func (r *Running) Play(ctx context.Context, s *scenario.Scenario, show Playing) 
 	if err := p.waitAndProbeUntil(ctx, s.Until); err != nil {
 		return err
 	}
-	payments.Wait()
+	p.payments.Wait()
 	if err := r.recordLinkLatencies(); err != nil {
 		return err
 	}
@@ -120,7 +118,7 @@ type play struct {
 	r        *Running
 	zero     time.Time
 	show     Playing
-	payments *sync.WaitGroup
+	payments sync.WaitGroup
 	probes   int
 }
 

@@ -1,7 +1,6 @@
 package lab
 
 import (
-	"context"
 	"errors"
 	"fmt"
 	"io"
@@ -9,6 +8,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"sync/atomic"
 	"time"
 
@@ -57,7 +57,7 @@ func (r *Running) startNode(i int) error {
 
 func (r *Running) nodeArguments(i int) []string {
 	n := r.Nodes[i]
-	args := append(r.cfg.Program[1:len(r.cfg.Program):len(r.cfg.Program)],
+	args := append(slices.Clip(r.cfg.Program[1:]),
 		// Override environment variables that the user may have set for a node outside the lab.
 		"--network-file", r.Network, "--metrics", "", "--stratum", "",
 		"--data-dir", n.Dir, "--name", n.Name, "--rpc", n.RPC,
@@ -126,19 +126,15 @@ func (p *process) setSuspended(suspend bool) error {
 // stop asks the process to shut down, and kills it after stopTimeout.
 func (p *process) stop() {
 	p.wanted.Store(true)
-	select {
-	case <-p.done:
+	if p.exited() {
 		return
-	default:
 	}
 	_ = resume(p.cmd) // a suspended process must first resume, or it would not react to the request
 	_ = interrupt(p.cmd)
 	_ = p.stdin.Close()
-	ctx, cancel := context.WithTimeout(context.Background(), stopTimeout)
-	defer cancel()
 	select {
 	case <-p.done:
-	case <-ctx.Done():
+	case <-time.After(stopTimeout):
 		p.kill()
 	}
 }

@@ -129,9 +129,14 @@ func (r *Running) writeHistoryHeader() error {
 		first.Nodes = append(first.Nodes, history.Participant{Name: n.Name, Address: n.Address, Peer: n.Peer, Power: n.Power})
 	}
 	if n := len(r.Nodes); len(r.ports) < n*(n-1) {
-		first.Links = slices.SortedFunc(maps.Keys(r.ports), func(a, b [2]int) int { return slices.Compare(a[:], b[:]) })
+		first.Links = r.sortedLinks()
 	}
 	return r.appendHistory(first)
+}
+
+// sortedLinks returns the pairs of linked nodes, in which the first node dials the second.
+func (r *Running) sortedLinks() [][2]int {
+	return slices.SortedFunc(maps.Keys(r.ports), func(a, b [2]int) int { return slices.Compare(a[:], b[:]) })
 }
 
 // appendHistory appends a record to the lab's history. If the record has no time, it gets the current time.

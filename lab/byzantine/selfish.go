@@ -92,7 +92,6 @@ func (s *selfish) reactIfPublicChainGrew(now chain.Time, id chain.Hash, out node
 	return out, err
 }
 
-// onOwnBlock is called when the node itself has found a block.
 func (s *selfish) onOwnBlock(now chain.Time, b chain.CheckedBlock, out *node.Outcome) error {
 	e, _ := s.Entry(b.ID())
 	switch {

@@ -96,10 +96,7 @@ func TestPartitionExerciseAcceptsOnlyValidSolutions(t *testing.T) {
 // deep enough, and gives up if the branch is too far behind.
 func attack(t *testing.T, i *Instance, depth uint64) *Solution {
 	t.Helper()
-	l, err := sim.NewLive(i.Scenario, i.Seed)
-	if err != nil {
-		t.Fatal(err)
-	}
+	l := begin(t, i.Ref.String(), 0)
 	do := func(tool int) {
 		for _, e := range i.Tools[tool].Events {
 			if err := l.Do(e); err != nil {
@@ -111,9 +108,7 @@ func attack(t *testing.T, i *Instance, depth uint64) *Solution {
 	own := slices.Index(nodes, i.first)
 	base := l.News().Nodes[own].Height
 	for l.Now() < 1_700_000 {
-		if err := l.Pass(l.Now() + 2000); err != nil {
-			t.Fatal(err)
-		}
+		pass(t, l, l.Now()+2000)
 		now := l.News().Nodes
 		secret, public := now[own].Height, now[(own+1)%len(nodes)].Height
 		if public > secret+6 || secret > public && public >= base+depth {
@@ -161,8 +156,7 @@ func TestDoubleSpendExerciseHintNamesTheMistake(t *testing.T) {
 	}
 	for _, row := range recorded(t, "c85e8a79.links") {
 		if hint, found := links[row[0]]; found {
-			solutions[hint] = new(Solution)
-			unpack(t, row[2], solutions[hint])
+			solutions[hint] = unpack[Solution](t, row[2])
 		}
 	}
 	for want, s := range solutions {
@@ -220,13 +214,8 @@ func TestTraitorExerciseIsSolvedByNamingByzantineNode(t *testing.T) {
 // secretBlock returns the height of a block that its finder had for more than ten seconds before the other nodes.
 func secretBlock(t *testing.T, i *Instance) string {
 	t.Helper()
-	l, err := sim.NewLive(i.Scenario, i.Seed)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if err := l.Pass(300_000); err != nil {
-		t.Fatal(err)
-	}
+	l := begin(t, i.Ref.String(), 0)
+	pass(t, l, 300_000)
 	news := l.News()
 	for _, b := range news.Blocks {
 		first := news.Now
@@ -236,7 +225,7 @@ func secretBlock(t *testing.T, i *Instance) string {
 			}
 		}
 		if b.Finder >= 0 && first > b.Seen+10_000 {
-			return "block " + string(rune('0'+b.Height/10)) + string(rune('0'+b.Height%10))
+			return fmt.Sprintf("block %02d", b.Height)
 		}
 	}
 	t.Fatal("no node withheld a block")
@@ -256,9 +245,7 @@ func TestTraitorExerciseOpensWhenAllAgree(t *testing.T) {
 			later++
 		}
 		live := begin(t, i.Ref.String(), 0)
-		if err := live.Pass(opening); err != nil {
-			t.Fatal(err)
-		}
+		pass(t, live, opening)
 		news := live.News()
 		for node, n := range news.Nodes {
 			if n.Height != news.Nodes[0].Height {

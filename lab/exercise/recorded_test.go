@@ -42,7 +42,7 @@ func recorded(t *testing.T, pattern string) (rows [][]string) {
 }
 
 // unpack decodes the run in a link.
-func unpack(t *testing.T, link string, run any) {
+func unpack[Run any](t *testing.T, link string) *Run {
 	t.Helper()
 	_, packed, _ := strings.Cut(link, "?run=")
 	raw, err := base64.RawURLEncoding.DecodeString(packed)
@@ -53,9 +53,11 @@ func unpack(t *testing.T, link string, run any) {
 	if err != nil {
 		t.Fatal(err)
 	}
+	run := new(Run)
 	if err := json.NewDecoder(z).Decode(run); err != nil {
 		t.Fatal(err)
 	}
+	return run
 }
 
 // Links that students have handed in keep their marks in every later version. If this test fails, change the code, not
@@ -68,9 +70,8 @@ func TestSolutionsFromEarlierReleasesKeepTheirGrades(t *testing.T) {
 		}
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			var s Solution
-			unpack(t, link, &s)
-			r, err := Mark(&s)
+			s := unpack[Solution](t, link)
+			r, err := Mark(s)
 			if err != nil {
 				t.Fatalf("the mark would change from %q to an error: %v", want, err)
 			}
@@ -91,9 +92,8 @@ func TestGradeExplainsWhyAttackFailed(t *testing.T) {
 	}
 	for _, row := range recorded(t, "c85e8a79.links") {
 		if pattern, found := want[row[0]]; found {
-			var s Solution
-			unpack(t, row[2], &s)
-			if why := marks(t, &s, false, "").Why(); !regexp.MustCompile(pattern).MatchString(why) {
+			s := unpack[Solution](t, row[2])
+			if why := marks(t, s, false, "").Why(); !regexp.MustCompile(pattern).MatchString(why) {
 				t.Errorf("%s: %s", row[0], why)
 			}
 			delete(want, row[0])
@@ -107,8 +107,7 @@ func TestGradeExplainsWhyAttackFailed(t *testing.T) {
 func TestEveryExerciseRevisionHasRecordedSolution(t *testing.T) {
 	covered := map[string]bool{}
 	for _, row := range recorded(t, "*.links") {
-		var s Solution
-		unpack(t, row[2], &s)
+		s := unpack[Solution](t, row[2])
 		e := open(t, s.Ref).Exercise
 		covered[fmt.Sprint(e.Name, e.Revision, row[1])] = true
 	}
@@ -149,18 +148,15 @@ func TestPublishedExerciseRevisionsDoNotChange(t *testing.T) {
 func TestShareLinksFromEarlierReleasesStillOpen(t *testing.T) {
 	for _, row := range recorded(t, "*.shares") {
 		t.Run(row[0], func(t *testing.T) {
-			var run struct {
+			run := unpack[struct {
 				Scenario string
 				Seed     uint64
 				Acts     []sim.TimedEvent
 				Until    int64
-			}
-			unpack(t, row[1], &run)
+			}](t, row[1])
 			live := begin(t, run.Scenario, run.Seed)
 			for _, act := range run.Acts {
-				if err := live.Pass(act.At); err != nil {
-					t.Fatal(err)
-				}
+				pass(t, live, act.At)
 				if err := live.Do(act.Text); err != nil {
 					t.Errorf("%s: %v", act.Text, err)
 				}
@@ -188,4 +184,11 @@ func begin(t *testing.T, text string, seed uint64) *sim.Live {
 		t.Fatal(err)
 	}
 	return live
+}
+
+func pass(t *testing.T, live *sim.Live, until int64) {
+	t.Helper()
+	if err := live.Pass(until); err != nil {
+		t.Fatal(err)
+	}
 }

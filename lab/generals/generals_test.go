@@ -29,9 +29,6 @@ func play(t *testing.T, generals, traitors int) (oral, bySignature bool) {
 func TestTraitorToleranceMatchesOralAndSignedBounds(t *testing.T) {
 	for traitors := 1; traitors <= 3; traitors++ {
 		for generals := traitors + 2; generals <= 10; generals++ {
-			if generals < 3 {
-				continue
-			}
 			oral, bySignature := play(t, generals, traitors)
 			if want := generals > 3*traitors; oral != want {
 				t.Errorf("%d generals, %d traitors: oral messages hold %v, want %v", generals, traitors, oral, want)

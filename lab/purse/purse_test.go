@@ -14,10 +14,7 @@ import (
 // open creates a network whose genesis block contains the coins of the purses.
 func open(t *testing.T, text string, probes int) (*chain.Params, *scenario.Scenario, *Purses) {
 	t.Helper()
-	s, err := scenario.Parse(text)
-	if err != nil {
-		t.Fatal(err)
-	}
+	s := parse(t, text)
 	var owners []Owner
 	for i := range s.Nodes {
 		key, err := schnorr.NewPrivateKey(sha256.Sum256([]byte{byte(i), byte(i >> 8)}))
@@ -28,10 +25,31 @@ func open(t *testing.T, text string, probes int) (*chain.Params, *scenario.Scena
 	}
 	p := chain.DevLike("purses", chain.NewGenesis(1_800_000_000, 0x1e07ffff, "", Outputs(s, owners, probes)))
 	p.Proof = func(chain.Header) bool { return true }
-	if p, err = chain.NewParams(p); err != nil {
+	p, err := chain.NewParams(p)
+	if err != nil {
 		t.Fatal(err)
 	}
 	return p, s, Open(p, owners)
+}
+
+var oneGrain = &scenario.Payment{From: 0, To: 1, Amount: 1}
+
+func pay(t *testing.T, b *Purses, p *scenario.Payment) *chain.Tx {
+	t.Helper()
+	tx, err := b.Pay(p)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return tx
+}
+
+func probe(t *testing.T, b *Purses, node int) *chain.Tx {
+	t.Helper()
+	tx, err := b.Probe(node)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return tx
 }
 
 func TestScenarioPaymentsAreValid(t *testing.T) {
@@ -41,10 +59,7 @@ func TestScenarioPaymentsAreValid(t *testing.T) {
 	l.Grow(3, "a", chaintest.Address(9))
 	made := map[string]*chain.Tx{}
 	for _, e := range s.Events {
-		tx, err := purses.Pay(e.Payment)
-		if err != nil {
-			t.Fatal(err)
-		}
+		tx := pay(t, purses, e.Payment)
 		made[e.Payment.Name] = tx
 		if e.Payment.Name == "OTHER" {
 			continue
@@ -59,9 +74,7 @@ func TestScenarioPaymentsAreValid(t *testing.T) {
 
 func TestPaymentWithHighFeeCanBeFunded(t *testing.T) {
 	_, s, purses := open(t, "nodes ann ben\nuntil 60s\nat 5s ann pays ben 1 fee 20", 0)
-	if _, err := purses.Pay(s.Events[0].Payment); err != nil {
-		t.Error(err)
-	}
+	pay(t, purses, s.Events[0].Payment)
 }
 
 // Once all coins are used, probes spend the change of earlier ones.
@@ -70,10 +83,7 @@ func TestProbePaymentsSpendChangeWhenCoinsRunOut(t *testing.T) {
 	l := chaintest.Open(p)
 	l.Grow(3, "a", chaintest.Address(9))
 	for range 7 {
-		tx, err := purses.Probe(1)
-		if err != nil {
-			t.Fatal(err)
-		}
+		tx := probe(t, purses, 1)
 		l.Add(chaintest.Plan{Name: "b", Pay: chaintest.Address(9), Txs: []*chain.Tx{tx}})
 	}
 	if _, err := purses.Pay(&scenario.Payment{From: 0, To: 1, Amount: 1000 * chain.CRN}); err == nil {
@@ -89,15 +99,10 @@ func TestGenesisCoinsAreReservedForUserPayments(t *testing.T) {
 	p, _, purses := open(t, "nodes ann ben\nuntil 60s\npurses 6", 0)
 	purses.Reserve()
 	for range 100 {
-		if _, err := purses.Probe(0); err != nil {
-			t.Fatal(err)
-		}
+		probe(t, purses, 0)
 	}
 	for i := range 4 {
-		tx, err := purses.Pay(&scenario.Payment{From: 0, To: 1, Amount: 1})
-		if err != nil {
-			t.Fatal(err)
-		}
+		tx := pay(t, purses, oneGrain)
 		if !slices.ContainsFunc(p.GenesisCoins().Created, func(c chain.Coin) bool { return c.OutPoint == tx.Inputs[0].Prev }) {
 			t.Errorf("payment %d does not spend a coin of the genesis block", i+1)
 		}
@@ -107,23 +112,16 @@ func TestGenesisCoinsAreReservedForUserPayments(t *testing.T) {
 // In a continued lab, no payment spends a coin that an earlier run has spent. If all are spent, the change remains.
 func TestResumedLabDoesNotReuseSpentCoins(t *testing.T) {
 	p, _, earlier := open(t, "nodes ann ben\nuntil 60s\npurses 2", 0)
-	pay := func(b *Purses) *chain.Tx {
-		tx, err := b.Pay(&scenario.Payment{From: 0, To: 1, Amount: 1})
-		if err != nil {
-			t.Fatal(err)
-		}
-		return tx
-	}
-	first := pay(earlier)
+	first := pay(t, earlier, oneGrain)
 	change, left := first.Out(first.ID(), 1, 5), earlier.coins[0][0]
 	now := Open(p, earlier.owners)
 	now.Update(0, []chain.Coin{left, change})
-	if second := pay(now); second.Inputs[0].Prev != left.OutPoint {
+	if second := pay(t, now, oneGrain); second.Inputs[0].Prev != left.OutPoint {
 		t.Errorf("%v is spent, want %v", second.Inputs[0].Prev, left)
 	}
 	now = Open(p, earlier.owners)
 	now.Update(0, []chain.Coin{change, {Value: 1, Height: 6}})
-	if second := pay(now); second.Inputs[0].Prev != change.OutPoint {
+	if second := pay(t, now, oneGrain); second.Inputs[0].Prev != change.OutPoint {
 		t.Errorf("%v is spent, want %v", second.Inputs[0].Prev, change)
 	}
 }

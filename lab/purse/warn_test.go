@@ -68,11 +68,7 @@ func TestGenesisCoinsStaySmallIfTheyFundTheLoad(t *testing.T) {
 func TestPaymentSkipsCoinsThatAreTooSmall(t *testing.T) {
 	_, s, purses := open(t, "nodes ann ben\nuntil 60s\nat 30s ann pays ben 100", Probes)
 	for range 3 {
-		if _, err := purses.Probe(0); err != nil {
-			t.Fatal(err)
-		}
+		probe(t, purses, 0)
 	}
-	if _, err := purses.Pay(s.Events[0].Payment); err != nil {
-		t.Error(err)
-	}
+	pay(t, purses, s.Events[0].Payment)
 }

@@ -2,6 +2,7 @@ package sweep
 
 import (
 	"fmt"
+	"maps"
 	"slices"
 	"strconv"
 	"time"
@@ -97,15 +98,6 @@ type Measured struct {
 // Experiments lists all experiments.
 var Experiments = []*Experiment{&Race, &Stale, &Selfish}
 
-func find(name string) *Experiment {
-	for _, e := range Experiments {
-		if e.Name == name {
-			return e
-		}
-	}
-	return nil
-}
-
 // Open returns a trial with the given parameter values. Parameters that are not in the map have their default values.
 func (e *Experiment) Open(values map[string]string) (Trial, error) { return e.OpenFiles(values, nil) }
 
@@ -115,9 +107,7 @@ func (e *Experiment) OpenFiles(values map[string]string, read func(file string) 
 	for _, s := range e.Settings {
 		r.values[s.Name] = fmt.Sprint(s.Default)
 	}
-	for name, value := range values {
-		r.values[name] = value
-	}
+	maps.Copy(r.values, values)
 	t := e.open(r)
 	return t, r.err
 }

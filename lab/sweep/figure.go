@@ -96,13 +96,7 @@ func (t *Table) Figure(name string, points []PointSummary) *Figure {
 	}
 	f := &Figure{Name: name, Label: t.labelWithNodes(name)}
 	xs, groupOf := f.layOutXAxis(t.Names[0], points), t.legendLabels(points)
-	var groups []string // each combination of values of the other axes
-	for _, group := range groupOf {
-		if !slices.Contains(groups, group) {
-			groups = append(groups, group)
-		}
-	}
-	for i, group := range groups {
+	for i, group := range distinct(groupOf) { // each combination of values of the other axes
 		lines := t.newPlotLines(name, i)
 		f.keys = max(2, len(lines))
 		for _, l := range lines {
@@ -123,6 +117,16 @@ func (t *Table) Figure(name string, points []PointSummary) *Figure {
 	}
 	f.layOutYAxis()
 	return f
+}
+
+// distinct returns the first occurrence of each text.
+func distinct(texts []string) (list []string) {
+	for _, text := range texts {
+		if !slices.Contains(list, text) {
+			list = append(list, text)
+		}
+	}
+	return list
 }
 
 // newPlotLines returns the lines that show a number for the group with the given index: the measured values and each
@@ -173,10 +177,9 @@ func (t *Table) predictionNames(name string) (list []string) {
 func (f *Figure) layOutXAxis(axis string, points []PointSummary) (xs []float64) {
 	var values []string
 	for _, p := range points {
-		if !slices.Contains(values, p.Values[0]) {
-			values = append(values, p.Values[0])
-		}
+		values = append(values, p.Values[0])
 	}
+	values = distinct(values)
 	at, unit := quantities(values)
 	f.x = newScale(at, false)
 	f.x.label = cmp.Or(axisLabels[axis], strings.ReplaceAll(axis, " _", "")) + unit

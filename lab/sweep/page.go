@@ -135,11 +135,7 @@ func (t *Table) statisticsSection(points []PointSummary, name string) Section {
 		Label: t.labelWithNodes(name),
 		Rows:  [][]string{slices.Concat(t.Names, []string{"runs", "mean", "95 % interval", "5 %", "median", "95 %"}, sources)},
 	}
-	note := func(text string) {
-		if !slices.Contains(s.Notes, text) {
-			s.Notes = append(s.Notes, text)
-		}
-	}
+	note := func(text string) { s.Notes = distinct(append(s.Notes, text)) }
 	for _, p := range points {
 		n, has := p.Numbers[name]
 		if !has {

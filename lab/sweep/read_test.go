@@ -31,11 +31,7 @@ func read(t *testing.T, text string) *Table {
 // raceSweep returns the sweep whose tables are called race.csv in testdata.
 func raceSweep(t *testing.T) *Sweep {
 	t.Helper()
-	s, err := New("9.0.0", "experiment race\n", axes(t, "adversary=0.10,0.30", "depth=2", "races=20"), 1, 3)
-	if err != nil {
-		t.Fatal(err)
-	}
-	return s
+	return newSweep(t, "9.0.0", "experiment race\n", 1, 3, "adversary=0.10,0.30", "depth=2", "races=20")
 }
 
 func restore(t *testing.T, s *Sweep, text string) *Table {
@@ -57,10 +53,7 @@ func edit(text string, pairs ...string) string {
 
 // Each folder in testdata contains tables in the format of one release. Never edit them.
 func TestRestoreReadsTablesOfEarlierVersions(t *testing.T) {
-	cut, err := New("9.0.0", saved(t, "0.3.0/cut.scenario"), axes(t, "at _ heal=20s,39s"), 1, 2)
-	if err != nil {
-		t.Fatal(err)
-	}
+	cut := newSweep(t, "9.0.0", saved(t, "0.3.0/cut.scenario"), 1, 2, "at _ heal=20s,39s")
 	for _, c := range []struct {
 		file, number, means string
 		sweep               *Sweep
@@ -198,11 +191,8 @@ func TestReadRecognisesEveryResultColumn(t *testing.T) {
 		texts = append(texts, "experiment "+e.Name+"\n"+map[bool]string{true: "races 5", false: "blocks 5"}[e == &Race])
 	}
 	for _, text := range texts {
-		s, err := New("1.0", text, nil, 1, 1)
-		if err != nil {
-			t.Fatal(err)
-		}
-		table, file := play(t, s, func(int) bool { return true })
+		s := newSweep(t, "1.0", text, 1, 1)
+		table, file := play(t, s, everyRow)
 		if got := read(t, file); !slices.Equal(got.Numbers(), table.Numbers()) || !got.Rows[0].done {
 			t.Errorf("%s: unknown results %q", text, got.added)
 		}

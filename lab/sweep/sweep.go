@@ -160,10 +160,11 @@ func parameters(text string) (e *Experiment, values map[string]string, err error
 	if !found {
 		return nil, nil, nil
 	}
-	e = find(name)
-	if e == nil {
+	i := slices.IndexFunc(Experiments, func(e *Experiment) bool { return e.Name == name })
+	if i < 0 {
 		return nil, nil, fmt.Errorf("experiment %q: write race, stale or selfish", name)
 	}
+	e = Experiments[i]
 	allowed := []string{"experiment", "title"}
 	for _, s := range e.Settings {
 		allowed = append(allowed, s.Name)

@@ -24,6 +24,15 @@ func axes(t *testing.T, texts ...string) (list []Axis) {
 	return list
 }
 
+func newSweep(t *testing.T, version, text string, from, to uint64, sets ...string) *Sweep {
+	t.Helper()
+	s, err := New(version, text, axes(t, sets...), from, to)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return s
+}
+
 const small = `# A cut.
 title  "Cut # and heal"
 nodes  ann ben cat
@@ -101,10 +110,7 @@ func TestInvalidSettingsAreRejectedBeforeFirstRun(t *testing.T) {
 
 // Runs of different points never share a seed. Without axes, the seeds are the user's.
 func TestParameterCombinationsGetDistinctSeeds(t *testing.T) {
-	s, err := New("", small, axes(t, "links=1ms,2ms,3ms", "until=30s,40s"), 5, 104)
-	if err != nil {
-		t.Fatal(err)
-	}
+	s := newSweep(t, "", small, 5, 104, "links=1ms,2ms,3ms", "until=30s,40s")
 	seen := map[uint64]bool{}
 	for i, r := range s.Table().Rows {
 		if seen[r.seed] || r.seed%seedsApart != uint64(5+i%100) || r.seed > 1<<53 {
@@ -112,10 +118,12 @@ func TestParameterCombinationsGetDistinctSeeds(t *testing.T) {
 		}
 		seen[r.seed] = true
 	}
-	if s, err = New("", small, nil, 7, 7); err != nil || s.Table().Rows[0].seed != 7 {
+	if s, err := New("", small, nil, 7, 7); err != nil || s.Table().Rows[0].seed != 7 {
 		t.Errorf("%+v, %v", s, err)
 	}
 }
+
+func everyRow(int) bool { return true }
 
 // play finishes the rows for which the function mine returns true, in random order.
 func play(t *testing.T, s *Sweep, mine func(i int) bool) (*Table, string) {
@@ -136,11 +144,8 @@ func play(t *testing.T, s *Sweep, mine func(i int) bool) (*Table, string) {
 
 // A node that lost its chain in a crash did not reorganise it.
 func TestChainLostInCrashDoesNotCountAsReorg(t *testing.T) {
-	s, err := New("", "nodes ann ben cat\nuntil 60s\ndifficulty fixed\nat 50s wipe ann", nil, 1, 1)
-	if err != nil {
-		t.Fatal(err)
-	}
-	table, text := play(t, s, func(int) bool { return true })
+	s := newSweep(t, "", "nodes ann ben cat\nuntil 60s\ndifficulty fixed\nat 50s wipe ann", 1, 1)
+	table, text := play(t, s, everyRow)
 	if deepest := table.cellText(table.Rows[0], "deepest_undone"); deepest != "0" {
 		t.Errorf("%s blocks were undone:\n%s", deepest, text)
 	}
@@ -157,22 +162,16 @@ func written(t *testing.T, table *Table) string {
 
 // The parts of a sweep result in the same bytes as the whole, even if their columns differ.
 func TestMergedPartsEqualWholeSweep(t *testing.T) {
-	s, err := New("1.0", small, axes(t, "nodes=ann ben cat,ann ben cat dan", "expect something _ deep is undone=1,2"), 1, 4)
-	if err != nil {
-		t.Fatal(err)
-	}
-	_, whole := play(t, s, func(int) bool { return true })
+	s := newSweep(t, "1.0", small, 1, 4, "nodes=ann ben cat,ann ben cat dan", "expect something _ deep is undone=1,2")
+	_, whole := play(t, s, everyRow)
 	merged := s.Table()
 	for part := range 3 {
 		_, text := play(t, s, func(i int) bool { return i%3 == part })
-		read, err := Read(strings.NewReader(text))
-		if err != nil {
-			t.Fatal(err)
-		}
-		if written(t, read) != text {
+		saved := read(t, text)
+		if written(t, saved) != text {
 			t.Error("a table changes when it is read and written")
 		}
-		if err := merged.Take(read); err != nil {
+		if err := merged.Take(saved); err != nil {
 			t.Fatal(err)
 		}
 		if done := written(t, merged) == whole; done != (part == 2) {
@@ -187,11 +186,7 @@ func TestMergedPartsEqualWholeSweep(t *testing.T) {
 
 func TestMergeRejectsRunsOfDifferentSweep(t *testing.T) {
 	table := func(version, text string, to uint64, sets ...string) *Table {
-		s, err := New(version, text, axes(t, sets...), 1, to)
-		if err != nil {
-			t.Fatal(err)
-		}
-		table := s.Table()
+		table := newSweep(t, version, text, 1, to, sets...).Table()
 		for _, r := range table.Rows {
 			table.Finish(r, Numbers{{"blocks", "1"}})
 		}
@@ -259,11 +254,8 @@ func TestSettingValuesAreConvertedToNumericPlotAxes(t *testing.T) {
 
 // The report contains a figure for each number, and no text can become markup.
 func TestReportPlotsEveryResultAndEscapesText(t *testing.T) {
-	s, err := New("1", "# <b>\nexperiment race\n", axes(t, "depth=1,2", "adversary=0.1,0.4", "races=50"), 1, 2)
-	if err != nil {
-		t.Fatal(err)
-	}
-	table, _ := play(t, s, func(int) bool { return true })
+	s := newSweep(t, "1", "# <b>\nexperiment race\n", 1, 2, "depth=1,2", "adversary=0.1,0.4", "races=50")
+	table, _ := play(t, s, everyRow)
 	points := table.Summarise()
 	f := table.Figure("undone", points)
 	svg := f.SVG()

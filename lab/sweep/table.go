@@ -3,6 +3,7 @@ package sweep
 import (
 	"encoding/csv"
 	"io"
+	"maps"
 	"slices"
 	"strconv"
 	"strings"
@@ -98,10 +99,7 @@ func (t *Table) cellText(r *Row, name string) string {
 // Numbers returns the names of all results: first those for the whole network, then those for parts of it, such as a
 // single node.
 func (t *Table) Numbers() []string {
-	names := make([]string, 0, len(t.columns))
-	for name := range t.columns {
-		names = append(names, name)
-	}
+	names := slices.AppendSeq(make([]string, 0, len(t.columns)), maps.Keys(t.columns))
 	slices.SortFunc(names, func(a, b string) int {
 		if parts := strings.Contains(a, "."); parts != strings.Contains(b, ".") {
 			return map[bool]int{false: -1, true: 1}[parts]

@@ -15,11 +15,8 @@ import (
 // swept runs a whole sweep with the seeds from 1.
 func swept(t *testing.T, text string, seeds uint64, sets ...string) (*Table, []PointSummary) {
 	t.Helper()
-	s, err := New("9.0.0", text, axes(t, sets...), 1, seeds)
-	if err != nil {
-		t.Fatal(err)
-	}
-	_, file := play(t, s, func(int) bool { return true })
+	s := newSweep(t, "9.0.0", text, 1, seeds, sets...)
+	_, file := play(t, s, everyRow)
 	table := read(t, file)
 	return table, table.Summarise()
 }
