@@ -19,8 +19,8 @@ const (
 )
 
 func (d *Daemon) initAdmissionQueues() {
-	d.gossiped = &groupQueue{process: d.admitPeerPayments, linger: gossipLinger, turn: make(chan struct{}, 1)}
-	d.submitted = &groupQueue{process: d.admitOwnPayments, linger: ownLinger, closedLoop: true, turn: make(chan struct{}, 1)}
+	d.gossiped = &groupQueue{process: d.admitPeerPayments, linger: gossipLinger, turn: make(semaphore, 1)}
+	d.submitted = &groupQueue{process: d.admitOwnPayments, linger: ownLinger, closedLoop: true, turn: make(semaphore, 1)}
 }
 
 // GossipTx processes a transaction that a peer published by gossip.
@@ -151,7 +151,7 @@ func (d *Daemon) checkPaymentsStateless(members []*admission) []admitted {
 	}
 	began := time.Now()
 	checked, errs := chain.CheckEach(d.p, txs)
-	d.counters.recordBatchCheckTime("transaction", began, len(txs))
+	d.counters.recordCheckTime("transaction", began, len(txs))
 	results := make([]admitted, len(txs))
 	for i, err := range errs {
 		results[i] = admitted{tx: checked[i], out: netsync.Refusal(err)}
@@ -179,12 +179,4 @@ func (d *Daemon) admitPayment(m *netsync.Machine, now chain.Time, from node.Peer
 		_, r.kept = d.loop.node.OwnTx(r.tx.ID())
 	}
 	return err
-}
-
-// recordBatchCheckTime records the duration of n checks that began together at the given time. Each gets an equal share.
-func (m *counters) recordBatchCheckTime(what string, since time.Time, n int) {
-	checks, seconds := m.checks.WithLabelValues(what), time.Since(since).Seconds()
-	for range n {
-		checks.Observe(seconds / float64(n))
-	}
 }

@@ -80,11 +80,10 @@ func (d *Daemon) cacheBlock(ctx context.Context, raw chain.RawBlock) {
 
 // readHeaders adds to an answer those headers that are no longer in memory and must be read from disk.
 func (d *Daemon) readHeaders(ctx context.Context, a *node.Answer) error {
-	done, err := d.acquireDiskReadSlot(ctx)
-	if err != nil {
+	if err := d.readSlots.acquire(ctx); err != nil {
 		return err
 	}
-	defer done()
+	defer d.readSlots.release()
 	now, err := d.cfg.Store.Reader()
 	if err != nil {
 		return err
@@ -96,25 +95,13 @@ func (d *Daemon) readHeaders(ctx context.Context, a *node.Answer) error {
 	return err
 }
 
-// acquireDiskReadSlot limits how many answers read from disk at the same time. If there are already maxLoads, it waits until one
-// of them is finished. The caller must call the returned function after reading.
-func (d *Daemon) acquireDiskReadSlot(ctx context.Context) (done func(), err error) {
-	select {
-	case d.readSlots <- struct{}{}:
-		return func() { <-d.readSlots }, nil
-	case <-ctx.Done():
-		return nil, context.Cause(ctx)
-	}
-}
-
 // loadBodies reads block bodies from disk until their total size reaches node.MaxBodyBytes. It skips invalid and unreadable
 // blocks.
 func (d *Daemon) loadBodies(ctx context.Context, ids []chain.Hash) (bodies []chain.RawBlock, err error) {
-	done, err := d.acquireDiskReadSlot(ctx)
-	if err != nil {
+	if err := d.readSlots.acquire(ctx); err != nil {
 		return nil, err
 	}
-	defer done()
+	defer d.readSlots.release()
 	size := 0
 	for _, id := range ids {
 		if size >= node.MaxBodyBytes {

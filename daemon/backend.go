@@ -109,7 +109,7 @@ func (m *moment) Tips() ([]rpc.Branch, error) {
 	}
 	tips := []rpc.Branch{{Entry: tip, Connected: true}}
 	for _, l := range leaves {
-		if best, err := m.isOnBestChain(l); err != nil {
+		if best, err := isOnBestChain(m.Reader, l); err != nil {
 			return nil, err
 			// skip this leaf, because it is not on a side branch: it is the tip or, if the store is ahead of the event loop, the
 			// tip's parent
@@ -144,8 +144,8 @@ func (m *moment) branchStatus(l node.Entry) (node.Status, error) {
 	return l.Status, nil
 }
 
-func (m *moment) isOnBestChain(e node.Entry) (bool, error) {
-	id, err := m.At(e.State.Height)
+func isOnBestChain(s *store.Reader, e node.Entry) (bool, error) {
+	id, err := s.At(e.State.Height)
 	if errors.Is(err, node.ErrUnknown) {
 		return false, nil
 	}

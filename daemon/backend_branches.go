@@ -1,6 +1,7 @@
 package daemon
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 
@@ -78,10 +79,7 @@ func (b nodeBackend) Prefer(ctx context.Context, id chain.Hash) error {
 		b.d.cfg.Record.Order(history.Prefer, id)
 		return b.d.loop.node.Prefer(now, id)
 	})
-	if err != nil {
-		return err
-	}
-	return out.Why
+	return cmp.Or(err, out.Why)
 }
 
 // SubmitHeader processes a header as if a peer had sent it. If the node needs the block, it requests the block from
@@ -93,8 +91,5 @@ func (b nodeBackend) SubmitHeader(ctx context.Context, h chain.Header) error {
 	out, err := b.d.callNodeInLoop(ctx, func(p node.Behaviour, now chain.Time) (node.Outcome, error) {
 		return p.Headers(now, node.Self, []chain.Header{h})
 	})
-	if err != nil {
-		return err
-	}
-	return out.Why
+	return cmp.Or(err, out.Why)
 }

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
-	"time"
 
 	"cairn/chain"
 	"cairn/converge"
@@ -19,16 +18,16 @@ import (
 func (r nodeBackend) Timeline(cursor string) (rpc.Timeline, error) {
 	c := r.d.timeline
 	t := rpc.Timeline{Now: int64(r.d.now()), Nodes: r.timelineNodes()}
-	var b, m, x uint64
+	var b, m, x uint64 // sequence numbers of the next block, tip change and transaction
 	read, _ := fmt.Sscanf(cursor, c.life+".%d.%d.%d", &b, &m, &x)
 	c.mu.Lock()
 	c.recordQueuedTxs()
-	if t.Whole = read != 3 || !c.hasAllSinceCursor(b, m, x); t.Whole {
+	if t.Whole = read != 3 || !c.blocks.hasAllFrom(b) || !c.moves.hasAllFrom(m) || !c.txs.hasAllFrom(x); t.Whole {
 		b, m, x = c.blocks.first, c.moves.first, c.txs.first
 	}
 	t.Cursor = fmt.Sprintf("%s.%d.%d.%d", c.life, c.blocks.nextSeq(), c.moves.nextSeq(), c.txs.nextSeq())
 	t.First = b
-	blocks, moves, txs := slices.Clone(c.blocks.elementsFrom(b)), slices.Clone(c.moves.elementsFrom(m)), slices.Clone(c.txs.elementsFrom(x))
+	blocks, moves, txs := c.blocks.copyFrom(b), c.moves.copyFrom(m), c.txs.copyFrom(x)
 	tips := make([]int64, len(moves))
 	for i, m := range moves {
 		tips[i] = c.blockSeq(m.Tip)
@@ -41,7 +40,9 @@ func (r nodeBackend) Timeline(cursor string) (rpc.Timeline, error) {
 		t.Txs = append(t.Txs, rpc.TimelineTx{ID: n.ID, Seen: int64(n.Seen)})
 	}
 	addMoves(&t, moves, tips)
-	c.fillMissingAgents(t.Nodes)
+	for i, n := range t.Nodes {
+		t.Nodes[i].Agent = cmp.Or(n.Agent, c.agentOf(n.ID))
+	}
 	if t.Whole {
 		t.Labels = r.d.cfg.Labels
 	}
@@ -71,22 +72,11 @@ func (c *timeline) storeAgents(peers []rosterEntry) {
 	}
 }
 
-// fillMissingAgents adds the missing user agents of nodes that are no longer connected, if the timeline contains them.
-func (c *timeline) fillMissingAgents(nodes []rpc.TimelineNode) {
+// agentOf returns the user agent of a peer that may have disconnected, or "" if it is unknown.
+func (c *timeline) agentOf(name string) string {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	for i := range nodes {
-		if nodes[i].Agent == "" {
-			nodes[i].Agent = c.agents[nodes[i].ID]
-		}
-	}
-}
-
-// hasAllSinceCursor reports whether the timeline still contains everything that was recorded after a cursor. The cursor consists
-// of the sequence numbers of the next block, tip change and transaction.
-func (c *timeline) hasAllSinceCursor(b, m, x uint64) bool {
-	return b >= c.blocks.first && b <= c.blocks.nextSeq() && m >= c.moves.first && m <= c.moves.nextSeq() &&
-		x >= c.txs.first && x <= c.txs.nextSeq()
+	return c.agents[name]
 }
 
 // addMoves adds tip changes to the timeline. For each change, tips contains the sequence number of the new tip. If a
@@ -303,5 +293,5 @@ func secondsAfter(at, since chain.Time) *rpc.Seconds {
 	if at == 0 {
 		return nil
 	}
-	return new(rpc.Seconds(time.Duration(at-since) * time.Millisecond))
+	return new(seconds(at - since))
 }

@@ -4,7 +4,6 @@ import (
 	"context"
 
 	"cairn/rpc"
-	"cairn/store"
 )
 
 // Logs enables and disables categories of debug messages in the log.
@@ -47,7 +46,7 @@ func (u controlBackend) Due() *rpc.Due {
 }
 
 func (u controlBackend) DiskBytes() int64 {
-	s, ok := u.d.unwrappedStore().(interface{ Stats() store.Stats })
+	s, ok := u.d.unwrappedStore().(sized)
 	if !ok {
 		return 0
 	}

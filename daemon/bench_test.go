@@ -32,7 +32,7 @@ func payments(p *chain.Params, n int) (txs []*chain.Tx) {
 func BenchmarkCheckTxs(b *testing.B) {
 	p := chain.Regtest()
 	txs := payments(p, 1000)
-	d := &Daemon{p: p, life: b.Context(), checkSlots: make(chan struct{}, runtime.GOMAXPROCS(0)), counters: newCounters()}
+	d := &Daemon{p: p, life: b.Context(), checkSlots: make(semaphore, runtime.GOMAXPROCS(0)), counters: newCounters()}
 	verify := rawVerifier(b, p, txs)
 	verify()
 	var ours, raw time.Duration

@@ -21,7 +21,7 @@ func (d allCores) Header(h chain.Header) error { return chain.CheckHeader(d.p, h
 
 // Announcement checks the merkle root of a block announcement.
 func (d allCores) Announcement(a *chain.Announcement) (chain.CheckedAnnouncement, error) {
-	defer d.counters.recordCheckTime("announcement", time.Now())
+	defer d.counters.recordCheckTime("announcement", time.Now(), 1)
 	return chain.CheckAnnouncement(d.p, a)
 }
 
@@ -111,8 +111,8 @@ func (d *Daemon) checkedInMempool(ctx context.Context, txs []chain.NamedTx) ([]c
 	return checked, err
 }
 
-// checkTxsNotInMempool completes the result of recall. It checks the transactions that recall did not find in the mempool,
-// and stores them in the elements that recall left zero.
+// checkTxsNotInMempool completes the result of checkedInMempool. It checks the transactions whose elements are zero, and
+// stores them there.
 func (d *Daemon) checkTxsNotInMempool(txs []chain.NamedTx, known []chain.CheckedTx) error {
 	unknown, at := make([]chain.NamedTx, 0, len(txs)), make([]int, 0, len(txs))
 	for i, t := range txs {
@@ -159,12 +159,10 @@ func (d *Daemon) checkTxsInParallel(txs []chain.NamedTx) ([]chain.CheckedTx, err
 // checkTxsOnFreeCore waits for a free core, and then checks the transactions. The limit of one piece per core also applies to
 // concurrent callers, so they do not slow each other down.
 func (d *Daemon) checkTxsOnFreeCore(txs []chain.NamedTx) ([]chain.CheckedTx, error) {
-	select {
-	case d.checkSlots <- struct{}{}:
-	case <-d.life.Done():
-		return nil, context.Cause(d.life)
+	if err := d.checkSlots.acquire(d.life); err != nil {
+		return nil, err
 	}
-	defer func() { <-d.checkSlots }()
-	defer d.counters.recordCheckTime("bodies", time.Now())
+	defer d.checkSlots.release()
+	defer d.counters.recordCheckTime("bodies", time.Now(), 1)
 	return chain.CheckNamed(d.p, txs)
 }

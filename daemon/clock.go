@@ -19,8 +19,8 @@ type monotonicClock struct {
 	from  chain.Time // time that this clock showed when the machine's clock was set back
 	since time.Time  // when the machine's clock was set back; only the monotonic reading is used
 
-	start time.Time     // time of the first call to stepped
-	set   time.Duration // difference between the machine's clock and the monotonic clock, at the last call to stepped
+	start time.Time     // time of the first call to detectWallClockJump
+	set   time.Duration // difference between the machine's clock and the monotonic clock, at the last call to detectWallClockJump
 }
 
 // detectWallClockJump reports whether the machine's clock was set or the machine slept since the last call. In both cases, the

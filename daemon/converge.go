@@ -79,13 +79,8 @@ func (a nodeBackend) BlockAgreement(id chain.Hash) (rpc.Agreement, error) {
 
 // withPeerAgents adds the user agents of peers that have disconnected, if the timeline contains them, and returns the result.
 func (a nodeBackend) withPeerAgents(out rpc.Agreement) rpc.Agreement {
-	c := a.d.timeline
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	for i := range out.Peers {
-		if o := &out.Peers[i]; o.Agent == "" {
-			o.Agent = c.agents[o.Peer]
-		}
+	for i, o := range out.Peers {
+		out.Peers[i].Agent = cmp.Or(o.Agent, a.d.timeline.agentOf(o.Peer))
 	}
 	return out
 }
@@ -109,7 +104,7 @@ func (a nodeBackend) addDepthsToView(at *store.Reader, v *view, s subject, then 
 }
 
 // verdictBasis describes the deciding block, which has the given depth below a tip. The depth is 0 if there is no such block.
-// basis runs in the event loop.
+// It runs in the event loop.
 func (d *Daemon) verdictBasis(tip chain.State, depth int64) *verdict.Basis {
 	n, b := d.loop.node, &verdict.Basis{}
 	if d.gadget != nil {

@@ -84,7 +84,7 @@ type Daemon struct {
 	cfg     Config
 	p       *chain.Params
 	loop    *loop
-	net     *p2p.Network // set once by New, before the channel linked is closed; see the method waitForNetwork
+	net     *p2p.Network // set once by New, before networkUp is closed; see the method waitForNetwork
 	miner   *miner.Miner
 	log     *slog.Logger
 	start   time.Time
@@ -94,7 +94,6 @@ type Daemon struct {
 	mu      sync.Mutex
 	closed  bool          // whether Close was called, after which no goroutine may be started; guarded by mu
 	closing chan struct{} // closed when the node is shutting down
-	stratum StratumServer // the Stratum server, or nil if there is none; guarded by mu
 
 	networkUp       chan struct{}                       // closed once the network is ready; calls from peers can arrive earlier
 	asks            map[*netsync.Ask]context.CancelFunc // requests in flight; owned by the event loop
@@ -110,19 +109,18 @@ type Daemon struct {
 	unreadable      unreadableBlocks
 	pace            pace
 	feed            *rpc.Feed
+	stratum         atomic.Pointer[StratumServer]
 	eventsPending   chan struct{} // signals that there may be new events for clients of /events
-	readSlots       chan struct{} // semaphore that limits how many answers are read from disk at the same time
-	checkSlots      chan struct{} // semaphore that limits how many batches of transactions are checked at the same time
+	readSlots       semaphore     // limits how many answers are read from disk at the same time
+	checkSlots      semaphore     // limits how many batches of transactions are checked at the same time
 	feesChanged     chan struct{} // signals that the mempool changed
 	initialSync     atomic.Bool   // whether an initial sync is running, during which gossiped transactions are dropped unchecked
 	networkDisabled atomic.Bool   // whether the operator has disabled the network with setnetworkactive
 
-	// whether the last log message said that the disk is full; used only by the function open and, after it, by tick
+	// whether the last log message said that the disk is full; used only by open and, after it, by runPeriodicTasks
 	loggedDiskFull bool
 
-	verified        atomic.Uint64 // number of transactions whose signatures were verified
-	loggedClockKind clockKind     // whose clock was wrong according to the last log message; owned by tick
-	loggedClockJump bool          // whether the last log message said that the machine's clock went back; owned by tick
+	verified atomic.Uint64 // number of transactions whose signatures were verified
 
 	gadget      *finality.Gadget // state of the votes, owned by the event loop; nil if the network has no validators
 	finalHeight atomic.Uint64    // height up to which the best chain in the store is final
@@ -157,12 +155,11 @@ func New(cfg Config) (*Daemon, error) {
 		outbox: newOutbox(), saver: newMempoolSaver(), unreadable: unreadableBlocks{of: map[chain.Hash]bool{}},
 		feed: rpc.NewFeed(), timeline: newTimeline(cfg.Params), counters: newCounters(),
 		eventsPending: make(chan struct{}, 1),
-		readSlots:     make(chan struct{}, maxLoads), checkSlots: make(chan struct{}, runtime.GOMAXPROCS(0)),
+		readSlots:     make(semaphore, maxLoads), checkSlots: make(semaphore, runtime.GOMAXPROCS(0)),
 		feesChanged: make(chan struct{}, 1), roster: roster{peers: map[node.Peer]rosterEntry{}},
 	}
 	d.initAdmissionQueues()
-	disk, _ := cfg.Store.(interface{ Stats() store.Stats })
-	d.counters.registry.MustRegister(gauges{d, disk})
+	d.counters.registry.MustRegister(gauges{d})
 	d.timeline.agree = d.counters.recordAdoptionTime
 	d.cfg.Store = timed{cfg.Store, d.counters.commits}
 	if d.cfg.Network.Metrics == nil {

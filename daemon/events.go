@@ -38,15 +38,7 @@ func newEventPublisher(n *node.Node) eventPublisher {
 
 // publishEvents sends the node's events to all clients of /events.
 func (d *Daemon) publishEvents() {
-	for {
-		select {
-		case <-d.life.Done():
-			return
-		case <-d.eventsPending:
-		}
-		if !d.sleep(newsDelay) {
-			return
-		}
+	for d.awaitSignal(d.eventsPending, newsDelay) {
 		var list []rpc.Event
 		var more bool
 		var at chain.Time
@@ -67,7 +59,7 @@ func (d *Daemon) publishEvents() {
 			d.log.Info("switched to another branch", "undone", len(r.Undone), "applied", len(r.Applied), "above", r.Fork.Height)
 		}
 		d.recordPeerAgents()
-		d.recordPaymentArrivals(at, list)
+		d.timeline.recordPaymentArrivals(at, list)
 		d.writeReorgs(gone, fresh)
 		d.counters.countEvents(list)
 		d.feed.Tell(list...)

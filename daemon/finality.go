@@ -107,7 +107,7 @@ func (d *Daemon) addVoteErrorAdvice(err error) error {
 func (d *Daemon) GossipVotes(ctx context.Context, from node.Peer, raw []byte) node.Verdict {
 	votes, err := d.gadget.Decode(raw)
 	if err != nil {
-		return d.countVerdict("votes", netsync.Refusal(err))
+		return d.counters.countVerdict("votes", netsync.Refusal(err))
 	}
 	_, v := d.validateGossip(ctx, "votes", chain.SumHash(raw), from,
 		func(m *netsync.Machine, now chain.Time, msg *netsync.Message) ([]netsync.Action, error) {

@@ -16,7 +16,7 @@ import (
 // the block's transactions.
 func (d *Daemon) GossipBlock(ctx context.Context, from node.Peer, b *chain.CompactBlock) node.Verdict {
 	if err := chain.CheckCompactBlock(d.p, b); err != nil {
-		return d.countVerdict("block", netsync.Refusal(err))
+		return d.counters.countVerdict("block", netsync.Refusal(err))
 	}
 	msg, v := d.validateGossip(ctx, "block", b.Header.ID(), from,
 		func(m *netsync.Machine, now chain.Time, msg *netsync.Message) ([]netsync.Action, error) {
@@ -76,13 +76,7 @@ func (d *Daemon) recordGossipVerdict(what string, id chain.Hash, from node.Peer,
 	if out.Verdict == node.Accept {
 		d.contributions.recordDelivery(from, what)
 	}
-	return d.countVerdict(what, out)
-}
-
-// countVerdict adds a verdict to the metrics and returns it.
-func (d *Daemon) countVerdict(what string, out node.Outcome) node.Verdict {
-	d.counters.countVerdict(what, out)
-	return out.Verdict
+	return d.counters.countVerdict(what, out)
 }
 
 // Joined is called when a peer has connected. It starts the handshake.

@@ -54,7 +54,7 @@ type groupQueue struct {
 	// only for as many members as there were callers.
 	closedLoop bool
 
-	turn chan struct{} // semaphore: contains an element while a group lingers or is processed
+	turn semaphore // held while a group lingers or is processed
 
 	mu      sync.Mutex
 	open    *group    // the group that new admissions join; nil if there is none; guarded by mu, like the fields below
@@ -117,11 +117,9 @@ func (q *groupQueue) isGroupComplete(g *group) bool {
 // awaitTurnAndProcess waits for the group's turn, and processes it.
 func (q *groupQueue) awaitTurnAndProcess(ctx context.Context, g *group) error {
 	defer close(g.done)
-	select {
-	case q.turn <- struct{}{}:
-	case <-ctx.Done():
+	if err := q.turn.acquire(ctx); err != nil {
 		q.closeGroup(g)
-		return context.Cause(ctx)
+		return err
 	}
 	defer q.endTurn(g)
 	for rest := q.remainingWait(g); rest > 0; rest = q.remainingWait(g) {
@@ -166,5 +164,5 @@ func (q *groupQueue) endTurn(g *group) {
 		present = max(present, q.callers-1-q.callers/16)
 	}
 	q.callers, q.ended = present, time.Now()
-	<-q.turn
+	q.turn.release()
 }

@@ -24,7 +24,7 @@ type testQueue struct {
 const testLinger = time.Second
 
 func newTestQueue(t *testing.T) *testQueue {
-	q := &testQueue{t: t, groupQueue: groupQueue{linger: testLinger, turn: make(chan struct{}, 1)}}
+	q := &testQueue{t: t, groupQueue: groupQueue{linger: testLinger, turn: make(semaphore, 1)}}
 	q.process = func(ctx context.Context, members []*admission) error {
 		if q.before != nil {
 			if err := q.before(ctx); err != nil {

@@ -75,7 +75,7 @@ func (l *loop) runTimedCall(call func(chain.Time)) {
 }
 
 // serveReadsDuring calls a function in another goroutine, and returns its error. Until the function returns, the event loop
-// continues with functions that only read. meanwhile must be called in the event loop, and the function must not
+// continues with functions that only read. It must be called in the event loop, and the function must not
 // access the node.
 func (l *loop) serveReadsDuring(work func() error) error {
 	done := make(chan error, 1)
@@ -137,7 +137,7 @@ func (s *loopStore) commitWhenDiskHasRoom(steps []node.Step) error {
 	defer retry.Stop()
 	for {
 		err := s.disk.Commit(steps...)
-		if full := (*store.FullError)(nil); !errors.As(err, &full) {
+		if _, full := errors.AsType[*store.FullError](err); !full {
 			return err
 		}
 		for err != nil {
@@ -173,7 +173,7 @@ func read[T any](d *Daemon, f func(*node.Node) T) (result T) {
 	return result
 }
 
-// callReadOnly runs f in the event loop and waits until f has returned. Unlike do, it does not wait for a commit to finish. f
+// callReadOnly runs f in the event loop and waits until f has returned. Unlike callAndWait, it does not wait for a commit to finish. f
 // must not change the node's state.
 func (l *loop) callReadOnly(ctx context.Context, f func(now chain.Time)) error {
 	return l.enqueueAndWait(ctx, l.looks, f)

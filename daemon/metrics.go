@@ -123,13 +123,18 @@ func (m *counters) recordAdoptionTime(quorum bool, after chain.Time) {
 	m.agreement.WithLabelValues(map[bool]string{true: "quorum", false: "all"}[quorum]).Observe(float64(after) / 1000)
 }
 
-// recordCheckTime records the duration of a check that began at the given time.
-func (m *counters) recordCheckTime(what string, since time.Time) {
-	m.checks.WithLabelValues(what).Observe(time.Since(since).Seconds())
+// recordCheckTime records the duration of n checks that began together at the given time. Each gets an equal share.
+func (m *counters) recordCheckTime(what string, since time.Time, n int) {
+	checks, seconds := m.checks.WithLabelValues(what), time.Since(since).Seconds()
+	for range n {
+		checks.Observe(seconds / float64(n))
+	}
 }
 
-func (m *counters) countVerdict(what string, out node.Outcome) {
+// countVerdict counts the verdict on a gossip message, and returns it.
+func (m *counters) countVerdict(what string, out node.Outcome) node.Verdict {
 	m.verdicts.WithLabelValues(what, verdictNames[out.Verdict], reasonOf(out.Why)).Inc()
+	return out.Verdict
 }
 
 var verdictNames = map[node.Verdict]string{node.Accept: "accept", node.Ignore: "ignore", node.Reject: "reject"}
@@ -170,10 +175,7 @@ func (t timed) Commit(steps ...node.Step) error {
 
 // gauges provides the metrics that describe the node's current state. They are computed whenever Prometheus requests
 // them.
-type gauges struct {
-	d     *Daemon
-	store interface{ Stats() store.Stats } // provides statistics about the store; nil if the store is in memory
-}
+type gauges struct{ d *Daemon }
 
 // Describe implements prometheus.Collector. It describes no metrics, because their names and labels vary.
 func (g gauges) Describe(chan<- *prometheus.Desc) {}
@@ -250,7 +252,7 @@ func (g gauges) emitChain(tell teller) {
 	tell.gauge("mempool_fees_grains", "Total fees of the transactions in the mempool.", float64(fees))
 }
 
-// Limits on the blocks that landmarks reports.
+// Limits on the blocks that emitBlockAtEachMinute reports.
 const (
 	landmarkMinutes = 10   // number of full minutes before now that have a landmark
 	landmarkDepth   = 3    // blocks on top of a landmark, so that ordinary races have ended
@@ -410,8 +412,8 @@ func (g gauges) emitMining(tell teller) {
 	for i, r := range s.Rates {
 		tell.gauge("miner_thread_hashes_per_second", "Recent hash rate of each thread of the built-in miner.", r, "thread", strconv.Itoa(i))
 	}
-	if server := g.d.stratumServer(); server != nil {
-		g.emitStratum(tell, server.Status())
+	if status := (nodeBackend{g.d}).StratumStatus(); status != nil {
+		g.emitStratum(tell, *status)
 	}
 }
 
@@ -433,14 +435,18 @@ func (g gauges) emitStratum(tell teller, s rpc.StratumStatus) {
 // due is implemented by stores that write the index entries of a block some time after the block itself.
 type due interface{ Due() store.FlushStats }
 
+// sized is implemented by stores that are on disk.
+type sized interface{ Stats() store.Stats }
+
 func (g gauges) emitDisk(tell teller) {
 	if s, ok := g.d.unwrappedStore().(due); ok {
 		g.emitUnflushed(tell, s.Due())
 	}
-	if g.store == nil {
+	disk, ok := g.d.unwrappedStore().(sized)
+	if !ok {
 		return
 	}
-	s := g.store.Stats()
+	s := disk.Stats()
 	tell.gauge("store_bytes", "Size on disk.", float64(s.TreeBytes), "part", "tree")
 	tell.gauge("store_bytes", "Size on disk.", float64(s.LogBytes), "part", "log")
 	for level, n := range s.Tables {

@@ -41,3 +41,18 @@ func signal(c chan struct{}) {
 	default:
 	}
 }
+
+// semaphore limits how many goroutines do something at the same time. Its capacity is the limit.
+type semaphore chan struct{}
+
+// acquire waits for a free slot. If ctx ends first, it returns the cause.
+func (s semaphore) acquire(ctx context.Context) error {
+	select {
+	case s <- struct{}{}:
+		return nil
+	case <-ctx.Done():
+		return context.Cause(ctx)
+	}
+}
+
+func (s semaphore) release() { <-s }

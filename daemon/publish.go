@@ -25,7 +25,7 @@ func newOutbox() outbox {
 }
 
 // queuePublishActions queues the actions that publish a message, and returns the others. If a queue is full, its messages are
-// dropped, and put returns their number.
+// dropped, and counted in the result.
 func (o outbox) queuePublishActions(actions []netsync.Action) (others []netsync.Action, dropped int) {
 	blocks, txs, others := sorted(actions)
 	return others, post(o.blocks, blocks) + post(o.txs, txs)

@@ -5,10 +5,8 @@ import (
 	"encoding/json"
 	"maps"
 	"sync"
-	"time"
 
 	"cairn/chain"
-	"cairn/converge"
 	"cairn/netsync"
 	"cairn/node"
 	"cairn/p2p"
@@ -60,7 +58,7 @@ func (r *roster) update(now chain.Time, claims []node.Claim, m *netsync.Machine)
 		r.recordClaim(c, session != 0)
 	}
 	for p, e := range r.peers {
-		if e.Distant && e.Lost == 0 && time.Duration(now-e.Heard)*time.Millisecond >= converge.Fresh {
+		if e.Distant && e.Lost == 0 && !isRecent(now, e.Heard) {
 			e.Lost, r.changed = now, true
 			r.addVanished(p, e)
 		}

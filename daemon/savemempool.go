@@ -49,7 +49,7 @@ type mempoolSaver struct {
 	seq       uint64          // sequence number of the last mempool change that the file includes; owned by runMempoolSaver
 	unchecked int             // number of slots that runMempoolSaver has yet to check, from the last to the first
 
-	lock     chan struct{} // guards the fields below; not a mutex, because it is held while waiting for the event loop
+	lock     semaphore // guards the fields below; not a mutex, because it is held while waiting for the event loop
 	slots    []slot
 	nextSlot int // last slot that findFreePaymentSlot looked at
 	saved    map[chain.Hash]bool
@@ -62,7 +62,7 @@ type slot struct {
 }
 
 func newMempoolSaver() mempoolSaver {
-	return mempoolSaver{saveNow: make(chan chan error), lock: make(chan struct{}, 1), saved: map[chain.Hash]bool{}}
+	return mempoolSaver{saveNow: make(chan chan error), lock: make(semaphore, 1), saved: map[chain.Hash]bool{}}
 }
 
 // runMempoolSaver writes the mempool to disk periodically, and once more when the node stops.
@@ -71,7 +71,7 @@ func (d *Daemon) runMempoolSaver() {
 	defer every.Stop()
 	for {
 		// only one slot is checked at a time, so that new payments do not have to wait for all of them
-		var lock chan struct{}
+		var lock semaphore
 		if d.saver.unchecked > 0 {
 			lock = d.saver.lock
 		}
@@ -89,7 +89,7 @@ func (d *Daemon) runMempoolSaver() {
 			done <- d.saveMempool()
 		case lock <- struct{}{}:
 			d.clearSlotIfSettled()
-			<-lock
+			lock.release()
 		case <-every.C:
 			d.saver.unchecked = maxValues // clearSlotIfSettled reduces it to the number of slots
 			_ = d.saveMempool()

@@ -14,12 +14,10 @@ import (
 // saveOwnPayments writes payments by the node's own user to disk, in as few database values as possible. height is that of
 // the best chain. It returns the number of payments before the first one that could not be written.
 func (d *Daemon) saveOwnPayments(txs []chain.CheckedTx, height uint64) (saved int, err error) {
-	select {
-	case d.saver.lock <- struct{}{}:
-		defer func() { <-d.saver.lock }()
-	case <-d.life.Done():
+	if d.saver.lock.acquire(d.life) != nil {
 		return 0, ErrStopped
 	}
+	defer d.saver.lock.release()
 	for saved < len(txs) {
 		var raw []byte
 		var ids []chain.Hash
@@ -236,12 +234,12 @@ func confirmedAt(s *store.Reader, tx chain.Hash) (height uint64, ok bool, err er
 		if err != nil {
 			return 0, false, err
 		}
-		at, err := s.At(e.State.Height)
-		if err == nil && at == id {
-			return e.State.Height, true, nil
-		}
-		if err != nil && !errors.Is(err, node.ErrUnknown) {
+		best, err := isOnBestChain(s, e)
+		if err != nil {
 			return 0, false, err
+		}
+		if best {
+			return e.State.Height, true, nil
 		}
 	}
 	return 0, false, err

@@ -108,14 +108,11 @@ func (r *ring[T]) add(v T) (gone T, full bool) {
 	return gone, full
 }
 
-// elementsFrom returns the elements from the given sequence number onwards. If this number is out of range, it returns
-// all elements.
-func (r *ring[T]) elementsFrom(seq uint64) []T {
-	if seq < r.first || seq > r.nextSeq() {
-		return r.list
-	}
-	return r.list[seq-r.first:]
-}
+// hasAllFrom reports whether the ring still contains all elements from the given sequence number onwards.
+func (r *ring[T]) hasAllFrom(seq uint64) bool { return seq >= r.first && seq <= r.nextSeq() }
+
+// copyFrom returns a copy of these elements. It requires hasAllFrom(seq).
+func (r *ring[T]) copyFrom(seq uint64) []T { return slices.Clone(r.list[seq-r.first:]) }
 
 // recordStoredBlocks records the blocks that were in the store when the node started. Their arrival times are unknown.
 func (c *timeline) recordStoredBlocks(n *node.Node) {
@@ -207,13 +204,6 @@ func (c *timeline) addBlock(now chain.Time, a *chain.Announcement) {
 	defer c.mu.Unlock()
 	c.appendBlockRecord(blockRecord{ID: a.Header.ID(), Prev: a.Header.Prev, Height: a.Coinbase.Height, Time: a.Header.Time, Seen: now})
 	c.queueTxs(a.IDs, now)
-}
-
-// addTx adds a payment to the timeline, unless it is already there.
-func (c *timeline) addTx(now chain.Time, id chain.Hash) {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	c.queueTxs([]chain.Hash{id}, now)
 }
 
 // queueTxs adds payments to a queue. They are recorded once the oldest payment in the queue has waited for noteWait, or
@@ -364,7 +354,7 @@ func sharedHeight(n *node.Node, best chain.State, tip chain.Hash, known map[chai
 }
 
 // markAdoptedUpTo records that more than half of the nodes, or all of them, have adopted the block at the given height. They
-// have then adopted its ancestors as well. The given function selects the field in which reached stores the time:
+// have then adopted its ancestors as well. The given function selects the field for the time:
 // Quorum or All. markAdoptedUpTo stops at the first block that already has a time in this field.
 func (c *timeline) markAdoptedUpTo(n *node.Node, best chain.Hash, height uint64, when func(*blockRecord) *chain.Time, now chain.Time) {
 	id, ok := n.Ancestor(best, height)
@@ -388,10 +378,12 @@ func (c *timeline) markAdoptedUpTo(n *node.Node, best chain.Hash, height uint64,
 
 // recordPaymentArrivals records the payments that the given events contain. Their arrival time must be the time at which the
 // events were collected. With a later time, a block could seem to have arrived before its payments.
-func (d *Daemon) recordPaymentArrivals(now chain.Time, events []rpc.Event) {
+func (c *timeline) recordPaymentArrivals(now chain.Time, events []rpc.Event) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
 	for _, e := range events {
 		if tx, ok := e.Value.(rpc.TxEvent); ok {
-			d.timeline.addTx(now, tx.ID)
+			c.queueTxs([]chain.Hash{tx.ID}, now)
 		}
 	}
 }

@@ -2,6 +2,7 @@ package daemon
 
 import (
 	"fmt"
+	"log/slog"
 	"time"
 
 	"cairn/chain"
@@ -23,6 +24,7 @@ func (d *Daemon) runPeriodicTasks() {
 	defer t.Stop()
 	d.sampleThroughput()
 	var absences absenceLog
+	var clocks clockLog
 	for ticks := 1; ; ticks++ {
 		select {
 		case <-d.life.Done():
@@ -32,7 +34,7 @@ func (d *Daemon) runPeriodicTasks() {
 		d.watchDisk()
 		d.callAndRunActions((*netsync.Machine).Tick)
 		_ = d.loop.callReadOnly(d.life, func(chain.Time) { d.initialSync.Store(d.loop.node.Joining()) })
-		d.checkClockAgainstPeers()
+		d.checkClockAgainstPeers(&clocks)
 		if d.gadget != nil && ticks%compareClocksEvery == 0 {
 			d.callAndRunActions((*netsync.Machine).Greet)
 		}
@@ -44,39 +46,47 @@ func (d *Daemon) runPeriodicTasks() {
 
 // checkClockAgainstPeers logs a message when our clock starts to deviate from our peers' clocks, or agrees with them again. If
 // our clock was set, checkClockAgainstPeers also repeats the handshakes, which compare the clocks.
-func (d *Daemon) checkClockAgainstPeers() {
-	d.warnIfClockSetBack()
+func (d *Daemon) checkClockAgainstPeers(l *clockLog) {
+	l.logLag(d.log, d.systemClockLag())
 	if d.loop.time.detectWallClockJump(time.Now()) {
 		d.callAndRunActions((*netsync.Machine).Greet)
 	}
 	off := d.measureClockSkew()
-	if off.kind == d.loggedClockKind || d.life.Err() != nil {
-		return
+	if d.life.Err() == nil {
+		l.logSkew(d.log, off)
 	}
-	d.loggedClockKind = off.kind
-	if off.kind == clockAgrees {
-		d.log.Info("the clock agrees with the peers' clocks again")
-	} else {
-		d.log.Warn(off.String())
+}
+
+// clockLog logs each problem of the clock once when it begins, and once when it ends.
+type clockLog struct {
+	skew    clockKind
+	setBack bool
+}
+
+func (l *clockLog) logSkew(log *slog.Logger, off clockOff) {
+	switch off.kind {
+	case l.skew:
+	case clockAgrees:
+		log.Info("the clock agrees with the peers' clocks again")
+	default:
+		log.Warn(off.String())
 	}
+	l.skew = off.kind
 }
 
 // jump is how far the machine's clock may go back, in milliseconds, without a warning in the log.
 const jump = chain.Time(10_000)
 
-// warnIfClockSetBack logs a warning if the machine's clock has gone back, and another message once the clock has caught up
-// with the node's time.
-func (d *Daemon) warnIfClockSetBack() {
-	back := d.systemClockLag()
-	if far := back > jump; far != d.loggedClockJump {
-		d.loggedClockJump = far
-		if far {
-			d.log.Warn("the clock went back: this node's time runs at half speed until the clock has caught up; "+
-				"restart the node to use the new time immediately", "seconds", back.Seconds())
-		} else {
-			d.log.Info("the node's time agrees with the clock again")
-		}
+// logLag warns if the machine's clock has gone back, and reports when it has caught up with the node's time.
+func (l *clockLog) logLag(log *slog.Logger, back chain.Time) {
+	far := back > jump
+	if far && !l.setBack {
+		log.Warn("the clock went back: this node's time runs at half speed until the clock has caught up; "+
+			"restart the node to use the new time immediately", "seconds", back.Seconds())
+	} else if !far && l.setBack {
+		log.Info("the node's time agrees with the clock again")
 	}
+	l.setBack = far
 }
 
 // systemClockLag returns how far the machine's clock is behind the node's clock.
@@ -104,7 +114,7 @@ const (
 	clockDiffers           // our clock differs from that of our only peer, so either may be wrong
 )
 
-// measureClockSkew is the difference between our clock and our peers' clocks.
+// clockOff is the difference between our clock and our peers' clocks.
 type clockOff struct {
 	kind   clockKind
 	by     chain.Time // absolute difference in milliseconds
@@ -161,16 +171,19 @@ func (d *Daemon) tipSecondsInFuture() int64 {
 
 // renewTemplateOnFees gives the miner a new template when new transactions offer higher fees.
 func (d *Daemon) renewTemplateOnFees() {
-	for {
-		select {
-		case <-d.life.Done():
-			return
-		case <-d.feesChanged:
-		}
-		if !d.sleep(feeDelay) {
-			return
-		}
+	for d.awaitSignal(d.feesChanged, feeDelay) {
 		d.miner.Renew()
+	}
+}
+
+// awaitSignal waits for a signal on c, and then for a delay in which further changes accumulate. It returns false if the
+// node stops first.
+func (d *Daemon) awaitSignal(c <-chan struct{}, delay time.Duration) bool {
+	select {
+	case <-d.life.Done():
+		return false
+	case <-c:
+		return d.sleep(delay)
 	}
 }
 

@@ -8,7 +8,7 @@ import (
 )
 
 // work provides block templates to the Stratum server, and accepts the blocks that the server's miners find.
-type work struct{ d *Daemon }
+type work struct{ nodeBackend }
 
 // Work returns the interface through which a Stratum server gets templates and submits blocks.
 func (d *Daemon) Work() interface {
@@ -16,7 +16,7 @@ func (d *Daemon) Work() interface {
 	Submit(context.Context, *chain.Block) error
 	Moved() <-chan struct{}
 } {
-	return work{d}
+	return work{nodeBackend{d}}
 }
 
 // StratumServer is a server for external miners.
@@ -25,32 +25,13 @@ type StratumServer interface {
 }
 
 // SetStratum sets the Stratum server whose status the node reports. Call it before Backend.
-func (d *Daemon) SetStratum(s StratumServer) {
-	d.mu.Lock()
-	defer d.mu.Unlock()
-	d.stratum = s
-}
-
-// stratumServer returns the Stratum server, or nil if there is none.
-func (d *Daemon) stratumServer() StratumServer {
-	d.mu.Lock()
-	defer d.mu.Unlock()
-	return d.stratum
-}
-
-// Template returns a block template. It pays the node's own address, if there is one. The Stratum server replaces
-// this address with the miner's.
-func (w work) Template(ctx context.Context) (*chain.Block, error) {
-	return w.d.newBlockTemplate(ctx, w.d.cfg.Pay)
-}
+func (d *Daemon) SetStratum(s StratumServer) { d.stratum.Store(&s) }
 
 // Submit checks a block from an external miner, in the same way as a block from a peer, and publishes it.
 func (w work) Submit(ctx context.Context, b *chain.Block) error { return w.d.submitBlock(ctx, b) }
 
-// Moved returns a channel that is closed when the best chain changes.
-func (w work) Moved() <-chan struct{} { return w.d.loop.Moved() }
-
-// Template returns a block template that pays the node's own address, for miners that use the RPC interface.
+// Template returns a block template that pays the node's own address, if there is one. The Stratum server replaces
+// this address with the miner's.
 func (n nodeBackend) Template(ctx context.Context) (*chain.Block, error) {
 	return n.d.newBlockTemplate(ctx, n.d.cfg.Pay)
 }
@@ -62,9 +43,9 @@ func (n nodeBackend) SubmitBlock(ctx context.Context, b *chain.Block) error {
 
 // StratumStatus returns the status of the Stratum server, or nil if there is none.
 func (n nodeBackend) StratumStatus() *rpc.StratumStatus {
-	server := n.d.stratumServer()
-	if server == nil {
+	server := n.d.stratum.Load()
+	if server == nil || *server == nil {
 		return nil
 	}
-	return new(server.Status())
+	return new((*server).Status())
 }

@@ -21,7 +21,7 @@ func (m *Machine) SubmitBlock(now chain.Time, b chain.CheckedBlock) (out node.Ou
 // SubmitTx publishes it.
 func (m *Machine) SubmitTx(now chain.Time, tx chain.CheckedTx) (out node.Outcome, actions []Action, err error) {
 	actions, err = m.Run(now, Step{func(now chain.Time) {
-		out = m.callPlayer(now, func(p node.Behaviour) (node.Outcome, error) { return p.Tx(now, node.Self, tx) })
+		out = m.passTx(now, node.Self, tx)
 		if !out.Quiet && (out.Verdict == node.Accept || m.node.Mempool().Has(tx.ID())) {
 			m.addAction(PublishTx{tx.Tx()})
 		}

@@ -14,7 +14,7 @@ type turn struct {
 	begin   func(now chain.Time)
 }
 
-// startOrQueue starts a job as soon as the limit allows. When the job ends, it must call leave.
+// startOrQueue starts a job as soon as the limit allows. When the job ends, it must call finishAndStartQueued.
 func (t *turns) startOrQueue(now chain.Time, job turn) {
 	if t.running < t.most {
 		t.running++

@@ -3,6 +3,7 @@
 package regtest
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -59,15 +60,9 @@ func Start(cfg Config) (*Node, error) {
 	if err != nil {
 		return nil, err
 	}
-	if cfg.Dir == "" {
-		cfg.Dir = filepath.Join(temporary, "data")
-	}
-	if cfg.RPC == "" {
-		cfg.RPC = "127.0.0.1:0"
-	}
-	if cfg.Version == "" {
-		cfg.Version = "regtest"
-	}
+	cfg.Dir = cmp.Or(cfg.Dir, filepath.Join(temporary, "data"))
+	cfg.RPC = cmp.Or(cfg.RPC, "127.0.0.1:0")
+	cfg.Version = cmp.Or(cfg.Version, "regtest")
 	if cfg.Logger == nil {
 		cfg.Logger = slog.New(slog.DiscardHandler)
 	}

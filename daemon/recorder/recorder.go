@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"slices"
 	"strings"
 	"sync"
 	"time"
@@ -55,7 +56,7 @@ func Open(path, name string) (*Recorder, error) {
 const lineStart = `{"k":`
 
 // trimPartialLine deletes the last line if it is incomplete, because the process may have been killed while writing it. If the
-// file does not begin like a history, it may belong to another program, and mend returns an error.
+// file does not begin like a history, it may belong to another program, and trimPartialLine returns an error.
 func (r *Recorder) trimPartialLine() error {
 	size, err := r.file.Seek(0, 2)
 	if err != nil || size == 0 {
@@ -131,8 +132,8 @@ func (r *Recorder) Start(self string, p *chain.Params, s node.Store, waits []cha
 		Kind: history.Start, Version: history.Version, Node: r.name, Peer: self, Network: network,
 		Tip: &tip.State.ID, Height: tip.State.Height, Waits: waits,
 	})
-	for i := len(missing) - 1; i >= 0; i-- {
-		b, err := s.Body(missing[i])
+	for _, id := range slices.Backward(missing) {
+		b, err := s.Body(id)
 		if err != nil {
 			return err
 		}
