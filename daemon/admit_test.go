@@ -14,6 +14,7 @@ import (
 	"cairn/daemon"
 	"cairn/node"
 	"cairn/rpc"
+	"cairn/store"
 )
 
 // manyPayments confirms n coins on a node, and returns a payment from each.
@@ -78,19 +79,15 @@ func (s limitedStore) Put(name string, value []byte) error {
 // A group needs two writes, and the second one fails.
 func TestGroupOfPaymentsIsAcknowledgedAsFarAsItIsOnDisk(t *testing.T) {
 	p := chain.Regtest()
-	cfg := config(t, p)
-	disk := limitedStore{cfg.Store, new(atomic.Int64)}
+	disk := limitedStore{store.NewMemory(p), new(atomic.Int64)}
 	disk.left.Store(2) // one is for the coins
-	cfg.Store = disk
-	a := startWith(t, cfg)
+	a := startOn(t, p, disk)
 	txs := manyPayments(a, 200)
 	errs := a.submitAll(txs)
 	if errs[100] != nil || !errors.Is(errs[199], errNoMoreWrites) {
 		t.Fatalf("the payments of the first write: %v; of the second: %v", errs[100], errs[199])
 	}
-	cfg = config(t, p)
-	cfg.Store = disk
-	restarted := startWith(t, cfg) // the first node has not written the mempool's file, as after a crash
+	restarted := startOn(t, p, disk) // the first node has not written the mempool's file, as after a crash
 	for i, tx := range txs {
 		if owns(restarted, tx) != (errs[i] == nil) {
 			t.Errorf("payment %d: on disk %v, but the answer was %v", i, owns(restarted, tx), errs[i])

@@ -17,9 +17,7 @@ func TestInvalidateMovesTipBackUntilBlockIsReconsidered(t *testing.T) {
 	a := start(t, p)
 	ids := a.generate(4)
 	moved := a.Node.Moved()
-	if err := a.Node.Invalidate(t.Context(), ids[2]); err != nil {
-		t.Fatal(err)
-	}
+	a.invalidate(ids[2])
 	select {
 	case <-moved:
 	default:
@@ -28,10 +26,7 @@ func TestInvalidateMovesTipBackUntilBlockIsReconsidered(t *testing.T) {
 	if tip := a.tip(); tip.ID != ids[1] {
 		t.Errorf("the tip is %v at %d", tip.ID, tip.Height)
 	}
-	s, err := a.Open()
-	if err != nil {
-		t.Fatal(err)
-	}
+	s := a.snapshot()
 	defer s.Close()
 	tips, err := s.Tips()
 	if err != nil || len(tips) != 2 || tips[1].State.ID != ids[3] || tips[1].Status != node.Condemned {
@@ -42,9 +37,7 @@ func TestInvalidateMovesTipBackUntilBlockIsReconsidered(t *testing.T) {
 			t.Errorf("%v: %v, want %v", id, err, want)
 		}
 	}
-	if err := a.Node.Reconsider(t.Context(), ids[3]); err != nil {
-		t.Fatal(err)
-	}
+	a.reconsider(ids[3])
 	if tip := a.tip(); tip.ID != ids[3] {
 		t.Errorf("back on %v at %d", tip.ID, tip.Height)
 	}
@@ -55,13 +48,11 @@ func TestSubmittedHeadersAreKnownBeforeTheirBlocks(t *testing.T) {
 	p := chain.Regtest()
 	a, b := start(t, p), start(t, p)
 	ids := b.generate(3)
-	s, err := b.Open()
-	if err != nil {
-		t.Fatal(err)
-	}
+	s := b.snapshot()
 	defer s.Close()
 	taker := a.Node.(rpc.HeaderTaker)
 	var e node.Entry
+	var err error
 	for _, id := range ids {
 		if e, err = s.Entry(id); err != nil {
 			t.Fatal(err)
@@ -70,10 +61,7 @@ func TestSubmittedHeadersAreKnownBeforeTheirBlocks(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	moment, err := a.Open()
-	if err != nil {
-		t.Fatal(err)
-	}
+	moment := a.snapshot()
 	defer moment.Close()
 	for _, id := range slices.Backward(ids) { // in this order, the ancestors were read ahead
 		if known, err := moment.Entry(id); err != nil || known.Status != node.HeaderOnly || known.State.ID != id {
@@ -91,17 +79,11 @@ func TestSubmittedHeadersAreKnownBeforeTheirBlocks(t *testing.T) {
 
 // Of two blocks at the same height, the node follows the one selected with Prefer, also after a restart.
 func TestPreferredTipSurvivesRestart(t *testing.T) {
-	p := chain.Regtest()
-	cfg := config(t, p)
-	a := startWith(t, cfg)
+	a := start(t, chain.Regtest())
 	first := a.generate(1)[0]
-	if err := a.Node.Invalidate(t.Context(), first); err != nil {
-		t.Fatal(err)
-	}
+	a.invalidate(first)
 	second := a.generate(1)[0]
-	if err := a.Node.Reconsider(t.Context(), first); err != nil {
-		t.Fatal(err)
-	}
+	a.reconsider(first)
 	for _, id := range []chain.Hash{second, first, second} {
 		if err := a.Node.(rpc.Chooser).Prefer(t.Context(), id); err != nil {
 			t.Fatal(err)
@@ -110,8 +92,7 @@ func TestPreferredTipSurvivesRestart(t *testing.T) {
 			t.Errorf("the tip is %v, %v is preferred", tip.ID, id)
 		}
 	}
-	a.Close()
-	if tip := startWith(t, cfg).tip(); tip.ID != second {
+	if tip := a.restart().tip(); tip.ID != second {
 		t.Errorf("after a restart the tip is %v", tip.ID)
 	}
 }
@@ -122,10 +103,7 @@ func TestSnapshotIsUnaffectedByLaterBlocks(t *testing.T) {
 	tx := pay(p, 0, 1000, 1)
 	a.submit(tx)
 	ids := a.generate(2)
-	s, err := a.Open()
-	if err != nil {
-		t.Fatal(err)
-	}
+	s := a.snapshot()
 	defer s.Close()
 	before, err := s.SetInfo(t.Context())
 	if err != nil || before.Tip.ID != ids[1] || before.Coins != 9+1+2 || before.Digest == (chain.Hash{}) {
@@ -168,15 +146,10 @@ func TestTryTxsAcceptsChildAndReplacementInOneBatch(t *testing.T) {
 
 // An invalidated block remains invalid after a restart, until it is reconsidered.
 func TestInvalidatedBlockStaysInvalidAfterRestart(t *testing.T) {
-	p := chain.Regtest()
-	cfg := config(t, p)
-	a := startWith(t, cfg)
+	a := start(t, chain.Regtest())
 	ids := a.generate(3)
-	if err := a.Node.Invalidate(t.Context(), ids[1]); err != nil {
-		t.Fatal(err)
-	}
-	a.Close()
-	b := startWith(t, cfg)
+	a.invalidate(ids[1])
+	b := a.restart()
 	if tip := b.tip(); tip.ID != ids[0] {
 		t.Errorf("the tip is %v at %d", tip.ID, tip.Height)
 	}
@@ -185,11 +158,8 @@ func TestInvalidatedBlockStaysInvalidAfterRestart(t *testing.T) {
 			t.Errorf("block %d: invalid %v", i+1, got)
 		}
 	}
-	if err := b.Node.Reconsider(t.Context(), ids[1]); err != nil {
-		t.Fatal(err)
-	}
-	b.Close()
-	if tip := startWith(t, cfg).tip(); tip.ID != ids[2] {
+	b.reconsider(ids[1])
+	if tip := b.restart().tip(); tip.ID != ids[2] {
 		t.Errorf("reconsidered, the tip is %v at %d", tip.ID, tip.Height)
 	}
 }

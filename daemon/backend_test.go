@@ -75,11 +75,9 @@ func TestReconnectedPeerGetsNewSessionNumber(t *testing.T) {
 // getpeerinfo reports when each peer last delivered something useful.
 func TestPeerInfoReportsTimeOfLastUsefulDelivery(t *testing.T) {
 	p := chain.Regtest()
-	miser := &liar{}
-	a := startWith(t, miser.between(config(t, p)))
+	a, miser := startLiar(t, p)
 	miser.bend(hidePool) // only gossip counts as a delivery, and b could otherwise fetch the payment before it arrives
-	b := start(t, p, a)
-	linked(t, 1, a, b)
+	b := a.startPeer()
 	if is := b.peers()[0]; is.LastTx != 0 || is.LastBlock != 0 || is.LastRecv < is.Since || is.LastSend < is.Since {
 		t.Errorf("at first %+v", is)
 	}
@@ -91,9 +89,7 @@ func TestPeerInfoReportsTimeOfLastUsefulDelivery(t *testing.T) {
 
 func TestNetworkingCanBeDisabledAndEnabledAgain(t *testing.T) {
 	p := chain.Regtest()
-	a := start(t, p)
-	b := start(t, p, a)
-	linked(t, 1, a, b)
+	a, b := startPair(t, config(t, p))
 	a.online(false)
 	linked(t, 0, a, b)
 	if a.Backend.Network.Local().Active || len(a.Control.Warnings()) != 1 || !strings.Contains(a.Control.Warnings()[0], "setnetworkactive") {
@@ -153,9 +149,7 @@ func TestLongUserAgentIsTruncated(t *testing.T) {
 	cfg.Network.Agent = "cairn/test(" + strings.Repeat("é", node.MaxAgent) + ")"
 	startWith(t, cfg)
 	until(t, "a has the peer's hello", func() bool { return a.faults.Load() > 0 || len(a.peers()) == 1 && a.peers()[0].Tip != nil })
-	if n := a.faults.Load(); n > 0 {
-		t.Errorf("the peer is blamed %d times", n)
-	}
+	a.wantNoBlame()
 }
 
 // An added address is dialled from then on, whether a node answers there or not.
@@ -205,10 +199,7 @@ func TestSnapshotsAreConsistentWhileMining(t *testing.T) {
 	var work sync.WaitGroup
 	work.Go(func() { a.generate(300) })
 	for last := uint64(0); last < 301; {
-		s, err := a.Open()
-		if err != nil {
-			t.Fatal(err)
-		}
+		s := a.snapshot()
 		tip, err := s.Tip()
 		if err != nil {
 			t.Fatal(err)
@@ -255,9 +246,7 @@ func TestNodeWarnsAboutPersistentPeerOnOtherNetwork(t *testing.T) {
 	if list := a.Backend.Network.AddedNodes(); len(list) != 1 || !strings.Contains(list[0].Reason, "another network") {
 		t.Errorf("added: %+v", list)
 	}
-	if err := a.Backend.Network.ForgetNode(other.addr()); err != nil {
-		t.Fatal(err)
-	}
+	a.forgetNode(other.addr())
 	if w := a.Control.Warnings(); len(w) != 0 {
 		t.Errorf("warnings after the peer was removed: %q", w)
 	}

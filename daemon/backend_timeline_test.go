@@ -26,8 +26,7 @@ func (p *testNode) depths(id chain.Hash, tips ...chain.Hash) (list []int64) {
 	}
 	for _, n := range d.Depths {
 		if n == nil {
-			n = new(int64)
-			*n = -2
+			n = new(int64(-2))
 		}
 		list = append(list, *n)
 	}
@@ -50,9 +49,7 @@ func (p *testNode) follows(name string) int64 {
 // tip is known again.
 func TestTimelineRecordsLostPeerConnection(t *testing.T) {
 	p := chain.Regtest()
-	a := start(t, p)
-	b := start(t, p, a)
-	linked(t, 1, a, b)
+	a, b := startPair(t, config(t, p))
 	a.generate(1)
 	name := a.timeline("").Nodes[1].ID
 	until(t, "a knows b's tip", func() bool { return a.follows(name) == 1 })
@@ -75,9 +72,7 @@ func TestTimelineRecordsLostPeerConnection(t *testing.T) {
 // After the heal, the past is still available, and the depths under old tips are unchanged.
 func TestTimelineKeepsHistoryAfterReorg(t *testing.T) {
 	p := chain.Regtest()
-	a := start(t, p)
-	b := start(t, p, a)
-	linked(t, 1, a, b)
+	a, b := startPair(t, config(t, p))
 	a.generate(1)
 	until(t, "both hold it", sameTip(a, b))
 	until(t, "the first block is noted", func() bool { return len(a.timeline("").Blocks) == 2 })
@@ -91,7 +86,7 @@ func TestTimelineKeepsHistoryAfterReorg(t *testing.T) {
 	a.submit(mine)
 	b.submit(other)
 	as, bs := a.generate(2), b.generate(3)
-	until(t, "a's own reach", func() bool { return reached(t, a, mine.ID(), 2) })
+	until(t, "a's own reach", func() bool { return a.reached(mine.ID(), 2) })
 	before := a.depths(mine.ID(), as...)
 	b.online(true)
 	until(t, "both hold the heavier one", sameTip(a, b))
@@ -109,8 +104,8 @@ func TestTimelineKeepsHistoryAfterReorg(t *testing.T) {
 	if len(reorgs) != 1 || reorgs[0].Depth != 2 || reorgs[0].At == 0 || reorgs[0].WonWork.Cmp(reorgs[0].LostWork) <= 0 {
 		t.Errorf("reorganisations: %+v", reorgs)
 	}
-	until(t, "all have the other three deep", func() bool { return reached(t, a, other.ID(), 3) })
-	if reached(t, a, mine.ID(), 1) {
+	until(t, "all have the other three deep", func() bool { return a.reached(other.ID(), 3) })
+	if a.reached(mine.ID(), 1) {
 		t.Error("an undone depth counts as reached")
 	}
 
@@ -134,11 +129,8 @@ func TestTimelineKeepsHistoryAfterReorg(t *testing.T) {
 }
 
 // reached reports whether every counted node has a transaction at the given depth.
-func reached(t *testing.T, p *testNode, id chain.Hash, depth int) bool {
-	t.Helper()
-	a, err := p.Node.TxAgreement(id)
-	if err != nil {
-		t.Fatal(err)
-	}
+func (p *testNode) reached(id chain.Hash, depth int) bool {
+	p.t.Helper()
+	a := p.txAgreement(id)
 	return len(a.Reached) >= depth && a.Reached[depth-1].All != nil && a.Seen != nil
 }

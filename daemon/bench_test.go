@@ -2,11 +2,11 @@ package daemon
 
 import (
 	"runtime"
+	"sync"
 	"testing"
 	"time"
 
 	"github.com/btcsuite/btcd/btcec/v2/schnorr"
-	"golang.org/x/sync/errgroup"
 
 	"cairn/chain"
 	"cairn/chain/chaintest"
@@ -68,18 +68,17 @@ func rawVerifier(b *testing.B, p *chain.Params, txs []*chain.Tx) func() {
 	}
 	cores := runtime.GOMAXPROCS(0)
 	return func() {
-		var g errgroup.Group
+		var g sync.WaitGroup
 		for part := range cores {
-			g.Go(func() error {
+			g.Go(func() {
 				for i := part; i < len(list); i += cores {
 					key, err := schnorr.ParsePubKey(list[i].key[:])
 					if err != nil || !list[i].sig.Verify(list[i].digest[:], key) {
 						b.Error("a valid signature was rejected")
 					}
 				}
-				return nil
 			})
 		}
-		_ = g.Wait()
+		g.Wait()
 	}
 }

@@ -17,27 +17,32 @@ import (
 type classroom struct {
 	*virtual
 	teacher, student *testNode
-	teacherConfig    daemon.Config
-	studentConfig    daemon.Config
 	first            chain.Hash
 }
 
 func inClassroom(t *testing.T, test func(*classroom)) {
 	inBubble(t, func(t *testing.T) {
 		c := &classroom{virtual: newVirtual(t, chain.Regtest())}
-		keep := func(kept *daemon.Config) func(daemon.Config) daemon.Config {
-			return func(cfg daemon.Config) daemon.Config {
-				cfg.Network.AddrBook = p2p.FileStorage(filepath.Join(t.TempDir(), "peers.json"))
-				*kept = cfg
-				return cfg
-			}
+		keepAddresses := func(cfg daemon.Config) daemon.Config {
+			cfg.Network.AddrBook = p2p.FileStorage(filepath.Join(t.TempDir(), "peers.json"))
+			return cfg
 		}
-		c.teacher = c.join(keep(&c.teacherConfig))
-		c.student = c.join(keep(&c.studentConfig))
+		c.teacher = c.join(keepAddresses)
+		c.student = c.join(keepAddresses)
 		c.first = c.teacher.generate(1)[0]
 		c.awaitAgreement(c.first)
 		test(c)
 	})
+}
+
+// move restarts the teacher or the student at another IP address. An outage swallows its goodbye.
+func (c *classroom) move(node **testNode, to string) {
+	c.down.Store(true)
+	(*node).Close()
+	c.down.Store(false)
+	(*node).cfg.Network.Listen = []string{"/ip4/" + to + "/udp/8000/quic-v1"}
+	*node = (*node).restart()
+	c.nodes = []*testNode{c.teacher, c.student}
 }
 
 func (c *classroom) agreement(on *testNode, block chain.Hash) rpc.Agreement {
@@ -137,9 +142,7 @@ func TestForgottenPeerNoLongerCountsTowardAgreement(t *testing.T) {
 	inClassroom(t, func(c *classroom) {
 		c.down.Store(true)
 		time.Sleep(time.Minute)
-		if err := c.student.Backend.Network.ForgetNode(c.teacher.addr()); err != nil {
-			c.Fatal(err)
-		}
+		c.student.forgetNode(c.teacher.addr())
 		c.wantCounted(c.student, 1)
 	})
 }
@@ -151,14 +154,13 @@ func TestUnreachablePeerIsRememberedAcrossRestart(t *testing.T) {
 				c.down.Store(true)
 				block := c.teacher.generate(1)[0]
 				time.Sleep(after)
-				c.teacher.Close()
-				c.teacher = startWith(c.T, c.teacherConfig)
+				c.teacher = c.teacher.restart()
 				c.nodes[0] = c.teacher
 				c.disagreesFor(time.Minute, c.teacher, block)
 
 				c.teacher.Close()
 				time.Sleep(30 * time.Minute)
-				c.nodes[0] = startWith(c.T, c.teacherConfig)
+				c.nodes[0] = c.teacher.restart()
 				c.wantCounted(c.nodes[0], 2) // the time in which the node was off does not count
 				time.Sleep(30 * time.Minute)
 				c.wantCounted(c.nodes[0], 1)

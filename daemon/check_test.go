@@ -13,9 +13,7 @@ import (
 // received nothing.
 func TestSignaturesAreVerifiedOnce(t *testing.T) {
 	p := chain.Regtest()
-	a := start(t, p)
-	b := start(t, p, a)
-	linked(t, 1, a, b)
+	a, b := startPair(t, config(t, p))
 	const n = 6
 	for i := range n {
 		a.submit(pay(p, i, 1000, i+1))
@@ -43,8 +41,7 @@ func TestSignaturesAreVerifiedOnce(t *testing.T) {
 // it. Their proof of work is valid, so the peer that serves them is not at fault.
 func TestBlockWithBadSignatureIsRejectedWithinBatch(t *testing.T) {
 	p := chain.Regtest()
-	crook := &liar{}
-	a := startWith(t, crook.between(config(t, p)))
+	a, crook := startLiar(t, p)
 	a.generate(1)
 	good := chaintest.Open(p)
 	var blocks []*chain.Block
@@ -59,11 +56,9 @@ func TestBlockWithBadSignatureIsRejectedWithinBatch(t *testing.T) {
 	}
 	crook.bend(serving(p, good.State, blocks))
 	b := start(t, p, a)
-	until(t, "b condemns the fourth block, and so the fifth", func() bool { return status(b, blocks[4].ID()) == node.Condemned })
+	until(t, "b condemns the fourth block, and so the fifth", func() bool { return b.branch(blocks[4].ID()).Status == node.Condemned })
 	until(t, "b follows the three before it", func() bool { return b.tip().ID == blocks[2].ID() })
-	if n := b.faults.Load(); n != 0 {
-		t.Errorf("b blamed %d times", n)
-	}
+	b.wantNoBlame()
 }
 
 // serving makes a peer claim and serve a chain that is not its own.

@@ -42,8 +42,7 @@ func TestIncompleteCompactBlockCausesOneRequestToPeer(t *testing.T) {
 		"one of other ids, a true list":  {bent.Brief(1), secret.Announce(), nil, node.Reject, false},
 	} {
 		t.Run(name, func(t *testing.T) {
-			sender := &liar{}
-			a := startWith(t, sender.between(config(t, p)))
+			a, sender := startLiar(t, p)
 			sender.bend(func(_ context.Context, q node.Request, answer node.Answer) (node.Answer, error) {
 				switch q.Want {
 				case node.WantAnnouncement:
@@ -57,8 +56,7 @@ func TestIncompleteCompactBlockCausesOneRequestToPeer(t *testing.T) {
 				}
 				return answer, nil
 			})
-			b := start(t, p, a)
-			linked(t, 1, a, b)
+			b := a.startPeer()
 			if v := b.GossipBlock(t.Context(), a.self, c.brief); v != c.verdict {
 				t.Errorf("verdict %v, want %v", v, c.verdict)
 			}
@@ -75,10 +73,8 @@ func TestIncompleteCompactBlockCausesOneRequestToPeer(t *testing.T) {
 // The node sends no request for a known block, nor for one without proof of work.
 func TestKnownOrUnminedCompactBlockCausesNoRequest(t *testing.T) {
 	p := chain.Regtest()
-	sender := &liar{}
-	a := startWith(t, sender.between(config(t, p)))
-	b := start(t, p, a)
-	linked(t, 1, a, b)
+	a, sender := startLiar(t, p)
+	b := a.startPeer()
 	a.submit(pay(p, 0, 1000, 1))
 	until(t, "both have the payment", func() bool { return b.Node.PoolInfo().Count == 1 })
 	a.generate(1)
@@ -100,12 +96,10 @@ func TestKnownOrUnminedCompactBlockCausesNoRequest(t *testing.T) {
 // payments, which are no longer in the mempool, are not requested.
 func TestCompactBlockArrivingAfterFullBlockIsRelayedOnce(t *testing.T) {
 	p := chain.Regtest()
-	sender := &liar{}
-	a := startWith(t, sender.between(config(t, p)))
+	a, sender := startLiar(t, p)
 	a.submit(pay(p, 0, 1000, 1))
 	id := a.generate(1)[0]
-	b := start(t, p, a)
-	linked(t, 1, a, b)
+	b := a.startPeer()
 	until(t, "b follows", sameTip(a, b))
 	block, err := a.Daemon.Answer(t.Context(), "", node.Request{Want: node.WantBodies, IDs: []chain.Hash{id}})
 	if err != nil || len(block.Blocks) != 1 {
@@ -143,9 +137,8 @@ func TestBogusCompactBlocksAreRateLimitedPerSender(t *testing.T) {
 		t.Skip("slow")
 	}
 	p := chain.Regtest()
-	crook, honest := &liar{}, &liar{}
-	a := startWith(t, crook.between(config(t, p)))
-	c := startWith(t, honest.between(config(t, p)))
+	a, crook := startLiar(t, p)
+	c, honest := startLiar(t, p)
 	block := chaintest.Block(p, p.GenesisState(), chaintest.Plan{Pay: chaintest.Address(1), Txs: []*chain.Tx{pay(p, 0, 1000, 1)}})
 	crook.bend(silentOn(node.WantAnnouncement, node.WantBodies, node.WantTxs))
 	honest.bend(func(_ context.Context, q node.Request, answer node.Answer) (node.Answer, error) {
@@ -171,9 +164,7 @@ func TestBogusCompactBlocksAreRateLimitedPerSender(t *testing.T) {
 	if n := crook.count(node.WantAnnouncement); n == 0 || float64(n) > sent/2+refill*time.Since(began).Seconds() {
 		t.Errorf("sent requests for %d of %d useless compact blocks", n, sent)
 	}
-	if n := b.faults.Load(); n != 0 {
-		t.Errorf("blamed %d times", n)
-	}
+	b.wantNoBlame()
 	bent := bend(p, block)
 	if v := b.GossipBlock(t.Context(), c.self, bent.Announce().Brief(1)); v != node.Reject || honest.count(node.WantAnnouncement) != 0 {
 		t.Errorf("a compact block with wrong bits: verdict %v, %d requests", v, honest.count(node.WantAnnouncement))

@@ -13,13 +13,19 @@ import (
 	"cairn/rpc"
 )
 
-// opinion returns what n knows about one peer's view of a transaction.
-func opinion(t *testing.T, n *testNode, tx chain.Hash, peer string) (rpc.Agreement, rpc.Opinion) {
-	t.Helper()
-	a, err := n.Node.TxAgreement(tx)
+func (p *testNode) txAgreement(tx chain.Hash) rpc.Agreement {
+	p.t.Helper()
+	a, err := p.Node.TxAgreement(tx)
 	if err != nil {
-		t.Fatal(err)
+		p.t.Fatal(err)
 	}
+	return a
+}
+
+// opinion returns what a node knows about one peer's view of a transaction.
+func (p *testNode) opinion(tx chain.Hash, peer string) (rpc.Agreement, rpc.Opinion) {
+	p.t.Helper()
+	a := p.txAgreement(tx)
 	for _, o := range a.Peers {
 		if o.Peer == peer {
 			return a, o
@@ -35,9 +41,7 @@ func TestDepthIsUnknownForPeerOnUnknownTip(t *testing.T) {
 	p := chain.Regtest()
 	l := chaintest.Open(p)
 	secret := l.Grow(3, "secret", chaintest.Address(1))[2]
-	crook := &liar{}
-	cfg := crook.between(config(t, p))
-	b := startWith(t, cfg)
+	b, crook := startLiar(t, p)
 	crook.bend(func(_ context.Context, q node.Request, a node.Answer) (node.Answer, error) {
 		if q.Want == node.WantHello {
 			a.Hello.Tip.Header, a.Hello.Tip.Height, a.Hello.Tip.Work = secret.Header(), 3, l.State.Work
@@ -45,16 +49,15 @@ func TestDepthIsUnknownForPeerOnUnknownTip(t *testing.T) {
 		}
 		return a, nil
 	})
-	a := start(t, p, b)
-	linked(t, 1, a, b)
+	a := b.startPeer()
 	tx := pay(p, 0, 1000, 1)
 	a.submit(tx)
 	a.generate(2)
 	until(t, "a hears b's claim", func() bool {
-		_, o := opinion(t, a, tx.ID(), b.Backend.Network.Local().ID)
+		_, o := a.opinion(tx.ID(), b.Backend.Network.Local().ID)
 		return o.Tip != nil && *o.Tip == secret.ID()
 	})
-	all, o := opinion(t, a, tx.ID(), b.Backend.Network.Local().ID)
+	all, o := a.opinion(tx.ID(), b.Backend.Network.Local().ID)
 	if !is(all.Self.Depth, 2) || o.Depth != nil || !o.Counted || all.All != nil || all.Quorum != nil || all.Counted != 2 {
 		t.Errorf("a sees %+v", all)
 	}
@@ -80,7 +83,7 @@ func TestOfflinePersistentPeersCountTowardAgreement(t *testing.T) {
 	if got, err := a.Node.TxAgreement(tx.ID()); err != nil || got.Reached[0].All != nil || got.Reached[0].Quorum == nil {
 		t.Errorf("times at which the nodes had the payment: %+v, %v", got.Reached, err)
 	}
-	if _, o := opinion(t, a, tx.ID(), nobody); !o.Counted || o.Connected || o.Depth != nil {
+	if _, o := a.opinion(tx.ID(), nobody); !o.Counted || o.Connected || o.Depth != nil {
 		t.Errorf("the peer that never connected is reported as %+v", o)
 	}
 	for _, peer := range a.peers() {
@@ -95,13 +98,11 @@ func TestOfflinePersistentPeersCountTowardAgreement(t *testing.T) {
 	name := c.Backend.Network.Local().ID
 	c.Close()
 	until(t, "c is gone", func() bool { return len(a.peers()) == 1 })
-	if got, o := opinion(t, a, tx.ID(), name); got.Counted != 4 || !o.Counted || o.Connected || o.Agent == "" {
+	if got, o := a.opinion(tx.ID(), name); got.Counted != 4 || !o.Counted || o.Connected || o.Agent == "" {
 		t.Errorf("a persistent peer that is down: %+v in %+v", o, got)
 	}
 	for _, addr := range []string{nobody, cfg.Network.Peers[1]} {
-		if err := a.Backend.Network.ForgetNode(addr); err != nil {
-			t.Fatal(err)
-		}
+		a.forgetNode(addr)
 	}
 	until(t, "two are left, and agree", func() bool {
 		got, err := a.Node.TxAgreement(tx.ID())
@@ -126,8 +127,8 @@ func TestDepthQueryFindsBlocksAndRejectsUnknownIDs(t *testing.T) {
 			t.Errorf("unknown %s: %v", name, err)
 		}
 	}
-	coinbase := chaintest.Open(p) // the transaction of the genesis block is in every branch
-	if got, err := a.Node.TxAgreement(coinbase.Params.Genesis.Coinbase.ID()); err != nil || !is(got.All, 5) {
+	// The transaction of the genesis block is in every branch.
+	if got, err := a.Node.TxAgreement(p.Genesis.Coinbase.ID()); err != nil || !is(got.All, 5) {
 		t.Errorf("the genesis' coinbase: %+v, %v", got, err)
 	}
 }
@@ -139,8 +140,7 @@ func TestDepthSkipsAncestorSearchWithoutFork(t *testing.T) {
 	p := chain.Regtest()
 	var once sync.Once
 	var first node.TipClaim
-	sleeper := &liar{}
-	b := startWith(t, sleeper.between(config(t, p)))
+	b, sleeper := startLiar(t, p)
 	sleeper.bend(func(_ context.Context, q node.Request, a node.Answer) (node.Answer, error) {
 		if q.Want == node.WantHello { // it repeats its first claim, and later claims by gossip are older
 			once.Do(func() { first = a.Hello.Tip; first.Counter += 1 << 40 })
@@ -177,19 +177,22 @@ func TestDepthSkipsAncestorSearchWithoutFork(t *testing.T) {
 	}
 }
 
-// observer is a peer that is connected, but sends and answers nothing.
-type observer struct{}
+// deaf is a Handler that ignores all gossip.
+type deaf struct{ p2p.Handler }
 
-func (observer) GossipTx(context.Context, node.Peer, *chain.Tx) node.Verdict { return node.Ignore }
-func (observer) GossipBlock(context.Context, node.Peer, *chain.CompactBlock) node.Verdict {
+func (deaf) GossipTx(context.Context, node.Peer, *chain.Tx) node.Verdict { return node.Ignore }
+func (deaf) GossipBlock(context.Context, node.Peer, *chain.CompactBlock) node.Verdict {
 	return node.Ignore
 }
+func (deaf) GossipTip(context.Context, node.Peer, node.TipClaim) node.Verdict { return node.Ignore }
 
-func (observer) GossipTip(context.Context, node.Peer, node.TipClaim) node.Verdict { return node.Ignore }
-func (observer) Joined(node.Peer)                                                 {}
-func (observer) Settled(node.Peer)                                                {}
-func (observer) Left(node.Peer)                                                   {}
-func (observer) Missed(node.Peer)                                                 {}
+// observer is a peer that is connected, but sends and answers nothing.
+type observer struct{ deaf }
+
+func (observer) Joined(node.Peer)  {}
+func (observer) Settled(node.Peer) {}
+func (observer) Left(node.Peer)    {}
+func (observer) Missed(node.Peer)  {}
 func (observer) Answer(context.Context, node.Peer, node.Request) (node.Answer, error) {
 	return node.Answer{}, errors.New("only watching")
 }
@@ -205,9 +208,7 @@ func TestAgreementIgnoresPeersWithoutTip(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer silent.Close()
-	b := start(t, p)
-	a := start(t, p, b)
-	linked(t, 1, a, b)
+	_, a := startPair(t, config(t, p))
 	if err := silent.Connect(t.Context(), a.addr()); err != nil {
 		t.Fatal(err)
 	}
@@ -217,10 +218,10 @@ func TestAgreementIgnoresPeersWithoutTip(t *testing.T) {
 	a.submit(tx)
 	a.generate(2)
 	until(t, "all nodes that count agree", func() bool {
-		all, _ := opinion(t, a, tx.ID(), name)
+		all, _ := a.opinion(tx.ID(), name)
 		return is(all.All, 2) && all.Counted == 2
 	})
-	if _, o := opinion(t, a, tx.ID(), name); o.Peer != name || !o.Connected || o.Counted {
+	if _, o := a.opinion(tx.ID(), name); o.Peer != name || !o.Connected || o.Counted {
 		t.Errorf("the observer is shown as %+v", o)
 	}
 	for _, n := range a.timeline("").Nodes {
@@ -231,7 +232,7 @@ func TestAgreementIgnoresPeersWithoutTip(t *testing.T) {
 	if err := a.Daemon.Network().AddPersistent(silent.Addrs()[0]); err != nil {
 		t.Fatal(err)
 	}
-	if all, o := opinion(t, a, tx.ID(), name); !o.Counted || all.All != nil || all.Counted != 3 {
+	if all, o := a.opinion(tx.ID(), name); !o.Counted || all.All != nil || all.Counted != 3 {
 		t.Errorf("a named observer is shown as %+v, %+v", o, all)
 	}
 }

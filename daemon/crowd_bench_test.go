@@ -17,33 +17,21 @@ import (
 	"cairn/chain"
 	"cairn/chain/chaintest"
 	"cairn/daemon"
-	"cairn/p2p"
 	"cairn/rpc"
 	"cairn/store"
 )
 
-const (
-	benchUser, benchPassword = "someone", "hunter2"
-	crowd                    = 1000 // concurrent clients
-)
+const crowd = 1000 // concurrent clients
 
 // lone returns a node without peers, and its RPC server.
 func lone(b *testing.B, p *chain.Params, kept daemon.Store, threads int) (*daemon.Daemon, *rpc.Server) {
 	b.Helper()
-	key, err := p2p.NewKey()
-	if err != nil {
-		b.Fatal(err)
-	}
-	d, err := daemon.New(daemon.Config{
-		Params: p, Store: kept, Pay: chaintest.Address(9), HasPay: true, Threads: threads, Nice: 10, Mine: threads > 0,
-		Network: p2p.Config{Key: key, Listen: []string{"/ip4/127.0.0.1/tcp/0"}, Agent: "cairn/test"},
-	})
-	if err != nil {
-		b.Fatal(err)
-	}
+	cfg := config(b, p)
+	cfg.Store, cfg.Threads, cfg.Nice, cfg.Mine = kept, threads, 10, threads > 0
+	d := newDaemon(b, cfg)
 	b.Cleanup(d.Close)
 	s, err := rpc.Start(rpc.Config{
-		Listen: "127.0.0.1:0", Cookie: filepath.Join(b.TempDir(), ".cookie"), User: benchUser, Password: benchPassword,
+		Listen: "127.0.0.1:0", Cookie: filepath.Join(b.TempDir(), ".cookie"), User: rpcUser, Password: rpcPassword,
 	}, d.Backend())
 	if err != nil {
 		b.Fatal(err)
@@ -103,7 +91,7 @@ func callOnce(client *http.Client, addr, method string) error {
 	if err != nil {
 		return err
 	}
-	req.SetBasicAuth(benchUser, benchPassword)
+	req.SetBasicAuth(rpcUser, rpcPassword)
 	resp, err := client.Do(req)
 	if err != nil {
 		return err
@@ -123,8 +111,8 @@ func BenchmarkWatchers(b *testing.B) {
 	for _, pause := range []time.Duration{100 * time.Millisecond, 0} {
 		b.Run(fmt.Sprintf("pause=%v", pause), func(b *testing.B) {
 			p := chain.Regtest()
-			alone, _ := lone(b, p, onDisk(b, p), 0)
-			watched, s := lone(b, p, onDisk(b, p), 0)
+			alone, _ := lone(b, p, badger(b, p, b.TempDir()), 0)
+			watched, s := lone(b, p, badger(b, p, b.TempDir()), 0)
 			gather(b, s.Addr())
 			accept(b, alone, p)
 			accept(b, watched, p)
@@ -135,24 +123,12 @@ func BenchmarkWatchers(b *testing.B) {
 				with = append(with, accept(b, watched, p))
 				time.Sleep(pause)
 			}
-			slices.Sort(without)
-			slices.Sort(with)
-			a, w := without[len(without)/2], with[len(with)/2]
+			a, w := median(without), median(with)
 			b.ReportMetric(float64(a.Microseconds()), "µs/alone")
 			b.ReportMetric(float64(w.Microseconds()), "µs/watched")
 			b.ReportMetric(float64(w)/float64(a), "ratio")
 		})
 	}
-}
-
-func onDisk(b *testing.B, p *chain.Params) *store.Badger {
-	b.Helper()
-	s, err := store.Open(store.Config{Dir: b.TempDir(), Params: p})
-	if err != nil {
-		b.Fatal(err)
-	}
-	b.Cleanup(func() { _ = s.Close() })
-	return s
 }
 
 // accept mines a block and returns the time that the node took to accept it.
@@ -163,9 +139,7 @@ func accept(b *testing.B, d *daemon.Daemon, p *chain.Params) time.Duration {
 	if err != nil {
 		b.Fatal(err)
 	}
-	for chain.CheckHeader(p, block.Header) != nil {
-		block.Header.Nonce++
-	}
+	chaintest.Mine(p, block)
 	began := time.Now()
 	if err := w.Submit(b.Context(), block); err != nil {
 		b.Fatal(err)
@@ -216,7 +190,7 @@ func TestHelperProcessWatchesNodeForBenchmark(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		req.SetBasicAuth(benchUser, benchPassword)
+		req.SetBasicAuth(rpcUser, rpcPassword)
 		resp, err := client.Do(req)
 		if err != nil || resp.StatusCode != http.StatusOK {
 			t.Fatalf("%v %v", resp, err)

@@ -9,6 +9,21 @@ import (
 	"cairn/chain/chaintest"
 )
 
+func pooled(tx *chain.Tx, nodes ...*testNode) func() bool {
+	return all(nodes, func(p *testNode) bool {
+		_, ok := p.Node.PoolTx(tx.ID())
+		return ok
+	})
+}
+
+// confirmedOnBoth holds once p reports depth 1 on itself and on its only peer.
+func confirmedOnBoth(p *testNode, tx *chain.Tx) func() bool {
+	return func() bool {
+		agreed, err := p.Node.TxAgreement(tx.ID())
+		return err == nil && is(agreed.All, 1) && agreed.Counted == 2
+	}
+}
+
 func TestOneBlockReachesEveryNode(t *testing.T) {
 	p := chain.Regtest()
 	a := start(t, p)
@@ -17,15 +32,10 @@ func TestOneBlockReachesEveryNode(t *testing.T) {
 	until(t, "the nodes are linked", func() bool { return len(b.peers()) == 2 })
 	tx := pay(p, 0, 1000, 1)
 	a.submit(tx)
-	until(t, "the payment is in every mempool", func() bool {
-		return !slices.ContainsFunc([]*testNode{a, b, c}, func(p *testNode) bool { _, ok := p.Node.PoolTx(tx.ID()); return !ok })
-	})
+	until(t, "the payment is in every mempool", pooled(tx, a, b, c))
 	ids := c.generate(1)
 	until(t, "the block is the tip of both nodes", func() bool { return a.tip().ID == ids[0] && b.tip().ID == ids[0] })
-	until(t, "a reports depth 1 on all nodes", func() bool {
-		agreed, err := a.Node.TxAgreement(tx.ID())
-		return err == nil && agreed.All != nil && *agreed.All == 1 && agreed.Counted == 2
-	})
+	until(t, "a reports depth 1 on all nodes", confirmedOnBoth(a, tx))
 	if n := a.Node.PoolInfo().Count; n != 0 {
 		t.Errorf("a's pool still holds %d transactions", n)
 	}
@@ -54,18 +64,12 @@ func TestLateNodeCatchesUpWhilePeersDisconnect(t *testing.T) {
 		leaver.Close()
 	}
 	until(t, "it has the whole chain", func() bool { return late.tip() == end })
-	if n := late.faults.Load(); n != 0 {
-		t.Errorf("it blamed %d times, although the peers only disconnected", n)
-	}
+	late.wantNoBlame()
 }
 
 func TestNodesAgreeOnTipAfterNetworkPartition(t *testing.T) {
 	p := chain.Regtest()
-	a := start(t, p)
-	b := start(t, p, a)
-	until(t, "the nodes are linked", func() bool {
-		return len(a.peers()) == 1 && len(b.peers()) == 1
-	})
+	a, b := startPair(t, config(t, p))
 	a.generate(2)
 	until(t, "b follows", sameTip(a, b))
 
@@ -90,23 +94,15 @@ func TestNodesAgreeOnTipAfterNetworkPartition(t *testing.T) {
 	if r := a.Control.Reorgs(); r.Count != 1 || r.Deepest != 2 {
 		t.Errorf("reorganisations of a: %+v", r)
 	}
-	until(t, "the unrelated payment is back in both mempools", func() bool {
-		_, here := a.Node.PoolTx(bystander.ID())
-		_, there := b.Node.PoolTx(bystander.ID())
-		return here && there
-	})
+	until(t, "the unrelated payment is back in both mempools", pooled(bystander, a, b))
 	b.generate(1)
-	until(t, "it is confirmed on both", func() bool {
-		agreed, err := a.Node.TxAgreement(bystander.ID())
-		return err == nil && agreed.All != nil && *agreed.All == 1 && agreed.Counted == 2
-	})
+	until(t, "it is confirmed on both", confirmedOnBoth(a, bystander))
 }
 
 // ruledOut reports whether p lists winner as the conflict that rules out a transaction on every node.
 func ruledOut(p *testNode, loser, winner chain.Hash) bool {
 	a, err := p.Node.TxAgreement(loser)
-	return err == nil && a.Self.Depth != nil && *a.Self.Depth == -1 && a.Conflict != nil && *a.Conflict == winner &&
-		a.All != nil && *a.All == -1
+	return err == nil && is(a.Self.Depth, -1) && a.Conflict != nil && *a.Conflict == winner && is(a.All, -1)
 }
 
 func TestTwoMiningNodesConvergeOnOneChain(t *testing.T) {

@@ -3,7 +3,6 @@ package daemon_test
 import (
 	"context"
 	"errors"
-	"path/filepath"
 	"slices"
 	"strings"
 	"sync"
@@ -37,9 +36,7 @@ func TestNodeWaitsForDiskSpace(t *testing.T) {
 	var d disk
 	cfg := config(t, p)
 	cfg.Room = d.room
-	a := startWith(t, cfg)
-	b := start(t, p, a)
-	linked(t, 1, a, b)
+	a, b := startPair(t, cfg)
 	kept := pay(p, 0, 1000, 1)
 	a.submit(kept)
 	ids := a.generate(2)
@@ -63,10 +60,7 @@ func TestNodeWaitsForDiskSpace(t *testing.T) {
 	a.submit(pay(p, 2, 1000, 1))
 	next := b.generate(1)
 	until(t, "it has caught up", func() bool { return a.tip().ID == next[0] })
-	s, err := a.Open()
-	if err != nil {
-		t.Fatal(err)
-	}
+	s := a.snapshot()
 	defer s.Close()
 	for _, id := range append(ids, missed...) {
 		if _, err := s.Body(id); err != nil {
@@ -119,6 +113,34 @@ func (s *slowStore) Commit(steps ...node.Step) error {
 	return s.Store.Commit(steps...)
 }
 
+func newSlowStore(p *chain.Params) *slowStore {
+	return &slowStore{Store: store.NewMemory(p), begun: make(chan struct{}), let: make(chan struct{})}
+}
+
+// duringCommit makes a node find a block, and runs the queries while its commit is blocked.
+func (s *slowStore) duringCommit(a *testNode, queries func()) {
+	a.t.Helper()
+	let := sync.OnceFunc(func() { close(s.let) })
+	a.t.Cleanup(let)
+	s.armed.Store(true)
+	found := a.generateInBackground()
+	<-s.begun
+	finish(a.t, "the queries are answered", queries)
+	let()
+	if err := <-found; err != nil {
+		a.t.Fatal(err)
+	}
+}
+
+func (p *testNode) generateInBackground() <-chan error {
+	found := make(chan error, 1)
+	go func() {
+		_, err := p.Node.Generate(context.Background(), 1, chaintest.Address(9), 0)
+		found <- err
+	}()
+	return found
+}
+
 // fullStore is a store whose disk can be full during a commit.
 type fullStore struct {
 	daemon.Store
@@ -142,20 +164,10 @@ func (s *fullStore) Commit(steps ...node.Step) error {
 func TestCommitWaitsForDiskSpace(t *testing.T) {
 	p := chain.Regtest()
 	s := &fullStore{Store: store.NewMemory(p), tried: make(chan struct{}, 1)}
-	cfg := config(t, p)
-	cfg.Store = s
-	a := startWith(t, cfg)
-	find := func() <-chan error {
-		found := make(chan error, 1)
-		go func() {
-			_, err := a.Node.Generate(context.Background(), 1, chaintest.Address(9), 0)
-			found <- err
-		}()
-		<-s.tried
-		return found
-	}
+	a := startOn(t, p, s)
 	s.full.Store(true)
-	found := find()
+	found := a.generateInBackground()
+	<-s.tried
 	finish(t, "a question is answered", func() {
 		if tip := a.tip(); tip.Height != 0 {
 			t.Errorf("at height %d", tip.Height)
@@ -169,7 +181,8 @@ func TestCommitWaitsForDiskSpace(t *testing.T) {
 		t.Errorf("at height %d, %v", tip.Height, a.Err())
 	}
 	s.full.Store(true)
-	found = find()
+	found = a.generateInBackground()
+	<-s.tried
 	finish(t, "the node stops", a.Close)
 	if err := <-found; err == nil {
 		t.Error("a block that was never written exists")
@@ -180,34 +193,19 @@ func TestCommitWaitsForDiskSpace(t *testing.T) {
 // before it, so a payment can still spend a coin that the new block spends.
 func TestQueriesDuringCommitSeeConsistentState(t *testing.T) {
 	p := chain.Regtest()
-	s := &slowStore{Store: store.NewMemory(p), begun: make(chan struct{}), let: make(chan struct{})}
+	s := newSlowStore(p)
 	s.after.Store(true)
-	cfg := config(t, p)
-	cfg.Store = s
-	a := startWith(t, cfg)
+	a := startOn(t, p, s)
 	a.submit(pay(p, 0, 1000, 1))
 	dearer := pay(p, 0, 100_000, 2)
 	try := func() error { return a.Node.TryTxs(context.Background(), []*chain.Tx{dearer})[0] }
 	want := try()
 
-	let := sync.OnceFunc(func() { close(s.let) })
-	t.Cleanup(let)
-	s.armed.Store(true)
-	found := make(chan error, 1)
-	go func() {
-		_, err := a.Node.Generate(context.Background(), 1, chaintest.Address(9), 0)
-		found <- err
-	}()
-	<-s.begun
-	finish(t, "the question is answered", func() {
+	s.duringCommit(a, func() {
 		if got := try(); chain.KindOf(got) != chain.KindOf(want) {
 			t.Errorf("while the block is on its way: %v; before: %v", got, want)
 		}
 	})
-	let()
-	if err := <-found; err != nil {
-		t.Fatal(err)
-	}
 	if err := try(); chain.KindOf(err) == chain.KindOf(want) {
 		t.Errorf("once the block is there: %v", err)
 	}
@@ -216,24 +214,13 @@ func TestQueriesDuringCommitSeeConsistentState(t *testing.T) {
 // Queries are answered while a commit waits for the disk.
 func TestQueriesAreAnsweredDuringCommit(t *testing.T) {
 	p := chain.Regtest()
-	s := &slowStore{Store: store.NewMemory(p), begun: make(chan struct{}), let: make(chan struct{})}
-	cfg := config(t, p)
-	cfg.Store = s
-	a := startWith(t, cfg)
+	s := newSlowStore(p)
+	a := startOn(t, p, s)
 	tx := pay(p, 0, 1000, 1)
 	a.submit(tx)
 	ask := asking(t, a)
 
-	let := sync.OnceFunc(func() { close(s.let) })
-	t.Cleanup(let)
-	s.armed.Store(true)
-	found := make(chan error, 1)
-	go func() {
-		_, err := a.Node.Generate(context.Background(), 1, chaintest.Address(9), 0)
-		found <- err
-	}()
-	<-s.begun
-	finish(t, "questions are answered", func() {
+	s.duringCommit(a, func() {
 		var status rpc.Status
 		ask(&status, "getstatus")
 		if status.Height != 0 || status.Pool.Count != 1 {
@@ -256,10 +243,6 @@ func TestQueriesAreAnsweredDuringCommit(t *testing.T) {
 		}
 		ask(nil, "getconvergence", tx.ID())
 	})
-	let()
-	if err := <-found; err != nil {
-		t.Fatal(err)
-	}
 	if tip := a.tip(); tip.Height != 1 {
 		t.Errorf("at height %d", tip.Height)
 	}
@@ -268,17 +251,7 @@ func TestQueriesAreAnsweredDuringCommit(t *testing.T) {
 // asking returns a function that calls a node's RPC methods.
 func asking(t *testing.T, a *testNode) func(out any, method string, params ...any) {
 	t.Helper()
-	cookie := filepath.Join(t.TempDir(), "cookie")
-	server, err := rpc.Start(rpc.Config{Listen: "127.0.0.1:0", Cookie: cookie}, a.Backend)
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() {
-		if err := server.Close(context.Background()); err != nil {
-			t.Error(err)
-		}
-	})
-	client := rpc.Dial(server.Addr(), rpc.Cookie(cookie))
+	client := rpc.Dial(a.serve().Addr(), rpc.Password(rpcUser, rpcPassword))
 	return func(out any, method string, params ...any) {
 		t.Helper()
 		if err := client.Call(context.Background(), method, out, params...); err != nil {
@@ -302,10 +275,7 @@ func TestBackgroundStoreFailureStopsNode(t *testing.T) {
 	cfg := config(t, chain.Regtest())
 	s := asyncFailingStore{cfg.Store, make(chan struct{})}
 	cfg.Store = s
-	d, err := daemon.New(cfg)
-	if err != nil {
-		t.Fatal(err)
-	}
+	d := newDaemon(t, cfg)
 	defer d.Close()
 	if err := d.Err(); err != nil {
 		t.Fatal(err)

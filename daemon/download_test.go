@@ -7,7 +7,6 @@ import (
 
 	"cairn/chain"
 	"cairn/chain/chaintest"
-	"cairn/daemon"
 	"cairn/node"
 )
 
@@ -15,9 +14,7 @@ import (
 func (v *virtual) surprise(at *testNode, txs []*chain.Tx) chain.Hash {
 	v.Helper()
 	b := chaintest.Block(v.p, at.tip(), chaintest.Plan{Gap: -1, Pay: chaintest.Address(0), Txs: txs})
-	if err := at.Node.SubmitBlock(v.Context(), b); err != nil {
-		v.Fatal(err)
-	}
+	at.submitBlock(b)
 	return b.ID()
 }
 
@@ -86,13 +83,7 @@ func TestBlockDownloadSucceedsDespiteDishonestPeers(t *testing.T) {
 			crooks = append(crooks, crook)
 			v.join(crook.amid)
 		}
-		victim := v.join(func(cfg daemon.Config) daemon.Config {
-			cfg.Network.Peers = nil
-			for _, n := range v.nodes {
-				cfg.Network.Peers = append(cfg.Network.Peers, n.addr())
-			}
-			return cfg
-		})
+		victim := v.join(dialling(v.nodes...))
 		v.meet()
 		v.within(patience, "the victim knows them all", func() bool { return len(victim.peers()) == 1+len(crooks) })
 		for i, crook := range crooks {

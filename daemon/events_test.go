@@ -26,9 +26,11 @@ type stream struct {
 	heard []event
 }
 
+const rpcUser, rpcPassword = "me", "secret"
+
 func (p *testNode) serve() *rpc.Server {
 	p.t.Helper()
-	s, err := rpc.Start(rpc.Config{Listen: "127.0.0.1:0", User: "me", Password: "secret"}, p.Backend)
+	s, err := rpc.Start(rpc.Config{Listen: "127.0.0.1:0", User: rpcUser, Password: rpcPassword}, p.Backend)
 	if err != nil {
 		p.t.Fatal(err)
 	}
@@ -47,7 +49,7 @@ func listen(t *testing.T, s *rpc.Server, last string) *stream {
 	if err != nil {
 		t.Fatal(err)
 	}
-	r.SetBasicAuth("me", "secret")
+	r.SetBasicAuth(rpcUser, rpcPassword)
 	if last != "" {
 		r.Header.Set("Last-Event-ID", last)
 	}
@@ -145,9 +147,7 @@ func (w *stream) follows(tip chain.Hash) chain.Hash {
 
 func TestReorgPublishesBlockAndPaymentEvents(t *testing.T) {
 	p := chain.Regtest()
-	a := start(t, p)
-	b := start(t, p, a)
-	linked(t, 1, a, b)
+	a, b := startPair(t, config(t, p))
 	server := a.serve()
 	w := listen(t, server, "")
 	base := a.generate(2)
@@ -233,9 +233,7 @@ func TestBlockEventsStayConsistentAcrossInvalidation(t *testing.T) {
 	a := start(t, p)
 	w := listen(t, a.serve(), "")
 	ids := a.generate(600) // more than one look returns
-	if err := a.Node.Invalidate(t.Context(), ids[590]); err != nil {
-		t.Fatal(err)
-	}
+	a.invalidate(ids[590])
 	tx := pay(p, 0, 1000, 1)
 	a.submit(tx)
 	other := payAll(p, chaintest.Funds(p, 0), 0, 90_000, 2)
@@ -245,9 +243,7 @@ func TestBlockEventsStayConsistentAcrossInvalidation(t *testing.T) {
 		t.Errorf("the event of the replaced payment is %+v", gone)
 	}
 	side := a.generate(1)
-	if err := a.Node.Reconsider(t.Context(), ids[590]); err != nil {
-		t.Fatal(err)
-	}
+	a.reconsider(ids[590])
 	end := a.generate(1)
 	w.until(about(rpc.EventConnected, end[0]))
 	if tip := w.follows(p.GenesisID()); tip != a.tip().ID {

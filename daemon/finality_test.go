@@ -48,9 +48,7 @@ func TestFinalBlockReachesObserverAndOutweighsWork(t *testing.T) {
 	observer := voting(t, config(t, p, ann), nil)
 	events, ask := listen(t, observer.serve(), ""), asking(t, observer)
 	ids := ann.generate(3)
-	for e := events.read(); e.name != rpc.EventFinality || !strings.Contains(e.data, ids[1].String()); {
-		e = events.read()
-	}
+	events.until(about(rpc.EventFinality, ids[1]))
 	until(t, "the observer has the tip", sameTip(ann, observer))
 
 	rival := chaintest.Open(p).Grow(5, "rival", chaintest.Address(1))

@@ -68,9 +68,7 @@ func TestLowWorkHeaderFloodIsRateLimited(t *testing.T) {
 		victim := v.join(nil)
 		for range 600 {
 			b := chaintest.Block(v.p, honest.tip(), chaintest.Plan{Pay: chaintest.Address(1)})
-			if err := honest.Node.SubmitBlock(t.Context(), b); err != nil {
-				t.Fatal(err)
-			}
+			honest.submitBlock(b)
 		}
 		v.within(time.Minute, "the victim has the heavy chain", sameTip(honest, victim))
 		before := shown.Load()

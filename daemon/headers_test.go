@@ -10,12 +10,9 @@ import (
 // A new peer that knows no blocks gets the headers of all of them, including those that the node does not hold in
 // memory after a restart.
 func TestOldHeadersAreServedFromDiskAfterRestart(t *testing.T) {
-	p := chain.Regtest()
-	cfg := config(t, p)
-	a := startWith(t, cfg)
+	a := start(t, chain.Regtest())
 	ids := a.generate(2016 + 50)
-	a.Close()
-	a = startWith(t, cfg)
+	a = a.restart()
 	var got []chain.Header
 	q := node.Request{Want: node.WantHeaders}
 	for range 2 {

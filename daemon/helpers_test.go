@@ -3,7 +3,6 @@ package daemon_test
 import (
 	"context"
 	"log/slog"
-	"slices"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -38,12 +37,13 @@ type testNode struct {
 	*daemon.Daemon
 	rpc.Backend
 	t      *testing.T
+	cfg    daemon.Config
 	faults *atomic.Int64 // faults of peers that the node logged
 	moves  *atomic.Int64 // switches to other branches that the node logged
 	self   node.Peer
 }
 
-func config(t *testing.T, p *chain.Params, peers ...*testNode) daemon.Config {
+func config(t testing.TB, p *chain.Params, peers ...*testNode) daemon.Config {
 	t.Helper()
 	key, err := p2p.NewKey()
 	if err != nil {
@@ -59,21 +59,82 @@ func config(t *testing.T, p *chain.Params, peers ...*testNode) daemon.Config {
 	return cfg
 }
 
-func startWith(t *testing.T, cfg daemon.Config) *testNode {
+// newDaemon starts a daemon that the caller must close.
+func newDaemon(t testing.TB, cfg daemon.Config) *daemon.Daemon {
 	t.Helper()
-	e := logCounter{faults: new(atomic.Int64), moves: new(atomic.Int64)}
-	cfg.Logger = slog.New(e)
 	d, err := daemon.New(cfg)
 	if err != nil {
 		t.Fatal(err)
 	}
+	return d
+}
+
+func startWith(t *testing.T, cfg daemon.Config) *testNode {
+	t.Helper()
+	e := logCounter{faults: new(atomic.Int64), moves: new(atomic.Int64)}
+	cfg.Logger = slog.New(e)
+	d := newDaemon(t, cfg)
 	t.Cleanup(d.Close)
-	return &testNode{d, d.Backend(), t, e.faults, e.moves, d.Network().ID()}
+	return &testNode{d, d.Backend(), t, cfg, e.faults, e.moves, d.Network().ID()}
 }
 
 func start(t *testing.T, p *chain.Params, peers ...*testNode) *testNode {
 	t.Helper()
 	return startWith(t, config(t, p, peers...))
+}
+
+func startOn(t *testing.T, p *chain.Params, s daemon.Store) *testNode {
+	t.Helper()
+	cfg := config(t, p)
+	cfg.Store = s
+	return startWith(t, cfg)
+}
+
+// startPair starts a node and a peer.
+func startPair(t *testing.T, cfg daemon.Config) (a, b *testNode) {
+	t.Helper()
+	a = startWith(t, cfg)
+	return a, a.startPeer()
+}
+
+// startPeer starts a node that dials p, and waits until the two are linked.
+func (p *testNode) startPeer() *testNode {
+	p.t.Helper()
+	peer := start(p.t, p.Params, p)
+	linked(p.t, 1, p, peer)
+	return peer
+}
+
+// restart closes the node if it still runs, and returns a new one with the same configuration and store.
+func (p *testNode) restart() *testNode {
+	p.t.Helper()
+	p.Close()
+	return startWith(p.t, p.cfg)
+}
+
+// openStore opens a store on disk that the caller must close.
+func openStore(t testing.TB, p *chain.Params, dir string) *store.Badger {
+	t.Helper()
+	s, err := store.Open(store.Config{Dir: dir, Params: p})
+	if err != nil {
+		t.Fatal(err)
+	}
+	return s
+}
+
+func closeStore(t testing.TB, s *store.Badger) {
+	t.Helper()
+	if err := s.Close(); err != nil {
+		t.Fatal(err)
+	}
+}
+
+// badger opens a store on disk until the test ends.
+func badger(t testing.TB, p *chain.Params, dir string) *store.Badger {
+	t.Helper()
+	s := openStore(t, p, dir)
+	t.Cleanup(func() { closeStore(t, s) })
+	return s
 }
 
 // logCounter counts log messages about faults of peers and about switches to another branch.
@@ -126,12 +187,19 @@ func (p *testNode) addr() string { return p.Daemon.Network().Addrs()[0] }
 
 func (p *testNode) peers() []rpc.Peer { return p.Backend.Network.Peers() }
 
-func (p *testNode) tip() chain.State {
+// snapshot returns a snapshot of the chain that the caller must close.
+func (p *testNode) snapshot() rpc.Snapshot {
 	p.t.Helper()
 	s, err := p.Open()
 	if err != nil {
 		p.t.Fatal(err)
 	}
+	return s
+}
+
+func (p *testNode) tip() chain.State {
+	p.t.Helper()
+	s := p.snapshot()
 	defer s.Close()
 	e, err := s.Tip()
 	if err != nil {
@@ -156,6 +224,55 @@ func (p *testNode) submit(tx *chain.Tx) {
 	}
 }
 
+func (p *testNode) submitBlock(b *chain.Block) {
+	p.t.Helper()
+	if err := p.Node.SubmitBlock(p.t.Context(), b); err != nil {
+		p.t.Fatal(err)
+	}
+}
+
+func (p *testNode) invalidate(id chain.Hash) {
+	p.t.Helper()
+	if err := p.Node.Invalidate(p.t.Context(), id); err != nil {
+		p.t.Fatal(err)
+	}
+}
+
+func (p *testNode) reconsider(id chain.Hash) {
+	p.t.Helper()
+	if err := p.Node.Reconsider(p.t.Context(), id); err != nil {
+		p.t.Fatal(err)
+	}
+}
+
+func (p *testNode) savePool() {
+	p.t.Helper()
+	if _, err := p.Control.SavePool(p.t.Context()); err != nil {
+		p.t.Fatal(err)
+	}
+}
+
+func (p *testNode) connect(to *testNode) {
+	p.t.Helper()
+	if err := p.Daemon.Network().Connect(p.t.Context(), to.addr()); err != nil {
+		p.t.Fatal(err)
+	}
+}
+
+func (p *testNode) forgetNode(addr string) {
+	p.t.Helper()
+	if err := p.Backend.Network.ForgetNode(addr); err != nil {
+		p.t.Fatal(err)
+	}
+}
+
+func (p *testNode) wantNoBlame() {
+	p.t.Helper()
+	if n := p.faults.Load(); n != 0 {
+		p.t.Errorf("the node blamed a peer %d times", n)
+	}
+}
+
 func (p *testNode) online(on bool) {
 	p.t.Helper()
 	if err := p.Backend.Network.SetActive(context.Background(), on); err != nil {
@@ -166,9 +283,7 @@ func (p *testNode) online(on bool) {
 // linked waits until each node is connected to the given number of peers and receives their gossip.
 func linked(t *testing.T, n int, players ...*testNode) {
 	t.Helper()
-	until(t, "the nodes are linked", func() bool {
-		return !slices.ContainsFunc(players, func(p *testNode) bool { return len(p.peers()) != n || p.Gossiping() != n })
-	})
+	until(t, "the nodes are linked", all(players, func(p *testNode) bool { return len(p.peers()) == n && p.Gossiping() == n }))
 }
 
 func pay(p *chain.Params, from int, fee chain.Amount, to int) *chain.Tx {
@@ -180,9 +295,7 @@ func payAll(p *chain.Params, coin chain.Coin, from int, fee chain.Amount, to int
 }
 
 func sameTip(players ...*testNode) func() bool {
-	return func() bool {
-		return !slices.ContainsFunc(players, func(p *testNode) bool { return p.tip() != players[0].tip() })
-	}
+	return all(players, func(p *testNode) bool { return p.tip() == players[0].tip() })
 }
 
 // hard returns a network on which the test finds no blocks.

@@ -73,6 +73,13 @@ func (l *liar) between(cfg daemon.Config) daemon.Config {
 	return l.amid(cfg)
 }
 
+// startLiar starts a node behind a liar that modifies nothing yet.
+func startLiar(t *testing.T, p *chain.Params) (*testNode, *liar) {
+	t.Helper()
+	l := &liar{}
+	return startWith(t, l.between(config(t, p))), l
+}
+
 // amid is like between, for the network that the config opens.
 func (l *liar) amid(cfg daemon.Config) daemon.Config {
 	l.asked = map[node.Want]int{}
@@ -183,20 +190,15 @@ func hearLies(v *virtual, l lie) {
 	until(v.T, "the liar has the chain and a payment", func() bool { return sameTip(honest, bent)() && bent.Node.PoolInfo().Count == 1 })
 	crook.bend(l.only())
 
-	victim := v.join(func(cfg daemon.Config) daemon.Config {
-		cfg.Network.Peers = []string{bent.addr()}
-		return cfg
-	})
+	victim := v.join(dialling(bent))
 	until(v.T, "the liar lied", func() bool { return crook.count(l.about) > 0 })
-	if err := victim.Daemon.Network().Connect(v.Context(), honest.addr()); err != nil {
-		v.Fatal(err)
-	}
+	victim.connect(honest)
 	v.within(10*patience, "the victim has the honest chain", sameTip(honest, victim)) // the node waits longer after each refusal
 	until(v.T, "and the honest pool", func() bool { return victim.Node.PoolInfo().Count == 1 })
 	if l.blamed {
 		until(v.T, "the liar is blamed", func() bool { return victim.faults.Load() > 0 })
-	} else if n := victim.faults.Load(); n > 0 {
-		v.Errorf("the liar was blamed %d times", n)
+	} else {
+		victim.wantNoBlame()
 	}
 	if victim.Err() != nil {
 		v.Errorf("the victim stopped: %v", victim.Err())
@@ -205,8 +207,7 @@ func hearLies(v *virtual, l lie) {
 
 func TestDishonestPeerIsBanned(t *testing.T) {
 	p := chain.Regtest()
-	crook := &liar{}
-	bent := startWith(t, crook.between(config(t, p)))
+	bent, crook := startLiar(t, p)
 	bent.generate(200)
 	crook.bend(lies(p)["other blocks"].only())
 	victim := start(t, p)
@@ -246,8 +247,7 @@ func (l lie) only() func(ctx context.Context, q node.Request, a node.Answer) (no
 // A failed hello is repeated.
 func TestFailedHandshakeIsRetried(t *testing.T) {
 	p := chain.Regtest()
-	crook := &liar{}
-	a := startWith(t, crook.between(config(t, p)))
+	a, crook := startLiar(t, p)
 	a.generate(3)
 	crook.bend(func(_ context.Context, q node.Request, answer node.Answer) (node.Answer, error) {
 		if q.Want == node.WantHello && crook.count(node.WantHello) == 1 {
@@ -264,20 +264,8 @@ func TestFailedHandshakeIsRetried(t *testing.T) {
 
 // delayedHandler receives no gossip, and no Settled calls, until it is released.
 type delayedHandler struct {
-	p2p.Handler
+	deaf
 	settled chan node.Peer
-}
-
-func (delayedHandler) GossipTx(context.Context, node.Peer, *chain.Tx) node.Verdict {
-	return node.Ignore
-}
-
-func (delayedHandler) GossipBlock(context.Context, node.Peer, *chain.CompactBlock) node.Verdict {
-	return node.Ignore
-}
-
-func (delayedHandler) GossipTip(context.Context, node.Peer, node.TipClaim) node.Verdict {
-	return node.Ignore
 }
 
 func (l delayedHandler) Settled(p node.Peer) { l.settled <- p }
@@ -315,16 +303,15 @@ func hidePool(_ context.Context, q node.Request, a node.Answer) (node.Answer, er
 // transaction, not the block.
 func TestMissingTransactionIsRequested(t *testing.T) {
 	p := chain.Regtest()
-	miser := &liar{}
-	a := startWith(t, miser.between(config(t, p)))
+	a, miser := startLiar(t, p)
 	miser.bend(hidePool)
-	deaf := &liar{deafTx: true, deafTip: true}
-	b := startWith(t, deaf.between(config(t, p, a)))
+	listener := &liar{deafTx: true, deafTip: true}
+	b := startWith(t, listener.between(config(t, p, a)))
 	linked(t, 1, a, b)
 	// Each node repeats its hello once the other has settled. A hello that named the new block would make b download it.
 	until(t, "both said hello twice", func() bool {
-		return miser.count(node.WantHello) >= 2 && deaf.count(node.WantHello) >= 2 && miser.count(node.WantPool) > 0 &&
-			deaf.count(node.WantPool) > 0
+		return miser.count(node.WantHello) >= 2 && listener.count(node.WantHello) >= 2 && miser.count(node.WantPool) > 0 &&
+			listener.count(node.WantPool) > 0
 	})
 	both := []*chain.Tx{pay(p, 0, 1000, 1), pay(p, 1, 1000, 2)}
 	a.submit(both[0])
@@ -346,8 +333,7 @@ func TestInvalidBodyDoesNotPenaliseRelayingPeers(t *testing.T) {
 	forged := pay(p, 0, 1000, 1)
 	forged.Inputs[0].Sig[3] ^= 1
 	bad := chaintest.Block(p, p.GenesisState(), chaintest.Plan{Name: "bad", Pay: chaintest.Address(1), Txs: []*chain.Tx{forged}})
-	crook := &liar{}
-	a := startWith(t, crook.between(config(t, p)))
+	a, crook := startLiar(t, p)
 	crook.bend(func(_ context.Context, q node.Request, answer node.Answer) (node.Answer, error) {
 		switch {
 		case q.Want == node.WantTxs && q.IDs[0] == bad.ID():
@@ -357,34 +343,12 @@ func TestInvalidBodyDoesNotPenaliseRelayingPeers(t *testing.T) {
 		}
 		return answer, nil
 	})
-	b := start(t, p, a)
-	linked(t, 1, a, b)
+	b := a.startPeer()
 	if err := a.Daemon.Network().PublishBlock(bad.Announce().Brief(1)); err != nil {
 		t.Fatal(err)
 	}
-	until(t, "b condemns the block", func() bool { return status(b, bad.ID()) == node.Condemned })
+	until(t, "b condemns the block", func() bool { return b.branch(bad.ID()).Status == node.Condemned })
 	a.generate(1)
 	until(t, "b follows the good block", func() bool { return b.tip().Height == 1 && sameTip(a, b)() })
-	if n := b.faults.Load(); n != 0 {
-		t.Errorf("b blamed %d times", n)
-	}
-}
-
-// status returns a node's status of a block, or HeaderOnly if the block is unknown.
-func status(n *testNode, id chain.Hash) node.Status {
-	s, err := n.Open()
-	if err != nil {
-		n.t.Fatal(err)
-	}
-	defer s.Close()
-	tips, err := s.Tips()
-	if err != nil {
-		n.t.Fatal(err)
-	}
-	for _, tip := range tips {
-		if tip.State.ID == id {
-			return tip.Status
-		}
-	}
-	return node.HeaderOnly
+	b.wantNoBlame()
 }

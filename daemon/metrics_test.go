@@ -40,9 +40,7 @@ func (p *testNode) counts(name string, labels ...string) (v float64, found bool)
 // Two nodes in one process have separate metrics with the correct values.
 func TestNodesInOneProcessReportSeparateMetrics(t *testing.T) {
 	p := chain.Regtest()
-	a := start(t, p)
-	b := start(t, p, a)
-	linked(t, 1, a, b)
+	a, b := startPair(t, config(t, p))
 	a.submit(pay(p, 0, 1000, 1))
 	a.generate(3)
 	until(t, "both hold it", sameTip(a, b))

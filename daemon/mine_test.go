@@ -200,9 +200,8 @@ func TestMiningRequiresRewardAddress(t *testing.T) {
 func TestMiningPausesIfClockIsBehindPeers(t *testing.T) {
 	p := chain.Regtest()
 	a, b := start(t, p), start(t, p)
-	cfg := config(t, p, a, b)
-	cfg.Clock = func() time.Time { return time.Now().Add(-time.Duration(p.Ahead)*time.Second - time.Minute) }
-	late := startWith(t, cfg)
+	clock := newClock(-time.Duration(p.Ahead)*time.Second - time.Minute)
+	late := startWith(t, clock.drive(config(t, p, a, b)))
 	until(t, "it warns of its clock", func() bool {
 		return slices.ContainsFunc(late.Control.Warnings(), func(w string) bool { return strings.Contains(w, "clock") })
 	})

@@ -5,7 +5,6 @@ import (
 	"time"
 
 	"cairn/chain"
-	"cairn/daemon"
 	"cairn/internal/verdict"
 )
 
@@ -30,12 +29,7 @@ func TestNodesAgreeSoonAfterOutageOfAnyLength(t *testing.T) {
 func TestInvitingNodeDialsBackFromItsNewAddress(t *testing.T) {
 	inClassroom(t, func(c *classroom) {
 		time.Sleep(5 * time.Second)
-		c.down.Store(true)
-		c.teacher.Close()
-		c.down.Store(false)
-		c.teacherConfig.Network.Listen = []string{"/ip4/1.0.9.9/udp/8000/quic-v1"}
-		c.teacher = startWith(c.T, c.teacherConfig)
-		c.nodes[0] = c.teacher
+		c.move(&c.teacher, "1.0.9.9")
 		for range 20 { // gossip must flow in both directions, also once the old connection has timed out
 			for _, miner := range []*testNode{c.teacher, c.student} {
 				miner.generate(1)
@@ -71,10 +65,7 @@ func TestSilenceOfDistantNodeMakesRiskUnknown(t *testing.T) {
 	for name, leaves := range map[string]bool{"it shuts down": true, "it is cut off": false} {
 		t.Run(name, func(t *testing.T) {
 			inClassroom(t, func(c *classroom) {
-				far := c.join(func(cfg daemon.Config) daemon.Config {
-					cfg.Network.Peers = []string{c.student.addr()}
-					return cfg
-				})
+				far := c.join(dialling(c.student))
 				riskIsKnown := func(block chain.Hash, want bool) {
 					c.Helper()
 					time.Sleep(time.Minute)

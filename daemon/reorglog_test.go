@@ -13,13 +13,11 @@ import (
 	"cairn/store"
 )
 
-// branch returns the branch that ends at a block, from the tips that a node reports.
+// branch returns the branch that ends at a block, from the tips that a node reports. The status of an unknown
+// block is HeaderOnly.
 func (p *testNode) branch(id chain.Hash) (b rpc.Branch) {
 	p.t.Helper()
-	s, err := p.Open()
-	if err != nil {
-		p.t.Fatal(err)
-	}
+	s := p.snapshot()
 	defer s.Close()
 	tips, err := s.Tips()
 	if err != nil {
@@ -36,11 +34,7 @@ func (p *testNode) branch(id chain.Hash) (b rpc.Branch) {
 // sides of a split, and after a restart.
 func TestFormerBestBranchIsReportedAsConnected(t *testing.T) {
 	p := chain.Regtest()
-	cfg := config(t, p)
-	disk := cfg.Store
-	a := startWith(t, cfg)
-	b := start(t, p, a)
-	linked(t, 1, a, b)
+	a, b := startPair(t, config(t, p))
 	b.online(false)
 	linked(t, 0, a, b)
 	loser, winner := pay(p, 0, 1000, 1), pay(p, 0, 2000, 2)
@@ -59,9 +53,7 @@ func TestFormerBestBranchIsReportedAsConnected(t *testing.T) {
 	w := listen(t, a.serve(), "")
 	a.generate(1)
 	w.until(func(e event) bool { return e.name == rpc.EventConnected }) // earlier events are published and saved
-	a.Close()
-	cfg.Store = disk
-	again := startWith(t, cfg)
+	again := a.restart()
 	if !again.branch(lost[1]).Connected {
 		t.Error("not reported as connected after a restart")
 	}

@@ -20,20 +20,6 @@ import (
 	"cairn/store"
 )
 
-func badger(t *testing.T, p *chain.Params, dir string) *store.Badger {
-	t.Helper()
-	s, err := store.Open(store.Config{Dir: dir, Params: p})
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() {
-		if err := s.Close(); err != nil {
-			t.Error(err)
-		}
-	})
-	return s
-}
-
 // asKilled copies a store's folder while it is open, as kill -9 would leave it.
 func asKilled(t *testing.T, dir string) string {
 	t.Helper()
@@ -85,9 +71,7 @@ func TestAcknowledgedPaymentsSurviveKill(t *testing.T) {
 	}
 	p := chain.Regtest()
 	dir := t.TempDir()
-	cfg := config(t, p)
-	cfg.Store = badger(t, p, dir)
-	a := startWith(t, cfg)
+	a := startOn(t, p, badger(t, p, dir))
 	parent := pay(p, 0, 1000, 1)
 	txs := []*chain.Tx{parent, payAll(p, chaintest.Outs(parent, 0)[0], 1, 500, 5)}
 	for i := 1; i < 8; i++ {
@@ -105,6 +89,7 @@ func TestAcknowledgedPaymentsSurviveKill(t *testing.T) {
 	}
 	users.Wait()
 
+	cfg := a.cfg
 	cfg.Store = badger(t, p, asKilled(t, dir))
 	b := startWith(t, cfg)
 	for i, tx := range txs {
@@ -121,21 +106,15 @@ func TestAcknowledgedPaymentsSurviveKill(t *testing.T) {
 // payments do not return.
 func TestMempoolSurvivesCleanShutdown(t *testing.T) {
 	p := chain.Regtest()
-	cfg := config(t, p)
-	disk := cfg.Store
-	a := startWith(t, cfg)
-	b := start(t, p, a)
-	linked(t, 1, a, b)
+	a, b := startPair(t, config(t, p))
 	gone, mine, theirs := pay(p, 0, 1000, 1), pay(p, 1, 1000, 1), pay(p, 2, 1000, 1)
 	a.submit(gone)
 	a.generate(1)
 	a.submit(mine)
 	b.submit(theirs)
 	until(t, "both payments wait at a", func() bool { return a.Node.PoolInfo().Count == 2 })
-	a.Close()
 
-	cfg.Store = disk
-	again := startWith(t, cfg)
+	again := a.restart()
 	e, ok := again.Node.PoolTx(theirs.ID())
 	if !ok || e.Own {
 		t.Errorf("another user's payment: present %v, own %v", ok, e.Own)
@@ -144,8 +123,7 @@ func TestMempoolSurvivesCleanShutdown(t *testing.T) {
 		t.Errorf("our own waits: %v, of %d", owns(again, mine), again.Node.PoolInfo().Count)
 	}
 	again.generate(1)
-	again.Close()
-	if empty := startWith(t, cfg); empty.Node.PoolInfo().Count != 0 {
+	if empty := again.restart(); empty.Node.PoolInfo().Count != 0 {
 		t.Error("the payments of an emptied mempool returned")
 	}
 }
@@ -170,24 +148,21 @@ func TestStorageOfSettledPaymentsIsReused(t *testing.T) {
 // Payments with many confirmations are deleted from disk, so that the next start does not read them.
 func TestDeeplyConfirmedPaymentsLeaveSavedMempool(t *testing.T) {
 	p := chain.Regtest()
-	cfg := config(t, p)
-	a := startWith(t, cfg)
+	a := start(t, p)
 	a.submit(pay(p, 0, 1000, 1))
 	a.generate(1)
 	a.submit(pay(p, 1, 1000, 1))
 	a.generate(101)
 	a.submit(pay(p, 2, 1000, 1)) // goes into the slot of the second payment
-	a.Close()
 
-	b := startWith(t, cfg)
-	if first, second := b.kept(cfg.Store, 0, 5), b.kept(cfg.Store, 1, 5); first > 5 || second < 100 {
+	b := a.restart()
+	if first, second := b.kept(0, 5), b.kept(1, 5); first > 5 || second < 100 {
 		t.Errorf("a settled payment takes %d bytes, one that waits %d", first, second)
 	}
 	b.generate(101)
-	b.Close()
 
-	c := startWith(t, cfg)
-	if first, second := c.kept(cfg.Store, 0, 0), c.kept(cfg.Store, 1, 0); first != 0 || second != 0 {
+	c := b.restart()
+	if first, second := c.kept(0, 0), c.kept(1, 0); first != 0 || second != 0 {
 		t.Errorf("%d and %d bytes are left", first, second)
 	}
 }
@@ -195,22 +170,19 @@ func TestDeeplyConfirmedPaymentsLeaveSavedMempool(t *testing.T) {
 // If a payment was replaced and the replacement is confirmed, both are deleted from disk.
 func TestReplacedPaymentsLeaveSavedMempool(t *testing.T) {
 	p := chain.Regtest()
-	cfg := config(t, p)
-	a := startWith(t, cfg)
+	a := start(t, p)
 	a.submit(pay(p, 0, 1000, 1))
 	a.submit(pay(p, 0, 5000, 1))
 	a.generate(1)
-	a.Close()
 
-	b := startWith(t, cfg)
-	if first := b.kept(cfg.Store, 0, 5); first <= 5 {
+	b := a.restart()
+	if first := b.kept(0, 5); first <= 5 {
 		t.Error("deleted a payment that a reorganisation could restore")
 	}
 	b.generate(101)
-	b.Close()
 
-	c := startWith(t, cfg)
-	if first, second := c.kept(cfg.Store, 0, 0), c.kept(cfg.Store, 1, 0); first != 0 || second != 0 {
+	c := b.restart()
+	if first, second := c.kept(0, 0), c.kept(1, 0); first != 0 || second != 0 {
 		t.Errorf("%d and %d bytes are left", first, second)
 	}
 }
@@ -240,9 +212,7 @@ func TestSavedPaymentWithMissingInputIsKept(t *testing.T) {
 		t.Error("the payment cannot be found")
 	}
 	b.submit(child)
-	if err := b.Daemon.Network().Connect(t.Context(), a.addr()); err != nil {
-		t.Fatal(err)
-	}
+	b.connect(a)
 	until(t, "the payment waits in the mempool", func() bool { return owns(b, child) })
 	if _, ok := b.Node.OwnTx(child.ID()); ok {
 		t.Error("it still waits for its coin")
@@ -251,14 +221,12 @@ func TestSavedPaymentWithMissingInputIsKept(t *testing.T) {
 
 // kept returns the size of a slot for own payments, once it is at most the given size or the node has had enough
 // time to check its slots.
-func (p *testNode) kept(s daemon.Store, place, most int) int {
+func (p *testNode) kept(place, most int) int {
 	p.t.Helper()
 	size := 0
 	for range 100 {
-		if _, err := p.Control.SavePool(p.t.Context()); err != nil {
-			p.t.Fatal(err)
-		}
-		value, _, err := s.Get(fmt.Sprintf("daemon/own/%d", place))
+		p.savePool()
+		value, _, err := p.cfg.Store.Get(fmt.Sprintf("daemon/own/%d", place))
 		if err != nil {
 			p.t.Fatal(err)
 		}
@@ -335,16 +303,13 @@ func TestMempoolSavedByOlderVersionIsMigrated(t *testing.T) {
 	if n := b.Node.PoolInfo().Count; n != 2 {
 		t.Errorf("%d wait, want 2", n)
 	}
-	if _, err := b.Control.SavePool(t.Context()); err != nil {
-		t.Fatal(err)
-	}
+	b.savePool()
 	for i := range 3 {
 		if _, ok, err := cfg.Store.Get(fmt.Sprintf("daemon/pool/%d", i)); ok || err != nil {
 			t.Errorf("value %d is still in the database: %v", i, err)
 		}
 	}
-	b.Close()
-	if n := startWith(t, cfg).Node.PoolInfo().Count; n != 2 {
+	if n := b.restart().Node.PoolInfo().Count; n != 2 {
 		t.Errorf("after the save %d wait, want 2", n)
 	}
 }
@@ -357,13 +322,8 @@ func TestRepeatedMempoolSavesDoNotIncreaseDiskUsage(t *testing.T) {
 	p, dir := chain.Regtest(), t.TempDir()
 	grown := map[int]int64{}
 	for _, saves := range []int{1, 300} {
-		s, err := store.Open(store.Config{Dir: dir, Params: p})
-		if err != nil {
-			t.Fatal(err)
-		}
-		cfg := config(t, p)
-		cfg.Store = s
-		a := startWith(t, cfg)
+		s := openStore(t, p, dir)
+		a := startOn(t, p, s)
 		if saves == 1 {
 			large := make([]chain.Output, 2000)
 			for i := range large {
@@ -373,14 +333,10 @@ func TestRepeatedMempoolSavesDoNotIncreaseDiskUsage(t *testing.T) {
 		}
 		for i := range saves {
 			a.submit(pay(p, 1, chain.Amount(2000*(saves+i)), 1)) // replaces the previous payment, so that there is something to save
-			if _, err := a.Control.SavePool(t.Context()); err != nil {
-				t.Fatal(err)
-			}
+			a.savePool()
 		}
 		a.Close()
-		if err := s.Close(); err != nil {
-			t.Fatal(err)
-		}
+		closeStore(t, s)
 		grown[saves] = folderSize(t, dir)
 	}
 	t.Logf("bytes after so many saves: %v", grown)
@@ -417,9 +373,7 @@ func TestSavedConfirmedPaymentIsNotOverwrittenAfterRestart(t *testing.T) {
 
 	b := startWith(t, cfg) // as if a had been killed
 	b.submit(second)
-	if err := b.Node.Invalidate(t.Context(), block); err != nil {
-		t.Fatal(err)
-	}
+	b.invalidate(block)
 
 	c := startWith(t, cfg)
 	for name, tx := range map[string]*chain.Tx{"first": first, "second": second} {
@@ -444,8 +398,7 @@ func TestConfirmedPaymentsAreNotFetchedAgain(t *testing.T) {
 	a.generate(1)
 	a.Close()
 
-	l := &liar{}
-	b := startWith(t, l.between(config(t, p)))
+	b, l := startLiar(t, p)
 	wanted := pay(p, 5, 1000, 1)
 	b.submit(wanted)
 	var asked atomic.Int64
@@ -477,11 +430,7 @@ func TestConfirmedPaymentsAreNotRevalidatedAtStartup(t *testing.T) {
 	a.generate(1)
 	var said bytes.Buffer
 	cfg.Logger = slog.New(slog.NewTextHandler(&said, nil))
-	again, err := daemon.New(cfg) // as if a had been killed, so the payments are still saved
-	if err != nil {
-		t.Fatal(err)
-	}
-	again.Close()
+	newDaemon(t, cfg).Close() // as if a had been killed, so the payments are still saved
 	if strings.Contains(said.String(), "kept=") {
 		t.Errorf("confirmed payments are taken up: %s", said.String())
 	}

@@ -61,9 +61,7 @@ func TestStoreFailureStopsNode(t *testing.T) {
 		t.Error("a stopped node accepted a payment")
 	}
 	finish(t, "b closes", b.Close)
-	if n := b.faults.Load(); n != 0 {
-		t.Errorf("b blamed %d times for its own disk", n)
-	}
+	b.wantNoBlame()
 	if n := disk.tries.Load(); n != 1 {
 		t.Errorf("b tried %d more commits after the first failure", n-1)
 	}
@@ -120,9 +118,7 @@ func TestFailureInByzantineBehaviourCodeStopsNode(t *testing.T) {
 func TestNodesCloseCleanlyUnderLoad(t *testing.T) {
 	before := goleak.IgnoreCurrent()
 	p := quick(t)
-	a := start(t, p)
-	b := start(t, p, a)
-	linked(t, 1, a, b)
+	a, b := startPair(t, config(t, p))
 	var users sync.WaitGroup
 	end := make(chan struct{})
 	for i, n := range []*testNode{a, b, a, b} {
@@ -235,14 +231,7 @@ func TestNodeToleratesPeerRequestsDuringStartup(t *testing.T) {
 func TestRestartedNodeResumesFromStoredChain(t *testing.T) {
 	p := chain.Regtest()
 	dir := t.TempDir()
-	open := func() *store.Badger {
-		s, err := store.Open(store.Config{Dir: dir, Params: p})
-		if err != nil {
-			t.Fatal(err)
-		}
-		return s
-	}
-	disk := open()
+	disk := openStore(t, p, dir)
 	cfg := config(t, p)
 	cfg.Store = disk
 	a := startWith(t, cfg)
@@ -251,23 +240,15 @@ func TestRestartedNodeResumesFromStoredChain(t *testing.T) {
 	a.generate(5)
 	was := a.tip()
 	a.Close()
-	if err := disk.Close(); err != nil {
-		t.Fatal(err)
-	}
+	closeStore(t, disk)
 
-	disk = open()
-	t.Cleanup(func() {
-		if err := disk.Close(); err != nil {
-			t.Error(err)
-		}
-	})
-	cfg.Store = disk
+	cfg.Store = badger(t, p, dir)
 	a = startWith(t, cfg)
 	if got := a.tip(); got != was {
 		t.Fatalf("it comes back at %+v, was at %+v", got, was)
 	}
 	agreed, err := a.Node.TxAgreement(tx.ID())
-	if err != nil || agreed.All == nil || *agreed.All != 5 {
+	if err != nil || !is(agreed.All, 5) {
 		t.Errorf("the payment is %+v deep (%v), want 5", agreed, err)
 	}
 	a.generate(1)

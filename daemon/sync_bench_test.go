@@ -25,7 +25,6 @@ import (
 	"cairn/chain/schnorr"
 	"cairn/daemon"
 	"cairn/node"
-	"cairn/p2p"
 	"cairn/store"
 )
 
@@ -82,11 +81,7 @@ func longChain(b *testing.B, blocks, payments int) *benchChain {
 			b.Fatal(err)
 		}
 	}
-	s, err := store.Open(store.Config{Dir: dir, Params: p})
-	if err != nil {
-		b.Fatal(err)
-	}
-	b.Cleanup(func() { s.Close() })
+	s := badger(b, p, dir)
 	if e, err := s.Tip(); err != nil || e.State.Height != uint64(blocks) {
 		b.Fatalf("the chain in %s ends at %d: %v", dir, e.State.Height, err)
 	}
@@ -95,22 +90,17 @@ func longChain(b *testing.B, blocks, payments int) *benchChain {
 
 func makeChain(b *testing.B, dir string, p *chain.Params, blocks, payments int) {
 	b.Logf("making a chain of %d blocks with %d payments each in %s", blocks, payments, dir)
-	s, err := store.Open(store.Config{Dir: dir, Params: p})
-	if err != nil {
-		b.Fatal(err)
-	}
+	s := openStore(b, p, dir)
 	defer s.Close()
 	l, t, pay := chaintest.Open(p), newTill(p), chaintest.Address(9)
 	atOnce := 20_000 / max(payments, 10)
 	var steps []node.Step
 	for i := range blocks {
 		block := chaintest.Check(p, chaintest.Block(p, l.State, chaintest.Plan{Gap: -1, Pay: pay, Txs: t.payments(payments)}))
-		diff := l.Connect(block)
+		steps = append(steps, connectStep(l, block))
 		if payments == 0 {
 			clear(l.Coins) // never spent, and there may be millions
 		}
-		e := node.Entry{Header: block.Header(), State: l.State, Status: node.Complete}
-		steps = append(steps, node.Step{Entries: []node.Entry{e}, Bodies: []chain.CheckedBlock{block}, Tip: l.State.ID, Diff: diff})
 		if len(steps) == atOnce || i == blocks-1 {
 			if err := s.Commit(steps...); err != nil {
 				b.Fatal(err)
@@ -118,6 +108,13 @@ func makeChain(b *testing.B, dir string, p *chain.Params, blocks, payments int) 
 			steps = nil
 		}
 	}
+}
+
+// connectStep adds a block to a ledger, and returns the step that stores it.
+func connectStep(l *chaintest.Ledger, block chain.CheckedBlock) node.Step {
+	diff := l.Connect(block)
+	e := node.Entry{Header: block.Header(), State: l.State, Status: node.Complete}
+	return node.Step{Entries: []node.Entry{e}, Bodies: []chain.CheckedBlock{block}, Tip: l.State.ID, Diff: diff}
 }
 
 // A coinSplitter splits coins in two, the oldest first, and pays them to one of many keys.
@@ -189,14 +186,10 @@ func (t *coinSplitter) pay(from spendableCoin, to int) *chain.Tx {
 	}, from.key)
 }
 
-// txs returns all transactions of the chain.
-func (l *benchChain) txs(b *testing.B) (all []*chain.Tx) {
+// txs returns the transactions of the blocks from the first height to the last.
+func (l *benchChain) txs(b *testing.B, first, last uint64) (all []*chain.Tx) {
 	b.Helper()
-	tip, err := l.store.Tip()
-	if err != nil {
-		b.Fatal(err)
-	}
-	for h := uint64(1); h <= tip.State.Height; h++ {
+	for h := first; h <= last; h++ {
 		all = append(all, l.body(b, h).Block().Txs...)
 	}
 	return all
@@ -208,9 +201,7 @@ func verify(b *testing.B, p *chain.Params, txs []*chain.Tx) time.Duration {
 	start := time.Now()
 	var g errgroup.Group
 	g.SetLimit(runtime.GOMAXPROCS(0))
-	for len(txs) > 0 {
-		some := txs[:min(len(txs), 2000)]
-		txs = txs[len(some):]
+	for some := range slices.Chunk(txs, 2000) {
 		g.Go(func() error {
 			_, err := chain.CheckTxs(p, some)
 			return err
@@ -224,23 +215,14 @@ func verify(b *testing.B, p *chain.Params, txs []*chain.Tx) time.Duration {
 
 func (l *benchChain) daemon(b *testing.B, s daemon.Store, peers ...string) *daemon.Daemon {
 	b.Helper()
-	d, err := daemon.New(l.config(b, s, peers...))
-	if err != nil {
-		b.Fatal(err)
-	}
-	return d
+	return newDaemon(b, l.config(b, s, peers...))
 }
 
 func (l *benchChain) config(b *testing.B, s daemon.Store, peers ...string) daemon.Config {
 	b.Helper()
-	key, err := p2p.NewKey()
-	if err != nil {
-		b.Fatal(err)
-	}
-	return daemon.Config{
-		Params: l.p, Store: s,
-		Network: p2p.Config{Key: key, Listen: []string{"/ip4/127.0.0.1/tcp/0"}, Peers: peers},
-	}
+	cfg := config(b, l.p)
+	cfg.Store, cfg.Network.Peers = s, peers
+	return cfg
 }
 
 // effort is the cost of catching up.
@@ -265,30 +247,13 @@ func (l *benchChain) catchUp(b *testing.B, peers []string) (e effort) {
 		b.Fatal(err)
 	}
 	defer s.Close()
-	end, err := l.store.Tip()
-	if err != nil {
-		b.Fatal(err)
-	}
+	end := l.at(b, uint64(l.blocks))
 	defer debug.SetGCPercent(debug.SetGCPercent(daemon.GCPercent)) // the same setting as in cairn node
 	debug.FreeOSMemory()
 	stop := watchMemory(&e.peak)
 	start, before := time.Now(), work()
 	d := l.daemon(b, s, peers...)
-	for {
-		moved := d.Moved()
-		tip, err := s.Tip()
-		if err != nil {
-			b.Fatal(err)
-		}
-		if tip.State.ID == end.State.ID {
-			break
-		}
-		select {
-		case <-moved:
-		case <-d.Done():
-			b.Fatal(d.Err())
-		}
-	}
+	arrive(b, d, s, end)
 	e.time, e.work = time.Since(start), work()-before
 	if err := s.Settle(); err != nil {
 		b.Fatal(err)
@@ -365,7 +330,7 @@ func BenchmarkFirstSync(b *testing.B) {
 			var count int
 			for range b.N {
 				b.StopTimer()
-				txs := l.txs(b)
+				txs := l.txs(b, 1, uint64(l.blocks))
 				count += len(txs)
 				before := work()
 				raw += verify(b, l.p, txs)
@@ -415,26 +380,18 @@ func BenchmarkHeaders(b *testing.B) {
 		}
 		return a, nil
 	})
-	server, err := daemon.New(mute.between(l.config(b, l.store)))
-	if err != nil {
-		b.Fatal(err)
-	}
+	server := newDaemon(b, mute.between(l.config(b, l.store)))
 	defer server.Close()
 	var took time.Duration
 	var count uint64
 	for range b.N {
-		s, err := store.Open(store.Config{Dir: b.TempDir(), Params: l.p})
-		if err != nil {
-			b.Fatal(err)
-		}
+		s := openStore(b, l.p, b.TempDir())
 		start := time.Now()
 		d := l.daemon(b, s, server.Network().Addrs()...)
 		count += headersOf(b, d, uint64(min(l.blocks, 1<<15)))
 		took += time.Since(start)
 		d.Close()
-		if err := s.Close(); err != nil {
-			b.Fatal(err)
-		}
+		closeStore(b, s)
 	}
 	b.ReportMetric(float64(count)/took.Seconds(), "headers/s")
 }
@@ -504,10 +461,7 @@ func BenchmarkFilledFromPool(b *testing.B) {
 	var filled, raw, filledWork, rawWork time.Duration
 	for range b.N {
 		b.StopTimer()
-		s, err := store.Open(store.Config{Dir: b.TempDir(), Params: l.p})
-		if err != nil {
-			b.Fatal(err)
-		}
+		s := openStore(b, l.p, b.TempDir())
 		at := l.copyTo(b, s, 5) // until there are enough coins for a block of new payments
 		d := l.daemon(b, s)
 		for h := at + 1; h <= uint64(blocks); h++ {
@@ -536,9 +490,7 @@ func BenchmarkFilledFromPool(b *testing.B) {
 			}
 		}
 		d.Close()
-		if err := s.Close(); err != nil {
-			b.Fatal(err)
-		}
+		closeStore(b, s)
 		b.StartTimer()
 	}
 	b.ReportMetric(float64(filled.Microseconds())/float64(b.N*(blocks-5)), "µs/block")
@@ -557,16 +509,10 @@ func BenchmarkSyncFromPool(b *testing.B) {
 	for range b.N {
 		b.StopTimer()
 		server, met, ended := l.first(b, 2*known)
-		s, err := store.Open(store.Config{Dir: b.TempDir(), Params: l.p})
-		if err != nil {
-			b.Fatal(err)
-		}
+		s := openStore(b, l.p, b.TempDir())
 		l.copyTo(b, s, known)
 		d := l.shy(b, s)
-		var txs []*chain.Tx
-		for h := known + 1; h <= 2*known; h++ {
-			txs = append(txs, l.body(b, h).Block().Txs...)
-		}
+		txs := l.txs(b, known+1, 2*known)
 		percent := debug.SetGCPercent(daemon.GCPercent) // the same setting as in cairn node
 		rest(b)
 		before := work()
@@ -594,9 +540,7 @@ func BenchmarkSyncFromPool(b *testing.B) {
 		}
 		d.Close()
 		ended()
-		if err := s.Close(); err != nil {
-			b.Fatal(err)
-		}
+		closeStore(b, s)
 		b.StartTimer()
 	}
 	b.ReportMetric(float64(sync.Microseconds())/float64(uint64(b.N)*known*paymentsABlock), "µs/tx")
@@ -631,28 +575,16 @@ func gossip(b *testing.B, d *daemon.Daemon, txs []*chain.Tx) {
 func (l *benchChain) shy(b *testing.B, s daemon.Store) *daemon.Daemon {
 	b.Helper()
 	me := &liar{}
-	me.bend(func(_ context.Context, q node.Request, a node.Answer) (node.Answer, error) {
-		if q.Want == node.WantPool {
-			a.IDs = nil
-		}
-		return a, nil
-	})
+	me.bend(hidePool)
 	cfg := l.config(b, s)
 	cfg.Pool.MaxBytes = max(20_000_000, l.blocks*paymentsABlock*chain.TxSize(1, 2, 0))
-	d, err := daemon.New(me.between(cfg))
-	if err != nil {
-		b.Fatal(err)
-	}
-	return d
+	return newDaemon(b, me.between(cfg))
 }
 
 // first serves the first blocks of the chain. met receives the time of the first hello.
 func (l *benchChain) first(b *testing.B, blocks uint64) (d *daemon.Daemon, met <-chan time.Time, end func()) {
 	b.Helper()
-	s, err := store.Open(store.Config{Dir: b.TempDir(), Params: l.p})
-	if err != nil {
-		b.Fatal(err)
-	}
+	s := openStore(b, l.p, b.TempDir())
 	l.copyTo(b, s, blocks)
 	me, hello := &liar{}, make(chan time.Time, 1)
 	me.bend(func(_ context.Context, q node.Request, a node.Answer) (node.Answer, error) {
@@ -664,14 +596,10 @@ func (l *benchChain) first(b *testing.B, blocks uint64) (d *daemon.Daemon, met <
 		}
 		return a, nil
 	})
-	if d, err = daemon.New(me.between(l.config(b, s))); err != nil {
-		b.Fatal(err)
-	}
+	d = newDaemon(b, me.between(l.config(b, s)))
 	return d, hello, func() {
 		d.Close()
-		if err := s.Close(); err != nil {
-			b.Fatal(err)
-		}
+		closeStore(b, s)
 	}
 }
 
@@ -718,13 +646,7 @@ func (l *benchChain) copyTo(b *testing.B, s *store.Badger, blocks uint64) uint64
 	b.Helper()
 	ledger := chaintest.Open(l.p)
 	for h := uint64(1); h <= blocks; h++ {
-		block := l.body(b, h)
-		diff := ledger.Connect(block)
-		e := node.Entry{Header: block.Header(), State: ledger.State, Status: node.Complete}
-		if err := s.Commit(node.Step{
-			Entries: []node.Entry{e}, Bodies: []chain.CheckedBlock{block},
-			Tip: ledger.State.ID, Diff: diff,
-		}); err != nil {
+		if err := s.Commit(connectStep(ledger, l.body(b, h))); err != nil {
 			b.Fatal(err)
 		}
 	}
@@ -764,10 +686,7 @@ func benchmarkReorg(b *testing.B, before func(*store.Badger) error) {
 	for range b.N {
 		b.StopTimer()
 		ours, theirs := rivals(p, depth, 1000)
-		s, err := store.Open(store.Config{Dir: b.TempDir(), Params: p})
-		if err != nil {
-			b.Fatal(err)
-		}
+		s := openStore(b, p, b.TempDir())
 		now := chain.Time(time.Now().UnixMilli())
 		n, err := node.New(now, node.Config{Params: p, Store: s})
 		if err != nil {
@@ -785,9 +704,7 @@ func benchmarkReorg(b *testing.B, before func(*store.Badger) error) {
 		if n.Best().ID != last[0].ID() {
 			b.Fatalf("the tip is %v", n.Best().ID)
 		}
-		if err := s.Close(); err != nil {
-			b.Fatal(err)
-		}
+		closeStore(b, s)
 		b.StartTimer()
 	}
 	b.ReportMetric(float64(reorg)/float64(first), "of-first-validation")

@@ -11,14 +11,33 @@ import (
 	"cairn/store"
 )
 
+const testTime chain.Time = 1_900_000_000_000
+
+func newNode(t *testing.T, p *chain.Params, s node.Store) *node.Node {
+	t.Helper()
+	n, err := node.New(testTime, node.Config{Params: p, Store: s, Peer: "me"})
+	if err != nil {
+		t.Fatal(err)
+	}
+	return n
+}
+
+// extend gives a node a child of the block at, and returns its entry.
+func extend(t *testing.T, n *node.Node, at chain.State, name string) node.Entry {
+	t.Helper()
+	b := chaintest.Check(n.Params(), chaintest.Block(n.Params(), at, chaintest.Plan{Name: name}))
+	if _, err := n.Block(testTime, "peer", b); err != nil {
+		t.Fatal(err)
+	}
+	e, _ := n.Entry(b.ID())
+	return e
+}
+
 // The timeline records a claimed tip before its block arrives, but only if it has proof of work. Otherwise a
 // single peer could fill the timeline with invented tips.
 func TestTimelineIgnoresTipsWithoutProofOfWork(t *testing.T) {
 	p := chain.Regtest()
-	n, err := node.New(1_900_000_000_000, node.Config{Params: p, Store: store.NewMemory(p), Peer: "me"})
-	if err != nil {
-		t.Fatal(err)
-	}
+	n := newNode(t, p, store.NewMemory(p))
 	c := newTimeline(p)
 	c.recordStoredBlocks(n)
 	mined := chaintest.Block(p, p.GenesisState(), chaintest.Plan{}).Header
@@ -30,11 +49,11 @@ func TestTimelineIgnoresTipsWithoutProofOfWork(t *testing.T) {
 	bent := mined
 	bent.Bits = 0
 	for i, h := range []chain.Header{hard, lazy, bent, mined} {
-		now := chain.Time(1_900_000_000_000 + i)
-		if _, err := n.Tip(now, "liar", node.TipClaim{Peer: "liar", Header: h, Height: 7, Counter: uint64(i + 1)}); err != nil {
+		at := testTime + chain.Time(i)
+		if _, err := n.Tip(at, "liar", node.TipClaim{Peer: "liar", Header: h, Height: 7, Counter: uint64(i + 1)}); err != nil {
 			t.Fatal(err)
 		}
-		c.recordChanges(now, n, n.Claims(), nil)
+		c.recordChanges(at, n, n.Claims(), nil)
 	}
 	if list := c.blocks.list; len(list) != 2 || list[1].ID != mined.ID() {
 		t.Errorf("noted: %+v", list)
@@ -49,17 +68,16 @@ func TestTimelineRecordsArrivalsWithinStepOfEventLoop(t *testing.T) {
 		chain.Output{Value: chaintest.Funds(p, 0).Value - 1000, To: chaintest.Address(1)})
 	block := chaintest.Check(p, chaintest.Next(p, p.GenesisState(), chaintest.Address(2), tx))
 	gossip := &netsync.Message{Announcement: block.Announce(), Judge: func(node.Outcome) {}}
-	const now = 1_900_000_000_000
 	for name, c := range map[string]struct {
 		action netsync.Action
 		want   chain.Time
 	}{
-		"downloaded":            {netsync.Received{Blocks: []chain.CheckedBlock{block}}, now},
-		"gossiped":              {netsync.Judged{Message: gossip, Outcome: node.Outcome{Verdict: node.Accept}}, now},
+		"downloaded":            {netsync.Received{Blocks: []chain.CheckedBlock{block}}, testTime},
+		"gossiped":              {netsync.Judged{Message: gossip, Outcome: node.Outcome{Verdict: node.Accept}}, testTime},
 		"gossiped and rejected": {netsync.Judged{Message: gossip, Outcome: node.Outcome{Verdict: node.Reject}}, 0},
 	} {
 		d := &Daemon{timeline: newTimeline(p)}
-		d.startActions(now, []netsync.Action{c.action})
+		d.startActions(testTime, []netsync.Action{c.action})
 		if seen, _ := d.timeline.tipChangesSinceTx(tx.ID()); seen != c.want {
 			t.Errorf("%s: the payment arrived at %d, want %d", name, seen, c.want)
 		}
@@ -81,20 +99,13 @@ func (c *countingTree) At(height uint64) (chain.Hash, error) {
 // tips.
 func TestPeersOnSameBranchShareBlockLookups(t *testing.T) {
 	p := chain.Regtest()
-	const now, long, peers = 1_900_000_000_000, 60, 40
+	const long, peers = 60, 40
 	s := &countingTree{Memory: store.NewMemory(p)}
-	n, err := node.New(now, node.Config{Params: p, Store: s, Peer: "me"})
-	if err != nil {
-		t.Fatal(err)
-	}
+	n := newNode(t, p, s)
 	grow := func(name string, length int) (hs []chain.Header) {
 		for at := p.GenesisState(); len(hs) < length; {
-			b := chaintest.Check(p, chaintest.Block(p, at, chaintest.Plan{Name: name}))
-			if _, err := n.Block(now, "peer", b); err != nil {
-				t.Fatal(err)
-			}
-			e, _ := n.Entry(b.ID())
-			hs, at = append(hs, b.Header()), e.State
+			e := extend(t, n, at, name)
+			hs, at = append(hs, e.Header), e.State
 		}
 		return hs
 	}
@@ -108,12 +119,12 @@ func TestPeersOnSameBranchShareBlockLookups(t *testing.T) {
 			who := node.Peer(rune('A' + i))
 			counted = append(counted, who)
 			claim := node.TipClaim{Peer: who, Header: side[long-1-i%long], Counter: uint64(len(counted))}
-			if _, err := n.Tip(now, who, claim); err != nil {
+			if _, err := n.Tip(testTime, who, claim); err != nil {
 				t.Fatal(err)
 			}
 		}
 		before := s.asked
-		c.recordChanges(now, n, n.Claims(), counted)
+		c.recordChanges(testTime, n, n.Claims(), counted)
 		return s.asked - before
 	}
 	one := asks(1)
@@ -126,19 +137,8 @@ func TestPeersOnSameBranchShareBlockLookups(t *testing.T) {
 // the first must not affect the second.
 func TestFailedForkSearchForOnePeerDoesNotAffectOthers(t *testing.T) {
 	p := chain.Regtest()
-	const now = 1_900_000_000_000
-	n, err := node.New(now, node.Config{Params: p, Store: store.NewMemory(p), Peer: "me"})
-	if err != nil {
-		t.Fatal(err)
-	}
-	add := func(at chain.State, name string) chain.State {
-		b := chaintest.Check(p, chaintest.Block(p, at, chaintest.Plan{Name: name}))
-		if _, err := n.Block(now, "peer", b); err != nil {
-			t.Fatal(err)
-		}
-		e, _ := n.Entry(b.ID())
-		return e.State
-	}
+	n := newNode(t, p, store.NewMemory(p))
+	add := func(at chain.State, name string) chain.State { return extend(t, n, at, name).State }
 	fork := add(add(p.GenesisState(), "both"), "both")
 	ours, theirs := add(fork, "ours"), fork
 	var side []chain.Hash

@@ -14,8 +14,7 @@ import (
 // payments, and blames no peer, because honest nodes can have different chains.
 func TestOrphanTransactionFloodDoesNotBlockValidPayments(t *testing.T) {
 	p := chain.Regtest()
-	crook := &liar{}
-	bent := startWith(t, crook.between(config(t, p)))
+	bent, crook := startLiar(t, p)
 	var void []*chain.Tx
 	for i := range 40 {
 		void = append(void, fromNothing(p, 200, byte(i)))
@@ -40,9 +39,7 @@ func TestOrphanTransactionFloodDoesNotBlockValidPayments(t *testing.T) {
 	honest := start(t, p, victim)
 	honest.submit(pay(p, 0, 1000, 1))
 	until(t, "honest payments are heard", func() bool { return victim.Node.PoolInfo().Count == 1 })
-	if n := victim.faults.Load(); n != 0 {
-		t.Errorf("blamed %d times", n)
-	}
+	victim.wantNoBlame()
 }
 
 // signatureCounter counts the signatures of the payments that reach a node.

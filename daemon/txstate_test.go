@@ -6,20 +6,11 @@ import (
 
 	"cairn/chain"
 	"cairn/chain/chaintest"
-	"cairn/daemon"
 	"cairn/internal/txstate"
 )
 
 // restarting is a node whose test checks each state both before and after a restart.
-type restarting struct {
-	*testNode
-	cfg daemon.Config
-}
-
-func newRestarting(t *testing.T) *restarting {
-	cfg := config(t, chain.Regtest())
-	return &restarting{startWith(t, cfg), cfg}
-}
+type restarting struct{ *testNode }
 
 // wants checks the state of a payment, and that its description contains a text.
 func (r *restarting) wants(tx *chain.Tx, state, text string) {
@@ -30,8 +21,7 @@ func (r *restarting) wants(tx *chain.Tx, state, text string) {
 			r.t.Fatalf("%s a restart, the payment is %s (%q, %v), want %s (%q)", when, got.State, got.Reason, err, state, text)
 		}
 		if when == "before" {
-			r.Close()
-			r.testNode = startWith(r.t, r.cfg)
+			r.testNode = r.restart()
 		}
 	}
 }
@@ -39,25 +29,18 @@ func (r *restarting) wants(tx *chain.Tx, state, text string) {
 // add submits a block on top of the tip. It returns the block's id and its reward, which belongs to key 7.
 func (r *restarting) add(name string, txs ...*chain.Tx) (chain.Hash, chain.Coin) {
 	r.t.Helper()
-	b := chaintest.Block(r.cfg.Params, r.tip(), chaintest.Plan{Name: name, Pay: chaintest.Address(7), Txs: txs})
-	r.must(r.Node.SubmitBlock(r.t.Context(), b))
+	b := chaintest.Block(r.Params, r.tip(), chaintest.Plan{Name: name, Pay: chaintest.Address(7), Txs: txs})
+	r.submitBlock(b)
 	return b.ID(), b.Coinbase.Out(b.Coinbase.ID(), 0)
-}
-
-func (r *restarting) must(err error) {
-	r.t.Helper()
-	if err != nil {
-		r.t.Fatal(err)
-	}
 }
 
 // A payment spends a reward whose block is abandoned, and later returns.
 func TestPaymentSpendingReorgedRewardReturnsWithItsBlock(t *testing.T) {
 	for _, confirmed := range []bool{false, true} {
-		r := newRestarting(t)
+		r := &restarting{start(t, chain.Regtest())}
 		b, reward := r.add("B")
-		payment := payAll(r.cfg.Params, reward, 7, 1000, 1)
-		child := payAll(r.cfg.Params, chaintest.Outs(payment, 0)[0], 1, 1000, 2)
+		payment := payAll(r.Params, reward, 7, 1000, 1)
+		child := payAll(r.Params, chaintest.Outs(payment, 0)[0], 1, 1000, 2)
 		r.submit(payment)
 		r.submit(child)
 		var c chain.Hash
@@ -65,12 +48,12 @@ func TestPaymentSpendingReorgedRewardReturnsWithItsBlock(t *testing.T) {
 			c, _ = r.add("C", payment)
 			r.wants(payment, txstate.Confirmed, "")
 		}
-		r.must(r.Node.Invalidate(t.Context(), b))
+		r.invalidate(b)
 		r.wants(payment, txstate.Held, "its coin is on an abandoned branch")
 		r.wants(child, txstate.Held, "may pay twice")
-		r.must(r.Node.Reconsider(t.Context(), b))
+		r.reconsider(b)
 		if confirmed {
-			r.must(r.Node.Invalidate(t.Context(), c))
+			r.invalidate(c)
 		}
 		if !owns(r.testNode, payment) || !owns(r.testNode, child) {
 			t.Errorf("confirmed %v: the payments have not returned to the mempool as the node's own", confirmed)
@@ -81,8 +64,8 @@ func TestPaymentSpendingReorgedRewardReturnsWithItsBlock(t *testing.T) {
 // Block C confirms a rival that also spends the reward of block B. Without B, only the payment can be confirmed.
 func TestPaymentConflictEndsWhenRivalBlockIsDisconnected(t *testing.T) {
 	for _, restart := range []bool{false, true} {
-		r := newRestarting(t)
-		p := r.cfg.Params
+		r := &restarting{start(t, chain.Regtest())}
+		p := r.Params
 		payment, funds := pay(p, 0, 1000, 1), chaintest.Funds(p, 0)
 		r.submit(payment)
 		b, reward := r.add("B")
@@ -99,7 +82,7 @@ func TestPaymentConflictEndsWhenRivalBlockIsDisconnected(t *testing.T) {
 		if err := r.Node.SubmitTx(t.Context(), payment); err == nil {
 			t.Error("the node accepts a payment that is ruled out")
 		}
-		r.must(r.Node.Invalidate(t.Context(), b))
+		r.invalidate(b)
 		r.wants(payment, txstate.Waiting, "")
 	}
 }
@@ -107,18 +90,18 @@ func TestPaymentConflictEndsWhenRivalBlockIsDisconnected(t *testing.T) {
 // A rival returns to the mempool from an abandoned block. The payment pays more, but the user did not ask for a
 // replacement.
 func TestPaymentIsReplacedByConflictRestoredInReorg(t *testing.T) {
-	r := newRestarting(t)
-	payment, rival := pay(r.cfg.Params, 0, 9000, 1), pay(r.cfg.Params, 0, 1000, 2)
+	r := &restarting{start(t, chain.Regtest())}
+	payment, rival := pay(r.Params, 0, 9000, 1), pay(r.Params, 0, 1000, 2)
 	r.submit(payment)
 	b, _ := r.add("B", rival)
-	r.must(r.Node.Invalidate(t.Context(), b))
+	r.invalidate(b)
 	r.wants(payment, txstate.Replaced, "the unconfirmed payment "+rival.ID().String())
 	r.wants(rival, txstate.Returned, "")
 }
 
 func TestFeeBumpChangesStateOfPaymentAndItsChild(t *testing.T) {
-	r := newRestarting(t)
-	p := r.cfg.Params
+	r := &restarting{start(t, chain.Regtest())}
+	p := r.Params
 	payment, bumped := pay(p, 0, 1000, 1), pay(p, 0, 9000, 1)
 	child := payAll(p, chaintest.Outs(payment, 0)[0], 1, 500, 5)
 	for _, tx := range []*chain.Tx{payment, child, bumped} {

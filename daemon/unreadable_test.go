@@ -41,10 +41,8 @@ func (r *unreadableStore) rot(ids ...chain.Hash) {
 // another peer. The first node continues and warns its operator. It stops once many blocks are lost.
 func TestNodeWarnsAndServesOtherBlocksIfOneIsUnreadable(t *testing.T) {
 	p := chain.Regtest()
-	cfg := config(t, p)
 	disk := &unreadableStore{Memory: store.NewMemory(p), lost: map[chain.Hash]bool{}}
-	cfg.Store = disk
-	a := startWith(t, cfg)
+	a := startOn(t, p, disk)
 	ids := a.generate(40)
 	whole := start(t, p, a)
 	until(t, "a second node has it all", sameTip(a, whole))
@@ -56,13 +54,9 @@ func TestNodeWarnsAndServesOtherBlocksIfOneIsUnreadable(t *testing.T) {
 		w := a.Control.Warnings()
 		return len(w) == 1 && strings.Contains(w[0], "1 blocks cannot be read from disk") && strings.Contains(w[0], "cairn db verify")
 	})
-	if err := fresh.Daemon.Network().Connect(t.Context(), whole.addr()); err != nil {
-		t.Fatal(err)
-	}
+	fresh.connect(whole)
 	until(t, "and then the rest", sameTip(a, fresh))
-	if n := fresh.faults.Load(); n != 0 {
-		t.Errorf("the node was blamed for the lost body %d times", n)
-	}
+	fresh.wantNoBlame()
 	a.generate(1)
 	until(t, "it continues as before", func() bool { return fresh.tip().Height == 41 })
 	disk.rot()

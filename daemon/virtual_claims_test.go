@@ -7,7 +7,6 @@ import (
 
 	"cairn/chain"
 	"cairn/converge"
-	"cairn/daemon"
 	"cairn/p2p"
 	"cairn/rpc"
 )
@@ -19,14 +18,9 @@ const longestLag = 15 * time.Second
 func TestDistantClaimsLagOnlyOnTheSafeSide(t *testing.T) {
 	inBubble(t, func(t *testing.T) {
 		v := newVirtual(t, chain.Regtest())
-		for i := range 13 {
-			v.join(func(cfg daemon.Config) daemon.Config {
-				cfg.Network.Peers = nil
-				if i > 0 {
-					cfg.Network.Peers = []string{v.nodes[i-1].addr()}
-				}
-				return cfg
-			})
+		v.join(nil)
+		for i := range 12 {
+			v.join(dialling(v.nodes[i]))
 		}
 		first, peer, last := v.nodes[0], v.nodes[1], v.nodes[12]
 		const links = 1500 * time.Millisecond // time for a block or a claim to travel along the line and back
@@ -54,9 +48,7 @@ func TestDistantClaimsLagOnlyOnTheSafeSide(t *testing.T) {
 			t.Errorf("a claim that relays have held is %v old", age)
 		}
 
-		if err := last.Node.Invalidate(t.Context(), block); err != nil {
-			t.Fatal(err)
-		}
+		last.invalidate(block)
 		await(links, "the distant node has left the branch", func() bool { return *opinion(last, block).Depth < 1 })
 
 		time.Sleep(1500 * time.Millisecond) // its last claim is the repetition, which relays hold

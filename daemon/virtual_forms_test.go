@@ -107,7 +107,7 @@ func (v *virtual) ears() (nodes []*p2p.Network, ears []gossipRelay) {
 		for _, other := range v.r.Perm(len(nodes))[:min(dials, len(nodes))] {
 			cfg.Peers = append(cfg.Peers, nodes[other].Addrs()[0])
 		}
-		e := gossipRelay{make(chan time.Time, 16)}
+		e := gossipRelay{heard: make(chan time.Time, 16)}
 		n, err := v.open(v.Context(), cfg, e)
 		if err != nil {
 			v.Fatal(err)
@@ -120,7 +120,10 @@ func (v *virtual) ears() (nodes []*p2p.Network, ears []gossipRelay) {
 }
 
 // gossipRelay relays all gossip, and reports when it receives a block.
-type gossipRelay struct{ heard chan time.Time }
+type gossipRelay struct {
+	observer
+	heard chan time.Time
+}
 
 func (b gossipRelay) GossipBlock(context.Context, node.Peer, *chain.CompactBlock) node.Verdict {
 	b.heard <- time.Now()
@@ -146,14 +149,6 @@ func (gossipRelay) GossipTx(context.Context, node.Peer, *chain.Tx) node.Verdict 
 func (gossipRelay) GossipTip(context.Context, node.Peer, node.TipClaim) node.Verdict {
 	return node.Accept
 }
-
-func (gossipRelay) Answer(context.Context, node.Peer, node.Request) (node.Answer, error) {
-	return node.Answer{}, nil
-}
-func (gossipRelay) Joined(node.Peer)  {}
-func (gossipRelay) Settled(node.Peer) {}
-func (gossipRelay) Left(node.Peer)    {}
-func (gossipRelay) Missed(node.Peer)  {}
 
 // bound returns the minimum time until half and nearly all of the nodes can have the given number of bytes from
 // one of them, if each node relays them only once complete, and its links carry nothing else.

@@ -97,6 +97,17 @@ func (v *virtual) join(between func(daemon.Config) daemon.Config) *testNode {
 	return p
 }
 
+// dialling is an argument to join that replaces the randomly chosen peers.
+func dialling(peers ...*testNode) func(daemon.Config) daemon.Config {
+	return func(cfg daemon.Config) daemon.Config {
+		cfg.Network.Peers = nil
+		for _, p := range peers {
+			cfg.Network.Peers = append(cfg.Network.Peers, p.addr())
+		}
+		return cfg
+	}
+}
+
 // clock returns the virtual time. That starts in the year 2000, so it is shifted to follow the genesis block.
 func (v *virtual) clock() time.Time {
 	return time.Now().AddDate(int(v.p.Genesis.Header.Time/(365*24*3600))-29, 0, 0)
@@ -144,12 +155,6 @@ func (v *virtual) meet() {
 	v.Helper()
 	v.within(time.Minute, "all nodes have peers", all(v.nodes, func(p *testNode) bool { return p.Gossiping() >= 2 }))
 	time.Sleep(5 * time.Second)
-}
-
-// spread mines a block at one node, and returns the times until half and nearly all nodes have connected it.
-func (v *virtual) spread(at *testNode) (half, most time.Duration) {
-	v.Helper()
-	return v.reach(at.generate(1)[0])
 }
 
 // reach waits until half, and until nearly all of the nodes follow a block.
@@ -205,12 +210,11 @@ func TestVirtualNetworkConvergesDespitePartitionAndChurn(t *testing.T) {
 }
 
 func (v *virtual) payAndSpread() {
-	first := v.nodes[0]
 	for i := range 8 {
 		v.nodes[i].submit(pay(v.p, i, 1000, i+1))
 	}
 	took := v.within(time.Minute, "all nodes have the payments", all(v.nodes, func(p *testNode) bool { return p.Node.PoolInfo().Count == 8 }))
-	half, most := v.spread(first)
+	half, most := v.reach(v.nodes[0].generate(1)[0])
 	v.Logf("8 payments reached all nodes in %v, and their block reached half of the nodes in %v and 99 %% in %v", took, half, most)
 	if most > 60*linkDelay { // gossip repairs missing messages once a second
 		v.Errorf("a block takes %v over links of %v", most, linkDelay)
@@ -264,11 +268,8 @@ func (v *virtual) lie() {
 	kinds := []string{"other blocks", "other transactions under the header", "no headers", "silence", "a refusal"}
 	for i := range len(honest) / 4 {
 		crook := &liar{}
-		v.join(func(cfg daemon.Config) daemon.Config {
-			cfg = crook.amid(cfg)
-			crook.bend(lies(v.p)[kinds[i%len(kinds)]].only())
-			return cfg
-		})
+		crook.bend(lies(v.p)[kinds[i%len(kinds)]].only())
+		v.join(crook.amid)
 	}
 	honest = append(honest, v.join(nil))
 	v.nodes[0].generate(3)
@@ -309,9 +310,7 @@ func (v *virtual) announce(pools string, txs []*chain.Tx) {
 	b := chaintest.Block(v.p, v.nodes[0].tip(), chaintest.Plan{Gap: -1, Pay: chaintest.Address(0), Txs: txs})
 	size := len(b.Announce().Brief(2 * len(b.Txs)).Bytes())
 	whole := size
-	if err := v.nodes[0].Node.SubmitBlock(v.Context(), b); err != nil {
-		v.Fatal(err)
-	}
+	v.nodes[0].submitBlock(b)
 	half, most := v.reach(b.ID())
 	for _, tx := range b.Txs {
 		whole += tx.Size()
@@ -343,10 +342,7 @@ func (v *virtual) payments(n int) (warm, cold []*chain.Tx) {
 			all = append(all, chaintest.Pay(v.p, coin, chaintest.Key(i), 1000, chain.Output{Value: coin.Value / 2, To: chaintest.Address(i)}))
 		}
 	}
-	b := chaintest.Block(v.p, v.nodes[0].tip(), chaintest.Plan{Gap: -1, Pay: chaintest.Address(0), Txs: fan})
-	if err := v.nodes[0].Node.SubmitBlock(v.Context(), b); err != nil {
-		v.Fatal(err)
-	}
+	v.surprise(v.nodes[0], fan)
 	v.within(time.Hour, "all nodes have the coins", sameTip(v.nodes...))
 	return all[:n], all[n:]
 }

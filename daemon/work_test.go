@@ -13,9 +13,7 @@ import (
 // A block that an external miner made from our template becomes our tip and our peers' tip.
 func TestBlockFromExternalMinerBecomesTip(t *testing.T) {
 	p := chain.Regtest()
-	a := start(t, p)
-	b := start(t, p, a)
-	linked(t, 1, a, b)
+	a, b := startPair(t, config(t, p))
 	tx := pay(p, 0, 1000, 1)
 	a.submit(tx)
 	moved := a.Node.Moved()
@@ -33,9 +31,7 @@ func TestBlockFromExternalMinerBecomesTip(t *testing.T) {
 		t.Errorf("a block without proof of work: %v", err)
 	}
 	chaintest.Mine(p, block)
-	if err := a.Node.SubmitBlock(context.Background(), block); err != nil {
-		t.Fatal(err)
-	}
+	a.submitBlock(block)
 	<-moved
 	if a.tip().ID != block.ID() {
 		t.Error("the block is not the tip")

@@ -45,8 +45,7 @@ func TestByzantineNodeCanForgeCensorAndWithholdMessages(t *testing.T) {
 		c.Player = crook
 	})
 	for range b.p.Maturity {
-		_, actions, err := b.m.SubmitBlock(b.now, chaintest.Check(b.p, chaintest.Block(b.p, b.n.Best(), chaintest.Plan{})))
-		b.do(actions, err)
+		b.mineOn(b.n.Best(), 0)
 	}
 	height := b.n.Best().Height
 	forged := chaintest.Pay(b.p, chaintest.Funds(b.p, 1), chaintest.Key(1), 1000)

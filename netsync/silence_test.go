@@ -43,17 +43,11 @@ func (w *watched) untilReconnect(most int, eachSecond func(int)) int {
 	return most
 }
 
-func (w *watched) claim() {
-	claim := w.n.OurTip(w.now)
-	claim.Peer = "a"
-	w.do(w.m.GossipTip(w.now, &netsync.Message{From: "a"}, claim))
-}
-
 func TestPeerWhoseClaimsArriveIsLeftAlone(t *testing.T) {
 	w := newWatched(t, true)
 	ran := w.untilReconnect(300, func(second int) {
 		if second%11 == 0 {
-			w.claim()
+			w.hearClaim("a", "a")
 		}
 		if silent := w.m.SilentPeers(w.now); silent != nil {
 			t.Fatalf("silent after %d s: %v", second, silent)
@@ -94,7 +88,7 @@ func TestInboundClientWithoutClaimsStaysConnected(t *testing.T) {
 	if ran := w.untilReconnect(300, nil); ran != 300 || w.m.SilentPeers(w.now) != nil {
 		t.Errorf("after %d s, the silent peers are %v", ran, w.m.SilentPeers(w.now))
 	}
-	w.claim()
+	w.hearClaim("a", "a")
 	if ran := w.untilReconnect(300, nil); ran > 30 {
 		t.Errorf("a peer that has claimed a tip once is reconnected after %d s", ran)
 	}

@@ -15,7 +15,7 @@ import (
 func among(t *testing.T, others int) *harness {
 	b := newHarness(t, func(c *netsync.Config) { c.LimitReach = true })
 	for i := range others {
-		b.hearOf(node.Peer(fmt.Sprint("node", i)))
+		b.hearClaim("relay", node.Peer(fmt.Sprint("node", i)))
 	}
 	b.do(b.m.Start(b.now))
 	b.mineOn(b.n.Best(), 0)
@@ -26,10 +26,11 @@ func among(t *testing.T, others int) *harness {
 	return b
 }
 
-func (b *harness) hearOf(author node.Peer) {
+// hearClaim delivers a claim about the node's own tip by gossip.
+func (b *harness) hearClaim(from, author node.Peer) {
 	claim := b.n.OurTip(b.now)
 	claim.Peer = author
-	b.do(b.m.GossipTip(b.now, &netsync.Message{From: "relay"}, claim))
+	b.do(b.m.GossipTip(b.now, &netsync.Message{From: from}, claim))
 }
 
 func (b *harness) mineOn(parent chain.State, miner int) chain.State {
@@ -71,7 +72,7 @@ func TestReachOfClaimsInLargeNetwork(t *testing.T) {
 	b.mineOn(b.n.Best(), 0)
 	b.wantReaches(2000, netsync.PeersOnly, netsync.AllSoon)
 
-	b.hearOf("newcomer")
+	b.hearClaim("relay", "newcomer")
 	b.mineOn(b.n.Best(), 0)
 	b.wantReaches(2000, netsync.AllSoon)
 }
@@ -80,7 +81,7 @@ func TestReachOfClaimsWhileMessagesGetLost(t *testing.T) {
 	b := newHarness(t, func(c *netsync.Config) { c.Repeat, c.LimitReach = true, true })
 	b.greet()
 	for i := range 12 {
-		b.hearOf(node.Peer(fmt.Sprint("node", i)))
+		b.hearClaim("relay", node.Peer(fmt.Sprint("node", i)))
 	}
 	b.mineOn(b.n.Best(), 0)
 	b.wantReaches(5500, netsync.AllNow, netsync.AllSoon)

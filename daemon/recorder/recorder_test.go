@@ -3,6 +3,7 @@ package recorder
 import (
 	"os"
 	"path/filepath"
+	"slices"
 	"testing"
 
 	"cairn/chain"
@@ -18,13 +19,17 @@ func TestHistoryContinuesAfterCrash(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "history.jsonl")
 	p := chaintest.Easy()
 	kept := store.NewMemory(p)
-	first, err := Open(path, "ann")
-	if err != nil {
-		t.Fatal(err)
+	start := func(waits ...chain.Hash) *Recorder {
+		r, err := Open(path, "ann")
+		if err != nil {
+			t.Fatal(err)
+		}
+		if err := r.Start("peer", p, kept, waits); err != nil {
+			t.Fatal(err)
+		}
+		return r
 	}
-	if err := first.Start("peer", p, kept, nil); err != nil {
-		t.Fatal(err)
-	}
+	first := start()
 	l := chaintest.Open(p)
 	commit := func(r *Recorder) chain.Hash {
 		parent := l.State
@@ -56,13 +61,7 @@ func TestHistoryContinuesAfterCrash(t *testing.T) {
 	}
 	f.Close()
 
-	second, err := Open(path, "ann")
-	if err != nil {
-		t.Fatal(err)
-	}
-	if err := second.Start("peer", p, kept, []chain.Hash{tx.ID()}); err != nil {
-		t.Fatal(err)
-	}
+	second := start(tx.ID())
 	if err := second.Close(); err != nil {
 		t.Fatal(err)
 	}
@@ -83,13 +82,8 @@ func TestHistoryContinuesAfterCrash(t *testing.T) {
 		t.Fatal(err)
 	}
 	want := []history.Kind{history.Start, history.Block, history.Tip, history.Pool, history.Ack, history.Start, history.Block, history.Stop}
-	if len(kinds) != len(want) || blocks[one] != 1 || blocks[two] != 1 {
+	if !slices.Equal(kinds, want) || blocks[one] != 1 || blocks[two] != 1 {
 		t.Fatalf("%v, want %v", kinds, want)
-	}
-	for i := range want {
-		if kinds[i] != want[i] {
-			t.Errorf("line %d is a %s, want %s", i+1, kinds[i], want[i])
-		}
 	}
 }
 
