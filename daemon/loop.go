@@ -179,9 +179,8 @@ func (l *loop) callReadOnly(ctx context.Context, f func(now chain.Time)) error {
 	return l.enqueueAndWait(ctx, l.looks, f)
 }
 
-func (l *loop) enqueueAndWait(ctx context.Context, line chan<- func(chain.Time), f func(now chain.Time)) error {
-	// set by the event loop when it starts f, or by the caller when it gives up because ctx has ended, whichever happens
-	// first
+func (l *loop) enqueueAndWait(ctx context.Context, line chan<- func(chain.Time), f func(now chain.Time)) (err error) {
+	// set by the event loop when it starts f, or by the caller when it gives up, whichever happens first
 	var taken atomic.Bool
 	done := make(chan struct{})
 	call := func(now chain.Time) {
@@ -201,28 +200,15 @@ func (l *loop) enqueueAndWait(ctx context.Context, line chan<- func(chain.Time),
 	case <-done:
 		return nil
 	case <-l.ended:
+		err = ErrStopped
 	case <-ctx.Done():
-		if !taken.Swap(true) {
-			return context.Cause(ctx)
-		}
+		err = context.Cause(ctx)
 	}
-	return l.awaitResult(done)
-}
-
-// awaitResult waits until the given channel is closed, which means that the event loop has run a function. If the loop
-// ends without having started the function, awaitResult returns ErrStopped.
-func (l *loop) awaitResult(done <-chan struct{}) error {
-	select {
-	case <-done:
-		return nil
-	case <-l.ended:
+	if !taken.Swap(true) {
+		return err
 	}
-	select {
-	case <-done:
-		return nil
-	default:
-		return ErrStopped
-	}
+	<-done // f has already started
+	return nil
 }
 
 // Moved returns a channel that is closed when the best chain changes. To miss no change, call Moved before reading

@@ -35,7 +35,6 @@ func (d *Daemon) newBlockTemplate(ctx context.Context, pay chain.Address) (*chai
 	return b, errors.Join(err, fault)
 }
 
-// submitMinedBlock submits a block found by the built-in miner.
 func (d *Daemon) submitMinedBlock(ctx context.Context, b *chain.Block) error {
 	err := d.submitBlock(ctx, b)
 	if err == nil {

@@ -85,7 +85,6 @@ func (d *Daemon) publish(a netsync.Action) error {
 	return nil
 }
 
-// publishByzantine publishes a message that simulates Byzantine behaviour.
 func (d *Daemon) publishByzantine(m node.Message) error {
 	switch {
 	case m.Votes != nil:

@@ -122,7 +122,6 @@ func (r *roster) recordAgents(agents map[node.Peer]string) (changed []rosterEntr
 	return changed
 }
 
-// markVanished records that a peer has vanished.
 func (r *roster) markVanished(now chain.Time, p node.Peer) {
 	r.mu.Lock()
 	defer r.mu.Unlock()

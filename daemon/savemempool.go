@@ -320,7 +320,6 @@ type recheckedTx struct {
 	own, yields bool // as in savedTx
 }
 
-// filterValidSavedTxs returns the valid transactions among the saved ones.
 func (d *Daemon) filterValidSavedTxs(all []savedTx) (sound []recheckedTx) {
 	for part := range slices.Chunk(all, maxGroup) {
 		txs := make([]*chain.Tx, len(part))

@@ -62,7 +62,6 @@ func (n *Node) Revert(id int64) error {
 	})
 }
 
-// savedStateDir returns the path of the directory that contains the saved state with the given number.
 func (n *Node) savedStateDir(id int64) string {
 	return filepath.Join(n.temporary, fmt.Sprint("state-", id))
 }
