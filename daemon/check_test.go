@@ -62,9 +62,7 @@ func TestBlockWithBadSignatureIsRejectedWithinBatch(t *testing.T) {
 }
 
 // serving makes a peer claim and serve a chain that is not its own.
-func serving(
-	p *chain.Params, end chain.State, blocks []*chain.Block,
-) func(context.Context, node.Request, node.Answer) (node.Answer, error) {
+func serving(p *chain.Params, end chain.State, blocks []*chain.Block) answerFunc {
 	return func(_ context.Context, q node.Request, a node.Answer) (node.Answer, error) {
 		switch q.Want {
 		case node.WantHello:

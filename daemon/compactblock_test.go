@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"slices"
 	"sync/atomic"
 	"testing"
 	"testing/synctest"
@@ -140,13 +139,8 @@ func TestBogusCompactBlocksAreRateLimitedPerSender(t *testing.T) {
 	a, crook := startLiar(t, p)
 	c, honest := startLiar(t, p)
 	block := chaintest.Block(p, p.GenesisState(), chaintest.Plan{Pay: chaintest.Address(1), Txs: []*chain.Tx{pay(p, 0, 1000, 1)}})
-	crook.bend(silentOn(node.WantAnnouncement, node.WantBodies, node.WantTxs))
-	honest.bend(func(_ context.Context, q node.Request, answer node.Answer) (node.Answer, error) {
-		if q.Want == node.WantAnnouncement {
-			answer.Announcement = block.Announce()
-		}
-		return answer, nil
-	})
+	crook.bend(only(refuse, node.WantAnnouncement, node.WantBodies, node.WantTxs))
+	honest.bend(only(edit(func(a *node.Answer) { a.Announcement = block.Announce() }), node.WantAnnouncement))
 	b := start(t, p, a, c)
 	linked(t, 2, b)
 	forged := block.Announce().Brief(1)
@@ -175,16 +169,6 @@ func TestBogusCompactBlocksAreRateLimitedPerSender(t *testing.T) {
 	wider := block.Announce().Brief(1 << 40)
 	if v := b.GossipBlock(t.Context(), c.self, wider); v != node.Ignore || honest.count(node.WantAnnouncement) != 1 {
 		t.Errorf("its second compact block: verdict %v, %d requests", v, honest.count(node.WantAnnouncement))
-	}
-}
-
-// silentOn answers some requests with empty answers.
-func silentOn(wants ...node.Want) func(context.Context, node.Request, node.Answer) (node.Answer, error) {
-	return func(_ context.Context, q node.Request, a node.Answer) (node.Answer, error) {
-		if slices.Contains(wants, q.Want) {
-			return node.Answer{}, errors.New("not today")
-		}
-		return a, nil
 	}
 }
 

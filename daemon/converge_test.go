@@ -42,13 +42,10 @@ func TestDepthIsUnknownForPeerOnUnknownTip(t *testing.T) {
 	l := chaintest.Open(p)
 	secret := l.Grow(3, "secret", chaintest.Address(1))[2]
 	b, crook := startLiar(t, p)
-	crook.bend(func(_ context.Context, q node.Request, a node.Answer) (node.Answer, error) {
-		if q.Want == node.WantHello {
-			a.Hello.Tip.Header, a.Hello.Tip.Height, a.Hello.Tip.Work = secret.Header(), 3, l.State.Work
-			a.Hello.Tip.Counter += 1 << 40 // its later claims by gossip are older
-		}
-		return a, nil
-	})
+	crook.bend(only(edit(func(a *node.Answer) {
+		a.Hello.Tip.Header, a.Hello.Tip.Height, a.Hello.Tip.Work = secret.Header(), 3, l.State.Work
+		a.Hello.Tip.Counter += 1 << 40 // its later claims by gossip are older
+	}), node.WantHello))
 	a := b.startPeer()
 	tx := pay(p, 0, 1000, 1)
 	a.submit(tx)
@@ -141,13 +138,10 @@ func TestDepthSkipsAncestorSearchWithoutFork(t *testing.T) {
 	var once sync.Once
 	var first node.TipClaim
 	b, sleeper := startLiar(t, p)
-	sleeper.bend(func(_ context.Context, q node.Request, a node.Answer) (node.Answer, error) {
-		if q.Want == node.WantHello { // it repeats its first claim, and later claims by gossip are older
-			once.Do(func() { first = a.Hello.Tip; first.Counter += 1 << 40 })
-			a.Hello.Tip = first
-		}
-		return a, nil
-	})
+	sleeper.bend(only(edit(func(a *node.Answer) { // it repeats its first claim, and later claims by gossip are older
+		once.Do(func() { first = a.Hello.Tip; first.Counter += 1 << 40 })
+		a.Hello.Tip = first
+	}), node.WantHello))
 	a := start(t, p, b)
 	until(t, "a knows b's claim", func() bool { return len(a.peers()) == 1 && a.peers()[0].Tip != nil })
 	coin := chaintest.Funds(p, 0)

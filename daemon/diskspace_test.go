@@ -3,7 +3,6 @@ package daemon_test
 import (
 	"context"
 	"errors"
-	"slices"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -43,9 +42,7 @@ func TestNodeWaitsForDiskSpace(t *testing.T) {
 	until(t, "b follows", sameTip(a, b))
 
 	d.full.Store(true)
-	until(t, "the person who runs it is warned", func() bool {
-		return slices.ContainsFunc(a.Control.Warnings(), func(w string) bool { return strings.Contains(w, errFull.Error()) })
-	})
+	until(t, "the person who runs it is warned", func() bool { return a.warns(errFull.Error()) })
 	if err := a.Control.Refuses(); !errors.Is(err, errFull) {
 		t.Errorf("Refuses returned %v", err)
 	}
@@ -141,48 +138,32 @@ func (p *testNode) generateInBackground() <-chan error {
 	return found
 }
 
-// fullStore is a store whose disk can be full during a commit.
-type fullStore struct {
-	daemon.Store
-	full  atomic.Bool
-	tried chan struct{} // has a buffer of one
-}
-
-func (s *fullStore) Commit(steps ...node.Step) error {
-	if !s.full.Load() {
-		return s.Store.Commit(steps...)
-	}
-	select {
-	case s.tried <- struct{}{}:
-	default:
-	}
-	return &store.FullError{Dir: "here", Free: 1, Least: 2}
-}
-
 // If a disk becomes full between the check and a commit, the commit waits for space. The node neither stops nor
 // loses the block, and it can be closed meanwhile.
 func TestCommitWaitsForDiskSpace(t *testing.T) {
 	p := chain.Regtest()
-	s := &fullStore{Store: store.NewMemory(p), tried: make(chan struct{}, 1)}
+	s := &failingStore{Memory: store.NewMemory(p), why: &store.FullError{Dir: "here", Free: 1, Least: 2}}
 	a := startOn(t, p, s)
-	s.full.Store(true)
-	found := a.generateInBackground()
-	<-s.tried
+	findOnFullDisk := func() <-chan error {
+		s.fail.Store(true)
+		before, found := s.tries.Load(), a.generateInBackground()
+		until(t, "the commit fails", func() bool { return s.tries.Load() > before })
+		return found
+	}
+	found := findOnFullDisk()
 	finish(t, "a question is answered", func() {
 		if tip := a.tip(); tip.Height != 0 {
 			t.Errorf("at height %d", tip.Height)
 		}
 	})
-	s.full.Store(false)
+	s.fail.Store(false)
 	if err := <-found; err != nil {
 		t.Fatal(err)
 	}
 	if tip := a.tip(); tip.Height != 1 || a.Err() != nil {
 		t.Errorf("at height %d, %v", tip.Height, a.Err())
 	}
-	s.full.Store(true)
-	found = a.generateInBackground()
-	<-s.tried
+	found = findOnFullDisk()
 	finish(t, "the node stops", a.Close)
 	if err := <-found; err == nil {
 		t.Error("a block that was never written exists")

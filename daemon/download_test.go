@@ -1,7 +1,6 @@
 package daemon_test
 
 import (
-	"context"
 	"sync/atomic"
 	"testing"
 
@@ -36,10 +35,7 @@ func TestBlockIsDownloadedFromSeveralPeers(t *testing.T) {
 		_, cold := v.payments(800)
 		given := make([]atomic.Int64, len(all))
 		for i, l := range all {
-			l.bend(func(_ context.Context, _ node.Request, a node.Answer) (node.Answer, error) {
-				given[i].Add(int64(len(a.Txs)))
-				return a, nil
-			})
+			l.bend(edit(func(a *node.Answer) { given[i].Add(int64(len(a.Txs))) }))
 		}
 		id := v.surprise(v.nodes[0], cold)
 		took := v.within(patience, "all nodes have the block", func() bool { return sameTip(v.nodes...)() && v.nodes[0].tip().ID == id })
@@ -66,17 +62,7 @@ func TestBlockDownloadSucceedsDespiteDishonestPeers(t *testing.T) {
 		v := newVirtual(t, chain.Regtest())
 		a := v.join(nil)
 		_, cold := v.payments(600)
-		lies := []func(ctx context.Context, a node.Answer) (node.Answer, error){
-			func(ctx context.Context, _ node.Answer) (node.Answer, error) {
-				<-ctx.Done()
-				return node.Answer{}, ctx.Err()
-			},
-			func(context.Context, node.Answer) (node.Answer, error) { return node.Answer{}, nil },
-			func(_ context.Context, a node.Answer) (node.Answer, error) {
-				a.Txs = []*chain.Tx{pay(v.p, 5, 999, 6)}
-				return a, nil
-			},
-		}
+		lies := []answerFunc{staySilent, sendNothing, edit(func(a *node.Answer) { a.Txs = []*chain.Tx{pay(v.p, 5, 999, 6)} })}
 		var crooks []*liar
 		for range lies {
 			crook := &liar{}
@@ -87,12 +73,7 @@ func TestBlockDownloadSucceedsDespiteDishonestPeers(t *testing.T) {
 		v.meet()
 		v.within(patience, "the victim knows them all", func() bool { return len(victim.peers()) == 1+len(crooks) })
 		for i, crook := range crooks {
-			crook.bend(func(ctx context.Context, q node.Request, a node.Answer) (node.Answer, error) {
-				if q.Want != node.WantTxs {
-					return a, nil
-				}
-				return lies[i](ctx, a)
-			})
+			crook.bend(only(lies[i], node.WantTxs))
 		}
 		id := v.surprise(a, cold)
 		v.within(patience, "the victim has the block", func() bool { return victim.tip().ID == id })

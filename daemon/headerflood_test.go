@@ -67,8 +67,7 @@ func TestLowWorkHeaderFloodIsRateLimited(t *testing.T) {
 		})
 		victim := v.join(nil)
 		for range 600 {
-			b := chaintest.Block(v.p, honest.tip(), chaintest.Plan{Pay: chaintest.Address(1)})
-			honest.submitBlock(b)
+			honest.submitBlock(chaintest.Block(v.p, honest.tip(), chaintest.Plan{Pay: chaintest.Address(1)}))
 		}
 		v.within(time.Minute, "the victim has the heavy chain", sameTip(honest, victim))
 		before := shown.Load()

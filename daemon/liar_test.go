@@ -23,8 +23,42 @@ type liar struct {
 	deafTx, deafTip bool // drop this kind of gossip
 
 	mu     sync.Mutex
-	answer func(ctx context.Context, q node.Request, a node.Answer) (node.Answer, error) // guarded by mu
-	asked  map[node.Want]int                                                             // guarded by mu
+	answer answerFunc        // guarded by mu
+	asked  map[node.Want]int // guarded by mu
+}
+
+// An answerFunc receives a request and the node's true answer, and returns the answer to send.
+type answerFunc func(context.Context, node.Request, node.Answer) (node.Answer, error)
+
+func refuse(context.Context, node.Request, node.Answer) (node.Answer, error) {
+	return node.Answer{}, errors.New("not today")
+}
+
+func sendNothing(context.Context, node.Request, node.Answer) (node.Answer, error) {
+	return node.Answer{}, nil
+}
+
+func staySilent(ctx context.Context, _ node.Request, _ node.Answer) (node.Answer, error) {
+	<-ctx.Done()
+	return node.Answer{}, ctx.Err()
+}
+
+// edit sends the true answer after a change.
+func edit(change func(*node.Answer)) answerFunc {
+	return func(_ context.Context, _ node.Request, a node.Answer) (node.Answer, error) {
+		change(&a)
+		return a, nil
+	}
+}
+
+// only applies f to some kinds of request, and answers the others truthfully.
+func only(f answerFunc, wants ...node.Want) answerFunc {
+	return func(ctx context.Context, q node.Request, a node.Answer) (node.Answer, error) {
+		if !slices.Contains(wants, q.Want) {
+			return a, nil
+		}
+		return f(ctx, q, a)
+	}
 }
 
 func (l *liar) GossipTx(ctx context.Context, from node.Peer, tx *chain.Tx) node.Verdict {
@@ -54,7 +88,7 @@ func (l *liar) Answer(ctx context.Context, from node.Peer, q node.Request) (node
 }
 
 // bend sets the function that modifies answers, and resets the counters.
-func (l *liar) bend(f func(ctx context.Context, q node.Request, a node.Answer) (node.Answer, error)) {
+func (l *liar) bend(f answerFunc) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.answer = f
@@ -94,17 +128,16 @@ func (l *liar) amid(cfg daemon.Config) daemon.Config {
 // A lie modifies the answer to one kind of request.
 type lie struct {
 	about  node.Want
-	tell   func(ctx context.Context, q node.Request, a node.Answer) (node.Answer, error)
+	tell   answerFunc
 	blamed bool
 }
 
 func lies(p *chain.Params) map[string]lie {
 	other := chaintest.Block(p, p.GenesisState(), chaintest.Plan{Name: "another", Pay: chaintest.Address(3)})
 	return map[string]lie{
-		"other blocks": {node.WantBodies, func(_ context.Context, _ node.Request, a node.Answer) (node.Answer, error) {
+		"other blocks": {node.WantBodies, edit(func(a *node.Answer) {
 			a.Blocks[0] = other.Bytes()
-			return a, nil
-		}, true},
+		}), true},
 		"other transactions under the header": {node.WantBodies, func(_ context.Context, _ node.Request, a node.Answer) (node.Answer, error) {
 			bent, err := chain.DecodeBlock(a.Blocks[0])
 			if err == nil {
@@ -113,55 +146,39 @@ func lies(p *chain.Params) map[string]lie {
 			}
 			return a, err
 		}, true},
-		"a block that cannot be read": {node.WantBodies, func(_ context.Context, _ node.Request, a node.Answer) (node.Answer, error) {
+		"a block that cannot be read": {node.WantBodies, edit(func(a *node.Answer) {
 			a.Blocks[0] = slices.Clone(a.Blocks[0])
 			a.Blocks[0][chain.HeaderSize+1]++ // the coinbase's version
-			return a, nil
-		}, true},
-		"the same block twice": {node.WantBodies, func(_ context.Context, q node.Request, a node.Answer) (node.Answer, error) {
+		}), true},
+		"the same block twice": {node.WantBodies, edit(func(a *node.Answer) {
 			a.Blocks[len(a.Blocks)-1] = a.Blocks[0]
-			return a, nil
-		}, true},
-		"headers without work": {node.WantHeaders, func(_ context.Context, _ node.Request, a node.Answer) (node.Answer, error) {
+		}), true},
+		"headers without work": {node.WantHeaders, edit(func(a *node.Answer) {
 			limit, _ := chain.Bits(0x207fffff).Target()
 			for limit.Met(a.Headers[0].ID()) {
 				a.Headers[0].Nonce++
 			}
-			return a, nil
-		}, true},
-		"headers that are too early": {node.WantHeaders, func(_ context.Context, _ node.Request, a node.Answer) (node.Answer, error) {
+		}), true},
+		"headers that are too early": {node.WantHeaders, edit(func(a *node.Answer) {
 			early := chaintest.Block(p, p.GenesisState(), chaintest.Plan{Name: "early"})
 			early.Header.Time = p.GenesisState().Time - 1
 			a.Headers = []chain.Header{chaintest.Seal(p, early).Header}
-			return a, nil
-		}, true},
-		"no blocks": {node.WantBodies, func(context.Context, node.Request, node.Answer) (node.Answer, error) {
-			return node.Answer{}, nil
-		}, false},
-		"only one block": {node.WantBodies, func(_ context.Context, _ node.Request, a node.Answer) (node.Answer, error) {
+		}), true},
+		"no blocks": {node.WantBodies, sendNothing, false},
+		"only one block": {node.WantBodies, edit(func(a *node.Answer) {
 			a.Blocks = a.Blocks[:1]
-			return a, nil
-		}, false},
-		"no headers": {node.WantHeaders, func(context.Context, node.Request, node.Answer) (node.Answer, error) {
-			return node.Answer{}, nil
-		}, false},
-		"a refusal": {node.WantBodies, func(context.Context, node.Request, node.Answer) (node.Answer, error) {
-			return node.Answer{}, errors.New("not today")
-		}, false},
-		"silence": {node.WantBodies, func(ctx context.Context, _ node.Request, _ node.Answer) (node.Answer, error) {
-			<-ctx.Done()
-			return node.Answer{}, ctx.Err()
-		}, false},
-		"more transactions than were asked for": {node.WantPoolTxs, func(_ context.Context, _ node.Request, a node.Answer) (node.Answer, error) {
+		}), false},
+		"no headers": {node.WantHeaders, sendNothing, false},
+		"a refusal":  {node.WantBodies, refuse, false},
+		"silence":    {node.WantBodies, staySilent, false},
+		"more transactions than were asked for": {node.WantPoolTxs, edit(func(a *node.Answer) {
 			a.Txs[0] = pay(p, 5, 999, 6)
-			return a, nil
-		}, true},
-		"a forged transaction": {node.WantPoolTxs, func(_ context.Context, _ node.Request, a node.Answer) (node.Answer, error) {
+		}), true},
+		"a forged transaction": {node.WantPoolTxs, edit(func(a *node.Answer) {
 			bent := *a.Txs[0]
 			bent.Memo = []byte("bent")
 			a.Txs[0] = &bent
-			return a, nil
-		}, true},
+		}), true},
 	}
 }
 
@@ -188,7 +205,7 @@ func hearLies(v *virtual, l lie) {
 	honest.generate(40)
 	honest.submit(pay(v.p, 1, 1000, 2))
 	until(v.T, "the liar has the chain and a payment", func() bool { return sameTip(honest, bent)() && bent.Node.PoolInfo().Count == 1 })
-	crook.bend(l.only())
+	crook.bend(l.told())
 
 	victim := v.join(dialling(bent))
 	until(v.T, "the liar lied", func() bool { return crook.count(l.about) > 0 })
@@ -209,7 +226,7 @@ func TestDishonestPeerIsBanned(t *testing.T) {
 	p := chain.Regtest()
 	bent, crook := startLiar(t, p)
 	bent.generate(200)
-	crook.bend(lies(p)["other blocks"].only())
+	crook.bend(lies(p)["other blocks"].told())
 	victim := start(t, p)
 	if err := bent.Backend.Network.AddNode(victim.addr()); err != nil {
 		t.Fatal(err)
@@ -235,7 +252,8 @@ func TestDishonestPeerIsBanned(t *testing.T) {
 	until(t, "forgiven, it is a peer again", func() bool { return len(victim.peers()) == 1 })
 }
 
-func (l lie) only() func(ctx context.Context, q node.Request, a node.Answer) (node.Answer, error) {
+// told tells the lie in every answer of its kind that is not empty.
+func (l lie) told() answerFunc {
 	return func(ctx context.Context, q node.Request, a node.Answer) (node.Answer, error) {
 		if q.Want != l.about || len(a.Blocks)+len(a.Headers)+len(a.Txs) == 0 {
 			return a, nil
@@ -292,12 +310,7 @@ func TestSyncStartsBeforeGossip(t *testing.T) {
 }
 
 // hidePool makes a node's mempool look empty to its peers.
-func hidePool(_ context.Context, q node.Request, a node.Answer) (node.Answer, error) {
-	if q.Want == node.WantPool {
-		a.IDs = nil
-	}
-	return a, nil
-}
+var hidePool = only(edit(func(a *node.Answer) { a.IDs = nil }), node.WantPool)
 
 // A node receives the announcement of a block of which it lacks one transaction. It requests only that
 // transaction, not the block.

@@ -24,6 +24,7 @@ var errDisk = errors.New("the disk is gone")
 // failingStore is a store whose commits fail once the test wants them to.
 type failingStore struct {
 	*store.Memory
+	why   error
 	fail  atomic.Bool
 	tries atomic.Int64 // number of commits since then
 }
@@ -31,7 +32,7 @@ type failingStore struct {
 func (f *failingStore) Commit(steps ...node.Step) error {
 	if f.fail.Load() {
 		f.tries.Add(1)
-		return errDisk
+		return f.why
 	}
 	return f.Memory.Commit(steps...)
 }
@@ -41,7 +42,7 @@ func TestStoreFailureStopsNode(t *testing.T) {
 	p := chain.Regtest()
 	a := start(t, p)
 	cfg := config(t, p, a)
-	disk := &failingStore{Memory: store.NewMemory(p)}
+	disk := &failingStore{Memory: store.NewMemory(p), why: errDisk}
 	cfg.Store = disk
 	b := startWith(t, cfg)
 	linked(t, 1, a, b)
@@ -177,7 +178,7 @@ func TestNewCleansUpAfterErrors(t *testing.T) {
 	}
 	defer taken.Close()
 	_, port, _ := net.SplitHostPort(taken.Addr().String())
-	disk := &failingStore{Memory: store.NewMemory(p)}
+	disk := store.NewMemory(p)
 	if err := disk.Close(); err != nil {
 		t.Fatal(err)
 	}

@@ -2,10 +2,8 @@ package daemon_test
 
 import (
 	"bytes"
-	"context"
 	"crypto/sha256"
 	"encoding/binary"
-	"errors"
 	"fmt"
 	"os"
 	"os/exec"
@@ -374,12 +372,7 @@ func BenchmarkFirstSyncEmpty(b *testing.B) {
 func BenchmarkHeaders(b *testing.B) {
 	l := longChain(b, 200*benchBlocks(b), 0)
 	mute := &liar{}
-	mute.bend(func(_ context.Context, q node.Request, a node.Answer) (node.Answer, error) {
-		if q.Want == node.WantBodies {
-			return a, errors.New("no bodies today")
-		}
-		return a, nil
-	})
+	mute.bend(only(refuse, node.WantBodies))
 	server := newDaemon(b, mute.between(l.config(b, l.store)))
 	defer server.Close()
 	var took time.Duration
@@ -587,15 +580,12 @@ func (l *benchChain) first(b *testing.B, blocks uint64) (d *daemon.Daemon, met <
 	s := openStore(b, l.p, b.TempDir())
 	l.copyTo(b, s, blocks)
 	me, hello := &liar{}, make(chan time.Time, 1)
-	me.bend(func(_ context.Context, q node.Request, a node.Answer) (node.Answer, error) {
-		if q.Want == node.WantHello {
-			select {
-			case hello <- time.Now():
-			default:
-			}
+	me.bend(only(edit(func(*node.Answer) {
+		select {
+		case hello <- time.Now():
+		default:
 		}
-		return a, nil
-	})
+	}), node.WantHello))
 	d = newDaemon(b, me.between(l.config(b, s)))
 	return d, hello, func() {
 		d.Close()

@@ -268,7 +268,7 @@ func (v *virtual) lie() {
 	kinds := []string{"other blocks", "other transactions under the header", "no headers", "silence", "a refusal"}
 	for i := range len(honest) / 4 {
 		crook := &liar{}
-		crook.bend(lies(v.p)[kinds[i%len(kinds)]].only())
+		crook.bend(lies(v.p)[kinds[i%len(kinds)]].told())
 		v.join(crook.amid)
 	}
 	honest = append(honest, v.join(nil))
