@@ -1,14 +1,16 @@
 package cmdtest
 
 import (
-	"bytes"
 	"encoding/json"
+	"fmt"
 	"io"
 	"net/http"
 	"net/http/httptest"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
+	"sync"
 	"syscall"
 	"testing"
 	"time"
@@ -16,6 +18,7 @@ import (
 	"cairn/chain"
 	"cairn/cmd/internal/cmdutil"
 	"cairn/converge"
+	"cairn/lab"
 	"cairn/rpc"
 	"cairn/wallet"
 )
@@ -24,8 +27,12 @@ import (
 // An *rpc.Error becomes an error response.
 type FakeNode struct {
 	Dir     string // its data directory
+	Addr    string // its RPC address
 	Answers map[string]func(params []json.RawMessage) any
 	Calls   map[string]int
+
+	mu       sync.Mutex // held while a call is counted, because an abandoned call can overlap the next one
+	received []fakeCall
 }
 
 // NewFakeNode starts a fake node that commands find by its data directory.
@@ -33,7 +40,8 @@ func NewFakeNode(t *testing.T) *FakeNode {
 	f := &FakeNode{Dir: t.TempDir(), Answers: map[string]func([]json.RawMessage) any{}, Calls: map[string]int{}}
 	server := httptest.NewServer(f)
 	t.Cleanup(server.Close)
-	WriteFile(t, filepath.Join(f.Dir, cmdutil.RPCAddrFile), strings.TrimPrefix(server.URL, "http://")+"\n")
+	f.Addr = server.Listener.Addr().String()
+	WriteFile(t, filepath.Join(f.Dir, cmdutil.RPCAddrFile), f.Addr+"\n")
 	WriteFile(t, filepath.Join(f.Dir, cmdutil.CookieFile), "__cookie__:secret")
 	t.Setenv("HOME", t.TempDir())
 	return f
@@ -42,6 +50,32 @@ func NewFakeNode(t *testing.T) *FakeNode {
 // Answer sets the result of a method.
 func (f *FakeNode) Answer(method string, result any) {
 	f.Answers[method] = func([]json.RawMessage) any { return result }
+}
+
+// AnswerFor sets the result of a method for one value of its first parameter. Other calls get the earlier answer.
+func (f *FakeNode) AnswerFor(t *testing.T, method string, first, result any) {
+	want, otherwise := QuotedJSON(t, first), f.Answers[method]
+	f.Answers[method] = func(params []json.RawMessage) any {
+		if len(params) > 0 && string(params[0]) == want {
+			return result
+		}
+		return otherwise(params)
+	}
+}
+
+// ExpectCalls fails the test unless the node has received exactly these calls of the given methods, in this order.
+// Each call has the form method[parameters], and spaces separate them.
+func (f *FakeNode) ExpectCalls(t *testing.T, want string, methods ...string) {
+	t.Helper()
+	var calls []string
+	for _, c := range f.received {
+		if slices.Contains(methods, c.Method) {
+			calls = append(calls, c.Method+QuotedJSON(t, c.Params))
+		}
+	}
+	if got := strings.Join(calls, " "); got != want {
+		t.Errorf("the node received %s, want %s", got, want)
+	}
 }
 
 // Run runs the program against the fake node.
@@ -88,7 +122,10 @@ type fakeCall struct {
 }
 
 func (f *FakeNode) reply(call fakeCall) map[string]any {
+	f.mu.Lock()
 	f.Calls[call.Method]++
+	f.received = append(f.received, call)
+	f.mu.Unlock()
 	reply := map[string]any{"jsonrpc": "2.0", "id": call.ID}
 	answer, known := f.Answers[call.Method]
 	if !known {
@@ -176,19 +213,14 @@ func NewFakeNodeWithCoins(t *testing.T, coins ...rpc.Coin) (*FakeNode, *wallet.W
 	if err != nil {
 		t.Fatal(err)
 	}
-	first := QuotedJSON(t, p.FormatAddress(chain.Prefunded()[0]))
 	f.Answer("getnetworkparams", p)
 	f.Answer("getstatus", rpc.Status{Height: 41, Tip: ID("tip")})
 	f.Answer("getmempoolinfo", rpc.PoolInfo{MinFee: 1000})
 	f.Answer("getaddresshistory", []rpc.Account{})
 	f.Answer("getreorgs", []rpc.ReorgRecord{})
 	f.Answer("estimatesmartfee", rpc.Estimate{Rate: 2000, Blocks: 2})
-	f.Answers["getaddresscoins"] = func(params []json.RawMessage) any {
-		if string(params[0]) == first {
-			return coins
-		}
-		return []rpc.Coin{}
-	}
+	f.Answer("getaddresscoins", []rpc.Coin{})
+	f.AnswerFor(t, "getaddresscoins", FirstAddress(), coins)
 	return f, w
 }
 
@@ -196,6 +228,9 @@ func NewFakeNodeWithCoins(t *testing.T, coins ...rpc.Coin) (*FakeNode, *wallet.W
 func Coin(name string, crn chain.Amount) rpc.Coin {
 	return rpc.Coin{Tx: ID(name), Index: 1, Amount: rpc.Amount(crn * chain.CRN), Height: 7, Confirmations: 35, Mature: true}
 }
+
+// FirstAddress returns the first address of the wallet from NewFakeNodeWithCoins.
+func FirstAddress() string { return chain.Dev().FormatAddress(chain.Prefunded()[0]) }
 
 // OtherAddress returns an address of network dev to which tests send payments.
 func OtherAddress() string { return chain.Dev().FormatAddress(chain.Prefunded()[9]) }
@@ -210,12 +245,15 @@ func (fullDisk) Write([]byte) (int, error) {
 // RunOnFullDisk runs the program against the fake node while every write to standard output fails.
 func (f *FakeNode) RunOnFullDisk(t *testing.T, args ...string) Result {
 	t.Helper()
-	var errs bytes.Buffer
-	root := NewTree()
-	root.SetArgs(append([]string{"--data-dir", f.Dir}, args...))
-	root.SetIn(strings.NewReader(""))
-	root.SetOut(fullDisk{})
-	root.SetErr(&errs)
-	code := cmdutil.PrintError(root.ExecuteContextC(t.Context()))
-	return Result{Code: code, Err: errs.String()}
+	code, errs := execute(t, t.Context(), fullDisk{}, append([]string{"--data-dir", f.Dir}, args...))
+	return Result{Code: code, Err: errs}
+}
+
+// Lab returns a lab of fake nodes, which are named node1, node2 and so on.
+func Lab(t *testing.T, nodes ...*FakeNode) *lab.Lab {
+	l := &lab.Lab{Dir: t.TempDir()}
+	for i, f := range nodes {
+		l.Nodes = append(l.Nodes, lab.Node{Name: fmt.Sprint("node", i+1), RPC: f.Addr, Dir: f.Dir})
+	}
+	return l
 }

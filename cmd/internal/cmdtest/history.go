@@ -18,7 +18,7 @@ func IncomingTx(memo string) *chain.Tx {
 
 // AnswerHistory sets the history of the wallet's first address on the fake node.
 func AnswerHistory(t *testing.T, f *FakeNode, pages ...[]rpc.Account) {
-	first := QuotedJSON(t, chain.Dev().FormatAddress(chain.Prefunded()[0]))
+	first := QuotedJSON(t, FirstAddress())
 	f.Answers["getaddresshistory"] = func(params []json.RawMessage) any {
 		if string(params[0]) != first || len(pages) == 0 {
 			return []rpc.Account{}

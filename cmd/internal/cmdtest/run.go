@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"encoding/json"
+	"io"
 	"os"
 	"slices"
 	"strings"
@@ -22,9 +23,7 @@ const Hostile = "cairn/1.0\x1b[2J\u202e"
 // ExpectEscaped fails the test if text from peers is printed without escaping.
 func (s Result) ExpectEscaped(t *testing.T) {
 	t.Helper()
-	if strings.ContainsAny(s.Out+s.Err, "\x1b\u202e") {
-		t.Errorf("an escape sequence reaches the terminal: %q", s.Out+s.Err)
-	}
+	s.ExpectAbsent(t, "\x1b", "\u202e")
 }
 
 // Configure parses a command line and applies the environment and the config file.
@@ -75,18 +74,26 @@ func Run(t *testing.T, args ...string) Result {
 // RunContext runs the program until it ends or ctx is cancelled.
 func RunContext(t *testing.T, ctx context.Context, args ...string) Result {
 	t.Helper()
-	var out, err bytes.Buffer
+	var out bytes.Buffer
+	code, errs := execute(t, ctx, &out, args)
+	return Result{code, out.String(), errs}
+}
+
+// execute runs the program with the given standard output, and returns its exit code and standard error.
+func execute(t *testing.T, ctx context.Context, out io.Writer, args []string) (int, string) {
+	t.Helper()
+	var err bytes.Buffer
 	root := NewTree()
 	root.SetArgs(args)
 	root.SetIn(strings.NewReader(""))
-	root.SetOut(&out)
+	root.SetOut(out)
 	root.SetErr(&err)
 	cmd, failure := root.ExecuteContextC(ctx)
 	if failure != nil && cmd == root && root.Version == Version { // the test must not mistake this for the error that it expects
 		t.Fatalf("%v: add the command to the tree in TestMain", failure)
 	}
 	code := cmdutil.PrintError(cmd, failure)
-	return Result{code, out.String(), err.String()}
+	return code, err.String()
 }
 
 // UntilAnswered calls run, which returns a command's output. On a busy machine, a short --timeout can end a wait before
@@ -118,11 +125,28 @@ func (s Result) Expect(t *testing.T, code int, words ...string) {
 	}
 }
 
+// ExpectAbsent fails the test if the run printed one of these texts.
+func (s Result) ExpectAbsent(t *testing.T, words ...string) {
+	t.Helper()
+	for _, w := range words {
+		if strings.Contains(s.Out+s.Err, w) {
+			t.Errorf("the output contains %q:\n%s%s", w, s.Out, s.Err)
+		}
+	}
+}
+
+// DecodeOK is like Decode, but also fails the test unless the run succeeded.
+func DecodeOK[T any](t *testing.T, s Result) T {
+	t.Helper()
+	s.Expect(t, cmdutil.ExitOK)
+	return Decode[T](t, s)
+}
+
 // Decode parses standard output as one JSON value.
 func Decode[T any](t *testing.T, s Result) (v T) {
 	t.Helper()
 	if err := json.Unmarshal([]byte(s.Out), &v); err != nil {
-		t.Fatalf("%v in %q, stderr %q", err, s.Out, s.Err)
+		t.Fatalf("%v in %q, exit code %d, stderr %q", err, s.Out, s.Code, s.Err)
 	}
 	return v
 }
@@ -161,11 +185,7 @@ func ExpectFailures(t *testing.T, run func(args ...string) Result, list []Failur
 				t.Errorf("cairn %s: the error lacks %q", r.Args, words)
 			}
 		}
-		for _, raw := range []string{"strconv", "parsing \"", "invalid syntax", "arg(s)", "shorthand", "\x1b", "%!"} {
-			if strings.Contains(s.Err, raw) {
-				t.Errorf("cairn %s: the error contains the raw text %q: %s", r.Args, raw, s.Err)
-			}
-		}
+		s.ExpectAbsent(t, "strconv", "parsing \"", "invalid syntax", "arg(s)", "shorthand", "\x1b", "%!")
 	}
 }
 

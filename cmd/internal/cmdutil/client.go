@@ -50,7 +50,7 @@ func (env *Env) Dial() (*rpc.Client, error) {
 		return nil, err
 	}
 	node := rpc.Dial(addr, env.Auth(dir))
-	node.Advise(func() string { return env.unreachableNodeAdvice() })
+	node.Advise(env.unreachableNodeAdvice)
 	return node, nil
 }
 
@@ -142,10 +142,7 @@ func CallRaw[T any](ctx context.Context, node *rpc.Client, method string, params
 func IsNotFound(err error) bool { return errors.Is(err, rpc.NotFound.Err()) }
 
 // IsRefusal reports whether the node answered with an error. It returns false if the node could not be reached.
-func IsRefusal(err error) bool {
-	no := (*rpc.Error)(nil)
-	return errors.As(err, &no)
-}
+func IsRefusal(err error) bool { return errors.As(err, new(*rpc.Error)) }
 
 // answerTimeout limits how long `cairn status` and similar commands wait for the node's answer.
 const answerTimeout = 10 * time.Second

@@ -19,7 +19,7 @@ func NewRoot(version string) *cobra.Command {
 	root.Version, root.SilenceUsage, root.SilenceErrors = version, true, true
 	root.PersistentPreRunE = func(cmd *cobra.Command, _ []string) error {
 		err := Configure(cmd)
-		if err != nil && !errors.As(err, new(*usageError)) && answersByCode(cmd) {
+		if !errors.Is(err, errUsage) && answersByCode(cmd) {
 			err = BadInput(err)
 		}
 		return err
@@ -58,10 +58,10 @@ func Execute(root *cobra.Command, args []string) int {
 	root.SetErr(out.messageWriter(os.Stderr))
 	cmd, err := root.ExecuteContextC(ctx)
 	// Keep an error that says that a payment may have been sent.
-	if ctx.Err() != nil && errors.Is(err, context.Canceled) && !isUnknown(err) {
+	if ctx.Err() != nil && errors.Is(err, context.Canceled) && !errors.Is(err, errUnknown) {
 		err = Unknown(errors.New("interrupted before it was done"))
 	}
-	if errors.Is(err, errPipe) && !isUnknown(err) {
+	if errors.Is(err, errPipe) && !errors.Is(err, errUnknown) {
 		brokenPipe() // exit without an error message, because the reader of the output has exited, as in `cairn wallet history | head`
 	}
 	return PrintError(cmd, err)
@@ -85,18 +85,13 @@ func EachCommand(cmd *cobra.Command, do func(*cobra.Command)) {
 	}
 }
 
-// markUsageErrors wraps the errors that a command returns for invalid arguments in a usageError.
+// markUsageErrors marks the errors that a command returns for invalid arguments with errUsage.
 func markUsageErrors(cmd *cobra.Command) {
 	check := cmd.Args
 	if check == nil {
 		return
 	}
-	cmd.Args = func(cmd *cobra.Command, args []string) error {
-		if err := check(cmd, args); err != nil {
-			return &usageError{err}
-		}
-		return nil
-	}
+	cmd.Args = func(cmd *cobra.Command, args []string) error { return marked(check(cmd, args), errUsage) }
 }
 
 // ExactArgs returns a function that checks the number of arguments. It accepts exactly one argument for each of the
@@ -121,6 +116,13 @@ func ExactArgs(names ...string) cobra.PositionalArgs {
 func RangeArgs(required int, names ...string) cobra.PositionalArgs {
 	return func(cmd *cobra.Command, args []string) error {
 		return ExactArgs(names[:max(required, min(len(args), len(names)))]...)(cmd, args)
+	}
+}
+
+// MinArgs is like ExactArgs, but accepts any number of further arguments.
+func MinArgs(names ...string) cobra.PositionalArgs {
+	return func(cmd *cobra.Command, args []string) error {
+		return ExactArgs(names...)(cmd, args[:min(len(args), len(names))])
 	}
 }
 

@@ -320,13 +320,17 @@ func knownKeys(root *cobra.Command) (keys []string) {
 }
 
 // Configurable returns those flags of a command that can be set in the config file.
-func Configurable(cmd *cobra.Command) (list []*pflag.Flag) {
-	add := func(f *pflag.Flag) {
-		if settable(f) && f.Name != "config" {
-			list = append(list, f)
-		}
+func Configurable(cmd *cobra.Command) []*pflag.Flag {
+	return configurableIn(cmd.LocalFlags(), cmd.InheritedFlags())
+}
+
+func configurableIn(sets ...*pflag.FlagSet) (list []*pflag.Flag) {
+	for _, flags := range sets {
+		flags.VisitAll(func(f *pflag.Flag) {
+			if settable(f) && f.Name != "config" {
+				list = append(list, f)
+			}
+		})
 	}
-	cmd.LocalFlags().VisitAll(add)
-	cmd.InheritedFlags().VisitAll(add)
 	return list
 }

@@ -106,12 +106,8 @@ const commonUses = 4
 
 // commonFlags returns the flags that belong at the top of the config file: those that every command has, and those
 // that at least commonUses commands have, with the same type and default.
-func commonFlags(root *cobra.Command) (list []*pflag.Flag) {
-	root.PersistentFlags().VisitAll(func(f *pflag.Flag) {
-		if settable(f) && f.Name != "config" {
-			list = append(list, f)
-		}
-	})
+func commonFlags(root *cobra.Command) []*pflag.Flag {
+	list := configurableIn(root.PersistentFlags())
 	uses := map[string][]*pflag.Flag{}
 	EachCommand(root, func(cmd *cobra.Command) {
 		for _, f := range ownFlags(cmd) {
@@ -133,16 +129,12 @@ func named(name string) func(*pflag.Flag) bool {
 }
 
 // ownFlags returns the flags of a command, without those that all commands have.
-func ownFlags(cmd *cobra.Command) (list []*pflag.Flag) {
+func ownFlags(cmd *cobra.Command) []*pflag.Flag {
 	if IsBuiltIn(cmd) {
 		return nil
 	}
-	cmd.LocalNonPersistentFlags().VisitAll(func(f *pflag.Flag) {
-		if settable(f) && f.Name != "config" && cmd.Root().PersistentFlags().Lookup(f.Name) == nil {
-			list = append(list, f)
-		}
-	})
-	return list
+	shared := func(f *pflag.Flag) bool { return cmd.Root().PersistentFlags().Lookup(f.Name) != nil }
+	return slices.DeleteFunc(configurableIn(cmd.LocalNonPersistentFlags()), shared)
 }
 
 func writeKey(w io.Writer, f *pflag.Flag) {

@@ -3,10 +3,9 @@ package cmdutil
 import (
 	"context"
 	"errors"
+	"sync"
 	"sync/atomic"
 	"time"
-
-	"golang.org/x/sync/errgroup"
 
 	"cairn/rpc"
 )
@@ -29,20 +28,18 @@ type EventWaiter struct {
 func WaitForEvents(ctx context.Context, nodes ...func() (*rpc.Client, error)) (b *EventWaiter, down func()) {
 	ctx, stop := context.WithCancel(ctx)
 	b = &EventWaiter{news: make(chan struct{}, 1), nodes: int32(len(nodes))}
-	var all errgroup.Group
+	var all sync.WaitGroup
 	for _, dial := range nodes {
-		all.Go(func() error {
-			b.followNodeEvents(ctx, dial)
-			return nil
-		})
+		all.Go(func() { b.followNodeEvents(ctx, dial) })
 	}
 	return b, func() {
 		stop()
-		_ = all.Wait() // always nil: if a node's events cannot be received, the caller still polls the node
+		all.Wait()
 	}
 }
 
-// followNodeEvents follows the events of one node. Whenever the connection is lost, it subscribes again.
+// followNodeEvents follows the events of one node. Whenever the connection is lost, it subscribes again. It
+// ignores errors, because the caller still polls a node whose events cannot be received.
 func (w *EventWaiter) followNodeEvents(ctx context.Context, dial func() (*rpc.Client, error)) {
 	for ok := true; ok; ok = Sleep(ctx, followRetry) {
 		node, err := dial()
@@ -81,12 +78,10 @@ func (w *EventWaiter) Wait(ctx context.Context, often, seldom time.Duration) boo
 	if w.following.Load() == w.nodes {
 		often = seldom
 	}
-	t := time.NewTimer(often)
-	defer t.Stop()
 	select {
 	case <-ctx.Done():
 		return false
-	case <-t.C:
+	case <-time.After(often):
 		return true
 	case <-w.news:
 		return Sleep(ctx, eventGap)
@@ -95,12 +90,10 @@ func (w *EventWaiter) Wait(ctx context.Context, often, seldom time.Duration) boo
 
 // Sleep waits for the given duration. If ctx ends first, Sleep returns false immediately.
 func Sleep(ctx context.Context, d time.Duration) bool {
-	t := time.NewTimer(d)
-	defer t.Stop()
 	select {
 	case <-ctx.Done():
 		return false
-	case <-t.C:
+	case <-time.After(d):
 		return true
 	}
 }

@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"net/http"
 	"net/http/httptest"
-	"strings"
 	"testing"
 	"time"
 
@@ -35,8 +34,7 @@ func eventServer(t *testing.T, words <-chan string) func() (*rpc.Client, error) 
 		}
 	}))
 	t.Cleanup(server.Close)
-	node := rpc.Dial(strings.TrimPrefix(server.URL, "http://"), rpc.Password("a", "b"))
-	return func() (*rpc.Client, error) { return node, nil }
+	return FixedNode(rpc.Dial(server.Listener.Addr().String(), rpc.Password("a", "b")))
 }
 
 const never = time.Hour
@@ -64,7 +62,7 @@ func TestEventWaiterWakesOnEvents(t *testing.T) {
 func TestEventWaiterPollsNodeWithoutEventStream(t *testing.T) {
 	server := httptest.NewServer(http.NotFoundHandler())
 	defer server.Close()
-	old := FixedNode(rpc.Dial(strings.TrimPrefix(server.URL, "http://"), rpc.Password("a", "b")))
+	old := FixedNode(rpc.Dial(server.Listener.Addr().String(), rpc.Password("a", "b")))
 	words := make(chan string)
 	b, down := WaitForEvents(t.Context(), old, eventServer(t, words))
 	defer down()

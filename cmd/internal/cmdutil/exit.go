@@ -16,54 +16,55 @@ const (
 	ExitUsage   = 64 // an argument or a file is invalid; used by commands for which exit code 1 is a regular result
 )
 
-// usageError is returned if a command line is invalid.
-type usageError struct{ err error }
+// Marks that an error can carry. They select the exit code, and are never printed.
+var (
+	errUsage    = errors.New("invalid command line")
+	errUnknown  = errors.New("unknown outcome")
+	errNegative = errors.New("negative result")
+	errInput    = errors.New("invalid argument or file")
+)
 
-func (e *usageError) Error() string { return e.err.Error() }
+// markedError has the text of its cause, and matches both its cause and its mark.
+type markedError struct{ cause, mark error }
 
-func (e *usageError) Unwrap() error { return e.err }
+func (e *markedError) Error() string { return e.cause.Error() }
+
+func (e *markedError) Unwrap() []error { return []error{e.cause, e.mark} }
+
+// marked adds a mark to an error. If err is nil, it returns nil.
+func marked(err, mark error) error {
+	if err == nil {
+		return nil
+	}
+	return &markedError{err, mark}
+}
 
 // Usagef returns the error for an invalid command line. PrintError prints the command's usage line after it.
-func Usagef(format string, args ...any) error { return &usageError{fmt.Errorf(format, args...)} }
-
-type unknownError struct{ err error }
-
-func (e *unknownError) Error() string { return e.err.Error() }
-
-func (e *unknownError) Unwrap() error { return e.err }
+func Usagef(format string, args ...any) error { return marked(fmt.Errorf(format, args...), errUsage) }
 
 // Unknown marks an error after which the outcome of a command is unknown, for example because a payment may have been
 // sent. The exit code is then 2.
-func Unknown(err error) error { return &unknownError{err} }
-
-func isUnknown(err error) bool { return errors.As(err, new(*unknownError)) }
-
-type negativeResultError struct{ err error }
-
-func (e *negativeResultError) Error() string { return e.err.Error() }
-
-func (e *negativeResultError) Unwrap() error { return e.err }
+func Unknown(err error) error { return marked(err, errUnknown) }
 
 // NegativeResult marks an error that says why the result of a command is negative. The exit code is then 1, even for
 // commands whose other errors have exit code 2 (see answersByCode).
-func NegativeResult(err error) error { return &negativeResultError{err} }
+func NegativeResult(err error) error { return marked(err, errNegative) }
 
-type inputError struct{ err error }
-
-func (e *inputError) Error() string { return e.err.Error() }
-
-func (e *inputError) Unwrap() error { return e.err }
-
-// BadInput marks an error about an invalid argument or file. The exit code is then 64.
-func BadInput(err error) error { return &inputError{err} }
+// BadInput marks an error about an invalid argument or file. The exit code is then 64. If err is nil, so is the result.
+func BadInput(err error) error { return marked(err, errInput) }
 
 type exitError struct{ code int }
 
 func (e *exitError) Error() string { return fmt.Sprintf("exit code %d", e.code) }
 
 // Exit returns an error that only sets the exit code. A command returns it after printing its result, so there is no
-// error message.
-func Exit(code int) error { return &exitError{code} }
+// error message. For ExitOK, it returns nil.
+func Exit(code int) error {
+	if code == ExitOK {
+		return nil
+	}
+	return &exitError{code}
+}
 
 // PrintError prints the error with which a command has ended, and returns the exit code that belongs to it.
 func PrintError(cmd *cobra.Command, err error) int {
@@ -74,20 +75,20 @@ func PrintError(cmd *cobra.Command, err error) int {
 	if !errors.As(err, &silent) {
 		fmt.Fprintf(w, "cairn: %s\n", Printable(err.Error()))
 	}
-	usage := errors.As(err, new(*usageError))
+	usage := errors.Is(err, errUsage)
 	if usage {
 		fmt.Fprintf(w, "Usage: %s\nFor details, run `%s --help`.\n", usageLine(cmd), cmd.CommandPath())
 	}
 	switch {
 	case usage && answersByCode(cmd):
 		return ExitUsage
-	case isUnknown(err):
+	case errors.Is(err, errUnknown):
 		return ExitUnknown
 	case silent != nil:
 		return silent.code
-	case errors.As(err, new(*inputError)):
+	case errors.Is(err, errInput):
 		return ExitUsage
-	case answersByCode(cmd) && !errors.As(err, new(*negativeResultError)):
+	case answersByCode(cmd) && !errors.Is(err, errNegative):
 		return ExitUnknown
 	}
 	return ExitFailure

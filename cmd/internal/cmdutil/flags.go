@@ -27,7 +27,7 @@ var flagFormats = map[string]string{
 // GoalType is the type of a flag that says how long to wait for a payment.
 const GoalType = "goal"
 
-// FlagError returns a usageError that explains an error from the library pflag.
+// FlagError returns a usage error that explains an error from the library pflag.
 func FlagError(cmd *cobra.Command, err error) error {
 	var value *pflag.InvalidValueError
 	var missing *pflag.ValueRequiredError
@@ -46,7 +46,7 @@ func FlagError(cmd *cobra.Command, err error) error {
 	case errors.As(err, &broken):
 		err = fmt.Errorf("%q is not a valid flag: write --NAME VALUE or --NAME=VALUE", broken.GetSpecifiedFlag())
 	}
-	return &usageError{err}
+	return marked(err, errUsage)
 }
 
 // badValue returns the error for an invalid value of the flag or argument with the given name.

@@ -3,6 +3,7 @@ package cmdutil
 import (
 	"cmp"
 	"context"
+	"maps"
 	"regexp"
 	"slices"
 	"strings"
@@ -37,11 +38,7 @@ func NamesOf(a *rpc.Agreement) PeerNames {
 			givers[name]++
 		}
 	}
-	for id, name := range names {
-		if givers[name] > 1 {
-			delete(names, id)
-		}
-	}
+	maps.DeleteFunc(names, func(_, name string) bool { return givers[name] > 1 })
 	return names
 }
 
@@ -66,6 +63,11 @@ func PeersByName(a *rpc.Agreement) []rpc.Opinion {
 	})
 }
 
+// CountedPeers is like PeersByName, but returns only the peers that count towards agreement.
+func CountedPeers(a *rpc.Agreement) []rpc.Opinion {
+	return slices.DeleteFunc(PeersByName(a), func(o rpc.Opinion) bool { return !o.Counted })
+}
+
 // FetchNames requests the names of a node and its peers. If that fails, the result is empty.
 func FetchNames(ctx context.Context, node *rpc.Client) PeerNames {
 	info, err := Call[rpc.ConvergenceInfo](ctx, node, "getconvergence")
@@ -77,12 +79,7 @@ func FetchNames(ctx context.Context, node *rpc.Client) PeerNames {
 
 // Label returns the text that stands for a peer in tables: its name or, if it has none, the last characters of
 // its id.
-func (n PeerNames) Label(id string) string {
-	if name := n[rpc.Clean(id)]; name != "" {
-		return name
-	}
-	return ShortPeer(id)
-}
+func (n PeerNames) Label(id string) string { return cmp.Or(n[rpc.Clean(id)], ShortPeer(id)) }
 
 // SelfLabel returns the text that stands for the queried node in tables.
 func (n PeerNames) SelfLabel(id string) string {

@@ -100,6 +100,13 @@ func Wrap(out io.Writer, before, text string) {
 	fmt.Fprintln(out, line)
 }
 
+// WrapNote is like Wrap, but prints nothing if the text is empty.
+func WrapNote(out io.Writer, before, text string) {
+	if text != "" {
+		Wrap(out, before, text)
+	}
+}
+
 var wordsOrCommands = regexp.MustCompile("(?:`[^`]*`|[^ `])+|`")
 
 // Printable prepares a text for the user's terminal. It escapes all unprintable characters, because the text may come

@@ -76,13 +76,12 @@ func (s *stream) Write(text []byte) (int, error) {
 	if !s.verbatim && LegacyLocale() {
 		c.text = []byte(TextForLocale(string(text)))
 	}
-	if s.waits {
-		c.done = make(chan error, 1)
-	}
-	s.by.enqueue(c)
 	if !s.waits {
+		s.by.enqueue(c)
 		return len(text), nil
 	}
+	c.done = make(chan error, 1)
+	s.by.enqueue(c)
 	err := s.by.awaitWritten(c.done)
 	if errors.Is(err, syscall.EPIPE) {
 		err = errPipe

@@ -8,6 +8,8 @@ import (
 	"io"
 	"os"
 	"runtime"
+	"slices"
+	"sync"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -38,6 +40,17 @@ func LabCommand(newRoot func() *cobra.Command) *cobra.Command {
 func inLab(cmd *cobra.Command) *cobra.Command {
 	cmd.Flags().String("dir", "", "the lab's `DIRECTORY` (default ~/.cairn/lab)")
 	return cmd
+}
+
+// withLab is like cmdutil.RunE, for a command that needs the running lab.
+func withLab(run func(env *cmdutil.Env, l *lab.Lab, args []string) error) func(*cobra.Command, []string) error {
+	return cmdutil.RunE(func(env *cmdutil.Env, args []string) error {
+		l, err := env.OpenLab()
+		if err != nil {
+			return err
+		}
+		return run(env, l, args)
+	})
 }
 
 // occupied adds advice on how to shut down a lab if err says that one is already running. Any other error is returned
@@ -144,15 +157,11 @@ func (o *upOptions) createOrResumeLab(env *cmdutil.Env, cfg lab.Config) (*lab.La
 // It returns early if another command shuts down the lab.
 func (o *upOptions) runStartedLab(env *cmdutil.Env, r *lab.Running, v *labView) error {
 	ctx, cancel := context.WithCancel(env.Context())
-	defer cancel()
-	ended := make(chan struct{})
 	unwatched := o.noWatch || cmdutil.InBackground(env.Out)
-	go func() {
-		defer close(ended)
-		reportEnds(ctx, env.Err, r, cancel, !cmdutil.IsTerminal(env.Out) || unwatched)
-	}()
-	defer func() { <-ended }()
+	var reporting sync.WaitGroup
+	defer reporting.Wait()
 	defer cancel()
+	reporting.Go(func() { reportEnds(ctx, env.Err, r, cancel, !cmdutil.IsTerminal(env.Out) || unwatched) })
 	switch {
 	case unwatched:
 		return keepUp(ctx, env, v)
@@ -241,14 +250,7 @@ func keepUp(ctx context.Context, env *cmdutil.Env, v *labView) error {
 func labStatusCommand() *cobra.Command {
 	return inLab(&cobra.Command{
 		Use: "status", Short: "Show the nodes of the running lab, and all active faults", Args: cmdutil.ExactArgs(),
-		RunE: cmdutil.RunE(func(env *cmdutil.Env, _ []string) error {
-			l, err := env.OpenLab()
-			if err != nil {
-				return err
-			}
-			v := newView(l)
-			return v.showStatus(env)
-		}),
+		RunE: withLab(func(env *cmdutil.Env, l *lab.Lab, _ []string) error { return newView(l).showStatus(env) }),
 	})
 }
 
@@ -258,11 +260,7 @@ func labSendCommand(send sender) *cobra.Command {
 		Use: "send [AMOUNT]", Short: "Send a payment from one node's wallet to another's",
 		Example: "  cairn lab send 2.5 --from node1 --to node3",
 		Args:    cmdutil.RangeArgs(0, "AMOUNT"),
-		RunE: cmdutil.RunE(func(env *cmdutil.Env, args []string) error {
-			l, err := env.OpenLab()
-			if err != nil {
-				return err
-			}
+		RunE: withLab(func(env *cmdutil.Env, l *lab.Lab, args []string) error {
 			p.amount, p.json = "1", env.JSON
 			if len(args) > 0 {
 				p.amount = args[0]
@@ -343,7 +341,8 @@ func runDemo(ctx context.Context, env *cmdutil.Env, v *labView) error {
 		return err
 	}
 	say("waiting for height %d, at which the first coins can be spent …", labMaturity)
-	if err := v.WaitUntil(ctx, func(s []labview.Node) bool { return lowest(s) >= labMaturity }); err != nil {
+	immature := func(n labview.Node) bool { return n.Height < labMaturity } // also true if the node does not answer
+	if err := v.WaitUntil(ctx, func(s []labview.Node) bool { return !slices.ContainsFunc(s, immature) }); err != nil {
 		return err
 	}
 	id, err := v.makeDemoPayment(ctx, "12.5")

@@ -22,28 +22,28 @@ func eventCommands() []*cobra.Command {
 	return []*cobra.Command{
 		eventCommand("cut", "GROUP '|' GROUP",
 			"Split the network, cut off a node, or cut one direction: 'node1 > node2' drops messages from node1 to node2",
-			"  cairn lab cut node3\n  cairn lab cut node1 node2 '|' node3 node4\n  cairn lab cut 'node1 > node2'", true),
+			"  cairn lab cut node3\n  cairn lab cut node1 node2 '|' node3 node4\n  cairn lab cut 'node1 > node2'"),
 		healCommand(),
 		eventCommand("lose", "PERCENT% [NODE > NODE]", "Drop a percentage of the messages",
-			"  cairn lab lose 30%\n  cairn lab lose 50% 'node1 > node2'", true),
+			"  cairn lab lose 30%\n  cairn lab lose 50% 'node1 > node2'"),
 		eventCommand("slow", "NODE > NODE by TIME", "Delay the messages from some nodes to others",
-			"  cairn lab slow 'node1 > node2 by 3s'", true),
+			"  cairn lab slow 'node1 > node2 by 3s'"),
 		eventCommand("stop", "NODE ...", "Shut down nodes cleanly; `cairn lab down` shuts down the whole lab",
-			"  cairn lab stop node2", true),
-		eventCommand("kill", "NODE ...", "Kill nodes without a clean shutdown (kill -9)", "  cairn lab kill node2", true),
-		eventCommand("start", "NODE ...", "Start stopped or killed nodes, and wait until they answer", "  cairn lab start node2", true),
-		eventCommand("pause", "NODE ...", "Suspend nodes", "  cairn lab pause node2", true),
-		eventCommand("resume", "NODE ...", "Resume paused nodes", "  cairn lab resume node2", true),
+			"  cairn lab stop node2"),
+		eventCommand("kill", "NODE ...", "Kill nodes without a clean shutdown (kill -9)", "  cairn lab kill node2"),
+		eventCommand("start", "NODE ...", "Start stopped or killed nodes, and wait until they answer", "  cairn lab start node2"),
+		eventCommand("pause", "NODE ...", "Suspend nodes", "  cairn lab pause node2"),
+		eventCommand("resume", "NODE ...", "Resume paused nodes", "  cairn lab resume node2"),
 		eventCommand("wipe", "NODE ...", "Delete the chains of nodes, restart them and wait until they answer; they keep their wallets",
-			"  cairn lab wipe node2", true),
+			"  cairn lab wipe node2"),
 		eventCommand("skew", "NODE by TIME", "Set a node's clock ahead (+40s) or back (-40s); 0s corrects it",
-			"  cairn lab skew node2 by +40s\n  cairn lab skew node2 by -40s", true),
+			"  cairn lab skew node2 by +40s\n  cairn lab skew node2 by -40s"),
 		eventCommand("turn", "NODE BEHAVIOUR [VICTIM | FILE | DEPTH deep]", "Make a node Byzantine: "+behaviourWords()+"; `honest` ends it",
 			"  cairn lab turn node3 selfish\n  cairn lab turn node3 censoring node1\n"+
-				"  cairn lab turn node3 following my.strategy\n  cairn lab turn node3 double-spending 3 deep", true),
-		eventCommand("power", "NODE SHARE", "Change a node's share of the hash rate", "  cairn lab power node2 3", true),
+				"  cairn lab turn node3 following my.strategy\n  cairn lab turn node3 double-spending 3 deep"),
+		eventCommand("power", "NODE SHARE", "Change a node's share of the hash rate", "  cairn lab power node2 3"),
 		eventCommand("hashrate", "PERCENT%", "Set the total hash rate to a percentage of what it was at the start",
-			"  cairn lab hashrate 50%", true),
+			"  cairn lab hashrate 50%"),
 	}
 }
 
@@ -64,16 +64,11 @@ func behaviourWords() string {
 	return strings.Join(words, ", ")
 }
 
-func eventCommand(verb, args, short, example string, wants bool) *cobra.Command {
+func eventCommand(verb, args, short, example string) *cobra.Command {
 	return inLab(&cobra.Command{
 		Use: strings.TrimSpace(verb + " " + args), Short: short, Example: example,
-		Args: func(_ *cobra.Command, given []string) error {
-			if wants && len(given) == 0 {
-				return fmt.Errorf("%s is missing", args)
-			}
-			return nil
-		},
-		RunE: cmdutil.RunE((&eventOptions{verb: verb}).run),
+		Args: cmdutil.MinArgs(args),
+		RunE: withLab((&eventOptions{verb: verb}).run),
 		ValidArgsFunction: func(cmd *cobra.Command, args []string, begun string) ([]string, cobra.ShellCompDirective) {
 			names, directive := cmdutil.CompleteLabNodes(cmd, args, begun)
 			return append(names, "all"), directive
@@ -98,9 +93,9 @@ func JoinNegativeTime(args []string) []string {
 var negativeTime = regexp.MustCompile(`^-[.0-9]`)
 
 func healCommand() *cobra.Command {
-	cmd := eventCommand("heal", "", "Remove all cuts, losses and delays", "  cairn lab heal\n  cairn lab heal --wait", false)
+	cmd := eventCommand("heal", "", "Remove all cuts, losses and delays", "  cairn lab heal\n  cairn lab heal --wait")
 	o := eventOptions{verb: "heal"}
-	cmd.RunE = cmdutil.RunE(o.run)
+	cmd.Args, cmd.RunE = cobra.ArbitraryArgs, withLab(o.run)
 	cmd.Flags().BoolVar(&o.wait, "wait", false, "wait until all running nodes have the same best chain, and know that of each other")
 	return cmd
 }
@@ -111,11 +106,7 @@ type eventOptions struct {
 	wait bool   // whether to wait until the nodes agree; only `cairn lab heal` has this flag
 }
 
-func (o *eventOptions) run(env *cmdutil.Env, args []string) error {
-	l, err := env.OpenLab()
-	if err != nil {
-		return err
-	}
+func (o *eventOptions) run(env *cmdutil.Env, l *lab.Lab, args []string) error {
 	event, err := withFiles(strings.Join(append([]string{o.verb}, args...), " "), ".")
 	if err != nil {
 		return cmdutil.BadInput(err)
@@ -179,11 +170,7 @@ func sayFaults(env *cmdutil.Env, l *lab.Lab) error {
 func labDownCommand() *cobra.Command {
 	return inLab(&cobra.Command{
 		Use: "down", Short: "Shut down the running lab", Args: cmdutil.ExactArgs(),
-		RunE: cmdutil.RunE(func(env *cmdutil.Env, _ []string) error {
-			l, err := env.OpenLab()
-			if err != nil {
-				return err
-			}
+		RunE: withLab(func(env *cmdutil.Env, l *lab.Lab, _ []string) error {
 			if err := l.End(env.Context()); err != nil {
 				return err
 			}

@@ -122,10 +122,17 @@ func showVerdict(env *cmdutil.Env, all any, r *judge.Report) error {
 	if err := env.Show(all, func(w io.Writer) { writeReport(w, r) }); err != nil {
 		return err
 	}
-	if code := r.Verdict.ExitCode(); code != cmdutil.ExitOK {
-		return cmdutil.Exit(code)
+	return cmdutil.Exit(r.Verdict.ExitCode())
+}
+
+// verdictReason describes the first check that explains a report's verdict. It returns "" for a pass.
+func verdictReason(r *judge.Report) string {
+	for _, c := range r.Checks {
+		if c.Verdict == r.Verdict && r.Verdict != judge.Pass {
+			return c.Name + ": " + c.Detail
+		}
 	}
-	return nil
+	return ""
 }
 
 func writeReport(w io.Writer, r *judge.Report) {
@@ -179,9 +186,7 @@ func writeScores(w io.Writer, r *judge.Summary) {
 		fmt.Fprintln(w)
 		t.Print(w, "  ")
 	}
-	if r.Others != "" {
-		cmdutil.Wrap(w, "  ", r.Others)
-	}
+	cmdutil.WrapNote(w, "  ", r.Others)
 	for _, s := range r.Scores {
 		if s.Withheld > 0 {
 			fmt.Fprintf(w, "  %s still withholds a branch with %s of its own, which the table does not count\n",

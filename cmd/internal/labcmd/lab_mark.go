@@ -22,7 +22,6 @@ import (
 	"cairn/cmd/internal/class/marks"
 	"cairn/cmd/internal/class/submission"
 	"cairn/cmd/internal/cmdutil"
-	"cairn/internal/english"
 	"cairn/internal/sheet"
 	"cairn/lab/exercise"
 )
@@ -198,7 +197,7 @@ func writeMarks(w io.Writer, rows []marks.Row) {
 		fmt.Fprintf(w, "; %d rows share their solution with another file", copies)
 	}
 	if _, replaced := marks.CountFiles(rows); replaced > 0 {
-		fmt.Fprintf(w, "; %s replaced by further work of the same student", english.Plural(replaced, "file is", "files are"))
+		fmt.Fprintf(w, "; %s replaced by further work of the same student", cmdutil.Plural(replaced, "file is", "files are"))
 	}
 	fmt.Fprintln(w)
 }

@@ -13,10 +13,7 @@ func checkReportPath(path string) error {
 	if path == "" {
 		return nil
 	}
-	if err := report.Possible(path); err != nil {
-		return cmdutil.BadInput(err)
-	}
-	return nil
+	return cmdutil.BadInput(report.Possible(path))
 }
 
 // saveReport writes the report to a file, and prints the file's path. If path is "", it does nothing. Print the verdict

@@ -14,9 +14,8 @@ func TestSimWritesReport(t *testing.T) {
 	cmdtest.Run(t, "sim", "run", "partition", "--seeds", "7", "--report", "run.html").Expect(t, cmdutil.ExitOK,
 		"verdict: pass", "payments undone")
 	for _, file := range []string{"run.html", "run.json", "run.csv"} {
-		text, err := os.ReadFile(file)
-		if err != nil || len(text) == 0 {
-			t.Errorf("%s: %d bytes, %v", file, len(text), err)
+		if readAll(t, file) == "" {
+			t.Errorf("%s is empty", file)
 		}
 	}
 	if err := os.Mkdir("taken.csv", 0o700); err != nil {

@@ -237,10 +237,7 @@ func (o *labRunOptions) runAll(env *cmdutil.Env) error {
 	if err := env.Show(results, func(w io.Writer) { writeOutcomes(w, results) }); err != nil {
 		return err
 	}
-	if worst != cmdutil.ExitOK {
-		return cmdutil.Exit(worst)
-	}
-	return nil
+	return cmdutil.Exit(worst)
 }
 
 func (o *labRunOptions) runBuiltin(ctx context.Context, env *cmdutil.Env, name string) (outcome, error) {
@@ -249,7 +246,8 @@ func (o *labRunOptions) runBuiltin(ctx context.Context, env *cmdutil.Env, name s
 	if err != nil {
 		return result, err
 	}
-	if result.Left = onlySimulated(s); result.Left != "" {
+	if s.Until > longest {
+		result.Left = fmt.Sprintf("takes %v", s.Until)
 		return result, nil
 	}
 	dir, seed, err := o.chooseFolderAndSeed(name)
@@ -278,27 +276,12 @@ func (o *labRunOptions) runBuiltin(ctx context.Context, env *cmdutil.Env, name s
 	if err := run.saveReportAndAwaitBrowsers(env, file); err != nil {
 		return result, err
 	}
-	r := run.report
-	result.Verdict, result.Payments = r.Verdict, &r.Payments
-	for _, c := range r.Checks {
-		if c.Verdict == r.Verdict && r.Verdict != judge.Pass {
-			result.Why = c.Name + ": " + c.Detail
-			break
-		}
-	}
+	result.Verdict, result.Payments, result.Why = run.report.Verdict, &run.report.Payments, verdictReason(run.report)
 	return result, nil
 }
 
 // longest is the maximum duration of a scenario that --all runs.
 const longest = 10 * time.Minute
-
-// onlySimulated returns the reason why --all skips a scenario, or "" if it does not.
-func onlySimulated(s *scenario.Scenario) string {
-	if s.Until > longest {
-		return fmt.Sprintf("takes %v", s.Until)
-	}
-	return ""
-}
 
 func writeOutcomes(w io.Writer, results []outcome) {
 	var t cmdutil.Table

@@ -21,14 +21,8 @@ import (
 )
 
 // openScenario reads the scenario in the file with the given name. If there is no such file, it returns the built-in
-// scenario with that name.
-func openScenario(env *cmdutil.Env, name string) (*scenario.Scenario, error) {
-	return openWith(env, name, nil)
-}
-
-// openWith is like openScenario, but first changes some statements of the scenario. Each of the settings has the form
-// STATEMENT=VALUE.
-func openWith(env *cmdutil.Env, name string, settings []string) (*scenario.Scenario, error) {
+// scenario with that name. Each of the settings changes a statement of the scenario, and has the form STATEMENT=VALUE.
+func openScenario(env *cmdutil.Env, name string, settings ...string) (*scenario.Scenario, error) {
 	text, err := scenarioText(env, name)
 	if err != nil {
 		return nil, cmdutil.BadInput(err)
@@ -161,13 +155,8 @@ func labExplainCommand() *cobra.Command {
 		Long: "Prints the text of a scenario, or the definition of a term with the commands that demonstrate it.\n" +
 			"The terms are:\n\n  " + strings.Join(names, "\n  "),
 		Example: "  cairn lab explain partition\n  cairn lab explain partition > my.scenario\n  cairn lab explain CAP theorem",
-		Args: func(_ *cobra.Command, args []string) error {
-			if len(args) == 0 {
-				return errors.New("NAME is missing")
-			}
-			return nil
-		},
-		RunE: cmdutil.RunE(func(env *cmdutil.Env, args []string) error { return explainName(env, strings.Join(args, " ")) }),
+		Args:    cmdutil.MinArgs("NAME"),
+		RunE:    cmdutil.RunE(func(env *cmdutil.Env, args []string) error { return explainName(env, strings.Join(args, " ")) }),
 		ValidArgsFunction: func(*cobra.Command, []string, string) ([]string, cobra.ShellCompDirective) {
 			return append(scenario.Builtin(), names...), cobra.ShellCompDirectiveDefault
 		},

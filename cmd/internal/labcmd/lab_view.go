@@ -27,15 +27,6 @@ type labView struct {
 
 func newView(l *lab.Lab) *labView { return &labView{Poller: labview.NewPoller(l)} }
 
-// lowest returns the smallest height of all nodes. If a node does not answer, its height counts as 0.
-func lowest(s []labview.Node) uint64 {
-	least := s[0].Height
-	for _, n := range s {
-		least = min(least, n.Height)
-	}
-	return least
-}
-
 // showStatus prints the current state of all nodes, and the active faults.
 func (v *labView) showStatus(env *cmdutil.Env) error {
 	faults := v.Faults(env.Context())

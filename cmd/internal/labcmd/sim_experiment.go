@@ -99,12 +99,7 @@ func (o *experimentOptions) configureCommand(cmd *cobra.Command) *cobra.Command 
 // experiment sets up a command whose result depends on random numbers. It adds the flag --seed, and makes the command
 // exit with code 64 if its arguments are invalid.
 func experiment(cmd *cobra.Command, seed *uint64, run func(env *cmdutil.Env) error) *cobra.Command {
-	cmd.Args = func(cmd *cobra.Command, args []string) error {
-		if err := cmdutil.ExactArgs()(cmd, args); err != nil {
-			return cmdutil.BadInput(err)
-		}
-		return nil
-	}
+	cmd.Args = func(cmd *cobra.Command, args []string) error { return cmdutil.BadInput(cmdutil.ExactArgs()(cmd, args)) }
 	cmd.SetFlagErrorFunc(func(cmd *cobra.Command, err error) error { return cmdutil.BadInput(cmdutil.FlagError(cmd, err)) })
 	cmd.RunE = cmdutil.RunE(func(env *cmdutil.Env, _ []string) error { return run(env) })
 	cmd.Flags().Uint64Var(seed, "seed", 1, "the `NUMBER` that seeds the random generator: the same seed gives the same result")

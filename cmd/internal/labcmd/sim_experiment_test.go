@@ -124,6 +124,13 @@ type impatient struct {
 	end      func()
 }
 
+func newImpatient(t *testing.T, calls int64) *impatient {
+	i := new(impatient)
+	i.Context, i.end = context.WithCancel(t.Context())
+	i.patience.Store(calls)
+	return i
+}
+
 func (i *impatient) Err() error {
 	if i.patience.Add(-1) < 0 {
 		i.end()
@@ -142,10 +149,7 @@ func TestInterruptedExperimentsReportPartialResults(t *testing.T) {
 		{[]string{"selfish", "--blocks", "300"}, "blocks on the best chain"},
 		{[]string{"selfish", "--blocks", "300", "--difficulty", "dev"}, "blocks on the best chain"},
 	} {
-		ctx, end := context.WithCancel(t.Context())
-		user := &impatient{Context: ctx, end: end}
-		user.patience.Store(100)
-		got := cmdtest.RunContext(t, user, append([]string{"sim"}, c.args...)...)
+		got := cmdtest.RunContext(t, newImpatient(t, 100), append([]string{"sim"}, c.args...)...)
 		if got.Code == cmdutil.ExitOK || !strings.Contains(got.Out, c.says) || !strings.Contains(got.Out, "theory") ||
 			!strings.Contains(got.Err, context.Canceled.Error()) {
 			t.Errorf("cairn sim %v: exit code %d: %s%s", c.args, got.Code, got.Out, got.Err)
@@ -159,18 +163,15 @@ func TestExperimentsDoNotJudgeByApproximateTheory(t *testing.T) {
 		"race --adversary 0.4 --depth 1 --races 20 --difficulty dev --convention strictly-longer": "–       –",
 	} {
 		got := cmdtest.Run(t, append([]string{"sim"}, strings.Fields(args)...)...)
-		if got.Code != cmdutil.ExitOK || strings.Contains(got.Out, "outside") || !strings.Contains(got.Out, says) {
-			t.Errorf("cairn sim %s: %s%s", args, got.Out, got.Err)
-		}
+		got.Expect(t, cmdutil.ExitOK, says)
+		got.ExpectAbsent(t, "outside")
 	}
 }
 
 func TestSimRaceShowsNoTheoryForDelay(t *testing.T) {
 	got := cmdtest.Run(t, strings.Fields("sim race --adversary 0.3 --depth 1 --races 20 --delay 2s")...)
 	got.Expect(t, cmdutil.ExitOK, "no theory for a delay; without one, it predicts 60 %", "Guo and Ren")
-	if strings.Contains(got.Out, "about") || strings.Contains(got.Out, "outside") {
-		t.Error(got.Out)
-	}
+	got.ExpectAbsent(t, "about", "outside")
 }
 
 // If 0.02 wins are expected, one win is more than four standard deviations away, but happens in 2 % of the trials.

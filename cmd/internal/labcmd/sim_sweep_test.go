@@ -1,7 +1,6 @@
 package labcmd
 
 import (
-	"context"
 	"encoding/csv"
 	"os"
 	"path/filepath"
@@ -14,9 +13,10 @@ import (
 	"cairn/cmd/internal/cmdutil"
 )
 
-func readAll(t *testing.T, path string) string {
+// readAll returns the content of the file whose path has the given elements.
+func readAll(t *testing.T, path ...string) string {
 	t.Helper()
-	text, err := os.ReadFile(path)
+	text, err := os.ReadFile(filepath.Join(path...))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -33,20 +33,17 @@ func TestInterruptedSweepResumesUnfinishedRuns(t *testing.T) {
 		}
 	}
 	cmdtest.Run(t, args("whole.csv")...).Expect(t, cmdutil.ExitOK, "probability that the payment is undone", "20 of 20 runs finished")
-	ctx, end := context.WithCancel(t.Context())
-	user := &impatient{Context: ctx, end: end}
-	user.patience.Store(100)
-	if got := cmdtest.RunContext(t, user, args("parts.csv")...); got.Code == cmdutil.ExitOK {
+	if got := cmdtest.RunContext(t, newImpatient(t, 100), args("parts.csv")...); got.Code == cmdutil.ExitOK {
 		t.Errorf("exit code %d: %s%s", got.Code, got.Out, got.Err)
 	}
-	kept := readAll(t, filepath.Join(dir, "parts.csv"))
+	kept := readAll(t, dir, "parts.csv")
 	if lines := strings.Count(kept, "\n"); lines != 21 || strings.Count(kept, ",,") == 0 || strings.Count(kept, ",,") == 20 {
 		t.Fatalf("%d lines: %s", lines, kept)
 	}
 	if got := cmdtest.Run(t, args("parts.csv")...); got.Code != cmdutil.ExitOK || !strings.Contains(got.Err, "already contains") {
 		t.Errorf("exit code %d: %s%s", got.Code, got.Out, got.Err)
 	}
-	if readAll(t, filepath.Join(dir, "parts.csv")) != readAll(t, filepath.Join(dir, "whole.csv")) {
+	if readAll(t, dir, "parts.csv") != readAll(t, dir, "whole.csv") {
 		t.Error("the continued sweep has other results")
 	}
 	cmdtest.WriteFile(t, filepath.Join(dir, "saved.csv"), "\ufeff"+strings.ReplaceAll(kept, "\n", "\r\n"))
@@ -54,9 +51,7 @@ func TestInterruptedSweepResumesUnfinishedRuns(t *testing.T) {
 	cmdtest.Run(t, args("saved.csv")...).Expect(t, cmdutil.ExitOK, "already contains")
 	cmdtest.Run(t, args("empty.csv")...).Expect(t, cmdutil.ExitOK, "20 of 20 runs finished")
 	cmdtest.Run(t, append(args("whole.csv"), "--seeds", "2..3")...).Expect(t, cmdutil.ExitUsage, "another sweep")
-	if err := os.WriteFile(filepath.Join(dir, "other.csv"), []byte("a,b\n"), 0o600); err != nil {
-		t.Fatal(err)
-	}
+	cmdtest.WriteFile(t, filepath.Join(dir, "other.csv"), "a,b\n")
 	cmdtest.Run(t, args("other.csv")...).Expect(t, cmdutil.ExitUsage, "not the table of a sweep")
 }
 
@@ -106,12 +101,10 @@ func TestSweepWritesReport(t *testing.T) {
 		strings.Count(text, "<svg") != 2 {
 		t.Error(text)
 	}
-	if svg := readAll(t, filepath.Join(dir, "r-stale_fraction.svg")); !strings.Contains(svg, "delay, s") {
+	if svg := readAll(t, dir, "r-stale_fraction.svg"); !strings.Contains(svg, "delay, s") {
 		t.Error(svg)
 	}
-	if err := os.WriteFile(page, []byte("<html>"), 0o600); err != nil {
-		t.Fatal(err)
-	}
+	cmdtest.WriteFile(t, page, "<html>")
 	cmdtest.Run(t, args...).Expect(t, cmdutil.ExitUsage, "holds other data")
 }
 
@@ -135,8 +128,6 @@ func TestSweepRunIsReproducible(t *testing.T) {
 	}
 	cmdtest.Run(t, "sim", "run", "partition", "--set", "at _ heal=60s,90s").Expect(t, cmdutil.ExitUsage, "use `cairn sim sweep`")
 	file := filepath.Join(t.TempDir(), "race.scenario")
-	if err := os.WriteFile(file, []byte("experiment race\n"), 0o600); err != nil {
-		t.Fatal(err)
-	}
+	cmdtest.WriteFile(t, file, "experiment race\n")
 	cmdtest.Run(t, "sim", "run", file).Expect(t, cmdutil.ExitUsage, "run `cairn sim sweep")
 }

@@ -151,14 +151,8 @@ func (v *Poller) Ready(ctx context.Context) error {
 	ctx, cancel := context.WithTimeoutCause(ctx, timeout,
 		fmt.Errorf("the nodes did not connect within %v: see their logs in %s", timeout, v.Lab.Dir))
 	defer cancel()
-	return v.WaitUntil(ctx, func(s []Node) bool {
-		for _, n := range s {
-			if n.Trouble != "" || n.Peers == 0 && len(s) > 1 {
-				return false
-			}
-		}
-		return true
-	})
+	starting := func(n Node) bool { return n.Trouble != "" || n.Peers == 0 && len(v.Clients) > 1 }
+	return v.WaitUntil(ctx, func(s []Node) bool { return !slices.ContainsFunc(s, starting) })
 }
 
 // Stopped reports whether the node is paused or not running.

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"log/slog"
 	"path/filepath"
 	"time"
 
@@ -44,16 +45,13 @@ func existingChain(env *cmdutil.Env) (*chain.Params, store.Config, error) {
 		return nil, store.Config{}, fmt.Errorf("there is no chain in %s: select another directory with --data-dir or --network, "+
 			"or create a chain with `cairn node` or `cairn db import`", dir)
 	}
-	c, err := storeConfig(env, p, dir)
-	return p, c, err
+	return p, storeConfig(env, p, dir), nil
 }
 
-func storeConfig(env *cmdutil.Env, p *chain.Params, dir string) (store.Config, error) {
-	log, err := newLogs("error", "text", env.Err)
-	if err != nil {
-		return store.Config{}, err
-	}
-	return storeIn(dir, p, log.logger(logDatabase)), nil
+// storeConfig returns the configuration of a database that logs only errors.
+func storeConfig(env *cmdutil.Env, p *chain.Params, dir string) store.Config {
+	errs := slog.NewTextHandler(cmdutil.PrintableWriter{Writer: env.Err}, &slog.HandlerOptions{Level: slog.LevelError})
+	return storeIn(dir, p, slog.New(errs))
 }
 
 // newBuilder returns a Builder whose fork choice obeys the final block of the node in a data directory.
@@ -84,6 +82,11 @@ func returnToFinal(p *chain.Params, dir string, s node.Store) error {
 		_, err = newBuilder(p, dir, s)
 	}
 	return err
+}
+
+// isInvalidBlock reports whether a Builder's error is the fault of the block, and not of the store.
+func isInvalidBlock(err error) bool {
+	return errors.As(err, new(*chain.RuleError)) || errors.Is(err, daemon.ErrNoParent)
 }
 
 // withStore opens a store, passes it to the given function, and closes it.

@@ -57,11 +57,7 @@ func dbImport(env *cmdutil.Env, args []string) error {
 	if err != nil {
 		return err
 	}
-	c, err := storeConfig(env, p, dir)
-	if err != nil {
-		return err
-	}
-	err = withStore(c, func(s *store.Badger) error { return x.importBlocks(env, p, dir, s, f) })
+	err = withStore(storeConfig(env, p, dir), func(s *store.Badger) error { return x.importBlocks(env, p, dir, s, f) })
 	if err = explainInterrupt(env.Context(), err, "the imported blocks are kept; run the same command again to continue"); err != nil {
 		return err
 	}
@@ -122,7 +118,7 @@ func (x *importResult) importBlocks(env *cmdutil.Env, p *chain.Params, dir strin
 			if broken == nil {
 				broken = b.Add(block)
 			}
-			if rule := (*chain.RuleError)(nil); errors.As(broken, &rule) || errors.Is(broken, daemon.ErrNoParent) {
+			if isInvalidBlock(broken) {
 				return fmt.Errorf("%s: block %v is invalid: %w; the blocks before it were imported: get a valid file for the rest",
 					x.File, raw.ID, broken)
 			}

@@ -72,7 +72,7 @@ func reindex(env *cmdutil.Env, p *chain.Params, dir string, r *store.Rebuild) (x
 		if broken == nil {
 			broken = b.Add(block)
 		}
-		if rule := (*chain.RuleError)(nil); errors.As(broken, &rule) || errors.Is(broken, daemon.ErrNoParent) {
+		if isInvalidBlock(broken) {
 			x.Lost++
 			x.Broken = append(x.Broken, fmt.Sprintf("block %v: %v", raw.ID, broken))
 			return nil

@@ -80,10 +80,8 @@ func finalityNetworkCommand() *cobra.Command {
 			"Each KEY is a public key from `cairn finality key`. The network is named after the file. Its\n" +
 			"validators, depth and epoch can never change.",
 		Example: "  cairn finality network club.json ann=KEY ben=KEY cat=KEY dan=KEY",
-		Args: func(cmd *cobra.Command, args []string) error {
-			return cmdutil.ExactArgs("FILE", "NAME=KEY")(cmd, args[:min(len(args), 2)])
-		},
-		RunE: cmdutil.RunE(o.run),
+		Args:    cmdutil.MinArgs("FILE", "NAME=KEY"),
+		RunE:    cmdutil.RunE(o.run),
 	}
 	cmd.Flags().Uint64Var(&o.depth, "depth", 2, "the `NUMBER` of confirmations that a block needs before validators vote for it")
 	cmd.Flags().DurationVar(&o.epoch, "epoch", 2*time.Second,

@@ -9,12 +9,18 @@ import (
 	"cairn/cmd/internal/cmdtest"
 )
 
-func TestLogLevelsCanBeSetPerComponent(t *testing.T) {
-	var out bytes.Buffer
-	l, err := newLogs("info", "text", &out)
+func bufferedLogs(t *testing.T, level, format string) (*logs, *bytes.Buffer) {
+	t.Helper()
+	out := new(bytes.Buffer)
+	l, err := newLogs(level, format, out)
 	if err != nil {
 		t.Fatal(err)
 	}
+	return l, out
+}
+
+func TestLogLevelsCanBeSetPerComponent(t *testing.T) {
+	l, out := bufferedLogs(t, "info", "text")
 	net := l.logger(logP2P).With("peer", "x").WithGroup("of")
 	net.Debug("unheard")
 	if err := l.SetLogged(logP2P, true); err != nil {
@@ -38,7 +44,7 @@ func TestLogLevelsCanBeSetPerComponent(t *testing.T) {
 		t.Error("a part that is none was set")
 	}
 	for _, bad := range [][2]string{{"loud", "text"}, {"info", "xml"}} {
-		if _, err := newLogs(bad[0], bad[1], &out); err == nil {
+		if _, err := newLogs(bad[0], bad[1], out); err == nil {
 			t.Errorf("%v was taken", bad)
 		}
 	}
@@ -49,11 +55,7 @@ func TestStandardLogOutputBecomesDebugMessages(t *testing.T) {
 	defer log.SetOutput(log.Writer())
 	defer log.SetFlags(log.Flags())
 	for level, want := range map[string]string{"info": "", "debug": "msg=\"a small buffer\""} {
-		var out bytes.Buffer
-		l, err := newLogs(level, "text", &out)
-		if err != nil {
-			t.Fatal(err)
-		}
+		l, out := bufferedLogs(t, level, "text")
 		redirectStandardLog(l.logger(logP2P))
 		log.Print("a small buffer")
 		if got := out.String(); !strings.Contains(got, want) || (got == "") != (want == "") {
@@ -65,11 +67,7 @@ func TestStandardLogOutputBecomesDebugMessages(t *testing.T) {
 // Text from peers is also escaped in logs, in both formats.
 func TestLogsEscapeControlCharacters(t *testing.T) {
 	for _, format := range []string{"text", "json"} {
-		var out bytes.Buffer
-		l, err := newLogs("info", format, &out)
-		if err != nil {
-			t.Fatal(err)
-		}
+		l, out := bufferedLogs(t, "info", format)
 		l.logger(logP2P).Warn("a peer says "+cmdtest.Hostile+"\u009b1m", "agent", cmdtest.Hostile, cmdtest.Hostile, "x\r")
 		if s := out.String(); strings.ContainsAny(s, "\x1b\u202e\u009b\r") || strings.Count(s, "\n") != 1 {
 			t.Errorf("%q", s)

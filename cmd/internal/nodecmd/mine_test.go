@@ -3,7 +3,6 @@ package nodecmd
 import (
 	"encoding/json"
 	"fmt"
-	"strings"
 	"testing"
 
 	"cairn/chain"
@@ -14,21 +13,9 @@ import (
 
 func TestMineSubcommandsCallMiningRPCs(t *testing.T) {
 	f, _ := cmdtest.NewFakeNodeWithCoins(t)
-	var called []string
-	note := func(method string, result any) {
-		f.Answers[method] = func(params []json.RawMessage) any {
-			raw, _ := json.Marshal(params)
-			called = append(called, string(raw))
-			return result
-		}
-	}
-	note("setgenerate", nil)
-	found := 0
-	f.Answers["generatetoaddress"] = func(params []json.RawMessage) any {
-		raw, _ := json.Marshal(params)
-		called = append(called, string(raw))
-		found++
-		return []chain.Hash{cmdtest.ID(fmt.Sprint("block", found))}
+	f.Answer("setgenerate", nil)
+	f.Answers["generatetoaddress"] = func([]json.RawMessage) any {
+		return []chain.Hash{cmdtest.ID(fmt.Sprint("block", f.Calls["generatetoaddress"]))}
 	}
 	f.Run(t, "mine", "start").Expect(t, cmdutil.ExitOK, "mining is on")
 	f.Run(t, "mine", "start", "--threads", "3").Expect(t, cmdutil.ExitOK)
@@ -37,11 +24,9 @@ func TestMineSubcommandsCallMiningRPCs(t *testing.T) {
 		cmdtest.ID("block1").String(), cmdtest.ID("block2").String())
 	f.Run(t, "mine", "generate", "1").Expect(t, cmdutil.ExitOK) // pays the wallet's address
 	f.Run(t, "mine", "generate", "0").Expect(t, cmdutil.ExitFailure, "give 1 or more")
-	first := chain.Dev().FormatAddress(chain.Prefunded()[0])
-	want := `[true] [true,3] [false] [1,"` + cmdtest.OtherAddress() + `"] [1,"` + cmdtest.OtherAddress() + `"] [1,"` + first + `"]`
-	if got := strings.Join(called, " "); got != want {
-		t.Errorf("%s, want %s", got, want)
-	}
+	f.ExpectCalls(t, "setgenerate[true] setgenerate[true,3] setgenerate[false]", "setgenerate")
+	f.ExpectCalls(t, fmt.Sprintf("generatetoaddress[1,%q] generatetoaddress[1,%[1]q] generatetoaddress[1,%q]",
+		cmdtest.OtherAddress(), cmdtest.FirstAddress()), "generatetoaddress")
 	f.Answer("getmininginfo", rpc.MiningInfo{Mining: rpc.MiningStatus{}, NetworkRate: 2.5e6, Next: rpc.NextBlock{Height: 42}, Pooled: 1})
 	f.Run(t, "mine", "status").Expect(t, cmdutil.ExitOK, "off, 0 blocks found", "no address: start the node",
 		"2.5 MH/s", "height 42", "1 transaction in the mempool")
@@ -55,9 +40,8 @@ func TestMineSubcommandsCallMiningRPCs(t *testing.T) {
 // Blocks that were mined before an error are printed.
 func TestMineGeneratePrintsBlocksBeforeError(t *testing.T) {
 	f, _ := cmdtest.NewFakeNodeWithCoins(t)
-	calls := 0
 	f.Answers["generatetoaddress"] = func([]json.RawMessage) any {
-		if calls++; calls > 1 {
+		if f.Calls["generatetoaddress"] > 1 {
 			return &rpc.Error{Code: rpc.Misc, Message: "the node is stopping"}
 		}
 		return []chain.Hash{cmdtest.ID("one")}
@@ -71,13 +55,9 @@ func TestMineGeneratePrintsBlocksBeforeError(t *testing.T) {
 func TestMineGenerateWithoutWalletPaysPrefundedKey(t *testing.T) {
 	f := cmdtest.NewFakeNode(t)
 	f.Answer("getnetworkparams", chain.Regtest())
-	f.Answers["generatetoaddress"] = func(params []json.RawMessage) any {
-		if want := cmdtest.QuotedJSON(t, chain.Regtest().FormatAddress(chain.Prefunded()[0])); string(params[1]) != want {
-			t.Errorf("pays %s", params[1])
-		}
-		return []chain.Hash{cmdtest.ID("one")}
-	}
+	f.Answer("generatetoaddress", []chain.Hash{cmdtest.ID("one")})
 	f.Run(t, "mine", "generate", "1").Expect(t, cmdutil.ExitOK)
+	f.ExpectCalls(t, fmt.Sprintf("generatetoaddress[1,%q]", chain.Regtest().FormatAddress(chain.Prefunded()[0])), "generatetoaddress")
 	f.Run(t, "mine", "generate", "1", "--wallet", f.Dir+"/none.json").Expect(t, cmdutil.ExitFailure, "--to", "no wallet there")
 	f.Answer("getnetworkparams", chain.Test())
 	f.Run(t, "mine", "generate", "1").Expect(t, cmdutil.ExitFailure, "--to", "no wallet there")

@@ -20,9 +20,7 @@ import (
 
 func TestRegtestReturnsCommandExitCode(t *testing.T) {
 	plain := filepath.Join(t.TempDir(), "plain")
-	if err := os.WriteFile(plain, nil, 0o600); err != nil {
-		t.Fatal(err)
-	}
+	cmdtest.WriteFile(t, plain, "")
 	cmd := RegtestCommand()
 	cmd.SetContext(t.Context())
 	cmd.SetErr(t.Output())

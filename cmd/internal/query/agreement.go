@@ -40,7 +40,7 @@ func sayAgreement(out io.Writer, info *rpc.ConvergenceInfo, v verdict.Verdict) {
 	}
 	t.Print(out, "")
 	fmt.Fprintln(out, tally(CountedRows(*a)))
-	printNote(out, "", note)
+	cmdutil.WrapNote(out, "", note)
 	if info.FinalHeight != nil && !info.Basis.Final && !info.Basis.Void() {
 		fmt.Fprintf(out, "not final: the best chain is final up to height %d\n", *info.FinalHeight)
 	}

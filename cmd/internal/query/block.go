@@ -89,7 +89,7 @@ func sayBlock(out io.Writer, b *rpc.FullBlock, v verdict.Verdict) {
 		t.Row("tag", rpc.Clean(b.Coinbase.Text))
 	}
 	t.Print(out, "")
-	printNote(out, "", cmp.Or(v.Doubt, v.Note))
+	cmdutil.WrapNote(out, "", cmp.Or(v.Doubt, v.Note))
 	var txs cmdutil.Table
 	txs.Row("TRANSACTION", "PAYS", "FEE", "MEMO")
 	for i, tx := range b.Body {
@@ -192,8 +192,8 @@ func (s *txView) print(out io.Writer) {
 	}
 	fmt.Fprintln(out)
 	sayAgreement(out, s.Convergence, *s.Verdict)
-	printNote(out, "", s.missing)
-	printNote(out, "", s.Convergence.FinalityNote)
+	cmdutil.WrapNote(out, "", s.missing)
+	cmdutil.WrapNote(out, "", s.Convergence.FinalityNote)
 }
 
 func sayTx(out io.Writer, tx *rpc.Tx) {

@@ -268,8 +268,7 @@ func tellFork(s *rpc.Story) (said []string) {
 	}
 	for i := range s.Reorgs {
 		r := &s.Reorgs[i]
-		said = append(said, tellReorg(r))
-		said = append(said,
+		said = append(said, tellReorg(r),
 			fmt.Sprintf("It undid %s; `cairn explain TXID` explains what happened to each.", cmdutil.Plural(r.Txs, "transaction", "transactions")))
 	}
 	if len(s.Blocks) == 0 {

@@ -11,7 +11,6 @@ import (
 // TestExplainDescribesUncommonOutcomes covers the sentences that do not occur after a healed split.
 func TestExplainDescribesUncommonOutcomes(t *testing.T) {
 	a, b := chain.Hash{0xaa}, chain.Hash{0xbb}
-	zero := int64(0)
 	duel := &rpc.Duel{
 		Fork: rpc.BlockName{ID: a, Height: 7}, Ours: rpc.BlockName{Height: 8},
 		Other: rpc.BlockName{Height: 9}, OurWork: chain.NewWork(1), OtherWork: chain.NewWork(1),
@@ -26,14 +25,14 @@ func TestExplainDescribesUncommonOutcomes(t *testing.T) {
 		want  []string
 	}{
 		"pushed out": {
-			rpc.Story{ID: &b, Kind: rpc.KindTx, Depth: &zero, Left: &rpc.StoryFate{At: 1000, TxFate: rpc.TxFate{Fate: "evicted"}}},
+			rpc.Story{ID: &b, Kind: rpc.KindTx, Depth: new(int64), Left: &rpc.StoryFate{At: 1000, TxFate: rpc.TxFate{Fate: "evicted"}}},
 			[]string{
 				"Transaction " + b.String() + ".", forgotten, "No block that this node knows contains it.",
 				"It left the mempool at 00:00:01.000 on 1970-01-01 UTC. It was evicted from the full mempool by transactions with higher fees.",
 			},
 		},
 		"replaced": {
-			rpc.Story{ID: &b, Kind: rpc.KindTx, Depth: &zero, Left: &rpc.StoryFate{TxFate: rpc.TxFate{Fate: "replaced", By: &a}}},
+			rpc.Story{ID: &b, Kind: rpc.KindTx, Depth: new(int64), Left: &rpc.StoryFate{TxFate: rpc.TxFate{Fate: "replaced", By: &a}}},
 			[]string{
 				"Transaction " + b.String() + ".", forgotten, "No block that this node knows contains it.",
 				"It left the mempool at 00:00:00.000 on 1970-01-01 UTC. It was replaced by …000000aa, which spends the same coin with a higher fee.",

@@ -75,14 +75,8 @@ func peerLabels(names cmdutil.PeerNames, ids []string) []string {
 // node does not answer.
 func PrintMissing(env *cmdutil.Env, node *rpc.Client, out io.Writer) {
 	if info, err := cmdutil.Call[rpc.ConvergenceInfo](env.Context(), node, "getconvergence"); err == nil {
-		printNote(out, "", MissingNote(&info.Agreement, DismissCommandLine(env)))
-		printNote(out, "", info.FinalityNote)
-	}
-}
-
-func printNote(out io.Writer, indent, note string) {
-	if note != "" {
-		cmdutil.Wrap(out, indent, note)
+		cmdutil.WrapNote(out, "", MissingNote(&info.Agreement, DismissCommandLine(env)))
+		cmdutil.WrapNote(out, "", info.FinalityNote)
 	}
 }
 

@@ -57,7 +57,7 @@ func listPeers(env *cmdutil.Env, node *rpc.Client, _ []string) error {
 	if err != nil {
 		return err
 	}
-	_, added, err := cmdutil.CallRaw[[]rpc.AddedNode](env.Context(), node, "getaddednodeinfo")
+	added, err := cmdutil.Call[[]rpc.AddedNode](env.Context(), node, "getaddednodeinfo")
 	if err != nil {
 		return err
 	}

@@ -1,7 +1,6 @@
 package query
 
 import (
-	"encoding/json"
 	"fmt"
 	"strings"
 	"testing"
@@ -31,7 +30,7 @@ func TestStatusCommandPrintsNodeState(t *testing.T) {
 		"mining   on, 333 kH/s with 2 threads, 1 block found, one in 2 min 0 s expected, at most 1 MH/s; paused: the clock is behind",
 		"2 since the start, the deepest undid 5 blocks", "up 1 h 2 min", "listens  /ip4/127.0.0.1/tcp/1", "warning  careful")
 	s.ExpectEscaped(t)
-	var got struct {
+	type status struct {
 		Network, Tip, Work string
 		Height, Peers      int
 		Mempool            struct{ Count, Bytes int }
@@ -40,18 +39,14 @@ func TestStatusCommandPrintsNodeState(t *testing.T) {
 			Hashrate, Threads int
 		}
 	}
-	j := f.Run(t, "status", "--json")
-	if err := json.Unmarshal([]byte(j.Out), &got); err != nil {
-		t.Fatal(err)
-	}
+	got := cmdtest.Decode[status](t, f.Run(t, "status", "--json"))
 	if got.Network != "dev" || got.Tip != cmdtest.ID("tip").String() || got.Height != 41 || got.Peers != 2 || got.Mempool.Count != 3 ||
 		got.Mempool.Bytes != 672 || !got.Mining.On || got.Mining.Hashrate != 333_400 || got.Mining.Threads != 2 {
 		t.Errorf("%+v", got)
 	}
-	left := int64(90)
 	f.Answer("getstatus", rpc.Status{
 		Height: 41, Headers: 50_000, Syncing: true,
-		Sync: &rpc.Sync{Height: 41, Target: 50_000, Blocks: 555.1, Txs: 12_345.6, Left: &left},
+		Sync: &rpc.Sync{Height: 41, Target: 50_000, Blocks: 555.1, Txs: 12_345.6, Left: new(int64(90))},
 	})
 	f.Run(t, "status").Expect(t, cmdutil.ExitOK, "41 of 50000, catching up: 555 blocks/s, 12346 transactions/s, 1 min 30 s left")
 }
@@ -89,13 +84,9 @@ func TestPeersCommandListsConnectedPeers(t *testing.T) {
 // The commands that change peers call the RPC methods of Bitcoin Core.
 func TestPeersSubcommandsCallRPC(t *testing.T) {
 	f := cmdtest.NewFakeNode(t)
-	var called []string
-	for _, method := range []string{"addnode", "disconnectnode", "setnetworkactive", "setban"} {
-		f.Answers[method] = func(params []json.RawMessage) any {
-			raw, _ := json.Marshal(params)
-			called = append(called, method+string(raw))
-			return nil
-		}
+	methods := []string{"addnode", "disconnectnode", "setnetworkactive", "setban"}
+	for _, method := range methods {
+		f.Answer(method, nil)
 	}
 	f.Run(t, "peers", "add", "/ip4/127.0.0.1/tcp/1").Expect(t, cmdutil.ExitOK, "added")
 	f.Run(t, "peers", "forget", "/ip4/127.0.0.1/tcp/1").Expect(t, cmdutil.ExitOK, "forgot")
@@ -108,9 +99,7 @@ func TestPeersSubcommandsCallRPC(t *testing.T) {
 	want := `addnode["/ip4/127.0.0.1/tcp/1","add"] addnode["/ip4/127.0.0.1/tcp/1","remove"] ` +
 		`addnode["[::1]:29421","add"] disconnectnode["12D3KooWone"] setban["12D3KooWone","add",600] ` +
 		`setban["12D3KooWone","remove"] setnetworkactive[false] setnetworkactive[true]`
-	if got := strings.Join(called, " "); got != want {
-		t.Errorf("%s, want %s", got, want)
-	}
+	f.ExpectCalls(t, want, methods...)
 	f.Answer("disconnectnode", rpc.Errorf(rpc.NotConnected, "Node not found in connected nodes"))
 	f.Run(t, "peers", "drop", "nobody").Expect(t, cmdutil.ExitFailure, `no peer has the id or address "nobody"`, "cairn peers")
 	f.Answer("listbanned", []rpc.Ban{})
@@ -142,9 +131,7 @@ func TestStatusShowsStratumMiners(t *testing.T) {
 	s.Expect(t, cmdutil.ExitOK, "127.0.0.1:29423, 3 connections, 5 MH/s, 4 blocks found and 1 stale, "+
 		"one in 2.0 s expected; shares: 90 good, 2 stale, 1 above the target",
 		"rig10", "10 kH/s, 0 blocks found; shares: 9 good, 1 duplicate, 2 invalid")
-	if strings.Contains(s.Out, "rig0") {
-		t.Error("the idlest worker is listed")
-	}
+	s.ExpectAbsent(t, "rig0")
 	s.ExpectEscaped(t)
 }
 
@@ -186,14 +173,8 @@ func TestTxCommandShowsConfirmedTransaction(t *testing.T) {
 
 func TestBlockCommandPrintsBlockDetails(t *testing.T) {
 	f := cmdtest.NewFakeNode(t)
-	asked := ""
-	f.Answers["getblockhash"] = func(params []json.RawMessage) any {
-		if asked = string(params[0]); asked != "41" {
-			return rpc.Errorf(rpc.InvalidParameter, "Block height out of range")
-		}
-		return cmdtest.ID("block")
-	}
-	fee := rpc.Amount(5)
+	f.Answer("getblockhash", rpc.Errorf(rpc.InvalidParameter, "Block height out of range"))
+	f.AnswerFor(t, "getblockhash", 41, cmdtest.ID("block"))
 	f.Answer("getblock", rpc.FullBlock{
 		Header: rpc.Header{
 			Hash: cmdtest.ID("block"), Height: 41, Confirmations: 3, Previous: new(cmdtest.ID("parent")),
@@ -202,7 +183,7 @@ func TestBlockCommandPrintsBlockDetails(t *testing.T) {
 		Coinbase: rpc.Coinbase{Text: cmdtest.Hostile},
 		Body: []*rpc.Tx{
 			{ID: cmdtest.ID("coinbase"), Outputs: []rpc.Output{{Value: rpc.Amount(50 * chain.CRN)}}},
-			{ID: cmdtest.ID("tx"), Fee: &fee, MemoText: cmdtest.Hostile},
+			{ID: cmdtest.ID("tx"), Fee: new(rpc.Amount(5)), MemoText: cmdtest.Hostile},
 		},
 	})
 	for _, name := range []string{"41", cmdtest.ID("block").String()} {
@@ -229,16 +210,11 @@ func TestTipsAndMempoolCommandsListTheirEntries(t *testing.T) {
 	})
 	f.Run(t, "tips").Expect(t, cmdutil.ExitOK, "41      active", "39      valid-headers  2", cmdtest.ID("b").String())
 	f.Answer("getmempoolinfo", rpc.PoolInfo{Count: 2, Bytes: 460, Fees: 1000, MinFee: 1000})
-	all := map[string]rpc.PoolEntry{
+	f.Answer("getrawmempool", []chain.Hash{cmdtest.ID("good"), cmdtest.ID("gone meanwhile"), cmdtest.ID("poor")})
+	f.AnswerFor(t, "getrawmempool", true, map[string]rpc.PoolEntry{
 		cmdtest.ID("good").String(): {VSize: 230, Fees: rpc.PoolFees{Base: 690}, Own: true},
 		cmdtest.ID("poor").String(): {VSize: 230, Fees: rpc.PoolFees{Base: 310}},
-	}
-	f.Answers["getrawmempool"] = func(params []json.RawMessage) any {
-		if len(params) == 0 {
-			return []chain.Hash{cmdtest.ID("good"), cmdtest.ID("gone meanwhile"), cmdtest.ID("poor")}
-		}
-		return all
-	}
+	})
 	s := f.Run(t, "mempool")
 	s.Expect(t, cmdutil.ExitOK, "2 transactions, 460 bytes, 0.00001000 CRN of fees", "0.00000690  3000", "sent here")
 	if strings.Index(s.Out, cmdtest.ID("good").String()) > strings.Index(s.Out, cmdtest.ID("poor").String()) {
@@ -252,12 +228,9 @@ func TestTipsAndMempoolCommandsListTheirEntries(t *testing.T) {
 
 func TestRPCCommandPassesArgumentsAndPrintsResult(t *testing.T) {
 	f := cmdtest.NewFakeNode(t)
-	var params []json.RawMessage
-	f.Answers["getblock"] = func(p []json.RawMessage) any { params = p; return "00ff" }
+	f.Answer("getblock", "00ff")
 	f.Run(t, "rpc", "getblock", cmdtest.ID("a").String(), "0").Expect(t, cmdutil.ExitOK, "00ff\n")
-	if len(params) != 2 || string(params[0]) != cmdtest.QuotedJSON(t, cmdtest.ID("a")) || string(params[1]) != "0" {
-		t.Errorf("%s", params)
-	}
+	f.ExpectCalls(t, fmt.Sprintf(`getblock["%v",0]`, cmdtest.ID("a")), "getblock")
 	f.Run(t, "rpc", "getblock", cmdtest.ID("a").String(), "--json").Expect(t, cmdutil.ExitOK, `"00ff"`)
 	f.Answer("getblockcount", 41)
 	f.Run(t, "rpc", "getblockcount").Expect(t, cmdutil.ExitOK, "41\n")

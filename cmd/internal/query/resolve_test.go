@@ -2,7 +2,6 @@ package query
 
 import (
 	"encoding/json"
-	"fmt"
 	"strings"
 	"testing"
 
@@ -23,17 +22,8 @@ func TestResolveIDAcceptsAbbreviations(t *testing.T) {
 	f.Answer("getrawmempool", []chain.Hash{cmdtest.ID("waits")})
 	f.Answer("getblockcount", 250)
 	f.Answers["getblockhash"] = func(params []json.RawMessage) any { return cmdtest.ID("block" + string(params[0])) }
-	f.Answers["getblock"] = func(params []json.RawMessage) any {
-		var hash chain.Hash
-		if err := json.Unmarshal(params[0], &hash); err != nil {
-			t.Error(err)
-		}
-		txs := []chain.Hash{cmdtest.ID(fmt.Sprint("coinbase", hash))}
-		if hash == cmdtest.ID("block7") {
-			txs = append(txs, cmdtest.ID("old"))
-		}
-		return map[string]any{"tx": txs}
-	}
+	f.Answer("getblock", map[string]any{"tx": []chain.Hash{cmdtest.ID("coinbase")}})
+	f.AnswerFor(t, "getblock", cmdtest.ID("block7"), map[string]any{"tx": []chain.Hash{cmdtest.ID("coinbase7"), cmdtest.ID("old")}})
 	for typed, want := range map[string]string{
 		waits: waits, "0x" + waits: waits, "0X" + strings.ToUpper(waits): waits, "0X" + strings.ToUpper(waits[:8]): waits,
 		" " + waits[:20] + "\n" + waits[20:]: waits,

@@ -3,7 +3,6 @@ package query
 import (
 	"fmt"
 	"io"
-	"math"
 	"sort"
 	"strconv"
 	"strings"
@@ -381,9 +380,6 @@ func FormatChance(p float64) string {
 
 // round rounds f to the given number of significant digits.
 func round(f float64, digits int) float64 {
-	f, err := strconv.ParseFloat(strconv.FormatFloat(f, 'g', digits, 64), 64)
-	if err != nil {
-		return math.NaN()
-	}
+	f, _ = strconv.ParseFloat(strconv.FormatFloat(f, 'g', digits, 64), 64) // the text is a valid number
 	return f
 }

@@ -55,16 +55,16 @@ func float(t *testing.T, s string) float64 {
 // sameNineDigits reports whether two numbers agree in their first nine digits.
 func sameNineDigits(a, b float64) bool { return math.Abs(a-b) <= 5e-10*math.Abs(b) }
 
-// dirWithoutNode returns a data directory without a node.
-func dirWithoutNode(t *testing.T) string {
+// runRisk runs `cairn risk` with a data directory that has no node.
+func runRisk(t *testing.T, args ...string) cmdtest.Result {
+	t.Helper()
 	t.Setenv("HOME", t.TempDir())
-	return t.TempDir()
+	return cmdtest.Run(t, append([]string{"risk", "--data-dir", t.TempDir()}, args...)...)
 }
 
 func TestDoubleSpendRiskMatchesPublishedTables(t *testing.T) {
-	dir := dirWithoutNode(t)
 	ask := func(q, z string) risk {
-		return cmdtest.Decode[risk](t, cmdtest.Run(t, "risk", "--data-dir", dir, "--adversary", q, "--depth", z, "--json"))
+		return cmdtest.Decode[risk](t, runRisk(t, "--adversary", q, "--depth", z, "--json"))
 	}
 	for _, row := range publishedTable(t, "nakamoto2008_section11.csv") {
 		got := ask(row["q"], row["z"])
@@ -93,14 +93,9 @@ func TestDoubleSpendRiskMatchesPublishedTables(t *testing.T) {
 }
 
 func TestRiskAdvisesDepthThatIsSafeAgainstEveryAttack(t *testing.T) {
-	dir := dirWithoutNode(t)
-	main, err := chain.Network("main")
-	if err != nil {
-		t.Fatal(err)
-	}
 	for _, row := range publishedTable(t, "guo_ren2022_alpha_10.csv") {
-		delay := float(t, row["lambda_Delta"]) * float64(main.Spacing)
-		got := cmdtest.Decode[risk](t, cmdtest.Run(t, "risk", row["k"], "--data-dir", dir, "--network", "main",
+		delay := float(t, row["lambda_Delta"]) * float64(chain.Main().Spacing)
+		got := cmdtest.Decode[risk](t, runRisk(t, row["k"], "--network", "main",
 			"--adversary", row["alpha"], "--delay", fmt.Sprintf("%.9fs", delay), "--json"))
 		if got.InAdvance != round(float(t, row["lower"]), boundDigits) || got.Bound != round(float(t, row["upper"]), boundDigits) {
 			t.Errorf("%+v, want %v", got.Odds, row)
@@ -113,18 +108,17 @@ func TestRiskAdvisesDepthThatIsSafeAgainstEveryAttack(t *testing.T) {
 
 // The expected values are 1 − (p−q)·Σ C(2i, i)(pq)^i over i < z, computed with exact fractions.
 func TestRiskAssumesNoDelayWithoutBlockInterval(t *testing.T) {
-	args := []string{"risk", "6", "--data-dir", dirWithoutNode(t), "--network", "regtest", "--adversary", "0.1"}
-	if got := cmdtest.Decode[risk](t, cmdtest.Run(t, append(args, "--json")...)); got.Bound != 0.00168109 {
+	args := []string{"6", "--network", "regtest", "--adversary", "0.1"}
+	if got := cmdtest.Decode[risk](t, runRisk(t, append(args, "--json")...)); got.Bound != 0.00168109 {
 		t.Errorf("%+v", got.Odds)
 	}
-	cmdtest.Run(t, args...).Expect(t, cmdutil.ExitOK, "wait for depth 7", "no block interval")
-	cmdtest.Run(t, append(args, "--delay", "1s")...).Expect(t, cmdutil.ExitFailure, "regtest has no block interval")
+	runRisk(t, args...).Expect(t, cmdutil.ExitOK, "wait for depth 7", "no block interval")
+	runRisk(t, append(args, "--delay", "1s")...).Expect(t, cmdutil.ExitFailure, "regtest has no block interval")
 }
 
 func TestRiskIsPreciseForTinyProbabilities(t *testing.T) {
-	dir := dirWithoutNode(t)
 	for depth, want := range map[string]float64{"60": 2.16035189233e-28, "100": 2.99806564782e-46, "103": 1.37841586726e-47} {
-		s := cmdtest.Run(t, "risk", "--data-dir", dir, "--adversary", "10%", "--depth", depth, "--json")
+		s := runRisk(t, "--adversary", "10%", "--depth", depth, "--json")
 		if got := cmdtest.Decode[map[string]any](t, s)["probability"].(float64); !sameNineDigits(got, want) {
 			t.Errorf("depth %s: %.12g, want %.12g", depth, got, want)
 		}
@@ -132,18 +126,17 @@ func TestRiskIsPreciseForTinyProbabilities(t *testing.T) {
 }
 
 func TestRiskCommandPrintsReadableText(t *testing.T) {
-	dir := dirWithoutNode(t)
-	s := cmdtest.Run(t, "risk", "--data-dir", dir)
+	s := runRisk(t)
 	s.Expect(t, cmdutil.ExitOK, "q = 10 %", "q = 25 %", "q = 40 %", "6      0.059141 %", "≤ 0.168 %", "below 0.1 % from any attack",
 		"with 10 % of the work: wait for depth 7 (6 against the plain attack)\n",
 		"(20 against the plain attack)\n", "(133 against the plain attack)\n", "delay: unknown",
 		"no node answers", "Assumptions:", "a branch of equal work is enough", "Grunspan")
-	s = cmdtest.Run(t, "risk", "--data-dir", dir, "--adversary", "0.1", "--depth", "6")
+	s = runRisk(t, "--adversary", "0.1", "--depth", "6")
 	s.Expect(t, cmdutil.ExitOK, "with 10 % of the work ever undoes a payment 6 blocks deep",
 		"0.00059141216", "Nakamoto's approximation  0.000242802", "0.00106933", "0.00168109", "Assumptions:")
-	s = cmdtest.Run(t, "risk", "--data-dir", dir, "--adversary", "0.6", "--depth", "1000")
+	s = runRisk(t, "--adversary", "0.6", "--depth", "1000")
 	s.Expect(t, cmdutil.ExitOK, "100 %", "no number of confirmations is enough")
-	if got := cmdtest.Decode[risk](t, cmdtest.Run(t, "risk", "--data-dir", dir, "--json")); got.Odds != nil ||
+	if got := cmdtest.Decode[risk](t, runRisk(t, "--json")); got.Odds != nil ||
 		len(got.Rows) != 36 || len(got.Wait) != 3 || len(got.Assumes) == 0 {
 		t.Errorf("%+v", got)
 	}
@@ -151,26 +144,22 @@ func TestRiskCommandPrintsReadableText(t *testing.T) {
 
 // The effect of false block times depends on how fast the network's difficulty changes.
 func TestRiskAccountsForForgedTimestamps(t *testing.T) {
-	dir := dirWithoutNode(t)
-	args := []string{"risk", "--data-dir", dir, "--adversary", "30%", "--depth", "45"}
+	args := []string{"--adversary", "30%", "--depth", "45"}
 	last := 0.0
 	for _, network := range []string{"main", "dev"} {
 		typed := append(args, "--network", network)
-		cmdtest.Run(t, typed...).Expect(t, cmdutil.ExitOK, "With false block times", "the plain attack undoes depth 37 on "+network)
-		got := cmdtest.Decode[risk](t, cmdtest.Run(t, append(typed, "--json")...))
+		runRisk(t, typed...).Expect(t, cmdutil.ExitOK, "With false block times", "the plain attack undoes depth 37 on "+network)
+		got := cmdtest.Decode[risk](t, runRisk(t, append(typed, "--json")...))
 		if got.FalseTimes == nil || *got.FalseTimes < 2*max(last, got.Probability) {
 			t.Errorf("%s: %+v", network, got.Odds)
 			continue
 		}
 		last = *got.FalseTimes
 	}
-	if s := cmdtest.Run(t, append(args, "--network", "regtest")...); strings.Contains(s.Out, "with false block times") {
-		t.Errorf("difficulty never moves on regtest: %s", s.Out)
-	}
+	runRisk(t, append(args, "--network", "regtest")...).ExpectAbsent(t, "with false block times") // its difficulty is constant
 }
 
 func TestRiskRejectsInvalidArguments(t *testing.T) {
-	dir := dirWithoutNode(t)
 	for _, args := range [][]string{
 		{"--adversary", "1.1"},
 		{"--adversary", "-0.1"},
@@ -187,8 +176,7 @@ func TestRiskRejectsInvalidArguments(t *testing.T) {
 		{"6", "7"},
 		{"6", "--depth", "7"},
 	} {
-		cmdtest.Run(t, append([]string{"risk", "--data-dir", dir}, args...)...).Expect(t, cmdutil.ExitFailure,
-			"Usage: cairn risk", "`cairn risk --help`")
+		runRisk(t, args...).Expect(t, cmdutil.ExitFailure, "Usage: cairn risk", "`cairn risk --help`")
 	}
 }
 
@@ -202,7 +190,7 @@ func TestRiskCountsStaleBlocks(t *testing.T) {
 		{Height: 9, Hash: cmdtest.ID("b9"), Branch: 2, Status: "headers-only"},
 		{Height: 8, Hash: cmdtest.ID("i8"), Branch: 1, Status: "invalid"},
 	})
-	f.Answers["getblockheader"] = headersOf(parents)
+	answerHeaders(t, f, parents)
 	got := cmdtest.Decode[risk](t, f.Run(t, "risk", "--json"))
 	if got.Stale == nil || *got.Stale != (staleRate{Stale: 3, Window: 9, Rate: 0.25}) {
 		t.Errorf("%+v", got.Stale)
@@ -216,15 +204,11 @@ func TestRiskCountsStaleBlocks(t *testing.T) {
 	f.Run(t, "risk").Expect(t, cmdutil.ExitFailure, "the disk is full")
 }
 
-// headersOf returns an answer to getblockheader with the given parents.
-func headersOf(parents map[string]string) func([]json.RawMessage) any {
-	return func(params []json.RawMessage) any {
-		for name, parent := range parents {
-			if string(params[0]) == `"`+cmdtest.ID(name).String()+`"` {
-				return rpc.Header{Hash: cmdtest.ID(name), Previous: new(cmdtest.ID(parent))}
-			}
-		}
-		return rpc.Errorf(rpc.NotFound, "Block not found")
+// answerHeaders sets the answers to getblockheader for blocks with the given parents.
+func answerHeaders(t *testing.T, f *cmdtest.FakeNode, parents map[string]string) {
+	f.Answer("getblockheader", rpc.Errorf(rpc.NotFound, "Block not found"))
+	for name, parent := range parents {
+		f.AnswerFor(t, "getblockheader", cmdtest.ID(name), rpc.Header{Hash: cmdtest.ID(name), Previous: new(cmdtest.ID(parent))})
 	}
 }
 
@@ -249,7 +233,7 @@ func TestRiskEstimatesDelayWithoutBranchOfPartition(t *testing.T) {
 		{Height: 20, Hash: cmdtest.ID("short"), Branch: 1, Status: "valid-fork"},
 		{Height: 140, Hash: cmdtest.ID("a140"), Branch: 40, Status: "valid-fork"},
 	})
-	f.Answers["getblockheader"] = headersOf(parents)
+	answerHeaders(t, f, parents)
 	got := cmdtest.Decode[risk](t, f.Run(t, "risk", "--adversary", "10%", "--json"))
 	if d := got.Delay; !sameNineDigits(d.Seconds/d.Interval, 1./200) || got.Stale.Stale != 41 || *got.Wait[0].Safe > 8 {
 		t.Errorf("delay %+v, stale %+v, depth %d", d, got.Stale, *got.Wait[0].Safe)
@@ -265,6 +249,6 @@ func TestStaleRateCountsLongBranchIfForksAreFrequent(t *testing.T) {
 }
 
 func TestRiskAdvisesDepthThatResistsFalseTimes(t *testing.T) {
-	s := cmdtest.Run(t, "risk", "--data-dir", dirWithoutNode(t), "--network", "dev", "--adversary", "25%")
+	s := runRisk(t, "--network", "dev", "--adversary", "25%")
 	s.Expect(t, cmdutil.ExitOK, "wait for depth 23", "against that attack, wait for depth 26")
 }

@@ -65,7 +65,10 @@ func sayStatus(out io.Writer, s *rpc.Status, heal string) {
 	t.Row("work", shortWork(s.Work))
 	t.Row("peers", fmt.Sprintf("%d%s", s.Peers, cmdutil.Unless(s.Active, ", disconnected: `"+heal+"` reconnects it")))
 	t.Row("mempool", fmt.Sprintf("%s, %d bytes", cmdutil.Plural(s.Pool.Count, "transaction", "transactions"), s.Pool.Bytes))
-	sayDue(&t, s.Due)
+	if due := s.Due; due != nil && due.Blocks >= sayDueFrom {
+		t.Row("indexes",
+			fmt.Sprintf("those of the last %d blocks are not on disk yet, and use %.1f MB of memory", due.Blocks, float64(due.Bytes)/1e6))
+	}
 	AddMiningRows(&t, &s.Mining, s.Stratum)
 	t.Row("reorgs", reorgWords(&s.Reorgs))
 	t.Row("node",
@@ -94,13 +97,6 @@ func behind(s *rpc.Status) string {
 // sayDueFrom is the smallest number of blocks for which `cairn status` mentions that their indexes are not on disk
 // yet. Smaller numbers are normal, because indexes are written some time after the block.
 const sayDueFrom = 100
-
-func sayDue(t *cmdutil.Table, due *rpc.Due) {
-	if due != nil && due.Blocks >= sayDueFrom {
-		t.Row("indexes",
-			fmt.Sprintf("those of the last %d blocks are not on disk yet, and use %.1f MB of memory", due.Blocks, float64(due.Bytes)/1e6))
-	}
-}
 
 // shortWork formats the total work of a chain in hex, without leading zeros.
 func shortWork(w chain.Work) string { return "0x" + w.Big().Text(16) }

@@ -70,7 +70,7 @@ func (o *WaitOptions) run(env *cmdutil.Env, args []string) error {
 	if err != nil {
 		return err
 	}
-	w.ID, w.Dial = id, func() (*rpc.Client, error) { return env.Dial() }
+	w.ID, w.Dial = id, env.Dial
 	if err := w.CheckFinal(env.Context()); err != nil {
 		return err
 	}
@@ -301,10 +301,8 @@ func (w *Waiter) newWaitResult(k *cmdutil.Knowledge) WaitResult {
 // CountedRows returns the depth on each node that counts towards agreement. The queried node comes first.
 func CountedRows(a rpc.Agreement) []converge.Row {
 	rows := []converge.Row{DepthRow(a.Self, true)}
-	for _, o := range cmdutil.PeersByName(&a) {
-		if o.Counted {
-			rows = append(rows, DepthRow(o, o.Recent()))
-		}
+	for _, o := range cmdutil.CountedPeers(&a) {
+		rows = append(rows, DepthRow(o, o.Recent()))
 	}
 	return rows
 }
@@ -383,7 +381,7 @@ func (w *WaitResult) Print(out io.Writer) {
 	default:
 		w.printDepthOutcome(out, over, after)
 	}
-	printNote(out, "  ", w.FinalityNote)
+	cmdutil.WrapNote(out, "  ", w.FinalityNote)
 	if w.Result == pending && w.NextCommand != "" {
 		fmt.Fprintf(out, "  to continue waiting: %s\n", w.NextCommand)
 	}
@@ -400,7 +398,7 @@ func (w *WaitResult) printDepthOutcome(out io.Writer, over, after string) {
 		fmt.Fprintf(out, "%s %s: %s, %d needed\n", over, after, w.progressSummary(nil), w.Need)
 	}
 	if w.Result != Agreed {
-		printNote(out, "  ", cmdutil.ShortIDs(w.Reason))
+		cmdutil.WrapNote(out, "  ", cmdutil.ShortIDs(w.Reason))
 	}
 	fmt.Fprintf(out, "  counted: %s\n", strings.Join(DepthLabels(w.names, w.Depths), ", "))
 	switch v := *w.Verdict; {
@@ -410,9 +408,9 @@ func (w *WaitResult) printDepthOutcome(out io.Writer, over, after string) {
 		cmdutil.Wrap(out, "  ", fmt.Sprintf("at depth %d on this node, an attacker with %s of the work ever undoes it with probability %s, %s",
 			*w.Depth, FormatChance(UsualShare), FormatRisk(v, DepthOf(w.Depth), UsualShare), PlainAttack))
 	default:
-		printNote(out, "  ", cmp.Or(v.Doubt, v.Note))
+		cmdutil.WrapNote(out, "  ", cmp.Or(v.Doubt, v.Note))
 	}
-	printNote(out, "  ", w.missingNote)
+	cmdutil.WrapNote(out, "  ", w.missingNote)
 	if w.Note != "" {
 		fmt.Fprintf(out, "  %s\n", w.Note)
 	}

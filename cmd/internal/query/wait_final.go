@@ -90,7 +90,7 @@ func (w *WaitResult) printFinalityOutcome(out io.Writer, over, after string) {
 		fmt.Fprintf(out, "gave up %s: on this network, final blocks can no longer be trusted\n", after)
 	default:
 		fmt.Fprintf(out, "%s %s: %s\n", over, after, w.finalityProgressSummary())
-		printNote(out, "  ", w.Verdict.Note)
+		cmdutil.WrapNote(out, "  ", w.Verdict.Note)
 	}
-	printNote(out, "  ", cmdutil.ShortIDs(w.Reason))
+	cmdutil.WrapNote(out, "  ", cmdutil.ShortIDs(w.Reason))
 }

@@ -65,8 +65,7 @@ func TestWaitPrintsResultAsJSON(t *testing.T) {
 	f := cmdtest.NewFakeNode(t)
 	f.AnswerDepths("3 3 1")
 	s := f.Run(t, "wait", cmdtest.ID("tx").String(), "--confirmations", "3", "--nodes", "quorum", "--json")
-	s.Expect(t, cmdutil.ExitOK)
-	got := cmdtest.Decode[map[string]any](t, s)
+	got := cmdtest.DecodeOK[map[string]any](t, s)
 	for key, want := range map[string]any{
 		"txid": cmdtest.ID("tx").String(), "result": "agreed", "agreed": true, "have": 2.0, "need": 2.0, "depth": 3.0, "confirmations": 3.0,
 	} {
@@ -86,6 +85,7 @@ func TestWaitFailsOnConflictingTransaction(t *testing.T) {
 		"not ruled out yet", "at least 6 deep on all 2 nodes", `rival\x1b[2J, which spends`)
 	f.AnswerDepths("1 0")
 	f.Run(t, "wait", cmdtest.ID("tx").String(), "--timeout", "1ms").Expect(t, cmdutil.ExitUnknown)
+	f = cmdtest.NewFakeNode(t) // a query that the last command abandoned may still reach the old one
 	f.AnswerDepths("never seen")
 	interruptWait(t, f, 2).Expect(t, cmdutil.ExitUnknown,
 		"does not know "+cmdtest.ID("tx").String(), "forgotten", "`cairn wallet history --data-dir")
@@ -124,14 +124,10 @@ func TestWaitSaysThatTheLastQueryFailed(t *testing.T) {
 func TestWaitAsksOldNodeAboutTheRival(t *testing.T) {
 	for rivalDepths, want := range map[string]string{"6 6": ruledOut, "6 5": pending} {
 		f := cmdtest.NewFakeNode(t)
-		f.Answers["getconvergence"] = func(params []json.RawMessage) any {
-			if string(params[0]) == cmdtest.QuotedJSON(t, cmdtest.ID("rival")) {
-				return rpc.ConvergenceInfo{Agreement: cmdtest.Agreement(rivalDepths)}
-			}
-			info := rpc.ConvergenceInfo{Agreement: cmdtest.Agreement("-1 -1")}
-			info.Conflict, info.Self.Against, info.Peers[0].Against = new(cmdtest.ID("rival")), 0, 0
-			return info
-		}
+		info := rpc.ConvergenceInfo{Agreement: cmdtest.Agreement("-1 -1")}
+		info.Conflict, info.Self.Against, info.Peers[0].Against = new(cmdtest.ID("rival")), 0, 0
+		f.Answer("getconvergence", info)
+		f.AnswerFor(t, "getconvergence", info.Conflict, rpc.ConvergenceInfo{Agreement: cmdtest.Agreement(rivalDepths)})
 		if got := cmdtest.Decode[WaitResult](t, interruptWait(t, f, 3, "--json")); got.Result != want {
 			t.Errorf("rival at depths %s: %s", rivalDepths, got.Result)
 		}

@@ -3,8 +3,6 @@ package tui
 import (
 	"encoding/json"
 	"fmt"
-	"os"
-	"path/filepath"
 	"strings"
 	"testing"
 	"time"
@@ -14,23 +12,8 @@ import (
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/labview"
 	"cairn/converge"
-	"cairn/lab"
 	"cairn/rpc"
 )
-
-// fakeLab creates a lab of fake nodes.
-func fakeLab(t *testing.T, nodes ...*cmdtest.FakeNode) *labview.Poller {
-	t.Helper()
-	l := &lab.Lab{Dir: t.TempDir()}
-	for i, f := range nodes {
-		addr, err := os.ReadFile(filepath.Join(f.Dir, cmdutil.RPCAddrFile))
-		if err != nil {
-			t.Fatal(err)
-		}
-		l.Nodes = append(l.Nodes, lab.Node{Name: "node" + string(rune('1'+i)), RPC: strings.TrimSpace(string(addr)), Dir: f.Dir})
-	}
-	return labview.NewPoller(l)
-}
 
 // The screen of a lab uses each node's data only about the node itself and its own branch.
 func TestLabScreenCombinesDataFromAllNodes(t *testing.T) {
@@ -46,15 +29,14 @@ func TestLabScreenCombinesDataFromAllNodes(t *testing.T) {
 		answerScene(t, f, newScene(0, is.knows, is.tip, "tx: 0"))
 		f.Answer("getstatus",
 			rpc.Status{Tip: cmdtest.ID(is.tip), Height: is.height, Peers: 2, Mining: rpc.MiningStatus{Hashrate: 1000, Found: 7}})
-		f.Answers["getconvergence"] = func(params []json.RawMessage) any {
-			return rpc.ConvergenceInfo{ID: cmdtest.ID("tx"), Kind: rpc.KindTx, Agreement: rpc.Agreement{Self: rpc.Opinion{Depth: is.depth}}}
-		}
+		f.Answer("getconvergence",
+			rpc.ConvergenceInfo{ID: cmdtest.ID("tx"), Kind: rpc.KindTx, Agreement: rpc.Agreement{Self: rpc.Opinion{Depth: is.depth}}})
 		nodes = append(nodes, f)
 	}
 	nodes[1].Answer("getrawmempool", []chain.Hash{cmdtest.ID("theirs")}) // not received by node1
 	nodes[2].Answer("getstatus", cmdtest.HangUp)
 	nodes[2].Answer("getconvergence", cmdtest.HangUp)
-	l := &labSource{v: fakeLab(t, nodes...)}
+	l := &labSource{v: labview.NewPoller(cmdtest.Lab(t, nodes...))}
 	s, err := l.next(t.Context(), []chain.Hash{cmdtest.ID("tx")})
 	if err != nil {
 		t.Fatal(err)
@@ -96,7 +78,7 @@ func TestPollSkipsUnresponsiveNode(t *testing.T) {
 	gaveUp := make(chan struct{})
 	silent.Answers["getstatus"] = func([]json.RawMessage) any { <-gaveUp; return cmdtest.HangUp }
 	well.Answer("getstatus", rpc.Status{Height: 41})
-	s := fakeLab(t, silent, well).Poll(t.Context())
+	s := labview.NewPoller(cmdtest.Lab(t, silent, well)).Poll(t.Context())
 	close(gaveUp)
 	if s[0].Trouble != fmt.Sprintf("no answer within %v", cmdutil.NodeTimeout) || s[1].Trouble != "" || s[1].Height != 41 {
 		t.Errorf("%+v", s)
@@ -107,7 +89,8 @@ func TestDepthIsZeroOnLabNodeThatNeverSawPayment(t *testing.T) {
 	sender, cutOff := cmdtest.NewFakeNode(t), cmdtest.NewFakeNode(t)
 	sender.AnswerDepths("3")
 	cutOff.AnswerDepths("never seen")
-	tx := labDepths(t.Context(), fakeLab(t, sender, cutOff), []labview.Node{{Name: "node1"}, {Name: "node2"}}, cmdtest.ID("tx"))
+	poller := labview.NewPoller(cmdtest.Lab(t, sender, cutOff))
+	tx := labDepths(t.Context(), poller, []labview.Node{{Name: "node1"}, {Name: "node2"}}, cmdtest.ID("tx"))
 	if d, fresh := tx.depthOnNode("node2"); d != (converge.Depth{Known: true}) || !fresh {
 		t.Errorf("depth %v, fresh %v; want 0", d, fresh)
 	}

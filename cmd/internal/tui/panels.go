@@ -238,7 +238,7 @@ const (
 // forksPanel returns the panel that shows the recent blocks of all branches as a tree.
 func (s *screen) forksPanel(width int) panel {
 	branches := s.now.Tree.branches()
-	drawing := canvas{tree: &s.now.Tree, to: s.now.Height, on: s.nodesByTip(), final: s.now.FinalityInfo}
+	drawing := canvas{tree: &s.now.Tree, to: s.now.Height, on: s.nodesByTip(), final: s.now.FinalityInfo, rowOf: map[int]int{}}
 	labels := 0
 	for _, b := range branches {
 		drawing.to = max(drawing.to, drawing.tree.Blocks[b.Blocks[len(b.Blocks)-1]].Height)
@@ -279,16 +279,12 @@ type canvas struct {
 
 type canvasRow struct {
 	cells []rune
-	end   int // column at which the branch ends; after it, the row may still contain lines to other branches
 	label string
 	tone  style
 }
 
 // drawBranch draws the branch with the given index in a new row at the bottom.
 func (c *canvas) drawBranch(of int, b branch) {
-	if c.rowOf == nil {
-		c.rowOf = map[int]int{}
-	}
 	c.rowOf[of] = len(c.rows)
 	row := canvasRow{cells: []rune(strings.Repeat(" ", int(c.to-c.from+1)*blockWidth)), tone: c.blockStyle(of, b)}
 	for i, id := range b.Blocks {
@@ -301,7 +297,6 @@ func (c *canvas) drawBranch(of int, b branch) {
 		if of == 0 && c.final.IsFinal(height) {
 			row.cells[at] = finalGlyph
 		}
-		row.end = at + 1
 		if i > 0 || b.On < 0 || height > c.from {
 			c.drawEdge(&row, at)
 		}
@@ -355,7 +350,6 @@ func (c *canvas) drawForkLine(b branch) {
 		c.rows[i].cells[x] = crossing[c.rows[i].cells[x]]
 	}
 	c.rows[on].cells[x] = parting[c.rows[on].cells[x]]
-	c.rows[on].end = max(c.rows[on].end, x+1)
 }
 
 // A vertical line replaces the characters that are already in its column. These maps contain the new character for
@@ -373,14 +367,14 @@ func (c *canvas) branchLabel(b branch) string {
 		words += " " + b.Status
 	}
 	const named = 2
-	lag, all := 0, 0
+	all := 0
 	for i := len(b.Blocks) - 1; i >= 0; i-- {
 		for _, name := range c.on[b.Blocks[i]] {
 			if all++; all > named {
 				continue
 			}
 			words += " " + name
-			if lag = len(b.Blocks) - 1 - i; lag > 0 {
+			if lag := len(b.Blocks) - 1 - i; lag > 0 {
 				words += fmt.Sprintf(" −%d", lag)
 			}
 		}
@@ -394,14 +388,7 @@ func (c *canvas) branchLabel(b branch) string {
 func (c *canvas) lines() []string {
 	var lines []string
 	for _, r := range c.rows {
-		// Print the whole row: after the end of its branch, it may still contain lines to other branches.
-		end := r.end
-		for x := len(r.cells); x > end; x-- {
-			if r.cells[x-1] != ' ' {
-				end = x
-			}
-		}
-		lines = append(lines, "  "+r.tone.paint(string(r.cells[:end]))+" "+r.label)
+		lines = append(lines, "  "+r.tone.paint(strings.TrimRight(string(r.cells), " "))+" "+r.label)
 	}
 	return lines
 }

@@ -223,10 +223,8 @@ func sceneNodes(a *rpc.Agreement) []sceneNode {
 	names := cmdutil.NamesOf(a)
 	list := []sceneNode{sceneOf(a.Self, names)}
 	list[0].Name, list[0].Age, list[0].Away = "this node", 0, ""
-	for _, o := range cmdutil.PeersByName(a) {
-		if o.Counted {
-			list = append(list, sceneOf(o, names))
-		}
+	for _, o := range cmdutil.CountedPeers(a) {
+		list = append(list, sceneOf(o, names))
 	}
 	return list
 }

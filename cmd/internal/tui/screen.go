@@ -103,7 +103,7 @@ func (s *screen) pollNow() tea.Cmd {
 }
 
 // schedulePoll returns a command that triggers the next poll, after an event or when the polling interval is over. If
-// lookSoon is called again, the earlier command has no effect.
+// schedulePoll is called again, the earlier command has no effect.
 func (s *screen) schedulePoll() tea.Cmd {
 	s.ticket++
 	mine := tickMsg(s.ticket)
@@ -128,12 +128,12 @@ func (s *screen) Update(msg tea.Msg) (tea.Model, tea.Cmd) {
 			return s, s.pollNow()
 		}
 	case paidMsg:
-		s.handlePaymentResult(m)
-	case didMsg:
-		s.note = ""
-		if m.err != nil {
-			s.note = rpc.Clean(m.err.Error())
+		s.noteOutcome(m.err)
+		if m.err == nil {
+			s.wanted = append(s.wanted, m.id)
 		}
+	case didMsg:
+		s.noteOutcome(m.err)
 		return s, s.pollNow()
 	case tea.KeyPressMsg:
 		return s, s.handleKey(m.String())
@@ -200,7 +200,7 @@ func (s *screen) selectedTx() *sceneTx {
 	return &s.now.Txs[s.cursor]
 }
 
-// recordDepths records how deep each transaction is on all nodes. When a transaction first reaches certain depths, follow
+// recordDepths records how deep each transaction is on all nodes. When a transaction first reaches certain depths, it
 // adds an entry to the event log.
 func (s *screen) recordDepths(now *scene) {
 	tracks := map[chain.Hash]*depthLog{}
@@ -223,7 +223,6 @@ func (s *screen) recordDepths(now *scene) {
 	s.tracks = tracks
 }
 
-// logEvents adds events to the event log.
 func (s *screen) logEvents(list ...event) {
 	for _, e := range list {
 		s.events = append([]event{e}, s.events...)
@@ -231,13 +230,12 @@ func (s *screen) logEvents(list ...event) {
 	s.events = s.events[:min(len(s.events), maxEvents)]
 }
 
-func (s *screen) handlePaymentResult(m paidMsg) {
+// noteOutcome shows the error of the user's last action, or clears the note if the action succeeded.
+func (s *screen) noteOutcome(err error) {
 	s.note = ""
-	if m.err != nil {
-		s.note = rpc.Clean(m.err.Error())
-		return
+	if err != nil {
+		s.note = rpc.Clean(err.Error())
 	}
-	s.wanted = append(s.wanted, m.id)
 }
 
 func (s *screen) handleKey(k string) tea.Cmd {

@@ -469,24 +469,16 @@ func answerScene(t *testing.T, f *cmdtest.FakeNode, s *scene) {
 		tips = append(tips, rpc.Tip{Height: s.Tree.Blocks[e.ID].Height, Hash: e.ID, Status: e.Status})
 	}
 	f.Answer("getchaintips", tips)
-	f.Answers["getblockheader"] = func(params []json.RawMessage) any {
-		var h chain.Hash
-		if err := json.Unmarshal(params[0], &h); err != nil {
-			t.Error(err)
-		}
-		b, ok := s.Tree.Blocks[h]
-		if !ok {
-			return rpc.Errorf(rpc.NotFound, "Block not found")
-		}
-		return rpc.Header{Hash: h, Height: b.Height, Time: b.Time, Previous: b.Prev}
+	f.Answer("getblockheader", rpc.Errorf(rpc.NotFound, "Block not found"))
+	for id, b := range s.Tree.Blocks {
+		f.AnswerFor(t, "getblockheader", id, rpc.Header{Hash: id, Height: b.Height, Time: b.Time, Previous: b.Prev})
 	}
 }
 
 // sourceOf returns a source that polls a fake node, whose address may change.
 func sourceOf(f **cmdtest.FakeNode) *nodeSource {
 	return &nodeSource{dial: func() (*rpc.Client, error) {
-		addr, err := os.ReadFile(filepath.Join((*f).Dir, cmdutil.RPCAddrFile))
-		return rpc.Dial(strings.TrimSpace(string(addr)), rpc.Cookie(filepath.Join((*f).Dir, cmdutil.CookieFile))), err
+		return rpc.Dial((*f).Addr, rpc.Cookie(filepath.Join((*f).Dir, cmdutil.CookieFile))), nil
 	}}
 }
 

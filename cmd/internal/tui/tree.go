@@ -266,8 +266,7 @@ func (w *walk) collectHeaders(ctx context.Context, node *rpc.Client, at *chain.H
 }
 
 // findOrFetchHeader returns a header. If the previous poll did not include it, findOrFetchHeader requests it from the
-// node. If the node does
-// not have the header, or if too many have been requested, ok is false.
+// node. If the node does not have the header, or if too many have been requested, ok is false.
 func (w *walk) findOrFetchHeader(ctx context.Context, node *rpc.Client, id chain.Hash) (b treeBlock, ok bool, err error) {
 	if b, ok = w.old[id]; ok || w.fetches <= 0 {
 		return b, ok, nil

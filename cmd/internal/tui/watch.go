@@ -73,7 +73,7 @@ func (o *watchOptions) run(env *cmdutil.Env, args []string) error {
 	var down func()
 	w.updates, down = cmdutil.WaitForEvents(env.Context(), w.dial)
 	defer down()
-	err := w.run(env.Context(), watchEvery, func(c *change) error {
+	err := w.run(env.Context(), func(c *change) error {
 		if env.JSON {
 			return cmdutil.WriteJSON(env.Out, c, "")
 		}
@@ -164,7 +164,7 @@ type watched struct {
 
 // run polls the node, and calls the given function for each change. It returns when ctx ends, or when all
 // transactions have the depth that --until sets.
-func (w *watcher) run(ctx context.Context, every time.Duration, tell func(*change) error) error {
+func (w *watcher) run(ctx context.Context, tell func(*change) error) error {
 	for first := true; ; first = false {
 		c, err := w.poll(ctx)
 		switch {
@@ -178,7 +178,7 @@ func (w *watcher) run(ctx context.Context, every time.Duration, tell func(*chang
 		if err := w.reportIfChanged(c, tell); err != nil {
 			return err
 		}
-		if w.until.recordPollAndCheckDone(c.facts, err) || !w.updates.Wait(ctx, every, watchSeldom) {
+		if w.until.recordPollAndCheckDone(c.facts, err) || !w.updates.Wait(ctx, watchEvery, watchSeldom) {
 			return nil
 		}
 	}
@@ -245,10 +245,8 @@ func nodeTips(a *rpc.Agreement) []nodeTip {
 		return nodeTip{id, names[id], o.Height, o.Tip}
 	}
 	list := []nodeTip{tip(a.Self)}
-	for _, o := range cmdutil.PeersByName(a) {
-		if o.Counted {
-			list = append(list, tip(o))
-		}
+	for _, o := range cmdutil.CountedPeers(a) {
+		list = append(list, tip(o))
 	}
 	return list
 }
@@ -338,11 +336,8 @@ func (c *change) print(out io.Writer) {
 		final = fmt.Sprintf("  final %d", *c.FinalHeight)
 	}
 	fmt.Fprintf(out, "%s  height %d %s%s  %s  %d waiting\n", at, c.Height, cmdutil.Short(c.Tip), final, peersWords(c), c.Waiting)
-	for _, note := range []string{c.missingNote, c.finalityNews} {
-		if note != "" {
-			fmt.Fprintf(out, "%s  %s\n", indent, note)
-		}
-	}
+	cmdutil.WrapNote(out, indent+"  ", c.missingNote)
+	cmdutil.WrapNote(out, indent+"  ", c.finalityNews)
 	if c.Undone > 0 {
 		fmt.Fprintf(out, "%s  reorganisation: %s undone, %d applied\n", indent, cmdutil.Plural(c.Undone, "block", "blocks"), c.Came)
 	}
@@ -365,9 +360,7 @@ func (tx *watched) print(out io.Writer, indent string, names cmdutil.PeerNames) 
 	}
 	fmt.Fprintf(out, "%s  tx %s  depth %s%s\n", indent, cmdutil.Short(tx.ID), strings.Join(query.DepthLabels(names, tx.Depths), ", "), risk)
 	for _, more := range []string{cmdutil.ShortIDs(tx.Reason), tx.Doubt, tx.Verdict.Note} {
-		if more != "" {
-			fmt.Fprintf(out, "%s    %s\n", indent, more)
-		}
+		cmdutil.WrapNote(out, indent+"    ", more)
 	}
 }
 

@@ -35,7 +35,7 @@ func TestWatchReportsEveryChange(t *testing.T) {
 	f.Answer("getrawmempool", []chain.Hash{cmdtest.ID("tx")})
 	f.Answers["getblockheader"] = func(params []json.RawMessage) any {
 		for name, parent := range parents {
-			if want, _ := json.Marshal(cmdtest.ID(name)); string(params[0]) == string(want) {
+			if string(params[0]) == cmdtest.QuotedJSON(t, cmdtest.ID(name)) {
 				h := rpc.Header{Hash: cmdtest.ID(name), Confirmations: -1, Previous: new(cmdtest.ID(parent))}
 				if name[0] == scenes[at].tip[0] {
 					h.Confirmations = 1
@@ -47,23 +47,14 @@ func TestWatchReportsEveryChange(t *testing.T) {
 	}
 	s := f.Run(t, "watch", "--until", "2", "--json")
 	s.Expect(t, cmdutil.ExitOK)
-	var tips, undone []string
+	var changes []string
 	for line := range strings.Lines(s.Out) {
-		var c change
-		if err := json.Unmarshal([]byte(line), &c); err != nil {
-			t.Fatal(err)
-		}
-		tips = append(tips, c.Tip.Short())
-		undone = append(undone, string(rune('0'+c.Undone))+"/"+string(rune('0'+c.Came)))
+		c := cmdtest.Decode[change](t, cmdtest.Result{Out: line})
+		changes = append(changes, fmt.Sprintf("%v -%d +%d", c.Tip, c.Undone, c.Came))
 	}
-	if got := strings.Join(undone, " "); got != "0/0 0/1 2/3 0/0" {
-		t.Errorf("undone/came: %s in\n%s", got, s.Out)
-	}
-	if want := []string{
-		cmdtest.ID("a1").Short(), cmdtest.ID("a2").Short(), cmdtest.ID("b3").Short(),
-		cmdtest.ID("b3").Short(),
-	}; strings.Join(tips, " ") != strings.Join(want, " ") {
-		t.Errorf("tips %v, want %v", tips, want)
+	want := fmt.Sprintf("%v -0 +0, %v -0 +1, %v -2 +3, %[3]v -0 +0", cmdtest.ID("a1"), cmdtest.ID("a2"), cmdtest.ID("b3"))
+	if got := strings.Join(changes, ", "); got != want {
+		t.Errorf("%s, want %s", got, want)
 	}
 
 	at = -1

@@ -25,7 +25,7 @@ func walletBalanceCommand() *cobra.Command {
 		RunE: cmdutil.RunE(o.run),
 	})
 	o.AddFlag(cmd)
-	o.gap.addFlag(cmd, wallet.RestoreGap)
+	o.gap.addFlag(cmd)
 	return cmd
 }
 
@@ -119,9 +119,7 @@ func (b *balance) print(out io.Writer) {
 	t.Row("unconfirmed", b.Unconfirmed, "CRN", "not in a block yet")
 	t.Row("total", b.Total, "CRN", fmt.Sprintf("on %s at height %d", b.Network, b.Height))
 	t.Print(out, "")
-	if b.FinalityNote != "" {
-		cmdutil.Wrap(out, "", b.FinalityNote)
-	}
+	cmdutil.WrapNote(out, "", b.FinalityNote)
 	if b.dust.Coins > 0 {
 		fmt.Fprintf(out, "of the confirmed coins, `cairn send` does not spend %v\n", b.dust)
 	}

@@ -1,9 +1,7 @@
 package walletcmd
 
 import (
-	"encoding/json"
 	"slices"
-	"strings"
 	"testing"
 
 	"cairn/chain"
@@ -37,9 +35,7 @@ func TestBumpRaisesTheFee(t *testing.T) {
 	f, _ := cmdtest.NewFakeNodeWithCoins(t, cmdtest.Coin("large", 20))
 	old := pendingPayment(t, f)
 	tx := acceptPayment(t, f)
-	s := f.Run(t, "bump", old.ID().String(), "--json")
-	s.Expect(t, cmdutil.ExitOK)
-	got := cmdtest.Decode[replacementResult](t, s)
+	got := cmdtest.DecodeOK[replacementResult](t, f.Run(t, "bump", old.ID().String(), "--json"))
 	if *got.ID != tx.ID() || got.Replaces != old.ID() || got.Canceled || got.Amount != 1_250_000_000 {
 		t.Errorf("%+v", got)
 	}
@@ -56,9 +52,7 @@ func TestBumpRaisesTheFee(t *testing.T) {
 	}
 	dry := f.Run(t, "bump", old.ID().String(), "--fee-rate", "9000", "--dry-run")
 	dry.Expect(t, cmdutil.ExitOK, "would replace "+old.ID().String())
-	if f.Calls["sendrawtransaction"] != 2 {
-		t.Error("a dry run was sent")
-	}
+	expectSent(t, f, 2)
 }
 
 func TestCancelPaysBackToWallet(t *testing.T) {
@@ -66,13 +60,10 @@ func TestCancelPaysBackToWallet(t *testing.T) {
 	old := pendingPayment(t, f)
 	tx := acceptPayment(t, f)
 	f.Run(t, "cancel", old.ID().String()).Expect(t, cmdutil.ExitOK, "canceled "+old.ID().String(), "0.00000000")
-	mine, err := w.Address(wallet.Change, 1)
-	if err != nil || len(tx.Outputs) != 1 || tx.Outputs[0].To != mine {
-		t.Errorf("%+v, %v", tx.Outputs, err)
+	if len(tx.Outputs) != 1 || tx.Outputs[0].To != addressAt(t, w, wallet.Change, 1) {
+		t.Errorf("%+v", tx.Outputs)
 	}
-	if again, err := wallet.Open(w.Path()); err != nil || again.Next(wallet.Change) != 2 {
-		t.Errorf("the address would be used again: %v", err)
-	}
+	expectUsedUp(t, w, wallet.Change, 2)
 }
 
 func TestRejectedFeeBumpSendsNothing(t *testing.T) {
@@ -94,9 +85,7 @@ func TestRejectedFeeBumpSendsNothing(t *testing.T) {
 
 	f.Answer("getrawtransaction", rpc.Errorf(rpc.NotFound, "No such mempool or blockchain transaction"))
 	bump(cmdtest.ID("nothing").String()).Expect(t, cmdutil.ExitFailure, "neither the node nor this wallet's journal")
-	if f.Calls["sendrawtransaction"] != 1 {
-		t.Error("a refused replacement was sent")
-	}
+	expectSent(t, f, 1)
 	showInPool(t, f, old)
 	f.Answer("sendrawtransaction", rpc.Errorf(rpc.TxRejected, "insufficient fee"))
 	bump(old.ID().String()).Expect(t, cmdutil.ExitFailure, "rejected the payment", "insufficient fee")
@@ -105,21 +94,10 @@ func TestRejectedFeeBumpSendsNothing(t *testing.T) {
 // An address counts as used even if all its coins are spent.
 func TestSpentAddressesCountAsUsed(t *testing.T) {
 	f, w := cmdtest.NewFakeNodeWithCoins(t)
-	old, err := w.Address(wallet.Receive, 19)
-	if err != nil {
-		t.Fatal(err)
-	}
-	quoted := cmdtest.QuotedJSON(t, chain.Dev().FormatAddress(old))
-	f.Answers["getaddresshistory"] = func(params []json.RawMessage) any {
-		if string(params[0]) == quoted {
-			return []rpc.Account{{Tx: cmdtest.ID("long ago"), Received: 5, Spent: 0}}
-		}
-		return []rpc.Account{}
-	}
+	old := chain.Dev().FormatAddress(addressAt(t, w, wallet.Receive, 19))
+	f.AnswerFor(t, "getaddresshistory", old, []rpc.Account{{Tx: cmdtest.ID("long ago"), Received: 5, Spent: 0}})
 	f.Run(t, "wallet", "balance").Expect(t, cmdutil.ExitOK)
-	if again, err := wallet.Open(w.Path()); err != nil || again.Next(wallet.Receive) != 20 {
-		t.Errorf("the address would be handed out again: %v", err)
-	}
+	expectUsedUp(t, w, wallet.Receive, 20)
 }
 
 // Incoming coins can be spent after a confirmation, our own change before.
@@ -130,19 +108,9 @@ func TestSendSpendsOwnUnconfirmedChange(t *testing.T) {
 	spent.SpentBy = new(old.ID())
 	gift.Confirmations, gift.Height, change.Confirmations, change.Height = 0, 0, 0, 0
 	change.Tx, change.Index = old.ID(), 0
-	first := cmdtest.QuotedJSON(t, chain.Dev().FormatAddress(chain.Prefunded()[0]))
-	f.Answers["getaddresscoins"] = func(params []json.RawMessage) any {
-		if string(params[0]) == first {
-			return []rpc.Coin{spent, gift, change}
-		}
-		return []rpc.Coin{}
-	}
-	f.Answers["getrawtransaction"] = func(params []json.RawMessage) any {
-		if string(params[0]) == cmdtest.QuotedJSON(t, old.ID()) {
-			return rpc.Tx{Hex: old.Bytes()}
-		}
-		return rpc.Tx{Hex: cmdtest.IncomingTx("").Bytes()}
-	}
+	f.AnswerFor(t, "getaddresscoins", cmdtest.FirstAddress(), []rpc.Coin{spent, gift, change})
+	f.Answer("getrawtransaction", rpc.Tx{Hex: cmdtest.IncomingTx("").Bytes()})
+	f.AnswerFor(t, "getrawtransaction", old.ID(), rpc.Tx{Hex: old.Bytes()})
 	f.Run(t, "send", cmdtest.OtherAddress(), "9").Expect(t, cmdutil.ExitFailure, "7.00000000 CRN can be spent",
 		"another 50.00000000 CRN can be spent once")
 	tx := acceptPayment(t, f)
@@ -155,27 +123,16 @@ func TestSendSpendsOwnUnconfirmedChange(t *testing.T) {
 // A payment to ourselves spends all coins. They are available for a higher fee, and the error does not
 // also count them as pending.
 func TestFeeBumpDoesNotCountOwnInputsTwice(t *testing.T) {
-	f, w := cmdtest.NewFakeNodeWithCoins(t, cmdtest.Coin("large", 20))
-	first, err := w.Address(wallet.Receive, 0)
-	if err != nil {
-		t.Fatal(err)
-	}
+	f, _ := cmdtest.NewFakeNodeWithCoins(t, cmdtest.Coin("large", 20))
 	tx := acceptPayment(t, f)
-	f.Run(t, "send", chain.Dev().FormatAddress(first), "--all").Expect(t, cmdutil.ExitOK)
+	f.Run(t, "send", cmdtest.FirstAddress(), "--all").Expect(t, cmdutil.ExitOK)
 	old := *tx
 	showInPool(t, f, &old)
 	spent, back := cmdtest.Coin("large", 20), cmdtest.Coin("back", 19)
 	spent.SpentBy = new(old.ID())
 	back.Tx, back.Index, back.Confirmations, back.Height = old.ID(), 0, 0, 0
-	f.Answers["getaddresscoins"] = func(params []json.RawMessage) any {
-		if string(params[0]) == cmdtest.QuotedJSON(t, chain.Dev().FormatAddress(first)) {
-			return []rpc.Coin{spent, back}
-		}
-		return []rpc.Coin{}
-	}
+	f.AnswerFor(t, "getaddresscoins", cmdtest.FirstAddress(), []rpc.Coin{spent, back})
 	s := f.Run(t, "bump", old.ID().String())
 	s.Expect(t, cmdutil.ExitFailure, "not enough coins: 20.00000000 CRN can be spent")
-	if strings.Contains(s.Err, "payments spend another") || strings.Contains(s.Err, "once they are confirmed") {
-		t.Errorf("it counts coins twice: %s", s.Err)
-	}
+	s.ExpectAbsent(t, "payments spend another", "once they are confirmed")
 }

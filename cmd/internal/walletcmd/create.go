@@ -62,7 +62,7 @@ func walletRestoreCommand() *cobra.Command {
 		}),
 	})
 	o.addFlags(cmd)
-	gap.addFlag(cmd, wallet.RestoreGap)
+	gap.addFlag(cmd)
 	cmd.Flags().StringVar(&o.mnemonicFile, "mnemonic-file", "", "read the words from this `FILE`")
 	return cmd
 }
@@ -172,16 +172,11 @@ func (o *createOptions) findUsedAddresses(env *cmdutil.Env, w *wallet.Wallet) *f
 		fmt.Fprintf(env.Err, "could not search for used addresses; `%s` searches again: %v\n", o.suggestedCommand(env, again), err)
 		return nil
 	}
-	f := &foundCoins{
-		Addresses: int(w.Next(wallet.Receive) + w.Next(wallet.Change)), Incomplete: v.Incomplete,
+	b := balanceOf(v, 0)
+	return &foundCoins{
+		Addresses: int(w.Next(wallet.Receive) + w.Next(wallet.Change)), Coins: b.Coins, Total: b.Total, Incomplete: v.Incomplete,
 		gap: o.gap, more: o.suggestedCommand(env, fmt.Sprint("cairn wallet balance --gap ", min(10*o.gap, maxGap))),
 	}
-	for _, c := range v.Coins {
-		if c.SpentBy == nil {
-			f.Coins, f.Total = f.Coins+1, f.Total+rpc.Amount(c.Value)
-		}
-	}
-	return f
 }
 
 func (m *createdWallet) print(out io.Writer, fresh bool) {

@@ -1,6 +1,7 @@
 package walletcmd
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 
@@ -57,11 +58,7 @@ func estimateFeeRate(ctx context.Context, node *rpc.Client, within uint) (chain.
 	if err != nil && !cmdutil.IsRefusal(err) {
 		return 0, err
 	}
-	rate := chain.Amount(usualFeeRate)
-	if guess.FeeRate > 0 {
-		rate = chain.Amount(guess.FeeRate)
-	}
-	return max(rate, chain.Amount(info.MinFee)), nil
+	return chain.Amount(max(cmp.Or(guess.FeeRate, usualFeeRate), info.MinFee)), nil
 }
 
 // checkFee returns an error if the fee is too high in relation to the amount, unless the user has allowed that.

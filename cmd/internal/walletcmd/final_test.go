@@ -38,7 +38,5 @@ func TestSendDoesNotPayIfItCannotWaitForFinality(t *testing.T) {
 	f, _ := cmdtest.NewFakeNodeWithCoins(t, cmdtest.Coin("a", 3))
 	acceptPayment(t, f)
 	f.Run(t, "send", cmdtest.OtherAddress(), "1", "--wait", "final").Expect(t, cmdutil.ExitUsage, "has no validators")
-	if f.Calls["sendrawtransaction"] > 0 {
-		t.Error("the payment was sent")
-	}
+	expectSent(t, f, 0)
 }

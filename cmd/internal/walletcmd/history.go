@@ -158,9 +158,7 @@ func sayHistory(out io.Writer, list []*historyEntry) {
 	for _, d := range list {
 		d.print(out, width)
 	}
-	if why != "" {
-		cmdutil.Wrap(out, "", why)
-	}
+	cmdutil.WrapNote(out, "", why)
 	if risky {
 		cmdutil.Wrap(out, "", query.RiskNote)
 	}
@@ -196,7 +194,6 @@ func (d *historyEntry) netAmount() string {
 	return "-" + (d.Spent - d.Received).String()
 }
 
-// describeState describes the state of the payment.
 func (d *historyEntry) describeState() string {
 	if d.Fate != txstate.Confirmed {
 		return cmdutil.ShortIDs(d.state.String())

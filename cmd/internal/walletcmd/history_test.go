@@ -12,9 +12,7 @@ import (
 
 func historyOf(t *testing.T, f *cmdtest.FakeNode, args ...string) []historyEntry {
 	t.Helper()
-	s := f.Run(t, append([]string{"wallet", "history", "--json"}, args...)...)
-	s.Expect(t, cmdutil.ExitOK)
-	return cmdtest.Decode[[]historyEntry](t, s)
+	return cmdtest.DecodeOK[[]historyEntry](t, f.Run(t, append([]string{"wallet", "history", "--json"}, args...)...))
 }
 
 // A miner's history is longer than a page.

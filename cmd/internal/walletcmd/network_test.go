@@ -1,7 +1,6 @@
 package walletcmd
 
 import (
-	"bufio"
 	"bytes"
 	"encoding/hex"
 	"encoding/json"
@@ -83,7 +82,7 @@ func (n *network) startNode() string {
 	n.must(errors.Join(err, cmd.Start()))
 	n.Cleanup(func() { _ = cmd.Wait() })
 	var ready struct{ RPC string }
-	n.must(json.NewDecoder(bufio.NewReader(out)).Decode(&ready))
+	n.must(json.NewDecoder(out).Decode(&ready))
 	return ready.RPC
 }
 
@@ -124,15 +123,7 @@ func (n *network) use(args ...string) cmdtest.Result {
 // result runs a command with the wallet, and returns its JSON result.
 func result[T any](n *network, args ...string) T {
 	n.Helper()
-	return decoded[T](n, n.use(append(args, "--json")...))
-}
-
-func decoded[T any](n *network, r cmdtest.Result) (v T) {
-	n.Helper()
-	if err := json.Unmarshal([]byte(r.Out), &v); err != nil {
-		n.Fatalf("exit code %d, %v: %s%s", r.Code, err, r.Out, r.Err)
-	}
-	return v
+	return cmdtest.Decode[T](n.T, n.use(append(args, "--json")...))
 }
 
 func call[T any](n *network, method string, params ...any) T {
@@ -178,6 +169,14 @@ func (n *network) mine(miner chain.Address, txs ...*chain.Tx) *chain.Block {
 		n.Fatalf("the node rejects the block: %s", *why)
 	}
 	return b
+}
+
+// submitHeaders gives the node the headers of blocks, but not their bodies.
+func (n *network) submitHeaders(blocks []*chain.Block) {
+	for _, b := range blocks {
+		header := b.Header.Bytes()
+		call[any](n, "submitheader", hex.EncodeToString(header[:]))
+	}
 }
 
 func rewardOf(b *chain.Block) chain.Coin { return b.Coinbase.Out(b.Coinbase.ID(), 0) }

@@ -13,6 +13,7 @@ import (
 	"cairn/chain"
 	"cairn/chain/chaintest"
 	"cairn/chain/schnorr"
+	"cairn/cmd/internal/cmdtest"
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/query"
 	"cairn/wallet"
@@ -370,8 +371,13 @@ func (u *user) checkWait(list []historyEntry) {
 	if u.rewardLostBy(e.ID) > 0 {
 		depth = -1
 	}
-	r := u.run("wait", e.ID.String(), "--confirmations", fmt.Sprint(max(depth, 0)), "--timeout", "5s", "--json")
-	got := decoded[query.WaitResult](u.network, r)
+	var r cmdtest.Result
+	args := []string{"wait", e.ID.String(), "--confirmations", fmt.Sprint(max(depth, 0)), "--timeout", "5s", "--json"}
+	cmdtest.UntilAnswered(args, func(args []string) string {
+		r = u.run(args...)
+		return r.Out
+	})
+	got := cmdtest.Decode[query.WaitResult](u.T, r)
 	if got.Depth == nil || *got.Depth != depth || (r.Code == cmdutil.ExitOK) != (depth >= 0) {
 		u.fault("wait", "exit code %d and depth %s for %s, want depth %d", r.Code, cmdutil.FormatDepth(got.Depth), e.ID.Short(), depth)
 	}

@@ -162,11 +162,10 @@ func ParseAmount(s string) (chain.Amount, error) {
 }
 
 func (v invoice) print(out io.Writer, draw bool) {
-	uri := v.uri()
 	if draw {
 		v.printQRCode(out)
 	}
-	fmt.Fprintln(out, uri)
+	fmt.Fprintln(out, v.uri())
 }
 
 // printQRCode prints the payment request as a QR code. Each line of text contains two rows of the code. The code is light on

@@ -66,9 +66,7 @@ func TestSendPaysPaymentRequestURI(t *testing.T) {
 	f, _ := cmdtest.NewFakeNodeWithCoins(t, cmdtest.Coin("a", 20))
 	tx := acceptPayment(t, f)
 	uri := invoice{Address: cmdtest.OtherAddress(), Amount: rpc.Amount(7 * chain.CRN), Label: "Rosa\x1b[2J"}.uri()
-	s := f.Run(t, "send", uri, "--json")
-	s.Expect(t, cmdutil.ExitOK)
-	got := cmdtest.Decode[payment](t, s)
+	got := cmdtest.DecodeOK[payment](t, f.Run(t, "send", uri, "--json"))
 	if got.Amount != rpc.Amount(7*chain.CRN) || got.To != cmdtest.OtherAddress() || got.Label != `Rosa\x1b[2J` {
 		t.Errorf("%+v of %+v", got, tx)
 	}
@@ -103,13 +101,10 @@ func TestPaymentRequestPrintsQRCode(t *testing.T) {
 			t.Errorf("%d columns", n)
 		}
 	}
-	before := w.Next(wallet.Receive)
 	ask("1", "--message", strings.Repeat("x", 400)).Expect(t, cmdutil.ExitFailure, "too long for a QR code")
 	ask("0").Expect(t, cmdutil.ExitFailure, "must be above 0")
 	ask("1", "2").Expect(t, cmdutil.ExitFailure, `unexpected argument "2"`)
-	if again, err := wallet.Open(w.Path()); err != nil || before != 0 || again.Next(wallet.Receive) != 4 {
-		t.Errorf("a refused request used up an address: %v", err)
-	}
+	expectUsedUp(t, w, wallet.Receive, 4) // none for the refused requests
 }
 
 func TestWalletListPrintsWalletsInDataDir(t *testing.T) {
@@ -131,7 +126,5 @@ func TestWalletListPrintsWalletsInDataDir(t *testing.T) {
 	s := list()
 	s.Expect(t, cmdutil.ExitOK, "savings.json", "keys unencrypted", "torn.json", "wallet file damaged")
 	cmdtest.Run(t, "wallet", "address", "--wallet", "savings.json", "--data-dir", dir).Expect(t, cmdutil.ExitOK, "dcrn1")
-	if strings.Contains(s.Out, cmdutil.PeersFile) {
-		t.Error(s.Out)
-	}
+	s.ExpectAbsent(t, cmdutil.PeersFile)
 }

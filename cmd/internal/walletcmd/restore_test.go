@@ -56,10 +56,8 @@ func TestRestoreFindsChangeAfterFailedPayments(t *testing.T) {
 func TestRestoreFindsChangeBeyondGapLimit(t *testing.T) {
 	n := newNetwork(t)
 	w := n.openWallet()
-	far, err := w.Address(wallet.Change, 46)
-	n.must(err)
 	n.must(w.Advance(wallet.Usage{Change: 47}))
-	n.mine(far)
+	n.mine(addressAt(t, w, wallet.Change, 46))
 	old := n.wallet
 	n.wantsRestored()
 	n.wallet = old
@@ -90,11 +88,8 @@ func TestRestoredWalletSeesPaymentsToEarlierRequests(t *testing.T) {
 	n := newNetwork(t)
 	n.restore()
 	w := n.openWallet()
-	for _, index := range []uint32{500, 1600} {
-		a, err := w.Address(wallet.Receive, index)
-		n.must(err)
-		n.mine(a)
-	}
+	n.mine(addressAt(t, w, wallet.Receive, 500))
+	n.mine(addressAt(t, w, wallet.Receive, 1600))
 	n.use("wallet", "balance").Expect(t, cmdutil.ExitOK, " 50.00000000")
 	n.use("wallet", "balance", "--gap", "1100").Expect(t, cmdutil.ExitOK, "100.00000000", "only with --gap 1100")
 }

@@ -4,7 +4,6 @@ import (
 	"strings"
 	"testing"
 
-	"cairn/chain"
 	"cairn/cmd/internal/cmdtest"
 	"cairn/cmd/internal/cmdutil"
 	"cairn/wallet"
@@ -37,6 +36,5 @@ func TestRestoreAcceptsNumberedMnemonicWords(t *testing.T) {
 	}
 	run := cmdtest.InEmptyHome(t)
 	cmdtest.WriteFile(t, "paper", paper.String())
-	run("wallet", "restore", "--mnemonic-file", "paper", "--no-passphrase").Expect(t, cmdutil.ExitOK,
-		chain.Dev().FormatAddress(chain.Prefunded()[0]))
+	run("wallet", "restore", "--mnemonic-file", "paper", "--no-passphrase").Expect(t, cmdutil.ExitOK, cmdtest.FirstAddress())
 }

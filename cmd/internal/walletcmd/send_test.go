@@ -1,13 +1,12 @@
 package walletcmd
 
 import (
-	"encoding/hex"
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"path/filepath"
 	"regexp"
 	"slices"
-	"strings"
 	"testing"
 
 	"cairn/chain"
@@ -22,16 +21,10 @@ import (
 func acceptPayment(t *testing.T, f *cmdtest.FakeNode) *chain.Tx {
 	tx := new(chain.Tx)
 	f.Answers["sendrawtransaction"] = func(params []json.RawMessage) any {
-		var text string
-		if err := json.Unmarshal(params[0], &text); err != nil {
-			t.Error(err)
-		}
-		raw, err := hex.DecodeString(text)
-		if err != nil {
-			t.Error(err)
-		}
+		var raw rpc.Hex
+		malformed := json.Unmarshal(params[0], &raw)
 		got, err := chain.DecodeTx(raw)
-		if err != nil {
+		if err = cmp.Or(malformed, err); err != nil {
 			t.Error(err)
 			return rpc.Errorf(rpc.Decoding, "%v", err)
 		}
@@ -41,14 +34,38 @@ func acceptPayment(t *testing.T, f *cmdtest.FakeNode) *chain.Tx {
 	return tx
 }
 
+// expectSent fails the test unless the node has received this number of payments.
+func expectSent(t *testing.T, f *cmdtest.FakeNode, want int) {
+	t.Helper()
+	if got := f.Calls["sendrawtransaction"]; got != want {
+		t.Errorf("%d payments were sent, want %d", got, want)
+	}
+}
+
+// expectUsedUp fails the test unless the wallet's file marks this number of addresses on a branch as used.
+func expectUsedUp(t *testing.T, w *wallet.Wallet, b wallet.Branch, want uint32) {
+	t.Helper()
+	if saved, err := wallet.Open(w.Path()); err != nil || saved.Next(b) != want {
+		t.Errorf("the wallet has not used up exactly %d addresses on branch %v: %v", want, b, err)
+	}
+}
+
+func addressAt(t *testing.T, w *wallet.Wallet, b wallet.Branch, index uint32) chain.Address {
+	t.Helper()
+	a, err := w.Address(b, index)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return a
+}
+
 func TestSendUsesOnlySpendableCoins(t *testing.T) {
 	busy, young := cmdtest.Coin("busy", 1000), cmdtest.Coin("young", 1000)
 	busy.SpentBy = new(cmdtest.ID("earlier payment"))
 	young.Coinbase, young.Mature, young.Height = true, false, 40
 	f, w := cmdtest.NewFakeNodeWithCoins(t, cmdtest.Coin("small", 1), cmdtest.Coin("large", 20), busy, young)
 	tx := acceptPayment(t, f)
-	s := f.Run(t, "send", cmdtest.OtherAddress(), "12.5", "--memo", "for the stones", "--json")
-	s.Expect(t, cmdutil.ExitOK)
+	got := cmdtest.DecodeOK[payment](t, f.Run(t, "send", cmdtest.OtherAddress(), "12.5", "--memo", "for the stones", "--json"))
 	if _, err := chain.CheckTxs(chain.Dev(), []*chain.Tx{tx}); err != nil {
 		t.Fatalf("no node would take it: %v", err)
 	}
@@ -59,16 +76,12 @@ func TestSendUsesOnlySpendableCoins(t *testing.T) {
 	if len(tx.Outputs) != 2 || paid < 0 || tx.Outputs[paid].Value != 1_250_000_000 {
 		t.Fatalf("pays %+v", tx.Outputs)
 	}
-	got := cmdtest.Decode[payment](t, s)
 	fee := (usualFeeRate*tx.Size() + 999) / 1000
 	if *got.ID != tx.ID() || int(got.Fee) != fee || got.Amount != 1_250_000_000 || got.Change != rpc.Amount(750_000_000-fee) {
-		t.Errorf("says %s for a fee of %d", s.Out, fee)
+		t.Errorf("says %+v for a fee of %d", got, fee)
 	}
-	again, err := wallet.Open(w.Path())
-	if err != nil || again.Next(wallet.Change) != 1 {
-		t.Errorf("the change address would be used again: %v", err)
-	}
-	if change, err := w.Address(wallet.Change, 0); err != nil || tx.Outputs[1-paid].To != change {
+	expectUsedUp(t, w, wallet.Change, 1)
+	if tx.Outputs[1-paid].To != addressAt(t, w, wallet.Change, 0) {
 		t.Error("the change goes elsewhere")
 	}
 }
@@ -81,9 +94,7 @@ func TestSendAllSpendsWholeBalance(t *testing.T) {
 		t.Errorf("%+v", tx)
 	}
 	f, _ = cmdtest.NewFakeNodeWithCoins(t)
-	if s := f.Run(t, "send", cmdtest.OtherAddress(), "--all"); strings.Contains(s.Err, "--all instead") {
-		t.Errorf("it names what was said: %s", s.Err)
-	}
+	f.Run(t, "send", cmdtest.OtherAddress(), "--all").ExpectAbsent(t, "--all instead")
 }
 
 // A miner with more coins than one payment can spend sends all of them at once.
@@ -95,9 +106,7 @@ func TestSendAllSplitsManyCoinsIntoSeveralPayments(t *testing.T) {
 	}
 	f, w := cmdtest.NewFakeNodeWithCoins(t, coins...)
 	tx := acceptPayment(t, f)
-	s := f.Run(t, "send", cmdtest.OtherAddress(), "--all", "--json")
-	s.Expect(t, cmdutil.ExitOK)
-	got := cmdtest.Decode[payment](t, s)
+	got := cmdtest.DecodeOK[payment](t, f.Run(t, "send", cmdtest.OtherAddress(), "--all", "--json"))
 	if len(got.Parts) != 3 || got.ID != nil || got.Inputs != 1500 || got.Amount+got.Fee != rpc.Amount(75_000*chain.CRN) ||
 		*got.Parts[2].ID != tx.ID() {
 		t.Errorf("%+v", got)
@@ -147,21 +156,16 @@ func TestSendDryRunChangesNothing(t *testing.T) {
 	f, w := cmdtest.NewFakeNodeWithCoins(t, cmdtest.Coin("a", 3))
 	s := f.Run(t, "send", cmdtest.OtherAddress(), "1", "--dry-run")
 	s.Expect(t, cmdutil.ExitOK, "would send", "CRN to "+cmdtest.OtherAddress())
-	if f.Calls["sendrawtransaction"] != 0 {
-		t.Error("a dry run was sent")
-	}
-	if again, err := wallet.Open(w.Path()); err != nil || again.Next(wallet.Change) != 0 {
-		t.Error("a dry run used up an address")
-	}
+	expectSent(t, f, 0)
+	expectUsedUp(t, w, wallet.Change, 0)
 }
 
 func TestSendPaysMempoolMinimumFee(t *testing.T) {
 	f, _ := cmdtest.NewFakeNodeWithCoins(t, cmdtest.Coin("a", 3))
 	f.Answer("getmempoolinfo", rpc.PoolInfo{MinFee: 9000})
 	rateOf := func(args ...string) uint64 {
-		s := f.Run(t, append([]string{"send", cmdtest.OtherAddress(), "1", "--dry-run", "--json"}, args...)...)
-		s.Expect(t, cmdutil.ExitOK)
-		return cmdtest.Decode[payment](t, s).FeeRate
+		return cmdtest.DecodeOK[payment](t,
+			f.Run(t, append([]string{"send", cmdtest.OtherAddress(), "1", "--dry-run", "--json"}, args...)...)).FeeRate
 	}
 	if got := rateOf(); got != 9000 {
 		t.Errorf("%d grains per 1000 bytes", got)
@@ -202,9 +206,7 @@ func TestRejectedSendBroadcastsNothing(t *testing.T) {
 	pay(cmdtest.OtherAddress()+"q", "1").Expect(t, cmdutil.ExitFailure, "mistyped", "checksum is wrong")
 	pay(cmdtest.OtherAddress()[:40], "1").Expect(t, cmdutil.ExitFailure, "mistyped or truncated")
 	pay(cmdtest.OtherAddress(), "1", "--memo", string(make([]byte, 81))).Expect(t, cmdutil.ExitFailure, "memo of 81 bytes")
-	if f.Calls["sendrawtransaction"] != 0 {
-		t.Error("a refused payment was sent")
-	}
+	expectSent(t, f, 0)
 	pay(cmdtest.OtherAddress(), "0.00001", "--allow-high-fee").Expect(t, cmdutil.ExitOK, "sent ")
 }
 
@@ -269,10 +271,9 @@ func TestSendWithWaitFlagWaitsForConfirmations(t *testing.T) {
 	f, _ := cmdtest.NewFakeNodeWithCoins(t, cmdtest.Coin("a", 3))
 	tx := acceptPayment(t, f)
 	f.AnswerDepths("0 0", "2 2")
-	s := f.Run(t, "send", cmdtest.OtherAddress(), "1", "--wait", "2", "--json")
-	s.Expect(t, cmdutil.ExitOK)
-	if got := cmdtest.Decode[payment](t, s); got.Waited == nil || got.Waited.Result != query.Agreed || got.Waited.ID != tx.ID() {
-		t.Error(s.Out)
+	got := cmdtest.DecodeOK[payment](t, f.Run(t, "send", cmdtest.OtherAddress(), "1", "--wait", "2", "--json"))
+	if got.Waited == nil || got.Waited.Result != query.Agreed || got.Waited.ID != tx.ID() {
+		t.Errorf("%+v", got.Waited)
 	}
 	f.AnswerDepths("0 0", "-2 -2")
 	f.Run(t, "send", cmdtest.OtherAddress(), "1", "--wait", "2").Expect(t, cmdutil.ExitFailure, "sent ", "ruled out")
@@ -293,13 +294,11 @@ func TestBalanceExcludesSpentCoinsButCountsChange(t *testing.T) {
 	busy.SpentBy, gone.SpentBy, young.Coinbase, young.Height = new(cmdtest.ID("payment")), new(cmdtest.ID("next")), true, 41
 	back.Confirmations, gone.Confirmations, back.Height, gone.Height = 0, 0, 0, 0
 	f, _ := cmdtest.NewFakeNodeWithCoins(t, cmdtest.Coin("a", 1), cmdtest.Coin("b", 2), busy, young, back, gone)
-	s := f.Run(t, "wallet", "balance", "--json")
-	s.Expect(t, cmdutil.ExitOK)
 	want := balance{
 		Confirmed: rpc.Amount(3 * chain.CRN), Immature: rpc.Amount(4 * chain.CRN), Unconfirmed: rpc.Amount(3 * chain.CRN),
 		Total: rpc.Amount(10 * chain.CRN), Coins: 4, Height: 41, Network: "dev",
 	}
-	if got := cmdtest.Decode[balance](t, s); got != want {
+	if got := cmdtest.DecodeOK[balance](t, f.Run(t, "wallet", "balance", "--json")); got != want {
 		t.Errorf("%+v, want %+v", got, want)
 	}
 	f.Run(t, "wallet", "balance").Expect(t, cmdutil.ExitOK, "confirmed    3.00000000   CRN",
@@ -309,38 +308,16 @@ func TestBalanceExcludesSpentCoinsButCountsChange(t *testing.T) {
 // A restored wallet does not know which addresses were used.
 func TestBalanceDiscoversUsedAddresses(t *testing.T) {
 	f, w := cmdtest.NewFakeNodeWithCoins(t)
-	far, err := w.Address(wallet.Receive, 25)
-	if err != nil {
-		t.Fatal(err)
+	for index, coin := range map[uint32]rpc.Coin{12: cmdtest.Coin("near", 1), 25: cmdtest.Coin("far", 2)} {
+		address := chain.Dev().FormatAddress(addressAt(t, w, wallet.Receive, index))
+		f.AnswerFor(t, "getaddresscoins", address, []rpc.Coin{coin})
+		f.AnswerFor(t, "getaddresshistory", address, []rpc.Account{{Height: new(uint64(7)), Position: new(uint32(1))}})
 	}
-	near, err := w.Address(wallet.Receive, 12)
-	if err != nil {
-		t.Fatal(err)
-	}
-	p := chain.Dev()
-	f.Answers["getaddresscoins"] = func(params []json.RawMessage) any {
-		switch string(params[0]) {
-		case cmdtest.QuotedJSON(t, p.FormatAddress(near)):
-			return []rpc.Coin{cmdtest.Coin("near", 1)}
-		case cmdtest.QuotedJSON(t, p.FormatAddress(far)):
-			return []rpc.Coin{cmdtest.Coin("far", 2)}
-		}
-		return []rpc.Coin{}
-	}
-	f.Answers["getaddresshistory"] = func(params []json.RawMessage) any {
-		if len(f.Answers["getaddresscoins"](params).([]rpc.Coin)) == 0 {
-			return []rpc.Account{}
-		}
-		return []rpc.Account{{Height: new(uint64(7)), Position: new(uint32(1))}}
-	}
-	s := f.Run(t, "wallet", "balance", "--json")
-	s.Expect(t, cmdutil.ExitOK)
-	if got := cmdtest.Decode[balance](t, s); got.Confirmed != rpc.Amount(3*chain.CRN) || got.Coins != 2 {
+	got := cmdtest.DecodeOK[balance](t, f.Run(t, "wallet", "balance", "--json"))
+	if got.Confirmed != rpc.Amount(3*chain.CRN) || got.Coins != 2 {
 		t.Errorf("%+v", got)
 	}
-	if again, err := wallet.Open(w.Path()); err != nil || again.Next(wallet.Receive) != 26 {
-		t.Error("the addresses would be handed out again")
-	}
+	expectUsedUp(t, w, wallet.Receive, 26)
 }
 
 func TestSendRejectsWrongPassphrase(t *testing.T) {
@@ -355,9 +332,7 @@ func TestSendRejectsWrongPassphrase(t *testing.T) {
 	pay().Expect(t, cmdutil.ExitFailure, "no terminal to prompt for it")
 	t.Setenv(passphraseVariable, "wrong")
 	pay().Expect(t, cmdutil.ExitFailure, "wrong passphrase")
-	if f.Calls["sendrawtransaction"] != 0 {
-		t.Error("something was sent")
-	}
+	expectSent(t, f, 0)
 	right := filepath.Join(f.Dir, "passphrase")
 	cmdtest.WriteFile(t, right, "right\r\n")
 	f.Run(t, "send", cmdtest.OtherAddress(), "1", "--wallet", sealed, "--passphrase-file", right).Expect(t, cmdutil.ExitOK, "sent ")

@@ -1,7 +1,6 @@
 package walletcmd
 
 import (
-	"encoding/hex"
 	"os"
 	"path/filepath"
 	"slices"
@@ -56,10 +55,8 @@ func TestCommandsAgreeOnPaymentSpendingOrphanedReward(t *testing.T) {
 		history.Expect(t, cmdutil.ExitOK, held, "mined +50.00000000 CRN undone: it is the reward of a block on an abandoned branch")
 		explain := unwrapped(n.run("explain", id))
 		explain.Expect(t, cmdutil.ExitOK, held)
-		if strings.Contains(history.Out, "cairn bump") || strings.Contains(explain.Out, "no longer be") ||
-			strings.Contains(explain.Out, "now in the mempool") {
-			t.Errorf("false statements:\n%s\n%s", history.Out, explain.Out)
-		}
+		history.ExpectAbsent(t, "cairn bump")
+		explain.ExpectAbsent(t, "no longer be", "now in the mempool")
 		unwrapped(n.run("tx", id)).Expect(t, cmdutil.ExitOK, held)
 		n.run("wait", id, "--confirmations", "0", "--json").Expect(t, cmdutil.ExitOK, held)
 		n.use("bump", id).Expect(t, cmdutil.ExitFailure, held)
@@ -78,10 +75,7 @@ func TestCommandsSayThatTheNodeIsBehind(t *testing.T) {
 	blocks := []*chain.Block{n.mine(other, tx), n.mine(other)}
 	n.entry(tx.ID())
 	call[any](n, "revertstate", state)
-	for _, b := range blocks {
-		header := b.Header.Bytes()
-		call[any](n, "submitheader", hex.EncodeToString(header[:]))
-	}
+	n.submitHeaders(blocks)
 	const warning = "the node is behind, at height 1 of 3"
 	unwrapped(n.use("wallet", "history")).Expect(t, cmdutil.ExitOK, warning, "unknown: the node is catching up")
 	n.use("wallet", "balance").Expect(t, cmdutil.ExitOK, warning, "may be out of date")
@@ -179,10 +173,7 @@ func TestCommandsGiveNoRiskWhileHeavierBranchIsArriving(t *testing.T) {
 	rival := []*chain.Block{n.mine(other), n.mine(other), n.mine(other)}
 	call[any](n, "revertstate", state)
 	own := n.mine(n.address())
-	for _, b := range rival {
-		header := b.Header.Bytes()
-		call[any](n, "submitheader", hex.EncodeToString(header[:]))
-	}
+	n.submitHeaders(rival)
 	const why = "risk unknown: this node is downloading a branch with more work"
 	unwrapped(n.run("block", own.ID().String())).Expect(t, cmdutil.ExitOK, why)
 	unwrapped(n.use("wallet", "history")).Expect(t, cmdutil.ExitOK, why)
@@ -193,11 +184,8 @@ func TestBalanceOfCopiedWalletFindsAllThatTheOriginalHandedOut(t *testing.T) {
 	n := newNetwork(t)
 	original, err := os.ReadFile(n.wallet)
 	n.must(err)
-	w, err := wallet.Open(n.wallet)
-	n.must(err)
-	last, err := w.Address(wallet.Receive, w.ReceiveLimit()-1)
-	n.must(err)
-	n.mine(last)
+	w := n.openWallet()
+	n.mine(addressAt(t, w, wallet.Receive, w.ReceiveLimit()-1))
 	n.wallet = filepath.Join(t.TempDir(), "backup.json")
 	cmdtest.WriteFile(t, n.wallet, string(original))
 	if b := result[balance](n, "wallet", "balance"); b.Total == 0 || b.Incomplete != "" {

@@ -43,8 +43,8 @@ type gapOption uint
 
 const maxGap = 100_000
 
-func (g *gapOption) addFlag(cmd *cobra.Command, usual uint) {
-	cmd.Flags().UintVar((*uint)(g), "gap", usual, "stop searching for used addresses after `N` unused ones in a row")
+func (g *gapOption) addFlag(cmd *cobra.Command) {
+	cmd.Flags().UintVar((*uint)(g), "gap", wallet.RestoreGap, "stop searching for used addresses after `N` unused ones in a row")
 }
 
 func (g *gapOption) value() (uint32, error) {
