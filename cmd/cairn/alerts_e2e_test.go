@@ -9,7 +9,6 @@ import (
 	"maps"
 	"net/http"
 	"net/url"
-	"os"
 	"os/exec"
 	"path/filepath"
 	"regexp"
@@ -83,22 +82,20 @@ func startPrometheus(u *user, nodes []labNode) prometheus {
 	type object = map[string]any
 	var jobs []object
 	for _, n := range nodes {
-		name, password, _ := strings.Cut(strings.TrimSpace(readFile(u.TB.(*testing.T), filepath.Join(n.Dir, ".cookie"))), ":")
+		name, password := cairntest.Cookie(u, n.Dir)
 		jobs = append(jobs, object{
 			"job_name": n.Name, "basic_auth": object{"username": name, "password": password},
 			"static_configs": []object{{"targets": []string{n.RPC}, "labels": object{"instance": n.Name, "job": "cairn"}}},
 		})
 	}
 	rules, _ := filepath.Abs(filepath.Join(rulesFolder, "cairn.yml")) // Prometheus reports a wrong path
-	every, config := fmt.Sprint(scrapeEvery, "s"), filepath.Join(u.home, "prometheus.yml")
+	every, config := fmt.Sprint(scrapeEvery, "s"), u.path("prometheus.yml")
 	writeJSON(u, config, object{
 		"global": object{"scrape_interval": every, "evaluation_interval": every}, "rule_files": []string{rules}, "scrape_configs": jobs,
 	})
 	p := prometheus{u, "127.0.0.1:" + cairntest.FreePort(u)}
-	server := &process{ended: make(chan struct{}), Cmd: exec.Command("prometheus",
-		"--config.file", config, "--storage.tsdb.path", filepath.Join(u.home, "series"), "--web.listen-address", p.address)}
-	server.Stderr = &server.log
-	u.start(server)
+	cairntest.Background(u, exec.Command("prometheus",
+		"--config.file", config, "--storage.tsdb.path", u.path("series"), "--web.listen-address", p.address))
 	u.until("Prometheus has scraped all nodes", func() bool {
 		found, _ := p.query("query", url.Values{"query": {"cairn_chain_height"}})
 		return len(found) == len(nodes)
@@ -108,12 +105,10 @@ func startPrometheus(u *user, nodes []labNode) prometheus {
 
 func writeJSON(u *user, path string, v any) {
 	text, err := json.MarshalIndent(v, "", " ")
-	if err == nil {
-		err = os.WriteFile(path, append(text, '\n'), 0o600)
-	}
 	if err != nil {
 		u.Fatal(err)
 	}
+	cairntest.WriteFile(u, path, string(text)+"\n")
 }
 
 // series is a result of a query.
@@ -169,7 +164,7 @@ func (p prometheus) watch(ph phase) {
 
 // record returns all series that the rules use, in promtool's notation. Its clock starts at 0.
 func (p prometheus) record(start, end int64) (list []map[string]string) {
-	names := regexp.MustCompile(`cairn_\w+`).FindAllString(readFile(p.TB.(*testing.T), filepath.Join(rulesFolder, "cairn.yml")), -1)
+	names := regexp.MustCompile(`cairn_\w+`).FindAllString(cairntest.ReadFile(p, filepath.Join(rulesFolder, "cairn.yml")), -1)
 	found, err := p.query("query_range", url.Values{
 		"query": {`{__name__=~"` + strings.Join(names, "|") + `", le=~"|6|6.0"}`},
 		"start": {fmt.Sprint(start)}, "end": {fmt.Sprint(end)}, "step": {fmt.Sprint(scrapeEvery)},
@@ -223,9 +218,9 @@ func TestAlertsFireInRealPrometheus(t *testing.T) {
 		t.Skip("takes 25 minutes: make alerts")
 	}
 	u := newUser(t)
-	dir := filepath.Join(u.home, "lab")
+	dir := u.path("lab")
 	u.background("lab", "up", "--validators", "4", "--no-watch", "--hashrate", "20k", "--dir", dir)
-	u.until("the lab has blocks", func() bool { return u.try("lab", "status", "--dir", dir).code == 0 && u.nodes(dir)[0].Height > 3 })
+	u.until("the lab has blocks", func() bool { return u.try("lab", "status", "--dir", dir).Code == 0 && u.nodes(dir)[0].Height > 3 })
 	p, phases := startPrometheus(u, u.nodes(dir)), alertPhases()
 	start := time.Now().Unix()
 	for i, ph := range phases {

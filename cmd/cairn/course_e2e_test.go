@@ -6,11 +6,11 @@ import (
 	"io"
 	"os"
 	"os/exec"
-	"path/filepath"
 	"strings"
 	"syscall"
 	"testing"
 
+	"cairn/cmd/cairn/cairntest"
 	"cairn/lab"
 )
 
@@ -19,7 +19,7 @@ func TestCourseTestLeavesNoProcess(t *testing.T) {
 	for _, end := range []string{"failure", "timeout", "interrupt"} {
 		t.Run(end, func(t *testing.T) {
 			u := newUser(t)
-			pipe := filepath.Join(u.home, "pipe")
+			pipe := u.path("pipe")
 			if err := syscall.Mkfifo(pipe, 0o600); err != nil {
 				t.Fatal(err)
 			}
@@ -31,18 +31,18 @@ func TestCourseTestLeavesNoProcess(t *testing.T) {
 			case "timeout":
 				timeout = "1s"
 			}
-			p := &process{Cmd: u.command(t.Context(), "course", "test", "--timeout", timeout, "--", "sh", "-c", script+"wait")}
-			p.Dir, p.ended = u.home, make(chan struct{})
-			u.start(p)
+			c := u.command(t.Context(), "course", "test", "--timeout", timeout, "--", "sh", "-c", script+"wait")
+			c.Dir = u.home
+			p := cairntest.Start(t, c)
 			held, err := os.Open(pipe)
 			if err != nil {
 				t.Fatal(err)
 			}
 			defer held.Close()
 			if end == "interrupt" {
-				_ = p.Process.Signal(os.Interrupt)
+				_ = c.Process.Signal(os.Interrupt)
 			}
-			<-p.ended
+			p.Wait()
 			closed := make(chan error, 1)
 			go func() {
 				_, err := io.Copy(io.Discard, held)
@@ -62,10 +62,10 @@ func TestCourseJoinFollowsCutAndHeal(t *testing.T) {
 	}
 	t.Parallel()
 	u := newUser(t)
-	dir := filepath.Join(u.home, "lab")
+	dir := u.path("lab")
 	// With so little hash power in the lab, the guest finds many of the blocks even on a busy machine.
 	u.background("lab", "up", "--nodes", "3", "--hashrate", "10000", "--dir", dir, "--no-watch")
-	u.until("the lab is up", func() bool { return u.try("status", "--dir", dir, "--node", "node1").code == 0 })
+	u.until("the lab is up", func() bool { return u.try("status", "--dir", dir, "--node", "node1").Code == 0 })
 	l, err := lab.Open(dir)
 	if err != nil {
 		t.Fatal(err)
@@ -84,23 +84,23 @@ func TestCourseJoinFollowsCutAndHeal(t *testing.T) {
 	u.until("node3 confirms a block of ada", func() bool {
 		g, _ := guest()
 		tip := u.try("rpc", "getblock", u.nodes(dir)[2].Tip, "2", "--dir", dir, "--node", "node3")
-		return g.Name == "ada" && strings.Contains(tip.out, g.Address)
+		return g.Name == "ada" && strings.Contains(tip.Out, g.Address)
 	})
-	if r := u.try(join...); r.code == 0 || !strings.Contains(r.err, `already has a node "ada"`) {
+	if r := u.try(join...); r.Code == 0 || !strings.Contains(r.Err, `already has a node "ada"`) {
 		t.Errorf("a second guest with the same name: %+v", r)
 	}
 	onBestChainOf := func(node string) bool {
 		_, tip := guest()
 		r := u.try("block", tip, "--dir", dir, "--node", node, "--json")
-		return r.code == 0 && !strings.Contains(r.out, `"confirmations": -1`)
+		return r.Code == 0 && !strings.Contains(r.Out, `"confirmations": -1`)
 	}
 	u.run("lab", "cut", "node1", "--dir", dir)
 	u.until("ada follows the branch of node1", func() bool { return !onBestChainOf("node3") && onBestChainOf("node1") })
 	u.run("lab", "heal", "--dir", dir)
 	u.until("ada and node3 agree again", func() bool { return onBestChainOf("node3") })
-	_ = student.Process.Signal(os.Interrupt)
-	<-student.ended
-	if g, _ := guest(); student.err != nil || g.Name != "" {
-		t.Errorf("after Ctrl-C: %v, and the lab lists %q", student.err, g.Name)
+	student.Signal(os.Interrupt)
+	expectExit(t, student, 0)
+	if g, _ := guest(); g.Name != "" {
+		t.Errorf("after Ctrl-C, the lab lists %q", g.Name)
 	}
 }

@@ -13,33 +13,13 @@ import (
 	"time"
 
 	"cairn/cmd/cairn/cairntest"
+	"cairn/cmd/internal/cmdtest"
 )
 
 // db runs a db command on a data directory of regtest.
-func (u *user) db(dir, command string, more ...string) result {
+func (u *user) db(dir, command string, more ...string) cmdtest.Result {
 	u.Helper()
 	return u.try(append([]string{"db", command, "--network", "regtest", "--data-dir", dir}, more...)...)
-}
-
-func (r result) wants(t *testing.T, code int, words ...string) {
-	t.Helper()
-	for _, w := range words {
-		if !strings.Contains(r.out+r.err, w) {
-			t.Errorf("exit %d without %q:\n%s%s", r.code, w, r.out, r.err)
-		}
-	}
-	if r.code != code {
-		t.Errorf("exit %d, want %d:\n%s%s", r.code, code, r.out, r.err)
-	}
-}
-
-// stop kills a node without a clean shutdown.
-func (p *process) stop(u *user) {
-	u.Helper()
-	if err := p.Process.Kill(); err != nil {
-		u.Fatal(err)
-	}
-	<-p.ended
 }
 
 // The db commands verify, export, import and rebuild a chain. Their errors say what to do.
@@ -47,9 +27,9 @@ func TestDBCommandsVerifyExportImportAndReindex(t *testing.T) {
 	t.Parallel()
 	u := newUser(t)
 	dir, other := t.TempDir(), filepath.Join(t.TempDir(), "other")
-	n := u.node(dir, cairntest.FreePort(t))
-	u.run("mine", "generate", "30", "--network", "regtest", "--data-dir", dir)
-	tip := strings.TrimSpace(u.run("rpc", "getbestblockhash", "--network", "regtest", "--data-dir", dir))
+	n := u.node(dir)
+	n.mine(30)
+	tip := n.tip()
 	file := filepath.Join(t.TempDir(), "chain.cairn")
 	for _, command := range [][]string{{"verify"}, {"reindex"}, {"export", file}, {"import", file}} {
 		code := 1
@@ -57,28 +37,28 @@ func TestDBCommandsVerifyExportImportAndReindex(t *testing.T) {
 			code = 2
 		}
 		if command[0] != "import" { // its file does not exist yet
-			u.db(dir, command[0], command[1:]...).wants(t, code, fmt.Sprintf("process %d holds", n.Process.Pid), "stop it")
+			u.db(dir, command[0], command[1:]...).Expect(t, code, fmt.Sprintf("process %d holds", n.process.Cmd.Process.Pid), "stop it")
 		}
 	}
-	n.stop(u)
+	n.process.Stop(os.Kill)
 
-	u.db(dir, "verify").wants(t, 0, "no faults: 30 blocks", tip)
-	u.db(dir, "export", file).wants(t, 0, "30 blocks", file)
-	u.db(dir, "export", file).wants(t, 1, "already exists", "--force")
+	u.db(dir, "verify").Expect(t, 0, "no faults: 30 blocks", tip)
+	u.db(dir, "export", file).Expect(t, 0, "30 blocks", file)
+	u.db(dir, "export", file).Expect(t, 1, "already exists", "--force")
 	out := u.db(dir, "export", "-")
-	out.wants(t, 0, "30 blocks", "to standard output")
-	if out.out != readFile(t, file) {
-		t.Errorf("%d bytes on standard output differ from the file", len(out.out))
+	out.Expect(t, 0, "30 blocks", "to standard output")
+	if out.Out != cairntest.ReadFile(t, file) {
+		t.Errorf("%d bytes on standard output differ from the file", len(out.Out))
 	}
-	u.db(dir, "export", filepath.Join(dir, "nowhere", "x")).wants(t, 1, "nowhere does not exist: create it")
-	u.db(dir, "export", file, "--force", "--side-branches").wants(t, 0, "30 blocks")
-	u.db(other, "verify").wants(t, 2, "there is no chain in "+other, "--data-dir")
-	u.db(other, "import", file).wants(t, 0, "30 blocks", "30 are new", tip)
-	u.db(other, "import", file).wants(t, 0, "0 are new", tip)
-	u.db(other, "verify", "--json").wants(t, 0, `"sound": true`, `"height": 30`, tip)
-	u.db(other, "reindex").wants(t, 0, "30 blocks", tip, "chain.old-")
-	u.db(other, "verify").wants(t, 0, "no faults", tip)
-	u.try("db", "import", file, "--network", "dev", "--data-dir", other).wants(t, 1, `network "regtest"`, "select the file's network")
+	u.db(dir, "export", filepath.Join(dir, "nowhere", "x")).Expect(t, 1, "nowhere does not exist: create it")
+	u.db(dir, "export", file, "--force", "--side-branches").Expect(t, 0, "30 blocks")
+	u.db(other, "verify").Expect(t, 2, "there is no chain in "+other, "--data-dir")
+	u.db(other, "import", file).Expect(t, 0, "30 blocks", "30 are new", tip)
+	u.db(other, "import", file).Expect(t, 0, "0 are new", tip)
+	u.db(other, "verify", "--json").Expect(t, 0, `"sound": true`, `"height": 30`, tip)
+	u.db(other, "reindex").Expect(t, 0, "30 blocks", tip, "chain.old-")
+	u.db(other, "verify").Expect(t, 0, "no faults", tip)
+	u.try("db", "import", file, "--network", "dev", "--data-dir", other).Expect(t, 1, `network "regtest"`, "select the file's network")
 	refuseBadFiles(t, u, file)
 }
 
@@ -86,18 +66,13 @@ func TestDBCommandsVerifyExportImportAndReindex(t *testing.T) {
 // nothing is imported.
 func refuseBadFiles(t *testing.T, u *user, file string) {
 	t.Helper()
-	whole, err := os.ReadFile(file)
-	if err != nil {
-		t.Fatal(err)
-	}
+	whole := []byte(cairntest.ReadFile(t, file))
 	bent := bytes.Clone(whole)
 	bent[len(bent)/2] ^= 1
 	for name, raw := range map[string][]byte{"cut": whole[:len(whole)-9], "bent": bent, "foreign": []byte(strings.Repeat("stones ", 99))} {
 		bad, dir := filepath.Join(t.TempDir(), name), filepath.Join(t.TempDir(), "never")
-		if err := os.WriteFile(bad, raw, 0o600); err != nil {
-			t.Fatal(err)
-		}
-		u.db(dir, "import", bad).wants(t, 1, bad, "at byte ", "nothing was imported")
+		cairntest.WriteFile(t, bad, string(raw))
+		u.db(dir, "import", bad).Expect(t, 1, bad, "at byte ", "nothing was imported")
 		if _, err := os.Stat(dir); err == nil {
 			t.Errorf("%s: a directory was made", name)
 		}
@@ -110,42 +85,36 @@ func TestDBRepairsDamagedDatabase(t *testing.T) {
 	u := newUser(t)
 	dir := t.TempDir()
 	tip, file := u.damaged(dir)
-	r := u.db(dir, "verify")
-	r.wants(t, 1, "cairn db reindex")
-	u.db(dir, "reindex").wants(t, 0, "chain.damaged-")
-	u.db(dir, "verify").wants(t, 0, "no faults")
-	u.db(dir, "import", file).wants(t, 0, tip)
-	u.db(dir, "verify").wants(t, 0, "no faults", tip)
-	n := u.node(dir, cairntest.FreePort(t))
-	if got := strings.TrimSpace(u.run("rpc", "getbestblockhash", "--network", "regtest", "--data-dir", dir)); got != tip {
+	u.db(dir, "verify").Expect(t, 1, "cairn db reindex")
+	u.db(dir, "reindex").Expect(t, 0, "chain.damaged-")
+	u.db(dir, "verify").Expect(t, 0, "no faults")
+	u.db(dir, "import", file).Expect(t, 0, tip)
+	u.db(dir, "verify").Expect(t, 0, "no faults", tip)
+	n := u.node(dir)
+	if got := n.tip(); got != tip {
 		t.Errorf("the node starts at %s, not %s", got, tip)
 	}
-	n.stop(u)
+	n.process.Stop(os.Kill)
 }
 
 // damaged makes a chain, exports it to a file, and flips a bit in a database table.
 func (u *user) damaged(dir string) (tip, file string) {
 	u.Helper()
-	n := u.node(dir, cairntest.FreePort(u))
-	u.run("mine", "generate", "40", "--network", "regtest", "--data-dir", dir)
-	tip = strings.TrimSpace(u.run("rpc", "getbestblockhash", "--network", "regtest", "--data-dir", dir))
-	n.stop(u)
+	n := u.node(dir)
+	n.mine(40)
+	tip = n.tip()
+	n.process.Stop(os.Kill)
 	file = filepath.Join(u.TempDir(), "chain.cairn")
-	if r := u.db(dir, "export", file); r.code != 0 { // this also closes the database cleanly
-		u.Fatal(r.err)
+	if r := u.db(dir, "export", file); r.Code != 0 { // this also closes the database cleanly
+		u.Fatal(r.Err)
 	}
 	tables, err := filepath.Glob(filepath.Join(dir, "chain", "*.sst"))
 	if err != nil || len(tables) == 0 {
 		u.Fatalf("no table: %v", err)
 	}
-	raw, err := os.ReadFile(tables[0])
-	if err != nil {
-		u.Fatal(err)
-	}
+	raw := []byte(cairntest.ReadFile(u, tables[0]))
 	raw[len(raw)/3] ^= 1
-	if err := os.WriteFile(tables[0], raw, 0o600); err != nil {
-		u.Fatal(err)
-	}
+	cairntest.WriteFile(u, tables[0], string(raw))
 	return tip, file
 }
 
@@ -158,23 +127,23 @@ func TestDBCommandsResumeAfterKill(t *testing.T) {
 	t.Parallel()
 	u := newUser(t)
 	dir := t.TempDir()
-	n := u.node(dir, cairntest.FreePort(t))
-	u.run("mine", "generate", "400", "--network", "regtest", "--data-dir", dir)
-	tip := strings.TrimSpace(u.run("rpc", "getbestblockhash", "--network", "regtest", "--data-dir", dir))
-	n.stop(u)
+	n := u.node(dir)
+	n.mine(400)
+	tip := n.tip()
+	n.process.Stop(os.Kill)
 	file := filepath.Join(t.TempDir(), "chain.cairn")
-	u.db(dir, "export", file).wants(t, 0, "400 blocks")
+	u.db(dir, "export", file).Expect(t, 0, "400 blocks")
 	fresh := filepath.Join(t.TempDir(), "fresh")
 	for i := range 6 { // killed a little later each time
 		after := time.Duration(40+60*i) * time.Millisecond
 		u.killed(after, "db", "reindex", "--network", "regtest", "--data-dir", dir)
-		u.db(dir, "verify").wants(t, 0, "no faults: 400 blocks", tip)
+		u.db(dir, "verify").Expect(t, 0, "no faults: 400 blocks", tip)
 		u.killed(after, "db", "import", file, "--network", "regtest", "--data-dir", fresh)
 	}
-	u.db(dir, "reindex").wants(t, 0, "400 blocks", tip)
-	u.db(dir, "verify").wants(t, 0, "no faults: 400 blocks", tip)
-	u.db(fresh, "import", file).wants(t, 0, "400 blocks", tip)
-	u.db(fresh, "verify").wants(t, 0, "no faults: 400 blocks", tip)
+	u.db(dir, "reindex").Expect(t, 0, "400 blocks", tip)
+	u.db(dir, "verify").Expect(t, 0, "no faults: 400 blocks", tip)
+	u.db(fresh, "import", file).Expect(t, 0, "400 blocks", tip)
+	u.db(fresh, "verify").Expect(t, 0, "no faults: 400 blocks", tip)
 }
 
 // killed starts a command and kills it after a while, unless it ends before.

@@ -16,6 +16,7 @@ import (
 	"cairn/chain"
 	"cairn/chain/chaintest"
 	"cairn/cmd/cairn/cairntest"
+	"cairn/cmd/internal/cmdtest"
 	"cairn/rpc"
 )
 
@@ -38,9 +39,9 @@ func TestNodeSurvivesFullDisk(t *testing.T) {
 	dir := smallDisk(t, fmt.Sprintf("size=%dm", *diskFlag+ballastSize))
 	data, ballast := filepath.Join(dir, "data"), filepath.Join(dir, "ballast")
 	fill(t, ballast, ballastSize<<20)
-	n := u.node(data, cairntest.FreePort(t))
+	n := u.node(data)
 	w := newWriter(t, data)
-	status := func() string { return u.try("status", "--network", "regtest", "--data-dir", data).out }
+	status := func() string { return n.try("status").Out }
 	if *diskFlag >= compactingDisk {
 		wrote := make(chan error, 1)
 		go func() { wrote <- w.writeUntilFull() }()
@@ -71,14 +72,11 @@ func TestNodeSurvivesFullDisk(t *testing.T) {
 	fill(t, ballast+"2", 1<<30)
 	u.until("the status warns", func() bool { return strings.Contains(status(), "only 0 MB are free") })
 	w.compare()
-	if err := n.Process.Kill(); err != nil {
-		t.Fatal(err)
+	n.process.Stop(os.Kill)
+	if r := u.verify(data); r.Code != 0 && !strings.Contains(r.Out, "make room") {
+		t.Errorf("verify takes a full disk for damage: %s", r.Out)
 	}
-	<-n.ended
-	if r := u.verify(data); r.code != 0 && !strings.Contains(r.out, "make room") {
-		t.Errorf("verify takes a full disk for damage: %s", r.out)
-	}
-	n = u.node(data, cairntest.FreePort(t))
+	n = u.node(data)
 	w = w.dial(data)
 	w.compare()
 	if err := w.round(); err == nil || !strings.Contains(err.Error(), "make room") {
@@ -94,11 +92,12 @@ func TestNodeSurvivesFullDisk(t *testing.T) {
 		}
 	}
 	w.compare()
-	n.interrupt(u)
-	if log := n.log.String(); n.ProcessState.ExitCode() != 0 || strings.Contains(log, "fatal") || strings.Contains(log, "goroutine") {
-		t.Errorf("it ended with %v:\n%s", n.ProcessState, log)
+	n.process.Signal(syscall.SIGTERM)
+	expectExit(t, n.process, 0)
+	if log := n.process.Log.String(); strings.Contains(log, "fatal") || strings.Contains(log, "goroutine") {
+		t.Errorf("it crashed:\n%s", log)
 	}
-	u.verify(data).wants(t, 0, "no faults")
+	u.verify(data).Expect(t, 0, "no faults")
 }
 
 // If the disk is full, a report is not written, an earlier one is kept, and the next one succeeds.
@@ -108,7 +107,7 @@ func TestFullDiskLeavesEarlierReportIntact(t *testing.T) {
 	ballast, page := filepath.Join(dir, "ballast"), filepath.Join(dir, "run.html")
 	report := func(code int) {
 		t.Helper()
-		u.try("sim", "run", "partition", "--seeds", "1", "--report", page).wants(t, code, "verdict: pass")
+		u.try("sim", "run", "partition", "--seeds", "1", "--report", page).Expect(t, code, "verdict: pass")
 	}
 	fill(t, ballast, 1<<30)
 	report(2)
@@ -117,20 +116,19 @@ func TestFullDiskLeavesEarlierReportIntact(t *testing.T) {
 	}
 	empty(t, ballast)
 	report(0)
-	before := readFile(t, page)
+	before := cairntest.ReadFile(t, page)
 	fill(t, ballast, 1<<30)
 	report(2)
-	if readFile(t, page) != before {
+	if cairntest.ReadFile(t, page) != before {
 		t.Error("the earlier report is damaged")
 	}
 }
 
 // verify runs `cairn db verify` without a time limit, because it takes minutes on one busy core.
-func (u *user) verify(data string) result {
+func (u *user) verify(data string) cmdtest.Result {
 	u.Helper()
 	p := u.background("db", "verify", "--network", "regtest", "--data-dir", data)
-	<-p.ended
-	return result{out: p.log.String(), code: p.ProcessState.ExitCode()}
+	return cmdtest.Result{Code: p.Wait(), Out: p.Log.String()}
 }
 
 // A writer fills a node's disk with large payments and blocks, and records those that were
@@ -156,11 +154,8 @@ func newWriter(t *testing.T, data string) *writer {
 // dial connects the writer to a restarted node.
 func (w *writer) dial(data string) *writer {
 	w.t.Helper()
-	addr, err := os.ReadFile(filepath.Join(data, "rpc.addr"))
-	if err != nil {
-		w.t.Fatal(err)
-	}
-	w.node = rpc.Dial(strings.TrimSpace(string(addr)), rpc.Cookie(filepath.Join(data, ".cookie")))
+	addr := cairntest.ReadFile(w.t, filepath.Join(data, "rpc.addr"))
+	w.node = rpc.Dial(strings.TrimSpace(addr), rpc.Cookie(filepath.Join(data, ".cookie")))
 	return w
 }
 

@@ -3,28 +3,23 @@
 package main_test
 
 import (
-	"bytes"
 	"context"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
-	"sync"
 	"syscall"
 	"testing"
-	"time"
 
 	"cairn/cmd/cairn/cairntest"
 	"cairn/cmd/internal/cmdtest"
 	"cairn/lab"
+	"cairn/rpc"
 	"cairn/store"
 )
-
-// patience is the timeout for conditions that a test waits for.
-const patience = 90 * time.Second
 
 // user runs commands with a separate home directory.
 type user struct {
@@ -37,132 +32,149 @@ func newUser(t testing.TB) *user {
 	return &user{TB: t, program: cairntest.Program(t), home: t.TempDir()}
 }
 
+// path returns a path in the user's home directory.
+func (u *user) path(names ...string) string { return filepath.Join(u.home, filepath.Join(names...)) }
+
 func (u *user) command(ctx context.Context, args ...string) *exec.Cmd {
-	c := exec.CommandContext(ctx, u.program, args...)
-	c.Env = append(os.Environ(), "HOME="+u.home, "USERPROFILE="+u.home)
-	return c
+	return cairntest.Command(ctx, u.home, u.program, args...)
 }
 
-// result is the output and exit code of a command.
-type result struct {
-	out, err string
-	code     int
-}
-
-func (u *user) try(args ...string) (r result) {
+func (u *user) try(args ...string) (r cmdtest.Result) {
 	u.Helper()
 	cmdtest.UntilAnswered(args, func(args []string) string {
-		r = u.tryOnce(args)
-		return r.out
+		ctx, cancel := context.WithTimeout(context.Background(), cairntest.Patience)
+		defer cancel()
+		r = cairntest.Try(u, u.command(ctx, args...))
+		return r.Out
 	})
 	return r
-}
-
-func (u *user) tryOnce(args []string) result {
-	u.Helper()
-	ctx, cancel := context.WithTimeout(context.Background(), patience)
-	defer cancel()
-	var out, errs bytes.Buffer
-	c := u.command(ctx, args...)
-	c.Stdout, c.Stderr = &out, &errs
-	err := c.Run()
-	exit := (*exec.ExitError)(nil)
-	if err != nil && !errors.As(err, &exit) {
-		u.Fatalf("cairn %s: %v", strings.Join(args, " "), err)
-	}
-	return result{out.String(), errs.String(), c.ProcessState.ExitCode()}
 }
 
 // run is try for commands that must succeed.
 func (u *user) run(args ...string) string {
 	u.Helper()
 	r := u.try(args...)
-	if r.code != 0 {
-		u.Fatalf("cairn %s: exit %d\n%s%s", strings.Join(args, " "), r.code, r.out, r.err)
+	if r.Code != 0 {
+		u.Fatalf("cairn %s: exit %d\n%s%s", strings.Join(args, " "), r.Code, r.Out, r.Err)
 	}
-	return r.out
+	return r.Out
+}
+
+// A runner is a user or a node.
+type runner interface {
+	testing.TB
+	run(args ...string) string
 }
 
 // ask runs a command with --json and decodes its output.
-func ask[T any](u *user, args ...string) (v T) {
-	u.Helper()
-	out := u.run(append(args, "--json")...)
-	if err := json.Unmarshal([]byte(out), &v); err != nil {
-		u.Fatalf("cairn %s: %v in %s", strings.Join(args, " "), err, out)
+func ask[T any](r runner, args ...string) T {
+	r.Helper()
+	return cairntest.Decode[T](r, r.run(append(args, "--json")...))
+}
+
+// expectText fails the test unless an output contains all these texts.
+func expectText(t testing.TB, output string, texts ...string) {
+	t.Helper()
+	for _, text := range texts {
+		if !strings.Contains(output, text) {
+			t.Errorf("the output lacks %q:\n%s", text, output)
+		}
 	}
-	return v
+}
+
+// expectError fails the test unless a command has this exit code, and printed all these texts on standard error.
+func expectError(t testing.TB, r cmdtest.Result, code int, texts ...string) {
+	t.Helper()
+	if r.Code != code {
+		t.Errorf("exit code %d, want %d:\n%s%s", r.Code, code, r.Out, r.Err)
+	}
+	expectText(t, r.Err, texts...)
+}
+
+// expectExit waits for a process, which must end with this exit code and have printed all these texts.
+func expectExit(t testing.TB, p *cairntest.Process, code int, texts ...string) {
+	t.Helper()
+	if p.Wait() != code {
+		t.Errorf("%v ended with %v, want exit code %d", p.Cmd, p.Cmd.ProcessState, code)
+	}
+	expectText(t, p.Log.String(), texts...)
 }
 
 // background starts a command. At the end of the test it interrupts the command and waits for it.
-func (u *user) background(args ...string) *process {
+func (u *user) background(args ...string) *cairntest.Process {
 	u.Helper()
-	p := &process{Cmd: u.command(context.Background(), args...), ended: make(chan struct{})}
-	p.Stdout, p.Stderr = &p.log, &p.log
-	u.start(p)
-	return p
+	return cairntest.Background(u, u.command(context.Background(), args...))
 }
 
-// start starts a prepared command, and stops it at the end of the test.
-func (u *user) start(p *process) {
-	u.Helper()
-	if err := p.Start(); err != nil {
-		u.Fatal(err)
-	}
-	go func() {
-		p.err = p.Wait()
-		close(p.ended)
-	}()
-	u.Cleanup(func() {
-		_ = p.Process.Signal(syscall.SIGTERM)
-		select {
-		case <-p.ended:
-		case <-time.After(30 * time.Second):
-			_ = p.Process.Kill()
-			<-p.ended
-			u.Errorf("%v did not stop", p.Args)
-		}
-		if u.Failed() {
-			u.Logf("output of %v:\n%s", p.Args, p.log.String())
-		}
-	})
-}
-
-type process struct {
-	*exec.Cmd
-	log   safeBuffer
-	ended chan struct{}
-	err   error // valid once ended is closed
-}
-
-// safeBuffer is a buffer for concurrent use.
-type safeBuffer struct {
-	mu sync.Mutex
-	b  bytes.Buffer
-}
-
-func (s *safeBuffer) Write(p []byte) (int, error) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	return s.b.Write(p)
-}
-
-func (s *safeBuffer) String() string {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	return s.b.String()
-}
-
-// until polls until the condition holds.
 func (u *user) until(what string, holds func() bool) {
 	u.Helper()
-	deadline := time.Now().Add(patience)
-	for !holds() {
-		if time.Now().After(deadline) {
-			u.Fatalf("timed out after %v waiting until %s", patience, what)
-		}
-		time.Sleep(100 * time.Millisecond)
-	}
+	cairntest.Until(u, what, holds)
 }
+
+// A node is a data directory, and the process that runs on it. Its methods add --data-dir to commands.
+type node struct {
+	*user
+	dir, port string // the port is for peers
+	process   *cairntest.Process
+}
+
+var onRegtest = []string{"--network", "regtest"}
+
+// newNode prepares a node without starting it.
+func (u *user) newNode(dir string) *node {
+	return &node{user: u, dir: dir, port: cairntest.FreePort(u)}
+}
+
+// node starts a regtest node and waits until it answers.
+func (u *user) node(dir string, flags ...string) *node {
+	u.Helper()
+	n := u.newNode(dir)
+	n.start(slices.Concat(onRegtest, flags)...)
+	return n
+}
+
+func (n *node) address() string { return "/ip4/127.0.0.1/tcp/" + n.port }
+
+// nodeCommand returns the command that runs the node.
+func (n *node) nodeCommand(flags ...string) *exec.Cmd {
+	args := []string{"node", "--data-dir", n.dir, "--rpc", "127.0.0.1:0", "--listen", n.address()}
+	return n.command(context.Background(), append(args, flags...)...)
+}
+
+// start starts the node and waits until it answers.
+func (n *node) start(flags ...string) {
+	n.Helper()
+	n.process = cairntest.Background(n, n.nodeCommand(flags...))
+	n.awaitAnswer()
+}
+
+func (n *node) awaitAnswer() {
+	n.Helper()
+	n.process.Until("the node answers", func() bool { return n.try("status").Code == 0 })
+}
+
+func (n *node) try(args ...string) cmdtest.Result {
+	n.Helper()
+	return n.user.try(append(args, "--data-dir", n.dir)...)
+}
+
+// run runs a command that must succeed, and returns its output without surrounding space.
+func (n *node) run(args ...string) string {
+	n.Helper()
+	return strings.TrimSpace(n.user.run(append(args, "--data-dir", n.dir)...))
+}
+
+// mine mines blocks, and returns the output of the command.
+func (n *node) mine(blocks int) string {
+	n.Helper()
+	return n.run("mine", "generate", fmt.Sprint(blocks))
+}
+
+func (n *node) tip() string { return ask[string](n, "rpc", "getbestblockhash") }
+
+func (n *node) height() int { return ask[int](n, "rpc", "getblockcount") }
+
+func (n *node) status() rpc.Status { return ask[rpc.Status](n, "rpc", "getstatus") }
 
 type labNode struct {
 	Name, RPC, Tip, Wallet, Address string
@@ -175,17 +187,12 @@ type labNode struct {
 type labStatus struct{ Nodes []labNode }
 
 // lab starts a lab and waits until the coins of the genesis block are mature.
-func (u *user) lab(nodes int) (dir string, up *process) {
+func (u *user) lab(nodes int) (dir string, up *cairntest.Process) {
 	u.Helper()
 	dir = filepath.Join(u.TempDir(), "lab")
 	up = u.background("lab", "up", "--nodes", fmt.Sprint(nodes), "--dir", dir, "--no-watch")
-	u.until("the lab is up and its genesis coins are mature", func() bool {
-		select {
-		case <-up.ended:
-			u.Fatalf("the lab ended: %v\n%s", up.err, up.log.String())
-		default:
-		}
-		if u.try("lab", "status", "--dir", dir).code != 0 {
+	up.Until("the lab is up and its genesis coins are mature", func() bool {
+		if u.try("lab", "status", "--dir", dir).Code != 0 {
 			return false
 		}
 		for _, n := range u.nodes(dir) {
@@ -203,41 +210,32 @@ func (u *user) lab(nodes int) (dir string, up *process) {
 func TestLabDetachDoesNotOverwriteUnrelatedLog(t *testing.T) {
 	t.Parallel()
 	u := newUser(t)
-	course := filepath.Join(u.home, "course")
+	course := u.path("course")
 	const latex = "This is pdfTeX, Version 3.141592653"
-	if err := os.WriteFile(course+".log", []byte(latex), 0o600); err != nil {
-		t.Fatal(err)
-	}
+	cairntest.WriteFile(t, course+".log", latex)
 	r := u.try("lab", "up", "--detach", "--nodes", "1", "--dir", course)
-	if r.code == 0 {
+	if r.Code == 0 {
 		u.run("lab", "down", "--dir", course)
 	}
-	if left, err := os.ReadFile(course + ".log"); err != nil || string(left) != latex || !strings.Contains(r.err, course+".log") {
-		t.Errorf("exit code %d, %s: the log holds %q, %v", r.code, r.err, left, err)
+	if left, err := os.ReadFile(course + ".log"); err != nil || string(left) != latex || !strings.Contains(r.Err, course+".log") {
+		t.Errorf("exit code %d, %s: the log holds %q, %v", r.Code, r.Err, left, err)
 	}
 }
 
 func TestLabDownStopsScenario(t *testing.T) {
 	t.Parallel()
 	u := newUser(t)
-	plan, dir := filepath.Join(u.home, "long.scenario"), filepath.Join(u.home, "lab")
-	if err := os.WriteFile(plan, []byte("nodes 1\nuntil 1h\nexpect all agree\n"), 0o600); err != nil {
-		t.Fatal(err)
-	}
+	plan, dir := u.path("long.scenario"), u.path("lab")
+	cairntest.WriteFile(t, plan, "nodes 1\nuntil 1h\nexpect all agree\n")
 	played := u.background("lab", "run", plan, "--dir", dir)
-	u.until("the lab is up", func() bool { return u.try("lab", "status", "--dir", dir).code == 0 })
-	u.until("the node has begun its history", func() bool { return strings.Contains(u.try("lab", "judge", dir).out, " of one node\n") })
+	u.until("the lab is up", func() bool { return u.try("lab", "status", "--dir", dir).Code == 0 })
+	u.until("the node has begun its history", func() bool { return strings.Contains(u.try("lab", "judge", dir).Out, " of one node\n") })
 	down := ask[struct{ Dir, Next string }](u, "lab", "down", "--dir", dir)
 	if down.Dir != dir || !strings.HasPrefix(down.Next, "cairn lab up --continue") {
 		t.Errorf("%+v", down)
 	}
-	<-played.ended
-	if r := u.try("lab", "judge", dir); !strings.Contains(r.out, " of one node\n") {
-		t.Errorf("the judge says:\n%s%s", r.out, r.err)
-	}
-	if code := played.ProcessState.ExitCode(); code != 2 || !strings.Contains(played.log.String(), "cairn lab down") {
-		t.Errorf("exit code %d, want 2:\n%s", code, played.log.String())
-	}
+	expectExit(t, played, 2, "cairn lab down")
+	expectText(t, u.try("lab", "judge", dir).Out, " of one node\n")
 }
 
 func (u *user) nodes(dir string) []labNode {
@@ -273,13 +271,8 @@ func TestLabConfirmsPaymentOnAllNodes(t *testing.T) {
 			t.Errorf("%s has the payment elsewhere: %s, node1: %s", nodes[i].Name, places[i], places[0])
 		}
 	}
-	if err := up.Process.Signal(os.Interrupt); err != nil {
-		t.Fatal(err)
-	}
-	<-up.ended
-	if up.err != nil {
-		t.Errorf("the interrupted lab ended with %v", up.err)
-	}
+	up.Signal(os.Interrupt)
+	expectExit(t, up, 0)
 	for _, n := range nodes {
 		if err := syscall.Kill(n.PID, 0); err == nil {
 			t.Errorf("%s, process %d, is left behind", n.Name, n.PID)
@@ -309,8 +302,8 @@ func TestLabResolvesDoubleSpendAfterPartitionHeals(t *testing.T) {
 	left, right := pay("node1", "node2"), pay("node3", "node3")
 	u.run("wait", left, "--confirmations", "2", "--nodes", "2", "--data-dir", one.Dir)
 	u.run("wait", right, "--confirmations", "2", "--nodes", "1", "--data-dir", three.Dir)
-	if r := u.try("wait", right, "--confirmations", "1", "--timeout", "1s", "--data-dir", three.Dir); r.code != 2 {
-		t.Errorf("all nodes cannot agree across the split, and wait ends with %d: %s", r.code, r.out)
+	if r := u.try("wait", right, "--confirmations", "1", "--timeout", "1s", "--data-dir", three.Dir); r.Code != 2 {
+		t.Errorf("all nodes cannot agree across the split, and wait ends with %d: %s", r.Code, r.Out)
 	}
 	u.run("rpc", "setnetworkactive", "true", "--data-dir", three.Dir)
 
@@ -320,7 +313,7 @@ func TestLabResolvesDoubleSpendAfterPartitionHeals(t *testing.T) {
 		if winner == "" {
 			for _, n := range nodes {
 				t.Logf("%s: depth of left %d, of right %d; %s%s", n.Name, depth(u, n, left), depth(u, n, right),
-					u.try("tips", "--data-dir", n.Dir).out, u.try("rpc", "getconvergence", right, "--data-dir", n.Dir).err)
+					u.try("tips", "--data-dir", n.Dir).Out, u.try("rpc", "getconvergence", right, "--data-dir", n.Dir).Err)
 			}
 		}
 	}()
@@ -340,8 +333,8 @@ func TestLabResolvesDoubleSpendAfterPartitionHeals(t *testing.T) {
 	})
 	for _, n := range nodes {
 		r := u.try("wait", loser, "--confirmations", "1", "--timeout", "20s", "--data-dir", n.Dir)
-		if r.code != 1 || !strings.Contains(r.out, winner[len(winner)-8:]) {
-			t.Errorf("%s: waiting for the loser: exit %d, %s%s", n.Name, r.code, r.out, r.err)
+		if r.Code != 1 || !strings.Contains(r.Out, winner[len(winner)-8:]) {
+			t.Errorf("%s: waiting for the loser: exit %d, %s%s", n.Name, r.Code, r.Out, r.Err)
 		}
 	}
 	u.run("wait", winner, "--confirmations", "4", "--nodes", "all", "--data-dir", one.Dir)
@@ -353,89 +346,43 @@ func depth(u *user, n labNode, id string) int64 {
 	u.Helper()
 	r := u.try("rpc", "getconvergence", id, "--json", "--data-dir", n.Dir)
 	var a struct{ Self struct{ Depth *int64 } }
-	if r.code != 0 || json.Unmarshal([]byte(r.out), &a) != nil || a.Self.Depth == nil {
+	if r.Code != 0 || json.Unmarshal([]byte(r.Out), &a) != nil || a.Self.Depth == nil {
 		return -2
 	}
 	return *a.Self.Depth
 }
 
-// node starts a regtest node and waits until it answers.
-func (u *user) node(dir, port string, more ...string) *process {
-	u.Helper()
-	args := append([]string{
-		"node", "--network", "regtest", "--data-dir", dir, "--rpc", "127.0.0.1:0",
-		"--listen", "/ip4/127.0.0.1/tcp/" + port,
-	}, more...)
-	p := u.background(args...)
-	u.until("the node answers", func() bool {
-		select {
-		case <-p.ended:
-			u.Fatalf("the node ended: %v\n%s", p.err, p.log.String())
-		default:
-		}
-		return u.try("status", "--data-dir", dir, "--network", "regtest").code == 0
-	})
-	return p
-}
-
 func TestNodeKeepsAcknowledgedDataAfterKill(t *testing.T) {
 	t.Parallel()
 	u := newUser(t)
-	dir := filepath.Join(u.home, "one")
-	at := func(args ...string) []string { return append(args, "--data-dir", dir, "--network", "regtest") }
 	for round := 1; round <= 3; round++ {
-		p := u.node(dir, cairntest.FreePort(t))
-		u.run(at("mine", "generate", "5")...)
-		tip := ask[string](u, at("rpc", "getbestblockhash")...)
-		if err := p.Process.Kill(); err != nil {
-			t.Fatal(err)
-		}
-		<-p.ended
-		p = u.node(dir, cairntest.FreePort(t))
-		if again := ask[string](u, at("rpc", "getbestblockhash")...); again != tip {
+		n := u.node(u.path("one"))
+		n.mine(5)
+		tip := n.tip()
+		n.process.Stop(os.Kill)
+		n = u.node(n.dir)
+		if again := n.tip(); again != tip {
 			t.Errorf("round %d: the tip was %s, after kill -9 it is %s", round, tip, again)
 		}
-		if n := ask[int](u, at("rpc", "getblockcount")...); n != 5*round {
-			t.Errorf("round %d: height %d", round, n)
+		if height := n.height(); height != 5*round {
+			t.Errorf("round %d: height %d", round, height)
 		}
-		if err := p.Process.Signal(syscall.SIGTERM); err != nil {
-			t.Fatal(err)
-		}
-		<-p.ended
-		if p.err != nil {
-			t.Errorf("round %d: SIGTERM ended the node with %v", round, p.err)
-		}
+		n.process.Signal(syscall.SIGTERM)
+		expectExit(t, n.process, 0)
 	}
 }
 
 func TestNodesConvergeAfterConnecting(t *testing.T) {
 	t.Parallel()
 	u := newUser(t)
-	a, b := filepath.Join(u.home, "a"), filepath.Join(u.home, "b")
-	portA := cairntest.FreePort(t)
-	u.node(a, portA)
-	p := u.node(b, cairntest.FreePort(t), "--rpc", "0.0.0.0:0")
+	a, b := u.node(u.path("a")), u.node(u.path("b"), "--rpc", "0.0.0.0:0")
 	u.until("a link shows that browsers can open, unlike 0.0.0.0", func() bool {
-		text := p.log.String()
+		text := b.process.Log.String()
 		return strings.Contains(text, "page     http://127.0.0.1:") || strings.Contains(text, "page     http://[::1]:")
 	})
-	on := func(dir string, args ...string) []string {
-		return append(args, "--data-dir", dir, "--network", "regtest")
-	}
-	u.run(on(a, "mine", "generate", "12")...)
-	u.run(on(b, "mine", "generate", "15")...)
-	best := ask[string](u, on(b, "rpc", "getbestblockhash")...)
-	u.run(on(b, "peers", "add", "/ip4/127.0.0.1/tcp/"+portA)...)
-	u.until("both follow the heavier branch", func() bool {
-		return ask[string](u, on(a, "rpc", "getbestblockhash")...) == best
-	})
-}
-
-func readFile(t *testing.T, path string) string {
-	t.Helper()
-	raw, err := os.ReadFile(path)
-	if err != nil {
-		t.Fatal(err)
-	}
-	return string(raw)
+	a.mine(12)
+	b.mine(15)
+	best := b.tip()
+	b.run("peers", "add", a.address())
+	u.until("both follow the heavier branch", func() bool { return a.tip() == best })
 }

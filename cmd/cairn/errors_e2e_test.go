@@ -16,30 +16,25 @@ import (
 func (u *user) refused(code int, typed string, says ...string) {
 	u.Helper()
 	r := u.try(strings.Fields(typed)...)
-	u.Logf("$ cairn %s\n%s%s[exit %d]", typed, r.out, r.err, r.code)
-	if r.code != code {
-		u.Errorf("cairn %s: exit %d, want %d", typed, r.code, code)
+	u.Logf("$ cairn %s\n%s%s[exit %d]", typed, r.Out, r.Err, r.Code)
+	if r.Code != code {
+		u.Errorf("cairn %s: exit %d, want %d", typed, r.Code, code)
 	}
-	for _, words := range says {
-		if !strings.Contains(r.out+r.err, words) {
-			u.Errorf("cairn %s: the output lacks %q", typed, words)
-		}
-	}
+	expectText(u, r.Out+r.Err, says...)
 }
 
 func TestErrorsExplainConflictsWithRunningNode(t *testing.T) {
 	u := newUser(t)
 	t.Chdir(u.home)
-	port, closed := cairntest.FreePort(t), "/ip4/127.0.0.1/tcp/"+cairntest.FreePort(t)
-	p := u.node("one", port)
-	rpcAddr := strings.TrimSpace(readFile(t, "one/rpc.addr"))
+	n, closed := u.node("one"), "/ip4/127.0.0.1/tcp/"+cairntest.FreePort(t)
+	rpcAddr := strings.TrimSpace(cairntest.ReadFile(t, "one/rpc.addr"))
 	const second = "node --network regtest --data-dir two --listen "
 	const any = "/ip4/127.0.0.1/tcp/0 --rpc 127.0.0.1:0"
 
 	u.refused(1, "node --network regtest --data-dir one --rpc 127.0.0.1:0",
-		fmt.Sprintf("process %d holds the data folder", p.Process.Pid), "choose another")
+		fmt.Sprintf("process %d holds the data folder", n.process.Cmd.Process.Pid), "choose another")
 	u.refused(1, "node --network dev --data-dir one --rpc 127.0.0.1:0", `one holds the chain of network "regtest"`)
-	u.refused(1, second+"/ip4/127.0.0.1/tcp/"+port+" --rpc 127.0.0.1:0", port,
+	u.refused(1, second+n.address()+" --rpc 127.0.0.1:0", n.port,
 		"another program, perhaps a node, uses that port: stop it, or choose another port with --listen")
 	u.refused(1, second+"/ip4/127.0.0.1/tcp/0 --rpc "+rpcAddr, rpcAddr, "choose another port with --rpc")
 	u.refused(1, second+any+" --stratum "+rpcAddr, rpcAddr, "choose another port with --stratum")
@@ -77,12 +72,10 @@ func TestErrorsExplainConflictsWithRunningNode(t *testing.T) {
 func TestNodeLogsPeerOfOtherNetworkOnce(t *testing.T) {
 	t.Parallel()
 	u := newUser(t)
-	port, dir := cairntest.FreePort(t), filepath.Join(u.home, "one")
-	u.node(dir, port)
-	dev, stranger := filepath.Join(u.home, "dev"), "/ip4/127.0.0.1/tcp/"+port
+	dev, stranger := u.path("dev"), u.node(u.path("one")).address()
 	p := u.background("node", "--network", "dev", "--data-dir", dev, "--rpc", "127.0.0.1:0", "--listen",
 		"/ip4/127.0.0.1/tcp/0", "--peer", stranger)
-	said := func() int { return strings.Count(p.log.String(), "another network") }
+	said := func() int { return strings.Count(p.Log.String(), "another network") }
 	u.until("the foreign node is recognised", func() bool { return said() > 0 })
 	for range 3 {
 		u.try("peers", "add", stranger, "--data-dir", dev)
@@ -93,12 +86,8 @@ func TestNodeLogsPeerOfOtherNetworkOnce(t *testing.T) {
 	if n := said(); n != 1 {
 		t.Errorf("said %d times", n)
 	}
-	if out := u.run("status", "--data-dir", dev); !strings.Contains(out, "belongs to another network") || !strings.Contains(out, "--network") {
-		t.Errorf("the status does not warn: %s", out)
-	}
-	if out := u.run("peers", "--data-dir", dev); !strings.Contains(out, "not connected, because it belongs to another network") {
-		t.Errorf("the list of peers lacks the reason: %s", out)
-	}
+	expectText(t, u.run("status", "--data-dir", dev), "belongs to another network", "--network")
+	expectText(t, u.run("peers", "--data-dir", dev), "not connected, because it belongs to another network")
 }
 
 // watch and wait report that the node has stopped, and continue when it restarts, even on
@@ -106,49 +95,34 @@ func TestNodeLogsPeerOfOtherNetworkOnce(t *testing.T) {
 func TestWatchAndWaitSurviveNodeRestart(t *testing.T) {
 	t.Parallel()
 	u := newUser(t)
-	dir := filepath.Join(u.home, "one")
-	node := u.node(dir, cairntest.FreePort(t))
-	mine := func() string {
-		return strings.TrimSpace(u.run("mine", "generate", "1", "--data-dir", dir, "--network", "regtest"))
-	}
-	first := mine()
+	dir := u.path("one")
+	n := u.node(dir)
+	first := n.mine(1)
 	watch := u.background("watch", "--lines", "--data-dir", dir)
 	wait := u.background("wait", first, "--confirmations", "3", "--data-dir", dir)
-	says := func(p *process, words string) {
-		t.Helper()
-		u.until(words, func() bool { return strings.Contains(p.log.String(), words) })
-	}
-	says(watch, "height 1 ")
-	says(wait, "depth 3 on 0 of 1 node")
-	stop(u, node)
-	says(watch, "does not answer")
-	says(wait, "does not answer, retrying")
-	u.node(dir, cairntest.FreePort(t))
-	mine()
-	says(watch, "height 2 ")
-	mine()
-	<-wait.ended
-	if wait.err != nil {
-		t.Errorf("the wait ended with %v", wait.err)
-	}
-	t.Logf("$ cairn watch --lines\n%s\n$ cairn wait %s --confirmations 3\n%s", watch.log.String(), first, wait.log.String())
+	watch.AwaitOutput("height 1 ")
+	wait.AwaitOutput("depth 3 on 0 of 1 node")
+	n.process.Stop(os.Interrupt)
+	watch.AwaitOutput("does not answer")
+	wait.AwaitOutput("does not answer, retrying")
+	u.node(dir)
+	n.mine(1)
+	watch.AwaitOutput("height 2 ")
+	n.mine(1)
+	expectExit(t, wait, 0)
+	t.Logf("$ cairn watch --lines\n%s\n$ cairn wait %s --confirmations 3\n%s", watch.Log.String(), first, wait.Log.String())
 }
 
 // Ctrl-C ends wait, which reports the interruption.
 func TestWaitReportsInterrupt(t *testing.T) {
 	t.Parallel()
 	u := newUser(t)
-	dir := filepath.Join(u.home, "one")
-	u.node(dir, cairntest.FreePort(t))
+	dir := u.path("one")
+	u.node(dir)
 	none := strings.Repeat("0", 63) + "7"
 	p := u.background("wait", none, "--data-dir", dir)
-	u.until("it waits", func() bool { return strings.Contains(p.log.String(), "does not know it") })
-	if err := p.Process.Signal(os.Interrupt); err != nil {
-		t.Fatal(err)
-	}
-	<-p.ended
-	t.Logf("$ cairn wait %s\n%s", none, p.log.String())
-	if code := p.ProcessState.ExitCode(); code != 2 || !strings.Contains(p.log.String(), "interrupted after") {
-		t.Errorf("exit %d: %s", code, p.log.String())
-	}
+	p.AwaitOutput("does not know it")
+	p.Signal(os.Interrupt)
+	expectExit(t, p, 2, "interrupted after")
+	t.Logf("$ cairn wait %s\n%s", none, p.Log.String())
 }

@@ -11,41 +11,20 @@ import (
 
 	"cairn/chain"
 	"cairn/chain/chaintest"
-	"cairn/cmd/cairn/cairntest"
 )
 
-// side is the node on one side of a split.
-type side struct {
-	*user
-	dir string
-}
-
-func (s side) at(args ...string) []string {
-	return append(args, "--data-dir", s.dir, "--network", "regtest")
-}
-
-func (s side) explain(what string) string {
-	s.Helper()
-	return s.run(s.at("explain", what)...)
-}
-
-func (s side) height() int {
-	s.Helper()
-	return ask[int](s.user, s.at("rpc", "getblockcount")...)
-}
-
 // find mines blocks and names them.
-func (s side) find(names map[string]string, called ...string) {
-	s.Helper()
+func (n *node) find(names map[string]string, called ...string) {
+	n.Helper()
 	for _, name := range called {
-		ids := ask[[]string](s.user, s.at("rpc", "generatetoaddress", "1", chain.Regtest().FormatAddress(chaintest.Address(9)))...)
+		ids := ask[[]string](n, "rpc", "generatetoaddress", "1", chain.Regtest().FormatAddress(chaintest.Address(9)))
 		names[ids[0]] = name
 	}
 }
 
-func (s side) pay(tx *chain.Tx) {
-	s.Helper()
-	s.run(s.at("rpc", "sendrawtransaction", hex.EncodeToString(tx.Bytes()))...)
+func (n *node) pay(tx *chain.Tx) {
+	n.Helper()
+	n.run("rpc", "sendrawtransaction", hex.EncodeToString(tx.Bytes()))
 }
 
 // named replaces ids, times and peers with names.
@@ -57,20 +36,26 @@ func named(text string, names map[string]string) string {
 	return regexp.MustCompile(`peer …[0-9A-Za-z]{8}`).ReplaceAllString(text, "peer PEER")
 }
 
+// Parts of several explanations.
+const (
+	lessWork = "after block BASE2 at height 2, where the two diverge, the best chain has 3 blocks with 6 hashes of work, " +
+		"and the side branch 2 blocks with 4 hashes. The branch with more work wins."
+	reorganised = "At TIME a reorganisation undid 2 blocks after block BASE2 at height 2: " +
+		"3 blocks with 6 hashes of work replaced 2 blocks with 4 hashes, because the branch with more work wins."
+)
+
 // A coin is spent on both sides of a split. After the heal, both nodes explain what happened, each
 // from its own point of view.
 func TestExplainDescribesDoubleSpendOnBothNodes(t *testing.T) {
 	t.Parallel()
 	u := newUser(t)
-	a, b := side{u, filepath.Join(u.home, "a")}, side{u, filepath.Join(u.home, "b")}
-	port := cairntest.FreePort(t)
-	u.node(a.dir, port)
-	u.node(b.dir, cairntest.FreePort(t), "--peer", "/ip4/127.0.0.1/tcp/"+port)
+	a := u.node(u.path("a"))
+	b := u.node(u.path("b"), "--peer", a.address())
 	names := map[string]string{}
 	a.find(names, "BASE1", "BASE2")
 	u.until("b follows", func() bool { return b.height() == 2 })
-	u.run(b.at("peers", "off")...)
-	u.until("the link is cut", func() bool { return ask[int](u, a.at("rpc", "getconnectioncount")...) == 0 })
+	b.run("peers", "off")
+	u.until("the link is cut", func() bool { return ask[int](a, "rpc", "getconnectioncount") == 0 })
 
 	p := chain.Regtest()
 	pay := func(from int, fee chain.Amount, to int) *chain.Tx {
@@ -83,14 +68,14 @@ func TestExplainDescribesDoubleSpendOnBothNodes(t *testing.T) {
 	b.pay(right)
 	a.find(names, "A3", "A4")
 	b.find(names, "B3", "B4", "B5")
-	u.run(b.at("peers", "on")...)
+	b.run("peers", "on")
 	u.until("both follow b's branch, and b has heard of a's", func() bool {
-		return a.height() == 5 && len(ask[[]any](u, b.at("rpc", "getchaintips")...)) == 2 &&
-			u.try(b.at("explain", left.ID().String())...).code == 0 && u.try(b.at("rpc", "getmempoolentry", both.ID().String())...).code == 0
+		return a.height() == 5 && len(ask[[]any](b, "rpc", "getchaintips")) == 2 &&
+			b.try("explain", left.ID().String()).Code == 0 && b.try("rpc", "getmempoolentry", both.ID().String()).Code == 0
 	})
 	u.until("each node knows the other's tip", func() bool {
-		for _, s := range []side{a, b} {
-			if !strings.Contains(s.explain(left.ID().String()), "2 have a chain that excludes it") {
+		for _, n := range []*node{a, b} {
+			if !strings.Contains(n.run("explain", left.ID().String()), "2 have a chain that excludes it") {
 				return false
 			}
 		}
@@ -98,18 +83,15 @@ func TestExplainDescribesDoubleSpendOnBothNodes(t *testing.T) {
 	})
 
 	for _, c := range []struct {
-		who  side
+		who  *node
 		what string
 		want []string
 	}{
 		{a, left.ID().String(), []string{
 			"Transaction LEFT.",
 			"This node's own user submitted it at TIME.",
-			"Block A3 at height 3 contains it; that block is on a side branch, which was this node's best chain before: " +
-				"after block BASE2 at height 2, where the two diverge, the best chain has 3 blocks with 6 hashes of work, " +
-				"and the side branch 2 blocks with 4 hashes. The branch with more work wins.",
-			"At TIME a reorganisation undid 2 blocks after block BASE2 at height 2: " +
-				"3 blocks with 6 hashes of work replaced 2 blocks with 4 hashes, because the branch with more work wins.",
+			"Block A3 at height 3 contains it; that block is on a side branch, which was this node's best chain before: " + lessWork,
+			reorganised,
 			"That removed its block from the best chain. Block B3 then confirmed RIGHT, " +
 				"which conflicts with it or with a transaction that it depends on.",
 			"Block B3 at height 3 confirms RIGHT, which conflicts with it or with a transaction that it depends on.",
@@ -121,9 +103,7 @@ func TestExplainDescribesDoubleSpendOnBothNodes(t *testing.T) {
 		{b, left.ID().String(), []string{
 			"Transaction LEFT.",
 			"This node first received it in a block, at TIME.",
-			"Block A3 at height 3 contains it; that block is on a side branch, which was never this node's best chain: " +
-				"after block BASE2 at height 2, where the two diverge, the best chain has 3 blocks with 6 hashes of work, " +
-				"and the side branch 2 blocks with 4 hashes. The branch with more work wins.",
+			"Block A3 at height 3 contains it; that block is on a side branch, which was never this node's best chain: " + lessWork,
 			"Block B3 at height 3 confirms RIGHT, which conflicts with it or with a transaction that it depends on.",
 			"It is now conflicted: the confirmed payment RIGHT spends the same coin; " +
 				"this payment may still be confirmed, so paying again may pay twice.",
@@ -133,11 +113,8 @@ func TestExplainDescribesDoubleSpendOnBothNodes(t *testing.T) {
 		{a, both.ID().String(), []string{
 			"Transaction BYSTANDER.",
 			"This node's own user submitted it at TIME.",
-			"Block A3 at height 3 contains it; that block is on a side branch, which was this node's best chain before: " +
-				"after block BASE2 at height 2, where the two diverge, the best chain has 3 blocks with 6 hashes of work, " +
-				"and the side branch 2 blocks with 4 hashes. The branch with more work wins.",
-			"At TIME a reorganisation undid 2 blocks after block BASE2 at height 2: " +
-				"3 blocks with 6 hashes of work replaced 2 blocks with 4 hashes, because the branch with more work wins.",
+			"Block A3 at height 3 contains it; that block is on a side branch, which was this node's best chain before: " + lessWork,
+			reorganised,
 			"That removed its block from the best chain. The transaction returned to the mempool.",
 			"It is now in the mempool, unconfirmed.",
 			"Of 2 nodes counted, 0 have it on their best chain, and 0 have a chain that excludes it.",
@@ -152,35 +129,25 @@ func TestExplainDescribesDoubleSpendOnBothNodes(t *testing.T) {
 			"Block B3 at height 3.",
 			"This node first received it at TIME, from its peer PEER.",
 			"It is on the best chain, 3 blocks deep.",
-			"At TIME a reorganisation undid 2 blocks after block BASE2 at height 2: " +
-				"3 blocks with 6 hashes of work replaced 2 blocks with 4 hashes, because the branch with more work wins.",
+			reorganised,
 			"This block was among those that replaced them.",
 			"Of 2 nodes counted, 2 have it on their best chain, and 0 have a chain that excludes it.",
 		}},
 		{a, "fork", []string{
-			"At TIME a reorganisation undid 2 blocks after block BASE2 at height 2: " +
-				"3 blocks with 6 hashes of work replaced 2 blocks with 4 hashes, because the branch with more work wins.",
+			reorganised,
 			"It undid 2 transactions; `cairn explain TXID` explains what happened to each.",
-			"Block A4 at height 4 is on a side branch, which was this node's best chain before: " +
-				"after block BASE2 at height 2, where the two diverge, the best chain has 3 blocks with 6 hashes of work, " +
-				"and the side branch 2 blocks with 4 hashes. The branch with more work wins.",
+			"Block A4 at height 4 is on a side branch, which was this node's best chain before: " + lessWork,
 		}},
 		{b, "fork", []string{
 			"This node has no record of a reorganisation.",
-			"Block A4 at height 4 is on a side branch, which was never this node's best chain: after block BASE2 at height 2, " +
-				"where the two diverge, the best chain has 3 blocks with 6 hashes of work, " +
-				"and the side branch 2 blocks with 4 hashes. The branch with more work wins.",
+			"Block A4 at height 4 is on a side branch, which was never this node's best chain: " + lessWork,
 		}},
 	} {
-		got, want := named(c.who.explain(c.what), names), strings.Join(c.want, "\n")+"\n"
+		got, want := named(u.run("explain", c.what, "--data-dir", c.who.dir), names), strings.Join(c.want, "\n")+"\n"
 		if got != want {
 			t.Errorf("%s explains %s:\n%swant:\n%s", filepath.Base(c.who.dir), named(c.what, names), got, want)
 		}
 	}
-	if r := u.try(a.at("explain", strings.Repeat("0", 64))...); r.code != 2 || !strings.Contains(r.err, "does not know") {
-		t.Errorf("unknown id: exit %d, %s%s", r.code, r.out, r.err)
-	}
-	if r := u.try(a.at("explain", "forks")...); r.code != 1 || !strings.Contains(r.err, "neither an id") {
-		t.Errorf("a slip: exit %d, %s%s", r.code, r.out, r.err)
-	}
+	expectError(t, a.try("explain", strings.Repeat("0", 64)), 2, "does not know")
+	expectError(t, a.try("explain", "forks"), 1, "neither an id")
 }

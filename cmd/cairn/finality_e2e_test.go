@@ -37,12 +37,7 @@ func TestFinalityManualExamplesSucceed(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			out := newUser(t).runBlocks(t, nil, c.script...)
-			for _, want := range c.want {
-				if !strings.Contains(out, want) {
-					t.Errorf("the output lacks %q:\n%s", want, out)
-				}
-			}
+			expectText(t, newUser(t).runBlocks(t, nil, c.script...), c.want...)
 		})
 	}
 }
@@ -55,16 +50,13 @@ func TestValidatorRemembersItsVoteAfterKillAndWipe(t *testing.T) {
 	}
 	t.Parallel()
 	u := newUser(t)
-	plan, dir := filepath.Join(u.home, "vote.scenario"), filepath.Join(u.home, "lab")
-	if err := os.WriteFile(plan,
-		[]byte("nodes ann\nvalidators ann\ncheckpoints 1 deep every 1h\nblocks every 1s\nuntil 1h\nexpect all agree\n"), 0o600); err != nil {
-		t.Fatal(err)
-	}
+	plan, dir := u.path("vote.scenario"), u.path("lab")
+	cairntest.WriteFile(t, plan, "nodes ann\nvalidators ann\ncheckpoints 1 deep every 1h\nblocks every 1s\nuntil 1h\nexpect all agree\n")
 	u.background("lab", "run", plan, "--dir", dir)
 	status := func() rpc.Status { return ask[rpc.Status](u, "status", "--node", "ann", "--dir", dir) }
 	vote := func() (cast finality.Ballot) {
 		u.until("ann has voted, and has mined a further block", func() bool {
-			if u.try("status", "--node", "ann", "--dir", dir).code != 0 {
+			if u.try("status", "--node", "ann", "--dir", dir).Code != 0 {
 				return false
 			}
 			s := status()
@@ -80,7 +72,7 @@ func TestValidatorRemembersItsVoteAfterKillAndWipe(t *testing.T) {
 	u.run("lab", "kill", "ann", "--dir", dir)
 	votes := filepath.Join(dir, "ann", lab.VotesFolder)
 	record := filepath.Join(votes, finality.RecordKey)
-	unused := strings.Replace(readFile(t, record), "complete", "unused", 1)
+	unused := strings.Replace(cairntest.ReadFile(t, record), "complete", "unused", 1)
 	err := errors.Join(os.RemoveAll(votes), os.Mkdir(votes, 0o700), os.WriteFile(record, []byte(unused), 0o600))
 	if err != nil {
 		t.Fatal(err)
@@ -104,46 +96,43 @@ func TestValidatorRemembersItsVoteAfterKillAndWipe(t *testing.T) {
 func TestFinalityCommandsExplainBadInput(t *testing.T) {
 	t.Parallel()
 	u := newUser(t)
-	in := func(name string) string { return filepath.Join(u.home, name) }
-	key := func(name string) string { return strings.TrimSpace(u.run("finality", "key", "--data-dir", in(name))) }
+	key := func(name string) string {
+		return strings.TrimSpace(u.run("finality", "key", "--data-dir", u.path(name)))
+	}
 	ann := "ann=" + key("ann")
 	if again := "ann=" + key("ann"); again != ann {
 		t.Errorf("the key changed from %s to %s", ann, again)
 	}
 	key("eve")
-	p := ask[chain.Params](u, "finality", "network", in("club.json"), ann)
-	u.run("finality", "network", in("twin.json"), ann, "--depth", "3")
+	p := ask[chain.Params](u, "finality", "network", u.path("club.json"), ann)
+	u.run("finality", "network", u.path("twin.json"), ann, "--depth", "3")
 	evidence, _ := json.Marshal(finality.Evidence{Format: "cairn-evidence/1", Genesis: p.Genesis.ID(), Committee: p.Validators, Votes: "00"})
-	if err := os.WriteFile(in("evidence.json"), evidence, 0o600); err != nil {
-		t.Fatal(err)
-	}
-	u.run("finality", "verify", in("evidence.json"), "--network-file", in("club.json"))
-	written := readFile(t, in("club.json"))
+	cairntest.WriteFile(t, u.path("evidence.json"), string(evidence))
+	u.run("finality", "verify", u.path("evidence.json"), "--network-file", u.path("club.json"))
+	written := cairntest.ReadFile(t, u.path("club.json"))
 	for _, c := range []struct {
 		args []string
 		code int
 		want string
 	}{
 		{[]string{"finality", "key"}, 1, "--data-dir is missing"},
-		{[]string{"finality", "network", in("club.json"), ann}, 1, "exists and was not changed"},
-		{[]string{"finality", "network", in("dev.json"), ann}, 1, "built-in network"},
-		{[]string{"finality", "network", in("other.json")}, 1, "NAME=KEY is missing"},
-		{[]string{"finality", "network", in("other.json"), "ann"}, 1, "is not NAME=KEY"},
-		{[]string{"finality", "network", in("other.json"), ann, ann}, 1, "same name or key"},
-		{[]string{"finality", "verify", in("club.json")}, 1, "is not valid evidence"},
-		{[]string{"finality", "verify", in("evidence.json"), "--network-file", in("twin.json")}, 1, "not made on network twin"},
-		{[]string{"finality", "verify", in("none.json")}, 2, "none.json"},
-		{[]string{"node", "--data-dir", in("eve"), "--network-file", in("club.json")}, 1, "not that of a validator of network club"},
-		{[]string{"node", "--data-dir", in("ann")}, 1, "give the right --network-file"},
+		{[]string{"finality", "network", u.path("club.json"), ann}, 1, "exists and was not changed"},
+		{[]string{"finality", "network", u.path("dev.json"), ann}, 1, "built-in network"},
+		{[]string{"finality", "network", u.path("other.json")}, 1, "NAME=KEY is missing"},
+		{[]string{"finality", "network", u.path("other.json"), "ann"}, 1, "is not NAME=KEY"},
+		{[]string{"finality", "network", u.path("other.json"), ann, ann}, 1, "same name or key"},
+		{[]string{"finality", "verify", u.path("club.json")}, 1, "is not valid evidence"},
+		{[]string{"finality", "verify", u.path("evidence.json"), "--network-file", u.path("twin.json")}, 1, "not made on network twin"},
+		{[]string{"finality", "verify", u.path("none.json")}, 2, "none.json"},
+		{[]string{"node", "--data-dir", u.path("eve"), "--network-file", u.path("club.json")}, 1, "not that of a validator of network club"},
+		{[]string{"node", "--data-dir", u.path("ann")}, 1, "give the right --network-file"},
 		{[]string{"lab", "up", "3", "--validators", "4"}, 1, "up to 3 validators"},
 		{[]string{"wait", fmt.Sprintf("%064d", 1), "--final", "--confirmations", "2"}, 64, "omit --confirmations"},
 		{[]string{"send", "x", "1", "--wait", "soon"}, 1, "or the word final"},
 	} {
-		if r := u.try(c.args...); r.code != c.code || !strings.Contains(r.err, c.want) {
-			t.Errorf("%v: exit code %d, %s; want %d and %q", c.args, r.code, r.err, c.code, c.want)
-		}
+		expectError(t, u.try(c.args...), c.code, c.want)
 	}
-	if readFile(t, in("club.json")) != written {
+	if cairntest.ReadFile(t, u.path("club.json")) != written {
 		t.Error("the network file was overwritten")
 	}
 }

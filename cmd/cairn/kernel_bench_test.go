@@ -45,7 +45,7 @@ func BenchmarkNodeAgainstBestKernel(b *testing.B) {
 	}
 	b.ReportMetric(0, "ns/op")
 	for unit, values := range rates {
-		b.ReportMetric(median(values), unit)
+		b.ReportMetric(cairntest.Median(values), unit)
 	}
 }
 
@@ -81,34 +81,20 @@ func (h *hashing) run(b *testing.B, k sha256d.Kernel) {
 	if k.SearchFamily != nil {
 		wide = sha256d.Width()
 	}
-	began, cpu := time.Now(), processTime(b)
+	began, cpu := time.Now(), cpuTime(b, syscall.RUSAGE_SELF)
 	rate := miner.Rate(b.Context(), k, wide, 1, 50*time.Millisecond)
 	wall := time.Since(began)
-	h.millions, h.wall, h.cpu = h.millions+rate*wall.Seconds()/1e6, h.wall+wall, h.cpu+processTime(b)-cpu
+	h.millions, h.wall, h.cpu = h.millions+rate*wall.Seconds()/1e6, h.wall+wall, h.cpu+cpuTime(b, syscall.RUSAGE_SELF)-cpu
 }
 
 // whilePaused calls do while the process of the mining node is paused, and returns how long that took. Turning the miner
 // off instead would make its thread forget which kernel is the fastest.
 func (w *miningWorld) whilePaused(do func()) time.Duration {
-	signal := func(s syscall.Signal) {
-		if err := w.miner.Process.Signal(s); err != nil {
-			w.Fatal(err)
-		}
-	}
-	signal(syscall.SIGSTOP)
-	defer signal(syscall.SIGCONT)
+	w.miner.process.Signal(syscall.SIGSTOP)
+	defer w.miner.process.Signal(syscall.SIGCONT)
 	began := time.Now()
 	do()
 	return time.Since(began)
-}
-
-// processTime returns the CPU time of this process.
-func processTime(b *testing.B) time.Duration {
-	var u syscall.Rusage
-	if err := syscall.Getrusage(syscall.RUSAGE_SELF, &u); err != nil {
-		b.Fatal(err)
-	}
-	return time.Duration(u.Utime.Nano() + u.Stime.Nano())
 }
 
 // cpuminerRate returns the rate that cpuminer-opt reports for one thread of normal priority, in millions of hashes per

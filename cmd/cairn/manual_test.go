@@ -13,13 +13,14 @@ import (
 	"testing"
 
 	"cairn/chain"
+	"cairn/cmd/cairn/cairntest"
 	"cairn/wallet"
 )
 
 // page reads a page of the docs.
 func page(t *testing.T, name string) string {
 	t.Helper()
-	return readFile(t, filepath.Join("..", "..", "docs", name))
+	return cairntest.ReadFile(t, filepath.Join("..", "..", "docs", name))
 }
 
 // codeBlocks returns a page's code blocks in one language, in order.
@@ -80,9 +81,9 @@ func (u *user) runBlocks(t *testing.T, env []string, blocks ...string) string {
 			t.Skipf("%s is not installed", tool)
 		}
 	}
-	c := exec.CommandContext(t.Context(), "bash", "-euo", "pipefail", "-c", strings.Join(blocks, "\n"))
+	c := cairntest.Command(t.Context(), u.home, "bash", "-euo", "pipefail", "-c", strings.Join(blocks, "\n"))
 	c.Dir = t.TempDir()
-	c.Env = append(os.Environ(), "HOME="+u.home, "PATH="+filepath.Dir(u.program)+":"+os.Getenv("PATH"))
+	c.Env = append(c.Env, "PATH="+filepath.Dir(u.program)+":"+os.Getenv("PATH"))
 	c.Env = append(c.Env, env...)
 	out, err := c.CombinedOutput()
 	if err != nil {
@@ -112,11 +113,7 @@ func TestGlossaryExampleCommandsSucceed(t *testing.T) {
 		script = append(script, typed)
 	}
 	out := u.runBlocks(t, nil, script...)
-	for _, want := range []string{"of 3 nodes after", "node2: clock 40s ahead\nnode3: spamming\n", "of work in total"} {
-		if !strings.Contains(out, want) {
-			t.Errorf("the output lacks %q:\n%s", want, out)
-		}
-	}
+	expectText(t, out, "of 3 nodes after", "node2: clock 40s ahead\nnode3: spamming\n", "of work in total")
 }
 
 // TestProgrammingGuideExamplesSucceed runs the page's shell blocks as one script, and its Go program against the
@@ -133,9 +130,7 @@ func TestProgrammingGuideExamplesSucceed(t *testing.T) {
 		if strings.HasPrefix(block, "package shop_test") {
 			name = "shop_test.go"
 		}
-		if err := os.WriteFile(filepath.Join(dir, name), []byte(block), 0o600); err != nil {
-			t.Fatal(err)
-		}
+		cairntest.WriteFile(t, filepath.Join(dir, name), block)
 	}
 	root, err := filepath.Abs(filepath.Join("..", ".."))
 	if err != nil {
@@ -145,16 +140,8 @@ func TestProgrammingGuideExamplesSucceed(t *testing.T) {
 	blocks = append(blocks, fmt.Sprintf("cd %q", root), fmt.Sprintf("go run %q/main.go", dir), fmt.Sprintf("go test -v %q/shop_test.go", dir))
 	env := []string{"CAIRN_NODE_RPC=127.0.0.1:0", "CAIRN_NODE_LISTEN=/ip4/127.0.0.1/tcp/0"}
 	for _, name := range []string{"GOPATH", "GOCACHE", "GOMODCACHE"} { // these are in the real home directory
-		value, err := exec.Command("go", "env", name).Output()
-		if err != nil {
-			t.Fatal(err)
-		}
-		env = append(env, name+"="+strings.TrimSpace(string(value)))
+		env = append(env, name+"="+strings.TrimSpace(cairntest.Output(t, exec.Command("go", "env", name))))
 	}
 	out := u.runBlocks(t, env, blocks...)
-	for _, want := range []string{"block_connected", "paid ", "height ", `"result":1`, "PASS: TestShop"} {
-		if !strings.Contains(out, want) {
-			t.Errorf("the output lacks %q:\n%s", want, out)
-		}
-	}
+	expectText(t, out, "block_connected", "paid ", "height ", `"result":1`, "PASS: TestShop")
 }

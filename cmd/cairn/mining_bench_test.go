@@ -40,9 +40,9 @@ func BenchmarkWholeNode(b *testing.B) {
 	}
 	w.end()
 	b.ReportMetric(0, "ns/op")
-	b.ReportMetric(median(node), "node-MH/cpu-s")
-	b.ReportMetric(median(bare), "bare-MH/cpu-s")
-	b.ReportMetric(median(share), "node/bare")
+	b.ReportMetric(cairntest.Median(node), "node-MH/cpu-s")
+	b.ReportMetric(cairntest.Median(bare), "bare-MH/cpu-s")
+	b.ReportMetric(cairntest.Median(share), "node/bare")
 	w.clock.report(b)
 }
 
@@ -59,8 +59,8 @@ type miningWorld struct {
 }
 
 type miningNode struct {
-	*process
 	*rpc.Client
+	process   *cairntest.Process
 	addr, dir string
 }
 
@@ -77,13 +77,13 @@ func newMiningWorld(b *testing.B) *miningWorld {
 		var peers []any
 		return w.miner.Call(w.life, "getpeerinfo", &peers) == nil && len(peers) >= 4
 	})
-	w.mine(w.miner, true)
-	w.mine(w.rival, true)
+	w.call(w.miner, "setgenerate", nil, true)
+	w.call(w.rival, "setgenerate", nil, true)
 	w.until("the difficulty has come near the hash rate", w.settled)
-	w.all.Go(func() { w.payments() })
-	w.all.Go(func() { w.questions() })
+	w.all.Go(w.payments)
+	w.all.Go(w.questions)
 	w.all.Go(func() { w.notices(stratumAddr) })
-	w.all.Go(func() { w.templates() })
+	w.all.Go(w.templates)
 	w.all.Go(func() { w.blocks(w.miner) })
 	w.all.Go(func() { w.blocks(w.rival) })
 	return w
@@ -101,8 +101,10 @@ func (w *miningWorld) start(name, port string, more ...string) *miningNode {
 	return n
 }
 
-func (w *miningWorld) mine(n *miningNode, on bool) {
-	if err := n.Call(w.life, "setgenerate", nil, on); err != nil {
+// call makes a call that must succeed.
+func (w *miningWorld) call(n *miningNode, method string, out any, params ...any) {
+	w.Helper()
+	if err := n.Call(w.life, method, out, params...); err != nil {
 		w.Fatal(err)
 	}
 }
@@ -120,19 +122,15 @@ func (w *miningWorld) settled() bool {
 func (w *miningWorld) timeOf(height uint64) (unix int64) {
 	var id chain.Hash
 	var header struct{ Time int64 }
-	if err := w.miner.Call(w.life, "getblockhash", &id, height); err != nil {
-		w.Fatal(err)
-	}
-	if err := w.miner.Call(w.life, "getblockheader", &header, id); err != nil {
-		w.Fatal(err)
-	}
+	w.call(w.miner, "getblockhash", &id, height)
+	w.call(w.miner, "getblockheader", &header, id)
 	return header.Time
 }
 
 // nodeRate returns the node's hash rate in millions per CPU-second of its mining threads.
 func (w *miningWorld) nodeRate(d time.Duration) float64 {
-	w.mine(w.miner, true)
-	defer w.mine(w.miner, false)
+	w.call(w.miner, "setgenerate", nil, true)
+	defer w.call(w.miner, "setgenerate", nil, false)
 	time.Sleep(100 * time.Millisecond) // until the mining threads have started
 	hashes, cpu := w.hashes(), w.cpu()
 	time.Sleep(d)
@@ -141,15 +139,13 @@ func (w *miningWorld) nodeRate(d time.Duration) float64 {
 
 func (w *miningWorld) hashes() uint64 {
 	var s rpc.Status
-	if err := w.miner.Call(w.life, "getstatus", &s); err != nil {
-		w.Fatal(err)
-	}
+	w.call(w.miner, "getstatus", &s)
 	return s.Mining.Hashes
 }
 
 // cpu returns the CPU time of the node's mining threads.
 func (w *miningWorld) cpu() (sum time.Duration) {
-	tasks, err := filepath.Glob(fmt.Sprintf("/proc/%d/task/*", w.miner.Process.Pid))
+	tasks, err := filepath.Glob(fmt.Sprintf("/proc/%d/task/*", w.miner.process.Cmd.Process.Pid))
 	if err != nil {
 		w.Fatal(err)
 	}
@@ -184,25 +180,15 @@ func bareRate(b *testing.B, d time.Duration) float64 {
 		all.Go(func() {
 			runtime.LockOSThread() // the thread exits with this goroutine
 			const n = 1 << 12
-			began, hashes := threadTime(b), 0
+			began, hashes := cpuTime(b, syscall.RUSAGE_THREAD), 0
 			for end := time.Now().Add(d); time.Now().Before(end); hashes += n * len(headers) {
 				family.Search(uint32(hashes), n, nil)
 			}
-			rates[i] = float64(hashes) / (threadTime(b) - began).Seconds() / 1e6
+			rates[i] = float64(hashes) / (cpuTime(b, syscall.RUSAGE_THREAD) - began).Seconds() / 1e6
 		})
 	}
 	all.Wait()
-	return median(rates)
-}
-
-// threadTime returns the CPU time of this thread.
-func threadTime(b *testing.B) time.Duration {
-	const thread = 1 // RUSAGE_THREAD
-	var u syscall.Rusage
-	if err := syscall.Getrusage(thread, &u); err != nil {
-		b.Error(err)
-	}
-	return time.Duration(u.Utime.Nano() + u.Stime.Nano())
+	return cairntest.Median(rates)
 }
 
 // payments sends ten payments per second, in turn to the miner's peers.
@@ -361,5 +347,3 @@ func (s *stopwatch) report(b *testing.B) {
 		b.ReportMetric(list[len(list)*99/100].Seconds()*1e3, what+"-p99-ms")
 	}
 }
-
-func median(list []float64) float64 { return slices.Sorted(slices.Values(list))[len(list)/2] }

@@ -4,45 +4,34 @@ package main_test
 
 import (
 	"os"
-	"path/filepath"
 	"strings"
 	"testing"
 
 	"cairn/cmd/cairn/cairntest"
+	"cairn/cmd/internal/cmdtest"
 )
 
 // A proof of a payment can be checked with block headers only.
 func TestPaymentProofVerifiesWithHeadersOnly(t *testing.T) {
 	t.Parallel()
 	u := newUser(t)
-	dir := filepath.Join(u.home, "one")
-	p := u.node(dir, cairntest.FreePort(t))
-	at := func(args ...string) []string { return append(args, "--data-dir", dir, "--network", "regtest") }
-	u.run(at("mine", "generate", "3")...)
-	block := ask[struct{ Tx []string }](u, at("rpc", "getblock", ask[string](u, at("rpc", "getblockhash", "2")...))...)
+	n := u.node(u.path("one"))
+	n.mine(3)
+	block := ask[struct{ Tx []string }](n, "rpc", "getblock", ask[string](n, "rpc", "getblockhash", "2"))
 	tx := block.Tx[0]
-	headers, proof := filepath.Join(u.home, "chain.headers"), filepath.Join(u.home, "paid.proof")
-	if err := os.WriteFile(proof, []byte(u.run(at("proof", tx, "--headers", headers)...)), 0o600); err != nil {
-		t.Fatal(err)
-	}
-	if out := u.run(at("verify-proof", proof, "--txid", tx)...); !strings.Contains(out, tx) || !strings.Contains(out, "2 blocks deep") {
-		t.Errorf("with the node's headers: %s", out)
-	}
-	if r := u.try(at("proof", strings.Repeat("0", 64))...); r.code != 2 || !strings.Contains(r.err, "not yet in block") {
-		t.Errorf("a proof of nothing: exit %d, %s", r.code, r.err)
-	}
-	if err := p.Process.Kill(); err != nil {
-		t.Fatal(err)
-	}
-	<-p.ended
+	headers, proof := u.path("chain.headers"), u.path("paid.proof")
+	cairntest.WriteFile(t, proof, u.run("proof", tx, "--headers", headers, "--data-dir", n.dir))
+	expectText(t, n.run("verify-proof", proof, "--txid", tx), tx, "2 blocks deep")
+	expectError(t, n.try("proof", strings.Repeat("0", 64)), 2, "not yet in block")
+	n.process.Stop(os.Kill)
 
-	offline := func(more ...string) result {
+	offline := func(more ...string) cmdtest.Result {
 		return u.try(append([]string{"verify-proof", "--network", "regtest", "--headers", headers}, more...)...)
 	}
-	if r := offline(proof); r.code != 0 || !strings.Contains(r.out, "height 2") || !strings.Contains(r.out, "10 %") {
-		t.Errorf("with headers alone: exit %d, %s%s", r.code, r.out, r.err)
+	if r := offline(proof); r.Code != 0 || !strings.Contains(r.Out, "height 2") || !strings.Contains(r.Out, "10 %") {
+		t.Errorf("with headers alone: exit %d, %s%s", r.Code, r.Out, r.Err)
 	}
-	raw := strings.TrimSpace(readFile(t, proof))
+	raw := strings.TrimSpace(cairntest.ReadFile(t, proof))
 	bent := raw[:len(raw)-4] + "00" + raw[len(raw)-2:]
 	for what, c := range map[string]struct {
 		args []string
@@ -55,11 +44,10 @@ func TestPaymentProofVerifiesWithHeadersOnly(t *testing.T) {
 		"no file of headers":  {[]string{proof, "--headers", "chain.header"}, 2, "no such file"},
 		"another network":     {[]string{proof, "--network", "dev"}, 1, "not the genesis"},
 	} {
-		if r := offline(c.args...); r.code != c.code || !strings.Contains(r.err, c.says) {
-			t.Errorf("%s: exit %d, %s%s", what, r.code, r.out, r.err)
-		}
+		t.Log(what)
+		expectError(t, offline(c.args...), c.code, c.says)
 	}
-	chainOf := readFile(t, headers)
+	chainOf := cairntest.ReadFile(t, headers)
 	for what, c := range map[string]struct {
 		headers string
 		code    int
@@ -70,11 +58,8 @@ func TestPaymentProofVerifiesWithHeadersOnly(t *testing.T) {
 		"a missing header": {chainOf[:80] + chainOf[160:], 1, "header 1"},
 		"none":             {"", 1, "bytes of headers"},
 	} {
-		if err := os.WriteFile(headers, []byte(c.headers), 0o600); err != nil {
-			t.Fatal(err)
-		}
-		if r := offline(proof); r.code != c.code || !strings.Contains(r.err, c.says) {
-			t.Errorf("%s: exit %d, %s%s", what, r.code, r.out, r.err)
-		}
+		cairntest.WriteFile(t, headers, c.headers)
+		t.Log(what)
+		expectError(t, offline(proof), c.code, c.says)
 	}
 }

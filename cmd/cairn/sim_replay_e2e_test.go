@@ -3,7 +3,6 @@
 package main_test
 
 import (
-	"path/filepath"
 	"strings"
 	"testing"
 )
@@ -12,10 +11,10 @@ import (
 func TestSimReplayRepeatsRecordedInvalidateBlockCalls(t *testing.T) {
 	t.Parallel()
 	u := newUser(t)
-	history := filepath.Join(u.home, "n.jsonl")
+	history := u.path("n.jsonl")
 	node := u.background("node", "--network", "regtest", "--record", history, "--listen", "/ip4/127.0.0.1/tcp/0", "--rpc", "127.0.0.1:0")
-	dir := filepath.Join(u.home, ".cairn", "regtest") // with --data-dir, status does not try the default port
-	u.until("the node answers", func() bool { return u.try("status", "--data-dir", dir).code == 0 })
+	dir := u.path(".cairn", "regtest") // with --data-dir, status does not try the default port
+	u.until("the node answers", func() bool { return u.try("status", "--data-dir", dir).Code == 0 })
 	u.run("mine", "generate", "3", "--network", "regtest")
 	best := strings.Trim(u.run("rpc", "getbestblockhash", "--network", "regtest"), "\"\n")
 	for _, order := range []string{"invalidateblock", "reconsiderblock", "invalidateblock"} {
@@ -25,12 +24,10 @@ func TestSimReplayRepeatsRecordedInvalidateBlockCalls(t *testing.T) {
 	u.run("rpc", "preciousblock", best, "--network", "regtest")
 	u.run("mine", "generate", "1", "--network", "regtest")
 	u.run("rpc", "stop", "--network", "regtest")
-	<-node.ended
-	if r := u.try("sim", "replay", history); r.code != 0 || !strings.Contains(r.out, ": 0 differences") {
-		t.Errorf("exit code %d: %s%s", r.code, r.out, r.err)
-	}
+	node.Wait()
+	expectText(t, u.run("sim", "replay", history), ": 0 differences")
 	r := u.try("lab", "judge", history)
-	if r.code != 0 || strings.Contains(r.out, "power") {
-		t.Errorf("exit code %d: %s%s", r.code, r.out, r.err)
+	if r.Code != 0 || strings.Contains(r.Out, "power") {
+		t.Errorf("exit code %d: %s%s", r.Code, r.Out, r.Err)
 	}
 }

@@ -33,8 +33,8 @@ func TestStratumAcceptsMiners(t *testing.T) {
 	t.Parallel()
 	u := newUser(t)
 	p := u.background("node", "--network", "regtest", "--listen", "/ip4/127.0.0.1/tcp/0", "--rpc", "127.0.0.1:0", "--stratum", "0")
-	u.until("the node opens its stratumAddr", func() bool { return stratumAddr.MatchString(p.log.String()) })
-	conn, err := net.Dial("tcp", stratumAddr.FindStringSubmatch(p.log.String())[1])
+	u.until("the node opens its stratumAddr", func() bool { return stratumAddr.MatchString(p.Log.String()) })
+	conn, err := net.Dial("tcp", stratumAddr.FindStringSubmatch(p.Log.String())[1])
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -50,21 +50,16 @@ func TestStratumAcceptsMiners(t *testing.T) {
 			t.Fatalf("the node says %q, %v; want %q", lines.Text(), lines.Err(), want)
 		}
 	}
-	rpc := regexp.MustCompile(`rpc +(\S+)`).FindStringSubmatch(p.log.String())[1]
+	rpc := regexp.MustCompile(`rpc +(\S+)`).FindStringSubmatch(p.Log.String())[1]
 	seen := ask[minersSeen](u, "status", "--network", "regtest", "--rpc", rpc)
 	if s := seen.Stratum; s.Connections != 1 || s.Listen != conn.RemoteAddr().String() || len(s.Workers) != 1 ||
 		s.Workers[0].Name != "rig" || s.Workers[0].Connections != 1 || !strings.HasPrefix(s.Workers[0].Pay, "rcrn1") {
 		t.Errorf("status of the miner: %+v", s)
 	}
-	if err := p.Process.Signal(os.Interrupt); err != nil {
-		t.Fatal(err)
-	}
+	p.Signal(os.Interrupt)
 	for lines.Scan() {
 	}
-	<-p.ended
-	if p.err != nil {
-		t.Errorf("it ended with %v", p.err)
-	}
+	expectExit(t, p, 0)
 }
 
 // If the node accepts miners on all interfaces, it still prints an address to which miners can connect.
@@ -72,8 +67,8 @@ func TestStratumOnAllInterfacesPrintsUsableAddress(t *testing.T) {
 	t.Parallel()
 	u := newUser(t)
 	p := u.background("node", "--network", "regtest", "--listen", "/ip4/127.0.0.1/tcp/0", "--rpc", "127.0.0.1:0", "--stratum", "0.0.0.0:0")
-	u.until("the node prints an address", func() bool { return strings.Contains(p.log.String(), "stratum+tcp://") })
-	if log := p.log.String(); !regexp.MustCompile(`stratum\+tcp://(127\.0\.0\.1|\[::1\]):\d+`).MatchString(log) {
+	p.AwaitOutput("stratum+tcp://")
+	if log := p.Log.String(); !regexp.MustCompile(`stratum\+tcp://(127\.0\.0\.1|\[::1\]):\d+`).MatchString(log) {
 		t.Errorf("miners cannot connect to this address:\n%s", log)
 	}
 }
@@ -82,7 +77,5 @@ func TestStratumRejectsUnusableAddress(t *testing.T) {
 	t.Parallel()
 	u := newUser(t)
 	r := u.try("node", "--network", "regtest", "--listen", "/ip4/127.0.0.1/tcp/0", "--rpc", "127.0.0.1:0", "--stratum", "nonsense")
-	if r.code != 1 || !strings.Contains(r.err, "HOST:PORT") {
-		t.Errorf("exit %d, %s", r.code, r.err)
-	}
+	expectError(t, r, 1, "HOST:PORT")
 }

@@ -23,7 +23,7 @@ import (
 type terminal struct {
 	*user
 	keys  *os.File // writing here sends keystrokes
-	shown safeBuffer
+	shown cairntest.Buffer
 }
 
 // Control keys.
@@ -34,7 +34,7 @@ const (
 )
 
 // terminal starts a command in a new terminal.
-func (u *user) terminal(c *exec.Cmd) (*terminal, *process) {
+func (u *user) terminal(c *exec.Cmd) (*terminal, *cairntest.Process) {
 	u.Helper()
 	if signal.Ignored(syscall.SIGHUP) { // under nohup, catch SIGHUP instead, because child processes would ignore it too
 		signal.Notify(make(chan os.Signal, 1), syscall.SIGHUP)
@@ -48,7 +48,6 @@ func (u *user) terminal(c *exec.Cmd) (*terminal, *process) {
 	c.Env = append(c.Env, "TERM=xterm")
 	c.Stdin, c.Stdout, c.Stderr = own, own, own
 	c.SysProcAttr = &syscall.SysProcAttr{Setsid: true, Setctty: true}
-	p := &process{Cmd: c, ended: make(chan struct{})}
 	read := make(chan struct{})
 	u.Cleanup(func() {
 		_ = keys.Close()
@@ -57,7 +56,7 @@ func (u *user) terminal(c *exec.Cmd) (*terminal, *process) {
 			u.Logf("the terminal showed:\n%q", t.shown.String())
 		}
 	})
-	u.start(p)
+	p := cairntest.Start(u, c)
 	go func() {
 		defer close(read)
 		_, _ = io.Copy(&t.shown, keys) // ends with an error when the last process closes the terminal
@@ -95,32 +94,26 @@ func (t *terminal) sees(text string, times int) {
 	t.until(fmt.Sprintf("the terminal shows %q", text), func() bool { return strings.Count(t.shown.String(), text) >= times })
 }
 
-// miner returns the command of a mining node, and its data directory.
-func (u *user) miner() (c *exec.Cmd, dir string) {
-	u.Helper()
-	dir = filepath.Join(u.home, "one")
-	return u.command(context.Background(), "node", "--network", "regtest", "--data-dir", dir, "--rpc", "127.0.0.1:0",
-		"--listen", "/ip4/127.0.0.1/tcp/"+cairntest.FreePort(u), "--mine", "--threads", "1", "--hashrate", "200"), dir
+// miner prepares a node, and returns the command with which it mines.
+func (u *user) miner() (*node, *exec.Cmd) {
+	n := u.newNode(u.path("one"))
+	return n, n.nodeCommand("--network", "regtest", "--mine", "--threads", "1", "--hashrate", "200")
 }
 
 // grows waits until a node's height has increased by the given number of blocks.
-func (u *user) grows(dir string, blocks int) {
-	u.Helper()
-	height := func() int { return ask[int](u, "rpc", "getblockcount", "--data-dir", dir, "--network", "regtest") }
-	first := height()
-	u.until("the chain grows", func() bool { return height() >= first+blocks })
+func (n *node) grows(blocks int) {
+	n.Helper()
+	first := n.height()
+	n.until("the chain grows", func() bool { return n.height() >= first+blocks })
 }
 
 // stopped checks that a node has shut down cleanly.
-func (u *user) stopped(p *process, dir string) {
-	u.Helper()
-	<-p.ended
-	if p.err != nil {
-		u.Errorf("it ended with %v", p.err)
-	}
+func (n *node) stopped(p *cairntest.Process) {
+	n.Helper()
+	expectExit(n, p, 0)
 	for _, name := range []string{".cookie", "rpc.addr"} {
-		if _, err := os.Stat(filepath.Join(dir, name)); !errors.Is(err, fs.ErrNotExist) {
-			u.Errorf("it left %s behind", name)
+		if _, err := os.Stat(filepath.Join(n.dir, name)); !errors.Is(err, fs.ErrNotExist) {
+			n.Errorf("it left %s behind", name)
 		}
 	}
 }
@@ -128,71 +121,60 @@ func (u *user) stopped(p *process, dir string) {
 func TestNodeRunsWhileTerminalIsPaused(t *testing.T) {
 	t.Parallel()
 	u := newUser(t)
-	c, dir := u.miner()
+	n, c := u.miner()
 	term, p := u.terminal(c)
 	term.sees("found a block", 1)
 	term.press(ctrlS)
-	u.grows(dir, 20)
-	if err := p.Process.Signal(syscall.SIGTERM); err != nil {
-		t.Fatal(err)
-	}
-	u.stopped(p, dir)
+	n.grows(20)
+	p.Signal(syscall.SIGTERM)
+	n.stopped(p)
 }
 
 func TestNodeStopsWhenTerminalCloses(t *testing.T) {
 	t.Parallel()
 	u := newUser(t)
-	c, dir := u.miner()
+	n, c := u.miner()
 	term, p := u.terminal(c)
 	term.sees("found a block", 1)
 	if err := term.keys.Close(); err != nil {
 		t.Fatal(err)
 	}
-	u.stopped(p, dir)
+	n.stopped(p)
 }
 
 func TestNodeUnderNohupIgnoresHangup(t *testing.T) {
 	t.Parallel()
 	u := newUser(t)
-	c, dir := u.miner()
+	n, c := u.miner()
 	c.Args = append([]string{"nohup"}, c.Args...)
-	c.Path = must(exec.LookPath("nohup"))
-	p := &process{Cmd: c, ended: make(chan struct{})}
-	p.Stdout, p.Stderr = &p.log, &p.log
-	u.start(p)
-	u.until("the node mines", func() bool { return strings.Contains(p.log.String(), "found a block") })
-	if err := p.Process.Signal(syscall.SIGHUP); err != nil {
-		t.Fatal(err)
-	}
-	u.grows(dir, 3)
-	if err := p.Process.Signal(syscall.SIGTERM); err != nil {
-		t.Fatal(err)
-	}
-	u.stopped(p, dir)
+	c.Path = checked(exec.LookPath("nohup"))
+	p := cairntest.Background(t, c)
+	p.AwaitOutput("found a block")
+	p.Signal(syscall.SIGHUP)
+	n.grows(3)
+	p.Signal(syscall.SIGTERM)
+	n.stopped(p)
 }
 
 func TestNodeSurvivesClosedLogPipe(t *testing.T) {
 	t.Parallel()
 	u := newUser(t)
-	c, dir := u.miner()
+	n, c := u.miner()
 	read, write, err := os.Pipe()
 	if err != nil {
 		t.Fatal(err)
 	}
 	c.Stdout, c.Stderr = write, write
-	p := &process{Cmd: c, ended: make(chan struct{})}
-	u.start(p)
+	n.process = cairntest.Start(t, c)
 	_ = write.Close()
 	if _, err := io.ReadFull(read, make([]byte, 10)); err != nil {
 		t.Fatal(err)
 	}
 	_ = read.Close()
-	u.until("the node answers", func() bool { return u.try("status", "--data-dir", dir, "--network", "regtest").code == 0 })
-	u.grows(dir, 3)
-	if err := p.Process.Signal(os.Interrupt); err != nil {
-		t.Fatal(err)
-	}
-	u.stopped(p, dir)
+	n.awaitAnswer()
+	n.grows(3)
+	n.process.Signal(os.Interrupt)
+	n.stopped(n.process)
 }
 
 // A command exits with SIGPIPE when the reader of its output exits, as in `yes | head`.
@@ -230,7 +212,7 @@ func TestPassphraseStaysHiddenAfterSuspend(t *testing.T) {
 	term.press("correct-horse\n")
 	term.sees("Once more:", 1)
 	term.press("correct-horse\n")
-	<-p.ended
+	p.Wait()
 	term.sees("Write the words down", 1)
 	if strings.Contains(term.shown.String(), "correct-horse") {
 		t.Error("the passphrase was shown")
@@ -240,12 +222,10 @@ func TestPassphraseStaysHiddenAfterSuspend(t *testing.T) {
 func TestWatchSuspendsAndResumes(t *testing.T) {
 	t.Parallel()
 	u := newUser(t)
-	c, dir := u.miner()
-	p := &process{Cmd: c, ended: make(chan struct{})}
-	p.Stdout, p.Stderr = &p.log, &p.log
-	u.start(p)
-	u.until("the node answers", func() bool { return u.try("status", "--data-dir", dir, "--network", "regtest").code == 0 })
-	term, shell := u.terminal(u.shell(`"$cairn" watch --network regtest --data-dir "` + dir + `"; echo "stopped: $?"; fg; echo "ended: $?"`))
+	n, c := u.miner()
+	n.process = cairntest.Background(t, c)
+	n.awaitAnswer()
+	term, shell := u.terminal(u.shell(`"$cairn" watch --network regtest --data-dir "` + n.dir + `"; echo "stopped: $?"; fg; echo "ended: $?"`))
 	const screen = "\x1b[?1049h"
 	term.sees(screen, 1)
 	term.press(ctrlZ)
@@ -253,14 +233,7 @@ func TestWatchSuspendsAndResumes(t *testing.T) {
 	term.sees(screen, 2)
 	term.press("q")
 	term.sees("ended: 0", 1)
-	<-shell.ended
-}
-
-func must[T any](v T, err error) T {
-	if err != nil {
-		panic(err)
-	}
-	return v
+	shell.Wait()
 }
 
 // The shell must not receive the rest of a multi-line paste.
@@ -272,11 +245,8 @@ func TestWalletRestoreReadsMultilinePaste(t *testing.T) {
 	term.press("1. test 2. test 3. test 4. test\r\n\r\n5. test 6. test 7. test 8. test\n")
 	term.sees("8 words so far", 1)
 	term.press("9. test 10. test 11. test 12. junk\n")
-	<-p.ended
+	expectExit(t, p, 0)
 	term.sees("A wallet for regtest", 1)
-	if p.err != nil {
-		t.Errorf("it ended with %v", p.err)
-	}
 }
 
 func TestWalletPromptsExplainEmptyInput(t *testing.T) {
@@ -285,12 +255,12 @@ func TestWalletPromptsExplainEmptyInput(t *testing.T) {
 	term, p := u.terminal(u.command(context.Background(), "wallet", "restore", "--no-passphrase"))
 	term.sees("The words, in order:", 1)
 	term.press(ctrlD)
-	<-p.ended
+	p.Wait()
 	term.sees("it has 0 words", 1)
 	term, p = u.terminal(u.command(context.Background(), "wallet", "create"))
 	term.sees("New passphrase:", 1)
 	term.press("\n")
-	<-p.ended
+	p.Wait()
 	term.sees("with --no-passphrase", 1)
 }
 
@@ -300,13 +270,13 @@ func TestLabUpShowsNoScreenAsBackgroundJob(t *testing.T) {
 	u := newUser(t)
 	c := u.command(t.Context())
 	program := c.Path
-	c.Path, c.Args = must(exec.LookPath("bash")), []string{"bash", "--norc", "-i"}
+	c.Path, c.Args = checked(exec.LookPath("bash")), []string{"bash", "--norc", "-i"}
 	c.Env = append(c.Env, "CAIRN="+program)
 	term, p := u.terminal(c)
 	term.press("\"$CAIRN\" lab up --nodes 1 &\n")
 	term.sees("stop it with Ctrl-C or `cairn lab down`", 1)
 	term.press("\"$CAIRN\" lab down; wait; exit\n")
-	<-p.ended
+	p.Wait()
 	text := term.shown.String()
 	if strings.Contains(text, "Stopped") || strings.Contains(text, "FORKS") || !strings.Contains(text, "was shut down") {
 		t.Error("the lab did not go on behind the shell")

@@ -1,7 +1,6 @@
 package main
 
 import (
-	"os"
 	"path/filepath"
 	"regexp"
 	"strings"
@@ -50,9 +49,7 @@ func TestHelpOfCommandEqualsItsHelpFlag(t *testing.T) {
 
 func TestHelpWorksWithInvalidConfigFile(t *testing.T) {
 	file := filepath.Join(t.TempDir(), "cairn.toml")
-	if err := os.WriteFile(file, []byte("no setting"), 0o600); err != nil {
-		t.Fatal(err)
-	}
+	cmdtest.WriteFile(t, file, "no setting")
 	cmdtest.Run(t, "help", "settings", "--config", file).Expect(t, cmdutil.ExitOK, "CAIRN_WAIT_NODES")
 }
 

@@ -6,9 +6,9 @@ import (
 	"flag"
 	"math/rand/v2"
 	"os"
-	"path/filepath"
 	"slices"
 	"strings"
+	"syscall"
 	"testing"
 	"time"
 
@@ -22,7 +22,7 @@ var lostDisks = flag.Int("lost-disks", 1, "how often a real validator loses all 
 // club is a network with validators whose blocks are mined on demand. Its nodes are started as the manual describes.
 type club struct {
 	*user
-	ports map[string]string
+	members map[string]*node
 }
 
 func newClub(t *testing.T, validators ...string) *club {
@@ -31,14 +31,14 @@ func newClub(t *testing.T, validators ...string) *club {
 		t.Skip("waits for the votes of real nodes")
 	}
 	t.Parallel()
-	c := &club{newUser(t), map[string]string{}}
+	c := &club{newUser(t), map[string]*node{}}
 	args := []string{"finality", "network", c.path("club.json"), "--epoch", "1s"}
 	for _, name := range validators {
-		args = append(args, name+"="+strings.TrimSpace(c.on(name, "finality", "key")))
+		args = append(args, name+"="+c.named(name).run("finality", "key"))
 	}
 	c.run(args...)
-	onDemand := strings.Replace(readFile(t, c.path("club.json")), "{", `{"on_demand": true,`, 1)
-	c.must(os.WriteFile(c.path("club.json"), []byte(onDemand), 0o600))
+	onDemand := strings.Replace(cairntest.ReadFile(t, c.path("club.json")), "{", `{"on_demand": true,`, 1)
+	cairntest.WriteFile(t, c.path("club.json"), onDemand)
 	return c
 }
 
@@ -49,40 +49,27 @@ func (c *club) must(err error) {
 	}
 }
 
-func (c *club) path(names ...string) string { return filepath.Join(c.home, filepath.Join(names...)) }
-
-// on runs a command on the data directory of a node.
-func (c *club) on(name string, args ...string) string {
-	c.Helper()
-	return c.run(append(args, "--data-dir", c.path(name))...)
+// named returns a node, which need not be running.
+func (c *club) named(name string) *node {
+	if c.members[name] == nil {
+		c.members[name] = c.newNode(c.path(name))
+	}
+	return c.members[name]
 }
 
 // up starts a node with the given peers, and waits until it answers.
-func (c *club) up(name string, peers ...string) *process {
+func (c *club) up(name string, peers ...string) *cairntest.Process {
 	c.Helper()
-	args := []string{
-		"node", "--data-dir", c.path(name), "--network-file", c.path("club.json"), "--rpc", "127.0.0.1:0",
-		"--listen", "/ip4/127.0.0.1/tcp/" + c.port(name), "--discover", "none",
-	}
+	flags := []string{"--network-file", c.path("club.json"), "--discover", "none"}
 	for _, peer := range peers {
-		args = append(args, "--peer", "127.0.0.1:"+c.port(peer))
+		flags = append(flags, "--peer", "127.0.0.1:"+c.named(peer).port)
 	}
-	p := c.background(args...)
-	c.until(name+" answers", func() bool { return c.try("status", "--data-dir", c.path(name)).code == 0 })
-	return p
+	n := c.named(name)
+	n.start(flags...)
+	return n.process
 }
 
-func (c *club) port(name string) string {
-	if c.ports[name] == "" {
-		c.ports[name] = cairntest.FreePort(c)
-	}
-	return c.ports[name]
-}
-
-func (c *club) status(name string) rpc.Status {
-	c.Helper()
-	return ask[rpc.Status](c.user, "rpc", "getstatus", "--data-dir", c.path(name))
-}
+func (c *club) status(name string) rpc.Status { return c.named(name).status() }
 
 // generate mines blocks that differ from those of other nodes.
 func (c *club) generate(name, blocks string) {
@@ -92,7 +79,7 @@ func (c *club) generate(name, blocks string) {
 		c.run("wallet", "create", "--network-file", c.path("club.json"), "--data-dir", wallet, "--no-passphrase")
 	}
 	address := c.run("wallet", "address", "--network-file", c.path("club.json"), "--data-dir", wallet)
-	c.on(name, "rpc", "generatetoaddress", blocks, strings.TrimSpace(address))
+	c.named(name).run("rpc", "generatetoaddress", blocks, strings.TrimSpace(address))
 }
 
 func (c *club) waitFinal(name string, height uint64) {
@@ -145,7 +132,7 @@ func (c *club) keepOnlyKey(name string) {
 
 func TestValidatorVotesAgainAfterLosingItsDisk(t *testing.T) {
 	names := []string{"ann", "ben", "cat", "dan"}
-	c, nodes := newClub(t, names...), map[string]*process{}
+	c, nodes := newClub(t, names...), map[string]*cairntest.Process{}
 	others := func(name string) []string {
 		return slices.DeleteFunc(slices.Clone(names), func(other string) bool { return other == name })
 	}
@@ -161,7 +148,7 @@ func TestValidatorVotesAgainAfterLosingItsDisk(t *testing.T) {
 		c.generate(witness, "3")
 		c.waitVote(witness, victim)
 		time.Sleep(time.Duration(r.IntN(2000)) * time.Millisecond) // chooses the moment of the fault
-		nodes[victim].stop(c.user)
+		nodes[victim].Stop(os.Kill)
 		c.keepOnlyKey(victim)
 		start := time.Now()
 		nodes[victim] = c.up(victim, others(victim)...)
@@ -169,9 +156,7 @@ func TestValidatorVotesAgainAfterLosingItsDisk(t *testing.T) {
 		t.Logf("%s voted again after %.1f s", victim, time.Since(start).Seconds())
 		c.waitFinal(victim, c.status(witness).Height-1)
 		c.expectNoTraitors(names...)
-		if log := nodes[victim].log.String(); !strings.Contains(log, "it may have lost earlier votes") {
-			t.Errorf("the log does not mention the loss:\n%s", log)
-		}
+		expectText(t, nodes[victim].Log.String(), "it may have lost earlier votes")
 	}
 }
 
@@ -192,22 +177,22 @@ func TestSoleValidatorWithoutItsVotesWaitsForOperator(t *testing.T) {
 	c.up("max", "ann")
 	c.generate("ann", "5")
 	c.waitFinal("max", 4)
-	ann.interrupt(c.user)
+	ann.Stop(syscall.SIGTERM)
 	c.must(os.RemoveAll(c.path("ann", validatorkey.Votes)))
-	c.on("max", "peers", "off")
+	c.named("max").run("peers", "off")
 	c.up("ann")
 	c.waitEpochs("ann", 7)
-	c.on("max", "peers", "on")
+	c.named("max").run("peers", "on")
 	c.waitFinal("ann", 4)
 	c.expectNoTraitors("ann", "max")
 	if !c.warns("ann", "`cairn rpc resumevoting`") {
 		t.Fatalf("the warnings are %q", c.status("ann").Warnings)
 	}
-	c.on("ann", "rpc", "resumevoting")
+	c.named("ann").run("rpc", "resumevoting")
 	c.generate("ann", "2")
 	c.waitFinal("max", 6)
 	c.expectNoTraitors("ann", "max")
-	if r := c.try("rpc", "resumevoting", "--data-dir", c.path("ann")); r.code == 0 || !strings.Contains(r.err, "Nothing was changed") {
+	if r := c.try("rpc", "resumevoting", "--data-dir", c.path("ann")); r.Code == 0 || !strings.Contains(r.Err, "Nothing was changed") {
 		t.Errorf("a needless call: %+v", r)
 	}
 }
@@ -217,7 +202,7 @@ func TestCopyOfValidatorDoesNotVote(t *testing.T) {
 	ann := c.up("ann")
 	c.up("ben", "ann")
 	c.waitVote("ben", "ann")
-	ann.interrupt(c.user)
+	ann.Stop(syscall.SIGTERM)
 	c.must(os.CopyFS(c.path("copy"), os.DirFS(c.path("ann"))))
 	c.must(os.Remove(c.path("copy", "node.key")))
 	c.up("ann", "ben")
@@ -237,7 +222,7 @@ func TestStatusReportsValidatorsThatOnlyRepeat(t *testing.T) {
 	c.waitFinal("max", 4)
 	c.generate("max", "1")
 	c.waitFinal("ann", 5)
-	c.on("ann", "rpc", "invalidateblock", c.status("max").Tip.String())
+	c.named("ann").run("rpc", "invalidateblock", c.status("max").Tip.String())
 	c.generate("max", "5")
 	c.until("max reports the stall", func() bool { return strings.Contains(c.status("max").FinalityNote, "the validators repeat block 5") })
 }
@@ -247,7 +232,7 @@ func TestStatusReportsValidatorWithWrongClock(t *testing.T) {
 	dir := c.path("lab")
 	c.background("lab", "up", "--validators", "4", "--no-watch", "--hashrate", "10k", "--dir", dir)
 	for _, name := range []string{"node1", "node4"} {
-		c.until(name+" answers", func() bool { return c.try("status", "--node", name, "--dir", dir).code == 0 })
+		c.until(name+" answers", func() bool { return c.try("status", "--node", name, "--dir", dir).Code == 0 })
 	}
 	c.run("lab", "skew", "node4", "by", "+2500ms", "--dir", dir)
 	c.until("node4 warns of its clock", func() bool { return c.warns("lab/node4", "votes need clocks within 0.5 s") })
@@ -261,15 +246,15 @@ func TestDBCommandsKeepToFinalBlock(t *testing.T) {
 	c := newClub(t, "ann")
 	alone := c.up("max")
 	c.generate("max", "20")
-	alone.interrupt(c.user)
-	c.on("max", "db", "export", c.path("heavy"))
+	alone.Stop(syscall.SIGTERM)
+	c.named("max").run("db", "export", c.path("heavy"))
 	ann := c.up("ann")
 	c.generate("ann", "5")
 	c.waitFinal("ann", 4)
 	observer := c.up("max", "ann")
 	c.until("max has ann's tip", func() bool { return c.status("max").Height == 5 })
-	ann.interrupt(c.user)
-	observer.interrupt(c.user)
+	ann.Stop(syscall.SIGTERM)
+	observer.Stop(syscall.SIGTERM)
 	expect := func(height uint64, name string, args ...string) {
 		t.Helper()
 		got := ask[struct{ Height uint64 }](c.user, slices.Concat([]string{"db"}, args, []string{"--data-dir", c.path(name)})...)

@@ -6,7 +6,6 @@ import (
 	"encoding/hex"
 	"os/exec"
 	"path/filepath"
-	"slices"
 	"strings"
 	"syscall"
 	"testing"
@@ -32,17 +31,13 @@ func BenchmarkWalletCommands(b *testing.B) {
 			}
 			b.ReportMetric(0, "ns/op")
 			for command := range small.times {
-				few, many := medianTime(small.times[command]), medianTime(large.times[command])
+				few, many := cairntest.Median(small.times[command]), cairntest.Median(large.times[command])
 				b.ReportMetric(few.Seconds()*1000, command+"-100-ms")
 				b.ReportMetric(many.Seconds()*1000, command+"-10000-ms")
 				b.ReportMetric(float64(many)/float64(few), command+"-ratio")
 			}
 		})
 	}
-}
-
-func medianTime(list []time.Duration) time.Duration {
-	return slices.Sorted(slices.Values(list))[len(list)/2]
 }
 
 // busyWallet is a wallet with a long history, and a node in this process.
@@ -117,17 +112,18 @@ func (u *busyWallet) round() {
 // run runs a command, records its CPU time under a name, and returns its output.
 func (u *busyWallet) run(name string, args ...string) string {
 	cmd := exec.CommandContext(u.Context(), cairntest.Program(u), append(args, "--wallet", u.path, "--data-dir", u.node.Dir())...)
-	before := u.ownTime()
-	out, err := cmd.CombinedOutput()
-	if err != nil {
-		u.Fatal(args, err, string(out))
-	}
-	u.times[name] = append(u.times[name], u.ownTime()-before+cmd.ProcessState.UserTime()+cmd.ProcessState.SystemTime())
-	return strings.TrimSpace(string(out))
+	before := cpuTime(u, syscall.RUSAGE_SELF)
+	out := cairntest.Output(u, cmd)
+	own := cpuTime(u, syscall.RUSAGE_SELF) - before
+	u.times[name] = append(u.times[name], own+cmd.ProcessState.UserTime()+cmd.ProcessState.SystemTime())
+	return strings.TrimSpace(out)
 }
 
-func (u *busyWallet) ownTime() time.Duration {
+// cpuTime returns the CPU time of this process or thread, as getrusage(2) selects it.
+func cpuTime(t testing.TB, who int) time.Duration {
 	var usage syscall.Rusage
-	u.must(syscall.Getrusage(syscall.RUSAGE_SELF, &usage))
+	if err := syscall.Getrusage(who, &usage); err != nil {
+		t.Error(err)
+	}
 	return time.Duration(usage.Utime.Nano() + usage.Stime.Nano())
 }
