@@ -3,7 +3,6 @@
 package compat_test
 
 import (
-	"bufio"
 	"encoding/json"
 	"maps"
 	"net/http"
@@ -12,6 +11,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"cairn/cmd/cairn/cairntest"
 )
 
 // The lists below are used to record the next release. answers.json contains each release's commands, and later
@@ -61,23 +62,13 @@ var offline = []string{
 	"sim replay $dir/run/ann/history.jsonl",
 }
 
-func recorded(t *testing.T, r release) (was recording) {
-	t.Helper()
-	read(t, r.file("answers.json"), &was)
-	return was
-}
-
 // runRecording runs every command of a recording with the given program, on the release's data.
 func runRecording(t *testing.T, r release, program string, was recording) map[string]reply {
 	a, b := unpack(t, r, program, was)
 	b.start()
 	a.start()
-	a.until("stored peers.json leads a to b", func() bool {
-		return a.ask("rpc", "getconnectioncount").(float64) == 1
-	})
-	a.until("the waiting payment is back", func() bool {
-		return a.try("rpc", "getmempoolentry", was.Names["waiting"]).code == 0
-	})
+	a.awaitPeers("stored peers.json leads a to b", 1)
+	a.awaitPayment("the waiting payment is back", was.Names["waiting"])
 	events := a.listen()
 	replies := map[string]reply{}
 	a.runPhase(replies, "asked", was)
@@ -111,10 +102,10 @@ func (n *node) runPhase(replies map[string]reply, when string, was recording) {
 		if !strings.Contains(text, "--data-dir") {
 			args = append(args, "--data-dir", n.dir)
 		}
-		got := try(n, filepath.Dir(n.dir), n.program, args...)
-		r := reply{Code: got.code}
+		got := cairntest.Try(n, command(n, filepath.Dir(n.dir), n.program, args...))
+		r := reply{Code: got.Code}
 		if when != "refused" {
-			_ = json.Unmarshal([]byte(got.out), &r.JSON)
+			_ = json.Unmarshal([]byte(got.Out), &r.JSON)
 		}
 		replies[key] = r
 	}
@@ -150,8 +141,8 @@ func withoutUndoneRewards(promised, got []any) (_, _ []any) {
 func TestDataFromOldReleasesGivesSameResults(t *testing.T) { each(t, checkStoredData) }
 
 func checkStoredData(t *testing.T, r release) {
-	was := recorded(t, r)
-	now := runRecording(t, r, newProgram(t), was)
+	was := read[recording](t, r.file("answers.json"))
+	now := runRecording(t, r, cairntest.Program(t), was)
 	for question, promised := range was.Answers {
 		got := now[question]
 		if got.Code != promised.Code {
@@ -180,13 +171,9 @@ func (n *node) listen() (events func() map[string]any) {
 	go func() {
 		defer close(ended)
 		defer response.Body.Close()
-		kind := ""
-		for lines := bufio.NewScanner(response.Body); lines.Scan(); {
-			if name, found := strings.CutPrefix(lines.Text(), "event: "); found {
-				kind = name
-			}
+		for kind, data := range cairntest.Events(response.Body) {
 			var fields map[string]any
-			if data, found := strings.CutPrefix(lines.Text(), "data: "); found && json.Unmarshal([]byte(data), &fields) == nil {
+			if json.Unmarshal(data, &fields) == nil {
 				heard[kind] = shape(fields, heard[kind])
 			}
 		}
@@ -222,12 +209,7 @@ func (n *node) request(method, route, body string, authenticated bool) *http.Res
 		n.Fatal(err)
 	}
 	if authenticated {
-		cookie, err := os.ReadFile(filepath.Join(n.dir, ".cookie"))
-		if err != nil {
-			n.Fatal(err)
-		}
-		user, password, _ := strings.Cut(strings.TrimSpace(string(cookie)), ":")
-		request.SetBasicAuth(user, password)
+		request.SetBasicAuth(cairntest.Cookie(n, n.dir))
 	}
 	response, err := http.DefaultClient.Do(request)
 	if err != nil {

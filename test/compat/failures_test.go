@@ -11,6 +11,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"cairn/cmd/cairn/cairntest"
 )
 
 // failuresFile maps each invalid request to its outcome in the oldest release that has the method.
@@ -26,9 +28,8 @@ var borderlineCommands = []string{
 }
 
 func TestInvalidRequestsBehaveAsInEarlierReleases(t *testing.T) {
-	var promised map[string]string
-	read(t, failuresFile, &promised)
-	n := nodeWithBlocks(t, newProgram(t))
+	promised := read[map[string]string](t, failuresFile)
+	n := nodeWithBlocks(t, cairntest.Program(t))
 	for _, request := range slices.Sorted(maps.Keys(promised)) {
 		if got := n.outcome(request); got != promised[request] {
 			t.Errorf("%s: %s was promised, it is %s", request, promised[request], got)
@@ -87,7 +88,7 @@ func (n *node) outcome(request string) string {
 	n.Helper()
 	method, params, _ := strings.Cut(request, " ")
 	if method == "cairn" {
-		return fmt.Sprint("exit code ", n.try(strings.Fields(params)...).code)
+		return fmt.Sprint("exit code ", n.try(strings.Fields(params)...).Code)
 	}
 	response := n.request(http.MethodPost, "/", fmt.Sprintf(`{"id":1,"method":%q,"params":%s}`, method, params), true)
 	defer response.Body.Close()

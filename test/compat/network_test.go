@@ -3,8 +3,11 @@
 package compat_test
 
 import (
+	"os"
 	"path/filepath"
 	"testing"
+
+	"cairn/cmd/cairn/cairntest"
 )
 
 // Old and new nodes must form one network, whichever of them opens the connection.
@@ -16,7 +19,7 @@ func TestOldAndNewNodeVersionsInteroperate(t *testing.T) {
 }
 
 func agrees(t *testing.T, r release) {
-	before, now := r.program(t), newProgram(t)
+	before, now := r.program(t), cairntest.Program(t)
 	for name, programs := range map[string][2]string{"new dials old": {now, before}, "old dials new": {before, now}} {
 		t.Run(name, func(t *testing.T) {
 			root := t.TempDir()
@@ -28,7 +31,7 @@ func agrees(t *testing.T, r release) {
 				n.start()
 			}
 			a.ask("peers", "add", "/ip4/127.0.0.1/tcp/"+b.p2p)
-			a.until("they are connected", func() bool { return a.ask("rpc", "getconnectioncount").(float64) == 1 })
+			a.awaitPeers("they are connected", 1)
 			for _, side := range [][2]*node{{a, b}, {b, a}} {
 				side[0].ask("mine", "generate", "3")
 				follows(side[1], side[0], "blocks")
@@ -51,7 +54,7 @@ func follows(n, other *node, what string) {
 func pays(from, to *node, address string) {
 	from.Helper()
 	id := field(from, from.ask("send", address, "1.5", "--yes"), "txid")
-	to.until("the other version's payment is in its pool", func() bool { return to.try("rpc", "getmempoolentry", id).code == 0 })
+	to.awaitPayment("the other version's payment is in its pool", id)
 	to.ask("mine", "generate", "1")
 	follows(from, to, "block with a payment")
 	if depth := from.ask("rpc", "getrawtransaction", id, "1").(map[string]any)["confirmations"]; depth != 1.0 {
@@ -64,7 +67,7 @@ func reorganises(a, b *node) {
 	a.Helper()
 	for _, side := range [][2]*node{{a, b}, {b, a}} {
 		a.ask("peers", "off")
-		b.until("it is alone", func() bool { return b.ask("rpc", "getconnectioncount").(float64) == 0 })
+		b.awaitPeers("it is alone", 0)
 		side[0].ask("mine", "generate", "2")
 		side[1].ask("mine", "generate", "4")
 		a.ask("peers", "on")
@@ -84,12 +87,9 @@ func opensKilled(t *testing.T, r release) {
 	n.start()
 	n.ask("mine", "generate", "7")
 	tip := n.tip()
-	if err := n.process.Process.Kill(); err != nil {
-		t.Fatal(err)
-	}
-	_ = n.process.Wait()
+	n.process.Stop(os.Kill)
 	n.process = nil
-	n.program = newProgram(t)
+	n.program = cairntest.Program(t)
 	n.start()
 	if now := n.tip(); now != tip {
 		t.Errorf("the tip was %s, in this version it is %s", tip, now)

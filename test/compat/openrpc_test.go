@@ -99,9 +99,9 @@ func narrowed(at string, was, is document, promised, now any, inside []string) (
 		}
 		lost = append(lost, narrowed(at+"."+field, was, is, schema, successors[field], inside)...)
 	}
-	for _, splitAndHeal := range []string{"items", "additionalProperties"} {
-		if _, schema := before[splitAndHeal].(map[string]any); schema {
-			lost = append(lost, narrowed(at+"."+splitAndHeal, was, is, before[splitAndHeal], after[splitAndHeal], inside)...)
+	for _, keyword := range []string{"items", "additionalProperties"} {
+		if _, schema := before[keyword].(map[string]any); schema {
+			lost = append(lost, narrowed(at+"."+keyword, was, is, before[keyword], after[keyword], inside)...)
 		}
 	}
 	choices, alternatives := list(before["oneOf"]), list(after["oneOf"])

@@ -11,6 +11,8 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"cairn/cmd/cairn/cairntest"
 )
 
 var record = flag.Bool("record", false, "record testdata with the releases' programs")
@@ -60,15 +62,13 @@ func TestRecordBaselineOfReleaseBehaviour(t *testing.T) {
 	write(t, newest.file("answers.json"), was)
 	save(t, newest.file("cairn.toml"), configOf(t, program, t.TempDir()))
 	names := surfaceOf(t, program)
-	names.covers(t, recordedSurface(t)) // so one file covers all releases
+	names.covers(t, read[surface](t, surfaceFile)) // so one file covers all releases
 	write(t, surfaceFile, names)
 }
 
-func read(t *testing.T, path string, v any) {
+func read[T any](t *testing.T, path string) T {
 	t.Helper()
-	if err := json.Unmarshal(must(os.ReadFile(path)), v); err != nil {
-		t.Fatalf("%s: %v", path, err)
-	}
+	return cairntest.Decode[T](t, cairntest.ReadFile(t, path))
 }
 
 func write(t *testing.T, path string, v any) {
@@ -121,24 +121,20 @@ func createData(t *testing.T, r release) recording {
 	b.until("b follows again", func() bool { return b.tip() == a.tip() })
 	a.ask("rpc", "setban", "192.0.2.0/24", "add", "3000000000")
 	addPayments(a, b, names)
-	save(t, file("network.json"), a.try("rpc", "getnetworkparams").out)
-	save(t, file("proof.txt"), a.try("proof", names["undone"], "--headers", file("chain.headers")).out)
+	save(t, file("network.json"), a.try("rpc", "getnetworkparams").Out)
+	save(t, file("proof.txt"), a.try("proof", names["undone"], "--headers", file("chain.headers")).Out)
 	a.stop()
 	b.stop()
 	a.ask("db", "export", "--side-branches", file("chain.cairn"))
 	a.ask("config", "init")
-	defaults := must(os.ReadFile(filepath.Join(a.dir, "cairn.toml")))
-	save(t, filepath.Join(a.dir, "cairn.toml"), strings.ReplaceAll(string(defaults), "# fee-rate = 2000", feeRate))
+	defaults := cairntest.ReadFile(t, filepath.Join(a.dir, "cairn.toml"))
+	save(t, filepath.Join(a.dir, "cairn.toml"), strings.ReplaceAll(defaults, "# fee-rate = 2000", feeRate))
 	save(t, file("cut.scenario"), cut)
-	if got := try(t, root, program, "lab", "run", "cut.scenario", "--dir", "run", "--seed", "7"); got.code != 0 {
-		t.Fatalf("the lab's run ended with %d: %s%s", got.code, got.out, got.err)
-	}
+	cairntest.Output(t, command(t, root, program, "lab", "run", "cut.scenario", "--dir", "run", "--seed", "7"))
 	pack := exec.Command("tar", "-czf", must(filepath.Abs(r.file("data.tar.gz"))),
 		"--exclude=*.log", "--exclude=log", "--exclude=plan.json", "--exclude=report.html", "--exclude=run/*/chain",
 		"--exclude=reserve", "-C", root, ".")
-	if out, err := pack.CombinedOutput(); err != nil {
-		t.Fatalf("%v: %s", err, out)
-	}
+	cairntest.Output(t, pack)
 	return recording{Names: names, Peer: b.p2p, Answers: map[string]reply{}}
 }
 
@@ -149,7 +145,7 @@ func splitAndHeal(a, b *node, names map[string]string) {
 	a.ask("peers", "add", "/ip4/127.0.0.1/tcp/"+b.p2p)
 	b.until("b follows", func() bool { return b.tip() == a.tip() })
 	a.ask("peers", "off")
-	b.until("b is alone", func() bool { return b.ask("rpc", "getconnectioncount").(float64) == 0 })
+	b.awaitPeers("b is alone", 0)
 	names["undone"] = field(a, a.ask("send", names["b"], "2.5", "--memo", "for the stones", "--yes"), "txid")
 	a.ask("mine", "generate", "2")
 	names["loser"] = a.tip()
@@ -181,7 +177,7 @@ func addPayments(a, b *node, names map[string]string) {
 	names["cancelled"] = send("send", names["b"], "0.75")
 	names["back"] = send("cancel", names["cancelled"])
 	for _, name := range []string{"waiting", "bumped", "back"} {
-		b.until("the payment is known", func() bool { return b.try("rpc", "getmempoolentry", names[name]).code == 0 })
+		b.awaitPayment("the payment is known", names[name])
 	}
 }
 
@@ -197,18 +193,14 @@ func save(t *testing.T, path, text string) {
 	if text == "" {
 		t.Fatalf("nothing to write to %s", path)
 	}
-	if err := os.WriteFile(path, []byte(text), 0o600); err != nil {
-		t.Fatal(err)
-	}
+	cairntest.WriteFile(t, path, text)
 }
 
 // unpack extracts a release's data into a temporary folder, and updates the port in peers.json.
 func unpack(t *testing.T, r release, program string, was recording) (a, b *node) {
 	t.Helper()
 	root := t.TempDir()
-	if out, err := exec.Command("tar", "-xzf", r.file("data.tar.gz"), "-C", root).CombinedOutput(); err != nil {
-		t.Fatalf("%v: %s", err, out)
-	}
+	cairntest.Output(t, exec.Command("tar", "-xzf", r.file("data.tar.gz"), "-C", root))
 	a, b = newNode(t, program, filepath.Join(root, "a")), newNode(t, program, filepath.Join(root, "b"))
 	for from, to := range map[*node]*node{a: b, b: a} {
 		path := filepath.Join(from.dir, "peers.json")

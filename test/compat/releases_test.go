@@ -7,6 +7,8 @@ import (
 	"os/exec"
 	"path/filepath"
 	"testing"
+
+	"cairn/cmd/cairn/cairntest"
 )
 
 // A release is a version whose interfaces and data must keep working. Its data is in a folder of testdata.
@@ -38,15 +40,9 @@ func (r release) program(t *testing.T) string {
 	}
 	source := t.TempDir()
 	tree := filepath.Join(source, "tree.tar")
-	for _, c := range []*exec.Cmd{
-		exec.Command("git", "-C", root, "archive", "-o", tree, r.commit),
-		exec.Command("tar", "-xf", tree, "-C", source),
-		exec.Command("go", "build", "-C", source, "-buildvcs=false", "-trimpath", "-o", program+".new", "./cmd/cairn"),
-	} {
-		if out, err := c.CombinedOutput(); err != nil {
-			t.Fatalf("%v: %v: %s", c.Args, err, out)
-		}
-	}
+	cairntest.Output(t, exec.Command("git", "-C", root, "archive", "-o", tree, r.commit))
+	cairntest.Output(t, exec.Command("tar", "-xf", tree, "-C", source))
+	cairntest.Output(t, exec.Command("go", "build", "-C", source, "-buildvcs=false", "-trimpath", "-o", program+".new", "./cmd/cairn"))
 	if err := os.Rename(program+".new", program); err != nil {
 		t.Fatal(err)
 	}

@@ -6,13 +6,14 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"os"
 	"path"
 	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
 	"testing"
+
+	"cairn/cmd/cairn/cairntest"
 )
 
 // A surface lists the names that scripts and programs may use.
@@ -52,26 +53,20 @@ var option = regexp.MustCompile(`\\fB--([a-z0-9-]+)\\fP(\[?)`)
 // flagsOf reads the flags from the commands' manual pages. There, a flag without a value has its default in brackets.
 func flagsOf(t *testing.T, program, dir string) (flags []string) {
 	man := filepath.Join(dir, "man")
-	if got := try(t, dir, program, "man", man); got.code != 0 {
-		t.Fatal(got.err)
-	}
+	cairntest.Output(t, command(t, dir, program, "man", man))
 	pages, err := filepath.Glob(filepath.Join(man, "*.1"))
 	if err != nil {
 		t.Fatal(err)
 	}
 	for _, page := range pages {
-		text, err := os.ReadFile(page)
-		if err != nil {
-			t.Fatal(err)
-		}
-		command := strings.TrimSuffix(path.Base(page), ".1")
-		flags = append(flags, command)
-		for _, found := range option.FindAllStringSubmatch(string(text), -1) {
+		name := strings.TrimSuffix(path.Base(page), ".1")
+		flags = append(flags, name)
+		for _, found := range option.FindAllStringSubmatch(cairntest.ReadFile(t, page), -1) {
 			kind := "VALUE"
 			if found[2] != "" {
 				kind = "alone"
 			}
-			flags = append(flags, fmt.Sprintf("%s --%s %s", command, found[1], kind))
+			flags = append(flags, fmt.Sprintf("%s --%s %s", name, found[1], kind))
 		}
 	}
 	return flags
@@ -82,14 +77,8 @@ var commentedKey = regexp.MustCompile(`(?m)^# ([a-z0-9-]+ = )`)
 // configOf returns the config file that the program writes, with every key set.
 func configOf(t *testing.T, program, dir string) string {
 	file := filepath.Join(dir, "cairn.toml")
-	if got := try(t, dir, program, "config", "init", "--config", file); got.code != 0 {
-		t.Fatal(got.err)
-	}
-	text, err := os.ReadFile(file)
-	if err != nil {
-		t.Fatal(err)
-	}
-	return commentedKey.ReplaceAllString(string(text), "$1")
+	cairntest.Output(t, command(t, dir, program, "config", "init", "--config", file))
+	return commentedKey.ReplaceAllString(cairntest.ReadFile(t, file), "$1")
 }
 
 var (
@@ -114,13 +103,7 @@ func metricsOf(text string) (names []string) {
 
 // Each release has all names of the earlier ones, so the newest release covers them all.
 func TestFlagsMetricsAndMethodsStillExist(t *testing.T) {
-	surfaceOf(t, newProgram(t)).covers(t, recordedSurface(t))
-}
-
-func recordedSurface(t *testing.T) (was surface) {
-	t.Helper()
-	read(t, surfaceFile, &was)
-	return was
+	surfaceOf(t, cairntest.Program(t)).covers(t, read[surface](t, surfaceFile))
 }
 
 // covers reports every earlier name that is gone.
@@ -138,9 +121,7 @@ func (now surface) covers(t *testing.T, was surface) {
 
 func TestConfigKeysOfEarlierReleasesAreStillRead(t *testing.T) {
 	each(t, func(t *testing.T, r release) {
-		if got := try(t, t.TempDir(), newProgram(t), "version", "--config", must(filepath.Abs(r.file("cairn.toml")))); got.code != 0 {
-			t.Error(got.err)
-		}
+		cairntest.Output(t, command(t, t.TempDir(), cairntest.Program(t), "version", "--config", must(filepath.Abs(r.file("cairn.toml")))))
 	})
 }
 

@@ -30,11 +30,7 @@ type contents struct {
 // genesis block, and fills a second store with only these blocks. Both stores must then have the same keys and values.
 func audit(t *testing.T, p *chain.Params, dir string) *contents {
 	t.Helper()
-	scratch := t.TempDir()
-	copied, again := filepath.Join(scratch, "copied"), filepath.Join(scratch, "again")
-	if err := copyFolder(copied, dir); err != nil {
-		t.Fatal(err)
-	}
+	copied, again := copyOf(t, dir), filepath.Join(t.TempDir(), "again")
 	was := openStore(t, p, copied)
 	f := readStore(t, p, was)
 	rebuilt := openStore(t, p, again)
@@ -61,6 +57,16 @@ func (f *contents) ignoreSideBranchDiffs(have, want map[string][]byte) {
 			delete(have, key)
 		}
 	}
+}
+
+// copyOf returns a temporary copy of a folder.
+func copyOf(t *testing.T, dir string) string {
+	t.Helper()
+	copied := filepath.Join(t.TempDir(), "copy")
+	if err := copyFolder(copied, dir); err != nil {
+		t.Fatal(err)
+	}
+	return copied
 }
 
 func openStore(t *testing.T, p *chain.Params, dir string) *store.Badger {
@@ -200,7 +206,7 @@ func dump(t *testing.T, dir string) map[string][]byte {
 func sameKeys(t *testing.T, got, want map[string][]byte) {
 	t.Helper()
 	wrong := 0
-	for _, key := range slices.Sorted(maps.Keys(merged(got, want))) {
+	for _, key := range sortedUnion(slices.Collect(maps.Keys(got)), slices.Collect(maps.Keys(want))) {
 		g, has := got[key]
 		w, wants := want[key]
 		if has == wants && bytes.Equal(g, w) {
@@ -213,10 +219,4 @@ func sameKeys(t *testing.T, got, want map[string][]byte) {
 	if wrong > 0 {
 		t.Fatalf("%d of %d keys do not match the block bodies", wrong, len(want))
 	}
-}
-
-func merged(a, b map[string][]byte) map[string][]byte {
-	all := maps.Clone(a)
-	maps.Copy(all, b)
-	return all
 }

@@ -3,10 +3,9 @@
 package crash_test
 
 import (
-	"encoding/json"
+	"bytes"
 	"errors"
 	"fmt"
-	"io"
 	"maps"
 	"os"
 	"os/exec"
@@ -18,6 +17,7 @@ import (
 
 	"cairn/chain"
 	"cairn/chain/chaintest"
+	"cairn/cmd/cairn/cairntest"
 	"cairn/node"
 )
 
@@ -54,22 +54,13 @@ func used(path string) (n int64, err error) {
 	err = extents(raw, func(from, to int64) error {
 		for at := from; at < to; at += page {
 			k, _ := raw.ReadAt(buf, at)
-			if i := lastByte(buf[:k]); i >= 0 {
-				n = at + int64(i) + 1
+			if data := bytes.TrimRight(buf[:k], "\x00"); len(data) > 0 {
+				n = at + int64(len(data))
 			}
 		}
 		return nil
 	})
 	return n, err
-}
-
-// lastByte returns the position of the last non-zero byte.
-func lastByte(b []byte) int {
-	i := len(b) - 1
-	for i >= 0 && b[i] == 0 {
-		i--
-	}
-	return i
 }
 
 func cutAt(to func(int64) int64) func(string) error {
@@ -114,14 +105,14 @@ func TestVerifyDetectsCorruptFiles(t *testing.T) {
 			if *faultsFlag > 0 && (i*len(corruptions)+j)%9 != 0 {
 				continue
 			}
-			dir := filepath.Join(t.TempDir(), "bad")
-			if err := errors.Join(copyFolder(dir, base), r.do(filepath.Join(dir, file))); err != nil {
+			dir := copyOf(t, base)
+			if err := r.do(filepath.Join(dir, file)); err != nil {
 				t.Fatal(err)
 			}
 			outcomes[fmt.Sprintf("%s\t%s\t%s", file, r.name, verify(t, dir, tip))]++
 		}
 	}
-	w := tabwriter.NewWriter(io.MultiWriter(os.Stdout, report(t, "corruption.txt")), 0, 0, 2, ' ', 0)
+	w := tabwriter.NewWriter(printed(t, "corruption.txt"), 0, 0, 2, ' ', 0)
 	fmt.Fprintln(w, "file\tdamage\tcairn db verify")
 	for _, line := range slices.Sorted(maps.Keys(outcomes)) {
 		fmt.Fprintln(w, line)
@@ -133,7 +124,7 @@ func TestVerifyDetectsCorruptFiles(t *testing.T) {
 func killedStore(t *testing.T) (dir string, tip chain.State) {
 	t.Helper()
 	p := chain.Regtest()
-	run, dir := filepath.Join(t.TempDir(), "live"), filepath.Join(t.TempDir(), "killed")
+	run := filepath.Join(t.TempDir(), "live")
 	l, coin := chaintest.Open(p), chaintest.Funds(p, 9)
 	outs := slices.Repeat([]chain.Output{{Value: 1000, To: chaintest.Address(3)}}, 2000)
 	for range 3 {
@@ -150,9 +141,7 @@ func killedStore(t *testing.T) (dir string, tip chain.State) {
 			coin = chaintest.Outs(tx, l.State.Height)[len(outs)]
 		}
 		if l.State.Height == 9 {
-			if err := copyFolder(dir, run); err != nil {
-				t.Fatal(err)
-			}
+			dir = copyOf(t, run)
 		}
 		if err := s.Close(); err != nil {
 			t.Fatal(err)
@@ -167,21 +156,15 @@ func killedStore(t *testing.T) (dir string, tip chain.State) {
 // verify describes the result of cairn db verify on a directory.
 func verify(t *testing.T, dir string, tip chain.State) string {
 	t.Helper()
-	c := exec.CommandContext(t.Context(), program(t), "db", "verify", "--json", "--network", "regtest", "--data-dir", dir)
-	var errs strings.Builder
-	c.Stderr = &errs
-	out, err := c.Output()
-	said := errs.String()
+	r := cairntest.Try(t, exec.CommandContext(t.Context(), cairntest.Program(t),
+		"db", "verify", "--json", "--network", "regtest", "--data-dir", dir))
 	switch {
-	case strings.Contains(said, "goroutine "):
-		t.Fatalf("%s: db verify crashed: %s", dir, said)
-	case err != nil:
-		return "refused: " + lastLogLine(said)
+	case strings.Contains(r.Err, "goroutine "):
+		t.Fatalf("%s: db verify crashed: %s", dir, r.Err)
+	case r.Code != 0:
+		return "refused: " + lastLogLine(r.Err)
 	}
-	var answer struct{ Height uint64 }
-	if err := json.Unmarshal(out, &answer); err != nil {
-		t.Fatalf("%v: %s", err, out)
-	}
+	cairntest.Decode[struct{ Height uint64 }](t, r.Out)
 	left := audit(t, chain.Regtest(), dir)
 	switch {
 	case left.State == tip:

@@ -6,11 +6,8 @@ import (
 	"errors"
 	"flag"
 	"fmt"
-	"io"
 	"maps"
 	"math/rand/v2"
-	"os"
-	"os/exec"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -20,6 +17,7 @@ import (
 	"text/tabwriter"
 
 	"cairn/chain"
+	"cairn/cmd/cairn/cairntest"
 	"cairn/store"
 )
 
@@ -50,7 +48,7 @@ func TestDiskErrorsLoseNoAcknowledgedData(t *testing.T) {
 			t.Fatalf("%s %s (call %d), %v, %s: %s", f.op.name, f.op.path, f.nth, f.action.fail, meaning, outcome)
 		}
 	}
-	out := io.MultiWriter(os.Stdout, report(t, "faults.txt"))
+	out := printed(t, "faults.txt")
 	w := tabwriter.NewWriter(out, 0, 0, 2, ' ', 0)
 	fmt.Fprintln(w, "call\tfile\tfails\tthe node then\ttimes")
 	for _, line := range slices.Sorted(maps.Keys(outcomes)) {
@@ -75,8 +73,7 @@ func spread(all []failedCall, n int) (list []failedCall) {
 func faultBase(t *testing.T) string {
 	t.Helper()
 	v := newVictim(t, filepath.Join(t.TempDir(), "base"), "regtest")
-	v.start(nil)
-	v.waitUp()
+	v.up()
 	ask[any](v.peer, "generate", 3)
 	v.killNow()
 	return v.dir
@@ -113,7 +110,7 @@ func newWorkload() *workload {
 // listCalls runs the workload without faults, and returns its system calls.
 func listCalls(t *testing.T, base string) (all []failedCall) {
 	t.Helper()
-	v := victimOf(t, base)
+	v := newVictim(t, copyOf(t, base), "regtest")
 	n := 0
 	v.start(&trap{nth: 1 << 30, on: func(o op) bool {
 		n++
@@ -136,23 +133,11 @@ func errnoOf(o op) syscall.Errno {
 	return syscall.EIO
 }
 
-func victimOf(t *testing.T, base string) *victim {
-	t.Helper()
-	v := newVictim(t, filepath.Join(t.TempDir(), "victim"), "regtest")
-	if err := copyFolder(v.dir, base); err != nil {
-		t.Fatal(err)
-	}
-	if err := v.image.adopt(); err != nil {
-		t.Fatal(err)
-	}
-	return v
-}
-
 // failOnce makes one call fail, checks the remaining data against what the node acknowledged, and describes the node's
 // reaction.
 func failOnce(t *testing.T, base string, f failedCall) (outcome string) {
 	t.Helper()
-	v, l := victimOf(t, base), newWorkload()
+	v, l := newVictim(t, copyOf(t, base), "regtest"), newWorkload()
 	v.start(&trap{on: onAny, nth: f.nth, action: f.action})
 	if v.waitUp() {
 		l.run(v)
@@ -163,14 +148,10 @@ func failOnce(t *testing.T, base string, f failedCall) (outcome string) {
 		outcome = fmt.Sprintf("ends with %d: %s", code, lastLogLine(v.log()))
 	}
 	t.Logf("call %d, %s %s: %v (done: %v): %s", f.nth, f.op.name, f.op.path, f.action.fail, f.action.done, outcome)
-	if err := v.image.losePower(rand.New(rand.NewPCG(uint64(f.nth), 3))); err != nil {
-		t.Fatal(err)
-	}
+	v.losePower(rand.New(rand.NewPCG(uint64(f.nth), 3)))
 	if refusedAsDamaged(t, v.dir) {
 		outcome += "; the next start is refused, and cairn db reindex helps"
-		if out, err := exec.Command(program(t), "db", "reindex", "--network", "regtest", "--data-dir", v.dir).CombinedOutput(); err != nil {
-			t.Fatalf("cairn db reindex: %v\n%s", err, out)
-		}
+		cairntest.Output(t, v.command("db", "reindex", "--network", "regtest", "--data-dir", v.dir))
 	}
 	left := audit(t, chain.Regtest(), v.dir)
 	for _, id := range l.blocks {
@@ -186,31 +167,20 @@ func failOnce(t *testing.T, base string, f failedCall) (outcome string) {
 // repair it.
 func refusedAsDamaged(t *testing.T, dir string) bool {
 	t.Helper()
-	scratch := t.TempDir()
-	if err := copyFolder(scratch, dir); err != nil {
-		t.Fatal(err)
-	}
-	s, err := store.Open(store.Config{Dir: scratch, Params: chain.Regtest(), Beside: []string{"*"}})
+	s, err := store.Open(store.Config{Dir: copyOf(t, dir), Params: chain.Regtest(), Beside: []string{"*"}})
 	if err == nil {
 		err = s.Close()
 	}
-	damaged := (*store.DamageError)(nil)
-	return errors.As(err, &damaged)
+	_, damaged := errors.AsType[*store.DamageError](err)
+	return damaged
 }
 
 // restart starts the node again, and checks that it has the acknowledged payments.
 func (l *workload) restart(t *testing.T, v *victim) {
 	t.Helper()
-	v.start(nil)
-	if !v.waitUp() {
-		t.Fatalf("it does not start again: %s", tail(v.log()))
-	}
-	waits := ask[[]chain.Hash](v.peer, "getrawmempool")
-	now := replay(t, v.peer)
-	for id := range l.payer.acked {
-		if !now.txs[id] && !slices.Contains(waits, id) {
-			t.Errorf("the payment %v was acknowledged and is lost", id)
-		}
+	v.up()
+	for _, id := range l.payer.lost(v.peer) {
+		t.Errorf("the payment %v was acknowledged and is lost", id)
 	}
 	ask[any](v.peer, "generate", 1)
 	v.killNow()

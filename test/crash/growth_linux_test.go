@@ -12,6 +12,7 @@ import (
 
 	"cairn/chain"
 	"cairn/chain/chaintest"
+	"cairn/cmd/cairn/cairntest"
 	"cairn/wallet"
 )
 
@@ -51,7 +52,7 @@ func TestGrowthOfCallCostIsMeasuredAtTenfoldData(t *testing.T) {
 			}
 		})
 	}
-	t.Logf("%s\n%s", program(t), g.table())
+	t.Logf("%s\n%s", cairntest.Program(t), g.table())
 }
 
 // growth collects the measurements.
@@ -101,8 +102,7 @@ func median(n *preloadedNode, once func(round int) (cost, error)) (v cost, err e
 		v.memory = max(v.memory, peak)
 		times = append(times, v.time)
 	}
-	slices.Sort(times)
-	v.time = times[len(times)/2]
+	v.time = cairntest.Median(times)
 	return v, err
 }
 

@@ -9,7 +9,6 @@ import (
 	"io"
 	"maps"
 	"math/rand/v2"
-	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -20,6 +19,7 @@ import (
 
 	"cairn/chain"
 	"cairn/chain/chaintest"
+	"cairn/cmd/cairn/cairntest"
 )
 
 var (
@@ -81,7 +81,7 @@ var killPoints = []killPoint{
 	{"fetching from a peer", (*killTest).fetch, onSync, 3, inCommit},
 	{"writing behind the tip", (*killTest).awaitFlush, onSync, 3, inFlush},
 	{"stopping", (*killTest).stop, onAny, 30, elsewhere},
-	{"a peer's branch that wins", (*killTest).fetchBranch, onSync, 5, inReorganisation},
+	{"a peer's branch that wins", (*killTest).fetch, onSync, 5, inReorganisation},
 	{"anything", (*killTest).anything, onAny, 60, elsewhere},
 }
 
@@ -100,7 +100,7 @@ func TestKillLosesNoAcknowledgedData(t *testing.T) {
 		}
 	}
 	k.check()
-	k.table(io.MultiWriter(os.Stdout, report(t, "kill.txt")))
+	k.table(printed(t, "kill.txt"))
 }
 
 func newKillTest(t *testing.T) *killTest {
@@ -116,15 +116,18 @@ func newKillTest(t *testing.T) *killTest {
 	k.rival.up()
 	k.v = newVictim(t, filepath.Join(dir, "victim"), "regtest", "--peer", k.rival.addr())
 	k.begin(nil)
-	for _, id := range ask[[]chain.Hash](k.v.peer, "generate", 4) {
-		k.acked[id] = true
-	}
-	for _, tx := range cuts {
-		ask[any](k.v.peer, "sendrawtransaction", hexOf(tx))
-		payer.acked[tx.ID()] = tx
-	}
+	k.generate(4)
+	payer.fund(k.v.peer, cuts)
 	k.check()
 	return k
+}
+
+// generate mines blocks on the victim, which acknowledges them.
+func (k *killTest) generate(blocks int) {
+	k.t.Helper()
+	for _, id := range ask[[]chain.Hash](k.v.peer, "generate", blocks) {
+		k.acked[id] = true
+	}
 }
 
 // begin starts the victim, and tries again if a trap kills it during start-up.
@@ -132,7 +135,7 @@ func (k *killTest) begin(tp *trap) {
 	k.t.Helper()
 	for k.v.start(tp); !k.v.waitUp(); k.v.start(nil) {
 		if tp == nil || tp.hit == nil {
-			k.t.Fatalf("the node did not start: %v\n%s", k.v.tr.state, tail(k.v.log()))
+			k.t.Fatalf("the node did not start: %v", k.v.tr.state)
 		}
 		k.note(starting, tp, k.after())
 		tp = nil
@@ -144,12 +147,12 @@ func (k *killTest) begin(tp *trap) {
 // round kills the victim at a kill point, and possibly again while it restarts.
 func (k *killTest) round(at killPoint, n int) {
 	k.t.Helper()
-	before := k.state()
+	before := k.last.State
 	tp := &trap{on: at.on, nth: 1 + k.rnd.IntN(at.most), action: action{kill: true}}
 	k.prepare(at)
 	k.v.arm(tp)
 	if err := at.do(k); err != nil && tp.hit == nil {
-		k.t.Fatalf("%s: %v\n%s", at.name, err, tail(k.v.log()))
+		k.t.Fatalf("%s: %v", at.name, err)
 	}
 	k.v.killNow() // in case the trap was never reached
 	o := k.after()
@@ -178,9 +181,7 @@ func (k *killTest) after() (o outcome) {
 	k.t.Helper()
 	k.v.killNow()
 	if o.power = k.rnd.IntN(2) == 0; o.power {
-		if err := k.v.image.losePower(k.rnd); err != nil {
-			k.t.Fatal(err)
-		}
+		k.v.losePower(k.rnd)
 	} else if err := k.v.image.adopt(); err != nil {
 		k.t.Fatal(err)
 	}
@@ -218,7 +219,7 @@ func (k *killTest) check() {
 		ask[string](k.v.peer, "getblock", id, 0)
 	}
 	k.checkPool()
-	k.acked[ask[[]chain.Hash](k.v.peer, "generate", 1)[0]] = true
+	k.generate(1)
 	k.agree()
 	k.last = replay(k.t, k.v.peer)
 }
@@ -229,17 +230,11 @@ func (k *killTest) agree() {
 	defer func() {
 		if k.t.Failed() {
 			for _, p := range []*peer{k.v.peer, k.rival} {
-				k.t.Logf("%s: %s\npeers %s\n%s", p.name, ask[json.RawMessage](p, "getstatus"), ask[json.RawMessage](p, "getpeerinfo"), tail(p.log()))
+				k.t.Logf("%s: %s\npeers %s", p.name, ask[json.RawMessage](p, "getstatus"), ask[json.RawMessage](p, "getpeerinfo"))
 			}
 		}
 	}()
-	looks := 0
-	until(k.t, "the nodes follow one chain", func() bool {
-		if looks++; looks%100 == 0 { // a new block breaks a tie between two branches
-			ask[any](k.v.peer, "generate", 1)
-		}
-		return sameTip([]*peer{k.v.peer, k.rival})
-	})
+	converge(k.v.peer, k.rival)
 }
 
 // checkPool checks that each acknowledged payment is in the mempool or confirmed. It retries a few times, because a
@@ -248,14 +243,7 @@ func (k *killTest) checkPool() {
 	k.t.Helper()
 	var lost []chain.Hash
 	for range 3 {
-		waits := ask[[]chain.Hash](k.v.peer, "getrawmempool")
-		now := replay(k.t, k.v.peer)
-		lost = nil
-		for id := range k.payer.acked {
-			if !now.txs[id] && !slices.Contains(waits, id) {
-				lost = append(lost, id)
-			}
-		}
+		lost = k.payer.lost(k.v.peer)
 		if len(lost) == 0 {
 			return
 		}
@@ -263,13 +251,13 @@ func (k *killTest) checkPool() {
 	k.t.Errorf("payments were acknowledged and are lost: %v", lost)
 }
 
-func (k *killTest) state() chain.State { return k.last.State }
-
 // prepare sets up the state that the kill point's activity needs.
 func (k *killTest) prepare(at killPoint) {
 	k.t.Helper()
 	for range 2 {
-		k.offer()
+		if err := k.pay(); err != nil {
+			k.t.Fatal(err)
+		}
 	}
 	switch at.name {
 	case "fetching from a peer":
@@ -277,22 +265,12 @@ func (k *killTest) prepare(at killPoint) {
 		ask[any](k.rival, "generate", 1+k.rnd.IntN(6))
 	case "a peer's branch that wins":
 		ask[any](k.v.peer, "setnetworkactive", false)
-		for _, id := range ask[[]chain.Hash](k.v.peer, "generate", 2) {
-			k.acked[id] = true
-		}
+		k.generate(2)
 		ask[any](k.rival, "generate", 3+k.rnd.IntN(2))
 	case "a branch that wins":
 		k.grow()
 	case "writing behind the tip":
-		k.acked[ask[[]chain.Hash](k.v.peer, "generate", 1)[0]] = true
-	}
-}
-
-// offer submits a payment from a random lane. The node may no longer know its parent.
-func (k *killTest) offer() {
-	k.t.Helper()
-	if err := k.payer.offer(k.rnd.IntN(len(k.payer.lanes)), k.v.peer); err != nil && !refused(err) {
-		k.t.Fatal(err)
+		k.generate(1)
 	}
 }
 
@@ -317,9 +295,7 @@ func (k *killTest) blockOn(at chain.State) *chain.Block {
 func (k *killTest) submit(at chain.State) chain.State {
 	k.t.Helper()
 	b := k.blockOn(at)
-	if why := ask[*string](k.v.peer, "submitblock", hexOf(b)); why != nil && *why != "inconclusive" {
-		k.t.Fatalf("a block was refused: %s", *why)
-	}
+	k.v.submitBlock(b)
 	k.acked[b.ID()] = true
 	return chaintest.After(k.p, at, b)
 }
@@ -346,6 +322,7 @@ func (k *killTest) branch() error {
 	return err
 }
 
+// pay submits a payment from a random lane. The node may no longer know its parent.
 func (k *killTest) pay() error {
 	err := k.payer.offer(k.rnd.IntN(len(k.payer.lanes)), k.v.peer)
 	if refused(err) {
@@ -369,14 +346,12 @@ func (k *killTest) fetch() error {
 	if err := k.v.try("setnetworkactive", nil, true); err != nil {
 		return err
 	}
-	until(k.t, "the nodes agree, or one is dead", func() bool {
+	cairntest.Until(k.t, "the nodes agree, or one is dead", func() bool {
 		var a, b string
 		return !k.v.alive() || k.v.try("getbestblockhash", &a) == nil && k.rival.try("getbestblockhash", &b) == nil && a == b
 	})
 	return nil
 }
-
-func (k *killTest) fetchBranch() error { return k.fetch() }
 
 // awaitFlush waits for the flush that follows when no more blocks arrive.
 func (k *killTest) awaitFlush() error {
@@ -432,10 +407,9 @@ func (k *killTest) note(at killPoint, tp *trap, o outcome) {
 	if o.power {
 		y.power++
 	}
-	switch {
-	case o.after == o.before:
+	if o.after == o.before {
 		y.old++
-	default:
+	} else {
 		y.next++
 	}
 }

@@ -3,17 +3,16 @@
 package crash_test
 
 import (
-	"bytes"
 	"flag"
 	"fmt"
-	"io"
-	"os"
 	"os/exec"
 	"path/filepath"
 	"regexp"
 	"strings"
 	"testing"
 	"text/tabwriter"
+
+	"cairn/cmd/cairn/cairntest"
 )
 
 var mutateFlag = flag.Bool("mutate", false, "apply known bugs to copies of the source tree, and report which tests detect them")
@@ -57,7 +56,7 @@ func TestCrashTestsDetectMutations(t *testing.T) {
 
 func runSuites(t *testing.T, root string, bugs []string) {
 	t.Helper()
-	out := io.MultiWriter(os.Stdout, report(t, "mutations.txt"))
+	out := printed(t, "mutations.txt")
 	w := tabwriter.NewWriter(out, 0, 0, 2, ' ', 0)
 	for _, bug := range bugs {
 		tree := copyTree(t, root, bug)
@@ -89,13 +88,7 @@ func command(t *testing.T, dir, name string, args ...string) string {
 	t.Helper()
 	c := exec.CommandContext(t.Context(), name, args...)
 	c.Dir = dir
-	var errs bytes.Buffer
-	c.Stderr = &errs
-	out, err := c.Output()
-	if err != nil {
-		t.Fatalf("%s %v: %v\n%s", name, args, err, errs.String())
-	}
-	return strings.TrimSpace(string(out))
+	return strings.TrimSpace(cairntest.Output(t, c))
 }
 
 // progress matches the lines that tests log while they pass.

@@ -4,6 +4,7 @@ package crash_test
 
 import (
 	"errors"
+	"slices"
 
 	"cairn/chain"
 	"cairn/chain/chaintest"
@@ -43,6 +44,28 @@ func newPayer(p *chain.Params, pieces int) (y *payer, cuts []*chain.Tx) {
 		cuts = append(cuts, tx)
 	}
 	return y, cuts
+}
+
+// fund submits the transactions from newPayer.
+func (y *payer) fund(to *peer, cuts []*chain.Tx) {
+	to.t.Helper()
+	for _, tx := range cuts {
+		ask[any](to, "sendrawtransaction", hexOf(tx))
+		y.acked[tx.ID()] = tx
+	}
+}
+
+// lost returns the acknowledged payments that are neither in a node's mempool nor confirmed.
+func (y *payer) lost(on *peer) (ids []chain.Hash) {
+	on.t.Helper()
+	waits := ask[[]chain.Hash](on, "getrawmempool")
+	now := replay(on.t, on)
+	for id := range y.acked {
+		if !now.txs[id] && !slices.Contains(waits, id) {
+			ids = append(ids, id)
+		}
+	}
+	return ids
 }
 
 // next returns the lane's unacknowledged payment, or a new one.

@@ -22,7 +22,6 @@ type image struct {
 	dir, kept string          // the data directory, and the image's directory
 	gone      map[string]bool // unlinked since the folder's last sync, so these files may reappear
 	through   map[string]bool // opened with O_DSYNC, so each write is on disk when it returns
-	syncs     int
 }
 
 const page = 4096 // bytes; a page has eight sectors
@@ -35,7 +34,6 @@ func newImage(dir, kept string) *image {
 func (m *image) observe(o op) error {
 	switch {
 	case o.syncs():
-		m.syncs++
 		return m.sync(o.path)
 	case o.name == "rename":
 		if m.through[o.path] {
@@ -101,9 +99,8 @@ func (m *image) adopt() error {
 
 // losePower changes the data directory as a power failure might: each unsynced change is lost, kept or partly kept.
 func (m *image) losePower(rnd *rand.Rand) error {
-	lose := func(name string) error { return m.lose(name, rnd) }
 	for _, name := range sortedUnion(filesOf(m.dir), filesOf(m.kept)) {
-		if err := lose(name); err != nil {
+		if err := m.lose(name, rnd); err != nil {
 			return err
 		}
 	}

@@ -11,7 +11,6 @@ import (
 	"os/exec"
 	"path/filepath"
 	"slices"
-	"strconv"
 	"strings"
 	"sync"
 	"syscall"
@@ -20,6 +19,7 @@ import (
 
 	"cairn/chain"
 	"cairn/chain/chaintest"
+	"cairn/cmd/cairn/cairntest"
 	"cairn/rpc"
 	"cairn/wallet"
 )
@@ -28,7 +28,7 @@ const (
 	coinValue  = chain.CRN / 10
 	coinsOfOne = 20_000                 // outputs of one transaction that still fits into a block
 	senders    = 50                     // goroutines that submit payments concurrently
-	restTime   = 300 * time.Millisecond // a node is idle if it uses no CPU time for this long
+	restTime   = 300 * time.Millisecond // a node is idle if it uses almost no CPU time for this long
 )
 
 // A preloadedNode is a regtest node with generated data. The test builds the blocks and submits them, so it works with
@@ -164,52 +164,36 @@ func (n *preloadedNode) beside(name string) string { return filepath.Join(filepa
 func (n *preloadedNode) restore(name, words string) {
 	n.t.Helper()
 	file := n.beside("words.txt")
-	if err := os.WriteFile(file, []byte(words), 0o600); err != nil {
-		n.t.Fatal(err)
-	}
+	cairntest.WriteFile(n.t, file, words)
 	n.run("wallet", "restore", "--no-passphrase", "--mnemonic-file", file, "--wallet", n.beside(name))
 }
 
 // replaceOne makes a payment, and replaces it.
 func (n *preloadedNode) replaceOne(name string) {
 	n.t.Helper()
-	var sent struct {
-		ID chain.Hash `json:"txid"`
-	}
 	out := n.run("send", n.p.FormatAddress(chaintest.Address(9)), "1", "--json", "--wallet", n.beside(name))
-	if err := json.Unmarshal(out, &sent); err != nil {
-		n.t.Fatalf("%v: %s", err, out)
-	}
-	n.run("bump", sent.ID.String(), "--wallet", n.beside(name))
+	sent := cairntest.Decode[struct{ TxID chain.Hash }](n.t, out)
+	n.run("bump", sent.TxID.String(), "--wallet", n.beside(name))
 }
 
-// command runs a command of the program.
-func (n *preloadedNode) command(args ...string) ([]byte, error) {
-	cmd := exec.CommandContext(n.t.Context(), program(n.t), append(args, "--network", "regtest", "--data-dir", n.dir)...)
-	cmd.Env = append(os.Environ(), "HOME="+filepath.Dir(n.dir))
-	var out, errs bytes.Buffer
-	cmd.Stdout, cmd.Stderr = &out, &errs
-	if err := cmd.Run(); err != nil {
-		return nil, fmt.Errorf("%w: %s", err, bytes.TrimSpace(errs.Bytes()))
-	}
-	return out.Bytes(), nil
+// onData returns a command of the program for the node's data directory.
+func (n *preloadedNode) onData(args []string) *exec.Cmd {
+	return n.command(append(args, "--network", "regtest", "--data-dir", n.dir)...)
 }
 
 // run runs a command that must succeed.
-func (n *preloadedNode) run(args ...string) []byte {
+func (n *preloadedNode) run(args ...string) string {
 	n.t.Helper()
-	out, err := n.command(args...)
-	if err != nil {
-		n.t.Fatalf("cairn %s: %v", strings.Join(args, " "), err)
-	}
-	return out
+	return cairntest.Output(n.t, n.onData(args))
 }
 
 // timeCommand measures a command's time and the node's peak memory.
 func (n *preloadedNode) timeCommand(args ...string) (cost, error) {
 	return n.timed(func() error {
-		_, err := n.command(args...)
-		return err
+		if r := cairntest.Try(n.t, n.onData(args)); r.Code != 0 {
+			return fmt.Errorf("exit status %d: %s", r.Code, strings.TrimSpace(r.Err))
+		}
+		return nil
 	})
 }
 
@@ -217,40 +201,22 @@ func (n *preloadedNode) timeCommand(args ...string) (cost, error) {
 func (n *preloadedNode) timed(do func() error) (cost, error) {
 	n.t.Helper()
 	// This resets the peak: see clear_refs in proc(5).
-	if err := os.WriteFile(fmt.Sprintf("/proc/%d/clear_refs", n.cmd.Process.Pid), []byte("5"), 0); err != nil {
+	if err := os.WriteFile(fmt.Sprintf("/proc/%d/clear_refs", n.pid()), []byte("5"), 0); err != nil {
 		n.t.Fatal(err)
 	}
 	began := time.Now()
 	err := do()
-	return cost{time: time.Since(began), memory: memory(n.t, n.peer, "VmHWM")}, err
+	return cost{time: time.Since(began), memory: n.memory("VmHWM")}, err
 }
 
 // idle waits until the node has finished its background work.
 func (n *preloadedNode) idle() {
 	n.t.Helper()
-	used := n.processorTime()
-	until(n.t, "the node rests", func() bool {
+	cairntest.Until(n.t, "the node rests", func() bool {
+		before := cairntest.CPUTime(n.t, n.pid())
 		time.Sleep(restTime)
-		before := used
-		used = n.processorTime()
-		return used <= before+1
+		return cairntest.CPUTime(n.t, n.pid())-before < 15*time.Millisecond
 	})
-}
-
-// processorTime returns the node's CPU time, in hundredths of a second.
-func (n *preloadedNode) processorTime() int {
-	n.t.Helper()
-	raw, err := os.ReadFile(fmt.Sprintf("/proc/%d/stat", n.cmd.Process.Pid))
-	if err != nil {
-		n.t.Fatal(err)
-	}
-	fields := strings.Fields(string(raw[bytes.LastIndexByte(raw, ')')+1:])) // from the third field on: see proc(5)
-	user, err := strconv.Atoi(fields[11])
-	system, err2 := strconv.Atoi(fields[12])
-	if err = errors.Join(err, err2); err != nil {
-		n.t.Fatal(err)
-	}
-	return user + system
 }
 
 // restart measures the time until a node answers.
@@ -260,12 +226,12 @@ func (n *preloadedNode) restart(int) (cost, error) {
 	began := time.Now()
 	n.start()
 	for n.try("uptime", nil) != nil {
-		if time.Since(began) > waitLimit {
-			n.t.Fatalf("the node does not answer\n%s", tail(n.log()))
+		if time.Since(began) > cairntest.Patience {
+			n.t.Fatal("the node does not answer")
 		}
 		time.Sleep(time.Millisecond)
 	}
-	return cost{time: time.Since(began), memory: memory(n.t, n.peer, "VmHWM")}, nil
+	return cost{time: time.Since(began), memory: n.memory("VmHWM")}, nil
 }
 
 // importedCopy returns a node that has imported this node's chain from a file.
@@ -297,10 +263,11 @@ func (n *preloadedNode) readSlowly(readers int, method string, params ...any) (l
 	if err != nil {
 		n.t.Fatal(err)
 	}
+	address := n.url("/")
 	answers, errs := make([]*http.Response, readers), make([]error, readers)
 	var all sync.WaitGroup
 	for i := range readers {
-		all.Go(func() { answers[i], errs[i] = n.post(body) })
+		all.Go(func() { answers[i], errs[i] = http.Post(address, "application/json", bytes.NewReader(body)) })
 	}
 	all.Wait()
 	for _, answer := range answers {
@@ -313,19 +280,4 @@ func (n *preloadedNode) readSlowly(readers int, method string, params ...any) (l
 		}
 	}
 	return later, errors.Join(errs...)
-}
-
-// post sends a call on a connection of its own, and leaves the answer unread.
-func (n *preloadedNode) post(body []byte) (*http.Response, error) {
-	cookie, err := os.ReadFile(filepath.Join(n.dir, ".cookie"))
-	if err != nil {
-		return nil, err
-	}
-	r, err := http.NewRequestWithContext(n.t.Context(), http.MethodPost, "http://"+n.Addr(), bytes.NewReader(body))
-	if err != nil {
-		return nil, err
-	}
-	name, password, _ := strings.Cut(strings.TrimSpace(string(cookie)), ":")
-	r.SetBasicAuth(name, password)
-	return http.DefaultClient.Do(r)
 }

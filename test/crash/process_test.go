@@ -6,46 +6,28 @@ import (
 	"context"
 	"errors"
 	"flag"
+	"net/url"
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 	"syscall"
 	"testing"
-	"time"
 
+	"cairn/chain"
 	"cairn/cmd/cairn/cairntest"
 	"cairn/rpc"
 )
 
-// waitLimit limits how long a test waits for an event that must happen.
-const waitLimit = 120 * time.Second
-
-var (
-	programFlag = flag.String("program", "", "the `FILE` of the cairn program to test; default: built from this tree")
-	outFlag     = flag.String("out", "", "the `FOLDER` that reports are written to; default: none are kept")
-)
-
-// program returns the program under test.
-func program(t *testing.T) string {
-	t.Helper()
-	if *programFlag == "" {
-		return cairntest.Program(t)
-	}
-	path, err := filepath.Abs(*programFlag)
-	if err != nil {
-		t.Fatal(err)
-	}
-	return path
-}
+var outFlag = flag.String("out", "", "the `FOLDER` that reports are written to; default: none are kept")
 
 func TestMain(m *testing.M) {
 	if launched() {
 		return
 	}
-	code := m.Run()
-	cairntest.Clean()
-	os.Exit(code)
+	defer cairntest.Clean()
+	m.Run()
 }
 
 // A peer is a node whose directory and ports outlive its processes.
@@ -57,9 +39,7 @@ type peer struct {
 	args []string
 	*rpc.Client
 
-	cmd   *exec.Cmd
-	ended chan struct{} // closed when the process has exited
-	err   error         // set when ended is closed
+	process *cairntest.Process // nil while the node is stopped
 }
 
 // newPeer prepares a node without starting it.
@@ -74,10 +54,21 @@ func newPeer(t *testing.T, dir, network string, more ...string) *peer {
 	if err := os.MkdirAll(dir, 0o700); err != nil {
 		t.Fatal(err)
 	}
+	t.Cleanup(func() {
+		if t.Failed() {
+			t.Logf("log of %s:", p.name)
+		}
+	})
 	return p
 }
 
 func (p *peer) addr() string { return "/ip4/127.0.0.1/tcp/" + p.p2p }
+
+// url returns the URL of a route on the RPC port, with the credentials of the running node.
+func (p *peer) url(route string) string {
+	u := url.URL{Scheme: "http", User: url.UserPassword(cairntest.Cookie(p.t, p.dir)), Host: p.Addr(), Path: route}
+	return u.String()
+}
 
 // logFile is outside the data directory, which contains only the node's own files.
 func (p *peer) logFile() string { return p.dir + ".log" }
@@ -87,68 +78,50 @@ func (p *peer) log() string {
 	return string(raw)
 }
 
-func (p *peer) start(more ...string) {
+// openLog opens the log file for the next process.
+func (p *peer) openLog() *os.File {
 	p.t.Helper()
 	log, err := os.OpenFile(p.logFile(), os.O_CREATE|os.O_APPEND|os.O_WRONLY, 0o600)
 	if err != nil {
 		p.t.Fatal(err)
 	}
-	defer log.Close()
-	cmd := exec.Command(program(p.t), append(p.args, more...)...)
-	cmd.Stdout, cmd.Stderr = log, log
-	cmd.Env = append(os.Environ(), "HOME="+filepath.Dir(p.dir))
-	if err := cmd.Start(); err != nil {
-		p.t.Fatal(err)
-	}
-	ended := make(chan struct{})
-	p.cmd, p.ended = cmd, ended
-	go func() {
-		p.err = cmd.Wait()
-		close(ended)
-	}()
+	return log
 }
+
+// command returns a command of the program.
+func (p *peer) command(args ...string) *exec.Cmd {
+	return cairntest.Command(p.t.Context(), filepath.Dir(p.dir), cairntest.Program(p.t), args...)
+}
+
+// start starts the process, which is killed at the end of the test.
+func (p *peer) start() {
+	p.t.Helper()
+	log, c := p.openLog(), p.command(p.args...)
+	defer log.Close()
+	c.Stdout, c.Stderr = log, log
+	p.process = cairntest.Start(p.t, c)
+}
+
+func (p *peer) pid() int { return p.process.Cmd.Process.Pid }
 
 // up starts the process and waits until it answers.
-func (p *peer) up(more ...string) {
+func (p *peer) up() {
 	p.t.Helper()
-	p.start(more...)
-	p.t.Cleanup(p.kill)
-	p.answers(p.ended)
+	p.start()
+	p.process.Until(p.name+" answers", func() bool { return p.try("uptime", nil) == nil })
 }
 
-// answers waits until the node answers calls.
-func (p *peer) answers(ended <-chan struct{}) {
+// end stops the node with a signal, unless it is stopped already, and returns its exit code.
+func (p *peer) end(signal syscall.Signal) (code int) {
 	p.t.Helper()
-	until(p.t, p.name+" answers", func() bool {
-		select {
-		case <-ended:
-			p.t.Fatalf("%s ended: %v\n%s", p.name, p.err, tail(p.log()))
-		default:
-		}
-		return p.try("uptime", nil) == nil
-	})
-}
-
-// kill sends SIGKILL.
-func (p *peer) kill() { p.end(syscall.SIGKILL) }
-
-func (p *peer) end(signal syscall.Signal) {
-	if p.cmd == nil {
-		return
+	if p.process != nil {
+		code, p.process = p.process.Stop(signal), nil
 	}
-	_ = p.cmd.Process.Signal(signal)
-	select {
-	case <-p.ended:
-	case <-time.After(waitLimit):
-		_ = p.cmd.Process.Kill()
-		<-p.ended
-		p.t.Errorf("%s did not end on %v\n%s", p.name, signal, tail(p.log()))
-	}
-	p.cmd = nil
+	return code
 }
 
 func (p *peer) try(method string, out any, params ...any) error {
-	ctx, cancel := context.WithTimeout(context.Background(), waitLimit)
+	ctx, cancel := context.WithTimeout(context.Background(), cairntest.Patience)
 	defer cancel()
 	return p.Call(ctx, method, out, params...)
 }
@@ -157,27 +130,36 @@ func (p *peer) try(method string, out any, params ...any) error {
 func ask[T any](p *peer, method string, params ...any) (v T) {
 	p.t.Helper()
 	if err := p.try(method, &v, params...); err != nil {
-		p.t.Fatalf("%s: %s: %v\n%s", p.name, method, err, tail(p.log()))
+		p.t.Fatalf("%s: %s: %v", p.name, method, err)
 	}
 	return v
 }
 
-// refused reports whether the node answered with an error.
-func refused(err error) bool {
-	var e *rpc.Error
-	return errors.As(err, &e)
+// submitBlock submits a block that must be valid. It may be on a side branch.
+func (p *peer) submitBlock(b *chain.Block) {
+	p.t.Helper()
+	if why := ask[*string](p, "submitblock", hexOf(b)); why != nil && *why != "inconclusive" {
+		p.t.Fatalf("a block was refused: %s", *why)
+	}
 }
 
-// until polls until the condition holds.
-func until(t *testing.T, what string, holds func() bool) {
-	t.Helper()
-	deadline := time.Now().Add(waitLimit)
-	for !holds() {
-		if time.Now().After(deadline) {
-			t.Fatalf("timed out after %v: %s", waitLimit, what)
+// converge waits until the nodes follow one chain.
+func converge(peers ...*peer) {
+	first, looks := peers[0], 0
+	first.t.Helper()
+	cairntest.Until(first.t, "the nodes follow one chain", func() bool {
+		if looks++; looks%40 == 0 { // a new block breaks a tie between two branches
+			ask[any](first, "generate", 1)
 		}
-		time.Sleep(20 * time.Millisecond)
-	}
+		tip := ask[string](first, "getbestblockhash")
+		return !slices.ContainsFunc(peers, func(p *peer) bool { return ask[string](p, "getbestblockhash") != tip })
+	})
+}
+
+// refused reports whether the node answered with an error.
+func refused(err error) bool {
+	_, ok := errors.AsType[*rpc.Error](err)
+	return ok
 }
 
 // tail returns the end of a log.

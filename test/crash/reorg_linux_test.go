@@ -4,10 +4,9 @@ package crash_test
 
 import (
 	"fmt"
-	"io"
 	"math/rand/v2"
-	"os"
 	"path/filepath"
+	"slices"
 	"testing"
 
 	"cairn/chain"
@@ -42,7 +41,7 @@ func TestKillDuringLongReorganisationRecovers(t *testing.T) {
 	for n := range rounds {
 		l.round(n)
 	}
-	out := io.MultiWriter(os.Stdout, report(t, "reorganisation.txt"))
+	out := printed(t, "reorganisation.txt")
 	fmt.Fprintf(out, "%d kills at a sync of one reorganisation over %d full blocks, or of what follows, "+
 		"%d of them on time; power lost too: %d; tip where it was: %d, between the branches: %d, at the other one's end: %d\n",
 		rounds, len(l.light)+len(l.heavy), l.hit, l.power, l.left["before"], l.left["between"], l.left["after"])
@@ -53,7 +52,7 @@ func newLongReorg(t *testing.T) *longReorg {
 	p := chain.Regtest()
 	l := &longReorg{t: t, p: p, rnd: rand.New(rand.NewPCG(*seedFlag, 11)), left: map[string]int{}}
 	l.v = newVictim(t, filepath.Join(t.TempDir(), "victim"), "regtest")
-	l.up()
+	l.v.up()
 	l.light = l.branch(2, 1)
 	l.heavy = l.branch(3, 2)
 	if tip := ask[chain.Hash](l.v.peer, "getbestblockhash"); tip != l.heavy[2].ID {
@@ -62,29 +61,16 @@ func newLongReorg(t *testing.T) *longReorg {
 	return l
 }
 
-func (l *longReorg) up() {
-	l.t.Helper()
-	l.v.start(nil)
-	if !l.v.waitUp() {
-		l.t.Fatalf("the node did not start: %s", tail(l.v.log()))
-	}
-}
-
 // branch submits a chain of full blocks on top of the genesis block. Each branch pays its own owner, so the branches
 // share no coins.
 func (l *longReorg) branch(n, owner int) (states []chain.State) {
 	l.t.Helper()
 	at, coin := l.p.GenesisState(), chaintest.Funds(l.p, 9)
-	outs := make([]chain.Output, outputsEach)
-	for i := range outs {
-		outs[i] = chain.Output{Value: 1000, To: chaintest.Address(owner)}
-	}
+	outs := slices.Repeat([]chain.Output{{Value: 1000, To: chaintest.Address(owner)}}, outputsEach)
 	for range n {
 		tx := chaintest.Pay(l.p, coin, chaintest.Key(9), fee, outs...)
 		b := chaintest.Block(l.p, at, chaintest.Plan{Pay: chaintest.Address(owner), Txs: []*chain.Tx{tx}})
-		if why := ask[*string](l.v.peer, "submitblock", hexOf(b)); why != nil && *why != "inconclusive" {
-			l.t.Fatalf("a block was refused: %s", *why)
-		}
+		l.v.submitBlock(b)
 		at = chaintest.After(l.p, at, b)
 		states, coin = append(states, at), chaintest.Outs(tx, at.Height)[outputsEach]
 	}
@@ -109,9 +95,7 @@ func (l *longReorg) round(n int) {
 	}
 	if l.rnd.IntN(2) == 0 {
 		l.power++
-		if err := l.v.image.losePower(l.rnd); err != nil {
-			l.t.Fatal(err)
-		}
+		l.v.losePower(l.rnd)
 	}
 	switch left := audit(l.t, l.p, l.v.dir); left.State {
 	case from:
@@ -121,7 +105,7 @@ func (l *longReorg) round(n int) {
 	default:
 		l.left["between"]++
 	}
-	l.up()
+	l.v.up()
 	ask[any](l.v.peer, "reconsiderblock", l.heavy[0].ID)
 	if now := replay(l.t, l.v.peer); now.State != l.heavy[2] {
 		l.t.Errorf("round %d: the node did not complete the reorganisation: it is at %v", n, now.State)

@@ -7,6 +7,7 @@ import (
 	"crypto/sha256"
 	"encoding/binary"
 	"encoding/hex"
+	"maps"
 	"slices"
 	"testing"
 
@@ -106,11 +107,7 @@ func (v blockCache) check(p *chain.Params, raw []byte) (b chain.CheckedBlock, er
 
 // digest returns the hash that gettxoutsetinfo must report: the double SHA-256 of all coins, sorted by outpoint.
 func (r *replayed) digest() chain.Hash {
-	var all []chain.Coin
-	for _, c := range r.Coins {
-		all = append(all, c)
-	}
-	slices.SortFunc(all, func(a, b chain.Coin) int { return bytes.Compare(placeOf(a), placeOf(b)) })
+	all := slices.SortedFunc(maps.Values(r.Coins), func(a, b chain.Coin) int { return bytes.Compare(placeOf(a), placeOf(b)) })
 	sum := sha256.New()
 	for _, c := range all {
 		born := c.Height << 1

@@ -5,7 +5,6 @@ package crash_test
 import (
 	"fmt"
 	"io"
-	"os"
 	"text/tabwriter"
 	"time"
 )
@@ -34,7 +33,7 @@ var resources = []resource{
 func (s *soak) checkResources() {
 	s.t.Helper()
 	warm := min(int(*soakFlag/time.Second)/3, 600)
-	out := io.MultiWriter(os.Stdout, report(s.t, "soak.txt"))
+	out := printed(s.t, "soak.txt")
 	w := tabwriter.NewWriter(out, 0, 0, 2, ' ', 0)
 	fmt.Fprintf(out, "%v; %d payments acknowledged; faults: %v; height %v; judged from second %d on\n",
 		*soakFlag, len(s.payer.acked), s.faults, s.rows[len(s.rows)-1].height, warm)

@@ -21,6 +21,7 @@ import (
 	"time"
 
 	"cairn/chain"
+	"cairn/cmd/cairn/cairntest"
 	"cairn/rpc"
 )
 
@@ -100,17 +101,17 @@ func newSoak(t *testing.T) *soak {
 		}
 		p.up()
 	}
-	until(t, "the genesis coins are mature", func() bool {
+	cairntest.Until(t, "the genesis coins are mature", func() bool {
 		return ask[uint64](s.peers[0], "getblockcount") >= chain.Dev().Maturity
 	})
-	for _, tx := range cuts {
-		ask[any](s.peers[0], "sendrawtransaction", hexOf(tx))
-		s.payer.acked[tx.ID()] = tx
-	}
+	payer.fund(s.peers[0], cuts)
 	s.table = csv.NewWriter(report(t, "soak.csv"))
 	s.write(sampleHead)
 	return s
 }
+
+// printed is like report, but also writes to standard output.
+func printed(t *testing.T, name string) io.Writer { return io.MultiWriter(os.Stdout, report(t, name)) }
 
 // report creates a file in the folder of -out. Without that flag, the report is discarded.
 func report(t *testing.T, name string) io.Writer {
@@ -140,14 +141,14 @@ func (s *soak) running() (list []*peer) {
 	return list
 }
 
-func (s *soak) awake(p *peer) bool { return p.cmd != nil && p != s.asleep }
+func (s *soak) awake(p *peer) bool { return p.process != nil && p != s.asleep }
 
 // pay submits a payment to a random node, which may refuse it if its parent has not arrived there yet.
 func (s *soak) pay() {
 	list := s.running()
 	to, i := list[s.rnd.IntN(len(list))], s.rnd.IntN(len(s.payer.lanes))
 	if err := s.payer.offer(i, to); err != nil && !refused(err) {
-		s.t.Fatalf("%s: %v\n%s", to.name, err, tail(to.log()))
+		s.t.Fatalf("%s: %v", to.name, err)
 	}
 }
 
@@ -183,9 +184,9 @@ func (s *soak) sleep(p *peer) {
 	}
 	s.faults["asleep"]++
 	s.asleep = p
-	_ = p.cmd.Process.Signal(syscall.SIGSTOP)
+	p.process.Signal(syscall.SIGSTOP)
 	s.later = append(s.later, task{time.Now().Add(sleepTime * time.Second), func() {
-		_ = p.cmd.Process.Signal(syscall.SIGCONT)
+		p.process.Signal(syscall.SIGCONT)
 		s.asleep = nil
 	}})
 }
@@ -196,15 +197,11 @@ func (s *soak) restart(how string, i int, signal syscall.Signal) {
 		return
 	}
 	s.faults[how]++
-	p.end(signal)
-	if signal == syscall.SIGTERM && p.err != nil {
-		s.t.Errorf("%s: SIGTERM ended it with %v", p.name, p.err)
+	if code := p.end(signal); signal == syscall.SIGTERM && code != 0 {
+		s.t.Errorf("%s: SIGTERM ended it with exit code %d", p.name, code)
 	}
 	s.lives[i]++
-	s.later = append(s.later, task{time.Now().Add(downTime * time.Second), func() {
-		p.start()
-		p.answers(p.ended)
-	}})
+	s.later = append(s.later, task{time.Now().Add(downTime * time.Second), p.up})
 }
 
 func (s *soak) split(p *peer) {
@@ -224,7 +221,7 @@ func (s *soak) link(p *peer) {
 	switch {
 	case p == s.asleep:
 		s.later = append(s.later, task{time.Now().Add(time.Second), func() { s.link(p) }})
-	case p.cmd != nil:
+	case p.process != nil:
 		ask[any](p, "setnetworkactive", true)
 	}
 }
@@ -242,19 +239,13 @@ func (s *soak) heal() {
 // payment.
 func (s *soak) settle() {
 	s.t.Helper()
-	until(s.t, "no payment waits", func() bool {
+	cairntest.Until(s.t, "no payment waits", func() bool {
 		return !slices.ContainsFunc(s.peers, func(p *peer) bool { return ask[rpc.Status](p, "getstatus").Pool.Count > 0 })
 	})
 	for _, p := range s.peers {
 		ask[any](p, "setgenerate", false)
 	}
-	looks := 0
-	until(s.t, "all follow one chain", func() bool {
-		if looks++; looks%100 == 0 { // a new block breaks a tie between two branches
-			ask[any](s.peers[0], "generate", 1)
-		}
-		return sameTip(s.peers)
-	})
+	converge(s.peers...)
 	var sums []string
 	for _, p := range s.peers {
 		sums = append(sums, ask[struct {
@@ -270,11 +261,6 @@ func (s *soak) settle() {
 	if n := len(slices.Compact(sums)); n != 1 {
 		s.t.Errorf("the sets of coins differ: %v", sums)
 	}
-}
-
-func sameTip(peers []*peer) bool {
-	tip := ask[string](peers[0], "getbestblockhash")
-	return !slices.ContainsFunc(peers, func(p *peer) bool { return ask[string](p, "getbestblockhash") != tip })
 }
 
 // A sample is the resources that one node uses at one moment.
@@ -309,7 +295,7 @@ func (s *soak) measure() {
 		load, status := ask[rpc.Load](p, "getload"), ask[rpc.Status](p, "getstatus")
 		v := sample{
 			second: second, node: i + 1, life: s.lives[i],
-			memory: memory(s.t, p, "RssAnon"), disk: allocated(p.dir), files: openFiles(p), heap: float64(load.Heap),
+			memory: p.memory("RssAnon"), disk: allocated(p.dir), files: openFiles(p), heap: float64(load.Heap),
 			goroutines: float64(load.Goroutines), longest: load.Longest, locks: load.LockWait,
 			height: float64(status.Height), pool: float64(status.Pool.Count),
 		}
@@ -328,22 +314,12 @@ func (s *soak) write(row []string) {
 
 // memory returns a figure from /proc/PID/status, in bytes. RssAnon excludes mapped files; VmHWM is the peak, including
 // them.
-func memory(t *testing.T, p *peer, kind string) float64 {
-	t.Helper()
-	raw, err := os.ReadFile(fmt.Sprintf("/proc/%d/status", p.cmd.Process.Pid))
-	if err != nil {
-		t.Fatal(err)
-	}
-	_, rest, _ := strings.Cut(string(raw), kind+":")
-	kilo, err := strconv.ParseFloat(strings.Fields(rest)[0], 64)
-	if err != nil {
-		t.Fatal(err)
-	}
-	return kilo * 1024
+func (p *peer) memory(kind string) float64 {
+	return 1024 * cairntest.ProcNumber(p.t, p.pid(), "status", kind+":")
 }
 
 func openFiles(p *peer) float64 {
-	files, _ := os.ReadDir(fmt.Sprintf("/proc/%d/fd", p.cmd.Process.Pid))
+	files, _ := os.ReadDir(fmt.Sprintf("/proc/%d/fd", p.pid()))
 	return float64(len(files))
 }
 

@@ -3,18 +3,16 @@
 package crash_test
 
 import (
-	"bufio"
 	"encoding/json"
+	"math/rand/v2"
 	"net/http"
-	"os"
-	"path/filepath"
-	"strings"
 	"sync"
 	"syscall"
 	"testing"
 	"time"
 
 	"cairn/chain"
+	"cairn/cmd/cairn/cairntest"
 	"cairn/rpc"
 )
 
@@ -41,7 +39,7 @@ type trap struct {
 func newVictim(t *testing.T, dir, network string, more ...string) *victim {
 	t.Helper()
 	canTrace(t)
-	v := &victim{peer: newPeer(t, dir, network, more...), eventLog: newEventLog()}
+	v := &victim{peer: newPeer(t, dir, network, more...), eventLog: eventLog{blocks: map[chain.Hash]bool{}}}
 	v.image = newImage(dir, dir+".image")
 	if err := v.image.adopt(); err != nil {
 		t.Fatal(err)
@@ -54,12 +52,28 @@ func newVictim(t *testing.T, dir, network string, more ...string) *victim {
 func (v *victim) start(tp *trap) {
 	v.t.Helper()
 	v.arm(tp)
-	log, err := os.OpenFile(v.logFile(), os.O_CREATE|os.O_APPEND|os.O_WRONLY, 0o600)
+	log := v.openLog()
+	defer log.Close()
+	tr, err := traceProcess(v.dir, cairntest.Program(v.t), v.args, log, v.watch)
 	if err != nil {
 		v.t.Fatal(err)
 	}
-	defer log.Close()
-	if v.tr, err = traceProcess(v.dir, program(v.t), v.args, log, v.watch); err != nil {
+	v.tr = tr
+}
+
+// up starts the process without a trap, and waits until it answers.
+func (v *victim) up() {
+	v.t.Helper()
+	v.start(nil)
+	if !v.waitUp() {
+		v.t.Fatalf("the node did not start: %s", lastLogLine(v.log()))
+	}
+}
+
+// losePower simulates a power failure after the process has exited.
+func (v *victim) losePower(rnd *rand.Rand) {
+	v.t.Helper()
+	if err := v.image.losePower(rnd); err != nil {
 		v.t.Fatal(err)
 	}
 }
@@ -103,14 +117,14 @@ func (v *victim) awaitExit() syscall.WaitStatus {
 	v.t.Helper()
 	select {
 	case <-v.tr.ended:
-	case <-time.After(waitLimit):
+	case <-time.After(cairntest.Patience):
 		_ = syscall.Kill(v.tr.pid, syscall.SIGKILL)
-		v.t.Errorf("the node did not end\n%s", tail(v.log()))
+		v.t.Error("the node did not end")
 		<-v.tr.ended
 	}
 	state, err := v.tr.state, v.tr.err
 	v.tr = nil
-	v.eventLog.wait()
+	v.eventLog.all.Wait() // the event stream ends with the process
 	v.mu.Lock()
 	defer v.mu.Unlock()
 	if err != nil || v.imageErr != nil {
@@ -133,7 +147,7 @@ func (v *victim) alive() bool {
 // waitUp waits until the node answers or exits, and reports whether it answered.
 func (v *victim) waitUp() (up bool) {
 	v.t.Helper()
-	until(v.t, "the node answers or is dead", func() bool {
+	cairntest.Until(v.t, "the node answers or is dead", func() bool {
 		up = v.try("uptime", nil) == nil
 		return up || !v.alive()
 	})
@@ -142,55 +156,31 @@ func (v *victim) waitUp() (up bool) {
 
 // An eventLog collects what a node's events have acknowledged.
 type eventLog struct {
-	mu     *sync.Mutex
+	mu     sync.Mutex
 	blocks map[chain.Hash]bool // connected to the best chain
-	all    *sync.WaitGroup
-}
-
-func newEventLog() eventLog {
-	return eventLog{mu: new(sync.Mutex), blocks: map[chain.Hash]bool{}, all: new(sync.WaitGroup)}
+	all    sync.WaitGroup
 }
 
 // listen records the node's events until it exits.
 func (v *victim) listen() {
 	v.t.Helper()
-	raw, err := os.ReadFile(filepath.Join(v.dir, ".cookie"))
-	if err != nil {
-		v.t.Fatal(err)
-	}
-	user, password, _ := strings.Cut(string(raw), ":")
-	r, err := http.NewRequestWithContext(v.t.Context(), http.MethodGet, "http://"+v.Addr()+"/events", nil)
-	if err != nil {
-		v.t.Fatal(err)
-	}
-	r.SetBasicAuth(user, password)
-	answer, err := http.DefaultClient.Do(r)
+	answer, err := http.Get(v.url("/events"))
 	if err != nil {
 		v.t.Fatal(err)
 	}
 	v.eventLog.all.Go(func() {
 		defer answer.Body.Close()
-		name, lines := "", bufio.NewScanner(answer.Body)
-		lines.Buffer(nil, 1<<20)
-		for lines.Scan() {
-			if is, ok := strings.CutPrefix(lines.Text(), "event: "); ok {
-				name = is
-			}
-			if data, ok := strings.CutPrefix(lines.Text(), "data: "); ok {
-				v.eventLog.take(name, data)
-			}
+		for name, data := range cairntest.Events(answer.Body) {
+			v.eventLog.take(name, data)
 		}
 	})
 }
 
-func (h eventLog) take(name, data string) {
+func (h *eventLog) take(name string, data []byte) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	var e rpc.BlockEvent
-	if name == rpc.EventConnected && json.Unmarshal([]byte(data), &e) == nil {
+	if name == rpc.EventConnected && json.Unmarshal(data, &e) == nil {
 		h.blocks[e.ID] = true
 	}
 }
-
-// wait waits until the event stream has ended, which happens when the process exits.
-func (h eventLog) wait() { h.all.Wait() }

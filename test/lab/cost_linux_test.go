@@ -1,21 +1,15 @@
 package lab_test
 
 import (
-	"bytes"
-	"encoding/json"
+	"context"
 	"flag"
 	"fmt"
 	"net/http"
-	"os"
 	"os/exec"
-	"regexp"
 	"slices"
 	"strconv"
-	"strings"
 	"testing"
 	"time"
-
-	"golang.org/x/sys/unix"
 
 	"cairn/chain"
 	"cairn/cmd/cairn/cairntest"
@@ -24,10 +18,9 @@ import (
 )
 
 var (
-	costFlag    = flag.Duration("cost", 0, "measure what real networks cost, for this time each (root only)")
-	programFlag = flag.String("program", "", "with -cost, measure this cairn instead of building one")
-	meshFlag    = flag.Int("mesh", 24, "with -cost, the number of nodes that are each connected to each")
-	labFlag     = flag.Int("lab", lab.MaxNodes, "with -cost, the number of nodes in the lab")
+	costFlag = flag.Duration("cost", 0, "measure what real networks cost, for this time each (root only)")
+	meshFlag = flag.Int("mesh", 24, "with -cost, the number of nodes that are each connected to each")
+	labFlag  = flag.Int("lab", lab.MaxNodes, "with -cost, the number of nodes in the lab")
 )
 
 const (
@@ -77,41 +70,26 @@ func TestCostOfLab(t *testing.T) {
 // machine runs nodes in a network namespace, so that its loopback interface carries only their packets.
 type machine struct {
 	*labtest.Namespace
-	t       *testing.T
-	program string
-	home    string
-	client  http.Client
-	pids    []int // processes that are measured
+	t      *testing.T
+	home   string
+	client http.Client
+	pids   []int // processes that are measured
 }
 
 func newMachine(t *testing.T) *machine {
 	if *costFlag == 0 {
 		t.Skip("takes minutes and root: make network-cost")
 	}
-	m := &machine{t: t, program: *programFlag, home: t.TempDir(), Namespace: labtest.NewNamespace(t)}
-	if m.program == "" {
-		m.program = cairntest.Program(t)
-	}
+	m := &machine{t: t, home: t.TempDir(), Namespace: labtest.NewNamespace(t)}
 	m.client.Transport = &http.Transport{DialContext: m.DialContext}
 	return m
 }
 
 func (m *machine) command(args ...string) *exec.Cmd {
-	c := exec.Command(m.program, args...)
-	c.Env = append(os.Environ(), "HOME="+m.home)
-	return c
+	return cairntest.Command(context.Background(), m.home, cairntest.Program(m.t), args...)
 }
 
-func (m *machine) run(args ...string) []byte {
-	var out, stderr bytes.Buffer
-	c := m.command(args...)
-	c.Stdout, c.Stderr = &out, &stderr
-	err := m.Run(c)
-	if err != nil {
-		m.t.Fatalf("%v: %v\n%s", args, err, &stderr)
-	}
-	return out.Bytes()
-}
+func (m *machine) run(args ...string) string { return m.MustOutput(m.command(args...)) }
 
 // await returns the time until the condition holds.
 func (m *machine) await(what string, holds func() bool) time.Duration {
@@ -147,19 +125,8 @@ func (m *machine) startMesh(nodes int) {
 }
 
 func (m *machine) call(node int, method string, result any, params ...any) error {
-	request, _ := json.Marshal(map[string]any{"id": 1, "method": method, "params": params})
 	url := fmt.Sprintf("http://user:%s@127.0.0.1:%d/", password, firstRPCPort+node)
-	response, err := m.client.Post(url, "application/json", bytes.NewReader(request))
-	if err != nil {
-		return err
-	}
-	defer response.Body.Close()
-	answer := struct{ Result, Error any }{Result: result}
-	err = json.NewDecoder(response.Body).Decode(&answer)
-	if answer.Error != nil {
-		return fmt.Errorf("%s: %v", method, answer.Error)
-	}
-	return err
+	return labtest.Call(m.t.Context(), &m.client, url, result, method, params...)
 }
 
 func (m *machine) startLab(nodes int) (l *lab.Lab) {
@@ -187,12 +154,7 @@ type tip struct {
 
 // tips returns the tip of each node of the lab.
 func (m *machine) tips() []tip {
-	var status struct{ Nodes []tip }
-	err := json.Unmarshal(m.run("lab", "status", "--json"), &status)
-	if err != nil {
-		m.t.Fatal(err)
-	}
-	return status.Nodes
+	return cairntest.Decode[struct{ Nodes []tip }](m.t, m.run("lab", "status", "--json")).Nodes
 }
 
 func (m *machine) agree() bool { return len(slices.Compact(m.tips())) == 1 }
@@ -213,26 +175,11 @@ func (m *machine) measure(f func()) cost {
 }
 
 func (m *machine) totals() cost {
-	c := cost{kilobytes: m.number(m.pids[0], "net/dev", `lo:`) / 1000, packets: m.number(m.pids[0], "net/dev", `lo: *\d+`)}
+	traffic := func(after string) float64 { return cairntest.ProcNumber(m.t, m.pids[0], "net/dev", after) }
+	c := cost{kilobytes: traffic(`lo:`) / 1000, packets: traffic(`lo: *\d+`)}
 	for _, pid := range m.pids {
-		var used unix.Timespec
-		err := unix.ClockGettime(int32(^pid<<3|2), &used) // the clock that clock_getcpuclockid(3) returns
-		if err != nil {
-			m.t.Fatalf("CPU time of process %d: %v", pid, err)
-		}
-		c.cores += float64(used.Nano()) / 1e9
-		c.megabytes += m.number(pid, "smaps_rollup", `Pss:`) * 1024 / 1e6 // shared pages count once
+		c.cores += cairntest.CPUTime(m.t, pid).Seconds()
+		c.megabytes += cairntest.ProcNumber(m.t, pid, "smaps_rollup", `Pss:`) * 1024 / 1e6 // shared pages count once
 	}
 	return c
-}
-
-// number returns the number that follows a pattern in one of the files of a process in /proc.
-func (m *machine) number(pid int, file, after string) float64 {
-	text, err := os.ReadFile(fmt.Sprintf("/proc/%d/%s", pid, file))
-	found := regexp.MustCompile(after + `( *\d+)`).FindSubmatch(text)
-	if found == nil {
-		m.t.Fatalf("%s of process %d lacks %q: %v", file, pid, after, err)
-	}
-	n, _ := strconv.ParseFloat(strings.TrimSpace(string(found[1])), 64)
-	return n
 }

@@ -10,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"cairn/cmd/cairn/cairntest"
 	"cairn/test/lab/labtest"
 )
 
@@ -90,10 +91,7 @@ func (c *computers) writeNames() (file string) {
 	c.t.Helper()
 	file = filepath.Join(c.dir, "hosts")
 	text := fmt.Sprintf("127.0.0.1 localhost\n%s cairn-0.cairn\n%s cairn-1.cairn\n", c.all[0].Address(), c.all[5].Address())
-	err := os.WriteFile(file, []byte(text), 0o644)
-	if err != nil {
-		c.t.Fatal(err)
-	}
+	cairntest.WriteFile(c.t, file, text)
 	return file
 }
 
@@ -139,14 +137,5 @@ func (c *computers) agree(height int) {
 
 func (c *computers) until(what string, done func() bool) {
 	c.t.Helper()
-	for deadline := time.Now().Add(2 * time.Minute); !done(); time.Sleep(200 * time.Millisecond) {
-		if time.Now().After(deadline) {
-			logs, _ := filepath.Glob(filepath.Join(c.dir, "*.log"))
-			for _, log := range logs {
-				text, _ := os.ReadFile(log)
-				c.t.Logf("%s:\n%s", log, text[max(0, len(text)-1500):])
-			}
-			c.t.Fatalf("timeout while waiting until %s", what)
-		}
-	}
+	cairntest.Until(c.t, what, done)
 }

@@ -11,7 +11,6 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
-	"strings"
 	"testing"
 	"time"
 
@@ -91,10 +90,7 @@ func newHosts(t *testing.T, name string) *hosts {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { _ = h.record.Close() })
-	network, err := os.ReadFile(l.Network)
-	if err != nil {
-		t.Fatal(err)
-	}
+	network := []byte(cairntest.ReadFile(t, l.Network))
 	first := &history.Record{Kind: history.Lab, Version: history.Version, Scenario: text, Network: network}
 	for _, n := range l.Nodes {
 		first.Nodes = append(first.Nodes, history.Participant{Name: n.Name, Address: n.Address, Peer: n.Peer, Power: n.Power})
@@ -167,6 +163,12 @@ func launch(t *testing.T, on *labtest.Host, logFile string, args []string) (stop
 		t.Fatal(err)
 	}
 	defer log.Close()
+	t.Cleanup(func() {
+		if t.Failed() {
+			text := cairntest.ReadFile(t, logFile)
+			t.Logf("%s:\n%s", logFile, text[max(0, len(text)-1500):])
+		}
+	})
 	c := exec.Command(cairntest.Program(t), args...)
 	c.Stdout, c.Stderr = log, log
 	return on.Launch(c)
@@ -174,15 +176,7 @@ func launch(t *testing.T, on *labtest.Host, logFile string, args []string) (stop
 
 // output runs a command on a computer, and returns its standard output.
 func output(ctx context.Context, t *testing.T, on *labtest.Host, args []string) (string, error) {
-	t.Helper()
-	var out, stderr strings.Builder
-	c := exec.CommandContext(ctx, cairntest.Program(t), args...)
-	c.Stdout, c.Stderr = &out, &stderr
-	err := on.Run(c)
-	if err != nil {
-		return "", fmt.Errorf("cairn %s on %s: %w\n%s%s", strings.Join(args, " "), on.Address(), err, &out, &stderr)
-	}
-	return strings.TrimSpace(out.String()), nil
+	return on.Output(exec.CommandContext(ctx, cairntest.Program(t), args...))
 }
 
 // ask calls a method of a node from inside its namespace.
@@ -200,20 +194,11 @@ func (h *hosts) ask(i int, out any, call ...string) error {
 // ready waits until all nodes are connected and can spend the coins of the genesis.
 func (h *hosts) ready() {
 	h.t.Helper()
-	deadline := time.Now().Add(2 * time.Minute)
-	for i := range h.lab.Nodes {
-		for {
+	for i, n := range h.lab.Nodes {
+		cairntest.Until(h.t, n.Name+" is ready", func() bool {
 			var s rpc.Status
-			err := h.ask(i, &s, "getstatus")
-			if err == nil && s.Height >= 2 && s.Peers == len(h.lab.Nodes)-1 {
-				break
-			}
-			if time.Now().After(deadline) {
-				log, _ := os.ReadFile(filepath.Join(h.lab.Nodes[i].Dir, "log"))
-				h.t.Fatalf("%s is not ready: height %d, %d peers, %v\n%s", h.lab.Nodes[i].Name, s.Height, s.Peers, err, log)
-			}
-			time.Sleep(200 * time.Millisecond)
-		}
+			return h.ask(i, &s, "getstatus") == nil && s.Height >= 2 && s.Peers == len(h.lab.Nodes)-1
+		})
 	}
 	h.note(&history.Record{Kind: history.Zero})
 }

@@ -44,11 +44,8 @@ func TestRulesApplyToRealNodes(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
 	graph, file, folder := filepath.Join(dir, "path.edgelist"), filepath.Join(dir, "rules.scenario"), filepath.Join(dir, "lab")
-	for path, text := range map[string]string{graph: "0 1 {}\n1 2 {}\n", file: otherRules} {
-		if err := os.WriteFile(path, []byte(text), 0o600); err != nil {
-			t.Fatal(err)
-		}
-	}
+	cairntest.WriteFile(t, graph, "0 1 {}\n1 2 {}\n")
+	cairntest.WriteFile(t, file, otherRules)
 	var all observed
 	var wg sync.WaitGroup
 	ended, end := context.WithCancel(t.Context())

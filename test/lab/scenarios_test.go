@@ -2,7 +2,6 @@ package lab_test
 
 import (
 	"flag"
-	"os"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -17,9 +16,8 @@ func TestMain(m *testing.M) {
 	if err := flag.Set("test.parallel", "3"); err != nil { // scenarios mostly wait
 		panic(err)
 	}
-	code := m.Run()
-	cairntest.Clean()
-	os.Exit(code)
+	defer cairntest.Clean()
+	m.Run()
 }
 
 // This test runs short scenarios with real processes, disks and connections. The judge's rules must always hold. A

@@ -27,15 +27,7 @@ type tree struct {
 func newTree(t *testing.T) tree {
 	t.Helper()
 	w := tree{t, filepath.Join(t.TempDir(), "tree"), t.TempDir()}
-	for _, name := range []string{"bash", "dirname", "find", "git", "id", "install", "make", "rm", "rmdir", "sed", "sh"} {
-		tool, err := exec.LookPath(name)
-		if err != nil {
-			t.Skipf("%s is not installed", name)
-		}
-		if err := os.Symlink(tool, filepath.Join(w.path, name)); err != nil {
-			t.Fatal(err)
-		}
-	}
+	w.provide("bash", "dirname", "find", "git", "id", "install", "make", "rm", "rmdir", "sed", "sh")
 	for _, name := range []string{
 		"Makefile", ".gitignore", "go.mod", "go.sum", "LICENSE", "THIRD-PARTY.txt", "README.md", "CHANGELOG.md", "CITATION.cff",
 		"packaging/uninstall.sh", "packaging/compose.yaml", "packaging/kubernetes.yaml",
@@ -55,6 +47,20 @@ func newTree(t *testing.T) tree {
 	w.write(filepath.Join(w.dir, "cmd", "cairn", "main.go"), "const release = \"1.2.3\"\n")
 	w.write(filepath.Join(w.dir, "bin", "cairn"), oldProgram)
 	return w
+}
+
+// provide adds programs to the tree's PATH, and skips the test if one is not installed.
+func (w tree) provide(programs ...string) {
+	w.Helper()
+	for _, name := range programs {
+		tool, err := exec.LookPath(name)
+		if err != nil {
+			w.Skipf("%s is not installed", name)
+		}
+		if err := os.Symlink(tool, filepath.Join(w.path, name)); err != nil {
+			w.Fatal(err)
+		}
+	}
 }
 
 func (w tree) write(path, text string) {
@@ -80,14 +86,20 @@ done
 
 // install runs `make install`, and returns the installed program and the output.
 func (w tree) install() (program, output string, err error) {
-	output, err = w.make("install")
+	output, err = w.run("make", "install", w.prefixVariable())
 	installed, _ := os.ReadFile(filepath.Join(w.dir, "bin", "prefix", "bin", "cairn"))
 	return string(installed), output, err
 }
 
-func (w tree) make(target string) (output string, err error) {
-	return w.run("make", target, "PREFIX="+filepath.Join(w.dir, "bin", "prefix"))
+// make builds a target, which must succeed.
+func (w tree) make(target string) {
+	w.Helper()
+	if out, err := w.run("make", target, w.prefixVariable()); err != nil {
+		w.Fatalf("make %s: %v\n%s", target, err, out)
+	}
 }
+
+func (w tree) prefixVariable() string { return "PREFIX=" + filepath.Join(w.dir, "bin", "prefix") }
 
 func (w tree) run(program string, args ...string) (output string, err error) {
 	c := exec.CommandContext(w.Context(), program, args...)

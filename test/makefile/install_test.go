@@ -28,14 +28,10 @@ func TestInstallRebuildsOutdatedProgram(t *testing.T) {
 
 func TestUninstallRemovesOnlyInstalledFiles(t *testing.T) {
 	w := newTree(t)
-	if _, out, err := w.install(); err != nil {
-		t.Fatalf("%v\n%s", err, out)
-	}
+	w.make("install")
 	prefix := filepath.Join(w.dir, "bin", "prefix")
 	w.write(filepath.Join(prefix, "share", "zsh", "site-functions", "_other"), "")
-	if out, err := w.make("uninstall"); err != nil {
-		t.Fatalf("%v\n%s", err, out)
-	}
+	w.make("uninstall")
 	if left := w.installed(); !slices.Equal(left, []string{"share/zsh/site-functions/_other"}) {
 		t.Errorf("left: %q", left)
 	}
@@ -43,9 +39,7 @@ func TestUninstallRemovesOnlyInstalledFiles(t *testing.T) {
 
 func TestInstallContainsTheManual(t *testing.T) {
 	w := newTree(t)
-	if _, out, err := w.install(); err != nil {
-		t.Fatalf("%v\n%s", err, out)
-	}
+	w.make("install")
 	installed := w.installed()
 	err := fs.WalkDir(os.DirFS(root), "docs", func(name string, d fs.DirEntry, err error) error {
 		if err == nil && !d.IsDir() && filepath.Ext(name) != ".go" && !slices.Contains(installed, "share/doc/cairn/"+name) {
@@ -77,9 +71,7 @@ func (w tree) installed() (files []string) {
 // Packages contain everything that make install installs, except its script for uninstalling.
 func TestPackagesContainInstalledFiles(t *testing.T) {
 	w := newTree(t)
-	if _, out, err := w.install(); err != nil {
-		t.Fatalf("%v\n%s", err, out)
-	}
+	w.make("install")
 	settings, err := os.ReadFile(filepath.Join(root, "packaging", "nfpm.yaml"))
 	if err != nil {
 		t.Fatal(err)

@@ -4,7 +4,6 @@ package makefile_test
 
 import (
 	"os"
-	"os/exec"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -36,15 +35,7 @@ esac
 
 func newRunTree(t *testing.T) tree {
 	w := newTree(t)
-	for _, name := range []string{"cat", "chmod", "mv", "nice", "sleep", "touch"} {
-		tool, err := exec.LookPath(name)
-		if err != nil {
-			t.Skipf("%s is not installed", name)
-		}
-		if err := os.Symlink(tool, filepath.Join(w.path, name)); err != nil {
-			t.Fatal(err)
-		}
-	}
+	w.provide("cat", "chmod", "mv", "nice", "sleep", "touch")
 	w.write(filepath.Join(w.path, "go"), goForRun)
 	w.write(filepath.Join(w.dir, filepath.Dir(simulator), "doc.go"), "")
 	return w
@@ -62,9 +53,7 @@ func (w tree) read(name string) string {
 func TestRunStartsLabBeforeBuildingSimulator(t *testing.T) {
 	w := newRunTree(t)
 	for range 2 {
-		if out, err := w.make("run"); err != nil {
-			t.Fatalf("%v\n%s", err, out)
-		}
+		w.make("run")
 		if program := w.read("bin/cairn"); !strings.Contains(program, "[simulator]") {
 			t.Errorf("make run leaves a program without the simulator:\n%s", program)
 		}

@@ -1,11 +1,9 @@
 package mutation_test
 
 import (
-	"encoding/json"
 	"flag"
 	"fmt"
 	"io"
-	"os"
 	"os/exec"
 	"path/filepath"
 	"slices"
@@ -126,7 +124,7 @@ func (b faultyNode) simulate(t *testing.T, program string, seed uint64) *simulat
 	if err != nil {
 		t.Fatal(err)
 	}
-	s := &simulated{dir: t.TempDir(), own: new(judge.Report)}
+	s := &simulated{dir: t.TempDir()}
 	if s.plan, err = scenario.Parse(text); err != nil {
 		t.Fatal(err)
 	}
@@ -137,16 +135,9 @@ func (b faultyNode) simulate(t *testing.T, program string, seed uint64) *simulat
 		t.Fatalf("seed %d: correct nodes fail: %+v", seed, c)
 	}
 	file := filepath.Join(s.dir, "plan")
-	if err := os.WriteFile(file, []byte(text), 0o600); err != nil {
-		t.Fatal(err)
-	}
-	out, err := exec.CommandContext(t.Context(), program, "play", file, strconv.FormatUint(seed, 10), s.dir).Output()
-	if err != nil {
-		t.Fatalf("%s: %v", b.name, err)
-	}
-	if err := json.Unmarshal(out, s.own); err != nil {
-		t.Fatal(err)
-	}
+	cairntest.WriteFile(t, file, text)
+	out := cairntest.Output(t, exec.CommandContext(t.Context(), program, "play", file, strconv.FormatUint(seed, 10), s.dir))
+	s.own = cairntest.Decode[*judge.Report](t, out)
 	return s
 }
 
@@ -174,12 +165,7 @@ func judgedByOriginal(t *testing.T, b faultyNode, program string, seed uint64) *
 
 func read(t *testing.T, path string, into func(io.Reader) error) {
 	t.Helper()
-	f, err := os.Open(path)
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer f.Close()
-	if err := into(f); err != nil {
+	if err := into(strings.NewReader(cairntest.ReadFile(t, path))); err != nil {
 		t.Fatal(err)
 	}
 }

@@ -1,8 +1,8 @@
 package mutation_test
 
 import (
+	"cmp"
 	"encoding/json"
-	"os"
 	"os/exec"
 	"path"
 	"path/filepath"
@@ -14,9 +14,8 @@ import (
 )
 
 func TestMain(m *testing.M) {
-	code := m.Run()
-	cairntest.Clean()
-	os.Exit(code)
+	defer cairntest.Clean()
+	m.Run()
 }
 
 // root is the root of the module.
@@ -41,30 +40,19 @@ func (b bug) overlay(t *testing.T) string {
 		if err != nil {
 			t.Fatal(err)
 		}
-		from := original
-		if patched[original] != "" {
-			from = patched[original]
-		}
-		text, err := os.ReadFile(from)
-		if err != nil {
-			t.Fatal(err)
-		}
-		if n := strings.Count(string(text), e.old); n != 1 {
+		text := cairntest.ReadFile(t, cmp.Or(patched[original], original))
+		if n := strings.Count(text, e.old); n != 1 {
 			t.Fatalf("bug %q: %s contains this text %d times, not once: adapt the bug to the current code\n%s", b.name, e.file, n, e.old)
 		}
 		patched[original] = filepath.Join(dir, strings.ReplaceAll(e.file, "/", "_"))
-		if err := os.WriteFile(patched[original], []byte(strings.Replace(string(text), e.old, e.new, 1)), 0o600); err != nil {
-			t.Fatal(err)
-		}
+		cairntest.WriteFile(t, patched[original], strings.Replace(text, e.old, e.new, 1))
 	}
 	list, err := json.Marshal(map[string]any{"Replace": patched})
 	if err != nil {
 		t.Fatal(err)
 	}
 	path := filepath.Join(dir, "overlay.json")
-	if err := os.WriteFile(path, list, 0o600); err != nil {
-		t.Fatal(err)
-	}
+	cairntest.WriteFile(t, path, string(list))
 	return path
 }
 
@@ -78,10 +66,7 @@ const (
 func (b bug) build(t *testing.T, program string) string {
 	t.Helper()
 	path := filepath.Join(t.TempDir(), "program")
-	out, err := exec.CommandContext(t.Context(), "go", "build", "-trimpath", "-overlay", b.overlay(t), "-o", path, program).CombinedOutput()
-	if err != nil {
-		t.Fatalf("bug %q cannot be built: %v\n%s", b.name, err, out)
-	}
+	cairntest.Output(t, exec.CommandContext(t.Context(), "go", "build", "-trimpath", "-overlay", b.overlay(t), "-o", path, program))
 	return path
 }
 

@@ -1,7 +1,6 @@
 package mutation_test
 
 import (
-	"encoding/json"
 	"flag"
 	"fmt"
 	"os/exec"
@@ -11,6 +10,7 @@ import (
 	"text/tabwriter"
 	"time"
 
+	"cairn/cmd/cairn/cairntest"
 	"cairn/lab/sim"
 )
 
@@ -107,13 +107,6 @@ func TestSimCheckDetectsInjectedBugs(t *testing.T) {
 // search finds the first random network in which a bug shows.
 func search(t *testing.T, program string) *sim.Checked {
 	t.Helper()
-	out, err := exec.CommandContext(t.Context(), program, "check", "1", strconv.Itoa(maxSeeds)).Output()
-	if err != nil {
-		t.Fatal(err)
-	}
-	found := new(sim.Checked)
-	if err := json.Unmarshal(out, found); err != nil {
-		t.Fatal(err)
-	}
-	return found
+	out := cairntest.Output(t, exec.CommandContext(t.Context(), program, "check", "1", strconv.Itoa(maxSeeds)))
+	return cairntest.Decode[*sim.Checked](t, out)
 }

@@ -23,7 +23,6 @@ import (
 
 var (
 	seedsFlag    = flag.String("seeds", "", "run these `SEEDS` on real nodes, such as 1..40 or 3,17 (root only)")
-	programFlag  = flag.String("program", "", "test this `FILE` instead of a program built from the sources")
 	oldFlag      = flag.String("old", "", "run this `FILE`, an earlier release, on one or two nodes of each network")
 	jobsFlag     = flag.Int("jobs", 8, "the number of seeds that run at the same time")
 	outFlag      = flag.String("out", os.TempDir(), "keep the logs of failed seeds below this `DIRECTORY`")
@@ -61,10 +60,7 @@ func TestNemesis(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	program := *programFlag
-	if program == "" {
-		program = cairntest.Program(t)
-	}
+	program := cairntest.Program(t)
 	ctx, stop := signal.NotifyContext(t.Context(), os.Interrupt, syscall.SIGTERM)
 	defer stop()
 
@@ -147,8 +143,8 @@ func (r *run) conclude(total *summary) {
 
 func repeatCommand(seed uint64) string {
 	command := fmt.Sprint("make nemesis SEEDS=", seed)
-	if *programFlag != "" {
-		command += fmt.Sprintf(" PROGRAM=%q", *programFlag)
+	if *cairntest.ProgramFlag != "" {
+		command += fmt.Sprintf(" PROGRAM=%q", *cairntest.ProgramFlag)
 	}
 	if *oldFlag != "" {
 		command += fmt.Sprintf(" OLD=%q", *oldFlag)

@@ -1,17 +1,14 @@
 package nemesis_test
 
 import (
-	"bytes"
 	"context"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"maps"
 	"net/http"
 	"os"
 	"os/exec"
 	"path/filepath"
-	"strings"
 	"sync/atomic"
 	"syscall"
 	"time"
@@ -61,14 +58,7 @@ func (n *node) command(ctx context.Context, args ...string) *exec.Cmd {
 // prepare runs a command that must succeed, and returns its output.
 func (n *node) prepare(args ...string) string {
 	n.run.t.Helper()
-	var out, stderr bytes.Buffer
-	c := n.command(n.run.ctx, args...)
-	c.Stdout, c.Stderr = &out, &stderr
-	err := n.Run(c)
-	if err != nil {
-		n.run.t.Fatalf("%v on %s: %v\n%s", c, name(n.number), err, &stderr)
-	}
-	return strings.TrimSpace(out.String())
+	return n.MustOutput(n.command(n.run.ctx, args...))
 }
 
 func (n *node) logFile() string { return filepath.Join(n.run.logs, name(n.number)+".log") }
@@ -91,7 +81,7 @@ func (n *node) start() {
 			n.run.trouble(crashed, fmt.Sprintf("%s ended: %v", name(n.number), err))
 		}
 	}()
-	answers := n.run.await(patience, func() bool {
+	answers := n.run.await(func() bool {
 		n.id = n.status().ID
 		return n.id != ""
 	})
@@ -129,30 +119,7 @@ func (n *node) suspend() (resume func()) {
 func (n *node) call(result any, method string, params ...any) error {
 	ctx, cancel := context.WithTimeout(n.run.ctx, callTimeout)
 	defer cancel()
-	body, err := json.Marshal(map[string]any{"jsonrpc": "2.0", "id": 1, "method": method, "params": append([]any{}, params...)})
-	if err != nil {
-		return err
-	}
-	request, err := http.NewRequestWithContext(ctx, http.MethodPost, "http://"+rpcAddress, bytes.NewReader(body))
-	if err != nil {
-		return err
-	}
-	request.Header.Set("Content-Type", "application/json")
-	request.SetBasicAuth(rpcUser, rpcUser)
-	response, err := n.client.Do(request)
-	if err != nil {
-		return err
-	}
-	defer response.Body.Close()
-	reply := struct {
-		Result any
-		Error  *struct{ Message string }
-	}{Result: result}
-	err = json.NewDecoder(response.Body).Decode(&reply)
-	if err == nil && reply.Error != nil {
-		return errors.New(reply.Error.Message)
-	}
-	return err
+	return labtest.Call(ctx, n.client, "http://"+rpcUser+":"+rpcUser+"@"+rpcAddress, result, method, params...)
 }
 
 type status struct {

@@ -106,7 +106,7 @@ func (r *run) mine(ctx context.Context, n *node) {
 // in only one direction.
 func (r *run) settle(after string) bool {
 	next, block := 0, ""
-	agreed := r.await(patience, func() bool {
+	agreed := r.await(func() bool {
 		top := r.commonTip()
 		var header struct{ Confirmations int }
 		switch {
@@ -197,7 +197,7 @@ func (r *run) reunite() bool {
 // finish waits until finality has caught up and all validators vote, and records the final chain.
 func (r *run) finish() {
 	height := r.nodes[0].status().Height
-	resumed := r.plan.Validators == 0 || r.await(patience, func() bool {
+	resumed := r.plan.Validators == 0 || r.await(func() bool {
 		r.pause(time.Second)
 		return !slices.ContainsFunc(r.nodes, func(n *node) bool {
 			s := n.status()
@@ -217,7 +217,7 @@ func (r *run) finish() {
 		return
 	}
 	var final string
-	r.await(patience, func() bool {
+	r.await(func() bool {
 		final = r.commonTip()
 		return final != ""
 	})
@@ -239,9 +239,9 @@ func (r *run) describeNodes() (text string) {
 	return text
 }
 
-// await reports whether a condition holds within a time limit.
-func (r *run) await(limit time.Duration, holds func() bool) bool {
-	for deadline := time.Now().Add(limit); !holds(); r.pause(50 * time.Millisecond) {
+// await reports whether a condition holds before patience has passed.
+func (r *run) await(holds func() bool) bool {
+	for deadline := time.Now().Add(patience); !holds(); r.pause(50 * time.Millisecond) {
 		if time.Now().After(deadline) {
 			return false
 		}

@@ -11,6 +11,7 @@ import (
 	"strings"
 	"syscall"
 
+	"cairn/cmd/cairn/cairntest"
 	"cairn/test/lab/labtest"
 )
 
@@ -71,12 +72,9 @@ func (r *run) createNetwork() {
 		args = append(args, name(n.number)+"="+n.prepare("finality", "key"))
 	}
 	first.prepare(args...)
-	text, err := os.ReadFile(path)
-	r.must(err)
-	var network map[string]any
-	r.must(json.Unmarshal(text, &network))
+	network := cairntest.Decode[map[string]any](r.t, cairntest.ReadFile(r.t, path))
 	network["on_demand"] = true
-	text, err = json.Marshal(network)
+	text, err := json.Marshal(network)
 	r.must(err)
 	r.must(os.WriteFile(path, text, 0o644))
 }
@@ -89,10 +87,9 @@ func (r *run) createShop() {
 	wallet("create", "./miner.json", "--no-passphrase")
 	r.rewards = wallet("address", "./miner.json")
 	wallet("create", "./original.json", "--no-passphrase")
-	text, err := os.ReadFile(filepath.Join(r.nodes[0].home, "./original.json"))
-	r.must(err)
+	text := cairntest.ReadFile(r.t, filepath.Join(r.nodes[0].home, "original.json"))
 	for _, n := range r.nodes {
-		r.must(os.WriteFile(filepath.Join(n.home, shopWallet), text, 0o600))
+		cairntest.WriteFile(r.t, filepath.Join(n.home, shopWallet), text)
 	}
 	for range r.plan.Unused + 1 {
 		r.shop = wallet("address", "./original.json", "--new")
@@ -141,7 +138,7 @@ func (r *run) multiaddrs(ip string) (list []string) {
 
 // joinCode returns the last code that the first node has printed.
 func (r *run) joinCode() (code string) {
-	printed := r.await(patience, func() bool {
+	printed := r.await(func() bool {
 		text, _ := os.ReadFile(r.nodes[0].logFile())
 		for _, found := range regexp.MustCompile(`--join (\S+)`).FindAllSubmatch(text, -1) {
 			code = string(found[1])

@@ -3,7 +3,6 @@ package payments
 import (
 	"flag"
 	"fmt"
-	"os"
 	"slices"
 	"sync"
 	"testing"
@@ -13,10 +12,9 @@ import (
 )
 
 var (
-	btcdFlag    = flag.String("btcd", "", "the `FILE` of the btcd program; without it, nothing is measured")
-	programFlag = flag.String("program", "", "the `FILE` of the cairn program to measure; default: built from this tree")
-	oldFlag     = flag.String("old", "", "the `FILE` of another cairn program, which gets a column of its own")
-	roundsFlag  = flag.Int("rounds", 5, "how often the programs take turns at each kind of work")
+	btcdFlag   = flag.String("btcd", "", "the `FILE` of the btcd program; without it, nothing is measured")
+	oldFlag    = flag.String("old", "", "the `FILE` of another cairn program, which gets a column of its own")
+	roundsFlag = flag.Int("rounds", 5, "how often the programs take turns at each kind of work")
 )
 
 const (
@@ -26,16 +24,8 @@ const (
 )
 
 func TestMain(m *testing.M) {
-	code := m.Run()
-	cairntest.Clean()
-	os.Exit(code)
-}
-
-func program(t *testing.T) string {
-	if *programFlag == "" {
-		return cairntest.Program(t)
-	}
-	return *programFlag
+	defer cairntest.Clean()
+	m.Run()
 }
 
 // contender is a program under test. It runs as one node without peers, and as three nodes in a line.
@@ -79,7 +69,7 @@ var steps = []func(c *contender, round []payment){
 		c.measure(gossip, c.middle, len(txs), func() {
 			c.measure(published, c.first, len(txs), func() {
 				c.first.inBatches("sendrawtransaction", txs, nil)
-				c.last.until("all payments have arrived", func() bool { return c.last.pooled() == want })
+				cairntest.Until(c.last.t, "all payments have arrived", func() bool { return c.last.pooled() == want })
 			})
 		})
 		c.relaying += time.Since(began)
@@ -126,7 +116,7 @@ func TestPaymentsAreBenchmarkedAgainstBtcd(t *testing.T) {
 	if *btcdFlag == "" {
 		t.Skip("run make bench-btcd")
 	}
-	all := []*contender{newContender(t, "btcd", btcd{}, *btcdFlag), newContender(t, "Cairn", cairn{}, program(t))}
+	all := []*contender{newContender(t, "btcd", btcd{}, *btcdFlag), newContender(t, "Cairn", cairn{}, cairntest.Program(t))}
 	if *oldFlag != "" {
 		all = append(all, newContender(t, "other Cairn", cairn{}, *oldFlag))
 	}
@@ -145,9 +135,9 @@ func TestOlderPeersKeepUpWithPublishedPayments(t *testing.T) {
 	if *oldFlag == "" {
 		t.Skip("run make bench-btcd OLD=FILE")
 	}
-	miner := start(t, cairn{}, program(t))
+	miner := start(t, cairn{}, cairntest.Program(t))
 	txs := inHex(cairn{}.fund(miner, 10_000), nil)
-	line := miner.line(cairn{}, program(t), *oldFlag, *oldFlag)
+	line := miner.line(cairn{}, cairntest.Program(t), *oldFlag, *oldFlag)
 	began := time.Now()
 	line[0].inBatches("sendrawtransaction", txs, nil)
 	fmt.Printf("%d payments published at %.0f per second\n", len(txs), float64(len(txs))/time.Since(began).Seconds())

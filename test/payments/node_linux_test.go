@@ -5,8 +5,6 @@ import (
 	"encoding/json"
 	"io"
 	"net/http"
-	"os"
-	"os/exec"
 	"regexp"
 	"slices"
 	"strconv"
@@ -14,17 +12,12 @@ import (
 	"testing"
 	"time"
 
-	"golang.org/x/sys/unix"
-
 	"cairn/cmd/cairn/cairntest"
 )
 
 const user, password = "user", "password-for-measuring"
 
-var client = &http.Client{Transport: &http.Transport{MaxIdleConnsPerHost: clients}, Timeout: waitLimit}
-
-// waitLimit limits how long the test waits for an event that must happen.
-const waitLimit = 3 * time.Minute
+var client = &http.Client{Transport: &http.Transport{MaxIdleConnsPerHost: clients}, Timeout: cairntest.Patience}
 
 // node is a running process of Cairn or btcd.
 type node struct {
@@ -36,16 +29,11 @@ type node struct {
 func start(t *testing.T, k kind, program string) *node {
 	t.Helper()
 	n, dir := &node{t: t, rpc: cairntest.FreePort(t), p2p: cairntest.FreePort(t)}, t.TempDir()
-	cmd := exec.Command(program, k.args(dir, n.rpc, n.p2p)...)
-	cmd.Env = append(os.Environ(), "HOME="+dir)
+	cmd := cairntest.Command(t.Context(), dir, program, k.args(dir, n.rpc, n.p2p)...)
 	cmd.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
-	must(t, cmd.Start())
-	t.Cleanup(func() {
-		_ = cmd.Process.Kill()
-		_ = cmd.Wait()
-	})
+	p := cairntest.Start(t, cmd)
 	n.pid = cmd.Process.Pid
-	n.until("it has started", func() bool {
+	p.Until("it has started", func() bool {
 		var a answer
 		return n.post(request("getblockcount"), &a) == nil && a.Error == nil
 	})
@@ -59,21 +47,7 @@ func must(t *testing.T, err error) {
 	}
 }
 
-func (n *node) until(what string, holds func() bool) {
-	n.t.Helper()
-	for began := time.Now(); !holds(); time.Sleep(50 * time.Millisecond) {
-		if time.Since(began) > waitLimit {
-			n.t.Fatalf("a node does not report that %s", what)
-		}
-	}
-}
-
-// cpu returns the CPU time that the process has used, in the kernel too.
-func (n *node) cpu() time.Duration {
-	var used unix.Timespec
-	must(n.t, unix.ClockGettime(int32(^n.pid<<3|2), &used)) // the id that clock_getcpuclockid(3) returns
-	return time.Duration(used.Nano())
-}
+func (n *node) cpu() time.Duration { return cairntest.CPUTime(n.t, n.pid) }
 
 type answer struct {
 	Result json.RawMessage
@@ -84,17 +58,16 @@ func request(method string, params ...any) map[string]any {
 	return map[string]any{"jsonrpc": "1.0", "id": 1, "method": method, "params": append([]any{}, params...)}
 }
 
+func (n *node) url(route string) string {
+	return "http://" + user + ":" + password + "@127.0.0.1:" + n.rpc + route
+}
+
 func (n *node) post(in, out any) error {
 	body, err := json.Marshal(in)
 	if err != nil {
 		return err
 	}
-	req, err := http.NewRequest(http.MethodPost, "http://127.0.0.1:"+n.rpc, bytes.NewReader(body))
-	if err != nil {
-		return err
-	}
-	req.SetBasicAuth(user, password)
-	res, err := client.Do(req)
+	res, err := client.Post(n.url("/"), "application/json", bytes.NewReader(body))
 	if err != nil {
 		return err
 	}
@@ -158,7 +131,7 @@ func (n *node) line(k kind, programs ...string) (nodes []*node) {
 		next.inBatches("submitblock", blocks, nil)
 		if i > 0 {
 			ask[any](next, "addnode", "127.0.0.1:"+nodes[i-1].p2p, "add")
-			next.until("a peer is connected", func() bool { return ask[int](next, "getconnectioncount") == 1 })
+			cairntest.Until(n.t, "a peer is connected", func() bool { return ask[int](next, "getconnectioncount") == 1 })
 		}
 		nodes = append(nodes, next)
 	}
@@ -168,7 +141,7 @@ func (n *node) line(k kind, programs ...string) (nodes []*node) {
 
 // validated returns how many transactions a Cairn node has received by gossip and not dropped.
 func (n *node) validated() (sum int) {
-	res, err := client.Get("http://" + user + ":" + password + "@127.0.0.1:" + n.rpc + "/metrics")
+	res, err := client.Get(n.url("/metrics"))
 	must(n.t, err)
 	defer res.Body.Close()
 	text, err := io.ReadAll(res.Body)

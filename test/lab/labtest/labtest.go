@@ -3,37 +3,55 @@ package labtest
 
 import (
 	"bytes"
+	"context"
 	"encoding/json"
-	"errors"
-	"os"
-	"os/exec"
+	"fmt"
+	"net/http"
 	"testing"
 
+	"cairn/cmd/cairn/cairntest"
 	"cairn/lab/judge"
 )
 
 // Run runs a command whose exit code is a verdict, and returns its standard output.
-func Run(t *testing.T, program string, args ...string) []byte {
+func Run(t *testing.T, program string, args ...string) string {
 	t.Helper()
-	c := exec.CommandContext(t.Context(), program, args...)
-	c.Env = append(os.Environ(), "HOME="+t.TempDir())
-	var stderr bytes.Buffer
-	c.Stderr = &stderr
-	out, err := c.Output()
-	var exit *exec.ExitError
-	if err != nil && (!errors.As(err, &exit) || exit.ExitCode() > judge.Unknown.ExitCode()) {
-		t.Fatalf("%v: %v\n%s", args, err, stderr.String())
+	r := cairntest.Try(t, cairntest.Command(t.Context(), t.TempDir(), program, args...))
+	if r.Code > judge.Unknown.ExitCode() {
+		t.Fatalf("%v: exit code %d\n%s", args, r.Code, r.Err)
 	}
-	return out
+	return r.Out
 }
 
 // Report runs such a command with --json, and returns the judge's report.
 func Report(t *testing.T, program string, args ...string) *judge.Report {
 	t.Helper()
-	out := Run(t, program, append(args, "--json")...)
-	r := new(judge.Report)
-	if err := json.Unmarshal(out, r); err != nil {
-		t.Fatalf("%v: %s", err, out)
+	return cairntest.Decode[*judge.Report](t, Run(t, program, append(args, "--json")...))
+}
+
+// Call calls an RPC method through an HTTP client, which may dial into a namespace. The URL includes the credentials.
+func Call(ctx context.Context, client *http.Client, url string, result any, method string, params ...any) error {
+	body, err := json.Marshal(map[string]any{"jsonrpc": "2.0", "id": 1, "method": method, "params": append([]any{}, params...)})
+	if err != nil {
+		return err
 	}
-	return r
+	request, err := http.NewRequestWithContext(ctx, http.MethodPost, url, bytes.NewReader(body))
+	if err != nil {
+		return err
+	}
+	request.Header.Set("Content-Type", "application/json")
+	response, err := client.Do(request)
+	if err != nil {
+		return err
+	}
+	defer response.Body.Close()
+	reply := struct {
+		Result any
+		Error  *struct{ Message string }
+	}{Result: result}
+	err = json.NewDecoder(response.Body).Decode(&reply)
+	if err == nil && reply.Error != nil {
+		return fmt.Errorf("%s: %s", method, reply.Error.Message)
+	}
+	return err
 }

@@ -105,6 +105,24 @@ func (n *Namespace) Run(c *exec.Cmd) error {
 	return c.Wait()
 }
 
+// Output runs a command, and returns its standard output without surrounding space. An error includes all output.
+func (n *Namespace) Output(c *exec.Cmd) (string, error) {
+	var out, stderr strings.Builder
+	c.Stdout, c.Stderr = &out, &stderr
+	if err := n.Run(c); err != nil {
+		return "", fmt.Errorf("%v: %w\n%s%s", c, err, &out, &stderr)
+	}
+	return strings.TrimSpace(out.String()), nil
+}
+
+// MustOutput is like Output, but ends the test if the command fails.
+func (n *Namespace) MustOutput(c *exec.Cmd) string {
+	n.t.Helper()
+	out, err := n.Output(c)
+	n.must(err)
+	return out
+}
+
 // Launch starts a command that runs until the test ends, or until stop is called.
 func (n *Namespace) Launch(c *exec.Cmd) (stop func()) {
 	n.t.Helper()
@@ -147,12 +165,10 @@ func (n *Namespace) setNetSysctl(name string, value int) {
 
 // runProgram runs a program with the given standard input.
 func (n *Namespace) runProgram(input, name string, args ...string) error {
-	var out strings.Builder
 	c := exec.Command(name, args...)
-	c.Stdin, c.Stdout, c.Stderr = strings.NewReader(input), &out, &out
-	err := n.Run(c)
-	if err != nil {
-		return fmt.Errorf("%v: %w\n%s\n%s", c, err, input, &out)
+	c.Stdin = strings.NewReader(input)
+	if _, err := n.Output(c); err != nil {
+		return fmt.Errorf("%w\n%s", err, input)
 	}
 	return nil
 }
