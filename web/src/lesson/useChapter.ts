@@ -1,9 +1,10 @@
 // Gives components the lesson, and the chapter that they are part of.
 import { createContext } from 'preact'
 import { useContext, useLayoutEffect, useState } from 'preact/hooks'
-import type { Case, Progress } from '../model/work'
+import type { Progress } from '../model/work'
 import type { Chapter } from '../sim/chapterRun'
 import type { Lesson } from '../sim/start'
+import type { LessonProblem } from '../sources/goTypes'
 
 export const LessonContext = createContext<Lesson | undefined>(undefined)
 export const ChapterContext = createContext<Chapter | undefined>(undefined)
@@ -29,13 +30,8 @@ export function useChapter<Data>() {
   }
 }
 
-/** The case of a closing question, and the index of the right choice. */
-export interface Problem {
-  case: Case
-  answer: number
-}
-
-export const problemOf = ({ engine, workbook }: Lesson, { name }: Chapter): Problem =>
+/** Returns the case of the student's closing question, and the index of the right choice. */
+export const problemOf = ({ engine, workbook }: Lesson, { name }: Chapter): LessonProblem =>
   engine.callJson('closingProblem', JSON.stringify({ chapter: name, student: workbook.work.student }))
 
 /** Marks the chapter as finished once `finished` is true. */

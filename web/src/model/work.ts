@@ -1,4 +1,5 @@
-// A student's work on the lesson. Package cmd/internal/class/lesson declares the same fields, and documents them.
+// A student's work on the lesson. Package cmd/internal/class/lesson documents the fields.
+import type { LessonCase, LessonWork } from '../sources/goTypes'
 import type { Solution } from '../sources/source'
 import { load, store } from './storage'
 
@@ -15,17 +16,8 @@ export interface Progress<Data = unknown> {
   dial?: Dial
 }
 
-/** A variation of a chapter. Package cmd/internal/class/lesson documents the fields. */
-export interface Case {
-  prefix?: string
-  share?: number
-  depth?: number
-  left?: number
-  idle?: boolean
-  finder?: string
-  validators?: number
-  traitors?: number[]
-}
+/** A variation of a chapter. */
+export type Case = LessonCase
 
 export interface Dial {
   setting: Case
@@ -34,11 +26,7 @@ export interface Dial {
   wins: { [setting: string]: number } // in the latest tally of each setting
 }
 
-export interface Work {
-  format: number
-  version: string
-  name: string
-  student: number
+export interface Work extends Omit<LessonWork, 'chapters' | 'exercises'> {
   chapters: { [name: string]: Progress | undefined }
   exercises: { [name: string]: Solution | undefined }
 }

@@ -1,36 +1,22 @@
 // Drives the run of a chapter. The lesson's networks are small, so they run on the main thread, and every call is
 // synchronous. Package cmd/internal/class/lesson defines the steps.
 import type { Case } from '../model/work'
-import type { SimUpdate } from '../sources/goTypes'
+import type { LessonChapter, SimUpdate, SimVoteTrip } from '../sources/goTypes'
 import type { ScenarioInfo } from './driver'
 import type { Engine } from './engine'
-import { Scene, type SceneBlock, type Trip } from './scene'
+import { Scene, type SceneBlock } from './scene'
 
-/** Package cmd/internal/class/lesson documents the fields. */
-export interface Chapter {
-  name: string
-  title: string
-  sentence: string
-  question: string
-  choices: string[] | null
-  answer: number
-  learnt: string
-  staged: string
-  closing: { question: string; choices: string[]; runs: number }
-}
+export type Chapter = Omit<LessonChapter, 'choices'> & { choices: string[] | null }
 
 /** Selects the chapter's own run, or that of a case. */
 export type RunRequest = { chapter: string } & ({ student: number; attempt: number } | { case: Case; seed: number })
-
-/** A message with votes. If its link is cut, it does not arrive. */
-export type VoteTrip = Trip & { cut: boolean }
 
 interface Position {
   step: number
   waiting: boolean
   last: boolean
   now: number // in ms since the scenario's time 0
-  votes: VoteTrip[] | null
+  votes: SimVoteTrip[] | null
 }
 
 export class ChapterRun {
@@ -38,7 +24,7 @@ export class ChapterRun {
   step = 0
   waiting = true // true once the step has ended
   last = false // true if no step follows
-  votes: VoteTrip[] = [] // those sent early in the current step
+  votes: SimVoteTrip[] = [] // those sent early in the current step
   private at = 0 // virtual time with fractions of a ms, which the simulator lacks but slow motion needs
   private starts: { at: number; tips: SceneBlock[] }[] = [] // by step
 

@@ -2,7 +2,7 @@
 import type { Moment } from '../model/moment'
 import type { Finality } from '../sources/rpcTypes'
 import type { Hop } from '../sources/source'
-import type { SimUpdate } from '../sources/goTypes'
+import type { SimTrip, SimUpdate } from '../sources/goTypes'
 import type { ScenarioInfo } from './driver'
 
 export interface SceneBlock {
@@ -22,8 +22,9 @@ export interface SceneNode {
   finality?: Finality
 }
 
-/** A message that carried a block or payment. Nodes are given by their index. */
-export type Trip = Omit<Hop, 'from' | 'to'> & { from: number; to: number }
+/** Converts messages whose nodes are given by their index in `names`. */
+export const hopsOf = (trips: SimTrip[], names: string[]): Hop[] =>
+  trips.map((t) => ({ ...t, from: names[t.from], to: names[t.to] }))
 
 export class Scene implements Moment {
   now = 0 // in ms since 1970
@@ -38,7 +39,7 @@ export class Scene implements Moment {
 
   constructor(
     readonly info: Pick<ScenarioInfo, 'names'>,
-    private readonly trips: (id: string) => Trip[],
+    private readonly trips: (id: string) => SimTrip[],
   ) {}
 
   apply(update: SimUpdate): void {
@@ -82,10 +83,7 @@ export class Scene implements Moment {
   readonly blocksWith = (txid: string): SceneBlock[] =>
     this.holds.filter(([tx]) => tx === txid).map(([, block]) => this.byId.get(block)!)
 
-  readonly hops = (id: string): Hop[] => {
-    const { names } = this.info
-    return id ? this.trips(id).map((t) => ({ ...t, from: names[t.from], to: names[t.to] })) : []
-  }
+  readonly hops = (id: string): Hop[] => (id ? hopsOf(this.trips(id), this.info.names) : [])
 
   /** Returns the number of confirmations that a payment has on the branch that ends at `tip`. */
   depth(memo: string, tip: SceneBlock): number {

@@ -23,6 +23,7 @@ import {
 import type { Command, Commands, ScenarioInfo, SentCounts, TimedEvent, WorkerMessage } from './driver'
 import { SimExercises } from './exercises'
 import { linkTo, type SharedRun } from './runLink'
+import { hopsOf } from './scene'
 
 interface Block extends SimBlockUpdate {
   index: number
@@ -267,14 +268,8 @@ export class SimSource implements Source {
       known && age > 60_000 && known.hops.length >= (this.byHash.has(id) ? 1 : this.info!.names.length - 1)
     if (!over && (!known || performance.now() - known.receivedAt > hopRefreshInterval)) {
       this.hopCache.set(id, { hops: known?.hops ?? [], receivedAt: performance.now() })
-      void this.send('ask', { name: 'trips', text: id }).then((list) => {
-        const { names } = this.info!
-        const hops = (list as SimTrip[]).map((t) => ({
-          ...t,
-          from: names[t.from],
-          to: names[t.to],
-        }))
-        this.hopCache.set(id, { hops, receivedAt: performance.now() })
+      void this.query<SimTrip[]>({ name: 'trips', text: id }).then((trips) => {
+        this.hopCache.set(id, { hops: hopsOf(trips, this.info!.names), receivedAt: performance.now() })
         if (!known) this.onChange()
       })
     }

@@ -99,6 +99,47 @@ export interface FinalityVote {
   signature: string
 }
 
+export interface HandmineBlock {
+  height: number
+  prev: string
+  nonce: number
+  hash: string
+  counts: boolean
+}
+
+export interface HandmineForgeryState {
+  payments: HandminePayment[]
+  original: HandmineBlock[]
+  copy: HandmineBlock[]
+  mined: number
+  tries: number
+  others: number
+  height: number
+}
+
+export interface HandminePayment {
+  from: string
+  to: string
+  amount: number
+}
+
+export interface HandmineSearchState {
+  block: HandmineBlock
+  target: string
+  hashes: string[]
+  names: string[]
+  links: [number, number][]
+  have: string[]
+  trips: HandmineTrip[]
+}
+
+export interface HandmineTrip {
+  from: string
+  to: string
+  sent: number
+  arrives: number
+}
+
 export interface JudgeCAP {
   cuts: JudgePartition[]
 }
@@ -133,17 +174,6 @@ export interface JudgePayments {
   refused: number
   confirmed: number
   unconfirmed: number
-}
-
-export interface JudgeReport {
-  verdict: string
-  seed: number
-  checks: JudgeCheck[]
-  nodes: JudgeScore[]
-  cap: JudgeCAP
-  payments: JudgePayments
-  idle_events: JudgeIdleEvent[]
-  by_hand?: string[]
 }
 
 export interface JudgeScore {
@@ -251,10 +281,141 @@ export interface LabState {
   behaviours: { [key: string]: string }
 }
 
+export interface LessonCase {
+  prefix?: string
+  share?: number
+  depth?: number
+  left?: number
+  idle?: boolean
+  finder?: string
+  validators?: number
+  traitors?: number[]
+}
+
+export interface LessonChapter {
+  name: string
+  title: string
+  sentence: string
+  question: string
+  choices: string[]
+  answer: number
+  learnt: string
+  staged: string
+  closing: LessonClosing
+}
+
+export interface LessonClosing {
+  question: string
+  choices: string[]
+  runs: number
+}
+
+export interface LessonOutcome {
+  others: number
+  you: number
+  won: boolean
+}
+
+export interface LessonProblem {
+  case: LessonCase
+  answer: number
+}
+
+export interface LessonProgress {
+  firstBet: number | null
+  bet: number | null
+  closing: number | null
+  step: number
+  done: boolean
+  data: unknown
+}
+
+export interface LessonScore {
+  counts: [number, number]
+  won: boolean
+}
+
+export interface LessonSearch {
+  amount: number
+  tries: number
+}
+
+export interface LessonShop {
+  share: number
+  safe: number
+  risks: number[]
+}
+
+export interface LessonWork {
+  format: number
+  version: string
+  name: string
+  student: number
+  chapters: { [key: string]: LessonProgress }
+  exercises: { [key: string]: unknown }
+}
+
 export interface PhrasePhrase {
   text: string
   plural?: string
   values?: { [key: string]: unknown }
+}
+
+export interface ReportEvent {
+  at: number
+  until?: number
+  text: string
+}
+
+export interface ReportFinalityChange {
+  at: number
+  node: number
+  kind: string
+  hash?: string
+  height?: number
+  who?: string
+  why?: string
+}
+
+export interface ReportPayment {
+  txid: string
+  seen: number
+  blocks: string[]
+  depths: (number | null)[]
+  conflict?: string
+  tx: RpcTx | null
+  via: number
+  took: [number, number][]
+}
+
+export interface ReportRun {
+  title: string
+  about: string
+  version: string
+  command: string
+  save_as: string
+  same: boolean
+  scenario: string
+  verdict: string
+  seed: number
+  checks: JudgeCheck[]
+  nodes: JudgeScore[]
+  cap: JudgeCAP
+  payments: JudgePayments
+  idle_events: JudgeIdleEvent[]
+  by_hand?: string[]
+  zero: number
+  left_out: number
+  blocks: number
+  others: string
+  cuts: ReportEvent[]
+  events: ReportEvent[]
+  finders: number[]
+  works: number[]
+  invalid?: { [key: string]: string }
+  took: [number, number, number][]
+  validators?: string[]
+  finality?: ReportFinalityChange[]
 }
 
 export interface RpcAccount {
@@ -763,6 +924,12 @@ export interface SimNodeUpdate {
   finality?: FinalityStatus
 }
 
+export interface SimRaceScore {
+  public: number
+  attacker: number
+  undone: boolean
+}
+
 export interface SimTimedEvent {
   at: number
   text: string
@@ -799,6 +966,14 @@ export interface SimUpdate {
 export interface SimView {
   waiting: SimWaiting[]
   peers: SimClaim[]
+}
+
+export interface SimVoteTrip {
+  from: number
+  to: number
+  sent: number
+  arrives: number
+  cut: boolean
 }
 
 export interface SimWaiting {

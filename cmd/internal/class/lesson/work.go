@@ -6,7 +6,7 @@ import "encoding/json"
 const Format = 1
 
 // Work is everything that a student has done. The page saves it in the browser and in the file that the student hands
-// in. web/src/model/work.ts declares the same fields, and some that only the page needs.
+// in. web/src/model/work.ts declares the fields of Progress again, with some that only the page needs.
 type Work struct {
 	Format   int                 `json:"format"`
 	Version  string              `json:"version"` // version of the program that wrote the page

@@ -1,8 +1,8 @@
 // The closing question of chapter 6: the safe depth against another attacker, by the formula that the races follow.
 import { useState } from 'preact/hooks'
 import { useNarrow } from '../../hooks/common'
+import type { LessonShop } from '../../sources/goTypes'
 import { t } from '../../text/catalogue'
-import type { Shop } from '../chapters/shop'
 import { useChapter } from '../useChapter'
 import { ClosingFrame, useProblem } from './Closing'
 import { Shares } from './Tally'
@@ -14,7 +14,7 @@ export function DeepClosing() {
   const { variant, answered } = useProblem()
   const share = variant.share!
   const [{ own, curves }] = useState(() => {
-    const own = simulator.call<Shop>('shop', undefined, BigInt(student))
+    const own = simulator.call<LessonShop>('shop', undefined, BigInt(student))
     return { own, curves: [own.share, share].map((s) => simulator.call<number[]>('risks', undefined, s, deepest)) }
   })
   const safe = 1 + curves[1].findIndex((risk) => risk <= 0.01)

@@ -1,12 +1,13 @@
 // Draws twenty runs, each as two small cairns with their numbers of blocks.
+import type { LessonScore } from '../../sources/goTypes'
 import { formatNumber, t } from '../../text/catalogue'
-import { tallyRuns, type Score } from './useExperiments'
+import { tallyRuns } from './useExperiments'
 import './cases.css'
 
 interface Props {
-  scores: Score[]
+  scores: LessonScore[]
   legend: [left: string, right: string, marked: string]
-  marked?: (score: Score) => boolean // by default, the runs that were won
+  marked?: (score: LessonScore) => boolean // by default, the runs that were won
 }
 
 export function Tally({ scores, legend: [left, right, mark], marked = (s) => s.won }: Props) {
@@ -35,9 +36,9 @@ export function Tally({ scores, legend: [left, right, mark], marked = (s) => s.w
   )
 }
 
-const cells = (scores: Score[]) => Array.from({ length: tallyRuns }, (_, i) => scores.at(i))
+const cells = (scores: LessonScore[]) => Array.from({ length: tallyRuns }, (_, i) => scores.at(i))
 
-function Cairns({ counts }: Pick<Score, 'counts'>) {
+function Cairns({ counts }: Pick<LessonScore, 'counts'>) {
   const stone = Math.min(9, 52 / Math.max(...counts))
   const pile = (count: number, shape: (y: number) => string) =>
     Array.from({ length: count }, (_, i) => shape(55 - (i + 0.5) * stone)).join('')
@@ -51,7 +52,7 @@ function Cairns({ counts }: Pick<Score, 'counts'>) {
 }
 
 /** Draws twenty searches for a nonce, each as a bar with its number of tries. */
-export function SearchTally({ scores }: { scores: Score[] }) {
+export function SearchTally({ scores }: { scores: LessonScore[] }) {
   const most = Math.max(...scores.map((s) => s.counts[0]))
   return (
     <figure class="tally">

@@ -5,26 +5,27 @@ import { useNarrow } from '../../hooks/common'
 import { beliefsOf, type Belief } from '../../model/beliefs'
 import { lessonLayout } from '../../model/layout'
 import { ChapterRun } from '../../sim/chapterRun'
+import type { LessonScore } from '../../sources/goTypes'
 import { t } from '../../text/catalogue'
 import { Conclusion } from '../parts'
 import { useLesson } from '../useChapter'
 import { ClosingFrame, useClosingRuns } from './Closing'
 import { DialFrame, Settings, useDial } from './Dial'
 import { Shares, Tally } from './Tally'
-import { tallyRuns, winsOf, type Score } from './useExperiments'
+import { tallyRuns, winsOf } from './useExperiments'
 
 const nodes = 12
 const cuts = [2, 4, 6, 8, 10] // numbers of nodes on the left
 const rule = t('The cut heals after about 7 blocks, when one side is ahead. No luck is arranged.')
 
-const survivors = (scores: Score[]) =>
+const survivors = (scores: LessonScore[]) =>
   t('The left branch survived in {left} of {runs} runs, and the right one in {right}.', {
     left: winsOf(scores),
     right: scores.length - winsOf(scores),
     runs: scores.length,
   })
 
-const CutTally = ({ scores }: { scores: Score[] }) => (
+const CutTally = ({ scores }: { scores: LessonScore[] }) => (
   <Tally scores={scores} legend={[t('left'), t('right'), t('the right survived')]} marked={(s) => !s.won} />
 )
 

@@ -1,35 +1,30 @@
 // Runs a case several times, in slices that keep the page responsive.
 import { useEffect, useState } from 'preact/hooks'
 import type { Case } from '../../model/work'
+import type { LessonScore } from '../../sources/goTypes'
 import { useChapter, useLesson } from '../useChapter'
 import { prefersStill } from '../useRun'
-
-/** Package cmd/internal/class/lesson documents the fields. */
-export interface Score {
-  counts: [number, number]
-  won: boolean
-}
 
 export const tallyRuns = 20
 const pace = 90 // shortest time between two results, in ms
 const slice = 30 // ms for which the simulator may block the page
 
-export const winsOf = (scores: Score[]): number => scores.filter((s) => s.won).length
+export const winsOf = (scores: LessonScore[]): number => scores.filter((s) => s.won).length
 
 /** Returns the scores of the runs that have ended. Their seeds count from `seed`; without it, nothing runs. */
-export function useExperiments(variant: Case, runs: number, seed?: number): Score[] {
+export function useExperiments(variant: Case, runs: number, seed?: number): LessonScore[] {
   const { engine } = useLesson()
   const request = JSON.stringify({ chapter: useChapter().chapter.name, case: variant, seed })
-  const [ended, setEnded] = useState<{ request?: string; scores: Score[]; error?: unknown }>({ scores: [] })
+  const [ended, setEnded] = useState<{ request?: string; scores: LessonScore[]; error?: unknown }>({ scores: [] })
   useEffect(() => {
     if (seed === undefined) return
-    const scores: Score[] = []
+    const scores: LessonScore[] = []
     const began = performance.now()
     let running = false
     const advance = () => {
       if (!running)
         engine.callJson('beginExperiment', JSON.stringify({ ...JSON.parse(request), seed: seed + scores.length }))
-      const score = engine.callJson<Score | null>('advanceExperiment')
+      const score = engine.callJson<LessonScore | null>('advanceExperiment')
       running = !score
       if (score) scores.push(score)
     }

@@ -1,12 +1,12 @@
 // Draws the others' copy of four blocks, and below it the copy that the student forges.
 import type { ComponentChildren } from 'preact'
 import { Glyph } from '../../components/Face'
+import type { HandmineBlock, HandmineForgeryState } from '../../sources/goTypes'
 import { formatNumber, rich, t, tn } from '../../text/catalogue'
-import { AmountField, firstAmount, ShortHash, type Block } from './mining'
-import type { ForgeryState } from './useForgery'
+import { AmountField, firstAmount, ShortHash } from './mining'
 
 interface Props {
-  state: ForgeryState
+  state: HandmineForgeryState
   amount: number
   change?: (amount: number) => void
 }
@@ -14,7 +14,9 @@ interface Props {
 export function Copies({ state: { payments, original, copy, height }, amount, change }: Props) {
   const changed = amount !== firstAmount
   const newer = height - original.at(-1)!.height
-  const texts = payments.map((p, i) => (i ? t('{from} pays {to} {amount}', p) : t('you pay ben {amount}', p)))
+  const texts = payments.map((p, i) =>
+    i ? t('{from} pays {to} {amount}', { ...p }) : t('you pay ben {amount}', { ...p }),
+  )
   const own = rich('you pay ben {amount}', { amount: <AmountField amount={amount} change={change} /> })
   return (
     <div class="copies">
@@ -47,8 +49,8 @@ export function Copies({ state: { payments, original, copy, height }, amount, ch
 }
 
 interface BlockProps {
-  block: Block
-  original: Block
+  block: HandmineBlock
+  original: HandmineBlock
   parentCounts: boolean
   children: ComponentChildren // the payment
 }

@@ -2,6 +2,7 @@
 import { useState } from 'preact/hooks'
 import { Tree } from '../../components/Tree'
 import { useNarrow } from '../../hooks/common'
+import type { LessonShop, SimRaceScore } from '../../sources/goTypes'
 import { t, tn } from '../../text/catalogue'
 import { formatProbability } from '../../text/format'
 import { Frame } from '../Frame'
@@ -9,7 +10,7 @@ import { Action, Bet, Learnt, Onward, Outcome, Rows, Sentence, type Row } from '
 import { useChapter, useFinish } from '../useChapter'
 import { RaceGrid } from './RaceGrid'
 import { RiskChart } from './RiskChart'
-import { racesPerDepth, scoreBranches, useRaces, winsOf, type Score, type Shop } from './shop'
+import { racesPerDepth, scoreBranches, useRaces, winsOf } from './shop'
 import './deep.css'
 
 interface Data {
@@ -23,7 +24,7 @@ const blockInterval = 15 // in seconds
 export function Deep() {
   const { work, save, student, simulator } = useChapter<Data>()
   const { tried, wins, answer } = work.data ?? { tried: [], wins: {} }
-  const [shop] = useState(() => simulator.call<Shop>('shop', undefined, BigInt(student)))
+  const [shop] = useState(() => simulator.call<LessonShop>('shop', undefined, BigInt(student)))
   const depth = work.step ? tried.at(-1) : undefined
   const races = useRaces(depth, (won) => save({ data: { tried, answer, wins: { ...wins, [depth!]: won } } }))
   const running = depth !== undefined && races.length < racesPerDepth
@@ -77,7 +78,7 @@ export function Deep() {
 
 const blocks = (n: number) => tn('{n} block', '{n} blocks', n)
 
-function narrate({ share, safe, risks }: Shop, races: Score[], depth?: number, answer?: number) {
+function narrate({ share, safe, risks }: LessonShop, races: SimRaceScore[], depth?: number, answer?: number) {
   const attacker = t('The attacker does {share} % of the mining, and has a head start of one block.', { share })
   if (!depth)
     return { headline: t('An attacker pays you 100 times, and tries to undo each payment.'), detail: attacker }
@@ -119,7 +120,7 @@ function narrate({ share, safe, risks }: Shop, races: Score[], depth?: number, a
 }
 
 interface ChoicesProps {
-  shop: Shop
+  shop: LessonShop
   depth?: number
   answer?: number
   running: boolean
@@ -150,7 +151,7 @@ function Choices({ shop: { risks, safe }, depth, answer, running, tryDepth, give
   )
 }
 
-function riskRows({ risks, safe }: Shop, tried: number[]): Row[] {
+function riskRows({ risks, safe }: LessonShop, tried: number[]): Row[] {
   const latest = tried.slice(-4).sort((a, b) => a - b)
   return latest.map((depth) => [
     <>

@@ -1,13 +1,14 @@
 // Chapter 2: the student changes an old payment, and mines the broken blocks again while the others mine on.
 import { Tree } from '../../components/Tree'
 import { stonesOf, type Branch, type Stone } from '../../model/branches'
+import type { HandmineForgeryState } from '../../sources/goTypes'
 import { formatNumber, t, tn } from '../../text/catalogue'
 import { Frame } from '../Frame'
 import { Action, Bet, Learnt, Onward, Outcome, Rows, Sentence, type Row } from '../parts'
 import { useChapter, useFinish } from '../useChapter'
 import { Copies } from './Copies'
 import { AfterMining, firstAmount } from './mining'
-import { useForgery, type ForgeryState } from './useForgery'
+import { useForgery } from './useForgery'
 import './mining.css'
 
 type Forgery = ReturnType<typeof useForgery>
@@ -63,7 +64,7 @@ function Choices({ giveUp, ...forgery }: Forgery & { giveUp: () => void }) {
 
 const blocks = (n: number) => tn('{n} block', '{n} blocks', n)
 
-const lastHeight = ({ original }: ForgeryState) => original.at(-1)!.height
+const lastHeight = ({ original }: HandmineForgeryState) => original.at(-1)!.height
 
 /** Returns by how many blocks the valid part of the student's copy is shorter than the others' chain. */
 const behind = ({ state, broken }: Forgery) => state.height - (broken ? broken.height - 1 : lastHeight(state))

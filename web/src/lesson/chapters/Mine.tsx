@@ -4,13 +4,14 @@ import { Tree } from '../../components/Tree'
 import { beliefsOf } from '../../model/beliefs'
 import { stonesOf, type Branch } from '../../model/branches'
 import { lessonLayout } from '../../model/layout'
+import type { HandmineBlock, HandmineSearchState } from '../../sources/goTypes'
 import { formatNumber, rich, t, tn } from '../../text/catalogue'
 import { Frame } from '../Frame'
 import { Action, Bet, Learnt, Onward, Outcome, Sentence } from '../parts'
 import { useChapter } from '../useChapter'
-import { AfterMining, AmountField, ShortHash, type Block } from './mining'
+import { AfterMining, AmountField, ShortHash } from './mining'
 import { TryField } from './TryField'
-import { momentOf, useSearch, type SearchState } from './useSearch'
+import { momentOf, useSearch } from './useSearch'
 import './mining.css'
 
 const singleTries = 3 // tries that the student makes one by one
@@ -60,7 +61,7 @@ function Search() {
   )
 }
 
-function narrate({ block: { height, nonce, counts }, have }: SearchState) {
+function narrate({ block: { height, nonce, counts }, have }: HandmineSearchState) {
   if (counts)
     return {
       headline: tn('You found block {height}, after {n} try.', 'You found block {height}, after {n} tries.', nonce, {
@@ -81,13 +82,13 @@ function narrate({ block: { height, nonce, counts }, have }: SearchState) {
   }
 }
 
-function branchOf({ block: { height, counts }, have }: SearchState, amount: number): Branch {
+function branchOf({ block: { height, counts }, have }: HandmineSearchState, amount: number): Branch {
   if (!counts) return { stones: [...stonesOf(0, height - 1, 'common'), { height, look: 'open' }], label: t('yours') }
   const stones = stonesOf(0, height, 'common', { [height]: t('you pay ben {amount}', { amount }) })
   return { stones, face: 'common', label: tn('{n} node', '{n} nodes', have.length) }
 }
 
-function Draft({ block, amount, change }: { block: Block; amount: number; change?: (amount: number) => void }) {
+function Draft({ block, amount, change }: { block: HandmineBlock; amount: number; change?: (amount: number) => void }) {
   return (
     <div class={block.counts ? 'mine-block' : 'mine-block open'}>
       <b>{t('Block {height}', { height: block.height })}</b>
@@ -144,7 +145,7 @@ function Searching() {
   )
 }
 
-function Result({ state, since }: { state: SearchState; since: number }) {
+function Result({ state, since }: { state: HandmineSearchState; since: number }) {
   const beliefs = beliefsOf(momentOf(state, since))
   return (
     <>

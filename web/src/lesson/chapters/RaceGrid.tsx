@@ -1,7 +1,8 @@
 // Draws a hundred races, each as two small cairns. A click or the arrow keys pick one.
 import { useNarrow } from '../../hooks/common'
+import type { SimRaceScore } from '../../sources/goTypes'
 import { t } from '../../text/catalogue'
-import { racesPerDepth, type Score } from './shop'
+import { racesPerDepth } from './shop'
 
 const grids = {
   wide: { columns: 10, width: 41, height: 39, radius: 6.5 },
@@ -9,7 +10,7 @@ const grids = {
 }
 
 interface Props {
-  races: Score[]
+  races: SimRaceScore[]
   picked: number
   pick: (index: number) => void
 }
@@ -63,7 +64,7 @@ export function RaceGrid({ races, picked, pick }: Props) {
   )
 }
 
-function Cairns({ score, grid: { width, height, radius } }: { score: Score; grid: typeof grids.wide }) {
+function Cairns({ score, grid: { width, height, radius } }: { score: SimRaceScore; grid: typeof grids.wide }) {
   const stone = Math.min(score.undone ? 6 : 4, (height - 9) / Math.max(score.public, score.attacker))
   const middle = width / 2 - 1
   const pile = (count: number, shape: (y: number) => string) =>

@@ -1,10 +1,10 @@
 // Plots the share of undone payments at each depth that the student has tried, beside the theory.
 import { useNarrow } from '../../hooks/common'
+import type { LessonShop } from '../../sources/goTypes'
 import { t } from '../../text/catalogue'
-import type { Shop } from './shop'
 
 interface Props {
-  shop: Shop
+  shop: LessonShop
   wins: { [depth: number]: number } // of 100 races
   depth?: number
   tryDepth?: (depth: number) => void

@@ -1,6 +1,7 @@
 // Chapter 5, and the exercise "Undo it six deep" of saved work: a secret branch races against that of all other nodes.
 import { useLayoutEffect } from 'preact/hooks'
 import { Tree } from '../../components/Tree'
+import type { LessonOutcome } from '../../sources/goTypes'
 import { t, tn } from '../../text/catalogue'
 import { Frame } from '../Frame'
 import { Action, Bet, Learnt, NextChapter, Onward, Outcome, Rows, Sentence, type Row } from '../parts'
@@ -9,16 +10,9 @@ import { useRun, type Speed } from '../useRun'
 import { hopeless, inTen, published, raceBranches, raceOf, type Race } from './race'
 import { RaceDrawing } from './RaceDrawing'
 
-/** Package cmd/internal/class/lesson documents the fields. */
-interface Attempt {
-  others: number
-  you: number
-  won: boolean
-}
-
 interface Data {
   attempt: number // number of the current attempt, from 1
-  attempts: Attempt[] // those that have ended
+  attempts: LessonOutcome[] // those that have ended
 }
 
 /** Lets `perSecond` blocks appear in a second, however long the nodes needed to find them. */
@@ -133,9 +127,9 @@ function narrate(race: Race, isPublic: boolean) {
   }
 }
 
-function AttemptRows({ before, race: { state, others, you } }: { before: Attempt[]; race: Race }) {
+function AttemptRows({ before, race: { state, others, you } }: { before: LessonOutcome[]; race: Race }) {
   const verdicts = { lost: ['bad', t('lost')], won: ['good', t('won')], now: ['amber', t('now')] }
-  const row = (number: number, score: Omit<Attempt, 'won'>, verdict: keyof typeof verdicts): Row => [
+  const row = (number: number, score: Omit<LessonOutcome, 'won'>, verdict: keyof typeof verdicts): Row => [
     verdict === 'now' ? (
       <b>{t('Attempt {number}', { number })}</b>
     ) : (

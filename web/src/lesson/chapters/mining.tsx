@@ -1,18 +1,10 @@
-// What the chapters about mining and forging share. Package cmd/internal/class/handmine documents the fields.
+// What the chapters about mining and forging share.
 import type { ComponentChildren } from 'preact'
 import { useEffect, useState } from 'preact/hooks'
 import { t } from '../../text/catalogue'
 import { Frame } from '../Frame'
 import { Sentence } from '../parts'
 import { useChapter, useLesson } from '../useChapter'
-
-export interface Block {
-  height: number
-  prev: string
-  nonce: number
-  hash: string
-  counts: boolean
-}
 
 /** The amount that the student pays ben at first, in CRN. */
 export const firstAmount = 5

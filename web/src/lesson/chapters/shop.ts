@@ -2,36 +2,25 @@
 import { useEffect, useState } from 'preact/hooks'
 import { useLatest } from '../../hooks/common'
 import { stonesOf, type Branch } from '../../model/branches'
+import type { SimRaceScore } from '../../sources/goTypes'
 import { t } from '../../text/catalogue'
 import { useLesson } from '../useChapter'
 import { prefersStill } from '../useRun'
 
-export interface Shop {
-  share: number
-  safe: number
-  risks: number[]
-}
-
-export interface Score {
-  public: number
-  attacker: number
-  undone: boolean
-}
-
 export const racesPerDepth = 100
 const fillTime = 2000 // ms over which the races are spread
 
-export const winsOf = (races: Score[]): number => races.filter((r) => r.undone).length
+export const winsOf = (races: SimRaceScore[]): number => races.filter((r) => r.undone).length
 
 /** Simulates the races at a depth, at most one per frame. After the last one, it passes the wins to `counted`. */
-export function useRaces(depth: number | undefined, counted: (wins: number) => void): Score[] {
+export function useRaces(depth: number | undefined, counted: (wins: number) => void): SimRaceScore[] {
   const { engine, workbook } = useLesson()
   const { student } = workbook.work
-  const [ended, setEnded] = useState<{ depth?: number; races: Score[] }>({ races: [] })
+  const [ended, setEnded] = useState<{ depth?: number; races: SimRaceScore[] }>({ races: [] })
   const latest = useLatest(counted)
   useEffect(() => {
     if (!depth) return
-    const races: Score[] = []
+    const races: SimRaceScore[] = []
     const began = performance.now()
     let frame = requestAnimationFrame(function tick() {
       const scheduled = (racesPerDepth * (performance.now() - began)) / fillTime
@@ -47,7 +36,7 @@ export function useRaces(depth: number | undefined, counted: (wins: number) => v
 }
 
 /** Returns the two branches of a race, or undefined without a race. */
-export function scoreBranches(score: Score | undefined, index: number, narrow: boolean): Branch[] | undefined {
+export function scoreBranches(score: SimRaceScore | undefined, index: number, narrow: boolean): Branch[] | undefined {
   if (!score) return undefined
   const { attacker, undone } = score
   const number = index + 1

@@ -1,18 +1,9 @@
 // The student's forged copy of the chain in chapter 2. Package cmd/internal/class/handmine documents the fields.
 import { useMemo, useState } from 'preact/hooks'
+import type { HandmineForgeryState } from '../../sources/goTypes'
 import { useChapter, useLesson } from '../useChapter'
 import { prefersStill, useFrames } from '../useRun'
-import { firstAmount, type Block } from './mining'
-
-export interface ForgeryState {
-  payments: { from: string; to: string; amount: number }[]
-  original: Block[]
-  copy: Block[]
-  mined: number
-  tries: number
-  others: number
-  height: number
-}
+import { firstAmount } from './mining'
 
 /** Returns the tries per ms to show. A long search speeds up. */
 const pace = (nonce: number): number => 2 + nonce / 4000
@@ -23,7 +14,11 @@ export function useForgery() {
   const { amount, blocks } = work.data ?? { amount: firstAmount, blocks: 0 }
   const [limit, setLimit] = useState(0) // number of tries to show; 0 shows all
   const state = useMemo(
-    () => engine.callJson<ForgeryState>('forge', JSON.stringify({ seed, amount, blocks, tries: Math.floor(limit) })),
+    () =>
+      engine.callJson<HandmineForgeryState>(
+        'forge',
+        JSON.stringify({ seed, amount, blocks, tries: Math.floor(limit) }),
+      ),
     [engine, seed, amount, blocks, limit],
   )
   const broken = state.copy.find((b) => !b.counts)

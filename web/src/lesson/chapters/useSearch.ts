@@ -1,28 +1,13 @@
 // The student's search for a nonce in chapter 1. Package cmd/internal/class/handmine documents the fields.
 import { useLayoutEffect, useMemo, useState } from 'preact/hooks'
 import type { ChainBlock, Moment } from '../../model/moment'
-import type { Hop } from '../../sources/source'
+import type { HandmineSearchState, LessonSearch } from '../../sources/goTypes'
 import { useChapter, useLesson } from '../useChapter'
 import { prefersStill, useFrames, type Clock } from '../useRun'
-import { firstAmount, type Block } from './mining'
+import { firstAmount } from './mining'
 
-interface Tries {
-  amount: number
-  tries: number
-}
-
-interface Data extends Tries {
-  found?: Tries // the last search that ended; `cairn lab mark` repeats it
-}
-
-export interface SearchState {
-  block: Block
-  target: string
-  hashes: string[]
-  names: string[]
-  links: [number, number][]
-  have: string[]
-  trips: Hop[]
+interface Data extends LessonSearch {
+  found?: LessonSearch // the last search that ended; `cairn lab mark` repeats it
 }
 
 const spreadTime = 1000 // virtual ms after which all nodes have the block
@@ -62,13 +47,13 @@ export function useSearch() {
 }
 
 /** Asks the simulator for a state. It keeps the hashes of earlier tries, so that a frame needs only the new ones. */
-function useSearchState(amount: number, tries: number, since: number): SearchState {
+function useSearchState(amount: number, tries: number, since: number): HandmineSearchState {
   const { engine, workbook } = useLesson()
   const seed = workbook.work.student
   const search = useMemo(() => {
     let hashes: string[] = []
     return (tries: number, since: number) => {
-      const state = engine.callJson<SearchState>(
+      const state = engine.callJson<HandmineSearchState>(
         'mine',
         JSON.stringify({ seed, amount, tries, since, known: hashes.length }),
       )
@@ -80,7 +65,7 @@ function useSearchState(amount: number, tries: number, since: number): SearchSta
 }
 
 /** Returns what the nodes know at a time, in ms since the student found the block. */
-export function momentOf({ block, names, links, have, trips }: SearchState, now: number): Moment {
+export function momentOf({ block, names, links, have, trips }: HandmineSearchState, now: number): Moment {
   const parent: ChainBlock = { id: block.prev, height: block.height - 1 }
   const own: ChainBlock = { id: block.hash, height: block.height, parent }
   const arrival = (name: string) => (name === 'you' ? 0 : (trips.find((t) => t.to === name)?.arrives ?? now))
