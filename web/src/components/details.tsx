@@ -6,6 +6,7 @@ import { isVoid } from '../model/verdict'
 import type { Convergence, NodeDepth, Tx } from '../sources/rpcTypes'
 import { describeDepth, formatCoins, formatDepth, formatDuration, shortId } from '../text/format'
 import { depthClass } from './colour'
+import { Table } from './Table'
 
 export function Panel({ title, children, note }: { title: string; note?: string; children: ComponentChildren }) {
   useTitle(title)
@@ -30,6 +31,13 @@ export const IdLink = ({ to, id, all }: { to: 'block' | 'payment' | 'address'; i
   <a class={all ? 'id whole' : 'id'} href={`#/${to}/${id}`} title={id}>
     {all ? id : to === 'address' ? id.slice(0, 16) + '…' : shortId(id)}
   </a>
+)
+
+/** The first cell of a table's row about a block or payment. */
+export const IdCell = ({ to, id }: { to: 'block' | 'payment'; id: string }) => (
+  <th scope="row">
+    <IdLink to={to} id={id} />
+  </th>
 )
 
 const maxClaimAge = 30 // seconds after which a peer's tip no longer counts; see converge.Fresh
@@ -85,25 +93,18 @@ export function NodeDepths({ c }: { c: Convergence }) {
 }
 
 const Milestones = ({ c }: { c: Convergence }) => (
-  <table class="plain">
-    <caption>When the nodes came to agree, in time since this node saw it</caption>
-    <thead>
-      <tr>
-        <th scope="col">depth</th>
-        <th scope="col">on more than half</th>
-        <th scope="col">on all {c.counted}</th>
+  <Table
+    caption="When the nodes came to agree, in time since this node saw it"
+    columns={['depth', 'on more than half', `on all ${c.counted}`]}
+  >
+    {c.reached!.map((m) => (
+      <tr key={m.depth}>
+        <th scope="row">{m.depth}</th>
+        <td>{m.quorum == null ? 'not yet' : formatDuration(m.quorum * 1000)}</td>
+        <td>{m.all == null ? 'not yet' : formatDuration(m.all * 1000)}</td>
       </tr>
-    </thead>
-    <tbody>
-      {c.reached!.map((m) => (
-        <tr key={m.depth}>
-          <th scope="row">{m.depth}</th>
-          <td>{m.quorum == null ? 'not yet' : formatDuration(m.quorum * 1000)}</td>
-          <td>{m.all == null ? 'not yet' : formatDuration(m.all * 1000)}</td>
-        </tr>
-      ))}
-    </tbody>
-  </table>
+    ))}
+  </Table>
 )
 
 /** Shows a transaction's inputs and outputs. */

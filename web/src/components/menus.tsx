@@ -5,10 +5,10 @@ import { useFocusRecovery, useStore, useWindowEvent } from '../hooks/common'
 import type { ApplyEvents } from '../hooks/useControls'
 import type { Belief } from '../model/beliefs'
 import type { Point } from '../model/layout'
-import { behaviourOf, faultOf } from '../model/topology'
+import { behaviourOf, faultOf, ownNodes, powerShare, totalPower } from '../model/topology'
 import type { Behaviour, Faults, LinkFault, Network, NetworkNode } from '../sources/source'
 import { t, tc } from '../text/catalogue'
-import { formatDuration, formatNumber } from '../text/format'
+import { capitalise, formatDuration, formatNumber } from '../text/format'
 import { ErrorMessage } from './ErrorMessage'
 import { NodeName } from './Face'
 
@@ -64,9 +64,8 @@ export function NodeMenu({ node, network, faults, applyEvents, pay, close }: Nod
   const store = useStore()
   const [error, setError] = useState('')
   const { name } = node
-  const all = network.nodes.reduce((sum, n) => sum + (n.power ?? 0), 0)
   const power = network.nodes.find((n) => n.name === name)?.power
-  const share = power === undefined || all === 0 ? '' : `${Math.round((100 * power) / all)} %`
+  const share = powerShare(network, power)
   const behaviour = faults?.behaviours[name] ?? 'honest'
   const skew = faults?.skew_ms[name] ?? 0
   const state = { stopped: t('It does not run.'), paused: t('It stands still.'), '': describeRunning(behaviour, share) }
@@ -151,8 +150,8 @@ function PowerStepper({ share, atZero, step }: { share: string; atZero: boolean;
  * relative integers, so a small total is first scaled to 100.
  */
 function powerEvents(network: Network, name: string, direction: number): string[] {
-  const nodes = network.nodes.filter((n) => !n.via)
-  const all = nodes.reduce((sum, n) => sum + (n.power ?? 0), 0) || 1
+  const nodes = ownNodes(network)
+  const all = totalPower(nodes) || 1
   const fine = nodes.map((n) => ({
     name: n.name,
     power: all < 50 ? Math.round(((n.power ?? 0) * 100) / all) : (n.power ?? 0),
@@ -164,52 +163,24 @@ function powerEvents(network: Network, name: string, direction: number): string[
   return [...spread, `power ${name} ${Math.max(0, own + direction * step)}`]
 }
 
-/**
- * A button that emits one event. It must stay a top-level component: a nested one would be remounted on every render,
- * and would lose the focus and slow clicks.
- */
-const EventButton = ({
-  event,
-  run,
-  title,
-  children,
-}: {
-  event: string
-  run: (event: string) => void
-  title?: string
-  children: string
-}) => (
-  <button onClick={() => run(event)} title={title}>
-    {children}
-  </button>
-)
-
 function LifecycleButtons({ node: { name, stopped }, run }: { node: MenuNode; run: (event: string) => void }) {
   const row = useRef<HTMLDivElement>(null)
   useFocusRecovery(row)
+  // Not a nested component, which would be remounted on every render, and would lose the focus and slow clicks.
+  const button = (action: string, label: string, title?: string) => (
+    <button key={action} onClick={() => run(`${action} ${name}`)} title={title}>
+      {label}
+    </button>
+  )
   return (
     <div class="three" ref={row}>
-      {stopped === 'paused' ? (
-        <EventButton key="resume" event={`resume ${name}`} run={run}>
-          {t('Resume')}
-        </EventButton>
-      ) : stopped ? (
-        <EventButton key="start" event={`start ${name}`} run={run}>
-          {tc('node', 'Start')}
-        </EventButton>
-      ) : (
-        <>
-          <EventButton key="pause" event={`pause ${name}`} run={run} title={t('It stands still, and continues later')}>
-            {t('Pause')}
-          </EventButton>
-          <EventButton key="stop" event={`stop ${name}`} run={run} title={t('It says goodbye and ends')}>
-            {t('Stop')}
-          </EventButton>
-          <EventButton key="kill" event={`kill ${name}`} run={run} title={t('As in a power failure')}>
-            {t('Kill')}
-          </EventButton>
-        </>
-      )}
+      {stopped === 'paused' && button('resume', t('Resume'))}
+      {stopped === 'stopped' && button('start', tc('node', 'Start'))}
+      {!stopped && [
+        button('pause', t('Pause'), t('It stands still, and continues later')),
+        button('stop', t('Stop'), t('It says goodbye and ends')),
+        button('kill', t('Kill'), t('As in a power failure')),
+      ]}
     </div>
   )
 }
@@ -294,7 +265,7 @@ function VictimPicker({
 }) {
   return (
     <p class="victims">
-      <span>{behaviour[0].toUpperCase() + behaviour.slice(1)} whom?</span>{' '}
+      <span>{capitalise(behaviour)} whom?</span>{' '}
       {nodes.map((o) => (
         <button key={o.name} onClick={() => pick(o.name)}>
           {o.name}

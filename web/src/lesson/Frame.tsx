@@ -12,6 +12,9 @@ export interface HeadlineProps {
   mood?: 'calm' | 'two' | 'alarm'
 }
 
+/** Returns the headline of a moment at which the nodes follow two branches. */
+export const divided = (headline: string, detail: string): HeadlineProps => ({ headline, detail, mood: 'two' })
+
 /** Keeps each percent sign on the line of its number. */
 const unbroken = (text: string) => text.replaceAll(' %', '\u00a0%')
 

@@ -1,5 +1,5 @@
 // The connectivity of the network: link states, the sides of partitions, and their outlines in the diagram.
-import type { Faults, LinkFault, Network } from '../sources/source'
+import type { Faults, LinkFault, Network, NetworkNode } from '../sources/source'
 import { ringLayout, type Point } from './layout'
 
 /** Splits the nodes into those drawn on the left and those drawn on the right. */
@@ -15,7 +15,19 @@ export const isGuest = ({ nodes }: Network, name: string): boolean => nodes.some
 /** Returns the nodes that are not guests. */
 export const ownNodes = ({ nodes }: Network) => nodes.filter((n) => !n.via)
 
+export const totalPower = (nodes: NetworkNode[]): number => nodes.reduce((sum, n) => sum + (n.power ?? 0), 0)
+
+/** Returns a node's share of the hash power as a percentage, or '' if it is unknown. */
+export function powerShare({ nodes }: Network, power: number | undefined): string {
+  const all = totalPower(nodes)
+  return power === undefined || all === 0 ? '' : `${Math.round((100 * power) / all)} %`
+}
+
 export const noFaults: Faults = { links: [], down: [], paused: [], skew_ms: {}, behaviours: {} }
+
+/** Reports whether a node is stopped or paused, and therefore cannot respond. */
+export const isStopped = ({ down, paused }: Faults, name: string): boolean =>
+  down.includes(name) || paused.includes(name)
 
 /** Returns the faults in effect at a time, or undefined if the source keeps no fault history. */
 export function faultsAt(network: Network, at: number | 'live'): Faults | undefined {
@@ -57,13 +69,12 @@ export const faultOf = (faults: Faults, from: string, to: string): LinkFault =>
 
 export function linksOf(network: Network, faults: Faults, live: boolean): Link[] {
   const on = new Set(network.connected?.map((l) => l.join()))
-  const stopped = (name: string) => faults.down.includes(name) || faults.paused.includes(name)
   return linkPairs(network).map((ends) => {
     const [a, b] = ends.map((i) => network.nodes[i].name)
     const directions: [LinkFault, LinkFault] = [faultOf(faults, a, b), faultOf(faults, b, a)]
     const disturbed = directions.some((w) => w.slow_ms > 0 || w.lost_percent > 0)
     const state =
-      stopped(a) || stopped(b)
+      isStopped(faults, a) || isStopped(faults, b)
         ? 'off'
         : directions.some((w) => w.cut)
           ? 'cut'

@@ -1,7 +1,7 @@
 // The balance and the history of an address.
 import { Table } from '../components/Table'
 import { depthClass } from '../components/colour'
-import { IdLink, Loading, Panel } from '../components/details'
+import { IdCell, Loading, Panel } from '../components/details'
 import { useRpc, useStore } from '../hooks/common'
 import type { RpcAccount } from '../sources/goTypes'
 import { formatCoins, formatDateTime, formatDepth, plural } from '../text/format'
@@ -27,9 +27,7 @@ export function AddressPage({ id }: { id: string }) {
       <Table caption="History, newest first" columns={['payment', 'time', 'received', 'spent', 'depth']}>
         {history.value.map((d) => (
           <tr key={d.txid}>
-            <th scope="row">
-              <IdLink to="payment" id={d.txid} />
-            </th>
+            <IdCell to="payment" id={d.txid} />
             <td>{formatDateTime(d.time * 1000)}</td>
             <td>{d.received ? formatCoins(d.received) : ''}</td>
             <td>{d.spent ? formatCoins(d.spent) : ''}</td>

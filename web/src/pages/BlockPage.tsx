@@ -1,6 +1,6 @@
 // One block: its depth on each node, its header and its transactions.
 import { Table } from '../components/Table'
-import { IdLink, Loading, NodeDepths, Panel } from '../components/details'
+import { IdCell, IdLink, Loading, NodeDepths, Panel } from '../components/details'
 import { useRpc, useStore } from '../hooks/common'
 import { summarizeTx, transferOf } from '../model/transaction'
 import type { RpcFullBlock } from '../sources/goTypes'
@@ -50,9 +50,7 @@ export function BlockPage({ id }: { id: string }) {
       <Table caption="Transactions" columns={['id', 'pays', 'fee', 'size']}>
         {block.tx.slice(0, 500).map((t) => (
           <tr key={t.txid}>
-            <th scope="row">
-              <IdLink to="payment" id={t.txid} />
-            </th>
+            <IdCell to="payment" id={t.txid} />
             <td>{transferOf(summarizeTx(t), store.timeline.labels).amounts.map(formatCoins).join(' + ')}</td>
             <td>{t.vin[0]?.coinbase !== undefined ? 'newly mined' : formatCoins(t.fee ?? 0)}</td>
             <td>{formatBytes(t.size)}</td>

@@ -1,6 +1,6 @@
 // The unconfirmed payments, sorted by fee rate.
 import { Table } from '../components/Table'
-import { IdLink, Panel, refreshInterval } from '../components/details'
+import { IdCell, Panel, refreshInterval } from '../components/details'
 import { useRpc, useStore, useThrottled } from '../hooks/common'
 import type { RpcPoolEntry } from '../sources/goTypes'
 import { formatBytes, formatDuration, plural } from '../text/format'
@@ -34,9 +34,7 @@ export function MempoolPage() {
         >
           {entries.slice(0, 300).map((e) => (
             <tr key={e.id}>
-              <th scope="row">
-                <IdLink to="payment" id={e.id} />
-              </th>
+              <IdCell to="payment" id={e.id} />
               <td class="bar">
                 <span style={{ width: `${(e.rate / most) * 100}%` }} />
                 <b>{e.rate.toFixed(1)}</b>

@@ -1,7 +1,8 @@
 // The nodes with their tips and connections, and the tips of all known branches.
-import { IdLink } from '../components/details'
+import { IdCell, IdLink } from '../components/details'
 import { Table } from '../components/Table'
 import { useRpc, useStore, useThrottled, useTitle } from '../hooks/common'
+import { powerShare } from '../model/topology'
 import type { RpcPeer, RpcTip } from '../sources/goTypes'
 import type { Network } from '../sources/source'
 import { formatBytes, formatDuration, formatList, formatNumber, plural } from '../text/format'
@@ -26,7 +27,6 @@ function LabNodes({ network }: { network: Network }) {
   const store = useStore()
   const { timeline } = store
   const { faults } = network
-  const all = network.nodes.reduce((sum, n) => sum + (n.power ?? 0), 0)
   const nodes = timeline.nodes()
   useTitle('Nodes')
   return (
@@ -57,7 +57,7 @@ function LabNodes({ network }: { network: Network }) {
                   </>
                 )}
               </td>
-              <td>{n.power === undefined || !all ? '' : `${Math.round((100 * n.power) / all)} %`}</td>
+              <td>{powerShare(network, n.power)}</td>
               <td>
                 {formatList(
                   network.connected
@@ -98,9 +98,7 @@ function LabTips() {
     <Table caption="Ends of branches" columns={['block', 'height', 'what became of it']}>
       {ends.slice(0, 100).map((t) => (
         <tr key={t.hash}>
-          <th scope="row">
-            <IdLink to="block" id={t.hash} />
-          </th>
+          <IdCell to="block" id={t.hash} />
           <td>{formatNumber(t.height)}</td>
           <td>{branchStatus(t)}</td>
         </tr>
@@ -164,9 +162,7 @@ function NodeTips() {
     <Table caption="Ends of branches" columns={['block', 'height', 'length', 'what it is']}>
       {(tips.value ?? []).slice(0, 100).map((t) => (
         <tr key={t.hash}>
-          <th scope="row">
-            <IdLink to="block" id={t.hash} />
-          </th>
+          <IdCell to="block" id={t.hash} />
           <td>{formatNumber(t.height)}</td>
           <td>{t.branchlen || ''}</td>
           <td>{statuses[t.status] ?? t.status}</td>

@@ -1,6 +1,6 @@
 // The log of reorganisations, and what each one did to payments.
 import { Table } from '../components/Table'
-import { IdLink, Loading, Panel, refreshInterval } from '../components/details'
+import { IdCell, IdLink, Loading, Panel, refreshInterval } from '../components/details'
 import { useRpc, useStore, useThrottled } from '../hooks/common'
 import type { RpcReorgRecord } from '../sources/goTypes'
 import { formatList, formatNumber, formatTime, plural } from '../text/format'
@@ -107,9 +107,7 @@ function Fates({ transactions }: Pick<ReorgLogEntry, 'transactions'>) {
     <Table class="fates" caption="What became of the payments" columns={['payment', 'fate', 'why']} hide="columns">
       {transactions.map((t) => (
         <tr key={t.txid} class={t.fate}>
-          <th scope="row">
-            <IdLink to="payment" id={t.txid} />
-          </th>
+          <IdCell to="payment" id={t.txid} />
           <td>{fates[t.fate] ?? t.fate}</td>
           <td>
             {t.by && (

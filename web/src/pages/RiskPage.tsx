@@ -2,7 +2,9 @@
 import { useEffect, useRef } from 'preact/hooks'
 import uPlot from 'uplot'
 import 'uplot/dist/uPlot.min.css'
+import { cssColour } from '../components/colour'
 import { Panel } from '../components/details'
+import { Table } from '../components/Table'
 import { useRpc, useWidth } from '../hooks/common'
 import type { RiskCurve } from '../sources/rpcTypes'
 import { formatProbability } from '../text/format'
@@ -38,44 +40,33 @@ function SafeDepths({ curves }: { curves: RiskCurve[] }) {
 
 function RiskTable({ curves }: { curves: RiskCurve[] }) {
   return (
-    <table class="plain odds">
-      <caption>The same in numbers; the row where the risk falls below 0.1 % is marked</caption>
-      <thead>
-        <tr>
-          <th scope="col">depth</th>
+    <Table
+      class="odds"
+      caption="The same in numbers; the row where the risk falls below 0.1 % is marked"
+      columns={['depth', ...curves.map((c) => `${c.adversary * 100} % of the work`)]}
+    >
+      {[1, 2, 3, 4, 5, 6, 8, 10, 12, 15, 20, 30, 40].map((d) => (
+        <tr key={d}>
+          <th scope="row">{d}</th>
           {curves.map((c) => (
-            <th scope="col" key={c.adversary}>
-              {c.adversary * 100} % of the work
-            </th>
+            <td key={c.adversary} class={c.enough != null && d >= c.enough ? 'enough' : ''}>
+              {formatProbability(c.odds[d])}
+            </td>
           ))}
         </tr>
-      </thead>
-      <tbody>
-        {[1, 2, 3, 4, 5, 6, 8, 10, 12, 15, 20, 30, 40].map((d) => (
-          <tr key={d}>
-            <th scope="row">{d}</th>
-            {curves.map((c) => (
-              <td key={c.adversary} class={c.enough != null && d >= c.enough ? 'enough' : ''}>
-                {formatProbability(c.odds[d])}
-              </td>
-            ))}
-          </tr>
-        ))}
-      </tbody>
-    </table>
+      ))}
+    </Table>
   )
 }
 
 function RiskChart({ curves, width }: { curves: RiskCurve[]; width: number }) {
   const ref = useRef<HTMLDivElement>(null)
   useEffect(() => {
-    const style = getComputedStyle(document.documentElement)
-    const ink = style.getPropertyValue('--soft')
     const tens = (_: uPlot, ticks: number[]) =>
       ticks.map((t) => (Math.abs(Math.log10(t) - Math.round(Math.log10(t))) < 1e-9 ? t : null))
     const axis = {
-      stroke: ink,
-      grid: { stroke: style.getPropertyValue('--line'), width: 1 },
+      stroke: cssColour('soft'),
+      grid: { stroke: cssColour('line'), width: 1 },
       ticks: { show: false },
       font: '12px system-ui',
     }
@@ -99,7 +90,7 @@ function RiskChart({ curves, width }: { curves: RiskCurve[]; width: number }) {
           { label: 'depth' },
           ...curves.map((c, i) => ({
             label: `${c.adversary * 100} %`,
-            stroke: style.getPropertyValue(['--d-5', '--rival-edge', '--d-off'][i]).trim(),
+            stroke: cssColour(['d-5', 'rival-edge', 'd-off'][i]),
             width: 2.5,
             points: { show: false },
             value: (_: uPlot, v: number | null) => (v == null ? '' : formatProbability(v)),

@@ -2,7 +2,7 @@
 // updates, and answers the page's RPC calls from them.
 import { blockDepth, paymentDepth, type Ledger } from '../model/depth'
 import { logFinality, type FinalityLog } from '../model/finalityLog'
-import { agreedDepths } from '../model/timeline'
+import { convergenceOf, nodeDepth } from '../sources/convergence'
 import type { SimBlockUpdate, SimTrip, SimTxUpdate, SimUpdate, SimView } from '../sources/goTypes'
 import type { Finality, TimelineUpdate } from '../sources/rpcTypes'
 import type { Check } from '../sources/runReport'
@@ -362,20 +362,15 @@ export class SimSource implements Source {
     getmininginfo: () => ({ difficulty: 1, networkhashps: 2 ** 21 / this.info!.spacing }),
     getblockchaininfo: () => ({ spacing: this.info!.spacing }),
     getdepths: (ids: string[], tips: string[]) =>
-      ids.flatMap((id) => {
-        const p = this.payments.get(id)
-        return p
-          ? [
-              {
-                txid: id,
-                seen: p.seen,
-                blocks: p.blocks.map((b) => b.hash),
-                depths: tips.map((t) => this.depth(id, this.byHash.get(t))),
-                conflict: this.conflicts(id)[0],
-              },
-            ]
-          : []
-      }),
+      ids
+        .flatMap((id) => this.payments.get(id) ?? [])
+        .map(({ txid, seen, blocks }) => ({
+          txid,
+          seen,
+          blocks: blocks.map((b) => b.hash),
+          depths: tips.map((t) => this.depth(txid, this.byHash.get(t))),
+          conflict: this.conflicts(txid)[0],
+        })),
     getrawtransaction: (id: string) => {
       const p = this.payments.get(id)
       return p && this.transaction(p)
@@ -504,27 +499,10 @@ export class SimSource implements Source {
     if (!p && !this.byHash.has(id)) return undefined
     const nodeDepths = this.info!.names.map((n, i) => {
       const tip = this.tip(i)
-      return {
-        peer: n,
-        agent: `cairn(${n})`,
-        height: tip?.height ?? 0,
-        tip: tip?.hash ?? null,
-        depth: this.depth(id, tip),
-        counted: true,
-        age: 0,
-      }
+      return nodeDepth({ id: n, agent: `cairn(${n})`, counted: true }, tip, this.depth(id, tip))
     })
     const [self] = nodeDepths.splice(this.viewpointIndex(), 1)
-    const all = [self, ...nodeDepths]
-    return {
-      kind: p ? 'tx' : 'block',
-      self,
-      peers: nodeDepths,
-      counted: all.length,
-      ...agreedDepths(all.map((o) => o.depth)),
-      seen: p?.seen,
-      since_seen: p && (this.at - p.seen) / 1000,
-    }
+    return convergenceOf([self, ...nodeDepths], p, this.at)
   }
 }
 

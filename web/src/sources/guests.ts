@@ -1,4 +1,5 @@
 // Adds a lab's guests, such as a student's own node, to its network. A guest answers no calls: it reports its tips.
+import { totalPower } from '../model/topology'
 import type { LabGuest } from './goTypes'
 import type { NodeTimeline } from './merge'
 import type { Network, NetworkNode } from './source'
@@ -7,7 +8,7 @@ const peerOf = (guest: LabGuest): string => `guest ${guest.name}`
 
 /** Returns the network with each guest after its peer. `hashRate` is that of the lab's own nodes. */
 export function withGuests(network: Network, guests: LabGuest[], hashRate: number): Network {
-  const powerPerHash = network.nodes.reduce((sum, n) => sum + (n.power ?? 0), 0) / (hashRate || Infinity)
+  const powerPerHash = totalPower(network.nodes) / (hashRate || Infinity)
   const nodes = network.nodes.flatMap((node): NetworkNode[] => [
     node,
     ...guests

@@ -1,24 +1,18 @@
 // The Source for a lab of real nodes. The lab's server forwards calls to the nodes, and this class merges the results.
-import { faultOf, linkPairs } from '../model/topology'
+import { faultOf, isStopped, linkPairs } from '../model/topology'
 import type { LabGuest, LabNetwork } from './goTypes'
 import { guestTimeline, withGuests } from './guests'
+import { encodeCall, request, resultOf, type Reply } from './jsonRpc'
 import { connections, firstSuccess, mergeConvergence, mergeDepths, TimelineMerger, type NodeTimeline } from './merge'
-import type { Convergence, Status, TimelineUpdate, TxDepths } from './rpcTypes'
-import {
-  RpcError,
-  SessionExpiredError,
-  type FaultChange,
-  type Hop,
-  type Network,
-  type RpcCall,
-  type Source,
-} from './source'
+import type { Status, TimelineUpdate } from './rpcTypes'
+import { RpcError, type FaultChange, type Hop, type Network, type RpcCall, type Source } from './source'
 
-const headers = { 'Content-Type': 'application/json', 'X-Cairn-Page': '1' }
 const silenceTimeout = 5000 // a node counts as silent after this many ms without a response
 const clockTolerance = 500 // smaller clock differences (in ms) are ignored
 const maxFaultChanges = 400
 const pollInterval = 500 // in ms
+
+const successes = <T>(answers: unknown[]) => answers.filter((a) => !(a instanceof RpcError)) as T[]
 
 /** Concatenates the nodes' result lists, and adds the reporting node's name to each row. */
 const tagWithNode = (lists: unknown[], names: string[]): unknown[] =>
@@ -33,21 +27,14 @@ const tagWithNode = (lists: unknown[], names: string[]): unknown[] =>
 const broadcastMerges: { [method: string]: (answers: unknown[], names: string[]) => unknown } = {
   getreorgs: tagWithNode,
   getchaintips: tagWithNode,
-  getrawmempool: (a) => Object.assign({}, ...a.filter((x) => !(x instanceof RpcError)).reverse()) as unknown,
-  getdepths: (a) => mergeDepths(a.filter((x) => !(x instanceof RpcError)) as TxDepths[][]),
-  getconvergence: (a) =>
-    firstSuccess(a) instanceof RpcError
-      ? a[0]
-      : mergeConvergence(a.filter((x) => !(x instanceof RpcError)) as Convergence[]),
+  getrawmempool: (a) => Object.assign({}, ...successes(a).reverse()) as unknown,
+  getdepths: (a) => mergeDepths(successes(a)),
+  getconvergence: (a) => (firstSuccess(a) instanceof RpcError ? a[0] : mergeConvergence(successes(a))),
   getstatus: firstSuccess, // every node's finality goes into the timeline
   getrawtransaction: firstSuccess,
   getblock: firstSuccess,
   getblockheader: firstSuccess,
 }
-
-/** Reports whether a node is stopped or paused, and therefore cannot respond. */
-const stopped = ({ down, paused }: Network['faults'], name: string): boolean =>
-  down.includes(name) || paused.includes(name)
 
 export class LabSource implements Source {
   viewpoint = ''
@@ -56,7 +43,6 @@ export class LabSource implements Source {
   private cursors = new Map<string, string>()
   private lastResponse = new Map<string, number>() // time of each node's last response, by name
   private onChange = () => {}
-  private lastId = 0
   private past: FaultChange[] = []
   private guests: LabGuest[] = []
   private lastGuestTip = 0 // when the lab saw the newest tip of a guest that has been merged, in ms
@@ -67,7 +53,7 @@ export class LabSource implements Source {
     if (!this.network || timeline) this.network = await this.fetchNetwork()
     const { nodes, faults } = this.network
     const up = nodes
-      .filter((n) => !n.via && !stopped(faults, n.name))
+      .filter((n) => !n.via && !isStopped(faults, n.name))
       .sort((a, b) => Number(b.peer === this.viewpoint) - Number(a.peer === this.viewpoint))
     const answers = await this.send(
       up.map((n, i) => [
@@ -146,7 +132,7 @@ export class LabSource implements Source {
         this.lastResponse.set(name, now)
       }
       const ahead = timeline ? timeline.now - now : 0
-      const silent = stopped(faults, name) || now - (this.lastResponse.get(name) ?? now) > silenceTimeout
+      const silent = isStopped(faults, name) || now - (this.lastResponse.get(name) ?? now) > silenceTimeout
       return { id: peer, name, timeline, silent, ahead: Math.abs(ahead) < clockTolerance ? 0 : ahead }
     })
     this.lastGuestTip = Math.max(this.lastGuestTip, ...this.guests.map((g) => g.tips.at(-1)!.seen))
@@ -163,37 +149,21 @@ export class LabSource implements Source {
    * that do not respond are omitted.
    */
   private async send(batches: [string, (RpcCall | undefined)[]][]): Promise<Map<string, unknown[]>> {
-    const body = batches.map(([name, calls]) => [
-      name,
-      calls.flatMap((c) => (c ? [{ jsonrpc: '2.0', id: ++this.lastId, method: c[0], params: c.slice(1) }] : [])),
-    ])
-    const responses = (await (await this.fetch('ask', JSON.stringify(Object.fromEntries(body)))).json()) as {
-      [name: string]: { result?: unknown; error?: { message: string; code: number } }[]
-    }
+    const body = batches.map(([name, calls]) => [name, calls.flatMap((c) => (c ? encodeCall(c) : []))])
+    const answer = await this.fetch('ask', JSON.stringify(Object.fromEntries(body)))
+    const responses = (await answer.json()) as { [name: string]: Reply[] }
     return new Map(
       batches
         .filter(([name]) => Array.isArray(responses[name]))
         .map(([name, calls]) => {
           const replies = responses[name].values()
-          return [
-            name,
-            calls.map((c) => {
-              const r = c && replies.next().value
-              return r?.error ? new RpcError(r.error.message, r.error.code) : r?.result
-            }),
-          ]
+          return [name, calls.map((c) => c && resultOf(replies.next().value))]
         }),
     )
   }
 
   private async fetch(path: string, body?: string): Promise<Response> {
-    const answer = await fetch(path, {
-      method: body === undefined ? 'GET' : 'POST',
-      credentials: 'same-origin',
-      headers,
-      body,
-    })
-    if (answer.status === 401) throw new SessionExpiredError('the session is over')
+    const answer = await request(path, body)
     if (!answer.ok) throw new Error(await answer.text())
     return answer
   }

@@ -154,10 +154,6 @@ export function connections(parts: NodeTimeline[]): [number, number][] {
   return [...pairs.values()]
 }
 
-/** Merges complete timelines in one step. */
-export const mergeTimelines = (parts: NodeTimeline[], now: number): TimelineUpdate =>
-  new TimelineMerger().merge(parts, now)
-
 /** Merges getdepths results, using any node that knows a tip. During a partition, no single node knows all tips. */
 export function mergeDepths(answers: TxDepths[][]): TxDepths[] {
   const found = new Map<string, TxDepths>()

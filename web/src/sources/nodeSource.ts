@@ -1,22 +1,13 @@
 // The Source for the node that serves the page. It uses batched JSON-RPC, and server-sent events from /events.
-import { RpcError, SessionExpiredError, type RpcCall, type Source } from './source'
+import { encodeCall, request, resultOf, type Reply } from './jsonRpc'
+import type { RpcCall, Source } from './source'
 
 const eventNames = ['block_connected', 'block_disconnected', 'reorg', 'tx_accepted', 'tx_removed', 'tip', 'gap']
 
-let lastId = 0
-
 async function call(calls: RpcCall[]): Promise<unknown[]> {
-  const body = calls.map(([method, ...params]) => ({ jsonrpc: '2.0', id: ++lastId, method, params }))
-  const answer = await fetch('/', {
-    method: 'POST',
-    credentials: 'same-origin',
-    headers: { 'Content-Type': 'application/json', 'X-Cairn-Page': '1' },
-    body: JSON.stringify(body),
-  })
-  if (answer.status === 401) throw new SessionExpiredError('the session is over')
+  const answer = await request('/', JSON.stringify(calls.map(encodeCall)))
   if (!answer.ok) throw new Error(`the node answers ${answer.status}`)
-  const replies = (await answer.json()) as { result?: unknown; error?: { message: string; code: number } }[]
-  return replies.map((r) => (r.error ? new RpcError(r.error.message, r.error.code) : r.result))
+  return ((await answer.json()) as Reply[]).map(resultOf)
 }
 
 function subscribe(onChange: () => void, state: (connected: boolean) => void): () => void {

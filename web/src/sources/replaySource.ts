@@ -1,8 +1,8 @@
 // The Source for a recording, which answers RPC calls from a JSON file. Package lab/report records whole runs, and
 // web/scripts/record.ts records a single node.
 import { blockDepth, paymentDepth, type Ledger } from '../model/depth'
-import { agreedDepths } from '../model/timeline'
-import type { Convergence, Finality, NodeDepth, TimelineUpdate, Tx, TxDepths } from './rpcTypes'
+import { convergenceOf, nodeDepth } from './convergence'
+import type { Convergence, Finality, TimelineUpdate, Tx, TxDepths } from './rpcTypes'
 import type { PaymentRelay, RunReport } from './runReport'
 import { RpcError, type RpcCall, type Source } from './source'
 
@@ -138,26 +138,9 @@ function depthFunction(file: Recording): (id: string, tip: string) => number | n
 
 /** Implements getconvergence from each node's last tip in the timeline. */
 function convergence(t: TimelineUpdate, tx: TxDepths | undefined, depth: (tip: string) => number | null): Convergence {
-  const nodeDepths = t.nodes.map((n, i): NodeDepth => {
+  const nodeDepths = t.nodes.map((n, i) => {
     const tip = t.blocks[t.moves.findLast(([, node, block]) => node === i && block >= 0)?.[2] ?? -1]
-    return {
-      peer: n.id,
-      agent: n.agent,
-      height: tip?.height ?? 0,
-      tip: tip?.hash ?? null,
-      depth: tip ? depth(tip.hash) : null,
-      counted: n.counted,
-      age: 0,
-    }
+    return nodeDepth(n, tip, tip ? depth(tip.hash) : null)
   })
-  const [self, ...peers] = nodeDepths
-  return {
-    kind: tx ? 'tx' : 'block',
-    self,
-    peers,
-    counted: nodeDepths.length,
-    ...agreedDepths(nodeDepths.map((o) => o.depth)),
-    seen: tx?.seen,
-    since_seen: tx && (t.now - tx.seen) / 1000,
-  }
+  return convergenceOf(nodeDepths, tx, t.now)
 }

@@ -9,7 +9,7 @@ import { branchesOf } from '../../model/branches'
 import { lessonLayout } from '../../model/layout'
 import { t, tn } from '../../text/catalogue'
 import { ClosingFrame, useProblem } from '../cases/Closing'
-import { Frame } from '../Frame'
+import { divided, Frame } from '../Frame'
 import { Action, Bet, Learnt, Onward, Outcome, Sentence } from '../parts'
 import { NetworkStage } from '../Stage'
 import { useChapter, useFinish } from '../useChapter'
@@ -99,21 +99,20 @@ function narrate(run: RunView, [a]: [Queue, Queue]) {
         'Next, a cut. Each shop gets 4 honest customers and a masked cheat, whose friend spends the same coins across the cut.',
       ),
     }
-  const two = (headline: string, detail: string) => ({ headline, detail, mood: 'two' as const })
   if (step === cut && !stalled(run))
-    return two(
+    return divided(
       t('The network is cut, and the votes stop at the cut.'),
       t('Two validators are on each side, and a block needs three votes.'),
     )
   if (step === cut)
-    return two(
+    return divided(
       servedBy(a)
         ? t('Shop A has served all 5 customers. Shop B has served none.')
         : t('Neither side has enough votes, but both go on mining.'),
       t('No block found since the cut is final. Neither shop can tell the cheat from an honest customer.'),
     )
   if (!waiting)
-    return two(
+    return divided(
       a.cheat === 'undone'
         ? t('The other branch wins: the cheat’s payments are undone.')
         : t('The links are whole again, and the votes get through.'),

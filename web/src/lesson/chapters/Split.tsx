@@ -5,7 +5,7 @@ import { beliefsOf, type Beliefs } from '../../model/beliefs'
 import { branchesOf } from '../../model/branches'
 import { say, t, tn } from '../../text/catalogue'
 import { formatList } from '../../text/format'
-import { Frame } from '../Frame'
+import { divided, Frame } from '../Frame'
 import { Action, Bet, Learnt, Onward, Outcome, Rows, Sentence } from '../parts'
 import { NetworkStage } from '../Stage'
 import { useChapter, useFinish } from '../useChapter'
@@ -79,21 +79,20 @@ function narrate({ step, waiting, scene }: Run, { left, right, forBen, forKim, t
       headline: t('All 12 nodes agree, up to block {height}.', { height: scene.node('ann').tip.height }),
       detail: t('They stay in step because every new block travels along the links.'),
     }
-  const two = (headline: string, detail: string) => ({ headline, detail, mood: 'two' as const })
   if (step === cut)
-    return two(
+    return divided(
       t('The network is cut: {left} nodes on one side, {right} on the other.', { left: sizes[0], right: sizes[1] }),
       t('No node has crashed, and none has lied. But neither side hears the other.'),
     )
   if (step === spent)
-    return two(
+    return divided(
       forBen.length && forKim.length
         ? t('The network is split, and ann’s coin is spent on both sides.')
         : t('ann pays ben on one side, and pays kim with the same coin on the other.'),
       t('Neither side hears the other, so each believes its own branch.'),
     )
   if (turned.length === 0)
-    return two(t('The links are whole again.'), t('The two sides tell each other about their blocks.'))
+    return divided(t('The links are whole again.'), t('The two sides tell each other about their blocks.'))
   const headline = t('The branch with more work wins, {left} blocks to {right}: ann’s payment to kim is undone.', {
     left,
     right,
@@ -103,7 +102,7 @@ function narrate({ step, waiting, scene }: Run, { left, right, forBen, forKim, t
       headline,
       detail: t('{count} nodes changed their minds, and all 12 agree again.', { count: turned.length }),
     }
-  return two(
+  return divided(
     headline,
     tn(
       '{nodes} has changed its mind. The others follow as soon as they hear.',

@@ -3,7 +3,7 @@ import { useLayoutEffect } from 'preact/hooks'
 import { Tree } from '../../components/Tree'
 import type { LessonOutcome } from '../../sources/goTypes'
 import { t, tn } from '../../text/catalogue'
-import { Frame } from '../Frame'
+import { divided, Frame } from '../Frame'
 import { Action, Bet, Learnt, NextChapter, Onward, Outcome, Rows, Sentence, type Row } from '../parts'
 import { useChapter, useFinish } from '../useChapter'
 import { useRun, type Speed } from '../useRun'
@@ -80,7 +80,6 @@ function standing({ you, others }: Race): string {
 
 function narrate(race: Race, isPublic: boolean) {
   const { state, served, depth, share, convinced } = race
-  const two = (headline: string, detail: string) => ({ headline, detail, mood: 'two' as const })
   switch (state) {
     case 'ready':
       return {
@@ -91,29 +90,29 @@ function narrate(race: Race, isPublic: boolean) {
         ),
       }
     case 'racing':
-      return two(
+      return divided(
         standing(race),
         served
           ? t('The coffee is served. You need to get ahead; at {behind} behind, you give up.', { behind: hopeless })
           : t('No coffee yet: ben waits until your payment is {depth} blocks deep.', { depth }),
       )
     case 'ahead':
-      return two(
+      return divided(
         t('The coffee is served, and your branch is longer.'),
         t('Publish your branch to undo your payment to ben. The race has paused for you.'),
       )
     case 'publishing':
-      return two(
+      return divided(
         t('Your branch is public.'),
         tn('{n} of the 11 other nodes follows it so far.', '{n} of the 11 other nodes follow it so far.', convinced),
       )
     case 'lost':
       return isPublic
-        ? two(
+        ? divided(
             t('The others caught up while your branch was on its way.'),
             t('Their branch won, so your payment stays.'),
           )
-        : two(
+        : divided(
             t('You are {behind} blocks behind, and give up.', { behind: hopeless }),
             t('You made no mistake: with {share} % of the mining, the others usually find blocks faster.', {
               share: 100 - share,
