@@ -1,12 +1,12 @@
 // Measures how fast the lesson starts and draws, and the speed and memory use of a simulation with twenty nodes in a
 // browser tab. PAYMENTS (default 10) is the number of payments per block, and HOURS (6) is the simulated duration.
-import { mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises'
-import { tmpdir } from 'node:os'
+import { readdir, readFile, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { setTimeout } from 'node:timers/promises'
-import { launch, open, type TestPage } from '../test/helpers/browser'
+import { laptop, launch, open, type TestPage } from '../test/helpers/browser'
 import { cairn } from '../test/helpers/cairn'
 import { studentAt } from '../test/helpers/lesson'
+import { tempFolder } from '../test/helpers/tempFolder'
 
 const payments = Number(process.env.PAYMENTS ?? 10)
 const hours = Number(process.env.HOURS ?? 6)
@@ -15,7 +15,7 @@ const paid = Array.from(
   { length: payments },
   (_, i) => `every 15s from ${60 + i}s until 12h ${names[(2 * i) % 20]} pays ${names[(2 * i + 1) % 20]} 1\n`,
 )
-const folder = await mkdtemp(join(tmpdir(), 'cairn-tab-'))
+const folder = tempFolder('tab')
 await writeFile(
   join(folder, 'tab.scenario'),
   `nodes ${names.join(' ')}\npurses 6\nblocks every 15s\nlinks 50ms\ntopology random 2\nuntil 12h\nexpect all agree\n${paid.join('')}`,
@@ -36,7 +36,7 @@ async function measureStart(what: string, file: string, drawing: string, running
     })
   for (let i = 0; i < 5; i++) {
     await page?.context().close()
-    page = await open(browser, { viewport: { width: 1280, height: 720 }, reducedMotion: 'no-preference' })
+    page = await open(browser, { ...laptop, reducedMotion: 'no-preference' })
     await page.addInitScript(`window.marks = ${JSON.stringify([drawing, running])}.map(${painted})`)
     await page.goto(`file://${file}`, { waitUntil: 'commit' })
     const [first, second] = await page.evaluate<number[]>('Promise.all(window.marks)')
@@ -126,4 +126,3 @@ for (let hour = 1; hour <= hours; hour++) {
   )
 }
 await browser.close()
-await rm(folder, { recursive: true })

@@ -4,7 +4,8 @@ import type Axe from 'axe-core'
 import assert from 'node:assert/strict'
 import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
-import { chromium, type Browser, type BrowserContextOptions, type Page } from 'playwright-core'
+import { after } from 'node:test'
+import { chromium, type Browser, type BrowserContextOptions, type Locator, type Page } from 'playwright-core'
 import type { SimSource } from '../../src/sim/simSource'
 
 declare global {
@@ -27,6 +28,14 @@ const flags = [
 export const launch = (extraFlags: string[] = []) =>
   chromium.launch({ executablePath: process.env.CHROMIUM ?? '/usr/bin/chromium', args: [...flags, ...extraFlags] })
 
+/** Launches a browser that is closed after the last test of the file. */
+export async function launchForTests(extraFlags?: string[]): Promise<Browser> {
+  const browser = await launch(extraFlags)
+  after(() => browser.close())
+  return browser
+}
+
+export const laptop = { viewport: { width: 1280, height: 720 } }
 export const phone = { viewport: { width: 390, height: 844 }, hasTouch: true, isMobile: true }
 
 export interface TestPage extends Page {
@@ -108,13 +117,13 @@ export async function assertAccessible(page: Page, label: string): Promise<void>
   )
 }
 
-/** Presses Tab until an element that matches the selector has the focus. */
-export async function tabTo(page: Page, selector: string): Promise<void> {
-  for (let i = 0; i < 80; i++) {
-    if (await page.evaluate((s) => document.activeElement?.matches(s), selector)) return
-    await page.keyboard.press('Tab')
+/** Presses Tab until the target has the focus. */
+export async function tabTo(target: Locator): Promise<void> {
+  for (let i = 0; i < 60; i++) {
+    if (await target.evaluate((e) => e === document.activeElement)) return
+    await target.page().keyboard.press('Tab')
   }
-  assert.fail(`the Tab key does not reach ${selector}`)
+  assert.fail(`the Tab key does not reach ${target}`)
 }
 
 export async function screenshot(page: Page, name: string, fullPage = false): Promise<void> {

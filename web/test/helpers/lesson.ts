@@ -4,6 +4,7 @@ import assert from 'node:assert/strict'
 import { mkdtemp } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
 import type { Locator, Page } from 'playwright-core'
+import { tabTo } from './browser'
 import { cairn } from './cairn'
 
 export type Input = 'mouse' | 'keyboard' | 'touch'
@@ -61,14 +62,6 @@ const plurals: { [singular: string]: string } = Object.fromEntries(
     ['At depth {depth}, {n} of {races} payments was undone.', 'was', 'were'],
   ].map(([text, one, many]) => [text, text.replace(one, many)]),
 )
-
-async function tabTo(target: Locator): Promise<void> {
-  for (let i = 0; i < 60; i++) {
-    if (await target.evaluate((e) => e === document.activeElement)) return
-    await target.page().keyboard.press('Tab')
-  }
-  assert.fail(`the Tab key does not reach ${target}`)
-}
 
 /** Returns a function that clicks or taps. It changes the height each time, so that no two make a double click. */
 function pointer({ input, hold }: Options) {

@@ -2,24 +2,14 @@
 import assert from 'node:assert/strict'
 import { mkdtemp, readFile, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
-import { after, before, test, type TestContext } from 'node:test'
+import { test } from 'node:test'
 import type { Frame } from 'playwright-core'
 import { decodeRun } from '../../src/sim/runLink'
-import { assertAccessible, assertNoErrors, open, phone, screenshot, type TestPage } from '../helpers/browser'
+import { assertAccessible, assertNoErrors, phone, screenshot, type TestPage } from '../helpers/browser'
 import { marksOf } from '../helpers/lesson'
-import { startSite, type Site } from '../helpers/site'
+import { startSite } from '../helpers/site'
 
-let site: Site
-before(async () => {
-  site = await startSite()
-})
-after(() => site?.close())
-
-async function openPage(t: TestContext, options = {}): Promise<TestPage> {
-  const page = await open(site.browser, options)
-  t.after(() => page.context().close())
-  return page
-}
+const site = await startSite()
 
 /** Opens a course page that embeds the simulation in a frame with the given attributes, and returns that frame. */
 async function embed(page: TestPage, attributes: string): Promise<Frame> {
@@ -98,7 +88,7 @@ async function clipboard(page: TestPage): Promise<string> {
 }
 
 test('the lesson and an exercise work in a sandboxed frame, and survive a reload of the frame', async (t) => {
-  const page = await openPage(t)
+  const page = await site.open(t)
   const frame = await embed(page, `sandbox="allow-scripts" src="${site.url('network.html')}#/lesson/split"`)
   await button(frame, 'Cut the network').click()
   await startExercise(frame)
@@ -116,7 +106,7 @@ test('the lesson and an exercise work in a sandboxed frame, and survive a reload
 
 for (const attribute of ['src', 'srcdoc']) {
   test(`dialogs, search, rewinding, sharing and marking work in a sandboxed frame with ${attribute}`, async (t) => {
-    const page = await openPage(t)
+    const page = await site.open(t)
     const html = await readFile(join(site.folder, 'network.html'), 'utf8')
     const value =
       attribute === 'src' ? site.url('network.html') : html.replaceAll('&', '&amp;').replaceAll('"', '&quot;')
@@ -150,7 +140,7 @@ for (const attribute of ['src', 'srcdoc']) {
 }
 
 test('settings work and a reload keeps the work while storage is denied', async (t) => {
-  const page = await openPage(t, { colorScheme: 'light' })
+  const page = await site.open(t, { colorScheme: 'light' })
   await page.addInitScript(() => {
     for (const name of ['localStorage', 'sessionStorage'])
       Object.defineProperty(window, name, {
@@ -172,7 +162,7 @@ test('settings work and a reload keeps the work while storage is denied', async 
 })
 
 test('both Copy buttons work over plain HTTP', async (t) => {
-  const page = await openPage(t)
+  const page = await site.open(t)
   await page.goto(site.url('site/index.html#/lesson', 'school.test'))
   assert.deepEqual(await page.evaluate(() => [isSecureContext, 'clipboard' in navigator]), [false, false])
   const frame = page.mainFrame()
@@ -190,7 +180,7 @@ test('both Copy buttons work over plain HTTP', async (t) => {
 })
 
 test('the link is shown in a field if copying is impossible', async (t) => {
-  const page = await openPage(t, phone)
+  const page = await site.open(t, phone)
   await page.addInitScript('delete Navigator.prototype.clipboard; document.execCommand = () => false')
   await page.goto(site.file('network.html') + '#/')
   await page.getByText('Share', { exact: true }).click()
@@ -204,7 +194,7 @@ test('the link is shown in a field if copying is impossible', async (t) => {
 })
 
 test('a reload keeps an exercise until the student leaves, and a link is not replaced by it', async (t) => {
-  const page = await openPage(t)
+  const page = await site.open(t)
   await page.goto(site.file('network.html') + '#/')
   const frame = page.mainFrame()
   const early = () => window.sim?.share.link!(window.sim.info!.zero + 5000)

@@ -1,23 +1,16 @@
 // Solves the extra exercises of the lesson, and opens the exercise links of earlier releases.
 import assert from 'node:assert/strict'
 import { readFile } from 'node:fs/promises'
-import { after, before, test } from 'node:test'
+import { test } from 'node:test'
 import { assertNoErrors, assertNoHorizontalScroll, open, phone, screenshot, tabTo } from '../helpers/browser'
-import type { TestPage } from '../helpers/browser'
 import { attack } from '../helpers/walks'
 import { drawStudent, handIn, marksOf, studentAt } from '../helpers/lesson'
-import { startSite, type Site } from '../helpers/site'
+import { startSite } from '../helpers/site'
 
-let site: Site
-let page: TestPage
-
-before(async () => {
-  site = await startSite()
-  page = await open(site.browser, phone)
-  await drawStudent(page, 0) // who wins early at six deep
-  await page.goto(site.file('network.html') + '#/lesson')
-})
-after(() => site?.close())
+const site = await startSite()
+const page = await open(site.browser, phone)
+await drawStudent(page, 0) // who wins early at six deep
+await page.goto(site.file('network.html') + '#/lesson')
 
 const result = (name: string) => page.getByRole('heading', { level: 3, name, exact: true }).waitFor()
 
@@ -38,7 +31,7 @@ test('the exercise "Heal the network" can be solved by keyboard', async () => {
     [skewed, '.clock'],
   ]) {
     await page.locator(`.node[data-at="${node}"]`).press('Enter')
-    await tabTo(page, `.node-menu ${repair}`)
+    await tabTo(page.locator(`.node-menu ${repair}`).first())
     await page.keyboard.press('Enter')
     await page.keyboard.press('Escape')
   }

@@ -1,35 +1,26 @@
 // Tests the page of a lab with three real nodes: payments, double spends, partitions and Byzantine nodes, by mouse and
 // by keyboard.
 import assert from 'node:assert/strict'
-import { mkdtemp, rm } from 'node:fs/promises'
-import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { after, before, test } from 'node:test'
 import { setTimeout } from 'node:timers/promises'
-import type { Browser, Locator } from 'playwright-core'
+import type { Locator } from 'playwright-core'
 import type { Behaviour } from '../../src/sources/source'
-import { assertAccessible, assertNoErrors, launch, open, screenshot, type TestPage } from '../helpers/browser'
+import { assertAccessible, assertNoErrors, launchForTests, open, screenshot } from '../helpers/browser'
 import { cairn, labLink } from '../helpers/cairn'
+import { tempFolder } from '../helpers/tempFolder'
 
-const folder = await mkdtemp(join(tmpdir(), 'cairn-lab-page-'))
+const folder = tempFolder('lab-page')
 const dir = join(folder, 'lab')
-
-let browser: Browser
-let page: TestPage
+const page = await open(await launchForTests())
 
 before(async () => {
   const output = await cairn('lab', 'up', '--detach', '--dir', dir, '--nodes', '3')
   await cairn('mine', 'stop', '--data-dir', join(dir, 'node2')) // so that its side of a cut never wins by luck
-  browser = await launch()
-  page = await open(browser)
   await page.goto(labLink(output))
 })
 
-after(async () => {
-  await browser?.close()
-  await cairn('lab', 'down', '--dir', dir)
-  await rm(folder, { recursive: true, force: true })
-})
+after(() => cairn('lab', 'down', '--dir', dir))
 
 const heading = (name: string | RegExp) => page.getByRole('heading', { level: 1, name }).waitFor()
 const button = (name: string) => page.getByRole('button', { name, exact: true })

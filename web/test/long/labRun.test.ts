@@ -2,12 +2,12 @@
 // was opened at the last moment.
 import assert from 'node:assert/strict'
 import { spawn } from 'node:child_process'
-import { mkdtemp, rm, writeFile } from 'node:fs/promises'
-import { tmpdir } from 'node:os'
+import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { test } from 'node:test'
-import { launch, open } from '../helpers/browser'
+import { launchForTests, open } from '../helpers/browser'
 import { cairnPath } from '../helpers/cairn'
+import { tempFolder } from '../helpers/tempFolder'
 
 const scenario = `title    "One payment"
 nodes    ann ben
@@ -17,8 +17,10 @@ expect   by 15s: all agree
 expect   no honest node is banned
 `
 
-test('the report replaces the page when the run ends', async () => {
-  const folder = await mkdtemp(join(tmpdir(), 'cairn-ended-'))
+const browser = await launchForTests()
+
+test('the report replaces the page when the run ends', async (t) => {
+  const folder = tempFolder('ended')
   await writeFile(join(folder, 'one.scenario'), scenario)
   const run = spawn(cairnPath, ['lab', 'run', join(folder, 'one.scenario'), '--dir', join(folder, 'run')], {
     stdio: ['ignore', 'ignore', 'pipe'],
@@ -26,33 +28,29 @@ test('the report replaces the page when the run ends', async () => {
   const ended = new Promise((resolve) => run.once('exit', resolve))
   let output = ''
   run.stderr.on('data', (text) => (output += text))
-  const browser = await launch()
-  try {
-    const waitForOutput = (pattern: RegExp) =>
-      new Promise<string>((resolve, reject) => {
-        const check = () => pattern.test(output) && resolve(pattern.exec(output)![1])
-        check()
-        run.stderr.on('data', check)
-        void ended.then(() => reject(new Error(output)))
-      })
-    const link = await waitForOutput(/(http:\S+token=\S+)/)
-    const [page, late] = await Promise.all([open(browser), open(browser)])
-    await page.goto(link)
-    await page.locator('.claims .verdict', { hasText: '✓ passed' }).first().waitFor()
-    await waitForOutput(/(histories, logs)/)
-    await late.goto(link)
-    assert.equal(await ended, 0, output)
-    for (const p of [page, late]) {
-      await p.getByRole('heading', { level: 1, name: 'One payment' }).waitFor()
-      assert.deepEqual(await p.locator('.report-header .claims .verdict').allTextContents(), ['passed', 'passed'])
-      await p.getByText(join(folder, 'run', 'report.html')).waitFor()
-      await p.locator('a.what', { hasText: 'ann → ben' }).click() // the report works after the server has exited
-      await p.getByRole('heading', { name: /^Payment/ }).waitFor()
-    }
-  } finally {
-    await browser.close()
+  t.after(() => {
     run.kill()
-    await ended
-    await rm(folder, { recursive: true, force: true })
+    return ended
+  })
+  const waitForOutput = (pattern: RegExp) =>
+    new Promise<string>((resolve, reject) => {
+      const check = () => pattern.test(output) && resolve(pattern.exec(output)![1])
+      check()
+      run.stderr.on('data', check)
+      void ended.then(() => reject(new Error(output)))
+    })
+  const link = await waitForOutput(/(http:\S+token=\S+)/)
+  const [page, late] = await Promise.all([open(browser), open(browser)])
+  await page.goto(link)
+  await page.locator('.claims .verdict', { hasText: '✓ passed' }).first().waitFor()
+  await waitForOutput(/(histories, logs)/)
+  await late.goto(link)
+  assert.equal(await ended, 0, output)
+  for (const p of [page, late]) {
+    await p.getByRole('heading', { level: 1, name: 'One payment' }).waitFor()
+    assert.deepEqual(await p.locator('.report-header .claims .verdict').allTextContents(), ['passed', 'passed'])
+    await p.getByText(join(folder, 'run', 'report.html')).waitFor()
+    await p.locator('a.what', { hasText: 'ann → ben' }).click() // the report works after the server has exited
+    await p.getByRole('heading', { name: /^Payment/ }).waitFor()
   }
 })

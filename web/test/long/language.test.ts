@@ -2,24 +2,19 @@
 import assert from 'node:assert/strict'
 import { readFile, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
-import { after, before, test, type TestContext } from 'node:test'
-import { assertAccessible, assertNoErrors, assertNoHorizontalScroll, open, screenshot } from '../helpers/browser'
+import { test, type TestContext } from 'node:test'
+import { assertAccessible, assertNoErrors, assertNoHorizontalScroll, laptop, screenshot } from '../helpers/browser'
 import type { TestPage } from '../helpers/browser'
 import { cairn } from '../helpers/cairn'
 import { drawStudent, handIn, marksOf, studentAt } from '../helpers/lesson'
-import { startSite, type Site } from '../helpers/site'
+import { startSite } from '../helpers/site'
 import { walkLesson } from '../helpers/walks'
 
-let site: Site
-before(async () => {
-  site = await startSite()
-  await cairn('lab', 'page', join(site.folder, 'es'), '--language', 'es')
-})
-after(() => site?.close())
+const site = await startSite()
+await cairn('lab', 'page', join(site.folder, 'es'), '--language', 'es')
 
 async function visit(t: TestContext, address: string, student: number): Promise<TestPage> {
-  const page = await open(site.browser, { viewport: { width: 1280, height: 720 } })
-  t.after(() => page.context().close())
+  const page = await site.open(t, laptop)
   await drawStudent(page, student)
   await page.goto(address)
   return page

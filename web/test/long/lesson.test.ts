@@ -2,24 +2,18 @@
 import assert from 'node:assert/strict'
 import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
-import { after, before, test, type TestContext } from 'node:test'
+import { test, type TestContext } from 'node:test'
 import { fileURLToPath } from 'node:url'
 import { gzipSync } from 'node:zlib'
 import type { BrowserContextOptions } from 'playwright-core'
-import { assertAccessible, assertNoErrors, open, phone, screenshot, type TestPage } from '../helpers/browser'
+import { assertAccessible, assertNoErrors, laptop, phone, screenshot, type TestPage } from '../helpers/browser'
 import { cairn } from '../helpers/cairn'
 import { assertNothingCutOff, drawStudent, handIn, marksOf, ready, studentAt } from '../helpers/lesson'
 import { layoutFaults } from '../helpers/layout'
-import { startSite, type Site } from '../helpers/site'
+import { startSite } from '../helpers/site'
 import { walkLesson } from '../helpers/walks'
 
-const laptop = { viewport: { width: 1280, height: 720 } }
-
-let site: Site
-before(async () => {
-  site = await startSite()
-})
-after(() => site?.close())
+const site = await startSite()
 
 async function visit(
   t: TestContext,
@@ -28,8 +22,7 @@ async function visit(
   student = 0,
   file = 'network.html',
 ): Promise<TestPage> {
-  const page = await open(site.browser, options)
-  t.after(() => page.context().close())
+  const page = await site.open(t, options)
   await drawStudent(page, student)
   await page.goto(site.file(file) + route)
   return page
@@ -204,8 +197,7 @@ test('a second tab hands in the work that the first has done since', async (t) =
 test('Play has room for the votes, expectations and payments of finality-traitors', async (t) => {
   const folder = join(site.folder, 'traitors')
   await cairn('lab', 'page', folder, 'finality-traitors')
-  const page = await open(site.browser, laptop)
-  t.after(() => page.context().close())
+  const page = await site.open(t, laptop)
   await page.goto(site.file('traitors/network.html'))
   await page.locator('.axis').waitFor()
   await page.evaluate(() => window.sim.time.setSpeed(60))

@@ -1,31 +1,30 @@
 // Tests a single node's page in a lab of three real nodes: a payment, a partition with a double spend, and the heal.
 import assert from 'node:assert/strict'
 import { spawn, type ChildProcess } from 'node:child_process'
-import { mkdtemp, readFile, rm } from 'node:fs/promises'
-import { tmpdir } from 'node:os'
+import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { after, before, test } from 'node:test'
 import { setTimeout } from 'node:timers/promises'
-import type { Browser } from 'playwright-core'
 import {
   assertAccessible,
   assertNoErrors,
   assertNoHorizontalScroll,
-  launch,
+  launchForTests,
   open,
   screenshot,
-  type TestPage,
 } from '../helpers/browser'
 import { cairn, cairnPath } from '../helpers/cairn'
+import { tempFolder } from '../helpers/tempFolder'
 
 const short = (id: string) => '…' + id.slice(-8) // the same abbreviation as in the CLI
-const folder = await mkdtemp(join(tmpdir(), 'cairn-page-'))
+const folder = tempFolder('page')
 const lab = join(folder, 'lab')
 const dir = (node: string) => ['--data-dir', join(lab, node)]
 
+const browser = await launchForTests()
+const page = await open(browser)
+
 let up: ChildProcess
-let browser: Browser
-let page: TestPage
 let links: Record<string, string> // by node name
 let first: string, second: string // IDs of the two payments that spend one coin
 let moment: string // a time during the partition, as it appears in the URL
@@ -33,6 +32,8 @@ let split: string // the headline at that time
 
 /** Runs cairn with --json and parses its output. */
 const cairnJson = async (...args: string[]) => JSON.parse(await cairn(...args, '--json'))
+
+const labNodes = async () => JSON.parse(await readFile(join(lab, 'lab.json'), 'utf8')).nodes
 
 const pay = async (amount: string, from: string, to: string, via = from) =>
   (await cairnJson('lab', 'send', amount, '--dir', lab, '--from', from, '--to', to, '--via', via)).txid
@@ -53,18 +54,15 @@ async function startLab() {
 }
 
 before(async () => {
-  ;[links, browser] = await Promise.all([startLab(), launch()])
-  page = await open(browser)
+  links = await startLab()
 })
 
 after(async () => {
-  await browser?.close()
   if (up?.exitCode === null) {
     const ended = new Promise((resolve) => up.once('exit', resolve))
     up.kill('SIGINT')
     await ended
   }
-  await rm(folder, { recursive: true, force: true })
 })
 
 const row = (id: string) => page.locator(`tr:has(a.what[href="#/payment/${id}"])`)
@@ -241,34 +239,35 @@ test('the search finds heights, addresses and shortened IDs', async () => {
   await field.waitFor({ state: 'detached' })
   await page.keyboard.press('/')
   await page.waitForFunction(() => document.activeElement?.matches('.search input'))
-  await field.fill('2')
-  await field.press('Enter')
+  const search = async (text: string) => {
+    await field.fill(text)
+    await field.press('Enter')
+  }
+  await search('2')
   await page.getByRole('heading', { name: 'Block 2' }).waitFor()
   await screenshot(page, 'block')
-  const { nodes } = JSON.parse(await readFile(join(lab, 'lab.json'), 'utf8'))
-  await field.fill(nodes[0].address)
-  await field.press('Enter')
+  const nodes = await labNodes()
+  await search(nodes[0].address)
   await page.getByRole('heading', { name: 'CRN' }).waitFor()
-  await field.fill(short(second))
-  await field.press('Enter')
+  await search(short(second))
   await page.getByRole('heading', { name: 'Payment ' + short(second) }).waitFor()
-  await field.fill('no such thing')
-  await field.press('Enter')
+  await search('no such thing')
   await page.getByText('nothing is known by that name').waitFor()
 })
 
 test('the send page validates and submits a signed transaction, and the page cannot call stop', async () => {
   await page.getByRole('link', { name: 'Details', exact: true }).click()
   await page.getByRole('link', { name: 'Send', exact: true }).click()
-  await page.getByLabel('transaction in hex').fill('00ff')
-  await page.getByRole('button', { name: 'check' }).click()
-  await page.getByText('TX decode failed').waitFor()
+  const check = async (hex: string, answer: string) => {
+    await page.getByLabel('transaction in hex').fill(hex)
+    await page.getByRole('button', { name: 'check' }).click()
+    await page.getByText(answer).waitFor()
+  }
+  await check('00ff', 'TX decode failed')
   assert.ok(await page.getByRole('button', { name: 'send' }).isDisabled())
   const { hex } = await cairnJson('rpc', 'getrawtransaction', first, '1', ...dir('node1'))
-  await page.getByLabel('transaction in hex').fill(hex)
-  await page.getByRole('button', { name: 'check' }).click()
-  await page.getByText('The node would refuse it').waitFor()
-  const { nodes } = JSON.parse(await readFile(join(lab, 'lab.json'), 'utf8'))
+  await check(hex, 'The node would refuse it')
+  const nodes = await labNodes()
   const signed = await cairnJson(
     'send',
     nodes[1].address,
@@ -280,9 +279,7 @@ test('the send page validates and submits a signed transaction, and the page can
     join(lab, 'network.json'),
     ...dir('node1'),
   )
-  await page.getByLabel('transaction in hex').fill(signed.hex)
-  await page.getByRole('button', { name: 'check' }).click()
-  await page.getByText('The node would take it').waitFor()
+  await check(signed.hex, 'The node would take it')
   await page.getByText('0.75 CRN').waitFor()
   await page.getByRole('button', { name: 'send' }).click()
   await page.getByRole('status').getByRole('link').click()
@@ -298,7 +295,7 @@ test('the send page validates and submits a signed transaction, and the page can
 })
 
 test('all pages are accessible in both themes', async () => {
-  const { nodes } = JSON.parse(await readFile(join(lab, 'lab.json'), 'utf8'))
+  const nodes = await labNodes()
   for (const colorScheme of ['light', 'dark'] as const) {
     await page.emulateMedia({ colorScheme, reducedMotion: 'reduce' })
     const views = [

@@ -1,16 +1,12 @@
 // Checks that a page that cannot start says why.
 import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
-import { after, before, test } from 'node:test'
+import { test } from 'node:test'
 import { gzipSync } from 'node:zlib'
-import { open, screenshot } from '../helpers/browser'
+import { screenshot } from '../helpers/browser'
 import { startSite, type Site } from '../helpers/site'
 
-let site: Site
-before(async () => {
-  site = await startSite()
-})
-after(() => site?.close())
+const site = await startSite()
 
 interface Failure {
   url: () => string
@@ -98,8 +94,7 @@ const failures: Record<string, Failure> = {
 for (const [name, { url, message, alter, initScript, sandbox }] of Object.entries(failures)) {
   test(`the page explains ${name}`, async (t) => {
     site.alter = alter
-    const page = await open(site.browser)
-    t.after(() => page.context().close())
+    const page = await site.open(t)
     if (initScript) await page.addInitScript(initScript)
     if (sandbox === undefined) {
       await page.goto(url())

@@ -1,30 +1,27 @@
 // Tests the page with a recording as its source.
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { assertNoErrors, launch, open } from '../helpers/browser'
+import { assertNoErrors, launchForTests, open } from '../helpers/browser'
 import { startFakeNode } from '../helpers/fakeNode'
 
-test('the page replays a recorded partition without making RPC calls', async () => {
+const browser = await launchForTests()
+
+test('the page replays a recorded partition without making RPC calls', async (t) => {
   const server = await startFakeNode({})
-  const browser = await launch()
-  try {
-    const page = await open(browser)
-    const calls: string[] = []
-    page.on('request', (r) => r.method() === 'POST' && calls.push(r.url()))
-    await page.goto(`${server.url}?recording=testdata/split-node3.json`)
-    await page.getByRole('heading', { name: /^All 3 nodes agree/ }).waitFor()
-    await page.getByRole('button', { name: 'see it happen' }).click()
-    await page.getByRole('heading', { name: 'node3 is cut off. It has built 3 blocks alone since block 10.' }).waitFor()
-    await page.getByRole('link', { name: 'Details', exact: true }).click()
-    assert.deepEqual(await page.getByRole('navigation', { name: 'Details' }).getByRole('link').allTextContents(), [
-      'Nodes',
-      'Reorganisations',
-      'Risk',
-    ])
-    assert.deepEqual(calls, [])
-    assertNoErrors(page)
-  } finally {
-    await browser.close()
-    server.close()
-  }
+  t.after(server.close)
+  const page = await open(browser)
+  const calls: string[] = []
+  page.on('request', (r) => r.method() === 'POST' && calls.push(r.url()))
+  await page.goto(`${server.url}?recording=testdata/split-node3.json`)
+  await page.getByRole('heading', { name: /^All 3 nodes agree/ }).waitFor()
+  await page.getByRole('button', { name: 'see it happen' }).click()
+  await page.getByRole('heading', { name: 'node3 is cut off. It has built 3 blocks alone since block 10.' }).waitFor()
+  await page.getByRole('link', { name: 'Details', exact: true }).click()
+  assert.deepEqual(await page.getByRole('navigation', { name: 'Details' }).getByRole('link').allTextContents(), [
+    'Nodes',
+    'Reorganisations',
+    'Risk',
+  ])
+  assert.deepEqual(calls, [])
+  assertNoErrors(page)
 })

@@ -1,15 +1,14 @@
 // Tests the HTML report of a run, opened offline. The scenario contains markup, which must be shown as text.
 import assert from 'node:assert/strict'
-import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises'
-import { tmpdir } from 'node:os'
+import { readFile, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
-import { after, before, test } from 'node:test'
+import { before, test } from 'node:test'
 import { pathToFileURL } from 'node:url'
-import type { Browser } from 'playwright-core'
-import { assertAccessible, assertNoHorizontalScroll, launch, open, screenshot, type TestPage } from '../helpers/browser'
+import { assertAccessible, assertNoHorizontalScroll, launchForTests, open, screenshot } from '../helpers/browser'
 import { cairn } from '../helpers/cairn'
+import { tempFolder } from '../helpers/tempFolder'
 
-const folder = await mkdtemp(join(tmpdir(), 'cairn-report-'))
+const folder = tempFolder('report')
 const title = '</script><img src=x onerror=document.title=1> & "two" truths'
 const scenario = `# <b>Bold</b> words stay words.
 title    ${title}
@@ -24,22 +23,14 @@ expect   during the cut: each side grows
 expect   one of LEFT RIGHT is confirmed
 expect   ann is banned
 `
-let browser: Browser
-let page: TestPage
+const page = await open(await launchForTests())
 
 before(async () => {
   await writeFile(join(folder, 'my.scenario'), scenario)
   const ended = cairn('sim', 'run', join(folder, 'my.scenario'), '--seeds', '7', '--report', join(folder, 'run.html'))
   await assert.rejects(ended, { code: 1 }) // the expectation "ann is banned" fails
-  browser = await launch()
-  page = await open(browser)
   await page.context().setOffline(true)
   await page.goto(pathToFileURL(join(folder, 'run.html')).href)
-})
-
-after(async () => {
-  await browser?.close()
-  await rm(folder, { recursive: true, force: true })
 })
 
 const row = (memo: string) => page.locator('.matrix tbody tr', { hasText: memo })

@@ -1,34 +1,21 @@
 // Tests a simulated network in the browser: cutting, healing, saving the scenario, and rewinding to cut earlier.
 import assert from 'node:assert/strict'
-import { mkdtemp, rm, writeFile } from 'node:fs/promises'
-import { tmpdir } from 'node:os'
-import { join } from 'node:path'
-import { after, before, test } from 'node:test'
-import type { Browser } from 'playwright-core'
-import { assertNoErrors, launch, open, phone, type TestPage } from '../helpers/browser'
+import { test } from 'node:test'
+import { assertNoErrors, launchForTests, open, phone, type TestPage } from '../helpers/browser'
 import { cairn, historyHash } from '../helpers/cairn'
+import { tempFolder } from '../helpers/tempFolder'
 
-const folder = await mkdtemp(join(tmpdir(), 'cairn-simulated-'))
-let browser: Browser
+const folder = tempFolder('simulated')
+await cairn('lab', 'page', folder)
+const browser = await launchForTests()
 let page: TestPage
-
-before(async () => {
-  await cairn('lab', 'page', folder)
-  browser = await launch()
-})
-
-after(async () => {
-  await browser?.close()
-  await rm(folder, { recursive: true, force: true })
-})
 
 /** Saves the scenario, checks that `cairn sim run` reproduces its history hash, and returns the hash. */
 async function history() {
   const text = await page.evaluate(
     async () => (await window.sim.time.setSpeed(0), (await window.sim.share.scenario!()).text()),
   )
-  await writeFile(join(folder, 'saved.scenario'), text)
-  const hash = await historyHash(join(folder, 'saved.scenario'), 7)
+  const hash = await historyHash(text, 7)
   assert.ok(text.includes(hash), 'the saved scenario has another history')
   return hash
 }

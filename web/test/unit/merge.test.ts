@@ -5,7 +5,7 @@ import type { TimelineUpdate, TxDepths } from '../../src/sources/rpcTypes'
 import { readRecording, settled, storeOf } from '../helpers/recordings'
 
 import { currentBeliefs } from '../../src/model/storeMoment'
-import { connections, mergeDepths, mergeTimelines, TimelineMerger } from '../../src/sources/merge'
+import { connections, mergeDepths, TimelineMerger, type NodeTimeline } from '../../src/sources/merge'
 import { chainStatus } from '../../src/text/status'
 const files = { node1: await readRecording('split-node1'), node3: await readRecording('split-node3') }
 const parts = Object.entries(files).map(([name, { timeline }]) => ({
@@ -17,6 +17,7 @@ const parts = Object.entries(files).map(([name, { timeline }]) => ({
 }))
 const began = files.node1.timeline.blocks[1].seen
 const now = Math.max(...parts.map((p) => p.timeline.now))
+const mergeTimelines = (parts: NodeTimeline[], now: number) => new TimelineMerger().merge(parts, now)
 const answered = (timeline: TimelineUpdate) => ({
   timeline,
   txs: mergeDepths(Object.values(files).map((f) => f.txs)),

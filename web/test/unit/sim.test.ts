@@ -1,7 +1,6 @@
 // Tests SimSource and Driver with the real WebAssembly simulator.
 import assert from 'node:assert/strict'
-import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+import { existsSync, readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { test } from 'node:test'
 import { gzipSync } from 'node:zlib'
@@ -54,13 +53,7 @@ async function start() {
 /** Saves the run as a scenario. Returns the history hash that `cairn sim run` computes, and the one in the file. */
 async function histories(sim: SimSource): Promise<[string, string]> {
   const text = await (await sim.share.scenario!()).text()
-  const dir = mkdtempSync(join(tmpdir(), 'cairn-sim-'))
-  try {
-    writeFileSync(join(dir, 'saved.scenario'), text)
-    return [await historyHash(join(dir, 'saved.scenario'), sim.seed), /history ([0-9a-f]{64})/.exec(text)![1]]
-  } finally {
-    rmSync(dir, { recursive: true })
-  }
+  return [await historyHash(text, sim.seed), /history ([0-9a-f]{64})/.exec(text)![1]]
 }
 
 test('cairn sim run reproduces an interactive run from its saved scenario, also after a rewind', { skip }, async () => {

@@ -11,18 +11,10 @@ import (
 	"cairn/chain"
 )
 
-func search(t *testing.T, s *Search, r SearchRequest) *SearchState {
+// stateOf returns the state of a Search or a Forgery after a request.
+func stateOf[Request, State any](t *testing.T, chapter interface{ State(Request) (State, error) }, r Request) State {
 	t.Helper()
-	state, err := s.State(r)
-	if err != nil {
-		t.Fatal(err)
-	}
-	return state
-}
-
-func forge(t *testing.T, f *Forgery, r ForgeryRequest) *ForgeryState {
-	t.Helper()
-	state, err := f.State(r)
+	state, err := chapter.State(r)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -46,7 +38,7 @@ func TestSearchFindsBlockThatAllNodesAccept(t *testing.T) {
 	var s Search
 	for _, amount := range []int{5, 99} {
 		r := SearchRequest{Seed: 1, Amount: amount, Tries: mostTries}
-		found := search(t, &s, r)
+		found := stateOf(t, &s, r)
 		tries := int(found.Block.Nonce)
 		if !found.Block.Counts || tries < fewestTries || !slices.Equal(found.Have, []string{"you"}) {
 			t.Fatalf("%+v is on %v", found.Block, found.Have)
@@ -58,11 +50,11 @@ func TestSearchFindsBlockThatAllNodesAccept(t *testing.T) {
 		checkProof(t, s.n.Params(), s.block.Header)
 
 		r.Since = 135
-		if have := search(t, &s, r).Have; len(have) < 2 || len(have) > 6 {
+		if have := stateOf(t, &s, r).Have; len(have) < 2 || len(have) > 6 {
 			t.Errorf("after one hop, the block is on %v", have)
 		}
 		r.Since = 1000
-		if end := search(t, &s, r); len(end.Have) != 12 || len(end.Trips) < 11 {
+		if end := stateOf(t, &s, r); len(end.Have) != 12 || len(end.Trips) < 11 {
 			t.Errorf("in the end, the block is on %v after %d trips", end.Have, len(end.Trips))
 		}
 	}
@@ -70,7 +62,7 @@ func TestSearchFindsBlockThatAllNodesAccept(t *testing.T) {
 
 func TestSearchNodesRejectWrongNonce(t *testing.T) {
 	var s Search
-	state := search(t, &s, SearchRequest{Seed: 1, Amount: 5, Tries: 3})
+	state := stateOf(t, &s, SearchRequest{Seed: 1, Amount: 5, Tries: 3})
 	if state.Block.Counts || len(state.Have) > 0 || len(state.Hashes) != 3 {
 		t.Errorf("after three tries: %+v", state)
 	}
@@ -89,13 +81,13 @@ func TestSearchNodesRejectWrongNonce(t *testing.T) {
 func TestForgeryBreaksLaterBlocksAndFallsBehind(t *testing.T) {
 	var f Forgery
 	r := ForgeryRequest{Seed: 1, Amount: 5}
-	if same := forge(t, &f, r); !slices.Equal(same.Copy, same.Original) || same.Height != 11 {
+	if same := stateOf(t, &f, r); !slices.Equal(same.Copy, same.Original) || same.Height != 11 {
 		t.Fatalf("before any change: %+v", same)
 	}
 	r.Amount = 1
 	var state *ForgeryState
 	for r.Blocks = 0; r.Blocks <= 4; r.Blocks++ {
-		state = forge(t, &f, r)
+		state = stateOf(t, &f, r)
 		for i, b := range state.Copy {
 			if b.Counts != (i < r.Blocks) || i > 0 && b.Prev != state.Copy[i-1].Hash {
 				t.Errorf("after mining %d blocks again: %+v", r.Blocks, b)
@@ -132,7 +124,7 @@ func TestStatesDependOnlyOnTheirRequest(t *testing.T) {
 		{1, 6, 7, 0, 0},
 		{2, 6, mostTries, 0, 9000},
 	} {
-		if got, want := search(t, &s, r), search(t, new(Search), r); !reflect.DeepEqual(got, want) {
+		if got, want := stateOf(t, &s, r), stateOf(t, new(Search), r); !reflect.DeepEqual(got, want) {
 			t.Errorf("%+v: %+v, want %+v", r, got.Block, want.Block)
 		}
 	}
@@ -147,7 +139,7 @@ func TestStatesDependOnlyOnTheirRequest(t *testing.T) {
 		{1, 1, 0, 0},
 		{2, 1, 1, 0},
 	} {
-		if got, want := forge(t, &f, r), forge(t, new(Forgery), r); !reflect.DeepEqual(got, want) {
+		if got, want := stateOf(t, &f, r), stateOf(t, new(Forgery), r); !reflect.DeepEqual(got, want) {
 			t.Errorf("%+v: %+v, want %+v", r, got, want)
 		}
 	}
