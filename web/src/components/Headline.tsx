@@ -2,11 +2,11 @@
 import { useMemo } from 'preact/hooks'
 import { useStore, useTitle } from '../hooks/common'
 import type { Beliefs } from '../model/beliefs'
+import { paymentText } from '../model/payments'
 import { conflictedBy, findReorgs, wonByVote, type Reorg } from '../model/reorg'
 import type { Store } from '../model/store'
-import { transferOf } from '../model/transaction'
 import { paymentVerdict } from '../model/verdict'
-import { formatAmount, formatDuration, formatHashRate, formatList, formatTime, plural, shortId } from '../text/format'
+import { formatDuration, formatHashRate, formatList, formatTime, plural, shortId } from '../text/format'
 import { chainStatus } from '../text/status'
 import { describeSwitch, invalidStatus } from '../text/validity'
 import { Votes } from './Votes'
@@ -87,14 +87,10 @@ function ReorgNotice({ store, reorg }: { store: Store; reorg: Reorg }) {
       {formatList(reorg.peers.map((p) => p.name))} gave up {plural(reorg.undone, 'block', 'blocks')} for {reorg.applied}{' '}
       {wonByVote(store, reorg) ? 'on the final branch' : describeSwitch(reorg.from, reorg.to)}.{' '}
       {lost.map((id) => {
-        const summary = store.timeline.summary(id)
-        const transfer = summary && transferOf(summary, store.timeline.labels)
+        const { sum, from, to } = paymentText(store.timeline, id)
         return (
           <span key={id}>
-            {transfer
-              ? `${transfer.amounts.map(formatAmount).join(' + ')} ${transfer.from} → ${formatList(transfer.to)}`
-              : 'Payment'}{' '}
-            (
+            {store.timeline.summary(id) ? `${sum} ${from} → ${to}` : 'Payment'} (
             <a class="id" href={'#/payment/' + id}>
               {shortId(id)}
             </a>

@@ -1,6 +1,6 @@
 // Compares a selfish miner's share of the hash power with its share of the blocks on the best chain.
 import { useStore } from '../hooks/common'
-import type { Block } from '../model/timeline'
+import { totalPower } from '../model/topology'
 import type { Faults, Network } from '../sources/source'
 import { plural } from '../text/format'
 
@@ -13,22 +13,15 @@ export function MiningRevenue({ network, faults }: { network: Network; faults?: 
   if (!faults || !name) return null
   const at = store.time()
   const honest = timeline.nodes().filter((p) => !faults.behaviours[p.name])
-  const tip = honest.flatMap((p) => timeline.tip(p, at) ?? []).sort((a, b) => b.height - a.height)[0] as
-    Block | undefined
+  const tip = timeline.highestTip(honest, at)
   const finders: string[] = []
   for (let b = tip; b && b.at > withholdingSince(network, name, at) && finders.length < maxCountedBlocks; b = b.parent)
     finders.push(timeline.finder(b) ?? '')
   const known = finders.filter(Boolean)
-  const power = network.nodes.map((n) => ({ name: n.name, power: faults.down.includes(n.name) ? 0 : (n.power ?? 1) }))
+  const power = network.nodes.map((n) => ({ ...n, power: faults.down.includes(n.name) ? 0 : (n.power ?? 1) }))
   const share = (part: number, whole: number): number => Math.round((100 * part) / Math.max(1, whole))
   const rows: [string, number][] = [
-    [
-      'hash power',
-      share(
-        power.find((n) => n.name === name)?.power ?? 0,
-        power.reduce((sum, n) => sum + n.power, 0),
-      ),
-    ],
+    ['hash power', share(power.find((n) => n.name === name)?.power ?? 0, totalPower(power))],
     ['blocks', share(known.filter((f) => f === name).length, known.length)],
   ]
   return (

@@ -14,6 +14,7 @@ interface Drawing {
   peers: Peer[] // in display order, from top to bottom
   lasting: Set<Block> // the viewpoint node's chain at the end of the run
   width: number
+  height: number
   x: (at: number) => number
   y: (node: number) => number // takes the node's index in the recording; NaN if the node is not drawn
 }
@@ -36,20 +37,9 @@ export function SpaceTimeDiagram({ run, paymentRelays, peers, width }: Props) {
     const left = store.leftEdge()
     const lasting = new Set<Block>()
     for (let b = store.timeline.tip(store.viewpoint()!, store.timeline.now()); b; b = b.parent) lasting.add(b)
-    draw(
-      {
-        ctx,
-        store,
-        run,
-        paymentRelays,
-        peers,
-        lasting,
-        width,
-        x: (t) => ((t - left) * width) / store.view.width,
-        y: (node) => rows.get(store.timeline.peers[node]) ?? NaN,
-      },
-      height,
-    )
+    const x = (t: number) => ((t - left) * width) / store.view.width
+    const y = (node: number) => rows.get(store.timeline.peers[node]) ?? NaN
+    draw({ ctx, store, run, paymentRelays, peers, lasting, width, height, x, y })
   })
   const cuts = run.cuts.map((c) => c.text).join('; ')
   return (
@@ -75,9 +65,9 @@ export function SpaceTimeDiagram({ run, paymentRelays, peers, width }: Props) {
   )
 }
 
-function draw(d: Drawing, height: number): void {
-  const { ctx, store, width } = d
-  drawFaults(d, height)
+function draw(d: Drawing): void {
+  const { ctx, store, width, height } = d
+  drawFaults(d)
   ctx.save()
   ctx.beginPath()
   ctx.rect(0, 0, Math.min(width, d.x(store.time())), height) // hide everything after the selected time
@@ -86,11 +76,11 @@ function draw(d: Drawing, height: number): void {
   drawBlocks(d)
   drawPayments(d)
   ctx.restore()
-  drawNames(d, height)
+  drawNames(d)
 }
 
 /** Shades the periods of partitions, and draws a labelled dotted line for each event. */
-function drawFaults({ ctx, run, x, width }: Drawing, height: number): void {
+function drawFaults({ ctx, run, x, width, height }: Drawing): void {
   ctx.fillStyle = cssColour('d-off')
   ctx.globalAlpha = 0.13
   for (const c of run.cuts) {
@@ -178,7 +168,7 @@ function drawPayments({ ctx, store, run, paymentRelays, x, y }: Drawing): void {
 }
 
 /** Draws the node names at the left edge, on top of the diagram. */
-function drawNames({ ctx, store, peers, y }: Drawing, height: number): void {
+function drawNames({ ctx, store, peers, y, height }: Drawing): void {
   if (rowHeight(peers.length) < 12) return
   ctx.textBaseline = 'middle'
   ctx.font = '600 11px system-ui, sans-serif'

@@ -1,5 +1,4 @@
 // The bottom panel of the play page: the fork tree, its time axis, and the playback buttons.
-import type { ComponentChildren } from 'preact'
 import { pageScale, useStore, useWidth } from '../hooks/common'
 import type { Beliefs } from '../model/beliefs'
 import type { PartitionPeriod } from '../model/topology'
@@ -47,15 +46,8 @@ function Axis({ width, unit, partitions }: { width: number; unit: number; partit
     put(x(p.from), tc('event', 'cut'), 'event')
     if (p.until && p.until <= at) put(x(p.until), tc('event', 'healed'), 'event good')
   }
-  const marks: ComponentChildren[] = []
   for (let tick = timeOrigin + Math.ceil((left - timeOrigin) / step) * step; tick < at; tick += step)
     if (tick >= timeOrigin) put(x(tick), formatTime(tick), '')
-  for (const w of labels)
-    marks.push(
-      <text key={`${w.kind} ${w.text}`} class={w.kind} x={w.x} y={22}>
-        {w.text}
-      </text>,
-    )
   const begin = timeline.startTime || at
   return (
     <div
@@ -76,7 +68,11 @@ function Axis({ width, unit, partitions }: { width: number; unit: number; partit
         {partitions.map(({ from, until = at }) => (
           <line key={from} class="was-cut" x1={x(Math.min(from, at))} x2={x(Math.min(until, at))} y1={7} y2={7} />
         ))}
-        {marks}
+        {labels.map((w) => (
+          <text key={`${w.kind} ${w.text}`} class={w.kind} x={w.x} y={22}>
+            {w.text}
+          </text>
+        ))}
         <circle class="knob" cx={now} cy={7} r={6} />
       </svg>
     </div>

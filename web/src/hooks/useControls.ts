@@ -2,7 +2,7 @@
 import { useRef, useState } from 'preact/hooks'
 import { newPaymentName, paymentName } from '../model/payments'
 import type { Store } from '../model/store'
-import { faultsAt, sidesOf } from '../model/topology'
+import { faultsAt, isStopped, sidesOf } from '../model/topology'
 import type { Faults, Network } from '../sources/source'
 
 /** Applies scenario events. Resolves to an error message, or to '' on success. */
@@ -92,9 +92,7 @@ function explainRejection(message: string): string {
 
 /** Returns the viewpoint node if it is running, and otherwise the first running node. */
 function defaultPayer(store: Store, network: Network): string {
-  const up = network.nodes.filter(
-    (n) => !network.faults.down.includes(n.name) && !network.faults.paused.includes(n.name),
-  )
+  const up = network.nodes.filter((n) => !isStopped(network.faults, n.name))
   return (up.find((n) => n.peer === store.view.from) ?? up[0] ?? network.nodes[0]).name
 }
 

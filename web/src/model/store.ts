@@ -1,6 +1,6 @@
 // The page's state: the timeline, and the part of it that the user has selected. All components render from it.
 import type { Source } from '../sources/source'
-import { forkPoint, Timeline, type Block, type Peer } from './timeline'
+import { Timeline, type Peer } from './timeline'
 
 export type Live = 'live'
 
@@ -50,18 +50,6 @@ export class Store {
   /** Returns the selected time in ms since 1970, by the node's clock. */
   time(): number {
     return this.view.at === 'live' ? this.timeline.now() : this.view.at
-  }
-
-  /** Returns the number of blocks that each group of nodes has above the groups' common ancestor. */
-  branchLengths(groups: Peer[][]): number[] {
-    const at = this.time()
-    const tips = groups.map(
-      (peers) =>
-        peers.flatMap((p) => this.timeline.tip(p, at) ?? []).sort((a, b) => b.height - a.height)[0] as
-          Block | undefined,
-    )
-    const root = tips.reduce((a, b) => forkPoint(a, b), tips[0])
-    return tips.map((t) => (t && root ? t.height - root.height : 0))
   }
 
   /** Returns the time at the left edge of the visible range. */

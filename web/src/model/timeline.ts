@@ -276,6 +276,11 @@ export class Timeline {
     return this.stateAt(p, at).tip
   }
 
+  /** Returns the highest tip that any of the nodes has at a time. */
+  highestTip(peers: Peer[], at: number): Block | undefined {
+    return peers.flatMap((p) => this.tip(p, at) ?? []).sort((a, b) => b.height - a.height)[0]
+  }
+
   /** Returns what is known about a node's tip at a time. */
   stateAt(p: Peer, at: number): NodeState {
     let i = lastBefore(p.tipChanges, at)

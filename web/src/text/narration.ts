@@ -4,7 +4,7 @@ import { latestDoubleSpend, paymentText, userPayments } from '../model/payments'
 import { conflictedBy, findReorgs, wonByVote, type Reorg } from '../model/reorg'
 import type { Store } from '../model/store'
 import { momentOf } from '../model/storeMoment'
-import { ancestor, forkPoint, type Block, type Peer } from '../model/timeline'
+import { ancestor, forkPoint, type Peer } from '../model/timeline'
 import { behaviourOf, faultsAt, partitionPeriods, sidesOf } from '../model/topology'
 import { triggerFor, type Trigger } from '../model/triggers'
 import type { Faults, Network } from '../sources/source'
@@ -67,11 +67,9 @@ function narratePartition(store: Store, network: Network, faults: Faults): Narra
   const groups = sidesOf(network, faults).map((side) =>
     side.flatMap((i) => timeline.peers.find((p) => p.id === network.nodes[i].peer) ?? []),
   )
-  const tips = groups.map(
-    (peers) => peers.flatMap((p) => timeline.tip(p, at) ?? []).sort((a, b) => b.height - a.height)[0],
-  )
-  const root = tips.reduce((a: Block | undefined, b) => forkPoint(a, b), tips[0])
-  const built = store.branchLengths(groups)
+  const tips = groups.map((peers) => timeline.highestTip(peers, at))
+  const root = tips.reduce(forkPoint, tips[0])
+  const built = tips.map((tip) => (tip && root ? tip.height - root.height : 0))
   const rivals = latestDoubleSpend(store, userPayments(store))
   const held = rivals?.map((id) => tips.some((t) => (timeline.depth(id, t) ?? 0) > 0))
   if (rivals && held?.every(Boolean)) {
@@ -145,12 +143,10 @@ function narrateByzantine(store: Store, network: Network, faults?: Faults): Narr
       : withheldCount > 0
         ? `${name} is ${kind === 'withholding' ? '' : `${kind}: it is `}withholding ${plural(withheldCount, 'block', 'blocks')}.`
         : `${name} is ${kind}: it ${does}.`
-  const other = store.timeline.nodes().find((p) => p !== node)
+  const others = store.timeline.nodes().filter((p) => p !== node)
+  const other = others.at(0)
   if (kind === 'selfish' && withheldCount > 0) {
-    const seen = Math.max(
-      0,
-      ...store.timeline.nodes().map((p) => (p !== node && store.timeline.tip(p, at)?.height) || 0),
-    )
+    const seen = store.timeline.highestTip(others, at)?.height ?? 0
     return {
       text,
       detail: `The others see only block ${formatNumber(seen)}. Once they catch up, ${name} publishes, and their work is lost.`,
@@ -225,7 +221,7 @@ function narrateLag(store: Store, base: Narration): Narration | undefined {
   if (base.severity !== 'split') return undefined
   const nodes = store.timeline.nodes()
   const at = store.time()
-  const top = nodes.flatMap((p) => store.timeline.tip(p, at) ?? []).sort((a, b) => b.height - a.height)[0]
+  const top = store.timeline.highestTip(nodes, at)
   const lower = nodes.filter((p) => ancestor(top, store.timeline.tip(p, at)?.height ?? 0) !== store.timeline.tip(p, at))
   if (!top || lower.length === 0) return undefined
   const few = lower.length * 2 > nodes.length ? nodes.filter((p) => !lower.includes(p)) : lower
@@ -251,7 +247,7 @@ function narrateAgreement(store: Store, base: Narration): Narration {
   const at = store.time()
   const nodes = timeline.nodes()
   const tips = nodes.map((p) => timeline.tip(p, at))
-  const newest = tips.filter((t) => t !== undefined).sort((a, b) => b.height - a.height)[0]
+  const newest = timeline.highestTip(nodes, at)
   const finder = newest && timeline.finder(newest)
   if (base.severity !== 'calm' || !newest || !finder) return base
   const reached = nodes.filter(
