@@ -48,7 +48,7 @@ type falseTimesRace struct {
 	own, theirs float64 // work of the attacker's last block, and of the other miners' next block
 	lead        float64 // work of the attacker's branch minus that of the other miners' branch
 	now, last   float64 // current time, and time at which the other miners found their last block
-	odds        float64 // logarithm of the weight of this race; see play
+	odds        float64 // logarithm of the weight of this race; see simulateWeightedRace
 }
 
 // simulateWeightedRace simulates a race until the attacker wins. It returns the weight of the race, which is its probability with the

@@ -7,7 +7,7 @@
 // thread is an operating system thread of low priority and adds one to GOMAXPROCS, so that other goroutines of the
 // program do not have to wait for a search to pause.
 //
-// One goroutine, the keeper, owns what the threads read. It fetches a template when [Miner.Renew] reports a better
+// One goroutine, the coordinator, owns what the threads read. It fetches a template when [Miner.Renew] reports a better
 // one, and otherwise often enough to keep the header's time current. It receives the blocks that the threads find
 // and passes them to Config.Found, unless the chain has moved in the meantime. Once a block has been found, the
 // threads do not search for a sibling of it.

@@ -187,7 +187,7 @@ func (m *Miner) Renew() {
 	}
 	select {
 	case m.session.renew <- struct{}{}:
-	default: // the keeper has not processed the previous call yet
+	default: // the coordinator has not processed the previous call yet
 	}
 }
 

@@ -117,7 +117,7 @@ func TestBlocksOnOldTipAreDropped(t *testing.T) {
 	})
 }
 
-// If a block and a renewal reach the keeper at the same time, the renewal is handled first.
+// If a block and a renewal reach the coordinator at the same time, the renewal is handled first.
 func TestTemplateRenewalTakesPriorityOverFoundBlock(t *testing.T) {
 	w := newFakeNode(easy)
 	s := newSession(w.miner(t, 1, 0))

@@ -9,10 +9,10 @@ import (
 )
 
 const (
-	// fresh is the time after which the keeper replaces a template, so that the header's time and the fees stay
+	// fresh is the time after which the coordinator replaces a template, so that the header's time and the fees stay
 	// current.
 	fresh = 5 * time.Second
-	// retry is the time after which the keeper tries again to fetch a template if there is none, unless Renew is
+	// retry is the time after which the coordinator tries again to fetch a template if there is none, unless Renew is
 	// called earlier.
 	retry = time.Second
 )
@@ -22,23 +22,23 @@ type session struct {
 	m           *Miner
 	ctx         context.Context
 	end         context.CancelFunc
-	stopThreads context.CancelFunc // ends the threads but not the keeper; guarded by Miner.mu
+	stopThreads context.CancelFunc // ends the threads but not the coordinator; guarded by Miner.mu
 	since       time.Time
 	hashes      atomic.Uint64 // number of hashes that the session's threads have computed
 	meter       *rateMeter    // computes the session's hash rate from the number of hashes
 
-	shown  atomic.Pointer[show] // the current job, or why there is none; written only by the keeper
-	again  *time.Timer          // fires when the next template should be fetched; owned by the keeper
-	warned map[string]bool      // faults that were logged and still persist; owned by the keeper
+	shown  atomic.Pointer[show] // the current job, or why there is none; written only by the coordinator
+	again  *time.Timer          // fires when the next template should be fetched; owned by the coordinator
+	warned map[string]bool      // faults that were logged and still persist; owned by the coordinator
 	renew  chan struct{}        // receives a signal for each call to Renew; has capacity 1, so that calls are coalesced
 	solved chan *chain.Block
 }
 
-// A show is published by the keeper to the threads. It contains a job, or the reason why there is none.
+// A show is published by the coordinator to the threads. It contains a job, or the reason why there is none.
 type show struct {
 	job  *job
 	why  string
-	over chan struct{} // closed when the keeper publishes another job or reason
+	over chan struct{} // closed when the coordinator publishes another job or reason
 }
 
 func newSession(m *Miner) *session {
@@ -53,7 +53,7 @@ func newSession(m *Miner) *session {
 }
 
 // runCoordinator publishes jobs to the threads, submits the blocks that they find, and samples the hash rates, until the
-// session ends. It runs in its own goroutine, the keeper.
+// session ends. It runs in its own goroutine.
 func (s *session) runCoordinator() {
 	s.again = time.NewTimer(retry)
 	defer s.again.Stop()
@@ -160,7 +160,7 @@ func (s *session) runSearchThread(ctx context.Context, limit *rateLimiter, h *th
 	}
 }
 
-// awaitJob waits until the keeper publishes a job. It returns nil if ctx ends first.
+// awaitJob waits until the coordinator publishes a job. It returns nil if ctx ends first.
 func (s *session) awaitJob(ctx context.Context) *show {
 	for {
 		now := s.shown.Load()
@@ -175,8 +175,8 @@ func (s *session) awaitJob(ctx context.Context) *show {
 	}
 }
 
-// deliverBlockAndWait passes a found block to the keeper, even if the thread has been replaced in the meantime. It then waits
-// until the keeper replaces the job, because with the same job the thread could only find a sibling of the block. It
+// deliverBlockAndWait passes a found block to the coordinator, even if the thread has been replaced in the meantime. It then waits
+// until the coordinator replaces the job, because with the same job the thread could only find a sibling of the block. It
 // returns false if the session has ended.
 func (s *session) deliverBlockAndWait(b *chain.Block, on *show) bool {
 	select {
@@ -185,7 +185,7 @@ func (s *session) deliverBlockAndWait(b *chain.Block, on *show) bool {
 		return false
 	}
 	select {
-	case <-on.over: // the keeper has replaced the job, either because of this block or for another reason
+	case <-on.over: // the coordinator has replaced the job, either because of this block or for another reason
 		return true
 	case <-s.ctx.Done():
 		return false

@@ -115,7 +115,7 @@ func bytesOf(blocks []chain.RawBlock) (sum int) {
 }
 
 // receiveFrame reads one frame with a payload of at most limit bytes. Before it allocates memory for the payload, it
-// passes the size to the function room, which may block until there is enough memory. room may be nil. receive also
+// passes the size to the function room, which may block until there is enough memory. room may be nil. receiveFrame also
 // reserves the memory with libp2p's resource manager until the stream ends.
 func (w wire) receiveFrame(limit int, room func(size int) error) ([]byte, error) {
 	if err := w.stream.SetReadDeadline(w.deadlineFor(0)); err != nil {

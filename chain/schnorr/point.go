@@ -134,7 +134,7 @@ func (g *groups) reduceToSums() {
 	}
 }
 
-// remainingPoint returns the single point that remains in group j after a call of reduce, or nil if the group is empty.
+// remainingPoint returns the single point that remains in group j after a call of reduceToSums, or nil if the group is empty.
 func (g *groups) remainingPoint(j int) *point {
 	if g.size[j] == 0 {
 		return nil
@@ -142,7 +142,7 @@ func (g *groups) remainingPoint(j int) *point {
 	return &g.points[g.start[j]]
 }
 
-// nonEmptySums calls reduce, and returns the sums of all groups that are not empty, along with the group numbers in ascending
+// nonEmptySums calls reduceToSums, and returns the sums of all groups that are not empty, along with the group numbers in ascending
 // order.
 func (g *groups) nonEmptySums() (sums []point, number []int32) {
 	g.reduceToSums()

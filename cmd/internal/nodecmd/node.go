@@ -366,7 +366,7 @@ func warn(log *slog.Logger, what string, err error) {
 }
 
 // daemonConfig returns the configuration that the flags specify. It writes no files, so that a start that fails because of a
-// flag does not create a data directory. If the wallet in the data directory receives the block rewards, config also
+// flag does not create a data directory. If the wallet in the data directory receives the block rewards, it also
 // returns this wallet. Call prepareDataDir to complete the configuration.
 func (o nodeOptions) daemonConfig(p *chain.Params, dir string) (daemon.Config, *wallet.Wallet, error) {
 	if o.hashrate == "" {

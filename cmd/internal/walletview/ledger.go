@@ -21,7 +21,7 @@ type Ledger struct {
 	fetched map[chain.Hash]*rpc.Tx        // results of getrawtransaction; nil for unknown transactions
 	spends  map[chain.OutPoint]chain.Hash // for each coin, the confirmed transaction in fetched that spends it
 	scanned map[chain.Address]rpc.Place   // for each address, the place down to which its payments are in spends
-	known   map[chain.Hash]verdict.Facts  // results of facts
+	known   map[chain.Hash]verdict.Facts  // cached facts about each payment
 }
 
 // Ledger reads the wallet's journal, and returns a Ledger whose calls use ctx.

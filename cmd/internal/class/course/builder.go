@@ -88,7 +88,7 @@ type draft struct {
 	*builder
 	*chain.Block
 	parent *block
-	unused []chain.Coin            // coins that the block can still spend; nil until the first call of coin
+	unused []chain.Coin            // coins that the block can still spend; nil until the first call of takeSpendableCoin
 	wins   func(chain.Hash) bool   // replaces the proof of work; may be nil
 	rooted func()                  // called once the merkle root is set; may be nil
 	encode func(raw []byte) []byte // changes the encoded block; may be nil
