@@ -412,7 +412,7 @@ func (g gauges) emitMining(tell teller) {
 	for i, r := range s.Rates {
 		tell.gauge("miner_thread_hashes_per_second", "Recent hash rate of each thread of the built-in miner.", r, "thread", strconv.Itoa(i))
 	}
-	if status := (nodeBackend{g.d}).StratumStatus(); status != nil {
+	if status := nodeBackend(g).StratumStatus(); status != nil {
 		g.emitStratum(tell, *status)
 	}
 }
