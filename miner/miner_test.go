@@ -381,7 +381,12 @@ func TestMinerMethodsAreSafeForConcurrentUse(t *testing.T) {
 	g.Go(func() {
 		for range turns / 10 {
 			m.Stop()
-			mustSolve(t, m, template(parentID("side"), easy, ""))
+			tmpl := template(parentID("side"), easy, "")
+			if b, err := m.Solve(t.Context(), tmpl); err != nil {
+				t.Error(err)
+			} else {
+				mustProve(t, tmpl, b)
+			}
 		}
 	})
 	g.Wait()

@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/libp2p/go-libp2p"
 	pb "github.com/libp2p/go-libp2p-pubsub/pb"
 	"github.com/libp2p/go-libp2p/core/network"
 	"github.com/libp2p/go-libp2p/core/peer"
@@ -86,5 +87,23 @@ func TestGossipMessageIDDependsOnTopic(t *testing.T) {
 	}
 	if n := len(id("tx", "x")); n != idBytes {
 		t.Errorf("an id has %d bytes", n)
+	}
+}
+
+func TestGaterRefusesDialBackWithoutNAT(t *testing.T) { checkDialBack(t, false) }
+
+// checkDialBack checks that AutoNAT, which has its own host, may dial a connected peer back at any address if nat is set.
+// No other peer may be dialled that way.
+func checkDialBack(t *testing.T, nat bool) {
+	cfg := dev()
+	cfg.NAT = nat
+	a, asker, other := startPeer(t, cfg), startPeer(t, dev()), startPeer(t, dev())
+	link(t, asker, a)
+	dialer := startHost(t, libp2p.NoListenAddrs, libp2p.ConnectionGater(a.gater))
+	if err := dialer.Connect(t.Context(), infoOf(asker.host)); (err == nil) != nat {
+		t.Errorf("the dial back ends with %v", err)
+	}
+	if dialer.Connect(t.Context(), infoOf(other.host)) == nil {
+		t.Error("a peer that is not connected was dialled")
 	}
 }

@@ -8,8 +8,6 @@ import (
 	"time"
 	"unsafe"
 
-	"github.com/libp2p/go-libp2p"
-
 	"cairn/chain"
 )
 
@@ -105,23 +103,8 @@ func TestNodeWithNATMappingStartsAndStopsWithoutRouter(t *testing.T) {
 	next(t, b.txs)
 }
 
-// AutoNAT, which has its own host, may dial a connected peer back at any address. No other peer may be
-// dialled that way.
 func TestAutoNATMayDialBackOnlyConnectedPeers(t *testing.T) {
-	if !inOwnNetwork(t, 0) {
-		return
-	}
-	for _, nat := range []bool{true, false} {
-		cfg := dev()
-		cfg.NAT = nat
-		a, asker, other := startPeer(t, cfg), startPeer(t, dev()), startPeer(t, dev())
-		link(t, asker, a)
-		dialer := startHost(t, libp2p.NoListenAddrs, libp2p.ConnectionGater(a.gater))
-		if err := dialer.Connect(t.Context(), infoOf(asker.host)); (err == nil) != nat {
-			t.Errorf("with NAT %v, the dial back ends with %v", nat, err)
-		}
-		if dialer.Connect(t.Context(), infoOf(other.host)) == nil {
-			t.Error("a peer that is not connected was dialled")
-		}
+	if inOwnNetwork(t, 0) {
+		checkDialBack(t, true)
 	}
 }

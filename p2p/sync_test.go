@@ -198,7 +198,9 @@ func TestMalformedRequestsAreResetWithoutCallingHandler(t *testing.T) {
 				return node.Answer{}, nil
 			})
 			s := rawStream(t, h, b)
-			_, _ = s.Write(rude.bytes) // on a busy machine, the reset can come first
+			if _, err := s.Write(rude.bytes); err != nil && rude.fault { // otherwise, the timeout can come first
+				t.Fatal(err)
+			}
 			if rude.end {
 				_ = s.CloseWrite()
 			}

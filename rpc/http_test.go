@@ -328,7 +328,7 @@ func TestWaitingCallDoesNotBlockOthers(t *testing.T) {
 	w.hold, w.held = make(chan struct{}), make(chan struct{})
 	s := serve(t, w, func(c *Config) { c.MaxCalls = 1 })
 	var call sync.WaitGroup
-	defer call.Wait()
+	t.Cleanup(call.Wait)
 	call.Go(func() {
 		checkPost(t, s, `{"method":"generatetoaddress","params":[1,"`+w.p.FormatAddress(chaintest.Address(1))+`"]}`, 500, "context canceled")
 	})

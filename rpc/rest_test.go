@@ -1,11 +1,13 @@
 package rpc
 
 import (
+	"context"
 	"encoding/json"
 	"net/http"
 	"strings"
 	"sync"
 	"testing"
+	"time"
 
 	"cairn/chain"
 	"cairn/chain/chaintest"
@@ -64,12 +66,19 @@ func TestRESTDoesNotDelayAuthenticatedCalls(t *testing.T) {
 	s.setBackend(slow)
 	var stranger sync.WaitGroup
 	stranger.Go(func() {
-		answer, _ := fetch(t, http.MethodGet, "http://"+s.Addr()+"/rest/block/"+w.names["a3"].ID().String()+".bin", "")
+		answer, err := http.Get("http://" + s.Addr() + "/rest/block/" + w.names["a3"].ID().String() + ".bin")
+		if err != nil {
+			t.Error(err)
+			return
+		}
+		defer answer.Body.Close()
 		equal(t, "the stranger's answer", answer.StatusCode, http.StatusOK)
 	})
 	<-begun
-	if err := dial(s).Call(t.Context(), "uptime", nil); err != nil { // never returns if it waits for the stranger
-		t.Error(err)
+	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
+	defer cancel()
+	if err := dial(s).Call(ctx, "uptime", nil); err != nil {
+		t.Errorf("the call waits for the stranger: %v", err)
 	}
 	close(read)
 	stranger.Wait()
