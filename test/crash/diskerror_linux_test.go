@@ -38,7 +38,8 @@ func TestDiskErrorsLoseNoAcknowledgedData(t *testing.T) {
 	t.Logf("%d calls in the workload", len(all)/2)
 	outcomes := map[string]int{}
 	for _, f := range spread(all, *faultsFlag) {
-		outcome := failOnce(t, base, f)
+		var outcome string
+		t.Run(fmt.Sprint("call ", f.nth), func(t *testing.T) { outcome = failOnce(t, base, f) })
 		meaning := "not done"
 		if f.action.done {
 			meaning = "but done"

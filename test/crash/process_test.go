@@ -56,7 +56,7 @@ func newPeer(t *testing.T, dir, network string, more ...string) *peer {
 	}
 	t.Cleanup(func() {
 		if t.Failed() {
-			t.Logf("log of %s:", p.name)
+			t.Logf("log of %s:\n%s", p.name, tail(p.log()))
 		}
 	})
 	return p

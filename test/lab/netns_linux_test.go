@@ -194,12 +194,18 @@ func (h *hosts) ask(i int, out any, call ...string) error {
 // ready waits until all nodes are connected and can spend the coins of the genesis.
 func (h *hosts) ready() {
 	h.t.Helper()
-	for i, n := range h.lab.Nodes {
-		cairntest.Until(h.t, n.Name+" is ready", func() bool {
+	var waiting string
+	defer func() { h.t.Log("last waited for", waiting) }()
+	cairntest.Until(h.t, "all nodes are ready", func() bool {
+		for i, n := range h.lab.Nodes {
 			var s rpc.Status
-			return h.ask(i, &s, "getstatus") == nil && s.Height >= 2 && s.Peers == len(h.lab.Nodes)-1
-		})
-	}
+			if err := h.ask(i, &s, "getstatus"); err != nil || s.Height < 2 || s.Peers != len(h.lab.Nodes)-1 {
+				waiting = fmt.Sprintf("%s: height %d, %d peers, error %v", n.Name, s.Height, s.Peers, err)
+				return false
+			}
+		}
+		return true
+	})
 	h.note(&history.Record{Kind: history.Zero})
 }
 

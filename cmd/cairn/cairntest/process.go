@@ -17,6 +17,9 @@ import (
 // Patience limits how long a test waits for an event that must happen.
 const Patience = 2 * time.Minute
 
+// stopLimit limits how long a process may take to stop at the end of its test.
+const stopLimit = 30 * time.Second
+
 // Until polls until the condition holds, and ends the test if that takes longer than Patience.
 func Until(t testing.TB, what string, holds func() bool) {
 	t.Helper()
@@ -99,7 +102,7 @@ func (p *Process) start(t testing.TB, c *exec.Cmd) *Process {
 	}()
 	t.Cleanup(func() {
 		_ = c.Process.Signal(syscall.SIGTERM) // fails if the process has exited
-		p.waitOrKill()
+		p.waitOrKill(stopLimit)
 	})
 	return p
 }
@@ -132,13 +135,13 @@ func (p *Process) Wait() int {
 func (p *Process) Stop(s os.Signal) int {
 	p.t.Helper()
 	p.Signal(s)
-	return p.waitOrKill()
+	return p.waitOrKill(Patience)
 }
 
-func (p *Process) waitOrKill() int {
+func (p *Process) waitOrKill(limit time.Duration) int {
 	select {
 	case <-p.ended:
-	case <-time.After(Patience):
+	case <-time.After(limit):
 		_ = p.Cmd.Process.Kill()
 		p.t.Errorf("%v did not stop", p.Cmd)
 	}

@@ -163,7 +163,9 @@ func TestExperimentsDoNotJudgeByApproximateTheory(t *testing.T) {
 		"race --adversary 0.4 --depth 1 --races 20 --difficulty dev --convention strictly-longer": "–       –",
 	} {
 		got := cmdtest.Run(t, append([]string{"sim"}, strings.Fields(args)...)...)
-		got.Expect(t, cmdutil.ExitOK, says)
+		if got.Code != cmdutil.ExitOK || !strings.Contains(got.Out, says) {
+			t.Errorf("cairn sim %s: exit code %d: %s%s", args, got.Code, got.Out, got.Err)
+		}
 		got.ExpectAbsent(t, "outside")
 	}
 }

@@ -14,19 +14,19 @@ import (
 )
 
 // Run runs a command whose exit code is a verdict, and returns its standard output.
-func Run(t *testing.T, program string, args ...string) string {
+func Run(t *testing.T, program string, args ...string) []byte {
 	t.Helper()
 	r := cairntest.Try(t, cairntest.Command(t.Context(), t.TempDir(), program, args...))
 	if r.Code > judge.Unknown.ExitCode() {
 		t.Fatalf("%v: exit code %d\n%s", args, r.Code, r.Err)
 	}
-	return r.Out
+	return []byte(r.Out)
 }
 
 // Report runs such a command with --json, and returns the judge's report.
 func Report(t *testing.T, program string, args ...string) *judge.Report {
 	t.Helper()
-	return cairntest.Decode[*judge.Report](t, Run(t, program, append(args, "--json")...))
+	return cairntest.Decode[*judge.Report](t, string(Run(t, program, append(args, "--json")...)))
 }
 
 // Call calls an RPC method through an HTTP client, which may dial into a namespace. The URL includes the credentials.
