@@ -10,6 +10,7 @@ import (
 
 	"cairn/chain"
 	"cairn/internal/english"
+	"cairn/internal/txstate"
 )
 
 // MaxSize is the maximum size in bytes of a transaction that Build creates. Mempools do not accept larger ones.
@@ -211,7 +212,7 @@ func (r *Request) changeIndex() int {
 }
 
 func summarize(tx *chain.Tx, change chain.Amount) Summary {
-	s := Summary{Change: change, Fee: feeOf(tx), Inputs: len(tx.Inputs), Size: tx.Size()}
+	s := Summary{Change: change, Fee: txstate.Fee(tx), Inputs: len(tx.Inputs), Size: tx.Size()}
 	for _, o := range tx.Outputs {
 		s.Sent += o.Value
 	}

@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"cairn/chain"
+	"cairn/internal/txstate"
 )
 
 // Replacement describes how to replace a transaction that is in the mempool.
@@ -152,20 +153,10 @@ func (r *Replacement) minFee(size int) chain.Amount {
 	wish := Request{FeeRate: r.FeeRate}
 	fee := max(r.Leaving+step.feeForSize(size), wish.feeForSize(size))
 	// old fee × new size / old size; the product can have up to 128 bits
-	high, low := bits.Mul64(uint64(feeOf(r.Tx)), uint64(size))
+	high, low := bits.Mul64(uint64(txstate.Fee(r.Tx)), uint64(size))
 	if high < uint64(r.Tx.Size()) {
 		same, _ := bits.Div64(high, low, uint64(r.Tx.Size()))
 		fee = max(fee, chain.Amount(same)+1)
-	}
-	return fee
-}
-
-func feeOf(tx *chain.Tx) (fee chain.Amount) {
-	for _, in := range tx.Inputs {
-		fee += in.Value
-	}
-	for _, o := range tx.Outputs {
-		fee -= o.Value
 	}
 	return fee
 }

@@ -163,7 +163,7 @@ func (s *search) amountReceived(tx *chain.Tx) (sum chain.Amount) {
 // fee has the outputs of the other, except that one of them may lack up to the difference of the fees. Only a wallet
 // can tell whether that output is the change or the recipient's.
 func differInFee(a, b *chain.Tx) bool {
-	if fee(a) > fee(b) {
+	if Fee(a) > Fee(b) {
 		a, b = b, a
 	}
 	paid := map[chain.Address]chain.Amount{}
@@ -175,7 +175,7 @@ func differInFee(a, b *chain.Tx) bool {
 		covered := min(o.Value, paid[o.To])
 		paid[o.To] -= covered
 		shared = shared || covered > 0
-		if o.Value-covered > fee(b)-fee(a) {
+		if o.Value-covered > Fee(b)-Fee(a) {
 			return false
 		}
 		if covered < o.Value {
@@ -185,7 +185,8 @@ func differInFee(a, b *chain.Tx) bool {
 	return shared && short <= 1
 }
 
-func fee(tx *chain.Tx) (fee chain.Amount) {
+// Fee returns the value of the inputs minus the value of the outputs. It does not check for overflow.
+func Fee(tx *chain.Tx) (fee chain.Amount) {
 	for _, in := range tx.Inputs {
 		fee += in.Value
 	}

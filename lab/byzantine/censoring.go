@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"cairn/chain"
+	"cairn/internal/txstate"
 	"cairn/node"
 )
 
@@ -39,7 +40,7 @@ func (c *censoring) Template(now chain.Time, pay chain.Address) (*chain.Block, e
 	for _, tx := range b.Txs {
 		if c.censors(tx) || slices.ContainsFunc(tx.Inputs, func(in chain.Input) bool { return left[in.Prev.Tx] }) {
 			left[tx.ID()] = true
-			fees += feeOf(tx)
+			fees += txstate.Fee(tx)
 			continue
 		}
 		kept = append(kept, tx)
@@ -48,14 +49,4 @@ func (c *censoring) Template(now chain.Time, pay chain.Address) (*chain.Block, e
 	b.Coinbase.Outputs[0].Value -= fees
 	b.Header.Root, _ = chain.MerkleRoot(b.Leaves())
 	return b, nil
-}
-
-func feeOf(tx *chain.Tx) (fee chain.Amount) {
-	for i := range tx.Inputs {
-		fee += tx.Inputs[i].Value
-	}
-	for _, o := range tx.Outputs {
-		fee -= o.Value
-	}
-	return fee
 }

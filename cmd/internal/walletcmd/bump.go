@@ -186,7 +186,7 @@ func (s *spender) buildReplacement(r wallet.Replacement) (*chain.Tx, *replacemen
 
 // describeUnchanged describes the payment that r would replace, as a replacement of itself.
 func (s *spender) describeUnchanged(r wallet.Replacement) *replacementResult {
-	sum := wallet.Summary{Fee: feeOf(r.Tx), Inputs: len(r.Tx.Inputs), Size: r.Tx.Size()}
+	sum := wallet.Summary{Fee: txstate.Fee(r.Tx), Inputs: len(r.Tx.Inputs), Size: r.Tx.Size()}
 	for i, o := range r.Tx.Outputs {
 		if i == r.Back {
 			sum.Change = o.Value
@@ -199,7 +199,7 @@ func (s *spender) describeUnchanged(r wallet.Replacement) *replacementResult {
 
 func (s *spender) describeReplacement(r wallet.Replacement, sum wallet.Summary) *replacementResult {
 	return &replacementResult{
-		Replaces: r.Tx.ID(), Canceled: r.Cancel, Amount: rpc.Amount(sum.Sent), Fee: rpc.Amount(sum.Fee), Before: rpc.Amount(feeOf(r.Tx)),
+		Replaces: r.Tx.ID(), Canceled: r.Cancel, Amount: rpc.Amount(sum.Sent), Fee: rpc.Amount(sum.Fee), Before: rpc.Amount(txstate.Fee(r.Tx)),
 		Change: rpc.Amount(sum.Change), Inputs: sum.Inputs, Size: sum.Size, Network: s.Params.Name,
 		FeeRate: query.PerKilobyte(rpc.Amount(sum.Fee), sum.Size), DryRun: s.dryRun,
 	}

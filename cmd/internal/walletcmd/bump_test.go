@@ -7,6 +7,7 @@ import (
 	"cairn/chain"
 	"cairn/cmd/internal/cmdtest"
 	"cairn/cmd/internal/cmdutil"
+	"cairn/internal/txstate"
 	"cairn/rpc"
 	"cairn/wallet"
 )
@@ -25,7 +26,7 @@ func pendingPayment(t *testing.T, f *cmdtest.FakeNode) *chain.Tx {
 // showInPool adds a transaction to the fake node's mempool.
 func showInPool(t *testing.T, f *cmdtest.FakeNode, tx *chain.Tx) {
 	f.Answer("getrawtransaction", rpc.Tx{ID: tx.ID(), Hex: tx.Bytes(), Confirmations: new(int64(0))})
-	fee := rpc.Amount(feeOf(tx))
+	fee := rpc.Amount(txstate.Fee(tx))
 	f.Answer("getmempoolentry", rpc.PoolEntry{Fees: rpc.PoolFees{Base: fee, Descendant: fee}})
 	f.Answer("getmempooldescendants", []chain.Hash{})
 	f.Answer("getmempoolinfo", rpc.PoolInfo{MinFee: 1000, Increment: 1000, RelayFee: 1000})
@@ -39,8 +40,8 @@ func TestBumpRaisesTheFee(t *testing.T) {
 	if *got.ID != tx.ID() || got.Replaces != old.ID() || got.Canceled || got.Amount != 1_250_000_000 {
 		t.Errorf("%+v", got)
 	}
-	if want := feeOf(old) + chain.Amount(tx.Size()); feeOf(tx) != want || got.Fee != rpc.Amount(want) {
-		t.Errorf("fee %d, want %d", feeOf(tx), want)
+	if want := txstate.Fee(old) + chain.Amount(tx.Size()); txstate.Fee(tx) != want || got.Fee != rpc.Amount(want) {
+		t.Errorf("fee %d, want %d", txstate.Fee(tx), want)
 	}
 	if tx.Inputs[0].Prev != old.Inputs[0].Prev || len(tx.Outputs) != 2 {
 		t.Errorf("%+v", tx)

@@ -69,13 +69,3 @@ func (o *feeOptions) checkFee(fee, amount rpc.Amount) error {
 	return fmt.Errorf("the fee of %v CRN is above %d %% of the %v CRN to be paid: lower --fee-rate, pay more at once, or add --allow-high-fee",
 		fee, 100/highFee, amount)
 }
-
-func feeOf(tx *chain.Tx) (fee chain.Amount) {
-	for _, in := range tx.Inputs {
-		fee += in.Value
-	}
-	for _, o := range tx.Outputs {
-		fee -= o.Value
-	}
-	return fee
-}

@@ -130,7 +130,7 @@ func describeEntry(v *walletview.View, e *walletview.Entry) *historyEntry {
 	if e.Spent == 0 {
 		return d
 	}
-	d.Kind, d.Fee = kindMoved, new(rpc.Amount(feeOf(e.Payment)))
+	d.Kind, d.Fee = kindMoved, new(rpc.Amount(txstate.Fee(e.Payment)))
 	for _, o := range e.Payment.Outputs {
 		if !v.Owns(o.To) {
 			d.Kind, d.To = kindSent, append(d.To, v.Params.FormatAddress(o.To))
