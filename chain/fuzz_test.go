@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"cairn/chain"
+	"cairn/internal/testfile"
 )
 
 // seeds returns the golden encodings of one kind.
@@ -16,7 +17,7 @@ func seeds(t testing.TB, kind string) [][]byte {
 	var all [][]byte
 	for _, line := range lines(t, "golden.txt") {
 		if text, ok := strings.CutPrefix(line, kind+" "); ok {
-			all = append(all, unhex(t, text))
+			all = append(all, testfile.Hex(t, text))
 		}
 	}
 	if len(all) == 0 {
@@ -152,7 +153,7 @@ func TestCompactSizeEncodesAndDecodesKnownValues(t *testing.T) {
 		{1<<63 - 1, "ffffffffffffffff7f"},
 		{1<<64 - 1, "ffffffffffffffffff"},
 	} {
-		raw := unhex(t, c.text)
+		raw := testfile.Hex(t, c.text)
 		if got := chain.AppendVarint(nil, c.n); !bytes.Equal(got, raw) {
 			t.Errorf("%d encodes as %x, want %s", c.n, got, c.text)
 		}

@@ -9,6 +9,7 @@ import (
 
 	"cairn/chain"
 	"cairn/chain/chaintest"
+	"cairn/internal/testfile"
 )
 
 // samples returns a transaction and a block with a value of every encoded type, made
@@ -60,7 +61,7 @@ func TestEncodingsMatchGoldenBytes(t *testing.T) {
 		if strings.Contains(kind, "-") {
 			continue
 		}
-		raw := unhex(t, text)
+		raw := testfile.Hex(t, text)
 		if again, err := recode(kind, raw); err != nil || !bytes.Equal(again, raw) {
 			t.Errorf("%s decodes and encodes as %x, %v", kind, again, err)
 		}

@@ -5,13 +5,13 @@ import (
 	"fmt"
 	"math"
 	"math/big"
-	"os"
 	"slices"
 	"strconv"
 	"strings"
 	"testing"
 
 	"cairn/chain"
+	"cairn/internal/testfile"
 )
 
 // mainChain holds the Bitcoin blocks of testdata/bitcoin.txt.
@@ -27,21 +27,9 @@ type mainChain struct {
 // lines returns the lines of a testdata file without its comments.
 func lines(t testing.TB, name string) []string {
 	t.Helper()
-	text, err := os.ReadFile("testdata/" + name)
-	if err != nil {
-		t.Fatal(err)
-	}
-	all := strings.FieldsFunc(string(text), func(r rune) bool { return r == '\r' || r == '\n' })
+	text := testfile.Text(t, "testdata/"+name)
+	all := strings.FieldsFunc(text, func(r rune) bool { return r == '\r' || r == '\n' })
 	return slices.DeleteFunc(all, func(line string) bool { return line[0] == '#' })
-}
-
-func unhex(t testing.TB, s string) []byte {
-	t.Helper()
-	b, err := hex.DecodeString(s)
-	if err != nil {
-		t.Fatal(err)
-	}
-	return b
 }
 
 func bitcoin(t *testing.T) mainChain {
@@ -62,13 +50,13 @@ func bitcoin(t *testing.T) mainChain {
 		}
 		switch c[0] {
 		case "header":
-			h, err := chain.DecodeHeader(unhex(t, c[2]))
+			h, err := chain.DecodeHeader(testfile.Hex(t, c[2]))
 			if err != nil {
 				t.Fatal(err)
 			}
 			m.headers[height], m.raw[height], m.ids[height] = h, c[2], c[3]
 		case "tx":
-			id := chain.SumHash(unhex(t, c[3]))
+			id := chain.SumHash(testfile.Hex(t, c[3]))
 			if id.String() != c[2] {
 				t.Errorf("transaction %s hashes to %v", c[2], id)
 			}
@@ -244,7 +232,7 @@ func TestTargetLittleEndianHasByteOrderOfBlockIDs(t *testing.T) {
 }
 
 func TestWorkDoesNotOverflow(t *testing.T) {
-	most := chain.WorkFromBytes([32]byte(unhex(t, strings.Repeat("ff", 32))))
+	most := chain.WorkFromBytes([32]byte(testfile.Hex(t, strings.Repeat("ff", 32))))
 	one, two := chain.NewWork(1), chain.NewWork(2)
 	for name, c := range map[string]struct{ got, want chain.Work }{
 		"1 + 1":    {one.Plus(one), two},

@@ -1,28 +1,23 @@
 package chain_test
 
 import (
-	"flag"
 	"fmt"
 	"math"
 	"math/big"
 	"math/rand/v2"
-	"os"
 	"strings"
 	"testing"
 
 	"cairn/chain"
+	"cairn/internal/testfile"
 )
 
-var update = flag.Bool("update", false, "rewrite the golden files, which changes consensus")
-
-// golden compares got with the lines of a testdata file.
+// golden compares got with the lines of a testdata file. Rewriting the file with -update changes consensus.
 func golden(t *testing.T, name string, got []string) {
 	t.Helper()
-	if *update {
+	if *testfile.Update {
 		head := "# Frozen: a change is a change of consensus.\n"
-		if err := os.WriteFile("testdata/"+name, []byte(head+strings.Join(got, "\n")+"\n"), 0o644); err != nil {
-			t.Fatal(err)
-		}
+		testfile.Write(t, "testdata/"+name, head+strings.Join(got, "\n")+"\n")
 	}
 	want := lines(t, name)
 	for i := range max(len(want), len(got)) {

@@ -3,13 +3,15 @@ package converge
 import (
 	"math"
 	"testing"
+
+	"cairn/internal/testfile"
 )
 
 func TestReversalBoundsMatchGuoAndRensTable(t *testing.T) {
-	for _, row := range table(t, "guo_ren2022_alpha_10.csv") {
-		q, delay, z := number(t, row["alpha"]), number(t, row["lambda_Delta"]), int(number(t, row["k"]))
+	for _, row := range testfile.Table(t, "testdata/guo_ren2022_alpha_10.csv") {
+		q, delay, z := testfile.Float(t, row["alpha"]), testfile.Float(t, row["lambda_Delta"]), int(testfile.Float(t, row["k"]))
 		for column, got := range map[string]float64{"lower": ReversalInAdvance(q, z), "upper": ReversalBound(q, delay, z)} {
-			if want := number(t, row[column]); math.Abs(got/want-1) > 1e-8 {
+			if want := testfile.Float(t, row[column]); math.Abs(got/want-1) > 1e-8 {
 				t.Errorf("%s bound for delay %v, depth %d: %v, want %v", column, delay, z, got, want)
 			}
 		}

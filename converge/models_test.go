@@ -3,6 +3,8 @@ package converge
 import (
 	"math"
 	"testing"
+
+	"cairn/internal/testfile"
 )
 
 // The probability that the attacker gets ahead matches the direct sum, which loses precision only for small
@@ -34,8 +36,8 @@ func TestProbabilityOfAttackerLeadMatchesDirectSum(t *testing.T) {
 
 // The mean is Eyal and Sirer's equation 8, and selfish mining pays from their threshold on.
 func TestSelfishMiningRevenueMatchesEyalSirerFormula(t *testing.T) {
-	for _, row := range table(t, "selfish_threshold.csv") {
-		g, from := number(t, row["gamma"]), number(t, row["alpha_threshold"])
+	for _, row := range testfile.Table(t, "testdata/selfish_threshold.csv") {
+		g, from := testfile.Float(t, row["gamma"]), testfile.Float(t, row["alpha_threshold"])
 		for a := 0.01; a < 0.5; a += 0.01 {
 			got, _ := SelfishMining(a, g, 1000)
 			want := (a*(1-a)*(1-a)*(4*a+g*(1-2*a)) - a*a*a) / (1 - a*(1+(2-a)*a))
@@ -51,12 +53,12 @@ func TestSelfishMiningRevenueMatchesEyalSirerFormula(t *testing.T) {
 
 func TestStaleBlockFractionMatchesReferenceTable(t *testing.T) {
 	const many = 1 << 50
-	for _, row := range table(t, "dembo2020_delay.csv") {
-		x := number(t, row["lambda_Delta"])
-		if got, want := StaleFraction(x, 1, many, 1).Mean, number(t, row["stale_fraction"]); !close12(got, want) {
+	for _, row := range testfile.Table(t, "testdata/dembo2020_delay.csv") {
+		x := testfile.Float(t, row["lambda_Delta"])
+		if got, want := StaleFraction(x, 1, many, 1).Mean, testfile.Float(t, row["stale_fraction"]); !close12(got, want) {
 			t.Errorf("delay %v: %v stale, want %v", x, got, want)
 		}
-		if got, want := ForkProbability(x, 1, many, 1).Mean, number(t, row["fork_probability"]); !close12(got, want) {
+		if got, want := ForkProbability(x, 1, many, 1).Mean, testfile.Float(t, row["fork_probability"]); !close12(got, want) {
 			t.Errorf("delay %v: %v forked, want %v", x, got, want)
 		}
 	}

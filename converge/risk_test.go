@@ -1,80 +1,45 @@
 package converge
 
 import (
-	"encoding/csv"
 	"fmt"
 	"math"
 	"math/big"
-	"os"
-	"strconv"
 	"strings"
 	"testing"
 
 	"pgregory.net/rapid"
+
+	"cairn/internal/testfile"
 )
-
-// table reads a CSV: rows by column name.
-func table(t *testing.T, name string) []map[string]string {
-	t.Helper()
-	f, err := os.Open("testdata/" + name)
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer f.Close()
-	r := csv.NewReader(f)
-	r.Comment, r.LazyQuotes = '#', true
-	lines, err := r.ReadAll()
-	if err != nil || len(lines) < 2 {
-		t.Fatalf("%s: %d lines, %v", name, len(lines), err)
-	}
-	var rows []map[string]string
-	for _, line := range lines[1:] {
-		row := map[string]string{}
-		for i, cell := range line {
-			row[lines[0][i]] = cell
-		}
-		rows = append(rows, row)
-	}
-	return rows
-}
-
-func number(t *testing.T, s string) float64 {
-	t.Helper()
-	x, err := strconv.ParseFloat(s, 64)
-	if err != nil {
-		t.Fatal(err)
-	}
-	return x
-}
 
 // close12 compares with a number given to twelve significant digits.
 func close12(got, want float64) bool { return math.Abs(got-want) <= 6e-12*math.Abs(want) }
 
 func TestDoubleSpendRiskMatchesNakamotosTable(t *testing.T) {
-	for _, row := range table(t, "nakamoto2008_section11.csv") {
-		q, z := number(t, row["q"]), int(number(t, row["z"]))
+	for _, row := range testfile.Table(t, "testdata/nakamoto2008_section11.csv") {
+		q, z := testfile.Float(t, row["q"]), int(testfile.Float(t, row["z"]))
 		got := Nakamoto(q, z)
 		if printed := fmt.Sprintf("%.7f", got); printed != row["P_printed"] {
 			t.Errorf("Nakamoto(%v, %d) = %s, the paper prints %s", q, z, printed, row["P_printed"])
 		}
-		if want := number(t, row["P_computed"]); !close12(got, want) {
+		if want := testfile.Float(t, row["P_computed"]); !close12(got, want) {
 			t.Errorf("Nakamoto(%v, %d) = %.15g, want %v", q, z, got, want)
 		}
-		if want := number(t, row["P_exact_gpm"]); !close12(Reversal(q, z), want) {
+		if want := testfile.Float(t, row["P_exact_gpm"]); !close12(Reversal(q, z), want) {
 			t.Errorf("Reversal(%v, %d) = %.15g, want %v", q, z, Reversal(q, z), want)
 		}
 	}
 }
 
 func TestDoubleSpendRiskMatchesRosenfeldsTable(t *testing.T) {
-	for _, row := range table(t, "rosenfeld2014_table1.csv") {
+	for _, row := range testfile.Table(t, "testdata/rosenfeld2014_table1.csv") {
 		for column, cell := range row {
 			n, isDepth := strings.CutPrefix(column, "n=")
 			if !isDepth {
 				continue
 			}
-			q, z := number(t, row["q"]), int(number(t, n))
-			if got, want := Reversal(q, z), number(t, cell); !close12(got, want) {
+			q, z := testfile.Float(t, row["q"]), int(testfile.Float(t, n))
+			if got, want := Reversal(q, z), testfile.Float(t, cell); !close12(got, want) {
 				t.Errorf("Reversal(%v, %d) = %.15g, want %v", q, z, got, want)
 			}
 		}
@@ -82,9 +47,9 @@ func TestDoubleSpendRiskMatchesRosenfeldsTable(t *testing.T) {
 }
 
 func TestRequiredConfirmationsMatchPublishedTable(t *testing.T) {
-	for _, row := range table(t, "depth_for_risk_0.1pct.csv") {
-		q := number(t, row["q"])
-		exact, poisson := int(number(t, row["z_exact_printed"])), int(number(t, row["z_nakamoto_printed"]))
+	for _, row := range testfile.Table(t, "testdata/depth_for_risk_0.1pct.csv") {
+		q := testfile.Float(t, row["q"])
+		exact, poisson := int(testfile.Float(t, row["z_exact_printed"])), int(testfile.Float(t, row["z_nakamoto_printed"]))
 		if z, ok := DepthFor(q, 0.001); !ok || z != exact {
 			t.Errorf("DepthFor(%v, 0.1 %%) = %d, the paper prints %d", q, z, exact)
 		}
@@ -95,7 +60,7 @@ func TestRequiredConfirmationsMatchPublishedTable(t *testing.T) {
 			"P_exact(z)": Reversal(q, exact), "P_exact(z-1)": Reversal(q, exact-1),
 			"P_nakamoto(z)": Nakamoto(q, poisson), "P_nakamoto(z-1)": Nakamoto(q, poisson-1),
 		} {
-			if want := number(t, row[column]); !close12(got, want) {
+			if want := testfile.Float(t, row[column]); !close12(got, want) {
 				t.Errorf("q = %v: %s = %.15g, want %v", q, column, got, want)
 			}
 		}

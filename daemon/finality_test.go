@@ -11,6 +11,7 @@ import (
 	"cairn/chain/schnorr"
 	"cairn/daemon"
 	"cairn/finality"
+	"cairn/internal/testfile"
 	"cairn/rpc"
 )
 
@@ -32,9 +33,7 @@ func voting(t *testing.T, cfg daemon.Config, key *schnorr.PrivateKey) *testNode 
 	t.Helper()
 	cfg.Votes, cfg.Validator = t.TempDir(), key
 	if key != nil {
-		if err := os.WriteFile(filepath.Join(cfg.Votes, finality.RecordKey), finality.UnusedRecord(key.Public()), 0o600); err != nil {
-			t.Fatal(err)
-		}
+		testfile.Write(t, filepath.Join(cfg.Votes, finality.RecordKey), finality.UnusedRecord(key.Public()))
 	}
 	return startWith(t, cfg)
 }
@@ -87,9 +86,7 @@ func TestDamagedVotesNameTheNextStepAndLeftoversAreRemoved(t *testing.T) {
 		cfg := config(t, p)
 		cfg.Votes, cfg.Validator = t.TempDir(), key
 		for _, name := range []string{"state", "state.new-1", "evidence.json.new-2"} {
-			if err := os.WriteFile(filepath.Join(cfg.Votes, name), []byte{1, 2, 3}, 0o600); err != nil {
-				t.Fatal(err)
-			}
+			testfile.Write(t, filepath.Join(cfg.Votes, name), []byte{1, 2, 3})
 		}
 		if _, err := daemon.New(cfg); err == nil || !strings.Contains(err.Error(), advice) {
 			t.Errorf("got %v, want %q", err, advice)

@@ -11,6 +11,7 @@ import (
 
 	"cairn/dirlock"
 	"cairn/internal/datadir"
+	"cairn/internal/testfile"
 	"cairn/store"
 	"cairn/wallet"
 )
@@ -96,9 +97,7 @@ func TestUnrelatedPlanFileIsNotMistakenForLab(t *testing.T) {
 	} {
 		dir := t.TempDir()
 		for _, name := range []string{planFile, stateFile} {
-			if err := os.WriteFile(put(t, filepath.Join(dir, name)), []byte(text), 0o600); err != nil {
-				t.Fatal(err)
-			}
+			testfile.Write(t, put(t, filepath.Join(dir, name)), text)
 		}
 		refused(t, dir, "")
 		if l, err := Resume(dir); err == nil {
@@ -230,9 +229,7 @@ func TestSecondLabCannotUseFolderOfRunningLab(t *testing.T) {
 	if _, err := found.Find("node7"); err == nil {
 		t.Error("found a node that does not exist")
 	}
-	if err := os.WriteFile(filepath.Join(dir, stateFile), []byte("{"), 0o600); err != nil {
-		t.Fatal(err)
-	}
+	testfile.Write(t, filepath.Join(dir, stateFile), "{")
 	if _, err := Open(dir); err == nil || !strings.Contains(err.Error(), "damaged") {
 		t.Errorf("open with a damaged state file: %v", err)
 	}

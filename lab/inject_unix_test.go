@@ -17,6 +17,7 @@ import (
 	"time"
 
 	"cairn/internal/datadir"
+	"cairn/internal/testfile"
 	"cairn/lab/history"
 	"cairn/lab/scenario"
 )
@@ -51,10 +52,7 @@ func TestEventFailingOnSomeNodesStillAppliesToOthers(t *testing.T) {
 			t.Errorf("%s: %v, want %q", c.text, err, c.want)
 		}
 	}
-	text, err := os.ReadFile(filepath.Join(l.Dir, HistoryFile))
-	if err != nil {
-		t.Fatal(err)
-	}
+	text := testfile.Read(t, l.Dir, HistoryFile)
 	var done []string
 	for _, part := range strings.Split(string(text), `"text":"`)[1:] {
 		text, _, _ := strings.Cut(part, `"`)
@@ -158,9 +156,7 @@ func awaitOrders(t *testing.T, r *Running, i int, want string) {
 func TestHistoryStaysReadableAfterCrashAndResume(t *testing.T) {
 	l := plan(t, t.TempDir(), 2)
 	path := filepath.Join(l.Dir, HistoryFile)
-	if err := os.WriteFile(path, []byte(`{"k":"do","t":17`), 0o600); err != nil {
-		t.Fatal(err)
-	}
+	testfile.Write(t, path, `{"k":"do","t":17`)
 	r, err := l.Up(Config{Program: []string{"sh", "-c", "exec cat"}})
 	for _, words := range []string{"slow node1 > node2 by 1s", "heal"} {
 		if err == nil {

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"cairn/internal/datadir"
+	"cairn/internal/testfile"
 	"cairn/lab/links"
 )
 
@@ -53,9 +54,7 @@ func serveLab(t *testing.T) *Running {
 	node := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, req *http.Request) { _, _ = io.Copy(w, req.Body) }))
 	t.Cleanup(node.Close)
 	l.Nodes[0].RPC = node.Listener.Addr().String()
-	if err := os.WriteFile(filepath.Join(l.Nodes[0].Dir, datadir.Cookie), []byte("__cookie__:secret"), 0o600); err != nil {
-		t.Fatal(err)
-	}
+	testfile.Write(t, filepath.Join(l.Nodes[0].Dir, datadir.Cookie), "__cookie__:secret")
 	record, err := os.Create(filepath.Join(l.Dir, HistoryFile))
 	if err != nil {
 		t.Fatal(err)

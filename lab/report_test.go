@@ -3,12 +3,12 @@ package lab
 import (
 	"context"
 	"net/http"
-	"os"
 	"path/filepath"
 	"strings"
 	"testing"
 	"time"
 
+	"cairn/internal/testfile"
 	"cairn/lab/scenario"
 )
 
@@ -22,9 +22,7 @@ func TestReportIsServedInsteadOfLivePageAfterRun(t *testing.T) {
 	r.playing = newLiveScenario(r.Lab, s, time.Now())
 	stranger, page := &browser{t: t, base: "http://" + r.Control.Addr}, openPage(t, r)
 	file := filepath.Join(t.TempDir(), "report.html")
-	if err := os.WriteFile(file, []byte("<p>all claims passed"), 0o600); err != nil {
-		t.Fatal(err)
-	}
+	testfile.Write(t, file, "<p>all claims passed")
 	ctx, cancel := context.WithCancel(t.Context())
 	shown := make(chan error)
 	go func() { shown <- r.ShowReport(ctx, file, "~/a b/report.html") }()

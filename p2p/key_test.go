@@ -10,6 +10,8 @@ import (
 	"testing"
 
 	"github.com/libp2p/go-libp2p/core/crypto"
+
+	"cairn/internal/testfile"
 )
 
 func TestIdentityKeyIsCreatedOnce(t *testing.T) {
@@ -39,10 +41,7 @@ func TestCorruptIdentityKeyFileIsNotOverwritten(t *testing.T) {
 	if _, err := LoadKey(path); err != nil {
 		t.Fatal(err)
 	}
-	good, err := os.ReadFile(path)
-	if err != nil {
-		t.Fatal(err)
-	}
+	good := testfile.Read(t, path)
 	other, _, err := crypto.GenerateSecp256k1Key(rand.Reader)
 	if err != nil {
 		t.Fatal(err)
@@ -52,9 +51,7 @@ func TestCorruptIdentityKeyFileIsNotOverwritten(t *testing.T) {
 		t.Fatal(err)
 	}
 	for name, raw := range map[string][]byte{"empty": {}, "half": good[:len(good)/2], "another type": strange} {
-		if err := os.WriteFile(path, raw, 0o600); err != nil {
-			t.Fatal(err)
-		}
+		testfile.Write(t, path, raw)
 		_, err := LoadKey(path)
 		mustFail(t, err, path, "damaged")
 		if now, _ := os.ReadFile(path); !bytes.Equal(now, raw) {

@@ -6,6 +6,8 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"cairn/internal/testfile"
 )
 
 // check runs another program, and returns its output. It skips the test if the program is not installed.
@@ -22,12 +24,9 @@ func check(t *testing.T, program string, args ...string) string {
 }
 
 func TestServicePassesSystemd(t *testing.T) {
-	text, err := os.ReadFile("../docs/cairn.service")
-	if err != nil {
-		t.Fatal(err)
-	}
+	text := testfile.Text(t, "../docs/cairn.service")
 	unit := filepath.Join(t.TempDir(), "cairn.service")
-	installed := strings.Replace(string(text), "\nExecStart=cairn ", "\nExecStart=true ", 1) // systemd checks that the program exists
+	installed := strings.Replace(text, "\nExecStart=cairn ", "\nExecStart=true ", 1) // systemd checks that the program exists
 	if err := os.WriteFile(unit, []byte(installed), 0o644); err != nil {
 		t.Fatal(err)
 	}

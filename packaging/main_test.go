@@ -15,6 +15,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"cairn/internal/testfile"
 )
 
 // packed returns an archive of two files, which differ in time and mode from call to call.
@@ -31,11 +33,7 @@ func packed(t *testing.T, name string) []byte {
 	if err != nil {
 		t.Fatal(err)
 	}
-	data, err := os.ReadFile(file)
-	if err != nil {
-		t.Fatal(err)
-	}
-	return data
+	return testfile.Read(t, file)
 }
 
 func TestArchivesAreReproducible(t *testing.T) {

@@ -2,7 +2,6 @@ package rpc
 
 import (
 	"encoding/json"
-	"os"
 	"strings"
 	"testing"
 
@@ -10,6 +9,7 @@ import (
 
 	"cairn/chain"
 	"cairn/chain/chaintest"
+	"cairn/internal/testfile"
 )
 
 // published compiles the schema for OpenRPC documents and the one that it refers to.
@@ -23,10 +23,7 @@ func published(t *testing.T) *jsonschema.Schema {
 		"https://meta.json-schema.tools/": "json-schema-tools.json",
 		"https://meta.json-schema.tools":  "json-schema-tools.json",
 	} {
-		raw, err := os.ReadFile("testdata/openrpc/" + file)
-		if err != nil {
-			t.Fatal(err)
-		}
+		raw := testfile.Read(t, "testdata/openrpc/"+file)
 		doc := readAny(t, raw).(map[string]any)
 		delete(doc, "$schema") // a custom dialect that is based on draft 7
 		delete(doc, "$id")

@@ -2,40 +2,27 @@ package rpc
 
 import (
 	"cmp"
-	"flag"
 	"fmt"
 	"go/ast"
 	"go/parser"
 	"go/token"
 	"go/types"
-	"os"
 	"path/filepath"
 	"reflect"
 	"slices"
 	"strings"
 	"testing"
+
+	"cairn/internal/testfile"
 )
 
 const manualFile = "../docs/rpc.md"
-
-var writeManual = flag.Bool("update", false, "write "+manualFile+" anew from the table of methods")
 
 // The manual is generated from the method table and the comments of result fields.
 func TestManualIsUpToDate(t *testing.T) {
 	m := manual{comments: fieldComments(t), codes: errorCodes(t)}
 	text := m.write()
-	if *writeManual {
-		if err := os.WriteFile(manualFile, []byte(text), 0o644); err != nil {
-			t.Fatal(err)
-		}
-	}
-	committed, err := os.ReadFile(manualFile)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if string(committed) != text {
-		t.Errorf("%s is not what the table of methods gives: run `make rpc-docs`", manualFile)
-	}
+	testfile.Golden(t, manualFile, text, "run `make rpc-docs`")
 	for i := range methods {
 		if !strings.Contains(text, "\n### "+methods[i].name+"\n") {
 			t.Errorf("%s is missing", methods[i].name)

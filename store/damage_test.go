@@ -16,6 +16,7 @@ import (
 	"cairn/chain"
 	"cairn/chain/chaintest"
 	"cairn/dirlock"
+	"cairn/internal/testfile"
 )
 
 // stopped returns a cleanly closed folder with a model's chain.
@@ -61,20 +62,9 @@ func sameFiles(t *testing.T, dir string, before map[string][]byte) {
 	}
 }
 
-func readFile(t *testing.T, name string) []byte {
-	t.Helper()
-	raw, err := os.ReadFile(name)
-	if err != nil {
-		t.Fatal(err)
-	}
-	return raw
-}
-
 func writeFile(t *testing.T, content []byte, path ...string) {
 	t.Helper()
-	if err := os.WriteFile(filepath.Join(path...), content, 0o600); err != nil {
-		t.Fatal(err)
-	}
+	testfile.Write(t, filepath.Join(path...), content)
 }
 
 // matching returns the files in dir that match a pattern. There must be at least one.
@@ -104,7 +94,7 @@ func remove(t *testing.T, dir, pattern string) {
 
 func edit(t *testing.T, name string, change func([]byte) []byte) {
 	t.Helper()
-	writeFile(t, change(readFile(t, name)), name)
+	writeFile(t, change(testfile.Read(t, name)), name)
 }
 
 func half(raw []byte) []byte  { return raw[:len(raw)/2] }
@@ -281,7 +271,7 @@ func TestNewerFormatIsReportedDespiteUnknownMarkerContent(t *testing.T) {
 func TestOpenToleratesTablesMissingFromManifest(t *testing.T) {
 	p := chaintest.Easy()
 	dir, w := stopped(t, p)
-	raw := readFile(t, first(t, dir, "chain/*.sst"))
+	raw := testfile.Read(t, first(t, dir, "chain/*.sst"))
 	for name, raw := range map[string][]byte{"000901.sst": raw, "000902.sst": zeros(raw), "000903.sst": nil} {
 		writeFile(t, raw, dir, databaseFolder, name)
 	}
@@ -298,7 +288,7 @@ func TestTableMissingFromManifestNeedsItsMemtableLog(t *testing.T) {
 	if err := s.Close(); err != nil {
 		t.Fatal(err)
 	}
-	put := func(name, from string) { writeFile(t, readFile(t, from), dir, databaseFolder, name) }
+	put := func(name, from string) { writeFile(t, testfile.Read(t, from), dir, databaseFolder, name) }
 	tables := matching(t, whole, "chain/*.sst")
 	put("000001.sst", tables[0])
 	put("000002.sst", tables[len(tables)-1])
@@ -331,7 +321,7 @@ var endOfTxn = []byte("!badger!txn")
 func TestCorruptionInsideLogIsNotATornWrite(t *testing.T) {
 	p, dir := chaintest.Easy(), killedFolder(t)
 	log := first(t, dir, "chain/*.mem")
-	raw := readFile(t, log)
+	raw := testfile.Read(t, log)
 	marks := bytes.Count(raw, endOfTxn)
 	if marks < 10 {
 		t.Fatalf("only %d transactions in the log", marks)

@@ -1,7 +1,6 @@
 package store
 
 import (
-	"encoding/hex"
 	"maps"
 	"slices"
 	"strings"
@@ -9,6 +8,7 @@ import (
 
 	"cairn/chain"
 	"cairn/chain/chaintest"
+	"cairn/internal/testfile"
 )
 
 // encodeWhole is how formats up to 3 wrote a diff.
@@ -45,7 +45,7 @@ func ofFormat3(t *testing.T, s testStore, all map[string]string) *batch {
 
 // The golden file was written by a version that used format 3, and must be read exactly.
 func TestFormat3GoldenFileIsStillReadable(t *testing.T) {
-	text := readFile(t, "testdata/format3.golden")
+	text := testfile.Read(t, "testdata/format3.golden")
 	s := smallChain(t)
 	want := dump(t, s.kv)
 	change := ofFormat3(t, s, want)
@@ -55,7 +55,7 @@ func TestFormat3GoldenFileIsStillReadable(t *testing.T) {
 	have := map[string]string{}
 	for _, line := range lines[1:whole] {
 		key, value, _ := strings.Cut(line[2:], " = ")
-		have[line[:1]+unhex(t, key)] = unhex(t, value)
+		have[line[:1]+string(testfile.Hex(t, key))] = string(testfile.Hex(t, value))
 	}
 	sameDisks(t, dump(t, s.kv), have)
 	diffs := 0
@@ -77,15 +77,6 @@ func TestFormat3GoldenFileIsStillReadable(t *testing.T) {
 	if diffs != 2 {
 		t.Errorf("%d diffs", diffs)
 	}
-}
-
-func unhex(t *testing.T, text string) string {
-	t.Helper()
-	raw, err := hex.DecodeString(text)
-	if err != nil {
-		t.Fatal(err)
-	}
-	return string(raw)
 }
 
 // In a store with blocks in format 3, they can still be disconnected, reconnected, audited and reindexed.

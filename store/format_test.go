@@ -1,7 +1,6 @@
 package store
 
 import (
-	"flag"
 	"fmt"
 	"maps"
 	"slices"
@@ -9,10 +8,9 @@ import (
 	"testing"
 
 	"cairn/chain"
+	"cairn/internal/testfile"
 	"cairn/node"
 )
-
-var update = flag.Bool("update", false, "write the golden file anew; then raise format")
 
 // The golden file has the exact bytes of a small chain on disk. A change needs a new format number, or old
 // stores would be misread.
@@ -37,13 +35,7 @@ func TestDiskFormatMatchesGoldenFile(t *testing.T) {
 			fmt.Fprintf(&text, "%c %x = %x\n", key[0], key[1:], held[key])
 		}
 	}
-	if *update {
-		writeFile(t, []byte(text.String()), name)
-	}
-	want := readFile(t, name)
-	if text.String() != strings.ReplaceAll(string(want), "\r\n", "\n") {
-		t.Errorf("the format changed:\n%s", text.String())
-	}
+	testfile.Golden(t, name, text.String(), "if that is intended, run with -update and raise format. Got:\n"+text.String())
 }
 
 // smallChain holds every kind of key: a genesis that pays one address, and a

@@ -2,12 +2,13 @@ package wallet
 
 import (
 	"encoding/hex"
-	"os"
 	"strconv"
 	"strings"
 	"testing"
 
 	"github.com/btcsuite/btcd/btcutil/v2/hdkeychain"
+
+	"cairn/internal/testfile"
 )
 
 // indexes parses a path in the notation of BIP32, such as m/0H/1.
@@ -28,11 +29,8 @@ func indexes(t *testing.T, path string) (list []uint32) {
 }
 
 func TestKeyDerivationMatchesBIP32Vectors(t *testing.T) {
-	text, err := os.ReadFile("testdata/bip32.txt")
-	if err != nil {
-		t.Fatal(err)
-	}
-	rows := strings.Split(strings.TrimSpace(string(text)), "\n")[1:]
+	text := testfile.Text(t, "testdata/bip32.txt")
+	rows := strings.Split(strings.TrimSpace(text), "\n")[1:]
 	if len(rows) != 14 {
 		t.Fatalf("%d rows, want 14", len(rows))
 	}

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"cairn/chain"
+	"cairn/internal/testfile"
 	"cairn/wallet"
 )
 
@@ -34,7 +35,7 @@ func TestJournalKeepsPaymentsDespiteIncompleteLine(t *testing.T) {
 	}
 	// Record the first payment again as our own, after an incomplete line.
 	path := w.Path() + ".journal"
-	write(t, path, append(read(t, path), `{"time":9,"tx":"01ab`...))
+	testfile.Write(t, path, append(testfile.Read(t, path), `{"time":9,"tx":"01ab`...))
 	if err := w.Record(wallet.Record{Tx: first, Time: 10, Made: true}); err != nil {
 		t.Fatal(err)
 	}

@@ -12,6 +12,7 @@ import (
 
 	"pgregory.net/rapid"
 
+	"cairn/internal/testfile"
 	"cairn/wallet"
 )
 
@@ -24,7 +25,7 @@ const (
 func lines(t *testing.T, name string) []string {
 	t.Helper()
 	var list []string
-	for line := range strings.Lines(string(read(t, "testdata/"+name))) {
+	for line := range strings.Lines(testfile.Text(t, "testdata/"+name)) {
 		if line = strings.TrimSpace(line); line != "" && line[0] != '#' {
 			list = append(list, line)
 		}
@@ -32,17 +33,8 @@ func lines(t *testing.T, name string) []string {
 	return list
 }
 
-func unhex(t *testing.T, s string) []byte {
-	t.Helper()
-	b, err := hex.DecodeString(s)
-	if err != nil {
-		t.Fatal(err)
-	}
-	return b
-}
-
 func TestWordListMatchesBIP39(t *testing.T) {
-	sum := sha256.Sum256(read(t, "english.txt"))
+	sum := sha256.Sum256(testfile.Read(t, "english.txt"))
 	const published = "2f5eed53a4727b4bf8880d8f3f199efc90e58503646d9ff8eff3a2ed3b24dbda"
 	if got := hex.EncodeToString(sum[:]); got != published {
 		t.Errorf("english.txt has SHA-256 %s, BIP39's has %s", got, published)
@@ -55,7 +47,7 @@ func TestMnemonicAndSeedMatchBIP39Vectors(t *testing.T) {
 		t.Fatalf("%d lines, want 24 vectors of 3", len(vectors))
 	}
 	for v := vectors; len(v) > 0; v = v[3:] {
-		entropy, words, seed := unhex(t, v[0]), v[1], unhex(t, v[2])
+		entropy, words, seed := testfile.Hex(t, v[0]), v[1], testfile.Hex(t, v[2])
 		if got, err := wallet.Mnemonic(entropy); err != nil || got != words {
 			t.Errorf("%x gives %q, %v; want %q", entropy, got, err, words)
 		}

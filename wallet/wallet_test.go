@@ -15,6 +15,7 @@ import (
 	"filippo.io/age/armor"
 
 	"cairn/chain"
+	"cairn/internal/testfile"
 	"cairn/wallet"
 )
 
@@ -30,22 +31,6 @@ func create(t testing.TB, network, mnemonic string) *wallet.Wallet {
 		t.Fatal(err)
 	}
 	return w
-}
-
-func read(t testing.TB, path string) []byte {
-	t.Helper()
-	text, err := os.ReadFile(path)
-	if err != nil {
-		t.Fatal(err)
-	}
-	return text
-}
-
-func write(t testing.TB, path string, text []byte) {
-	t.Helper()
-	if err := os.WriteFile(path, text, 0o600); err != nil {
-		t.Fatal(err)
-	}
 }
 
 func next(t testing.TB, w *wallet.Wallet, b wallet.Branch) chain.Address {
@@ -81,7 +66,7 @@ func TestWalletRoundTrip(t *testing.T) {
 // The file must not contain the words, the passphrase or private keys in clear.
 func TestFileContainsNoPlaintextSecrets(t *testing.T) {
 	w := create(t, "dev", zoo)
-	text := string(read(t, w.Path()))
+	text := testfile.Text(t, w.Path())
 	for _, secret := range []string{"zoo", "wrong", passphrase, "prv"} {
 		if strings.Contains(text, secret) {
 			t.Errorf("the file holds %q", secret)
@@ -115,7 +100,7 @@ func TestWalletNeedsCorrectPassphraseUnlessUnencrypted(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if open.Sealed() || !strings.Contains(string(read(t, path)), `"sealed": "none"`) {
+	if open.Sealed() || !strings.Contains(testfile.Text(t, path), `"sealed": "none"`) {
 		t.Error("a wallet in clear is not marked as such")
 	}
 	if _, err := open.Unlock(""); err != nil {
@@ -144,14 +129,14 @@ func TestCreateRejectsInvalidInputAndLeavesNoFile(t *testing.T) {
 // Create must not change an existing file.
 func TestCreateDoesNotOverwriteExistingFile(t *testing.T) {
 	for name, text := range map[string]string{
-		"a wallet": string(read(t, create(t, "dev", zoo).Path())), "a letter": "Dear Ann,", "nothing": "",
+		"a wallet": testfile.Text(t, create(t, "dev", zoo).Path()), "a letter": "Dear Ann,", "nothing": "",
 	} {
 		path := filepath.Join(t.TempDir(), "wallet")
-		write(t, path, []byte(text))
+		testfile.Write(t, path, text)
 		if _, err := wallet.Create(path, "dev", about, passphrase, quick); !errors.Is(err, wallet.ErrExists) {
 			t.Errorf("over %s: %v", name, err)
 		}
-		if got := string(read(t, path)); got != text {
+		if got := testfile.Text(t, path); got != text {
 			t.Errorf("%s became %q", name, got)
 		}
 	}
@@ -195,7 +180,7 @@ func TestDefaultScryptWorkFactorIsAtLeast18(t *testing.T) {
 		t.Fatal(err)
 	}
 	var f struct{ Mnemonic string }
-	if err := json.Unmarshal(read(t, path), &f); err != nil {
+	if err := json.Unmarshal(testfile.Read(t, path), &f); err != nil {
 		t.Fatal(err)
 	}
 	header, err := io.ReadAll(io.LimitReader(armor.NewReader(strings.NewReader(f.Mnemonic)), 80))
@@ -211,7 +196,7 @@ func TestDefaultScryptWorkFactorIsAtLeast18(t *testing.T) {
 }
 
 func TestOpenRejectsMissingOrInvalidWalletFiles(t *testing.T) {
-	good := string(read(t, create(t, "dev", about).Path()))
+	good := testfile.Text(t, create(t, "dev", about).Path())
 	for _, c := range []struct {
 		name, text string
 		want       error
@@ -235,12 +220,12 @@ func TestOpenRejectsMissingOrInvalidWalletFiles(t *testing.T) {
 		{"huge", good + strings.Repeat(" ", 1<<20), wallet.ErrForeign, "name another file"},
 	} {
 		path := filepath.Join(t.TempDir(), "wallet")
-		write(t, path, []byte(c.text))
+		testfile.Write(t, path, c.text)
 		_, err := wallet.Open(path)
 		if !errors.Is(err, c.want) || !strings.Contains(err.Error(), c.says) || !strings.Contains(err.Error(), path) {
 			t.Errorf("%s: %v, want %v with %q and the path", c.name, err, c.want, c.says)
 		}
-		if got := string(read(t, path)); got != c.text {
+		if got := testfile.Text(t, path); got != c.text {
 			t.Errorf("%s: the file was changed", c.name)
 		}
 	}
@@ -254,10 +239,10 @@ func TestOpenRejectsMissingOrInvalidWalletFiles(t *testing.T) {
 
 func TestTruncatedWalletFileIsRejected(t *testing.T) {
 	w := create(t, "dev", about)
-	whole := read(t, w.Path())
+	whole := testfile.Read(t, w.Path())
 	path := filepath.Join(t.TempDir(), "wallet")
 	for n := range len(whole) - 1 { // the last byte is a newline, which may be missing
-		write(t, path, whole[:n])
+		testfile.Write(t, path, whole[:n])
 		if _, err := wallet.Open(path); !errors.Is(err, wallet.ErrDamaged) {
 			t.Fatalf("cut to %d of %d bytes: %v", n, len(whole), err)
 		}
@@ -265,7 +250,7 @@ func TestTruncatedWalletFileIsRejected(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	write(t, path, whole[:len(whole)-1])
+	testfile.Write(t, path, whole[:len(whole)-1])
 	if _, err := wallet.Open(path); err != nil {
 		t.Errorf("without its last line's end: %v", err)
 	}
@@ -275,12 +260,12 @@ func TestTruncatedWalletFileIsRejected(t *testing.T) {
 // or have no effect. It must never cause a panic or give other keys.
 func TestCorruptWalletFileNeverYieldsWrongKeys(t *testing.T) {
 	w := create(t, "dev", about)
-	whole, want := read(t, w.Path()), w.Account().String()
+	whole, want := testfile.Read(t, w.Path()), w.Account().String()
 	path := filepath.Join(t.TempDir(), "wallet")
 	for i := range whole {
 		bent := append([]byte(nil), whole...)
 		bent[i] ^= 1
-		write(t, path, bent)
+		testfile.Write(t, path, bent)
 		opened, err := wallet.Open(path)
 		if err != nil {
 			continue
@@ -299,8 +284,8 @@ func TestCorruptWalletFileNeverYieldsWrongKeys(t *testing.T) {
 // must be rejected: coins mined to its addresses could never be spent.
 func TestUnlockRejectsAccountKeyNotMatchingMnemonic(t *testing.T) {
 	w, other := create(t, "dev", about), create(t, "dev", zoo)
-	text := strings.Replace(string(read(t, w.Path())), w.Account().String(), other.Account().String(), 1)
-	write(t, w.Path(), []byte(text))
+	text := strings.Replace(testfile.Text(t, w.Path()), w.Account().String(), other.Account().String(), 1)
+	testfile.Write(t, w.Path(), text)
 	mixed := open(t, w.Path())
 	if _, err := mixed.Unlock(passphrase); !errors.Is(err, wallet.ErrDamaged) {
 		t.Errorf("%v, want %v", err, wallet.ErrDamaged)
@@ -358,7 +343,7 @@ func TestAddressCountersAreSharedBetweenProcesses(t *testing.T) {
 
 // Saving must not overwrite another file that has replaced the wallet.
 func TestSaveDoesNotOverwriteOtherFiles(t *testing.T) {
-	foreign := read(t, create(t, "dev", zoo).Path())
+	foreign := testfile.Read(t, create(t, "dev", zoo).Path())
 	for name, c := range map[string]struct {
 		text []byte
 		want error
@@ -368,11 +353,11 @@ func TestSaveDoesNotOverwriteOtherFiles(t *testing.T) {
 		"half a wallet":  {foreign[:100], wallet.ErrDamaged},
 	} {
 		w := create(t, "dev", about)
-		write(t, w.Path(), c.text)
+		testfile.Write(t, w.Path(), c.text)
 		if _, err := w.NextAddress(wallet.Receive); !errors.Is(err, c.want) {
 			t.Errorf("%s: %v, want %v", name, err, c.want)
 		}
-		if got := read(t, w.Path()); string(got) != string(c.text) {
+		if got := testfile.Read(t, w.Path()); string(got) != string(c.text) {
 			t.Errorf("%s was changed", name)
 		}
 	}
@@ -431,12 +416,12 @@ func TestDiscoverFindsUsedAddressesWithinGapLimit(t *testing.T) {
 }
 
 func FuzzOpen(f *testing.F) {
-	f.Add(read(f, create(f, "dev", about).Path()))
+	f.Add(testfile.Read(f, create(f, "dev", about).Path()))
 	f.Add([]byte("{}"))
 	f.Add([]byte(""))
 	path := filepath.Join(f.TempDir(), "wallet")
 	f.Fuzz(func(t *testing.T, text []byte) {
-		write(t, path, text)
+		testfile.Write(t, path, text)
 		w, err := wallet.Open(path)
 		if err != nil {
 			if !errors.Is(err, wallet.ErrForeign) && !errors.Is(err, wallet.ErrDamaged) && !errors.Is(err, wallet.ErrNewer) {

@@ -1,9 +1,7 @@
 package main
 
 import (
-	"flag"
 	"fmt"
-	"os"
 	"slices"
 	"strings"
 	"testing"
@@ -12,27 +10,15 @@ import (
 	"github.com/spf13/pflag"
 
 	"cairn/cmd/internal/cmdutil"
+	"cairn/internal/testfile"
 )
 
 const commandsFile = "../../docs/commands.md"
 
-var writeCommands = flag.Bool("update", false, "write "+commandsFile+" from the commands")
-
 // TestCommandReferenceMatchesHelp checks that docs/commands.md matches the commands' help.
 func TestCommandReferenceMatchesHelp(t *testing.T) {
 	text := commandsPage(rootCommand())
-	if *writeCommands {
-		if err := os.WriteFile(commandsFile, []byte(text), 0o644); err != nil {
-			t.Fatal(err)
-		}
-	}
-	committed, err := os.ReadFile(commandsFile)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if string(committed) != text {
-		t.Errorf("%s differs from the commands' help: run `make command-docs`", commandsFile)
-	}
+	testfile.Golden(t, commandsFile, text, "run `make command-docs`")
 }
 
 const commandsHead = `# Commands

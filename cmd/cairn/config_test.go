@@ -11,6 +11,7 @@ import (
 
 	"cairn/cmd/internal/cmdtest"
 	"cairn/cmd/internal/cmdutil"
+	"cairn/internal/testfile"
 )
 
 func TestConfigSourcesApplyInOrderOfPrecedence(t *testing.T) {
@@ -29,7 +30,7 @@ func TestConfigSourcesApplyInOrderOfPrecedence(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			dir := t.TempDir()
-			cmdtest.WriteFile(t, filepath.Join(dir, cmdutil.ConfigFile), c.file)
+			testfile.Write(t, filepath.Join(dir, cmdutil.ConfigFile), c.file)
 			t.Setenv("CAIRN_NODES", c.env)
 			t.Setenv("CAIRN_WAIT_NODES", c.own)
 			args := []string{"wait", "--data-dir", dir}
@@ -57,7 +58,7 @@ func TestListFlagsAreReadFromConfigAndEnvironment(t *testing.T) {
 		}
 		return strings.Join(cmd.Flags().Lookup("peer").Value.(pflag.SliceValue).GetSlice(), " ")
 	}
-	cmdtest.WriteFile(t, path, `peer = ["/ip4/127.0.0.1/tcp/1", "/ip4/127.0.0.1/tcp/2"]`)
+	testfile.Write(t, path, `peer = ["/ip4/127.0.0.1/tcp/1", "/ip4/127.0.0.1/tcp/2"]`)
 	if got := peers(); got != "/ip4/127.0.0.1/tcp/1 /ip4/127.0.0.1/tcp/2" {
 		t.Error(got)
 	}
@@ -81,7 +82,7 @@ func TestInvalidConfigFileErrorsNameTheMistake(t *testing.T) {
 		{"wait = 1\n[wait]\n", cmdutil.ConfigFile + ", line 2: [wait] is already defined on line 1"},
 	} {
 		dir := t.TempDir()
-		cmdtest.WriteFile(t, filepath.Join(dir, cmdutil.ConfigFile), c.file)
+		testfile.Write(t, filepath.Join(dir, cmdutil.ConfigFile), c.file)
 		if _, err := cmdtest.Configure(t, "wait", "--data-dir", dir); err == nil || !strings.Contains(err.Error(), c.says) {
 			t.Errorf("%q: %v", c.file, err)
 		}
@@ -95,8 +96,8 @@ func TestInvalidConfigFileErrorsNameTheMistake(t *testing.T) {
 // The environment may name the config file. A file that is named must exist.
 func TestConfigFileCanBeNamedInEnvironment(t *testing.T) {
 	dir := t.TempDir()
-	cmdtest.WriteFile(t, filepath.Join(dir, cmdutil.ConfigFile), "nodes = \"7\"\n")
-	cmdtest.WriteFile(t, filepath.Join(dir, "other.toml"), "nodes = \"8\"\n")
+	testfile.Write(t, filepath.Join(dir, cmdutil.ConfigFile), "nodes = \"7\"\n")
+	testfile.Write(t, filepath.Join(dir, "other.toml"), "nodes = \"8\"\n")
 	t.Setenv("CAIRN_DATA_DIR", dir)
 	if cmd, err := cmdtest.Configure(t, "wait"); err != nil || cmd.Flag("nodes").Value.String() != "7" {
 		t.Error(err)
@@ -115,7 +116,7 @@ func TestConfigTemplateHasEveryKey(t *testing.T) {
 	dir := t.TempDir()
 	path := filepath.Join(dir, cmdutil.ConfigFile)
 	content := string(cmdutil.ConfigTemplate(rootCommand()))
-	cmdtest.WriteFile(t, path, content)
+	testfile.Write(t, path, content)
 	// A command's section may have the same name as a flag of another command.
 	cmdutil.EachCommand(rootCommand(), func(cmd *cobra.Command) {
 		args := strings.Fields(cmd.CommandPath())[1:]
@@ -127,7 +128,7 @@ func TestConfigTemplateHasEveryKey(t *testing.T) {
 		}
 	})
 	bare := regexp.MustCompile(`(?m)^# ([a-z-]+ = )`).ReplaceAllString(content, "$1")
-	cmdtest.WriteFile(t, path, bare)
+	testfile.Write(t, path, bare)
 	cmdutil.EachCommand(rootCommand(), func(cmd *cobra.Command) {
 		args := strings.Fields(cmd.CommandPath())[1:]
 		if cmdutil.IsBuiltIn(cmd) || len(args) == 0 {
@@ -152,12 +153,12 @@ func TestConfigTemplateHasEveryKey(t *testing.T) {
 func TestNodeAddressSourcesApplyInOrderOfPrecedence(t *testing.T) {
 	t.Setenv("HOME", t.TempDir())
 	running, stopped := t.TempDir(), t.TempDir()
-	cmdtest.WriteFile(t, filepath.Join(running, cmdutil.RPCAddrFile), "127.0.0.1:1234\n")
+	testfile.Write(t, filepath.Join(running, cmdutil.RPCAddrFile), "127.0.0.1:1234\n")
 	configures := t.TempDir()
-	cmdtest.WriteFile(t, filepath.Join(configures, cmdutil.ConfigFile), "rpc = \"0.0.0.0:5678\"\n")
+	testfile.Write(t, filepath.Join(configures, cmdutil.ConfigFile), "rpc = \"0.0.0.0:5678\"\n")
 	both := t.TempDir()
-	cmdtest.WriteFile(t, filepath.Join(both, cmdutil.RPCAddrFile), "[::]:4321\n")
-	cmdtest.WriteFile(t, filepath.Join(both, cmdutil.ConfigFile), "rpc = \"127.0.0.1:0\"\n")
+	testfile.Write(t, filepath.Join(both, cmdutil.RPCAddrFile), "[::]:4321\n")
+	testfile.Write(t, filepath.Join(both, cmdutil.ConfigFile), "rpc = \"127.0.0.1:0\"\n")
 	for _, c := range []struct{ args, want string }{
 		{"", "127.0.0.1:29422"},
 		{"--network regtest", "127.0.0.1:32422"},

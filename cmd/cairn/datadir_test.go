@@ -8,6 +8,7 @@ import (
 	"cairn/chain"
 	"cairn/cmd/internal/cmdtest"
 	"cairn/cmd/internal/cmdutil"
+	"cairn/internal/testfile"
 )
 
 // The data directory determines the network, and flags must not contradict it.
@@ -37,7 +38,7 @@ func TestDataDirDeterminesNetwork(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		cmdtest.WriteFile(t, "network.json", string(raw))
+		testfile.Write(t, "network.json", string(raw))
 	}
 	write()
 	run("wallet", "address", "--data-dir", dir, "--network-file", "network.json").Expect(t, cmdutil.ExitOK, p.Prefix+"1")

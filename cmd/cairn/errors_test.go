@@ -11,6 +11,7 @@ import (
 	"cairn/chain"
 	"cairn/cmd/internal/cmdtest"
 	"cairn/cmd/internal/cmdutil"
+	"cairn/internal/testfile"
 	"cairn/rpc"
 	"cairn/wallet"
 )
@@ -96,12 +97,12 @@ func TestInvalidFlagsGiveClearErrors(t *testing.T) {
 
 func TestInvalidConfigGivesClearErrors(t *testing.T) {
 	run := cmdtest.InEmptyHome(t)
-	cmdtest.WriteFile(t, "name.toml", "json = true\n\n[wait]\nnode = 3\n")
-	cmdtest.WriteFile(t, "section.toml", "[wiat]\nnodes = \"all\"\n")
-	cmdtest.WriteFile(t, "value.toml", "# shall it?\njson = \"perhaps\"\n")
-	cmdtest.WriteFile(t, "list.toml", "json = [true]\n")
-	cmdtest.WriteFile(t, "broken.toml", "network = \"dev\"\nrpc = \n")
-	cmdtest.WriteFile(t, "network.json", "words that are no network\n")
+	testfile.Write(t, "name.toml", "json = true\n\n[wait]\nnode = 3\n")
+	testfile.Write(t, "section.toml", "[wiat]\nnodes = \"all\"\n")
+	testfile.Write(t, "value.toml", "# shall it?\njson = \"perhaps\"\n")
+	testfile.Write(t, "list.toml", "json = [true]\n")
+	testfile.Write(t, "broken.toml", "network = \"dev\"\nrpc = \n")
+	testfile.Write(t, "network.json", "words that are no network\n")
 	cmdtest.ExpectFailures(t, run, []cmdtest.Failure{
 		{
 			"version --config none.toml", cmdutil.ExitFailure,
@@ -130,8 +131,8 @@ func TestInvalidConfigGivesClearErrors(t *testing.T) {
 
 func TestCommandsFailClearlyWhenNoNodeRuns(t *testing.T) {
 	run := cmdtest.InEmptyHome(t)
-	cmdtest.WriteFile(t, "peers.json", "{}")
-	cmdtest.WriteFile(t, "file", "")
+	testfile.Write(t, "peers.json", "{}")
+	testfile.Write(t, "file", "")
 	cmdtest.ExpectFailures(t, run, []cmdtest.Failure{
 		{
 			"status --rpc 127.0.0.1:1", cmdutil.ExitFailure,
@@ -148,10 +149,10 @@ func TestInvalidWalletFilesGiveClearErrors(t *testing.T) {
 	run := cmdtest.InEmptyHome(t)
 	t.Setenv("CAIRN_PASSPHRASE", "a guess")
 	const torn = "{\n  \"format\": \"cairn-wallet\",\n  \"version\": 1,\n  \"network\": \"de"
-	cmdtest.WriteFile(t, "torn.json", torn)
-	cmdtest.WriteFile(t, "foreign.json", `{"wallet": "another program's"}`)
-	cmdtest.WriteFile(t, "newer.json", `{"format": "cairn-wallet", "version": 9}`)
-	cmdtest.WriteFile(t, "words", "test test test test test test test test test test test jink\n")
+	testfile.Write(t, "torn.json", torn)
+	testfile.Write(t, "foreign.json", `{"wallet": "another program's"}`)
+	testfile.Write(t, "newer.json", `{"format": "cairn-wallet", "version": 9}`)
+	testfile.Write(t, "words", "test test test test test test test test test test test jink\n")
 	cmdtest.ExpectFailures(t, run, []cmdtest.Failure{
 		{
 			"wallet create --wallet torn.json", cmdutil.ExitFailure,

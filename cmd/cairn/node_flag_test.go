@@ -12,6 +12,7 @@ import (
 	"cairn/cmd/internal/cmdtest"
 	"cairn/cmd/internal/cmdutil"
 	"cairn/dirlock"
+	"cairn/internal/testfile"
 	"cairn/lab"
 	"cairn/rpc"
 )
@@ -38,8 +39,8 @@ func aLab(t *testing.T, f *cmdtest.FakeNode) *lab.Lab {
 	if err := os.MkdirAll(dir, 0o700); err != nil {
 		t.Fatal(err)
 	}
-	cmdtest.WriteFile(t, l.Network, string(network))
-	cmdtest.WriteFile(t, filepath.Join(dir, "lab.json"), string(state))
+	testfile.Write(t, l.Network, network)
+	testfile.Write(t, filepath.Join(dir, "lab.json"), state)
 	lock, err := dirlock.Acquire(dir)
 	if err != nil {
 		t.Fatal(err)
@@ -82,7 +83,7 @@ func TestNodeFlagIsSuggestedWhileLabRuns(t *testing.T) {
 	nobody := strings.TrimPrefix(gone.URL, "http://")
 	l.Nodes[0].RPC = nobody
 	state, _ := json.Marshal(l)
-	cmdtest.WriteFile(t, filepath.Join(l.Dir, "lab.json"), string(state))
+	testfile.Write(t, filepath.Join(l.Dir, "lab.json"), state)
 	t.Setenv("CAIRN_RPC", nobody)
 	txid := cmdtest.ID("tx").String()
 	for _, typed := range []string{"status", "peers", "proof " + txid, "explain fork"} {
@@ -109,7 +110,7 @@ func TestUsageErrorExitCodeDiffersFromResultCodes(t *testing.T) {
 	} {
 		run(strings.Fields(typed)...).Expect(t, cmdutil.ExitUsage, "Usage: ")
 	}
-	cmdtest.WriteFile(t, "cairn.toml", "nodse = 1\n")
+	testfile.Write(t, "cairn.toml", "nodse = 1\n")
 	run("wait", cmdtest.ID("tx").String(), "--config", "cairn.toml").Expect(t, cmdutil.ExitUsage, "nodse")
 	run("status", "--config", "cairn.toml").Expect(t, cmdutil.ExitFailure, "nodse")
 	run("status", "--x").Expect(t, cmdutil.ExitFailure)

@@ -7,31 +7,27 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
-	"unicode/utf16"
 
 	"cairn/chain"
 	"cairn/cmd/internal/cmdtest"
 	"cairn/cmd/internal/cmdutil"
+	"cairn/internal/testfile"
 	"cairn/wallet"
 )
 
 // saved returns a text in the encodings that different editors use.
 func saved(text string) map[string]string {
 	crlf := strings.ReplaceAll(text, "\n", "\r\n")
-	little, big := []byte{0xff, 0xfe}, []byte{0xfe, 0xff}
-	for _, unit := range utf16.Encode([]rune(crlf)) {
-		little, big = binary.LittleEndian.AppendUint16(little, unit), binary.BigEndian.AppendUint16(big, unit)
-	}
 	return map[string]string{
 		"plain": text, "crlf": crlf, "cr": strings.ReplaceAll(text, "\n", "\r"), "bom": "\ufeff" + text,
-		"utf-16le": string(little), "utf-16be": string(big),
+		"utf-16le": testfile.UTF16("\ufeff"+crlf, binary.LittleEndian), "utf-16be": testfile.UTF16("\ufeff"+crlf, binary.BigEndian),
 	}
 }
 
 func TestTextFilesAreReadInCommonEncodings(t *testing.T) {
 	run := cmdtest.InEmptyHome(t)
 	for how, text := range saved("# Rößler\njson = true\n") {
-		cmdtest.WriteFile(t, "cairn.toml", text)
+		testfile.Write(t, "cairn.toml", text)
 		if got := cmdtest.Decode[map[string]string](t, run("version", "--config", "cairn.toml")); got["version"] != version {
 			t.Errorf("config file, %s: %v", how, got)
 		}
@@ -42,16 +38,16 @@ func TestTextFilesAreReadInCommonEncodings(t *testing.T) {
 		t.Fatal(err)
 	}
 	for how, text := range saved(string(network)) {
-		cmdtest.WriteFile(t, "network.json", text)
+		testfile.Write(t, "network.json", text)
 		s := run("wallet", "create", "--network-file", "network.json", "--no-passphrase", "--wallet", how+".json")
 		s.Expect(t, cmdutil.ExitOK, "A wallet for classroom")
 	}
 	for how, text := range saved(wallet.PrefundedMnemonic + "\n") {
-		cmdtest.WriteFile(t, "words", text)
+		testfile.Write(t, "words", text)
 		run("wallet", "restore", "--mnemonic-file", "words", "--no-passphrase", "--wallet", "again-"+how).Expect(t,
 			cmdutil.ExitOK, chain.Dev().FormatAddress(chain.Prefunded()[0]))
 	}
-	cmdtest.WriteFile(t, "words", "p\xe4ssword")
+	testfile.Write(t, "words", "p\xe4ssword")
 	run("wallet", "create", "--passphrase-file", "words").Expect(t, cmdutil.ExitFailure,
 		"words: line 1 is not in UTF-8: save the file as UTF-8")
 }
@@ -77,29 +73,29 @@ func TestHistoryFilesAreReadInCommonEncodings(t *testing.T) {
 
 func writeHistory(t *testing.T, text string) string {
 	path := filepath.Join(t.TempDir(), "history.jsonl")
-	cmdtest.WriteFile(t, path, text)
+	testfile.Write(t, path, text)
 	return path
 }
 
 // Word processors and web pages replace plain quotes, dashes and spaces with typographic ones.
 func TestTextFilesMayContainTypographicPunctuation(t *testing.T) {
 	run := cmdtest.InEmptyHome(t)
-	cmdtest.WriteFile(t, "cairn.toml", "json\u00a0= true\nnodes = “quorum”\n")
+	testfile.Write(t, "cairn.toml", "json\u00a0= true\nnodes = “quorum”\n")
 	if got := cmdtest.Decode[map[string]string](t, run("version", "--config", "cairn.toml")); got["version"] != version {
 		t.Errorf("config file: %v", got)
 	}
-	cmdtest.WriteFile(t, "curly.scenario", "title\u00a0“Rosa’s cut”\nnodes ann ben\nuntil 10s\nat 1s cut ann – ben\n")
-	cmdtest.WriteFile(t, "plain.scenario", "title \"Rosa's cut\"\nnodes ann ben\nuntil 10s\nat 1s cut ann - ben\n")
+	testfile.Write(t, "curly.scenario", "title\u00a0“Rosa’s cut”\nnodes ann ben\nuntil 10s\nat 1s cut ann – ben\n")
+	testfile.Write(t, "plain.scenario", "title \"Rosa's cut\"\nnodes ann ben\nuntil 10s\nat 1s cut ann - ben\n")
 	curly, plain := run("lab", "check", "curly.scenario"), run("lab", "check", "plain.scenario")
 	if curly.Code != plain.Code || curly.Out != plain.Out {
 		t.Errorf("scenario: %+v, want %+v", curly, plain)
 	}
-	cmdtest.WriteFile(t, "unknown.scenario", "title “Cut”\nnodes ann ben\nuntil 10s\nat 1s cut cat\n")
+	testfile.Write(t, "unknown.scenario", "title “Cut”\nnodes ann ben\nuntil 10s\nat 1s cut cat\n")
 	if got := run("lab", "check", "unknown.scenario"); !strings.Contains(got.Err, `unknown node "cat"`) ||
 		strings.Contains(got.Err, "typographic") {
 		t.Errorf("an error with another cause: %s", got.Err)
 	}
-	cmdtest.WriteFile(t, "network.json", "{\n\"name\": \"x\",\n\"spacing\": \"two\"\n}")
+	testfile.Write(t, "network.json", "{\n\"name\": \"x\",\n\"spacing\": \"two\"\n}")
 	run("wallet", "create", "--network-file", "network.json").Expect(t, cmdutil.ExitFailure,
 		"network.json: network file: line 3: spacing cannot be a JSON string")
 }
@@ -109,7 +105,7 @@ func TestPathFlagsExpandTilde(t *testing.T) {
 	home := t.TempDir()
 	t.Setenv("HOME", home)
 	t.Setenv("USERPROFILE", home)
-	cmdtest.WriteFile(t, filepath.Join(home, "cairn.toml"), "wallet = \"~/file.json\"\n")
+	testfile.Write(t, filepath.Join(home, "cairn.toml"), "wallet = \"~/file.json\"\n")
 	t.Setenv("CAIRN_COOKIE", "~/cookie")
 	cmd, err := cmdtest.Configure(t, "send", "--config=~/cairn.toml", "--data-dir=~", "--passphrase-file=~other/secret")
 	if err != nil {

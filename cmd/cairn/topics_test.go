@@ -8,6 +8,7 @@ import (
 
 	"cairn/cmd/internal/cmdtest"
 	"cairn/cmd/internal/cmdutil"
+	"cairn/internal/testfile"
 )
 
 func TestHelpPrintsEveryTopicWithoutMarkup(t *testing.T) {
@@ -49,7 +50,7 @@ func TestHelpOfCommandEqualsItsHelpFlag(t *testing.T) {
 
 func TestHelpWorksWithInvalidConfigFile(t *testing.T) {
 	file := filepath.Join(t.TempDir(), "cairn.toml")
-	cmdtest.WriteFile(t, file, "no setting")
+	testfile.Write(t, file, "no setting")
 	cmdtest.Run(t, "help", "settings", "--config", file).Expect(t, cmdutil.ExitOK, "CAIRN_WAIT_NODES")
 }
 

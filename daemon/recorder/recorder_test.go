@@ -8,6 +8,7 @@ import (
 
 	"cairn/chain"
 	"cairn/chain/chaintest"
+	"cairn/internal/testfile"
 	"cairn/lab/history"
 	"cairn/mempool"
 	"cairn/node"
@@ -102,9 +103,7 @@ func TestOpenRejectsFilesThatAreNotHistories(t *testing.T) {
 		"": true, `{"k`: true, `{"k":"start","t":1}` + "\n" + `{"k":"st`: true,
 		"one line of my own": false,
 	} {
-		if err := os.WriteFile(path, []byte(text), 0o600); err != nil {
-			t.Fatal(err)
-		}
+		testfile.Write(t, path, text)
 		r, err := Open(path, "node")
 		if (err == nil) != continued {
 			t.Errorf("%q: %v", text, err)

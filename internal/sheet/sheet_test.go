@@ -6,16 +6,9 @@ import (
 	"fmt"
 	"strings"
 	"testing"
-	"unicode/utf16"
-)
 
-func inUTF16(text string, order binary.AppendByteOrder) string {
-	var data []byte
-	for _, unit := range utf16.Encode([]rune(text)) {
-		data = order.AppendUint16(data, unit)
-	}
-	return string(data)
-}
+	"cairn/internal/testfile"
+)
 
 func read(file string) (*Sheet, error) {
 	text, err := Decode([]byte(file))
@@ -30,8 +23,8 @@ func TestParseReadsEveryCSVDialect(t *testing.T) {
 	for name, file := range map[string]string{
 		"plain":                 plain,
 		"byte-order mark":       "\ufeff" + plain,
-		"UTF-16":                inUTF16("\ufeff"+plain, binary.LittleEndian),
-		"UTF-16 without a mark": inUTF16(plain, binary.BigEndian),
+		"UTF-16":                testfile.UTF16("\ufeff"+plain, binary.LittleEndian),
+		"UTF-16 without a mark": testfile.UTF16(plain, binary.BigEndian),
 		"CRLF":                  strings.ReplaceAll(plain, "\n", "\r\n"),
 		"CR":                    strings.ReplaceAll(plain, "\n", "\r"),
 		"semicolons":            "sep=;\nname;note\nZoë;\"a,b;c\"\nBo;",

@@ -8,13 +8,13 @@ import (
 	"encoding/base64"
 	"encoding/json"
 	"fmt"
-	"os"
 	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
 	"testing"
 
+	"cairn/internal/testfile"
 	"cairn/lab/scenario"
 	"cairn/lab/sim"
 )
@@ -28,11 +28,8 @@ func recorded(t *testing.T, pattern string) (rows [][]string) {
 		t.Fatalf("no file matches %s: %v", pattern, err)
 	}
 	for _, file := range files {
-		text, err := os.ReadFile(file)
-		if err != nil {
-			t.Fatal(err)
-		}
-		for line := range strings.Lines(string(text)) {
+		text := testfile.Text(t, file)
+		for line := range strings.Lines(text) {
 			if !strings.HasPrefix(line, "#") {
 				rows = append(rows, strings.Split(filepath.Base(file)+"/"+strings.TrimSpace(line), "\t"))
 			}

@@ -4,12 +4,12 @@ import (
 	"bytes"
 	"encoding/csv"
 	"encoding/json"
-	"os"
 	"path/filepath"
 	"regexp"
 	"strings"
 	"testing"
 
+	"cairn/internal/testfile"
 	"cairn/lab/judge"
 	"cairn/lab/report"
 	"cairn/lab/scenario"
@@ -53,10 +53,7 @@ func play(t *testing.T, text string) (base string, r *recording) {
 	if err := run.Write(base + report.HTML); err != nil {
 		t.Fatal(err)
 	}
-	page, err := os.ReadFile(base + report.HTML)
-	if err != nil {
-		t.Fatal(err)
-	}
+	page := testfile.Read(t, base+report.HTML)
 	if err := json.Unmarshal(held.FindSubmatch(page)[1], &r); err != nil {
 		t.Fatal(err)
 	}
@@ -85,10 +82,7 @@ func TestReportDescribesRun(t *testing.T) {
 	if len(names) != 3 || !names["EARLY"] || !names["LEFT"] || !names["RIGHT"] {
 		t.Errorf("want the scenario's three named payments, got %v", names)
 	}
-	table, err := os.ReadFile(base + report.CSV)
-	if err != nil {
-		t.Fatal(err)
-	}
+	table := testfile.Read(t, base+report.CSV)
 	rows, err := csv.NewReader(bytes.NewReader(table)).ReadAll()
 	if err != nil {
 		t.Fatal(err)
@@ -107,10 +101,7 @@ func TestScenarioTextIsHTMLEscaped(t *testing.T) {
 	if r.Run.Title != hostile || r.Run.Save == "" || !strings.Contains(r.Run.Command, r.Run.Save) {
 		t.Errorf("title %q, command %q, to be saved as %q", r.Run.Title, r.Run.Command, r.Run.Save)
 	}
-	page, err := os.ReadFile(base + report.HTML)
-	if err != nil {
-		t.Fatal(err)
-	}
+	page := testfile.Read(t, base+report.HTML)
 	const scripts = 3 // the startup script, the recording and the main script
 	if bytes.Contains(page, []byte("<script>alert")) || bytes.Count(page, []byte("</script>")) != scripts {
 		t.Error("the title is not escaped")
@@ -141,16 +132,12 @@ func TestWritingReportDoesNotOverwriteUserFiles(t *testing.T) {
 	for _, ending := range []string{report.HTML, report.JSON, report.CSV} {
 		path := filepath.Join(t.TempDir(), "week3")
 		for text, free := range map[string]bool{"": true, "[1,2]": false, "height,weight": false} {
-			if err := os.WriteFile(path+ending, []byte(text), 0o600); err != nil {
-				t.Fatal(err)
-			}
+			testfile.Write(t, path+ending, text)
 			if err := report.Possible(path); (err == nil) != free || err != nil && !strings.Contains(err.Error(), path+ending) {
 				t.Errorf("%s with %q: %v", ending, text, err)
 			}
 		}
-		if err := os.WriteFile(path+ending, []byte("height,weight"), 0o600); err != nil {
-			t.Fatal(err)
-		}
+		testfile.Write(t, path+ending, "height,weight")
 		if err := new(report.Run).Write(path); err == nil {
 			t.Errorf("%s was replaced", ending)
 		}

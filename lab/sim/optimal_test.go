@@ -1,17 +1,14 @@
 package sim
 
 import (
-	"flag"
 	"fmt"
 	"math"
-	"os"
 	"strings"
 	"testing"
 
+	"cairn/internal/testfile"
 	"cairn/lab/scenario"
 )
-
-var writeStrategy = flag.Bool("update", false, "write "+optimalFile+" again")
 
 const optimalFile = "../../docs/examples/optimal.strategy"
 
@@ -159,15 +156,7 @@ func TestExampleStrategyIsOptimal(t *testing.T) {
 	o.solve()
 	want := "# The optimal strategy of a miner with 45 % of the hash rate, if other miners always receive the honest block first\n" +
 		"# (Sapirshtein, Sompolinsky and Zohar, 2016). Rows: the miner's lead. Columns: the honest blocks since the fork.\n" + o.file(12)
-	if *writeStrategy {
-		if err := os.WriteFile(optimalFile, []byte(want), 0o644); err != nil {
-			t.Fatal(err)
-		}
-	}
-	got, err := os.ReadFile(optimalFile)
-	if err != nil || strings.ReplaceAll(string(got), "\r\n", "\n") != want {
-		t.Errorf("%s is out of date (%v): run the test with -update", optimalFile, err)
-	}
+	testfile.Golden(t, optimalFile, want, "run the test with -update")
 }
 
 // Miners with the optimal strategies earn as much as computed. The values for a

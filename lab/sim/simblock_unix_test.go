@@ -19,6 +19,7 @@ import (
 	"testing"
 	"time"
 
+	"cairn/internal/testfile"
 	"cairn/lab/scenario"
 )
 
@@ -155,9 +156,7 @@ func buildSimBlock(t *testing.T, source string, nodes, blocks int) string {
 	if err != nil {
 		t.Fatalf("%s does not hold SimBlock: git clone https://github.com/dsg-titech/simblock (%v)", source, err)
 	}
-	if err := os.WriteFile(filepath.Join(dir, "conf/simulator.conf"), nil, 0o600); err != nil {
-		t.Fatal(err)
-	}
+	testfile.Write(t, filepath.Join(dir, "conf/simulator.conf"), "")
 	compiler := exec.Command("javac", args...)
 	compiler.Dir = dir
 	if out, err := compiler.CombinedOutput(); err != nil {

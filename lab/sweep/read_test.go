@@ -3,20 +3,17 @@ package sweep
 import (
 	"errors"
 	"fmt"
-	"os"
 	"regexp"
 	"slices"
 	"strings"
 	"testing"
+
+	"cairn/internal/testfile"
 )
 
 func saved(t *testing.T, name string) string {
 	t.Helper()
-	text, err := os.ReadFile("testdata/" + name)
-	if err != nil {
-		t.Fatal(err)
-	}
-	return string(text)
+	return testfile.Text(t, "testdata/"+name)
 }
 
 func read(t *testing.T, text string) *Table {

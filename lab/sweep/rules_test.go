@@ -1,14 +1,13 @@
 package sweep
 
 import (
-	"bytes"
-	"encoding/csv"
 	"math"
-	"os"
 	"slices"
 	"strconv"
 	"strings"
 	"testing"
+
+	"cairn/internal/testfile"
 )
 
 // near reports whether a mean is within about four standard errors of the wanted value.
@@ -17,22 +16,9 @@ func near(s Summary, want float64) bool { return math.Abs(s.Mean-want) <= 2*(s.H
 // asertTheory returns the value in the named column of the table of ASERT's theory, for a half-life in blocks.
 func asertTheory(t *testing.T, halfLife, column string) float64 {
 	t.Helper()
-	text, err := os.ReadFile("testdata/theory/28_asert_theory.csv")
-	if err != nil {
-		t.Fatal(err)
-	}
-	r := csv.NewReader(bytes.NewReader(text))
-	r.Comment = '#'
-	rows, err := r.ReadAll()
-	if err != nil {
-		t.Fatal(err)
-	}
-	row := rows[slices.IndexFunc(rows, func(row []string) bool { return row[0] == halfLife })]
-	x, err := strconv.ParseFloat(row[slices.Index(rows[0], column)], 64)
-	if err != nil {
-		t.Fatal(err)
-	}
-	return x
+	rows := testfile.Table(t, "testdata/theory/28_asert_theory.csv")
+	row := rows[slices.IndexFunc(rows, func(row map[string]string) bool { return row["halflife_T"] == halfLife })]
+	return testfile.Float(t, row[column])
 }
 
 func TestSeriesFollowTheoryAfterHalfOfHashRateLeaves(t *testing.T) {

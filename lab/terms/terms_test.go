@@ -1,25 +1,20 @@
 package terms
 
 import (
-	"flag"
 	"fmt"
-	"os"
 	"strings"
 	"testing"
+
+	"cairn/internal/testfile"
 )
 
 const manual = "../../docs/terms.md"
 
-var write = flag.Bool("update", false, "write the definitions into "+manual)
-
 // The manual has the same definitions as the program, and its first table has every command, which another test runs.
 func TestManualMatchesDefinitions(t *testing.T) {
-	text, err := os.ReadFile(manual)
-	if err != nil {
-		t.Fatal(err)
-	}
+	text := testfile.Text(t, manual)
 	const heading = "\n## Definitions\n"
-	before, rest, found := strings.Cut(string(text), heading)
+	before, rest, _ := strings.Cut(text, heading)
 	_, after, more := strings.Cut(rest, "\n## ")
 	if more {
 		after = "\n## " + after
@@ -36,15 +31,7 @@ func TestManualMatchesDefinitions(t *testing.T) {
 		}
 	}
 	want := before + heading + table.String() + after
-	if *write {
-		if err := os.WriteFile(manual, []byte(want), 0o644); err != nil {
-			t.Fatal(err)
-		}
-		return
-	}
-	if !found || string(text) != want {
-		t.Errorf("%s has other definitions: run `make term-docs`", manual)
-	}
+	testfile.Golden(t, manual, want, "run `make term-docs`")
 }
 
 func TestDefinitionsAreOneSentence(t *testing.T) {

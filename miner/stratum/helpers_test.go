@@ -4,7 +4,6 @@ import (
 	"bufio"
 	"context"
 	"encoding/binary"
-	"encoding/hex"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -18,6 +17,7 @@ import (
 
 	"cairn/chain"
 	"cairn/chain/chaintest"
+	"cairn/internal/testfile"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
@@ -242,11 +242,7 @@ func firstJob(t testing.TB, w *fakeNode) (*Server, *client, []any) {
 
 func unhex(t testing.TB, v any) []byte {
 	t.Helper()
-	b, err := hex.DecodeString(v.(string))
-	if err != nil {
-		t.Fatal(err)
-	}
-	return b
+	return testfile.Hex(t, v.(string))
 }
 
 // dig returns a nonce whose hash meets the easiest share target, or misses it if good is

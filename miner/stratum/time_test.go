@@ -2,13 +2,10 @@ package stratum
 
 import (
 	"bufio"
-	"bytes"
 	"encoding/json"
-	"flag"
 	"fmt"
 	"io"
 	"net"
-	"os"
 	"strings"
 	"sync"
 	"testing"
@@ -17,9 +14,8 @@ import (
 
 	"cairn/chain"
 	"cairn/chain/chaintest"
+	"cairn/internal/testfile"
 )
-
-var update = flag.Bool("update", false, "write the golden transcript anew")
 
 // pipes is a listener for synctest bubbles, where real sockets cannot be used.
 type pipes struct {
@@ -119,24 +115,9 @@ func TestFullSessionMatchesExpectedTranscript(t *testing.T) {
 		synctest.Wait()
 		_ = c.Close()
 		reader.Wait()
-		golden(t, "testdata/transcript.txt", script.text)
+		got := string(script.text)
+		testfile.Golden(t, "testdata/transcript.txt", got, "if that is intended, run with -update. Got:\n"+got)
 	})
-}
-
-func golden(t *testing.T, path string, got []byte) {
-	t.Helper()
-	if *update {
-		if err := os.WriteFile(path, got, 0o644); err != nil {
-			t.Fatal(err)
-		}
-	}
-	want, err := os.ReadFile(path)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if !bytes.Equal(got, want) {
-		t.Errorf("%s differs; if that is meant, run with -update. Got:\n%s", path, got)
-	}
 }
 
 // collect records the method and time of each line until the connection is closed.

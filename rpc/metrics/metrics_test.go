@@ -2,12 +2,10 @@ package metrics_test
 
 import (
 	"encoding/json"
-	"errors"
 	"fmt"
 	"io"
 	"log/slog"
 	"net/http"
-	"os"
 	"os/exec"
 	"path/filepath"
 	"regexp"
@@ -20,6 +18,7 @@ import (
 	"cairn/chain/chaintest"
 	"cairn/chain/schnorr"
 	"cairn/daemon"
+	"cairn/internal/testfile"
 	"cairn/p2p"
 	"cairn/rpc"
 	"cairn/store"
@@ -81,7 +80,7 @@ func TestDashboardAndAlertsUseExistingMetrics(t *testing.T) {
 	for _, f := range families {
 		there[f.GetName()] = true
 	}
-	exprs := append(dashboard(t), string(read(t, "rules/cairn.yml")))
+	exprs := append(dashboard(t), testfile.Text(t, "rules/cairn.yml"))
 	asked := 0
 	for _, expr := range exprs {
 		for _, name := range named.FindAllString(expr, -1) {
@@ -106,7 +105,7 @@ func dashboard(t *testing.T) (exprs []string) {
 	var d struct {
 		Panels []struct{ Targets []struct{ Expr string } }
 	}
-	if err := json.Unmarshal(read(t, "grafana/cairn.json"), &d); err != nil {
+	if err := json.Unmarshal(testfile.Read(t, "grafana/cairn.json"), &d); err != nil {
 		t.Fatal(err)
 	}
 	for _, p := range d.Panels {
@@ -115,15 +114,6 @@ func dashboard(t *testing.T) (exprs []string) {
 		}
 	}
 	return exprs
-}
-
-func read(t *testing.T, path string) []byte {
-	t.Helper()
-	raw, err := os.ReadFile(path)
-	if err != nil {
-		t.Fatal(err)
-	}
-	return raw
 }
 
 // promtool returns the path of that program. `make test` does not start without it.
@@ -169,7 +159,7 @@ func (r recording) expectations() (tests []map[string]any) {
 
 func TestAlertRulesFitRecordedFaults(t *testing.T) {
 	var r recording
-	if err := json.Unmarshal(read(t, "rules/recorded.json"), &r); err != nil || len(r.Phases) == 0 {
+	if err := json.Unmarshal(testfile.Read(t, "rules/recorded.json"), &r); err != nil || len(r.Phases) == 0 {
 		t.Fatal("no phases: ", err)
 	}
 	dir, every := t.TempDir(), fmt.Sprint(r.Interval, "s")
@@ -177,11 +167,12 @@ func TestAlertRulesFitRecordedFaults(t *testing.T) {
 		"rule_files": []string{"cairn.yml"}, "evaluation_interval": every,
 		"tests": []map[string]any{{"interval": every, "input_series": r.Series, "promql_expr_test": r.expectations()}},
 	})
-	test := filepath.Join(dir, "test.yml")
-	err = errors.Join(err, os.WriteFile(test, file, 0o600), os.WriteFile(filepath.Join(dir, "cairn.yml"), read(t, "rules/cairn.yml"), 0o600))
 	if err != nil {
 		t.Fatal(err)
 	}
+	test := filepath.Join(dir, "test.yml")
+	testfile.Write(t, test, file)
+	testfile.Write(t, filepath.Join(dir, "cairn.yml"), testfile.Read(t, "rules/cairn.yml"))
 	if out, err := exec.Command(promtool(t), "test", "rules", test).CombinedOutput(); err != nil {
 		t.Errorf("%v\n%s", err, out)
 	}

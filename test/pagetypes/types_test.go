@@ -1,7 +1,6 @@
 package pagetypes
 
 import (
-	"flag"
 	"fmt"
 	"go/ast"
 	"go/importer"
@@ -17,9 +16,9 @@ import (
 	"slices"
 	"strings"
 	"testing"
-)
 
-var write = flag.Bool("update", false, "write the generated file")
+	"cairn/internal/testfile"
+)
 
 const generated = "../../web/src/sources/goTypes.ts"
 
@@ -84,15 +83,7 @@ func TestPageTypesAreUpToDate(t *testing.T) {
 	for _, name := range slices.Sorted(maps.Keys(all)) {
 		want += fmt.Sprintf("\nexport interface %s {\n%s}\n", name, all[name])
 	}
-	if *write {
-		if err := os.WriteFile(generated, []byte(want), 0o666); err != nil {
-			t.Fatal(err)
-		}
-	}
-	got, err := os.ReadFile(generated)
-	if err != nil || strings.ReplaceAll(string(got), "\r\n", "\n") != want {
-		t.Errorf("%s is outdated (%v): run go test ./test/pagetypes -update", generated, err)
-	}
+	testfile.Golden(t, generated, want, "run go test ./test/pagetypes -update")
 }
 
 // interfaces contains the fields of each TypeScript interface, by its name.

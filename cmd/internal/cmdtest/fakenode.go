@@ -2,6 +2,7 @@ package cmdtest
 
 import (
 	"encoding/json"
+	"errors"
 	"fmt"
 	"io"
 	"net/http"
@@ -41,8 +42,12 @@ func NewFakeNode(t *testing.T) *FakeNode {
 	server := httptest.NewServer(f)
 	t.Cleanup(server.Close)
 	f.Addr = server.Listener.Addr().String()
-	WriteFile(t, filepath.Join(f.Dir, cmdutil.RPCAddrFile), f.Addr+"\n")
-	WriteFile(t, filepath.Join(f.Dir, cmdutil.CookieFile), "__cookie__:secret")
+	if err := errors.Join(
+		os.WriteFile(filepath.Join(f.Dir, cmdutil.RPCAddrFile), []byte(f.Addr+"\n"), 0o600),
+		os.WriteFile(filepath.Join(f.Dir, cmdutil.CookieFile), []byte("__cookie__:secret"), 0o600),
+	); err != nil {
+		t.Fatal(err)
+	}
 	t.Setenv("HOME", t.TempDir())
 	return f
 }

@@ -5,7 +5,6 @@ import (
 	"context"
 	"encoding/json"
 	"io"
-	"os"
 	"slices"
 	"strings"
 	"testing"
@@ -149,14 +148,6 @@ func Decode[T any](t *testing.T, s Result) (v T) {
 		t.Fatalf("%v in %q, exit code %d, stderr %q", err, s.Out, s.Code, s.Err)
 	}
 	return v
-}
-
-// WriteFile writes a file, and fails the test if it cannot.
-func WriteFile(t *testing.T, path, content string) {
-	t.Helper()
-	if err := os.WriteFile(path, []byte(content), 0o600); err != nil {
-		t.Fatal(err)
-	}
 }
 
 // ID returns the hash of a name, as the id of a test object.

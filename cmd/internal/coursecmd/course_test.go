@@ -14,6 +14,7 @@ import (
 
 	"cairn/cmd/internal/cmdtest"
 	"cairn/docs"
+	"cairn/internal/testfile"
 )
 
 func TestMain(m *testing.M) {
@@ -26,19 +27,10 @@ func need(t *testing.T, program string) {
 	}
 }
 
-func read(t *testing.T, path ...string) string {
-	t.Helper()
-	text, err := os.ReadFile(filepath.Join(path...))
-	if err != nil {
-		t.Fatal(err)
-	}
-	return string(text)
-}
-
 // pythonNode returns the reference node, after replacing each old text with the new one that follows it.
 func pythonNode(t *testing.T, oldNew ...string) string {
 	need(t, "python3")
-	text := read(t, "../class/course/testdata/python/node.py")
+	text := testfile.Text(t, "../class/course/testdata/python/node.py")
 	for i := 0; i < len(oldNew); i += 2 {
 		if !strings.Contains(text, oldNew[i]) {
 			t.Fatalf("the node lacks %q", oldNew[i])
@@ -53,7 +45,7 @@ func inFolderWith(t *testing.T, files map[string]string) {
 		if err := os.MkdirAll(filepath.Dir(name), 0o755); err != nil {
 			t.Fatal(err)
 		}
-		cmdtest.WriteFile(t, name, content)
+		testfile.Write(t, name, content)
 	}
 }
 
@@ -70,11 +62,11 @@ func TestStartersFailStageOneUntilOneLineIsChanged(t *testing.T) {
 			cmdtest.Run(t, "course", "init", c.language, "my node").Expect(t, 0, "cd 'my node'")
 			cmdtest.Run(t, "course", "init", c.language, "my node").Expect(t, 64, "choose a new folder")
 			t.Chdir("my node")
-			if page, _ := docs.Pages.ReadFile("course.md"); read(t, guideFile) != string(page) {
+			if page, _ := docs.Pages.ReadFile("course.md"); testfile.Text(t, guideFile) != string(page) {
 				t.Error("the guide differs from the manual's page")
 			}
 			cmdtest.Run(t, "course", "test", "--timeout", "0").Expect(t, 1, "1 genesis     fail", "hash only the first 80 bytes")
-			cmdtest.WriteFile(t, c.file, strings.Replace(read(t, c.file), c.wrong, c.right, 1))
+			testfile.Write(t, c.file, strings.Replace(testfile.Text(t, c.file), c.wrong, c.right, 1))
 			cmdtest.Run(t, "course", "test", "--seeds", "1", "--timeout", "0").Expect(t, 1, "1 genesis     pass", "2 headers     fail")
 		})
 	}
@@ -137,7 +129,7 @@ func recording(t *testing.T) (r struct {
 	Run      struct{ Invalid map[string]string }
 },
 ) {
-	_, text, _ := strings.Cut(read(t, failureDir, reportFile), `<script type="application/json" id="recording">`)
+	_, text, _ := strings.Cut(testfile.Text(t, failureDir, reportFile), `<script type="application/json" id="recording">`)
 	if err := json.NewDecoder(strings.NewReader(text)).Decode(&r); err != nil {
 		t.Fatal(err)
 	}
@@ -175,7 +167,7 @@ func TestFailureIsExplainedAndCanBeReplayed(t *testing.T) {
 	}
 	events := filepath.Join(failureDir, eventsFile)
 	out, err := exec.Command("python3", "node.py", events).Output()
-	if got, want := strings.Count(string(out), `"tip"`), strings.Count(read(t, events), "\n"); err != nil || got != want {
+	if got, want := strings.Count(string(out), `"tip"`), strings.Count(testfile.Text(t, events), "\n"); err != nil || got != want {
 		t.Errorf("the replay gave %d answers to %d events: %v", got, want, err)
 	}
 }

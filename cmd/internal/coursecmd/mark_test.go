@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"cairn/cmd/internal/cmdtest"
+	"cairn/internal/testfile"
 )
 
 func markClass(t *testing.T, sandbox string) cmdtest.Result {
@@ -28,10 +29,10 @@ func TestMarkWritesOneRowForEachStudent(t *testing.T) {
 		"'=ben [2J,0,fail,build,\"`sh -c exit 3 ,'@x` failed (exit status 3)\",1\n" +
 		"ann,2,fail,forks,your node does not follow a valid block,1\n" +
 		"cat,0,unknown,files,\"no command.txt: ask for the whole folder, as a ZIP file\",1\n"
-	if got := read(t, "results", marksFile); got != want || strings.ContainsRune(r.Out, 0x1b) {
+	if got := testfile.Text(t, "results", marksFile); got != want || strings.ContainsRune(r.Out, 0x1b) {
 		t.Errorf("got\n%s\nwant\n%s\nand the output %q", got, want, r.Out)
 	}
-	if text := read(t, "results/failures/ann/failure.txt"); !strings.Contains(text, "--stage forks --seeds 1") {
+	if text := testfile.Text(t, "results/failures/ann/failure.txt"); !strings.Contains(text, "--stage forks --seeds 1") {
 		t.Errorf("the failure lacks its command:\n%s", text)
 	}
 	if _, err := os.Stat("class/ann/src/node.py"); err == nil {
@@ -81,12 +82,12 @@ func TestMarkInBubblewrap(t *testing.T) {
 	})
 	markClass(t, "bubblewrap").Expect(t, 0)
 	for _, row := range []string{"ann,4,fail,gossip,", "cat,0,unknown,genesis,"} {
-		if got := read(t, "results", marksFile); !strings.Contains(got, row) {
+		if got := testfile.Text(t, "results", marksFile); !strings.Contains(got, row) {
 			t.Errorf("no row %s in\n%s", row, got)
 		}
 	}
 	want := "── turn 1\nwrote inside\nlimits [600, 2000000000, 256] True\n"
-	if got := read(t, "results/failures/ben", logFile); got != want {
+	if got := testfile.Text(t, "results/failures/ben", logFile); got != want {
 		t.Errorf("got %q, want %q", got, want)
 	}
 	if _, err := os.Stat(outside); err == nil {

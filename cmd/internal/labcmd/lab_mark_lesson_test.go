@@ -18,6 +18,7 @@ import (
 	"cairn/cmd/internal/class/marks"
 	"cairn/cmd/internal/cmdtest"
 	"cairn/cmd/internal/cmdutil"
+	"cairn/internal/testfile"
 	"cairn/lab/exercise"
 )
 
@@ -77,7 +78,7 @@ func handIn(t *testing.T, w any) string {
 // classText returns the words of class.html, without markup.
 func classText(t *testing.T, folder string) string {
 	t.Helper()
-	text := regexp.MustCompile(`<[^>]*>`).ReplaceAllString(readAll(t, folder, "class.html"), " ")
+	text := regexp.MustCompile(`<[^>]*>`).ReplaceAllString(testfile.Text(t, folder, "class.html"), " ")
 	return strings.Join(strings.Fields(html.UnescapeString(text)), " ")
 }
 
@@ -159,7 +160,7 @@ func TestLabMarkRepeatsLessonInsteadOfTrustingIt(t *testing.T) {
 	if strings.Join(got, "; ") != want || rows[1].Progress.Finished != 6 {
 		t.Errorf("got %q\nwant %s", got, want)
 	}
-	if strings.Contains(readAll(t, dir, "class.html"), w.Name) || !strings.Contains(classText(t, dir), w.Name) {
+	if strings.Contains(testfile.Text(t, dir, "class.html"), w.Name) || !strings.Contains(classText(t, dir), w.Name) {
 		t.Error("the name is not shown as text")
 	}
 
@@ -182,13 +183,13 @@ func TestLabMarkCountsFurthestHandInOfEachStudent(t *testing.T) {
 	cmdtest.Run(t, "lab", "mark", dir).Expect(t, cmdutil.ExitOK, "chapters left: 8")
 	saveIn(t, dir, "friday.txt", handIn(t, second))
 	cmdtest.Run(t, "lab", "mark", dir).Expect(t, cmdutil.ExitOK, "3 solved, 0 not solved, 0 tampered with, 0 unreadable; 1 file is replaced")
-	if list := readAll(t, dir, "marks.csv"); strings.Count(list, "friday.txt") != 3 || strings.Count(list, "\n") != 4 {
+	if list := testfile.Text(t, dir, "marks.csv"); strings.Count(list, "friday.txt") != 3 || strings.Count(list, "\n") != 4 {
 		t.Errorf("the list does not have three rows of the second file:\n%s", list)
 	}
 	const want = "\ufeffstudent,closing questions right,closing questions answered,chapters finished,question 1,question 2,question 3," +
 		"question 4,question 5,question 6,question 7,question 8,undo-2,safe,heal,traitor,undo-6,note\n" +
 		"SAMPLE 00,6,8,8,0,1,1,1,0,1,1,1,1,1,,,,\n"
-	if got := readAll(t, dir, "grades.csv"); got != want {
+	if got := testfile.Text(t, dir, "grades.csv"); got != want {
 		t.Errorf("got %s\nwant %s", got, want)
 	}
 
@@ -197,7 +198,8 @@ func TestLabMarkCountsFurthestHandInOfEachStudent(t *testing.T) {
 	*mine.Closing = lesson.Mine.ProblemOf(second.Student).Answer
 	saveIn(t, dir, "saturday.txt", handIn(t, second))
 	cmdtest.Run(t, "lab", "mark", dir).Expect(t, cmdutil.ExitOK, "2 files are replaced")
-	if got := readAll(t, dir, "grades.csv"); !strings.Contains(got, "00,6,8,8,") || !strings.Contains(got, "saturday.txt has other closing") {
+	if got := testfile.Text(t, dir, "grades.csv"); !strings.Contains(got, "00,6,8,8,") ||
+		!strings.Contains(got, "saturday.txt has other closing") {
 		t.Error(got)
 	}
 }
@@ -211,7 +213,7 @@ func TestLabMarkKeepsEditedGrades(t *testing.T) {
 	saveIn(t, dir, "b.txt", work("Bo", 2))
 	saveIn(t, dir, "c.txt", work("Bo", 3))
 	cmdtest.Run(t, "lab", "mark", dir).Expect(t, cmdutil.ExitOK, "3 not solved")
-	grades := readAll(t, dir, "grades.csv")
+	grades := testfile.Text(t, dir, "grades.csv")
 	if !strings.Contains(grades, "\n'=1+1,0,0,0,,") || strings.Count(grades, "shares its name with other work") != 2 {
 		t.Error(grades)
 	}
@@ -219,7 +221,7 @@ func TestLabMarkKeepsEditedGrades(t *testing.T) {
 	saveIn(t, dir, "grades.csv", edited)
 	again := cmdtest.Run(t, "lab", "mark", dir)
 	again.Expect(t, cmdutil.ExitOK, "0 unreadable")
-	if readAll(t, dir, "grades.csv") != edited || !strings.Contains(again.Err, "grades.csv may hold your changes") {
+	if testfile.Text(t, dir, "grades.csv") != edited || !strings.Contains(again.Err, "grades.csv may hold your changes") {
 		t.Error(again.Err)
 	}
 }

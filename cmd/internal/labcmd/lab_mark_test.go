@@ -19,6 +19,7 @@ import (
 	"cairn/cmd/internal/class/submission"
 	"cairn/cmd/internal/cmdtest"
 	"cairn/cmd/internal/cmdutil"
+	"cairn/internal/testfile"
 	"cairn/lab/exercise"
 )
 
@@ -63,7 +64,7 @@ func traitor(t *testing.T, student, proof string) *exercise.Solution {
 
 func saveIn(t *testing.T, folder, name, content string) {
 	t.Helper()
-	cmdtest.WriteFile(t, filepath.Join(folder, name), content)
+	testfile.Write(t, filepath.Join(folder, name), content)
 }
 
 // zipOf returns an archive. Its arguments are pairs of a name and a content.
@@ -144,7 +145,7 @@ func TestLabMarkWritesRowPerStudentAndKeepsEdits(t *testing.T) {
 		}
 	}
 
-	edited := strings.Replace(readAll(t, dir, "marks.csv"), ",not solved,", ",solved,", 1)
+	edited := strings.Replace(testfile.Text(t, dir, "marks.csv"), ",not solved,", ",solved,", 1)
 	edited = strings.Replace(edited, ",,0,unreadable,larger than 50 MB,", "Student 06,traitor,1,solved,shown in the video,", 1)
 	edited += "Cy,safe,1,solved,shown in class,,\n"
 	saveIn(t, dir, "marks.csv", edited)
@@ -152,7 +153,7 @@ func TestLabMarkWritesRowPerStudentAndKeepsEdits(t *testing.T) {
 	saveIn(t, dir, "late.txt", linkTo(t, traitor(t, "Late", "ORDER3"), nil))
 	again := cmdtest.Run(t, "lab", "mark", dir)
 	again.Expect(t, cmdutil.ExitOK, summary+", 0 tampered with, 3 unreadable; 2 rows share")
-	added, found := strings.CutPrefix(readAll(t, dir, "marks.csv"), edited)
+	added, found := strings.CutPrefix(testfile.Text(t, dir, "marks.csv"), edited)
 	if !found || !strings.HasPrefix(added, "Late,traitor,") || strings.Count(added, "\n") != 1 || !strings.Contains(again.Err, "in 3 rows") {
 		t.Errorf("%s\n%s", again.Err, added)
 	}
@@ -175,7 +176,7 @@ func TestLabMarkEscapesStudentTextInTables(t *testing.T) {
 	if strings.Count(got.Out, "\n") != 4 || !strings.Contains(got.Out, "A FORGED CELL proves it") {
 		t.Errorf("an answer changes the table:\n%s", got.Out)
 	}
-	if list := readAll(t, dir, "marks.csv"); regexp.MustCompile(`[,;]=`).MatchString(list) {
+	if list := testfile.Text(t, dir, "marks.csv"); regexp.MustCompile(`[,;]=`).MatchString(list) {
 		t.Errorf("the list contains a formula:\n%s", list)
 	}
 }
@@ -187,7 +188,7 @@ func TestLabMarkDoesNotOverwriteUnrelatedFiles(t *testing.T) {
 	cmdtest.Run(t, "lab", "mark", filepath.Join(dir, "a.txt")).Expect(t, cmdutil.ExitOK, "1 unreadable")
 	saveIn(t, dir, "class.html", "my own page")
 	warning := cmdtest.Run(t, "lab", "mark", dir).Err
-	if page := readAll(t, dir, "class.html"); page != "my own page" || !strings.Contains(warning, "class.html holds other data") {
+	if page := testfile.Text(t, dir, "class.html"); page != "my own page" || !strings.Contains(warning, "class.html holds other data") {
 		t.Errorf("%s\n%.100s", warning, page)
 	}
 	for own, want := range map[string]string{
@@ -196,7 +197,7 @@ func TestLabMarkDoesNotOverwriteUnrelatedFiles(t *testing.T) {
 	} {
 		saveIn(t, dir, "marks.csv", own)
 		cmdtest.Run(t, "lab", "mark", dir).Expect(t, cmdutil.ExitUsage, want)
-		if list := readAll(t, dir, "marks.csv"); list != own {
+		if list := testfile.Text(t, dir, "marks.csv"); list != own {
 			t.Errorf("%q was replaced with %q", own, list)
 		}
 	}

@@ -8,6 +8,7 @@ import (
 	"cairn/cmd/internal/class/catalogue"
 	"cairn/cmd/internal/cmdtest"
 	"cairn/cmd/internal/cmdutil"
+	"cairn/internal/testfile"
 )
 
 func TestLabPageWritesHTMLFileAndStaticSite(t *testing.T) {
@@ -19,7 +20,7 @@ func TestLabPageWritesHTMLFileAndStaticSite(t *testing.T) {
 	simulator = []byte("a program")
 	cmdtest.Run(t, "lab", "page", dir, "partition", "--seed", "9").Expect(t, 0, "network.html")
 	for _, name := range []string{"network.html", "site/index.html"} {
-		if page := readAll(t, dir, name); !strings.Contains(page, `"seed":9`) || !strings.Contains(page, "Two truths") {
+		if page := testfile.Text(t, dir, name); !strings.Contains(page, `"seed":9`) || !strings.Contains(page, "Two truths") {
 			t.Errorf("%s does not hold the scenario and its seed", name)
 		}
 	}
@@ -31,7 +32,7 @@ func TestLabPageEmbedsTranslationAsText(t *testing.T) {
 	simulator = []byte("a program")
 	dir := t.TempDir()
 	cmdtest.Run(t, "lab", "page", dir).Expect(t, cmdutil.ExitOK, "network.html")
-	if readAll(t, dir, "lesson.pot") != string(catalogue.Template) {
+	if testfile.Text(t, dir, "lesson.pot") != string(catalogue.Template) {
 		t.Fatal("lesson.pot is not the template")
 	}
 
@@ -43,11 +44,11 @@ func TestLabPageEmbedsTranslationAsText(t *testing.T) {
 	saveIn(t, dir, "lesson.pot", po)
 	got := cmdtest.Run(t, "lab", "page", dir, "--language", filepath.Join(dir, "lesson.pot"), "--json")
 	got.Expect(t, cmdutil.ExitOK, `"translated": 2,`)
-	if !strings.Contains(got.Err, "the others are shown in English") || readAll(t, dir, "lesson.pot") != po {
+	if !strings.Contains(got.Err, "the others are shown in English") || testfile.Text(t, dir, "lesson.pot") != po {
 		t.Errorf("the missing texts are not mentioned, or the translation was replaced:\n%s", got.Err)
 	}
 	for _, name := range []string{"network.html", "site/index.html", "worksheet.html"} {
-		page := readAll(t, dir, name)
+		page := testfile.Text(t, dir, name)
 		escaped := strings.Contains(page, "&lt;img src=x&gt;") && !strings.Contains(page, markup)
 		if !escaped || !strings.Contains(page, `<html lang="he" dir="rtl">`) {
 			t.Errorf("%s lacks the language or the escaped text, or contains its markup", name)

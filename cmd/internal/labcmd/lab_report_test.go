@@ -7,6 +7,7 @@ import (
 
 	"cairn/cmd/internal/cmdtest"
 	"cairn/cmd/internal/cmdutil"
+	"cairn/internal/testfile"
 )
 
 func TestSimWritesReport(t *testing.T) {
@@ -14,7 +15,7 @@ func TestSimWritesReport(t *testing.T) {
 	cmdtest.Run(t, "sim", "run", "partition", "--seeds", "7", "--report", "run.html").Expect(t, cmdutil.ExitOK,
 		"verdict: pass", "payments undone")
 	for _, file := range []string{"run.html", "run.json", "run.csv"} {
-		if readAll(t, file) == "" {
+		if testfile.Text(t, file) == "" {
 			t.Errorf("%s is empty", file)
 		}
 	}

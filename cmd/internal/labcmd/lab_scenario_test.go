@@ -6,6 +6,7 @@ import (
 
 	"cairn/cmd/internal/cmdtest"
 	"cairn/cmd/internal/cmdutil"
+	"cairn/internal/testfile"
 )
 
 func TestLabExplainDescribesScenariosAndTerms(t *testing.T) {
@@ -23,12 +24,12 @@ func TestLabExplainDescribesScenariosAndTerms(t *testing.T) {
 func TestScenarioIncludesStrategyFile(t *testing.T) {
 	dir := t.TempDir()
 	plan, strategy := filepath.Join(dir, "my.scenario"), filepath.Join(dir, "my.csv")
-	cmdtest.WriteFile(t, plan, "nodes ann eve\nuntil 60s\nat 0s turn eve following my.csv\n")
+	testfile.Write(t, plan, "nodes ann eve\nuntil 60s\nat 0s turn eve following my.csv\n")
 	cmdtest.Run(t, "lab", "explain", plan).Expect(t, cmdutil.ExitUsage, "my.csv")
-	cmdtest.WriteFile(t, strategy, "lead;0;1\r\n0;wait;match\r\n1;publish\r\n")
+	testfile.Write(t, strategy, "lead;0;1\r\n0;wait;match\r\n1;publish\r\n")
 	cmdtest.Run(t, "lab", "explain", plan).Expect(t, cmdutil.ExitUsage,
 		`my.csv: line 3: unknown move "publish" in the column for 0 honest blocks: write adopt, override, match or wait`)
-	cmdtest.WriteFile(t, strategy, "lead;0;1\r\n0;wait;match\r\n1;wait;override\r\n")
+	testfile.Write(t, strategy, "lead;0;1\r\n0;wait;match\r\n1;wait;override\r\n")
 	cmdtest.Run(t, "lab", "explain", plan).Expect(t, cmdutil.ExitOK, "at 0s turn eve following 0 w m / 1 w o\n")
 	cmdtest.Run(t, "sim", "run", plan, "--seeds", "1").Expect(t, cmdutil.ExitOK, "eve was following: it withheld a block")
 }

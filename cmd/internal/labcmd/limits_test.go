@@ -7,12 +7,13 @@ import (
 
 	"cairn/cmd/internal/cmdtest"
 	"cairn/cmd/internal/cmdutil"
+	"cairn/internal/testfile"
 	"cairn/lab/sweep"
 )
 
 func TestTablesHaveSizeLimit(t *testing.T) {
 	t.Chdir(t.TempDir())
-	cmdtest.WriteFile(t, "huge.csv", "seed,source\n")
+	testfile.Write(t, "huge.csv", "seed,source\n")
 	if err := os.Truncate("huge.csv", sweep.MaxFileSize+1); err != nil { // a sparse file
 		t.Fatal(err)
 	}
@@ -39,10 +40,10 @@ func TestTableWithoutHeaderIsNotReadToItsEnd(t *testing.T) {
 
 func TestLabCheckCountsLinksOfEdgeList(t *testing.T) {
 	t.Chdir(t.TempDir())
-	cmdtest.WriteFile(t, "g.csv", "source,target,label\n0,1,\"Bonn, Oslo\"\n1,2,x\n2,1,y\n")
-	cmdtest.WriteFile(t, "s", "nodes 3\ntopology g.csv\nuntil 9s\n")
+	testfile.Write(t, "g.csv", "source,target,label\n0,1,\"Bonn, Oslo\"\n1,2,x\n2,1,y\n")
+	testfile.Write(t, "s", "nodes 3\ntopology g.csv\nuntil 9s\n")
 	cmdtest.Run(t, "lab", "check", "s").Expect(t, cmdutil.ExitOK, "valid: 3 nodes, 2 links, ")
-	cmdtest.WriteFile(t, "g.csv", "0;1;2\n1;0\n2;0\n")
+	testfile.Write(t, "g.csv", "0;1;2\n1;0\n2;0\n")
 	for _, command := range []string{"check", "explain"} {
 		cmdtest.Run(t, "lab", command, "s").Expect(t, cmdutil.ExitUsage, "g.csv: line 1: the line may list several neighbours")
 	}

@@ -7,13 +7,14 @@ import (
 
 	"cairn/cmd/internal/cmdtest"
 	"cairn/cmd/internal/cmdutil"
+	"cairn/internal/testfile"
 )
 
 // withStrategyFiles changes to a new folder with two strategies: that of Eyal and Sirer, and honest mining.
 func withStrategyFiles(t *testing.T) {
 	t.Chdir(t.TempDir())
-	cmdtest.WriteFile(t, "a.strategy", "0 wait match\n1 wait override\n2 wait match\n")
-	cmdtest.WriteFile(t, "b.strategy", "0 adopt\n1 override\n")
+	testfile.Write(t, "a.strategy", "0 wait match\n1 wait override\n2 wait match\n")
+	testfile.Write(t, "b.strategy", "0 adopt\n1 override\n")
 }
 
 func TestSimSelfishFollowsStrategyFile(t *testing.T) {
@@ -38,9 +39,9 @@ func TestSimSelfishFollowsStrategyFile(t *testing.T) {
 
 func TestSweepLabelsFilesByName(t *testing.T) {
 	withStrategyFiles(t)
-	cmdtest.WriteFile(t, "path.edgelist", "0 1 {}\n1 2 {}\n")
-	cmdtest.WriteFile(t, "my.scenario", "nodes ann ben eve\nuntil 40s\nat 0s turn eve selfish\n")
-	cmdtest.WriteFile(t, "short.scenario", "experiment selfish\nblocks 50\nstrategy b.strategy\n")
+	testfile.Write(t, "path.edgelist", "0 1 {}\n1 2 {}\n")
+	testfile.Write(t, "my.scenario", "nodes ann ben eve\nuntil 40s\nat 0s turn eve selfish\n")
+	testfile.Write(t, "short.scenario", "experiment selfish\nblocks 50\nstrategy b.strategy\n")
 	for _, c := range []struct{ scenario, set, show, label, contents string }{
 		{"short.scenario", "strategy=a.strategy,b.strategy", "revenue", "b.strategy", "1 override"},
 		{
@@ -56,7 +57,7 @@ func TestSweepLabelsFilesByName(t *testing.T) {
 		r := cmdtest.Run(t, "sim", "sweep", c.scenario, "--set", c.set, "--seeds", "1..2", "--show", c.show,
 			"--csv", "t.csv", "--report", "r.html")
 		r.Expect(t, cmdutil.ExitOK, "  "+c.label+" ")
-		if table, page := readAll(t, "t.csv"), readAll(t, "r.html"); !strings.Contains(table, "\n"+c.label+",") ||
+		if table, page := testfile.Text(t, "t.csv"), testfile.Text(t, "r.html"); !strings.Contains(table, "\n"+c.label+",") ||
 			!strings.Contains(page, c.contents) {
 			t.Errorf("%s:\n%s\n%s", c.set, table, page)
 		}
@@ -65,7 +66,7 @@ func TestSweepLabelsFilesByName(t *testing.T) {
 	cmdtest.Run(t, "sim", "sweep", "selfish", "--set", "strategy=mine").Expect(t, cmdutil.ExitUsage, "write selfish, or a file")
 
 	again := []string{"sim", "sweep", "my.scenario", "--set", "topology=ring,path.edgelist", "--seeds", "1..2", "--csv", "t.csv"}
-	cmdtest.WriteFile(t, "path.edgelist", "0 2\n1 2\n")
+	testfile.Write(t, "path.edgelist", "0 2\n1 2\n")
 	cmdtest.Run(t, again...).Expect(t, cmdutil.ExitUsage, "a run of another sweep")
 	if err := os.Remove("path.edgelist"); err != nil {
 		t.Fatal(err)
@@ -75,7 +76,7 @@ func TestSweepLabelsFilesByName(t *testing.T) {
 
 func TestLabRunRefusesFullBlocks(t *testing.T) {
 	t.Chdir(t.TempDir())
-	cmdtest.WriteFile(t, "full.scenario", "nodes 2\nuntil 10s\nblock-size 20kB full\n")
+	testfile.Write(t, "full.scenario", "nodes 2\nuntil 10s\nblock-size 20kB full\n")
 	if r := cmdtest.Run(t, "lab", "run", "full.scenario", "--dir", "lab"); r.Code == cmdutil.ExitOK ||
 		!strings.Contains(r.Err, "only simulated nodes fill their blocks") {
 		t.Errorf("%+v", r)

@@ -2,7 +2,6 @@ package labcmd
 
 import (
 	"encoding/csv"
-	"os"
 	"path/filepath"
 	"slices"
 	"strconv"
@@ -11,17 +10,8 @@ import (
 
 	"cairn/cmd/internal/cmdtest"
 	"cairn/cmd/internal/cmdutil"
+	"cairn/internal/testfile"
 )
-
-// readAll returns the content of the file whose path has the given elements.
-func readAll(t *testing.T, path ...string) string {
-	t.Helper()
-	text, err := os.ReadFile(filepath.Join(path...))
-	if err != nil {
-		t.Fatal(err)
-	}
-	return string(text)
-}
 
 // An interrupted sweep keeps its finished runs, and the same command runs only the others.
 func TestInterruptedSweepResumesUnfinishedRuns(t *testing.T) {
@@ -36,22 +26,22 @@ func TestInterruptedSweepResumesUnfinishedRuns(t *testing.T) {
 	if got := cmdtest.RunContext(t, newImpatient(t, 100), args("parts.csv")...); got.Code == cmdutil.ExitOK {
 		t.Errorf("exit code %d: %s%s", got.Code, got.Out, got.Err)
 	}
-	kept := readAll(t, dir, "parts.csv")
+	kept := testfile.Text(t, dir, "parts.csv")
 	if lines := strings.Count(kept, "\n"); lines != 21 || strings.Count(kept, ",,") == 0 || strings.Count(kept, ",,") == 20 {
 		t.Fatalf("%d lines: %s", lines, kept)
 	}
 	if got := cmdtest.Run(t, args("parts.csv")...); got.Code != cmdutil.ExitOK || !strings.Contains(got.Err, "already contains") {
 		t.Errorf("exit code %d: %s%s", got.Code, got.Out, got.Err)
 	}
-	if readAll(t, dir, "parts.csv") != readAll(t, dir, "whole.csv") {
+	if testfile.Text(t, dir, "parts.csv") != testfile.Text(t, dir, "whole.csv") {
 		t.Error("the continued sweep has other results")
 	}
-	cmdtest.WriteFile(t, filepath.Join(dir, "saved.csv"), "\ufeff"+strings.ReplaceAll(kept, "\n", "\r\n"))
-	cmdtest.WriteFile(t, filepath.Join(dir, "empty.csv"), "")
+	testfile.Write(t, filepath.Join(dir, "saved.csv"), "\ufeff"+strings.ReplaceAll(kept, "\n", "\r\n"))
+	testfile.Write(t, filepath.Join(dir, "empty.csv"), "")
 	cmdtest.Run(t, args("saved.csv")...).Expect(t, cmdutil.ExitOK, "already contains")
 	cmdtest.Run(t, args("empty.csv")...).Expect(t, cmdutil.ExitOK, "20 of 20 runs finished")
 	cmdtest.Run(t, append(args("whole.csv"), "--seeds", "2..3")...).Expect(t, cmdutil.ExitUsage, "another sweep")
-	cmdtest.WriteFile(t, filepath.Join(dir, "other.csv"), "a,b\n")
+	testfile.Write(t, filepath.Join(dir, "other.csv"), "a,b\n")
 	cmdtest.Run(t, args("other.csv")...).Expect(t, cmdutil.ExitUsage, "not the table of a sweep")
 }
 
@@ -71,7 +61,7 @@ func TestShardedSweepMatchesSingleMachineSweep(t *testing.T) {
 	t.Setenv("SLURM_ARRAY_TASK_ID", "2")
 	cmdtest.Run(t, append(args, merged, "--part", "i/3")...).Expect(t, cmdutil.ExitOK)
 	cmdtest.Run(t, "sim", "merge", merged).Expect(t, cmdutil.ExitOK, "10 of 10 runs finished")
-	if readAll(t, merged) != readAll(t, whole) {
+	if testfile.Text(t, merged) != testfile.Text(t, whole) {
 		t.Error("the merged file differs from that of a single machine")
 	}
 }
@@ -97,14 +87,14 @@ func TestSweepWritesReport(t *testing.T) {
 	args := []string{"sim", "sweep", "stale", "--set", "delay=100ms,1s", "--set", "blocks=50", "--seeds", "1..2", "--report", page}
 	cmdtest.Run(t, append(args, "--show", "stale_fraction")...).Expect(t, cmdutil.ExitOK, "stale blocks, share of all blocks")
 	cmdtest.Run(t, args...).Expect(t, cmdutil.ExitOK, "heights with a fork")
-	if text := readAll(t, page); !strings.Contains(text, "cairn sim sweep stale --set delay=100ms,1s --set blocks=50 --seeds 1..2") ||
+	if text := testfile.Text(t, page); !strings.Contains(text, "cairn sim sweep stale --set delay=100ms,1s --set blocks=50 --seeds 1..2") ||
 		strings.Count(text, "<svg") != 2 {
 		t.Error(text)
 	}
-	if svg := readAll(t, dir, "r-stale_fraction.svg"); !strings.Contains(svg, "delay, s") {
+	if svg := testfile.Text(t, dir, "r-stale_fraction.svg"); !strings.Contains(svg, "delay, s") {
 		t.Error(svg)
 	}
-	cmdtest.WriteFile(t, page, "<html>")
+	testfile.Write(t, page, "<html>")
 	cmdtest.Run(t, args...).Expect(t, cmdutil.ExitUsage, "holds other data")
 }
 
@@ -112,7 +102,7 @@ func TestSweepWritesReport(t *testing.T) {
 func TestSweepRunIsReproducible(t *testing.T) {
 	table := filepath.Join(t.TempDir(), "t.csv")
 	cmdtest.Run(t, "sim", "sweep", "partition", "--set", "at _ heal=60s,90s", "--seeds", "3", "--csv", table).Expect(t, cmdutil.ExitOK)
-	lines, err := csv.NewReader(strings.NewReader(readAll(t, table))).ReadAll()
+	lines, err := csv.NewReader(strings.NewReader(testfile.Text(t, table))).ReadAll()
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -128,6 +118,6 @@ func TestSweepRunIsReproducible(t *testing.T) {
 	}
 	cmdtest.Run(t, "sim", "run", "partition", "--set", "at _ heal=60s,90s").Expect(t, cmdutil.ExitUsage, "use `cairn sim sweep`")
 	file := filepath.Join(t.TempDir(), "race.scenario")
-	cmdtest.WriteFile(t, file, "experiment race\n")
+	testfile.Write(t, file, "experiment race\n")
 	cmdtest.Run(t, "sim", "run", file).Expect(t, cmdutil.ExitUsage, "run `cairn sim sweep")
 }

@@ -10,6 +10,7 @@ import (
 
 	"cairn/cmd/internal/cmdtest"
 	"cairn/cmd/internal/cmdutil"
+	"cairn/internal/testfile"
 )
 
 // inFolderOfRelease changes to a temporary folder with the sweeps that release 0.3.0 has written.
@@ -32,26 +33,26 @@ func sweepRace(t *testing.T, file string, more ...string) cmdtest.Result {
 // rewrite replaces a pattern in each line of a file.
 func rewrite(t *testing.T, file, pattern, with string) {
 	t.Helper()
-	cmdtest.WriteFile(t, file, regexp.MustCompile("(?m)"+pattern).ReplaceAllString(readAll(t, file), with))
+	testfile.Write(t, file, regexp.MustCompile("(?m)"+pattern).ReplaceAllString(testfile.Text(t, file), with))
 }
 
 func TestSweepFromOlderVersionIsPlottedButNotResumed(t *testing.T) {
 	inFolderOfRelease(t)
-	whole, part := readAll(t, "race.csv"), readAll(t, "race.part-1-of-2.csv")
+	whole, part := testfile.Text(t, "race.csv"), testfile.Text(t, "race.part-1-of-2.csv")
 	for file, got := range map[string]cmdtest.Result{
 		"sweep": sweepRace(t, "race.csv", "--report", "sweep.html"),
 		"show":  cmdtest.Run(t, "sim", "show", "race.csv", "--report", "show.html"),
 	} {
 		got.Expect(t, cmdutil.ExitOK, "0.4667", "6 of 6 runs finished, by cairn 0.3.0")
-		if !strings.Contains(readAll(t, file+".html"), "version 0.3.0 ") ||
-			!strings.Contains(readAll(t, file+"-undone.svg"), `class="dot"`) {
+		if !strings.Contains(testfile.Text(t, file+".html"), "version 0.3.0 ") ||
+			!strings.Contains(testfile.Text(t, file+"-undone.svg"), `class="dot"`) {
 			t.Errorf("the report of %s lacks the version or the figure", file)
 		}
 	}
 	sweepRace(t, "race.csv", "--seeds", "1..4").Expect(t, cmdutil.ExitUsage, "finish the sweep with cairn 0.3.0", "cairn sim show race.csv")
 	sweepRace(t, "race.part-1-of-2.csv").Expect(t, cmdutil.ExitUsage, "runs of cairn 0.3.0")
 	sweepRace(t, "race.csv", "--part", "1/2").Expect(t, cmdutil.ExitOK, "3 of 3 runs finished")
-	if readAll(t, "race.csv") != whole || readAll(t, "race.part-1-of-2.csv") != part {
+	if testfile.Text(t, "race.csv") != whole || testfile.Text(t, "race.part-1-of-2.csv") != part {
 		t.Error("a file has changed")
 	}
 	cmdtest.Run(t, "sim", "show", "race.part-1-of-2.csv").Expect(t, cmdutil.ExitUnknown, "3 of 6 runs finished")
@@ -61,13 +62,13 @@ func TestSweepFromOlderVersionIsPlottedButNotResumed(t *testing.T) {
 
 func TestSimMergeNeverMixesResultsOfDifferentVersions(t *testing.T) {
 	inFolderOfRelease(t)
-	want := readAll(t, "race.csv")
-	cmdtest.WriteFile(t, "race.csv", "")
+	want := testfile.Text(t, "race.csv")
+	testfile.Write(t, "race.csv", "")
 	cmdtest.Run(t, "sim", "merge", "race.csv", "--report", "r.html").Expect(t, cmdutil.ExitOK, "by cairn 0.3.0", "r-undone.svg")
-	cmdtest.WriteFile(t, "race.part-2-of-2.csv", "")
+	testfile.Write(t, "race.part-2-of-2.csv", "")
 	sweepRace(t, "race.csv", "--part", "2/2").Expect(t, cmdutil.ExitOK)
 	cmdtest.Run(t, "sim", "merge", "race.csv").Expect(t, cmdutil.ExitUsage, "race.part-2-of-2.csv", "with runs of cairn 0.3.0")
-	if got := readAll(t, "race.csv"); got != want {
+	if got := testfile.Text(t, "race.csv"); got != want {
 		t.Errorf("got\n%swant\n%s", got, want)
 	}
 }
@@ -78,7 +79,7 @@ func TestSimMergeIgnoresFilesThatAreNotSweepParts(t *testing.T) {
 		"race.part-1-of-2.csv.new-123", "race.part-1-of-3.csv.bak", "race.part-1-of-2 (copy).csv",
 		"race.part-3-of-2.csv",
 	} {
-		cmdtest.WriteFile(t, name, "no table")
+		testfile.Write(t, name, "no table")
 	}
 	cmdtest.Run(t, "sim", "merge", "race.csv").Expect(t, cmdutil.ExitOK, "6 of 6 runs finished")
 }
@@ -86,10 +87,10 @@ func TestSimMergeIgnoresFilesThatAreNotSweepParts(t *testing.T) {
 // The position of a run decides its part, so the order of a sorted file must not be used.
 func TestSimMergeFindsMissingPartsInReorderedCSV(t *testing.T) {
 	inFolderOfRelease(t)
-	cmdtest.WriteFile(t, "race.part-2-of-2.csv", "")
-	lines := slices.Collect(strings.Lines(readAll(t, "race.part-1-of-2.csv")))
+	testfile.Write(t, "race.part-2-of-2.csv", "")
+	lines := slices.Collect(strings.Lines(testfile.Text(t, "race.part-1-of-2.csv")))
 	slices.Reverse(lines[1:])
-	cmdtest.WriteFile(t, "race.csv", strings.Join(lines, ""))
+	testfile.Write(t, "race.csv", strings.Join(lines, ""))
 	cmdtest.Run(t, "sim", "merge", "race.csv").Expect(t, cmdutil.ExitUnknown, "missing parts: 2/2 (3 runs)")
 }
 
@@ -99,14 +100,14 @@ func TestSweepAndMergeKeepUserAddedCSVColumn(t *testing.T) {
 	rewrite(t, "whole.csv", `^(.+)$`, "$1,note")
 	sweepRace(t, "a.csv", "--part", "1/2").Expect(t, cmdutil.ExitOK)
 	for _, file := range []string{"a.csv", "b.csv"} {
-		cmdtest.WriteFile(t, file, readAll(t, "a.part-1-of-2.csv"))
+		testfile.Write(t, file, testfile.Text(t, "a.part-1-of-2.csv"))
 		rewrite(t, file, `^(.+)$`, "$1,note")
 	}
 	sweepRace(t, "b.csv").Expect(t, cmdutil.ExitOK, "already contains 3 of 6 runs", "6 of 6 runs finished")
 	sweepRace(t, "a.csv", "--part", "2/2").Expect(t, cmdutil.ExitOK)
 	cmdtest.Run(t, "sim", "merge", "a.csv").Expect(t, cmdutil.ExitOK)
 	for _, file := range []string{"a.csv", "b.csv"} {
-		if got, want := readAll(t, file), readAll(t, "whole.csv"); got != want {
+		if got, want := testfile.Text(t, file), testfile.Text(t, "whole.csv"); got != want {
 			t.Errorf("%s:\n%swant\n%s", file, got, want)
 		}
 	}
@@ -116,9 +117,9 @@ func TestSweepKeepsFileSavedBySpreadsheet(t *testing.T) {
 	inFolderOfRelease(t)
 	rewrite(t, "race.csv", ",", ";")
 	rewrite(t, "race.csv", `(\d)\.`, "$1,")
-	saved := readAll(t, "race.csv")
+	saved := testfile.Text(t, "race.csv")
 	sweepRace(t, "race.csv").Expect(t, cmdutil.ExitOK, "0.4667")
-	if readAll(t, "race.csv") != saved {
+	if testfile.Text(t, "race.csv") != saved {
 		t.Error("a complete file was written again")
 	}
 	rewrite(t, "race.csv", `;(\d)(\d{5})\d{8,9};`, ";$1,${2}E+14;")

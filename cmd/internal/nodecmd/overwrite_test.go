@@ -9,6 +9,7 @@ import (
 	"cairn/chain"
 	"cairn/cmd/internal/cmdtest"
 	"cairn/cmd/internal/cmdutil"
+	"cairn/internal/testfile"
 )
 
 // Commands do not overwrite files with other data.
@@ -19,7 +20,7 @@ func TestCheckOverwriteProtectsUnrelatedFiles(t *testing.T) {
 		{"regtest", "--log", path, "--", "true"},
 		{"proof", cmdtest.ID("tx").String(), "--rpc", "127.0.0.1:1", "--headers", path},
 	} {
-		cmdtest.WriteFile(t, path, notes)
+		testfile.Write(t, path, notes)
 		cmdtest.Run(t, args...).Expect(t, cmdutil.ExitFailure, path+" holds other data")
 		if left, err := os.ReadFile(path); err != nil || string(left) != notes {
 			t.Errorf("cairn %s left %q, %v", strings.Join(args, " "), left, err)
@@ -27,12 +28,12 @@ func TestCheckOverwriteProtectsUnrelatedFiles(t *testing.T) {
 	}
 	genesis := chain.Dev().Genesis.Header.Bytes()
 	for _, earlier := range []string{"", string(genesis[:]) + string(genesis[:])} {
-		cmdtest.WriteFile(t, path, earlier)
+		testfile.Write(t, path, earlier)
 		if err := cmdutil.CheckOverwrite(path, cmdutil.IsHeaders); err != nil {
 			t.Errorf("%d bytes of headers: %v", len(earlier), err)
 		}
 	}
-	cmdtest.WriteFile(t, path, "time=2026-01-02T03:04:05Z level=INFO\n")
+	testfile.Write(t, path, "time=2026-01-02T03:04:05Z level=INFO\n")
 	log, err := cmdutil.CreateLog(path, regtestLog)
 	if err != nil {
 		t.Fatal(err)

@@ -16,11 +16,12 @@ import (
 	"cairn/chain"
 	"cairn/cmd/internal/cmdtest"
 	"cairn/cmd/internal/cmdutil"
+	"cairn/internal/testfile"
 )
 
 func TestRegtestReturnsCommandExitCode(t *testing.T) {
 	plain := filepath.Join(t.TempDir(), "plain")
-	cmdtest.WriteFile(t, plain, "")
+	testfile.Write(t, plain, "")
 	cmd := RegtestCommand()
 	cmd.SetContext(t.Context())
 	cmd.SetErr(t.Output())
@@ -54,7 +55,7 @@ func TestSuggestedCommandsQuotePaths(t *testing.T) {
 	}
 	var ready bytes.Buffer
 	cookie := filepath.Join(dir, cmdutil.CookieFile)
-	cmdtest.WriteFile(t, cookie, "name:word")
+	testfile.Write(t, cookie, "name:word")
 	if err := (&readyNode{Dir: dir, Cookie: cookie}).printConnectionInfo(&ready); err != nil {
 		t.Fatal(err)
 	}

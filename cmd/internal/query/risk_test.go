@@ -1,12 +1,9 @@
 package query
 
 import (
-	"encoding/csv"
 	"encoding/json"
 	"fmt"
 	"math"
-	"os"
-	"path/filepath"
 	"slices"
 	"strconv"
 	"strings"
@@ -15,42 +12,11 @@ import (
 	"cairn/chain"
 	"cairn/cmd/internal/cmdtest"
 	"cairn/cmd/internal/cmdutil"
+	"cairn/internal/testfile"
 	"cairn/rpc"
 )
 
-// publishedTable reads a published table from the test data of package converge. Each row maps
-// column names to cells.
-func publishedTable(t *testing.T, name string) (rows []map[string]string) {
-	t.Helper()
-	f, err := os.Open(filepath.Join("..", "..", "..", "converge", "testdata", name))
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer f.Close()
-	r := csv.NewReader(f)
-	r.Comment, r.LazyQuotes = '#', true
-	lines, err := r.ReadAll()
-	if err != nil || len(lines) < 2 {
-		t.Fatalf("%s: %d lines, %v", name, len(lines), err)
-	}
-	for _, line := range lines[1:] {
-		row := map[string]string{}
-		for i, cell := range line {
-			row[lines[0][i]] = cell
-		}
-		rows = append(rows, row)
-	}
-	return rows
-}
-
-func float(t *testing.T, s string) float64 {
-	t.Helper()
-	f, err := strconv.ParseFloat(s, 64)
-	if err != nil {
-		t.Fatal(err)
-	}
-	return f
-}
+const publishedTables = "../../../converge/testdata"
 
 // sameNineDigits reports whether two numbers agree in their first nine digits.
 func sameNineDigits(a, b float64) bool { return math.Abs(a-b) <= 5e-10*math.Abs(b) }
@@ -66,25 +32,26 @@ func TestDoubleSpendRiskMatchesPublishedTables(t *testing.T) {
 	ask := func(q, z string) risk {
 		return cmdtest.Decode[risk](t, runRisk(t, "--adversary", q, "--depth", z, "--json"))
 	}
-	for _, row := range publishedTable(t, "nakamoto2008_section11.csv") {
+	for _, row := range testfile.Table(t, publishedTables, "nakamoto2008_section11.csv") {
 		got := ask(row["q"], row["z"])
-		if !sameNineDigits(got.Probability, float(t, row["P_exact_gpm"])) || !sameNineDigits(got.Nakamoto, float(t, row["P_computed"])) ||
+		if !sameNineDigits(got.Probability, testfile.Float(t, row["P_exact_gpm"])) ||
+			!sameNineDigits(got.Nakamoto, testfile.Float(t, row["P_computed"])) ||
 			fmt.Sprintf("%.7f", got.Nakamoto) != row["P_printed"] {
 			t.Errorf("q = %s, z = %s: %+v, want %v", row["q"], row["z"], got.Odds, row)
 		}
 	}
-	for _, row := range publishedTable(t, "rosenfeld2014_table1.csv") {
+	for _, row := range testfile.Table(t, publishedTables, "rosenfeld2014_table1.csv") {
 		for column, cell := range row {
 			z, isDepth := strings.CutPrefix(column, "n=")
 			if !isDepth {
 				continue
 			}
-			if got := ask(row["q"], z); !sameNineDigits(got.Rosenfeld, float(t, cell)) || got.Probability != got.Rosenfeld {
+			if got := ask(row["q"], z); !sameNineDigits(got.Rosenfeld, testfile.Float(t, cell)) || got.Probability != got.Rosenfeld {
 				t.Errorf("q = %s, n = %s: %+v, want %s", row["q"], z, got.Odds, cell)
 			}
 		}
 	}
-	for _, row := range publishedTable(t, "depth_for_risk_0.1pct.csv") {
+	for _, row := range testfile.Table(t, publishedTables, "depth_for_risk_0.1pct.csv") {
 		got := ask(row["q"], "1")
 		if z := got.Wait[0].Depth; z == nil || strconv.Itoa(*z) != row["z_exact_printed"] {
 			t.Errorf("q = %s: wait for %v, want %s", row["q"], z, row["z_exact_printed"])
@@ -93,14 +60,15 @@ func TestDoubleSpendRiskMatchesPublishedTables(t *testing.T) {
 }
 
 func TestRiskAdvisesDepthThatIsSafeAgainstEveryAttack(t *testing.T) {
-	for _, row := range publishedTable(t, "guo_ren2022_alpha_10.csv") {
-		delay := float(t, row["lambda_Delta"]) * float64(chain.Main().Spacing)
+	for _, row := range testfile.Table(t, publishedTables, "guo_ren2022_alpha_10.csv") {
+		delay := testfile.Float(t, row["lambda_Delta"]) * float64(chain.Main().Spacing)
 		got := cmdtest.Decode[risk](t, runRisk(t, row["k"], "--network", "main",
 			"--adversary", row["alpha"], "--delay", fmt.Sprintf("%.9fs", delay), "--json"))
-		if got.InAdvance != round(float(t, row["lower"]), boundDigits) || got.Bound != round(float(t, row["upper"]), boundDigits) {
+		if got.InAdvance != round(testfile.Float(t, row["lower"]), boundDigits) ||
+			got.Bound != round(testfile.Float(t, row["upper"]), boundDigits) {
 			t.Errorf("%+v, want %v", got.Odds, row)
 		}
-		if safe := got.Depth >= *got.Wait[0].Safe; safe != (float(t, row["upper"]) < WantedRisk) {
+		if safe := got.Depth >= *got.Wait[0].Safe; safe != (testfile.Float(t, row["upper"]) < WantedRisk) {
 			t.Errorf("the safe depth is %d, but %v", *got.Wait[0].Safe, row)
 		}
 	}

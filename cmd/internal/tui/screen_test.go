@@ -4,10 +4,8 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
-	"flag"
 	"fmt"
 	"io"
-	"os"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -22,10 +20,9 @@ import (
 	"cairn/cmd/internal/cmdtest"
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/query"
+	"cairn/internal/testfile"
 	"cairn/rpc"
 )
-
-var updateScreens = flag.Bool("update", false, "update the expected screens in testdata/watch")
 
 // noon is the time of the first scene in these tests.
 var noon = time.Date(2026, 11, 23, 12, 0, 0, 0, time.UTC)
@@ -161,16 +158,7 @@ func golden(t *testing.T, name, got string) {
 		trimmed.WriteString(strings.TrimRight(line, " \n") + "\n")
 	}
 	path := filepath.Join("testdata", "watch", name)
-	if *updateScreens {
-		cmdtest.WriteFile(t, path, trimmed.String())
-	}
-	want, err := os.ReadFile(path)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if trimmed.String() != strings.ReplaceAll(string(want), "\r\n", "\n") {
-		t.Errorf("%s differs; update it with go test -update. The screen is now\n%s", path, trimmed.String())
-	}
+	testfile.Golden(t, path, trimmed.String(), "update it with go test -update. The screen is now\n"+trimmed.String())
 }
 
 // press sends keys to the screen.

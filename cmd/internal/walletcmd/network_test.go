@@ -25,6 +25,7 @@ import (
 	"cairn/chain/chaintest"
 	"cairn/cmd/internal/cmdtest"
 	"cairn/cmd/internal/cmdutil"
+	"cairn/internal/testfile"
 	"cairn/regtest"
 	"cairn/rpc"
 )
@@ -138,7 +139,7 @@ func (n *network) restore(flags ...string) createdWallet {
 	n.Helper()
 	dir := n.TempDir()
 	n.wallet = filepath.Join(dir, "mine.json")
-	cmdtest.WriteFile(n.T, filepath.Join(dir, "words"), words)
+	testfile.Write(n.T, filepath.Join(dir, "words"), words)
 	return result[createdWallet](n,
 		append([]string{"wallet", "restore", "--no-passphrase", "--mnemonic-file", filepath.Join(dir, "words")}, flags...)...)
 }

@@ -8,6 +8,7 @@ import (
 
 	"cairn/cmd/internal/cmdtest"
 	"cairn/cmd/internal/cmdutil"
+	"cairn/internal/testfile"
 )
 
 // If a result cannot be written to standard output, it is printed on standard error.
@@ -36,7 +37,7 @@ func TestCreatePrintsMnemonicToStderrIfStdoutFails(t *testing.T) {
 	s.Expect(t, cmdutil.ExitUnknown, "words    ")
 	_, after, _ := strings.Cut(s.Err, "words    ")
 	mnemonic, _, _ := strings.Cut(after, "\n")
-	cmdtest.WriteFile(t, words, mnemonic)
+	testfile.Write(t, words, mnemonic)
 	first := f.Run(t, "wallet", "address", "--wallet", fresh)
 	f.RunOnFullDisk(t, "wallet", "restore", "--no-passphrase", "--mnemonic-file", words, "--wallet", filepath.Join(f.Dir, "again.json")).
 		Expect(t, cmdutil.ExitUnknown, strings.TrimSpace(first.Out))

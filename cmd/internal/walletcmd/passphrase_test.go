@@ -6,6 +6,7 @@ import (
 
 	"cairn/cmd/internal/cmdtest"
 	"cairn/cmd/internal/cmdutil"
+	"cairn/internal/testfile"
 	"cairn/wallet"
 )
 
@@ -20,7 +21,7 @@ func TestPassphraseFileWithBOMOrSpacesUnlocksWallet(t *testing.T) {
 		{"correct horse", "correct horse \n  \n"},
 		{"correct horse ", "correct horse \n"},
 	} {
-		cmdtest.WriteFile(t, file, c.file)
+		testfile.Write(t, file, c.file)
 		w, err := wallet.Create(filepath.Join(t.TempDir(), "sealed"), "dev", wallet.PrefundedMnemonic, c.sealed, wallet.Options{WorkFactor: 10})
 		if err != nil {
 			t.Fatal(err)

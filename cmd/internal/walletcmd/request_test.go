@@ -2,7 +2,6 @@ package walletcmd
 
 import (
 	"net/url"
-	"os"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -12,6 +11,7 @@ import (
 	"cairn/chain"
 	"cairn/cmd/internal/cmdtest"
 	"cairn/cmd/internal/cmdutil"
+	"cairn/internal/testfile"
 	"cairn/rpc"
 	"cairn/wallet"
 )
@@ -117,12 +117,9 @@ func TestWalletListPrintsWalletsInDataDir(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	cmdtest.WriteFile(t, filepath.Join(dir, cmdutil.PeersFile), `{"peers": []}`)
-	text, err := os.ReadFile(filepath.Join(dir, cmdutil.WalletFile))
-	if err != nil {
-		t.Fatal(err)
-	}
-	cmdtest.WriteFile(t, filepath.Join(dir, "torn.json"), string(text[:len(text)/2]))
+	testfile.Write(t, filepath.Join(dir, cmdutil.PeersFile), `{"peers": []}`)
+	text := testfile.Read(t, dir, cmdutil.WalletFile)
+	testfile.Write(t, filepath.Join(dir, "torn.json"), string(text[:len(text)/2]))
 	s := list()
 	s.Expect(t, cmdutil.ExitOK, "savings.json", "keys unencrypted", "torn.json", "wallet file damaged")
 	cmdtest.Run(t, "wallet", "address", "--wallet", "savings.json", "--data-dir", dir).Expect(t, cmdutil.ExitOK, "dcrn1")

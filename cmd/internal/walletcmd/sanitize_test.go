@@ -6,6 +6,7 @@ import (
 
 	"cairn/cmd/internal/cmdtest"
 	"cairn/cmd/internal/cmdutil"
+	"cairn/internal/testfile"
 	"cairn/wallet"
 )
 
@@ -35,6 +36,6 @@ func TestRestoreAcceptsNumberedMnemonicWords(t *testing.T) {
 		paper.WriteString([]string{"1. ", "2) ", "3.", "4 "}[i%4] + word + []string{"\n", ", ", "\t"}[i%3])
 	}
 	run := cmdtest.InEmptyHome(t)
-	cmdtest.WriteFile(t, "paper", paper.String())
+	testfile.Write(t, "paper", paper.String())
 	run("wallet", "restore", "--mnemonic-file", "paper", "--no-passphrase").Expect(t, cmdutil.ExitOK, cmdtest.FirstAddress())
 }

@@ -13,6 +13,7 @@ import (
 	"cairn/cmd/internal/cmdtest"
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/query"
+	"cairn/internal/testfile"
 	"cairn/rpc"
 	"cairn/wallet"
 )
@@ -334,7 +335,7 @@ func TestSendRejectsWrongPassphrase(t *testing.T) {
 	pay().Expect(t, cmdutil.ExitFailure, "wrong passphrase")
 	expectSent(t, f, 0)
 	right := filepath.Join(f.Dir, "passphrase")
-	cmdtest.WriteFile(t, right, "right\r\n")
+	testfile.Write(t, right, "right\r\n")
 	f.Run(t, "send", cmdtest.OtherAddress(), "1", "--wallet", sealed, "--passphrase-file", right).Expect(t, cmdutil.ExitOK, "sent ")
 	if tx.Inputs[0].Prev.Tx != cmdtest.ID("a") || w.Sealed() {
 		t.Errorf("%+v", tx)

@@ -11,6 +11,7 @@ import (
 	"cairn/chain/chaintest"
 	"cairn/cmd/internal/cmdtest"
 	"cairn/cmd/internal/cmdutil"
+	"cairn/internal/testfile"
 	"cairn/wallet"
 )
 
@@ -187,7 +188,7 @@ func TestBalanceOfCopiedWalletFindsAllThatTheOriginalHandedOut(t *testing.T) {
 	w := n.openWallet()
 	n.mine(addressAt(t, w, wallet.Receive, w.ReceiveLimit()-1))
 	n.wallet = filepath.Join(t.TempDir(), "backup.json")
-	cmdtest.WriteFile(t, n.wallet, string(original))
+	testfile.Write(t, n.wallet, string(original))
 	if b := result[balance](n, "wallet", "balance"); b.Total == 0 || b.Incomplete != "" {
 		t.Errorf("%+v", b)
 	}

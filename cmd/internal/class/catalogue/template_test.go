@@ -2,7 +2,6 @@ package catalogue
 
 import (
 	"cmp"
-	"flag"
 	"fmt"
 	"io/fs"
 	"os"
@@ -13,11 +12,10 @@ import (
 	"strings"
 	"testing"
 
+	"cairn/internal/testfile"
 	"cairn/lab/exercise"
 	"cairn/lab/terms"
 )
-
-var write = flag.Bool("update", false, "write lesson.pot")
 
 // folders lists where texts are marked, in the order of the template: the most important texts come first.
 var folders = []string{"cmd/internal/class", "web/src/lesson", "lab/exercise", "cmd/internal/labcmd", "rpc/web", "web/src"}
@@ -59,14 +57,7 @@ func TestTemplateIsUpToDate(t *testing.T) {
 	for _, m := range x.messages {
 		want += "\n" + m.String()
 	}
-	switch {
-	case *write:
-		if err := os.WriteFile("lesson.pot", []byte(want), 0o644); err != nil {
-			t.Fatal(err)
-		}
-	case want != string(Template):
-		t.Error("lesson.pot does not match the sources: run `make lesson-text`")
-	}
+	testfile.Golden(t, "lesson.pot", want, "run `make lesson-text`")
 }
 
 // message is an entry of the template.

@@ -10,6 +10,8 @@ import (
 	"sync"
 	"testing"
 	"time"
+
+	"cairn/internal/testfile"
 )
 
 // reference is a correct node in a folder of testdata.
@@ -55,11 +57,7 @@ type variant struct {
 type edit struct{ before, after []string }
 
 func (r reference) read(t *testing.T, name string) string {
-	text, err := os.ReadFile(filepath.Join("testdata", r.folder, name))
-	if err != nil {
-		t.Fatal(err)
-	}
-	return strings.ReplaceAll(string(text), "\r\n", "\n")
+	return strings.ReplaceAll(testfile.Text(t, "testdata", r.folder, name), "\r\n", "\n")
 }
 
 func (r reference) variants(t *testing.T, name string) (list []variant) {

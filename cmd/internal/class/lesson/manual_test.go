@@ -1,20 +1,17 @@
 package lesson_test
 
 import (
-	"os"
 	"strings"
 	"testing"
 
 	"cairn/cmd/internal/class/lesson"
+	"cairn/internal/testfile"
 	"cairn/lab/exercise"
 )
 
 // The manual and the worksheet must contain the lesson's bets, and the manual the solutions of the extra exercises.
 func TestManualAndWorksheetMatchTheLesson(t *testing.T) {
-	manual, err := os.ReadFile("../../../../docs/teaching.md")
-	if err != nil {
-		t.Fatal(err)
-	}
+	manual := testfile.Text(t, "../../../../docs/teaching.md")
 	var texts []string
 	for _, c := range lesson.Chapters {
 		if !strings.Contains(string(exercise.Worksheet), c.Title) {
@@ -33,7 +30,7 @@ func TestManualAndWorksheetMatchTheLesson(t *testing.T) {
 		texts = append(texts, e.Solution)
 	}
 	for _, text := range texts {
-		if !strings.Contains(string(manual), text) {
+		if !strings.Contains(manual, text) {
 			t.Errorf("docs/teaching.md lacks %q", text)
 		}
 	}

@@ -6,6 +6,7 @@ import (
 	"compress/gzip"
 	"context"
 	"encoding/base64"
+	"encoding/binary"
 	"errors"
 	"fmt"
 	"io"
@@ -18,7 +19,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
-	"unicode/utf16"
+
+	"cairn/internal/testfile"
 )
 
 // write writes a text and closes the writer. The writers in these tests write to memory, and cannot fail.
@@ -68,13 +70,7 @@ func wrap(text, end string) string {
 	return strings.Join(regexp.MustCompile(`.{1,42}`).FindAllString(text, -1), end)
 }
 
-func inUTF16(text string) string {
-	var data []byte
-	for _, unit := range utf16.Encode([]rune(text)) {
-		data = append(data, byte(unit), byte(unit>>8))
-	}
-	return string(data)
-}
+func inUTF16(text string) string { return testfile.UTF16(text, binary.LittleEndian) }
 
 func printable(text string) string {
 	var b bytes.Buffer
