@@ -277,8 +277,9 @@ func TestLabUpShowsNoScreenAsBackgroundJob(t *testing.T) {
 	term.sees("stop it with Ctrl-C or `cairn lab down`", 1)
 	term.press("\"$CAIRN\" lab down; wait; exit\n")
 	p.Wait()
+	term.sees("was shut down", 1)
 	text := term.shown.String()
-	if strings.Contains(text, "Stopped") || strings.Contains(text, "FORKS") || !strings.Contains(text, "was shut down") {
+	if strings.Contains(text, "Stopped") || strings.Contains(text, "FORKS") {
 		t.Error("the lab did not go on behind the shell")
 	}
 }
