@@ -19,6 +19,8 @@ import (
 	"time"
 
 	"cairn/cmd/cairn/cairntest"
+	"cairn/internal/testfile"
+	"cairn/internal/testproc"
 )
 
 var (
@@ -82,7 +84,7 @@ func startPrometheus(u *user, nodes []labNode) prometheus {
 	type object = map[string]any
 	var jobs []object
 	for _, n := range nodes {
-		name, password := cairntest.Cookie(u, n.Dir)
+		name, password := testproc.Cookie(u, n.Dir)
 		jobs = append(jobs, object{
 			"job_name": n.Name, "basic_auth": object{"username": name, "password": password},
 			"static_configs": []object{{"targets": []string{n.RPC}, "labels": object{"instance": n.Name, "job": "cairn"}}},
@@ -94,7 +96,7 @@ func startPrometheus(u *user, nodes []labNode) prometheus {
 		"global": object{"scrape_interval": every, "evaluation_interval": every}, "rule_files": []string{rules}, "scrape_configs": jobs,
 	})
 	p := prometheus{u, "127.0.0.1:" + cairntest.FreePort(u)}
-	cairntest.Background(u, exec.Command("prometheus",
+	testproc.Background(u, exec.Command("prometheus",
 		"--config.file", config, "--storage.tsdb.path", u.path("series"), "--web.listen-address", p.address))
 	u.until("Prometheus has scraped all nodes", func() bool {
 		found, _ := p.query("query", url.Values{"query": {"cairn_chain_height"}})
@@ -108,7 +110,7 @@ func writeJSON(u *user, path string, v any) {
 	if err != nil {
 		u.Fatal(err)
 	}
-	cairntest.WriteFile(u, path, string(text)+"\n")
+	testfile.Write(u, path, string(text)+"\n")
 }
 
 // series is a result of a query.
@@ -164,7 +166,7 @@ func (p prometheus) watch(ph phase) {
 
 // record returns all series that the rules use, in promtool's notation. Its clock starts at 0.
 func (p prometheus) record(start, end int64) (list []map[string]string) {
-	names := regexp.MustCompile(`cairn_\w+`).FindAllString(cairntest.ReadFile(p, filepath.Join(rulesFolder, "cairn.yml")), -1)
+	names := regexp.MustCompile(`cairn_\w+`).FindAllString(testfile.Text(p, filepath.Join(rulesFolder, "cairn.yml")), -1)
 	found, err := p.query("query_range", url.Values{
 		"query": {`{__name__=~"` + strings.Join(names, "|") + `", le=~"|6|6.0"}`},
 		"start": {fmt.Sprint(start)}, "end": {fmt.Sprint(end)}, "step": {fmt.Sprint(scrapeEvery)},

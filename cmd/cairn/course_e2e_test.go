@@ -10,7 +10,7 @@ import (
 	"syscall"
 	"testing"
 
-	"cairn/cmd/cairn/cairntest"
+	"cairn/internal/testproc"
 	"cairn/lab"
 )
 
@@ -33,7 +33,7 @@ func TestCourseTestLeavesNoProcess(t *testing.T) {
 			}
 			c := u.command(t.Context(), "course", "test", "--timeout", timeout, "--", "sh", "-c", script+"wait")
 			c.Dir = u.home
-			p := cairntest.Start(t, c)
+			p := testproc.Start(t, c)
 			held, err := os.Open(pipe)
 			if err != nil {
 				t.Fatal(err)

@@ -12,8 +12,8 @@ import (
 	"testing"
 	"time"
 
-	"cairn/cmd/cairn/cairntest"
 	"cairn/cmd/internal/cmdtest"
+	"cairn/internal/testfile"
 )
 
 // db runs a db command on a data directory of regtest.
@@ -47,7 +47,7 @@ func TestDBCommandsVerifyExportImportAndReindex(t *testing.T) {
 	u.db(dir, "export", file).Expect(t, 1, "already exists", "--force")
 	out := u.db(dir, "export", "-")
 	out.Expect(t, 0, "30 blocks", "to standard output")
-	if out.Out != cairntest.ReadFile(t, file) {
+	if out.Out != testfile.Text(t, file) {
 		t.Errorf("%d bytes on standard output differ from the file", len(out.Out))
 	}
 	u.db(dir, "export", filepath.Join(dir, "nowhere", "x")).Expect(t, 1, "nowhere does not exist: create it")
@@ -66,12 +66,12 @@ func TestDBCommandsVerifyExportImportAndReindex(t *testing.T) {
 // nothing is imported.
 func refuseBadFiles(t *testing.T, u *user, file string) {
 	t.Helper()
-	whole := []byte(cairntest.ReadFile(t, file))
+	whole := []byte(testfile.Text(t, file))
 	bent := bytes.Clone(whole)
 	bent[len(bent)/2] ^= 1
 	for name, raw := range map[string][]byte{"cut": whole[:len(whole)-9], "bent": bent, "foreign": []byte(strings.Repeat("stones ", 99))} {
 		bad, dir := filepath.Join(t.TempDir(), name), filepath.Join(t.TempDir(), "never")
-		cairntest.WriteFile(t, bad, string(raw))
+		testfile.Write(t, bad, string(raw))
 		u.db(dir, "import", bad).Expect(t, 1, bad, "at byte ", "nothing was imported")
 		if _, err := os.Stat(dir); err == nil {
 			t.Errorf("%s: a directory was made", name)
@@ -112,9 +112,9 @@ func (u *user) damaged(dir string) (tip, file string) {
 	if err != nil || len(tables) == 0 {
 		u.Fatalf("no table: %v", err)
 	}
-	raw := []byte(cairntest.ReadFile(u, tables[0]))
+	raw := []byte(testfile.Text(u, tables[0]))
 	raw[len(raw)/3] ^= 1
-	cairntest.WriteFile(u, tables[0], string(raw))
+	testfile.Write(u, tables[0], string(raw))
 	return tip, file
 }
 

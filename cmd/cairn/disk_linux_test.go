@@ -15,8 +15,8 @@ import (
 
 	"cairn/chain"
 	"cairn/chain/chaintest"
-	"cairn/cmd/cairn/cairntest"
 	"cairn/cmd/internal/cmdtest"
+	"cairn/internal/testfile"
 	"cairn/rpc"
 )
 
@@ -116,10 +116,10 @@ func TestFullDiskLeavesEarlierReportIntact(t *testing.T) {
 	}
 	empty(t, ballast)
 	report(0)
-	before := cairntest.ReadFile(t, page)
+	before := testfile.Text(t, page)
 	fill(t, ballast, 1<<30)
 	report(2)
-	if cairntest.ReadFile(t, page) != before {
+	if testfile.Text(t, page) != before {
 		t.Error("the earlier report is damaged")
 	}
 }
@@ -154,7 +154,7 @@ func newWriter(t *testing.T, data string) *writer {
 // dial connects the writer to a restarted node.
 func (w *writer) dial(data string) *writer {
 	w.t.Helper()
-	addr := cairntest.ReadFile(w.t, filepath.Join(data, "rpc.addr"))
+	addr := testfile.Text(w.t, filepath.Join(data, "rpc.addr"))
 	w.node = rpc.Dial(strings.TrimSpace(addr), rpc.Cookie(filepath.Join(data, ".cookie")))
 	return w
 }

@@ -16,6 +16,8 @@ import (
 
 	"cairn/cmd/cairn/cairntest"
 	"cairn/cmd/internal/cmdtest"
+	"cairn/internal/testfile"
+	"cairn/internal/testproc"
 	"cairn/lab"
 	"cairn/rpc"
 	"cairn/store"
@@ -36,15 +38,15 @@ func newUser(t testing.TB) *user {
 func (u *user) path(names ...string) string { return filepath.Join(u.home, filepath.Join(names...)) }
 
 func (u *user) command(ctx context.Context, args ...string) *exec.Cmd {
-	return cairntest.Command(ctx, u.home, u.program, args...)
+	return testproc.Command(ctx, u.home, u.program, args...)
 }
 
 func (u *user) try(args ...string) (r cmdtest.Result) {
 	u.Helper()
 	cmdtest.UntilAnswered(args, func(args []string) string {
-		ctx, cancel := context.WithTimeout(context.Background(), cairntest.Patience)
+		ctx, cancel := context.WithTimeout(context.Background(), testproc.Patience)
 		defer cancel()
-		r = cairntest.Try(u, u.command(ctx, args...))
+		r = testproc.Try(u, u.command(ctx, args...))
 		return r.Out
 	})
 	return r
@@ -69,7 +71,7 @@ type runner interface {
 // ask runs a command with --json and decodes its output.
 func ask[T any](r runner, args ...string) T {
 	r.Helper()
-	return cairntest.Decode[T](r, r.run(append(args, "--json")...))
+	return testproc.Decode[T](r, r.run(append(args, "--json")...))
 }
 
 // expectText fails the test unless an output contains all these texts.
@@ -92,7 +94,7 @@ func expectError(t testing.TB, r cmdtest.Result, code int, texts ...string) {
 }
 
 // expectExit waits for a process, which must end with this exit code and have printed all these texts.
-func expectExit(t testing.TB, p *cairntest.Process, code int, texts ...string) {
+func expectExit(t testing.TB, p *testproc.Process, code int, texts ...string) {
 	t.Helper()
 	if p.Wait() != code {
 		t.Errorf("%v ended with %v, want exit code %d", p.Cmd, p.Cmd.ProcessState, code)
@@ -101,21 +103,21 @@ func expectExit(t testing.TB, p *cairntest.Process, code int, texts ...string) {
 }
 
 // background starts a command. At the end of the test it interrupts the command and waits for it.
-func (u *user) background(args ...string) *cairntest.Process {
+func (u *user) background(args ...string) *testproc.Process {
 	u.Helper()
-	return cairntest.Background(u, u.command(context.Background(), args...))
+	return testproc.Background(u, u.command(context.Background(), args...))
 }
 
 func (u *user) until(what string, holds func() bool) {
 	u.Helper()
-	cairntest.Until(u, what, holds)
+	testproc.Until(u, what, holds)
 }
 
 // A node is a data directory, and the process that runs on it. Its methods add --data-dir to commands.
 type node struct {
 	*user
 	dir, port string // the port is for peers
-	process   *cairntest.Process
+	process   *testproc.Process
 }
 
 var onRegtest = []string{"--network", "regtest"}
@@ -144,7 +146,7 @@ func (n *node) nodeCommand(flags ...string) *exec.Cmd {
 // start starts the node and waits until it answers.
 func (n *node) start(flags ...string) {
 	n.Helper()
-	n.process = cairntest.Background(n, n.nodeCommand(flags...))
+	n.process = testproc.Background(n, n.nodeCommand(flags...))
 	n.awaitAnswer()
 }
 
@@ -187,7 +189,7 @@ type labNode struct {
 type labStatus struct{ Nodes []labNode }
 
 // lab starts a lab and waits until the coins of the genesis block are mature.
-func (u *user) lab(nodes int) (dir string, up *cairntest.Process) {
+func (u *user) lab(nodes int) (dir string, up *testproc.Process) {
 	u.Helper()
 	dir = filepath.Join(u.TempDir(), "lab")
 	up = u.background("lab", "up", "--nodes", fmt.Sprint(nodes), "--dir", dir, "--no-watch")
@@ -212,7 +214,7 @@ func TestLabDetachDoesNotOverwriteUnrelatedLog(t *testing.T) {
 	u := newUser(t)
 	course := u.path("course")
 	const latex = "This is pdfTeX, Version 3.141592653"
-	cairntest.WriteFile(t, course+".log", latex)
+	testfile.Write(t, course+".log", latex)
 	r := u.try("lab", "up", "--detach", "--nodes", "1", "--dir", course)
 	if r.Code == 0 {
 		u.run("lab", "down", "--dir", course)
@@ -226,7 +228,7 @@ func TestLabDownStopsScenario(t *testing.T) {
 	t.Parallel()
 	u := newUser(t)
 	plan, dir := u.path("long.scenario"), u.path("lab")
-	cairntest.WriteFile(t, plan, "nodes 1\nuntil 1h\nexpect all agree\n")
+	testfile.Write(t, plan, "nodes 1\nuntil 1h\nexpect all agree\n")
 	played := u.background("lab", "run", plan, "--dir", dir)
 	u.until("the lab is up", func() bool { return u.try("lab", "status", "--dir", dir).Code == 0 })
 	u.until("the node has begun its history", func() bool { return strings.Contains(u.try("lab", "judge", dir).Out, " of one node\n") })

@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"cairn/cmd/cairn/cairntest"
+	"cairn/internal/testfile"
 )
 
 // refused runs a command and checks its exit code and error message.
@@ -27,7 +28,7 @@ func TestErrorsExplainConflictsWithRunningNode(t *testing.T) {
 	u := newUser(t)
 	t.Chdir(u.home)
 	n, closed := u.node("one"), "/ip4/127.0.0.1/tcp/"+cairntest.FreePort(t)
-	rpcAddr := strings.TrimSpace(cairntest.ReadFile(t, "one/rpc.addr"))
+	rpcAddr := strings.TrimSpace(testfile.Text(t, "one/rpc.addr"))
 	const second = "node --network regtest --data-dir two --listen "
 	const any = "/ip4/127.0.0.1/tcp/0 --rpc 127.0.0.1:0"
 

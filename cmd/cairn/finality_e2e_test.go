@@ -15,6 +15,7 @@ import (
 	"cairn/chain"
 	"cairn/cmd/cairn/cairntest"
 	"cairn/finality"
+	"cairn/internal/testfile"
 	"cairn/lab"
 	"cairn/rpc"
 )
@@ -51,7 +52,7 @@ func TestValidatorRemembersItsVoteAfterKillAndWipe(t *testing.T) {
 	t.Parallel()
 	u := newUser(t)
 	plan, dir := u.path("vote.scenario"), u.path("lab")
-	cairntest.WriteFile(t, plan, "nodes ann\nvalidators ann\ncheckpoints 1 deep every 1h\nblocks every 1s\nuntil 1h\nexpect all agree\n")
+	testfile.Write(t, plan, "nodes ann\nvalidators ann\ncheckpoints 1 deep every 1h\nblocks every 1s\nuntil 1h\nexpect all agree\n")
 	u.background("lab", "run", plan, "--dir", dir)
 	status := func() rpc.Status { return ask[rpc.Status](u, "status", "--node", "ann", "--dir", dir) }
 	vote := func() (cast finality.Ballot) {
@@ -72,7 +73,7 @@ func TestValidatorRemembersItsVoteAfterKillAndWipe(t *testing.T) {
 	u.run("lab", "kill", "ann", "--dir", dir)
 	votes := filepath.Join(dir, "ann", lab.VotesFolder)
 	record := filepath.Join(votes, finality.RecordKey)
-	unused := strings.Replace(cairntest.ReadFile(t, record), "complete", "unused", 1)
+	unused := strings.Replace(testfile.Text(t, record), "complete", "unused", 1)
 	err := errors.Join(os.RemoveAll(votes), os.Mkdir(votes, 0o700), os.WriteFile(record, []byte(unused), 0o600))
 	if err != nil {
 		t.Fatal(err)
@@ -107,9 +108,9 @@ func TestFinalityCommandsExplainBadInput(t *testing.T) {
 	p := ask[chain.Params](u, "finality", "network", u.path("club.json"), ann)
 	u.run("finality", "network", u.path("twin.json"), ann, "--depth", "3")
 	evidence, _ := json.Marshal(finality.Evidence{Format: "cairn-evidence/1", Genesis: p.Genesis.ID(), Committee: p.Validators, Votes: "00"})
-	cairntest.WriteFile(t, u.path("evidence.json"), string(evidence))
+	testfile.Write(t, u.path("evidence.json"), string(evidence))
 	u.run("finality", "verify", u.path("evidence.json"), "--network-file", u.path("club.json"))
-	written := cairntest.ReadFile(t, u.path("club.json"))
+	written := testfile.Text(t, u.path("club.json"))
 	for _, c := range []struct {
 		args []string
 		code int
@@ -132,7 +133,7 @@ func TestFinalityCommandsExplainBadInput(t *testing.T) {
 	} {
 		expectError(t, u.try(c.args...), c.code, c.want)
 	}
-	if cairntest.ReadFile(t, u.path("club.json")) != written {
+	if testfile.Text(t, u.path("club.json")) != written {
 		t.Error("the network file was overwritten")
 	}
 }

@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"cairn/cmd/cairn/cairntest"
+	"cairn/internal/testproc"
 	"cairn/miner"
 	"cairn/miner/sha256d"
 )
@@ -45,7 +46,7 @@ func BenchmarkNodeAgainstBestKernel(b *testing.B) {
 	}
 	b.ReportMetric(0, "ns/op")
 	for unit, values := range rates {
-		b.ReportMetric(cairntest.Median(values), unit)
+		b.ReportMetric(testproc.Median(values), unit)
 	}
 }
 

@@ -13,14 +13,15 @@ import (
 	"testing"
 
 	"cairn/chain"
-	"cairn/cmd/cairn/cairntest"
+	"cairn/internal/testfile"
+	"cairn/internal/testproc"
 	"cairn/wallet"
 )
 
 // page reads a page of the docs.
 func page(t *testing.T, name string) string {
 	t.Helper()
-	return cairntest.ReadFile(t, filepath.Join("..", "..", "docs", name))
+	return testfile.Text(t, filepath.Join("..", "..", "docs", name))
 }
 
 // codeBlocks returns a page's code blocks in one language, in order.
@@ -81,7 +82,7 @@ func (u *user) runBlocks(t *testing.T, env []string, blocks ...string) string {
 			t.Skipf("%s is not installed", tool)
 		}
 	}
-	c := cairntest.Command(t.Context(), u.home, "bash", "-euo", "pipefail", "-c", strings.Join(blocks, "\n"))
+	c := testproc.Command(t.Context(), u.home, "bash", "-euo", "pipefail", "-c", strings.Join(blocks, "\n"))
 	c.Dir = t.TempDir()
 	c.Env = append(c.Env, "PATH="+filepath.Dir(u.program)+":"+os.Getenv("PATH"))
 	c.Env = append(c.Env, env...)
@@ -130,7 +131,7 @@ func TestProgrammingGuideExamplesSucceed(t *testing.T) {
 		if strings.HasPrefix(block, "package shop_test") {
 			name = "shop_test.go"
 		}
-		cairntest.WriteFile(t, filepath.Join(dir, name), block)
+		testfile.Write(t, filepath.Join(dir, name), block)
 	}
 	root, err := filepath.Abs(filepath.Join("..", ".."))
 	if err != nil {
@@ -140,7 +141,7 @@ func TestProgrammingGuideExamplesSucceed(t *testing.T) {
 	blocks = append(blocks, fmt.Sprintf("cd %q", root), fmt.Sprintf("go run %q/main.go", dir), fmt.Sprintf("go test -v %q/shop_test.go", dir))
 	env := []string{"CAIRN_NODE_RPC=127.0.0.1:0", "CAIRN_NODE_LISTEN=/ip4/127.0.0.1/tcp/0"}
 	for _, name := range []string{"GOPATH", "GOCACHE", "GOMODCACHE"} { // these are in the real home directory
-		env = append(env, name+"="+strings.TrimSpace(cairntest.Output(t, exec.Command("go", "env", name))))
+		env = append(env, name+"="+strings.TrimSpace(testproc.Output(t, exec.Command("go", "env", name))))
 	}
 	out := u.runBlocks(t, env, blocks...)
 	expectText(t, out, "block_connected", "paid ", "height ", `"result":1`, "PASS: TestShop")

@@ -21,6 +21,7 @@ import (
 	"cairn/chain"
 	"cairn/chain/chaintest"
 	"cairn/cmd/cairn/cairntest"
+	"cairn/internal/testproc"
 	"cairn/miner/sha256d"
 	"cairn/rpc"
 )
@@ -40,9 +41,9 @@ func BenchmarkWholeNode(b *testing.B) {
 	}
 	w.end()
 	b.ReportMetric(0, "ns/op")
-	b.ReportMetric(cairntest.Median(node), "node-MH/cpu-s")
-	b.ReportMetric(cairntest.Median(bare), "bare-MH/cpu-s")
-	b.ReportMetric(cairntest.Median(share), "node/bare")
+	b.ReportMetric(testproc.Median(node), "node-MH/cpu-s")
+	b.ReportMetric(testproc.Median(bare), "bare-MH/cpu-s")
+	b.ReportMetric(testproc.Median(share), "node/bare")
 	w.clock.report(b)
 }
 
@@ -60,7 +61,7 @@ type miningWorld struct {
 
 type miningNode struct {
 	*rpc.Client
-	process   *cairntest.Process
+	process   *testproc.Process
 	addr, dir string
 }
 
@@ -188,7 +189,7 @@ func bareRate(b *testing.B, d time.Duration) float64 {
 		})
 	}
 	all.Wait()
-	return cairntest.Median(rates)
+	return testproc.Median(rates)
 }
 
 // payments sends ten payments per second, in turn to the miner's peers.

@@ -7,8 +7,8 @@ import (
 	"strings"
 	"testing"
 
-	"cairn/cmd/cairn/cairntest"
 	"cairn/cmd/internal/cmdtest"
+	"cairn/internal/testfile"
 )
 
 // A proof of a payment can be checked with block headers only.
@@ -20,7 +20,7 @@ func TestPaymentProofVerifiesWithHeadersOnly(t *testing.T) {
 	block := ask[struct{ Tx []string }](n, "rpc", "getblock", ask[string](n, "rpc", "getblockhash", "2"))
 	tx := block.Tx[0]
 	headers, proof := u.path("chain.headers"), u.path("paid.proof")
-	cairntest.WriteFile(t, proof, u.run("proof", tx, "--headers", headers, "--data-dir", n.dir))
+	testfile.Write(t, proof, u.run("proof", tx, "--headers", headers, "--data-dir", n.dir))
 	expectText(t, n.run("verify-proof", proof, "--txid", tx), tx, "2 blocks deep")
 	expectError(t, n.try("proof", strings.Repeat("0", 64)), 2, "not yet in block")
 	n.process.Stop(os.Kill)
@@ -31,7 +31,7 @@ func TestPaymentProofVerifiesWithHeadersOnly(t *testing.T) {
 	if r := offline(proof); r.Code != 0 || !strings.Contains(r.Out, "height 2") || !strings.Contains(r.Out, "10 %") {
 		t.Errorf("with headers alone: exit %d, %s%s", r.Code, r.Out, r.Err)
 	}
-	raw := strings.TrimSpace(cairntest.ReadFile(t, proof))
+	raw := strings.TrimSpace(testfile.Text(t, proof))
 	bent := raw[:len(raw)-4] + "00" + raw[len(raw)-2:]
 	for what, c := range map[string]struct {
 		args []string
@@ -47,7 +47,7 @@ func TestPaymentProofVerifiesWithHeadersOnly(t *testing.T) {
 		t.Log(what)
 		expectError(t, offline(c.args...), c.code, c.says)
 	}
-	chainOf := cairntest.ReadFile(t, headers)
+	chainOf := testfile.Text(t, headers)
 	for what, c := range map[string]struct {
 		headers string
 		code    int
@@ -58,7 +58,7 @@ func TestPaymentProofVerifiesWithHeadersOnly(t *testing.T) {
 		"a missing header": {chainOf[:80] + chainOf[160:], 1, "header 1"},
 		"none":             {"", 1, "bytes of headers"},
 	} {
-		cairntest.WriteFile(t, headers, c.headers)
+		testfile.Write(t, headers, c.headers)
 		t.Log(what)
 		expectError(t, offline(proof), c.code, c.says)
 	}

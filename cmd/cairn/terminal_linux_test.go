@@ -16,14 +16,14 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"cairn/cmd/cairn/cairntest"
+	"cairn/internal/testproc"
 )
 
 // terminal is a pseudo-terminal in which a program runs.
 type terminal struct {
 	*user
 	keys  *os.File // writing here sends keystrokes
-	shown cairntest.Buffer
+	shown testproc.Buffer
 }
 
 // Control keys.
@@ -34,7 +34,7 @@ const (
 )
 
 // terminal starts a command in a new terminal.
-func (u *user) terminal(c *exec.Cmd) (*terminal, *cairntest.Process) {
+func (u *user) terminal(c *exec.Cmd) (*terminal, *testproc.Process) {
 	u.Helper()
 	if signal.Ignored(syscall.SIGHUP) { // under nohup, catch SIGHUP instead, because child processes would ignore it too
 		signal.Notify(make(chan os.Signal, 1), syscall.SIGHUP)
@@ -56,7 +56,7 @@ func (u *user) terminal(c *exec.Cmd) (*terminal, *cairntest.Process) {
 			u.Logf("the terminal showed:\n%q", t.shown.String())
 		}
 	})
-	p := cairntest.Start(u, c)
+	p := testproc.Start(u, c)
 	go func() {
 		defer close(read)
 		_, _ = io.Copy(&t.shown, keys) // ends with an error when the last process closes the terminal
@@ -108,7 +108,7 @@ func (n *node) grows(blocks int) {
 }
 
 // stopped checks that a node has shut down cleanly.
-func (n *node) stopped(p *cairntest.Process) {
+func (n *node) stopped(p *testproc.Process) {
 	n.Helper()
 	expectExit(n, p, 0)
 	for _, name := range []string{".cookie", "rpc.addr"} {
@@ -148,7 +148,7 @@ func TestNodeUnderNohupIgnoresHangup(t *testing.T) {
 	n, c := u.miner()
 	c.Args = append([]string{"nohup"}, c.Args...)
 	c.Path = checked(exec.LookPath("nohup"))
-	p := cairntest.Background(t, c)
+	p := testproc.Background(t, c)
 	p.AwaitOutput("found a block")
 	p.Signal(syscall.SIGHUP)
 	n.grows(3)
@@ -165,7 +165,7 @@ func TestNodeSurvivesClosedLogPipe(t *testing.T) {
 		t.Fatal(err)
 	}
 	c.Stdout, c.Stderr = write, write
-	n.process = cairntest.Start(t, c)
+	n.process = testproc.Start(t, c)
 	_ = write.Close()
 	if _, err := io.ReadFull(read, make([]byte, 10)); err != nil {
 		t.Fatal(err)
@@ -223,7 +223,7 @@ func TestWatchSuspendsAndResumes(t *testing.T) {
 	t.Parallel()
 	u := newUser(t)
 	n, c := u.miner()
-	n.process = cairntest.Background(t, c)
+	n.process = testproc.Background(t, c)
 	n.awaitAnswer()
 	term, shell := u.terminal(u.shell(`"$cairn" watch --network regtest --data-dir "` + n.dir + `"; echo "stopped: $?"; fg; echo "ended: $?"`))
 	const screen = "\x1b[?1049h"

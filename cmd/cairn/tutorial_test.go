@@ -10,7 +10,7 @@ import (
 	"strings"
 	"testing"
 
-	"cairn/cmd/cairn/cairntest"
+	"cairn/internal/testfile"
 )
 
 // step is a command in a page's transcript, with the output that the page shows for it.
@@ -132,7 +132,7 @@ func TestTutorialInTheSimulator(t *testing.T) {
 // The tutorial's test thereby covers the README.
 func TestReadmeTranscriptIsPartOfTheTutorial(t *testing.T) {
 	rest := transcript(t, page(t, "tutorial.md"))
-	for _, s := range transcript(t, cairntest.ReadFile(t, filepath.Join("..", "..", "README.md"))) {
+	for _, s := range transcript(t, testfile.Text(t, filepath.Join("..", "..", "README.md"))) {
 		i := slices.Index(rest, s)
 		if i < 0 {
 			t.Fatalf("the tutorial does not continue with:\n$ %s\n%s", s.command, s.output)

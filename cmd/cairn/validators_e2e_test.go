@@ -12,7 +12,8 @@ import (
 	"testing"
 	"time"
 
-	"cairn/cmd/cairn/cairntest"
+	"cairn/internal/testfile"
+	"cairn/internal/testproc"
 	"cairn/internal/validatorkey"
 	"cairn/rpc"
 )
@@ -37,8 +38,8 @@ func newClub(t *testing.T, validators ...string) *club {
 		args = append(args, name+"="+c.named(name).run("finality", "key"))
 	}
 	c.run(args...)
-	onDemand := strings.Replace(cairntest.ReadFile(t, c.path("club.json")), "{", `{"on_demand": true,`, 1)
-	cairntest.WriteFile(t, c.path("club.json"), onDemand)
+	onDemand := strings.Replace(testfile.Text(t, c.path("club.json")), "{", `{"on_demand": true,`, 1)
+	testfile.Write(t, c.path("club.json"), onDemand)
 	return c
 }
 
@@ -58,7 +59,7 @@ func (c *club) named(name string) *node {
 }
 
 // up starts a node with the given peers, and waits until it answers.
-func (c *club) up(name string, peers ...string) *cairntest.Process {
+func (c *club) up(name string, peers ...string) *testproc.Process {
 	c.Helper()
 	flags := []string{"--network-file", c.path("club.json"), "--discover", "none"}
 	for _, peer := range peers {
@@ -132,7 +133,7 @@ func (c *club) keepOnlyKey(name string) {
 
 func TestValidatorVotesAgainAfterLosingItsDisk(t *testing.T) {
 	names := []string{"ann", "ben", "cat", "dan"}
-	c, nodes := newClub(t, names...), map[string]*cairntest.Process{}
+	c, nodes := newClub(t, names...), map[string]*testproc.Process{}
 	others := func(name string) []string {
 		return slices.DeleteFunc(slices.Clone(names), func(other string) bool { return other == name })
 	}

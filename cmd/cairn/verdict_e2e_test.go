@@ -13,6 +13,7 @@ import (
 	"cairn/chain"
 	"cairn/cmd/cairn/cairntest"
 	"cairn/cmd/internal/cmdutil"
+	"cairn/internal/testfile"
 	"cairn/rpc"
 )
 
@@ -171,8 +172,8 @@ func TestVerdictDoesNotTrustConvictedValidators(t *testing.T) {
 	obs.until("the votes are copied between two writes", func() bool {
 		return os.RemoveAll(dir) == nil && os.CopyFS(filepath.Join(dir, "votes"), os.DirFS(filepath.Join(ann.dir, "votes"))) == nil
 	})
-	key := cairntest.ReadFile(t, filepath.Join(ann.dir, "validator.key"))
-	cairntest.WriteFile(t, filepath.Join(dir, "validator.key"), key)
+	key := testfile.Text(t, filepath.Join(ann.dir, "validator.key"))
+	testfile.Write(t, filepath.Join(dir, "validator.key"), key)
 	ann.generate(2)
 	ann.await("block 6 is final", func(s rpc.Status) bool { return *s.FinalHeight == 6 })
 	twin := obs.member("twin", false, network)

@@ -14,6 +14,7 @@ import (
 	"cairn/chain"
 	"cairn/chain/chaintest"
 	"cairn/cmd/cairn/cairntest"
+	"cairn/internal/testproc"
 	"cairn/regtest"
 	"cairn/wallet"
 )
@@ -31,7 +32,7 @@ func BenchmarkWalletCommands(b *testing.B) {
 			}
 			b.ReportMetric(0, "ns/op")
 			for command := range small.times {
-				few, many := cairntest.Median(small.times[command]), cairntest.Median(large.times[command])
+				few, many := testproc.Median(small.times[command]), testproc.Median(large.times[command])
 				b.ReportMetric(few.Seconds()*1000, command+"-100-ms")
 				b.ReportMetric(many.Seconds()*1000, command+"-10000-ms")
 				b.ReportMetric(float64(many)/float64(few), command+"-ratio")
@@ -113,7 +114,7 @@ func (u *busyWallet) round() {
 func (u *busyWallet) run(name string, args ...string) string {
 	cmd := exec.CommandContext(u.Context(), cairntest.Program(u), append(args, "--wallet", u.path, "--data-dir", u.node.Dir())...)
 	before := cpuTime(u, syscall.RUSAGE_SELF)
-	out := cairntest.Output(u, cmd)
+	out := testproc.Output(u, cmd)
 	own := cpuTime(u, syscall.RUSAGE_SELF) - before
 	u.times[name] = append(u.times[name], own+cmd.ProcessState.UserTime()+cmd.ProcessState.SystemTime())
 	return strings.TrimSpace(out)

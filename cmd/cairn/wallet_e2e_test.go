@@ -9,15 +9,15 @@ import (
 	"sync"
 	"testing"
 
-	"cairn/cmd/cairn/cairntest"
 	"cairn/cmd/internal/cmdtest"
+	"cairn/internal/testfile"
 	"cairn/wallet"
 )
 
 // restorePrefunded restores the prefunded wallet in the node's data directory, from the file "words".
 func (n *node) restorePrefunded(flags ...string) {
 	n.Helper()
-	cairntest.WriteFile(n, n.path("words"), wallet.PrefundedMnemonic+"\n")
+	testfile.Write(n, n.path("words"), wallet.PrefundedMnemonic+"\n")
 	n.run(append([]string{"wallet", "restore", "--mnemonic-file", n.path("words"), "--no-passphrase"}, flags...)...)
 }
 

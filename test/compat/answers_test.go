@@ -13,6 +13,7 @@ import (
 	"testing"
 
 	"cairn/cmd/cairn/cairntest"
+	"cairn/internal/testproc"
 )
 
 // The lists below are used to record the next release. answers.json contains each release's commands, and later
@@ -102,7 +103,7 @@ func (n *node) runPhase(replies map[string]reply, when string, was recording) {
 		if !strings.Contains(text, "--data-dir") {
 			args = append(args, "--data-dir", n.dir)
 		}
-		got := cairntest.Try(n, command(n, filepath.Dir(n.dir), n.program, args...))
+		got := testproc.Try(n, command(n, filepath.Dir(n.dir), n.program, args...))
 		r := reply{Code: got.Code}
 		if when != "refused" {
 			_ = json.Unmarshal([]byte(got.Out), &r.JSON)
@@ -171,7 +172,7 @@ func (n *node) listen() (events func() map[string]any) {
 	go func() {
 		defer close(ended)
 		defer response.Body.Close()
-		for kind, data := range cairntest.Events(response.Body) {
+		for kind, data := range testproc.Events(response.Body) {
 			var fields map[string]any
 			if json.Unmarshal(data, &fields) == nil {
 				heard[kind] = shape(fields, heard[kind])
@@ -209,7 +210,7 @@ func (n *node) request(method, route, body string, authenticated bool) *http.Res
 		n.Fatal(err)
 	}
 	if authenticated {
-		request.SetBasicAuth(cairntest.Cookie(n, n.dir))
+		request.SetBasicAuth(testproc.Cookie(n, n.dir))
 	}
 	response, err := http.DefaultClient.Do(request)
 	if err != nil {

@@ -10,9 +10,11 @@ import (
 	"testing"
 
 	"cairn/cmd/cairn/cairntest"
+	"cairn/internal/testproc"
 )
 
 func TestMain(m *testing.M) {
+	testproc.DefineProgramFlag()
 	defer cairntest.Clean()
 	m.Run()
 }
@@ -21,9 +23,9 @@ func TestMain(m *testing.M) {
 type node struct {
 	testing.TB
 	program, dir string
-	p2p          string             // port
-	rpc          string             // HOST:PORT
-	process      *cairntest.Process // nil while the node is stopped
+	p2p          string            // port
+	rpc          string            // HOST:PORT
+	process      *testproc.Process // nil while the node is stopped
 }
 
 func newNode(t testing.TB, program, dir string) *node {
@@ -32,9 +34,9 @@ func newNode(t testing.TB, program, dir string) *node {
 
 // command returns a command that runs in its home directory, and is killed if it hangs.
 func command(t testing.TB, home, program string, args ...string) *exec.Cmd {
-	ctx, cancel := context.WithTimeout(context.Background(), cairntest.Patience)
+	ctx, cancel := context.WithTimeout(context.Background(), testproc.Patience)
 	t.Cleanup(cancel)
-	c := cairntest.Command(ctx, home, program, args...)
+	c := testproc.Command(ctx, home, program, args...)
 	c.Dir = home
 	return c
 }
@@ -44,12 +46,12 @@ func (n *node) command(args ...string) *exec.Cmd {
 	return command(n, filepath.Dir(n.dir), n.program, append(args, "--network", "regtest", "--data-dir", n.dir)...)
 }
 
-func (n *node) try(args ...string) cairntest.Result { return cairntest.Try(n, n.command(args...)) }
+func (n *node) try(args ...string) testproc.Result { return testproc.Try(n, n.command(args...)) }
 
 // ask runs a command that must succeed, and returns its JSON output.
 func (n *node) ask(args ...string) any {
 	n.Helper()
-	return cairntest.Decode[any](n, cairntest.Output(n, n.command(append(args, "--json")...)))
+	return testproc.Decode[any](n, testproc.Output(n, n.command(append(args, "--json")...)))
 }
 
 // field returns a string field of a JSON object.
@@ -70,7 +72,7 @@ func (n *node) start(more ...string) {
 		"node", "--network", "regtest", "--data-dir", n.dir, "--discover", "none", "--nat", "off",
 		"--rpc", n.rpc, "--listen", "/ip4/127.0.0.1/tcp/" + n.p2p,
 	}, more...)
-	n.process = cairntest.Background(n, cairntest.Command(context.Background(), filepath.Dir(n.dir), n.program, args...))
+	n.process = testproc.Background(n, testproc.Command(context.Background(), filepath.Dir(n.dir), n.program, args...))
 	n.Cleanup(n.stop)
 	n.process.Until("the node answers", func() bool { return n.try("rpc", "getblockcount").Code == 0 })
 }
@@ -90,7 +92,7 @@ func (n *node) stop() {
 // until polls until the condition holds.
 func (n *node) until(what string, holds func() bool) {
 	n.Helper()
-	cairntest.Until(n, filepath.Base(n.dir)+": "+what, holds)
+	testproc.Until(n, filepath.Base(n.dir)+": "+what, holds)
 }
 
 // awaitPeers waits until the node has this many connections.

@@ -12,7 +12,8 @@ import (
 	"strings"
 	"testing"
 
-	"cairn/cmd/cairn/cairntest"
+	"cairn/internal/testfile"
+	"cairn/internal/testproc"
 )
 
 var record = flag.Bool("record", false, "record testdata with the releases' programs")
@@ -68,7 +69,7 @@ func TestRecordBaselineOfReleaseBehaviour(t *testing.T) {
 
 func read[T any](t *testing.T, path string) T {
 	t.Helper()
-	return cairntest.Decode[T](t, cairntest.ReadFile(t, path))
+	return testproc.Decode[T](t, testfile.Text(t, path))
 }
 
 func write(t *testing.T, path string, v any) {
@@ -127,14 +128,14 @@ func createData(t *testing.T, r release) recording {
 	b.stop()
 	a.ask("db", "export", "--side-branches", file("chain.cairn"))
 	a.ask("config", "init")
-	defaults := cairntest.ReadFile(t, filepath.Join(a.dir, "cairn.toml"))
+	defaults := testfile.Text(t, filepath.Join(a.dir, "cairn.toml"))
 	save(t, filepath.Join(a.dir, "cairn.toml"), strings.ReplaceAll(defaults, "# fee-rate = 2000", feeRate))
 	save(t, file("cut.scenario"), cut)
-	cairntest.Output(t, command(t, root, program, "lab", "run", "cut.scenario", "--dir", "run", "--seed", "7"))
+	testproc.Output(t, command(t, root, program, "lab", "run", "cut.scenario", "--dir", "run", "--seed", "7"))
 	pack := exec.Command("tar", "-czf", must(filepath.Abs(r.file("data.tar.gz"))),
 		"--exclude=*.log", "--exclude=log", "--exclude=plan.json", "--exclude=report.html", "--exclude=run/*/chain",
 		"--exclude=reserve", "-C", root, ".")
-	cairntest.Output(t, pack)
+	testproc.Output(t, pack)
 	return recording{Names: names, Peer: b.p2p, Answers: map[string]reply{}}
 }
 
@@ -193,14 +194,14 @@ func save(t *testing.T, path, text string) {
 	if text == "" {
 		t.Fatalf("nothing to write to %s", path)
 	}
-	cairntest.WriteFile(t, path, text)
+	testfile.Write(t, path, text)
 }
 
 // unpack extracts a release's data into a temporary folder, and updates the port in peers.json.
 func unpack(t *testing.T, r release, program string, was recording) (a, b *node) {
 	t.Helper()
 	root := t.TempDir()
-	cairntest.Output(t, exec.Command("tar", "-xzf", r.file("data.tar.gz"), "-C", root))
+	testproc.Output(t, exec.Command("tar", "-xzf", r.file("data.tar.gz"), "-C", root))
 	a, b = newNode(t, program, filepath.Join(root, "a")), newNode(t, program, filepath.Join(root, "b"))
 	for from, to := range map[*node]*node{a: b, b: a} {
 		path := filepath.Join(from.dir, "peers.json")

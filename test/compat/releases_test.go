@@ -8,7 +8,7 @@ import (
 	"path/filepath"
 	"testing"
 
-	"cairn/cmd/cairn/cairntest"
+	"cairn/internal/testproc"
 )
 
 // A release is a version whose interfaces and data must keep working. Its data is in a folder of testdata.
@@ -40,9 +40,9 @@ func (r release) program(t *testing.T) string {
 	}
 	source := t.TempDir()
 	tree := filepath.Join(source, "tree.tar")
-	cairntest.Output(t, exec.Command("git", "-C", root, "archive", "-o", tree, r.commit))
-	cairntest.Output(t, exec.Command("tar", "-xf", tree, "-C", source))
-	cairntest.Output(t, exec.Command("go", "build", "-C", source, "-buildvcs=false", "-trimpath", "-o", program+".new", "./cmd/cairn"))
+	testproc.Output(t, exec.Command("git", "-C", root, "archive", "-o", tree, r.commit))
+	testproc.Output(t, exec.Command("tar", "-xf", tree, "-C", source))
+	testproc.Output(t, exec.Command("go", "build", "-C", source, "-buildvcs=false", "-trimpath", "-o", program+".new", "./cmd/cairn"))
 	if err := os.Rename(program+".new", program); err != nil {
 		t.Fatal(err)
 	}

@@ -14,6 +14,8 @@ import (
 	"testing"
 
 	"cairn/cmd/cairn/cairntest"
+	"cairn/internal/testfile"
+	"cairn/internal/testproc"
 )
 
 // A surface lists the names that scripts and programs may use.
@@ -53,7 +55,7 @@ var option = regexp.MustCompile(`\\fB--([a-z0-9-]+)\\fP(\[?)`)
 // flagsOf reads the flags from the commands' manual pages. There, a flag without a value has its default in brackets.
 func flagsOf(t *testing.T, program, dir string) (flags []string) {
 	man := filepath.Join(dir, "man")
-	cairntest.Output(t, command(t, dir, program, "man", man))
+	testproc.Output(t, command(t, dir, program, "man", man))
 	pages, err := filepath.Glob(filepath.Join(man, "*.1"))
 	if err != nil {
 		t.Fatal(err)
@@ -61,7 +63,7 @@ func flagsOf(t *testing.T, program, dir string) (flags []string) {
 	for _, page := range pages {
 		name := strings.TrimSuffix(path.Base(page), ".1")
 		flags = append(flags, name)
-		for _, found := range option.FindAllStringSubmatch(cairntest.ReadFile(t, page), -1) {
+		for _, found := range option.FindAllStringSubmatch(testfile.Text(t, page), -1) {
 			kind := "VALUE"
 			if found[2] != "" {
 				kind = "alone"
@@ -77,8 +79,8 @@ var commentedKey = regexp.MustCompile(`(?m)^# ([a-z0-9-]+ = )`)
 // configOf returns the config file that the program writes, with every key set.
 func configOf(t *testing.T, program, dir string) string {
 	file := filepath.Join(dir, "cairn.toml")
-	cairntest.Output(t, command(t, dir, program, "config", "init", "--config", file))
-	return commentedKey.ReplaceAllString(cairntest.ReadFile(t, file), "$1")
+	testproc.Output(t, command(t, dir, program, "config", "init", "--config", file))
+	return commentedKey.ReplaceAllString(testfile.Text(t, file), "$1")
 }
 
 var (
@@ -121,7 +123,7 @@ func (now surface) covers(t *testing.T, was surface) {
 
 func TestConfigKeysOfEarlierReleasesAreStillRead(t *testing.T) {
 	each(t, func(t *testing.T, r release) {
-		cairntest.Output(t, command(t, t.TempDir(), cairntest.Program(t), "version", "--config", must(filepath.Abs(r.file("cairn.toml")))))
+		testproc.Output(t, command(t, t.TempDir(), cairntest.Program(t), "version", "--config", must(filepath.Abs(r.file("cairn.toml")))))
 	})
 }
 

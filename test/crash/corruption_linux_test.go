@@ -18,6 +18,7 @@ import (
 	"cairn/chain"
 	"cairn/chain/chaintest"
 	"cairn/cmd/cairn/cairntest"
+	"cairn/internal/testproc"
 	"cairn/node"
 )
 
@@ -156,7 +157,7 @@ func killedStore(t *testing.T) (dir string, tip chain.State) {
 // verify describes the result of cairn db verify on a directory.
 func verify(t *testing.T, dir string, tip chain.State) string {
 	t.Helper()
-	r := cairntest.Try(t, exec.CommandContext(t.Context(), cairntest.Program(t),
+	r := testproc.Try(t, exec.CommandContext(t.Context(), cairntest.Program(t),
 		"db", "verify", "--json", "--network", "regtest", "--data-dir", dir))
 	switch {
 	case strings.Contains(r.Err, "goroutine "):
@@ -164,7 +165,7 @@ func verify(t *testing.T, dir string, tip chain.State) string {
 	case r.Code != 0:
 		return "refused: " + lastLogLine(r.Err)
 	}
-	cairntest.Decode[struct{ Height uint64 }](t, r.Out)
+	testproc.Decode[struct{ Height uint64 }](t, r.Out)
 	left := audit(t, chain.Regtest(), dir)
 	switch {
 	case left.State == tip:

@@ -17,7 +17,7 @@ import (
 	"text/tabwriter"
 
 	"cairn/chain"
-	"cairn/cmd/cairn/cairntest"
+	"cairn/internal/testproc"
 	"cairn/store"
 )
 
@@ -152,7 +152,7 @@ func failOnce(t *testing.T, base string, f failedCall) (outcome string) {
 	v.losePower(rand.New(rand.NewPCG(uint64(f.nth), 3)))
 	if refusedAsDamaged(t, v.dir) {
 		outcome += "; the next start is refused, and cairn db reindex helps"
-		cairntest.Output(t, v.command("db", "reindex", "--network", "regtest", "--data-dir", v.dir))
+		testproc.Output(t, v.command("db", "reindex", "--network", "regtest", "--data-dir", v.dir))
 	}
 	left := audit(t, chain.Regtest(), v.dir)
 	for _, id := range l.blocks {

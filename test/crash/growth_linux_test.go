@@ -13,6 +13,7 @@ import (
 	"cairn/chain"
 	"cairn/chain/chaintest"
 	"cairn/cmd/cairn/cairntest"
+	"cairn/internal/testproc"
 	"cairn/wallet"
 )
 
@@ -102,7 +103,7 @@ func median(n *preloadedNode, once func(round int) (cost, error)) (v cost, err e
 		v.memory = max(v.memory, peak)
 		times = append(times, v.time)
 	}
-	v.time = cairntest.Median(times)
+	v.time = testproc.Median(times)
 	return v, err
 }
 

@@ -19,7 +19,7 @@ import (
 
 	"cairn/chain"
 	"cairn/chain/chaintest"
-	"cairn/cmd/cairn/cairntest"
+	"cairn/internal/testproc"
 )
 
 var (
@@ -346,7 +346,7 @@ func (k *killTest) fetch() error {
 	if err := k.v.try("setnetworkactive", nil, true); err != nil {
 		return err
 	}
-	cairntest.Until(k.t, "the nodes agree, or one is dead", func() bool {
+	testproc.Until(k.t, "the nodes agree, or one is dead", func() bool {
 		var a, b string
 		return !k.v.alive() || k.v.try("getbestblockhash", &a) == nil && k.rival.try("getbestblockhash", &b) == nil && a == b
 	})

@@ -12,7 +12,7 @@ import (
 	"testing"
 	"text/tabwriter"
 
-	"cairn/cmd/cairn/cairntest"
+	"cairn/internal/testproc"
 )
 
 var mutateFlag = flag.Bool("mutate", false, "apply known bugs to copies of the source tree, and report which tests detect them")
@@ -88,7 +88,7 @@ func command(t *testing.T, dir, name string, args ...string) string {
 	t.Helper()
 	c := exec.CommandContext(t.Context(), name, args...)
 	c.Dir = dir
-	return strings.TrimSpace(cairntest.Output(t, c))
+	return strings.TrimSpace(testproc.Output(t, c))
 }
 
 // progress matches the lines that tests log while they pass.

@@ -19,7 +19,8 @@ import (
 
 	"cairn/chain"
 	"cairn/chain/chaintest"
-	"cairn/cmd/cairn/cairntest"
+	"cairn/internal/testfile"
+	"cairn/internal/testproc"
 	"cairn/rpc"
 	"cairn/wallet"
 )
@@ -164,7 +165,7 @@ func (n *preloadedNode) beside(name string) string { return filepath.Join(filepa
 func (n *preloadedNode) restore(name, words string) {
 	n.t.Helper()
 	file := n.beside("words.txt")
-	cairntest.WriteFile(n.t, file, words)
+	testfile.Write(n.t, file, words)
 	n.run("wallet", "restore", "--no-passphrase", "--mnemonic-file", file, "--wallet", n.beside(name))
 }
 
@@ -172,7 +173,7 @@ func (n *preloadedNode) restore(name, words string) {
 func (n *preloadedNode) replaceOne(name string) {
 	n.t.Helper()
 	out := n.run("send", n.p.FormatAddress(chaintest.Address(9)), "1", "--json", "--wallet", n.beside(name))
-	sent := cairntest.Decode[struct{ TxID chain.Hash }](n.t, out)
+	sent := testproc.Decode[struct{ TxID chain.Hash }](n.t, out)
 	n.run("bump", sent.TxID.String(), "--wallet", n.beside(name))
 }
 
@@ -184,13 +185,13 @@ func (n *preloadedNode) onData(args []string) *exec.Cmd {
 // run runs a command that must succeed.
 func (n *preloadedNode) run(args ...string) string {
 	n.t.Helper()
-	return cairntest.Output(n.t, n.onData(args))
+	return testproc.Output(n.t, n.onData(args))
 }
 
 // timeCommand measures a command's time and the node's peak memory.
 func (n *preloadedNode) timeCommand(args ...string) (cost, error) {
 	return n.timed(func() error {
-		if r := cairntest.Try(n.t, n.onData(args)); r.Code != 0 {
+		if r := testproc.Try(n.t, n.onData(args)); r.Code != 0 {
 			return fmt.Errorf("exit status %d: %s", r.Code, strings.TrimSpace(r.Err))
 		}
 		return nil
@@ -212,10 +213,10 @@ func (n *preloadedNode) timed(do func() error) (cost, error) {
 // idle waits until the node has finished its background work.
 func (n *preloadedNode) idle() {
 	n.t.Helper()
-	cairntest.Until(n.t, "the node rests", func() bool {
-		before := cairntest.CPUTime(n.t, n.pid())
+	testproc.Until(n.t, "the node rests", func() bool {
+		before := testproc.CPUTime(n.t, n.pid())
 		time.Sleep(restTime)
-		return cairntest.CPUTime(n.t, n.pid())-before < 15*time.Millisecond
+		return testproc.CPUTime(n.t, n.pid())-before < 15*time.Millisecond
 	})
 }
 
@@ -226,7 +227,7 @@ func (n *preloadedNode) restart(int) (cost, error) {
 	began := time.Now()
 	n.start()
 	for n.try("uptime", nil) != nil {
-		if time.Since(began) > cairntest.Patience {
+		if time.Since(began) > testproc.Patience {
 			n.t.Fatal("the node does not answer")
 		}
 		time.Sleep(time.Millisecond)

@@ -17,12 +17,14 @@ import (
 
 	"cairn/chain"
 	"cairn/cmd/cairn/cairntest"
+	"cairn/internal/testproc"
 	"cairn/rpc"
 )
 
 var outFlag = flag.String("out", "", "the `FOLDER` that reports are written to; default: none are kept")
 
 func TestMain(m *testing.M) {
+	testproc.DefineProgramFlag()
 	if launched() {
 		return
 	}
@@ -39,7 +41,7 @@ type peer struct {
 	args []string
 	*rpc.Client
 
-	process *cairntest.Process // nil while the node is stopped
+	process *testproc.Process // nil while the node is stopped
 }
 
 // newPeer prepares a node without starting it.
@@ -66,7 +68,7 @@ func (p *peer) addr() string { return "/ip4/127.0.0.1/tcp/" + p.p2p }
 
 // url returns the URL of a route on the RPC port, with the credentials of the running node.
 func (p *peer) url(route string) string {
-	u := url.URL{Scheme: "http", User: url.UserPassword(cairntest.Cookie(p.t, p.dir)), Host: p.Addr(), Path: route}
+	u := url.URL{Scheme: "http", User: url.UserPassword(testproc.Cookie(p.t, p.dir)), Host: p.Addr(), Path: route}
 	return u.String()
 }
 
@@ -90,7 +92,7 @@ func (p *peer) openLog() *os.File {
 
 // command returns a command of the program.
 func (p *peer) command(args ...string) *exec.Cmd {
-	return cairntest.Command(p.t.Context(), filepath.Dir(p.dir), cairntest.Program(p.t), args...)
+	return testproc.Command(p.t.Context(), filepath.Dir(p.dir), cairntest.Program(p.t), args...)
 }
 
 // start starts the process, which is killed at the end of the test.
@@ -99,7 +101,7 @@ func (p *peer) start() {
 	log, c := p.openLog(), p.command(p.args...)
 	defer log.Close()
 	c.Stdout, c.Stderr = log, log
-	p.process = cairntest.Start(p.t, c)
+	p.process = testproc.Start(p.t, c)
 }
 
 func (p *peer) pid() int { return p.process.Cmd.Process.Pid }
@@ -121,7 +123,7 @@ func (p *peer) end(signal syscall.Signal) (code int) {
 }
 
 func (p *peer) try(method string, out any, params ...any) error {
-	ctx, cancel := context.WithTimeout(context.Background(), cairntest.Patience)
+	ctx, cancel := context.WithTimeout(context.Background(), testproc.Patience)
 	defer cancel()
 	return p.Call(ctx, method, out, params...)
 }
@@ -147,7 +149,7 @@ func (p *peer) submitBlock(b *chain.Block) {
 func converge(peers ...*peer) {
 	first, looks := peers[0], 0
 	first.t.Helper()
-	cairntest.Until(first.t, "the nodes follow one chain", func() bool {
+	testproc.Until(first.t, "the nodes follow one chain", func() bool {
 		if looks++; looks%40 == 0 { // a new block breaks a tie between two branches
 			ask[any](first, "generate", 1)
 		}

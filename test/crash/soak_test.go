@@ -21,7 +21,7 @@ import (
 	"time"
 
 	"cairn/chain"
-	"cairn/cmd/cairn/cairntest"
+	"cairn/internal/testproc"
 	"cairn/rpc"
 )
 
@@ -101,7 +101,7 @@ func newSoak(t *testing.T) *soak {
 		}
 		p.up()
 	}
-	cairntest.Until(t, "the genesis coins are mature", func() bool {
+	testproc.Until(t, "the genesis coins are mature", func() bool {
 		return ask[uint64](s.peers[0], "getblockcount") >= chain.Dev().Maturity
 	})
 	payer.fund(s.peers[0], cuts)
@@ -239,7 +239,7 @@ func (s *soak) heal() {
 // payment.
 func (s *soak) settle() {
 	s.t.Helper()
-	cairntest.Until(s.t, "no payment waits", func() bool {
+	testproc.Until(s.t, "no payment waits", func() bool {
 		return !slices.ContainsFunc(s.peers, func(p *peer) bool { return ask[rpc.Status](p, "getstatus").Pool.Count > 0 })
 	})
 	for _, p := range s.peers {
@@ -315,7 +315,7 @@ func (s *soak) write(row []string) {
 // memory returns a figure from /proc/PID/status, in bytes. RssAnon excludes mapped files; VmHWM is the peak, including
 // them.
 func (p *peer) memory(kind string) float64 {
-	return 1024 * cairntest.ProcNumber(p.t, p.pid(), "status", kind+":")
+	return 1024 * testproc.ProcNumber(p.t, p.pid(), "status", kind+":")
 }
 
 func openFiles(p *peer) float64 {

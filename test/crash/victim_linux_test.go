@@ -13,6 +13,7 @@ import (
 
 	"cairn/chain"
 	"cairn/cmd/cairn/cairntest"
+	"cairn/internal/testproc"
 	"cairn/rpc"
 )
 
@@ -117,7 +118,7 @@ func (v *victim) awaitExit() syscall.WaitStatus {
 	v.t.Helper()
 	select {
 	case <-v.tr.ended:
-	case <-time.After(cairntest.Patience):
+	case <-time.After(testproc.Patience):
 		_ = syscall.Kill(v.tr.pid, syscall.SIGKILL)
 		v.t.Error("the node did not end")
 		<-v.tr.ended
@@ -147,7 +148,7 @@ func (v *victim) alive() bool {
 // waitUp waits until the node answers or exits, and reports whether it answered.
 func (v *victim) waitUp() (up bool) {
 	v.t.Helper()
-	cairntest.Until(v.t, "the node answers or is dead", func() bool {
+	testproc.Until(v.t, "the node answers or is dead", func() bool {
 		up = v.try("uptime", nil) == nil
 		return up || !v.alive()
 	})
@@ -170,7 +171,7 @@ func (v *victim) listen() {
 	}
 	v.eventLog.all.Go(func() {
 		defer answer.Body.Close()
-		for name, data := range cairntest.Events(answer.Body) {
+		for name, data := range testproc.Events(answer.Body) {
 			v.eventLog.take(name, data)
 		}
 	})

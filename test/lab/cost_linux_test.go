@@ -13,6 +13,7 @@ import (
 
 	"cairn/chain"
 	"cairn/cmd/cairn/cairntest"
+	"cairn/internal/testproc"
 	"cairn/lab"
 	"cairn/test/lab/labtest"
 )
@@ -86,7 +87,7 @@ func newMachine(t *testing.T) *machine {
 }
 
 func (m *machine) command(args ...string) *exec.Cmd {
-	return cairntest.Command(context.Background(), m.home, cairntest.Program(m.t), args...)
+	return testproc.Command(context.Background(), m.home, cairntest.Program(m.t), args...)
 }
 
 func (m *machine) run(args ...string) string { return m.MustOutput(m.command(args...)) }
@@ -154,7 +155,7 @@ type tip struct {
 
 // tips returns the tip of each node of the lab.
 func (m *machine) tips() []tip {
-	return cairntest.Decode[struct{ Nodes []tip }](m.t, m.run("lab", "status", "--json")).Nodes
+	return testproc.Decode[struct{ Nodes []tip }](m.t, m.run("lab", "status", "--json")).Nodes
 }
 
 func (m *machine) agree() bool { return len(slices.Compact(m.tips())) == 1 }
@@ -175,11 +176,11 @@ func (m *machine) measure(f func()) cost {
 }
 
 func (m *machine) totals() cost {
-	traffic := func(after string) float64 { return cairntest.ProcNumber(m.t, m.pids[0], "net/dev", after) }
+	traffic := func(after string) float64 { return testproc.ProcNumber(m.t, m.pids[0], "net/dev", after) }
 	c := cost{kilobytes: traffic(`lo:`) / 1000, packets: traffic(`lo: *\d+`)}
 	for _, pid := range m.pids {
-		c.cores += cairntest.CPUTime(m.t, pid).Seconds()
-		c.megabytes += cairntest.ProcNumber(m.t, pid, "smaps_rollup", `Pss:`) * 1024 / 1e6 // shared pages count once
+		c.cores += testproc.CPUTime(m.t, pid).Seconds()
+		c.megabytes += testproc.ProcNumber(m.t, pid, "smaps_rollup", `Pss:`) * 1024 / 1e6 // shared pages count once
 	}
 	return c
 }

@@ -10,7 +10,8 @@ import (
 	"testing"
 	"time"
 
-	"cairn/cmd/cairn/cairntest"
+	"cairn/internal/testfile"
+	"cairn/internal/testproc"
 	"cairn/test/lab/labtest"
 )
 
@@ -91,7 +92,7 @@ func (c *computers) writeNames() (file string) {
 	c.t.Helper()
 	file = filepath.Join(c.dir, "hosts")
 	text := fmt.Sprintf("127.0.0.1 localhost\n%s cairn-0.cairn\n%s cairn-1.cairn\n", c.all[0].Address(), c.all[5].Address())
-	cairntest.WriteFile(c.t, file, text)
+	testfile.Write(c.t, file, text)
 	return file
 }
 
@@ -137,5 +138,5 @@ func (c *computers) agree(height int) {
 
 func (c *computers) until(what string, done func() bool) {
 	c.t.Helper()
-	cairntest.Until(c.t, what, done)
+	testproc.Until(c.t, what, done)
 }

@@ -17,6 +17,8 @@ import (
 	"cairn/chain"
 	"cairn/chain/schnorr"
 	"cairn/cmd/cairn/cairntest"
+	"cairn/internal/testfile"
+	"cairn/internal/testproc"
 	"cairn/lab"
 	"cairn/lab/history"
 	"cairn/lab/judge"
@@ -90,7 +92,7 @@ func newHosts(t *testing.T, name string) *hosts {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { _ = h.record.Close() })
-	network := []byte(cairntest.ReadFile(t, l.Network))
+	network := []byte(testfile.Text(t, l.Network))
 	first := &history.Record{Kind: history.Lab, Version: history.Version, Scenario: text, Network: network}
 	for _, n := range l.Nodes {
 		first.Nodes = append(first.Nodes, history.Participant{Name: n.Name, Address: n.Address, Peer: n.Peer, Power: n.Power})
@@ -165,7 +167,7 @@ func launch(t *testing.T, on *labtest.Host, logFile string, args []string) (stop
 	defer log.Close()
 	t.Cleanup(func() {
 		if t.Failed() {
-			text := cairntest.ReadFile(t, logFile)
+			text := testfile.Text(t, logFile)
 			t.Logf("%s:\n%s", logFile, text[max(0, len(text)-1500):])
 		}
 	})
@@ -196,7 +198,7 @@ func (h *hosts) ready() {
 	h.t.Helper()
 	var waiting string
 	defer func() { h.t.Log("last waited for", waiting) }()
-	cairntest.Until(h.t, "all nodes are ready", func() bool {
+	testproc.Until(h.t, "all nodes are ready", func() bool {
 		for i, n := range h.lab.Nodes {
 			var s rpc.Status
 			if err := h.ask(i, &s, "getstatus"); err != nil || s.Height < 2 || s.Peers != len(h.lab.Nodes)-1 {

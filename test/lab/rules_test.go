@@ -12,6 +12,7 @@ import (
 
 	"cairn/chain"
 	"cairn/cmd/cairn/cairntest"
+	"cairn/internal/testfile"
 	"cairn/lab"
 	"cairn/lab/history"
 	"cairn/lab/judge"
@@ -44,8 +45,8 @@ func TestRulesApplyToRealNodes(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
 	graph, file, folder := filepath.Join(dir, "path.edgelist"), filepath.Join(dir, "rules.scenario"), filepath.Join(dir, "lab")
-	cairntest.WriteFile(t, graph, "0 1 {}\n1 2 {}\n")
-	cairntest.WriteFile(t, file, otherRules)
+	testfile.Write(t, graph, "0 1 {}\n1 2 {}\n")
+	testfile.Write(t, file, otherRules)
 	var all observed
 	var wg sync.WaitGroup
 	ended, end := context.WithCancel(t.Context())

@@ -7,11 +7,13 @@ import (
 	"testing"
 
 	"cairn/cmd/cairn/cairntest"
+	"cairn/internal/testproc"
 	"cairn/lab/judge"
 	"cairn/test/lab/labtest"
 )
 
 func TestMain(m *testing.M) {
+	testproc.DefineProgramFlag()
 	flag.Parse()
 	if err := flag.Set("test.parallel", "3"); err != nil { // scenarios mostly wait
 		panic(err)

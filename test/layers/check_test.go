@@ -101,7 +101,7 @@ func under(name, folder string) bool {
 
 // forTests reports whether a folder holds test helpers, as chain/chaintest and cmd/internal/cmdtest do.
 func forTests(folder string) bool {
-	return folder == testFiles || path.Base(folder) == path.Base(strings.TrimSuffix(path.Dir(folder), "/internal"))+"test"
+	return strings.HasPrefix(folder, testHelpers) || path.Base(folder) == path.Base(strings.TrimSuffix(path.Dir(folder), "/internal"))+"test"
 }
 
 // match returns the key that permits the import of name, or "" if there is none.

@@ -13,6 +13,8 @@ import (
 	"text/tabwriter"
 
 	"cairn/cmd/cairn/cairntest"
+	"cairn/internal/testfile"
+	"cairn/internal/testproc"
 	"cairn/lab/judge"
 	"cairn/lab/scenario"
 	"cairn/lab/sim"
@@ -135,9 +137,9 @@ func (b faultyNode) simulate(t *testing.T, program string, seed uint64) *simulat
 		t.Fatalf("seed %d: correct nodes fail: %+v", seed, c)
 	}
 	file := filepath.Join(s.dir, "plan")
-	cairntest.WriteFile(t, file, text)
-	out := cairntest.Output(t, exec.CommandContext(t.Context(), program, "play", file, strconv.FormatUint(seed, 10), s.dir))
-	s.own = cairntest.Decode[*judge.Report](t, out)
+	testfile.Write(t, file, text)
+	out := testproc.Output(t, exec.CommandContext(t.Context(), program, "play", file, strconv.FormatUint(seed, 10), s.dir))
+	s.own = testproc.Decode[*judge.Report](t, out)
 	return s
 }
 
@@ -165,7 +167,7 @@ func judgedByOriginal(t *testing.T, b faultyNode, program string, seed uint64) *
 
 func read(t *testing.T, path string, into func(io.Reader) error) {
 	t.Helper()
-	if err := into(strings.NewReader(cairntest.ReadFile(t, path))); err != nil {
+	if err := into(strings.NewReader(testfile.Text(t, path))); err != nil {
 		t.Fatal(err)
 	}
 }

@@ -11,6 +11,8 @@ import (
 	"testing"
 
 	"cairn/cmd/cairn/cairntest"
+	"cairn/internal/testfile"
+	"cairn/internal/testproc"
 )
 
 func TestMain(m *testing.M) {
@@ -40,19 +42,19 @@ func (b bug) overlay(t *testing.T) string {
 		if err != nil {
 			t.Fatal(err)
 		}
-		text := cairntest.ReadFile(t, cmp.Or(patched[original], original))
+		text := testfile.Text(t, cmp.Or(patched[original], original))
 		if n := strings.Count(text, e.old); n != 1 {
 			t.Fatalf("bug %q: %s contains this text %d times, not once: adapt the bug to the current code\n%s", b.name, e.file, n, e.old)
 		}
 		patched[original] = filepath.Join(dir, strings.ReplaceAll(e.file, "/", "_"))
-		cairntest.WriteFile(t, patched[original], strings.Replace(text, e.old, e.new, 1))
+		testfile.Write(t, patched[original], strings.Replace(text, e.old, e.new, 1))
 	}
 	list, err := json.Marshal(map[string]any{"Replace": patched})
 	if err != nil {
 		t.Fatal(err)
 	}
 	path := filepath.Join(dir, "overlay.json")
-	cairntest.WriteFile(t, path, string(list))
+	testfile.Write(t, path, string(list))
 	return path
 }
 
@@ -66,7 +68,7 @@ const (
 func (b bug) build(t *testing.T, program string) string {
 	t.Helper()
 	path := filepath.Join(t.TempDir(), "program")
-	cairntest.Output(t, exec.CommandContext(t.Context(), "go", "build", "-trimpath", "-overlay", b.overlay(t), "-o", path, program))
+	testproc.Output(t, exec.CommandContext(t.Context(), "go", "build", "-trimpath", "-overlay", b.overlay(t), "-o", path, program))
 	return path
 }
 

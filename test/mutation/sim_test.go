@@ -10,7 +10,7 @@ import (
 	"text/tabwriter"
 	"time"
 
-	"cairn/cmd/cairn/cairntest"
+	"cairn/internal/testproc"
 	"cairn/lab/sim"
 )
 
@@ -107,6 +107,6 @@ func TestSimCheckDetectsInjectedBugs(t *testing.T) {
 // search finds the first random network in which a bug shows.
 func search(t *testing.T, program string) *sim.Checked {
 	t.Helper()
-	out := cairntest.Output(t, exec.CommandContext(t.Context(), program, "check", "1", strconv.Itoa(maxSeeds)))
-	return cairntest.Decode[*sim.Checked](t, out)
+	out := testproc.Output(t, exec.CommandContext(t.Context(), program, "check", "1", strconv.Itoa(maxSeeds)))
+	return testproc.Decode[*sim.Checked](t, out)
 }

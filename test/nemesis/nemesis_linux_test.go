@@ -18,6 +18,7 @@ import (
 	"time"
 
 	"cairn/cmd/cairn/cairntest"
+	"cairn/internal/testproc"
 	"cairn/test/lab/labtest"
 )
 
@@ -38,6 +39,7 @@ const (
 )
 
 func TestMain(m *testing.M) {
+	testproc.DefineProgramFlag()
 	defer cairntest.Clean()
 	m.Run()
 }
@@ -143,8 +145,8 @@ func (r *run) conclude(total *summary) {
 
 func repeatCommand(seed uint64) string {
 	command := fmt.Sprint("make nemesis SEEDS=", seed)
-	if *cairntest.ProgramFlag != "" {
-		command += fmt.Sprintf(" PROGRAM=%q", *cairntest.ProgramFlag)
+	if testproc.Program != "" {
+		command += fmt.Sprintf(" PROGRAM=%q", testproc.Program)
 	}
 	if *oldFlag != "" {
 		command += fmt.Sprintf(" OLD=%q", *oldFlag)

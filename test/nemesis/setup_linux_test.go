@@ -11,7 +11,8 @@ import (
 	"strings"
 	"syscall"
 
-	"cairn/cmd/cairn/cairntest"
+	"cairn/internal/testfile"
+	"cairn/internal/testproc"
 	"cairn/test/lab/labtest"
 )
 
@@ -72,7 +73,7 @@ func (r *run) createNetwork() {
 		args = append(args, name(n.number)+"="+n.prepare("finality", "key"))
 	}
 	first.prepare(args...)
-	network := cairntest.Decode[map[string]any](r.t, cairntest.ReadFile(r.t, path))
+	network := testproc.Decode[map[string]any](r.t, testfile.Text(r.t, path))
 	network["on_demand"] = true
 	text, err := json.Marshal(network)
 	r.must(err)
@@ -87,9 +88,9 @@ func (r *run) createShop() {
 	wallet("create", "./miner.json", "--no-passphrase")
 	r.rewards = wallet("address", "./miner.json")
 	wallet("create", "./original.json", "--no-passphrase")
-	text := cairntest.ReadFile(r.t, filepath.Join(r.nodes[0].home, "original.json"))
+	text := testfile.Text(r.t, filepath.Join(r.nodes[0].home, "original.json"))
 	for _, n := range r.nodes {
-		cairntest.WriteFile(r.t, filepath.Join(n.home, shopWallet), text)
+		testfile.Write(r.t, filepath.Join(n.home, shopWallet), text)
 	}
 	for range r.plan.Unused + 1 {
 		r.shop = wallet("address", "./original.json", "--new")

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"cairn/cmd/cairn/cairntest"
+	"cairn/internal/testproc"
 )
 
 var (
@@ -24,6 +25,7 @@ const (
 )
 
 func TestMain(m *testing.M) {
+	testproc.DefineProgramFlag()
 	defer cairntest.Clean()
 	m.Run()
 }
@@ -69,7 +71,7 @@ var steps = []func(c *contender, round []payment){
 		c.measure(gossip, c.middle, len(txs), func() {
 			c.measure(published, c.first, len(txs), func() {
 				c.first.inBatches("sendrawtransaction", txs, nil)
-				cairntest.Until(c.last.t, "all payments have arrived", func() bool { return c.last.pooled() == want })
+				testproc.Until(c.last.t, "all payments have arrived", func() bool { return c.last.pooled() == want })
 			})
 		})
 		c.relaying += time.Since(began)

@@ -13,11 +13,12 @@ import (
 	"time"
 
 	"cairn/cmd/cairn/cairntest"
+	"cairn/internal/testproc"
 )
 
 const user, password = "user", "password-for-measuring"
 
-var client = &http.Client{Transport: &http.Transport{MaxIdleConnsPerHost: clients}, Timeout: cairntest.Patience}
+var client = &http.Client{Transport: &http.Transport{MaxIdleConnsPerHost: clients}, Timeout: testproc.Patience}
 
 // node is a running process of Cairn or btcd.
 type node struct {
@@ -29,9 +30,9 @@ type node struct {
 func start(t *testing.T, k kind, program string) *node {
 	t.Helper()
 	n, dir := &node{t: t, rpc: cairntest.FreePort(t), p2p: cairntest.FreePort(t)}, t.TempDir()
-	cmd := cairntest.Command(t.Context(), dir, program, k.args(dir, n.rpc, n.p2p)...)
+	cmd := testproc.Command(t.Context(), dir, program, k.args(dir, n.rpc, n.p2p)...)
 	cmd.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
-	p := cairntest.Start(t, cmd)
+	p := testproc.Start(t, cmd)
 	n.pid = cmd.Process.Pid
 	p.Until("it has started", func() bool {
 		var a answer
@@ -47,7 +48,7 @@ func must(t *testing.T, err error) {
 	}
 }
 
-func (n *node) cpu() time.Duration { return cairntest.CPUTime(n.t, n.pid) }
+func (n *node) cpu() time.Duration { return testproc.CPUTime(n.t, n.pid) }
 
 type answer struct {
 	Result json.RawMessage
@@ -131,7 +132,7 @@ func (n *node) line(k kind, programs ...string) (nodes []*node) {
 		next.inBatches("submitblock", blocks, nil)
 		if i > 0 {
 			ask[any](next, "addnode", "127.0.0.1:"+nodes[i-1].p2p, "add")
-			cairntest.Until(n.t, "a peer is connected", func() bool { return ask[int](next, "getconnectioncount") == 1 })
+			testproc.Until(n.t, "a peer is connected", func() bool { return ask[int](next, "getconnectioncount") == 1 })
 		}
 		nodes = append(nodes, next)
 	}

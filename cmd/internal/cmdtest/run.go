@@ -14,16 +14,11 @@ import (
 
 	"cairn/chain"
 	"cairn/cmd/internal/cmdutil"
+	"cairn/internal/testproc"
 )
 
 // Hostile contains an escape sequence that clears a terminal.
 const Hostile = "cairn/1.0\x1b[2J\u202e"
-
-// ExpectEscaped fails the test if text from peers is printed without escaping.
-func (s Result) ExpectEscaped(t *testing.T) {
-	t.Helper()
-	s.ExpectAbsent(t, "\x1b", "\u202e")
-}
 
 // Configure parses a command line and applies the environment and the config file.
 func Configure(t *testing.T, args ...string) (*cobra.Command, error) {
@@ -59,10 +54,7 @@ func Tree(commands ...*cobra.Command) *cobra.Command {
 }
 
 // Result is the output and exit code of one run of the program.
-type Result struct {
-	Code     int
-	Out, Err string
-}
+type Result = testproc.Result
 
 // Run runs the program in this process.
 func Run(t *testing.T, args ...string) Result {
@@ -75,7 +67,7 @@ func RunContext(t *testing.T, ctx context.Context, args ...string) Result {
 	t.Helper()
 	var out bytes.Buffer
 	code, errs := execute(t, ctx, &out, args)
-	return Result{code, out.String(), errs}
+	return Result{Code: code, Out: out.String(), Err: errs}
 }
 
 // execute runs the program with the given standard output, and returns its exit code and standard error.
@@ -105,32 +97,6 @@ func UntilAnswered(args []string, run func(args []string) string) {
 			return
 		}
 		args[flag+1] = (2 * timeout).String()
-	}
-}
-
-// Expect fails the test unless the run has this exit code and printed all these texts.
-func (s Result) Expect(t *testing.T, code int, words ...string) {
-	t.Helper()
-	if s.Code != code {
-		t.Errorf("exit code %d, want %d", s.Code, code)
-	}
-	for _, w := range words {
-		if !strings.Contains(s.Out+s.Err, w) {
-			t.Errorf("the output lacks %q", w)
-		}
-	}
-	if t.Failed() {
-		t.Fatalf("stdout:\n%s\nstderr:\n%s", s.Out, s.Err)
-	}
-}
-
-// ExpectAbsent fails the test if the run printed one of these texts.
-func (s Result) ExpectAbsent(t *testing.T, words ...string) {
-	t.Helper()
-	for _, w := range words {
-		if strings.Contains(s.Out+s.Err, w) {
-			t.Errorf("the output contains %q:\n%s%s", w, s.Out, s.Err)
-		}
 	}
 }
 

@@ -26,6 +26,7 @@ import (
 	"cairn/cmd/internal/cmdtest"
 	"cairn/cmd/internal/cmdutil"
 	"cairn/internal/testfile"
+	"cairn/internal/testproc"
 	"cairn/regtest"
 	"cairn/rpc"
 )
@@ -105,14 +106,7 @@ func (n *network) runExactly(args ...string) cmdtest.Result {
 	if *program == "" {
 		return cmdtest.Run(n.T, args...)
 	}
-	var out, errs bytes.Buffer
-	cmd := exec.CommandContext(n.Context(), *program, args...)
-	cmd.Stdout, cmd.Stderr = &out, &errs
-	err := cmd.Run()
-	if cmd.ProcessState == nil {
-		n.Fatal(err)
-	}
-	return cmdtest.Result{Code: cmd.ProcessState.ExitCode(), Out: out.String(), Err: errs.String()}
+	return testproc.Try(n.T, exec.CommandContext(n.Context(), *program, args...))
 }
 
 // use runs a command with the wallet.

@@ -9,14 +9,14 @@ import (
 	"net/http"
 	"testing"
 
-	"cairn/cmd/cairn/cairntest"
+	"cairn/internal/testproc"
 	"cairn/lab/judge"
 )
 
 // Run runs a command whose exit code is a verdict, and returns its standard output.
 func Run(t *testing.T, program string, args ...string) []byte {
 	t.Helper()
-	r := cairntest.Try(t, cairntest.Command(t.Context(), t.TempDir(), program, args...))
+	r := testproc.Try(t, testproc.Command(t.Context(), t.TempDir(), program, args...))
 	if r.Code > judge.Unknown.ExitCode() {
 		t.Fatalf("%v: exit code %d\n%s", args, r.Code, r.Err)
 	}
@@ -26,7 +26,7 @@ func Run(t *testing.T, program string, args ...string) []byte {
 // Report runs such a command with --json, and returns the judge's report.
 func Report(t *testing.T, program string, args ...string) *judge.Report {
 	t.Helper()
-	return cairntest.Decode[*judge.Report](t, string(Run(t, program, append(args, "--json")...)))
+	return testproc.Decode[*judge.Report](t, string(Run(t, program, append(args, "--json")...)))
 }
 
 // Call calls an RPC method through an HTTP client, which may dial into a namespace. The URL includes the credentials.

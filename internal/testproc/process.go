@@ -1,8 +1,10 @@
-package cairntest
+// Package testproc runs commands and background processes for tests, reads their output, and measures them.
+package testproc
 
 import (
 	"bytes"
 	"context"
+	"flag"
 	"os"
 	"os/exec"
 	"strings"
@@ -10,9 +12,16 @@ import (
 	"syscall"
 	"testing"
 	"time"
-
-	"cairn/cmd/internal/cmdtest"
 )
+
+// Program is the file that cairntest.Program returns instead of building one, if it is not "".
+var Program string
+
+// DefineProgramFlag lets the flag -program set Program. Tests call it, because other modules can import cairntest, and may
+// have such a flag themselves.
+func DefineProgramFlag() {
+	flag.StringVar(&Program, "program", "", "test this `FILE` instead of a program built from the sources")
+}
 
 // Patience limits how long a test waits for an event that must happen.
 const Patience = 2 * time.Minute
@@ -36,9 +45,6 @@ func Command(ctx context.Context, home, program string, args ...string) *exec.Cm
 	c.Env = append(os.Environ(), "HOME="+home, "USERPROFILE="+home)
 	return c
 }
-
-// Result is the output and exit code of a command.
-type Result = cmdtest.Result
 
 // Try runs a command that may fail. It ends the test only if the command cannot be started.
 func Try(t testing.TB, c *exec.Cmd) Result {

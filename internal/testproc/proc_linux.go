@@ -1,4 +1,4 @@
-package cairntest
+package testproc
 
 import (
 	"fmt"
@@ -23,7 +23,7 @@ func CPUTime(t testing.TB, pid int) time.Duration {
 // ProcNumber returns the number that follows a pattern in one of the files of a process in /proc.
 func ProcNumber(t testing.TB, pid int, file, after string) float64 {
 	t.Helper()
-	found := regexp.MustCompile(after + `\s*(\d+)`).FindStringSubmatch(ReadFile(t, fmt.Sprintf("/proc/%d/%s", pid, file)))
+	found := regexp.MustCompile(after + `\s*(\d+)`).FindStringSubmatch(readFile(t, fmt.Sprintf("/proc/%d/%s", pid, file)))
 	if found == nil {
 		t.Fatalf("%s of process %d lacks %q", file, pid, after)
 	}
