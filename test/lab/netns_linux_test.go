@@ -221,15 +221,15 @@ func (h *hosts) play() {
 		switch e.Action {
 		case scenario.Pay:
 			h.pay(e.Payment)
-			continue
 		case scenario.Cut:
 			repair = labtest.Separate(h.side(e.Groups[0]))
+			h.note(&history.Record{Kind: history.Do, Text: e.Text})
 		case scenario.Heal:
+			h.note(&history.Record{Kind: history.Do, Text: e.Text}) // first, because blocks cross while the links come up
 			repair()
 		default:
 			h.t.Fatalf("this test does not know how to %s", e.Text)
 		}
-		h.note(&history.Record{Kind: history.Do, Text: e.Text})
 	}
 	time.Sleep(time.Until(zero.Add(h.plan.Until)))
 	h.note(&history.Record{Kind: history.End})
