@@ -121,7 +121,7 @@ function narrate({ step, waiting, scene }: Run) {
     : tense(t('The links are whole again.'), t('The nodes compare the votes that they have received.'), 'alarm')
 }
 
-/** Shows who has signed each of the two final blocks. */
+/** Shows which validators have signed each of the two final blocks. */
 function Evidence({ run: { scene } }: { run: Run }) {
   const { final, rival } = scene.node('you').finality!
   const both = (name: string) => final.voters.includes(name) && rival!.voters.includes(name)
