@@ -45,6 +45,19 @@ func (c *depthCases) conflicts(payment string) (list []Conflict) {
 	return list
 }
 
+// rewards returns the block of each reward that a payment or one of its ancestors spends.
+func (c *depthCases) rewards(payment string) (list [][]chain.Hash) {
+	for _, coin := range c.Payments[payment] {
+		for _, b := range c.Blocks {
+			if b.Name == coin {
+				list = append(list, []chain.Hash{id(coin)})
+			}
+		}
+		list = append(list, c.rewards(coin)...)
+	}
+	return list
+}
+
 func TestDepthMatchesTheCasesSharedWithThePage(t *testing.T) {
 	var c depthCases
 	text, err := os.ReadFile("testdata/depths.json")
@@ -62,7 +75,7 @@ func TestDepthMatchesTheCasesSharedWithThePage(t *testing.T) {
 		for i, tip := range c.Tips {
 			got := OfBlock(tree, id(tip), id(name))
 			if c.Payments[name] != nil {
-				got = OfTx(tree, id(tip), Where{Blocks: c.blocksWith(name), Conflicts: c.conflicts(name)})
+				got = OfTx(tree, id(tip), Where{Blocks: c.blocksWith(name), Conflicts: c.conflicts(name), Rewards: c.rewards(name)})
 			}
 			if !got.Known || got.N != want[i] {
 				t.Errorf("%s at %s: depth %v, want %d", name, tip, got, want[i])

@@ -36,12 +36,12 @@ type tree struct {
 	genesis    *block
 	blocks     map[chain.Hash]*block
 	found      []*block                        // all blocks except the genesis block, sorted by the time at which they were found
-	blocksWith map[chain.Hash][]chain.Hash     // for each payment, the blocks that contain it
+	blocksWith map[chain.Hash][]chain.Hash     // for each payment and reward, the blocks that contain it
 	spends     map[chain.OutPoint][]chain.Hash // for each coin, the payments that spend it
 	inputs     map[chain.Hash][]chain.OutPoint // for each payment, the coins that it spends
 
-	checked   map[chain.Hash]error               // cached results of checkPayment
-	conflicts map[chain.Hash][]converge.Conflict // cached results of conflictsOf
+	checked map[chain.Hash]error          // cached results of checkPayment
+	where   map[chain.Hash]converge.Where // cached results of locatePayment
 }
 
 func newTree(p *chain.Params) *tree {
@@ -51,7 +51,7 @@ func newTree(p *chain.Params) *tree {
 		check:      func(txs []chain.NamedTx) ([]chain.CheckedTx, error) { return chain.CheckNamed(p, txs) },
 		blocks:     map[chain.Hash]*block{root.id: root},
 		blocksWith: map[chain.Hash][]chain.Hash{}, spends: map[chain.OutPoint][]chain.Hash{}, inputs: map[chain.Hash][]chain.OutPoint{},
-		checked: map[chain.Hash]error{}, conflicts: map[chain.Hash][]converge.Conflict{},
+		checked: map[chain.Hash]error{}, where: map[chain.Hash]converge.Where{},
 	}
 }
 
@@ -99,6 +99,8 @@ func (t *tree) decodeBlock(b *block) bool {
 		return false
 	}
 	b.header = body.Header
+	reward := body.Coinbase.ID()
+	t.blocksWith[reward] = append(t.blocksWith[reward], b.id)
 	if len(body.Coinbase.Outputs) > 0 {
 		b.miner = body.Coinbase.Outputs[0].To
 	}
@@ -211,29 +213,44 @@ func (t *tree) paymentDepth(tip *block, payment chain.Hash) int64 {
 	if tip == nil {
 		return 0
 	}
-	return converge.OfTx(t, tip.id, converge.Where{Blocks: t.blocksWith[payment], Conflicts: t.conflictsOf(payment)}).N
+	return converge.OfTx(t, tip.id, t.locatePayment(payment)).N
 }
 
-// conflictsOf returns the confirmed payments, on all branches, that spend the same coin as a payment or as one of its
-// ancestors. All payments must have been indexed.
-func (t *tree) conflictsOf(payment chain.Hash) []converge.Conflict {
-	list, cached := t.conflicts[payment]
+// locatePayment returns the blocks, on all branches, that decide the depth of a payment: those with the payment, with a
+// rival of it or of one of its ancestors, and with a reward that it needs. All payments must have been indexed.
+func (t *tree) locatePayment(payment chain.Hash) converge.Where {
+	w, cached := t.where[payment]
 	if cached {
-		return list
+		return w
 	}
+	w.Blocks, w.Rewards = t.blocksWith[payment], t.spentRewards(payment)
 	for _, coin := range t.inputs[payment] {
-		list = append(list, t.conflictsOf(coin.Tx)...)
+		parent := t.locatePayment(coin.Tx)
+		w.Conflicts, w.Rewards = append(w.Conflicts, parent.Conflicts...), append(w.Rewards, parent.Rewards...)
 		for _, rival := range t.spends[coin] {
 			for _, b := range t.blocksWith[rival] {
 				if rival != payment {
-					list = append(list, converge.Conflict{Block: b, By: rival})
+					w.Conflicts = append(w.Conflicts, converge.Conflict{Block: b, By: rival})
 				}
 			}
 		}
 	}
-	slices.SortFunc(list, func(a, b converge.Conflict) int { return a.Block.Compare(b.Block) })
-	t.conflicts[payment] = slices.CompactFunc(list, func(a, b converge.Conflict) bool { return a.Block == b.Block })
-	return t.conflicts[payment]
+	slices.SortFunc(w.Conflicts, func(a, b converge.Conflict) int { return a.Block.Compare(b.Block) })
+	slices.SortFunc(w.Rewards, func(a, b []chain.Hash) int { return a[0].Compare(b[0]) })
+	w.Conflicts = slices.CompactFunc(w.Conflicts, func(a, b converge.Conflict) bool { return a.Block == b.Block })
+	w.Rewards = slices.CompactFunc(w.Rewards, slices.Equal)
+	t.where[payment] = w
+	return w
+}
+
+// spentRewards returns, for each block reward that a payment spends, the blocks that contain the reward.
+func (t *tree) spentRewards(payment chain.Hash) (rewards [][]chain.Hash) {
+	for _, coin := range t.inputs[payment] {
+		if blocks := t.blocksWith[coin.Tx]; len(blocks) > 0 && len(t.inputs[coin.Tx]) == 0 {
+			rewards = append(rewards, slices.SortedFunc(slices.Values(blocks), chain.Hash.Compare))
+		}
+	}
+	return rewards
 }
 
 // checkPayment decodes, indexes and checks a payment. It caches the result, because many nodes record the same payment.

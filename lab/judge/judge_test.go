@@ -319,6 +319,28 @@ func TestPaymentMissingFromMempoolAfterReorgIsDetected(t *testing.T) {
 	}
 }
 
+// No mempool can take such a payment back, and the trace must let the page rule it out.
+func TestPaymentThatNeedsAbandonedRewardIsRuledOut(t *testing.T) {
+	w := newTestRun(t, "until 60s")
+	fork := w.tip("ann")
+	rewarded := w.mine(1000, fork, []string{"cat"})
+	coinbase := w.built[rewarded].block.Block().Coinbase
+	for range w.p.Maturity {
+		w.mine(2000, w.tip("cat"), []string{"cat"})
+	}
+	tx := chaintest.Pay(w.p, coinbase.Out(coinbase.ID(), 0), chaintest.Key(2), 9)
+	w.mine(3000, w.tip("cat"), []string{"cat"}, tx)
+	for range 2*w.p.Maturity + 4 {
+		w.store("cat", 4000, w.mine(4000, w.tip("ann"), []string{"ann", "ben"}))
+	}
+	w.follow("cat", 4000, w.tip("ann"))
+	r, checks := w.judge(20_000)
+	w.want(checks[ruleUndone], Pass, "1 checked")
+	if got := r.Trace().Payments[0].Rewards; len(got) != 1 || !slices.Equal(got[0], []chain.Hash{rewarded}) {
+		t.Errorf("the payment needs the rewards of %v, want %v", got, rewarded)
+	}
+}
+
 func TestRunFailsIfNodesNeverAgreeOnTip(t *testing.T) {
 	w := newTestRun(t, "until 90s\nexpect all agree")
 	w.run(1000, 2)

@@ -79,6 +79,8 @@ type Payment struct {
 	Via   int    // index of the node to which the payment was submitted; −1 if unknown
 	From  int    // index of the node whose coins the payment spends; −1 if unknown
 	Taken []Arrival
+
+	Rewards [][]chain.Hash // for each block reward that the payment spends, the blocks that contain the reward
 }
 
 // Event is an event that the lab executed. Text is its line in the scenario. Until is when its effect ended; it is
@@ -164,7 +166,7 @@ func (j *Judge) addPaymentsToTrace(t *Trace) {
 	see := func(tx *chain.Tx, at int64) *Payment {
 		id := tx.ID()
 		if found[id] == nil {
-			found[id] = &Payment{Tx: tx, ID: id, Seen: at, Via: -1, From: -1}
+			found[id] = &Payment{Tx: tx, ID: id, Seen: at, Via: -1, From: -1, Rewards: j.tree.spentRewards(id)}
 		}
 		found[id].Seen = min(found[id].Seen, at)
 		return found[id]

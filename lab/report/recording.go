@@ -32,6 +32,8 @@ type payment struct {
 	Tx   *rpc.Tx    `json:"tx"`
 	Via  int        `json:"via"`  // index of the node to which the payment was submitted
 	Took [][2]int64 `json:"took"` // for each other node that received the payment, its index and the time
+
+	Rewards [][]chain.Hash `json:"rewards,omitempty"` // see judge.Payment
 }
 
 // run is the part of a recording that no single node knows, such as exact times, and how each block spread from
@@ -235,7 +237,7 @@ func (r *recording) addPayments(t *judge.Trace, from int64) {
 func paid(t *judge.Trace, p *judge.Payment, blocks []chain.Hash) payment {
 	shown := payment{
 		TxDepths: rpc.TxDepths{ID: p.ID, Seen: p.Seen, Blocks: blocks}, Tx: rpc.Describe(t.Params, p.Tx),
-		Via: p.Via, Took: [][2]int64{},
+		Via: p.Via, Took: [][2]int64{}, Rewards: p.Rewards,
 	}
 	shown.Tx.Hex, shown.Tx.Blocks = nil, blocks
 	for _, a := range p.Taken {

@@ -485,6 +485,7 @@ export class SimSource implements Source {
     ancestor,
     blocksWith: (id) => this.payments.get(id)?.blocks ?? [],
     rivals: (id) => this.conflicts(id),
+    rewards: () => [], // the payments of a scenario spend coins of the genesis block
     parents: (id) => this.payments.get(id)?.vin.map((coin) => coin.txid!) ?? [],
   }
 

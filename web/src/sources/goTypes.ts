@@ -386,6 +386,7 @@ export interface ReportPayment {
   tx: RpcTx | null
   via: number
   took: [number, number][]
+  rewards?: string[][]
 }
 
 export interface ReportRun {

@@ -8,7 +8,7 @@ import { RpcError, type RpcCall, type Source } from './source'
 
 export interface Recording {
   timeline: TimelineUpdate
-  txs: (TxDepths & Partial<PaymentRelay> & { tx?: Tx })[]
+  txs: (TxDepths & Partial<PaymentRelay> & { tx?: Tx; rewards?: string[][] })[]
   answers: { [method: string]: unknown }
   run?: RunReport
 }
@@ -125,6 +125,7 @@ function depthFunction(file: Recording): (id: string, tip: string) => number | n
         )
       return rivals.get(id)!
     },
+    rewards: (id) => txs.get(id)?.rewards?.map((list) => list.flatMap((b) => blocks.get(b) ?? [])) ?? [],
     parents: (id) => txs.get(id)?.tx?.vin.flatMap((i) => i.txid ?? []) ?? [],
   }
   return (id, tipID) => {

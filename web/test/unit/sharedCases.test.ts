@@ -31,6 +31,7 @@ test('depths are those of package converge', async () => {
     ancestor: (tip, height) => (tip.height > height ? ledger.ancestor(tip.parent!, height) : tip),
     blocksWith: (id) => [...blocks.values()].filter((b) => b.payments.includes(id)),
     rivals: (id) => Object.keys(cases.payments).filter((o) => o !== id && coins(o).some((c) => coins(id).includes(c))),
+    rewards: (id) => coins(id).flatMap((c) => (blocks.has(c) ? [[blocks.get(c)!]] : [])),
     parents: coins,
   }
   for (const [name, expected] of Object.entries(cases.depths)) {
