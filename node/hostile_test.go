@@ -255,6 +255,31 @@ func TestNewPeersGetRequestsForWithheldBodies(t *testing.T) {
 	}
 }
 
+// Each claim of the peer that cannot send the body arrives just before the other peer's.
+func TestFailingPeerDoesNotUseUpEveryEarlyRetry(t *testing.T) {
+	s := newHarness(t, chaintest.Easy())
+	s.Fork("0", "a1", "a2")
+	s.offer("broken", "a1", "a2")
+	s.minutes(10, true)
+	s.claims("broken", "broken", "a2", 1<<50)
+	pending := s.out.Ask
+	s.meet("whole", "a2")
+	for round := range uint64(3) {
+		s.failBodyRequests(pending)
+		s.now += 10_000
+		s.claims("broken", "broken", "a2", 1<<51+round)
+		pending = s.out.Ask
+		if len(s.asked(node.WantBodies)["whole"]) > 0 {
+			return
+		}
+		s.claims("whole", "whole", "a2", 1<<51+round)
+		if len(s.asked(node.WantBodies)["whole"]) > 0 {
+			return
+		}
+	}
+	t.Error("the peer that has the body is never asked")
+}
+
 // A miner that causes endless reorgs, each with the same payments,
 // must not fill the memory with stored reorgs and fates.
 func TestEndlessReorgsUseBoundedMemory(t *testing.T) {
