@@ -132,6 +132,7 @@ func TestStatusReportsHashRateOfLastTenSeconds(t *testing.T) {
 		m := newFakeNode(never).miner(t, 2, 20_000)
 		near := func(want float64) {
 			t.Helper()
+			synctest.Wait() // the sample of this second is due at the same instant
 			st := m.Status()
 			if got := st.HashRate; math.Abs(got-want) > 0.05*want {
 				t.Errorf("measured %v, expected %v", got, want)
