@@ -1,7 +1,6 @@
 package p2p
 
 import (
-	"bytes"
 	"context"
 	"fmt"
 	"log/slog"
@@ -18,26 +17,12 @@ import (
 	"github.com/multiformats/go-varint"
 
 	"cairn/chain"
+	"cairn/internal/testproc"
 	"cairn/node"
 )
 
 // syncLog is a log that can be read while it is written.
-type syncLog struct {
-	mu   sync.Mutex
-	text bytes.Buffer // guarded by mu
-}
-
-func (d *syncLog) Write(b []byte) (int, error) {
-	d.mu.Lock()
-	defer d.mu.Unlock()
-	return d.text.Write(b)
-}
-
-func (d *syncLog) String() string {
-	d.mu.Lock()
-	defer d.mu.Unlock()
-	return d.text.String()
-}
+type syncLog struct{ testproc.Buffer }
 
 func (d *syncLog) count(words string) int { return strings.Count(d.String(), words) }
 

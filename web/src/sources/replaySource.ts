@@ -2,13 +2,14 @@
 // web/scripts/record.ts records a single node.
 import { blockDepth, paymentDepth, type Ledger } from '../model/depth'
 import { convergenceOf, nodeDepth } from './convergence'
+import type { ReportPayment } from './goTypes'
 import type { Convergence, Finality, TimelineUpdate, Tx, TxDepths } from './rpcTypes'
 import type { PaymentRelay, RunReport } from './runReport'
 import { RpcError, type RpcCall, type Source } from './source'
 
 export interface Recording {
   timeline: TimelineUpdate
-  txs: (TxDepths & Partial<PaymentRelay> & { tx?: Tx; rewards?: string[][] })[]
+  txs: (TxDepths & Partial<PaymentRelay> & Pick<ReportPayment, 'rewards'> & { tx?: Tx })[]
   answers: { [method: string]: unknown }
   run?: RunReport
 }
