@@ -154,33 +154,32 @@ func TestResendingPaymentSucceedsOnlyWhileUnconfirmed(t *testing.T) {
 func TestMockClockSetsTimestampOfGeneratedBlocks(t *testing.T) {
 	n := start(t)
 	node := n.Client()
-	generated := func() time.Time {
+	// The clock keeps running, so a block's time is at least the earlier reading, in whole seconds.
+	expectNextBlockAfter := func(want time.Time) {
+		t.Helper()
 		id := call[[]chain.Hash](t, node, "generatetoaddress", 1, n.params.FormatAddress(chain.Prefunded()[2]))[0]
-		return time.Unix(call[struct{ Time int64 }](t, node, "getblockheader", id).Time, 0)
+		got := time.Unix(call[struct{ Time int64 }](t, node, "getblockheader", id).Time, 0)
+		if d := got.Sub(want.Truncate(time.Second)); d < 0 || d > time.Minute {
+			t.Errorf("the block's time is %v, want %v", got, want)
+		}
 	}
 	state, err := n.Save()
 	if err != nil {
 		t.Fatal(err)
 	}
-	near := func(got, want time.Time) {
-		t.Helper()
-		if d := got.Sub(want); d < -time.Second || d > time.Minute {
-			t.Errorf("the block's time is %v, want %v", got, want)
-		}
-	}
 	later := time.Now().Add(24 * time.Hour)
 	call[any](t, node, "setmocktime", later.Unix())
-	near(generated(), later)
+	expectNextBlockAfter(later)
 	if err := n.Revert(state); err != nil {
 		t.Fatal(err)
 	}
-	near(generated(), time.Now())
+	expectNextBlockAfter(time.Now())
 	if err := n.SetClock(later); err != nil {
 		t.Fatal(err)
 	}
 	earlier := later.Add(-time.Hour)
 	call[any](t, node, "setmocktime", earlier.Unix())
-	near(generated(), earlier)
+	expectNextBlockAfter(earlier)
 	if err := n.Client().Call(t.Context(), "setmocktime", nil, earlier.UnixMilli()); err == nil ||
 		!strings.Contains(err.Error(), "seconds, not milliseconds") {
 		t.Errorf("a time in milliseconds: %v", err)
