@@ -236,11 +236,32 @@ func (t *tree) locatePayment(payment chain.Hash) converge.Where {
 		}
 	}
 	slices.SortFunc(w.Conflicts, func(a, b converge.Conflict) int { return a.Block.Compare(b.Block) })
-	slices.SortFunc(w.Rewards, func(a, b []chain.Hash) int { return a[0].Compare(b[0]) })
 	w.Conflicts = slices.CompactFunc(w.Conflicts, func(a, b converge.Conflict) bool { return a.Block == b.Block })
-	w.Rewards = slices.CompactFunc(w.Rewards, slices.Equal)
+	w.Rewards = t.latestRewards(w.Rewards)
 	t.where[payment] = w
 	return w
+}
+
+// latestRewards omits each reward that precedes another one on its branch, because a branch that excludes a block also
+// excludes its descendants. Otherwise, the lists of a chain of payments would grow with its length.
+func (t *tree) latestRewards(rewards [][]chain.Hash) (latest [][]chain.Hash) {
+	slices.SortFunc(rewards, func(a, b []chain.Hash) int { return cmp.Compare(t.blocks[b[0]].height, t.blocks[a[0]].height) })
+	for _, reward := range rewards {
+		if !slices.ContainsFunc(latest, func(later []chain.Hash) bool { return t.allDescendFrom(later, reward) }) {
+			latest = append(latest, reward)
+		}
+	}
+	return latest
+}
+
+// allDescendFrom reports whether the branch of each tip contains one of the given blocks.
+func (t *tree) allDescendFrom(tips, blocks []chain.Hash) bool {
+	for _, tip := range tips {
+		if !slices.ContainsFunc(blocks, func(b chain.Hash) bool { return t.blocks[tip].branchContains(t.blocks[b]) }) {
+			return false
+		}
+	}
+	return true
 }
 
 // spentRewards returns, for each block reward that a payment spends, the blocks that contain the reward.

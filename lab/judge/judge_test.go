@@ -8,6 +8,7 @@ import (
 
 	"cairn/chain"
 	"cairn/chain/chaintest"
+	"cairn/converge"
 	"cairn/lab/history"
 )
 
@@ -338,6 +339,33 @@ func TestPaymentThatNeedsAbandonedRewardIsRuledOut(t *testing.T) {
 	w.want(checks[ruleUndone], Pass, "1 checked")
 	if got := r.Trace().Payments[0].Rewards; len(got) != 1 || !slices.Equal(got[0], []chain.Hash{rewarded}) {
 		t.Errorf("the payment needs the rewards of %v, want %v", got, rewarded)
+	}
+}
+
+// Each payment spends the previous one and a new reward. A rival branch starts at every height.
+func TestPaymentChainDependsOnlyOnItsLatestRewards(t *testing.T) {
+	w := newTestRun(t, "until 60s")
+	w.run(1000, 20)
+	for _, parent := range w.chain["ann"] {
+		w.mine(30_000, parent, []string{"cat"})
+	}
+	tree := newTree(w.p)
+	delete(w.built, tree.genesis.id)
+	for id, b := range w.built {
+		tree.addBlock(id, b.block.Raw(), 0)
+	}
+	tree.linkBlocks()
+	var all converge.Where
+	for i, id := range w.chain["ann"][1:] {
+		payment, previous := chain.Hash{byte(i + 1)}, chain.Hash{byte(i)}
+		tree.inputs[payment] = []chain.OutPoint{{Tx: previous}, {Tx: w.built[id].block.Block().Coinbase.ID()}}
+		all.Rewards = append(all.Rewards, tree.blocksWith[tree.inputs[payment][1].Tx])
+		kept := tree.locatePayment(payment)
+		for tip := range tree.blocks {
+			if got, want := converge.TxAgainst(tree, tip, kept), converge.TxAgainst(tree, tip, all); got != want || len(kept.Rewards) != 1 {
+				t.Fatalf("payment %d needs %d rewards, and has %d blocks against it; want 1 and %d", i, len(kept.Rewards), got, want)
+			}
+		}
 	}
 }
 
