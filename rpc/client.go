@@ -241,7 +241,8 @@ func dialHTTP(ctx context.Context, network, addr string) (net.Conn, error) {
 // Only one goroutine may read from it.
 type httpConn struct {
 	net.Conn
-	heard bool
+	heard    bool
+	peerPort atomic.Bool // whether the server has sent the greeting
 }
 
 func (c *httpConn) Read(b []byte) (int, error) {
@@ -249,8 +250,19 @@ func (c *httpConn) Read(b []byte) (int, error) {
 	if !c.heard && n > 0 {
 		c.heard = true
 		if bytes.HasPrefix(b[1:n], []byte("/multistream/")) { // the first byte is the length of the greeting
+			c.peerPort.Store(true)
 			return 0, errPeerPort
 		}
+	}
+	return n, err
+}
+
+// Write fails with errPeerPort once Read has. net/http closes the connection after a failed read, and may then report
+// the error of either.
+func (c *httpConn) Write(b []byte) (int, error) {
+	n, err := c.Conn.Write(b)
+	if c.peerPort.Load() {
+		return n, errPeerPort
 	}
 	return n, err
 }
