@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 	"log/slog"
+	"net"
 	"net/http"
 	"path/filepath"
 	"reflect"
@@ -54,6 +55,31 @@ func serveFakeNode(t testing.TB, change ...func(*Config)) (*fakeNode, *Server) {
 	w := newFakeNode(t)
 	return w, serve(t, w, change...)
 }
+
+// servePipes returns a server for a synctest bubble, where real sockets cannot be used, and a function that dials it.
+func servePipes(t testing.TB, b Backend) (*Server, func(context.Context, string, string) (net.Conn, error)) {
+	s := newServer(Config{User: testUser, Password: testPassword}, b, nil)
+	return s, func(context.Context, string, string) (net.Conn, error) {
+		ours, theirs := net.Pipe()
+		t.Cleanup(func() { ours.Close() })
+		_ = s.http.Serve(&oneConn{theirs}) // fails at the second Accept, but continues to serve the connection
+		return ours, nil
+	}
+}
+
+// oneConn is a listener that accepts a single connection.
+type oneConn struct{ conn net.Conn }
+
+func (l *oneConn) Accept() (c net.Conn, err error) {
+	if l.conn == nil {
+		return nil, net.ErrClosed
+	}
+	c, l.conn = l.conn, nil
+	return c, nil
+}
+
+func (*oneConn) Close() error   { return nil }
+func (*oneConn) Addr() net.Addr { return &net.TCPAddr{} }
 
 func dial(s *Server) *Client { return Dial(s.Addr(), Password(testUser, testPassword)) }
 

@@ -8,11 +8,11 @@ import (
 	"net"
 	"net/http"
 	"net/http/httptest"
-	"net/http/httptrace"
 	"os"
 	"path/filepath"
 	"strings"
 	"testing"
+	"testing/synctest"
 
 	"cairn/chain"
 )
@@ -83,24 +83,33 @@ func TestClientRereadsCookieAfterRestart(t *testing.T) {
 	}
 }
 
-// Read-only calls share a connection, because each closed one occupies a local port for a
-// minute. If the node has restarted, the next call opens a new connection.
+// Read-only calls share a connection, because each closed one occupies a local port for a minute. Time is virtual,
+// because net/http drops a connection if its writing goroutine is delayed by 50 ms.
 func TestClientReusesConnections(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		_, pipe := servePipes(t, newFakeNode(t).backend())
+		c, conns := Dial("localhost", Password(testUser, testPassword)), 0
+		for _, by := range []*http.Client{c.kept, c.once} {
+			by.Transport.(*http.Transport).DialContext = func(ctx context.Context, network, addr string) (net.Conn, error) {
+				conns++
+				return pipe(ctx, network, addr)
+			}
+		}
+		for range 50 {
+			if err := c.Call(t.Context(), "getblockcount", nil); err != nil {
+				t.Fatal(err)
+			}
+		}
+		equal(t, "connections for 50 calls", conns, 1)
+	})
+}
+
+// If the node has restarted, the next call opens a new connection.
+func TestClientReconnectsAfterRestart(t *testing.T) {
 	w, s := serveFakeNode(t)
 	c := dial(s)
-	conns := 0
-	ctx := httptrace.WithClientTrace(context.Background(), &httptrace.ClientTrace{GotConn: func(conn httptrace.GotConnInfo) {
-		if !conn.Reused {
-			conns++
-		}
-	}})
-	for range 50 {
-		if err := c.Call(ctx, "getblockcount", nil); err != nil {
-			t.Fatal(err)
-		}
-	}
-	if conns != 1 {
-		t.Errorf("50 calls took %d connections", conns)
+	if err := c.Call(t.Context(), "getblockcount", nil); err != nil {
+		t.Fatal(err)
 	}
 	if err := s.Close(context.Background()); err != nil {
 		t.Fatal(err)
@@ -172,6 +181,18 @@ func TestClientReportsServerThatIsNotANode(t *testing.T) {
 	}
 	err = Dial(silent.Addr().String(), Password("a", "b")).Call(context.Background(), "getrawmempool", nil)
 	errorContains(t, err, "port for peers")
+}
+
+// If the greeting arrives before the request is sent, net/http closes the connection, and may report the failed write.
+func TestWriteAfterLibp2pGreetingReportsPeerPort(t *testing.T) {
+	ours, theirs := net.Pipe()
+	go io.WriteString(theirs, "\x13/multistream/1.0.0\n")
+	c := &httpConn{Conn: ours}
+	_, err := c.Read(make([]byte, 100))
+	equal(t, "read", err, errPeerPort)
+	c.Close()
+	_, err = io.WriteString(c, "POST")
+	equal(t, "write", err, errPeerPort)
 }
 
 func TestClientFetchesAndVerifiesNetworkParameters(t *testing.T) {

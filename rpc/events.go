@@ -19,11 +19,11 @@ import (
 const (
 	eventsPath  = "/events"
 	maxWatchers = 1024
-	maxTold     = 10_000   // maximum number of past events that are kept for clients that resume
-	maxToldSize = 8 << 20  // approximate maximum size in bytes of the past events that are kept
-	oneWrite    = 64 << 10 // once a write has this size in bytes, no further events are added to it
-	maxPart     = 1024     // maximum number of events per write
-	takeTimeout = 10 * time.Second
+	maxTold     = 10_000           // maximum number of past events that are kept for clients that resume
+	maxToldSize = 8 << 20          // approximate maximum size in bytes of the past events that are kept
+	oneWrite    = 64 << 10         // once a write has this size in bytes, no further events are added to it
+	maxPart     = 1024             // maximum number of events per write
+	takeTimeout = 10 * time.Second // time limit for sending events to a client
 	heartbeat   = 15 * time.Second
 )
 
@@ -108,7 +108,6 @@ const gapText = "these events are no longer available: read the chain and the me
 type Feed struct {
 	life string        // random text in the id of each event; it identifies this run of the node, because every run numbers its events from 0
 	beat time.Duration // interval between heartbeats
-	take time.Duration // time limit for sending events to a client
 
 	mu    sync.Mutex
 	told  []*feedEvent // guarded by mu; the latest events, oldest first
@@ -119,7 +118,7 @@ type Feed struct {
 
 // NewFeed returns an empty feed.
 func NewFeed() *Feed {
-	return &Feed{life: strings.ToLower(rand.Text()[:10]), beat: heartbeat, take: takeTimeout, more: make(chan struct{})}
+	return &Feed{life: strings.ToLower(rand.Text()[:10]), beat: heartbeat, more: make(chan struct{})}
 }
 
 // Event is an event for a Feed: one of the event names, and data of the type that belongs to the name. The data must
@@ -243,7 +242,7 @@ func (f *Feed) resumePointAndGreeting(lastID string) (seq uint64, greeting []byt
 func (f *Feed) stream(ctx context.Context, w http.ResponseWriter, lastID string) {
 	control := http.NewResponseController(w)
 	send := func(b []byte) bool {
-		deadline(control.SetWriteDeadline, f.take)
+		deadline(control.SetWriteDeadline, takeTimeout)
 		_, err := w.Write(b)
 		return err == nil && control.Flush() == nil
 	}

@@ -10,6 +10,7 @@ import (
 	"sync"
 	"sync/atomic"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"cairn/chain"
@@ -35,11 +36,16 @@ type receivedEvent struct{ id, name, data string }
 // watch opens a stream and waits for the greeting, after which no event is missed.
 func watch(t *testing.T, s *Server, last string) *watcher {
 	t.Helper()
-	answer := follow(t, s, func(r *http.Request) {
+	return greeted(t, follow(t, s, func(r *http.Request) {
 		if last != "" {
 			r.Header.Set("Last-Event-ID", last)
 		}
-	})
+	}))
+}
+
+// greeted reads the greeting of a stream.
+func greeted(t *testing.T, answer *http.Response) *watcher {
+	t.Helper()
 	if answer.StatusCode != http.StatusOK || answer.Header.Get("Content-Type") != "text/event-stream" {
 		t.Fatalf("status %d, %s", answer.StatusCode, answer.Header.Get("Content-Type"))
 	}
@@ -250,25 +256,24 @@ func TestEventSizeEstimatesAreCloseToEncodedSizes(t *testing.T) {
 
 // A client that does not read is disconnected, without affecting others.
 func TestSlowEventSubscriberIsDisconnected(t *testing.T) {
-	f := NewFeed()
-	f.take = 2 * time.Second
-	s := serveEvents(t, f)
-	slow, quick := watch(t, s, ""), watch(t, s, "")
-	peer := strings.Repeat("p", 10_000)
-	for n := 0; len(s.watchers) == 2; n += 50 {
-		for i := range 50 {
-			f.Tell(Event{EventTip, TipEvent{Peer: peer, Height: uint64(n + i)}})
+	synctest.Test(t, func(t *testing.T) {
+		b := newFakeNode(t).backend()
+		b.Events = NewFeed()
+		s, pipe := servePipes(t, b)
+		client := http.Client{Transport: &http.Transport{DialContext: pipe}}
+		const url = "http://" + testUser + ":" + testPassword + "@localhost/events"
+		slow, quick := greeted(t, must(client.Get(url))), greeted(t, must(client.Get(url)))
+		defer quick.body.Close()
+		for n, want := range []int{2, 1, 1} {
+			publishEvents(b.Events, n, n+1)
+			quick.expect(n, n+1)
+			time.Sleep(takeTimeout - time.Millisecond)
+			equal(t, "watchers", len(s.watchers), want)
 		}
-		quick.expect(n, n+50)
-	}
-	for e := slow.next(); ; e = slow.next() {
-		if e.name == "end" {
-			if e.data == io.EOF.Error() {
-				t.Error("the slow watcher's stream ended as if it were whole")
-			}
-			break
+		if e := slow.next(); e.name != "end" || e.data == io.EOF.Error() {
+			t.Errorf("the slow watcher heard %+v, want a stream that is cut short", e)
 		}
-	}
+	})
 }
 
 func TestEventSubscribersBeyondLimitAreRejected(t *testing.T) {

@@ -337,6 +337,7 @@ func TestWaitingCallDoesNotBlockOthers(t *testing.T) {
 	if err := s.Close(context.Background()); err != nil {
 		t.Error(err)
 	}
+	call.Wait() // the end of the test would cancel the request
 }
 
 // Close aborts calls that are not finished in time, and returns an error.

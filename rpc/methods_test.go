@@ -11,6 +11,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"cairn/chain"
@@ -364,8 +365,10 @@ func TestNetworkMethodsDescribePeersAndAddresses(t *testing.T) {
 	equal(t, "active", get[NetworkInfo](t, s, "getnetworkinfo").Active, false)
 }
 
-func TestBansCanBeSetAndListed(t *testing.T) {
-	s := serve(t, newFakeNode(t))
+func TestBansCanBeSetAndListed(t *testing.T) { synctest.Test(t, checkBans) }
+
+func checkBans(t *testing.T) {
+	s, _ := servePipes(t, newFakeNode(t).backend())
 	if list := get[[]Ban](t, s, "listbanned"); list == nil || len(list) != 0 {
 		t.Errorf("bans at first: %v", list)
 	}
@@ -373,12 +376,11 @@ func TestBansCanBeSetAndListed(t *testing.T) {
 	get[any](t, s, "setban", "192.0.2.7", "add")
 	get[any](t, s, "setban", "192.0.2.8", "add", time.Now().Unix()+50, true)
 	get[any](t, s, "setban", "192.0.2.9", "add", int64(1)<<62)
+	time.Sleep(10 * time.Second)
 	list := get[[]Ban](t, s, "listbanned")
-	for i, want := range []struct{ lasts, about int64 }{{100, 1}, {24 * 60 * 60, 1}, {50, 1}, {100 * 365 * 24 * 60 * 60, 1}} {
-		b := list[i]
-		if b.Duration != b.Until-b.Created || b.Duration < want.lasts-want.about || b.Duration > want.lasts+want.about ||
-			b.Remaining > b.Duration || b.Remaining < b.Duration-60 {
-			t.Errorf("ban %d is %+v, to last %d s", i, b, want.lasts)
+	for i, want := range []int64{100, 24 * 60 * 60, 50, 100 * 365 * 24 * 60 * 60} {
+		if b := list[i]; b.Duration != b.Until-b.Created || b.Duration != want || b.Remaining != want-10 {
+			t.Errorf("ban %d is %+v, to last %d s", i, b, want)
 		}
 	}
 	equal(t, "reason, cleaned", list[0].Reason, `bad\x1b words`)

@@ -119,8 +119,12 @@ func solve(t testing.TB, b *BlockTemplate) (*chain.Block, string) {
 
 var asMinerd = map[string]any{"capabilities": []string{"coinbasetxn", "coinbasevalue", "longpoll", "workid"}, "rules": []string{"segwit"}}
 
-func TestGetBlockTemplate(t *testing.T) {
-	w, s := serveMiningNode(t)
+// Time is virtual, because the calls share a template only for templateLife.
+func TestGetBlockTemplate(t *testing.T) { synctest.Test(t, checkBlockTemplate) }
+
+func checkBlockTemplate(t *testing.T) {
+	w := newMiningNode(t)
+	s, _ := servePipes(t, w.backend())
 	tip := w.names["a5"]
 	got := get[BlockTemplate](t, s, "getblocktemplate", asMinerd)
 	equal(t, "previous", got.Previous, tip.ID())
@@ -153,6 +157,7 @@ func TestGetBlockTemplate(t *testing.T) {
 		t.Error("two miners would search the same nonces")
 	}
 	equal(t, "templates made for three calls", w.asked, 1)
+	equal(t, "snapshots left open", w.opened, 0)
 }
 
 // The target for miners is harder than that of a block only where blocks come on demand.
