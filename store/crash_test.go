@@ -5,8 +5,10 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"maps"
 	"math/rand/v2"
+	"os"
 	"strconv"
 	"strings"
 	"sync"
@@ -165,15 +167,15 @@ func load(t testing.TB, p *chain.Params, s testStore, seed uint64) *model {
 	return w
 }
 
-// live goes on from what is stored, for as long as it is let: it says what it is
-// about to do, and what it has done.
+// live extends the stored chain until the process is killed, and prints each commit before and after it. It stops
+// after 40 commits, so that the size of the database does not depend on how late the signal arrives.
 func live(s *Badger, p *chain.Params, task string) error {
 	seed, err := strconv.ParseUint(task, 10, 64)
 	if err != nil {
 		return err
 	}
 	w := load(panicking{}, p, s, seed)
-	for {
+	for range 40 {
 		var steps []node.Step
 		for range 1 + w.rnd.IntN(3) {
 			steps = append(steps, w.liveOn()...)
@@ -184,6 +186,8 @@ func live(s *Badger, p *chain.Params, task string) error {
 		}
 		fmt.Println("done", w.tip.id(), len(w.order))
 	}
+	_, err = io.Copy(io.Discard, os.Stdin)
+	return err
 }
 
 // liveOn acts, but condemns nothing: load does not know what was condemned.
@@ -240,7 +244,7 @@ func TestKilledProcessLosesNoCommit(t *testing.T) {
 	}
 }
 
-// killedFolder returns the folder of a process that was killed after about twenty commits.
+// killedFolder returns the folder of a process that was killed after twenty to forty commits.
 func killedFolder(t *testing.T) string {
 	t.Helper()
 	dir := t.TempDir()

@@ -10,6 +10,7 @@ import (
 	"strings"
 	"sync"
 	"testing"
+	"testing/synctest"
 
 	"cairn/chain"
 	"cairn/chain/chaintest"
@@ -517,7 +518,10 @@ func TestBackgroundFailureNotifiesWaitingGoroutines(t *testing.T) {
 }
 
 // While a full layer is being written, the next one grows until it is full as well.
-func TestCacheGrowsDuringFlush(t *testing.T) {
+// Time is virtual, because after flushPause the flusher would take a layer that is not full.
+func TestCacheGrowsDuringFlush(t *testing.T) { synctest.Test(t, checkCacheGrowsDuringFlush) }
+
+func checkCacheGrowsDuringFlush(t *testing.T) {
 	s, d := openGated(t, 100, flushLimits{bytes: 1 << 40, blocks: 20})
 	s.flusher = startFlusher(s.chainDB)
 	w := newModel(s.params, 4)
