@@ -15,6 +15,9 @@ const (
 	maxPieces = 256
 )
 
+// dialTimeout limits the wait for a node that accepts no connections. It must outlast stalls of the lab's own process.
+const dialTimeout = 20 * time.Second
+
 // piece contains some of the bytes that a node has sent, and the time at which they arrive.
 type piece struct {
 	bytes []byte
@@ -34,7 +37,7 @@ func (c *connection) signalDone() { c.once.Do(func() { close(c.done) }) }
 // proxyConnection forwards a connection to the node at target, until both nodes have closed it or the Fabric is closed.
 func (f *Fabric) proxyConnection(dialled net.Conn, there, back *direction, target string) {
 	defer dialled.Close()
-	answering, err := net.DialTimeout("tcp", target, time.Second)
+	answering, err := (&net.Dialer{Timeout: dialTimeout}).DialContext(f.life, "tcp", target)
 	if err != nil {
 		return // the other node is not running; the dialling node notices this, because its connection is closed
 	}
@@ -45,7 +48,7 @@ func (f *Fabric) proxyConnection(dialled net.Conn, there, back *direction, targe
 	both.Go(func() { c.forwardWithDelay(dialled, answering, back) })
 	f.all.Go(func() {
 		select {
-		case <-f.closed:
+		case <-f.life.Done():
 		case <-c.done:
 		}
 		c.signalDone()

@@ -1,6 +1,7 @@
 package links
 
 import (
+	"context"
 	"fmt"
 	"net"
 	"sync"
@@ -11,8 +12,8 @@ import (
 type Fabric struct {
 	directions [][]*direction // state of each direction between two nodes, indexed by the sending node, then by the receiving node
 	all        sync.WaitGroup
-	closed     chan struct{}
-	once       sync.Once
+	life       context.Context // ends when the Fabric is closed
+	end        context.CancelFunc
 
 	mu        sync.Mutex
 	listeners []net.Listener
@@ -21,7 +22,8 @@ type Fabric struct {
 // New returns a Fabric for the given number of nodes. All links have the same delay, which varies at random by up to
 // jitter, and the same rate in bits per second; a rate of 0 means unlimited.
 func New(nodes int, delay, jitter time.Duration, rate int64) *Fabric {
-	f := &Fabric{closed: make(chan struct{}), directions: make([][]*direction, nodes)}
+	f := &Fabric{directions: make([][]*direction, nodes)}
+	f.life, f.end = context.WithCancel(context.Background())
 	for i := range f.directions {
 		f.directions[i] = make([]*direction, nodes)
 		for j := range f.directions[i] {
@@ -52,7 +54,7 @@ func (f *Fabric) acceptLoop(l net.Listener, from, to int, target string) {
 		c, err := l.Accept()
 		if err != nil {
 			select {
-			case <-f.closed:
+			case <-f.life.Done():
 				return
 			case <-time.After(100 * time.Millisecond): // try again later: the process has probably run out of file descriptors
 				continue
@@ -115,13 +117,11 @@ func (f *Fabric) Faults() (list []State) {
 
 // Close closes all ports and connections, and waits until the goroutines that served them have exited.
 func (f *Fabric) Close() {
-	f.once.Do(func() {
-		close(f.closed)
-		f.mu.Lock()
-		defer f.mu.Unlock()
-		for _, l := range f.listeners {
-			_ = l.Close()
-		}
-	})
+	f.end()
+	f.mu.Lock()
+	for _, l := range f.listeners {
+		_ = l.Close()
+	}
+	f.mu.Unlock()
 	f.all.Wait()
 }
