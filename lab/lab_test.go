@@ -107,6 +107,13 @@ func network(t *testing.T, l *Lab) *chain.Params {
 	return p
 }
 
+// setTimeout changes one of the package's timeouts until the test ends.
+func setTimeout(t *testing.T, timeout *time.Duration, to time.Duration) {
+	before := *timeout
+	t.Cleanup(func() { *timeout = before })
+	*timeout = to
+}
+
 // A command does not wait forever for a lab that is suspended with Ctrl-Z.
 func TestCommandTimesOutIfLabIsSuspended(t *testing.T) {
 	silent, err := net.Listen("tcp", "127.0.0.1:0")
@@ -114,8 +121,7 @@ func TestCommandTimesOutIfLabIsSuspended(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer silent.Close()
-	defer func(before time.Duration) { answerTimeout = before }(answerTimeout)
-	answerTimeout = time.Millisecond
+	setTimeout(t, &answerTimeout, time.Millisecond)
 	l := &Lab{PID: 7, Control: Control{Addr: silent.Addr().String()}}
 	if _, err := l.Faults(t.Context()); err == nil || !strings.Contains(err.Error(), "process 7 may be suspended") {
 		t.Error(err)

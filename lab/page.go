@@ -29,9 +29,11 @@ const (
 	pageHeader = "X-Cairn-Page" // header that the page sends with every call; a form on another site cannot set it
 	pageView   = "/?lab"        // URL whose query makes the page show a lab instead of a single node
 
-	maxQuestions = 8 << 20         // maximum size of a request that contains calls to several nodes, in bytes
-	nodePatience = 2 * time.Second // how long to wait for a node's answer; the page shows no new data from slower nodes
+	maxQuestions = 8 << 20 // maximum size of a request that contains calls to several nodes, in bytes
 )
+
+// nodePatience is how long to wait for a node's answer. The page shows no new data from slower nodes.
+var nodePatience = 2 * time.Second
 
 // PageLink returns the link that opens the lab's page in a browser.
 func (l *Lab) PageLink() string {

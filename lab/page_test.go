@@ -50,6 +50,9 @@ func (b *browser) fetch(method, path, body string, headers ...string) (*http.Res
 // running.
 func serveLab(t *testing.T) *Running {
 	t.Helper()
+	for _, timeout := range []*time.Duration{&nodePatience, &viewerAway, &reportPatience} {
+		setTimeout(t, timeout, time.Minute)
+	}
 	l := plan(t, t.TempDir(), 2)
 	node := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, req *http.Request) { _, _ = io.Copy(w, req.Body) }))
 	t.Cleanup(node.Close)

@@ -10,13 +10,14 @@ import (
 
 // When a run has ended, its report replaces the page of the lab. The report contains the run's data, so that it works
 // without a server: once all open pages have loaded it, the process that ran the lab can exit.
-const (
+var (
 	// If no request arrives for viewerAway, the lab assumes that no browser shows the page; even a page in a background
 	// tab makes one request per second.
 	viewerAway     = 2 * time.Second
 	reportPatience = 10 * time.Second // maximum time to wait for browsers to load the report
-	reportQuery    = "report"         // query parameter of the page's URL that contains the path of the report file
 )
+
+const reportQuery = "report" // query parameter of the page's URL that contains the path of the report file
 
 // runReport is the report that replaces the lab's page.
 type runReport struct {
