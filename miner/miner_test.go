@@ -67,7 +67,7 @@ func TestRenewSwitchesEveryThreadToNewTip(t *testing.T) {
 		w := newFakeNode(never)
 		m := w.miner(t, 3, 10_000)
 		m.Start()
-		time.Sleep(time.Second)
+		time.Sleep(4*longestNap - 50*time.Millisecond) // at the end of a nap, the threads could begin the next before Renew
 		w.set(func() { w.tip, w.bits = parentID("theirs"), easy })
 		before := time.Now()
 		w.onFound = func(*chain.Block) {

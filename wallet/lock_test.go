@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"testing"
+	"testing/synctest"
 
 	"golang.org/x/sync/errgroup"
 
@@ -20,8 +21,13 @@ func open(t testing.TB, path string) *wallet.Wallet {
 	return w
 }
 
-// Programs that ask for an address at the same time get different ones.
+// Programs that ask for an address at the same time get different ones. Time is virtual, so that no
+// program gives up waiting for the lock on a slow disk.
 func TestConcurrentNextAddressCallsGetDistinctAddresses(t *testing.T) {
+	synctest.Test(t, askConcurrently)
+}
+
+func askConcurrently(t *testing.T) {
 	const programs, each = 8, 5
 	path := create(t, "dev", about).Path()
 	var g errgroup.Group
