@@ -57,7 +57,7 @@ func writeEach(t *testing.T, s network.Stream, messages ...string) {
 }
 
 func TestCoalescingDelaysOnlyMessagesThatFollowClosely(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	inBubble(t, func(t *testing.T) {
 		wire := recordingStream{calls: make(chan string, 10)}
 		s := newCoalescingStream(wire)
 		writeEach(t, s, "a", "b", "c")
@@ -77,7 +77,7 @@ func TestCoalescingDelaysOnlyMessagesThatFollowClosely(t *testing.T) {
 }
 
 func TestCoalescingBlocksWhilePeerDoesNotRead(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	inBubble(t, func(t *testing.T) {
 		wire := recordingStream{calls: make(chan string, 1)}
 		s := newCoalescingStream(wire)
 		writeEach(t, s, "a", "b")
@@ -100,7 +100,7 @@ func TestCoalescingBlocksWhilePeerDoesNotRead(t *testing.T) {
 }
 
 func TestCoalescingResetsStreamAfterDelayedWriteFails(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	inBubble(t, func(t *testing.T) {
 		wire := &recordingStream{calls: make(chan string, 10)}
 		s := newCoalescingStream(wire)
 		writeEach(t, s, "a")

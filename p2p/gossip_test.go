@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"fmt"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	pubsub "github.com/libp2p/go-libp2p-pubsub"
@@ -274,7 +273,7 @@ func TestOversizedCompactBlockIsNotDecoded(t *testing.T) {
 // Two thousand transactions that are published at once all arrive, over a link that needs seconds for
 // them. Without the limit of PublishTx, gossip would silently drop most.
 func TestBurstOfPublishedTransactionsArrivesWithoutLoss(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	inBubble(t, func(t *testing.T) {
 		const many = 2000
 		a, b := simulatedPair(t, 50*time.Millisecond)
 		go func() {
@@ -292,7 +291,7 @@ func TestBurstOfPublishedTransactionsArrivesWithoutLoss(t *testing.T) {
 }
 
 func TestPublishRateAppliesOnlyWithPeers(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	inBubble(t, func(t *testing.T) {
 		a, b := simulatedPair(t, time.Millisecond)
 		b.Network.handler = &ignoringHandler{testHandler: b.testHandler}
 		publish := func() time.Duration { // in virtual time
@@ -316,7 +315,7 @@ func TestPublishRateAppliesOnlyWithPeers(t *testing.T) {
 // A message that is published again after RepublishAfter arrives again, whenever gossipsub last
 // deleted expired ids: it does that once a minute.
 func TestRepublishedGossipMessageIsDeliveredAgain(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	inBubble(t, func(t *testing.T) {
 		a, b := simulatedPair(t, 50*time.Millisecond)
 		const times, pause = 6, 10 * time.Second
 		for range 2 {

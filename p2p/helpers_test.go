@@ -3,10 +3,14 @@ package p2p
 import (
 	"context"
 	"errors"
+	"runtime"
+	"runtime/debug"
+	"slices"
 	"strings"
 	"sync"
 	"sync/atomic"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/libp2p/go-libp2p"
@@ -315,6 +319,17 @@ func startHost(t *testing.T, options ...libp2p.Option) host.Host {
 	}
 	t.Cleanup(func() { _ = h.Close() })
 	return h
+}
+
+// inBubble runs a test in virtual time. With the race detector, it uses a single processor, because Go 1.26 can crash
+// if two threads run timers of one bubble at once (https://go.dev/issue/78156). The test must not be parallel.
+func inBubble(t *testing.T, test func(*testing.T)) {
+	t.Helper()
+	build, ok := debug.ReadBuildInfo()
+	if ok && slices.Contains(build.Settings, debug.BuildSetting{Key: "-race", Value: "true"}) {
+		defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(1))
+	}
+	synctest.Test(t, test)
 }
 
 // simulatedPair returns two connected peers in a simulated network with this latency and in virtual time.

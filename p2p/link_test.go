@@ -397,7 +397,7 @@ func TestSavedPeersAreRedialledAfterRestart(t *testing.T) {
 
 // In virtual time, because there the test can wait until all goroutines are blocked.
 func TestCloseWaitsForTheHandler(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	inBubble(t, func(t *testing.T) {
 		a, b := simulatedPair(t, time.Millisecond)
 		asked, hold := make(chan struct{}), make(chan struct{})
 		b.answers(func(ctx context.Context, _ node.Peer, _ node.Request) (node.Answer, error) {
@@ -444,7 +444,7 @@ func TestInvalidConfigIsRejected(t *testing.T) {
 
 // Two real networks run in virtual time, with a round trip of half a second.
 func TestPeersCommunicateOverSimulatedLinkInVirtualTime(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	inBubble(t, func(t *testing.T) {
 		const latency = 250 * time.Millisecond
 		began := time.Now()
 		a, b := simulatedPair(t, latency)

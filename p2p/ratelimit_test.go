@@ -6,7 +6,6 @@ import (
 	"slices"
 	"sync/atomic"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	pubsub "github.com/libp2p/go-libp2p-pubsub"
@@ -34,7 +33,7 @@ func (u *ignoringHandler) GossipTx(context.Context, node.Peer, *chain.Tx) node.V
 // The rate limit bounds how many useless transactions are verified, such as conflicting ones. The sender
 // is not blamed, because honest nodes differ.
 func TestUselessTransactionsAreRateLimited(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	inBubble(t, func(t *testing.T) {
 		a, _ := simulatedPair(t, 0)
 		u := &ignoringHandler{testHandler: a.testHandler}
 		a.Network.handler = u
@@ -57,7 +56,7 @@ func TestUselessTransactionsAreRateLimited(t *testing.T) {
 
 // Useful work costs nothing, however much it is, and credit does not accumulate beyond the burst.
 func TestRateLimitRefundsUsefulWork(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	inBubble(t, func(t *testing.T) {
 		l := newRateLimits().get("p")
 		for range 10 {
 			if !l.take(costBurst) {
@@ -136,7 +135,7 @@ func TestPingsAndUnknownProtocolsAreRateLimited(t *testing.T) {
 		}},
 	} {
 		t.Run(name, func(t *testing.T) {
-			synctest.Test(t, func(t *testing.T) {
+			inBubble(t, func(t *testing.T) {
 				a, b := simulatedPair(t, 0)
 				b.limits.get(a.host.ID()).bucket.ReserveN(time.Now(), costBurst)
 				began := time.Now()
