@@ -86,7 +86,6 @@ func TestEvictionPicksLeastUsefulPeerOfLargestIPRange(t *testing.T) {
 func TestConnectionsPerPeerAreLimited(t *testing.T) {
 	cfg := eager()
 	cfg.MaxPeers = 4
-	cfg.Pace.Stranger = time.Hour
 	a, friend := startPeer(t, cfg), startPeer(t, eager())
 	link(t, friend, a)
 	key := newKey(t)
@@ -112,7 +111,6 @@ func TestInboundFloodDoesNotDisplaceOutboundPeers(t *testing.T) {
 	const attackers = 100
 	cfg := eager()
 	cfg.MaxPeers = 16
-	cfg.Pace.Stranger = time.Hour // real attackers would speak our protocol
 	cfg.Pace.Grace = time.Nanosecond
 	honest := []testPeer{startPeer(t, eager()), startPeer(t, eager())}
 	victim := startPeer(t, cfg)

@@ -55,29 +55,31 @@ func TestRedialBackoffDoublesButStaysShort(t *testing.T) {
 }
 
 func TestPeerMisbehaviourScoresDecay(t *testing.T) {
-	l := newMisbehaviourScores()
-	for i := range maxFaults - 1 {
-		if l.addFault("a") {
-			t.Fatalf("banned after %d faults", i+1)
+	inBubble(t, func(t *testing.T) {
+		l := newMisbehaviourScores()
+		for i := range maxFaults - 1 {
+			if l.addFault("a") {
+				t.Fatalf("banned after %d faults", i+1)
+			}
 		}
-	}
-	if got := l.faultScore("a"); got > faultWeight*(maxFaults-1)*0.99 || l.faultScore("b") != 0 {
-		t.Errorf("score %v", got)
-	}
-	old := l.faults["a"]
-	l.faults["a"] = fault{old.count, old.at.Add(-faultHalf)}
-	if got := l.faults["a"].decayedCount(); got < 1.99 || got > 2.01 {
-		t.Errorf("%v faults are left of 4 after a half-life", got)
-	}
-	if l.addFault("a") {
-		t.Error("old faults do not decay")
-	}
-	for i := range 2 * maxFaulty {
-		l.addFault(peer.ID(fmt.Sprint(i)))
-	}
-	if len(l.faults) > maxFaulty || l.faults["a"].decayedCount() < 2.9 {
-		t.Errorf("%d peers with faults are stored, the worst with %v", len(l.faults), l.faults["a"].decayedCount())
-	}
+		if got := l.faultScore("a"); got > faultWeight*(maxFaults-1)*0.99 || l.faultScore("b") != 0 {
+			t.Errorf("score %v", got)
+		}
+		old := l.faults["a"]
+		l.faults["a"] = fault{old.count, old.at.Add(-faultHalf)}
+		if got := l.faults["a"].decayedCount(); got < 1.99 || got > 2.01 {
+			t.Errorf("%v faults are left of 4 after a half-life", got)
+		}
+		if l.addFault("a") {
+			t.Error("old faults do not decay")
+		}
+		for i := range 2 * maxFaulty {
+			l.addFault(peer.ID(fmt.Sprint(i)))
+		}
+		if len(l.faults) > maxFaulty || l.faults["a"].decayedCount() < 2.9 {
+			t.Errorf("%d peers with faults are stored, the worst with %v", len(l.faults), l.faults["a"].decayedCount())
+		}
+	})
 }
 
 func TestGossipMessageIDDependsOnTopic(t *testing.T) {

@@ -3,6 +3,9 @@ package p2p
 import (
 	"path/filepath"
 	"testing"
+	"time"
+
+	"github.com/libp2p/go-libp2p/core/peer"
 
 	"cairn/node"
 )
@@ -35,7 +38,10 @@ func TestPeerThatSaysGoodbyeHasNotVanished(t *testing.T) {
 			cfg.Listen = []string{listen}
 			other := startPeer(t, cfg)
 			d := watchDeparture(t, other.Addrs()[0])
-			next(t, other.joined)
+			us := next(t, other.joined)
+			// Close waits for the confirmation for only a second longer than the round trip.
+			eventually(t, "the round trip is measured", func() bool { return other.RoundTrip(us) > 0 })
+			other.connected.withPeer(peer.ID(us), func(m *connectedPeer) { m.health.roundTrips = [2]time.Duration{patience, patience} })
 			other.Close()
 			expect(t, d.vanished, false)
 		})

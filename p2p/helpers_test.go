@@ -136,9 +136,12 @@ type testPeer struct {
 	*testHandler
 }
 
+// dev is a configuration whose timeouts outlast a pause of the process. Settle is shorter than patience, because a peer
+// that was pruned from a gossip mesh settles only by that timeout.
 func dev() Config {
 	p := chain.Dev()
-	return Config{Genesis: p.GenesisID(), MaxBlock: p.MaxBlock, Listen: []string{loopback}, Agent: "cairn/test"}
+	pace := Pace{First: patience, Settle: patience / 3, Stranger: time.Hour}
+	return Config{Genesis: p.GenesisID(), MaxBlock: p.MaxBlock, Listen: []string{loopback}, Agent: "cairn/test", Pace: pace}
 }
 
 func startPeer(t *testing.T, cfg Config) testPeer {

@@ -61,9 +61,7 @@ func TestGenesisMismatchIsLoggedOnce(t *testing.T) {
 // A peer that opens gossip streams and never completes a message keeps one stream, and other peers are
 // still heard.
 func TestSlowLorisOnGossipDoesNotBlockOtherPeers(t *testing.T) {
-	cfg := dev()
-	cfg.Pace.Stranger = time.Hour // h must stay connected, however slow the machine is
-	b, a := linkedPair(t, cfg)
+	b, a := linkedPair(t, dev())
 	h := bare(t)
 	connect(t, h, a)
 	half := append(varint.ToUvarint(maxGossip-1), make([]byte, 100)...)
@@ -121,34 +119,35 @@ func (s *blockedHandler) GossipTx(context.Context, node.Peer, *chain.Tx) node.Ve
 // Of a flood of gossip on one topic, a limited number of messages is validated at once and the rest is
 // dropped. Other topics are not affected.
 func TestGossipQueuesAreBounded(t *testing.T) {
-	a, b := startPeer(t, dev()), startPeer(t, dev())
-	s := &blockedHandler{testHandler: b.testHandler, hold: make(chan struct{})}
-	b.Network.handler = s
-	link(t, a, b)
-	sent := 0
-	eventually(t, "b validates as many transactions as allowed", func() bool {
-		for range 100 {
-			sent++
-			publishTx(t, a, fmt.Sprint("flood ", sent))
+	inBubble(t, func(t *testing.T) {
+		a, b := simulatedPair(t, time.Millisecond) // in real time, a slow b could drop the claim from a full queue
+		s := &blockedHandler{testHandler: b.testHandler, hold: make(chan struct{})}
+		b.Network.handler = s
+		sent := 0
+		eventually(t, "b validates as many transactions as allowed", func() bool {
+			for range 100 {
+				sent++
+				publishTx(t, a, fmt.Sprint("flood ", sent))
+			}
+			return s.now.Load() == txsAtOnce && sent > 2*(txsAtOnce+gossipQueue)
+		})
+		if err := a.PublishTip(claim(1)); err != nil {
+			t.Fatal(err)
 		}
-		return s.now.Load() == txsAtOnce && sent > 2*(txsAtOnce+gossipQueue)
+		next(t, b.tips)
+		close(s.hold)
+		eventually(t, "b is idle again", func() bool { return s.now.Load() == 0 })
+		if n := s.most.Load(); n > txsAtOnce {
+			t.Errorf("%d are validated at once", n)
+		}
 	})
-	if err := a.PublishTip(claim(1)); err != nil {
-		t.Fatal(err)
-	}
-	next(t, b.tips)
-	close(s.hold)
-	eventually(t, "b is idle again", func() bool { return s.now.Load() == 0 })
-	if n := s.most.Load(); n > txsAtOnce {
-		t.Errorf("%d are validated at once", n)
-	}
 }
 
 // A peer that opens streams of the hash table and never completes a request keeps as many as one peer may
 // have, and other peers are still answered.
 func TestSlowLorisOnDHTDoesNotBlockOtherPeers(t *testing.T) {
 	cfg := dev()
-	cfg.DHT, cfg.Pace.Stranger = true, time.Hour
+	cfg.DHT = true
 	b, a := linkedPair(t, cfg)
 	h := bare(t)
 	connect(t, h, a)

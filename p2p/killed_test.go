@@ -85,6 +85,9 @@ func spawn(t *testing.T, keyFile, listen string) (addr string, kill func()) {
 func TestNodeReconnectsAfterPeerProcessIsKilled(t *testing.T) {
 	for name, listen := range transports {
 		t.Run(name, func(t *testing.T) {
+			if listen == loopback {
+				listen = freePort(t)
+			}
 			keyFile := filepath.Join(t.TempDir(), "host.key")
 			addr, kill := spawn(t, keyFile, listen)
 			cfg := eager()

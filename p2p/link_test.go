@@ -288,11 +288,19 @@ func listenTCP(t *testing.T) (net.Listener, ma.Multiaddr) {
 	return l, ma.StringCast(fmt.Sprintf("/ip4/127.0.0.1/tcp/%d", l.Addr().(*net.TCPAddr).Port))
 }
 
-// freePort returns a TCP address that is not in use now.
+// freePort returns a TCP address at which nothing listens. An accepted connection stays open there until the test ends,
+// so that the system does not assign the port to another socket.
 func freePort(t *testing.T) string {
 	t.Helper()
 	l, addr := listenTCP(t)
 	defer l.Close()
+	for _, open := range []func() (net.Conn, error){func() (net.Conn, error) { return net.Dial("tcp4", l.Addr().String()) }, l.Accept} {
+		c, err := open()
+		if err != nil {
+			t.Fatal(err)
+		}
+		t.Cleanup(func() { _ = c.Close() })
+	}
 	return addr.String()
 }
 

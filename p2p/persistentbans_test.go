@@ -191,9 +191,8 @@ func multiaddr(ip string) ma.Multiaddr {
 func TestPersistentPeerOnWrongNetworkIsReported(t *testing.T) {
 	other := eager()
 	other.Genesis = chain.Regtest().GenesisID()
-	other.Pace.Stranger = time.Hour // either side may notice first
-	for _, mine := range []time.Duration{time.Millisecond, time.Hour} {
-		other.Key, other.Listen = newKey(t), []string{loopback}
+	for _, mine := range []time.Duration{time.Millisecond, time.Hour} { // either side may notice first
+		other.Key, other.Listen = newKey(t), []string{freePort(t)}
 		b := startPeer(t, other)
 		cfg := to(eager(), b)
 		cfg.Pace.Stranger = mine
@@ -204,8 +203,11 @@ func TestPersistentPeerOnWrongNetworkIsReported(t *testing.T) {
 			b.disconnect(a.host.ID())
 		}
 		eventually(t, "the other network is reported", func() bool { return errors.Is(a.PersistentPeers()[0].Trouble, ErrOtherNetwork) })
+		if mine != time.Hour { // the backoff that retryNow must reset is set between the report and the disconnection
+			eventually(t, "a disconnects b", func() bool { return !a.connected.isConnected(b.host.ID()) })
+		}
 		cfg = eager()
-		cfg.Key, cfg.Listen = other.Key, []string{b.host.Addrs()[0].String()}
+		cfg.Key, cfg.Listen = other.Key, other.Listen
 		b.Close()
 		startPeer(t, cfg)
 		a.dialer.retryNow()

@@ -68,16 +68,14 @@ func TestAddressBookPeersAreNotPersistent(t *testing.T) {
 // A persistent peer given without an id may dial us before we reach it. PersistentPeers still reports its
 // id, also after it has disconnected.
 func TestInboundPersistentPeerIsMatchedByAddress(t *testing.T) {
-	b := startPeer(t, dev())
-	bare := b.addrWithoutID()
-	b.Close()
+	bare := freePort(t)
 	cfg := dev()
 	cfg.Peers, cfg.Pace.Retry, cfg.Pace.Near = []string{bare}, time.Hour, time.Hour
 	a := startPeer(t, cfg)
 	eventually(t, "a fails to reach it", a.dialer.hasFailed)
 	again := dev()
 	again.Listen, again.Peers = []string{bare}, []string{a.Addrs()[0]}
-	b = startPeer(t, again)
+	b := startPeer(t, again)
 	expect(t, a.joined, b.ID())
 	eventually(t, "a knows who it is", func() bool {
 		return slices.Equal(a.PersistentPeers(), []PersistentPeer{{Addr: bare, Peer: b.ID(), Connected: true}})
@@ -93,7 +91,6 @@ func TestGossipOnlyPeerIsNotReportedAsWrongNetwork(t *testing.T) {
 	h := bare(t)
 	cfg := eager()
 	cfg.Peers = []string{hostAddr(h)}
-	cfg.Pace.Stranger = time.Hour
 	a := startPeer(t, cfg)
 	gossips(t, h, a, pubsub.WithMessageSignaturePolicy(pubsub.StrictNoSign))
 	eventually(t, "its gossip is heard", func() bool { return errors.Is(a.connected.lackingOurProtocol(0)[h.ID()], ErrNoSync) })

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"slices"
 	"testing"
+	"time"
 
 	"github.com/libp2p/go-libp2p/core/network"
 
@@ -59,25 +60,23 @@ func TestCancellingRequestCancelsRemoteHandler(t *testing.T) {
 
 // Whichever side drops a message, the sender of the request learns nothing until its usual timeout.
 func TestInjectedMessageLossIsNoticedOnlyByTimeout(t *testing.T) {
-	cfg := dev()
-	cfg.Pace.First = hasty().Pace.First
-	a, b := linkedPair(t, cfg)
-	a.Lose(b.ID(), 100)
-	for lost, ends := range map[string][2]testPeer{"answer": {a, b}, "request": {b, a}} {
-		_, err := ends[0].AskWithProgress(t.Context(), ends[1].ID(), poolRequest, func(p Progress) {
-			t.Errorf("progress %d although the %s was lost", p, lost)
-		})
-		if !errors.Is(err, ErrSlow) || errors.Is(err, network.ErrReset) {
-			t.Errorf("a lost %s: %v, want a timeout", lost, err)
+	inBubble(t, func(t *testing.T) {
+		a, b := simulatedPair(t, time.Millisecond)
+		a.Lose(b.ID(), 100)
+		for lost, ends := range map[string][2]testPeer{"answer": {a, b}, "request": {b, a}} {
+			_, err := ends[0].AskWithProgress(t.Context(), ends[1].ID(), poolRequest, func(p Progress) {
+				t.Errorf("progress %d although the %s was lost", p, lost)
+			})
+			if !errors.Is(err, ErrSlow) || errors.Is(err, network.ErrReset) {
+				t.Errorf("a lost %s: %v, want a timeout", lost, err)
+			}
 		}
-	}
+	})
 }
 
 func TestMalformedAcknowledgementCountsAsMisbehaviour(t *testing.T) {
 	for name, reply := range map[string][]byte{"two receipts": {0, 0, 1, 1, 0}, "unknown byte": {2, 1, 0}, "only a receipt": {0}} {
-		cfg := hasty()
-		cfg.Pace.First = patience // a late answer would otherwise count as none
-		a, h := startPeer(t, cfg), bare(t)
+		a, h := startPeer(t, dev()), bare(t)
 		h.SetStreamHandler(a.protocol, say(nil, true))
 		h.SetStreamHandler(a.withReceipts, func(s network.Stream) {
 			_, _ = s.Write(reply)

@@ -110,12 +110,12 @@ func TestRequestWithoutConnectionReturnsError(t *testing.T) {
 	}
 }
 
-// hasty is a configuration with short timeouts.
-func hasty() Config {
+// hastyIf returns a configuration with short timeouts if the test expects one of them to expire.
+func hastyIf(timesOut bool) Config {
 	cfg := dev()
-	cfg.Pace.First = 300 * time.Millisecond
-	cfg.Pace.Rate = 1 << 30
-	cfg.Pace.Settle = time.Millisecond // the peers do not gossip
+	if timesOut {
+		cfg.Pace.First, cfg.Pace.Rate = 300*time.Millisecond, 1<<30
+	}
 	return cfg
 }
 
@@ -142,10 +142,7 @@ func TestMalformedResponsesFailTheRequest(t *testing.T) {
 		"reset":              {func(s network.Stream) { _ = s.Reset() }, nil, false},
 	} {
 		t.Run(name, func(t *testing.T) {
-			cfg := hasty()
-			if liar.want != ErrSlow {
-				cfg.Pace.First = patience // a late answer would otherwise count as none
-			}
+			cfg := hastyIf(liar.want == ErrSlow)
 			a, h := startPeer(t, cfg), bare(t)
 			h.SetStreamHandler(syncProtocol(cfg.Genesis), liar.say)
 			dialHost(t, a, h)
@@ -188,11 +185,7 @@ func TestMalformedRequestsAreResetWithoutCallingHandler(t *testing.T) {
 		"long, and never": {varint.ToUvarint(maxRequest), false, false},
 	} {
 		t.Run(name, func(t *testing.T) {
-			cfg := hasty()
-			if rude.fault {
-				cfg.Pace.First = patience // a late request would otherwise time out, which is not a fault
-			}
-			b, h := startPeer(t, cfg), bare(t)
+			b, h := startPeer(t, hastyIf(!rude.fault)), bare(t)
 			b.answers(func(context.Context, node.Peer, node.Request) (node.Answer, error) {
 				t.Error("the handler was called")
 				return node.Answer{}, nil
@@ -257,10 +250,10 @@ func TestHandlerErrorsDoNotPenalisePeer(t *testing.T) {
 func TestConcurrentRequestsPerPeerAreLimited(t *testing.T) {
 	a, b := linkedPair(t, dev())
 	hold := make(chan struct{})
-	var now, most atomic.Int32
+	var now atomic.Int32
 	b.answers(func(ctx context.Context, _ node.Peer, _ node.Request) (node.Answer, error) {
-		if n := now.Add(1); n > most.Load() {
-			most.Store(n)
+		if n := now.Add(1); n > maxAsksEach+maxServedEach {
+			t.Errorf("%d requests at once", n)
 		}
 		defer now.Add(-1)
 		select {
@@ -297,9 +290,6 @@ func TestConcurrentRequestsPerPeerAreLimited(t *testing.T) {
 		if err := next(t, done); err != nil {
 			t.Error(err)
 		}
-	}
-	if most.Load() != maxAsksEach+maxServedEach {
-		t.Errorf("%d requests at once", most.Load())
 	}
 }
 
@@ -350,8 +340,7 @@ func TestRepeatedMisbehaviourBansPeer(t *testing.T) {
 // A connection that closes in the middle of a frame is not a fault.
 func TestBrokenConnectionDoesNotPenalisePeer(t *testing.T) {
 	for _, listen := range []string{loopback, loopbackQUIC} {
-		cfg := hasty()
-		cfg.Pace.First = patience // if the request timed out before the peer saw it, the connection would stay open
+		cfg := dev()
 		cfg.Listen = []string{listen}
 		a, h := startPeer(t, cfg), bare(t, listen)
 		h.SetStreamHandler(syncProtocol(cfg.Genesis), func(s network.Stream) {

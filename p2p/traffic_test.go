@@ -36,7 +36,8 @@ func TestTrafficCountersAreDeletedOnDisconnect(t *testing.T) {
 		}
 		return len(a.traffic.GetBandwidthByPeer()) <= 1
 	})
-	if all, here := a.Traffic(), a.Peers()[0]; all.In < went.In+here.In || all.Out <= here.Out {
+	here := a.Peers()[0] // read before the total, which can only grow
+	if all := a.Traffic(); all.In < went.In+here.In || all.Out <= here.Out {
 		t.Errorf("%+v in all, but %+v with disconnected peers and %+v with the connected one", all, went, here)
 	}
 	if info := a.Peers(); len(info) != 1 || info[0].In == 0 || info[0].Out == 0 {
