@@ -10,31 +10,34 @@ import (
 )
 
 // b has received the payments but not the blocks, so it verifies no signature again when it fetches them. c has
-// received nothing.
+// received nothing. Time is virtual, because c would also verify the answer to a request that it repeats after a delay.
 func TestSignaturesAreVerifiedOnce(t *testing.T) {
-	p := chain.Regtest()
-	a, b := startPair(t, config(t, p))
-	const n = 6
-	for i := range n {
-		a.submit(pay(p, i, 1000, i+1))
-	}
-	until(t, "b has heard all", func() bool { return b.Node.PoolInfo().Count == n })
-	b.online(false)
-	linked(t, 0, a, b)
-	a.generate(3)
-	if v := a.Verified(); v != 0 {
-		t.Errorf("a checked the signatures of %d transactions again that were in its pool", v)
-	}
-	b.online(true)
-	until(t, "b catches up", sameTip(a, b))
-	if v := b.Verified(); v != 0 {
-		t.Errorf("b checked the signatures of %d transactions again that were in its pool", v)
-	}
-	c := start(t, p, a)
-	until(t, "c catches up", sameTip(a, c))
-	if v := c.Verified(); v != n {
-		t.Errorf("c checked the signatures of %d transactions, the chain has %d", v, n)
-	}
+	inBubble(t, func(t *testing.T) {
+		p := chain.Regtest()
+		net := newVirtual(t, p)
+		a, b := net.pair()
+		const n = 6
+		for i := range n {
+			a.submit(pay(p, i, 1000, i+1))
+		}
+		until(t, "b has heard all", func() bool { return b.Node.PoolInfo().Count == n })
+		b.online(false)
+		linked(t, 0, a, b)
+		a.generate(3)
+		if v := a.Verified(); v != 0 {
+			t.Errorf("a checked the signatures of %d transactions again that were in its pool", v)
+		}
+		b.online(true)
+		until(t, "b catches up", sameTip(a, b))
+		if v := b.Verified(); v != 0 {
+			t.Errorf("b checked the signatures of %d transactions again that were in its pool", v)
+		}
+		c := net.join(dialling(a))
+		until(t, "c catches up", sameTip(a, c))
+		if v := c.Verified(); v != n {
+			t.Errorf("c checked the signatures of %d transactions, the chain has %d", v, n)
+		}
+	})
 }
 
 // Of five blocks in one answer, the fourth contains a payment with an invalid signature, and the fifth builds on

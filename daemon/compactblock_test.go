@@ -41,30 +41,34 @@ func TestIncompleteCompactBlockCausesOneRequestToPeer(t *testing.T) {
 		"one of other ids, a true list":  {bent.Brief(1), secret.Announce(), nil, node.Reject, false},
 	} {
 		t.Run(name, func(t *testing.T) {
-			a, sender := startLiar(t, p)
-			sender.bend(func(_ context.Context, q node.Request, answer node.Answer) (node.Answer, error) {
-				switch q.Want {
-				case node.WantAnnouncement:
-					return node.Answer{Announcement: c.answer}, c.fault
-				case node.WantBodies:
-					answer.Blocks = []chain.RawBlock{secret.Bytes()}
-				case node.WantTxs:
-					if sender.count(node.WantAnnouncement) > 0 {
-						answer.Txs = secret.Txs
+			inBubble(t, func(t *testing.T) {
+				v := newVirtual(t, p)
+				a, sender := v.joinLiar()
+				sender.bend(func(_ context.Context, q node.Request, answer node.Answer) (node.Answer, error) {
+					switch q.Want {
+					case node.WantAnnouncement:
+						return node.Answer{Announcement: c.answer}, c.fault
+					case node.WantBodies:
+						answer.Blocks = []chain.RawBlock{secret.Bytes()}
+					case node.WantTxs:
+						if sender.count(node.WantAnnouncement) > 0 {
+							answer.Txs = secret.Txs
+						}
 					}
+					return answer, nil
+				})
+				b := v.join(nil)
+				linked(t, 1, a, b)
+				if got := b.GossipBlock(t.Context(), a.self, c.brief); got != c.verdict {
+					t.Errorf("verdict %v, want %v", got, c.verdict)
 				}
-				return answer, nil
+				if sender.count(node.WantAnnouncement) != 1 {
+					t.Error("b did not send exactly one request")
+				}
+				if c.follows {
+					until(t, "b has the block", func() bool { return b.tip().ID == secret.ID() })
+				}
 			})
-			b := a.startPeer()
-			if v := b.GossipBlock(t.Context(), a.self, c.brief); v != c.verdict {
-				t.Errorf("verdict %v, want %v", v, c.verdict)
-			}
-			if sender.count(node.WantAnnouncement) != 1 {
-				t.Error("b did not send exactly one request")
-			}
-			if c.follows {
-				until(t, "b has the block", func() bool { return b.tip().ID == secret.ID() })
-			}
 		})
 	}
 }
@@ -135,41 +139,45 @@ func TestBogusCompactBlocksAreRateLimitedPerSender(t *testing.T) {
 	if testing.Short() {
 		t.Skip("slow")
 	}
-	p := chain.Regtest()
-	a, crook := startLiar(t, p)
-	c, honest := startLiar(t, p)
-	block := chaintest.Block(p, p.GenesisState(), chaintest.Plan{Pay: chaintest.Address(1), Txs: []*chain.Tx{pay(p, 0, 1000, 1)}})
-	crook.bend(only(refuse, node.WantAnnouncement, node.WantBodies, node.WantTxs))
-	honest.bend(only(edit(func(a *node.Answer) { a.Announcement = block.Announce() }), node.WantAnnouncement))
-	b := start(t, p, a, c)
-	linked(t, 2, b)
-	forged := block.Announce().Brief(1)
-	forged.Width, forged.Short = 6, make([]uint64, 5000)
-	const sent, refill = 1000, 400 // maximum per second
-	began := time.Now()
-	for i := range sent {
-		for j := range forged.Short {
-			forged.Short[j] = uint64(i*len(forged.Short) + j)
+	inBubble(t, func(t *testing.T) {
+		p := chain.Regtest()
+		net := newVirtual(t, p)
+		net.slow.Store(int64(-linkDelay)) // otherwise the budget refills while a request is on its way
+		a, crook := net.joinLiar()
+		c, honest := net.joinLiar()
+		block := chaintest.Block(p, p.GenesisState(), chaintest.Plan{Pay: chaintest.Address(1), Txs: []*chain.Tx{pay(p, 0, 1000, 1)}})
+		crook.bend(only(refuse, node.WantAnnouncement, node.WantBodies, node.WantTxs))
+		honest.bend(only(edit(func(a *node.Answer) { a.Announcement = block.Announce() }), node.WantAnnouncement))
+		b := net.join(nil)
+		linked(t, 2, b)
+		forged := block.Announce().Brief(1)
+		forged.Width, forged.Short = 6, make([]uint64, 5000)
+		const sent, refill = 1000, 400 // maximum per second
+		began := time.Now()
+		for i := range sent {
+			for j := range forged.Short {
+				forged.Short[j] = uint64(i*len(forged.Short) + j)
+			}
+			if v := b.GossipBlock(t.Context(), a.self, forged); v != node.Ignore {
+				t.Fatalf("useless compact block %d: verdict %v", i, v)
+			}
 		}
-		if v := b.GossipBlock(t.Context(), a.self, forged); v != node.Ignore {
-			t.Fatalf("useless compact block %d: verdict %v", i, v)
+		if n := crook.count(node.WantAnnouncement); n == 0 || float64(n) > sent/2+refill*time.Since(began).Seconds() {
+			t.Errorf("sent requests for %d of %d useless compact blocks", n, sent)
 		}
-	}
-	if n := crook.count(node.WantAnnouncement); n == 0 || float64(n) > sent/2+refill*time.Since(began).Seconds() {
-		t.Errorf("sent requests for %d of %d useless compact blocks", n, sent)
-	}
-	b.wantNoBlame()
-	bent := bend(p, block)
-	if v := b.GossipBlock(t.Context(), c.self, bent.Announce().Brief(1)); v != node.Reject || honest.count(node.WantAnnouncement) != 0 {
-		t.Errorf("a compact block with wrong bits: verdict %v, %d requests", v, honest.count(node.WantAnnouncement))
-	}
-	if v := b.GossipBlock(t.Context(), c.self, block.Announce().Brief(1)); v != node.Accept {
-		t.Errorf("the valid compact block from another peer: verdict %v", v)
-	}
-	wider := block.Announce().Brief(1 << 40)
-	if v := b.GossipBlock(t.Context(), c.self, wider); v != node.Ignore || honest.count(node.WantAnnouncement) != 1 {
-		t.Errorf("its second compact block: verdict %v, %d requests", v, honest.count(node.WantAnnouncement))
-	}
+		b.wantNoBlame()
+		bent := bend(p, block)
+		if v := b.GossipBlock(t.Context(), c.self, bent.Announce().Brief(1)); v != node.Reject || honest.count(node.WantAnnouncement) != 0 {
+			t.Errorf("a compact block with wrong bits: verdict %v, %d requests", v, honest.count(node.WantAnnouncement))
+		}
+		if v := b.GossipBlock(t.Context(), c.self, block.Announce().Brief(1)); v != node.Accept {
+			t.Errorf("the valid compact block from another peer: verdict %v", v)
+		}
+		wider := block.Announce().Brief(1 << 40)
+		if v := b.GossipBlock(t.Context(), c.self, wider); v != node.Ignore || honest.count(node.WantAnnouncement) != 1 {
+			t.Errorf("its second compact block: verdict %v, %d requests", v, honest.count(node.WantAnnouncement))
+		}
+	})
 }
 
 // bend returns a block whose proof of work is for other bits than the rules require.

@@ -70,6 +70,7 @@ func TestOfflinePersistentPeersCountTowardAgreement(t *testing.T) {
 	cfg.Network.Peers = append(cfg.Network.Peers, nobody)
 	a := startWith(t, cfg)
 	linked(t, 2, a)
+	linked(t, 1, b, c)
 	tx := pay(p, 0, 1000, 1)
 	a.submit(tx)
 	a.generate(1)
@@ -134,41 +135,44 @@ func TestDepthQueryFindsBlocksAndRejectsUnknownIDs(t *testing.T) {
 // read. A peer that claims to be at the genesis block does not cause a search through them, since there is no
 // branch that could rule out the payment.
 func TestDepthSkipsAncestorSearchWithoutFork(t *testing.T) {
-	p := chain.Regtest()
-	var once sync.Once
-	var first node.TipClaim
-	b, sleeper := startLiar(t, p)
-	sleeper.bend(only(edit(func(a *node.Answer) { // it repeats its first claim, and later claims by gossip are older
-		once.Do(func() { first = a.Hello.Tip; first.Counter += 1 << 40 })
-		a.Hello.Tip = first
-	}), node.WantHello))
-	a := start(t, p, b)
-	until(t, "a knows b's claim", func() bool { return len(a.peers()) == 1 && a.peers()[0].Tip != nil })
-	coin := chaintest.Funds(p, 0)
-	for range 100 {
-		tx := payAll(p, coin, 0, 1000, 0)
-		a.submit(tx)
+	inBubble(t, func(t *testing.T) {
+		p := chain.Regtest()
+		var once sync.Once
+		var first node.TipClaim
+		v := newVirtual(t, p) // in real time, the claim could expire during the test
+		_, sleeper := v.joinLiar()
+		sleeper.bend(only(edit(func(a *node.Answer) { // it repeats its first claim, and later claims by gossip are older
+			once.Do(func() { first = a.Hello.Tip; first.Counter += 1 << 40 })
+			a.Hello.Tip = first
+		}), node.WantHello))
+		a := v.join(nil)
+		until(t, "a knows b's claim", func() bool { return len(a.peers()) == 1 && a.peers()[0].Tip != nil })
+		coin := chaintest.Funds(p, 0)
+		for range 100 {
+			tx := payAll(p, coin, 0, 1000, 0)
+			a.submit(tx)
+			a.generate(1)
+			coin = chaintest.Outs(tx, a.tip().Height)[0]
+		}
+		last := payAll(p, coin, 0, 1000, 0)
+		a.submit(last)
+		got, err := a.Node.TxAgreement(last.ID())
+		if err != nil || !is(got.Self.Depth, 0) || !is(got.All, 0) || got.Peers[0].Height != 0 {
+			t.Errorf("the unconfirmed payment is reported as %+v (%v)", got, err)
+		}
+		// A replacement with a higher fee removes the payment, and the reason is reported.
+		better := payAll(p, coin, 0, 9000, 0)
+		a.submit(better)
+		got, err = a.Node.TxAgreement(last.ID())
+		if err != nil || !is(got.Self.Depth, 0) || got.Reason == "" {
+			t.Errorf("the replaced payment is reported as %+v (%v)", got, err)
+		}
 		a.generate(1)
-		coin = chaintest.Outs(tx, a.tip().Height)[0]
-	}
-	last := payAll(p, coin, 0, 1000, 0)
-	a.submit(last)
-	got, err := a.Node.TxAgreement(last.ID())
-	if err != nil || !is(got.Self.Depth, 0) || !is(got.All, 0) || got.Peers[0].Height != 0 {
-		t.Errorf("the unconfirmed payment is reported as %+v (%v)", got, err)
-	}
-	// A replacement with a higher fee removes the payment, and the reason is reported.
-	better := payAll(p, coin, 0, 9000, 0)
-	a.submit(better)
-	got, err = a.Node.TxAgreement(last.ID())
-	if err != nil || !is(got.Self.Depth, 0) || got.Reason == "" {
-		t.Errorf("the replaced payment is reported as %+v (%v)", got, err)
-	}
-	a.generate(1)
-	got, err = a.Node.TxAgreement(last.ID())
-	if err != nil || !is(got.Self.Depth, -1) || got.Conflict == nil || *got.Conflict != better.ID() {
-		t.Errorf("the ruled out payment is reported as %+v (%v)", got, err)
-	}
+		got, err = a.Node.TxAgreement(last.ID())
+		if err != nil || !is(got.Self.Depth, -1) || got.Conflict == nil || *got.Conflict != better.ID() {
+			t.Errorf("the ruled out payment is reported as %+v (%v)", got, err)
+		}
+	})
 }
 
 // deaf is a Handler that ignores all gossip.

@@ -67,36 +67,39 @@ func TestLateNodeCatchesUpWhilePeersDisconnect(t *testing.T) {
 	late.wantNoBlame()
 }
 
+// Time is virtual, because b learns of the lighter branch only if a answers its hello before it leaves that branch.
 func TestNodesAgreeOnTipAfterNetworkPartition(t *testing.T) {
-	p := chain.Regtest()
-	a, b := startPair(t, config(t, p))
-	a.generate(2)
-	until(t, "b follows", sameTip(a, b))
+	inBubble(t, func(t *testing.T) {
+		p := chain.Regtest()
+		a, b := newVirtual(t, p).pair()
+		a.generate(2)
+		until(t, "b follows", sameTip(a, b))
 
-	b.online(false)
-	until(t, "the link is cut", func() bool { return len(a.peers()) == 0 })
-	left, right, bystander := pay(p, 0, 1000, 1), pay(p, 0, 2000, 2), pay(p, 3, 1000, 4)
-	child := payAll(p, chaintest.Outs(left, 0)[0], 1, 500, 5)
-	a.submit(left)
-	a.submit(child)
-	b.submit(right)
-	a.submit(bystander)
-	a.generate(2)
-	won := b.generate(3)
-	b.online(true)
+		b.online(false)
+		until(t, "the link is cut", func() bool { return len(a.peers()) == 0 })
+		left, right, bystander := pay(p, 0, 1000, 1), pay(p, 0, 2000, 2), pay(p, 3, 1000, 4)
+		child := payAll(p, chaintest.Outs(left, 0)[0], 1, 500, 5)
+		a.submit(left)
+		a.submit(child)
+		b.submit(right)
+		a.submit(bystander)
+		a.generate(2)
+		won := b.generate(3)
+		b.online(true)
 
-	until(t, "both follow the heavier branch", func() bool { return a.tip().ID == won[2] && sameTip(a, b)() })
-	until(t, "both report the payment on the lighter branch and its child as ruled out, with the conflicting payment", func() bool {
-		return !slices.ContainsFunc([]*testNode{a, b}, func(p *testNode) bool {
-			return !ruledOut(p, left.ID(), right.ID()) || !ruledOut(p, child.ID(), right.ID())
+		until(t, "both follow the heavier branch", func() bool { return a.tip().ID == won[2] && sameTip(a, b)() })
+		until(t, "both report the payment on the lighter branch and its child as ruled out, with the conflicting payment", func() bool {
+			return !slices.ContainsFunc([]*testNode{a, b}, func(p *testNode) bool {
+				return !ruledOut(p, left.ID(), right.ID()) || !ruledOut(p, child.ID(), right.ID())
+			})
 		})
+		if r := a.Control.Reorgs(); r.Count != 1 || r.Deepest != 2 {
+			t.Errorf("reorganisations of a: %+v", r)
+		}
+		until(t, "the unrelated payment is back in both mempools", pooled(bystander, a, b))
+		b.generate(1)
+		until(t, "it is confirmed on both", confirmedOnBoth(a, bystander))
 	})
-	if r := a.Control.Reorgs(); r.Count != 1 || r.Deepest != 2 {
-		t.Errorf("reorganisations of a: %+v", r)
-	}
-	until(t, "the unrelated payment is back in both mempools", pooled(bystander, a, b))
-	b.generate(1)
-	until(t, "it is confirmed on both", confirmedOnBoth(a, bystander))
 }
 
 // ruledOut reports whether p lists winner as the conflict that rules out a transaction on every node.
@@ -120,12 +123,12 @@ func TestTwoMiningNodesConvergeOnOneChain(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	// Two branches with the same work may coexist until the next block, so one node continues to mine.
+	// Two branches with the same work may coexist until the next block, so one node breaks a tie.
 	until(t, "the nodes agree once one of them mines on", func() bool {
-		if sameTip(a, b)() {
-			return true
+		ours, theirs := a.tip(), b.tip()
+		if ours != theirs && ours.Work == theirs.Work {
+			a.generate(1)
 		}
-		a.generate(1)
-		return false
+		return ours == theirs
 	})
 }

@@ -114,6 +114,14 @@ func startLiar(t *testing.T, p *chain.Params) (*testNode, *liar) {
 	return startWith(t, l.between(config(t, p))), l
 }
 
+// joinLiar is like startLiar, in virtual time. Tests that count requests need that: in real time, a node repeats a
+// request whose reply is delayed by 100 ms.
+func (v *virtual) joinLiar() (*testNode, *liar) {
+	v.Helper()
+	l := &liar{}
+	return v.join(func(cfg daemon.Config) daemon.Config { return l.amid(dialling()(cfg)) }), l
+}
+
 // amid is like between, for the network that the config opens.
 func (l *liar) amid(cfg daemon.Config) daemon.Config {
 	l.asked = map[node.Want]int{}
@@ -315,28 +323,31 @@ var hidePool = only(edit(func(a *node.Answer) { a.IDs = nil }), node.WantPool)
 // A node receives the announcement of a block of which it lacks one transaction. It requests only that
 // transaction, not the block.
 func TestMissingTransactionIsRequested(t *testing.T) {
-	p := chain.Regtest()
-	a, miser := startLiar(t, p)
-	miser.bend(hidePool)
-	listener := &liar{deafTx: true, deafTip: true}
-	b := startWith(t, listener.between(config(t, p, a)))
-	linked(t, 1, a, b)
-	// Each node repeats its hello once the other has settled. A hello that named the new block would make b download it.
-	until(t, "both said hello twice", func() bool {
-		return miser.count(node.WantHello) >= 2 && listener.count(node.WantHello) >= 2 && miser.count(node.WantPool) > 0 &&
-			listener.count(node.WantPool) > 0
-	})
-	both := []*chain.Tx{pay(p, 0, 1000, 1), pay(p, 1, 1000, 2)}
-	a.submit(both[0])
-	b.submit(both[0])
-	a.submit(both[1])
-	a.generate(1)
-	until(t, "b follows", func() bool { return b.tip().Height == 1 && sameTip(a, b)() })
-	for want, times := range map[node.Want]int{node.WantAnnouncement: 0, node.WantTxs: 1, node.WantBodies: 0} {
-		if n := miser.count(want); n != times {
-			t.Errorf("b sent request %d %d times, want %d", want, n, times)
+	inBubble(t, func(t *testing.T) {
+		p := chain.Regtest()
+		v := newVirtual(t, p)
+		a, miser := v.joinLiar()
+		miser.bend(hidePool)
+		listener := &liar{deafTx: true, deafTip: true}
+		b := v.join(listener.amid)
+		linked(t, 1, a, b)
+		// Each node repeats its hello once the other has settled. A hello that named the new block would make b download it.
+		until(t, "both said hello twice", func() bool {
+			return miser.count(node.WantHello) >= 2 && listener.count(node.WantHello) >= 2 && miser.count(node.WantPool) > 0 &&
+				listener.count(node.WantPool) > 0
+		})
+		both := []*chain.Tx{pay(p, 0, 1000, 1), pay(p, 1, 1000, 2)}
+		a.submit(both[0])
+		b.submit(both[0])
+		a.submit(both[1])
+		a.generate(1)
+		until(t, "b follows", func() bool { return b.tip().Height == 1 && sameTip(a, b)() })
+		for want, times := range map[node.Want]int{node.WantAnnouncement: 0, node.WantTxs: 1, node.WantBodies: 0} {
+			if n := miser.count(want); n != times {
+				t.Errorf("b sent request %d %d times, want %d", want, n, times)
+			}
 		}
-	}
+	})
 }
 
 // A miner announces a block that contains a payment with an invalid signature. The block is condemned, but the

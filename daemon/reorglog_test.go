@@ -31,39 +31,40 @@ func (p *testNode) branch(id chain.Hash) (b rpc.Branch) {
 }
 
 // A branch that was once our best chain is reported as connected; one that never was is not. This holds on both
-// sides of a split, and after a restart.
+// sides of a split, and after a restart. Time is virtual, because a must answer b's hello before it leaves its branch.
 func TestFormerBestBranchIsReportedAsConnected(t *testing.T) {
-	p := chain.Regtest()
-	a, b := startPair(t, config(t, p))
-	b.online(false)
-	linked(t, 0, a, b)
-	loser, winner := pay(p, 0, 1000, 1), pay(p, 0, 2000, 2)
-	a.submit(loser)
-	b.submit(winner)
-	lost, won := a.generate(2), b.generate(3)
-	b.online(true)
-	until(t, "a follows", sameTip(a, b))
-	if !a.branch(lost[1]).Connected || !a.branch(won[2]).Connected {
-		t.Error("a's former chain is not reported as connected")
-	}
-	until(t, "b has the branch that a left", func() bool { return b.branch(lost[1]).Status == node.Complete })
-	if b.branch(lost[1]).Connected {
-		t.Error("a branch that never was b's chain is reported as connected")
-	}
-	w := listen(t, a.serve(), "")
-	a.generate(1)
-	w.until(func(e event) bool { return e.name == rpc.EventConnected }) // earlier events are published and saved
-	again := a.restart()
-	if !again.branch(lost[1]).Connected {
-		t.Error("not reported as connected after a restart")
-	}
-	lived := again.Node.ReorgRecords()
-	if len(lived) != 1 || len(lived[0].Txs) != 1 || lived[0].Txs[0].ID != loser.ID() || *lived[0].Txs[0].By != winner.ID() {
-		t.Errorf("reorganisations after a restart: %+v", lived)
-	}
-	if past := again.Node.Past(loser.ID()); past.Seen != nil {
-		t.Errorf("after a restart the ruled out payment arrived at %+v", past.Seen)
-	}
+	inBubble(t, func(t *testing.T) {
+		p := chain.Regtest()
+		a, b := newVirtual(t, p).pair()
+		b.online(false)
+		linked(t, 0, a, b)
+		loser, winner := pay(p, 0, 1000, 1), pay(p, 0, 2000, 2)
+		a.submit(loser)
+		b.submit(winner)
+		lost, won := a.generate(2), b.generate(3)
+		b.online(true)
+		until(t, "a follows", sameTip(a, b))
+		if !a.branch(lost[1]).Connected || !a.branch(won[2]).Connected {
+			t.Error("a's former chain is not reported as connected")
+		}
+		until(t, "b has the branch that a left", func() bool { return b.branch(lost[1]).Status == node.Complete })
+		if b.branch(lost[1]).Connected {
+			t.Error("a branch that never was b's chain is reported as connected")
+		}
+		until(t, "the reorganisation is being saved", func() bool { return a.moves.Load() == 1 }) // Close waits for the write
+		a.generate(1)
+		again := a.restart()
+		if !again.branch(lost[1]).Connected {
+			t.Error("not reported as connected after a restart")
+		}
+		lived := again.Node.ReorgRecords()
+		if len(lived) != 1 || len(lived[0].Txs) != 1 || lived[0].Txs[0].ID != loser.ID() || *lived[0].Txs[0].By != winner.ID() {
+			t.Errorf("reorganisations after a restart: %+v", lived)
+		}
+		if past := again.Node.Past(loser.ID()); past.Seen != nil {
+			t.Errorf("after a restart the ruled out payment arrived at %+v", past.Seen)
+		}
+	})
 }
 
 // savemempool writes the mempool to disk before it returns.

@@ -386,37 +386,38 @@ func TestSavedConfirmedPaymentIsNotOverwrittenAfterRestart(t *testing.T) {
 // After a restart, a node does not request payments that its chain contains, even if peers list them, but it
 // requests new ones.
 func TestConfirmedPaymentsAreNotFetchedAgain(t *testing.T) {
-	p := chain.Regtest()
-	cfg := config(t, p)
-	a := startWith(t, cfg)
-	var old []chain.Hash
-	for i := range 5 {
-		tx := pay(p, i, 1000, 1)
-		a.submit(tx)
-		old = append(old, tx.ID())
-	}
-	a.generate(1)
-	a.Close()
-
-	b, l := startLiar(t, p)
-	wanted := pay(p, 5, 1000, 1)
-	b.submit(wanted)
-	var asked atomic.Int64
-	l.bend(func(_ context.Context, q node.Request, a node.Answer) (node.Answer, error) {
-		switch q.Want {
-		case node.WantPool:
-			a.IDs = append(a.IDs, old...)
-		case node.WantPoolTxs:
-			asked.Add(int64(len(q.IDs)))
+	inBubble(t, func(t *testing.T) {
+		p := chain.Regtest()
+		v := newVirtual(t, p)
+		a := v.join(nil)
+		var old []chain.Hash
+		for i := range 5 {
+			tx := pay(p, i, 1000, 1)
+			a.submit(tx)
+			old = append(old, tx.ID())
 		}
-		return a, nil
+		a.generate(1)
+
+		b, l := v.joinLiar()
+		wanted := pay(p, 5, 1000, 1)
+		b.submit(wanted)
+		var asked atomic.Int64
+		l.bend(func(_ context.Context, q node.Request, a node.Answer) (node.Answer, error) {
+			switch q.Want {
+			case node.WantPool:
+				a.IDs = append(a.IDs, old...)
+			case node.WantPoolTxs:
+				asked.Add(int64(len(q.IDs)))
+			}
+			return a, nil
+		})
+		a.cfg.Network.Peers = []string{b.addr()}
+		again := a.restart()
+		until(t, "the payment comes", func() bool { return again.Node.PoolInfo().Count == 1 })
+		if n := asked.Load(); n != 1 {
+			t.Errorf("asked for %d payments, where 1 is new", n)
+		}
 	})
-	cfg.Network.Peers = []string{b.addr()}
-	again := startWith(t, cfg)
-	until(t, "the payment comes", func() bool { return again.Node.PoolInfo().Count == 1 })
-	if n := asked.Load(); n != 1 {
-		t.Errorf("asked for %d payments, where 1 is new", n)
-	}
 }
 
 // Saved payments that are confirmed are not checked again at the start.

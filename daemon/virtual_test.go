@@ -97,6 +97,14 @@ func (v *virtual) join(between func(daemon.Config) daemon.Config) *testNode {
 	return p
 }
 
+// pair is like startPair, in virtual time.
+func (v *virtual) pair() (a, b *testNode) {
+	v.Helper()
+	a, b = v.join(nil), v.join(nil)
+	linked(v.T, 1, a, b)
+	return a, b
+}
+
 // dialling is an argument to join that replaces the randomly chosen peers.
 func dialling(peers ...*testNode) func(daemon.Config) daemon.Config {
 	return func(cfg daemon.Config) daemon.Config {
