@@ -28,8 +28,9 @@ func (env *Env) ReadHidden(prompt string) (string, error) {
 	restore := func() { _ = term.Restore(int(f.Fd()), before) }
 	defer env.exitOnInterrupt(restore)()
 	ask := func() { fmt.Fprint(env.Err, prompt) }
-	ask()
+	hideTyping(int(f.Fd())) // before the prompt, because the answer may follow it at once
 	end := hideAfterStop(f, ask)
+	ask()
 	typed, err := term.ReadPassword(int(f.Fd()))
 	end()
 	restore()
