@@ -15,8 +15,8 @@ import (
 	"cairn/wallet"
 )
 
-// completionPatience limits how long shell completion waits for an answer from the node.
-const completionPatience = time.Second
+// completionPatience limits how long shell completion waits for an answer from the node. Tests change it.
+var completionPatience = time.Second
 
 // addCompletion adds shell completion for all flags and arguments whose possible values can be listed. For the
 // others, the shell completes file names.

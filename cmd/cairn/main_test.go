@@ -10,13 +10,14 @@ import (
 
 	"cairn/cmd/cairn/cairntest"
 	"cairn/cmd/internal/cmdtest"
+	"cairn/internal/testproc"
 )
 
 // TestMain lets test scripts run this test binary as cairn.
 func TestMain(m *testing.M) {
 	time.Local = time.UTC // tests compare printed times
 	_ = os.Setenv("TZ", "UTC")
-	cmdtest.NewTree = rootCommand
+	cmdtest.NewTree, completionPatience = rootCommand, testproc.Patience
 	testscript.Main(tidy{m}, map[string]func(){"cairn": main})
 }
 

@@ -17,6 +17,9 @@ import (
 	"cairn/internal/testproc"
 )
 
+// A fake node must not count as unresponsive only because the machine is busy.
+func init() { cmdutil.NodeTimeout = testproc.Patience }
+
 // Hostile contains an escape sequence that clears a terminal.
 const Hostile = "cairn/1.0\x1b[2J\u202e"
 

@@ -18,8 +18,8 @@ import (
 	"cairn/rpc"
 )
 
-// NodeTimeout is the maximum time to wait for the answer of a node that a command can do without.
-const NodeTimeout = 3 * time.Second
+// NodeTimeout is the maximum time to wait for the answer of a node that a command can do without. Tests change it.
+var NodeTimeout = 3 * time.Second
 
 // WithNodeFlags adds the flags that determine which node the command queries.
 func WithNodeFlags(cmd *cobra.Command) *cobra.Command {

@@ -4,17 +4,20 @@ import (
 	"fmt"
 	"net/http"
 	"net/http/httptest"
+	"sync/atomic"
 	"testing"
 	"time"
 
 	"cairn/rpc"
 )
 
-// eventServer sends an event for each word that it receives, and closes the connection at "".
+// eventServer sends an event for each word that it receives, and closes the connection at "". It accepts only one
+// subscription, so that the waiter cannot renew it before the test has looked.
 func eventServer(t *testing.T, words <-chan string) func() (*rpc.Client, error) {
 	t.Helper()
+	var subscribed atomic.Bool
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		if r.URL.Path != "/events" {
+		if r.URL.Path != "/events" || subscribed.Swap(true) {
 			http.NotFound(w, r)
 			return
 		}

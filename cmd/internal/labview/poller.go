@@ -22,8 +22,6 @@ const (
 	startupPerNode = 2 * time.Second        // replaces startupTimeout in a large lab, whose nodes start at once on a few cores
 )
 
-var errSilent = fmt.Errorf("no answer within %v", cmdutil.NodeTimeout)
-
 // Node contains the current state of one node in a lab.
 type Node struct {
 	Name    string     `json:"name"`
@@ -69,7 +67,7 @@ func (v *Poller) Each(ctx context.Context, question func(ctx context.Context, i 
 	var all sync.WaitGroup
 	for i := range v.Clients {
 		all.Go(func() {
-			ctx, cancel := context.WithTimeoutCause(ctx, cmdutil.NodeTimeout, errSilent)
+			ctx, cancel := context.WithTimeoutCause(ctx, cmdutil.NodeTimeout, fmt.Errorf("no answer within %v", cmdutil.NodeTimeout))
 			defer cancel()
 			question(ctx, i)
 		})

@@ -5,12 +5,17 @@ import (
 	"regexp"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"charm.land/lipgloss/v2"
 )
 
 func TestSyncProgressBarIsRedrawnBelowLogLines(t *testing.T) {
+	synctest.Test(t, testSyncProgressBar) // the bar reads the clock to compute its speed
+}
+
+func testSyncProgressBar(t *testing.T) {
 	start := time.Date(2026, 11, 23, 12, 0, 0, 0, time.UTC)
 	var out bytes.Buffer
 	c := &catchUp{out: &out}
@@ -19,6 +24,7 @@ func TestSyncProgressBarIsRedrawnBelowLogLines(t *testing.T) {
 		t.Errorf("a bar for a handful of blocks: %q", out.String())
 	}
 	c.updateProgressBar(100, 100_100, 0, start)
+	time.Sleep(time.Millisecond)
 	c.updateProgressBar(50_100, 100_100, 12_345.6, start.Add(time.Minute))
 	if _, err := c.Write([]byte("a line of the log\n")); err != nil {
 		t.Fatal(err)

@@ -8,6 +8,7 @@ import (
 	"strconv"
 	"strings"
 	"testing"
+	"time"
 
 	"cairn/chain"
 	"cairn/cmd/internal/cmdtest"
@@ -183,6 +184,8 @@ func answerHeaders(t *testing.T, f *cmdtest.FakeNode, parents map[string]string)
 // The risk does not depend on the node, so a node that accepts calls but does not answer must not hide it.
 func TestRiskIsPrintedEvenIfNodeIsUnresponsive(t *testing.T) {
 	f := cmdtest.NewFakeNode(t)
+	defer func(before time.Duration) { cmdutil.NodeTimeout = before }(cmdutil.NodeTimeout)
+	cmdutil.NodeTimeout = 100 * time.Millisecond
 	gaveUp := make(chan struct{})
 	f.Answers["getchaintips"] = func([]json.RawMessage) any { <-gaveUp; return cmdtest.HangUp }
 	s := f.Run(t, "risk", "6", "--adversary", "0.1")

@@ -20,10 +20,12 @@ import (
 
 const (
 	waitEvery    = 200 * time.Millisecond // time between two polls of a node that does not report events
-	waitSeldom   = 2 * time.Second        // time between two polls of a node that reports events
 	WaitTimeout  = 10 * time.Minute
 	SettledDepth = verdict.UsualDepth // default of --confirmations
 )
+
+// waitSeldom is the time between two polls of a node that reports events. Tests change it.
+var waitSeldom = 2 * time.Second
 
 // WaitOptions are the flags with which `cairn wait` and `cairn send` wait for a transaction.
 type WaitOptions struct {

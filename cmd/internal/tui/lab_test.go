@@ -2,7 +2,6 @@ package tui
 
 import (
 	"encoding/json"
-	"fmt"
 	"strings"
 	"testing"
 	"time"
@@ -75,12 +74,18 @@ func TestLabScreenCombinesDataFromAllNodes(t *testing.T) {
 // A node that accepts calls but does not answer does not delay the others.
 func TestPollSkipsUnresponsiveNode(t *testing.T) {
 	silent, well := cmdtest.NewFakeNode(t), cmdtest.NewFakeNode(t)
-	gaveUp := make(chan struct{})
-	silent.Answers["getstatus"] = func([]json.RawMessage) any { <-gaveUp; return cmdtest.HangUp }
-	well.Answer("getstatus", rpc.Status{Height: 41})
+	asked := make(chan struct{})
+	silent.Answers["getstatus"] = func([]json.RawMessage) any { <-asked; return cmdtest.HangUp }
+	well.Answers["getstatus"] = func([]json.RawMessage) any { close(asked); return rpc.Status{Height: 41} }
 	s := labview.NewPoller(cmdtest.Lab(t, silent, well)).Poll(t.Context())
-	close(gaveUp)
-	if s[0].Trouble != fmt.Sprintf("no answer within %v", cmdutil.NodeTimeout) || s[1].Trouble != "" || s[1].Height != 41 {
+	if strings.HasPrefix(s[0].Trouble, "no answer within") || s[1].Trouble != "" || s[1].Height != 41 {
+		t.Errorf("%+v", s)
+	}
+
+	defer func(before time.Duration) { cmdutil.NodeTimeout = before }(cmdutil.NodeTimeout)
+	cmdutil.NodeTimeout = 100 * time.Millisecond
+	silent.Answers["getstatus"] = func([]json.RawMessage) any { <-t.Context().Done(); return cmdtest.HangUp }
+	if s := labview.NewPoller(cmdtest.Lab(t, silent)).Poll(t.Context()); s[0].Trouble != "no answer within 100ms" {
 		t.Errorf("%+v", s)
 	}
 }
