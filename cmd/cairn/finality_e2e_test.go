@@ -25,20 +25,21 @@ func TestFinalityManualExamplesSucceed(t *testing.T) {
 		t.Skip("waits for the votes of real nodes")
 	}
 	t.Parallel()
-	blocks := codeBlocks(t, strings.ReplaceAll(page(t, "finality.md"), "29431", cairntest.FreePort(t)), "sh")
+	blocks := codeBlocks(t, page(t, "finality.md"), "sh")
 	for name, c := range map[string]struct{ script, want []string }{
 		"lab": {
 			append([]string{"trap 'cairn lab down || true' EXIT"}, blocks[:2]...),
 			[]string{"final at depth", "finality is stalled: ", "exit code 2"},
 		},
 		"by hand": {
-			[]string{"trap 'kill $(jobs -p) 2>/dev/null; wait' EXIT", blocks[2]},
+			[]string{stopJobsAtExit, blocks[2]},
 			[]string{"final at depth", "3 of these validators must vote: ann, ben, cat and dan"},
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			expectText(t, newUser(t).runBlocks(t, nil, c.script...), c.want...)
+			u, script := newUser(t), strings.Join(c.script, "\n")
+			expectText(t, u.runBlocks(t, nil, strings.ReplaceAll(script, "29431", cairntest.FreePort(t))), c.want...)
 		})
 	}
 }

@@ -74,6 +74,9 @@ func TestProtocolDocExampleMatchesTransactionEncoding(t *testing.T) {
 	}
 }
 
+// stopJobsAtExit makes a script stop its background jobs when it ends. kill fails if they have all ended already.
+const stopJobsAtExit = "trap 'kill $(jobs -p) 2>/dev/null || true; wait' EXIT"
+
 // runBlocks runs code blocks as one script, with the program in PATH and a separate home directory.
 func (u *user) runBlocks(t *testing.T, env []string, blocks ...string) string {
 	t.Helper()
@@ -137,7 +140,7 @@ func TestProgrammingGuideExamplesSucceed(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	blocks := append([]string{"trap 'kill $(jobs -p) 2>/dev/null; wait' EXIT"}, codeBlocks(t, text, "sh")...)
+	blocks := append([]string{stopJobsAtExit}, codeBlocks(t, text, "sh")...)
 	blocks = append(blocks, fmt.Sprintf("cd %q", root), fmt.Sprintf("go run %q/main.go", dir), fmt.Sprintf("go test -v %q/shop_test.go", dir))
 	env := []string{"CAIRN_NODE_RPC=127.0.0.1:0", "CAIRN_NODE_LISTEN=/ip4/127.0.0.1/tcp/0"}
 	for _, name := range []string{"GOPATH", "GOCACHE", "GOMODCACHE"} { // these are in the real home directory

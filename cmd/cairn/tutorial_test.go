@@ -36,7 +36,7 @@ var variables = []struct {
 }{
 	{regexp.MustCompile(`…?\b[0-9a-f]{8,}\b`), "ID"},
 	{regexp.MustCompile(`(\d[\d.]* [kM]?H/s|–|-) +(\d+ +\d+)\n`), "RATE $2\n"},
-	{regexp.MustCompile(`\b(\d+m)?\d[\d.]*m?s\b`), "TIME"},
+	{regexp.MustCompile(`\b(\d+m|\d+ min )?\d[\d.]*( |m)?s\b`), "TIME"},
 	{regexp.MustCompile(`\bnode(\d)\b`), "node_$1"}, // keeps the digit from the next pattern
 	{regexp.MustCompile(`\b\d+(\.\d+)?`), "N"},
 	{regexp.MustCompile(`\bN (block|payment)s\b`), "N $1"},
@@ -73,6 +73,7 @@ func TestHasShape(t *testing.T) {
 	for output, want := range map[string]bool{
 		"node1 has 1 block after 10.0 s, tip …12345678\nlink x\n":             true,
 		"a\nb\nnode1   has 12 blocks after 0.1 s, tip …abcdefab\nlink x y\n":  true,
+		"node1 has 3 blocks after 1 min 2 s, tip …0ef27d0d\nlink x\n":         true,
 		"node2 has 3 blocks after 2.5 s, tip …0ef27d0d\nlink x\n":             false,
 		"node1 has -1 blocks after 2.5 s, tip …0ef27d0d\nlink x\n":            false,
 		"node1 lost 3 blocks after 2.5 s, tip …0ef27d0d\nlink x\n":            false,
