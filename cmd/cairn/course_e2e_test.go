@@ -23,6 +23,11 @@ func TestCourseTestLeavesNoProcess(t *testing.T) {
 			if err := syscall.Mkfifo(pipe, 0o600); err != nil {
 				t.Fatal(err)
 			}
+			// With a temporary writer, the reader opens at once, even if the timeout ends the shell before it opens the pipe.
+			writer := checked(os.OpenFile(pipe, os.O_RDWR, 0))
+			held := checked(os.Open(pipe))
+			defer held.Close()
+			_ = writer.Close()
 			// The shell's child holds the pipe open for as long as it lives.
 			script, timeout := `exec 3>pipe; sleep 1000 & `, "0"
 			switch end {
@@ -31,15 +36,11 @@ func TestCourseTestLeavesNoProcess(t *testing.T) {
 			case "timeout":
 				timeout = "1s"
 			}
-			c := u.command(t.Context(), "course", "test", "--timeout", timeout, "--", "sh", "-c", script+"wait")
+			c := u.command(t.Context(), "course", "test", "--timeout", timeout, "--", "sh", "-c", script+": >started; wait")
 			c.Dir = u.home
 			p := testproc.Start(t, c)
-			held, err := os.Open(pipe)
-			if err != nil {
-				t.Fatal(err)
-			}
-			defer held.Close()
 			if end == "interrupt" {
+				p.Until("the child runs", func() bool { _, err := os.Stat(u.path("started")); return err == nil })
 				_ = c.Process.Signal(os.Interrupt)
 			}
 			p.Wait()

@@ -43,21 +43,7 @@ func TestNodeSurvivesFullDisk(t *testing.T) {
 	w := newWriter(t, data)
 	status := func() string { return n.try("status").Out }
 	if *diskFlag >= compactingDisk {
-		wrote := make(chan error, 1)
-		go func() { wrote <- w.writeUntilFull() }()
-		for !compacts(t, data) {
-			select {
-			case err := <-wrote:
-				t.Fatalf("the disk was full before a compaction: %v", err)
-			case <-time.After(50 * time.Millisecond):
-			}
-		}
-		fill(t, ballast+"2", 1<<30)
-		u.until("the status warns", func() bool { return strings.Contains(status(), "only 0 MB are free") })
-		empty(t, ballast+"2")
-		if err := <-wrote; err != nil {
-			t.Fatal(err)
-		}
+		n.fillDiskDuringCompaction(t, w, ballast+"2")
 		w.compare()
 	}
 	if err := w.writeUntilFull(); err != nil {
@@ -69,8 +55,7 @@ func TestNodeSurvivesFullDisk(t *testing.T) {
 	t.Logf("%d blocks and %d payments of %d MB before the disk was full", len(w.blocks), len(w.paid), w.bytes>>20)
 	u.until("the status warns", func() bool { return strings.Contains(status(), "MB are free on the disk") })
 
-	fill(t, ballast+"2", 1<<30)
-	u.until("the status warns", func() bool { return strings.Contains(status(), "only 0 MB are free") })
+	n.fillDisk(t, ballast+"2")
 	w.compare()
 	n.process.Stop(os.Kill)
 	if r := u.verify(data); r.Code != 0 && !strings.Contains(r.Out, "make room") {
@@ -98,6 +83,31 @@ func TestNodeSurvivesFullDisk(t *testing.T) {
 		t.Errorf("it crashed:\n%s", log)
 	}
 	u.verify(data).Expect(t, 0, "no faults")
+}
+
+// fillDisk fills the disk with a file until the node reports that no space is left.
+func (n *node) fillDisk(t *testing.T, ballast string) {
+	n.until("the status warns", func() bool {
+		fill(t, ballast, 1<<30) // each time, because the database may have deleted a file
+		return strings.Contains(n.try("status").Out, "only 0 MB are free")
+	})
+}
+
+func (n *node) fillDiskDuringCompaction(t *testing.T, w *writer, ballast string) {
+	wrote := make(chan error, 1)
+	go func() { wrote <- w.writeUntilFull() }()
+	for !compacts(t, n.dir) {
+		select {
+		case err := <-wrote:
+			t.Fatalf("the disk was full before a compaction: %v", err)
+		case <-time.After(50 * time.Millisecond):
+		}
+	}
+	n.fillDisk(t, ballast)
+	empty(t, ballast)
+	if err := <-wrote; err != nil {
+		t.Fatal(err)
+	}
 }
 
 // If the disk is full, a report is not written, an earlier one is kept, and the next one succeeds.
@@ -237,10 +247,10 @@ func smallDisk(t *testing.T, size string) string {
 	return dir
 }
 
-// fill writes a file of the given size, or until the disk is full.
+// fill appends the given number of bytes to a file, or until the disk is full.
 func fill(t *testing.T, name string, most int) {
 	t.Helper()
-	f, err := os.Create(name)
+	f, err := os.OpenFile(name, os.O_CREATE|os.O_WRONLY|os.O_APPEND, 0o600)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -116,7 +116,7 @@ func (u *user) until(what string, holds func() bool) {
 // A node is a data directory, and the process that runs on it. Its methods add --data-dir to commands.
 type node struct {
 	*user
-	dir, port string // the port is for peers
+	dir, port string // the port is for peers; with "0", the node chooses one at its start
 	process   *testproc.Process
 }
 
@@ -124,7 +124,7 @@ var onRegtest = []string{"--network", "regtest"}
 
 // newNode prepares a node without starting it.
 func (u *user) newNode(dir string) *node {
-	return &node{user: u, dir: dir, port: cairntest.FreePort(u)}
+	return &node{user: u, dir: dir, port: "0"}
 }
 
 // node starts a regtest node and waits until it answers.
@@ -152,7 +152,11 @@ func (n *node) start(flags ...string) {
 
 func (n *node) awaitAnswer() {
 	n.Helper()
-	n.process.Until("the node answers", func() bool { return n.try("status").Code == 0 })
+	var s rpc.Status
+	n.process.Until("the node answers", func() bool {
+		return json.Unmarshal([]byte(n.try("status", "--json").Out), &s) == nil && len(s.Listen) > 0
+	})
+	n.port = strings.Split(s.Listen[0], "/")[4] // /ip4/HOST/tcp/PORT/p2p/ID
 }
 
 func (n *node) try(args ...string) cmdtest.Result {
@@ -192,7 +196,7 @@ type labStatus struct{ Nodes []labNode }
 func (u *user) lab(nodes int) (dir string, up *testproc.Process) {
 	u.Helper()
 	dir = filepath.Join(u.TempDir(), "lab")
-	up = u.background("lab", "up", "--nodes", fmt.Sprint(nodes), "--dir", dir, "--no-watch")
+	up = u.background("lab", "up", "--nodes", fmt.Sprint(nodes), "--hashrate", "100k", "--dir", dir, "--no-watch")
 	up.Until("the lab is up and its genesis coins are mature", func() bool {
 		if u.try("lab", "status", "--dir", dir).Code != 0 {
 			return false
@@ -259,7 +263,7 @@ func TestLabConfirmsPaymentOnAllNodes(t *testing.T) {
 	nodes := u.nodes(dir)
 	var places []string
 	for _, n := range nodes {
-		u.run("wait", paid.TxID, "--confirmations", "3", "--nodes", "all", "--timeout", "60s", "--data-dir", n.Dir)
+		u.run("wait", paid.TxID, "--confirmations", "3", "--nodes", "all", "--data-dir", n.Dir)
 		tx := ask[struct{ BlockHash string }](u, "rpc", "getrawtransaction", paid.TxID, "1", "--data-dir", n.Dir)
 		head := ask[struct{ Height uint64 }](u, "rpc", "getblockheader", tx.BlockHash, "--data-dir", n.Dir)
 		at := ask[string](u, "rpc", "getblockhash", fmt.Sprint(head.Height), "--data-dir", n.Dir)
@@ -334,7 +338,7 @@ func TestLabResolvesDoubleSpendAfterPartitionHeals(t *testing.T) {
 		return winner != ""
 	})
 	for _, n := range nodes {
-		r := u.try("wait", loser, "--confirmations", "1", "--timeout", "20s", "--data-dir", n.Dir)
+		r := u.try("wait", loser, "--confirmations", "1", "--data-dir", n.Dir)
 		if r.Code != 1 || !strings.Contains(r.Out, winner[len(winner)-8:]) {
 			t.Errorf("%s: waiting for the loser: exit %d, %s%s", n.Name, r.Code, r.Out, r.Err)
 		}

@@ -73,22 +73,19 @@ func TestErrorsExplainConflictsWithRunningNode(t *testing.T) {
 func TestNodeLogsPeerOfOtherNetworkOnce(t *testing.T) {
 	t.Parallel()
 	u := newUser(t)
-	dev, stranger := u.path("dev"), u.node(u.path("one")).address()
-	p := u.background("node", "--network", "dev", "--data-dir", dev, "--rpc", "127.0.0.1:0", "--listen",
-		"/ip4/127.0.0.1/tcp/0", "--peer", stranger)
-	said := func() int { return strings.Count(p.Log.String(), "another network") }
+	dev, stranger := u.newNode(u.path("dev")), u.node(u.path("one")).address()
+	dev.start("--network", "dev", "--peer", stranger)
+	said := func() int { return strings.Count(dev.process.Log.String(), "another network") }
 	u.until("the foreign node is recognised", func() bool { return said() > 0 })
 	for range 3 {
-		u.try("peers", "add", stranger, "--data-dir", dev)
+		dev.try("peers", "add", stranger)
 	}
-	u.until("the foreign node has stopped", func() bool {
-		return ask[int](u, "rpc", "getconnectioncount", "--data-dir", dev) == 0
-	})
+	u.until("the foreign node has stopped", func() bool { return ask[int](dev, "rpc", "getconnectioncount") == 0 })
 	if n := said(); n != 1 {
 		t.Errorf("said %d times", n)
 	}
-	expectText(t, u.run("status", "--data-dir", dev), "belongs to another network", "--network")
-	expectText(t, u.run("peers", "--data-dir", dev), "not connected, because it belongs to another network")
+	expectText(t, dev.run("status"), "belongs to another network", "--network")
+	expectText(t, dev.run("peers"), "not connected, because it belongs to another network")
 }
 
 // watch and wait report that the node has stopped, and continue when it restarts, even on

@@ -2,7 +2,7 @@ package main
 
 import (
 	"encoding/json"
-	"net/http/httptest"
+	"net"
 	"os"
 	"path/filepath"
 	"strings"
@@ -77,10 +77,13 @@ func TestNodeFlagSelectsLabNode(t *testing.T) {
 
 // A command without --node suggests it while a lab is running, unless the user chose another node.
 func TestNodeFlagIsSuggestedWhileLabRuns(t *testing.T) {
-	l := aLab(t, cmdtest.NewFakeNode(t))
-	gone := httptest.NewServer(nil)
-	gone.Close()
-	nobody := strings.TrimPrefix(gone.URL, "http://")
+	f := cmdtest.NewFakeNode(t)
+	client, err := net.Dial("tcp", f.Addr) // its own port refuses connections, and no other program can listen there
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer client.Close()
+	l, nobody := aLab(t, f), client.LocalAddr().String()
 	l.Nodes[0].RPC = nobody
 	state, _ := json.Marshal(l)
 	testfile.Write(t, filepath.Join(l.Dir, "lab.json"), state)

@@ -103,6 +103,7 @@ func (u *user) miner() (*node, *exec.Cmd) {
 // grows waits until a node's height has increased by the given number of blocks.
 func (n *node) grows(blocks int) {
 	n.Helper()
+	n.awaitAnswer() // a node mines before it answers
 	first := n.height()
 	n.until("the chain grows", func() bool { return n.height() >= first+blocks })
 }
@@ -123,6 +124,7 @@ func TestNodeRunsWhileTerminalIsPaused(t *testing.T) {
 	u := newUser(t)
 	n, c := u.miner()
 	term, p := u.terminal(c)
+	n.process = p
 	term.sees("found a block", 1)
 	term.press(ctrlS)
 	n.grows(20)
@@ -148,12 +150,12 @@ func TestNodeUnderNohupIgnoresHangup(t *testing.T) {
 	n, c := u.miner()
 	c.Args = append([]string{"nohup"}, c.Args...)
 	c.Path = checked(exec.LookPath("nohup"))
-	p := testproc.Background(t, c)
-	p.AwaitOutput("found a block")
-	p.Signal(syscall.SIGHUP)
+	n.process = testproc.Background(t, c)
+	n.process.AwaitOutput("found a block")
+	n.process.Signal(syscall.SIGHUP)
 	n.grows(3)
-	p.Signal(syscall.SIGTERM)
-	n.stopped(p)
+	n.process.Signal(syscall.SIGTERM)
+	n.stopped(n.process)
 }
 
 func TestNodeSurvivesClosedLogPipe(t *testing.T) {
@@ -171,7 +173,6 @@ func TestNodeSurvivesClosedLogPipe(t *testing.T) {
 		t.Fatal(err)
 	}
 	_ = read.Close()
-	n.awaitAnswer()
 	n.grows(3)
 	n.process.Signal(os.Interrupt)
 	n.stopped(n.process)

@@ -12,6 +12,7 @@ import (
 	"testing"
 	"time"
 
+	"cairn/cmd/cairn/cairntest"
 	"cairn/internal/testfile"
 	"cairn/internal/testproc"
 	"cairn/internal/validatorkey"
@@ -53,7 +54,7 @@ func (c *club) must(err error) {
 // named returns a node, which need not be running.
 func (c *club) named(name string) *node {
 	if c.members[name] == nil {
-		c.members[name] = c.newNode(c.path(name))
+		c.members[name] = &node{user: c.user, dir: c.path(name), port: cairntest.FreePort(c)} // peers need the port before its start
 	}
 	return c.members[name]
 }
