@@ -4,12 +4,14 @@ package compat_test
 
 import (
 	"encoding/json"
+	"io"
 	"maps"
 	"net/http"
 	"os"
 	"path/filepath"
 	"slices"
 	"strings"
+	"sync"
 	"testing"
 
 	"cairn/cmd/cairn/cairntest"
@@ -69,12 +71,20 @@ func runRecording(t *testing.T, r release, program string, was recording) map[st
 	b.start()
 	a.start()
 	a.awaitPeers("stored peers.json leads a to b", 1)
+	a.until("its timeline has the tips of both nodes", func() bool { // b's tip arrives some time after the connection
+		moves, _ := a.ask("rpc", "gettimeline").(map[string]any)["moves"].([]any)
+		return len(moves) >= 2
+	})
 	a.awaitPayment("the waiting payment is back", was.Names["waiting"])
-	events := a.listen()
+	stream, events := a.listen()
 	replies := map[string]reply{}
 	a.runPhase(replies, "asked", was)
 	a.runPhase(replies, "refused", was)
 	a.runPhase(replies, "told", was)
+	promised, _ := was.Answers["events"].JSON.(map[string]any)
+	for kind := range promised { // events lag behind the commands, and b causes one of them
+		a.until("it sends the event "+kind, func() bool { return strings.Contains(stream.String(), "\nevent: "+kind+"\n") })
+	}
 	a.stop()
 	b.stop()
 	replies["events"] = reply{JSON: events()}
@@ -164,23 +174,25 @@ func checkStoredData(t *testing.T, r release) {
 	}
 }
 
-// listen collects the node's events until it stops, and returns the names and types of the fields of each kind.
-func (n *node) listen() (events func() map[string]any) {
+// listen collects the node's event stream. Once the node has stopped, events returns the names and types of the fields
+// of each kind.
+func (n *node) listen() (stream *testproc.Buffer, events func() map[string]any) {
 	n.Helper()
-	response := n.get("/events", true)
-	heard, ended := map[string]any{}, make(chan struct{})
-	go func() {
-		defer close(ended)
+	response, stream := n.get("/events", true), new(testproc.Buffer)
+	var reading sync.WaitGroup
+	reading.Go(func() {
 		defer response.Body.Close()
-		for kind, data := range testproc.Events(response.Body) {
+		_, _ = io.Copy(stream, response.Body) // the stream ends with the node
+	})
+	return stream, func() map[string]any {
+		reading.Wait()
+		heard := map[string]any{}
+		for kind, data := range testproc.Events(strings.NewReader(stream.String())) {
 			var fields map[string]any
 			if json.Unmarshal(data, &fields) == nil {
 				heard[kind] = shape(fields, heard[kind])
 			}
 		}
-	}()
-	return func() map[string]any {
-		<-ended
 		return heard
 	}
 }
