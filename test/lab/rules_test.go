@@ -20,7 +20,8 @@ import (
 	"cairn/test/lab/labtest"
 )
 
-// otherRules sets every rule. The links are so slow that many blocks compete with another.
+// otherRules sets every rule. The links are so slow that many blocks compete with another. Each burst of payments
+// is a chance for a full block.
 const otherRules = `nodes ann ben cat
 blocks every 1s
 links 500ms
@@ -32,6 +33,8 @@ ties random
 until 10m
 every 1ms from 0s until 120ms ann pays ben 1
 every 1ms from 20s until 20120ms ben pays cat 1
+every 1ms from 40s until 40120ms ann pays ben 1
+every 1ms from 60s until 60120ms ben pays cat 1
 at 10s hashrate 50%
 `
 
@@ -54,9 +57,9 @@ func TestRulesApplyToRealNodes(t *testing.T) {
 		defer end()
 		labtest.Run(t, cairntest.Program(t), "lab", "run", file, "--dir", folder)
 	})
-	// Ties and full blocks take luck, so the lab runs until it has had both.
-	for tick := time.Tick(time.Second); ended.Err() == nil && (all.ties == 0 || all.largest < 10_000 || all.rate != halfRate); <-tick {
-		_ = all.read(filepath.Join(folder, "ben", lab.NodeHistory)) // the file may not exist yet
+	// Ties and full blocks take luck, so the lab runs until it has had both, and each node has recorded its new hash rate.
+	for tick := time.Tick(time.Second); ended.Err() == nil && (all.readNodes(folder) != nil || all.ties == 0 || all.largest < 10_000); {
+		<-tick
 	}
 	labtest.Run(t, cairntest.Program(t), "lab", "down", "--dir", folder)
 	wg.Wait()
@@ -66,13 +69,8 @@ func TestRulesApplyToRealNodes(t *testing.T) {
 	if r := labtest.Report(t, cairntest.Program(t), "lab", "judge", folder); r.Verdict == judge.Fail {
 		t.Errorf("%+v", r.Checks)
 	}
-	for name, neighbours := range map[string]int{"ann": 1, "ben": 2, "cat": 1} {
-		if err := all.read(filepath.Join(folder, name, lab.NodeHistory)); err != nil {
-			t.Fatal(err)
-		}
-		if len(all.peers) != neighbours || all.rate != halfRate {
-			t.Errorf("%s had %d peers and in the end %d hashes per second, want %d and %d", name, len(all.peers), all.rate, neighbours, halfRate)
-		}
+	if err := all.readNodes(folder); err != nil {
+		t.Fatal(err)
 	}
 	if all.largest > 11_000 || all.largest < 10_000 {
 		t.Errorf("the largest block has %d bytes, want almost 11,000", all.largest)
@@ -92,13 +90,23 @@ type observed struct {
 	ties    int   // reorganisations to a branch that does not beat the old one
 }
 
-func (o *observed) read(path string) error {
-	text, err := os.ReadFile(path)
-	if err != nil {
-		return err
+// readNodes reads the history of each node, and checks its peers and its last hash rate.
+func (o *observed) readNodes(folder string) error {
+	for name, neighbours := range map[string]int{"ann": 1, "ben": 2, "cat": 1} {
+		text, err := os.ReadFile(filepath.Join(folder, name, lab.NodeHistory))
+		if err != nil {
+			return err
+		}
+		o.peers, o.rate = map[string]bool{}, 0
+		if err := history.Read(bytes.NewReader(text), o.take); err != nil {
+			return fmt.Errorf("%s: %w", name, err)
+		}
+		if len(o.peers) != neighbours || o.rate != halfRate {
+			return fmt.Errorf("%s had %d peers and in the end %d hashes per second, want %d and %d",
+				name, len(o.peers), o.rate, neighbours, halfRate)
+		}
 	}
-	o.peers, o.rate = map[string]bool{}, 0
-	return history.Read(bytes.NewReader(text), o.take)
+	return nil
 }
 
 func (o *observed) take(r *history.Record) (err error) {
