@@ -1,6 +1,7 @@
 package store
 
 import (
+	"encoding/binary"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -13,6 +14,8 @@ import (
 
 	"github.com/dgraph-io/badger/v4"
 	"github.com/dgraph-io/badger/v4/options"
+	"github.com/dgraph-io/badger/v4/pb"
+	"google.golang.org/protobuf/proto"
 
 	"cairn/atomicfile"
 	"cairn/chain"
@@ -172,6 +175,7 @@ type databaseCheck struct {
 	memtableLogs     []string         // names of memory table logs that are not empty
 	memtableVersions map[uint64]bool  // versions of the entries in memtableLogs
 	manifest         map[uint64]badger.TableManifest
+	compacted        map[uint64]bool // tables that the manifest records as deleted
 }
 
 func (l *databaseCheck) listFiles() error {
@@ -216,9 +220,36 @@ func (l *databaseCheck) readManifest(o badger.Options) error {
 		return err
 	}
 	defer f.Close()
-	m, _, err := badger.ReplayManifestFile(f, o.ExternalMagicVersion, o)
+	m, validLength, err := badger.ReplayManifestFile(f, o.ExternalMagicVersion, o)
+	if err != nil {
+		return err
+	}
+	raw := make([]byte, validLength)
+	if _, err := f.ReadAt(raw, 0); err != nil {
+		return err
+	}
 	l.manifest = m.Tables
+	l.compacted, err = deletedTables(raw)
 	return err
+}
+
+// deletedTables returns the tables that a valid manifest records as deleted. After its header, a manifest contains sets
+// of changes, each preceded by its length and its checksum.
+func deletedTables(manifest []byte) (map[uint64]bool, error) {
+	const header, lengthAndChecksum = 8, 8
+	deleted := map[uint64]bool{}
+	for rest := manifest[header:]; len(rest) > 0; {
+		end := lengthAndChecksum + binary.BigEndian.Uint32(rest)
+		var set pb.ManifestChangeSet
+		if err := proto.Unmarshal(rest[lengthAndChecksum:end], &set); err != nil {
+			return nil, err
+		}
+		for _, c := range set.Changes {
+			deleted[c.Id] = c.Op == pb.ManifestChange_DELETE
+		}
+		rest = rest[end:]
+	}
+	return deleted, nil
 }
 
 // wholeTables is the maximum total size of the tables, in bytes, for which Open checks every block of every table. In
@@ -258,8 +289,9 @@ func (l *databaseCheck) checkListedTables() (newest uint64, err error) {
 	return newest, nil
 }
 
-// checkUnlistedTables checks the tables that are not in the manifest, because Badger deletes them. After a crash, two kinds
-// of unlisted tables may be deleted. Tables that a compaction read or wrote contain no newer version than the listed
+// checkUnlistedTables checks the tables that are not in the manifest, because Badger deletes them. After a crash, three kinds
+// of unlisted tables may be deleted. The manifest records the deletion of tables that a compaction read; they may be newer
+// than its output, which omits deleted keys. Tables that a compaction wrote contain no newer version than the listed
 // tables. Flushed memory tables contain newer ones, but the same entries are still in the log of the memory table.
 // Any other unlisted table means that the manifest is damaged.
 func (l *databaseCheck) checkUnlistedTables(newest uint64) error {
@@ -270,7 +302,7 @@ func (l *databaseCheck) checkUnlistedTables(newest uint64) error {
 		l.unlistedTables = append(l.unlistedTables, salvage.TableName(id))
 		version, err := salvage.CheckTable(filepath.Join(l.folder, salvage.TableName(id)), salvage.LastBlock)
 		// if a table cannot be read, it was never completed and may be deleted
-		if err == nil && version > newest && !l.memtableVersions[version] {
+		if err == nil && version > newest && !l.memtableVersions[version] && !l.compacted[id] {
 			return damage(l.dir, fmt.Sprintf("%s does not name %s", badger.ManifestFilename, salvage.TableName(id)), nil)
 		}
 	}

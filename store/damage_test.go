@@ -13,6 +13,8 @@ import (
 	"syscall"
 	"testing"
 
+	"github.com/dgraph-io/badger/v4"
+
 	"cairn/chain"
 	"cairn/chain/chaintest"
 	"cairn/dirlock"
@@ -296,6 +298,26 @@ func TestTableMissingFromManifestNeedsItsMemtableLog(t *testing.T) {
 	put("000002.sst", tables[0])
 	s = openBadger(t, p, dir)
 	load(t, p, s, 0).compare(t, s)
+}
+
+// A crash may leave the tables that a compaction read. If the last write was a deletion, which the compaction has
+// discarded, one of them is newer than all listed tables.
+func TestOpenToleratesCompactedTableThatEndsWithDeletion(t *testing.T) {
+	p := chaintest.Easy()
+	dir, w := stopped(t, p)
+	s := openBadger(t, p, dir)
+	do(t, errors.Join(s.Put("name", []byte("value")), s.Put("name", nil), s.Close()))
+	inputs := map[string][]byte{}
+	for _, table := range matching(t, dir, "chain/*.sst") {
+		inputs[table] = testfile.Read(t, table)
+	}
+	db, err := badger.Open(badgerOptions(Config{Dir: dir, Params: p}).WithCompactL0OnClose(true))
+	do(t, err)
+	do(t, db.Close())
+	for table, raw := range inputs {
+		writeFile(t, raw, table)
+	}
+	w.compare(t, openBadger(t, p, dir))
 }
 
 // Users must not be advised to discard a chain because the system has run out of a resource.
