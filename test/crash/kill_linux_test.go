@@ -133,14 +133,15 @@ func (k *killTest) generate(blocks int) {
 // begin starts the victim, and tries again if a trap kills it during start-up.
 func (k *killTest) begin(tp *trap) {
 	k.t.Helper()
-	for k.v.start(tp); !k.v.waitUp(); k.v.start(nil) {
-		if tp == nil || tp.hit == nil {
-			k.t.Fatalf("the node did not start: %v", k.v.tr.state)
-		}
+	k.v.start(tp)
+	up := k.v.waitUp()
+	k.v.arm(nil) // until now, the trap may kill a node that has already answered
+	if tp != nil && tp.hit != nil {
 		k.note(starting, tp, k.after())
-		tp = nil
+		k.v.up()
+	} else if !up {
+		k.t.Fatalf("the node did not start: %v", k.v.tr.state)
 	}
-	k.v.arm(nil)
 	k.v.listen()
 }
 
