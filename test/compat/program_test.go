@@ -4,6 +4,7 @@ package compat_test
 
 import (
 	"context"
+	"net"
 	"os/exec"
 	"path/filepath"
 	"syscall"
@@ -29,7 +30,17 @@ type node struct {
 }
 
 func newNode(t testing.TB, program, dir string) *node {
-	return &node{TB: t, program: program, dir: dir, p2p: cairntest.FreePort(t), rpc: "127.0.0.1:" + cairntest.FreePort(t)}
+	return &node{TB: t, program: program, dir: dir, p2p: reservePort(t), rpc: "127.0.0.1:" + reservePort(t)}
+}
+
+// reservePort returns a port that is free for TCP. It holds the same UDP port until the test ends, so that
+// lab.FreePorts in other processes skips the port while no node listens on it.
+func reservePort(t testing.TB) string {
+	port := cairntest.FreePort(t)
+	if held, err := net.ListenPacket("udp", "127.0.0.1:"+port); err == nil { // the node needs only TCP
+		t.Cleanup(func() { _ = held.Close() })
+	}
+	return port
 }
 
 // command returns a command that runs in its home directory, and is killed if it hangs.

@@ -6,6 +6,7 @@ import (
 	"context"
 	"errors"
 	"flag"
+	"net"
 	"net/url"
 	"os"
 	"os/exec"
@@ -47,8 +48,8 @@ type peer struct {
 // newPeer prepares a node without starting it.
 func newPeer(t *testing.T, dir, network string, more ...string) *peer {
 	t.Helper()
-	p := &peer{t: t, name: filepath.Base(dir), dir: dir, p2p: cairntest.FreePort(t)}
-	addr := "127.0.0.1:" + cairntest.FreePort(t)
+	p := &peer{t: t, name: filepath.Base(dir), dir: dir, p2p: reservePort(t)}
+	addr := "127.0.0.1:" + reservePort(t)
 	p.args = append([]string{
 		"node", "--network", network, "--data-dir", dir, "--rpc", addr, "--listen", "/ip4/127.0.0.1/tcp/" + p.p2p,
 	}, more...)
@@ -62,6 +63,16 @@ func newPeer(t *testing.T, dir, network string, more ...string) *peer {
 		}
 	})
 	return p
+}
+
+// reservePort returns a port that is free for TCP. It holds the same UDP port until the test ends, so that
+// lab.FreePorts in other processes skips the port while no node listens on it.
+func reservePort(t testing.TB) string {
+	port := cairntest.FreePort(t)
+	if held, err := net.ListenPacket("udp", "127.0.0.1:"+port); err == nil { // the node needs only TCP
+		t.Cleanup(func() { _ = held.Close() })
+	}
+	return port
 }
 
 func (p *peer) addr() string { return "/ip4/127.0.0.1/tcp/" + p.p2p }
