@@ -228,7 +228,7 @@ type CheckedBlock struct {
 	block  *Block
 	txs    []CheckedTx
 	size   int
-	spends *spends // nil if the block was created by DecodeTrusted; the method spendsOf then computes it when needed
+	spends *spends // nil if the block was created by DecodeTrusted; the method spendIndex then computes it when needed
 }
 
 // ID returns the block's id.

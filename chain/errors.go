@@ -3,6 +3,7 @@ package chain
 import (
 	"errors"
 	"fmt"
+	"slices"
 )
 
 // Kind identifies the rule that a transaction or block breaks. For rules that Bitcoin has as well, the text is
@@ -37,19 +38,6 @@ const (
 	ImmatureCoin  Kind = "bad-txns-premature-spend-of-coinbase"
 )
 
-// local contains the kinds that depend on the branch. During a network partition, honest peers on different branches
-// can disagree about them.
-var local = map[Kind]bool{MissingCoin: true, ImmatureCoin: true}
-
-// everywhere contains the result of Kind.Everywhere for each kind in this package.
-var everywhere = func() map[Kind]bool {
-	m := map[Kind]bool{}
-	for _, k := range Kinds() {
-		m[k] = !local[k]
-	}
-	return m
-}()
-
 // Kinds returns all kinds defined in this package.
 func Kinds() []Kind {
 	return []Kind{
@@ -64,7 +52,10 @@ func Kinds() []Kind {
 // not relay such data, except for blocks with an invalid parent (BadParent): without the parent's body, a peer cannot
 // know that the parent is invalid. Everywhere returns false for kinds defined in other packages, such as those for a
 // full mempool or a low fee.
-func (k Kind) Everywhere() bool { return everywhere[k] }
+func (k Kind) Everywhere() bool {
+	// During a network partition, honest peers on different branches can disagree about these two.
+	return k != MissingCoin && k != ImmatureCoin && slices.Contains(Kinds(), k)
+}
 
 // Condemns reports whether a body that breaks this rule makes the block id permanently invalid. It returns false if
 // another body with the same id may still be valid. That is possible after decoding errors, which include a second
@@ -76,8 +67,7 @@ func (k Kind) Condemns() bool {
 	case Malformed, LooseCoinbase, BadRoot, Mutated, NoInputs:
 		return false
 	}
-	_, known := everywhere[k]
-	return known
+	return slices.Contains(Kinds(), k)
 }
 
 // RuleError says which consensus rule a transaction or block breaks, and how.
@@ -106,8 +96,7 @@ func (k Kind) Err() error { return &RuleError{Kind: k} }
 
 // KindOf returns the kind of the RuleError that err wraps, or "" if there is none.
 func KindOf(err error) Kind {
-	var rule *RuleError
-	if errors.As(err, &rule) {
+	if rule, ok := errors.AsType[*RuleError](err); ok {
 		return rule.Kind
 	}
 	return ""

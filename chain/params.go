@@ -120,10 +120,10 @@ func ParseParams(text []byte) (*Params, error) {
 // withLine adds the line number to a JSON error. If a value has the wrong type, the new error names the key instead of
 // Go types.
 func withLine(text []byte, at int64, err error) error {
-	if syntax := (*json.SyntaxError)(nil); errors.As(err, &syntax) {
+	if syntax, ok := errors.AsType[*json.SyntaxError](err); ok {
 		at = syntax.Offset
 	}
-	if kind := (*json.UnmarshalTypeError)(nil); errors.As(err, &kind) {
+	if kind, ok := errors.AsType[*json.UnmarshalTypeError](err); ok {
 		at, err = kind.Offset, fmt.Errorf("%s cannot be a JSON %s", cmp.Or(kind.Field, "the network"), kind.Value)
 	}
 	line := 1 + bytes.Count(text[:min(int(at), len(text))], []byte("\n"))

@@ -2,6 +2,7 @@ package chain
 
 import (
 	"fmt"
+	"maps"
 	"slices"
 )
 
@@ -96,10 +97,7 @@ func (d Diff) dropTransientCoins(created, spent Coins) {
 
 // sorted returns the coins sorted by outpoint, so that equal sets have equal results.
 func sorted(m Coins) []Coin {
-	list := make([]Coin, 0, len(m))
-	for _, c := range m {
-		list = append(list, c)
-	}
+	list := slices.AppendSeq(make([]Coin, 0, len(m)), maps.Values(m))
 	slices.SortFunc(list, func(a, b Coin) int { return a.OutPoint.Compare(b.OutPoint) })
 	return list
 }

@@ -39,7 +39,7 @@ func denominator(p, q *point, out *btcec.FieldVal) {
 }
 
 // addWithInverse adds q to p. inverse is the inverse of the denominator for p and q (see the function denominator). If q is −p,
-// plus returns false, because the sum is the point at infinity.
+// it returns false, because the sum is the point at infinity.
 func (p *point) addWithInverse(q *point, inverse *btcec.FieldVal) bool {
 	var slope, x btcec.FieldVal
 	if p.x.Equals(&q.x) {
@@ -104,8 +104,7 @@ func (g *groups) distributePoints(points []point, number []int32, n int) {
 	}
 }
 
-// resetAndAllocate empties all groups, and allocates space for the points that cast will add to them. The argument is the same
-// as that of cast.
+// resetAndAllocate empties all groups, and allocates space for the points that distributePoints will add to them.
 func (g *groups) resetAndAllocate(number []int32) {
 	clear(g.size)
 	for _, j := range number {
@@ -179,7 +178,7 @@ func (g *groups) addPairs() bool {
 
 // addPairs replaces the points of one group by the sums of its pairs, and returns the new size of the group. If the
 // number of points is odd, the last point remains. For each pair, inverses contains the last argument for the method
-// plus.
+// addWithInverse.
 func addPairs(in []point, inverses []btcec.FieldVal) (n int) {
 	for i := range inverses {
 		if sum := in[2*i]; sum.addWithInverse(&in[2*i+1], &inverses[i]) {

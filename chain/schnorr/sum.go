@@ -106,7 +106,7 @@ func (g *groups) weightedSums(points []point, digits []int16, c int) []btcec.Jac
 // in a line, one for each weight.
 type table struct{ width int }
 
-// groupIndex returns the number of the group for a weight in the given line. As distribute expects, the number is
+// groupIndex returns the number of the group for a weight in the given line. As distributePoints expects, the number is
 // negative if the weight is negative, and 0 if the weight is 0.
 func (t table) groupIndex(line, weight int) int32 {
 	switch {
