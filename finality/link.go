@@ -82,7 +82,6 @@ func (t *Tally) Voters() []int {
 	return seats
 }
 
-// voteCount returns the number of votes.
 func (t *Tally) voteCount() int {
 	n, _ := t.signatureIndex(proposer)
 	return n

@@ -116,7 +116,7 @@ func (a *Answer) addRequestedTxs(b *chain.Block) {
 // OurHello returns the hello that this node sends to its peers.
 func (n *Node) OurHello(now chain.Time) Hello {
 	return Hello{
-		Genesis: n.p.GenesisID(), Tip: n.OurTip(now), Time: now - n.clockBehind, Agent: n.cfg.Agent,
+		Genesis: n.p.GenesisID(), Tip: n.OurTip(now), Time: n.Wall(now), Agent: n.cfg.Agent,
 		Ends: n.cachedSideBranchTips(now),
 	}
 }

@@ -31,7 +31,7 @@ func (n *Node) addToMempool(now chain.Time, from Peer, tx chain.CheckedTx, out *
 	if n.pool.Has(tx.ID()) && from != Self || n.isConfirmed(tx.ID()) {
 		return ErrKnown
 	}
-	found, err := n.checkTxInputs(tx)
+	found, err := n.checkTxInputs(n.pool, tx)
 	if err != nil {
 		return err
 	}
@@ -55,14 +55,9 @@ func (n *Node) isConfirmed(id chain.Hash) bool {
 	return ok && f.Reason == mempool.Confirmed
 }
 
-// checkTxInputs checks whether the next block could include tx. It returns the coins that tx spends, in the order of its
-// inputs.
-func (n *Node) checkTxInputs(tx chain.CheckedTx) ([]*chain.Coin, error) {
-	return n.checkTxInputsWithPool(n.pool, tx)
-}
-
-// checkTxInputsWithPool is like checkTxInputs, but accepts coins created by transactions in the given pool instead of the node's own.
-func (n *Node) checkTxInputsWithPool(pool *mempool.Pool, tx chain.CheckedTx) ([]*chain.Coin, error) {
+// checkTxInputs checks whether the next block could include tx after the transactions in the given pool. It returns the
+// coins that tx spends, in the order of its inputs.
+func (n *Node) checkTxInputs(pool *mempool.Pool, tx chain.CheckedTx) ([]*chain.Coin, error) {
 	want := make([]chain.OutPoint, len(tx.Tx().Inputs))
 	for i := range want {
 		want[i] = tx.Tx().Inputs[i].Prev
@@ -198,7 +193,7 @@ func idsOf(steps []Step) map[chain.Hash]bool {
 func (n *Node) recheckMempool(now chain.Time, undone, shorter bool) error {
 	var fault error
 	admit := func(tx chain.CheckedTx) error {
-		_, err := n.checkTxInputs(tx)
+		_, err := n.checkTxInputs(n.pool, tx)
 		if isInternal(err) {
 			fault = err
 		}
@@ -242,8 +237,7 @@ func (n *Node) recordReorg(now chain.Time, from *entry, p *reorgPlan, fates []me
 	for _, e := range p.applied {
 		r.Applied = append(r.Applied, e.id())
 	}
-	n.reorged++
-	n.stats = ReorgStats{Count: n.reorged, Deepest: max(n.stats.Deepest, len(p.undone)), Last: now}
+	n.stats = ReorgStats{Count: n.stats.Count + 1, Deepest: max(n.stats.Deepest, len(p.undone)), Last: now}
 	n.reorgs = append(n.reorgs, r)
 	kept := 0
 	for _, r := range n.reorgs {
@@ -258,11 +252,11 @@ func (n *Node) recordReorg(now chain.Time, from *entry, p *reorgPlan, fates []me
 // Reorgs returns the reorgs starting with sequence number seq, oldest first, and the number to pass to the next call.
 // It omits reorgs that are no longer remembered.
 func (n *Node) Reorgs(seq uint64) (list []Reorg, next uint64) {
-	first := n.reorged - uint64(len(n.reorgs))
-	if seq >= n.reorged {
-		return nil, n.reorged
+	first := n.stats.Count - uint64(len(n.reorgs))
+	if seq >= n.stats.Count {
+		return nil, n.stats.Count
 	}
-	return slices.Clone(n.reorgs[max(seq, first)-first:]), n.reorged
+	return slices.Clone(n.reorgs[max(seq, first)-first:]), n.stats.Count
 }
 
 // ReorgStats summarises the reorgs since the node started.

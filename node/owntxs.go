@@ -88,7 +88,6 @@ func (n *Node) Forget(id chain.Hash) {
 	delete(n.adopted, id)
 }
 
-// removeOwnTx removes a payment from ownTxs.
 func (n *Node) removeOwnTx(id chain.Hash) {
 	n.ownTxs = slices.DeleteFunc(n.ownTxs, func(tx chain.CheckedTx) bool { return tx.ID() == id })
 }

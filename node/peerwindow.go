@@ -57,7 +57,6 @@ func (n *Node) bodiesPerRequest() int {
 // maxBodiesInFlight returns the maximum number of bodies that may be requested at a time, from all peers together.
 func (n *Node) maxBodiesInFlight() int { return maxInFlight / MaxBodies * n.bodiesPerRequest() }
 
-// updateAverageBodySize updates the moving average of body sizes.
 func (n *Node) updateAverageBodySize(size int) { n.typicalSize = max(1, (7*n.typicalSize+size)/8) }
 
 // requestBatch collects consecutive bodies that are requested from the same peer in one request.
