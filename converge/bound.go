@@ -8,7 +8,7 @@ import "math"
 // ReversalInAdvance is like Reversal, but the attacker has mined a secret branch since long before the payment, and
 // has begun a new one whenever he fell behind. This is the lower bound of Guo and Ren.
 func ReversalInAdvance(q float64, z int) float64 {
-	if q >= 0.5 || z < 1 || q <= 0 {
+	if isForegone(q, z) {
 		return Reversal(q, z)
 	}
 	early, late := races(q, z)
@@ -20,7 +20,7 @@ func ReversalInAdvance(q float64, z int) float64 {
 // reach all miners, in block intervals. The result is 1 if the theorem gives no bound.
 func ReversalBound(q, delay float64, z int) float64 {
 	q -= (1 - q) * math.Expm1(-delay) // the proof gives the attacker every honest block that follows another block within the delay
-	if q >= 0.5 || z < 1 || q <= 0 {
+	if isForegone(q, z) {
 		return Reversal(q, z)
 	}
 	q = max(q, leastShare)

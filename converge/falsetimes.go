@@ -25,11 +25,8 @@ const falseTimesRaces = 2000
 // than he has. To correct for this, it weights each race that he wins by how much less likely it is with his real
 // hash rate (importance sampling). This estimates even tiny risks to within a few percent.
 func ReversalByFalseTimes(q float64, z int, d Difficulty) float64 {
-	if q >= 0.5 || z < 1 {
-		return 1
-	}
-	if q <= 0 {
-		return 0
+	if isForegone(q, z) {
+		return Reversal(q, z)
 	}
 	chance := rand.New(rand.NewPCG(1, 2))
 	sum := 0.0

@@ -31,6 +31,9 @@ func Reversal(q float64, z int) float64 {
 	return 1 - 2*a*first*fraction(0.5, a, lead*lead)
 }
 
+// isForegone reports whether an attack always succeeds or always fails, so that all models agree with Reversal.
+func isForegone(q float64, z int) bool { return q >= 0.5 || z < 1 || q <= 0 }
+
 // logX returns ln(4pq) for p = 1−q. It is precise even when 4pq is close to 1.
 func logX(q float64) float64 {
 	if q < 0.25 {
@@ -78,11 +81,8 @@ func fraction(a, b, x float64) float64 {
 // with Reversal. That formula assumes a Poisson distribution for the number of the attacker's blocks, and so
 // underestimates the risk.
 func Nakamoto(q float64, z int) float64 {
-	if q >= 0.5 || z < 1 {
-		return 1
-	}
-	if q <= 0 {
-		return 0
+	if isForegone(q, z) {
+		return Reversal(q, z)
 	}
 	n, r := float64(z), q/(1-q)
 	// Nakamoto's paper adds up the cases in which the attacker has found 0, 1, 2, … blocks, with a mean of n·r. Here,

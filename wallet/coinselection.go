@@ -42,8 +42,8 @@ func (d Dust) String() string {
 func DustIn(coins []chain.Coin, rate chain.Amount) (d Dust) {
 	r := Request{FeeRate: rate}
 	for _, c := range coins {
-		if sum, ok := d.Value.Plus(c.Value); ok && !r.isWorthSpending(c) {
-			d.Coins, d.Value = d.Coins+1, sum
+		if !r.isWorthSpending(c) {
+			d = d.plus(c)
 		}
 	}
 	return d
@@ -137,10 +137,9 @@ type coinSearch struct {
 	remaining []chain.Amount // for each index, the total value of the coin at that index and all later ones
 	tries     int            // number of steps that the search may still take
 
-	taken []int // indices of the currently selected coins, in ascending order
-	best  []int
+	taken []int        // indices of the currently selected coins, in ascending order
+	best  []int        // indices of the best selection so far; nil if there is none
 	waste chain.Amount // excess of the best selection so far, in grains
-	found bool
 }
 
 // run returns the best selection of coins. If there is none, the second result is false.
@@ -153,7 +152,7 @@ func (s *coinSearch) run() ([]chain.Coin, bool) {
 	for i, at := range s.best {
 		chosen[i] = s.coins[at]
 	}
-	return chosen, s.found
+	return chosen, s.best != nil
 }
 
 // computeSuffixSums computes s.remaining. It returns false if the total value of the coins overflows, which is impossible for real
@@ -190,8 +189,8 @@ func (s *coinSearch) tryCombinations(at int, have chain.Amount) {
 func (s *coinSearch) saveIfBestOrPrune(at int, have chain.Amount) bool {
 	n, left := len(s.taken), len(s.coins)-at
 	if over, pays := s.overpayment(n, have); pays {
-		if over <= s.r.changeCost(n) && (!s.found || over < s.waste) {
-			s.best, s.waste, s.found = append(s.best[:0], s.taken...), over, true
+		if over <= s.r.changeCost(n) && (s.best == nil || over < s.waste) {
+			s.best, s.waste = append(s.best[:0], s.taken...), over
 		}
 		return true
 	}

@@ -149,7 +149,6 @@ func (f *file) create(path string) error {
 	return nil
 }
 
-// overwrite overwrites an existing wallet file.
 func (f *file) overwrite(path string) error {
 	text, err := f.encode()
 	if err == nil {

@@ -89,12 +89,13 @@ func Seed(mnemonic, extra string) ([]byte, error) {
 	if _, err := Entropy(mnemonic); err != nil {
 		return nil, err
 	}
-	phrase := strings.Join(strings.Fields(normalize(mnemonic)), " ")
 	salt := "mnemonic" + norm.NFKD.String(extra)
-	return pbkdf2.Key(sha512.New, phrase, []byte(salt), seedRounds, seedSize)
+	return pbkdf2.Key(sha512.New, normalize(mnemonic), []byte(salt), seedRounds, seedSize)
 }
 
-func normalize(mnemonic string) string { return strings.ToLower(norm.NFKD.String(mnemonic)) }
+func normalize(mnemonic string) string {
+	return strings.Join(strings.Fields(strings.ToLower(norm.NFKD.String(mnemonic))), " ")
+}
 
 // wordAt returns the i-th group of eleven bits in a bit string, most significant bit first.
 func wordAt(bits []byte, i int) int {

@@ -29,7 +29,7 @@ func BuildAll(r Request) ([]Payment, error) {
 		r.Coins = part
 		tx, sum, err := Build(r)
 		if errors.Is(err, ErrNotEnough) && len(list) > 0 {
-			later.Dust = later.Dust.plus(part) // these coins are worth less than the fee of a transaction that spends them
+			later.Dust = later.Dust.plus(part...) // these coins are worth less than the fee of a transaction that spends them
 			continue
 		}
 		if err != nil {
@@ -43,12 +43,12 @@ func BuildAll(r Request) ([]Payment, error) {
 
 // maxInputs returns the maximum number of inputs in a transaction that pays one address.
 func (r *Request) maxInputs() int {
-	// size counts 1 byte for the number of inputs, which can take 3 bytes, so reserve 2 more
+	// txSize counts 1 byte for the number of inputs, which can take 3 bytes, so reserve 2 more
 	return (MaxSize - r.txSize(0, len(r.To)+1) - 2) / inputSize
 }
 
 // plus returns a summary of the coins in d and of the given ones.
-func (d Dust) plus(coins []chain.Coin) Dust {
+func (d Dust) plus(coins ...chain.Coin) Dust {
 	for _, c := range coins {
 		if sum, ok := d.Value.Plus(c.Value); ok {
 			d.Coins, d.Value = d.Coins+1, sum

@@ -100,7 +100,7 @@ func Build(r Request) (*chain.Tx, Summary, error) {
 	}
 	usable, later := r.spendableCoinsByValue()
 	coins, err := r.selectCoins(usable, due)
-	if short := (*NotEnough)(nil); errors.As(err, &short) {
+	if short, ok := errors.AsType[*NotEnough](err); ok {
 		short.Immature, short.Wait, short.Until, short.Dust = later.Immature, later.Wait, later.Until, later.Dust
 	}
 	if err != nil {

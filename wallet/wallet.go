@@ -4,7 +4,6 @@ import (
 	"errors"
 	"fmt"
 	"path/filepath"
-	"strings"
 
 	"cairn/chain"
 )
@@ -61,7 +60,7 @@ func Create(path, network, mnemonic, passphrase string, o Options) (*Wallet, err
 
 // setMnemonic stores the mnemonic in f, encrypted with the passphrase, or unencrypted if there is none.
 func (f *file) setMnemonic(mnemonic, passphrase string, o Options) error {
-	mnemonic = strings.Join(strings.Fields(normalize(mnemonic)), " ")
+	mnemonic = normalize(mnemonic)
 	if passphrase == "" && !o.NoPassphrase {
 		return errors.New("create wallet: the passphrase is empty; choose one, or allow the words to be stored in clear")
 	}
