@@ -60,11 +60,11 @@ func TestCrashWhileStoringBlockBatchLeavesShorterChain(t *testing.T) {
 	s.Fork("0", numbered("a", 1, 4)...)
 	s.offer("peer", numbered("a", 1, 4)...)
 	all := s.deliver(numbered("a", 1, 4)...)
-	s.disk.most = 2
+	s.disk.limitCommits(2)
 	if _, err := s.n.Block(s.now, "peer", all...); !errors.Is(err, errDisk) {
 		t.Fatalf("a failed commit is %v", err)
 	}
-	s.disk.most = 0
+	s.disk.commitFails = nil
 	s.start()
 	s.tip("a2")
 }

@@ -21,11 +21,7 @@ func chainOf(p *chain.Params, n int) []chain.Header {
 	at := p.GenesisState()
 	for i := range hs {
 		h := chain.Header{Version: 1, Prev: at.ID, Time: at.Time + 2, Bits: chain.NextBits(p, at)}
-		next, err := chain.ConnectHeader(p, at, h)
-		if err != nil {
-			panic(err)
-		}
-		hs[i], at = h, next
+		hs[i], at = h, chaintest.After(p, at, &chain.Block{Header: h})
 	}
 	return hs
 }
@@ -41,8 +37,8 @@ func learner(b testing.TB, p *chain.Params, hs []chain.Header) *node.Node {
 	if _, err := n.Hello(now, "peer", node.Hello{Genesis: p.GenesisID(), Time: now, Tip: claim}); err != nil {
 		b.Fatal(err)
 	}
-	for at := 0; at < len(hs); at += node.MaxHeaders {
-		if out, err := n.Headers(now, "peer", hs[at:min(at+node.MaxHeaders, len(hs))]); err != nil || out.Verdict != node.Accept {
+	for batch := range slices.Chunk(hs, node.MaxHeaders) {
+		if out, err := n.Headers(now, "peer", batch); err != nil || out.Verdict != node.Accept {
 			b.Fatal(out.Why, err)
 		}
 	}

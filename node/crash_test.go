@@ -15,11 +15,11 @@ func TestReorgInterruptedByCrashCompletesOnRestart(t *testing.T) {
 		s.Fork("0", "a1", "a2", "a3")
 		s.Fork("0", "b1", "b2", "b3", "b4")
 		s.give("a1", "a2", "a3", "b1", "b2", "b3")
-		s.disk.most = most
+		s.disk.limitCommits(most)
 		if _, err := s.n.Block(s.now, "peer", s.blocks["b4"]); !errors.Is(err, errDisk) {
 			t.Fatalf("%d steps: %v", most, err)
 		}
-		s.disk.most = 0
+		s.disk.commitFails = nil
 		s.slack = true // b4 was only in memory
 		s.start()
 		if got := s.name(s.n.Best().ID); s.n.Best().Height != 3 || most == 6 && got != "b3" {
@@ -33,23 +33,23 @@ func TestReorgInterruptedByCrashCompletesOnRestart(t *testing.T) {
 
 func TestNodeRecoversOnRestartAfterFailedStoreCommit(t *testing.T) {
 	for _, c := range []struct {
-		name string
-		set  func(*disk, error)
-		want string
+		name  string
+		fault func(steps int) (int, bool)
+		want  string
 	}{
-		{"not persisted", func(d *disk, err error) { d.failCommit = err }, "a2"},
-		{"but persisted", func(d *disk, err error) { d.afterCommit = err }, "b3"},
+		{"not persisted", func(int) (int, bool) { return 0, true }, "a2"},
+		{"but persisted", func(steps int) (int, bool) { return steps, true }, "b3"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			s := newHarness(t, chaintest.Easy())
 			s.Fork("0", "a1", "a2")
 			s.Fork("0", "b1", "b2", "b3")
 			s.give("a1", "a2", "b1", "b2")
-			c.set(s.disk, errDisk)
+			s.disk.commitFails = c.fault
 			if _, err := s.n.Block(s.now, "peer", s.blocks["b3"]); !errors.Is(err, errDisk) {
 				t.Fatalf("got %v", err)
 			}
-			c.set(s.disk, nil)
+			s.disk.commitFails = nil
 			s.deliver("b3")
 			s.start()
 			s.tip(c.want)

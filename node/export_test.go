@@ -12,7 +12,6 @@ const (
 	MaxReorgs      = maxReorgs
 	MaxFates       = maxFates
 	MaxInFlight    = maxInFlight
-	MaxAPeer       = maxPerPeer
 	FewBodies      = minBatch
 	MaxAhead       = maxAhead
 	ListedPerMilli = listedPerMilli

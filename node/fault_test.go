@@ -25,7 +25,7 @@ const (
 
 // faultyStore is a store whose calls fail at given positions.
 type faultyStore struct {
-	*store.Memory
+	disk
 	calls int
 	fails map[int]failureMode
 	hit   map[string]int // number of failed calls by method
@@ -45,55 +45,17 @@ func (f *faultyStore) call(name string) (m failureMode, fails bool) {
 	return m, fails
 }
 
-// read fails or calls ask.
-func read[T any](f *faultyStore, name string, ask func() (T, error)) (v T, err error) {
-	if _, fails := f.call(name); fails {
-		return v, errDisk
+func newFaultyStore(p *chain.Params) *faultyStore {
+	f := &faultyStore{disk: disk{Memory: store.NewMemory(p)}, fails: map[int]failureMode{}, hit: map[string]int{}}
+	f.readFails = func(method string) bool {
+		_, fails := f.call(method)
+		return fails
 	}
-	return ask()
-}
-
-func (f *faultyStore) Tip() (node.Entry, error) { return read(f, "Tip", f.Memory.Tip) }
-
-func (f *faultyStore) Entry(id chain.Hash) (node.Entry, error) {
-	return read(f, "Entry", func() (node.Entry, error) { return f.Memory.Entry(id) })
-}
-
-func (f *faultyStore) At(height uint64) (chain.Hash, error) {
-	return read(f, "At", func() (chain.Hash, error) { return f.Memory.At(height) })
-}
-
-func (f *faultyStore) Recent(n int) ([]node.Entry, error) {
-	return read(f, "Recent", func() ([]node.Entry, error) { return f.Memory.Recent(n) })
-}
-
-func (f *faultyStore) Body(id chain.Hash) (chain.CheckedBlock, error) {
-	return read(f, "Body", func() (chain.CheckedBlock, error) { return f.Memory.Body(id) })
-}
-
-func (f *faultyStore) Diff(of chain.CheckedBlock) (chain.Diff, error) {
-	return read(f, "Diff", func() (chain.Diff, error) { return f.Memory.Diff(of) })
-}
-
-func (f *faultyStore) Coins(want []chain.OutPoint) ([]*chain.Coin, error) {
-	return read(f, "Coins", func() ([]*chain.Coin, error) { return f.Memory.Coins(want) })
-}
-
-// Commit fails before, after or in the middle of writing.
-func (f *faultyStore) Commit(steps ...node.Step) error {
-	m, fails := f.call("Commit")
-	switch {
-	case !fails:
-		return f.Memory.Commit(steps...)
-	case m == halfDone:
-		steps = steps[:len(steps)/2]
-		fallthrough
-	case m == butDone:
-		if err := f.Memory.Commit(steps...); err != nil {
-			return err
-		}
+	f.commitFails = func(steps int) (int, bool) {
+		m, fails := f.call("Commit")
+		return [...]int{notDone: 0, butDone: steps, halfDone: steps / 2}[m], fails
 	}
-	return errDisk
+	return f
 }
 
 // faultTest is a node on a faultyStore, with a tree of test blocks.
@@ -108,10 +70,7 @@ type faultTest struct {
 
 func newOrdeal(t rapid.TB) *faultTest {
 	p := chaintest.Easy()
-	return &faultTest{
-		TB: t, graph: draw(p), now: startTime(p),
-		disk: &faultyStore{Memory: store.NewMemory(p), fails: map[int]failureMode{}, hit: map[string]int{}},
-	}
+	return &faultTest{TB: t, graph: draw(p), now: startTime(p), disk: newFaultyStore(p)}
 }
 
 // Each store call of a test run fails once, in each way. The node must return the

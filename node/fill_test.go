@@ -352,14 +352,14 @@ func TestStoreErrorsAreReturned(t *testing.T) {
 		"tx":        func() (node.Outcome, error) { return s.n.Tx(s.now, "peer", chaintest.CheckTx(s.p, s.pay(7, 1, 500))) },
 		"tip":       func() (node.Outcome, error) { return s.n.Tip(s.now, "peer", s.claim("far", "b2", 1)) },
 	}
-	s.disk.failReads = errDisk
+	s.disk.failReads("Entry", "Body", "Coins")
 	for name, call := range calls {
 		if out, err := call(); !errors.Is(err, errDisk) {
 			t.Errorf("%s: %v, %+v", name, err, out)
 		}
 	}
-	s.disk.failReads = nil
-	s.disk.failCommit = errDisk
+	s.disk.readFails = nil
+	s.disk.limitCommits(0)
 	if _, err := s.n.Block(s.now, "peer", s.blocks["b1"]); !errors.Is(err, errDisk) {
 		t.Errorf("commit: %v", err)
 	}
@@ -371,7 +371,8 @@ func TestStoreErrorDuringReorgIsReturned(t *testing.T) {
 	s.tx("peer", txs...)
 	s.Fork("r3", "b1", "b2")
 	s.give("a1", "b1")
-	s.disk.coinsAfterCommit = errDisk
+	before := s.disk.commits
+	s.disk.readFails = func(method string) bool { return method == "Coins" && s.disk.commits > before }
 	if _, err := s.n.Block(s.now, "peer", s.blocks["b2"]); !errors.Is(err, errDisk) {
 		t.Fatalf("the store failed, but the node returns %v", err)
 	}

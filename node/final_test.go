@@ -1,12 +1,10 @@
 package node_test
 
 import (
-	"cmp"
 	"errors"
 	"slices"
 	"testing"
 
-	"cairn/chain"
 	"cairn/chain/chaintest"
 	"cairn/node"
 )
@@ -85,26 +83,12 @@ func TestFinalizeDownloadsBranchFarBehind(t *testing.T) {
 	s.tip("b2")
 }
 
-// brokenIndex is a store that cannot find the blocks of the best chain by their height.
-type brokenIndex struct {
-	node.Store
-	err error
-}
-
-func (b *brokenIndex) At(height uint64) (chain.Hash, error) {
-	id, err := b.Store.At(height)
-	return id, cmp.Or(b.err, err)
-}
-
 func TestFinalizeDoesNotMistakeStoreErrorForConflict(t *testing.T) {
 	s := newHarness(t, chaintest.Easy())
-	store := &brokenIndex{Store: s.disk}
-	s.cfg.Store = store
-	s.start()
 	s.extend("0", "a1", "a2")
 	s.finalize("a1")
-	store.err = errors.New("cannot read")
-	if _, err := s.n.Finalize(s.now, "peer", s.states["a2"].ID); !errors.Is(err, store.err) {
+	s.disk.failReads("At")
+	if _, err := s.n.Finalize(s.now, "peer", s.states["a2"].ID); !errors.Is(err, errDisk) {
 		t.Errorf("the error is %v", err)
 	}
 }

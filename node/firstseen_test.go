@@ -21,8 +21,7 @@ func TestFirstSenderOfBlockOrTransactionIsRecorded(t *testing.T) {
 	s.done(s.n.Headers(s.now, "alice", s.headers("a1", "a2")))
 	s.now += 1000
 	s.done(s.n.Headers(s.now, "bob", s.headers("a1", "a2")))
-	s.given = append(s.given, s.blocks["b1"].ID())
-	s.done(s.n.Block(s.now, node.Self, s.blocks["b1"]))
+	s.done(s.n.Block(s.now, node.Self, s.deliver("b1")...))
 	tx := chaintest.CheckTx(s.p, s.pay(0, 2, 500))
 	s.done(s.n.Tx(s.now, "bob", tx))
 	s.done(s.n.Tx(s.now+1, node.Self, tx))

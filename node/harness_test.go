@@ -1,6 +1,7 @@
 package node_test
 
 import (
+	"cmp"
 	"errors"
 	"maps"
 	"math/big"
@@ -105,66 +106,76 @@ func numbered(letter string, from, to int) (names []string) {
 // startTime returns a time long after the genesis, so that test blocks are not from the future.
 func startTime(p *chain.Params) chain.Time { return chain.Time(p.Genesis.Header.Time+1_000_000) * 1000 }
 
-// disk is a store that can fail.
+// disk is a store whose calls can fail with errDisk.
 type disk struct {
 	*store.Memory
-	failReads   error
-	failCommit  error // returned before anything is written
-	afterCommit error // returned after everything was written
-	most        int   // if not 0, a commit fails after this number of steps
-	commits     int
+	commits int
 
-	coinsAfterCommit error // returned by Coins after a commit
-	written          bool
+	readFails   func(method string) bool                  // may be nil
+	commitFails func(steps int) (written int, fails bool) // may be nil; a failed commit still writes its first steps
 }
 
 var errDisk = errors.New("the disk is on fire")
 
+// failReads makes all calls of the named methods fail, and no others.
+func (d *disk) failReads(methods ...string) {
+	d.readFails = func(method string) bool { return slices.Contains(methods, method) }
+}
+
+// limitCommits makes commits fail once they have written the given number of steps.
+func (d *disk) limitCommits(most int) {
+	d.commitFails = func(steps int) (int, bool) { return most, steps > most }
+}
+
 func (d *disk) Commit(steps ...node.Step) error {
 	d.commits++
-	if d.failCommit != nil {
-		return d.failCommit
-	}
 	for _, step := range steps {
 		if len(step.Entries) > 1 || len(step.Bodies) > 1 || len(step.Condemned) > 1 {
 			return errors.New("a step of many blocks may not fit one transaction")
 		}
 	}
-	d.written = d.coinsAfterCommit != nil
-	if d.most > 0 && len(steps) > d.most {
-		if err := d.Memory.Commit(steps[:d.most]...); err != nil {
-			return err
+	if d.commitFails != nil {
+		if written, fails := d.commitFails(len(steps)); fails {
+			return cmp.Or(d.Memory.Commit(steps[:written]...), errDisk)
 		}
-		return errDisk
 	}
-	if err := d.Memory.Commit(steps...); err != nil {
-		return err
+	return d.Memory.Commit(steps...)
+}
+
+// read calls a method of the store, unless the call must fail.
+func read[A, T any](d *disk, name string, method func(A) (T, error), arg A) (v T, err error) {
+	if d.readFails != nil && d.readFails(name) {
+		return v, errDisk
 	}
-	return d.afterCommit
+	return method(arg)
+}
+
+func (d *disk) Tip() (node.Entry, error) {
+	return read(d, "Tip", (*store.Memory).Tip, d.Memory)
 }
 
 func (d *disk) Entry(id chain.Hash) (node.Entry, error) {
-	if d.failReads != nil {
-		return node.Entry{}, d.failReads
-	}
-	return d.Memory.Entry(id)
+	return read(d, "Entry", d.Memory.Entry, id)
 }
 
-func (d *disk) Coins(want []chain.OutPoint) ([]*chain.Coin, error) {
-	if d.failReads != nil {
-		return nil, d.failReads
-	}
-	if d.written {
-		return nil, d.coinsAfterCommit
-	}
-	return d.Memory.Coins(want)
+func (d *disk) At(height uint64) (chain.Hash, error) {
+	return read(d, "At", d.Memory.At, height)
+}
+
+func (d *disk) Recent(n int) ([]node.Entry, error) {
+	return read(d, "Recent", d.Memory.Recent, n)
 }
 
 func (d *disk) Body(id chain.Hash) (chain.CheckedBlock, error) {
-	if d.failReads != nil {
-		return chain.CheckedBlock{}, d.failReads
-	}
-	return d.Memory.Body(id)
+	return read(d, "Body", d.Memory.Body, id)
+}
+
+func (d *disk) Diff(of chain.CheckedBlock) (chain.Diff, error) {
+	return read(d, "Diff", d.Memory.Diff, of)
+}
+
+func (d *disk) Coins(want []chain.OutPoint) ([]*chain.Coin, error) {
+	return read(d, "Coins", d.Memory.Coins, want)
 }
 
 // harness is a node that receives the blocks of a graph, with checks after every step.
@@ -302,7 +313,7 @@ func (s *harness) announce(from node.Peer, a *chain.Announcement) {
 func (s *harness) hear(from node.Peer, name string) node.Outcome {
 	s.Helper()
 	if len(s.blocks[name].Txs()) == 0 {
-		s.given = append(s.given, s.blocks[name].ID())
+		s.deliver(name)
 	}
 	a := s.blocks[name].Announce()
 	foreseen := s.n.Foresee(s.now, a.Announcement().Header)

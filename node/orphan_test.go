@@ -11,11 +11,9 @@ import (
 
 // side returns a branch from the genesis whose blocks differ from all others.
 func (w *web) side(blocks int) (list []chain.CheckedBlock) {
-	s := w.p.GenesisState()
+	l := chaintest.Open(w.p)
 	for range blocks {
-		b := chaintest.Check(w.p, chaintest.Block(w.p, s, chaintest.Plan{Name: "side", Gap: 1}))
-		s = chaintest.After(w.p, s, b.Block())
-		list = append(list, b)
+		list = append(list, l.Add(chaintest.Plan{Name: "side", Gap: 1}))
 	}
 	return list
 }

@@ -301,7 +301,7 @@ func answersSayWhatIsKnown(t *testing.T, window uint64) {
 	if got := s.list(a.Load); err != nil || !slices.Equal(got, []string{"a3", "b20", "0"}) {
 		t.Errorf("bodies %v, %v", got, err)
 	}
-	s.disk.failReads = errDisk
+	s.disk.failReads("Entry", "Body", "Coins")
 	if _, err := s.n.Answer(s.now, "peer", node.Request{Want: node.WantBodies, IDs: []chain.Hash{unknown}}); !errors.Is(err, errDisk) {
 		t.Errorf("got %v", err)
 	}

@@ -20,9 +20,7 @@ func TestForkChoiceHoldsUnderRandomManualOverrides(t *testing.T) {
 			names := s.grow(r, 3+r.IntN(25))
 			for range 3 * len(names) {
 				if r.IntN(2) == 0 && len(s.given) < len(names) {
-					next := s.blocks[names[len(s.given)]]
-					s.given = append(s.given, next.ID())
-					s.chosen(s.n.Block(s.now, "peer", next))
+					s.chosen(s.n.Block(s.now, "peer", s.deliver(names[len(s.given)])...))
 					continue
 				}
 				by := []func(chain.Time, chain.Hash) (node.Outcome, error){s.n.Prefer, s.n.Invalidate, s.n.Reconsider}[r.IntN(3)]

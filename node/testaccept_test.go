@@ -52,20 +52,15 @@ func TestDryRunAcceptanceMatchesRealTransactionSubmission(t *testing.T) {
 		s.cfg.Pool = mempool.Config{MaxBytes: 600 + r.IntN(3000), MaxTxSize: 500, MaxAncestors: 4, MaxDescendants: 5}
 		s.start()
 		s.extend("0", "r1", "r2", "r3")
-		coins := make([]chain.Coin, 4)
-		for i := range coins {
-			coins[i] = chaintest.Funds(s.p, i)
-		}
-		owners := map[chain.OutPoint]int{coins[0].OutPoint: 0, coins[1].OutPoint: 1, coins[2].OutPoint: 2, coins[3].OutPoint: 3}
+		coins := s.p.GenesisCoins().Created[:4]
 		draw := func() chain.CheckedTx {
 			c, to := coins[r.IntN(len(coins))], r.IntN(9)
-			tx := chaintest.Pay(s.p, c, chaintest.Key(owners[c.OutPoint]), chain.Amount(r.IntN(2000)),
+			tx := chaintest.Pay(s.p, c, chaintest.Key(owner(c)), chain.Amount(r.IntN(2000)),
 				chain.Output{Value: chain.Amount(1 + r.IntN(1000)), To: chaintest.Address(to)})
 			for _, o := range chaintest.Outs(tx, mempool.Height) {
-				if o.Value < 10_000 {
-					continue
+				if o.Value >= 10_000 {
+					coins = append(coins, o)
 				}
-				coins, owners[o.OutPoint] = append(coins, o), owners[c.OutPoint]
 			}
 			return chaintest.CheckTx(s.p, tx)
 		}
