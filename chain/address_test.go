@@ -9,12 +9,13 @@ import (
 	"github.com/btcsuite/btcd/address/v2/bech32"
 
 	"cairn/chain"
+	"cairn/internal/testfile"
 )
 
 // These vectors test bech32m decoding in the library that ParseAddress uses.
 func TestBech32mDecodingMatchesBIP350Vectors(t *testing.T) {
 	valid, invalid := 0, 0
-	for _, line := range lines(t, "bip-0350.txt") {
+	for _, line := range testfile.Lines(t, "testdata/bip-0350.txt") {
 		kind, rest, _ := strings.Cut(line, " ")
 		quoted, err := strconv.QuotedPrefix(rest)
 		if err != nil {

@@ -1,11 +1,11 @@
 package chain
 
 import (
-	"bufio"
 	"fmt"
-	"os"
 	"strings"
 	"testing"
+
+	"cairn/internal/testfile"
 )
 
 // anchor is the reference block that the header of a file in testdata/asert describes.
@@ -33,14 +33,9 @@ func TestASERTMatchesPublishedVectors(t *testing.T) {
 	limit, _ := Bits(0x1d00ffff).Target()
 	total := 0
 	for run := 1; run <= 10; run++ {
-		f, err := os.Open(fmt.Sprintf("testdata/asert/run%02d", run))
-		if err != nil {
-			t.Fatal(err)
-		}
-		defer f.Close()
 		var a anchor
-		for scan := bufio.NewScanner(f); scan.Scan(); {
-			line := scan.Text()
+		for line := range strings.Lines(testfile.Text(t, fmt.Sprintf("testdata/asert/run%02d", run))) {
+			line = strings.TrimSpace(line)
 			if strings.HasPrefix(line, "#") {
 				a.read(line)
 				continue

@@ -15,7 +15,7 @@ import (
 func seeds(t testing.TB, kind string) [][]byte {
 	t.Helper()
 	var all [][]byte
-	for _, line := range lines(t, "golden.txt") {
+	for _, line := range testfile.Lines(t, "testdata/golden.txt") {
 		if text, ok := strings.CutPrefix(line, kind+" "); ok {
 			all = append(all, testfile.Hex(t, text))
 		}

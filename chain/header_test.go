@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"math"
 	"math/big"
-	"slices"
 	"strconv"
 	"strings"
 	"testing"
@@ -24,14 +23,6 @@ type mainChain struct {
 	difficulty map[int]string
 }
 
-// lines returns the lines of a testdata file without its comments.
-func lines(t testing.TB, name string) []string {
-	t.Helper()
-	text := testfile.Text(t, "testdata/"+name)
-	all := strings.FieldsFunc(text, func(r rune) bool { return r == '\r' || r == '\n' })
-	return slices.DeleteFunc(all, func(line string) bool { return line[0] == '#' })
-}
-
 func bitcoin(t *testing.T) mainChain {
 	t.Helper()
 	m := mainChain{
@@ -42,7 +33,7 @@ func bitcoin(t *testing.T) mainChain {
 		map[int]string{},
 		map[int]string{},
 	}
-	for _, line := range lines(t, "bitcoin.txt") {
+	for _, line := range testfile.Lines(t, "testdata/bitcoin.txt") {
 		c := strings.Fields(line)
 		height, err := strconv.Atoi(c[1])
 		if err != nil {
@@ -109,10 +100,7 @@ func TestWorkMatchesBitcoinsChainwork(t *testing.T) {
 	}
 	first := new(big.Float).SetInt(data.headers[0].Bits.Work().Big())
 	for height, text := range data.difficulty {
-		want, err := strconv.ParseFloat(text, 64)
-		if err != nil {
-			t.Fatal(err)
-		}
+		want := testfile.Float(t, text)
 		work := new(big.Float).SetInt(data.headers[height].Bits.Work().Big())
 		got, _ := new(big.Float).Quo(work, first).Float64()
 		// Difficulty is a quotient of targets, work one of target + 1, so the two differ by 2⁻³².

@@ -2,10 +2,11 @@ package chain
 
 import (
 	"bytes"
-	"encoding/hex"
 	"math/rand/v2"
 	"slices"
 	"testing"
+
+	"cairn/internal/testfile"
 )
 
 // The example is the merkleblock message in Bitcoin's developer reference
@@ -21,10 +22,7 @@ const bitcoinsMerkleBlock = "0100000082bb869cf3a793432a66e826e05a6fc37469f8efb74
 	"01" + "1d"
 
 func TestBitcoinMerkleBlockVerifiesAndRoundTrips(t *testing.T) {
-	raw, err := hex.DecodeString(bitcoinsMerkleBlock)
-	if err != nil {
-		t.Fatal(err)
-	}
+	raw := testfile.Hex(t, bitcoinsMerkleBlock)
 	p, err := DecodeMerkleProof(raw)
 	if err != nil {
 		t.Fatal(err)
@@ -130,8 +128,7 @@ func TestInvalidMerkleProofsAreRejected(t *testing.T) {
 }
 
 func FuzzMerkleProof(f *testing.F) {
-	raw, _ := hex.DecodeString(bitcoinsMerkleBlock)
-	f.Add(raw)
+	f.Add(testfile.Hex(f, bitcoinsMerkleBlock))
 	f.Fuzz(func(t *testing.T, raw []byte) {
 		p, err := DecodeMerkleProof(raw)
 		if err != nil {

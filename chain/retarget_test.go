@@ -15,23 +15,8 @@ import (
 // golden compares got with the lines of a testdata file. Rewriting the file with -update changes consensus.
 func golden(t *testing.T, name string, got []string) {
 	t.Helper()
-	if *testfile.Update {
-		head := "# Frozen: a change is a change of consensus.\n"
-		testfile.Write(t, "testdata/"+name, head+strings.Join(got, "\n")+"\n")
-	}
-	want := lines(t, name)
-	for i := range max(len(want), len(got)) {
-		var g, w string
-		if i < len(got) {
-			g = got[i]
-		}
-		if i < len(want) {
-			w = want[i]
-		}
-		if g != w {
-			t.Errorf("%s, line %d:\n got %s\nwant %s", name, i, g, w)
-		}
-	}
+	text := "# Frozen: a change is a change of consensus.\n" + strings.Join(got, "\n") + "\n"
+	testfile.Golden(t, "testdata/"+name, text, "consensus has changed; the file would now be:\n"+text)
 }
 
 // naiveRatio computes the change of the target in floating point, to compare with the fixed-point

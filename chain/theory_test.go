@@ -2,34 +2,15 @@ package chain_test
 
 import (
 	"math"
-	"strconv"
-	"strings"
 	"testing"
 
 	"cairn/chain"
 	"cairn/chain/chaintest"
+	"cairn/internal/testfile"
 )
 
-// theory reads testdata/asert-theory.csv. It returns a row for
-// each half-life (in spacings), with the values by column name.
-func theory(t *testing.T) []map[string]float64 {
-	t.Helper()
-	all := lines(t, "asert-theory.csv")
-	names := strings.Split(all[0], ",")
-	var rows []map[string]float64
-	for _, line := range all[1:] {
-		row := map[string]float64{}
-		for i, text := range strings.Split(line, ",") {
-			n, err := strconv.ParseFloat(text, 64)
-			if err != nil {
-				t.Fatal(err)
-			}
-			row[names[i]] = n
-		}
-		rows = append(rows, row)
-	}
-	return rows
-}
+// theory has a row for each half-life, in spacings.
+const theory = "testdata/asert-theory.csv"
 
 // network returns the parameters of a network whose half-life is the given number of spacings.
 func network(t *testing.T, lives float64) *chain.Params {
@@ -45,12 +26,13 @@ func network(t *testing.T, lives float64) *chain.Params {
 }
 
 func TestASERTSpreadAndExcessBlocksMatchTheory(t *testing.T) {
-	rows := theory(t)
+	rows := testfile.Table(t, theory)
 	if len(rows) != 5 {
 		t.Fatalf("%d rows, want 5", len(rows))
 	}
 	for _, row := range rows {
-		lives := row["halflife_T"]
+		lives := testfile.Float(t, row["halflife_T"])
+		wantSpread, wantExcess := testfile.Float(t, row["sd_ln_target"]), testfile.Float(t, row["excess_blocks_x100"])
 		p := network(t, lives)
 		settle := int(18 * lives)
 		const runs = 12
@@ -64,26 +46,25 @@ func TestASERTSpreadAndExcessBlocksMatchTheory(t *testing.T) {
 			mean, _, _ := w.run(t, settle)
 			excess += float64(settle) * (1 - mean) / runs
 		}
-		t.Logf("half-life %v: spread %.4f, theory %.4f; excess %.1f, theory %.1f", lives, spread, row["sd_ln_target"],
-			excess, row["excess_blocks_x100"])
-		if math.Abs(spread/row["sd_ln_target"]-1) > 0.08 {
-			t.Errorf("half-life %v: spread %.4f, theory %.4f", lives, spread, row["sd_ln_target"])
+		t.Logf("half-life %v: spread %.4f, theory %.4f; excess %.1f, theory %.1f", lives, spread, wantSpread, excess, wantExcess)
+		if math.Abs(spread/wantSpread-1) > 0.08 {
+			t.Errorf("half-life %v: spread %.4f, theory %.4f", lives, spread, wantSpread)
 		}
-		if math.Abs(excess/row["excess_blocks_x100"]-1) > 0.05 {
-			t.Errorf("half-life %v: %.1f blocks in excess, theory %.1f", lives, excess, row["excess_blocks_x100"])
+		if math.Abs(excess/wantExcess-1) > 0.05 {
+			t.Errorf("half-life %v: %.1f blocks in excess, theory %.1f", lives, excess, wantExcess)
 		}
 	}
 }
 
 // A block with a false time gains what theory predicts, but at most a doubling of the target because of the cap.
 func TestTargetGainFromFalseTimestampMatchesTheory(t *testing.T) {
-	for _, row := range theory(t) {
-		p := network(t, row["halflife_T"])
+	for _, row := range testfile.Table(t, theory) {
+		p := network(t, testfile.Float(t, row["halflife_T"]))
 		parent := chain.State{Height: 9, Bits: 0x1b7fff00}
 		for name, ahead := range map[string]int64{"factor_FTL=2T": 2, "factor_FTL=12T": 12, "factor_FTL=720T": 720} {
 			parent.Gap = uint32(p.Spacing * (1 + ahead))
 			got := size(chain.NextBits(p, parent)) / size(parent.Bits)
-			if want := min(row[name], 2); math.Abs(got/want-1) > kernelError {
+			if want := min(testfile.Float(t, row[name]), 2); math.Abs(got/want-1) > kernelError {
 				t.Errorf("half-life %v, %s: %.6f, want %.6f", row["halflife_T"], name, got, want)
 			}
 		}

@@ -2,11 +2,11 @@ package converge
 
 import (
 	"encoding/json"
-	"os"
 	"slices"
 	"testing"
 
 	"cairn/chain"
+	"cairn/internal/testfile"
 )
 
 // depthCases is testdata/depths.json, which the page's tests read too.
@@ -60,11 +60,7 @@ func (c *depthCases) rewards(payment string) (list [][]chain.Hash) {
 
 func TestDepthMatchesTheCasesSharedWithThePage(t *testing.T) {
 	var c depthCases
-	text, err := os.ReadFile("testdata/depths.json")
-	if err == nil {
-		err = json.Unmarshal(text, &c)
-	}
-	if err != nil || len(c.Depths) == 0 {
+	if err := json.Unmarshal(testfile.Read(t, "testdata/depths.json"), &c); err != nil || len(c.Depths) == 0 {
 		t.Fatalf("no cases: %v", err)
 	}
 	tree := newTestTree()

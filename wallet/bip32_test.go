@@ -1,7 +1,6 @@
 package wallet
 
 import (
-	"encoding/hex"
 	"strconv"
 	"strings"
 	"testing"
@@ -29,18 +28,13 @@ func indexes(t *testing.T, path string) (list []uint32) {
 }
 
 func TestKeyDerivationMatchesBIP32Vectors(t *testing.T) {
-	text := testfile.Text(t, "testdata/bip32.txt")
-	rows := strings.Split(strings.TrimSpace(text), "\n")[1:]
+	rows := testfile.Lines(t, "testdata/bip32.txt")
 	if len(rows) != 14 {
 		t.Fatalf("%d rows, want 14", len(rows))
 	}
 	for _, row := range rows {
 		f := strings.Fields(row)
-		seed, err := hex.DecodeString(f[0])
-		if err != nil {
-			t.Fatal(err)
-		}
-		master, err := hdkeychain.NewMaster(seed, bitcoinParams(mainNetwork))
+		master, err := hdkeychain.NewMaster(testfile.Hex(t, f[0]), bitcoinParams(mainNetwork))
 		if err != nil {
 			t.Fatal(err)
 		}

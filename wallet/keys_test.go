@@ -6,6 +6,7 @@ import (
 
 	"cairn/chain"
 	"cairn/chain/schnorr"
+	"cairn/internal/testfile"
 	"cairn/wallet"
 )
 
@@ -46,7 +47,7 @@ func TestKeyDerivationMatchesBIP86Vectors(t *testing.T) {
 }
 
 func TestPrefundedKeysMatchKnownValues(t *testing.T) {
-	want := lines(t, "prefunded.txt")
+	want := testfile.Lines(t, "testdata/prefunded.txt")
 	got := wallet.Prefunded()
 	if len(got) != len(want) {
 		t.Fatalf("%d keys, want %d", len(got), len(want))

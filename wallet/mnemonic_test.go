@@ -21,18 +21,6 @@ const (
 	zoo   = "zoo zoo zoo zoo zoo zoo zoo zoo zoo zoo zoo wrong"
 )
 
-// lines returns the lines of a testdata file without its comments.
-func lines(t *testing.T, name string) []string {
-	t.Helper()
-	var list []string
-	for line := range strings.Lines(testfile.Text(t, "testdata/"+name)) {
-		if line = strings.TrimSpace(line); line != "" && line[0] != '#' {
-			list = append(list, line)
-		}
-	}
-	return list
-}
-
 func TestWordListMatchesBIP39(t *testing.T) {
 	sum := sha256.Sum256(testfile.Read(t, "english.txt"))
 	const published = "2f5eed53a4727b4bf8880d8f3f199efc90e58503646d9ff8eff3a2ed3b24dbda"
@@ -42,7 +30,7 @@ func TestWordListMatchesBIP39(t *testing.T) {
 }
 
 func TestMnemonicAndSeedMatchBIP39Vectors(t *testing.T) {
-	vectors := lines(t, "bip39.txt")
+	vectors := testfile.Lines(t, "testdata/bip39.txt")
 	if len(vectors) != 24*3 {
 		t.Fatalf("%d lines, want 24 vectors of 3", len(vectors))
 	}

@@ -3,7 +3,6 @@ package schnorr
 import (
 	"crypto/sha256"
 	"encoding/binary"
-	"encoding/hex"
 	"fmt"
 	"maps"
 	"math/rand/v2"
@@ -66,14 +65,13 @@ func TestBatchVerificationMatchesBIP340Vectors(t *testing.T) {
 	good := signed(t, among)
 	var every []Signed
 	for _, v := range vectors(t) {
-		raw, err := hex.DecodeString(v.message)
-		if err != nil || len(raw) != 32 {
+		if len(v.message) != 32 {
 			continue
 		}
-		s := Signed{Key: bytes32(t, v.key), Digest: [32]byte(raw), Sig: bytes64(t, v.sig)}
+		s := Signed{Key: v.key, Digest: [32]byte(v.message), Sig: v.sig}
 		every = append(every, s)
 		want := -1
-		if v.valid != "TRUE" {
+		if !v.valid {
 			want = 7
 		}
 		if got := FirstFalse(slices.Insert(slices.Clone(good), 7, s)); got != want {
@@ -109,7 +107,13 @@ var bends = map[string]func(s *Signed, d *btcec.ModNScalar){
 }
 
 // shift adds n to s.
-func shift(s *Signed, n int32) { *s = scaled(*s, smallScalar(int(n)), false) }
+func shift(s *Signed, n int32) { addToS(s, smallScalar(int(n))) }
+
+func addToS(s *Signed, n *btcec.ModNScalar) {
+	var k btcec.ModNScalar
+	k.SetByteSlice(s.Sig[32:])
+	k.Add(n).PutBytesUnchecked(s.Sig[32:])
+}
 
 // smallScalar returns n modulo the group order.
 func smallScalar(n int) *btcec.ModNScalar {
@@ -140,8 +144,7 @@ func complete(s *Signed, d, k *btcec.ModNScalar) {
 	e := challenge(s)
 	var n btcec.ModNScalar
 	n.SetBytes(&e)
-	b := n.Mul(d).Add(k).Bytes()
-	copy(s.Sig[32:], b[:])
+	n.Mul(d).Add(k).PutBytesUnchecked(s.Sig[32:])
 }
 
 func multiple(k *btcec.ModNScalar) (p btcec.JacobianPoint) {
@@ -218,24 +221,11 @@ func TestBatchRejectsErrorsThatCancelOut(t *testing.T) {
 
 	// These errors would cancel with the coefficients of the valid batch.
 	foreseen, a := slices.Clone(good), coefficients(good)
-	foreseen[7] = scaled(foreseen[7], &a[8].scalar, false)
-	foreseen[8] = scaled(foreseen[8], &a[7].scalar, true)
+	addToS(&foreseen[7], &a[8].scalar)
+	addToS(&foreseen[8], a[7].scalar.Negate())
 	if got := FirstFalse(foreseen); got != 7 {
 		t.Errorf("a pair made for known coefficients: the first false is %d", got)
 	}
-}
-
-// scaled adds by to s, or subtracts it.
-func scaled(s Signed, by *btcec.ModNScalar, minus bool) Signed {
-	var k btcec.ModNScalar
-	d := *by
-	if minus {
-		d.Negate()
-	}
-	k.SetByteSlice(s.Sig[32:])
-	b := k.Add(&d).Bytes()
-	copy(s.Sig[32:], b[:])
-	return s
 }
 
 // Equal points end up in the same bucket and are doubled there; opposite points cancel.

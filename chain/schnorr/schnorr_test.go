@@ -1,85 +1,63 @@
 package schnorr
 
 import (
-	"encoding/csv"
-	"encoding/hex"
 	"math/big"
-	"os"
 	"testing"
 
 	"github.com/btcsuite/btcd/btcec/v2"
+
+	"cairn/internal/testfile"
 )
 
 type vector struct {
-	index, secret, key, aux, message, sig, valid, comment string
+	index, comment       string
+	secret, aux, message []byte
+	key                  [32]byte
+	sig                  [64]byte
+	valid                bool
 }
 
-func vectors(t *testing.T) []vector {
+func vectors(t *testing.T) (all []vector) {
 	t.Helper()
-	f, err := os.Open("testdata/bip-0340.csv")
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer f.Close()
-	r := csv.NewReader(f)
-	r.Comment = '#'
-	rows, err := r.ReadAll()
-	if err != nil {
-		t.Fatal(err)
-	}
-	var all []vector
-	for _, c := range rows[1:] {
-		all = append(all, vector{c[0], c[1], c[2], c[3], c[4], c[5], c[6], c[7]})
+	for _, row := range testfile.Table(t, "testdata/bip-0340.csv") {
+		bytes := func(column string) []byte { return testfile.Hex(t, row[column]) }
+		all = append(all, vector{
+			index: row["index"], comment: row["comment"], valid: row["verification result"] == "TRUE",
+			secret: bytes("secret key"), aux: bytes("aux_rand"), message: bytes("message"),
+			key: [32]byte(bytes("public key")), sig: [64]byte(bytes("signature")),
+		})
 	}
 	return all
-}
-
-func bytes32(t *testing.T, s string) [32]byte {
-	t.Helper()
-	b, err := hex.DecodeString(s)
-	if err != nil || len(b) != 32 {
-		t.Fatalf("%q is not 32 bytes", s)
-	}
-	return [32]byte(b)
-}
-
-func bytes64(t *testing.T, s string) [64]byte {
-	t.Helper()
-	b, err := hex.DecodeString(s)
-	if err != nil || len(b) != 64 {
-		t.Fatalf("%q is not 64 bytes", s)
-	}
-	return [64]byte(b)
 }
 
 func TestSignAndVerifyMatchBIP340Vectors(t *testing.T) {
 	verified, signed, skipped := 0, 0, 0
 	for _, v := range vectors(t) {
-		if len(v.message) != 64 {
-			t.Logf("vector %s skipped: its message has %d bytes, ours have 32", v.index, len(v.message)/2)
+		if len(v.message) != 32 {
+			t.Logf("vector %s skipped: its message has %d bytes, ours have 32", v.index, len(v.message))
 			skipped++
 			continue
 		}
-		message, sig := bytes32(t, v.message), bytes64(t, v.sig)
-		if got := Verify(bytes32(t, v.key), message, sig); got != (v.valid == "TRUE") {
-			t.Errorf("vector %s verifies: %v, want %s (%s)", v.index, got, v.valid, v.comment)
+		message := [32]byte(v.message)
+		if got := Verify(v.key, message, v.sig); got != v.valid {
+			t.Errorf("vector %s verifies: %v, want %v (%s)", v.index, got, v.valid, v.comment)
 		}
 		verified++
-		if v.secret == "" {
+		if len(v.secret) == 0 {
 			continue
 		}
 		signed++
-		key, err := NewPrivateKey(bytes32(t, v.secret))
+		key, err := NewPrivateKey([32]byte(v.secret))
 		if err != nil {
 			t.Fatalf("vector %s: %v", v.index, err)
 		}
-		if key.Public() != bytes32(t, v.key) {
+		if key.Public() != v.key {
 			t.Errorf("vector %s: public key %x", v.index, key.Public())
 		}
-		if got, err := key.Sign(message, bytes32(t, v.aux)); err != nil || got != sig {
+		if got, err := key.Sign(message, [32]byte(v.aux)); err != nil || got != v.sig {
 			t.Errorf("vector %s signs %x, %v", v.index, got, err)
 		}
-		if got, err := key.Unchecked().Sign(message, bytes32(t, v.aux)); err != nil || got != sig {
+		if got, err := key.Unchecked().Sign(message, [32]byte(v.aux)); err != nil || got != v.sig {
 			t.Errorf("vector %s signs %x unchecked, %v", v.index, got, err)
 		}
 	}
@@ -150,8 +128,7 @@ func fill(b []byte) {
 func negate(s *[64]byte) {
 	var n btcec.ModNScalar
 	n.SetByteSlice(s[32:])
-	b := n.Negate().Bytes()
-	copy(s[32:], b[:])
+	n.Negate().PutBytesUnchecked(s[32:])
 }
 
 func TestOutOfRangeSecretKeysAreRejected(t *testing.T) {

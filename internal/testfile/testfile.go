@@ -12,6 +12,7 @@ import (
 	"os"
 	"path/filepath"
 	"runtime"
+	"slices"
 	"strconv"
 	"strings"
 	"testing"
@@ -35,6 +36,13 @@ func Read(t testing.TB, path ...string) []byte {
 func Text(t testing.TB, path ...string) string {
 	t.Helper()
 	return string(Read(t, path...))
+}
+
+// Lines returns the lines of a file, except for empty ones and those that start with #.
+func Lines(t testing.TB, path ...string) []string {
+	t.Helper()
+	all := strings.FieldsFunc(Text(t, path...), func(r rune) bool { return r == '\r' || r == '\n' })
+	return slices.DeleteFunc(all, func(line string) bool { return line[0] == '#' })
 }
 
 // Write writes a file. A new file is private to its owner.

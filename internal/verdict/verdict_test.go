@@ -4,13 +4,13 @@ import (
 	"encoding/json"
 	"fmt"
 	"math/rand/v2"
-	"os"
 	"slices"
 	"strconv"
 	"strings"
 	"testing"
 
 	"cairn/converge"
+	"cairn/internal/testfile"
 )
 
 // parse reads the depths on the nodes a, b, c and so on. -3 is a rival that is 3 deep, ? an unknown depth, and ! marks
@@ -86,11 +86,7 @@ func TestOfMatchesTheCasesSharedWithThePage(t *testing.T) {
 		Final, Losing, Void, HasRisk bool
 		Outcome                      string
 	}
-	text, err := os.ReadFile("testdata/usual.json")
-	if err == nil {
-		err = json.Unmarshal(text, &cases)
-	}
-	if err != nil || len(cases) == 0 {
+	if err := json.Unmarshal(testfile.Read(t, "testdata/usual.json"), &cases); err != nil || len(cases) == 0 {
 		t.Fatalf("no cases: %v", err)
 	}
 	for _, c := range cases {
