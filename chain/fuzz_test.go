@@ -3,12 +3,12 @@ package chain_test
 import (
 	"bytes"
 	"encoding/binary"
-	"runtime"
 	"strings"
 	"testing"
 
 	"cairn/chain"
 	"cairn/internal/testfile"
+	"cairn/internal/testproc"
 )
 
 // seeds returns the golden encodings of one kind.
@@ -72,15 +72,6 @@ func FuzzReadRawBlock(f *testing.F) {
 	})
 }
 
-// allocated returns the number of bytes that f allocates on the heap.
-func allocated(f func()) uint64 {
-	var before, after runtime.MemStats
-	runtime.ReadMemStats(&before)
-	f()
-	runtime.ReadMemStats(&after)
-	return after.TotalAlloc - before.TotalAlloc
-}
-
 // Memory is only allocated for items whose bytes are there: a hostile count at
 // any position must not allocate much more memory than the message is long.
 func TestDecodeDoesNotOverallocateForForgedItemCounts(t *testing.T) {
@@ -101,7 +92,7 @@ func TestDecodeDoesNotOverallocateForForgedItemCounts(t *testing.T) {
 				for _, count := range hostile {
 					raw := append([]byte(nil), seed...)
 					copy(raw[at:], count)
-					took := allocated(func() { _, _ = recode(kind, raw) })
+					took := testproc.Allocated(func() { _, _ = recode(kind, raw) })
 					if allowed := uint64(8*len(raw) + 4096); took > allowed {
 						t.Fatalf("%s of %d bytes with %x at %d takes %d bytes", kind, len(raw), count, at, took)
 					}
@@ -129,7 +120,7 @@ func TestDecodedSizeIsProportionalToEncoding(t *testing.T) {
 			"announcement": func() { _, _ = chain.DecodeAnnouncement(raw) },
 			"block":        func() { _, _ = chain.DecodeBlock(raw) },
 		}[kind]
-		if took := allocated(decode); took > uint64(2*len(raw)) {
+		if took := testproc.Allocated(decode); took > uint64(2*len(raw)) {
 			t.Errorf("%s of %d bytes takes %d", kind, len(raw), took)
 		}
 	}

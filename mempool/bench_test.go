@@ -1,11 +1,11 @@
 package mempool_test
 
 import (
-	"runtime"
 	"sync"
 	"testing"
 
 	"cairn/chain"
+	"cairn/internal/testproc"
 	"cairn/mempool"
 )
 
@@ -63,7 +63,7 @@ func BenchmarkAddToAFullPool(b *testing.B) {
 // BenchmarkMemoryOfAFullPool measures the memory of a pool that is filled up to MaxBytes.
 func BenchmarkMemoryOfAFullPool(b *testing.B) {
 	for b.Loop() {
-		before := held()
+		before := testproc.LiveHeap()
 		p := mempool.New(mempool.Config{})
 		for i, full := uint32(0), false; !full; i++ {
 			_, err := p.Add(0, pay(1000, 2, coin(i)), false)
@@ -71,19 +71,11 @@ func BenchmarkMemoryOfAFullPool(b *testing.B) {
 				b.Fatal(err)
 			}
 		}
-		after := held()
+		after := testproc.LiveHeap()
 		b.ReportMetric(float64(after-before)/1e6, "MB-held")
 		b.ReportMetric(float64(p.Bytes())/1e6, "MB-encoded")
 		b.ReportMetric(float64(p.Len()), "transactions")
 	}
-}
-
-// held returns the number of bytes on the heap after a garbage collection.
-func held() uint64 {
-	runtime.GC()
-	var m runtime.MemStats
-	runtime.ReadMemStats(&m)
-	return m.HeapAlloc
 }
 
 // BenchmarkSelect fills a block of the maximum size on dev, and one on main, from a pool of 50,000.

@@ -4,13 +4,13 @@ import (
 	"fmt"
 	"maps"
 	"math/rand/v2"
-	"runtime"
 	"slices"
 	"strconv"
 	"testing"
 
 	"cairn/chain"
 	"cairn/chain/chaintest"
+	"cairn/internal/testproc"
 	"cairn/node"
 	"cairn/store"
 )
@@ -67,13 +67,10 @@ func BenchmarkMemory(b *testing.B) {
 	p := chaintest.Retargeting()
 	all := chainOf(p, 50_000)
 	for b.Loop() {
-		var before, after runtime.MemStats
-		runtime.GC()
-		runtime.ReadMemStats(&before)
+		before := testproc.LiveHeap()
 		n := learner(b, p, all)
-		runtime.GC()
-		runtime.ReadMemStats(&after)
-		b.ReportMetric(float64(after.HeapAlloc-before.HeapAlloc)/float64(n.InMemory()), "bytes/header")
+		after := testproc.LiveHeap()
+		b.ReportMetric(float64(after-before)/float64(n.InMemory()), "bytes/header")
 	}
 }
 

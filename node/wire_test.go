@@ -2,11 +2,11 @@ package node_test
 
 import (
 	"bytes"
-	"runtime"
 	"testing"
 
 	"cairn/chain"
 	"cairn/chain/chaintest"
+	"cairn/internal/testproc"
 	"cairn/node"
 )
 
@@ -201,19 +201,11 @@ func TestDecodeDoesNotOverallocateForForgedItemCounts(t *testing.T) {
 				for _, count := range hostile {
 					raw := append([]byte(nil), d.raw...)
 					copy(raw[at:], count)
-					if took := allocated(func() { d.read(raw) }); took > uint64(8*len(raw)+4096) {
+					if took := testproc.Allocated(func() { d.read(raw) }); took > uint64(8*len(raw)+4096) {
 						t.Fatalf("%s %d of %d bytes with %x at %d takes %d bytes", name, i, len(raw), count, at, took)
 					}
 				}
 			}
 		}
 	}
-}
-
-func allocated(f func()) uint64 {
-	var before, after runtime.MemStats
-	runtime.ReadMemStats(&before)
-	f()
-	runtime.ReadMemStats(&after)
-	return after.TotalAlloc - before.TotalAlloc
 }
