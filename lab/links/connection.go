@@ -2,6 +2,7 @@ package links
 
 import (
 	"bytes"
+	"context"
 	"net"
 	"sync"
 	"sync/atomic"
@@ -27,12 +28,10 @@ type piece struct {
 
 // connection is a forwarded TCP connection between two nodes.
 type connection struct {
-	done   chan struct{}
-	once   sync.Once
+	done   <-chan struct{} // closed by end, or when the Fabric is closed
+	end    context.CancelFunc
 	closed atomic.Int32 // number of nodes that have closed their side; once both have, bytes that a cut still holds back are discarded
 }
-
-func (c *connection) signalDone() { c.once.Do(func() { close(c.done) }) }
 
 // proxyConnection forwards a connection to the node at target, until both nodes have closed it or the Fabric is closed.
 func (f *Fabric) proxyConnection(dialled net.Conn, there, back *direction, target string) {
@@ -42,21 +41,18 @@ func (f *Fabric) proxyConnection(dialled net.Conn, there, back *direction, targe
 		return // the other node is not running; the dialling node notices this, because its connection is closed
 	}
 	defer answering.Close()
-	c := &connection{done: make(chan struct{})}
+	life, end := context.WithCancel(f.life)
+	defer end()
+	c := &connection{done: life.Done(), end: end}
 	var both sync.WaitGroup
 	both.Go(func() { c.forwardWithDelay(answering, dialled, there) })
 	both.Go(func() { c.forwardWithDelay(dialled, answering, back) })
 	f.all.Go(func() {
-		select {
-		case <-f.life.Done():
-		case <-c.done:
-		}
-		c.signalDone()
+		<-c.done
 		_ = dialled.Close()
 		_ = answering.Close()
 	})
 	both.Wait()
-	c.signalDone()
 }
 
 // forwardWithDelay copies bytes from one node to the other, in order. It delivers each piece at its time of arrival, or when the
@@ -74,7 +70,7 @@ func (c *connection) forwardWithDelay(to, from net.Conn, d *direction) {
 			return
 		}
 		if _, err := to.Write(p.bytes); err != nil {
-			c.signalDone()
+			c.end()
 			return
 		}
 		d.withLock(func() { d.took = time.Since(p.sent) })
@@ -90,7 +86,7 @@ func (c *connection) forwardWithDelay(to, from net.Conn, d *direction) {
 func (c *connection) readPieces(from net.Conn, d *direction, pieces chan<- piece) {
 	defer func() {
 		if c.closed.Add(1) == 2 && d.isCut() {
-			c.signalDone()
+			c.end()
 		}
 	}()
 	var last time.Time

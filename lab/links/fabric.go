@@ -14,9 +14,6 @@ type Fabric struct {
 	all        sync.WaitGroup
 	life       context.Context // ends when the Fabric is closed
 	end        context.CancelFunc
-
-	mu        sync.Mutex
-	listeners []net.Listener
 }
 
 // New returns a Fabric for the given number of nodes. All links have the same delay, which varies at random by up to
@@ -42,9 +39,10 @@ func (f *Fabric) Listen(from, to int, target string) (port int, err error) {
 	if err != nil {
 		return 0, fmt.Errorf("open a port for a link: %w", err)
 	}
-	f.mu.Lock()
-	f.listeners = append(f.listeners, l)
-	f.mu.Unlock()
+	f.all.Go(func() {
+		<-f.life.Done()
+		_ = l.Close()
+	})
 	f.all.Go(func() { f.acceptLoop(l, from, to, target) })
 	return l.Addr().(*net.TCPAddr).Port, nil
 }
@@ -118,10 +116,5 @@ func (f *Fabric) Faults() (list []State) {
 // Close closes all ports and connections, and waits until the goroutines that served them have exited.
 func (f *Fabric) Close() {
 	f.end()
-	f.mu.Lock()
-	for _, l := range f.listeners {
-		_ = l.Close()
-	}
-	f.mu.Unlock()
 	f.all.Wait()
 }
