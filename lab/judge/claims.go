@@ -86,7 +86,7 @@ func (j *Judge) checkClaimDuring(c *scenario.Expectation, s span) (Verdict, stri
 		if !j.wasPaymentAccepted(name) {
 			return j.explainNotAccepted(name)
 		}
-		unpaid = unpaid && j.namedPayments[name].record.Time >= s.from
+		unpaid = unpaid && j.namedPayments[name].Time >= s.from
 	}
 	switch st := j.claimedState(c); {
 	case st == nil:

@@ -10,14 +10,14 @@ import (
 )
 
 func (j *Judge) wasPaymentAccepted(name string) bool {
-	p := j.namedPayments[name]
-	return p != nil && p.id != (chain.Hash{})
+	p, made := j.namedPayments[name]
+	return made && p.ID != nil
 }
 
 func (j *Judge) explainNotAccepted(name string) (Verdict, string) {
 	text := "no node accepted " + name
-	if p := j.namedPayments[name]; p != nil && p.record.Why != "" {
-		text += ": " + p.record.Why
+	if p, made := j.namedPayments[name]; made && p.Why != "" {
+		text += ": " + p.Why
 	}
 	return Unknown, text
 }
@@ -29,7 +29,7 @@ func (j *Judge) paymentAtDepthState(name string, depth int64, nodes []*node) *st
 	return &state{
 		nodes: nodes,
 		holds: func(s span) []span {
-			return periodsOnAll(nodes, s, func(n *node) []span { return j.periodsAtDepth(n, p.id, depth, s) })
+			return periodsOnAll(nodes, s, func(n *node) []span { return j.periodsAtDepth(n, *p.ID, depth, s) })
 		},
 		actual: func(time int64) string {
 			worst, text := j.worstPaymentDepth(name, depth, remainingNodes(nodes, time), time)
@@ -62,7 +62,7 @@ func (j *Judge) periodsAtDepth(n *node, payment chain.Hash, depth int64, s span)
 func (j *Judge) worstPaymentDepth(name string, required int64, nodes []*node, time int64) (int64, string) {
 	worst, at := int64(0), nodes[0]
 	for i, n := range nodes {
-		if d := j.tree.paymentDepth(n.tipAt(time), j.namedPayments[name].id); i == 0 || required > 0 && d < worst || required < 0 && d > worst {
+		if d := j.tree.paymentDepth(n.tipAt(time), *j.namedPayments[name].ID); i == 0 || required > 0 && d < worst || required < 0 && d > worst {
 			worst, at = d, n
 		}
 	}
@@ -81,7 +81,7 @@ func (j *Judge) explainTooShallow(name string, depth int64, nodes []*node, s spa
 	}
 	p := j.namedPayments[name]
 	last := j.endBeforeHeal(s.to)
-	from := j.lastRecoveryTime(p.record.Time, last)
+	from := j.lastRecoveryTime(p.Time, last)
 	var after []*block // blocks since the payment, newest first, on the best chain that has the fewest of them
 	for i, n := range nodes {
 		blocks := slices.Collect(n.tipAt(s.to).ancestorsFoundSince(from))
@@ -104,9 +104,9 @@ func (j *Judge) explainTooShallow(name string, depth int64, nodes []*node, s spa
 	if 0 <= worst && worst < depth {
 		why = fmt.Sprintf("%s, although %d blocks were found after it", why, len(after))
 	}
-	odds := j.oddsOfMajorityBehind(span{p.record.Time, s.to})
+	odds := j.oddsOfMajorityBehind(span{p.Time, s.to})
 	if !contrary {
-		odds = min(odds, j.oddsOfPaymentOmitted(p.id, after[depth:], side))
+		odds = min(odds, j.oddsOfPaymentOmitted(*p.ID, after[depth:], side))
 	}
 	if odds <= failureOdds {
 		return Unknown, fmt.Sprintf("%s. By chance, that happens in 1 of %d runs", why, odds)
@@ -193,7 +193,7 @@ func (j *Judge) checkNeverBothDeep(c *scenario.Expectation, s span) (Verdict, st
 	var seen []string
 	for _, name := range c.Payments {
 		for _, n := range j.honestNodes(nil) {
-			if len(j.periodsAtDepth(n, j.namedPayments[name].id, c.Deep, s)) > 0 {
+			if len(j.periodsAtDepth(n, *j.namedPayments[name].ID, c.Deep, s)) > 0 {
 				seen = append(seen, fmt.Sprintf("%s was %d deep on %s", name, c.Deep, n.name))
 				break
 			}

@@ -202,7 +202,7 @@ func (j *Judge) stopOrStartHadEffect(e *event) (bool, string) {
 }
 
 func (n *node) startedAround(time int64) bool {
-	return slices.ContainsFunc(n.uptimes, func(l uptime) bool { return l.from >= time-settleMS && l.from <= time+6*settleMS })
+	return slices.ContainsFunc(n.uptimes, func(l span) bool { return l.from >= time-settleMS && l.from <= time+6*settleMS })
 }
 
 // firstActivityIn returns the first record that the node wrote during a period, except for start records. It also

@@ -202,9 +202,9 @@ func (j *Judge) convictedState(traitor *node) *state {
 }
 
 // finalSince returns the time at which a payment became final on a node, or math.MaxInt64.
-func (j *Judge) finalSince(n *node, p *payment) int64 {
+func (j *Judge) finalSince(n *node, p history.Entry) int64 {
 	for _, f := range n.finals {
-		if f.time >= p.record.Time-settleMS && j.tree.paymentDepth(f.block, p.id) > 0 {
+		if f.time >= p.Time-settleMS && j.tree.paymentDepth(f.block, *p.ID) > 0 {
 			return f.time
 		}
 	}

@@ -36,7 +36,7 @@ type Judge struct {
 	tree          *tree
 	plan          *scenario.Scenario
 	seed          uint64
-	namedPayments map[string]*payment
+	namedPayments map[string]history.Entry // the lab's record of each payment with a name; its ID is nil if the node rejected it
 	pace          pace
 	progress
 	timeline
@@ -48,12 +48,6 @@ type Block struct {
 	Miner  chain.Address     // address that the coinbase pays
 	State  chain.State       // chain state after the block
 	Txs    []chain.CheckedTx // can omit payments that spend no coin of a payment with a name
-}
-
-// payment is a payment that the lab submitted to a node.
-type payment struct {
-	record history.Entry
-	id     chain.Hash // id of the payment; zero if the node rejected it
 }
 
 // Lab reads the lab's history.
@@ -191,7 +185,7 @@ func (j *Judge) readLabHistory() error {
 	if j.end == 0 {
 		return ErrEmpty
 	}
-	j.namedPayments = map[string]*payment{}
+	j.namedPayments = map[string]history.Entry{}
 	read := map[string]event{} // parsed events by text, cached because many events are repeated
 	ended := false
 	for _, r := range j.lab.list {
@@ -209,12 +203,8 @@ func (j *Judge) readLabHistory() error {
 				return err
 			}
 		case history.Pay:
-			p := &payment{record: r}
-			if r.ID != nil {
-				p.id = *r.ID
-			}
 			if r.Name != "" && !r.Probe {
-				j.namedPayments[r.Name] = p
+				j.namedPayments[r.Name] = r
 			}
 		}
 	}

@@ -60,9 +60,9 @@ type node struct {
 	nodeConditions
 
 	tips         []tip
-	finals       []tip // blocks that became final on the node
-	uptimes      []uptime
-	overriddenAt int64 // when a user first chose a branch for the node by hand; math.MaxInt64 if never
+	finals       []tip  // blocks that became final on the node
+	uptimes      []span // from each start to the last record before the next stop or crash
+	overriddenAt int64  // when a user first chose a branch for the node by hand; math.MaxInt64 if never
 }
 
 func newNode(name string, list []history.Entry) *node {
@@ -77,10 +77,6 @@ type tip struct {
 	start bool
 }
 
-// uptime is a period in which a node ran, from a start to the next stop or crash. It contains the times of the first
-// and the last record in the period.
-type uptime struct{ from, to int64 }
-
 // readHistory derives tips, finals and uptimes from the node's records. The blocks in t must already be linked to their
 // parents.
 func (n *node) readHistory(t *tree) {
@@ -94,7 +90,7 @@ func (n *node) readHistory(t *tree) {
 		case history.Order:
 			n.overriddenAt = min(n.overriddenAt, r.Time)
 		case history.Start:
-			n.uptimes = append(n.uptimes, uptime{from: r.Time})
+			n.uptimes = append(n.uptimes, span{from: r.Time})
 			if r.Tip != nil {
 				if b := t.blocks[*r.Tip]; b.reachesGenesis() {
 					n.tips = append(n.tips, tip{time: r.Time, block: b, start: true})

@@ -22,9 +22,9 @@ func (j *Judge) compareDepthAndFinality(nodes []*node, s span) []Wait {
 	if j.plan == nil || len(j.plan.Validators) == 0 {
 		return nil
 	}
-	deepSince := func(n *node, p *payment) int64 {
-		for _, t := range n.tips[n.tipIndexAfter(p.record.Time-settleMS):] {
-			if j.tree.paymentDepth(t.block, p.id) >= int64(j.plan.Confirmed) {
+	deepSince := func(n *node, p history.Entry) int64 {
+		for _, t := range n.tips[n.tipIndexAfter(p.Time-settleMS):] {
+			if j.tree.paymentDepth(t.block, *p.ID) >= int64(j.plan.Confirmed) {
 				return t.time
 			}
 		}
@@ -36,7 +36,7 @@ func (j *Judge) compareDepthAndFinality(nodes []*node, s span) []Wait {
 }
 
 // measurePaymentWait measures one way of waiting. The function ends returns when the wait for a payment ended, or math.MaxInt64.
-func (j *Judge) measurePaymentWait(nodes []*node, s span, ends func(*node, *payment) int64) (w Wait) {
+func (j *Judge) measurePaymentWait(nodes []*node, s span, ends func(*node, history.Entry) int64) (w Wait) {
 	var took []int64
 	for _, n := range nodes {
 		undone := undonePayments([]*node{n}, always)
@@ -44,7 +44,7 @@ func (j *Judge) measurePaymentWait(nodes []*node, s span, ends func(*node, *paym
 			if r.ID == nil || r.Via != n.name {
 				continue
 			}
-			end := ends(n, &payment{record: r, id: *r.ID})
+			end := ends(n, r)
 			if end < s.to {
 				w.Served++
 			} else {
