@@ -41,7 +41,6 @@ func (h *host) lastFinalBlock() *block {
 	return h.n.world.blocks[h.gadget.Final().Block]
 }
 
-// wasByzantine reports whether a node was ever Byzantine.
 func (p *play) wasByzantine(node string) bool {
 	return slices.ContainsFunc(p.s.Events, func(e scenario.Event) bool {
 		return e.Action == scenario.Turn && p.s.Nodes[e.Nodes[0]].Name == node

@@ -25,10 +25,8 @@ type Hosted struct {
 func NewHosted(s *scenario.Scenario, seed uint64, bits chain.Bits, isGuest func(name string) bool) (*Hosted, error) {
 	var invalid error
 	p, err := newPlay(s, seed, func(cfg *Config) {
-		cfg.Params.Proof, cfg.Params.Genesis.Header.Bits = nil, bits
 		cfg.fill = findNonce
-		_ = findNonce(cfg.Params.Genesis) // it never fails
-		_, invalid = chain.NewParams(cfg.Params)
+		invalid = demandWork(cfg.Params, bits)
 		for i := range cfg.Nodes {
 			cfg.Nodes[i].Absent = isGuest(cfg.Nodes[i].Name)
 		}

@@ -10,10 +10,7 @@ import (
 func TestReconnectingTakesSevenLinkDelays(t *testing.T) {
 	for links, want := range map[string]chain.Time{"0ms": 350, "50ms": 700, "1s": 7350} {
 		for _, faults := range []string{"at 5s cut ann | ben; at 55s heal", "at 5s stop ben; at 55s start ben"} {
-			live, err := NewLive(parseAgreeing(t, "nodes ann ben; until 95s; links "+links+"; "+faults), 1)
-			if err != nil {
-				t.Fatal(err)
-			}
+			live := open(t, parseAgreeing(t, "nodes ann ben; until 95s; links "+links+"; "+faults).Text, 1)
 			for _, after := range []chain.Time{want - 1, want} {
 				live.pass(t, 55_000+int64(after))
 				if got := live.p.n.edges[0].alive(); got != (after == want) {

@@ -15,7 +15,10 @@ type Manual struct{ live *Live }
 // easy.
 func NewManual(s *scenario.Scenario, seed uint64, bits chain.Bits) (*Manual, error) {
 	var invalid error
-	p, err := newPlay(s, seed, func(cfg *Config) { invalid = demandWork(cfg.Params, bits) })
+	p, err := newPlay(s, seed, func(cfg *Config) {
+		cfg.Params.OnDemand, cfg.Params.Easiest = true, bits
+		invalid = demandWork(cfg.Params, bits)
+	})
 	if err != nil {
 		return nil, err
 	}
@@ -24,10 +27,9 @@ func NewManual(s *scenario.Scenario, seed uint64, bits chain.Bits) (*Manual, err
 	return &Manual{l}, invalid
 }
 
-// demandWork changes the rules of a simulation so that every block needs a hash that meets the given target.
+// demandWork changes the rules of a simulation so that blocks need proof of work. It mines the genesis block for the given target.
 func demandWork(p *chain.Params, bits chain.Bits) error {
-	p.Proof, p.OnDemand, p.Easiest = nil, true, bits
-	p.Genesis.Header.Bits = bits
+	p.Proof, p.Genesis.Header.Bits = nil, bits
 	_ = findNonce(p.Genesis) // it never fails
 	_, err := chain.NewParams(p)
 	return err

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"cairn/converge"
 	"cairn/internal/testfile"
 	"cairn/lab/scenario"
 )
@@ -216,10 +217,7 @@ func TestExperimentOptimalStrategyRevenueMatchesTheory(t *testing.T) {
 			squares += math.Pow(float64(r.Own)-revenue*float64(r.Heights), 2)
 		}
 		deviation := math.Sqrt(squares*float64(batches)/float64(batches-1)) / heights
-		if math.Abs(revenue-p.want) > 4*deviation {
-			t.Errorf("alpha %.3f, gamma %v: revenue %.5f, want %.5f ± %.5f", p.alpha, p.gamma, revenue, p.want, 4*deviation)
-		}
-		t.Logf("alpha %.3f, gamma %v: revenue %.5f, computed %.5f, want %.5f, %+.1f deviations of %.5f", p.alpha,
-			p.gamma, revenue, computed, p.want, (revenue-p.want)/deviation, deviation)
+		what := fmt.Sprintf("alpha %.3f, gamma %v, computed %.5f, deviation %.5f: revenue", p.alpha, p.gamma, computed, deviation)
+		wantNear(t, what, revenue, converge.Expected{Mean: p.want, Deviation: deviation})
 	}
 }

@@ -13,13 +13,13 @@ import (
 	"regexp"
 	"runtime"
 	"runtime/debug"
-	"slices"
 	"strings"
 	"syscall"
 	"testing"
 	"time"
 
 	"cairn/internal/testfile"
+	"cairn/internal/testproc"
 	"cairn/lab/scenario"
 )
 
@@ -95,8 +95,7 @@ func median(all []cost) cost {
 		for _, c := range all {
 			list = append(list, of(c))
 		}
-		slices.Sort(list)
-		return list[len(list)/2]
+		return testproc.Median(list)
 	}
 	return cost{
 		elapsed:   time.Duration(middle(func(c cost) int64 { return int64(c.elapsed) })),
