@@ -9,6 +9,7 @@ import (
 	"cairn/chain"
 	"cairn/chain/chaintest"
 	"cairn/daemon"
+	"cairn/internal/testproc"
 	"cairn/lab/scenario"
 	"cairn/lab/sim"
 	"cairn/p2p"
@@ -90,22 +91,9 @@ func realTrio(t *testing.T, p *chain.Params) *realNodes {
 	return all
 }
 
-// until polls until holds returns true.
-func (r *realNodes) until(what string, holds func() bool) {
-	r.t.Helper()
-	patience := time.After(time.Minute)
-	for look := time.Tick(5 * time.Millisecond); !holds(); {
-		select {
-		case <-look:
-		case <-patience:
-			r.t.Fatalf("timed out waiting: %s", what)
-		}
-	}
-}
-
 func (r *realNodes) linked(peers ...int) {
 	r.t.Helper()
-	r.until("the nodes are linked", func() bool {
+	testproc.Until(r.t, "the nodes are linked", func() bool {
 		return !slices.ContainsFunc([]int{0, 1, 2}, func(i int) bool { return len(r.nodes[i].Network.Peers()) != peers[i] })
 	})
 }
@@ -131,7 +119,7 @@ func (r *realNodes) cut(last bool) {
 
 func (r *realNodes) stand(tip chain.Hash, nodes ...int) {
 	r.t.Helper()
-	r.until("the nodes follow "+tip.Short(), func() bool {
+	testproc.Until(r.t, "the nodes follow "+tip.Short(), func() bool {
 		return !slices.ContainsFunc(nodes, func(i int) bool { return r.tip(i) != tip })
 	})
 }

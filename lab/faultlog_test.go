@@ -1,11 +1,11 @@
 package lab
 
 import (
-	"encoding/json"
 	"fmt"
 	"net/http"
 	"testing"
 
+	"cairn/internal/testproc"
 	"cairn/lab/scenario"
 )
 
@@ -13,13 +13,10 @@ import (
 func TestWebPageReceivesEachFaultChangeOnce(t *testing.T) {
 	r := serveLab(t)
 	page := openPage(t, r)
-	network := func(since int64) (n Network) {
+	network := func(since int64) Network {
 		t.Helper()
 		_, text := page.fetch(http.MethodGet, fmt.Sprintf("/network?since=%d", since), "")
-		if err := json.Unmarshal([]byte(text), &n); err != nil {
-			t.Fatal(err)
-		}
-		return n
+		return testproc.Decode[Network](t, text)
 	}
 	for _, event := range []string{"cut node1", "heal"} {
 		if err := r.Command(t.Context(), event); err != nil {

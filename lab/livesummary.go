@@ -29,11 +29,7 @@ type liveSummary struct {
 const maxRead = 32 << 20
 
 func newLiveSummary(nodes []Node) *liveSummary {
-	list := make([]history.Participant, len(nodes))
-	for i, n := range nodes {
-		list[i] = history.Participant{Name: n.Name, Peer: n.Peer}
-	}
-	return &liveSummary{nodes: slices.Clone(nodes), summary: summary.New(list), read: make([]int64, len(nodes))}
+	return &liveSummary{nodes: slices.Clone(nodes), summary: summary.New(participants(nodes)), read: make([]int64, len(nodes))}
 }
 
 // updateSentences reads the records that the nodes have added to their histories since the last call. It returns all

@@ -22,7 +22,6 @@ const stopTimeout = 8 * time.Second
 type process struct {
 	cmd    *exec.Cmd
 	stdin  io.WriteCloser // carries the lab's commands to the node, which shuts down when it is closed
-	log    *os.File
 	done   chan struct{}
 	wanted atomic.Bool // whether the lab itself stopped or killed the process, so that its exit is expected
 
@@ -40,14 +39,15 @@ func (r *Running) startNode(i int) error {
 	if err != nil {
 		return err
 	}
-	p := &process{cmd: exec.Command(r.cfg.Program[0], r.nodeArguments(i)...), log: log, done: make(chan struct{})}
+	defer log.Close() // the process gets its own copy
+	p := &process{cmd: exec.Command(r.cfg.Program[0], r.nodeArguments(i)...), done: make(chan struct{})}
 	p.cmd.Stdout, p.cmd.Stderr = log, log
 	if p.stdin, err = p.cmd.StdinPipe(); err != nil {
-		return errors.Join(err, log.Close())
+		return err
 	}
 	newProcessGroup(p.cmd)
 	if err := r.startProcess(p.cmd); err != nil {
-		return errors.Join(fmt.Errorf("start %s: %w", n.Name, err), log.Close())
+		return fmt.Errorf("start %s: %w", n.Name, err)
 	}
 	n.PID = p.cmd.Process.Pid
 	r.procs[i] = p
@@ -87,7 +87,6 @@ func (r *Running) nodeHashRate(i int) float64 {
 
 func (r *Running) watchNodeExit(name, dir string, p *process) {
 	err := p.cmd.Wait()
-	p.log.Close()
 	close(p.done)
 	if p.wanted.Load() {
 		return

@@ -125,13 +125,18 @@ func (r *Running) writeHistoryHeader() error {
 		return err
 	}
 	first := &history.Record{Kind: history.Lab, Version: history.Version, Seed: r.Seed, Scenario: r.Scenario, Network: network}
-	for _, n := range r.Nodes {
-		first.Nodes = append(first.Nodes, history.Participant{Name: n.Name, Address: n.Address, Peer: n.Peer, Power: n.Power})
-	}
+	first.Nodes = participants(r.Nodes)
 	if n := len(r.Nodes); len(r.ports) < n*(n-1) {
 		first.Links = r.sortedLinks()
 	}
 	return r.appendHistory(first)
+}
+
+func participants(nodes []Node) (list []history.Participant) {
+	for _, n := range nodes {
+		list = append(list, history.Participant{Name: n.Name, Address: n.Address, Peer: n.Peer, Power: n.Power})
+	}
+	return list
 }
 
 // sortedLinks returns the pairs of linked nodes, in which the first node dials the second.

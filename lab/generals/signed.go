@@ -106,7 +106,6 @@ func (s *signedBattle) sign(m *signed, by byte) {
 	m.signers, m.signatures = append(m.signers, by), append(m.signatures, signature)
 }
 
-// hasValidSignatures reports whether all signatures of a message are valid.
 func (s *signedBattle) hasValidSignatures(m *signed) bool {
 	for i, signer := range m.signers {
 		if !schnorr.Verify(s.keys[signer].Public(), m.digestForSigner(i), m.signatures[i]) {

@@ -90,9 +90,6 @@ func (w *words) parseOneOf(what string, right ...string) string {
 // parseNumber parses a whole number between least and most, and the unit that follows it.
 func (w *words) parseNumber(what, unit string, least, most int64) int64 {
 	word := w.next(what)
-	if w.err != nil {
-		return 0
-	}
 	text, marked := strings.CutSuffix(word, unit)
 	n, err := strconv.ParseInt(text, 10, 64)
 	if err != nil || !marked || n < least || n > most {
@@ -115,9 +112,6 @@ func (w *words) parseAmount(what string) chain.Amount {
 // parseDuration parses a duration such as 50ms, 90s or 2m, or a number of block intervals such as 15 blocks.
 func (w *words) parseDuration(interval time.Duration) time.Duration {
 	word := w.next("a time, such as 90s,")
-	if w.err != nil {
-		return 0
-	}
 	if w.consume("blocks") || w.consume("block") {
 		n, err := strconv.ParseInt(word, 10, 64)
 		if err != nil || n < 0 || n > int64(maxTime/interval) {
@@ -128,8 +122,6 @@ func (w *words) parseDuration(interval time.Duration) time.Duration {
 	}
 	d, err := time.ParseDuration(word)
 	switch {
-	case word == "0":
-		return 0
 	case err != nil || d < 0 || d%time.Millisecond != 0:
 		w.fail("%q is not a valid time: write, for example, 50ms, 90s, 2m or 15 blocks", word)
 		return 0
@@ -142,7 +134,7 @@ func (w *words) parseDuration(interval time.Duration) time.Duration {
 
 // parseSignedDuration parses a duration that may have a sign, such as +40s, -2m or 0s.
 func (w *words) parseSignedDuration(interval time.Duration) time.Duration {
-	if !w.hasMore() || w.left[0] == "" {
+	if !w.hasMore() {
 		return w.parseDuration(interval)
 	}
 	negative := strings.HasPrefix(w.left[0], "-") || strings.HasPrefix(w.left[0], "−")

@@ -3,7 +3,6 @@ package sweep
 import (
 	"fmt"
 	"math"
-	"math/big"
 	"slices"
 	"strconv"
 	"strings"
@@ -87,7 +86,7 @@ func minersDuring(r *judge.Report, t *judge.Trace, blocks []judge.TracedBlock, f
 
 // hashes returns the mean number of hashes that are needed to meet a target.
 func hashes(target chain.Bits) float64 {
-	n, _ := new(big.Float).SetInt(target.Work().Big()).Float64()
+	n, _ := target.Work().Big().Float64()
 	return n
 }
 
