@@ -163,15 +163,16 @@ func TestStatusReportsHashRateOfLastTenSeconds(t *testing.T) {
 
 func TestHashRateMeterDropsOldSamples(t *testing.T) {
 	begin := time.Unix(1_800_000_000, 0)
-	m := newRateMeter(begin, 5)
-	if r := m.rate(begin, 5); r != 0 {
+	m := newRateMeter(begin)
+	if r := m.rate(begin); r != 0 {
 		t.Errorf("rate %v in no time", r)
 	}
 	for s := 1; s <= 1000; s++ {
-		m.addSample(begin.Add(time.Duration(s)*time.Second), uint64(5+s*s))
+		m.hashes.Store(uint64(s * s))
+		m.addSample(begin.Add(time.Duration(s) * time.Second))
 	}
 	want := float64(1000*1000-990*990) / 10
-	if r := m.rate(begin.Add(1000*time.Second), 5+1000*1000); r != want {
+	if r := m.rate(begin.Add(1000 * time.Second)); r != want {
 		t.Errorf("rate %v, expected %v", r, want)
 	}
 	if n := len(m.samples); n != 11 {

@@ -66,8 +66,8 @@ type Miner struct {
 
 	mu        sync.Mutex // guards the fields below; held only briefly
 	closed    bool
-	session   *session  // state since the last Start; nil while the miner is off
-	searching []*thread // search threads of the session
+	session   *session     // state since the last Start; nil while the miner is off
+	searching []*rateMeter // one for each search thread of the session
 	threads   int
 	rate      float64
 	limit     *rateLimiter
@@ -168,11 +168,20 @@ func (m *Miner) restartThreads() {
 	s.stopThreads()
 	ctx, stopThreads := context.WithCancel(s.ctx)
 	s.stopThreads = stopThreads
-	m.searching = make([]*thread, m.threads)
+	m.searching = make([]*rateMeter, m.threads)
 	for i := range m.searching {
-		h := newThread(time.Now())
-		m.searching[i] = h
-		m.all.Go(func() { s.runSearchThread(ctx, limit, h) })
+		meter := newRateMeter(time.Now())
+		m.searching[i] = meter
+		m.all.Go(func() { s.runSearchThread(ctx, limit, meter) })
+	}
+}
+
+// sampleHashRates adds the current hash count of each thread to its rate meter.
+func (m *Miner) sampleHashRates(now time.Time) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	for _, meter := range m.searching {
+		meter.addSample(now)
 	}
 }
 
@@ -209,13 +218,16 @@ type Status struct {
 func (m *Miner) Status() Status {
 	m.mu.Lock()
 	now := time.Now()
-	st := Status{Threads: m.threads, Cap: m.rate, Rates: m.threadHashRates(now)}
+	st := Status{Threads: m.threads, Cap: m.rate, Rates: make([]float64, len(m.searching))}
+	for i, meter := range m.searching {
+		st.Rates[i] = meter.rate(now)
+	}
 	s := m.session
 	m.mu.Unlock()
 	st.Blocks, st.Stale, st.Hashes = m.blocks.Load(), m.stale.Load(), m.hashes.Load()
 	if s != nil {
 		st.On, st.Since = true, s.since
-		st.HashRate = s.meter.rate(now, s.hashes.Load())
+		st.HashRate = s.meter.rate(now)
 		st.Waiting = s.shown.Load().why
 	}
 	return st

@@ -24,8 +24,7 @@ type session struct {
 	end         context.CancelFunc
 	stopThreads context.CancelFunc // ends the threads but not the coordinator; guarded by Miner.mu
 	since       time.Time
-	hashes      atomic.Uint64 // number of hashes that the session's threads have computed
-	meter       *rateMeter    // computes the session's hash rate from the number of hashes
+	meter       *rateMeter // counts the hashes of all threads of the session
 
 	shown  atomic.Pointer[show] // the current job, or why there is none; written only by the coordinator
 	again  *time.Timer          // fires when the next template should be fetched; owned by the coordinator
@@ -47,7 +46,7 @@ func newSession(m *Miner) *session {
 		renew: make(chan struct{}, 1), solved: make(chan *chain.Block), warned: map[string]bool{},
 	}
 	s.ctx, s.end = context.WithCancel(m.life)
-	s.meter = newRateMeter(s.since, 0)
+	s.meter = newRateMeter(s.since)
 	s.shown.Store(&show{why: "for the first template", over: make(chan struct{})})
 	return s
 }
@@ -71,7 +70,7 @@ func (s *session) runCoordinator() {
 		case b := <-s.solved:
 			s.submitIfCurrent(b)
 		case now := <-second.C:
-			s.meter.addSample(now, s.hashes.Load())
+			s.meter.addSample(now)
 			s.m.sampleHashRates(now)
 		}
 	}
@@ -140,10 +139,10 @@ func (s *session) submitIfCurrent(b *chain.Block) {
 
 // runSearchThread is the main loop of a search thread. It reads the job only after waiting for the rate limiter, so that no
 // hashes are spent on a template that became outdated during the wait.
-func (s *session) runSearchThread(ctx context.Context, limit *rateLimiter, h *thread) {
+func (s *session) runSearchThread(ctx context.Context, limit *rateLimiter, meter *rateMeter) {
 	lockThread(s.m.cfg.Nice)
 	defer addProcessor()()
-	d := newSearcher(s.m, limit.headersPerBatch(s.m.width), &s.hashes, &h.hashes)
+	d := newSearcher(s.m, limit.headersPerBatch(s.m.width), &s.meter.hashes, &meter.hashes)
 	for {
 		limit.sleepToRefill(ctx, s.shown.Load().job, d.batch.size)
 		n, err := limit.acquireHashes(ctx, d.batch.size, d.batch.wide)

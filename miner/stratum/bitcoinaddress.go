@@ -5,6 +5,8 @@ import (
 	"math/big"
 	"strings"
 
+	"github.com/btcsuite/btcd/address/v2/base58"
+
 	"cairn/chain"
 )
 
@@ -19,22 +21,13 @@ func bitcoinAddress(name string) bool {
 	return base58Address(name)
 }
 
-const base58 = "123456789ABCDEFGHJKLMNPQRSTUVWXYZabcdefghijkmnopqrstuvwxyz"
-
 // base58Address reports whether a name encodes a version byte, a 20-byte hash and their checksum.
 func base58Address(name string) bool {
 	const size = 1 + 20 + 4
 	if len(name) < 25 || len(name) > 35 {
 		return false
 	}
-	n := new(big.Int)
-	for _, r := range name {
-		digit := strings.IndexRune(base58, r)
-		if digit < 0 {
-			return false
-		}
-		n.Add(n.Mul(n, big.NewInt(58)), big.NewInt(int64(digit)))
-	}
+	n := new(big.Int).SetBytes(base58.Decode(name)) // 0 if the name is not base58; the checksum is then wrong
 	if n.BitLen() > 8*size {
 		return false
 	}

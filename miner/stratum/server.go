@@ -95,10 +95,7 @@ func local(listen string) (string, error) {
 		}
 		port = listen
 	}
-	if host == "" {
-		host = "127.0.0.1"
-	}
-	return net.JoinHostPort(host, port), nil
+	return net.JoinHostPort(cmp.Or(host, "127.0.0.1"), port), nil
 }
 
 func newServer(cfg Config, listener net.Listener) *Server {
@@ -163,19 +160,12 @@ func (s *Server) accept() {
 			return
 		default: // probably too many open files, which the listener logs; try again, because the cause may be temporary
 			s.log.Debug("cannot accept a miner's connection", "err", err)
-			if !s.sleepUnlessClosed(retry) {
+			select {
+			case <-time.After(retry):
+			case <-s.life.Done():
 				return
 			}
 		}
-	}
-}
-
-func (s *Server) sleepUnlessClosed(t time.Duration) bool {
-	select {
-	case <-s.life.Done():
-		return false
-	case <-time.After(t):
-		return true
 	}
 }
 
@@ -199,7 +189,6 @@ func (s *Server) newExtraNonce1() (b [sizeOfExtra1]byte) {
 	return b
 }
 
-// removeSession removes a closed session from the open ones.
 func (s *Server) removeSession(c *session) {
 	s.mu.Lock()
 	defer s.mu.Unlock()

@@ -333,7 +333,6 @@ func (c *session) clearJobs(tip chain.Hash) {
 	c.jobs, c.foundBlocks = nil, nil
 }
 
-// handleSubmit handles a submitted share.
 func (c *session) handleSubmit(m message) {
 	name, now := m.loginName(), time.Now()
 	j, s, why := c.checkShare(m, name, now)

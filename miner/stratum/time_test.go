@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 	"net"
+	"slices"
 	"strings"
 	"sync"
 	"testing"
@@ -15,6 +16,7 @@ import (
 	"cairn/chain"
 	"cairn/chain/chaintest"
 	"cairn/internal/testfile"
+	"cairn/internal/testproc"
 )
 
 // pipes is a listener for synctest bubbles, where real sockets cannot be used.
@@ -72,23 +74,10 @@ func busy(w *fakeNode) {
 	w.txs = []*chain.Tx{chaintest.Pay(w.ledger.Params, chaintest.Funds(w.ledger.Params, 0), chaintest.Key(0), 5000)}
 }
 
-// transcript is a buffer that several goroutines may write to.
-type transcript struct {
-	mu   sync.Mutex
-	text []byte
-}
-
-func (s *transcript) Write(b []byte) (int, error) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	s.text = append(s.text, b...)
-	return len(b), nil
-}
-
 // A complete session, compared byte by byte.
 func TestFullSessionMatchesExpectedTranscript(t *testing.T) {
 	withVirtualServer(t, busy, func(t *testing.T, w *fakeNode, _ *Server, p *pipes) {
-		var script transcript
+		var script testproc.Buffer
 		c := p.dial()
 		var reader sync.WaitGroup
 		reader.Go(func() { _, _ = io.Copy(&script, c) })
@@ -115,30 +104,23 @@ func TestFullSessionMatchesExpectedTranscript(t *testing.T) {
 		synctest.Wait()
 		_ = c.Close()
 		reader.Wait()
-		got := string(script.text)
+		got := script.String()
 		testfile.Golden(t, "testdata/transcript.txt", got, "if that is intended, run with -update. Got:\n"+got)
 	})
 }
 
 // collect records the method and time of each line until the connection is closed.
 func collect(c net.Conn) (lines func() []string) {
-	var mu sync.Mutex
-	var all []string
+	var all testproc.Buffer
 	begun := time.Now()
 	go func() {
 		for lines := bufio.NewScanner(c); lines.Scan(); {
 			var m struct{ Method string }
 			_ = json.Unmarshal(lines.Bytes(), &m)
-			mu.Lock()
-			all = append(all, fmt.Sprintf("%v %s", time.Since(begun), m.Method))
-			mu.Unlock()
+			fmt.Fprintln(&all, time.Since(begun), m.Method)
 		}
 	}()
-	return func() []string {
-		mu.Lock()
-		defer mu.Unlock()
-		return append([]string(nil), all...)
-	}
+	return func() []string { return slices.Collect(strings.Lines(all.String())) }
 }
 
 const hello = `{"id":1,"method":"mining.subscribe"}` + "\n" + `{"id":2,"method":"mining.authorize","params":["rig"]}` + "\n"
@@ -155,7 +137,7 @@ func TestIdleMinerGetsJobsUntilTimeout(t *testing.T) {
 		synctest.Wait()
 		jobs := 0
 		for _, l := range lines() {
-			if strings.HasSuffix(l, "mining.notify") {
+			if strings.HasSuffix(l, "mining.notify\n") {
 				jobs++
 			}
 		}

@@ -91,7 +91,6 @@ func (ws *workers) updateStats(name string, now time.Time, change func(*workerRe
 	}
 }
 
-// countAccepted counts an accepted share.
 func (ws *workers) countAccepted(name string, now time.Time, at Level) {
 	ws.updateStats(name, now, func(r *workerRecord) {
 		r.Accepted++
