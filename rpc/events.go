@@ -273,7 +273,6 @@ func (f *Feed) stream(ctx context.Context, w http.ResponseWriter, lastID string)
 	}
 }
 
-// serveEvents handles requests for the event stream.
 func (s *Server) serveEvents(w http.ResponseWriter, r *http.Request) {
 	if r.Method != http.MethodGet {
 		w.Header().Set("Allow", http.MethodGet)

@@ -56,7 +56,6 @@ func (c *Client) Follow(ctx context.Context, last string, tell func(StreamEvent)
 	return errors.Join(context.Cause(ctx), lines.Err(), fmt.Errorf("the node at %s closed the event stream", c.addr))
 }
 
-// openEventStream opens the event stream.
 func (c *Client) openEventStream(ctx context.Context, last string) (*http.Response, error) {
 	req, err := http.NewRequestWithContext(ctx, http.MethodGet, "http://"+c.addr+eventsPath, nil)
 	if err != nil {

@@ -52,16 +52,20 @@ func getTxOut(c *call) (*TxOut, error) {
 	at := chain.OutPoint{Tx: arg[chain.Hash](c, 0), Index: uint32(index)}
 	// Read the mempool before taking the snapshot. If a block confirms the transaction in between, the transaction is
 	// then in the snapshot.
-	var loose poolCoin
+	var spentInPool bool
+	var unconfirmed *chain.Coin
 	if argOr(c, 2, true) {
-		loose = c.lookUpCoinInMempool(at)
+		_, spentInPool = c.Node.PoolSpender(at)
+		if w, ok := c.Node.PoolTx(at.Tx); ok && uint64(at.Index) < uint64(len(w.Tx.Tx().Outputs)) {
+			unconfirmed = new(w.Tx.Tx().Out(at.Tx, int(at.Index), 0))
+		}
 	}
 	v, err := c.chainSnapshot()
 	if err != nil {
 		return nil, err
 	}
 	found, err := v.Coins([]chain.OutPoint{at})
-	if err != nil || loose.spent {
+	if err != nil || spentInPool {
 		return nil, err
 	}
 	out := &TxOut{Best: v.tip.State.ID}
@@ -69,27 +73,13 @@ func getTxOut(c *call) (*TxOut, error) {
 	switch {
 	case coin != nil:
 		out.Confirmations = v.confirmations(coin.Height)
-	case loose.coin != nil:
-		coin = loose.coin
+	case unconfirmed != nil:
+		coin = unconfirmed
 	default:
 		return nil, nil
 	}
 	out.Value, out.Script, out.Coinbase = Amount(coin.Value), script(c.Params, coin.Owner), coin.Coinbase
 	return out, nil
-}
-
-// poolCoin says whether transactions in the mempool create or spend a given coin.
-type poolCoin struct {
-	spent bool        // whether a transaction in the mempool spends the coin
-	coin  *chain.Coin // the coin if a mempool transaction creates it, otherwise nil
-}
-
-func (c *call) lookUpCoinInMempool(at chain.OutPoint) (p poolCoin) {
-	_, p.spent = c.Node.PoolSpender(at)
-	if w, ok := c.Node.PoolTx(at.Tx); ok && uint64(at.Index) < uint64(len(w.Tx.Tx().Outputs)) {
-		p.coin = new(w.Tx.Tx().Out(at.Tx, int(at.Index), 0))
-	}
-	return p
 }
 
 // Coin is an element of the result of getaddresscoins.

@@ -1,7 +1,6 @@
 package rpc
 
 import (
-	"encoding/json"
 	"reflect"
 	"strings"
 )
@@ -71,7 +70,7 @@ func discover(c *call) (*OpenRPC, error) {
 			". HTTP Basic authentication with the cookie; names, codes and shapes are Bitcoin Core's where the meaning is the same.",
 	}
 	doc.Info.License.Name = "MIT"
-	if host := c.httpRequest().server; host != "" {
+	if host := httpRequestOf(c.ctx).server; host != "" {
 		doc.Servers = []openServer{{Name: c.Params.Name, URL: "http://" + host + "/"}}
 	}
 	for i := range methods {
@@ -127,10 +126,13 @@ type components struct {
 	Schemas map[string]schema `json:"schemas"`
 }
 
+// scalarTypes maps the results of scalarName to the types of JSON Schema.
+var scalarTypes = map[string]string{"text": "string", "true or false": "boolean", "number": "number"}
+
 // schemaOf returns the schema for the JSON of a Go type.
 func (c *components) schemaOf(t reflect.Type) schema {
-	if s, ok := scalar(t); ok {
-		return s
+	if word, ok := scalarName(t); ok && t.Kind() != reflect.Pointer && t.Kind() != reflect.Interface {
+		return schema{"type": scalarTypes[word]}
 	}
 	switch t.Kind() {
 	case reflect.Pointer:
@@ -145,20 +147,6 @@ func (c *components) schemaOf(t reflect.Type) schema {
 		return c.structSchemaRef(t)
 	}
 	return schema{}
-}
-
-// scalar returns the schema for a type whose JSON is a single value, such as a number, or has no fixed type. ok is
-// false for other types.
-func scalar(t reflect.Type) (schema, bool) {
-	if t.Kind() != reflect.Pointer && t.Kind() != reflect.Interface && t.Implements(reflect.TypeFor[json.Marshaler]()) {
-		return schema{"type": "number"}, true // Amount and Seconds are the only result types that implement json.Marshaler
-	}
-	if word, ok := scalarName(t); ok && t.Kind() != reflect.Pointer {
-		return map[string]schema{
-			"text": {"type": "string"}, "true or false": {"type": "boolean"}, "number": {"type": "number"},
-		}[word], t.Kind() != reflect.Interface
-	}
-	return nil, false
 }
 
 // structSchemaRef returns a reference to the schema of a struct type. It adds the schema to c if it is missing.

@@ -244,7 +244,6 @@ func (t *storyBuilder) addNodeAgreement(a Agreement, err error) error {
 	return err
 }
 
-// addBlock adds a block to the Story.
 func (t *storyBuilder) addBlock(e node.Entry) error {
 	depth, err := t.v.confirmationsIfOnBest(e.State)
 	if err != nil {

@@ -153,19 +153,17 @@ func Describe(p *chain.Params, tx *chain.Tx) *Tx {
 // overflows or the outputs exceed the inputs.
 func feeOf(tx *chain.Tx) (fee Amount, ok bool) {
 	var in, out chain.Amount
-	ok = true
 	for i := range tx.Inputs {
-		in, ok = addAmounts(in, tx.Inputs[i].Value, ok)
+		if in, ok = in.Plus(tx.Inputs[i].Value); !ok {
+			return 0, false
+		}
 	}
 	for _, o := range tx.Outputs {
-		out, ok = addAmounts(out, o.Value, ok)
+		if out, ok = out.Plus(o.Value); !ok {
+			return 0, false
+		}
 	}
-	return Amount(in - out), ok && in >= out
-}
-
-func addAmounts(a, b chain.Amount, before bool) (chain.Amount, bool) {
-	sum, ok := a.Plus(b)
-	return sum, ok && before
+	return Amount(in - out), in >= out
 }
 
 func outputs(p *chain.Params, outs []chain.Output) []Output {

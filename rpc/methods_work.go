@@ -7,8 +7,6 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"net"
-	"net/http"
 	"slices"
 
 	"cairn/chain"
@@ -39,30 +37,6 @@ func workMethods() []method {
 // longPath is the path for getwork requests that wait for a new tip. Responses to getwork contain it in the header
 // X-Long-Polling.
 const longPath = "/longpoll"
-
-// httpRequest contains what some methods need to know about the HTTP request that called them.
-type httpRequest struct {
-	header http.Header // headers of the response, to which a method can add
-	server string      // value of the request's Host header
-	host   string      // IP address of the caller
-	long   bool        // whether the path of the request was longPath
-}
-
-type httpRequestKey struct{}
-
-func withHTTPRequest(r *http.Request, header http.Header, long bool) context.Context {
-	host, _, _ := net.SplitHostPort(r.RemoteAddr)
-	return context.WithValue(r.Context(), httpRequestKey{}, httpRequest{header: header, server: r.Host, host: host, long: long})
-}
-
-// httpRequest returns the data about the HTTP request that made the call, or an empty httpRequest if there is none.
-func (c *call) httpRequest() httpRequest {
-	v, ok := c.ctx.Value(httpRequestKey{}).(httpRequest)
-	if !ok {
-		v.header = http.Header{}
-	}
-	return v
-}
 
 // templateOptions is the parameter type for the options of getblocktemplate.
 var templateOptions = kind{"object", "object", false, `{"rules": ["segwit"]}`, reader(readTemplateRequest)}
@@ -256,10 +230,7 @@ func submitHeader(c *call) (any, error) {
 	if err != nil || len(raw) != chain.HeaderSize {
 		return nil, Errorf(Decoding, "Block header decode failed")
 	}
-	h, err := chain.DecodeHeader(raw)
-	if err != nil {
-		return nil, Errorf(Decoding, "Block header decode failed")
-	}
+	h := chain.ReadHeader(chain.NewReader(raw))
 	v, err := c.chainSnapshot()
 	if err != nil {
 		return nil, err
@@ -331,7 +302,7 @@ func getWork(c *call) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	v := c.httpRequest()
+	v := httpRequestOf(c.ctx)
 	v.header.Set("X-Long-Polling", longPath)
 	if c.args[0] != nil {
 		why := c.submitSolvedHeader(d, arg[string](c, 0))

@@ -50,11 +50,6 @@ var pageCalls = map[string]bool{
 	"getaddresscoins": true, "decoderawtransaction": true, "testmempoolaccept": true, "sendrawtransaction": true,
 }
 
-type fromPage struct{}
-
-// byPage reports whether a call comes from the web page.
-func byPage(ctx context.Context) bool { return ctx.Value(fromPage{}) != nil }
-
 // hasBrowserSession reports whether a request comes from a browser with a valid token for the web page. Requests with a method
 // other than GET and HEAD must also contain pageHeader.
 func (s *Server) hasBrowserSession(r *http.Request) bool {

@@ -28,7 +28,6 @@ type restRequest struct {
 	id       bool   // whether the result is a block id, whose bytes are reversed in the binary format
 }
 
-// serveREST handles a REST request.
 func (s *Server) serveREST(w http.ResponseWriter, r *http.Request) {
 	q, err := parseREST(r)
 	if err != nil {

@@ -8,6 +8,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"net"
 	"net/http"
 	"runtime/debug"
 	"strings"
@@ -38,6 +39,26 @@ func (q *quota) setLimits(calls int, unsent int64) {
 // has no wallets, and handles such requests like those to /.
 const walletPath = "/wallet/"
 
+// httpRequest contains what some methods need to know about the HTTP request that called them.
+type httpRequest struct {
+	header http.Header // headers of the response, to which a method can add
+	server string      // value of the request's Host header
+	host   string      // IP address of the caller
+	long   bool        // whether the path of the request was longPath
+	page   bool        // whether the caller is the web page, which has no password
+}
+
+type httpRequestKey struct{}
+
+// httpRequestOf returns the data about the HTTP request that made a call, or an empty httpRequest if there is none.
+func httpRequestOf(ctx context.Context) httpRequest {
+	v, ok := ctx.Value(httpRequestKey{}).(httpRequest)
+	if !ok {
+		v.header = http.Header{}
+	}
+	return v
+}
+
 // serveCalls handles an HTTP request that contains JSON-RPC calls. The limit on concurrent calls applies only while a
 // method runs, and not while the request and response are transferred. Otherwise, slow callers could block the
 // others.
@@ -64,10 +85,9 @@ func (s *Server) serveCalls(w http.ResponseWriter, r *http.Request) {
 	}
 	control := http.NewResponseController(w)
 	_ = control.SetReadDeadline(time.Time{}) // without this, the deadline for reading the request would also end the call's context
-	ctx := withHTTPRequest(r, w.Header(), long)
-	if !s.hasPassword(r) {
-		ctx = context.WithValue(ctx, fromPage{}, true)
-	}
+	host, _, _ := net.SplitHostPort(r.RemoteAddr)
+	request := httpRequest{header: w.Header(), server: r.Host, host: host, long: long, page: !s.hasPassword(r)}
+	ctx := context.WithValue(r.Context(), httpRequestKey{}, request)
 	status, answer := s.executeRequestBody(ctx, body)
 	s.users.writeResponseIfRoom(w, status, "application/json", answer)
 }
@@ -272,7 +292,7 @@ func newJob(ctx context.Context, raw json.RawMessage) *job {
 		j.failure = asError(err)
 	case known == nil:
 		j.failure = Errorf(UnknownMethod, "Method not found%s", hint(m.method))
-	case byPage(ctx) && !pageCalls[m.method]:
+	case httpRequestOf(ctx).page && !pageCalls[m.method]:
 		j.failure = Errorf(Misc, "the web page must not call %s: use `cairn rpc`", m.method)
 	default:
 		j.known = known

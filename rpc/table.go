@@ -98,16 +98,14 @@ var (
 
 func init() {
 	methods = slices.Concat(
-		group("Chain", chainMethods()),
-		group("Chain", slices.Concat(coinMethods(), changeMethods(), scanMethods())),
-		group("Chain", slices.Concat(branchMethods(), historyMethods(), verifyMethods(), proofMethods(), stateMethods())),
+		group("Chain", chainMethods(), coinMethods(), changeMethods(), scanMethods()),
+		group("Chain", branchMethods(), historyMethods(), verifyMethods(), proofMethods(), stateMethods()),
 		group("Transactions", txMethods()),
-		group("Pool", poolMethods()),
-		group("Pool", feeMethods()),
-		group("Network", slices.Concat(networkMethods(), addNodeMethods())),
-		group("Mining", slices.Concat(miningMethods(), workMethods())),
-		group("Convergence", slices.Concat(convergenceMethods(), timelineMethods(), explainMethods(), finalityMethods())),
-		group("Control", slices.Concat(controlMethods(), adminMethods(), processMethods(), discoverMethods())),
+		group("Pool", poolMethods(), feeMethods()),
+		group("Network", networkMethods(), addNodeMethods()),
+		group("Mining", miningMethods(), workMethods()),
+		group("Convergence", convergenceMethods(), timelineMethods(), explainMethods(), finalityMethods()),
+		group("Control", controlMethods(), adminMethods(), processMethods(), discoverMethods()),
 		group("Tests", regtestMethods()),
 	)
 	for i := range methods {
@@ -115,7 +113,8 @@ func init() {
 	}
 }
 
-func group(name string, rows []method) []method {
+func group(name string, lists ...[]method) []method {
+	rows := slices.Concat(lists...)
 	for i := range rows {
 		rows[i].group = name
 	}

@@ -20,23 +20,17 @@ const (
 	maxLastTips  = 1024             // maximum number of hosts for which the cache remembers the last tip
 )
 
-// templateSource is the part of a Node that a workCache uses.
-type templateSource interface {
-	Template(context.Context) (*chain.Block, error)
-	Moved() <-chan struct{}
-}
-
 // workCache keeps the latest block template for getblocktemplate and getwork. For each request, it issues a copy
 // whose coinbase has a different extra nonce, so that miners do not repeat each other's work.
 type workCache struct {
-	node    templateSource
+	node    Node
 	easiest chain.Target // easiest target that the cache gives to miners
 
 	fetching chan struct{} // contains a token while a goroutine fetches a template, so that others wait for it
+	latest   *workTemplate // guarded by the token in fetching
 	extra    atomic.Uint64
 
-	mu         sync.Mutex // guards the fields below
-	latest     *workTemplate
+	mu         sync.Mutex                  // guards the fields below
 	issued     map[chain.Hash]*chain.Block // blocks whose headers getwork has sent to miners for the current tip, by merkle root
 	issueOrder []chain.Hash                // merkle roots of the blocks in issued, in the order in which the blocks were sent
 	lastTips   map[string]chain.Hash       // for each host, the tip on which the last work that it received was based
@@ -51,7 +45,7 @@ type workTemplate struct {
 	expires  time.Time       // when the template must be replaced, even if the tip has not changed
 }
 
-func newWorkCache(p *chain.Params, w templateSource) *workCache {
+func newWorkCache(p *chain.Params, w Node) *workCache {
 	return &workCache{
 		node: w, easiest: easiestWork(p), fetching: make(chan struct{}, 1),
 		issued: map[chain.Hash]*chain.Block{}, lastTips: map[string]chain.Hash{},
@@ -88,23 +82,9 @@ func (d *workCache) currentTemplate(ctx context.Context) (*workTemplate, error) 
 	case <-ctx.Done():
 		return nil, ctx.Err()
 	}
-	d.mu.Lock()
-	s := d.latest
-	d.mu.Unlock()
-	if s != nil && !s.hasTipMoved() && time.Now().Before(s.expires) {
+	if s := d.latest; s != nil && !s.hasTipMoved() && time.Now().Before(s.expires) {
 		return s, nil
 	}
-	next, err := d.fetchTemplate(ctx, s)
-	if err != nil {
-		return nil, err
-	}
-	d.mu.Lock()
-	defer d.mu.Unlock()
-	d.latest = next
-	return next, nil
-}
-
-func (d *workCache) fetchTemplate(ctx context.Context, last *workTemplate) (*workTemplate, error) {
 	over := d.node.Moved()
 	b, err := d.node.Template(ctx)
 	switch {
@@ -114,9 +94,10 @@ func (d *workCache) fetchTemplate(ctx context.Context, last *workTemplate) (*wor
 		return nil, errors.New("the template has no room for an extra nonce")
 	}
 	s := &workTemplate{number: 1, block: b, branch: chain.MerkleBranch(b.Leaves(), 0), tipMoved: over, expires: time.Now().Add(templateLife)}
-	if last != nil {
-		s.number = last.number + 1
+	if d.latest != nil {
+		s.number = d.latest.number + 1
 	}
+	d.latest = s
 	return s, nil
 }
 

@@ -3,6 +3,7 @@ package web
 import (
 	"bytes"
 	"crypto/sha256"
+	_ "embed"
 	"encoding/base64"
 	"fmt"
 	"html"
@@ -13,7 +14,14 @@ import (
 	"cairn/internal/phrase"
 )
 
-const startupFile = "dist/startup.js"
+//go:embed dist/index.html
+var indexHTML string
+
+// startupScript updates the element of [status]. It is always inlined, so that it runs even if the page's other files
+// do not load.
+//
+//go:embed dist/startup.js
+var startupScript string
 
 // Patterns for the parts of index.html that are replaced to combine the page in a single file.
 var (
@@ -51,38 +59,30 @@ var inside = strings.NewReplacer("</script", `<\/script`, "<!--", `<\!--`)
 // the script has started. The parameters before and behind are inserted before and after the script. The parameter
 // scripts contains additional sources for the script-src directive of the Content-Security-Policy.
 func single(title, scripts, first, before, behind string) ([]byte, error) {
-	index, err := dist.ReadFile("dist/index.html")
+	icon, err := part(iconPart)
 	if err != nil {
 		return nil, err
 	}
-	icon, err := part(index, iconPart)
+	script, err := part(scriptPart)
 	if err != nil {
 		return nil, err
 	}
-	script, err := part(index, scriptPart)
-	if err != nil {
-		return nil, err
-	}
-	style, err := part(index, stylePart)
-	if err != nil {
-		return nil, err
-	}
-	startup, err := startupScript()
+	style, err := part(stylePart)
 	if err != nil {
 		return nil, err
 	}
 	script = inside.Replace(script)
 	policy := fmt.Sprintf("default-src 'none'; script-src %s %s%s; style-src %s; img-src data:; base-uri 'none'; form-action 'none'",
-		digest(startup), digest(script), scripts, digest(style))
+		digest(startupScript), digest(script), scripts, digest(style))
 
-	page := string(index)
+	page := indexHTML
 	put := func(at *regexp.Regexp, text string) { page = at.ReplaceAllLiteralString(page, text) }
 	put(titlePart, meta(policy, title))
 	put(iconPart, `href="data:image/svg+xml;base64,`+base64.StdEncoding.EncodeToString([]byte(icon))+`"`)
 	put(stylePart, "<style>"+style+"</style>")
 	put(scriptPart, "")
 	// The attribute async lets the script start before the browser has received the elements after it.
-	put(bodyPart, body(first, startup)+before+`<script type="module" async>`+script+"</script>"+behind)
+	put(bodyPart, body(first)+before+`<script type="module" async>`+script+"</script>"+behind)
 	return []byte(page), nil
 }
 
@@ -94,17 +94,10 @@ func status(t *Translation, loading string) string {
 		html.EscapeString(t.Text(blocked)) + "</p>"
 }
 
-// startupScript returns the script that updates the element of [status]. It is always inlined, so that it runs even
-// if the page's other files do not load.
-func startupScript() (string, error) {
-	raw, err := dist.ReadFile(startupFile)
-	return string(raw), err
-}
-
 // body returns the page's root element with the placeholder first, which must include the element of [status],
 // followed by the startup script.
-func body(first, startup string) string {
-	return `<div id="page">` + first + "</div>\n    <script>" + startup + "</script>\n    "
+func body(first string) string {
+	return `<div id="page">` + first + "</div>\n    <script>" + startupScript + "</script>\n    "
 }
 
 // meta returns a title element, and a meta element that contains the given Content-Security-Policy. The meta element
@@ -115,12 +108,12 @@ func meta(policy, title string) string {
 
 // part returns the content of a file that index.html refers to. The parameter at is a regular expression; its first
 // group matches the name of the file.
-func part(index []byte, at *regexp.Regexp) (string, error) {
-	found := at.FindSubmatch(index)
+func part(at *regexp.Regexp) (string, error) {
+	found := at.FindStringSubmatch(indexHTML)
 	if found == nil {
 		return "", fmt.Errorf("index.html of the page has no %s", at)
 	}
-	text, err := fs.ReadFile(dist, "dist/"+string(found[1]))
+	text, err := fs.ReadFile(dist, "dist/"+found[1])
 	return string(text), err
 }
 

@@ -83,14 +83,10 @@ func (s Simulation) Site() (map[string][]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	startup, err := startupScript()
-	if err != nil {
-		return nil, err
-	}
-	policy := "default-src 'self'; script-src 'self' 'wasm-unsafe-eval' " + digest(startup) +
+	policy := "default-src 'self'; script-src 'self' 'wasm-unsafe-eval' " + digest(startupScript) +
 		"; object-src 'none'; base-uri 'none'; form-action 'none'"
 	page := titlePart.ReplaceAllLiteral(files["index.html"], []byte(meta(policy, s.Title)))
-	files["index.html"], err = s.Translation.embedIn(bodyPart.ReplaceAllLiteral(page, []byte(body(s.loadingHTML(), startup)+start)))
+	files["index.html"], err = s.Translation.embedIn(bodyPart.ReplaceAllLiteral(page, []byte(body(s.loadingHTML())+start)))
 	return files, err
 }
 

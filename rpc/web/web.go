@@ -43,7 +43,7 @@ func Handler() http.Handler {
 func read() (map[string][]byte, error) {
 	files := map[string][]byte{}
 	err := fs.WalkDir(dist, "dist", func(name string, entry fs.DirEntry, err error) error {
-		if err != nil || entry.IsDir() || name == startupFile {
+		if err != nil || entry.IsDir() || name == "dist/startup.js" {
 			return err
 		}
 		files[strings.TrimPrefix(name, "dist/")], err = dist.ReadFile(name)
