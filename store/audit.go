@@ -235,7 +235,6 @@ func (a *Audit) reconnectAndCheckDiff(parent chain.State, b chain.CheckedBlock) 
 	return s, d, err == nil
 }
 
-// storedDiff returns the stored diff of a block.
 func (a *Audit) storedDiff(b chain.CheckedBlock) (chain.Diff, error) {
 	raw, err := a.valueOf(keyDiff(b.ID()))
 	if err != nil {

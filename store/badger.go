@@ -126,11 +126,19 @@ func openMarked(c Config, l *dirlock.Lock) (*Badger, error) {
 			return nil, err
 		}
 	}
-	d := &badgerKV{lock: l}
+	return openStore(c, l, func(d *badgerKV) (*chainDB, error) { return openMarkedBook(c, m, d) })
+}
+
+// openStore opens the Badger database, and then the chain in it. lock is nil if the lock belongs to a Rebuild.
+func openStore(c Config, lock *dirlock.Lock, openChain func(*badgerKV) (*chainDB, error)) (*Badger, error) {
+	d := &badgerKV{lock: lock}
 	if err := d.open(c); err != nil {
 		return nil, err
 	}
-	b, err := openMarkedBook(c, m, d)
+	b, err := openChain(d)
+	if err == nil {
+		err = b.startWriteBack(c)
+	}
 	if err != nil {
 		return nil, errors.Join(inFolder(err, c.Dir), d.closeWithoutHanging())
 	}
@@ -171,19 +179,7 @@ func openNew(c Config) (*Badger, error) {
 	if err := prepareNew(c); err != nil {
 		return nil, err
 	}
-	d := &badgerKV{}
-	if err := d.open(c); err != nil {
-		return nil, err
-	}
-	b, err := openChainDB(c.Params, d, c.flushLimits())
-	if err == nil {
-		err = b.startWriteBack(c)
-	}
-	if err != nil {
-		return nil, errors.Join(inFolder(err, c.Dir), d.closeWithoutHanging())
-	}
-	d.setFailureHandler(b.markBroken)
-	return &Badger{b, d, c}, nil
+	return openStore(c, nil, func(d *badgerKV) (*chainDB, error) { return openChainDB(c.Params, d, c.flushLimits()) })
 }
 
 // startWriteBack recovers the index changes that were not flushed before a crash, and starts the flusher. If the
@@ -215,10 +211,7 @@ func prepareNew(c Config) error {
 	if l.run(badgerOptions(c)) == nil && !l.hasEmptyValueLog() {
 		return l.removeLeftovers()
 	}
-	if err := os.RemoveAll(folder); err != nil {
-		return fmt.Errorf("begin the new database: %w", err)
-	}
-	if err := os.Mkdir(folder, 0o700); err != nil {
+	if err := recreateFolder(folder); err != nil {
 		return fmt.Errorf("begin the new database: %w", err)
 	}
 	return nil
@@ -232,13 +225,13 @@ func openMarkedBook(c Config, m marker, d *badgerKV) (*chainDB, error) {
 	}
 	b, err := openChainDB(c.Params, d, c.flushLimits())
 	if err != nil {
-		return nil, inFolder(err, c.Dir)
+		return nil, err
 	}
 	if err := b.checkNewestBlocks(c, m); err != nil {
 		b.latest.replace(nil)
 		return nil, err
 	}
-	return b, b.startWriteBack(c)
+	return b, nil
 }
 
 // checkNewestBlocks reads the newest blocks to detect damage. If they are readable, it updates the mark file.

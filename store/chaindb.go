@@ -101,7 +101,7 @@ func (b *chainDB) writeGenesis() error {
 	}
 	s := b.params.GenesisState()
 	e := node.Entry{Header: genesis.Header(), State: s, Status: node.Complete}
-	p := newPlan(empty{}, b.kv.batchLimit())
+	p := newPlan(&treeSnapshot{}, b.kv.batchLimit())
 	p.step = newBatch()
 	p.bodies[s.ID] = genesis
 	if err := p.addEntry(e, s.ID); err != nil {
@@ -120,12 +120,6 @@ func (b *chainDB) writeAndRefresh(change *batch) error {
 	}
 	return b.refreshSnapshot()
 }
-
-// empty is a snapshot of an empty store.
-type empty struct{}
-
-func (empty) get([]byte) ([]byte, error)                     { return nil, nil }
-func (empty) each(span, func(key, value []byte) error) error { return nil }
 
 // Commit writes steps in order. They are durable when Commit returns nil. If the error wraps ErrLogic, nothing was
 // written. Commit merges the steps into their net effect and writes it in one transaction. If that is impossible
@@ -148,7 +142,8 @@ func (b *chainDB) commit(steps []node.Step) error {
 		return err
 	}
 	p, err := b.planCommit(steps, behind)
-	if err == nil && condemns(steps) {
+	if err == nil && len(condemnedBlocks(steps)) > 0 {
+		// A condemned block stays condemned, and if a damaged table lacks a coin, a valid block that spends it seems invalid.
 		err = b.kv.verify()
 	}
 	if err != nil {
@@ -209,23 +204,22 @@ func (b *chainDB) condemnsUnflushed(steps []node.Step) bool {
 			bodies[body.ID()] = true
 		}
 	}
-	due := func(id chain.Hash) bool {
-		_, is := b.filterOf(id)
-		return is || undo || bodies[id]
-	}
-	return slices.ContainsFunc(steps, func(s node.Step) bool {
-		return slices.ContainsFunc(s.Condemned, due) || slices.ContainsFunc(s.Entries, func(e node.Entry) bool {
-			return e.Status == node.Condemned && due(e.State.ID)
-		})
+	return slices.ContainsFunc(condemnedBlocks(steps), func(id chain.Hash) bool {
+		_, unflushed := b.filterOf(id)
+		return unflushed || undo || bodies[id]
 	})
 }
 
-// condemns reports whether a step condemns a block. In that case, Commit first verifies the database, because a
-// condemned block stays condemned. If a damaged table lacks a coin, a valid block that spends it seems invalid.
-func condemns(steps []node.Step) bool {
-	return slices.ContainsFunc(steps, func(s node.Step) bool {
-		return len(s.Condemned) > 0 || slices.ContainsFunc(s.Entries, func(e node.Entry) bool { return e.Status == node.Condemned })
-	})
+func condemnedBlocks(steps []node.Step) (ids []chain.Hash) {
+	for _, s := range steps {
+		ids = append(ids, s.Condemned...)
+		for _, e := range s.Entries {
+			if e.Status == node.Condemned {
+				ids = append(ids, e.State.ID)
+			}
+		}
+	}
+	return ids
 }
 
 func (b *chainDB) planCommit(steps []node.Step, cache *unflushedState) (p *plan, err error) {
@@ -286,7 +280,7 @@ func (b *chainDB) Close() error {
 		return nil
 	}
 	b.closed = true
-	b.readers.closeAll()
+	b.readers.releaseSnapshots()
 	err := b.stopWriteBack()
 	b.latest.replace(nil)
 	closed := b.kv.close()

@@ -18,9 +18,7 @@ func compactOnDemand(db *badger.DB, pause func(*badger.DB) (resume func())) (end
 	if pause == nil {
 		return func() {}
 	}
-	ctx, cancel := context.WithCancel(context.Background())
-	done := make(chan struct{})
-	await := func(due bool) bool {
+	await := func(ctx context.Context, due bool) bool {
 		for {
 			select {
 			case <-ctx.Done():
@@ -32,16 +30,11 @@ func compactOnDemand(db *badger.DB, pause func(*badger.DB) (resume func())) (end
 			}
 		}
 	}
-	go func() {
-		defer close(done)
-		for await(false) {
+	return runInBackground(func(ctx context.Context) {
+		for await(ctx, false) {
 			resume := pause(db)
-			await(true)
+			await(ctx, true)
 			resume()
 		}
-	}()
-	return func() {
-		cancel()
-		<-done
-	}
+	})
 }

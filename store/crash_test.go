@@ -23,15 +23,16 @@ var errPower = errors.New("power went")
 
 // failingDisk fails one write: before it is done, or after.
 type failingDisk struct {
-	narrowDisk
-	fail  int // the number of the write, from 1
-	after bool
+	*narrowDisk
+	writes int
+	fail   int // the number of the write, from 1
+	after  bool
 }
 
 func (d *failingDisk) write(b *batch) error {
-	fails := d.writes+1 == d.fail
+	d.writes++
+	fails := d.writes == d.fail
 	if fails && !d.after {
-		d.writes++
 		return errPower
 	}
 	err := d.narrowDisk.write(b)
@@ -51,7 +52,7 @@ func TestInterruptedReorgLeavesPrefixOfItsSteps(t *testing.T) {
 	for fail, done := 1, false; !done; fail++ {
 		left := 0
 		for _, after := range []bool{false, true} {
-			d := &failingDisk{narrowDisk: narrowDisk{kvStore: &tree{}, most: batchSize{150, 1 << 30}}, after: after}
+			d := &failingDisk{narrowDisk: newNarrow(150), after: after}
 			b := openWithWriteBack(t, p, d, flushLimits{})
 			commit(t, b, prelude...)
 			d.fail = d.writes + fail
@@ -126,7 +127,7 @@ func stepsDone(t *testing.T, left map[string]string, states []map[string]string)
 // If the last of many steps is faulty, none is written, although they would need separate transactions.
 func TestCommitWithInvalidLastStepWritesNothing(t *testing.T) {
 	p := chaintest.Easy()
-	d := &narrowDisk{kvStore: &tree{}, most: batchSize{150, 1 << 30}}
+	d := newNarrow(150)
 	b := openWithWriteBack(t, p, d, flushLimits{})
 	prelude, steps := longReorganisation(p)
 	commit(t, b, prelude...)

@@ -96,7 +96,11 @@ func openDatabase(c Config, log *badgerLog) (db *badger.DB, err error) {
 // Badger cannot handle.
 func prepare(c Config, m *marker) error {
 	if m.Beginning { // the first open of the store was interrupted, so no write has been acknowledged yet
-		return restart(c)
+		if err := recreateFolder(filepath.Join(c.Dir, databaseFolder)); err != nil {
+			return fmt.Errorf("begin the chain: %w", err)
+		}
+		atomicfile.SyncDir(c.Dir)
+		return nil
 	}
 	l := databaseCheck{dir: c.Dir, folder: filepath.Join(c.Dir, databaseFolder), suspect: m.Suspect}
 	if err := l.run(badgerOptions(c)); err != nil {
@@ -112,17 +116,12 @@ func prepare(c Config, m *marker) error {
 	return l.removeLeftovers()
 }
 
-func restart(c Config) error {
-	folder := filepath.Join(c.Dir, databaseFolder)
-	err := os.RemoveAll(folder)
-	if err == nil {
-		err = os.Mkdir(folder, 0o700)
+// recreateFolder replaces a folder with an empty one.
+func recreateFolder(folder string) error {
+	if err := os.RemoveAll(folder); err != nil {
+		return err
 	}
-	if err != nil {
-		return fmt.Errorf("begin the chain: %w", err)
-	}
-	atomicfile.SyncDir(c.Dir)
-	return nil
+	return os.Mkdir(folder, 0o700)
 }
 
 // run checks the files of a database before Badger opens them. Badger itself would create a new database if the

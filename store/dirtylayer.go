@@ -81,21 +81,16 @@ func (l *dirtyLayer) changesTip() bool { return len(l.disconnected)+len(l.connec
 
 func (l *dirtyLayer) addMove(m move) {
 	l.addMoveWithoutCoins(m)
-	l.applyCoinChanges(m)
-	l.updateMemoryEstimate()
-}
-
-// applyCoinChanges records the coin changes of a move.
-func (l *dirtyLayer) applyCoinChanges(m move) {
 	switch m.kind {
 	case connected:
 		l.mu.Lock()
-		defer l.mu.Unlock()
 		l.recordConnectedCoins(m.block.height, m.diff)
+		l.mu.Unlock()
 	case disconnected:
 		l.recordDisconnectedCoins(m.diff)
 	case sideBranch:
 	}
+	l.updateMemoryEstimate()
 }
 
 // addLazily adds moves to the layer, but applies their coin changes only when coins are next read. This saves time,
@@ -286,7 +281,6 @@ type blockFilter struct {
 	txs    []chain.Hash
 }
 
-// newBlockFilter returns the filter of a block.
 func newBlockFilter(b chain.CheckedBlock) *blockFilter {
 	list := make([]uint64, 0, 5*len(b.Txs())+2)
 	txs := append(make([]chain.Hash, 0, 1+len(b.Txs())), b.CoinbaseID())

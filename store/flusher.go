@@ -1,14 +1,17 @@
 package store
 
-import "time"
+import (
+	"context"
+	"time"
+)
 
 // A flusher flushes the write-back cache in a separate goroutine, shortly after the last commit, or immediately if a
 // layer is full.
 type flusher struct {
-	book       *chainDB
-	moved      chan struct{} // receives a signal after each commit; has a buffer of one
-	full       chan struct{} // receives a signal when a layer is full; has a buffer of one
-	quit, done chan struct{}
+	book  *chainDB
+	moved chan struct{} // receives a signal after each commit; has a buffer of one
+	full  chan struct{} // receives a signal when a layer is full; has a buffer of one
+	stop  func()
 }
 
 const (
@@ -18,21 +21,17 @@ const (
 )
 
 func startFlusher(b *chainDB) *flusher {
-	f := &flusher{
-		book: b, moved: make(chan struct{}, 1), full: make(chan struct{}, 1),
-		quit: make(chan struct{}), done: make(chan struct{}),
-	}
-	go f.run()
+	f := &flusher{book: b, moved: make(chan struct{}, 1), full: make(chan struct{}, 1)}
+	f.stop = runInBackground(f.run)
 	return f
 }
 
-func (f *flusher) run() {
-	defer close(f.done)
+func (f *flusher) run(ctx context.Context) {
 	pause := time.NewTimer(flushPause)
 	defer pause.Stop()
 	for {
 		select {
-		case <-f.quit:
+		case <-ctx.Done():
 			return
 		case <-f.moved:
 			pause.Reset(flushPause)
@@ -44,11 +43,6 @@ func (f *flusher) run() {
 			pause.Reset(flushRetry)
 		}
 	}
-}
-
-func (f *flusher) stop() {
-	close(f.quit)
-	<-f.done
 }
 
 // signal sends a signal to c, unless an earlier signal is still pending.

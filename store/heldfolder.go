@@ -1,6 +1,7 @@
 package store
 
 import (
+	"context"
 	"fmt"
 	"os"
 	"time"
@@ -25,7 +26,7 @@ type heldFolder struct {
 	opened os.FileInfo
 	gone   *GoneError // returned by checkStillAtPath if the folder is gone
 
-	quit, done chan struct{} // channels to stop the goroutine of watchForRemoval; nil if it was not started
+	stopWatching func() // stops the goroutine of watchForRemoval; nil if it was not started
 }
 
 func holdFolder(dir, path string) (*heldFolder, error) {
@@ -54,14 +55,12 @@ func (h *heldFolder) checkStillAtPath() error {
 // watchForRemoval starts a goroutine that calls report if the folder is gone. Without it, a store that writes
 // nothing would not notice that.
 func (h *heldFolder) watchForRemoval(report func(error)) {
-	h.quit, h.done = make(chan struct{}), make(chan struct{})
-	go func() {
-		defer close(h.done)
+	h.stopWatching = runInBackground(func(ctx context.Context) {
 		tick := time.NewTicker(folderCheckInterval)
 		defer tick.Stop()
 		for {
 			select {
-			case <-h.quit:
+			case <-ctx.Done():
 				return
 			case <-tick.C:
 			}
@@ -70,17 +69,13 @@ func (h *heldFolder) watchForRemoval(report func(error)) {
 				return
 			}
 		}
-	}()
+	})
 }
 
 // release stops the goroutine of watchForRemoval, and closes the folder.
 func (h *heldFolder) release() {
-	if h == nil {
-		return
-	}
-	if h.quit != nil {
-		close(h.quit)
-		<-h.done
+	if h.stopWatching != nil {
+		h.stopWatching()
 	}
 	_ = h.handle.Close()
 }

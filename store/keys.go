@@ -14,10 +14,8 @@ import (
 //	s  height block                    an entry at this height, on any branch
 //	b  block                           body of a complete entry, in its canonical encoding
 //	h  height                          block id, best chain only
-//
-// d block diff (undo data) of every block that is or was on the best chain: heights and coinbase flags of the coins it
-// spends
-//
+//	d  block                           diff (undo data) of every block that is or was on the best chain:
+//	                                   heights and coinbase flags of the coins it spends
 //	c  txid index                      unspent coin: height and coinbase flag, value, owner
 //	a  owner txid index                the same coin without its owner
 //	y  owner height position           effect of a transaction on an address, best chain only: txid, received, spent

@@ -104,7 +104,7 @@ func (p *plan) addEntry(e node.Entry, tip chain.Hash) error {
 	if id != e.Header.ID() || e.State.Bits != e.Header.Bits || e.State.Time != e.Header.Time {
 		return logicError("the state of entry %v does not match its header", id)
 	}
-	old, err := p.entry(id)
+	old, err := entryOf(p, id)
 	known := err == nil
 	if err != nil && !errors.Is(err, node.ErrUnknown) {
 		return err
@@ -133,7 +133,7 @@ func (p *plan) addEntry(e node.Entry, tip chain.Hash) error {
 
 // checkEntryComplete returns an error unless the block has a complete entry. Only such blocks may have a stored body.
 func (p *plan) checkEntryComplete(id chain.Hash) error {
-	e, err := p.entry(id)
+	e, err := entryOf(p, id)
 	if errors.Is(err, node.ErrUnknown) || err == nil && e.Status != node.Complete {
 		return logicError("body %v has no complete entry", id)
 	}
@@ -175,7 +175,7 @@ func (p *plan) addMove(m move) error {
 // condemnAndDeleteBody marks an entry as condemned. It also deletes the block's body and index entries, because an invalid block
 // confirms no transactions and spends no coins.
 func (p *plan) condemnAndDeleteBody(id chain.Hash) error {
-	e, err := p.entry(id)
+	e, err := entryOf(p, id)
 	switch {
 	case errors.Is(err, node.ErrUnknown):
 		return logicError("condemned block %v was never stored", id)
@@ -209,11 +209,11 @@ func (p *plan) condemnAndDeleteBody(id chain.Hash) error {
 // planTipMove plans the change of the tip in a step: the tip is disconnected, a child is connected to it, or it remains
 // unchanged.
 func (p *plan) planTipMove(s node.Step) error {
-	old, err := p.tip()
+	old, err := tipOf(p)
 	if err != nil {
 		return err
 	}
-	next, err := p.entry(s.Tip)
+	next, err := entryOf(p, s.Tip)
 	if errors.Is(err, node.ErrUnknown) {
 		return logicError("the tip moves to %v, which was never stored", s.Tip)
 	}
@@ -355,10 +355,6 @@ func (p *plan) applyCoinDiff(d chain.Diff) {
 		p.step.putNew(keyOwned(c.Owner, c.OutPoint), appendCoin(nil, c))
 	}
 }
-
-func (p *plan) tip() (node.Entry, error) { return tipOf(p) }
-
-func (p *plan) entry(id chain.Hash) (node.Entry, error) { return entryOf(p, id) }
 
 // diff returns the undo data of a block, or node.ErrUnknown if the block was never on the best chain.
 func (p *plan) diff(id chain.Hash) (chain.Diff, error) {

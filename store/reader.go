@@ -7,8 +7,7 @@ import "sync"
 type Reader struct {
 	queries
 	book *chainDB
-	hold snapshot // the snapshot that the queries use; guarded by busy
-	free func()   // releases the snapshot
+	hold *sharedSnapshot // the snapshot that the queries use; nil after Close; guarded by busy
 	busy sync.RWMutex
 }
 
@@ -17,8 +16,7 @@ func (b *chainDB) Reader() (*Reader, error) {
 	r := &Reader{book: b}
 	r.queries = queries{r.withSnapshot}
 	if err := b.whileOpen(func() error {
-		h := b.latest.acquire()
-		r.hold, r.free = h.snapshot, func() { b.latest.release(h) }
+		r.hold = b.latest.acquire()
 		b.readers.add(r)
 		return nil
 	}); err != nil {
@@ -31,10 +29,10 @@ func (r *Reader) withSnapshot(f func(snapshot) error) error {
 	return r.book.whileOpen(func() error {
 		r.busy.RLock()
 		defer r.busy.RUnlock()
-		if r.free == nil {
+		if r.hold == nil {
 			return ErrClosed
 		}
-		return f(r.hold)
+		return f(r.hold.snapshot)
 	})
 }
 
@@ -51,9 +49,9 @@ func (r *Reader) Close() {
 func (r *Reader) releaseSnapshot() {
 	r.busy.Lock()
 	defer r.busy.Unlock()
-	if r.free != nil {
-		r.free()
-		r.hold, r.free = nil, nil
+	if r.hold != nil {
+		r.book.latest.release(r.hold)
+		r.hold = nil
 	}
 }
 
@@ -78,28 +76,17 @@ func (o *readers) drop(r *Reader) {
 	delete(o.all, r)
 }
 
-// releaseSnapshots releases the snapshots of all Readers, before the database is reopened. No call of a Reader may be in
-// progress.
+// releaseSnapshots releases the snapshots of all Readers, before the database is closed or reopened. No call of a Reader may
+// be in progress.
 func (o *readers) releaseSnapshots() {
 	for r := range o.all {
-		r.free()
+		r.releaseSnapshot()
 	}
 }
 
 // renewSnapshots gives all Readers the latest snapshot. Its content is the same as that of their previous one.
 func (o *readers) renewSnapshots(s *latestSnapshot) {
 	for r := range o.all {
-		h := s.acquire()
-		r.hold, r.free = h.snapshot, func() { s.release(h) }
+		r.hold = s.acquire()
 	}
-}
-
-// closeAll closes all Readers. No call of a Reader may be in progress.
-func (o *readers) closeAll() {
-	o.mu.Lock()
-	defer o.mu.Unlock()
-	for r := range o.all {
-		r.releaseSnapshot()
-	}
-	o.all = nil
 }

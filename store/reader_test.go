@@ -161,8 +161,8 @@ func TestUnflushedTransactionLookupReadsNoBlockBodies(t *testing.T) {
 	}
 	r := reader(t, s)
 	defer r.Close()
-	under := &bodyCounter{snapshot: r.hold.(*overlaySnapshot).snapshot}
-	r.hold.(*overlaySnapshot).snapshot = under
+	under := &bodyCounter{snapshot: r.hold.snapshot.(*overlaySnapshot).snapshot}
+	r.hold.snapshot.(*overlaySnapshot).snapshot = under
 	found := 0
 	for _, o := range w.order {
 		for _, id := range append(o.body.Block().Leaves(), o.id()) {

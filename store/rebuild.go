@@ -120,17 +120,17 @@ func (r *Rebuild) checkDiskSpace() error {
 // scanOldDatabase finds the block bodies, the named values and the tip in the old database.
 func (r *Rebuild) scanOldDatabase() (err error) {
 	bodies := map[chain.Hash]*bodyNode{}
-	newest := map[string]uint64{}
+	var tipVersion uint64
 	r.Broken, err = salvage.ReadEntries(r.old, []byte{kindBody, kindNamed, kindTip}, func(e salvage.Entry) error {
 		key := string(e.Key)
 		r.holds += int64(len(e.Key) + len(e.Value))
 		switch {
-		case key == string(keyTip) && len(e.Value) == len(r.tip) && e.Version >= newest[key]:
-			newest[key], r.tip = e.Version, chain.Hash(e.Value)
+		case key == string(keyTip) && len(e.Value) == len(r.tip) && e.Version >= tipVersion:
+			tipVersion, r.tip = e.Version, chain.Hash(e.Value)
 		case e.Key[0] == kindNamed && (!e.Elsewhere() && e.Version >= r.named[key].version):
 			r.named[key] = namedValue{e.Version, e.At, e.Deleted()}
 		case e.Key[0] == kindBody && len(e.Key) == 1+32 && !e.Elsewhere() && !e.Deleted():
-			return r.addBody(bodies, chain.Hash(e.Key[1:]), e)
+			r.addBody(bodies, chain.Hash(e.Key[1:]), e)
 		}
 		return nil
 	})
@@ -141,34 +141,31 @@ func (r *Rebuild) scanOldDatabase() (err error) {
 	return nil
 }
 
-// A bodyNode is a block body in the old database, with the ids of the block's children.
+// A bodyNode is a block body in the old database, with its header.
 type bodyNode struct {
-	header   chain.Header
-	at       salvage.Place
-	children []chain.Hash
+	header chain.Header
+	at     salvage.Place
 }
 
 // addBody adds a block body from the old database to the map bodies, if its header matches the id. The rest of the body
 // is checked later.
-func (r *Rebuild) addBody(bodies map[chain.Hash]*bodyNode, id chain.Hash, e salvage.Entry) error {
+func (r *Rebuild) addBody(bodies map[chain.Hash]*bodyNode, id chain.Hash, e salvage.Entry) {
 	if len(e.Value) < chain.HeaderSize || chain.SumHash(e.Value[:chain.HeaderSize]) != id {
 		r.Broken = append(r.Broken, fmt.Sprintf("%s: the body of %v", e.At.File, id))
-		return nil
+		return
 	}
 	if bodies[id] == nil {
 		h := chain.ReadHeader(chain.NewReader(e.Value))
 		bodies[id] = &bodyNode{header: h, at: e.At}
 	}
-	return nil
 }
 
 // sortParentsFirst sorts the bodies so that parents precede their children. The blocks of the best branch come first, and then
 // all others by height. The best branch is that of the old tip, unless another one has more work.
 func (r *Rebuild) sortParentsFirst(bodies map[chain.Hash]*bodyNode) {
+	children := map[chain.Hash][]chain.Hash{}
 	for id, f := range bodies {
-		if parent := bodies[f.header.Prev]; parent != nil {
-			parent.children = append(parent.children, id)
-		}
+		children[f.header.Prev] = append(children[f.header.Prev], id)
 	}
 	known := map[chain.Hash]salvagedBody{}
 	best := salvagedBody{id: r.cfg.Params.GenesisID(), state: r.cfg.Params.GenesisState()}
@@ -178,7 +175,7 @@ func (r *Rebuild) sortParentsFirst(bodies map[chain.Hash]*bodyNode) {
 		if b.state.Work.Cmp(best.state.Work) > 0 {
 			best = b
 		}
-		for _, id := range r.children(bodies, b.id) {
+		for _, id := range children[b.id] {
 			if s, err := chain.ConnectHeader(r.cfg.Params, b.state, bodies[id].header); err == nil {
 				queue = append(queue, salvagedBody{id, bodies[id].at, s})
 			}
@@ -199,21 +196,6 @@ func (r *Rebuild) sortParentsFirst(bodies map[chain.Hash]*bodyNode) {
 		return cmp.Or(cmp.Compare(a.state.Height, b.state.Height), a.id.Compare(b.id))
 	})
 	r.order = append(r.order, rest...)
-}
-
-// children returns the ids of a block's children. It works for the genesis block even if that block's body is
-// missing.
-func (r *Rebuild) children(bodies map[chain.Hash]*bodyNode, id chain.Hash) []chain.Hash {
-	if f := bodies[id]; f != nil {
-		return f.children
-	}
-	var ids []chain.Hash
-	for child, f := range bodies {
-		if f.header.Prev == id {
-			ids = append(ids, child)
-		}
-	}
-	return ids
 }
 
 // Store returns the new database.

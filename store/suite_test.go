@@ -280,7 +280,7 @@ func TestCommitGroupingDoesNotChangeResult(t *testing.T) {
 		p := chaintest.Easy()
 		w, rnd := newModel(p, seed), rand.New(rand.NewPCG(seed, 2))
 		alone, fused := NewMemory(p), NewMemory(p)
-		narrow := openWithWriteBack(t, p, &narrowDisk{kvStore: &tree{}, most: batchSize{120, 1 << 30}}, flushLimits{})
+		narrow := openWithWriteBack(t, p, newNarrow(120), flushLimits{})
 		dir := t.TempDir()
 		durable := openBadger(t, p, dir)
 		for round := range 8 {
@@ -312,14 +312,14 @@ func TestCommitGroupingDoesNotChangeResult(t *testing.T) {
 // narrowDisk takes little at a time, and refuses more.
 type narrowDisk struct {
 	kvStore
-	most   batchSize
-	writes int
+	most batchSize
 }
+
+func newNarrow(entries int64) *narrowDisk { return &narrowDisk{&tree{}, batchSize{entries, 1 << 30}} }
 
 func (d *narrowDisk) batchLimit() batchSize { return d.most }
 
 func (d *narrowDisk) write(b *batch) error {
-	d.writes++
 	if !b.weight.fits(d.most) {
 		return errors.New("too much at a time")
 	}

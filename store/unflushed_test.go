@@ -70,8 +70,8 @@ func TestQueriesReadOnlyNeededUnflushedBlocks(t *testing.T) {
 	w, _ := growing(t, s, blocks)
 	r := reader(t, s)
 	defer r.Close()
-	under := &bodyCounter{snapshot: r.hold.(*overlaySnapshot).snapshot}
-	r.hold.(*overlaySnapshot).snapshot = under
+	under := &bodyCounter{snapshot: r.hold.snapshot.(*overlaySnapshot).snapshot}
+	r.hold.snapshot.(*overlaySnapshot).snapshot = under
 	reads := func(what string, most int, ask func() error) {
 		t.Helper()
 		under.bodies = 0

@@ -19,8 +19,7 @@ import (
 
 // gatedDisk is a disk whose writes of what is unflushed can fail, and be held up but for the first.
 type gatedDisk struct {
-	kvStore
-	most   batchSize
+	*narrowDisk
 	mu     sync.Mutex
 	flushs int             // transactions of a flush so far; guarded by mu
 	fails  func(int) error // asked before each; guarded by mu
@@ -29,19 +28,14 @@ type gatedDisk struct {
 }
 
 func newGated(most int64) *gatedDisk {
-	return &gatedDisk{kvStore: &tree{}, most: batchSize{most, 1 << 30}, waits: make(chan struct{}, 1<<10)}
+	return &gatedDisk{narrowDisk: newNarrow(most), waits: make(chan struct{}, 1<<10)}
 }
 
-func (g *gatedDisk) batchLimit() batchSize { return g.most }
-
 func (g *gatedDisk) write(b *batch) error {
-	if !b.weight.fits(g.most) {
-		return errors.New("too much at a time")
-	}
 	if err := g.pass(b); err != nil {
 		return err
 	}
-	return g.kvStore.write(b)
+	return g.narrowDisk.write(b)
 }
 
 func (g *gatedDisk) pass(b *batch) error {
@@ -578,7 +572,7 @@ func TestFailedCommitCachesOnlyBlocksThatReachedDisk(t *testing.T) {
 	p := chaintest.Easy()
 	for fail := 2; fail < 5; fail++ {
 		for _, after := range []bool{false, true} {
-			d := &failingDisk{narrowDisk: narrowDisk{kvStore: &tree{}, most: batchSize{130, 1 << 30}}, fail: fail, after: after}
+			d := &failingDisk{narrowDisk: newNarrow(130), fail: fail, after: after}
 			s := openWithWriteBack(t, p, d, idle)
 			w, twin := newModel(p, 6), NewMemory(p)
 			var steps []node.Step
@@ -611,7 +605,7 @@ func TestReorgOfUnflushedBlocksSkipsUndoneWrites(t *testing.T) {
 	states := keysAfterEachStep(t, p, prelude, steps)
 	for fail, done := 1, false; !done; fail++ {
 		for _, after := range []bool{false, true} {
-			d := &failingDisk{narrowDisk: narrowDisk{kvStore: &tree{}, most: batchSize{70, 1 << 30}}, after: after}
+			d := &failingDisk{narrowDisk: newNarrow(70), after: after}
 			s := openWithWriteBack(t, p, d, idle)
 			d.most.entries = 16
 			commit(t, s, prelude...)
@@ -822,9 +816,9 @@ func TestBlockCanBeDisconnectedAndInvalidatedInOneCommit(t *testing.T) {
 // unreadableDisk is a disk of which nothing can be read any more.
 type unreadableDisk struct{ kvStore }
 
-func (unreadableDisk) hold() (snapshot, func()) { return unreadable{}, func() {} }
+func (unreadableDisk) hold() (snapshot, func()) { return unreadable{&treeSnapshot{}}, func() {} }
 
-type unreadable struct{ empty }
+type unreadable struct{ snapshot }
 
 func (unreadable) get([]byte) ([]byte, error) { return nil, errPower }
 

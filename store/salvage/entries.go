@@ -12,7 +12,6 @@ import (
 	"path/filepath"
 	"slices"
 
-	"github.com/dgraph-io/badger/v4/fb"
 	"github.com/dgraph-io/badger/v4/y"
 )
 
@@ -104,31 +103,22 @@ func tableEntries(folder, name string, visit func(Entry) error) (bad, err error)
 			bad = errors.Join(bad, fmt.Errorf("%v", r))
 		}
 	}()
-	f, err := os.Open(filepath.Join(folder, name))
+	f, size, err := openWithSize(filepath.Join(folder, name))
 	if err != nil {
 		return skipOrStop(err)
 	}
 	defer f.Close()
-	info, err := f.Stat()
-	if err != nil {
-		return skipOrStop(err)
-	}
-	index, err := readIndex(&backwardReader{f, info.Size()})
+	index, err := readIndex(&backwardReader{f, size})
 	if err != nil {
 		return fmt.Errorf("its index: %w", err), nil
 	}
 	for i := range index.OffsetsLength() {
-		var at fb.BlockOffset
-		index.Offsets(&at, i)
-		if err := checkBlock(&backwardReader{f, int64(at.Offset()) + int64(at.Len())}, int64(at.Len())); err != nil {
+		raw, offset, err := readBlock(f, index, i)
+		if err != nil {
 			bad = errors.Join(bad, fmt.Errorf("block %d: %w", i, err))
 			continue
 		}
-		raw := make([]byte, at.Len())
-		if _, err := f.ReadAt(raw, int64(at.Offset())); err != nil {
-			return err, nil
-		}
-		if err := blockEntries(raw, Place{File: name, Offset: int64(at.Offset())}, visit); err != nil {
+		if err := blockEntries(raw, Place{File: name, Offset: offset}, visit); err != nil {
 			return bad, err
 		}
 	}
@@ -186,17 +176,13 @@ var errNothingWritten = errors.New("the end")
 // with the next entry whose checksum is correct. It does not report an incomplete entry at the end of the log as
 // damage, because that is the normal result of a crash.
 func logEntries(folder, name string, kinds []byte, visit func(Entry) error) (bad, err error) {
-	f, err := os.Open(filepath.Join(folder, name))
+	f, size, err := openWithSize(filepath.Join(folder, name))
 	if err != nil {
 		return skipOrStop(err)
 	}
 	defer f.Close()
-	info, err := f.Stat()
-	if err != nil {
-		return skipOrStop(err)
-	}
-	for at := int64(LogHeader); at < info.Size(); {
-		r, next, wrong := logEntry(f, at, info.Size())
+	for at := int64(LogHeader); at < size; {
+		r, next, wrong := logEntry(f, at, size)
 		if wrong == nil {
 			r.At.File = name
 			if r.Key != nil {
@@ -209,7 +195,7 @@ func logEntries(folder, name string, kinds []byte, visit func(Entry) error) (bad
 			continue
 		}
 		begin := at
-		if at = resync(f, at+1, info.Size(), kinds); at < info.Size() {
+		if at = resync(f, at+1, size, kinds); at < size {
 			bad = errors.Join(bad, fmt.Errorf("at byte %d: %w", begin, wrong))
 		}
 	}

@@ -20,19 +20,15 @@ var errBroken = errors.New("it cannot be read to its end, and more was written b
 // entry. But every transaction is synced before the next one begins, so a crash can damage only the last one. If more than
 // one transaction ends after the first invalid entry, a crash was not the cause, and CheckMemtableLog returns an error.
 func CheckMemtableLog(name string, versions map[uint64]bool) (end int64, err error) {
-	f, err := os.Open(name)
+	f, size, err := openWithSize(name)
 	if err != nil {
 		return 0, err
 	}
 	defer f.Close()
-	info, err := f.Stat()
-	if err != nil {
-		return 0, err
-	}
 	at := int64(LogHeader)
 	end = at
-	for at < info.Size() {
-		r, next, torn := logEntry(f, at, info.Size())
+	for at < size {
+		r, next, torn := logEntry(f, at, size)
 		if torn != nil {
 			break
 		}
@@ -41,7 +37,7 @@ func CheckMemtableLog(name string, versions map[uint64]bool) (end int64, err err
 			end = at
 		}
 	}
-	n, err := transactionEnds(f, at, info.Size())
+	n, err := transactionEnds(f, at, size)
 	if err == nil && n > 1 {
 		err = errBroken
 	}

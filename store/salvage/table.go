@@ -54,20 +54,29 @@ func CheckTable(name string, blocks int) (newest uint64, err error) {
 			err = fmt.Errorf("its index cannot be read: %v", r)
 		}
 	}()
-	f, err := os.Open(name)
+	f, size, err := openWithSize(name)
 	if err != nil {
 		return 0, err
 	}
 	defer f.Close()
-	info, err := f.Stat()
-	if err != nil {
-		return 0, err
-	}
-	index, err := readIndex(&backwardReader{f, info.Size()})
+	index, err := readIndex(&backwardReader{f, size})
 	if err != nil {
 		return 0, fmt.Errorf("its index: %w", err)
 	}
 	return index.MaxVersion(), checkBlocks(f, index, blocks)
+}
+
+func openWithSize(name string) (*os.File, int64, error) {
+	f, err := os.Open(name)
+	if err != nil {
+		return nil, 0, err
+	}
+	info, err := f.Stat()
+	if err != nil {
+		_ = f.Close()
+		return nil, 0, err
+	}
+	return f, info.Size(), nil
 }
 
 func readIndex(t *backwardReader) (*fb.TableIndex, error) {
@@ -93,29 +102,29 @@ func checkBlocks(f io.ReaderAt, index *fb.TableIndex, blocks int) error {
 	n := index.OffsetsLength()
 	first := map[int]int{NoBlocks: n, LastBlock: n - 1, AllBlocks: 0}[blocks]
 	for i := first; i < n; i++ {
-		var at fb.BlockOffset
-		if !index.Offsets(&at, i) {
-			return fmt.Errorf("block %d is not in the index", i)
-		}
-		if err := checkBlock(&backwardReader{f, int64(at.Offset()) + int64(at.Len())}, int64(at.Len())); err != nil {
+		if _, _, err := readBlock(f, index, i); err != nil {
 			return fmt.Errorf("block %d: %w", i, err)
 		}
 	}
 	return nil
 }
 
-// checkBlock verifies the checksum of a block of n bytes. The block ends with the checksum and the checksum's length.
-func checkBlock(t *backwardReader, n int64) error {
-	raw, err := t.readPrecedingBytes(n)
-	if err != nil {
-		return err
+// readBlock returns block i of a table and its offset, and verifies its checksum. The block ends with the checksum and
+// the checksum's length.
+func readBlock(f io.ReaderAt, index *fb.TableIndex, i int) (raw []byte, offset int64, err error) {
+	var at fb.BlockOffset
+	index.Offsets(&at, i)
+	offset, size := int64(at.Offset()), int64(at.Len())
+	raw = make([]byte, size)
+	if _, err := f.ReadAt(raw, offset); err != nil {
+		return nil, 0, err
 	}
-	within := &backwardReader{bytes.NewReader(raw), n}
+	within := &backwardReader{bytes.NewReader(raw), size}
 	sum, err := within.readLengthSuffixed()
 	if err != nil {
-		return err
+		return nil, 0, err
 	}
-	return checkSum(raw[:within.end], sum)
+	return raw, offset, checkSum(raw[:within.end], sum)
 }
 
 // checkSum compares data with a checksum in Badger's format: a protobuf message that contains the algorithm and the
