@@ -18,6 +18,9 @@ type Payment struct {
 // spend only confirmed coins, and not each other's outputs, so all of them can be sent at once.
 func BuildAll(r Request) ([]Payment, error) {
 	r.All = true
+	if _, err := r.validateAndSumOutputs(); err != nil {
+		return nil, err
+	}
 	usable, later := r.spendableCoinsByValue()
 	worth := r.coinsWorthSpending(usable)
 	if len(worth) <= r.maxInputs() {

@@ -2,6 +2,7 @@ package wallet_test
 
 import (
 	"errors"
+	"strings"
 	"testing"
 
 	"cairn/chain"
@@ -43,6 +44,13 @@ func TestBuildAllLeavesDustUnspentAndReportsIt(t *testing.T) {
 		t.Errorf("%v, %+v", err, list)
 	}
 	if _, err := wallet.BuildAll(wallet.Request{Coins: coins(150), To: pay(0), FeeRate: 1000}); !errors.Is(err, wallet.ErrNotEnough) {
+		t.Error(err)
+	}
+}
+
+func TestBuildAllRefusesMemoThatLeavesNoRoomForCoins(t *testing.T) {
+	_, err := wallet.BuildAll(wallet.Request{Coins: coins(chain.CRN), To: pay(0), Memo: make([]byte, wallet.MaxSize)})
+	if err == nil || !strings.Contains(err.Error(), "is too long") {
 		t.Error(err)
 	}
 }
