@@ -72,13 +72,11 @@ type dialer struct {
 	addrBook  *addrBook
 	slots     slots
 	dial      func(target) (peer.ID, error) // dials the target and returns the id of the peer that answered
-
-	// marks a peer as no longer persistent, and closes the connections that we have dialled to it since the given time
-	drop func(peer.ID, time.Time)
+	drop      func(peer.ID, time.Time)      // closes the connections that we have dialled to a peer since the given time
 
 	wakeSignal chan struct{}
 
-	mu      sync.Mutex
+	mu      sync.Mutex         // must not be locked while the gater's is held
 	targets map[string]*target // persistent peers, by address; guarded by mu
 }
 
@@ -87,13 +85,11 @@ func (d *dialer) addPersistent(t target) {
 	t.claimedBy = d.addrBook.lastPeerAt(t.addr) // lets us recognise the peer if it connects from another address
 	t.text = t.key()
 	d.mu.Lock()
+	defer d.mu.Unlock()
 	if d.targets[t.text] == nil {
 		d.targets[t.text] = &t
 	}
-	d.mu.Unlock()
-	if t.id != "" {
-		d.gater.setPersistent(t.id, true)
-	}
+	d.updateGater(t.id)
 	d.wakeUp()
 }
 
@@ -288,14 +284,21 @@ func (d *dialer) isCoveredByPersistent(p *addrEntry) bool {
 	return false
 }
 
-// isPersistent reports whether p is a persistent peer. The caller must hold mu.
-func (d *dialer) isPersistent(p peer.ID) bool {
+// updateGater makes p a persistent peer if it has a target, and otherwise an ordinary one. It reports whether p is
+// persistent. The caller must hold mu, so that the targets cannot change before the gater has the result.
+func (d *dialer) updateGater(p peer.ID) (persistent bool) {
 	for _, t := range d.targets {
-		if t.id == p {
-			return true
-		}
+		persistent = persistent || p != "" && t.id == p
 	}
-	return false
+	d.gater.setPersistent(p, persistent)
+	return persistent
+}
+
+// demoteIfNotPersistent makes p an ordinary peer unless it has a target.
+func (d *dialer) demoteIfNotPersistent(p peer.ID) {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	d.updateGater(p)
 }
 
 // shouldDial reports whether to dial a persistent peer. It returns false if the peer is already connected or being
@@ -346,13 +349,9 @@ func (d *dialer) dialTarget(t target) {
 			now.claimedBy = id
 		}
 	}
-	wanted := d.isPersistent(id)
+	wanted := err == nil && d.updateGater(id)
 	d.mu.Unlock()
-	switch {
-	case err != nil:
-	case wanted:
-		d.gater.setPersistent(id, true)
-	default:
+	if err == nil && !wanted {
 		d.drop(id, began)
 	}
 	d.wakeUp()

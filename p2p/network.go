@@ -288,13 +288,8 @@ func (n *Network) Connect(ctx context.Context, text string) error {
 	}
 	defer n.tasks.leave()
 	id, err := n.connect(ctx, t)
-	n.demoteIfNotPersistent(id)
+	n.dialer.demoteIfNotPersistent(id)
 	return err
-}
-
-// demoteIfNotPersistent makes p an ordinary peer unless the dialer has an address of it.
-func (n *Network) demoteIfNotPersistent(p peer.ID) {
-	n.gater.setPersistent(p, n.dialer.hasTarget(func(t *target) bool { return p != "" && t.id == p }))
 }
 
 // Disconnect disconnects a peer and stops dialling it. It accepts the peer's id, or an address at which the
@@ -336,11 +331,9 @@ func (n *Network) Disconnect(idOrAddr string) error {
 	return nil
 }
 
-// undoPersistentDial makes p an ordinary peer again, because the user has removed it while we were dialling it. It closes the
-// connections to p that we have dialled since the given time. Older connections stay open, because they were not made
-// for the user.
+// undoPersistentDial closes the connections to p that we have dialled since the given time, because the user has removed
+// the peer in the meantime. Older connections stay open, because they were not made for the user.
 func (n *Network) undoPersistentDial(p peer.ID, since time.Time) {
-	n.gater.setPersistent(p, false)
 	conns := n.host.Network().ConnsToPeer(p)
 	for _, c := range conns {
 		if s := c.Stat(); s.Direction == network.DirOutbound && !s.Opened.Before(since) {

@@ -112,7 +112,7 @@ func (n *Network) RemovePersistent(text string) error {
 		return fmt.Errorf("%s: %w", text, ErrGone)
 	}
 	for _, t := range gone {
-		n.demoteIfNotPersistent(t.id)
+		n.dialer.demoteIfNotPersistent(t.id)
 		n.addrBook.removeBySuffix(fullAddr(t.addr, t.id))
 	}
 	return nil
