@@ -7,6 +7,8 @@ import (
 	"sync"
 	"syscall"
 	"time"
+
+	"golang.org/x/time/rate"
 )
 
 // share determines the limit for one server: its connections may use a quarter of the files that the process may
@@ -22,18 +24,16 @@ func allowed(most, files int) int { return max(1, min(most, files/share)) }
 // Limiter limits the open connections of one server. It logs a warning when clients have to wait, because to them the
 // server seems to have failed.
 type Limiter struct {
-	server string // name of the server in log messages
-	log    *slog.Logger
-	open   chan struct{} // contains one element for each open connection; nil means no limit
-
-	mu     sync.Mutex
-	warned time.Time
+	server  string // name of the server in log messages
+	log     *slog.Logger
+	open    chan struct{} // contains one element for each open connection; nil means no limit
+	warning rate.Sometimes
 }
 
 // New returns a Limiter that allows n open connections. If n is 0, there is no limit, and the Limiter only logs a
 // warning when the process cannot open more files.
 func New(server string, n int, log *slog.Logger) *Limiter {
-	l := &Limiter{server: server, log: log}
+	l := &Limiter{server: server, log: log, warning: rate.Sometimes{Interval: warnEvery}}
 	if n > 0 {
 		l.open = make(chan struct{}, n)
 	}
@@ -101,15 +101,9 @@ const warnEvery = 10 * time.Minute
 const raise = "stop idle clients, or raise the limit with `ulimit -n` before the node starts"
 
 func (l *Limiter) warnThrottled(text string, args ...any) {
-	l.mu.Lock()
-	again := !l.warned.IsZero() && time.Since(l.warned) < warnEvery
-	if !again {
-		l.warned = time.Now()
-	}
-	l.mu.Unlock()
-	if !again {
+	l.warning.Do(func() {
 		l.log.Warn(text, append([]any{"server", l.server, "open files allowed", openFiles()}, args...)...)
-	}
+	})
 }
 
 type conn struct {
