@@ -122,29 +122,25 @@ func notInFuture(t, now time.Time) time.Time {
 	return onClock(t, now)
 }
 
-// addReached records that we have just reached a peer at each of these addresses. It reports whether this is the
-// first time for any of them.
-func (m *addrBook) addReached(addrs []string) (fresh bool) {
+// addReached records that we have just reached a peer at an address, unless that is "". It reports whether this is the
+// first time.
+func (m *addrBook) addReached(addr string) (fresh bool) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	for _, a := range addrs {
-		if p := m.findOrAdd(a, false); p != nil {
-			fresh = fresh || p.wasNeverReached()
-			p.Seen, p.Fails = time.Now(), 0
-		}
+	if p := m.findOrAdd(addr, false); p != nil {
+		fresh = p.wasNeverReached()
+		p.Seen, p.Fails = time.Now(), 0
 	}
 	return fresh
 }
 
-// markSeen updates when peers at these addresses were last seen, because they are still connected. It skips addresses
-// that are no longer in the address book.
-func (m *addrBook) markSeen(addrs []string) {
+// markSeen updates when the peer at an address was last seen, because it is still connected. It does nothing if the
+// address is not in the address book.
+func (m *addrBook) markSeen(addr string) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	for _, a := range addrs {
-		if p := m.entries[a]; p != nil && !p.wasNeverReached() {
-			p.Seen = time.Now()
-		}
+	if p := m.entries[addr]; p != nil && !p.wasNeverReached() {
+		p.Seen = time.Now()
 	}
 }
 
@@ -332,7 +328,6 @@ func (m *addrBook) recordDialResult(addr string, worked bool) {
 // resulting delay lets a node that has named the other dial first. Otherwise, the two would open two connections.
 const yieldFailures = 2
 
-// scheduleRedial schedules the next dial of a peer's addresses.
 func (m *addrBook) scheduleRedial(id peer.ID) { m.backOffPeer(id, yieldFailures) }
 
 // applyMaxBackoff delays the next dial of a peer's addresses as long as possible, because the peer belongs to another
@@ -428,13 +423,12 @@ func (n *Network) saveState() {
 	}
 }
 
-// outboundAddr returns the address at which we dialled a connection, as a list of one element. It returns nil if the
-// peer dialled us.
-func outboundAddr(c network.Conn) []string {
+// outboundAddr returns the address at which we dialled a connection, or "" if the peer dialled us.
+func outboundAddr(c network.Conn) string {
 	if c.Stat().Direction != network.DirOutbound {
-		return nil
+		return ""
 	}
-	return []string{fullAddr(c.RemoteMultiaddr(), c.RemotePeer())}
+	return fullAddr(c.RemoteMultiaddr(), c.RemotePeer())
 }
 
 // inboundAddrs returns the addresses at which we can dial back a peer that has dialled us: its listening ports, at the

@@ -25,7 +25,7 @@ func TestAddressBookIsBoundedAndToleratesCorruption(t *testing.T) {
 	const most = maxRemembered - maxHearsay
 	for i := range most + 5 {
 		addr := at("/ip4/127.0.0.1/tcp/%d", i+1)
-		if !m.addReached([]string{addr}) || m.addReached([]string{addr}) {
+		if !m.addReached(addr) || m.addReached(addr) {
 			t.Fatalf("%s is not reported as new, or again as new", addr)
 		}
 		m.entries[addr].Seen = time.Unix(int64(i), 0)
@@ -55,7 +55,7 @@ func TestAddressBookIsBoundedAndToleratesCorruption(t *testing.T) {
 func TestAddressFloodDoesNotEvictVerifiedPeers(t *testing.T) {
 	m := newAddrBook(Pace{}.orDefaults())
 	friend := at("/ip4/192.0.2.1/tcp/9421")
-	m.addReached([]string{friend})
+	m.addReached(friend)
 	for i := range 20_000 {
 		m.addReportedAddr(at("/ip4/%d.%d.%d.7/tcp/9421", 11+i>>16%100, i>>8&255, i&255), multiaddr("21.1.0.1"))
 	}
@@ -90,7 +90,7 @@ func TestAddressesWithFewestFailuresAreDialledFirst(t *testing.T) {
 	m := newAddrBook(Pace{Retry: time.Second, Near: 8 * time.Second, Far: time.Minute})
 	good, heard := at("/ip4/192.0.2.1/tcp/1"), at("/ip4/192.0.2.2/tcp/1")
 	m.addReportedAddr(heard, nil)
-	m.addReached([]string{good})
+	m.addReached(good)
 	any := func(*addrEntry) bool { return true }
 	now := time.Now()
 	for _, want := range []string{good, heard} {

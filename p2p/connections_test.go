@@ -115,7 +115,7 @@ func TestInboundFloodDoesNotDisplaceOutboundPeers(t *testing.T) {
 	honest := []testPeer{startPeer(t, eager()), startPeer(t, eager())}
 	victim := startPeer(t, cfg)
 	for _, h := range honest {
-		victim.addrBook.addReached([]string{h.Addrs()[0]})
+		victim.addrBook.addReached(h.Addrs()[0])
 	}
 	victim.dialer.wakeUp()
 	meet := func() {
@@ -169,13 +169,13 @@ func idleDialer() *dialer {
 func TestOutboundPeersAreInDistinctIPRanges(t *testing.T) {
 	d := idleDialer()
 	for i := range 40 {
-		d.addrBook.addReached([]string{at("/ip4/203.0.113.%d/tcp/1", i)})
+		d.addrBook.addReached(at("/ip4/203.0.113.%d/tcp/1", i))
 	}
 	if got := d.takeDueTargets(); len(got) != 1 {
 		t.Errorf("%d addresses of one range are dialled at once", len(got))
 	}
 	for i := range 40 {
-		d.addrBook.addReached([]string{at("/ip4/11.%d.0.1/tcp/1", i)})
+		d.addrBook.addReached(at("/ip4/11.%d.0.1/tcp/1", i))
 	}
 	d.takeDueTargets()
 	if got := len(d.addrBook.dialingNetGroups()); got != maxOutbound {
@@ -192,7 +192,8 @@ func TestRangeOfPersistentPeerGetsSeveralOutboundPeers(t *testing.T) {
 	d := idleDialer()
 	d.targets[teacher.key()] = teacher
 	for i := range 40 {
-		d.addrBook.addReached([]string{at("/ip4/100.64.1.%d/tcp/1", i), at("/ip4/203.0.113.%d/tcp/1", i)})
+		d.addrBook.addReached(at("/ip4/100.64.1.%d/tcp/1", i))
+		d.addrBook.addReached(at("/ip4/203.0.113.%d/tcp/1", i))
 	}
 	d.takeDueTargets()
 	got := slices.Sorted(slices.Values(d.addrBook.dialingNetGroups()))

@@ -76,7 +76,6 @@ func (g *connGater) checkMayConnectAs(p peer.ID, at ma.Multiaddr, named bool) er
 	return nil
 }
 
-// banned reports whether a ban applies to p.
 func (g *connGater) banned(p peer.ID, at ma.Multiaddr) bool {
 	return g.bans.isBanned(p, at, g.isPersistent(p))
 }
@@ -141,7 +140,6 @@ func (g *connGater) isPersistent(p peer.ID) bool {
 
 func (g *connGater) setNetworkActive(on bool) { g.withLock(func() { g.inactive = !on }) }
 
-// setPersistent sets whether p is a persistent peer.
 func (g *connGater) setPersistent(p peer.ID, yes bool) {
 	g.withLock(func() {
 		if yes {
@@ -153,7 +151,6 @@ func (g *connGater) setPersistent(p peer.ID, yes bool) {
 	})
 }
 
-// listCooldowns returns the current cooldowns.
 func (g *connGater) listCooldowns() (list []Ban) {
 	g.mu.Lock()
 	defer g.mu.Unlock()

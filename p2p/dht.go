@@ -25,7 +25,6 @@ func dhtPrefix(genesis chain.Hash) protocol.ID {
 	return protocol.ID("/cairn/" + genesis.String()[:8])
 }
 
-// dhtProtocol returns the hash table's protocol id.
 func dhtProtocol(genesis chain.Hash) protocol.ID { return dhtPrefix(genesis) + "/kad/1.0.0" }
 
 // openDHT joins the hash table if Config.DHT is set.

@@ -17,7 +17,6 @@ import (
 
 const (
 	hashBytes  = 32
-	headBytes  = 80
 	countBytes = 9
 )
 
@@ -27,7 +26,7 @@ func maxAnswer(q node.Request, maxBlock int) int {
 	case node.WantHello:
 		return maxHello
 	case node.WantHeaders:
-		return countBytes + node.MaxHeaders*headBytes
+		return countBytes + node.MaxHeaders*chain.HeaderSize
 	case node.WantBodies:
 		return countBytes + min(len(q.IDs)*maxBlock, node.MaxBodyBytes+maxBlock)
 	case node.WantTxs, node.WantAnnouncement:
@@ -88,7 +87,6 @@ func (f frame) withLengthPrefix(behind int) []byte {
 	return f[from:]
 }
 
-// send sends one frame.
 func (w wire) send(f frame) error { return w.writeHeadAndBlocks(f.withLengthPrefix(0), nil) }
 
 // writeHeadAndBlocks sends the beginning of a frame, and then the blocks with which it ends.

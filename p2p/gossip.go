@@ -199,7 +199,7 @@ func (n *Network) gossipOptions(names []string, meshless string) []pubsub.Option
 		pubsub.WithPeerOutboundQueueSize(gossipQueue),
 		pubsub.WithValidateQueueSize(gossipQueue),
 		pubsub.WithPeerScore(n.scoreParams(names), scores),
-		pubsub.WithPeerScoreInspect(n.storeGossipScores, inspection),
+		pubsub.WithPeerScoreInspect(n.misbehaviour.setGossipScores, inspection),
 		pubsub.WithRawTracer(n.tracer),
 		pubsub.WithAppSpecificRpcInspector(func(from peer.ID, packet *pubsub.RPC) error {
 			n.recordTipSubscription(from, packet)
@@ -255,15 +255,6 @@ func (n *Network) scoreParams(names []string) *pubsub.PeerScoreParams {
 		}
 	}
 	return params
-}
-
-// storeGossipScores receives gossipsub's scores, and stores them for eviction and for PeerInfo.
-func (n *Network) storeGossipScores(all map[peer.ID]*pubsub.PeerScoreSnapshot) {
-	scores := make(map[peer.ID]float64, len(all))
-	for p, s := range all {
-		scores[p] = s.Score
-	}
-	n.misbehaviour.setGossipScores(scores)
 }
 
 // topicCount is the number of gossip topics with a mesh on a network without validators.

@@ -136,10 +136,7 @@ func (n *Network) Reconnect(p node.Peer) { n.closePeer(peer.ID(p)) }
 func (n *Network) reconnectBrokenPeers() {
 	gossiping := n.gossip.tip.ListPeers()
 	for _, p := range n.host.Network().Peers() {
-		var received time.Time
-		if n.traffic != nil {
-			received = n.traffic.trafficOf(p).lastIn
-		}
+		received := n.traffic.trafficOf(p).lastIn
 		var broken error
 		n.connected.withPeer(p, func(m *connectedPeer) { broken = m.health.check(received, !m.joined || slices.Contains(gossiping, p)) })
 		if broken != nil {

@@ -30,13 +30,13 @@ func newMisbehaviourScores() *misbehaviourScores {
 	return &misbehaviourScores{faults: map[peer.ID]fault{}}
 }
 
+// setGossipScores receives gossipsub's scores, and stores them for eviction and for PeerInfo.
 func (l *misbehaviourScores) setGossipScores(scores map[peer.ID]float64) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.gossipScores = scores
 }
 
-// gossipScore returns gossipsub's latest score for p.
 func (l *misbehaviourScores) gossipScore(p peer.ID) float64 {
 	l.mu.Lock()
 	defer l.mu.Unlock()

@@ -33,7 +33,7 @@ type Network struct {
 	handler      Handler
 	log          *slog.Logger
 	libp2pLog    *slog.Logger
-	traffic      *bandwidthReporter // counts the traffic of each peer and protocol; nil if NewOn was used
+	traffic      *bandwidthReporter // counts the traffic of each peer and protocol; counts nothing if NewOn was used
 
 	gater        *connGater
 	connected    *connectedPeers
@@ -75,9 +75,7 @@ func New(ctx context.Context, cfg Config, h Handler) (*Network, error) {
 	if err != nil {
 		return nil, err
 	}
-	n := assemble(cfg, h, libp2pHost, g, log)
-	n.traffic = traffic
-	return n.start(ctx)
+	return assemble(cfg, h, libp2pHost, g, traffic, log).start(ctx)
 }
 
 // NewOn is like New, but uses an existing libp2p host, which may be a simulated one. It ignores the fields Key, Agent
@@ -91,8 +89,7 @@ func NewOn(ctx context.Context, cfg Config, on host.Host, h Handler) (*Network, 
 	if err != nil {
 		return nil, err
 	}
-	n := assemble(cfg, h, on, newConnGater(), libp2pLogger(cfg.Logger))
-	return n.start(ctx)
+	return assemble(cfg, h, on, newConnGater(), newBandwidthReporter(), libp2pLogger(cfg.Logger)).start(ctx)
 }
 
 // start joins the network and returns n. If it fails, it closes the host.
@@ -100,9 +97,7 @@ func (n *Network) start(ctx context.Context) (*Network, error) {
 	if err := n.loadStateAndOpenProtocols(ctx); err != nil {
 		return nil, errors.Join(err, n.host.Close())
 	}
-	if n.traffic != nil {
-		n.traffic.charge.Store(new(n.throttleRead))
-	}
+	n.traffic.charge.Store(new(n.throttleRead))
 	if err := listen(n.host, n.cfg.Listen); err != nil {
 		n.Close()
 		return nil, err
@@ -132,9 +127,9 @@ func (n *Network) loadStateAndOpenProtocols(ctx context.Context) error {
 	return err
 }
 
-func assemble(cfg Config, h Handler, on host.Host, g *connGater, libp2pLog *slog.Logger) *Network {
+func assemble(cfg Config, h Handler, on host.Host, g *connGater, traffic *bandwidthReporter, libp2pLog *slog.Logger) *Network {
 	n := &Network{
-		cfg: cfg, host: on, handler: h, log: cfg.Logger, libp2pLog: libp2pLog, gater: g, bans: g.bans,
+		cfg: cfg, host: on, handler: h, log: cfg.Logger, libp2pLog: libp2pLog, gater: g, bans: g.bans, traffic: traffic,
 		key:          on.Peerstore().PrivKey(on.ID()),
 		tipClaims:    &tipClaimLimits{every: cfg.Pace.Claim, claimers: map[peer.ID]*claimer{}},
 		tipQueue:     newTipQueue(),
@@ -259,7 +254,8 @@ func (n *Network) Agents() map[node.Peer]string {
 }
 
 func (n *Network) peerInfo(p peer.ID, s peerConn) PeerInfo {
-	info := PeerInfo{
+	t := n.traffic.trafficOf(p)
+	return PeerInfo{
 		Peer:    node.Peer(p),
 		Addr:    fullAddr(s.conn.RemoteMultiaddr(), p),
 		Inbound: s.conn.Stat().Direction == network.DirInbound,
@@ -268,12 +264,8 @@ func (n *Network) peerInfo(p peer.ID, s peerConn) PeerInfo {
 		Agent:   n.peerUserAgent(p),
 		Latency: n.host.Peerstore().LatencyEWMA(p),
 		Score:   n.misbehaviour.gossipScore(p),
+		In:      t.In, Out: t.Out, LastIn: t.lastIn, LastOut: t.lastOut,
 	}
-	if n.traffic != nil {
-		t := n.traffic.trafficOf(p)
-		info.In, info.Out, info.LastIn, info.LastOut = t.In, t.Out, t.lastIn, t.lastOut
-	}
-	return info
 }
 
 // Connect dials a multiaddress once. It does not make the peer persistent. If the peer is already persistent, it
@@ -446,9 +438,7 @@ type loggedPeers struct {
 // addresses for minutes, and an attacker with many identities could fill the memory.
 func (n *Network) forgetDisconnectedPeers() {
 	n.limits.retainOnly(n.hasOpenConn)
-	if n.traffic != nil {
-		n.traffic.retainOnly(n.hasOpenConn)
-	}
+	n.traffic.retainOnly(n.hasOpenConn)
 	known := n.host.Peerstore()
 	for _, p := range known.PeersWithAddrs() {
 		if p != n.host.ID() && !n.hasOpenConn(p) && !n.gater.isDialing(p, nil) {

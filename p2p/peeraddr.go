@@ -93,9 +93,6 @@ func fetchPeerID(ctx context.Context, addr ma.Multiaddr) (peer.ID, error) {
 		return "", err
 	}
 	defer conn.Close()
-	if end, ok := ctx.Deadline(); ok {
-		_ = conn.SetDeadline(end)
-	}
 	stop := context.AfterFunc(ctx, func() { _ = conn.SetDeadline(time.Unix(1, 0)) })
 	defer stop()
 	if err := multistream.SelectProtoOrFail(noise.ID, conn); err != nil {

@@ -88,9 +88,6 @@ func (s *bandwidthReporter) retainOnly(here func(peer.ID) bool) {
 // Traffic returns the number of bytes on all streams since the start, including streams to peers that have
 // disconnected. It returns zeros if NewOn was used.
 func (n *Network) Traffic() Traffic {
-	if n.traffic == nil {
-		return Traffic{}
-	}
 	n.traffic.mu.Lock()
 	defer n.traffic.mu.Unlock()
 	return n.traffic.all
@@ -100,9 +97,6 @@ func (n *Network) Traffic() Traffic {
 // used.
 func (n *Network) ByProtocol() map[string]Traffic {
 	all := map[string]Traffic{}
-	if n.traffic == nil {
-		return all
-	}
 	for name, s := range n.traffic.GetBandwidthByProtocol() {
 		all[string(name)] = Traffic{s.TotalIn, s.TotalOut}
 	}
