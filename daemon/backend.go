@@ -220,14 +220,24 @@ func (p nodeBackend) PoolSpender(o chain.OutPoint) (tx chain.Hash, spent bool) {
 }
 
 func (n networkBackend) Peers() []rpc.Peer {
-	claims, now := n.peerTipClaims()
-	numbers, inFlight := n.sessionsAndDownloads()
+	var now chain.Time
+	var inFlight map[node.Peer][]uint64
+	peers, claims, numbers := n.d.net.Peers(), map[node.Peer]node.Claim{}, map[node.Peer]int{}
+	_ = n.d.loop.callReadOnly(n.d.life, func(t chain.Time) {
+		now, inFlight = t, n.d.blocksInFlight()
+		for _, c := range n.d.loop.node.Claims() {
+			claims[c.Peer] = c
+		}
+		for _, p := range peers {
+			numbers[p.Peer], _ = n.d.loop.sync.Session(p.Peer)
+		}
+	})
 	named := map[node.Peer]bool{}
 	for _, w := range n.d.net.PersistentPeers() {
 		named[w.Peer] = true
 	}
 	var list []rpc.Peer
-	for _, p := range n.d.net.Peers() {
+	for _, p := range peers {
 		number := numbers[p.Peer]
 		if number == 0 {
 			continue // the event loop has not yet processed the connection or disconnection of this peer
@@ -252,38 +262,20 @@ func (n networkBackend) Peers() []rpc.Peer {
 	return list
 }
 
-// sessionsAndDownloads returns each peer's session number, and the heights of the blocks that the node is requesting from the
-// peer.
-func (n networkBackend) sessionsAndDownloads() (numbers map[node.Peer]int, inFlight map[node.Peer][]uint64) {
-	numbers, inFlight = map[node.Peer]int{}, map[node.Peer][]uint64{}
-	peers := n.d.net.Peers()
-	_ = n.d.loop.callReadOnly(n.d.life, func(chain.Time) {
-		for _, p := range peers {
-			numbers[p.Peer], _ = n.d.loop.sync.Session(p.Peer)
+// blocksInFlight returns the heights of the blocks that the node is requesting from each peer. It runs in the event loop.
+func (d *Daemon) blocksInFlight() map[node.Peer][]uint64 {
+	heights := map[node.Peer][]uint64{}
+	for a := range d.asks {
+		if a.Request.Want != node.WantBodies {
+			continue
 		}
-		for a := range n.d.asks {
-			if a.Request.Want != node.WantBodies {
-				continue
-			}
-			for _, id := range a.Request.IDs {
-				if e, ok := n.d.loop.node.Entry(id); ok {
-					inFlight[a.To] = append(inFlight[a.To], e.State.Height)
-				}
+		for _, id := range a.Request.IDs {
+			if e, ok := d.loop.node.Entry(id); ok {
+				heights[a.To] = append(heights[a.To], e.State.Height)
 			}
 		}
-	})
-	return numbers, inFlight
-}
-
-func (n networkBackend) peerTipClaims() (claims map[node.Peer]node.Claim, now chain.Time) {
-	claims = map[node.Peer]node.Claim{}
-	_ = n.d.loop.callReadOnly(n.d.life, func(t chain.Time) {
-		now = t
-		for _, c := range n.d.loop.node.Claims() {
-			claims[c.Peer] = c
-		}
-	})
-	return claims, now
+	}
+	return heights
 }
 
 func seconds(t chain.Time) rpc.Seconds { return rpc.Seconds(time.Duration(t) * time.Millisecond) }
@@ -362,7 +354,7 @@ func (c controlBackend) Warnings() (list []string) {
 		list = append(list, fmt.Sprintf("the best block is %d s in the future: a clock was ahead when it was accepted; "+
 			"this node finds no blocks until then, unless peers have a heavier chain", ahead))
 	}
-	if back := c.d.systemClockLag(); back > jump {
+	if back := c.d.loop.time.leadOverWallClock(); back > jump {
 		list = append(list, fmt.Sprintf("the clock went back by %d s: restart the node to use the new time immediately", back.Seconds()))
 	}
 	if n := c.d.unreadable.count(); n > 0 {

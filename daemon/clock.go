@@ -19,8 +19,8 @@ type monotonicClock struct {
 	from  chain.Time // time that this clock showed when the machine's clock was set back
 	since time.Time  // when the machine's clock was set back; only the monotonic reading is used
 
-	start time.Time     // time of the first call to detectWallClockJump
-	set   time.Duration // difference between the machine's clock and the monotonic clock, at the last call to detectWallClockJump
+	start time.Time     // when this clock was created
+	set   time.Duration // difference between the machine's clock and the monotonic clock, at start or after the last jump
 }
 
 // detectWallClockJump reports whether the machine's clock was set or the machine slept since the last call. In both cases, the
@@ -28,16 +28,12 @@ type monotonicClock struct {
 func (t *monotonicClock) detectWallClockJump(moment time.Time) bool {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	first := t.start.IsZero()
-	if first {
-		t.start = moment
-	}
 	set := time.Duration(t.wallTime())*time.Millisecond - moment.Sub(t.start)
-	if !first && (set-t.set).Abs() < leap {
+	if (set - t.set).Abs() < leap {
 		return false
 	}
 	t.set = set
-	return !first
+	return true
 }
 
 // leap is the smallest change of the machine's clock that detectWallClockJump reports.

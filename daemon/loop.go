@@ -38,13 +38,11 @@ type loop struct {
 
 // newLoop returns a loop without a node. The caller must set the node before it calls run.
 func newLoop(clock func() time.Time) *loop {
-	l := &loop{
-		time:  monotonicClock{clock: clock},
+	return &loop{
+		time:  monotonicClock{clock: clock, start: time.Now(), set: time.Duration(clock().UnixMilli()) * time.Millisecond},
 		calls: make(chan func(chain.Time), 256), looks: make(chan func(chain.Time), 256),
 		ended: make(chan struct{}), moved: make(chan struct{}),
 	}
-	l.time.detectWallClockJump(time.Now()) // store the current state of the clocks, because the next call compares them with it
-	return l
 }
 
 // run runs the functions that are sent to the event loop, until ctx ends. It runs none afterwards, because a node

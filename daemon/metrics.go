@@ -334,7 +334,7 @@ func branchesOf(n *node.Node) (tips map[string]int, stale int) {
 }
 
 func float(n *big.Int) float64 {
-	f, _ := new(big.Float).SetInt(n).Float64()
+	f, _ := n.Float64()
 	return f
 }
 

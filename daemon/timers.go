@@ -47,7 +47,7 @@ func (d *Daemon) runPeriodicTasks() {
 // checkClockAgainstPeers logs a message when our clock starts to deviate from our peers' clocks, or agrees with them again. If
 // our clock was set, checkClockAgainstPeers also repeats the handshakes, which compare the clocks.
 func (d *Daemon) checkClockAgainstPeers(l *clockLog) {
-	l.logLag(d.log, d.systemClockLag())
+	l.logLag(d.log, d.loop.time.leadOverWallClock())
 	if d.loop.time.detectWallClockJump(time.Now()) {
 		d.callAndRunActions((*netsync.Machine).Greet)
 	}
@@ -88,9 +88,6 @@ func (l *clockLog) logLag(log *slog.Logger, back chain.Time) {
 	}
 	l.setBack = far
 }
-
-// systemClockLag returns how far the machine's clock is behind the node's clock.
-func (d *Daemon) systemClockLag() chain.Time { return d.loop.time.leadOverWallClock() }
 
 // noticeable is the smallest difference from the peers' clocks that is reported, in milliseconds. Smaller differences
 // can be caused by slow connections.
