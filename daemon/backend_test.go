@@ -148,7 +148,7 @@ func TestLongUserAgentIsTruncated(t *testing.T) {
 	cfg := config(t, p, a)
 	cfg.Network.Agent = "cairn/test(" + strings.Repeat("é", node.MaxAgent) + ")"
 	startWith(t, cfg)
-	until(t, "a has the peer's hello", func() bool { return a.faults.Load() > 0 || len(a.peers()) == 1 && a.peers()[0].Tip != nil })
+	until(t, "a has the peer's hello", func() bool { return a.faults() > 0 || len(a.peers()) == 1 && a.peers()[0].Tip != nil })
 	a.wantNoBlame()
 }
 

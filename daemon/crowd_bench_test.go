@@ -1,7 +1,6 @@
 package daemon_test
 
 import (
-	"bufio"
 	"fmt"
 	"io"
 	"net/http"
@@ -17,6 +16,7 @@ import (
 	"cairn/chain"
 	"cairn/chain/chaintest"
 	"cairn/daemon"
+	"cairn/internal/testproc"
 	"cairn/rpc"
 	"cairn/store"
 )
@@ -123,7 +123,7 @@ func BenchmarkWatchers(b *testing.B) {
 				with = append(with, accept(b, watched, p))
 				time.Sleep(pause)
 			}
-			a, w := median(without), median(with)
+			a, w := testproc.Median(without), testproc.Median(with)
 			b.ReportMetric(float64(a.Microseconds()), "µs/alone")
 			b.ReportMetric(float64(w.Microseconds()), "µs/watched")
 			b.ReportMetric(float64(w)/float64(a), "ratio")
@@ -159,20 +159,9 @@ func gather(b *testing.B, addr string) {
 	if err != nil {
 		b.Fatal(err)
 	}
-	out, err := c.StdoutPipe()
-	if err != nil {
-		b.Fatal(err)
-	}
-	if err := c.Start(); err != nil {
-		b.Fatal(err)
-	}
-	b.Cleanup(func() {
-		in.Close()
-		_ = c.Wait()
-	})
-	if line, err := bufio.NewReader(out).ReadString('\n'); err != nil || line != "all listen\n" {
-		b.Fatalf("the watchers say %q, %v", line, err)
-	}
+	watchers := testproc.Background(b, c)
+	b.Cleanup(func() { in.Close() })
+	watchers.AwaitOutput("all listen")
 }
 
 // TestHelperProcessWatchesNodeForBenchmark is the main function of the process that gather starts.

@@ -77,7 +77,7 @@ func TestBlockDownloadSucceedsDespiteDishonestPeers(t *testing.T) {
 		}
 		id := v.surprise(a, cold)
 		v.within(patience, "the victim has the block", func() bool { return victim.tip().ID == id })
-		until(t, "the peer that served wrong transactions is blamed", func() bool { return victim.faults.Load() > 0 })
+		until(t, "the peer that served wrong transactions is blamed", func() bool { return victim.faults() > 0 })
 		for i, crook := range crooks {
 			if n := crook.count(node.WantBodies); n > 0 {
 				t.Errorf("liar %d was asked for the whole block", i)

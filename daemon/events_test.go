@@ -3,7 +3,6 @@ package daemon_test
 import (
 	"bufio"
 	"context"
-	"encoding/json"
 	"net/http"
 	"reflect"
 	"slices"
@@ -12,6 +11,7 @@ import (
 
 	"cairn/chain"
 	"cairn/chain/chaintest"
+	"cairn/internal/testproc"
 	"cairn/mempool"
 	"cairn/rpc"
 )
@@ -112,14 +112,6 @@ func (w *stream) ever(fits func(event) bool) event {
 	return w.until(fits)
 }
 
-func decode[T any](t *testing.T, e event) (v T) {
-	t.Helper()
-	if err := json.Unmarshal([]byte(e.data), &v); err != nil {
-		t.Fatalf("%+v: %v", e, err)
-	}
-	return v
-}
-
 // about matches events with the given name that contain an id.
 func about(name string, id chain.Hash) func(event) bool {
 	return func(e event) bool { return e.name == name && strings.Contains(e.data, id.String()) }
@@ -131,7 +123,7 @@ func (w *stream) follows(tip chain.Hash) chain.Hash {
 	for _, e := range w.heard {
 		b := rpc.BlockEvent{}
 		if e.name == rpc.EventConnected || e.name == rpc.EventDisconnected {
-			b = decode[rpc.BlockEvent](w.t, e)
+			b = testproc.Decode[rpc.BlockEvent](w.t, e.data)
 		}
 		switch {
 		case e.name == rpc.EventConnected && b.Prev == tip:
@@ -161,25 +153,25 @@ func TestReorgPublishesBlockAndPaymentEvents(t *testing.T) {
 	b.submit(right)
 	lost := a.generate(2)
 	middle := w.until(about(rpc.EventRemoved, bystander.ID()))
-	got := decode[rpc.TxEvent](t, middle)
+	got := testproc.Decode[rpc.TxEvent](t, middle.data)
 	if got.Reason != string(mempool.Confirmed) || got.Block == nil || *got.Block != lost[0] || got.Fee != 1000 {
 		t.Errorf("the event of the confirmed payment is %s", middle.data)
 	}
 	won := b.generate(3)
 	b.online(true)
-	told := decode[rpc.ReorgEvent](t, w.until(about(rpc.EventReorg, won[2])))
+	told := testproc.Decode[rpc.ReorgEvent](t, w.until(about(rpc.EventReorg, won[2])).data)
 	checkReorg(t, told, base[1], lost, won)
-	if n := a.moves.Load(); n != 1 {
+	if n := a.moves(); n != 1 {
 		t.Errorf("the log contains %d", n)
 	}
 	checkFates(t, told, left.ID(), right.ID(), bystander.ID(), won)
-	back := decode[rpc.TxEvent](t, w.until(func(e event) bool {
+	back := testproc.Decode[rpc.TxEvent](t, w.until(func(e event) bool {
 		return about(rpc.EventAccepted, bystander.ID())(e) && strings.Contains(e.data, "returned")
-	}))
+	}).data)
 	if back.Size != bystander.Size() {
 		t.Errorf("the event of the returned payment is %+v", back)
 	}
-	tip := decode[rpc.TipEvent](t, w.ever(about(rpc.EventTip, won[2])))
+	tip := testproc.Decode[rpc.TipEvent](t, w.ever(about(rpc.EventTip, won[2])).data)
 	if tip.Peer != b.Backend.Network.Local().ID || tip.Height != 5 {
 		t.Errorf("the event of b's tip is %+v", tip)
 	}
@@ -238,7 +230,7 @@ func TestBlockEventsStayConsistentAcrossInvalidation(t *testing.T) {
 	a.submit(tx)
 	other := payAll(p, chaintest.Funds(p, 0), 0, 90_000, 2)
 	a.submit(other)
-	gone := decode[rpc.TxEvent](t, w.until(about(rpc.EventRemoved, tx.ID())))
+	gone := testproc.Decode[rpc.TxEvent](t, w.until(about(rpc.EventRemoved, tx.ID())).data)
 	if gone.Reason != string(mempool.Replaced) || gone.By == nil || *gone.By != other.ID() {
 		t.Errorf("the event of the replaced payment is %+v", gone)
 	}
@@ -250,7 +242,7 @@ func TestBlockEventsStayConsistentAcrossInvalidation(t *testing.T) {
 		t.Errorf("the blocks lead to %v, want %v", tip, a.tip().ID)
 	}
 	left := w.heard[slices.IndexFunc(w.heard, about(rpc.EventReorg, side[0])):]
-	if r := decode[rpc.ReorgEvent](t, left[0]); r.Depth != 1 || len(r.Applied) != 10 || r.Ancestor.Height != 590 {
+	if r := testproc.Decode[rpc.ReorgEvent](t, left[0].data); r.Depth != 1 || len(r.Applied) != 10 || r.Ancestor.Height != 590 {
 		t.Errorf("the event of the return to the old branch is %+v", r)
 	}
 }

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"cairn/chain"
+	"cairn/internal/testproc"
 	"cairn/node"
 )
 
@@ -77,7 +78,7 @@ func (q *testQueue) expect(began time.Time, took time.Duration, sizes ...int) {
 }
 
 func TestGroupQueueNeverDelaysLoneCaller(t *testing.T) {
-	InBubble(t, func(t *testing.T) {
+	testproc.InBubble(t, func(t *testing.T) {
 		q := newTestQueue(t)
 		for _, payments := range []int{1, 3} {
 			q.closedLoop = payments > 1 // gossip waits if the previous payment was recent, but a user's client never does
@@ -92,7 +93,7 @@ func TestGroupQueueNeverDelaysLoneCaller(t *testing.T) {
 }
 
 func TestGroupQueueLingersOnlyUntilGroupIsFull(t *testing.T) {
-	InBubble(t, func(t *testing.T) {
+	testproc.InBubble(t, func(t *testing.T) {
 		q, began := newTestQueue(t), time.Now()
 		q.crowd(1+2*maxGroup+7, 1)
 		q.expect(began, 4*time.Millisecond+testLinger, 1, maxGroup, maxGroup, 7)
@@ -101,7 +102,7 @@ func TestGroupQueueLingersOnlyUntilGroupIsFull(t *testing.T) {
 
 // The first caller is one payment ahead, so only the last group waits for it in vain.
 func TestGroupQueueGathersCallersThatWaitForResults(t *testing.T) {
-	InBubble(t, func(t *testing.T) {
+	testproc.InBubble(t, func(t *testing.T) {
 		q, began := newTestQueue(t), time.Now()
 		q.closedLoop = true
 		q.crowd(16, 3)
@@ -110,7 +111,7 @@ func TestGroupQueueGathersCallersThatWaitForResults(t *testing.T) {
 }
 
 func TestGroupQueueSurvivesCallersThatGiveUp(t *testing.T) {
-	InBubble(t, func(t *testing.T) {
+	testproc.InBubble(t, func(t *testing.T) {
 		q, stuck := newTestQueue(t), make(chan struct{})
 		q.before = func(ctx context.Context) error {
 			select {
@@ -142,7 +143,7 @@ func TestGroupQueueSurvivesCallersThatGiveUp(t *testing.T) {
 
 // The panic reaches the first member, whose caller can recover from it. The other members are processed again.
 func TestGroupQueueSurvivesPanic(t *testing.T) {
-	InBubble(t, func(t *testing.T) {
+	testproc.InBubble(t, func(t *testing.T) {
 		q, groups := newTestQueue(t), 0
 		q.before = func(context.Context) error {
 			if groups++; groups == 2 {

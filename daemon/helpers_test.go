@@ -3,7 +3,7 @@ package daemon_test
 import (
 	"context"
 	"log/slog"
-	"sync/atomic"
+	"strings"
 	"testing"
 	"time"
 
@@ -12,6 +12,7 @@ import (
 	"cairn/chain"
 	"cairn/chain/chaintest"
 	"cairn/daemon"
+	"cairn/internal/testproc"
 	"cairn/node"
 	"cairn/p2p"
 	"cairn/rpc"
@@ -27,7 +28,7 @@ var sweepers = []goleak.Option{
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m, sweepers...) }
 
 // inBubble runs a test in virtual time.
-var inBubble = daemon.InBubble
+var inBubble = testproc.InBubble
 
 // patience limits how long a test waits for a condition. Only a failing test waits for the whole time.
 const patience = 60 * time.Second
@@ -36,11 +37,10 @@ const patience = 60 * time.Second
 type testNode struct {
 	*daemon.Daemon
 	rpc.Backend
-	t      *testing.T
-	cfg    daemon.Config
-	faults *atomic.Int64 // faults of peers that the node logged
-	moves  *atomic.Int64 // switches to other branches that the node logged
-	self   node.Peer
+	t    *testing.T
+	cfg  daemon.Config
+	log  *testproc.Buffer
+	self node.Peer
 }
 
 func config(t testing.TB, p *chain.Params, peers ...*testNode) daemon.Config {
@@ -53,10 +53,7 @@ func config(t testing.TB, p *chain.Params, peers ...*testNode) daemon.Config {
 		Params: p, Store: store.NewMemory(p), Pay: chaintest.Address(9), HasPay: true, Threads: 1,
 		Network: p2p.Config{Key: key, Listen: []string{"/ip4/127.0.0.1/tcp/0"}, Agent: "cairn/test"},
 	}
-	for _, other := range peers {
-		cfg.Network.Peers = append(cfg.Network.Peers, other.addr())
-	}
-	return cfg
+	return dialling(peers...)(cfg)
 }
 
 // newDaemon starts a daemon that the caller must close.
@@ -71,11 +68,11 @@ func newDaemon(t testing.TB, cfg daemon.Config) *daemon.Daemon {
 
 func startWith(t *testing.T, cfg daemon.Config) *testNode {
 	t.Helper()
-	e := logCounter{faults: new(atomic.Int64), moves: new(atomic.Int64)}
-	cfg.Logger = slog.New(e)
+	log := new(testproc.Buffer)
+	cfg.Logger = slog.New(slog.NewTextHandler(log, nil))
 	d := newDaemon(t, cfg)
 	t.Cleanup(d.Close)
-	return &testNode{d, d.Backend(), t, cfg, e.faults, e.moves, d.Network().ID()}
+	return &testNode{d, d.Backend(), t, cfg, log, d.Network().ID()}
 }
 
 func start(t *testing.T, p *chain.Params, peers ...*testNode) *testNode {
@@ -137,21 +134,11 @@ func badger(t testing.TB, p *chain.Params, dir string) *store.Badger {
 	return s
 }
 
-// logCounter counts log messages about faults of peers and about switches to another branch.
-type logCounter struct{ faults, moves *atomic.Int64 }
+// faults returns the number of faults of peers that the node has logged.
+func (p *testNode) faults() int { return strings.Count(p.log.String(), "a peer breaks the rules") }
 
-func (e logCounter) Enabled(context.Context, slog.Level) bool { return true }
-func (e logCounter) WithAttrs([]slog.Attr) slog.Handler       { return e }
-func (e logCounter) WithGroup(string) slog.Handler            { return e }
-func (e logCounter) Handle(_ context.Context, r slog.Record) error {
-	switch r.Message {
-	case "a peer breaks the rules":
-		e.faults.Add(1)
-	case "switched to another branch":
-		e.moves.Add(1)
-	}
-	return nil
-}
+// moves returns the number of switches to another branch that the node has logged.
+func (p *testNode) moves() int { return strings.Count(p.log.String(), "switched to another branch") }
 
 // until waits until the condition holds.
 func until(t *testing.T, what string, holds func() bool) {
@@ -268,7 +255,7 @@ func (p *testNode) forgetNode(addr string) {
 
 func (p *testNode) wantNoBlame() {
 	p.t.Helper()
-	if n := p.faults.Load(); n != 0 {
+	if n := p.faults(); n != 0 {
 		p.t.Errorf("the node blamed a peer %d times", n)
 	}
 }

@@ -101,17 +101,11 @@ func (l *liar) count(w node.Want) int {
 	return l.asked[w]
 }
 
-// between inserts the liar into a node's network.
-func (l *liar) between(cfg daemon.Config) daemon.Config {
-	cfg.Open = p2p.New
-	return l.amid(cfg)
-}
-
 // startLiar starts a node behind a liar that modifies nothing yet.
 func startLiar(t *testing.T, p *chain.Params) (*testNode, *liar) {
 	t.Helper()
 	l := &liar{}
-	return startWith(t, l.between(config(t, p))), l
+	return startWith(t, l.amid(config(t, p))), l
 }
 
 // joinLiar is like startLiar, in virtual time. Tests that count requests need that: in real time, a node repeats a
@@ -122,10 +116,13 @@ func (v *virtual) joinLiar() (*testNode, *liar) {
 	return v.join(func(cfg daemon.Config) daemon.Config { return l.amid(dialling()(cfg)) }), l
 }
 
-// amid is like between, for the network that the config opens.
+// amid inserts the liar between a node and its network.
 func (l *liar) amid(cfg daemon.Config) daemon.Config {
 	l.asked = map[node.Want]int{}
 	open := cfg.Open
+	if open == nil {
+		open = p2p.New
+	}
 	cfg.Open = func(ctx context.Context, c p2p.Config, h p2p.Handler) (*p2p.Network, error) {
 		l.Handler = h
 		return open(ctx, c, l)
@@ -221,7 +218,7 @@ func hearLies(v *virtual, l lie) {
 	v.within(10*patience, "the victim has the honest chain", sameTip(honest, victim)) // the node waits longer after each refusal
 	until(v.T, "and the honest pool", func() bool { return victim.Node.PoolInfo().Count == 1 })
 	if l.blamed {
-		until(v.T, "the liar is blamed", func() bool { return victim.faults.Load() > 0 })
+		until(v.T, "the liar is blamed", func() bool { return victim.faults() > 0 })
 	} else {
 		victim.wantNoBlame()
 	}
@@ -239,7 +236,7 @@ func TestDishonestPeerIsBanned(t *testing.T) {
 	if err := bent.Backend.Network.AddNode(victim.addr()); err != nil {
 		t.Fatal(err)
 	}
-	until(t, "the liar is blamed often enough", func() bool { return victim.faults.Load() >= 5 })
+	until(t, "the liar is blamed often enough", func() bool { return victim.faults() >= 5 })
 	until(t, "and cut off", func() bool { return len(victim.peers()) == 0 })
 	list := victim.Backend.Network.Bans()
 	if len(list) != 1 || list[0].Address != p2p.Name(bent.self) || list[0].Reason == "" {

@@ -1,11 +1,9 @@
 package daemon_test
 
 import (
-	"bytes"
 	"context"
 	"fmt"
 	"io"
-	"log/slog"
 	"os"
 	"path/filepath"
 	"strings"
@@ -429,10 +427,8 @@ func TestConfirmedPaymentsAreNotRevalidatedAtStartup(t *testing.T) {
 		a.submit(pay(p, i, 1000, 1))
 	}
 	a.generate(1)
-	var said bytes.Buffer
-	cfg.Logger = slog.New(slog.NewTextHandler(&said, nil))
-	newDaemon(t, cfg).Close() // as if a had been killed, so the payments are still saved
-	if strings.Contains(said.String(), "kept=") {
-		t.Errorf("confirmed payments are taken up: %s", said.String())
+	b := startWith(t, cfg) // as if a had been killed, so the payments are still saved
+	if strings.Contains(b.log.String(), "kept=") {
+		t.Errorf("confirmed payments are taken up: %s", b.log)
 	}
 }

@@ -28,28 +28,10 @@ import (
 
 // CAIRN_BENCH_BLOCKS sets the length of the chains in these benchmarks: the number of full blocks, 500 by default.
 // For each full block there are 200 empty ones.
-func benchBlocks(b *testing.B) int {
-	s := os.Getenv("CAIRN_BENCH_BLOCKS")
-	if s == "" {
-		return 500
-	}
-	n, err := strconv.Atoi(s)
-	if err != nil || n < 1 {
-		b.Fatalf("CAIRN_BENCH_BLOCKS=%q is not a number of blocks", s)
-	}
-	return n
-}
+func benchBlocks(b *testing.B) int { return numberFromEnv(b, "CAIRN_BENCH_BLOCKS", 500, 1) }
 
 // CAIRN_BENCH_CACHE limits the write-back cache of a new node, in bytes.
-func benchCache(b *testing.B) (n int64) {
-	if s := os.Getenv("CAIRN_BENCH_CACHE"); s != "" {
-		var err error
-		if n, err = strconv.ParseInt(s, 10, 64); err != nil {
-			b.Fatal(err)
-		}
-	}
-	return n
-}
+func benchCache(b *testing.B) int64 { return int64(numberFromEnv(b, "CAIRN_BENCH_CACHE", 0, 0)) }
 
 const (
 	paymentsABlock = 400 // each with one input and two outputs
@@ -373,7 +355,7 @@ func BenchmarkHeaders(b *testing.B) {
 	l := longChain(b, 200*benchBlocks(b), 0)
 	mute := &liar{}
 	mute.bend(only(refuse, node.WantBodies))
-	server := newDaemon(b, mute.between(l.config(b, l.store)))
+	server := newDaemon(b, mute.amid(l.config(b, l.store)))
 	defer server.Close()
 	var took time.Duration
 	var count uint64
@@ -571,7 +553,7 @@ func (l *benchChain) shy(b *testing.B, s daemon.Store) *daemon.Daemon {
 	me.bend(hidePool)
 	cfg := l.config(b, s)
 	cfg.Pool.MaxBytes = max(20_000_000, l.blocks*paymentsABlock*chain.TxSize(1, 2, 0))
-	return newDaemon(b, me.between(cfg))
+	return newDaemon(b, me.amid(cfg))
 }
 
 // first serves the first blocks of the chain. met receives the time of the first hello.
@@ -586,7 +568,7 @@ func (l *benchChain) first(b *testing.B, blocks uint64) (d *daemon.Daemon, met <
 		default:
 		}
 	}), node.WantHello))
-	d = newDaemon(b, me.between(l.config(b, s)))
+	d = newDaemon(b, me.amid(l.config(b, s)))
 	return d, hello, func() {
 		d.Close()
 		closeStore(b, s)

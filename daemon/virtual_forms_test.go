@@ -1,7 +1,6 @@
 package daemon_test
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 	"math/rand/v2"
@@ -13,6 +12,7 @@ import (
 	"github.com/marcopolo/simnet"
 
 	"cairn/chain"
+	"cairn/internal/testproc"
 	"cairn/node"
 	"cairn/p2p"
 )
@@ -80,9 +80,9 @@ func (s *spreads) tell(t *testing.T) {
 		took, bound []time.Duration
 	}{{"half", s.half, s.boundHalf}, {"99 %", s.most, s.boundMost}} {
 		t.Logf("%s of the nodes in %v, at worst %v; the shortest paths take %v, at worst %v (medians of %d)",
-			of.what, median(of.took), slices.Max(of.took), median(of.bound), slices.Max(of.bound), len(of.took))
+			of.what, testproc.Median(of.took), slices.Max(of.took), testproc.Median(of.bound), slices.Max(of.bound), len(of.took))
 	}
-	t.Logf("a node sends %d bytes for a block", median(s.sent))
+	t.Logf("a node sends %d bytes for a block", testproc.Median(s.sent))
 }
 
 func sentOnBlocks(nodes []*p2p.Network) (sum int) {
@@ -90,11 +90,6 @@ func sentOnBlocks(nodes []*p2p.Network) (sum int) {
 		sum += int(n.ByTopic()["block"].Out)
 	}
 	return sum
-}
-
-func median[T cmp.Ordered](all []T) T {
-	slices.Sort(all)
-	return all[len(all)/2]
 }
 
 // ears starts networks without nodes, each of which dials some of the others.

@@ -22,6 +22,7 @@ import (
 	"cairn/chain"
 	"cairn/chain/chaintest"
 	"cairn/daemon"
+	"cairn/internal/testproc"
 	"cairn/p2p"
 )
 
@@ -44,18 +45,20 @@ const (
 	dials     = 4 // number of nodes that each node dials
 )
 
-// virtualNodes returns CAIRN_VIRTUAL_NODES, or 20 by default.
-func virtualNodes(t *testing.T) int {
-	s := cmp.Or(os.Getenv("CAIRN_VIRTUAL_NODES"), "20")
+// numberFromEnv returns the value of an environment variable, or fallback if it is not set.
+func numberFromEnv(t testing.TB, name string, fallback, least int) int {
+	s := cmp.Or(os.Getenv(name), strconv.Itoa(fallback))
 	n, err := strconv.Atoi(s)
-	if err != nil || n < 8 {
-		t.Fatalf("CAIRN_VIRTUAL_NODES=%q is not a number of at least 8", s)
+	if err != nil || n < least {
+		t.Fatalf("%s=%q is not a number of at least %d", name, s, least)
 	}
 	return n
 }
 
+func virtualNodes(t *testing.T) int { return numberFromEnv(t, "CAIRN_VIRTUAL_NODES", 20, 8) }
+
 func newVirtual(t *testing.T, p *chain.Params) *virtual {
-	if daemon.RaceDetector() && runtime.GOMAXPROCS(0) > 1 {
+	if testproc.RaceDetector() && runtime.GOMAXPROCS(0) > 1 {
 		t.Fatal("the race detector would crash now and then: use inBubble instead of synctest.Test")
 	}
 	v := &virtual{T: t, p: p, r: rand.New(rand.NewPCG(1, 5))}

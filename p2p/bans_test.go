@@ -6,11 +6,11 @@ import (
 	"fmt"
 	"path/filepath"
 	"strings"
-	"sync"
 	"testing"
 	"time"
 	"unsafe"
 
+	"cairn/internal/testfile"
 	"cairn/node"
 
 	"github.com/libp2p/go-libp2p/core/host"
@@ -160,40 +160,16 @@ func connect(t *testing.T, h host.Host, to testPeer) {
 	}
 }
 
-// memoryStorage is a Storage in memory.
-type memoryStorage struct {
-	mu  sync.Mutex
-	raw []byte // guarded by mu
-}
-
-func (s *memoryStorage) Load() ([]byte, error) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	return s.raw, nil
-}
-
-func (s *memoryStorage) Save(raw []byte) error {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	s.raw = raw
-	return nil
-}
-
-func (s *memoryStorage) text() string {
-	raw, _ := s.Load()
-	return string(raw)
-}
-
 // An automatic ban is saved at once, or a crash would lift it.
 func TestBansAreSavedImmediately(t *testing.T) {
 	cfg := eager()
-	book := &memoryStorage{}
-	cfg.Bans = book
+	path := filepath.Join(t.TempDir(), "bans.json")
+	cfg.Bans = FileStorage(path)
 	a := startPeer(t, cfg)
 	for range maxFaults {
 		a.Blame(node.Peer(somebodyID), errFault)
 	}
-	if text := book.text(); !strings.Contains(text, somebody) || !strings.Contains(text, "a lie about a block") {
+	if text := testfile.Text(t, path); !strings.Contains(text, somebody) || !strings.Contains(text, "a lie about a block") {
 		t.Errorf("the ban and its reason are not saved: %s", text)
 	}
 }

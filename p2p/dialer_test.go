@@ -10,7 +10,6 @@ import (
 	"github.com/libp2p/go-libp2p/core/peer"
 	"github.com/libp2p/go-libp2p/core/record"
 	ma "github.com/multiformats/go-multiaddr"
-	"github.com/multiformats/go-varint"
 )
 
 // Other peers cannot make us dial: neither a peer that suggests others when it prunes us from its mesh
@@ -43,8 +42,7 @@ func TestPeersCannotTriggerDials(t *testing.T) {
 
 // field encodes a field of bytes in a protobuf message, followed by the rest.
 func field(number byte, value []byte, rest ...[]byte) []byte {
-	head := append([]byte{number<<3 | 2}, varint.ToUvarint(uint64(len(value)))...)
-	return slices.Concat(head, value, slices.Concat(rest...))
+	return slices.Concat([]byte{number<<3 | 2}, framed(value), slices.Concat(rest...))
 }
 
 // signed returns a host's signed peer record, with its addresses.

@@ -3,14 +3,10 @@ package p2p
 import (
 	"context"
 	"errors"
-	"runtime"
-	"runtime/debug"
-	"slices"
 	"strings"
 	"sync"
 	"sync/atomic"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"github.com/libp2p/go-libp2p"
@@ -26,6 +22,7 @@ import (
 	"go.uber.org/goleak"
 
 	"cairn/chain"
+	"cairn/internal/testproc"
 	"cairn/node"
 )
 
@@ -39,12 +36,17 @@ func TestMain(m *testing.M) {
 	)
 }
 
-// patience is the timeout of everything that a test waits for; it measures nothing.
+// patience is the timeout for a message or an answer that a test waits for; it measures nothing.
 const patience = 30 * time.Second
 
 const (
 	loopback     = "/ip4/127.0.0.1/tcp/0"
 	loopbackQUIC = "/ip4/127.0.0.1/udp/0/quic-v1"
+)
+
+var (
+	inBubble   = testproc.InBubble
+	eventually = testproc.Until
 )
 
 var transports = map[string]string{"tcp": loopback, "quic": loopbackQUIC}
@@ -278,21 +280,6 @@ func expect[T comparable](t *testing.T, from <-chan T, want T) {
 	}
 }
 
-// eventually waits until a condition holds.
-func eventually(t *testing.T, what string, holds func() bool) {
-	t.Helper()
-	ticker := time.NewTicker(10 * time.Millisecond)
-	defer ticker.Stop()
-	deadline := time.After(patience)
-	for !holds() {
-		select {
-		case <-ticker.C:
-		case <-deadline:
-			t.Fatalf("timeout while waiting until %s", what)
-		}
-	}
-}
-
 // expectNone fails if there is a value.
 func expectNone[T any](t *testing.T, from <-chan T) {
 	t.Helper()
@@ -324,23 +311,12 @@ func startHost(t *testing.T, options ...libp2p.Option) host.Host {
 	return h
 }
 
-// inBubble runs a test in virtual time. With the race detector, it uses a single processor, because Go 1.26 can crash
-// if two threads run timers of one bubble at once (https://go.dev/issue/78156). The test must not be parallel.
-func inBubble(t *testing.T, test func(*testing.T)) {
-	t.Helper()
-	build, ok := debug.ReadBuildInfo()
-	if ok && slices.Contains(build.Settings, debug.BuildSetting{Key: "-race", Value: "true"}) {
-		defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(1))
-	}
-	synctest.Test(t, test)
-}
-
 // simulatedPair returns two connected peers in a simulated network with this latency and in virtual time.
 func simulatedPair(t *testing.T, latency time.Duration) (a, b testPeer) {
 	t.Helper()
 	space := &simnet.Simnet{LatencyFunc: simnet.StaticLatency(latency)}
-	a = startSimulatedPeer(t, space, "/ip4/1.0.0.1/udp/8000/quic-v1", dev())
-	b = startSimulatedPeer(t, space, "/ip4/1.0.0.2/udp/8000/quic-v1", dev())
+	a = startSimulatedPeer(t, space, "/ip4/1.0.0.1/udp/8000/quic-v1")
+	b = startSimulatedPeer(t, space, "/ip4/1.0.0.2/udp/8000/quic-v1")
 	space.Start()
 	t.Cleanup(func() {
 		a.Close()
@@ -352,7 +328,7 @@ func simulatedPair(t *testing.T, latency time.Duration) (a, b testPeer) {
 }
 
 // startSimulatedPeer starts a peer in a simulated network.
-func startSimulatedPeer(t *testing.T, space *simnet.Simnet, addr string, cfg Config) testPeer {
+func startSimulatedPeer(t *testing.T, space *simnet.Simnet, addr string) testPeer {
 	t.Helper()
 	link := simnet.LinkSettings{BitsPerSecond: 20 * simlibp2p.OneMbps}
 	reads := &readCharger{}
@@ -367,8 +343,8 @@ func startSimulatedPeer(t *testing.T, space *simnet.Simnet, addr string, cfg Con
 	if err != nil {
 		t.Fatal(err)
 	}
+	cfg, e := dev(), newTestHandler()
 	cfg.Listen = nil
-	e := newTestHandler()
 	n, err := NewOn(t.Context(), cfg, h, e)
 	if err != nil {
 		t.Fatal(err)

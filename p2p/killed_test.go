@@ -1,17 +1,18 @@
 package p2p
 
 import (
-	"bufio"
 	"fmt"
 	"io"
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 
 	"github.com/libp2p/go-libp2p/core/peer"
 
+	"cairn/internal/testproc"
 	"cairn/node"
 )
 
@@ -54,31 +55,13 @@ func rerun(t *testing.T, test string, env ...string) *exec.Cmd {
 func spawn(t *testing.T, keyFile, listen string) (addr string, kill func()) {
 	t.Helper()
 	cmd := rerun(t, "TestHelperProcess", childKey+"="+keyFile, childListen+"="+listen)
-	in, err := cmd.StdinPipe()
-	if err != nil {
+	if _, err := cmd.StdinPipe(); err != nil {
 		t.Fatal(err)
 	}
-	out, err := cmd.StdoutPipe()
-	if err != nil {
-		t.Fatal(err)
-	}
-	if err := cmd.Start(); err != nil {
-		t.Fatal(err)
-	}
-	kill = func() {
-		_ = cmd.Process.Kill()
-		_ = in.Close()
-		_ = cmd.Wait()
-	}
-	t.Cleanup(kill)
-	lines := bufio.NewScanner(out)
-	for lines.Scan() {
-		if at, ok := strings.CutPrefix(lines.Text(), "at "); ok {
-			return at, kill
-		}
-	}
-	t.Fatal("the child ended")
-	return "", nil
+	child := testproc.Background(t, cmd)
+	child.AwaitOutput("/p2p/")
+	addr = regexp.MustCompile(`(?m)^at (.*)`).FindStringSubmatch(child.Log.String())[1]
+	return addr, func() { child.Stop(os.Kill) }
 }
 
 // A killed process does not close its connections. The node still reconnects to its successor.
