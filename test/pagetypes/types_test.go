@@ -26,14 +26,15 @@ const generated = "../../web/src/sources/goTypes.ts"
 var roots = map[string][]string{
 	"rpc": {
 		"Status", "ConvergenceInfo", "Timeline", "Tx", "TxDepths", "RiskCurve", "MiningInfo", "FullBlock", "Account", "PoolEntry",
-		"Peer", "Tip", "ReorgRecord",
+		"Peer", "Tip", "ReorgRecord", "Coin", "Tried",
 	},
+	"rpc/web":                     {"Simulation"},
 	"lab":                         {"Network"},
 	"lab/exercise":                {"Exercise", "Solution", "Result"},
 	"lab/report":                  {"run", "payment"},
 	"lab/sim":                     {"About", "Update", "View", "Trip", "VoteTrip", "RaceScore"},
 	"cmd/internal/class/handmine": {"SearchState", "ForgeryState"},
-	"cmd/internal/class/lesson":   {"Chapter", "Problem", "Score", "Shop", "Search", "Outcome", "Work"},
+	"cmd/internal/class/lesson":   {"Chapter", "Problem", "Score", "Shop", "Searches", "Attempts", "Depths", "Work"},
 }
 
 // load type-checks the package in a folder. Unlike reflection, this also reaches unexported types and internal packages.

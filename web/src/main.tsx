@@ -9,7 +9,8 @@ import { LessonContext } from './lesson/useChapter'
 import { LoadingWelcome } from './lesson/Welcome'
 import { Store } from './model/store'
 import { startClock, startUpdates } from './model/updates'
-import { pageConfig, startSimulation, type Outline } from './sim/start'
+import { pageConfig, startSimulation } from './sim/start'
+import type { WebOutline } from './sources/goTypes'
 import { LabSource } from './sources/labSource'
 import { nodeSource } from './sources/nodeSource'
 import { replaySource, type Recording } from './sources/replaySource'
@@ -31,7 +32,7 @@ async function selectSource(): Promise<Source> {
 }
 
 /** Opens the first screen of the lesson, unless the address asks for something else. */
-function welcome(root: HTMLElement, outline: Outline): void {
+function welcome(root: HTMLElement, outline: WebOutline): void {
   if (!location.hash && !new URLSearchParams(location.search).has('run')) {
     const url = new URL(location.href) // a relative URL would resolve against the parent of a srcdoc frame
     url.hash = '#/welcome'

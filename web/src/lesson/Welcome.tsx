@@ -8,7 +8,7 @@ import { beliefsOf, isRival, type Beliefs } from '../model/beliefs'
 import { branchesOf } from '../model/branches'
 import { ChapterRun } from '../sim/chapterRun'
 import type { Scene } from '../sim/scene'
-import type { Outline } from '../sim/start'
+import type { WebOutline } from '../sources/goTypes'
 import { rich, t, tn, translationCredit } from '../text/catalogue'
 import { Headline, TimeStrip } from './Frame'
 import { NetworkStage } from './Stage'
@@ -109,7 +109,7 @@ function Invitation({ children }: { children: ComponentChildren }) {
 }
 
 /** The first screen while the simulator loads. A failed start replaces the text of the element "startup". */
-export function LoadingWelcome({ names, links }: Outline) {
+export function LoadingWelcome({ names, links }: WebOutline) {
   const beliefs = beliefsOf({
     now: 0,
     blocks: [],

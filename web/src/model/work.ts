@@ -1,17 +1,12 @@
 // A student's work on the lesson. Package cmd/internal/class/lesson documents the fields.
-import type { LessonCase, LessonWork } from '../sources/goTypes'
+import type { LessonCase, LessonProgress, LessonWork } from '../sources/goTypes'
 import type { Solution } from '../sources/source'
 import { load, store } from './storage'
 
 export const workFormat = 1
 
-export interface Progress<Data = unknown> {
-  firstBet?: number
-  bet?: number
-  step: number
-  done?: boolean
+export interface Progress<Data = unknown> extends LessonProgress {
   data?: Data
-  closing?: number
   part?: 'dial' | 'closing' // the part after the result that is on the screen; only the page uses this and `dial`
   dial?: Dial
 }

@@ -3,21 +3,16 @@ import { Table } from '../components/Table'
 import { depthClass } from '../components/colour'
 import { IdCell, Loading, Panel } from '../components/details'
 import { useRpc, useStore } from '../hooks/common'
-import type { RpcAccount } from '../sources/goTypes'
+import type { RpcAccount, RpcCoin } from '../sources/goTypes'
 import { formatCoins, formatDateTime, formatDepth, plural } from '../text/format'
 
 export function AddressPage({ id }: { id: string }) {
   const store = useStore()
   const height = store.timeline.status?.height ?? 0
   const history = useRpc<RpcAccount[]>(height, 'getaddresshistory', id, 200)
-  const held = useRpc<{ value?: number; amount?: number }[] | { coins: { value: number }[] }>(
-    height,
-    'getaddresscoins',
-    id,
-  )
+  const unspent = useRpc<RpcCoin[]>(height, 'getaddresscoins', id).value ?? []
   if (!history.value) return <Loading error={history.error} what="Address" />
-  const unspent = Array.isArray(held.value) ? held.value : (held.value?.coins ?? [])
-  const sum = (unspent as { value?: number; amount?: number }[]).reduce((s, c) => s + (c.value ?? c.amount ?? 0), 0)
+  const sum = unspent.reduce((s, c) => s + c.amount, 0)
   return (
     <Panel
       title={formatCoins(sum)}

@@ -3,6 +3,7 @@ import { useState } from 'preact/hooks'
 import { IdLink, Panel, TxFlow } from '../components/details'
 import { Form } from '../components/Form'
 import { useStore } from '../hooks/common'
+import type { RpcTried } from '../sources/goTypes'
 import type { Tx } from '../sources/rpcTypes'
 import { rpc } from '../sources/source'
 
@@ -51,7 +52,7 @@ function useSendForm() {
     setSent('')
     try {
       setTx(await rpc<Tx>(source, 'decoderawtransaction', raw))
-      const [t] = await rpc<{ allowed: boolean; 'reject-reason'?: string }[]>(source, 'testmempoolaccept', [raw])
+      const [t] = await rpc<RpcTried[]>(source, 'testmempoolaccept', [raw])
       setMessage(t.allowed ? 'The node would take it.' : `The node would refuse it: ${t['reject-reason']}.`)
     } catch (e) {
       setTx(undefined)

@@ -1,23 +1,14 @@
 // Loads and starts the simulator on a page written by `cairn lab page`.
 import { Workbook } from '../model/work'
+import type { WebSimulation } from '../sources/goTypes'
 import { t } from '../text/catalogue'
 import type { Chapter } from './chapterRun'
 import { compile, Engine, type Program } from './engine'
-import { decodeRun, type SharedRun } from './runLink'
+import { decodeRun } from './runLink'
 import { SimSource } from './simSource'
 
-/** The nodes and links of the first screen, which are drawn while the simulator loads. */
-export interface Outline {
-  names: string[]
-  links: [number, number][]
-}
-
-/** The JSON that `cairn lab page` embeds in the page. */
-export interface PageConfig extends SharedRun {
-  version: string // version of the program that wrote the page
-  program?: string // URL of the simulator; undefined if it is embedded in the page
-  lesson?: Outline // set if the page opens with the lesson rather than with its scenario
-}
+/** The JSON that `cairn lab page` embeds in the page. `program` is the simulator's URL, unless it is embedded too. */
+type PageConfig = WebSimulation
 
 /** What the lesson needs. It has its own instance of the simulator, so that it leaves the run of Play alone. */
 export interface Lesson {

@@ -281,6 +281,10 @@ export interface LabState {
   behaviours: { [key: string]: string }
 }
 
+export interface LessonAttempts {
+  attempts: LessonOutcome[]
+}
+
 export interface LessonCase {
   prefix?: string
   share?: number
@@ -310,6 +314,11 @@ export interface LessonClosing {
   runs: number
 }
 
+export interface LessonDepths {
+  tried: number[]
+  answer?: number
+}
+
 export interface LessonOutcome {
   others: number
   you: number
@@ -322,12 +331,12 @@ export interface LessonProblem {
 }
 
 export interface LessonProgress {
-  firstBet: number | null
-  bet: number | null
-  closing: number | null
+  firstBet?: number
+  bet?: number
+  closing?: number
   step: number
-  done: boolean
-  data: unknown
+  done?: boolean
+  data?: unknown
 }
 
 export interface LessonScore {
@@ -338,6 +347,10 @@ export interface LessonScore {
 export interface LessonSearch {
   amount: number
   tries: number
+}
+
+export interface LessonSearches {
+  found?: LessonSearch
 }
 
 export interface LessonShop {
@@ -433,6 +446,17 @@ export interface RpcAccount {
 export interface RpcBlockName {
   hash: string
   height: number
+}
+
+export interface RpcCoin {
+  txid: string
+  vout: number
+  amount: number
+  height: number
+  coinbase: boolean
+  confirmations: number
+  mature: boolean
+  spentby?: string
 }
 
 export interface RpcCoinbase {
@@ -812,6 +836,22 @@ export interface RpcTip {
   time: number
 }
 
+export interface RpcTried {
+  txid: string
+  wtxid: string
+  allowed: boolean
+  vsize?: number
+  fees?: RpcTriedFees
+  'reject-reason'?: string
+  'reject-details'?: string
+}
+
+export interface RpcTriedFees {
+  base: number
+  'effective-feerate': number
+  'effective-includes': [string]
+}
+
 export interface RpcTx {
   txid: string
   hash: string
@@ -1004,4 +1044,18 @@ export interface VerdictVerdict {
   doubt?: string
   note?: string
   dead?: boolean
+}
+
+export interface WebOutline {
+  names: string[]
+  links: [number, number][]
+}
+
+export interface WebSimulation {
+  version: string
+  scenario: string
+  seed: number
+  until: number
+  program?: string
+  lesson?: WebOutline
 }

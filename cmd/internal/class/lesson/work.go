@@ -6,7 +6,7 @@ import "encoding/json"
 const Format = 1
 
 // Work is everything that a student has done. The page saves it in the browser and in the file that the student hands
-// in. web/src/model/work.ts declares the fields of Progress again, with some that only the page needs.
+// in. The page adds some fields that only it needs, and omits those with omitempty until they have a value.
 type Work struct {
 	Format   int                 `json:"format"`
 	Version  string              `json:"version"` // version of the program that wrote the page
@@ -20,17 +20,17 @@ type Work struct {
 
 // Progress is a student's work on one chapter.
 type Progress struct {
-	FirstBet *int            `json:"firstBet"` // index in Chapter.Choices of the bet with which the student first went on
-	Bet      *int            `json:"bet"`      // the latest bet
-	Closing  *int            `json:"closing"`  // index in Closing.Choices of the answer; the page accepts only one
+	FirstBet *int            `json:"firstBet,omitempty"` // index in Chapter.Choices of the bet with which the student first went on
+	Bet      *int            `json:"bet,omitempty"`      // the latest bet
+	Closing  *int            `json:"closing,omitempty"`  // index in Closing.Choices of the answer; the page accepts only one
 	Step     int             `json:"step"`
-	Done     bool            `json:"done"` // whether the student has seen the result; the closing question follows it
-	Data     json.RawMessage `json:"data"` // depends on the chapter: Searches for Mine, Attempts for Undo and Six, Depths for Deep
+	Done     bool            `json:"done,omitempty"` // whether the student has seen the result; the closing question follows it
+	Data     json.RawMessage `json:"data,omitempty"` // Searches for Mine, Attempts for Undo and Six, Depths for Deep
 }
 
 // Searches is the part of the Progress.Data of Mine that is marked.
 type Searches struct {
-	Found *Search `json:"found"` // the last search that ended; nil if none has
+	Found *Search `json:"found,omitempty"` // the last search that ended; nil if none has
 }
 
 // Search is a search for a nonce, which package handmine repeats.
@@ -46,6 +46,6 @@ type Attempts struct {
 
 // Depths is the Progress.Data of Deep.
 type Depths struct {
-	Tried  []int `json:"tried"`  // depths at which the student ran Races, each listed once
-	Answer int   `json:"answer"` // 0 if the student has not answered
+	Tried  []int `json:"tried"`            // depths at which the student ran Races, each listed once
+	Answer int   `json:"answer,omitempty"` // 0 if the student has not answered
 }

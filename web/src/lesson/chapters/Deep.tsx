@@ -2,7 +2,7 @@
 import { useState } from 'preact/hooks'
 import { Tree } from '../../components/Tree'
 import { useNarrow } from '../../hooks/common'
-import type { LessonShop, SimRaceScore } from '../../sources/goTypes'
+import type { LessonDepths, LessonShop, SimRaceScore } from '../../sources/goTypes'
 import { t, tn } from '../../text/catalogue'
 import { formatProbability } from '../../text/format'
 import { Frame } from '../Frame'
@@ -13,10 +13,9 @@ import { RiskChart } from './RiskChart'
 import { racesPerDepth, scoreBranches, useRaces, winsOf } from './shop'
 import './deep.css'
 
-interface Data {
-  tried: number[] // depths, with the one on the screen last
+/** The last of the tried depths is on the screen. */
+interface Data extends LessonDepths {
   wins: { [depth: number]: number }
-  answer?: number
 }
 
 const blockInterval = 15 // in seconds

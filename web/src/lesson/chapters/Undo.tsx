@@ -1,7 +1,7 @@
 // Chapter 5, and the exercise "Undo it six deep" of saved work: a secret branch races against that of all other nodes.
 import { useLayoutEffect } from 'preact/hooks'
 import { Tree } from '../../components/Tree'
-import type { LessonOutcome } from '../../sources/goTypes'
+import type { LessonAttempts, LessonOutcome } from '../../sources/goTypes'
 import { t, tn } from '../../text/catalogue'
 import { divided, Frame } from '../Frame'
 import { Action, Bet, Learnt, NextChapter, Onward, Outcome, Rows, Sentence, type Row } from '../parts'
@@ -10,9 +10,8 @@ import { useRun, type Speed } from '../useRun'
 import { hopeless, inTen, published, raceBranches, raceOf, type Race } from './race'
 import { RaceDrawing } from './RaceDrawing'
 
-interface Data {
+interface Data extends LessonAttempts {
   attempt: number // number of the current attempt, from 1
-  attempts: LessonOutcome[] // those that have ended
 }
 
 /** Lets `perSecond` blocks appear in a second, however long the nodes needed to find them. */

@@ -1,14 +1,12 @@
 // The student's search for a nonce in chapter 1. Package cmd/internal/class/handmine documents the fields.
 import { useLayoutEffect, useMemo, useState } from 'preact/hooks'
 import type { ChainBlock, Moment } from '../../model/moment'
-import type { HandmineSearchState, LessonSearch } from '../../sources/goTypes'
+import type { HandmineSearchState, LessonSearch, LessonSearches } from '../../sources/goTypes'
 import { useChapter, useLesson } from '../useChapter'
 import { prefersStill, useFrames, type Clock } from '../useRun'
 import { firstAmount } from './mining'
 
-interface Data extends LessonSearch {
-  found?: LessonSearch // the last search that ended; `cairn lab mark` repeats it
-}
+type Data = LessonSearch & LessonSearches // the current search, and the last one that ended
 
 const spreadTime = 1000 // virtual ms after which all nodes have the block
 const slowMotion = 0.12
