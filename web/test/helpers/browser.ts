@@ -35,6 +35,9 @@ export async function launchForTests(extraFlags?: string[]): Promise<Browser> {
   return browser
 }
 
+/** How long a test waits for the page, in ms. This only guards against a hang. */
+export const patience = 120_000
+
 export const laptop = { viewport: { width: 1280, height: 720 } }
 export const phone = { viewport: { width: 390, height: 844 }, hasTouch: true, isMobile: true }
 
@@ -73,6 +76,7 @@ export async function open(browser: Browser, options: BrowserContextOptions = {}
     reducedMotion: 'reduce',
     ...options,
   })
+  context.setDefaultTimeout(patience)
   // tsx wraps named functions in __name(), including those inside callbacks that are evaluated in the browser.
   await context.addInitScript('window.__name = (f) => f')
   await context.addInitScript(reportBrokenValues)
@@ -85,8 +89,15 @@ export async function open(browser: Browser, options: BrowserContextOptions = {}
     (r) =>
       /^(http|ws)s?:/.test(r.url()) && new URL(r.url()).hostname !== '127.0.0.1' && page.externalRequests.push(r.url()),
   )
-  page.setDefaultTimeout(40_000)
   return page
+}
+
+/** Resizes the window, and waits for the drawings, which use the width that they had in the previous frame. */
+export async function resize(page: Page, size: { width: number; height: number }): Promise<void> {
+  await page.setViewportSize(size)
+  await page.evaluate(async () => {
+    for (let i = 0; i < 3; i++) await new Promise(requestAnimationFrame)
+  })
 }
 
 export function assertNoErrors(page: TestPage): void {

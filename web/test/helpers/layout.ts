@@ -1,5 +1,6 @@
 // Checks that a screen of the lesson can be read in a window of any size.
 import type { Page } from 'playwright-core'
+import { resize } from './browser'
 
 /** The browsers of two common phones, a laptop, and the same laptop at 200 % zoom. */
 export const windows = [
@@ -67,14 +68,10 @@ export async function layoutFaults(page: Page, each?: (size: string) => Promise<
   const faults: string[] = []
   for (const window of windows) {
     const size = `${window.width}x${window.height}`
-    await page.setViewportSize(window)
-    // The tree is drawn for the width that it had in the previous frame.
-    await page.evaluate(async () => {
-      for (let i = 0; i < 3; i++) await new Promise(requestAnimationFrame)
-    })
+    await resize(page, window)
     faults.push(...(await page.evaluate(findFaults)).map((fault) => `${size}: ${fault}`))
     await each?.(size)
   }
-  await page.setViewportSize(before)
+  await resize(page, before)
   return faults
 }

@@ -63,6 +63,17 @@ const plurals: { [singular: string]: string } = Object.fromEntries(
   ].map(([text, one, many]) => [text, text.replace(one, many)]),
 )
 
+/** Taps, and waits for the click, which the browser sends after the tap has returned. */
+async function tap(target: Locator, position: { x: number; y: number }): Promise<void> {
+  const state = await target.page().evaluateHandle(() => {
+    const state = { clicked: false }
+    addEventListener('click', () => (state.clicked = true), { capture: true, once: true })
+    return state
+  })
+  await target.tap({ position })
+  await target.page().waitForFunction((state) => state.clicked, state)
+}
+
 /** Returns a function that clicks or taps. It changes the height each time, so that no two make a double click. */
 function pointer({ input, hold }: Options) {
   let lastY = 0
@@ -71,7 +82,7 @@ function pointer({ input, hold }: Options) {
     const { y, width, height } = (await target.boundingBox())!
     const position = { x: width / 2, y: y + height / 2 < lastY ? 3 : height - 3 }
     lastY = y + position.y
-    await (input === 'touch' ? target.tap({ position }) : target.click({ delay: hold, position }))
+    await (input === 'touch' ? tap(target, position) : target.click({ delay: hold, position }))
   }
 }
 

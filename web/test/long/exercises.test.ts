@@ -47,6 +47,8 @@ test('the exercise "Find the Byzantine node" can be solved by touch', async () =
   await press(/Find the Byzantine node/)
   await page.getByRole('heading', { name: 'Which node is Byzantine?' }).waitFor()
   await page.getByRole('button', { name: 'Play', exact: true }).waitFor() // time is paused
+  // The drawings may show the previous network until the next update.
+  await page.locator(`[data-block="${await page.evaluate(() => window.sim['blocks'].at(-1)!.hash)}"]`).waitFor()
   const tips = await page.locator('.net-drawing .on text').allTextContents()
   assert.deepEqual(tips, Array(6).fill(tips[0]), 'a node differs from the others at the start')
   await screenshot(page, 'exercise-traitor')
@@ -72,7 +74,7 @@ test('the exercise "Undo it six deep" is no longer offered, but its address stil
   await page.evaluate("location.hash = '#/lesson/six'")
   await attack(student)
   await student.press('Finish')
-  await student.see(/You have finished/) // a tap returns before its click, and the next test reloads the page
+  await student.see(/You have finished/)
 })
 
 test('the extra exercises open with their results, and are handed in with the lesson', async () => {

@@ -6,7 +6,7 @@ import { after, before, test } from 'node:test'
 import { setTimeout } from 'node:timers/promises'
 import type { Locator } from 'playwright-core'
 import type { Behaviour } from '../../src/sources/source'
-import { assertAccessible, assertNoErrors, launchForTests, open, screenshot } from '../helpers/browser'
+import { assertAccessible, assertNoErrors, launchForTests, open, resize, screenshot } from '../helpers/browser'
 import { cairn, labLink } from '../helpers/cairn'
 import { tempFolder } from '../helpers/tempFolder'
 
@@ -80,7 +80,7 @@ test('a double spend across a partition can be made with the mouse, and is undon
     ['small', 1280, 720],
     ['phone', 390, 844],
   ] as const) {
-    await page.setViewportSize({ width, height })
+    await resize(page, { width, height })
     await screenshot(page, `lab-split-${name}`)
     const [wide, high] = await page.evaluate(() => [
       document.documentElement.scrollWidth,
@@ -88,7 +88,7 @@ test('a double spend across a partition can be made with the mouse, and is undon
     ])
     assert.ok(wide <= width && (name === 'phone' || high <= height), `${name}: the page has ${wide} × ${high} pixels`)
   }
-  await page.setViewportSize({ width: 1440, height: 900 })
+  await resize(page, { width: 1440, height: 900 })
   await page.getByRole('group', { name: 'Which one will last?' }).getByRole('button', { name: 'node1 → node3' }).click()
   await button('Heal all').click()
   await heading(/^The branch with more work won, \d+ blocks to \d+\. node1’s payment to node2 is undone\.$/)
@@ -137,6 +137,7 @@ test('a double spend and a link cut can be made with the keyboard, without losin
   await heading('The network is split, and node1’s coin is spent on both sides.')
   await page.keyboard.press('h')
   await heading(/^The branch with more work won, .* is undone\.$/)
+  await attached(page.locator('.net-drawing .link.whole').nth(2)) // the heading may still describe the first heal
   // The down arrow moves from a node to its links.
   await toNode('node2')
   await page.keyboard.press('ArrowDown')
@@ -240,7 +241,7 @@ test('the lab page is accessible and logs no errors', async () => {
     [1440, 'dark'],
     [390, 'light'],
   ] as const) {
-    await page.setViewportSize({ width, height: 900 })
+    await resize(page, { width, height: 900 })
     await page.emulateMedia({ colorScheme, reducedMotion: 'reduce' })
     for (const [state, go] of Object.entries(states)) {
       await go()

@@ -9,8 +9,10 @@ import { launchForTests, open } from '../helpers/browser'
 import { cairnPath } from '../helpers/cairn'
 import { tempFolder } from '../helpers/tempFolder'
 
+// The verdict is unknown if no block is found for 15 s. At the default interval, that happens in one run of 2,000.
 const scenario = `title    "One payment"
 nodes    ann ben
+blocks   every 1s
 until    20s
 at 1s    ann pays ben 5 as EARLY
 expect   by 15s: all agree
@@ -20,6 +22,7 @@ expect   no honest node is banned
 const browser = await launchForTests()
 
 test('the report replaces the page when the run ends', async (t) => {
+  const [page, late] = await Promise.all([open(browser), open(browser)])
   const folder = tempFolder('ended')
   await writeFile(join(folder, 'one.scenario'), scenario)
   const run = spawn(cairnPath, ['lab', 'run', join(folder, 'one.scenario'), '--dir', join(folder, 'run')], {
@@ -40,7 +43,6 @@ test('the report replaces the page when the run ends', async (t) => {
       void ended.then(() => reject(new Error(output)))
     })
   const link = await waitForOutput(/(http:\S+token=\S+)/)
-  const [page, late] = await Promise.all([open(browser), open(browser)])
   await page.goto(link)
   await page.locator('.claims .verdict', { hasText: '✓ passed' }).first().waitFor()
   await waitForOutput(/(histories, logs)/)

@@ -163,8 +163,12 @@ test('time runs until the bet and can be paused, and Back keeps the first bet', 
   const page = await visit(t, { ...laptop, reducedMotion: 'no-preference' }, '#/lesson/split')
   const { press, bet } = studentAt(page, { input: 'mouse', hold: 400 })
   await press('Cut the network')
+  await page.getByRole('button', { name: 'Spend it twice' }).and(page.locator(ready)).waitFor()
+  // Stop the page's clock, so that the step cannot end before the pause. The page still renders with every frame.
+  await page.evaluate('performance.now = ((now) => () => now)(performance.now()); 0')
   await press('Spend it twice')
   await press('Pause')
+  await page.evaluate('delete performance.now')
   await page.getByText('time waits').waitFor()
   assert.equal(await page.getByRole('radio').count(), 0, 'the step has not ended')
   await press('Resume')

@@ -11,6 +11,8 @@ import {
   assertNoHorizontalScroll,
   launchForTests,
   open,
+  patience,
+  resize,
   screenshot,
 } from '../helpers/browser'
 import { cairn, cairnPath } from '../helpers/cairn'
@@ -77,7 +79,7 @@ const depths = (id: string) =>
 /** Polls until a payment's depths on the three nodes satisfy `fits`. */
 async function waitForDepths(id: string, fits: (depths: number[]) => boolean, what: string) {
   let seen
-  for (const end = Date.now() + 30_000; Date.now() < end; await setTimeout(100)) {
+  for (const end = Date.now() + patience; Date.now() < end; await setTimeout(100)) {
     seen = await depths(id)
     if (seen.length === 3 && fits(seen)) return
   }
@@ -117,7 +119,7 @@ test('the link opens the page, and the token is removed from the URL', async () 
 })
 
 test('a payment gains confirmations on all nodes', async () => {
-  await cairn('rpc', 'waitforblockheight', '3', '20000', ...dir('node1'))
+  await cairn('mine', 'generate', '3', ...dir('node1'))
   const id = await pay('2.5', 'node1', 'node2')
   await waitForDepths(id, (d) => d.every((n) => n >= 2), 'the first payment')
 })
@@ -152,13 +154,13 @@ test('after the heal, the losing payment is conflicted on all nodes', async () =
     ['dark', 1440, 900, 'dark'],
     ['phone', 390, 844, 'light'],
   ] as const) {
-    await page.setViewportSize({ width, height })
+    await resize(page, { width, height })
     await page.emulateMedia({ colorScheme, reducedMotion: 'reduce' })
     await waitForDepths(second, (d) => d.every((n) => n === -1), 'the loser')
     await screenshot(page, `healed-${name}`)
     await assertNoHorizontalScroll(page)
   }
-  await page.setViewportSize({ width: 1440, height: 900 })
+  await resize(page, { width: 1440, height: 900 })
   await page.emulateMedia({ colorScheme: 'light' })
 })
 
@@ -277,7 +279,7 @@ test('the send page validates and submits a signed transaction, and the page can
     nodes[0].wallet,
     '--network-file',
     join(lab, 'network.json'),
-    ...dir('node1'),
+    ...dir('node3'), // the page's node, because another one may select a coin from a block that it lacks
   )
   await check(signed.hex, 'The node would take it')
   await page.getByText('0.75 CRN').waitFor()
@@ -332,7 +334,7 @@ test('the page keeps its data while the node restarts, and resumes once the new 
   const other = await old.context().newPage()
   await other.goto(/node1\s+(http:\S+token=\S+)/.exec(stdout)![1])
   await old.getByRole('heading', { name: /^All 3 nodes agree/ }).waitFor()
-  assert.equal(await old.locator('.banner').count(), 0)
+  await old.locator('.banner').waitFor({ state: 'detached' })
   await old.context().close()
 })
 

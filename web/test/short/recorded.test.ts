@@ -17,11 +17,9 @@ test('the page replays a recorded partition without making RPC calls', async (t)
   await page.getByRole('button', { name: 'see it happen' }).click()
   await page.getByRole('heading', { name: 'node3 is cut off. It has built 3 blocks alone since block 10.' }).waitFor()
   await page.getByRole('link', { name: 'Details', exact: true }).click()
-  assert.deepEqual(await page.getByRole('navigation', { name: 'Details' }).getByRole('link').allTextContents(), [
-    'Nodes',
-    'Reorganisations',
-    'Risk',
-  ])
+  const details = page.getByRole('navigation', { name: 'Details' })
+  await details.waitFor()
+  assert.deepEqual(await details.getByRole('link').allTextContents(), ['Nodes', 'Reorganisations', 'Risk'])
   assert.deepEqual(calls, [])
   assertNoErrors(page)
 })

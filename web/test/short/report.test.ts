@@ -4,7 +4,14 @@ import { readFile, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { before, test } from 'node:test'
 import { pathToFileURL } from 'node:url'
-import { assertAccessible, assertNoHorizontalScroll, launchForTests, open, screenshot } from '../helpers/browser'
+import {
+  assertAccessible,
+  assertNoHorizontalScroll,
+  launchForTests,
+  open,
+  resize,
+  screenshot,
+} from '../helpers/browser'
 import { cairn } from '../helpers/cairn'
 import { tempFolder } from '../helpers/tempFolder'
 
@@ -78,17 +85,18 @@ test('seeking into the partition shows each payment as conflicted on the other s
 
 test('the space-time diagram draws nodes, blocks, payments and the partition', async () => {
   await page.getByRole('img', { name: /^Space-time diagram: .* Shaded: cut ann ben \| cat dan\.$/ }).waitFor()
-  const inks = await page.locator('.spacetime canvas').evaluate((c: HTMLCanvasElement) => {
+  // The canvas shows the time of the previous test until its next frame.
+  await page.waitForFunction(() => {
+    const c = document.querySelector<HTMLCanvasElement>('.spacetime canvas')!
     const { data } = c.getContext('2d')!.getImageData(0, 0, c.width, c.height)
     const seen = new Set()
     for (let i = 0; i < data.length; i += 4) if (data[i + 3] > 250) seen.add(`${data[i]},${data[i + 1]},${data[i + 2]}`)
     const probe = c.parentElement!.appendChild(document.createElement('i'))
-    return ['n0', 'n3', 'd-4', 'd-off', 'n1'].map((name) => {
+    return ['n0', 'n3', 'd-4', 'd-off', 'n1'].every((name) => {
       probe.style.color = `var(--${name})`
       return seen.has(getComputedStyle(probe).color.replace(/[^\d,]/g, ''))
     })
   })
-  assert.deepEqual(inks, [true, true, true, true, true])
 })
 
 test('the report links to pages for payments and blocks', async () => {
@@ -106,7 +114,7 @@ test('the report is accessible on desktop and phone, and makes no requests', asy
     ['desktop', 1440, 900],
     ['phone', 390, 844],
   ] as const) {
-    await page.setViewportSize({ width, height })
+    await resize(page, { width, height })
     for (const colorScheme of ['light', 'dark'] as const) {
       await page.emulateMedia({ colorScheme, reducedMotion: 'reduce' })
       await assertAccessible(page, `${name} ${colorScheme}`)

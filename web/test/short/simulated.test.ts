@@ -23,7 +23,7 @@ async function history() {
 const headline = (text: string | RegExp) => page.locator('.narration h1', { hasText: text }).waitFor()
 const run = (speed: number) => page.evaluate((speed) => window.sim.time.setSpeed(speed), speed)
 
-async function lesson(press: (key: string) => Promise<void>, goBack: () => Promise<void>) {
+async function lesson(press: (key: string) => Promise<void>, stepBack: () => Promise<void>) {
   await page.goto(`file://${folder}/network.html#/`)
   await page.locator('.axis').waitFor()
   const cutAt = await page.evaluate(() => window.sim.now())
@@ -33,7 +33,9 @@ async function lesson(press: (key: string) => Promise<void>, goBack: () => Promi
   await press('h')
   await headline('All 20 nodes agree')
   const first = await history()
-  await goBack()
+  // The first cut is after 180 s. The distance from there depends on how long the steps above took.
+  const selected = async () => Number(await page.locator('.axis').getAttribute('aria-valuenow'))
+  for (let i = 0; i < 1000 && (await selected()) > 150; i++) await stepBack()
   await press('x')
   await page.waitForFunction((at) => window.sim.now() < at, cutAt) // the simulation has rewound to before the first cut
   await run(60)
@@ -46,24 +48,14 @@ test('a simulation can be cut, healed, saved and rewound by keyboard', async () 
   page = await open(browser)
   await lesson(
     (key) => page.keyboard.press(key),
-    async () => {
-      await page.locator('.axis').focus()
-      for (
-        let i = 0;
-        i < 100 &&
-        Number(await page.evaluate(() => document.querySelector('.axis')!.getAttribute('aria-valuenow'))) > 150;
-        i++
-      )
-        await page.keyboard.press('ArrowLeft')
-    },
+    () => page.locator('.axis').press('ArrowLeft'),
   )
   await page.evaluate(() => {
     location.hash = '#/nodes'
   })
   await page.getByRole('row', { name: /^ann .* and .* honest$/ }).waitFor()
   await page.evaluate(async () => {
-    await window.sim.time.setSpeed(0.02) // slow enough that no block confirms the payment
-    await window.sim.applyEvent('ann pays ben 1')
+    await window.sim.applyEvent('ann pays ben 1') // time is paused, so no block confirms it
     location.hash = '#/waiting'
   })
   await page
