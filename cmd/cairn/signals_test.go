@@ -77,8 +77,10 @@ func TestRepeatedSignalStopsGracefully(t *testing.T) {
 		n, _ := fmt.Sscanf(p.Log.String(), "%s ready", &data)
 		return n == 1
 	})
-	for range 20 {
-		_ = p.Cmd.Process.Signal(syscall.SIGTERM)
+	// A suspended process receives both signals when it resumes, however slowly they are sent. They differ, because the
+	// kernel would merge equal ones.
+	for _, s := range []os.Signal{syscall.SIGSTOP, syscall.SIGINT, syscall.SIGTERM, syscall.SIGCONT} {
+		p.Signal(s)
 	}
 	code := p.Wait()
 	if _, err := os.Stat(data); err == nil || code == 128+int(syscall.SIGTERM) {

@@ -29,12 +29,17 @@ type club struct {
 
 func newClub(t *testing.T, validators ...string) *club {
 	t.Helper()
+	return newClubWithEpoch(t, time.Second, validators...)
+}
+
+func newClubWithEpoch(t *testing.T, epoch time.Duration, validators ...string) *club {
+	t.Helper()
 	if testing.Short() {
 		t.Skip("waits for the votes of real nodes")
 	}
 	t.Parallel()
 	c := &club{newUser(t), map[string]*node{}}
-	args := []string{"finality", "network", c.path("club.json"), "--epoch", "1s"}
+	args := []string{"finality", "network", c.path("club.json"), "--epoch", epoch.String()}
 	for _, name := range validators {
 		args = append(args, name+"="+c.named(name).run("finality", "key"))
 	}

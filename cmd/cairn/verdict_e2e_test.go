@@ -9,11 +9,13 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"cairn/chain"
 	"cairn/cmd/cairn/cairntest"
 	"cairn/cmd/internal/cmdutil"
 	"cairn/internal/testfile"
+	"cairn/internal/validatorkey"
 	"cairn/rpc"
 )
 
@@ -131,22 +133,27 @@ func startClub(t *testing.T) (obs, ann *node, network []string) {
 	return obs, ann, network
 }
 
-// Finality stalls just after a block is notarised, and a heavier branch replaces that block.
+// Finality stalls just after a block is notarised, and a heavier branch replaces that block. The epoch outlasts the test,
+// so the validator votes only at its start, for a block that it has imported.
 func TestVerdictGivesNoRiskAgainstTheVotes(t *testing.T) {
-	obs, ann, _ := startClub(t)
-	obs.run("peers", "add", ann.address())
-	ann.generate(3)
-	obs.await("block 7 is notarised", func(s rpc.Status) bool { return s.Finality.Votes != nil && s.Finality.Votes.Height == 7 })
-	ann.process.Signal(os.Kill)
+	c := newClubWithEpoch(t, 24*time.Hour, "ann")
+	network := []string{"--network-file", c.path("club.json")}
+	miner := c.member("miner", false, network)
+	miner.generate(8)
+	miner.process.Stop(os.Interrupt)
+	miner.run("db", "export", c.path("blocks"))
+	c.named("ann").run(append([]string{"db", "import", c.path("blocks")}, network...)...)
+	ann := c.member("ann", false, network)
+	ann.await("block 7 is notarised", func(s rpc.Status) bool { return s.Finality.Votes != nil && s.Finality.Votes.Height == 7 })
+	ann.process.Stop(os.Interrupt)
+	c.must(os.Remove(c.path("ann", validatorkey.File)))
+	obs := c.newNode(ann.dir) // has the vote, but no key
+	obs.start(network...)
 	chosen := ask[string](obs, "rpc", "getblockhash", "6")
-	if obs.try("rpc", "invalidateblock", chosen).Code != 0 {
-		t.Skip("the machine is so slow that the block became final before the validator stopped")
-	}
+	obs.run("rpc", "invalidateblock", chosen)
 	doomed := obs.generate(1)
 	obs.generate(29)
 	obs.run("rpc", "reconsiderblock", chosen)
-	obs.await("the validator is gone", func(s rpc.Status) bool { return s.Peers == 0 })
-	obs.run("peers", "dismiss")
 	obs.expect("block "+doomed, cmdutil.ExitOK, "the validators have voted for a block that is not on this node's chain", "! %")
 	obs.expect("wait "+doomed+" --timeout 3s", cmdutil.ExitUnknown, "the validators have voted")
 	obs.expect("block 5", cmdutil.ExitOK, "!unknown")
