@@ -19,7 +19,6 @@ import (
 //go:embed third-party.txt.gz
 var thirdParty []byte
 
-// versionOptions contains the flags of `cairn version`.
 type versionOptions struct {
 	licences bool
 }

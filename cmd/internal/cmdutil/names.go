@@ -63,9 +63,10 @@ func PeersByName(a *rpc.Agreement) []rpc.Opinion {
 	})
 }
 
-// CountedPeers is like PeersByName, but returns only the peers that count towards agreement.
-func CountedPeers(a *rpc.Agreement) []rpc.Opinion {
-	return slices.DeleteFunc(PeersByName(a), func(o rpc.Opinion) bool { return !o.Counted })
+// CountedNodes returns the nodes that count towards agreement: the queried node, and then peers in the order of PeersByName.
+func CountedNodes(a *rpc.Agreement) []rpc.Opinion {
+	peers := slices.DeleteFunc(PeersByName(a), func(o rpc.Opinion) bool { return !o.Counted })
+	return append([]rpc.Opinion{a.Self}, peers...)
 }
 
 // FetchNames requests the names of a node and its peers. If that fails, the result is empty.

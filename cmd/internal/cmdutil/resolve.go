@@ -153,7 +153,7 @@ func callAll(ctx context.Context, node *rpc.Client, calls []rpc.BatchCall) error
 // ResolvePeer returns the id or address of the peer that an argument specifies. The argument may also be the name of
 // a peer, or the last characters of its id.
 func (env *Env) ResolvePeer(node *rpc.Client, s string) (string, error) {
-	if at, err := netip.ParseAddrPort(strings.TrimSpace(s)); err == nil { // pasted would remove the first bracket of [::1]:29421
+	if at, err := netip.ParseAddrPort(strings.TrimSpace(s)); err == nil { // Sanitize would remove the first bracket of [::1]:29421
 		return at.String(), nil
 	}
 	word := Sanitize(s)

@@ -144,8 +144,8 @@ func (p *printer) dequeue() (c chunk, ok bool) {
 	return c, true
 }
 
-// awaitWritten waits until a result has been written, and returns any error. After a signal has stopped the program, await
-// waits no longer than LastWrite.
+// awaitWritten waits until a result has been written, and returns any error. After a signal has stopped the program,
+// it waits no longer than LastWrite.
 func (p *printer) awaitWritten(done <-chan error) error {
 	select {
 	case err := <-done:

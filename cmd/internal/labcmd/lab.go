@@ -62,7 +62,6 @@ func occupied(err error) error {
 	return err
 }
 
-// upOptions contains the flags of `cairn lab up`.
 type upOptions struct {
 	nodes, validators       int
 	hashrate                string

@@ -37,11 +37,7 @@ func detachLab(env *cmdutil.Env, dir string) error {
 	}
 	defer log.Close()
 	args := append([]string{"lab", "up", "--no-watch"}, env.CommandLineFlags("detach", "no-watch", "json")...)
-	begun := "cairn"
-	for _, word := range args {
-		begun += " " + cmdutil.ShellQuote(word)
-	}
-	fmt.Fprintln(log, begun)
+	fmt.Fprintln(log, "cairn", cmdutil.ShellJoin(args))
 	keeper := exec.Command(program, args...)
 	keeper.Stdout, keeper.Stderr = log, log
 	lab.Detach(keeper)

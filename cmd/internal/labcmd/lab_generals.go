@@ -17,7 +17,6 @@ import (
 	"cairn/lab/sweep"
 )
 
-// generalsOptions contains the flags of `cairn lab generals`.
 type generalsOptions struct {
 	generals, traitors, races int
 	seed                      uint64

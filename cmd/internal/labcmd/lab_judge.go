@@ -20,7 +20,6 @@ import (
 	"cairn/lab/scenario"
 )
 
-// judgeOptions contains the flags of `cairn lab judge`.
 type judgeOptions struct {
 	report string
 }
@@ -49,7 +48,7 @@ func (o *judgeOptions) run(env *cmdutil.Env, args []string) error {
 	if err != nil {
 		return cmdutil.BadInput(err)
 	}
-	shown := showReport(env, r)
+	shown := showVerdict(env, r, r)
 	return cmp.Or(saveReport(env, r, o.report, false), shown)
 }
 
@@ -113,11 +112,8 @@ func readHistory(path string, take func(io.Reader) error) error {
 	return nil
 }
 
-// showReport prints a report. If the verdict is not a pass, showReport returns an error with the matching exit code.
-func showReport(env *cmdutil.Env, r *judge.Report) error { return showVerdict(env, r, r) }
-
-// showVerdict is like showReport, but with --json, it prints the given result, which contains the report and further
-// data.
+// showVerdict prints a report or, with --json, the given result, which contains the report. If the verdict is not a pass,
+// it returns an error with the matching exit code.
 func showVerdict(env *cmdutil.Env, all any, r *judge.Report) error {
 	if err := env.Show(all, func(w io.Writer) { writeReport(w, r) }); err != nil {
 		return err

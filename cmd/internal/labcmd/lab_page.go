@@ -36,7 +36,6 @@ topology random 2
 until    12h
 `
 
-// pageOptions contains the flags of `cairn lab page`.
 type pageOptions struct {
 	seed     uint64
 	open     bool
@@ -70,7 +69,6 @@ type writtenPage struct {
 	Translation *catalogue.Report `json:"translation,omitempty"`
 }
 
-// playOptions contains the flags of `cairn lab play`.
 type playOptions struct {
 	seed     uint64
 	listen   string

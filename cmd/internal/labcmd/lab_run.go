@@ -24,7 +24,6 @@ import (
 	"cairn/lab/scenario"
 )
 
-// labRunOptions contains the flags of `cairn lab run`.
 type labRunOptions struct {
 	all         bool
 	jobs        uint
@@ -89,7 +88,7 @@ func (o *labRunOptions) run(env *cmdutil.Env, args []string) error {
 	}
 	defer run.lab.ClosePage()
 	fmt.Fprintf(say, "histories, logs and wallets: %s\n", tilde(dir))
-	shown := showReport(env, run.report)
+	shown := showVerdict(env, run.report, run.report)
 	return cmp.Or(run.saveReportAndAwaitBrowsers(env, file), shown)
 }
 

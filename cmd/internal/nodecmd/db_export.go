@@ -17,7 +17,6 @@ import (
 	"cairn/store"
 )
 
-// exportOptions contains the flags of `cairn db export`.
 type exportOptions struct {
 	sideBranches, force bool
 }

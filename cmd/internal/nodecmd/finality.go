@@ -66,7 +66,6 @@ func runFinalityKey(env *cmdutil.Env, _ []string) error {
 	return env.Show(map[string]chain.PublicKey{"key": public}, func(out io.Writer) { fmt.Fprintln(out, public) })
 }
 
-// networkOptions contains the flags of `cairn finality network`.
 type networkOptions struct {
 	depth uint64
 	epoch time.Duration

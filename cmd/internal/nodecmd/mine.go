@@ -32,7 +32,6 @@ func MineCommand() *cobra.Command {
 		mineGenerateCommand(), mineBenchCommand())
 }
 
-// mineStartOptions contains the flags of `cairn mine start`.
 type mineStartOptions struct {
 	threads int
 }
@@ -79,7 +78,6 @@ func mineStatus(env *cmdutil.Env, node *rpc.Client, _ []string) error {
 	})
 }
 
-// threadWords lists the hash rates of the mining threads.
 func threadWords(rates []uint64) string {
 	words := make([]string, len(rates))
 	for i, r := range rates {
@@ -88,7 +86,6 @@ func threadWords(rates []uint64) string {
 	return strings.Join(words, ", ")
 }
 
-// generateOptions contains the flags of `cairn mine generate`.
 type generateOptions struct {
 	wallet walletcmd.Selection
 	to     string

@@ -16,7 +16,6 @@ import (
 	"cairn/miner/sha256d"
 )
 
-// benchOptions contains the flags of `cairn mine bench`.
 type benchOptions struct {
 	seconds float64
 	threads int

@@ -8,7 +8,6 @@ import (
 	"fmt"
 	"io"
 	"log/slog"
-	"net"
 	"net/netip"
 	"os"
 	"path/filepath"
@@ -146,7 +145,6 @@ func (o *nodeOptions) checkFlags(env *cmdutil.Env) error {
 		cmdutil.CheckHostPort("metrics", o.metrics), o.applyJoinCode(env))
 }
 
-// checkThreads returns an error if n is not a valid number of mining threads.
 func checkThreads(n int) error {
 	if n < 0 || n > miner.MaxThreads {
 		return cmdutil.Usagef("--threads %d: give a number from 1 to %d, or 0 for one per core", n, miner.MaxThreads)
@@ -258,7 +256,7 @@ func serveNode(ctx context.Context, env *cmdutil.Env, o nodeOptions, dir string,
 		return cmdutil.AdviseOnListenError(err, "--metrics")
 	}
 	defer closeMetrics()
-	printStartup(env.Out, cfg.Params, cfg, dir, d.Network().Addrs(), server.Addr())
+	printStartup(env.Out, cfg, dir, d.Network().Addrs(), server.Addr())
 	if _, err := others.WriteTo(env.Out); err != nil {
 		return err
 	}
@@ -308,8 +306,7 @@ func showMetrics(w io.Writer, addr string, d *daemon.Daemon, log *slog.Logger) (
 // warnIfRPCIsRemote logs a warning if other machines can reach the RPC server, because the cookie and the password
 // are sent unencrypted.
 func warnIfRPCIsRemote(log *slog.Logger, addr string) {
-	host, _, err := net.SplitHostPort(addr)
-	if ip, bad := netip.ParseAddr(host); err == nil && bad == nil && !ip.IsLoopback() {
+	if at, err := netip.ParseAddrPort(addr); err == nil && !at.Addr().IsLoopback() {
 		log.Warn("RPC is reachable from other machines, and its password is sent unencrypted: use --rpc 127.0.0.1:PORT and a tunnel",
 			"addr", addr)
 	}
@@ -331,7 +328,6 @@ func makeDataDir(env *cmdutil.Env) (string, error) {
 	return dir, nil
 }
 
-// openStore opens the database in the data directory.
 func (o nodeOptions) openStore(env *cmdutil.Env, dir string, p *chain.Params) (*store.Badger, error) {
 	c := storeIn(dir, p, o.logs.logger(logDatabase), append(env.GivenFiles(), o.record)...)
 	if c.Cache = int64(o.dbCache) << 20; c.Cache == 0 {
@@ -513,7 +509,8 @@ func announceRPC(dir, addr string) (removeAddr func(), err error) {
 }
 
 // printStartup prints the node's addresses, its data directory and, if the network has any, the prefunded keys.
-func printStartup(w io.Writer, p *chain.Params, cfg daemon.Config, dir string, addrs []string, rpcAddr string) {
+func printStartup(w io.Writer, cfg daemon.Config, dir string, addrs []string, rpcAddr string) {
+	p := cfg.Params
 	fmt.Fprintf(w, "cairn %s on %s (%s, %d cores)\n", cfg.Version, p.Name, runtime.Version(), runtime.NumCPU())
 	fmt.Fprintf(w, "  genesis  %v\n  data     %s\n  rpc      %s\n", p.GenesisID(), dir, rpcAddr)
 	for _, a := range addrs {

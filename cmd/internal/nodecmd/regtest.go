@@ -21,7 +21,6 @@ import (
 	"cairn/wallet"
 )
 
-// regtestOptions contains the flags of `cairn regtest`.
 type regtestOptions struct {
 	log string
 }

@@ -166,7 +166,7 @@ type WaitResult struct {
 }
 
 // Run queries the node until the transaction is agreed or ruled out, or until the time limit is reached. If the first
-// query fails, Run returns an error. If a later query fails, run tries again, unless the node answered with an error.
+// query fails, Run returns an error. If a later query fails, Run tries again, unless the node answered with an error.
 func (w *Waiter) Run(ctx context.Context) (end WaitResult, err error) {
 	began, user := time.Now(), ctx
 	ctx, cancel := w.withTimeLimit(ctx)
@@ -301,10 +301,9 @@ func (w *Waiter) newWaitResult(k *cmdutil.Knowledge) WaitResult {
 }
 
 // CountedRows returns the depth on each node that counts towards agreement. The queried node comes first.
-func CountedRows(a rpc.Agreement) []converge.Row {
-	rows := []converge.Row{DepthRow(a.Self, true)}
-	for _, o := range cmdutil.CountedPeers(&a) {
-		rows = append(rows, DepthRow(o, o.Recent()))
+func CountedRows(a rpc.Agreement) (rows []converge.Row) {
+	for i, o := range cmdutil.CountedNodes(&a) {
+		rows = append(rows, DepthRow(o, i == 0 || o.Recent()))
 	}
 	return rows
 }
@@ -331,7 +330,7 @@ func (w *WaitResult) progressSummary(trouble error) string {
 // fewNodes is the maximum number of nodes that a progress message lists.
 const fewNodes = 8
 
-// progressMessage returns the progress message for the user: the text from progress and, unless there are too many nodes, the
+// progressMessage returns the progress message for the user: its summary and, unless there are too many nodes, the
 // transaction's depth on each of them. A second line describes a state in which it cannot be confirmed at present.
 func (w *WaitResult) progressMessage(trouble error) string {
 	s := w.progressSummary(trouble)
@@ -389,7 +388,6 @@ func (w *WaitResult) Print(out io.Writer) {
 	}
 }
 
-// printDepthOutcome prints the outcome of a wait for confirmations.
 func (w *WaitResult) printDepthOutcome(out io.Writer, over, after string) {
 	switch w.Result {
 	case ruledOut:

@@ -79,7 +79,6 @@ func (w *WaitResult) finalityProgressSummary() string {
 	return fmt.Sprintf("not final, depth %s on this node", cmdutil.FormatDepth(w.Depth))
 }
 
-// printFinalityOutcome prints the outcome of a wait for finality.
 func (w *WaitResult) printFinalityOutcome(out io.Writer, over, after string) {
 	switch w.Result {
 	case Agreed:

@@ -97,7 +97,6 @@ func (tx *sceneTx) depthOnNode(key string) (d converge.Depth, fresh bool) {
 	return d, true
 }
 
-// depthOnQueriedNode returns the transaction's depth on the queried node.
 func (tx *sceneTx) depthOnQueriedNode() converge.Depth {
 	if len(tx.Depths) == 0 {
 		return converge.Depth{}
@@ -219,25 +218,20 @@ func (s *scene) fetchChainStats(ctx context.Context, node *rpc.Client, rules *ch
 }
 
 // sceneNodes returns the nodes that count towards agreement, beginning with the queried one.
-func sceneNodes(a *rpc.Agreement) []sceneNode {
+func sceneNodes(a *rpc.Agreement) (list []sceneNode) {
 	names := cmdutil.NamesOf(a)
-	list := []sceneNode{sceneOf(a.Self, names)}
+	for _, o := range cmdutil.CountedNodes(a) {
+		n := sceneNode{
+			Key: rpc.Clean(o.Peer), Name: names.Label(o.Peer), Height: o.Height, Tip: o.Tip,
+			Age: time.Duration(o.Age), Note: rpc.Clean(o.Agent),
+		}
+		if !o.Connected {
+			n.Away, n.Note = cmdutil.Offline, cmdutil.Offline
+		}
+		list = append(list, n)
+	}
 	list[0].Name, list[0].Age, list[0].Away = "this node", 0, ""
-	for _, o := range cmdutil.CountedPeers(a) {
-		list = append(list, sceneOf(o, names))
-	}
 	return list
-}
-
-func sceneOf(o rpc.Opinion, names cmdutil.PeerNames) sceneNode {
-	n := sceneNode{
-		Key: rpc.Clean(o.Peer), Name: names.Label(o.Peer), Height: o.Height, Tip: o.Tip,
-		Age: time.Duration(o.Age), Note: rpc.Clean(o.Agent),
-	}
-	if !o.Connected {
-		n.Away, n.Note = cmdutil.Offline, cmdutil.Offline
-	}
-	return n
 }
 
 // fetchTxDepths selects the transactions to show, and requests their depths.

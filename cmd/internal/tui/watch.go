@@ -120,7 +120,7 @@ type watcher struct {
 	height  uint64
 	missing []string // missing peers at the last poll
 	note    string   // note about finality at the last poll
-	said    []byte   // last reported change as JSON, without its time, for comparison with the next one
+	said    []byte   // last reported change as JSON, without its time and counts of blocks, for comparison with the next one
 }
 
 // change contains the state of the network at one poll, and the difference from the previous poll.
@@ -187,6 +187,7 @@ func (w *watcher) run(ctx context.Context, tell func(*change) error) error {
 // reportIfChanged calls the given function if the state differs from the last reported one.
 func (w *watcher) reportIfChanged(c *change, tell func(*change) error) error {
 	state := *c
+	state.Undone, state.Came = 0, 0 // the next poll resets these counts, which must not count as a change
 	if state.Trouble != "" {
 		// do not compare the error's text: it contains a different port each time, so the error would be reported constantly
 		state.Trouble = "trouble"
@@ -196,13 +197,6 @@ func (w *watcher) reportIfChanged(c *change, tell func(*change) error) error {
 		return err
 	}
 	c.Time, w.said = time.Now(), now
-	if c.Undone+c.Came > 0 { // remember the state as if these counts were 0: the next poll resets them, which must not count as a change
-		still := *c
-		still.Time, still.Undone, still.Came = time.Time{}, 0, 0
-		if w.said, err = json.Marshal(&still); err != nil {
-			return err
-		}
-	}
 	return tell(c)
 }
 
@@ -238,15 +232,11 @@ func (w *watcher) poll(ctx context.Context) (c *change, err error) {
 	return c, nil
 }
 
-func nodeTips(a *rpc.Agreement) []nodeTip {
+func nodeTips(a *rpc.Agreement) (list []nodeTip) {
 	names := cmdutil.NamesOf(a)
-	tip := func(o rpc.Opinion) nodeTip {
+	for _, o := range cmdutil.CountedNodes(a) {
 		id := rpc.Clean(o.Peer)
-		return nodeTip{id, names[id], o.Height, o.Tip}
-	}
-	list := []nodeTip{tip(a.Self)}
-	for _, o := range cmdutil.CountedPeers(a) {
-		list = append(list, tip(o))
+		list = append(list, nodeTip{id, names[id], o.Height, o.Tip})
 	}
 	return list
 }

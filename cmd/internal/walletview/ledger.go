@@ -137,7 +137,7 @@ func (l *Ledger) Coin(in chain.Input) (c txstate.Coin, err error) {
 	return c, err
 }
 
-// scanPage is the number of transactions that spender requests at a time.
+// scanPage is the number of transactions that confirmedSpender requests at a time.
 const scanPage = 20
 
 // confirmedSpender returns the confirmed transaction that spends the same coin as an input, or nil if there is none. It reads

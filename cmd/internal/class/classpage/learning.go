@@ -5,7 +5,6 @@ import (
 	"cairn/cmd/internal/class/marks"
 )
 
-// score counts answers.
 type score struct{ Right, Given int }
 
 func (s *score) countAnswer(right bool) {

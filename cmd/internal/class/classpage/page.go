@@ -72,7 +72,6 @@ func Render(rows []marks.Row, files Files) ([]byte, error) {
 // Width returns the number of columns after the name, which include that of the closing questions.
 func (p *page) Width() int { return 1 + len(p.Columns) }
 
-// computeTotals calculates the totals of the table.
 func (p *page) computeTotals() {
 	for _, s := range p.Students {
 		if s.HasMarks() {

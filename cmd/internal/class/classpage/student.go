@@ -1,7 +1,6 @@
 package classpage
 
 import (
-	"crypto/sha256"
 	"fmt"
 	"slices"
 	"strings"
@@ -11,7 +10,6 @@ import (
 	"cairn/lab/exercise"
 )
 
-// column is a column of marks.
 type column struct {
 	exercise    string
 	Top, Bottom string // the two lines of the title
@@ -52,7 +50,7 @@ func studentsOf(rows []marks.Row, columns []column) (list []*student) {
 	return list
 }
 
-func (s *student) nameHash() string { return fmt.Sprintf("%x", sha256.Sum256([]byte(s.Name))) }
+func (s *student) nameHash() string { return checksum([]byte(s.Name)) }
 
 // withoutCopies returns the students whose work counts in the statistics: of those with the same number, only the first.
 func withoutCopies(students []*student) (list []*student) {

@@ -133,7 +133,6 @@ func (d *draft) takeSpendableCoin() (c chain.Coin) {
 	return c
 }
 
-// addValidPayments appends n valid payments.
 func (d *draft) addValidPayments(n int) {
 	for range n {
 		d.addPayments(d.newPayment(d.takeSpendableCoin()))
@@ -161,7 +160,6 @@ func (d *draft) fundAndDraftSpend(owner chain.Address) *chain.Tx {
 	return &chain.Tx{Inputs: []chain.Input{{Prev: c.OutPoint, Value: c.Value, Owner: owner}}, Outputs: []chain.Output{{Value: c.Value}}}
 }
 
-// lastPayment returns the block's last payment.
 func (d *draft) lastPayment() *chain.Tx { return d.Txs[len(d.Txs)-1] }
 
 // ancestorRewardCoin returns the coin of the coinbase that is the given number of blocks before d.

@@ -256,7 +256,6 @@ func (g *guest) checkMined(b *block, tip string) {
 	}
 }
 
-// answerSignatureQuery answers a question about a signature.
 func (g *guest) answerSignatureQuery(q *question) (bool, *Failure) {
 	if len(q.Key) != 32 || len(q.Digest) != 32 || len(q.Signature) != 64 {
 		return false, failuref("verify needs a key, a digest and a signature of 32, 32 and 64 bytes, not %d, %d and %d",

@@ -163,11 +163,10 @@ func (f *Forgery) assignNewBlocks() (err error) {
 	return nil
 }
 
-// tryOneNoncePerNode lets every node try one nonce.
 func (f *Forgery) tryOneNoncePerNode() error {
 	f.tries++
 	for i := range f.drafts {
-		b := f.drafts[i] // not the value of the range, because redraft replaces the list
+		b := f.drafts[i] // not the value of the range, because assignNewBlocks replaces the list
 		if b == nil {
 			continue
 		}

@@ -31,7 +31,7 @@ type network struct {
 	you   int // index of the student's node
 
 	yield  func() // see Search.Yield
-	checks uint   // number of calls of counts
+	checks uint   // number of calls of hasValidHeader
 }
 
 // coinHolder is the name of a payment that is never submitted. All of the student's payments spend its coin.

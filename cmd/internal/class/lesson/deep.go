@@ -36,14 +36,12 @@ var shares = []int64{10, 12, 15, 18, 20}
 // Share returns the share of the hash rate that attacks a student's shop, in percent.
 func Share(student uint64) int64 { return shares[student%uint64(len(shares))] }
 
-func risk(student uint64, depth int) float64 {
-	return converge.Reversal(float64(Share(student))/100, depth)
-}
+func risk(share int64, depth int) float64 { return converge.Reversal(float64(share)/100, depth) }
 
 // SafeDepth returns the right answer to Deep: the smallest depth whose theoretical risk is at most 1 %.
 func SafeDepth(student uint64) int {
 	depth := 1
-	for risk(student, depth) > mostRisk {
+	for risk(Share(student), depth) > mostRisk {
 		depth++
 	}
 	return depth
@@ -64,7 +62,7 @@ func ShopOf(student uint64) Shop {
 // Risks returns the probability that an attack with a share of the mining, in percent, succeeds at each depth from 1.
 func Risks(share int64, deepest int) (risks []float64) {
 	for i := range deepest {
-		risks = append(risks, converge.Reversal(float64(share)/100, i+1))
+		risks = append(risks, risk(share, i+1))
 	}
 	return risks
 }
@@ -78,7 +76,7 @@ type Trial struct {
 
 // Races simulates all attacks on a student's shop at one depth.
 func Races(student uint64, depth int) (*Trial, error) {
-	t := &Trial{Risk: risk(student, depth)}
+	t := &Trial{Risk: risk(Share(student), depth)}
 	for i := range races {
 		score, err := Race(student, depth, i)
 		if err != nil {

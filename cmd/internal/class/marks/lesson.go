@@ -132,7 +132,6 @@ func (w *work) replayFirstClaimedWin(c *lesson.Chapter, name string) exercise.Ou
 	return w.addRow(Row{Exercise: name, Try: try, Result: exercise.Solved})
 }
 
-// markExercise marks one of the extra exercises.
 func (w *work) markExercise(name, version string, ended func() error) {
 	var s exercise.Solution
 	err := json.Unmarshal(w.Exercises[name], &s)
@@ -172,7 +171,6 @@ func (w *work) addLessonRow(checked map[*lesson.Chapter]exercise.Outcome) {
 	w.addRow(row)
 }
 
-// betsAndClosingAnswers returns the student's first bets and closing answers.
 func (w *work) betsAndClosingAnswers() *Progress {
 	p := &Progress{Bets: map[string]int{}, Closing: map[string]bool{}}
 	for _, r := range w.Results() {
