@@ -116,34 +116,29 @@ func TestConfigTemplateHasEveryKey(t *testing.T) {
 	dir := t.TempDir()
 	path := filepath.Join(dir, cmdutil.ConfigFile)
 	content := string(cmdutil.ConfigTemplate(rootCommand()))
-	testfile.Write(t, path, content)
-	// A command's section may have the same name as a flag of another command.
-	cmdutil.EachCommand(rootCommand(), func(cmd *cobra.Command) {
-		args := strings.Fields(cmd.CommandPath())[1:]
-		if cmdutil.IsBuiltIn(cmd) || len(args) == 0 {
-			return
-		}
-		if _, err := cmdtest.Configure(t, append(args, "--config", path)...); err != nil {
-			t.Errorf("%s: %v", cmd.CommandPath(), err)
-		}
-	})
+	eachConfigured := func(file string, check func(cmd *cobra.Command)) {
+		testfile.Write(t, path, file)
+		cmdutil.EachCommand(rootCommand(), func(cmd *cobra.Command) {
+			args := strings.Fields(cmd.CommandPath())[1:]
+			if cmdutil.IsBuiltIn(cmd) || len(args) == 0 {
+				return
+			}
+			got, err := cmdtest.Configure(t, append(args, "--config", path)...)
+			if err != nil {
+				t.Errorf("%s: %v", cmd.CommandPath(), err)
+				return
+			}
+			check(got)
+		})
+	}
+	eachConfigured(content, func(*cobra.Command) {}) // a command's section may have the same name as a flag of another command
 	bare := regexp.MustCompile(`(?m)^# ([a-z-]+ = )`).ReplaceAllString(content, "$1")
-	testfile.Write(t, path, bare)
-	cmdutil.EachCommand(rootCommand(), func(cmd *cobra.Command) {
-		args := strings.Fields(cmd.CommandPath())[1:]
-		if cmdutil.IsBuiltIn(cmd) || len(args) == 0 {
-			return
-		}
-		got, err := cmdtest.Configure(t, append(args, "--config", path)...)
-		if err != nil {
-			t.Errorf("%s: %v", cmd.CommandPath(), err)
-			return
-		}
-		for _, f := range cmdutil.Configurable(got) {
+	eachConfigured(bare, func(cmd *cobra.Command) {
+		for _, f := range cmdutil.Configurable(cmd) {
 			if f.Value.String() != f.DefValue {
 				t.Errorf("%s --%s is %q, by default %q", cmd.CommandPath(), f.Name, f.Value, f.DefValue)
 			}
-			if from := cmdutil.NewEnv(got).Origin(f.Name); from != cmdutil.FromFile {
+			if from := cmdutil.NewEnv(cmd).Origin(f.Name); from != cmdutil.FromFile {
 				t.Errorf("%s --%s is not in the template: it comes from %q", cmd.CommandPath(), f.Name, from)
 			}
 		}

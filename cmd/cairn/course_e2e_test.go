@@ -55,14 +55,10 @@ func TestCourseTestLeavesNoProcess(t *testing.T) {
 }
 
 func TestCourseJoinFollowsCutAndHeal(t *testing.T) {
-	if testing.Short() {
-		t.Skip("waits for the blocks of a real lab")
-	}
 	if _, err := exec.LookPath("python3"); err != nil {
 		t.Skip(err)
 	}
-	t.Parallel()
-	u := newUser(t)
+	u := newSlowUser(t, "waits for the blocks of a real lab")
 	dir := u.path("lab")
 	// With so little hash power in the lab, the guest finds many of the blocks even on a busy machine.
 	u.background("lab", "up", "--nodes", "3", "--hashrate", "10000", "--dir", dir, "--no-watch")

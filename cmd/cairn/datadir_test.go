@@ -1,7 +1,6 @@
 package main
 
 import (
-	"encoding/json"
 	"path/filepath"
 	"testing"
 
@@ -33,13 +32,7 @@ func TestDataDirDeterminesNetwork(t *testing.T) {
 	})
 	edited := *p
 	edited.Ports.RPC++ // nodes may choose their ports
-	write := func() {
-		raw, err := json.Marshal(&edited)
-		if err != nil {
-			t.Fatal(err)
-		}
-		testfile.Write(t, "network.json", string(raw))
-	}
+	write := func() { testfile.Write(t, "network.json", cmdtest.QuotedJSON(t, &edited)) }
 	write()
 	run("wallet", "address", "--data-dir", dir, "--network-file", "network.json").Expect(t, cmdutil.ExitOK, p.Prefix+"1")
 	t.Run("nor does it where a file is named", func(t *testing.T) {

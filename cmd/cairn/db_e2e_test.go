@@ -31,14 +31,12 @@ func TestDBCommandsVerifyExportImportAndReindex(t *testing.T) {
 	n.mine(30)
 	tip := n.tip()
 	file := filepath.Join(t.TempDir(), "chain.cairn")
-	for _, command := range [][]string{{"verify"}, {"reindex"}, {"export", file}, {"import", file}} {
+	for _, command := range [][]string{{"verify"}, {"reindex"}, {"export", file}} { // not import, whose file does not exist yet
 		code := 1
 		if command[0] == "verify" { // exit code 1 would mean that the database is damaged
 			code = 2
 		}
-		if command[0] != "import" { // its file does not exist yet
-			u.db(dir, command[0], command[1:]...).Expect(t, code, fmt.Sprintf("process %d holds", n.process.Cmd.Process.Pid), "stop it")
-		}
+		u.db(dir, command[0], command[1:]...).Expect(t, code, fmt.Sprintf("process %d holds", n.process.Cmd.Process.Pid), "stop it")
 	}
 	n.process.Stop(os.Kill)
 
@@ -66,12 +64,12 @@ func TestDBCommandsVerifyExportImportAndReindex(t *testing.T) {
 // nothing is imported.
 func refuseBadFiles(t *testing.T, u *user, file string) {
 	t.Helper()
-	whole := []byte(testfile.Text(t, file))
+	whole := testfile.Read(t, file)
 	bent := bytes.Clone(whole)
 	bent[len(bent)/2] ^= 1
 	for name, raw := range map[string][]byte{"cut": whole[:len(whole)-9], "bent": bent, "foreign": []byte(strings.Repeat("stones ", 99))} {
 		bad, dir := filepath.Join(t.TempDir(), name), filepath.Join(t.TempDir(), "never")
-		testfile.Write(t, bad, string(raw))
+		testfile.Write(t, bad, raw)
 		u.db(dir, "import", bad).Expect(t, 1, bad, "at byte ", "nothing was imported")
 		if _, err := os.Stat(dir); err == nil {
 			t.Errorf("%s: a directory was made", name)
@@ -105,27 +103,21 @@ func (u *user) damaged(dir string) (tip, file string) {
 	tip = n.tip()
 	n.process.Stop(os.Kill)
 	file = filepath.Join(u.TempDir(), "chain.cairn")
-	if r := u.db(dir, "export", file); r.Code != 0 { // this also closes the database cleanly
-		u.Fatal(r.Err)
-	}
+	n.run("db", "export", file) // this also closes the database cleanly
 	tables, err := filepath.Glob(filepath.Join(dir, "chain", "*.sst"))
 	if err != nil || len(tables) == 0 {
 		u.Fatalf("no table: %v", err)
 	}
-	raw := []byte(testfile.Text(u, tables[0]))
+	raw := testfile.Read(u, tables[0])
 	raw[len(raw)/3] ^= 1
-	testfile.Write(u, tables[0], string(raw))
+	testfile.Write(u, tables[0], raw)
 	return tip, file
 }
 
 // If reindex or import is killed, the old chain is unchanged or the new one incomplete, and
 // running the command again completes it.
 func TestDBCommandsResumeAfterKill(t *testing.T) {
-	if testing.Short() {
-		t.Skip("kills and repeats many commands")
-	}
-	t.Parallel()
-	u := newUser(t)
+	u := newSlowUser(t, "kills and repeats many commands")
 	dir := t.TempDir()
 	n := u.node(dir)
 	n.mine(400)

@@ -31,11 +31,7 @@ const ballastSize = 300
 // programs fill the disk, and the node is killed. It starts on the full disk and answers. Once space
 // is freed, it continues automatically, and no acknowledged data is lost.
 func TestNodeSurvivesFullDisk(t *testing.T) {
-	if testing.Short() {
-		t.Skip("fills a disk")
-	}
-	t.Parallel()
-	u := newUser(t)
+	u := newSlowUser(t, "fills a disk")
 	dir := smallDisk(t, fmt.Sprintf("size=%dm", *diskFlag+ballastSize))
 	data, ballast := filepath.Join(dir, "data"), filepath.Join(dir, "ballast")
 	fill(t, ballast, ballastSize<<20)
@@ -68,8 +64,8 @@ func TestNodeSurvivesFullDisk(t *testing.T) {
 		t.Errorf("on a full disk it takes in a payment: %v", err)
 	}
 
-	empty(t, ballast+"2")
-	empty(t, ballast)
+	u.must(os.Remove(ballast + "2"))
+	u.must(os.Remove(ballast))
 	u.until("the warning is gone", func() bool { return !strings.Contains(status(), "MB are free") })
 	for range 3 {
 		if err := w.round(); err != nil {
@@ -104,7 +100,7 @@ func (n *node) fillDiskDuringCompaction(t *testing.T, w *writer, ballast string)
 		}
 	}
 	n.fillDisk(t, ballast)
-	empty(t, ballast)
+	n.must(os.Remove(ballast))
 	if err := <-wrote; err != nil {
 		t.Fatal(err)
 	}
@@ -124,7 +120,7 @@ func TestFullDiskLeavesEarlierReportIntact(t *testing.T) {
 	if _, err := os.Stat(page); err == nil {
 		t.Error("a part of the report exists")
 	}
-	empty(t, ballast)
+	u.must(os.Remove(ballast))
 	report(0)
 	before := testfile.Text(t, page)
 	fill(t, ballast, 1<<30)
@@ -261,12 +257,5 @@ func fill(t *testing.T, name string, most int) {
 		} else if err != nil {
 			t.Fatal(err)
 		}
-	}
-}
-
-func empty(t *testing.T, name string) {
-	t.Helper()
-	if err := os.Remove(name); err != nil {
-		t.Fatal(err)
 	}
 }

@@ -34,6 +34,23 @@ func newUser(t testing.TB) *user {
 	return &user{TB: t, program: cairntest.Program(t), home: t.TempDir()}
 }
 
+// newSlowUser is like newUser, for a parallel test that -short skips for the given reason.
+func newSlowUser(t *testing.T, why string) *user {
+	t.Helper()
+	if testing.Short() {
+		t.Skip(why)
+	}
+	t.Parallel()
+	return newUser(t)
+}
+
+func (u *user) must(err error) {
+	u.Helper()
+	if err != nil {
+		u.Fatal(err)
+	}
+}
+
 // path returns a path in the user's home directory.
 func (u *user) path(names ...string) string { return filepath.Join(u.home, filepath.Join(names...)) }
 
@@ -183,26 +200,26 @@ func (n *node) height() int { return ask[int](n, "rpc", "getblockcount") }
 func (n *node) status() rpc.Status { return ask[rpc.Status](n, "rpc", "getstatus") }
 
 type labNode struct {
-	Name, RPC, Tip, Wallet, Address string
-	PID, Peers                      int
-	Height                          uint64
-	Dir                             string `json:"data_dir"`
-	Error                           string
+	Name, RPC, Tip string
+	PID, Peers     int
+	Height         uint64
+	Dir            string `json:"data_dir"`
+	Error          string
 }
 
 type labStatus struct{ Nodes []labNode }
 
-// lab starts a lab and waits until the coins of the genesis block are mature.
-func (u *user) lab(nodes int) (dir string, up *testproc.Process) {
+// lab starts a lab of three nodes and waits until the coins of the genesis block are mature.
+func (u *user) lab() (dir string, up *testproc.Process) {
 	u.Helper()
 	dir = filepath.Join(u.TempDir(), "lab")
-	up = u.background("lab", "up", "--nodes", fmt.Sprint(nodes), "--hashrate", "100k", "--dir", dir, "--no-watch")
+	up = u.background("lab", "up", "--nodes", "3", "--hashrate", "100k", "--dir", dir, "--no-watch")
 	up.Until("the lab is up and its genesis coins are mature", func() bool {
 		if u.try("lab", "status", "--dir", dir).Code != 0 {
 			return false
 		}
 		for _, n := range u.nodes(dir) {
-			if n.Error != "" || n.Height < 3 || n.Peers == 0 && nodes > 1 {
+			if n.Error != "" || n.Height < 3 || n.Peers == 0 {
 				return false
 			}
 		}
@@ -253,12 +270,8 @@ func (u *user) nodes(dir string) []labNode {
 type sent struct{ TxID string }
 
 func TestLabConfirmsPaymentOnAllNodes(t *testing.T) {
-	if testing.Short() {
-		t.Skip("waits for the blocks of a real lab")
-	}
-	t.Parallel()
-	u := newUser(t)
-	dir, up := u.lab(3)
+	u := newSlowUser(t, "waits for the blocks of a real lab")
+	dir, up := u.lab()
 	paid := ask[sent](u, "lab", "send", "2.5", "--from", "node1", "--to", "node3", "--memo", "for the stones", "--dir", dir)
 	nodes := u.nodes(dir)
 	var places []string
@@ -290,12 +303,8 @@ func TestLabConfirmsPaymentOnAllNodes(t *testing.T) {
 }
 
 func TestLabResolvesDoubleSpendAfterPartitionHeals(t *testing.T) {
-	if testing.Short() {
-		t.Skip("waits for the blocks of a real lab")
-	}
-	t.Parallel()
-	u := newUser(t)
-	dir, _ := u.lab(3)
+	u := newSlowUser(t, "waits for the blocks of a real lab")
+	dir, _ := u.lab()
 	nodes := u.nodes(dir)
 	one, three := nodes[0], nodes[2]
 

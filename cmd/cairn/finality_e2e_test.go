@@ -47,11 +47,7 @@ func TestFinalityManualExamplesSucceed(t *testing.T) {
 // The only validator votes once, because the epoch outlasts the test. If its files falsely say that it has never
 // voted, it votes again at its start, for the tip of its chain.
 func TestValidatorRemembersItsVoteAfterKillAndWipe(t *testing.T) {
-	if testing.Short() {
-		t.Skip("waits for the blocks of a real lab")
-	}
-	t.Parallel()
-	u := newUser(t)
+	u := newSlowUser(t, "waits for the blocks of a real lab")
 	plan, dir := u.path("vote.scenario"), u.path("lab")
 	testfile.Write(t, plan, "nodes ann\nvalidators ann\ncheckpoints 1 deep every 1h\nblocks every 1s\nuntil 1h\nexpect all agree\n")
 	u.background("lab", "run", plan, "--dir", dir)

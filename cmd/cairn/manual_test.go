@@ -99,11 +99,7 @@ func (u *user) runBlocks(t *testing.T, env []string, blocks ...string) string {
 // TestGlossaryExampleCommandsSucceed runs the commands in the page's table in order. It skips scenarios, which start their own
 // nodes and have their own tests, and watch, which runs until Ctrl-C.
 func TestGlossaryExampleCommandsSucceed(t *testing.T) {
-	if testing.Short() {
-		t.Skip("waits for the blocks of a real lab")
-	}
-	t.Parallel()
-	u := newUser(t)
+	u := newSlowUser(t, "waits for the blocks of a real lab")
 	script := []string{"trap 'cairn lab down || true' EXIT", "cairn lab up --detach", "cairn rpc waitforblockheight 2 --node node1"}
 	elsewhere := regexp.MustCompile(`^cairn (lab run|sim|watch) `)
 	for _, cell := range regexp.MustCompile("`(cairn [^`]+)`").FindAllStringSubmatch(strings.SplitN(page(t, "terms.md"), "\n|---", 2)[1], -1) {
@@ -123,11 +119,7 @@ func TestGlossaryExampleCommandsSucceed(t *testing.T) {
 // TestProgrammingGuideExamplesSucceed runs the page's shell blocks as one script, and its Go program against the
 // node that they started.
 func TestProgrammingGuideExamplesSucceed(t *testing.T) {
-	if testing.Short() {
-		t.Skip("compiles the Go program on the page")
-	}
-	t.Parallel()
-	u := newUser(t)
+	u := newSlowUser(t, "compiles the Go program on the page")
 	text, dir := page(t, "program.md"), t.TempDir()
 	for _, block := range codeBlocks(t, text, "go") {
 		name := "main.go"

@@ -1,7 +1,6 @@
 package main
 
 import (
-	"encoding/json"
 	"net"
 	"os"
 	"path/filepath"
@@ -25,22 +24,16 @@ func aLab(t *testing.T, f *cmdtest.FakeNode) *lab.Lab {
 	if err != nil {
 		t.Fatal(err)
 	}
-	addr, err := os.ReadFile(filepath.Join(f.Dir, cmdutil.RPCAddrFile))
-	if err != nil {
-		t.Fatal(err)
-	}
 	l := &lab.Lab{Dir: dir, PID: os.Getpid(), Network: filepath.Join(dir, "network.json")}
 	for _, name := range []string{"node1", "node2"} {
 		l.Nodes = append(l.Nodes, lab.Node{Name: name, Dir: filepath.Join(dir, name), RPC: "127.0.0.1:1"})
 	}
-	l.Nodes[1].Dir, l.Nodes[1].RPC = f.Dir, strings.TrimSpace(string(addr))
-	network, _ := json.Marshal(chain.DevLike("lab", chain.Dev().Genesis))
-	state, _ := json.Marshal(l)
+	l.Nodes[1].Dir, l.Nodes[1].RPC = f.Dir, f.Addr
 	if err := os.MkdirAll(dir, 0o700); err != nil {
 		t.Fatal(err)
 	}
-	testfile.Write(t, l.Network, network)
-	testfile.Write(t, filepath.Join(dir, "lab.json"), state)
+	testfile.Write(t, l.Network, cmdtest.QuotedJSON(t, chain.DevLike("lab", chain.Dev().Genesis)))
+	testfile.Write(t, filepath.Join(dir, "lab.json"), cmdtest.QuotedJSON(t, l))
 	lock, err := dirlock.Acquire(dir)
 	if err != nil {
 		t.Fatal(err)
@@ -85,8 +78,7 @@ func TestNodeFlagIsSuggestedWhileLabRuns(t *testing.T) {
 	defer client.Close()
 	l, nobody := aLab(t, f), client.LocalAddr().String()
 	l.Nodes[0].RPC = nobody
-	state, _ := json.Marshal(l)
-	testfile.Write(t, filepath.Join(l.Dir, "lab.json"), state)
+	testfile.Write(t, filepath.Join(l.Dir, "lab.json"), cmdtest.QuotedJSON(t, l))
 	t.Setenv("CAIRN_RPC", nobody)
 	txid := cmdtest.ID("tx").String()
 	for _, typed := range []string{"status", "peers", "proof " + txid, "explain fork"} {

@@ -11,13 +11,14 @@ import (
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/query"
 	"cairn/converge"
+	"cairn/internal/testproc"
 	"cairn/rpc"
 )
 
 // Every command that shows a depth also shows the remaining risk, as text and in JSON.
 func TestReversalRiskIsShownWithConfirmationDepth(t *testing.T) {
 	f, _ := cmdtest.NewFakeNodeWithCoins(t)
-	tx := cmdtest.IncomingTx("")
+	tx := cmdtest.IncomingTx()
 	for depth, word := range map[int64]string{0: "–", 1: "20 %", 3: "1.7 %", 30: "<0.001 %"} {
 		f.AnswerDepths(fmt.Sprintf("%d %d", depth, depth))
 		told := rpc.Tx{ID: tx.ID(), Hex: tx.Bytes(), Confirmations: &depth}
@@ -54,7 +55,7 @@ func TestReversalRiskIsShownWithConfirmationDepth(t *testing.T) {
 // Unless all nodes have confirmed a payment, no command shows a risk, and each explains why.
 func TestReversalRiskIsHiddenUnlessAllNodesConfirm(t *testing.T) {
 	f, _ := cmdtest.NewFakeNodeWithCoins(t)
-	tx := cmdtest.IncomingTx("")
+	tx := cmdtest.IncomingTx()
 	f.Answer("getrawtransaction", rpc.Tx{ID: tx.ID(), Hex: tx.Bytes()})
 	f.Answer("getblock",
 		rpc.FullBlock{Header: rpc.Header{Hash: cmdtest.ID("block"), Height: 41, Confirmations: 30}, Body: []*rpc.Tx{{ID: tx.ID()}}})
@@ -96,7 +97,7 @@ func TestReversalRiskIsHiddenUnlessAllNodesConfirm(t *testing.T) {
 func sameRisk(t *testing.T, s cmdtest.Result, depth int64) {
 	t.Helper()
 	text := strings.TrimSuffix(strings.TrimPrefix(strings.TrimSpace(s.Out), "["), "]")
-	got := cmdtest.Decode[map[string]any](t, cmdtest.Result{Out: text})
+	got := testproc.Decode[map[string]any](t, text)
 	risk, is := got["risk"].(float64)
 	if want := converge.Reversal(query.UsualShare, int(depth)); is != (depth > 0) || is && math.Abs(risk-want) > 1e-12 {
 		t.Errorf("risk at depth %d: %v", depth, got["risk"])

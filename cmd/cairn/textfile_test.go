@@ -2,7 +2,6 @@ package main
 
 import (
 	"encoding/binary"
-	"encoding/json"
 	"fmt"
 	"path/filepath"
 	"strings"
@@ -33,11 +32,7 @@ func TestTextFilesAreReadInCommonEncodings(t *testing.T) {
 		}
 	}
 	p := chain.DevLike("classroom", chain.Dev().Genesis)
-	network, err := json.Marshal(p)
-	if err != nil {
-		t.Fatal(err)
-	}
-	for how, text := range saved(string(network)) {
+	for how, text := range saved(cmdtest.QuotedJSON(t, p)) {
 		testfile.Write(t, "network.json", text)
 		s := run("wallet", "create", "--network-file", "network.json", "--no-passphrase", "--wallet", how+".json")
 		s.Expect(t, cmdutil.ExitOK, "A wallet for classroom")
@@ -55,10 +50,7 @@ func TestTextFilesAreReadInCommonEncodings(t *testing.T) {
 // Histories are streamed, so they may be larger than other text files.
 func TestHistoryFilesAreReadInCommonEncodings(t *testing.T) {
 	run := cmdtest.InEmptyHome(t)
-	network, err := json.Marshal(chain.Regtest())
-	if err != nil {
-		t.Fatal(err)
-	}
+	network := cmdtest.QuotedJSON(t, chain.Regtest())
 	text := fmt.Sprintf(`{"k":"start","t":1,"v":1,"tip":%q,"network":%s}`+"\n"+`{"k":"stop","t":2}`+"\n", chain.Regtest().GenesisID(), network)
 	want := run("lab", "judge", writeHistory(t, text))
 	if want.Code == cmdutil.ExitUsage {

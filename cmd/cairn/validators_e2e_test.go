@@ -34,11 +34,7 @@ func newClub(t *testing.T, validators ...string) *club {
 
 func newClubWithEpoch(t *testing.T, epoch time.Duration, validators ...string) *club {
 	t.Helper()
-	if testing.Short() {
-		t.Skip("waits for the votes of real nodes")
-	}
-	t.Parallel()
-	c := &club{newUser(t), map[string]*node{}}
+	c := &club{newSlowUser(t, "waits for the votes of real nodes"), map[string]*node{}}
 	args := []string{"finality", "network", c.path("club.json"), "--epoch", epoch.String()}
 	for _, name := range validators {
 		args = append(args, name+"="+c.named(name).run("finality", "key"))
@@ -47,13 +43,6 @@ func newClubWithEpoch(t *testing.T, epoch time.Duration, validators ...string) *
 	onDemand := strings.Replace(testfile.Text(t, c.path("club.json")), "{", `{"on_demand": true,`, 1)
 	testfile.Write(t, c.path("club.json"), onDemand)
 	return c
-}
-
-func (c *club) must(err error) {
-	c.Helper()
-	if err != nil {
-		c.Fatal(err)
-	}
 }
 
 // named returns a node, which need not be running.

@@ -59,11 +59,7 @@ func (n *node) await(what string, holds func(rpc.Status) bool) {
 
 // The sender is cut off, and cancels a payment that its peer confirms.
 func TestVerdictRulesOutOnlyWhatAllNodesExclude(t *testing.T) {
-	if testing.Short() {
-		t.Skip("runs real nodes")
-	}
-	t.Parallel()
-	u := newUser(t)
+	u := newSlowUser(t, "runs real nodes")
 	shop := u.member("shop", false, onRegtest)
 	payer := u.member("payer", true, onRegtest, "--peer", shop.address())
 	payer.run("wait", payer.generate(1), "--confirmations", "1", "--nodes", "2")
@@ -89,11 +85,7 @@ func TestVerdictRulesOutOnlyWhatAllNodesExclude(t *testing.T) {
 
 // Two of three nodes agree, but the third has the heavier branch.
 func TestVerdictGivesNoRiskWhileOneNodeIsMissing(t *testing.T) {
-	if testing.Short() {
-		t.Skip("runs real nodes")
-	}
-	t.Parallel()
-	u := newUser(t)
+	u := newSlowUser(t, "runs real nodes")
 	near, far := u.member("near", false, onRegtest), u.member("far", false, onRegtest)
 	own := u.member("own", true, onRegtest, "--peer", near.address(), "--peer", far.address())
 	own.run("wait", own.generate(1), "--confirmations", "1", "--nodes", "3")

@@ -4,8 +4,6 @@ package main_test
 
 import (
 	"encoding/hex"
-	"os/exec"
-	"path/filepath"
 	"strings"
 	"syscall"
 	"testing"
@@ -13,7 +11,6 @@ import (
 
 	"cairn/chain"
 	"cairn/chain/chaintest"
-	"cairn/cmd/cairn/cairntest"
 	"cairn/internal/testproc"
 	"cairn/regtest"
 	"cairn/wallet"
@@ -43,10 +40,9 @@ func BenchmarkWalletCommands(b *testing.B) {
 
 // busyWallet is a wallet with a long history, and a node in this process.
 type busyWallet struct {
-	*testing.B
+	*user
 	p     *chain.Params
 	node  *regtest.Node
-	path  string
 	times map[string][]time.Duration
 }
 
@@ -60,10 +56,10 @@ func checked[T any](value T, err error) T {
 // newBusyWallet returns a wallet that has sent or received a number of payments, in blocks of 25.
 func newBusyWallet(b *testing.B, payments int, direction string) *busyWallet {
 	p := chain.Regtest()
-	u := &busyWallet{b, p, checked(regtest.Start(regtest.Config{})), filepath.Join(b.TempDir(), "busy.json"), map[string][]time.Duration{}}
+	u := &busyWallet{user: newUser(b), p: p, node: checked(regtest.Start(regtest.Config{})), times: map[string][]time.Duration{}}
 	b.Cleanup(func() { u.must(u.node.Close()) })
 	words := checked(wallet.NewMnemonic(strings.NewReader(strings.Repeat("x", 32))))
-	w := checked(wallet.Create(u.path, p.Name, words, "", wallet.Options{NoPassphrase: true}))
+	w := checked(wallet.Create(u.path("busy.json"), p.Name, words, "", wallet.Options{NoPassphrase: true}))
 	keys := checked(w.Unlock(""))
 	coin, key, tip := chaintest.Funds(p, 0), chaintest.Key(0), p.GenesisState()
 	var records []wallet.Record
@@ -94,13 +90,6 @@ func newBusyWallet(b *testing.B, payments int, direction string) *busyWallet {
 	return u
 }
 
-func (u *busyWallet) must(err error) {
-	u.Helper()
-	if err != nil {
-		u.Fatal(err)
-	}
-}
-
 func (u *busyWallet) round() {
 	shop := u.p.FormatAddress(chaintest.Address(1))
 	u.must(u.node.Client().Call(u.Context(), "generatetoaddress", nil, 1, shop))
@@ -112,7 +101,7 @@ func (u *busyWallet) round() {
 
 // run runs a command, records its CPU time under a name, and returns its output.
 func (u *busyWallet) run(name string, args ...string) string {
-	cmd := exec.CommandContext(u.Context(), cairntest.Program(u), append(args, "--wallet", u.path, "--data-dir", u.node.Dir())...)
+	cmd := u.command(u.Context(), append(args, "--wallet", u.path("busy.json"), "--data-dir", u.node.Dir())...)
 	before := cpuTime(u, syscall.RUSAGE_SELF)
 	out := testproc.Output(u, cmd)
 	own := cpuTime(u, syscall.RUSAGE_SELF) - before

@@ -9,10 +9,10 @@ import (
 )
 
 // IncomingTx returns a payment from another wallet to this wallet's first address.
-func IncomingTx(memo string) *chain.Tx {
+func IncomingTx() *chain.Tx {
 	return &chain.Tx{
 		Inputs:  []chain.Input{{Prev: chain.OutPoint{Tx: ID("theirs")}, Value: 8 * chain.CRN, Owner: chain.Address(ID("somebody"))}},
-		Outputs: []chain.Output{{Value: 7 * chain.CRN, To: chain.Prefunded()[0]}}, Memo: []byte(memo),
+		Outputs: []chain.Output{{Value: 7 * chain.CRN, To: chain.Prefunded()[0]}},
 	}
 }
 

@@ -2,11 +2,13 @@ package compactors
 
 import (
 	"bytes"
+	"fmt"
 	"runtime/pprof"
 	"testing"
-	"time"
 
 	"github.com/dgraph-io/badger/v4"
+
+	"cairn/internal/testproc"
 )
 
 // This test fails if an upgrade of Badger changes the methods that Pause calls.
@@ -17,14 +19,11 @@ func TestPauseStopsCompactorsUntilResumed(t *testing.T) {
 	}
 	defer db.Close()
 	await := func(running bool) {
-		for deadline := time.Now().Add(time.Minute); time.Now().Before(deadline); time.Sleep(time.Millisecond) {
+		testproc.Until(t, fmt.Sprintf("the compactors' state is running=%v", running), func() bool {
 			var stacks bytes.Buffer
 			_ = pprof.Lookup("goroutine").WriteTo(&stacks, 1)
-			if bytes.Contains(stacks.Bytes(), []byte(".runCompactor")) == running {
-				return
-			}
-		}
-		t.Fatalf("the compactors' state never became running=%v", running)
+			return bytes.Contains(stacks.Bytes(), []byte(".runCompactor")) == running
+		})
 	}
 	for range 2 {
 		await(true)

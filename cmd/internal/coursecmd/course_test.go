@@ -123,17 +123,16 @@ func TestFailedBuildShowsItsOutput(t *testing.T) {
 	cmdtest.Run(t, "course", "test").Expect(t, 1, "failed (exit status 3)", "your log  syntax error")
 }
 
-// recording returns the data that the saved report draws.
-func recording(t *testing.T) (r struct {
-	Timeline struct{ Blocks []struct{ Hash string } }
-	Run      struct{ Invalid map[string]string }
-},
-) {
+// invalidInReport returns the rule that each invalid block in the saved report breaks.
+func invalidInReport(t *testing.T) map[string]string {
+	var r struct {
+		Run struct{ Invalid map[string]string }
+	}
 	_, text, _ := strings.Cut(testfile.Text(t, failureDir, reportFile), `<script type="application/json" id="recording">`)
 	if err := json.NewDecoder(strings.NewReader(text)).Decode(&r); err != nil {
 		t.Fatal(err)
 	}
-	return r
+	return r.Run.Invalid
 }
 
 func TestReportMarksTheInvalidBlock(t *testing.T) {
@@ -145,12 +144,10 @@ func TestReportMarksTheInvalidBlock(t *testing.T) {
 		t.Run(c.rule, func(t *testing.T) {
 			inFolderWith(t, map[string]string{commandFile: "python3 node.py", "node.py": pythonNode(t, c.check, "pass")})
 			r := cmdtest.Run(t, "course", "test", "--stage", c.stage, "--timeout", "0", "--json")
-			var out testOutput
-			if err := json.Unmarshal([]byte(r.Out), &out); err != nil || r.Code != 1 {
-				t.Fatalf("%v: %+v", err, r)
-			}
+			r.Expect(t, 1)
+			out := cmdtest.Decode[testOutput](t, r)
 			id, _, _ := strings.Cut(out.Results[0].Failure.Block, " ")
-			if rules := recording(t).Run.Invalid; len(rules) != 1 || !strings.HasPrefix(rules[id], c.rule) {
+			if rules := invalidInReport(t); len(rules) != 1 || !strings.HasPrefix(rules[id], c.rule) {
 				t.Errorf("block %s should be the only invalid one, with %s: %v", id, c.rule, rules)
 			}
 		})

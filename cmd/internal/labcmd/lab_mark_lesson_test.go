@@ -19,6 +19,7 @@ import (
 	"cairn/cmd/internal/cmdtest"
 	"cairn/cmd/internal/cmdutil"
 	"cairn/internal/testfile"
+	"cairn/internal/testproc"
 	"cairn/lab/exercise"
 )
 
@@ -94,11 +95,7 @@ func TestLabMarkDrawsClassOfScriptedStudents(t *testing.T) {
 		if *w.Chapters["deep"].FirstBet+1 < lesson.SafeDepth(w.Student) {
 			early++
 		}
-		var depths lesson.Depths
-		if err := json.Unmarshal(w.Chapters["deep"].Data, &depths); err != nil {
-			t.Fatal(err)
-		}
-		for _, depth := range depths.Tried {
+		for _, depth := range testproc.Decode[lesson.Depths](t, string(w.Chapters["deep"].Data)).Tried {
 			attacks, wins = attacks+100, wins+must(lesson.Races(w.Student, depth)).Wins
 		}
 		name := fmt.Sprintf("cairn-sample-%02d.txt", n)

@@ -16,11 +16,11 @@ import (
 
 // experimentJSON contains fields of the JSON output of all experiments.
 type experimentJSON struct {
-	Wins, Races   int
-	Undone        float64
-	Stale         float64 `json:"stale_fraction"`
-	Fork          float64 `json:"fork_probability"`
-	Revenue, Gain float64
+	Wins, Races int
+	Undone      float64
+	Stale       float64 `json:"stale_fraction"`
+	Fork        float64 `json:"fork_probability"`
+	Revenue     float64
 }
 
 func TestExperimentsRejectInvalidArguments(t *testing.T) {

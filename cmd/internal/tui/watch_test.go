@@ -11,6 +11,7 @@ import (
 	"cairn/chain"
 	"cairn/cmd/internal/cmdtest"
 	"cairn/cmd/internal/cmdutil"
+	"cairn/internal/testproc"
 	"cairn/internal/verdict"
 	"cairn/rpc"
 )
@@ -49,7 +50,7 @@ func TestWatchReportsEveryChange(t *testing.T) {
 	s.Expect(t, cmdutil.ExitOK)
 	var changes []string
 	for line := range strings.Lines(s.Out) {
-		c := cmdtest.Decode[change](t, cmdtest.Result{Out: line})
+		c := testproc.Decode[change](t, line)
 		changes = append(changes, fmt.Sprintf("%v -%d +%d", c.Tip, c.Undone, c.Came))
 	}
 	want := fmt.Sprintf("%v -0 +0, %v -0 +1, %v -2 +3, %[3]v -0 +0", cmdtest.ID("a1"), cmdtest.ID("a2"), cmdtest.ID("b3"))

@@ -110,7 +110,7 @@ func TestSendSpendsOwnUnconfirmedChange(t *testing.T) {
 	gift.Confirmations, gift.Height, change.Confirmations, change.Height = 0, 0, 0, 0
 	change.Tx, change.Index = old.ID(), 0
 	f.AnswerFor(t, "getaddresscoins", cmdtest.FirstAddress(), []rpc.Coin{spent, gift, change})
-	f.Answer("getrawtransaction", rpc.Tx{Hex: cmdtest.IncomingTx("").Bytes()})
+	f.Answer("getrawtransaction", rpc.Tx{Hex: cmdtest.IncomingTx().Bytes()})
 	f.AnswerFor(t, "getrawtransaction", old.ID(), rpc.Tx{Hex: old.Bytes()})
 	f.Run(t, "send", cmdtest.OtherAddress(), "9").Expect(t, cmdutil.ExitFailure, "7.00000000 CRN can be spent",
 		"another 50.00000000 CRN can be spent once")

@@ -2,7 +2,6 @@ package course
 
 import (
 	"encoding/json"
-	"os"
 	"os/exec"
 	"path/filepath"
 	"regexp"
@@ -95,9 +94,7 @@ func (r reference) program(t *testing.T, edits ...edit) Program {
 		text = strings.Replace(text, before, strings.Join(e.after, "\n"), 1)
 	}
 	dir := t.TempDir()
-	if err := os.WriteFile(filepath.Join(dir, strings.TrimSuffix(r.file, ".txt")), []byte(text), 0o644); err != nil {
-		t.Fatal(err)
-	}
+	testfile.Write(t, filepath.Join(dir, strings.TrimSuffix(r.file, ".txt")), text)
 	return Program{Command: r.command(t, dir), Dir: dir, Timeout: 5 * time.Minute}
 }
 

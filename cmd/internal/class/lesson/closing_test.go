@@ -1,12 +1,13 @@
 package lesson
 
 import (
-	"encoding/json"
 	"fmt"
 	"math"
 	"math/rand/v2"
 	"slices"
 	"testing"
+
+	"cairn/internal/testproc"
 )
 
 func scoreOf(t *testing.T, c *Chapter, k Case, seed uint64) Score {
@@ -100,13 +101,9 @@ func TestResultsKeepTheirAnswers(t *testing.T) {
 }
 
 func TestResultsIgnoreChoicesThatDoNotExist(t *testing.T) {
-	var w Work
 	text := fmt.Sprintf(`{"student": 7, "chapters": {"mine": {"firstBet": 1, "closing": %d}, "forge": {"firstBet": 2, "closing": -1},
 		"split": {"done": true, "closing": 3, "right": true}}}`, Mine.ProblemOf(7).Answer)
-	err := json.Unmarshal([]byte(text), &w)
-	if err != nil {
-		t.Fatal(err)
-	}
+	w := testproc.Decode[Work](t, text)
 	results := w.Results()
 	if results[0].FirstBet != 1 || !results[0].Right() {
 		t.Errorf("the first result is %+v, want the bet 1 and a right answer", results[0])
