@@ -12,8 +12,8 @@ import (
 // without a server: once all open pages have loaded it, the process that ran the lab can exit.
 var (
 	// If no request arrives for viewerAway, the lab assumes that no browser shows the page; even a page in a background
-	// tab makes one request per second.
-	viewerAway     = 2 * time.Second
+	// tab makes one request per second, unless the machine is busy.
+	viewerAway     = 5 * time.Second
 	reportPatience = 10 * time.Second // maximum time to wait for browsers to load the report
 )
 
