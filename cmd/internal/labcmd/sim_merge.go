@@ -44,7 +44,7 @@ func parsePart(text string, env func(string) string) (p part, err error) {
 	if err == nil {
 		p.of, err = strconv.Atoi(of)
 	}
-	if err != nil || p.number < least || p.number > p.of || p.of > 100_000 {
+	if err != nil || p.number < least || p.number > p.of || p.of < 1 || p.of > 100_000 {
 		return p, fmt.Errorf("--part %s: part %s does not exist: write i/10 or, for example, 3/10", text, number)
 	}
 	if p.number == 0 {

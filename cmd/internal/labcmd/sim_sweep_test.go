@@ -74,8 +74,8 @@ func TestParsePart(t *testing.T) {
 			t.Errorf("%q: %+v, %v", text, p, err)
 		}
 	}
-	for _, text := range []string{"0/10", "11/10", "3", "/", "i", "x/3", "1/x", "-1/3"} {
-		if p, err := parsePart(text, func(string) string { return "12" }); err == nil {
+	for _, text := range []string{"0/10", "11/10", "3", "/", "i", "x/3", "1/x", "-1/3", "i/0"} {
+		if p, err := parsePart(text, func(string) string { return "0" }); err == nil {
 			t.Errorf("%q: %+v", text, p)
 		}
 	}
