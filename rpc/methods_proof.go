@@ -1,6 +1,7 @@
 package rpc
 
 import (
+	"cmp"
 	"encoding/hex"
 	"errors"
 	"slices"
@@ -96,7 +97,7 @@ func verifyTxOutProof(c *call, v *view) ([]chain.Hash, error) {
 		return nil, err
 	}
 	if depth, err := v.confirmationsIfOnBest(e.State); err != nil || depth < 1 {
-		return nil, errors.Join(err, Errorf(NotFound, "Block not found in chain"))
+		return nil, cmp.Or[error](err, Errorf(NotFound, "Block not found in chain"))
 	}
 	// Compare the number of transactions, because the merkle root does not commit to it. With a wrong number, a proof
 	// could present an inner node of the merkle tree as a transaction.

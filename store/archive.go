@@ -78,7 +78,7 @@ func WriteArchive(w io.Writer, h ArchiveHeader, blocks iter.Seq2[Raw, error]) er
 	a.flush()
 	a.write(make([]byte, 4))
 	a.write(a.whole.Sum(nil))
-	return errors.Join(a.err, a.w.Flush())
+	return a.w.Flush() // also returns the error of an earlier write
 }
 
 type archiveWriter struct {
