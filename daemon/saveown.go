@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"cairn/chain"
+	"cairn/netsync"
 	"cairn/node"
 	"cairn/store"
 )
@@ -216,8 +217,9 @@ func (d *Daemon) resubmitSlot(i int) error {
 		return err
 	}
 	for _, k := range d.filterValidSavedTxs(list) {
-		_, _ = d.callNodeInLoop(d.life, func(_ node.Behaviour, now chain.Time) (node.Outcome, error) {
-			return d.loop.node.Resubmit(now, k.tx)
+		d.callAndRunActions(func(m *netsync.Machine, now chain.Time) ([]netsync.Action, error) {
+			_, actions, err := m.Do(now, func(_ node.Behaviour, now chain.Time) (node.Outcome, error) { return d.loop.node.Resubmit(now, k.tx) })
+			return actions, err
 		})
 	}
 	return nil
