@@ -16,7 +16,7 @@ import (
 
 func TestCourseTestLeavesNoProcess(t *testing.T) {
 	t.Parallel()
-	for _, end := range []string{"failure", "timeout", "interrupt"} {
+	for end, code := range map[string]int{"failure": 1, "timeout": 2, "interrupt": 2} {
 		t.Run(end, func(t *testing.T) {
 			u := newUser(t)
 			pipe := u.path("pipe")
@@ -43,7 +43,7 @@ func TestCourseTestLeavesNoProcess(t *testing.T) {
 				p.Until("the child runs", func() bool { _, err := os.Stat(u.path("started")); return err == nil })
 				_ = c.Process.Signal(os.Interrupt)
 			}
-			p.Wait()
+			expectExit(t, p, code)
 			closed := make(chan error, 1)
 			go func() {
 				_, err := io.Copy(io.Discard, held)

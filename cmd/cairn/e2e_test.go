@@ -276,7 +276,7 @@ func TestLabConfirmsPaymentOnAllNodes(t *testing.T) {
 	nodes := u.nodes(dir)
 	var places []string
 	for _, n := range nodes {
-		u.run("wait", paid.TxID, "--confirmations", "3", "--nodes", "all", "--data-dir", n.Dir)
+		u.run("wait", paid.TxID, "--confirmations", "3", "--nodes", "all", "--timeout", "2m", "--data-dir", n.Dir)
 		tx := ask[struct{ BlockHash string }](u, "rpc", "getrawtransaction", paid.TxID, "1", "--data-dir", n.Dir)
 		head := ask[struct{ Height uint64 }](u, "rpc", "getblockheader", tx.BlockHash, "--data-dir", n.Dir)
 		at := ask[string](u, "rpc", "getblockhash", fmt.Sprint(head.Height), "--data-dir", n.Dir)
@@ -347,7 +347,7 @@ func TestLabResolvesDoubleSpendAfterPartitionHeals(t *testing.T) {
 		return winner != ""
 	})
 	for _, n := range nodes {
-		r := u.try("wait", loser, "--confirmations", "1", "--data-dir", n.Dir)
+		r := u.try("wait", loser, "--confirmations", "1", "--timeout", "2m", "--data-dir", n.Dir)
 		if r.Code != 1 || !strings.Contains(r.Out, winner[len(winner)-8:]) {
 			t.Errorf("%s: waiting for the loser: exit %d, %s%s", n.Name, r.Code, r.Out, r.Err)
 		}

@@ -84,6 +84,7 @@ func TestPollSkipsUnresponsiveNode(t *testing.T) {
 
 	defer func(before time.Duration) { cmdutil.NodeTimeout = before }(cmdutil.NodeTimeout)
 	cmdutil.NodeTimeout = 100 * time.Millisecond
+	silent = cmdtest.NewFakeNode(t)
 	silent.Answers["getstatus"] = func([]json.RawMessage) any { <-t.Context().Done(); return cmdtest.HangUp }
 	if s := labview.NewPoller(cmdtest.Lab(t, silent)).Poll(t.Context()); s[0].Trouble != "no answer within 100ms" {
 		t.Errorf("%+v", s)
