@@ -23,6 +23,8 @@ type Judge struct {
 	Txs func([]chain.NamedTx) ([]chain.CheckedTx, error)
 	// Block returns what Claims must know about a block. It is only used by Claims.
 	Block func(chain.Hash) Block
+	// Ancestors contains, by id, payments that the histories omit although a payment with a name descends from them.
+	Ancestors map[chain.Hash]*chain.Tx
 	// Plan is the scenario in the lab's history. If it is nil, the judge parses the scenario's text. A simulator that
 	// judges a run repeatedly can set it to save time and memory.
 	Plan *scenario.Scenario
@@ -141,6 +143,9 @@ func (j *Judge) indexHistories() error {
 		j.tree.check = j.Txs
 	}
 	j.tree.validated = j.Block
+	for id, tx := range j.Ancestors {
+		j.tree.indexInputs(id, tx)
+	}
 	for _, n := range j.nodes {
 		for _, r := range n.list {
 			if r.Kind == history.Block && r.ID != nil {

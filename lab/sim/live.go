@@ -128,6 +128,7 @@ func (l *Live) Claims() ([]judge.Check, error) {
 			}
 		}
 	}
+	j.Ancestors = l.p.rec.ancestors
 	j.Block = func(id chain.Hash) judge.Block {
 		b := w.blocks[id]
 		known := judge.Block{Header: b.entry.Header, Miner: b.miner, State: b.entry.State}

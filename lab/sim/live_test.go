@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"cairn/lab/history"
+	"cairn/lab/judge"
 	"cairn/lab/scenario"
 )
 
@@ -164,6 +165,18 @@ func TestDoubleSpendIsPossibleAfterLongPartition(t *testing.T) {
 		if err := l.Do(step.Text); err != nil {
 			t.Errorf("%s: %v", step.Text, err)
 		}
+	}
+}
+
+// The live network deletes the records of the payment in the middle, which has no name. With this seed, the judge
+// does not find it in a block either.
+func TestClaimsFollowDoubleSpendThroughUnnamedPayment(t *testing.T) {
+	l := open(t, "nodes ann ben cat dan\npower 1 1 10 10\npurses 2\nuntil 120s\nat 5s cut ann ben | cat dan\n"+
+		"at 6s ann pays ben 5 as FIRST\nat 7s ann pays ben 1\nat 8s ann pays ben 1 as THIRD\n"+
+		"at 9s ann pays cat 5 as RIVAL with the coin of FIRST via cat\nat 40s heal\nexpect THIRD is ruled out", 8)
+	l.by(t, 120_000)
+	if checks, err := l.Claims(); err != nil || checks[0].Verdict != judge.Pass {
+		t.Errorf("%+v, %v", checks, err)
 	}
 }
 
