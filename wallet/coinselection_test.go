@@ -100,7 +100,6 @@ func largestFirst(r wallet.Request, due chain.Amount) (waste chain.Amount, pays 
 // A payment has no change exactly if there is a selection that needs none. It then has the
 // smallest possible excess, and never wastes more than selecting the largest coins first.
 func TestCoinSelectionFindsBestChangelessSolution(t *testing.T) {
-	exact, changed := 0, 0
 	rapid.Check(t, func(t *rapid.T) {
 		r := drawTight(t)
 		due := r.To[0].Value
@@ -115,10 +114,7 @@ func TestCoinSelectionFindsBestChangelessSolution(t *testing.T) {
 		}
 		waste := s.Fee - fee(r.FeeRate, len(tx.Bytes()))
 		if s.Change > 0 {
-			changed++
 			waste = changeCost(r.FeeRate, len(tx.Bytes())-40)
-		} else {
-			exact++
 		}
 		if exists != (s.Change == 0) || exists && waste != least {
 			t.Fatalf("leaves %d over, change %d; the best choice: %d, %v", waste, s.Change, least, exists)
@@ -127,9 +123,18 @@ func TestCoinSelectionFindsBestChangelessSolution(t *testing.T) {
 			t.Fatalf("wastes %d, the largest first %d", waste, simple)
 		}
 	})
-	t.Logf("%d payments without change, %d with", exact, changed)
-	if exact == 0 || changed == 0 {
-		t.Error("only one kind of payment was tried")
+}
+
+// The seeds are fixed, because a few random requests can all be of one kind.
+func TestTightRequestsIncludePaymentsWithAndWithoutChange(t *testing.T) {
+	hasChange := map[bool]int{}
+	for seed := range 200 {
+		if _, s, err := wallet.Build(rapid.Custom(drawTight).Example(seed)); err == nil {
+			hasChange[s.Change > 0]++
+		}
+	}
+	if hasChange[false] < 20 || hasChange[true] < 20 {
+		t.Errorf("of 200 requests, %d have no change and %d have change; want at least 20 of each", hasChange[false], hasChange[true])
 	}
 }
 
