@@ -23,6 +23,8 @@ WASM      := ./cmd/cairnwasm
 SIMULATOR := cmd/internal/labcmd/simulator.bin
 
 FUZZTIME ?= 20s
+EACH     ?= 3
+PACKAGES ?= ./...
 ROUNDS   ?= 200
 DISK     ?= 1030
 DURATION ?= 3m
@@ -249,6 +251,9 @@ ebb-and-flow: go ## reproduce Figure 10 of "Ebb-and-Flow Protocols" with 100 sim
 
 fuzz: go ## run every fuzz target for FUZZTIME=20s
 	@scripts/fuzz.sh $(FUZZTIME)
+
+repeat: go ## find tests that depend on luck: repeat each short test of PACKAGES=./... for EACH=3 seconds, JOBS=8 at a time
+	@JOBS=$(JOBS) scripts/repeat.sh $(EACH) $(PACKAGES)
 
 ##@ Measure
 
