@@ -172,7 +172,7 @@ func (m *Miner) restartThreads() {
 	for i := range m.searching {
 		meter := newRateMeter(time.Now())
 		m.searching[i] = meter
-		m.all.Go(func() { s.runSearchThread(ctx, limit, meter) })
+		m.all.Go(func() { runOnOwnThread(m.cfg.Nice, func() { s.runSearchThread(ctx, limit, meter) }) })
 	}
 }
 

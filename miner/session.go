@@ -140,7 +140,6 @@ func (s *session) submitIfCurrent(b *chain.Block) {
 // runSearchThread is the main loop of a search thread. It reads the job only after waiting for the rate limiter, so that no
 // hashes are spent on a template that became outdated during the wait.
 func (s *session) runSearchThread(ctx context.Context, limit *rateLimiter, meter *rateMeter) {
-	lockThread(s.m.cfg.Nice)
 	defer addProcessor()()
 	d := newSearcher(s.m, limit.headersPerBatch(s.m.width), &s.meter.hashes, &meter.hashes)
 	for {

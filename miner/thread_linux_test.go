@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"os"
 	"strings"
+	"sync"
 	"testing"
 	"time"
 
@@ -39,5 +40,23 @@ func TestSearchThreadsHaveLowPriority(t *testing.T) {
 		if time.Now().After(deadline) {
 			t.Fatalf("threads by name and nice: %v", found)
 		}
+	}
+}
+
+// ps, top and killall take the name and the priority of a process from its main thread. The scheduler chooses the
+// thread of a goroutine, so the test starts many.
+func TestSearchNeverRunsOnMainThread(t *testing.T) {
+	for range 200 {
+		var threads sync.WaitGroup
+		for range 4 {
+			threads.Go(func() {
+				runOnOwnThread(0, func() {
+					if unix.Gettid() == unix.Getpid() {
+						t.Error("the search runs on the main thread")
+					}
+				})
+			})
+		}
+		threads.Wait()
 	}
 }

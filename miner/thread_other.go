@@ -4,6 +4,9 @@ package miner
 
 import "runtime"
 
-// lockThread locks the goroutine to its own operating system thread. Only Linux supports a separate niceness for each
-// thread.
-func lockThread(int) { runtime.LockOSThread() }
+// runOnOwnThread calls search on an operating system thread of its own. Only Linux supports a separate niceness for
+// each thread.
+func runOnOwnThread(_ int, search func()) {
+	runtime.LockOSThread()
+	search()
+}
