@@ -54,13 +54,9 @@ func (n *Network) sayGoodbyeToAll() {
 // sayGoodbye sends a goodbye, and waits until the peer closes the connection in reply. If we closed it first, the
 // system could discard the message. A peer that misses the goodbye treats us as vanished, which is safe.
 func (n *Network) sayGoodbye(p peer.ID, why goodbye, lastClaim []byte) {
-	id := goodbyeProtocol(n.cfg.Genesis)
-	if !n.supportsProtocol(p, id) {
-		return
-	}
 	ctx, cancel := context.WithTimeout(context.Background(), goodbyeWait+n.RoundTrip(node.Peer(p)))
 	defer cancel()
-	s, err := n.host.NewStream(network.WithNoDial(ctx, "goodbye"), p, id)
+	s, err := n.host.NewStream(network.WithNoDial(ctx, "goodbye"), p, goodbyeProtocol(n.cfg.Genesis))
 	if err != nil {
 		return
 	}

@@ -42,6 +42,10 @@ func TestPeerThatSaysGoodbyeHasNotVanished(t *testing.T) {
 			// Close waits for the confirmation for only a second longer than the round trip.
 			eventually(t, "the round trip is measured", func() bool { return other.RoundTrip(us) > 0 })
 			other.connected.withPeer(peer.ID(us), func(m *connectedPeer) { m.health.roundTrips = [2]time.Duration{patience, patience} })
+			// The list of protocols from a peer that has just started can be incomplete.
+			if err := other.host.Peerstore().RemoveProtocols(peer.ID(us), goodbyeProtocol(cfg.Genesis)); err != nil {
+				t.Fatal(err)
+			}
 			other.Close()
 			expect(t, d.vanished, false)
 		})

@@ -92,10 +92,8 @@ func (n *Network) peerUserAgent(p peer.ID) string {
 }
 
 // supportsSyncProtocol reports whether a peer is known to support our sync protocol.
-func (n *Network) supportsSyncProtocol(p peer.ID) bool { return n.supportsProtocol(p, n.protocol) }
-
-func (n *Network) supportsProtocol(p peer.ID, id protocol.ID) bool {
-	known, err := n.host.Peerstore().SupportsProtocols(p, id)
+func (n *Network) supportsSyncProtocol(p peer.ID) bool {
+	known, err := n.host.Peerstore().SupportsProtocols(p, n.protocol)
 	return err == nil && len(known) > 0
 }
 

@@ -167,9 +167,9 @@ func (n *Network) openProtocols() error {
 		return err
 	}
 	n.tasks.run(n.sendTipBatches)
-	n.host.SetStreamHandler(n.withReceipts, n.handleRequestStream)
-	n.host.SetStreamHandler(n.protocol, n.handleRequestStream)
 	n.host.SetStreamHandler(goodbyeProtocol(n.cfg.Genesis), n.receiveGoodbye)
+	n.host.SetStreamHandler(n.withReceipts, n.handleRequestStream)
+	n.host.SetStreamHandler(n.protocol, n.handleRequestStream) // last, because peers take us for ready once they see it
 	return n.watchConnections()
 }
 
