@@ -92,8 +92,8 @@ func TestDecodeDoesNotOverallocateForForgedItemCounts(t *testing.T) {
 				for _, count := range hostile {
 					raw := append([]byte(nil), seed...)
 					copy(raw[at:], count)
-					took := testproc.Allocated(func() { _, _ = recode(kind, raw) })
-					if allowed := uint64(8*len(raw) + 4096); took > allowed {
+					took, more := testproc.AllocatesMore(8*len(raw)+4096, func() { _, _ = recode(kind, raw) })
+					if more {
 						t.Fatalf("%s of %d bytes with %x at %d takes %d bytes", kind, len(raw), count, at, took)
 					}
 					worst = max(worst, took)
@@ -120,7 +120,7 @@ func TestDecodedSizeIsProportionalToEncoding(t *testing.T) {
 			"announcement": func() { _, _ = chain.DecodeAnnouncement(raw) },
 			"block":        func() { _, _ = chain.DecodeBlock(raw) },
 		}[kind]
-		if took := testproc.Allocated(decode); took > uint64(2*len(raw)) {
+		if took, more := testproc.AllocatesMore(2*len(raw), decode); more {
 			t.Errorf("%s of %d bytes takes %d", kind, len(raw), took)
 		}
 	}

@@ -201,7 +201,7 @@ func TestDecodeDoesNotOverallocateForForgedItemCounts(t *testing.T) {
 				for _, count := range hostile {
 					raw := append([]byte(nil), d.raw...)
 					copy(raw[at:], count)
-					if took := testproc.Allocated(func() { d.read(raw) }); took > uint64(8*len(raw)+4096) {
+					if took, more := testproc.AllocatesMore(8*len(raw)+4096, func() { d.read(raw) }); more {
 						t.Fatalf("%s %d of %d bytes with %x at %d takes %d bytes", name, i, len(raw), count, at, took)
 					}
 				}

@@ -19,6 +19,7 @@ import (
 	"testing"
 
 	"cairn/chain/chaintest"
+	"cairn/internal/testproc"
 )
 
 func TestServerRejectsUnauthorisedRequests(t *testing.T) {
@@ -543,11 +544,9 @@ func TestUnreadResponsesAreBoundedInSize(t *testing.T) {
 // until the callers have read them.
 func TestLargeResultIsCopiedIntoResponseOnce(t *testing.T) {
 	result := json.RawMessage(`"` + strings.Repeat("a", 8<<20) + `"`)
-	var before, after runtime.MemStats
-	runtime.ReadMemStats(&before)
-	answer := line(encode(message{id: json.RawMessage("1")}, result, nil))
-	runtime.ReadMemStats(&after)
-	if took := after.TotalAlloc - before.TotalAlloc; took > uint64(len(answer))*5/4 {
+	var answer []byte
+	took := testproc.Allocated(func() { answer = line(encode(message{id: json.RawMessage("1")}, result, nil)) })
+	if took > uint64(len(answer))*5/4 {
 		t.Errorf("an answer of %d bytes took %d", len(answer), took)
 	}
 	if want := `{"result":` + string(result) + `,"error":null,"id":1}` + "\n"; string(answer) != want {

@@ -4,12 +4,12 @@ import (
 	"errors"
 	"fmt"
 	"reflect"
-	"runtime"
 	"strings"
 	"testing"
 	"time"
 
 	"cairn/chain"
+	"cairn/internal/testproc"
 )
 
 func parse(t *testing.T, text string) *Scenario {
@@ -149,17 +149,15 @@ func TestParseHandlesVeryLongInput(t *testing.T) {
 		for i := range payments {
 			fmt.Fprintf(many, "at 1s n1 pays n2 1 as P%d\n", i)
 		}
-		var before, after runtime.MemStats
-		runtime.ReadMemStats(&before)
-		if s := parse(t, "nodes n1 n2\nuntil 9s\n"+many.String()); len(s.Events) != payments {
-			t.Errorf("%d events", len(s.Events))
-		}
-		names := "nodes " + strings.ReplaceAll(many.String(), "\n", " ")
-		if _, err := Parse(names + "\nuntil 9s"); err == nil || !strings.Contains(err.Error(), "up to 10000") || len(err.Error()) > 200 {
-			t.Errorf("%.200v", err)
-		}
-		runtime.ReadMemStats(&after)
-		return after.TotalAlloc - before.TotalAlloc
+		return testproc.Allocated(func() {
+			if s := parse(t, "nodes n1 n2\nuntil 9s\n"+many.String()); len(s.Events) != payments {
+				t.Errorf("%d events", len(s.Events))
+			}
+			names := "nodes " + strings.ReplaceAll(many.String(), "\n", " ")
+			if _, err := Parse(names + "\nuntil 9s"); err == nil || !strings.Contains(err.Error(), "up to 10000") || len(err.Error()) > 200 {
+				t.Errorf("%.200v", err)
+			}
+		})
 	}
 	if short, long := allocated(5000), allocated(50_000); long > 20*short {
 		t.Errorf("ten times the lines need %d bytes instead of %d", long, short)
