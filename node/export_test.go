@@ -25,7 +25,7 @@ const (
 func (n *Node) Most(entries int) { n.maxEntries = entries }
 
 // Hold sets the maximum size in bytes of the bodies in memory.
-func (n *Node) Hold(bytes int) { n.maxHeldBytes = bytes }
+func (n *Node) Hold(bytes int) { n.fetch.maxHeldBytes = bytes }
 
 // InMemory returns the number of entries in memory.
 func (n *Node) InMemory() int { return len(n.tree.m) }
@@ -37,16 +37,16 @@ func (n *Node) Aside() (orphans, later int) { return len(n.orphans.list), len(n.
 func (n *Node) AsideBytes() (orphans, bytes int) { return len(n.orphans.list), n.orphans.bytes }
 
 // HalfFilled returns the number of announced blocks whose transactions are incomplete.
-func (n *Node) HalfFilled() int { return len(n.partial) }
+func (n *Node) HalfFilled() int { return len(n.fetch.partial) }
 
 // Loose returns the number of transactions that spend an unknown coin.
 func (n *Node) Loose() int { return len(n.orphanTxs) }
 
 // Run returns the number of bodies per request.
-func (n *Node) Run() int { return n.bodiesPerRequest() }
+func (n *Node) Run() int { return n.fetch.bodiesPerRequest() }
 
 // Flying returns the number of requested bodies.
-func (n *Node) Flying() int { return len(n.requested) }
+func (n *Node) Flying() int { return len(n.fetch.requested) }
 
 // Side returns the size in bytes of the bodies off the best chain, stored since the start.
 func (n *Node) Side() int { return n.sideBytes }
@@ -67,8 +67,8 @@ func (n *Node) Sound() error {
 	if len(n.unstored)+len(n.unstoredInvalid) > 0 {
 		return fmt.Errorf("%d blocks and %d marks of invalid blocks are not stored", len(n.unstored), len(n.unstoredInvalid))
 	}
-	for id := range n.partial {
-		if n.requested[id] == nil {
+	for id := range n.fetch.partial {
+		if n.fetch.requested[id] == nil {
 			return fmt.Errorf("%v is incomplete and not requested", id)
 		}
 	}
@@ -84,15 +84,16 @@ func (n *Node) soundTree() error {
 		if e.askedAt != 0 {
 			flying++
 		}
-		if (e.askedAt != 0) != (n.requested[id] == e) {
-			return fmt.Errorf("%v: requested at %d, in the map of requests: %v", id, e.askedAt, n.requested[id] == e)
+		if (e.askedAt != 0) != (n.fetch.requested[id] == e) {
+			return fmt.Errorf("%v: requested at %d, in the map of requests: %v", id, e.askedAt, n.fetch.requested[id] == e)
 		}
 		if err := n.soundEntry(e); err != nil {
 			return fmt.Errorf("block %v at height %d: %w", id, e.State.Height, err)
 		}
 	}
-	if bytes != n.tree.bytes || flying != len(n.requested) {
-		return fmt.Errorf("%d bytes of bodies in memory, counted %d; %d in flight, counted %d", bytes, n.tree.bytes, flying, len(n.requested))
+	if bytes != n.tree.bytes || flying != len(n.fetch.requested) {
+		return fmt.Errorf("%d bytes of bodies in memory, counted %d; %d in flight, counted %d",
+			bytes, n.tree.bytes, flying, len(n.fetch.requested))
 	}
 	for i, e := range n.tree.heads {
 		if n.tree.m[e.id()] != e || e.head != int32(i+1) {

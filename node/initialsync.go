@@ -33,14 +33,14 @@ func (n *Node) updateInitialSync(now chain.Time) {
 		j.height, j.since = h, now
 	}
 	j.behind = n.heaviestHeader().State.Height > n.tip.State.Height+maxBehind
-	heard := slices.ContainsFunc(n.peersByName(), func(p *peer) bool { return p.seen != 0 })
+	heard := slices.ContainsFunc(n.fetch.peersByName(), func(p *peer) bool { return p.seen != 0 })
 	j.done = heard && !j.behind && !n.awaitsHeaders() || now-j.since > noProgress
 }
 
 // awaitsHeaders reports whether a connected peer claims a tip that we do not know and that has more work than ours.
 // Until its headers arrive, the node cannot determine how far it is behind.
 func (n *Node) awaitsHeaders() bool {
-	return slices.ContainsFunc(n.peersByName(), func(p *peer) bool {
+	return slices.ContainsFunc(n.fetch.peersByName(), func(p *peer) bool {
 		return n.peerClaimsMoreWork(p) && n.tree.m[p.tip] == nil
 	})
 }

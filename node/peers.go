@@ -58,8 +58,8 @@ type Claim struct {
 
 // Claims returns the latest claims of all peers. Connected peers come first.
 func (n *Node) Claims() []Claim {
-	peers := make([]*peer, 0, len(n.peers))
-	for _, p := range n.peers {
+	peers := make([]*peer, 0, len(n.fetch.peers))
+	for _, p := range n.fetch.peers {
 		if p.seen != 0 {
 			peers = append(peers, p)
 		}
@@ -90,21 +90,21 @@ func (n *Node) Hello(now chain.Time, from Peer, h Hello) (Outcome, error) {
 			Kind: "wrong-genesis", Detail: "the peer's network has the genesis " + h.Genesis.String(),
 		}}, nil
 	}
-	p := n.findOrAddPeer(from, true)
+	p := n.fetch.findOrAddPeer(from, true)
 	if !p.connected {
 		p.resetForNewConnection()
-		n.addToConnectedList(p)
+		n.fetch.addToConnectedList(p)
 	}
 	n.recordClockOffset(now, p, h.Time)
 	p.delay.reset(now, h)
-	p.branchEnds, n.parentsAskedAt, n.peersDue = h.Ends, 0, 0
+	p.branchEnds, n.parentsAskedAt, n.fetch.peersDue = h.Ends, 0, 0
 	h.Tip.Peer = from
 	out, err := n.Tip(now, from, h.Tip)
 	if err == nil {
-		err = n.askSideBranchHeaders(now, &out)
+		err = n.fetch.askSideBranchHeaders(now, &out)
 	}
 	if err == nil {
-		err = n.requestBodiesFromNewPeer(now, p, &out)
+		err = n.fetch.requestBodiesFromNewPeer(now, p, &out)
 	}
 	out.Verdict, out.Why = Accept, nil
 	if n.cfg.PoolEvery < 0 {
@@ -137,7 +137,7 @@ func (n *Node) pollMempools(now chain.Time) (asks []Ask) {
 	if n.Joining() {
 		return nil
 	}
-	for _, p := range n.peersByName() {
+	for _, p := range n.fetch.peersByName() {
 		if p.nextPoolLook > now {
 			continue
 		}
@@ -157,15 +157,15 @@ func (n *Node) pollMempool(p Peer) []Ask {
 // Missed makes the node request a peer's mempool earlier than planned, but not immediately, and at most once every
 // poolAgain. It must be called when transactions from the peer were dropped unread.
 func (n *Node) Missed(now chain.Time, from Peer) {
-	if p := n.peers[from]; p != nil && n.cfg.PoolEvery > 0 {
-		p.nextPoolLook, n.peersDue = min(p.nextPoolLook, max(now+poolSoon, p.lastPoolLook+poolAgain)), 0
+	if p := n.fetch.peers[from]; p != nil && n.cfg.PoolEvery > 0 {
+		p.nextPoolLook, n.fetch.peersDue = min(p.nextPoolLook, max(now+poolSoon, p.lastPoolLook+poolAgain)), 0
 	}
 }
 
 // Left records that a peer has disconnected. It must be called whenever that happens.
 func (n *Node) Left(_ chain.Time, name Peer) {
-	if p := n.peers[name]; p != nil {
-		n.connectedPeers, n.peersDue = nil, 0
+	if p := n.fetch.peers[name]; p != nil {
+		n.fetch.connectedPeers, n.fetch.peersDue = nil, 0
 		p.connected, p.outbound, p.headersAskedAt, p.branchEnds = false, false, 0, nil
 	}
 }
@@ -177,29 +177,29 @@ func (n *Node) Tip(now chain.Time, from Peer, t TipClaim) (Outcome, error) {
 	if t.Peer == n.cfg.Peer || t.Peer == Self {
 		return Outcome{Verdict: Ignore, Why: ErrKnown}, nil
 	}
-	p := n.findOrAddPeer(t.Peer, false)
+	p := n.fetch.findOrAddPeer(t.Peer, false)
 	if p == nil {
 		return Outcome{Verdict: Ignore, Why: ErrFull}, nil
 	}
 	if t.Counter <= p.claim.Counter {
 		return Outcome{Verdict: Ignore, Why: ErrKnown}, nil
 	}
-	p.claim, p.tip, p.seen, n.claimsDue = t, n.HeaderID(&t.Header), now, 0
+	p.claim, p.tip, p.seen, n.fetch.claimsDue = t, n.HeaderID(&t.Header), now, 0
 	p.delay.estimate(now, t.Counter, p.connected)
 	p.delay.latest = max(p.delay.latest, t.Held)
 	if n.peerClaimsMoreWork(p) {
-		n.peersDue = 0
+		n.fetch.peersDue = 0
 	}
 	e, err := n.tree.get(p.tip)
 	if err != nil {
 		return out, err
 	}
 	if e == nil && n.isBranchWorthFetching(t.Work) {
-		err = n.askHeaders(now, from, n.heaviestHeader(), p.tip, &out)
+		err = n.fetch.askHeaders(now, from, n.heaviestHeader(), p.tip, &out)
 		return out, err
 	}
 	if e != nil && !e.hasAllBodies() {
-		err = n.requestBodyFromFollower(now, p, e, &out)
+		err = n.fetch.requestBodyFromFollower(now, p, e, &out)
 	}
 	return out, err
 }
@@ -212,38 +212,38 @@ func (n *Node) isBranchWorthFetching(w chain.Work) bool {
 // findOrAddPeer returns the record of a peer, and creates it if necessary. If there are too many records, the new one replaces
 // the oldest record of a peer that is not connected. If all recorded peers are connected, findOrAddPeer returns nil, unless
 // connects is true: a connecting peer always gets a record, because the driver limits the number of connected peers.
-func (n *Node) findOrAddPeer(name Peer, connects bool) *peer {
-	if p := n.peers[name]; p != nil {
+func (f *fetcher) findOrAddPeer(name Peer, connects bool) *peer {
+	if p := f.peers[name]; p != nil {
 		return p
 	}
-	if len(n.peers) >= maxClaims && !n.evictOldestOfflinePeer() && !connects {
+	if len(f.peers) >= maxClaims && !f.evictOldestOfflinePeer() && !connects {
 		return nil
 	}
 	p := &peer{name: name}
-	n.peers[name] = p
+	f.peers[name] = p
 	return p
 }
 
-func (n *Node) evictOldestOfflinePeer() bool {
+func (f *fetcher) evictOldestOfflinePeer() bool {
 	var oldest *peer
-	for _, p := range n.peers {
+	for _, p := range f.peers {
 		if !p.connected && (oldest == nil || p.seen < oldest.seen || p.seen == oldest.seen && p.name < oldest.name) {
 			oldest = p
 		}
 	}
 	if oldest != nil {
-		delete(n.peers, oldest.name)
+		delete(f.peers, oldest.name)
 	}
 	return oldest != nil
 }
 
-func (n *Node) expireTipClaims(now chain.Time) {
-	for name, p := range n.peers {
+func (f *fetcher) expireTipClaims(now chain.Time) {
+	for name, p := range f.peers {
 		if p.seen != 0 && now-p.seen > claimLife {
 			p.seen = 0
 		}
 		if p.seen == 0 && !p.connected {
-			delete(n.peers, name)
+			delete(f.peers, name)
 		}
 	}
 }
@@ -251,14 +251,14 @@ func (n *Node) expireTipClaims(now chain.Time) {
 // Chose records that this node dialled the peer. Inbound peers are trusted less, because an attacker can create any
 // number of them.
 func (n *Node) Chose(name Peer) {
-	if p := n.peers[name]; p != nil {
+	if p := n.fetch.peers[name]; p != nil {
 		p.outbound = true
 	}
 }
 
 // claimedTip returns the id of the tip that a peer claims. If the peer has no current claim, the result is zero.
-func (n *Node) claimedTip(name Peer) chain.Hash {
-	if p := n.peers[name]; p != nil && p.seen != 0 {
+func (f *fetcher) claimedTip(name Peer) chain.Hash {
+	if p := f.peers[name]; p != nil && p.seen != 0 {
 		return p.tip
 	}
 	return chain.Hash{}

@@ -50,14 +50,14 @@ const answerBytes = 1 << 20
 
 // bodiesPerRequest returns how many bodies to put into one request, so that the answer has about answerBytes. It is based
 // on the size of recent bodies.
-func (n *Node) bodiesPerRequest() int {
-	return max(minBatch, min(answerBytes/n.typicalSize, MaxBodies))
+func (f *fetcher) bodiesPerRequest() int {
+	return max(minBatch, min(answerBytes/f.typicalSize, MaxBodies))
 }
 
 // maxBodiesInFlight returns the maximum number of bodies that may be requested at a time, from all peers together.
-func (n *Node) maxBodiesInFlight() int { return maxInFlight / MaxBodies * n.bodiesPerRequest() }
+func (f *fetcher) maxBodiesInFlight() int { return maxInFlight / MaxBodies * f.bodiesPerRequest() }
 
-func (n *Node) updateAverageBodySize(size int) { n.typicalSize = max(1, (7*n.typicalSize+size)/8) }
+func (f *fetcher) updateAverageBodySize(size int) { f.typicalSize = max(1, (7*f.typicalSize+size)/8) }
 
 // requestBatch collects consecutive bodies that are requested from the same peer in one request.
 type requestBatch struct {
@@ -68,12 +68,12 @@ type requestBatch struct {
 // choosePeerForBody returns the peer from which to request a body, or nil. It continues the current batch if possible.
 // Otherwise, it prefers the peer that uses the smallest share of its window, then the peer that announced the block.
 // If an earlier request for the body failed, entry.nextPeerToAsk chooses the peer instead.
-func (n *Node) choosePeerForBody(e *entry, t *requestBatch) *peer {
+func (f *fetcher) choosePeerForBody(e *entry, t *requestBatch) *peer {
 	if t.left > 0 && t.p.canServeBody(e) && e.failures == 0 {
 		t.left--
 		return t.p
 	}
-	all := n.peersByName()
+	all := f.peersByName()
 	one := onlyPeer(all, e)
 	list := slices.DeleteFunc(slices.Clone(all), func(p *peer) bool { return !p.canServeBody(e) })
 	if len(list) == 0 {
@@ -88,7 +88,7 @@ func (n *Node) choosePeerForBody(e *entry, t *requestBatch) *peer {
 			best = p
 		}
 	}
-	*t = requestBatch{best, n.bodiesPerRequest() - 1}
+	*t = requestBatch{best, f.bodiesPerRequest() - 1}
 	return best
 }
 
@@ -112,12 +112,12 @@ func (e *entry) failedPeerIndex(name Peer) int {
 }
 
 // updatePeerWindowAndSpeed updates a peer's window and speed after a requested body arrived.
-func (n *Node) updatePeerWindowAndSpeed(now chain.Time, from Peer, e *entry) {
-	p := n.peers[from]
+func (f *fetcher) updatePeerWindowAndSpeed(now chain.Time, from Peer, e *entry) {
+	p := f.peers[from]
 	if p == nil || e.askedAt == 0 || e.askedPeer != from {
 		return
 	}
-	p.window = min(p.window+1, maxPerPeer/MaxBodies*n.bodiesPerRequest())
+	p.window = min(p.window+1, maxPerPeer/MaxBodies*f.bodiesPerRequest())
 	took := now - e.askedAt
 	if p.bodyTime == 0 {
 		p.bodyTime = max(took, 1)
@@ -126,28 +126,28 @@ func (n *Node) updatePeerWindowAndSpeed(now chain.Time, from Peer, e *entry) {
 }
 
 // shrinkPeerWindow reduces a peer's window after a failed request.
-func (n *Node) shrinkPeerWindow(name Peer) {
-	if p := n.peers[name]; p != nil {
+func (f *fetcher) shrinkPeerWindow(name Peer) {
+	if p := f.peers[name]; p != nil {
 		p.window = max(p.window*3/4, 1)
 	}
 }
 
 // cancelSlowPeerRequests cancels all requests to a peer that delays the first missing body too long: for more than twice
 // the time that another peer would need. Bodies from the slow peer are still accepted if they arrive.
-func (n *Node) cancelSlowPeerRequests(now chain.Time, first *entry) {
-	slow := n.peers[first.askedPeer]
-	if first.askedAt == 0 || slow == nil || n.partial[first.id()] != nil {
+func (f *fetcher) cancelSlowPeerRequests(now chain.Time, first *entry) {
+	slow := f.peers[first.askedPeer]
+	if first.askedAt == 0 || slow == nil || f.partial[first.id()] != nil {
 		return
 	}
-	if !slices.ContainsFunc(n.peersByName(), func(p *peer) bool {
+	if !slices.ContainsFunc(f.peersByName(), func(p *peer) bool {
 		return p != slow && p.canServeBody(first) && now-first.askedAt > max(slowPeerWait, 2*p.expectedBodyTime())
 	}) {
 		return
 	}
 	slow.window, slow.bodyTime = 1, max(slow.bodyTime, now-first.askedAt)
-	for _, e := range n.requested {
-		if e.askedPeer == slow.name && n.partial[e.id()] == nil {
-			n.clearBodyRequest(e)
+	for _, e := range f.requested {
+		if e.askedPeer == slow.name && f.partial[e.id()] == nil {
+			f.clearBodyRequest(e)
 		}
 	}
 }

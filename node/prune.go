@@ -9,9 +9,9 @@ import (
 
 // removeEntry removes an entry from memory, along with the state of its requests.
 func (n *Node) removeEntry(e *entry) {
-	n.clearBodyRequest(e)
-	delete(n.partial, e.id())
-	delete(n.paths, e.id())
+	n.fetch.clearBodyRequest(e)
+	delete(n.fetch.partial, e.id())
+	delete(n.fetch.paths, e.id())
 	n.tree.remove(e)
 }
 
