@@ -93,7 +93,7 @@ func (d *Daemon) admitOwnPayments(ctx context.Context, members []*admission) err
 			accepted = append(accepted, r.tx)
 		}
 	}
-	saved, err := d.saveOwnPayments(accepted, height)
+	saved, err := d.saver.saveOwnPayments(accepted, height)
 	for i, r := range results {
 		if r.out.Verdict != node.Accept {
 			continue

@@ -20,13 +20,13 @@ func (b networkBackend) AddNode(address string) error {
 
 // ForgetNode also dismisses the peer if it has vanished.
 func (b networkBackend) ForgetNode(address string) error {
-	before := b.d.agreementMembers()
+	before := b.d.census.members()
 	err := b.d.net.RemovePersistent(address)
 	for _, m := range before {
 		if m.Missing() && len(m.addrs) > 0 && !slices.ContainsFunc(b.d.net.PersistentPeers(), func(w p2p.PersistentPeer) bool {
 			return w.Peer == m.id
 		}) {
-			b.d.roster.remove(m.id)
+			b.d.census.roster.remove(m.id)
 		}
 	}
 	if errors.Is(err, p2p.ErrGone) {

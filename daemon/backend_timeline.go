@@ -41,7 +41,7 @@ func (r nodeBackend) Timeline(cursor string) (rpc.Timeline, error) {
 	}
 	addMoves(&t, moves, tips)
 	for i, n := range t.Nodes {
-		t.Nodes[i].Agent = cmp.Or(n.Agent, c.agentOf(n.ID))
+		t.Nodes[i].Agent = cmp.Or(n.Agent, r.d.census.roster.agentOf(n.ID))
 	}
 	if t.Whole {
 		t.Labels = r.d.cfg.Labels
@@ -56,27 +56,6 @@ func (c *timeline) blockSeq(id chain.Hash) int64 {
 		return int64(number)
 	}
 	return -1
-}
-
-const keptAgents = 1024
-
-// storeAgents stores the user agents of connected peers, so that they are still known after the peers have
-// disconnected.
-func (c *timeline) storeAgents(peers []rosterEntry) {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	for _, p := range peers {
-		if p.Agent != "" && (c.agents[p.Name] != "" || len(c.agents) < keptAgents) {
-			c.agents[p.Name] = p.Agent
-		}
-	}
-}
-
-// agentOf returns the user agent of a peer that may have disconnected, or "" if it is unknown.
-func (c *timeline) agentOf(name string) string {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	return c.agents[name]
 }
 
 // addMoves adds tip changes to the timeline. For each change, tips contains the sequence number of the new tip. If a
@@ -103,7 +82,7 @@ func addMoves(t *rpc.Timeline, moves []moveRecord, tips []int64) {
 // timelineNodes returns this node and the members of the census.
 func (r nodeBackend) timelineNodes() []rpc.TimelineNode {
 	list := []rpc.TimelineNode{{ID: p2p.Name(r.d.net.ID()), Agent: r.d.cfg.Network.Agent, Connected: true, Counted: true}}
-	for _, m := range r.d.agreementMembers() {
+	for _, m := range r.d.census.members() {
 		list = append(list, rpc.TimelineNode{
 			ID: m.Peer, Agent: m.Agent, Connected: m.Connected, Counted: m.Counted, Ping: rpc.Seconds(m.ping), Distant: m.Distant,
 		})
@@ -212,7 +191,7 @@ func (a nodeBackend) addDepthMilestones(s *conflictSearch, id chain.Hash, v *vie
 	if err != nil {
 		return err
 	}
-	p := replay(moves, since, append(a.d.agreementPeers(), node.Self), depths)
+	p := replay(moves, since, append(a.d.census.countedPeers(), node.Self), depths)
 	p.updateDepthTimes(0, v.rows) // remove the depths that the transaction no longer has
 	v.out.Reached = p.milestonesSince(since)
 	return nil

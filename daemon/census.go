@@ -2,6 +2,8 @@ package daemon
 
 import (
 	"cmp"
+	"context"
+	"log/slog"
 	"maps"
 	"slices"
 	"sync"
@@ -13,6 +15,19 @@ import (
 	"cairn/rpc"
 )
 
+// census knows which nodes count towards agreement, and what they are called. It is safe for concurrent use.
+type census struct {
+	loop  *loop
+	store Store
+	log   *slog.Logger
+	life  context.Context
+	net   func() *p2p.Network
+	room  func() error // returns an error if the disk is full
+
+	roster    roster
+	dismissed dismissedPeers
+}
+
 // member is a connected peer, a peer that counts towards agreement although it is not connected, or a distant node.
 type member struct {
 	rpc.Opinion               // lacks the tip and the depth
@@ -21,12 +36,12 @@ type member struct {
 	ping        time.Duration // average round-trip time
 }
 
-// agreementMembers returns the members, sorted by name. Connected peers that do not count have never claimed a tip.
-func (d *Daemon) agreementMembers() []member {
-	now := d.now()
-	_ = d.loop.callReadOnly(d.life, d.updateRoster)
-	d.recordPeerAgents()
-	connected, persistent, entries := d.net.Peers(), d.persistentPeers(), d.roster.entries()
+// members returns the members, sorted by name. Connected peers that do not count have never claimed a tip.
+func (c *census) members() []member {
+	now := c.loop.time.now(time.Now())
+	_ = c.loop.callReadOnly(c.life, c.update)
+	c.recordAgents()
+	connected, persistent, entries := c.net().Peers(), c.persistentPeers(), c.roster.entries()
 	all := map[node.Peer]member{}
 	for id, e := range entries {
 		m := member{id: id, Opinion: rpc.Opinion{Peer: e.Name, Agent: e.Agent, Age: seconds(max(now-e.Heard, 1))}}
@@ -80,31 +95,31 @@ func counted(roster map[node.Peer]rosterEntry, persistent []p2p.PersistentPeer) 
 	return slices.Compact(list)
 }
 
-// agreementPeers returns the peers that count towards agreement.
-func (d *Daemon) agreementPeers() []node.Peer {
-	_ = d.loop.callReadOnly(d.life, d.updateRoster)
-	return d.roster.agreementPeers(d.persistentPeers())
+// countedPeers returns the peers that count towards agreement.
+func (c *census) countedPeers() []node.Peer {
+	_ = c.loop.callReadOnly(c.life, c.update)
+	return c.roster.agreementPeers(c.persistentPeers())
 }
 
 // persistentPeers returns the persistent peers that the user has not dismissed.
-func (d *Daemon) persistentPeers() []p2p.PersistentPeer {
-	return d.dismissed.filterAndExpire(d.net.PersistentPeers())
+func (c *census) persistentPeers() []p2p.PersistentPeer {
+	return c.dismissed.filterAndExpire(c.net().PersistentPeers())
 }
 
-// recordPeerAgents records the user agents of connected peers, so that these peers can be named after they have left.
-func (d *Daemon) recordPeerAgents() { d.timeline.storeAgents(d.roster.recordAgents(d.net.Agents())) }
+// recordAgents records the user agents of connected peers, so that these peers can be named after they have left.
+func (c *census) recordAgents() { c.roster.recordAgents(c.net().Agents()) }
 
-// updateRoster runs in the event loop.
-func (d *Daemon) updateRoster(now chain.Time) {
-	d.roster.update(now, d.loop.node.Claims(), d.loop.sync)
+// update runs in the event loop.
+func (c *census) update(now chain.Time) {
+	c.roster.update(now, c.loop.node.Claims(), c.loop.sync)
 }
 
 // Dismiss implements rpc.Dismisser.
 func (b networkBackend) Dismiss(peer string) (names []string) {
-	for _, m := range b.d.agreementMembers() {
+	for _, m := range b.d.census.members() {
 		if m.Missing() && (peer == "" || peer == m.Peer || slices.Contains(m.addrs, peer)) {
-			b.d.roster.remove(m.id)
-			b.d.dismissed.add(m.addrs)
+			b.d.census.roster.remove(m.id)
+			b.d.census.dismissed.add(m.addrs)
 			names = append(names, m.Peer)
 		}
 	}

@@ -77,10 +77,10 @@ func (a nodeBackend) BlockAgreement(id chain.Hash) (rpc.Agreement, error) {
 	return a.withPeerAgents(v.out), nil
 }
 
-// withPeerAgents adds the user agents of peers that have disconnected, if the timeline contains them, and returns the result.
+// withPeerAgents adds the user agents of peers that have disconnected, if the roster remembers them, and returns the result.
 func (a nodeBackend) withPeerAgents(out rpc.Agreement) rpc.Agreement {
 	for i, o := range out.Peers {
-		out.Peers[i].Agent = cmp.Or(o.Agent, a.d.timeline.agentOf(o.Peer))
+		out.Peers[i].Agent = cmp.Or(o.Agent, a.d.census.roster.agentOf(o.Peer))
 	}
 	return out
 }
@@ -142,7 +142,7 @@ type view struct {
 func (a nodeBackend) newAgreementView() view {
 	v := view{who: map[node.Peer]rpc.Opinion{}}
 	v.out.Self = rpc.Opinion{Peer: p2p.Name(a.d.net.ID()), Agent: a.d.cfg.Network.Agent, Connected: true, Counted: true}
-	for _, m := range a.d.agreementMembers() {
+	for _, m := range a.d.census.members() {
 		v.who[m.id] = m.Opinion
 	}
 	return v

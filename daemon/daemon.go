@@ -100,7 +100,7 @@ type Daemon struct {
 	outbox          outbox
 	gossiped        *groupQueue // payments from peers
 	submitted       *groupQueue // payments from the node's own user
-	saver           mempoolSaver
+	saver           *mempoolSaver
 	events          eventPublisher
 	reorgs          reorgLog
 	loadedAt        chain.Time // time at which the node finished loading; blocks and transactions seen earlier came from disk
@@ -126,8 +126,7 @@ type Daemon struct {
 	finalHeight atomic.Uint64    // height up to which the best chain in the store is final
 
 	contributions contributions
-	roster        roster
-	dismissed     dismissedPeers
+	census        *census
 }
 
 const maxLoads = 4 // maximum number of answers that are read from disk at the same time, because each can use many megabytes of memory
@@ -152,11 +151,11 @@ func New(cfg Config) (*Daemon, error) {
 	d := &Daemon{
 		cfg: cfg, p: cfg.Params, log: cfg.Logger, start: time.Now(),
 		networkUp: make(chan struct{}), closing: make(chan struct{}), asks: map[*netsync.Ask]context.CancelFunc{},
-		outbox: newOutbox(), saver: newMempoolSaver(), unreadable: unreadableBlocks{of: map[chain.Hash]bool{}},
+		outbox: newOutbox(), unreadable: unreadableBlocks{of: map[chain.Hash]bool{}},
 		feed: rpc.NewFeed(), timeline: newTimeline(cfg.Params), counters: newCounters(),
 		eventsPending: make(chan struct{}, 1),
 		readSlots:     make(semaphore, maxLoads), checkSlots: make(semaphore, runtime.GOMAXPROCS(0)),
-		feesChanged: make(chan struct{}, 1), roster: roster{peers: map[node.Peer]rosterEntry{}},
+		feesChanged: make(chan struct{}, 1),
 	}
 	d.initAdmissionQueues()
 	d.counters.registry.MustRegister(gauges{d})
@@ -190,7 +189,7 @@ func (d *Daemon) open() (err error) {
 		return err
 	}
 	close(d.networkUp)
-	for _, f := range []func(){d.runPeriodicTasks, d.renewTemplateOnFees, d.publishBlocks, d.publishTxs, d.runMempoolSaver, d.publishEvents} {
+	for _, f := range []func(){d.runPeriodicTasks, d.renewTemplateOnFees, d.publishBlocks, d.publishTxs, d.saver.run, d.publishEvents} {
 		d.all.Go(f)
 	}
 	d.callAndRunActions((*netsync.Machine).Start)
@@ -227,7 +226,8 @@ func (d *Daemon) newLoop() (*loop, error) {
 	if err != nil {
 		return nil, err
 	}
-	if err := d.loadMempool(n, node.Peer(name)); err != nil {
+	d.saver = newMempoolSaver(d, l)
+	if err := d.saver.loadMempool(n, node.Peer(name)); err != nil {
 		return nil, err
 	}
 	if d.cfg.Record != nil {
@@ -240,7 +240,11 @@ func (d *Daemon) newLoop() (*loop, error) {
 	d.events.record = d.cfg.Record
 	d.finalHeight.Store(n.Final().Height)
 	d.timeline.recordStoredBlocks(n)
-	d.loadRoster()
+	d.census = &census{
+		loop: l, store: d.cfg.Store, log: d.log, life: d.life, net: d.Network, room: d.diskFullError,
+		roster: roster{peers: map[node.Peer]rosterEntry{}},
+	}
+	d.census.load(d.loadedAt)
 	if err := d.reorgs.load(d.cfg.Store); err != nil {
 		return nil, err
 	}
@@ -274,7 +278,7 @@ func (d *Daemon) Close() {
 	d.cancel(ErrStopped)
 	d.all.Wait()
 	if d.net != nil {
-		d.saveRoster()
+		d.census.save()
 	}
 }
 

@@ -43,13 +43,13 @@ func (d *Daemon) publishEvents() {
 		var more bool
 		var at chain.Time
 		var gone, fresh []reorgRecord
-		persistent := d.persistentPeers()
+		persistent := d.census.persistentPeers()
 		err := d.loop.callAndWait(d.life, func(now chain.Time) {
 			at = now
 			claims := d.loop.node.Claims()
-			d.roster.update(now, claims, d.loop.sync)
+			d.census.roster.update(now, claims, d.loop.sync)
 			list, more = d.events.nextEvents(d.loop.node, claims)
-			d.timeline.recordChanges(now, d.loop.node, claims, d.roster.agreementPeers(persistent))
+			d.timeline.recordChanges(now, d.loop.node, claims, d.census.roster.agreementPeers(persistent))
 			gone, fresh = d.reorgs.addNew(d.events.lived)
 		})
 		if err != nil {
@@ -58,7 +58,7 @@ func (d *Daemon) publishEvents() {
 		for _, r := range d.events.lived {
 			d.log.Info("switched to another branch", "undone", len(r.Undone), "applied", len(r.Applied), "above", r.Fork.Height)
 		}
-		d.recordPeerAgents()
+		d.census.recordAgents()
 		d.timeline.recordPaymentArrivals(at, list)
 		d.writeReorgs(gone, fresh)
 		d.counters.countEvents(list)

@@ -95,12 +95,12 @@ func (d *Daemon) Settled(p node.Peer) {
 // Left is called when a peer has said goodbye as it shut down, or when we have dropped it. It then no longer counts
 // towards agreement, unless it is a persistent peer.
 func (d *Daemon) Left(p node.Peer) {
-	d.endSession(p, func(chain.Time) { d.roster.remove(p) })
+	d.endSession(p, func(chain.Time) { d.census.roster.remove(p) })
 }
 
 // Vanished is called when the connection to a peer was lost. The peer still counts towards agreement.
 func (d *Daemon) Vanished(p node.Peer) {
-	d.endSession(p, func(now chain.Time) { d.roster.markVanished(now, p) })
+	d.endSession(p, func(now chain.Time) { d.census.roster.markVanished(now, p) })
 }
 
 // endSession ends the session with a peer. It first calls the given function in the event loop.
@@ -108,7 +108,7 @@ func (d *Daemon) endSession(p node.Peer, first func(now chain.Time)) {
 	d.cfg.Record.Peer(p2p.Name(p), history.Left)
 	d.contributions.removePeer(p)
 	d.callAndRunActions(func(m *netsync.Machine, now chain.Time) ([]netsync.Action, error) {
-		d.updateRoster(now)
+		d.census.update(now)
 		first(now)
 		d.timeline.recordDisconnect(now, p)
 		return m.Left(now, p)

@@ -348,7 +348,7 @@ func (g gauges) emitPeers(tell teller) {
 	}
 	behind := float64(read(g.d, (*node.Node).Behind)) / 1000
 	tell.gauge("clock_behind_seconds", "How far the clock is behind those of most peers; negative if it is ahead.", behind)
-	counted := g.d.agreementPeers()
+	counted := g.d.census.countedPeers()
 	tell.gauge("nodes_counted", "Nodes counted for all and quorum: this one, "+
 		"connected or vanished peers that have claimed a tip, and persistent peers.", float64(1+len(counted)))
 	stances, lowest := g.countPeersByTipPosition(counted)

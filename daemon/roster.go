@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"maps"
 	"sync"
+	"time"
 
 	"cairn/chain"
 	"cairn/netsync"
@@ -17,6 +18,7 @@ const (
 	maxStep      = 5_000       // a longer time between two updates means that the node was suspended, or its clock was set
 	maxVanished  = 256         // maximum number of vanished peers that are remembered individually
 	rosterEvery  = 60_000      // interval in milliseconds at which an unchanged roster is saved, to keep its times recent
+	keptAgents   = 1024
 	keyRoster    = "roster"
 
 	otherPeers node.Peer = "others" // key and name of the entry that stands for all vanished peers beyond maxVanished
@@ -34,9 +36,10 @@ const (
 type roster struct {
 	mu      sync.Mutex // guards the fields below
 	peers   map[node.Peer]rosterEntry
-	changed bool       // whether a peer was added, lost or removed since the last save
-	saved   chain.Time // time of the last save
-	updated chain.Time // time of the last update
+	agents  map[string]string // user agents by name, also of peers that were removed
+	changed bool              // whether a peer was added, lost or removed since the last save
+	saved   chain.Time        // time of the last save
+	updated chain.Time        // time of the last update
 }
 
 type rosterEntry struct {
@@ -109,17 +112,31 @@ func (r *roster) accrueAbsence(now chain.Time) {
 	}
 }
 
-// recordAgents records the user agents of connected peers, and returns the entries that have changed.
-func (r *roster) recordAgents(agents map[node.Peer]string) (changed []rosterEntry) {
+// recordAgents records the user agents of connected peers.
+func (r *roster) recordAgents(agents map[node.Peer]string) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	for p, agent := range agents {
-		if e, known := r.peers[p]; known && e.Agent != agent {
-			e.Agent = agent
-			r.peers[p], changed = e, append(changed, e)
+		e, known := r.peers[p]
+		if !known || e.Agent == agent {
+			continue
+		}
+		e.Agent = agent
+		r.peers[p] = e
+		if r.agents == nil {
+			r.agents = map[string]string{}
+		}
+		if agent != "" && (r.agents[e.Name] != "" || len(r.agents) < keptAgents) {
+			r.agents[e.Name] = agent
 		}
 	}
-	return changed
+}
+
+// agentOf returns the user agent of a peer that may have left, or "" if it is unknown.
+func (r *roster) agentOf(name string) string {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return r.agents[name]
 }
 
 func (r *roster) markVanished(now chain.Time, p node.Peer) {
@@ -212,32 +229,32 @@ func peerOf(name string) node.Peer {
 	return node.Peer(name)
 }
 
-// loadRoster reads the roster from the store. A damaged roster does not prevent the node from starting.
-func (d *Daemon) loadRoster() {
-	raw, found, err := d.cfg.Store.Get(keyRoster)
+// load reads the roster from the store. A damaged roster does not prevent the node from starting.
+func (c *census) load(now chain.Time) {
+	raw, found, err := c.store.Get(keyRoster)
 	if err == nil && found {
-		err = d.roster.restore(d.loadedAt, raw)
+		err = c.roster.restore(now, raw)
 	}
 	if err != nil {
-		d.log.Warn("the peers from before the restart cannot be read, so they count only once they reconnect", "err", err)
+		c.log.Warn("the peers from before the restart cannot be read, so they count only once they reconnect", "err", err)
 	}
 }
 
-// saveRoster updates the roster, and writes it to the store if necessary. A crash loses the changes since the last call.
-func (d *Daemon) saveRoster() {
-	_ = d.loop.callReadOnly(d.life, d.updateRoster) // fails only while the node is stopping
-	if d.diskFullError() != nil {
+// save updates the roster, and writes it to the store if necessary. A crash loses the changes since the last call.
+func (c *census) save() {
+	_ = c.loop.callReadOnly(c.life, c.update) // fails only while the node is stopping
+	if c.room() != nil {
 		return
 	}
-	saved := d.roster.toSave(d.now())
+	saved := c.roster.toSave(c.loop.time.now(time.Now()))
 	if saved == nil {
 		return
 	}
 	raw, err := json.Marshal(saved)
 	if err == nil {
-		err = d.cfg.Store.Put(keyRoster, raw)
+		err = c.store.Put(keyRoster, raw)
 	}
 	if err != nil {
-		d.log.Warn("the list of counted peers was not written to disk", "err", err)
+		c.log.Warn("the list of counted peers was not written to disk", "err", err)
 	}
 }

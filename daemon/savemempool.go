@@ -1,11 +1,13 @@
 package daemon
 
 import (
+	"context"
 	"encoding/binary"
 	"errors"
 	"fmt"
 	"hash/crc32"
 	"io/fs"
+	"log/slog"
 	"slices"
 	"time"
 
@@ -44,10 +46,21 @@ type savedTx struct {
 
 // mempoolSaver writes the mempool to disk.
 type mempoolSaver struct {
+	p      *chain.Params
+	store  Store
+	loop   *loop
+	log    *slog.Logger
+	life   context.Context
+	daemon interface {
+		Err() error
+		callAndRunActions(call)
+		findTxAndConflicts(*store.Reader, chain.Hash, ...chain.Hash) (*conflictSearch, error)
+	}
+
 	saveNow   chan chan error // requests to write the mempool; each is a channel for the result, with a buffer of one
-	oldValues int             // number of database values in which an older version saved the mempool; owned by runMempoolSaver
-	seq       uint64          // sequence number of the last mempool change that the file includes; owned by runMempoolSaver
-	unchecked int             // number of slots that runMempoolSaver has yet to check, from the last to the first
+	oldValues int             // number of database values in which an older version saved the mempool; owned by run
+	seq       uint64          // sequence number of the last mempool change that the file includes; owned by run
+	unchecked int             // number of slots that run has yet to check, from the last to the first
 
 	lock     semaphore // guards the fields below; not a mutex, because it is held while waiting for the event loop
 	slots    []slot
@@ -61,52 +74,55 @@ type slot struct {
 	due uint64 // height of the best chain before which findFreePaymentSlot does not look at the slot
 }
 
-func newMempoolSaver() mempoolSaver {
-	return mempoolSaver{saveNow: make(chan chan error), lock: make(semaphore, 1), saved: map[chain.Hash]bool{}}
+func newMempoolSaver(d *Daemon, l *loop) *mempoolSaver {
+	return &mempoolSaver{
+		p: d.p, store: d.cfg.Store, loop: l, log: d.log, life: d.life, daemon: d,
+		saveNow: make(chan chan error), lock: make(semaphore, 1), saved: map[chain.Hash]bool{},
+	}
 }
 
-// runMempoolSaver writes the mempool to disk periodically, and once more when the node stops.
-func (d *Daemon) runMempoolSaver() {
+// run writes the mempool to disk periodically, and once more when the node stops.
+func (m *mempoolSaver) run() {
 	every := time.NewTicker(saveEvery)
 	defer every.Stop()
 	for {
 		// only one slot is checked at a time, so that new payments do not have to wait for all of them
 		var lock semaphore
-		if d.saver.unchecked > 0 {
-			lock = d.saver.lock
+		if m.unchecked > 0 {
+			lock = m.lock
 		}
 		select {
-		case <-d.life.Done():
-			d.saver.lock <- struct{}{} // never released: no payment may be written once Close has returned
-			<-d.loop.ended             // once the event loop has ended, this goroutine may access the node
-			if d.Err() == nil {
-				if p := d.loop.node.Mempool(); p.Seq() != d.saver.seq {
-					_ = d.writeMempool(entriesToSave(d.loop.node), p.Seq())
+		case <-m.life.Done():
+			m.lock <- struct{}{} // never released: no payment may be written once Close has returned
+			<-m.loop.ended       // once the event loop has ended, this goroutine may access the node
+			if m.daemon.Err() == nil {
+				if p := m.loop.node.Mempool(); p.Seq() != m.seq {
+					_ = m.writeMempool(entriesToSave(m.loop.node), p.Seq())
 				}
 			}
 			return
-		case done := <-d.saver.saveNow:
-			done <- d.saveMempool()
+		case done := <-m.saveNow:
+			done <- m.saveMempool()
 		case lock <- struct{}{}:
-			d.clearSlotIfSettled()
+			m.clearSlotIfSettled()
 			lock.release()
 		case <-every.C:
-			d.saver.unchecked = maxValues // clearSlotIfSettled reduces it to the number of slots
-			_ = d.saveMempool()
+			m.unchecked = maxValues // clearSlotIfSettled reduces it to the number of slots
+			_ = m.saveMempool()
 		}
 	}
 }
 
-func (d *Daemon) saveMempool() error {
+func (m *mempoolSaver) saveMempool() error {
 	var all []mempool.Entry
 	var seq uint64
-	err := d.loop.callAndWait(d.life, func(chain.Time) {
-		if seq = d.loop.node.Mempool().Seq(); seq != d.saver.seq {
-			all = entriesToSave(d.loop.node)
+	err := m.loop.callAndWait(m.life, func(chain.Time) {
+		if seq = m.loop.node.Mempool().Seq(); seq != m.seq {
+			all = entriesToSave(m.loop.node)
 		}
 	})
-	if err == nil && seq != d.saver.seq {
-		err = d.writeMempool(all, seq)
+	if err == nil && seq != m.seq {
+		err = m.writeMempool(all, seq)
 	}
 	return err
 }
@@ -125,22 +141,22 @@ func entriesToSave(n *node.Node) []mempool.Entry {
 
 // writeMempool replaces the mempool's file. It also deletes the database values in which an older version saved the
 // mempool. It deletes the last value first, so that the others are still numbered consecutively after a crash.
-func (d *Daemon) writeMempool(all []mempool.Entry, seq uint64) error {
+func (m *mempoolSaver) writeMempool(all []mempool.Entry, seq uint64) error {
 	var raw []byte
 	for _, e := range all {
 		raw = appendSavedTx(raw, e.Tx, e.Own)
 	}
-	err := d.cfg.Store.WriteFile(store.MempoolFile, sealSaved(raw))
-	for err == nil && d.saver.oldValues > 0 {
-		if err = d.cfg.Store.Put(fmt.Sprintf(keyPool, d.saver.oldValues-1), nil); err == nil {
-			d.saver.oldValues--
+	err := m.store.WriteFile(store.MempoolFile, sealSaved(raw))
+	for err == nil && m.oldValues > 0 {
+		if err = m.store.Put(fmt.Sprintf(keyPool, m.oldValues-1), nil); err == nil {
+			m.oldValues--
 		}
 	}
 	if err != nil {
-		d.log.Warn("the mempool was not written to disk", "err", err)
+		m.log.Warn("the mempool was not written to disk", "err", err)
 		return err
 	}
-	d.saver.seq = seq
+	m.seq = seq
 	return nil
 }
 
@@ -182,33 +198,33 @@ func decodeSaved(b []byte) (list []savedTx, err error) {
 }
 
 // loadMempool adds the saved transactions to the mempool when the node starts.
-func (d *Daemon) loadMempool(n *node.Node, self node.Peer) error {
-	all, err := d.readMempoolFile()
+func (m *mempoolSaver) loadMempool(n *node.Node, self node.Peer) error {
+	all, err := m.readMempoolFile()
 	if err != nil {
 		return err
 	}
-	pool, err := d.readSavedTxsFromStore(keyPool)
+	pool, err := m.readSavedTxsFromStore(keyPool)
 	if err != nil {
 		return err
 	}
-	own, err := d.readSavedTxsFromStore(keyOwn)
+	own, err := m.readSavedTxsFromStore(keyOwn)
 	if err != nil {
 		return err
 	}
-	d.saver.oldValues = len(pool)
+	m.oldValues = len(pool)
 	for _, list := range pool {
 		all = append(all, list...)
 	}
-	d.saver.unchecked = len(own)
+	m.unchecked = len(own)
 	for i, list := range own {
 		var ids []chain.Hash
 		for _, k := range list {
 			ids = append(ids, k.tx.ID())
 		}
-		d.saver.fillSlot(i, slot{ids: ids})
+		m.fillSlot(i, slot{ids: ids})
 		all = append(all, list...)
 	}
-	all, confirmed, err := d.splitConfirmed(all)
+	all, confirmed, err := m.splitConfirmed(all)
 	for _, k := range confirmed {
 		if k.own {
 			n.Adopt(k.tx.ID())
@@ -217,21 +233,21 @@ func (d *Daemon) loadMempool(n *node.Node, self node.Peer) error {
 	if err != nil || len(all) == 0 {
 		return err
 	}
-	err = d.resubmitSavedTxs(n, self, all)
-	d.log.Info("restored the mempool", "kept", len(all), "waiting", n.Mempool().Len())
+	err = m.resubmitSavedTxs(n, self, all)
+	m.log.Info("restored the mempool", "kept", len(all), "waiting", n.Mempool().Len())
 	return err
 }
 
 // readMempoolFile returns the transactions in the mempool's file. If the file does not exist, there are none.
-func (d *Daemon) readMempoolFile() ([]savedTx, error) {
-	raw, err := d.cfg.Store.ReadFile(store.MempoolFile)
+func (m *mempoolSaver) readMempoolFile() ([]savedTx, error) {
+	raw, err := m.store.ReadFile(store.MempoolFile)
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil, nil
 	}
 	if err != nil {
 		return nil, fmt.Errorf("read the mempool of the last run: %w", err)
 	}
-	list := d.decodeSavedTxsOrWarn(store.MempoolFile, raw)
+	list := m.decodeSavedTxsOrWarn(store.MempoolFile, raw)
 	for i := range list {
 		list[i].yields = true
 	}
@@ -239,34 +255,34 @@ func (d *Daemon) readMempoolFile() ([]savedTx, error) {
 }
 
 // decodeSavedTxsOrWarn is like decodeSaved, but if the data is damaged, it logs a warning and returns nil.
-func (d *Daemon) decodeSavedTxsOrWarn(name string, raw []byte) []savedTx {
+func (m *mempoolSaver) decodeSavedTxsOrWarn(name string, raw []byte) []savedTx {
 	list, err := decodeSaved(raw)
 	if err != nil {
-		d.log.Warn("saved payments are damaged, so the node starts without them", "value", name, "err", err)
+		m.log.Warn("saved payments are damaged, so the node starts without them", "value", name, "err", err)
 	}
 	return list
 }
 
-func (d *Daemon) readSavedTxsFromStore(key string) (values [][]savedTx, err error) {
+func (m *mempoolSaver) readSavedTxsFromStore(key string) (values [][]savedTx, err error) {
 	for i := range maxValues {
-		raw, ok, err := d.cfg.Store.Get(fmt.Sprintf(key, i))
+		raw, ok, err := m.store.Get(fmt.Sprintf(key, i))
 		if err != nil {
 			return nil, fmt.Errorf("read the saved payments: %w", err)
 		}
 		if !ok {
 			break
 		}
-		values = append(values, d.decodeSavedTxsOrWarn(fmt.Sprintf(key, i), raw))
+		values = append(values, m.decodeSavedTxsOrWarn(fmt.Sprintf(key, i), raw))
 	}
 	return values, nil
 }
 
 // splitConfirmed separates the transactions that can return to the mempool from those that are in the best chain.
-func (d *Daemon) splitConfirmed(all []savedTx) (left, confirmed []savedTx, err error) {
+func (m *mempoolSaver) splitConfirmed(all []savedTx) (left, confirmed []savedTx, err error) {
 	if len(all) == 0 {
 		return nil, nil, nil
 	}
-	s, err := d.cfg.Store.Reader()
+	s, err := m.store.Reader()
 	if err != nil {
 		return nil, nil, err
 	}
@@ -286,9 +302,9 @@ func (d *Daemon) splitConfirmed(all []savedTx) (left, confirmed []savedTx, err e
 
 // resubmitSavedTxs submits saved transactions to the node. A transaction may come before its parent, so those with a missing
 // parent are submitted again after the others.
-func (d *Daemon) resubmitSavedTxs(n *node.Node, self node.Peer, all []savedTx) error {
-	now := chain.Time(d.cfg.Clock().UnixMilli())
-	checked := d.filterValidSavedTxs(all)
+func (m *mempoolSaver) resubmitSavedTxs(n *node.Node, self node.Peer, all []savedTx) error {
+	now := chain.Time(m.loop.time.clock().UnixMilli())
+	checked := m.filterValidSavedTxs(all)
 	for came := true; came && len(checked) > 0; {
 		came = false
 		var again []recheckedTx
@@ -320,13 +336,13 @@ type recheckedTx struct {
 	own, yields bool // as in savedTx
 }
 
-func (d *Daemon) filterValidSavedTxs(all []savedTx) (sound []recheckedTx) {
+func (m *mempoolSaver) filterValidSavedTxs(all []savedTx) (sound []recheckedTx) {
 	for part := range slices.Chunk(all, maxGroup) {
 		txs := make([]*chain.Tx, len(part))
 		for i := range part {
 			txs[i] = part[i].tx
 		}
-		checked, errs := chain.CheckEach(d.p, txs)
+		checked, errs := chain.CheckEach(m.p, txs)
 		for i, k := range part {
 			if errs[i] == nil {
 				sound = append(sound, recheckedTx{checked[i], k.own, k.yields})

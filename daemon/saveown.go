@@ -13,21 +13,21 @@ import (
 
 // saveOwnPayments writes payments by the node's own user to disk, in as few database values as possible. height is that of
 // the best chain. It returns the number of payments before the first one that could not be written.
-func (d *Daemon) saveOwnPayments(txs []chain.CheckedTx, height uint64) (saved int, err error) {
-	if d.saver.lock.acquire(d.life) != nil {
+func (m *mempoolSaver) saveOwnPayments(txs []chain.CheckedTx, height uint64) (saved int, err error) {
+	if m.lock.acquire(m.life) != nil {
 		return 0, ErrStopped
 	}
-	defer d.saver.lock.release()
+	defer m.lock.release()
 	for saved < len(txs) {
 		var raw []byte
 		var ids []chain.Hash
 		end := saved
 		for ; end < len(txs) && len(raw) < maxValue; end++ {
-			if tx := txs[end]; !d.saver.saved[tx.ID()] && !slices.Contains(ids, tx.ID()) {
+			if tx := txs[end]; !m.saved[tx.ID()] && !slices.Contains(ids, tx.ID()) {
 				raw, ids = appendSavedTx(raw, tx, true), append(ids, tx.ID())
 			}
 		}
-		if err := d.writePaymentSlot(raw, ids, height); err != nil {
+		if err := m.writePaymentSlot(raw, ids, height); err != nil {
 			return saved, fmt.Errorf("the payment is in the mempool, but not on disk: %w", err)
 		}
 		saved = end
@@ -36,89 +36,87 @@ func (d *Daemon) saveOwnPayments(txs []chain.CheckedTx, height uint64) (saved in
 }
 
 // writePaymentSlot writes encoded payments to a free slot. None of them is confirmed at the given height.
-func (d *Daemon) writePaymentSlot(raw []byte, ids []chain.Hash, height uint64) error {
+func (m *mempoolSaver) writePaymentSlot(raw []byte, ids []chain.Hash, height uint64) error {
 	if len(ids) == 0 {
 		return nil
 	}
-	i, err := d.findFreePaymentSlot(height)
+	i, err := m.findFreePaymentSlot(height)
 	if err != nil {
 		return err
 	}
-	if err := d.cfg.Store.Put(fmt.Sprintf(keyOwn, i), sealSaved(raw)); err != nil {
+	if err := m.store.Put(fmt.Sprintf(keyOwn, i), sealSaved(raw)); err != nil {
 		return err
 	}
-	d.saver.fillSlot(i, slot{ids, height + reuseDepth})
+	m.fillSlot(i, slot{ids, height + reuseDepth})
 	return nil
 }
 
 // fillSlot records the new content of slot i.
-func (k *mempoolSaver) fillSlot(i int, s slot) {
-	if i == len(k.slots) {
-		k.slots = append(k.slots, slot{})
+func (m *mempoolSaver) fillSlot(i int, s slot) {
+	if i == len(m.slots) {
+		m.slots = append(m.slots, slot{})
 	}
-	for _, id := range k.slots[i].ids {
-		delete(k.saved, id)
+	for _, id := range m.slots[i].ids {
+		delete(m.saved, id)
 	}
-	k.slots[i] = s
+	m.slots[i] = s
 	for _, id := range s.ids {
-		k.saved[id] = true
+		m.saved[id] = true
 	}
 }
 
 // findFreePaymentSlot returns a slot for a new value. It looks for a slot whose payments are all settled, but checks at most
 // eight. If it finds none, it returns a new slot. Only blocks settle payments, so it skips slots that are not due at
 // the given height of the best chain.
-func (d *Daemon) findFreePaymentSlot(height uint64) (int, error) {
-	k := &d.saver
-	for range min(8, len(k.slots)) {
-		k.nextSlot = (k.nextSlot + 1) % len(k.slots)
-		if height < k.slots[k.nextSlot].due {
+func (m *mempoolSaver) findFreePaymentSlot(height uint64) (int, error) {
+	for range min(8, len(m.slots)) {
+		m.nextSlot = (m.nextSlot + 1) % len(m.slots)
+		if height < m.slots[m.nextSlot].due {
 			continue
 		}
-		state, err := d.refreshSlotState(k.nextSlot)
+		state, err := m.refreshSlotState(m.nextSlot)
 		if err != nil || state == slotSettled {
-			return k.nextSlot, err
+			return m.nextSlot, err
 		}
-		k.slots[k.nextSlot].due = height + 1
+		m.slots[m.nextSlot].due = height + 1
 	}
-	if len(k.slots) == maxValues {
+	if len(m.slots) == maxValues {
 		return 0, errors.New("too many of the node's own payments are unconfirmed")
 	}
-	return len(k.slots), nil
+	return len(m.slots), nil
 }
 
 // clearSlotIfSettled checks the last slot that is still unchecked. If all payments in the slot are settled, it empties the
 // slot, so that the node does not read them at the next start. It deletes the slot only if no other slot follows,
 // because slots are numbered consecutively.
-func (d *Daemon) clearSlotIfSettled() {
-	k := &d.saver
-	k.unchecked = min(k.unchecked, len(k.slots)) - 1
-	i := k.unchecked
+func (m *mempoolSaver) clearSlotIfSettled() {
+	m.unchecked = min(m.unchecked, len(m.slots)) - 1
+	i := m.unchecked
 	if i < 0 {
 		return
 	}
-	s, err := d.refreshSlotState(i)
+	s, err := m.refreshSlotState(i)
 	if err == nil && s == slotAbsent {
-		if err = d.resubmitSlot(i); err == nil {
-			s, err = d.refreshSlotState(i)
+		if err = m.resubmitSlot(i); err == nil {
+			s, err = m.refreshSlotState(i)
 		}
 	}
-	last := i == len(k.slots)-1
-	if err != nil || s == slotNeeded || len(k.slots[i].ids) == 0 && !last {
+	last := i == len(m.slots)-1
+	if err != nil || s == slotNeeded || len(m.slots[i].ids) == 0 && !last {
 		return // ignore read errors, because they are reported when the data is needed
 	}
 	value := sealSaved(nil)
 	if last {
 		value = nil
 	}
-	if err := d.cfg.Store.Put(fmt.Sprintf(keyOwn, i), value); err != nil {
-		d.log.Warn("settled payments were not deleted from disk", "err", err)
-		k.unchecked = 0
+	if err := m.store.Put(fmt.Sprintf(keyOwn, i), value); err != nil {
+		m.log.Warn("settled payments were not deleted from disk", "err", err)
+		m.unchecked = 0
 		return
 	}
-	k.fillSlot(i, slot{})
+	m.fillSlot(i, slot{})
 	if last {
-		k.slots = k.slots[:i]
+		m.slots = m.slots[:i]
 	}
 }
 
@@ -136,12 +134,12 @@ const (
 )
 
 // refreshSlotState returns the state of a slot, and makes the node forget the settled payments in it.
-func (d *Daemon) refreshSlotState(i int) (slotState, error) {
+func (m *mempoolSaver) refreshSlotState(i int) (slotState, error) {
 	state := slotSettled
-	for _, id := range slices.Backward(d.saver.slots[i].ids) { // children first
-		one, err := d.slotStateForPayment(id)
+	for _, id := range slices.Backward(m.slots[i].ids) { // children first
+		one, err := m.slotStateForPayment(id)
 		if err == nil && one == slotSettled {
-			err = d.loop.callAndWait(d.life, func(chain.Time) { d.loop.node.Forget(id) })
+			err = m.loop.callAndWait(m.life, func(chain.Time) { m.loop.node.Forget(id) })
 		}
 		if err != nil || one == slotNeeded {
 			return slotNeeded, err
@@ -153,11 +151,11 @@ func (d *Daemon) refreshSlotState(i int) (slotState, error) {
 
 // slotStateForPayment returns the state of a slot that contains only the given payment. A payment stays on disk as long as
 // the node keeps one of its children, because the state of the child depends on it.
-func (d *Daemon) slotStateForPayment(id chain.Hash) (slotState, error) {
+func (m *mempoolSaver) slotStateForPayment(id chain.Hash) (slotState, error) {
 	var pooled, kept, parent bool
 	var best uint64
-	err := d.loop.callAndWait(d.life, func(chain.Time) {
-		n := d.loop.node
+	err := m.loop.callAndWait(m.life, func(chain.Time) {
+		n := m.loop.node
 		pooled, best = n.Mempool().Has(id), n.Best().Height
 		if _, kept = n.OwnTx(id); kept {
 			parent = slices.ContainsFunc(n.OwnTxs(), func(tx chain.CheckedTx) bool {
@@ -168,7 +166,7 @@ func (d *Daemon) slotStateForPayment(id chain.Hash) (slotState, error) {
 	if err != nil || pooled || parent {
 		return slotNeeded, err
 	}
-	height, decided, err := d.paymentDecisionHeight(id, kept)
+	height, decided, err := m.paymentDecisionHeight(id, kept)
 	switch {
 	case err != nil:
 		return slotNeeded, err
@@ -182,8 +180,8 @@ func (d *Daemon) slotStateForPayment(id chain.Hash) (slotState, error) {
 
 // paymentDecisionHeight returns the height at which the best chain contains a payment. If the node keeps the payment outside the
 // mempool, it returns the height of a transaction that rules it out instead. If there is neither, ok is false.
-func (d *Daemon) paymentDecisionHeight(id chain.Hash, kept bool) (height uint64, ok bool, err error) {
-	now, err := d.cfg.Store.Reader()
+func (m *mempoolSaver) paymentDecisionHeight(id chain.Hash, kept bool) (height uint64, ok bool, err error) {
+	now, err := m.store.Reader()
 	if err != nil {
 		return 0, false, err
 	}
@@ -191,7 +189,7 @@ func (d *Daemon) paymentDecisionHeight(id chain.Hash, kept bool) (height uint64,
 	if !kept {
 		return confirmedAt(now, id)
 	}
-	s, err := d.findTxAndConflicts(now, id)
+	s, err := m.daemon.findTxAndConflicts(now, id)
 	if errors.Is(err, node.ErrUnknown) {
 		return 0, false, nil
 	}
@@ -207,18 +205,18 @@ func (d *Daemon) paymentDecisionHeight(id chain.Hash, kept bool) (height uint64,
 }
 
 // resubmitSlot submits the payments in a slot to the node again, in the same way as after a restart.
-func (d *Daemon) resubmitSlot(i int) error {
-	raw, _, err := d.cfg.Store.Get(fmt.Sprintf(keyOwn, i))
+func (m *mempoolSaver) resubmitSlot(i int) error {
+	raw, _, err := m.store.Get(fmt.Sprintf(keyOwn, i))
 	if err != nil {
 		return err
 	}
-	list, _, err := d.splitConfirmed(d.decodeSavedTxsOrWarn(fmt.Sprintf(keyOwn, i), raw))
+	list, _, err := m.splitConfirmed(m.decodeSavedTxsOrWarn(fmt.Sprintf(keyOwn, i), raw))
 	if err != nil {
 		return err
 	}
-	for _, k := range d.filterValidSavedTxs(list) {
-		d.callAndRunActions(func(m *netsync.Machine, now chain.Time) ([]netsync.Action, error) {
-			_, actions, err := m.Do(now, func(_ node.Behaviour, now chain.Time) (node.Outcome, error) { return d.loop.node.Resubmit(now, k.tx) })
+	for _, k := range m.filterValidSavedTxs(list) {
+		m.daemon.callAndRunActions(func(sync *netsync.Machine, now chain.Time) ([]netsync.Action, error) {
+			_, actions, err := sync.Do(now, func(_ node.Behaviour, now chain.Time) (node.Outcome, error) { return m.loop.node.Resubmit(now, k.tx) })
 			return actions, err
 		})
 	}

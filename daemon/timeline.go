@@ -47,11 +47,10 @@ type timeline struct {
 	follows map[node.Peer]chain.Hash  // current tip of each peer
 	lost    map[node.Peer]chain.Time  // when each peer disconnected; tips that the peer claimed before that time no longer count
 	leaves  chain.Time                // time of the last search for blocks on side branches
-	agents  map[string]string         // user agents of peers, by name
 }
 
 // blockRecord records when a block reached this node, more than half of the nodes, and all nodes. The method
-// Daemon.agreementMembers decides which nodes count.
+// census.members decides which nodes count.
 type blockRecord struct {
 	ID, Prev chain.Hash
 	Height   uint64
@@ -85,7 +84,7 @@ func newTimeline(p *chain.Params) *timeline {
 		life: strings.ToLower(rand.Text()[:8]), agree: func(bool, chain.Time) {},
 		blocks: ring[blockRecord]{most: keptBlocks}, moves: ring[moveRecord]{most: keptMoves}, txs: ring[txRecord]{most: keptTxs},
 		numbers: map[chain.Hash]uint64{}, seen: map[chain.Hash]chain.Time{}, follows: map[node.Peer]chain.Hash{},
-		lost: map[node.Peer]chain.Time{}, agents: map[string]string{},
+		lost: map[node.Peer]chain.Time{},
 	}
 }
 
