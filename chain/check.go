@@ -311,8 +311,8 @@ func (b Body) withTxs(txs []CheckedTx) CheckedBlock {
 	return CheckedBlock{raw: b.raw, id: b.id, cbID: b.leaves[0], block: b.block, txs: txs, size: len(b.raw)}
 }
 
-// checkSizeAndAddSpends is the last step of checking a block. It returns an error if the block is too large. Otherwise it
-// computes the block's spends, and returns the block with them.
+// checkSizeAndAddSpends is the last step of checking a block. It returns an error if the block is too large. Otherwise
+// it computes the block's spends, and returns the block with them.
 func (b CheckedBlock) checkSizeAndAddSpends(p *Params, leaves []Hash, sorted []int32) (CheckedBlock, error) {
 	if b.size > p.MaxBlock {
 		return CheckedBlock{}, broken(BadLength, "%d bytes, allowed %d", b.size, p.MaxBlock)

@@ -48,8 +48,8 @@ func (r *Reader) Take(n int) []byte {
 	return out
 }
 
-// bytesSince returns the data that has been read since an earlier moment. The argument is the value that r.b had at that
-// moment.
+// bytesSince returns the data that has been read since an earlier moment. The argument is the value that r.b had at
+// that moment.
 func (r *Reader) bytesSince(from []byte) []byte {
 	return from[: len(from)-len(r.b) : len(from)-len(r.b)]
 }

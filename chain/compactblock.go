@@ -163,9 +163,9 @@ func (x *Expansion) Announcement() *Announcement {
 	return &Announcement{Header: x.b.Header, Coinbase: x.b.Coinbase, IDs: leaves[1:]}
 }
 
-// resolveIDsByMerkleRoot tries all combinations of the full ids that match at the open positions. It stores each combination in
-// the tree, until the tree has the merkle root that the header contains. It returns false if no combination has this
-// root.
+// resolveIDsByMerkleRoot tries all combinations of the full ids that match at the open positions. It stores each
+// combination in the tree, until the tree has the merkle root that the header contains. It returns false if no
+// combination has this root.
 func (x *Expansion) resolveIDsByMerkleRoot(tree merkleTree, open []int) bool {
 	if len(open) == 0 {
 		return tree.root() == x.b.Header.Root

@@ -118,9 +118,9 @@ func (l *coinView) checkAndSpendInputs(t CheckedTx, found []*Coin) error {
 	return nil
 }
 
-// spendSameBlockOutput returns the coin that an earlier transaction in the same block created at the outpoint o, and marks
-// it as spent. leaf is the index of that transaction. The result is false if the output does not exist or is already
-// spent.
+// spendSameBlockOutput returns the coin that an earlier transaction in the same block created at the outpoint o, and
+// marks it as spent. leaf is the index of that transaction. The result is false if the output does not exist or is
+// already spent.
 func (l *coinView) spendSameBlockOutput(leaf int, o OutPoint) (Coin, bool) {
 	first, end := l.firstOutput[leaf], l.firstOutput[leaf+1]
 	if uint64(o.Index) >= uint64(end-first) {
@@ -134,8 +134,8 @@ func (l *coinView) spendSameBlockOutput(leaf int, o OutPoint) (Coin, bool) {
 	return l.outputCoin(leaf, int(o.Index)), true
 }
 
-// outputCoin returns the coin that an output of the block creates. leaf is the index of the output's transaction, which is 0
-// for the coinbase, and index is the output's index in that transaction.
+// outputCoin returns the coin that an output of the block creates. leaf is the index of the output's transaction, which
+// is 0 for the coinbase, and index is the output's index in that transaction.
 func (l *coinView) outputCoin(leaf, index int) Coin {
 	if leaf == 0 {
 		return l.b.block.Coinbase.Out(l.b.cbID, index)
@@ -144,8 +144,8 @@ func (l *coinView) outputCoin(leaf, index int) Coin {
 	return t.tx.Out(t.id, index, l.height)
 }
 
-// checkInput compares an input with c, the coin that it spends: the value and the owner that the input states must match.
-// It also checks that a block at the given height may spend c.
+// checkInput compares an input with c, the coin that it spends: the value and the owner that the input states must
+// match. It also checks that a block at the given height may spend c.
 func (p *Params) checkInput(in *Input, c Coin, height uint64) error {
 	if in.Value != c.Value || in.Owner != c.Owner {
 		return broken(Mismatch, "%v is %v CRN of %v, the input says %v of %v",

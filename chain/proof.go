@@ -170,8 +170,8 @@ func (c *proofReader) failTruncated() {
 	}
 }
 
-// hasPaddingBits reports whether any unused bit in the last byte of the flags is set. Such a proof is invalid, so that every
-// proof has exactly one encoding.
+// hasPaddingBits reports whether any unused bit in the last byte of the flags is set. Such a proof is invalid, so that
+// every proof has exactly one encoding.
 func (c *proofReader) hasPaddingBits() bool {
 	return c.bits%8 != 0 && c.p.Flags[len(c.p.Flags)-1]>>(c.bits%8) != 0
 }

@@ -35,7 +35,8 @@ func size(b chain.Bits) float64 {
 	return f
 }
 
-// TestNextBitsMatchesGoldenFile compares the result for each case with the golden file and with the floating-point model.
+// TestNextBitsMatchesGoldenFile compares the result for each case with the golden file and with the floating-point
+// model.
 func TestNextBitsMatchesGoldenFile(t *testing.T) {
 	var got []string
 	for _, p := range []*chain.Params{chain.Main(), chain.Dev()} {

@@ -44,8 +44,8 @@ func spendsOf(leaves []Hash, sorted []int32, cb *Coinbase, txs []CheckedTx) *spe
 	return f
 }
 
-// findInBlockParents determines, for each input, which earlier transaction in the block created the spent coin, if any. It
-// finds transactions by their ids with the function maker, which returns a transaction's index, or -1 if the block
+// findInBlockParents determines, for each input, which earlier transaction in the block created the spent coin, if any.
+// It finds transactions by their ids with the function maker, which returns a transaction's index, or -1 if the block
 // does not contain it. Index 0 is the coinbase: transactions in the same block can spend it if the network has no
 // coinbase maturity.
 func (f *spends) findInBlockParents(txs []CheckedTx, inputs int, maker func(Hash) int) {

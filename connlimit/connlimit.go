@@ -86,7 +86,8 @@ func (l *Limiter) releaseSlot() {
 	}
 }
 
-// warnIfTooManyFiles logs a warning if err says that a connection could not be accepted because too many files are open.
+// warnIfTooManyFiles logs a warning if err says that a connection could not be accepted because too many files are
+// open.
 func (l *Limiter) warnIfTooManyFiles(err error) {
 	if errors.Is(err, syscall.EMFILE) || errors.Is(err, syscall.ENFILE) {
 		l.warnThrottled("no connection can be accepted: too many files are open", "err", err, "cure", raise)

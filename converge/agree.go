@@ -127,7 +127,8 @@ func (w Who) String() string {
 	return strconv.Itoa(int(w))
 }
 
-// requiredNodeCount returns how many nodes must have reached a depth if n nodes are counted. The result is at least one.
+// requiredNodeCount returns how many nodes must have reached a depth if n nodes are counted. The result is at least
+// one.
 func (w Who) requiredNodeCount(n int) int {
 	switch w {
 	case All:

@@ -48,8 +48,8 @@ type falseTimesRace struct {
 	odds        float64 // logarithm of the weight of this race; see simulateWeightedRace
 }
 
-// simulateWeightedRace simulates a race until the attacker wins. It returns the weight of the race, which is its probability with the
-// real hash rates divided by its probability in the simulation.
+// simulateWeightedRace simulates a race until the attacker wins. It returns the weight of the race, which is its
+// probability with the real hash rates divided by its probability in the simulation.
 func (r *falseTimesRace) simulateWeightedRace(z int, chance *rand.Rand) float64 {
 	r.lead = r.own
 	for found := 0; found < z || r.lead < r.own/2; {
@@ -64,8 +64,8 @@ func (r *falseTimesRace) simulateWeightedRace(z int, chance *rand.Rand) float64 
 	return math.Exp(r.odds)
 }
 
-// simulateNextBlock simulates the search for the next block. power is the attacker's share of the hash rate in the simulation. The
-// result is true if another miner finds the block.
+// simulateNextBlock simulates the search for the next block. power is the attacker's share of the hash rate in the
+// simulation. The result is true if another miner finds the block.
 func (r *falseTimesRace) simulateNextBlock(power float64, chance *rand.Rand) (theirs bool) {
 	next := r.own * math.Exp2(r.rule.Spacing/r.rule.HalfLife)
 	his, all := r.q/next, r.q/next+(1-r.q)/r.theirs

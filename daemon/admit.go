@@ -76,7 +76,8 @@ func (d *Daemon) admitPeerPayments(ctx context.Context, members []*admission) er
 	return nil
 }
 
-// admitOwnPayments processes a group of the user's own payments. A payment's verdict is node.Accept only if it is on disk.
+// admitOwnPayments processes a group of the user's own payments. A payment's verdict is node.Accept only if it is on
+// disk.
 func (d *Daemon) admitOwnPayments(ctx context.Context, members []*admission) error {
 	results, height, err := d.admitPaymentGroup(ctx, members)
 	if err != nil {
@@ -115,8 +116,8 @@ func handOut(members []*admission, results []admitted) {
 	}
 }
 
-// admitPaymentGroup checks the payments of a group, and passes the valid ones to the node in order. It returns a result for
-// each payment, and the height of the best chain.
+// admitPaymentGroup checks the payments of a group, and passes the valid ones to the node in order. It returns a result
+// for each payment, and the height of the best chain.
 func (d *Daemon) admitPaymentGroup(ctx context.Context, members []*admission) (results []admitted, height uint64, err error) {
 	if d.life.Err() != nil {
 		return nil, 0, ErrStopped
@@ -142,8 +143,8 @@ func (d *Daemon) admitPaymentGroup(ctx context.Context, members []*admission) (r
 	return results, height, err
 }
 
-// checkPaymentsStateless checks the payments of a group against the rules that do not depend on the chain. The results of valid
-// payments contain only the payment.
+// checkPaymentsStateless checks the payments of a group against the rules that do not depend on the chain. The results
+// of valid payments contain only the payment.
 func (d *Daemon) checkPaymentsStateless(members []*admission) []admitted {
 	var txs []*chain.Tx
 	for _, a := range members {

@@ -47,9 +47,9 @@ func (d *Daemon) Answer(ctx context.Context, from node.Peer, q node.Request) (no
 	return a, nil
 }
 
-// blockTxsFromMemory answers a request for transactions of a block without reading from disk. That is possible if the node is
-// downloading the block, or has served it recently. It works even during a commit, so peers that download the same
-// block need not wait for the disk.
+// blockTxsFromMemory answers a request for transactions of a block without reading from disk. That is possible if the
+// node is downloading the block, or has served it recently. It works even during a commit, so peers that download the
+// same block need not wait for the disk.
 func (d *Daemon) blockTxsFromMemory(ctx context.Context, from node.Peer, q node.Request) (txs []*chain.Tx, shared bool) {
 	if q.Want != node.WantTxs {
 		return nil, false
@@ -95,8 +95,8 @@ func (d *Daemon) readHeaders(ctx context.Context, a *node.Answer) error {
 	return err
 }
 
-// loadBodies reads block bodies from disk until their total size reaches node.MaxBodyBytes. It skips invalid and unreadable
-// blocks.
+// loadBodies reads block bodies from disk until their total size reaches node.MaxBodyBytes. It skips invalid and
+// unreadable blocks.
 func (d *Daemon) loadBodies(ctx context.Context, ids []chain.Hash) (bodies []chain.RawBlock, err error) {
 	if err := d.readSlots.acquire(ctx); err != nil {
 		return nil, err

@@ -262,7 +262,8 @@ func (n networkBackend) Peers() []rpc.Peer {
 	return list
 }
 
-// blocksInFlight returns the heights of the blocks that the node is requesting from each peer. It runs in the event loop.
+// blocksInFlight returns the heights of the blocks that the node is requesting from each peer. It runs in the event
+// loop.
 func (d *Daemon) blocksInFlight() map[node.Peer][]uint64 {
 	heights := map[node.Peer][]uint64{}
 	for a := range d.asks {
@@ -370,8 +371,8 @@ func (c controlBackend) Warnings() (list []string) {
 	return slices.Concat(list, c.d.validatorWarnings(), c.d.unusablePeerWarnings(), c.d.stalledGossipWarnings())
 }
 
-// unusablePeerWarnings returns a warning for each persistent peer that answers, but cannot be used, for example because it
-// belongs to another network.
+// unusablePeerWarnings returns a warning for each persistent peer that answers, but cannot be used, for example because
+// it belongs to another network.
 func (d *Daemon) unusablePeerWarnings() (list []string) {
 	if !d.networkReady() {
 		return nil

@@ -46,10 +46,10 @@ func (b nodeBackend) Reconsider(ctx context.Context, id chain.Hash) error {
 	return b.overrideBlockValidity(ctx, id, history.Reconsider, (*node.Node).Reconsider)
 }
 
-// overrideBlockValidity calls f, which is Invalidate or Reconsider, on the node itself, even if the daemon simulates Byzantine
-// behaviour. If the program crashes after the node has switched chains, but before saveRuledOutBlocks has saved the
-// change, the next start returns to the previous chain. That is acceptable, because the caller has not yet been told
-// that the change succeeded.
+// overrideBlockValidity calls f, which is Invalidate or Reconsider, on the node itself, even if the daemon simulates
+// Byzantine behaviour. If the program crashes after the node has switched chains, but before saveRuledOutBlocks has
+// saved the change, the next start returns to the previous chain. That is acceptable, because the caller has not yet
+// been told that the change succeeded.
 func (b nodeBackend) overrideBlockValidity(
 	ctx context.Context, id chain.Hash, order string, f func(*node.Node, chain.Time, chain.Hash) (node.Outcome, error),
 ) error {

@@ -31,8 +31,8 @@ func (c *contributions) removePeer(p node.Peer) {
 	delete(c.peers, p)
 }
 
-// recordDelivery records that a peer has just delivered a valid transaction or block. The second argument is "transaction" or
-// "block". Peers that have disconnected are ignored.
+// recordDelivery records that a peer has just delivered a valid transaction or block. The second argument is
+// "transaction" or "block". Peers that have disconnected are ignored.
 func (c *contributions) recordDelivery(from node.Peer, what string) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -49,7 +49,8 @@ func (c *contributions) recordDelivery(from node.Peer, what string) {
 	c.peers[from] = last
 }
 
-// lastDeliveryTimes returns when a peer last delivered a valid transaction and a valid block, in Unix time; 0 means never.
+// lastDeliveryTimes returns when a peer last delivered a valid transaction and a valid block, in Unix time; 0 means
+// never.
 func (c *contributions) lastDeliveryTimes(p node.Peer) (tx, block int64) {
 	c.mu.Lock()
 	defer c.mu.Unlock()

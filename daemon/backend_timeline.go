@@ -169,8 +169,8 @@ const (
 	mostBack = 256
 )
 
-// addDepthMilestones determines when the transaction reached each depth on all nodes, and on more than half of them. If a
-// reorganisation has reduced the depth again, the time is omitted.
+// addDepthMilestones determines when the transaction reached each depth on all nodes, and on more than half of them. If
+// a reorganisation has reduced the depth again, the time is omitted.
 func (a nodeBackend) addDepthMilestones(s *conflictSearch, id chain.Hash, v *view) error {
 	since, moves := a.d.timeline.tipChangesSinceTx(id)
 	if since == 0 {
@@ -197,8 +197,8 @@ func (a nodeBackend) addDepthMilestones(s *conflictSearch, id chain.Hash, v *vie
 	return nil
 }
 
-// tipChangesSinceTx returns when a transaction arrived, or 0 if that is unknown. It also returns the tip changes since that
-// time, and up to mostBack earlier ones.
+// tipChangesSinceTx returns when a transaction arrived, or 0 if that is unknown. It also returns the tip changes since
+// that time, and up to mostBack earlier ones.
 func (c *timeline) tipChangesSinceTx(id chain.Hash) (since chain.Time, moves []moveRecord) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -221,9 +221,9 @@ func (c *timeline) tipChangesSinceTx(id chain.Hash) (since chain.Time, moves []m
 // The time is 0 if the transaction does not have that depth now.
 type progress struct{ all, quorum [milestones + 1]chain.Time }
 
-// updateDepthTimes updates the progress. Its arguments are a time, and the transaction's depth on each node at that time. If the
-// time is 0, it only removes the times of lost depths. A depth is lost when a node switches to another branch, but
-// not when a node stops reporting its tip.
+// updateDepthTimes updates the progress. Its arguments are a time, and the transaction's depth on each node at that
+// time. If the time is 0, it only removes the times of lost depths. A depth is lost when a node switches to another
+// branch, but not when a node stops reporting its tip.
 func (p *progress) updateDepthTimes(at chain.Time, rows []converge.Row) {
 	for d := int64(1); d <= milestones; d++ {
 		lost := slices.ContainsFunc(rows, func(r converge.Row) bool { return r.Depth.Known && r.Depth.N < d })
@@ -241,8 +241,8 @@ func updateTime(when *chain.Time, at chain.Time, reached, lost bool) {
 	}
 }
 
-// milestonesSince returns the milestones. since is the time at which the transaction arrived, and the times of the milestones are
-// relative to it.
+// milestonesSince returns the milestones. since is the time at which the transaction arrived, and the times of the
+// milestones are relative to it.
 func (p *progress) milestonesSince(since chain.Time) (list []rpc.Milestone) {
 	for d := 1; d <= milestones && p.all[d]+p.quorum[d] > 0; d++ {
 		list = append(list, rpc.Milestone{Depth: d, All: secondsAfter(p.all[d], since), Quorum: secondsAfter(p.quorum[d], since)})

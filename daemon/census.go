@@ -140,8 +140,8 @@ func (d *dismissedPeers) add(addrs []string) {
 	d.addrs = append(d.addrs, addrs...)
 }
 
-// filterAndExpire returns those persistent peers that are not dismissed. Its argument must list all persistent peers: it ends
-// the dismissal of those that are connected again, or no longer listed.
+// filterAndExpire returns those persistent peers that are not dismissed. Its argument must list all persistent peers:
+// it ends the dismissal of those that are connected again, or no longer listed.
 func (d *dismissedPeers) filterAndExpire(all []p2p.PersistentPeer) (counted []p2p.PersistentPeer) {
 	d.mu.Lock()
 	defer d.mu.Unlock()

@@ -97,9 +97,9 @@ func (d allCores) Bodies(bodies []chain.Body) ([]netsync.CheckedBody, error) {
 	return out, nil
 }
 
-// checkedInMempool returns the transactions that are also in the mempool, where their signatures have been verified already.
-// The result has one element for each of the given transactions. The element is zero if the transaction is not in the
-// mempool.
+// checkedInMempool returns the transactions that are also in the mempool, where their signatures have been verified
+// already. The result has one element for each of the given transactions. The element is zero if the transaction is not
+// in the mempool.
 func (d *Daemon) checkedInMempool(ctx context.Context, txs []chain.NamedTx) ([]chain.CheckedTx, error) {
 	checked := make([]chain.CheckedTx, len(txs))
 	err := d.loop.callReadOnly(ctx, func(chain.Time) {
@@ -111,8 +111,8 @@ func (d *Daemon) checkedInMempool(ctx context.Context, txs []chain.NamedTx) ([]c
 	return checked, err
 }
 
-// checkTxsNotInMempool completes the result of checkedInMempool. It checks the transactions whose elements are zero, and
-// stores them there.
+// checkTxsNotInMempool completes the result of checkedInMempool. It checks the transactions whose elements are zero,
+// and stores them there.
 func (d *Daemon) checkTxsNotInMempool(txs []chain.NamedTx, known []chain.CheckedTx) error {
 	unknown, at := make([]chain.NamedTx, 0, len(txs)), make([]int, 0, len(txs))
 	for i, t := range txs {
@@ -156,8 +156,8 @@ func (d *Daemon) checkTxsInParallel(txs []chain.NamedTx) ([]chain.CheckedTx, err
 	return checked, g.Wait()
 }
 
-// checkTxsOnFreeCore waits for a free core, and then checks the transactions. The limit of one piece per core also applies to
-// concurrent callers, so they do not slow each other down.
+// checkTxsOnFreeCore waits for a free core, and then checks the transactions. The limit of one piece per core also
+// applies to concurrent callers, so they do not slow each other down.
 func (d *Daemon) checkTxsOnFreeCore(txs []chain.NamedTx) ([]chain.CheckedTx, error) {
 	if err := d.checkSlots.acquire(d.life); err != nil {
 		return nil, err

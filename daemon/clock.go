@@ -23,8 +23,8 @@ type monotonicClock struct {
 	set   time.Duration // difference between the machine's clock and the monotonic clock, at start or after the last jump
 }
 
-// detectWallClockJump reports whether the machine's clock was set or the machine slept since the last call. In both cases, the
-// wall clock and the monotonic clock have advanced by different amounts.
+// detectWallClockJump reports whether the machine's clock was set or the machine slept since the last call. In both
+// cases, the wall clock and the monotonic clock have advanced by different amounts.
 func (t *monotonicClock) detectWallClockJump(moment time.Time) bool {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -55,8 +55,8 @@ func (t *monotonicClock) now(moment time.Time) chain.Time {
 	return t.last
 }
 
-// leadOverWallClock returns how far the node's clock is ahead of the machine's clock. The result is 0 unless the machine's clock
-// was set back.
+// leadOverWallClock returns how far the node's clock is ahead of the machine's clock. The result is 0 unless the
+// machine's clock was set back.
 func (t *monotonicClock) leadOverWallClock() chain.Time {
 	t.mu.Lock()
 	defer t.mu.Unlock()

@@ -41,9 +41,9 @@ type relatedTx struct {
 	held   bool         // whether every branch in conflictSearch.ends contains the transaction
 }
 
-// findTxAndConflicts finds the blocks that contain a transaction, and the blocks that contain a conflicting one. It searches the
-// branches that end in our tip, in the tip of a peer, or in one of the tips that the caller adds. If the transaction
-// is neither in a block nor in the node's memory, findTxAndConflicts returns node.ErrUnknown.
+// findTxAndConflicts finds the blocks that contain a transaction, and the blocks that contain a conflicting one. It
+// searches the branches that end in our tip, in the tip of a peer, or in one of the tips that the caller adds. If the
+// transaction is neither in a block nor in the node's memory, findTxAndConflicts returns node.ErrUnknown.
 func (d *Daemon) findTxAndConflicts(now *store.Reader, id chain.Hash, also ...chain.Hash) (*conflictSearch, error) {
 	s := &conflictSearch{d: d, now: now, seen: map[chain.Hash]bool{id: true}, tips: map[chain.Hash]bool{}}
 	own, err := now.Tip()
@@ -64,8 +64,8 @@ func (d *Daemon) findTxAndConflicts(now *store.Reader, id chain.Hash, also ...ch
 	return s, s.findWithAncestors(first)
 }
 
-// collectBranchTips collects the tips of the branches to search. It runs in the event loop. Tips whose header is unknown are
-// skipped. Tips on our best chain are not added to s.ends, because that chain is searched anyway.
+// collectBranchTips collects the tips of the branches to search. It runs in the event loop. Tips whose header is
+// unknown are skipped. Tips on our best chain are not added to s.ends, because that chain is searched anyway.
 func (s *conflictSearch) collectBranchTips(own chain.Hash, also []chain.Hash) {
 	n := s.d.loop.node
 	s.tips[own] = true
@@ -85,9 +85,9 @@ func (s *conflictSearch) collectBranchTips(own chain.Hash, also []chain.Hash) {
 	}
 }
 
-// findWithAncestors finds the transactions that conflict with a given transaction or with one of its ancestors. Conflicts
-// with ancestors matter because a branch that excludes an ancestor excludes the transaction as well. The search ends
-// at ancestors that all known branches contain.
+// findWithAncestors finds the transactions that conflict with a given transaction or with one of its ancestors.
+// Conflicts with ancestors matter because a branch that excludes an ancestor excludes the transaction as well. The
+// search ends at ancestors that all known branches contain.
 func (s *conflictSearch) findWithAncestors(level []relatedTx) error {
 	for len(level) > 0 {
 		if err := s.loadContestedTxs(level); err != nil {
@@ -142,7 +142,8 @@ func (s *conflictSearch) checkOnAllBranches(k *relatedTx) {
 	k.tx = recall(n, k.id)
 }
 
-// loadContestedTxs loads those transactions from disk that are missing from some branch. It reads each block at most once.
+// loadContestedTxs loads those transactions from disk that are missing from some branch. It reads each block at most
+// once.
 func (s *conflictSearch) loadContestedTxs(txs []relatedTx) error {
 	wanted := map[chain.Hash][]*relatedTx{} // transactions to read, by the first block that contains them
 	for i := range txs {
@@ -168,8 +169,8 @@ func (s *conflictSearch) loadContestedTxs(txs []relatedTx) error {
 	return nil
 }
 
-// recordDoubleSpends records which confirmed transactions conflict with the given ones, because they spend the same coins. It
-// returns the parents of the given transactions, except for those that have been searched already.
+// recordDoubleSpends records which confirmed transactions conflict with the given ones, because they spend the same
+// coins. It returns the parents of the given transactions, except for those that have been searched already.
 func (s *conflictSearch) recordDoubleSpends(level []relatedTx) (parents []chain.Hash, err error) {
 	for _, k := range level {
 		if k.held {

@@ -77,7 +77,8 @@ func (a nodeBackend) BlockAgreement(id chain.Hash) (rpc.Agreement, error) {
 	return a.withPeerAgents(v.out), nil
 }
 
-// withPeerAgents adds the user agents of peers that have disconnected, if the roster remembers them, and returns the result.
+// withPeerAgents adds the user agents of peers that have disconnected, if the roster remembers them, and returns the
+// result.
 func (a nodeBackend) withPeerAgents(out rpc.Agreement) rpc.Agreement {
 	for i, o := range out.Peers {
 		out.Peers[i].Agent = cmp.Or(o.Agent, a.d.census.roster.agentOf(o.Peer))
@@ -85,8 +86,8 @@ func (a nodeBackend) withPeerAgents(out rpc.Agreement) rpc.Agreement {
 	return out
 }
 
-// addDepthsToView adds the subject's depth on each node whose tip is known to the view, and the basis of its verdict. It then calls
-// the given function, which runs in the event loop.
+// addDepthsToView adds the subject's depth on each node whose tip is known to the view, and the basis of its verdict.
+// It then calls the given function, which runs in the event loop.
 func (a nodeBackend) addDepthsToView(at *store.Reader, v *view, s subject, then func(*node.Node)) error {
 	tip, err := at.Tip()
 	if err != nil {
@@ -103,8 +104,8 @@ func (a nodeBackend) addDepthsToView(at *store.Reader, v *view, s subject, then 
 	})
 }
 
-// verdictBasis describes the deciding block, which has the given depth below a tip. The depth is 0 if there is no such block.
-// It runs in the event loop.
+// verdictBasis describes the deciding block, which has the given depth below a tip. The depth is 0 if there is no such
+// block. It runs in the event loop.
 func (d *Daemon) verdictBasis(tip chain.State, depth int64) *verdict.Basis {
 	n, b := d.loop.node, &verdict.Basis{}
 	if d.gadget != nil {
@@ -137,8 +138,8 @@ type view struct {
 	who  map[node.Peer]rpc.Opinion // members of the census whose tips have not been added yet
 }
 
-// newAgreementView returns a view that contains this node and the members of the census. Their tips and depths must be added
-// afterwards.
+// newAgreementView returns a view that contains this node and the members of the census. Their tips and depths must be
+// added afterwards.
 func (a nodeBackend) newAgreementView() view {
 	v := view{who: map[node.Peer]rpc.Opinion{}}
 	v.out.Self = rpc.Opinion{Peer: p2p.Name(a.d.net.ID()), Agent: a.d.cfg.Network.Agent, Connected: true, Counted: true}
@@ -168,8 +169,8 @@ func (v *view) addPeer(c node.Claim, now chain.Time, d converge.Depth, against i
 	}
 }
 
-// addTotalsAndVerdict adds the peers without a current claim, on which the depth is unknown. It then adds the totals and the
-// verdict.
+// addTotalsAndVerdict adds the peers without a current claim, on which the depth is unknown. It then adds the totals
+// and the verdict.
 func (v *view) addTotalsAndVerdict() {
 	for _, o := range v.who {
 		v.out.Peers = append(v.out.Peers, o)

@@ -39,8 +39,8 @@ type asyncStore interface {
 	Why() error              // returns the reason why the store can no longer write
 }
 
-// watchStoreErrors stops the node as soon as the store can no longer write. Without it, the node would notice this only at
-// the next commit, which may be hours later.
+// watchStoreErrors stops the node as soon as the store can no longer write. Without it, the node would notice this only
+// at the next commit, which may be hours later.
 func (d *Daemon) watchStoreErrors(s asyncStore) {
 	select {
 	case <-d.life.Done():

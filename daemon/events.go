@@ -69,8 +69,8 @@ func (d *Daemon) publishEvents() {
 	}
 }
 
-// nextEvents returns the new events, and reports whether there are more for a later call. Events for blocks precede those
-// for finality and the mempool, which refer to these blocks. If there are too many blocks for one call, the other
+// nextEvents returns the new events, and reports whether there are more for a later call. Events for blocks precede
+// those for finality and the mempool, which refer to these blocks. If there are too many blocks for one call, the other
 // events follow in a later one.
 func (h *eventPublisher) nextEvents(n *node.Node, claims []node.Claim) (list []rpc.Event, more bool) {
 	list = h.reorgEvents(n, list)
@@ -113,8 +113,8 @@ func (h *eventPublisher) reorgEvents(n *node.Node, list []rpc.Event) []rpc.Event
 	return list
 }
 
-// blocksSinceLastTip returns the blocks after the last published tip, up to and including the given block, oldest first. If the
-// published tip is not an ancestor of that block, or is too far back, ok is false.
+// blocksSinceLastTip returns the blocks after the last published tip, up to and including the given block, oldest
+// first. If the published tip is not an ancestor of that block, or is too far back, ok is false.
 func (h *eventPublisher) blocksSinceLastTip(n *node.Node, to chain.Hash) (way []chain.Hash, ok bool) {
 	for at := to; len(way) < maxWalk; {
 		if at == h.tip {

@@ -116,8 +116,8 @@ func (d *Daemon) GossipVotes(ctx context.Context, from node.Peer, raw []byte) no
 	return v
 }
 
-// publishByzantineVotes sends the votes of a simulated traitor to the peers that it has chosen. It does not wait for them, because
-// their links may be cut.
+// publishByzantineVotes sends the votes of a simulated traitor to the peers that it has chosen. It does not wait for
+// them, because their links may be cut.
 func (d *Daemon) publishByzantineVotes(m node.Message) error {
 	if m.To == nil {
 		return d.net.PublishVotes(m.Votes)
@@ -172,7 +172,8 @@ func (d *Daemon) finalityStatus() (s *finality.Status) {
 	return s
 }
 
-// validatorWarnings returns warnings if the node has evidence against validators, or if its own validator abstains to avoid that.
+// validatorWarnings returns warnings if the node has evidence against validators, or if its own validator abstains to
+// avoid that.
 func (d *Daemon) validatorWarnings() (list []string) {
 	s := d.finalityStatus()
 	if s == nil {

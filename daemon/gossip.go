@@ -38,8 +38,8 @@ func (d *Daemon) GossipTip(ctx context.Context, from node.Peer, t node.TipClaim)
 	return v
 }
 
-// validateGossip passes a gossip message to the sync protocol, and waits for the verdict on this message. If ctx ends first,
-// the verdict is node.Ignore.
+// validateGossip passes a gossip message to the sync protocol, and waits for the verdict on this message. If ctx ends
+// first, the verdict is node.Ignore.
 func (d *Daemon) validateGossip(
 	ctx context.Context, what string, id chain.Hash, from node.Peer,
 	f func(*netsync.Machine, chain.Time, *netsync.Message) ([]netsync.Action, error),
@@ -67,8 +67,8 @@ func (d *Daemon) validateGossip(
 	return msg, d.recordGossipVerdict(what, id, from, out)
 }
 
-// recordGossipVerdict records the verdict on a peer's gossip message in the log, the metrics and the peer's contributions, and
-// returns it.
+// recordGossipVerdict records the verdict on a peer's gossip message in the log, the metrics and the peer's
+// contributions, and returns it.
 func (d *Daemon) recordGossipVerdict(what string, id chain.Hash, from node.Peer, out node.Outcome) node.Verdict {
 	if out.Verdict != node.Accept && !errors.Is(out.Why, node.ErrKnown) {
 		d.log.Debug("not relayed", "what", what, "id", id, "why", out.Why, "from", p2p.Name(from))

@@ -39,8 +39,9 @@ type group struct {
 }
 
 // groupQueue forms groups of the admissions that arrive while an earlier group is processed, and processes one group
-// at a time. It has no goroutine: the first member of a group does the work for all. A caller after a quiet time therefore
-// waits for nothing, and the queue never holds more than its callers, whose numbers packages rpc and p2p limit.
+// at a time. It has no goroutine: the first member of a group does the work for all. A caller after a quiet time
+// therefore waits for nothing, and the queue never holds more than its callers, whose numbers packages rpc and p2p
+// limit.
 type groupQueue struct {
 	// process sets the results of the members, except for those that have given up. If it returns an error, it has set
 	// none.
@@ -62,8 +63,8 @@ type groupQueue struct {
 	ended   time.Time // when the last group ended
 }
 
-// admitPayments processes payments as part of a group, and returns a result for each. An error means that ctx has ended or
-// the node has stopped.
+// admitPayments processes payments as part of a group, and returns a result for each. An error means that ctx has ended
+// or the node has stopped.
 func (q *groupQueue) admitPayments(ctx context.Context, from node.Peer, txs []*chain.Tx) ([]admitted, error) {
 	for ctx.Err() == nil {
 		a := &admission{from: from, txs: txs}

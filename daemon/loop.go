@@ -72,8 +72,8 @@ func (l *loop) runTimedCall(call func(chain.Time)) {
 	l.steps.recordCall(end.Sub(began), end)
 }
 
-// serveReadsDuring calls a function in another goroutine, and returns its error. Until the function returns, the event loop
-// continues with functions that only read. It must be called in the event loop, and the function must not
+// serveReadsDuring calls a function in another goroutine, and returns its error. Until the function returns, the event
+// loop continues with functions that only read. It must be called in the event loop, and the function must not
 // access the node.
 func (l *loop) serveReadsDuring(work func() error) error {
 	done := make(chan error, 1)
@@ -128,8 +128,8 @@ func (s *loopStore) Commit(steps ...node.Step) error {
 	return nil
 }
 
-// commitWhenDiskHasRoom commits the steps. If the disk is too full, it waits until there is enough space, and then tries
-// again. During that time, the event loop only runs functions that read.
+// commitWhenDiskHasRoom commits the steps. If the disk is too full, it waits until there is enough space, and then
+// tries again. During that time, the event loop only runs functions that read.
 func (s *loopStore) commitWhenDiskHasRoom(steps []node.Step) error {
 	retry := time.NewTicker(time.Second)
 	defer retry.Stop()
@@ -158,8 +158,8 @@ func (l *loop) now() chain.Time {
 	return now
 }
 
-// callAndWait runs f in the event loop and waits until f has returned. An error means that f has not run and never will. The
-// error is ErrStopped or, if ctx ended before f started, the cause of ctx.
+// callAndWait runs f in the event loop and waits until f has returned. An error means that f has not run and never
+// will. The error is ErrStopped or, if ctx ended before f started, the cause of ctx.
 func (l *loop) callAndWait(ctx context.Context, f func(now chain.Time)) error {
 	return l.enqueueAndWait(ctx, l.calls, f)
 }
@@ -171,8 +171,8 @@ func read[T any](d *Daemon, f func(*node.Node) T) (result T) {
 	return result
 }
 
-// callReadOnly runs f in the event loop and waits until f has returned. Unlike callAndWait, it does not wait for a commit to finish. f
-// must not change the node's state.
+// callReadOnly runs f in the event loop and waits until f has returned. Unlike callAndWait, it does not wait for a
+// commit to finish. f must not change the node's state.
 func (l *loop) callReadOnly(ctx context.Context, f func(now chain.Time)) error {
 	return l.enqueueAndWait(ctx, l.looks, f)
 }

@@ -117,8 +117,8 @@ func (m *counters) countEvents(events []rpc.Event) {
 	}
 }
 
-// recordAdoptionTime records how long it took until more than half of the nodes, or all of them, had adopted a block. The time
-// starts when the block arrived at this node, and is given in milliseconds.
+// recordAdoptionTime records how long it took until more than half of the nodes, or all of them, had adopted a block.
+// The time starts when the block arrived at this node, and is given in milliseconds.
 func (m *counters) recordAdoptionTime(quorum bool, after chain.Time) {
 	m.agreement.WithLabelValues(map[bool]string{true: "quorum", false: "all"}[quorum]).Observe(float64(after) / 1000)
 }
@@ -259,9 +259,9 @@ const (
 	landmarkReach   = 2000 // blocks below the tip that are searched
 )
 
-// emitBlockAtEachMinute identifies the best chain's last block before each of the last full minutes. Nodes that report different
-// blocks for one minute follow different branches. Neither side of a partition can see that, but Prometheus can. Tips
-// would not do, because nodes are scraped at different moments.
+// emitBlockAtEachMinute identifies the best chain's last block before each of the last full minutes. Nodes that report
+// different blocks for one minute follow different branches. Neither side of a partition can see that, but Prometheus
+// can. Tips would not do, because nodes are scraped at different moments.
 func (g gauges) emitBlockAtEachMinute(tell teller) {
 	found := map[int64]chain.Hash{}
 	_ = g.d.loop.callReadOnly(g.d.life, func(now chain.Time) {
@@ -359,8 +359,8 @@ func (g gauges) emitPeers(tell teller) {
 		float64(lowest))
 }
 
-// countPeersByTipPosition counts the peers by the position of their tip: equal to ours, behind it, ahead of it, on another branch, or
-// unknown. It also returns the height up to which the chains of all these nodes are the same.
+// countPeersByTipPosition counts the peers by the position of their tip: equal to ours, behind it, ahead of it, on
+// another branch, or unknown. It also returns the height up to which the chains of all these nodes are the same.
 func (g gauges) countPeersByTipPosition(counted []node.Peer) (stances map[string]int, agreed uint64) {
 	stances = map[string]int{}
 	_ = g.d.loop.callReadOnly(g.d.life, func(now chain.Time) {

@@ -52,8 +52,8 @@ func (d *Daemon) submitBlock(ctx context.Context, b *chain.Block) error {
 // errTipMoved is returned for a generated block if another block has changed the best chain during its search.
 var errTipMoved = errors.New("the tip has moved")
 
-// submitBlockIfTip is like submitBlock. If tip is not nil and no longer the tip of the best chain, it discards the block, and
-// returns errTipMoved.
+// submitBlockIfTip is like submitBlock. If tip is not nil and no longer the tip of the best chain, it discards the
+// block, and returns errTipMoved.
 func (d *Daemon) submitBlockIfTip(ctx context.Context, b *chain.Block, tip *chain.Hash) error {
 	named := chain.Names(b.Txs)
 	txs, err := d.checkedInMempool(ctx, named)

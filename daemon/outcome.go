@@ -8,7 +8,8 @@ import (
 	"cairn/node"
 )
 
-// callNodeInLoop runs f in the event loop, on behalf of the local user or a timer, and carries out the resulting actions.
+// callNodeInLoop runs f in the event loop, on behalf of the local user or a timer, and carries out the resulting
+// actions.
 func (d *Daemon) callNodeInLoop(
 	ctx context.Context, f func(p node.Behaviour, now chain.Time) (node.Outcome, error),
 ) (out node.Outcome, err error) {

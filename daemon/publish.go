@@ -24,8 +24,8 @@ func newOutbox() outbox {
 	return outbox{make(chan []netsync.Action, maxOutbox), make(chan []netsync.Action, maxOutbox)}
 }
 
-// queuePublishActions queues the actions that publish a message, and returns the others. If a queue is full, its messages are
-// dropped, and counted in the result.
+// queuePublishActions queues the actions that publish a message, and returns the others. If a queue is full, its
+// messages are dropped, and counted in the result.
 func (o outbox) queuePublishActions(actions []netsync.Action) (others []netsync.Action, dropped int) {
 	blocks, txs, others := sorted(actions)
 	return others, post(o.blocks, blocks) + post(o.txs, txs)

@@ -24,8 +24,8 @@ func TestNodesAgreeSoonAfterOutageOfAnyLength(t *testing.T) {
 	})
 }
 
-// Only the student has named the other node, and its address is now wrong. The teacher restarts during an outage, so the
-// student gets no goodbye, and still has the old connection.
+// Only the student has named the other node, and its address is now wrong. The teacher restarts during an outage, so
+// the student gets no goodbye, and still has the old connection.
 func TestInvitingNodeDialsBackFromItsNewAddress(t *testing.T) {
 	inClassroom(t, func(c *classroom) {
 		time.Sleep(5 * time.Second)

@@ -116,8 +116,8 @@ func (t reorgRecord) write(to Store) error {
 	return nil
 }
 
-// deletePieces deletes the pieces of a record from disk, beginning with the last. If a crash interrupts it, the remaining
-// pieces are still numbered consecutively, so load can find and delete them.
+// deletePieces deletes the pieces of a record from disk, beginning with the last. If a crash interrupts it, the
+// remaining pieces are still numbered consecutively, so load can find and delete them.
 func (t reorgRecord) deletePieces(in Store) error {
 	_, pieces, err := t.read(in)
 	for ; err == nil && pieces > 0; pieces-- {

@@ -178,8 +178,8 @@ func (b *Builder) queueStep(s node.Step, e node.Entry, size int) error {
 	return b.Flush()
 }
 
-// switchToBranch switches to the branch with the given tip, because it has become the heaviest, or is final. If it turns out to be
-// invalid, it is marked as such in the store, and switchToBranch returns ErrNoParent.
+// switchToBranch switches to the branch with the given tip, because it has become the heaviest, or is final. If it
+// turns out to be invalid, it is marked as such in the store, and switchToBranch returns ErrNoParent.
 func (b *Builder) switchToBranch(id chain.Hash) error {
 	if _, err := b.Settle(); err != nil {
 		return err

@@ -300,8 +300,8 @@ func (m *mempoolSaver) splitConfirmed(all []savedTx) (left, confirmed []savedTx,
 	return left, confirmed, nil
 }
 
-// resubmitSavedTxs submits saved transactions to the node. A transaction may come before its parent, so those with a missing
-// parent are submitted again after the others.
+// resubmitSavedTxs submits saved transactions to the node. A transaction may come before its parent, so those with a
+// missing parent are submitted again after the others.
 func (m *mempoolSaver) resubmitSavedTxs(n *node.Node, self node.Peer, all []savedTx) error {
 	now := chain.Time(m.loop.time.clock().UnixMilli())
 	checked := m.filterValidSavedTxs(all)

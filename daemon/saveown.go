@@ -11,8 +11,8 @@ import (
 	"cairn/store"
 )
 
-// saveOwnPayments writes payments by the node's own user to disk, in as few database values as possible. height is that of
-// the best chain. It returns the number of payments before the first one that could not be written.
+// saveOwnPayments writes payments by the node's own user to disk, in as few database values as possible. height is that
+// of the best chain. It returns the number of payments before the first one that could not be written.
 func (m *mempoolSaver) saveOwnPayments(txs []chain.CheckedTx, height uint64) (saved int, err error) {
 	if m.lock.acquire(m.life) != nil {
 		return 0, ErrStopped
@@ -65,9 +65,9 @@ func (m *mempoolSaver) fillSlot(i int, s slot) {
 	}
 }
 
-// findFreePaymentSlot returns a slot for a new value. It looks for a slot whose payments are all settled, but checks at most
-// eight. If it finds none, it returns a new slot. Only blocks settle payments, so it skips slots that are not due at
-// the given height of the best chain.
+// findFreePaymentSlot returns a slot for a new value. It looks for a slot whose payments are all settled, but checks at
+// most eight. If it finds none, it returns a new slot. Only blocks settle payments, so it skips slots that are not due
+// at the given height of the best chain.
 func (m *mempoolSaver) findFreePaymentSlot(height uint64) (int, error) {
 	for range min(8, len(m.slots)) {
 		m.nextSlot = (m.nextSlot + 1) % len(m.slots)
@@ -86,8 +86,8 @@ func (m *mempoolSaver) findFreePaymentSlot(height uint64) (int, error) {
 	return len(m.slots), nil
 }
 
-// clearSlotIfSettled checks the last slot that is still unchecked. If all payments in the slot are settled, it empties the
-// slot, so that the node does not read them at the next start. It deletes the slot only if no other slot follows,
+// clearSlotIfSettled checks the last slot that is still unchecked. If all payments in the slot are settled, it empties
+// the slot, so that the node does not read them at the next start. It deletes the slot only if no other slot follows,
 // because slots are numbered consecutively.
 func (m *mempoolSaver) clearSlotIfSettled() {
 	m.unchecked = min(m.unchecked, len(m.slots)) - 1
@@ -149,8 +149,8 @@ func (m *mempoolSaver) refreshSlotState(i int) (slotState, error) {
 	return state, nil
 }
 
-// slotStateForPayment returns the state of a slot that contains only the given payment. A payment stays on disk as long as
-// the node keeps one of its children, because the state of the child depends on it.
+// slotStateForPayment returns the state of a slot that contains only the given payment. A payment stays on disk as long
+// as the node keeps one of its children, because the state of the child depends on it.
 func (m *mempoolSaver) slotStateForPayment(id chain.Hash) (slotState, error) {
 	var pooled, kept, parent bool
 	var best uint64
@@ -178,8 +178,9 @@ func (m *mempoolSaver) slotStateForPayment(id chain.Hash) (slotState, error) {
 	return slotAbsent, nil
 }
 
-// paymentDecisionHeight returns the height at which the best chain contains a payment. If the node keeps the payment outside the
-// mempool, it returns the height of a transaction that rules it out instead. If there is neither, ok is false.
+// paymentDecisionHeight returns the height at which the best chain contains a payment. If the node keeps the payment
+// outside the mempool, it returns the height of a transaction that rules it out instead. If there is neither, ok is
+// false.
 func (m *mempoolSaver) paymentDecisionHeight(id chain.Hash, kept bool) (height uint64, ok bool, err error) {
 	now, err := m.store.Reader()
 	if err != nil {

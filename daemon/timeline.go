@@ -121,8 +121,8 @@ func (c *timeline) recordStoredBlocks(n *node.Node) {
 	c.recordSideBranches(n, 0)
 }
 
-// recordChanges records new blocks and tip changes. It runs in the event loop. The last argument lists the peers that count
-// towards agreement.
+// recordChanges records new blocks and tip changes. It runs in the event loop. The last argument lists the peers that
+// count towards agreement.
 func (c *timeline) recordChanges(now chain.Time, n *node.Node, claims []node.Claim, counted []node.Peer) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -153,16 +153,16 @@ func (c *timeline) recordChanges(now chain.Time, n *node.Node, claims []node.Cla
 	}
 }
 
-// plausibleHeader reports whether a block probably exists, given the header that a peer claims as its tip. To prevent false
-// claims from filling the timeline, the header must have a valid proof of work, with at least a sixteenth of the
+// plausibleHeader reports whether a block probably exists, given the header that a peer claims as its tip. To prevent
+// false claims from filling the timeline, the header must have a valid proof of work, with at least a sixteenth of the
 // best block's difficulty.
 func (c *timeline) plausibleHeader(h chain.Header, best chain.State) bool {
 	return chain.CheckHeader(c.p, h) == nil && h.Bits.Work().Times(16).Cmp(best.Bits.Work()) >= 0
 }
 
-// recordDisconnect must be called when a peer has disconnected. The tips that the peer has claimed so far then no longer
-// count. The timeline therefore shows a network split as soon as it happens, and not only once the last claim expires.
-// Newer claims from the peer can still arrive through other peers.
+// recordDisconnect must be called when a peer has disconnected. The tips that the peer has claimed so far then no
+// longer count. The timeline therefore shows a network split as soon as it happens, and not only once the last claim
+// expires. Newer claims from the peer can still arrive through other peers.
 func (c *timeline) recordDisconnect(now chain.Time, who node.Peer) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -280,8 +280,8 @@ func (c *timeline) recordTipChange(now chain.Time, who node.Peer, tip chain.Hash
 	return true
 }
 
-// recordBranch records the blocks of the branch with the given tip. It starts at the tip, and stops at the first block that
-// is already recorded.
+// recordBranch records the blocks of the branch with the given tip. It starts at the tip, and stops at the first block
+// that is already recorded.
 func (c *timeline) recordBranch(n *node.Node, tip chain.Hash, now chain.Time) {
 	var way []blockRecord
 	for id := tip; len(way) < firstLook; {
@@ -306,8 +306,8 @@ func (c *timeline) recordSideBranches(n *node.Node, now chain.Time) {
 	}
 }
 
-// recordAdoptions records which blocks of this node's best chain have now been adopted by more than half of the nodes, or by
-// all of them.
+// recordAdoptions records which blocks of this node's best chain have now been adopted by more than half of the nodes,
+// or by all of them.
 func (c *timeline) recordAdoptions(now chain.Time, n *node.Node, counted []node.Peer, tips map[node.Peer]chain.Hash) {
 	best := n.Best()
 	shared := []uint64{best.Height} // for each node that counts towards agreement, the height up to which its chain is the same as ours
@@ -352,8 +352,8 @@ func sharedHeight(n *node.Node, best chain.State, tip chain.Hash, known map[chai
 	return height
 }
 
-// markAdoptedUpTo records that more than half of the nodes, or all of them, have adopted the block at the given height. They
-// have then adopted its ancestors as well. The given function selects the field for the time:
+// markAdoptedUpTo records that more than half of the nodes, or all of them, have adopted the block at the given height.
+// They have then adopted its ancestors as well. The given function selects the field for the time:
 // Quorum or All. markAdoptedUpTo stops at the first block that already has a time in this field.
 func (c *timeline) markAdoptedUpTo(n *node.Node, best chain.Hash, height uint64, when func(*blockRecord) *chain.Time, now chain.Time) {
 	id, ok := n.Ancestor(best, height)
@@ -375,8 +375,8 @@ func (c *timeline) markAdoptedUpTo(n *node.Node, best chain.Hash, height uint64,
 	}
 }
 
-// recordPaymentArrivals records the payments that the given events contain. Their arrival time must be the time at which the
-// events were collected. With a later time, a block could seem to have arrived before its payments.
+// recordPaymentArrivals records the payments that the given events contain. Their arrival time must be the time at
+// which the events were collected. With a later time, a block could seem to have arrived before its payments.
 func (c *timeline) recordPaymentArrivals(now chain.Time, events []rpc.Event) {
 	c.mu.Lock()
 	defer c.mu.Unlock()

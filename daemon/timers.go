@@ -44,8 +44,8 @@ func (d *Daemon) runPeriodicTasks() {
 	}
 }
 
-// checkClockAgainstPeers logs a message when our clock starts to deviate from our peers' clocks, or agrees with them again. If
-// our clock was set, checkClockAgainstPeers also repeats the handshakes, which compare the clocks.
+// checkClockAgainstPeers logs a message when our clock starts to deviate from our peers' clocks, or agrees with them
+// again. If our clock was set, checkClockAgainstPeers also repeats the handshakes, which compare the clocks.
 func (d *Daemon) checkClockAgainstPeers(l *clockLog) {
 	l.logLag(d.log, d.loop.time.leadOverWallClock())
 	if d.loop.time.detectWallClockJump(time.Now()) {
@@ -155,9 +155,9 @@ func (o clockOff) String() string {
 	return ""
 }
 
-// tipSecondsInFuture returns by how many seconds the best block's timestamp is ahead of the machine's clock. If the rules allow
-// the difference, tipSecondsInFuture returns 0. A greater difference means that the clock was wrong when the block was
-// accepted, or is wrong now.
+// tipSecondsInFuture returns by how many seconds the best block's timestamp is ahead of the machine's clock. If the
+// rules allow the difference, tipSecondsInFuture returns 0. A greater difference means that the clock was wrong when
+// the block was accepted, or is wrong now.
 func (d *Daemon) tipSecondsInFuture() int64 {
 	seconds := int64(read(d, (*node.Node).Best).Time) - d.loop.time.wallTime().Seconds()
 	if seconds <= d.p.Ahead {
@@ -173,8 +173,8 @@ func (d *Daemon) renewTemplateOnFees() {
 	}
 }
 
-// awaitSignal waits for a signal on c, and then for a delay in which further changes accumulate. It returns false if the
-// node stops first.
+// awaitSignal waits for a signal on c, and then for a delay in which further changes accumulate. It returns false if
+// the node stops first.
 func (d *Daemon) awaitSignal(c <-chan struct{}, delay time.Duration) bool {
 	select {
 	case <-d.life.Done():

@@ -22,8 +22,8 @@ type unreadableBlocks struct {
 	of map[chain.Hash]bool // for each body that could not be read, whether it is still unreadable; guarded by mu
 }
 
-// recordRead records whether reading a block body failed. It returns whether this is the first failure for this body, and
-// how many bodies are unreadable now.
+// recordRead records whether reading a block body failed. It returns whether this is the first failure for this body,
+// and how many bodies are unreadable now.
 func (h *unreadableBlocks) recordRead(id chain.Hash, lost bool) (first bool, n int) {
 	h.mu.Lock()
 	defer h.mu.Unlock()

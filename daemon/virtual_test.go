@@ -288,8 +288,8 @@ func (v *virtual) lie() {
 	v.Logf("among liars the honest agree in %v", took)
 }
 
-// TestVirtualNetworkMeasuresLargeBlockPropagation measures the announcement of a block of 2,000 payments, when all nodes have received the
-// payments and when none has. It takes minutes and runs only with CAIRN_VIRTUAL_NODES=100.
+// TestVirtualNetworkMeasuresLargeBlockPropagation measures the announcement of a block of 2,000 payments, when all
+// nodes have received the payments and when none has. It takes minutes and runs only with CAIRN_VIRTUAL_NODES=100.
 func TestVirtualNetworkMeasuresLargeBlockPropagation(t *testing.T) {
 	if os.Getenv("CAIRN_VIRTUAL_NODES") == "" {
 		t.Skip("needs CAIRN_VIRTUAL_NODES=100")

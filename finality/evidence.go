@@ -20,8 +20,8 @@ func (c conviction) sameEpoch() bool { return c[0].Epoch == c[1].Epoch }
 // convictions contains at most one conviction for each seat, in the order in which they were found.
 type convictions []conviction
 
-// convictClashingVoters convicts each validator that voted both for t and for a clashing link in the list. Two votes in one epoch
-// replace other evidence, because they are easier to understand.
+// convictClashingVoters convicts each validator that voted both for t and for a clashing link in the list. Two votes in
+// one epoch replace other evidence, because they are easier to understand.
 func (all *convictions) convictClashingVoters(t *Tally, list []*Tally) {
 	for _, other := range list {
 		if !Clash(&t.Link, &other.Link) {

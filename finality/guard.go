@@ -80,8 +80,8 @@ func (g *Gadget) saveGuardRecord(word string) error {
 	return nil
 }
 
-// restartListenOnlyMode discards what the validator has heard so far. If a crash loses the write, the next start finds the
-// same reason to listen, in the store or among the votes of its peers.
+// restartListenOnlyMode discards what the validator has heard so far. If a crash loses the write, the next start finds
+// the same reason to listen, in the store or among the votes of its peers.
 func (g *Gadget) restartListenOnlyMode() error {
 	g.guard.listening = &listening{proposers: map[int]bool{}}
 	return g.saveGuardRecord(recordIncomplete)
@@ -114,8 +114,8 @@ func (g *Gadget) detectKeyUseInTally(now chain.Time, t *Tally) error {
 	return g.restartListenOnlyMode()
 }
 
-// detectOwnKeyConviction looks among new convictions for one of our key. It proves a vote that the Gadget did not cast, even
-// if that vote is older than our last one.
+// detectOwnKeyConviction looks among new convictions for one of our key. It proves a vote that the Gadget did not cast,
+// even if that vote is older than our last one.
 func (g *Gadget) detectOwnKeyConviction(fresh convictions) error {
 	for _, c := range fresh {
 		if g.guard == nil || c.seat() != g.signer.Seat || c[0].Epoch <= g.signer.unrecorded {
@@ -127,9 +127,9 @@ func (g *Gadget) detectOwnKeyConviction(fresh convictions) error {
 	return nil
 }
 
-// resumeVotingIfSafe lets a listening validator vote again once that is safe. Let its last lost vote be for a child of link P. A
-// new vote cannot clash with it if it is for a later epoch, and extends a notarised link that is as long as P. There
-// are two ways to know such a link:
+// resumeVotingIfSafe lets a listening validator vote again once that is safe. Let its last lost vote be for a child of
+// link P. A new vote cannot clash with it if it is for a later epoch, and extends a notarised link that is as long as
+// P. There are two ways to know such a link:
 //
 //   - The others notarise a link of a later epoch. Its quorum and that of P share an honest validator, whose later vote
 //     is not for a shorter link.
@@ -159,8 +159,8 @@ func (g *Gadget) resumeVotingIfSafe(now chain.Time) error {
 	return nil
 }
 
-// networkLooksNew reports whether nothing shows that the network has run before. The only validator of a network has no other
-// evidence, because no other validator can vouch for its votes.
+// networkLooksNew reports whether nothing shows that the network has run before. The only validator of a network has no
+// other evidence, because no other validator can vouch for its votes.
 func (g *Gadget) networkLooksNew() bool {
 	return !g.guard.hadChain && g.best == g.root && g.voted.Epoch == 0
 }
@@ -187,7 +187,8 @@ func (g *Gadget) Resume(now chain.Time) error {
 	return g.save()
 }
 
-// whyAbstaining returns why the node's validator casts no votes, and what its operator can do. Both are "" if it may vote.
+// whyAbstaining returns why the node's validator casts no votes, and what its operator can do. Both are "" if it may
+// vote.
 func (g *Gadget) whyAbstaining(epoch uint64) (why, advice string) {
 	const force = "connect it to all nodes that still run, and call `cairn rpc resumevoting`"
 	switch {

@@ -355,8 +355,8 @@ func (c *club) round(epoch uint64, r *rand.Rand) {
 	}
 }
 
-// loseVotes runs a club whose members begin with only their keys, and returns the clashes among all their votes. This is
-// stricter than a node, which forgets votes. Now and then, a validator loses its store and is restarted by the given
+// loseVotes runs a club whose members begin with only their keys, and returns the clashes among all their votes. This
+// is stricter than a node, which forgets votes. Now and then, a validator loses its store and is restarted by the given
 // function. At first, it then hears only the validator that lags most.
 func loseVotes(t *testing.T, seed uint64, restart func(*harness)) convictions {
 	r, c := rand.New(rand.NewPCG(seed, 0)), new(club)

@@ -175,8 +175,8 @@ func (s *Status) Absences() (sentences []string) {
 	return sentences
 }
 
-// latestSettledLink returns the newest link that has a quorum or whose epoch is over, or the root if there is none. Among the
-// links of one epoch, it returns the one with the most votes.
+// latestSettledLink returns the newest link that has a quorum or whose epoch is over, or the root if there is none.
+// Among the links of one epoch, it returns the one with the most votes.
 func (g *Gadget) latestSettledLink(epoch uint64) *Tally {
 	latest := g.expired
 	for _, t := range g.held {

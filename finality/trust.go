@@ -2,9 +2,9 @@ package finality
 
 import "cairn/chain"
 
-// Chosen returns the blocks that the votes have chosen: the final one, one that is proven final, and that of the longest
-// notarised link. Validators vote only for descendants of the last, so it becomes final as soon as enough of them vote,
-// however much work another branch has.
+// Chosen returns the blocks that the votes have chosen: the final one, one that is proven final, and that of the
+// longest notarised link. Validators vote only for descendants of the last, so it becomes final as soon as enough of
+// them vote, however much work another branch has.
 func (g *Gadget) Chosen() []chain.Hash {
 	blocks := []chain.Hash{g.Final().Block, g.best.Block}
 	if next, found := g.Next(); found {

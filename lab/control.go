@@ -29,8 +29,8 @@ type control struct {
 	down   chan struct{} // receives a value when another process asks the lab to shut down
 }
 
-// answerTimeout is how long other processes wait for the lab's answer to a request that is not an event. It is a variable
-// for tests.
+// answerTimeout is how long other processes wait for the lab's answer to a request that is not an event. It is a
+// variable for tests.
 var answerTimeout = 5 * time.Second
 
 // MaxEvent is the maximum length of the text of an event that a user enters, in bytes. The longest texts contain mining
@@ -182,8 +182,8 @@ func query[T any](ctx context.Context, l *Lab, path string) (value T, err error)
 	return value, err
 }
 
-// sendControlRequest sends a request to the process that runs the lab. Events can take long; everything else is answered immediately,
-// unless the process is suspended.
+// sendControlRequest sends a request to the process that runs the lab. Events can take long; everything else is
+// answered immediately, unless the process is suspended.
 func (l *Lab) sendControlRequest(ctx context.Context, method, path, body string) ([]byte, error) {
 	if path != "/do" {
 		suspended := fmt.Errorf("process %d may be suspended: continue it with `fg` in its terminal", l.PID)

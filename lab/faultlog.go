@@ -19,7 +19,8 @@ type Change struct {
 // into two halves, it lists 2,048 links.
 const maxPast = 200
 
-// recordEventWithFaults appends an event to past, together with all faults that are active now. The caller must hold mu.
+// recordEventWithFaults appends an event to past, together with all faults that are active now. The caller must hold
+// mu.
 func (r *Running) recordEventWithFaults(event string) {
 	at := time.Now().UnixMilli()
 	if n := len(r.past); n > 0 {
@@ -42,7 +43,8 @@ func (r *Running) Past(since int64) []Change {
 	return append([]Change{}, r.past[first:]...)
 }
 
-// undoRejectedPayment undoes a rejected payment: it returns the coin to its purse, and makes the payment's name available again.
+// undoRejectedPayment undoes a rejected payment: it returns the coin to its purse, and makes the payment's name
+// available again.
 func (r *Running) undoRejectedPayment(p *scenario.Payment, tx *chain.Tx) {
 	r.mu.Lock()
 	defer r.mu.Unlock()

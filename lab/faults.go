@@ -78,8 +78,8 @@ func (r *Running) linkStates() []LinkState {
 	return list
 }
 
-// setMessageLoss sets the percentage of lost messages in the direction from the nodes e.Nodes to the nodes e.Others. A node
-// that is not running receives the setting when it starts.
+// setMessageLoss sets the percentage of lost messages in the direction from the nodes e.Nodes to the nodes e.Others. A
+// node that is not running receives the setting when it starts.
 func (r *Running) setMessageLoss(e *scenario.Event, percent int64) error {
 	eachDirection(e.Nodes, e.Others, func(from, to int) { r.lost[[2]int{from, to}] = percent })
 	return r.sendLossSettings(e.Others...)

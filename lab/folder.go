@@ -116,8 +116,8 @@ func (l *Lab) isLab() bool {
 	return len(l.Nodes) > 0 && last(l.Network) == networkFile && !slices.ContainsFunc(l.Nodes, foreign)
 }
 
-// isRunByProcess reports whether a process is running the lab. If the lab's folder has no lock file, isRunByProcess checks the locks
-// of the nodes' folders, because versions up to 0.2.0 locked only those.
+// isRunByProcess reports whether a process is running the lab. If the lab's folder has no lock file, isRunByProcess
+// checks the locks of the nodes' folders, because versions up to 0.2.0 locked only those.
 func (l *Lab) isRunByProcess(dir string) bool {
 	if _, err := os.Stat(filepath.Join(dir, dirlock.File)); err != nil {
 		node, _ := l.findRunningNode(dir)
@@ -137,8 +137,8 @@ func (l *Lab) findRunningNode(dir string) (node string, pid int) {
 	return "", 0
 }
 
-// awaitNodesExit waits until the nodes of a killed lab have exited. They exit automatically, because their standard input
-// closes when the lab is killed.
+// awaitNodesExit waits until the nodes of a killed lab have exited. They exit automatically, because their standard
+// input closes when the lab is killed.
 func (l *Lab) awaitNodesExit() error {
 	for end := time.Now().Add(stopTimeout); ; time.Sleep(pollInterval) {
 		node, pid := l.findRunningNode(l.Dir)
@@ -152,8 +152,9 @@ func (l *Lab) awaitNodesExit() error {
 	}
 }
 
-// moveToOldFolder moves l to the folder with the suffix oldTail, so that a new lab can take its place. If l has no blocks,
-// for example because its start was aborted, and there already is a lab in that folder, moveToOldFolder deletes l instead.
+// moveToOldFolder moves l to the folder with the suffix oldTail, so that a new lab can take its place. If l has no
+// blocks, for example because its start was aborted, and there already is a lab in that folder, moveToOldFolder deletes
+// l instead.
 func (l *Lab) moveToOldFolder() error {
 	if err := l.checkNoUserWallet(); err != nil {
 		return err
@@ -203,8 +204,8 @@ func resolve(dir string) (string, error) {
 	return filepath.EvalSymlinks(dir)
 }
 
-// checkNoUserWallet returns an error if the lab's folder directly contains a wallet. Such a wallet belongs to the user: a
-// lab creates wallets only in the nodes' folders.
+// checkNoUserWallet returns an error if the lab's folder directly contains a wallet. Such a wallet belongs to the user:
+// a lab creates wallets only in the nodes' folders.
 func (l *Lab) checkNoUserWallet() error {
 	if _, err := os.Lstat(filepath.Join(l.Dir, datadir.Wallet)); !errors.Is(err, fs.ErrNotExist) {
 		return fmt.Errorf("%s contains %s, which was not created by a lab: choose another folder with --dir", l.Dir, datadir.Wallet)

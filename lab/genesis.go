@@ -18,8 +18,8 @@ const blockWork = 1 << 21
 // hashRate returns a lab's default hash rate, at which its blocks need as much work as the first ones of dev.
 func hashRate(s *scenario.Scenario) float64 { return blockWork / s.Interval.Seconds() }
 
-// initialDifficulty returns the difficulty at which the lab's nodes find one block per block interval, on average. The hash
-// rate is only a limit, so a rate above the default counts only as far as this machine can reach it.
+// initialDifficulty returns the difficulty at which the lab's nodes find one block per block interval, on average. The
+// hash rate is only a limit, so a rate above the default counts only as far as this machine can reach it.
 func (l *Lab) initialDifficulty(s *scenario.Scenario) chain.Bits {
 	rate := l.HashRate
 	if rate > hashRate(s) {

@@ -82,8 +82,8 @@ func (l *guestList) expire(now time.Time) {
 	l.list = slices.DeleteFunc(l.list, func(g *guestEntry) bool { return g.Left || now.Sub(g.reported) > guestTimeout })
 }
 
-// guestsWithTipsSince returns the guests that have a tip. Each has its current tip, and the earlier ones that were seen from the given
-// time on, in Unix milliseconds.
+// guestsWithTipsSince returns the guests that have a tip. Each has its current tip, and the earlier ones that were seen
+// from the given time on, in Unix milliseconds.
 func (l *guestList) guestsWithTipsSince(from int64, now time.Time) (guests []Guest) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -117,8 +117,8 @@ func (p *page) addGuestRoutes(mux *http.ServeMux) {
 	}))
 }
 
-// ReportGuest tells the process that runs the lab about a guest. Call it whenever the guest's tip changes, and every few
-// seconds.
+// ReportGuest tells the process that runs the lab about a guest. Call it whenever the guest's tip changes, and every
+// few seconds.
 func (l *Lab) ReportGuest(ctx context.Context, r GuestReport) error {
 	text, err := json.Marshal(r)
 	if err == nil {

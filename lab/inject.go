@@ -21,8 +21,8 @@ import (
 	"cairn/store"
 )
 
-// Do applies an event immediately. Once the event has taken effect, Do records it in the lab's history. If the event ends
-// a fault, the record contains the time before that, because the nodes may react before Do writes the record.
+// Do applies an event immediately. Once the event has taken effect, Do records it in the lab's history. If the event
+// ends a fault, the record contains the time before that, because the nodes may react before Do writes the record.
 func (r *Running) Do(ctx context.Context, e *scenario.Event) error {
 	if e.Action == scenario.Pay {
 		return r.pay(ctx, e)
@@ -48,8 +48,8 @@ func (r *Running) Do(ctx context.Context, e *scenario.Event) error {
 // isManualEvent reports whether a user added the event to a running scenario. The caller must hold mu.
 func (r *Running) isManualEvent(e *scenario.Event) bool { return r.playing != nil && e.Line == 0 }
 
-// applyEvent applies an event. If the event names several nodes, it may fail on some of them; done then contains only the
-// part that took effect, in the syntax of scenario files.
+// applyEvent applies an event. If the event names several nodes, it may fail on some of them; done then contains only
+// the part that took effect, in the syntax of scenario files.
 func (r *Running) applyEvent(e *scenario.Event) (done string, err error) {
 	switch e.Action {
 	case scenario.Stop, scenario.Kill, scenario.Start, scenario.Pause, scenario.Resume, scenario.Wipe:
@@ -109,8 +109,8 @@ func (r *Running) injectFault(e *scenario.Event) error {
 	return nil
 }
 
-// healLinks ends all cuts, delays and message losses. If the event names groups of nodes, healLinks does so only on the links
-// between these groups.
+// healLinks ends all cuts, delays and message losses. If the event names groups of nodes, healLinks does so only on the
+// links between these groups.
 func (r *Running) healLinks(e *scenario.Event) error {
 	if r.cut != nil && e.Ends(r.cut) {
 		r.cut = nil
@@ -209,8 +209,8 @@ func (r *Running) setNodeBehaviour(e *scenario.Event) error {
 	return nil
 }
 
-// reserveByzantineCoins returns the coins that a Byzantine node can spend. Its first call for a node removes them from the node's purse,
-// so that the lab's own payments do not spend them.
+// reserveByzantineCoins returns the coins that a Byzantine node can spend. Its first call for a node removes them from
+// the node's purse, so that the lab's own payments do not spend them.
 func (r *Running) reserveByzantineCoins(i int) []uint32 {
 	coins, lent := r.lent[i]
 	if !lent {
@@ -278,8 +278,8 @@ func (r *Running) pay(ctx context.Context, e *scenario.Event) error {
 	return r.submitOrUndoPayment(ctx, e.Payment, tx, line)
 }
 
-// submitOrUndoPayment submits the transaction of a payment. If the node rejects it, submitOrUndoPayment returns its coin to the purse, and
-// returns an error.
+// submitOrUndoPayment submits the transaction of a payment. If the node rejects it, submitOrUndoPayment returns its
+// coin to the purse, and returns an error.
 func (r *Running) submitOrUndoPayment(ctx context.Context, p *scenario.Payment, tx *chain.Tx, line *history.Record) error {
 	if err := r.submit(ctx, tx, p.Via, line); err != nil {
 		return err
@@ -291,8 +291,8 @@ func (r *Running) submitOrUndoPayment(ctx context.Context, p *scenario.Payment, 
 	return nil
 }
 
-// dropSpentPurseCoins removes the coins from a payer's purse that an earlier run of the lab has already spent, because they would
-// make the payment invalid.
+// dropSpentPurseCoins removes the coins from a payer's purse that an earlier run of the lab has already spent, because
+// they would make the payment invalid.
 func (r *Running) dropSpentPurseCoins(ctx context.Context, p *scenario.Payment) error {
 	ctx, cancel := context.WithTimeout(ctx, payTimeout)
 	defer cancel()
@@ -359,8 +359,8 @@ func (r *Running) partitionGroups() [][]int {
 	return r.cut.Sides()
 }
 
-// submitProbePayment submits a payment that is not part of the scenario, to test whether the node still accepts payments. It does
-// nothing if the lab has stopped or suspended the node.
+// submitProbePayment submits a payment that is not part of the scenario, to test whether the node still accepts
+// payments. It does nothing if the lab has stopped or suspended the node.
 func (r *Running) submitProbePayment(ctx context.Context, i int) error {
 	r.mu.Lock()
 	if !r.isRunning(i) || r.procs[i].paused {

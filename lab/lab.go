@@ -177,8 +177,8 @@ func Plan(ctx context.Context, cfg Config) (*Lab, error) {
 	return l, nil
 }
 
-// createFiles creates the files in the lab's folder. It writes the plan file first, so that even after an interruption, the
-// next start recognises the files as those of a lab.
+// createFiles creates the files in the lab's folder. It writes the plan file first, so that even after an interruption,
+// the next start recognises the files as those of a lab.
 func (l *Lab) createFiles(ctx context.Context, s *scenario.Scenario) error {
 	l.Purse = randomHex(32)
 	for _, n := range s.Nodes {

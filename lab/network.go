@@ -76,7 +76,8 @@ func (n *Node) makeWallet() (chain.Address, error) {
 	return w.NextAddress(wallet.Receive)
 }
 
-// makeGenesisAndNetworkFile mines a genesis block that pays coins to the nodes' wallets and purses, and writes the network file.
+// makeGenesisAndNetworkFile mines a genesis block that pays coins to the nodes' wallets and purses, and writes the
+// network file.
 func (l *Lab) makeGenesisAndNetworkFile(ctx context.Context, s *scenario.Scenario) error {
 	funds := make([]chain.Output, len(l.Nodes))
 	for i := range l.Nodes {

@@ -73,8 +73,8 @@ func (p *page) addRoutes(mux *http.ServeMux) {
 	p.addGuestRoutes(mux)
 }
 
-// hasValidSession reports whether the request comes from a page that was opened with the link: its cookie must contain the
-// token. Requests other than GET must also have the header pageHeader, which only the page's own code can set.
+// hasValidSession reports whether the request comes from a page that was opened with the link: its cookie must contain
+// the token. Requests other than GET must also have the header pageHeader, which only the page's own code can set.
 func (p *page) hasValidSession(req *http.Request) bool {
 	c, err := req.Cookie(p.cookie)
 	if err != nil || subtle.ConstantTimeCompare([]byte(c.Value), []byte(p.token)) != 1 {
@@ -96,8 +96,8 @@ func (p *page) requireSession(do http.HandlerFunc) http.Handler {
 	})
 }
 
-// logInAndServePage serves the page. If the URL contains the token, it first stores it in a cookie; otherwise the browser must
-// already have that cookie.
+// logInAndServePage serves the page. If the URL contains the token, it first stores it in a cookie; otherwise the
+// browser must already have that cookie.
 func (p *page) logInAndServePage(w http.ResponseWriter, req *http.Request) {
 	query := req.URL.Query()
 	if subtle.ConstantTimeCompare([]byte(query.Get("token")), []byte(p.token)) == 1 {
@@ -144,8 +144,8 @@ type NetworkNode struct {
 	Power int64 `json:"power"` // hash rate, relative to that of the other nodes
 }
 
-// describeNetwork returns the description of the lab for its page. It includes the changes of the faults after the given
-// time, in Unix milliseconds.
+// describeNetwork returns the description of the lab for its page. It includes the changes of the faults after the
+// given time, in Unix milliseconds.
 func (p *page) describeNetwork(since int64) Network {
 	n := Network{
 		Nodes: []NetworkNode{}, Links: append([][2]int{}, p.lab.sortedLinks()...), Faults: p.lab.State(),
@@ -184,8 +184,8 @@ func answer(w http.ResponseWriter, v any) {
 	_ = json.NewEncoder(w).Encode(v) // an error means that the client has disconnected
 }
 
-// forwardNodeCalls forwards calls to several nodes. The request maps node names to JSON-RPC requests, and the answer maps
-// node names to JSON-RPC responses. A node that does not respond in time is missing from the answer.
+// forwardNodeCalls forwards calls to several nodes. The request maps node names to JSON-RPC requests, and the answer
+// maps node names to JSON-RPC responses. A node that does not respond in time is missing from the answer.
 func (p *page) forwardNodeCalls(w http.ResponseWriter, req *http.Request) {
 	var questions map[string]json.RawMessage
 	if err := json.NewDecoder(http.MaxBytesReader(w, req.Body, maxQuestions)).Decode(&questions); err != nil {

@@ -139,8 +139,8 @@ func (p *play) applyEvent(ctx context.Context, e *scenario.Event) error {
 	return nil
 }
 
-// waitAndProbeUntil waits until the scenario reaches the given time. During a partition, it submits a payment on each side
-// every second, to measure availability in the sense of the CAP theorem.
+// waitAndProbeUntil waits until the scenario reaches the given time. During a partition, it submits a payment on each
+// side every second, to measure availability in the sense of the CAP theorem.
 func (p *play) waitAndProbeUntil(ctx context.Context, at time.Duration) error {
 	end := time.NewTimer(time.Until(p.zero.Add(at)))
 	defer end.Stop()

@@ -75,8 +75,8 @@ func (r *Running) nodeArguments(i int) []string {
 	return args
 }
 
-// nodeHashRate returns a node's hash rate, in hashes per second. It is at least 1, because the miner has no limit if the rate
-// is 0. A node with this rate practically never finds a block.
+// nodeHashRate returns a node's hash rate, in hashes per second. It is at least 1, because the miner has no limit if
+// the rate is 0. A node with this rate practically never finds a block.
 func (r *Running) nodeHashRate(i int) float64 {
 	var all int64
 	for _, n := range r.Nodes {

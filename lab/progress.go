@@ -70,8 +70,8 @@ func newExpectation(text string, v judge.Verdict, detail string) Expectation {
 	return Expectation{Text: what, When: when, Verdict: v, Detail: detail}
 }
 
-// currentProgress returns the current state of the scenario. If the verdicts of the claims are outdated, it starts a new
-// evaluation in the background.
+// currentProgress returns the current state of the scenario. If the verdicts of the claims are outdated, it starts a
+// new evaluation in the background.
 func (d *liveScenario) currentProgress(now time.Time) *Progress {
 	d.mu.Lock()
 	defer d.mu.Unlock()
@@ -92,8 +92,8 @@ func (d *liveScenario) currentProgress(now time.Time) *Progress {
 	return p
 }
 
-// updateVerdicts evaluates the claims from the histories up to the given time, and stores the verdicts. If a history cannot be
-// read, the verdicts stay unchanged; the final report of the run returns the error.
+// updateVerdicts evaluates the claims from the histories up to the given time, and stores the verdicts. If a history
+// cannot be read, the verdicts stay unchanged; the final report of the run returns the error.
 func (d *liveScenario) updateVerdicts(now time.Time) {
 	r, err := d.judgeHistories(now)
 	d.mu.Lock()

@@ -75,8 +75,8 @@ func (l *Lab) Up(cfg Config) (*Running, error) {
 	return r, l.saveDescription(stateFile)
 }
 
-// setUpBeforeNodes prepares everything that must exist before the nodes start: purses, links, the lab's history and the control
-// server.
+// setUpBeforeNodes prepares everything that must exist before the nodes start: purses, links, the lab's history and the
+// control server.
 func (r *Running) setUpBeforeNodes(s *scenario.Scenario) (err error) {
 	if r.purses, err = r.Lab.openPurses(); err != nil {
 		return err
@@ -118,7 +118,8 @@ func (r *Running) setUpBeforeNodes(s *scenario.Scenario) (err error) {
 	return r.saveDescription(stateFile) // lets other commands see that the lab is starting
 }
 
-// writeHistoryHeader writes the first record of the lab's history, which contains the scenario, the network file and the nodes.
+// writeHistoryHeader writes the first record of the lab's history, which contains the scenario, the network file and
+// the nodes.
 func (r *Running) writeHistoryHeader() error {
 	network, err := os.ReadFile(r.Network)
 	if err != nil {

@@ -61,8 +61,8 @@ func (e *entry) oneIfOwn() int {
 	return 0
 }
 
-// adjustOwnTxCount adds the given difference to e.ownCount, which is the number of the node's own transactions among e and its
-// descendants. It then updates the position of e in the queues.
+// adjustOwnTxCount adds the given difference to e.ownCount, which is the number of the node's own transactions among e
+// and its descendants. It then updates the position of e in the queues.
 func (p *Pool) adjustOwnTxCount(e *entry, more int) {
 	e.ownCount += more
 	p.evictionQueue.fix(e)
@@ -72,8 +72,8 @@ func (p *Pool) adjustOwnTxCount(e *entry, more int) {
 	}
 }
 
-// reachableEntries returns the given entries and all their direct and indirect neighbours, without duplicates. The function
-// next returns the direct neighbours of an entry, for example its parents.
+// reachableEntries returns the given entries and all their direct and indirect neighbours, without duplicates. The
+// function next returns the direct neighbours of an entry, for example its parents.
 func (p *Pool) reachableEntries(from []*entry, next func(*entry) []*entry) []*entry {
 	if len(from) == 0 {
 		return nil
@@ -138,8 +138,8 @@ func (p *Pool) insertAndLink(e *entry) {
 	}
 }
 
-// removeAndUnlink removes e from the pool. e must not have both ancestors and descendants in the pool, because their totals
-// would then be wrong.
+// removeAndUnlink removes e from the pool. e must not have both ancestors and descendants in the pool, because their
+// totals would then be wrong.
 func (p *Pool) removeAndUnlink(e *entry) {
 	for _, a := range p.reachableEntries(e.parents, parentsOf) {
 		a.descendants = a.descendants.minus(single(e.tx))
@@ -161,8 +161,8 @@ func (p *Pool) removeAndUnlink(e *entry) {
 	p.fees -= e.tx.Fee()
 }
 
-// purgeRemoved deletes removed entries from the queues, the map spends and the address index. It waits until the number of
-// removed entries exceeds half the number of remaining ones: deleting each entry immediately would take more time
+// purgeRemoved deletes removed entries from the queues, the map spends and the address index. It waits until the number
+// of removed entries exceeds half the number of remaining ones: deleting each entry immediately would take more time
 // than everything else when a block is connected.
 func (p *Pool) purgeRemoved() {
 	if p.removed <= len(p.entries)/2 {
@@ -199,8 +199,8 @@ func (p *Pool) spendersOf(id chain.Hash, n int) []*entry {
 	return p.collectDistinctEntries(n, func(i int) *entry { return p.spender(chain.OutPoint{Tx: id, Index: uint32(i)}).by })
 }
 
-// collectDistinctEntries calls the given function with the numbers from 0 to n−1. It returns the resulting entries without nil and
-// without duplicates.
+// collectDistinctEntries calls the given function with the numbers from 0 to n−1. It returns the resulting entries
+// without nil and without duplicates.
 func (p *Pool) collectDistinctEntries(n int, entryAt func(int) *entry) (found []*entry) {
 	p.visits++
 	for i := range n {

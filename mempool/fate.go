@@ -73,8 +73,8 @@ func (p *Pool) replaceFate(tx chain.CheckedTx, own bool, f Fate) {
 	p.recordRemovalReason(tx, own, f)
 }
 
-// recordRemovalReason stores why tx left the pool. There must be no earlier record for tx. This is always true for transactions
-// that were in the pool.
+// recordRemovalReason stores why tx left the pool. There must be no earlier record for tx. This is always true for
+// transactions that were in the pool.
 func (p *Pool) recordRemovalReason(tx chain.CheckedTx, own bool, f Fate) {
 	f.Tx, f.Own, f.Time = tx, own, p.now
 	if own && f.Reason != Confirmed {

@@ -286,8 +286,8 @@ func (p *Pool) Remove(id chain.Hash, why Reason) []chain.CheckedTx {
 	return p.removeWithFate(p.withDescendants(e), Fate{Reason: why})
 }
 
-// removeWithFate removes the listed entries from the pool, and records f as their fate. The list must be sorted so that parents
-// come first, and include all descendants.
+// removeWithFate removes the listed entries from the pool, and records f as their fate. The list must be sorted so that
+// parents come first, and include all descendants.
 func (p *Pool) removeWithFate(list []*entry, f Fate) []chain.CheckedTx {
 	for _, e := range slices.Backward(list) {
 		p.removeAndUnlink(e)

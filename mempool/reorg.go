@@ -20,9 +20,9 @@ func (p *Pool) Confirm(b chain.CheckedBlock) {
 	}
 }
 
-// removeConfirmed removes a transaction that a new block b confirms. It returns true if the transaction was in the pool, or
-// in a block that the current reorg disconnected. The pool then contains no conflicting transactions, so the caller
-// need not search for them.
+// removeConfirmed removes a transaction that a new block b confirms. It returns true if the transaction was in the
+// pool, or in a block that the current reorg disconnected. The pool then contains no conflicting transactions, so the
+// caller need not search for them.
 func (p *Pool) removeConfirmed(tx chain.CheckedTx, b chain.CheckedBlock) bool {
 	id := tx.ID()
 	f := Fate{Reason: Confirmed, Block: b.ID()}
@@ -124,8 +124,8 @@ func (p *Pool) Undo(b chain.CheckedBlock) {
 	}
 }
 
-// removeWithoutFate removes the listed entries from the pool without recording a fate. The list must be sorted so that parents
-// come first, and include all descendants. Entries that have already left the pool are skipped.
+// removeWithoutFate removes the listed entries from the pool without recording a fate. The list must be sorted so that
+// parents come first, and include all descendants. Entries that have already left the pool are skipped.
 func (p *Pool) removeWithoutFate(list []*entry) []*entry {
 	list = slices.DeleteFunc(list, func(e *entry) bool { return p.entries[e.tx.ID()] != e })
 	for _, e := range slices.Backward(list) {
@@ -169,8 +169,8 @@ func (p *Pool) readmitDisconnected(l *disconnectedTx, admit func(chain.CheckedTx
 	return nil
 }
 
-// recordReadmitFailure stores the fate of a transaction that was not accepted again. If one of its parents was replaced or
-// conflicts with another transaction, the transaction gets the same fate as the parent.
+// recordReadmitFailure stores the fate of a transaction that was not accepted again. If one of its parents was replaced
+// or conflicts with another transaction, the transaction gets the same fate as the parent.
 func (p *Pool) recordReadmitFailure(tx chain.CheckedTx, own bool, why error) {
 	for i := range tx.Tx().Inputs {
 		f, ok := p.removedFates.get(tx.Tx().Inputs[i].Prev.Tx)

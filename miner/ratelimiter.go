@@ -46,8 +46,8 @@ func newRateLimiter(r float64) *rateLimiter {
 // lanes is the number of nonces that a kernel hashes at once.
 const lanes = 16
 
-// headersPerBatch returns how many headers a thread should search together. This is the wanted number, unless a batch has too
-// few hashes to fill all lanes of the kernel for that many headers; the method then returns 1.
+// headersPerBatch returns how many headers a thread should search together. This is the wanted number, unless a batch
+// has too few hashes to fill all lanes of the kernel for that many headers; the method then returns 1.
 func (l *rateLimiter) headersPerBatch(want int) int {
 	if l != nil && l.batch < lanes*uint64(want) {
 		return 1
@@ -55,8 +55,8 @@ func (l *rateLimiter) headersPerBatch(want int) int {
 	return want
 }
 
-// sleepToRefill sleeps while the limit saves up hashes, unless there are enough for another batch of the given size. The job may
-// be nil.
+// sleepToRefill sleeps while the limit saves up hashes, unless there are enough for another batch of the given size.
+// The job may be nil.
 func (l *rateLimiter) sleepToRefill(ctx context.Context, t *job, want uint64) {
 	if l == nil || t == nil || l.bucket.Tokens() >= float64(min(want, l.batch)) {
 		return
@@ -73,8 +73,8 @@ func (l *rateLimiter) sleepToRefill(ctx context.Context, t *job, want uint64) {
 	}
 }
 
-// acquireHashes blocks until the thread may compute more hashes, and returns how many. This is at most the wanted number, and
-// a multiple of wide, the number of headers that the thread searches together.
+// acquireHashes blocks until the thread may compute more hashes, and returns how many. This is at most the wanted
+// number, and a multiple of wide, the number of headers that the thread searches together.
 func (l *rateLimiter) acquireHashes(ctx context.Context, want, wide uint64) (uint64, error) {
 	if l == nil {
 		return want, ctx.Err()

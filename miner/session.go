@@ -51,8 +51,8 @@ func newSession(m *Miner) *session {
 	return s
 }
 
-// runCoordinator publishes jobs to the threads, submits the blocks that they find, and samples the hash rates, until the
-// session ends. It runs in its own goroutine.
+// runCoordinator publishes jobs to the threads, submits the blocks that they find, and samples the hash rates, until
+// the session ends. It runs in its own goroutine.
 func (s *session) runCoordinator() {
 	s.again = time.NewTimer(retry)
 	defer s.again.Stop()
@@ -97,8 +97,8 @@ const (
 	refused    = "own block refused"
 )
 
-// pauseAfterFault pauses the threads until Renew is called or retry has passed. It logs the fault only once while the fault
-// persists, even if the text of err changes. Status shows the current text.
+// pauseAfterFault pauses the threads until Renew is called or retry has passed. It logs the fault only once while the
+// fault persists, even if the text of err changes. Status shows the current text.
 func (s *session) pauseAfterFault(fault string, err error) {
 	if s.ctx.Err() == nil && !s.warned[fault] {
 		s.warned[fault] = true
@@ -113,8 +113,8 @@ func (s *session) publishJob(t *job, why string) {
 	close(old.over)
 }
 
-// submitIfCurrent passes a found block to Found if the block has the same parent as the current template. If a call to Renew
-// is pending, submitIfCurrent fetches the new template first, because the tip may have changed.
+// submitIfCurrent passes a found block to Found if the block has the same parent as the current template. If a call to
+// Renew is pending, submitIfCurrent fetches the new template first, because the tip may have changed.
 func (s *session) submitIfCurrent(b *chain.Block) {
 	select {
 	case <-s.renew:
@@ -137,8 +137,8 @@ func (s *session) submitIfCurrent(b *chain.Block) {
 	s.again.Reset(retry)
 }
 
-// runSearchThread is the main loop of a search thread. It reads the job only after waiting for the rate limiter, so that no
-// hashes are spent on a template that became outdated during the wait.
+// runSearchThread is the main loop of a search thread. It reads the job only after waiting for the rate limiter, so
+// that no hashes are spent on a template that became outdated during the wait.
 func (s *session) runSearchThread(ctx context.Context, limit *rateLimiter, meter *rateMeter) {
 	defer addProcessor()()
 	d := newSearcher(s.m, limit.headersPerBatch(s.m.width), &s.meter.hashes, &meter.hashes)
@@ -173,9 +173,9 @@ func (s *session) awaitJob(ctx context.Context) *show {
 	}
 }
 
-// deliverBlockAndWait passes a found block to the coordinator, even if the thread has been replaced in the meantime. It then waits
-// until the coordinator replaces the job, because with the same job the thread could only find a sibling of the block. It
-// returns false if the session has ended.
+// deliverBlockAndWait passes a found block to the coordinator, even if the thread has been replaced in the meantime. It
+// then waits until the coordinator replaces the job, because with the same job the thread could only find a sibling of
+// the block. It returns false if the session has ended.
 func (s *session) deliverBlockAndWait(b *chain.Block, on *show) bool {
 	select {
 	case s.solved <- b:

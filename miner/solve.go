@@ -31,7 +31,8 @@ func (m *Miner) Solve(ctx context.Context, b *chain.Block) (*chain.Block, error)
 	return nil, context.Cause(ctx)
 }
 
-// registerSolveCall counts a running call to Solve, so that Close waits for it. It returns the number of threads to use.
+// registerSolveCall counts a running call to Solve, so that Close waits for it. It returns the number of threads to
+// use.
 func (m *Miner) registerSolveCall() (threads int, err error) {
 	m.mu.Lock()
 	defer m.mu.Unlock()

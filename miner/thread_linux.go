@@ -8,9 +8,9 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// runOnOwnThread calls search on an operating system thread of its own. It sets the thread's niceness, from 0 to 19, and
-// the name that tools such as top show. The thread ends with the goroutine. It cannot be reused for other goroutines,
-// because an unprivileged process cannot lower the niceness again.
+// runOnOwnThread calls search on an operating system thread of its own. It sets the thread's niceness, from 0 to 19,
+// and the name that tools such as top show. The thread ends with the goroutine. It cannot be reused for other
+// goroutines, because an unprivileged process cannot lower the niceness again.
 func runOnOwnThread(nice int, search func()) {
 	runtime.LockOSThread()
 	if unix.Gettid() == unix.Getpid() {

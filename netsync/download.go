@@ -93,9 +93,9 @@ func complete(txs []*chain.Tx) *download {
 	return d
 }
 
-// startBlockTxDownload starts to request a block's transactions from several peers at once. Most peers learn of a block at about
-// the same time, and each may have transactions that the others still lack. startBlockTxDownload returns false if the block is
-// already being downloaded, or if too many other blocks are.
+// startBlockTxDownload starts to request a block's transactions from several peers at once. Most peers learn of a block
+// at about the same time, and each may have transactions that the others still lack. startBlockTxDownload returns false
+// if the block is already being downloaded, or if too many other blocks are.
 func (m *Machine) startBlockTxDownload(now chain.Time, r *request) bool {
 	block, d := r.Request.IDs[0], newDownload(r.Ask)
 	if !m.downloads.tryAdd(block, d) {
@@ -146,8 +146,8 @@ func (m *Machine) downloadSources(first node.Peer) []node.Peer {
 	return list
 }
 
-// requestBlockPart requests the next part of the block from a source. If enough requests for all missing transactions are
-// in flight, the source becomes idle until one of them is answered.
+// requestBlockPart requests the next part of the block from a source. If enough requests for all missing transactions
+// are in flight, the source becomes idle until one of them is answered.
 func (m *Machine) requestBlockPart(now chain.Time, r *request, d *download, s *source) {
 	if d.over {
 		return
@@ -212,8 +212,8 @@ func hopeless(err error) bool {
 	return errors.Is(err, ErrGone) || errors.Is(err, errUnasked) || errors.As(err, &breach)
 }
 
-// chooseTxsToRequest returns the transactions to request next: those with the fewest requests in flight, in random order, so that
-// neighbours have different parts to exchange.
+// chooseTxsToRequest returns the transactions to request next: those with the fewest requests in flight, in random
+// order, so that neighbours have different parts to exchange.
 func (m *Machine) chooseTxsToRequest(d *download) (piece []uint32) {
 	var list []int
 	for i, tx := range d.txs {
@@ -298,8 +298,8 @@ func (m *Machine) answerWaitingRequests(now chain.Time, d *download) {
 	})
 }
 
-// availableTxs returns the requested transactions that are available. If there are more than maxShared, it returns only the
-// maxShared transactions that were sent least often.
+// availableTxs returns the requested transactions that are available. If there are more than maxShared, it returns only
+// the maxShared transactions that were sent least often.
 func (d *download) availableTxs(index []uint32) (txs []*chain.Tx) {
 	var list []int
 	for k, at := range index {

@@ -25,8 +25,8 @@ type link struct {
 	idleSince chain.Time // when the last of those answers ended
 }
 
-// recordRoundTrip records the time from a request to the first byte of its reply, as RFC 6298 does. It ignores a reply that
-// was queued behind another answer.
+// recordRoundTrip records the time from a request to the first byte of its reply, as RFC 6298 does. It ignores a reply
+// that was queued behind another answer.
 func (l *link) recordRoundTrip(now, sent chain.Time) {
 	if l.receiving > 0 || l.idleSince > sent {
 		return
@@ -64,9 +64,9 @@ func (l *link) pendingSendTime() chain.Time {
 	return chain.Time(max(l.unreplied-packetSize, 0)) * l.perKB / 1000
 }
 
-// repeatInterval returns the time between the latest copy of a request and the next one. If messages are known to get lost,
-// continued silence means heavy loss, so the interval shrinks with the number of repeats. Otherwise it grows, because
-// the link is more likely to be slow or cut.
+// repeatInterval returns the time between the latest copy of a request and the next one. If messages are known to get
+// lost, continued silence means heavy loss, so the interval shrinks with the number of repeats. Otherwise it grows,
+// because the link is more likely to be slow or cut.
 func (l *link) repeatInterval(repeats int, lossy bool) chain.Time {
 	wait := l.roundTripWithMargin()
 	if lossy {
@@ -87,8 +87,8 @@ func (l *link) mayRepeat(now chain.Time, x *exchange, lossy bool) bool {
 	return l.receiving == 0 && l.copies < maxActive && (lossy || l.probe == x) && l.trySpendRepeatBudget(now, lossy)
 }
 
-// trySpendRepeatBudget charges one repeat against the budget, and returns false if the budget is used up. The budget is small unless
-// messages are known to get lost, so a peer that is dead, cut off or slow receives few repeats.
+// trySpendRepeatBudget charges one repeat against the budget, and returns false if the budget is used up. The budget is
+// small unless messages are known to get lost, so a peer that is dead, cut off or slow receives few repeats.
 func (l *link) trySpendRepeatBudget(now chain.Time, lossy bool) bool {
 	budget := probeBudget
 	if lossy {

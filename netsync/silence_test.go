@@ -23,7 +23,8 @@ func newWatched(t *testing.T, outbound bool) *watched {
 	return w
 }
 
-// untilReconnect runs for the given number of seconds, or until the Machine reconnects, and returns how many have passed.
+// untilReconnect runs for the given number of seconds, or until the Machine reconnects, and returns how many have
+// passed.
 func (w *watched) untilReconnect(most int, eachSecond func(int)) int {
 	for second := range most {
 		for _, a := range take[*netsync.Ask](w.harness) {

@@ -16,8 +16,8 @@ type tipClaims struct {
 	made int        // number of claims since the tip changed
 }
 
-// scheduleNewTipClaim schedules a claim about our new tip. The claim must arrive after the block's announcement. Otherwise,
-// peers would request the headers up to the new tip.
+// scheduleNewTipClaim schedules a claim about our new tip. The claim must arrive after the block's announcement.
+// Otherwise, peers would request the headers up to the new tip.
 func (m *Machine) scheduleNewTipClaim(now chain.Time) {
 	m.tip.made = 0
 	m.scheduleTipClaim(now)
@@ -63,9 +63,9 @@ type relayedClaim struct {
 	due      bool // whether the next claim must reach all nodes
 }
 
-// chooseClaimAudience decides which nodes need our claim t. In a large network, distant nodes hear from us only every claimEvery,
-// as long as we extend the tip that they know: they can then only underestimate our depths. If we leave that branch,
-// they must know at once.
+// chooseClaimAudience decides which nodes need our claim t. In a large network, distant nodes hear from us only every
+// claimEvery, as long as we extend the tip that they know: they can then only underestimate our depths. If we leave
+// that branch, they must know at once.
 func (m *Machine) chooseClaimAudience(now chain.Time, t node.TipClaim) Reach {
 	if !m.cfg.LimitReach {
 		return AllNow
@@ -132,8 +132,8 @@ func (m *Machine) GossipTip(now chain.Time, msg *Message, t node.TipClaim) ([]Ac
 	}})
 }
 
-// processClaimedHeader processes a peer's own claim about a block whose compact block was probably lost. If the block's parent
-// is known, the header in the claim saves a request for headers.
+// processClaimedHeader processes a peer's own claim about a block whose compact block was probably lost. If the block's
+// parent is known, the header in the claim saves a request for headers.
 func (m *Machine) processClaimedHeader(now chain.Time, c *heldClaim, id chain.Hash) {
 	if !m.knowsHeader(c.claim.Header.Prev) {
 		m.judgeClaim(now, c)

@@ -55,8 +55,8 @@ func (n *Node) cachedMempoolIDs(now chain.Time) []chain.Hash {
 	return slices.Clone(n.poolList.ids)
 }
 
-// findPartialBlock searches the given blocks for one that has been announced but still lacks some of its transactions. It
-// returns the announcement of the first such block, or nil if there is none.
+// findPartialBlock searches the given blocks for one that has been announced but still lacks some of its transactions.
+// It returns the announcement of the first such block, or nil if there is none.
 func (n *Node) findPartialBlock(ids []chain.Hash) *chain.Announcement {
 	for _, id := range ids {
 		if part := n.fetch.partial[id]; part != nil {
@@ -121,8 +121,8 @@ func (n *Node) OurHello(now chain.Time) Hello {
 	}
 }
 
-// cachedSideBranchTips returns the tips of the side branches. It caches the list, because finding them takes a search of
-// the whole tree, and repeated requests must not keep the node busy. The larger the tree, the longer the list is
+// cachedSideBranchTips returns the tips of the side branches. It caches the list, because finding them takes a search
+// of the whole tree, and repeated requests must not keep the node busy. The larger the tree, the longer the list is
 // reused.
 func (n *Node) cachedSideBranchTips(now chain.Time) []chain.Hash {
 	if now-n.branchEnds.at >= chain.Time(len(n.tree.m)/walkedPerMilli) {

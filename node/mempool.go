@@ -133,8 +133,9 @@ func (n *Node) Pool(now chain.Time, from Peer, ids []chain.Hash) (Outcome, error
 	return out, nil
 }
 
-// readmitRemovedTxs tries to add transactions that left the mempool and that a peer still has. The reason for their removal,
-// such as a conflicting block or a full mempool, may be gone. The mempool remembers them, so they need no download.
+// readmitRemovedTxs tries to add transactions that left the mempool and that a peer still has. The reason for their
+// removal, such as a conflicting block or a full mempool, may be gone. The mempool remembers them, so they need no
+// download.
 func (n *Node) readmitRemovedTxs(now chain.Time, from Peer, txs []chain.CheckedTx, out *Outcome) error {
 	if len(txs) == 0 || n.Joining() {
 		return nil

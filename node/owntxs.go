@@ -99,8 +99,8 @@ func (n *Node) keepRemovedOwnTxs() {
 	}
 }
 
-// keepUndoneAdoptedTxs keeps the adopted payments that a reorg has disconnected, or marks them as own if they have returned to
-// the mempool.
+// keepUndoneAdoptedTxs keeps the adopted payments that a reorg has disconnected, or marks them as own if they have
+// returned to the mempool.
 func (n *Node) keepUndoneAdoptedTxs(now chain.Time, p *reorgPlan) {
 	for _, s := range slices.Backward(p.undoSteps()) {
 		for _, tx := range s.Bodies[0].Txs() {
@@ -172,7 +172,8 @@ func (n *Node) admitOwnTxs(now chain.Time, try func(chain.CheckedTx) bool, arriv
 	return nil
 }
 
-// retryOwnTxsAfterReplace tries the payments in ownTxs that spend the same coins as transactions that have just been replaced.
+// retryOwnTxsAfterReplace tries the payments in ownTxs that spend the same coins as transactions that have just been
+// replaced.
 func (n *Node) retryOwnTxsAfterReplace(now chain.Time, replaced []chain.CheckedTx, out *Outcome) error {
 	if len(replaced) == 0 {
 		return nil

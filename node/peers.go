@@ -121,9 +121,9 @@ func (n *Node) Hello(now chain.Time, from Peer, h Hello) (Outcome, error) {
 	return out, err
 }
 
-// resetForNewConnection resets a peer's state for a new connection, because requests from an earlier connection will not be
-// answered. The claim counter restarts at 0: the peer itself is about to send its claim, so a lower counter does not
-// mean that the claim is a replay.
+// resetForNewConnection resets a peer's state for a new connection, because requests from an earlier connection will
+// not be answered. The claim counter restarts at 0: the peer itself is about to send its claim, so a lower counter does
+// not mean that the claim is a replay.
 func (p *peer) resetForNewConnection() {
 	p.connected, p.headersAskedAt, p.fruitless, p.pausedUntil, p.highestHeader = true, 0, 0, 0, 0
 	p.window, p.bodyTime = firstWindow, 0
@@ -209,9 +209,10 @@ func (n *Node) isBranchWorthFetching(w chain.Work) bool {
 	return w.Plus(n.tip.State.Bits.Work().Times(maxBehind)).Cmp(n.tip.State.Work) > 0
 }
 
-// findOrAddPeer returns the record of a peer, and creates it if necessary. If there are too many records, the new one replaces
-// the oldest record of a peer that is not connected. If all recorded peers are connected, findOrAddPeer returns nil, unless
-// connects is true: a connecting peer always gets a record, because the driver limits the number of connected peers.
+// findOrAddPeer returns the record of a peer, and creates it if necessary. If there are too many records, the new one
+// replaces the oldest record of a peer that is not connected. If all recorded peers are connected, findOrAddPeer
+// returns nil, unless connects is true: a connecting peer always gets a record, because the driver limits the number of
+// connected peers.
 func (f *fetcher) findOrAddPeer(name Peer, connects bool) *peer {
 	if p := f.peers[name]; p != nil {
 		return p

@@ -17,8 +17,8 @@ const (
 	firstBodyTime = 2_500 // assumed time in milliseconds that a peer needs for a body if it has not sent any yet
 )
 
-// canServeBody reports whether e's body can be requested from the peer now: the peer should have the body, and its window
-// must allow another request.
+// canServeBody reports whether e's body can be requested from the peer now: the peer should have the body, and its
+// window must allow another request.
 func (p *peer) canServeBody(e *entry) bool { return p.requested < p.window && p.shouldHaveBody(e) }
 
 // shouldHaveBody reports whether the peer should have e's body, because it announced the block or claims at least as
@@ -48,8 +48,8 @@ func (p *peer) lessLoaded(q *peer) bool { return (p.requested+1)*q.window < (q.r
 // disk, but small enough to have several in flight.
 const answerBytes = 1 << 20
 
-// bodiesPerRequest returns how many bodies to put into one request, so that the answer has about answerBytes. It is based
-// on the size of recent bodies.
+// bodiesPerRequest returns how many bodies to put into one request, so that the answer has about answerBytes. It is
+// based on the size of recent bodies.
 func (f *fetcher) bodiesPerRequest() int {
 	return max(minBatch, min(answerBytes/f.typicalSize, MaxBodies))
 }
@@ -92,8 +92,8 @@ func (f *fetcher) choosePeerForBody(e *entry, t *requestBatch) *peer {
 	return best
 }
 
-// nextPeerToAsk returns the peer to ask for e's body after a failure. It prefers a peer that has not been asked yet. If all
-// have been asked, it returns the one that failed longest ago.
+// nextPeerToAsk returns the peer to ask for e's body after a failure. It prefers a peer that has not been asked yet. If
+// all have been asked, it returns the one that failed longest ago.
 func (e *entry) nextPeerToAsk(list []*peer) *peer {
 	return slices.MinFunc(list, func(a, b *peer) int { return cmp.Compare(e.peerFailureTime(a), e.peerFailureTime(b)) })
 }
@@ -132,8 +132,8 @@ func (f *fetcher) shrinkPeerWindow(name Peer) {
 	}
 }
 
-// cancelSlowPeerRequests cancels all requests to a peer that delays the first missing body too long: for more than twice
-// the time that another peer would need. Bodies from the slow peer are still accepted if they arrive.
+// cancelSlowPeerRequests cancels all requests to a peer that delays the first missing body too long: for more than
+// twice the time that another peer would need. Bodies from the slow peer are still accepted if they arrive.
 func (f *fetcher) cancelSlowPeerRequests(now chain.Time, first *entry) {
 	slow := f.peers[first.askedPeer]
 	if first.askedAt == 0 || slow == nil || f.partial[first.id()] != nil {

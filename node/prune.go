@@ -15,8 +15,8 @@ func (n *Node) removeEntry(e *entry) {
 	n.tree.remove(e)
 }
 
-// removeUnstoredBranch removes a branch that is only in memory. It removes e, the end of the branch, and then its ancestors, up to the
-// first one that has other children, is stored, or has the id keep.
+// removeUnstoredBranch removes a branch that is only in memory. It removes e, the end of the branch, and then its
+// ancestors, up to the first one that has other children, is stored, or has the id keep.
 func (n *Node) removeUnstoredBranch(e *entry, keep chain.Hash) {
 	for e != nil && e.prunableLeaf() && e.id() != keep {
 		n.removeEntry(e)
@@ -24,8 +24,8 @@ func (n *Node) removeUnstoredBranch(e *entry, keep chain.Hash) {
 	}
 }
 
-// evictOldEntries removes entries far below the tip from memory, once enough have accumulated. Stored entries can be read
-// again. Entries that are not stored are lost along with their branch. Branches with more work than ours are kept,
+// evictOldEntries removes entries far below the tip from memory, once enough have accumulated. Stored entries can be
+// read again. Entries that are not stored are lost along with their branch. Branches with more work than ours are kept,
 // because they may still be syncing.
 func (n *Node) evictOldEntries() {
 	h := n.tip.State.Height
@@ -44,9 +44,9 @@ func (n *Node) evictOldEntries() {
 	}
 }
 
-// makeRoomForEntries makes room in memory for new entries that build on parent. Their branch has the given work. It removes the
-// least valuable branches: first invalid ones, then branches without bodies that have less work, lightest first. It
-// reports whether there is now enough room.
+// makeRoomForEntries makes room in memory for new entries that build on parent. Their branch has the given work. It
+// removes the least valuable branches: first invalid ones, then branches without bodies that have less work, lightest
+// first. It reports whether there is now enough room.
 func (n *Node) makeRoomForEntries(work chain.Work, entries int, parent chain.Hash) bool {
 	if len(n.tree.m)+entries <= n.maxEntries {
 		return true
@@ -67,8 +67,8 @@ func (n *Node) makeRoomForEntries(work chain.Work, entries int, parent chain.Has
 	return len(n.tree.m)+entries <= n.maxEntries
 }
 
-// makeRoomForHeaders makes room for a chain of headers. It compares the work of the last header with other branches, because the
-// first headers of a long branch have little work.
+// makeRoomForHeaders makes room for a chain of headers. It compares the work of the last header with other branches,
+// because the first headers of a long branch have little work.
 func (n *Node) makeRoomForHeaders(hs []chain.Header) error {
 	if len(hs) == 0 || len(n.tree.m)+len(hs) <= n.maxEntries {
 		return nil

@@ -34,8 +34,8 @@ func (n *Node) admitToScratchPool(scratch *mempool.Pool, now chain.Time, tx chai
 }
 
 // scratchMempool returns a copy of the part of the mempool that can affect the given transactions: their relatives and
-// conflicts, and the relatives of those. If the mempool is nearly full, scratchMempool copies all of it, because then the
-// other transactions determine whether there is room.
+// conflicts, and the relatives of those. If the mempool is nearly full, scratchMempool copies all of it, because then
+// the other transactions determine whether there is room.
 func (n *Node) scratchMempool(txs []chain.CheckedTx) *mempool.Pool {
 	scratch := mempool.New(n.pool.Config())
 	bytes := n.pool.Bytes()

@@ -6,14 +6,14 @@ import (
 	"cairn/chain"
 )
 
-// prefersToTip reports whether the node would leave its tip for the branch that ends at e. That branch must beat the tip,
-// or win a random tie with it.
+// prefersToTip reports whether the node would leave its tip for the branch that ends at e. That branch must beat the
+// tip, or win a random tie with it.
 func (n *Node) prefersToTip(e *entry) bool {
 	return e.State.Beats(n.tip.State) || n.randomTies && n.tieBreakNumber(e).Compare(n.tieBreakNumber(n.tip)) < 0 && !n.hasBetterBranch(e)
 }
 
-// tieBreakNumber returns the number that this node draws for a block. Of several branches that tie, the one with the lowest
-// number wins, so each has the same chance, in whatever order they arrive (Eyal and Sirer, 2014).
+// tieBreakNumber returns the number that this node draws for a block. Of several branches that tie, the one with the
+// lowest number wins, so each has the same chance, in whatever order they arrive (Eyal and Sirer, 2014).
 func (n *Node) tieBreakNumber(e *entry) chain.Hash {
 	id := e.id()
 	return chain.SumHash(binary.LittleEndian.AppendUint64(id[:], n.cfg.TieSeed))

@@ -135,8 +135,8 @@ func (t *tree) readFromStore(id chain.Hash) (*entry, error) {
 	return storedEntry(stored, t.invalidated[id]), nil
 }
 
-// findWithParent returns a block and its parent, or nil for those that are unknown. It reads the block from the store only if
-// the parent is stored, which saves reads during the initial sync.
+// findWithParent returns a block and its parent, or nil for those that are unknown. It reads the block from the store
+// only if the parent is stored, which saves reads during the initial sync.
 func (t *tree) findWithParent(h chain.Header, id chain.Hash) (parent, e *entry, err error) {
 	if parent, err = t.get(h.Prev); err != nil {
 		return nil, nil, err
@@ -223,8 +223,8 @@ func (t *tree) commonAncestor(a, b *entry) (*entry, error) {
 	return a, nil
 }
 
-// requireEntry is like get, but returns an error if the entry is unknown. It is for entries that must exist, such as the
-// parent of a known one.
+// requireEntry is like get, but returns an error if the entry is unknown. It is for entries that must exist, such as
+// the parent of a known one.
 func (t *tree) requireEntry(id chain.Hash) (*entry, error) {
 	e, err := t.get(id)
 	if err == nil && e == nil {

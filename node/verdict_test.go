@@ -103,7 +103,8 @@ func TestBodyErrorInvalidatesBlockOrTriggersRefetch(t *testing.T) {
 	}
 }
 
-// TestInvalidUnconfirmedTransactionsAreRejected sends a transaction for each reason to reject it that the node itself checks.
+// TestInvalidUnconfirmedTransactionsAreRejected sends a transaction for each reason to reject it that the node itself
+// checks.
 func TestInvalidUnconfirmedTransactionsAreRejected(t *testing.T) {
 	s := newFunded(t)
 	good := chaintest.CheckTx(s.p, s.pay(0, 1, 500))

@@ -69,7 +69,8 @@ func (w *walk) jumpOnBestChain(height uint64) error {
 	return err
 }
 
-// nextAncestorID returns the id of the lowest ancestor that can be reached in one step and is not below the given height.
+// nextAncestorID returns the id of the lowest ancestor that can be reached in one step and is not below the given
+// height.
 func (w *walk) nextAncestorID(height uint64) chain.Hash {
 	here := w.at.State.Height
 	for _, stride := range strides {

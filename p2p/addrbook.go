@@ -144,8 +144,8 @@ func (m *addrBook) markSeen(addr string) {
 	}
 }
 
-// addReportedAddr adds an address that another peer reported or mDNS found, if there is room for it. It reports whether it
-// added the address. It accepts only IP addresses: one attacker can have any number of DNS names, and we would have
+// addReportedAddr adds an address that another peer reported or mDNS found, if there is room for it. It reports whether
+// it added the address. It accepts only IP addresses: one attacker can have any number of DNS names, and we would have
 // to resolve each of them. The parameter teller is the address of the peer that reported the address, or nil for
 // mDNS.
 func (m *addrBook) addReportedAddr(text string, teller ma.Multiaddr) (fresh bool) {
@@ -165,8 +165,8 @@ func (m *addrBook) addReportedAddr(text string, teller ma.Multiaddr) (fresh bool
 	return true
 }
 
-// setDialBackAddrs replaces the addresses at which we dial back a peer that has dialled us. They are hearsay until we have
-// reached the peer there. It reports whether one of them is new.
+// setDialBackAddrs replaces the addresses at which we dial back a peer that has dialled us. They are hearsay until we
+// have reached the peer there. It reports whether one of them is new.
 func (m *addrBook) setDialBackAddrs(id peer.ID, addrs []string) (fresh bool) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -260,8 +260,8 @@ func (m *addrBook) lastPeerAt(addr ma.Multiaddr) (id peer.ID) {
 	return id
 }
 
-// takeNextToDial returns the matching address to dial next, and marks it as being dialled. It returns nil if no address is due.
-// Addresses with the fewest failures come first, then those at which we have reached a peer. Ties are broken at
+// takeNextToDial returns the matching address to dial next, and marks it as being dialled. It returns nil if no address
+// is due. Addresses with the fewest failures come first, then those at which we have reached a peer. Ties are broken at
 // random, so that an attacker who fills the address book cannot predict which peers we dial.
 func (m *addrBook) takeNextToDial(now time.Time, match func(*addrEntry) bool) (best *addrEntry) {
 	m.mu.Lock()
@@ -334,7 +334,8 @@ func (m *addrBook) scheduleRedial(id peer.ID) { m.backOffPeer(id, yieldFailures)
 // network.
 func (m *addrBook) applyMaxBackoff(id peer.ID) { m.backOffPeer(id, steadyRedials+1) }
 
-// backOffPeer treats the addresses of a peer as if at least the given number of dials had failed, the last one just now.
+// backOffPeer treats the addresses of a peer as if at least the given number of dials had failed, the last one just
+// now.
 func (m *addrBook) backOffPeer(id peer.ID, failures int) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -371,8 +372,8 @@ func (m *addrBook) list() []addrEntry {
 	return list
 }
 
-// loadOrWarn reads saved data from a Storage and passes it to the given function. If either of these fails, loadOrWarn logs a
-// warning. If nothing was saved, it does nothing.
+// loadOrWarn reads saved data from a Storage and passes it to the given function. If either of these fails, loadOrWarn
+// logs a warning. If nothing was saved, it does nothing.
 func (n *Network) loadOrWarn(from Storage, read func([]byte) error, warning string) {
 	if from == nil {
 		return

@@ -58,8 +58,8 @@ func parseBanTarget(text string) (id peer.ID, net netip.Prefix, err error) {
 	return "", net, fmt.Errorf("%q: %w", text, ErrNoTarget)
 }
 
-// isBanned reports whether a ban applies to the peer's id or address. The address may be nil. If named is true, the peer
-// is persistent, and automatic bans do not apply to it.
+// isBanned reports whether a ban applies to the peer's id or address. The address may be nil. If named is true, the
+// peer is persistent, and automatic bans do not apply to it.
 func (b *banList) isBanned(p peer.ID, addr ma.Multiaddr, named bool) bool {
 	b.mu.Lock()
 	defer b.mu.Unlock()
@@ -139,9 +139,9 @@ func (b *banList) add(ban Ban) error {
 	return nil
 }
 
-// dropSoonestAutoBan deletes the automatic ban that expires first, and reports whether there was one. Only automatic bans
-// make room for others, because an attacker with many identities can cause any number of them. The caller must hold
-// mu.
+// dropSoonestAutoBan deletes the automatic ban that expires first, and reports whether there was one. Only automatic
+// bans make room for others, because an attacker with many identities can cause any number of them. The caller must
+// hold mu.
 func (b *banList) dropSoonestAutoBan() bool {
 	var first peer.ID
 	for p, ban := range b.peers {
@@ -200,8 +200,8 @@ func (b *banList) list() (list []Ban) {
 
 func byTarget(x, y Ban) int { return cmp.Compare(x.Who, y.Who) }
 
-// load adds the saved bans, except for damaged ones. If a ban starts in the future, the clock was set back after the ban was saved: the ban
-// then starts now and lasts as long as before.
+// load adds the saved bans, except for damaged ones. If a ban starts in the future, the clock was set back after the
+// ban was saved: the ban then starts now and lasts as long as before.
 func (b *banList) load(raw []byte) (err error) {
 	var list []Ban
 	if err := json.Unmarshal(raw, &list); err != nil {

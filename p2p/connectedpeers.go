@@ -81,8 +81,8 @@ func (r *connectedPeers) recordOpenedConn(c network.Conn, stays bool) {
 	r.queueDueNotifications(c.RemotePeer(), m)
 }
 
-// countUsedSlots returns the number of peers of each kind that occupy a slot. It calls the given function to find out whether
-// a peer is persistent.
+// countUsedSlots returns the number of peers of each kind that occupy a slot. It calls the given function to find out
+// whether a peer is persistent.
 func (r *connectedPeers) countUsedSlots(named func(peer.ID) bool) (n connCounts) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -112,7 +112,8 @@ func (r *connectedPeers) countConns(p peer.ID) (n int) {
 	return n
 }
 
-// addConnLocked adds a connection and returns the entry of its peer, which it creates if necessary. The caller must hold mu.
+// addConnLocked adds a connection and returns the entry of its peer, which it creates if necessary. The caller must
+// hold mu.
 func (r *connectedPeers) addConnLocked(c network.Conn) *connectedPeer {
 	m := r.peers[c.RemotePeer()]
 	if m == nil {
@@ -171,8 +172,8 @@ func (r *connectedPeers) markSignsGossip(p peer.ID) (fresh bool) {
 	return fresh
 }
 
-// recordIdentifyResult records whether a peer speaks our protocol, according to the list of protocols that it has sent on a new
-// connection. libp2p may report that list before it reports the connection.
+// recordIdentifyResult records whether a peer speaks our protocol, according to the list of protocols that it has sent
+// on a new connection. libp2p may report that list before it reports the connection.
 func (r *connectedPeers) recordIdentifyResult(c network.Conn, speaks bool) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -208,8 +209,8 @@ func (r *connectedPeers) recordMeshJoin(p peer.ID, topic string) {
 	})
 }
 
-// endMeshWait records that a peer's time for joining the gossip meshes is over. The peer then settles even if it is not in
-// all of them, because they may be full. It receives our messages a little later, from other peers.
+// endMeshWait records that a peer's time for joining the gossip meshes is over. The peer then settles even if it is not
+// in all of them, because they may be full. It receives our messages a little later, from other peers.
 func (r *connectedPeers) endMeshWait(p peer.ID, m *connectedPeer) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -219,8 +220,9 @@ func (r *connectedPeers) endMeshWait(p peer.ID, m *connectedPeer) {
 	}
 }
 
-// queueDueNotifications queues the notifications that are due for p. A peer joins when it speaks our protocol and has a slot. It
-// settles when it is in all gossip meshes or has waited long enough. Each happens once. The caller must hold mu.
+// queueDueNotifications queues the notifications that are due for p. A peer joins when it speaks our protocol and has a
+// slot. It settles when it is in all gossip meshes or has waited long enough. Each happens once. The caller must hold
+// mu.
 func (r *connectedPeers) queueDueNotifications(p peer.ID, m *connectedPeer) {
 	if !m.joined && m.speaks && m.hasSlot {
 		m.joined = true
@@ -290,8 +292,8 @@ func (r *connectedPeers) withPeer(p peer.ID, f func(*connectedPeer)) {
 	}
 }
 
-// lackingOurProtocol returns the connected peers that do not speak our protocol, each with the reason. It omits a peer until
-// the given time has passed since we learned this.
+// lackingOurProtocol returns the connected peers that do not speak our protocol, each with the reason. It omits a peer
+// until the given time has passed since we learned this.
 func (r *connectedPeers) lackingOurProtocol(patience time.Duration) map[peer.ID]error {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -402,7 +404,8 @@ func (n *Network) notifyHandler(what notification) {
 	n.logPersistentPeerChange(what)
 }
 
-// logPersistentPeerChange logs when a persistent peer connects or disconnects. Other peers do so too often to be logged.
+// logPersistentPeerChange logs when a persistent peer connects or disconnects. Other peers do so too often to be
+// logged.
 func (n *Network) logPersistentPeerChange(what notification) {
 	said := map[notificationKind]string{hasJoined: "connected to a peer", hasLeft: "lost a peer", hasVanished: "lost a peer"}[what.kind]
 	if said != "" && n.dialer.hasTarget(func(t *target) bool { return cmp.Or(t.id, t.claimedBy) == what.peer }) {

@@ -94,8 +94,8 @@ func TestGossipMessageIDDependsOnTopic(t *testing.T) {
 
 func TestGaterRefusesDialBackWithoutNAT(t *testing.T) { checkDialBack(t, false) }
 
-// checkDialBack checks that AutoNAT, which has its own host, may dial a connected peer back at any address if nat is set.
-// No other peer may be dialled that way.
+// checkDialBack checks that AutoNAT, which has its own host, may dial a connected peer back at any address if nat is
+// set. No other peer may be dialled that way.
 func checkDialBack(t *testing.T, nat bool) {
 	cfg := dev()
 	cfg.NAT = nat

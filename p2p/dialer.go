@@ -208,8 +208,8 @@ func (d *dialer) run(ctx context.Context, spawn func(func()) bool) {
 	}
 }
 
-// takeDueTargets returns the targets to dial now: persistent peers whose backoff has expired, and addresses from the address
-// book if there are free slots for outbound peers.
+// takeDueTargets returns the targets to dial now: persistent peers whose backoff has expired, and addresses from the
+// address book if there are free slots for outbound peers.
 func (d *dialer) takeDueTargets() (now []target) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
@@ -251,9 +251,9 @@ func (d *dialer) chooseOutbound(free int, groups []string) (now []target) {
 	return now
 }
 
-// hasRoomInNetGroup reports whether another outbound peer may be in an address range, given the ranges of the current ones.
-// Each range gets one peer, so that its owner cannot fill all slots. The range of a persistent peer gets several: the
-// user has chosen it, and a class on campus addresses has no other. The caller must hold mu.
+// hasRoomInNetGroup reports whether another outbound peer may be in an address range, given the ranges of the current
+// ones. Each range gets one peer, so that its owner cannot fill all slots. The range of a persistent peer gets several:
+// the user has chosen it, and a class on campus addresses has no other. The caller must hold mu.
 func (d *dialer) hasRoomInNetGroup(group string, taken []string) bool {
 	if group == "" {
 		return true
@@ -272,9 +272,9 @@ func (d *dialer) hasRoomInNetGroup(group string, taken []string) bool {
 	return room > 0
 }
 
-// isCoveredByPersistent reports whether an entry of the address book need not be dialled, because it belongs to a persistent peer.
-// Other addresses of such a peer are dialled, because it may have moved, unless they are on the loopback interface.
-// The caller must hold mu.
+// isCoveredByPersistent reports whether an entry of the address book need not be dialled, because it belongs to a
+// persistent peer. Other addresses of such a peer are dialled, because it may have moved, unless they are on the
+// loopback interface. The caller must hold mu.
 func (d *dialer) isCoveredByPersistent(p *addrEntry) bool {
 	for _, t := range d.targets {
 		if t.id == p.id && (t.addr.Equal(p.addr) || manet.IsIPLoopback(p.addr)) {
@@ -307,8 +307,8 @@ func (d *dialer) shouldDial(t *target) bool {
 	return !t.dialing && d.gater.checkMayConnectAs(t.id, t.addr, true) == nil && (t.id == "" || !d.connected.isConnected(t.id))
 }
 
-// untilNextDial returns the time until the next dial. This is at most a second, because the dialer is not notified when a
-// slot becomes free.
+// untilNextDial returns the time until the next dial. This is at most a second, because the dialer is not notified when
+// a slot becomes free.
 func (d *dialer) untilNextDial() time.Duration {
 	d.mu.Lock()
 	defer d.mu.Unlock()
@@ -423,8 +423,8 @@ func (n *Network) dialAndLog(t target) (peer.ID, error) {
 	return id, err
 }
 
-// logDuplicateOwnID logs that the peer at an address has the same id as this node. Unless the address leads back to this
-// node, another node uses a copy of our data directory, and the two can never connect.
+// logDuplicateOwnID logs that the peer at an address has the same id as this node. Unless the address leads back to
+// this node, another node uses a copy of our data directory, and the two can never connect.
 func (n *Network) logDuplicateOwnID(addr ma.Multiaddr) {
 	if slices.ContainsFunc(n.host.Addrs(), addr.Equal) {
 		n.log.Debug("a peer address is our own", "addr", addr)

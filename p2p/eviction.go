@@ -22,8 +22,8 @@ type evictable struct {
 	score    float64
 }
 
-// chooseInboundToEvict returns the inbound peer to evict, or "" if there is none. It never chooses persistent peers, or peers
-// that connected less than the grace period ago.
+// chooseInboundToEvict returns the inbound peer to evict, or "" if there is none. It never chooses persistent peers, or
+// peers that connected less than the grace period ago.
 func (r *connectedPeers) chooseInboundToEvict(grace time.Duration, named func(peer.ID) bool, score func(peer.ID) float64) peer.ID {
 	r.mu.Lock()
 	defer r.mu.Unlock()

@@ -78,8 +78,8 @@ func newFrame() []byte { return make([]byte, varint.MaxLenUvarint63) }
 
 func (f frame) payload() []byte { return f[varint.MaxLenUvarint63:] }
 
-// withLengthPrefix returns the encoded length followed by the payload. The caller sends the rest of the payload separately. The
-// parameter behind is the size of this rest, which the encoded length includes.
+// withLengthPrefix returns the encoded length followed by the payload. The caller sends the rest of the payload
+// separately. The parameter behind is the size of this rest, which the encoded length includes.
 func (f frame) withLengthPrefix(behind int) []byte {
 	length := varint.ToUvarint(uint64(len(f.payload()) + behind))
 	from := varint.MaxLenUvarint63 - len(length)
@@ -113,8 +113,8 @@ func bytesOf(blocks []chain.RawBlock) (sum int) {
 }
 
 // receiveFrame reads one frame with a payload of at most limit bytes. Before it allocates memory for the payload, it
-// passes the size to the function room, which may block until there is enough memory. room may be nil. receiveFrame also
-// reserves the memory with libp2p's resource manager until the stream ends.
+// passes the size to the function room, which may block until there is enough memory. room may be nil. receiveFrame
+// also reserves the memory with libp2p's resource manager until the stream ends.
 func (w wire) receiveFrame(limit int, room func(size int) error) ([]byte, error) {
 	if err := w.stream.SetReadDeadline(w.deadlineFor(0)); err != nil {
 		return nil, err

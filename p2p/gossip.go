@@ -120,8 +120,8 @@ func (n *Network) joinTopic(name string, hear validator, atOnce int) (*pubsub.To
 	return t, nil
 }
 
-// validateAndChargeGossip charges the sender for a message, because gossipsub keeps the message id in memory for a while. If the
-// message is accepted, the sender gets a refund. If it is invalid, the sender is blamed.
+// validateAndChargeGossip charges the sender for a message, because gossipsub keeps the message id in memory for a
+// while. If the message is accepted, the sender gets a refund. If it is invalid, the sender is blamed.
 func (n *Network) validateAndChargeGossip(ctx context.Context, hear validator, from peer.ID, data []byte) pubsub.ValidationResult {
 	if !n.Charge(node.Peer(from), 1) {
 		return pubsub.ValidationIgnore

@@ -49,8 +49,8 @@ type health struct {
 // roundTrip returns the shorter one of the last two measurements, because a single ping may have been retransmitted.
 func (h *health) roundTrip() time.Duration { return min(h.roundTrips[0], h.roundTrips[1]) }
 
-// roundTripForTimeouts returns the round trip on which timeouts are based. Until the first ping is answered, that is the time
-// for which it has been on its way.
+// roundTripForTimeouts returns the round trip on which timeouts are based. Until the first ping is answered, that is
+// the time for which it has been on its way.
 func (h *health) roundTripForTimeouts() chain.Time {
 	return chain.Time(cmp.Or(h.roundTrip(), time.Since(h.newest)).Milliseconds())
 }

@@ -46,8 +46,9 @@ func TestPeersOnTheLocalNetworkFindEachOther(t *testing.T) {
 	}
 }
 
-// inOwnNetwork runs the calling test again in a new network namespace, and returns true only in that process. Every test
-// that sets Config.LAN or Config.NAT needs it, because such a node searches the local network for peers or a router.
+// inOwnNetwork runs the calling test again in a new network namespace, and returns true only in that process. Every
+// test that sets Config.LAN or Config.NAT needs it, because such a node searches the local network for peers or a
+// router.
 func inOwnNetwork(t *testing.T, loopbackFlags uint16) bool {
 	t.Helper()
 	if os.Getenv(alone) != "" {

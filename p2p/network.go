@@ -323,8 +323,8 @@ func (n *Network) Disconnect(idOrAddr string) error {
 	return nil
 }
 
-// undoPersistentDial closes the connections to p that we have dialled since the given time, because the user has removed
-// the peer in the meantime. Older connections stay open, because they were not made for the user.
+// undoPersistentDial closes the connections to p that we have dialled since the given time, because the user has
+// removed the peer in the meantime. Older connections stay open, because they were not made for the user.
 func (n *Network) undoPersistentDial(p peer.ID, since time.Time) {
 	conns := n.host.Network().ConnsToPeer(p)
 	for _, c := range conns {
@@ -378,8 +378,8 @@ const (
 	saveEvery   = 300
 )
 
-// runPeerMaintenance disconnects useless peers, replaces broken connections, and saves the address book and the bans, until the
-// network closes.
+// runPeerMaintenance disconnects useless peers, replaces broken connections, and saves the address book and the bans,
+// until the network closes.
 func (n *Network) runPeerMaintenance() {
 	ticker := time.NewTicker(time.Second)
 	defer ticker.Stop()
@@ -415,8 +415,8 @@ func (n *Network) disconnectUseless(p peer.ID, why error) {
 	n.disconnect(p)
 }
 
-// logUselessPeer logs why we disconnect a peer. It logs each peer once, and only a limited number of peers: otherwise an
-// attacker with many identities could fill the log.
+// logUselessPeer logs why we disconnect a peer. It logs each peer once, and only a limited number of peers: otherwise
+// an attacker with many identities could fill the log.
 func (n *Network) logUselessPeer(p peer.ID, why error) {
 	n.dialer.setUselessReason(p, why)
 	n.loggedUseless.Lock()
@@ -434,8 +434,8 @@ type loggedPeers struct {
 	of map[peer.ID]bool // peers that were logged; guarded by Mutex
 }
 
-// forgetDisconnectedPeers deletes the rate limits, traffic counters and addresses of disconnected peers. libp2p would keep the
-// addresses for minutes, and an attacker with many identities could fill the memory.
+// forgetDisconnectedPeers deletes the rate limits, traffic counters and addresses of disconnected peers. libp2p would
+// keep the addresses for minutes, and an attacker with many identities could fill the memory.
 func (n *Network) forgetDisconnectedPeers() {
 	n.limits.retainOnly(n.hasOpenConn)
 	n.traffic.retainOnly(n.hasOpenConn)

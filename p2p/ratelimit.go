@@ -52,8 +52,8 @@ func (l *rateLimits) get(p peer.ID) *rateLimit {
 	return one
 }
 
-// retainOnly retains the rate limits of connected peers. It deletes those of other peers once their buckets are full again,
-// so that a peer cannot reset its limit by reconnecting.
+// retainOnly retains the rate limits of connected peers. It deletes those of other peers once their buckets are full
+// again, so that a peer cannot reset its limit by reconnecting.
 func (l *rateLimits) retainOnly(connected func(peer.ID) bool) {
 	l.mu.Lock()
 	defer l.mu.Unlock()

@@ -42,8 +42,8 @@ func (n *Network) validateTip(ctx context.Context, from peer.ID, data []byte) (n
 	return verdict, err
 }
 
-// decodeAndValidateTip validates a tip claim. It ignores a claim that follows its author's previous one too soon. The peer that
-// relayed the claim is not blamed, because it cannot know when we received the previous one.
+// decodeAndValidateTip validates a tip claim. It ignores a claim that follows its author's previous one too soon. The
+// peer that relayed the claim is not blamed, because it cannot know when we received the previous one.
 func (n *Network) decodeAndValidateTip(
 	ctx context.Context, from peer.ID, data []byte, prefix tipPrefix,
 ) (node.TipClaim, node.Verdict, error) {

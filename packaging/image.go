@@ -36,8 +36,8 @@ type (
 	}
 )
 
-// writeOCIArchive writes the image as an archive in the OCI image layout. The additional file manifest.json is for versions of
-// Docker that cannot load this layout.
+// writeOCIArchive writes the image as an archive in the OCI image layout. The additional file manifest.json is for
+// versions of Docker that cannot load this layout.
 func (i image) writeOCIArchive(w io.Writer) error {
 	layer, diff, err := i.buildLayer()
 	if err != nil {

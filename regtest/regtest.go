@@ -102,8 +102,8 @@ func (n *Node) startDaemonAndRPC() error {
 	return os.WriteFile(n.path(datadir.RPCAddr), []byte(n.server.Addr()+"\n"), 0o600)
 }
 
-// writeDataDir writes the network file and a wallet to the data directory, so that the cairn commands know the network and
-// can make payments.
+// writeDataDir writes the network file and a wallet to the data directory, so that the cairn commands know the network
+// and can make payments.
 func (n *Node) writeDataDir() error {
 	network, err := json.MarshalIndent(n.params, "", "  ")
 	if err != nil {
@@ -223,8 +223,8 @@ func (n *Node) Close() error {
 
 var errClosed = errors.New("the node is closed")
 
-// restartWithChange stops the node, calls the function change, which can modify the node's files, and starts the node again
-// with the same addresses.
+// restartWithChange stops the node, calls the function change, which can modify the node's files, and starts the node
+// again with the same addresses.
 func (n *Node) restartWithChange(change func() error) error {
 	n.mu.Lock()
 	defer n.mu.Unlock()

@@ -33,7 +33,8 @@ func (n *Node) SetClock(t time.Time) error {
 	})
 }
 
-// Save saves the node's chain, mempool, wallet and clock. To return to this state, call Revert with the returned number.
+// Save saves the node's chain, mempool, wallet and clock. To return to this state, call Revert with the returned
+// number.
 func (n *Node) Save() (id int64, err error) {
 	err = n.restartWithChange(func() error {
 		id = int64(len(n.states)) + 1

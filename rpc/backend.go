@@ -32,8 +32,8 @@ type Backend struct {
 	replaced  context.CancelFunc
 }
 
-// withLifetimeContext returns a copy of ctx that also ends when the server no longer uses this backend. After that, calls that
-// wait for the node would wait forever. The caller must call done.
+// withLifetimeContext returns a copy of ctx that also ends when the server no longer uses this backend. After that,
+// calls that wait for the node would wait forever. The caller must call done.
 func (b *Backend) withLifetimeContext(ctx context.Context) (_ context.Context, done func()) {
 	ctx, cancel := context.WithCancel(ctx)
 	stop := context.AfterFunc(b.used, cancel)

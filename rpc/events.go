@@ -220,9 +220,9 @@ func (f *Feed) eventsFrom(seq uint64) (list []*feedEvent, gap []byte, next uint6
 // −1.
 func (f *Feed) lastID() string { return f.life + "-" + strconv.FormatInt(int64(f.next)-1, 10) }
 
-// resumePointAndGreeting returns the number of the first event to send to a new client, and the start of the response. The first event
-// is the one after lastID, or the next new event if lastID is empty. If lastID is invalid, resumePointAndGreeting returns a number
-// that no event has, so that the client gets a gap event.
+// resumePointAndGreeting returns the number of the first event to send to a new client, and the start of the response.
+// The first event is the one after lastID, or the next new event if lastID is empty. If lastID is invalid,
+// resumePointAndGreeting returns a number that no event has, so that the client gets a gap event.
 func (f *Feed) resumePointAndGreeting(lastID string) (seq uint64, greeting []byte) {
 	f.mu.Lock()
 	defer f.mu.Unlock()

@@ -20,8 +20,8 @@ func newHosts(listen string) hosts {
 	return hosts{name: name, any: name == "" || err == nil && ip.IsUnspecified()}
 }
 
-// allowsHostHeader reports whether a Host header is accepted. It ignores the port, which may be different if the caller uses a
-// tunnel.
+// allowsHostHeader reports whether a Host header is accepted. It ignores the port, which may be different if the caller
+// uses a tunnel.
 func (h hosts) allowsHostHeader(header string) bool {
 	name := header
 	if n, _, err := net.SplitHostPort(header); err == nil {

@@ -84,8 +84,8 @@ func (m *method) exampleCommand() string {
 	return line
 }
 
-// exampleArguments returns the arguments for the example call. It includes optional parameters only if the table contains
-// an example for them.
+// exampleArguments returns the arguments for the example call. It includes optional parameters only if the table
+// contains an example for them.
 func (m *method) exampleArguments() (words []string) {
 	for _, p := range m.params {
 		switch {

@@ -82,8 +82,8 @@ func getNodeAddresses(c *call) ([]KnownNode, error) {
 	return known, nil
 }
 
-// setAddressFields sets the fields Network, Address and Port from Multiaddr. It also escapes Multiaddr, because other nodes may
-// have sent that text.
+// setAddressFields sets the fields Network, Address and Port from Multiaddr. It also escapes Multiaddr, because other
+// nodes may have sent that text.
 func (k *KnownNode) setAddressFields() {
 	k.Multiaddr = Clean(k.Multiaddr)
 	k.Network = "dns"

@@ -79,9 +79,9 @@ func waitForBlockHeight(c *call) (*Awaited, error) {
 // maxWait is a hundred years in milliseconds. Timeouts of at least this length are treated as no timeout.
 const maxWait = int64(100 * 365 * 24 * time.Hour / time.Millisecond)
 
-// waitForMatchingTip waits until the function met returns true for the current tip, and returns that tip. If the server stops, the
-// caller disconnects or the timeout expires, it returns the tip at that time. The parameter timeout is the index of
-// the method's argument that contains the timeout.
+// waitForMatchingTip waits until the function met returns true for the current tip, and returns that tip. If the server
+// stops, the caller disconnects or the timeout expires, it returns the tip at that time. The parameter timeout is the
+// index of the method's argument that contains the timeout.
 func (c *call) waitForMatchingTip(timeout int, met func(chain.State) bool) (*Awaited, error) {
 	limit := argOr(c, timeout, int64(0))
 	if limit < 0 {

@@ -202,8 +202,9 @@ func getAddressHistory(c *call) ([]Account, error) {
 	return v.appendConfirmedTxs(accounts, deeds)
 }
 
-// parseHistoryStart returns the place that the caller has passed in the arguments height and position. The method's result
-// starts with the last transaction before that place. Without these arguments, parseHistoryStart returns node.Newest.
+// parseHistoryStart returns the place that the caller has passed in the arguments height and position. The method's
+// result starts with the last transaction before that place. Without these arguments, parseHistoryStart returns
+// node.Newest.
 func (c *call) parseHistoryStart() (Place, error) {
 	if c.args[2] == nil {
 		return node.Newest, nil

@@ -214,8 +214,8 @@ func (t *storyBuilder) explainFork() error {
 	return nil
 }
 
-// addNodeAgreement adds to the Story the number of nodes on which the transaction or block is confirmed, and the transaction
-// that conflicts with it.
+// addNodeAgreement adds to the Story the number of nodes on which the transaction or block is confirmed, and the
+// transaction that conflicts with it.
 func (t *storyBuilder) addNodeAgreement(a Agreement, err error) error {
 	if errors.Is(err, node.ErrUnknown) {
 		return nil // the node does not know the transaction or block at this moment, so the Story lacks these fields
@@ -277,8 +277,8 @@ func (t *storyBuilder) branchTips() (ends []Branch, err error) {
 	return slices.Clone(t.ends), err
 }
 
-// compareBranches compares the best chain with a side branch that contains the given block. If there are several such branches,
-// it chooses the valid one with the most work.
+// compareBranches compares the best chain with a side branch that contains the given block. If there are several such
+// branches, it chooses the valid one with the most work.
 func (t *storyBuilder) compareBranches(e node.Entry) (*Duel, error) {
 	ends, err := t.branchTips()
 	if err != nil {

@@ -66,8 +66,8 @@ func getChainTxStats(c *call, v *view) (*ChainTxStats, error) {
 	return s, s.setWindowStats(c, v, end)
 }
 
-// setWindowStats sets the statistics about the window, which consists of the last s.Blocks blocks up to and including the
-// given one.
+// setWindowStats sets the statistics about the window, which consists of the last s.Blocks blocks up to and including
+// the given one.
 func (s *ChainTxStats) setWindowStats(c *call, v *view, end node.Entry) error {
 	before, err := c.txCounts.countUpTo(c.ctx, v, s.FinalHeight-s.Blocks)
 	if err != nil {

@@ -130,9 +130,9 @@ func getNetworkHashPS(c *call, v *view) (float64, error) {
 	return v.networkHashRate(last.State, uint64(n))
 }
 
-// networkHashRate estimates the network's hash rate from the last n blocks up to and including the given one. It divides
-// their total work by the time in which they were mined. It excludes the genesis block, whose timestamp may be years
-// earlier.
+// networkHashRate estimates the network's hash rate from the last n blocks up to and including the given one. It
+// divides their total work by the time in which they were mined. It excludes the genesis block, whose timestamp may be
+// years earlier.
 func (v *view) networkHashRate(last chain.State, n uint64) (float64, error) {
 	if last.Height <= 1 {
 		return 0, nil

@@ -65,8 +65,8 @@ func (p *Peer) setFixedFields(v *view) (err error) {
 	return err
 }
 
-// peerTipAndForkHeights compares a peer's branch with the best chain. It returns the height of the peer's tip, and the height
-// of the last block that both have in common. Both heights are −1 if the tip is unknown.
+// peerTipAndForkHeights compares a peer's branch with the best chain. It returns the height of the peer's tip, and the
+// height of the last block that both have in common. Both heights are −1 if the tip is unknown.
 func (v *view) peerTipAndForkHeights(tip chain.Hash) (headers, blocks int64, err error) {
 	e, err := v.Entry(tip)
 	if errors.Is(err, node.ErrUnknown) {

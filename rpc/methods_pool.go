@@ -106,8 +106,8 @@ func getRawMempool(c *call) (any, error) {
 	return &PoolIDs{IDs: poolIDs(c.Node.PoolTxs()), Sequence: sequence}, nil
 }
 
-// formatMempoolEntries returns the details of the given transactions, by id. If verbose is false, it returns only the ids,
-// sorted by descending fee rate.
+// formatMempoolEntries returns the details of the given transactions, by id. If verbose is false, it returns only the
+// ids, sorted by descending fee rate.
 func (c *call) formatMempoolEntries(waiting []mempool.Entry, verbose bool) (any, error) {
 	if !verbose {
 		return poolIDs(waiting), nil

@@ -57,8 +57,8 @@ func getTxOutProof(c *call, v *view) (Hex, error) {
 	return Hex(proof.Bytes()), nil
 }
 
-// blockFromArgOrTx returns the block whose id is the method's second argument. Without that argument, it returns the block on
-// the best chain that contains the transaction.
+// blockFromArgOrTx returns the block whose id is the method's second argument. Without that argument, it returns the
+// block on the best chain that contains the transaction.
 func (c *call) blockFromArgOrTx(v *view, tx chain.Hash) (e node.Entry, err error) {
 	if c.args[1] != nil {
 		return v.blockEntryByID(arg[chain.Hash](c, 1))

@@ -15,8 +15,8 @@ const (
 	duplicateInvalid = "duplicate-invalid"
 )
 
-// checkBlockProposal validates a proposed block, which has no proof of work yet (BIP23). The result is null if the block is
-// valid, and otherwise the reason for the rejection. The block is neither stored nor relayed.
+// checkBlockProposal validates a proposed block, which has no proof of work yet (BIP23). The result is null if the
+// block is valid, and otherwise the reason for the rejection. The block is neither stored nor relayed.
 func (c *call) checkBlockProposal(data string) (any, error) {
 	b, err := readBlock(data)
 	if err != nil {

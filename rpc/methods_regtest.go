@@ -20,7 +20,8 @@ func regtestMethods() []method {
 	}
 }
 
-// onTestNode returns a row for the table of methods, for a blocking method that fails unless the node has a TestControl.
+// onTestNode returns a row for the table of methods, for a blocking method that fails unless the node has a
+// TestControl.
 func onTestNode[T any](name, doc string, run func(*call, TestControl) (T, error), params ...param) method {
 	return blocking(define(name, doc, func(c *call) (result T, err error) {
 		if c.Trial == nil {

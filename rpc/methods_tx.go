@@ -323,8 +323,8 @@ func (c *call) findTxInArgBlock(v *view, id chain.Hash) (*Tx, error) {
 	return t, errors.Join(c.addPrevouts(v, body, t), c.setChainPosition(v, t, e))
 }
 
-// findTxInBlocks returns a transaction from one of the blocks that contain it, preferably one on the best chain. It returns
-// nil if there is no such block.
+// findTxInBlocks returns a transaction from one of the blocks that contain it, preferably one on the best chain. It
+// returns nil if there is no such block.
 func (c *call) findTxInBlocks(v *view, blocks []chain.Hash, id chain.Hash) (*Tx, error) {
 	if len(blocks) == 0 {
 		return nil, nil
@@ -353,7 +353,8 @@ func (c *call) addPrevouts(v *view, b chain.CheckedBlock, t *Tx) error {
 	return addPrevouts(c.Params, v, b, t)
 }
 
-// setChainPosition sets the fields of t that describe the transaction's position in the chain. The transaction is in block e.
+// setChainPosition sets the fields of t that describe the transaction's position in the chain. The transaction is in
+// block e.
 func (c *call) setChainPosition(v *view, t *Tx, e node.Entry) error {
 	depth, err := v.confirmationsIfOnBest(e.State)
 	if err != nil {

@@ -121,8 +121,8 @@ func recheck(p *chain.Params, b *chain.Block) error {
 	return err
 }
 
-// verifyDisconnect disconnects a block in memory: it reverses the block's changes to the UTXO set. It returns an error if the
-// coins that the block created or spent do not match the set.
+// verifyDisconnect disconnects a block in memory: it reverses the block's changes to the UTXO set. It returns an error
+// if the coins that the block created or spent do not match the set.
 func (a *chainVerifier) verifyDisconnect(d chain.Diff) error {
 	created, err := a.coins.Find(points(d.Created), a.v.Coins)
 	if err != nil {
@@ -146,7 +146,8 @@ func (a *chainVerifier) verifyDisconnect(d chain.Diff) error {
 	return nil
 }
 
-// verifyReconnect connects a block again, and returns an error if the resulting state or changes differ from those on disk.
+// verifyReconnect connects a block again, and returns an error if the resulting state or changes differ from those on
+// disk.
 func (a *chainVerifier) verifyReconnect(parent chain.State, e node.Entry) error {
 	body, err := a.v.Body(e.State.ID)
 	if err != nil {

@@ -132,8 +132,8 @@ func (c *call) blockTemplate(poll string) (*BlockTemplate, error) {
 	return d.newBlockTemplateResult(c.Params, s, parent.Time), nil
 }
 
-// longPollTemplate returns a template. If the id of an earlier template is given and the tip has not changed since, it first
-// waits for a new tip.
+// longPollTemplate returns a template. If the id of an earlier template is given and the tip has not changed since, it
+// first waits for a new tip.
 func (d *workCache) longPollTemplate(ctx context.Context, id string) (*workTemplate, error) {
 	prev, err := chain.ParseHash(fmt.Sprintf("%.64s", id))
 	if err != nil { // without a valid id, the call does not wait
@@ -322,8 +322,8 @@ func getWork(c *call) (any, error) {
 	return &GetWork{Data: pad(b.Header), Target: target[:]}, nil
 }
 
-// templateForGetwork returns the template for a getwork call. A long poll waits for a new tip, unless the tip has already
-// changed since the calling host last received work.
+// templateForGetwork returns the template for a getwork call. A long poll waits for a new tip, unless the tip has
+// already changed since the calling host last received work.
 func (d *workCache) templateForGetwork(ctx context.Context, v httpRequest) (*workTemplate, error) {
 	s, err := d.currentTemplate(ctx)
 	if err != nil || !v.long {
@@ -336,8 +336,8 @@ func (d *workCache) templateForGetwork(ctx context.Context, v httpRequest) (*wor
 	return d.awaitNewTipTemplate(ctx, prev)
 }
 
-// submitSolvedHeader submits a solved header in getwork's format. It returns "" if the block is on the best chain afterwards, and
-// otherwise the reason why it is not.
+// submitSolvedHeader submits a solved header in getwork's format. It returns "" if the block is on the best chain
+// afterwards, and otherwise the reason why it is not.
 func (c *call) submitSolvedHeader(d *workCache, data string) string {
 	h, err := unpad(data)
 	if err != nil {

@@ -50,8 +50,8 @@ var pageCalls = map[string]bool{
 	"getaddresscoins": true, "decoderawtransaction": true, "testmempoolaccept": true, "sendrawtransaction": true,
 }
 
-// hasBrowserSession reports whether a request comes from a browser with a valid token for the web page. Requests with a method
-// other than GET and HEAD must also contain pageHeader.
+// hasBrowserSession reports whether a request comes from a browser with a valid token for the web page. Requests with a
+// method other than GET and HEAD must also contain pageHeader.
 func (s *Server) hasBrowserSession(r *http.Request) bool {
 	c, err := r.Cookie(s.cookieName())
 	if err != nil || !s.tokens.match("", c.Value) {

@@ -128,8 +128,8 @@ func parseREST(r *http.Request) (*restRequest, *Error) {
 // usualHeaders is the default number of headers in a response to /rest/headers/.
 const usualHeaders = 5
 
-// parseHeadersPath parses the rest of the path /rest/headers/. It is either HASH, with an optional count in the query, or the
-// older form COUNT/HASH.
+// parseHeadersPath parses the rest of the path /rest/headers/. It is either HASH, with an optional count in the query,
+// or the older form COUNT/HASH.
 func (q *restRequest) parseHeadersPath(words []string, count string, verbose bool) *Error {
 	if len(words) == 2 {
 		count, words = words[0], words[1:]

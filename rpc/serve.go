@@ -92,8 +92,8 @@ func (s *Server) serveCalls(w http.ResponseWriter, r *http.Request) {
 	s.users.writeResponseIfRoom(w, status, "application/json", answer)
 }
 
-// writeResponseIfRoom writes a response. If the response is large and too many bytes of other responses are still unread, it sends
-// an error instead.
+// writeResponseIfRoom writes a response. If the response is large and too many bytes of other responses are still
+// unread, it sends an error instead.
 func (q *quota) writeResponseIfRoom(w http.ResponseWriter, status int, contentType string, answer []byte) {
 	control := http.NewResponseController(w)
 	deadline(control.SetWriteDeadline, writeTimeout)
@@ -306,7 +306,8 @@ func failAll(group []*job, failure *Error) {
 	}
 }
 
-// invokeWithinQuota waits until the limits on concurrent calls allow another call, and then executes a group of calls to one method.
+// invokeWithinQuota waits until the limits on concurrent calls allow another call, and then executes a group of calls
+// to one method.
 func (s *Server) invokeWithinQuota(ctx context.Context, by *quota, group ...*job) {
 	known := group[0].known
 	if known == nil {
@@ -327,7 +328,8 @@ func (s *Server) invokeWithinQuota(ctx context.Context, by *quota, group ...*job
 	s.invokeWithRecover(ctx, known, group)
 }
 
-// invokeWithRecover calls a method. It converts a panic to an error, so that a bug in one method does not stop the node.
+// invokeWithRecover calls a method. It converts a panic to an error, so that a bug in one method does not stop the
+// node.
 func (s *Server) invokeWithRecover(ctx context.Context, known *method, group []*job) {
 	defer func() {
 		if p := recover(); p != nil {

@@ -14,8 +14,8 @@ type silentConns struct {
 	over  bool
 }
 
-// trackUntilFirstRequest tracks a new connection until the first request arrives or the connection is closed. The HTTP server calls it
-// whenever the state of a connection changes.
+// trackUntilFirstRequest tracks a new connection until the first request arrives or the connection is closed. The HTTP
+// server calls it whenever the state of a connection changes.
 func (f *silentConns) trackUntilFirstRequest(c net.Conn, state http.ConnState) {
 	f.mu.Lock()
 	defer f.mu.Unlock()

@@ -218,8 +218,8 @@ func (m *method) orderedParams(raw json.RawMessage) (given []json.RawMessage, er
 	return given, nil
 }
 
-// namedToPositional converts named parameters to a list, in the order in which the table defines them. As in Bitcoin Core,
-// the name "args" stands for a list of positional parameters, which come first.
+// namedToPositional converts named parameters to a list, in the order in which the table defines them. As in Bitcoin
+// Core, the name "args" stands for a list of positional parameters, which come first.
 func (m *method) namedToPositional(raw json.RawMessage) ([]json.RawMessage, error) {
 	var named map[string]json.RawMessage
 	if err := json.Unmarshal(raw, &named); err != nil {

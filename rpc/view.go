@@ -30,8 +30,8 @@ func openView(open func() (Snapshot, error)) (*view, error) {
 	return &view{Snapshot: s, tip: tip}, nil
 }
 
-// blockEntryByID returns the entry of a block on any branch. If the block is unknown, it returns the same error as Bitcoin
-// Core.
+// blockEntryByID returns the entry of a block on any branch. If the block is unknown, it returns the same error as
+// Bitcoin Core.
 func (v *view) blockEntryByID(id chain.Hash) (node.Entry, error) {
 	e, err := v.Entry(id)
 	return e, unknownBlock(err)

@@ -110,8 +110,8 @@ func (s *workTemplate) hasTipMoved() bool {
 	}
 }
 
-// awaitNewTipTemplate returns a template as soon as the tip differs from the given one. After longPollTime, it returns the
-// current template even if the tip is the same.
+// awaitNewTipTemplate returns a template as soon as the tip differs from the given one. After longPollTime, it returns
+// the current template even if the tip is the same.
 func (d *workCache) awaitNewTipTemplate(ctx context.Context, prev chain.Hash) (*workTemplate, error) {
 	enough := time.NewTimer(longPollTime)
 	defer enough.Stop()
@@ -130,8 +130,8 @@ func (d *workCache) awaitNewTipTemplate(ctx context.Context, prev chain.Hash) (*
 	}
 }
 
-// copyWithUniqueExtraNonce returns a copy of the template's block for one miner, with a unique extra nonce. The node's own miner counts
-// its extra nonces up from zero, so a high bit is set to avoid the same numbers.
+// copyWithUniqueExtraNonce returns a copy of the template's block for one miner, with a unique extra nonce. The node's
+// own miner counts its extra nonces up from zero, so a high bit is set to avoid the same numbers.
 func (d *workCache) copyWithUniqueExtraNonce(s *workTemplate) *chain.Block {
 	cb := *s.block.Coinbase
 	cb.Extra = slices.Clone(cb.Extra)
@@ -158,8 +158,8 @@ func (d *workCache) storeIssuedBlock(b *chain.Block) {
 	d.issueOrder = append(d.issueOrder, b.Header.Root)
 }
 
-// blockForSolvedHeader returns the complete block for a header that a miner has solved. It returns nil if the header is unknown or
-// based on an earlier tip.
+// blockForSolvedHeader returns the complete block for a header that a miner has solved. It returns nil if the header is
+// unknown or based on an earlier tip.
 func (d *workCache) blockForSolvedHeader(h chain.Header) *chain.Block {
 	d.mu.Lock()
 	defer d.mu.Unlock()

@@ -248,8 +248,8 @@ func (r queries) verifiedBodyBytes(id chain.Hash) ([]byte, error) {
 	return raw, nil
 }
 
-// idsByHeight returns the ids of complete blocks by height. If side is set, it includes the blocks of all branches. At each
-// height, the best chain's block then comes first.
+// idsByHeight returns the ids of complete blocks by height. If side is set, it includes the blocks of all branches. At
+// each height, the best chain's block then comes first.
 func idsByHeight(s snapshot, side bool) (ids []chain.Hash, err error) {
 	if !side {
 		err := s.each(span{prefix: []byte{kindHeight}, from: keyHeight(1)}, func(_, id []byte) error {

@@ -213,8 +213,9 @@ func (a *Audit) checkBodyKeys(b chain.CheckedBlock) {
 	}
 }
 
-// reconnectAndCheckDiff connects a block again and compares the resulting diff with the stored one. It takes the spent coins from
-// the stored diff. For blocks on the best chain, the XOR of the hashes of all coins proves that these coins existed.
+// reconnectAndCheckDiff connects a block again and compares the resulting diff with the stored one. It takes the spent
+// coins from the stored diff. For blocks on the best chain, the XOR of the hashes of all coins proves that these coins
+// existed.
 func (a *Audit) reconnectAndCheckDiff(parent chain.State, b chain.CheckedBlock) (s chain.State, d chain.Diff, ok bool) {
 	stored, err := a.storedDiff(b)
 	if err != nil {
@@ -355,8 +356,8 @@ func (a *Audit) checkTipIsLast() {
 	}
 }
 
-// checkCoinSum removes all stored coins from the XOR of hashes, which must then be zero. It also compares each coin with its
-// entry in the index of coins by address.
+// checkCoinSum removes all stored coins from the XOR of hashes, which must then be zero. It also compares each coin
+// with its entry in the index of coins by address.
 func (a *Audit) checkCoinSum() error {
 	err := a.view(func(s snapshot) error {
 		return s.each(span{prefix: []byte{kindCoin}}, func(key, value []byte) error {

@@ -309,8 +309,8 @@ type badgerLog struct {
 	onError atomic.Pointer[func(error)] // called with each error that Badger logs
 }
 
-// setErrorHandler registers f, to be called for every error that Badger logs. If Badger has already logged one, setErrorHandler calls f
-// immediately. f may be called during a write, so it must not wait for the write to end.
+// setErrorHandler registers f, to be called for every error that Badger logs. If Badger has already logged one,
+// setErrorHandler calls f immediately. f may be called during a write, so it must not wait for the write to end.
 func (c *badgerLog) setErrorHandler(f func(error)) {
 	c.onError.Store(&f)
 	if err := c.failure(); err != nil {
@@ -360,8 +360,8 @@ type badgerKV struct {
 	endPauses func() // returned by compactOnDemand
 }
 
-// setFailureHandler registers f, to be called when the database can no longer be written to. f may be called more than once. It
-// must not wait for a write to end.
+// setFailureHandler registers f, to be called when the database can no longer be written to. f may be called more than
+// once. It must not wait for a write to end.
 func (d *badgerKV) setFailureHandler(f func(error)) {
 	d.log.setErrorHandler(f)
 	d.folder.watchForRemoval(f)
@@ -374,13 +374,13 @@ func (d *badgerKV) checkWritable() error {
 
 func (d *badgerKV) close() error { return errors.Join(d.closeWithoutHanging(), d.lock.Release()) }
 
-// closeRetries is the interval at which closeWithoutHanging checks whether the database can still be written to, while it
-// waits for Badger.
+// closeRetries is the interval at which closeWithoutHanging checks whether the database can still be written to, while
+// it waits for Badger.
 const closeRetries = 5 * time.Second
 
-// closeWithoutHanging closes Badger. To do so, Badger must write its memory tables, and retries forever if that fails. If
-// the database cannot be written to, closeWithoutHanging therefore does not wait for Badger, and leaves the files as after
-// a crash: all acknowledged writes are on disk, and the next open recovers them.
+// closeWithoutHanging closes Badger. To do so, Badger must write its memory tables, and retries forever if that fails.
+// If the database cannot be written to, closeWithoutHanging therefore does not wait for Badger, and leaves the files as
+// after a crash: all acknowledged writes are on disk, and the next open recovers them.
 func (d *badgerKV) closeWithoutHanging() error {
 	defer d.folder.release()
 	if d.full != nil {

@@ -177,9 +177,9 @@ func (b *chainDB) write(batches []*batch) (n int, err error) {
 	return len(batches), nil
 }
 
-// cacheStateForCommit returns the state of the write-back cache for planning a commit. It returns nil if the commit must write
-// all index changes itself: either there is no cache, or the commit condemns a block whose index changes are not
-// flushed. In the latter case, it first flushes the cache, so that the commit can delete the block's index
+// cacheStateForCommit returns the state of the write-back cache for planning a commit. It returns nil if the commit
+// must write all index changes itself: either there is no cache, or the commit condemns a block whose index changes are
+// not flushed. In the latter case, it first flushes the cache, so that the commit can delete the block's index
 // entries.
 func (b *chainDB) cacheStateForCommit(steps []node.Step) (*unflushedState, error) {
 	if b.limits.isDisabled() {

@@ -72,8 +72,8 @@ type coinRecord struct {
 	coinChange
 }
 
-// keyMayHavePrefix reports whether the coin's key may begin with a prefix. The first byte of the prefix determines the kind
-// of key.
+// keyMayHavePrefix reports whether the coin's key may begin with a prefix. The first byte of the prefix determines the
+// kind of key.
 func (r *coinRecord) keyMayHavePrefix(prefix []byte) bool {
 	first := r.keyStart(prefix[0])
 	n := min(len(prefix)-1, len(first))

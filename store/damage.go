@@ -288,11 +288,11 @@ func (l *databaseCheck) checkListedTables() (newest uint64, err error) {
 	return newest, nil
 }
 
-// checkUnlistedTables checks the tables that are not in the manifest, because Badger deletes them. After a crash, three kinds
-// of unlisted tables may be deleted. The manifest records the deletion of tables that a compaction read; they may be newer
-// than its output, which omits deleted keys. Tables that a compaction wrote contain no newer version than the listed
-// tables. Flushed memory tables contain newer ones, but the same entries are still in the log of the memory table.
-// Any other unlisted table means that the manifest is damaged.
+// checkUnlistedTables checks the tables that are not in the manifest, because Badger deletes them. After a crash, three
+// kinds of unlisted tables may be deleted. The manifest records the deletion of tables that a compaction read; they may
+// be newer than its output, which omits deleted keys. Tables that a compaction wrote contain no newer version than the
+// listed tables. Flushed memory tables contain newer ones, but the same entries are still in the log of the memory
+// table. Any other unlisted table means that the manifest is damaged.
 func (l *databaseCheck) checkUnlistedTables(newest uint64) error {
 	for id := range l.tables {
 		if _, named := l.manifest[id]; named {
@@ -332,8 +332,8 @@ func (l *databaseCheck) removeLeftovers() error {
 // newestBlocks is the number of blocks that Open reads to find out whether the end of the value log is missing.
 const newestBlocks = 16
 
-// checkBlocksReadable returns an error if one of the newest blocks or its undo data is unreadable. If all is set, it reads
-// all blocks.
+// checkBlocksReadable returns an error if one of the newest blocks or its undo data is unreadable. If all is set, it
+// reads all blocks.
 func (b *chainDB) checkBlocksReadable(all bool) error {
 	return b.kv.view(func(s snapshot) error {
 		if all {

@@ -195,7 +195,8 @@ func (l *dirtyLayer) recordConnectedCoins(height uint64, d chain.Diff) {
 	}
 }
 
-// findOrAddCoinChange returns the record of a coin. If there is none, it adds one, and sets its field onDisk to the given value.
+// findOrAddCoinChange returns the record of a coin. If there is none, it adds one, and sets its field onDisk to the
+// given value.
 func (l *dirtyLayer) findOrAddCoinChange(c chain.Coin, below bool) *coinChange {
 	if f := l.coins.find(c.OutPoint); f != nil {
 		return f
@@ -205,8 +206,8 @@ func (l *dirtyLayer) findOrAddCoinChange(c chain.Coin, below bool) *coinChange {
 	return l.coins.add(c.OutPoint, f)
 }
 
-// recordDisconnectedCoins records the coin changes of a disconnected block. d is the inverse of the block's diff. The layer must be
-// a new clone that no snapshot uses yet.
+// recordDisconnectedCoins records the coin changes of a disconnected block. d is the inverse of the block's diff. The
+// layer must be a new clone that no snapshot uses yet.
 func (l *dirtyLayer) recordDisconnectedCoins(d chain.Diff) {
 	for _, c := range d.Spent {
 		f := l.findOrAddCoinChange(c, true)
@@ -237,8 +238,8 @@ func (l *dirtyLayer) clone() *dirtyLayer {
 	}
 }
 
-// coinAtHeight returns the state of a coin in a snapshot whose tip is at height top. The first boolean reports whether the
-// coin is unspent, and the second one whether the layer changes the coin at all.
+// coinAtHeight returns the state of a coin in a snapshot whose tip is at height top. The first boolean reports whether
+// the coin is unspent, and the second one whether the layer changes the coin at all.
 func (l *dirtyLayer) coinAtHeight(o chain.OutPoint, top uint64) (c chain.Coin, there, known bool) {
 	l.rlockCoins()
 	defer l.mu.RUnlock()

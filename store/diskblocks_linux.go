@@ -132,7 +132,8 @@ func (l *logBlocks) preallocate(bytes int64) error {
 	return nil
 }
 
-// preallocateIfNew is called before Badger maps a file for writing. If the file is new, it allocates the file's disk blocks.
+// preallocateIfNew is called before Badger maps a file for writing. If the file is new, it allocates the file's disk
+// blocks.
 func (d *diskBlocks) preallocateIfNew(name string) {
 	f, err := os.OpenFile(name, os.O_RDWR, 0)
 	if err != nil {

@@ -17,8 +17,8 @@ const (
 	flushBytes   = 2 << 20 // maximum number of bytes in a transaction
 )
 
-// writeAllButLastBatch writes the keys of a frozen layer, except for the last batch, which it returns. The caller must write
-// that batch together with the flush marker.
+// writeAllButLastBatch writes the keys of a frozen layer, except for the last batch, which it returns. The caller must
+// write that batch together with the flush marker.
 func (b *chainDB) writeAllButLastBatch(l *dirtyLayer) (rest *batch, err error) {
 	l.applyPending()
 	room := b.kv.batchLimit()
@@ -110,8 +110,8 @@ func (r *coinRecord) keyFraction(kind byte) int {
 	return int(binary.BigEndian.Uint16(r.keyStart(kind)))
 }
 
-// writeHistoryAndIndexes writes the history entries and the entries in the transaction and spend indexes for the blocks in a
-// layer. It derives them from the block bodies, which it reads from disk.
+// writeHistoryAndIndexes writes the history entries and the entries in the transaction and spend indexes for the blocks
+// in a layer. It derives them from the block bodies, which it reads from disk.
 func (s *batchWriter) writeHistoryAndIndexes(now snapshot, l *dirtyLayer) error {
 	off, due := map[uint64]chain.Hash{}, map[chain.Hash]bool{}
 	for _, b := range l.disconnected {

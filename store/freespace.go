@@ -72,8 +72,9 @@ func (s freeSpace) require(bytes uint64) error {
 	return nil
 }
 
-// maxBackgroundBytes returns how many bytes Badger may write in the background. This covers the memory tables and a compaction of
-// level 0 into the base level. The compaction needs space for the new tables before it deletes the old ones.
+// maxBackgroundBytes returns how many bytes Badger may write in the background. This covers the memory tables and a
+// compaction of level 0 into the base level. The compaction needs space for the new tables before it deletes the old
+// ones.
 func (d *badgerKV) maxBackgroundBytes() uint64 {
 	o := d.db.Opts()
 	sum := int64(o.NumMemtables) * o.MemTableSize

@@ -42,8 +42,8 @@ func holdFolder(dir, path string) (*heldFolder, error) {
 	return &heldFolder{path: path, handle: f, opened: opened, gone: &GoneError{Dir: dir}}, nil
 }
 
-// checkStillAtPath returns a *GoneError if the folder is no longer at its path. Badger would not notice that: it would continue
-// to write to deleted files, and create new files in any other folder at that path.
+// checkStillAtPath returns a *GoneError if the folder is no longer at its path. Badger would not notice that: it would
+// continue to write to deleted files, and create new files in any other folder at that path.
 func (h *heldFolder) checkStillAtPath() error {
 	now, err := os.Stat(h.path)
 	if os.IsNotExist(err) || err == nil && !os.SameFile(h.opened, now) {

@@ -172,8 +172,8 @@ func (p *plan) addMove(m move) error {
 	return nil
 }
 
-// condemnAndDeleteBody marks an entry as condemned. It also deletes the block's body and index entries, because an invalid block
-// confirms no transactions and spends no coins.
+// condemnAndDeleteBody marks an entry as condemned. It also deletes the block's body and index entries, because an
+// invalid block confirms no transactions and spends no coins.
 func (p *plan) condemnAndDeleteBody(id chain.Hash) error {
 	e, err := entryOf(p, id)
 	switch {
@@ -296,7 +296,8 @@ func (p *plan) writeFlushMarker(tip chain.Hash) error {
 	return nil
 }
 
-// deferDisconnectIndexes leaves the index changes for a disconnected block to the write-back cache, which writes them later.
+// deferDisconnectIndexes leaves the index changes for a disconnected block to the write-back cache, which writes them
+// later.
 func (p *plan) deferDisconnectIndexes(old, next chain.State, d chain.Diff) error {
 	if err := p.writeFlushMarker(old.ID); err != nil {
 		return err

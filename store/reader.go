@@ -76,8 +76,8 @@ func (o *readers) drop(r *Reader) {
 	delete(o.all, r)
 }
 
-// releaseSnapshots releases the snapshots of all Readers, before the database is closed or reopened. No call of a Reader may
-// be in progress.
+// releaseSnapshots releases the snapshots of all Readers, before the database is closed or reopened. No call of a
+// Reader may be in progress.
 func (o *readers) releaseSnapshots() {
 	for r := range o.all {
 		r.releaseSnapshot()

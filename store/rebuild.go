@@ -101,8 +101,8 @@ func (r *Rebuild) scanOldAndOpenNew() error {
 	return err
 }
 
-// checkDiskSpace returns a *FullError unless the disk has space for the missing part of the new database, and for running a
-// node afterwards. It assumes that the new database will be as large as the keys and values in the old one.
+// checkDiskSpace returns a *FullError unless the disk has space for the missing part of the new database, and for
+// running a node afterwards. It assumes that the new database will be as large as the keys and values in the old one.
 func (r *Rebuild) checkDiskSpace() error {
 	var all, missing int64
 	for _, b := range r.order {
@@ -160,8 +160,8 @@ func (r *Rebuild) addBody(bodies map[chain.Hash]*bodyNode, id chain.Hash, e salv
 	}
 }
 
-// sortParentsFirst sorts the bodies so that parents precede their children. The blocks of the best branch come first, and then
-// all others by height. The best branch is that of the old tip, unless another one has more work.
+// sortParentsFirst sorts the bodies so that parents precede their children. The blocks of the best branch come first,
+// and then all others by height. The best branch is that of the old tip, unless another one has more work.
 func (r *Rebuild) sortParentsFirst(bodies map[chain.Hash]*bodyNode) {
 	children := map[chain.Hash][]chain.Hash{}
 	for id, f := range bodies {
@@ -285,8 +285,8 @@ func (r *Rebuild) copyNamedValues() error {
 	return nil
 }
 
-// planObsoleteDeletes plans to delete obsolete named values from the new database: those that an interrupted Rebuild has
-// copied, but that the old database no longer contains.
+// planObsoleteDeletes plans to delete obsolete named values from the new database: those that an interrupted Rebuild
+// has copied, but that the old database no longer contains.
 func (r *Rebuild) planObsoleteDeletes() error {
 	return r.db.eachKey(kindNamed, func(key []byte) error {
 		if _, there := r.named[string(key)]; !there {

@@ -83,8 +83,8 @@ func (b *chainDB) recoverUnflushed() error {
 	return f.flushAll()
 }
 
-// findUnflushedBlocks returns the blocks whose index changes were not flushed before a crash: those on the path from the
-// flush marker to the flush target, those on the path from there to the tip, and other blocks that lack transaction
+// findUnflushedBlocks returns the blocks whose index changes were not flushed before a crash: those on the path from
+// the flush marker to the flush target, those on the path from there to the tip, and other blocks that lack transaction
 // and spend indexes. It also returns the flush marker, from.
 func (b *chainDB) findUnflushedBlocks() (from chain.Hash, first, second chainPath, aside []chain.Hash, err error) {
 	err = b.viewLatest(func(s snapshot) error {

@@ -29,8 +29,8 @@ func (m *overlaySnapshot) unflushedEntries(s span) entrySource {
 	}
 }
 
-// singleBatchSource returns a source that returns all entries of the span at its first call, and none after that. It gets them from
-// the function derive.
+// singleBatchSource returns a source that returns all entries of the span at its first call, and none after that. It
+// gets them from the function derive.
 func (s span) singleBatchSource(derive func(prefix []byte, note func(key, value []byte)) error) entrySource {
 	done := false
 	return func() ([]keyValue, error) {
@@ -42,8 +42,8 @@ func (s span) singleBatchSource(derive func(prefix []byte, note func(key, value 
 	}
 }
 
-// collectSortedEntries collects the entries that the function derive passes to its callback. It returns those in the span, sorted
-// by key. If a key occurs several times, the last value counts.
+// collectSortedEntries collects the entries that the function derive passes to its callback. It returns those in the
+// span, sorted by key. If a key occurs several times, the last value counts.
 func (s span) collectSortedEntries(derive func(prefix []byte, note func(key, value []byte)) error) ([]keyValue, error) {
 	changes := map[string][]byte{}
 	low, high := s.bounds()

@@ -22,7 +22,8 @@ type flushLimits struct {
 
 func (g flushLimits) isDisabled() bool { return g.bytes <= 0 || g.blocks <= 0 }
 
-// isHalfFull reports whether a layer has reached half of a limit. It is then frozen, and further changes go to a new layer.
+// isHalfFull reports whether a layer has reached half of a limit. It is then frozen, and further changes go to a new
+// layer.
 func (g flushLimits) isHalfFull(l *dirtyLayer) bool {
 	return 2*l.weight >= g.bytes || 2*l.blockCount() >= g.blocks
 }

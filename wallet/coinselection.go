@@ -9,8 +9,8 @@ import (
 // maxTries limits the number of steps in the search for a selection without change, like TOTAL_TRIES in Bitcoin Core.
 const maxTries = 100_000
 
-// selectCoins selects the coins for a payment whose outputs total the given amount. It compares two selections: the best
-// one without change, if branch and bound finds any, and the largest coins. It returns the one that wastes less.
+// selectCoins selects the coins for a payment whose outputs total the given amount. It compares two selections: the
+// best one without change, if branch and bound finds any, and the largest coins. It returns the one that wastes less.
 func (r *Request) selectCoins(coins []chain.Coin, due chain.Amount) ([]chain.Coin, error) {
 	largest, err := r.selectLargestFirst(coins, due)
 	if r.All {
@@ -52,8 +52,8 @@ func DustIn(coins []chain.Coin, rate chain.Amount) (d Dust) {
 // isWorthSpending reports whether a coin is worth more than the fee of spending it.
 func (r *Request) isWorthSpending(c chain.Coin) bool { return c.Value > r.feeForSize(inputSize) }
 
-// coinsWorthSpending returns the coins that are worth more than the fee of spending them. coins must be sorted by value,
-// largest first.
+// coinsWorthSpending returns the coins that are worth more than the fee of spending them. coins must be sorted by
+// value, largest first.
 func (r *Request) coinsWorthSpending(coins []chain.Coin) []chain.Coin {
 	n := 0
 	for n < len(coins) && r.isWorthSpending(coins[n]) {
@@ -62,9 +62,9 @@ func (r *Request) coinsWorthSpending(coins []chain.Coin) []chain.Coin {
 	return coins[:n]
 }
 
-// selectionWaste returns the cost of a selection beyond the payment itself and the fee for its inputs. With change, this is
-// the fee for the change output and for spending it later. Without change, it is the excess that goes to the miner
-// (Erhardt 2016, section 3.4, assuming a constant fee rate).
+// selectionWaste returns the cost of a selection beyond the payment itself and the fee for its inputs. With change,
+// this is the fee for the change output and for spending it later. Without change, it is the excess that goes to the
+// miner (Erhardt 2016, section 3.4, assuming a constant fee rate).
 func (r *Request) selectionWaste(coins []chain.Coin, due chain.Amount) chain.Amount {
 	var have chain.Amount
 	for _, c := range coins {
@@ -81,8 +81,8 @@ func (r *Request) changeCost(inputs int) chain.Amount {
 	return with - without + r.feeForSize(inputSize)
 }
 
-// selectLargestFirst selects coins in descending order of value until they cover the payment and its fee. If All is set, it
-// selects every coin that is worth more than the fee of spending it.
+// selectLargestFirst selects coins in descending order of value until they cover the payment and its fee. If All is
+// set, it selects every coin that is worth more than the fee of spending it.
 func (r *Request) selectLargestFirst(coins []chain.Coin, due chain.Amount) ([]chain.Coin, error) {
 	var have chain.Amount
 	coins = r.coinsWorthSpending(coins)
@@ -103,8 +103,8 @@ func (r *Request) selectLargestFirst(coins []chain.Coin, due chain.Amount) ([]ch
 	return nil, &NotEnough{Have: have, Need: max(due, 1) + fee}
 }
 
-// tooManyCoinsError returns the error for a payment that needs more coins than fit into one transaction. It says how much
-// the n largest coins, which do fit, can pay.
+// tooManyCoinsError returns the error for a payment that needs more coins than fit into one transaction. It says how
+// much the n largest coins, which do fit, can pay.
 func (r *Request) tooManyCoinsError(coins []chain.Coin, n int, due chain.Amount) error {
 	var have, all chain.Amount
 	for i, c := range coins {
@@ -155,8 +155,8 @@ func (s *coinSearch) run() ([]chain.Coin, bool) {
 	return chosen, s.best != nil
 }
 
-// computeSuffixSums computes s.remaining. It returns false if the total value of the coins overflows, which is impossible for real
-// coins.
+// computeSuffixSums computes s.remaining. It returns false if the total value of the coins overflows, which is
+// impossible for real coins.
 func (s *coinSearch) computeSuffixSums() (ok bool) {
 	s.remaining = make([]chain.Amount, len(s.coins)+1)
 	for i := len(s.coins) - 1; i >= 0; i-- {
@@ -167,8 +167,8 @@ func (s *coinSearch) computeSuffixSums() (ok bool) {
 	return true
 }
 
-// tryCombinations tries all combinations of the remaining coins, which are those from the given index on. have is the total
-// value of the coins that are already selected.
+// tryCombinations tries all combinations of the remaining coins, which are those from the given index on. have is the
+// total value of the coins that are already selected.
 func (s *coinSearch) tryCombinations(at int, have chain.Amount) {
 	if s.tries--; s.tries < 0 || s.saveIfBestOrPrune(at, have) {
 		return

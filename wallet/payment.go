@@ -114,8 +114,8 @@ func Build(r Request) (*chain.Tx, Summary, error) {
 	return tx, sum, nil
 }
 
-// validateAndSumOutputs returns an error if the request is invalid, regardless of the available coins. Otherwise, it returns the sum
-// of the outputs.
+// validateAndSumOutputs returns an error if the request is invalid, regardless of the available coins. Otherwise, it
+// returns the sum of the outputs.
 func (r *Request) validateAndSumOutputs() (due chain.Amount, err error) {
 	switch {
 	case len(r.To) == 0:
@@ -159,8 +159,8 @@ func isValidKey(a chain.Address) bool {
 	return err == nil
 }
 
-// spendableCoinsByValue returns the coins that can be spent now, without duplicates and sorted by value, largest first. It also
-// returns a NotEnough that describes the immature coins and the dust.
+// spendableCoinsByValue returns the coins that can be spent now, without duplicates and sorted by value, largest first.
+// It also returns a NotEnough that describes the immature coins and the dust.
 func (r *Request) spendableCoinsByValue() (usable []chain.Coin, later NotEnough) {
 	for _, c := range distinct(r.Coins) {
 		mature := c.Height + r.coinbaseMaturity()

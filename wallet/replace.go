@@ -119,8 +119,8 @@ func (r *Replacement) buildTx(base *Request, coins []chain.Coin) (tx *chain.Tx, 
 	return tx, 0, len(base.To) > 0 && rest >= r.minFee(tx.Size())
 }
 
-// leftForFeeAndChange returns how much of the coins' value remains for the fee and the change. If the coins do not cover the
-// outputs, ok is false.
+// leftForFeeAndChange returns how much of the coins' value remains for the fee and the change. If the coins do not
+// cover the outputs, ok is false.
 func (r *Request) leftForFeeAndChange(coins []chain.Coin) (rest chain.Amount, ok bool) {
 	var due chain.Amount
 	for _, c := range coins {

@@ -38,8 +38,8 @@ func denominator(p, q *point, out *btcec.FieldVal) {
 	}
 }
 
-// addWithInverse adds q to p. inverse is the inverse of the denominator for p and q (see the function denominator). If q is −p,
-// it returns false, because the sum is the point at infinity.
+// addWithInverse adds q to p. inverse is the inverse of the denominator for p and q (see the function denominator). If
+// q is −p, it returns false, because the sum is the point at infinity.
 func (p *point) addWithInverse(q *point, inverse *btcec.FieldVal) bool {
 	var slope, x btcec.FieldVal
 	if p.x.Equals(&q.x) {
@@ -84,9 +84,9 @@ type groups struct {
 	denominators, products []btcec.FieldVal // scratch space of addPairs
 }
 
-// distributePoints distributes points among n groups. number[i] is the group of points[i]: j adds the point to group j, −j adds
-// the negated point to group j, and 0 omits the point. If number is longer than points, distributePoints starts again from the
-// first point.
+// distributePoints distributes points among n groups. number[i] is the group of points[i]: j adds the point to group j,
+// −j adds the negated point to group j, and 0 omits the point. If number is longer than points, distributePoints starts
+// again from the first point.
 func (g *groups) distributePoints(points []point, number []int32, n int) {
 	g.start, g.size = resize(g.start, n), resize(g.size, n)
 	g.resetAndAllocate(number)
@@ -133,7 +133,8 @@ func (g *groups) reduceToSums() {
 	}
 }
 
-// remainingPoint returns the single point that remains in group j after a call of reduceToSums, or nil if the group is empty.
+// remainingPoint returns the single point that remains in group j after a call of reduceToSums, or nil if the group is
+// empty.
 func (g *groups) remainingPoint(j int) *point {
 	if g.size[j] == 0 {
 		return nil
@@ -141,8 +142,8 @@ func (g *groups) remainingPoint(j int) *point {
 	return &g.points[g.start[j]]
 }
 
-// nonEmptySums calls reduceToSums, and returns the sums of all groups that are not empty, along with the group numbers in ascending
-// order.
+// nonEmptySums calls reduceToSums, and returns the sums of all groups that are not empty, along with the group numbers
+// in ascending order.
 func (g *groups) nonEmptySums() (sums []point, number []int32) {
 	g.reduceToSums()
 	for j := range g.size {

@@ -28,8 +28,8 @@ func halfOf(k *btcec.ModNScalar) (h half) {
 	return h
 }
 
-// signedDigits writes h to out as signed digits of c bits, lowest digit first: h is the sum of out[i]·2^(c·i). The absolute
-// value of each digit is at most 2^(c-1).
+// signedDigits writes h to out as signed digits of c bits, lowest digit first: h is the sum of out[i]·2^(c·i). The
+// absolute value of each digit is at most 2^(c-1).
 func (h half) signedDigits(c int, out []int16) {
 	carry := 0
 	for i := range out {

@@ -51,8 +51,8 @@ func (s *sum) total(out *btcec.JacobianPoint) {
 	}
 }
 
-// scalarDigits returns the digits of all scalars, with c bits each: first the lowest digit of every scalar, then the second
-// lowest, and so on.
+// scalarDigits returns the digits of all scalars, with c bits each: first the lowest digit of every scalar, then the
+// second lowest, and so on.
 func (s *sum) scalarDigits(c int) []int16 {
 	n := 128/c + 1 // enough digits for 129 bits: a half has 128, but signed digits can carry into the next bit
 	all := make([]int16, n*len(s.scalars))
@@ -76,8 +76,8 @@ func digitBits(points int) int {
 	return min(max(bits.Len(uint(points))-3, 4), 13)
 }
 
-// weightedSums computes Σ digit·point for each of several digit positions. For each position, bucket Bⱼ contains the points
-// whose digit is j, so the result is Σ j·Bⱼ. To avoid multiplying every bucket by its number, the buckets are
+// weightedSums computes Σ digit·point for each of several digit positions. For each position, bucket Bⱼ contains the
+// points whose digit is j, so the result is Σ j·Bⱼ. To avoid multiplying every bucket by its number, the buckets are
 // arranged in rows and columns, with j = row·2^m + column. Then Σ j·Bⱼ is 2^m·Σ row·(sum of the row) + Σ column·(sum
 // of the column), which requires far fewer multiplications.
 func (g *groups) weightedSums(points []point, digits []int16, c int) []btcec.JacobianPoint {
@@ -118,9 +118,9 @@ func (t table) groupIndex(line, weight int) int32 {
 	return 0
 }
 
-// sumWeightedLines adds up the points in each row or column, multiplies each of these sums by its weight, and adds the products
-// to totals, which has one element for each digit position. To avoid the multiplications, sumWeightedLines keeps a running sum,
-// starting at the highest weight.
+// sumWeightedLines adds up the points in each row or column, multiplies each of these sums by its weight, and adds the
+// products to totals, which has one element for each digit position. To avoid the multiplications, sumWeightedLines
+// keeps a running sum, starting at the highest weight.
 func (g *groups) sumWeightedLines(sums []point, number []int32, from, to table, weight func(int) int, totals []btcec.JacobianPoint) {
 	cells := make([]int32, len(sums))
 	for i, j := range number {

@@ -1,7 +1,7 @@
 // Command cairn runs nodes, wallets, labs and simulations of a Cairn network.
 //
-// This package assembles the command tree (root.go), and adds help texts, help topics and shell completion. The commands
-// are in the packages below cmd/internal:
+// This package assembles the command tree (root.go), and adds help texts, help topics and shell completion. The
+// commands are in the packages below cmd/internal:
 //
 //	nodecmd    node, regtest, mine, db
 //	labcmd     lab, sim

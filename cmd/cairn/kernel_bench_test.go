@@ -88,8 +88,8 @@ func (h *hashing) run(b *testing.B, k sha256d.Kernel) {
 	h.millions, h.wall, h.cpu = h.millions+rate*wall.Seconds()/1e6, h.wall+wall, h.cpu+cpuTime(b, syscall.RUSAGE_SELF)-cpu
 }
 
-// whilePaused calls do while the process of the mining node is paused, and returns how long that took. Turning the miner
-// off instead would make its thread forget which kernel is the fastest.
+// whilePaused calls do while the process of the mining node is paused, and returns how long that took. Turning the
+// miner off instead would make its thread forget which kernel is the fastest.
 func (w *miningWorld) whilePaused(do func()) time.Duration {
 	w.miner.process.Signal(syscall.SIGSTOP)
 	defer w.miner.process.Signal(syscall.SIGCONT)

@@ -96,8 +96,8 @@ func (u *user) runBlocks(t *testing.T, env []string, blocks ...string) string {
 	return string(out)
 }
 
-// TestGlossaryExampleCommandsSucceed runs the commands in the page's table in order. It skips scenarios, which start their own
-// nodes and have their own tests, and watch, which runs until Ctrl-C.
+// TestGlossaryExampleCommandsSucceed runs the commands in the page's table in order. It skips scenarios, which start
+// their own nodes and have their own tests, and watch, which runs until Ctrl-C.
 func TestGlossaryExampleCommandsSucceed(t *testing.T) {
 	u := newSlowUser(t, "waits for the blocks of a real lab")
 	script := []string{"trap 'cairn lab down || true' EXIT", "cairn lab up --detach", "cairn rpc waitforblockheight 2 --node node1"}

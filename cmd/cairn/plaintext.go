@@ -48,7 +48,8 @@ func tableCells(row string) []string {
 	return strings.Split(strings.ReplaceAll(strings.ReplaceAll(strings.Trim(row, "| "), " | ", "\t"), `\|`, "|"), "\t")
 }
 
-// writeTableRow writes the first cell on a line of its own, and the others below it, with their titles if there are several.
+// writeTableRow writes the first cell on a line of its own, and the others below it, with their titles if there are
+// several.
 func writeTableRow(w io.Writer, columns, cells []string) {
 	cmdutil.Wrap(w, "  ", cells[0])
 	for i := 1; i < min(len(cells), len(columns)); i++ {

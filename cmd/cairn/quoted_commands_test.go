@@ -14,7 +14,8 @@ import (
 
 var quotedCommand = regexp.MustCompile("`cairn ([^`\n]+)`")
 
-// TestCommandsQuotedInDocsAndMessagesExist checks that all commands quoted in docs, alert rules, messages and comments exist.
+// TestCommandsQuotedInDocsAndMessagesExist checks that all commands quoted in docs, alert rules, messages and comments
+// exist.
 func TestCommandsQuotedInDocsAndMessagesExist(t *testing.T) {
 	root := rootCommand()
 	root.InitDefaultCompletionCmd("bash")

@@ -51,8 +51,8 @@ func shape(output string) string {
 	return output
 }
 
-// hasShape reports whether an output has the shape that a page shows. There, a line … stands for any lines, and … at the
-// end of a line for the rest of it.
+// hasShape reports whether an output has the shape that a page shows. There, a line … stands for any lines, and … at
+// the end of a line for the rest of it.
 func hasShape(output, shown string) bool {
 	pattern := ""
 	for line := range strings.Lines(shape(shown)) {

@@ -19,7 +19,8 @@ import (
 	"cairn/rpc"
 )
 
-// member starts a node of the network that the flags select, with a wallet. The wallet has the prefunded coins if funded is true.
+// member starts a node of the network that the flags select, with a wallet. The wallet has the prefunded coins if
+// funded is true.
 func (u *user) member(name string, funded bool, network []string, flags ...string) *node {
 	u.Helper()
 	n := u.newNode(u.path(name))
@@ -115,7 +116,8 @@ func TestWalletSaysThatTheNodeHasNotReachedItsPeer(t *testing.T) {
 	n.expect("send --all --dry-run "+n.run("wallet", "address"), cmdutil.ExitOK, "may have further coins: "+why)
 }
 
-// startClub starts a network with the observer obs and the only validator ann, whose block 4 is final. They are not connected.
+// startClub starts a network with the observer obs and the only validator ann, whose block 4 is final. They are not
+// connected.
 func startClub(t *testing.T) (obs, ann *node, network []string) {
 	c := newClub(t, "ann")
 	u, network := c.user, []string{"--network-file", c.path("club.json")}
@@ -125,8 +127,8 @@ func startClub(t *testing.T) (obs, ann *node, network []string) {
 	return obs, ann, network
 }
 
-// Finality stalls just after a block is notarised, and a heavier branch replaces that block. The epoch outlasts the test,
-// so the validator votes only at its start, for a block that it has imported.
+// Finality stalls just after a block is notarised, and a heavier branch replaces that block. The epoch outlasts the
+// test, so the validator votes only at its start, for a block that it has imported.
 func TestVerdictGivesNoRiskAgainstTheVotes(t *testing.T) {
 	c := newClubWithEpoch(t, 24*time.Hour, "ann")
 	network := []string{"--network-file", c.path("club.json")}

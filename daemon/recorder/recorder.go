@@ -55,8 +55,8 @@ func Open(path, name string) (*Recorder, error) {
 // lineStart is the text with which every line of a history file begins.
 const lineStart = `{"k":`
 
-// trimPartialLine deletes the last line if it is incomplete, because the process may have been killed while writing it. If the
-// file does not begin like a history, it may belong to another program, and trimPartialLine returns an error.
+// trimPartialLine deletes the last line if it is incomplete, because the process may have been killed while writing it.
+// If the file does not begin like a history, it may belong to another program, and trimPartialLine returns an error.
 func (r *Recorder) trimPartialLine() error {
 	size, err := r.file.Seek(0, 2)
 	if err != nil || size == 0 {
@@ -142,8 +142,8 @@ func (r *Recorder) Start(self string, p *chain.Params, s node.Store, waits []cha
 	return nil
 }
 
-// unrecordedBlocks returns the ids of those blocks on the best chain that are not in the file yet, newest first. The last
-// argument is the tip's entry in the store.
+// unrecordedBlocks returns the ids of those blocks on the best chain that are not in the file yet, newest first. The
+// last argument is the tip's entry in the store.
 func (r *Recorder) unrecordedBlocks(p *chain.Params, s node.Store, at node.Entry) (ids []chain.Hash, err error) {
 	for at.State.ID != p.GenesisID() && !r.known[at.State.ID] {
 		ids = append(ids, at.State.ID)

@@ -11,8 +11,8 @@ func Allocated(f func()) uint64 {
 	return after.TotalAlloc - before.TotalAlloc
 }
 
-// AllocatesMore reports whether f allocates more than limit bytes, and how many. It repeats a measurement that is too high,
-// because the runtime allocates about 5 kB whenever it starts a thread.
+// AllocatesMore reports whether f allocates more than limit bytes, and how many. It repeats a measurement that is too
+// high, because the runtime allocates about 5 kB whenever it starts a thread.
 func AllocatesMore(limit int, f func()) (took uint64, more bool) {
 	for range 100 {
 		if took = Allocated(f); took <= uint64(limit) {

@@ -17,8 +17,8 @@ import (
 // Program is the file that cairntest.Program returns instead of building one, if it is not "".
 var Program string
 
-// DefineProgramFlag lets the flag -program set Program. Tests call it, because other modules can import cairntest, and may
-// have such a flag themselves.
+// DefineProgramFlag lets the flag -program set Program. Tests call it, because other modules can import cairntest, and
+// may have such a flag themselves.
 func DefineProgramFlag() {
 	flag.StringVar(&Program, "program", "", "test this `FILE` instead of a program built from the sources")
 }
@@ -131,7 +131,8 @@ func (p *Process) Signal(s os.Signal) {
 	}
 }
 
-// Wait waits without a time limit until the process exits. It returns the exit code, or -1 if a signal ended the process.
+// Wait waits without a time limit until the process exits. It returns the exit code, or -1 if a signal ended the
+// process.
 func (p *Process) Wait() int {
 	<-p.ended
 	return p.Cmd.ProcessState.ExitCode()

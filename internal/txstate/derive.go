@@ -104,7 +104,8 @@ func (p Place) State() State {
 	return State{Name: Waiting}
 }
 
-// stateFromInput returns the state that one input gives its transaction. If the input has no rival, the state has no name yet.
+// stateFromInput returns the state that one input gives its transaction. If the input has no rival, the state has no
+// name yet.
 func (s *search) stateFromInput(id chain.Hash, tx *chain.Tx, in chain.Input) (State, error) {
 	coin, err := s.Coin(in)
 	switch {

@@ -68,8 +68,8 @@ func (f Facts) Blindness(subject string) string {
 	return strings.Join(why, ", and ")
 }
 
-// describeExclusion describes a payment or block that the best chain excludes. count says on how many nodes its rival has the
-// requested depth.
+// describeExclusion describes a payment or block that the best chain excludes. count says on how many nodes its rival
+// has the requested depth.
 func (f Facts) describeExclusion(g Goal, count converge.Verdict, ruledOut bool) string {
 	s := fmt.Sprintf("not ruled out yet: its rival is %d deep on this node, and must be ", max(f.Nodes[0].Against, 1))
 	switch {

@@ -37,8 +37,8 @@ type honest struct {
 	written map[string]bool       // deviations that the history already contains
 }
 
-// recordDeviation records in the history that the node did something that no honest node does. It records each such deed
-// only once per Turn. If the node has no peers, it records nothing, because the deed then affects no other node.
+// recordDeviation records in the history that the node did something that no honest node does. It records each such
+// deed only once per Turn. If the node has no peers, it records nothing, because the deed then affects no other node.
 func (h honest) recordDeviation(deed string) { h.recordDeviationOnce(&history.Record{Why: deed}) }
 
 func (h honest) recordDeviationOnce(deed *history.Record) {

@@ -79,8 +79,8 @@ func (s *selfish) Tick(now chain.Time) (node.Outcome, error) {
 	return s.reactIfPublicChainGrew(now, s.Best().ID, out, err)
 }
 
-// reactIfPublicChainGrew makes the next move if a block has extended the public chain. This can be the given block, or one that has
-// arrived earlier but could not be connected.
+// reactIfPublicChainGrew makes the next move if a block has extended the public chain. This can be the given block, or
+// one that has arrived earlier but could not be connected.
 func (s *selfish) reactIfPublicChainGrew(now chain.Time, id chain.Hash, out node.Outcome, err error) (node.Outcome, error) {
 	for _, id := range []chain.Hash{id, s.Best().ID} {
 		if err == nil {

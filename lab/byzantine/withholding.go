@@ -46,8 +46,8 @@ func (w *withholding) Template(now chain.Time, pay chain.Address) (*chain.Block,
 	return b, nil
 }
 
-// newSelfPayment creates a payment from the node to itself that is valid in the next block. It returns nil if no coin is
-// available.
+// newSelfPayment creates a payment from the node to itself that is valid in the next block. It returns nil if no coin
+// is available.
 func (w *withholding) newSelfPayment(now chain.Time) *chain.Tx {
 	w.made++
 	for _, coin := range w.purse.Coins {

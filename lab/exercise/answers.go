@@ -17,8 +17,8 @@ import (
 // announced later, or never, counts as withheld. Honest nodes announce a block immediately.
 const late = 2000
 
-// checkEvidence checks the student's evidence against the node that the student has named: a payment whose coin this node
-// spent twice, or a block that it withheld.
+// checkEvidence checks the student's evidence against the node that the student has named: a payment whose coin this
+// node spent twice, or a block that it withheld.
 func (a *attempt) checkEvidence() Check {
 	said := strings.ToUpper(strings.Trim(a.answer.Proof, " #.,"))
 	if said == "" {
@@ -63,7 +63,8 @@ func (a *attempt) isSpentTwice(name string) bool {
 	})
 }
 
-// wasBlockWithheld reports whether the Byzantine node found a block of the given height, and announced it late or never.
+// wasBlockWithheld reports whether the Byzantine node found a block of the given height, and announced it late or
+// never.
 func (a *attempt) wasBlockWithheld(height uint64) bool {
 	news := a.live.News()
 	return slices.ContainsFunc(news.Blocks, func(b sim.BlockUpdate) bool {

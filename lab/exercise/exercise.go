@@ -12,8 +12,8 @@ import (
 	"cairn/lab/scenario"
 )
 
-// Exercise is a revision of an exercise. Its texts and events contain placeholders: $1 to $6 for the names of nodes, and $%
-// for the attacker's share of the hash rate. Each instance replaces them with randomly chosen values.
+// Exercise is a revision of an exercise. Its texts and events contain placeholders: $1 to $6 for the names of nodes,
+// and $% for the attacker's share of the hash rate. Each instance replaces them with randomly chosen values.
 type Exercise struct {
 	Name     string  `json:"name"`     // name in a Ref and in the output of `cairn lab mark`
 	Revision int     `json:"revision"` // number of the revision, starting with 1
@@ -132,8 +132,8 @@ difficulty fixed
 links    50ms
 `
 
-// newPlaceholderReplacer assigns random values to the placeholders $1 to $6 and $%. It returns a Replacer that inserts them into a
-// text.
+// newPlaceholderReplacer assigns random values to the placeholders $1 to $6 and $%. It returns a Replacer that inserts
+// them into a text.
 func (i *Instance) newPlaceholderReplacer(chance *rand.Rand) *strings.Replacer {
 	k := chance.IntN(max(1, len(i.shares))) // drawn in every exercise, because the later draws depend on it
 	if len(i.shares) > 0 {

@@ -76,8 +76,8 @@ func (s *Solution) originProgramName() string {
 	return "cairn " + s.Version
 }
 
-// checksum returns a checksum of the solution with the given result. Unlike the hash of the history, it does not depend on
-// the simulator, so every later version can verify it. It has no secret: it detects edited links, not forged ones.
+// checksum returns a checksum of the solution with the given result. Unlike the hash of the history, it does not depend
+// on the simulator, so every later version can verify it. It has no secret: it detects edited links, not forged ones.
 // Links contain it, so its input must never change.
 func (s *Solution) checksum(solved bool, hash string) string {
 	text := fmt.Appendf(nil, "%+q %d %d %+q %+q %t %+q", s.Ref, s.Answer.Bet, s.Answer.Depth, s.Answer.Node, s.Answer.Proof, solved, hash)

@@ -11,7 +11,8 @@ import (
 
 func never() error { return nil }
 
-// checked returns a solution of the exercise `safe`, with the result that the page adds to it. Ada's correct depth is 8.
+// checked returns a solution of the exercise `safe`, with the result that the page adds to it. Ada's correct depth is
+// 8.
 func checked(t *testing.T, depth int) Solution {
 	t.Helper()
 	s := Solution{Ref: "exercise safe@1 1 Ada", Answer: Answer{Depth: depth}, Version: "0.4.0-1a2b3c4d"}

@@ -155,7 +155,8 @@ func (a *attempt) replay() (err error) {
 	return a.advanceTo(a.Scenario.Until.Milliseconds())
 }
 
-// advanceTo advances the run to the given time, or to the end of the scenario. It calls a.ended after each simulated second.
+// advanceTo advances the run to the given time, or to the end of the scenario. It calls a.ended after each simulated
+// second.
 func (a *attempt) advanceTo(until int64) error {
 	for {
 		next := min(until, a.live.Now()+1000)
@@ -201,8 +202,8 @@ func (a *attempt) checkEventLimit(n int) Check {
 		phrase.Count("{n} action", "{n} actions", len(a.acts)))
 }
 
-// checkAttackerActedAlone checks that the student applied only events that the attacker can cause without the help of other nodes:
-// to disconnect, to reconnect, and to make payments.
+// checkAttackerActedAlone checks that the student applied only events that the attacker can cause without the help of
+// other nodes: to disconnect, to reconnect, and to make payments.
 func (a *attempt) checkAttackerActedAlone() Check {
 	text := "only " + a.first + " acts"
 	var made []*scenario.Payment
@@ -249,8 +250,8 @@ func (a *attempt) checkNoEventsApplied() Check {
 // accusedNode returns the name of the node that the student calls Byzantine.
 func (a *attempt) accusedNode() string { return strings.ToLower(strings.TrimSpace(a.answer.Node)) }
 
-// checkAccusedIsByzantine checks whether the student named the Byzantine node. If not, the check does not reveal the correct
-// name.
+// checkAccusedIsByzantine checks whether the student named the Byzantine node. If not, the check does not reveal the
+// correct name.
 func (a *attempt) checkAccusedIsByzantine() Check {
 	said := a.accusedNode()
 	if said == "" {

@@ -123,8 +123,8 @@ at 180s  start $2
 at 210s  $3 pays $5 5 as ORDER5
 `
 
-// undo returns an exercise in which the student undoes a payment. The parameters depth and word are the payment's number
-// of confirmations, in digits and as a word. odds is the average number of attempts until one succeeds.
+// undo returns an exercise in which the student undoes a payment. The parameters depth and word are the payment's
+// number of confirmations, in digits and as a word. odds is the average number of attempts until one succeeds.
 func undo(name, title, word string, depth, odds int) Exercise {
 	return Exercise{
 		Name: name, Revision: 1, Title: title,

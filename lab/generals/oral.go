@@ -29,8 +29,8 @@ func Oral(b Battle) Result {
 	return b.outcome(messages, func(i byte) Order { return b.majorityOrder(i, heard[i], "\x00") })
 }
 
-// relayMessages returns the messages by which the receiver of m forwards the order to all generals who are not in its path.
-// A traitor forwards the opposite order.
+// relayMessages returns the messages by which the receiver of m forwards the order to all generals who are not in its
+// path. A traitor forwards the opposite order.
 func (b *Battle) relayMessages(m oral) (list []oral) {
 	if len(m.path) > b.Traitors {
 		return nil

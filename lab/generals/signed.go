@@ -61,8 +61,8 @@ func Signed(b Battle) (Result, error) {
 	}), s.err
 }
 
-// relayMessages returns the messages by which the receiver of m forwards the order to all generals who have not signed it. A
-// traitor forwards a forged order.
+// relayMessages returns the messages by which the receiver of m forwards the order to all generals who have not signed
+// it. A traitor forwards a forged order.
 func (s *signedBattle) relayMessages(m signed) (list []signed) {
 	next := signed{order: m.order, signers: slices.Clone(m.signers), signatures: slices.Clone(m.signatures)}
 	if s.isTraitor(m.to) {
@@ -78,8 +78,8 @@ func (s *signedBattle) relayMessages(m signed) (list []signed) {
 	return list
 }
 
-// forgeOppositeOrder returns a message with the opposite order. The traitors among the signers sign the new order. The signatures
-// of loyal generals are copied from m, and are no longer valid.
+// forgeOppositeOrder returns a message with the opposite order. The traitors among the signers sign the new order. The
+// signatures of loyal generals are copied from m, and are no longer valid.
 func (s *signedBattle) forgeOppositeOrder(m signed) signed {
 	forged := signed{order: m.order.opposite()}
 	for i, signer := range m.signers {

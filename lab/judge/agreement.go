@@ -19,8 +19,8 @@ func (j *Judge) checkAgreement(c *scenario.Expectation, s span) (Verdict, string
 	return j.checkRecentBlockShared(s)
 }
 
-// checkAgreementThroughout checks that the nodes were never left split, that their shared chain kept advancing, and that
-// they agreed at the end.
+// checkAgreementThroughout checks that the nodes were never left split, that their shared chain kept advancing, and
+// that they agreed at the end.
 func (j *Judge) checkAgreementThroughout(s span) (Verdict, string) {
 	var worst worstVerdict
 	for _, p := range j.periods { // separated nodes have drifted furthest apart just before the faults change
@@ -35,7 +35,8 @@ func (j *Judge) checkAgreementThroughout(s span) (Verdict, string) {
 	return worst.verdict, worst.detail
 }
 
-// checkAgreementAtEnd checks that the nodes were not split at the end of a period, and shared a recent block from that period.
+// checkAgreementAtEnd checks that the nodes were not split at the end of a period, and shared a recent block from that
+// period.
 func (j *Judge) checkAgreementAtEnd(s span) (Verdict, string) {
 	if v, text := j.checkNotSplit(s.to); v == Fail {
 		return v, text
@@ -59,8 +60,9 @@ func (j *Judge) checkNotSplit(time int64) (Verdict, string) {
 		noPath(groups), j.formatTime(time), shared.height, best-shared.height)
 }
 
-// checkSharedChainAdvances checks that the chain that honest nodes share kept advancing: from any moment of the period on, they come
-// to share a newer block within maxRecentBlockAge, or by the time they have found agreeBlocks blocks if that takes longer.
+// checkSharedChainAdvances checks that the chain that honest nodes share kept advancing: from any moment of the period
+// on, they come to share a newer block within maxRecentBlockAge, or by the time they have found agreeBlocks blocks if
+// that takes longer.
 func (j *Judge) checkSharedChainAdvances(s span) (Verdict, string) {
 	worst := worstVerdict{Pass, fmt.Sprintf("the shared chain kept advancing from %s to %s", j.formatTime(s.from), j.formatTime(s.to))}
 	nodes := j.honestNodes(nil)

@@ -27,8 +27,8 @@ func (j *Judge) explainNotBanned(n *node, s span) (Verdict, string) {
 // banMS is the time in milliseconds within which honest nodes must ban a node that sends invalid messages.
 const banMS = 2 * settleMS
 
-// checkNoHonestBanned checks that no honest node banned another honest node during a period. If honest nodes did not even
-// receive each other's blocks, the verdict is Unknown.
+// checkNoHonestBanned checks that no honest node banned another honest node during a period. If honest nodes did not
+// even receive each other's blocks, the verdict is Unknown.
 func (j *Judge) checkNoHonestBanned(s span) (Verdict, string) {
 	if _, who := j.firstBan(s, func(n *node) bool { return n.honest }); who != "" {
 		return Fail, who

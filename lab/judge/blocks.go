@@ -84,7 +84,8 @@ func (t *tree) linkBlocks() {
 	slices.SortFunc(t.found, byFound)
 }
 
-// decodeBlock reads the contents of a block, and indexes its payments. It returns false if the encoded block is malformed.
+// decodeBlock reads the contents of a block, and indexes its payments. It returns false if the encoded block is
+// malformed.
 func (t *tree) decodeBlock(b *block) bool {
 	if t.validated != nil {
 		known := t.validated(b.id)
@@ -182,8 +183,8 @@ func commonAncestor(a, b *block) *block {
 	return a
 }
 
-// ancestorsFoundSince yields b and its ancestors, newest first, as long as they were found at the given time or later. b may be
-// nil.
+// ancestorsFoundSince yields b and its ancestors, newest first, as long as they were found at the given time or later.
+// b may be nil.
 func (b *block) ancestorsFoundSince(time int64) iter.Seq[*block] {
 	return func(yield func(*block) bool) {
 		for at := b; at != nil && !at.root && at.found >= time; at = at.parent {
@@ -207,8 +208,8 @@ func (t *tree) Ancestor(tip chain.Hash, height uint64) (chain.Hash, bool) {
 	return t.blocks[tip].ancestorAt(height).id, true
 }
 
-// paymentDepth returns the depth of a payment on the branch that ends in tip, as converge.OfTx defines it. It returns 0 if tip
-// is nil.
+// paymentDepth returns the depth of a payment on the branch that ends in tip, as converge.OfTx defines it. It returns 0
+// if tip is nil.
 func (t *tree) paymentDepth(tip *block, payment chain.Hash) int64 {
 	if tip == nil {
 		return 0

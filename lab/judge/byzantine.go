@@ -10,8 +10,8 @@ import (
 	"cairn/lab/scenario"
 )
 
-// behaviourChangeHadEffect reports whether a change of a node's behaviour had an effect: the node's history must contain an action
-// that only a Byzantine node performs. The returned text describes the result.
+// behaviourChangeHadEffect reports whether a change of a node's behaviour had an effect: the node's history must
+// contain an action that only a Byzantine node performs. The returned text describes the result.
 func (j *Judge) behaviourChangeHadEffect(e *event) (bool, string) {
 	n := j.nodes[e.Nodes[0]]
 	at := n.behaviourChangeIndex(e)
@@ -42,7 +42,8 @@ func (j *Judge) behaviourChangeHadEffect(e *event) (bool, string) {
 	return true, fmt.Sprintf("%s was %s: it %s", n.name, e.Behaviour, deed)
 }
 
-// neverMinedOwnPayment reports whether a node accepted a payment of its own during a period, and found no block that contains it.
+// neverMinedOwnPayment reports whether a node accepted a payment of its own during a period, and found no block that
+// contains it.
 func (j *Judge) neverMinedOwnPayment(n *node, s span) bool {
 	for r := range j.lab.ofKind(history.Pay, s) {
 		if r.ID != nil && r.From == n.name && r.Via == n.name {
@@ -52,8 +53,8 @@ func (j *Judge) neverMinedOwnPayment(n *node, s span) bool {
 	return false
 }
 
-// behaviourChangeIndex returns the index of the record that the node wrote when the event e changed its behaviour, or −1 if
-// there is none. The lab and the node record the event at slightly different times, so the record closest to the
+// behaviourChangeIndex returns the index of the record that the node wrote when the event e changed its behaviour, or
+// −1 if there is none. The lab and the node record the event at slightly different times, so the record closest to the
 // lab's time is chosen.
 func (n *node) behaviourChangeIndex(e *event) int {
 	best, off := -1, int64(0)

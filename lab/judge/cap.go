@@ -64,8 +64,8 @@ func (j *Judge) measurePartitions() CAP {
 	return result
 }
 
-// firstAgreementAfter returns the first time after the end of a partition at which all honest nodes had the same tip. If there
-// is none, it returns the end of the run and false.
+// firstAgreementAfter returns the first time after the end of a partition at which all honest nodes had the same tip.
+// If there is none, it returns the end of the run and false.
 func (j *Judge) firstAgreementAfter(c *linkFault) (int64, bool) {
 	nodes := j.honestNodes(nil)
 	for t := range j.tipChangeTimes(nodes, c.to, j.end) {
@@ -76,8 +76,8 @@ func (j *Judge) firstAgreementAfter(c *linkFault) (int64, bool) {
 	return j.end, false
 }
 
-// measureSide measures how the nodes on one side of a partition handled the payments that were submitted to them during it.
-// It counts the reorganisations until the time agreed.
+// measureSide measures how the nodes on one side of a partition handled the payments that were submitted to them during
+// it. It counts the reorganisations until the time agreed.
 func (j *Judge) measureSide(nodes []*node, s span, agreed int64) Side {
 	side := Side{Nodes: namesOf(nodes), Waits: j.compareDepthAndFinality(nodes, s)}
 	nodes = preferHonest(nodes) // a payment on a secret branch is not confirmed

@@ -23,8 +23,8 @@ func (j *Judge) checkClaim(c *scenario.Expectation) Check {
 	return newCheck("expect "+c.Text, c.Line, worst.verdict, "%s", worst.detail)
 }
 
-// claimPeriods returns the periods to which a claim applies. While the run is in progress, these include periods of planned
-// events, such as a partition that has not started yet.
+// claimPeriods returns the periods to which a claim applies. While the run is in progress, these include periods of
+// planned events, such as a partition that has not started yet.
 func (j *Judge) claimPeriods(c *scenario.Expectation) (list []span) {
 	switch c.Span {
 	case scenario.BeforeCut:

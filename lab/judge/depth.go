@@ -57,8 +57,8 @@ func (j *Judge) periodsAtDepth(n *node, payment chain.Hash, depth int64, s span)
 	return n.periodsWithTip(s, func(tip *block) bool { return reachesDepth(j.tree.paymentDepth(tip, payment), depth) })
 }
 
-// worstPaymentDepth returns the depth of a payment on the node where it was farthest from the required depth, and a sentence that
-// states it. The list of nodes must not be empty.
+// worstPaymentDepth returns the depth of a payment on the node where it was farthest from the required depth, and a
+// sentence that states it. The list of nodes must not be empty.
 func (j *Judge) worstPaymentDepth(name string, required int64, nodes []*node, time int64) (int64, string) {
 	worst, at := int64(0), nodes[0]
 	for i, n := range nodes {
@@ -72,8 +72,8 @@ func (j *Judge) worstPaymentDepth(name string, required int64, nodes []*node, ti
 	return worst, fmt.Sprintf("%s was %d deep on %s at %s", name, worst, at.name, j.formatTime(time))
 }
 
-// explainTooShallow returns the verdict on a payment that never had enough confirmations on all of the given nodes at the
-// same time. The verdict is Fail only if enough blocks were found: one block more than the required confirmations,
+// explainTooShallow returns the verdict on a payment that never had enough confirmations on all of the given nodes at
+// the same time. The verdict is Fail only if enough blocks were found: one block more than the required confirmations,
 // because the first block may have been found before the payment reached its miner.
 func (j *Judge) explainTooShallow(name string, depth int64, nodes []*node, s span) (Verdict, string) {
 	if !slices.ContainsFunc(nodes, func(n *node) bool { return n.tipAt(s.to) != nil }) {

@@ -12,8 +12,8 @@ import (
 	"cairn/lab/scenario"
 )
 
-// checkFaultsHadEffect checks for every planned fault whether the histories show an effect. If a fault had no effect, the scenario
-// proves nothing.
+// checkFaultsHadEffect checks for every planned fault whether the histories show an effect. If a fault had no effect,
+// the scenario proves nothing.
 func (j *Judge) checkFaultsHadEffect() []Check {
 	var checks []Check
 	// for each line number in the scenario, the index of its check; an event that is repeated has only one check
@@ -41,8 +41,8 @@ func (j *Judge) checkFaultsHadEffect() []Check {
 	return checks
 }
 
-// checkFaultHadEffect checks that the lab executed a planned event, and that the event had an effect according to the function
-// proof. The map left contains the executed events that have not been matched with a planned event yet.
+// checkFaultHadEffect checks that the lab executed a planned event, and that the event had an effect according to the
+// function proof. The map left contains the executed events that have not been matched with a planned event yet.
 func (j *Judge) checkFaultHadEffect(planned *scenario.Event, proof func(*event) (bool, string), left map[string][]*event) Check {
 	name := "fault: " + planned.Text
 	for list := left[planned.Text]; len(list) > 0; list = list[1:] {
@@ -65,7 +65,8 @@ func (j *Judge) checkFaultHadEffect(planned *scenario.Event, proof func(*event) 
 	return newCheck(name, planned.Line, Unknown, "the fault had no effect: the run has no such event at %v", planned.At)
 }
 
-// effectTestFor returns the function that checks whether a planned event had an effect, or nil if the event needs no check.
+// effectTestFor returns the function that checks whether a planned event had an effect, or nil if the event needs no
+// check.
 func (j *Judge) effectTestFor(planned *scenario.Event) func(*event) (bool, string) {
 	switch planned.Action {
 	case scenario.Cut, scenario.Mute:
@@ -134,9 +135,9 @@ func setOf(nodes []*node) map[*node]bool {
 
 type direction struct{ from, to []*node }
 
-// blockedDirections returns the directions in which a partition blocks messages. It omits those in which other nodes may
-// relay blocks around the partition. Byzantine nodes on neither side of a cut, as in an eclipse attack, may relay only
-// the blocks of its first side.
+// blockedDirections returns the directions in which a partition blocks messages. It omits those in which other nodes
+// may relay blocks around the partition. Byzantine nodes on neither side of a cut, as in an eclipse attack, may relay
+// only the blocks of its first side.
 func (j *Judge) blockedDirections(e *scenario.Event) (list []direction) {
 	sides := e.Groups
 	if e.Action == scenario.Mute {
@@ -162,8 +163,8 @@ func (j *Judge) blockedDirections(e *scenario.Event) (list []direction) {
 	return list
 }
 
-// finderIndex returns the index of the node that found the block, or −1 if it is unknown. The coinbase pays to that node's
-// address.
+// finderIndex returns the index of the node that found the block, or −1 if it is unknown. The coinbase pays to that
+// node's address.
 func (j *Judge) finderIndex(b *block) int {
 	if i, known := j.wallets[b.miner]; known {
 		return i
@@ -179,8 +180,8 @@ func (j *Judge) finderOf(b *block) *node {
 	return nil
 }
 
-// stopOrStartHadEffect reports whether nodes were stopped, killed or started as requested. After a stop, the node's history
-// must have a gap. After a start, it must contain a start record.
+// stopOrStartHadEffect reports whether nodes were stopped, killed or started as requested. After a stop, the node's
+// history must have a gap. After a start, it must contain a start record.
 func (j *Judge) stopOrStartHadEffect(e *event) (bool, string) {
 	for _, i := range e.Nodes {
 		n := j.nodes[i]

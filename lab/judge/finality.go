@@ -21,7 +21,8 @@ const (
 	luckyEpochs = 60 // otherwise; if a third of the epochs fail, fewer than 1 in 10,000 such periods lack three good ones in a row
 )
 
-// finalBlockAt returns the last block that had become final on the node at the given time. Its block is nil if there is none.
+// finalBlockAt returns the last block that had become final on the node at the given time. Its block is nil if there is
+// none.
 func (n *node) finalBlockAt(time int64) tip {
 	if i := sort.Search(len(n.finals), func(i int) bool { return n.finals[i].time > time }); i > 0 {
 		return n.finals[i-1]
@@ -100,8 +101,8 @@ func (j *Judge) byzantineValidators() (names []string) {
 }
 
 // whyNoConflictPossible says why no final blocks can conflict, or returns "" if they can. A conflict needs as many
-// traitors as any two quorums have in common, which is more than a third of the validators. The quorum is not taken from
-// package finality, so that a mistake there cannot excuse a conflict.
+// traitors as any two quorums have in common, which is more than a third of the validators. The quorum is not taken
+// from package finality, so that a mistake there cannot excuse a conflict.
 func (j *Judge) whyNoConflictPossible() string {
 	all, traitors := len(j.tree.params.Validators.Members), len(j.byzantineValidators())
 	if needed := 2*(2*all/3+1) - all; traitors < needed {
@@ -110,7 +111,8 @@ func (j *Judge) whyNoConflictPossible() string {
 	return ""
 }
 
-// checkFinalitySafety checks the safety of finality. Without the lab's history, it is unknown which validators are traitors.
+// checkFinalitySafety checks the safety of finality. Without the lab's history, it is unknown which validators are
+// traitors.
 func (j *Judge) checkFinalitySafety() Check {
 	traitors, finals := j.byzantineValidators(), 0
 	for _, n := range j.honestNodes(nil) {
@@ -136,8 +138,8 @@ func (j *Judge) checkFinalitySafety() Check {
 		"but more than a third of the validators were traitors (%s): %s", strings.Join(traitors, " "), conflict)
 }
 
-// checkNoFinalUndone checks that no honest node undid a final block during a period. A conflict counts too, because one of
-// the two blocks must be undone to end it.
+// checkNoFinalUndone checks that no honest node undid a final block during a period. A conflict counts too, because one
+// of the two blocks must be undone to end it.
 func (j *Judge) checkNoFinalUndone(s span) (Verdict, string) {
 	if time, text := j.firstFinalityConflict(); time < s.to {
 		return Fail, text

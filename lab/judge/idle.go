@@ -29,8 +29,8 @@ func (e IdleEvent) String() string {
 	return fmt.Sprintf("%s did nothing %s: %s", text, when, e.Why)
 }
 
-// eventsWithoutEffect returns the events that did nothing and have no Check, sorted by time. Events with the same text share an
-// element.
+// eventsWithoutEffect returns the events that did nothing and have no Check, sorted by time. Events with the same text
+// share an element.
 func (j *Judge) eventsWithoutEffect() []IdleEvent {
 	all := slices.Concat(j.refusedPayments(), j.eventsWithoutChange(), j.unexecutedEvents())
 	slices.SortStableFunc(all, func(a, b IdleEvent) int { return cmp.Compare(a.At, b.At) })

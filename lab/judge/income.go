@@ -36,8 +36,8 @@ func (j *Judge) checkBlockShare(c *scenario.Expectation, s span) (Verdict, strin
 	return verdict, text
 }
 
-// withheldTip returns the tip of a Byzantine node at the given time if no honest node had stored it, and its branch could
-// become the best chain: it contains the final blocks, and has no less work. Otherwise, it returns nil.
+// withheldTip returns the tip of a Byzantine node at the given time if no honest node had stored it, and its branch
+// could become the best chain: it contains the final blocks, and has no less work. Otherwise, it returns nil.
 func (j *Judge) withheldTip(n *node, time int64) *block {
 	tip := n.tipAt(time)
 	if m, _ := n.behaviour.at(time - 1).Describe(); !m.Withholds || tip == nil || j.bestTipAt(time).state.Beats(tip.state) {

@@ -74,7 +74,8 @@ func (f *linkFault) liftedBy(e *event) bool {
 	return e.Action == scenario.Heal
 }
 
-// affectsNamedOrOtherLinks reports whether the fault still affects links that an event names, and links that it does not name.
+// affectsNamedOrOtherLinks reports whether the fault still affects links that an event names, and links that it does
+// not name.
 func (t *timeline) affectsNamedOrOtherLinks(f *linkFault, e *event) (named, others bool) {
 	if e.links.senders == nil {
 		return true, false
@@ -139,8 +140,8 @@ func (t *timeline) isLinkBlocked(from, to int, time int64) bool {
 	})
 }
 
-// partitionSideOf returns the nodes on the same side as n of a partition that lasted for a whole period, or all nodes if there
-// is no such partition.
+// partitionSideOf returns the nodes on the same side as n of a partition that lasted for a whole period, or all nodes
+// if there is no such partition.
 func (t *timeline) partitionSideOf(n *node, s span) []*node {
 	for _, c := range t.conditionsAt(s.from).faults {
 		for _, group := range c.event.Groups {

@@ -18,8 +18,8 @@ const (
 	backlogShare = 100 // one more block is allowed for each of this many blocks that a node lacks when a period begins
 )
 
-// checkLiveness checks that the chain that honest nodes share kept growing while messages were lost. It returns false if
-// the run has no such period.
+// checkLiveness checks that the chain that honest nodes share kept growing while messages were lost. It returns false
+// if the run has no such period.
 func (j *Judge) checkLiveness() (Check, bool) {
 	var worst worstVerdict
 	var longest int64
@@ -54,8 +54,8 @@ func (j *Judge) checkLivenessDuring(c *conditions) (int64, Check) {
 	return s.blocks, newCheck(ruleLive, 0, Fail, "%s", what)
 }
 
-// explainLagUnderLoss returns the verdict on the claim that all nodes agree, if messages are lost at the given time and the
-// last block that the nodes share is too old.
+// explainLagUnderLoss returns the verdict on the claim that all nodes agree, if messages are lost at the given time and
+// the last block that the nodes share is too old.
 func (j *Judge) explainLagUnderLoss(shared *block, c *conditions, at int64) (Verdict, string) {
 	found := j.countBlocks(span{max(c.from, shared.found+1), at}, nil)
 	what := fmt.Sprintf("the last common block, at height %d, is older, and %s found after it while messages were lost",
@@ -111,8 +111,9 @@ func sharedBlock(nodes []*node, time int64) (shared *block, best uint64) {
 	return shared, best
 }
 
-// whyStallIsAllowed returns why the shared chain of correct nodes may stall under the given conditions, or "" if it must not. It
-// uses only the scenario's figures: with measured delays, nodes that synchronise badly would extend their own deadline.
+// whyStallIsAllowed returns why the shared chain of correct nodes may stall under the given conditions, or "" if it
+// must not. It uses only the scenario's figures: with measured delays, nodes that synchronise badly would extend their
+// own deadline.
 func (j *Judge) whyStallIsAllowed(c *conditions) string {
 	var links scenario.Links
 	var shape scenario.Topology

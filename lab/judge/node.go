@@ -121,7 +121,8 @@ func (n *node) addTipChange(t *tree, r history.Entry) {
 	}
 }
 
-// tipAt returns the tip of the node's best chain at the given time, or nil if the time is before the node's first start.
+// tipAt returns the tip of the node's best chain at the given time, or nil if the time is before the node's first
+// start.
 func (n *node) tipAt(time int64) *block {
 	if i := n.tipIndexAfter(time); i > 0 {
 		return n.tips[i-1].block

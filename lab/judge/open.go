@@ -82,8 +82,8 @@ func (j *Judge) openUnlessDecided(c *scenario.Expectation, s span, v Verdict) Ve
 	return Open
 }
 
-// markUndecidedRulesOpen replaces verdicts on the rules with Open while the run is in progress. It keeps violations that the
-// rest of the run cannot remedy.
+// markUndecidedRulesOpen replaces verdicts on the rules with Open while the run is in progress. It keeps violations
+// that the rest of the run cannot remedy.
 func (j *Judge) markUndecidedRulesOpen(rules []Check) []Check {
 	for i := range rules {
 		c := &rules[i]
@@ -94,8 +94,8 @@ func (j *Judge) markUndecidedRulesOpen(rules []Check) []Check {
 	return rules
 }
 
-// effectUndecided reports whether the rest of the run can still change the verdict on an event. proven states whether the
-// histories so far prove that the event had an effect.
+// effectUndecided reports whether the rest of the run can still change the verdict on an event. proven states whether
+// the histories so far prove that the event had an effect.
 func (j *Judge) effectUndecided(e *event, proven bool) bool {
 	switch e.Action {
 	case scenario.Lose:

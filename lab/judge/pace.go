@@ -38,8 +38,8 @@ func (j *Judge) measureBlockPace() pace {
 	return p
 }
 
-// meanBlockIntervalAfter returns the mean time until a block is found on top of b, at the initial hash rate. That rate needs one
-// block interval for the target of the genesis block.
+// meanBlockIntervalAfter returns the mean time until a block is found on top of b, at the initial hash rate. That rate
+// needs one block interval for the target of the genesis block.
 func (j *Judge) meanBlockIntervalAfter(b *block) int64 {
 	ms := new(big.Int).Mul(chain.NextBits(j.tree.params, b.state).Work().Big(), big.NewInt(j.blockInterval()))
 	ms.Quo(ms, j.tree.genesis.header.Bits.Work().Big())
@@ -49,16 +49,16 @@ func (j *Judge) meanBlockIntervalAfter(b *block) int64 {
 	return min(max(1, ms.Int64()), year)
 }
 
-// slowestBlockInterval returns an upper bound of the expected time between two blocks during a period, given the hashes that
-// were computed in it.
+// slowestBlockInterval returns an upper bound of the expected time between two blocks during a period, given the hashes
+// that were computed in it.
 func (j *Judge) slowestBlockInterval(s span) int64 {
 	s.from = min(s.from, s.to-1)
 	return min(year, mulDiv(j.pace.hardest*million, s.length(), j.countHashes(j.nodes, s)))
 }
 
-// propagationDelay returns the time in milliseconds within which nine of ten new blocks reach the slowest honest node. It
-// ignores blocks that a node fetched later, after a partition or downtime. On slow links, most blocks from distant nodes
-// look like that, so the result is at least the delay of the links between the two most distant nodes.
+// propagationDelay returns the time in milliseconds within which nine of ten new blocks reach the slowest honest node.
+// It ignores blocks that a node fetched later, after a partition or downtime. On slow links, most blocks from distant
+// nodes look like that, so the result is at least the delay of the links between the two most distant nodes.
 func (j *Judge) propagationDelay() int64 {
 	delay := int64(1)
 	if j.plan != nil {
@@ -82,10 +82,10 @@ func (j *Judge) propagationDelay() int64 {
 // endless is a number of blocks that no run reaches.
 const endless = 1 << 30
 
-// blocksNeededToAgree returns a number of consecutive blocks during which honest nodes almost certainly agree at least once:
-// the given number, doubled as often as necessary. Nodes are sure to agree on a block if no other is found within one
-// delay before or after it. A pause after the block is not enough, because it may tie with an earlier one. If blocks are
-// so slow that this hardly ever happens, the result is at least endless.
+// blocksNeededToAgree returns a number of consecutive blocks during which honest nodes almost certainly agree at least
+// once: the given number, doubled as often as necessary. Nodes are sure to agree on a block if no other is found within
+// one delay before or after it. A pause after the block is not enough, because it may tie with an earlier one. If
+// blocks are so slow that this hardly ever happens, the result is at least endless.
 func (p pace) blocksNeededToAgree(blocks int64) int64 {
 	for converge.OddsOfNoPause(blocks, 2*p.propagation, p.fastest) <= failureOdds && blocks < endless {
 		blocks *= 2

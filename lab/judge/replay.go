@@ -7,8 +7,8 @@ import (
 	"cairn/chain"
 )
 
-// validateBlocks validates the blocks of all branches, depth first, and records the state after each block, or why it is
-// invalid. It returns an error if more coins are in circulation after a block than the subsidies allow.
+// validateBlocks validates the blocks of all branches, depth first, and records the state after each block, or why it
+// is invalid. It returns an error if more coins are in circulation after a block than the subsidies allow.
 func (t *tree) validateBlocks() error {
 	l := &ledger{t: t, coins: chain.Coins{}}
 	l.applyDiff(t.params.GenesisCoins())

@@ -27,8 +27,8 @@ type Score struct {
 	Withheld int `json:"withheld"`
 }
 
-// nodeScores returns the score of each node, in the order of j.nodes. It also returns each node's share of the hash rate,
-// in millionths.
+// nodeScores returns the score of each node, in the order of j.nodes. It also returns each node's share of the hash
+// rate, in millionths.
 func (j *Judge) nodeScores() (scores []Score, power []int64) {
 	run := span{j.zero, j.end}
 	all, banned, best := max(1, j.countHashes(j.nodes, run)), j.banCounts(), j.bestTipAt(j.end)

@@ -22,8 +22,9 @@ const (
 	agreeBlocks    = 3 // nodes are expected to have at least one of this many new blocks in common
 )
 
-// explainTooFewBlocks returns the verdict on an expectation that was not met because the given miners found too few blocks during a
-// period. The verdict is Fail only if this is very unlikely to happen by chance. The returned text begins with why.
+// explainTooFewBlocks returns the verdict on an expectation that was not met because the given miners found too few
+// blocks during a period. The verdict is Fail only if this is very unlikely to happen by chance. The returned text
+// begins with why.
 func (j *Judge) explainTooFewBlocks(found, needed int64, miners []*node, s span, why string) (Verdict, string) {
 	why += ": " + english.PluralInWords(found, "block was", "blocks were")
 	if j.unfinished() && s.to >= j.end {
@@ -45,8 +46,8 @@ func failIfUnlikely(odds int64) Verdict {
 	return Unknown
 }
 
-// oddsOfPaymentOmitted returns N if, in one of N runs, a payment is by chance in none of the given blocks. A miner may omit
-// the payment if it is Byzantine or had not received the payment yet. side contains the miners that could find the
+// oddsOfPaymentOmitted returns N if, in one of N runs, a payment is by chance in none of the given blocks. A miner may
+// omit the payment if it is Byzantine or had not received the payment yet. side contains the miners that could find the
 // blocks: those on one side of a partition, or all.
 func (j *Judge) oddsOfPaymentOmitted(id chain.Hash, blocks []*block, side []*node) int64 {
 	isPooled := func(r *history.Record) bool { return r.Kind == history.Pool && r.ID != nil && *r.ID == id }

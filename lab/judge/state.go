@@ -16,8 +16,8 @@ type state struct {
 	missed func(s span) (Verdict, string) // returns the verdict if the state was not reached by the end of s, which may be bad luck
 }
 
-// checkStateHolds returns the verdict on the claim that a state is true at some, all or the last of the moments from s.from
-// to s.to, both included. Bad luck can explain that a state is reached late, but not that it is lost again.
+// checkStateHolds returns the verdict on the claim that a state is true at some, all or the last of the moments from
+// s.from to s.to, both included. Bad luck can explain that a state is reached late, but not that it is lost again.
 func (j *Judge) checkStateHolds(st *state, q scenario.Quantifier, s span) (Verdict, string) {
 	moments := span{s.from, s.to + 1}
 	gaps := outside(st.holds(moments), moments)

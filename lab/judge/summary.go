@@ -118,8 +118,8 @@ func (r *Report) outlierScores(blocks int) (few []Score, others string) {
 	return few, rest.describe(len(few) > 0)
 }
 
-// improbableBlockCounts reports for each node whether its number of blocks on the best chain is so high or low that chance
-// hardly explains it. The argument is the total number of blocks on the best chain.
+// improbableBlockCounts reports for each node whether its number of blocks on the best chain is so high or low that
+// chance hardly explains it. The argument is the total number of blocks on the best chain.
 func (r *Report) improbableBlockCounts(blocks int) []bool {
 	type luck struct {
 		blocks int

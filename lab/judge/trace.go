@@ -146,8 +146,8 @@ func (j *Judge) addBlocksToTrace(t *Trace) map[*block]int {
 	return places
 }
 
-// tipChangesForTrace returns the changes of the node's tip, and the times at which the lab stopped the node. place is the
-// node's index in Trace.Nodes.
+// tipChangesForTrace returns the changes of the node's tip, and the times at which the lab stopped the node. place is
+// the node's index in Trace.Nodes.
 func (n *node) tipChangesForTrace(place int, blocks map[*block]int) (moves []Move) {
 	for _, t := range n.tips {
 		moves = append(moves, Move{t.time, place, blocks[t.block]})

@@ -9,8 +9,8 @@ import (
 	"cairn/lab/scenario"
 )
 
-// checkBlockUndoneClaim returns the verdict on the claim that some block with at least c.Deep confirmations is undone, or on the
-// opposite claim, that none is.
+// checkBlockUndoneClaim returns the verdict on the claim that some block with at least c.Deep confirmations is undone,
+// or on the opposite claim, that none is.
 func (j *Judge) checkBlockUndoneClaim(c *scenario.Expectation, s span) (Verdict, string) {
 	found, nothing := j.describeDeepReorg(c.Deep, s), fmt.Sprintf("nothing %d deep was undone", c.Deep)
 	switch {
@@ -56,7 +56,8 @@ func (j *Judge) explainNotUndone(depth int64, s span, why string) (Verdict, stri
 	return Fail, explained
 }
 
-// secondLongestSide returns the side of a cut that added the second most blocks to its own chain during a period, and their number.
+// secondLongestSide returns the side of a cut that added the second most blocks to its own chain during a period, and
+// their number.
 func (j *Judge) secondLongestSide(c *linkFault, s span) (side []*node, blocks int64) {
 	var leader []*node
 	most, blocks := int64(-1), int64(-1)
@@ -103,8 +104,8 @@ func (j *Judge) anyBlockWasDeep(depth int64, s span) bool {
 	})
 }
 
-// describeDeepReorg describes a reorganisation on an honest node, at any time, that disconnected a block that had reached
-// the given number of confirmations during a period. It returns "" if there is none.
+// describeDeepReorg describes a reorganisation on an honest node, at any time, that disconnected a block that had
+// reached the given number of confirmations during a period. It returns "" if there is none.
 func (j *Judge) describeDeepReorg(depth int64, s span) string {
 	for _, n := range j.honestNodes(nil) {
 		for i, move := range n.tips {
@@ -120,8 +121,8 @@ func (j *Judge) describeDeepReorg(depth int64, s span) string {
 	return ""
 }
 
-// depthBeforeReorg returns the maximum number of confirmations that a block had on this node during a period. n.tips[move]
-// is the reorganisation that disconnected the block; later confirmations are ignored.
+// depthBeforeReorg returns the maximum number of confirmations that a block had on this node during a period.
+// n.tips[move] is the reorganisation that disconnected the block; later confirmations are ignored.
 func (n *node) depthBeforeReorg(move int, b *block, s span) (depth int64) {
 	for i := move - 1; i >= 0 && n.tips[i].block.branchContains(b); i-- {
 		until := n.tips[i+1].time

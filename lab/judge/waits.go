@@ -17,7 +17,8 @@ type Wait struct {
 	Undone  int   `json:"undone"` // payments that a reorganisation disconnected after their wait had ended
 }
 
-// compareDepthAndFinality compares waiting for confirmations with waiting for finality. It returns nil if there are no validators.
+// compareDepthAndFinality compares waiting for confirmations with waiting for finality. It returns nil if there are no
+// validators.
 func (j *Judge) compareDepthAndFinality(nodes []*node, s span) []Wait {
 	if j.plan == nil || len(j.plan.Validators) == 0 {
 		return nil
@@ -35,7 +36,8 @@ func (j *Judge) compareDepthAndFinality(nodes []*node, s span) []Wait {
 	return []Wait{deep, j.measurePaymentWait(nodes, s, j.finalSince)}
 }
 
-// measurePaymentWait measures one way of waiting. The function ends returns when the wait for a payment ended, or math.MaxInt64.
+// measurePaymentWait measures one way of waiting. The function ends returns when the wait for a payment ended, or
+// math.MaxInt64.
 func (j *Judge) measurePaymentWait(nodes []*node, s span, ends func(*node, history.Entry) int64) (w Wait) {
 	var took []int64
 	for _, n := range nodes {

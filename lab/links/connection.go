@@ -55,8 +55,8 @@ func (f *Fabric) proxyConnection(dialled net.Conn, there, back *direction, targe
 	both.Wait()
 }
 
-// forwardWithDelay copies bytes from one node to the other, in order. It delivers each piece at its time of arrival, or when the
-// current cut ends, if that is later.
+// forwardWithDelay copies bytes from one node to the other, in order. It delivers each piece at its time of arrival, or
+// when the current cut ends, if that is later.
 func (c *connection) forwardWithDelay(to, from net.Conn, d *direction) {
 	pieces := make(chan piece, maxPieces)
 	var reader sync.WaitGroup
@@ -112,8 +112,8 @@ func (c *connection) readPieces(from net.Conn, d *direction, pieces chan<- piece
 	}
 }
 
-// waitUntilDeliverable blocks until the given time and, during a cut, until the cut ends. It returns false if the connection ends
-// first.
+// waitUntilDeliverable blocks until the given time and, during a cut, until the cut ends. It returns false if the
+// connection ends first.
 func (c *connection) waitUntilDeliverable(due time.Time, d *direction) bool {
 	if left := time.Until(due); left > 0 {
 		select {

@@ -41,8 +41,8 @@ func (d *direction) setCut(cut bool) {
 	}
 }
 
-// uncutSignal returns a channel that is closed as long as there is no cut. During a cut, the channel is open until the cut
-// ends.
+// uncutSignal returns a channel that is closed as long as there is no cut. During a cut, the channel is open until the
+// cut ends.
 func (d *direction) uncutSignal() <-chan struct{} {
 	d.mu.Lock()
 	defer d.mu.Unlock()

@@ -97,8 +97,8 @@ func (b *Purses) Reserve() {
 	}
 }
 
-// Update removes spent genesis coins from a node's purse, given all unspent coins of the purse's address. If the purse is
-// then empty, Update fills it with the change of earlier payments.
+// Update removes spent genesis coins from a node's purse, given all unspent coins of the purse's address. If the purse
+// is then empty, Update fills it with the change of earlier payments.
 func (b *Purses) Update(node int, unspent []chain.Coin) {
 	b.coins[node] = slices.DeleteFunc(b.coins[node], func(c chain.Coin) bool {
 		return !slices.ContainsFunc(unspent, func(u chain.Coin) bool { return u.OutPoint == c.OutPoint })
@@ -201,8 +201,8 @@ func (b *Purses) Lend(node int) []chain.Coin {
 	return slices.Clone(coins[left:])
 }
 
-// takeCoinAbovePrice removes and returns the first coin that is worth more than price. It searches the given coins of a node, and
-// then the node's change and skipped coins.
+// takeCoinAbovePrice removes and returns the first coin that is worth more than price. It searches the given coins of a
+// node, and then the node's change and skipped coins.
 func (b *Purses) takeCoinAbovePrice(first *[]chain.Coin, node int, price chain.Amount) (chain.Coin, error) {
 	for _, from := range []*[]chain.Coin{first, &b.change[node], &b.unused[node]} {
 		if i := slices.IndexFunc(*from, func(c chain.Coin) bool { return c.Value > price }); i >= 0 {
@@ -214,8 +214,8 @@ func (b *Purses) takeCoinAbovePrice(first *[]chain.Coin, node int, price chain.A
 	return chain.Coin{}, fmt.Errorf("the payer has no coin that is worth more than %v CRN, the amount plus the fee", price)
 }
 
-// newSignedTx creates and signs a transaction that spends the given coin of a node. Its first output is the payment, and
-// its second output returns the change to the node's purse.
+// newSignedTx creates and signs a transaction that spends the given coin of a node. Its first output is the payment,
+// and its second output returns the change to the node's purse.
 func (b *Purses) newSignedTx(node int, coin chain.Coin, to chain.Output, fee chain.Amount, memo string) (*chain.Tx, error) {
 	key, own := b.owners[node].Key, b.own[node]
 	if coin.Value <= to.Value+fee {

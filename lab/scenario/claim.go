@@ -26,8 +26,8 @@ var spans = map[string]Span{
 	"before the cut": BeforeCut, "during the cut": DuringCut, "always": Throughout, "at the end": AtEnd,
 }
 
-// parsePeriodWithColon parses the part WHEN of a claim, which states a period and ends with a colon. It returns false if the claim
-// has no such part.
+// parsePeriodWithColon parses the part WHEN of a claim, which states a period and ends with a colon. It returns false
+// if the claim has no such part.
 func (p *parser) parsePeriodWithColon(w *words, c *Expectation) bool {
 	end := slices.IndexFunc(w.left, func(word string) bool { return strings.HasSuffix(word, ":") })
 	if end < 0 {
@@ -49,8 +49,8 @@ func (p *parser) parsePeriodWithColon(w *words, c *Expectation) bool {
 	return true
 }
 
-// parsePeriod parses the part WHEN of a claim, without its colon. If t does not start with a valid period, it consumes no
-// words and returns false.
+// parsePeriod parses the part WHEN of a claim, without its colon. If t does not start with a valid period, it consumes
+// no words and returns false.
 func (p *parser) parsePeriod(t *words, c *Expectation) bool {
 	for phrase, span := range spans {
 		if t.consume(phrase) {
@@ -145,8 +145,8 @@ func (p *parser) parsePaymentClaim(w *words, c *Expectation) {
 	}
 }
 
-// reportMissingColon adds an error for a WHEN without a colon. t is a copy of w from which the part WHEN has already been
-// parsed.
+// reportMissingColon adds an error for a WHEN without a colon. t is a copy of w from which the part WHEN has already
+// been parsed.
 func (p *parser) reportMissingColon(w, t *words) {
 	if t.err != nil {
 		w.fail("%s", t.err.Problem)

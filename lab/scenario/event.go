@@ -161,8 +161,8 @@ func (p *parser) requireDirection(w *words, verb, form string, stops ...string) 
 	w.fail("the direction is missing: write `%s %s`", verb, right)
 }
 
-// parseDirection parses `A > B`, where A and B are lists of nodes. If the event has no direction, both lists contain all
-// nodes.
+// parseDirection parses `A > B`, where A and B are lists of nodes. If the event has no direction, both lists contain
+// all nodes.
 func (p *parser) parseDirection(w *words, e *Event, stop string) {
 	if !w.hasMore() || w.left[0] == stop {
 		for i := range p.names {
@@ -178,8 +178,8 @@ func (p *parser) parseDirection(w *words, e *Event, stop string) {
 	}
 }
 
-// parseCut parses the arguments of a `cut` event: groups of nodes to separate from each other, a single group to separate
-// from all other nodes, or a direction.
+// parseCut parses the arguments of a `cut` event: groups of nodes to separate from each other, a single group to
+// separate from all other nodes, or a direction.
 func (p *parser) parseCut(w *words, e *Event) {
 	if slices.Contains(w.left, ">") {
 		e.Action = Mute

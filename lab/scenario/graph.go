@@ -59,8 +59,8 @@ func (p *parser) parseEdges(w *words) *EdgeList {
 	return g
 }
 
-// resolveNodeLabels returns the index of the node that each label of a graph stands for. The labels are either names of nodes,
-// or numbers. Numbers stand for the nodes in ascending order, so they may start at 0 or 1.
+// resolveNodeLabels returns the index of the node that each label of a graph stands for. The labels are either names of
+// nodes, or numbers. Numbers stand for the nodes in ascending order, so they may start at 0 or 1.
 func (w *words) resolveNodeLabels(labels, names []string) []int {
 	if ranks, count, numeric := ranked(labels); numeric {
 		if count != len(names) {

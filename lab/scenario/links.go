@@ -19,7 +19,8 @@ func (s *Scenario) FixedLinks() (links [][2]int) {
 	return links
 }
 
-// warnIfDisconnected warns if the nodes that run at the end have no path to each other, because those between them do not run.
+// warnIfDisconnected warns if the nodes that run at the end have no path to each other, because those between them do
+// not run.
 func (c *checker) warnIfDisconnected() {
 	links, first := c.s.FixedLinks(), 0
 	away := func(n int) bool { return c.down[n] || c.paused[n] }

@@ -77,7 +77,8 @@ func (c *Expectation) Quantifier() Quantifier {
 	return Sometime
 }
 
-// warnOfMisleadingTimeWord warns about a claim whose time word does not mean what it seems to, and suggests a better wording.
+// warnOfMisleadingTimeWord warns about a claim whose time word does not mean what it seems to, and suggests a better
+// wording.
 func (c *checker) warnOfMisleadingTimeWord(claim *Expectation) {
 	when, what, timed := strings.Cut(claim.Text, ":")
 	if !timed {
@@ -112,7 +113,8 @@ func (c *checker) hasCutBefore(at time.Duration) bool {
 	})
 }
 
-// firstPaymentTime returns the time of the earliest of the named payments. It returns false if the run makes none of them.
+// firstPaymentTime returns the time of the earliest of the named payments. It returns false if the run makes none of
+// them.
 func (c *checker) firstPaymentTime(names []string) (time.Duration, bool) {
 	for i := range c.s.Events {
 		if e := &c.s.Events[i]; e.Payment != nil && e.At < c.s.Until && slices.Contains(names, e.Payment.Name) {

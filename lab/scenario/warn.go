@@ -46,8 +46,8 @@ func (s *Scenario) Warnings() []Warning {
 	return c.found
 }
 
-// warnIfNoCutOrHeal warns about claims that refer to a cut or a heal if the file contains no such event. This is not an error,
-// because a user can enter the event during the run.
+// warnIfNoCutOrHeal warns about claims that refer to a cut or a heal if the file contains no such event. This is not an
+// error, because a user can enter the event during the run.
 func (c *checker) warnIfNoCutOrHeal() {
 	has := map[Action]bool{}
 	for _, e := range c.s.Events {
@@ -125,8 +125,8 @@ func (c *checker) checkEvent(e Event) {
 	}
 }
 
-// warnIfPaymentWillFail warns about a payment that the node will reject, because the node is not running or already has another
-// payment that spends the same coin.
+// warnIfPaymentWillFail warns about a payment that the node will reject, because the node is not running or already has
+// another payment that spends the same coin.
 func (c *checker) warnIfPaymentWillFail(e Event) {
 	pay := e.Payment
 	via := c.s.Nodes[pay.Via].Name
@@ -150,7 +150,8 @@ func (c *checker) warnIfPaymentWillFail(e Event) {
 	}
 }
 
-// checkBehaviourChange warns if a node already is honest, or if a double spender waits for another depth than the scenario's.
+// checkBehaviourChange warns if a node already is honest, or if a double spender waits for another depth than the
+// scenario's.
 func (c *checker) checkBehaviourChange(e Event) {
 	n := e.Nodes[0]
 	if e.Behaviour == Honest && cmp.Or(c.turned[n], Honest) == Honest {
@@ -198,8 +199,8 @@ func (c *checker) checkPause(e Event) {
 	}
 }
 
-// warnOfBridgingNodes warns about nodes that are in no group of a cut. They keep all their links, and so still connect the
-// groups, unless they relay nothing.
+// warnOfBridgingNodes warns about nodes that are in no group of a cut. They keep all their links, and so still connect
+// the groups, unless they relay nothing.
 func (c *checker) warnOfBridgingNodes(e Event) {
 	named := map[int]bool{}
 	for _, n := range slices.Concat(e.Groups...) {

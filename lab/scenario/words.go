@@ -195,8 +195,8 @@ func (w *words) parseNode(names []string) int {
 	return max(0, i)
 }
 
-// parseNodes parses names of nodes, and returns their indexes. It stops at the end of the line, or before a word in stops.
-// The word `all` stands for all nodes.
+// parseNodes parses names of nodes, and returns their indexes. It stops at the end of the line, or before a word in
+// stops. The word `all` stands for all nodes.
 func (w *words) parseNodes(names []string, stops ...string) []int {
 	var list []int
 	for w.hasMore() && !slices.Contains(stops, w.left[0]) {

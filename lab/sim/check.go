@@ -298,8 +298,8 @@ func (p *play) findViolations() (violations []string) {
 	return violations
 }
 
-// reorgsWithoutMoreWork returns a violation for each reorganisation of a host to a branch that does not have more work. It
-// ignores the last reorganisation before a crash, because the crash may have interrupted it, and those that lead
+// reorgsWithoutMoreWork returns a violation for each reorganisation of a host to a branch that does not have more work.
+// It ignores the last reorganisation before a crash, because the crash may have interrupted it, and those that lead
 // to a final block.
 func (p *play) reorgsWithoutMoreWork(host int) (violations []string) {
 	var from, to *block
@@ -378,8 +378,8 @@ func (p *play) isTxConfirmed(tip *block, id chain.Hash) bool {
 	return life.coinCreatedOnBranch(tip, at) != nil
 }
 
-// isTxUnconfirmable reports whether tx can no longer be confirmed on the branch that ends in tip, because another payment has
-// spent one of its inputs, or because an input does not exist on that branch.
+// isTxUnconfirmable reports whether tx can no longer be confirmed on the branch that ends in tip, because another
+// payment has spent one of its inputs, or because an input does not exist on that branch.
 func (p *play) isTxUnconfirmable(tip *block, tx *chain.Tx) bool {
 	return slices.ContainsFunc(tx.Inputs, func(in chain.Input) bool { return p.n.world.unspentCoinOnBranch(tip, in.Prev) == nil })
 }

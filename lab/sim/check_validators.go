@@ -9,9 +9,9 @@ import (
 	"cairn/lab/scenario"
 )
 
-// drawValidatorStatements chooses up to the given number of validators, and the traitors among them. It returns the statements that
-// declare them and start their attack. Half of the networks have traitors, but never a whole quorum, which needs no
-// honest vote.
+// drawValidatorStatements chooses up to the given number of validators, and the traitors among them. It returns the
+// statements that declare them and start their attack. Half of the networks have traitors, but never a whole quorum,
+// which needs no honest vote.
 func (i *generator) drawValidatorStatements(most int, r *rand.Rand) []string {
 	n := min(most, i.nodes)
 	if r.IntN(2) == 0 {
@@ -91,8 +91,8 @@ func (p *play) auditFinality() (violations []string) {
 	return violations
 }
 
-// finalityMayStall reports whether finality may stall for good: too few validators follow the protocol, a node has seen a
-// conflict, or wipes have destroyed every copy of a final block.
+// finalityMayStall reports whether finality may stall for good: too few validators follow the protocol, a node has seen
+// a conflict, or wipes have destroyed every copy of a final block.
 func (p *play) finalityMayStall() bool {
 	honest := 0
 	for _, i := range p.s.Validators {
@@ -131,8 +131,8 @@ func (p *play) countFinalityEvents(c *Coverage) {
 	c.Convicted = len(convicted)
 }
 
-// reorgForcedByFinality reports whether the first of a host's records is a reorganisation that left a branch without a final block.
-// The record of that block follows in the same millisecond.
+// reorgForcedByFinality reports whether the first of a host's records is a reorganisation that left a branch without a
+// final block. The record of that block follows in the same millisecond.
 func (p *play) reorgForcedByFinality(lines []history.Entry) bool {
 	move := lines[0]
 	for i := 1; len(move.Undo) > 0 && i < len(lines) && lines[i].Time == move.Time; i++ {

@@ -48,7 +48,8 @@ func (l *coinLife) isSpentOnBranch(tip *block) bool {
 	return false
 }
 
-// coinCreatedOnBranch returns the coin if the branch that ends in tip created it, and nil otherwise. at is the coin's outpoint.
+// coinCreatedOnBranch returns the coin if the branch that ends in tip created it, and nil otherwise. at is the coin's
+// outpoint.
 func (l *coinLife) coinCreatedOnBranch(tip *block, at chain.OutPoint) *chain.Coin {
 	for ; l != nil; l = l.also {
 		if l.in == nil || !tip.descendsFrom(l.in) {

@@ -48,8 +48,8 @@ const RaceBatch = 250
 // Batches returns the number of batches into which the races are divided.
 func (c *RaceConfig) Batches() int { return (c.Races + RaceBatch - 1) / RaceBatch }
 
-// needsNewNetworks reports whether the times of blocks matter. Every race then needs a new network, so that it starts at the same
-// difficulty and without blocks in transit.
+// needsNewNetworks reports whether the times of blocks matter. Every race then needs a new network, so that it starts
+// at the same difficulty and without blocks in transit.
 func (c *RaceConfig) needsNewNetworks() bool { return c.Like != nil || c.Delay > 0 }
 
 // RaceResult counts the races, and those that the attacker won.
@@ -132,9 +132,9 @@ func newRace(c RaceConfig, seed uint64) (*race, error) {
 	return r, err
 }
 
-// giveUpDeficit returns the number of blocks behind the public branch at which the attacker gives up. If it continued from
-// there, it would win less than 0.01 of all c.Races races on average. So giving up hardly changes the result, even if
-// a sweep repeats the races a hundred times. The probability of catching up by one block is the attacker's power
+// giveUpDeficit returns the number of blocks behind the public branch at which the attacker gives up. If it continued
+// from there, it would win less than 0.01 of all c.Races races on average. So giving up hardly changes the result, even
+// if a sweep repeats the races a hundred times. The probability of catching up by one block is the attacker's power
 // divided by the honest power.
 func (c *RaceConfig) giveUpDeficit() int64 {
 	behind := int64(0)
@@ -193,8 +193,8 @@ func (r *race) headStartBlocks() (blocks int) {
 	return blocks
 }
 
-// attackerLead returns how much more work the attacker's branch has than the best public one, as a number of blocks of the initial
-// difficulty. It is negative if the attacker is behind.
+// attackerLead returns how much more work the attacker's branch has than the best public one, as a number of blocks of
+// the initial difficulty. It is negative if the attacker is behind.
 func (r *race) attackerLead() int64 {
 	work := func(h *host) chain.Work { return h.disk.tip.entry.State.Work }
 	own, public := work(r.attacker), work(slices.MaxFunc(r.honest, func(a, b *host) int { return work(a).Cmp(work(b)) }))
@@ -252,8 +252,8 @@ func (r *race) disconnectAttacker() {
 	}
 }
 
-// publishSecretBranch connects the attacker to the other nodes, and gives them time to fetch its branch and to choose between the
-// branches.
+// publishSecretBranch connects the attacker to the other nodes, and gives them time to fetch its branch and to choose
+// between the branches.
 func (r *race) publishSecretBranch() error {
 	for _, l := range r.attacker.links {
 		r.n.connect(l)

@@ -75,7 +75,8 @@ func Selfish(c SelfishConfig) (SelfishResult, error) {
 	return n.countStaleAndMinerBlocks(n.hosts[3], own)
 }
 
-// countStaleAndMinerBlocks counts stale blocks as countStale does, and also the given miner's blocks on the best chain of h.
+// countStaleAndMinerBlocks counts stale blocks as countStale does, and also the given miner's blocks on the best chain
+// of h.
 func (n *Network) countStaleAndMinerBlocks(h *host, miner chain.Address) (SelfishResult, error) {
 	all, err := n.countStale(h)
 	r := SelfishResult{StaleResult: all}

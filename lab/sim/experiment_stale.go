@@ -48,9 +48,9 @@ func Stale(c StaleConfig) (StaleResult, error) {
 	return n.countStale(n.hosts[0])
 }
 
-// mineBlocks simulates the given number of blocks. For each block, wait() returns the time until it is found, and next()
-// returns the host that finds it. If the function found is not nil, mineBlocks calls it after each block, and stops early
-// if it returns false.
+// mineBlocks simulates the given number of blocks. For each block, wait() returns the time until it is found, and
+// next() returns the host that finds it. If the function found is not nil, mineBlocks calls it after each block, and
+// stops early if it returns false.
 func (n *Network) mineBlocks(blocks int, wait func() chain.Time, next func() *host, found func() bool) error {
 	at := n.Now() + 1000 // give the nodes time to connect
 	for i := range blocks {

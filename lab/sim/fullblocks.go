@@ -17,8 +17,8 @@ const (
 	longCount  = 2 // bytes by which the encoded number of outputs or payments can grow
 )
 
-// padBlockWithPayments adds large payments to a template, until the block has almost the maximum size. No other node has seen them, so
-// every node must download them before it can relay the block.
+// padBlockWithPayments adds large payments to a template, until the block has almost the maximum size. No other node
+// has seen them, so every node must download them before it can relay the block.
 //
 // The payments spend the reward that matures with this block, which no earlier block of the branch can have spent. Each
 // reward has one output for each payment, because mempools refuse large payments that depend on each other.
@@ -43,8 +43,8 @@ func (p *play) padBlockWithPayments(b *chain.Block) error {
 	return nil
 }
 
-// maturingCoins returns the coins of the reward that matures with a block. It omits those that the block already spends,
-// because its miner has received payments of a competing block.
+// maturingCoins returns the coins of the reward that matures with a block. It omits those that the block already
+// spends, because its miner has received payments of a competing block.
 func (p *play) maturingCoins(b *chain.Block) (coins []chain.Coin) {
 	if b.Coinbase.Height <= p.params.Maturity {
 		return nil

@@ -44,8 +44,8 @@ func playReport(t *testing.T, text string) *judge.Report {
 	return playSeed(t, parse(t, text), 1).Report
 }
 
-// played returns a finished run. The functions change and prepare may be nil: change is passed to newPlay, and prepare is
-// called before the run.
+// played returns a finished run. The functions change and prepare may be nil: change is passed to newPlay, and prepare
+// is called before the run.
 func played(t testing.TB, s *scenario.Scenario, seed uint64, change func(*Config), prepare func(*play)) *play {
 	t.Helper()
 	p, err := newPlay(s, seed, change)

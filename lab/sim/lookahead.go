@@ -55,8 +55,8 @@ func (n *Network) leastDelay() chain.Time {
 	}
 }
 
-// precomputeVerdicts finds messages that are certain to arrive by the given time, and lets other cores compute the verdicts on
-// them.
+// precomputeVerdicts finds messages that are certain to arrive by the given time, and lets other cores compute the
+// verdicts on them.
 func (a *lookahead) precomputeVerdicts(end chain.Time) {
 	q := &a.n.queue
 	if a.n.parted || a.n.asleep > 0 { // it is uncertain whether the messages in the queue will arrive
@@ -81,8 +81,8 @@ func (j *judgement) computeVerdict() {
 	j.host.early = nil
 }
 
-// takeOrComputeVerdict returns a host's verdict on a message that arrives now. It computes the verdict, unless another core has
-// already done so.
+// takeOrComputeVerdict returns a host's verdict on a message that arrives now. It computes the verdict, unless another
+// core has already done so.
 func (a *lookahead) takeOrComputeVerdict(h *host, m *message, from int32) verdict {
 	var j *judgement
 	if a != nil {

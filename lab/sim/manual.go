@@ -7,8 +7,8 @@ import (
 	"cairn/lab/scenario"
 )
 
-// Manual is a run in which the nodes demand real proof of work, and only the caller mines. Nodes are identified by their
-// index in the scenario.
+// Manual is a run in which the nodes demand real proof of work, and only the caller mines. Nodes are identified by
+// their index in the scenario.
 type Manual struct{ live *Live }
 
 // NewManual creates a run in which every block has the given target. It mines the genesis block, so the target must be
@@ -27,7 +27,8 @@ func NewManual(s *scenario.Scenario, seed uint64, bits chain.Bits) (*Manual, err
 	return &Manual{l}, invalid
 }
 
-// demandWork changes the rules of a simulation so that blocks need proof of work. It mines the genesis block for the given target.
+// demandWork changes the rules of a simulation so that blocks need proof of work. It mines the genesis block for the
+// given target.
 func demandWork(p *chain.Params, bits chain.Bits) error {
 	p.Proof, p.Genesis.Header.Bits = nil, bits
 	_ = findNonce(p.Genesis) // it never fails

@@ -161,8 +161,8 @@ func TestExampleStrategyIsOptimal(t *testing.T) {
 }
 
 // Miners with the optimal strategies earn as much as computed. The values for a
-// gamma of 0 are revenues that Sapirshtein, Sompolinsky and Zohar report, as later publications quote them. For a gamma of
-// 1, the revenue is alpha/(1-alpha).
+// gamma of 0 are revenues that Sapirshtein, Sompolinsky and Zohar report, as later publications quote them. For a gamma
+// of 1, the revenue is alpha/(1-alpha).
 func TestExperimentOptimalStrategyRevenueMatchesTheory(t *testing.T) {
 	if testing.Short() {
 		t.Skip("simulates many blocks")

@@ -22,8 +22,8 @@ func (h *host) trackOrphan(block chain.Header) {
 	h.checkOrphanConnects(block, false)
 }
 
-// checkOrphanConnects checks that the node connects an orphan block in time: within a second after the parent has arrived
-// and the orphan's timestamp has passed. due is true if both conditions were already met one second ago.
+// checkOrphanConnects checks that the node connects an orphan block in time: within a second after the parent has
+// arrived and the orphan's timestamp has passed. due is true if both conditions were already met one second ago.
 func (h *host) checkOrphanConnects(block chain.Header, due bool) {
 	life := h.life
 	h.n.scheduleAfter(1000, func() {

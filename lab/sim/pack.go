@@ -12,7 +12,8 @@ import (
 // synchronise can still use packed blocks, but must decode them each time.
 const maxOpen = 256
 
-// trackAndPackOldest adds a new block to the list of blocks that are not packed, and packs the oldest one if there are too many.
+// trackAndPackOldest adds a new block to the list of blocks that are not packed, and packs the oldest one if there are
+// too many.
 func (w *World) trackAndPackOldest(b *block) {
 	w.open = append(w.open, b)
 	if len(w.open) > maxOpen {

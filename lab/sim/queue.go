@@ -92,8 +92,8 @@ func (q *queue) isProcessed(at chain.Time, place int32) bool {
 	return at < q.now || at == q.now && (int(place) < q.next || q.idle)
 }
 
-// nextEventTime returns the time of the next event after the current time, or the start of the wheel's next half turn if
-// that is earlier.
+// nextEventTime returns the time of the next event after the current time, or the start of the wheel's next half turn
+// if that is earlier.
 func (q *queue) nextEventTime() chain.Time {
 	at := q.now + 1
 	for turn := (q.now/halfTurn + 1) * halfTurn; at < turn; at = (at/64 + 1) * 64 {
@@ -142,14 +142,14 @@ func (q *queue) pop(end chain.Time) (event, bool) {
 	}
 }
 
-// nextIsExamined reports whether the lookahead has already examined the next event. If so, the field coming includes the
-// event.
+// nextIsExamined reports whether the lookahead has already examined the next event. If so, the field coming includes
+// the event.
 func (q *queue) nextIsExamined() bool { return q.now < q.seen || q.now == q.seen && q.next < q.looked }
 
-// examineUntil calls show(e, next) for each event up to the given time that it has not examined yet. The argument next is
-// true if the event is the first one that its host will process. examineUntil stops at an event for which show returns false,
-// and at a scheduled function call, because the function may change anything. The next call continues at that
-// event.
+// examineUntil calls show(e, next) for each event up to the given time that it has not examined yet. The argument next
+// is true if the event is the first one that its host will process. examineUntil stops at an event for which show
+// returns false, and at a scheduled function call, because the function may change anything. The next call continues at
+// that event.
 func (q *queue) examineUntil(until chain.Time, show func(e *event, next bool) bool) {
 	if q.seen < q.now || q.seen == q.now && q.looked < q.next {
 		q.seen, q.looked = q.now, q.next

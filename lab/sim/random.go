@@ -23,8 +23,8 @@ func stream(seed uint64, purpose string, number int) *rand.Rand {
 // the simulator omits other messages.
 type draws struct{ state uint64 }
 
-// reseedForMessage restarts the generator for one message. The parameter seed is that of the network, way identifies a direction
-// of a link, and number is different for each message of a flow in this direction.
+// reseedForMessage restarts the generator for one message. The parameter seed is that of the network, way identifies a
+// direction of a link, and number is different for each message of a flow in this direction.
 func (d *draws) reseedForMessage(seed, way uint64, f flow, number uint64) {
 	d.state = mix(mix(seed+way*weyl)+uint64(f)) + number*weyl
 	d.state = mix(d.state)

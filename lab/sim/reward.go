@@ -8,9 +8,9 @@ import (
 // rewardEvery is the mean time between two attempts to spend a block reward, in seconds.
 const rewardEvery = 3
 
-// spendRecentReward makes the miner of a recent block spend its reward, often before the reward is mature, so that honest
-// nodes must reject the payment. Even a mature reward can disappear after it was spent, if a reorganisation removes
-// its block.
+// spendRecentReward makes the miner of a recent block spend its reward, often before the reward is mature, so that
+// honest nodes must reject the payment. Even a mature reward can disappear after it was spent, if a reorganisation
+// removes its block.
 func (p *play) spendRecentReward() {
 	if p.spends == nil || p.spends.IntN(rewardEvery) != 0 {
 		return

@@ -31,9 +31,9 @@ var (
 // simBlockLinks is the average number of connections that a node opens in SimBlock's model.
 const simBlockLinks = 9
 
-// TestSimulatorIsBenchmarkedAgainstSimBlock runs SimBlock and this simulator in turn on SimBlock's model: its regions and their delays, a
-// block every ten minutes, and the same number of links. Both run as separate processes, so that startup and memory
-// are measured alike. `make bench-sim` calls it.
+// TestSimulatorIsBenchmarkedAgainstSimBlock runs SimBlock and this simulator in turn on SimBlock's model: its regions
+// and their delays, a block every ten minutes, and the same number of links. Both run as separate processes, so that
+// startup and memory are measured alike. `make bench-sim` calls it.
 func TestSimulatorIsBenchmarkedAgainstSimBlock(t *testing.T) {
 	var nodes, blocks int
 	if _, err := fmt.Sscanf(*asChild, "%dx%d", &nodes, &blocks); err == nil {

@@ -145,8 +145,8 @@ func (l *Live) TraceFetches() {
 	}
 }
 
-// keepEarliestTrip stores the trip of a block or payment, if no other message delivers it to the node earlier. A message on a
-// cut link has no trip, because the cut holds it back.
+// keepEarliestTrip stores the trip of a block or payment, if no other message delivers it to the node earlier. A
+// message on a cut link has no trip, because the cut holds it back.
 func (l *Live) keepEarliestTrip(id chain.Hash, from int32, e *event) {
 	if l.p.n.edges[e.link].directionFrom(from).cut {
 		return
@@ -206,8 +206,8 @@ func (l *Live) News() *Update {
 	return t
 }
 
-// dropPaymentRecords deletes the new records of payments, except those to which a claim of the scenario refers. Otherwise the
-// memory of a long run would mainly contain such records.
+// dropPaymentRecords deletes the new records of payments, except those to which a claim of the scenario refers.
+// Otherwise the memory of a long run would mainly contain such records.
 func (l *Live) dropPaymentRecords() {
 	r := l.p.rec
 	lab := slices.DeleteFunc(r.labLines[l.lab:], func(e history.Entry) bool {
@@ -224,7 +224,8 @@ func (l *Live) dropPaymentRecords() {
 	}
 }
 
-// addFoundBlocks adds new blocks to t in the order in which they were found, so that parents come before their children.
+// addFoundBlocks adds new blocks to t in the order in which they were found, so that parents come before their
+// children.
 func (l *Live) addFoundBlocks(t *Update) {
 	var blocks []history.Entry
 	for i, lines := range l.p.rec.lines {
@@ -275,7 +276,8 @@ func (l *Live) addBlockToUpdate(t *Update, id chain.Hash, at int64) {
 	}
 }
 
-// addPaymentToUpdate adds a payment to t, unless t or an earlier Update contains it, or the lab made it to measure availability.
+// addPaymentToUpdate adds a payment to t, unless t or an earlier Update contains it, or the lab made it to measure
+// availability.
 func (l *Live) addPaymentToUpdate(t *Update, id chain.Hash, at int64) {
 	checked, known := l.p.n.world.txs[id]
 	if !known || l.probes[id] || l.seen[id] {

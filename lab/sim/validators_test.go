@@ -312,10 +312,10 @@ at 90s heal`, seed).to(12)
 	}
 }
 
-// This test repeats Figure 10 of Neu, Tas and Tse, "Ebb-and-Flow Protocols" (arXiv:2009.04987): 100 validators, of which
-// 25 are silent, and two cuts of the others. There, the final ledger is flat in both cuts, ends at 202 blocks, and from
-// 120 s after each heal trails the available ledger, which omits the last 20 blocks, by 4.1 blocks on average. Scenarios
-// have whole seconds between blocks, so there are 1/13 instead of 0.075 blocks per second.
+// This test repeats Figure 10 of Neu, Tas and Tse, "Ebb-and-Flow Protocols" (arXiv:2009.04987): 100 validators, of
+// which 25 are silent, and two cuts of the others. There, the final ledger is flat in both cuts, ends at 202 blocks,
+// and from 120 s after each heal trails the available ledger, which omits the last 20 blocks, by 4.1 blocks on average.
+// Scenarios have whole seconds between blocks, so there are 1/13 instead of 0.075 blocks per second.
 func TestEbbAndFlowFigureIsReproduced(t *testing.T) {
 	if !*finalityFlag {
 		t.Skip("takes minutes: make ebb-and-flow")

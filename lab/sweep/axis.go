@@ -84,8 +84,8 @@ func (a *Axis) matchesLine(line string) bool {
 		slices.Equal(words[:len(before)], before) && slices.Equal(words[len(words)-len(after):], after)
 }
 
-// setValueInText gives the statement a new value in the text of an experiment. If the text does not contain the statement,
-// setValueInText appends it. It returns the changed text and the number of the changed line.
+// setValueInText gives the statement a new value in the text of an experiment. If the text does not contain the
+// statement, setValueInText appends it. It returns the changed text and the number of the changed line.
 func (a *Axis) setValueInText(text, value string) (changed string, line int, err error) {
 	lines := strings.Split(strings.TrimRight(text, "\n"), "\n")
 	for i, l := range lines {

@@ -79,8 +79,8 @@ func isResult(name string) bool {
 
 func isVerdict(name string) bool { return name == "verdict" || strings.HasPrefix(name, "checks.") }
 
-// missingResult returns the name of a required result that a finished run does not have, or "" if it has all of them. The run
-// is taken to be of the kind of which it has the most results.
+// missingResult returns the name of a required result that a finished run does not have, or "" if it has all of them.
+// The run is taken to be of the kind of which it has the most results.
 func (t *Table) missingResult(r *Row) (name string) {
 	most := -1
 	for _, names := range required {

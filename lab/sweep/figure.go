@@ -87,8 +87,8 @@ func (t *Table) labelWithNodes(name string) string {
 	return Label(name) + " (honest nodes)"
 }
 
-// Figure returns a graph of the number with the given name. For a series, the horizontal axis is the time. Figure returns
-// nil if there is no axis, or if no run has measured the number.
+// Figure returns a graph of the number with the given name. For a series, the horizontal axis is the time. Figure
+// returns nil if there is no axis, or if no run has measured the number.
 func (t *Table) Figure(name string, points []PointSummary) *Figure {
 	t, points = t.pivotByPeriod(name, points)
 	if len(t.Names) == 0 || len(points) == 0 {
@@ -147,8 +147,8 @@ func (t *Table) newPlotLines(name string, group int) (lines []line) {
 	return lines
 }
 
-// legendLabels describes each point for the legend, by its values on all axes except the first. It omits axes that have the
-// same value at all points.
+// legendLabels describes each point for the legend, by its values on all axes except the first. It omits axes that have
+// the same value at all points.
 func (t *Table) legendLabels(points []PointSummary) []string {
 	names := make([]string, len(points))
 	for i := 1; i < len(t.Names); i++ {

@@ -136,8 +136,9 @@ func (t *Table) Selectable() []string {
 	return append(series, names...)
 }
 
-// pivotByPeriod returns a table and points in which the period is the first axis, and the series is an ordinary number. The
-// value on that axis is the middle of the period. If name is not that of a series, pivotByPeriod returns t and points.
+// pivotByPeriod returns a table and points in which the period is the first axis, and the series is an ordinary number.
+// The value on that axis is the middle of the period. If name is not that of a series, pivotByPeriod returns t and
+// points.
 func (t *Table) pivotByPeriod(name string, points []PointSummary) (*Table, []PointSummary) {
 	periods := t.periods(name)
 	if periods == nil {

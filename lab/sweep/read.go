@@ -126,8 +126,8 @@ func (f *file) readHeader() error {
 // rowNumbers lists the titles that R and pandas give to a column of row numbers.
 var rowNumbers = []string{"", "X", "...1", "index", "Unnamed: 0"}
 
-// isAxisColumn reports whether a column contains the values of an axis: it precedes the seeds, and has one value for each
-// point.
+// isAxisColumn reports whether a column contains the values of an axis: it precedes the seeds, and has one value for
+// each point.
 func (f *file) isAxisColumn(column int) bool {
 	title := f.Header.Cells[column]
 	if column > f.seed || slices.Contains(rowNumbers, title) || isResult(title) && title != "blocks" { // blocks is also a statement

@@ -27,8 +27,8 @@ type valueError struct{ name, value, allowed string }
 
 func (e *valueError) Error() string { return fmt.Sprintf("%s %s: %s", e.name, e.value, e.allowed) }
 
-// recordParamError records an error in the value of the named parameter, unless there is an earlier error. The parameter allowed
-// is the message for the user, which says what is wrong or which values are valid.
+// recordParamError records an error in the value of the named parameter, unless there is an earlier error. The
+// parameter allowed is the message for the user, which says what is wrong or which values are valid.
 func (r *reader) recordParamError(name, allowed string) {
 	if r.err == nil {
 		r.err = &valueError{name, r.values[name], allowed}
@@ -53,8 +53,8 @@ func (r *reader) parseInt(name string, least, most int) int {
 	return n
 }
 
-// parseDuration parses a duration. It must be a whole number of milliseconds, the simulator's unit of time. The parameter
-// least is the minimum; the maximum is 24 hours.
+// parseDuration parses a duration. It must be a whole number of milliseconds, the simulator's unit of time. The
+// parameter least is the minimum; the maximum is 24 hours.
 func (r *reader) parseDuration(name string, least time.Duration) chain.Time {
 	const most = 24 * time.Hour
 	d, err := time.ParseDuration(r.values[name])
@@ -72,7 +72,8 @@ func (r *reader) parseOneOf(name string, allowed ...string) string {
 	return r.values[name]
 }
 
-// difficultyParams returns the network whose difficulty adjustment the experiment uses, or nil if the difficulty is fixed.
+// difficultyParams returns the network whose difficulty adjustment the experiment uses, or nil if the difficulty is
+// fixed.
 func (r *reader) difficultyParams() *chain.Params {
 	name := r.parseOneOf(difficulty.Name, "fixed", "main", "test", "dev")
 	if name == "fixed" || r.err != nil {

@@ -12,7 +12,8 @@ import (
 // revenueColumn ends the name of the column with a miner's revenue, such as nodes.ann.revenue_crn.
 const revenueColumn = ".revenue_crn"
 
-// publishedSuffix ends the name of the column with the revenue that a miner would have if withheld blocks were published.
+// publishedSuffix ends the name of the column with the revenue that a miner would have if withheld blocks were
+// published.
 const publishedSuffix = ".if_published"
 
 // revenues returns each miner's revenue in CRN: the subsidies and fees of its blocks on the best chain, since the start

@@ -13,15 +13,17 @@ import (
 )
 
 // Summary summarises one number over all runs of a point. For a verdict, the number is 1 if the run passed, and 0
-// otherwise. PointSummary.Numbers then also has the same for the other outcomes, such as verdict.fail and verdict.unknown.
+// otherwise. PointSummary.Numbers then also has the same for the other outcomes, such as verdict.fail and
+// verdict.unknown.
 type Summary struct {
 	Runs int     `json:"runs"` // number of runs that measured a value
 	Mean float64 `json:"mean"`
-	// Low and High are the ends of the 95 % confidence interval of the mean. They are equal if all runs had the same value.
+	// Low and High are the ends of the 95 % confidence interval of the mean. They are equal if all runs had the same
+	// value.
 	Low  float64 `json:"low"`
 	High float64 `json:"high"`
-	// Quantiles are the 5, 25, 50, 75 and 95 % quantiles. The block interval of a period without a block is infinite, which
-	// is null in JSON.
+	// Quantiles are the 5, 25, 50, 75 and 95 % quantiles. The block interval of a period without a block is infinite,
+	// which is null in JSON.
 	Quantiles [5]float64 `json:"quantiles"`
 }
 

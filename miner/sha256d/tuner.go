@@ -58,9 +58,9 @@ func (t *Tuner) start(ranked []Kernel, now func() time.Time) {
 	t.leads, t.now = make([]int, len(ranked)), now
 }
 
-// raceNextChallenger searches four slices of n nonces: the middle two with the next challenger, and the others with the current
-// kernel. Each kernel's faster slice counts, because the first may have to load the kernel's code or wake its vector
-// unit. The challenger loses a tie, so a clock that is too coarse changes nothing.
+// raceNextChallenger searches four slices of n nonces: the middle two with the next challenger, and the others with the
+// current kernel. Each kernel's faster slice counts, because the first may have to load the kernel's code or wake its
+// vector unit. The challenger loses a tie, so a clock that is too coarse changes nothing.
 func (t *Tuner) raceNextChallenger(f *Family, first uint32, n uint64, hits []Hit) []Hit {
 	challenger := 1 + t.trials%(len(t.kernels)-1)
 	t.trials++

@@ -40,7 +40,8 @@ func (l Level) target() *big.Int {
 	return new(big.Int).Lsh(big.NewInt(0xFFFF), uint(208-int(l)))
 }
 
-// targetWithSlack returns the highest hash that is accepted as a share, as big-endian bytes. It is the target plus slack.
+// targetWithSlack returns the highest hash that is accepted as a share, as big-endian bytes. It is the target plus
+// slack.
 func (l Level) targetWithSlack() (b [32]byte) {
 	t := l.target()
 	t.Add(t, new(big.Int).Rsh(t, slack))

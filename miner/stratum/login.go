@@ -10,9 +10,9 @@ import (
 // minAddress is the length from which a word in a login name is treated as a mistyped address.
 const minAddress = 40
 
-// payoutAddress returns the payout address for a miner's blocks, given its login name. The name is an address, optionally
-// followed by a dot and a name for the machine. With any other name, the blocks pay the node's own address. A name
-// with a misplaced or mistyped address is rejected.
+// payoutAddress returns the payout address for a miner's blocks, given its login name. The name is an address,
+// optionally followed by a dot and a name for the machine. With any other name, the blocks pay the node's own address.
+// A name with a misplaced or mistyped address is rejected.
 func (s *Server) payoutAddress(name string) (pay chain.Address, why *protocolError) {
 	if len(name) > maxName || strings.ContainsFunc(name, func(r rune) bool { return !unicode.IsPrint(r) || r == unicode.ReplacementChar }) {
 		return pay, loginRefused("a name has at most 128 printable characters")
@@ -30,8 +30,8 @@ func (s *Server) payoutAddress(name string) (pay chain.Address, why *protocolErr
 	return *s.cfg.Pay, nil
 }
 
-// addressOfLogin returns the part of a login name before the first dot, which should be an address. The machine's name follows
-// the dot. Dots in the network's address prefix do not count.
+// addressOfLogin returns the part of a login name before the first dot, which should be an address. The machine's name
+// follows the dot. Dots in the network's address prefix do not count.
 func (s *Server) addressOfLogin(name string) string {
 	prefix := 0
 	if p := s.cfg.Params.Prefix; strings.HasPrefix(strings.ToLower(name), p+"1") {

@@ -195,8 +195,8 @@ func (s *Server) removeSession(c *session) {
 	delete(s.open, c)
 }
 
-// fetchTemplatesLoop requests a template for each new tip. While the tip does not change, it requests another one at regular
-// intervals (refresh).
+// fetchTemplatesLoop requests a template for each new tip. While the tip does not change, it requests another one at
+// regular intervals (refresh).
 func (s *Server) fetchTemplatesLoop() {
 	why := ""
 	for number := uint64(1); s.life.Err() == nil; number++ {

@@ -376,8 +376,8 @@ func (c *session) checkShare(m message, name string, now time.Time) (*job, share
 	return j, s, why
 }
 
-// findJob returns the job with the given id, or nil. late reports whether the job is in its grace period. The caller must
-// hold c.mu.
+// findJob returns the job with the given id, or nil. late reports whether the job is in its grace period. The caller
+// must hold c.mu.
 func (c *session) findJob(id string, now time.Time) (j *job, late bool) {
 	for _, j := range c.jobs {
 		if j.id == id {
@@ -453,8 +453,8 @@ func (c *session) acceptShare(j *job, s share, now time.Time) *protocolError {
 	return nil
 }
 
-// adjustDifficulty adjusts the difficulty to the miner's hash rate. If the level changes, adjustDifficulty sends a new job, because a new
-// difficulty applies only to later jobs.
+// adjustDifficulty adjusts the difficulty to the miner's hash rate. If the level changes, adjustDifficulty sends a new
+// job, because a new difficulty applies only to later jobs.
 func (c *session) adjustDifficulty(j *job, now time.Time) {
 	c.mu.Lock()
 	defer c.mu.Unlock()

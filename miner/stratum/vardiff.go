@@ -51,8 +51,8 @@ func (p *vardiff) adjust(now time.Time, handed Level) bool {
 	return p.level != old
 }
 
-// levelChange returns the number of levels by which the difficulty should change. If there were no shares, it assumes half a
-// share at the level of the current job, because a short silence does not show that the worker is slow.
+// levelChange returns the number of levels by which the difficulty should change. If there were no shares, it assumes
+// half a share at the level of the current job, because a short silence does not show that the worker is slow.
 func (p *vardiff) levelChange(elapsed time.Duration, handed Level) Level {
 	sum := max(p.sum, handed.Difficulty()/2)
 	seconds := max(elapsed, time.Millisecond).Seconds()

@@ -159,8 +159,8 @@ func blockEntries(raw []byte, at Place, visit func(Entry) error) error {
 	return nil
 }
 
-// parseInternalKey sets Key and Version from a key in Badger's internal format, which contains both. It returns false if Badger
-// itself added the entry, to mark the end of a transaction.
+// parseInternalKey sets Key and Version from a key in Badger's internal format, which contains both. It returns false
+// if Badger itself added the entry, to mark the end of a transaction.
 func (r *Entry) parseInternalKey(key []byte) bool {
 	if len(key) <= 8 || r.meta&metaEnd != 0 {
 		return false

@@ -17,8 +17,9 @@ var errBroken = errors.New("it cannot be read to its end, and more was written b
 // versions, and returns the offset after the last complete transaction.
 //
 // Badger reads such a log up to the first invalid entry, and assumes that a crash interrupted the writing of that
-// entry. But every transaction is synced before the next one begins, so a crash can damage only the last one. If more than
-// one transaction ends after the first invalid entry, a crash was not the cause, and CheckMemtableLog returns an error.
+// entry. But every transaction is synced before the next one begins, so a crash can damage only the last one. If more
+// than one transaction ends after the first invalid entry, a crash was not the cause, and CheckMemtableLog returns an
+// error.
 func CheckMemtableLog(name string, versions map[uint64]bool) (end int64, err error) {
 	f, size, err := openWithSize(name)
 	if err != nil {

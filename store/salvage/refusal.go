@@ -16,8 +16,8 @@ var refusals = []syscall.Errno{
 	syscall.ENOSPC, syscall.EDQUOT, syscall.EROFS, syscall.ENOMEM, syscall.EFBIG,
 }
 
-// Refusal returns the Unix error number with which the operating system refused access to a file that may be undamaged. If
-// err has another cause, it returns 0. It also searches the text of err, because some errors of Badger do not wrap
+// Refusal returns the Unix error number with which the operating system refused access to a file that may be undamaged.
+// If err has another cause, it returns 0. It also searches the text of err, because some errors of Badger do not wrap
 // their cause.
 func Refusal(err error) syscall.Errno {
 	if err == nil {

@@ -10,8 +10,8 @@ import (
 	"testing"
 )
 
-// TestBitcoinCoreClientCallsEveryMethod calls every method with npm's bitcoin-core. If the client has no function for a method, the test
-// uses its generic function command.
+// TestBitcoinCoreClientCallsEveryMethod calls every method with npm's bitcoin-core. If the client has no function for a
+// method, the test uses its generic function command.
 func TestBitcoinCoreClientCallsEveryMethod(t *testing.T) {
 	if _, err := os.Stat("node_modules/bitcoin-core"); err != nil {
 		t.Skip("not installed: run `npm ci` in this folder, or `make conformance`")

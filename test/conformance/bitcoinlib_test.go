@@ -19,8 +19,8 @@ func python(t *testing.T) string {
 	return ""
 }
 
-// TestBitcoinlibCallsEveryMethod calls every method with Debian's python3-bitcoinlib. Most of its functions require Bitcoin's encodings,
-// so the test calls most methods through its RawProxy.
+// TestBitcoinlibCallsEveryMethod calls every method with Debian's python3-bitcoinlib. Most of its functions require
+// Bitcoin's encodings, so the test calls most methods through its RawProxy.
 func TestBitcoinlibCallsEveryMethod(t *testing.T) {
 	program := python(t)
 	s := newFixture(t)

@@ -44,7 +44,8 @@ func TestKubernetesJobIsValid(t *testing.T) {
 	}
 }
 
-// TestKubernetesStatefulSetIsValid checks that packaging/kubernetes.yaml is valid, and that its nodes name each other as peers.
+// TestKubernetesStatefulSetIsValid checks that packaging/kubernetes.yaml is valid, and that its nodes name each other
+// as peers.
 func TestKubernetesStatefulSetIsValid(t *testing.T) {
 	text, err := os.ReadFile("../../packaging/kubernetes.yaml")
 	if err != nil {

@@ -112,7 +112,8 @@ var own = []string{
 	"resumevoting", "revertstate", "savestate",
 }
 
-// TestSuiteCoversEveryMethodSharedWithBitcoinCore checks that questions contains every method of the node that Bitcoin Core also has.
+// TestSuiteCoversEveryMethodSharedWithBitcoinCore checks that questions contains every method of the node that Bitcoin
+// Core also has.
 func TestSuiteCoversEveryMethodSharedWithBitcoinCore(t *testing.T) {
 	asked := map[string]bool{
 		"submitblock": true, // tested by the node's own tests, because each block can be submitted only once

@@ -30,8 +30,8 @@ type call struct {
 	do   func(*rpcclient.Client) (any, error)
 }
 
-// TestRPCClientCallsEveryMethod calls the functions of btcd's rpcclient. If a function requires Bitcoin's encoding of transactions or
-// blocks, which Cairn does not use, the test calls the same method with RawRequest.
+// TestRPCClientCallsEveryMethod calls the functions of btcd's rpcclient. If a function requires Bitcoin's encoding of
+// transactions or blocks, which Cairn does not use, the test calls the same method with RawRequest.
 func TestRPCClientCallsEveryMethod(t *testing.T) {
 	s := newFixture(t)
 	c, err := rpcclient.New(&rpcclient.ConnConfig{

@@ -105,8 +105,8 @@ func restsOnFinality(a *answer) bool {
 	return a.Exit == 1 && a.Verdicts && strings.Contains(a.Out, `"final_height"`)
 }
 
-// checkBalance compares the shop's confirmed balance with the chains of the reported height and with those of the peers,
-// and its final balance with the final chain. The amount may include blocks that arrived while the command ran.
+// checkBalance compares the shop's confirmed balance with the chains of the reported height and with those of the
+// peers, and its final balance with the final chain. The amount may include blocks that arrived while the command ran.
 func (r *report) checkBalance(h *history, a *answer) {
 	var b struct {
 		Confirmed, Final float64

@@ -22,7 +22,8 @@ import (
 
 const generated = "../../web/src/sources/goTypes.ts"
 
-// roots lists the types that the page reads, by the folder of their package. The types of their fields are generated too.
+// roots lists the types that the page reads, by the folder of their package. The types of their fields are generated
+// too.
 var roots = map[string][]string{
 	"rpc": {
 		"Status", "ConvergenceInfo", "Timeline", "Tx", "TxDepths", "RiskCurve", "MiningInfo", "FullBlock", "Account", "PoolEntry",
@@ -37,7 +38,8 @@ var roots = map[string][]string{
 	"cmd/internal/class/lesson":   {"Chapter", "Problem", "Score", "Shop", "Searches", "Attempts", "Depths", "Work"},
 }
 
-// load type-checks the package in a folder. Unlike reflection, this also reaches unexported types and internal packages.
+// load type-checks the package in a folder. Unlike reflection, this also reaches unexported types and internal
+// packages.
 func load(t *testing.T, files *token.FileSet, imports types.Importer, folder string) *types.Package {
 	var sources []*ast.File
 	for _, name := range strings.Fields(goList(t, `{{join .GoFiles " "}}`, "cairn/"+folder)) {

@@ -132,7 +132,8 @@ func TestPaymentsAreBenchmarkedAgainstBtcd(t *testing.T) {
 	printTable(all)
 }
 
-// A node publishes as fast as it may, to a line of two older nodes. They must drop nothing, which needs an idle machine.
+// A node publishes as fast as it may, to a line of two older nodes. They must drop nothing, which needs an idle
+// machine.
 func TestOlderPeersKeepUpWithPublishedPayments(t *testing.T) {
 	if *oldFlag == "" {
 		t.Skip("run make bench-btcd OLD=FILE")

@@ -147,8 +147,8 @@ func IsRefusal(err error) bool { return errors.As(err, new(*rpc.Error)) }
 // answerTimeout limits how long `cairn status` and similar commands wait for the node's answer.
 const answerTimeout = 10 * time.Second
 
-// WithAnswerTimeout limits the duration of a command to answerTimeout. Without a limit, the command could wait forever, because a
-// node that is suspended or overloaded may accept a call, but never answer it.
+// WithAnswerTimeout limits the duration of a command to answerTimeout. Without a limit, the command could wait forever,
+// because a node that is suspended or overloaded may accept a call, but never answer it.
 func WithAnswerTimeout(run func(*Env, *rpc.Client, []string) error) func(*Env, *rpc.Client, []string) error {
 	return func(env *Env, node *rpc.Client, args []string) error {
 		ctx, cancel := context.WithTimeout(env.Context(), answerTimeout)
@@ -162,8 +162,8 @@ func WithAnswerTimeout(run func(*Env, *rpc.Client, []string) error) func(*Env, *
 	}
 }
 
-// ClientCommand returns a command that queries a node. The command calls the given function with a client for the node that
-// the flags select.
+// ClientCommand returns a command that queries a node. The command calls the given function with a client for the node
+// that the flags select.
 func ClientCommand(use, short string, args cobra.PositionalArgs, run func(*Env, *rpc.Client, []string) error) *cobra.Command {
 	return WithNodeFlags(&cobra.Command{
 		Use: use, Short: short, Args: args,

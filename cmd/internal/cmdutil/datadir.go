@@ -47,8 +47,8 @@ func (env *Env) Params() (*chain.Params, error) {
 	return asked, sameRules(dir, held, asked)
 }
 
-// flagPrecedence returns the precedence of the source that set a flag. The sources are, from lowest to highest precedence:
-// default, config file, environment, command line, --node.
+// flagPrecedence returns the precedence of the source that set a flag. The sources are, from lowest to highest
+// precedence: default, config file, environment, command line, --node.
 func (env *Env) flagPrecedence(flag string) int {
 	return max(0, slices.Index([]string{FromDefault, FromFile, FromEnvironment, FromCommandLine, fromNodeFlag}, env.Origin(flag)))
 }

@@ -24,7 +24,8 @@ var (
 	asciiText   = strings.NewReplacer(append([]string{"…", "...", "≤", "<="}, asciiSymbols...)...)
 )
 
-// TextForLocale replaces Cairn's symbols by ASCII if the locale is not UTF-8. Letters remain, because they are the user's.
+// TextForLocale replaces Cairn's symbols by ASCII if the locale is not UTF-8. Letters remain, because they are the
+// user's.
 func TextForLocale(s string) string {
 	if LegacyLocale() {
 		return asciiText.Replace(s)

@@ -42,8 +42,8 @@ func NamesOf(a *rpc.Agreement) PeerNames {
 	return names
 }
 
-// PeersByName returns the peers sorted by name. Numbers in names are sorted by value, so node2 comes before node10. Peers
-// without a name come last.
+// PeersByName returns the peers sorted by name. Numbers in names are sorted by value, so node2 comes before node10.
+// Peers without a name come last.
 func PeersByName(a *rpc.Agreement) []rpc.Opinion {
 	names := NamesOf(a)
 	parts := func(o rpc.Opinion) (name, word string) {
@@ -63,7 +63,8 @@ func PeersByName(a *rpc.Agreement) []rpc.Opinion {
 	})
 }
 
-// CountedNodes returns the nodes that count towards agreement: the queried node, and then peers in the order of PeersByName.
+// CountedNodes returns the nodes that count towards agreement: the queried node, and then peers in the order of
+// PeersByName.
 func CountedNodes(a *rpc.Agreement) []rpc.Opinion {
 	peers := slices.DeleteFunc(PeersByName(a), func(o rpc.Opinion) bool { return !o.Counted })
 	return append([]rpc.Opinion{a.Self}, peers...)

@@ -59,8 +59,8 @@ func newPrinter(ctx context.Context) *printer {
 	return p
 }
 
-// messageWriter returns a stream for messages to the user, such as log messages. Writing to it never blocks: if the queue
-// is full, the text is dropped, and the dropped lines are counted.
+// messageWriter returns a stream for messages to the user, such as log messages. Writing to it never blocks: if the
+// queue is full, the text is dropped, and the dropped lines are counted.
 func (p *printer) messageWriter(w io.Writer) *stream { return &stream{Writer: w, by: p} }
 
 // resultWriter returns a stream for the results of commands. Writing to it blocks until the text has been written, and

@@ -72,8 +72,8 @@ var (
 	quotedPattern = regexp.MustCompile(`"[^"]*"|'[^']*'`)
 )
 
-// splitWords splits a command at the spaces that are not in quotes. A backslash is an ordinary character, as in the paths
-// of Windows.
+// splitWords splits a command at the spaces that are not in quotes. A backslash is an ordinary character, as in the
+// paths of Windows.
 func splitWords(line string) (words []string, err error) {
 	for _, word := range wordPattern.FindAllString(cmdutil.AsTyped(line), -1) {
 		switch {

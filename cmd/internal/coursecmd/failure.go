@@ -57,7 +57,8 @@ func excerpt(log string) string {
 	return strings.Join(lines, "\n")
 }
 
-// saveFailure writes the program's input and log, and the report, to a folder. again is the command that repeats the run.
+// saveFailure writes the program's input and log, and the report, to a folder. again is the command that repeats the
+// run.
 func saveFailure(dir string, r *course.Result, again, version string) error {
 	f := r.Failure
 	if err := os.MkdirAll(dir, 0o755); err != nil {

@@ -66,7 +66,8 @@ func runInit(env *cmdutil.Env, args []string) error {
 	return env.PrintDone(fmt.Sprintf("next: cd %s, read %s, and run `cairn course test`", cmdutil.ShellQuote(dir), guideFile))
 }
 
-// makeEmptyFolder creates a folder. It accepts an existing one that has only hidden files, such as a new git repository.
+// makeEmptyFolder creates a folder. It accepts an existing one that has only hidden files, such as a new git
+// repository.
 func makeEmptyFolder(dir string) error {
 	if err := os.MkdirAll(dir, 0o755); err != nil {
 		return cmdutil.BadInput(err)

@@ -71,7 +71,8 @@ func (s sandbox) prepareCommandPrefix(dir string) ([]string, error) {
 	})
 }
 
-// checkCanRunCommands returns an error unless a command in the sandbox starts in its folder, and can use its input and output.
+// checkCanRunCommands returns an error unless a command in the sandbox starts in its folder, and can use its input and
+// output.
 func (s sandbox) checkCanRunCommands(ctx context.Context) error {
 	if s.words == nil {
 		return nil

@@ -376,8 +376,8 @@ const (
 	labPatience = 45 * time.Second
 )
 
-// checkPaymentInSameBlock returns an error unless every node has the payment in the same block of its best chain. It prints a table
-// of these blocks.
+// checkPaymentInSameBlock returns an error unless every node has the payment in the same block of its best chain. It
+// prints a table of these blocks.
 func (v *labView) checkPaymentInSameBlock(ctx context.Context, out io.Writer, id chain.Hash) error {
 	var t cmdutil.Table
 	t.Row("node", "payment's block", "at height", "tip", "height")

@@ -76,8 +76,8 @@ func eventCommand(verb, args, short, example string) *cobra.Command {
 	})
 }
 
-// JoinNegativeTime joins the last words of `cairn lab skew node2 by -40s` to a single argument, "by -40s", because pflag
-// would take -40s for a flag. The commands for events accept their words in any number of arguments.
+// JoinNegativeTime joins the last words of `cairn lab skew node2 by -40s` to a single argument, "by -40s", because
+// pflag would take -40s for a flag. The commands for events accept their words in any number of arguments.
 func JoinNegativeTime(args []string) []string {
 	for i, word := range args {
 		if word == "--" { // the other arguments may belong to another program

@@ -112,8 +112,8 @@ func readHistory(path string, take func(io.Reader) error) error {
 	return nil
 }
 
-// showVerdict prints a report or, with --json, the given result, which contains the report. If the verdict is not a pass,
-// it returns an error with the matching exit code.
+// showVerdict prints a report or, with --json, the given result, which contains the report. If the verdict is not a
+// pass, it returns an error with the matching exit code.
 func showVerdict(env *cmdutil.Env, all any, r *judge.Report) error {
 	if err := env.Show(all, func(w io.Writer) { writeReport(w, r) }); err != nil {
 		return err

@@ -21,8 +21,8 @@ func languageFlag(cmd *cobra.Command, language *string) {
 		"the lesson's `LANGUAGE`: en, es (translated by a model), a PO file, or pseudo to test layouts")
 }
 
-// openTranslation returns the translation that --language names, which is nil for English. For a PO file, it also returns
-// and prints how much of the lesson the file translates.
+// openTranslation returns the translation that --language names, which is nil for English. For a PO file, it also
+// returns and prints how much of the lesson the file translates.
 func openTranslation(env *cmdutil.Env, language string) (t *web.Translation, report *catalogue.Report, err error) {
 	data := catalogue.Spanish
 	switch language {

@@ -63,8 +63,8 @@ func (f *faults) Start(d *daemon.Daemon, cfg daemon.Config, stop func()) {
 	go f.recordLossStats(d.Done())
 }
 
-// recordLossStats writes statistics about lossy links to the node's history every second: how many messages from these links
-// the node has processed, and how many it has dropped.
+// recordLossStats writes statistics about lossy links to the node's history every second: how many messages from these
+// links the node has processed, and how many it has dropped.
 func (f *faults) recordLossStats(done <-chan struct{}) {
 	second := time.NewTicker(time.Second)
 	defer second.Stop()

@@ -92,8 +92,8 @@ func (o *labRunOptions) run(env *cmdutil.Env, args []string) error {
 	return cmp.Or(run.saveReportAndAwaitBrowsers(env, file), shown)
 }
 
-// chooseFolderAndSeed returns the folder and the seed for running a scenario. The scenario's name becomes part of the folder's
-// name.
+// chooseFolderAndSeed returns the folder and the seed for running a scenario. The scenario's name becomes part of the
+// folder's name.
 func (o *labRunOptions) chooseFolderAndSeed(name string) (dir string, seed uint64, err error) {
 	if seed = o.seed; seed == 0 {
 		seed = uint64(rand.Uint32())
@@ -114,7 +114,8 @@ type finishedRun struct {
 	lab    *lab.Running
 }
 
-// saveReportAndAwaitBrowsers writes the report to a file. Then it waits until all browsers that show the lab's page have loaded the report.
+// saveReportAndAwaitBrowsers writes the report to a file. Then it waits until all browsers that show the lab's page
+// have loaded the report.
 func (r *finishedRun) saveReportAndAwaitBrowsers(env *cmdutil.Env, file string) error {
 	if err := saveReport(env, r.report, file, false); err != nil {
 		return err

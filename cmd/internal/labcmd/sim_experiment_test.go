@@ -185,7 +185,8 @@ func TestExpectedRangeAllowsOneRareEvent(t *testing.T) {
 	}
 }
 
-// With 30 % of the hash rate, an attacker undoes depth 1 in 60 % of the races without mining in advance, and in 77 % with it.
+// With 30 % of the hash rate, an attacker undoes depth 1 in 60 % of the races without mining in advance, and in 77 %
+// with it.
 func TestSimRaceAttackerGainsFromMiningInAdvance(t *testing.T) {
 	got := cmdtest.Decode[experimentJSON](t,
 		cmdtest.Run(t, "sim", "race", "--depth", "1", "--races", "500", "--convention", "in-advance", "--json"))

@@ -63,8 +63,8 @@ func (p part) rows(t *sweep.Table) (rows []*sweep.Row) {
 	return rows
 }
 
-// matchesFinishedRuns reports whether the finished runs of a table are at the positions of this part. They are not if the user has
-// sorted the table's points.
+// matchesFinishedRuns reports whether the finished runs of a table are at the positions of this part. They are not if
+// the user has sorted the table's points.
 func (p part) matchesFinishedRuns(t *sweep.Table) bool {
 	mine := p.rows(t)
 	return len(mine)-len(unfinished(mine)) == len(t.Rows)-len(unfinished(t.Rows))

@@ -85,7 +85,8 @@ type sweepResult struct {
 	Points      []sweep.PointSummary `json:"points"`
 }
 
-// printAndReportResults prints the results. If the user has asked for a report, printAndReportResults adds them to the page, and writes it.
+// printAndReportResults prints the results. If the user has asked for a report, printAndReportResults adds them to the
+// page, and writes it.
 func (v *sweepView) printAndReportResults(env *cmdutil.Env, t *sweep.Table, page *sweep.Page, interrupted bool) error {
 	names, missing := v.selectedResultNames(env, t), len(unfinished(t.Rows))
 	r := sweepResult{len(t.Rows), len(t.Rows) - missing, interrupted, t.Version(), t.Summarise()}

@@ -33,8 +33,8 @@ func (v *Poller) WaitForOneChain(ctx context.Context) (height uint64, err error)
 	return height, err
 }
 
-// blockAdoptionStatus reports whether a block is on the best chain of every running node, and whether each of them knows
-// that of its peers. It ignores the claims of stopped or faulty peers, which may never tell the truth.
+// blockAdoptionStatus reports whether a block is on the best chain of every running node, and whether each of them
+// knows that of its peers. It ignores the claims of stopped or faulty peers, which may never tell the truth.
 func (v *Poller) blockAdoptionStatus(ctx context.Context, nodes []Node, block chain.Hash) (followed, known bool) {
 	views := make([]rpc.ConvergenceInfo, len(nodes))
 	v.Each(ctx, func(ctx context.Context, i int) {

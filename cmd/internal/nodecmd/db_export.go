@@ -95,8 +95,9 @@ func (o *exportOptions) run(env *cmdutil.Env, args []string) error {
 	})
 }
 
-// newExportWriter returns a function that writes the exported chain to a file or, if path is "-", to standard output. The result
-// of the command then goes to standard error. If the file cannot be created, newExportWriter returns an error.
+// newExportWriter returns a function that writes the exported chain to a file or, if path is "-", to standard output.
+// The result of the command then goes to standard error. If the file cannot be created, newExportWriter returns an
+// error.
 func (o *exportOptions) newExportWriter(
 	env *cmdutil.Env, path string,
 ) (func(archive func(io.Writer) error) (size int64, err error), error) {

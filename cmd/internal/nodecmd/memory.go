@@ -49,8 +49,8 @@ const (
 	burstFraction = 16 // a burst is over if the program has allocated at most 1/burstFraction of the burst's bytes since the last check
 )
 
-// isReleaseDue reports whether a burst of allocations is over, so that the program should return memory. Call it at intervals
-// of releaseEvery, with the total number of bytes allocated so far.
+// isReleaseDue reports whether a burst of allocations is over, so that the program should return memory. Call it at
+// intervals of releaseEvery, with the total number of bytes allocated so far.
 func (r *memoryReleaser) isReleaseDue(allocated uint64) bool {
 	all, last := allocated-r.releasedAt, allocated-r.lastAllocated
 	r.lastAllocated = allocated

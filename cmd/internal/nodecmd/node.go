@@ -361,8 +361,8 @@ func warn(log *slog.Logger, what string, err error) {
 	}
 }
 
-// daemonConfig returns the configuration that the flags specify. It writes no files, so that a start that fails because of a
-// flag does not create a data directory. If the wallet in the data directory receives the block rewards, it also
+// daemonConfig returns the configuration that the flags specify. It writes no files, so that a start that fails because
+// of a flag does not create a data directory. If the wallet in the data directory receives the block rewards, it also
 // returns this wallet. Call prepareDataDir to complete the configuration.
 func (o nodeOptions) daemonConfig(p *chain.Params, dir string) (daemon.Config, *wallet.Wallet, error) {
 	if o.hashrate == "" {
@@ -424,8 +424,8 @@ func (o nodeOptions) addressLabels(p *chain.Params) (map[string]string, error) {
 	return names, nil
 }
 
-// userAgent returns the user agent that the node sends to its peers. It consists of the program and its version, followed
-// by the node's name in parentheses, as in BIP14.
+// userAgent returns the user agent that the node sends to its peers. It consists of the program and its version,
+// followed by the node's name in parentheses, as in BIP14.
 func (o nodeOptions) userAgent() string {
 	if o.name == "" {
 		return "cairn/" + o.version

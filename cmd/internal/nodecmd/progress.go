@@ -37,8 +37,8 @@ func (c *catchUp) Write(line []byte) (int, error) {
 	return c.out.Write(line)
 }
 
-// updateProgressBar updates the progress bar, given the node's height, the height that it will have after the sync, and the number
-// of transactions that it validates per second.
+// updateProgressBar updates the progress bar, given the node's height, the height that it will have after the sync, and
+// the number of transactions that it validates per second.
 func (c *catchUp) updateProgressBar(height, all uint64, txs float64, now time.Time) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -61,8 +61,8 @@ func (c *catchUp) updateProgressBar(height, all uint64, txs float64, now time.Ti
 		height, cmdutil.Plural(int(height-min(height, c.first)), "block", "blocks"), cmdutil.FormatDuration(now.Sub(c.since)))
 }
 
-// pollProgress reads the progress of the sync from the node, and updates the bar. It ignores errors, because the node logs
-// them.
+// pollProgress reads the progress of the sync from the node, and updates the bar. It ignores errors, because the node
+// logs them.
 func (c *catchUp) pollProgress(at rpc.Backend) {
 	v, err := at.Open()
 	if err != nil {

@@ -101,8 +101,8 @@ const sayDueFrom = 100
 // shortWork formats the total work of a chain in hex, without leading zeros.
 func shortWork(w chain.Work) string { return "0x" + w.Big().Text(16) }
 
-// AddMiningRows adds a row about the node's built-in miner to a table. If the node has a Stratum server, AddMiningRows also
-// adds rows about the external miners.
+// AddMiningRows adds a row about the node's built-in miner to a table. If the node has a Stratum server, AddMiningRows
+// also adds rows about the external miners.
 func AddMiningRows(t *cmdutil.Table, m *rpc.MiningStatus, miners *rpc.StratumStatus) {
 	t.Row("mining", miningWords(m))
 	if miners == nil {

@@ -313,8 +313,8 @@ func DepthRow(o rpc.Opinion, fresh bool) converge.Row {
 	return converge.Row{Name: rpc.Clean(o.Peer), Fresh: fresh, Depth: DepthOf(o.Depth)}
 }
 
-// progressSummary describes the state of the wait in a few words. If the last query failed, it describes the given error
-// instead.
+// progressSummary describes the state of the wait in a few words. If the last query failed, it describes the given
+// error instead.
 func (w *WaitResult) progressSummary(trouble error) string {
 	switch {
 	case trouble != nil:

@@ -324,7 +324,8 @@ func (p *panel) visibleLines(height int) []string {
 	return fit(lines, height)
 }
 
-// panelHeading returns the heading of the panel with the given index. If the panel has the focus, the heading is marked.
+// panelHeading returns the heading of the panel with the given index. If the panel has the focus, the heading is
+// marked.
 func (s *screen) panelHeading(of int, words string) string {
 	mark := "  "
 	if of == s.focus {

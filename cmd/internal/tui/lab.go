@@ -147,8 +147,8 @@ func labNode(n *labview.Node) sceneNode {
 	return s
 }
 
-// fetchTxDepths returns the transactions to show, each with its depth on every node. It selects them from the mempools of all
-// nodes, and adds those that the caller requests.
+// fetchTxDepths returns the transactions to show, each with its depth on every node. It selects them from the mempools
+// of all nodes, and adds those that the caller requests.
 func (l *labSource) fetchTxDepths(ctx context.Context, views []labview.Node, also []chain.Hash) (list []sceneTx) {
 	waiting := make([][]chain.Hash, len(views))
 	l.v.Each(ctx, func(ctx context.Context, i int) {
@@ -193,8 +193,8 @@ func labDepths(ctx context.Context, v *labview.Poller, views []labview.Node, id 
 	return tx
 }
 
-// addNodeKnowledge adds what the node with the given index knows. The verdict is that of the first node, but proof against
-// the validators counts from any node.
+// addNodeKnowledge adds what the node with the given index knows. The verdict is that of the first node, but proof
+// against the validators counts from any node.
 func (tx *sceneTx) addNodeKnowledge(i int, k *cmdutil.Knowledge) {
 	if i == 0 {
 		tx.Facts.Basis = k.Facts.Basis

@@ -337,7 +337,8 @@ func (c *canvas) blockStyle(of int, b branch) style {
 	return warnStyle
 }
 
-// drawForkLine draws the line that connects a branch to the one from which it forks. The branch must be in the last row.
+// drawForkLine draws the line that connects a branch to the one from which it forks. The branch must be in the last
+// row.
 func (c *canvas) drawForkLine(b branch) {
 	first := c.tree.Blocks[b.Blocks[0]].Height
 	on, drawn := c.rowOf[b.On]
@@ -359,8 +360,8 @@ var (
 	parting  = map[rune]rune{' ': '╮', '╮': '╮', '─': '┬', '┬': '┬', '│': '┤', '┤': '┤', '╰': '╰', '├': '├', '┼': '┼'}
 )
 
-// branchLabel returns the text to the right of a branch. It contains the id of the last block, and the names of the nodes
-// whose tips are on this branch.
+// branchLabel returns the text to the right of a branch. It contains the id of the last block, and the names of the
+// nodes whose tips are on this branch.
 func (c *canvas) branchLabel(b branch) string {
 	words := cmdutil.Short(b.Blocks[len(b.Blocks)-1])
 	if b.Status == "invalid" || b.Status == "headers-only" {

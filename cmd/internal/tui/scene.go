@@ -62,8 +62,8 @@ type sceneNode struct {
 	Via    string // for a guest of a lab, the name of its only peer
 }
 
-// nodeKeyForDepths returns the key under which sceneTx.Depths has the depths of a node. A guest answers no queries, but has its
-// peer's depths while both follow the same tip.
+// nodeKeyForDepths returns the key under which sceneTx.Depths has the depths of a node. A guest answers no queries, but
+// has its peer's depths while both follow the same tip.
 func (s *scene) nodeKeyForDepths(n *sceneNode) string {
 	sameTip := func(peer sceneNode) bool { return peer.Name == n.Via && peer.Tip != nil && *peer.Tip == *n.Tip }
 	if n.Via != "" && slices.ContainsFunc(s.Nodes, sameTip) {
@@ -188,8 +188,8 @@ func recentTxs(ctx context.Context, node *rpc.Client) (list []chain.Hash) {
 	return list
 }
 
-// adoptTreeTip replaces the scene's tip with the tip of the fork tree. The two differ if a block has arrived between the
-// queries. adoptTreeTip also updates the tip of the queried node, whose index is given.
+// adoptTreeTip replaces the scene's tip with the tip of the fork tree. The two differ if a block has arrived between
+// the queries. adoptTreeTip also updates the tip of the queried node, whose index is given.
 func (s *scene) adoptTreeTip(node int) {
 	best, ok := s.Tree.Blocks[s.Tree.Best]
 	if !ok {
@@ -309,8 +309,9 @@ func (f *txSelection) dropOldestSettled() bool {
 	return true
 }
 
-// replaceAndOrder replaces the selection with txs, so that transactions that no node knows any more are removed. It returns
-// txs in the order in which the screen shows them: newest first, unless the user has specified the transactions.
+// replaceAndOrder replaces the selection with txs, so that transactions that no node knows any more are removed. It
+// returns txs in the order in which the screen shows them: newest first, unless the user has specified the
+// transactions.
 func (f *txSelection) replaceAndOrder(txs []sceneTx) []sceneTx {
 	f.settled = map[chain.Hash]bool{}
 	f.ids = nil

@@ -107,7 +107,8 @@ func (s *screen) pollNow() tea.Cmd {
 func (s *screen) schedulePoll() tea.Cmd {
 	s.ticket++
 	mine := tickMsg(s.ticket)
-	// Wait at least as long as the last poll took. Otherwise, the events of many nodes would trigger polls without a pause.
+	// Wait at least as long as the last poll took. Otherwise, the events of many nodes would trigger polls without a
+	// pause.
 	rest := max(s.lookTime, s.rest)
 	return func() tea.Msg {
 		cmdutil.Sleep(s.ctx, rest)
@@ -170,7 +171,8 @@ func (s *screen) handlePollError(m lookedMsg) {
 	}
 }
 
-// setSceneAndLogChanges displays a new scene. For each difference from the previous scene, it adds an entry to the event log.
+// setSceneAndLogChanges displays a new scene. For each difference from the previous scene, it adds an entry to the
+// event log.
 func (s *screen) setSceneAndLogChanges(now *scene) {
 	if s.lastError != "" {
 		s.lastError = ""
@@ -285,8 +287,8 @@ func (s *screen) handlePauseOrPayKey(k string) tea.Cmd {
 	return s.pollNow()
 }
 
-// partitionToggleEvent returns the lab event that the user triggers with the key c. The event cuts off the selected node or, if
-// that node is already cut off, heals all cuts. Outside a lab, partitionToggleEvent returns "".
+// partitionToggleEvent returns the lab event that the user triggers with the key c. The event cuts off the selected
+// node or, if that node is already cut off, heals all cuts. Outside a lab, partitionToggleEvent returns "".
 func (s *screen) partitionToggleEvent() string {
 	if s.do == nil || s.now == nil {
 		return ""
@@ -353,8 +355,8 @@ func (s *screen) scrollBy(by int) {
 	}
 }
 
-// countNodeColumns returns the number of nodes in the matrix. If there is not enough space for all of their columns, the user
-// can scroll through them.
+// countNodeColumns returns the number of nodes in the matrix. If there is not enough space for all of their columns,
+// the user can scroll through them.
 func (s *screen) countNodeColumns() int {
 	if s.now == nil {
 		return 1

@@ -55,8 +55,8 @@ func (t *forkTree) ancestor(id chain.Hash, steps int64) (chain.Hash, bool) {
 	return id, ok
 }
 
-// findCommonAncestor returns the last common block of two branches, given the last block of each. It also returns how many blocks
-// follow the common one in each branch. If the tree does not contain the common block, ok is false.
+// findCommonAncestor returns the last common block of two branches, given the last block of each. It also returns how
+// many blocks follow the common one in each branch. If the tree does not contain the common block, ok is false.
 func (t *forkTree) findCommonAncestor(a, b chain.Hash) (fork chain.Hash, overA, overB int, ok bool) {
 	x, okA := t.Blocks[a]
 	y, okB := t.Blocks[b]
@@ -74,8 +74,8 @@ func (t *forkTree) findCommonAncestor(a, b chain.Hash) (fork chain.Hash, overA, 
 	return a, overA, overB, ok
 }
 
-// meanBlockInterval returns the average time between the most recent blocks of the best chain, and the number of intervals
-// from which it is computed.
+// meanBlockInterval returns the average time between the most recent blocks of the best chain, and the number of
+// intervals from which it is computed.
 func (t *forkTree) meanBlockInterval() (mean time.Duration, over int) {
 	at := t.Best
 	for over < meanOver {
@@ -159,8 +159,8 @@ func (t *forkTree) branches() []branch {
 	return list
 }
 
-// branchOfUnplacedBlocks returns a row with those blocks of a branch that are not in any row yet. The given map contains the other
-// blocks, each with the index of its row.
+// branchOfUnplacedBlocks returns a row with those blocks of a branch that are not in any row yet. The given map
+// contains the other blocks, each with the index of its row.
 func (t *forkTree) branchOfUnplacedBlocks(end treeEnd, rows map[chain.Hash]int) branch {
 	b := branch{On: -1, Status: end.Status}
 	at := end.ID
@@ -190,9 +190,9 @@ type claim struct {
 	node *rpc.Client
 }
 
-// fetchForkTree returns the current fork tree. It follows each branch from its last block downwards, and requests the headers
-// that are not known yet. It begins at the tips that the queried node lists, at the given claims, and at the tip from
-// the previous poll.
+// fetchForkTree returns the current fork tree. It follows each branch from its last block downwards, and requests the
+// headers that are not known yet. It begins at the tips that the queried node lists, at the given claims, and at the
+// tip from the previous poll.
 func (a *treeReader) fetchForkTree(ctx context.Context, node *rpc.Client, claims []claim) (t forkTree, err error) {
 	tips, err := cmdutil.Call[[]rpc.Tip](ctx, node, "getchaintips")
 	if err != nil {
@@ -249,8 +249,8 @@ type walk struct {
 	fetches     int // number of headers that may still be requested
 }
 
-// collectHeaders collects the headers of a branch, beginning with its last block. It stops at the height w.floor, or at a block
-// that has already been collected.
+// collectHeaders collects the headers of a branch, beginning with its last block. It stops at the height w.floor, or at
+// a block that has already been collected.
 func (w *walk) collectHeaders(ctx context.Context, node *rpc.Client, at *chain.Hash) error {
 	for at != nil && *at != (chain.Hash{}) {
 		if _, walked := w.blocks[*at]; walked {

@@ -55,8 +55,8 @@ func (c *condition) exitError(err error) error {
 	return c.undecidedError()
 }
 
-// undecidedError returns the error for a command that ends before the condition is decided, or nil if there is no condition.
-// It reads only the field depth, which never changes.
+// undecidedError returns the error for a command that ends before the condition is decided, or nil if there is no
+// condition. It reads only the field depth, which never changes.
 func (c *condition) undecidedError() error {
 	if c.depth == 0 {
 		return nil

@@ -241,8 +241,8 @@ func nodeTips(a *rpc.Agreement) (list []nodeTip) {
 	return list
 }
 
-// countBestChainChanges counts the blocks that left the best chain since the previous poll, and those that were added to it. Both
-// counts stay 0 if the node no longer knows the previous tip, because its chain was deleted or restored.
+// countBestChainChanges counts the blocks that left the best chain since the previous poll, and those that were added
+// to it. Both counts stay 0 if the node no longer knows the previous tip, because its chain was deleted or restored.
 func (w *watcher) countBestChainChanges(ctx context.Context, c *change) error {
 	if w.tip == (chain.Hash{}) || w.tip == c.Tip {
 		return nil
@@ -264,8 +264,8 @@ func (w *watcher) countBestChainChanges(ctx context.Context, c *change) error {
 	return nil
 }
 
-// trackUnconfirmedTxs adds unconfirmed transactions to those that the command follows, up to maxWatched. If the user has specified
-// the transactions, it does nothing.
+// trackUnconfirmedTxs adds unconfirmed transactions to those that the command follows, up to maxWatched. If the user
+// has specified the transactions, it does nothing.
 func (w *watcher) trackUnconfirmedTxs(waiting []chain.Hash) {
 	if w.named {
 		return
@@ -277,8 +277,9 @@ func (w *watcher) trackUnconfirmedTxs(waiting []chain.Hash) {
 	}
 }
 
-// fetchTxDepths adds the depths of all followed transactions to the change. When a transaction is settled, and final if there
-// are validators, the command reports it one last time. It then stops following it, unless the user has specified it.
+// fetchTxDepths adds the depths of all followed transactions to the change. When a transaction is settled, and final if
+// there are validators, the command reports it one last time. It then stops following it, unless the user has specified
+// it.
 func (w *watcher) fetchTxDepths(ctx context.Context, c *change) error {
 	var on []chain.Hash
 	for _, id := range w.ids {

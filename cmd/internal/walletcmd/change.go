@@ -15,8 +15,8 @@ import (
 	"cairn/wallet"
 )
 
-// buildWithPendingChange returns a payment that may also spend the change of this wallet's unconfirmed payments, as far as
-// the mempool's limits allow it.
+// buildWithPendingChange returns a payment that may also spend the change of this wallet's unconfirmed payments, as far
+// as the mempool's limits allow it.
 func (s *spender) buildWithPendingChange(r wallet.Request) ([]wallet.Payment, error) {
 	change, err := s.pendingChangeCoins(r.Height)
 	if err != nil {
@@ -40,8 +40,8 @@ func (s *spender) buildWithPendingChange(r wallet.Request) ([]wallet.Payment, er
 var errLongChain = fmt.Errorf("%s: the mempool admits at most %d payments or %d bytes that depend on each other; wait for a block",
 	mempool.LongChain, mempool.DefaultMaxAncestors, mempool.DefaultMaxFamily)
 
-// pendingChangeCoins returns the unspent coins that the wallet's own unconfirmed payments create, largest first. It gives them
-// the height of the next block.
+// pendingChangeCoins returns the unspent coins that the wallet's own unconfirmed payments create, largest first. It
+// gives them the height of the next block.
 func (s *spender) pendingChangeCoins(next uint64) (change []chain.Coin, err error) {
 	ledger, err := s.Ledger(s.env.Context())
 	if err != nil {
@@ -94,8 +94,8 @@ func (s *spender) fetchAncestors(coins []chain.Coin) (poolEntries, error) {
 // poolEntries is a part of a node's mempool, by transaction id.
 type poolEntries map[chain.Hash]rpc.PoolEntry
 
-// withinLimits reports whether the mempool's limits allow new transactions, with the given number and total size, to spend
-// outputs of the given transactions.
+// withinLimits reports whether the mempool's limits allow new transactions, with the given number and total size, to
+// spend outputs of the given transactions.
 func (p poolEntries) withinLimits(parents []chain.Hash, count, size int) bool {
 	seen, bytes := map[chain.Hash]bool{}, size
 	for queue := slices.Clone(parents); len(queue) > 0; queue = queue[1:] {
@@ -198,8 +198,8 @@ func (s *changeSearch) requestWithCoins(change []chain.Coin) wallet.Request {
 	return r
 }
 
-// buildPayments builds the payments from the confirmed coins and the given ones. It returns errLongChain if the mempool would
-// refuse them.
+// buildPayments builds the payments from the confirmed coins and the given ones. It returns errLongChain if the mempool
+// would refuse them.
 func (s *changeSearch) buildPayments(change []chain.Coin) ([]wallet.Payment, error) {
 	list, err := buildPayments(s.requestWithCoins(change))
 	if err != nil {

@@ -67,8 +67,8 @@ func walletRestoreCommand() *cobra.Command {
 	return cmd
 }
 
-// readMnemonic reads the words from which the user restores a wallet. It checks them immediately, so that the user learns
-// of a mistake before the prompt for a passphrase.
+// readMnemonic reads the words from which the user restores a wallet. It checks them immediately, so that the user
+// learns of a mistake before the prompt for a passphrase.
 func (o *createOptions) readMnemonic(env *cmdutil.Env) (words string, err error) {
 	if o.mnemonicFile != "" {
 		words, err = secretFile(env, o.mnemonicFile)

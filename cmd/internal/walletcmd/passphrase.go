@@ -27,8 +27,8 @@ func (o *passphraseOptions) addFlags(cmd *cobra.Command) {
 		"read the passphrase from this `FILE` instead of asking (or set "+passphraseVariable+")")
 }
 
-// readPassphrase returns the passphrase of a wallet. It reads the passphrase from the file that --passphrase-file names,
-// or from the environment. If neither is set, it calls the given function, which prompts the user.
+// readPassphrase returns the passphrase of a wallet. It reads the passphrase from the file that --passphrase-file
+// names, or from the environment. If neither is set, it calls the given function, which prompts the user.
 func (o *passphraseOptions) readPassphrase(env *cmdutil.Env, ask func() (string, error)) (string, error) {
 	if o.passphraseFile != "" {
 		return secretFile(env, o.passphraseFile)

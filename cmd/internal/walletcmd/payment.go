@@ -61,8 +61,8 @@ func (p *payment) addTxs(list []wallet.Payment) {
 	}
 }
 
-// txSummaryAt returns the paymentTx of the transaction with the given index. If the payment has only one transaction, its
-// paymentTx is embedded in the payment; otherwise it is an element of Parts.
+// txSummaryAt returns the paymentTx of the transaction with the given index. If the payment has only one transaction,
+// its paymentTx is embedded in the payment; otherwise it is an element of Parts.
 func (p *payment) txSummaryAt(i int) *paymentTx {
 	if len(p.txs) == 1 {
 		return &p.paymentTx

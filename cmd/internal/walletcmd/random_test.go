@@ -25,10 +25,10 @@ var (
 	stepCount = flag.Int("steps", 50, "number of its steps for each seed")
 )
 
-// TestWalletMatchesModelUnderRandomOperations makes payments, bumps, refusals, reorganisations, restarts and restores in a random order.
-// After each step, balance, history and wait must agree with the model. With -program, it tests another release.
-// In 0.3.0, seed 6 finds a held payment that is called lost, one that is not sent again, and coins that a restore
-// misses.
+// TestWalletMatchesModelUnderRandomOperations makes payments, bumps, refusals, reorganisations, restarts and restores
+// in a random order. After each step, balance, history and wait must agree with the model. With -program, it tests
+// another release. In 0.3.0, seed 6 finds a held payment that is called lost, one that is not sent again, and coins
+// that a restore misses.
 func TestWalletMatchesModelUnderRandomOperations(t *testing.T) {
 	count := *seedCount
 	if count == 0 {

@@ -168,8 +168,8 @@ func (v invoice) print(out io.Writer, draw bool) {
 	fmt.Fprintln(out, v.uri())
 }
 
-// printQRCode prints the payment request as a QR code. Each line of text contains two rows of the code. The code is light on
-// a dark background, but most cameras can read it nevertheless.
+// printQRCode prints the payment request as a QR code. Each line of text contains two rows of the code. The code is
+// light on a dark background, but most cameras can read it nevertheless.
 func (v invoice) printQRCode(out io.Writer) {
 	qrterminal.GenerateWithConfig(v.uri(), qrterminal.Config{
 		Level: qrterminal.L, Writer: out, HalfBlocks: true, QuietZone: 2,

@@ -190,8 +190,8 @@ func (o *sendOptions) buildPayment(s *spender, args []string) (*payment, error) 
 	return pay, s.finaliseChangeAddress(list[0].Tx, request.Change, list[0].Change) // several payments have no change
 }
 
-// buildUnsignedPayments returns an unsigned payment. With --all, it returns several payments if there are more coins than one
-// transaction can spend. If the confirmed coins do not suffice, it also spends the change of this wallet's own
+// buildUnsignedPayments returns an unsigned payment. With --all, it returns several payments if there are more coins
+// than one transaction can spend. If the confirmed coins do not suffice, it also spends the change of this wallet's own
 // unconfirmed payments. That is safe, because only this wallet can replace these payments.
 func (s *spender) buildUnsignedPayments(r wallet.Request) ([]wallet.Payment, error) {
 	list, err := buildPayments(r)

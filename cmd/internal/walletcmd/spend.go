@@ -69,8 +69,8 @@ func (o *spendOptions) withSpender(env *cmdutil.Env, do func(*spender) error) er
 	return do(&spender{o, v, env})
 }
 
-// newPaymentRequest returns a wallet.Request with the fee rate, and all confirmed coins that no unconfirmed payment spends. Its
-// change address is provisional; see finaliseChangeAddress.
+// newPaymentRequest returns a wallet.Request with the fee rate, and all confirmed coins that no unconfirmed payment
+// spends. Its change address is provisional; see finaliseChangeAddress.
 func (s *spender) newPaymentRequest() (wallet.Request, error) {
 	rate, err := s.feeRate(s.env, s.Node)
 	if err != nil {
@@ -93,8 +93,8 @@ func randomDraw() uint64 {
 	return binary.LittleEndian.Uint64(b[:])
 }
 
-// finaliseChangeAddress replaces the provisional address of a payment's change. The final one depends on the inputs, so it is
-// known only after the coins have been selected.
+// finaliseChangeAddress replaces the provisional address of a payment's change. The final one depends on the inputs, so
+// it is known only after the coins have been selected.
 func (s *spender) finaliseChangeAddress(tx *chain.Tx, provisional chain.Address, change chain.Amount) (err error) {
 	if i := slices.Index(tx.Outputs, chain.Output{Value: change, To: provisional}); i >= 0 {
 		tx.Outputs[i].To, err = s.ChangeAddress(tx.Inputs)
@@ -102,8 +102,8 @@ func (s *spender) finaliseChangeAddress(tx *chain.Tx, provisional chain.Address,
 	return err
 }
 
-// explainShortfall completes the error that is returned if the wallet does not have enough coins for a payment. It adds how
-// much the wallet can spend later, without the coins for which counted returns true.
+// explainShortfall completes the error that is returned if the wallet does not have enough coins for a payment. It adds
+// how much the wallet can spend later, without the coins for which counted returns true.
 func (s *spender) explainShortfall(err error, counted func(walletview.Coin) bool) error {
 	if !errors.Is(err, wallet.ErrNotEnough) {
 		return err
@@ -128,8 +128,8 @@ func (s *spender) explainShortfall(err error, counted func(walletview.Coin) bool
 	return err
 }
 
-// askToConfirm asks the user a yes-or-no question. If the answer is not yes, askToConfirm returns an error. With --yes or
-// without a terminal, it returns nil without asking.
+// askToConfirm asks the user a yes-or-no question. If the answer is not yes, askToConfirm returns an error. With --yes
+// or without a terminal, it returns nil without asking.
 func (s *spender) askToConfirm(question string) error {
 	if _, ok := s.env.Terminal(); !ok || s.yes {
 		return nil
@@ -171,8 +171,8 @@ func (s *spender) findChangeOutput(tx *chain.Tx) (output int, address uint32) {
 	return -1, 0
 }
 
-// journalAndBroadcast records a payment in the wallet's journal, and then sends it to the node. If the program crashes in between,
-// the history shows the payment as lost, which is correct.
+// journalAndBroadcast records a payment in the wallet's journal, and then sends it to the node. If the program crashes
+// in between, the history shows the payment as lost, which is correct.
 func (s *spender) journalAndBroadcast(tx *chain.Tx, replaces *chain.Hash) error {
 	note := wallet.Record{Tx: tx, Time: time.Now().Unix(), Made: true, Replaces: replaces}
 	if err := s.Wallet.Record(note); err != nil {

@@ -31,7 +31,8 @@ func (s *Selection) AddFlag(cmd *cobra.Command) {
 	cmd.Flags().StringVar(&s.Path, "wallet", "", "the wallet `FILE` (default wallet.json in the data directory)")
 }
 
-// suggestedCommand adds flags to a suggested command line, so that it uses the same wallet and node as the current command.
+// suggestedCommand adds flags to a suggested command line, so that it uses the same wallet and node as the current
+// command.
 func (s *Selection) suggestedCommand(env *cmdutil.Env, line string) string {
 	if env.Origin("wallet") == cmdutil.FromCommandLine {
 		line += " --wallet " + cmdutil.ShellQuote(s.Path)

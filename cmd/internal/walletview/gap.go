@@ -11,8 +11,8 @@ import (
 // buriedDepth is the number of confirmations from which no reorganisation is expected to undo a transaction.
 const buriedDepth = 100
 
-// defaultGapLimit returns the number of unused addresses that a search covers on a branch. It is as many as any copy of the
-// wallet may hand out, because a wallet cannot tell whether it is an old copy.
+// defaultGapLimit returns the number of unused addresses that a search covers on a branch. It is as many as any copy of
+// the wallet may hand out, because a wallet cannot tell whether it is an old copy.
 func (v *View) defaultGapLimit(b wallet.Branch) uint32 {
 	if b == wallet.Receive {
 		return wallet.RestoreGap
@@ -29,8 +29,8 @@ func (v *View) indexAfterLastUsed(b wallet.Branch) uint32 {
 	return uint32(end)
 }
 
-// simulateRestore simulates the search of a restored wallet. It returns the index after the last used address that it finds, and
-// the index after the last of these whose transactions are buried.
+// simulateRestore simulates the search of a restored wallet. It returns the index after the last used address that it
+// finds, and the index after the last of these whose transactions are buried.
 func (v *View) simulateRestore(b wallet.Branch, gap uint32) (found, buried uint32) {
 	for i := uint32(0); i < found+gap && int(i) < len(v.addresses[b]); i++ {
 		a := &v.addresses[b][i]
@@ -50,8 +50,8 @@ func LowOnAddresses(w *wallet.Wallet) bool {
 	return w.Next(wallet.Receive)+wallet.RestoreGap/2 >= w.ReceiveLimit()
 }
 
-// requiredCounters returns the values to which the wallet's counters must be raised. It includes Buried only if the wallet needs
-// it or is written anyway, so that commands that only read rarely need the wallet's lock.
+// requiredCounters returns the values to which the wallet's counters must be raised. It includes Buried only if the
+// wallet needs it or is written anyway, so that commands that only read rarely need the wallet's lock.
 func (v *View) requiredCounters() wallet.Usage {
 	u := wallet.Usage{Receive: v.indexAfterLastUsed(wallet.Receive), Change: v.indexAfterLastUsed(wallet.Change)}
 	if LowOnAddresses(v.Wallet) || u.Receive > v.Wallet.Next(wallet.Receive) {

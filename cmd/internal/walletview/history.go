@@ -72,7 +72,8 @@ func newestFirst(a, b *Entry) int {
 	return cmp.Or(cmp.Compare(b.Time, a.Time), comparePlaces(place(b), place(a)), b.Tx.Compare(a.Tx))
 }
 
-// mempoolAndChainEntries returns the wallet's transactions in the mempool, and at least the newest limit ones on the best chain.
+// mempoolAndChainEntries returns the wallet's transactions in the mempool, and at least the newest limit ones on the
+// best chain.
 func (l *Ledger) mempoolAndChainEntries(limit int) (map[chain.Hash]*Entry, error) {
 	v, size := l.view, min(cmp.Or(limit, maxPage), maxPage)
 	addresses := v.recentlyActiveAddresses(limit)
@@ -97,8 +98,8 @@ func (l *Ledger) mempoolAndChainEntries(limit int) (map[chain.Hash]*Entry, error
 	return entries, nil
 }
 
-// recentlyActiveAddresses returns the addresses that the transactions in the mempool and the newest n confirmed ones can
-// involve; all used addresses if n is 0.
+// recentlyActiveAddresses returns the addresses that the transactions in the mempool and the newest n confirmed ones
+// can involve; all used addresses if n is 0.
 func (v *View) recentlyActiveAddresses(n int) (list []string) {
 	used := slices.DeleteFunc(v.allAddresses(), func(a *address) bool { return !a.used() })
 	slices.SortFunc(used, func(a, b *address) int { return comparePlaces(b.newest, a.newest) })
@@ -152,8 +153,8 @@ func (l *Ledger) entryFromRecord(r wallet.Record) *Entry {
 	return e
 }
 
-// completeEntries returns the first limit entries of a sorted list, with all their fields set. It omits entries from the
-// journal that turn out to be confirmed: their blocks are older than those of the other entries.
+// completeEntries returns the first limit entries of a sorted list, with all their fields set. It omits entries from
+// the journal that turn out to be confirmed: their blocks are older than those of the other entries.
 func (l *Ledger) completeEntries(sorted []*Entry, limit int) (list []*Entry, err error) {
 	var ids []chain.Hash
 	for _, e := range sorted[:min(limit, len(sorted))] {
@@ -210,7 +211,8 @@ func (l *Ledger) fillDetails(e *Entry) (err error) {
 	return err
 }
 
-// journalDisconnectedTxs adds the wallet's rewards and payments in disconnected blocks to the journal. It reads each block once.
+// journalDisconnectedTxs adds the wallet's rewards and payments in disconnected blocks to the journal. It reads each
+// block once.
 func (l *Ledger) journalDisconnectedTxs() error {
 	v := l.view
 	reorgs, err := cmdutil.Call[[]rpc.ReorgRecord](l.ctx, v.Node, "getreorgs")

@@ -140,8 +140,8 @@ func (l *Ledger) Coin(in chain.Input) (c txstate.Coin, err error) {
 // scanPage is the number of transactions that confirmedSpender requests at a time.
 const scanPage = 20
 
-// confirmedSpender returns the confirmed transaction that spends the same coin as an input, or nil if there is none. It reads
-// the history of the coin's owner, newest first.
+// confirmedSpender returns the confirmed transaction that spends the same coin as an input, or nil if there is none. It
+// reads the history of the coin's owner, newest first.
 func (l *Ledger) confirmedSpender(in chain.Input) (*chain.Hash, error) {
 	for {
 		if by, ok := l.spends[in.Prev]; ok {

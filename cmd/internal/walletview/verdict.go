@@ -14,8 +14,8 @@ import (
 	"cairn/internal/verdict"
 )
 
-// whyIncomplete returns the reason why the node may lack coins and payments, or "". It asks about a block below the tip,
-// because peers also differ about the last few blocks on a healthy network.
+// whyIncomplete returns the reason why the node may lack coins and payments, or "". It asks about a block below the
+// tip, because peers also differ about the last few blocks on a healthy network.
 func (v *View) whyIncomplete(ctx context.Context) (string, error) {
 	if v.Behind {
 		return fmt.Sprintf("the node is behind, at height %d of %d", v.Height, v.Target), nil

@@ -124,8 +124,8 @@ const (
 	maxChanges        = 100_000 // the most that getchangedaddresses reads
 )
 
-// markStaleAddresses marks the addresses that may have changed since the cache's tip as stale. It marks all of them if that
-// is cheaper, or if the node knows neither the tip nor the method.
+// markStaleAddresses marks the addresses that may have changed since the cache's tip as stale. It marks all of them if
+// that is cheaper, or if the node knows neither the tip nor the method.
 func (v *View) markStaleAddresses(ctx context.Context) error {
 	if v.addressCount() == 0 {
 		return nil
@@ -148,8 +148,8 @@ func (v *View) markStaleAddresses(ctx context.Context) error {
 	return nil
 }
 
-// scanToGap queries the stale addresses, and further ones until gap addresses in a row are unused on each branch. If gap
-// is 0, it uses that of defaultGapLimit.
+// scanToGap queries the stale addresses, and further ones until gap addresses in a row are unused on each branch. If
+// gap is 0, it uses that of defaultGapLimit.
 func (v *View) scanToGap(ctx context.Context, gap uint32, step func(int)) error {
 	stale := slices.DeleteFunc(v.allAddresses(), func(a *address) bool { return !a.stale })
 	v.Coins = slices.DeleteFunc(v.Coins, func(c Coin) bool {
@@ -194,8 +194,8 @@ func (v *View) deriveToGap(gap uint32) (added []*address, err error) {
 	return added, nil
 }
 
-// filterLikelyUsed returns the addresses that need a full query. Most are far beyond those that this wallet has handed out,
-// and one call for each shows that they are unused.
+// filterLikelyUsed returns the addresses that need a full query. Most are far beyond those that this wallet has handed
+// out, and one call for each shows that they are unused.
 func (v *View) filterLikelyUsed(ctx context.Context, list []*address) (likely []*address, err error) {
 	var spare []*address
 	var calls []rpc.BatchCall
@@ -220,8 +220,8 @@ func (v *View) filterLikelyUsed(ctx context.Context, list []*address) (likely []
 	return likely, nil
 }
 
-// queryAddresses requests the coins and the newest transactions of addresses. It requests the transactions last, so that they
-// reveal any block that arrived in the meantime and changed the coins.
+// queryAddresses requests the coins and the newest transactions of addresses. It requests the transactions last, so
+// that they reveal any block that arrived in the meantime and changed the coins.
 func (v *View) queryAddresses(ctx context.Context, list []*address) error {
 	coins, past := make([][]rpc.Coin, len(list)), make([][]rpc.Account, len(list))
 	calls := make([]rpc.BatchCall, 0, 2*len(list))

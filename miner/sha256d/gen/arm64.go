@@ -35,9 +35,9 @@ type arm struct {
 	literals [][4]uint32
 }
 
-// emitPrologue generates the start of the function and of its loops. All chains share these registers: R0 feed, R1 first, R2
-// masks, R3 number of remaining masks, R4 literals, R5 number of remaining pairs of nonces in this mask, R6 scratch,
-// R7 the target's word, R8 the last word of the initial state, R9 the mask, V31 zero, V30 a constant.
+// emitPrologue generates the start of the function and of its loops. All chains share these registers: R0 feed, R1
+// first, R2 masks, R3 number of remaining masks, R4 literals, R5 number of remaining pairs of nonces in this mask, R6
+// scratch, R7 the target's word, R8 the last word of the initial state, R9 the mask, V31 zero, V30 a constant.
 func (a *arm) emitPrologue() {
 	a.emitLines(
 		"MOVD feed+0(FP), R0", "MOVWU first+8(FP), R1", "MOVD masks+16(FP), R2", "MOVD n+24(FP), R3",
@@ -70,7 +70,8 @@ func (a *arm) emitLines(lines ...string) {
 
 func (a *arm) emitLinef(format string, args ...any) { fmt.Fprintf(a, "\t"+format+"\n", args...) }
 
-// emitLoadFeedWords loads four words of the feed into a register. emitLoadLiteral does the same with four words of the table of literals.
+// emitLoadFeedWords loads four words of the feed into a register. emitLoadLiteral does the same with four words of the
+// table of literals.
 func (a *arm) emitLoadFeedWords(word, v int) { a.emitLinef("FMOVQ %d(R0), F%d", 4*word, v) }
 
 func (a *arm) emitLoadLiteral(v int, four [4]uint32) {
@@ -82,9 +83,9 @@ func (a *arm) emitLoadLiteral(v int, four [4]uint32) {
 	a.emitLinef("FMOVQ %d(R4), F%d", 16*i, v)
 }
 
-// An armChain is the double hash of one nonce. It uses eight consecutive registers, starting with number v. The first four
-// contain message words. The others contain, in this order: state words a to d; state words e to h; the previous a to d;
-// and message words plus constants.
+// An armChain is the double hash of one nonce. It uses eight consecutive registers, starting with number v. The first
+// four contain message words. The others contain, in this order: state words a to d; state words e to h; the previous a
+// to d; and message words plus constants.
 type armChain struct {
 	*arm
 	v int
@@ -194,8 +195,8 @@ func (c *armChain) emitFourRounds() {
 	c.emitLinef("SHA256H2 V%d.S4, V%d, V%d", c.v+kw, c.v+were, c.v+efgh)
 }
 
-// emitTargetCheck shifts a new bit into the top of the mask. The bit is 1 if the digest's last word is at most the target's
-// word. The digest's last word was e three rounds ago, and is h now.
+// emitTargetCheck shifts a new bit into the top of the mask. The bit is 1 if the digest's last word is at most the
+// target's word. The digest's last word was e three rounds ago, and is h now.
 func (c *armChain) emitTargetCheck() {
 	c.emitLinef("VMOV V%d.S[3], R6", c.v+efgh)
 	c.emitLines("ADDW R8, R6", "REVW R6, R6", "CMPW R7, R6", "CSETW LS, R6", "LSRW $1, R9", "ORRW R6<<15, R9")

@@ -182,8 +182,9 @@ func (s *ymm) nonces(to op) {
 	s.move(t, to)
 }
 
-// emitTargetCheck tests whether the digest's last word is at most the target's word. AVX2 has no unsigned comparison, so
-// emitTargetCheck tests whether the digest's word equals the minimum of the two. It leaves the 8 bits of the mask in R9.
+// emitTargetCheck tests whether the digest's last word is at most the target's word. AVX2 has no unsigned comparison,
+// so emitTargetCheck tests whether the digest's word equals the minimum of the two. It leaves the 8 bits of the mask in
+// R9.
 func (s *ymm) emitTargetCheck(last op, iv, top operand.Mem) {
 	t, limit := s.temp[0], s.temp[1]
 	s.addWord(iv, last, t)

@@ -84,8 +84,8 @@ func (s *zmm) addWord(word operand.Mem, x, to op) {
 	s.VPADDD_BCST(word, s.ensureInRegister(x, to), to)
 }
 
-// ensureInRegister returns x if it is a register. Otherwise, it loads x from memory into the given register, and returns that
-// register.
+// ensureInRegister returns x if it is a register. Otherwise, it loads x from memory into the given register, and
+// returns that register.
 func (s *zmm) ensureInRegister(x, to op) op {
 	if operand.IsMem(x) {
 		s.move(x, to)
@@ -139,8 +139,8 @@ func (s *zmm) nonces(to op) {
 	s.addWord(s.internWord(s.step), s.count, s.count)
 }
 
-// emitTargetCheck reverses the bytes of the word before comparing it, because digest words are big-endian and the target is
-// little-endian.
+// emitTargetCheck reverses the bytes of the word before comparing it, because digest words are big-endian and the
+// target is little-endian.
 func (s *zmm) emitTargetCheck(last op, iv, top operand.Mem) {
 	t := s.temp[0]
 	s.addWord(iv, last, t)

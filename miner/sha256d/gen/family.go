@@ -38,8 +38,8 @@ func family(c *build.Context) {
 	f.emitEpilogue()
 }
 
-// emitSharedMessageWords stores the nonces as message words, without round constants. It also computes all later words that depend
-// on them, and stores each plus its round constant.
+// emitSharedMessageWords stores the nonces as message words, without round constants. It also computes all later words
+// that depend on them, and stores each plus its round constant.
 func (l *lanes) emitSharedMessageWords(w3 op, kw operand.Mem) {
 	h := header()
 	l.nonces(l.messageWordOperand(nonceWord))
@@ -52,7 +52,8 @@ func (l *lanes) emitSharedMessageWords(w3 op, kw operand.Mem) {
 	}
 }
 
-// sharedWordsPreparer returns a function that prepares the rounds of one header with the words that emitSharedMessageWords stored.
+// sharedWordsPreparer returns a function that prepares the rounds of one header with the words that
+// emitSharedMessageWords stored.
 func (l *lanes) sharedWordsPreparer(kw operand.Mem) func(t int) {
 	return func(t int) {
 		switch {

@@ -62,8 +62,8 @@ func terms(t int) [4]term {
 	return [4]term{{t - 16, none}, {t - 7, none}, {t - 15, sigma0}, {t - 2, sigma1}}
 }
 
-// splitNonceTerms returns the terms of word t that depend on the nonce, and the sum of the other terms. job is true if this sum
-// depends on the job.
+// splitNonceTerms returns the terms of word t that depend on the nonce, and the sum of the other terms. job is true if
+// this sum depends on the job.
 func (h *half) splitNonceTerms(t int) (moving []term, sum uint32, job bool) {
 	for _, term := range terms(t) {
 		if !h.known[term.at] {

@@ -44,7 +44,8 @@ func open(c *build.Context, name, doc string, more ...string) *frame {
 	return f
 }
 
-// emitBatchLoop generates the loop over batches. The function batch generates its body, which must advance to the next mask.
+// emitBatchLoop generates the loop over batches. The function batch generates its body, which must advance to the next
+// mask.
 func (f *frame) emitBatchLoop(batch func()) {
 	f.TESTQ(f.left, f.left)
 	f.JZ(operand.LabelRef("done"))
@@ -98,7 +99,8 @@ func (l *literals) byteSwapMask() operand.Mem {
 	return l.addVector(0x00010203, 0x04050607, 0x08090a0b, 0x0c0d0e0f)
 }
 
-// internFourWords returns the address of a literal that consists of four 32-bit words. Equal literals are stored only once.
+// internFourWords returns the address of a literal that consists of four 32-bit words. Equal literals are stored only
+// once.
 func (l *literals) internFourWords(a, b, c, d uint32) operand.Mem {
 	want := [4]uint32{a, b, c, d}
 	for i := 0; i+4 <= len(l.values); i += 4 {

@@ -8,9 +8,9 @@ import (
 	"github.com/mmcloughlin/avo/operand"
 )
 
-// scheduleInstructions adds the instructions that the given function generates, sorted so that the SHA unit has to wait as rarely as
-// possible. It is a list scheduler: cycle by cycle, it chooses the instructions on whose results the longest chains
-// of other instructions depend. There must be no labels or jumps among the instructions.
+// scheduleInstructions adds the instructions that the given function generates, sorted so that the SHA unit has to wait
+// as rarely as possible. It is a list scheduler: cycle by cycle, it chooses the instructions on whose results the
+// longest chains of other instructions depend. There must be no labels or jumps among the instructions.
 func (f *frame) scheduleInstructions(write func()) {
 	const (
 		perCycle = 4
@@ -89,9 +89,9 @@ func dependencies(instructions []*ir.Instruction) []*step {
 func (s *step) inputLocations() []string  { return s.operandLocations(s.Inputs) }
 func (s *step) outputLocations() []string { return s.operandLocations(s.Outputs) }
 
-// operandLocations returns the names of the given registers and memory operands. Instructions that share a place keep their
-// order, unless both only read it. Memory operands that overlap must therefore be equal, unless they are only read.
-// Scalar instructions also share the place "flags", because most of them use the processor's flags.
+// operandLocations returns the names of the given registers and memory operands. Instructions that share a place keep
+// their order, unless both only read it. Memory operands that overlap must therefore be equal, unless they are only
+// read. Scalar instructions also share the place "flags", because most of them use the processor's flags.
 func (s *step) operandLocations(list []operand.Op) (places []string) {
 	if s.Opcode[0] != 'V' && !strings.HasPrefix(s.Opcode, "SHA") {
 		places = append(places, "flags")

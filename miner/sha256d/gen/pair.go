@@ -100,9 +100,9 @@ func (p pair) emitSecondHash() {
 // turn is the number of rounds in one iteration of a generated loop.
 const turn = 5
 
-// emitRoundsWithLoop is like lanes.emitRounds, but generates a loop for the later rounds, whose code is the same. The parameter alike
-// is the first of these rounds. Without the loop, the code of both groups would not fit into the processor's cache of
-// decoded instructions, and would be slower than one group.
+// emitRoundsWithLoop is like lanes.emitRounds, but generates a loop for the later rounds, whose code is the same. The
+// parameter alike is the first of these rounds. Without the loop, the code of both groups would not fit into the
+// processor's cache of decoded instructions, and would be slower than one group.
 func (p pair) emitRoundsWithLoop(first, last, alike int, ready func(i int, l *lanes) func(t int)) {
 	loop := alike - 1 // the loop starts one round early, because each round prepares the next one
 	turns := (last - loop) / turn
@@ -148,8 +148,8 @@ func (p pair) emitInterleaved(write func(i int, l *lanes)) {
 	weave(p[0].frame, parts[0], parts[1])
 }
 
-// emitRestoreRegisters moves the state back to the registers that held it before a number of rounds. That number must not be
-// divisible by 3, so that the renaming of the nine registers forms a single cycle.
+// emitRestoreRegisters moves the state back to the registers that held it before a number of rounds. That number must
+// not be divisible by 3, so that the renaming of the nine registers forms a single cycle.
 func (l *lanes) emitRestoreRegisters(v [8]op, spare op) {
 	for free := l.spare; free != spare; {
 		i := slices.Index(v[:], free)

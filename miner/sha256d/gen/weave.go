@@ -5,8 +5,8 @@ import (
 	"github.com/mmcloughlin/avo/ir"
 )
 
-// captureInstructions returns the instructions that the given function generates, without adding them to the current assembly
-// function.
+// captureInstructions returns the instructions that the given function generates, without adding them to the current
+// assembly function.
 func (f *frame) captureInstructions(write func()) []*ir.Instruction {
 	here := f.Context
 	f.Context = build.NewContext()

@@ -58,8 +58,8 @@ func NewNamespace(t *testing.T) *Namespace {
 	return n
 }
 
-// enterAndRunCalls moves its thread into a new namespace, and runs calls there. It never unlocks the thread, so that Go ends the
-// thread instead of reusing it.
+// enterAndRunCalls moves its thread into a new namespace, and runs calls there. It never unlocks the thread, so that Go
+// ends the thread instead of reusing it.
 func (n *Namespace) enterAndRunCalls(entered chan<- error) {
 	runtime.LockOSThread()
 	n.thread = syscall.Gettid()

@@ -17,7 +17,8 @@ import (
 //go:embed page.html
 var source string
 
-// signature is the beginning of every page. Later versions must recognise the pages of earlier ones, so it never changes.
+// signature is the beginning of every page. Later versions must recognise the pages of earlier ones, so it never
+// changes.
 const signature = "<!doctype html>\n<html lang=\"en\" data-generator=\"cairn lab mark\">"
 
 // IsPage reports whether Render has written a file.

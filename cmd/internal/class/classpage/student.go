@@ -52,7 +52,8 @@ func studentsOf(rows []marks.Row, columns []column) (list []*student) {
 
 func (s *student) nameHash() string { return checksum([]byte(s.Name)) }
 
-// withoutCopies returns the students whose work counts in the statistics: of those with the same number, only the first.
+// withoutCopies returns the students whose work counts in the statistics: of those with the same number, only the
+// first.
 func withoutCopies(students []*student) (list []*student) {
 	seen := map[uint64]bool{}
 	for _, s := range students {

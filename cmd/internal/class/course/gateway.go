@@ -66,8 +66,8 @@ func (w *gateway) handle(m message) {
 	}
 }
 
-// submitWithAncestors submits b and its ancestors, or requests the first one that is missing. The descendants of b follow when
-// the guest next sends its tip.
+// submitWithAncestors submits b and its ancestors, or requests the first one that is missing. The descendants of b
+// follow when the guest next sends its tip.
 func (w *gateway) submitWithAncestors(b *chain.Block, from string) {
 	w.orphans[b.ID()] = b
 	path := []*chain.Block{b}

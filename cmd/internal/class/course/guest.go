@@ -59,7 +59,8 @@ func (r *run) startGuest(name string, address chain.Address, peers []string) *gu
 	return g
 }
 
-// playTurn plays one turn, and returns the program's messages, each with one receiver. After a failure, it does nothing.
+// playTurn plays one turn, and returns the program's messages, each with one receiver. After a failure, it does
+// nothing.
 func (g *guest) playTurn(e event) []message {
 	if g.failure != nil {
 		return nil

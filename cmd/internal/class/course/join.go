@@ -39,9 +39,9 @@ type bridge struct {
 	rate    float64             // see Progress.HashRate
 }
 
-// Join connects the program to a real node, and lets it mine for the given address, until it fails or ctx ends. Once the
-// program has caught up, Join calls report for each change of its tip, and every second. It returns nil if the program
-// did not fail.
+// Join connects the program to a real node, and lets it mine for the given address, until it fails or ctx ends. Once
+// the program has caught up, Join calls report for each change of its tip, and every second. It returns nil if the
+// program did not fail.
 func Join(ctx context.Context, program Program, name string, address chain.Address, peer Peer, report func(Progress)) *Failure {
 	r := &run{ctx: ctx, program: program, tree: newTree(peer.Params), now: func() chain.Time { return chain.Time(time.Now().UnixMilli()) }}
 	b := &bridge{guest: r.startGuest(name, address, []string{peer.Name}), queued: map[chain.Hash]bool{}, tries: 1000}
@@ -68,8 +68,8 @@ func Join(ctx context.Context, program Program, name string, address chain.Addre
 	return f
 }
 
-// enqueue adds a message from the real node to the inbox. It drops a block that is already there, because otherwise each
-// tick would start another download of the same missing blocks.
+// enqueue adds a message from the real node to the inbox. It drops a block that is already there, because otherwise
+// each tick would start another download of the same missing blocks.
 func (b *bridge) enqueue(m message) {
 	key := chain.SumHash(m.Hex)
 	if m.Type == typeGet || !b.queued[key] {
@@ -78,7 +78,8 @@ func (b *bridge) enqueue(m message) {
 	}
 }
 
-// sendWholeChain sends the real node's chain, oldest block first. A simple node would need quadratic time to fetch it backwards.
+// sendWholeChain sends the real node's chain, oldest block first. A simple node would need quadratic time to fetch it
+// backwards.
 func (b *bridge) sendWholeChain(peer Peer) {
 	var blocks [][]byte
 	for id := peer.Tip(); id != b.tree.genesis.id && b.failure == nil; {

@@ -170,7 +170,8 @@ func (n *network) sendInvalidBlock(forger *builder, victim *guest) {
 	n.send(message{Type: typeBlock, From: forgerName, To: victim.name, Hex: b.raw})
 }
 
-// checkAgreement fails if the tip of one honest node beats that of its neighbour. A tie can last, because no node mines.
+// checkAgreement fails if the tip of one honest node beats that of its neighbour. A tie can last, because no node
+// mines.
 func (n *network) checkAgreement() {
 	for _, g := range n.guests {
 		for _, peer := range g.setup.Peers {

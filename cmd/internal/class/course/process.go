@@ -197,8 +197,8 @@ func (c *process) send(ctx context.Context, v any) {
 	}
 }
 
-// readAnswer returns the next answer, and adds all other lines to the log. It returns neither an answer nor a failure if ctx
-// ends first.
+// readAnswer returns the next answer, and adds all other lines to the log. It returns neither an answer nor a failure
+// if ctx ends first.
 func (c *process) readAnswer(ctx context.Context) (*answer, *Failure) {
 	for {
 		select {

@@ -127,8 +127,8 @@ func (s *script) sealCaseBlock(d *draft) *block {
 	return b
 }
 
-// runBlockCases sends the cases in random order, between ordinary blocks. With payments, each invalid block begins with a valid
-// payment, which the next block repeats.
+// runBlockCases sends the cases in random order, between ordinary blocks. With payments, each invalid block begins with
+// a valid payment, which the next block repeats.
 func (s *script) runBlockCases(cases []blockCase, payments bool) {
 	for _, c := range shuffled(s.rand, cases) {
 		s.beginCase("an ordinary block")

@@ -162,7 +162,8 @@ func (v *view) add(b *block) (added []*block) {
 	return added
 }
 
-// oldestInvalidOrOrphan returns the oldest block on b's branch that was received but is not valid. It is either invalid or an orphan.
+// oldestInvalidOrOrphan returns the oldest block on b's branch that was received but is not valid. It is either invalid
+// or an orphan.
 func (v *view) oldestInvalidOrOrphan(b *block) *block {
 	for v.valid[b.header.Prev] == nil && v.all[b.header.Prev] != nil {
 		b = v.all[b.header.Prev]

@@ -74,7 +74,8 @@ func (f *Forgery) State(r ForgeryRequest) (*ForgeryState, error) {
 	return state, nil
 }
 
-// prepareStudentCopy makes the student's copy for a request. It starts again if the network is past the moment that r describes.
+// prepareStudentCopy makes the student's copy for a request. It starts again if the network is past the moment that r
+// describes.
 func (f *Forgery) prepareStudentCopy(r ForgeryRequest) error {
 	begun := f.mined
 	if f.tries > f.started {
@@ -139,7 +140,8 @@ func (n *network) payAndMine(p payment) (*chain.Block, error) {
 	return n.mine(from)
 }
 
-// updatePrevHashes writes the hash of each block of the copy into the next block, and finds the first block that does not count.
+// updatePrevHashes writes the hash of each block of the copy into the next block, and finds the first block that does
+// not count.
 func (f *Forgery) updatePrevHashes() {
 	for i, b := range f.copied[1:] {
 		b.Header.Prev = f.copied[i].ID()

@@ -83,7 +83,8 @@ func (s *Search) convertTrip(t sim.Trip) Trip {
 	return Trip{s.n.names[t.From], s.n.names[t.To], t.Sent - s.found, t.Arrives - s.found}
 }
 
-// advanceToRequest brings the network to the moment that r describes. It starts again if the network is past that moment.
+// advanceToRequest brings the network to the moment that r describes. It starts again if the network is past that
+// moment.
 func (s *Search) advanceToRequest(r SearchRequest) (err error) {
 	past := s.found > 0 && (r.Amount != s.amount || r.Tries < s.block.Header.Nonce || r.Since < s.n.Now()-s.found)
 	if s.n == nil || s.n.seed != r.Seed || past {
@@ -110,8 +111,8 @@ func (s *Search) advanceToRequest(r SearchRequest) (err error) {
 	return s.n.Wait(time.Duration(min(r.Since, spreadTime.Milliseconds())-(s.n.Now()-s.found)) * time.Millisecond)
 }
 
-// mineStudentBlock returns the next block with the student's payment, and with the first nonce that wins. It chooses the
-// first timestamp with which this nonce is between fewestTries and mostTries.
+// mineStudentBlock returns the next block with the student's payment, and with the first nonce that wins. It chooses
+// the first timestamp with which this nonce is between fewestTries and mostTries.
 func (n *network) mineStudentBlock(amount int) (*chain.Block, error) {
 	b, err := n.Template(n.you)
 	if err == nil {

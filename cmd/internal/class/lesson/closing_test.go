@@ -115,7 +115,8 @@ func TestResultsIgnoreChoicesThatDoNotExist(t *testing.T) {
 	}
 }
 
-// Neither chance, nor a fixed position, nor the answers of one classmate give a class of 100 more than half of its marks.
+// Neither chance, nor a fixed position, nor the answers of one classmate give a class of 100 more than half of its
+// marks.
 func TestResultsDoNotRewardGuessing(t *testing.T) {
 	chance := rand.New(rand.NewPCG(1, 2))
 	strategies := map[string]func(c *Chapter) int{

@@ -4,6 +4,6 @@
 // applies events, and lets time run until a condition holds. The page draws these runs, and `cairn lab mark` repeats
 // them. Because a run depends only on the chapter, the student's number and the attempt, saved work contains no events.
 //
-// A Case varies a chapter. The page runs cases as experiments, for the dial after a result and for the closing question.
-// Work.Results marks the closing questions.
+// A Case varies a chapter. The page runs cases as experiments, for the dial after a result and for the closing
+// question. Work.Results marks the closing questions.
 package lesson

@@ -137,8 +137,8 @@ var warmUpVotes = Step{
 
 func (r *Run) finalityStatus(node string) *finality.Status { return r.Finality(r.nodeIndex(node)) }
 
-// countNodesFinalSinceCut returns on how many of the given nodes a block above forkHeight is final. Without arguments, it counts
-// all nodes.
+// countNodesFinalSinceCut returns on how many of the given nodes a block above forkHeight is final. Without arguments,
+// it counts all nodes.
 func (r *Run) countNodesFinalSinceCut(nodes ...string) (count int) {
 	if len(nodes) == 0 {
 		nodes = r.names

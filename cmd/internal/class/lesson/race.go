@@ -6,8 +6,8 @@ import (
 	"cairn/internal/phrase"
 )
 
-// patience is the number of blocks behind the others at which the attacker of an experiment gives up. It is so large that
-// giving up hardly changes the result, unless the attacker does exactly half of the mining.
+// patience is the number of blocks behind the others at which the attacker of an experiment gives up. It is so large
+// that giving up hardly changes the result, unless the attacker does exactly half of the mining.
 const patience = 20
 
 // duel is the network of a race. One node stands for all honest miners, which would follow the same branch anyway.
@@ -27,7 +27,8 @@ const (
 // frequencies lists the choices of the questions about a tally of races.
 var frequencies = []string{phrase.Mark("hardly any: 0 to 3"), phrase.Mark("some: 4 to 16"), phrase.Mark("nearly all: 17 to 20")}
 
-// race returns a secret attack on a block of the given depth. The others find headStart blocks before the attacker begins.
+// race returns a secret attack on a block of the given depth. The others find headStart blocks before the attacker
+// begins.
 func race(k Case, headStart int) *Script {
 	lead := func(r *Run) int { return r.Height("you") - r.Height("ben") }
 	public := func(r *Run) int { return r.Grown("you") - lead(r) } // the others' blocks since the cut

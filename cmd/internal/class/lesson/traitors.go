@@ -85,8 +85,8 @@ func bothVotedTwice(s *finality.Status) bool {
 	})
 }
 
-// An experiment lasts between these numbers of rounds. Leaders are drawn at random, so a side with enough votes may need
-// dozens of rounds to make a block final. The experiment waits for that.
+// An experiment lasts between these numbers of rounds. Leaders are drawn at random, so a side with enough votes may
+// need dozens of rounds to make a block final. The experiment waits for that.
 const (
 	fewestRounds = 10
 	mostRounds   = 300

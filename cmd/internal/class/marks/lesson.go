@@ -29,7 +29,8 @@ type Progress struct {
 	Finished int            `json:"finished"`   // number of finished chapters
 	Bets     map[string]int `json:"first_bets"` // indexes in lesson.Chapter.Choices, by the name of the chapter
 
-	// Closing says for each closing question that the student has answered, by the name of its chapter, whether the answer is right.
+	// Closing says for each closing question that the student has answered, by the name of its chapter, whether the answer
+	// is right.
 	Closing map[string]bool `json:"closing_right"`
 }
 

@@ -9,8 +9,8 @@ import (
 	"cairn/lab/exercise"
 )
 
-// Lessons that students have handed in keep their marks in every later version. If this test fails, change the code, not
-// the file.
+// Lessons that students have handed in keep their marks in every later version. If this test fails, change the code,
+// not the file.
 func TestRecordedLessonKeepsItsMarks(t *testing.T) {
 	entries, err := submission.Read(t.Context(), "testdata/lesson-format-1.txt", IsList)
 	if err != nil || len(entries) != 1 {

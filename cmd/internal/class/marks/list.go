@@ -37,7 +37,8 @@ func (r Row) cells() cells {
 
 func (c cells) checksum() string { return digest(c[:fingerprint]...) }
 
-// withFormulasEscaped keeps spreadsheet programs from executing the cells. Guarding the result again does not change it.
+// withFormulasEscaped keeps spreadsheet programs from executing the cells. Guarding the result again does not change
+// it.
 func (c cells) withFormulasEscaped() cells {
 	for i := range c {
 		c[i] = sheet.Guard(c[i])

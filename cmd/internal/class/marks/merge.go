@@ -9,9 +9,9 @@ import (
 )
 
 // Merge adds new results to the list. It updates the rows that the program has written, appends the other results, and
-// removes the rows of errors that no longer occur, and of replaced hand-ins. It never changes a row that the teacher has
-// edited or added, or a cell in another column. It keeps the marks of solutions that are no longer in the folder, or can
-// no longer be checked.
+// removes the rows of errors that no longer occur, and of replaced hand-ins. It never changes a row that the teacher
+// has edited or added, or a cell in another column. It keeps the marks of solutions that are no longer in the folder,
+// or can no longer be checked.
 //
 // Merge returns the number of rows that it has kept, although they are not among the results.
 func (l *List) Merge(results []Row) (kept int) {
@@ -79,8 +79,8 @@ func (s *savedRow) isReplaced(results []Row) bool {
 	})
 }
 
-// writeResultToRow writes a result into its row, unless the row must be kept. It reports whether the row still differs from the
-// result.
+// writeResultToRow writes a result into its row, unless the row must be kept. It reports whether the row still differs
+// from the result.
 func (l *List) writeResultToRow(s *savedRow) (differs bool) {
 	replace := s.intact || s.was[fingerprint] == "" && repeats(&s.was, s.now)
 	if s.now[result] == string(exercise.Uncheckable) &&

@@ -35,8 +35,8 @@ type Row struct {
 	fileExtent []int // how much work the row's whole lesson contains; see Row.progressCounts
 }
 
-// Mark returns the rows for an entry: one for a link, and several for a lesson. The arguments version and ended are those
-// of exercise.Grade.
+// Mark returns the rows for an entry: one for a link, and several for a lesson. The arguments version and ended are
+// those of exercise.Grade.
 func Mark(e submission.Entry, version string, ended func() error) []Row {
 	if e.Lesson != nil {
 		return markLesson(e, version, ended)

@@ -34,7 +34,8 @@ func shopInLink(s *exercise.Solution) *Shop {
 	return &Shop{Attacker: share, Safe: safe, Bet: max(0, s.Answer.Bet), Answer: max(0, s.Answer.Depth)}
 }
 
-// markShopDepth compares the student's depth with theory, and repeats the attacks at every depth that the student has tried.
+// markShopDepth compares the student's depth with theory, and repeats the attacks at every depth that the student has
+// tried.
 func (w *work) markShopDepth() exercise.Outcome {
 	data := dataOf[lesson.Depths](w, lesson.Deep)
 	shop := &Shop{Attacker: lesson.Share(w.Student), Safe: lesson.SafeDepth(w.Student), Answer: max(0, data.Answer)}

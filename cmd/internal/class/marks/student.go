@@ -109,8 +109,8 @@ func (s *Student) Notes() (notes []string) {
 	return notes
 }
 
-// withoutReplaced returns the rows that count. Of the marks that one student has for one exercise of a lesson, that is the
-// one for the furthest work. Rows without a mark always remain, because the teacher must look at them.
+// withoutReplaced returns the rows that count. Of the marks that one student has for one exercise of a lesson, that is
+// the one for the furthest work. Rows without a mark always remain, because the teacher must look at them.
 func withoutReplaced(rows []Row) (counted []Row) {
 	type key struct{ id, name string }
 	places := map[key]int{}

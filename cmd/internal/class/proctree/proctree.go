@@ -9,7 +9,8 @@ import (
 	"time"
 )
 
-// outputDelay is how long to wait for the end of a program's output, which a process that has left the tree may hold open.
+// outputDelay is how long to wait for the end of a program's output, which a process that has left the tree may hold
+// open.
 const outputDelay = time.Second
 
 // Start starts cmd, and ends it and its descendants when ctx ends. The returned function ends them too, and returns the

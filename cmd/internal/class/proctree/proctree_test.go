@@ -13,7 +13,8 @@ import (
 
 const roleVariable = "PROCTREE_ROLE"
 
-// TestMain also plays the programs that the tests start. Each inherits standard output, so that ends only when all have.
+// TestMain also plays the programs that the tests start. Each inherits standard output, so that ends only when all
+// have.
 func TestMain(m *testing.M) {
 	switch role := os.Getenv(roleVariable); role {
 	case "":

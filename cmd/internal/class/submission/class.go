@@ -34,8 +34,8 @@ type Student struct {
 // that matches identifies the student.
 var platformName = regexp.MustCompile(`^(?:(.+_\d+)_assignsubmission_|(.+_attempt_\d{4}(?:-\d\d){5})|([a-z]+(?:_LATE)?_\d+)_\d+_)`)
 
-// OpenClass opens a folder or ZIP archive. Each of its entries is a student. If it has only one entry, and that contains
-// several programs, this entry is the class. If it is a program itself, it is the only student.
+// OpenClass opens a folder or ZIP archive. Each of its entries is a student. If it has only one entry, and that
+// contains several programs, this entry is the class. If it is a program itself, it is the only student.
 func OpenClass(place, marker string) (*Class, error) {
 	info, err := os.Stat(place)
 	if err != nil {
@@ -138,8 +138,8 @@ func shallowest(files fs.FS, folder string, matches func(name string) bool) (fou
 }
 
 // Unpack copies the student's files to an empty folder, and returns the subfolder with the program. It unpacks archives
-// until it finds the program, and leaves out symbolic links, which could reveal the teacher's files. The error says what
-// is wrong with the submission.
+// until it finds the program, and leaves out symbolic links, which could reveal the teacher's files. The error says
+// what is wrong with the submission.
 func (s Student) Unpack(ctx context.Context, to string) (program string, err error) {
 	c := &copier{left: maxContents}
 	for _, name := range s.paths {

@@ -50,9 +50,9 @@ type Entry struct {
 	Err      error
 }
 
-// Read searches a file, or a folder and its subfolders, and follows symbolic links. It returns an entry for each distinct
-// link and error in each submission, and an error entry for each submission without a link. It leaves out the files that
-// ignore accepts, and hidden files without a link.
+// Read searches a file, or a folder and its subfolders, and follows symbolic links. It returns an entry for each
+// distinct link and error in each submission, and an error entry for each submission without a link. It leaves out the
+// files that ignore accepts, and hidden files without a link.
 func Read(ctx context.Context, place string, ignore func(name string, content []byte) bool) ([]Entry, error) {
 	info, err := os.Stat(place)
 	if err != nil {
