@@ -18,7 +18,6 @@ require (
 	github.com/dgraph-io/badger/v4 v4.9.6
 	github.com/holiman/uint256 v1.3.2
 	github.com/klauspost/cpuid/v2 v2.4.2
-	github.com/leonelquinteros/gotext v1.7.2
 	github.com/libp2p/go-libp2p v0.54.0
 	github.com/libp2p/go-libp2p-kad-dht v0.43.1
 	github.com/libp2p/go-libp2p-pubsub v0.20.0

@@ -21,8 +21,6 @@ var (
 )
 
 // parsePlurals evaluates the field Plural-Forms. Without one, the English rule applies.
-//
-// The evaluator of package gotext is not used, because it selects wrong forms for some Polish and Lithuanian rules.
 func parsePlurals(text string) (rule pluralRule, err error) {
 	if text == "" {
 		text = englishPlurals

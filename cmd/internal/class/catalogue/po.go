@@ -9,14 +9,14 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/leonelquinteros/gotext"
-
 	"cairn/internal/sheet"
 )
 
 // entry is an entry of a PO file.
 type entry struct {
-	*block
+	line    int // number of the first line after the comments
+	fuzzy   bool
+	source  []string // the lines without comments
 	context string
 	id      string
 	plural  string
@@ -34,9 +34,6 @@ func (e *entry) key() string {
 func (e *entry) isTranslated() bool { return strings.TrimSpace(strings.Join(e.forms, "")) != "" }
 
 // parse returns the entries of a PO file, including the header, whose key is empty.
-//
-// Package gotext decodes them. It skips lines that it does not understand, and ignores the flag "fuzzy", so a splitter
-// checks the syntax first.
 func parse(data []byte) ([]*entry, error) {
 	if bytes.HasPrefix(data, []byte("\xde\x12\x04\x95")) {
 		return nil, errors.New("this is a compiled MO file: use the PO file from which it was made")
@@ -45,73 +42,57 @@ func parse(data []byte) ([]*entry, error) {
 	if err != nil {
 		return nil, err
 	}
-	blocks, err := split(text)
+	entries, err := parseEntries(text)
 	if err != nil {
 		return nil, err
 	}
-	var entries []*entry
 	lines := map[string]int{}
-	for _, b := range blocks {
-		e := b.decode()
+	for _, e := range entries {
 		if first := lines[e.key()]; first > 0 {
 			return nil, fmt.Errorf("line %d repeats the entry of line %d: delete one of them", e.line, first)
 		}
 		lines[e.key()] = e.line
-		entries = append(entries, e)
 	}
 	return entries, nil
 }
 
-// block contains the lines of one entry.
-type block struct {
-	line   int // number of the first line after the comments
-	fuzzy  bool
-	source []string
-}
-
 // lineNumberOf returns the number of the first line that contains a text, or else that of the entry.
-func (b *block) lineNumberOf(text string) int {
-	return b.line + max(0, slices.IndexFunc(b.source, func(line string) bool { return strings.Contains(line, text) }))
+func (e *entry) lineNumberOf(text string) int {
+	return e.line + max(0, slices.IndexFunc(e.source, func(line string) bool { return strings.Contains(line, text) }))
 }
 
-func (b *block) decode() *entry {
-	// With a context, gotext does not interpret the header. It would panic on some plural rules.
-	const noContext = "\x04"
-	po := gotext.NewPo()
-	po.Parse(fmt.Appendf(nil, "msgctxt %q\n%s", noContext, strings.Join(b.source, "\n")))
-	e := &entry{block: b}
-	for context, translations := range po.GetDomain().GetCtxTranslations() {
-		for _, t := range translations {
-			if len(t.Trs) == 0 {
-				continue
-			}
-			e.context, e.id, e.plural = strings.TrimPrefix(context, noContext), t.ID, t.PluralID
-			for i := range len(t.Trs) {
-				e.forms = append(e.forms, t.Trs[i])
-			}
-		}
+// appendText adds a text to the part of the entry that a keyword has begun.
+func (e *entry) appendText(keyword, text string) {
+	switch keyword {
+	case "msgctxt":
+		e.context += text
+	case "msgid":
+		e.id += text
+	case "msgid_plural":
+		e.plural += text
+	default:
+		e.forms[len(e.forms)-1] += text
 	}
-	return e
 }
 
-// splitter divides a PO file into blocks.
-type splitter struct {
-	blocks []*block
-	last   string // the last keyword
-	fuzzy  bool   // whether the comments since then contain that flag
+// parser reads a PO file line by line.
+type parser struct {
+	entries []*entry
+	last    string // the last keyword
+	fuzzy   bool   // whether the comments since then contain that flag
 }
 
-func split(text string) ([]*block, error) {
-	var s splitter
+func parseEntries(text string) ([]*entry, error) {
+	var p parser
 	for i, line := range strings.Split(text, "\n") {
-		if err := s.parseLine(i+1, strings.TrimSpace(line)); err != nil {
+		if err := p.parseLine(i+1, strings.TrimSpace(line)); err != nil {
 			return nil, fmt.Errorf("line %d: %w", i+1, err)
 		}
 	}
-	if !s.isEntryComplete() {
-		return nil, fmt.Errorf("line %d: the file ends before the msgstr of this entry", s.blocks[len(s.blocks)-1].line)
+	if !p.isEntryComplete() {
+		return nil, fmt.Errorf("line %d: the file ends before the msgstr of this entry", p.entries[len(p.entries)-1].line)
 	}
-	return s.blocks, nil
+	return p.entries, nil
 }
 
 var (
@@ -119,51 +100,55 @@ var (
 	fuzzyPattern   = regexp.MustCompile(`^#(,.*)?,\s*fuzzy\s*(,|$)`)
 )
 
-func (s *splitter) parseLine(number int, line string) error {
+func (p *parser) parseLine(number int, line string) error {
 	switch {
 	case strings.HasPrefix(line, "#~"): // an obsolete entry, to which the flags above it belong
-		s.fuzzy = false
+		p.fuzzy = false
 		return nil
 	case line == "" || line[0] == '#':
-		s.fuzzy = s.fuzzy || fuzzyPattern.MatchString(line)
+		p.fuzzy = p.fuzzy || fuzzyPattern.MatchString(line)
 		return nil
 	}
 	match := keywordPattern.FindStringSubmatch(line)
 	keyword, quoted := match[1], line[len(match[0]):]
-	if keyword == "" && (line[0] != '"' || s.last == "") {
+	if keyword == "" && (line[0] != '"' || p.last == "") {
 		return errors.New(`expected msgid, msgstr, a comment that begins with #, or a continued text in "quotes"`)
 	}
-	_, err := strconv.Unquote(quoted)
+	text, err := strconv.Unquote(quoted)
 	if err != nil || quoted[0] != '"' {
 		return errors.New(`a text must begin and end with a straight quote ("); inside it, write \" for " and \\ for \`)
 	}
 	if keyword != "" {
-		if err := s.acceptKeyword(number, keyword); err != nil {
+		if err := p.acceptKeyword(number, keyword); err != nil {
 			return err
 		}
 	}
-	b := s.blocks[len(s.blocks)-1]
-	b.source = append(b.source, line)
+	e := p.entries[len(p.entries)-1]
+	if strings.HasPrefix(keyword, "msgstr") {
+		e.forms = append(e.forms, "")
+	}
+	e.source = append(e.source, line)
+	e.appendText(p.last, text)
 	return nil
 }
 
-// acceptKeyword checks that a keyword may follow the last one, and starts a new block if that one completed an entry.
-func (s *splitter) acceptKeyword(number int, keyword string) error {
-	if expected := s.expectedKeywords(); !slices.Contains(expected, keyword) {
+// acceptKeyword checks that a keyword may follow the last one, and starts a new entry after a complete one.
+func (p *parser) acceptKeyword(number int, keyword string) error {
+	if expected := p.expectedKeywords(); !slices.Contains(expected, keyword) {
 		return fmt.Errorf("expected %s, not %s", expected[0], keyword)
 	}
-	if s.isEntryComplete() && !strings.HasPrefix(keyword, "msgstr") {
-		s.blocks = append(s.blocks, &block{line: number, fuzzy: s.fuzzy})
+	if p.isEntryComplete() && !strings.HasPrefix(keyword, "msgstr") {
+		p.entries = append(p.entries, &entry{line: number, fuzzy: p.fuzzy})
 	}
-	s.last, s.fuzzy = keyword, false
+	p.last, p.fuzzy = keyword, false
 	return nil
 }
 
-func (s *splitter) isEntryComplete() bool { return s.last == "" || strings.HasPrefix(s.last, "msgstr") }
+func (p *parser) isEntryComplete() bool { return p.last == "" || strings.HasPrefix(p.last, "msgstr") }
 
 // expectedKeywords returns the keywords that may come next, the most likely one first.
-func (s *splitter) expectedKeywords() []string {
-	switch s.last {
+func (p *parser) expectedKeywords() []string {
+	switch p.last {
 	case "", "msgstr":
 		return []string{"msgid", "msgctxt"}
 	case "msgctxt":
@@ -173,5 +158,5 @@ func (s *splitter) expectedKeywords() []string {
 	case "msgid_plural":
 		return []string{"msgstr[0]"}
 	}
-	return []string{fmt.Sprintf("msgstr[%c]", s.last[len("msgstr[")]+1), "msgid", "msgctxt"}
+	return []string{fmt.Sprintf("msgstr[%c]", p.last[len("msgstr[")]+1), "msgid", "msgctxt"}
 }
