@@ -181,13 +181,20 @@ func checkUnambiguous(rows []edgeRow) error {
 		return &Error{rows[0].Line, "these may be the numbers of nodes and edges: delete the line or, if it is an edge, move it down"}
 	}
 	nodes[rows[0].Cells[0]], nodes[rows[0].Cells[1]] = true, true
+	// The graph must contain every node of the scenario, so a cell that is not among these nodes is data.
+	hasData := func(r edgeRow) bool {
+		return slices.ContainsFunc(r.Cells, func(cell string) bool { return !nodes[cell] })
+	}
+	if slices.ContainsFunc(rows, hasData) {
+		return nil
+	}
 	shortest := slices.MinFunc(rows, func(a, b edgeRow) int { return len(a.Cells) - len(b.Cells) })
 	for _, r := range rows {
-		if len(r.Cells) > len(shortest.Cells) && allOf(r.Cells[2:], isLabel) {
+		if len(r.Cells) > len(shortest.Cells) {
 			return &Error{r.Line, fmt.Sprintf(neighbours, fmt.Sprintf(", because line %d has fewer cells", shortest.Line), addTitles)}
 		}
 	}
-	if len(shortest.Cells) > 2 && mayListNeighbours(rows, nodes) {
+	if len(shortest.Cells) > 2 && mayListNeighbours(rows) {
 		return &Error{rows[0].Line, fmt.Sprintf(neighbours, "", addTitles)}
 	}
 	return nil
@@ -195,18 +202,14 @@ func checkUnambiguous(rows []edgeRow) error {
 
 // mayListNeighbours reports whether each row begins with another node, and consists of different nodes. Weights rarely
 // do.
-func mayListNeighbours(rows []edgeRow, nodes map[string]bool) bool {
+func mayListNeighbours(rows []edgeRow) bool {
 	begun := map[string]bool{}
 	for _, r := range rows {
 		distinct := slices.Compact(slices.Sorted(slices.Values(r.Cells)))
-		if begun[r.Cells[0]] || len(distinct) < len(r.Cells) || !allOf(r.Cells, func(cell string) bool { return nodes[cell] }) {
+		if begun[r.Cells[0]] || len(distinct) < len(r.Cells) {
 			return false
 		}
 		begun[r.Cells[0]] = true
 	}
 	return true
-}
-
-func allOf(cells []string, is func(string) bool) bool {
-	return !slices.ContainsFunc(cells, func(cell string) bool { return !is(cell) })
 }
