@@ -77,6 +77,10 @@ type Config struct {
 
 	Votes     string              // folder for the votes; required on a network with validators, and must outlive the chain in Store
 	Validator *schnorr.PrivateKey // key with which the node votes; nil if it is not a validator
+
+	// GuardLostVotes makes a validator without votes in that folder listen until it can vote safely, unless the folder
+	// has finality.UnusedRecord. Otherwise its key is taken to be new. Set it if the key can outlive the folder.
+	GuardLostVotes bool
 }
 
 // Daemon is a running node, with its network connections and its miner.

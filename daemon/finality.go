@@ -54,6 +54,22 @@ func (f voteFolder) removeTempFiles() {
 	}
 }
 
+// newKeyStore is a finality.Store in which a missing record means that the key is unused. That is an assumption, so it
+// is never written.
+type newKeyStore struct {
+	finality.Store
+	validator chain.PublicKey
+}
+
+// Get implements finality.Store.
+func (s newKeyStore) Get(key string) ([]byte, bool, error) {
+	value, found, err := s.Store.Get(key)
+	if key == finality.RecordKey && !found && err == nil {
+		return finality.UnusedRecord(s.validator), true, nil
+	}
+	return value, found, err
+}
+
 // openFinality loads the votes from disk, and returns the block that was final when the node last ran. On a network
 // without validators, it does nothing.
 func (d *Daemon) openFinality() (final chain.Hash, err error) {
@@ -69,7 +85,11 @@ func (d *Daemon) openFinality() (final chain.Hash, err error) {
 	}
 	atomicfile.SyncDir(filepath.Dir(d.cfg.Votes))
 	voteFolder(d.cfg.Votes).removeTempFiles()
-	if d.gadget, err = finality.OpenGuarded(committee, d.cfg.Validator, voteFolder(d.cfg.Votes)); err != nil {
+	var votes finality.Store = voteFolder(d.cfg.Votes)
+	if d.cfg.Validator != nil && !d.cfg.GuardLostVotes {
+		votes = newKeyStore{votes, d.cfg.Validator.Public()}
+	}
+	if d.gadget, err = finality.OpenGuarded(committee, d.cfg.Validator, votes); err != nil {
 		return final, d.addVoteErrorAdvice(err)
 	}
 	return d.gadget.Final().Block, nil
@@ -96,6 +116,8 @@ func (d *Daemon) addVoteErrorAdvice(err error) error {
 		return fmt.Errorf("%w: use another data directory, or move the key out of this one", err)
 	case errors.As(err, new(*fs.PathError)):
 		return fmt.Errorf("votes in %s: %w", d.cfg.Votes, err)
+	case d.cfg.Validator != nil && !d.cfg.GuardLostVotes:
+		return fmt.Errorf("votes in %s: %w. Move this folder away, keep the validator's key, and set GuardLostVotes", d.cfg.Votes, err)
 	case d.cfg.Validator != nil:
 		return fmt.Errorf("votes in %s: %w. Move this folder away, but keep the validator's key: "+
 			"the node then listens until it can vote safely", d.cfg.Votes, err)

@@ -32,10 +32,20 @@ func withValidator(t *testing.T) (*chain.Params, *schnorr.PrivateKey) {
 func voting(t *testing.T, cfg daemon.Config, key *schnorr.PrivateKey) *testNode {
 	t.Helper()
 	cfg.Votes, cfg.Validator = t.TempDir(), key
-	if key != nil {
-		testfile.Write(t, filepath.Join(cfg.Votes, finality.RecordKey), finality.UnusedRecord(key.Public()))
-	}
 	return startWith(t, cfg)
+}
+
+func TestValidatorWithoutVotesListensOnlyIfGuarded(t *testing.T) {
+	p, key := withValidator(t)
+	for _, guarded := range []bool{false, true} {
+		cfg := config(t, p)
+		cfg.GuardLostVotes = guarded
+		var status rpc.Status
+		asking(t, voting(t, cfg, key))(&status, "getstatus")
+		if why := status.Finality.Abstains; (why != "") != guarded {
+			t.Errorf("GuardLostVotes is %v, and the validator abstains because %q", guarded, why)
+		}
+	}
 }
 
 // genesis ── 1 ── 2 (final) ── 3

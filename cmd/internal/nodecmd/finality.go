@@ -145,6 +145,7 @@ func setValidator(cfg *daemon.Config, dir string) error {
 		return nil
 	}
 	cfg.Validator = key
+	cfg.GuardLostVotes = true
 	if err == nil && seatOf(*cfg) < 0 {
 		err = fmt.Errorf("the key in %s is not that of a validator of network %s: give the right --network-file, "+
 			"or move the key away to run the node without voting",
