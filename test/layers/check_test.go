@@ -25,6 +25,8 @@ const (
 	maxLines = 60
 	// maxColumns is the maximum length of a line. A tab counts as one column.
 	maxColumns = 140
+	// maxCommentColumns is the maximum length of a line that contains only a comment.
+	maxCommentColumns = 120
 )
 
 func TestSourceCodeObeysLayerRules(t *testing.T) {
@@ -283,8 +285,12 @@ func (s *source) layout(content string) {
 		return true
 	})
 	for i, line := range strings.Split(content, "\n") {
-		if columns := utf8.RuneCountInString(line); columns > maxColumns && !verbatim[i+1] {
-			s.violation(s.files.File(s.file.Pos()).LineStart(i+1), "%d columns, more than the limit of %d", columns, maxColumns)
+		limit := maxColumns
+		if strings.HasPrefix(strings.TrimSpace(line), "// ") { // a directive has no space, and cannot be wrapped
+			limit = maxCommentColumns
+		}
+		if columns := utf8.RuneCountInString(line); columns > limit && !verbatim[i+1] {
+			s.violation(s.files.File(s.file.Pos()).LineStart(i+1), "%d columns, more than the limit of %d", columns, limit)
 		}
 	}
 }

@@ -200,13 +200,16 @@ func TestInspectRejectsLongFunctions(t *testing.T) {
 func TestInspectRejectsFoldedCode(t *testing.T) {
 	long := strings.Repeat("é", maxColumns)
 	for body, want := range map[string]string{
-		"if n := f(); n > 0 {}":   "",
-		"if s.n++; s.n > 0 {}":    "",
-		"if f(); n > 0 {}":        "its own line",
-		"if s.m = 7; s.n > 0 {}":  "its own line",
-		"//" + long[2*len("é"):]:  "",
-		"//" + long:               "142 columns",
-		"_ = `\n" + long + "é\n`": "",
+		"if n := f(); n > 0 {}":         "",
+		"if s.n++; s.n > 0 {}":          "",
+		"if f(); n > 0 {}":              "its own line",
+		"if s.m = 7; s.n > 0 {}":        "its own line",
+		"//" + long[2*len("é"):]:        "",
+		"\t// " + long[:116*len("é")]:   "",
+		"\t// " + long[:117*len("é")]:   "121 columns, more than the limit of 120",
+		"f() // " + long[:120*len("é")]: "",
+		"//" + long:                     "142 columns",
+		"_ = `\n" + long + "é\n`":       "",
 	} {
 		sample{"rpc/server_test.go", "package rpc\n\nfunc f() {\n" + body + "\n}\n", want}.check(t)
 	}
