@@ -70,9 +70,10 @@ func (m *moment) Entry(id chain.Hash) (node.Entry, error) {
 	if err := m.d.loop.callReadOnly(m.d.life, func(chain.Time) {
 		e, ok = m.d.loop.node.Entry(id)
 		m.headers = map[chain.Hash]node.Entry{}
-		for h, found := e, ok; found && h.Status == node.HeaderOnly &&
-			len(m.headers) < headersAhead; h, found = m.d.loop.node.Entry(h.Header.Prev) {
+		h, found := e, ok
+		for found && h.Status == node.HeaderOnly && len(m.headers) < headersAhead {
 			m.headers[h.State.ID] = h
+			h, found = m.d.loop.node.Entry(h.Header.Prev)
 		}
 	}); err != nil {
 		return e, err

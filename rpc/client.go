@@ -218,8 +218,8 @@ func (c *Client) Network(ctx context.Context) (*chain.Params, error) {
 	}
 	known, err := chain.Network(p.Name)
 	if err == nil && known.GenesisID() != p.GenesisID() {
-		return nil,
-			fmt.Errorf("the node at %s claims to be on %q, but has another genesis block (%v): do not trust it", c.addr, p.Name, p.GenesisID())
+		const format = "the node at %s claims to be on %q, but has another genesis block (%v): do not trust it"
+		return nil, fmt.Errorf(format, c.addr, p.Name, p.GenesisID())
 	}
 	return p, nil
 }

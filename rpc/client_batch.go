@@ -78,8 +78,8 @@ func (c *Client) sendBatch(ctx context.Context, calls []*pendingCall) (again []*
 	}
 	var answers []json.RawMessage
 	if err := json.Unmarshal(raw, &answers); err != nil || len(answers) != len(calls) {
-		return nil,
-			fmt.Errorf("the node at %s sent no valid response to %d calls: %s", c.addr, len(calls), Clean(string(raw[:min(len(raw), 200)])))
+		start := Clean(string(raw[:min(len(raw), 200)]))
+		return nil, fmt.Errorf("the node at %s sent no valid response to %d calls: %s", c.addr, len(calls), start)
 	}
 	used := 0 // total size of the responses so far in bytes, calculated in the same way as on the node
 	for i, answer := range answers {

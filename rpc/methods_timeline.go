@@ -123,8 +123,8 @@ func getTimeline(c *call) (*Timeline, error) {
 func getDepths(c *call) ([]TxDepths, error) {
 	txs, tips := arg[[]chain.Hash](c, 0), arg[[]chain.Hash](c, 1)
 	if len(txs) > maxDepthTxs || len(tips) > maxDepthTips {
-		return nil,
-			Errorf(InvalidParameter, "%d txids and %d tips, at most %d and %d are allowed", len(txs), len(tips), maxDepthTxs, maxDepthTips)
+		const format = "%d txids and %d tips, at most %d and %d are allowed"
+		return nil, Errorf(InvalidParameter, format, len(txs), len(tips), maxDepthTxs, maxDepthTips)
 	}
 	found := []TxDepths{}
 	for _, tx := range txs {

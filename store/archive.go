@@ -130,8 +130,8 @@ func OpenArchive(r io.Reader) (*Archive, error) {
 		return nil, &ArchiveError{0, "it does not begin as an archive does"}
 	}
 	if rest[0] != archiveVersion {
-		return nil,
-			&ArchiveError{int64(len(archiveMagic)), fmt.Sprintf("it is of version %d, and this program knows version %d", rest[0], archiveVersion)}
+		why := fmt.Sprintf("it is of version %d, and this program knows version %d", rest[0], archiveVersion)
+		return nil, &ArchiveError{int64(len(archiveMagic)), why}
 	}
 	a.Genesis, a.Blocks = chain.Hash(rest[1:33]), binary.BigEndian.Uint64(rest[33:])
 	name := make([]byte, rest[41])
