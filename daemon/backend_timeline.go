@@ -49,6 +49,14 @@ func (r nodeBackend) Timeline(cursor string) (rpc.Timeline, error) {
 	return t, nil
 }
 
+// AddressLabels returns the names of addresses, by address.
+func (r nodeBackend) AddressLabels() map[string]string {
+	if r.d.cfg.AllLabels == nil {
+		return r.d.cfg.Labels
+	}
+	return r.d.cfg.AllLabels()
+}
+
 // blockSeq returns the sequence number of a block, or −1 if the timeline does not contain the block. The caller must
 // hold mu.
 func (c *timeline) blockSeq(id chain.Hash) int64 {

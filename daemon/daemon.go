@@ -54,6 +54,9 @@ type Config struct {
 	Labels   map[string]string // names that the web page shows instead of addresses, by address
 	Logger   *slog.Logger
 
+	// returns Labels together with names that can change, such as those of a wallet's addresses; may be nil
+	AllLabels func() map[string]string
+
 	// enables and disables log categories at run time; nil if there are none
 	Logs Logs
 

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"cairn/internal/datadir"
+	"cairn/wallet"
 )
 
 // stopTimeout is how long the lab waits for a node to shut down before it kills the node.
@@ -71,6 +72,9 @@ func (r *Running) nodeArguments(i int) []string {
 	}
 	for _, named := range r.Nodes {
 		args = append(args, "--label", named.Name+"="+named.Address)
+		if _, err := wallet.Open(named.Wallet); err == nil { // a lost wallet must not keep the nodes from starting
+			args = append(args, "--label", named.Name+"="+named.Wallet)
+		}
 	}
 	return args
 }

@@ -250,6 +250,7 @@ func getBlock(c *call, v *view) (any, error) {
 		}, nil
 	}
 	txs := describeAll(c.Params, body)
+	c.addLabels(txs...)
 	if level > 2 {
 		err = addPrevouts(c.Params, v, body, txs...)
 	}

@@ -63,6 +63,8 @@ type Tx struct {
 	Time          uint32       `json:"time,omitempty"`
 	BlockTime     uint32       `json:"blocktime,omitempty"`
 	Blocks        []chain.Hash `json:"blocks,omitempty"` // ids of all blocks on any branch that contain the transaction
+
+	Transfer *Transfer `json:"transfer,omitempty"` // who pays whom how much; only from getrawtransaction
 }
 
 // Input is an input of a Tx. A coinbase transaction has a single input, in which only the fields coinbase, height and
@@ -79,6 +81,7 @@ type Input struct {
 	// 4294967293, which means in Bitcoin that the transaction can be replaced, or 4294967295 for a coinbase
 	Sequence uint32   `json:"sequence"`
 	Prevout  *Prevout `json:"prevout,omitempty"`
+	Label    string   `json:"label,omitempty"` // as for an output
 }
 
 // ScriptSig exists only for clients of Bitcoin Core. It is always empty, because inputs contain a signature instead
@@ -107,6 +110,9 @@ type Output struct {
 	Value  Amount `json:"value"`
 	Index  int    `json:"n"`
 	Script Script `json:"scriptPubKey"`
+	// name of the address: "you" for the wallet of the node's user, or a name from --label; never sent by the REST
+	// interface
+	Label string `json:"label,omitempty"`
 }
 
 // Script describes the owner of an output. Results contain it in place of a Bitcoin script, because each output
@@ -263,6 +269,8 @@ func getRawTransaction(c *call) (any, error) {
 	if argOr(c, 1, int64(0)) <= 0 {
 		return t.Hex, nil
 	}
+	c.addLabels(t)
+	t.Transfer = transferOf(t)
 	return t, nil
 }
 

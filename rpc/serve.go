@@ -46,6 +46,8 @@ type httpRequest struct {
 	host   string      // IP address of the caller
 	long   bool        // whether the path of the request was longPath
 	page   bool        // whether the caller is the web page, which has no password
+
+	authorized bool // whether the caller has the password or the page's token; never set for REST requests
 }
 
 type httpRequestKey struct{}
@@ -86,7 +88,7 @@ func (s *Server) serveCalls(w http.ResponseWriter, r *http.Request) {
 	control := http.NewResponseController(w)
 	_ = control.SetReadDeadline(time.Time{}) // without this, the deadline for reading the request would also end the call's context
 	host, _, _ := net.SplitHostPort(r.RemoteAddr)
-	request := httpRequest{header: w.Header(), server: r.Host, host: host, long: long, page: !s.hasPassword(r)}
+	request := httpRequest{header: w.Header(), server: r.Host, host: host, long: long, page: !s.hasPassword(r), authorized: true}
 	ctx := context.WithValue(r.Context(), httpRequestKey{}, request)
 	status, answer := s.executeRequestBody(ctx, body)
 	s.users.writeResponseIfRoom(w, status, "application/json", answer)

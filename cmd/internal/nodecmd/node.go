@@ -94,7 +94,7 @@ func NodeCommand(faults FaultInjector) *cobra.Command {
 	f.IntVar(&o.dbCache, "db-cache", store.DefaultCache>>20,
 		"`MB` of index updates to cache in memory: more makes sync faster, 0 writes each update immediately")
 	f.BoolVar(&o.mine, "mine", false, "mine blocks")
-	f.StringArrayVar(&o.labels, "label", nil, "show an address under this name on the node's page: `NAME=ADDRESS`")
+	f.StringArrayVar(&o.labels, "label", nil, "show an address under a name, as in `NAME=ADDRESS`; a wallet file names all its addresses")
 	f.StringVar(&o.mineTo, "mine-to", "", "pay mining rewards to this `ADDRESS` (default a new address at each start, "+
 		"from the wallet in the data directory; without a wallet, on dev and regtest, the first prefunded address)")
 	f.IntVar(&o.threads, "threads", 0, "mining threads (default one per core)")
@@ -384,7 +384,7 @@ func (o nodeOptions) daemonConfig(p *chain.Params, dir string) (daemon.Config, *
 	}
 	cfg.Network.Logger = o.logs.logger(logP2P)
 	redirectStandardLog(cfg.Network.Logger)
-	if cfg.Labels, err = o.addressLabels(p); err != nil {
+	if err := setLabels(&cfg, o.labels, filepath.Join(dir, cmdutil.WalletFile)); err != nil {
 		return cfg, nil, err
 	}
 	if err := setValidator(&cfg, dir); err != nil {
@@ -405,23 +405,6 @@ func prepareDataDir(cfg *daemon.Config, dir string, w *wallet.Wallet) (err error
 	}
 	cfg.Pay, err = walletcmd.MiningAddress(w)
 	return err
-}
-
-// addressLabels returns the names that --label assigns to addresses, by address.
-func (o nodeOptions) addressLabels(p *chain.Params) (map[string]string, error) {
-	names := map[string]string{}
-	for _, l := range o.labels {
-		name, text, _ := strings.Cut(l, "=")
-		address, err := p.ParseAddress(cmdutil.Sanitize(text))
-		if err == nil && name == "" {
-			err = errors.New("the name is missing")
-		}
-		if err != nil {
-			return nil, fmt.Errorf("--label %q is not NAME=ADDRESS: %w", l, err)
-		}
-		names[p.FormatAddress(address)] = name
-	}
-	return names, nil
 }
 
 // userAgent returns the user agent that the node sends to its peers. It consists of the program and its version,

@@ -1,20 +1,12 @@
 // A table with one row per payment, which shows the payment's confirmation depth on each node.
 import { useStore } from '../hooks/common'
 import { faceOf, type Beliefs } from '../model/beliefs'
+import { paymentText } from '../model/payments'
 import type { Store } from '../model/store'
 import { agreedDepths, type Depth, type Payment, type Peer } from '../model/timeline'
-import { transferOf } from '../model/transaction'
 import { paymentVerdict } from '../model/verdict'
 import type { RiskCurve } from '../sources/rpcTypes'
-import {
-  describeDepth,
-  formatAmount,
-  formatDepth,
-  formatDuration,
-  formatList,
-  formatRisk,
-  shortId,
-} from '../text/format'
+import { describeDepth, formatDepth, formatDuration, formatRisk, shortId } from '../text/format'
 import { DepthStrip } from './DepthStrip'
 import { depthClass } from './colour'
 import { NodeName } from './Face'
@@ -124,14 +116,14 @@ function Scale({ final }: { final: boolean }) {
 function PaymentCell({ store, payment: { id }, age }: { store: Store; payment: Payment; age: string }) {
   const { timeline } = store
   const summary = timeline.summary(id)
-  const transfer = summary && transferOf(summary, timeline.labels)
+  const { sum, from, to } = paymentText(timeline, id)
   const picked = store.picked === id
   return (
     <>
       <a href={'#/payment/' + id} class="what">
-        {transfer ? (
+        {summary ? (
           <>
-            <b>{transfer.amounts.map(formatAmount).join(' + ')}</b> {transfer.from} → {formatList(transfer.to)}
+            <b>{sum}</b> {from} → {to}
           </>
         ) : (
           'a payment'

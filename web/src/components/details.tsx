@@ -124,7 +124,7 @@ export function TxFlow({ tx }: { tx: Tx }) {
                   <span>{formatCoins(i.value ?? 0)}</span>
                   {i.address && (
                     <>
-                      {labels.get(i.address)} <IdLink to="address" id={i.address} />
+                      {i.label ?? labels.get(i.address)} <IdLink to="address" id={i.address} />
                     </>
                   )}
                   {i.txid && (
@@ -147,7 +147,7 @@ export function TxFlow({ tx }: { tx: Tx }) {
           {tx.vout.map((o) => (
             <li key={o.n}>
               <span>{formatCoins(o.value)}</span>
-              {labels.get(o.scriptPubKey.address)} <IdLink to="address" id={o.scriptPubKey.address} />
+              {o.label ?? labels.get(o.scriptPubKey.address)} <IdLink to="address" id={o.scriptPubKey.address} />
             </li>
           ))}
         </ul>

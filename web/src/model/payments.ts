@@ -49,11 +49,11 @@ export interface PaymentText {
 export function paymentText(timeline: Timeline, id: string): PaymentText {
   const summary = timeline.summary(id)
   if (!summary) return { from: '?', to: '?', sum: '', memo: '' }
-  const { from, to, amounts } = transferOf(summary, timeline.labels)
+  const { from, to, amount, atmost } = transferOf(summary, timeline.labels)
   return {
-    from,
-    to: formatList(to),
-    sum: amounts.map(formatAmount).join(' + '),
+    from: from || 'newly made',
+    to: to.length > (atmost ? 1 : 2) ? `${to.length} addresses` : formatList(to),
+    sum: (atmost ? 'up to ' : '') + formatAmount(amount),
     memo: /^P\d+$/.test(summary.memo) ? '' : summary.memo,
   }
 }

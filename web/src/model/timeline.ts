@@ -3,7 +3,7 @@
 import type { Finality, MiningInfo, Status, TimelineUpdate, Tx, TxDepths } from '../sources/rpcTypes'
 import { RpcError, type RpcCall, type Source } from '../sources/source'
 import { logFinality, type FinalityLog } from './finalityLog'
-import { labelChange, summarizeTx, type TxSummary } from './transaction'
+import { learnLabels, summarizeTx, type TxSummary } from './transaction'
 
 export interface Block {
   number: number
@@ -59,10 +59,8 @@ export const finalDepth = Infinity
 const maxLiveDelay = 3000
 const maxBlocks = 20_000
 const maxPayments = 16_384
-const maxInitialSummaries = 400 // how many payments of one update have their summaries fetched in advance
 const maxFinders = 2000
 const maxLag = 3 // a silent peer's tip counts as stale once it is this many blocks behind
-const maxEagerSummaries = 50 // if an update has this many payments, summaries are fetched only on demand
 const maxCachedDepths = 160 // number of payments in the LRU cache of depths
 const minBlockGap = 60 // minimum distance between a block and its parent on the time axis, in ms
 
@@ -146,9 +144,6 @@ export class Timeline {
     }
     for (const [address, name] of Object.entries({ ...update.labels, ...this.source.network?.labels }))
       this.labels.set(address, name)
-    if (this.labels.size > 0 && (update.whole || update.txs.length < maxEagerSummaries))
-      // Request summaries in order, because each one labels the change address that the next payment spends from.
-      for (const { txid } of update.txs.slice(-maxInitialSummaries)) this.summary(txid)
     if (!this.startTime)
       this.startTime = Math.min(update.now, ...this.peers.flatMap((p) => p.tipChanges.slice(0, 1).map((m) => m.at)))
     this.prune()
@@ -433,10 +428,10 @@ export class Timeline {
     return this.summaries.get(tx)
   }
 
-  /** Returns the name of the node that mined a block. If it is not cached, it queues a request. */
+  /** Returns the name of a block's miner, or '' if unknown. On a cache miss, it queues a request and returns undefined. */
   finder(b: Block): string | undefined {
     if (!this.finders.has(b.id) && b.height > 0) this.pendingFinders.add(b.id)
-    return this.finders.get(b.id) ?? this.origin(b.id)
+    return this.finders.get(b.id) ?? (this.source.time && this.origin(b.id)) // only a simulation's hops are exact
   }
 
   /** Returns the name of the node that relayed a block without having received it, which must be its miner. */
@@ -448,15 +443,17 @@ export class Timeline {
 
   private storeFinder(id: string, answer: unknown): void {
     const { finder, tx } = answer instanceof RpcError ? {} : (answer as { finder?: string; tx?: Tx[] })
-    const paid = tx?.find((t) => t.vin[0]?.coinbase !== undefined)?.vout[0]?.scriptPubKey.address
-    this.finders.set(id, this.peers.find((p) => p.id === finder)?.name ?? this.labels.get(paid ?? ''))
+    const reward = tx?.find((t) => t.vin[0]?.coinbase !== undefined)?.vout[0]
+    const paid = reward && (reward.label ?? this.labels.get(reward.scriptPubKey.address))
+    this.finders.set(id, this.peers.find((p) => p.id === finder)?.name ?? paid ?? (this.source.time ? undefined : ''))
     for (const old of [...this.finders.keys()].slice(0, Math.max(0, this.finders.size - maxFinders)))
       this.finders.delete(old)
   }
 
-  private storeSummary(tx: string, summary: TxSummary): void {
+  private storeSummary(tx: string, body: Tx): void {
+    const summary = summarizeTx(body)
     this.summaries.set(tx, summary)
-    labelChange(summary, this.labels)
+    learnLabels(body, this.labels)
     for (const coin of summary.coins) this.spenders.set(coin, [...(this.spenders.get(coin) ?? []), tx])
   }
 
@@ -506,7 +503,7 @@ export class Timeline {
       const body = answers[queries.length + i]
       if (body instanceof RpcError)
         setTimeout(() => this.summaries.delete(id), 4000) // retry later: the node may not have it yet
-      else this.storeSummary(id, summarizeTx(body as Tx))
+      else this.storeSummary(id, body as Tx)
     })
     found.forEach((id, i) => this.storeFinder(id, answers[queries.length + summaries.length + i]))
     for (const tx of [...this.depths.keys()].slice(0, Math.max(0, this.depths.size - maxCachedDepths)))

@@ -1,4 +1,5 @@
 // Works out who pays whom how much in a transaction.
+import type { RpcTransfer } from '../sources/goTypes'
 import type { Tx } from '../sources/rpcTypes'
 
 /** The parts of a transaction that the page needs to describe it and to find conflicts. */
@@ -16,34 +17,32 @@ export const summarizeTx = (tx: Tx): TxSummary => ({
   memo: tx.memo_text ?? '',
 })
 
-/** A payment in terms of names and amounts, as in "7 CRN node1 → node3". */
-export interface Transfer {
-  amounts: number[] // has several entries if the change output cannot be identified
-  from: string
-  to: string[]
-}
+/** The label of the addresses in the wallet of the node's user. */
+export const ownLabel = 'you'
 
-/** Returns the payer, recipients and amounts of a transaction, excluding change. */
-export function transferOf(summary: TxSummary, labels: Map<string, string>): Transfer {
-  const name = (address: string) => labels.get(address) ?? '…' + address.slice(-5)
-  const from = summary.from.length ? name(summary.from[0]) : 'newly made'
-  const paid = summary.to.filter((o) => !summary.from.includes(o.address) && name(o.address) !== from)
-  // If every output returns to the payer, show the total.
-  const amounts = paid.length ? paid.map((o) => o.value) : [summary.to.reduce((sum, o) => sum + o.value, 0)]
-  return {
-    amounts: amounts.sort((a, b) => a - b),
-    from,
-    to: [...new Set((paid.length ? paid : summary.to).map((o) => name(o.address)))],
-  }
+/** Adds the labels that a node has sent with a transaction. */
+export function learnLabels(tx: Tx, labels: Map<string, string>): void {
+  for (const { address, label } of tx.vin) if (address && label) labels.set(address, label)
+  for (const { scriptPubKey, label } of tx.vout) if (label) labels.set(scriptPubKey.address, label)
 }
 
 /**
- * Labels a transaction's change addresses with the payer's name. If the payer and at least one output have labels, the
- * unlabelled outputs are assumed to be change, because wallets send change to new addresses.
+ * Returns who pays whom how much. It never guesses which output is the change. Simulations and recordings have no node
+ * to ask, so this repeats transferOf of package rpc. Both must pass the cases in that package's testdata.
  */
-export function labelChange(summary: TxSummary, labels: Map<string, string>): void {
-  const from = summary.from.map((a) => labels.get(a)).find((n) => n !== undefined)
-  const unknown = summary.to.filter((o) => !labels.has(o.address))
-  if (from === undefined || unknown.length === summary.to.length) return
-  for (const o of unknown) labels.set(o.address, from)
+export function transferOf(summary: TxSummary, labels: Map<string, string>): RpcTransfer {
+  const owner = (address: string) => labels.get(address) ?? address
+  const name = (address: string) => labels.get(address) ?? '…' + address.slice(-5)
+  const from = summary.from.length ? name(summary.from.find((a) => labels.has(a)) ?? summary.from[0]) : ''
+  const payer = new Set(summary.from.map(owner))
+  const others = summary.to.filter((o) => !payer.has(owner(o.address)))
+  const labelled = others.filter((o) => labels.has(o.address))
+  const changeKnown = others.length === 1 || others.length < summary.to.length || from === ownLabel || from === ''
+  const paid = others.length === 0 ? summary.to : changeKnown || labelled.length === 0 ? others : labelled
+  return {
+    from,
+    to: [...new Set(paid.map((o) => name(o.address)))],
+    amount: paid.reduce((grains, o) => grains + Math.round(o.value * 1e8), 0) / 1e8,
+    ...(!changeKnown && labelled.length === 0 && { atmost: true }),
+  }
 }

@@ -2,7 +2,7 @@
 import { Table } from '../components/Table'
 import { IdCell, IdLink, Loading, NodeDepths, Panel } from '../components/details'
 import { useRpc, useStore } from '../hooks/common'
-import { summarizeTx, transferOf } from '../model/transaction'
+import { learnLabels, summarizeTx, transferOf } from '../model/transaction'
 import type { RpcFullBlock } from '../sources/goTypes'
 import type { Convergence, Tx } from '../sources/rpcTypes'
 import { formatBytes, formatCoins, formatDateTime, formatNumber, plural, shortId } from '../text/format'
@@ -51,7 +51,7 @@ export function BlockPage({ id }: { id: string }) {
         {block.tx.slice(0, 500).map((t) => (
           <tr key={t.txid}>
             <IdCell to="payment" id={t.txid} />
-            <td>{transferOf(summarizeTx(t), store.timeline.labels).amounts.map(formatCoins).join(' + ')}</td>
+            <td>{amountOf(t, store.timeline.labels)}</td>
             <td>{t.vin[0]?.coinbase !== undefined ? 'newly mined' : formatCoins(t.fee ?? 0)}</td>
             <td>{formatBytes(t.size)}</td>
           </tr>
@@ -112,4 +112,10 @@ function HeaderFields({ block: b }: { block: BlockDetails }) {
       )}
     </section>
   )
+}
+
+function amountOf(tx: Tx, labels: Map<string, string>): string {
+  learnLabels(tx, labels)
+  const { amount, atmost } = transferOf(summarizeTx(tx), labels)
+  return (atmost ? 'up to ' : '') + formatCoins(amount)
 }

@@ -532,6 +532,7 @@ export interface RpcInput {
   scriptSig?: RpcScriptSig
   sequence: number
   prevout?: RpcPrevout
+  label?: string
 }
 
 export interface RpcMilestone {
@@ -596,6 +597,7 @@ export interface RpcOutput {
   value: number
   n: number
   scriptPubKey: RpcScript
+  label?: string
 }
 
 export interface RpcPeer {
@@ -836,6 +838,13 @@ export interface RpcTip {
   time: number
 }
 
+export interface RpcTransfer {
+  from: string
+  to: string[]
+  amount: number
+  atmost?: boolean
+}
+
 export interface RpcTried {
   txid: string
   wtxid: string
@@ -873,6 +882,7 @@ export interface RpcTx {
   time?: number
   blocktime?: number
   blocks?: string[]
+  transfer?: RpcTransfer
 }
 
 export interface RpcTxDepths {

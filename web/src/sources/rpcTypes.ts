@@ -10,8 +10,8 @@ export type NodeDepth = Omit<Go.RpcOpinion, 'connected'>
 export type Convergence = Omit<Go.RpcConvergenceInfo, 'id' | 'self' | 'peers'> & { self: NodeDepth; peers: NodeDepth[] }
 
 export type Tx = Pick<Go.RpcTx, 'txid' | 'size' | 'fee' | 'memo_text' | 'blocks' | 'blockhash' | 'blocktime'> & {
-  vin: Pick<Go.RpcInput, 'coinbase' | 'txid' | 'vout' | 'value' | 'address'>[]
-  vout: (Pick<Go.RpcOutput, 'value' | 'n'> & { scriptPubKey: Pick<Go.RpcScript, 'address'> })[]
+  vin: Pick<Go.RpcInput, 'coinbase' | 'txid' | 'vout' | 'value' | 'address' | 'label'>[]
+  vout: (Pick<Go.RpcOutput, 'value' | 'n' | 'label'> & { scriptPubKey: Pick<Go.RpcScript, 'address'> })[]
 }
 
 export interface TimelineUpdate extends Go.RpcTimeline {

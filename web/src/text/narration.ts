@@ -247,7 +247,8 @@ function narrateAgreement(store: Store, base: Narration): Narration {
   const at = store.time()
   const nodes = timeline.nodes()
   const tips = nodes.map((p) => timeline.tip(p, at))
-  const newest = timeline.highestTip(nodes, at)
+  const top = timeline.highestTip(nodes, at)
+  const newest = top && timeline.finder(top) === undefined ? top.parent : top // the sentence stays while the name loads
   const finder = newest && timeline.finder(newest)
   if (base.severity !== 'calm' || !newest || !finder) return base
   const reached = nodes.filter(

@@ -3,6 +3,7 @@ import assert from 'node:assert/strict'
 import { readFile } from 'node:fs/promises'
 import { test } from 'node:test'
 import { blockDepth, paymentDepth, type Ledger } from '../../src/model/depth'
+import { transferOf } from '../../src/model/transaction'
 import { verdictOf, type Facts, type Verdict } from '../../src/model/verdict'
 
 const read = async <T>(path: string) =>
@@ -48,4 +49,17 @@ test('depths are those of package converge', async () => {
 test('verdicts are those of package verdict', async () => {
   for (const { outcome, hasRisk, ...facts } of await read<(Facts & Verdict)[]>('internal/verdict/testdata/usual.json'))
     assert.deepEqual(verdictOf(facts), { outcome, hasRisk }, JSON.stringify(facts))
+})
+
+interface TransferCases {
+  labels: { [address: string]: string }
+  cases: { name: string; from: string[]; to: [string, number][]; transfer: unknown }[]
+}
+
+test('transfers are those of package rpc', async () => {
+  const { labels, cases } = await read<TransferCases>('rpc/testdata/transfers.json')
+  for (const { name, from, to, transfer } of cases) {
+    const summary = { coins: [], from, to: to.map(([address, value]) => ({ address, value })), memo: '' }
+    assert.deepEqual(transferOf(summary, new Map(Object.entries(labels))), transfer, name)
+  }
 })

@@ -1,0 +1,121 @@
+package nodecmd
+
+import (
+	"errors"
+	"fmt"
+	"maps"
+	"os"
+	"strings"
+	"sync"
+
+	"cairn/chain"
+	"cairn/cmd/internal/cmdutil"
+	"cairn/daemon"
+	"cairn/rpc"
+	"cairn/wallet"
+)
+
+// setLabels configures the names of addresses: those from the values of --label, and rpc.OwnLabel for the wallet at
+// the path own, which need not exist yet.
+func setLabels(cfg *daemon.Config, flags []string, own string) error {
+	cfg.Labels = map[string]string{}
+	book := &addressBook{params: cfg.Params}
+	for _, flag := range flags {
+		name, text, _ := strings.Cut(flag, "=")
+		address, err := cfg.Params.ParseAddress(cmdutil.Sanitize(text))
+		if err == nil {
+			cfg.Labels[cfg.Params.FormatAddress(address)] = name
+		} else if _, missing := os.Stat(text); missing == nil {
+			_, err = openWalletOf(cfg.Params, text)
+			book.wallets = append(book.wallets, &labelledWallet{name: name, path: text})
+		}
+		if err == nil && name == "" {
+			err = errors.New("the name is missing")
+		}
+		if err != nil {
+			return fmt.Errorf("--label %q is not NAME=ADDRESS or NAME=WALLETFILE: %w", flag, err)
+		}
+	}
+	book.wallets = append(book.wallets, &labelledWallet{name: rpc.OwnLabel, path: own, lookAhead: true})
+	book.labels = cfg.Labels
+	cfg.AllLabels = book.currentLabels
+	return nil
+}
+
+func openWalletOf(p *chain.Params, path string) (*wallet.Wallet, error) {
+	w, err := wallet.Open(path)
+	if err != nil {
+		return nil, err
+	}
+	return w, w.For(p.Name)
+}
+
+// addressBook names addresses, including those of wallets. It derives them from the public part of each wallet file,
+// so it needs no passphrase. An address keeps the first name that it gets.
+type addressBook struct {
+	params  *chain.Params
+	mu      sync.Mutex
+	wallets []*labelledWallet
+	labels  map[string]string // by address; replaced instead of changed, because callers still read it
+}
+
+// currentLabels returns the names by address, after reading the wallet files that have appeared or changed.
+func (b *addressBook) currentLabels() map[string]string {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	added := map[string]string{}
+	for _, w := range b.wallets {
+		for _, a := range w.newAddresses(b.params) {
+			if text := b.params.FormatAddress(a); added[text] == "" {
+				added[text] = w.name
+			}
+		}
+	}
+	if len(added) > 0 {
+		maps.Copy(added, b.labels)
+		b.labels = added
+	}
+	return b.labels
+}
+
+// maxNewAddresses limits the addresses that are derived at once for each branch of a wallet, to the newest ones.
+const maxNewAddresses = 5000
+
+// labelledWallet is a wallet file whose addresses have a name.
+type labelledWallet struct {
+	name, path string
+	lookAhead  bool        // whether to include the gap of unused addresses, which a restored wallet may have handed out
+	read       os.FileInfo // the file when it was last read
+	account    string
+	derived    [2]uint32 // number of addresses of the account that were returned, by branch
+}
+
+// newAddresses returns the wallet's addresses that no earlier call has returned. A file that cannot be read has none:
+// names are a convenience, and the wallet's commands report the problem.
+func (l *labelledWallet) newAddresses(p *chain.Params) (list []chain.Address) {
+	info, err := os.Stat(l.path)
+	if err != nil || l.read != nil && os.SameFile(info, l.read) && info.ModTime().Equal(l.read.ModTime()) {
+		return nil
+	}
+	w, err := openWalletOf(p, l.path)
+	if err != nil {
+		return nil
+	}
+	l.read = info
+	if account := w.Account().String(); account != l.account {
+		l.account, l.derived = account, [2]uint32{}
+	}
+	for _, branch := range []wallet.Branch{wallet.Receive, wallet.Change} {
+		end := w.Next(branch) + 1
+		if l.lookAhead {
+			end += w.Gap()
+		}
+		for i := max(l.derived[branch], end-min(end, maxNewAddresses)); i < end; i++ {
+			if a, err := w.Address(branch, i); err == nil {
+				list = append(list, a)
+			}
+		}
+		l.derived[branch] = end
+	}
+	return list
+}

@@ -1,0 +1,70 @@
+package nodecmd
+
+import (
+	"crypto/rand"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"cairn/chain"
+	"cairn/daemon"
+	"cairn/rpc"
+	"cairn/wallet"
+)
+
+func createWalletToLabel(t *testing.T, path, network string) *wallet.Wallet {
+	t.Helper()
+	words, err := wallet.NewMnemonic(rand.Reader)
+	if err != nil {
+		t.Fatal(err)
+	}
+	w, err := wallet.Create(path, network, words, "secret", wallet.Options{WorkFactor: 1})
+	if err != nil {
+		t.Fatal(err)
+	}
+	return w
+}
+
+func TestSetLabelsFollowsWalletFiles(t *testing.T) {
+	dir, cfg := t.TempDir(), daemon.Config{Params: chain.Regtest()}
+	ann := createWalletToLabel(t, filepath.Join(dir, "ann.json"), cfg.Params.Name)
+	ben := cfg.Params.FormatAddress(chain.Prefunded()[1])
+	if err := setLabels(&cfg, []string{"ann=" + ann.Path(), "ben=" + ben}, filepath.Join(dir, "own.json")); err != nil {
+		t.Fatal(err)
+	}
+	expect := func(w *wallet.Wallet, branch wallet.Branch, index uint32, want string) {
+		t.Helper()
+		a, err := w.Address(branch, index)
+		if got := cfg.AllLabels()[cfg.Params.FormatAddress(a)]; err != nil || got != want {
+			t.Errorf("address %d/%d has the label %q, want %q (%v)", branch, index, got, want, err)
+		}
+	}
+	expect(ann, wallet.Receive, 0, "ann")
+	own := createWalletToLabel(t, filepath.Join(dir, "own.json"), cfg.Params.Name)
+	expect(own, wallet.Receive, wallet.Gap-1, rpc.OwnLabel)
+	expect(own, wallet.Change, 50, "")
+	if err := own.Advance(wallet.Usage{Change: 51}); err != nil {
+		t.Fatal(err)
+	}
+	expect(own, wallet.Change, 50, rpc.OwnLabel)
+	if len(cfg.Labels) != 1 || cfg.AllLabels()[ben] != "ben" {
+		t.Errorf("the labels of single addresses are %v, want only ben's", cfg.Labels)
+	}
+}
+
+func TestSetLabelsRejectsBadValues(t *testing.T) {
+	dir := t.TempDir()
+	other := createWalletToLabel(t, filepath.Join(dir, "other.json"), "main")
+	notes := filepath.Join(dir, "notes")
+	if err := os.WriteFile(notes, []byte("hello"), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	p := chain.Regtest()
+	for _, flag := range []string{"ann", "ann=nowhere", "ann=" + other.Path(), "ann=" + notes, "=" + p.FormatAddress(chain.Prefunded()[0])} {
+		err := setLabels(&daemon.Config{Params: p}, []string{flag}, "")
+		if err == nil || !strings.Contains(err.Error(), "NAME=ADDRESS") {
+			t.Errorf("--label %s: %v", flag, err)
+		}
+	}
+}

@@ -1,0 +1,87 @@
+package rpc
+
+import (
+	"cmp"
+	"slices"
+)
+
+// OwnLabel is the label of the addresses in the wallet of the node's user.
+const OwnLabel = "you"
+
+// Labeller is an optional interface for a Node that knows the names of some addresses.
+type Labeller interface {
+	// AddressLabels returns the names by address. The caller must not change the map.
+	AddressLabels() map[string]string
+}
+
+// Transfer says who pays whom how much in a transaction. A party is named by its label or, if it has none, by "…" and
+// the last characters of its address.
+type Transfer struct {
+	From string `json:"from"` // the payer; empty for a coinbase
+	// the recipients, without the change; if the change is unknown, only those with a label, if there are any
+	To     []string `json:"to"`
+	Amount Amount   `json:"amount"` // what these recipients get together
+	// whether one of the recipients may be the payer's change address, so that the amount is only an upper limit
+	AtMost bool `json:"atmost,omitempty"`
+}
+
+// addLabels sets the labels of the transactions' inputs and outputs. They reveal which coins are the user's, so REST
+// requests, which need no password, never get them.
+func (c *call) addLabels(txs ...*Tx) {
+	labeller, ok := c.Node.(Labeller)
+	if !ok || !httpRequestOf(c.ctx).authorized {
+		return
+	}
+	labels := labeller.AddressLabels()
+	for _, t := range txs {
+		for i := range t.Inputs {
+			t.Inputs[i].Label = Clean(labels[t.Inputs[i].Address])
+		}
+		for i := range t.Outputs {
+			t.Outputs[i].Label = Clean(labels[t.Outputs[i].Script.Address])
+		}
+	}
+}
+
+// transferOf returns who pays whom how much. It never guesses which output is the change. The page's version in
+// web/src/model/transaction.ts must pass the same cases, testdata/transfers.json.
+func transferOf(t *Tx) *Transfer {
+	transfer := &Transfer{}
+	payer := map[string]bool{} // its addresses or, where they have one, their labels
+	for _, in := range t.Inputs {
+		payer[cmp.Or(in.Label, in.Address)] = true
+	}
+	if len(t.Inputs) > 0 {
+		named := t.Inputs[max(0, slices.IndexFunc(t.Inputs, func(in Input) bool { return in.Label != "" }))]
+		transfer.From = partyName(named.Label, named.Address)
+	}
+	paid := slices.DeleteFunc(slices.Clone(t.Outputs), func(o Output) bool { return payer[cmp.Or(o.Label, o.Script.Address)] })
+	labelled := slices.DeleteFunc(slices.Clone(paid), func(o Output) bool { return o.Label == "" })
+	switch {
+	case len(paid) == 0:
+		paid = t.Outputs
+	case len(paid) == 1, len(paid) < len(t.Outputs), transfer.From == OwnLabel, transfer.From == "":
+		// The change is known, or there is none.
+	case len(labelled) > 0:
+		paid = labelled
+	default:
+		transfer.AtMost = true
+	}
+	listed := map[string]bool{}
+	for _, o := range paid {
+		if name := partyName(o.Label, o.Script.Address); !listed[name] {
+			listed[name], transfer.To = true, append(transfer.To, name)
+		}
+		transfer.Amount += o.Value
+	}
+	transfer.To = list(transfer.To)
+	return transfer
+}
+
+// partyName returns the label or, if it is empty, the end of the address.
+func partyName(label, address string) string {
+	if label != "" || address == "" {
+		return label
+	}
+	return "…" + address[max(0, len(address)-5):]
+}

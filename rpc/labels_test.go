@@ -1,0 +1,69 @@
+package rpc
+
+import (
+	"encoding/json"
+	"fmt"
+	"net/http"
+	"os"
+	"reflect"
+	"strings"
+	"testing"
+)
+
+func TestTransferOf(t *testing.T) {
+	var file struct {
+		Labels map[string]string
+		Cases  []struct {
+			Name     string
+			From     []string
+			To       [][2]json.RawMessage
+			Transfer Transfer
+		}
+	}
+	decode := func(raw []byte, into any) {
+		if err := json.Unmarshal(raw, into); err != nil {
+			t.Fatal(err)
+		}
+	}
+	decode(must(os.ReadFile("testdata/transfers.json")), &file)
+	for _, c := range file.Cases {
+		tx := &Tx{Outputs: make([]Output, len(c.To))}
+		for _, address := range c.From {
+			tx.Inputs = append(tx.Inputs, Input{Address: address, Label: file.Labels[address]})
+		}
+		for i, to := range c.To {
+			o := &tx.Outputs[i]
+			decode(to[0], &o.Script.Address)
+			decode(to[1], &o.Value)
+			o.Label = file.Labels[o.Script.Address]
+		}
+		if got := transferOf(tx); !reflect.DeepEqual(*got, c.Transfer) {
+			t.Errorf("%s: got %+v, want %+v", c.Name, *got, c.Transfer)
+		}
+	}
+}
+
+type labellingNode struct {
+	Node
+	labels map[string]string
+}
+
+func (n labellingNode) AddressLabels() map[string]string { return n.labels }
+
+func TestLabelsNeedThePassword(t *testing.T) {
+	w := newFakeNode(t)
+	b := w.backend()
+	b.Node = labellingNode{b.Node, map[string]string{w.p.FormatAddress(w.paid.Inputs[0].Owner): "Rosa\x1b"}}
+	s := serveBackend(t, b)
+	tx := get[Tx](t, s, "getrawtransaction", w.paid.ID(), 1)
+	call := func(method string, id any) string { return fmt.Sprintf(`{"id":1,"method":%q,"params":["%v",2]}`, method, id) }
+	name := string(marshal(Clean("Rosa\x1b")))
+	checkPost(t, s, call("getrawtransaction", tx.ID), http.StatusOK, `"transfer":{"from":`+name)
+	checkPost(t, s, call("getblock", tx.Block), http.StatusOK, `"label":`+name)
+	for _, path := range []string{"tx/" + tx.ID.String(), "block/" + tx.Block.String()} {
+		_, body := fetch(t, http.MethodGet, "http://"+s.Addr()+"/rest/"+path+".json", "")
+		if !strings.Contains(body, tx.Inputs[0].Address) || strings.Contains(body, "Rosa") {
+			t.Errorf("/rest/%s must contain the address without its label: %s", path, body)
+		}
+	}
+}
