@@ -35,16 +35,28 @@ JOBS     ?= 8
 COMMITS  ?= HEAD
 export CHROMIUM ?= /usr/bin/chromium
 
+# The tests of SYSTEM build or run other programs. The go command does not notice changes to those, so it must not reuse
+# the results of these tests.
+SYSTEM := ^cairn/(cmd/cairn|cmd/internal/(class/course|coursecmd)|packaging|test)(/|$$)
 # make race tests the packages that match CONCURRENT, except those that match SEQUENTIAL, which start no goroutines.
 CONCURRENT := ^cairn/(store|p2p|miner|rpc|daemon|regtest|lab)(/|$$)
 SEQUENTIAL := ^cairn/(lab/(byzantine|exercise|generals|history|judge|purse|scenario|sim|summary|sweep|terms)|miner/sha256d)(/|$$)
 
-# The go command does not notice changes to programs that a test builds, so it must not reuse earlier results.
-TEST    := go test -count=1 -timeout 20m
-UNTIMED := go test -count=1 -timeout 0
+# Each package is in one of the lists SYSTEM_PACKAGES, RACE_PACKAGES and PLAIN_PACKAGES.
+SYSTEM_PACKAGES := $$(go list ./... | grep -E '$(SYSTEM)')
+UNIT_PACKAGES   := $$(go list ./... | grep -vE '$(SYSTEM)')
+RACE_PACKAGES   := $$(go list ./... | grep -E '$(CONCURRENT)' | grep -vE '$(SEQUENTIAL)')
+PLAIN_PACKAGES  := $$(go list ./... | grep -vE '$(SYSTEM)|$(CONCURRENT)'; go list ./... | grep -E '$(SEQUENTIAL)')
+
+# make lint runs go vet, so the tests need not.
+SHORT   := go test -vet=off -short
+TEST    := go test -vet=off -count=1 -timeout 20m
+UNTIMED := go test -vet=off -count=1 -timeout 0
 NPM     := CAIRN='$(CURDIR)/bin/cairn' npm --prefix web run --silent
 OUT      = -out '$(abspath $(REPORTS))'
-say      = @printf '\n== %s\n' '$(1)'
+# Lists the targets of the sections whose heading starts with the given mark.
+list     = @awk -F ':.*\#\# ' '/^\#\#. / { shown = /^\#\#$(1) /; if (shown) printf "\n%s\n", substr($$0, 5) } \
+	shown && /^[a-z0-9-]+:.*\#\# / { printf "  make %-18s %s\n", $$1, $$2 }' Makefile
 
 # Every target is phony, except the simulator.
 .PHONY: $(shell sed -n 's/^\([a-z][a-z0-9 -]*\):\( .*\)\{0,1\}$$/\1/p' Makefile)
@@ -52,7 +64,7 @@ say      = @printf '\n== %s\n' '$(1)'
 ##@ Build and run
 
 help: ## list the targets
-	@awk -F ':.*## ' '/^##@ / { printf "\n%s\n", substr($$0, 5) } /^[a-z0-9-]+:.*## / { printf "  make %-15s %s\n", $$1, $$2 }' Makefile
+	$(call list,@)
 
 build: go $(SIMULATOR) ## build bin/cairn
 	scripts/build.sh bin/cairn
@@ -88,9 +100,13 @@ dist: build package-tools ## build archives, packages and container images, in b
 
 ##@ Check a change (CI runs make test, then make test-long)
 
-test: lint test-short test-modules web-check web-test-short ## run the linters and the short tests
+test: go ## run the short tests of all packages; needs only Go
+	@scripts/steps.sh short-unit short-system
 
-test-long: test-rest race nemesis-short web-test-long cross-check vuln ## run all other checks that a change must pass
+# The steps that mostly wait come first, so that the compilers and linters beside them can use the time.
+test-long: go ## run all other checks that a change must pass; as root on Debian, it installs what they need
+	@scripts/steps.sh prepare nemesis-short e2e web-test-short web-test-long web-check web-lint test-modules test-plain race \
+		--beside race-build format vet staticcheck cross-check vuln
 
 lint: format vet staticcheck web-lint ## run gofumpt -extra, go vet, staticcheck, prettier, eslint and tsc
 
@@ -98,90 +114,86 @@ fmt: tools npm ## format the Go code and the page
 	$(TOOLS)/gofumpt -extra -w .
 	$(NPM) format
 
-layers: go ## check the imports of all packages, and the restrictions on pure packages
-	$(TEST) ./test/layers
+compat: go ## test against the programs, data and Go API of all earlier releases
+	$(TEST) ./test/compat -all-programs
+	$(TEST) ./test/compat/api
 
-unit: go ## run the Go tests outside cmd/ and test/, at full length
-	$(TEST) $$(go list ./... | grep -vE '^cairn/(cmd|test)/')
-
-e2e: go ## run the Go tests in cmd/ and test/, at full length
-	$(TEST) ./cmd/... ./test/...
-
-compat: go ## test against the programs, data and Go API of earlier releases
-	$(TEST) ./test/compat/...
-
-race: go compiler ## test the packages that use goroutines with the race detector
-	$(call say,race detector)
+race: go compiler prometheus ## test the packages that use goroutines with the race detector, at full length
 	@# the two slowest packages start first, so that neither runs alone at the end
-	CGO_ENABLED=1 $(TEST) -race ./store ./daemon $$(go list ./... | grep -E '$(CONCURRENT)' | grep -vE '$(SEQUENTIAL)')
+	CGO_ENABLED=1 $(TEST) -race ./store ./daemon $(RACE_PACKAGES)
 	@# lab/ahead runs functions of the simulator on several cores
 	CGO_ENABLED=1 $(TEST) -race -run '^TestHistoryIsIndependentOfCoreCount$$' ./lab/sim
 
-web-check: npm build ## run the page's unit tests, and check that its committed files are up to date
-	$(call say,the page)
+web-test: web-test-short web-test-long ## test the page in Chromium; SHOTS=DIRECTORY keeps screenshots
+
+help-checks: ## list the checks that are too slow for CI, or need root
+	$(call list,!)
+
+help-measure: ## list the benchmarks and other measurements
+	$(call list,=)
+
+# The steps of make test and make test-long. CONTRIBUTING.md describes them.
+
+short-unit: go
+	@$(SHORT) $(UNIT_PACKAGES)
+
+short-system: go
+	@$(SHORT) -count=1 $(SYSTEM_PACKAGES)
+
+# Installs and builds what several steps share, before they run side by side.
+prepare: go
+	@$(MAKE) --keep-going compiler npm chromium prometheus sandbox netns-if-possible tools build
+
+e2e: go sandbox
+	@$(TEST) $(SYSTEM_PACKAGES)
+
+test-plain: go
+	@$(TEST) $(PLAIN_PACKAGES)
+
+race-build: go compiler
+	@CGO_ENABLED=1 go build -race $(RACE_PACKAGES) ./lab/sim
+
+web-check: npm build
 	$(NPM) unit
 	cd web && npx vite build --logLevel warn --outDir '$(CURDIR)/bin/web'
 	@diff -r rpc/web/dist bin/web || { echo 'rpc/web/dist does not match its sources: run make web-build, and commit the result' >&2; exit 1; }
 
-web-test: web-test-short web-test-long ## test the page in Chromium; SHOTS=DIRECTORY keeps screenshots
+cross-check: tools
+	@scripts/cross-check.sh $(TOOLS)/typecheck
 
-cross-check: go ## compile all packages for macOS, Windows and arm64
-	$(call say,other systems)
-	@scripts/cross-check.sh
-
-vuln: tools ## check for known vulnerabilities in code that the program calls
-	$(call say,govulncheck)
+vuln: tools
 	@scripts/vuln.sh $(TOOLS)/govulncheck
 
-# The steps of make lint, make test and make test-long that make help does not list.
-
 format: tools
-	$(call say,gofumpt)
-	@unformatted=$$($(TOOLS)/gofumpt -extra -l .); \
+	@unformatted=$$($(TOOLS)/gofumpt -extra -l .) && \
 	[ -z "$$unformatted" ] || { printf 'run make fmt; not formatted:\n%s\n' "$$unformatted" >&2; exit 1; }
 
 vet: go
-	$(call say,go vet)
 	go vet ./...
 	GOOS=wasip1 GOARCH=wasm go vet $(WASM)
 	go -C tools vet ./...
 	go -C miner/sha256d/gen vet ./...
 
 staticcheck: tools
-	$(call say,staticcheck)
 	$(TOOLS)/staticcheck ./...
 	cd tools && ../$(TOOLS)/staticcheck ./...
 
 web-lint: npm
-	$(call say,linters of the page)
 	$(NPM) lint
 
-test-short: go prometheus sandbox
-	$(call say,go test -short)
-	$(TEST) -short ./...
-
-test-rest: tools
-	$(call say,the tests that -short reduces or skips)
-	selection=$$($(TOOLS)/longtests); $(TEST) -run $$selection
-
 test-modules: go
-	$(call say,tools and generators)
 	go -C tools test -count=1 ./...
 	@# checks that the committed assembly matches the generator's output
 	go -C miner/sha256d/gen test ./...
 	go test -tags purego ./miner/sha256d
 
-nemesis-short: build
-	$(call say,real nodes under faults of the kernel)
-	@# without root or these tools, the test skips itself
-	@scripts/require.sh netns || true
+nemesis-short: build netns-if-possible
 	$(TEST) -v -run '^TestNemesis$$' ./test/nemesis -ci -seeds 12,21 -program '$(CURDIR)/bin/cairn' $(OUT)
 
 web-test-short web-test-long: build npm chromium
-	$(call say,the page in a browser)
 	$(NPM) test:$(@:web-test-%=%)
 
-##@ Check a release (too slow for CI, or needs root)
+##! Checks that are too slow for CI, or need root
 
 kill: go ## kill a node ROUNDS=200 times at selected disk operations; writes to REPORTS=bin/reports
 	$(UNTIMED) -run '^TestKill' ./test/crash -rounds $(ROUNDS) $(OUT)
@@ -255,7 +267,7 @@ fuzz: go ## run every fuzz target for FUZZTIME=20s
 repeat: go ## find tests that depend on luck: repeat each short test of PACKAGES=./... for EACH=3 seconds, JOBS=8 at a time
 	@JOBS=$(JOBS) scripts/repeat.sh $(EACH) $(PACKAGES)
 
-##@ Measure
+##= Measurements
 
 bench: go ## run benchmarks; BENCH=regexp selects them
 	$(UNTIMED) -run '^$$' -bench '$(BENCH)' -benchmem $$(grep -rl --include='*_test.go' --exclude-dir=node_modules '^func Benchmark' . | xargs -n1 dirname | sort -u)
@@ -324,18 +336,30 @@ picture: build npm chromium ## the animation and screenshots in docs, from real 
 go compiler npm chromium prometheus sandbox:
 	@scripts/require.sh $@
 
+# Without root or these tools, the test that needs them skips itself.
+netns-if-possible:
+	@scripts/require.sh netns || true
+
 # The tools have their own module, so that the program does not depend on what they need.
 tools: go
 	@mkdir -p $(TOOLS)
-	go -C tools build -o '$(CURDIR)/$(TOOLS)/' tool ./longtests
+	go -C tools build -o '$(CURDIR)/$(TOOLS)/' tool ./typecheck
 
 package-tools: go
 	@mkdir -p $(TOOLS)
 	go -C packaging/nfpm build -o '$(CURDIR)/$(TOOLS)/' tool
 	go build -o $(TOOLS)/ ./packaging
 
-# Former names.
+# Parts of the steps, and former names.
 
+layers: go
+	$(TEST) ./test/layers
+
+unit: go
+	$(TEST) $$(go list ./... | grep -vE '^cairn/(cmd|test)/')
+
+test-short: test
+test-rest: e2e test-plain race
 floors: layers
 page: web-check
 web: web-build

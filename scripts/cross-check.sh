@@ -1,14 +1,17 @@
 #!/usr/bin/env bash
-# Compiles all packages for one target of each system, and tests the hash kernels for arm64 if an emulator is installed.
+# Usage: cross-check.sh TYPECHECK
+# Checks the types of all packages and tests for one target of each system. It also compiles the hash kernels for arm64,
+# which are assembly, and tests them if an emulator is installed.
 set -euo pipefail
 
 for target in linux/arm64 darwin/arm64 windows/amd64; do
 	echo "$target"
-	# The result is discarded, so optimising it and adding debug information would only cost time.
-	GOOS=${target%/*} GOARCH=${target#*/} go build -gcflags='all=-N -l -dwarf=false' ./...
+	GOOS=${target%/*} GOARCH=${target#*/} "$1"
 done
 if command -v qemu-aarch64 >/dev/null; then
-	GOARCH=arm64 go test -exec 'qemu-aarch64 -cpu max' ./miner/sha256d
+	GOOS=linux GOARCH=arm64 go test -exec 'qemu-aarch64 -cpu max' ./miner/sha256d
 else
-	echo 'skipped: the hash kernels for arm64. Install qemu-user to test them here.'
+	GOOS=linux GOARCH=arm64 go vet ./miner/sha256d
+	GOOS=linux GOARCH=arm64 go build ./miner/sha256d
+	echo 'skipped: the tests of the hash kernels for arm64. Install qemu-user to run them here.'
 fi

@@ -1,6 +1,6 @@
 import { defineConfig } from 'vite'
 
-// The build must be reproducible: its output is committed, and `make test` compares it with a fresh build.
+// The build must be reproducible: its output is committed, and `make web-check` compares it with a fresh build.
 export default defineConfig({
   root: 'src',
   base: './', // relative URLs, so that the page works in any directory of a site

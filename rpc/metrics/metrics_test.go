@@ -116,7 +116,7 @@ func dashboard(t *testing.T) (exprs []string) {
 	return exprs
 }
 
-// promtool returns the path of that program. `make test` does not start without it.
+// promtool returns the path of that program. `make race` does not start without it.
 func promtool(t *testing.T) string {
 	t.Helper()
 	tool, err := exec.LookPath("promtool")

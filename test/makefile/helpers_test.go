@@ -133,7 +133,7 @@ func makeInRepository(t *testing.T, args ...string) string {
 	if _, err := exec.LookPath("make"); err != nil {
 		t.Skip("make is not installed")
 	}
-	c := exec.CommandContext(t.Context(), "make", args...)
+	c := exec.CommandContext(t.Context(), "make", append([]string{"--no-print-directory"}, args...)...)
 	c.Dir, c.Env = root, append(os.Environ(), "MAKEFLAGS=")
 	out, err := c.CombinedOutput()
 	if err != nil {

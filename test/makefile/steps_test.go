@@ -1,0 +1,96 @@
+//go:build unix
+
+package makefile_test
+
+import (
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"cairn/internal/testfile"
+)
+
+// newTreeForSteps returns a tree whose PATH has the programs that scripts/steps.sh needs.
+func newTreeForSteps(t *testing.T) tree {
+	t.Helper()
+	w := newTree(t)
+	w.provide("cat", "grep", "mktemp", "nice", "tee")
+	return w
+}
+
+func TestStepsContinueAfterFailure(t *testing.T) {
+	for _, failing := range []string{"none", "first", "second", "aside"} {
+		w := newTreeForSteps(t)
+		w.write(filepath.Join(w.dir, "Makefile"), "first second third aside last:\n\t@echo output of $@; [ $@ != "+failing+" ]\n")
+		out, err := w.run("scripts/steps.sh", "first", "second", "third", "--beside", "aside", "last")
+		if (err == nil) != (failing == "none") {
+			t.Errorf("failing step %s: the result is %v\n%s", failing, err, out)
+		}
+		_, table, _ := strings.Cut(out, "\nstep ")
+		for _, step := range []string{"first", "second", "third", "aside", "last"} {
+			result := "ok"
+			if step == failing {
+				result = "FAILED"
+			}
+			row := regexp.MustCompile(`(?m)^` + step + ` +` + result + ` +\d+ s +\d+ s$`)
+			if !row.MatchString(table) || !strings.Contains(out, "output of "+step) {
+				t.Errorf("failing step %s: want the output of %s, and the result %s\n%s", failing, step, result, out)
+			}
+		}
+	}
+}
+
+// testedPackages builds targets with a go command that lists the given packages, and returns those that it had to test.
+func (w tree) testedPackages(packages []string, targets ...string) []string {
+	w.Helper()
+	w.write(filepath.Join(w.path, "go"), `#!/bin/sh
+[ "$*" != 'list ./...' ] || printf '%s\n' `+strings.Join(packages, " ")+`
+[ "$1" != test ] || echo "$*" >>tested
+`)
+	for _, target := range targets {
+		w.make(target)
+	}
+	tested := strings.Fields(testfile.Text(w, w.dir, "tested"))
+	tested = slices.DeleteFunc(tested, func(word string) bool { return !strings.HasPrefix(word, "cairn/") })
+	return slices.Sorted(slices.Values(tested))
+}
+
+// somePackages has a package of each kind that the Makefile distinguishes, in order.
+var somePackages = []string{
+	"cairn/chain", "cairn/cmd/cairn", "cairn/cmd/cairnwasm", "cairn/daemon", "cairn/lab", "cairn/lab/sim", "cairn/test/lab",
+}
+
+func TestShortTestsCoverEachPackageWithOnlyGo(t *testing.T) {
+	if got := newTreeForSteps(t).testedPackages(somePackages, "test"); !slices.Equal(got, somePackages) {
+		t.Errorf("make test tests %v, want %v", got, somePackages)
+	}
+}
+
+func TestLongTestsCoverEachPackageOnce(t *testing.T) {
+	w := newTreeForSteps(t)
+	w.write(filepath.Join(w.dir, "scripts", "require.sh"), "#!/bin/sh\n")
+	targets := []string{"e2e", "test-plain", "race"}
+	if got := w.testedPackages(somePackages, targets...); !slices.Equal(got, somePackages) {
+		t.Errorf("%v test %v, want %v", targets, got, somePackages)
+	}
+}
+
+func TestContributingNamesEveryStepAndRareTarget(t *testing.T) {
+	guide := testfile.Text(t, root, "CONTRIBUTING.md")
+	for _, word := range strings.Fields(makeInRepository(t, "--dry-run", "--old-file=go", "test", "test-long")) {
+		if regexp.MustCompile(`^[a-z][a-z0-9-]*$`).MatchString(word) && !strings.Contains(guide, "`"+word+"`") {
+			t.Errorf("CONTRIBUTING.md does not name the step %s", word)
+		}
+	}
+	rare := regexp.MustCompile(`(?m)^  (make \S+)`).FindAllStringSubmatch(makeInRepository(t, "help-checks", "help-measure"), -1)
+	if len(rare) == 0 {
+		t.Error("make help-checks and make help-measure list nothing")
+	}
+	for _, target := range rare {
+		if !strings.Contains(guide, "`"+target[1]+"`") {
+			t.Errorf("CONTRIBUTING.md does not name %s", target[1])
+		}
+	}
+}
