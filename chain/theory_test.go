@@ -26,6 +26,9 @@ func network(t *testing.T, lives float64) *chain.Params {
 }
 
 func TestASERTSpreadAndExcessBlocksMatchTheory(t *testing.T) {
+	if testing.Short() {
+		t.Skip("slow")
+	}
 	rows := testfile.Table(t, theory)
 	if len(rows) != 5 {
 		t.Fatalf("%d rows, want 5", len(rows))

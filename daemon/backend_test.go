@@ -193,6 +193,9 @@ func TestAddNodeKeepsDiallingTheAddress(t *testing.T) {
 
 // Snapshots taken while a miner is running are consistent in themselves.
 func TestSnapshotsAreConsistentWhileMining(t *testing.T) {
+	if testing.Short() {
+		t.Skip("slow")
+	}
 	p := chain.Regtest()
 	a := start(t, p)
 	a.generate(1)

@@ -148,6 +148,9 @@ func TestForgottenPeerNoLongerCountsTowardAgreement(t *testing.T) {
 }
 
 func TestUnreachablePeerIsRememberedAcrossRestart(t *testing.T) {
+	if testing.Short() {
+		t.Skip("slow")
+	}
 	for name, after := range map[string]time.Duration{"before the timeout": time.Second, "after the timeout": time.Minute} {
 		t.Run(name, func(t *testing.T) {
 			inClassroom(t, func(c *classroom) {

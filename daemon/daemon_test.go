@@ -51,6 +51,9 @@ func TestLateNodeCatchesUp(t *testing.T) {
 
 // The peers of a late node disconnect one after another while it catches up.
 func TestLateNodeCatchesUpWhilePeersDisconnect(t *testing.T) {
+	if testing.Short() {
+		t.Skip("slow")
+	}
 	p := chain.Regtest()
 	a := start(t, p)
 	b, c := start(t, p, a), start(t, p, a)

@@ -10,6 +10,9 @@ import (
 // A new peer that knows no blocks gets the headers of all of them, including those that the node does not hold in
 // memory after a restart.
 func TestOldHeadersAreServedFromDiskAfterRestart(t *testing.T) {
+	if testing.Short() {
+		t.Skip("slow")
+	}
 	a := start(t, chain.Regtest())
 	ids := a.generate(2016 + 50)
 	a = a.restart()

@@ -10,6 +10,9 @@ import (
 
 // The times are virtual, so they do not depend on the machine.
 func TestNodesAgreeSoonAfterOutageOfAnyLength(t *testing.T) {
+	if testing.Short() {
+		t.Skip("slow")
+	}
 	inClassroom(t, func(c *classroom) {
 		for _, seconds := range []time.Duration{3, 8, 13, 29, 41, 150, 900, 3600} {
 			c.down.Store(true)
@@ -62,6 +65,9 @@ func TestDroppedPeerDoesNotDialBack(t *testing.T) {
 
 // The far node is connected only to the student, so the teacher knows it from relayed claims.
 func TestSilenceOfDistantNodeMakesRiskUnknown(t *testing.T) {
+	if testing.Short() {
+		t.Skip("slow")
+	}
 	for name, leaves := range map[string]bool{"it shuts down": true, "it is cut off": false} {
 		t.Run(name, func(t *testing.T) {
 			inClassroom(t, func(c *classroom) {

@@ -16,6 +16,9 @@ func (v *virtual) lose(p *testNode) {
 }
 
 func TestVirtualNetworkConvergesWithHalfOfMessagesLost(t *testing.T) {
+	if testing.Short() {
+		t.Skip("slow")
+	}
 	inBubble(t, func(t *testing.T) {
 		v := newVirtual(t, chain.Regtest())
 		for range 3 {

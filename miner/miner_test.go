@@ -352,6 +352,9 @@ func TestCloseWaitsForFoundCallback(t *testing.T) {
 
 // TestMinerMethodsAreSafeForConcurrentUse calls all methods concurrently, for the race detector.
 func TestMinerMethodsAreSafeForConcurrentUse(t *testing.T) {
+	if testing.Short() {
+		t.Skip("slow")
+	}
 	w := newFakeNode(some)
 	m := w.miner(t, 2, 0)
 	more := make(chan struct{}, 1)

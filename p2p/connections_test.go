@@ -108,6 +108,9 @@ func TestConnectionsPerPeerAreLimited(t *testing.T) {
 // A hundred peers that dial us take all slots for inbound peers. The peers that we chose keep theirs,
 // and get a slot again after a disconnection.
 func TestInboundFloodDoesNotDisplaceOutboundPeers(t *testing.T) {
+	if testing.Short() {
+		t.Skip("slow")
+	}
 	const attackers = 100
 	cfg := eager()
 	cfg.MaxPeers = 16

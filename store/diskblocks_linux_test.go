@@ -56,6 +56,9 @@ func endOfLog(t *testing.T, folder, kind string, limit int64) int64 {
 // A compaction begins, and transactions too, after another program has taken the whole disk. The
 // database answers, refuses to write, and continues when there is room. Nothing is lost.
 func TestDatabaseRefusesWritesOnFullDiskAndRecovers(t *testing.T) {
+	if testing.Short() {
+		t.Skip("slow")
+	}
 	disk := smallDisk(t, LeastRoom+200<<20)
 	c := Config{Dir: filepath.Join(disk, "data"), Params: chaintest.Easy()}
 	w := entryWriter{random: rand.New(rand.NewPCG(1, 2)), written: map[string][]byte{}}

@@ -104,6 +104,9 @@ func largest(t *testing.T, p *chain.Params, fill func(int) ([]*chain.Tx, chain.C
 // The largest valid blocks fit into one database transaction with all derived data, when they are connected,
 // disconnected, reconnected and marked invalid.
 func TestLargestBlockFitsOneDatabaseTransaction(t *testing.T) {
+	if testing.Short() {
+		t.Skip("slow")
+	}
 	p := chain.Regtest()
 	b := openBadger(t, p, t.TempDir())
 	for name, fill := range map[string]func(int) ([]*chain.Tx, chain.Coins){
@@ -154,6 +157,9 @@ func fits(t *testing.T, b *Badger, step node.Step) {
 // weigh counts as Badger does: Badger accepts a batch that we consider full, but not much more. Otherwise
 // steps would be merged into transactions that cannot be written.
 func TestBatchSizeEstimateMatchesBadgerLimit(t *testing.T) {
+	if testing.Short() {
+		t.Skip("slow")
+	}
 	b := openBadger(t, chaintest.Easy(), t.TempDir())
 	room := b.kv.batchLimit()
 	for name, length := range map[string]int{"many keys": 0, "many bytes": 3000, "almost in the value log": valueThreshold - 1} {

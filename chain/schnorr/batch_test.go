@@ -192,6 +192,9 @@ func TestBatchIdentifiesInvalidSignature(t *testing.T) {
 }
 
 func TestLargeBatchIdentifiesInvalidSignature(t *testing.T) {
+	if testing.Short() {
+		t.Skip("slow")
+	}
 	all := signed(t, 3000)
 	if i := FirstFalse(all); i != -1 {
 		t.Fatalf("%d is false", i)
@@ -230,6 +233,9 @@ func TestBatchRejectsErrorsThatCancelOut(t *testing.T) {
 
 // Equal points end up in the same bucket and are doubled there; opposite points cancel.
 func TestBatchVerificationHandlesRepeatedSignatures(t *testing.T) {
+	if testing.Short() {
+		t.Skip("slow")
+	}
 	some := signed(t, 3)
 	for _, n := range []int{4, 50, 700} {
 		var all []Signed

@@ -79,6 +79,9 @@ func refuseBadFiles(t *testing.T, u *user, file string) {
 
 // A flipped bit in the database is found, and repaired from the other blocks and a file.
 func TestDBRepairsDamagedDatabase(t *testing.T) {
+	if testing.Short() {
+		t.Skip("slow")
+	}
 	t.Parallel()
 	u := newUser(t)
 	dir := t.TempDir()

@@ -207,6 +207,9 @@ func TestNodeWithInvalidFlagCreatesNoDirectory(t *testing.T) {
 }
 
 func TestInvalidPaymentsGiveClearErrors(t *testing.T) {
+	if testing.Short() {
+		t.Skip("slow")
+	}
 	young, busy := cmdtest.Coin("young", 1000), cmdtest.Coin("busy", 100)
 	young.Coinbase, young.Mature, young.Height = true, false, 41
 	busy.SpentBy = new(cmdtest.ID("earlier payment"))

@@ -47,6 +47,9 @@ const (
 // A coin is spent on both sides of a split. After the heal, both nodes explain what happened, each
 // from its own point of view.
 func TestExplainDescribesDoubleSpendOnBothNodes(t *testing.T) {
+	if testing.Short() {
+		t.Skip("slow")
+	}
 	t.Parallel()
 	u := newUser(t)
 	a := u.node(u.path("a"))

@@ -92,6 +92,9 @@ func TestValidatorRemembersItsVoteAfterKillAndWipe(t *testing.T) {
 }
 
 func TestFinalityCommandsExplainBadInput(t *testing.T) {
+	if testing.Short() {
+		t.Skip("slow")
+	}
 	t.Parallel()
 	u := newUser(t)
 	key := func(name string) string {

@@ -80,12 +80,13 @@ const stopJobsAtExit = "trap 'kill $(jobs -p) 2>/dev/null || true; wait' EXIT"
 // runBlocks runs code blocks as one script, with the program in PATH and a separate home directory.
 func (u *user) runBlocks(t *testing.T, env []string, blocks ...string) string {
 	t.Helper()
+	script := strings.Join(blocks, "\n")
 	for _, tool := range []string{"bash", "curl", "awk"} {
-		if _, err := exec.LookPath(tool); err != nil {
+		if _, err := exec.LookPath(tool); err != nil && (tool == "bash" || strings.Contains(script, tool+" ")) {
 			t.Skipf("%s is not installed", tool)
 		}
 	}
-	c := testproc.Command(t.Context(), u.home, "bash", "-euo", "pipefail", "-c", strings.Join(blocks, "\n"))
+	c := testproc.Command(t.Context(), u.home, "bash", "-euo", "pipefail", "-c", script)
 	c.Dir = t.TempDir()
 	c.Env = append(c.Env, "PATH="+filepath.Dir(u.program)+":"+os.Getenv("PATH"))
 	c.Env = append(c.Env, env...)

@@ -17,6 +17,9 @@ import (
 
 // Every command that shows a depth also shows the remaining risk, as text and in JSON.
 func TestReversalRiskIsShownWithConfirmationDepth(t *testing.T) {
+	if testing.Short() {
+		t.Skip("slow")
+	}
 	f, _ := cmdtest.NewFakeNodeWithCoins(t)
 	tx := cmdtest.IncomingTx()
 	for depth, word := range map[int64]string{0: "–", 1: "20 %", 3: "1.7 %", 30: "<0.001 %"} {

@@ -204,6 +204,9 @@ func (u *user) shell(line string) *exec.Cmd {
 }
 
 func TestPassphraseStaysHiddenAfterSuspend(t *testing.T) {
+	if testing.Short() {
+		t.Skip("slow")
+	}
 	t.Parallel()
 	u := newUser(t)
 	term, p := u.terminal(u.shell(`"$cairn" wallet create; stty echo; fg`))

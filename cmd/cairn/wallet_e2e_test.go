@@ -89,6 +89,9 @@ func TestFeeBumpReplacesPayment(t *testing.T) {
 
 // A higher fee does not cancel a payment between two addresses of the same wallet, or a cancellation.
 func TestFeeBumpOfPaymentToSelfIsNotACancellation(t *testing.T) {
+	if testing.Short() {
+		t.Skip("slow")
+	}
 	t.Parallel()
 	p := newUser(t).payer("one")
 	first := p.send(p.run("wallet", "address", "--new"), "2.5")
@@ -106,6 +109,9 @@ func TestFeeBumpOfPaymentToSelfIsNotACancellation(t *testing.T) {
 }
 
 func TestCancelReplacesPayment(t *testing.T) {
+	if testing.Short() {
+		t.Skip("slow")
+	}
 	t.Parallel()
 	p := newUser(t).payer("one")
 	type money struct{ Confirmed, Unconfirmed, Total float64 }
@@ -147,6 +153,9 @@ func TestCancelReplacesPayment(t *testing.T) {
 // The wallet's history shows payments that were replaced, canceled, or undone by a reorganisation.
 // go test -v -run TestHistoryShowsOutcomeOfPayments prints every command.
 func TestHistoryShowsOutcomeOfPayments(t *testing.T) {
+	if testing.Short() {
+		t.Skip("slow")
+	}
 	u := newUser(t)
 	t.Chdir(u.home)
 	p := u.node("one")
@@ -188,6 +197,9 @@ func TestHistoryShowsOutcomeOfPayments(t *testing.T) {
 // During a split, the wallet pays on one side, and a copy of it spends the same coin on the
 // other side, whose branch becomes the longer one.
 func TestWalletHistoryShowsPaymentDoubleSpentInReorg(t *testing.T) {
+	if testing.Short() {
+		t.Skip("slow")
+	}
 	t.Parallel()
 	u := newUser(t)
 	mine, twin := u.payer("a"), u.node(u.path("b"))
@@ -245,6 +257,9 @@ func TestPaymentIsConfirmedAgainAfterReorg(t *testing.T) {
 
 // A payment request is one URI that includes the amount and the label.
 func TestSendPaysPaymentRequestURIOnRealNode(t *testing.T) {
+	if testing.Short() {
+		t.Skip("slow")
+	}
 	t.Parallel()
 	p := newUser(t).payer("one")
 	shop := p.path("shop.json")
@@ -266,6 +281,9 @@ func TestSendPaysPaymentRequestURIOnRealNode(t *testing.T) {
 // Programs that pay from one wallet at the same time take turns, so that every payment
 // succeeds.
 func TestConcurrentSendsFromOneWalletAllSucceed(t *testing.T) {
+	if testing.Short() {
+		t.Skip("slow")
+	}
 	t.Parallel()
 	p := newUser(t).payer("one")
 	to := p.stranger("shop")

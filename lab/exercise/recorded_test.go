@@ -60,6 +60,9 @@ func unpack[Run any](t *testing.T, link string) *Run {
 // Links that students have handed in keep their marks in every later version. If this test fails, change the code, not
 // the links. With -v, it also lists the links whose history has changed without changing the mark.
 func TestSolutionsFromEarlierReleasesKeepTheirGrades(t *testing.T) {
+	if testing.Short() {
+		t.Skip("slow")
+	}
 	for _, row := range recorded(t, "*.links") {
 		name, want, link := row[0], Outcome(row[1]), row[2]
 		if testing.Short() && want != Solved {

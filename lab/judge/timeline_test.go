@@ -118,6 +118,9 @@ func TestTimelinePredictsBlocksOfEachMiner(t *testing.T) {
 }
 
 func TestLastCheckOfScenario(t *testing.T) {
+	if testing.Short() {
+		t.Skip("slow")
+	}
 	const (
 		four    = "nodes ann ben cat dan;"
 		selfish = "nodes ann eve;power 40 60;difficulty fixed;until 10m;at 0s turn eve selfish;"

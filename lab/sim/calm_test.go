@@ -56,6 +56,9 @@ func playTwice(t *testing.T, s *scenario.Scenario, seed uint64) (whole *play, qu
 // If messages delay each other, answers come too late or nodes refuse payments, then tip claims and mempool requests
 // matter although no messages are lost.
 func TestOptimisationsDoNotChangeHistoryUnderCongestion(t *testing.T) {
+	if testing.Short() {
+		t.Skip("slow")
+	}
 	rivals := ""
 	for i := range 12 {
 		rivals += fmt.Sprintf("at %ds node%d pays node7 2 as ONE%d via node2\n", 10+9*i, 1+i%8, i)

@@ -14,6 +14,9 @@ const idleSeeds = 3
 // A scenario that passes without its fault proves nothing about the fault. For each line with events other than
 // payments, the events are recorded as done but not applied.
 func TestScenariosDoNotPassIfFaultInjectionIsDisabled(t *testing.T) {
+	if testing.Short() {
+		t.Skip("slow")
+	}
 	for _, name := range []string{
 		"partition", "asymmetric-partition", "flapping-partition", "lossy-messengers",
 		"clock-skew", "crash-storm", "churn", "late-joiner",

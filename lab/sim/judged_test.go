@@ -130,6 +130,9 @@ func TestSelfishMiningCheckDoesNotFailOnFewBlocks(t *testing.T) {
 // The check of each Byzantine behaviour passes if the node showed that behaviour, and is undecided if the node had no
 // opportunity.
 func TestByzantineChecksPassOrAreUndecided(t *testing.T) {
+	if testing.Short() {
+		t.Skip("slow")
+	}
 	const twice = "\nat 10s dan pays ben 5 as ONE via ben\nat 10s dan pays dan 5 as OTHER with the coin of ONE"
 	for behaviour, c := range map[string]struct{ occasion, without string }{
 		"selfish":         {"", "\nat 4s power dan 0"},

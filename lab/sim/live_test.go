@@ -213,6 +213,9 @@ func TestVerdictsIgnoreUnrelatedPayments(t *testing.T) {
 
 // Packed blocks can still be undone, sent to a node that lost its data, and judged.
 func TestPackedBlocksCanStillBeDisconnectedAndServed(t *testing.T) {
+	if testing.Short() {
+		t.Skip("slow")
+	}
 	const text = `nodes ann ben cat dan
 blocks every 1s
 links 20ms

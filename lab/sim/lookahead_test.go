@@ -11,6 +11,9 @@ import (
 
 // The history does not depend on the number of cores, even with partitions, reorganisations and pending payments.
 func TestHistoryIsIndependentOfCoreCount(t *testing.T) {
+	if testing.Short() {
+		t.Skip("slow")
+	}
 	for name, links := range map[string]scenario.Links{
 		"constant":    {Delay: 50 * time.Millisecond},
 		"jitter":      {Delay: 50 * time.Millisecond, Jitter: 40 * time.Millisecond},

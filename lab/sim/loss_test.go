@@ -170,6 +170,9 @@ func BenchmarkLoss(b *testing.B) {
 }
 
 func TestSlowdownFromMessageLossIsNearIdealRetransmission(t *testing.T) {
+	if testing.Short() {
+		t.Skip("slow")
+	}
 	for _, task := range lossTasks {
 		for _, loss := range []int{50, 70} {
 			task.compare(t, 3, loss, 10)
@@ -203,6 +206,9 @@ func withoutRepeats(p *play) {
 }
 
 func TestPartitionCausedByMessageLossIsDetected(t *testing.T) {
+	if testing.Short() {
+		t.Skip("slow")
+	}
 	const lossy = "nodes 3\nuntil 10m\nat 0s lose 50%\n"
 	for _, c := range []struct {
 		text, check string
@@ -232,6 +238,9 @@ func TestPartitionCausedByMessageLossIsDetected(t *testing.T) {
 
 // Repeats must not congest a link that is slow, whether or not it also loses messages. The joiner fetches about 130 kB.
 func TestRepeatedRequestsDoNotCongestSlowLinks(t *testing.T) {
+	if testing.Short() {
+		t.Skip("slow")
+	}
 	for links, limits := range map[string]map[int]float64{ // for each loss, by which factor the joiner may be slower
 		"50ms rate 50kbit/s": {0: 1.05, 10: 1.5, 50: 2},
 		"500ms":              {0: 1.05, 50: 10},
@@ -324,6 +333,9 @@ func BenchmarkStall(b *testing.B) {
 
 // The timeouts must leave room for repeats, however long the round trip is.
 func TestJoinerFetchesBlocksOverSlowLossyLink(t *testing.T) {
+	if testing.Short() {
+		t.Skip("slow")
+	}
 	for _, delay := range []string{"1s", "1500ms"} {
 		text := "nodes 2\npower 1 0\nuntil 520s\nat 219s lose 50%\nat 220s start node2\nlinks " + delay
 		var seconds []float64

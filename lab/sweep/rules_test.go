@@ -22,6 +22,9 @@ func asertTheory(t *testing.T, halfLife, column string) float64 {
 }
 
 func TestSeriesFollowTheoryAfterHalfOfHashRateLeaves(t *testing.T) {
+	if testing.Short() {
+		t.Skip("slow")
+	}
 	table, points := swept(t, "nodes 1\nblocks every 10s\nuntil 440 blocks\nat 20 blocks hashrate 50%\n",
 		20, "half-life=20 blocks,60 blocks")
 	for _, p := range points {

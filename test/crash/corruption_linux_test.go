@@ -99,6 +99,9 @@ func alter(part float64, n int, change func([]byte)) func(string) error {
 // This test damages each file of a killed node's store in each way, and runs cairn db verify. The store must be
 // complete, or lack only the end of the chain, or be refused with a message. It must never be silently wrong.
 func TestVerifyDetectsCorruptFiles(t *testing.T) {
+	if testing.Short() {
+		t.Skip("slow")
+	}
 	base, tip := killedStore(t)
 	outcomes := map[string]int{}
 	for i, file := range filesOf(base) {

@@ -33,6 +33,9 @@ type failedCall struct {
 // Each disk operation fails twice: once without effect, and once after it has taken effect. The node continues or
 // stops, and then the power fails. After the next start, everything that the node acknowledged must be there.
 func TestDiskErrorsLoseNoAcknowledgedData(t *testing.T) {
+	if testing.Short() {
+		t.Skip("slow")
+	}
 	base := faultBase(t)
 	all := listCalls(t, base)
 	t.Logf("%d calls in the workload", len(all)/2)

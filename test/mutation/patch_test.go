@@ -74,6 +74,9 @@ func (b bug) build(t *testing.T, program string) string {
 
 // The other tests run rarely, so this one keeps the bugs up to date with the code.
 func TestInjectedBugsStillCompile(t *testing.T) {
+	if testing.Short() {
+		t.Skip("slow")
+	}
 	all := slices.Clone(simulatorBugs)
 	for _, b := range faultyNodes {
 		all = append(all, b.bug)

@@ -18,6 +18,7 @@ import (
 	"testing"
 
 	"cairn/internal/testfile"
+	"cairn/internal/testproc"
 )
 
 const generated = "../../web/src/sources/goTypes.ts"
@@ -40,9 +41,9 @@ var roots = map[string][]string{
 
 // load type-checks the package in a folder. Unlike reflection, this also reaches unexported types and internal
 // packages.
-func load(t *testing.T, files *token.FileSet, imports types.Importer, folder string) *types.Package {
+func load(t *testing.T, files *token.FileSet, imports types.Importer, folder string, goFiles []string) *types.Package {
 	var sources []*ast.File
-	for _, name := range strings.Fields(goList(t, `{{join .GoFiles " "}}`, "cairn/"+folder)) {
+	for _, name := range goFiles {
 		source, err := parser.ParseFile(files, filepath.Join("../..", folder, name), nil, 0)
 		if err != nil {
 			t.Fatal(err)
@@ -57,23 +58,32 @@ func load(t *testing.T, files *token.FileSet, imports types.Importer, folder str
 	return pkg
 }
 
-// goList compiles a package, and returns the output of `go list` in the given format.
-func goList(t *testing.T, format, pkg string) string {
-	list := exec.Command("go", "list", "-export", "-f", format, pkg)
-	list.Stderr = t.Output()
-	out, err := list.Output()
-	if err != nil {
-		t.Fatalf("go list %s: %v", pkg, err)
+// A listing is what `go list` reports about a package.
+type listing struct {
+	export  string
+	goFiles []string
+}
+
+// goList compiles the packages in roots, and lists them and their dependencies by import path.
+func goList(t *testing.T) map[string]listing {
+	list := exec.Command("go", "list", "-export", "-deps", "-f", "{{.ImportPath}}\t{{.Export}}{{range .GoFiles}}\t{{.}}{{end}}")
+	for folder := range roots {
+		list.Args = append(list.Args, "cairn/"+folder)
 	}
-	return strings.TrimSpace(string(out))
+	packages := map[string]listing{}
+	for line := range strings.Lines(testproc.Output(t, list)) {
+		fields := strings.Split(strings.TrimRight(line, "\r\n"), "\t")
+		packages[fields[0]] = listing{export: fields[1], goFiles: fields[2:]}
+	}
+	return packages
 }
 
 func TestPageTypesAreUpToDate(t *testing.T) {
-	files := token.NewFileSet()
-	imports := importer.ForCompiler(files, "gc", func(pkg string) (io.ReadCloser, error) { return os.Open(goList(t, "{{.Export}}", pkg)) })
+	files, packages := token.NewFileSet(), goList(t)
+	imports := importer.ForCompiler(files, "gc", func(pkg string) (io.ReadCloser, error) { return os.Open(packages[pkg].export) })
 	all := interfaces{}
 	for folder, names := range roots {
-		scope := load(t, files, imports, folder).Scope()
+		scope := load(t, files, imports, folder, packages["cairn/"+folder].goFiles).Scope()
 		for _, name := range names {
 			root := scope.Lookup(name)
 			if root == nil {

@@ -25,7 +25,7 @@ var built = sync.OnceValues(func() (string, error) {
 	}
 	workshop = dir
 	path := filepath.Join(dir, "cairn")
-	out, err := exec.Command("go", "build", "-trimpath", "-o", path, "cairn/cmd/cairn").CombinedOutput()
+	out, err := exec.Command("go", "build", "-trimpath", "-ldflags=-w", "-o", path, "cairn/cmd/cairn").CombinedOutput()
 	if err != nil {
 		return "", fmt.Errorf("build: %w: %s", err, out)
 	}

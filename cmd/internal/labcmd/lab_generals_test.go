@@ -11,6 +11,9 @@ import (
 // With oral messages and with finality, more than two thirds of the generals must be loyal. Signed messages do not need
 // that, and proof of work needs depth.
 func TestLabGeneralsShowsByzantineFaultThresholds(t *testing.T) {
+	if testing.Short() {
+		t.Skip("slow")
+	}
 	for _, c := range []struct {
 		generals, traitors int
 		oral               bool

@@ -15,6 +15,9 @@ import (
 
 // An interrupted sweep keeps its finished runs, and the same command runs only the others.
 func TestInterruptedSweepResumesUnfinishedRuns(t *testing.T) {
+	if testing.Short() {
+		t.Skip("slow")
+	}
 	dir := t.TempDir()
 	args := func(file string) []string {
 		return []string{

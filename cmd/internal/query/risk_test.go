@@ -30,6 +30,9 @@ func runRisk(t *testing.T, args ...string) cmdtest.Result {
 }
 
 func TestDoubleSpendRiskMatchesPublishedTables(t *testing.T) {
+	if testing.Short() {
+		t.Skip("slow")
+	}
 	ask := func(q, z string) risk {
 		return cmdtest.Decode[risk](t, runRisk(t, "--adversary", q, "--depth", z, "--json"))
 	}

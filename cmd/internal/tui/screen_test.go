@@ -206,6 +206,9 @@ func checkFits(t *testing.T, s *screen) {
 }
 
 func TestScreenFitsSmallTerminals(t *testing.T) {
+	if testing.Short() {
+		t.Skip("slow")
+	}
 	for _, keys := range [][]string{nil, {"enter"}, {"?"}, {"tab", "G"}, {"tab", "tab", "G"}, {"p", "right", "right", "end"}} {
 		for width := range 90 {
 			for _, height := range []int{0, 1, 2, 3, 4, 5, 7, 9, 12, 23, 37} {

@@ -17,6 +17,9 @@ import (
 
 // Each of two coins starts a chain of unconfirmed payments. The wallet fails only once both chains are full.
 func TestSendFillsEveryChainOfChange(t *testing.T) {
+	if testing.Short() {
+		t.Skip("slow")
+	}
 	n := newNetwork(t)
 	n.mine(n.address())
 	n.mine(n.address())

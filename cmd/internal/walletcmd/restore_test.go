@@ -30,6 +30,9 @@ func (n *network) wantsRestored(flags ...string) {
 
 // More payments than the gap use up a change address each, but none of them stays on the chain.
 func TestRestoreFindsChangeAfterFailedPayments(t *testing.T) {
+	if testing.Short() {
+		t.Skip("slow")
+	}
 	for name, fail := range map[string]func(*network){
 		"rejected": func(n *network) { n.pay(reject, "1") },
 		"sign-only": func(n *network) {

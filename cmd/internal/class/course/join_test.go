@@ -24,6 +24,9 @@ func (n viewNode) Block(id chain.Hash) []byte {
 }
 
 func TestJoinCatchesUpWithLongChainAndUndoesItsOwnBlock(t *testing.T) {
+	if testing.Short() {
+		t.Skip("slow")
+	}
 	const length = 1500
 	random := rand.New(rand.NewPCG(1, 2))
 	p, keys, err := randomNetwork(random, fixedDifficulty)

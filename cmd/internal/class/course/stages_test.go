@@ -19,6 +19,9 @@ var (
 func TestReferenceNodesPass(t *testing.T) {
 	for _, node := range references {
 		t.Run(node.folder, func(t *testing.T) {
+			if testing.Short() && node.folder == pythonNode.folder {
+				t.Skip("slow")
+			}
 			t.Parallel()
 			p := node.program(t)
 			for seed := range *referenceSeeds {
@@ -75,6 +78,9 @@ func TestStagesNeedNothingFromLaterOnes(t *testing.T) {
 }
 
 func TestSeedRepeatsRunOnAnyNumberOfCores(t *testing.T) {
+	if testing.Short() {
+		t.Skip("slow")
+	}
 	p, stage := pythonNode.program(t), stageNamed(t, "traitors")
 	first := wantPass(t, stage, p, 7)
 	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(1))
