@@ -75,6 +75,14 @@ func (u *builder) newLargePayment(c chain.Coin, outputs int) *chain.Tx {
 	return u.sign(tx)
 }
 
+// newPaymentOfSize returns a payment of exactly the given number of bytes.
+func (u *builder) newPaymentOfSize(c chain.Coin, size int) *chain.Tx {
+	const emptyPayment, output = 240, 40 // upper bounds in bytes
+	tx := u.newLargePayment(c, (size-emptyPayment)/output)
+	tx.Memo = append(tx.Memo, randomBytes(u.rand, size-tx.Size())...)
+	return u.sign(tx)
+}
+
 func (u *builder) sign(tx *chain.Tx) *chain.Tx {
 	_ = tx.Sign(u.tree.params.GenesisID(), u.keys) // the builder spends only coins whose keys it has
 	return tx
@@ -148,9 +156,8 @@ func (d *draft) addAlteredPayment(change func(tx *chain.Tx)) {
 
 // padToSize adds a payment and a memo, so that the block has exactly the given size.
 func (d *draft) padToSize(size int) {
-	const emptyPayment, output = 240, 40 // upper bounds in bytes
-	d.addPayments(d.newLargePayment(d.takeSpendableCoin(), (size-len(d.Bytes())-emptyPayment)/output))
-	d.Coinbase.Memo = randomBytes(d.rand, size-len(d.Bytes()))
+	d.Coinbase.Memo = randomBytes(d.rand, 1+d.rand.IntN(chain.MaxMemo))
+	d.addPayments(d.newPaymentOfSize(d.takeSpendableCoin(), size-len(d.Bytes())))
 }
 
 // fundAndDraftSpend adds a payment to the given owner, and returns an unsigned payment that spends the new coin.

@@ -16,7 +16,11 @@ type blockCase struct {
 	change func(d *draft)
 }
 
-const valid chain.Kind = ""
+const (
+	valid chain.Kind = ""
+
+	minusOne chain.Amount = 1<<64 - 1 // for a program that reads values with a sign
+)
 
 var headerCases = []blockCase{
 	{valid, "miners may change the version bits 1fffe000", func(d *draft) { d.Header.Version |= chain.RollingBits }},
@@ -35,6 +39,9 @@ var headerCases = []blockCase{
 		target, _ := d.Header.Bits.Target()
 		near, _ := (d.Header.Bits + d.Header.Bits&0xffffff/8).Target()
 		d.wins = func(id chain.Hash) bool { return near.Met(id) && !target.Met(id) }
+	}},
+	{chain.HighHash, "the highest bit of the id is set: read it without a sign", func(d *draft) {
+		d.wins = func(id chain.Hash) bool { return id[len(id)-1] >= 0x80 }
 	}},
 }
 
@@ -63,6 +70,9 @@ var bodyCases = []blockCase{
 	{chain.BadReward, "a second output of the coinbase pays one grain too much", func(d *draft) { d.addCoinbaseOutputs(1) }},
 	{chain.ZeroOutput, "an output of the coinbase is 0", func(d *draft) { d.addCoinbaseOutputs(0) }},
 	{chain.TooLarge, "the sum of the coinbase's outputs overflows 64 bits", func(d *draft) { d.addCoinbaseOutputs(1<<63-1, 1<<63-1, 2) }},
+	{chain.TooLarge, "an output of the coinbase has its highest bit set: read it without a sign", func(d *draft) {
+		d.addCoinbaseOutputs(minusOne, 1)
+	}},
 	{chain.Malformed, "a byte follows the last transaction", func(d *draft) {
 		d.encode = func(raw []byte) []byte { return append(raw, 0) }
 	}},
@@ -76,6 +86,9 @@ var bodyCases = []blockCase{
 	}},
 	{chain.TooLarge, "the sum of a payment's outputs overflows 64 bits", func(d *draft) {
 		d.addAlteredPayment(func(tx *chain.Tx) { tx.Outputs = append(tx.Outputs, outputs(1<<63-1, 1<<63-1, 2)...) })
+	}},
+	{chain.TooLarge, "an output of a payment has its highest bit set: read it without a sign", func(d *draft) {
+		d.addAlteredPayment(func(tx *chain.Tx) { tx.Outputs = append(tx.Outputs, outputs(minusOne, 1)...) })
 	}},
 	{chain.LooseCoinbase, "the block has a second coinbase", func(d *draft) {
 		second := d.newDraft(d.parent).Coinbase

@@ -37,6 +37,7 @@ type Failure struct {
 	arrived int    // the turn in which the program last received block; 0 if it never did
 	slow    bool   // the failure is a timeout, which may not happen on a faster machine
 	missing bool   // the command was not found, which may be the fault of the machine
+	exited  bool   // a build has failed, or the program has ended without an answer
 }
 
 func failuref(format string, args ...any) *Failure {
@@ -58,6 +59,19 @@ func (f *Failure) Verdict() judge.Verdict {
 		return judge.Unknown
 	}
 	return judge.Fail
+}
+
+// Mark returns the verdict and the reason for a teacher, whose machine is not the student's. A program that ends before
+// its first answer may lack only a library or a file there, so its verdict is judge.Unknown.
+func (f *Failure) Mark() (verdict judge.Verdict, why string) {
+	if !f.exited {
+		return f.Verdict(), f.What
+	}
+	why = strings.TrimSuffix(f.What+": "+tellingLine(f.RelevantLog()), ": ")
+	if f.Turn <= 1 {
+		return judge.Unknown, why
+	}
+	return judge.Fail, why
 }
 
 // fail completes f and records it, unless there was an earlier failure.

@@ -1,7 +1,9 @@
 package course
 
 import (
+	"cmp"
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 	"sync"
@@ -25,6 +27,15 @@ func logOfTurns(log string, turns ...int) string {
 		}
 	}
 	return text.String()
+}
+
+// errorLine matches the line in which Python, Node.js, Java or Go names an error. Their stack traces are indented.
+var errorLine = regexp.MustCompile(`(?im)^(?:\S.*)?(?:error|exception|panic)\b.*`)
+
+// tellingLine returns the line of a log that most likely says why the program has ended.
+func tellingLine(log string) string {
+	lines := strings.Split(strings.TrimSpace(log), "\n")
+	return cmp.Or(errorLine.FindString(log), lines[len(lines)-1])
 }
 
 // logBuffer keeps the end of a program's log. It is safe for concurrent use.

@@ -68,7 +68,7 @@ func (p Program) Run(ctx context.Context, command []string, input string) (outpu
 	case cmd.ProcessState == nil:
 		f = notStarted(err)
 	default:
-		f = p.exitFailure(cmd, command, fmt.Sprintf("`%s` failed", text))
+		f = exited(cmd, fmt.Sprintf("`%s` failed", text))
 	}
 	if f != nil {
 		f.Log = log.String()
@@ -76,13 +76,8 @@ func (p Program) Run(ctx context.Context, command []string, input string) (outpu
 	return log.String(), f
 }
 
-// exitFailure returns the failure for a command that has exited.
-func (p Program) exitFailure(cmd *exec.Cmd, command []string, what string) *Failure {
-	const notFound = 127 // an exit code of env
-	if p.Sandbox != nil && cmd.ProcessState.ExitCode() == notFound {
-		return &Failure{What: fmt.Sprintf("the sandbox does not seem to contain %q", command[0]), missing: true}
-	}
-	return failuref("%s (%v)", what, cmd.ProcessState)
+func exited(cmd *exec.Cmd, what string) *Failure {
+	return &Failure{What: fmt.Sprintf("%s (%v)", what, cmd.ProcessState), exited: true}
 }
 
 func notStarted(err error) *Failure {
@@ -252,7 +247,7 @@ func (c *process) stopAndExplainExit() *Failure {
 	if c.overflow {
 		return failuref("your program wrote a line that is too long: more than %d MB", maxLine>>20)
 	}
-	return c.program.exitFailure(c.cmd, c.program.Command, "your program ended without an answer")
+	return exited(c.cmd, "your program ended without an answer")
 }
 
 // stopAndExplainTimeout closes the program's input, which makes most programs flush their output and end.

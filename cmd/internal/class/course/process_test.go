@@ -1,6 +1,7 @@
 package course
 
 import (
+	"fmt"
 	"testing"
 	"time"
 )
@@ -33,6 +34,20 @@ func TestHabitsOfBeginners(t *testing.T) {
 func TestMissingProgramIsUnknown(t *testing.T) {
 	for _, stage := range Stages() {
 		wantVerdict(t, runStage(t, stage, Program{Command: []string{"no-such-language"}}, 1), "unknown", "cannot be started")
+	}
+}
+
+func TestTellingLine(t *testing.T) {
+	for want, log := range map[string]string{
+		"ImportError: no x":         "Traceback (most recent call last):\n  File \"error.py\"\n    raise Error\n%s\n",
+		"Error: Cannot find module": "node:internal/loader:12\n  throw err;\n\n%s\n    at load\n\nNode.js v20\n",
+		"A.java:1: error: no x":     "Picked up JAVA_TOOL_OPTIONS\n%s\nimport x;\n1 error\n",
+		"panic: nil map":            "refused a block\n%s\n\ngoroutine 1\n",
+		"env: 'ruby': No such file": "── turn 1\n%s\n",
+	} {
+		if got := tellingLine(fmt.Sprintf(log, want)); got != want {
+			t.Errorf("got %q, want %q", got, want)
+		}
 	}
 }
 

@@ -127,18 +127,44 @@ func (s *script) sealCaseBlock(d *draft) *block {
 	return b
 }
 
+// prepareCase sends ordinary blocks. With payments, the tip then has one, and the latest rewards belong to the script.
+func (s *script) prepareCase(payments bool) {
+	s.beginCase("an ordinary block")
+	s.sendNewBlocksOnTip(1 + s.rand.IntN(2))
+	if payments {
+		s.sendNewBlocksOnTip(int(s.tree.params.Maturity))
+		s.beginCase("a block with one payment, whose fee the coinbase takes")
+		s.tip = s.sendBlocks(s.newDraft(s.tip, s.newPayment(s.oldCoin())).mineAndAddToTree())
+	}
+}
+
+// runMempoolCases sends the payments of each case without their block, and lets the guest mine. Its block must be
+// valid, and contain the payments of a valid case.
+func (s *script) runMempoolCases(cases []blockCase) {
+	s.prepareCase(true)
+	for _, c := range shuffled(s.rand, cases) {
+		d := s.newDraft(s.tip)
+		c.change(d)
+		if len(d.Txs) == 0 || len(d.Bytes()) >= s.tree.params.MaxBlock { // a miner need not fill its block to the last byte
+			continue
+		}
+		s.beginCase("the payments of this block arrive without the block: " + c.note)
+		s.sendPayments(d.Txs...)
+		if c.breaks == valid {
+			s.expectGuestMines(d.Txs...)
+		} else {
+			s.expectGuestMines()
+		}
+		s.prepareCase(true)
+	}
+}
+
 // runBlockCases sends the cases in random order, between ordinary blocks. With payments, each invalid block begins with
 // a valid payment, which the next block repeats.
 func (s *script) runBlockCases(cases []blockCase, payments bool) {
 	for _, c := range shuffled(s.rand, cases) {
-		s.beginCase("an ordinary block")
-		s.sendNewBlocksOnTip(1 + s.rand.IntN(2))
+		s.prepareCase(payments)
 		var first []*chain.Tx
-		if payments {
-			s.sendNewBlocksOnTip(int(s.tree.params.Maturity))
-			s.beginCase("a block with one payment, whose fee the coinbase takes")
-			s.tip = s.sendBlocks(s.newDraft(s.tip, s.newPayment(s.oldCoin())).mineAndAddToTree())
-		}
 		if payments && c.breaks != valid {
 			first = append(first, s.newPayment(s.oldCoin()))
 		}

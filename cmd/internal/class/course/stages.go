@@ -1,6 +1,7 @@
 package course
 
 import (
+	"crypto/sha256"
 	"fmt"
 	"slices"
 	"strings"
@@ -32,7 +33,7 @@ func Stages() (list []Stage) {
 	add("coins", "refuse double spends", scripted(fixedDifficulty, coins))
 	add("signatures", "refuse theft", scripted(fixedDifficulty, signatures))
 	add("undo", "give each branch its own coins", scripted(fixedDifficulty, undo))
-	add("mining", "keep payments, and mine them", scripted(600, mining))
+	add("mining", "keep payments, and mine them", scripted(600, mining), scripted(fixedDifficulty, mempoolRules))
 	add("partition", "agree again after cuts and losses", scripted(20, losses), simulated(partitionScenario))
 	add("traitors", "survive peers that lie", scripted(fixedDifficulty, lies), simulated(traitorsScenario))
 	return list
@@ -232,6 +233,8 @@ func mining(s *script) {
 	miningLimits(s, c[7:])
 }
 
+func mempoolRules(s *script) { s.runMempoolCases(slices.Concat(bodyCases, coinCases, signatureCases)) }
+
 func mempoolAcrossBranches(s *script, c []chain.Coin) {
 	s.beginCase("a peer's block confirms one of your payments, whose child you keep, and spends the coin of another")
 	ruledOut, b, kept := s.newPayment(c[0]), s.newPayment(c[1]), s.newPayment(c[2])
@@ -270,6 +273,17 @@ func miningLimits(s *script, c []chain.Coin) {
 	s.expectGuestMines()
 	s.expectOneInTip(txs...)
 	s.expectGuestMines(slices.DeleteFunc(txs, s.inTip)...)
+	s.beginCase("two payments, a header and the smallest coinbase are together one byte more than max_block")
+	coinbase := chain.Coinbase{Extra: make([]byte, sha256.Size), Outputs: outputs(1)}
+	room := s.tree.params.MaxBlock - chain.HeaderSize - 1 - len(coinbase.Bytes())
+	txs = []*chain.Tx{s.newPaymentOfSize(c[3], room/2), s.newPaymentOfSize(c[4], room-room/2+1)}
+	s.sendPayments(txs...)
+	s.expectGuestMines()
+	s.expectGuestMines(slices.DeleteFunc(txs, s.inTip)...)
+	s.beginCase("you mine the blocks 252 and 253, whose heights are varints of one and of three bytes")
+	s.sendNewBlocksOnTip(251 - int(s.tip.state.Height))
+	s.expectGuestMines()
+	s.expectGuestMines()
 	s.beginCase("the time of your tip is ahead of your clock, and the mempool is empty")
 	d := s.newDraft(s.tip)
 	d.Header.Time = uint32(s.clock.Seconds() + s.tree.params.Ahead)
