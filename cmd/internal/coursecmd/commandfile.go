@@ -1,16 +1,19 @@
 package coursecmd
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"io/fs"
+	"os"
 	"path/filepath"
 	"regexp"
 	"runtime"
 	"slices"
 	"strings"
 	"time"
+	"unicode"
 
 	"cairn/cmd/internal/class/course"
 	"cairn/cmd/internal/cmdutil"
@@ -57,7 +60,7 @@ func readSolution(dir string, timeout time.Duration) (solution, error) {
 			return solution{}, fmt.Errorf("%s, line %d: %w", commandFile, i+1, err)
 		}
 		if len(words) > 0 {
-			commands = append(commands, portable(words))
+			commands = append(commands, portable(words, dir))
 		}
 	}
 	n := len(commands) - 1
@@ -70,6 +73,7 @@ func readSolution(dir string, timeout time.Duration) (solution, error) {
 var (
 	wordPattern   = regexp.MustCompile(`(?:"[^"]*"|'[^']*'|[^\s"'])+|["']`)
 	quotedPattern = regexp.MustCompile(`"[^"]*"|'[^']*'`)
+	shellCommand  = regexp.MustCompile(`^(?:cd|export|set|source|\w+=.*)$`)
 )
 
 // splitWords splits a command at the spaces that are not in quotes. A backslash is an ordinary character, as in the
@@ -81,7 +85,8 @@ func splitWords(line string) (words []string, err error) {
 			return nil, fmt.Errorf("the quote %s is not closed", word)
 		case word == "#":
 			return words, nil
-		case slices.Contains([]string{"&&", "||", "|", "<", ">", "2>", "2>&1", "&"}, word) || strings.HasSuffix(word, ";"):
+		case len(words) == 0 && shellCommand.MatchString(word),
+			slices.Contains([]string{"&&", "||", "|", "<", ">", "2>", "2>&1", "&"}, word) || strings.HasSuffix(word, ";"):
 			return nil, fmt.Errorf("%s needs a shell: write each command on its own line, or use sh -c \"…\"", word)
 		}
 		words = append(words, quotedPattern.ReplaceAllStringFunc(word, func(q string) string { return q[1 : len(q)-1] }))
@@ -89,20 +94,55 @@ func splitWords(line string) (words []string, err error) {
 	return words, nil
 }
 
-// portable translates a command that was written on Windows, where students often work although their teachers do not.
-func portable(words []string) []string {
+// portable translates a command that was written on Windows or macOS, where students often work although their teachers
+// do not. The program's files are in dir.
+func portable(words []string, dir string) (translated []string) {
 	if runtime.GOOS == "windows" {
 		return words
 	}
 	if words[0] == "py" || words[0] == "python" {
 		words = slices.Concat([]string{"python3"}, slices.DeleteFunc(words[1:], func(w string) bool { return w == "-3" }))
 	}
-	for i, word := range words {
-		if strings.HasPrefix(word, `.\`) {
-			words[i] = strings.ReplaceAll(word, `\`, "/")
+	for _, word := range words {
+		name := strings.ReplaceAll(word, `\`, "/")
+		switch files := filesNamed(os.DirFS(cmp.Or(dir, ".")), name); {
+		case len(files) > 0:
+			translated = append(translated, files...)
+		case strings.HasPrefix(word, `.\`): // a build may create the file
+			translated = append(translated, name)
+		default:
+			translated = append(translated, word)
 		}
 	}
-	return words
+	return translated
+}
+
+// fileName matches a relative path with a folder or an extension. Before an extension, * stands for any name, as it
+// does for javac on Windows. Other words, such as `build`, may equal the name of a file by chance.
+var fileName = regexp.MustCompile(`^(?:[\pL\pN_ .-]+/)*(?:\*\.\w+|[\pL\pN_ .-]*[./][\pL\pN_ -]+)$`)
+
+// filesNamed returns the files that a name refers to on a system that ignores case.
+func filesNamed(folder fs.FS, name string) []string {
+	if !fileName.MatchString(name) {
+		return nil
+	}
+	inside := strings.TrimPrefix(name, "./")
+	if _, err := fs.Stat(folder, inside); err == nil {
+		return []string{name}
+	}
+	var pattern strings.Builder
+	for _, r := range inside {
+		if unicode.IsLetter(r) {
+			fmt.Fprintf(&pattern, "[%c%c]", unicode.ToLower(r), unicode.ToUpper(r))
+		} else {
+			pattern.WriteRune(r)
+		}
+	}
+	files, _ := fs.Glob(folder, pattern.String()) // fileName allows no malformed pattern
+	for i := range files {
+		files[i] = strings.TrimSuffix(name, inside) + files[i]
+	}
+	return files
 }
 
 // build runs the commands that precede the program, and returns the first failure.

@@ -6,7 +6,6 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
-	"reflect"
 	"strings"
 	"testing"
 
@@ -55,9 +54,14 @@ func TestStartersFailStageOneUntilOneLineIsChanged(t *testing.T) {
 		{"javascript", "node", "node.cjs", "sha256(genesis)", "sha256(sha256(genesis.subarray(0, 80))).reverse()"},
 		{"go", "go", "main.go", "sha256.Sum256(genesis)", "sha256.Sum256(genesis[:80])\nid = sha256.Sum256(id[:])\n" +
 			"for i := 0; i < 16; i++ { id[i], id[31-i] = id[31-i], id[i] }"},
+		{"java", "javac", "Node.java", "HEX.formatHex(sha256(genesis));", "\"\";\n" +
+			"for (byte b : sha256(sha256(Arrays.copyOf(genesis, 80)))) tip = HEX.toHexDigits(b) + tip;"},
 	} {
 		t.Run(c.language, func(t *testing.T) {
 			need(t, c.program)
+			if c.language == "java" && testing.Short() {
+				t.Skip("compiles for seconds")
+			}
 			t.Chdir(t.TempDir())
 			cmdtest.Run(t, "course", "init", c.language, "my node").Expect(t, 0, "cd 'my node'")
 			cmdtest.Run(t, "course", "init", c.language, "my node").Expect(t, 64, "choose a new folder")
@@ -79,7 +83,7 @@ func TestCourseTestRejectsBadArguments(t *testing.T) {
 		{"course test coins", 64, []string{"write -- before"}},
 		{"course test --stage 13", 64, []string{"from 1 to 12", "traitors"}},
 		{"course test --seeds 3..1", 64, []string{"--seeds"}},
-		{"course init rust x", 1, []string{"python, javascript or go"}},
+		{"course init rust x", 1, []string{"python, javascript, go or java"}},
 		{"course mark class results", 1, []string{"set --sandbox"}},
 		{"course mark class results --sandbox none", 64, []string{"class"}},
 	})
@@ -97,6 +101,8 @@ func TestCommandFileIsReadAsEditorsSaveIt(t *testing.T) {
 		"sh -c \"make && ./x\"":               `[] ["sh" "-c" "make && ./x"]`,
 		"make && ./x":                         "line 1: && needs a shell",
 		"make\nnode \"a":                      `line 2: the quote " is not closed`,
+		"cd src\nnode a":                      "line 1: cd needs a shell",
+		"A=b node a":                          "line 1: A=b needs a shell",
 		"\n# nothing\n":                       "is empty",
 	} {
 		inFolderWith(t, map[string]string{commandFile: text})
@@ -111,9 +117,18 @@ func TestCommandFromWindowsRunsElsewhere(t *testing.T) {
 	if filepath.Separator != '/' {
 		t.Skip("commands are not translated on Windows")
 	}
-	got := portable([]string{"py", "-3", `.\src\node.py`})
-	if want := []string{"python3", "./src/node.py"}; !reflect.DeepEqual(got, want) {
-		t.Errorf("got %q, want %q", got, want)
+	inFolderWith(t, map[string]string{"src/Node.py": "", "A.java": "", "B.JAVA": "", "Build/x": "", "Mynode": "", "lib/a.jar": ""})
+	for command, want := range map[string]string{
+		`py -3 .\src\node.py`:     "python3 ./src/Node.py",
+		`python SRC\node.py a\b`:  `python3 src/Node.py a\b`,
+		`javac -cp lib/* *.java`:  "javac -cp lib/* A.java B.JAVA",
+		`go build -o .\new.exe .`: "go build -o ./new.exe .",
+		`./mynode ../x *.c`:       "./Mynode ../x *.c",
+	} {
+		got := strings.Join(portable(strings.Fields(command), ""), " ")
+		if _, err := os.Stat("a.java"); got != want && (err != nil || !strings.EqualFold(got, want)) { // macOS ignores case
+			t.Errorf("%s: got %s, want %s", command, got, want)
+		}
 	}
 }
 

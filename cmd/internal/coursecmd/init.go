@@ -30,13 +30,14 @@ var starters = map[string]starter{
 	"python":     {[]string{"node.py"}, "python3 node.py\n"},
 	"javascript": {[]string{"node.cjs"}, "node node.cjs\n"},
 	"go":         {[]string{"main.go.txt", "go.mod.txt"}, "go build -buildvcs=false -o mynode.exe\n./mynode.exe\n"},
+	"java":       {[]string{"Node.java"}, "javac -encoding UTF-8 Node.java\njava -cp . Node\n"},
 }
 
 const guideFile = "GUIDE.md"
 
 func initCommand() *cobra.Command {
 	return &cobra.Command{
-		Use: "init python|javascript|go FOLDER", Short: "Create a folder with the guide and a first program",
+		Use: "init python|javascript|go|java FOLDER", Short: "Create a folder with the guide and a first program",
 		Example: "  cairn course init python my-node", Args: cmdutil.ExactArgs("LANGUAGE", "FOLDER"), RunE: cmdutil.RunE(runInit),
 	}
 }
@@ -44,7 +45,7 @@ func initCommand() *cobra.Command {
 func runInit(env *cmdutil.Env, args []string) error {
 	s, known := starters[strings.ToLower(args[0])]
 	if !known {
-		return cmdutil.Usagef("no first program in %q: choose python, javascript or go; for another language, translate one, and edit %s",
+		return cmdutil.Usagef("no first program in %q: choose python, javascript, go or java; for another language, translate one, and edit %s",
 			args[0], commandFile)
 	}
 	dir := args[1]

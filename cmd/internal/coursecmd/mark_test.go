@@ -2,9 +2,11 @@ package coursecmd
 
 import (
 	"fmt"
+	"net"
 	"os"
 	"os/exec"
 	"path/filepath"
+	"runtime"
 	"strings"
 	"testing"
 
@@ -22,15 +24,19 @@ func TestMarkWritesOneRowForEachStudent(t *testing.T) {
 	inFolderWith(t, map[string]string{
 		"class/ann/src/" + commandFile: "cp 'my node.txt' node.py\npython3 node.py", "class/ann/src/my node.txt": node,
 		"class/=ben\x1b[2J/" + commandFile: "sh -c 'exit 3' ,@x\nnode", "class/cat/node.py": node,
+		"class/dan/" + commandFile: "python3 -c 'import on_his_laptop'",
+		"class/eve/" + commandFile: "python3 node.py", "class/eve/node.py": strings.Replace(node, "id in blocks", "1 / 0", 1),
 	})
 	r := markClass(t, "none")
 	r.Expect(t, 0, "ann", "marks.csv")
-	want := "\ufeffstudent,stages,result,next,why,seeds\n" +
-		"'=ben [2J,0,fail,build,\"`sh -c exit 3 ,'@x` failed (exit status 3)\",1\n" +
-		"ann,2,fail,forks,your node does not follow a valid block,1\n" +
-		"cat,0,unknown,files,\"no command.txt: ask for the whole folder, as a ZIP file\",1\n"
-	if got := testfile.Text(t, "results", marksFile); got != want || strings.ContainsRune(r.Out, 0x1b) {
-		t.Errorf("got\n%s\nwant\n%s\nand the output %q", got, want, r.Out)
+	wantMarks(t, "\ufeffstudent,stages,result,next,why,seeds,",
+		"\n'=ben [2J,0,unknown,build,\"`sh -c exit 3 ,'@x` failed (exit status 3)\",1,",
+		"\nann,2,fail,forks,your node does not follow a valid block,1,,../class/ann,",
+		"\ncat,0,unknown,files,\"no command.txt: ask for the whole folder, as a ZIP file\",1,",
+		"\ndan,0,unknown,genesis,your program ended without an answer (exit status 1): ModuleNotFoundError: No module named 'on_his_laptop'",
+		"\neve,1,fail,headers,your program ended without an answer (exit status 1): ZeroDivisionError")
+	if strings.ContainsRune(r.Out, 0x1b) {
+		t.Errorf("the output is %q", r.Out)
 	}
 	if text := testfile.Text(t, "results/failures/ann/failure.txt"); !strings.Contains(text, "--stage forks --seeds 1") {
 		t.Errorf("the failure lacks its command:\n%s", text)
@@ -38,7 +44,38 @@ func TestMarkWritesOneRowForEachStudent(t *testing.T) {
 	if _, err := os.Stat("class/ann/src/node.py"); err == nil {
 		t.Error("the build has changed the submission")
 	}
+	testfile.Write(t, filepath.Join("results", marksFile), "my own notes")
 	markClass(t, "none").Expect(t, 64, "choose a new folder")
+}
+
+func wantMarks(t *testing.T, rows ...string) {
+	t.Helper()
+	for _, row := range rows {
+		if got := testfile.Text(t, "results", marksFile); !strings.Contains(got, row) {
+			t.Errorf("no row %q in\n%s", row, got)
+		}
+	}
+}
+
+func TestMarkLosesNothingToLateFilesAndOtherClasses(t *testing.T) {
+	one := pythonNode(t, `"block": on_block, `, "")
+	const old = "student,stages,result,next,why,seeds\nold,12,pass,,,7\n" // from 0.5.0
+	inFolderWith(t, map[string]string{
+		"class/ann/" + commandFile: "python3 node.py", "class/ann/node.py": one, "class/ben/node.py": "", "class/zoë_41_905_node.py": one,
+		"late/zoë_LATE_41_906_node.py": one, "late/zoë_LATE_41_907_" + commandFile: `python .\Node.py`,
+		"tuesday/ann/node.py": "", "results/" + marksFile: old,
+	})
+	markClass(t, "none").Expect(t, 0)
+	list := filepath.Join("results", marksFile)
+	testfile.Write(t, list, strings.Replace(testfile.Text(t, list), "ben,0,unknown", "ben,7,oral", 1))
+	testfile.Write(t, "class/ann/"+commandFile, "no-such-language")
+	for _, class := range []string{"class", "late", "tuesday"} {
+		cmdtest.Run(t, "course", "mark", class, "results", "--sandbox", "none", "--seeds", "1", "--timeout", "0").Expect(t, 0)
+	}
+	wantMarks(t, "\nold,12,pass,", "\nann,1,fail,", "\nben,7,oral,", "\nzoë_LATE_41,1,fail,", "\nann,0,unknown,files,")
+	if got := testfile.Text(t, list); strings.Count(got, "\n") != 6 {
+		t.Errorf("want five rows:\n%s", got)
+	}
 }
 
 func TestMarkStopsIfSandboxIsBroken(t *testing.T) {
@@ -51,7 +88,7 @@ func TestMarkStopsIfSandboxIsBroken(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			inFolderWith(t, map[string]string{"class/ann/" + commandFile: "true", "class/ben/" + commandFile: "true", "my box": script})
 			path, _ := filepath.Abs("my box")
-			markClass(t, fmt.Sprintf("sh '%s'", path)).Expect(t, 1, "the sandbox does not work")
+			markClass(t, fmt.Sprintf("sh '%s'", path)).Expect(t, 1, "the sandbox does not work", "AppArmor")
 			if _, err := os.Stat(filepath.Join("results", marksFile)); err == nil {
 				t.Error("marks were written")
 			}
@@ -59,14 +96,22 @@ func TestMarkStopsIfSandboxIsBroken(t *testing.T) {
 	}
 }
 
-// limits is a program that reports the limits of its sandbox, and tries to write the file whose path replaces %q.
-const limits = `import os, resource
-for path in [%q, "/usr/x", "/x", "inside"]:
+// limits is a program that reports what it can do in its sandbox. Its arguments are a port and files of the test.
+const limits = `import multiprocessing, os, pwd, resource, socket, sys
+def tries(name, action):
     try:
-        open(path, "w").close()
-        print("wrote", path)
+        action()
+        print(name)
     except OSError:
         pass
+for path in sys.argv[2:]:
+    tries("read " + path, lambda: open(path))
+    tries("wrote " + path, lambda: open(path, "w"))
+tries("connected", lambda: socket.create_connection(("127.0.0.1", sys.argv[1])))
+tries("wrote inside", lambda: open("inside", "w"))
+tries("shared memory", multiprocessing.Lock)
+tries("has a user", lambda: pwd.getpwuid(0))
+print("read-only", [os.statvfs(path).f_flag & os.ST_RDONLY for path in ("/", "/usr", "/etc")])
 print("limits", [resource.getrlimit(r)[1] for r in (resource.RLIMIT_CPU, resource.RLIMIT_DATA, resource.RLIMIT_NPROC)], os.getuid() != 0)
 `
 
@@ -74,23 +119,38 @@ func TestMarkInBubblewrap(t *testing.T) {
 	if out, err := exec.Command("bwrap", "--unshare-all", "--ro-bind", "/", "/", "/usr/bin/python3", "-V").CombinedOutput(); err != nil {
 		t.Skipf("needs bubblewrap, user namespaces and /usr/bin/python3: %v %s", err, out)
 	}
-	node, outside := pythonNode(t, ", flush=True", "", `"get": on_get, `, ""), filepath.Join(t.TempDir(), "outside")
+	server, err := net.Listen("tcp", "127.0.0.1:0")
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer server.Close()
+	_, port, _ := net.SplitHostPort(server.Addr().String())
 	inFolderWith(t, map[string]string{
-		"class/ann/" + commandFile: "cp node.txt node.py\npython3 node.py", "class/ann/node.txt": node,
-		"class/ben/" + commandFile: "python3 limits.py", "class/ben/limits.py": fmt.Sprintf(limits, outside),
-		"class/cat/" + commandFile: "--bind / / no-such-language",
+		"class/ann/" + commandFile: "cp node.txt node.py\npython3 node.py",
+		"class/ann/node.txt":       pythonNode(t, ", flush=True", "", `"get": on_get, `, ""),
+		"class/ben/limits.py":      limits, "class/cat/" + commandFile: "--bind / / no-such-language", "notes": "the teacher's",
 	})
-	markClass(t, "bubblewrap").Expect(t, 0)
-	for _, row := range []string{"ann,4,fail,gossip,", "cat,0,unknown,genesis,"} {
-		if got := testfile.Text(t, "results", marksFile); !strings.Contains(got, row) {
-			t.Errorf("no row %s in\n%s", row, got)
+	here, _ := os.Getwd()
+	for _, path := range []string{"..", ".", "notes", "class/ann/node.txt"} { // only the sandbox may protect these files
+		if err := os.Chmod(path, 0o777); err != nil {
+			t.Fatal(err)
 		}
 	}
-	want := "── turn 1\nwrote inside\nlimits [600, 2000000000, 256] True\n"
+	testfile.Write(t, "class/ben/"+commandFile, fmt.Sprintf("python3 limits.py %s '%s/notes' '%[2]s/class/ann/node.txt'", port, here))
+	markClass(t, "bubblewrap").Expect(t, 0)
+	wantMarks(t, "ann,4,fail,gossip,", "cat,0,unknown,genesis,")
+	want := "── turn 1\nwrote inside\nshared memory\nhas a user\nread-only [1, 1, 1]\nlimits [600, 2000000000, 256] True\n"
 	if got := testfile.Text(t, "results/failures/ben", logFile); got != want {
 		t.Errorf("got %q, want %q", got, want)
 	}
-	if _, err := os.Stat(outside); err == nil {
-		t.Error("a program has written outside its folder")
+}
+
+func TestSandboxRefusesFilesThatItWouldShow(t *testing.T) {
+	s, err := parseSandbox("bubblewrap")
+	if err != nil || runtime.GOOS != "linux" {
+		t.Skip("bubblewrap needs Linux")
+	}
+	if s.checkHides("/usr/src/class") == nil || s.checkHides("/usrs/class") != nil {
+		t.Error("only the first class is in a folder of the system")
 	}
 }

@@ -1,6 +1,7 @@
 package coursecmd
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -16,15 +17,21 @@ import (
 )
 
 // bubblewrap is the command of `--sandbox bubblewrap`. It limits the memory with --data, because Go and Node.js reserve
-// far more addresses than they use.
+// far more addresses than they use. Go and Java would size their threads and heaps for the whole machine.
 const bubblewrap = `bwrap --unshare-all --unshare-user --disable-userns --die-with-parent --new-session
---ro-bind /usr /usr --ro-bind-try /bin /bin --ro-bind-try /lib /lib
---ro-bind-try /lib64 /lib64 --ro-bind-try /etc/alternatives /etc/alternatives
---proc /proc --dev /dev --remount-ro /dev --size 500000000 --tmpfs /tmp
+--ro-bind /usr /usr --ro-bind /etc /etc --ro-bind-try /bin /bin --ro-bind-try /sbin /sbin
+--ro-bind-try /lib /lib --ro-bind-try /lib64 /lib64 --proc /proc --dev /dev
+--size 50000000 --tmpfs /dev/shm --remount-ro /dev --size 500000000 --tmpfs /tmp
 --bind {} /work --chdir /work --remount-ro /
---clearenv --setenv HOME /tmp --setenv GOMAXPROCS 4
+--clearenv --setenv HOME /tmp --setenv LANG C.UTF-8 --setenv GOMAXPROCS 4
+--setenv JAVA_TOOL_OPTIONS "-Xms16m -Xmx1g -XX:ActiveProcessorCount=2"
 --setenv PATH /usr/local/go/bin:/usr/local/bin:/usr/bin:/bin
 prlimit --cpu=600 --data=2000000000 --nproc=256 --fsize=100000000 --core=0 --`
+
+const sandboxAdvice = `correct --sandbox; bubblewrap needs Linux with user namespaces, and bwrap 0.8 or newer
+  Debian: apt-get install bubblewrap
+  Ubuntu 24.04, whose AppArmor denies user namespaces: apt-get install bubblewrap apparmor-profiles, and then
+    apparmor_parser -r /usr/share/apparmor/extra-profiles/bwrap-userns-restrict`
 
 // nobody is the user and group as which bubblewrap runs if root marks, because root ignores the limit on processes.
 const nobody = 65534
@@ -33,6 +40,7 @@ const nobody = 65534
 type sandbox struct {
 	words    []string // with {} for the student's folder; nil if the teacher has chosen none
 	asNobody bool
+	builtin  bool // whether the command is bubblewrap
 }
 
 func parseSandbox(text string) (sandbox, error) {
@@ -52,9 +60,9 @@ func parseSandbox(text string) (sandbox, error) {
 	}
 	if words[0] == "bwrap" && os.Geteuid() == 0 {
 		drop := strings.Fields(fmt.Sprintf("setpriv --reuid=%d --regid=%d --clear-groups", nobody, nobody))
-		return sandbox{slices.Concat(drop, words), true}, nil
+		return sandbox{slices.Concat(drop, words), true, text == bubblewrap}, nil
 	}
-	return sandbox{words: words}, nil
+	return sandbox{words: words, builtin: text == bubblewrap}, nil
 }
 
 // prepareCommandPrefix returns the words that precede a command in the given folder, which it prepares.
@@ -97,8 +105,20 @@ func (s sandbox) checkCanRunCommands(ctx context.Context) error {
 	if f != nil {
 		why = f.What
 	}
-	return fmt.Errorf("the sandbox does not work, so no marks were written: %s\ncorrect --sandbox; bubblewrap needs Linux with "+
-		"user namespaces, and bwrap 0.8 or newer (Debian: apt-get install bubblewrap)", strings.TrimSpace(why+"\n"+excerpt(output)))
+	why = strings.TrimSpace(why + "\n" + excerpt(output))
+	return fmt.Errorf("the sandbox does not work, so no marks were written: %s\n%s", why, sandboxAdvice)
+}
+
+// checkHides returns an error if one of the paths is in a folder of the system, which bubblewrap shows to all programs.
+func (s sandbox) checkHides(paths ...string) error {
+	for _, path := range paths {
+		resolved, _ := filepath.EvalSymlinks(path) // the path may not exist yet
+		full, _ := filepath.Abs(cmp.Or(resolved, path))
+		if s.builtin && (strings.HasPrefix(full, "/usr/") || strings.HasPrefix(full, "/etc/")) {
+			return fmt.Errorf("the students' programs could read %s: choose a place outside /usr and /etc", full)
+		}
+	}
+	return nil
 }
 
 // createTempFolder creates a temporary folder, and returns the function that removes it.

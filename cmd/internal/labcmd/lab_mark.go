@@ -1,7 +1,6 @@
 package labcmd
 
 import (
-	"bytes"
 	"cmp"
 	"context"
 	"errors"
@@ -11,7 +10,6 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
-	"strconv"
 	"strings"
 	"time"
 
@@ -19,6 +17,7 @@ import (
 
 	"cairn/atomicfile"
 	"cairn/cmd/internal/class/classpage"
+	"cairn/cmd/internal/class/lesson"
 	"cairn/cmd/internal/class/marks"
 	"cairn/cmd/internal/class/submission"
 	"cairn/cmd/internal/cmdutil"
@@ -39,10 +38,10 @@ func labMarkCommand() *cobra.Command {
 			"also be inside tables, office documents, web pages, saved e-mails and ZIP archives.\n\n" +
 			"A link is \"tampered with\" if it was edited. Work \"cannot be checked\" if this\n" +
 			"version of cairn does not repeat its result.\n\n" +
-			"The command also writes the list to a CSV file. If that file exists, your changes\n" +
-			"to it are kept, and new results are added at its end. Beside it, grades.csv has\n" +
-			"one row for each student, for a grade book, and class.html compares the first bets\n" +
-			"with the closing answers. If a student hands in twice, the furthest work counts.\n\n" +
+			"The command merges its results into a list in a CSV file, and derives grades.csv,\n" +
+			"with one row for each student, from that list. Both keep your changes and earlier\n" +
+			"marks. class.html compares the first bets with the closing answers. If a student\n" +
+			"hands in twice, the furthest work counts.\n\n" +
 			fmt.Sprintf("Limits: %d files of up to %d MB each, and %d links. ZIP archives may be larger.",
 				submission.MaxFiles, submission.MaxFileSize>>20, submission.MaxLinks),
 		Example: "  cairn lab mark submissions\n  cairn lab mark submissions.zip --csv marks-monday.csv",
@@ -61,81 +60,69 @@ func (o *markOptions) run(env *cmdutil.Env, args []string) error {
 	if filepath.Ext(target) != ".csv" {
 		return cmdutil.BadInput(fmt.Errorf("--csv %s: the name must end with .csv", target))
 	}
-	if _, err := readMarks(target); err != nil {
+	if _, err := openList(target); err != nil {
 		return err
 	}
 	rows, err := markAll(env, args[0])
 	if err != nil {
 		return err
 	}
-	list, err := readMarks(target) // again, because the teacher may have saved the file in the meantime
+	list, err := openList(target) // again, because the teacher may have saved the file in the meantime
 	if err != nil {
 		return err
 	}
-	kept := list.Merge(rows)
-	if err := atomicfile.Write(target, list.CSV()); err != nil {
+	if err := list.Save(env.Err, list.MergeRows(rows)); err != nil {
 		return err
 	}
-	fmt.Fprintf(env.Err, "the list is also in %s\n", tilde(target))
-	if kept > 0 {
-		fmt.Fprintf(env.Err, "that file keeps your changes and earlier marks, so it differs from these results in %s\n",
-			cmdutil.Plural(kept, "row", "rows"))
+	files := classpage.Files{List: filepath.Base(target)}
+	if files.Grades, err = writeGrades(env, list, target); err != nil {
+		return err
 	}
-	if err := writeClass(env, rows, list, target); err != nil {
+	if err := writeClassPage(env, rows, files, filepath.Join(filepath.Dir(target), "class.html")); err != nil {
 		return err
 	}
 	return env.Show(rows, func(w io.Writer) { writeMarks(w, rows) })
 }
 
-// writeClass writes grades.csv and class.html beside the list of marks. It replaces only files that it has written, and
-// the table only if the teacher has not changed it.
-func writeClass(env *cmdutil.Env, rows []marks.Row, list *marks.List, listPath string) error {
-	files := classpage.Files{List: filepath.Base(listPath), Grades: "grades.csv", GradesContent: list.Grades(marks.Students(rows))}
-	if strings.EqualFold(files.List, files.Grades) {
-		files.Grades = "grades-by-student.csv"
+func openList(path string) (*marks.Table, error) {
+	list, err := marks.List.Open(path)
+	if errors.Is(err, marks.ErrOtherData) {
+		err = fmt.Errorf("%w: choose another name with --csv", err)
 	}
-	gradesPath, pagePath := filepath.Join(filepath.Dir(listPath), files.Grades), filepath.Join(filepath.Dir(listPath), "class.html")
-	oldPage, pageErr := readAtMost(pagePath, submission.MaxFileSize)
-	oldGrades, err := readAtMost(gradesPath, marks.MaxFileSize)
-	if errors.Is(err, fs.ErrNotExist) || bytes.Equal(oldGrades, files.GradesContent) || classpage.Wrote(oldPage, oldGrades) {
-		if err := atomicfile.Write(gradesPath, files.GradesContent); err != nil {
-			return err
-		}
-		fmt.Fprintf(env.Err, "%s has one row for each student\n", tilde(gradesPath))
-	} else {
-		fmt.Fprintf(env.Err, "%s may hold your changes and was not updated: rename it, and mark again to get the current grades\n",
-			tilde(gradesPath))
-		files.Grades = ""
+	if err != nil {
+		return nil, cmdutil.BadInput(err)
 	}
-	if !errors.Is(pageErr, fs.ErrNotExist) && !classpage.IsPage(oldPage) {
-		fmt.Fprintf(env.Err, "%s holds other data and was not changed: rename it, and mark again to get the page of the class\n",
-			tilde(pagePath))
+	return list, nil
+}
+
+// writeGrades updates the table of grades beside the list, and returns its name, or "" if it cannot be read.
+func writeGrades(env *cmdutil.Env, list *marks.Table, listPath string) (name string, err error) {
+	name = "grades.csv"
+	if strings.EqualFold(filepath.Base(listPath), name) {
+		name = "grades-by-student.csv"
+	}
+	grades, err := marks.Grades.Open(filepath.Join(filepath.Dir(listPath), name))
+	if err != nil {
+		fmt.Fprintf(env.Err, "%v; correct or rename it, and mark again to get the grades\n", err)
+		return "", nil
+	}
+	return name, grades.Save(env.Err, grades.MergeGrades(list))
+}
+
+// writeClassPage writes the page of the class. It replaces only a file that it has written.
+func writeClassPage(env *cmdutil.Env, rows []marks.Row, files classpage.Files, path string) error {
+	if old, err := readAtMost(path, submission.MaxFileSize); !errors.Is(err, fs.ErrNotExist) && !classpage.IsPage(old) {
+		fmt.Fprintf(env.Err, "%s holds other data and was not changed: rename it, and mark again to get the page of the class\n", tilde(path))
 		return nil
 	}
 	page, err := classpage.Render(rows, files)
 	if err == nil {
-		err = atomicfile.Write(pagePath, page)
+		err = atomicfile.Write(path, page)
 	}
 	if err == nil {
-		fmt.Fprintf(env.Err, "open %s to see the whole class\n", tilde(pagePath))
+		fmt.Fprintf(env.Err, "open %s to see these students side by side\n", tilde(path))
 	}
 	return err
-}
-
-// readMarks reads a list of marks. If the file does not exist, the list is empty.
-func readMarks(path string) (*marks.List, error) {
-	data, err := readAtMost(path, marks.MaxFileSize)
-	if err != nil && !errors.Is(err, fs.ErrNotExist) {
-		return nil, fmt.Errorf("%s was not changed: %w", path, err)
-	}
-	list, err := marks.Parse(data)
-	switch {
-	case errors.Is(err, marks.ErrNoList):
-		return nil, cmdutil.BadInput(fmt.Errorf("%s holds other data and was not changed (%w): choose another name with --csv", path, err))
-	case err != nil:
-		return nil, cmdutil.BadInput(fmt.Errorf("%s was not changed: %w", path, err))
-	}
-	return list, nil
 }
 
 // readAtMost reads a file of at most limit bytes.
@@ -154,7 +141,7 @@ const markTimeout = 2 * time.Minute
 // markAll returns the marks of all submissions in a folder or file.
 func markAll(env *cmdutil.Env, place string) ([]marks.Row, error) {
 	entries, err := submission.Read(env.Context(), place, func(name string, content []byte) bool {
-		return marks.IsList(name, content) || marks.IsGrades(name, content) || classpage.IsPage(content)
+		return marks.IsTable(name, content) || classpage.IsPage(content)
 	})
 	switch {
 	case errors.Is(err, submission.ErrLimit):
@@ -173,21 +160,38 @@ func markAll(env *cmdutil.Env, place string) ([]marks.Row, error) {
 	return marks.Arrange(slices.Concat(marked...)), err
 }
 
+// studentLine returns the terminal's cells for a student.
+func studentLine(s *marks.Student) []any {
+	right, chapters := "", ""
+	if p := s.Progress(); p != nil {
+		right, chapters = fmt.Sprintf("%d of %d", p.Right(), len(lesson.Chapters)), fmt.Sprintf("%d of %d", p.Finished, len(lesson.Chapters))
+	}
+	var solved, notes []string
+	for _, r := range s.Rows {
+		switch best := s.Best(r.Exercise); {
+		case r.Result == exercise.Solved && r.Exercise != marks.Lesson:
+			solved = append(solved, r.Exercise)
+		case r.Result == exercise.NotSolved && best.Result != exercise.Solved:
+			notes = append(notes, r.Exercise+": "+r.Why)
+		}
+	}
+	name := s.Name + cmdutil.Unless(s.Account == "", " ("+s.Account+")")
+	return []any{name, right, chapters, strings.Join(slices.Compact(solved), " "), strings.Join(append(notes, s.Notes()...), "; ")}
+}
+
 func writeMarks(w io.Writer, rows []marks.Row) {
-	t := cmdutil.Table{{"STUDENT", "EXERCISE", "TRY", "RESULT", "FILE", "WHY"}}
+	t := cmdutil.Table{{"STUDENT", "RIGHT ANSWERS", "CHAPTERS", "SOLVED", "NOTES"}}
+	for _, s := range marks.Students(rows) {
+		t.Row(studentLine(s)...)
+	}
+	t.Print(w, "")
 	count, copies := map[exercise.Outcome]int{}, 0
 	for _, r := range rows {
-		r, try := r.Plain(), ""
-		if r.Try > 0 {
-			try = strconv.Itoa(r.Try)
-		}
-		t.Row(cmp.Or(r.Student, "?"), cmp.Or(r.Exercise, "?"), try, string(r.Result), r.File, r.Why)
 		count[r.Result]++
 		if r.SameAs != "" {
 			copies++
 		}
 	}
-	t.Print(w, "")
 	fmt.Fprintf(w, "%d solved, %d not solved, %d tampered with, %d unreadable",
 		count[exercise.Solved], count[exercise.NotSolved], count[exercise.Tampered], count[exercise.Unreadable])
 	if n := count[exercise.Uncheckable]; n > 0 {

@@ -183,12 +183,13 @@ func TestLabMarkCountsFurthestHandInOfEachStudent(t *testing.T) {
 	if list := testfile.Text(t, dir, "marks.csv"); strings.Count(list, "friday.txt") != 3 || strings.Count(list, "\n") != 4 {
 		t.Errorf("the list does not have three rows of the second file:\n%s", list)
 	}
-	const want = "\ufeffstudent,closing questions right,closing questions answered,chapters finished,question 1,question 2,question 3," +
-		"question 4,question 5,question 6,question 7,question 8,undo-2,safe,heal,traitor,undo-6,note\n" +
-		"SAMPLE 00,6,8,8,0,1,1,1,0,1,1,1,1,1,,,,\n"
-	if got := testfile.Text(t, dir, "grades.csv"); got != want {
-		t.Errorf("got %s\nwant %s", got, want)
-	}
+	wantIn(t, dir, "grades.csv", "\ufeffstudent,closing questions right,closing questions answered,chapters finished,question 1,question 2,"+
+		"question 3,question 4,question 5,question 6,question 7,question 8,undo-2,safe,heal,traitor,undo-6,note,",
+		"\nSAMPLE 00,6,8,8,0,1,1,1,0,1,1,1,1,1,,,,,")
+
+	// Earlier work does not count, also if it is marked alone.
+	cmdtest.Run(t, "lab", "mark", filepath.Join(dir, "monday.txt")).Expect(t, cmdutil.ExitOK, "5 of 8")
+	wantIn(t, dir, "grades.csv", "00,6,8,8,")
 
 	// A second try at a closing question does not count.
 	mine := second.Chapters["mine"]
@@ -201,24 +202,88 @@ func TestLabMarkCountsFurthestHandInOfEachStudent(t *testing.T) {
 	}
 }
 
-func TestLabMarkKeepsEditedGrades(t *testing.T) {
+func wantIn(t *testing.T, dir, name string, texts ...string) {
+	t.Helper()
+	for _, want := range texts {
+		if got := testfile.Text(t, dir, name); !strings.Contains(got, want) {
+			t.Errorf("%s lacks %q:\n%s", name, want, got)
+		}
+	}
+}
+
+func replaceIn(t *testing.T, dir, name, old, with string) {
+	t.Helper()
+	wantIn(t, dir, name, old)
+	saveIn(t, dir, name, strings.Replace(testfile.Text(t, dir, name), old, with, 1))
+}
+
+// oneAnswer returns the file of a student who has finished chapter 3, and answered its closing question.
+func oneAnswer(t *testing.T, name string, number uint64, right bool) string {
+	answer := lesson.Split.ProblemOf(number).Answer
+	if !right {
+		answer = (answer + 1) % len(lesson.Split.Closing.Choices)
+	}
+	chapters := map[string]lesson.Progress{lesson.Split.Name: {Done: true, Closing: &answer}}
+	return handIn(t, lesson.Work{Format: 1, Name: name, Student: number, Chapters: chapters})
+}
+
+func markFile(t *testing.T, dir, name, content string, flags ...string) cmdtest.Result {
+	t.Helper()
+	saveIn(t, dir, name, content)
+	r := cmdtest.Run(t, append([]string{"lab", "mark", filepath.Join(dir, name)}, flags...)...)
+	r.Expect(t, cmdutil.ExitOK)
+	return r
+}
+
+func TestLabMarkLosesNothingToLateFilesAndOtherClasses(t *testing.T) {
 	dir := t.TempDir()
-	work := func(name string, number int) string {
-		return handIn(t, map[string]any{"format": 1, "name": name, "student": number})
+	class := zipOf(t, "a.txt", oneAnswer(t, "=1+1", 1, true), "b.txt", oneAnswer(t, "Bo", 2, false), "c.txt", oneAnswer(t, "Cy", 3, false),
+		"d.txt", oneAnswer(t, "Di", 4, true), "e.txt", "no link")
+	markFile(t, dir, "class.zip", class).Expect(t, cmdutil.ExitOK, "0 of 8", "1 of 8")
+	replaceIn(t, dir, "grades.csv", "Bo,0,", "Bo,5,")
+	replaceIn(t, dir, "marks.csv", "c.txt,1,,,0,,", "c.txt,1,,,1,half,")
+	replaceIn(t, dir, "marks.csv", "Di,", "Diana,")
+	markFile(t, dir, "late.txt", oneAnswer(t, "Copier", 1, true))
+	markFile(t, dir, "tuesday.zip", zipOf(t, "b.txt", oneAnswer(t, "Bo", 9, true)), "--csv", filepath.Join(dir, "tuesday.csv"))
+	for range 2 {
+		wantIn(t, dir, "marks.csv", "no link", "Diana,")
+		wantIn(t, dir, "grades.csv", "\n'=1+1,1,1,1,", "\nBo,5,", "\nCy,1,1,1,", `closing answer 4 is ""half""`, "\nDiana,1,", "\nCopier,1,",
+			"\nBo,1,1,1,", "the same work are in class.zip/a.txt and late.txt")
+		if grades := testfile.Text(t, dir, "grades.csv"); strings.Count(grades, "\n") != 7 {
+			t.Errorf("want six students:\n%s", grades)
+		}
+		markFile(t, dir, "class.zip", class)
 	}
-	saveIn(t, dir, "a.txt", work("=1+1", 1))
-	saveIn(t, dir, "b.txt", work("Bo", 2))
-	saveIn(t, dir, "c.txt", work("Bo", 3))
-	cmdtest.Run(t, "lab", "mark", dir).Expect(t, cmdutil.ExitOK, "3 not solved")
-	grades := testfile.Text(t, dir, "grades.csv")
-	if !strings.Contains(grades, "\n'=1+1,0,0,0,,") || strings.Count(grades, "shares its name with other work") != 2 {
-		t.Error(grades)
+}
+
+func TestLabMarkKnowsStudentsByTheirAccounts(t *testing.T) {
+	dir := t.TempDir()
+	markFile(t, dir, "class.zip", zipOf(t,
+		"pérezlucía_4412_903_a.txt", oneAnswer(t, "Lucia", 1, true), "pérezlucía_LATE_4412_904_b.txt", oneAnswer(t, "Lucía Pérez", 1, true),
+		"Omar Diaz_7_assignsubmission_file/a.txt", oneAnswer(t, "yo", 2, true),
+		"Li Wu_8_assignsubmission_file_a.txt", oneAnswer(t, "yo", 3, true),
+	))
+	wantIn(t, dir, "grades.csv", ",,pérezlucía_4412,", ",,Omar Diaz_7,", ",,Li Wu_8,") // without notes
+	if grades := testfile.Text(t, dir, "grades.csv"); strings.Count(grades, "\n") != 4 {
+		t.Errorf("want three students:\n%s", grades)
 	}
-	edited := strings.Replace(grades, "Bo,0", "Bo,5", 1)
-	saveIn(t, dir, "grades.csv", edited)
-	again := cmdtest.Run(t, "lab", "mark", dir)
-	again.Expect(t, cmdutil.ExitOK, "0 unreadable")
-	if testfile.Text(t, dir, "grades.csv") != edited || !strings.Contains(again.Err, "grades.csv may hold your changes") {
-		t.Error(again.Err)
+}
+
+// The list of 0.5.0 has no closing answers, and its table of grades no fingerprints.
+func TestLabMarkKeepsTablesOfEarlierVersion(t *testing.T) {
+	dir := t.TempDir()
+	for _, name := range []string{"marks.csv", "grades.csv"} {
+		saveIn(t, dir, name, testfile.Text(t, "testdata", "marked-0.5.0", name))
 	}
+	replaceIn(t, dir, "grades.csv", "Bo,0,", "Bo,5,")
+	replaceIn(t, dir, "marks.csv", "Ana,lesson,0,not solved", "Ana,lesson,0,solved")
+	markFile(t, dir, "late.txt", oneAnswer(t, "Late", 3, true))
+	for range 2 {
+		wantIn(t, dir, "grades.csv", "\nAna,1,1,1,", "\nBo,5,1,1,", "\nLate,1,1,1,")
+		if grades := testfile.Text(t, dir, "grades.csv"); strings.Count(grades, "\n") != 4 {
+			t.Errorf("want three students:\n%s", grades)
+		}
+		markFile(t, dir, "class.zip", zipOf(t, "a.txt", oneAnswer(t, "Ana", 1, true), "b.txt", oneAnswer(t, "Bo", 2, false)))
+	}
+	wantIn(t, dir, "marks.csv", "Ana,lesson,0,solved", ",1,,,1,,,,,,,,#1\n")
 }

@@ -147,14 +147,15 @@ func TestLabMarkWritesRowPerStudentAndKeepsEdits(t *testing.T) {
 
 	edited := strings.Replace(testfile.Text(t, dir, "marks.csv"), ",not solved,", ",solved,", 1)
 	edited = strings.Replace(edited, ",,0,unreadable,larger than 50 MB,", "Student 06,traitor,1,solved,shown in the video,", 1)
-	edited += "Cy,safe,1,solved,shown in class,,\n"
+	edited += "Cy,safe,1,solved,shown in class" + strings.Repeat(",", 14) + "\n"
 	saveIn(t, dir, "marks.csv", edited)
 	saveIn(t, dir, "marks-monday.csv", edited)
 	saveIn(t, dir, "late.txt", linkTo(t, traitor(t, "Late", "ORDER3"), nil))
 	again := cmdtest.Run(t, "lab", "mark", dir)
 	again.Expect(t, cmdutil.ExitOK, summary+", 0 tampered with, 3 unreadable; 2 rows share")
 	added, found := strings.CutPrefix(testfile.Text(t, dir, "marks.csv"), edited)
-	if !found || !strings.HasPrefix(added, "Late,traitor,") || strings.Count(added, "\n") != 1 || !strings.Contains(again.Err, "in 3 rows") {
+	if !found || !strings.HasPrefix(added, "Late,traitor,") || strings.Count(added, "\n") != 1 ||
+		!strings.Contains(again.Err, "Student 00") {
 		t.Errorf("%s\n%s", again.Err, added)
 	}
 }

@@ -18,7 +18,7 @@ func TestTablesHaveSizeLimit(t *testing.T) {
 		t.Fatal(err)
 	}
 	cmdtest.Run(t, "sim", "show", "huge.csv").Expect(t, cmdutil.ExitUsage, "huge.csv: the file is larger than 2048 MB")
-	if _, err := readMarks("huge.csv"); err == nil || !strings.Contains(err.Error(), "larger than 16 MB") {
+	if _, err := openList("huge.csv"); err == nil || !strings.Contains(err.Error(), "larger than 16 MB") {
 		t.Errorf("as a list of marks: %v", err)
 	}
 }

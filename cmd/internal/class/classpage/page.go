@@ -2,7 +2,6 @@ package classpage
 
 import (
 	"bytes"
-	"crypto/sha256"
 	_ "embed" // needed to embed the template
 	"fmt"
 	"html/template"
@@ -24,17 +23,9 @@ const signature = "<!doctype html>\n<html lang=\"en\" data-generator=\"cairn lab
 // IsPage reports whether Render has written a file.
 func IsPage(content []byte) bool { return bytes.HasPrefix(content, []byte(signature)) }
 
-// Wrote reports whether a table of grades is still as it was when the page was rendered.
-func Wrote(page, grades []byte) bool {
-	return IsPage(page) && bytes.Contains(page, []byte(checksum(grades)))
-}
-
-func checksum(content []byte) string { return fmt.Sprintf("%x", sha256.Sum256(content)) }
-
 // Files describes the tables beside the page.
 type Files struct {
-	List, Grades  string // their names; Grades is empty if that table was not written
-	GradesContent []byte
+	List, Grades string // their names; Grades is empty if that table was not written
 }
 
 // page is the data of the template.
@@ -54,7 +45,7 @@ type page struct {
 // Render returns the page for the marks of a class.
 func Render(rows []marks.Row, files Files) ([]byte, error) {
 	t, err := template.New("").Funcs(template.FuncMap{
-		"number": number, "plural": english.Plural[int], "checksum": checksum, "escape": url.PathEscape, "join": strings.Join,
+		"number": number, "plural": english.Plural[int], "escape": url.PathEscape, "join": strings.Join,
 	}).Parse(source)
 	if err != nil {
 		return nil, err

@@ -1,6 +1,7 @@
 package classpage
 
 import (
+	"crypto/sha256"
 	"fmt"
 	"slices"
 	"strings"
@@ -50,7 +51,7 @@ func studentsOf(rows []marks.Row, columns []column) (list []*student) {
 	return list
 }
 
-func (s *student) nameHash() string { return checksum([]byte(s.Name)) }
+func (s *student) nameHash() string { return fmt.Sprintf("%x", sha256.Sum256([]byte(s.Name))) }
 
 // withoutCopies returns the students whose work counts in the statistics: of those with the same number, only the
 // first.

@@ -1,2 +1,6 @@
-// Package marks turns submissions into a list of marks, and keeps that list in a CSV file that teachers can edit.
+// Package marks turns submissions into marks, and keeps them in CSV files that teachers can edit.
+//
+// Each such file is a Table, and follows one rule: new results are merged into it, and a row that the teacher has
+// edited stays as it is. A Layout describes its columns: List for a lesson, Grades for what is derived from that, and
+// Course.
 package marks

@@ -1,55 +1,87 @@
 package marks
 
 import (
-	"bytes"
+	"cmp"
+	"path/filepath"
 	"slices"
 	"strconv"
 	"strings"
 
-	"cairn/cmd/internal/class/lesson"
-	"cairn/internal/sheet"
 	"cairn/lab/exercise"
 )
 
-// gradeTitles contains the titles of the first columns of the table of grades.
-var gradeTitles = []string{"student", "closing questions right", "closing questions answered", "chapters finished"}
+// Titles in the table of grades.
+const (
+	rightAnswers = "closing questions right"
+	allAnswers   = "closing questions answered"
+	note         = "note"
+	source       = "from the list"
+)
 
 // gradedExercises lists the exercises that have a column in the table of grades.
 var gradedExercises = []string{UndoTwo, Safe, "heal", "traitor", UndoSix}
 
-// Grades returns a CSV file with one row for each student, which uses the separator of the list. A question or an
-// exercise has 1 if it is right, 0 if it is wrong, and otherwise an empty cell.
-func (l *List) Grades(students []*Student) []byte {
-	header := slices.Clone(gradeTitles)
-	for i := range lesson.Chapters {
-		header = append(header, "question "+strconv.Itoa(i+1))
-	}
-	table := [][]string{slices.Concat(header, gradedExercises, []string{"note"})}
-	for _, s := range students {
-		if s.HasMarks() || s.Rows[0].Student != "" {
-			table = append(table, s.gradeSheetRow())
-		}
-	}
-	return sheet.Encode(table, l.separator)
+var gradeTitles = slices.Concat(
+	[]string{student, rightAnswers, allAnswers, finished}, forEachChapter("question"), gradedExercises, []string{note},
+)
+
+// Grades is the layout with one row for each student of a List. A question or an exercise has 1 if it is right, 0 if it
+// is wrong, and otherwise an empty cell. The tables of 0.5.0 have no fingerprints.
+var Grades = &Layout{
+	titles:   gradeTitles,
+	required: 2,
+	added:    []string{account, source},
+	matches: []func(was, now cells) bool{
+		sameID,
+		func(was, now cells) bool { return was[fingerprint] == "" && sameGrades(was, now) },
+		func(was, now cells) bool { // the id changes when the student's number or account becomes known
+			return (was[fingerprint] == "" || was[source] == now[source]) && was.owner().is(now.owner())
+		},
+	},
+	repeats: sameGrades,
 }
 
-func (s *Student) gradeSheetRow() []string {
-	row := []string{sheet.Guard(s.Name), "", "", ""}
-	var closing map[string]bool
-	if p := s.Progress(); p != nil {
-		row[1], row[2], row[3] = strconv.Itoa(p.Right()), strconv.Itoa(len(p.Closing)), strconv.Itoa(p.Finished)
-		closing = p.Closing
+func sameGrades(was, now cells) bool {
+	return !slices.ContainsFunc(gradeTitles, func(title string) bool { return was[title] != now[title] })
+}
+
+// MergeGrades derives the grades from a List, and merges them into a table of Grades. It returns the
+// students whose rows differ from those grades. The students of other lists stay.
+func (t *Table) MergeGrades(list *Table) (kept []string) {
+	name := filepath.Base(list.path)
+	if len(t.rows) == 0 {
+		t.separator = list.separator
 	}
-	for _, c := range lesson.Chapters {
-		right, answered := closing[c.Name]
-		row = append(row, point(right, answered))
+	var rows []Row
+	for _, s := range list.savedRows() {
+		rows = append(rows, s.was.row())
+	}
+	findCopies(rows)
+	var results []cells
+	for _, s := range Students(rows) {
+		if s.HasMarks() || s.Account != "" || s.Rows[0].Student != "" {
+			results = append(results, s.grades(name))
+		}
+	}
+	return t.merge(results, func(was cells) bool { return was[source] == name })
+}
+
+func (s *Student) grades(list string) cells {
+	c := cells{student: s.Name, account: s.Account, source: list, note: strings.Join(s.Notes(), "; ")}
+	if p := s.Progress(); p != nil {
+		c[rightAnswers], c[allAnswers] = strconv.Itoa(p.Right()), strconv.Itoa(len(p.Closing))
+		c.setProgress(p, "question")
 	}
 	for _, name := range gradedExercises {
 		r := s.Best(name)
 		marked := r != nil && r.HasMark()
-		row = append(row, point(marked && r.Result == exercise.Solved, marked))
+		c[name] = point(marked && r.Result == exercise.Solved, marked)
 	}
-	return append(row, sheet.Guard(strings.Join(s.Notes(), "; ")))
+	id := []string{cmp.Or(s.Account, nameKey(s.Name))}
+	if s.Number != nil {
+		id = append(id, strconv.FormatUint(*s.Number, 10))
+	}
+	return Grades.seal(digest(id...), c)
 }
 
 func point(right, marked bool) string {
@@ -60,16 +92,4 @@ func point(right, marked bool) string {
 		return "1"
 	}
 	return "0"
-}
-
-// IsGrades reports whether a file is a table of grades, possibly edited.
-func IsGrades(name string, data []byte) bool {
-	if !strings.Contains(strings.ToLower(name), ".csv") || len(data) > MaxFileSize || bytes.Contains(data, []byte("run=")) {
-		return false
-	}
-	text, err := sheet.Decode(data)
-	if err == nil {
-		_, err = sheet.Parse(text, gradeTitles[:2]...)
-	}
-	return err == nil
 }

@@ -1,107 +1,159 @@
 package marks
 
 import (
-	"cmp"
-	"errors"
+	"bytes"
 	"fmt"
 	"slices"
 	"strconv"
 	"strings"
 
+	"cairn/cmd/internal/class/lesson"
 	"cairn/internal/sheet"
+	"cairn/lab/exercise"
 )
 
-// The columns that the program fills, as indexes of titles and of the type cells.
+// Titles in the list of a lesson.
 const (
-	student = iota
-	task
-	try
-	result
-	why
-	file
-	fingerprint // Row.id and a checksum of the other cells; the lists of 0.3.0 lack this column
+	task         = "exercise"
+	try          = "try"
+	number       = "number of the work"
+	finished     = "chapters finished"
+	otherAnswers = "other answers in"
 )
 
-var titles = cells{"student", "exercise", "try", "result", "why", "file", "fingerprint"}
+// List is the layout of the marks of a lesson, with one row for each Row. The lists of 0.3.0 have no fingerprints.
+var List = &Layout{
+	titles:   []string{student, task, try, result, why, file},
+	required: 6,
+	added:    slices.Concat([]string{finished}, forEachChapter("closing answer"), []string{otherAnswers, account, number}),
+	matches: []func(was, now cells) bool{
+		func(was, now cells) bool { return was[file] == now[file] && was[fingerprint] == now[fingerprint] },
+		func(was, now cells) bool { return was[file] == now[file] && sameID(was, now) },
+		func(was, now cells) bool { return sameID(was, now) && was.owner().is(now.owner()) }, // a copy has the same id
+		func(was, now cells) bool { return sameAttempt(was, now) && repeatsMark(was, now) },
+		func(was, now cells) bool { return sameAttempt(was, now) && was[result] == now[result] },
+		func(was, now cells) bool {
+			// If the row still has the form of a failed check, the teacher has not changed the mark: the student has
+			// replaced the file with a better solution, which must not be hidden.
+			improved := was[result] == string(exercise.NotSolved) && strings.Contains(was[why], ": ") && now[result] == string(exercise.Solved)
+			return sameAttempt(was, now) && !improved
+		},
+	},
+	repeats: repeatsMark,
+	outranks: func(was, now cells) bool {
+		a, b := was.row(), now.row()
+		further := a.File != b.File && (a.Progress == nil) == (b.Progress == nil) && compareWork(&a, &b) > 0
+		return a.HasMark() && b.Result == exercise.Uncheckable || further
+	},
+}
 
-// cells contains the cells of a row that the program fills.
-type cells [fingerprint + 1]string
+// forEachChapter returns a numbered title for each chapter.
+func forEachChapter(title string) (titles []string) {
+	for i := range lesson.Chapters {
+		titles = append(titles, fmt.Sprintf("%s %d", title, i+1))
+	}
+	return titles
+}
 
-// cells returns the row as it is written to a list.
+func repeatsMark(was, now cells) bool {
+	return was[result] == now[result] && strings.Contains(now[why], was[why])
+}
+
+// sameAttempt reports whether a row without a fingerprint describes the same attempt in the same file as a result. For
+// a solution in an archive, 0.3.0 named only the archive.
+func sameAttempt(was, now cells) bool {
+	if was[fingerprint] != "" || was[student] != now[student] || was[task] != now[task] || was[try] != now[try] {
+		return false
+	}
+	saved := strings.ReplaceAll(was[file], `\`, "/")
+	return saved == now[file] || now[student] != "" && strings.HasPrefix(now[file], saved+"/")
+}
+
+// MergeRows merges results into a List, and returns the students whose rows differ from their results. It removes the
+// rows of replaced hand-ins, and of errors in files that can now be read.
+func (t *Table) MergeRows(rows []Row) (kept []string) {
+	var results []cells
+	for _, r := range rows {
+		results = append(results, r.cells())
+	}
+	return t.merge(results, func(was cells) bool {
+		readAgain := func(now cells) bool { return strings.HasPrefix(now[file]+"/", was[file]+"/") }
+		isFile := func(name string) bool { return sheet.Guard(oneLine(name, 1000)) == was[file] }
+		replaces := func(r Row) bool { return was.id() == r.id && slices.ContainsFunc(r.Replaces, isFile) }
+		return was[result] == string(exercise.Unreadable) && slices.ContainsFunc(results, readAgain) || slices.ContainsFunc(rows, replaces)
+	})
+}
+
+// cells returns the row as it is written to a List.
 func (r Row) cells() cells {
 	r = r.Plain()
-	c := cells{r.Student, r.Exercise, strconv.Itoa(r.Try), string(r.Result), r.Why, r.File}.withFormulasEscaped()
-	c[fingerprint] = "f" + r.id + "-" + c.checksum() // with a letter first, so that no spreadsheet reads it as a number
-	return c
+	c := cells{
+		student: r.Student, task: r.Exercise, try: strconv.Itoa(r.Try), result: string(r.Result), why: r.Why, file: r.File,
+		account: r.Account, otherAnswers: r.OtherAnswers,
+	}
+	if r.Number != nil {
+		c[number] = fmt.Sprintf("#%d", *r.Number) // as text, which no spreadsheet rounds
+	}
+	if r.Progress != nil {
+		c.setProgress(r.Progress, "closing answer")
+	}
+	return List.seal(r.id, c)
 }
 
-func (c cells) checksum() string { return digest(c[:fingerprint]...) }
-
-// withFormulasEscaped keeps spreadsheet programs from executing the cells. Guarding the result again does not change
-// it.
-func (c cells) withFormulasEscaped() cells {
-	for i := range c {
-		c[i] = sheet.Guard(c[i])
+func (c cells) setProgress(p *Progress, title string) {
+	c[finished] = strconv.Itoa(p.Finished)
+	for i, title := range forEachChapter(title) {
+		right, answered := p.Closing[lesson.Chapters[i].Name]
+		c[title] = point(right, answered)
 	}
-	return c
 }
 
-// List is the content of a CSV file with marks, including everything that a teacher has added to it.
-type List struct {
-	separator rune
-	above     [][]string // rows above the header
-	header    []string
-	rows      [][]string
-	columns   [len(titles)]int // position of each title in the header
+// row returns a row of a List, with the teacher's corrections. It has no bets and no attacks.
+func (c cells) row() Row {
+	r := Row{
+		Student: c[student], Account: c[account], Exercise: strings.ToLower(c[task]), Result: exercise.Outcome(strings.ToLower(c[result])),
+		Why: c[why], File: c[file], OtherAnswers: c[otherAnswers], id: c.id(),
+	}
+	r.Try, _ = r.readCount(c, try, 1<<30)
+	if n, err := strconv.ParseUint(strings.TrimPrefix(c[number], "#"), 10, 64); err == nil {
+		r.Number = &n
+	}
+	p := &Progress{Closing: map[string]bool{}}
+	for i, title := range forEachChapter("closing answer") {
+		if points, answered := r.readCount(c, title, 1); answered {
+			p.Closing[lesson.Chapters[i].Name] = points == 1
+		}
+	}
+	var counted bool
+	if p.Finished, counted = r.readCount(c, finished, len(lesson.Chapters)); counted || len(p.Closing) > 0 {
+		r.Progress = p
+	}
+	return r
 }
 
-// ErrNoList is returned by Parse for a file that is not a list of marks.
-var ErrNoList = fmt.Errorf("no row has the titles %s", strings.Join(titles[:fingerprint], ", "))
-
-// Parse reads a list as this or an earlier version has written it, or as a spreadsheet program has saved it. An empty
-// file is an empty list.
-func Parse(data []byte) (*List, error) {
-	text, err := sheet.Decode(data)
-	if err != nil {
-		return nil, err
+// readCount returns the whole number in a cell. If the cell has another value, it adds a note to the row.
+func (r *Row) readCount(c cells, title string, most int) (n int, ok bool) {
+	x, ok := sheet.Number(strings.Replace(c[title], ",", ".", 1), '.')
+	ok = ok && x >= 0 && x <= float64(most) && x == float64(int(x))
+	if !ok && !sheet.Missing(c[title]) {
+		r.unread = append(r.unread, fmt.Sprintf("%s is %q in the list, and does not count: write a whole number up to %d", title, c[title], most))
 	}
-	s, err := sheet.Parse(cmp.Or(text, strings.Join(titles[:], ",")), titles[:fingerprint]...)
-	if errors.Is(err, sheet.ErrNoHeader) {
-		return nil, ErrNoList
+	if !ok {
+		return 0, false
 	}
-	if err != nil {
-		return nil, err
-	}
-	if s.Column(titles[fingerprint]) < 0 {
-		s.Header.Cells = append(s.Header.Cells, titles[fingerprint])
-	}
-	l := &List{separator: s.Separator, header: s.Header.Cells}
-	for i, title := range titles {
-		l.columns[i] = s.Column(title)
-	}
-	for _, row := range s.Above {
-		l.above = append(l.above, row.Cells)
-	}
-	for _, row := range s.Rows {
-		l.rows = append(l.rows, append(row.Cells, make([]string, len(l.header)-len(row.Cells))...))
-	}
-	return l, nil
+	return int(x), true
 }
 
-// MaxFileSize is the size in bytes of the largest list of marks. It is far more than the largest folder needs; parsing
-// takes several times as much memory.
-const MaxFileSize = 16 << 20
+func (c cells) owner() owner { return owner{c[student], c[account]} }
 
-// IsList reports whether a file is a list of marks.
-func IsList(name string, data []byte) bool {
+// IsTable reports whether a file is a List or a table of Grades, possibly edited, and contains no work.
+func IsTable(name string, data []byte) bool {
 	if !strings.Contains(strings.ToLower(name), ".csv") || len(data) == 0 || len(data) > MaxFileSize {
 		return false
 	}
-	_, err := Parse(data)
-	return err == nil
-}
-
-// CSV returns the content of the file.
-func (l *List) CSV() []byte {
-	return sheet.Encode(slices.Concat(l.above, [][]string{l.header}, l.rows), l.separator)
+	if _, err := List.parse(name, data); err == nil {
+		return true
+	}
+	_, err := Grades.parse(name, data)
+	return err == nil && !bytes.Contains(data, []byte("run="))
 }

@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"cairn/cmd/internal/class/submission"
+	"cairn/internal/sheet"
 	"cairn/lab/exercise"
 )
 
@@ -25,15 +26,15 @@ var (
 	sorry = row("", exercise.Unreadable, "no link", "cy.txt")
 )
 
-// merged returns a list after Merge, and the number of kept rows.
+// merged returns a list after a merge, and the number of students whose rows differ from their results.
 func merged(t *testing.T, list string, results ...Row) (string, int) {
 	t.Helper()
-	l, err := Parse([]byte(list))
+	l, err := List.parse("marks.csv", []byte(list))
 	if err != nil {
 		t.Fatal(err)
 	}
-	kept := l.Merge(results)
-	return string(l.CSV()), kept
+	kept := l.MergeRows(results)
+	return string(l.csv()), len(kept)
 }
 
 // visible returns a list without the byte-order mark and the fingerprints.
@@ -62,9 +63,9 @@ func TestMergeKeepsTeacherEdits(t *testing.T) {
 		{"result", []string{"not solved", "solved"}, header + anaLine + strings.Replace(boLine, "not ", "", 1) + cyLine, 1},
 		{"name", []string{"Ana,", "Ana Díaz,"}, header + "Ana Díaz" + anaLine[3:] + boLine + cyLine, 1},
 		{"emptied cell", []string{"too deep: 4 is enough", ""}, header + anaLine + "Bo,safe,1,not solved,,all.zip/bo.txt\n" + cyLine, 1},
-		{"row of an error", []string{"unreadable", "ill"}, header + anaLine + boLine + ",,0,ill,no link,cy.txt\n" + cyLine, 1},
-		{"added row", []string{"Bo,", "Dee,safe,1,=1+1\nBo,"}, header + anaLine + "Dee,safe,1,=1+1,,,\n" + boLine + cyLine, 1},
-		{"copied row", []string{anaSaved, "Dee" + anaSaved[3:] + anaSaved}, header + "Dee" + anaLine[3:] + anaLine + boLine + cyLine, 1},
+		{"row of an error", []string{"unreadable", "ill"}, header + anaLine + boLine + ",,0,ill,no link,cy.txt\n" + cyLine, 0},
+		{"added row", []string{"Bo,", "Dee,safe,1,=1+1\nBo,"}, header + anaLine + "Dee,safe,1,=1+1,,,\n" + boLine + cyLine, 0},
+		{"copied row", []string{anaSaved, "Dee" + anaSaved[3:] + anaSaved}, header + "Dee" + anaLine[3:] + anaLine + boLine + cyLine, 0},
 		{
 			"column, title, semicolons, line ends",
 			[]string{
@@ -73,7 +74,7 @@ func TestMergeKeepsTeacherEdits(t *testing.T) {
 			},
 			"Class 5;;\ngrade;student;exercise;try;result;why;file\n1,5;Ana;safe;1;solved;;all.zip/ana.txt\n" +
 				";Bo;safe;1;not solved;too deep: 4 is enough;all.zip/bo.txt\n\"ask\nhim\";;;0;unreadable;no link;cy.txt\n;Cy;safe;1;solved;;cy.txt\n",
-			1,
+			0,
 		},
 	} {
 		second, kept := merged(t, strings.NewReplacer(c.edits...).Replace(first), ana, bo, cy)
@@ -91,6 +92,7 @@ func TestMergeHandlesRenamedAndRemovedSubmissions(t *testing.T) {
 	edited := strings.Replace(first, "not solved", "half", 1)
 	unchecked := row("Ana", exercise.Uncheckable, "newer", ana.File)
 	tooEarly, _ := merged(t, "", unchecked)
+	withError, _ := merged(t, "", sorry)
 	for name, c := range map[string]struct {
 		list    string
 		results []Row
@@ -101,9 +103,10 @@ func TestMergeHandlesRenamedAndRemovedSubmissions(t *testing.T) {
 			[]Row{row("Bo", bo.Result, bo.Why, "new.zip/bo.txt"), row("Ana", ana.Result, "", "new.zip/ana.txt")},
 			strings.Replace(anaLine, "all", "new", 1) + strings.Replace(boLine, "not solved", "half", 1),
 		},
-		"removed archive":     {first, []Row{cy}, anaLine + boLine + cyLine},
-		"no longer checkable": {first, []Row{unchecked, bo}, anaLine + boLine},
-		"checkable now":       {tooEarly, []Row{ana}, anaLine},
+		"removed archive":       {first, []Row{cy}, anaLine + boLine + cyLine},
+		"no longer checkable":   {first, []Row{unchecked, bo}, anaLine + boLine},
+		"error in another file": {withError, []Row{ana}, ",,0,unreadable,no link,cy.txt\n" + anaLine},
+		"checkable now":         {tooEarly, []Row{ana}, anaLine},
 	} {
 		if got, _ := merged(t, c.list, c.results...); visible(got) != header+c.want {
 			t.Errorf("%s:\n%s", name, got)
@@ -141,7 +144,7 @@ func TestCSVContainsNoFormulas(t *testing.T) {
 		"Jean-Luc O'Neill": "Jean-Luc O'Neill", "می\u200cخواهم": "می\u200cخواهم",
 	} {
 		r := Row{Student: text, Exercise: text, Result: exercise.Solved, Why: text, File: text, id: "1"}
-		if c := r.cells(); !slices.Equal(c[:fingerprint], []string{want, want, "0", "solved", want, want}) {
+		if c := r.cells(); !slices.Equal([]string{c[student], c[task], c[why], c[file]}, []string{want, want, want, want}) {
 			t.Errorf("%q is written as %q", text, c)
 		}
 	}
@@ -170,7 +173,7 @@ func TestArrangeFlagsDuplicateSolutions(t *testing.T) {
 
 func TestParseRejectsFilesThatAreNotMarkLists(t *testing.T) {
 	for _, file := range []string{"my own notes", "student,grade\nAna,1\n"} {
-		if _, err := Parse([]byte(file)); !errors.Is(err, ErrNoList) || IsList("a.csv", []byte(file)) {
+		if _, err := List.parse("a.csv", []byte(file)); !errors.Is(err, sheet.ErrNoHeader) || IsTable("a.csv", []byte(file)) {
 			t.Errorf("%q: %v", file, err)
 		}
 	}

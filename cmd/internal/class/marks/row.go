@@ -21,6 +21,7 @@ type Row struct {
 	Result   exercise.Outcome `json:"result"`
 	Why      string           `json:"why"`
 	File     string           `json:"file"`
+	Account  string           `json:"account,omitempty"` // on the learning platform from which File comes
 	SameAs   string           `json:"same_as,omitempty"` // another file that contains the same solution
 
 	Replaces     []string `json:"replaces,omitempty"`      // the student's other hand-ins, whose marks for this exercise do not count
@@ -33,24 +34,36 @@ type Row struct {
 	id string // hash of the student's name, actions and answer; of Number and Exercise; or of File if there is no solution
 
 	fileExtent []int // how much work the row's whole lesson contains; see Row.progressCounts
+
+	copies int      // number of files like SameAs
+	unread []string // notes about the cells that could not be read, if the row comes from a List
 }
 
 // Mark returns the rows for an entry: one for a link, and several for a lesson. The arguments version and ended are
 // those of exercise.Grade.
-func Mark(e submission.Entry, version string, ended func() error) []Row {
+func Mark(e submission.Entry, version string, ended func() error) (rows []Row) {
 	if e.Lesson != nil {
-		return markLesson(e, version, ended)
+		rows = markLesson(e, version, ended)
+	} else {
+		rows = []Row{markLink(e, version, ended)}
 	}
+	for i := range rows {
+		rows[i].Account = submission.Account(e.Path)
+	}
+	return rows
+}
+
+func markLink(e submission.Entry, version string, ended func() error) Row {
 	row := newRow(e)
 	if e.Err != nil {
 		row.Result, row.Why = exercise.Unreadable, e.Err.Error()
-		return []Row{row}
+		return row
 	}
 	row.Result, row.Why = exercise.Grade(e.Solution, version, ended)
 	if row.Exercise == Safe && row.HasMark() {
 		row.Shop = shopInLink(e.Solution)
 	}
-	return []Row{row}
+	return row
 }
 
 // HasMark reports whether the row's solution was checked, and is either solved or not solved.
@@ -76,26 +89,21 @@ func digest(texts ...string) string {
 }
 
 // Arrange returns the rows that count, sorted by student. It adds a remark to all rows whose link is also in another
-// file, or whose lesson is also in one with another name. It cannot tell which of the files is the original.
+// file, or whose lesson is also in that of another student. It cannot tell which of the files is the original.
 func Arrange(rows []Row) []Row {
 	rows = withoutReplaced(rows)
-	byID := map[string][]*Row{}
-	for i := range rows {
-		byID[rows[i].id] = append(byID[rows[i].id], &rows[i])
-	}
+	findCopies(rows)
 	for i := range rows {
 		r := &rows[i]
-		others := r.suspectedCopyFiles(byID[r.id])
-		if len(others) == 0 {
+		if r.copies == 0 {
 			continue
 		}
-		r.SameAs = others[0]
 		remark := "copy: the same solution is in " + r.SameAs
 		if r.Number != nil {
 			remark = "copy: a version of this work is in " + r.SameAs
 		}
-		if len(others) > 1 {
-			remark += fmt.Sprintf(" and %d more", len(others)-1)
+		if r.copies > 1 {
+			remark += fmt.Sprintf(" and %d more", r.copies-1)
 		}
 		r.Why = strings.TrimSuffix(remark+"; "+r.Why, "; ")
 	}
@@ -106,25 +114,34 @@ func Arrange(rows []Row) []Row {
 	return rows
 }
 
-// suspectedCopyFiles returns the files of those rows with the same id that may be from another student.
-func (r *Row) suspectedCopyFiles(same []*Row) (files []string) {
-	seen := map[string]bool{}
-	for _, other := range same {
-		differs := other.File != r.File
-		if r.Number != nil {
-			differs = nameKey(other.Student) != nameKey(r.Student)
-		}
-		if differs && !seen[other.File] {
-			seen[other.File], files = true, append(files, other.File)
+// findCopies records in each row the files with the same id that may be from another student.
+func findCopies(rows []Row) {
+	byID := map[string][]*Row{}
+	for i := range rows {
+		if r := &rows[i]; r.id != "" {
+			byID[r.id] = append(byID[r.id], r)
 		}
 	}
-	return files
+	for i := range rows {
+		r, seen := &rows[i], map[string]bool{}
+		for _, other := range byID[r.id] {
+			differs := other.File != r.File
+			if r.Number != nil {
+				differs = !r.owner().is(other.owner())
+			}
+			if differs {
+				seen[other.File], r.SameAs = true, cmp.Or(r.SameAs, other.File)
+			}
+		}
+		r.copies = len(seen)
+	}
 }
 
 // Plain returns the row with texts that are fit for a table. Students choose these texts, so they may be very long, or
 // contain line breaks and characters that reverse the direction of the rest of the line.
 func (r Row) Plain() Row {
 	r.Student, r.Exercise, r.Why, r.File = oneLine(r.Student, 100), oneLine(r.Exercise, 30), oneLine(r.Why, 1000), oneLine(r.File, 1000)
+	r.Account = oneLine(r.Account, 100)
 	return r
 }
 

@@ -14,35 +14,51 @@ import (
 
 // Student contains the rows of one student, or of a file in which no work was found.
 type Student struct {
-	Name   string  // the student's name, or the file's if there is none
-	Number *uint64 // see Row.Number; nil if the student has handed in only links
-	Rows   []Row
+	Name    string  // the student's name, or the file's if there is none
+	Account string  // see Row.Account
+	Number  *uint64 // see Row.Number; nil if the student has handed in only links
+	Rows    []Row
 
-	namesake bool // whether another Student has the same name
+	namesake bool // whether another Student has the same owner
+}
+
+// owner says who has handed in a piece of work.
+type owner struct{ name, account string }
+
+func (r *Row) owner() owner     { return owner{r.Student, r.Account} }
+func (s *Student) owner() owner { return owner{s.Name, s.Account} }
+
+// is compares the accounts if both are known, because students can type any name.
+func (o owner) is(other owner) bool {
+	if o.account != "" && other.account != "" {
+		return o.account == other.account
+	}
+	return nameKey(o.name) == nameKey(other.name)
 }
 
 // nameKey is the same for all ways to type one name.
 func nameKey(name string) string { return strings.ToLower(norm.NFC.String(name)) }
 
-// Students groups rows by student. Lessons with the same name and different numbers are from different students. A link
-// has only a name, so it belongs to the first student with that name.
-func Students(rows []Row) []*Student {
-	var list []*Student
-	byName := map[string][]*Student{}
+// Students groups rows by their owner. Lessons with different numbers are from different students. A link has no
+// number, so it belongs to the first student of its owner.
+func Students(rows []Row) (list []*Student) {
 	for _, r := range rows {
 		r = r.Plain()
-		name := cmp.Or(r.Student, r.File)
-		key := nameKey(name)
-		i := slices.IndexFunc(byName[key], func(s *Student) bool { return s.Number == nil || r.Number == nil || *s.Number == *r.Number })
+		o := owner{cmp.Or(r.Student, r.File), r.Account}
+		i := slices.IndexFunc(list, func(s *Student) bool {
+			return (s.Number == nil || r.Number == nil || *s.Number == *r.Number) && s.owner().is(o)
+		})
 		if i < 0 {
-			list = append(list, &Student{Name: name})
-			i, byName[key] = len(byName[key]), append(byName[key], list[len(list)-1])
+			i, list = len(list), append(list, &Student{Name: o.name})
 		}
-		s := byName[key][i]
-		s.Number, s.Rows = cmp.Or(s.Number, r.Number), append(s.Rows, r)
+		s := list[i]
+		if len(s.Rows) > 0 && s.Name == s.Rows[0].File {
+			s.Name = cmp.Or(r.Student, s.Name)
+		}
+		s.Account, s.Number, s.Rows = cmp.Or(s.Account, r.Account), cmp.Or(s.Number, r.Number), append(s.Rows, r)
 	}
 	for _, s := range list {
-		s.namesake = len(byName[nameKey(s.Name)]) > 1
+		s.namesake = slices.ContainsFunc(list, func(other *Student) bool { return other != s && s.owner().is(other.owner()) })
 	}
 	return list
 }
@@ -89,6 +105,7 @@ func (s *Student) HasMarks() bool { return slices.ContainsFunc(s.Rows, Row.HasMa
 func (s *Student) Notes() (notes []string) {
 	var copies []string
 	for _, r := range s.Rows {
+		notes = append(notes, r.unread...)
 		if r.SameAs != "" {
 			copies = append(copies, r.File, oneLine(r.SameAs, 1000))
 		}
@@ -112,16 +129,13 @@ func (s *Student) Notes() (notes []string) {
 // withoutReplaced returns the rows that count. Of the marks that one student has for one exercise of a lesson, that is
 // the one for the furthest work. Rows without a mark always remain, because the teacher must look at them.
 func withoutReplaced(rows []Row) (counted []Row) {
-	type key struct{ id, name string }
-	places := map[key]int{}
 	for _, r := range rows {
-		k := key{r.id, nameKey(r.Student)}
-		i, found := places[k]
+		i := slices.IndexFunc(counted, func(c Row) bool {
+			return c.id == r.id && c.HasMark() && c.owner().is(r.owner())
+		})
 		switch {
-		case r.Number == nil || !r.HasMark():
+		case r.Number == nil || !r.HasMark() || i < 0:
 			counted = append(counted, r)
-		case !found:
-			places[k], counted = len(counted), append(counted, r)
 		case r.supersedes(&counted[i]):
 			counted[i] = r.withReplacedRow(counted[i])
 		default:

@@ -11,7 +11,6 @@ import (
 	"os"
 	"path"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
 )
@@ -25,17 +24,15 @@ type Class struct {
 // Student is one student's files and folders.
 type Student struct {
 	Name   string
+	Path   string // absolute path of the first file or folder; an archive counts as a folder
 	files  fs.FS
 	paths  []string // in files
 	marker string
 }
 
-// platformName matches the names that Moodle, Blackboard and Canvas give to each of a student's files. The first group
-// that matches identifies the student.
-var platformName = regexp.MustCompile(`^(?:(.+_\d+)_assignsubmission_|(.+_attempt_\d{4}(?:-\d\d){5})|([a-z]+(?:_LATE)?_\d+)_\d+_)`)
-
 // OpenClass opens a folder or ZIP archive. Each of its entries is a student. If it has only one entry, and that
-// contains several programs, this entry is the class. If it is a program itself, it is the only student.
+// contains several programs, this entry is the class. If it is a program itself, or has one and a name from a learning
+// platform, it is the only student.
 func OpenClass(place, marker string) (*Class, error) {
 	info, err := os.Stat(place)
 	if err != nil {
@@ -53,12 +50,18 @@ func OpenClass(place, marker string) (*Class, error) {
 		c.Close()
 		return nil, cmp.Or(err, fmt.Errorf("%s is empty", place))
 	}
-	if _, err := fs.Stat(files, marker); err == nil {
-		full, _ := filepath.Abs(place) // after an error, the name is "."
-		c.Students = []Student{{studentName(filepath.Base(full)), files, []string{"."}, marker}}
+	full, _ := filepath.Abs(place) // after an error, the name is "."
+	isHandIn := Account(filepath.Base(full)) != "" && len(shallowest(files, ".", c.Students[0].isMarker)) == 1
+	if _, err := fs.Stat(files, marker); err == nil || isHandIn {
+		c.Students = []Student{{Name: studentName(filepath.Base(full)), files: files, paths: []string{"."}, marker: marker}}
+	}
+	for i, s := range c.Students {
+		c.Students[i].Path = filepath.Join(full, s.paths[0])
 	}
 	return c, nil
 }
+
+func (s Student) isMarker(name string) bool { return strings.EqualFold(name, s.marker) }
 
 // Close closes the archive of the class.
 func (c *Class) Close() {
@@ -87,8 +90,8 @@ func isLitter(name string) bool {
 }
 
 func studentName(file string) string {
-	if m := platformName.FindStringSubmatch(file); m != nil {
-		return m[1] + m[2] + m[3]
+	if student, _ := cutPlatformPrefix(file); student != "" {
+		return student
 	}
 	if isArchive(file) {
 		return strings.TrimSuffix(file, path.Ext(file))
@@ -143,12 +146,16 @@ func shallowest(files fs.FS, folder string, matches func(name string) bool) (fou
 func (s Student) Unpack(ctx context.Context, to string) (program string, err error) {
 	c := &copier{left: maxContents}
 	for _, name := range s.paths {
-		if err := c.copy(ctx, s.files, name, filepath.Join(to, path.Base(name))); err != nil {
+		_, own := cutPlatformPrefix(path.Base(name))
+		if _, err := os.Lstat(filepath.Join(to, own)); err == nil || !filepath.IsLocal(own) { // also if nothing is left of the name
+			own = path.Base(name)
+		}
+		if err := c.copy(ctx, s.files, name, filepath.Join(to, own)); err != nil {
 			return "", err
 		}
 	}
 	for range maxNesting {
-		found := shallowest(os.DirFS(to), ".", func(name string) bool { return strings.EqualFold(name, s.marker) })
+		found := shallowest(os.DirFS(to), ".", s.isMarker)
 		switch {
 		case len(found) == 1:
 			program = filepath.Join(to, path.Dir(found[0]))

@@ -62,6 +62,13 @@ func TestOpenClassFindsOneProgramForEachStudent(t *testing.T) {
 			},
 			[]string{"T_ben_attempt_2026-01-02-03-04-05: b", "leeann_LATE_12: a"},
 		},
+		"loose files": {
+			tree{
+				"müllerzoë_41_905_run": "a", "müllerzoë_41_906_report.pdf": "", "müllerzoë_41_907_report.pdf": "", "LATE_anon_x7Kq2_908_run": "b",
+				"team_a3_42_909_run": "c", "Default group_assignsubmission_file_run": "d", "李明_43_910_..": "", "李明_43_text.html": "",
+			},
+			[]string{"Default group: d", "LATE_anon_x7Kq2: b", "müllerzoë_41: a", "team_a3_42: c", "李明_43: no run"},
+		},
 		"odd archives": {
 			tree{"a.zip": "PK", "b.zip": zipped("../../run", "b"), "c.zip": zipped("encrypted/run", ""), "d.zip": zipped("J\x81rg/run", "d")},
 			[]string{"a: a.zip: not a ZIP archive", "b: b", "c: c.zip: encrypted/run: protected by a password", "d: d"},
@@ -79,6 +86,21 @@ func TestOpenClassFindsOneProgramForEachStudent(t *testing.T) {
 				}
 			}
 		})
+	}
+}
+
+func TestAccount(t *testing.T) {
+	for path, want := range map[string]string{
+		"all.zip/Ann Lee_12_assignsubmission_file/ben_1_234_a.txt": "Ann Lee_12",
+		"leeann_LATE_12_345_a_1_678_b.txt":                         "leeann_12",
+		"LATE_anon_x7Kq2_link.html":                                "anon_x7Kq2",
+		"T_ben_attempt_2026-01-02-03-04-05_n.zip":                  "T_ben",
+		"cairn_2026_12_27_ann.txt":                                 "",
+		"ann/cairn-ann.txt":                                        "",
+	} {
+		if got := Account(path); got != want {
+			t.Errorf("%s: got %q, want %q", path, got, want)
+		}
 	}
 }
 

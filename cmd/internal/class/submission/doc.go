@@ -5,5 +5,6 @@
 // of an e-mail belong to the submission that contains them.
 //
 // folder.go walks through the folder, container.go opens archives and e-mails, text.go extracts the text of other
-// files, and link.go finds and decodes the links in a text. class.go unpacks programs.
+// files, and link.go finds and decodes the links in a text. class.go unpacks programs, and platform.go reads the names
+// that learning platforms give to files.
 package submission

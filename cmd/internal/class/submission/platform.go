@@ -1,0 +1,42 @@
+package submission
+
+import (
+	"cmp"
+	"regexp"
+	"strings"
+)
+
+// platformPrefix matches the beginning that a learning platform gives to the name of each of a student's files or
+// folders. The group that matches identifies the student or team.
+var platformPrefix = regexp.MustCompile(`^(?:` + strings.Join([]string{
+	// Moodle (mod/assign/classes/downloader.php): NAME_ID_assignsubmission_PLUGIN_. The default team has no id.
+	`(.+?)_assignsubmission_[a-z\d]*_?`,
+	// Blackboard: TASK_USER_attempt_TIME_.
+	`(.+_attempt_\d{4}(?:-\d\d){5})_?`,
+	// Canvas (lib/content_zipper.rb): name_[LATE_]ID_ or [LATE_]anon_ID_, and then the file's id, unless it is a text or a
+	// link. The name has no capitals. An id of three digits or more keeps a date from matching.
+	`((?:LATE_)?anon_[[:alnum:]]+|[\p{Ll}\p{Lm}\p{Lo}\pM\pN_]*?(?:_LATE)?_\d+)_(?:[1-9]\d\d+_|(?:text|link)\.html$)`,
+}, "|") + `)`)
+
+// cutPlatformPrefix splits a file's name into the student that a learning platform has named, if any, and the rest.
+func cutPlatformPrefix(name string) (student, rest string) {
+	m := platformPrefix.FindStringSubmatch(name)
+	if m == nil {
+		return "", name
+	}
+	return cmp.Or(m[1:]...), name[len(m[0]):]
+}
+
+// attemptSuffix matches the parts of a student's prefix that differ between hand-ins.
+var attemptSuffix = regexp.MustCompile(`^LATE_|_LATE|_attempt_[\d-]+$`)
+
+// Account returns the account from which a file was handed in to a learning platform, or "" if its path does not say.
+// The outermost name counts, because the student chooses the inner ones.
+func Account(path string) string {
+	for name := range strings.SplitSeq(path, "/") {
+		if student, _ := cutPlatformPrefix(name); student != "" {
+			return attemptSuffix.ReplaceAllString(student, "")
+		}
+	}
+	return ""
+}
